@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access"
 	"odradek/node/env"
 	"odradek/node/wire"
 )
@@ -22,10 +23,11 @@ const (
 //
 //	waiting: frames not started | calls: started, in the order of their responses
 type conn struct {
-	id       env.ConnID
-	listener string
-	local    string
-	peer     string
+	id        env.ConnID
+	listener  string
+	local     string
+	peer      string
+	principal string // for instance "User:alice"
 
 	waiting       queue[[]byte]
 	waitingBytes  int
@@ -44,7 +46,7 @@ type conn struct {
 
 // opened adds a connection.
 func (s *shard) opened(ev env.ConnOpened) {
-	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer}
+	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, principal: access.Anonymous}
 }
 
 // received takes a request from a connection.

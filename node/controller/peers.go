@@ -13,9 +13,11 @@ import (
 // peerConn is a connection of another node, or a tool, to this controller. Its requests are
 // answered in order.
 type peerConn struct {
-	id       env.ConnID
-	listener string
-	requests []*peerRequest // not answered yet, in order
+	id        env.ConnID
+	listener  string
+	peer      string         // "host:port"
+	principal string         // for instance "User:alice"
+	requests  []*peerRequest // not answered yet, in order
 
 	brokerID    int32 // the broker that sent heartbeats over it; noNode: none
 	brokerEpoch int64 // epoch in the last heartbeat
@@ -31,7 +33,7 @@ type peerRequest struct {
 func (c *Controller) connEvent(ev env.Event) {
 	switch ev := ev.(type) {
 	case env.ConnOpened:
-		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, brokerID: noNode}
+		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, principal: wire.Anonymous, brokerID: noNode}
 	case *env.Request:
 		if p := c.conns[ev.Conn]; p != nil {
 			c.receiveFrame(p, ev.Frame)

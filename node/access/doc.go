@@ -1,0 +1,2 @@
+// Package access decides which client may do which operation.
+package access
