@@ -132,7 +132,7 @@ func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.Metada
 		resp.Topics = append(resp.Topics, topicError(&name, [16]byte{}, code))
 	}
 	if len(missing) > 0 {
-		s.autoCreate(missing)
+		s.autoCreate(k, missing)
 	}
 }
 
@@ -157,13 +157,13 @@ func (s *shard) canAutoCreate(req *kmsg.MetadataRequest) bool {
 }
 
 // autoCreate sends a request to create topics with the default settings. The response is ignored.
-func (s *shard) autoCreate(names []string) {
+func (s *shard) autoCreate(k *call, names []string) {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version = 7
 	for _, name := range names {
 		req.Topics = append(req.Topics, s.newTopic(name))
 	}
-	s.sendToController(req, func(kmsg.Response) {})
+	k.sendToController(req, func(kmsg.Response) {})
 }
 
 // describeTopic returns a topic and its partitions.

@@ -27,6 +27,7 @@ type conn struct {
 	listener  string
 	local     string
 	peer      string
+	host      string // IP address of peer
 	principal string // for instance "User:alice"
 
 	waiting       queue[[]byte]
@@ -46,7 +47,7 @@ type conn struct {
 
 // opened adds a connection.
 func (s *shard) opened(ev env.ConnOpened) {
-	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, principal: access.Anonymous}
+	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: access.Anonymous}
 }
 
 // received takes a request from a connection.

@@ -6,12 +6,16 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/logdir"
+	"odradek/node/machine"
+	"odradek/node/wire"
 )
 
 // forward passes a request that changes metadata to the controller.
 func (s *shard) forward(k *call) {
 	req, merge := s.splitBrokerConfigs(k.req.Body)
-	s.sendToController(req, func(resp kmsg.Response) {
+	k.sendToController(req, func(resp kmsg.Response) {
 		if resp == nil {
 			k.closeConnection("the controller could not write the metadata log")
 			return
@@ -19,6 +23,16 @@ func (s *shard) forward(k *call) {
 		merge(resp)
 		k.reply(resp)
 	})
+}
+
+// sendToController is shard.sendToController on behalf of the call's client.
+func (k *call) sendToController(req kmsg.Request, done func(kmsg.Response)) {
+	machine.SendRequest(&k.shard.Machine, machine.ControllerIndex, 0, logdir.ForwardRequest{Req: req, From: new(k.sender())}, done)
+}
+
+// sender returns the client of the call.
+func (k *call) sender() wire.Sender {
+	return wire.Sender{Principal: k.conn.principal, Host: k.conn.host, ClientID: k.req.ClientID}
 }
 
 // The configs of a broker can only be changed through that broker, because it knows its configuration

@@ -9,8 +9,8 @@ import (
 )
 
 // handle handles a request to the active controller, from this node or another one. Errors are
-// those of a proposal.
-func (a *activeController) handle(req kmsg.Request, done func(kmsg.Response, *kerr.Error)) {
+// those of a proposal. from is the client or the other node, and nil for a request of this node itself.
+func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func(kmsg.Response, *kerr.Error)) {
 	reply := func(resp kmsg.Response) { done(resp, nil) }
 	switch req := req.(type) {
 	case *kmsg.AddRaftVoterRequest:

@@ -24,8 +24,8 @@ const (
 )
 
 // Forward sends a request to the active controller. It retries until the request is decided or the
-// timeout has passed.
-func (c *Controller) Forward(req kmsg.Request, reply func(kmsg.Response)) {
+// timeout has passed. from is the client, or nil for a request of this node itself.
+func (c *Controller) Forward(from *wire.Sender, req kmsg.Request, reply func(kmsg.Response)) {
 	req = c.withBrokerEpoch(req)
 	if wire.APIForKey(req.Key()).IsExpired(req) {
 		reply(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
@@ -35,7 +35,7 @@ func (c *Controller) Forward(req kmsg.Request, reply func(kmsg.Response)) {
 	if r, ok := req.(kmsg.TimeoutRequest); ok && r.Timeout() > 0 {
 		limit = min(limit, time.Duration(r.Timeout())*time.Millisecond)
 	}
-	f := &forwardedRequest{c: c, req: req, reply: reply, deadline: c.Now.Mono + limit}
+	f := &forwardedRequest{c: c, from: from, req: req, reply: reply, deadline: c.Now.Mono + limit}
 	f.attempt()
 }
 
@@ -61,6 +61,7 @@ func (c *Controller) withBrokerEpoch(req kmsg.Request) kmsg.Request {
 // forwardedRequest is a request for the active controller.
 type forwardedRequest struct {
 	c        *Controller
+	from     *wire.Sender
 	req      kmsg.Request
 	reply    func(kmsg.Response)
 	deadline time.Duration
@@ -69,7 +70,7 @@ type forwardedRequest struct {
 // attempt sends the request once. It retries only if the request certainly had no effect.
 func (f *forwardedRequest) attempt() {
 	c := f.c
-	c.requestActive(f.req, max(f.deadline-c.Now.Mono, forwardRetryDelay), func(resp kmsg.Response, err error) {
+	c.requestActive(f.from, f.req, max(f.deadline-c.Now.Mono, forwardRetryDelay), func(resp kmsg.Response, err error) {
 		nothingDone := err == machine.ErrUnreachable || err == kerr.NotController
 		switch {
 		case err == nil:
@@ -92,9 +93,9 @@ func retriedBySender(req kmsg.Request) bool {
 
 // requestActive sends one request to the active controller. After the errors NOT_CONTROLLER and
 // ErrUnreachable the request had no effect; after others this is unknown.
-func (c *Controller) requestActive(req kmsg.Request, timeout time.Duration, done func(kmsg.Response, error)) {
+func (c *Controller) requestActive(from *wire.Sender, req kmsg.Request, timeout time.Duration, done func(kmsg.Response, error)) {
 	if c.active != nil {
-		c.active.handle(req, func(resp kmsg.Response, err *kerr.Error) {
+		c.active.handle(from, req, func(resp kmsg.Response, err *kerr.Error) {
 			if err != nil {
 				done(nil, err)
 				return
@@ -108,7 +109,10 @@ func (c *Controller) requestActive(req kmsg.Request, timeout time.Duration, done
 		c.After(0, func() { done(nil, machine.ErrUnreachable) })
 		return
 	}
-	l.Request(req, timeout, func(resp kmsg.Response, err error) {
+	if !c.image.SupportsAccessControl() {
+		from = nil // during an upgrade the active controller may not know wire.ForwardedRequest
+	}
+	l.Forward(from, req, timeout, func(resp kmsg.Response, err error) {
 		if err == nil && wire.ErrorCode(resp) == kerr.NotController.Code {
 			resp, err = nil, kerr.NotController
 		}

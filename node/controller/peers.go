@@ -16,6 +16,7 @@ type peerConn struct {
 	id        env.ConnID
 	listener  string
 	peer      string         // "host:port"
+	host      string         // IP address of peer
 	principal string         // for instance "User:alice"
 	requests  []*peerRequest // not answered yet, in order
 
@@ -33,7 +34,7 @@ type peerRequest struct {
 func (c *Controller) connEvent(ev env.Event) {
 	switch ev := ev.(type) {
 	case env.ConnOpened:
-		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, principal: wire.Anonymous, brokerID: noNode}
+		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: wire.Anonymous, brokerID: noNode}
 	case *env.Request:
 		if p := c.conns[ev.Conn]; p != nil {
 			c.receiveFrame(p, ev.Frame)
@@ -54,6 +55,10 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 		c.sendResponses(p)
 		return
 	}
+	from := wire.Sender{Principal: p.principal, Host: p.host, ClientID: req.ClientID}
+	if r, ok := req.Body.(*wire.ForwardedRequest); ok {
+		req, from, err = r.Unwrap(wire.DefaultLimits)
+	}
 	if err != nil {
 		c.Out.Emit(env.CloseConn{Conn: p.id, Reason: err.Error()})
 		delete(c.conns, p.id)
@@ -70,7 +75,7 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 	}
 	k := &peerRequest{req: req}
 	p.requests = append(p.requests, k)
-	c.handlePeerRequest(p, req.Body, func(resp kmsg.Response) {
+	c.handlePeerRequest(p, &from, req.Body, func(resp kmsg.Response) {
 		if resp == nil {
 			c.Out.Emit(env.CloseConn{Conn: p.id, Reason: "this node cannot handle " + kmsg.NameForKey(req.Key) + " now"})
 			delete(c.conns, p.id)
@@ -84,7 +89,7 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 
 // handlePeerRequest handles a request of another node or a tool. It is not forwarded: the sender
 // has to find the active controller.
-func (c *Controller) handlePeerRequest(p *peerConn, req kmsg.Request, done func(kmsg.Response)) {
+func (c *Controller) handlePeerRequest(p *peerConn, from *wire.Sender, req kmsg.Request, done func(kmsg.Response)) {
 	if wire.APIForKey(req.Key()).Destination != wire.Controller {
 		c.handleLocally(p, req, done)
 		return
@@ -93,7 +98,7 @@ func (c *Controller) handlePeerRequest(p *peerConn, req kmsg.Request, done func(
 		done(wire.ErrorResponse(req, kerr.NotController.Code))
 		return
 	}
-	c.active.handle(req, func(resp kmsg.Response, err *kerr.Error) {
+	c.active.handle(from, req, func(resp kmsg.Response, err *kerr.Error) {
 		if err != nil {
 			resp = wire.ErrorResponse(req, err.Code)
 		}

@@ -45,7 +45,7 @@ func (r *registration) register() {
 		return
 	}
 	r.epoch, r.mustRegister = -1, false
-	r.c.requestActive(r.registrationRequest(), requestTimeout, func(resp kmsg.Response, err error) {
+	r.c.requestActive(nil, r.registrationRequest(), requestTimeout, func(resp kmsg.Response, err error) {
 		if err == nil {
 			registered := resp.(*kmsg.BrokerRegistrationResponse)
 			if err = kerr.ErrorForCode(registered.ErrorCode); err == nil {
@@ -106,7 +106,7 @@ func (r *registration) sendHeartbeatRequest(attempt int) {
 	if r.mark != r.c.storageMark() && !r.mark.IsZero() {
 		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
 	}
-	r.c.requestActive(req, requestTimeout, func(resp kmsg.Response, err error) {
+	r.c.requestActive(nil, req, requestTimeout, func(resp kmsg.Response, err error) {
 		if attempt != r.attempt {
 			return
 		}
@@ -228,7 +228,7 @@ func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
 		x.Name, x.Host, x.Port = l.Name, l.Host, uint16(l.Port)
 		req.Listeners = append(req.Listeners, x)
 	}
-	for _, f := range append(meta.SupportedFeatures(), meta.FeatureRange{Name: meta.TransactionsFeature, Max: 1}) {
+	for _, f := range append(meta.SupportedFeatures(), meta.FeatureRange{Name: meta.TransactionsFeature, Max: 1}, meta.FeatureRange{Name: meta.AccessControlFeature, Max: 1}) {
 		x := kmsg.NewBrokerRegistrationRequestFeature()
 		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, x)

@@ -2,6 +2,7 @@ package logdir
 
 import (
 	"odradek/node/machine"
+	"odradek/node/wire"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -11,7 +12,7 @@ import (
 type Controller interface {
 	machine.Receiver
 	// Forward sends a request to the active controller, on whichever node that is.
-	Forward(req kmsg.Request, reply func(kmsg.Response))
+	Forward(from *wire.Sender, req kmsg.Request, reply func(kmsg.Response))
 	FailDir(DirFailed)
 	UpdateManifest(ManifestEntries)
 	OpenLog(req OpenLogRequest, reply func(error))
@@ -23,11 +24,14 @@ type Controller interface {
 
 // ForwardRequest is a request for the active controller. The response is nil if there is no active
 // controller, or if the outcome is unknown and the response has no field for an error.
-type ForwardRequest struct{ Req kmsg.Request }
+type ForwardRequest struct {
+	Req  kmsg.Request
+	From *wire.Sender // the client; nil: this node
+}
 
 // Serve forwards the request.
 func (q ForwardRequest) Serve(c Controller, _ int, reply func(kmsg.Response)) {
-	c.Forward(q.Req, reply)
+	c.Forward(q.From, q.Req, reply)
 }
 
 // DirFailed reports that a log directory has failed and must not be used any more.

@@ -35,7 +35,8 @@ type Link struct {
 type call struct {
 	l    *Link
 	req  kmsg.Request
-	id   int32 // correlation id
+	from *wire.Sender // the client whose request is forwarded; nil: it is this node's own
+	id   int32        // correlation id
 	done func(kmsg.Response, error)
 }
 
@@ -54,7 +55,12 @@ func (l *Link) Connected() bool { return l.connected }
 // Request sends a request in the version that is set in it. done is called once, in a later step:
 // with the response, ErrUnreachable or ErrDisconnected.
 func (l *Link) Request(req kmsg.Request, timeout time.Duration, done func(kmsg.Response, error)) {
-	c := &call{l: l, req: req, done: done}
+	l.Forward(nil, req, timeout, done)
+}
+
+// Forward is Request on behalf of a client, or of this node if from is nil.
+func (l *Link) Forward(from *wire.Sender, req kmsg.Request, timeout time.Duration, done func(kmsg.Response, error)) {
+	c := &call{l: l, req: req, from: from, done: done}
 	l.m.SetTimer(c, timeout)
 	if !l.connected {
 		l.unsent = append(l.unsent, c)
@@ -110,7 +116,11 @@ func (l *Link) send(c *call) {
 	l.lastID++
 	c.id = l.lastID
 	l.sent = append(l.sent, c)
-	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: wire.AppendRequest(nil, c.id, "odradek", c.req)}}})
+	req := c.req
+	if c.from != nil {
+		req = wire.Forward(*c.from, c.id, req)
+	}
+	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: wire.AppendRequest(nil, c.id, "odradek", req)}}})
 }
 
 // dialed is called when a connection is established.

@@ -23,9 +23,19 @@ func BootstrapRecords(minISR int64) []Record {
 const TransactionsFeature = "odradek.transactions"
 
 // SupportsTransactions reports whether all registered brokers store transactions.
-func (im *Image) SupportsTransactions() bool {
+func (im *Image) SupportsTransactions() bool { return im.allBrokersHave(TransactionsFeature) }
+
+// AccessControlFeature is registered by brokers that know principals and ACLs. Earlier versions cannot
+// read their records. ApiVersions does not list it.
+const AccessControlFeature = "odradek.access.control"
+
+// SupportsAccessControl reports whether all registered brokers know principals and ACLs.
+func (im *Image) SupportsAccessControl() bool { return im.allBrokersHave(AccessControlFeature) }
+
+// allBrokersHave reports whether all brokers have registered a feature.
+func (im *Image) allBrokersHave(feature string) bool {
 	for b := range im.Brokers() {
-		if !slices.ContainsFunc(b.Features, func(f FeatureRange) bool { return f.Name == TransactionsFeature }) {
+		if !slices.ContainsFunc(b.Features, func(f FeatureRange) bool { return f.Name == feature }) {
 			return false
 		}
 	}

@@ -67,4 +67,5 @@ var peerAPIs = []API{
 		errorFormat: topLevelError(func(r *MetadataPullResponse) *int16 { return &r.ErrorCode })},
 	{Key: ReplicaLost, Listener: OnController, Destination: Controller, request: replicaLostSchema,
 		errorFormat: topLevelError(func(r *ReplicaLostResponse) *int16 { return &r.ErrorCode })},
+	{Key: Forwarded, Listener: OnController, Destination: Controller, request: forwardedSchema},
 }

@@ -14,12 +14,13 @@ const (
 	Raft         = 20000
 	MetadataPull = 20001
 	ReplicaLost  = 20002
+	Forwarded    = 20003
 
-	firstPeerKey, lastPeerKey = Raft, ReplicaLost
+	firstPeerKey, lastPeerKey = Raft, Forwarded
 )
 
 // peerNames are the names of our own APIs.
-var peerNames = map[int16]string{Raft: "Raft", MetadataPull: "MetadataPull", ReplicaLost: "ReplicaLost"}
+var peerNames = map[int16]string{Raft: "Raft", MetadataPull: "MetadataPull", ReplicaLost: "ReplicaLost", Forwarded: "Forwarded"}
 
 // peerMessage is embedded in all our own messages. They have only version 0, without tagged fields.
 type peerMessage struct{}
@@ -45,6 +46,8 @@ func newRequest(key int16) kmsg.Request {
 		return new(MetadataPullRequest)
 	case ReplicaLost:
 		return new(ReplicaLostRequest)
+	case Forwarded:
+		return new(ForwardedRequest)
 	}
 	return kmsg.RequestForKey(key)
 }

@@ -59,7 +59,7 @@ func ParseRequest(frame []byte, limits Limits) (Request, error) {
 }
 
 // ParseControllerRequest is ParseRequest for a controller's listener. It also accepts our own
-// requests: Raft, MetadataPull and ReplicaLost.
+// requests: Raft, MetadataPull, ReplicaLost and Forwarded.
 func ParseControllerRequest(frame []byte, limits Limits) (Request, error) {
 	return (&Parser{listener: OnController, limits: limits}).Parse(frame)
 }
