@@ -55,12 +55,16 @@ func (c *Controller) storageMark() env.UUID {
 
 // reviewManifest compares the manifest of a directory with the metadata. A directory without the
 // last reported storage mark is an older copy, or its manifest and perhaps other files are lost.
-// Its replicas are not trusted (see untrustedDirs).
+// Its replicas are not trusted (see untrustedDirs). Its marks are removed, so that this also holds after
+// a restart.
 func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest, known bool) {
 	mark, f := c.storageMark(), c.oldJournalsIn(d.Path)
 	current := known && slices.Contains(m.StorageMarks[:], mark) && c.hasJournals(t, d, m)
 	if !mark.IsZero() && !current && !mutant.On("H3") { // H3: an older copy rejoins with its old state
 		c.outdatedDirs = append(c.outdatedDirs, d.Path)
+		if !mutant.On("H12") { // H12: a start before the registration no longer knows of a missing journal
+			clear(m.StorageMarks[:])
+		}
 		t.Out().Logf(env.Error, "log directory %s is an older copy or incomplete: it was restored from a backup, or its %s or a journal is missing. "+
 			"Its replicas leave the ISR and copy missing records from other brokers. "+
 			"A partition without another in-sync replica stays offline until an unclean leader election.", d.Path, storage.ManifestFile)
@@ -185,8 +189,8 @@ func (c *Controller) OpenLog(req logdir.OpenLogRequest, reply func(error)) {
 // renewStorageMark writes a new random storage mark into the manifests of all log directories. It
 // calls then in any case: also if no mark had to be written, or a write failed. The next registration or heartbeat reports the mark, and the active controller
 // stores it. At the next start, a directory without the stored mark is recognized as an older
-// copy. A new mark is written only after the last one was stored. Outdated directories keep their
-// old mark until the active controller knows of them.
+// copy. A new mark is written only after the last one was stored. Outdated directories have no
+// mark until the active controller knows of them.
 func (c *Controller) renewStorageMark(then func()) {
 	confirmed := c.storageMark()
 	if c.renewingMark || c.registration.epoch < 0 && len(c.outdatedDirs) > 0 || !c.registration.mark.IsZero() && c.registration.mark != confirmed || c.hasStopped || c.stopping {
