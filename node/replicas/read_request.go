@@ -35,6 +35,9 @@ type Reader struct {
 // IsFollower reports whether the reader is another replica.
 func (r Reader) IsFollower() bool { return r.ReplicaID >= 0 }
 
+// isConsumer reports whether the reader is neither a follower nor a replica under repair.
+func (r Reader) isConsumer() bool { return !r.IsFollower() && r.ReplicaID != repairReplicaID }
+
 // ReadPart is one partition of a ReadRequest.
 type ReadPart struct {
 	Key         meta.PartitionKey
@@ -283,21 +286,21 @@ func (res *ReadResult) setDivergence(r *Replica, p *ReadPart) bool {
 // read reads records before end, from memory if possible.
 func (j *readJob) read(p *ReadPart, r *Replica, end int64, res *ReadResult, finish func()) {
 	slice, ok, err := r.partition.Log().Read(p.Offset, min(p.MaxBytes, j.request.MaxBytes), end, j.request.MinOne)
-	if !ok && err == nil {
+	if !ok && err == nil || slice.BeginsEmpty() && j.request.Reader.isConsumer() {
 		j.readFromDisk(p, r, end, res, finish)
 		return
 	}
 	if res.setSlice(slice, err); err == nil {
-		j.setAborted(p, r, end, res)
+		j.setAborted(p.Offset, r, end, res)
 	}
 	finish()
 }
 
 // setAborted sets the aborted transactions of the result. It must be called in the step in which the
 // records were found: the log may change after it.
-func (j *readJob) setAborted(p *ReadPart, r *Replica, end int64, res *ReadResult) {
+func (j *readJob) setAborted(from int64, r *Replica, end int64, res *ReadResult) {
 	if j.request.Reader.ReadCommitted {
-		res.Aborted = r.partition.Log().AbortedTransactions(p.Offset, end, &res.Slice)
+		res.Aborted = r.partition.Log().AbortedTransactions(from, end, &res.Slice)
 	}
 }
 
@@ -305,8 +308,14 @@ func (j *readJob) setAborted(p *ReadPart, r *Replica, end int64, res *ReadResult
 func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResult, finish func()) {
 	var slice storage.Slice
 	epoch := r.partition.State().LeaderEpoch
+	from := p.Offset
 	r.readLog(func(t *env.Task) (err error) {
-		slice, err = r.log.ReadSlow(t, p.Offset, min(p.MaxBytes, j.request.MaxBytes), end, j.request.MinOne)
+		maxBytes := min(p.MaxBytes, j.request.MaxBytes)
+		if j.request.Reader.isConsumer() {
+			slice, from, err = r.log.ReadSkippingEmpty(t, from, maxBytes, end, j.request.MinOne)
+		} else {
+			slice, err = r.log.ReadSlow(t, from, maxBytes, end, j.request.MinOne)
+		}
 		return err
 	}, func(err error) {
 		if err == nil && r.partition.State().LeaderEpoch != epoch {
@@ -314,10 +323,10 @@ func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResu
 		}
 		var corrupt *storage.CorruptError
 		if errors.As(err, &corrupt) {
-			r.Verify(p.Offset)
+			r.Verify(from)
 		}
 		if res.setSlice(slice, err); err == nil {
-			j.setAborted(p, r, end, res)
+			j.setAborted(from, r, end, res)
 		}
 		finish()
 	})

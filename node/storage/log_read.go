@@ -15,7 +15,12 @@ type Slice struct {
 	Parts          []env.Part
 	Size           int
 	FirstBatchSize int // in bytes
+
+	firstBatchEnd int64 // offset after the first batch; only ReadSlow sets it
 }
+
+// BeginsEmpty reports whether the first batch has no records, as compaction leaves them.
+func (s Slice) BeginsEmpty() bool { return s.FirstBatchSize == record.HeaderSize }
 
 // Read finds the records from an offset on and below limit, at most maxBytes of one segment. With
 // minOne the first batch is included as a whole even if it is larger. Read does no I/O and knows
@@ -91,6 +96,23 @@ func (l *Log) ReadSlow(t *env.Task, from int64, maxBytes int, limit int64, minOn
 	}
 }
 
+// maxSkippedBatches limits the disk reads of one call of ReadSkippingEmpty.
+const maxSkippedBatches = 256
+
+// ReadSkippingEmpty is like ReadSlow, but skips empty batches at the beginning, and also returns the
+// offset that it has read from. It is for consumers: KafkaJS advances only by records, and would
+// repeat a fetch for ever that returns only empty batches. The last batch below limit is never
+// skipped, so that other clients reach the end of the log.
+func (l *Log) ReadSkippingEmpty(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, int64, error) {
+	for skipped := 0; ; skipped++ {
+		slice, err := l.ReadSlow(t, from, maxBytes, limit, minOne)
+		if err != nil || !slice.BeginsEmpty() || slice.firstBatchEnd >= limit || skipped == maxSkippedBatches {
+			return slice, from, err
+		}
+		from = slice.firstBatchEnd
+	}
+}
+
 // segmentAt returns the last segment that begins at or before an offset.
 func (l *Log) segmentAt(offset int64) *segment {
 	i := sort.Search(len(l.segments), func(i int) bool { return l.segments[i].base > offset })
@@ -114,27 +136,29 @@ func (l *Log) readSegment(t *env.Task, s *segment, from int64, maxBytes int, lim
 	if err != nil || start >= end {
 		return Slice{}, false, err
 	}
-	first, err := l.firstBatchSize(t, s, start, end, from)
+	first, err := l.firstHeader(t, s, start, end, from)
 	if err != nil {
 		return Slice{}, false, err
 	}
-	return newSlice(s, start, end, first, maxBytes, minOne), true, nil
+	slice := newSlice(s, start, end, int64(first.Length()), maxBytes, minOne)
+	slice.firstBatchEnd = first.NextOffset()
+	return slice, true, nil
 }
 
-// firstBatchSize returns the size of the batch at a position, and checks that the batch contains
+// firstHeader returns the header of the batch at a position, and checks that the batch contains
 // an offset. The check is needed because no checksum covers the base offset.
-func (l *Log) firstBatchSize(t *env.Task, s *segment, start, end, from int64) (int64, error) {
+func (l *Log) firstHeader(t *env.Task, s *segment, start, end, from int64) (record.Batch, error) {
 	head, err := l.readBytes(t, s, start, min(record.HeaderSize, end-start))
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	size, err := record.PeekSize(head)
 	b := record.Batch(head)
 	switch {
 	case err != nil || len(head) < record.HeaderSize || start+int64(size) > end:
-		return 0, &CorruptError{s.base, start, fmt.Errorf("first batch: %w", record.ErrSize)}
+		return nil, &CorruptError{s.base, start, fmt.Errorf("first batch: %w", record.ErrSize)}
 	case b.BaseOffset() > max(from, s.base) || b.LastOffset() < from:
-		return 0, &CorruptError{s.base, start, fmt.Errorf("%w: offsets %d to %d, where offset %d should be", errBatchOffsets, b.BaseOffset(), b.LastOffset(), from)}
+		return nil, &CorruptError{s.base, start, fmt.Errorf("%w: offsets %d to %d, where offset %d should be", errBatchOffsets, b.BaseOffset(), b.LastOffset(), from)}
 	}
-	return int64(size), nil
+	return b, nil
 }
