@@ -5,6 +5,7 @@
 //
 //	server_test.go            builds the binary, and starts, stops and kills a broker
 //	cluster_test.go           the same for several nodes; cluster_load_test.go: producers and readers
+//	program_test.go           runs other programs in the background
 //	requirements_test.go      programs that a test needs; it is skipped if they are missing
 //
 //	clients_test.go           every client with every codec: 100,000 records there and back
@@ -13,6 +14,8 @@
 //	copy_test.go              groups copy a topic in transactions during failures; copy_members_test.go
 //	transactions_test.go      timeouts, restarts, damaged indexes and exhausted epochs of transactions
 //	streams_test.go           Kafka Streams with exactly_once_v2 through restarts
+//	connect_test.go           a Kafka Connect worker copies a file; connect_worker_test.go starts it
+//	compaction_gaps_test.go   every client reads across empty batches; compaction_gaps_log_test.go
 //	tools_test.go             Kafka's admin and console tools; cluster_tools_test.go: with a cluster
 //	dump_test.go              Kafka's dump tool reads log and metadata files; dump_offsets_test.go
 //
@@ -37,6 +40,8 @@
 //
 //	produce ADDR TOPIC CODEC   stdin:  key TAB value
 //	consume ADDR TOPIC         stdout: partition TAB offset TAB key TAB value
+//	follow ADDR TOPIC OFFSET FETCH_BYTES ISOLATION
+//	                           stdout: partition TAB offset, until it is killed
 //
 // Installed clients are cached in .cache/interop.
 package interop

@@ -16,6 +16,7 @@ import (
 
 const (
 	confluentKafka = "confluent-kafka==2.16.1"
+	kafkaPython    = "kafka-python==3.0.13"
 	kafkaJS        = "kafkajs@2.2.4"
 )
 
@@ -48,20 +49,21 @@ func cacheDir(name string) (string, error) {
 	return dir, os.MkdirAll(dir, 0o755)
 }
 
-// python returns a Python interpreter with confluent-kafka, the binding of librdkafka.
+// python returns a Python interpreter with confluent-kafka (the binding of librdkafka) and
+// kafka-python.
 var python = sync.OnceValues(func() (string, error) {
 	dir, err := cacheDir("python")
 	if err != nil {
 		return "", err
 	}
 	bin := filepath.Join(dir, "bin", "python")
-	if exec.Command(bin, "-c", "import confluent_kafka").Run() == nil {
+	if exec.Command(bin, "-c", "import confluent_kafka, kafka").Run() == nil {
 		return bin, nil
 	}
 	if err := run("python3", "-m", "venv", dir); err != nil {
 		return "", err
 	}
-	return bin, run(bin, "-m", "pip", "install", "-q", confluentKafka)
+	return bin, run(bin, "-m", "pip", "install", "-q", confluentKafka, kafkaPython)
 })
 
 // nodeModules returns a directory of modules with kafkajs.
@@ -89,7 +91,7 @@ var javaClient = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir, err := cacheDir("java")
+	dir, err := filepath.Abs(filepath.Join("..", "bin", "interop", "java"))
 	if err != nil {
 		return "", err
 	}

@@ -24,9 +24,10 @@ import (
 
 const startTimeout = 20 * time.Second
 
-// buildBinary builds the binary once, without build tags, and returns its path.
+// buildBinary builds the binary once, without build tags, and returns its path. It is not in the
+// cache directory, which several checkouts may share.
 var buildBinary = sync.OnceValues(func() (string, error) {
-	dir, err := cacheDir("bin")
+	dir, err := filepath.Abs(filepath.Join("..", "bin", "interop"))
 	if err != nil {
 		return "", err
 	}
@@ -58,6 +59,15 @@ func serve(t *testing.T, wrapper ...string) *server {
 	addr, controller := freeAddr(t), freeAddr(t)
 	s := newServer(t, 1, addr, controller, "1@"+controller)
 	s.wrapper = wrapper
+	s.startAndWait()
+	return s
+}
+
+// serveWith starts a broker with more properties, which is stopped at the end of the test.
+func serveWith(t *testing.T, properties ...string) *server {
+	t.Helper()
+	addr, controller := freeAddr(t), freeAddr(t)
+	s := newServer(t, 1, addr, controller, "1@"+controller, properties...)
 	s.startAndWait()
 	return s
 }

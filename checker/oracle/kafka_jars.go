@@ -25,8 +25,7 @@ var kafkaArtifacts = []Artifact{
 	{"org.apache.logging.log4j", "log4j-core", log4jVersion},
 }
 
-// pomTemplate is a Maven project that depends on some artifacts. Kafka Connect and its web
-// server are excluded.
+// pomTemplate is a Maven project that depends on some artifacts.
 const pomTemplate = `<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>odradek.oracle</groupId><artifactId>jars</artifactId>
@@ -38,17 +37,24 @@ const pomTemplate = `<project xmlns="http://maven.apache.org/POM/4.0.0">
 
 const dependencyTemplate = `
     <dependency>
-      <groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>
+      <groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>%s
+    </dependency>`
+
+// withoutConnect excludes Kafka Connect and its web server, on which kafka-tools depends.
+const withoutConnect = `
       <exclusions>
         <exclusion><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId></exclusion>
         <exclusion><groupId>org.eclipse.jetty.ee10</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>`
+      </exclusions>`
 
 func pomFor(need []Artifact) string {
 	var all strings.Builder
 	for _, a := range need {
-		fmt.Fprintf(&all, dependencyTemplate, a.Group, a.Name, a.Version)
+		exclusions := withoutConnect
+		if strings.HasPrefix(a.Name, "connect-") {
+			exclusions = ""
+		}
+		fmt.Fprintf(&all, dependencyTemplate, a.Group, a.Name, a.Version, exclusions)
 	}
 	return fmt.Sprintf(pomTemplate, all.String())
 }

@@ -21,13 +21,18 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** produce ADDR TOPIC CODEC, consume ADDR TOPIC, or member ADDR TOPIC GROUP PROTOCOL: see doc.go. */
+/**
+ * produce ADDR TOPIC CODEC, consume ADDR TOPIC, follow ADDR TOPIC OFFSET FETCH_BYTES ISOLATION, or
+ * member ADDR TOPIC GROUP PROTOCOL: see doc.go.
+ */
 public class Client {
     public static void main(String[] args) throws Exception {
         if (args[0].equals("produce")) {
             produce(args[1], args[2], args[3]);
         } else if (args[0].equals("consume")) {
             consume(args[1], args[2]);
+        } else if (args[0].equals("follow")) {
+            follow(args[1], args[2], Long.parseLong(args[3]), args[4], args[5]);
         } else {
             member(args[1], args[2], args[3], args[4]);
         }
@@ -68,6 +73,20 @@ public class Client {
             }
         }
         out.flush();
+    }
+
+    static void follow(String addr, String topic, long offset, String fetchBytes, String isolation) {
+        Map<String, Object> config = Map.of("bootstrap.servers", addr, "auto.offset.reset", "none",
+            "max.partition.fetch.bytes", fetchBytes, "fetch.max.wait.ms", 50, "isolation.level", isolation);
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            List<TopicPartition> parts = consumer.partitionsFor(topic).stream()
+                .map(p -> new TopicPartition(topic, p.partition())).collect(Collectors.toList());
+            consumer.assign(parts);
+            parts.forEach(p -> consumer.seek(p, offset));
+            while (true) {
+                consumer.poll(Duration.ofSeconds(1)).forEach(r -> System.out.println(r.partition() + "\t" + r.offset()));
+            }
+        }
     }
 
     static void member(String addr, String topic, String group, String protocol) throws Exception {

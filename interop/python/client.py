@@ -1,5 +1,5 @@
 """produce ADDR TOPIC CODEC, consume ADDR TOPIC, load ADDR TOPIC PARTITIONS FIRST, member ADDR TOPIC GROUP
-PROTOCOL, or copy ADDR TOPIC GROUP OUTPUT TRANSACTIONAL_ID: see doc.go."""
+PROTOCOL, follow ADDR TOPIC OFFSET FETCH_BYTES ISOLATION, or copy ADDR TOPIC GROUP OUTPUT TRANSACTIONAL_ID: see doc.go."""
 
 import signal
 import sys
@@ -46,6 +46,19 @@ def consume(addr, topic):
             else:
                 raise KafkaException(m.error())
     consumer.close()
+
+
+def follow(addr, topic, offset, fetch_bytes, isolation):
+    consumer = Consumer({"bootstrap.servers": addr, "group.id": "none", "enable.auto.commit": False,
+                         "auto.offset.reset": "error", "max.partition.fetch.bytes": fetch_bytes,
+                         "fetch.wait.max.ms": 50, "isolation.level": isolation})
+    partitions = consumer.list_topics(topic, 10).topics[topic].partitions
+    consumer.assign([TopicPartition(topic, p, int(offset)) for p in partitions])
+    while True:
+        m = consumer.poll()
+        if m.error() is not None:
+            raise KafkaException(m.error())
+        print(m.partition(), m.offset(), sep="\t", flush=True)
 
 
 def load(addr, topic, partitions, first):
@@ -130,4 +143,5 @@ def copy(addr, topic, group, output, transactional_id):
 
 
 if __name__ == "__main__":
-    {"produce": produce, "consume": consume, "load": load, "member": member, "copy": copy}[sys.argv[1]](*sys.argv[2:])
+    commands = {"produce": produce, "consume": consume, "follow": follow, "load": load, "member": member, "copy": copy}
+    commands[sys.argv[1]](*sys.argv[2:])
