@@ -9,11 +9,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/machine"
+	"odradek/node/mutant"
 )
 
 // LeaderClient sends requests to the leaders of partitions, wherever they are:
 //
-//	Send --> wait for the end of the batch of events --> on this node:    to the partition
+//	Send --> wait for the end of the batch of events --> on this node:    one for each partition
 //	 ^                                                   on another node: one request for all
 //	 '----- after a pause, if the error is retriable <---'                 of an API (see apis)
 //
@@ -80,18 +81,26 @@ func (l *LeaderClient) Send(to Partition, req kmsg.Request, done func(kmsg.Respo
 
 // Drained is called at the end of a batch of events. It sends the requests that wait.
 func (l *LeaderClient) Drained() {
-	waiting := l.waiting
+	if len(l.waiting) == 0 {
+		return
+	}
+	waiting, byDestination := l.waiting, map[destination]*combinedRequest{}
 	l.waiting = nil
 	var combined []*combinedRequest
 	for _, s := range waiting {
 		node, local := l.cluster.Leader(s.to)
-		switch {
-		case local:
-			l.cluster.Serve(s.to, s.req, func(resp kmsg.Response, err error) { l.attemptDone(s, resp, err) })
+		to := destination{node: node, local: local, api: s.req.Key(), version: s.req.GetVersion()}
+		if local {
+			to.partition = s.to
+		}
+		switch p := byDestination[to]; {
 		case node < 0:
 			l.attemptDone(s, nil, kerr.LeaderNotAvailable)
+		case p != nil && apis[to.api].combine != nil:
+			p.requests = append(p.requests, s)
 		default:
-			combined = combine(combined, node, s)
+			p = &combinedRequest{to, []*pendingRequest{s}}
+			byDestination[to], combined = p, append(combined, p)
 		}
 	}
 	for _, p := range combined {
@@ -99,45 +108,51 @@ func (l *LeaderClient) Drained() {
 	}
 }
 
-// combinedRequest is several requests of one API that are sent to a node as one.
+// destination is equal for requests that can be sent as one.
+type destination struct {
+	node         int32
+	local        bool
+	partition    Partition // only if it is on this node
+	api, version int16
+}
+
+// combinedRequest is several requests of one API that are sent as one.
 type combinedRequest struct {
-	node     int32
+	to       destination
 	requests []*pendingRequest
 }
 
-// combine adds a request to one that goes to the same node, if they can be combined, or else
-// appends it.
-func combine(combined []*combinedRequest, node int32, s *pendingRequest) []*combinedRequest {
-	fits := func(p *combinedRequest) bool {
-		first := p.requests[0].req
-		return p.node == node && first.Key() == s.req.Key() && first.GetVersion() == s.req.GetVersion() && apis[s.req.Key()].combine != nil
-	}
-	if i := slices.IndexFunc(combined, fits); i >= 0 {
-		combined[i].requests = append(combined[i].requests, s)
-		return combined
-	}
-	return append(combined, &combinedRequest{node, []*pendingRequest{s}})
-}
-
-// dispatch sends a combined request to its node.
+// dispatch sends a combined request, and ends the attempt of each part with the response.
 func (l *LeaderClient) dispatch(p *combinedRequest) {
-	req, api := p.requests[0].req, apis[p.requests[0].req.Key()]
-	if len(p.requests) > 1 {
-		reqs := make([]kmsg.Request, len(p.requests))
-		for i, s := range p.requests {
-			reqs[i] = s.req
-		}
-		req = api.combine(reqs)
+	if s := p.requests[0]; len(p.requests) == 1 {
+		l.transmit(p.to, s.req, func(resp kmsg.Response, err error) { l.attemptDone(s, resp, err) })
+		return
 	}
-	l.cluster.Link(p.node, req.Key()).Request(req, sendTimeout, func(resp kmsg.Response, err error) {
-		for _, s := range p.requests {
-			part := resp
-			if err == nil && len(p.requests) > 1 {
-				part = api.split(resp, s.req)
+	reqs := make([]kmsg.Request, len(p.requests))
+	for i, s := range p.requests {
+		reqs[i] = s.req
+	}
+	req, split := apis[p.to.api].combine(reqs)
+	l.transmit(p.to, req, func(resp kmsg.Response, err error) {
+		for i, s := range p.requests {
+			if err != nil {
+				l.attemptDone(s, nil, err)
+			} else if part := split(resp, i); part != nil {
+				l.attemptDone(s, part, nil)
+			} else {
+				l.attemptDone(s, nil, kerr.UnknownServerError)
 			}
-			l.attemptDone(s, part, err)
 		}
 	})
+}
+
+// transmit passes a request to a partition of this node, or sends it to another node.
+func (l *LeaderClient) transmit(to destination, req kmsg.Request, done func(kmsg.Response, error)) {
+	if to.local {
+		l.cluster.Serve(to.partition, req, done)
+		return
+	}
+	l.cluster.Link(to.node, to.api).Request(req, sendTimeout, done)
 }
 
 // attemptDone ends an attempt. After a retriable error the request is sent again until its
@@ -146,7 +161,8 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 	if code := apis[s.req.Key()].errorCode; err == nil && code != nil {
 		err = kerr.ErrorForCode(code(resp))
 	}
-	if Retriable(err) && l.m.Now.Mono+retryPause < s.deadline {
+	isFinal := mutant.On("E12") && errors.Is(err, kerr.KafkaStorageError) // KAFKA-9749: a marker is not sent again
+	if Retriable(err) && !isFinal && l.m.Now.Mono+retryPause < s.deadline {
 		l.m.After(retryPause, func() { l.waiting = append(l.waiting, s) })
 		return
 	}

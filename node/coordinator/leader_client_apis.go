@@ -1,123 +1,87 @@
 package coordinator
 
-import (
-	"slices"
-
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
-)
+import "github.com/twmb/franz-go/pkg/kmsg"
 
 // api says how requests of an API are combined. Requests of other APIs are sent one by one, and the
 // error codes in their responses are not checked.
 type api struct {
-	combine   func(reqs []kmsg.Request) kmsg.Request                   // returns one request for several
-	split     func(resp kmsg.Response, req kmsg.Request) kmsg.Response // returns the part of the response that belongs to a request
-	errorCode func(resp kmsg.Response) int16                           // returns the first error code in a response, or 0
+	combine   func(reqs []kmsg.Request) (kmsg.Request, splitFunc) // returns one request for several
+	errorCode func(resp kmsg.Response) int16                      // returns the first error code in a response, or 0
 }
 
-// apis are the APIs whose requests can be combined.
+// splitFunc returns the part of a combined response that belongs to request i, or nil if it is missing.
+//
+// The part is found by its position: nodes respond in the order of the request. Names would be ambiguous,
+// because responses have no epochs, and a delayed request may be combined with its successor.
+type splitFunc func(resp kmsg.Response, i int) kmsg.Response
+
+// apis are the APIs whose requests can be combined. Each of these requests has one marker, or one topic of
+// one transaction.
 var apis = map[int16]api{
-	kmsg.WriteTxnMarkers.Int16():    {combineMarkers, splitMarkers, markersErrorCode},
-	kmsg.AddPartitionsToTxn.Int16(): {combineTransactions, splitTransactions, transactionsErrorCode},
+	kmsg.WriteTxnMarkers.Int16():    {combineMarkers, markersErrorCode},
+	kmsg.AddPartitionsToTxn.Int16(): {combineTransactions, transactionsErrorCode},
 }
 
 // combineMarkers combines WriteTxnMarkers requests.
-func combineMarkers(reqs []kmsg.Request) kmsg.Request {
+func combineMarkers(reqs []kmsg.Request) (kmsg.Request, splitFunc) {
 	all := *reqs[0].(*kmsg.WriteTxnMarkersRequest)
-	all.Markers = slices.Clone(all.Markers)
-	for _, r := range reqs[1:] {
-		all.Markers = append(all.Markers, r.(*kmsg.WriteTxnMarkersRequest).Markers...)
+	all.Markers = make([]kmsg.WriteTxnMarkersRequestMarker, len(reqs))
+	for i, r := range reqs {
+		all.Markers[i] = r.(*kmsg.WriteTxnMarkersRequest).Markers[0]
 	}
-	return &all
+	return &all, func(resp kmsg.Response, i int) kmsg.Response {
+		part := *resp.(*kmsg.WriteTxnMarkersResponse)
+		if len(part.Markers) != len(reqs) {
+			return nil
+		}
+		part.Markers = part.Markers[i : i+1]
+		return &part
+	}
 }
 
-// splitMarkers returns the response to one of several combined requests.
-func splitMarkers(resp kmsg.Response, req kmsg.Request) kmsg.Response {
-	all, part := resp.(*kmsg.WriteTxnMarkersResponse), kmsg.NewPtrWriteTxnMarkersResponse()
-	part.Version = all.Version
-	for _, m := range req.(*kmsg.WriteTxnMarkersRequest).Markers {
-		row := kmsg.WriteTxnMarkersResponseMarker{ProducerID: m.ProducerID}
-		for _, t := range m.Topics {
-			topic := kmsg.WriteTxnMarkersResponseMarkerTopic{Topic: t.Topic}
-			for _, p := range t.Partitions {
-				topic.Partitions = append(topic.Partitions, kmsg.WriteTxnMarkersResponseMarkerTopicPartition{
-					Partition: p, ErrorCode: markerErrorCode(all, m.ProducerID, t.Topic, p)})
-			}
-			row.Topics = append(row.Topics, topic)
-		}
-		part.Markers = append(part.Markers, row)
-	}
-	return part
+// transactionKey is equal for requests whose partitions can be added together.
+type transactionKey struct {
+	id         string
+	producer   Producer
+	verifyOnly bool
 }
 
-// markerErrorCode returns the error code of one marker. A marker that the response does not list
-// was not written.
-func markerErrorCode(resp *kmsg.WriteTxnMarkersResponse, producer int64, topic string, partition int32) int16 {
-	for _, m := range resp.Markers {
-		for _, t := range m.Topics {
-			for _, p := range t.Partitions {
-				if m.ProducerID == producer && t.Topic == topic && p.Partition == partition {
-					return p.ErrorCode
-				}
-			}
-		}
-	}
-	return kerr.UnknownServerError.Code
-}
+// topicPosition is the place of a topic in a combined AddPartitionsToTxn request, and in its response.
+type topicPosition struct{ transaction, topic int }
 
 // combineTransactions combines AddPartitionsToTxn requests. Partitions that are added to the same
-// transaction are added together.
-func combineTransactions(reqs []kmsg.Request) kmsg.Request {
+// transaction are added together, with one record.
+func combineTransactions(reqs []kmsg.Request) (kmsg.Request, splitFunc) {
 	all := *reqs[0].(*kmsg.AddPartitionsToTxnRequest)
 	all.Transactions = nil
-	for _, r := range reqs {
-		for _, x := range r.(*kmsg.AddPartitionsToTxnRequest).Transactions {
-			i := slices.IndexFunc(all.Transactions, func(y kmsg.AddPartitionsToTxnRequestTransaction) bool {
-				return x.TransactionalID == y.TransactionalID && x.ProducerID == y.ProducerID && x.ProducerEpoch == y.ProducerEpoch && x.VerifyOnly == y.VerifyOnly
-			})
-			if i < 0 {
-				x.Topics = slices.Clone(x.Topics)
-				all.Transactions = append(all.Transactions, x)
-				continue
-			}
-			all.Transactions[i].Topics = append(all.Transactions[i].Topics, x.Topics...)
+	rows, positions := map[transactionKey]int{}, make([]topicPosition, len(reqs))
+	for i, r := range reqs {
+		x := r.(*kmsg.AddPartitionsToTxnRequest).Transactions[0]
+		key, topic := transactionKey{x.TransactionalID, Producer{x.ProducerID, x.ProducerEpoch}, x.VerifyOnly}, x.Topics[0]
+		row, known := rows[key]
+		if !known {
+			row, x.Topics = len(all.Transactions), nil
+			rows[key], all.Transactions = row, append(all.Transactions, x)
 		}
+		positions[i] = topicPosition{row, len(all.Transactions[row].Topics)}
+		all.Transactions[row].Topics = append(all.Transactions[row].Topics, topic)
 	}
-	return &all
+	return &all, func(resp kmsg.Response, i int) kmsg.Response { return positions[i].partOf(resp) }
 }
 
-// splitTransactions returns the response to one of several combined requests.
-func splitTransactions(resp kmsg.Response, req kmsg.Request) kmsg.Response {
-	all, part := resp.(*kmsg.AddPartitionsToTxnResponse), kmsg.NewPtrAddPartitionsToTxnResponse()
-	part.Version, part.ErrorCode = all.Version, all.ErrorCode
-	for _, x := range req.(*kmsg.AddPartitionsToTxnRequest).Transactions {
-		row := kmsg.AddPartitionsToTxnResponseTransaction{TransactionalID: x.TransactionalID}
-		for _, t := range x.Topics {
-			topic := kmsg.AddPartitionsToTxnResponseTransactionTopic{Topic: t.Topic}
-			for _, p := range t.Partitions {
-				topic.Partitions = append(topic.Partitions, kmsg.AddPartitionsToTxnResponseTransactionTopicPartition{
-					Partition: p, ErrorCode: partitionErrorCode(all, x.TransactionalID, t.Topic, p)})
-			}
-			row.Topics = append(row.Topics, topic)
-		}
-		part.Transactions = append(part.Transactions, row)
+// partOf returns a response with only the topic at this position, or nil if there is none.
+func (at topicPosition) partOf(resp kmsg.Response) kmsg.Response {
+	part := *resp.(*kmsg.AddPartitionsToTxnResponse)
+	if part.ErrorCode != 0 { // of the whole request
+		return resp
 	}
-	return part
-}
-
-// partitionErrorCode returns the error code of one partition of a transaction. One that the response does
-// not list was not added.
-func partitionErrorCode(resp *kmsg.AddPartitionsToTxnResponse, id, topic string, partition int32) int16 {
-	for _, x := range resp.Transactions {
-		for _, t := range x.Topics {
-			for _, p := range t.Partitions {
-				if x.TransactionalID == id && t.Topic == topic && p.Partition == partition {
-					return p.ErrorCode
-				}
-			}
-		}
+	if at.transaction >= len(part.Transactions) || at.topic >= len(part.Transactions[at.transaction].Topics) {
+		return nil
 	}
-	return kerr.UnknownServerError.Code
+	row := part.Transactions[at.transaction]
+	row.Topics = row.Topics[at.topic : at.topic+1]
+	part.Transactions = []kmsg.AddPartitionsToTxnResponseTransaction{row}
+	return &part
 }
 
 // transactionsErrorCode returns the first error code in a response, or 0.

@@ -144,3 +144,29 @@ func TestAPermanentErrorIsReturnedAfterTheTimeout(t *testing.T) {
 		t.Fatal(n.failed)
 	}
 }
+
+// A marker of a replaced coordinator is sent again, together with that of its successor.
+func TestMarkersOfOneProducerGetTheirOwnResults(t *testing.T) {
+	n := newNodes(2)
+	n.sendMarker(0, 7)
+	n.sendMarker(0, 7)
+	n.Drained()
+	c := n.sent[2][0]
+	resp := markersResponse(c.req, kerr.NotEnoughReplicas.Code).(*kmsg.WriteTxnMarkersResponse)
+	resp.Markers[0].Topics[0].Partitions[0].ErrorCode = kerr.TransactionCoordinatorFenced.Code
+	c.done(resp, nil)
+	if n.advanceClock(time.Second); len(n.sent[2]) != 2 {
+		t.Fatal("the marker that was not written is not sent again")
+	}
+}
+
+func TestAnIncompleteResponseIsAnError(t *testing.T) {
+	n := newNodes(2, 2)
+	n.sendMarker(0, 7)
+	n.sendMarker(1, 7)
+	n.Drained()
+	n.sent[2][0].done(kmsg.NewPtrWriteTxnMarkersResponse(), nil)
+	if n.advanceClock(0); n.failed[0] == nil || n.failed[1] == nil {
+		t.Fatal(n.failed)
+	}
+}
