@@ -55,6 +55,7 @@ type transaction struct {
 	added        int           // V1: the partitions of this many batches were added
 	failed       bool          // a batch failed
 	fenced       bool          // the producer was replaced by another one
+	reads        bool          // the client fetches records before it ends the transaction
 	stalls       bool          // the client stalls before it ends the transaction
 	crashes      bool          // the client ends before it ends the transaction
 

@@ -30,10 +30,15 @@ func (p *txnProducer) produce(t *transaction) {
 				pending = append(pending, b)
 			}
 		}
+		if len(pending) == 0 {
+			continue
+		}
+		send, delayed := p.connectionTo(node)
+		t.failed = t.failed || delayed && p.oneIn(2) // the client gives up
 		for len(pending) > 0 {
 			var next []*txnBatch
 			next, pending = oneForEachPartition(pending)
-			p.sendBatches(t, node, next)
+			p.sendBatches(t, send, next)
 			sent = true
 		}
 	}
@@ -57,7 +62,7 @@ func oneForEachPartition(all []*txnBatch) (first, rest []*txnBatch) {
 }
 
 // sendBatches sends one Produce request.
-func (p *txnProducer) sendBatches(t *transaction, node int, batches []*txnBatch) {
+func (p *txnProducer) sendBatches(t *transaction, send sendFunc, batches []*txnBatch) {
 	req := kmsg.NewPtrProduceRequest()
 	req.Version, req.Acks, req.TimeoutMillis, req.TransactionID = p.produceVersion(), -1, 5000, &p.id.name
 	topic := kmsg.NewProduceRequestTopic()
@@ -70,7 +75,7 @@ func (p *txnProducer) sendBatches(t *transaction, node int, batches []*txnBatch)
 	}
 	req.Topics = append(req.Topics, topic)
 	p.inFlight++
-	p.client.send(node, req, false, func(resp kmsg.Response, err error) {
+	send(req, func(resp kmsg.Response, err error) {
 		p.inFlight--
 		for _, b := range batches {
 			code, base := int16(0), int64(-1)

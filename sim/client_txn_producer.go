@@ -63,6 +63,9 @@ func (p *txnProducer) useSession(s txnSession) {
 	if s == (txnSession{p.producerID, p.epoch}) {
 		return
 	}
+	if s.epoch < 0 || s.epoch > lastClientEpoch {
+		p.reportError("%s got producer id %d with epoch %d, which no marker can fence", p.client.name, s.producerID, s.epoch)
+	}
 	if owner := p.txns.owners[s]; owner != nil && owner != p {
 		p.reportError("%s got producer id %d with epoch %d, which %s has already", p.client.name, s.producerID, s.epoch, owner.client.name)
 	}
@@ -120,10 +123,9 @@ func (p *txnProducer) begin() {
 
 // newTransaction begins a transaction without batches.
 func (p *txnProducer) newTransaction() *transaction {
-	oneIn := func(n int) bool { return n > 0 && p.w.Rand.IntN(n) == 0 }
 	p.txns.numbers++
-	p.current = &transaction{number: p.txns.numbers, started: p.w.now, commit: !oneIn(p.params.AbortEvery), allowed: 1,
-		stalls: oneIn(p.params.StallEvery), crashes: oneIn(p.params.CrashEvery), mayMix: p.mayBeRepeated}
+	p.current = &transaction{number: p.txns.numbers, started: p.w.now, commit: !p.oneIn(p.params.AbortEvery), allowed: 1,
+		stalls: p.oneIn(p.params.StallEvery), crashes: p.oneIn(p.params.CrashEvery), reads: p.oneIn(p.params.ReadEvery), mayMix: p.params.V1 && p.mayBeRepeated}
 	p.current.op = p.history.InvokeTxn(p.process, p.now(), p.current.number)
 	return p.current
 }
@@ -141,6 +143,10 @@ func (p *txnProducer) addBatch(t *transaction, at topicPartition, records []reco
 // beginEnd decides how a transaction ends. Sometimes the client stalls before, or crashes instead.
 func (p *txnProducer) beginEnd(t *transaction) {
 	switch {
+	case t.reads && !p.stopped:
+		p.read(t)
+	case !p.stopped && p.oneIn(3*p.params.DelayEvery):
+		p.probeEpoch()
 	case t.crashes && !p.stopped:
 		p.finish(t, checker.Fail, "the client has crashed")
 		p.forgetProducer()

@@ -99,15 +99,21 @@ func (p *txnProducer) addPartitions(t *transaction) {
 	})
 }
 
-// endTxn sends EndTxn, and repeats it until the outcome is known.
-func (p *txnProducer) endTxn(t *transaction) {
+// endRequest returns an EndTxn request of the client's generation.
+func (p *txnProducer) endRequest(commit bool) *kmsg.EndTxnRequest {
 	req := kmsg.NewPtrEndTxnRequest()
 	if req.Version = 5; p.params.V1 {
 		req.Version = int16(p.w.Rand.IntN(5))
 	}
-	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.id.name, p.producerID, p.epoch, t.commit
+	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.id.name, p.producerID, p.epoch, commit
+	return req
+}
+
+// endTxn sends EndTxn, and repeats it until the outcome is known.
+func (p *txnProducer) endTxn(t *transaction) {
 	t.commitSent = t.commitSent || t.commit
-	p.client.send(p.node, req, false, func(resp kmsg.Response, err error) {
+	send, _ := p.connectionTo(p.node)
+	send(p.endRequest(t.commit), func(resp kmsg.Response, err error) {
 		code := int16(0)
 		if err == nil {
 			code = resp.(*kmsg.EndTxnResponse).ErrorCode

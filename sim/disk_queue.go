@@ -81,7 +81,7 @@ func (l *diskQueue) start(d *diskOp) {
 
 // startReady runs ready operations as long as there are fewer than maxRunning.
 func (l *diskQueue) startReady() {
-	for l.process.pauses == 0 && len(l.ready) > 0 && len(l.running) < l.maxRunning {
+	for l.process.pauses == 0 && len(l.ready) > 0 && (len(l.running) < l.maxRunning || l.process.node.syncTime > 0) {
 		d := l.ready[0]
 		l.ready = l.ready[1:]
 		l.running = append(l.running, d)
@@ -96,6 +96,9 @@ func (l *diskQueue) duration(op *env.Disk) time.Duration {
 	case env.Nop:
 		return w.randomDuration(0, 2*time.Microsecond)
 	case env.Sync, env.SyncDir:
+		if fixed := l.process.node.syncTime; fixed > 0 {
+			return fixed
+		}
 		if w.Rand.IntN(50) == 0 && !w.noSlowSyncs {
 			return slow + w.randomDuration(time.Millisecond, 30*time.Millisecond)
 		}

@@ -81,6 +81,11 @@ func (m *member) handleEnd(x *cursor, t *transaction, outcome checker.Outcome) {
 	if outcome == checker.OK && !t.mayMix {
 		m.committedOffsets[x.topicPartition] = t.offset.offset
 		delete(m.inputs, x.topicPartition)
+		if !m.ended && m.node >= 0 && m.producer.oneIn(5) { // as the next owner of the partition would, perhaps before the markers are written
+			delete(m.committedOffsets, x.topicPartition)
+			m.lookUpCommit(x)
+			return
+		}
 		m.schedule(m.w.randomDuration(time.Microsecond, m.group.params.Interval))
 		return
 	}

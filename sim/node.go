@@ -27,6 +27,7 @@ type Node struct {
 	newMachines  MachineFactory
 	dirs         []string
 	disk         *Disk
+	syncTime     time.Duration // of every sync; 0: random
 	diskDelay    time.Duration // added to each disk operation
 	fullFaults   int           // number of faults that make the disk full
 	wallSkew     time.Duration // offset of the wall clock
@@ -85,6 +86,10 @@ func (n *Node) Index() int { return n.index }
 
 // Disk returns the node's disk.
 func (n *Node) Disk() *Disk { return n.disk }
+
+// SetSyncTime makes every sync take exactly d, so that latencies show how many syncs follow one another.
+// Operations on different files then do not wait for one another.
+func (n *Node) SetSyncTime(d time.Duration) { n.syncTime = d }
 
 // Up reports whether a process runs and accepts clients.
 func (n *Node) Up() bool { return n.process != nil && n.process.ready }

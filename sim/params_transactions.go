@@ -12,11 +12,13 @@ import (
 
 // txnParams are drawn for the transactions of a run. Without producers there are none.
 type txnParams struct {
-	Producers       []txnProducerParams `json:",omitempty"`
-	Readers         int                 // consumers with read_committed
-	Partitions      int32               // of the topic to which the transactions write
-	StatePartitions int32               // transaction.state.log.num.partitions
-	Timeout         time.Duration       // transaction.timeout.ms
+	Producers         []txnProducerParams `json:",omitempty"`
+	Readers           int                 // consumers with read_committed
+	Partitions        int32               // of the topic to which the transactions write
+	StatePartitions   int32               // transaction.state.log.num.partitions
+	Timeout           time.Duration       // transaction.timeout.ms
+	FirstEpoch        int16               // of each producer id; near lastClientEpoch, the epochs are exhausted again and again
+	RepeatMarkerEvery int                 // one marker in this many arrives a second time; 0: none
 }
 
 // txnProducerParams are drawn for each transactional id.
@@ -29,6 +31,8 @@ type txnProducerParams struct {
 	AbortEvery     int  // one transaction in this many is aborted; 0: none
 	CrashEvery     int  // one transaction in this many is left open by a client that starts again; 0: none
 	StallEvery     int  // one transaction in this many takes longer than its timeout; 0: none
+	DelayEvery     int  // one Produce or EndTxn in this many arrives after the client's timeout; 0: none
+	ReadEvery      int  // one transaction in this many reads the records of others; 0: none
 	Interval       time.Duration
 	RequestTimeout time.Duration
 }
@@ -54,7 +58,12 @@ func (k *Params) drawTransactions(seed uint64, always bool) {
 		x := drawTxnProducer(rng)
 		k.Groups[0].Transactions, k.Retention = &x, 0 // all output is needed at the end
 	}
+	k.Transactions.FirstEpoch = []int16{0, 0, lastClientEpoch - 2, lastClientEpoch - 7}[rng.IntN(4)]
+	k.Transactions.RepeatMarkerEvery = []int{0, 5}[rng.IntN(2)]
 }
+
+// AddTransactions adds the transactions of a seed to parameters of the swarm.
+func (k *Params) AddTransactions(seed uint64) { k.drawTransactions(seed, true) }
 
 // hasTransactionalGroup reports whether a group commits its offsets in transactions.
 func (k Params) hasTransactionalGroup() bool {
@@ -73,6 +82,8 @@ func drawTxnProducer(rng *rand.Rand) txnProducerParams {
 		StallEvery:     []int{0, 0, 20}[rng.IntN(3)],
 		Interval:       time.Duration(1+rng.IntN(20)) * time.Millisecond,
 		RequestTimeout: []time.Duration{150 * time.Millisecond, time.Second, 10 * time.Second}[rng.IntN(3)],
+		DelayEvery:     []int{0, 15}[rng.IntN(2)],
+		ReadEvery:      []int{0, 1, 3}[rng.IntN(3)],
 	}
 }
 

@@ -44,7 +44,9 @@ func (r *run) startTransactions() {
 	for i := range k.Readers {
 		x := drawConsumer(r.w.Rand)
 		x.ReadCommitted = i == 0 || r.w.Rand.IntN(2) == 0
-		r.newConsumer(fmt.Sprintf("txn-reader-%d", i), x, r.txns.partitions).start()
+		c := r.newConsumer(fmt.Sprintf("txn-reader-%d", i), x, r.txns.partitions)
+		c.repeatMarkers(k.RepeatMarkerEvery)
+		c.start()
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
-	"odradek/node/record"
 	"odradek/node/wire"
 )
 
@@ -39,15 +38,7 @@ func TestALogStaysOpenWhileATransactionIsVerified(t *testing.T) {
 	c := newRackCluster(t, config.Setting{Key: "odradek.rest.ms", Value: "100"})
 	c.create()
 	id, coordinator, p := c.newRemoteProducer()
-	b := record.NewBuilder(nil)
-	b.ProducerID, b.ProducerEpoch, b.BaseSequence, b.Transactional = p.ProducerID, p.ProducerEpoch, 0, true
-	b.Append(record.Record{Timestamp: 1, Value: []byte("value")})
-	batch, err := b.Build()
-	if err != nil {
-		t.Fatal(err)
-	}
-	req, code := produceRequest(batch), int16(-1)
-	req.Version, req.TransactionID = 12, &id
+	req, code := c.transactionalProduce(id, p, 1), int16(-1)
 	c.w.Nodes()[coordinator].Kill()
 	c.w.Dial(c.w.Nodes()[c.leader], func(frame []byte) {
 		resp, _, err := wire.ParseResponse(frame, req)

@@ -27,7 +27,13 @@ var expectedMutants = []string{
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B23", "B25", "B26",
 	"B27", "B28", "B29", "B31", "B32", "B35", "D1", "D2", "D4", "D5", "D9",
-	"E1", "E3", "E6", "E8", "E32", "F1", "F2", "F3", "F5", "F8", "F9", "F10", "G2", "G5", "G7", "I2", "I7", "I8", "I10", "I12", "I13",
+	"F1", "F2", "F3", "F5", "F8", "F9", "F10", "G2", "G5", "G7", "I2", "I7", "I8", "I10", "I12", "I13",
+}
+
+// transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.
+var transactionMutants = []string{
+	"E1", "E2", "E3", "E4", "E6", "E7", "E8", "E10", "E12", "E13", "E15", "E16", "E18", "E19",
+	"E20", "E21", "E22", "E23", "E24", "E25", "E26", "E28", "E29", "E30", "E32",
 }
 
 // campaignMutants need storage faults, which the default seeds do not have. Each is run in the
@@ -63,11 +69,9 @@ var excludedMutants = []struct{ id, reason string }{
 	{"B37", "a topic must be recreated while a broker that was cut off in the creation of its log is down; a test of node/storage finds it"},
 	{"B38", "a topic must be recreated while a broker is down whose partition.metadata is damaged; a test of node/storage finds it"},
 	{"D10", "every replica must lose the same records, which no campaign allows; a test of node/storage finds it"},
-	{"E4", "not found in 30 seeds with transactions: a client must give up a batch, and the batch arrive after the next marker"},
-	{"E20", "needs 32,766 epochs of one producer; a test of node/txn finds it"},
-	{"E19", "not found in 200 seeds; a test of node/group finds it"}, {"E30", "not found in 200 seeds; a test of node/group finds it"},
-	{"E12", "not found in 200 seeds; a test of node/txn finds it"}, {"E16", "not found in 200 seeds; a test of node/txn finds it"},
-	{"E18", untriedReason}, {"E21", untriedReason}, {"E31", untriedReason}, {"E33", untriedReason},
+	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; a test of node/coordinator finds it"},
+	{"E33", "runs with damaged files have no transactions; a test of node/storage finds it"},
+	{"E31", "simulated runs are shorter than offsets.retention.minutes; a test of node/group finds it"},
 	{"F7", "a log directory must fail while a coordinator loads its partition; a scripted test of sim finds it"},
 	{"F11", "simulated members get a new member id after they were fenced; a property test of node/group finds it"},
 	{"F12", "not found in 10,000 seeds: a group must be converted during a cooperative rebalance; a scripted test of node/group finds it"},
@@ -87,13 +91,11 @@ var excludedMutants = []struct{ id, reason string }{
 
 const joiningFollowerReason = "a follower that is about to join the ISR is waited for anyway, until it lags for replica.lag.time.max.ms"
 
-const untriedReason = "not yet tried with simulated transactions; a test of its package finds it"
-
 // Run runs the mutants and prints a line for each. It fails if one is not found.
 func (c *mutantsCmd) Run() error {
 	ids := c.Only
 	if len(ids) == 0 {
-		ids = slices.Clone(expectedMutants)
+		ids = slices.Concat(expectedMutants, transactionMutants)
 		for _, m := range campaignMutants {
 			ids = append(ids, m.id)
 		}
@@ -126,6 +128,7 @@ func (c *mutantsCmd) findMutant(id string) (found bool, err error) {
 	}
 	in := c.campaignFor(id)
 	o := sim.RunOptions{New: production.New, Campaign: in, NewInspector: invariant.ForCampaign(in)}
+	o.Forced.Transactions = slices.Contains(transactionMutants, id)
 	if c.Blind {
 		o.NewInspector = nil
 	}

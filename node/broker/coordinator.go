@@ -45,6 +45,9 @@ func (s *shard) updateCoordinator(r *replicas.Replica) {
 	if c != nil && (!leads || c.epoch != r.Partition().State().LeaderEpoch) {
 		delete(s.coordinators, r.Key())
 		c.End(kerr.NotCoordinator)
+		if mutant.On("E13") && c.groups == nil { // KAFKA-9307: the state of an earlier epoch prevents the load
+			s.coordinators[r.Key()] = c
+		}
 	}
 	switch {
 	case !leads || r.Log() == nil || s.coordinators[r.Key()] != nil:

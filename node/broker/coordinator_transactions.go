@@ -44,6 +44,7 @@ func (s *shard) configureTransactions() {
 		ExpirationCheck: millis("transaction.remove.expired.transaction.cleanup.interval.ms"),
 		RetryFor:        millis("add.partitions.to.txn.retry.backoff.max.ms"),
 		RecordVersion:   min(s.image.FeatureLevel("transaction.version"), 1),
+		FirstEpoch:      s.node.config.FirstProducerEpoch,
 	}
 	buffer, _ := s.config.Int("transaction.state.log.load.buffer.size")
 	s.transactionLogSettings = coordinator.Settings{LoadBuffer: int(buffer), Timeout: transactionAppendTimeout}

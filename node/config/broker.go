@@ -48,6 +48,10 @@ type Broker struct {
 
 	Static                        map[string]string // all properties given at the start, by name
 	clusterDynamic, brokerDynamic map[string]string // dynamic configs of all brokers, and of this one
+
+	// FirstProducerEpoch is the epoch with which transactional producer ids begin. No property sets it:
+	// only the simulator does, so that epochs are exhausted after a few transactions.
+	FirstProducerEpoch int16
 }
 
 // IsBroker reports whether the node has the role of a broker.

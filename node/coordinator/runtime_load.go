@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -45,7 +46,7 @@ func (d loadWaiter) Done(err error) {
 // loaded is called when the log is replayed, or could not be.
 func (r *Runtime) loaded(err error) {
 	r.task = nil
-	if err != nil {
+	if err != nil && !mutant.On("E27") { // E27: the coordinator continues with a part of its state
 		r.host.LoadFailed(r.loadOffset, err)
 		r.fail(err)
 		return

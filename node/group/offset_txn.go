@@ -66,7 +66,7 @@ func (c *Coordinator) writeMarker(from requester, req *kmsg.WriteTxnMarkersReque
 	}
 	c.out.Marker = &marker
 	if mutant.On("E30") { // KAFKA-17507: the offsets change after the response
-		c.timers.Set(lateMarker(marker), c.now.Mono+nextBatchDelay)
+		c.timers.Set(lateMarker(marker), c.now.Mono+50*nextBatchDelay)
 	} else {
 		c.ReplayMarker(marker)
 	}

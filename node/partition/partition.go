@@ -31,6 +31,7 @@ type Partition struct {
 	startWaiters         waitlist        // for the log start offsets of all replicas
 	watchers             watchlist       // consumers' fetches, notified when records are committed
 	followerWatchers     watchlist       // followers' fetches, notified when records are written
+	lastReading          int64           // of the high watermark; only for a mutant
 	verifications        []*Verification // of transactions that are about to begin
 	verified             *Verification   // while the batches that waited for it are appended
 	leading              leaderState
@@ -105,6 +106,12 @@ func (p *Partition) HighWatermark() int64 { return p.highWatermark }
 func (p *Partition) LastStable() int64 {
 	if p.log == nil {
 		return p.highWatermark
+	}
+	if mutant.On("E2") { // KAFKA-9807: the high watermark is read twice, and moves in between
+		first := min(p.lastReading, p.highWatermark)
+		if p.lastReading = p.highWatermark; p.log.LastStable(first) == first {
+			return p.highWatermark
+		}
 	}
 	return p.log.LastStable(p.highWatermark)
 }

@@ -2,6 +2,7 @@ package replicas
 
 import (
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
@@ -37,6 +38,8 @@ func (r *Replica) AwaitTransaction(x *Transaction, p partition.Producer, w parti
 	switch {
 	case v == nil:
 	case !x.Adds && !r.s.config.Bool("transaction.partition.verification.enable"):
+		r.partition.EndVerification(v, nil)
+	case !x.Adds && mutant.On("E4"): // KAFKA-14402: batches of old clients are not verified
 		r.partition.EndVerification(v, nil)
 	default:
 		r.s.owner.VerifyTransaction(r, x, p, func(err error) { r.partition.EndVerification(v, err) })

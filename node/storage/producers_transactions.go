@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -61,7 +62,9 @@ func (p *Producers) CheckMarker(id int64, epoch int16, coordinatorEpoch int32, t
 	switch {
 	case x == nil:
 		return nil
-	case epoch < x.epoch, epoch == x.epoch && transactionVersion >= 2 && x.txn.firstOffset >= 0:
+	case mutant.On("E24") && epoch == x.epoch && transactionVersion >= 2: // KAFKA-19999: a repeated marker is refused
+		return kerr.InvalidProducerEpoch
+	case epoch < x.epoch, epoch == x.epoch && transactionVersion >= 2 && x.txn.firstOffset >= 0 && !mutant.On("E23"): // E23: KAFKA-19446
 		return kerr.InvalidProducerEpoch
 	case coordinatorEpoch < x.txn.coordinatorEpoch:
 		return kerr.TransactionCoordinatorFenced

@@ -42,7 +42,7 @@ func (l *Log) LastStable(highWatermark int64) int64 {
 		return highWatermark
 	}
 	first := highWatermark
-	if x := &l.transactions; highWatermark < x.knownFrom {
+	if x := &l.transactions; highWatermark < x.knownFrom && !mutant.On("E28") { // E28 (Redpanda 7458): a restart forgets undecided transactions
 		first = min(first, x.savedLastStable)
 	}
 	for _, x := range l.transactions.undecided {
@@ -147,6 +147,9 @@ func (l *Log) AbortedTransactions(from, limit int64, slice *Slice) (found []Ende
 		if t.LastStable >= limit {
 			break
 		}
+	}
+	if mutant.On("E29") { // Redpanda: they are in the order of their markers
+		return found
 	}
 	slices.SortFunc(found, func(a, b EndedTransaction) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
 	return found

@@ -18,6 +18,7 @@ type Config struct {
 	ExpirationCheck time.Duration // transaction.remove.expired.transaction.cleanup.interval.ms
 	RetryFor        time.Duration // add.partitions.to.txn.retry.backoff.max.ms
 	RecordVersion   int16         // of new records: 1 if transaction.version is at least 1, else 0
+	FirstEpoch      int16         // of a new producer id: 0, except in the simulator
 }
 
 // Cluster is what a Coordinator needs to know about the cluster.

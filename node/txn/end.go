@@ -21,6 +21,9 @@ func (c *Coordinator) endTxn(req *kmsg.EndTxnRequest) kmsg.Response {
 	if req.Version >= firstEpochVersion {
 		end = c.endWithNewEpoch
 	}
+	if t := c.transactions[req.TransactionalID]; mutant.On("E7") && t != nil { // KAFKA-9600: a higher epoch is accepted
+		given.Epoch = min(given.Epoch, t.producer.Epoch)
+	}
 	next, err := end(req.TransactionalID, given, req.Commit)
 	if resp.ErrorCode = c.errorCode(req.TransactionalID, err, req.Version, producerFencedInEnd); err == nil && req.Version >= firstEpochVersion {
 		resp.ProducerID, resp.ProducerEpoch = next.ID, next.Epoch
@@ -53,13 +56,13 @@ func (c *Coordinator) end(id string, given coordinator.Producer, commit bool) (n
 //	request                with another result  error
 func (c *Coordinator) endWithNewEpoch(id string, given coordinator.Producer, commit bool) (next coordinator.Producer, err *kerr.Error) {
 	t := c.transactions[id]
-	if t != nil && !t.isEnding() && t.isRepeatedEnd(given) {
+	if t != nil && !t.isEnding() && c.isRepeatedEnd(t, given) {
 		if t.state != completeState(endState(commit)) {
 			return next, kerr.InvalidTxnState
 		}
 		return t.producer, nil
 	}
-	if t != nil && t.state == stateEmpty && t.hasReplaced(given) {
+	if t != nil && t.state == stateEmpty && c.hasReplaced(t, given) {
 		return next, kerr.ProducerFenced
 	}
 	if t, err = c.find(id, given); err != nil {
@@ -69,12 +72,8 @@ func (c *Coordinator) endWithNewEpoch(id string, given coordinator.Producer, com
 		return next, kerr.InvalidTxnState
 	}
 	previous := t.producer
-	if t.isExhausted() {
-		nextID, ok := c.cluster.NextProducerID()
-		if !ok {
-			return next, kerr.CoordinatorLoadInProgress
-		}
-		t.nextID = nextID
+	if !c.reserveNextID(t) {
+		return next, kerr.CoordinatorLoadInProgress
 	}
 	if t.state != stateOngoing { // an abort of a transaction without partitions
 		t.started = c.now.Wall
@@ -83,32 +82,45 @@ func (c *Coordinator) endWithNewEpoch(id string, given coordinator.Producer, com
 		t.producer.Epoch++
 	}
 	t.requestedEpoch, t.clientVersion = previous.Epoch, epochPerTransaction
-	next = t.nextProducer()
+	next = c.nextProducer(t)
 	c.beginEnd(t, endState(commit), previous)
 	return next, nil
 }
 
+// reserveNextID chooses the producer id after this transaction, if the epochs are exhausted. It returns false
+// if the node has none now.
+func (c *Coordinator) reserveNextID(t *transaction) bool {
+	if !t.isExhausted() {
+		return true
+	}
+	id, ok := c.cluster.NextProducerID()
+	if ok {
+		t.nextID = id
+	}
+	return ok
+}
+
 // isRepeatedEnd reports whether a request has the epoch that the last transaction had. Its producer
 // has a new one since.
-func (t *transaction) isRepeatedEnd(given coordinator.Producer) bool {
+func (c *Coordinator) isRepeatedEnd(t *transaction, given coordinator.Producer) bool {
 	if t.state != stateCompleteCommit && t.state != stateCompleteAbort || t.clientVersion < epochPerTransaction {
 		return false
 	}
 	if mutant.On("E16") { // Redpanda 3616: a repeated commit is refused
 		return false
 	}
-	return t.hasReplaced(given) || given.ID == t.producer.ID && given.Epoch+1 == t.producer.Epoch
+	return c.hasReplaced(t, given) || given.ID == t.producer.ID && given.Epoch+1 == t.producer.Epoch
 }
 
 // hasReplaced reports whether the producer id has replaced that of a producer with exhausted epochs.
-func (t *transaction) hasReplaced(p coordinator.Producer) bool {
-	return p == coordinator.Producer{ID: t.previousID, Epoch: lastClientEpoch} && t.producer.Epoch == 0
+func (c *Coordinator) hasReplaced(t *transaction, p coordinator.Producer) bool {
+	return p == coordinator.Producer{ID: t.previousID, Epoch: lastClientEpoch} && t.producer.Epoch == c.config.FirstEpoch
 }
 
 // nextProducer returns the producer that the client uses after the transaction has ended.
-func (t *transaction) nextProducer() coordinator.Producer {
+func (c *Coordinator) nextProducer(t *transaction) coordinator.Producer {
 	if t.nextID != noProducerID {
-		return coordinator.Producer{ID: t.nextID}
+		return coordinator.Producer{ID: t.nextID, Epoch: c.config.FirstEpoch}
 	}
 	return t.producer
 }
@@ -141,11 +153,15 @@ func (c *Coordinator) beginEnd(t *transaction, state kmsg.TransactionState, prev
 // handled now.
 func (c *Coordinator) complete(t *transaction) {
 	previous := t.producer
-	t.producer, t.nextID = t.nextProducer(), noProducerID
+	t.producer, t.nextID = c.nextProducer(t), noProducerID
 	t.state, t.partitions = completeState(t.state), nil
 	if mutant.On("E20") { // KAFKA-20310: the previous producer id is forgotten
 		previous = t.producer
 	}
 	c.write(t, previous)
+	completion := c.records[len(c.records)-1]
 	c.resumeWaiting(t)
+	if mutant.On("E10") { // KAFKA-10080: the record is written again, after the next transaction has begun
+		c.records = append(c.records, completion)
+	}
 }

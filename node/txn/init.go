@@ -45,16 +45,22 @@ func (c *Coordinator) renewProducer(req *kmsg.InitProducerIDRequest) (*transacti
 	case isGiven && given != t.producer && t.producer.Epoch != noEpoch:
 		return nil, kerr.ProducerFenced
 	case t.state == stateOngoing:
+		if mutant.On("E26") { // KAFKA-19367: the epoch is increased twice, and overflows
+			t.producer.Epoch++
+		}
 		c.fence(t)
 		return nil, kerr.ConcurrentTransactions
 	}
 	previous, next := t.producer, coordinator.Producer{ID: t.producer.ID, Epoch: t.producer.Epoch + 1}
+	if previous.Epoch == noEpoch {
+		next.Epoch = c.config.FirstEpoch
+	}
 	if previous.Epoch >= lastClientEpoch {
 		id, ok := c.cluster.NextProducerID()
 		if !ok {
 			return nil, kerr.CoordinatorLoadInProgress
 		}
-		next = coordinator.Producer{ID: id}
+		next = coordinator.Producer{ID: id, Epoch: c.config.FirstEpoch}
 	}
 	t.producer, t.requestedEpoch = next, noEpoch
 	if isGiven {
@@ -74,13 +80,12 @@ func (t *transaction) isRetry(given coordinator.Producer) bool {
 
 // fence aborts an ongoing transaction with another epoch, which fences its producer. The producer gets that
 // epoch if it requests one before others do. After the last epoch, another producer id follows
-// (KAFKA-20090).
+// (KAFKA-20090). If the node has none, as directly after its start, the abort is tried again later.
 func (c *Coordinator) fence(t *transaction) {
 	previous := t.producer
-	if t.isExhausted() {
-		if id, ok := c.cluster.NextProducerID(); ok {
-			t.nextID = id
-		}
+	if !mutant.On("E25") && !c.reserveNextID(t) { // E25 (KAFKA-20090): the producer gets the reserved epoch
+		c.timers.Set(timeoutTimer{t}, c.now.Mono+fenceRetryPause)
+		return
 	}
 	if !mutant.On("E8") { // KAFKA-6119: the producer may continue
 		t.producer.Epoch++

@@ -72,6 +72,9 @@ func (c *Coordinator) HandleMessageResult(now env.Time, r *coordinator.MessageRe
 	if resp, ok := r.Response.(*kmsg.WriteTxnMarkersResponse); err == nil && ok {
 		err = markerError(resp)
 	}
+	if mutant.On("E24") && err == kerr.InvalidProducerEpoch { // KAFKA-19999: the transaction is never completed
+		return
+	}
 	c.step(now, out, func() {
 		switch err {
 		case nil, kerr.InvalidProducerEpoch, kerr.TransactionCoordinatorFenced:

@@ -87,6 +87,9 @@ func (c *Coordinator) add(id string, producer coordinator.Producer, all []partit
 	t.partitions = slices.Compact(t.partitions)
 	t.clientVersion = clientVersion
 	c.write(t, t.producer)
+	if mutant.On("E15") { // Redpanda 6018: an ongoing transaction is only in memory
+		c.records = c.records[:len(c.records)-1]
+	}
 	return nil
 }
 
@@ -103,7 +106,7 @@ func (c *Coordinator) find(id string, producer coordinator.Producer) (*transacti
 		return nil, kerr.ConcurrentTransactions
 	case t.producer.ID != producer.ID:
 		return nil, kerr.InvalidProducerIDMapping
-	case t.producer.Epoch != producer.Epoch:
+	case t.producer.Epoch != producer.Epoch, producer.Epoch > lastClientEpoch:
 		return nil, kerr.ProducerFenced
 	}
 	return t, nil

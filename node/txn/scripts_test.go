@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // scripts are short courses of events, each of which shows the mutant with its name. They return what
@@ -64,6 +65,48 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
+	"E7": func(h *harness) string {
+		p := h.newProducer("a")
+		h.addOld("a", p, "x", 0)
+		if p.Epoch++; h.end("a", p, true, 4).err == nil {
+			return "an epoch that no producer got ends the transaction"
+		}
+		return ""
+	},
+	"E10": restartInSecondTransaction,
+	"E15": restartInSecondTransaction,
+	"E22": func(h *harness) string {
+		p := h.startAtEpoch("a", 32766)
+		h.add("a", p, false, "x", 0)
+		next := h.end("a", p, true, 5).Producer
+		h.restart()
+		h.writeMarkers()
+		if err, _ := h.add("a", next, false, "x", 0); err != nil {
+			return "the new producer id is refused: " + err.Error()
+		}
+		return ""
+	},
+	"E25": func(h *harness) string { // the timeout comes before the node has producer ids
+		p := h.startAtEpoch("a", 32766)
+		h.add("a", p, false, "x", 0)
+		h.noIDs = true
+		h.advanceClock(timeout * time.Millisecond)
+		h.noIDs = false
+		h.advanceClock(time.Second)
+		h.writeMarkers()
+		if got := h.init("a", p); got.err != nil || got.Epoch != 0 {
+			return "the producer gets no new id"
+		}
+		return ""
+	},
+	"E26": func(h *harness) string {
+		h.add("a", h.startAtEpoch("a", 32766), false, "x", 0)
+		h.init("a", none)
+		if h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != 32767 {
+			return "the marker does not fence the producer"
+		}
+		return ""
+	},
 	"E21": func(h *harness) string { // the client got its new epoch; its markers are still being written
 		p := h.newProducer("a")
 		h.addOld("a", p, "x", 0)
@@ -73,6 +116,18 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
+}
+
+// restartInSecondTransaction begins a transaction while the markers of the first are being written.
+func restartInSecondTransaction(h *harness) string {
+	p := h.newProducer("a")
+	h.add("a", p, false, "x", 0)
+	h.add("a", h.end("a", p, true, 5).Producer, false, "x", 0)
+	h.writeMarkers()
+	if h.restart(); h.state("a") != "Ongoing" {
+		return "the next coordinator does not know the transaction"
+	}
+	return ""
 }
 
 func TestScripts(t *testing.T) {

@@ -13,6 +13,9 @@ func (c *Coordinator) startTimeout(t *transaction) {
 	c.timers.Set(timeoutTimer{t}, c.now.Mono+time.Duration(int64(t.timeout)-age)*time.Millisecond)
 }
 
+// fenceRetryPause is the pause before an abort that needs a new producer id is tried again.
+const fenceRetryPause = 100 * time.Millisecond
+
 // timeoutTimer aborts a transaction that has taken longer than its timeout. Its producer is fenced.
 type timeoutTimer struct{ t *transaction }
 

@@ -14,15 +14,27 @@ import (
 
 // New returns the machines of a node; it is used as sim.RunOptions.New. It panics if the
 // settings of the parameters are invalid.
-func New(k sim.Params, b sim.Boot) []env.Machine { return With(k.Settings(b.Node), nil, b) }
+func New(k sim.Params, b sim.Boot) []env.Machine {
+	c := load(k.Settings(b.Node), nil)
+	c.FirstProducerEpoch = k.Transactions.FirstEpoch
+	return newMachines(c, b)
+}
 
 // With returns the machines of a node with these settings. overrides take precedence. It panics
 // if a setting is invalid.
 func With(settings, overrides []config.Setting, b sim.Boot) []env.Machine {
+	return newMachines(load(settings, overrides), b)
+}
+
+func load(settings, overrides []config.Setting) *config.Broker {
 	c, _, err := config.Load(settings, overrides)
 	if err != nil {
 		panic("sim: " + err.Error())
 	}
+	return c
+}
+
+func newMachines(c *config.Broker, b sim.Boot) []env.Machine {
 	machines, err := broker.New(c, b.Rand)
 	if err != nil {
 		panic("sim: " + err.Error())
