@@ -195,3 +195,20 @@ func TestCancelledRequestsGetNoResponse(t *testing.T) {
 		t.Fatal(w.responses)
 	}
 }
+
+// survivesReadError reports whether the state is complete after a load in which a read has failed.
+func survivesReadError(t *testing.T) bool {
+	w := newLoadedWorld(t)
+	w.request(&add{by: []int64{1}})
+	w.log.commit(1)
+	w.log.readError = kerr.KafkaStorageError
+	for w.changeLeader(1); w.completeDiskOp(); {
+	}
+	return w.runtime.Active() && w.tally.sum == 1
+}
+
+func TestAFailedLoadIsRepeated(t *testing.T) {
+	if !survivesReadError(t) {
+		t.Fatal("the state is incomplete")
+	}
+}

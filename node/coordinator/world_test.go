@@ -77,9 +77,15 @@ func (w *world) Settings() coordinator.Settings {
 	return coordinator.Settings{LoadBuffer: 200, Timeout: timeout}
 }
 
-func (w *world) AppendRejected(error)               { w.rejected++ }
-func (w *world) LoadFailed(offset int64, err error) { w.t.Fatalf("load at offset %d: %v", offset, err) }
-func (w *world) Failed()                            { w.startEpoch() }
+func (w *world) AppendRejected(error) { w.rejected++ }
+func (w *world) LoadFailed(offset int64, err error) {
+	if err != w.log.readError {
+		w.t.Fatalf("load at offset %d: %v", offset, err)
+	}
+	w.log.readError = nil
+}
+
+func (w *world) Failed() { w.startEpoch() }
 
 func (w *world) Send(m coordinator.Message, done func(kmsg.Response, error)) {
 	w.checkCommitted(m.Body.(*confirm).seenState)
@@ -163,6 +169,7 @@ type fakeLog struct {
 	batches       []record.Batch
 	highWatermark int64
 	appendError   error
+	readError     error    // until a load has failed
 	waiters       []waiter // ascending
 }
 
@@ -192,6 +199,9 @@ func (l *fakeLog) Rules() record.Rules {
 func (l *fakeLog) Read(t *env.Task, from, end int64, most int) (piece []byte, err error) {
 	if err := t.Yield(); err != nil {
 		return nil, err
+	}
+	if l.readError != nil {
+		return nil, l.readError
 	}
 	for _, b := range l.batches {
 		if b.BaseOffset() >= from && b.BaseOffset() < end {
