@@ -156,7 +156,7 @@ func (x *Checker) mayLackRecords(n *sim.Node) bool {
 // nodes may lose storage, one such node is enough; but a node whose files were never damaged
 // must have all records.
 func (x *Checker) checkCommitted(p *partitionState) error {
-	if p.start >= p.highestWatermark || p.nameReused && !x.topicExists(p) {
+	if p.start >= p.highestWatermark || !x.topicExists(p) { // followers may delete a topic before its leader does
 		return nil
 	}
 	holding, lacking, end, healthy := 0, int32(0), int64(0), false
