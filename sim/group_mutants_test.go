@@ -9,7 +9,7 @@ import (
 )
 
 func TestMutantsOfLoadsAndStartsAreFound(t *testing.T) {
-	for id, wrong := range map[string]func(*testing.T) string{"F7": loadFromFailedDir, "F8": loadWithSlowDisk, "H8": startOnFullDisks, "H12": restartTwiceWithoutJournal} {
+	for id, wrong := range map[string]func(*testing.T) string{"F7": loadFromFailedDir, "F8": loadWithSlowDisk, "H8": startOnFullDisks, "H12": restartTwiceWithoutJournal, "H13": restartBeforeRecreation} {
 		t.Run(id, func(t *testing.T) {
 			if err := mutant.Enable(id); err != nil {
 				t.Fatal(err)

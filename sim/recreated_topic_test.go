@@ -2,17 +2,48 @@ package sim_test
 
 import (
 	"bytes"
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/sim"
 )
 
 // While a broker is down, a topic is deleted and created again, and the file with the topic id of the
 // broker's replica is lost. The new topic must not get the old records.
 func TestAReplicaOfADeletedTopicIsNotUsedWithoutItsID(t *testing.T) {
+	if wrong := recreateWithoutID(t, func(*rackCluster, *sim.Node) {}); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+// The broker runs between the deletion and the creation, and writes its manifest again. Found by the
+// campaign files.
+func TestTheManifestKeepsTheTopicOfAnUnusedDirectory(t *testing.T) {
+	if wrong := restartBeforeRecreation(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+func restartBeforeRecreation(t *testing.T) (wrong string) {
+	return recreateWithoutID(t, func(c *rackCluster, down *sim.Node) {
+		down.Start()
+		for shard := 1; shard <= 3; shard++ {
+			down.Stall(shard) // the node stores the deletion, but keeps the directory
+		}
+		c.runFor(5 * time.Second)
+		down.Kill()
+		down.Start()
+		c.runFor(15 * time.Second)
+		down.Kill()
+		c.runFor(5 * time.Second)
+	})
+}
+
+func recreateWithoutID(t *testing.T, afterDeletion func(c *rackCluster, down *sim.Node)) (wrong string) {
 	c := newRackCluster(t)
 	c.create([]int32{1, 2, 3})
 	c.produce("old-record")
@@ -29,11 +60,13 @@ func TestAReplicaOfADeletedTopicIsNotUsedWithoutItsID(t *testing.T) {
 	if code := c.request(0, del).(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode; code != 0 {
 		t.Fatal(code)
 	}
+	afterDeletion(c, down)
 	c.create([]int32{1, 2, 3})
 	c.produce("new-record")
 	down.Start()
 	c.runFor(time.Minute)
 	if b, _ := down.Disk().Cached(log); bytes.Contains(b, []byte("old-record")) || !bytes.Contains(b, []byte("new-record")) {
-		t.Errorf("the replica of the new topic has %q", b)
+		return fmt.Sprintf("the replica of the new topic has %q", b)
 	}
+	return ""
 }

@@ -80,6 +80,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},
 	{"G9", "not found in 200 seeds"},
 	{"H12", "found at seed 359 of the campaign files: a broker must crash twice after its journal was deleted; a scripted test of sim finds it"},
+	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
 	{"H6", "simulated nodes do not run out of file descriptors; a test of node/host finds it"},
 	{"I4", "not found in 200 seeds: the sync that fails must be one of a checkpoint; a test of node/storage finds it"},
 	{"I3", "needs a full disk and a failed sync of the same log at the same moment; a test of node/storage finds it"},

@@ -80,10 +80,14 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 	if current {
 		addTopics(startup, d, m)
 	}
+	ofDeletedTopics := c.logsOfDeletedTopics(startup, d, m)
 	maps.DeleteFunc(m.Idle, func(name string, r storage.IdleLog) bool { return !c.assigned(r.TopicID, name) })
 	maps.DeleteFunc(m.Expected, func(name string, h storage.ExpectedLog) bool { return !c.assigned(h.TopicID, name) })
 	maps.Copy(startup.IdleLogs, m.Idle)
 	maps.Copy(startup.ExpectedLogs, m.Expected)
+	if !mutant.On("H13") { // H13: the next start does not know the topics of these directories
+		maps.Copy(m.Expected, ofDeletedTopics)
+	}
 	if f != nil {
 		f.skipComplete(m.Idle)
 	}
@@ -102,6 +106,20 @@ func addTopics(startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest) {
 	for _, name := range slices.Sorted(maps.Keys(m.Expected)) {
 		add(name, m.Expected[name].TopicID)
 	}
+}
+
+// logsOfDeletedTopics returns the entries of directories whose topics were deleted while this broker
+// was down. They stay in the manifest: if partition.metadata is damaged, only they keep a new topic of
+// the same name from taking the records.
+func (c *Controller) logsOfDeletedTopics(startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest) map[string]storage.ExpectedLog {
+	logs := maps.Clone(m.Expected)
+	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
+		logs[name] = m.Idle[name].Expected()
+	}
+	maps.DeleteFunc(logs, func(name string, l storage.ExpectedLog) bool {
+		return startup.PartitionDirs[name] != d || c.image.TopicByID(l.TopicID) != nil
+	})
+	return logs
 }
 
 // hasJournals reports whether all journals that the manifest names exist. It removes missing ones
