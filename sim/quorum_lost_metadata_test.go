@@ -93,3 +93,22 @@ func TestAVoterThatTheQuorumNeedsIsNotRemoved(t *testing.T) {
 		t.Errorf("when all are there: %v", kerr.ErrorForCode(code))
 	}
 }
+
+// A voter without its log is removed just after its start. The leader's last message does not show that
+// the log is outdated. The node must find out about its removal. Found by the campaign files.
+func TestAVoterWithoutALogNoticesItsRemoval(t *testing.T) {
+	for _, running := range []time.Duration{20 * time.Millisecond, 50 * time.Millisecond, 80 * time.Millisecond} {
+		c := newRackCluster(t)
+		c.create()
+		active := c.controller(0)
+		n, v := c.w.Nodes()[(active+1)%3], c.voter((active+1)%3)
+		n.Kill()
+		n.Disk().Do(&env.Disk{Kind: env.Remove, Path: "/data/__cluster_metadata-0"})
+		n.Start()
+		c.runFor(running)
+		c.request(active, &kmsg.RemoveRaftVoterRequest{VoterID: v.ReplicaID, VoterDirectoryID: v.ReplicaDirectoryID})
+		if !c.w.Run(c.w.Now()+20*time.Second, 1_000_000, n.Up) {
+			t.Errorf("removed after %v, it does not start", running)
+		}
+	}
+}

@@ -31,7 +31,8 @@ const (
 func (r *removalCheck) check() {
 	c := r.c
 	removed := c.quorum != nil && c.quorum.IsRemoved()
-	if c.quorum == nil || c.leader != noNode && !removed {
+	// A voter without a log starts no election, so it never forgets a leader that has stopped sending to it.
+	if c.quorum == nil || c.leader != noNode && !removed && c.quorum.CaughtUp() {
 		r.leaderKnownAt = c.Now.Mono
 		return
 	}
