@@ -90,7 +90,7 @@ mutants:
 		$$2 == "RUN" { test = $$3 } \
 		/_test.go:[0-9]+: / && !(test in said) { said[test] = substr($$0, index($$0, "_test.go:") + 9, 110) } \
 		/^FAIL|^ *--- FAIL/ { print; bad = 1 } \
-		/^ *--- PASS/ && match($$3, /[A-I][0-9]+/) { \
+		/^ *--- PASS/ && match($$3, /[A-J][0-9]+/) { \
 			printf "%-4s %-8s %s: %s\n", substr($$3, RSTART, RLENGTH), $$4, $$3, said[$$3]; delete said[$$3] } \
 		END { exit bad }'
 	$(GO) build -tags mutants -o bin/odradek-mutants ./cmd/odradek

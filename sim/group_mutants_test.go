@@ -8,8 +8,11 @@ import (
 	"odradek/node/mutant"
 )
 
-func TestMutantsOfLoadsAndStartsAreFound(t *testing.T) {
-	for id, wrong := range map[string]func(*testing.T) string{"F7": loadFromFailedDir, "F8": loadWithSlowDisk, "H8": startOnFullDisks, "H12": restartTwiceWithoutJournal, "H13": restartBeforeRecreation} {
+func TestScriptedClustersFindMutants(t *testing.T) {
+	for id, wrong := range map[string]func(*testing.T) string{
+		"F7": loadFromFailedDir, "F8": loadWithSlowDisk, "H8": startOnFullDisks, "H12": restartTwiceWithoutJournal, "H13": restartBeforeRecreation,
+		"J20": floodWithRecords, "J21": floodWithRecords, "J22": floodWithRecords, "J23": floodWithRecords,
+	} {
 		t.Run(id, func(t *testing.T) {
 			if err := mutant.Enable(id); err != nil {
 				t.Fatal(err)

@@ -164,6 +164,8 @@ func (t *trace) effect(item any) {
 		t.mix(14, uint64(x.Conn))
 	case env.CloseConn:
 		t.mix(15, uint64(x.Conn), boolNumber(x.Reason != ""))
+	case env.LimitConnections: // only node/host applies these limits
+		t.mix(30)
 	case env.WakeAt:
 		t.mix(16, uint64(x.At))
 	case env.Send:

@@ -29,7 +29,7 @@ var importRules = []importRule{
 			"node/logdir", "node/replicas", "node/coordinator", "node/controller", "node/broker"},
 		reason: "the event loop does not know which machine it runs"},
 	{from: []string{"node/controller"},
-		to:     []string{"node/partition", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/access", "node/broker"},
+		to:     []string{"node/partition", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/broker"},
 		reason: "the controller reaches shards by messages alone"},
 	{from: []string{"node/logdir", "node/partition", "node/coordinator"},
 		to:     []string{"node/controller", "node/broker"},

@@ -8,18 +8,21 @@ import (
 
 const (
 	clientID      = "oracle"
+	ownClientID   = "oracle-player" // of requests that are in no script: they must not use its quotas
 	correlationID = 7
 )
 
 // requestFrame returns the header and the body of a request, without the size before them.
-func requestFrame(req kmsg.Request) []byte {
-	f := kmsg.NewRequestFormatter(kmsg.FormatterClientID(clientID))
+func requestFrame(req kmsg.Request) []byte { return requestFrameOf(clientID, req) }
+
+func requestFrameOf(client string, req kmsg.Request) []byte {
+	f := kmsg.NewRequestFormatter(kmsg.FormatterClientID(client))
 	return f.AppendRequest(nil, req, correlationID)[4:]
 }
 
 // sendRequest sends a request and returns the decoded response.
 func sendRequest(c Conn, req kmsg.Request) (kmsg.Response, error) {
-	response, closed, err := c.RoundTrip(requestFrame(req), true)
+	response, closed, err := c.RoundTrip(requestFrameOf(ownClientID, req), true)
 	if err != nil || closed {
 		return nil, fmt.Errorf("%s v%d: closed=%v: %w", kmsg.NameForKey(req.Key()), req.GetVersion(), closed, err)
 	}

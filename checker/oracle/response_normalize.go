@@ -19,6 +19,7 @@ var rules = map[string]rule{
 	"Host":                   replaceWith("<host>"),
 	"Port":                   replaceWith("<port>"),
 	"ErrorMessage":           hideText,
+	"ThrottleMillis":         hideThrottle,
 	"Dir":                    replaceWith("<dir>"),
 	"TotalBytes":             replaceWith("<bytes>"),
 	"UsableBytes":            replaceWith("<bytes>"),
@@ -120,6 +121,14 @@ func replaceWith(name string) rule {
 
 // hideText replaces a message, but not its absence.
 func hideText(n *normalizer, v any) any { return replaceWith("<text>")(n, v) }
+
+// hideThrottle replaces a throttle time, but not 0.
+func hideThrottle(_ *normalizer, v any) any {
+	if v == int64(0) {
+		return v
+	}
+	return "<throttled>"
+}
 
 func hideClockTime(_ *normalizer, v any) any {
 	if at, ok := v.(int64); ok && at >= minClockTime {

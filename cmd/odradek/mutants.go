@@ -81,6 +81,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"G9", "not found in 200 seeds"},
 	{"H12", "found at seed 359 of the campaign files: a broker must crash twice after its journal was deleted; a scripted test of sim finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
+	{"J20", quotaReason}, {"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "simulated nodes do not run out of file descriptors; a test of node/host finds it"},
 	{"I4", "not found in 200 seeds: the sync that fails must be one of a checkpoint; a test of node/storage finds it"},
 	{"I3", "needs a full disk and a failed sync of the same log at the same moment; a test of node/storage finds it"},
@@ -89,6 +90,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"I9", "simulated runs are shorter than offsets.retention.minutes; a property test of node/group finds it"},
 	{"G12", "not found in 200 seeds: a voter must vote and restart within one election"},
 }
+
+const quotaReason = "simulated clients keep to the protocol; the tests of quotas in sim, whose clients do not, find it"
 
 const joiningFollowerReason = "a follower that is about to join the ISR is waited for anyway, until it lags for replica.lag.time.max.ms"
 

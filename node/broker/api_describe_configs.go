@@ -43,6 +43,7 @@ func (s *shard) describeNext() {
 		}
 		next()
 	}, func() {
+		described.ThrottleMillis = k.conn.throttle.millis()
 		var parts []env.Part
 		for _, b := range described.Pieces(k.req.CorrelationID) {
 			if len(b) > 0 {

@@ -26,6 +26,8 @@ type fetchRequest struct {
 	ID       uint64 // identifies the fetch among those of the sending shard
 	Req      *kmsg.FetchRequest
 	Listener string
+
+	IsThrottled bool // the client is above its quota: respond at once, without records
 }
 
 // fetchResponse is a Fetch response without records, and the records beside it.
@@ -69,7 +71,8 @@ func (s *shard) handleFetch(k *call, req *kmsg.FetchRequest) {
 	if req.ReplicaState.ID >= 0 {
 		k.endWait = func() { s.SendMessage(to, endFetchWait{id}) }
 	}
-	sendToShard(s, to, fetchRequest{ID: id, Req: req, Listener: k.conn.listener}, k.replyFetch)
+	isThrottled := k.conn.throttle != nil && k.conn.throttle.limitFetch(req)
+	sendToShard(s, to, fetchRequest{ID: id, Req: req, Listener: k.conn.listener, IsThrottled: isThrottled}, k.replyFetch)
 }
 
 // sessionShard returns the shard of a request's session. The new session of a replica belongs to
@@ -90,6 +93,9 @@ func (k *call) replyFetch(a fetchResponse) {
 		sizes[i] = a.slices[i].Size
 	}
 	k.countBytesOut(sizes)
+	if t := k.conn.throttle; t != nil {
+		t.chargeFetch(a.resp, sizes)
+	}
 	var parts []env.Part
 	for _, p := range wire.AppendFetch(nil, k.req.CorrelationID, a.resp, sizes) {
 		if p.Range < 0 {
@@ -128,19 +134,21 @@ func (q fetchRequest) Serve(s *shard, from int, reply func(fetchResponse)) {
 			p.resolveError = s.resolve(p, q.Req.Version >= 13)
 		}
 	}
-	s.runFetch(remoteFetch{from, q.ID}, q.Req, q.Listener, fc, func(seen []*sessionPart, results []replicas.ReadResult) {
+	s.runFetch(remoteFetch{from, q.ID}, q, fc, func(seen []*sessionPart, results []replicas.ReadResult) {
 		reply(fc.response(q.Req, seen, results))
 	})
 }
 
 // runFetch reads the partitions of a fetch, and calls done when its wait is over.
-func (s *shard) runFetch(key remoteFetch, req *kmsg.FetchRequest, listener string, fc *fetchContext, done func([]*sessionPart, []replicas.ReadResult)) {
-	spec := fetchSpec{context: fc}
+func (s *shard) runFetch(key remoteFetch, q fetchRequest, fc *fetchContext, done func([]*sessionPart, []replicas.ReadResult)) {
+	spec, req := fetchSpec{context: fc}, q.Req
 	spec.minBytes = int(req.MinBytes)
 	spec.maxBytes = int(min(req.MaxBytes, s.node.config.FetchMaxBytes))
-	spec.reader = readerOf(req, listener)
+	spec.reader = readerOf(req, q.Listener)
 	spec.wait = time.Duration(req.MaxWaitMillis) * time.Millisecond
-	spec.minOne = true
+	if spec.minOne = !q.IsThrottled; q.IsThrottled {
+		spec.maxBytes, spec.wait = 0, 0
+	}
 	finished := false
 	f := s.fetch(spec, func(seen []*sessionPart, results []replicas.ReadResult) {
 		finished = true

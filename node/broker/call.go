@@ -68,6 +68,9 @@ func (k *call) reply(resp kmsg.Response) {
 		return
 	}
 	resp.SetVersion(k.req.Version)
+	if t := k.conn.throttle; t != nil {
+		t.report(resp)
+	}
 	k.singleReply = k.newSingleReply()
 	k.singleReply.part[0].Bytes = wire.AppendResponse(k.singleReply.buffer[:0], k.req.CorrelationID, resp)
 	k.singleReply.Parts = k.singleReply.part[:]

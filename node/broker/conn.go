@@ -1,6 +1,8 @@
 package broker
 
 import (
+	"time"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
@@ -43,6 +45,8 @@ type conn struct {
 	startingCalls bool  // startCalls is running
 	paused        bool  // reading from the connection is stopped
 	closed        bool
+
+	throttle *throttle // nil: the cluster has no quotas
 }
 
 // opened adds a connection.
@@ -77,6 +81,7 @@ func (s *shard) disconnected(ev env.ConnClosed) {
 		c.closed = true
 		s.unread -= c.unread
 		delete(s.conns, ev.Conn)
+		s.dropThrottle(c)
 		for _, k := range c.calls.items() {
 			k.disconnected()
 		}
@@ -89,7 +94,7 @@ func (s *shard) startCalls(c *conn) {
 		return
 	}
 	c.startingCalls = true
-	for !c.closed && c.waiting.len() > 0 && (s.canStart(c) || c.endWait() && s.canStart(c)) && !s.mustWaitForTurn(c) {
+	for !c.closed && c.waiting.len() > 0 && (s.canStart(c) || c.endWait() && s.canStart(c)) && !s.mustWaitForQuota(c) && !s.mustWaitForTurn(c) {
 		s.startNext(c)
 	}
 	c.startingCalls = false
@@ -100,6 +105,9 @@ func (s *shard) startCalls(c *conn) {
 func (s *shard) startNext(c *conn) {
 	frame := c.waiting.pop()
 	c.waitingBytes -= len(frame)
+	if c.throttle != nil {
+		c.throttle.chargeRequest(frame)
+	}
 	s.startCall(c, frame)
 }
 
@@ -125,7 +133,8 @@ func (s *shard) isAboveShare(c *conn) bool {
 
 // limitReading stops reading from a connection that exceeds its limits, and resumes it later.
 func (s *shard) limitReading(c *conn) {
-	pause := c.waitingBytes > maxWaitingBytes || c.unsent > maxUnsentBytes || c.waiting.len() > 0 && s.isAboveShare(c)
+	pause := c.waitingBytes > maxWaitingBytes || c.unsent > maxUnsentBytes || c.waiting.len() > 0 && s.isAboveShare(c) ||
+		c.waiting.len() >= maxThrottledRequests && c.throttle.remaining() > 0
 	if pause != c.paused && !c.closed {
 		c.paused = pause
 		if pause {
@@ -184,5 +193,8 @@ func (s *shard) sendReply(c *conn, k *call) {
 	c.unread += memory
 	s.unread += memory
 	s.recordReply(c, k.req.Key, memory)
+	if c.throttle != nil {
+		c.throttle.chargeTime(time.Duration(memory) * timePerByte)
+	}
 	s.Out.Emit(reply)
 }

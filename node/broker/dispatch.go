@@ -34,6 +34,8 @@ func (s *shard) dispatch(k *call) {
 		s.acls(k, req)
 	case *kmsg.DescribeLogDirsRequest:
 		s.describeLogDirs(k, req)
+	case *kmsg.DescribeClientQuotasRequest:
+		k.reply(s.image.Quotas().Describe(req))
 	case *kmsg.DescribeClusterRequest:
 		s.describeCluster(k, req)
 	case *kmsg.DescribeTopicPartitionsRequest:

@@ -39,7 +39,13 @@ func (s *shard) replyCachedMetadata(k *call, req *kmsg.MetadataRequest) bool {
 	}
 	header := append([]byte{}, cached.resp[:correlationIDEnd]...)
 	binary.BigEndian.PutUint32(header[correlationIDEnd-4:], uint32(k.req.CorrelationID))
-	k.replyParts([]env.Part{{Bytes: header}, {Bytes: cached.resp[correlationIDEnd:]}})
+	if req.IsFlexible() {
+		header = append(header, 0) // no tagged fields
+	}
+	if req.Version >= 3 {
+		header = binary.BigEndian.AppendUint32(header, uint32(k.conn.throttle.millis()))
+	}
+	k.replyParts([]env.Part{{Bytes: header}, {Bytes: cached.resp[len(header):]}})
 	return true
 }
 

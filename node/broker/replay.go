@@ -25,6 +25,9 @@ func (s *shard) Replay(ch controller.Change) {
 	} else {
 		s.replicas.Replay(ch.First, ch.Records, done)
 	}
+	if ch.IsSnapshot || slices.ContainsFunc(ch.Records, changesQuota) {
+		s.quotasChanged()
+	}
 	s.deliverPostponed()
 	s.recheckMetadataWaits()
 	if ch.IsSnapshot || slices.ContainsFunc(ch.Records, changesTopics) {

@@ -35,6 +35,7 @@ type shard struct {
 
 	conns           map[env.ConnID]*conn
 	turns           turns
+	quotas          quotaUsage
 	metadataCache   metadataCache
 	configCalls     queue[*call]            // large DescribeConfigs requests; the first one is being carried out
 	unread          int                     // bytes of responses in memory that clients have not read
@@ -71,6 +72,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 		node: n, parser: wire.NewParser(n.limits), rand: rng, compressor: record.NewCompressor(), image: meta.NewImage(),
 		conns:         map[env.ConnID]*conn{},
 		turns:         turns{replyBytes: map[int16]int{}},
+		quotas:        newQuotaUsage(n.config),
 		pingers:       map[int32]*leaderPinger{},
 		fetches:       map[uint64]*fetch{},
 		remoteFetches: map[remoteFetch]*fetch{},
@@ -101,6 +103,7 @@ func (s *shard) ConfigChanged(c *config.Broker) {
 	s.config = c
 	s.configureGroups()
 	s.configureTransactions()
+	s.limitConnections()
 }
 
 // maxStall is how long a log may wait for its disk before the node gives up its leaderships.
@@ -119,7 +122,16 @@ func (s *shard) Stop(reply func(logdir.StopReport)) {
 }
 
 // Step carries out one event.
-func (s *shard) Step(now env.Time, ev env.Event, out *env.Outbox) { s.Run(s, now, ev, out) }
+func (s *shard) Step(now env.Time, ev env.Event, out *env.Outbox) {
+	if len(s.quotas.served) > 0 {
+		s.Now, s.Out = now, out
+		s.quotas.chargeLastStep(now.Mono)
+	}
+	s.Run(s, now, ev, out)
+	if _, isLast := ev.(env.Drained); isLast {
+		s.quotas.forgetStep()
+	}
+}
 
 // Event handles an event of a client's connection, or the end of a batch of events.
 func (s *shard) Event(ev env.Event) {

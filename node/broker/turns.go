@@ -1,6 +1,8 @@
 package broker
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/wire"
@@ -108,11 +110,15 @@ func inSlices[P any](s *shard, key int16, list []P, size int, do func(slice []P,
 		return
 	}
 	n := min(size, len(list))
+	served := slices.Clone(s.quotas.served)
 	do(list[:n], func() {
 		if n == len(list) {
 			done()
 			return
 		}
-		s.takeTurn(key, func() { inSlices(s, key, list[n:], size, do, done) })
+		s.takeTurn(key, func() {
+			s.quotas.measureStep(s.Now.Mono, served...)
+			inSlices(s, key, list[n:], size, do, done)
+		})
 	})
 }

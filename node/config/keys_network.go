@@ -30,7 +30,7 @@ var networkKeys = []Key{
 		"listeners", list, new("PLAINTEXT://:9092"), notEmpty, Supported,
 		"Addresses on which the node listens, as name://host:port, separated by commas. Without a host it listens on all interfaces.",
 	},
-	{"max.connection.creation.rate", integer, new(maxInt), atLeast(0), ClusterWide, "New connections per second."},
+	{"max.connection.creation.rate", integer, new(maxInt), atLeast(0), Supported | ClusterWide, "New connections per second."},
 	{
 		"max.connections", integer, new(maxInt), atLeast(0), Supported | ClusterWide,
 		"Maximum number of connections of the node, or of one listener.",

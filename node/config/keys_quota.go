@@ -12,11 +12,11 @@ var quotaKeys = []Key{
 	},
 	{"client.quota.callback.class", class, nil, nil, 0, "A Java class that decides on quotas."},
 	{
-		"controller.quota.window.num", integer, new("11"), atLeast(1), 0,
+		"controller.quota.window.num", integer, new("11"), atLeast(1), Supported,
 		"Samples kept for quotas on changes of the metadata.",
 	},
 	{
-		"controller.quota.window.size.seconds", integer, new("1"), atLeast(1), 0,
+		"controller.quota.window.size.seconds", integer, new("1"), atLeast(1), Supported,
 		"Length of a sample for quotas on changes of the metadata.",
 	},
 	{
@@ -27,8 +27,8 @@ var quotaKeys = []Key{
 		"leader.replication.throttled.rate", long, nil, atLeast(0), ClusterWide | Unlisted,
 		"Bytes per second that throttled leaders send to followers.",
 	},
-	{"quota.window.num", integer, new("11"), atLeast(1), 0, "Samples kept for client quotas."},
-	{"quota.window.size.seconds", integer, new("1"), atLeast(1), 0, "Length of a sample for client quotas."},
+	{"quota.window.num", integer, new("11"), atLeast(1), Supported, "Samples kept for client quotas."},
+	{"quota.window.size.seconds", integer, new("1"), atLeast(1), Supported, "Length of a sample for client quotas."},
 	{
 		"replica.alter.log.dirs.io.max.bytes.per.second", long, nil, atLeast(0), ClusterWide | Unlisted,
 		"Bytes per second for moves between log directories.",

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/quota"
 	"odradek/node/meta"
 	"odradek/node/wire"
 )
@@ -20,8 +21,17 @@ func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func
 	case *kmsg.DescribeQuorumRequest:
 		reply(a.c.describeQuorum(req))
 	default:
-		a.propose(proposal{decide: func() ([]meta.Record, kmsg.Response) { return a.decide(req) }, done: done})
+		a.propose(proposal{decide: func() ([]meta.Record, kmsg.Response) { return a.decideWithinQuota(from, req) }, done: done})
 	}
+}
+
+// decideWithinQuota is decide with the controller_mutation_rate of the request's sender.
+func (a *activeController) decideWithinQuota(from *wire.Sender, req kmsg.Request) ([]meta.Record, kmsg.Response) {
+	if from == nil {
+		return a.decide(req)
+	}
+	client := quota.Client{Principal: from.Principal, ID: from.ClientID}
+	return a.c.decisions.WithQuota(a.c.Now.Mono, client, req, a.decide)
 }
 
 // decide returns the records that a request causes, and the response.
@@ -38,6 +48,8 @@ func (a *activeController) decide(body kmsg.Request) ([]meta.Record, kmsg.Respon
 		return decision(d.IncrementalAlterConfigs(req))
 	case *kmsg.AlterConfigsRequest:
 		return decision(d.AlterConfigs(req))
+	case *kmsg.AlterClientQuotasRequest:
+		return decision(d.AlterClientQuotas(req))
 	case *kmsg.AllocateProducerIDsRequest:
 		return decision(d.AllocateProducerIDs(req))
 	case *kmsg.ElectLeadersRequest:

@@ -1,6 +1,9 @@
 package env
 
-import "time"
+import (
+	"net/netip"
+	"time"
+)
 
 // Effect is something that a machine wants the world to do.
 type Effect interface{ effect() }
@@ -39,6 +42,17 @@ type (
 		Reason string
 	}
 
+	// LimitConnections replaces the limits for new connections of clients, in connections per second.
+	// 0 or no entry means no limit. The maps must not be modified afterwards.
+	LimitConnections struct {
+		Broker         float64 // for all listeners together, except ExemptListener
+		ExemptListener string
+		ByListener     map[string]float64
+		ByAddress      map[netip.Addr]float64 // the zero address has the limit for each other one
+		Window         time.Duration          // the longest delay of a connection
+		Burst          time.Duration          // the connections of this time may arrive at once
+	}
+
 	// WakeAt requests the event Wake at a time of the monotonic clock. It replaces the previous
 	// WakeAt.
 	WakeAt struct{ At time.Duration }
@@ -75,6 +89,8 @@ func (Send) effect()      {}
 func (Log) effect()       {}
 func (Ready) effect()     {}
 func (Stopped) effect()   {}
+
+func (LimitConnections) effect() {}
 
 // Part is a part of a reply: bytes in memory, or, if Len > 0, a range of a file. A range is read
 // when it is sent, and the file stays open until then.

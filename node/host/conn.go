@@ -121,8 +121,10 @@ func (c *conn) closeHalf() {
 }
 
 // ip returns the address of the peer, or the zero address if it is not a TCP connection.
-func (c *conn) ip() netip.Addr {
-	if tcp, ok := c.socket.RemoteAddr().(*net.TCPAddr); ok {
+func (c *conn) ip() netip.Addr { return remoteIP(c.socket) }
+
+func remoteIP(socket net.Conn) netip.Addr {
+	if tcp, ok := socket.RemoteAddr().(*net.TCPAddr); ok {
 		return tcp.AddrPort().Addr().Unmap()
 	}
 	return netip.Addr{}

@@ -55,6 +55,9 @@ func (h *host) accept(d boundListener) {
 			}
 			continue
 		}
+		if !d.Controller && !h.waitForRate(d.Name, socket) {
+			continue
+		}
 		if !d.Controller && !h.conns.acquireSlot(h.closed) {
 			_ = socket.Close()
 			return

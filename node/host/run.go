@@ -19,6 +19,7 @@ type host struct {
 	listeners   []boundListener
 	runners     []*runner
 	conns       *connections
+	rates       connectionRates
 	memory      clientMemory
 	buffers     bufferPool
 	requests    requestPool

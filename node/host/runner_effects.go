@@ -20,6 +20,8 @@ func (r *runner) perform(e env.Effect) {
 	case env.CloseConn:
 		r.cancelDial(e.Conn)
 		r.onConn(e.Conn, func(c *conn) { c.finish(e.Reason) })
+	case env.LimitConnections:
+		r.host.rates.configure(e)
 	case env.WakeAt:
 		r.wakeTimer.set(e.At)
 	case env.Send:

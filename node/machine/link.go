@@ -120,7 +120,7 @@ func (l *Link) send(c *call) {
 	if c.from != nil {
 		req = wire.Forward(*c.from, c.id, req)
 	}
-	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: wire.AppendRequest(nil, c.id, "odradek", req)}}})
+	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: wire.AppendRequest(nil, c.id, wire.NodeClientID, req)}}})
 }
 
 // dialed is called when a connection is established.

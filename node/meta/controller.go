@@ -3,6 +3,7 @@ package meta
 import (
 	"math/rand/v2"
 
+	"odradek/node/access/quota"
 	"odradek/node/config"
 	"odradek/node/env"
 )
@@ -25,12 +26,16 @@ type Controller struct {
 	nextProducerID int64 // lower ids were given to brokers, whether their record is replayed or not
 	sessions       map[int32]*brokerSession
 	cachedConfig   effectiveConfig
+	mutations      quota.Usage // not in the log: another controller begins with full quotas
+	mutationQuota  mutationQuota
 }
 
 // NewController returns a controller for the image. settings are the static settings of its
 // node; random is used for ids and for the placement of replicas.
 func NewController(image *Image, settings *config.Broker, random *rand.Rand) *Controller {
-	return &Controller{image: image, config: settings, random: random, sessions: map[int32]*brokerSession{}}
+	windows, _ := settings.Int("controller.quota.window.num")
+	seconds, _ := settings.Int("controller.quota.window.size.seconds")
+	return &Controller{image: image, config: settings, random: random, sessions: map[int32]*brokerSession{}, mutations: quota.NewUsage(windows, seconds)}
 }
 
 // maxPartitionsPerRequest is the greatest number of partitions that one request may create.

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"odradek/node/access/quota"
 	"odradek/node/env"
 )
 
@@ -26,6 +27,7 @@ type Image struct {
 	partitions     int                 // number of all partitions
 	brokers        map[int32]*Broker
 	brokerIDs      []int32 // ascending
+	quotas         quota.Limits
 	configs        map[resource]ConfigSet
 	features       map[string]int16 // finalized levels
 	nextProducerID int64

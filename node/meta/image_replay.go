@@ -59,6 +59,8 @@ func (im *Image) apply(r Record) error {
 		return im.unregister(r)
 	case *ConfigRecord:
 		im.setConfig(r)
+	case *ClientQuotaRecord:
+		return im.setQuota(r)
 	case *FeatureLevelRecord:
 		im.setFeature(r)
 	case *ProducerIdsRecord:

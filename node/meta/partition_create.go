@@ -76,6 +76,9 @@ func (c *Controller) addPartitions(req *kmsg.CreatePartitionsRequestTopic) ([]Re
 		return nil, errorf(kerr.InvalidPartitions, "the directory name of partition %s of topic %q is longer than %d bytes", last, t.Name, maxDirNameLength)
 	}
 	lists, err := c.assignAddedReplicas(req, int(req.Count)-first, int16(len(t.Partitions[0].Replicas)))
+	if err == nil {
+		err = c.countMutations(len(lists))
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -39,6 +39,8 @@ func newRecord(key int16) Record {
 		return &RemoveTopicRecord{}
 	case 12:
 		return &FeatureLevelRecord{}
+	case 14:
+		return &ClientQuotaRecord{}
 	case 15:
 		return &ProducerIdsRecord{}
 	case 17:

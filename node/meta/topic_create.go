@@ -79,6 +79,9 @@ func (c *Controller) createTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate b
 		return nil, failedTopic(t.Topic, err)
 	}
 	assignment, err := c.assignReplicas(t)
+	if err == nil {
+		err = c.countMutations(len(assignment))
+	}
 	if err != nil {
 		return nil, failedTopic(t.Topic, err)
 	}

@@ -148,8 +148,11 @@ func (d *topicDeletion) finish() (records []Record) {
 			d.respond(&m.topic.Name, m.topic.ID, errorf(kerr.InvalidRequest, "a topic is named both by name and by id"))
 			continue
 		}
-		records = append(records, &RemoveTopicRecord{TopicID: m.topic.ID})
-		d.respond(&m.topic.Name, m.topic.ID, nil)
+		err := d.c.countMutations(len(m.topic.Partitions))
+		if err == nil {
+			records = append(records, &RemoveTopicRecord{TopicID: m.topic.ID})
+		}
+		d.respond(&m.topic.Name, m.topic.ID, err)
 	}
 	return records
 }

@@ -28,6 +28,7 @@ const (
 	NodeProperty
 	Principal
 	FeatureName
+	QuotaEntity
 	Filter
 	ClientText
 )
@@ -54,6 +55,7 @@ var uncheckedReasons = map[Entity]string{
 	NodeProperty: "address, rack or log directory of a node: the whole request is for those who may act on the cluster",
 	Principal:    "a principal or host that an ACL is about: the whole request is for those who may act on the cluster",
 	FeatureName:  "features belong to the cluster",
+	QuotaEntity:  "a user, client id or address with a quota, or its key: quotas belong to the cluster",
 	Filter:       "a state or type that limits a list",
 	ClientText:   "what a client says of itself: software, rack, protocol, reason, metadata",
 }

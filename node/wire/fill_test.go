@@ -52,6 +52,8 @@ func (f filler) value(v reflect.Value, depth int) {
 		}
 	case reflect.String:
 		v.SetString(strings.Repeat("x", f.IntN(40)*f.IntN(6)))
+	case reflect.Float64:
+		v.SetFloat(f.Float64())
 	case reflect.Bool:
 		v.SetBool(f.IntN(2) == 0)
 	case reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:

@@ -21,6 +21,9 @@ type Header struct {
 	ClientID      string // "" also if the client sent null, as in Kafka
 }
 
+// NodeClientID is the client id of the requests that nodes send to one another.
+const NodeClientID = "odradek"
+
 // parseHeader reads the header of a frame and returns the bytes of the body. seen has client ids
 // that need no new memory. Errors are ErrMalformed, ErrUnknownKey and ErrUnsupportedVersion; the
 // fields that could be read are set in each case.

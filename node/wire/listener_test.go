@@ -23,7 +23,7 @@ func TestBothListenersListByAscendingKey(t *testing.T) {
 // As in the "listeners" and "validVersions" of Kafka 4.4.0's message definitions.
 func TestControllerListenerAdvertisesKafkasAPIs(t *testing.T) {
 	want := [][3]int16{
-		{18, 0, 5}, {19, 2, 7}, {20, 1, 6}, {29, 1, 3}, {30, 1, 3}, {31, 1, 3}, {32, 1, 4}, {33, 0, 2}, {37, 0, 3}, {43, 0, 2}, {44, 0, 1}, {45, 0, 1}, {46, 0, 0},
+		{18, 0, 5}, {19, 2, 7}, {20, 1, 6}, {29, 1, 3}, {30, 1, 3}, {31, 1, 3}, {32, 1, 4}, {33, 0, 2}, {37, 0, 3}, {43, 0, 2}, {44, 0, 1}, {45, 0, 1}, {46, 0, 0}, {49, 0, 1},
 		{55, 0, 2}, {56, 2, 3}, {57, 0, 2}, {60, 0, 2}, {62, 0, 4}, {63, 0, 2}, {64, 0, 0}, {67, 0, 0}, {73, 0, 0}, {80, 0, 1}, {81, 0, 0},
 	}
 	var have [][3]int16

@@ -40,6 +40,12 @@ func (p *Parser) Parse(frame []byte) (Request, error) {
 	return req, nil
 }
 
+// ClientID returns the client id of a frame, or "" if its header is malformed.
+func (p *Parser) ClientID(frame []byte) string {
+	h, _, _ := p.listener.parseHeader(frame, p.names) // Parse reports the error
+	return h.ClientID
+}
+
 // maxKeptTopics bounds the topics of a Produce request whose memory is used again.
 const maxKeptTopics = 16
 

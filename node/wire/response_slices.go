@@ -10,9 +10,10 @@ import (
 //
 //	size | correlation id | [tags: 0] | throttle time | number of resources | first slice | next ... | [tags: 0]
 type DescribedConfigs struct {
-	Version int16
-	slices  [][]byte
-	count   int
+	Version        int16
+	ThrottleMillis int32
+	slices         [][]byte
+	count          int
 }
 
 // Add encodes more resources.
@@ -30,7 +31,7 @@ func (d *DescribedConfigs) isFlexible() bool {
 
 // appendStart appends the fields before the resources.
 func (d *DescribedConfigs) appendStart(dst []byte, resources int) []byte {
-	dst = kbin.AppendInt32(dst, 0)
+	dst = kbin.AppendInt32(dst, d.ThrottleMillis)
 	if d.isFlexible() {
 		return kbin.AppendCompactArrayLen(dst, resources)
 	}

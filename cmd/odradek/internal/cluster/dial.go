@@ -49,7 +49,7 @@ func (f Flags) Dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, error) {
 	}
 	all := append([]kgo.Opt{
 		kgo.SeedBrokers(addrs...),
-		kgo.ClientID("odradek"),
+		kgo.ClientID("odradek-cli"),
 		kgo.DialTimeout(dialTimeout),
 		kgo.RetryTimeout(f.RequestTimeout),
 		kgo.RetryBackoffFn(func(int) time.Duration { return retryBackoff }),

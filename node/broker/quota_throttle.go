@@ -1,0 +1,165 @@
+package broker
+
+// A client above its quota gets its response at once, with a throttle time. No further request of the
+// connection starts during that time, whether the client waits or not (KIP-219):
+//
+//	next request --> is the connection throttled? --no--> count it --> handler --> response with
+//	      ^                    | yes                         |                     the throttle time
+//	      '------ timer <------'<------- above the quota ----'
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/access/quota"
+	"odradek/node/meta"
+	"odradek/node/mutant"
+	"odradek/node/wire"
+)
+
+// maxThrottledRequests is the number of waiting requests at which the node stops reading from a
+// throttled connection. Clients have five in flight, so the node still notices when they disconnect.
+const maxThrottledRequests = 8
+
+// throttle is the state of a connection in a cluster that has quotas.
+type throttle struct {
+	shard  *shard
+	conn   *conn
+	quotas [quota.Request + 1]quota.Quota // of the connection's last request of each kind
+	until  time.Duration                  // no request starts before this time
+}
+
+// Fired starts the requests that have waited.
+func (t *throttle) Fired() { t.shard.startCalls(t.conn) }
+
+// remaining returns how long the connection is throttled. t may be nil.
+func (t *throttle) remaining() time.Duration {
+	if t == nil {
+		return 0
+	}
+	return max(0, t.until-t.shard.Now.Mono)
+}
+
+// millis returns the throttle time for a response. t may be nil.
+func (t *throttle) millis() int32 { return int32(t.remaining().Milliseconds()) }
+
+// extend throttles the connection for at least a duration.
+func (t *throttle) extend(d time.Duration) { t.until = max(t.until, t.shard.Now.Mono+d) }
+
+// charge counts an amount against a quota of the current request.
+func (t *throttle) charge(k quota.Kind, amount float64) {
+	t.extend(t.shard.chargeQuota(t.quotas[k], amount))
+}
+
+// mustWaitForQuota finds the quotas of a connection's next request, and reports whether it has to
+// wait. Then a timer starts it.
+func (s *shard) mustWaitForQuota(c *conn) bool {
+	if s.image.Quotas().IsEmpty() {
+		return false
+	}
+	if c.throttle == nil {
+		c.throttle = &throttle{shard: s, conn: c}
+	}
+	t := c.throttle
+	t.findQuotas(quota.Client{Principal: c.principal, ID: s.parser.ClientID(c.waiting.items()[0])})
+	if t.remaining() == 0 || mutant.On("J20") { // J20: the throttle time is reported, but not enforced
+		return false
+	}
+	s.Timers.Set(t, t.until)
+	return true
+}
+
+// findQuotas sets the quotas of the next request.
+func (t *throttle) findQuotas(client quota.Client) {
+	if t.shard.isExemptFromQuotas(t.conn, client.ID) {
+		clear(t.quotas[:])
+		return
+	}
+	limits := t.shard.image.Quotas()
+	t.join(quota.Request, limits.Find(quota.Request, client))
+	switch kmsg.Key(t.conn.nextKey()) {
+	case kmsg.Produce:
+		t.join(quota.Produce, limits.Find(quota.Produce, client))
+	case kmsg.Fetch:
+		t.quotas[quota.Fetch] = limits.Find(quota.Fetch, client) // above it, a fetch is empty and need not wait
+	}
+}
+
+// join sets a quota. A connection that is new to the account first waits for the account's throttle
+// time, so that a client gains nothing by connecting again.
+func (t *throttle) join(k quota.Kind, q quota.Quota) {
+	if t.quotas[k] != q && !mutant.On("J21") { // J21: a new connection is never throttled
+		t.extend(t.shard.quotas.usage.Throttle(t.shard.Now.Mono, q))
+	}
+	t.quotas[k] = q
+}
+
+// isExemptFromQuotas reports whether a request comes from another broker.
+func (s *shard) isExemptFromQuotas(c *conn, clientID string) bool {
+	return clientID == wire.NodeClientID && c.listener == s.node.config.InterBrokerListener
+}
+
+// chargeRequest counts a request that starts.
+func (t *throttle) chargeRequest(frame []byte) {
+	if wire.FrameKey(frame) == wire.Produce {
+		t.charge(quota.Produce, float64(len(frame)))
+	}
+	t.chargeTime(requestOverhead + time.Duration(len(frame))*timePerByte)
+	t.shard.quotas.measureStep(t.shard.Now.Mono, t)
+}
+
+// report sets the throttle time of a response. It keeps and enforces one from the controller.
+func (t *throttle) report(resp kmsg.Response) {
+	if r, ok := resp.(kmsg.ThrottleResponse); ok {
+		millis, _ := r.Throttle()
+		t.extend(time.Duration(millis) * time.Millisecond)
+		resp.(kmsg.SetThrottleResponse).SetThrottle(t.millis())
+	}
+}
+
+// limitFetch limits a fetch to the bytes that the quota allows at once. It reports whether the client
+// is above its quota already: then the response has no records.
+func (t *throttle) limitFetch(req *kmsg.FetchRequest) (isThrottled bool) {
+	q, usage := t.quotas[quota.Fetch], &t.shard.quotas.usage
+	if q.Rate == 0 {
+		return false
+	}
+	req.MaxBytes = int32(min(float64(req.MaxBytes), q.Rate*usage.Burst.Seconds()))
+	req.MinBytes = min(req.MinBytes, req.MaxBytes)
+	return usage.Throttle(t.shard.Now.Mono, q) > 0
+}
+
+// chargeFetch counts the records of a response, and sets its throttle time.
+func (t *throttle) chargeFetch(resp *kmsg.FetchResponse, sizes []int) {
+	sum := 0
+	for _, n := range sizes {
+		sum += n
+	}
+	t.charge(quota.Fetch, float64(sum))
+	t.report(resp)
+}
+
+// dropThrottle ends the throttle time of a connection.
+func (s *shard) dropThrottle(c *conn) {
+	if c.throttle != nil {
+		s.Timers.Cancel(c.throttle)
+		c.throttle = nil
+	}
+}
+
+func changesQuota(r meta.Record) bool {
+	_, is := r.(*meta.ClientQuotaRecord)
+	return is
+}
+
+// quotasChanged lets each throttled connection wait only as long as its new quotas require.
+func (s *shard) quotasChanged() {
+	for _, id := range s.sortedConns() {
+		if c := s.conns[id]; c != nil && c.throttle != nil {
+			s.dropThrottle(c)
+			s.startCalls(c)
+		}
+	}
+	s.limitConnections()
+}
