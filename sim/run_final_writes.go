@@ -1,6 +1,9 @@
 package sim
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // finalWriteTime is how long producers continue after the nodes were restarted.
 const finalWriteTime = 200 * time.Millisecond
@@ -16,7 +19,13 @@ func (r *run) deleteAllRecords() bool {
 	for _, t := range r.admin.partitions {
 		r.admin.deleteRecordsBefore(t, -1, func() { left-- })
 	}
-	return r.w.Run(r.w.now+phaseTimeout, maxEvents, func() bool { return left == 0 })
+	if !r.w.Run(r.w.now+phaseTimeout, maxEvents, func() bool { return left == 0 }) {
+		return false
+	}
+	if slices.ContainsFunc(r.nodes, (*Node).RunsOnDamagedFiles) { // without its recovery point, only the manifest has the new start
+		r.w.Run(r.w.now+manifestDelay, maxEvents, func() bool { return false })
+	}
+	return true
 }
 
 // finalWrites lets the producers continue in their old sessions, which the restarted nodes must

@@ -84,8 +84,11 @@ func (l *lossBudget) allow(f faults.Fault) bool {
 // hasCurrentManifest reports whether the process has served long enough to write its committed offsets
 // to the manifest. Records that were in a journal of the previous process are not missed before that.
 func (n *Node) hasCurrentManifest() bool {
-	return n.Up() && n.w.now-n.process.readyAt > 2*time.Second
+	return n.Up() && n.w.now-n.process.readyAt > manifestDelay
 }
+
+// manifestDelay is a time within which changes of a log reach the manifest.
+const manifestDelay = 2 * time.Second
 
 // removesRecords reports whether a fault damages files that have records.
 func removesRecords(f faults.Fault) bool {
