@@ -40,6 +40,13 @@ func TestMutantB30TakesALossForACleanStart(t *testing.T) {
 	}
 }
 
+func TestMutantH14SkipsASync(t *testing.T) {
+	enableMutant(t, "H14")
+	if unsyncedAfterRefill(t) == 0 {
+		t.Fatal("all records are durable")
+	}
+}
+
 func TestMutantB38AdoptsADamagedDirectory(t *testing.T) {
 	enableMutant(t, "B38")
 	if err := openAsOtherTopic(t); err != nil {

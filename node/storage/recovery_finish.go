@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -41,6 +42,7 @@ func (r *recovery) finish() error {
 	if err := r.saveLossMark(); err != nil {
 		return err
 	}
+	r.lowerPointAfterLoss()
 	if r.wasClosedCleanly() {
 		return nil
 	}
@@ -51,6 +53,20 @@ func (r *recovery) finish() error {
 		return err
 	}
 	return nil
+}
+
+// lowerPointAfterLoss moves a recovery point beyond the end of the log to the base of the last segment.
+// Checkpoints do not sync what lies below the point.
+func (r *recovery) lowerPointAfterLoss() {
+	l := r.l
+	if l.recoveryPoint.offset <= l.end || mutant.On("H14") { // H14: records that replace lost ones are not synced
+		return
+	}
+	l.recoveryPoint.offset, l.recoveryPoint.position = l.end, 0
+	if s := l.active(); s != nil {
+		l.recoveryPoint.offset = s.base
+	}
+	l.nextPoint, r.changed = l.recoveryPoint, true
 }
 
 // restartBeyondEnd empties a log whose recorded start is beyond its last record. That happens if

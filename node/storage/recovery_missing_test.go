@@ -204,3 +204,31 @@ func TestALostLogRecoversAlthoughItsDirectoryVanishesAgain(t *testing.T) {
 		t.Fatalf("it ends at %d: %+v %v", p.log.End(), report, err)
 	}
 }
+
+// A replica has lost records and copies them again. Found by the campaign files.
+func TestACheckpointSyncsRecordsBelowTheEndBeforeALoss(t *testing.T) {
+	if n := unsyncedAfterRefill(t); n > 0 {
+		t.Fatalf("%d bytes are not durable", n)
+	}
+}
+
+// unsyncedAfterRefill returns how many bytes of a segment that was emptied are not durable after an
+// append and a checkpoint.
+func unsyncedAfterRefill(t *testing.T) int {
+	const file = "00000000000000000000.log"
+	d := newPlainDriver(t, 5)
+	d.config.SegmentBytes = 1 << 20
+	d.fill(t, 8)
+	batches, err := d.readAllBatches()
+	must(t, err)
+	must(t, d.closeCleanly())
+	d.crash()
+	d.overwrite(t, file, nil)
+	_, err = d.openOnce()
+	must(t, err)
+	must(t, d.log.AppendFollower(d.now, batches[0], d.out))
+	d.runUntilIdle()
+	must(t, d.run(d.log.Checkpoint, nil))
+	durable, _ := d.disk.Durable(dir + "/" + file)
+	return len(batches[0]) - len(durable)
+}
