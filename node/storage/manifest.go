@@ -67,8 +67,8 @@ type ExpectedLog struct {
 }
 
 // HasRecords reports whether the log had records on disk. If its directory is missing, they were
-// lost.
-func (h ExpectedLog) HasRecords() bool { return h.End > h.Start || h.CommitUnknown }
+// lost. Deleted records count, because their offsets must not be used again.
+func (h ExpectedLog) HasRecords() bool { return h.End > 0 || h.CommitUnknown }
 
 // Expected returns what an idle log must still have if it may have changed since.
 func (r IdleLog) Expected() ExpectedLog {

@@ -36,7 +36,7 @@ func (r *recovery) markMissingStart() error {
 	startKnown := r.hasPoint && l.recoveryPoint.offset > l.recoveryPoint.start
 	switch {
 	case r.hasPoint || len(l.segments) == 0:
-	case h.End > h.Start:
+	case h.End > 0:
 		startKnown, l.recoveryPoint = true, recoveryPoint{offset: h.Start, start: h.Start}
 		for _, s := range l.segments {
 			if s.base <= h.Start {
@@ -90,7 +90,6 @@ func (r *recovery) checkExpected() {
 	switch {
 	case h.CommitUnknown && len(l.segments) == 0 && !r.hasPoint:
 		r.reportLoss()
-	case h.End <= h.Start:
 	case l.end >= h.End:
 		l.highWatermark = max(l.highWatermark, h.End)
 	case !mutant.On("H3"):

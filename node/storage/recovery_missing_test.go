@@ -232,3 +232,13 @@ func unsyncedAfterRefill(t *testing.T) int {
 	durable, _ := d.disk.Durable(dir + "/" + file)
 	return len(batches[0]) - len(durable)
 }
+
+// The log must not begin at 0 again unnoticed. Found by the campaign files.
+func TestAMissingDirectoryIsStorageLossAlsoAfterAllRecordsWereDeleted(t *testing.T) {
+	d := newPlainDriver(t, 1)
+	d.crash()
+	d.options.Expected = storage.ExpectedLog{TopicID: d.options.TopicID, Start: 279, End: 279}
+	if report, err := d.openOnce(); err != nil || !report.StorageLost {
+		t.Fatalf("the log ends at %d: %+v, %v", d.log.End(), report, err)
+	}
+}
