@@ -173,6 +173,7 @@ func (t *trace) effect(item any) {
 		t.messages.value(reflect.ValueOf(x.Body), 0)
 	case env.Log:
 		t.mix(18, uint64(x.Level))
+	case env.SetCredentials, env.SetDynamicConfigs: // simulated connections have no TLS and no SASL
 	case env.Ready:
 		t.mix(19)
 	case env.Stopped:

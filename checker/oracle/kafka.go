@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -29,6 +30,7 @@ type Setup struct {
 	Dir       string            // for its logs and configuration; created if it does not exist
 	Overrides map[string]string // Kafka properties that replace those of Properties
 	JVM       []string          // flags of the JVM; nil means SmallJVM
+	Listeners []string          // further listeners, NAME://host:port
 }
 
 // Kafka is a running process with one broker and one controller, reachable only from this
@@ -88,7 +90,7 @@ func writeConfig(setup Setup, addr, controller string, quorum map[string]string)
 		return "", fmt.Errorf("create directory for Kafka: %w", err)
 	}
 	props := Properties()
-	props["listeners"] = "PLAINTEXT://" + addr + ",CONTROLLER://" + controller
+	props["listeners"] = strings.Join(append([]string{"PLAINTEXT://" + addr, "CONTROLLER://" + controller}, setup.Listeners...), ",")
 	props["controller.listener.names"] = "CONTROLLER"
 	maps.Copy(props, quorum)
 	props["log.dirs"] = filepath.Join(setup.Dir, "logs")

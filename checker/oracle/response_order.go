@@ -38,6 +38,9 @@ var sortKeys = map[string]string{
 	"AlterClientQuotas.Entries":                                       "Entity",
 	"DescribeClientQuotas.Entries":                                    "Entity",
 	"DescribeClientQuotas.Entries.Values":                             "Key",
+	"DescribeUserSCRAMCredentials.Results":                            "User",
+	"DescribeUserSCRAMCredentials.Results.CredentialInfos":            "Mechanism",
+	"AlterUserSCRAMCredentials.Results":                               "User",
 	"JoinGroup.Members":                                               "MemberID",
 	"DescribeGroups.Groups":                                           "Group",
 	"DescribeGroups.Groups.Members":                                   "MemberID",
@@ -65,7 +68,8 @@ var sortKeys = map[string]string{
 // unorderedFields lists the arrays of numbers or strings whose order has no meaning, by name or
 // path.
 var unorderedFields = map[string]bool{
-	"ISR": true, "EligibleLeaderReplicas": true, "LastKnownELR": true, "OfflineReplicas": true,
+	"SupportedMechanisms": true,
+	"ISR":                 true, "EligibleLeaderReplicas": true, "LastKnownELR": true, "OfflineReplicas": true,
 	"AddingReplicas": true, "RemovingReplicas": true,
 	"ConsumerGroupDescribe.Groups.Members.SubscribedTopics":                            true,
 	"ConsumerGroupHeartbeat.Assignment.Topics.Partitions":                              true,

@@ -60,6 +60,9 @@ func (b *benchFlags) runBenchmark(load bench.Load, measure func(benchRun) ([]*be
 	}
 	defer cl.Close()
 	load.Connections, load.Timeout = b.Connections, b.RequestTimeout
+	if load.Security, err = b.Security(); err != nil {
+		return err
+	}
 	if load.Topic, err = b.ensureTopic(ctx, cl); err != nil {
 		return err
 	}

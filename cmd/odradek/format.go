@@ -10,6 +10,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/env"
+	"odradek/node/host/sasl"
 )
 
 // formatCmd formats the log directories of a node in a cluster with a dynamic quorum (KIP-853),
@@ -21,6 +22,8 @@ type formatCmd struct {
 	InitialControllers []string `help:"Initial voters, separated by commas; use the same list on each of them." placeholder:"ID@HOST:PORT:DIRECTORY-ID" short:"I"`
 	NoInitial          bool     `help:"Start this controller as an observer; it can be added to the voters later." name:"no-initial-controllers" short:"N"`
 	IgnoreFormatted    bool     `help:"Skip directories that are formatted already." short:"g"`
+	UserFile           string   `help:"The first SCRAM users, one on each line, as for --add-scram." placeholder:"FILE"`
+	AddSCRAM           []string `help:"A first SCRAM user, as for kafka-storage. Repeatable. Prefer --user-file: process lists show arguments." name:"add-scram" short:"S" sep:"none" placeholder:"SCRAM-SHA-512=[name=NAME,password=PASSWORD]"`
 }
 
 // Run writes the files of a formatted node.
@@ -46,6 +49,9 @@ func (c *formatCmd) Run() error {
 	if f.AlreadyFormatted, err = c.formattedDirs(settings); err != nil {
 		return err
 	}
+	if f.Users, err = c.users(); err != nil {
+		return err
+	}
 	files, err := controller.Format(settings, f, time.Now().UnixMilli(), rng)
 	if err != nil {
 		return err
@@ -58,6 +64,19 @@ func (c *formatCmd) Run() error {
 	fmt.Printf("node %d of cluster %s: %d files written, %d directories left as they were\n",
 		settings.NodeID, f.ClusterID, len(files), len(f.AlreadyFormatted))
 	return nil
+}
+
+// users returns the credentials of --user-file and --add-scram.
+func (c *formatCmd) users() ([]env.Credential, error) {
+	users, err := readUserFile(c.UserFile)
+	for _, text := range c.AddSCRAM {
+		user, err := sasl.ParseCredential(text)
+		if err != nil {
+			return nil, fmt.Errorf("--add-scram: %w", err)
+		}
+		users = append(users, user)
+	}
+	return users, err
 }
 
 // formattedDirs returns the directories that are formatted already. Without --ignore-formatted it
@@ -84,7 +103,7 @@ func writeFileAtomically(f controller.File) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	out, err := os.Create(f.Path + ".tmp")
+	out, err := os.OpenFile(f.Path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640) // it may have credentials
 	if err != nil {
 		return err
 	}

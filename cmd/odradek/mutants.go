@@ -44,6 +44,8 @@ var campaignMutants = []struct {
 }{{"A9", sim.T2}, {"A36", sim.Files}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B24", sim.Rot},
 	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"H9", sim.Files}, {"H10", sim.Files}, {"H11", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
 
+const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
+
 // excludedMutants are not run, for the reason given.
 var excludedMutants = []struct{ id, reason string }{
 	{"A2", "needs leaders of three epochs, each without the uncommitted records of the others; not found in 200 seeds"},
@@ -76,6 +78,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"F11", "simulated members get a new member id after they were fenced; a property test of node/group finds it"},
 	{"F12", "not found in 10,000 seeds: a group must be converted during a cooperative rebalance; a scripted test of node/group finds it"},
 	{"H7", "a step takes no simulated time, however long it is; a scripted test of node/group counts its work"},
+	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason},
 	{"G3", "needs a voter whose committed records differ"},
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},
 	{"G9", "not found in 200 seeds"},

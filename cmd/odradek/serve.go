@@ -23,6 +23,8 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host"
+	"odradek/node/host/secrets"
+	"odradek/node/host/security"
 	"odradek/node/wire"
 )
 
@@ -33,6 +35,7 @@ type serveCmd struct {
 	Profile  string   `help:"Write a CPU profile of the whole run to this file." placeholder:"FILE"`
 	Debug    string   `help:"Serve pprof profiles and runtime metrics over HTTP at this address." placeholder:"HOST:PORT"`
 	Data     string   `help:"Data directory, used as log.dirs." placeholder:"DIR"`
+	UserFile string   `help:"For controllers: SCRAM users to create if the cluster has none, one on each line: SCRAM-SHA-512=[name=NAME,password=PASSWORD]." placeholder:"FILE"`
 }
 
 // Run serves until a signal arrives, then shuts down cleanly.
@@ -46,6 +49,13 @@ func (c *serveCmd) Run() error {
 	if err := fillAdvertisedHosts(settings); err != nil {
 		return err
 	}
+	if settings.FileUsers, err = readUserFile(c.UserFile); err != nil {
+		return err
+	}
+	cfg := hostConfig(settings)
+	if cfg.Security, err = security.New(settings, logLine); err != nil {
+		return err
+	}
 	machines, err := broker.New(settings, newRand())
 	if err != nil {
 		return err
@@ -54,13 +64,15 @@ func (c *serveCmd) Run() error {
 	if err != nil {
 		return err
 	}
+	if err := loadFormatUsers(settings); err != nil {
+		return errors.Join(err, unlock())
+	}
 	stop, err := startCPUProfile(c.Profile)
 	if err != nil {
 		return errors.Join(err, unlock())
 	}
-	cfg := hostConfig(settings)
 	cfg.StepTimes = &host.StepTimes{}
-	closeDebug, err := serveDebug(c.Debug, cfg.StepTimes)
+	closeDebug, err := serveDebug(c.Debug, cfg)
 	if err != nil {
 		return errors.Join(err, stop(), unlock())
 	}
@@ -105,9 +117,24 @@ func (c *serveCmd) loadConfig() (*config.Broker, error) {
 			settings = append(settings, config.Setting{Key: "log.dirs", Value: c.Data})
 		}
 	}
+	return resolveAndLoad(settings, overrides)
+}
+
+// resolveAndLoad replaces the variables of config providers, and loads the configuration.
+func resolveAndLoad(settings, overrides []config.Setting) (*config.Broker, error) {
+	unresolved := config.Values(slices.Concat(settings, overrides))
+	providers := secrets.NewProviders(unresolved)
+	settings, settingsErr := providers.Resolve(settings)
+	overrides, overridesErr := providers.Resolve(overrides)
+	if err := errors.Join(settingsErr, overridesErr); err != nil {
+		return nil, err
+	}
 	b, warnings, err := config.Load(settings, overrides)
 	for _, w := range warnings {
 		logLine(env.Warn, w.String())
+	}
+	if err == nil {
+		b.Unresolved = unresolved
 	}
 	return b, err
 }

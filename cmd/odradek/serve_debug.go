@@ -18,9 +18,10 @@ import (
 //	/debug/pprof/  profiles for `go tool pprof`
 //	/debug/cost    runtime metrics since the start of the process, as a JSON object
 //	/debug/steps   the longest step in milliseconds for each type of request, as a JSON object
+//	/debug/certs   subject and expiry date of the certificate of each listener, as a JSON object
 //
 // stop closes it.
-func serveDebug(addr string, steps *host.StepTimes) (stop func() error, err error) {
+func serveDebug(addr string, cfg host.Config) (stop func() error, err error) {
 	if addr == "" {
 		return func() error { return nil }, nil
 	}
@@ -37,10 +38,13 @@ func serveDebug(addr string, steps *host.StepTimes) (stop func() error, err erro
 	})
 	mux.HandleFunc("/debug/steps", func(w http.ResponseWriter, _ *http.Request) {
 		all := map[string]float64{}
-		for name, d := range steps.Longest() {
+		for name, d := range cfg.StepTimes.Longest() {
 			all[name] = float64(d) / float64(time.Millisecond)
 		}
 		_ = json.NewEncoder(w).Encode(all)
+	})
+	mux.HandleFunc("/debug/certs", func(w http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(w).Encode(cfg.Security.Expiries())
 	})
 	server := &http.Server{Handler: mux}
 	exited := make(chan error, 1)

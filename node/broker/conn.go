@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -33,6 +34,7 @@ type conn struct {
 	principal string // for instance "User:alice"
 
 	waiting       queue[[]byte]
+	saslResponses queue[[]byte] // one for each nil in waiting
 	waitingBytes  int
 	calls         queue[*call]
 	running       int   // calls that are not finished
@@ -51,7 +53,7 @@ type conn struct {
 
 // opened adds a connection.
 func (s *shard) opened(ev env.ConnOpened) {
-	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: access.Anonymous}
+	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: cmp.Or(ev.Principal, access.Anonymous)}
 }
 
 // received takes a request from a connection.
@@ -104,6 +106,10 @@ func (s *shard) startCalls(c *conn) {
 // startNext starts the next request of a connection.
 func (s *shard) startNext(c *conn) {
 	frame := c.waiting.pop()
+	if frame == nil {
+		s.sendSASLResponse(c)
+		return
+	}
 	c.waitingBytes -= len(frame)
 	if c.throttle != nil {
 		c.throttle.chargeRequest(frame)
@@ -188,13 +194,18 @@ func (s *shard) sendReply(c *conn, k *call) {
 	if reply == nil {
 		return
 	}
+	s.recordReply(c, k.req.Key, s.emitReply(c, reply))
+}
+
+// emitReply sends a response, and returns how many of its bytes are in memory.
+func (s *shard) emitReply(c *conn, reply *env.Reply) int {
 	size, memory := reply.Size()
 	c.unsent += size
 	c.unread += memory
 	s.unread += memory
-	s.recordReply(c, k.req.Key, memory)
 	if c.throttle != nil {
 		c.throttle.chargeTime(time.Duration(memory) * timePerByte)
 	}
 	s.Out.Emit(reply)
+	return memory
 }

@@ -2,6 +2,8 @@ package broker
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/wire"
 )
 
 // dispatch passes a request to the handler of its API. Requests without a handler here go to the
@@ -20,6 +22,10 @@ func (s *shard) dispatch(k *call) {
 		s.findCoordinator(k, req)
 	case *kmsg.ApiVersionsRequest:
 		s.apiVersions(k, req)
+	case *kmsg.SASLHandshakeRequest, *kmsg.SASLAuthenticateRequest:
+		k.reply(wire.NoLoginResponse(req))
+	case *kmsg.DescribeUserSCRAMCredentialsRequest:
+		k.reply(s.image.DescribeCredentials(req))
 	case *kmsg.DeleteRecordsRequest:
 		s.deleteRecords(k, req)
 	case *kmsg.InitProducerIDRequest:

@@ -140,6 +140,8 @@ func (s *shard) Event(ev env.Event) {
 		s.opened(ev)
 	case *env.Request:
 		s.received(ev)
+	case env.SASLStep:
+		s.saslStep(ev)
 	case env.Sent:
 		s.sent(ev)
 	case env.ConnClosed:

@@ -3,6 +3,7 @@ package config
 import (
 	"slices"
 
+	"odradek/node/env"
 	"odradek/node/record"
 )
 
@@ -22,6 +23,7 @@ type Broker struct {
 	InterBrokerListener    string     // name of the listener that brokers use among themselves
 	ControllerListeners    []Listener // those named in controller.listener.names
 	ControllerListenerName string     // the first of controller.listener.names
+	ControllerProtocol     string     // security protocol of that listener
 	AdvertisedControllers  []Listener // ControllerListeners, with their advertised addresses
 	Voters                 []Voter    // controller.quorum.voters
 	BootstrapServers       []string   // controller.quorum.bootstrap.servers, host:port
@@ -45,6 +47,11 @@ type Broker struct {
 	MaxConnections       int
 	MaxConnectionsPerIP  int
 	UncleanElection      bool // unclean.leader.election.enable
+
+	// These come from other files. The caller of Load sets them.
+	Unresolved  map[string]string // Static before the variables of config providers were replaced
+	FormatUsers []env.Credential  // SCRAM users for a new cluster, from --add-scram
+	FileUsers   []env.Credential  // SCRAM users for a cluster that has none, from --user-file
 
 	Static                        map[string]string // all properties given at the start, by name
 	clusterDynamic, brokerDynamic map[string]string // dynamic configs of all brokers, and of this one

@@ -70,6 +70,9 @@ func baseName(name string) (base string, ok bool) {
 			return key, true
 		}
 	}
+	if _, key, _ := strings.Cut(m[1], "."); strings.HasPrefix(key, "sasl.") {
+		return key, true
+	}
 	return m[1], true
 }
 

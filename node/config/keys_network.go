@@ -7,7 +7,7 @@ var networkKeys = []Key{
 		"Addresses that are announced to clients and other nodes, in the form of listeners. Default: listeners.",
 	},
 	{
-		"connection.failed.authentication.delay.ms", integer, new("100"), atLeast(0), 0,
+		"connection.failed.authentication.delay.ms", integer, new("100"), atLeast(0), Supported,
 		"Delay before a connection is closed whose authentication failed.",
 	},
 	{"connections.max.idle.ms", long, new("600000"), nil, Supported, "Time without traffic after which a connection is closed."},

@@ -11,7 +11,7 @@ var nodeKeys = []Key{
 	{"background.threads", integer, new("10"), atLeast(1), ClusterWide, "Threads for background work."},
 	{"broker.id", integer, new("-1"), nil, Supported, "Old name of node.id. If both are set, they must be equal."},
 	{"broker.rack", text, nil, nil, Supported, "The rack or availability zone of the node. Replicas are distributed over racks."},
-	{"config.providers", list, new(""), noEmptyElements, ClusterWide, "Names of config providers for values of other keys."},
+	{"config.providers", list, new(""), noEmptyElements, Supported | ClusterWide, "Names of config providers for values of other keys."},
 	{
 		"controlled.shutdown.enable", boolean, new("true"), nil, 0,
 		"Whether a node moves its leaderships to other nodes before it stops.",

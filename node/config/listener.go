@@ -14,7 +14,7 @@ type Listener struct {
 	Name     string // for instance PLAINTEXT
 	Host     string
 	Port     int
-	Protocol string // security protocol; Odradek supports only PLAINTEXT
+	Protocol string // one of SecurityProtocols
 }
 
 // Voter is a member of the metadata quorum.
@@ -90,7 +90,7 @@ func parseProtocols(s string) (map[string]string, error) {
 			return nil, fmt.Errorf("%q is not of the form name:protocol", pair)
 		}
 		protocol = strings.ToUpper(strings.TrimSpace(protocol))
-		if !slices.Contains([]string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
+		if !slices.Contains(SecurityProtocols, protocol) {
 			return nil, fmt.Errorf("%s is not a security protocol", protocol)
 		}
 		protocols[strings.ToUpper(strings.TrimSpace(name))] = protocol

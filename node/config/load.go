@@ -111,17 +111,26 @@ func (l *loader) joinErrors() error {
 	return errors.Join(all...)
 }
 
+// maxUnknownWord is the length above which an unknown name without dots is not logged: it may be a line of a
+// private key.
+const maxUnknownWord = 24
+
 // checkEach checks each setting by itself.
 func (l *loader) checkEach() {
 	for _, name := range slices.Sorted(maps.Keys(l.given)) {
 		s, k := l.given[name], brokerKey(name)
-		_, ofListener := baseName(name)
+		base, ofListener := baseName(name)
 		switch {
+		case strings.HasPrefix(name, "config.providers."):
+			continue
+		case k == nil && len(name) > maxUnknownWord && !strings.Contains(name, "."):
+			l.addWarning(s, "the line is ignored. If it continues a value, end the line before with a backslash")
+			continue
 		case k == nil:
 			l.addWarning(s, "unknown property %s is ignored", name)
 			continue
-		case ofListener:
-			l.addWarning(s, "%s is ignored: Odradek does not support settings for a single listener", name)
+		case ofListener && !isSecurityKey(base):
+			l.addWarning(s, "%s is ignored: Odradek does not support this setting for a single listener", name)
 		case !k.Is(Supported):
 			l.addWarning(s, "%s has no effect in Odradek", name)
 		}

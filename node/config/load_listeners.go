@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -68,8 +69,8 @@ func splitControllers(all []Listener, controllers []string) (brokers, rest []Lis
 	return brokers, rest
 }
 
-// setProtocols sets the security protocol of each listener. An unsupported protocol is an error:
-// the listener must not accept unprotected connections instead. It returns false after an error.
+// setProtocols sets the security protocol of each listener, and that for connections to controllers.
+// It returns false after an error.
 func (l *loader) setProtocols(b *Broker, all []Listener, controllers []string) bool {
 	const key = "listener.security.protocol.map"
 	protocols, err := parseProtocols(b.Text(key))
@@ -78,22 +79,21 @@ func (l *loader) setProtocols(b *Broker, all []Listener, controllers []string) b
 		return false
 	}
 	_, explicit := l.given[key]
-	for i := range all {
-		protocol, ok := protocols[all[i].Name]
-		switch {
-		case ok:
-		case !explicit && slices.Contains(controllers, all[i].Name):
-			protocol = "PLAINTEXT"
-		default:
-			l.addError(fmt.Errorf("%s: the protocol of listener %s is missing", key, all[i].Name), key, "listeners")
-			return false
+	complete := true
+	protocolOf := func(name string) string {
+		if protocols[name] == "" && complete && (explicit || !slices.Contains(controllers, name)) {
+			l.addError(fmt.Errorf("%s: the protocol of listener %s is missing", key, name), key, "listeners")
+			complete = false
 		}
-		if all[i].Protocol = protocol; protocol != "PLAINTEXT" {
-			l.addError(fmt.Errorf("listeners: %s uses %s, which Odradek does not support", all[i].Name, protocol), "listeners", key)
-			return false
-		}
+		return cmp.Or(protocols[name], "PLAINTEXT")
 	}
-	return true
+	for i := range all {
+		all[i].Protocol = protocolOf(all[i].Name)
+	}
+	if len(controllers) > 0 {
+		b.ControllerProtocol = protocolOf(controllers[0])
+	}
+	return complete
 }
 
 // setAdvertised sets the addresses that are announced to clients and other nodes.

@@ -121,7 +121,7 @@ func TestAWrongSettingIsRefusedWithItsLine(t *testing.T) {
 		"listeners=PLAINTEXT://:99999":               `is not a port`,
 		"listeners=PLAINTEXT://a:1,plaintext://b:2":  `listener PLAINTEXT is defined twice`,
 		"listeners=PLAINTEXT://a:1,SSL://b:1":        `listeners PLAINTEXT and SSL have the same port 1`,
-		"listeners=SSL://:9092":                      `listeners: SSL uses SSL, which Odradek does not support`,
+		"listeners=SSL://:9092":                      `inter.broker.listener.name: PLAINTEXT is not an advertised listener`,
 		"listeners=IN://:9092":                       `listener.security.protocol.map: the protocol of listener IN is missing`,
 		"listener.security.protocol.map=PLAINTEXT":   `"PLAINTEXT" is not of the form name:protocol`,
 		"listener.security.protocol.map=PLAINTEXT:X": `X is not a security protocol`,
@@ -173,7 +173,7 @@ func TestSettingsWithoutEffectAreWarnedOf(t *testing.T) {
 	want := []string{
 		"line 1: log.cleaner.threads has no effect in Odradek",
 		"line 2: unknown property my.key is ignored",
-		"line 3: listener.name.plaintext.max.connections is ignored: Odradek does not support settings for a single listener",
+		"line 3: listener.name.plaintext.max.connections is ignored: Odradek does not support this setting for a single listener",
 		"line 4: node.id is ignored: it is set again on line 5",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

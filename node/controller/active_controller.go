@@ -60,7 +60,9 @@ func (a *activeController) start() {
 	a.suspectVoters()
 	if a.c.image.Version() < 0 {
 		minISR, _ := a.c.config.Int("min.insync.replicas")
-		a.proposeInternal(func() []meta.Record { return meta.BootstrapRecords(minISR) })
+		a.proposeInternal(func() []meta.Record { return append(meta.BootstrapRecords(minISR), a.c.initialUsers()...) })
+	} else if len(a.c.config.FileUsers) > 0 {
+		a.proposeInternal(a.c.initialUsers)
 	}
 	a.repeatEvery(sessionCheckInterval, a.expireSessions)
 	a.repeatEvery(a.c.secondsValue("leader.imbalance.check.interval.seconds"), func() { a.proposeUntilDone(a.c.decisions.Balance) })

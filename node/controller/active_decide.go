@@ -52,6 +52,8 @@ func (a *activeController) decide(body kmsg.Request) ([]meta.Record, kmsg.Respon
 		return decision(d.AlterClientQuotas(req))
 	case *kmsg.AllocateProducerIDsRequest:
 		return decision(d.AllocateProducerIDs(req))
+	case *kmsg.AlterUserSCRAMCredentialsRequest:
+		return decision(d.AlterCredentials(req))
 	case *kmsg.ElectLeadersRequest:
 		return decision(d.ElectLeaders(req))
 	case *kmsg.AlterPartitionAssignmentsRequest:

@@ -26,6 +26,10 @@ func (c *Controller) handleLocally(p *peerConn, req kmsg.Request, done func(kmsg
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest:
 		done(c.apiVersions(req))
+	case *kmsg.SASLHandshakeRequest, *kmsg.SASLAuthenticateRequest:
+		done(wire.NoLoginResponse(req))
+	case *kmsg.DescribeUserSCRAMCredentialsRequest:
+		done(c.image.DescribeCredentials(req))
 	case *kmsg.DescribeClusterRequest:
 		done(c.describeControllers(p.listener, req))
 	case *kmsg.DescribeConfigsRequest:

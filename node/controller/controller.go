@@ -55,6 +55,8 @@ type Controller struct {
 	replayWaiters    []replayWaiter
 	stopping         bool // Shutdown was received
 
+	hasPublishedSecurity bool // the world has the credentials of the metadata
+
 	stoppingSince time.Duration
 	hasStopped    bool // the effect Stopped was emitted
 }

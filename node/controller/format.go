@@ -23,6 +23,8 @@ type FormatOptions struct {
 	InitialControllers   []string // the initial voters, each as id@host:port:directory-id
 	NoInitialControllers bool     // this controller is not an initial voter
 	AlreadyFormatted     []string // directories to leave unchanged
+
+	Users []env.Credential // the first SCRAM users of the cluster
 }
 
 // File is a file to write.
@@ -38,6 +40,7 @@ var errFormat = errors.New("format")
 // meta.properties comes last, because it marks the directory as formatted. wall is the time in ms.
 //
 //	<log dir>/meta.properties
+//	<metadata dir>/bootstrap.checkpoint                                             with SCRAM users
 //	<metadata dir>/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint  for an initial voter
 func Format(b *config.Broker, f FormatOptions, wall int64, rng *rand.Rand) ([]File, error) {
 	voters, err := f.voters(b, env.NewUUID(rng))
@@ -57,6 +60,13 @@ func Format(b *config.Broker, f FormatOptions, wall int64, rng *rand.Rand) ([]Fi
 				return nil, fmt.Errorf("%w: %w", errFormat, err)
 			}
 			files = append(files, File{path.Join(dir, metadataLog, name), data})
+		}
+		if dir == b.MetadataDir() && len(f.Users) > 0 {
+			data, err := encodeBootstrapUsers(f.Users, wall)
+			if err != nil {
+				return nil, fmt.Errorf("%w: %w", errFormat, err)
+			}
+			files = append(files, File{BootstrapFile(b), data})
 		}
 		files = append(files, File{path.Join(dir, storage.MetaPropertiesFile), p.Encode()})
 	}

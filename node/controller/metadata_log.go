@@ -41,6 +41,7 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 		records[i] = r
 	}
 	c.image.MustReplay(first, records...)
+	c.publishSecurityChanges(records)
 	if c.shardsStarted {
 		c.broadcast(Change{First: first, Records: records})
 	}
@@ -106,6 +107,7 @@ func (c *Controller) LoadSnapshot(_ env.Time, end int64, _ int32, values iter.Se
 	}
 	image := meta.ImageFromSnapshot(c.image.ClusterID, end, records)
 	*c.image = *image
+	c.publishSecurity()
 	if c.shardsStarted {
 		c.broadcast(Change{IsSnapshot: true, First: end - int64(len(records)), Records: records})
 	}

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -34,10 +35,15 @@ type peerRequest struct {
 func (c *Controller) connEvent(ev env.Event) {
 	switch ev := ev.(type) {
 	case env.ConnOpened:
-		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: wire.Anonymous, brokerID: noNode}
+		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: cmp.Or(ev.Principal, wire.Anonymous), brokerID: noNode}
 	case *env.Request:
 		if p := c.conns[ev.Conn]; p != nil {
 			c.receiveFrame(p, ev.Frame)
+		}
+	case env.SASLStep:
+		if p := c.conns[ev.Conn]; p != nil {
+			p.principal, p.requests = cmp.Or(ev.Principal, p.principal), append(p.requests, &peerRequest{resp: ev.Response})
+			c.sendResponses(p)
 		}
 	case env.ConnClosed:
 		if p := c.conns[ev.Conn]; p != nil {

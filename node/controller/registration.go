@@ -225,7 +225,7 @@ func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
 	}
 	for _, l := range c.config.Advertised {
 		x := kmsg.NewBrokerRegistrationRequestListener()
-		x.Name, x.Host, x.Port = l.Name, l.Host, uint16(l.Port)
+		x.Name, x.Host, x.Port, x.SecurityProtocol = l.Name, l.Host, uint16(l.Port), l.ProtocolID()
 		req.Listeners = append(req.Listeners, x)
 	}
 	for _, f := range append(meta.SupportedFeatures(), meta.FeatureRange{Name: meta.TransactionsFeature, Max: 1}, meta.FeatureRange{Name: meta.AccessControlFeature, Max: 1}) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/host/security"
 	"odradek/node/wire"
 )
 
@@ -23,6 +24,9 @@ type Listener struct {
 type Config struct {
 	Listeners   []Listener
 	FrameLimits wire.FrameLimits // default: wire.DefaultFrameLimits
+
+	Security         *security.Node // default: plain text
+	HandshakeTimeout time.Duration  // for the TLS handshake and the login of a client; default: 30 s
 
 	MaxConnections      int           // max.connections: further ones wait in the backlog. 0: unlimited
 	MaxConnectionsPerIP int           // max.connections.per.ip: further ones are closed. 0: unlimited
@@ -72,6 +76,10 @@ func (c Config) withDefaults() Config {
 	if c.OnReady == nil {
 		c.OnReady = func([]net.Addr) {}
 	}
+	if c.Security == nil {
+		c.Security = &security.Node{}
+	}
+	c.HandshakeTimeout = valueOr(c.HandshakeTimeout, 30*time.Second)
 	c.ClientMemory = valueOr(c.ClientMemory, 256<<20)
 	c.DiskWorkers = valueOr(c.DiskWorkers, 16)
 	c.IdleTimeout = valueOr(c.IdleTimeout, 10*time.Minute)

@@ -2,6 +2,7 @@ package host
 
 import (
 	"errors"
+	"io"
 	"net"
 	"net/netip"
 	"sync/atomic"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/host/sasl"
 )
 
 // discardTimeout is how long a connection that the node closes is still read. If unread data
@@ -38,6 +40,14 @@ type conn struct {
 	lastActive atomic.Int64 // time of the last byte in either direction (env.Time.Mono)
 	openHalves atomic.Int32 // reader and writer, as long as they run
 
+	// TLS and SASL:
+	listener     string                    // of an accepted connection
+	stream       io.ReadWriter             // socket, or tls
+	tls          atomic.Pointer[tlsStream] // nil: plain text, or the handshake is not complete
+	session      *sasl.Session             // of an accepted connection; nil: no SASL
+	login        *login                    // of a dialed connection; nil: no session that expires
+	isUnreported bool                      // the TLS handshake failed, so the machine does not know the connection
+
 	// Fields of the writer:
 	buffers      net.Buffers // for the next writev
 	unsent       net.Buffers // the part of buffers that is not sent yet
@@ -59,7 +69,7 @@ func newConn(h *host, socket net.Conn, mailbox *mailbox) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &conn{socket: half, rawConn: raw, mailbox: mailbox, host: h}
+	c := &conn{socket: half, stream: half, rawConn: raw, mailbox: mailbox, host: h}
 	c.startWrite = c.write
 	c.gate.changed.L = &c.gate.mu
 	c.gate.isAboveShare = c.isAboveShare
@@ -117,7 +127,9 @@ func (c *conn) closeHalf() {
 	_ = c.socket.Close()
 	c.releaseMemory()
 	c.host.conns.remove(c)
-	c.mailbox.put(env.ConnClosed{Conn: c.id})
+	if !c.isUnreported {
+		c.mailbox.put(env.ConnClosed{Conn: c.id})
+	}
 }
 
 // ip returns the address of the peer, or the zero address if it is not a TCP connection.

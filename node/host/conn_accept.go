@@ -99,11 +99,14 @@ func (h *host) admit(l Listener, socket net.Conn) error {
 	if err := h.conns.admit(c); err != nil {
 		return err
 	}
-	r.mailbox.put(acceptedConn{conn: c, ConnOpened: env.ConnOpened{
+	opened := env.ConnOpened{
 		Conn: c.id, Listener: l.Name,
 		Local: socket.LocalAddr().String(), Peer: socket.RemoteAddr().String(),
-	}})
-	go c.read()
+	}
+	if h.cfg.Security.Listeners[l.Name].TLS == nil {
+		r.mailbox.put(acceptedConn{conn: c, ConnOpened: opened})
+	}
+	go c.serve(opened)
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/host/security"
 )
 
 // connectTimeout is the timeout for connecting to another node (Kafka:
@@ -22,7 +23,7 @@ func (r *runner) dial(e env.Dial) {
 	r.dialing[e.Conn] = cancel
 	r.host.dialers.Go(func() {
 		defer cancel()
-		c, err := r.host.connect(ctx, r.mailbox, e)
+		c, err := r.host.connect(ctx, r.mailbox, e, r.securityClient())
 		if err != nil {
 			r.host.dialFailures.failed(e.Addr, err)
 			r.mailbox.put(env.ConnClosed{Conn: e.Conn})
@@ -34,13 +35,24 @@ func (r *runner) dial(e env.Dial) {
 	})
 }
 
+// securityClient returns the settings for dialing. Machine 0 connects to controllers, shards to brokers.
+func (r *runner) securityClient() security.Client {
+	if r.index == 0 {
+		return r.host.cfg.Security.ToControllers
+	}
+	return r.host.cfg.Security.ToBrokers
+}
+
 // connect dials and adds the connection. Reading is paused.
-func (h *host) connect(ctx context.Context, mailbox *mailbox, e env.Dial) (*conn, error) {
+func (h *host) connect(ctx context.Context, mailbox *mailbox, e env.Dial, client security.Client) (*conn, error) {
 	socket, err := h.cfg.Network.Dial(ctx, e.Addr)
 	if err != nil {
 		return nil, err
 	}
 	c, err := newConn(h, socket, mailbox)
+	if err == nil {
+		err = c.secure(ctx, client, e.Addr)
+	}
 	if err != nil {
 		_ = socket.Close()
 		return nil, err

@@ -21,6 +21,14 @@ func (c *conn) read() {
 	case err == errIdle:
 		c.log(env.Info, "closed: idle for connections.max.idle.ms")
 	}
+	c.endReading()
+}
+
+// endReading ends the reader.
+func (c *conn) endReading() {
+	if c.login != nil {
+		close(c.login.responses)
+	}
 	c.mailbox.put(readEnded{conn: c})
 	c.discard()
 	c.closeHalf()
@@ -42,11 +50,9 @@ func (c *conn) readFrames() error {
 			return err
 		}
 		if whole {
-			if !c.gate.admit(len(frame)) {
-				return nil
+			if err := c.deliver(frame); err != nil {
+				return err
 			}
-			c.addMemory(-sizePrefixLen, -sizePrefixLen-len(frame))
-			c.mailbox.put(c.host.requests.get(c.id, frame))
 			continue
 		}
 		if !c.gate.waitOpen() {
@@ -59,6 +65,27 @@ func (c *conn) readFrames() error {
 			return err
 		}
 	}
+}
+
+// errGateClosed ends the reader of a connection that the node closes.
+var errGateClosed = errors.New("closed by the node")
+
+// deliver passes a frame to the machine, unless it is part of a login.
+func (c *conn) deliver(frame []byte) error {
+	if c.session != nil {
+		if pass, err := c.checkSession(frame); !pass {
+			return err
+		}
+	}
+	if c.login != nil && c.login.takeResponse(frame) {
+		return nil
+	}
+	if !c.gate.admit(len(frame)) {
+		return errGateClosed
+	}
+	c.addMemory(-sizePrefixLen, -sizePrefixLen-len(frame))
+	c.mailbox.put(c.host.requests.get(c.id, frame))
+	return nil
 }
 
 // splitter returns the splitter for requests, or for responses on a dialed connection.
@@ -78,7 +105,7 @@ func (c *conn) splitter() *wire.Splitter {
 // for IdleTimeout.
 func (c *conn) readSome(space []byte) (int, error) {
 	for {
-		n, err := c.socket.Read(space)
+		n, err := c.stream.Read(space)
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			c.markActive()
 			return n, err

@@ -103,7 +103,8 @@ func (c *conn) sendfile(file int, p env.Part) (rest env.Part, err error) {
 
 // copyRange sends a range by copying it.
 func (c *conn) copyRange(f *openFile, p env.Part) error {
-	buffer := make([]byte, min(p.Len, copyChunk))
+	buffer := c.host.buffers.get(copyChunk)[:copyChunk]
+	defer c.host.buffers.put(buffer)
 	for p.Len > 0 {
 		n, err := f.ReadAt(buffer[:min(p.Len, len(buffer))], p.Off)
 		if n == 0 && (err == nil || err == io.EOF) {
@@ -112,7 +113,7 @@ func (c *conn) copyRange(f *openFile, p env.Part) error {
 		if n == 0 {
 			return err
 		}
-		if _, err := c.socket.Write(buffer[:n]); err != nil {
+		if _, err := c.stream.Write(buffer[:n]); err != nil {
 			return err
 		}
 		p.Off, p.Len = p.Off+int64(n), p.Len-n

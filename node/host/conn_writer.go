@@ -20,7 +20,7 @@ func (c *conn) write() {
 	for {
 		batch, last := c.replies.take()
 		if last {
-			_ = c.socket.CloseWrite()
+			c.closeWrite()
 			c.closeHalf()
 		}
 		if len(batch) == 0 {
@@ -33,9 +33,20 @@ func (c *conn) write() {
 	}
 }
 
+// closeWrite ends the stream to the peer. Errors do not matter: the connection is being closed.
+func (c *conn) closeWrite() {
+	if s := c.tls.Load(); s != nil {
+		_ = s.conn.CloseWrite()
+	}
+	_ = c.socket.CloseWrite()
+}
+
 // transmit sends replies in order. Bytes in memory are combined into few system calls.
 func (c *conn) transmit(batch []queuedReply) error {
 	c.setWriteDeadline()
+	if err := c.renewLogin(); err != nil {
+		return err
+	}
 	first, bytes := 0, 0
 	for i := range batch {
 		o := &batch[i]
@@ -94,12 +105,16 @@ func (c *conn) sendParts(o *queuedReply) error {
 }
 
 // flush sends the gathered buffers.
-func (c *conn) flush() error {
+func (c *conn) flush() (err error) {
 	if len(c.buffers) == 0 {
 		return nil
 	}
-	c.unsent = c.buffers
-	_, err := c.unsent.WriteTo(c.socket)
+	if s := c.tls.Load(); s != nil {
+		err = s.writeAll(c.buffers...)
+	} else {
+		c.unsent = c.buffers
+		_, err = c.unsent.WriteTo(c.socket)
+	}
 	clear(c.buffers)
 	c.buffers = c.buffers[:0]
 	for i, buf := range c.rangeBuffers {

@@ -14,7 +14,8 @@
 //
 //   - host is the node (run.go). Run is the entry point.
 //   - runner is the goroutine of one machine (runner.go). It never waits for a socket or a disk.
-//   - conn is a connection with its reader and its writer (the files conn_*.go).
+//   - conn is a connection with its reader and its writer (the files conn_*.go). They also carry out TLS
+//     and SASL (conn_authenticate.go, conn_login.go), with the settings of package security.
 //   - disk carries out the disk operations of one machine (the files disk*.go).
 //   - FileSystem is the layer below: osFileSystem in production, and a fileCache on top of it that
 //     limits the number of open files.

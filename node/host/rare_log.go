@@ -12,12 +12,14 @@ import (
 const rareLogInterval = 10 * time.Second
 
 // rareLog logs messages about something that may happen many times a second. It drops those that
-// follow another one within rareLogInterval.
+// follow another one within rareLogInterval, except for a burst.
 type rareLog struct {
-	log func(env.Level, string)
+	log   func(env.Level, string)
+	burst int // further messages in each interval
 
 	mu   sync.Mutex
 	next time.Time
+	left int // of burst
 }
 
 func (r *rareLog) printf(level env.Level, format string, args ...any) {
@@ -25,7 +27,9 @@ func (r *rareLog) printf(level env.Level, format string, args ...any) {
 	r.mu.Lock()
 	due := !now.Before(r.next)
 	if due {
-		r.next = now.Add(rareLogInterval)
+		r.next, r.left = now.Add(rareLogInterval), r.burst
+	} else if due = r.left > 0; due {
+		r.left--
 	}
 	r.mu.Unlock()
 	if due && r.log != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,6 +29,10 @@ type host struct {
 	acceptLog   rareLog       // errors of Accept
 	refuseLog   rareLog       // connections that were closed at once
 	memoryLog   rareLog       // connections that were closed to free memory
+	loginLog    rareLog       // clients that failed to authenticate
+	dialLog     rareLog       // failed handshakes with other nodes
+
+	handshakeSlots chan struct{} // one for each TLS handshake that may compute at a time
 
 	closed    chan struct{}  // closed when no more connections are accepted
 	result    chan error     // error of the effect Stopped
@@ -38,7 +43,7 @@ type host struct {
 
 	dialContext context.Context // cancelled when the node stops
 	cancelDials context.CancelFunc
-	dialers     sync.WaitGroup // goroutines that dial
+	dialers     sync.WaitGroup // goroutines that dial, or reload certificates
 
 	dialFailures dialFailures
 }
@@ -68,6 +73,7 @@ func Run(ctx context.Context, cfg Config, machines []env.Machine) error {
 	for _, r := range h.runners {
 		h.machines.Go(r.runLabelled)
 	}
+	h.dialers.Go(func() { cfg.Security.Watch(h.dialContext) })
 	h.open(true)
 	err = h.wait(ctx)
 	return errors.Join(err, h.end())
@@ -79,8 +85,10 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 		conns:  newConnections(cfg),
 		closed: make(chan struct{}), result: make(chan error, 1),
 		acceptLog: rareLog{log: cfg.Log}, refuseLog: rareLog{log: cfg.Log}, memoryLog: rareLog{log: cfg.Log},
-		memory:       clientMemory{limit: int64(cfg.ClientMemory)},
-		dialFailures: dialFailures{log: cfg.Log, delay: unreachableDelay, since: map[string]time.Time{}},
+		loginLog: rareLog{log: cfg.Log, burst: 100}, dialLog: rareLog{log: cfg.Log},
+		handshakeSlots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
+		memory:         clientMemory{limit: int64(cfg.ClientMemory)},
+		dialFailures:   dialFailures{log: cfg.Log, delay: unreachableDelay, since: map[string]time.Time{}},
 	}
 	h.dialContext, h.cancelDials = context.WithCancel(context.Background())
 	for i, m := range machines {

@@ -28,6 +28,10 @@ func (r *runner) perform(e env.Effect) {
 		r.host.runners[e.To].mailbox.put(env.Message{From: r.index, Body: e.Body})
 	case env.Log:
 		r.host.cfg.Log(e.Level, e.Text)
+	case env.SetCredentials:
+		r.host.cfg.Security.Users.Set(e)
+	case env.SetDynamicConfigs:
+		r.host.cfg.Security.SetDynamicConfigs(e.Values)
 	case env.Ready:
 		r.host.ready()
 	case env.Stopped:

@@ -23,8 +23,9 @@ type Image struct {
 	topics         map[env.UUID]*Topic
 	byName         map[string]*Topic
 	topicNames     topicNameIndex
-	collidingNames map[string][]string // topic names with '.' or '_', by collisionKey
-	partitions     int                 // number of all partitions
+	collidingNames map[string][]string         // topic names with '.' or '_', by collisionKey
+	partitions     int                         // number of all partitions
+	credentials    map[string][]env.Credential // of SCRAM, by user
 	brokers        map[int32]*Broker
 	brokerIDs      []int32 // ascending
 	quotas         quota.Limits
@@ -93,6 +94,7 @@ func NewImage() *Image {
 		topics:         map[env.UUID]*Topic{},
 		byName:         map[string]*Topic{},
 		collidingNames: map[string][]string{},
+		credentials:    map[string][]env.Credential{},
 		brokers:        map[int32]*Broker{},
 		configs:        map[resource]ConfigSet{},
 		features:       map[string]int16{},

@@ -61,6 +61,10 @@ func (im *Image) apply(r Record) error {
 		im.setConfig(r)
 	case *ClientQuotaRecord:
 		return im.setQuota(r)
+	case *CredentialRecord:
+		im.setCredential(r.Credential)
+	case *RemoveCredentialRecord:
+		im.removeCredential(r)
 	case *FeatureLevelRecord:
 		im.setFeature(r)
 	case *ProducerIdsRecord:

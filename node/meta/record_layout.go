@@ -37,6 +37,8 @@ func newRecord(key int16) Record {
 		return &PartitionChangeRecord{Leader: LeaderUnchanged, LeaderRecoveryState: -1}
 	case 9:
 		return &RemoveTopicRecord{}
+	case 11:
+		return &CredentialRecord{}
 	case 12:
 		return &FeatureLevelRecord{}
 	case 14:
@@ -47,6 +49,8 @@ func newRecord(key int16) Record {
 		return &BrokerRegistrationChangeRecord{}
 	case 20:
 		return &NoOpRecord{}
+	case 22:
+		return &RemoveCredentialRecord{}
 	case 28:
 		return &ClearELRRecord{}
 	}

@@ -69,7 +69,7 @@ func (a Destination) String() string {
 
 // apis are all rows, ordered by key.
 var apis = slices.SortedFunc(slices.Values(slices.Concat(
-	recordAPIs, topicAPIs, groupAPIs, transactionAPIs, configAPIs, quotaAPIs, clusterAPIs, aclAPIs, brokerAPIs, peerAPIs,
+	recordAPIs, topicAPIs, groupAPIs, transactionAPIs, configAPIs, quotaAPIs, clusterAPIs, aclAPIs, saslAPIs, brokerAPIs, peerAPIs,
 )), func(a, b API) int { return cmp.Compare(a.Key, b.Key) })
 
 // Kafka's APIs and our own, indexed by key; nil: no such API.

@@ -30,13 +30,12 @@ const (
 	clientID     = "odradek-bench"
 )
 
-func dial(ctx context.Context, addr string, timeout time.Duration) (*conn, error) {
-	d := net.Dialer{Timeout: timeout}
-	c, err := d.DialContext(ctx, "tcp", addr)
+func dial(ctx context.Context, addr string, load *Load) (*conn, error) {
+	c, err := load.Security.Dial(ctx, addr, load.Timeout)
 	if err != nil {
 		return nil, err
 	}
-	return &conn{Conn: c, in: bufio.NewReaderSize(c, readBuffer), out: bufio.NewWriterSize(c, writeBuffer), timeout: timeout}, nil
+	return &conn{Conn: c, in: bufio.NewReaderSize(c, readBuffer), out: bufio.NewWriterSize(c, writeBuffer), timeout: load.Timeout}, nil
 }
 
 // readFrame returns the next response without its size prefix. It is valid until the next call.

@@ -54,7 +54,7 @@ func newFetcher(on connPlan, l *Load, ranges map[int32]Range) *fetcher {
 }
 
 func (f *fetcher) run(ctx context.Context) error {
-	c, err := dial(ctx, f.addr, f.load.Timeout)
+	c, err := dial(ctx, f.addr, f.load)
 	if err != nil {
 		return err
 	}

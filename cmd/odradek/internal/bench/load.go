@@ -5,12 +5,14 @@ import (
 	"time"
 
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/node/host/security"
 	"odradek/node/record"
 )
 
 // Load describes the load on a topic.
 type Load struct {
 	Topic       *cluster.Topic
+	Security    security.Client // of raw connections
 	Connections int
 	InFlight    int // maximum number of unanswered requests per connection
 

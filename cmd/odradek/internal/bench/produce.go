@@ -60,7 +60,7 @@ type pendingRequest struct {
 }
 
 func (p *producer) run(ctx context.Context) (err error) {
-	if p.conn, err = dial(ctx, p.addr, p.load.Timeout); err != nil {
+	if p.conn, err = dial(ctx, p.addr, p.load); err != nil {
 		return err
 	}
 	defer p.conn.Close()

@@ -8,12 +8,15 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/node/host/security"
 )
 
 // Flags are the connection flags of all client commands, to be embedded for kong.
 type Flags struct {
 	BootstrapServer []string      `short:"b" help:"Bootstrap servers, host:port, separated by commas." default:"127.0.0.1:9092" placeholder:"HOST:PORT"`
 	RequestTimeout  time.Duration `help:"Timeout of a request." default:"10s"`
+	CommandConfig   string        `help:"Properties file of a Kafka client with the settings for TLS and SASL." env:"ODRADEK_COMMAND_CONFIG" placeholder:"FILE"`
 }
 
 const (
@@ -43,7 +46,11 @@ func (f Flags) WithClient(do func(context.Context, *kgo.Client) error) error {
 // Dial returns a client if one of the bootstrap servers accepts a connection. Otherwise the error
 // names the reason for each of them.
 func (f Flags) Dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, error) {
-	addrs, err := f.bootstrapAddrs(ctx)
+	secure, err := f.Security()
+	if err != nil {
+		return nil, err
+	}
+	addrs, err := f.bootstrapAddrs(ctx, secure)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +62,7 @@ func (f Flags) Dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, error) {
 		kgo.RetryBackoffFn(func(int) time.Duration { return retryBackoff }),
 		kgo.MetadataMinAge(metadataMinAge),
 		kgo.DisableClientMetrics(),
-	}, opts...)
+	}, append(securityOptions(secure), opts...)...)
 	cl, err := kgo.NewClient(all...)
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
@@ -65,7 +72,7 @@ func (f Flags) Dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, error) {
 
 // bootstrapAddrs returns the addresses of all bootstrap servers if one of them accepts a
 // connection.
-func (f Flags) bootstrapAddrs(ctx context.Context) ([]string, error) {
+func (f Flags) bootstrapAddrs(ctx context.Context, secure security.Client) ([]string, error) {
 	var failed []error
 	var addrs []string
 	reached := false
@@ -75,7 +82,7 @@ func (f Flags) bootstrapAddrs(ctx context.Context) ([]string, error) {
 		if reached {
 			continue
 		}
-		if err := tryConnect(ctx, addr); err != nil {
+		if err := tryConnect(ctx, secure, addr); err != nil {
 			failed = append(failed, err)
 			continue
 		}
@@ -94,9 +101,8 @@ func withDefaultPort(s string) string {
 	return s
 }
 
-func tryConnect(ctx context.Context, addr string) error {
-	d := net.Dialer{Timeout: dialTimeout}
-	c, err := d.DialContext(ctx, "tcp", addr)
+func tryConnect(ctx context.Context, secure security.Client, addr string) error {
+	c, err := secure.Dial(ctx, addr, dialTimeout)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/host/security"
 )
 
 func TestDialFailsAtOnceWithoutAListener(t *testing.T) {
@@ -28,7 +30,7 @@ func TestOneBrokerThatListensIsEnough(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	addrs, err := Flags{BootstrapServer: []string{freeAddr(t), l.Addr().String()}}.bootstrapAddrs(t.Context())
+	addrs, err := Flags{BootstrapServer: []string{freeAddr(t), l.Addr().String()}}.bootstrapAddrs(t.Context(), security.Client{})
 	if err != nil || len(addrs) != 2 {
 		t.Errorf("%v, %v", addrs, err)
 	}

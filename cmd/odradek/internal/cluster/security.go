@@ -1,0 +1,35 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/node/host/security"
+)
+
+// Security returns the settings of --command-config. Without it connections are plain text.
+func (f Flags) Security() (c security.Client, err error) {
+	if f.CommandConfig == "" {
+		return c, nil
+	}
+	if c, err = security.ReadClient(f.CommandConfig); err != nil {
+		return c, fmt.Errorf("--command-config %s: %w", f.CommandConfig, err)
+	}
+	return c, nil
+}
+
+// securityOptions leaves the login to franz-go, which repeats it before a session expires.
+func securityOptions(c security.Client) (opts []kgo.Opt) {
+	if c.TLS != nil {
+		opts = append(opts, kgo.Dialer(func(ctx context.Context, _, addr string) (net.Conn, error) {
+			return security.Client{TLS: c.TLS}.Dial(ctx, addr, dialTimeout)
+		}))
+	}
+	if c.SASL != nil {
+		opts = append(opts, kgo.SASL(c.SASL.Mechanism))
+	}
+	return opts
+}

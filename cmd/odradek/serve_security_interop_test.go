@@ -1,0 +1,34 @@
+//go:build interop
+
+package main
+
+import (
+	"flag"
+	"os"
+	"testing"
+
+	"odradek/checker/oracle"
+)
+
+var rewriteLogins = flag.Bool("rewrite", false, "write Kafka's responses into testdata/logins.txt")
+
+func TestLoginScriptHasTheResponsesOfKafka(t *testing.T) {
+	s, addr := loginScript(t), freeAddr(t)
+	k, err := oracle.Start(t.Context(), oracle.Setup{Dir: t.TempDir(), Listeners: []string{"SASL_PLAINTEXT://" + addr}, Overrides: withProtocols(s.Config)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer k.Kill()
+	before := s.String()
+	if err = oracle.Record(s, oracle.TCP{Addr: addr}); err == nil && *rewriteLogins {
+		before, err = s.String(), os.WriteFile(s.Name, []byte(s.String()), 0o644)
+	}
+	if diff := oracle.Diff(before, s.String()); err != nil || diff != "" {
+		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
+func withProtocols(config map[string]string) map[string]string {
+	config["listener.security.protocol.map"] = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT"
+	return config
+}

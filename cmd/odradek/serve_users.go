@@ -1,0 +1,50 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"odradek/node/config"
+	"odradek/node/controller"
+	"odradek/node/env"
+	"odradek/node/host/sasl"
+)
+
+// loadFormatUsers adds the SCRAM users with which the node was formatted to its configuration.
+func loadFormatUsers(b *config.Broker) error {
+	if err := convertKafkaFormat(b); err != nil {
+		return fmt.Errorf("convert the files of kafka-storage: %w", err)
+	}
+	data, err := os.ReadFile(controller.BootstrapFile(b))
+	if err == nil {
+		b.FormatUsers, err = controller.BootstrapUsers(data)
+	}
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("%s: %w. The file is needed only for the first start of a cluster", controller.BootstrapFile(b), err)
+	}
+	return nil
+}
+
+// readUserFile returns the credentials in a file, which has one on each line. Without a name there are none.
+func readUserFile(name string) (users []env.Credential, _ error) {
+	if name == "" {
+		return nil, nil
+	}
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return nil, fmt.Errorf("--user-file: %w", err)
+	}
+	for i, line := range strings.Split(string(text), "\n") {
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		c, err := sasl.ParseCredential(line)
+		if err != nil {
+			return nil, fmt.Errorf("%s, line %d: %w", name, i+1, err)
+		}
+		users = append(users, c)
+	}
+	return users, nil
+}

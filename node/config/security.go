@@ -1,0 +1,111 @@
+package config
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// SecurityProtocols are the names of the security protocols. The index is the id in Kafka's protocol.
+var SecurityProtocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
+
+// UsesTLS reports whether the connections of a listener are encrypted.
+func (l Listener) UsesTLS() bool { return strings.HasSuffix(l.Protocol, "SSL") }
+
+// UsesSASL reports whether the clients of a listener must log in.
+func (l Listener) UsesSASL() bool { return strings.HasPrefix(l.Protocol, "SASL") }
+
+// ProtocolID returns the id of the listener's security protocol.
+func (l Listener) ProtocolID() int16 { return int16(slices.Index(SecurityProtocols, l.Protocol)) }
+
+// IsSecured reports whether the node uses TLS or SASL for any connection.
+func (b *Broker) IsSecured() bool {
+	all := slices.Concat(b.Listeners, b.ControllerListeners, []Listener{{Protocol: b.ControllerProtocol}})
+	return slices.ContainsFunc(all, func(l Listener) bool { return l.UsesTLS() || l.UsesSASL() })
+}
+
+// isSecurityKey reports whether a key is read through Security, and so can be set for one listener.
+func isSecurityKey(name string) bool {
+	return strings.HasPrefix(name, "ssl.") || strings.HasPrefix(name, "sasl.") ||
+		slices.Contains([]string{"connections.max.reauth.ms", "connection.failed.authentication.delay.ms", "principal.builder.class"}, name)
+}
+
+// Security has the TLS and SASL settings of a listener or a client. The first of these is effective:
+//
+//	listener.name.<listener>.<mechanism>.<key>,  listener.name.<listener>.<key>,  <key>,  the default
+type Security struct {
+	Values    map[string]string // all properties of the node or client
+	Listener  string            // "" for a client
+	Mechanism string            // "": none
+}
+
+// ForMechanism returns the settings of one SASL mechanism.
+func (s Security) ForMechanism(name string) Security {
+	s.Mechanism = name
+	return s
+}
+
+// FullName returns the name of a key with the prefixes for the listener and the mechanism.
+func (s Security) FullName(key string) string {
+	switch {
+	case s.Listener == "":
+		return key
+	case s.Mechanism == "":
+		return strings.ToLower("listener.name."+s.Listener+".") + key
+	}
+	return strings.ToLower("listener.name."+s.Listener+"."+s.Mechanism+".") + key
+}
+
+// Own returns the value that is set under the FullName of a key, or "".
+func (s Security) Own(key string) string { return strings.TrimSpace(s.Values[s.FullName(key)]) }
+
+// Text returns the effective value of a key without surrounding blanks, or "".
+func (s Security) Text(key string) string {
+	for _, name := range []string{s.FullName(key), s.ForMechanism("").FullName(key), key} {
+		if v, ok := s.Values[name]; ok {
+			return strings.TrimSpace(v)
+		}
+	}
+	v, _ := lookupDefault(key)
+	return v
+}
+
+// List returns the elements of a list.
+func (s Security) List(key string) []string { return splitList(s.Text(key)) }
+
+// Bool reports whether the value of a key is true.
+func (s Security) Bool(key string) bool { return strings.EqualFold(s.Text(key), "true") }
+
+// Int returns a number, or 0 if there is none. Load has checked the numbers of a node.
+func (s Security) Int(key string) int64 {
+	n, _ := strconv.ParseInt(s.Text(key), 10, 64)
+	return n
+}
+
+// Millis returns a duration that is given in milliseconds. Very long ones are cut, and negative ones are 0.
+func (s Security) Millis(key string) time.Duration {
+	return time.Duration(max(0, min(s.Int(key), math.MaxInt64/int64(time.Millisecond)))) * time.Millisecond
+}
+
+// CheckClasses returns an error if one of the keys names a Java class that is not part of Kafka. To ignore
+// such a plugin could let in clients that it refuses.
+func (s Security) CheckClasses(keys ...string) error {
+	for _, key := range keys {
+		if class := s.Text(key); class != "" && !strings.HasPrefix(class, "org.apache.kafka.common.security.") {
+			return fmt.Errorf("%s is %s, and Odradek cannot run Java classes: remove the setting, see docs/security.md", key, class)
+		}
+	}
+	return nil
+}
+
+// Values returns settings by key. The last setting of a key is effective.
+func Values(settings []Setting) map[string]string {
+	values := map[string]string{}
+	for _, s := range settings {
+		values[s.Key] = s.Value
+	}
+	return values
+}

@@ -1,0 +1,86 @@
+package certs
+
+import (
+	"crypto/x509"
+	"os"
+	"strings"
+	"testing"
+
+	"odradek/checker/testpki"
+	"odradek/node/config"
+)
+
+var keyStores = []string{"pbes2.pem", "pbe_3des.pem", "pkcs1.pem", "legacy.p12", "keys_pkcs12.jks", "keys.jks"}
+
+func fixture(t testing.TB, name string) source {
+	data, err := os.ReadFile("testdata/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return source{name, string(data), "store-secret", "key-secret"}
+}
+
+// settings takes alternating keys and values.
+func settings(pairs ...string) config.Security {
+	s := config.Security{Values: map[string]string{}}
+	for i := 0; i < len(pairs); i += 2 {
+		s.Values[pairs[i]] = pairs[i+1]
+	}
+	return s
+}
+
+// wantError requires an error that contains a text, or none for "".
+func wantError(t testing.TB, name string, err error, text string) {
+	t.Helper()
+	if (err == nil) != (text == "") || err != nil && !strings.Contains(err.Error(), text) {
+		t.Errorf("%s: error %v, want %q", name, err, text)
+	}
+}
+
+func TestStoresOfKeytoolAndOpenSSLAreRead(t *testing.T) {
+	trustStores := []string{"ca.pem", "trust.jks", "trust_pkcs12.jks", "keys.jks", "keys_pkcs12.jks", "ca.pem"}
+	for i, name := range keyStores {
+		m, err := sources{fixture(t, name), fixture(t, trustStores[i])}.parse()
+		if err != nil || len(m.chain) != 2 {
+			t.Fatalf("%s: a chain of %d: %v", name, len(m.chain), err)
+		}
+		wantError(t, name, m.verify(m.chain, x509.ExtKeyUsageServerAuth), "")
+		if got, want := Subject(m.chain[0]), fixture(t, "subject.txt").data; got != want {
+			t.Errorf("subject %s, and in Java %s", got, want)
+		}
+	}
+}
+
+func TestAWrongPasswordIsNamedAndNotShown(t *testing.T) {
+	for _, name := range keyStores {
+		s := fixture(t, name)
+		s.password, s.keyPassword = "hunter2", "hunter2"
+		_, _, err := s.parseKeyStore()
+		if name != "pkcs1.pem" && (err == nil || !strings.Contains(err.Error(), "password") || strings.Contains(err.Error(), "hunter2")) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestAJKSTrustStoreNeedsNoPassword(t *testing.T) {
+	_, err := Open(settings("ssl.truststore.location", "testdata/trust.jks"), "")
+	wantError(t, "open", err, "")
+}
+
+func TestInlinePEMNeedsNoLineBreaks(t *testing.T) {
+	id, join := testpki.NewCA("ca"), strings.NewReplacer("\n", " ").Replace
+	_, err := Open(settings("ssl.keystore.key", join(id.KeyPEM()), "ssl.keystore.certificate.chain", join(id.CertificatePEM())), "")
+	wantError(t, "open", err, "")
+}
+
+func TestAPartlyWrittenStoreIsRefused(t *testing.T) {
+	for _, name := range keyStores {
+		for _, missing := range []int{50, 700} {
+			s := fixture(t, name)
+			s.data = s.data[:len(s.data)-missing]
+			if _, _, err := s.parseKeyStore(); err == nil {
+				t.Errorf("%s without its last %d bytes is accepted", name, missing)
+			}
+		}
+	}
+}

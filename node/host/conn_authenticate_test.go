@@ -1,0 +1,137 @@
+package host
+
+import (
+	"crypto/tls"
+	"io"
+	"net"
+	"testing"
+	"time"
+
+	"odradek/checker/testpki"
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/node/host/sasl"
+	"odradek/node/host/security"
+)
+
+// identityMachine responds to each request with the principal of its connection.
+func identityMachine(t *testing.T) env.Machine {
+	principals := map[env.ConnID]string{}
+	return lifecycle(func(_ env.Time, ev env.Event, out *env.Outbox) {
+		switch ev := ev.(type) {
+		case env.ConnOpened:
+			principals[ev.Conn] = ev.Principal
+		case env.SASLStep:
+			principals[ev.Conn] = ev.Principal
+			out.Emit(&env.Reply{Conn: ev.Conn, Parts: []env.Part{{Bytes: ev.Response}}})
+		case *env.Request:
+			out.Emit(&env.Reply{Conn: ev.Conn, Parts: []env.Part{{Bytes: framed("you are " + principals[ev.Conn])}}})
+		case env.ConnClosed:
+			if _, known := principals[ev.Conn]; !known {
+				t.Error("ConnClosed without ConnOpened")
+			}
+		}
+	})
+}
+
+var testCA = testpki.NewCA("ca")
+
+// secureSettings are for a node and for a client.
+func secureSettings(protocol string, id testpki.Identity) map[string]string {
+	values := map[string]string{
+		"listeners": "A://127.0.0.1:0", "inter.broker.listener.name": "A", "listener.security.protocol.map": "A:" + protocol, "security.protocol": protocol,
+		"ssl.truststore.certificates": testCA.CertificatePEM(), "ssl.principal.mapping.rules": "RULE:CN=([a-z]+)/$1/",
+		"sasl.enabled.mechanisms": "PLAIN", "sasl.mechanism.inter.broker.protocol": "PLAIN", "sasl.mechanism": "PLAIN",
+		"sasl.jaas.config": "PlainLoginModule required username=bob password=b user_bob=b;",
+	}
+	if id.Key != nil {
+		values["ssl.keystore.key"], values["ssl.keystore.certificate.chain"] = id.KeyPEM(), id.CertificatePEM()
+	}
+	return values
+}
+
+func startSecureNode(t *testing.T, cfg Config, protocol string, more ...config.Setting) *node {
+	b, _, err := config.Load(config.SettingsFrom(secureSettings(protocol, testCA.Issue("node"))), more)
+	if err == nil {
+		cfg.Security, err = security.New(b, func(env.Level, string) {})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg.Listeners = []Listener{{Name: "A", Addr: "127.0.0.1:0"}}
+	return startNode(t, cfg, identityMachine(t))
+}
+
+// identify returns the response of identityMachine, or "" if the client is refused.
+func (n *node) identify(t *testing.T, protocol string, id testpki.Identity) string {
+	c, err := security.NewClient(secureSettings(protocol, id))
+	if err != nil {
+		t.Fatal(err)
+	}
+	conn, err := c.Dial(t.Context(), n.addrs[0], testTimeout)
+	if err != nil {
+		return ""
+	}
+	defer conn.Close()
+	response, _ := sasl.Over(conn)(framed("request"))
+	return string(response)
+}
+
+func TestThePrincipalComesFromTheLoginOrTheCertificate(t *testing.T) {
+	const all, own = "ssl.client.auth", "listener.name.a.ssl.client.auth"
+	alice, none := testCA.Issue("alice"), testpki.Identity{}
+	for name, c := range map[string]struct {
+		server, key, value, client string
+		id                         testpki.Identity
+		want                       string
+	}{
+		"required":         {"SSL", all, "required", "SSL", alice, "you are User:alice"},
+		"missing":          {"SSL", all, "required", "SSL", none, ""},
+		"expired":          {"SSL", all, "required", "SSL", testCA.Issue("alice", testpki.Expired), ""},
+		"no rule":          {"SSL", all, "required", "SSL", testCA.Issue("007"), ""},
+		"forged":           {"SSL", all, "requested", "SSL", testpki.NewCA("ca").Issue("alice"), ""},
+		"optional":         {"SSL", all, "requested", "SSL", none, "you are "},
+		"not requested":    {"SSL", all, "none", "SSL", alice, "you are "},
+		"plain text":       {"SSL", all, "none", "PLAINTEXT", none, ""},
+		"login":            {"SASL_SSL", all, "required", "SASL_SSL", none, "you are User:bob"},
+		"both":             {"SASL_SSL", own, "required", "SASL_SSL", alice, "you are User:bob"},
+		"only login":       {"SASL_SSL", own, "required", "SASL_SSL", none, ""},
+		"only certificate": {"SASL_SSL", own, "required", "SSL", alice, ""},
+		"unexpected TLS":   {"SASL_PLAINTEXT", all, "none", "SASL_SSL", none, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := startSecureNode(t, Config{}, c.server, config.Setting{Key: c.key, Value: c.value})
+			if got := n.identify(t, c.client, c.id); got != c.want {
+				t.Errorf("%q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// helloOnly ends a handshake when the server has responded to the first message. It sends no alert.
+type helloOnly struct{ net.Conn }
+
+func (c helloOnly) Read(p []byte) (int, error) {
+	_, _ = c.Conn.Read(p)
+	return 0, io.EOF
+}
+
+func TestUnfinishedHandshakesHoldNoSlot(t *testing.T) {
+	n := startSecureNode(t, Config{HandshakeTimeout: time.Hour}, "SASL_SSL")
+	for range 40 {
+		_, _ = n.dial(t).Write([]byte{22, 3, 1})
+		_ = tls.Client(helloOnly{n.dial(t)}, &tls.Config{ServerName: "a"}).Handshake()
+	}
+	if got := n.identify(t, "SASL_SSL", testpki.Identity{}); got != "you are User:bob" {
+		t.Errorf("response %q", got)
+	}
+}
+
+func TestUnfinishedHandshakesAreClosed(t *testing.T) {
+	for _, protocol := range []string{"SSL", "SASL_PLAINTEXT"} {
+		n := startSecureNode(t, Config{HandshakeTimeout: time.Millisecond}, protocol)
+		if _, err := io.ReadAll(n.dial(t)); err != nil || !n.logged("did not complete the handshake") {
+			t.Errorf("%s: %v", protocol, err)
+		}
+	}
+}

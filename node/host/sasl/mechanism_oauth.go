@@ -1,0 +1,52 @@
+package sasl
+
+import (
+	"errors"
+	"strings"
+	"time"
+
+	"odradek/node/host/oauth"
+)
+
+var errMalformed = errors.New("the message is malformed")
+
+// startOAuth starts an exchange of OAUTHBEARER (RFC 7628). An invalid token gets a challenge with the error,
+// and the login fails with the client's next message.
+func startOAuth(validator *oauth.Validator) exchange {
+	var refusal error
+	return func(message string, now time.Time) (progress, error) {
+		if refusal != nil {
+			return progress{}, refusal
+		}
+		id, token, ok := parseOAuthMessage(message)
+		if !ok {
+			return progress{}, errMalformed
+		}
+		user, expiry, err := validator.Validate(token, now)
+		if refusal = err; err != nil {
+			return progress{challenge: `{"status":"invalid_token"}`, refusal: err}, nil
+		}
+		if id != "" && id != user {
+			return progress{}, errOtherIdentity
+		}
+		return progress{user: user, expiry: expiry}, nil
+	}
+}
+
+var unescapeName = strings.NewReplacer("=2C", ",", "=3D", "=")
+
+// parseOAuthMessage returns the authorization id and the token. Extensions are ignored.
+//
+//	n,[a=id], ^A auth=Bearer token ^A [key=value ^A ...] ^A
+func parseOAuthMessage(message string) (id, token string, ok bool) {
+	header, _, _ := strings.Cut(message, ",\x01")
+	id, hasID := strings.CutPrefix(header, "n,a=")
+	if !hasID {
+		id = ""
+	}
+	_, auth, _ := strings.Cut(message, "\x01auth=")
+	auth, _, _ = strings.Cut(auth, "\x01")
+	scheme, token, _ := strings.Cut(auth, " ")
+	ok = (hasID || header == "n,") && strings.EqualFold(scheme, "bearer") && strings.HasSuffix(message, "\x01\x01")
+	return unescapeName.Replace(id), strings.TrimSpace(token), ok
+}
