@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -47,6 +48,47 @@ func TestRecordsThatNoReplicaHasAreSkipped(t *testing.T) {
 	if got := c.readValues(); !slices.Equal(got, []string{"a", "b", "d", "e", "f"}) {
 		t.Errorf("these records are left: %q", got)
 	}
+}
+
+// The last member of the ISR has a damaged batch that was never committed. If an empty batch took its
+// place, the producer's retry would be refused, or taken for a duplicate. Found by the campaign files.
+func TestALeaderThatLostUncommittedRecordsHandsOverToTheELR(t *testing.T) {
+	if wrong := retryDamagedBatch(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+func retryDamagedBatch(t *testing.T) (wrong string) {
+	c := newRackCluster(t, config.Setting{Key: "log.scrub.interval.ms", Value: "500"}, config.Setting{Key: "min.insync.replicas", Value: "2"})
+	c.create([]int32{1, 2})
+	c.produce("committed")
+	leader, follower := c.w.Nodes()[0], c.w.Nodes()[1]
+	follower.Kill()
+	c.runFor(10 * time.Second)
+	for sequence := range int32(3) {
+		req := produceRequest(idempotentBatch(t, sequence, 1))
+		req.Acks = 1
+		c.request(0, req)
+	}
+	leader.Stop()
+	c.runFor(10 * time.Second)
+	damageBatch(leader.Disk(), "/data/t-0/00000000000000000000.log", 1)
+	leader.Start()
+	c.runFor(15 * time.Second)
+	follower.Start()
+	c.runFor(time.Minute)
+	c.conns = nil
+	c.connect(3)
+	c.findLeader()
+	for sequence := range int32(3) {
+		if code := c.produceBatch(idempotentBatch(t, sequence, 1)); code != 0 {
+			return fmt.Sprintf("the retry of batch %d gets error %d", sequence, code)
+		}
+	}
+	if got := c.readValues(); len(got) != 4 {
+		return fmt.Sprintf("four records were acknowledged, and these are left: %q", got)
+	}
+	return ""
 }
 
 // damageBatch changes the last byte of a file's batch with this number.

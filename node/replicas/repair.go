@@ -11,6 +11,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/wire"
@@ -249,16 +250,20 @@ func (m *rangeRepair) fail(err error) {
 	}
 	state, rounds := r.partition.State(), maxRepairRounds*len(r.repairSources())
 	leads := state.Leader == s.staticConfig.NodeID
+	isLost := r.unfitRepairs >= rounds && r.partition.HasOnlyCopy(m.damaged.From, r.unfitSince)
+	// What a member of the ELR lacks was never committed. The records after it must not be committed either,
+	// and a producer's retry must not be taken for a duplicate. H15: the leader keeps them.
+	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= r.partition.HighWatermark() && !mutant.On("H15")
 	switch {
 	case r.partition.HasLostStorage():
 	case r.unfitRepairs >= rounds && !leads && state.Leader >= 0:
 		r.handleLogFailure(fmt.Errorf("records %d to %d cannot be repaired: %w", m.damaged.From, m.damaged.To-1, err)) // the leader has all committed records
-	case leads && (r.log.StateIncomplete() && r.failedRepairs >= rounds || r.unfitRepairs >= rounds && len(state.ISR) > 1):
+	case leads && (r.log.StateIncomplete() && r.failedRepairs >= rounds || r.unfitRepairs >= rounds && len(state.ISR) > 1 || isUncommitted):
 		s.Out.Logf(env.Error, "%s: no other replica has the damaged records. This replica leaves the ISR and copies the log of the next leader", r.Path())
 		r.partition.MarkStorageLost()
 		r.s.owner.ReplicaChanged(r)
 		r.reportLoss()
-	case r.unfitRepairs >= rounds && r.partition.HasOnlyCopy(m.damaged.From, r.unfitSince):
+	case isLost:
 		m.lostFrom = m.damaged.From
 		m.replaceLost()
 	}
