@@ -85,6 +85,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H12", "found at seed 359 of the campaign files: a broker must crash twice after its journal was deleted; a scripted test of sim finds it"},
 	{"H14", "found at seed 1800 of the campaign files: the log must roll while it copies lost records; a test of node/storage finds it"},
 	{"H15", "found at seed 3756 of the campaign files: the last member of the ISR must lose uncommitted records; a scripted test of sim finds it"},
+	{"H16", "found at seed 3785 of the campaign files: the last member of the ISR must get old leader epochs; a test of node/storage finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
 	{"J20", quotaReason}, {"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "simulated nodes do not run out of file descriptors; a test of node/host finds it"},

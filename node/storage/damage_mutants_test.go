@@ -47,6 +47,13 @@ func TestMutantH14SkipsASync(t *testing.T) {
 	}
 }
 
+func TestMutantH16TrustsOldEpochs(t *testing.T) {
+	enableMutant(t, "H16")
+	if got, want := epochAfterRestore(t); got == want {
+		t.Fatal("the epochs are right")
+	}
+}
+
 func TestMutantB38AdoptsADamagedDirectory(t *testing.T) {
 	enableMutant(t, "B38")
 	if err := openAsOtherTopic(t); err != nil {

@@ -279,7 +279,7 @@ func (r *recovery) readEpochs() (scan bool, err error) {
 		return false, err
 	}
 	e, err := ParseEpochs(b)
-	if err != nil {
+	if err != nil || r.l.recoveryPoint.contradicts(e) && !mutant.On("H16") { // H16: an older copy of the file is trusted
 		r.report.Rebuilt = append(r.report.Rebuilt, epochFile)
 		r.changed = true
 		return true, nil

@@ -242,3 +242,25 @@ func TestAMissingDirectoryIsStorageLossAlsoAfterAllRecordsWereDeleted(t *testing
 		t.Fatalf("the log ends at %d: %+v, %v", d.log.End(), report, err)
 	}
 }
+
+// Found by the campaign files: intact batches of later epochs were taken for damaged.
+func TestAnOlderCopyOfTheLeaderEpochsIsRebuilt(t *testing.T) {
+	if got, want := epochAfterRestore(t); got != want {
+		t.Fatalf("the last epoch is %d instead of %d", got, want)
+	}
+}
+
+func epochAfterRestore(t *testing.T) (got, want int32) {
+	d := newPlainDriver(t, 5)
+	d.fill(t, 3)
+	old := d.log.Epochs().Encode()
+	d.newEpoch()
+	d.fill(t, 3)
+	want = d.log.Epochs().Latest()
+	must(t, d.closeCleanly())
+	d.crash()
+	d.overwrite(t, "leader-epoch-checkpoint", old)
+	_, err := d.openOnce()
+	must(t, err)
+	return d.log.Epochs().Latest(), want
+}

@@ -7,7 +7,7 @@ import "hash/crc32"
 // the last intact one is valid:
 //
 //	int64 offset | int64 log start | int64 high watermark | int64 last stable offset |
-//	int64 aborted transactions | uint32 position in the segment | uint32 CRC-32C
+//	int32 next epoch | uint32 aborted transactions | uint32 position in the segment | uint32 CRC-32C
 //
 // An intact slot is never overwritten, so a torn write leaves the one before it. Without an intact
 // slot recovery reads the whole log. Files of earlier versions lack the fields about transactions.
@@ -18,6 +18,13 @@ type recoveryPoint struct {
 	highWatermark int64 // at most the offset that was synced here
 	lastStable    int64 // last stable offset for this high watermark
 	aborted       int64 // number of aborted transactions whose markers are in [start, offset)
+	nextEpoch     int32 // leader epoch of the record before offset, plus 1; 0: unknown
+}
+
+// contradicts reports whether leader epochs cannot be those of the records below the point, for
+// instance because their file is an older copy.
+func (p recoveryPoint) contradicts(e *Epochs) bool {
+	return p.nextEpoch > 0 && p.offset > p.start && e.EpochAt(p.offset-1)+1 != p.nextEpoch
 }
 
 // RecoveryPointFile is the name of the file with the recovery points of a partition.
@@ -35,7 +42,8 @@ func (p recoveryPoint) encode() []byte {
 	b = be.AppendUint64(b, uint64(p.start))
 	b = be.AppendUint64(b, uint64(p.highWatermark))
 	b = be.AppendUint64(b, uint64(p.lastStable))
-	b = be.AppendUint64(b, uint64(p.aborted))
+	b = be.AppendUint32(b, uint32(p.nextEpoch))
+	b = be.AppendUint32(b, uint32(p.aborted))
 	b = be.AppendUint32(b, uint32(p.position))
 	return be.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
@@ -74,7 +82,7 @@ func parseSlot(b []byte, size int) (recoveryPoint, bool) {
 	}
 	p := recoveryPoint{offset: int64(be.Uint64(b)), start: int64(be.Uint64(b[8:])), highWatermark: int64(be.Uint64(b[16:])), position: int64(be.Uint32(b[end-4:]))}
 	if size == slotSize {
-		p.lastStable, p.aborted = int64(be.Uint64(b[24:])), int64(be.Uint64(b[32:]))
+		p.lastStable, p.nextEpoch, p.aborted = int64(be.Uint64(b[24:])), int32(be.Uint32(b[32:])), int64(be.Uint32(b[36:]))
 	}
 	return p, p.offset >= 0 && p.start >= 0 && p.highWatermark >= 0
 }

@@ -45,7 +45,8 @@ func TestATornRecoveryPointLeavesTheOneBefore(t *testing.T) {
 		var file []byte
 		var points []recoveryPoint
 		for range rapid.IntRange(1, 5).Draw(t, "slots") {
-			p := recoveryPoint{rapid.Int64Min(0).Draw(t, "offset"), rapid.Int64Min(0).Draw(t, "start"), int64(rapid.Uint32().Draw(t, "position")), rapid.Int64Min(0).Draw(t, "high"), rapid.Int64Min(0).Draw(t, "last stable"), rapid.Int64Min(0).Draw(t, "aborted")}
+			p := recoveryPoint{rapid.Int64Min(0).Draw(t, "offset"), rapid.Int64Min(0).Draw(t, "start"), int64(rapid.Uint32().Draw(t, "position")), rapid.Int64Min(0).Draw(t, "high"), rapid.Int64Min(0).Draw(t, "last stable"),
+				int64(rapid.Uint32().Draw(t, "aborted")), rapid.Int32Min(0).Draw(t, "epoch")}
 			points, file = append(points, p), append(file, p.encode()...)
 		}
 		length := rapid.IntRange(0, len(file)).Draw(t, "written")
