@@ -15,7 +15,6 @@ var plansByMutant = map[string]faultPlan{
 	"B8":  {n: 3, powerCuts: 15},
 	"G2":  {n: 3, snapshots: 15, crashes: 6},
 	"G3":  {n: 3, partitions: 15, crashes: 6},
-	"G12": {n: 3, crashes: 40, partitions: 40},
 }
 
 func TestEveryMutantIsFound(t *testing.T) {
@@ -47,5 +46,15 @@ func TestMutantG4LeadsOnWithoutAMajority(t *testing.T) {
 	isolateLeader(w, l)
 	if l.epoch == 0 {
 		t.Fatal("it resigned")
+	}
+}
+
+func TestMutantG12VotesTwiceInATerm(t *testing.T) {
+	if err := mutant.Enable("G12"); err != nil {
+		t.Fatal(err)
+	}
+	defer mutant.Enable("")
+	if !votesTwice(t) {
+		t.Fatal("it refused the second candidate")
 	}
 }

@@ -1,0 +1,85 @@
+package quorum_test
+
+import (
+	"slices"
+	"testing"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+)
+
+func TestAVoteSurvivesAPowerCut(t *testing.T) {
+	if votesTwice(t) {
+		t.Fatal("a voter has voted for two candidates in one term")
+	}
+}
+
+// votesTwice reports whether a voter grants its vote to a second candidate of a term, if it loses
+// power as soon as it has sent its first vote.
+func votesTwice(t *testing.T) bool {
+	w := quorumOf(t, 3)
+	voter := w.leader()
+	var requests [][]byte
+	for _, n := range w.nodes {
+		if n != voter {
+			requests = append(requests, voteRequest(t, w, n, voter))
+		}
+	}
+	if !grantsAfterPowerCut(t, voter, requests[0]) {
+		t.Fatal("the first candidate got no vote")
+	}
+	return grantsAfterPowerCut(t, voter, requests[1])
+}
+
+// envelopeSize is the size of a frame of these tests without its raft message.
+const envelopeSize = 44
+
+func raftMessage(t *testing.T, frame []byte) *pb.Message {
+	m := &pb.Message{}
+	if err := proto.Unmarshal(frame[envelopeSize:], m); err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// voteRequest returns the request of a candidate with a long log for term 100. It takes the addresses
+// from the next frame of the candidate to the leader.
+func voteRequest(t *testing.T, w *world, candidate, leader *node) []byte {
+	for range maxEvents {
+		if !w.processEvent() {
+			w.tickWith(0)
+		}
+		i := slices.IndexFunc(w.inFlight, func(m message) bool { return m.from == candidate.self.ID && m.to == leader.self.ID })
+		if i < 0 {
+			continue
+		}
+		frame := w.inFlight[i].frame
+		m := raftMessage(t, frame)
+		payload, err := proto.Marshal(&pb.Message{Type: pb.MsgVote.Enum(), From: m.From, To: m.To, Term: new(uint64(100)), LogTerm: new(uint64(99)), Index: new(uint64(1000))})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return slices.Concat(frame[:envelopeSize], payload)
+	}
+	t.Fatal("the follower sends nothing")
+	return nil
+}
+
+// grantsAfterPowerCut restarts a voter alone, and reports whether it grants a request for its vote.
+func grantsAfterPowerCut(t *testing.T, voter *node, request []byte) bool {
+	w := voter.w
+	for _, n := range w.nodes {
+		n.kill(true)
+	}
+	w.inFlight = nil
+	for voter.start(); w.processEvent(); {
+	}
+	voter.q.Receive(w.now, request, voter.out)
+	for voter.drained(); len(w.inFlight) == 0; {
+		if !w.processEvent() {
+			t.Fatal("the request for a vote got no response")
+		}
+	}
+	m := raftMessage(t, w.inFlight[0].frame)
+	return m.GetType() == pb.MsgVoteResp && !m.GetReject()
+}
