@@ -201,7 +201,8 @@ func syncLogs(t *env.Task, logs []*Log, half int) error {
 	for i, done := range t.DoAll(ops) {
 		y := syncs[i]
 		if y.generation != y.log.generation {
-			continue // truncated meanwhile
+			y.log.checkStaleSync(t.Now(), y.segment, done.Err, t.Out())
+			continue
 		}
 		if done.Err != nil {
 			y.log.fail(t.Now(), done.Err, t.Out())

@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"fmt"
 	"slices"
 
 	"odradek/node/env"
@@ -154,9 +153,8 @@ func (l *Log) syncSegments(t *env.Task) error {
 			continue
 		}
 		end, generation := s.end, l.generation
-		done := t.Do(env.Disk{Kind: env.Sync, File: s.file})
-		if done.Err != nil {
-			return fmt.Errorf("sync segment %d: %w", s.base, done.Err)
+		if err := l.syncSegment(t, s); err != nil {
+			return err
 		}
 		if generation != l.generation {
 			return nil

@@ -118,8 +118,8 @@ func (l *Log) saveSegment(t *env.Task, p segmentState) error {
 	if err := l.openFile(t, s); err != nil {
 		return err
 	}
-	if done := t.Do(env.Disk{Kind: env.Sync, File: s.file}); done.Err != nil && !mutant.On("I4") { // I4: a failed sync counts as a sync
-		return fmt.Errorf("sync segment %d: %w", s.base, done.Err)
+	if err := l.syncSegment(t, s); err != nil && !mutant.On("I4") { // I4: a failed sync counts as a sync
+		return err
 	}
 	if generation != l.generation || s.removed {
 		return nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -29,6 +30,29 @@ func (l *Log) fail(now env.Time, err error, out *env.Outbox) {
 func isDeviceError(err error) bool {
 	var device *env.IOError
 	return errors.As(err, &device)
+}
+
+// checkStaleSync handles the result of a sync that began before the log was truncated. Its success
+// proves nothing, but a device error stops the log: the page cache takes the lost records for clean,
+// so that no later sync stores them.
+func (l *Log) checkStaleSync(now env.Time, s *segment, err error, out *env.Outbox) {
+	if isDeviceError(err) && !s.removed && !mutant.On("I3") { // I3: a failed sync is forgotten if the log was truncated meanwhile
+		l.fail(now, err, out)
+	}
+}
+
+// syncSegment syncs the file of a segment. The caller handles an error, unless the log was
+// truncated meanwhile.
+func (l *Log) syncSegment(t *env.Task, s *segment) error {
+	generation := l.generation
+	done := t.Do(env.Disk{Kind: env.Sync, File: s.file})
+	if done.Err == nil {
+		return nil
+	}
+	if generation != l.generation && !mutant.On("I15") { // I15: as I3, only for the syncs of checkpoints and deletions
+		l.checkStaleSync(t.Now(), s, done.Err, t.Out())
+	}
+	return fmt.Errorf("sync segment %d: %w", s.base, done.Err)
 }
 
 // handleTaskError stops the log if a task that began in a generation has failed on the disk, and

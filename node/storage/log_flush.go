@@ -64,9 +64,7 @@ type segmentSync struct {
 // Completed advances Durable.
 func (y *segmentSync) Completed(now env.Time, done *env.DiskDone, out *env.Outbox) {
 	if y.generation != y.log.generation && !mutant.On("A24") { // Redpanda 16105: a sync started before a truncation counts after it
-		if isDeviceError(done.Err) && !y.segment.removed && !mutant.On("I3") { // I3: a failed sync is forgotten if the log was truncated meanwhile
-			y.log.fail(now, done.Err, out) // the page cache takes the lost records for clean, so that no later sync stores them
-		}
+		y.log.checkStaleSync(now, y.segment, done.Err, out)
 		return
 	}
 	y.segment.syncing = false
