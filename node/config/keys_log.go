@@ -34,7 +34,7 @@ var logKeys = []Key{
 		"Threads that move partitions between log directories.",
 	},
 	{
-		"producer.id.expiration.check.interval.ms", integer, new("600000"), atLeast(1), Unlisted,
+		"producer.id.expiration.check.interval.ms", integer, new("600000"), atLeast(1), Supported | Unlisted,
 		"How often producer ids are checked for age.",
 	},
 	{

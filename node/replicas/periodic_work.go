@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
 const (
 	checkpointPeriod       = time.Second
 	flushPeriod            = time.Second
-	highWatermarksPerRound = 100              // saved in one round, per shard
-	expirePeriod           = 10 * time.Minute // producer.id.expiration.check.interval.ms
+	highWatermarksPerRound = 100 // saved in one round, per shard
 )
 
 // Bounds of the bytes past the recovery points, per shard: a restart has to read them again. A
@@ -37,7 +37,8 @@ func (s *Set) startPeriodicWork() {
 	if len(s.journals) > 0 {
 		s.Every(checkpointPeriod, s.prepareJournals)
 	}
-	s.Every(expirePeriod, s.expireProducers)
+	expiry, _ := s.staticConfig.Int("producer.id.expiration.check.interval.ms")
+	s.Every(time.Duration(expiry)*time.Millisecond, s.expireProducers)
 	s.Every(lateTransactionPeriod, s.reportLateTransactions)
 	if wait := s.closeAfter; wait > 0 {
 		s.Every(min(wait, closeIdlePeriod), s.closeIdle)
@@ -90,8 +91,12 @@ func (s *Set) flushIdle() {
 // expireProducers removes the state of producers that have not written for
 // producer.id.expiration.ms.
 func (s *Set) expireProducers() {
+	c := s.config
+	if mutant.On("I14") { // I14: a limit that was changed at runtime is ignored
+		c = s.staticConfig
+	}
 	for r := range s.openLogs() {
-		r.log.Producers().Expire(s.Now.Wall, s.staticConfig.ProducerExpirationMs)
+		r.log.Producers().Expire(s.Now.Wall, c.ProducerExpirationMs)
 	}
 }
 
