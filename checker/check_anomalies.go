@@ -33,6 +33,7 @@ var anomalies = []struct{ name, text string }{
 	{"unseen", "A record that was acknowledged or read is missing from the final read, which did not reach its offset."},
 	{"log-start-went-back", "The reported start of the log is smaller than one that a DeleteRecords or another response had reported before."},
 	{"log-start-too-high", "The start of the log moved further than any DeleteRecords had requested: records at the beginning are gone."},
+	{"deleted-too-much", "The start of the log moved beyond a record that is younger than retention.ms, although less than retention.bytes followed it."},
 	{"deleted-too-early", "The start of the log moved beyond a record that is younger than retention.ms, and that no DeleteRecords had requested to delete."},
 	{"read-below-log-start", "A fetch returned records below a start of the log that had been reported before it began."},
 	{"false-out-of-range", "The response was OFFSET_OUT_OF_RANGE, but the offset was in the log all the time."},

@@ -47,6 +47,9 @@ func (o Options) String() string {
 	if o.RetentionMs != 0 {
 		words = append(words, fmt.Sprintf("retention-ms=%d wall-clock=%d", o.RetentionMs, o.WallClock))
 	}
+	if o.RetentionBytes != 0 {
+		words = append(words, fmt.Sprintf("retention-bytes=%d", o.RetentionBytes))
+	}
 	if o.MaxIndeterminateShare != 0 {
 		words = append(words, "max-maybe="+strconv.FormatFloat(o.MaxIndeterminateShare, 'g', -1, 64))
 	}
@@ -69,6 +72,8 @@ func ParseOptions(text string, o Options) (Options, error) {
 			o.MetadataLag, err = strconv.ParseInt(value, 10, 64)
 		case name == "retention-ms":
 			o.RetentionMs, err = strconv.ParseInt(value, 10, 64)
+		case name == "retention-bytes":
+			o.RetentionBytes, err = strconv.ParseInt(value, 10, 64)
 		case name == "wall-clock":
 			o.WallClock, err = strconv.ParseInt(value, 10, 64)
 		case name == "max-maybe":

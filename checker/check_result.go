@@ -17,6 +17,9 @@ type Options struct {
 	// RetentionMs is retention.ms of all topics: retention deletes only older records. WallClock is
 	// the wall clock of the brokers at time 0 of the history, in milliseconds. 0: unknown.
 	RetentionMs, WallClock int64
+	// RetentionBytes is retention.bytes of all topics: retention deletes records that are younger than
+	// RetentionMs only if so many bytes remain. It needs RetentionMs and History.AddAttempt. 0: no limit.
+	RetentionBytes int64
 	// AcksOneMayBeLost: only acks=all guarantees that a record stays; an acknowledged produce
 	// with acks=1 counts as Indeterminate.
 	AcksOneMayBeLost bool

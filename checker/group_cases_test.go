@@ -183,6 +183,11 @@ func commitCases() []anomalyCase {
 			t.fetchOffset(4, 5, Unknown, "")
 		},
 	}, {
+		name:    "phantom-commit", // an offset may expire, but not change
+		opts:    Options{OffsetsExpire: true},
+		invalid: func(t testHistory) { t.commit(0, 1, nonMember, 5, "a"); t.fetchOffset(2, 3, 0, "") },
+		valid:   func(t testHistory) { t.commit(0, 1, nonMember, 5, "a"); t.fetchOffset(2, 3, Unknown, "") },
+	}, {
 		name:    "phantom-commit", // the offset became 0
 		invalid: func(t testHistory) { t.commit(0, 1, nonMember, 5, "a"); t.fetchOffset(2, 3, 0, "") },
 		valid:   func(t testHistory) { t.commit(0, 1, nonMember, 5, "a"); t.fetchOffset(2, 3, 5, "a") },

@@ -64,7 +64,7 @@ func (p *groupPartition) window(ops []ID, from, to int64) *commitWindow {
 	for _, id := range ops {
 		r := p.row(id)
 		if r.kind == OffsetFetchOp && r.invoke >= from && r.ret <= to && !p.mayBeStale(id) {
-			w.ops = append(w.ops, porcupine.Operation{ClientId: int(r.process), Input: models.FetchOffset{}, Output: p.positionOf(r), Call: r.invoke, Return: r.ret})
+			w.ops = append(w.ops, porcupine.Operation{ClientId: int(r.process), Input: p.fetchInput(r), Output: p.positionOf(r), Call: r.invoke, Return: r.ret})
 			w.ids = append(w.ids, id)
 			returned[p.positionOf(r)] = true
 		}
@@ -86,6 +86,15 @@ func (p *groupPartition) window(ops []ID, from, to int64) *commitWindow {
 	return w
 }
 
+// fetchInput returns an OffsetFetch as an operation of the model. If offsets expire, a response
+// without an offset counts as a deletion: it is always possible, but the offset must not return.
+func (p *groupPartition) fetchInput(r *row) any {
+	if p.opts.OffsetsExpire && p.positionOf(r) == models.Uncommitted {
+		return models.CommitOffset{Position: models.Uncommitted}
+	}
+	return models.FetchOffset{}
+}
+
 // positionOf returns the value that an operation wrote or read.
 func (p *groupPartition) positionOf(r *row) models.OffsetAndMetadata {
 	if r.kind == OffsetDeleteOp {
@@ -102,7 +111,7 @@ func (p *groupPartition) checkWindow(w *commitWindow, isFirst bool) porcupine.Ch
 	}
 	p.result.Stats.Windows++
 	limit := time.Duration(p.opts.WindowSeconds) * time.Second
-	model := models.Committed(isFirst && !p.opts.OffsetsExpire)
+	model := models.Committed(isFirst)
 	verdict, info := porcupine.CheckOperationsVerbose(model, w.ops, limit)
 	switch verdict {
 	case porcupine.Illegal:

@@ -34,6 +34,12 @@ type row struct {
 	flags                Flags
 }
 
+// batchBytes returns the size of the batch of a produce; 0: unknown.
+func (r *row) batchBytes() int64 { return r.aux1 }
+
+// attempts returns how often the batch of a produce was sent; 0: unknown.
+func (r *row) attempts() int64 { return r.aux2 }
+
 // highWatermark returns the high watermark in the response to a fetch, or Unknown.
 func (r *row) highWatermark() int64 { return r.aux1 }
 

@@ -27,7 +27,7 @@ import (
 
 // fieldNames are the names of Offset, Aux1 and Aux2 in the lines of each kind of operation.
 var fieldNames = [...][3]string{
-	ProduceOp:       {"base", "", ""},
+	ProduceOp:       {"base", "bytes", "attempts"},
 	FetchOp:         {"from", "high", "start"},
 	ListOffsetsOp:   {"offset", "asked", "timestamp"},
 	CreateTopicOp:   {"", "", "partitions"},
@@ -107,7 +107,7 @@ func (h *History) appendOp(b []byte, r *row) []byte {
 
 // defaultNumber returns the value of a field that a line leaves out.
 func defaultNumber(kind Kind, field int) int64 {
-	if fieldNames[kind][field] == "" || kind == CreateTopicOp {
+	if fieldNames[kind][field] == "" || kind == CreateTopicOp || kind == ProduceOp && field > 0 {
 		return 0
 	}
 	return Unknown

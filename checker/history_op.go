@@ -156,7 +156,7 @@ type Mark struct {
 // meaning of the numbers depends on Kind, which the table names as files do. Unused fields are zero.
 //
 //	           Offset            Aux1                 Aux2
-//	produce    base offset
+//	produce    base offset       bytes of the batch   attempts to send it
 //	fetch      requested offset  high watermark       log start
 //	list       returned offset   requested timestamp  returned timestamp
 //	trim       requested start   new log start

@@ -22,6 +22,13 @@ func (h *History) InvokeProduce(process int32, at int64, tp TP, p Produce) ID {
 	return h.lastID()
 }
 
+// AddAttempt records that the batch of a produce is sent, and its size in bytes. Only
+// Options.RetentionBytes needs it.
+func (h *History) AddAttempt(id ID, bytes int) {
+	r := &h.rows[id]
+	r.aux1, r.aux2 = max(r.aux1, int64(bytes)), r.aux2+1
+}
+
 // InvokeFetch records the start of a fetch, or of a poll.
 func (h *History) InvokeFetch(process int32, at int64, tp TP, f Fetch) ID {
 	r := h.addInvocation(FetchOp, process, at, tp)

@@ -154,6 +154,11 @@ func startCases() []anomalyCase {
 			t.listOffsets(2, 2, 1e6, Earliest, 3, Unknown)
 		},
 	}, {
+		name:    "deleted-too-much",
+		opts:    Options{Retention: true, RetentionMs: 100, WallClock: 1000, RetentionBytes: 200},
+		invalid: func(t testHistory) { keepsBytes(t, 199) },
+		valid:   func(t testHistory) { keepsBytes(t, 200) },
+	}, {
 		name: "read-below-log-start",
 		invalid: func(t testHistory) {
 			three(t)
@@ -274,4 +279,12 @@ func topicCases() []anomalyCase {
 			lookUp(t, 5, 6, true)
 		},
 	}}
+}
+
+// keepsBytes adds three batches, of which retention keeps only the last, with this size.
+func keepsBytes(t testHistory, size int) {
+	t.AddAttempt(t.produce(1, 0, 1, 0, 10), 500)
+	t.AddAttempt(t.produce(1, 2, 3, 1, 11), 500)
+	t.AddAttempt(t.produce(1, 4, 5, 2, 12), size)
+	t.listOffsets(2, 6, 7, Earliest, 2, Unknown)
 }

@@ -126,19 +126,6 @@ func (s *startChecker) checkReportedStart(id ID, r *row) {
 	}
 }
 
-// checkRetention checks that retention has deleted no record that is younger than retention.ms. A
-// segment is deleted as a whole, when its youngest record is old enough.
-func (s *startChecker) checkRetention(id ID, r *row, start int64) {
-	if s.timestamps == nil {
-		return
-	}
-	requested, _ := s.requestedStarts.before(r.ret + 1)
-	oldest := s.opts.WallClock + r.ret/1e6 - s.opts.RetentionMs
-	if o, t, ok := s.timestamps.first(requested.value, start, oldest); ok {
-		s.report("deleted-too-early", []ID{id}, "reported the start %d, but offset %d had the timestamp %d, and %d was old enough", start, o, t, oldest-1)
-	}
-}
-
 // startKnownTo returns the log start that the broker must have known when it served an
 // operation. ok is false if there is none. A deposed leader need not know any: a DeleteRecords
 // does not wait for replicas that count as dead.
