@@ -20,8 +20,8 @@ test: build
 	$(GO) test -short -vet=off ./checker/house
 	$(GO) test -short -vet=off ./...
 	bin/odradek sim --seeds 0..120
-	bin/odradek sim --seeds 0..25 --campaign T1
-	bin/odradek sim --seeds 0..25 --campaign T2
+	bin/odradek sim --seeds 0..200 --campaign T1 --small
+	bin/odradek sim --seeds 0..200 --campaign T2 --small
 	@$(MAKE) --no-print-directory determinism HASHED=0..20
 
 # Simulator campaigns in which no acknowledged record may be lost: see sim/campaign.go.

@@ -12,7 +12,12 @@
 //	at 1.25s node 0 power-cut 300ms       loses unsynced data; the node is down for 300 ms
 //	at op 37 node 0 crash 20ms            at the 37th disk operation; the page cache survives
 //	at op 12 node 0 eio-sync              the first sync from the 12th operation on fails
+//	at 1s on rename:index node 0 eio      the first renaming of an index from 1 s on fails
+//	at 1s on roll node 0 no-space         the disk is full for one operation
+//	at 1s on sync:log node 0 eio-late 9ms  the operation hangs before it fails
 //	from 2s to 3s node 0 disk-full
+//	from 2s to 3s node 0 space-limit 900  the files can grow by 900 bytes
+//	from 2s to 3s node 0 file-limit 2     two more files can be open
 //	from 2s to 3s node 0 disk-slow 10ms   added to each disk operation
 //	at 1s conn 3 reset                    the fourth connection that was dialed
 //	at 4s node 0 flip 8191                inverts the stored bit with this number, modulo their count

@@ -11,17 +11,18 @@ type Plan []Fault
 // Fault is one fault: its kind, its place, its time and its parameters. Which fields are used
 // depends on the kind.
 type Fault struct {
-	Kind   Kind
-	On     int           // index of a node; start of a link; for Reset the number of a connection, in the order of dialing
-	To     int           // end of a link: index of a node, or Clients
-	Groups Groups        // for Partition
-	ByOp   bool          // the fault happens at operation Op, not at time At
-	Op     uint64        // number of a disk operation of the node since its first start, from 1
-	At     time.Duration // virtual time
-	Until  time.Duration // end of the fault, if its kind has one
-	Delay  time.Duration // downtime, added latency, clock jump, or clock drift per second
-	Bit    uint64        // selects a bit, the place where a log is cut off, or the damaged file
-	File   Damage        // for FileDamage, CrashDamage and StopDamage
+	Kind    Kind
+	On      int           // index of a node; start of a link; for Reset the number of a connection, in the order of dialing
+	To      int           // end of a link: index of a node, or Clients
+	Groups  Groups        // for Partition
+	ByOp    bool          // the fault happens at operation Op, not at time At
+	Op      uint64        // number of a disk operation of the node since its first start, from 1
+	At      time.Duration // virtual time
+	Until   time.Duration // end of the fault, if its kind has one
+	Delay   time.Duration // downtime, added latency, clock jump, or clock drift per second
+	Bit     uint64        // selects a bit, the place where a log is cut off, or the damaged file; the amount of a limit
+	Trigger string        // the fault waits from At on for this event of the node; package sim defines the events
+	File    Damage        // for FileDamage, CrashDamage and StopDamage
 }
 
 // Kind is the kind of a fault.
@@ -54,13 +55,18 @@ const (
 	FileDamage              // files are damaged, whether a process runs or not
 	CrashDamage             // the process dies and files are damaged; restart after Delay
 	StopDamage              // clean shutdown, then files are damaged; restart after Delay
+	EIO                     // one disk operation of any kind fails
+	NoSpace                 // the disk is full during one operation
+	EIOLate                 // one disk operation hangs for Delay, and then fails
+	FileLimit               // only Bit more files can be open from At to Until
+	SpaceLimit              // only Bit more bytes fit on the disk from At to Until
 	kinds
 )
 
 var kindNames = [kinds]string{"power-cut", "crash", "stop", "eio-sync", "eio-write", "eio-read",
 	"disk-full", "disk-slow", "flip", "flip-index", "clock", "reset",
 	"partition", "block", "delay-link", "clog-link", "pause", "wipe", "drift", "flip-record",
-	"wipe-logs", "chop", "damage", "crash-damage", "stop-damage"}
+	"wipe-logs", "chop", "damage", "crash-damage", "stop-damage", "eio", "no-space", "eio-late", "file-limit", "space-limit"}
 
 func (k Kind) String() string {
 	if k < kinds {
@@ -72,7 +78,7 @@ func (k Kind) String() string {
 // HasEnd reports whether faults of this kind last from At to Until.
 func (k Kind) HasEnd() bool {
 	switch k {
-	case DiskFull, DiskSlow, Partition, Pause, Drift:
+	case DiskFull, DiskSlow, Partition, Pause, Drift, FileLimit, SpaceLimit:
 		return true
 	}
 	return k.OnLink()
@@ -85,7 +91,7 @@ func (k Kind) OnLink() bool { return k == Block || k == DelayLink || k == ClogLi
 // HasDelay reports whether faults of this kind use Delay.
 func (k Kind) HasDelay() bool {
 	switch k {
-	case PowerCut, Crash, Stop, DiskSlow, Clock, DelayLink, ClogLink, Wipe, WipeLogs, Drift, CrashDamage, StopDamage:
+	case PowerCut, Crash, Stop, DiskSlow, Clock, DelayLink, ClogLink, Wipe, WipeLogs, Drift, CrashDamage, StopDamage, EIOLate:
 		return true
 	}
 	return false
@@ -94,12 +100,15 @@ func (k Kind) HasDelay() bool {
 // CanStartAtOp reports whether faults of this kind can happen at a disk operation instead of a
 // time.
 func (k Kind) CanStartAtOp() bool {
-	return k <= EIORead || k.HasBit() && k != Chop || k == Clock || k == Wipe
+	return k <= EIORead || k.HasBit() && k != Chop || k == Clock || k == Wipe || k == EIO || k == NoSpace || k == EIOLate
 }
 
 // HasBit reports whether faults of this kind select a stored bit, or a place in a log, with
 // Bit.
 func (k Kind) HasBit() bool { return k == Flip || k == FlipIndex || k == FlipRecord || k == Chop }
+
+// IsLimit reports whether faults of this kind limit a resource to the amount in Bit.
+func (k Kind) IsLimit() bool { return k == FileLimit || k == SpaceLimit }
 
 // DamagesFiles reports whether faults of this kind damage files as File describes.
 func (k Kind) DamagesFiles() bool { return k == FileDamage || k == CrashDamage || k == StopDamage }

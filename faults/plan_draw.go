@@ -25,7 +25,7 @@ type Budget struct {
 func Draw(rng *rand.Rand, b Budget) Plan {
 	var p Plan
 	for k := range kinds {
-		if k.DamagesFiles() && b.Max[k] <= 0 {
+		if k >= FileDamage && b.Max[k] <= 0 {
 			continue // draw nothing, so that old seeds keep their plans
 		}
 		use, most := rng.IntN(2) == 0, b.Max[k]
@@ -62,6 +62,9 @@ func (b Budget) DrawKind(rng *rand.Rand, k Kind) Fault {
 	f.Delay = b.delay(rng, k)
 	if k.HasBit() {
 		f.Bit = rng.Uint64()
+	}
+	if k.IsLimit() {
+		f.Bit = rng.Uint64N(map[Kind]uint64{FileLimit: 8, SpaceLimit: 32 << 10}[k])
 	}
 	if k.DamagesFiles() {
 		f.Bit, f.File = rng.Uint64(), b.damage(rng, f.At)
@@ -115,7 +118,7 @@ func (b Budget) delay(rng *rand.Rand, k Kind) time.Duration {
 	switch k {
 	case PowerCut, Crash, Stop, Wipe, WipeLogs, CrashDamage, StopDamage:
 		return time.Microsecond + randomBelow(rng, b.MaxDowntime)
-	case DiskSlow:
+	case DiskSlow, EIOLate:
 		return time.Microsecond + randomBelow(rng, 200*time.Millisecond)
 	case DelayLink:
 		return time.Microsecond + randomBelow(rng, 500*time.Millisecond)

@@ -13,7 +13,7 @@ func (f Fault) String() string {
 	switch {
 	case f.Kind == Partition:
 		return s + " " + string(f.Groups)
-	case f.Kind.HasBit():
+	case f.Kind.HasBit(), f.Kind.IsLimit():
 		return s + " " + strconv.FormatUint(f.Bit, 10)
 	case f.Kind == FileDamage:
 		return s + " " + f.damage()
@@ -25,11 +25,13 @@ func (f Fault) String() string {
 	return s
 }
 
-// timing returns when the fault happens: "at 1s", "at op 3" or "from 1s to 2s".
+// timing returns when the fault happens: "at 1s", "at op 3", "at 1s on roll" or "from 1s to 2s".
 func (f Fault) timing() string {
 	switch {
 	case f.Kind.HasEnd():
 		return "from " + f.At.String() + " to " + f.Until.String()
+	case f.Trigger != "":
+		return "at " + f.At.String() + " on " + f.Trigger
 	case f.ByOp:
 		return "at op " + strconv.FormatUint(f.Op, 10)
 	}
@@ -98,7 +100,7 @@ func (f Fault) check(noun string) error {
 	switch {
 	case noun != f.Kind.subjectWord():
 		return fmt.Errorf("%v is not a fault of a %s", f.Kind, noun)
-	case f.ByOp && !f.Kind.CanStartAtOp():
+	case (f.ByOp || f.Trigger != "") && !f.Kind.CanStartAtOp():
 		return fmt.Errorf("%v needs a time, not an operation", f.Kind)
 	case f.Kind.HasEnd() != (f.Until > 0):
 		return fmt.Errorf("%v: a fault that lasts needs 'from ... to ...', any other 'at ...'", f.Kind)
@@ -195,6 +197,10 @@ func (w *lineParser) when(f *Fault) {
 		return
 	}
 	f.At = w.duration()
+	if len(w.rest) > 0 && w.rest[0] == "on" {
+		w.next()
+		f.Trigger = w.next()
+	}
 }
 
 // kind parses the kind of a fault.
@@ -214,7 +220,7 @@ func (w *lineParser) argument(f *Fault) {
 	switch {
 	case f.Kind == Partition:
 		f.Groups = w.groups()
-	case f.Kind.HasBit():
+	case f.Kind.HasBit(), f.Kind.IsLimit():
 		f.Bit = w.number(64)
 	case f.Kind.HasDelay():
 		f.Delay = w.duration()

@@ -222,6 +222,7 @@ func (p *producer) addBatch(req *kmsg.ProduceRequest, f *partitionQueue, b *batc
 	if err != nil {
 		panic("sim: " + err.Error())
 	}
+	p.history.AddAttempt(b.id, len(raw))
 	x := kmsg.NewProduceRequestTopicPartition()
 	x.Partition, x.Records = f.index, raw
 	for i := range req.Topics {

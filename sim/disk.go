@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math/rand/v2"
@@ -61,7 +62,7 @@ func (d *Disk) syncTree() {
 }
 
 // FailNext makes the next operation fail to which a fault of kind k applies (EIOSync, EIOWrite,
-// EIORead).
+// EIORead, EIO).
 func (d *Disk) FailNext(k faults.Kind) { d.failures = append(d.failures, k) }
 
 // SetFull sets whether the disk is full.
@@ -107,12 +108,17 @@ func (d *Disk) free(op *env.Disk, done *env.DiskDone) error {
 	}
 	if done.Size = diskCapacity; d.full {
 		done.Size = d.freeBytes
+	} else if d.limits.Space > 0 {
+		done.Size = max(d.limits.Space-d.used(), 0)
 	}
 	return nil
 }
 
-// takeFailure reports whether a failure of kind k was requested by FailNext, and removes it.
-func (d *Disk) takeFailure(k faults.Kind) bool {
+// takeFailure reports whether FailNext has requested a failure of kind k or of any operation, and removes it.
+func (d *Disk) takeFailure(k faults.Kind) bool { return d.takeExactly(k) || d.takeExactly(faults.EIO) }
+
+// takeExactly reports whether FailNext has requested a failure of kind k, and removes it.
+func (d *Disk) takeExactly(k faults.Kind) bool {
 	i := slices.Index(d.failures, k)
 	if i < 0 {
 		return false
@@ -136,7 +142,7 @@ func (d *Disk) Do(op *env.Disk) *env.DiskDone {
 
 // executeOnPath executes an operation on a path.
 func (d *Disk) executeOnPath(op *env.Disk, done *env.DiskDone) error {
-	if err := d.tooLong(op); err != nil {
+	if err := cmp.Or(d.tooLong(op), d.deviceFailure(op)); err != nil {
 		return err
 	}
 	switch op.Kind {

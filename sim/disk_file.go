@@ -75,6 +75,9 @@ func (d *Disk) truncate(h *handle, op *env.Disk) error {
 	if op.Off < 0 {
 		return &env.IOError{Kind: op.Kind, Path: h.path, Err: errors.New("negative size")}
 	}
+	if err := d.deviceFailure(op); err != nil {
+		return err
+	}
 	d.release(int64(len(h.node.cached)) - op.Off)
 	h.node.truncate(op.Off)
 	return nil

@@ -3,6 +3,7 @@ package sim
 import (
 	"errors"
 
+	"odradek/faults"
 	"odradek/node/env"
 )
 
@@ -24,6 +25,15 @@ var (
 
 // SetLimits replaces the limits of the disk.
 func (d *Disk) SetLimits(l Limits) { d.limits = l }
+
+// limit sets the limit of a fault, which counts from what is in use now.
+func (d *Disk) limit(f faults.Fault) {
+	if f.Kind == faults.FileLimit {
+		d.limits.Open = len(d.files) + int(f.Bit)
+	} else {
+		d.limits.Space = d.used() + int64(f.Bit)
+	}
+}
 
 // tooLong returns an error if a path of an operation exceeds the limits.
 func (d *Disk) tooLong(op *env.Disk) error {

@@ -29,10 +29,11 @@ type fileKey struct {
 
 // diskOp is a disk operation in a diskQueue.
 type diskOp struct {
-	mailbox  *mailbox
-	op       *env.Disk
-	checksum uint32 // of the data to write, to detect changes
-	started  bool
+	mailbox   *mailbox
+	op        *env.Disk
+	checksum  uint32 // of the data to write, to detect changes
+	started   bool
+	failsLate bool // see faults.EIOLate
 }
 
 // newDiskQueue returns a queue with a random number of parallel operations.
@@ -128,6 +129,9 @@ func (l *diskQueue) finish(d *diskOp) {
 			return
 		}
 	}
+	if l.triggerAt(d.op); l.process.dead || l.hang(d) {
+		return
+	}
 	l.complete(d)
 	l.startReady()
 }
@@ -141,7 +145,7 @@ func (l *diskQueue) complete(d *diskOp) {
 	if d.op.After != 0 && l.failed[d.op.After] {
 		done = l.process.node.disk.Skip(d.op)
 	} else {
-		done = l.process.node.disk.Do(d.op)
+		done = l.execute(d)
 	}
 	delete(l.incomplete, d.op.Op)
 	if done.Err != nil {

@@ -29,6 +29,9 @@ func (w *World) ScheduleFaults(plan faults.Plan) {
 			w.afterUnlessHealed(f.File.CopiedAt-w.now, func() { n.backups[f.File.CopiedAt] = n.disk.backup() })
 		}
 		inject := func() { w.injectWhenAllowed(f, func() { n.injectFault(f) }) }
+		if f.Trigger != "" {
+			inject = func() { n.armed = append(n.armed, f) }
+		}
 		if f.ByOp {
 			n.faultsAtOp[f.Op] = append(n.faultsAtOp[f.Op], inject)
 		} else {
@@ -91,8 +94,13 @@ func (n *Node) injectFault(f faults.Fault) {
 		n.startAfter(f.Delay)
 	case faults.Stop:
 		n.stopAndRestart(f.Delay, func() {})
-	case faults.EIOSync, faults.EIOWrite, faults.EIORead:
+	case faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.NoSpace:
 		n.disk.FailNext(f.Kind)
+	case faults.EIOLate:
+		n.failsAfter = f.Delay
+	case faults.FileLimit, faults.SpaceLimit:
+		n.disk.limit(f)
+		w.afterUnlessHealed(f.Until-w.now, func() { n.disk.SetLimits(linuxLimits) })
 	case faults.DiskFull:
 		n.changeFullFaults(1)
 		w.afterUnlessHealed(f.Until-w.now, func() { n.changeFullFaults(-1) })
@@ -185,7 +193,8 @@ func (w *World) Heal() {
 	w.healNetwork()
 	for _, n := range w.nodes {
 		n.changeFullFaults(-n.fullFaults)
-		n.disk.failures = nil
+		n.disk.failures, n.armed, n.failsAfter = nil, nil, 0
+		n.disk.SetLimits(linuxLimits)
 		n.diskDelay = 0
 		n.setDrift(0)
 		if n.process != nil {

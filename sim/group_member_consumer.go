@@ -25,7 +25,7 @@ func (m *member) consumerHeartbeat() {
 			m.handleError(code, err)
 			return
 		}
-		if m.mustRevoke(got) && m.isSlow() {
+		if m.mustRevoke(got) && (m.node >= 0 && m.nodes[m.node].trigger(revokeTrigger) || m.isSlow()) {
 			m.lastAccepted = 0
 			m.keepPartitions(m.w.now)
 			return

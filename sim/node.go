@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"odradek/faults"
 	"odradek/node/env"
 )
 
@@ -35,13 +36,15 @@ type Node struct {
 	withoutPower bool          // the node lost power and no process has started since
 	diskOps      uint64        // disk operations of all processes so far
 	faultsAtOp   map[uint64][]func()
+	failsAfter   time.Duration  // the next disk operation hangs for this time, and then fails; 0: it does not
+	armed        []faults.Fault // wait for their triggers
 	incarnation  int
 	process      *process                 // nil: no process runs
 	backups      map[time.Duration]*inode // of all files, by the time at which they were made
 	afterDamage  int                      // the first process that started after files were last damaged
 
 	// OnStopped is called when a process ends by itself. If it is nil, the next process starts
-	// after a second.
+	// after World.restartDelay.
 	OnStopped func(err error)
 }
 
@@ -59,6 +62,7 @@ type process struct {
 	pauses        int // number of active faults that pause the process
 	nextShard     int
 	stopRequested bool
+	failedSyncs   []failedSync
 	lastDelivery  map[[2]int]time.Duration // when the last message from one machine to another arrives
 }
 
@@ -227,7 +231,7 @@ func (p *process) stoppedItself(err error) {
 		return
 	}
 	if !p.stopRequested {
-		n.startAfter(time.Second)
+		n.startAfter(n.w.restartDelay)
 	}
 }
 

@@ -57,6 +57,7 @@ func (b *mailbox) drain() {
 	}
 	if b.next == len(b.events) {
 		b.events, b.next = b.events[:0], 0
+		b.confirmFailedSyncs()
 	}
 	b.scheduled = len(b.events) > 0
 	if b.scheduled {
@@ -70,6 +71,7 @@ func (b *mailbox) deliver(ev env.Event) bool {
 	w := b.process.node.w
 	w.trace.record(w.now, b.process.node.index, b.index, ev)
 	w.steps++
+	b.noteFailedSync(ev)
 	w.runMachine(func() { b.machine.Step(b.process.clockTime(), ev, b.out) })
 	if w.crash != nil {
 		return false

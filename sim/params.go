@@ -27,8 +27,11 @@ type Params struct {
 	Producers         []producerParams
 	Consumers         []consumerParams
 	Admin             adminParams
-	SnapshotBytes     int64  `json:"Snapshots"` // metadata.log.max.record.bytes.between.snapshots; 0: the default
-	SlowReaders       int    `json:"Slow"`      // one client connection in this many reads slowly; 0: none
+	SnapshotBytes     int64 `json:"Snapshots"` // metadata.log.max.record.bytes.between.snapshots; 0: the default
+	SlowReaders       int   `json:"Slow"`      // one client connection in this many reads slowly; 0: none
+	Expiry            expiryParams
+	Triggers          bool   // some faults wait for rare events, see drawTriggeredFaults
+	Small             bool   // see makeSmall; the checks in the quiet cluster are left out
 	Ending            Ending // how the nodes are restarted before the final read
 	DeleteAll         bool   `json:"Emptied"` // delete all records before the nodes are restarted
 	Nodes             int    // brokers
@@ -151,6 +154,9 @@ func (k Params) topicConfigs() []string {
 	}
 	if k.Nodes > 1 {
 		all = append(all, "min.insync.replicas", strconv.Itoa(k.Cluster.MinISR))
+	}
+	if k.Retention > 0 && k.Expiry.LogBytes > 0 {
+		all = append(all, "retention.bytes", strconv.FormatInt(k.Expiry.LogBytes, 10))
 	}
 	if k.Retention > 0 {
 		all = append(all, "retention.ms", strconv.FormatInt(k.Retention.Milliseconds(), 10))

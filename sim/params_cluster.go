@@ -88,7 +88,10 @@ func (k Params) totalNodes() int { return k.Nodes + k.Controllers }
 
 // Settings returns the configuration of the node with an index.
 func (k Params) Settings(node int) []config.Setting {
-	all := append(k.IdentitySettings(node), config.Setting{Key: "log.retention.check.interval.ms", Value: "70"})
+	all := k.IdentitySettings(node)
+	if !k.Small || k.Retention > 0 {
+		all = append(all, config.Setting{Key: "log.retention.check.interval.ms", Value: "70"})
+	}
 	all = append(all, k.groupSettings()...)
 	all = append(all, k.transactionSettings()...)
 	if k.Losses.SeparateMetadataDir {
@@ -104,6 +107,7 @@ func (k Params) Settings(node int) []config.Setting {
 	if k.IdleTimeout > 0 {
 		all = append(all, config.Setting{Key: "odradek.rest.ms", Value: strconv.FormatInt(k.IdleTimeout.Milliseconds(), 10)})
 	}
+	all = append(all, k.Expiry.settings()...)
 	all = append(all, k.Journal.settings()...)
 	if k.SnapshotBytes > 0 {
 		all = append(all, config.Setting{Key: "metadata.log.max.record.bytes.between.snapshots", Value: strconv.FormatInt(k.SnapshotBytes, 10)})
@@ -154,9 +158,7 @@ func (k Params) roles(node int) []config.Setting {
 
 // settings returns the parameters as properties of a broker.
 func (c ClusterParams) settings() []config.Setting {
-	ms := func(key string, d time.Duration) config.Setting {
-		return config.Setting{Key: key, Value: strconv.FormatInt(d.Milliseconds(), 10)}
-	}
+	ms := millisSetting
 	balance := "1000000"
 	if c.PreferredLeaders {
 		balance = "1"

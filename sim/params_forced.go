@@ -8,6 +8,7 @@ import "odradek/node/env"
 type ForcedFeatures struct {
 	Groups  bool // groups; ignored by campaigns other than the swarm, which never have groups
 	Journal bool
+	Small   bool // a small cluster and workload; this changes all draws
 
 	Transactions bool // ignored by campaigns other than the swarm, and by runs with damaged files
 }

@@ -74,11 +74,15 @@ func (k Params) groupSettings() []config.Setting {
 	if len(k.Groups) == 0 {
 		return nil
 	}
+	check := 150 * time.Millisecond
+	if k.Expiry.Offsets > 0 {
+		check = expiryCheckInterval
+	}
 	session := strconv.FormatInt(k.Groups[0].SessionTimeout.Milliseconds(), 10)
 	all := []config.Setting{
 		{Key: "offsets.topic.num.partitions", Value: strconv.Itoa(int(k.OffsetsPartitions))},
 		{Key: "offsets.topic.replication.factor", Value: strconv.Itoa(int(k.Admin.Replicas))},
-		{Key: "offsets.retention.check.interval.ms", Value: "150"},
+		millisSetting("offsets.retention.check.interval.ms", check),
 		{Key: "group.min.session.timeout.ms", Value: "100"},
 		{Key: "group.initial.rebalance.delay.ms", Value: "20"},
 		{Key: "group.consumer.min.session.timeout.ms", Value: "100"},

@@ -82,24 +82,13 @@ const (
 // Run runs one seed: a workload with faults, then without, then a read of all records. It
 // returns what the checkers found in the history of the clients.
 func Run(seed uint64, o RunOptions) Verdict {
-	k := DrawCampaign(env.RandStream(seed, 0, "knobs"), o.Campaign)
-	o.Forced.apply(seed, &k)
-	k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
-	if k.drawTransactions(seed, o.Forced.Transactions); o.Params != nil {
-		k = *o.Params
-	}
-	plan := o.Plan
-	if plan == nil {
-		plan = DrawPlan(env.RandStream(seed, 0, "faults"), k)
-		if k.Losses.DamagedFiles && k.Campaign == "" {
-			plan = append(plan, fileDamagePlan(env.RandStream(seed, 0, "damage of files"), k)...)
-		}
-		if k.Campaign == Files {
-			plan = append(plan, quorumPlan(env.RandStream(seed, 0, "damage of the quorum"), k)...)
-		}
-	}
+	k := o.paramsOf(seed)
+	plan := o.planOf(seed, k)
 	w := NewWorld(seed)
 	w.SlowReaders = k.SlowReaders
+	if k.Triggers {
+		w.restartDelay /= 5 // many of these faults end a process
+	}
 	w.LogTo(o.LogTo)
 	w.TraceTo(o.TraceTo)
 	if o.NewInspector != nil {
@@ -163,7 +152,7 @@ const MetadataDir = "/metadata"
 // leader may report an older high watermark, a deposed leader may still answer, and a node that
 // is cut off may have old metadata.
 func (k Params) checkerOptions() checker.Options {
-	o := checker.Options{Retention: k.Retention > 0}
+	o := checker.Options{Retention: k.Retention > 0, RetentionBytes: k.Expiry.LogBytes, OffsetsExpire: k.Expiry.Offsets > 0}
 	if k.Nodes > 1 {
 		o.CoordinatorMayBeDeposed = true
 		o.AcksOneMayBeLost, o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, true, math.MaxInt64/2
@@ -175,7 +164,7 @@ func (k Params) checkerOptions() checker.Options {
 func (r *run) checkerOptions() checker.Options {
 	o := r.params.checkerOptions()
 	o.HeartbeatsMayBeBlind = !r.undisturbed() || r.params.Ending != ""
-	if !slices.ContainsFunc(r.plan, func(f faults.Fault) bool { return f.Kind == faults.Clock }) {
+	if r.hasExactClocks() {
 		o.RetentionMs, o.WallClock = r.params.Retention.Milliseconds(), wallStart
 	}
 	if r.txns != nil {
@@ -192,6 +181,7 @@ type run struct {
 	admin         *admin
 	partitions    []topicPartition
 	producers     []*producer
+	expiring      *expiringProducer // nil: no producer expires
 	groups        []*group
 	offsetClients []*offsetClient
 	notInSync     []string // by node index: which partitions are not in sync according to the node; "": none
@@ -266,10 +256,18 @@ func (r *run) play() (Outcome, string) {
 	if !r.finalRead() {
 		return Stuck, "the final read did not reach the end of all partitions"
 	}
-	if !r.waitStable() {
+	return r.checkQuietCluster()
+}
+
+// checkQuietCluster runs the last phases, in which the clients of the workload have ended.
+func (r *run) checkQuietCluster() (Outcome, string) {
+	if !r.params.Small && !r.waitStable() {
 		return Stuck, "leaders or ISRs kept changing without faults"
 	}
-	if !r.checkLatency() {
+	if !r.waitForExpiry() {
+		return Stuck, "an empty group did not expire"
+	}
+	if !r.params.Small && !r.checkLatency() {
 		return Stuck, "a request in the quiet cluster got no response"
 	}
 	r.checkReplicas()
@@ -441,6 +439,8 @@ func (r *run) startClients() {
 	for i, k := range r.params.Consumers {
 		r.newConsumer(fmt.Sprintf("consumer-%d", i), k, r.randomPartitions()).start()
 	}
+	r.startExpiringProducer()
+	r.startExpiringMember()
 	r.startGroups()
 	r.startTransactions()
 }
@@ -475,7 +475,7 @@ func (r *run) producersIdle() bool {
 			return false
 		}
 	}
-	return r.transactionsIdle()
+	return r.expiring.isIdle() && r.transactionsIdle()
 }
 
 // pendingProducers lists the producers that wait for responses.
@@ -485,6 +485,9 @@ func (r *run) pendingProducers() string {
 		if !p.isIdle() {
 			fmt.Fprintf(&b, "%s has %d requests in flight; ", p.client.name, p.inFlight)
 		}
+	}
+	if !r.expiring.isIdle() {
+		b.WriteString("a producer id did not expire; ")
 	}
 	b.WriteString(r.pendingTransactions())
 	return b.String()

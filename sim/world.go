@@ -43,8 +43,9 @@ type World struct {
 	queue        queue
 	now          time.Duration
 	trace        trace
-	noSlowSyncs  bool // disks sync at their usual speed, never much slower
-	dialed       int  // connections so far
+	restartDelay time.Duration // after a process has ended by itself
+	noSlowSyncs  bool          // disks sync at their usual speed, never much slower
+	dialed       int           // connections so far
 	steps        uint64
 	events       uint64
 	crash        error // a panic of a machine, or a broken rule of package env
@@ -70,7 +71,7 @@ const wallStart = 1_700_000_000_000
 // NewWorld returns a world without nodes. All its random decisions come from the seed.
 func NewWorld(seed uint64) *World {
 	return &World{
-		Rand: env.RandStream(seed, -1, "world"), resets: map[int][]time.Duration{},
+		Rand: env.RandStream(seed, -1, "world"), resets: map[int][]time.Duration{}, restartDelay: time.Second,
 		addrs: map[string]address{}, net: newNetwork(), cryptoSource: cryptoSource{env.RandStream(seed, -1, "crypto")},
 	}
 }

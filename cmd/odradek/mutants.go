@@ -27,7 +27,8 @@ var expectedMutants = []string{
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B23", "B25", "B26",
 	"B27", "B28", "B29", "B31", "B32", "B35", "D1", "D2", "D4", "D5", "D9",
-	"F1", "F2", "F3", "F5", "F8", "F9", "F10", "G2", "G5", "G7", "I2", "I7", "I8", "I10", "I12", "I13",
+	"F1", "F2", "F3", "F5", "F8", "F9", "F10", "G2", "G5", "G7",
+	"I2", "I3", "I4", "I6", "I7", "I8", "I9", "I10", "I11", "I12", "I13", "I14", "I15",
 }
 
 // transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.
@@ -88,13 +89,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H16", "found at seed 3785 of the campaign files: the last member of the ISR must get old leader epochs; a test of node/storage finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
 	{"J20", quotaReason}, {"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
-	{"H6", "simulated nodes do not run out of file descriptors; a test of node/host finds it"},
-	{"I4", "not found in 200 seeds: the sync that fails must be one of a checkpoint; a test of node/storage finds it"},
-	{"I3", "needs a full disk and a failed sync of the same log at the same moment; a test of node/storage finds it"},
-	{"I6", "no simulated topic has retention.bytes; a property test of node/storage finds it"},
-	{"I11", "not found in 120 seeds: the coordinator must change while a slow member keeps partitions; a scripted test of node/group finds it"},
-	{"I9", "simulated runs are shorter than offsets.retention.minutes; a property test of node/group finds it"},
-	{"G12", "not found in 200 seeds: a voter must vote and restart within one election"},
+	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},
+	{"G12", "not found in 200 seeds: a voter must vote and restart within one election; a scripted test of node/quorum finds it"},
 }
 
 const quotaReason = "simulated clients keep to the protocol; the tests of quotas in sim, whose clients do not, find it"

@@ -115,6 +115,7 @@ func (c *simCmd) expectLoss(o sim.RunOptions) error {
 type alwaysFlags struct {
 	Groups  bool `help:"Use consumer groups in every seed."`
 	Journal bool `help:"Use a journal in every seed."`
+	Small   bool `help:"Use a small cluster and few records: many more seeds in the same time."`
 
 	Transactions bool `help:"Use transactions in every seed, except for those with damaged files."`
 }
@@ -123,6 +124,9 @@ func (a alwaysFlags) args() string {
 	all := ""
 	if a.Groups {
 		all += " --groups"
+	}
+	if a.Small {
+		all += " --small"
 	}
 	if a.Journal {
 		all += " --journal"

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -72,7 +73,7 @@ func (s *shard) configureGroups() {
 	g.ClassicOnly = !slices.Contains(s.config.List("group.coordinator.rebalance.protocols"), "consumer")
 	g.RegexRefreshInterval = millis("group.consumer.regex.refresh.interval.ms")
 	g.MaxMetadataBytes = num("offset.metadata.max.bytes")
-	g.OffsetsRetention = time.Duration(num("offsets.retention.minutes")) * time.Minute
+	g.OffsetsRetention = cmp.Or(millis("odradek.offsets.retention.ms"), time.Duration(num("offsets.retention.minutes"))*time.Minute)
 	g.OffsetsRetentionCheckInterval = millis("offsets.retention.check.interval.ms")
 	g.ConsumerTiming = s.groupTimes
 	s.groupLogSettings = coordinator.Settings{

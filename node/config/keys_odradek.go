@@ -17,6 +17,10 @@ var odradekKeys = []Key{
 		"Largest size of the journal that each shard keeps in each log directory, with which one sync makes small appends to all partitions durable; less than 4096 is none, and each file is synced by itself.",
 	},
 	{
+		"odradek.offsets.retention.ms", long, new("0"), atLeast(0), Supported | Unlisted,
+		"Replaces offsets.retention.minutes unless it is 0; for tests.",
+	},
+	{
 		"odradek.open.at.start", long, new("1000"), atLeast(0), Supported,
 		"Number of logs without other replicas that each shard opens at its start. The others are opened when they are used, or later in the background.",
 	},

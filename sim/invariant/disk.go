@@ -228,3 +228,15 @@ func (p *partitionState) checkBatch(b record.Batch, n *sim.Node, err *error) boo
 	p.batches[b.BaseOffset()] = is
 	return true
 }
+
+// checkFailedSyncs checks that a log that has grown has no segment whose sync has failed. No later
+// sync stores what that one has lost.
+func (p *partitionState) checkFailedSyncs(n *sim.Node, r replicaView) error {
+	for _, file := range n.FailedSyncs() {
+		name, inLog := strings.CutPrefix(file, sim.DataDir+"/"+p.name+"/")
+		if base, isSegment := baseOf(name); inLog && isSegment && base >= r.start {
+			return p.violation("failed-sync-ignored", "node %d appends records although a sync of %s has failed", id(n), name)
+		}
+	}
+	return nil
+}

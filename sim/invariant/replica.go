@@ -79,6 +79,11 @@ func (x *Checker) checkReplica(n *sim.Node, s *processView, r replicaView) error
 	if r.replayedEpoch >= 0 && r.replayedEpoch != r.partitionEpoch {
 		return p.violation("replica-behind-metadata", "node %d has replayed partition epoch %d, but its replica uses %d", id(n), r.replayedEpoch, r.partitionEpoch)
 	}
+	if was, known := s.ends[p.partitionKey]; known && r.end > was {
+		if err := p.checkFailedSyncs(n, r); err != nil {
+			return err
+		}
+	}
 	x.count(Truncations, r.end < s.ends[p.partitionKey])
 	s.ends[p.partitionKey] = r.end
 	x.count(IdleLogs, r.closed && r.end > r.start)

@@ -1,0 +1,178 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// expiringMember is the only member of a classic group that is often empty. It commits an offset
+// once, and checks that the offset stays until the group was empty for the retention time:
+//
+//	join -> sync -> fetch the offset -> commit it if there is none -> stay, or leave for a while -> join ...
+//
+// Each completed rebalance is written to the log, and so proves that the group was not empty. The
+// history has none of these operations.
+type expiringMember struct {
+	committer
+	run       *run
+	id        string
+	joinSent  time.Duration // of the current rebalance
+	keptUntil time.Duration // the offset must exist until this time; 0: it need not exist
+}
+
+// startExpiringMember starts an expiringMember if offsets expire during the run.
+func (r *run) startExpiringMember() {
+	if r.expiresOffsets() {
+		m := &expiringMember{committer: r.newCommitter(expiringGroup), run: r}
+		m.client.setTimeout(time.Second)
+		m.join()
+	}
+}
+
+const expiringGroup = "expiring"
+
+func (r *run) expiresOffsets() bool { return r.params.Expiry.Offsets > 0 && len(r.params.Groups) > 0 }
+
+// call sends a request to the coordinator. handle returns the error code of the response; after an
+// error the member joins again.
+func (m *expiringMember) call(req kmsg.Request, handle func(kmsg.Response) int16) {
+	m.client.send(m.node, req, false, func(resp kmsg.Response, err error) {
+		code := kerr.NetworkException.Code
+		if err == nil {
+			code = handle(resp)
+		}
+		if code == kerr.UnknownMemberID.Code {
+			m.id = ""
+		}
+		if code != 0 {
+			m.node = -1
+			m.run.w.After(retryAfter, m.join)
+		}
+	})
+}
+
+// join begins a rebalance.
+func (m *expiringMember) join() {
+	if m.run.stopped {
+		return
+	}
+	if m.node < 0 {
+		m.findCoordinator(m.join)
+		return
+	}
+	subscription := kmsg.ConsumerMemberMetadata{Topics: m.run.topicNames}
+	req := kmsg.NewPtrJoinGroupRequest()
+	req.Version, req.Group, req.MemberID, req.ProtocolType = 3, expiringGroup, m.id, "consumer"
+	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = 500, int32(rebalanceTimeout.Milliseconds())
+	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
+	m.joinSent = m.run.w.now
+	m.call(req, func(resp kmsg.Response) int16 {
+		got := resp.(*kmsg.JoinGroupResponse)
+		if got.ErrorCode == 0 {
+			m.id = got.MemberID
+			m.sync(got.Generation)
+		}
+		return got.ErrorCode
+	})
+}
+
+// sync completes a rebalance.
+func (m *expiringMember) sync(generation int32) {
+	req := kmsg.NewPtrSyncGroupRequest()
+	req.Version, req.Group, req.MemberID, req.Generation = 3, expiringGroup, m.id, generation
+	m.call(req, func(resp kmsg.Response) int16 {
+		code := resp.(*kmsg.SyncGroupResponse).ErrorCode
+		if code == 0 {
+			if m.run.w.now < m.keptUntil {
+				m.extendRetention()
+			}
+			m.checkOffset(generation)
+		}
+		return code
+	})
+}
+
+// extendRetention notes that the offset existed in the current rebalance. Nodes round times to milliseconds.
+func (m *expiringMember) extendRetention() {
+	m.keptUntil = m.joinSent + m.run.params.Expiry.Offsets - time.Millisecond
+}
+
+// checkOffset fetches the offset, and commits it again if it may have expired.
+func (m *expiringMember) checkOffset(generation int32) {
+	r, t := m.run, m.run.partitions[0]
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Version, req.Group = 7, expiringGroup
+	req.Topics = []kmsg.OffsetFetchRequestTopic{{Topic: t.topic, Partitions: []int32{t.index}}}
+	m.call(req, func(resp kmsg.Response) int16 {
+		got := resp.(*kmsg.OffsetFetchResponse)
+		switch {
+		case got.ErrorCode != 0:
+		case r.w.now >= m.keptUntil:
+			m.commit(t, generation)
+		case got.Topics[0].Partitions[0].Offset < 0 && r.hasExactClocks():
+			r.reportError("at %v the group %s has lost its offset, but it was never empty for %v", r.w.now, expiringGroup, r.params.Expiry.Offsets)
+		default:
+			m.pause()
+		}
+		return got.ErrorCode
+	})
+}
+
+func (m *expiringMember) commit(t topicPartition, generation int32) {
+	p := kmsg.NewOffsetCommitRequestTopicPartition()
+	p.Partition = t.index
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Version, req.Group, req.MemberID, req.Generation = 8, expiringGroup, m.id, generation
+	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: t.topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}}}
+	m.call(req, func(resp kmsg.Response) int16 {
+		code := resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
+		if code == 0 {
+			m.extendRetention()
+			m.pause()
+		}
+		return code
+	})
+}
+
+// pause waits for the next rebalance, usually outside the group, and sometimes until the offset has expired.
+func (m *expiringMember) pause() {
+	w, longest := m.run.w, m.run.params.Expiry.Offsets*3/4
+	if w.Rand.IntN(6) == 0 {
+		longest *= 3
+	}
+	wait := func() { w.After(w.randomDuration(0, longest), m.join) }
+	if w.Rand.IntN(4) == 0 {
+		wait()
+		return
+	}
+	req := kmsg.NewPtrLeaveGroupRequest()
+	req.Version, req.Group, req.MemberID, m.id = 2, expiringGroup, m.id, ""
+	m.client.send(m.node, req, false, func(kmsg.Response, error) { wait() })
+}
+
+// waitForExpiry waits until the group of the expiringMember is deleted. It returns false after a timeout.
+func (r *run) waitForExpiry() bool {
+	if !r.expiresOffsets() || !r.hasExactClocks() {
+		return true
+	}
+	c, isDeleted := r.newCommitter(expiringGroup), false
+	req := kmsg.NewPtrDescribeGroupsRequest()
+	req.Version, req.Groups = 5, []string{expiringGroup}
+	var describe func()
+	describe = func() {
+		if c.node < 0 {
+			c.findCoordinator(describe)
+			return
+		}
+		c.client.send(c.node, req, false, func(resp kmsg.Response, err error) {
+			if isDeleted = err == nil && resp.(*kmsg.DescribeGroupsResponse).Groups[0].State == "Dead"; !isDeleted {
+				c.node = -1
+				r.w.After(expiryCheckInterval, describe)
+			}
+		})
+	}
+	describe()
+	return r.w.Run(r.w.now+setupTimeout, maxEvents, func() bool { return isDeleted })
+}
