@@ -31,7 +31,9 @@ type Checker struct {
 }
 
 // topicExists reports whether the partition's topic has not been deleted.
-func (x *Checker) topicExists(p *partitionState) bool { return x.newestImage.TopicByID(p.topic) != nil }
+func (x *Checker) topicExists(p *partitionState) bool {
+	return x.newestImage == nil || x.newestImage.TopicByID(p.topic) != nil
+}
 
 // partitionKey identifies a partition.
 type partitionKey struct {

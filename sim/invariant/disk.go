@@ -178,6 +178,9 @@ func (x *Checker) checkCommitted(p *partitionState) error {
 // high watermark.
 func (x *Checker) compareLogs() error {
 	for _, p := range x.inOrder {
+		if !x.topicExists(p) {
+			continue // a directory without a topic id may be that of a new topic with the same name
+		}
 		for _, n := range x.members(p) {
 			if x.mayLackRecords(n) {
 				continue
