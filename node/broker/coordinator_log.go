@@ -19,6 +19,7 @@ func (l coordinatorLog) End() int64          { return l.r.Log().End() }
 func (l coordinatorLog) Rules() record.Rules { return l.r.Rules(false) }
 
 func (l coordinatorLog) Read(t *env.Task, from, end int64, maxBytes int) ([]byte, error) {
+	l.r.KeepTombstones()
 	minOne := !mutant.On("F8") // KAFKA-7286: batches larger than the buffer are never read
 	slice, err := l.r.Log().ReadSlow(t, from, maxBytes, end, minOne)
 	if err != nil {

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"encoding/binary"
 	"slices"
 	"time"
 
@@ -396,6 +397,9 @@ func (b *fetchBuilder) add(p *sessionPart, r *replicas.ReadResult) {
 	}
 	if len(r.Producers) > 0 {
 		x.UnknownTags.Set(replicas.ProducersTag, r.Producers)
+	}
+	if r.PurgeID != 0 {
+		x.UnknownTags.Set(replicas.PurgeTag, binary.BigEndian.AppendUint64(nil, r.PurgeID))
 	}
 	if r.Diverged {
 		x.DivergingEpoch.Epoch, x.DivergingEpoch.EndOffset = r.Epoch, r.End

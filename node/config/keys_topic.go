@@ -13,7 +13,7 @@ var topicKeys = sortedKeys([]Key{
 		"How the log is compressed; producer keeps what the producer chose.",
 	},
 	{"compression.zstd.level", integer, new("3"), between(-131072, 22), Supported, "Level of zstd."},
-	{"delete.retention.ms", long, new("86400000"), atLeast(0), 0, "How long a compacted log keeps tombstones."},
+	{"delete.retention.ms", long, new("86400000"), atLeast(0), Supported, "How long a compacted log keeps tombstones."},
 	{
 		"errors.deadletterqueue.group.enable", boolean, new("false"), nil, 0,
 		"Whether share groups may use the topic for dead letters.",
@@ -45,7 +45,7 @@ var topicKeys = sortedKeys([]Key{
 		"local.retention.ms", long, new("-2"), atLeast(-2), 0,
 		"Age beyond which segments are only in the remote tier; -2 as retention.ms.",
 	},
-	{"max.compaction.lag.ms", long, new(maxLong), atLeast(1), 0, "Maximum age of records that are not yet compacted."},
+	{"max.compaction.lag.ms", long, new(maxLong), atLeast(1), Supported, "Maximum age of records that are not yet compacted."},
 	{
 		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), 0,
 		"Maximum size of a decompressed batch in bytes.",
@@ -64,10 +64,10 @@ var topicKeys = sortedKeys([]Key{
 		"Whether records keep the timestamp of their producer or get that of their arrival.",
 	},
 	{
-		"min.cleanable.dirty.ratio", double, new("0.5"), between(0, 1), 0,
+		"min.cleanable.dirty.ratio", double, new("0.5"), between(0, 1), Supported,
 		"Share of uncompacted records at which compaction starts.",
 	},
-	{"min.compaction.lag.ms", long, new("0"), atLeast(0), 0, "Minimum age of records that are compacted."},
+	{"min.compaction.lag.ms", long, new("0"), atLeast(0), Supported, "Minimum age of records that are compacted."},
 	{"min.insync.replicas", integer, new("1"), atLeast(1), Supported, "Minimum number of in-sync replicas for writes with acks=all."},
 	{"preallocate", boolean, new("false"), nil, 0, "Whether the disk space of a segment is allocated when it is created."},
 	{

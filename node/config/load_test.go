@@ -162,7 +162,7 @@ func TestASecretIsNotInItsError(t *testing.T) {
 }
 
 func TestSettingsWithoutEffectAreWarnedOf(t *testing.T) {
-	_, warnings, err := parseAndLoad(t, "log.cleaner.threads=1\nmy.key=1\nlistener.name.plaintext.max.connections=1\nnode.id=1\nnode.id=2")
+	_, warnings, err := parseAndLoad(t, "background.threads=1\nmy.key=1\nlistener.name.plaintext.max.connections=1\nnode.id=1\nnode.id=2")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -171,7 +171,7 @@ func TestSettingsWithoutEffectAreWarnedOf(t *testing.T) {
 		got = append(got, w.String())
 	}
 	want := []string{
-		"line 1: log.cleaner.threads has no effect in Odradek",
+		"line 1: background.threads has no effect in Odradek",
 		"line 2: unknown property my.key is ignored",
 		"line 3: listener.name.plaintext.max.connections is ignored: Odradek does not support this setting for a single listener",
 		"line 4: node.id is ignored: it is set again on line 5",

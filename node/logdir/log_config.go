@@ -13,7 +13,9 @@ func LogConfig(c *config.Topic) storage.Config {
 	l.RetentionMs, l.RetentionBytes = c.RetentionMs, c.RetentionBytes
 	l.FlushMessages = c.FlushMessages
 	l.FlushMs = c.FlushMs
-	if !c.Delete { // compaction is not implemented: compacted topics keep all records
+	l.Compact, l.MinDirtyRatio, l.DeleteRetentionMs = c.Compact, c.MinCleanableDirtyRatio, c.DeleteRetentionMs
+	l.MinCompactionLagMs, l.MaxCompactionLagMs = c.MinCompactionLagMs, c.MaxCompactionLagMs
+	if !c.Delete {
 		l.RetentionMs, l.RetentionBytes = -1, -1
 	}
 	return l

@@ -13,7 +13,7 @@ import (
 //	kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec,topic=orders
 //
 // Several metrics may have the same name, in one or in several machines. The value for the node is
-// their sum.
+// their sum, or the largest one for a MaxGauge.
 type Metrics struct{ all []Metric }
 
 // Metric is a *Counter or a *Gauge.
@@ -27,6 +27,7 @@ type Reading struct {
 	MBean string
 	Total bool // a counter: number of events since the start of the machine; otherwise a gauge
 	Value int64
+	IsMax bool // of a MaxGauge
 }
 
 // Counter counts events. Where Kafka has a rate, such as BytesInPerSec, it is the rate's attribute
@@ -40,6 +41,7 @@ type Counter struct {
 type Gauge struct {
 	mbean   string
 	compute func() int
+	isMax   bool
 }
 
 // Add counts n events.
@@ -51,8 +53,8 @@ func (c *Counter) MBean() string { return c.mbean }
 // MBean returns the name of the metric.
 func (g *Gauge) MBean() string { return g.mbean }
 
-func (c *Counter) read() Reading { return Reading{c.mbean, true, c.total} }
-func (g *Gauge) read() Reading   { return Reading{g.mbean, false, int64(g.compute())} }
+func (c *Counter) read() Reading { return Reading{c.mbean, true, c.total, false} }
+func (g *Gauge) read() Reading   { return Reading{g.mbean, false, int64(g.compute()), g.isMax} }
 
 // Counter adds a counter and returns it.
 func (m *Metrics) Counter(mbean string) *Counter {
@@ -63,10 +65,13 @@ func (m *Metrics) Counter(mbean string) *Counter {
 
 // Gauge adds a gauge and returns it.
 func (m *Metrics) Gauge(mbean string, compute func() int) *Gauge {
-	g := &Gauge{mbean, compute}
+	g := &Gauge{mbean: mbean, compute: compute}
 	m.add(g)
 	return g
 }
+
+// MaxGauge adds a gauge whose values cannot be added up, such as a percentage.
+func (m *Metrics) MaxGauge(mbean string, compute func() int) { m.Gauge(mbean, compute).isMax = true }
 
 // add inserts a metric in the order of the names.
 func (m *Metrics) add(x Metric) { m.all = slices.Insert(m.all, m.search(x), x) }

@@ -52,6 +52,7 @@ type Response struct {
 	// nil.
 	Producers []byte
 	Records   []byte
+	PurgeID   uint64 // with which Records were read, see storage.Log.PurgeID
 }
 
 // ErrStaleResponse means that a response is outdated: the leader epoch or the log of this replica
@@ -133,9 +134,13 @@ func (p *Partition) HandleResponse(now env.Time, f Fetch, r Response, out *env.O
 		return r.Err
 	case r.Diverged:
 		return p.truncateToDivergence(now, &r, out)
+	case p.missesPurged(&r):
+		return p.copyAgain(now, "the leader has removed expired tombstones or transaction markers that were not fetched yet", out)
 	case p.overlapsLeaderStart(&r):
 		p.truncate(now, r.LogStart, true, nil, out)
 		return nil
+	case len(r.Records) > 0:
+		p.copiedPurgeID = r.PurgeID
 	}
 	p.following.omitsLastEpoch = false
 	err := p.appendBatches(now, &f, r.Records, out)
@@ -264,8 +269,7 @@ func (p *Partition) truncateToDivergence(now env.Time, r *Response, out *env.Out
 	if to < 0 {
 		return fmt.Errorf("leader %d names a negative offset %d as the end of epoch %d: %w", p.state.Leader, r.End, r.Epoch, kerr.InvalidRequest)
 	}
-	p.truncate(now, to, false, nil, out)
-	return nil
+	return p.truncateToLeader(now, to, out)
 }
 
 // handleOutOfRange truncates the log if it ends after the leader's, and begins it again if it ends
@@ -274,7 +278,7 @@ func (p *Partition) handleOutOfRange(now env.Time, r *Response, out *env.Outbox)
 	end := p.log.End()
 	switch {
 	case r.End >= 0 && end > r.End:
-		p.truncate(now, r.End, false, nil, out)
+		return p.truncateToLeader(now, r.End, out)
 	case r.LogStart >= 0 && end < r.LogStart:
 		p.truncate(now, r.LogStart, true, r.Producers, out)
 	default:
@@ -308,6 +312,12 @@ func (p *Partition) truncate(now env.Time, to int64, fully bool, producers []byt
 		out.Logf(env.Error, "%s: the log is truncated at offset %d, below the high watermark %d, because leader %d of epoch %d has no more records. The committed records after it are lost",
 			p.owner.Name(), to, p.highWatermark, p.state.Leader, p.state.LeaderEpoch)
 	}
+	p.startTruncation(now, to, fully, producers, out)
+}
+
+// startTruncation is truncate without regard to committed records.
+func (p *Partition) startTruncation(now env.Time, to int64, fully bool, producers []byte, out *env.Outbox) {
+	p.copiedPurgeID = 0
 	p.following.generation++
 	p.following.truncating, p.following.leaderHighWatermark = true, -1
 	p.notifyWatchers()

@@ -26,6 +26,7 @@ type Partition struct {
 	lostStorage          bool            // the log has lost records that were durable: the replica may neither lead nor follow
 	committedTruncations int             // truncations below the high watermark
 	refusedEpoch         int32           // leader epoch in which the replica refused to truncate its log; -1: none
+	copiedPurgeID        uint64          // Response.PurgeID of all records in the log; 0: there is no such id
 	durableWaiters       waitlist        // for acks=1
 	commitWaiters        waitlist        // for acks=all
 	startWaiters         waitlist        // for the log start offsets of all replicas
@@ -72,7 +73,7 @@ func (p *Partition) Attach(now env.Time, l *storage.Log) {
 		known = 0
 		p.following.reset(&p.state, &p.state)
 	}
-	p.log = l
+	p.log, p.copiedPurgeID = l, 0
 	p.notifiedStart = l.Start()
 	p.highWatermark = l.Start()
 	if !mutant.On("A18") { // KAFKA-769, KAFKA-1647: the checkpoint is lost on a hard restart

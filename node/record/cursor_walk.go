@@ -5,6 +5,8 @@ type recordLayout struct {
 	timeDelta   int64
 	offsetDelta int32
 	keyLength   int32 // negative: null
+	valueLength int32 // negative: null
+	keyEnd      int   // position after the key, if the cursor has the whole stream
 }
 
 // walkRecord skips one record and checks its structure, without copying it.
@@ -26,7 +28,8 @@ func (c *cursor) walkRecord() (s recordLayout, err error) {
 	if s.keyLength, err = c.skipField(); err != nil {
 		return s, err
 	}
-	if _, err = c.skipField(); err != nil {
+	s.keyEnd = c.pos
+	if s.valueLength, err = c.skipField(); err != nil {
 		return s, err
 	}
 	return s, c.skipHeaders(end)

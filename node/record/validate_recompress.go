@@ -50,12 +50,16 @@ func (c *Compressor) Decompress(b Batch, limit int) ([]byte, error) {
 	if b.Codec() == None {
 		return b[HeaderSize:], nil
 	}
+	return c.decompressTo(make([]byte, 0, 2*len(b)), b, limit)
+}
+
+// decompressTo decompresses the records of a compressed batch into an empty buffer.
+func (c *Compressor) decompressTo(out []byte, b Batch, limit int) ([]byte, error) {
 	defer c.release()
 	rd, err := c.reader(b.Codec(), b[HeaderSize:])
 	if err != nil {
 		return nil, err
 	}
-	out := make([]byte, 0, 2*len(b))
 	for {
 		out = slices.Grow(out, 512)
 		n, err := readSome(rd, out[len(out):cap(out)])

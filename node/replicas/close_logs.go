@@ -66,7 +66,7 @@ func (c *logCloser) closeNext() {
 		c.s.Start(close, func(err error) {
 			c.report.Err = errors.Join(c.report.Err, err)
 			entry := r.updateManifestEntry()
-			if rest, ok := r.log.Idle(); err == nil && ok && !rest.TopicID.IsZero() && r.isUnused() {
+			if rest, ok := r.idleLog(); err == nil && ok && !rest.TopicID.IsZero() && r.isUnused() {
 				entry = rest.ManifestEntry(r.name())
 			}
 			c.report.ManifestEntries[r.dir.Path] = append(c.report.ManifestEntries[r.dir.Path], entry...)

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"encoding/binary"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -47,6 +48,9 @@ const (
 // ProducersTag is a tagged field in Fetch responses to replicas of this implementation: the state
 // of producers whose records are deleted. A replica that begins again needs it. Others ignore it.
 const ProducersTag = 20000
+
+// PurgeTag is another such field: the storage.Log.PurgeID of the records, in 8 bytes, unless it is 0.
+const PurgeTag = 20001
 
 // fetcherFor returns the fetcher for a node.
 func (s *Set) fetcherFor(node int32) *fetcher {
@@ -275,8 +279,11 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	response := partition.Response{Err: errorFromCode(x.ErrorCode), HighWatermark: x.HighWatermark, LogStart: x.LogStartOffset,
 		Epoch: x.DivergingEpoch.Epoch, End: x.DivergingEpoch.EndOffset, Records: x.RecordBatches}
 	x.UnknownTags.Each(func(key uint32, value []byte) {
-		if key == ProducersTag {
+		switch {
+		case key == ProducersTag:
 			response.Producers = value
+		case key == PurgeTag && len(value) == 8:
+			response.PurgeID = binary.BigEndian.Uint64(value)
 		}
 	})
 	if r.isThrottledFollower() {
@@ -289,6 +296,9 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	r.mustRefetch = false
 	err := r.partition.HandleResponse(f.s.Now, w.fetch, response, f.s.Out)
 	f.enqueue(r)
+	if err == partition.ErrMustLeaveISR {
+		r.reportLoss()
+	}
 	if r.log != nil && r.log.NeedsSync() {
 		r.markDirty()
 	}

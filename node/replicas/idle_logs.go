@@ -119,7 +119,7 @@ func (r *Replica) saveAndClose() {
 // closeIfUnused closes the log unless it is in use. It returns false if the log needs a checkpoint
 // first.
 func (r *Replica) closeIfUnused() bool {
-	rest, ok := r.log.Idle()
+	rest, ok := r.idleLog()
 	if !ok || !r.isUnused() || r.s.stopping {
 		return ok
 	}
@@ -128,6 +128,15 @@ func (r *Replica) closeIfUnused() bool {
 	r.partition.AttachClosed(storage.NewIdleLog(rest, &r.topic.log))
 	r.s.Start(log.Close, func(err error) { r.logClosed(rest, err) })
 	return true
+}
+
+// idleLog returns the description with which the log may be closed, see storage.Log.Idle.
+func (r *Replica) idleLog() (storage.IdleLog, bool) {
+	rest, ok := r.log.Idle()
+	if r.topic.log.Compact {
+		rest.Backlog = r.log.Backlog(r.s.Now.Wall)
+	}
+	return rest, ok
 }
 
 // logClosed is called when the log is closed. The manifest gets its offsets, so that the next start

@@ -136,6 +136,7 @@ func (s *Set) reloadConfig() {
 	brokerConfigs := s.image.Configs(meta.ResourceBroker, strconv.Itoa(int(s.staticConfig.NodeID)))
 	defaults := s.image.Configs(meta.ResourceBroker, "")
 	s.config = s.staticConfig.WithDynamic(defaults.Map(), brokerConfigs.Map())
+	s.cleaner.configure()
 	s.owner.ConfigChanged(s.config)
 }
 
@@ -153,6 +154,9 @@ func (s *Set) addTopic(t *meta.Topic) {
 func (s *Set) configureTopic(x *topic) {
 	x.config = s.config.Topic(s.image.Configs(meta.ResourceTopic, x.name).Map())
 	x.log = logdir.LogConfig(&x.config)
+	if x.log.Compact {
+		s.cleaner.start()
+	}
 }
 
 // applyTopic applies the metadata of a topic to its replicas.

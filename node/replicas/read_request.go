@@ -73,6 +73,7 @@ type ReadResult struct {
 	Aborted              []storage.EndedTransaction // with Reader.ReadCommitted: whose records are in Slice
 	Diverged             bool
 	Producers            []byte // for a replica that begins again: see partition.FollowerFetchResult
+	PurgeID              uint64 // for a replica: see storage.Log.PurgeID
 	Epoch                int32  // with Diverged: the diverging epoch, and its end offset (KIP-595)
 	End                  int64
 	HasPreferred         bool // the consumer should read from PreferredReplica instead
@@ -240,6 +241,9 @@ func (j *readJob) readFollower(p *ReadPart, r *Replica, res *ReadResult, finish 
 		finish()
 		return
 	}
+	if p.Offset < r.partition.Log().Compacted() {
+		r.KeepTombstones() // otherwise the follower would have to begin again
+	}
 	if !r.isThrottledLeader(j.request.Reader.ReplicaID) {
 		j.read(p, r, v.Limit, res, finish)
 		return
@@ -291,14 +295,17 @@ func (j *readJob) read(p *ReadPart, r *Replica, end int64, res *ReadResult, fini
 		return
 	}
 	if res.setSlice(slice, err); err == nil {
-		j.setAborted(p.Offset, r, end, res)
+		j.describeSlice(p.Offset, r, end, res)
 	}
 	finish()
 }
 
-// setAborted sets the aborted transactions of the result. It must be called in the step in which the
-// records were found: the log may change after it.
-func (j *readJob) setAborted(from int64, r *Replica, end int64, res *ReadResult) {
+// describeSlice sets what the reader has to know about the records. It must be called in the step in
+// which the records were found: the log may change after it.
+func (j *readJob) describeSlice(from int64, r *Replica, end int64, res *ReadResult) {
+	if j.request.Reader.IsFollower() {
+		res.PurgeID = r.partition.Log().PurgeID(from)
+	}
 	if j.request.Reader.ReadCommitted {
 		res.Aborted = r.partition.Log().AbortedTransactions(from, end, &res.Slice)
 	}
@@ -326,7 +333,7 @@ func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResu
 			r.Verify(from)
 		}
 		if res.setSlice(slice, err); err == nil {
-			j.setAborted(from, r, end, res)
+			j.describeSlice(from, r, end, res)
 		}
 		finish()
 	})

@@ -62,6 +62,7 @@ type Replica struct {
 	diskStall     time.Duration // for how long the log has waited for its disk
 
 	transactionAge transactionAge
+	cleaning       cleanerStatus
 
 	lastUsed         time.Duration       // when a request last needed the open log
 	activeReads      int                 // tasks that read the log

@@ -54,6 +54,7 @@ type Set struct {
 	offline          map[string]bool                   // log directories that have failed, by path
 	dirSpace         map[string]logdir.Space           // whether the disk is full or nearly so, by path of the log directory
 	scrubber         scrubber
+	cleaner          cleaner
 	repairs          repairer
 	leaderThrottle   throttle      // for records sent to followers
 	followerThrottle throttle      // for records fetched from leaders
@@ -94,11 +95,12 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	}
 	rest, _ := node.Int("odradek.rest.ms")
 	s.closeAfter = time.Duration(rest) * time.Millisecond
-	s.loader.s, s.isrChanges.s, s.scrubber.s = s, s, s
+	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s = s, s, s, s
 	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
 	s.appendMetrics = newAppendMetrics(&m.Metrics)
 	s.addGauges()
+	s.cleaner.addGauges()
 	return s
 }
 

@@ -14,6 +14,12 @@ type Config struct {
 	RetentionBytes  int64 // retention.bytes; -1: unlimited
 	FlushMessages   int64 // flush.messages; 1: sync before every acknowledgement
 	FlushMs         int64 // flush.ms; with a larger FlushMessages, sync at least this often
+
+	Compact            bool    // cleanup.policy contains compact
+	MinDirtyRatio      float64 // min.cleanable.dirty.ratio
+	MinCompactionLagMs int64   // min.compaction.lag.ms
+	MaxCompactionLagMs int64   // max.compaction.lag.ms
+	DeleteRetentionMs  int64   // delete.retention.ms
 }
 
 // DefaultConfig returns Kafka's defaults, except that every record is synced before it is
@@ -28,5 +34,9 @@ func DefaultConfig() Config {
 		RetentionBytes: -1,
 		FlushMessages:  1,
 		FlushMs:        math.MaxInt64,
+
+		MinDirtyRatio:      0.5,
+		MaxCompactionLagMs: math.MaxInt64,
+		DeleteRetentionMs:  24 * 3600 * 1000,
 	}
 }

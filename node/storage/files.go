@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -40,19 +41,33 @@ func ReplaceFile(t *env.Task, file string, data []byte) error {
 // writeAndRename writes a small file under a temporary name and renames it. The new name is
 // durable only after a sync of the directory.
 func writeAndRename(t *env.Task, file string, data []byte, sync env.DiskKind) error {
-	id := t.Out().NewFile()
-	err := runFileOps(t, file, id, []env.Disk{
-		{Kind: env.Remove, Path: file + tmpSuffix},
-		{Kind: env.Open, File: id, Path: file + tmpSuffix, Flags: env.Create},
-		{Kind: env.Write, File: id, Data: data},
-		{Kind: sync, File: id},
-	})
-	if err != nil {
+	if err := writeNewFile(t, file+tmpSuffix, data, sync); err != nil {
 		t.Do(env.Disk{Kind: env.Remove, Path: file + tmpSuffix}) // free the space on a full disk
 		return err
 	}
 	if done := t.Do(env.Disk{Kind: env.Rename, Path: file + tmpSuffix, To: file}); done.Err != nil {
 		return fmt.Errorf("write %s: %w", file, done.Err)
+	}
+	return nil
+}
+
+// writeNewFile writes a small file. An earlier one of this name is removed first.
+func writeNewFile(t *env.Task, file string, data []byte, sync env.DiskKind) error {
+	id := t.Out().NewFile()
+	return runFileOps(t, file, id, []env.Disk{
+		{Kind: env.Remove, Path: file},
+		{Kind: env.Open, File: id, Path: file, Flags: env.Create},
+		{Kind: env.Write, File: id, Data: data},
+		{Kind: sync, File: id},
+	})
+}
+
+// doInOrder carries out operations until one fails.
+func doInOrder(t *env.Task, ops ...env.Disk) error {
+	for _, d := range ops {
+		if done := t.Do(d); done.Err != nil {
+			return fmt.Errorf("%v %s: %w", d.Kind, cmp.Or(d.Path, "file"), done.Err)
+		}
 	}
 	return nil
 }

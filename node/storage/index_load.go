@@ -17,7 +17,9 @@ func (l *Log) loadIndexes(t *env.Task, s *segment) error {
 			return err
 		}
 	}
-	l.opts.IndexCache.touch(l, s)
+	if !s.removed {
+		l.opts.IndexCache.touch(l, s)
+	}
 	return nil
 }
 
@@ -45,7 +47,7 @@ func (l *Log) readOrRebuildIndexes(t *env.Task, s *segment) error {
 // logRebuild logs the first index of the log that is missing or damaged. It is silent during
 // recovery, where a crash is the usual reason.
 func (l *Log) logRebuild(t *env.Task, s *segment, cause error) {
-	if l.recovered && !l.rebuildLogged {
+	if l.recovered && !l.rebuildLogged && !s.removed {
 		l.rebuildLogged = true
 		t.Out().Logf(env.Warn, "%s: index files of segment %d are missing or damaged (%v): rebuilding them from the records. Further rebuilds for this partition are not logged", l.opts.Dir, s.base, cause)
 	}
@@ -100,7 +102,7 @@ func (l *Log) rebuildIndexes(t *env.Task, s *segment) error {
 // saveRebuiltIndexes writes rebuilt indexes to their files. On a full disk the next start has to
 // rebuild them again.
 func (l *Log) saveRebuiltIndexes(t *env.Task, s *segment, index, times []byte) error {
-	if l.stopErr != nil {
+	if l.stopErr != nil || s.removed { // a cleaned segment may have its name now
 		return nil
 	}
 	l.writers++

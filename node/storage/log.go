@@ -115,6 +115,7 @@ type Log struct {
 	rebuildLogged      bool                 // the rebuild of an index was logged
 	scrub              scrubCursor
 	journal            journalProgress
+	cleaner            cleanerState
 }
 
 // Errors of appending.
@@ -216,6 +217,7 @@ func (l *Log) applyBatch(s *segment, b record.Batch, max record.TimestampOffset)
 	s.applyBatch(b, max, l.opts.Config.IndexInterval)
 	l.epochs.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())
 	l.producers.Update(b)
+	l.noteCompacted(b)
 	l.end = b.NextOffset()
 	if len(l.producers.ended) > 0 {
 		l.collectEnded()

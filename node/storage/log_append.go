@@ -29,6 +29,11 @@ func (l *Log) AppendFollower(now env.Time, b record.Batch, out *env.Outbox) erro
 	if len(l.segments) == 0 && b.BaseOffset() < l.end && l.end <= b.LastOffset() {
 		l.end = b.BaseOffset() // its segment begins there
 	}
+	if b.IsGap() && b.BaseOffset() < l.end && l.end <= b.LastOffset() { // the leader has removed batches that this log has
+		rest := record.GapOf(b)
+		rest.From = l.end
+		b = rest.Batch()
+	}
 	if b.BaseOffset() != l.end {
 		return fmt.Errorf("%w: its base offset is %d, the log ends at %d", ErrGap, b.BaseOffset(), l.end)
 	}

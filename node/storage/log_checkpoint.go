@@ -98,6 +98,9 @@ func (l *Log) checkpoint(t *env.Task) error {
 	if err := l.saveState(t, c); err != nil {
 		return err
 	}
+	if err := l.saveCleanerPoint(t); err != nil {
+		return err
+	}
 	if err := l.writeRecoveryPoint(t, func(p *recoveryPoint) { p.offset, p.position = c.end, c.position }); err != nil {
 		return err
 	}

@@ -135,6 +135,7 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 	l.journal.syncRequested = l.durable
 	l.recent.reset()
 	l.epochs.TruncateFromEnd(to)
+	l.cleaner.truncate(to)
 	return l.rebuildProducers(t)
 }
 
@@ -159,11 +160,7 @@ func (l *Log) removeSegment(t *env.Task, s *segment) error {
 	if s.file != 0 {
 		t.Do(env.Disk{Kind: env.Close, File: s.file})
 	}
-	suffixes := []string{logSuffix, indexSuffix, timeSuffix}
-	if s.hasAbortedFile {
-		suffixes = append(suffixes, abortedSuffix)
-	}
-	for _, suffix := range suffixes {
+	for _, suffix := range s.suffixes() {
 		if done := t.Do(env.Disk{Kind: env.Remove, Path: l.path(fileName(s.base, suffix))}); done.Err != nil {
 			return fmt.Errorf("remove segment %d: %w", s.base, done.Err)
 		}

@@ -22,6 +22,7 @@ type IdleLog struct {
 	FirstSize         int64 // of the oldest segment, in bytes
 	FirstMaxTimestamp int64 // largest timestamp of that segment, in ms, or timestampUnknown
 	Epochs            *Epochs
+	Backlog           Backlog // of a compacted log; the owner sets it
 }
 
 // timestampUnknown says that the indexes with the largest timestamp are not loaded.
@@ -36,10 +37,7 @@ func (l *Log) Idle() (IdleLog, bool) {
 	}
 	if len(l.segments) > 0 {
 		s := l.segments[0]
-		r.FirstBase = s.base
-		if r.FirstSize = s.size; s.offsetIndex != nil || s.maxTimestampKnown {
-			r.FirstMaxTimestamp = s.maxTimestamp.Timestamp
-		}
+		r.FirstBase, r.FirstSize, r.FirstMaxTimestamp = s.base, s.size, s.latestTimestamp()
 	}
 	busy := l.writers > 0 || l.retaining || l.isBusy()
 	checkpointed := !l.dirExists || l.end == l.recoveryPoint.offset && l.end == l.synced && l.written == l.end && l.start >= l.nextPoint.start
@@ -48,12 +46,13 @@ func (l *Log) Idle() (IdleLog, bool) {
 }
 
 // NewIdleLog returns a log without open files. It reports its offsets, epochs and size, and
-// whether retention is due; it must be opened for everything else.
+// whether retention or compaction is due; it must be opened for everything else.
 func NewIdleLog(r IdleLog, c *Config) *Log {
 	l := &Log{
 		opts: Options{TopicID: r.TopicID, Config: c}, dirExists: !r.TopicID.IsZero(), recovered: true,
 		start: r.Start, end: r.End, written: r.End, durable: r.End, synced: r.End, highWatermark: r.End, epochs: r.Epochs.copyBelow(r.End),
 	}
+	l.cleaner.idle = r.Backlog
 	if r.Size > 0 {
 		s := &segment{base: r.Start, end: r.End, size: r.FirstSize, maxTimestampKnown: r.FirstMaxTimestamp != timestampUnknown}
 		s.maxTimestamp.Timestamp = r.FirstMaxTimestamp

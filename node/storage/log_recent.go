@@ -58,9 +58,9 @@ func (r *batchRing) batchAt(s *segment, offset int64) *batchPosition {
 	return nil
 }
 
-// dropSegment removes the batches of the oldest segment, which is being deleted.
-func (r *batchRing) dropSegment(s *segment) {
-	for r.head < len(r.list) && r.list[r.head].segment == s {
+// dropBefore removes the batches below an offset, because their segment is deleted or replaced.
+func (r *batchRing) dropBefore(offset int64) {
+	for r.head < len(r.list) && r.list[r.head].first < offset {
 		r.list[r.head] = batchPosition{}
 		r.head++
 	}

@@ -56,13 +56,13 @@ func (l *Log) writeStart(t *env.Task, to int64) error {
 }
 
 // removeOldSegments deletes the segments that end at or before the log's start. It keeps the
-// active segment, one that is being repaired, and those past the recovery point: their producers
+// active segment, one that is being replaced, and those past the recovery point: their producers
 // are in no snapshot yet.
 func (l *Log) removeOldSegments(t *env.Task) error {
-	for len(l.segments) > 1 && l.segments[1].base <= min(l.start, l.recoveryPoint.offset) && !l.segments[0].repairing {
+	for len(l.segments) > 1 && l.segments[1].base <= min(l.start, l.recoveryPoint.offset) && !l.segments[0].replacing {
 		s := l.segments[0]
 		l.segments = l.segments[1:]
-		l.recent.dropSegment(s)
+		l.recent.dropBefore(s.end)
 		if err := l.removeSegment(t, s); err != nil {
 			return err
 		}

@@ -102,6 +102,9 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 	case end < l.start:
 		return l.restartAt(t, l.start, l.producers.Before(l.start)) // the log's start lies inside the only batch that is left
 	}
+	if err := l.lowerFirstDirty(t, end); err != nil {
+		return err
+	}
 	if err := l.lowerRecoveryPoint(t, s, end); err != nil {
 		return err
 	}
@@ -206,6 +209,9 @@ func (l *Log) stopOnError(t *env.Task, err error) error {
 // After a crash in between there is a part of the old log or nothing, but never the producers of
 // one log with the offsets of the other.
 func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
+	if err := l.lowerFirstDirty(t, 0); err != nil {
+		return err
+	}
 	l.highWatermark = 0
 	if len(l.segments) > 0 {
 		if err := l.setRecoveryPoint(t, recoveryPoint{offset: l.segments[0].base, start: l.start}); err != nil {
@@ -220,6 +226,7 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 	if err := l.stopOnError(t, l.removeAll(t)); err != nil {
 		return err
 	}
+	l.cleaner.truncate(0)
 	err := l.ensureDir(t)
 	if err == nil {
 		err = l.writeSnapshot(t, start, producers)

@@ -18,6 +18,7 @@ import (
 //	  deleted   nothing: the partition was deleted
 //	  idle      topic's id, 16 | int64 start, end, base, size, first, latest |
 //	            uint16 count of epochs | int32 epoch, int64 start of each
+//	  compacted as idle | int64 clean bytes, dirty bytes, oldest dirty, first young, horizon
 //	  open      topic's id, 16 | int64 start, end, from, to, bytes
 //	  journal   int64 least size of the file
 //	  unknown   as open: there are records, but none is known to be committed
@@ -43,6 +44,7 @@ const (
 
 	entryJournal       = 4
 	entryCommitUnknown = 5
+	entryCompacted     = 6
 )
 
 // Manifest is the content of a manifest file.
@@ -182,6 +184,8 @@ func (m *Manifest) applyEntries(b []byte) bool {
 		case entryDeleted:
 		case entryIdle:
 			m.Idle[name], b, ok = decodeIdleLog(b)
+		case entryCompacted:
+			m.Idle[name], b, ok = decodeCompactedLog(b)
 		case entryOpen, entryCommitUnknown:
 			var h ExpectedLog
 			h, b, ok = decodeExpectedLog(b)
@@ -246,7 +250,14 @@ const idleLogSize = 16 + 6*8 + 2
 func (r IdleLog) ManifestEntry(name string) []byte { return r.appendTo(nil, name) }
 
 func (r IdleLog) appendTo(b []byte, name string) []byte {
-	b = append(appendEntryHead(b, entryIdle, name), r.TopicID[:]...)
+	if r.Backlog.Known {
+		return appendInt64s(r.appendFields(appendEntryHead(b, entryCompacted, name)), r.Backlog.fields())
+	}
+	return r.appendFields(appendEntryHead(b, entryIdle, name))
+}
+
+func (r IdleLog) appendFields(b []byte) []byte {
+	b = append(b, r.TopicID[:]...)
 	for _, x := range []int64{r.Start, r.End, r.FirstBase, r.Size, r.FirstSize, r.FirstMaxTimestamp} {
 		b = be.AppendUint64(b, uint64(x))
 	}
@@ -274,4 +285,15 @@ func decodeIdleLog(b []byte) (r IdleLog, rest []byte, ok bool) {
 		r.Epochs.list[i] = epochStart{int32(be.Uint32(b[12*i:])), int64(be.Uint64(b[12*i+4:]))}
 	}
 	return r, b[12*n:], true
+}
+
+func decodeCompactedLog(b []byte) (r IdleLog, rest []byte, ok bool) {
+	r, b, ok = decodeIdleLog(b)
+	fields := r.Backlog.fields()
+	if !ok || len(b) < 8*len(fields) {
+		return r, nil, false
+	}
+	readInt64s(b, fields)
+	r.Backlog.Known = true
+	return r, b[8*len(fields):], true
 }

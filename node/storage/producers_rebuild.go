@@ -28,7 +28,7 @@ func (l *Log) producersAt(t *env.Task, end int64) (p *Producers, from int64, err
 }
 
 // latestSnapshot returns the latest intact producer snapshot at or below an offset, or an empty
-// state at offset 0.
+// state at offset 0. It skips one with open transactions whose markers compaction may have removed.
 func (l *Log) latestSnapshot(t *env.Task, end int64) (p *Producers, at int64, err error) {
 	for _, at := range slices.Backward(slices.Clone(l.snapshots)) {
 		if at > end {
@@ -38,7 +38,7 @@ func (l *Log) latestSnapshot(t *env.Task, end int64) (p *Producers, at int64, er
 		if err != nil && !errors.Is(err, env.ErrNotExist) {
 			return nil, 0, err
 		}
-		if p, err := DecodeProducers(b); err == nil {
+		if p, err := DecodeProducers(b); err == nil && (len(p.open) == 0 || at >= l.cleaner.purged) {
 			return p, at, nil
 		}
 	}

@@ -103,8 +103,15 @@ type recovery struct {
 
 // run carries out the steps of the recovery in order.
 func (r *recovery) run(entries []env.Entry) error {
+	entries, err := r.completeSwap(entries)
+	if err != nil {
+		return err
+	}
 	r.listFiles(entries)
 	r.readLossMark()
+	if err := r.readCleanerPoint(); err != nil {
+		return err
+	}
 	if err := r.readRecoveryPoint(); err != nil {
 		return err
 	}

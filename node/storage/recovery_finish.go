@@ -35,6 +35,9 @@ func (r *recovery) finish() error {
 	if err := r.removeStaleSnapshots(); err != nil {
 		return err
 	}
+	if err := r.finishCleanerPoint(); err != nil {
+		return err
+	}
 	if err := r.rebuildTransactions(); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -49,9 +50,9 @@ func (l *Log) runRepair(t *env.Task, s *segment, job func(*env.Task) error) erro
 		l.emitSyncs(t.Out())
 		return ErrBusy
 	}
-	s.repairing = true
+	s.replacing = true
 	err := l.runExclusive(t, job)
-	s.repairing = false
+	s.replacing = false
 	if err != nil {
 		return err
 	}
@@ -74,6 +75,9 @@ func (l *Log) findDamage(r Range) (*segment, damagedRange) {
 // verifyRepair checks that records from another replica fit a damaged range, and returns the offset
 // after them.
 func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int64, err error) {
+	if d.From < l.Compacted() && !mutant.On("C12") { // C12: a repair brings back records that compaction has removed
+		return 0, fmt.Errorf("%w: %w", ErrRepairMismatch, errCompacted)
+	}
 	next, last := d.From, l.epochs.EpochAt(d.From-1)
 	for b, err := range record.Batches(records) {
 		if err == nil {
@@ -103,11 +107,18 @@ func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int6
 	return next, nil
 }
 
+// errCompacted is the reason why ranges of compacted logs are not mixed: one replica may have a record
+// whose tombstone or marker the other one has removed.
+var errCompacted = errors.New("compacted records can only be copied with the whole log")
+
 var errBatchOffsets = errors.New("a batch has wrong offsets or a wrong leader epoch")
 
 // verifyRepairBatch checks that a batch continues at offset next, ends within the damaged range,
 // and has a possible leader epoch; last is the epoch before it.
 func (l *Log) verifyRepairBatch(d damagedRange, b record.Batch, next int64, last int32) error {
+	if (l.isCompactedBatch(b) || l.usesCleaner() && b.HasDeleteHorizon()) && !mutant.On("C12") {
+		return errCompacted
+	}
 	epoch := b.PartitionLeaderEpoch()
 	epochKnown := d.missingFromState || next < l.start || epoch == l.epochs.EpochAt(next)
 	if b.BaseOffset() != next || b.NextOffset() > d.To || epoch >= 0 && (epoch < last || !epochKnown) {

@@ -46,7 +46,7 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 	}
 	r.end = segments[0].base
 	if !listing.files[RecoveryPointFile] {
-		return true, nil
+		return !listing.files[cleanerFile], nil // a swap may have to be completed
 	}
 	b, err := ReadFile(r.task, r.log.path(RecoveryPointFile))
 	if err != nil {
@@ -54,7 +54,7 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 	}
 	p, found, _ := parseRecoveryPoint(b)
 	if !found {
-		return true, nil
+		return !listing.files[cleanerFile], nil
 	}
 	r.end, r.syncedMark = p.offset, max(p.offset, p.highWatermark)
 	for r.segmentIndex+1 < len(segments) && segments[r.segmentIndex+1].base <= p.offset {
@@ -144,7 +144,7 @@ func (r *segmentReplay) rewriteIntact(s *segment) error {
 		if record.Check(b) != nil || b.BaseOffset() != r.end {
 			return false, nil
 		}
-		if r.position = at; !mutant.On("B31") && r.peekBatch() != nil {
+		if r.position = at; !mutant.On("B31") && r.peekBatch() != nil && b.CRC() == r.peekBatch().CRC() { // else it was compacted since
 			return true, r.writeBatch(s, r.peekBatch())
 		}
 		r.position, r.end = at+int64(len(b)), b.NextOffset()

@@ -35,14 +35,15 @@ type segment struct {
 	savedTimeEntries   int
 	sealed             bool // no more appends
 	maxTimestampKnown  bool // maxTimestamp is valid although the indexes are not loaded
+	firstTimestampRead bool // firstTimestamp is valid even if it is -1
 	cacheEntry         *list.Element
 
 	hasAbortedFile bool // there is a .txnindex file
 	abortedChanged bool // the file lacks aborted transactions, or has some that were truncated
 
 	damaged      []damagedRange // ascending
-	replacements int            // how often a repair replaced its file
-	repairing    bool           // a repair is replacing its file
+	replacements int            // how often a repair or the cleaner replaced its file
+	replacing    bool           // a repair or the cleaner is replacing its file
 }
 
 func newSegment(base int64, file env.FileID) *segment {
@@ -61,6 +62,17 @@ const (
 	timeSuffix     = ".timeindex"
 	snapshotSuffix = ".snapshot"
 )
+
+// segmentSuffixes are those of the files that a segment may have.
+var segmentSuffixes = []string{logSuffix, indexSuffix, timeSuffix, abortedSuffix}
+
+// suffixes returns those of the segment's files, logSuffix first.
+func (s *segment) suffixes() []string {
+	if s.hasAbortedFile {
+		return segmentSuffixes
+	}
+	return segmentSuffixes[:len(segmentSuffixes)-1]
+}
 
 func (l *Log) path(file string) string { return path.Join(l.opts.Dir, file) }
 

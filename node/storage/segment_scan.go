@@ -42,6 +42,9 @@ func (l *Log) openFile(t *env.Task, s *segment) error {
 	}
 	file := t.Out().NewFile()
 	done := t.Do(env.Disk{Kind: env.Open, File: file, Path: l.path(fileName(s.base, logSuffix))})
+	if done.Err != nil && s.removed {
+		return errSegmentRemoved
+	}
 	if done.Err != nil {
 		return fmt.Errorf("open segment %d: %w", s.base, done.Err)
 	}
@@ -59,6 +62,9 @@ func (l *Log) readBytes(t *env.Task, s *segment, at, size int64) ([]byte, error)
 		return nil, err
 	}
 	done := t.Do(env.Disk{Kind: env.Read, File: s.file, Off: at, Len: int(size)})
+	if done.Err != nil && s.removed {
+		return nil, errSegmentRemoved
+	}
 	if done.Err != nil {
 		return nil, fmt.Errorf("read segment %d at byte %d: %w", s.base, at, done.Err)
 	}

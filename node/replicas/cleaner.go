@@ -1,0 +1,213 @@
+package replicas
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/storage"
+)
+
+const (
+	minCleanerBackoff = 10 * time.Millisecond
+	maxCleanerRetry   = 10 * time.Minute     // the pause after an error doubles up to this
+	minCleanerPause   = 2 * time.Millisecond // shorter pauses for the rate limit are added up
+)
+
+// cleaner compacts the logs of a shard, one at a time (Kafka's LogCleaner):
+//
+//	all logs that are due, dirtiest first -> open if idle -> Log.Clean -> next log
+//	  ^-- at once if one was compacted, else after log.cleaner.backoff.ms --'
+//
+// Each log has one turn in a round, so that one that is always dirty does not starve the others. The
+// shards of a node have equal shares of the memory and of the rate limit.
+type cleaner struct {
+	s            *Set
+	queue        []*Replica    // left in this round
+	current      *Replica      // nil: none is being compacted
+	progressed   bool          // a log was compacted in this round
+	started      bool          // the shard has had a compacted topic
+	enabled      bool          // log.cleaner.enable, and log.cleaner.threads is not 0
+	backoff      time.Duration // log.cleaner.backoff.ms
+	nanosPerByte float64       // of the rate limit
+	busyUntil    time.Duration // when the rate limit allows the bytes so far
+	metrics      cleanerMetrics
+}
+
+// cleanerStatus is what the cleaner knows about a replica.
+type cleanerStatus struct {
+	failures  int           // in a row; more than 0: the partition is uncleanable
+	retryAt   time.Duration // no cleaning before this time
+	keepUntil time.Duration // no tombstone or marker is removed before this time
+}
+
+// configure reads the settings. They may change at any time.
+func (c *cleaner) configure() {
+	config, before := c.s.config, c.backoff
+	threads, _ := config.Int("log.cleaner.threads")
+	backoff, _ := config.Int("log.cleaner.backoff.ms")
+	c.enabled = config.Bool("log.cleaner.enable") && threads > 0
+	c.backoff = max(time.Duration(min(backoff, 1<<40))*time.Millisecond, minCleanerBackoff)
+	c.nanosPerByte = 0
+	if rate := config.Float("log.cleaner.io.max.bytes.per.second"); rate > 0 {
+		c.nanosPerByte = float64(time.Second) / max(rate/float64(config.NumShards), 1)
+	}
+	if c.started && c.backoff != before {
+		c.s.SetTimer(c, c.backoff)
+	}
+}
+
+// start begins the rounds, unless they have begun.
+func (c *cleaner) start() {
+	if !c.started {
+		c.started = true
+		c.s.SetTimer(c, c.backoff)
+	}
+}
+
+// Fired compacts the next log, or begins a round.
+func (c *cleaner) Fired() {
+	if c.current != nil || c.s.stopping {
+		return
+	}
+	if len(c.queue) == 0 {
+		c.queue, c.progressed = c.dueReplicas(), false
+	}
+	if len(c.queue) == 0 {
+		c.scheduleNext()
+		return
+	}
+	r := c.queue[0]
+	c.queue = c.queue[1:]
+	switch {
+	case r.isReady():
+		c.clean(r)
+	case r.isClosed(): // the others do not wait for it: on a full disk it may not open
+		c.s.withReplica(r.key, c.opened)
+		c.s.SetTimer(c, c.backoff)
+	default:
+		c.scheduleNext()
+	}
+}
+
+// opened gives the next turn to a log that was idle.
+func (c *cleaner) opened(r *Replica, err error) {
+	if err == nil {
+		c.queue = slices.Insert(c.queue, 0, r)
+		c.s.SetTimer(c, 0)
+	}
+}
+
+// scheduleNext sets the timer for the next log or round.
+func (c *cleaner) scheduleNext() {
+	switch {
+	case len(c.queue) > 0:
+		c.s.SetTimer(c, time.Millisecond)
+	case c.progressed:
+		c.s.SetTimer(c, minCleanerBackoff)
+	default:
+		c.s.SetTimer(c, c.backoff)
+	}
+}
+
+// dueReplicas returns the replicas that may have something to compact, the dirtiest first.
+func (c *cleaner) dueReplicas() (due []*Replica) {
+	if !c.enabled {
+		return nil
+	}
+	now, ratios := c.s.Now, map[*Replica]float64{}
+	c.metrics.beginRound(now.Mono)
+	for _, r := range c.s.All() {
+		if !r.topic.log.Compact || !r.hasLogBounds() || now.Mono < r.cleaning.retryAt {
+			continue
+		}
+		backlog := r.partition.Log().Backlog(now.Wall)
+		c.metrics.observe(backlog, now.Wall-r.topic.log.MaxCompactionLagMs)
+		if backlog.IsDue(now.Wall, &r.topic.log, r.mayPurge()) {
+			due, ratios[r] = append(due, r), backlog.DirtyRatio()
+		} else {
+			r.cleaning.failures = 0
+		}
+	}
+	slices.SortStableFunc(due, func(a, b *Replica) int { return cmp.Compare(ratios[b], ratios[a]) })
+	return due
+}
+
+// clean compacts an open log.
+func (c *cleaner) clean(r *Replica) {
+	var stats storage.CleanStats
+	c.current = r
+	r.readLog(func(t *env.Task) (err error) {
+		stats, err = r.log.Clean(t, c.options(r))
+		return err
+	}, func(err error) {
+		if stats.ReadBytes > 0 {
+			r.markActive() // the manifest has the sizes of the segments
+		}
+		switch {
+		case err == nil && stats.ReadBytes > 0:
+			c.progressed, r.cleaning.failures = true, 0
+			c.report(r, stats)
+		case err != nil && !errors.Is(err, storage.ErrBusy):
+			c.setAside(r, err)
+		}
+		c.current = nil
+		c.scheduleNext()
+	})
+}
+
+// options returns the resources for the cleaning of a replica.
+func (c *cleaner) options(r *Replica) storage.CleanOptions {
+	config := c.s.config
+	mapBytes, _ := config.Int("log.cleaner.dedupe.buffer.size")
+	bufferBytes, _ := config.Int("log.cleaner.io.buffer.size")
+	return storage.CleanOptions{
+		MapBytes: mapBytes / int64(config.NumShards), LoadFactor: config.Float("log.cleaner.io.buffer.load.factor"),
+		BufferBytes: int(bufferBytes) / config.NumShards, Compressor: c.s.compressor, Levels: r.topic.config.Levels, Owner: c,
+	}
+}
+
+// setAside leaves a log alone for some time after an error. Damage is passed on to the repair.
+func (c *cleaner) setAside(r *Replica, err error) {
+	wait := min(min(c.backoff, maxCleanerRetry)<<min(r.cleaning.failures, 16), maxCleanerRetry)
+	r.cleaning.failures++
+	r.cleaning.retryAt = c.s.Now.Mono + wait
+	c.s.Out.Logf(env.Warn, "%s: compaction failed: %v. The partition is marked as uncleanable, and is tried again in %v", r.Path(), err, wait)
+	var damage *storage.UncleanableError
+	switch {
+	case errors.As(err, &damage):
+		r.Verify(damage.Offset)
+	case errors.Is(err, env.ErrNotExist):
+		r.scrubFailed(err)
+	}
+}
+
+// Throttle applies log.cleaner.io.max.bytes.per.second. cleaner implements storage.CleanOwner.
+func (c *cleaner) Throttle(bytes int) time.Duration {
+	now := c.s.Now.Mono
+	c.busyUntil = max(c.busyUntil, now-minCleanerPause) + time.Duration(float64(bytes)*c.nanosPerByte)
+	if c.busyUntil < now+minCleanerPause {
+		return now
+	}
+	c.s.After(c.busyUntil-now, func() {})
+	return c.busyUntil
+}
+
+// MayPurge reports whether the current log may lose expired tombstones and markers.
+func (c *cleaner) MayPurge() bool { return c.current.mayPurge() }
+
+// IsCancelled reports whether the current cleaning has to end.
+func (c *cleaner) IsCancelled() bool {
+	return !c.enabled || c.s.stopping || c.current.failure != nil || c.current.removalReason != nil
+}
+
+// KeepTombstones keeps expired tombstones and markers for replica.lag.time.max.ms. A reader that must
+// not miss any calls it before each read.
+func (r *Replica) KeepTombstones() {
+	lag, _ := r.s.staticConfig.Int("replica.lag.time.max.ms")
+	r.cleaning.keepUntil = r.s.Now.Mono + time.Duration(lag)*time.Millisecond
+}
+
+func (r *Replica) mayPurge() bool { return r.s.Now.Mono >= r.cleaning.keepUntil }

@@ -1,0 +1,80 @@
+package replicas
+
+import (
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/storage"
+)
+
+// cleanerMetrics are the values of the cleaner's gauges.
+type cleanerMetrics struct {
+	lastRound  time.Duration      // when it began
+	dirtyRatio float64            // the highest one in that round
+	delayMs    int64              // the longest time by which max.compaction.lag.ms was exceeded
+	last       storage.CleanStats // of the last cleaning
+}
+
+func (m *cleanerMetrics) beginRound(now time.Duration) {
+	m.lastRound, m.dirtyRatio, m.delayMs = now, 0, 0
+}
+
+// observe counts the backlog of a log. Its records before deadline, in ms, should be compacted.
+func (m *cleanerMetrics) observe(b storage.Backlog, deadline int64) {
+	m.dirtyRatio = max(m.dirtyRatio, b.DirtyRatio())
+	if b.OldestDirty > 0 && b.OldestDirty < deadline {
+		m.delayMs = max(m.delayMs, deadline-b.OldestDirty)
+	}
+}
+
+// addGauges adds Kafka's gauges to the metrics of the shard.
+func (c *cleaner) addGauges() {
+	const ofManager, ofCleaner = "kafka.log:type=LogCleanerManager,name=", "kafka.log:type=LogCleaner,name="
+	all, m := &c.s.Metrics, &c.metrics
+	all.Gauge(ofManager+"uncleanable-partitions-count", func() int { return c.s.count((*Replica).isUncleanable) })
+	all.Gauge(ofManager+"uncleanable-bytes", c.uncleanableBytes)
+	all.MaxGauge(ofManager+"max-dirty-percent", func() int { return int(100 * m.dirtyRatio) })
+	all.MaxGauge(ofManager+"time-since-last-run-ms", c.sinceLastRound)
+	all.MaxGauge(ofCleaner+"max-buffer-utilization-percent", func() int { return int(100 * m.last.BufferUtilization) })
+	all.MaxGauge(ofCleaner+"cleaner-recopy-percent", func() int { return int(percent(m.last.WrittenBytes, m.last.ReadBytes)) })
+	all.MaxGauge(ofCleaner+"max-clean-time-secs", func() int { return int(m.last.Time.Seconds()) })
+	all.MaxGauge(ofCleaner+"max-compaction-delay-secs", func() int { return int(m.delayMs / 1000) })
+}
+
+// sinceLastRound returns the time since the last round began, in ms, or 0 if there was none.
+func (c *cleaner) sinceLastRound() int {
+	if c.metrics.lastRound == 0 {
+		return 0
+	}
+	return int((c.s.Now.Mono - c.metrics.lastRound).Milliseconds())
+}
+
+func (r *Replica) isUncleanable() bool { return r.cleaning.failures > 0 && r.topic.log.Compact }
+
+// uncleanableBytes returns the dirty bytes of the logs that were set aside.
+func (c *cleaner) uncleanableBytes() (n int) {
+	for _, r := range c.s.All() {
+		if r.isUncleanable() && r.hasLogBounds() {
+			n += int(r.partition.Log().Backlog(c.s.Now.Wall).DirtyBytes)
+		}
+	}
+	return n
+}
+
+// report logs a cleaning, with the figures that Kafka logs.
+func (c *cleaner) report(r *Replica, x storage.CleanStats) {
+	c.metrics.last = x
+	c.s.Out.Logf(env.Info, "%s: cleaned log (dirty section = [%d, %d]): %.1f MB processed in %.3f seconds (%.1f MB/sec), indexed %.1f MB/sec, cleaned %.1f MB/sec, "+
+		"buffer utilization %.1f%%, start size %d bytes (%d messages), end size %d bytes (%d messages), %.1f%% size reduction",
+		r.Path(), x.Dirty.From, x.Dirty.To, megabytes(x.ReadBytes), x.Time.Seconds(), megabytesPerSecond(x.ReadBytes, x.Time),
+		megabytesPerSecond(x.IndexedBytes, x.IndexTime), megabytesPerSecond(x.ReadBytes, x.Time-x.IndexTime),
+		100*x.BufferUtilization, x.ReadBytes, x.ReadRecords, x.WrittenBytes, x.WrittenRecords, percent(x.ReadBytes-x.WrittenBytes, x.ReadBytes))
+}
+
+func percent(part, whole int64) float64 { return 100 * float64(part) / float64(max(whole, 1)) }
+
+func megabytes(bytes int64) float64 { return float64(bytes) / (1 << 20) }
+
+func megabytesPerSecond(bytes int64, d time.Duration) float64 {
+	return megabytes(bytes) / max(d, time.Microsecond).Seconds()
+}

@@ -1,0 +1,99 @@
+package storage
+
+import (
+	"crypto/sha256"
+	"math"
+	"math/bits"
+
+	"odradek/node/env"
+)
+
+// offsetMap has the offset of the last record of each key in a range of the log (Kafka's
+// SkimpyOffsetMap). Its size is fixed.
+//
+// Keys are represented by 128 bits of their SHA-256. The hash has a random salt, so that a client
+// cannot choose a key that deletes the records of another one.
+type offsetMap struct {
+	slots         []keySlot // open addressing; at least one is free
+	keys, maxKeys int
+	base          int64    // offset of the first record
+	latest        []uint64 // one bit for each offset from base on: the record is the last of its key
+	salted        []byte   // the salt, and the key that was hashed last
+}
+
+// keySlot is an entry of an offsetMap.
+type keySlot struct {
+	hash   [16]byte
+	offset uint32 // relative to the base, plus one; 0: the slot is free
+}
+
+const (
+	bytesPerKey   = 24 // a slot, and offsetsPerKey bits
+	offsetsPerKey = 32
+	saltSize      = len(env.UUID{})
+)
+
+// newOffsetMap returns a map for a number of offsets that takes at most about maxBytes. It has room
+// for at least one key.
+func newOffsetMap(offsets, maxBytes int64, loadFactor float64, salt env.UUID) *offsetMap {
+	slots := min(max(maxBytes/bytesPerKey, 2), math.MaxInt32/offsetsPerKey)
+	keys := min(max(int64(float64(slots)*min(loadFactor, 0.99)), 1), slots-1)
+	return &offsetMap{
+		slots: make([]keySlot, min(slots, 2*min(keys, offsets)+1)), maxKeys: int(keys),
+		latest: make([]uint64, min(offsets, slots*offsetsPerKey)/64+1), salted: salt[:],
+	}
+}
+
+// find returns the hash of a key, and its slot or else the free slot where it belongs.
+func (m *offsetMap) find(key []byte) (*keySlot, [16]byte) {
+	m.salted = append(m.salted[:saltSize], key...)
+	sum := sha256.Sum256(m.salted)
+	hash := [16]byte(sum[:])
+	i, _ := bits.Mul64(be.Uint64(sum[16:]), uint64(len(m.slots)))
+	for m.slots[i].offset != 0 && m.slots[i].hash != hash {
+		if i++; i == uint64(len(m.slots)) {
+			i = 0
+		}
+	}
+	return &m.slots[i], hash
+}
+
+// put adds a record above all earlier ones. It returns false, and changes nothing, if the map is full.
+func (m *offsetMap) put(key []byte, offset int64) bool {
+	if m.keys == 0 {
+		m.base = offset
+	}
+	slot, hash := m.find(key)
+	at := offset - m.base
+	switch {
+	case at/64 >= int64(len(m.latest)), slot.offset == 0 && m.keys == m.maxKeys:
+		return false
+	case slot.offset == 0:
+		m.keys++
+	default:
+		m.latest[(slot.offset-1)/64] &^= 1 << ((slot.offset - 1) % 64)
+	}
+	*slot = keySlot{hash, uint32(at + 1)}
+	m.latest[at/64] |= 1 << (at % 64)
+	return true
+}
+
+// has reports whether a record with this key was added.
+func (m *offsetMap) has(key []byte) bool {
+	if m.keys == 0 {
+		return false
+	}
+	slot, _ := m.find(key)
+	return slot.offset != 0
+}
+
+// hasLatest reports whether a record in [from, to) was added and is the last of its key.
+func (m *offsetMap) hasLatest(from, to int64) bool {
+	end := min(to-m.base, 64*int64(len(m.latest)))
+	for at := max(from-m.base, 0); at < end; at += 64 - at%64 {
+		if word := m.latest[at/64] >> (at % 64); word != 0 {
+			return at+int64(bits.TrailingZeros64(word)) < end
+		}
+	}
+	return false
+}

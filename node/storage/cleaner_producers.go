@@ -1,0 +1,96 @@
+package storage
+
+import (
+	"slices"
+	"sort"
+
+	"odradek/node/env"
+	"odradek/node/mutant"
+	"odradek/node/record"
+)
+
+// cleanerProducers is what a cleaning knows about producers and their transactions. A replica that
+// copies the cleaned log derives the producer state from it, so the batches for that have to stay.
+type cleanerProducers struct {
+	committed *Producers        // at the high watermark: later batches may be truncated
+	current   *Producers        // without those that have expired
+	aborted   map[int64][]Range // by producer id, ascending: from the first batch to the marker
+	open      map[int64]bool    // by producer id: a transaction has begun; true: one of its batches stays
+	emptied   map[int64]bool    // offsets of the group's markers whose transactions have no batch left
+}
+
+// load reads the state of a log.
+func (p *cleanerProducers) load(t *env.Task, l *Log) (err error) {
+	*p = cleanerProducers{current: l.producers, aborted: map[int64][]Range{}, open: map[int64]bool{}, emptied: map[int64]bool{}}
+	for _, x := range l.transactions.aborted {
+		p.aborted[x.ProducerID] = append(p.aborted[x.ProducerID], Range{x.FirstOffset, x.Marker})
+	}
+	p.committed, _, err = l.producersAt(t, min(l.highWatermark, l.written))
+	return err
+}
+
+// isAborted reports whether a batch has records of an aborted transaction.
+func (p *cleanerProducers) isAborted(b record.Batch) bool {
+	if !b.IsTransactional() {
+		return false
+	}
+	all := p.aborted[b.ProducerID()]
+	i := sort.Search(len(all), func(i int) bool { return all[i].To > b.BaseOffset() })
+	return i < len(all) && all[i].From <= b.BaseOffset()
+}
+
+// active returns the producer of a batch, or nil if it has expired or has another epoch.
+func (p *cleanerProducers) active(b record.Batch) *producer {
+	x := p.committed.byID[b.ProducerID()]
+	if x == nil || p.current.byID[b.ProducerID()] == nil || x.epoch != b.ProducerEpoch() || mutant.On("C6") { // KAFKA-5490: the last batch is removed like any other
+		return nil
+	}
+	return x
+}
+
+// needsHeader reports whether a batch is the last one of its producer, or one that it may send again.
+func (p *cleanerProducers) needsHeader(b record.Batch) bool {
+	x := p.active(b)
+	if x == nil || b.IsTransactional() { // the transaction has ended
+		return x != nil && x.lastOffset() == b.LastOffset()
+	}
+	return slices.ContainsFunc(x.window, func(a producerBatch) bool { return a.lastOffset == b.LastOffset() })
+}
+
+// needsMarker reports whether no later batch has the producer epoch of a marker.
+func (p *cleanerProducers) needsMarker(b record.Batch) bool {
+	x := p.active(b)
+	return x != nil && x.lastOffset() < b.BaseOffset()
+}
+
+// beginGroup is called before each group of segments.
+func (p *cleanerProducers) beginGroup() {
+	clear(p.emptied)
+	if mutant.On("C5") { // KAFKA-8351: the transactions of earlier groups are forgotten
+		clear(p.open)
+	}
+}
+
+// noteBatch notes whether a batch with data stays.
+func (p *cleanerProducers) noteBatch(b record.Batch, stays bool) {
+	if b.IsTransactional() {
+		p.open[b.ProducerID()] = p.open[b.ProducerID()] || stays
+	}
+}
+
+// noteMarker ends a transaction. It reports whether that had batches before the cleaning, and has
+// some after it.
+func (p *cleanerProducers) noteMarker(b record.Batch) (had, has bool) {
+	has, had = p.open[b.ProducerID()]
+	delete(p.open, b.ProducerID())
+	if kind, _, _ := record.ReadMarkerBatch(b); kind == record.Abort && !has {
+		p.emptied[b.BaseOffset()] = true
+	}
+	return had, has
+}
+
+// isEmptied reports whether an aborted transaction leaves the index. It must do so before its marker
+// is removed: consumers would skip the next transactions of the producer, too.
+func (p *cleanerProducers) isEmptied(x EndedTransaction) bool {
+	return p.emptied[x.Marker] && !mutant.On("C7") // C7: the entry outlives its marker
+}
