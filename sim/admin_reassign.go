@@ -19,6 +19,9 @@ func (a *admin) reassign(next func()) {
 		return
 	}
 	t := a.partitions[rng.IntN(min(2, len(a.partitions)))]
+	if a.table != nil && rng.IntN(2) == 0 {
+		t = a.table.topicPartition
+	}
 	elect := func(kmsg.Response, error) {
 		if rng.IntN(4) == 0 {
 			next()

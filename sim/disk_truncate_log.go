@@ -59,7 +59,7 @@ func syncedRanges(dir *inode) (all []syncedRange) {
 	start, mark := storage.SyncedMark(point.durable)
 	for _, name := range slices.Sorted(maps.Keys(dir.durableEntries)) {
 		m := syncedRange{dir: dir, name: name}
-		if !strings.HasSuffix(name, ".log") {
+		if !strings.HasSuffix(name, ".log") || dir.entries[name] != dir.durableEntries[name] { // or it is being replaced
 			continue
 		}
 		for b, err := range record.Batches(dir.durableEntries[name].durable) {

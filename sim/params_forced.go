@@ -11,6 +11,7 @@ type ForcedFeatures struct {
 	Small   bool // a small cluster and workload; this changes all draws
 
 	Transactions bool // ignored by campaigns other than the swarm, and by runs with damaged files
+	Compaction   bool // ignored by campaigns that exceed the guarantees
 }
 
 // apply adds the missing features to the parameters of a seed.

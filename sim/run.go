@@ -86,6 +86,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	plan := o.planOf(seed, k)
 	w := NewWorld(seed)
 	w.SlowReaders = k.SlowReaders
+	w.Compacts = len(k.Compaction.Writers) > 0
 	if k.Triggers {
 		w.restartDelay /= 5 // many of these faults end a process
 	}
@@ -261,6 +262,9 @@ func (r *run) play() (Outcome, string) {
 
 // checkQuietCluster runs the last phases, in which the clients of the workload have ended.
 func (r *run) checkQuietCluster() (Outcome, string) {
+	if !r.checkKeys() {
+		return Stuck, "the compacted topic could not be read to its end, or was not compacted"
+	}
 	if !r.params.Small && !r.waitStable() {
 		return Stuck, "leaders or ISRs kept changing without faults"
 	}
@@ -393,13 +397,18 @@ func (r *run) setup() bool {
 	made := func() bool { return !slices.ContainsFunc(found, func(all []topicPartition) bool { return all == nil }) }
 	done := r.w.Run(2*setupTimeout, maxEvents, made)
 	r.partitions = slices.Concat(found...)
-	return done && r.createTxnTopic()
+	return done && r.createTxnTopic() && r.createCompactedTopic()
 }
 
 // createTopic creates a topic, retries until it exists, and calls done with its partitions.
 func (r *run) createTopic(name string, partitions int32, done func([]topicPartition)) {
-	again := func() { r.w.After(retryAfter, func() { r.createTopic(name, partitions, done) }) }
-	r.admin.createTopicWith(name, partitions, r.params.topicConfigs(), func(ok bool) {
+	r.createTopicWith(name, partitions, r.params.topicConfigs(), done)
+}
+
+// createTopicWith is createTopic with a configuration: names and values in turn.
+func (r *run) createTopicWith(name string, partitions int32, configs []string, done func([]topicPartition)) {
+	again := func() { r.w.After(retryAfter, func() { r.createTopicWith(name, partitions, configs, done) }) }
+	r.admin.createTopicWith(name, partitions, configs, func(ok bool) {
 		if !ok {
 			again()
 			return
@@ -443,6 +452,7 @@ func (r *run) startClients() {
 	r.startExpiringMember()
 	r.startGroups()
 	r.startTransactions()
+	r.startKeyClients()
 }
 
 // newConsumer returns a consumer of some partitions.
@@ -475,7 +485,7 @@ func (r *run) producersIdle() bool {
 			return false
 		}
 	}
-	return r.expiring.isIdle() && r.transactionsIdle()
+	return r.expiring.isIdle() && r.transactionsIdle() && r.keyWritersIdle()
 }
 
 // pendingProducers lists the producers that wait for responses.
@@ -490,6 +500,9 @@ func (r *run) pendingProducers() string {
 		b.WriteString("a producer id did not expire; ")
 	}
 	b.WriteString(r.pendingTransactions())
+	if !r.keyWritersIdle() {
+		b.WriteString("a write to the compacted topic has no result")
+	}
 	return b.String()
 }
 

@@ -20,6 +20,7 @@ func (o RunOptions) paramsOf(seed uint64) Params {
 	k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	k.drawTransactions(seed, o.Forced.Transactions)
 	k.drawExpiry(env.RandStream(seed, 0, "expiry"))
+	k.drawCompaction(seed, o.Forced.Compaction)
 	k.Triggers = k.Faults && k.Campaign == "" && !k.Losses.DamagedFiles && env.RandStream(seed, 0, "triggers").IntN(2) == 0
 	return k
 }

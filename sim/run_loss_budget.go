@@ -209,7 +209,7 @@ func (l *lossBudget) isOutsideISR(im *meta.Image) bool {
 // files are damaged.
 func (l *lossBudget) eachPartition(im *meta.Image, visit func(name string, p *meta.Partition)) {
 	for t := range im.Topics() {
-		if l.limits.DamagedFiles || slices.Contains(l.run.topicNames, t.Name) {
+		if l.limits.DamagedFiles || slices.Contains(l.run.allTopicNames(), t.Name) {
 			for i := range t.Partitions {
 				visit(t.Name, &t.Partitions[i])
 			}

@@ -32,6 +32,7 @@ type workload struct {
 	clientErrors []string                 // wrong responses that the history does not show
 	knownEnds    map[topicPartition]int64 // by partition: the largest end of the log that any client has seen
 	txns         *transactions            // nil: clients use no transactions
+	table        *keyTable                // nil: there is no compacted topic
 }
 
 // noteEnd notes that a log has committed records up to end.
@@ -51,10 +52,14 @@ func (l *workload) wallClock() int64 { return wallStart + l.w.now.Milliseconds()
 
 // allTopicNames returns the topics of all clients.
 func (l *workload) allTopicNames() []string {
-	if l.txns == nil {
-		return l.topicNames
+	all := slices.Clone(l.topicNames)
+	if l.txns != nil {
+		all = append(all, l.txns.topic)
 	}
-	return append(slices.Clone(l.topicNames), l.txns.topic)
+	if l.table != nil {
+		all = append(all, CompactedTopic)
+	}
+	return all
 }
 
 // newProcess returns a new process number for the history.

@@ -118,6 +118,7 @@ type alwaysFlags struct {
 	Small   bool `help:"Use a small cluster and few records: many more seeds in the same time."`
 
 	Transactions bool `help:"Use transactions in every seed, except for those with damaged files."`
+	Compaction   bool `help:"Use a compacted topic in every seed."`
 }
 
 func (a alwaysFlags) args() string {
@@ -130,6 +131,9 @@ func (a alwaysFlags) args() string {
 	}
 	if a.Journal {
 		all += " --journal"
+	}
+	if a.Compaction {
+		all += " --compaction"
 	}
 	if a.Transactions {
 		all += " --transactions"

@@ -40,6 +40,7 @@ type cleaner struct {
 type cleanerStatus struct {
 	failures  int           // in a row; more than 0: the partition is uncleanable
 	retryAt   time.Duration // no cleaning before this time
+	rollAt    time.Duration // no roll before this time: records may be overdue when they arrive
 	keepUntil time.Duration // no tombstone or marker is removed before this time
 }
 
@@ -50,7 +51,7 @@ func (c *cleaner) configure() {
 	backoff, _ := config.Int("log.cleaner.backoff.ms")
 	c.enabled = config.Bool("log.cleaner.enable") && threads > 0
 	c.backoff = max(time.Duration(min(backoff, 1<<40))*time.Millisecond, minCleanerBackoff)
-	c.nanosPerByte = 0
+	c.nanosPerByte, c.busyUntil = 0, 0
 	if rate := config.Float("log.cleaner.io.max.bytes.per.second"); rate > 0 {
 		c.nanosPerByte = float64(time.Second) / max(rate/float64(config.NumShards), 1)
 	}
@@ -138,9 +139,12 @@ func (c *cleaner) dueReplicas() (due []*Replica) {
 // clean compacts an open log.
 func (c *cleaner) clean(r *Replica) {
 	var stats storage.CleanStats
-	c.current = r
+	options := c.options(r)
+	if c.current = r; options.MayRoll {
+		r.cleaning.rollAt = c.s.Now.Mono + c.backoff
+	}
 	r.readLog(func(t *env.Task) (err error) {
-		stats, err = r.log.Clean(t, c.options(r))
+		stats, err = r.log.Clean(t, options)
 		return err
 	}, func(err error) {
 		if stats.ReadBytes > 0 {
@@ -166,6 +170,7 @@ func (c *cleaner) options(r *Replica) storage.CleanOptions {
 	return storage.CleanOptions{
 		MapBytes: mapBytes / int64(config.NumShards), LoadFactor: config.Float("log.cleaner.io.buffer.load.factor"),
 		BufferBytes: int(bufferBytes) / config.NumShards, Compressor: c.s.compressor, Levels: r.topic.config.Levels, Owner: c,
+		MayRoll: c.s.Now.Mono >= r.cleaning.rollAt,
 	}
 }
 
@@ -185,14 +190,17 @@ func (c *cleaner) setAside(r *Replica, err error) {
 }
 
 // Throttle applies log.cleaner.io.max.bytes.per.second. cleaner implements storage.CleanOwner.
-func (c *cleaner) Throttle(bytes int) time.Duration {
+func (c *cleaner) Throttle(bytes int) bool {
 	now := c.s.Now.Mono
+	if bytes == 0 {
+		return now < c.busyUntil
+	}
 	c.busyUntil = max(c.busyUntil, now-minCleanerPause) + time.Duration(float64(bytes)*c.nanosPerByte)
 	if c.busyUntil < now+minCleanerPause {
-		return now
+		return false
 	}
-	c.s.After(c.busyUntil-now, func() {})
-	return c.busyUntil
+	c.s.After(c.busyUntil-now, func() {}) // the machine takes a step then
+	return true
 }
 
 // MayPurge reports whether the current log may lose expired tombstones and markers.

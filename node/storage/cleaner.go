@@ -16,6 +16,7 @@ type CleanOptions struct {
 	MapBytes    int64   // memory for the keys of dirty records
 	LoadFactor  float64 // share of that memory that may be filled
 	BufferBytes int     // written at a time
+	MayRoll     bool    // the active segment is closed if it is older than max.compaction.lag.ms
 	Compressor  *record.Compressor
 	Levels      record.Levels
 	Owner       CleanOwner
@@ -23,9 +24,9 @@ type CleanOptions struct {
 
 // CleanOwner controls a running cleaning.
 type CleanOwner interface {
-	// Throttle counts bytes that were read or written, and returns the monotonic time until which the
-	// cleaning pauses. The machine must take a step at that time.
-	Throttle(bytes int) time.Duration
+	// Throttle counts bytes that were read or written. It reports whether the cleaning has to
+	// pause. It is then called with 0 after each step of the machine, until it reports false.
+	Throttle(bytes int) bool
 	// MayPurge reports whether expired tombstones and markers may be removed now.
 	MayPurge() bool
 	// IsCancelled reports whether the cleaning has to end.
@@ -154,7 +155,7 @@ func (c *cleaning) run() error {
 // recovery point, and below the last stable offset that a restart would find.
 func (c *cleaning) selectSegments() ([]*segment, error) {
 	l, config := c.l, c.l.opts.Config
-	if s := l.active(); s != nil && s.size > 0 && s.firstTimestamp >= 0 && c.t.Now().Wall-config.MaxCompactionLagMs > s.firstTimestamp {
+	if s := l.active(); c.MayRoll && s != nil && s.size > 0 && s.firstTimestamp >= 0 && c.t.Now().Wall-config.MaxCompactionLagMs > s.firstTimestamp {
 		l.roll(c.t.Out())
 	}
 	if err := l.loadTimestamps(c.t); err != nil {
@@ -192,12 +193,15 @@ func (c *cleaning) indexKeys(segments []*segment) error {
 		}
 	}
 	c.BufferUtilization = float64(c.offsets.keys) / float64(c.offsets.maxKeys)
-	return nil
+	return c.verifyRest()
 }
 
 // indexBatch adds the records of a batch to the map, and reports whether it has room for more.
 func (c *cleaning) indexBatch(b record.Batch) (more bool, err error) {
 	c.IndexedBytes += int64(len(b))
+	if err := c.producers.verify(b); err != nil {
+		return false, err
+	}
 	// C3 (KAFKA-14055): the key of a marker counts as the key of a record. C2: so do aborted keys.
 	if b.IsControl() && !mutant.On("C3") || c.producers.isAborted(b) && !mutant.On("C2") {
 		return true, nil
@@ -257,8 +261,8 @@ func (c *cleaning) readBatches(s *segment, from int64, visit func(record.Batch) 
 // pause counts bytes that were read or written. It waits as long as the rate limit requires, and lets
 // the machine do other work.
 func (c *cleaning) pause(bytes int) error {
-	if until := c.Owner.Throttle(bytes); until > c.t.Now().Mono || c.isInterrupted() {
-		return c.await(func() bool { return c.t.Now().Mono >= until })
+	if c.Owner.Throttle(bytes) || c.isInterrupted() {
+		return c.await(func() bool { return !c.Owner.Throttle(0) })
 	}
 	if c.work < scanWindow {
 		return nil

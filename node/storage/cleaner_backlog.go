@@ -40,9 +40,10 @@ func (b Backlog) IsDue(now int64, c *Config, mayPurge bool) bool {
 	return !b.Known || b.isOverdue(now, c) || now-c.MinCompactionLagMs >= b.FirstYoung || b.hasWork(now, c, mayPurge)
 }
 
-// hasWork reports whether segments have to be compacted.
+// hasWork reports whether segments have to be compacted. Expired tombstones wait for half of
+// delete.retention.ms more: otherwise each cleaning would cause another one.
 func (b Backlog) hasWork(now int64, c *Config, mayPurge bool) bool {
-	return b.DirtyRatio() > c.MinDirtyRatio || b.DirtyBytes > 0 && b.isOverdue(now, c) || mayPurge && b.Horizon <= now
+	return b.DirtyRatio() > c.MinDirtyRatio || b.DirtyBytes > 0 && b.isOverdue(now, c) || mayPurge && b.Horizon <= now-c.DeleteRetentionMs/2
 }
 
 // isOverdue reports whether a dirty record is older than max.compaction.lag.ms.

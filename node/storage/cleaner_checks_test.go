@@ -60,6 +60,9 @@ func (m *cleanerModel) checkReadCommitted(all []fetched) {
 // checkProducers checks that the producers can go on where they are.
 func (m *cleanerModel) checkProducers() {
 	got, want := m.log.Producers().Describe(), m.producerStates(m.log.End())
+	got = slices.DeleteFunc(got, func(a storage.ProducerStatus) bool { // the epoch of a truncated marker may stay
+		return a.LastSequence < 0 && !slices.ContainsFunc(want, func(b storage.ProducerStatus) bool { return a.ID == b.ID })
+	})
 	same := func(a, b storage.ProducerStatus) bool {
 		return a.ID == b.ID && a.Epoch == b.Epoch && a.LastSequence == b.LastSequence && a.OpenFrom == b.OpenFrom
 	}

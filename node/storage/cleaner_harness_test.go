@@ -2,7 +2,6 @@ package storage_test
 
 import (
 	"errors"
-	"time"
 
 	"odradek/node/env"
 	"odradek/node/record"
@@ -41,7 +40,7 @@ func newCompactedLog(t failer, seed uint64) *compactedLog {
 
 func (*compactedLog) LogAdvanced(env.Time, *env.Outbox)      {}
 func (*compactedLog) LogFailed(env.Time, error, *env.Outbox) {}
-func (*compactedLog) Throttle(int) time.Duration             { return 0 }
+func (*compactedLog) Throttle(int) bool                      { return false }
 func (*compactedLog) MayPurge() bool                         { return true }
 func (*compactedLog) IsCancelled() bool                      { return false }
 
@@ -96,7 +95,7 @@ func (c *compactedLog) startCleaning() {
 	}
 	c.cleaning = true
 	c.tasks.Start(c.now, c.out, func(t *env.Task) (err error) {
-		c.stats, err = c.log.Clean(t, storage.CleanOptions{MapBytes: 48 * c.mapKeys, LoadFactor: 0.5, BufferBytes: 200, Compressor: sharedCompressor, Owner: c})
+		c.stats, err = c.log.Clean(t, storage.CleanOptions{MapBytes: 48 * c.mapKeys, LoadFactor: 0.5, BufferBytes: 200, MayRoll: true, Compressor: sharedCompressor, Owner: c})
 		return err
 	}, func(_ env.Time, err error, _ *env.Outbox) { c.cleaning, c.cleanErr = false, err })
 }

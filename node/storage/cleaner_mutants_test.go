@@ -17,7 +17,7 @@ func TestTheCleanerModelFindsMutants(t *testing.T) {
 
 func TestTheCleanerScriptsFindMutants(t *testing.T) {
 	for id, test := range map[string]func(testing.TB){
-		"B15": cleanSparseLog, "C10": truncateCleanedLog, "C12": repairCompactedLog, "C13": cutPowerAtEachStep, "C16": cleanDamagedLog,
+		"B15": cleanSparseLog, "C10": truncateCleanedLog, "C12": repairCompactedLog, "C13": cutPowerAtEachStep, "C16": cleanDamagedLog, "C17": cleanWithWrongIndex,
 	} {
 		t.Run(id, func(t *testing.T) { witness.RequireFailure(t, id, test) })
 	}

@@ -28,14 +28,18 @@ type keySlot struct {
 }
 
 const (
-	bytesPerKey   = 24 // a slot, and offsetsPerKey bits
-	offsetsPerKey = 32
-	saltSize      = len(env.UUID{})
+	bytesPerKey       = 24 // a slot, and offsetsPerKey bits
+	offsetsPerKey     = 32
+	defaultLoadFactor = 0.9
+	saltSize          = len(env.UUID{})
 )
 
 // newOffsetMap returns a map for a number of offsets that takes at most about maxBytes. It has room
 // for at least one key.
 func newOffsetMap(offsets, maxBytes int64, loadFactor float64, salt env.UUID) *offsetMap {
+	if isValid := loadFactor > 0; !isValid { // Kafka accepts any number
+		loadFactor = defaultLoadFactor
+	}
 	slots := min(max(maxBytes/bytesPerKey, 2), math.MaxInt32/offsetsPerKey)
 	keys := min(max(int64(float64(slots)*min(loadFactor, 0.99)), 1), slots-1)
 	return &offsetMap{

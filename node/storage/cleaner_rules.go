@@ -14,7 +14,7 @@ func (c *cleaning) cleanBatch(b record.Batch) (kept record.Batch, err error) {
 		return b, nil
 	case b.IsControl():
 		return c.cleanMarker(b)
-	case b.Count() > 0 && !c.producers.isAborted(b) && !c.isReplaced(b):
+	case b.Count() > 0 && !c.isAborted(b) && !c.isReplaced(b):
 		kept, err = c.cleanRecords(b)
 	}
 	if kept == nil && c.producers.needsHeader(b) {
@@ -22,6 +22,11 @@ func (c *cleaning) cleanBatch(b record.Batch) (kept record.Batch, err error) {
 	}
 	c.producers.noteBatch(b, kept != nil)
 	return kept, err
+}
+
+// isAborted reports whether a batch has aborted records. The clean part of the log has none.
+func (c *cleaning) isAborted(b record.Batch) bool {
+	return b.NextOffset() > c.Dirty.From && c.producers.isAborted(b)
 }
 
 // isReplaced reports whether the map alone shows that all records of a batch were replaced.

@@ -23,6 +23,9 @@ func swapName(r Range) string { return fileName(r.From, "-") + fileName(r.To, sw
 // ParseSwapName returns the offsets of a file that replaces all segments that begin in this range. It
 // reports false for other files.
 func ParseSwapName(name string) (Range, bool) {
+	if !strings.HasSuffix(name, swapSuffix) {
+		return Range{}, false
+	}
 	left, right, _ := strings.Cut(name, "-")
 	from, hasFrom := parseBaseOffset(left, "")
 	to, hasTo := parseBaseOffset(right, swapSuffix)

@@ -24,7 +24,7 @@ func TestATombstoneStaysUntilItsHorizon(t *testing.T) {
 		c.cleanAll()
 		c.expect("b=1 a= b=2 ")
 	}
-	c.now.Wall++
+	c.now.Wall += 501
 	c.cleanAll()
 	c.expect("b=1 b=2 ")
 }
@@ -175,5 +175,29 @@ func repairCompactedLog(t testing.TB) {
 		if !errors.Is(err, storage.ErrRepairMismatch) {
 			t.Fatalf("log %d is cleaned, and the repair returned %v", cleaned, err)
 		}
+	}
+}
+
+func TestADamagedIndexDoesNotRemoveCommittedRecords(t *testing.T) { cleanWithWrongIndex(t) }
+
+func cleanWithWrongIndex(t testing.TB) {
+	c := newCompactedLog(t, 1)
+	for i, kind := range []record.ControlType{record.Commit, record.Abort} {
+		builder := record.NewBuilder(nil)
+		builder.ProducerID, builder.ProducerEpoch, builder.BaseSequence, builder.Transactional = 7, 0, int32(i), true
+		builder.Append(record.Record{Timestamp: c.now.Wall, Key: []byte("a"), Value: []byte("1")})
+		b, err := builder.Build()
+		c.must(err)
+		marker, err := record.NewMarkerBatch(7, 0, kind, 0, c.now.Wall)
+		c.must(err)
+		c.append(b)
+		c.append(marker.Batch)
+	}
+	c.put("b", "1")
+	c.must(c.run(c.log.Close, nil))
+	c.disk.Flip(8*17+1, func(path string) bool { return strings.HasSuffix(path, ".txnindex") }) // the first offset, 2, becomes 0
+	c.open()
+	if err := c.clean(); err == nil || c.fetch(0, 1).batches[0].Count() != 1 {
+		t.Fatalf("the cleaning returned %v", err)
 	}
 }

@@ -148,6 +148,7 @@ type partitionState struct {
 	readTo           map[segmentID]readPosition // up to where the batches of each segment were followed
 	comparedTo       map[segmentID]readPosition // up to where each segment was compared with other replicas
 	transactions     committedTransactions
+	original         *OriginalLog // nil: the topic is not compacted
 }
 
 // violation returns an error that begins with the name of the violated invariant.
@@ -161,6 +162,9 @@ func (x *Checker) partition(k partitionKey, topic string) *partitionState {
 	if p == nil {
 		name := fmt.Sprintf("%s-%d", topic, k.index)
 		p = &partitionState{partitionKey: k, name: name, states: map[int32]*meta.Partition{}, leaders: map[int32]processID{}, batches: map[int64]batch{}, readTo: map[segmentID]readPosition{}, comparedTo: map[segmentID]readPosition{}}
+		if x.isCompacted(topic) {
+			p.original = &OriginalLog{}
+		}
 		x.partitions[k] = p
 		x.markReusedName(p)
 		x.inOrder = append(x.inOrder, p)

@@ -17,6 +17,8 @@ const (
 	ELRMembers  = "ELR grew"
 	Truncations = "log truncated"
 	IdleLogs    = "idle log closed"
+	Compactions = "compacted log checked"
+	Purges      = "log without expired tombstones checked"
 )
 
 // countChange counts the situations that a change of a partition's metadata shows.

@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage"
 	"odradek/sim"
 )
 
@@ -17,14 +18,20 @@ type batch struct {
 	next  int64
 }
 
-// segments calls each for every durable segment of a partition, ordered by base offset.
+// segments calls each for every durable segment of a partition, ordered by base offset. A swap
+// file of the cleaner takes the place of the segments that it replaces.
 func segments(n *sim.Node, p *partitionState, each func(segmentID, sim.DurableFile)) {
 	dir := sim.DataDir + "/" + p.name
 	if p.nameReused && !belongsTo(n, dir, p.topic) {
 		return
 	}
+	replacedTo := int64(0)
 	n.Disk().EachDurable(dir, func(f sim.DurableFile) {
-		if base, is := baseOf(f.Name); is {
+		if swap, is := storage.ParseSwapName(f.Name); is { // its name sorts before theirs
+			replacedTo = swap.To
+			each(segmentID{n.Index(), swap.From}, f)
+		}
+		if base, is := baseOf(f.Name); is && base >= replacedTo {
 			each(segmentID{n.Index(), base}, f)
 		}
 	})
@@ -185,7 +192,7 @@ func (x *Checker) compareLogs() error {
 			if x.mayLackRecords(n) {
 				continue
 			}
-			if err := p.compareLog(n); err != nil {
+			if err := x.compareLog(n, p); err != nil {
 				return err
 			}
 		}
@@ -195,7 +202,10 @@ func (x *Checker) compareLogs() error {
 
 // compareLog compares the part of a node's log that is new or has changed since the last call
 // with the batches of other replicas.
-func (p *partitionState) compareLog(n *sim.Node) error {
+func (x *Checker) compareLog(n *sim.Node, p *partitionState) error {
+	if p.original != nil {
+		return x.compareCompacted(n, p)
+	}
 	var err error
 	segments(n, p, func(at segmentID, f sim.DurableFile) {
 		t := p.comparedTo[at]

@@ -10,6 +10,7 @@
 //	                         | when the high watermark or the ISR has changed, and regularly
 //	                         v
 //	durable disks ------> all members of ISR and ELR have all committed records, and the same ones
+//	                      (of a compacted log: all that compaction must keep, see CompactedCopy)
 //
 // Checker is the main type; it implements sim.Inspector. checker.go shows how it is called,
 // metadata.go, replica.go and disk.go contain the checks in the order of the picture.

@@ -109,6 +109,7 @@ func (x *Checker) checkReplica(n *sim.Node, s *processView, r replicaView) error
 	case r.start > 0 && (r.isLeader || p.current != nil && slices.Contains(p.current.ISR, id(n))):
 		return p.violation("log-start-moved", "the log of node %d, which is in sync, begins at %d, but no records were deleted", id(n), r.start)
 	}
+	p.readOriginal(n, r.highWatermark)
 	if r.highWatermark > p.highestWatermark {
 		p.highestWatermark = r.highWatermark
 		if err := x.checkCommitted(p); err != nil {

@@ -1,0 +1,57 @@
+package invariant
+
+import (
+	"odradek/node/meta"
+	"odradek/node/record"
+	"odradek/sim"
+)
+
+// isCompacted reports whether the replicas of a topic may have different batches.
+func (x *Checker) isCompacted(topic string) bool {
+	return topic == sim.CompactedTopic || x.w.Compacts && meta.HasCoordinators(topic)
+}
+
+// readOriginal adds the records below a replica's high watermark to the original log. It is called
+// when they are committed, so that no replica has compacted them yet.
+func (p *partitionState) readOriginal(n *sim.Node, highWatermark int64) {
+	o := p.original
+	if o == nil || o.End() >= highWatermark {
+		return
+	}
+	n.Disk().EachWritten(sim.DataDir+"/"+p.name, func(name string, data []byte) {
+		if _, is := baseOf(name); !is {
+			return
+		}
+		for b, err := range record.Batches(data) {
+			if err != nil || b.NextOffset() > highWatermark {
+				return
+			}
+			if b.BaseOffset() == o.End() && !b.IsSparse() && record.Check(b) == nil {
+				o.Add(b)
+			}
+		}
+	})
+}
+
+// compareCompacted checks that the committed part of a node's log lacks only records that compaction
+// may remove. checkCommitted checks that no batch is missing.
+func (x *Checker) compareCompacted(n *sim.Node, p *partitionState) (err error) {
+	if p.original.End() < p.highestWatermark {
+		return nil // the only files with these records were damaged
+	}
+	c, end := p.original.NewCopy(p.start), int64(0)
+	segments(n, p, func(_ segmentID, f sim.DurableFile) {
+		for b, bad := range record.Batches(f.Data) {
+			if bad != nil || err != nil || b.BaseOffset() != end || b.NextOffset() > p.highestWatermark || record.Check(b) != nil {
+				return
+			}
+			end, err = b.NextOffset(), c.Check(b)
+		}
+	})
+	if err != nil {
+		return p.violation("compacted-wrongly", "on node %d, %v", id(n), err)
+	}
+	x.count(Compactions, c.Removed > 0)
+	x.count(Purges, len(c.Purged) > 0)
+	return nil
+}
