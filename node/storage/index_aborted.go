@@ -80,6 +80,8 @@ func (r *recovery) rebuildTransactions() error {
 	if err != nil {
 		return err
 	}
+	// After a crash the snapshot may be newer than the recovery point. Markers in between are not counted.
+	hasUncounted := from > l.recoveryPoint.offset && l.producers.hasEnded() && !l.hasDamage
 	l.setProducers(p, from)
 	if p.hasEnded() {
 		l.transactions.knownFrom, l.transactions.savedLastStable = from, l.recoveryPoint.lastStable
@@ -87,12 +89,14 @@ func (r *recovery) rebuildTransactions() error {
 	if from == 0 {
 		return nil // all batches were read
 	}
-	return r.checkAborted()
+	return r.checkAborted(hasUncounted)
 }
 
-// readAborted reads the files of all segments.
+// readAborted reads the files of all segments. They replace what the scan past the recovery point has
+// collected: it did not know the transactions that were open there.
 func (r *recovery) readAborted() error {
 	l := r.l
+	l.transactions.aborted = nil
 	for _, s := range l.segments {
 		if s.hasAbortedFile = r.files[fileName(s.base, abortedSuffix)]; !s.hasAbortedFile {
 			continue
@@ -106,11 +110,11 @@ func (r *recovery) readAborted() error {
 	return nil
 }
 
-// checkAborted derives the aborted transactions from the batches if some are missing.
-func (r *recovery) checkAborted() error {
+// checkAborted derives the aborted transactions from the batches if some are missing, or may be.
+func (r *recovery) checkAborted(hasUncounted bool) error {
 	l, p := r.l, &r.l.recoveryPoint
 	isComplete := l.countAborted(p.start, p.offset) == int(p.aborted) && (r.hasPoint || !l.producers.hasEnded())
-	if isComplete || mutant.On("E33") { // E33: a missing file makes aborted records committed ones
+	if isComplete && !hasUncounted || mutant.On("E33") { // E33: a missing file makes aborted records committed ones
 		return nil
 	}
 	r.changed = true

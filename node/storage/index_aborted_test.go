@@ -100,3 +100,17 @@ func TestTheLastStableOffsetFollowsATruncatedLog(t *testing.T) {
 		t.Errorf("the last stable offset is %d, all records below %d are committed", got, d.log.End())
 	}
 }
+
+func TestACrashDuringACheckpointKeepsTheAbortedTransactions(t *testing.T) {
+	d := newLogWithAborted(t)
+	d.crash()
+	points, _ := d.disk.Cached(dir + "/" + storage.RecoveryPointFile)
+	must(t, d.run(func(t *env.Task) error { // only the first slot: the snapshots are newer
+		return storage.ReplaceFile(t, dir+"/"+storage.RecoveryPointFile, points[:48])
+	}, nil))
+	_, err := d.openOnce()
+	must(t, err)
+	if all := d.abortedTransactions(t); len(all) != 20 {
+		t.Fatalf("there are %d aborted transactions instead of 20", len(all))
+	}
+}
