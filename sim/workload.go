@@ -48,7 +48,10 @@ func (l *workload) reportError(format string, args ...any) {
 func (l *workload) now() int64 { return int64(l.w.now) }
 
 // wallClock returns the clients' wall clock in milliseconds.
-func (l *workload) wallClock() int64 { return wallStart + l.w.now.Milliseconds() }
+func (l *workload) wallClock() int64 { return l.w.WallClock() }
+
+// WallClock returns the time of a correct wall clock in milliseconds.
+func (w *World) WallClock() int64 { return wallStart + w.now.Milliseconds() }
 
 // allTopicNames returns the topics of all clients.
 func (l *workload) allTopicNames() []string {

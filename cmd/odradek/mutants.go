@@ -24,6 +24,7 @@ type mutantsCmd struct {
 
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
+	"B6", "C2", "C4", "C6", "C8", "C9", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B23", "B25", "B26",
 	"B27", "B28", "B29", "B31", "B32", "B35", "D1", "D2", "D4", "D5", "D9",
@@ -71,6 +72,11 @@ var excludedMutants = []struct{ id, reason string }{
 	{"B36", "no campaign sets flush.messages; a property test of node/storage finds it"},
 	{"B37", "a topic must be recreated while a broker that was cut off in the creation of its log is down; a test of node/storage finds it"},
 	{"B38", "a topic must be recreated while a broker is down whose partition.metadata is damaged; a test of node/storage finds it"},
+	{"B15", "needs more than 2^31 offsets; a test of node/storage finds it"},
+	{"C1", "the simulator does not check how long tombstones stay; a property test of node/storage finds it"},
+	{"C3", "no simulated key is that of a marker; a property test of node/storage finds it"},
+	{"C17", "no fault flips bits in a .txnindex; a test of node/storage finds it"},
+	{"C5", cleanerReason}, {"C7", cleanerReason}, {"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason}, {"C16", cleanerReason},
 	{"D10", "every replica must lose the same records, which no campaign allows; a test of node/storage finds it"},
 	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; a test of node/coordinator finds it"},
 	{"E33", "runs with damaged files have no transactions; a test of node/storage finds it"},
@@ -94,6 +100,8 @@ var excludedMutants = []struct{ id, reason string }{
 }
 
 const quotaReason = "simulated clients keep to the protocol; the tests of quotas in sim, whose clients do not, find it"
+
+const cleanerReason = "needs a rare event in the fifth of the seeds that compact; a test of node/storage finds it"
 
 const joiningFollowerReason = "a follower that is about to join the ISR is waited for anyway, until it lags for replica.lag.time.max.ms"
 

@@ -47,7 +47,7 @@ func (p *Partition) copyAgain(now env.Time, reason string, out *env.Outbox) erro
 // truncateToLeader truncates the log at an offset. After an unclean election that may remove records
 // for whose sake compaction has removed earlier ones. Then the whole log is copied again.
 func (p *Partition) truncateToLeader(now env.Time, to int64, out *env.Outbox) error {
-	if to < p.log.Compacted() && !p.refusesTruncation(to) {
+	if compacted := p.log.Compacted(); compacted > 0 && to < max(compacted, p.highWatermark) && !p.refusesTruncation(to) {
 		return p.copyAgain(now, "the leader lacks committed records that were compacted here", out)
 	}
 	p.truncate(now, to, false, nil, out)

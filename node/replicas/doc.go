@@ -15,7 +15,7 @@
 //
 // The main types are Set (set.go) and Replica (replica.go). metadata.go and assignment.go create and
 // delete replicas, loader.go opens their logs, fetcher.go follows leaders, and append_request.go and
-// read_request.go serve clients.
+// read_request.go serve clients. cleaner.go decides when logs are compacted.
 //
 // A replica with missing or damaged records is repaired (repair.go) or replaced (damaged_log.go);
 // docs/design.md says when.

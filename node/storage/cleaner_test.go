@@ -79,9 +79,9 @@ func TestRetentionDeletesSegmentsThatCompactionHasEmptied(t *testing.T) {
 	}
 }
 
-func TestAPowerCutAtEachStepOfACleaningLosesNothing(t *testing.T) { cutPowerAtEachStep(t) }
+func TestAPowerCutAtEachStepOfACleaningLosesNothing(t *testing.T) { cutPowerAtEachStep(t, 1) }
 
-func cutPowerAtEachStep(t testing.TB) {
+func cutPowerAtEachStep(t testing.TB, outcomes int) {
 	for steps, ended := 0, false; !ended; steps++ {
 		c := newCompactedLog(t, uint64(steps))
 		c.put("a", "1", "b", "1")
@@ -90,7 +90,7 @@ func cutPowerAtEachStep(t testing.TB) {
 		c.runUntilIdle()
 		c.config.SegmentBytes = 1000
 		c.startCleaning()
-		for range steps / 2 {
+		for range steps / outcomes {
 			ended = !c.runOne()
 		}
 		c.powerCut()

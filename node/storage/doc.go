@@ -8,11 +8,12 @@
 //	  leader-epoch-checkpoint          where each leader epoch begins
 //	  partition.metadata               the topic's id
 //
-// Four kinds of files are not Kafka's. Each is described at the type or constant named:
+// These files are not Kafka's. Each is described at the type or constant named:
 //
 //	<log dir>/<topic>-<partition>/
 //	  recovery-point                   offset below which everything is synced    recoveryPoint
 //	  damaged-ranges                   records to fetch from other replicas       damageFile
+//	  cleaner-checkpoint               how far the log is compacted               cleanerFile
 //	  storage-lost                     empty; synced records are missing          lossFile
 //	<log dir>/odradek-journal-<shard>  recent small batches of all partitions     Journal
 //	<log dir>/odradek-manifest         which partitions have records, and their   ManifestWriter
@@ -45,6 +46,12 @@
 //	records inside the log       marked as damaged; reads fail until Log.Repair replaces them
 //	records at its end           storage loss: the replica leaves the in-sync replicas
 //	indexes, epochs, producers   derived from the records again
+//
+// # Compaction
+//
+// Log.Clean (cleaner.go) replaces closed segments by ones without obsolete records. A gap is an empty
+// batch that covers the offsets of removed ones. To purge is to remove a tombstone or marker that has
+// expired: unlike other removals, that matters to a replica that copies the log. See docs/compaction.md.
 //
 // # Where to start reading
 //
