@@ -16,7 +16,7 @@ type Slice struct {
 	Size           int
 	FirstBatchSize int // in bytes
 
-	firstBatchEnd int64 // offset after the first batch; only ReadSlow sets it
+	firstBatchEnd int64 // offset after the first batch
 }
 
 // BeginsEmpty reports whether the first batch has no records, as compaction leaves them.
@@ -49,7 +49,9 @@ func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Sl
 		return batches[i].last >= limit || batches[i].segment != first.segment
 	})
 	last := batches[n-1]
-	return newSlice(first.segment, first.position, last.position+last.size, first.size, maxBytes, minOne), true, nil
+	slice = newSlice(first.segment, first.position, last.position+last.size, first.size, maxBytes, minOne)
+	slice.firstBatchEnd = first.last + 1
+	return slice, true, nil
 }
 
 // newSlice returns the bytes between two positions of a segment, at most maxBytes, or the whole
