@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"time"
 
 	"odradek/faults"
@@ -27,6 +26,18 @@ const dialTimeout = 10 * time.Second
 // Dial connects to a node. If the connection is refused, or the node does not answer in time,
 // onClose is called and nothing else.
 func (w *World) Dial(n *Node, onFrame func([]byte), onClose func()) *Conn {
+	return w.DialAs(Origin{Host: "client", Listener: Plaintext}, n, onFrame, onClose)
+}
+
+// Origin is what a node knows about a client's connection.
+type Origin struct {
+	Host      string
+	Principal string // "": anonymous
+	Listener  string
+}
+
+// DialAs is Dial for a client with a given address and principal.
+func (w *World) DialAs(from Origin, n *Node, onFrame func([]byte), onClose func()) *Conn {
 	c := &Conn{w: w, number: w.countDial(), OnFrame: onFrame, OnClose: onClose}
 	if w.net.unreachable(faults.Clients, n.index) {
 		w.After(dialTimeout, c.disconnected)
@@ -36,7 +47,7 @@ func (w *World) Dial(n *Node, onFrame func([]byte), onClose func()) *Conn {
 		w.After(w.randomDuration(50*time.Microsecond, time.Millisecond), c.disconnected)
 		return c
 	}
-	c.remote = n.process.accept(Plaintext, fmt.Sprintf("client:%d", c.number))
+	c.remote = n.process.accept(from, c.number)
 	c.toNode, c.remote.out = w.connect(c, faults.Clients, c.remote, n.index)
 	c.remote.in = c.toNode
 	if w.SlowReaders > 0 && w.Rand.IntN(w.SlowReaders) == 0 {

@@ -32,7 +32,8 @@ func (n *Node) Addr(listener string) string {
 
 // accept creates the node's end of a new connection and assigns it to a machine: round robin to
 // the shards, or to machine 0 if there are no shards or the connection is for the controller.
-func (p *process) accept(listener, caller string) *endpoint {
+func (p *process) accept(from Origin, port int) *endpoint {
+	listener, caller := from.Listener, fmt.Sprintf("%s:%d", from.Host, port)
 	p.lastConn++
 	caps := wire.DefaultFrameLimits
 	if listener == Controller {
@@ -44,7 +45,7 @@ func (p *process) accept(listener, caller string) *endpoint {
 		e.mailbox = p.mailboxes[1+p.nextShard%shards]
 		p.nextShard++
 	}
-	e.mailbox.post(env.ConnOpened{Conn: e.id, Listener: listener, Local: p.node.Addr(listener), Peer: caller})
+	e.mailbox.post(env.ConnOpened{Conn: e.id, Listener: listener, Local: p.node.Addr(listener), Peer: caller, Principal: from.Principal})
 	return e
 }
 
@@ -104,7 +105,7 @@ func (c *dialAttempt) try(again time.Duration) {
 func (c *dialAttempt) connect() {
 	near, n := c.caller, c.to.n
 	w, from := n.w, near.process.node
-	far := n.process.accept(c.to.listener, fmt.Sprintf("node%d:%d", from.index, c.number))
+	far := n.process.accept(Origin{Host: fmt.Sprintf("node%d", from.index), Listener: c.to.listener}, c.number)
 	far.isPeer = true
 	near.out, near.in = w.connect(near, from.index, far, n.index)
 	far.out, far.in = near.in, near.out

@@ -23,12 +23,25 @@ const (
 
 // Dial waits until the node accepts clients, and connects.
 func (t OracleTransport) Dial() (oracle.Conn, error) {
+	return t.DialAs(Origin{Host: "client", Listener: Plaintext})
+}
+
+// DialFrom implements oracle.HostDialer.
+func (t OracleTransport) DialFrom(host string, toController bool) (oracle.Conn, error) {
+	if toController {
+		return t.DialAs(Origin{Host: host, Listener: Controller})
+	}
+	return t.DialAs(Origin{Host: host, Listener: Plaintext})
+}
+
+// DialAs is Dial for a client with a given address and principal.
+func (t OracleTransport) DialAs(from Origin) (oracle.Conn, error) {
 	w := t.World
 	if !w.Run(w.now+oracleWait, oracleEvents, t.Node.Up) {
 		return nil, w.timeoutError("the node does not accept clients")
 	}
 	c := &oracleConn{w: w}
-	c.conn = w.Dial(t.Node, func(f []byte) { c.frames = append(c.frames, f) }, func() { c.closed = true })
+	c.conn = w.DialAs(from, t.Node, func(f []byte) { c.frames = append(c.frames, f) }, func() { c.closed = true })
 	return c, nil
 }
 

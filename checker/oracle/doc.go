@@ -14,6 +14,8 @@
 //	@fresh                                    the broker must not have run another script
 //	@nodes 3                                  the script needs a cluster
 //	@conn b                                   use connection b from here on
+//	@conn b from 127.0.0.2                    a connection from another address, for ACLs
+//	@conn b from 127.0.0.2 to controller      the same, to the listener of the controller
 //	@until Topics[0].ErrorCode = NONE         repeat the next request until this holds;
 //	                                          several conditions must hold together
 //	@repeat 100                               send the next request 100 times; only the last

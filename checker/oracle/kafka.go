@@ -36,10 +36,11 @@ type Setup struct {
 // Kafka is a running process with one broker and one controller, reachable only from this
 // machine.
 type Kafka struct {
-	cmd     *exec.Cmd
-	addr    string
-	exited  chan struct{}
-	exitErr error // how the process ended; valid after exited is closed
+	cmd        *exec.Cmd
+	addr       string
+	controller string
+	exited     chan struct{}
+	exitErr    error // how the process ended; valid after exited is closed
 }
 
 // StartKafka formats dir, starts Kafka there, and returns when it answers requests. overrides
@@ -65,6 +66,7 @@ func Start(ctx context.Context, setup Setup) (*Kafka, error) {
 	if err != nil {
 		return nil, err
 	}
+	k.controller = controller
 	if err := k.waitReady(ctx); err != nil {
 		return nil, errors.Join(err, k.Stop())
 	}
@@ -143,6 +145,9 @@ func launch(ctx context.Context, jars string, setup Setup, config, addr string) 
 
 // Addr returns host:port of the listener for clients.
 func (k *Kafka) Addr() string { return k.addr }
+
+// Transport returns the transport for scripts.
+func (k *Kafka) Transport() KafkaTCP { return KafkaTCP{TCP{k.addr}, k.controller} }
 
 // Pid returns the id of the process.
 func (k *Kafka) Pid() int { return k.cmd.Process.Pid }

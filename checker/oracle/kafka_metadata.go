@@ -20,7 +20,18 @@ const (
 // KafkaTCP is the transport to Kafka, whose controller responds to a change of metadata before
 // the broker has applied it. The broker applies changes in order. So when it has shown the
 // creation and then the deletion of a topic, it has applied all changes before.
-type KafkaTCP struct{ TCP }
+type KafkaTCP struct {
+	TCP
+	Controller string // host:port of the controller's listener
+}
+
+// DialFrom implements HostDialer.
+func (t KafkaTCP) DialFrom(host string, toController bool) (Conn, error) {
+	if toController {
+		return TCP{t.Controller}.dialFrom(host)
+	}
+	return t.dialFrom(host)
+}
 
 // WaitForMetadata implements MetadataWaiter.
 func (t KafkaTCP) WaitForMetadata() error {

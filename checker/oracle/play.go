@@ -220,7 +220,7 @@ func (p *player) conn() (Conn, error) {
 	if p.node > 0 {
 		to = p.transport.(Cluster).Node(p.node)
 	}
-	c, err := to.Dial()
+	c, err := dialNamed(to, p.connName)
 	if err == nil {
 		p.conns[name] = c
 	}
@@ -240,7 +240,7 @@ func changesMetadata(req kmsg.Request) bool {
 	case *kmsg.AlterUserSCRAMCredentialsRequest,
 		*kmsg.CreateTopicsRequest, *kmsg.DeleteTopicsRequest, *kmsg.CreatePartitionsRequest,
 		*kmsg.AlterConfigsRequest, *kmsg.IncrementalAlterConfigsRequest, *kmsg.ElectLeadersRequest,
-		*kmsg.AlterPartitionAssignmentsRequest, *kmsg.UnregisterBrokerRequest:
+		*kmsg.AlterPartitionAssignmentsRequest, *kmsg.UnregisterBrokerRequest, *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
 		return true
 	}
 	return false

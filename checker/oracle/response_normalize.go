@@ -44,6 +44,8 @@ var rules = map[string]rule{
 	"ClientHost":             replaceWith("<host>"),
 	"DescribeQuorum.Topics.Partitions.HighWatermark": replaceWith("<end>"),
 	"DescribeQuorum.Topics.Partitions.LeaderEpoch":   hideEpoch,
+	"DescribeACLs.Resources.ACLs.Host":               keep,
+	"DeleteACLs.Results.MatchingACLs.Host":           keep,
 }
 
 // clusterRules apply in addition if there are several nodes, because it is random which of them
@@ -52,6 +54,9 @@ var clusterRules = map[string]rule{
 	"ControllerID": hideNode,
 	"DescribeQuorum.Topics.Partitions.LeaderID": hideNode,
 }
+
+// keep is the rule for a path to which the rule for its name does not apply.
+func keep(_ *normalizer, v any) any { return v }
 
 // hideNode replaces the id of a node, but not -1 (none).
 func hideNode(n *normalizer, v any) any {

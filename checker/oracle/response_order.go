@@ -9,6 +9,9 @@ import (
 // sortKeys lists the arrays whose order has no meaning, by path, with the field to sort them by.
 var sortKeys = map[string]string{
 	"Metadata.Topics":                                                 "Topic",
+	"DescribeACLs.Resources":                                          "ResourceName",
+	"DescribeACLs.Resources.ACLs":                                     "Host",
+	"DeleteACLs.Results.MatchingACLs":                                 "ResourceName",
 	"Metadata.Brokers":                                                "NodeID",
 	"DescribeCluster.Brokers":                                         "NodeID",
 	"DescribeQuorum.Nodes":                                            "NodeID",
@@ -52,6 +55,8 @@ var sortKeys = map[string]string{
 	"OffsetFetch.Groups":                                              "Group",
 	"OffsetFetch.Groups.Topics":                                       "Topic",
 	"OffsetFetch.Groups.Topics.Partitions":                            "Partition",
+	"TxnOffsetCommit.Topics":                                          "Topic",
+	"AddPartitionsToTxn.Topics":                                       "Topic",
 	"OffsetDelete.Topics":                                             "Topic",
 	"ListTransactions.TransactionStates":                              "TransactionalID",
 	"AddPartitionsToTxn.Topics.Partitions":                            "Partition",

@@ -1,5 +1,10 @@
 package oracle
 
+import (
+	"fmt"
+	"strings"
+)
+
 // Transport opens connections to the broker that a script is played against.
 type Transport interface {
 	Dial() (Conn, error)
@@ -30,4 +35,22 @@ type Pauser interface {
 // with a response are visible.
 type MetadataWaiter interface {
 	WaitForMetadata() error
+}
+
+// HostDialer is a transport that can connect from any loopback address, and to the controller's listener.
+type HostDialer interface {
+	DialFrom(host string, toController bool) (Conn, error)
+}
+
+// dialNamed opens the connection that a line with @conn names.
+func dialNamed(t Transport, name string) (Conn, error) {
+	_, host, ok := strings.Cut(name, " from ")
+	if !ok {
+		return t.Dial()
+	}
+	d, ok := t.(HostDialer)
+	if !ok {
+		return nil, fmt.Errorf("connection %s: the transport cannot choose its address", name)
+	}
+	return d.DialFrom(strings.CutSuffix(host, " to controller"))
 }

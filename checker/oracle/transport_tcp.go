@@ -19,8 +19,15 @@ const (
 type TCP struct{ Addr string }
 
 // Dial connects to the broker.
-func (t TCP) Dial() (Conn, error) {
-	c, err := net.DialTimeout("tcp", t.Addr, responseTimeout)
+func (t TCP) Dial() (Conn, error) { return t.dialFrom("") }
+
+// dialFrom connects from an IP address, or from the default one for "".
+func (t TCP) dialFrom(host string) (Conn, error) {
+	d := net.Dialer{Timeout: responseTimeout}
+	if host != "" {
+		d.LocalAddr = &net.TCPAddr{IP: net.ParseIP(host)}
+	}
+	c, err := d.Dial("tcp", t.Addr)
 	if err != nil {
 		return nil, fmt.Errorf("dial broker: %w", err)
 	}

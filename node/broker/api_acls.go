@@ -1,7 +1,8 @@
 package broker
 
-// DescribeACLs (key 29), CreateACLs (key 30) and DeleteACLs (key 31), versions 1 to 3. There is no
-// authorizer. The responses are those of Apache Kafka without one, on both listeners.
+// DescribeACLs (key 29), CreateACLs (key 30) and DeleteACLs (key 31), versions 1 to 3. A broker describes
+// the ACLs that it has replayed, and forwards changes to the controller. The node that handles a request
+// responds SECURITY_DISABLED if it has no authorizer.
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -11,9 +12,12 @@ import (
 
 // acls handles all requests about ACLs.
 func (s *shard) acls(k *call, req kmsg.Request) {
-	if resp := wire.NoAuthorizerResponse(req); resp != nil {
-		k.reply(resp)
-		return
+	switch describe, ok := req.(*kmsg.DescribeACLsRequest); {
+	case !wire.ValidACLs(req):
+		k.closeConnection("a request about ACLs has a type or operation UNKNOWN")
+	case ok:
+		k.reply(s.authorizer.DescribeACLs(describe))
+	default:
+		s.forward(k)
 	}
-	k.closeConnection("a request about ACLs has a type or operation UNKNOWN")
 }

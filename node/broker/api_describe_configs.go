@@ -43,6 +43,10 @@ func (s *shard) describeNext() {
 		}
 		next()
 	}, func() {
+		denied := kmsg.NewPtrDescribeConfigsResponse()
+		if k.editResponse(denied); len(denied.Resources) > 0 {
+			described.Add(denied.Resources)
+		}
 		described.ThrottleMillis = k.conn.throttle.millis()
 		var parts []env.Part
 		for _, b := range described.Pieces(k.req.CorrelationID) {

@@ -19,7 +19,7 @@ const maxPartitionsPerPage = 2000
 // describeTopicPartitions handles a DescribeTopicPartitions request.
 func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitionsRequest) {
 	resp := kmsg.NewPtrDescribeTopicPartitionsResponse()
-	if c := req.Cursor; c != nil && (c.Topic == "" || c.Partition < 0 || s.firstTopicName(req) != c.Topic) {
+	if c := req.Cursor; c != nil && (c.Topic == "" || c.Partition < 0 || s.firstTopicName(k, req) != c.Topic) {
 		k.replyTopicErrors(req, resp, kerr.InvalidRequest.Code)
 		return
 	}
@@ -28,7 +28,7 @@ func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitio
 		return
 	}
 	left := int(min(max(req.ResponsePartitionLimit, 1), maxPartitionsPerPage))
-	for name := range s.topicNamesFrom(req) {
+	for name := range s.topicNamesFrom(k, req) {
 		t := s.image.Topic(name)
 		if t == nil {
 			resp.Topics = append(resp.Topics, missingTopic(name))
@@ -63,17 +63,17 @@ func (k *call) replyTopicErrors(req *kmsg.DescribeTopicPartitionsRequest, resp *
 	k.reply(resp)
 }
 
-// topicNamesFrom returns the names of the requested topics, or of all if none is named: sorted,
-// from the cursor on.
-func (s *shard) topicNamesFrom(req *kmsg.DescribeTopicPartitionsRequest) func(func(string) bool) {
-	first := ""
+// topicNamesFrom returns the names of the requested topics, or of all that the client sees if none
+// is named: sorted, from the cursor on.
+func (s *shard) topicNamesFrom(k *call, req *kmsg.DescribeTopicPartitionsRequest) func(func(string) bool) {
+	first, sees := "", s.topicFilter(k.checkedSender())
 	if req.Cursor != nil {
 		first = req.Cursor.Topic
 	}
 	return func(yield func(string) bool) {
 		if len(req.Topics) == 0 {
 			for t := range s.image.TopicsFrom(first) {
-				if !yield(t.Name) {
+				if (sees == nil || sees(t.Name)) && !yield(t.Name) {
 					return
 				}
 			}
@@ -88,8 +88,8 @@ func (s *shard) topicNamesFrom(req *kmsg.DescribeTopicPartitionsRequest) func(fu
 }
 
 // firstTopicName returns the name of the first topic of a page, or "". A cursor must name it.
-func (s *shard) firstTopicName(req *kmsg.DescribeTopicPartitionsRequest) string {
-	for name := range s.topicNamesFrom(req) {
+func (s *shard) firstTopicName(k *call, req *kmsg.DescribeTopicPartitionsRequest) string {
+	for name := range s.topicNamesFrom(k, req) {
 		return name
 	}
 	return ""

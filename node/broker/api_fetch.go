@@ -26,6 +26,7 @@ type fetchRequest struct {
 	ID       uint64 // identifies the fetch among those of the sending shard
 	Req      *kmsg.FetchRequest
 	Listener string
+	From     *wire.Sender // nil: no ACLs apply
 
 	IsThrottled bool // the client is above its quota: respond at once, without records
 }
@@ -72,7 +73,7 @@ func (s *shard) handleFetch(k *call, req *kmsg.FetchRequest) {
 		k.endWait = func() { s.SendMessage(to, endFetchWait{id}) }
 	}
 	isThrottled := k.conn.throttle != nil && k.conn.throttle.limitFetch(req)
-	sendToShard(s, to, fetchRequest{ID: id, Req: req, Listener: k.conn.listener, IsThrottled: isThrottled}, k.replyFetch)
+	sendToShard(s, to, fetchRequest{ID: id, Req: req, Listener: k.conn.listener, From: k.checkedSender(), IsThrottled: isThrottled}, k.replyFetch)
 }
 
 // sessionShard returns the shard of a request's session. The new session of a replica belongs to
@@ -124,6 +125,11 @@ func (q fetchRequest) Serve(s *shard, from int, reply func(fetchResponse)) {
 		reply(invalidIsolationLevel(q.Req))
 		return
 	}
+	client := q.client()
+	if code := s.sessions.checkOwner(q.Req, client); code != nil {
+		reply(fetchError(q.Req, code))
+		return
+	}
 	fc, code := s.sessions.open(q.Req)
 	if code != nil {
 		reply(fetchError(q.Req, code))
@@ -133,6 +139,9 @@ func (q fetchRequest) Serve(s *shard, from int, reply func(fetchResponse)) {
 		if !p.isResolved() {
 			p.resolveError = s.resolve(p, q.Req.Version >= 13)
 		}
+	}
+	if fc.client = client; client != nil {
+		s.authorizeFetch(fc)
 	}
 	s.runFetch(remoteFetch{from, q.ID}, q, fc, func(seen []*sessionPart, results []replicas.ReadResult) {
 		reply(fc.response(q.Req, seen, results))

@@ -124,7 +124,9 @@ func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.Metada
 			continue
 		}
 		code := kerr.UnknownTopicOrPartition.Code
-		if meta.CheckTopicName(name) != nil {
+		if s.canAutoCreate(req) && !k.mayAutoCreate(name) {
+			code = kerr.TopicAuthorizationFailed.Code
+		} else if meta.CheckTopicName(name) != nil {
 			code = kerr.InvalidTopicException.Code
 		} else if s.canAutoCreate(req) {
 			missing = append(missing, name)

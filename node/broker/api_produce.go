@@ -199,6 +199,10 @@ func (p *produceCall) replyAll() {
 			return
 		}
 	}
+	if p.edits != nil {
+		p.closeConnection(deniedWithoutAcks)
+		return
+	}
 	p.replyNothing()
 }
 

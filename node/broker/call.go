@@ -23,6 +23,7 @@ type call struct {
 	singleReply  *singleReply // response in one piece
 	frame        []byte       // bytes of the request
 	frameFree    bool         // the bytes of frame are not needed any more
+	edits        *wire.Edits  // of the access rules, for the response; nil: none
 	onDisconnect []func()     // called if the client disconnects before the response
 	endWait      func()       // ends a long wait because another request is behind this one; nil: there is no such wait
 }
@@ -68,6 +69,7 @@ func (k *call) reply(resp kmsg.Response) {
 		return
 	}
 	resp.SetVersion(k.req.Version)
+	k.editResponse(resp)
 	if t := k.conn.throttle; t != nil {
 		t.report(resp)
 	}

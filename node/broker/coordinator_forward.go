@@ -64,7 +64,7 @@ func (s *shard) sendToCoordinatorIn(k *call, topic, key string, req kmsg.Request
 		return
 	}
 	s.lastCoordinatorRequest++
-	q := coordinatorRequest{Key: p, ID: s.lastCoordinatorRequest, Caller: k.caller(), Req: req}
+	q := coordinatorRequest{Key: p, ID: s.lastCoordinatorRequest, Caller: k.caller(), From: k.checkedSender(), Req: req}
 	to := s.node.shardOf(p)
 	k.onDisconnect = append(k.onDisconnect, func() { s.SendMessage(to, cancelCoordinatorRequest{p, q.ID}) })
 	sendToShard(s, to, q, done)

@@ -27,6 +27,7 @@ func (m groupMachine) Loaded(now env.Time, out *coordinator.Outcome) {
 }
 
 func (m groupMachine) Handle(now env.Time, req *coordinator.Request, out *coordinator.Outcome) {
+	m.groups.SeesTopic = req.SeesTopic
 	m.step(out, func(o *group.Outcome) { m.groups.Handle(now, req.Token, req.Caller, req.Body, o) })
 }
 

@@ -17,6 +17,7 @@ type coordinatorRequest struct {
 	Key    meta.PartitionKey
 	ID     uint64 // number given by the sender, for cancelCoordinatorRequest
 	Caller group.Caller
+	From   *wire.Sender // nil: no ACLs apply
 	Req    kmsg.Request
 }
 
@@ -67,7 +68,7 @@ func (q coordinatorRequest) handle(c *partitionCoordinator, from int, reply func
 		reply(q.errorResponse(kerr.NotCoordinator))
 		return
 	}
-	req := coordinator.Request{Caller: q.Caller, Body: q.Req}
+	req := coordinator.Request{Caller: q.Caller, SeesTopic: c.shard.topicFilter(q.From), Body: q.Req}
 	c.Handle(coordinator.RequestID{Machine: from, Number: q.ID}, req, func(resp kmsg.Response, reason *kerr.Error) {
 		if reason != nil {
 			resp = q.errorResponse(reason)

@@ -9,6 +9,9 @@ import (
 // dispatch passes a request to the handler of its API. Requests without a handler here go to the
 // coordinators of the groups that they name, or to the controller.
 func (s *shard) dispatch(k *call) {
+	if s.authorizer != nil && !s.authorize(k) {
+		return
+	}
 	switch req := k.req.Body.(type) {
 	case *kmsg.ProduceRequest:
 		s.produce(k, req)

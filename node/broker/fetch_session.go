@@ -36,6 +36,8 @@ type session struct {
 	parts       []*sessionPart              // in no particular order
 	index       map[sessionKey]*sessionPart // parts by topic and partition
 	used        time.Duration               // time of the last request
+	client      *fetchClient                // its owner; nil: no ACLs apply
+	aclChanges  uint64                      // shard.aclChanges when all partitions were last authorized
 	idle        idleTracker                 // partitions that need not be read
 }
 
@@ -91,8 +93,9 @@ func (ss *sessions) owner(id int32) int {
 // with those that changed.
 type fetchContext struct {
 	sessions    *sessions
-	session     *session // nil: none, or not yet
-	create      bool     // the response begins a new session
+	session     *session     // nil: none, or not yet
+	client      *fetchClient // nil: no ACLs apply
+	create      bool         // the response begins a new session
 	incremental bool
 	byID        bool
 	brokerEpoch int64 // of the broker that fetches; -1: a consumer
@@ -238,7 +241,7 @@ func (ss *sessions) add(fc *fetchContext) int32 {
 	if !ss.makeRoom() {
 		return wire.NoFetchSession
 	}
-	ses := &session{id: ss.newID(), epoch: 1, byID: fc.byID, brokerEpoch: fc.brokerEpoch, index: map[sessionKey]*sessionPart{}}
+	ses := &session{id: ss.newID(), epoch: 1, client: fc.client, byID: fc.byID, brokerEpoch: fc.brokerEpoch, index: map[sessionKey]*sessionPart{}}
 	for _, p := range refusedFirst(fc.parts) {
 		ses.addPart(p)
 	}
@@ -349,6 +352,9 @@ func (fc *fetchContext) sessionID() int32 {
 // add adds the result of a partition to the response. In a session, it adds only a result that is
 // new to the client. It reports whether it has added the result.
 func (fc *fetchContext) add(b *fetchBuilder, p *sessionPart, r *replicas.ReadResult) bool {
+	if p.isDenied() { // since it was read
+		return false
+	}
 	if p.resultError != nil {
 		*r = replicas.ReadResult{Code: replicas.ErrorCode(p.resultError), HighWatermark: -1, LastStable: -1, LogStart: -1}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 )
 
 // metadataCache is the last large response to a Metadata request for all topics. Many clients send
@@ -17,15 +18,20 @@ type metadataCache struct {
 
 // metadataKey has all on which a response for all topics depends.
 type metadataKey struct {
-	image         int64 // version of the replayed metadata
-	version       int16
-	listener      string
-	clusterAccess bool
-	topicAccess   bool
+	image           int64 // version of the replayed metadata
+	version         int16
+	listener        string
+	clusterAccess   bool
+	topicAccess     bool
+	principal, host string // empty without an authorizer
 }
 
 func (s *shard) metadataKey(k *call, req *kmsg.MetadataRequest) metadataKey {
-	return metadataKey{s.image.Version(), req.Version, k.conn.listener, req.IncludeClusterAuthorizedOperations, req.IncludeTopicAuthorizedOperations}
+	key := metadataKey{s.image.Version(), req.Version, k.conn.listener, req.IncludeClusterAuthorizedOperations, req.IncludeTopicAuthorizedOperations, "", ""}
+	if s.authorizer != nil && !mutant.On("J14") { // J14: a client gets the cached topics of another one
+		key.principal, key.host = k.conn.principal, k.conn.host
+	}
+	return key
 }
 
 // correlationIDEnd is the end of the correlation id in a response, after the size.

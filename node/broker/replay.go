@@ -8,6 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/meta"
 )
 
 // Replay passes committed metadata records to the replicas, and tells the controller when they are
@@ -24,6 +25,9 @@ func (s *shard) Replay(ch controller.Change) {
 		s.replicas.ReplaySnapshot(end, ch.Records, done)
 	} else {
 		s.replicas.Replay(ch.First, ch.Records, done)
+	}
+	if s.authorizer != nil && (ch.IsSnapshot || slices.ContainsFunc(ch.Records, meta.ChangesACLs)) {
+		s.aclsChanged()
 	}
 	if ch.IsSnapshot || slices.ContainsFunc(ch.Records, changesQuota) {
 		s.quotasChanged()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access"
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/coordinator"
@@ -32,6 +33,9 @@ type shard struct {
 	image      *meta.Image     // replayed metadata, shared with the replicas
 	versions   pendingVersions // metadata changes that are being carried out
 	config     *config.Broker  // configuration of the node with the dynamic configs of brokers
+
+	authorizer *access.Authorizer // nil: every client may do everything
+	aclChanges uint64             // number of replayed changes of ACLs
 
 	conns           map[env.ConnID]*conn
 	turns           turns
@@ -81,6 +85,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 		creatingTopics: map[string]bool{},
 	}
 	s.Index = index
+	s.authorizer = access.NewAuthorizer(n.config, s.image, &s.Machine)
 	s.bytesOut = s.Metrics.Counter("kafka.server:type=BrokerTopicMetrics,name=BytesOutPerSec")
 	s.replicas = replicas.New(&s.Machine, n.config, s, s.image, s.compressor, rng)
 	s.sessions = newSessions(s)

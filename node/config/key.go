@@ -76,7 +76,7 @@ func findKey(keys []Key, name string) *Key {
 
 var brokerKeys = sortedKeys(nodeKeys, quorumKeys, networkKeys, logKeys, cleanerKeys, topicDefaultKeys, replicaKeys,
 	quotaKeys, metricKeys, securityKeys, sslKeys, saslKeys, oauthKeys, coordinatorKeys, consumerKeys,
-	shareKeys, shareStateKeys, streamsKeys, transactionKeys, remoteKeys, tierKeys, odradekKeys)
+	shareKeys, shareStateKeys, streamsKeys, transactionKeys, remoteKeys, tierKeys, aclKeys, odradekKeys)
 
 // BrokerKeys returns all keys of brokers, sorted by name. The slice must not be modified.
 func BrokerKeys() []Key { return brokerKeys }

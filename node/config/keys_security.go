@@ -2,7 +2,7 @@ package config
 
 // securityKeys configure authentication and authorization.
 var securityKeys = []Key{
-	{"authorizer.class.name", text, new(""), nil, 0, "A Java class that decides who may do what."},
+	{"authorizer.class.name", text, new(""), authorizerClass, Supported, "Enables ACLs: " + StandardAuthorizer + ". Empty: every client may do everything."},
 	{"connections.max.reauth.ms", long, new("0"), nil, Supported, "How long an authentication holds; 0 for ever."},
 	{
 		"delegation.token.expiry.check.interval.ms", long, new("3600000"), atLeast(1), 0,

@@ -16,6 +16,8 @@ func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func
 	switch req := req.(type) {
 	case *kmsg.AddRaftVoterRequest:
 		a.c.addVoter(req, reply)
+	case *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
+		a.propose(proposal{decide: func() ([]meta.Record, kmsg.Response) { return a.c.decideACLs(from, req) }, done: done})
 	case *kmsg.RemoveRaftVoterRequest:
 		a.c.removeVoter(req, reply)
 	case *kmsg.DescribeQuorumRequest:

@@ -34,8 +34,8 @@ func (c *Controller) handleLocally(p *peerConn, req kmsg.Request, done func(kmsg
 		done(c.describeControllers(p.listener, req))
 	case *kmsg.DescribeConfigsRequest:
 		machine.SendRequest(&c.Machine, machine.ControllerIndex+1, c.image.Version(), DescribeConfigsRequest{req}, done)
-	case *kmsg.DescribeACLsRequest, *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
-		done(wire.NoAuthorizerResponse(req))
+	case *kmsg.DescribeACLsRequest:
+		done(c.authorizer.DescribeACLs(req))
 	default:
 		done(nil)
 	}

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"odradek/node/access"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
@@ -24,6 +25,8 @@ type Controller struct {
 	offlineDirs   map[string]bool // by path
 	cleanDirs     []string        // directories that the previous process closed cleanly
 	metadataDirID env.UUID        // id of the directory with the metadata log
+
+	authorizer *access.Authorizer // nil: every client may do everything
 
 	diskSpaces []*diskSpace // of the log directories' disks
 
@@ -86,6 +89,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	for i := range c.replayedVersions {
 		c.replayedVersions[i] = -1
 	}
+	c.authorizer = access.NewAuthorizer(settings, c.image, &c.Machine)
 	c.decisions = meta.NewController(c.image, settings, rng)
 	c.Metrics.Gauge("kafka.controller:type=KafkaController,name=ActiveControllerCount", func() int {
 		if c.active == nil {

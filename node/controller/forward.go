@@ -95,7 +95,7 @@ func retriedBySender(req kmsg.Request) bool {
 // ErrUnreachable the request had no effect; after others this is unknown.
 func (c *Controller) requestActive(from *wire.Sender, req kmsg.Request, timeout time.Duration, done func(kmsg.Response, error)) {
 	if c.active != nil {
-		c.active.handle(from, req, func(resp kmsg.Response, err *kerr.Error) {
+		c.active.serve(from, req, func(resp kmsg.Response, err *kerr.Error) {
 			if err != nil {
 				done(nil, err)
 				return
@@ -109,7 +109,7 @@ func (c *Controller) requestActive(from *wire.Sender, req kmsg.Request, timeout 
 		c.After(0, func() { done(nil, machine.ErrUnreachable) })
 		return
 	}
-	if !c.image.SupportsAccessControl() {
+	if c.authorizer == nil && !c.image.SupportsAccessControl() {
 		from = nil // during an upgrade the active controller may not know wire.ForwardedRequest
 	}
 	l.Forward(from, req, timeout, func(resp kmsg.Response, err error) {

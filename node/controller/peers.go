@@ -62,7 +62,10 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 		return
 	}
 	from := wire.Sender{Principal: p.principal, Host: p.host, ClientID: req.ClientID}
-	if r, ok := req.Body.(*wire.ForwardedRequest); ok {
+	if err == nil {
+		err = c.checkPeer(from, req.Body)
+	}
+	if r, ok := req.Body.(*wire.ForwardedRequest); ok && err == nil {
 		req, from, err = r.Unwrap(wire.DefaultLimits)
 	}
 	if err != nil {
@@ -76,7 +79,7 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 		}
 		return
 	}
-	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok {
+	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok && c.isNode(from) {
 		c.recordHeartbeat(p, r)
 	}
 	k := &peerRequest{req: req}
@@ -97,14 +100,14 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 // has to find the active controller.
 func (c *Controller) handlePeerRequest(p *peerConn, from *wire.Sender, req kmsg.Request, done func(kmsg.Response)) {
 	if wire.APIForKey(req.Key()).Destination != wire.Controller {
-		c.handleLocally(p, req, done)
+		c.serveLocally(p, from, req, done)
 		return
 	}
 	if c.active == nil {
 		done(wire.ErrorResponse(req, kerr.NotController.Code))
 		return
 	}
-	c.active.handle(from, req, func(resp kmsg.Response, err *kerr.Error) {
+	c.active.serve(from, req, func(resp kmsg.Response, err *kerr.Error) {
 		if err != nil {
 			resp = wire.ErrorResponse(req, err.Code)
 		}

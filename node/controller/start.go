@@ -369,6 +369,7 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 	}
 	startup.Incarnation = c.registration.incarnation
 	c.shardsStarted = true
+	c.warnOfAuthorizer()
 	c.publishSecurity()
 	c.broadcast(Change{Startup: startup})
 	for _, f := range slices.Clone(c.oldJournals) {

@@ -36,9 +36,10 @@ type StateMachine interface {
 
 // Request is a request of a client or of another node.
 type Request struct {
-	Token  Token
-	Caller Caller
-	Body   kmsg.Request
+	Token     Token
+	Caller    Caller
+	SeesTopic func(name string) bool // reports whether the client may describe a topic; nil: all topics
+	Body      kmsg.Request
 }
 
 // Token identifies a request until its response.

@@ -54,6 +54,7 @@ type consumerGroup struct {
 	topicsChanged      bool                     // the hash of the topics has to be computed again
 	regexesOutdated    bool                     // new topics may match the regular expressions
 	regexLookupPending bool                     // the group is in Coordinator.regexLookups
+	regexSeesTopic     func(name string) bool   // SeesTopic of the request that started the lookup
 	lastRegexLookup    int64                    // ms; 0: none
 	matchers           map[string]*topicMatcher // by regular expression
 	waitsForTarget     bool                     // the group is in Coordinator.targetQueue

@@ -59,7 +59,7 @@ func (g *consumerGroup) scheduleRegexLookup() {
 		due = due || since > g.c.config.RegexRefreshInterval.Milliseconds()
 	}
 	if due {
-		g.regexLookupPending = true
+		g.regexLookupPending, g.regexSeesTopic = true, g.c.SeesTopic
 		g.c.regexLookups = append(g.c.regexLookups, g.id)
 		if len(g.c.regexLookups) == 1 {
 			g.c.timers.Set(regexLookupTimer{}, g.c.now.Mono)
@@ -147,7 +147,7 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 	after := maps.Clone(before)
 	epochChanges := false
 	for _, regex := range g.regexesInUse() {
-		match := resolvedRegex{g.matchers[regex].current.matching, g.c.now.Wall}
+		match := resolvedRegex{g.visibleTopics(g.matchers[regex].current.matching), g.c.now.Wall}
 		epochChanges = epochChanges || !slices.Equal(match.topics, before[regex].topics)
 		after[regex] = match
 		records = append(records, match.record(g.id, regex))
@@ -165,4 +165,12 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 		records = append(records, groupMetadata{g.metadata.epoch + 1, hash}.record(g.id))
 	}
 	return g.writeAll(records)
+}
+
+// visibleTopics returns the topics that the member whose heartbeat started the lookup may describe.
+func (g *consumerGroup) visibleTopics(names []string) []string {
+	if g.regexSeesTopic == nil {
+		return names
+	}
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !g.regexSeesTopic(name) })
 }

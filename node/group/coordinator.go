@@ -15,6 +15,10 @@ import (
 // offsets. It is a state machine: requests, timers and metadata changes are its steps, and
 // each step returns an Outcome.
 type Coordinator struct {
+	// SeesTopic reports whether the client of the next request may describe a topic; nil: all topics.
+	// Regular expressions match only such topics.
+	SeesTopic func(name string) bool
+
 	config *Config
 	topics Topics
 	rand   *rand.Rand

@@ -103,7 +103,9 @@ func (c *Controller) checkRegistration(req *kmsg.BrokerRegistrationRequest) *ker
 		return kerr.BrokerIDNotRegistered
 	case !c.hasValidDirs(req):
 		return kerr.InvalidRegistration
-	case !c.supportsFinalizedFeatures(req), c.image.Topic(TransactionsTopic) != nil && !registersTransactions(req):
+	case !c.supportsFinalizedFeatures(req), c.image.Topic(TransactionsTopic) != nil && !registersFeature(req, TransactionsFeature):
+		return kerr.UnsupportedVersion
+	case c.image.acls.Len() > 0 && !registersFeature(req, AccessControlFeature):
 		return kerr.UnsupportedVersion
 	}
 	return nil
@@ -142,10 +144,10 @@ func (c *Controller) supportsFinalizedFeatures(req *kmsg.BrokerRegistrationReque
 	return true
 }
 
-// registersTransactions reports whether the broker stores transactions. In a cluster that has some, an
-// earlier version would serve their records as if they were committed.
-func registersTransactions(req *kmsg.BrokerRegistrationRequest) bool {
-	return slices.ContainsFunc(req.Features, func(f kmsg.BrokerRegistrationRequestFeature) bool { return f.Name == TransactionsFeature })
+// registersFeature reports whether a broker has one of Odradek's own features. An earlier version would
+// serve the records of transactions as if they were committed, or ignore ACLs.
+func registersFeature(req *kmsg.BrokerRegistrationRequest, feature string) bool {
+	return slices.ContainsFunc(req.Features, func(f kmsg.BrokerRegistrationRequestFeature) bool { return f.Name == feature })
 }
 
 // newRegisterRecord returns the record for a registration request.

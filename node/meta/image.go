@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"odradek/node/access"
 	"odradek/node/access/quota"
 	"odradek/node/env"
 )
@@ -32,6 +33,7 @@ type Image struct {
 	configs        map[resource]ConfigSet
 	features       map[string]int16 // finalized levels
 	nextProducerID int64
+	acls           *access.Set
 }
 
 // Topic is a topic and its partitions, by ascending index (0, 1, 2, ...).
@@ -90,6 +92,7 @@ func (b *Broker) Active() bool { return !b.Fenced && !b.InControlledShutdown }
 // NewImage returns the image of an empty log. Its version is -1.
 func NewImage() *Image {
 	return &Image{
+		acls:           access.NewSet(),
 		version:        -1,
 		topics:         map[env.UUID]*Topic{},
 		byName:         map[string]*Topic{},

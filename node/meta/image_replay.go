@@ -59,6 +59,10 @@ func (im *Image) apply(r Record) error {
 		return im.unregister(r)
 	case *ConfigRecord:
 		im.setConfig(r)
+	case *AccessControlEntryRecord:
+		return im.addACL(r)
+	case *RemoveAccessControlEntryRecord:
+		return im.removeACL(r)
 	case *ClientQuotaRecord:
 		return im.setQuota(r)
 	case *CredentialRecord:

@@ -47,6 +47,10 @@ func newRecord(key int16) Record {
 		return &ProducerIdsRecord{}
 	case 17:
 		return &BrokerRegistrationChangeRecord{}
+	case 18:
+		return &AccessControlEntryRecord{}
+	case 19:
+		return &RemoveAccessControlEntryRecord{}
 	case 20:
 		return &NoOpRecord{}
 	case 22:

@@ -35,8 +35,8 @@ type Reader struct {
 // IsFollower reports whether the reader is another replica.
 func (r Reader) IsFollower() bool { return r.ReplicaID >= 0 }
 
-// isConsumer reports whether the reader is neither a follower nor a replica under repair.
-func (r Reader) isConsumer() bool { return !r.IsFollower() && r.ReplicaID != repairReplicaID }
+// IsConsumer reports whether the reader is neither a follower nor a replica under repair.
+func (r Reader) IsConsumer() bool { return !r.IsFollower() && r.ReplicaID != repairReplicaID }
 
 // ReadPart is one partition of a ReadRequest.
 type ReadPart struct {
@@ -290,7 +290,7 @@ func (res *ReadResult) setDivergence(r *Replica, p *ReadPart) bool {
 // read reads records before end, from memory if possible.
 func (j *readJob) read(p *ReadPart, r *Replica, end int64, res *ReadResult, finish func()) {
 	slice, ok, err := r.partition.Log().Read(p.Offset, min(p.MaxBytes, j.request.MaxBytes), end, j.request.MinOne)
-	if !ok && err == nil || slice.BeginsEmpty() && j.request.Reader.isConsumer() {
+	if !ok && err == nil || slice.BeginsEmpty() && j.request.Reader.IsConsumer() {
 		j.readFromDisk(p, r, end, res, finish)
 		return
 	}
@@ -318,7 +318,7 @@ func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResu
 	from := p.Offset
 	r.readLog(func(t *env.Task) (err error) {
 		maxBytes := min(p.MaxBytes, j.request.MaxBytes)
-		if j.request.Reader.isConsumer() {
+		if j.request.Reader.IsConsumer() {
 			slice, from, err = r.log.ReadSkippingEmpty(t, from, maxBytes, end, j.request.MinOne)
 		} else {
 			slice, err = r.log.ReadSlow(t, from, maxBytes, end, j.request.MinOne)

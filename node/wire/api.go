@@ -10,12 +10,13 @@ import (
 // API is one row of the table of APIs: everything that a node knows about a kind of request, except
 // its handler. To add an API:
 //
-//  1. Add a row in one of the files api_*.go. The tests compare its schema with kmsg's encoding.
+//  1. Add a row in one of the files api_*.go. The tests compare its schema with kmsg's encoding,
+//     and check that its access rules cover each field that names a resource.
 //  2. Add a handler, and a case that calls it. The place depends on Destination:
 //     Controller: activeController.decide in node/controller/active_decide.go.
 //     Coordinator: Coordinator.Handle in node/group/coordinator.go or node/txn/coordinator.go.
 //     AnyBroker, PartitionLeader: shard.dispatch in node/broker/dispatch.go.
-//  3. Write the table in docs/protocol.md: go test ./node/wire -run ProtocolPage -write
+//  3. Write the tables in docs/protocol.md and docs/acls.md: go test ./node/wire -run ProtocolPage -write
 type API struct {
 	Key       kmsg.Key
 	Min, Max  int16 // versions that ApiVersions lists: those of Apache Kafka 4.4.0
@@ -26,6 +27,7 @@ type API struct {
 
 	checksTimeout  bool                      // the controller refuses a request without time left (IsExpired)
 	request        schema                    // how the body is encoded
+	access         []accessRule              // the permissions that it needs; none: it is refused
 	errorFormat    errorFormat               // how the response carries an error
 	coordinatorKey func(kmsg.Request) string // returns the coordinator key of a request; nil: none, or several
 	split          *CoordinatorSplit         // how to split a request with several coordinator keys; nil: there are none
@@ -74,9 +76,14 @@ var apis = slices.SortedFunc(slices.Values(slices.Concat(
 
 // Kafka's APIs and our own, indexed by key; nil: no such API.
 var (
-	kafkaAPIsByKey = indexByKey(0, kmsg.MaxKey)
-	peerAPIsByKey  = indexByKey(firstPeerKey, lastPeerKey)
+	kafkaAPIsByKey []*API
+	peerAPIsByKey  []*API
 )
+
+// init fills the indexes. Initializers would form a cycle, because access rules call APIForKey.
+func init() {
+	kafkaAPIsByKey, peerAPIsByKey = indexByKey(0, kmsg.MaxKey), indexByKey(firstPeerKey, lastPeerKey)
+}
 
 // indexByKey returns the rows with keys from first to last, at index key - first.
 func indexByKey(first, last kmsg.Key) []*API {

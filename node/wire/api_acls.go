@@ -2,16 +2,18 @@ package wire
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// ACLs. There is no authorizer: every node responds SECURITY_DISABLED.
+// ACLs. A node without an authorizer responds SECURITY_DISABLED.
 
 var aclAPIs = []API{
 	{Key: kmsg.DescribeACLs, Min: 1, Max: 3, Listener: OnBoth, Destination: AnyBroker,
+		access: rules(onCluster(opDescribe)),
 		request: newSchema(2,
 			i8, text(ACLResource).optional(), i8, text(Principal).optional(), text(Principal).optional(), i8, i8,
 		),
 		errorFormat: topLevelError(func(r *kmsg.DescribeACLsResponse) *int16 { return &r.ErrorCode }),
 	},
-	{Key: kmsg.CreateACLs, Min: 1, Max: 3, Listener: OnBoth, Destination: AnyBroker,
+	{Key: kmsg.CreateACLs, Min: 1, Max: 3, Listener: OnBoth, Destination: Controller,
+		access: rules(onCluster(opAlter)),
 		request: newSchema(2,
 			structs[kmsg.CreateACLsRequestCreation](i8, text(ACLResource), i8, text(Principal), text(Principal), i8, i8),
 		),
@@ -19,7 +21,8 @@ var aclAPIs = []API{
 			resp.Results = mapItems(req.Creations, func(_ kmsg.CreateACLsRequestCreation, r *kmsg.CreateACLsResponseResult) { r.ErrorCode = code })
 		}, func(r *kmsg.CreateACLsResponse) int16 { return firstOrZero(r.Results).ErrorCode }),
 	},
-	{Key: kmsg.DeleteACLs, Min: 1, Max: 3, Listener: OnBoth, Destination: AnyBroker,
+	{Key: kmsg.DeleteACLs, Min: 1, Max: 3, Listener: OnBoth, Destination: Controller,
+		access: rules(onCluster(opAlter)),
 		request: newSchema(2,
 			structs[kmsg.DeleteACLsRequestFilter](
 				i8, text(ACLResource).optional(), i8, text(Principal).optional(), text(Principal).optional(), i8, i8,

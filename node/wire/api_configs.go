@@ -7,6 +7,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 var configAPIs = []API{
 	// Each broker describes its own configs.
 	{Key: kmsg.DescribeConfigs, Min: 1, Max: 4, Listener: OnBoth, Destination: AnyBroker,
+		access: describeConfigsAccess,
 		request: newSchema(4,
 			structs[kmsg.DescribeConfigsRequestResource](
 				i8, text(ConfigResource), values[string](text(ConfigEntry)).nullableFrom(0),
@@ -20,10 +21,12 @@ var configAPIs = []API{
 		}, func(r *kmsg.DescribeConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
 	},
 	{Key: kmsg.ListConfigResources, Min: 0, Max: 1, Destination: AnyBroker,
+		access:      rules(onCluster(opDescribeConfigs)),
 		request:     newSchema(0, values[int8](i8).from(1)),
 		errorFormat: topLevelError(func(r *kmsg.ListConfigResourcesResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.AlterConfigs, Min: 0, Max: 2, Listener: OnBoth, Destination: Controller,
+		access: alterConfigsAccess,
 		request: newSchema(2,
 			structs[kmsg.AlterConfigsRequestResource](
 				i8, text(ConfigResource),
@@ -38,6 +41,7 @@ var configAPIs = []API{
 		}, func(r *kmsg.AlterConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
 	},
 	{Key: kmsg.IncrementalAlterConfigs, Min: 0, Max: 1, Listener: OnBoth, Destination: Controller,
+		access: incrementalAlterConfigsAccess,
 		request: newSchema(1,
 			structs[kmsg.IncrementalAlterConfigsRequestResource](
 				i8, text(ConfigResource),

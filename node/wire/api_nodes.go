@@ -7,6 +7,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 var brokerAPIs = []API{
 	// The ISR is a list of ids up to v2, then of ids and broker epochs (KIP-903).
 	{Key: kmsg.AlterPartition, Min: 2, Max: 3, Listener: OnController, Destination: Controller,
+		access: rules(onCluster(opClusterAction)),
 		request: newSchema(0,
 			i32, i64,
 			structs[kmsg.AlterPartitionRequestTopic](
@@ -22,6 +23,7 @@ var brokerAPIs = []API{
 		errorFormat: topLevelError(func(r *kmsg.AlterPartitionResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.BrokerRegistration, Min: 0, Max: 4, Listener: OnController, Destination: Controller,
+		access: rules(onCluster(opClusterAction)),
 		request: newSchema(0,
 			i32, text(ClusterID), uuid(NodeProperty),
 			structs[kmsg.BrokerRegistrationRequestListener](text(NodeProperty), text(NodeProperty), i16, i16),
@@ -34,6 +36,7 @@ var brokerAPIs = []API{
 	},
 	// Tag 0 is the offline log directories (KIP-858), tag 1 the cordoned ones (KIP-1066).
 	{Key: kmsg.BrokerHeartbeat, Min: 0, Max: 2, Listener: OnController, Destination: Controller,
+		access: rules(onCluster(opClusterAction)),
 		request: newSchema(0,
 			i32, i64, i64, i8, i8,
 		).withTags(map[uint32]fields{
@@ -43,10 +46,12 @@ var brokerAPIs = []API{
 		errorFormat: topLevelError(func(r *kmsg.BrokerHeartbeatResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.AllocateProducerIDs, Min: 0, Max: 0, Listener: OnController, Destination: Controller,
+		access:      rules(onCluster(opClusterAction)),
 		request:     newSchema(0, i32, i64),
 		errorFormat: topLevelError(func(r *kmsg.AllocateProducerIDsResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.AssignReplicasToDirs, Min: 0, Max: 0, Listener: OnController, Destination: Controller,
+		access: rules(onCluster(opClusterAction)),
 		request: newSchema(0,
 			i32, i64,
 			structs[kmsg.AssignReplicasToDirsRequestDirectory](
@@ -62,10 +67,10 @@ var brokerAPIs = []API{
 }
 
 var peerAPIs = []API{
-	{Key: Raft, Listener: OnController, Destination: AnyBroker, request: raftSchema},
-	{Key: MetadataPull, Listener: OnController, Destination: AnyBroker, request: metadataPullSchema,
+	{Key: Raft, Listener: OnController, Destination: AnyBroker, request: raftSchema, access: rules(onCluster(opClusterAction))},
+	{Key: MetadataPull, Listener: OnController, Destination: AnyBroker, request: metadataPullSchema, access: rules(onCluster(opClusterAction)),
 		errorFormat: topLevelError(func(r *MetadataPullResponse) *int16 { return &r.ErrorCode })},
-	{Key: ReplicaLost, Listener: OnController, Destination: Controller, request: replicaLostSchema,
+	{Key: ReplicaLost, Listener: OnController, Destination: Controller, request: replicaLostSchema, access: rules(onCluster(opClusterAction)),
 		errorFormat: topLevelError(func(r *ReplicaLostResponse) *int16 { return &r.ErrorCode })},
-	{Key: Forwarded, Listener: OnController, Destination: Controller, request: forwardedSchema},
+	{Key: Forwarded, Listener: OnController, Destination: Controller, request: forwardedSchema, access: rules(onCluster(opClusterAction))},
 }

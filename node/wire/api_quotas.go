@@ -6,6 +6,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 
 var quotaAPIs = []API{
 	{Key: kmsg.DescribeClientQuotas, Min: 0, Max: 1, Destination: AnyBroker,
+		access: rules(onCluster(opDescribeConfigs)),
 		request: newSchema(1,
 			structs[kmsg.DescribeClientQuotasRequestComponent](text(QuotaEntity), i8, text(QuotaEntity).optional()),
 			i8,
@@ -13,6 +14,7 @@ var quotaAPIs = []API{
 		errorFormat: topLevelError(func(r *kmsg.DescribeClientQuotasResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.AlterClientQuotas, Min: 0, Max: 1, Listener: OnBoth, Destination: Controller,
+		access: rules(onCluster(opAlterConfigs)),
 		request: newSchema(1,
 			structs[kmsg.AlterClientQuotasRequestEntry](
 				structs[kmsg.AlterClientQuotasRequestEntryEntity](text(QuotaEntity), text(QuotaEntity).optional()),

@@ -12,6 +12,7 @@ var recordAPIs = []API{
 	// Listed from v0 although v0 to v2 are refused when used: older librdkafka looks for exactly
 	// these versions before it compresses (KAFKA-18659).
 	{Key: kmsg.Produce, Min: 0, Max: 13, minServed: 3, Destination: PartitionLeader,
+		access: produceAccess,
 		request: newSchema(9,
 			text(TransactionalID).optional().from(3), i16, i32,
 			structs[kmsg.ProduceRequestTopic](
@@ -25,6 +26,7 @@ var recordAPIs = []API{
 	// (KIP-1166). Tag 0 of the request is the cluster id, tag 1 the replica's id and epoch
 	// (KIP-903).
 	{Key: kmsg.Fetch, Min: 4, Max: 18, Destination: PartitionLeader,
+		access: fetchAccess,
 		request: newSchema(12,
 			i32.to(14), i32, i32, i32.from(3), i8.from(4), i32.from(7), i32.from(7),
 			structs[kmsg.FetchRequestTopic](
@@ -46,6 +48,7 @@ var recordAPIs = []API{
 		}),
 	},
 	{Key: kmsg.ListOffsets, Min: 1, Max: 11, Destination: PartitionLeader,
+		access: listOffsetsAccess,
 		request: newSchema(6,
 			i32, i8.from(2),
 			structs[kmsg.ListOffsetsRequestTopic](
@@ -59,6 +62,7 @@ var recordAPIs = []API{
 		}),
 	},
 	{Key: kmsg.DeleteRecords, Min: 0, Max: 2, Destination: PartitionLeader,
+		access: deleteRecordsAccess,
 		request: newSchema(2,
 			structs[kmsg.DeleteRecordsRequestTopic](
 				topicName,
@@ -72,6 +76,7 @@ var recordAPIs = []API{
 	},
 	// A request with a transactional id is for the transaction coordinator.
 	{Key: kmsg.InitProducerID, Min: 0, Max: 5, Destination: AnyBroker,
+		access: initProducerIDAccess,
 		request: newSchema(2,
 			text(TransactionalID).optional(), i32, i64.from(3), i16.from(3),
 		),
@@ -80,6 +85,7 @@ var recordAPIs = []API{
 		}, func(r *kmsg.InitProducerIDResponse) int16 { return r.ErrorCode }),
 	},
 	{Key: kmsg.OffsetForLeaderEpoch, Min: 2, Max: 4, Destination: PartitionLeader,
+		access: offsetForLeaderEpochAccess,
 		request: newSchema(4,
 			i32.from(3),
 			structs[kmsg.OffsetForLeaderEpochRequestTopic](

@@ -11,14 +11,17 @@ import (
 
 var saslAPIs = []API{
 	{Key: kmsg.SASLHandshake, Min: 0, Max: 1, Listener: OnBoth, Destination: AnyBroker,
+		access:      rules(noPermission),
 		request:     newSchema(never, clientText),
 		errorFormat: topLevelError(func(r *kmsg.SASLHandshakeResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.SASLAuthenticate, Min: 0, Max: 2, Listener: OnBoth, Destination: AnyBroker,
+		access:      rules(noPermission),
 		request:     newSchema(2, requiredBytes),
 		errorFormat: topLevelError(func(r *kmsg.SASLAuthenticateResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.DescribeUserSCRAMCredentials, Min: 0, Max: 0, Listener: OnBoth, Destination: AnyBroker,
+		access:  rules(onCluster(opDescribe)),
 		request: newSchema(0, structs[kmsg.DescribeUserSCRAMCredentialsRequestUser](text(Principal)).nullableFrom(0)),
 		errorFormat: customError(func(req *kmsg.DescribeUserSCRAMCredentialsRequest, resp *kmsg.DescribeUserSCRAMCredentialsResponse, code int16) {
 			resp.ErrorCode = code
@@ -28,6 +31,7 @@ var saslAPIs = []API{
 		}, func(r *kmsg.DescribeUserSCRAMCredentialsResponse) int16 { return r.ErrorCode }),
 	},
 	{Key: kmsg.AlterUserSCRAMCredentials, Min: 0, Max: 0, Listener: OnBoth, Destination: Controller,
+		access: rules(onCluster(opAlter)),
 		request: newSchema(0,
 			structs[kmsg.AlterUserSCRAMCredentialsRequestDeletion](text(Principal), i8),
 			structs[kmsg.AlterUserSCRAMCredentialsRequestUpsertion](text(Principal), i8, i32, requiredBytes, requiredBytes),

@@ -10,6 +10,7 @@ import (
 
 var topicAPIs = []API{
 	{Key: kmsg.Metadata, Min: 0, Max: 13, Destination: AnyBroker,
+		access: metadataAccess,
 		request: newSchema(9,
 			structs[kmsg.MetadataRequestTopic](
 				topicID.from(10), topicName.optional().nullableFrom(10),
@@ -23,6 +24,7 @@ var topicAPIs = []API{
 		}, func(r *kmsg.MetadataResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.DescribeTopicPartitions, Min: 0, Max: 0, Destination: AnyBroker,
+		access: describeTopicPartitionsAccess,
 		request: newSchema(0,
 			structs[kmsg.DescribeTopicPartitionsRequestTopic](topicName),
 			i32,
@@ -35,6 +37,7 @@ var topicAPIs = []API{
 		}, func(r *kmsg.DescribeTopicPartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.CreateTopics, Min: 2, Max: 7, Listener: OnBoth, Destination: Controller, checksTimeout: true,
+		access: createTopicsAccess,
 		request: newSchema(5,
 			structs[kmsg.CreateTopicsRequestTopic](
 				topicName, i32, i16,
@@ -51,6 +54,7 @@ var topicAPIs = []API{
 		}, func(r *kmsg.CreateTopicsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.DeleteTopics, Min: 1, Max: 6, Listener: OnBoth, Destination: Controller, checksTimeout: true,
+		access: deleteTopicsAccess,
 		request: newSchema(4,
 			values[string](topicName).to(5),
 			structs[kmsg.DeleteTopicsRequestTopic](topicName.optional(), topicID).from(6),
@@ -65,6 +69,7 @@ var topicAPIs = []API{
 		}, func(r *kmsg.DeleteTopicsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.CreatePartitions, Min: 0, Max: 3, Listener: OnBoth, Destination: Controller, checksTimeout: true,
+		access: createPartitionsAccess,
 		request: newSchema(2,
 			structs[kmsg.CreatePartitionsRequestTopic](
 				topicName, i32,
@@ -79,6 +84,7 @@ var topicAPIs = []API{
 		}, func(r *kmsg.CreatePartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.ElectLeaders, Min: 0, Max: 2, Listener: OnBoth, Destination: Controller, checksTimeout: true,
+		access: rules(onCluster(opAlter)),
 		request: newSchema(2,
 			i8.from(1),
 			structs[kmsg.ElectLeadersRequestTopic](topicName, values[int32](i32)).nullableFrom(0),
@@ -89,6 +95,7 @@ var topicAPIs = []API{
 		}),
 	},
 	{Key: kmsg.AlterPartitionAssignments, Min: 0, Max: 1, Listener: OnBoth, Destination: Controller, checksTimeout: true,
+		access: rules(onCluster(opAlter)),
 		request: newSchema(0,
 			i32, i8.from(1),
 			structs[kmsg.AlterPartitionAssignmentsRequestTopic](
@@ -99,6 +106,7 @@ var topicAPIs = []API{
 		errorFormat: customError(setReassignmentsError, func(r *kmsg.AlterPartitionAssignmentsResponse) int16 { return r.ErrorCode }),
 	},
 	{Key: kmsg.ListPartitionReassignments, Min: 0, Max: 0, Listener: OnBoth, Destination: Controller,
+		access: rules(onCluster(opDescribe)),
 		request: newSchema(0,
 			i32,
 			structs[kmsg.ListPartitionReassignmentsRequestTopic](topicName, values[int32](i32)).nullableFrom(0),

@@ -11,6 +11,7 @@ import (
 
 var transactionAPIs = []API{
 	{Key: kmsg.AddPartitionsToTxn, Min: 0, Max: 5, Destination: Coordinator,
+		access:         addPartitionsToTxnAccess,
 		Transactional:  true,
 		coordinatorKey: keyOf(func(r *kmsg.AddPartitionsToTxnRequest) string { return r.TransactionalID }),
 		split: splitByKey(
@@ -33,12 +34,14 @@ var transactionAPIs = []API{
 		errorFormat: customError(setAddPartitionsError, addPartitionsError),
 	},
 	{Key: kmsg.AddOffsetsToTxn, Min: 0, Max: 4, Destination: Coordinator,
+		access:         addOffsetsToTxnAccess,
 		Transactional:  true,
 		coordinatorKey: keyOf(func(r *kmsg.AddOffsetsToTxnRequest) string { return r.TransactionalID }),
 		request:        newSchema(3, text(TransactionalID), i64, i16, groupID),
 		errorFormat:    topLevelError(func(r *kmsg.AddOffsetsToTxnResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.EndTxn, Min: 0, Max: 5, Destination: Coordinator,
+		access:         rules(onNamed(opWrite, transactionResource, func(r *kmsg.EndTxnRequest) string { return r.TransactionalID })),
 		Transactional:  true,
 		coordinatorKey: keyOf(func(r *kmsg.EndTxnRequest) string { return r.TransactionalID }),
 		request:        newSchema(3, text(TransactionalID), i64, i16, i8),
@@ -47,6 +50,7 @@ var transactionAPIs = []API{
 		}, func(r *kmsg.EndTxnResponse) int16 { return r.ErrorCode }),
 	},
 	{Key: kmsg.WriteTxnMarkers, Min: 1, Max: 2, Destination: PartitionLeader,
+		access: rules(onCluster(opClusterAction).unlessCluster(opAlter)),
 		request: newSchema(1,
 			structs[kmsg.WriteTxnMarkersRequestMarker](
 				i64, i16, i8,
@@ -59,6 +63,7 @@ var transactionAPIs = []API{
 		}),
 	},
 	{Key: kmsg.DescribeProducers, Min: 0, Max: 0, Destination: PartitionLeader,
+		access:  describeProducersAccess,
 		request: newSchema(0, structs[kmsg.DescribeProducersRequestTopic](topicName, values[int32](i32))),
 		errorFormat: customError(func(req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse, code int16) {
 			resp.Topics = mapItems(req.Topics, func(t kmsg.DescribeProducersRequestTopic, r *kmsg.DescribeProducersResponseTopic) {
@@ -72,6 +77,7 @@ var transactionAPIs = []API{
 		}),
 	},
 	{Key: kmsg.DescribeTransactions, Min: 0, Max: 0, Destination: Coordinator,
+		access:        describeTransactionsAccess,
 		Transactional: true,
 		split: splitByKey(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }, itself,
 			func(r *kmsg.DescribeTransactionsResponse) *[]kmsg.DescribeTransactionsResponseTransactionState {
@@ -86,6 +92,7 @@ var transactionAPIs = []API{
 	},
 	// Lists the transactions of all coordinators on the broker that gets the request.
 	{Key: kmsg.ListTransactions, Min: 0, Max: 2, Destination: Coordinator,
+		access:      listTransactionsAccess,
 		request:     newSchema(0, values[string](text(Filter)), values[int64](i64), i64.from(1), text(Filter).optional().from(2)),
 		errorFormat: topLevelError(func(r *kmsg.ListTransactionsResponse) *int16 { return &r.ErrorCode }),
 	},

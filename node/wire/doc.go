@@ -6,7 +6,8 @@
 //	Fetch response without records --AppendFetch--> []Part   (bytes, and places for the records)
 //
 // The table of APIs (api.go, with rows in api_*.go) says for each API which versions are served, on
-// which listener, which node handles it, and how its response carries an error.
+// which listener, which node handles it, how its response carries an error, and which permissions it
+// needs (access.go).
 //
 // The package is pure: it has no clock, socket or file. Memory for input from outside is bounded. The
 // Splitter allocates as bytes arrive. ParseRequest checks every array length of a frame against a

@@ -8,7 +8,7 @@ import (
 // NoAuthorizerResponse returns the response of Apache Kafka without an authorizer to a request
 // about ACLs. It returns nil if the request is invalid: Kafka then closes the connection.
 func NoAuthorizerResponse(req kmsg.Request) kmsg.Response {
-	if !validACLs(req) {
+	if !ValidACLs(req) {
 		return nil
 	}
 	text := "No Authorizer is configured."
@@ -29,8 +29,8 @@ func NoAuthorizerResponse(req kmsg.Request) kmsg.Response {
 	return resp
 }
 
-// validACLs reports whether no type or operation in a request is UNKNOWN.
-func validACLs(req kmsg.Request) bool {
+// ValidACLs reports whether no type or operation in a request is UNKNOWN.
+func ValidACLs(req kmsg.Request) bool {
 	valid := func(t kmsg.ACLResourceType, p kmsg.ACLResourcePatternType, o kmsg.ACLOperation, a kmsg.ACLPermissionType) bool {
 		return t != 0 && p != 0 && o != 0 && a != 0
 	}

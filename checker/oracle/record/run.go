@@ -59,7 +59,7 @@ func (r *recorder) playGroup(ctx context.Context, scripts []*oracle.Script) (err
 	}
 	defer func() { err = errors.Join(err, k.Stop()) }()
 	for _, s := range scripts {
-		if err := r.playScript(s, oracle.KafkaTCP{TCP: oracle.TCP{Addr: k.Addr()}}); err != nil {
+		if err := r.playScript(s, k.Transport()); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,104 @@
+package access
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/machine"
+	"odradek/node/wire"
+)
+
+// Limits of the audit log, so that a client cannot fill the disk with it.
+const (
+	auditWindow       = time.Minute
+	maxAuditEvents    = 1000 // different ones in a window, for each auditSource
+	maxAuditNameBytes = 256
+)
+
+// auditLog writes decisions to the node's log. An event is written at once. Its repetitions are counted,
+// and their number is written at the end of the window.
+type auditLog struct {
+	m           *machine.Machine
+	logsAllowed bool
+	denials     *machine.Counter
+
+	events  []auditEvent       // of this window, in order
+	repeats map[auditEvent]int // of each of events
+	written map[auditSource]int
+	omitted map[string]int // events above maxAuditEvents, by principal
+}
+
+// auditSource has a limit of its own: neither another principal nor allowed actions can hide a denial.
+type auditSource struct{ result, principal string }
+
+// auditEvent is one line of the audit log.
+type auditEvent struct {
+	auditSource
+	host     string
+	key      int16
+	action   wire.Action
+	decision Decision
+}
+
+func (e auditEvent) String() string {
+	return fmt.Sprintf("audit: %s: principal %q, host %q, %v on %v %q, request %s: %s",
+		e.result, e.principal, e.host, e.action.Operation, e.action.Type, e.action.Name, wire.KeyName(e.key), e.decision.Rule())
+}
+
+func newAuditLog(m *machine.Machine, logsAllowed bool) *auditLog {
+	return &auditLog{m: m, logsAllowed: logsAllowed, denials: m.Metrics.Counter("odradek:type=Authorizer,name=DeniedPerSec")}
+}
+
+// record logs a decision, if its result is one that is logged.
+func (l *auditLog) record(c *client, action wire.Action, d Decision) {
+	if d.Allowed && !l.logsAllowed {
+		return
+	}
+	result := "allowed"
+	if !d.Allowed {
+		l.denials.Add(1)
+		if result = "denied"; !c.enforced {
+			result = "would be denied"
+		}
+	}
+	action.Name = action.Name[:min(len(action.Name), maxAuditNameBytes)]
+	l.add(auditEvent{auditSource{result, c.from.Principal}, c.from.Host, c.key, action, d})
+}
+
+func (l *auditLog) add(e auditEvent) {
+	if l.repeats == nil {
+		l.repeats, l.written, l.omitted = map[auditEvent]int{}, map[auditSource]int{}, map[string]int{}
+		l.m.After(auditWindow, l.endWindow)
+	}
+	if len(e.action.Name) == maxAuditNameBytes {
+		e.action.Name = strings.Clone(e.action.Name) // releases the rest of a long name
+	}
+	switch _, known := l.repeats[e]; {
+	case known:
+		l.repeats[e]++
+	case l.written[e.auditSource] == maxAuditEvents:
+		l.omitted[e.principal]++
+	default:
+		l.written[e.auditSource]++
+		l.events, l.repeats[e] = append(l.events, e), 0
+		l.m.Out.Logf(env.Info, "%s", e.String())
+	}
+}
+
+// endWindow writes what was only counted.
+func (l *auditLog) endWindow() {
+	for _, e := range l.events {
+		if n := l.repeats[e]; n > 0 {
+			l.m.Out.Logf(env.Info, "%v (%d more in the last minute)", e, n)
+		}
+	}
+	for _, principal := range slices.Sorted(maps.Keys(l.omitted)) {
+		l.m.Out.Logf(env.Warn, "audit: %d decisions for principal %q were not logged: it had more than %d different ones in the last minute",
+			l.omitted[principal], principal, maxAuditEvents)
+	}
+	l.events, l.repeats, l.written, l.omitted = nil, nil, nil, nil
+}

@@ -1,0 +1,113 @@
+package access
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/config"
+	"odradek/node/machine"
+	"odradek/node/wire"
+)
+
+// Metadata is a machine's image of the metadata.
+type Metadata interface {
+	ACLs() *Set
+	TopicName(id [16]byte) string // "": there is no such topic
+	HasTopic(name string) bool
+}
+
+// Authorizer decides the requests that one machine gets.
+type Authorizer struct {
+	Policy
+	ReportOnly bool // denied actions are logged and carried out
+
+	metadata Metadata
+	audit    *auditLog
+
+	// Used for every request, to save memory.
+	client client
+	result wire.Authorization
+}
+
+// NewAuthorizer returns the authorizer of a machine, or nil if the node has none.
+func NewAuthorizer(c *config.Broker, metadata Metadata, m *machine.Machine) *Authorizer {
+	if c.Text("authorizer.class.name") == "" {
+		return nil
+	}
+	return &Authorizer{
+		Policy:     Policy{config.SplitPrincipals(c.Text("super.users")), c.Bool("allow.everyone.if.no.acl.found")},
+		ReportOnly: c.Bool("odradek.acl.report.only"),
+		metadata:   metadata, audit: newAuditLog(m, c.Bool("odradek.acl.log.allowed")),
+	}
+}
+
+// Authorize applies the access rules of its API to a request.
+func (a *Authorizer) Authorize(from wire.Sender, req kmsg.Request) wire.Authorization {
+	a.result.Authorize(a.Permissions(from, req.Key()), req)
+	result := a.result
+	a.result = wire.Authorization{} // the request may be large
+	return result
+}
+
+// Permissions returns those of a client in a request with an API key. They are valid until the next call
+// of the authorizer.
+//
+// Changes of ACLs are enforced in report-only mode, too. No client depends on them yet, and any client
+// could otherwise grant itself permissions for later.
+func (a *Authorizer) Permissions(from wire.Sender, key int16) wire.Permissions {
+	enforced := !a.ReportOnly || key == int16(kmsg.CreateACLs) || key == int16(kmsg.DeleteACLs)
+	a.client = client{a.metadata, a, from, key, enforced}
+	return &a.client
+}
+
+// client implements wire.Permissions.
+type client struct {
+	Metadata
+	authorizer *Authorizer
+	from       wire.Sender
+	key        int16
+	enforced   bool
+}
+
+func (c *client) Require(action wire.Action) bool {
+	d := c.authorizer.Decide(c.ACLs(), &c.from, action)
+	c.authorizer.audit.record(c, action, d)
+	return d.Allowed || !c.enforced
+}
+
+func (c *client) Has(action wire.Action) bool {
+	d := c.authorizer.Decide(c.ACLs(), &c.from, action)
+	if d.Allowed {
+		c.authorizer.audit.record(c, action, d)
+	}
+	return d.Allowed
+}
+
+func (c *client) HasAny(op kmsg.ACLOperation, of kmsg.ACLResourceType) bool {
+	return c.authorizer.AllowsAny(c.ACLs(), &c.from, op, of)
+}
+
+func (c *client) Sees(action wire.Action) bool {
+	return !c.enforced || c.authorizer.Decide(c.ACLs(), &c.from, action).Allowed
+}
+
+// DescribeACLs returns the ACLs that a request selects. The authorizer may be nil. The response is nil if
+// the request is invalid: Kafka then closes the connection.
+func (a *Authorizer) DescribeACLs(req *kmsg.DescribeACLsRequest) kmsg.Response {
+	if a == nil || !wire.ValidACLs(req) {
+		return wire.NoAuthorizerResponse(req)
+	}
+	resp := kmsg.NewPtrDescribeACLsResponse()
+	resp.ErrorMessage = new(string)
+	var r *kmsg.DescribeACLsResponseResource
+	for _, e := range a.metadata.ACLs().Find(Filter{
+		ResourceType: req.ResourceType, ResourceName: req.ResourceName, ResourcePatternType: req.ResourcePatternType,
+		Principal: req.Principal, Host: req.Host, Operation: req.Operation, PermissionType: req.PermissionType,
+	}) {
+		if r == nil || r.ResourceType != e.Type || r.ResourceName != e.Name || r.ResourcePatternType != e.Pattern {
+			resp.Resources = append(resp.Resources, kmsg.DescribeACLsResponseResource{ResourceType: e.Type, ResourceName: e.Name, ResourcePatternType: e.Pattern})
+			r = &resp.Resources[len(resp.Resources)-1]
+		}
+		r.ACLs = append(r.ACLs, kmsg.DescribeACLsResponseResourceACL{Principal: e.Principal, Host: e.Host, Operation: e.Operation, PermissionType: e.Permission})
+	}
+	return resp
+}

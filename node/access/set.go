@@ -1,0 +1,103 @@
+package access
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+
+	"odradek/node/env"
+)
+
+// Set is the ACLs of a cluster, indexed for decisions.
+//
+// Invariant: each entry is in byID, byACL, byPrincipal and the tree of its resource type.
+type Set struct {
+	byID        map[env.UUID]*Entry
+	byACL       map[ACL]*Entry
+	byPrincipal entryLists
+	trees       [lastResourceType + 1]patternTree
+}
+
+// Entry is an ACL in a Set. It is read-only.
+type Entry struct {
+	ACL
+	ID      env.UUID
+	network netip.Prefix // valid if Host is a range
+}
+
+// matchesHost reports whether the ACL is about a client's address.
+func (e *Entry) matchesHost(host string) bool {
+	if !e.network.IsValid() {
+		return e.Host == wildcard || e.Host == host
+	}
+	addr, err := netip.ParseAddr(host)
+	return err == nil && e.network.Contains(addr)
+}
+
+// NewSet returns an empty set.
+func NewSet() *Set { return &Set{byID: map[env.UUID]*Entry{}, byACL: map[ACL]*Entry{}} }
+
+// Len returns the number of ACLs.
+func (s *Set) Len() int { return len(s.byID) }
+
+// Get returns the entry with an id, or nil.
+func (s *Set) Get(id env.UUID) *Entry { return s.byID[id] }
+
+// Has reports whether the set has an ACL.
+func (s *Set) Has(a ACL) bool { return s.byACL[a] != nil }
+
+// Add adds an ACL. It returns false if the set has it or its id, or if its resource type is unknown.
+func (s *Set) Add(id env.UUID, a ACL) bool {
+	if s.byID[id] != nil || s.Has(a) || a.Type < 0 || a.Type > lastResourceType {
+		return false
+	}
+	e := &Entry{ACL: a, ID: id}
+	e.network, _ = netip.ParsePrefix(a.Host) // other hosts are compared as text
+	s.byID[id], s.byACL[a] = e, e
+	s.byPrincipal.add(e)
+	s.trees[a.Type].add(e)
+	return true
+}
+
+// Remove removes the ACL with an id. It returns false if there is none.
+func (s *Set) Remove(id env.UUID) bool {
+	e := s.byID[id]
+	if e == nil {
+		return false
+	}
+	delete(s.byID, id)
+	delete(s.byACL, e.ACL)
+	s.byPrincipal.remove(e)
+	s.trees[e.Type].remove(e)
+	return true
+}
+
+// All returns all entries, sorted by their patterns.
+func (s *Set) All() (all []*Entry) {
+	for _, a := range slices.SortedFunc(maps.Keys(s.byACL), compareACLs) {
+		all = append(all, s.byACL[a])
+	}
+	return all
+}
+
+// entryLists are entries by their principals. No list is empty.
+type entryLists map[string][]*Entry
+
+func (l *entryLists) add(e *Entry) {
+	if *l == nil {
+		*l = entryLists{}
+	}
+	(*l)[e.Principal] = append((*l)[e.Principal], e)
+}
+
+func (l entryLists) remove(e *Entry) {
+	at := slices.Index(l[e.Principal], e)
+	if l[e.Principal] = slices.Delete(l[e.Principal], at, at+1); len(l[e.Principal]) == 0 {
+		delete(l, e.Principal)
+	}
+}
+
+// about returns the entries that match a principal.
+func (l entryLists) about(principal string) [2][]*Entry {
+	return [2][]*Entry{l[principal], l[wildcardPrincipal]}
+}

@@ -1,0 +1,80 @@
+package broker
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/partition"
+	"odradek/node/wire"
+)
+
+// deniedWithoutAcks is the reason to close a connection that gets no response with the error.
+const deniedWithoutAcks = "produce with acks=0 was refused: the client lacks a permission, or a topic id is unknown"
+
+// authorize applies the access rules to a call. It leaves the allowed part of the request in the call, or
+// finishes the call and returns false. The active controller authorizes the requests that it handles.
+func (s *shard) authorize(k *call) bool {
+	if wire.APIForKey(k.req.Key).Destination == wire.Controller {
+		return true
+	}
+	result := s.authorizer.Authorize(k.sender(), k.req.Body)
+	if result.Request == nil {
+		k.refuse(result.Refusal)
+		return false
+	}
+	if k.req.Body = result.Request; result.Edits != nil {
+		k.edits = new(result.Edits)
+	}
+	return true
+}
+
+// refuse finishes a call of which nothing is allowed.
+func (k *call) refuse(resp kmsg.Response) {
+	if req, ok := k.req.Body.(*kmsg.ProduceRequest); ok && req.Acks == partition.AcksNone {
+		k.closeConnection(deniedWithoutAcks)
+		return
+	}
+	k.reply(resp)
+}
+
+// editResponse adds the denied items to a response, and removes what the client may not see.
+func (k *call) editResponse(resp kmsg.Response) {
+	if k.edits != nil {
+		k.edits.Apply(k.permissions(), resp)
+	}
+}
+
+// permissions returns those of the call's client. The node must have an authorizer.
+func (k *call) permissions() wire.Permissions {
+	return k.shard.authorizer.Permissions(k.sender(), k.req.Key)
+}
+
+// checkedSender returns the call's client, or nil if the node has no authorizer.
+func (k *call) checkedSender() *wire.Sender {
+	if k.shard.authorizer == nil {
+		return nil
+	}
+	return new(k.sender())
+}
+
+// mayAutoCreate reports whether the client's Metadata request may create a topic.
+func (k *call) mayAutoCreate(topic string) bool {
+	return k.shard.authorizer == nil || wire.MayAutoCreate(k.permissions(), topic)
+}
+
+// topicFilter returns a function that reports whether a client may describe a topic, or nil for nil.
+func (s *shard) topicFilter(from *wire.Sender) func(name string) bool {
+	if from == nil {
+		return nil
+	}
+	return func(name string) bool {
+		return s.authorizer.Permissions(*from, int16(kmsg.Metadata)).Sees(wire.TopicAction(kmsg.ACLOperationDescribe, name))
+	}
+}
+
+// aclsChanged applies new ACLs to what was authorized earlier: fetches, and the regular expressions of
+// groups.
+func (s *shard) aclsChanged() {
+	s.aclChanges++
+	s.endDeniedFetches()
+	s.notifyCoordinators()
+}

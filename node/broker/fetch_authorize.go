@@ -1,0 +1,89 @@
+package broker
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/mutant"
+	"odradek/node/wire"
+)
+
+// A fetch reads partitions that earlier requests of its session have named, and it may wait for long. So
+// it is authorized by the shard of its session: when it starts, and again when ACLs change.
+//
+// Invariant: a partition that a fetch may read, idle or not, is allowed by the ACLs that the shard has.
+
+// fetchClient is all on which the permissions of a fetch depend.
+type fetchClient struct {
+	from      wire.Sender // without the client id
+	isReplica bool
+}
+
+// client returns the client of a fetch, or nil if no ACLs apply.
+func (q fetchRequest) client() *fetchClient {
+	if q.From == nil {
+		return nil
+	}
+	return &fetchClient{wire.Sender{Principal: q.From.Principal, Host: q.From.Host}, !readerOf(q.Req, "").IsConsumer()}
+}
+
+// checkOwner lets the session of another client look as if it did not exist. It could otherwise be read,
+// changed or ended by guessing its id.
+func (ss *sessions) checkOwner(req *kmsg.FetchRequest, client *fetchClient) *kerr.Error {
+	if client == nil || mutant.On("J15") { // J15: a session serves each client that has its id
+		return nil
+	}
+	if ses := ss.byID[req.SessionID]; ses == nil || *ses.client == *client {
+		return nil
+	}
+	if req.SessionEpoch != wire.FirstFetchEpoch && req.SessionEpoch != wire.FinalFetchEpoch {
+		return kerr.FetchSessionIDNotFound
+	}
+	req.SessionID = wire.NoFetchSession
+	return nil
+}
+
+// authorizeFetch sets the error of the partitions that the client may not read, and reports whether one
+// did not have it yet. Idle partitions are checked only after a change of ACLs.
+func (s *shard) authorizeFetch(fc *fetchContext) (denied bool) {
+	parts := fc.parts
+	if ses := fc.session; ses != nil && ses.aclChanges != s.aclChanges && !mutant.On("J11") { // J11: idle partitions outlive a revocation
+		parts, ses.aclChanges = slices.Concat(parts, ses.parts), s.aclChanges
+	}
+	client := s.authorizer.Permissions(fc.client.from, int16(kmsg.Fetch))
+	for _, p := range parts {
+		if p.resolveError != kerr.UnknownTopicID && !p.isDenied() && !wire.MayFetch(client, fc.client.isReplica, p.topic) {
+			p.activate()
+			p.replica, p.resolveError, denied = nil, kerr.TopicAuthorizationFailed, true // the next request resolves it again
+		}
+	}
+	if denied && fc.session != nil {
+		fc.parts = fc.session.activeParts()
+	}
+	return denied
+}
+
+// isDenied reports whether the client may not read the partition.
+func (p *sessionPart) isDenied() bool { return p.resolveError == kerr.TopicAuthorizationFailed }
+
+// endDeniedFetches ends the wait of the fetches that have lost a permission. All are authorized before
+// the first one ends, because its connection may then start a request that wakes the others.
+func (s *shard) endDeniedFetches() {
+	if mutant.On("J13") { // J13: a waiting fetch outlives a revocation
+		return
+	}
+	var denied []*fetch
+	for _, id := range slices.Sorted(maps.Keys(s.fetches)) {
+		if f := s.fetches[id]; s.authorizeFetch(f.spec.context) {
+			denied = append(denied, f)
+		}
+	}
+	for _, f := range denied {
+		if !f.ended {
+			f.Fired()
+		}
+	}
+}
