@@ -31,6 +31,8 @@ type nodeClient struct {
 	lastID  int32
 	pending map[int32]*pendingRequest
 	order   []int32 // correlation ids of pending requests, in the order of their responses
+
+	principal string // "": anonymous
 }
 
 // pendingRequest is a request without a response.
@@ -49,7 +51,7 @@ func newNodeClient(w *World, n *Node, name string) *nodeClient {
 func (c *nodeClient) send(req kmsg.Request, noReply bool, done func(kmsg.Response, error)) {
 	if c.conn == nil {
 		var conn *Conn
-		conn = c.w.Dial(c.n, func(f []byte) { c.handleFrame(conn, f) }, func() { c.disconnected(conn, conn.closeError()) })
+		conn = c.w.DialAs(Origin{"client", c.principal, Plaintext}, c.n, func(f []byte) { c.handleFrame(conn, f) }, func() { c.disconnected(conn, conn.closeError()) })
 		c.conn = conn
 	}
 	c.lastID++

@@ -47,6 +47,7 @@ type Params struct {
 	OpenAtStart       int64         `json:"Warm"` // odradek.open.at.start plus one; 0: the default
 	IdleTimeout       time.Duration `json:"Rest"` // odradek.rest.ms; 0: the default, which is longer than a run
 	Transactions      txnParams
+	ACLs              aclParams        `json:",omitzero"`
 	Compaction        compactionParams `json:",omitzero"`
 }
 

@@ -452,6 +452,7 @@ func (r *run) startClients() {
 	r.startExpiringMember()
 	r.startGroups()
 	r.startTransactions()
+	r.changeACLs(0)
 	r.startKeyClients()
 }
 

@@ -29,6 +29,7 @@ func (k Params) simplifications() []func(*Params) {
 				k.Groups[i].Transactions = nil
 			}
 		},
+		func(k *Params) { k.ACLs = aclParams{} },
 		func(k *Params) { k.Compaction = compactionParams{} },
 		func(k *Params) { k.SlowReaders = 0 },
 		func(k *Params) { k.SnapshotBytes = 0 },

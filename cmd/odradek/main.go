@@ -2,7 +2,7 @@
 //
 //	serve, format, dev                            run a node or a local cluster
 //	cluster, topic, group, transaction            client commands, like Kafka's own tools
-//	produce, consume
+//	produce, consume, acl
 //	bench                                         performance of any Kafka-compatible broker
 //	sim, check, mutants, maelstrom                tests: simulator, history checker, Maelstrom
 //
@@ -25,6 +25,7 @@ type commands struct {
 	Topic       topicCmd       `cmd:"" help:"Create, list, describe and delete topics."`
 	Group       groupCmd       `cmd:"" help:"List and describe consumer groups, reset their offsets, delete them."`
 	Transaction transactionCmd `cmd:"" help:"List and describe transactions, and abort those that hang."`
+	ACL         aclCmd         `cmd:"" name:"acl" help:"Explain why a client may or may not do something."`
 	Produce     produceCmd     `cmd:"" help:"Produce the lines of standard input as records."`
 	Consume     consumeCmd     `cmd:"" help:"Consume and print records."`
 	Bench       benchCmd       `cmd:"" help:"Measure the performance of a broker."`

@@ -24,6 +24,7 @@ type mutantsCmd struct {
 
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
+	"J11", "J12", "J13", "J16",
 	"B6", "C2", "C4", "C6", "C8", "C9", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B23", "B25", "B26",
@@ -85,6 +86,9 @@ var excludedMutants = []struct{ id, reason string }{
 	{"F11", "simulated members get a new member id after they were fenced; a property test of node/group finds it"},
 	{"F12", "not found in 10,000 seeds: a group must be converted during a cooperative rebalance; a scripted test of node/group finds it"},
 	{"H7", "a step takes no simulated time, however long it is; a scripted test of node/group counts its work"},
+	{"J10", "simulated members have all permissions; a test of node/wire finds it"},
+	{"J14", "no simulated cluster has enough topics for the cache; a scripted test of sim finds it"},
+	{"J15", "no simulated client guesses the id of a session; a scripted test of sim finds it"},
 	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason},
 	{"G3", "needs a voter whose committed records differ"},
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},

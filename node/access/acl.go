@@ -57,10 +57,8 @@ func (a ACL) Check() error {
 		return errors.New("the resource name is empty")
 	case a.Type == kmsg.ACLResourceTypeCluster && a.Name != wire.ClusterName:
 		return errors.New("the name of the cluster resource must be " + wire.ClusterName)
-	case !strings.Contains(a.Principal, ":"):
-		return fmt.Errorf("the principal %.100q has no type: write it like User:alice", a.Principal)
 	}
-	return checkHost(a.Host)
+	return cmp.Or(CheckPrincipal(a.Principal), checkHost(a.Host))
 }
 
 func checkHost(host string) error {

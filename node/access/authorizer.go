@@ -59,6 +59,11 @@ func (a *Authorizer) Permissions(from wire.Sender, key int16) wire.Permissions {
 	return &a.client
 }
 
+// IsNode reports whether a sender may act as a node of the cluster. The authorizer may be nil.
+func (a *Authorizer) IsNode(from wire.Sender) bool {
+	return a == nil || a.ReportOnly || a.Decide(a.metadata.ACLs(), &from, wire.ClusterAction(kmsg.ACLOperationClusterAction)).Allowed
+}
+
 // client implements wire.Permissions.
 type client struct {
 	Metadata

@@ -19,7 +19,7 @@ const maxPartitionsPerPage = 2000
 // describeTopicPartitions handles a DescribeTopicPartitions request.
 func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitionsRequest) {
 	resp := kmsg.NewPtrDescribeTopicPartitionsResponse()
-	if c := req.Cursor; c != nil && (c.Topic == "" || c.Partition < 0 || s.firstTopicName(k, req) != c.Topic) {
+	if c := req.Cursor; c != nil && (c.Topic == "" || c.Partition < 0 || !s.isAtCursor(k, req)) {
 		k.replyTopicErrors(req, resp, kerr.InvalidRequest.Code)
 		return
 	}
@@ -85,6 +85,13 @@ func (s *shard) topicNamesFrom(k *call, req *kmsg.DescribeTopicPartitionsRequest
 			}
 		}
 	}
+}
+
+// isAtCursor reports whether the page begins with the cursor's topic. One that the client may not see is
+// accepted whether it exists or not.
+func (s *shard) isAtCursor(k *call, req *kmsg.DescribeTopicPartitionsRequest) bool {
+	sees := s.topicFilter(k.checkedSender())
+	return sees != nil && !sees(req.Cursor.Topic) || s.firstTopicName(k, req) == req.Cursor.Topic
 }
 
 // firstTopicName returns the name of the first topic of a page, or "". A cursor must name it.

@@ -97,7 +97,8 @@ func (t *throttle) join(k quota.Kind, q quota.Quota) {
 
 // isExemptFromQuotas reports whether a request comes from another broker.
 func (s *shard) isExemptFromQuotas(c *conn, clientID string) bool {
-	return clientID == wire.NodeClientID && c.listener == s.node.config.InterBrokerListener
+	return clientID == wire.NodeClientID && c.listener == s.node.config.InterBrokerListener &&
+		s.authorizer.IsNode(wire.Sender{Principal: c.principal, Host: c.host})
 }
 
 // chargeRequest counts a request that starts.

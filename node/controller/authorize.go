@@ -2,12 +2,14 @@ package controller
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -27,16 +29,11 @@ func (c *Controller) checkPeer(from wire.Sender, req kmsg.Request) error {
 	return nil
 }
 
-// isNode reports whether a sender may act as a node of the cluster.
-func (c *Controller) isNode(from wire.Sender) bool {
-	return c.authorizer == nil ||
-		c.authorizer.Permissions(from, int16(kmsg.BrokerHeartbeat)).Sees(wire.ClusterAction(kmsg.ACLOperationClusterAction))
-}
-
 // mayDescribeControllers reports whether a sender may use DescribeCluster here. Kafka requires ALTER. New
 // nodes need it for the cluster id.
 func (c *Controller) mayDescribeControllers(from wire.Sender) bool {
-	return c.isNode(from) || c.authorizer.Permissions(from, int16(kmsg.DescribeCluster)).Require(wire.ClusterAction(kmsg.ACLOperationAlter))
+	return c.authorizer.IsNode(from) && !c.authorizer.ReportOnly ||
+		c.authorizer.Permissions(from, int16(kmsg.DescribeCluster)).Require(wire.ClusterAction(kmsg.ACLOperationAlter))
 }
 
 // authorize applies the access rules. A request of this node itself, with from nil, is allowed.
@@ -91,6 +88,11 @@ func (c *Controller) decideACLs(from *wire.Sender, req kmsg.Request) (records []
 	}
 	for _, r := range records {
 		c.logACLChange(from, r)
+	}
+	if mutant.On("J16") && len(records) > 1 { // J16: the changes of a request are committed in two batches
+		rest := records[1:]
+		records = records[:1]
+		c.active.queue = slices.Insert(c.active.queue, 0, &proposal{decide: func() ([]meta.Record, kmsg.Response) { return rest, nil }, done: func(kmsg.Response, *kerr.Error) {}})
 	}
 	return records, resp
 }

@@ -79,7 +79,7 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 		}
 		return
 	}
-	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok && c.isNode(from) {
+	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok && c.authorizer.IsNode(from) {
 		c.recordHeartbeat(p, r)
 	}
 	k := &peerRequest{req: req}

@@ -40,7 +40,7 @@ func (c *Controller) addVoter(req *kmsg.AddRaftVoterRequest, done func(kmsg.Resp
 		code = kerr.InvalidRequest.Code
 	}
 	if code != 0 {
-		done(wire.ErrorResponse(req, code))
+		done(wire.DeniedResponse(req, kerr.TypedErrorForCode(code)))
 		return
 	}
 	wait := voterTimeout(req.TimeoutMillis)
@@ -75,7 +75,7 @@ func (c *Controller) removeVoter(req *kmsg.RemoveRaftVoterRequest, done func(kms
 		code = c.voterErrorCode(c.quorum.RemoveVoter(c.Now, v, c.Out))
 	}
 	if code != 0 {
-		done(wire.ErrorResponse(req, code))
+		done(wire.DeniedResponse(req, kerr.TypedErrorForCode(code)))
 		return
 	}
 	c.awaitVoters(req, voterChangeTimeout, func() bool { return !c.hasVoter(isVoter(v)) }, done)

@@ -32,6 +32,9 @@ const AccessControlFeature = "odradek.access.control"
 // SupportsAccessControl reports whether all registered brokers know principals and ACLs.
 func (im *Image) SupportsAccessControl() bool { return im.allBrokersHave(AccessControlFeature) }
 
+// usesAccessControl reports whether the image has records that need AccessControlFeature.
+func (im *Image) usesAccessControl() bool { return im.acls.Len() > 0 || !im.quotas.IsEmpty() }
+
 // allBrokersHave reports whether all brokers have registered a feature.
 func (im *Image) allBrokersHave(feature string) bool {
 	for b := range im.Brokers() {

@@ -105,7 +105,7 @@ func (c *Controller) checkRegistration(req *kmsg.BrokerRegistrationRequest) *ker
 		return kerr.InvalidRegistration
 	case !c.supportsFinalizedFeatures(req), c.image.Topic(TransactionsTopic) != nil && !registersFeature(req, TransactionsFeature):
 		return kerr.UnsupportedVersion
-	case c.image.acls.Len() > 0 && !registersFeature(req, AccessControlFeature):
+	case c.image.usesAccessControl() && !registersFeature(req, AccessControlFeature):
 		return kerr.UnsupportedVersion
 	}
 	return nil

@@ -95,18 +95,26 @@ func eachItem[Q, I, O any, P requestOf[Q], R kmsg.Response](
 		return part
 	}
 	return customRule(text, func(a *Authorization, req P) {
-		var denied []O
+		var reasons []*kerr.Error // in the order in which they occur
+		var denied [][]I          // for each reason
 		allowed := withoutDenied(*items(req), func(item *I) bool {
 			reason := check(a.client, req, item)
-			if reason != nil {
-				denied = append(denied, *results(DeniedResponse(with(req, []I{*item}), reason).(R))...)
+			if reason == nil {
+				return false
 			}
-			return reason != nil
+			if !slices.Contains(reasons, reason) {
+				reasons, denied = append(reasons, reason), append(denied, nil)
+			}
+			at := slices.Index(reasons, reason)
+			denied[at] = append(denied[at], *item)
+			return true
 		})
-		if len(allowed) == len(*items(req)) {
+		if reasons == nil {
 			return
 		}
-		addResults(a, results, denied)
+		for i, reason := range reasons {
+			addResults(a, results, *results(DeniedResponse(with(req, denied[i]), reason).(R)))
+		}
 		if a.Request = with(req, allowed); len(allowed) == 0 {
 			a.refuseWith(req.ResponseKind())
 		}

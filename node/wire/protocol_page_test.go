@@ -51,7 +51,7 @@ func kafkaName(key kmsg.Key) string {
 	if key == kmsg.AlterPartitionAssignments {
 		return "AlterPartitionReassignments"
 	}
-	return key.Name()
+	return KeyName(int16(key))
 }
 
 // accessEntities returns the entities in an API's requests to which access can be granted.
