@@ -14,34 +14,29 @@ type Filter kmsg.DeleteACLsRequestFilter
 
 // Find returns the entries that a filter selects, sorted by their patterns.
 func (s *Set) Find(f Filter) (found []*Entry) {
-	collect := func(lists entryLists) { found = f.appendMatching(found, lists) }
-	if f.ResourceName == nil {
-		collect(s.byPrincipal)
-	} else {
+	switch {
+	case f.ResourceName != nil:
 		for i := range s.trees {
-			s.trees[i].visit(*f.ResourceName, true, collect)
+			s.trees[i].visit(*f.ResourceName, true, func(p *patternEntries) { found = f.appendMatching(found, p.all) })
+		}
+	case f.Principal != nil:
+		found = f.appendMatching(nil, s.byPrincipal[*f.Principal])
+	default:
+		for _, principal := range slices.Sorted(maps.Keys(s.byPrincipal)) {
+			found = f.appendMatching(found, s.byPrincipal[principal])
 		}
 	}
 	slices.SortFunc(found, func(a, b *Entry) int { return compareACLs(a.ACL, b.ACL) })
 	return found
 }
 
-func (f *Filter) appendMatching(found []*Entry, lists entryLists) []*Entry {
-	for _, principal := range f.principalsIn(lists) {
-		for _, e := range lists[principal] {
-			if f.matchesPattern(e) && f.matchesPermission(e) {
-				found = append(found, e)
-			}
+func (f *Filter) appendMatching(found, list []*Entry) []*Entry {
+	for _, e := range list {
+		if f.matchesPermission(e) && f.matchesPattern(e) {
+			found = append(found, e)
 		}
 	}
 	return found
-}
-
-func (f *Filter) principalsIn(lists entryLists) []string {
-	if f.Principal != nil {
-		return []string{*f.Principal}
-	}
-	return slices.Sorted(maps.Keys(lists))
 }
 
 func (f *Filter) matchesPattern(e *Entry) bool {
@@ -57,7 +52,7 @@ func (f *Filter) matchesPattern(e *Entry) bool {
 }
 
 func (f *Filter) matchesPermission(e *Entry) bool {
-	return (f.Host == nil || *f.Host == e.Host) &&
+	return (f.Principal == nil || *f.Principal == e.Principal) && (f.Host == nil || *f.Host == e.Host) &&
 		(f.Operation == kmsg.ACLOperationAny || f.Operation == e.Operation) &&
 		(f.PermissionType == kmsg.ACLPermissionTypeAny || f.PermissionType == e.Permission)
 }

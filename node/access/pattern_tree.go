@@ -13,9 +13,9 @@ import (
 type patternTree struct {
 	label      string // what the node adds to the name of its parent
 	firstBytes []byte
-	children   []*patternTree
-	literals   entryLists
-	prefixes   entryLists
+	children   []patternTree
+	literals   patternEntries
+	prefixes   patternEntries
 }
 
 // place returns the name of the ACL's node, and whether it is among the prefixes there.
@@ -26,7 +26,7 @@ func (a *ACL) place() (name string, isPrefix bool) {
 	return a.Name, a.Pattern == prefixed
 }
 
-func (t *patternTree) lists(isPrefix bool) *entryLists {
+func (t *patternTree) entries(isPrefix bool) *patternEntries {
 	if isPrefix {
 		return &t.prefixes
 	}
@@ -39,7 +39,7 @@ func (t *patternTree) add(e *Entry) {
 		t = t.ensureChild(rest)
 		rest = rest[len(t.label):]
 	}
-	t.lists(isPrefix).add(e)
+	t.entries(isPrefix).add(e)
 }
 
 // ensureChild returns the child whose label is a prefix of rest. It adds or splits one if necessary.
@@ -47,7 +47,7 @@ func (t *patternTree) ensureChild(rest string) *patternTree {
 	at := slices.Index(t.firstBytes, rest[0])
 	if at < 0 {
 		at = len(t.children)
-		t.firstBytes, t.children = append(t.firstBytes, rest[0]), append(t.children, &patternTree{label: rest})
+		t.firstBytes, t.children = append(t.firstBytes, rest[0]), append(t.children, patternTree{label: rest})
 	}
 	child, common := t.children[at], 0
 	for common < min(len(rest), len(child.label)) && rest[common] == child.label[common] {
@@ -55,9 +55,9 @@ func (t *patternTree) ensureChild(rest string) *patternTree {
 	}
 	if common < len(child.label) {
 		child.label = child.label[common:]
-		t.children[at] = &patternTree{label: rest[:common], firstBytes: []byte{child.label[0]}, children: []*patternTree{child}}
+		t.children[at] = patternTree{label: rest[:common], firstBytes: []byte{child.label[0]}, children: []patternTree{child}}
 	}
-	return t.children[at]
+	return &t.children[at]
 }
 
 // remove removes an entry that is in the tree.
@@ -68,21 +68,21 @@ func (t *patternTree) remove(e *Entry) {
 
 func (t *patternTree) removeAt(rest string, isPrefix bool, e *Entry) {
 	if rest == "" {
-		t.lists(isPrefix).remove(e)
+		t.entries(isPrefix).remove(e)
 		return
 	}
 	at := slices.Index(t.firstBytes, rest[0])
-	child := t.children[at]
-	if child.removeAt(rest[len(child.label):], isPrefix, e); len(child.children)+len(child.literals)+len(child.prefixes) == 0 {
+	child := &t.children[at]
+	if child.removeAt(rest[len(child.label):], isPrefix, e); len(child.children)+len(child.literals.all)+len(child.prefixes.all) == 0 {
 		t.firstBytes, t.children = slices.Delete(t.firstBytes, at, at+1), slices.Delete(t.children, at, at+1)
 	}
 }
 
 // visit calls do with the entries of each pattern that matches a name, from the widest pattern on.
-func (t *patternTree) visit(name string, withLiterals bool, do func(entryLists)) {
+func (t *patternTree) visit(name string, withLiterals bool, do func(*patternEntries)) {
 	for {
-		if len(t.prefixes) > 0 {
-			do(t.prefixes)
+		if len(t.prefixes.all) > 0 {
+			do(&t.prefixes)
 		}
 		if name == "" {
 			break
@@ -91,10 +91,10 @@ func (t *patternTree) visit(name string, withLiterals bool, do func(entryLists))
 		if at < 0 || !strings.HasPrefix(name, t.children[at].label) {
 			return
 		}
-		t = t.children[at]
+		t = &t.children[at]
 		name = name[len(t.label):]
 	}
-	if withLiterals && len(t.literals) > 0 {
-		do(t.literals)
+	if withLiterals && len(t.literals.all) > 0 {
+		do(&t.literals)
 	}
 }

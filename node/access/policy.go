@@ -54,11 +54,11 @@ func (p *Policy) Decide(acls *Set, from *wire.Sender, action wire.Action) Decisi
 
 // decide returns what the ACLs alone say.
 func (s *Set) decide(from *wire.Sender, action wire.Action, withLiterals bool) (d Decision) {
-	s.trees[action.Type].visit(action.Name, withLiterals, func(lists entryLists) {
+	s.trees[action.Type].visit(action.Name, withLiterals, func(entries *patternEntries) {
 		d.hasACLs = true
-		for _, list := range lists.about(from.Principal) {
+		for _, list := range entries.candidates(from) {
 			for _, e := range list {
-				if d.canBeChangedBy(e) && e.covers(action.Operation) && e.matchesHost(from.Host) {
+				if d.canBeChangedBy(e) && e.covers(action.Operation) && e.matchesClient(from) {
 					d.entry, d.Allowed = e, e.Permission == allow
 				}
 			}
@@ -84,8 +84,7 @@ func (p *Policy) AllowsAny(acls *Set, from *wire.Sender, op kmsg.ACLOperation, o
 	allows := func(e *Entry) bool {
 		name, isPrefix := e.place()
 		return e.Type == of && e.Permission == allow && (e.Operation == op || e.Operation == kmsg.ACLOperationAll) &&
-			e.matchesHost(from.Host) && acls.decide(from, wire.Action{Operation: op, Type: of, Name: name}, !isPrefix).Allowed
+			e.matchesClient(from) && acls.decide(from, wire.Action{Operation: op, Type: of, Name: name}, !isPrefix).Allowed
 	}
-	lists := acls.byPrincipal.about(from.Principal)
-	return slices.ContainsFunc(lists[0], allows) || slices.ContainsFunc(lists[1], allows)
+	return slices.ContainsFunc(acls.byPrincipal[from.Principal], allows) || slices.ContainsFunc(acls.byPrincipal[wildcardPrincipal], allows)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"odradek/node/env"
+	"odradek/node/wire"
 )
 
 // Set is the ACLs of a cluster, indexed for decisions.
@@ -14,7 +15,7 @@ import (
 type Set struct {
 	byID        map[env.UUID]*Entry
 	byACL       map[ACL]*Entry
-	byPrincipal entryLists
+	byPrincipal entryLists[string]
 	trees       [lastResourceType + 1]patternTree
 }
 
@@ -25,17 +26,22 @@ type Entry struct {
 	network netip.Prefix // valid if Host is a range
 }
 
-// matchesHost reports whether the ACL is about a client's address.
-func (e *Entry) matchesHost(host string) bool {
-	if !e.network.IsValid() {
-		return e.Host == wildcard || e.Host == host
+// matchesClient reports whether the ACL is about a client's principal and address.
+func (e *Entry) matchesClient(from *wire.Sender) bool {
+	switch {
+	case e.Principal != from.Principal && e.Principal != wildcardPrincipal:
+		return false
+	case !e.network.IsValid():
+		return e.Host == wildcard || e.Host == from.Host
 	}
-	addr, err := netip.ParseAddr(host)
+	addr, err := netip.ParseAddr(from.Host)
 	return err == nil && e.network.Contains(addr)
 }
 
 // NewSet returns an empty set.
-func NewSet() *Set { return &Set{byID: map[env.UUID]*Entry{}, byACL: map[ACL]*Entry{}} }
+func NewSet() *Set {
+	return &Set{byID: map[env.UUID]*Entry{}, byACL: map[ACL]*Entry{}, byPrincipal: entryLists[string]{}}
+}
 
 // Len returns the number of ACLs.
 func (s *Set) Len() int { return len(s.byID) }
@@ -54,7 +60,7 @@ func (s *Set) Add(id env.UUID, a ACL) bool {
 	e := &Entry{ACL: a, ID: id}
 	e.network, _ = netip.ParsePrefix(a.Host) // other hosts are compared as text
 	s.byID[id], s.byACL[a] = e, e
-	s.byPrincipal.add(e)
+	s.byPrincipal.add(e.Principal, e)
 	s.trees[a.Type].add(e)
 	return true
 }
@@ -67,7 +73,7 @@ func (s *Set) Remove(id env.UUID) bool {
 	}
 	delete(s.byID, id)
 	delete(s.byACL, e.ACL)
-	s.byPrincipal.remove(e)
+	s.byPrincipal.remove(e.Principal, e)
 	s.trees[e.Type].remove(e)
 	return true
 }
@@ -78,26 +84,4 @@ func (s *Set) All() (all []*Entry) {
 		all = append(all, s.byACL[a])
 	}
 	return all
-}
-
-// entryLists are entries by their principals. No list is empty.
-type entryLists map[string][]*Entry
-
-func (l *entryLists) add(e *Entry) {
-	if *l == nil {
-		*l = entryLists{}
-	}
-	(*l)[e.Principal] = append((*l)[e.Principal], e)
-}
-
-func (l entryLists) remove(e *Entry) {
-	at := slices.Index(l[e.Principal], e)
-	if l[e.Principal] = slices.Delete(l[e.Principal], at, at+1); len(l[e.Principal]) == 0 {
-		delete(l, e.Principal)
-	}
-}
-
-// about returns the entries that match a principal.
-func (l entryLists) about(principal string) [2][]*Entry {
-	return [2][]*Entry{l[principal], l[wildcardPrincipal]}
 }
