@@ -33,6 +33,10 @@ func (c *Controller) handleLocally(p *peerConn, req kmsg.Request, done func(kmsg
 	case *kmsg.DescribeClusterRequest:
 		done(c.describeControllers(p.listener, req))
 	case *kmsg.DescribeConfigsRequest:
+		if c.shards == 0 {
+			done(c.decisions.DescribeConfigs(req))
+			return
+		}
 		machine.SendRequest(&c.Machine, machine.ControllerIndex+1, c.image.Version(), DescribeConfigsRequest{req}, done)
 	case *kmsg.DescribeACLsRequest:
 		done(c.authorizer.DescribeACLs(req))
