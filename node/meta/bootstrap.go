@@ -33,7 +33,9 @@ const AccessControlFeature = "odradek.access.control"
 func (im *Image) SupportsAccessControl() bool { return im.allBrokersHave(AccessControlFeature) }
 
 // usesAccessControl reports whether the image has records that need AccessControlFeature.
-func (im *Image) usesAccessControl() bool { return im.acls.Len() > 0 || !im.quotas.IsEmpty() }
+func (im *Image) usesAccessControl() bool {
+	return im.acls.Len() > 0 || !im.quotas.IsEmpty() || len(im.credentials) > 0
+}
 
 // allBrokersHave reports whether all brokers have registered a feature.
 func (im *Image) allBrokersHave(feature string) bool {

@@ -13,7 +13,8 @@ func DeniedResponse(req kmsg.Request, reason *kerr.Error) kmsg.Response {
 	resp, message := ErrorResponse(req, reason.Code), &reason.Description
 	switch resp := resp.(type) {
 	case nil, *kmsg.ProduceResponse, *kmsg.CreatePartitionsResponse, *kmsg.DescribeGroupsResponse, *kmsg.DeleteGroupsResponse,
-		*kmsg.ConsumerGroupHeartbeatResponse, *kmsg.ConsumerGroupDescribeResponse:
+		*kmsg.ConsumerGroupHeartbeatResponse, *kmsg.ConsumerGroupDescribeResponse,
+		*kmsg.DescribeClientQuotasResponse, *kmsg.DescribeUserSCRAMCredentialsResponse:
 		return resp
 	case *kmsg.AddPartitionsToTxnResponse:
 		resp.ErrorCode, resp.Transactions = reason.Code, nil
