@@ -36,7 +36,7 @@ var expectedMutants = []string{
 // transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.
 var transactionMutants = []string{
 	"E1", "E2", "E3", "E4", "E6", "E7", "E8", "E10", "E12", "E13", "E15", "E16", "E18", "E19",
-	"E20", "E21", "E22", "E23", "E24", "E25", "E26", "E28", "E29", "E30", "E32",
+	"E20", "E21", "E23", "E24", "E25", "E26", "E28", "E29", "E30", "E32",
 }
 
 // campaignMutants need storage faults, which the default seeds do not have. Each is run in the
@@ -79,6 +79,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"C17", "no fault flips bits in a .txnindex; a test of node/storage finds it"},
 	{"C5", cleanerReason}, {"C7", cleanerReason}, {"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason}, {"C16", cleanerReason},
 	{"D10", "every replica must lose the same records, which no campaign allows; a test of node/storage finds it"},
+	{"E22", "found only after 165 seeds with transactions: the coordinator must move during the markers of a last epoch; a test of node/txn finds it"},
 	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; a test of node/coordinator finds it"},
 	{"E33", "runs with damaged files have no transactions; a test of node/storage finds it"},
 	{"E31", "simulated runs are shorter than offsets.retention.minutes; a test of node/group finds it"},

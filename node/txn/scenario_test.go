@@ -313,3 +313,14 @@ func TestUnusedTransactionalIDsExpire(t *testing.T) {
 	}
 	h.expectState("c", "TRANSACTIONAL_ID_NOT_FOUND")
 }
+
+func TestAClientThatWaitsForMarkersCausesNoRecords(t *testing.T) {
+	h := newHarness(t)
+	p := h.newProducer("a")
+	h.addOld("a", p, "x", 0)
+	h.end("a", p, true, 4)
+	before := len(h.log)
+	if errs := h.addOld("a", p, "x", 0); errs[0] != kerr.ConcurrentTransactions || len(h.log) > before {
+		t.Fatalf("%v, %d records", errs, len(h.log)-before)
+	}
+}
