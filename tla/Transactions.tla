@@ -27,7 +27,8 @@ CONSTANTS
     MaxFailovers, \* of the coordinator
     NewEpochs,    \* each transaction has its own epoch (transaction.version 2)
     Bugs          \* "E4", "E8": see BUGZOO; "late": a marker with the epoch of the open transaction ends it
-                  \* (KAFKA-19446); "strict": a repeated marker is refused (KAFKA-19999)
+                  \* (KAFKA-19446); "strict": a repeated marker is refused (KAFKA-19999);
+                  \* "guard": a verification is still valid after a marker
 
 VARIABLES
     state,     \* of the transaction, in the coordinator's log
@@ -196,7 +197,9 @@ WriteMarker(x) ==
     /\ result' = [t \in Txns |-> [result[t] EXCEPT ![p] = IF t \in open[p] THEN x.want ELSE @]]
     /\ \/ UNCHANGED marked
        \/ state \in Prepares /\ x = Marker(p) /\ marked' = marked \cup {p}
-    /\ UNCHANGED <<state, epoch, added, accepted, timeouts, failovers, client, network>>
+    \* Without a new epoch that fences them, the marker ends the verifications of the partition.
+    /\ verified' = IF NewEpochs \/ "guard" \in Bugs THEN verified ELSE {b \in verified : b.partition # p}
+    /\ UNCHANGED <<state, epoch, added, accepted, timeouts, failovers, client, batches, ends, answers, markers>>
 
 ----------------------------------------------------------------------------
 Step ==
