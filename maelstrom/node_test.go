@@ -150,7 +150,7 @@ func TestInvalidMessagesGetAnError(t *testing.T) {
 		`{"src":"c1","dest":"n1","body":{"type":"no_answer_is_wanted"}}`, `{"src":"c1","dest":"n1","body":{"type":"error","in_reply_to":3,"msg_id":4}}`} {
 		s.send(line)
 	}
-	s.send(`{"src":"c1","dest":"n1","body":{"type":"txn","msg_id":5,"txn":[]}}`)
+	s.send(`{"src":"c1","dest":"n1","body":{"type":"generate","msg_id":5}}`)
 	s.expectReply(`"code":10,"in_reply_to":5`)
 	s.send(`{"src":"c1","dest":"n1","body":{"type":{},"msg_id":6}}`)
 	s.expectReply(`"code":12,"in_reply_to":6`)

@@ -12,6 +12,7 @@ type Service struct {
 	*producerPool
 	*offsetStore
 	*linKVStore
+	lists *listStore
 }
 
 // NewService returns the service of a node. port is the broker's port in the node's Network.
@@ -23,22 +24,26 @@ func NewService(n *Node, port int) *Service {
 		replicas:    int16(ReplicationFactor(len(n.Nodes))),
 	}
 	s := &producerPool{topicClient: t, free: map[string][]*producer{}}
-	return &Service{producerPool: s, offsetStore: &offsetStore{t}, linKVStore: newLinKVStore(s, n.ID)}
+	return &Service{producerPool: s, offsetStore: &offsetStore{t}, linKVStore: newLinKVStore(s, n.ID), lists: newListStore(t, n.ID)}
 }
 
 // ReplicationFactor returns the replication factor of topics in a cluster of this size.
 func ReplicationFactor(nodes int) int { return min(nodes, 3) }
 
 // Close closes idle connections.
-func (s *Service) Close() { s.producerPool.closeIdle() }
+func (s *Service) Close() {
+	s.producerPool.closeIdle()
+	s.lists.closeProducers()
+}
 
-// Handlers returns the handlers by request type, for the workloads echo, kafka and lin-kv.
+// Handlers returns the handlers by request type, for the workloads echo, kafka, lin-kv and txn-list-append.
 func (s *Service) Handlers() map[string]Handler {
 	all := map[string]Handler{
 		"echo": echo,
 		"send": s.send, "poll": s.poll,
 		"commit_offsets": s.commitOffsets, "list_committed_offsets": s.listCommittedOffsets,
 		"read": s.linKVStore.read, "write": s.linKVStore.write, "cas": s.linKVStore.cas,
+		"txn": s.lists.transact,
 	}
 	for name, h := range all {
 		all[name] = func(ctx context.Context, body json.RawMessage) (any, error) {

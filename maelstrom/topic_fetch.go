@@ -2,11 +2,11 @@ package maelstrom
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/record"
@@ -39,6 +39,7 @@ func (t *topicClient) fetch(ctx context.Context, topic string, from int64) (reco
 func (t *topicClient) fetchFrom(ctx context.Context, addr, topic string, from int64) ([]record.Record, error) {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID, req.MaxBytes, req.SessionEpoch = 12, -1, fetchMaxBytes, -1
+	req.IsolationLevel = 1 // read_committed
 	part := kmsg.NewFetchRequestTopicPartition()
 	part.FetchOffset, part.PartitionMaxBytes, part.CurrentLeaderEpoch = from, fetchMaxBytes, -1
 	one := kmsg.NewFetchRequestTopic()
@@ -58,34 +59,19 @@ func (t *topicClient) fetchFrom(ctx context.Context, addr, topic string, from in
 	x := resp.Topics[0].Partitions[0]
 	switch x.ErrorCode {
 	case 0:
-		return decodeRecords(x.RecordBatches, from)
+		return decodeRecords(&x, from)
 	case kerr.OffsetOutOfRange.Code:
 		return nil, nil
 	}
 	return nil, kerr.ErrorForCode(x.ErrorCode)
 }
 
-// decodeRecords returns the records at or above an offset. An incomplete last batch is ignored.
-func decodeRecords(raw []byte, from int64) (records []record.Record, err error) {
-	const sizeEnd = 12 // baseOffset int64 | batchLength int32 | ...
-	for len(raw) >= sizeEnd {
-		size := sizeEnd + int64(binary.BigEndian.Uint32(raw[8:sizeEnd]))
-		if size > int64(len(raw)) {
-			break
-		}
-		b := record.Batch(raw[:size:size])
-		if err := record.Check(b); err != nil {
-			return nil, err
-		}
-		for r, err := range record.Records(b, nil, 0) {
-			if err != nil {
-				return nil, err
-			}
-			if r.Offset >= from {
-				records = append(records, r)
-			}
-		}
-		raw = raw[size:]
+// decodeRecords returns the records at or above an offset, without markers and aborted transactions. An
+// incomplete last batch is ignored.
+func decodeRecords(x *kmsg.FetchResponseTopicPartition, from int64) (records []record.Record, err error) {
+	p, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted()}, x, kgo.DefaultDecompressor(), nil)
+	for _, r := range p.Records {
+		records = append(records, record.Record{Offset: r.Offset, Key: r.Key, Value: r.Value})
 	}
-	return records, nil
+	return records, p.Err
 }

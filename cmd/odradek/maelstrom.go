@@ -106,6 +106,7 @@ func (c *maelstromCmd) brokerConfig(n *maelstrom.Node) (*config.Broker, error) {
 		{Key: "min.insync.replicas", Value: fmt.Sprint(replicas/2 + 1)},
 		{Key: "offsets.topic.replication.factor", Value: fmt.Sprint(replicas)},
 		{Key: "offsets.topic.num.partitions", Value: "3"},
+		{Key: "transaction.state.log.num.partitions", Value: "3"},
 		{Key: "offsets.commit.timeout.ms", Value: "2000"},
 		{Key: "broker.heartbeat.interval.ms", Value: "500"},
 		{Key: "broker.session.timeout.ms", Value: "3000"},

@@ -7,10 +7,12 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -25,9 +27,13 @@ var latencies = []harness.Latency{
 	{Mean: 100 * time.Millisecond, Exponential: true}, {Mean: 100 * time.Millisecond},
 }
 
+// workloads take turns, by the seed.
+var workloads = []string{"kafka", "txn-list-append", "kafka", "lin-kv"}
+
 // campaign holds the flags and the results of all runs.
 type campaign struct {
 	bin       string
+	workload  string
 	outputDir string
 	duration  time.Duration
 	parallel  int
@@ -45,11 +51,15 @@ func main() {
 	flag.StringVar(&c.outputDir, "keep", "bin/maelstrom", "directory for node logs and histories of invalid runs")
 	flag.DurationVar(&c.duration, "for", 10*time.Second, "duration of each run")
 	flag.IntVar(&c.parallel, "parallel", 3, "number of concurrent runs")
+	flag.StringVar(&c.workload, "workload", "", "kafka, lin-kv or txn-list-append; empty: all in turn")
 	seeds := flag.Int("seeds", 50, "number of seeds")
 	first := flag.Int("first", 0, "first seed")
 	sizes := flag.String("nodes", "1,3,5", "cluster sizes, separated by commas; each seed runs with each size")
 	flag.Parse()
 	nodes, err := parseInts(*sizes)
+	if c.workload != "" && !slices.Contains(workloads, c.workload) {
+		err = fmt.Errorf("unknown workload %q: use kafka, lin-kv or txn-list-append", c.workload)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
@@ -90,7 +100,7 @@ func (c *campaign) runAll(first, seeds int, nodes []int) bool {
 	return len(c.failures) == 0
 }
 
-// runOne runs one seed: every fourth seed with the workload lin-kv, the others with kafka.
+// runOne runs one seed.
 func (c *campaign) runOne(seed uint64, nodes int) {
 	dir := filepath.Join(c.outputDir, fmt.Sprintf("%d-%d", seed, nodes))
 	o := harness.Options{
@@ -100,7 +110,7 @@ func (c *campaign) runOne(seed uint64, nodes int) {
 	err := os.MkdirAll(dir, 0o755)
 	valid, text := false, ""
 	if err == nil {
-		valid, text, err = c.run(o, seed%4 == 3)
+		valid, text, err = c.run(o, cmp.Or(c.workload, workloads[seed%uint64(len(workloads))]))
 	}
 	if err != nil {
 		text = err.Error()
@@ -115,8 +125,8 @@ func (c *campaign) runOne(seed uint64, nodes int) {
 	fmt.Printf("\r%d of %d, %d invalid; %s", c.finished, c.total, len(c.failures), &c.totals)
 }
 
-func (c *campaign) run(o harness.Options, registers bool) (valid bool, text string, err error) {
-	if registers {
+func (c *campaign) run(o harness.Options, workload string) (valid bool, text string, err error) {
+	if workload == "lin-kv" {
 		out, err := harness.RunLinKV(o)
 		if err != nil {
 			return false, "", err
@@ -124,7 +134,11 @@ func (c *campaign) run(o harness.Options, registers bool) (valid bool, text stri
 		c.addTotals(out.Completed, out.Uncertain, out.Messages, out.LostMessages)
 		return out.Valid(), out.String(), nil
 	}
-	out, err := harness.Run(o)
+	run := harness.Run
+	if workload == "txn-list-append" {
+		run = harness.RunListAppend
+	}
+	out, err := run(o)
 	if err != nil {
 		return false, "", err
 	}

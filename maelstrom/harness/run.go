@@ -70,7 +70,7 @@ func Run(o Options) (*Outcome, error) {
 	if err == nil {
 		err = r.readToEnd()
 	}
-	return r.checkHistory(errors.Join(err, r.cluster.stopAll())), nil
+	return r.checkHistory(errors.Join(err, r.cluster.stopAll()), nil), nil
 }
 
 // startRun starts the nodes.
@@ -167,7 +167,7 @@ func (r *testRun) runWorkers(newStep func(node string) (step func() error)) erro
 	return all
 }
 
-func (r *testRun) checkHistory(err error) *Outcome {
+func (r *testRun) checkHistory(err error, allow []string) *Outcome {
 	var parts []*checker.History
 	for _, w := range r.workers {
 		parts = append(parts, w.history)
@@ -177,7 +177,7 @@ func (r *testRun) checkHistory(err error) *Outcome {
 		h.Mark(m.At, m.Kind, m.Text)
 	}
 	out := &Outcome{History: h, Err: err}
-	out.Result = checker.Check(h, checker.Options{EndMayLag: true, LeaderMayBeDeposed: true, CoordinatorMayBeDeposed: true})
+	out.Result = checker.Check(h, checker.Options{Allow: allow, EndMayLag: true, LeaderMayBeDeposed: true, CoordinatorMayBeDeposed: true})
 	out.Messages, out.LostMessages = r.net.messageCounts()
 	return out
 }
