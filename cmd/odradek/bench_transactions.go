@@ -11,6 +11,7 @@ type benchTransactionsCmd struct {
 	benchFlags
 	produceFlags
 	Records  int           `help:"Records in each transaction." default:"1"`
+	Interval time.Duration `help:"Produce for at least this time before each commit."`
 	Warmup   time.Duration `help:"Time before the measurement that is not counted." default:"1s"`
 	Duration time.Duration `help:"Duration of the measurement." default:"10s"`
 }
@@ -22,7 +23,7 @@ func (c *benchTransactionsCmd) Run() error {
 		return err
 	}
 	return c.runBenchmark(load, func(s benchRun) ([]*bench.Result, error) {
-		r, err := bench.ProduceTransactions(s.ctx, s.load, c.Records, s.dial)
+		r, err := bench.ProduceTransactions(s.ctx, s.load, bench.TransactionSize{Records: c.Records, Interval: c.Interval}, s.dial)
 		return []*bench.Result{r}, err
 	})
 }

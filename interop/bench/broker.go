@@ -15,13 +15,14 @@ import (
 
 // broker is a system under test: a single broker or a cluster.
 type broker struct {
-	name  string
-	addr  string   // of all nodes, separated by commas
-	pids  []int    // empty if the processes cannot be inspected
-	debug []string // addresses of /debug/cost; empty if not supported
-	stop  func() error
-	kill  func() error                    // kills all nodes; nil for an external broker
-	start func(ctx context.Context) error // restarts the nodes after kill; addresses may change
+	name   string
+	addr   string   // of all nodes, separated by commas
+	pids   []int    // empty if the processes cannot be inspected
+	debug  []string // addresses of /debug/cost; empty if not supported
+	isCold bool     // it is a JVM that has not run transactions yet
+	stop   func() error
+	kill   func() error                    // kills all nodes; nil for an external broker
+	start  func(ctx context.Context) error // restarts the nodes after kill; addresses may change
 }
 
 // startBrokers starts the systems under test, each with the given number of nodes. If it fails,
@@ -72,7 +73,7 @@ func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (
 		return nil, errors.New("unknown peer: must be kafka or " + kafkaFsync + " are")
 	}
 	s := oracle.Setup{Dir: dir, Overrides: props, JVM: []string{"-Xmx1g", "-Xms1g", "-XX:+UseG1GC"}}
-	b := &broker{name: name}
+	b := &broker{name: name, isCold: true}
 	var running []*oracle.Kafka
 	b.start = func(ctx context.Context) (err error) {
 		running, err = startNodes(ctx, s, nodes)

@@ -25,6 +25,9 @@ func (o *options) measure(ctx context.Context, m measurement, b *broker, rows []
 		return err
 	}
 	if m.timed && rows[0].Values[at] == nil {
+		if err := o.warmUpTransactions(ctx, m, b); err != nil {
+			return err
+		}
 		if err := o.warmUp(ctx, m, b); err != nil {
 			return err
 		}
@@ -54,6 +57,17 @@ func (o *options) measure(ctx context.Context, m measurement, b *broker, rows []
 		costs.add(at, before, after, units)
 	}
 	return nil
+}
+
+// warmUpTransactions lets a JVM compile the code of transactions, before the first measurement of them. That
+// takes many thousands of transactions, and so many producers.
+func (o *options) warmUpTransactions(ctx context.Context, m measurement, b *broker) error {
+	if m.command != "transactions" || !b.isCold {
+		return nil
+	}
+	b.isCold, m.args = false, "--connections 100 --record-size 100"
+	_, err := o.runLoad(ctx, m, b, "40s")
+	return err
 }
 
 // warmUp repeats a measurement until it has no errors, and discards the results.
