@@ -120,7 +120,7 @@ func (c *cluster) create(topic string, partitions, minISR int, nodes ...int32) {
 func (c *cluster) partitions(topic string) (all []kadm.PartitionDetail) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	found, err := c.admin.ListTopics(ctx, topic)
+	found, err := c.admin.ListTopicsWithInternal(ctx, topic)
 	if err != nil {
 		return nil
 	}

@@ -20,6 +20,9 @@ const transactionalIDs = 4
 
 const transactionTimeout = 10 * time.Second
 
+// commitInterval is the pause between the transactions of a franz-go member that has caught up.
+const commitInterval = 100 * time.Millisecond
+
 var copiersStarted atomic.Int64
 
 // nextTransactionalID returns a transactional id for a new member. An older member that still uses it is
@@ -49,7 +52,7 @@ func copierTypes(t *testing.T) (all []memberType) {
 		return []string{"java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes,
 			"org.apache.kafka.tools.TransactionalMessageCopier", "--broker-list", g.addrs, "--input-topic", g.topic, "--input-partition", "0",
 			"--output-topic", g.name + copySuffix, "--consumer-group", g.name, "--group-mode", "--use-group-metadata", "--enable-random-aborts",
-			"--transaction-size", "50", "--transaction-timeout", fmt.Sprint(transactionTimeout.Milliseconds()), "--transactional-id", g.nextTransactionalID()}
+			"--transaction-size", "200", "--transaction-timeout", fmt.Sprint(transactionTimeout.Milliseconds()), "--transactional-id", g.nextTransactionalID()}
 	})
 	return all
 }
@@ -102,15 +105,26 @@ func (g *testGroup) copyUntilError(ctx context.Context, opts []kgo.Opt) error {
 		if err := s.Begin(); err != nil {
 			return err
 		}
+		produced := kgo.AbortingFirstErrPromise(s.Client())
 		fetched.EachRecord(func(r *kgo.Record) {
-			s.Produce(ctx, &kgo.Record{Topic: g.name + copySuffix, Partition: r.Partition, Value: r.Value}, nil)
+			s.Produce(ctx, &kgo.Record{Topic: g.name + copySuffix, Partition: r.Partition, Value: r.Value}, produced.Promise())
 		})
-		committed, err := s.End(ctx, kgo.TryCommit)
+		if err := s.Client().Flush(ctx); err != nil {
+			return err
+		}
+		failed := produced.Err() // End would commit the offsets of records that the client has given up
+		if failed != nil {
+			g.countEvent("produce: " + failed.Error())
+		}
+		committed, err := s.End(ctx, failed == nil)
 		if err != nil {
 			return err
 		}
 		if !committed {
 			g.countEvent("aborted")
+		}
+		if fetched.NumRecords() < 100 {
+			time.Sleep(commitInterval)
 		}
 	}
 	return nil

@@ -13,6 +13,8 @@
 //	groups_test.go            consumer groups of all clients during failures; group_members_test.go
 //	copy_test.go              groups copy a topic in transactions during failures; copy_members_test.go
 //	transactions_test.go      timeouts, restarts, damaged indexes and exhausted epochs of transactions
+//	                          transactions_resume_test.go: a commit by another process, as in Flink;
+//	                          transactions_failover_test.go: long logs (-past-transactions 10000000)
 //	streams_test.go           Kafka Streams with exactly_once_v2 through restarts
 //	connect_test.go           a Kafka Connect worker copies a file; connect_worker_test.go starts it
 //	compaction_gaps_test.go   every client reads across empty batches; compaction_gaps_log_test.go

@@ -9,12 +9,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/checker/oracle"
@@ -41,13 +43,21 @@ const (
 )
 
 func TestKafkaStreamsCountsEachWordOnceThroughRestarts(t *testing.T) {
+	countWords(t, startCluster(t, 1), 1)
+}
+
+func TestKafkaStreamsCountsEachWordOnceThroughRollingRestarts(t *testing.T) {
+	countWords(t, startCluster(t, 3, append([]string{"default.replication.factor=3", "min.insync.replicas=2"}, copyProperties...)...), 1, 2, 3)
+}
+
+// countWords runs a Kafka Streams application while one node after the other is stopped or killed.
+func countWords(t *testing.T, c *cluster, nodes ...int32) {
 	java := requireProgram(t, "java")
 	requireProgram(t, "javac")
 	classes := requireInstalled(t, "Kafka Streams", streamsClasses)
-	s := serve(t)
-	s.create("lines", 4)
-	s.create("counts", 2)
-	app := exec.Command(java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes, "WordCount", s.addr, "lines", "counts", t.TempDir())
+	c.create("lines", 4, min(len(nodes), 2), nodes...)
+	c.create("counts", 2, min(len(nodes), 2), nodes...)
+	app := exec.Command(java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes, "WordCount", strings.Join(c.addrs(), ","), "lines", "counts", t.TempDir())
 	app.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	var errs strings.Builder
 	app.Stderr = &errs
@@ -59,9 +69,9 @@ func TestKafkaStreamsCountsEachWordOnceThroughRestarts(t *testing.T) {
 			t.Logf("the application says:\n%s", tail([]byte(errs.String())))
 		}
 	})
-	counts := s.readCounts()
+	counts := c.readCounts()
 	want := map[string]int{}
-	cl := s.client(kgo.DefaultProduceTopic("lines"), kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond }))
+	cl := c.client(kgo.DefaultProduceTopic("lines"), kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond }))
 	produce := func(lines int) {
 		for range lines {
 			var line []string
@@ -73,7 +83,8 @@ func TestKafkaStreamsCountsEachWordOnceThroughRestarts(t *testing.T) {
 			must(t, cl.ProduceSync(testContext(t), &kgo.Record{Value: []byte(strings.Join(line, " "))}).FirstErr())
 		}
 	}
-	for start := time.Now(); time.Since(start) < chaosDuration(t); {
+	for i, start := 0, time.Now(); time.Since(start) < chaosDuration(t) || i < len(nodes); i++ {
+		s := c.nodes[i%len(nodes)]
 		produce(100)
 		counts.await(t, want)
 		produce(100)
@@ -83,10 +94,26 @@ func TestKafkaStreamsCountsEachWordOnceThroughRestarts(t *testing.T) {
 		} else {
 			s.stop()
 		}
+		if len(nodes) > 1 { // the application continues without this node
+			produce(100)
+			counts.await(t, want)
+		}
 		s.startAndWait()
+		c.awaitAllInSync()
 	}
 	produce(100)
 	counts.await(t, want)
+}
+
+// awaitAllInSync waits until all replicas of all topics are in sync, as an operator does between restarts.
+func (c *cluster) awaitAllInSync() {
+	topics, err := c.admin.ListTopicsWithInternal(testContext(c.t))
+	must(c.t, err)
+	for _, topic := range topics.Names() {
+		c.awaitPartitions("all replicas are in sync", func(all []kadm.PartitionDetail) bool {
+			return !slices.ContainsFunc(all, func(p kadm.PartitionDetail) bool { return len(p.ISR) < len(p.Replicas) })
+		}, topic)
+	}
 }
 
 // wordCounts checks the counts that an application writes: those of each word must be 1, 2, 3, ...
@@ -96,11 +123,11 @@ type wordCounts struct {
 	errs   []string
 }
 
-func (s *server) readCounts() *wordCounts {
+func (c *cluster) readCounts() *wordCounts {
 	w := &wordCounts{latest: map[string]int{}}
-	cl := s.client(kgo.ConsumeTopics("counts"), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	cl := c.client(kgo.ConsumeTopics("counts"), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	ctx, cancel := context.WithCancel(context.Background())
-	s.t.Cleanup(cancel)
+	c.t.Cleanup(cancel)
 	go func() {
 		for ctx.Err() == nil {
 			cl.PollFetches(ctx).EachRecord(w.add)

@@ -1,0 +1,147 @@
+//go:build interop
+
+package interop
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/record"
+)
+
+var pastTransactions = flag.Int("past-transactions", 100_000, "number of transactions in the logs of the coordinators that fail over; at most 32 million")
+
+const pastIDs = 1000 // transactional ids
+
+// The test logs how long the failover takes. The logs are not compacted, which is the worst case.
+func TestCoordinatorsFailOverWithManyPastTransactions(t *testing.T) {
+	c := startCluster(t, 3, "log.cleaner.enable=false", "odradek.journal.bytes=0") // a journal would restore the end of a log
+	cl := c.client(kgo.RetryBackoffFn(func(int) time.Duration { return 50 * time.Millisecond }), kgo.RequestRetries(10_000))
+	var ids []string
+	for i := range pastIDs {
+		ids = append(ids, fmt.Sprint("id-", i))
+		req := kmsg.NewPtrInitProducerIDRequest()
+		req.TransactionalID, req.TransactionTimeoutMillis = &ids[i], 60_000
+		resp, err := req.RequestWith(testContext(t), cl)
+		must(t, err)
+		must(t, kerr.ErrorForCode(resp.ErrorCode))
+	}
+	epochs := int16(*pastTransactions / pastIDs)
+	c.restartWithPastTransactions(epochs)
+	c.awaitEpochs(c.nodes, ids, epochs)
+	victim, moved := c.leader("__transaction_state", 0), 0
+	for _, p := range c.partitions("__transaction_state") {
+		if c.nodes[p.Leader-1] == victim {
+			moved++
+		}
+	}
+	start := time.Now()
+	victim.kill9()
+	c.awaitEpochs(slices.DeleteFunc(slices.Clone(c.nodes), func(s *server) bool { return s == victim }), ids, epochs)
+	t.Logf("%d past transactions, %d of 50 partitions moved: all ids are served %v after kill -9", *pastTransactions, moved, time.Since(start).Round(time.Millisecond))
+	victim.startAndWait()
+}
+
+// restartWithPastTransactions appends some transactions of each id to the files of all replicas.
+func (c *cluster) restartWithPastTransactions(each int16) {
+	for _, s := range c.nodes {
+		s.suspend() // so that no leader changes
+	}
+	for _, s := range c.nodes {
+		s.kill9()
+	}
+	for p := range 50 {
+		name := fmt.Sprintf("__transaction_state-%d/%020d.log", p, 0)
+		segment, err := os.ReadFile(filepath.Join(c.nodes[0].data, name))
+		must(c.t, err)
+		segment = appendTransactions(c.t, segment, each)
+		for _, s := range c.nodes {
+			must(c.t, os.WriteFile(filepath.Join(s.data, name), segment, 0o644))
+		}
+	}
+	for _, s := range c.nodes {
+		s.start()
+	}
+	for _, s := range c.nodes {
+		s.awaitReady()
+	}
+	c.awaitAllInSync()
+	_, err := c.admin.ElectLeaders(testContext(c.t), kadm.ElectPreferredReplica, nil)
+	must(c.t, err)
+	c.awaitPartitions("the preferred replicas lead", func(all []kadm.PartitionDetail) bool {
+		return !slices.ContainsFunc(all, func(p kadm.PartitionDetail) bool { return p.Leader != p.Replicas[0] })
+	}, "__transaction_state")
+}
+
+// appendTransactions appends some transactions of each id in a segment.
+func appendTransactions(t *testing.T, segment []byte, each int16) []byte {
+	var ids []record.Record
+	var last record.Batch
+	for b, err := range record.Batches(segment) {
+		must(t, err)
+		for r, err := range record.Records(b, nil, 0) {
+			must(t, err)
+			ids, last = append(ids, r), b
+		}
+	}
+	for epoch := range each {
+		for _, id := range ids {
+			v := committedTransaction(t, id, epoch)
+			v.Assign(last.NextOffset(), last.PartitionLeaderEpoch())
+			segment, last = append(segment, v.Batch...), v.Batch
+		}
+	}
+	return segment
+}
+
+// committedTransaction returns a batch with the three records of a transaction. r is any record of its id.
+func committedTransaction(t *testing.T, r record.Record, epoch int16) record.Validated {
+	v, b := kmsg.NewTxnMetadataValue(), record.NewBuilder(nil)
+	err := v.ReadFrom(r.Value)
+	add := func(state kmsg.TransactionState, epoch int16, topics ...kmsg.TxnMetadataValueTopic) {
+		v.State, v.ProducerEpoch, v.Topics, v.ClientTransactionVersion = state, epoch, topics, 2
+		b.Append(record.Record{Timestamp: r.Timestamp, Key: r.Key, Value: v.AppendTo(nil)})
+	}
+	topic := kmsg.TxnMetadataValueTopic{Topic: "t", Partitions: []int32{0}}
+	add(kmsg.TransactionStateOngoing, epoch, topic)
+	add(kmsg.TransactionStatePrepareCommit, epoch+1, topic)
+	add(kmsg.TransactionStateCompleteCommit, epoch+1)
+	batch, buildErr := b.Build()
+	if err != nil || buildErr != nil {
+		t.Fatal(err, buildErr)
+	}
+	return record.Validated{Batch: batch}
+}
+
+// awaitEpochs waits until each id has a coordinator among some nodes, which must know its last transaction.
+func (c *cluster) awaitEpochs(nodes []*server, ids []string, epoch int16) {
+	var brokers []*kgo.Broker
+	for _, s := range nodes {
+		brokers = append(brokers, s.client().SeedBrokers()[0])
+	}
+	for i, start := 0, time.Now(); len(ids) > 0; i++ {
+		if time.Sleep(20 * time.Millisecond); time.Since(start) > 2*awaitTimeout {
+			c.t.Fatalf("%d ids have no coordinator", len(ids))
+		}
+		resp, err := (&kmsg.DescribeTransactionsRequest{TransactionalIDs: ids}).RequestWith(testContext(c.t), brokers[i%len(brokers)])
+		must(c.t, err)
+		ids = nil
+		for _, x := range resp.TransactionStates {
+			if x.ErrorCode != 0 {
+				ids = append(ids, x.TransactionalID)
+			} else if x.State != "CompleteCommit" || x.ProducerEpoch != epoch {
+				c.t.Fatalf("not the transaction of epoch %d: %+v", epoch, x)
+			}
+		}
+	}
+}
