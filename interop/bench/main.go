@@ -10,6 +10,7 @@
 //	broker.go          starts the brokers: bin/odradek, or Apache Kafka from its jars
 //	plan.go            list of the measurements, each a run of `odradek bench`
 //	measure.go         runs one measurement
+//	flood.go           a client under quotas that disturbs a measurement
 //	cost.go            resources used per request: CPU, system calls, allocations
 //	profile.go         CPU and allocation profiles
 //	disk.go            limits of the disk

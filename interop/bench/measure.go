@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os/exec"
 	"strings"
@@ -32,11 +33,15 @@ func (o *options) measure(ctx context.Context, m measurement, b *broker, rows []
 			return err
 		}
 	}
+	stopFlood, err := o.startFlood(ctx, m, b)
+	if err != nil {
+		return err
+	}
 	unix.Sync() // write back the page cache, so that this broker does not pay for another one's data
 	before, done := b.readUsage(), o.startProfile(ctx, m, b)
 	out, err := o.runLoad(ctx, m, b, o.duration.String())
 	after := b.readUsage()
-	if err := done(); err != nil {
+	if err := errors.Join(done(), stopFlood()); err != nil {
 		return err
 	}
 	if err != nil {

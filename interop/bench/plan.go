@@ -67,6 +67,8 @@ var plan = []measurement{
 	{"franz-go consumes 1 KB", 1, "fetch", "franz1k", "6", "--client franz", false, "record", false, []figure{records}},
 	{"end-to-end latency at 1,000 records/s", 1, "latency", "e2e", "1", "--rate 1000 --acks all", true, "record", false, []figure{p50, p99}},
 	{"end-to-end latency at 10,000 records/s", 1, "latency", "e2e", "1", "--connections 8 --rate 10000 --acks all", true, "record", false, []figure{p50, p99}},
+	{withoutFlood, 1, "latency", "e2e", "1", "--rate 500 --acks all", true, "", false, []figure{p50, p99}},
+	{throttledFlood, 1, "latency", "e2e", "1", "--rate 500 --acks all", true, "", false, []figure{p50, p99}},
 	{"group of 100 members becomes stable, classic", 1, "groups", "small1000", "1000", "--protocol classic", false, "", false, []figure{p50}},
 	{"group of 100 members becomes stable, KIP-848", 1, "groups", "small1000", "1000", "--protocol consumer", false, "", false, []figure{p50}},
 

@@ -148,6 +148,9 @@ func (o *options) runMeasurements(ctx context.Context, nodes int, brokers []*bro
 		if m.nodes != nodes && o.address == "" || !strings.Contains(m.name, o.filter) {
 			continue
 		}
+		if m.name == throttledFlood && o.address != "" {
+			continue // an external broker is not flooded
+		}
 		rows, costs, limit := m.rows(len(brokers)), m.costs(len(brokers)), m.baselineRows(len(brokers))
 		for round := range o.rounds {
 			for i := range brokers {

@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/record"
+	"odradek/node/wire"
+)
+
+// The measurements of isolation: the latency of one client while another one floods the broker.
+const (
+	withoutFlood   = "isolation: latency of a client that is alone"
+	throttledFlood = "isolation: latency beside a flood under quotas"
+)
+
+const (
+	floodClient  = "flood"     // its client id and its topic
+	floodAddress = "127.0.0.2" // from which it opens new connections
+	floodConns   = 4           // for each kind of request
+	floodBurst   = 2 * time.Second
+)
+
+// startFlood starts a client with quotas that sends bytes, small requests, Metadata requests, new topics
+// and connections as fast as it can, and ignores throttle times. It returns when the client has used its
+// burst. For other measurements than throttledFlood it does nothing.
+func (o *options) startFlood(ctx context.Context, m measurement, b *broker) (stop func() error, err error) {
+	if m.name != throttledFlood {
+		return func() error { return nil }, nil
+	}
+	requests, err := floodRequests()
+	if err = errors.Join(err, o.makeTopic(ctx, b, floodClient, "1"), setFloodQuotas(ctx, b.addr, false)); err != nil {
+		return nil, fmt.Errorf("flood: %w", err)
+	}
+	running, cancel := context.WithCancelCause(ctx)
+	var all sync.WaitGroup
+	for range floodConns {
+		for _, next := range requests {
+			all.Go(func() { cancel(floodWithRequests(running, b.addr, next)) })
+		}
+		all.Go(func() { cancel(floodWithConnections(running, b.addr)) })
+	}
+	time.Sleep(floodBurst)
+	return func() error {
+		err := context.Cause(running) // a flood that ended early makes the measurement worthless
+		cancel(nil)
+		all.Wait()
+		return errors.Join(err, setFloodQuotas(ctx, b.addr, true))
+	}, nil
+}
+
+// setFloodQuotas sets or removes the quotas of the flooding client.
+func setFloodQuotas(ctx context.Context, addr string, remove bool) error {
+	cl, err := kgo.NewClient(kgo.SeedBrokers(addr))
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	req := kmsg.NewPtrAlterClientQuotasRequest()
+	req.Entries = []kmsg.AlterClientQuotasRequestEntry{{
+		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "client-id", Name: new(floodClient)}},
+		Ops: []kmsg.AlterClientQuotasRequestEntryOp{
+			{Key: "producer_byte_rate", Value: 1 << 20, Remove: remove},
+			{Key: "request_percentage", Value: 2, Remove: remove},
+			{Key: "controller_mutation_rate", Value: 1, Remove: remove},
+		},
+	}, {
+		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "ip", Name: new(floodAddress)}},
+		Ops:    []kmsg.AlterClientQuotasRequestEntryOp{{Key: "connection_creation_rate", Value: 10, Remove: remove}},
+	}}
+	resp, err := req.RequestWith(ctx, cl)
+	if err != nil {
+		return err
+	}
+	for _, e := range resp.Entries {
+		err = errors.Join(err, kerr.ErrorForCode(e.ErrorCode))
+	}
+	return err
+}
+
+// floodRequests returns a source for each kind of request.
+func floodRequests() ([]func() kmsg.Request, error) {
+	b := record.NewBuilder(record.NewCompressor())
+	b.Append(record.Record{Timestamp: time.Now().UnixMilli(), Value: make([]byte, 64<<10)})
+	batch, err := b.Build()
+	return []func() kmsg.Request{
+		func() kmsg.Request {
+			return &kmsg.ProduceRequest{Version: 9, Acks: 1, TimeoutMillis: 5000,
+				Topics: []kmsg.ProduceRequestTopic{{Topic: floodClient, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}}}}
+		},
+		func() kmsg.Request { return &kmsg.ApiVersionsRequest{Version: 2} },
+		func() kmsg.Request { return &kmsg.MetadataRequest{Version: 12} },
+		func() kmsg.Request {
+			name := fmt.Sprint(floodClient, time.Now().UnixNano())
+			return &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 5000,
+				Topics: []kmsg.CreateTopicsRequestTopic{{Topic: name, NumPartitions: 1, ReplicationFactor: 1}}}
+		},
+	}, err
+}
+
+// floodWithRequests sends requests without waiting for their responses, until the context ends.
+func floodWithRequests(ctx context.Context, addr string, next func() kmsg.Request) error {
+	c, err := net.Dial("tcp", addr)
+	if err != nil {
+		return err
+	}
+	// A small buffer is soon full, so that this process takes no CPU time from the broker. The reset at
+	// the end discards what the broker has not read.
+	err = errors.Join(c.(*net.TCPConn).SetWriteBuffer(64<<10), c.(*net.TCPConn).SetLinger(0))
+	context.AfterFunc(ctx, func() { _ = c.Close() })
+	go func() { _, _ = io.Copy(io.Discard, c) }()
+	for err == nil {
+		_, err = c.Write(wire.AppendRequest(nil, 1, floodClient, next()))
+	}
+	return err
+}
+
+// floodWithConnections opens a new connection whenever the last one has responded or was closed.
+func floodWithConnections(ctx context.Context, addr string) error {
+	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(floodAddress)}}
+	for {
+		c, err := d.DialContext(ctx, "tcp", addr)
+		if err != nil {
+			return err
+		}
+		_, _ = c.Write(wire.AppendRequest(nil, 1, floodClient, &kmsg.ApiVersionsRequest{})) // the broker may refuse it
+		_, _ = c.Read(make([]byte, 1))
+		_ = c.Close()
+	}
+}
