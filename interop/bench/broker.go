@@ -17,6 +17,7 @@ import (
 type broker struct {
 	name   string
 	addr   string   // of all nodes, separated by commas
+	tls    tlsListener
 	pids   []int    // empty if the processes cannot be inspected
 	debug  []string // addresses of /debug/cost; empty if not supported
 	isCold bool     // it is a JVM that has not run transactions yet
@@ -73,7 +74,12 @@ func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (
 		return nil, errors.New("unknown peer: must be kafka or " + kafkaFsync + " are")
 	}
 	s := oracle.Setup{Dir: dir, Overrides: props, JVM: []string{"-Xmx1g", "-Xms1g", "-XX:+UseG1GC"}}
-	b := &broker{name: name, isCold: true}
+	secure, err := newTLSListener(dir, nodes, props)
+	if err != nil {
+		return nil, err
+	}
+	s.Listeners = strings.Fields(secure.listener)
+	b := &broker{name: name, tls: secure, isCold: true}
 	var running []*oracle.Kafka
 	b.start = func(ctx context.Context) (err error) {
 		running, err = startNodes(ctx, s, nodes)
@@ -111,11 +117,15 @@ func startNodes(ctx context.Context, s oracle.Setup, nodes int) ([]*oracle.Kafka
 func (o *options) startOdradek(ctx context.Context, dir string, nodes int) (*broker, error) {
 	props := replicationProperties(nodes)
 	maps.Copy(props, o.properties)
-	c, err := local.Start(ctx, local.Setup{Binary: o.odradek, Dir: dir, Nodes: nodes, Properties: props, Debug: true})
+	secure, err := newTLSListener(dir, nodes, props)
 	if err != nil {
 		return nil, err
 	}
-	b := &broker{name: "odradek", addr: strings.Join(c.BootstrapServers(), ","), stop: c.Stop}
+	c, err := local.Start(ctx, local.Setup{Binary: o.odradek, Dir: dir, Nodes: nodes, Properties: props, Listener: secure.listener, Debug: true})
+	if err != nil {
+		return nil, err
+	}
+	b := &broker{name: "odradek", addr: strings.Join(c.BootstrapServers(), ","), tls: secure, stop: c.Stop}
 	b.kill = func() (err error) {
 		for _, n := range c.Nodes {
 			err = errors.Join(err, n.Signal(syscall.SIGKILL), n.Wait())

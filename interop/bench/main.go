@@ -11,6 +11,7 @@
 //	plan.go            list of the measurements, each a run of `odradek bench`
 //	measure.go         runs one measurement
 //	flood.go           a client under quotas that disturbs a measurement
+//	tls.go             the listener for the measurements with TLS
 //	cost.go            resources used per request: CPU, system calls, allocations
 //	profile.go         CPU and allocation profiles
 //	disk.go            limits of the disk

@@ -105,7 +105,7 @@ func parseResult(out []byte) (r result, err error) {
 // runLoad runs the load generator and returns its output.
 func (o *options) runLoad(ctx context.Context, m measurement, b *broker, length string) ([]byte, error) {
 	args := append([]string{"bench", m.command, "-t", m.topic}, strings.Fields(m.args)...)
-	args = append(args, "-b", b.addr, "--json", "-")
+	args = append(append(args, b.connectionFlags(m)...), "--json", "-")
 	if m.timed {
 		args = append(args, "--duration", length, "--warmup", "0s")
 	}

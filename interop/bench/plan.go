@@ -72,6 +72,10 @@ var plan = []measurement{
 	{"group of 100 members becomes stable, classic", 1, "groups", "small1000", "1000", "--protocol classic", false, "", false, []figure{p50}},
 	{"group of 100 members becomes stable, KIP-848", 1, "groups", "small1000", "1000", "--protocol consumer", false, "", false, []figure{p50}},
 
+	{tlsPrefix + largeBatches, 1, "produce", "tls6", "6", large, true, "request", false, []figure{megabytes, p99}},
+	{tlsPrefix + smallBatches, 1, "produce", "tlssmall6", "6", small, true, "request", false, []figure{requests, p99}},
+	{tlsPrefix + "fetch, 1 MB at a time", 1, "fetch", "tls6", "6", "--connections 6 --no-verify", false, "request", false, []figure{megabytes}},
+
 	{"transactions of 1 record, 1 partition, 1 producer", 1, "transactions", "txn1", "1", "--connections 1 --records 1 --record-size 100", true, "request", false, []figure{commits, p99}},
 	{"transactions of 1 record, 1 partition, 100 producers", 1, "transactions", "txn1", "1", "--connections 100 --records 1 --record-size 100", true, "request", false, []figure{commits, p99}},
 	{"transactions of 100 records, 1 partition, 1 producer", 1, "transactions", "txn1", "1", "--connections 1 --records 100 --record-size 100", true, "request", false, []figure{commits, p99}},

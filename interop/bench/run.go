@@ -145,7 +145,7 @@ func (o *options) measureUsed(ctx context.Context, brokers []*broker, r *report)
 // machine affects all of them.
 func (o *options) runMeasurements(ctx context.Context, nodes int, brokers []*broker, r *report) error {
 	for _, m := range plan {
-		if m.nodes != nodes && o.address == "" || !strings.Contains(m.name, o.filter) {
+		if m.nodes != nodes && o.address == "" || m.usesTLS() && o.address != "" || !strings.Contains(m.name, o.filter) {
 			continue
 		}
 		if m.name == throttledFlood && o.address != "" {

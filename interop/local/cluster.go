@@ -23,6 +23,7 @@ type Setup struct {
 	Dir        string // for data, configuration and logs
 	Nodes      int
 	Properties map[string]string // in addition to those that form the cluster
+	Listener   string            // a further listener of a single node, NAME://host:port; "": none
 	Debug      bool              // serve profiles and runtime metrics at Node.Debug
 
 	Addrs   []string              // client addresses of all nodes, then controller addresses, then debug addresses; nil for loopback
@@ -73,7 +74,7 @@ func Start(ctx context.Context, s Setup) (*Cluster, error) {
 			n.args = append(n.args, "--debug", n.Debug)
 		}
 		c.Nodes = append(c.Nodes, n)
-		err = errors.Join(err, n.configure(addrs[s.Nodes+i], strings.Join(voters, ","), s.Properties))
+		err = errors.Join(err, n.configure(addrs[s.Nodes+i], strings.Join(voters, ","), s))
 	}
 	for _, n := range c.Nodes {
 		if err == nil {
@@ -91,14 +92,17 @@ func Start(ctx context.Context, s Setup) (*Cluster, error) {
 	return c, nil
 }
 
-func (n *Node) configure(controller, voters string, more map[string]string) error {
+func (n *Node) configure(controller, voters string, s Setup) error {
 	p := map[string]string{
 		"node.id": fmt.Sprint(n.ID), "process.roles": "broker,controller",
 		"controller.listener.names": "CONTROLLER", "controller.quorum.voters": voters,
 		"listeners": "PLAINTEXT://" + n.Addr + ",CONTROLLER://" + controller,
 		"log.dirs":  filepath.Join(n.dir, "data"),
 	}
-	maps.Copy(p, more)
+	if s.Listener != "" {
+		p["listeners"] += "," + s.Listener
+	}
+	maps.Copy(p, s.Properties)
 	var text strings.Builder
 	for _, key := range slices.Sorted(maps.Keys(p)) {
 		fmt.Fprintf(&text, "%s=%s\n", key, p[key])
