@@ -19,9 +19,10 @@ import (
 
 // cluster is a set of nodes with ids from 1, each broker and controller.
 type cluster struct {
-	t     *testing.T
-	nodes []*server
-	admin *kadm.Client
+	t       *testing.T
+	nodes   []*server
+	admin   *kadm.Client
+	options []kgo.Opt // of all new clients
 }
 
 // fastFailureDetection shortens the broker session timeout (9 s by default), so that a test can
@@ -81,6 +82,7 @@ func (c *cluster) addrs() (all []string) {
 // client returns a franz-go client of the cluster, which is closed at the end of the test.
 func (c *cluster) client(opts ...kgo.Opt) *kgo.Client {
 	c.t.Helper()
+	opts = slices.Concat(c.options, opts)
 	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.addrs()...), kgo.MetadataMinAge(100 * time.Millisecond),
 		kgo.DialTimeout(time.Second), kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond })}, opts...)...)
 	must(c.t, err)

@@ -19,6 +19,9 @@
 //	connect_test.go           a Kafka Connect worker copies a file; connect_worker_test.go starts it
 //	compaction_gaps_test.go   every client reads across empty batches; compaction_gaps_log_test.go
 //	tools_test.go             Kafka's admin and console tools; cluster_tools_test.go: with a cluster
+//	security_clients_test.go  every client with every mechanism, kafka-configs, Connect; security_test.go
+//	security_cluster_test.go  TLS and SASL between nodes, and their rolling introduction under load
+//	security_attack_test.go   thousands of unfinished handshakes
 //	dump_test.go              Kafka's dump tool reads log and metadata files; dump_offsets_test.go
 //
 //	kill9_test.go             SIGKILL under load (load_test.go), with a check of the history

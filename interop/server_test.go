@@ -45,6 +45,7 @@ type server struct {
 	addr    string
 	data    string   // log.dirs
 	wrapper []string // command that runs the binary, such as strace
+	args    []string // further arguments of odradek serve
 	config  string
 	debug   string // address for profiles and the longest steps; "": none
 	log     *os.File
@@ -100,6 +101,7 @@ func (s *server) start() {
 	path, err := buildBinary()
 	must(s.t, err)
 	args := append(append([]string{}, s.wrapper...), path, "serve", "--config", s.config)
+	args = append(args, s.args...)
 	if s.debug != "" {
 		args = append(args, "--debug", s.debug)
 	}
