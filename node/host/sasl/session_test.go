@@ -51,6 +51,16 @@ func TestReloginExtendsTheSessionOnceASecond(t *testing.T) {
 	}
 }
 
+func TestOnlyTheReloginOfANodeOvertakesOtherResponses(t *testing.T) {
+	f, req := newFixture(t), &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: plainName}
+	node, _ := f.session(plainName)
+	client, _ := f.session(plainName)
+	marked := wire.AppendRequest(nil, ReloginID, ClientID, req)[4:]
+	if !node.Handle(marked, f.now).Unordered || client.Handle(frameOf(req), f.now).Unordered || f.server.NewSession().Handle(marked, f.now).Unordered {
+		t.Error("want only the first response unordered")
+	}
+}
+
 func TestReloginKeepsTheIdentity(t *testing.T) { reloginKeepsTheIdentity(t) }
 
 func reloginKeepsTheIdentity(t testing.TB) {
@@ -101,6 +111,12 @@ func FuzzSession(f *testing.F) {
 		f.Add(frameOf(&kmsg.SASLHandshakeRequest{Mechanism: allMechanisms[i]}), []byte(first), last)
 		f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: allMechanisms[i]}), wrap([]byte(first)), wrap(last))
 	}
+	for _, api := range wire.ListedAPIs(wire.OnBroker) {
+		req := api.Key.Request()
+		req.SetVersion(api.Max)
+		f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: plainName}), frameOf(req), last)
+	}
+	f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: plainName}), []byte("\x00\x24\x00\x02abcd\x00\x00\xff\xff\xff\xff\x0f"), last) // 2^32-1 tags
 	f.Fuzz(func(t *testing.T, a, b, c []byte) {
 		s, nonce := x.server.NewSession(), []byte(nil)
 		for _, frame := range [][]byte{a, b, c, frameOf(&kmsg.MetadataRequest{})} {
