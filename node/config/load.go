@@ -63,6 +63,7 @@ func Load(settings, overrides []Setting) (*Broker, []Warning, error) {
 		l.given[s.Key] = s
 	}
 	l.checkEach()
+	l.checkListenerPrefixes()
 	b := &Broker{Static: l.withImpliedDefaults()}
 	if l.errs == nil {
 		b.setStaticFields()

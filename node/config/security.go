@@ -2,6 +2,7 @@ package config
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -31,6 +32,21 @@ func (b *Broker) IsSecured() bool {
 func isSecurityKey(name string) bool {
 	return strings.HasPrefix(name, "ssl.") || strings.HasPrefix(name, "sasl.") ||
 		slices.Contains([]string{"connections.max.reauth.ms", "connection.failed.authentication.delay.ms", "principal.builder.class"}, name)
+}
+
+// IsStaticSecurity reports whether a property for TLS or SASL has an effect only in the configuration file.
+func IsStaticSecurity(name string) bool {
+	base, _ := baseName(name)
+	return isSecurityKey(base) && !slices.Contains(keystoreKeys, base)
+}
+
+// checkListenerPrefixes warns of security settings whose prefix has capitals. Kafka ignores them, too.
+func (l *loader) checkListenerPrefixes() {
+	for _, name := range slices.Sorted(maps.Keys(l.given)) {
+		if base, ok := baseName(name); ok && isSecurityKey(base) && name != strings.ToLower(name) {
+			l.addWarning(l.given[name], "%s is ignored: write the listener and the mechanism in lower case", name)
+		}
+	}
 }
 
 // Security has the TLS and SASL settings of a listener or a client. The first of these is effective:

@@ -31,6 +31,11 @@ type watchedStore struct {
 
 // SetDynamicConfigs takes the dynamic configs of the broker. It does not wait for the reload.
 func (n *Node) SetDynamicConfigs(values map[string]string) {
+	for name := range values {
+		if config.IsStaticSecurity(name) {
+			n.log(env.Warn, "the dynamic config "+name+" has no effect: set it in the configuration file and restart the node")
+		}
+	}
 	n.dynamic.Store(&values)
 	select {
 	case n.changed <- struct{}{}:
