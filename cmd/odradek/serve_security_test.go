@@ -1,13 +1,22 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"net"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/sasl/plain"
+
 	"odradek/checker/oracle"
 	"odradek/checker/testpki"
+	"odradek/node/host/sasl"
+	"odradek/node/wire"
 )
 
 // loginScript is a golden script that the simulator cannot play, because node/host handles logins.
@@ -32,6 +41,27 @@ func TestLoginsMatchKafka(t *testing.T) {
 	}
 	if diff, err := oracle.Play(s, oracle.TCP{Addr: startNode(t, overrides...)}); diff != "" || err != nil {
 		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
+func TestQuotasDoNotDelayLogins(t *testing.T) {
+	addr := startNode(t, append(secureListener("SASL_PLAINTEXT", "PLAIN"), "sasl.jaas.config=PlainLoginModule required user_a=b;")...)
+	admin, err := kadm.NewOptClient(kgo.SeedBrokers(addr), kgo.SASL(plain.Auth{User: "a", Pass: "b"}.AsMechanism()))
+	conn, dialErr := net.Dial("tcp", addr)
+	if err := errors.Join(err, dialErr); err != nil {
+		t.Fatal(err)
+	}
+	defer admin.Close()
+	defer conn.Close()
+	quota := kadm.AlterClientQuotaEntry{Entity: kadm.ClientQuotaEntity{{Type: "user"}}, Ops: []kadm.AlterClientQuotaOp{{Key: "request_percentage", Value: 1e-6}}}
+	if results, err := admin.AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{quota}); err != nil || results[0].Err != nil {
+		t.Fatal(results, err)
+	}
+	req := &kmsg.ApiVersionsRequest{Version: 2}
+	frame, err := sasl.Over(conn)(wire.AppendRequest(nil, 1, "test", req))
+	resp, _, parseErr := wire.ParseResponse(frame, req)
+	if err := errors.Join(err, parseErr); err != nil || resp.(*kmsg.ApiVersionsResponse).ThrottleMillis > 0 {
+		t.Errorf("ApiVersions before the login is throttled, or fails: %v", err)
 	}
 }
 

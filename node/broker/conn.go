@@ -42,6 +42,7 @@ type conn struct {
 	unsent        int   // bytes of responses that are not sent yet
 	unread        int   // the part of them that is in memory: without ranges of files
 	replyBytes    int   // size in memory of the last response; see turns
+	needsLogin    bool  // the first SASL login is not complete
 	hasReplied    bool  // replyBytes is set
 	waitsForTurn  bool  // the next request waits in turns
 	startingCalls bool  // startCalls is running
@@ -53,7 +54,8 @@ type conn struct {
 
 // opened adds a connection.
 func (s *shard) opened(ev env.ConnOpened) {
-	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: cmp.Or(ev.Principal, access.Anonymous)}
+	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: cmp.Or(ev.Principal, access.Anonymous),
+		needsLogin: ev.NeedsLogin}
 }
 
 // received takes a request from a connection.

@@ -9,12 +9,16 @@ func (s *shard) saslStep(ev env.SASLStep) {
 		return
 	}
 	if ev.Principal != "" {
-		c.principal = ev.Principal
+		c.principal, c.needsLogin = ev.Principal, false
 	}
 	c.saslResponses.push(ev.Response)
 	c.waiting.push(nil)
 	s.startCalls(c)
 }
+
+// isLoggingIn reports whether the next request belongs to a login. Quotas do not apply to those: all clients
+// would share that of the anonymous user, and any of them could keep the others from logging in.
+func (c *conn) isLoggingIn() bool { return c.needsLogin || c.waiting.items()[0] == nil }
 
 // sendSASLResponse sends the next response from saslStep. All earlier calls are finished.
 func (s *shard) sendSASLResponse(c *conn) {

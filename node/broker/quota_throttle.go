@@ -55,7 +55,7 @@ func (t *throttle) charge(k quota.Kind, amount float64) {
 // mustWaitForQuota finds the quotas of a connection's next request, and reports whether it has to
 // wait. Then a timer starts it.
 func (s *shard) mustWaitForQuota(c *conn) bool {
-	if s.image.Quotas().IsEmpty() {
+	if s.image.Quotas().IsEmpty() || c.isLoggingIn() {
 		return false
 	}
 	if c.throttle == nil {

@@ -11,11 +11,12 @@ type (
 	// connection go to the same machine: machine 0 if the listener is named in
 	// controller.listener.names, else a shard.
 	ConnOpened struct {
-		Conn      ConnID
-		Listener  string // name of the listener, for instance PLAINTEXT or CONTROLLER
-		Local     string // address of the node that the client used, "host:port"
-		Peer      string // address of the client, "host:port"
-		Principal string // from the client's certificate, for instance "User:alice"; "": none. See also SASLStep
+		Conn       ConnID
+		Listener   string // name of the listener, for instance PLAINTEXT or CONTROLLER
+		Local      string // address of the node that the client used, "host:port"
+		Peer       string // address of the client, "host:port"
+		Principal  string // from the client's certificate, for instance "User:alice"; "": none. See also SASLStep
+		NeedsLogin bool   // the listener uses SASL: the principal is not known yet
 	}
 
 	// Dialed reports that a dialed connection is open.

@@ -100,7 +100,7 @@ func (h *host) admit(l Listener, socket net.Conn) error {
 		return err
 	}
 	opened := env.ConnOpened{
-		Conn: c.id, Listener: l.Name,
+		Conn: c.id, Listener: l.Name, NeedsLogin: h.cfg.Security.Listeners[l.Name].SASL != nil,
 		Local: socket.LocalAddr().String(), Peer: socket.RemoteAddr().String(),
 	}
 	if h.cfg.Security.Listeners[l.Name].TLS == nil {

@@ -32,7 +32,7 @@ type host struct {
 	loginLog    rareLog       // clients that failed to authenticate
 	dialLog     rareLog       // failed handshakes with other nodes
 
-	handshakeSlots chan struct{} // one for each TLS handshake that may compute at a time
+	handshakeSlots map[string]chan struct{} // by listener: one for each TLS handshake that may compute at a time
 
 	closed    chan struct{}  // closed when no more connections are accepted
 	result    chan error     // error of the effect Stopped
@@ -86,9 +86,12 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 		closed: make(chan struct{}), result: make(chan error, 1),
 		acceptLog: rareLog{log: cfg.Log}, refuseLog: rareLog{log: cfg.Log}, memoryLog: rareLog{log: cfg.Log},
 		loginLog: rareLog{log: cfg.Log, burst: 100}, dialLog: rareLog{log: cfg.Log},
-		handshakeSlots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
+		handshakeSlots: map[string]chan struct{}{},
 		memory:         clientMemory{limit: int64(cfg.ClientMemory)},
 		dialFailures:   dialFailures{log: cfg.Log, delay: unreachableDelay, since: map[string]time.Time{}},
+	}
+	for _, l := range listeners {
+		h.handshakeSlots[l.Name] = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))
 	}
 	h.dialContext, h.cancelDials = context.WithCancel(context.Background())
 	for i, m := range machines {
