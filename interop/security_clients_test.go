@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -79,9 +80,8 @@ func TestClientsLogInWithEachMechanismAndVerifyHostNames(t *testing.T) {
 func TestKafkaConfigsManagesSCRAMUsers(t *testing.T) {
 	s := serveSecurely(t)
 	configs := func(args ...string) string {
-		java := smallJava(t, requireInstalled(t, "Kafka's jars", kafkaClasses), "org.apache.kafka.tools.ConfigCommand", "--bootstrap-server", s.addr,
-			"--command-config", s.write("client.properties", s.javaProperties("SCRAM-SHA-512")...), "--entity-type", "users")
-		return string(execute(t, nil, java[0], append(java[1:], args...)...))
+		return tool(t, "", "ConfigCommand", append(args, "--bootstrap-server", s.addr,
+			"--command-config", s.write("client.properties", s.javaProperties("SCRAM-SHA-512")...), "--entity-type", "users")...)
 	}
 	logIn := func(user string) error {
 		return s.client(s.franzOptions("SCRAM-SHA-256", user)...).Ping(testContext(t))
@@ -97,6 +97,17 @@ func TestKafkaConfigsManagesSCRAMUsers(t *testing.T) {
 		s.startAndWait()
 	}
 	s.checkNotLogged()
+}
+
+func TestAlterConfigsReplacesACertificate(t *testing.T) {
+	s := serveSecurely(t, "ssl.allow.san.changes=true")
+	options := s.franzOptions("PLAIN", "alice")
+	change := kadm.AlterConfig{Name: "listener.name.wrong.ssl.keystore.location", Value: new(s.path("node.pem"))}
+	_, err := kadm.NewClient(s.client(options...)).AlterBrokerConfigs(testContext(t), []kadm.AlterConfig{change}, 1)
+	must(t, err)
+	awaitSuccess(t, awaitTimeout, func() error {
+		return s.client(kgo.DialTLSConfig(s.tlsConfig()), kgo.SeedBrokers(s.wrongHostAddr)).Ping(testContext(t))
+	})
 }
 
 func TestConnectWorksOverSASLSSL(t *testing.T) {

@@ -64,9 +64,10 @@ func (c *cluster) each(steps ...func(*server)) {
 // migration is a cluster under load that follows the procedures of docs/operating.md.
 type migration struct {
 	*cluster
-	files  *credentials
-	nextCA testpki.Identity
-	load   *clusterLoad
+	files     *credentials
+	nextCA    testpki.Identity
+	load      *clusterLoad
+	isDynamic bool // the quorum
 }
 
 func TestAClusterIsSecuredUnderLoad(t *testing.T) {
@@ -81,6 +82,29 @@ func TestAClusterIsSecuredUnderLoad(t *testing.T) {
 	m.load.awaitAckedRecords(50)
 	m.load.finish()
 	m.each(func(s *server) { s.checkNotLogged("authentication failed", "cannot reload") })
+}
+
+func TestADynamicQuorumOfKafkaStorageIsSecuredUnderLoad(t *testing.T) {
+	nodes, controllers := newDynamicNodes(t, 3, 3)
+	m := &migration{cluster: &cluster{t: t, nodes: nodes}, files: newCredentials(t), nextCA: testpki.NewCA("next"), isDynamic: true}
+	java := smallJava(t, requireInstalled(t, "Kafka's jars", kafkaClasses), "kafka.tools.StorageTool", "format", "--standalone", "-t", "b2RyYWRlay1vcmFjbGUtMQ",
+		"-c", nodes[0].config, "--add-scram", scramUser("SCRAM-SHA-512", "node"), "--add-scram", scramUser("SCRAM-SHA-256", "alice"))
+	execute(t, nil, java[0], java[1:]...)
+	m.each((*server).start, (*server).awaitReady)
+	for i, s := range nodes[1:] {
+		s.setVoterListeners("CONTROLLER://" + controllers[i+1])
+	}
+	m.startClients("plain")
+	m.moveToSASLSSL(controllers)
+	m.load.finish()
+	m.each((*server).kill9)
+}
+
+// setVoterListeners makes a node a voter with these listeners, separated by commas.
+func (s *server) setVoterListeners(listeners string) {
+	path, err := buildBinary()
+	must(s.t, err)
+	execute(s.t, nil, path, "cluster", "add-voter", fmt.Sprint(s.id), "-b", s.addr, "--listener", listeners, "--request-timeout", "30s")
 }
 
 func (m *migration) startClients(topic string) {
@@ -103,17 +127,25 @@ func (m *migration) roll(change func(*server)) {
 }
 
 func (m *migration) moveToSASLSSL(plainControllers []string) {
-	var addrs, voters, listeners []string
+	var addrs, controllers, voters, listeners []string
 	m.roll(func(s *server) {
 		addr, controller := freeAddr(m.t), freeAddr(m.t)
 		addrs, voters = append(addrs, addr), append(voters, fmt.Sprintf("%d@%s", s.id, controller))
+		controllers = append(controllers, controller)
 		listeners = append(listeners, "listeners=SECURE://"+addr+",QUORUM://"+controller)
 		m.files.secure(s, "SECURE", "QUORUM")
 		s.addProperties(listeners[s.id-1]+",PLAINTEXT://"+s.addr+",CONTROLLER://"+plainControllers[s.id-1], "controller.listener.names=CONTROLLER,QUORUM",
 			"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SECURE:SASL_SSL,QUORUM:SASL_SSL")
 	})
+	quorum := "controller.quorum.voters=" + strings.Join(voters, ",")
+	if m.isDynamic {
+		quorum = "controller.quorum.bootstrap.servers=" + strings.Join(controllers, ",")
+		m.each(func(s *server) {
+			s.setVoterListeners("CONTROLLER://" + plainControllers[s.id-1] + ",QUORUM://" + controllers[s.id-1])
+		})
+	}
 	m.roll(func(s *server) {
-		s.addProperties("inter.broker.listener.name=SECURE", "controller.listener.names=QUORUM,CONTROLLER", "controller.quorum.voters="+strings.Join(voters, ","))
+		s.addProperties("inter.broker.listener.name=SECURE", "controller.listener.names=QUORUM,CONTROLLER", quorum)
 	})
 	m.load.finish()
 	m.options = append(m.files.franzOptions("SCRAM-SHA-256", "alice"), kgo.SeedBrokers(addrs...), kgo.DialTLSConfig(m.files.tlsConfig(m.nextCA)))
@@ -144,6 +176,7 @@ func (m *migration) replaceUser() {
 		must(m.t, errors.Join(err, results.Error()))
 	}
 	alter(nil, kadm.UpsertSCRAM{User: "node2", Password: "node2-secret", Mechanism: kadm.ScramSha512, Iterations: 4096})
+	m.files.write("users", scramUser("SCRAM-SHA-512", "node"), scramUser("SCRAM-SHA-512", "node2"))
 	m.roll(func(s *server) { s.setLogin("node2", "node2-secret", "SECURE", "QUORUM") })
 	alter([]kadm.DeleteSCRAM{{User: "node", Mechanism: kadm.ScramSha512}})
 	m.files.write("users")

@@ -19,8 +19,8 @@ import (
 // it lost its storage, or after an older copy of it was restored.
 type addVoterCmd struct {
 	cluster.Flags
-	Node     int32  `arg:"" help:"The controller's node.id. The controller must be running."`
-	Listener string `help:"Listener of the controller for other controllers; required if it is not a voter now." placeholder:"NAME://HOST:PORT"`
+	Node     int32    `arg:"" help:"The controller's node.id. The controller must be running."`
+	Listener []string `help:"Listener of the controller for other controllers; required if it is not a voter now. Repeatable." placeholder:"NAME://HOST:PORT"`
 }
 
 // Run removes the voter if necessary, and adds it with its current directory id.
@@ -67,22 +67,25 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 	return nil
 }
 
-// voterListeners returns the listener given by flag, or those that the quorum knows for the
+// voterListeners returns the listeners given by flag, or those that the quorum knows for the
 // controller.
 func (c *addVoterCmd) voterListeners(nodes []kmsg.DescribeQuorumResponseNode) (all []kmsg.AddRaftVoterRequestListener, err error) {
 	l := kmsg.NewAddRaftVoterRequestListener()
-	if c.Listener != "" {
-		name, address, _ := strings.Cut(c.Listener, "://")
+	for _, text := range c.Listener {
+		name, address, _ := strings.Cut(text, "://")
 		host, port, err := net.SplitHostPort(address)
 		if err != nil {
-			return nil, fmt.Errorf("--listener %s: %w", c.Listener, err)
+			return nil, fmt.Errorf("--listener %s: %w", text, err)
 		}
 		number, err := strconv.ParseUint(port, 10, 16)
 		if err != nil {
-			return nil, fmt.Errorf("--listener %s: %w", c.Listener, err)
+			return nil, fmt.Errorf("--listener %s: %w", text, err)
 		}
 		l.Name, l.Host, l.Port = name, host, uint16(number)
-		return append(all, l), nil
+		all = append(all, l)
+	}
+	if len(all) > 0 {
+		return all, nil
 	}
 	for _, n := range nodes {
 		for _, x := range n.Listeners {
