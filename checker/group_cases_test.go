@@ -497,6 +497,15 @@ func memberCases() []anomalyCase {
 		},
 		valid: func(t testHistory) { t.assign(2, 3, classicMember("m1", 2)); t.assign(4, 5, classicMember("m2", 1)) },
 	}, {
+		name:    "generation-went-back", // valid if the group may have expired with its offsets
+		opts:    Options{OffsetsExpire: true},
+		invalid: func(t testHistory) { t.assign(0, 1, classicMember("m1", 2)); t.assign(2, 3, classicMember("m1", 1)) },
+		valid: func(t testHistory) {
+			t.assign(0, 1, classicMember("m1", 2))
+			t.commit(1, 2, classicMember("m1", 2), 0, "a")
+			t.assign(3, 4, classicMember("m2", 1))
+		},
+	}, {
 		name:    "generation-went-back", // epochs of different members are independent
 		invalid: func(t testHistory) { t.assign(0, 1, consumerMember("m1", 2)); t.assign(2, 3, consumerMember("m1", 1)) },
 		valid:   func(t testHistory) { t.assign(0, 1, consumerMember("m1", 2)); t.assign(2, 3, consumerMember("m2", 1)) },

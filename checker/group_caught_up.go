@@ -36,7 +36,9 @@ func (g *group) ownedAt(at int64) (owned []TP) {
 	for _, id := range g.assignments {
 		if by := g.membership(id); g.row(id).ret <= at {
 			last[by.MemberID] = id
-			newest = max(newest, by.Generation)
+			if by.Generation > newest || g.opts.OffsetsExpire { // generations begin again after an expiry
+				newest = by.Generation
+			}
 		}
 	}
 	for _, id := range g.leaves {

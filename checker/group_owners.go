@@ -206,11 +206,11 @@ func (g *group) checkGenerationOrder(persistentSince int64) {
 
 // persistentSince returns since when the coordinator must remember the group, because it has
 // committed offsets and members that were there before. It returns never if there is no such
-// time.
+// time, or if offsets expire: an empty group is then deleted, and begins again with generation 1.
 func (g *group) persistentSince() int64 {
 	since := int64(never)
 	for _, p := range g.partitions {
-		if len(p.deletions) > 0 {
+		if len(p.deletions) > 0 || g.opts.OffsetsExpire {
 			return never
 		}
 		for _, id := range p.commits {
