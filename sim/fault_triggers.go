@@ -77,6 +77,17 @@ func drawTriggeredFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	return plan
 }
 
+// drawCleanerFaults draws faults that wait for the steps of a compaction.
+func drawCleanerFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
+	b := faults.Budget{Nodes: k.Nodes, Horizon: k.Length, MaxDowntime: 300 * time.Millisecond}
+	for range 2 * len(k.Compaction.Writers) {
+		f := b.DrawKind(rng, oneOf(rng, faults.EIO, faults.NoSpace, faults.Crash, faults.PowerCut, faults.PowerCut))
+		f.Trigger = oneOf(rng, "write:cleaned", "sync:cleaned", "rename:cleaned", "remove:log", "rename:swap", "write:cleaner-checkpoint", "rename:cleaner-checkpoint")
+		plan = append(plan, f)
+	}
+	return plan
+}
+
 // trigger injects the first fault that waits for an event, and reports whether there was one.
 func (n *Node) trigger(event string) bool {
 	i := slices.IndexFunc(n.armed, func(f faults.Fault) bool { return f.Trigger == event })
