@@ -86,7 +86,6 @@ func Run(seed uint64, o RunOptions) Verdict {
 	plan := o.planOf(seed, k)
 	w := NewWorld(seed)
 	w.SlowReaders = k.SlowReaders
-	w.Compacts = len(k.Compaction.Writers) > 0
 	if k.Triggers {
 		w.restartDelay /= 5 // many of these faults end a process
 	}

@@ -31,8 +31,6 @@ type World struct {
 	// NothingDeleted means that no client has deleted records so far: every log starts at
 	// offset 0.
 	NothingDeleted bool
-	// Compacts means that the topics of the coordinators may be compacted during the run.
-	Compacts bool
 	// Inspector checks the nodes after each step. It may be nil.
 	Inspector Inspector
 	// Recorder gets all messages between nodes and clients. It may be nil.

@@ -149,6 +149,7 @@ type partitionState struct {
 	comparedTo       map[segmentID]readPosition // up to where each segment was compared with other replicas
 	transactions     committedTransactions
 	original         *OriginalLog // nil: the topic is not compacted
+	wasCleaned       bool         // a replica has a batch that compaction has changed
 }
 
 // violation returns an error that begins with the name of the violated invariant.
@@ -162,7 +163,7 @@ func (x *Checker) partition(k partitionKey, topic string) *partitionState {
 	if p == nil {
 		name := fmt.Sprintf("%s-%d", topic, k.index)
 		p = &partitionState{partitionKey: k, name: name, states: map[int32]*meta.Partition{}, leaders: map[int32]processID{}, batches: map[int64]batch{}, readTo: map[segmentID]readPosition{}, comparedTo: map[segmentID]readPosition{}}
-		if x.isCompacted(topic) {
+		if isCompacted(topic) {
 			p.original = &OriginalLog{}
 		}
 		x.partitions[k] = p

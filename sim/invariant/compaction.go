@@ -7,8 +7,8 @@ import (
 )
 
 // isCompacted reports whether the replicas of a topic may have different batches.
-func (x *Checker) isCompacted(topic string) bool {
-	return topic == sim.CompactedTopic || x.w.Compacts && meta.HasCoordinators(topic)
+func isCompacted(topic string) bool {
+	return topic == sim.CompactedTopic || meta.HasCoordinators(topic)
 }
 
 // readOriginal adds the records below a replica's high watermark to the original log. It is called

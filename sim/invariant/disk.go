@@ -203,7 +203,7 @@ func (x *Checker) compareLogs() error {
 // compareLog compares the part of a node's log that is new or has changed since the last call
 // with the batches of other replicas.
 func (x *Checker) compareLog(n *sim.Node, p *partitionState) error {
-	if p.original != nil {
+	if p.wasCleaned {
 		return x.compareCompacted(n, p)
 	}
 	var err error
@@ -221,11 +221,14 @@ func (x *Checker) compareLog(n *sim.Node, p *partitionState) error {
 		}
 		p.comparedTo[at] = t
 	})
+	if err == nil && p.wasCleaned {
+		return x.compareCompacted(n, p)
+	}
 	return err
 }
 
 // checkBatch compares a batch with the one that other replicas have at its offset. It returns
-// false if the batch is torn (then a journal has it) or, with err set, if it is another one.
+// false if the batch is torn (then a journal has it) or compacted or, with err set, if it is another one.
 func (p *partitionState) checkBatch(b record.Batch, n *sim.Node, err *error) bool {
 	is := batch{b.CRC(), b.PartitionLeaderEpoch(), b.NextOffset()}
 	was, known := p.batches[b.BaseOffset()]
@@ -233,6 +236,9 @@ func (p *partitionState) checkBatch(b record.Batch, n *sim.Node, err *error) boo
 	case was == is:
 		return true
 	case record.Check(b) != nil:
+		return false
+	case p.original != nil && (b.IsSparse() || b.HasDeleteHorizon()):
+		p.wasCleaned = true
 		return false
 	case known:
 		*err = p.violation("logs-differ", "node %d has another batch at offset %d than other replicas", id(n), b.BaseOffset())
