@@ -54,7 +54,7 @@ type position struct {
 func recordRun(seed uint64) *recorder {
 	k := tracing.SimplifyParams(sim.DrawCampaign(env.RandStream(seed, 0, "knobs"), ""))
 	k.AddTransactions(seed)
-	k.Groups, k.Transactions.FirstEpoch = nil, 0
+	k.Groups, k.OffsetClients, k.Transactions.FirstEpoch = nil, 0, 0
 	for i := range k.Transactions.Producers {
 		k.Transactions.Producers[i].V1 = false
 	}
