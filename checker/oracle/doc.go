@@ -23,6 +23,8 @@
 //	@later join-b                             send the next request, but do not read its
 //	                                          response yet
 //	@await join-b                             read that response; it follows this line
+//	@sleep 3s                                 wait for work whose end no request shows
+//	@log orders                               read partition 0 of a topic; its records follow this line
 //	@at 2                                     use node 2 of the cluster from here on
 //	@stop 2                                   shut node 2 down; @kill 2 ends it like a crash
 //	@start 2                                  start it again

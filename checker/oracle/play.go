@@ -121,6 +121,10 @@ func (p *player) step(e *entry) error {
 		return p.saveValue(e.arg)
 	case laterEntry:
 		p.laterName = e.arg
+	case sleepEntry:
+		return p.sleep(e.arg)
+	case logEntry:
+		return p.showLog(e)
 	case awaitEntry:
 		return p.awaitResponse(e)
 	case requestEntry:

@@ -29,6 +29,8 @@ const (
 	laterEntry  // @later: send the next request without reading the response
 	awaitEntry  // @await: read the response to such a request
 	nodeEntry   // @at, @stop, @kill or @start
+	sleepEntry
+	logEntry // @log: read a whole partition
 )
 
 // entry is a part of a script: a line, or a request with its responses.
@@ -71,7 +73,9 @@ func LoadAll(dir string) ([]*Script, error) {
 }
 
 // hasResponse reports whether responses follow this entry.
-func (e entry) hasResponse() bool { return e.kind == requestEntry || e.kind == awaitEntry }
+func (e entry) hasResponse() bool {
+	return e.kind == requestEntry || e.kind == awaitEntry || e.kind == logEntry
+}
 
 // exchanges returns all requests with their responses, including those whose response follows an
 // @await.

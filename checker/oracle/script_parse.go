@@ -70,6 +70,10 @@ func (s *Script) parseDirective(n int, line string) error {
 		s.addEntry(laterEntry, n, line, arg)
 	case "@await":
 		s.addEntry(awaitEntry, n, line, arg)
+	case "@sleep":
+		s.addEntry(sleepEntry, n, line, arg)
+	case "@log":
+		s.addEntry(logEntry, n, line, arg)
 	default:
 		return fmt.Errorf("unknown directive %s", word)
 	}
