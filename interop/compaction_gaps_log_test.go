@@ -38,6 +38,8 @@ const (
 //	txn:3          the same in a transaction
 //	commit, abort  a marker
 //	gap:100        an empty batch that covers 100 offsets
+//	purged:100     the same with a delete horizon
+//	emptied:100    the same with a producer id
 //	roll           a new segment
 func buildLog(t *testing.T, layout string) *handmadeLog {
 	l := &handmadeLog{segments: map[int64][]byte{}, visible: map[string][]int64{}}
@@ -62,7 +64,15 @@ func (l *handmadeLog) nextBatch(kind string, count int64) (record.Batch, error) 
 	case "records", "txn":
 		return l.dataBatch(count, kind == "txn")
 	case "gap":
-		return record.EmptyBatch(l.end, l.end+count-1, 0)
+		return record.Gap{To: count, MaxTimestamp: time.Now().UnixMilli(), Horizon: record.NoTimestamp}.Batch(), nil
+	case "purged":
+		return record.Gap{To: count, MaxTimestamp: record.NoTimestamp, Horizon: time.Now().UnixMilli()}.Batch(), nil
+	case "emptied":
+		b := record.NewBuilder(nil)
+		b.ProducerID, b.ProducerEpoch, b.BaseSequence = handmadeProducer+l.end, 0, 0
+		b.AppendAt(int32(count-1), record.Record{Timestamp: time.Now().UnixMilli()})
+		full, err := b.Build()
+		return full.WithoutRecords(), err
 	case "commit":
 		l.visible[readCommitted] = append(l.visible[readCommitted], l.open...)
 		return l.marker(record.Commit)

@@ -25,6 +25,7 @@ var gapLayouts = []struct{ name, layout string }{
 	{"at the end of a segment", "records:8 gap:100 roll records:3"},
 	{"as whole segments", "gap:100 roll gap:100 roll gap:100 roll gap:5 records:3"},
 	{"of billions of offsets", "records:8 gap:2000000000 roll gap:2000000000 records:3"},
+	{"of all kinds", "records:8 purged:9 emptied:3 records:1 emptied:3 roll purged:9 records:1 purged:9"},
 	{"in transactions", "gap:6 txn:2 gap:9 abort gap:9 txn:2 gap:9 roll gap:9 commit gap:9 txn:1 gap:9 roll abort gap:9 records:1"},
 }
 

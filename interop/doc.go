@@ -18,6 +18,7 @@
 //	streams_test.go           Kafka Streams with exactly_once_v2 through restarts
 //	connect_test.go           a Kafka Connect worker copies a file; connect_worker_test.go starts it
 //	compaction_gaps_test.go   every client reads across empty batches; compaction_gaps_log_test.go
+//	compaction_tools_test.go  Kafka's tools, Connect and Streams with cleaned topics
 //	tools_test.go             Kafka's admin and console tools; cluster_tools_test.go: with a cluster
 //	security_clients_test.go  every client with every mechanism, kafka-configs, Connect; security_test.go
 //	security_cluster_test.go  TLS and SASL between nodes, and their rolling introduction under load
@@ -32,6 +33,8 @@
 //	                          damage_quorum_test.go: which files, and how voters recover
 //	attack_test.go            clients that try to keep others from being served; attack_arrays_test.go:
 //	                          every API with large arrays
+//	compaction_faults_test.go compaction with kills, damaged files, absent replicas and a full disk;
+//	                          compaction_table_test.go: the load, and the values that must remain
 //	disk_full_test.go         a full disk
 //	dynamic_quorum_test.go    voters are added and removed
 //	voter_restored_test.go    an older copy of a voter's directory; voter_wiped_test.go: an empty one
