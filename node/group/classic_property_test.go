@@ -229,7 +229,7 @@ func (h *harness) checkReplay() error {
 			return fmt.Errorf("generation %d becomes %d", a.generation, b.generation)
 		}
 	}
-	return nil
+	return h.checkCompactedReplay(other)
 }
 
 // durableClassicState returns the state that a coordinator must get from the log.

@@ -51,6 +51,7 @@ type consumerGroup struct {
 	subscribedTopics []string // cache of topicNames; nil: to be computed
 
 	// These fields exist in memory only.
+	hasLoadedTarget    bool                     // the target is from the log, where compaction hides which members were removed since
 	topicsChanged      bool                     // the hash of the topics has to be computed again
 	regexesOutdated    bool                     // new topics may match the regular expressions
 	regexLookupPending bool                     // the group is in Coordinator.regexLookups

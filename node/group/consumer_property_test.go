@@ -250,7 +250,7 @@ func (g *consumerGroup) checkConsistency() error {
 
 // durableState returns the state that a coordinator must get from the log.
 func (g *consumerGroup) durableState() any {
-	return []any{g.id, g.metadata, g.target, g.targetAssignments, g.members, g.staticMembers, g.owners, g.regexes, g.removedSinceTarget, g.hasPartitionMetadataRecord}
+	return []any{g.id, g.metadata, g.target, g.targetAssignments, g.members, g.staticMembers, g.owners, g.regexes, g.hasPartitionMetadataRecord}
 }
 
 // stabilize lets all clients run for more than two session timeouts. The group must then be

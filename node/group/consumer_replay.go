@@ -64,8 +64,13 @@ func parseConsumerValue(kind int16, name string, value []byte) (set func(g *cons
 
 // setTarget sets the target epoch. Members that were removed earlier can never have had it.
 func (g *consumerGroup) setTarget(target targetMetadata) {
-	g.target = target
+	g.target, g.hasLoadedTarget = target, !g.c.isLoaded
 	clear(g.removedSinceTarget)
+}
+
+// mayHaveHadTarget reports whether a member that is not in the group may have had the target epoch.
+func (g *consumerGroup) mayHaveHadTarget(id string) bool {
+	return g.removedSinceTarget[id] || g.hasLoadedTarget
 }
 
 // updateMember replaces a member with a changed copy. An unknown member is created first.

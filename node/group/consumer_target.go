@@ -75,7 +75,7 @@ type memberTarget struct {
 // assignment interval has passed. It returns the target of the updated member.
 func (u *memberUpdate) updateTarget(epoch int32) memberTarget {
 	if u.g.target.epoch >= epoch || !u.g.assignmentIntervalPassed() || u.g.mustWaitForTarget() {
-		return memberTarget{u.currentTargetEpoch(), u.g.targetAssignment(u.after)}
+		return memberTarget{u.currentTargetEpoch(epoch), u.g.targetAssignment(u.after)}
 	}
 	groupMembers := u.membersAfter()
 	_, undo := u.previewSubscriptions()
@@ -111,13 +111,15 @@ func (g *consumerGroup) newTarget(groupMembers []*consumerMember, assignor assig
 //	b                            joins               with epoch 4 it does not
 //
 // A commit that the member sent before its removal must not be accepted afterwards. (Kafka
-// 4.4 accepts it.)
-func (u *memberUpdate) currentTargetEpoch() int32 {
+// 4.4 accepts it.) groupEpoch is the one after the update.
+func (u *memberUpdate) currentTargetEpoch(groupEpoch int32) int32 {
 	last := u.g.target
-	if u.g.members[u.after.id] != nil || !u.g.removedSinceTarget[u.after.id] || last.epoch >= u.g.metadata.epoch || mutant.On("F11") {
+	if u.g.members[u.after.id] != nil || !u.g.mayHaveHadTarget(u.after.id) || last.epoch >= u.g.metadata.epoch || mutant.On("F11") {
 		return last.epoch // F11: a member that joins again gets its old epoch, and its old commits are accepted
 	}
-	last.epoch = u.g.metadata.epoch
+	if last.epoch = u.g.metadata.epoch; last.epoch == groupEpoch { // a new target must remain due
+		u.records = append(u.records, groupMetadata{groupEpoch + 1, u.g.metadata.topicsHash}.record(u.g.id))
+	}
 	u.records = append(u.records, last.record(u.g.id))
 	return last.epoch
 }

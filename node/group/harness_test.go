@@ -33,6 +33,7 @@ type harness struct {
 	responses     map[Token]kmsg.Response
 	responseOrder []Token // tokens in the order of their responses
 	loads         uint64
+	compactedAt   int // length of the log at the last checkCompactedReplay
 }
 
 func newHarness(t testingT) *harness {
