@@ -127,7 +127,7 @@ bench: build
 # Writes docs/performance.md and its plot: medians of five rounds, compared with Apache Kafka.
 # Needs 30 GB of disk space, and 70 GB more for the log of 50 GB. Takes more than an hour.
 bench-full: build
-	$(GO) run ./interop/bench -peer "$(if $(PEER),$(PEER),kafka$(comma)kafka-fsync)" -rounds 5 -length 4s -grow 1,10,50 \
+	$(GO) run ./interop/bench -peer "$(if $(PEER),$(PEER),kafka$(comma)kafka-fsync)" -rounds 5 -length 4s -grow 1,10,50 -compact 10000000 \
 		-profiles bin/profiles -json docs/performance.json -page docs/performance.md $(ARGS)
 
 # Measures how long a producer is blocked when the partition's leader is killed, shut down or

@@ -66,6 +66,7 @@ func replicationProperties(nodes int) map[string]string {
 // startKafka starts Apache Kafka with its default settings and the heap size of its start script.
 func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (*broker, error) {
 	props := replicationProperties(nodes)
+	maps.Copy(props, o.common)
 	switch name {
 	case "kafka":
 	case kafkaFsync:
@@ -116,6 +117,7 @@ func startNodes(ctx context.Context, s oracle.Setup, nodes int) ([]*oracle.Kafka
 
 func (o *options) startOdradek(ctx context.Context, dir string, nodes int) (*broker, error) {
 	props := replicationProperties(nodes)
+	maps.Copy(props, o.common)
 	maps.Copy(props, o.properties)
 	secure, err := newTLSListener(dir, nodes, props)
 	if err != nil {

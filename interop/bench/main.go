@@ -20,6 +20,8 @@
 //	steps.go           longest step of a node for each type of request
 //	restart.go         time from a start to the first acknowledgement
 //	growth.go          cost per record in large logs
+//	compaction.go      speed of the cleaner, and latency during a cleaning; compaction_log.go: its input;
+//	                   compaction_offsets.go: time until a new group coordinator is ready
 //	report_table.go    medians and ratios
 //	report_page.go     Markdown page, with the plot of report_plot.go
 package main
@@ -37,21 +39,23 @@ import (
 
 // options holds the flags.
 type options struct {
-	odradek    string // binary of the broker and of the load generator
-	address    string // of an external broker
-	peer       string
-	dir        string
-	rounds     int
-	duration   time.Duration
-	json       string
-	page       string
-	profiles   string
-	idleCount  int
-	nodes      string
-	logSizes   string
-	filter     string
-	properties map[string]string // of our own broker
-	started    time.Time
+	odradek      string // binary of the broker and of the load generator
+	address      string // of an external broker
+	peer         string
+	dir          string
+	rounds       int
+	duration     time.Duration
+	json         string
+	page         string
+	profiles     string
+	idleCount    int
+	nodes        string
+	logSizes     string
+	filter       string
+	properties   map[string]string // of our own broker
+	common       map[string]string // properties of all brokers
+	dirtyRecords int
+	started      time.Time
 }
 
 // property parses a property of our own broker.
@@ -78,6 +82,7 @@ func main() {
 	flag.IntVar(&o.idleCount, "idle", 1000, "number of partitions to create when measuring the memory of an idle one; 0: skip")
 	flag.StringVar(&o.nodes, "nodes", "1,3", "cluster sizes to measure, separated by commas: 1 and 3")
 	flag.StringVar(&o.logSizes, "grow", "0,1", "log sizes in gigabytes at which to measure the cost per record; empty: skip")
+	flag.IntVar(&o.dirtyRecords, "compact", 1_000_000, "number of records in a log that is compacted, at least 1,000,000; a tenth as many offsets are committed; 0: skip")
 	flag.StringVar(&o.filter, "only", "", "run only measurements whose name contains this text")
 	flag.Func("set", "property of our own broker, key=value; repeatable", o.property)
 	flag.Parse()

@@ -48,7 +48,7 @@ func (o *options) run(ctx context.Context) (err error) {
 }
 
 func (o *options) measureAll(ctx context.Context, dir string, r *report) error {
-	for _, text := range strings.Split(o.nodes, ",") {
+	for _, text := range strings.Fields(strings.ReplaceAll(o.nodes, ",", " ")) {
 		nodes, err := strconv.Atoi(text)
 		if err != nil {
 			return fmt.Errorf("cluster size: %w", err)
@@ -57,7 +57,7 @@ func (o *options) measureAll(ctx context.Context, dir string, r *report) error {
 			return err
 		}
 	}
-	return nil
+	return o.measureCompaction(ctx, filepath.Join(dir, "compaction"), r)
 }
 
 func (o *options) writeJSON(r *report) error {

@@ -1,0 +1,134 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"odradek/node/record"
+)
+
+// compactionMeasurement is a measurement that needs brokers with properties of its own.
+type compactionMeasurement struct {
+	name       string
+	nodes      int
+	properties map[string]string
+	run        func(o *options, ctx context.Context, b *broker, add addFigure) error
+}
+
+// addFigure adds a value to a row of the report.
+type addFigure func(detail, figure string, lowerIsBetter bool, value float64)
+
+var compactionPlan = []compactionMeasurement{
+	{"compaction speed", 1, nil, (*options).measureCleaner},
+	{"compaction at 50 MB/s", 1, map[string]string{"log.cleaner.io.max.bytes.per.second": "50000000"}, (*options).measureLatencyWhileCleaning},
+	{"compaction of offsets", 3, offsetsProperties, (*options).measureCoordinatorLoad},
+}
+
+// measureCompaction runs compactionPlan, on one broker after the other.
+func (o *options) measureCompaction(ctx context.Context, dir string, r *report) error {
+	for _, m := range compactionPlan {
+		if o.dirtyRecords == 0 || o.address != "" || !strings.Contains(m.name, o.filter) {
+			continue
+		}
+		r.Brokers = append([]string{"odradek"}, o.peers()...)
+		for at, name := range r.Brokers {
+			o.logProgress("%s: %s", m.name, name)
+			err := m.runOn(ctx, *o, name, dir, func(detail, figure string, lowerIsBetter bool, value float64) {
+				x := r.findOrAddRow(m.name+": "+detail, figure, lowerIsBetter)
+				x.Values[at] = append(x.Values[at], value)
+			})
+			if err != nil {
+				return fmt.Errorf("%s: %s: %w", name, m.name, err)
+			}
+		}
+	}
+	return nil
+}
+
+// runOn starts the broker with this name, measures it, and stops it.
+func (m compactionMeasurement) runOn(ctx context.Context, o options, name, dir string, add addFigure) (err error) {
+	o.common = map[string]string{"log.cleaner.backoff.ms": "100"}
+	maps.Copy(o.common, m.properties)
+	var b *broker
+	if name == "odradek" {
+		b, err = o.startOdradek(ctx, dir, m.nodes)
+	} else {
+		b, err = o.startKafka(ctx, name, dir, m.nodes)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(m.run(&o, ctx, b, add), b.stop(), os.RemoveAll(dir))
+}
+
+func (r *report) findOrAddRow(name, figure string, lowerIsBetter bool) *row {
+	i := slices.IndexFunc(r.Rows, func(x *row) bool { return x.Measurement == name && x.Figure == figure })
+	if i < 0 {
+		i, r.Rows = len(r.Rows), append(r.Rows, &row{name, figure, lowerIsBetter, make([][]float64, len(r.Brokers))})
+	}
+	return r.Rows[i]
+}
+
+// measureCleaner measures the first cleaning of logs in the page cache. Two small ones come first, so
+// that Kafka's code is compiled.
+func (o *options) measureCleaner(ctx context.Context, b *broker, add addFigure) error {
+	n := o.dirtyRecords
+	for _, d := range []dirtyLog{
+		{"warm-up", n / 10, false, record.None}, {"warm-up-lz4", n / 10, false, record.LZ4},
+		{"uniform", n, false, record.None}, {"uniform-lz4", n, false, record.LZ4},
+		{"skewed", n, true, record.None}, {"skewed-lz4", n, true, record.LZ4},
+	} {
+		err := d.withLog(ctx, b, func(l *writtenLog) error {
+			unix.Sync()
+			before, start := b.readUsage(), time.Now()
+			if err := setTopicConfig(ctx, l.client, l.topic, "cleanup.policy", "compact"); err != nil {
+				return err
+			}
+			err := retry(ctx, 50*time.Millisecond, func() error { return l.checkCleaned(ctx) })
+			if megabytes := float64(n) * 100 / 1e6; err == nil && d.records == n { // of keys and values
+				add(d.topic, "MB/s", false, megabytes/time.Since(start).Seconds())
+				add(d.topic, "MB/s per core", false, megabytes/((b.readUsage().CPU-before.CPU)/1e6))
+			}
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("%s: %w", d.topic, err)
+		}
+	}
+	return nil
+}
+
+// steadyLoad is the load whose latency is measured during a cleaning.
+var steadyLoad = measurement{command: "produce", topic: "steady", partitions: "6", timed: true,
+	args: "--connections 6 --batch-size 1024 --record-size 1000 --acks all --rate 1000"}
+
+// measureLatencyWhileCleaning measures rounds of steadyLoad before, during and after a cleaning.
+func (o *options) measureLatencyWhileCleaning(ctx context.Context, b *broker, add addFigure) error {
+	round := func(name string) error {
+		out, err := o.runLoad(ctx, steadyLoad, b, o.duration.String())
+		if err != nil {
+			return err
+		}
+		r, err := parseResult(out)
+		add(name, p99.name, true, p99.value(r))
+		return err
+	}
+	const normal = "1,000 requests/s without a cleaning"
+	return dirtyLog{"dirty", o.dirtyRecords / 5, false, record.None}.withLog(ctx, b, func(l *writtenLog) error {
+		err := errors.Join(o.makeTopic(ctx, b, steadyLoad.topic, steadyLoad.partitions), o.warmUp(ctx, steadyLoad, b))
+		unix.Sync()
+		err = errors.Join(err, round(normal), round(normal), setTopicConfig(ctx, l.client, l.topic, "cleanup.policy", "compact"))
+		for start := time.Now(); err == nil && l.checkCleaned(ctx) != nil && time.Since(start) < workTimeout; {
+			err = round("1,000 requests/s during a cleaning")
+		}
+		return errors.Join(err, l.checkCleaned(ctx), round(normal), round(normal))
+	})
+}
