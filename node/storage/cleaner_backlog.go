@@ -115,6 +115,9 @@ func (s *segment) latestTimestamp() int64 {
 	if s.offsetIndex == nil && !s.maxTimestampKnown {
 		return timestampUnknown
 	}
+	if s.maxTimestamp.Timestamp < 0 && s.emptyTimestamp > 0 {
+		return s.emptyTimestamp
+	}
 	return s.maxTimestamp.Timestamp
 }
 

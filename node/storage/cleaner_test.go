@@ -66,12 +66,21 @@ func TestDirtyRatioAndLagsDecideWhenALogIsCleaned(t *testing.T) {
 }
 
 func TestRetentionDeletesSegmentsThatCompactionHasEmptied(t *testing.T) {
+	retainEmptied(t, func(*compactedLog) {})
+	retainEmptied(t, func(c *compactedLog) {
+		c.crash()
+		c.open()
+	})
+}
+
+func retainEmptied(t *testing.T, afterCleaning func(*compactedLog)) {
 	c := newCompactedLog(t, 1)
 	c.put("a", "1")
 	c.now.Wall += 200
 	c.put("a", "2")
 	c.put("b", "1")
 	c.cleanAll()
+	afterCleaning(c)
 	c.config.RetentionMs = 100
 	c.log.Retain(c.now, c.log.End(), c.out)
 	if c.runUntilIdle(); c.log.Start() != 1 {

@@ -35,6 +35,8 @@ func (l *Log) checkIndexes(t *env.Task, s *segment, index *OffsetIndex, times *T
 			problem = "its last entry refers to no batch"
 		case p >= maxPosition:
 			problem = "entries are missing"
+		case b.Count() == 0:
+			s.observeTimestamp(b, b.MaxTimestamp())
 		case b.MaxTimestamp() > latest:
 			problem = "a later timestamp is missing"
 		}

@@ -95,6 +95,7 @@ func (l *Log) rebuildIndexes(t *env.Task, s *segment) error {
 	}
 	rebuilt.timeIndex.Append(rebuilt.maxTimestamp.Timestamp, rebuilt.maxTimestamp.Offset)
 	s.offsetIndex, s.timeIndex, s.maxTimestamp = rebuilt.offsetIndex, rebuilt.timeIndex, rebuilt.maxTimestamp
+	s.emptyTimestamp = rebuilt.emptyTimestamp
 	s.savedOffsetEntries, s.savedTimeEntries = s.offsetIndex.Len(), s.timeIndex.Len()
 	return l.saveRebuiltIndexes(t, s, slices.Clone(rebuilt.offsetIndex.Bytes(0)), slices.Clone(rebuilt.timeIndex.Bytes(0)))
 }
@@ -120,10 +121,7 @@ func (l *Log) saveRebuiltIndexes(t *env.Task, s *segment, index, times []byte) e
 // applyHeader updates the largest timestamp and the indexes for a batch of which only the header
 // was read. size is that of the whole batch; an index entry follows after interval bytes.
 func (s *segment) applyHeader(b record.Batch, size, interval int64) {
-	mark := batchMark(b)
-	if mark.Timestamp > record.NoTimestamp {
-		s.maxTimestamp.Observe(mark.Timestamp, b.BaseOffset()+mark.Offset-s.base)
-	}
+	s.observeTimestamp(b, b.MaxTimestamp())
 	if s.bytesSinceEntry > interval {
 		s.offsetIndex.Append(b.LastOffset()-s.base, s.size)
 		s.timeIndex.Append(s.maxTimestamp.Timestamp, s.maxTimestamp.Offset)

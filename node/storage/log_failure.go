@@ -210,7 +210,9 @@ func (l *Log) reloadMaxTimestamp(t *env.Task, s *segment) error {
 		if first == record.NoTimestamp {
 			first = b.MaxTimestamp()
 		}
-		largest.Observe(b.MaxTimestamp(), b.LastOffset()-s.base)
+		if b.Count() > 0 {
+			largest.Observe(b.MaxTimestamp(), b.LastOffset()-s.base)
+		}
 		return true
 	})
 	if err == nil {

@@ -158,7 +158,8 @@ func (l *Log) isExpired(s *segment, now env.Time) bool {
 	if mutant.On("I7") { // I7: the first record decides, not the youngest one
 		return retention >= 0 && s.firstTimestamp >= 0 && now.Wall-s.firstTimestamp > retention
 	}
-	return retention >= 0 && s.maxTimestamp.Timestamp >= 0 && now.Wall-s.maxTimestamp.Timestamp > retention
+	latest := s.latestTimestamp()
+	return retention >= 0 && latest >= 0 && now.Wall-latest > retention
 }
 
 // isExcess reports whether retention.bytes lets the segment be deleted. excess is by how many bytes

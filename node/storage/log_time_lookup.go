@@ -80,8 +80,8 @@ func (l *Log) findTime(t *env.Task, s *segment, ts, limit int64) (offset, timest
 
 // MaxTimestamp returns the first record below limit that has the largest timestamp (KIP-734).
 func (l *Log) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64, epoch int32, found bool, err error) {
-	for scanBelow := int64(0); ; {
-		best, latest, err := l.segmentWithMaxTimestamp(t, scanBelow, limit)
+	for {
+		best, latest, err := l.segmentWithMaxTimestamp(t, limit)
 		if best == nil || err != nil {
 			return -1, -1, -1, false, err
 		}
@@ -89,25 +89,21 @@ func (l *Log) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64, e
 		if best.removed { // deleted meanwhile: search again
 			continue
 		}
-		if !found && err == nil && scanBelow < l.Compacted() { // the timestamp is that of an empty batch
-			scanBelow = l.Compacted()
-			continue
-		}
 		return offset, timestamp, l.epochs.EpochAt(offset), found, err
 	}
 }
 
 // segmentWithMaxTimestamp returns the first segment that has the largest timestamp, or nil if no
-// record has one. The indexes of segments that begin below scanBelow are not used.
-func (l *Log) segmentWithMaxTimestamp(t *env.Task, scanBelow, limit int64) (best *segment, latest int64, err error) {
+// record has one.
+func (l *Log) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segment, latest int64, err error) {
 	latest = record.NoTimestamp
 	for _, s := range slices.Clone(l.segments) {
 		if s.end <= l.start || s.base >= limit {
 			continue
 		}
-		at, err := l.maxTimestampIn(t, s, scanBelow, limit)
+		at, err := l.maxTimestampIn(t, s, limit)
 		if s.removed {
-			return l.segmentWithMaxTimestamp(t, scanBelow, limit)
+			return l.segmentWithMaxTimestamp(t, limit)
 		}
 		if err != nil {
 			return nil, 0, err
@@ -121,11 +117,11 @@ func (l *Log) segmentWithMaxTimestamp(t *env.Task, scanBelow, limit int64) (best
 
 // maxTimestampIn returns the largest timestamp of a segment's records below limit and at or above
 // the start of the log.
-func (l *Log) maxTimestampIn(t *env.Task, s *segment, scanBelow, limit int64) (int64, error) {
+func (l *Log) maxTimestampIn(t *env.Task, s *segment, limit int64) (int64, error) {
 	if err := l.loadIndexes(t, s); err != nil {
 		return 0, err
 	}
-	if s.end <= limit && s.base >= max(l.start, scanBelow) {
+	if s.end <= limit && s.base >= l.start {
 		return s.maxTimestamp.Timestamp, nil
 	}
 	latest := int64(record.NoTimestamp)

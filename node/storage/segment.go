@@ -27,6 +27,7 @@ type segment struct {
 	syncingEnd     int64                  // offset below which the sync in flight covers the writes
 	maxTimestamp   record.TimestampOffset // its offset is relative to base
 	firstTimestamp int64                  // largest timestamp of the first batch, in ms, or -1
+	emptyTimestamp int64                  // of a late batch without records, in ms, or 0: the age of a segment that has no others
 
 	offsetIndex        *OffsetIndex // nil: not loaded
 	timeIndex          *TimeIndex
@@ -90,9 +91,7 @@ func (s *segment) applyBatch(b record.Batch, latest record.TimestampOffset, inte
 	if s.firstTimestamp == record.NoTimestamp {
 		s.firstTimestamp = latest.Timestamp
 	}
-	if latest.Timestamp > record.NoTimestamp {
-		s.maxTimestamp.Observe(latest.Timestamp, b.LastOffset()-s.base) // as in Kafka, the offset of the batch's last record
-	}
+	s.observeTimestamp(b, latest.Timestamp)
 	if s.offsetIndex != nil {
 		if s.bytesSinceEntry > interval {
 			s.offsetIndex.Append(b.LastOffset()-s.base, s.size) // as in Kafka, the key is the last offset
@@ -103,6 +102,17 @@ func (s *segment) applyBatch(b record.Batch, latest record.TimestampOffset, inte
 	}
 	s.size += int64(len(b))
 	s.end = b.NextOffset()
+}
+
+// observeTimestamp notes the largest timestamp of a batch. That of an empty batch stays out of the
+// time index, whose entries refer to records.
+func (s *segment) observeTimestamp(b record.Batch, timestamp int64) {
+	switch {
+	case b.Count() == 0:
+		s.emptyTimestamp = max(s.emptyTimestamp, timestamp)
+	case timestamp > record.NoTimestamp:
+		s.maxTimestamp.Observe(timestamp, b.LastOffset()-s.base) // as in Kafka, the offset of the batch's last record
+	}
 }
 
 // seal ends the segment: no batch is appended any more, and the largest timestamp becomes the last
