@@ -205,6 +205,7 @@ func cleanWithWrongIndex(t testing.TB) {
 	c.put("b", "1")
 	c.must(c.run(c.log.Close, nil))
 	c.disk.Flip(8*17+1, func(path string) bool { return strings.HasSuffix(path, ".txnindex") }) // the first offset, 2, becomes 0
+	c.disk.Flip(8*33+1, func(path string) bool { return strings.HasSuffix(path, ".txnindex") }) // 4 becomes 6: the checksum is the same
 	c.open()
 	if err := c.clean(); err == nil || c.fetch(0, 1).batches[0].Count() != 1 {
 		t.Fatalf("the cleaning returned %v", err)

@@ -3,6 +3,7 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"math"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
@@ -15,7 +16,7 @@ import (
 //	int16 0 | int64 producer id | int64 first offset | int64 offset of the marker | int64 last stable offset
 //
 // Without an entry the records of its transaction would count as committed. So the recovery point
-// says how many there are. If some are missing or damaged, all are derived from the batches again.
+// has a checksum of them. If some are missing or damaged, all are derived from the batches again.
 const (
 	abortedSuffix    = ".txnindex"
 	abortedEntrySize = 34
@@ -45,6 +46,15 @@ func decodeAborted(b []byte, s *segment) (all []EndedTransaction) {
 		all, last = append(all, t), t.Marker
 	}
 	return all
+}
+
+// abortedChecksum returns the sum of all fields of the entries whose markers are in [from, to), in 32
+// bits. It differs if entries are missing or a bit has flipped.
+func (l *Log) abortedChecksum(from, to int64) (sum int64) {
+	for _, t := range l.abortedBetween(from, to) {
+		sum += t.ProducerID + t.FirstOffset + t.Marker + t.LastStable
+	}
+	return int64(uint64(sum) % math.MaxUint32) // unlike a truncation, this depends on all bits
 }
 
 // saveAborted writes the aborted transactions of a segment to its file, or removes the file if there
@@ -113,7 +123,7 @@ func (r *recovery) readAborted() error {
 // checkAborted derives the aborted transactions from the batches if some are missing, or may be.
 func (r *recovery) checkAborted(hasUncounted bool) error {
 	l, p := r.l, &r.l.recoveryPoint
-	isComplete := l.countAborted(p.start, p.offset) == int(p.aborted) && (r.hasPoint || !l.producers.hasEnded())
+	isComplete := l.abortedChecksum(p.start, p.offset) == p.aborted && (r.hasPoint || !l.producers.hasEnded())
 	if isComplete && !hasUncounted || mutant.On("E33") { // E33: a missing file makes aborted records committed ones
 		return nil
 	}

@@ -1,6 +1,7 @@
 package storage_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -88,6 +89,19 @@ func TestAMissingIndexDoesNotCommitAbortedRecords(t *testing.T) {
 	must(t, d.closeCleanly())
 	if all := d.abortedTransactions(t); len(all) != 20 {
 		t.Fatalf("%d aborted transactions are left of 20 after another start", len(all))
+	}
+}
+
+func TestAFlippedBitInAnIndexChangesNoTransaction(t *testing.T) {
+	d := newLogWithAborted(t)
+	must(t, d.closeCleanly())
+	want := d.abortedTransactions(t)
+	d.crash()
+	d.disk.Flip(8*9, func(path string) bool { return strings.HasSuffix(path, ".txnindex") }) // of the producer id
+	_, err := d.openOnce()
+	must(t, err)
+	if have := d.abortedTransactions(t); !slices.Equal(have, want) {
+		t.Fatalf("the aborted transactions are %v, want %v", have, want)
 	}
 }
 

@@ -17,7 +17,7 @@ type recoveryPoint struct {
 	position      int64 // of the batch at offset, in the segment that holds it
 	highWatermark int64 // at most the offset that was synced here
 	lastStable    int64 // last stable offset for this high watermark
-	aborted       int64 // number of aborted transactions whose markers are in [start, offset)
+	aborted       int64 // checksum of the aborted transactions whose markers are in [start, offset)
 	nextEpoch     int32 // leader epoch of the record before offset, plus 1; 0: unknown
 }
 

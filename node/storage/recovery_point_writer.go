@@ -60,7 +60,7 @@ func (l *Log) writeRecoveryPoint(t *env.Task, change func(*recoveryPoint)) error
 	change(&l.nextPoint)
 	l.nextPoint.highWatermark = min(l.highWatermark, l.synced) // a follower may have synced less than the high watermark
 	l.nextPoint.lastStable = l.LastStable(l.nextPoint.highWatermark)
-	l.nextPoint.aborted = int64(l.countAborted(l.nextPoint.start, l.nextPoint.offset))
+	l.nextPoint.aborted = l.abortedChecksum(l.nextPoint.start, l.nextPoint.offset)
 	l.nextPoint.nextEpoch = l.epochs.EpochAt(l.nextPoint.offset-1) + 1
 	slot, f := l.nextPoint, l.pointWriter
 	if f == nil || f.size >= maxRecoveryFileSize {
