@@ -60,6 +60,7 @@ type cleaning struct {
 	start      int64 // of the log when the cleaning began
 	now        int64 // when it began, in ms
 	offsets    *offsetMap
+	hashed     []hashedRecord // not yet in offsets
 	filter     record.Filter
 	producers  cleanerProducers
 	horizon    int64 // earliest one of the tombstones and markers that were kept, in ms
@@ -213,12 +214,26 @@ func (c *cleaning) indexBatch(b record.Batch) (more bool, err error) {
 		if mutant.On("C8") { // Redpanda: the offset of the batch stands for those of its records
 			r.Offset = b.BaseOffset()
 		}
-		if r.Key != nil && r.Offset >= c.Dirty.From && r.Offset < c.Dirty.To && !c.offsets.put(r.Key, r.Offset) {
-			c.Dirty.To = r.Offset
+		if r.Key != nil && r.Offset >= c.Dirty.From && r.Offset < c.Dirty.To {
+			c.hashed = append(c.hashed, hashedRecord{c.offsets.hash(r.Key), r.Offset})
+		}
+		if len(c.hashed) == maxHashedRecords {
+			c.indexHashed()
 		}
 		return false
 	})
+	c.indexHashed()
 	return b.NextOffset() < c.Dirty.To, err
+}
+
+const maxHashedRecords = 128
+
+// indexHashed adds the hashed records to the map. If it gets full, Dirty ends there.
+func (c *cleaning) indexHashed() {
+	if n := c.offsets.putAll(c.hashed); n < len(c.hashed) {
+		c.Dirty.To = c.hashed[n].offset
+	}
+	c.hashed = c.hashed[:0]
 }
 
 // selectRecords passes a batch through the filter, and returns how many records it kept.

@@ -19,6 +19,7 @@ type offsetMap struct {
 	base          int64    // offset of the first record
 	latest        []uint64 // one bit for each offset from base on: the record is the last of its key
 	salted        []byte   // the salt, and the key that was hashed last
+	prefetched    uint32   // has no meaning: it keeps the compiler from removing the reads of putAll
 }
 
 // keySlot is an entry of an offsetMap.
@@ -48,26 +49,55 @@ func newOffsetMap(offsets, maxBytes int64, loadFactor float64, salt env.UUID) *o
 	}
 }
 
-// find returns the hash of a key, and its slot or else the free slot where it belongs.
-func (m *offsetMap) find(key []byte) (*keySlot, [16]byte) {
+// hashedRecord is a record for putAll.
+type hashedRecord struct {
+	hash   [16]byte
+	offset int64
+}
+
+func (m *offsetMap) hash(key []byte) [16]byte {
 	m.salted = append(m.salted[:saltSize], key...)
 	sum := sha256.Sum256(m.salted)
-	hash := [16]byte(sum[:])
-	i, _ := bits.Mul64(be.Uint64(sum[16:]), uint64(len(m.slots)))
+	return [16]byte(sum[:])
+}
+
+// firstSlot returns the index at which the search for a hash begins.
+func (m *offsetMap) firstSlot(hash [16]byte) int {
+	i, _ := bits.Mul64(be.Uint64(hash[:]), uint64(len(m.slots)))
+	return int(i)
+}
+
+// find returns the slot of a hash, or else the free slot where it belongs.
+func (m *offsetMap) find(hash [16]byte) *keySlot {
+	i := m.firstSlot(hash)
 	for m.slots[i].offset != 0 && m.slots[i].hash != hash {
-		if i++; i == uint64(len(m.slots)) {
+		if i++; i == len(m.slots) {
 			i = 0
 		}
 	}
-	return &m.slots[i], hash
+	return &m.slots[i]
+}
+
+// putAll adds records until the map is full, and returns how many it has added. It first reads all
+// their slots, so that the processor waits for these cache misses together.
+func (m *offsetMap) putAll(records []hashedRecord) int {
+	for i := range records {
+		m.prefetched += m.slots[m.firstSlot(records[i].hash)].offset
+	}
+	for i, r := range records {
+		if !m.put(r.hash, r.offset) {
+			return i
+		}
+	}
+	return len(records)
 }
 
 // put adds a record above all earlier ones. It returns false, and changes nothing, if the map is full.
-func (m *offsetMap) put(key []byte, offset int64) bool {
+func (m *offsetMap) put(hash [16]byte, offset int64) bool {
 	if m.keys == 0 {
 		m.base = offset
 	}
-	slot, hash := m.find(key)
+	slot := m.find(hash)
 	at := offset - m.base
 	switch {
 	case at/64 >= int64(len(m.latest)), slot.offset == 0 && m.keys == m.maxKeys:
@@ -84,11 +114,7 @@ func (m *offsetMap) put(key []byte, offset int64) bool {
 
 // has reports whether a record with this key was added.
 func (m *offsetMap) has(key []byte) bool {
-	if m.keys == 0 {
-		return false
-	}
-	slot, _ := m.find(key)
-	return slot.offset != 0
+	return m.keys > 0 && m.find(m.hash(key)).offset != 0
 }
 
 // hasLatest reports whether a record in [from, to) was added and is the last of its key.
