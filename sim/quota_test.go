@@ -182,3 +182,16 @@ func TestAThrottledSessionGetsItsRecordsLater(t *testing.T) {
 		t.Fatalf("after the throttle time: %+v", resp)
 	}
 }
+
+func TestTheClientIDOfBrokersLiftsNoQuotaOfBytes(t *testing.T) {
+	c := newQuotaCluster(t)
+	c.setDefaultQuota("producer_byte_rate", 1000)
+	c.setDefaultQuota("consumer_byte_rate", 1000)
+	for _, req := range []kmsg.Request{produceRequest(idempotentBatch(t, 0, 70)), c.fetchRequest(c.leader, 12, 0, -1, 0)} {
+		f := flood{id: wire.NodeClientID, conns: 1, request: func() kmsg.Request { return req }, amount: func(kmsg.Response) int { return 1 }}
+		f.start(c)
+		if c.runFor(2 * time.Second); f.used == 0 || f.used > 5 {
+			t.Errorf("%T: %d responses in 2 s", req, f.used)
+		}
+	}
+}

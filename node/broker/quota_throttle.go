@@ -28,6 +28,8 @@ type throttle struct {
 	conn   *conn
 	quotas [quota.Request + 1]quota.Quota // of the connection's last request of each kind
 	until  time.Duration                  // no request starts before this time
+
+	isBroker bool // the last request is from another broker
 }
 
 // Fired starts the requests that have waited.
@@ -72,12 +74,12 @@ func (s *shard) mustWaitForQuota(c *conn) bool {
 
 // findQuotas sets the quotas of the next request.
 func (t *throttle) findQuotas(client quota.Client) {
-	if t.shard.isExemptFromQuotas(t.conn, client.ID) {
-		clear(t.quotas[:])
-		return
-	}
 	limits := t.shard.image.Quotas()
-	t.join(quota.Request, limits.Find(quota.Request, client))
+	if t.isBroker = t.shard.isOtherBroker(t.conn, client.ID); t.isBroker {
+		t.quotas[quota.Request] = quota.Quota{}
+	} else {
+		t.join(quota.Request, limits.Find(quota.Request, client))
+	}
 	switch kmsg.Key(t.conn.nextKey()) {
 	case kmsg.Produce:
 		t.join(quota.Produce, limits.Find(quota.Produce, client))
@@ -95,8 +97,9 @@ func (t *throttle) join(k quota.Kind, q quota.Quota) {
 	t.quotas[k] = q
 }
 
-// isExemptFromQuotas reports whether a request comes from another broker.
-func (s *shard) isExemptFromQuotas(c *conn, clientID string) bool {
+// isOtherBroker reports whether a request comes from another broker. Without ACLs any client can claim
+// that, so it never lifts the quotas of producers and consumers.
+func (s *shard) isOtherBroker(c *conn, clientID string) bool {
 	return clientID == wire.NodeClientID && c.listener == s.node.config.InterBrokerListener &&
 		s.authorizer.IsNode(wire.Sender{Principal: c.principal, Host: c.host})
 }
@@ -122,6 +125,9 @@ func (t *throttle) report(resp kmsg.Response) {
 // limitFetch limits a fetch to the bytes that the quota allows at once. It reports whether the client
 // is above its quota already: then the response has no records.
 func (t *throttle) limitFetch(req *kmsg.FetchRequest) (isThrottled bool) {
+	if t.isBroker && readerOf(req, "").ReplicaID != -1 {
+		t.quotas[quota.Fetch] = quota.Quota{} // a follower, or a repair
+	}
 	q, usage := t.quotas[quota.Fetch], &t.shard.quotas.usage
 	if q.Rate == 0 {
 		return false
