@@ -122,6 +122,7 @@ fuzz:
 # an fsync before each acknowledgement (needs Java and Maven Central). BROKER=host:port measures
 # only that broker. ARGS: more flags.
 bench: build
+	$(GO) test ./node/access -run '^$$' -bench Decide
 	$(GO) run ./interop/bench -peer "$(PEER)" -broker "$(BROKER)" -profiles bin/profiles -json bin/bench.json $(ARGS)
 
 # Writes docs/performance.md and its plot: medians of five rounds, compared with Apache Kafka.

@@ -20,6 +20,7 @@
 //	compaction_gaps_test.go   every client reads across empty batches; compaction_gaps_log_test.go
 //	compaction_tools_test.go  Kafka's tools, Connect and Streams with cleaned topics
 //	tools_test.go             Kafka's admin and console tools; cluster_tools_test.go: with a cluster
+//	acls_test.go              kafka-acls, and MirrorMaker 2 with ACL sync
 //	security_clients_test.go  every client with every mechanism, kafka-configs, Connect; security_test.go
 //	security_cluster_test.go  TLS and SASL between nodes, and their rolling introduction under load
 //	security_attack_test.go   thousands of unfinished handshakes

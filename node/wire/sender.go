@@ -18,7 +18,7 @@ type Sender struct {
 }
 
 // HostOf returns the IP address in "host:port" or "host" as Java writes it, since ACLs name hosts in
-// that form: an IPv6 address has all eight groups. Other text is returned as it is.
+// that form: an IPv6 address has all eight groups. A name, as in the simulator, only loses its port.
 func HostOf(peer string) string {
 	addr, _ := netip.ParseAddr(peer)
 	if at, err := netip.ParseAddrPort(peer); err == nil {
@@ -26,7 +26,8 @@ func HostOf(peer string) string {
 	}
 	switch addr = addr.Unmap(); {
 	case !addr.IsValid():
-		return peer
+		name, _, _ := strings.Cut(peer, ":")
+		return name
 	case addr.Is4():
 		return addr.String()
 	}
