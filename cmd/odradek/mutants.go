@@ -25,7 +25,7 @@ type mutantsCmd struct {
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
 	"J11", "J12", "J13", "J16",
-	"B6", "C2", "C4", "C6", "C8", "C9", "C11", "C14",
+	"B6", "C2", "C4", "C8", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B23", "B25", "B26",
 	"B27", "B28", "B29", "B31", "B32", "B35", "D1", "D2", "D4", "D5", "D9",
@@ -77,7 +77,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"C1", "the simulator does not check how long tombstones stay; a property test of node/storage finds it"},
 	{"C3", "no simulated key is that of a marker; a property test of node/storage finds it"},
 	{"C17", "no fault flips bits in a .txnindex; a test of node/storage finds it"},
-	{"C5", cleanerReason}, {"C7", cleanerReason}, {"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason}, {"C16", cleanerReason},
+	{"C5", cleanerReason}, {"C6", cleanerReason}, {"C7", cleanerReason}, {"C9", cleanerReason},
+	{"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason}, {"C16", cleanerReason},
 	{"D10", "every replica must lose the same records, which no campaign allows; a test of node/storage finds it"},
 	{"E22", "found only after 165 seeds with transactions: the coordinator must move during the markers of a last epoch; a test of node/txn finds it"},
 	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; a test of node/coordinator finds it"},
