@@ -158,3 +158,10 @@ func TestTheAuditLogIsBoundedForEachPrincipal(t *testing.T) {
 	c.expectLog(0, "\nbreak")
 	c.expectLog(0, strings.Repeat("x", 300))
 }
+
+func TestChangesOfUsersAndQuotasAreAlwaysInTheAuditLog(t *testing.T) {
+	c := newACLCluster(t, 1, 0)
+	c.change(kmsg.NewPtrAlterUserSCRAMCredentialsRequest())
+	c.change(kmsg.NewPtrAlterClientQuotasRequest())
+	c.expectLog(2, "audit: allowed")
+}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/wire"
@@ -55,7 +57,7 @@ func newAuditLog(m *machine.Machine, logsAllowed bool) *auditLog {
 
 // record logs a decision, if its result is one that is logged.
 func (l *auditLog) record(c *client, action wire.Action, d Decision) {
-	if d.Allowed && !l.logsAllowed {
+	if d.Allowed && !l.logsAllowed && !isAlwaysLogged(c.key) {
 		return
 	}
 	result := "allowed"
@@ -67,6 +69,11 @@ func (l *auditLog) record(c *client, action wire.Action, d Decision) {
 	}
 	action.Name = action.Name[:min(len(action.Name), maxAuditNameBytes)]
 	l.add(auditEvent{auditSource{result, c.from.Principal}, c.from.Host, c.key, action, d})
+}
+
+// isAlwaysLogged reports whether an API changes what clients may do. Changes of ACLs have lines of their own.
+func isAlwaysLogged(key int16) bool {
+	return key == int16(kmsg.AlterUserSCRAMCredentials) || key == int16(kmsg.AlterClientQuotas)
 }
 
 func (l *auditLog) add(e auditEvent) {

@@ -51,8 +51,8 @@ func (a *Authorizer) Authorize(from wire.Sender, req kmsg.Request) wire.Authoriz
 // Permissions returns those of a client in a request with an API key. They are valid until the next call
 // of the authorizer.
 //
-// Changes of ACLs are enforced in report-only mode, too. No client depends on them yet, and any client
-// could otherwise grant itself permissions for later.
+// Changes of ACLs are enforced in report-only mode, too: no client depends on them yet. That prevents
+// mistakes, not attacks (see docs/acls.md).
 func (a *Authorizer) Permissions(from wire.Sender, key int16) wire.Permissions {
 	enforced := !a.ReportOnly || key == int16(kmsg.CreateACLs) || key == int16(kmsg.DeleteACLs)
 	a.client = client{a.metadata, a, from, key, enforced}
