@@ -29,6 +29,9 @@ func (o *options) measure(ctx context.Context, m measurement, b *broker, rows []
 		if err := o.warmUpTransactions(ctx, m, b); err != nil {
 			return err
 		}
+		if err := o.warmUpTLS(ctx, m, b); err != nil {
+			return err
+		}
 		if err := o.warmUp(ctx, m, b); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"os"
 	"strings"
@@ -41,4 +42,22 @@ func (b *broker) connectionFlags(m measurement) []string {
 		return b.tls.flags
 	}
 	return []string{"-b", b.addr}
+}
+
+// warmUpTLS lets a JVM compile its code for encryption, in both directions.
+func (o *options) warmUpTLS(ctx context.Context, m measurement, b *broker) error {
+	if !m.usesTLS() || !strings.HasPrefix(b.name, "kafka") {
+		return nil
+	}
+	m.topic += "-warm-up"
+	if err := o.makeTopic(ctx, b, m.topic, m.partitions); err != nil {
+		return err
+	}
+	if err := o.warmUp(ctx, m, b); err != nil {
+		return err
+	}
+	_, produceErr := o.runLoad(ctx, m, b, "20s")
+	m.command, m.args, m.timed = "fetch", "--connections 6 --no-verify", false
+	_, fetchErr := o.runLoad(ctx, m, b, "")
+	return errors.Join(produceErr, fetchErr)
 }
