@@ -19,7 +19,7 @@ import (
 // shortSessions makes all connections log in again during a test.
 const shortSessions = "connections.max.reauth.ms=5000"
 
-// Node 1 is a controller, 2 has both roles, and 3 is a broker.
+// Node 1 is a controller, 2 has both roles, and 3 is a broker. The authorizer refuses wrong principals.
 func TestNodesAuthenticateWithEachMechanism(t *testing.T) {
 	for _, mechanism := range loginMechanisms {
 		t.Run(mechanism, func(t *testing.T) {
@@ -36,6 +36,7 @@ func TestNodesAuthenticateWithEachMechanism(t *testing.T) {
 				s.addProperties("process.roles="+roles, "listeners="+listeners, "inter.broker.listener.name=BROKER",
 					"listener.security.protocol.map=BROKER:"+protocol+",CONTROLLER:"+protocol,
 					"sasl.mechanism.inter.broker.protocol="+mechanism, "sasl.mechanism.controller.protocol="+mechanism)
+				s.addProperties("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:node;User:alice")
 				c.nodes = append(c.nodes, s)
 			}
 			c.each((*server).start, (*server).awaitReady)

@@ -91,7 +91,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"J10", "simulated members have all permissions; a test of node/wire finds it"},
 	{"J14", "no simulated cluster has enough topics for the cache; a scripted test of sim finds it"},
 	{"J15", "no simulated client guesses the id of a session; a scripted test of sim finds it"},
-	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason},
+	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason}, {"J6", hostReason},
 	{"G3", "needs a voter whose committed records differ"},
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},
 	{"G9", "not found in 200 seeds"},

@@ -16,7 +16,7 @@ import (
 // broker is a system under test: a single broker or a cluster.
 type broker struct {
 	name   string
-	addr   string   // of all nodes, separated by commas
+	addr   string // of all nodes, separated by commas
 	tls    tlsListener
 	pids   []int    // empty if the processes cannot be inspected
 	debug  []string // addresses of /debug/cost; empty if not supported

@@ -55,20 +55,14 @@ func (c *conn) authenticate(l security.Listener, opened env.ConnOpened) error {
 
 // readLoginFrame reads and handles one frame of a client that has not logged in.
 func (c *conn) readLoginFrame(limit int) error {
-	frame, err := sasl.ReadFrame(countingReader{c}, limit)
+	r := &loginReader{from: c.stream, shared: &c.host.loginBytes}
+	frame, err := sasl.ReadFrame(r, limit)
+	r.release()
 	if err != nil {
 		return err
 	}
+	c.addMemory(r.bytes, r.bytes)
 	return c.deliver(frame)
-}
-
-// countingReader reads from a connection, and counts the bytes as memory of its client.
-type countingReader struct{ c *conn }
-
-func (r countingReader) Read(p []byte) (int, error) {
-	n, err := r.c.stream.Read(p)
-	r.c.addMemory(n, n)
-	return n, err
 }
 
 // errRefused ends the reader after a failed login, which was logged.
@@ -103,4 +97,13 @@ func (c *conn) logRefusal(err error) {
 		err = errors.New("the client did not complete the handshake in time")
 	}
 	c.host.loginLog.printf(env.Warn, "%v: closed: authentication failed on listener %s: %v", c.socket.RemoteAddr(), c.listener, err)
+}
+
+// closeControllerConns closes the connections that the listeners of controllers have accepted.
+func (h *host) closeControllerConns() {
+	h.conns.each(func(c *conn) {
+		if !c.limited && !c.id.Dialed() {
+			c.finish("the node has loaded the current credentials, and the peer has to authenticate again")
+		}
+	})
 }

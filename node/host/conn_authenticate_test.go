@@ -15,7 +15,7 @@ import (
 )
 
 // identityMachine responds to each request with the principal of its connection.
-func identityMachine(t *testing.T) env.Machine {
+func identityMachine(t testing.TB) env.Machine {
 	principals := map[env.ConnID]string{}
 	return lifecycle(func(_ env.Time, ev env.Event, out *env.Outbox) {
 		switch ev := ev.(type) {
@@ -133,5 +133,38 @@ func TestUnfinishedHandshakesAreClosed(t *testing.T) {
 		if _, err := io.ReadAll(n.dial(t)); err != nil || !n.logged("did not complete the handshake") {
 			t.Errorf("%s: %v", protocol, err)
 		}
+	}
+}
+
+func TestSessionsFromBeforeTheMetadataAreClosed(t *testing.T) { startupSessionsAreClosed(t) }
+
+func startupSessionsAreClosed(t testing.TB) {
+	must := func(err error) {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	b, _, err := config.Load(config.SettingsFrom(map[string]string{
+		"process.roles": "controller", "listeners": "SASL_PLAINTEXT://127.0.0.1:0", "controller.listener.names": "SASL_PLAINTEXT",
+		"sasl.enabled.mechanisms": "SCRAM-SHA-256", "sasl.mechanism.controller.protocol": "SCRAM-SHA-256",
+		"sasl.jaas.config": "ScramLoginModule required username=a password=old;",
+	}), nil)
+	must(err)
+	cfg := Config{Listeners: []Listener{{Name: "SASL_PLAINTEXT", Addr: "127.0.0.1:0", Controller: true}}}
+	cfg.Security, err = security.New(b, func(env.Level, string) {})
+	must(err)
+	identity := identityMachine(t)
+	n := startNode(t, cfg, &funcMachine{step: func(now env.Time, ev env.Event, out *env.Outbox) {
+		if _, is := ev.(*env.Request); is { // the metadata arrives, without the user
+			out.Emit(env.SetCredentials{ReplaceAll: true})
+			out.Emit(env.SetDynamicConfigs{})
+		}
+		identity.Step(now, ev, out)
+	}})
+	conn, err := cfg.Security.ToControllers.Dial(t.Context(), n.addrs[0], testTimeout)
+	must(err)
+	defer conn.Close()
+	if response, err := sasl.Over(conn)(framed("request")); err == nil {
+		t.Errorf("the session continues: %s", response)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/mutant/witness"
 )
 
 func TestMutantH6TakesAMissingDescriptorForAFailedDisk(t *testing.T) {
@@ -25,4 +26,8 @@ func TestMutantH6TakesAMissingDescriptorForAFailedDisk(t *testing.T) {
 	} else {
 		t.Log(err)
 	}
+}
+
+func TestMutantJ6KeepsASessionWithAnOldPassword(t *testing.T) {
+	witness.RequireFailure(t, "J6", startupSessionsAreClosed)
 }

@@ -32,6 +32,7 @@ type host struct {
 	loginLog    rareLog       // clients that failed to authenticate
 	dialLog     rareLog       // failed handshakes with other nodes
 
+	loginBytes     atomic.Int64             // see loginReader
 	handshakeSlots map[string]chan struct{} // by listener: one for each TLS handshake that may compute at a time
 
 	closed    chan struct{}  // closed when no more connections are accepted

@@ -2,6 +2,7 @@ package host
 
 import (
 	"odradek/node/env"
+	"odradek/node/mutant"
 )
 
 // perform carries out an effect. It never waits.
@@ -31,7 +32,9 @@ func (r *runner) perform(e env.Effect) {
 	case env.SetCredentials:
 		r.host.cfg.Security.Users.Set(e)
 	case env.SetDynamicConfigs:
-		r.host.cfg.Security.SetDynamicConfigs(e.Values)
+		if r.host.cfg.Security.SetDynamicConfigs(e.Values) && !mutant.On("J6") { // J6: a session with an old password outlasts the start
+			r.host.closeControllerConns()
+		}
 	case env.Ready:
 		r.host.ready()
 	case env.Stopped:

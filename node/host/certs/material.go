@@ -7,10 +7,10 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
 	"odradek/node/config"
+	"odradek/node/host/secrets"
 )
 
 // sources are the key store and the trust store. One that is not configured has no name.
@@ -38,7 +38,7 @@ func readSource(s config.Security, store, inlineKey string) (source, error) {
 	case file == "":
 		return source{}, nil
 	}
-	data, err := os.ReadFile(file)
+	data, err := secrets.ReadFile(file)
 	if err != nil {
 		return source{}, fmt.Errorf("%s.location: %w", store, err)
 	}

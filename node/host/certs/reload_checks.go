@@ -14,9 +14,6 @@ import (
 // checkReplacement returns an error if clients that accept the old certificate may refuse the next one.
 // The checks of names are Kafka's (KIP-226, KIP-978).
 func checkReplacement(old, next material, s config.Security) error {
-	if (old.key == nil) != (next.key == nil) || (old.roots == nil) != (next.roots == nil) {
-		return errors.New("adding or removing a key store or trust store needs a restart")
-	}
 	if old.key == nil || old.chain[0].Equal(next.chain[0]) {
 		return nil
 	}

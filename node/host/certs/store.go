@@ -3,6 +3,7 @@ package certs
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"net"
 	"slices"
 	"sync/atomic"
@@ -13,7 +14,7 @@ import (
 )
 
 // Store has the key, the certificates and the TLS options of one listener or client. Its methods may be
-// called concurrently, but only one goroutine calls Reload.
+// called concurrently, but Reload not with itself.
 type Store struct {
 	options        *tls.Config // without certificates
 	checksHostName bool
@@ -53,25 +54,49 @@ func (s *Store) use(m material, from sources) {
 	s.current.Store(&version{m, from, server})
 }
 
-// Reload reads the stores again, and uses them for new connections if they have changed. After an error
-// the previous ones stay in use. betweenNodes says that nodes connect to one another with this store.
-func (s *Store) Reload(settings config.Security, betweenNodes bool) (changed bool, err error) {
+// Checks says how Reload compares new stores with the current ones.
+type Checks uint8
+
+// Each value includes the checks of the one before.
+const (
+	NoChecks     Checks = iota
+	ClientChecks        // clients accept the new certificate
+	NodeChecks          // nodes that connect with this store accept one another
+)
+
+// Reload reads the stores again, and uses them for new connections if they have changed. After an error the
+// previous key store stays in use. The trust store may still change, so that a CA can always be removed.
+func (s *Store) Reload(settings config.Security, checks Checks) (changed bool, err error) {
 	old := s.current.Load()
 	from, err := readSources(settings)
-	if err != nil || from == old.sources {
-		return false, err
+	if err == nil {
+		err = s.replace(from, settings, checks)
+	}
+	if err != nil && from.trust.name != "" {
+		_ = s.replace(sources{old.sources.keys, from.trust}, settings, checks) // the first error is reported
+	}
+	return s.current.Load() != old, err
+}
+
+func (s *Store) replace(from sources, settings config.Security, checks Checks) error {
+	old := s.current.Load()
+	if from == old.sources {
+		return nil
 	}
 	next, err := from.parse()
-	if err == nil {
+	if err == nil && (old.key != nil && next.key == nil || old.roots != nil && next.roots == nil) {
+		err = errors.New("a key store or trust store can be removed only in the configuration file")
+	}
+	if err == nil && checks >= ClientChecks {
 		err = checkReplacement(old.material, next, settings)
 	}
-	if err == nil && betweenNodes {
+	if err == nil && checks >= NodeChecks {
 		err = checkMutualTrust(old.material, next, s.options.ClientAuth != tls.NoClientCert)
 	}
 	if err == nil {
 		s.use(next, from)
 	}
-	return err == nil, err
+	return err
 }
 
 // Server returns the configuration for an accepted connection.

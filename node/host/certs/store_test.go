@@ -55,12 +55,22 @@ func TestReloadKeepsTheOldStoresUnlessTheNewOnesPassTheChecks(t *testing.T) {
 		before := s.Server()
 		testpki.WriteFile(dir, "keys", c.keys)
 		testpki.WriteFile(dir, "trust", c.trust)
-		changed, err := s.Reload(files, true)
+		changed, err := s.Reload(files, NodeChecks)
 		wantError(t, name, err, c.want)
-		if again, _ := s.Reload(files, true); again || changed != (c.want == "") || changed == (s.Server() == before) {
+		if again, _ := s.Reload(files, NodeChecks); again || changed != (c.want == "") || changed == (s.Server() == before) {
 			t.Errorf("%s: changed %v, then %v", name, changed, again)
 		}
 	}
+}
+
+func TestACAIsRemovedWhileTheKeyStoreIsBroken(t *testing.T) {
+	ca, removed := testpki.NewCA("ca"), testpki.NewCA("removed")
+	keys := testpki.WriteFile(t.TempDir(), "keys", ca.Issue("a").PEM())
+	s, err := Open(settings("ssl.keystore.location", keys, "ssl.truststore.certificates", ca.CertificatePEM()+removed.CertificatePEM()), "")
+	wantError(t, "open", err, "")
+	_, err = s.Reload(settings("ssl.keystore.location", "/dev/null", "ssl.truststore.certificates", ca.CertificatePEM()), NodeChecks)
+	wantError(t, "reload", err, "not a regular file")
+	wantError(t, "client", s.current.Load().verify([]*x509.Certificate{removed.Issue("b").Certificate}, x509.ExtKeyUsageClientAuth), "unknown authority")
 }
 
 func TestProtocolsAndSuitesLimitTheVersions(t *testing.T) {

@@ -3,6 +3,7 @@ package sasl
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"odradek/node/config"
@@ -74,6 +75,11 @@ func NewServer(s config.Security, users *Users, warn func(string)) (*Server, err
 		return nil, errors.New("sasl.enabled.mechanisms must contain " + supportedNames)
 	}
 	return server, nil
+}
+
+// UsesSCRAM reports whether logins depend on Users. A nil server has no logins.
+func (s *Server) UsesSCRAM() bool {
+	return s != nil && (slices.Contains(s.names, scram256Name) || slices.Contains(s.names, scram512Name))
 }
 
 func newMechanism(s config.Security, users *Users, warn func(string)) (start func() exchange, _ error) {

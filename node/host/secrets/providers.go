@@ -88,7 +88,7 @@ func (a allowedPaths) read(file string) (string, error) {
 	if len(a) > 0 && !slices.ContainsFunc(a, contains) {
 		return "", errors.New("the file is not in allowed.paths")
 	}
-	data, err := os.ReadFile(filepath.Clean(file))
+	data, err := ReadFile(filepath.Clean(file))
 	return string(data), err
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"odradek/node/config"
@@ -18,11 +19,12 @@ type Node struct {
 	ToBrokers, ToControllers Client
 	Users                    sasl.Users
 
-	config  *config.Broker
-	log     func(env.Level, string)
-	stores  map[string]*watchedStore // by name of the listener
-	dynamic atomic.Pointer[map[string]string]
-	changed chan struct{} // wakes up Watch after dynamic was set
+	config    *config.Broker
+	log       func(env.Level, string)
+	stores    map[string]*watchedStore // by name of the listener
+	reloading sync.Mutex               // protects the fields of the stores
+	dynamic   atomic.Pointer[map[string]string]
+	changed   chan struct{} // wakes up Watch after dynamic was set
 }
 
 // New reads the keys, certificates and passwords that a configuration names.
@@ -67,7 +69,7 @@ func (n *Node) newClient(to config.Listener, mechanismKey string) (c Client, err
 		if c.TLS, err = n.openStore(to); err != nil {
 			return c, err
 		}
-		n.stores[to.Name].betweenNodes = true
+		n.stores[to.Name].checks = certs.NodeChecks
 	}
 	if !to.UsesSASL() {
 		return c, nil
@@ -91,7 +93,7 @@ func (n *Node) openStore(l config.Listener) (*certs.Store, error) {
 		if err = errors.Join(err, s.CheckClasses("ssl.engine.factory.class")); err != nil {
 			return nil, err
 		}
-		n.stores[l.Name] = &watchedStore{Store: store, listener: l.Name, log: n.log}
+		n.stores[l.Name] = &watchedStore{Store: store, listener: l.Name, log: n.log, checks: certs.ClientChecks}
 	}
 	return n.stores[l.Name].Store, nil
 }

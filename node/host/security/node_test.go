@@ -83,3 +83,23 @@ func TestDynamicConfigsReplaceTheKeyStore(t *testing.T) {
 		t.Errorf("subject %s, log:\n%s", got, log)
 	}
 }
+
+func TestAStartUsesTheDynamicStoresAtOnceAndWithoutComparison(t *testing.T) {
+	n, log, _ := load(t, "SSL", "")
+	for _, name := range []string{"first", "refused"} {
+		n.SetDynamicConfigs(map[string]string{"listener.name.a.ssl.keystore.location": testpki.WriteFile(t.TempDir(), "keys", testpki.NewCA("b").Issue(name).PEM())})
+		before := n.Expiries()["A"].Subject
+		if n.reload(time.Now()); before != "CN=first" || n.Expiries()["A"].Subject != before {
+			t.Errorf("%s: subject %s, log:\n%s", name, before, log)
+		}
+	}
+}
+
+func TestASecretAsTheNameOfAStoreIsNotLogged(t *testing.T) {
+	t.Setenv("SECRET", "hunter2")
+	n, log, _ := load(t, "SSL", "config.providers=env|config.providers.env.class=EnvVarConfigProvider")
+	n.SetDynamicConfigs(map[string]string{"listener.name.a.ssl.keystore.location": "${env:SECRET}"})
+	if strings.Contains(log.String(), "hunter2") || !strings.Contains(log.String(), "open ${env:SECRET}") {
+		t.Error(log)
+	}
+}

@@ -2,8 +2,10 @@ package security
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,25 +24,53 @@ const (
 // watchedStore is the store of a listener, with what was logged about it.
 type watchedStore struct {
 	*certs.Store
-	listener     string
-	log          func(env.Level, string)
-	betweenNodes bool
-	lastError    string
-	nextWarning  time.Time
+	listener    string
+	log         func(env.Level, string)
+	checks      certs.Checks
+	isOutdated  bool // it is from the configuration file, and the dynamic configs of the start may replace it
+	lastError   string
+	nextWarning time.Time
 }
 
-// SetDynamicConfigs takes the dynamic configs of the broker. It does not wait for the reload.
-func (n *Node) SetDynamicConfigs(values map[string]string) {
+// SetDynamicConfigs takes the dynamic configs of the broker. Only the first call waits for the reload. It
+// comes after the users of the metadata were set, and before the listeners of brokers open. If it returns true,
+// the listeners of controllers may have accepted outdated credentials, and their connections must be closed.
+func (n *Node) SetDynamicConfigs(values map[string]string) (mustReconnect bool) {
 	for name := range values {
 		if config.IsStaticSecurity(name) {
 			n.log(env.Warn, "the dynamic config "+name+" has no effect: set it in the configuration file and restart the node")
 		}
+	}
+	if n.dynamic.Load() == nil {
+		return n.finishStart(values)
 	}
 	n.dynamic.Store(&values)
 	select {
 	case n.changed <- struct{}{}:
 	default:
 	}
+	return false
+}
+
+// finishStart loads the stores of the first dynamic configs. It does not compare them with those of the
+// configuration file, which may be many changes older.
+func (n *Node) finishStart(values map[string]string) (mustReconnect bool) {
+	n.reloading.Lock()
+	n.dynamic.Store(&values)
+	for _, s := range n.stores {
+		s.isOutdated = hasOwnSettings(values, s.listener)
+	}
+	n.reloading.Unlock()
+	n.reload(time.Now())
+	return slices.ContainsFunc(n.config.ControllerListeners, func(l config.Listener) bool {
+		return n.Listeners[l.Name].SASL.UsesSCRAM() || hasOwnSettings(values, l.Name)
+	})
+}
+
+// hasOwnSettings reports whether there are TLS settings with the prefix of a listener.
+func hasOwnSettings(values map[string]string, listener string) bool {
+	prefix := config.Security{Listener: listener}.FullName("ssl.")
+	return slices.ContainsFunc(config.SettingsFrom(values), func(s config.Setting) bool { return strings.HasPrefix(s.Key, prefix) })
 }
 
 // Watch reloads changed key stores and trust stores, and warns before certificates expire, until ctx is done.
@@ -57,11 +87,16 @@ func (n *Node) Watch(ctx context.Context) {
 }
 
 func (n *Node) reload(now time.Time) {
-	values, valuesErr := n.currentValues()
+	n.reloading.Lock()
+	defer n.reloading.Unlock()
+	values, redact, valuesErr := n.currentValues()
 	for _, s := range n.stores {
 		changed, err := false, valuesErr
 		if err == nil {
-			changed, err = s.Reload(config.Security{Values: values, Listener: s.listener}, s.betweenNodes)
+			changed, err = s.reload(values)
+		}
+		if err != nil {
+			err = errors.New(redact.Replace(err.Error()))
 		}
 		s.logReload(changed, err)
 		s.warnOfExpiry(now)
@@ -70,7 +105,9 @@ func (n *Node) reload(now time.Time) {
 
 // currentValues returns the TLS settings with dynamic configs and the current values of variables. Only the
 // configuration file can name config providers.
-func (n *Node) currentValues() (map[string]string, error) {
+//
+// redact puts the variables back into the names of files, which errors quote: a variable may name a secret.
+func (n *Node) currentValues() (_ map[string]string, redact *strings.Replacer, _ error) {
 	values := maps.Clone(n.config.Static)
 	maps.Copy(values, n.config.Unresolved)
 	if dynamic := n.dynamic.Load(); dynamic != nil {
@@ -78,7 +115,24 @@ func (n *Node) currentValues() (map[string]string, error) {
 	}
 	maps.DeleteFunc(values, func(key, _ string) bool { return !strings.Contains("."+key, ".ssl.") })
 	resolved, err := secrets.NewProviders(n.config.Static).Resolve(config.SettingsFrom(values))
-	return config.Values(resolved), err
+	var pairs []string
+	slices.SortFunc(resolved, func(a, b config.Setting) int { return len(b.Value) - len(a.Value) }) // the longest match wins
+	for _, s := range resolved {
+		if file := strings.TrimSpace(s.Value); file != "" && s.Value != values[s.Key] && strings.HasSuffix(s.Key, ".location") {
+			pairs = append(pairs, file, values[s.Key])
+		}
+	}
+	return config.Values(resolved), strings.NewReplacer(pairs...), err
+}
+
+func (s *watchedStore) reload(values map[string]string) (changed bool, err error) {
+	checks := s.checks
+	if s.isOutdated {
+		checks = certs.NoChecks
+	}
+	changed, err = s.Reload(config.Security{Values: values, Listener: s.listener}, checks)
+	s.isOutdated = s.isOutdated && err != nil
+	return changed, err
 }
 
 func (s *watchedStore) logReload(changed bool, err error) {
@@ -86,7 +140,9 @@ func (s *watchedStore) logReload(changed bool, err error) {
 		s.log(env.Error, fmt.Sprintf("listener %s: cannot reload the certificates, the previous ones stay in use: %v", s.listener, err))
 	}
 	s.lastError = fmt.Sprint(err)
-	if changed {
+	if changed && err != nil {
+		s.log(env.Info, fmt.Sprintf("listener %s: reloaded only the trust store", s.listener))
+	} else if changed {
 		s.nextWarning = time.Time{}
 		s.log(env.Info, fmt.Sprintf("listener %s: reloaded the certificates", s.listener))
 	}
