@@ -67,6 +67,8 @@ type RunOptions struct {
 	Params *Params
 	// NewInspector creates the Inspector of the run; nil: there is none.
 	NewInspector func(*World) Inspector
+	// OnSituation gets the situations during the workload, see Search. It may be nil.
+	OnSituation func(Sighting)
 	// LogTo gets the log lines of the nodes, TraceTo every event and effect. Both may be nil.
 	LogTo, TraceTo io.Writer
 }
@@ -111,6 +113,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 		v.Faults++
 		r.history.Mark(r.now(), markOf(f.Kind), f.String())
 	}
+	r.reportSituations(o.OnSituation)
 	v.Outcome, v.Reason = r.play()
 	r.lossBudget.checkHealthyNode()
 	v.StorageLosses, v.OverBudget = r.lossBudget.count, r.lossBudget.violation

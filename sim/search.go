@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"maps"
-	"math/bits"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -12,88 +10,156 @@ import (
 	"odradek/node/env"
 )
 
-// Search is a guided search for failures. It keeps the parameters and faults of each run that reached a
-// situation that no run before had reached, and varies them:
+// Search is a guided search for failures. For each situation it keeps a run that has reached it, and
+// the time. It returns to rare situations by repeating such a run with its seed, and adds faults
+// just then. So it can chain unlikely events, which a random plan would have to draw all at once:
 //
-//	new seed --> run --something new--> kept --vary--> run with another seed --something new--> kept ...
+//	new seed --> run --> situations --choose a rare one--> the same run until then, other faults after
+//	                         ^-----------------------------------------------------------------'
 //
-// A situation is a counter of the Inspector in powers of two, or a kind of log line. The same first seed
+// A situation is a state that the Inspector reports, or a kind of log line. The same first seed
 // gives the same search.
 type Search struct {
-	options RunOptions
-	rng     *rand.Rand
-	seed    uint64 // of the next run
-	kept    []runInput
-	reached map[string]bool
+	options    RunOptions
+	rng        *rand.Rand
+	seed       uint64 // the next new one
+	situations []*situation
+	byName     map[string]*situation
 }
 
-// NewSearch returns a search whose runs have the seeds from first on.
+// situation is a state that runs have reached, with one of these runs.
+type situation struct {
+	Sighting
+	input  runInput
+	seed   uint64
+	visits int // runs that have reached it or were started from it
+}
+
+// Sighting says where and when a run was in a situation.
+type Sighting struct {
+	Name string
+	Node int           // index
+	At   time.Duration // since the start of the workload, as in a plan
+}
+
+// NewSearch returns a search whose new runs have the seeds from first on.
 func NewSearch(first uint64, o RunOptions) *Search {
-	return &Search{options: o, rng: env.RandStream(first, 0, "search"), seed: first, reached: map[string]bool{}}
+	return &Search{options: o, rng: env.RandStream(first, 0, "search"), seed: first, byName: map[string]*situation{}}
 }
 
-// Run makes the next run. Every second one varies an earlier run.
+// Run makes the next run. One in four has a new seed. The seed, parameters and plan of the verdict
+// repeat the run.
 func (s *Search) Run() Verdict {
-	o, lines := s.options, situations{}
-	o.LogTo = lines
-	if len(s.kept) > 0 && s.rng.IntN(2) == 0 {
-		x := s.vary()
-		o.Params, o.Plan = &x.Params, x.plan
+	o, seed, from := s.options, s.seed, time.Duration(0)
+	if len(s.situations) > 0 && s.rng.IntN(4) > 0 {
+		x := s.chooseSituation()
+		input := s.vary(x)
+		o.Params, o.Plan, seed, from = &input.Params, input.plan, x.seed, x.At
+	} else {
+		s.seed++
 	}
-	v := Run(s.seed, o)
-	s.seed++
-	for _, name := range slices.Sorted(maps.Keys(v.Coverage)) {
-		lines[name+strings.Repeat("*", bits.Len(uint(v.Coverage[name])))] = true
+	var reached []Sighting
+	seen := map[string]bool{}
+	o.OnSituation = func(x Sighting) {
+		if x.At > from && !seen[x.Name] {
+			reached, seen[x.Name] = append(reached, x), true
+		}
 	}
-	before := len(s.reached)
-	maps.Copy(s.reached, lines)
-	if len(s.reached) > before {
-		s.kept = append(s.kept, runInput{v.Params, append(faults.Plan{}, v.Plan...)})
+	v := Run(seed, o)
+	if v.Outcome == Passed && v.OverBudget == "" && len(v.Plan) > 0 && allowsMoreFaults(v.Params) {
+		s.keep(v, reached)
 	}
 	return v
 }
 
+// allowsMoreFaults reports whether the guarantees hold under any faults that lose no storage.
+func allowsMoreFaults(k Params) bool {
+	return k.Losses.HealthyNode == 0 && k.Campaign != Rot && !k.Campaign.ExceedsGuarantees()
+}
+
 // Reached returns the number of situations that were reached.
-func (s *Search) Reached() int { return len(s.reached) }
+func (s *Search) Reached() int { return len(s.situations) }
 
-// vary returns a changed copy of a kept run, often of one of the last.
-func (s *Search) vary() runInput {
-	from := 0
-	if s.rng.IntN(2) == 0 {
-		from = max(0, len(s.kept)-10)
-	}
-	x := s.kept[from+s.rng.IntN(len(s.kept)-from)]
-	x = runInput{x.Params.clone(), slices.Clone(x.plan)}
-	for range s.rng.IntN(4) {
-		s.varyFaults(&x)
-	}
-	return x
-}
-
-// varyFaults removes a fault, moves one, or takes some from another run with as many nodes.
-func (s *Search) varyFaults(x *runInput) {
-	if other := s.kept[s.rng.IntN(len(s.kept))]; len(x.plan) == 0 || s.rng.IntN(3) == 0 {
-		if other.totalNodes() == x.totalNodes() && other.Campaign == x.Campaign && other.Losses == x.Losses && len(other.plan) > 0 {
-			from := s.rng.IntN(len(other.plan))
-			x.plan = append(x.plan, other.plan[from:min(from+1+s.rng.IntN(3), len(other.plan))]...)
+// keep notes the situations of a run. It replaces earlier runs, so that a situation is not always
+// tried in the same cluster.
+func (s *Search) keep(v Verdict, reached []Sighting) {
+	for _, sighting := range reached {
+		x := s.byName[sighting.Name]
+		if x == nil {
+			x = &situation{}
+			s.byName[sighting.Name], s.situations = x, append(s.situations, x)
 		}
-		return
+		*x = situation{sighting, runInput{v.Params, v.Plan}, v.Seed, x.visits + 1}
 	}
-	i := s.rng.IntN(len(x.plan))
-	if s.rng.IntN(3) == 0 {
-		x.plan = x.plan.Without(i, i+1)
-		return
-	}
-	x.plan = x.plan.Replace(i, x.plan[i].Later(randomBelow(s.rng, 400*time.Millisecond)-200*time.Millisecond))
 }
 
-// situations collects the kinds of the log lines that are written to it.
-type situations map[string]bool
+// chooseSituation draws a situation, with a probability inverse to its visits.
+func (s *Search) chooseSituation() (chosen *situation) {
+	total := 0
+	for _, x := range s.situations {
+		weight := 1 + 1<<16/x.visits
+		if strings.HasPrefix(x.Name, logSituation) {
+			weight = 1 + weight/16 // there are many kinds, and most mean little
+		}
+		if total += weight; s.rng.IntN(total) < weight {
+			chosen = x
+		}
+	}
+	chosen.visits++
+	return chosen
+}
 
-// Write adds the kind of a log line: its words without digits and paths.
-func (s situations) Write(line []byte) (int, error) {
-	_, text, _ := strings.Cut(string(line), ": ")
+// A varied run goes on for timeAfterSituation, but not beyond maxVariedLength.
+const (
+	timeAfterSituation = 1500 * time.Millisecond
+	maxVariedLength    = 6 * time.Second
+)
+
+// vary returns the run of a situation without half of its later faults, and with new ones.
+func (s *Search) vary(x *situation) runInput {
+	input := runInput{x.input.Params.clone(), slices.Clone(x.input.plan)}
+	input.Length = min(x.At+timeAfterSituation, maxVariedLength)
+	input.plan = slices.DeleteFunc(input.plan, func(f faults.Fault) bool { return f.At > x.At && s.rng.IntN(2) == 0 })
+	at := x.At
+	for range 1 + s.rng.IntN(3) {
+		at += time.Microsecond + randomBelow(s.rng, 100*time.Microsecond<<s.rng.IntN(12))
+		input.plan = append(input.plan, s.drawFault(input.totalNodes(), x.Node, at))
+	}
+	return input
+}
+
+// addedKinds are the kinds of faults that a search adds.
+var addedKinds = []faults.Kind{faults.Crash, faults.PowerCut, faults.Stop, faults.Pause, faults.DiskSlow,
+	faults.Partition, faults.Partition, faults.Block, faults.DelayLink}
+
+// drawFault draws a fault that begins at a time, usually on one node of the cluster.
+func (s *Search) drawFault(nodes, node int, at time.Duration) faults.Fault {
+	b := faults.Budget{Nodes: nodes, MaxDowntime: time.Second >> s.rng.IntN(4), MaxDuration: timeAfterSituation}
+	anywhere := s.rng.IntN(3) == 0
+	for kind := addedKinds[s.rng.IntN(len(addedKinds))]; ; {
+		if f := b.DrawKind(s.rng, kind); anywhere || affects(f, node) {
+			return f.Later(at)
+		}
+	}
+}
+
+// reportSituations passes the situations that occur during the workload to report, which may be nil.
+func (r *run) reportSituations(report func(Sighting)) {
+	if report == nil {
+		return
+	}
+	r.w.OnSituation = func(n *Node, name string) {
+		if at := r.w.now - r.workloadStart; r.workloadStart > 0 && at < r.params.Length {
+			report(Sighting{name, n.index, at})
+		}
+	}
+}
+
+// logSituation begins the names of situations that are log lines.
+const logSituation = "logs "
+
+// kindOfLine returns the first words of a log line, without numbers and paths.
+func kindOfLine(text string) string {
 	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool { return strings.ContainsAny(word, "0123456789/-_") })
-	s[strings.Join(words[:min(len(words), 8)], " ")] = true
-	return len(line), nil
+	return logSituation + strings.Join(words[:min(len(words), 5)], " ")
 }

@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"slices"
 	"testing"
 
 	"odradek/sim"
@@ -8,22 +9,39 @@ import (
 	"odradek/sim/production"
 )
 
-func TestASearchReachesMoreThanItsSeedsAndIsRepeatable(t *testing.T) {
-	hashes := [2]uint64{}
-	for i := range hashes {
-		s := sim.NewSearch(300, sim.RunOptions{New: production.New, NewInspector: invariant.ForCampaign("")})
-		for range 12 {
-			v := s.Run()
-			if v.Outcome != sim.Passed {
-				t.Fatalf("seed %d: %s\nknobs %v\n%v", v.Seed, v.Reason, v.Params, v.Plan)
-			}
-			hashes[i] = hashes[i]*31 + v.Hash
+func smallRuns() sim.RunOptions {
+	return sim.RunOptions{New: production.New, Campaign: sim.T1, Forced: sim.ForcedFeatures{Small: true}, NewInspector: invariant.ForCampaign(sim.T1)}
+}
+
+func TestASearchAndEachOfItsRunsAreRepeatable(t *testing.T) {
+	first, second := sim.NewSearch(300, smallRuns()), sim.NewSearch(300, smallRuns())
+	for i := range 12 {
+		v, o := first.Run(), smallRuns()
+		if v.Outcome != sim.Passed {
+			t.Fatalf("seed %d: %s\nknobs %v\n%v", v.Seed, v.Reason, v.Params, v.Plan)
 		}
-		if s.Reached() < 20 {
-			t.Errorf("%d situations", s.Reached())
+		o.Params, o.Plan = &v.Params, v.Plan
+		if second.Run().Hash != v.Hash || sim.Run(v.Seed, o).Hash != v.Hash {
+			t.Fatalf("run %d cannot be repeated", i)
 		}
 	}
-	if hashes[0] != hashes[1] {
-		t.Error("the second search is another one")
+	if first.Reached() < 10 {
+		t.Errorf("%d situations", first.Reached())
+	}
+}
+
+// Runs that pass prove little unless some of them reach these situations.
+func TestSmallRunsReachTheSituationsOfReplication(t *testing.T) {
+	missing := []string{"truncates", "expands the ISR", "shrinks the ISR", "deletes records", "acts in an old leader epoch",
+		"appends first while a replica diverges", "begins to lead while an eligible replica diverges"}
+	o := smallRuns()
+	o.OnSituation = func(s sim.Sighting) {
+		missing = slices.DeleteFunc(missing, func(name string) bool { return name == s.Name })
+	}
+	for seed := uint64(0); seed < 200 && len(missing) > 0; seed++ {
+		sim.Run(seed, o)
+	}
+	if len(missing) > 0 {
+		t.Errorf("never reached: %q", missing)
 	}
 }

@@ -24,6 +24,8 @@ type World struct {
 	AllowLoss func(faults.Fault) bool
 	// OnLog gets the log lines of the nodes. It may be nil.
 	OnLog func(n *Node, line string)
+	// OnSituation gets the states of nodes that guide a Search. It may be nil.
+	OnSituation func(n *Node, name string)
 
 	// IsDamaged reports whether files of a node were damaged and are not known to be repaired.
 	// nil means that this world damages no files.

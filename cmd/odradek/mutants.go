@@ -19,6 +19,7 @@ type mutantsCmd struct {
 	Seeds    int      `help:"Number of seeds to try for each mutant." default:"200"`
 	Only     []string `help:"Run only these mutants." placeholder:"ID"`
 	Guided   bool     `help:"Use a guided search, on one core."`
+	Small    bool     `help:"Use small runs, as odradek sim --small."`
 	Blind    bool     `help:"Check only what clients observe; disable the invariants on the nodes' state."`
 }
 
@@ -39,19 +40,21 @@ var transactionMutants = []string{
 	"E20", "E21", "E23", "E24", "E25", "E26", "E28", "E29", "E30", "E32",
 }
 
-// campaignMutants need storage faults, which the default seeds do not have. Each is run in the
+// campaignMutants need faults that the default seeds have rarely or never. Each is run in the
 // campaign that finds it.
 var campaignMutants = []struct {
 	id string
 	in sim.Campaign
-}{{"A9", sim.T2}, {"A36", sim.Files}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B24", sim.Rot},
+}{{"A2", sim.T1}, {"A9", sim.T2}, {"A36", sim.Files}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B24", sim.Rot},
 	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"H9", sim.Files}, {"H10", sim.Files}, {"H11", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
 
 const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
 
+// guidedMutants are run in a guided search of small runs: plain seeds take too long to find them.
+var guidedMutants = []string{"A2"}
+
 // excludedMutants are not run, for the reason given.
 var excludedMutants = []struct{ id, reason string }{
-	{"A2", "needs leaders of three epochs, each without the uncommitted records of the others; not found in 200 seeds"},
 	{"A3", "a replica replays every epoch; it can miss one only through a snapshot"},
 	{"A4", "a fetch request carries the epoch of its last record, which detects diverging logs"},
 	{"A6", "as A4"},
@@ -149,13 +152,16 @@ func (c *mutantsCmd) findMutant(id string) (found bool, err error) {
 	in := c.campaignFor(id)
 	o := sim.RunOptions{New: production.New, Campaign: in, NewInspector: invariant.ForCampaign(in)}
 	o.Forced.Transactions = slices.Contains(transactionMutants, id)
+	needsSearch := slices.Contains(guidedMutants, id)
+	o.Forced.Small = c.Small || needsSearch
 	if c.Blind {
 		o.NewInspector = nil
 	}
-	start, run := time.Now(), simCmd{Campaign: string(in), Blind: c.Blind, Guided: c.Guided, Mutant: id}
+	start, run := time.Now(), simCmd{Campaign: string(in), Blind: c.Blind, Guided: c.Guided || needsSearch, Mutant: id, Always: alwaysFlags(o.Forced)}
+	runs := 0
 	for v := range run.runs(0, uint64(c.Seeds), o) {
-		if v.Outcome != sim.Passed {
-			fmt.Printf("%-7s %6d %8.1f  %s%s\n", id, v.Seed+1, time.Since(start).Seconds(), foundBy(v), campaignSuffix(in))
+		if runs++; v.Outcome != sim.Passed {
+			fmt.Printf("%-7s %6d %8.1f  %s%s\n", id, runs, time.Since(start).Seconds(), foundBy(v), campaignSuffix(in))
 			return true, nil
 		}
 	}

@@ -31,7 +31,7 @@ type simCmd struct {
 	Blind    bool          `help:"Check only what clients observe; disable the invariants on the nodes' state."`
 	Campaign string        `help:"Draw parameters and faults for a campaign: ${enum}. Empty: the default mix." enum:",T1,T2,T3,chop,voter,rot,files,N-two-disks,N-outside" default:""`
 	Always   alwaysFlags   `embed:""`
-	Guided   bool          `help:"Vary the runs that reached something new, instead of drawing every run from its seed."`
+	Guided   bool          `help:"Add faults to runs at the moment when they reach a rare situation, instead of drawing every run from its seed."`
 	Jobs     uint64        `help:"Number of seeds to run in parallel; 0: one per core." placeholder:"N"`
 	Step     uint64        `hidden:"" help:"Run the first of --seeds and every N-th after it, and write the verdicts as lines of JSON."`
 	Speed    string        `help:"Measure the simulator's speed on one core with a cluster of three nodes under a load: light, heavy or all." enum:",light,heavy,all" default:"" placeholder:"LOAD"`
@@ -98,6 +98,9 @@ func (c *simCmd) options() (sim.RunOptions, error) {
 	o.Forced = sim.ForcedFeatures(c.Always)
 	if c.Always.Groups && c.Campaign != "" {
 		return o, errors.New("--groups cannot be combined with --campaign")
+	}
+	if c.Always.Small && o.Campaign != sim.T1 && o.Campaign != sim.T2 {
+		return o, errors.New("--small needs --campaign T1 or T2")
 	}
 	if c.Blind {
 		o.NewInspector = nil

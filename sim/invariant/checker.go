@@ -147,6 +147,7 @@ type partitionState struct {
 	batches          map[int64]batch            // below highestWatermark, by base offset
 	readTo           map[segmentID]readPosition // up to where the batches of each segment were followed
 	comparedTo       map[segmentID]readPosition // up to where each segment was compared with other replicas
+	divergence       divergence
 	transactions     committedTransactions
 	original         *OriginalLog // nil: the topic is not compacted
 	wasCleaned       bool         // a replica has a batch that compaction has changed

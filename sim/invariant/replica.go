@@ -15,17 +15,18 @@ type replicaShard interface {
 // replicaView is the part of a replica's state that is checked.
 type replicaView struct {
 	partitionKey
-	name                                       string // of the topic
-	loaded, isLeader, truncating, closed       bool
-	replayedEpoch, partitionEpoch, leaderEpoch int32
-	highWatermark, lastStable, start, end      int64
-	cutsBelowWatermark                         int
+	name                                                       string // of the topic
+	loaded, isLeader, truncating, closed, proposing, expanding bool
+	replayedEpoch, partitionEpoch, leaderEpoch                 int32
+	highWatermark, lastStable, start, end                      int64
+	cutsBelowWatermark                                         int
 }
 
 // viewOf returns the checked part of a replica's state.
 func viewOf(r *replicas.State) replicaView {
 	return replicaView{
 		partitionKey: partitionKey{r.Topic, r.Index}, name: r.TopicName, loaded: r.Loaded, isLeader: r.Leads, truncating: r.Truncating, closed: r.LogClosed,
+		proposing: r.Proposing, expanding: r.Proposing && r.Joining >= 0,
 		replayedEpoch: r.ReplayedEpoch, partitionEpoch: r.State.PartitionEpoch, leaderEpoch: r.State.LeaderEpoch,
 		highWatermark: r.HighWatermark, lastStable: r.LastStable, start: r.Start, end: r.End, cutsBelowWatermark: r.CommittedTruncations,
 	}
@@ -65,6 +66,7 @@ func (l *shardView) checkNext() {
 		l.views = append(l.views, replicaView{})
 	}
 	if was := &l.views[l.next]; *was != now && l.err == nil {
+		l.checker.reportSituation(l.node, *was, now)
 		*was, l.err = now, l.checker.checkReplica(l.node, l.process, now)
 	}
 	l.next++
