@@ -165,3 +165,20 @@ func TestChangesOfUsersAndQuotasAreAlwaysInTheAuditLog(t *testing.T) {
 	c.change(kmsg.NewPtrAlterClientQuotasRequest())
 	c.expectLog(2, "audit: allowed")
 }
+
+func TestDeniedPartitionsCannotFillAFetchSession(t *testing.T) {
+	c, req := newACLCluster(t, 1, 0), fetchOfT()
+	for i := range int32(700) {
+		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.FetchRequestTopicPartition{Partition: i})
+	}
+	first := req.Topics[0]
+	req.SessionID = c.expect(bob, 0, req, kerr.TopicAuthorizationFailed).(*kmsg.FetchResponse).SessionID
+	req.SessionEpoch = 1
+	c.expect(bob, 0, req, kerr.TopicAuthorizationFailed)
+	req.SessionEpoch, req.Topics[0].Topic = 2, "other"
+	c.expect(bob, 0, req, kerr.FetchSessionIDNotFound)
+	req.SessionEpoch, req.Topics = 0, append(req.Topics, first)
+	if id := c.expect(bob, 0, req, kerr.TopicAuthorizationFailed).(*kmsg.FetchResponse).SessionID; id != 0 {
+		t.Errorf("a full request got session %d", id)
+	}
+}

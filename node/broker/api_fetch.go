@@ -143,6 +143,10 @@ func (q fetchRequest) Serve(s *shard, from int, reply func(fetchResponse)) {
 	if fc.client = client; client != nil {
 		s.authorizeFetch(fc)
 	}
+	if code := fc.limitRefused(); code != nil {
+		reply(fetchError(q.Req, code))
+		return
+	}
 	s.runFetch(remoteFetch{from, q.ID}, q, fc, func(seen []*sessionPart, results []replicas.ReadResult) {
 		reply(fc.response(q.Req, seen, results))
 	})
