@@ -29,13 +29,14 @@ func (m *member) keepPartitions(since time.Duration) {
 		m.findCoordinator(func() { m.keepPartitions(m.w.now) })
 		return
 	}
-	if m.w.now-since > 2*consumerRebalanceTimeout {
-		m.reportError("%s has kept its partitions for %v, and is still in the group", m.client.name, m.w.now-since)
-		m.step()
-		return
-	}
+	kept := m.w.now - since // not until the response, which may wait long for a commit
 	m.client.send(m.node, m.heartbeatRequest(), false, func(resp kmsg.Response, err error) {
 		if err == nil && resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode == 0 {
+			if kept > 2*consumerRebalanceTimeout {
+				m.reportError("%s has kept its partitions for %v, and is still in the group", m.client.name, kept)
+				m.step()
+				return
+			}
 			m.w.After(m.group.params.SessionTimeout/8, func() { m.keepPartitions(since) })
 			return
 		}
