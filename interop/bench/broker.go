@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -38,13 +39,31 @@ func (o *options) startBrokers(ctx context.Context, dir string, nodes int) (all 
 	}
 	all = append(all, own)
 	for _, name := range o.peers() {
-		peer, err := o.startKafka(ctx, name, filepath.Join(dir, name), nodes)
+		peer, err := o.startPeer(ctx, name, filepath.Join(dir, name), nodes)
 		if err != nil {
 			return all, fmt.Errorf("%s: %w", name, err)
 		}
 		all = append(all, peer)
 	}
 	return all, nil
+}
+
+// startPeer starts Kafka, or our own broker on a tmpfs, where syncs cost nothing.
+func (o *options) startPeer(ctx context.Context, name, dir string, nodes int) (*broker, error) {
+	if name != "odradek-tmpfs" {
+		return o.startKafka(ctx, name, dir, nodes)
+	}
+	dir, err := os.MkdirTemp("/dev/shm", "odradek-bench.")
+	if err != nil {
+		return nil, err
+	}
+	b, err := o.startOdradek(ctx, dir, nodes)
+	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(dir))
+	}
+	stop := b.stop
+	b.name, b.stop = name, func() error { return errors.Join(stop(), os.RemoveAll(dir)) }
+	return b, nil
 }
 
 // kafkaFsync is the name of Apache Kafka with an fsync before each acknowledgement.
@@ -72,7 +91,7 @@ func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (
 	case kafkaFsync:
 		props["log.flush.interval.messages"] = "1"
 	default:
-		return nil, errors.New("unknown peer: must be kafka or " + kafkaFsync + " are")
+		return nil, errors.New("unknown peer: must be kafka, " + kafkaFsync + " or odradek-tmpfs")
 	}
 	s := oracle.Setup{Dir: dir, Overrides: props, JVM: []string{"-Xmx1g", "-Xms1g", "-XX:+UseG1GC"}}
 	secure, err := newTLSListener(dir, nodes, props)

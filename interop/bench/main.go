@@ -45,6 +45,7 @@ type options struct {
 	dir          string
 	rounds       int
 	duration     time.Duration
+	jvmWarmUp    time.Duration
 	json         string
 	page         string
 	profiles     string
@@ -72,10 +73,11 @@ func main() {
 	o := options{properties: map[string]string{}, started: time.Now()}
 	flag.StringVar(&o.odradek, "odradek", "bin/odradek", "odradek binary, used as broker and as load generator")
 	flag.StringVar(&o.address, "broker", "", "measure the broker at this address instead of starting one")
-	flag.StringVar(&o.peer, "peer", "", "brokers to compare with, separated by commas: kafka (Apache Kafka 4.4.0), kafka-fsync (the same with log.flush.interval.messages=1)")
+	flag.StringVar(&o.peer, "peer", "", "brokers to compare with, separated by commas: kafka (Apache Kafka 4.4.0), kafka-fsync (the same with log.flush.interval.messages=1), odradek-tmpfs (our own broker with its data in /dev/shm)")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "directory for the brokers' data")
 	flag.IntVar(&o.rounds, "rounds", 1, "number of rounds of each measurement")
 	flag.DurationVar(&o.duration, "length", 2*time.Second, "duration of each round")
+	flag.DurationVar(&o.jvmWarmUp, "warm", 3*time.Minute, "how long Kafka runs transactions before they are measured")
 	flag.StringVar(&o.json, "json", "", "write all figures to this file as JSON")
 	flag.StringVar(&o.page, "page", "", "write a Markdown page to this file (FILE.md), and a plot next to it")
 	flag.StringVar(&o.profiles, "profiles", "", "write CPU and allocation profiles of our own broker to this directory")

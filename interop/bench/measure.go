@@ -26,9 +26,6 @@ func (o *options) measure(ctx context.Context, m measurement, b *broker, rows []
 		return err
 	}
 	if m.timed && rows[0].Values[at] == nil {
-		if err := o.warmUpTransactions(ctx, m, b); err != nil {
-			return err
-		}
 		if err := o.warmUpTLS(ctx, m, b); err != nil {
 			return err
 		}
@@ -73,8 +70,11 @@ func (o *options) warmUpTransactions(ctx context.Context, m measurement, b *brok
 	if m.command != "transactions" || !b.isCold {
 		return nil
 	}
-	b.isCold, m.args = false, "--connections 100 --record-size 100"
-	_, err := o.runLoad(ctx, m, b, "40s")
+	if err := o.makeTopic(ctx, b, m.topic, m.partitions); err != nil {
+		return err
+	}
+	b.isCold, m.args = false, "--connections 30 --record-size 100"
+	_, err := o.runLoad(ctx, m, b, o.jvmWarmUp.String())
 	return err
 }
 

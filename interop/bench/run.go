@@ -151,6 +151,11 @@ func (o *options) runMeasurements(ctx context.Context, nodes int, brokers []*bro
 		if m.name == throttledFlood && o.address != "" {
 			continue // an external broker is not flooded
 		}
+		for _, b := range brokers {
+			if err := o.warmUpTransactions(ctx, m, b); err != nil {
+				return fmt.Errorf("%s: %w", b.name, err)
+			}
+		}
 		rows, costs, limit := m.rows(len(brokers)), m.costs(len(brokers)), m.baselineRows(len(brokers))
 		for round := range o.rounds {
 			for i := range brokers {
