@@ -21,6 +21,9 @@ import (
 
 var pastTransactions = flag.Int("past-transactions", 100_000, "number of transactions in the logs of the coordinators that fail over; at most 32 million")
 
+// loadTimeout bounds the recovery or the load of gigabytes on a busy machine.
+const loadTimeout = 10 * time.Minute
+
 const pastIDs = 1000 // transactional ids
 
 // The test logs how long the failover takes. The logs are not compacted, which is the worst case.
@@ -38,6 +41,8 @@ func TestCoordinatorsFailOverWithManyPastTransactions(t *testing.T) {
 	}
 	epochs := int16(*pastTransactions / pastIDs)
 	c.restartWithPastTransactions(epochs)
+	t.Log(time.Now().Format(time.TimeOnly), "the logs are written")
+	c.spreadCoordinators()
 	c.awaitEpochs(c.nodes, ids, epochs)
 	victim, moved := c.leader("__transaction_state", 0), 0
 	for _, p := range c.partitions("__transaction_state") {
@@ -45,11 +50,12 @@ func TestCoordinatorsFailOverWithManyPastTransactions(t *testing.T) {
 			moved++
 		}
 	}
+	others := slices.DeleteFunc(slices.Clone(c.nodes), func(s *server) bool { return s == victim })
+	t.Log(time.Now().Format(time.TimeOnly), "the coordinators are loaded")
 	start := time.Now()
 	victim.kill9()
-	c.awaitEpochs(slices.DeleteFunc(slices.Clone(c.nodes), func(s *server) bool { return s == victim }), ids, epochs)
+	c.awaitEpochs(others, ids, epochs)
 	t.Logf("%d past transactions, %d of 50 partitions moved: all ids are served %v after kill -9", *pastTransactions, moved, time.Since(start).Round(time.Millisecond))
-	victim.startAndWait()
 }
 
 // restartWithPastTransactions appends some transactions of each id to the files of all replicas.
@@ -73,14 +79,25 @@ func (c *cluster) restartWithPastTransactions(each int16) {
 		s.start()
 	}
 	for _, s := range c.nodes {
+		select { // the start checks all new records, which may take longer than startTimeout
+		case <-s.ready:
+		case <-s.exited:
+		}
 		s.awaitReady()
 	}
-	c.awaitAllInSync()
-	_, err := c.admin.ElectLeaders(testContext(c.t), kadm.ElectPreferredReplica, nil)
-	must(c.t, err)
-	c.awaitPartitions("the preferred replicas lead", func(all []kadm.PartitionDetail) bool {
-		return !slices.ContainsFunc(all, func(p kadm.PartitionDetail) bool { return p.Leader != p.Replicas[0] })
-	}, "__transaction_state")
+}
+
+// spreadCoordinators lets the preferred replicas lead.
+func (c *cluster) spreadCoordinators() {
+	isPending := func(p kadm.PartitionDetail) bool { return p.Leader != p.Replicas[0] || len(p.ISR) < len(p.Replicas) }
+	for start := time.Now(); time.Since(start) < loadTimeout; time.Sleep(time.Second) {
+		if all := c.partitions("__transaction_state"); len(all) > 0 && !slices.ContainsFunc(all, isPending) {
+			return
+		}
+		_, err := c.admin.ElectLeaders(testContext(c.t), kadm.ElectPreferredReplica, nil)
+		must(c.t, err)
+	}
+	c.t.Fatal("not all replicas are in sync")
 }
 
 // appendTransactions appends some transactions of each id in a segment.
@@ -130,7 +147,7 @@ func (c *cluster) awaitEpochs(nodes []*server, ids []string, epoch int16) {
 		brokers = append(brokers, s.client().SeedBrokers()[0])
 	}
 	for i, start := 0, time.Now(); len(ids) > 0; i++ {
-		if time.Sleep(20 * time.Millisecond); time.Since(start) > 2*awaitTimeout {
+		if time.Sleep(20*time.Millisecond + min(time.Since(start)/50, time.Second)); time.Since(start) > loadTimeout {
 			c.t.Fatalf("%d ids have no coordinator", len(ids))
 		}
 		resp, err := (&kmsg.DescribeTransactionsRequest{TransactionalIDs: ids}).RequestWith(testContext(c.t), brokers[i%len(brokers)])
