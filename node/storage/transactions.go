@@ -29,7 +29,7 @@ type EndedTransaction struct {
 // transactions is what a log knows about its transactions that have ended.
 type transactions struct {
 	aborted   []EndedTransaction // in the order of their markers
-	undecided []EndedTransaction // whose markers may be at or above the high watermark
+	undecided []EndedTransaction // whose markers may be uncommitted or unsynced, in the same order
 
 	// When a log is opened, transactions that ended before knownFrom are not in undecided. Until the
 	// high watermark has reached that offset, the last stable offset is savedLastStable.
@@ -45,8 +45,8 @@ func (l *Log) LastStable(highWatermark int64) int64 {
 	if x := &l.transactions; highWatermark < x.knownFrom && !mutant.On("E28") { // E28 (Redpanda 7458): a restart forgets undecided transactions
 		first = min(first, x.savedLastStable)
 	}
-	for _, x := range l.transactions.undecided {
-		if x.Marker >= highWatermark && !mutant.On("E32") { // E32: a marker counts before it is committed
+	for _, x := range l.transactions.undecidedAt(highWatermark) {
+		if !mutant.On("E32") { // E32: a marker counts before it is committed
 			first = min(first, x.FirstOffset)
 		}
 	}
@@ -69,10 +69,16 @@ func (l *Log) OldestTransaction() (producerID, firstOffset int64) {
 	return x.producerID, x.firstOffset
 }
 
-// forgetDecided forgets the transactions whose markers are below the high watermark.
-func (x *transactions) forgetDecided(highWatermark int64) {
-	if len(x.undecided) > 0 {
-		x.undecided = slices.DeleteFunc(x.undecided, func(t EndedTransaction) bool { return t.Marker < highWatermark })
+// undecidedAt returns the transactions whose markers are at or above an offset.
+func (x *transactions) undecidedAt(offset int64) []EndedTransaction {
+	return x.undecided[sort.Search(len(x.undecided), func(i int) bool { return x.undecided[i].Marker >= offset }):]
+}
+
+// forgetDecided forgets the transactions whose markers are below the high watermark, and synced: a recovery
+// point needs the last stable offset at the lower of the two.
+func (l *Log) forgetDecided() {
+	if x := &l.transactions; len(x.undecided) > 0 {
+		x.undecided = x.undecidedAt(min(l.highWatermark, l.synced))
 	}
 }
 
@@ -112,7 +118,7 @@ func (l *Log) collectEnded() {
 		}
 	}
 	l.producers.ended = nil
-	x.forgetDecided(l.highWatermark)
+	l.forgetDecided()
 }
 
 // countAborted returns the number of aborted transactions whose markers are in [from, to).
