@@ -34,7 +34,7 @@ func (t *topicClient) fetch(ctx context.Context, topic string, from int64) (reco
 	return records, err
 }
 
-// fetchFrom returns records of a topic from an offset on, with one request to the broker at addr.
+// fetchFrom returns records of a topic from an offset on, from the broker at addr.
 // An offset outside the log has no records.
 func (t *topicClient) fetchFrom(ctx context.Context, addr, topic string, from int64) ([]record.Record, error) {
 	req := kmsg.NewPtrFetchRequest()
@@ -59,7 +59,12 @@ func (t *topicClient) fetchFrom(ctx context.Context, addr, topic string, from in
 	x := resp.Topics[0].Partitions[0]
 	switch x.ErrorCode {
 	case 0:
-		return decodeRecords(&x, from)
+		records, next, err := decodeRecords(&x, from)
+		if err != nil || next <= from || next >= x.LastStableOffset || len(x.RecordBatches) >= fetchMaxBytes/2 {
+			return records, err
+		}
+		more, err := t.fetchFrom(ctx, addr, topic, next) // a response ends with its segment
+		return append(records, more...), err
 	case kerr.OffsetOutOfRange.Code:
 		return nil, nil
 	}
@@ -67,11 +72,11 @@ func (t *topicClient) fetchFrom(ctx context.Context, addr, topic string, from in
 }
 
 // decodeRecords returns the records at or above an offset, without markers and aborted transactions. An
-// incomplete last batch is ignored.
-func decodeRecords(x *kmsg.FetchResponseTopicPartition, from int64) (records []record.Record, err error) {
-	p, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted()}, x, kgo.DefaultDecompressor(), nil)
+// incomplete last batch is ignored. next is the offset after the batches.
+func decodeRecords(x *kmsg.FetchResponseTopicPartition, from int64) (records []record.Record, next int64, err error) {
+	p, next := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted()}, x, kgo.DefaultDecompressor(), nil)
 	for _, r := range p.Records {
 		records = append(records, record.Record{Offset: r.Offset, Key: r.Key, Value: r.Value})
 	}
-	return records, p.Err
+	return records, next, p.Err
 }
