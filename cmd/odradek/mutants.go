@@ -102,6 +102,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H14", "found at seed 1800 of the campaign files: the log must roll while it copies lost records; a test of node/storage finds it"},
 	{"H15", "found at seed 3756 of the campaign files: the last member of the ISR must lose uncommitted records; a scripted test of sim finds it"},
 	{"H16", "found at seed 3785 of the campaign files: the last member of the ISR must get old leader epochs; a test of node/storage finds it"},
+	{"H17", "found at seed 8536: a process must end while it deletes a segment, and the next one lose power; a test of node/storage finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
 	{"J20", quotaReason}, {"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},

@@ -54,6 +54,13 @@ func TestMutantH16TrustsOldEpochs(t *testing.T) {
 	}
 }
 
+func TestMutantH17BeginsInARevivedSegment(t *testing.T) {
+	enableMutant(t, "H17")
+	if lostToRevivedSegment(t) == 0 {
+		t.Fatal("no records are lost")
+	}
+}
+
 func TestMutantB38AdoptsADamagedDirectory(t *testing.T) {
 	enableMutant(t, "B38")
 	if err := openAsOtherTopic(t); err != nil {

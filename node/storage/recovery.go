@@ -127,6 +127,9 @@ func (r *recovery) run(entries []env.Entry) error {
 	if err := r.markMissingStart(); err != nil {
 		return err
 	}
+	if err := r.removeRevivedSegments(); err != nil {
+		return err
+	}
 	r.setSegmentEnds()
 	if err := r.removeLeftovers(entries); err != nil {
 		return err

@@ -56,6 +56,9 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 	if !found {
 		return !listing.files[cleanerFile], nil
 	}
+	if r.log.segmentBeyondPoint(p) != nil {
+		return false, nil
+	}
 	r.end, r.syncedMark = p.offset, max(p.offset, p.highWatermark)
 	for r.segmentIndex+1 < len(segments) && segments[r.segmentIndex+1].base <= p.offset {
 		r.segmentIndex++
