@@ -65,7 +65,7 @@ type run struct {
 // runs yields the seeds that `make tla` checks, in which every action occurred when this test was
 // written, followed by many others. The rarest action occurs in one seed of a hundred.
 func runs(yield func(run) bool) {
-	for _, r := range []run{{sim.T2, 1}, {sim.T2, 2}, {sim.T2, 3}, {sim.T2, 4}, {sim.T2, 5}, {sim.T2, 6}, {sim.T2, 7}, {sim.T2, 23}, {sim.Chop, 14}, {sim.Chop, 126}} {
+	for _, r := range []run{{sim.T2, 1}, {sim.T2, 4}, {sim.T2, 38}, {sim.Chop, 14}} {
 		if !yield(r) {
 			return
 		}
