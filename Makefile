@@ -33,12 +33,11 @@ verify: verify-tests verify-seeds
 verify-tests: build
 	$(GO) test -vet=off -timeout 20m ./...
 
-# FOR=30s runs each range of seeds for this long instead of to its end.
+# FOR=30s runs each range of seeds for at most this long.
 verify-seeds: build
 	@set -e; seeds() { \
 		echo "bin/odradek sim --seeds $$*"; \
-		first=$${1%%..*}; if [ -n "$(FOR)" ]; then shift; set -- "$$first..$$first" --for "$(FOR)" "$$@"; fi; \
-		bin/odradek sim --seeds "$$@"; \
+		bin/odradek sim --seeds "$$@" $(if $(FOR),--for $(FOR)); \
 	}; \
 	seeds 120..1200; \
 	seeds 0..200 --groups --journal; \

@@ -18,7 +18,7 @@ import (
 type simCmd struct {
 	Seed     *uint64       `help:"Run only this seed and print its trace hash." xor:"which"`
 	Seeds    string        `help:"Run the seeds A to B-1. Default: 0..100." placeholder:"A..B" xor:"which"`
-	For      time.Duration `help:"Run seeds for this long, beginning with the first of --seeds."`
+	For      time.Duration `help:"Run seeds for at most this long. Without --seeds, or with A..A, there is no last seed."`
 	Plan     *string       `help:"Fault plan, or a file with one, instead of the plan drawn from the seed." placeholder:"FAULTS"`
 	Params   string        `name:"knobs" help:"Parameters of the run as JSON, or a file with them, instead of those drawn from the seed." placeholder:"JSON"`
 	Shrink   bool          `help:"Minimize a failing run: search for a smaller one that fails in the same way."`

@@ -32,7 +32,7 @@ func (c *simCmd) runSeeds(o sim.RunOptions) error {
 	if err != nil {
 		return err
 	}
-	if c.For > 0 {
+	if c.For > 0 && (c.Seeds == "" || first == last) {
 		last = math.MaxUint64
 	}
 	start, shown := time.Now(), time.Now()
