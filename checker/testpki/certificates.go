@@ -27,7 +27,7 @@ func NewCA(name string) Identity {
 }
 
 // Issue returns a certificate with a common name. It is valid for 127.0.0.1 and a year, unless changes modify it.
-func (ca Identity) Issue(name string, changes ...func(*x509.Certificate)) Identity {
+func (id Identity) Issue(name string, changes ...func(*x509.Certificate)) Identity {
 	key := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	c := &x509.Certificate{
 		Subject: pkix.Name{CommonName: name}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, BasicConstraintsValid: true,
@@ -36,10 +36,10 @@ func (ca Identity) Issue(name string, changes ...func(*x509.Certificate)) Identi
 	for _, change := range changes {
 		change(c)
 	}
-	if ca.Key == nil {
-		ca = Identity{key, c}
+	if id.Key == nil {
+		id = Identity{key, c}
 	}
-	return Identity{key, must(x509.ParseCertificate(must(x509.CreateCertificate(rand.Reader, c, ca.Certificate, key.Public(), ca.Key))))}
+	return Identity{key, must(x509.ParseCertificate(must(x509.CreateCertificate(rand.Reader, c, id.Certificate, key.Public(), id.Key))))}
 }
 
 // ForOtherHost is a change for Issue: the certificate is not valid for this machine.
