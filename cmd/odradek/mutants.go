@@ -28,7 +28,7 @@ var expectedMutants = []string{
 	"J11", "J12", "J13", "J16",
 	"B6", "C2", "C4", "C8", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
-	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B23", "B25", "B26",
+	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B25", "B26",
 	"B27", "B28", "B29", "B31", "B32", "B35", "D1", "D2", "D4", "D5", "D9",
 	"F1", "F2", "F3", "F5", "F8", "F9", "F10", "G2", "G5", "G7",
 	"I2", "I3", "I4", "I6", "I7", "I8", "I9", "I10", "I11", "I12", "I13", "I14", "I15",
@@ -45,7 +45,7 @@ var transactionMutants = []string{
 var campaignMutants = []struct {
 	id string
 	in sim.Campaign
-}{{"A2", sim.T1}, {"A9", sim.T2}, {"A36", sim.Files}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B24", sim.Rot},
+}{{"A2", sim.T1}, {"A9", sim.T2}, {"A36", sim.Files}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B23", sim.Files}, {"B24", sim.Rot},
 	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"H9", sim.Files}, {"H10", sim.Files}, {"H11", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
 
 const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
