@@ -100,6 +100,11 @@ mutants:
 interop:
 	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./cmd/odradek
 
+# Tests the files in deploy, which is a module of its own: its tests have large dependencies.
+.PHONY: deploy-test
+deploy-test:
+	cd deploy && $(GO) test -count=1 ./...
+
 # Runs Maelstrom's workloads with maelstrom/harness: SEEDS seeds with 1, 3 and 5 nodes each.
 # MAELSTROM=path also runs Maelstrom itself (needs Java).
 maelstrom: build

@@ -48,7 +48,7 @@ var importRules = []importRule{
 
 const separateReason = "group, txn, meta and partition meet in the broker only"
 
-var allRoots = []string{"cmd", "node", "faults", "sim", "models", "checker", "interop", "maelstrom", "streams", "tla"}
+var allRoots = []string{"cmd", "node", "faults", "sim", "models", "checker", "interop", "maelstrom", "streams", "tla", "deploy"}
 
 // followsImportRules reports forbidden imports. A test file may always import the package that it tests.
 func followsImportRules(f *File, report reporter) {

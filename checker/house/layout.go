@@ -7,7 +7,7 @@ var packageRoots = []string{
 	"cmd/odradek",
 	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
 	"node/machine", "node/logdir", "node/controller", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/mutant", "node/broker", "node/host",
-	"faults", "sim", "models", "checker", "interop", "maelstrom", "streams", "tla",
+	"faults", "sim", "models", "checker", "interop", "maelstrom", "streams", "tla", "deploy",
 }
 
 // inKnownPackage reports packages outside of packageRoots.

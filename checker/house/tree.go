@@ -22,6 +22,7 @@ type Tree struct {
 
 	fset      *token.FileSet
 	root      string
+	folder    string // of the module, from the root
 	documents []document
 	added     map[string]bool
 }
@@ -42,13 +43,17 @@ const need = packages.NeedName | packages.NeedFiles | packages.NeedImports | pac
 
 // Load reads the module whose root is dir. A module that does not compile is an
 // error.
-func Load(dir string) (*Tree, error) {
+func Load(dir string) (*Tree, error) { return LoadNested(dir, ".") }
+
+// LoadNested reads the module in a folder of the repository whose root is dir. Its files have
+// paths from the root, so the same rules apply to them.
+func LoadNested(dir, folder string) (*Tree, error) {
 	root, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, fmt.Errorf("house: %w", err)
 	}
-	t := &Tree{fset: token.NewFileSet(), root: root, added: map[string]bool{}}
-	pkgs, err := packages.Load(&packages.Config{Mode: need, Dir: root, Fset: t.fset, Tests: true}, "./...")
+	t := &Tree{fset: token.NewFileSet(), root: root, folder: folder, added: map[string]bool{}}
+	pkgs, err := packages.Load(&packages.Config{Mode: need, Dir: filepath.Join(root, folder), Fset: t.fset, Tests: true}, "./...")
 	if err != nil {
 		return nil, fmt.Errorf("house: load %s: %w", root, err)
 	}
@@ -106,7 +111,7 @@ func (t *Tree) addFile(f *ast.File, info *types.Info, module string) {
 	t.added[name] = true
 	t.Files = append(t.Files, &File{
 		Path: filepath.ToSlash(name), Test: strings.HasSuffix(name, "_test.go"),
-		AST: f, info: info, lines: at.LineCount(), module: module,
+		AST: f, info: info, lines: at.LineCount(), module: strings.TrimSuffix(module, "/"+t.folder),
 	})
 }
 
