@@ -104,6 +104,8 @@ func (t *trace) event(item any) {
 		t.mix(9)
 	case env.Shutdown:
 		t.mix(10)
+	case env.Probe:
+		t.mix(31, x.ID, uint64(x.Kind))
 	case env.Stalled:
 		t.mix(23, uint64(x.Machine), boolNumber(x.Stalled))
 	default:
@@ -174,6 +176,9 @@ func (t *trace) effect(item any) {
 	case env.Log:
 		t.mix(18, uint64(x.Level))
 	case env.SetCredentials, env.SetDynamicConfigs: // simulated connections have no TLS and no SASL
+	case env.LogLevels: // the simulator keeps all messages
+	case env.ProbeResult:
+		t.mix(32, x.ID)
 	case env.Ready:
 		t.mix(19)
 	case env.Stopped:

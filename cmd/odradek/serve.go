@@ -36,14 +36,30 @@ type serveCmd struct {
 	Debug    string   `help:"Serve pprof profiles and runtime metrics over HTTP at this address." placeholder:"HOST:PORT"`
 	Data     string   `help:"Data directory, used as log.dirs." placeholder:"DIR"`
 	UserFile string   `help:"For controllers: SCRAM users to create if the cluster has none, one on each line: SCRAM-SHA-512=[name=NAME,password=PASSWORD]." placeholder:"FILE"`
+
+	LogFormat string `help:"Format of the log: text or json. Sets odradek.log.format." placeholder:"FORMAT"`
 }
 
-// Run serves until a signal arrives, then shuts down cleanly.
+// Run serves until a signal arrives, then shuts down cleanly. A log in JSON also gets the error.
 func (c *serveCmd) Run() error {
+	if c.LogFormat != "" {
+		nodeLog.SetFormat(c.LogFormat)
+		c.Override = append(c.Override, "odradek.log.format="+c.LogFormat)
+	}
+	err := c.serve()
+	if err != nil && nodeLog.IsJSON() {
+		nodeLog.Fatal(err)
+		os.Exit(1)
+	}
+	return err
+}
+
+func (c *serveCmd) serve() error {
 	settings, err := c.loadConfig()
 	if err != nil {
 		return err
 	}
+	setLogLevels(settings)
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
 	if err := fillAdvertisedHosts(settings); err != nil {
@@ -71,12 +87,16 @@ func (c *serveCmd) Run() error {
 	if err != nil {
 		return errors.Join(err, unlock())
 	}
-	cfg.StepTimes = &host.StepTimes{}
+	cfg.StepTimes, cfg.Monitor, cfg.Loggers = &host.StepTimes{}, &host.Monitor{}, nodeLog
 	closeDebug, err := serveDebug(c.Debug, cfg)
 	if err != nil {
 		return errors.Join(err, stop(), unlock())
 	}
-	return errors.Join(host.Run(ctx, cfg, machines), closeDebug(), stop(), unlock())
+	closeHTTP, err := serveHTTP(settings, cfg.Monitor)
+	if err != nil {
+		return errors.Join(err, closeDebug(), stop(), unlock())
+	}
+	return errors.Join(host.Run(ctx, cfg, machines), closeHTTP(), closeDebug(), stop(), unlock())
 }
 
 // startCPUProfile starts a CPU profile if name is not empty. stop writes it and closes the file.
@@ -123,6 +143,7 @@ func (c *serveCmd) loadConfig() (*config.Broker, error) {
 // resolveAndLoad replaces the variables of config providers, and loads the configuration.
 func resolveAndLoad(settings, overrides []config.Setting) (*config.Broker, error) {
 	unresolved := config.Values(slices.Concat(settings, overrides))
+	nodeLog.SetFormat(unresolved["odradek.log.format"]) // before the first warning
 	providers := secrets.NewProviders(unresolved)
 	settings, settingsErr := providers.Resolve(settings)
 	overrides, overridesErr := providers.Resolve(overrides)
@@ -217,7 +238,7 @@ func hostConfig(b *config.Broker) host.Config {
 			Controller: slices.Contains(b.ControllerListeners, l),
 		})
 	}
-	c.OnReady = func(addrs []net.Addr) { logLine(env.Info, fmt.Sprintf("ready at %v", addrs)) }
+	c.OnReady = func(addrs []net.Addr) { nodeLog.Announce(fmt.Sprintf("ready at %v", addrs)) }
 	return c
 }
 
@@ -227,9 +248,4 @@ func idleTimeout(ms int64) time.Duration {
 		return math.MaxInt64
 	}
 	return time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond
-}
-
-func logLine(level env.Level, text string) {
-	names := [...]string{"DEBUG", "INFO", "WARN", "ERROR"}
-	fmt.Fprintf(os.Stderr, "%s %-5s %s\n", time.Now().Format(time.RFC3339Nano), names[level], text)
 }

@@ -92,7 +92,7 @@ func (l *auditLog) add(e auditEvent) {
 	default:
 		l.written[e.auditSource]++
 		l.events, l.repeats[e] = append(l.events, e), 0
-		l.m.Out.Logf(env.Info, "%s", e.String())
+		l.m.Out.LogTo(env.AuthorizerLogger, env.Info, "%s", e.String())
 	}
 }
 
@@ -100,11 +100,11 @@ func (l *auditLog) add(e auditEvent) {
 func (l *auditLog) endWindow() {
 	for _, e := range l.events {
 		if n := l.repeats[e]; n > 0 {
-			l.m.Out.Logf(env.Info, "%v (%d more in the last minute)", e, n)
+			l.m.Out.LogTo(env.AuthorizerLogger, env.Info, "%v (%d more in the last minute)", e, n)
 		}
 	}
 	for _, principal := range slices.Sorted(maps.Keys(l.omitted)) {
-		l.m.Out.Logf(env.Warn, "audit: %d decisions for principal %q were not logged: it had more than %d different ones in the last minute",
+		l.m.Out.LogTo(env.AuthorizerLogger, env.Warn, "audit: %d decisions for principal %q were not logged: it had more than %d different ones in the last minute",
 			l.omitted[principal], principal, maxAuditEvents)
 	}
 	l.events, l.repeats, l.written, l.omitted = nil, nil, nil, nil

@@ -1,7 +1,7 @@
 package broker
 
 // DescribeConfigs, key 32, versions 1 to 4 (KIP-133, KIP-226, KIP-524): configs of topics, of this
-// broker, defaults of all brokers, groups, and client metrics.
+// broker and its loggers, defaults of all brokers, groups, and client metrics.
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -57,5 +57,5 @@ func (s *shard) describeNext() {
 // DescribeConfigs returns the configs that a request names. The controller calls it, too, for
 // requests to its own listener.
 func (s *shard) DescribeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response {
-	return s.image.DescribeConfigs(s.config, req)
+	return s.image.DescribeConfigs(s.config, s.LogLevels, req)
 }

@@ -85,6 +85,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 		creatingTopics: map[string]bool{},
 	}
 	s.Index = index
+	s.LogLevels, _ = n.config.LogLevels()
 	s.authorizer = access.NewAuthorizer(n.config, s.image, &s.Machine)
 	s.bytesOut = s.Metrics.Counter("kafka.server:type=BrokerTopicMetrics,name=BytesOutPerSec")
 	s.replicas = replicas.New(&s.Machine, n.config, s, s.image, s.compressor, rng)

@@ -1,5 +1,7 @@
 package config
 
+import "odradek/node/env"
+
 // odradekKeys do not exist in Kafka.
 var odradekKeys = []Key{
 	{"cluster.id", text, nil, nil, Supported, "The id for a new cluster. Default: a random id."},
@@ -8,6 +10,7 @@ var odradekKeys = []Key{
 		"Bytes per second that each shard reads from its logs to find damaged records. They are replaced from other replicas. 0 disables this.",
 	},
 	{"log.scrub.interval.ms", long, new("86400000"), atLeast(1), Supported, "How often all logs are checked for damaged records."},
+	{"odradek.http.address", text, nil, nil, Supported, "HOST:PORT or :PORT at which /metrics, /healthz and /readyz are served over HTTP. Default: none."},
 	{
 		"odradek.journal.batch.bytes", long, new("49152"), atLeast(0), Supported,
 		"Size from which on appended batches are synced in the log's own file and not written to the journal.",
@@ -15,6 +18,13 @@ var odradekKeys = []Key{
 	{
 		"odradek.journal.bytes", long, new("134217728"), between(0, 4<<30), Supported,
 		"Largest size of the journal that each shard keeps in each log directory, with which one sync makes small appends to all partitions durable; less than 4096 is none, and each file is synced by itself.",
+	},
+	{"odradek.log.format", text, new("text"), oneOf("text", "json"), Supported, "Format of the node's log."},
+	{"odradek.log.level", text, new("INFO"), oneOfFold(env.LevelNames...), Supported, "Level of the root logger at the start."},
+	{"odradek.loggers", list, new(""), loggerLevels, Supported, "Levels of other loggers at the start, as a list of logger=LEVEL."},
+	{
+		"odradek.metrics.limit", integer, new("4000"), atLeast(0), Supported,
+		"Number of topics, of partitions, of groups and of committed offsets for which each shard exports series of their own.",
 	},
 	{
 		"odradek.offsets.retention.ms", long, new("0"), atLeast(0), Supported | Unlisted,

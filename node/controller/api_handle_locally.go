@@ -34,7 +34,7 @@ func (c *Controller) handleLocally(p *peerConn, req kmsg.Request, done func(kmsg
 		done(c.describeControllers(p.listener, req))
 	case *kmsg.DescribeConfigsRequest:
 		if c.shards == 0 {
-			done(c.decisions.DescribeConfigs(req))
+			done(c.decisions.DescribeConfigs(c.LogLevels, req))
 			return
 		}
 		machine.SendRequest(&c.Machine, machine.ControllerIndex+1, c.image.Version(), DescribeConfigsRequest{req}, done)

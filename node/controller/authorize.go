@@ -102,9 +102,9 @@ func (c *Controller) logACLChange(from *wire.Sender, r meta.Record) {
 	const format = "audit: principal %q, host %q %s the ACL %v"
 	switch r := r.(type) {
 	case *meta.AccessControlEntryRecord:
-		c.Out.Logf(env.Info, format, from.Principal, from.Host, "creates", r.ACL)
+		c.Out.LogTo(env.AuthorizerLogger, env.Info, format, from.Principal, from.Host, "creates", r.ACL)
 	case *meta.RemoveAccessControlEntryRecord:
-		c.Out.Logf(env.Info, format, from.Principal, from.Host, "deletes", c.image.ACLs().Get(r.ID).ACL)
+		c.Out.LogTo(env.AuthorizerLogger, env.Info, format, from.Principal, from.Host, "deletes", c.image.ACLs().Get(r.ID).ACL)
 	}
 }
 

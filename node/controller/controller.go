@@ -56,6 +56,7 @@ type Controller struct {
 	replayedVersions []int64                            // metadata version of each shard
 	stalledShards    []bool                             // shards that do not finish their step
 	replayWaiters    []replayWaiter
+	wasReady         bool // see checkReady
 	stopping         bool // Shutdown was received
 
 	hasPublishedSecurity bool // the world has the credentials of the metadata
@@ -84,6 +85,7 @@ type replayWaiter struct {
 func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c := &Controller{config: settings, shards: shards, rand: rng, image: meta.NewImage(), offlineDirs: map[string]bool{}, leader: noNode,
 		links: map[int32]*machine.Link{}, conns: map[env.ConnID]*peerConn{}, heartbeatConns: map[int32]*peerConn{}, manifests: map[string]*storage.ManifestWriter{}, replayedVersions: make([]int64, shards), stalledShards: make([]bool, shards)}
+	c.LogLevels, _ = settings.LogLevels()
 	c.removalCheck = &removalCheck{c: c}
 	c.registration = &registration{c: c, epoch: -1, incarnation: env.NewUUID(rng)}
 	for i := range c.replayedVersions {
@@ -117,6 +119,8 @@ func (c *Controller) Event(ev env.Event) {
 		}
 	case env.Shutdown:
 		c.shutdown()
+	case env.Probe:
+		c.ServeProbe(ev, func(scan *machine.Scan) any { return c.checkReady(scan) })
 	case env.Stalled:
 		c.shardStalled(ev)
 	default:

@@ -35,8 +35,10 @@ func (c *Controller) Forward(from *wire.Sender, req kmsg.Request, reply func(kms
 	if r, ok := req.(kmsg.TimeoutRequest); ok && r.Timeout() > 0 {
 		limit = min(limit, time.Duration(r.Timeout())*time.Millisecond)
 	}
-	f := &forwardedRequest{c: c, from: from, req: req, reply: reply, deadline: c.Now.Mono + limit}
-	f.attempt()
+	c.takeLoggers(from, req, reply, func(req kmsg.Request, reply func(kmsg.Response)) {
+		f := &forwardedRequest{c: c, from: from, req: req, reply: reply, deadline: c.Now.Mono + limit}
+		f.attempt()
+	})
 }
 
 // withBrokerEpoch adds this broker's epoch to requests that it sends on its own behalf.

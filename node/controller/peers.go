@@ -103,6 +103,11 @@ func (c *Controller) handlePeerRequest(p *peerConn, from *wire.Sender, req kmsg.
 		c.serveLocally(p, from, req, done)
 		return
 	}
+	c.takeLoggers(from, req, done, func(req kmsg.Request, done func(kmsg.Response)) { c.serveIfActive(from, req, done) })
+}
+
+// serveIfActive handles a request that only the active controller may decide.
+func (c *Controller) serveIfActive(from *wire.Sender, req kmsg.Request, done func(kmsg.Response)) {
 	if c.active == nil {
 		done(wire.ErrorResponse(req, kerr.NotController.Code))
 		return

@@ -28,6 +28,8 @@ type registration struct {
 	failedHeartbeats  int      // in a row
 	withheldFor       string   // why heartbeats are withheld; "": they are not
 	loggedError       error    // the last error of a registration; each is logged once
+
+	servingSince time.Duration
 }
 
 // Times between attempts, and timeouts.
@@ -171,7 +173,7 @@ func (r *registration) heartbeatSucceeded(got *kmsg.BrokerHeartbeatResponse) {
 // startServing lets the node accept clients. Only the first call has an effect.
 func (r *registration) startServing() {
 	if !r.isServing {
-		r.isServing = true
+		r.isServing, r.servingSince = true, r.c.Now.Mono
 		r.c.Out.Emit(env.Ready{})
 	}
 }

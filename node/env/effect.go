@@ -66,8 +66,9 @@ type (
 
 	// Log writes a log message.
 	Log struct {
-		Level Level
-		Text  string
+		Level  Level
+		Logger Logger // RootLogger stands for the logger of the machine
+		Text   string
 	}
 
 	// Ready lets the node accept clients. Only machine 0 emits it, once.
@@ -119,14 +120,3 @@ func (r *Reply) Size() (size, memory int) {
 	}
 	return size, memory
 }
-
-// Level is the severity of a log message.
-type Level uint8
-
-// Severities of log messages.
-const (
-	Debug Level = iota
-	Info
-	Warn
-	Error
-)

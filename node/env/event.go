@@ -1,5 +1,7 @@
 package env
 
+import "time"
+
 // Event is something that happens to a machine.
 type Event interface{ event() }
 
@@ -26,8 +28,9 @@ type (
 	// a dialed connection. The machine owns the bytes until it returns them in a Reply. The event
 	// itself is only valid during the step.
 	Request struct {
-		Conn  ConnID
-		Frame []byte
+		Conn     ConnID
+		Frame    []byte
+		Received time.Duration // when it was read from the socket (Time.Mono); 0: now
 	}
 
 	// Sent reports that replies were passed to the operating system completely. Size and Memory are

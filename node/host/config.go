@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/host/logs"
 	"odradek/node/host/security"
 	"odradek/node/wire"
 )
@@ -44,9 +45,12 @@ type Config struct {
 	StallTimeout    time.Duration // after which a step counts as stalled; default: 3 s
 
 	StepTimes *StepTimes // receives the longest steps
+	Monitor   *Monitor   // gets access to the running node
 
 	// Log writes a log message. It is called from many goroutines. nil: messages are dropped.
 	Log func(env.Level, string)
+	// Loggers gets the messages of machines instead of Log, and changes of levels. It may be nil.
+	Loggers *logs.Writer
 	// OnReady is called once, when the node accepts clients, with the addresses of all listeners
 	// in their order.
 	OnReady func(addrs []net.Addr)

@@ -70,6 +70,9 @@ func Run(ctx context.Context, cfg Config, machines []env.Machine) error {
 		return err
 	}
 	h := newHost(cfg, listeners, machines)
+	if cfg.Monitor != nil {
+		cfg.Monitor.host.Store(h)
+	}
 	defer h.watchSteps()()
 	for _, r := range h.runners {
 		h.machines.Go(r.runLabelled)

@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"odradek/node/env"
@@ -23,6 +24,8 @@ type runner struct {
 	conns     map[env.ConnID]*conn
 	dialing   map[env.ConnID]context.CancelFunc // cancels the dials in progress
 	wakeTimer wakeTimer
+	probes    map[uint64]chan<- any // that have no result yet, by id
+	isStalled atomic.Bool           // see watchSteps
 }
 
 func newRunner(h *host, index int, m env.Machine) *runner {
@@ -34,6 +37,7 @@ func newRunner(h *host, index int, m env.Machine) *runner {
 		disk:      newDisk(h.cfg.FileSystem, mailbox, h.cfg.DiskWorkers),
 		conns:     map[env.ConnID]*conn{},
 		dialing:   map[env.ConnID]context.CancelFunc{},
+		probes:    map[uint64]chan<- any{},
 		wakeTimer: wakeTimer{mailbox: mailbox},
 	}
 }
@@ -110,6 +114,10 @@ func (r *runner) deliver(ev env.Event) {
 	case acceptedConn:
 		r.conns[ev.Conn] = ev.conn
 		r.step(ev.ConnOpened)
+		return
+	case probeRequest:
+		r.probes[ev.ID] = ev.results
+		r.step(ev.Probe)
 		return
 	case dialedConn:
 		r.dialSucceeded(ev)

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"cmp"
+
 	"odradek/node/env"
 	"odradek/node/mutant"
 )
@@ -28,7 +30,13 @@ func (r *runner) perform(e env.Effect) {
 	case env.Send:
 		r.host.runners[e.To].mailbox.put(env.Message{From: r.index, Body: e.Body})
 	case env.Log:
-		r.host.cfg.Log(e.Level, e.Text)
+		r.log(e)
+	case env.LogLevels:
+		if w := r.host.cfg.Loggers; w != nil {
+			w.SetLevels(e)
+		}
+	case env.ProbeResult:
+		r.finishProbe(e)
 	case env.SetCredentials:
 		r.host.cfg.Security.Users.Set(e)
 	case env.SetDynamicConfigs:
@@ -40,6 +48,20 @@ func (r *runner) perform(e env.Effect) {
 	case env.Stopped:
 		r.host.stopped(e.Err)
 	}
+}
+
+// log writes a message of the machine.
+func (r *runner) log(e env.Log) {
+	if r.host.cfg.Loggers == nil {
+		r.host.cfg.Log(e.Level, e.Text)
+		return
+	}
+	own := env.ServerLogger
+	if r.index == 0 {
+		own = env.ControllerLogger
+	}
+	e.Logger = cmp.Or(e.Logger, own)
+	r.host.cfg.Loggers.Write(e)
 }
 
 // onConn calls do with a connection, unless it is closed.

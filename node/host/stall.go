@@ -86,6 +86,7 @@ func (w *stallWatch) check() {
 }
 
 func (w *stallWatch) report(stalled bool) {
+	w.isStalled.Store(stalled)
 	if w.index != 0 {
 		w.host.runners[0].mailbox.put(env.Stalled{Machine: w.index, Stalled: stalled})
 	}

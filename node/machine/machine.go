@@ -16,6 +16,8 @@ type Machine struct {
 	Timers  env.Timers[Timer]
 	Metrics Metrics
 
+	LogLevels env.LogLevels // of the node
+
 	wakeAt        time.Duration  // time of the next env.Wake event that was requested; 0: none
 	pending       map[uint64]any // requests without a response, by number: a func(A) for each
 	lastRequest   uint64         // number of the last request

@@ -15,20 +15,8 @@ const maxConfigValueLength = 1<<15 - 1
 // checkAlteration checks what does not depend on the other configs of the resource. (Kafka
 // checks it in the broker that received the request.)
 func (c *Controller) checkAlteration(a *configAlteration, isDuplicate bool) *responseError {
-	if isDuplicate {
-		return errorf(kerr.InvalidRequest, "a resource is named more than once")
-	}
-	seen := map[string]bool{}
-	for _, o := range a.ops {
-		if seen[o.Name] {
-			return errorf(kerr.InvalidRequest, "config %s is named more than once", o.Name)
-		}
-		seen[o.Name] = true
-	}
-	for _, o := range a.ops {
-		if o.Value == nil && o.Op != kmsg.IncrementalAlterConfigOpDelete {
-			return errorf(kerr.InvalidRequest, "config %s is null", o.Name)
-		}
+	if err := checkOps(a.ops, isDuplicate); err != nil {
+		return err
 	}
 	switch a.resource.kind {
 	case ResourceTopic, ResourceClientMetrics, ResourceGroup:
@@ -37,6 +25,26 @@ func (c *Controller) checkAlteration(a *configAlteration, isDuplicate bool) *res
 		return c.checkBrokerAlteration(a)
 	}
 	return errorf(kerr.InvalidRequest, "resource type %d is unknown", a.resource.kind)
+}
+
+// checkOps checks what is the same for all types of resources.
+func checkOps(ops []configOp, isDuplicate bool) *responseError {
+	if isDuplicate {
+		return errorf(kerr.InvalidRequest, "a resource is named more than once")
+	}
+	seen := map[string]bool{}
+	for _, o := range ops {
+		if seen[o.Name] {
+			return errorf(kerr.InvalidRequest, "config %s is named more than once", o.Name)
+		}
+		seen[o.Name] = true
+	}
+	for _, o := range ops {
+		if o.Value == nil && o.Op != kmsg.IncrementalAlterConfigOpDelete {
+			return errorf(kerr.InvalidRequest, "config %s is null", o.Name)
+		}
+	}
+	return nil
 }
 
 // checkBrokerAlteration checks the change of a broker's configs, including their values.

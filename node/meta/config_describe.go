@@ -9,27 +9,29 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
+	"odradek/node/env"
 )
 
 // DescribeConfigs returns the configs that a request names. settings are those of the node, with its
 // dynamic configs.
-func (im *Image) DescribeConfigs(settings *config.Broker, req *kmsg.DescribeConfigsRequest) kmsg.Response {
+func (im *Image) DescribeConfigs(settings *config.Broker, levels env.LogLevels, req *kmsg.DescribeConfigsRequest) kmsg.Response {
 	resp := kmsg.NewPtrDescribeConfigsResponse()
 	for i := range req.Resources {
-		resp.Resources = append(resp.Resources, configDescriber{im, settings}.describeResource(req, &req.Resources[i]))
+		resp.Resources = append(resp.Resources, configDescriber{im, settings, levels}.describeResource(req, &req.Resources[i]))
 	}
 	return resp
 }
 
 // DescribeConfigs is Image.DescribeConfigs for a node that is only a controller.
-func (c *Controller) DescribeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response {
-	return c.image.DescribeConfigs(c.effectiveSettings(), req)
+func (c *Controller) DescribeConfigs(levels env.LogLevels, req *kmsg.DescribeConfigsRequest) kmsg.Response {
+	return c.image.DescribeConfigs(c.effectiveSettings(), levels, req)
 }
 
 // configDescriber describes configs as one node has them.
 type configDescriber struct {
 	image  *Image
 	config *config.Broker
+	levels env.LogLevels
 }
 
 // describeResource returns the configs of one resource.
@@ -60,6 +62,8 @@ func (d configDescriber) configEntries(r *kmsg.DescribeConfigsRequestResource) (
 		return d.config.DescribeTopic(overrides), 0, ""
 	case kmsg.ConfigResourceTypeBroker:
 		return d.brokerEntries(r.ResourceName)
+	case kmsg.ConfigResourceTypeBrokerLogger:
+		return d.loggerEntries(r.ResourceName)
 	case kmsg.ConfigResourceTypeGroupConfig:
 		if r.ResourceName == "" {
 			return nil, kerr.InvalidRequest.Code, "the name of the group is empty"
@@ -102,7 +106,7 @@ func describedConfig(req *kmsg.DescribeConfigsRequest, e *config.Entry) kmsg.Des
 			c.ConfigSynonyms = append(c.ConfigSynonyms, y)
 		}
 	}
-	if req.IncludeDocumentation {
+	if req.IncludeDocumentation || e.Source == kmsg.ConfigSourceDynamicBrokerLoggerConfig { // as Kafka
 		c.Documentation = &e.Doc
 	}
 	return c

@@ -136,6 +136,25 @@ func (im *Image) TopicsFrom(first string) iter.Seq[*Topic] {
 	}
 }
 
+// ScanTopics is like Topics, but records may be replayed between two topics.
+func (im *Image) ScanTopics() iter.Seq[*Topic] {
+	return func(yield func(*Topic) bool) {
+		for t := im.topicAfter(""); t != nil && yield(t); {
+			t = im.topicAfter(t.Name)
+		}
+	}
+}
+
+// topicAfter returns the first topic with a greater name, or nil.
+func (im *Image) topicAfter(name string) *Topic {
+	for t := range im.TopicsFrom(name) {
+		if t.Name != name {
+			return t
+		}
+	}
+	return nil
+}
+
 // Broker returns the registration of a broker, or nil.
 func (im *Image) Broker(id int32) *Broker { return im.brokers[id] }
 
