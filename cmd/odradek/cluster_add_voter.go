@@ -27,7 +27,7 @@ type addVoterCmd struct {
 func (c *addVoterCmd) Run() error { return c.WithClient(c.add) }
 
 func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
-	resp, err := describeQuorum(ctx, cl)
+	resp, err := cluster.DescribeQuorum(ctx, cl)
 	if err != nil {
 		return fmt.Errorf("describe the quorum: %w", err)
 	}

@@ -39,7 +39,7 @@ func (c *clusterDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error
 	if err != nil {
 		return fmt.Errorf("describe the cluster: %w", err)
 	}
-	topics, err := describeTopics(ctx, cl, nil)
+	topics, err := cluster.DescribeTopics(ctx, cl, nil, cluster.DefaultPageSize)
 	if err != nil {
 		return err
 	}
@@ -72,32 +72,12 @@ func (c *clusterDescribeCmd) showQuorum(ctx context.Context) error {
 func printQuorum(ctx context.Context, w io.Writer, cl *kgo.Client) {
 	ctx, cancel := context.WithTimeout(ctx, quorumTimeout)
 	defer cancel()
-	resp, err := describeQuorum(ctx, cl)
+	resp, err := cluster.DescribeQuorum(ctx, cl)
 	if err != nil {
 		fmt.Fprintf(w, "Controller: unknown (%v)\n\n", err)
 		return
 	}
 	console.PrintQuorum(w, &resp.Topics[0].Partitions[0], resp.Nodes)
-}
-
-// describeQuorum returns the state of the metadata quorum. If err is nil, the response has
-// exactly one partition.
-func describeQuorum(ctx context.Context, cl *kgo.Client) (*kmsg.DescribeQuorumResponse, error) {
-	req := kmsg.NewPtrDescribeQuorumRequest()
-	t := kmsg.NewDescribeQuorumRequestTopic()
-	t.Topic, t.Partitions = "__cluster_metadata", append(t.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
-	req.Topics = append(req.Topics, t)
-	resp, err := req.RequestWith(ctx, cl)
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
-	}
-	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
-		err = kerr.UnknownServerError
-	}
-	if err == nil {
-		err = kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
-	}
-	return resp, err
 }
 
 func printBrokers(w io.Writer, brokers []kmsg.DescribeClusterResponseBroker, topics []topicInfo, versions []string) {

@@ -28,20 +28,16 @@ type formatCmd struct {
 
 // Run writes the files of a formatted node.
 func (c *formatCmd) Run() error {
-	settings, err := (&serveCmd{Config: c.Config}).loadConfig()
+	settings, err := loadFormatConfig(c.Config)
 	if err != nil {
 		return err
 	}
-	if err := fillAdvertisedHosts(settings); err != nil {
-		return err
-	}
-	rng := newRand()
 	f := controller.FormatOptions{ClusterID: c.ClusterID, Standalone: c.Standalone, InitialControllers: c.InitialControllers, NoInitialControllers: c.NoInitial}
 	if f.ClusterID == "" {
 		f.ClusterID = settings.ClusterID
 	}
 	if f.ClusterID == "" && c.Standalone {
-		f.ClusterID = env.NewUUID(rng).String()
+		f.ClusterID = env.NewUUID(newRand()).String()
 	}
 	if f.ClusterID == "" {
 		return errors.New("format: --cluster-id is missing: all nodes of the cluster need the same one")
@@ -52,18 +48,36 @@ func (c *formatCmd) Run() error {
 	if f.Users, err = c.users(); err != nil {
 		return err
 	}
-	files, err := controller.Format(settings, f, time.Now().UnixMilli(), rng)
+	files, err := formatDirs(settings, f)
 	if err != nil {
 		return err
-	}
-	for _, file := range files {
-		if err := writeFileAtomically(file); err != nil {
-			return fmt.Errorf("format: %w", err)
-		}
 	}
 	fmt.Printf("node %d of cluster %s: %d files written, %d directories left as they were\n",
 		settings.NodeID, f.ClusterID, len(files), len(f.AlreadyFormatted))
 	return nil
+}
+
+// loadFormatConfig returns the configuration in a file, with the addresses that a voter advertises.
+func loadFormatConfig(file string) (*config.Broker, error) {
+	b, err := (&serveCmd{Config: file}).loadConfig()
+	if err != nil {
+		return nil, err
+	}
+	return b, fillAdvertisedHosts(b)
+}
+
+// formatDirs writes the files of a new node, and returns them.
+func formatDirs(b *config.Broker, f controller.FormatOptions) ([]controller.File, error) {
+	files, err := controller.Format(b, f, time.Now().UnixMilli(), newRand())
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range files {
+		if err := writeFileAtomically(file); err != nil {
+			return nil, fmt.Errorf("format: %w", err)
+		}
+	}
+	return files, nil
 }
 
 // users returns the credentials of --user-file and --add-scram.

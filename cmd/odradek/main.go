@@ -3,6 +3,7 @@
 //	serve, format, dev                            run a node or a local cluster
 //	cluster, topic, group, transaction            client commands, like Kafka's own tools
 //	produce, consume, acl
+//	tools                                         Kafka's tools; also run through links with their names
 //	bench                                         performance of any Kafka-compatible broker
 //	sim, check, mutants, maelstrom                tests: simulator, history checker, Maelstrom
 //
@@ -11,6 +12,9 @@
 package main
 
 import (
+	"context"
+	"os"
+
 	"github.com/alecthomas/kong"
 
 	"odradek/maelstrom"
@@ -28,6 +32,7 @@ type commands struct {
 	ACL         aclCmd         `cmd:"" name:"acl" help:"Explain why a client may or may not do something."`
 	Produce     produceCmd     `cmd:"" help:"Produce the lines of standard input as records."`
 	Consume     consumeCmd     `cmd:"" help:"Consume and print records."`
+	Tools       toolsCmd       `cmd:"" help:"Run or install Kafka's command line tools, such as kafka-topics."`
 	Bench       benchCmd       `cmd:"" help:"Measure the performance of a broker."`
 	Sim         simCmd         `cmd:"" help:"Test the broker in the deterministic simulator."`
 	Check       checkCmd       `cmd:"" help:"Check a recorded history. Exits with 0 if it is valid, 1 if it is invalid, 2 if it cannot be read."`
@@ -36,6 +41,9 @@ type commands struct {
 }
 
 func main() {
+	if tool, args := findTool(os.Args); tool != nil {
+		os.Exit(tool.Run(context.Background(), toolProcess(os.Stdin, os.Stdout, os.Stderr), args))
+	}
 	ctx := kong.Parse(&commands{}, kong.Name("odradek"), kong.Description("A Kafka-compatible broker and its tools."),
 		kong.Vars{"patience": maelstrom.DefaultAckTimeout.String()})
 	ctx.FatalIfErrorf(ctx.Run())

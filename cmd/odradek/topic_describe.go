@@ -32,7 +32,7 @@ func (c *topicDescribeCmd) Run() error {
 }
 
 func (c *topicDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
-	topics, err := describeTopics(ctx, cl, c.Topic)
+	topics, err := cluster.DescribeTopics(ctx, cl, c.Topic, cluster.DefaultPageSize)
 	if err != nil {
 		return err
 	}
@@ -87,33 +87,6 @@ func displayName(t topicInfo) string {
 		return "?"
 	}
 	return *t.Topic
-}
-
-// describeTopics returns the named topics, or all. It requests page by page; a topic can continue
-// on the next page.
-func describeTopics(ctx context.Context, cl *kgo.Client, names []string) (all []kmsg.DescribeTopicPartitionsResponseTopic, err error) {
-	req := kmsg.NewPtrDescribeTopicPartitionsRequest()
-	req.ResponsePartitionLimit = 2000
-	for _, n := range names {
-		req.Topics = append(req.Topics, kmsg.DescribeTopicPartitionsRequestTopic{Topic: n})
-	}
-	for {
-		resp, err := req.RequestWith(ctx, cl)
-		if err != nil {
-			return nil, fmt.Errorf("describe topics: %w", err)
-		}
-		for _, t := range resp.Topics {
-			if n := len(all); n > 0 && all[n-1].TopicID == t.TopicID && t.ErrorCode == 0 {
-				all[n-1].Partitions = append(all[n-1].Partitions, t.Partitions...)
-				continue
-			}
-			all = append(all, t)
-		}
-		if resp.NextCursor == nil {
-			return all, nil
-		}
-		req.Cursor = &kmsg.DescribeTopicPartitionsRequestCursor{Topic: resp.NextCursor.Topic, Partition: resp.NextCursor.Partition}
-	}
 }
 
 // topicConfigOverrides returns the configs that are set on the topic itself, as key=value.

@@ -54,11 +54,15 @@ func (f Flags) Dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	return NewClient(addrs, secure, append([]kgo.Opt{kgo.RetryTimeout(f.RequestTimeout)}, opts...)...)
+}
+
+// NewClient returns a client that has not connected yet. opts replace the defaults.
+func NewClient(addrs []string, secure security.Client, opts ...kgo.Opt) (*kgo.Client, error) {
 	all := append([]kgo.Opt{
 		kgo.SeedBrokers(addrs...),
 		kgo.ClientID("odradek-cli"),
 		kgo.DialTimeout(dialTimeout),
-		kgo.RetryTimeout(f.RequestTimeout),
 		kgo.RetryBackoffFn(func(int) time.Duration { return retryBackoff }),
 		kgo.MetadataMinAge(metadataMinAge),
 		kgo.DisableClientMetrics(),

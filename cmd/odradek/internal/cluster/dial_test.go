@@ -47,7 +47,7 @@ func TestAHostWithoutPortHasKafkas(t *testing.T) {
 func TestAPauseEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if sleep(ctx, time.Hour) == nil {
+	if Sleep(ctx, time.Hour) == nil {
 		t.Error("it lasted")
 	}
 }

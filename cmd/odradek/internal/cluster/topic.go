@@ -31,13 +31,14 @@ func FindTopic(ctx context.Context, cl *kgo.Client, name string, create bool) (*
 		if !retriable || time.Since(start) > createTimeout {
 			return t, err
 		}
-		if err := sleep(ctx, retryBackoff); err != nil {
+		if err := Sleep(ctx, retryBackoff); err != nil {
 			return nil, fmt.Errorf("topic %s: %w", name, err)
 		}
 	}
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
+// Sleep waits for a duration. It returns the error of ctx if that is done earlier.
+func Sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

@@ -20,13 +20,18 @@ func DescribeTopic(w io.Writer, t kmsg.DescribeTopicPartitionsResponseTopic, con
 	if len(t.Partitions) > 0 {
 		replicas = len(t.Partitions[0].Replicas)
 	}
-	text := fmt.Sprintf("Topic: %s\tTopicId: %s\tPartitionCount: %d\tReplicationFactor: %d\tConfigs: %s\n",
-		nameOrUnknown(t.Topic), FormatUUID(t.TopicID), len(t.Partitions), replicas, strings.Join(configs, ","))
+	text := FormatTopic(t, replicas, configs)
 	for i := range t.Partitions {
 		text += FormatPartition(nameOrUnknown(t.Topic), &t.Partitions[i], more)
 	}
 	_, err := io.WriteString(w, text)
 	return err
+}
+
+// FormatTopic returns the line of a topic in the format of kafka-topics --describe.
+func FormatTopic(t kmsg.DescribeTopicPartitionsResponseTopic, replicationFactor int, configs []string) string {
+	return fmt.Sprintf("Topic: %s\tTopicId: %s\tPartitionCount: %d\tReplicationFactor: %d\tConfigs: %s\n",
+		nameOrUnknown(t.Topic), FormatUUID(t.TopicID), len(t.Partitions), replicationFactor, strings.Join(configs, ","))
 }
 
 // ExtraColumns returns additional columns for a partition's line.
@@ -48,12 +53,22 @@ func DescribePartitions(w io.Writer, t kmsg.DescribeTopicPartitionsResponseTopic
 
 // FormatPartition returns the line of a partition in the format of kafka-topics --describe.
 func FormatPartition(topic string, p *kmsg.DescribeTopicPartitionsResponseTopicPartition, more ExtraColumns) string {
-	text := fmt.Sprintf("\tTopic: %s\tPartition: %d\tLeader: %s\tReplicas: %s\tIsr: %s\tElr: %s\tLastKnownElr: %s",
-		topic, p.Partition, formatLeader(p.LeaderID), joinIDs(p.Replicas), joinIDs(p.ISR), joinIDs(p.EligibleLeaderReplicas), joinIDs(p.LastKnownELR))
+	text := FormatReplicas(topic, p) + FormatELR(p)
 	if more != nil {
 		text += more(p)
 	}
 	return text + "\n"
+}
+
+// FormatReplicas returns the columns of a partition's line up to its ISR.
+func FormatReplicas(topic string, p *kmsg.DescribeTopicPartitionsResponseTopicPartition) string {
+	return fmt.Sprintf("\tTopic: %s\tPartition: %d\tLeader: %s\tReplicas: %s\tIsr: %s",
+		topic, p.Partition, formatLeader(p.LeaderID), joinIDs(p.Replicas), joinIDs(p.ISR))
+}
+
+// FormatELR returns the columns with a partition's eligible leader replicas.
+func FormatELR(p *kmsg.DescribeTopicPartitionsResponseTopicPartition) string {
+	return fmt.Sprintf("\tElr: %s\tLastKnownElr: %s", joinIDs(p.EligibleLeaderReplicas), joinIDs(p.LastKnownELR))
 }
 
 func nameOrUnknown(s *string) string {
