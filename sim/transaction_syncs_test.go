@@ -69,11 +69,9 @@ func TestATransactionNeedsFourSequentialSyncs(t *testing.T) {
 	}{
 		{1, []int32{1, 2, 3}, 5},
 		{10, []int32{1}, 5},
-		// A follower fetches again only after its sync. So records and markers that miss its first fetch queue
-		// behind the others, although they do not depend on them.
-		{10, []int32{1, 2, 3}, 7.5},
+		{10, []int32{1, 2, 3}, 5}, // needs the write groups of package replicas
 	} {
-		c := newRackCluster(t, config.Setting{Key: "transaction.state.log.num.partitions", Value: "3"}, config.Setting{Key: "odradek.journal.bytes", Value: "1048576"})
+		c := newRackCluster(t, config.Setting{Key: "transaction.state.log.num.partitions", Value: "3"}, config.Setting{Key: "odradek.journal.bytes", Value: "134217728"}) // the default
 		c.create(slices.Repeat([][]int32{x.replicas}, int(x.partitions))...)
 		syncs := c.syncsPerTransaction(x.partitions)
 		if t.Logf("%+v: %.2f syncs", x, syncs); syncs < 4 || syncs > x.limit {

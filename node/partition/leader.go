@@ -15,6 +15,8 @@ type leaderState struct {
 	epochStart   int64      // offset at which the leader epoch begins
 	announcedEnd int64      // end of the log that followers were last notified of
 	lastWritten  int64      // end of the written records when followers were last compared with it
+
+	holdsFollowers bool // see HoldFollowers
 }
 
 // follower is another replica, as known from its fetches in this leader epoch (Kafka's Replica).

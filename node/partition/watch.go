@@ -53,8 +53,22 @@ func (p *Partition) notifyWatchers() {
 
 // notifyFollowers notifies the watchers of followers if records were written since the last call.
 func (p *Partition) notifyFollowers() {
-	if p.Leads() && p.log.Written() > p.leading.announcedEnd {
+	if p.Leads() && !p.leading.holdsFollowers && p.log.Written() > p.leading.announcedEnd {
 		p.leading.announcedEnd = p.log.Written()
 		p.followerWatchers.notify()
+	}
+}
+
+// HoldFollowers delays the notifications of written records until ReleaseFollowers, or until the end of
+// the leader epoch. It reports false, and does nothing, if no follower waits.
+func (p *Partition) HoldFollowers() bool {
+	p.leading.holdsFollowers = p.Leads() && len(p.followerWatchers.list) > 0
+	return p.leading.holdsFollowers
+}
+
+// ReleaseFollowers notifies followers of the records that were written since HoldFollowers.
+func (p *Partition) ReleaseFollowers() {
+	if p.leading.holdsFollowers = false; p.log != nil {
+		p.notifyFollowers()
 	}
 }

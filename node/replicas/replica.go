@@ -38,6 +38,7 @@ type Replica struct {
 	loadWaiters     []func()     // called when the log is opened or has failed
 	loadTask        *env.Task    // that opens the log
 	dirty           bool         // it is in Set.dirty
+	writeGroupEnd   int64        // the offset up to which Set.writeGroup waits for writes; 0: it does not wait
 	removalReason   error        // nil: the replica was not deleted
 
 	loadRetried bool // opening the log failed, and is tried again
@@ -159,6 +160,7 @@ func (r *Replica) LogAdvanced(now env.Time, out *env.Outbox) {
 	if r.log.NeedsSync() {
 		r.markDirty()
 	}
+	r.s.writeGroup.logAdvanced(r)
 	r.partition.LogAdvanced(now, out)
 }
 

@@ -35,6 +35,7 @@ type Set struct {
 	fetchers     map[int32]*fetcher         // by the leader's broker id
 	isrChanges   isrChanges
 	loader       loader
+	writeGroup   writeGroup
 	dirty        []*Replica     // logs with records to sync
 	active       activeReplicas // replicas that periodic work looks at
 	idle         []idleReplica  // replicas whose logs may be closed, those idle longest first
@@ -95,7 +96,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	}
 	rest, _ := node.Int("odradek.rest.ms")
 	s.closeAfter = time.Duration(rest) * time.Millisecond
-	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s = s, s, s, s
+	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s
 	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
 	s.appendMetrics = newAppendMetrics(&m.Metrics)
@@ -121,6 +122,7 @@ func (s *Set) Get(key meta.PartitionKey) *Replica { return s.replicas[key] }
 func (s *Set) Drained() {
 	logs := s.dirty
 	s.dirty = s.dirty[:0]
+	s.writeGroup.begin(logs)
 	for _, r := range logs {
 		r.dirty = false
 		if r.log != nil {
