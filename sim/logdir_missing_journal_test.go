@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -41,6 +42,37 @@ func restartTwiceWithoutJournal(t *testing.T) (wrong string) {
 		if c.runFor(15 * time.Second); !n.Up() || reports != 2 {
 			return "the loss must be reported at each start until the broker has registered, and not later"
 		}
+	}
+	return ""
+}
+
+// The records since the copy may have been only in the journal. Found by the campaign files.
+func TestAnOlderCopyOfAJournalIsNoticed(t *testing.T) {
+	if wrong := restartWithOldJournal(t); wrong != "" {
+		t.Fatal(wrong)
+	}
+}
+
+func restartWithOldJournal(t *testing.T) (wrong string) {
+	const journal = "/data/odradek-journal-1"
+	c := newRackCluster(t, config.Setting{Key: "odradek.journal.bytes", Value: "1048576"})
+	c.create()
+	c.produce("in the copy")
+	n, reports := c.w.Nodes()[0], 0
+	c.w.OnLog = func(_ *sim.Node, text string) { reports += strings.Count(text, "is an older copy or incomplete") }
+	old, _ := n.Disk().Cached(journal)
+	old = slices.Clone(old)
+	c.produce("not in the copy")
+	c.runFor(2 * time.Second)
+	n.Kill()
+	for _, op := range []env.Disk{{Kind: env.Open, File: 1, Path: journal}, {Kind: env.Write, File: 1, Data: old}, {Kind: env.Close, File: 1}} {
+		if done := n.Disk().Do(&op); done.Err != nil {
+			t.Fatal(done.Err)
+		}
+	}
+	n.Start()
+	if c.runFor(15 * time.Second); !n.Up() || reports != 1 {
+		return "the node must report the copy, and come into service"
 	}
 	return ""
 }

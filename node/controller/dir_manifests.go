@@ -70,7 +70,7 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 			"A partition without another in-sync replica stays offline until an unclean leader election.", d.Path, storage.ManifestFile)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
-		if mark.IsZero() || !current || f != nil && f.damaged || startup.PartitionDirs[name] != d {
+		if mark.IsZero() || !current || f != nil && f.contents.Damaged || startup.PartitionDirs[name] != d {
 			m.MarkChanged(name)
 		}
 	}
@@ -122,13 +122,14 @@ func (c *Controller) logsOfDeletedTopics(startup *logdir.Startup, d *logdir.Dir,
 	return logs
 }
 
-// hasJournals reports whether all journals that the manifest names exist. It removes missing ones
-// from the manifest.
+// hasJournals reports whether all journals that the manifest names exist and are no older copies.
+// It removes the others from the manifest.
 func (c *Controller) hasJournals(t *env.Task, d *logdir.Dir, m *storage.Manifest) bool {
-	all := true
+	all, old := true, c.oldJournalsIn(d.Path)
 	for _, name := range slices.Sorted(maps.Keys(m.Journals)) {
-		exists, err := storage.JournalExists(t, path.Join(d.Path, name), d.ID, m.Journals[name])
-		if !exists && err == nil {
+		exists, err := storage.JournalExists(t, path.Join(d.Path, name), d.ID, m.Journals[name].Size)
+		isOlder := old != nil && !old.contents.LastFrames[name].Reaches(m.Journals[name].Position)
+		if !exists && err == nil || isOlder {
 			all = false
 			delete(m.Journals, name)
 		}
@@ -163,7 +164,7 @@ func (c *Controller) partitionIn(name string) (*meta.Topic, *meta.Partition) {
 // If a known manifest does not list the log, its creation was interrupted: the directory was never
 // durable, and no record was acknowledged.
 func (j *oldJournals) addMissingLogs(startup *logdir.Startup, m *storage.Manifest) {
-	for _, x := range j.contents {
+	for _, x := range j.contents.Logs {
 		if n := len(x.Batches); n > 0 && startup.PartitionDirs[x.Name] == nil && m.Expected[x.Name].TopicID != x.TopicID {
 			m.Expected[x.Name] = storage.ExpectedLog{TopicID: x.TopicID, End: x.Batches[n-1].NextOffset()}
 		}
@@ -173,7 +174,7 @@ func (j *oldJournals) addMissingLogs(startup *logdir.Startup, m *storage.Manifes
 // skipComplete excludes idle logs from the replay. They already contain everything that a journal
 // has of them.
 func (j *oldJournals) skipComplete(idle map[string]storage.IdleLog) {
-	for _, x := range j.contents {
+	for _, x := range j.contents.Logs {
 		if _, idle := idle[x.Name]; idle {
 			l := j.byName[x.Name]
 			l.started, l.done, l.complete = true, true, true

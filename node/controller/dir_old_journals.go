@@ -26,14 +26,13 @@ import (
 type oldJournals struct {
 	c        *Controller
 	dir      *logdir.Dir
-	contents []*storage.JournaledLog // the records in the journals, by log and topic id
-	logs     []*journalLog           // one for each name
+	contents storage.JournalContents
+	logs     []*journalLog // one for each name
 	byName   map[string]*journalLog
 	urgent   []*journalLog // logs that a shard waits for
 	next     int           // index in logs of the next one to replay
 	active   int           // number of replays in progress
 	removing bool          // the journals are being deleted
-	damaged  bool          // a journal is damaged: records may be lost
 }
 
 // journalLog is a log of which the journals contain records. It has several parts if topics with
@@ -75,7 +74,7 @@ func (c *Controller) readOldJournals(startup *logdir.Startup, then func()) {
 func (c *Controller) readJournalsIn(startup *logdir.Startup, d *logdir.Dir, done func()) {
 	f := &oldJournals{c: c, dir: d, byName: map[string]*journalLog{}}
 	c.Start(func(t *env.Task) (err error) {
-		if f.contents, f.damaged, err = storage.LoadJournals(t, d.Path, d.ID, d.OldJournals); err == nil && f.damaged {
+		if f.contents, err = storage.LoadJournals(t, d.Path, d.ID, d.OldJournals); err == nil && f.contents.Damaged {
 			t.Out().Logf(env.Error, "a journal of %s is damaged: STORAGE LOSS. Any partition in this directory may lack records; "+
 				"its replica copies them from other brokers", d.Path)
 			err = markPartitionsDamaged(t, startup, d)
@@ -101,13 +100,13 @@ func (c *Controller) readJournalsIn(startup *logdir.Startup, d *logdir.Dir, done
 // indexLogs groups the contents by log, and returns the end offset of each log in the journals.
 func (j *oldJournals) indexLogs() logdir.JournalEnds {
 	all := logdir.JournalEnds{}
-	for _, x := range j.contents {
+	for _, x := range j.contents.Logs {
 		l := j.byName[x.Name]
 		if l == nil {
 			l = &journalLog{}
 			j.byName[x.Name], j.logs = l, append(j.logs, l)
 		}
-		l.parts = append(l.parts, x)
+		l.parts, l.end = append(l.parts, x), max(l.end, x.DurableEnd)
 		if n := len(x.Batches); n > 0 {
 			l.end = max(l.end, x.Batches[n-1].NextOffset())
 		}

@@ -12,7 +12,7 @@ import (
 func newOldJournals(names ...string) *oldJournals {
 	f := &oldJournals{dir: &logdir.Dir{Path: "d"}, byName: map[string]*journalLog{}}
 	for _, name := range names {
-		f.contents = append(f.contents, &storage.JournaledLog{Name: name})
+		f.contents.Logs = append(f.contents.Logs, &storage.JournaledLog{Name: name})
 	}
 	f.indexLogs()
 	return f

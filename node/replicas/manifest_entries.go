@@ -57,13 +57,21 @@ func (r *Replica) manifestOutdated() bool {
 	return now != r.manifestEntry && (now.HasRecords() || r.manifestEntry.HasRecords())
 }
 
-// updateManifests writes the entries of logs that have changed to the manifests.
+// updateManifests writes the entries of logs and journals that have changed to the manifests.
 func (s *Set) updateManifests() {
 	entries := map[string][]byte{}
 	for r := range s.activeLogs() {
 		if r.manifestOutdated() {
 			r.manifestEntry = r.newManifestEntry()
 			entries[r.dir.Path] = append(entries[r.dir.Path], r.manifestEntry.ManifestEntry(r.name())...)
+		}
+		if r.log.Durable() > r.manifestEntry.End {
+			r.log.NoteSynced()
+		}
+	}
+	for i, j := range s.journals {
+		if entry := j.ManifestUpdate(); entry != nil {
+			entries[s.dirs[i].Path] = append(entries[s.dirs[i].Path], entry...)
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(entries)) {

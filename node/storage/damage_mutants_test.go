@@ -61,6 +61,20 @@ func TestMutantH17BeginsInARevivedSegment(t *testing.T) {
 	}
 }
 
+func TestMutantH18ForgetsReleasedRecords(t *testing.T) {
+	enableMutant(t, "H18")
+	if missesReleasedRecord(t) {
+		t.Fatal("the loss is noticed")
+	}
+}
+
+func TestMutantH20MarksARestoredManifest(t *testing.T) {
+	enableMutant(t, "H20")
+	if !marksRestoredManifest(t) {
+		t.Fatal("the manifest has its old mark")
+	}
+}
+
 func TestMutantB38AdoptsADamagedDirectory(t *testing.T) {
 	enableMutant(t, "B38")
 	if err := openAsOtherTopic(t); err != nil {

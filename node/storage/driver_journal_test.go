@@ -65,7 +65,8 @@ func (d *driver) replay(t *env.Task) (lost bool, err error) {
 			files = append(files, e.Name)
 		}
 	}
-	logs, lost, err := storage.LoadJournals(t, "d", d.journalConfig.dir, files)
+	contents, err := storage.LoadJournals(t, "d", d.journalConfig.dir, files)
+	logs, lost := contents.Logs, contents.Damaged
 	for _, x := range logs {
 		if x.InSegments = d.idleEntry != nil; x.InSegments {
 			continue // what it holds is older

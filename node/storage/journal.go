@@ -39,6 +39,8 @@ type Journal struct {
 	reservations     int    // tasks that wait to write a frame
 	tasks            int    // running tasks that use the file
 	waiting          []*Log
+	unnoted          []*Log     // logs that get a note in the next frame
+	listedSeq        uint64     // syncedSeq as last returned by ManifestUpdate
 	frameLogs        []frameLog // the logs whose records are in the frame in flight
 	frameBuf         []byte     // the bytes of the frame in flight
 	frameOps         [2]frameOp
@@ -121,7 +123,7 @@ func (j *Journal) Drained(now env.Time, out *env.Outbox) {
 // another frame is in flight.
 func (j *Journal) persist(now env.Time, logs []*Log, busy bool, out *env.Outbox) {
 	switch {
-	case len(logs) == 0 && (busy || !j.needsStatusFrame()):
+	case len(logs) == 0 && (busy || !j.needsStatusFrame() && len(j.unnoted) == 0):
 	case j.state == journalFailed:
 		for _, l := range logs {
 			l.fail(now, errJournalFailed, out)
@@ -152,7 +154,7 @@ func (j *Journal) writeFrame(now env.Time, logs []*Log, out *env.Outbox) {
 		room -= size
 		j.addLog(now, l)
 	}
-	if len(j.frameLogs) > 0 || j.needsStatusFrame() {
+	if j.addNotes(); len(j.frameBuf) > frameHeader || j.needsStatusFrame() {
 		j.submitFrame(out)
 	}
 }

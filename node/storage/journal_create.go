@@ -78,7 +78,7 @@ func (j *Journal) createFile(t *env.Task) error {
 			return fmt.Errorf("create journal: %w", done.Err)
 		}
 	}
-	if err := j.updateManifest(t, JournalEntry(dirName(j.path()), j.end)); !errors.Is(err, env.ErrNoSpace) {
+	if err := j.updateManifest(t, j.manifestEntry()); !errors.Is(err, env.ErrNoSpace) {
 		return err
 	}
 	return nil // its disappearance will not be noticed

@@ -26,7 +26,8 @@ import (
 // batch that looks like a frame.
 //
 // In an entry, known is the offset below which the log was durable at that time. offset is that of the
-// first batch or, in an entry of kind truncate, the new end of the log.
+// first batch or, in an entry of kind truncate, the new end of the log. A note has no batches, and the
+// largest possible offset.
 const (
 	journalMagic  = "ODRJRNL1"
 	journalHeader = 512

@@ -73,6 +73,9 @@ func (j *Journal) startRelease(now env.Time, i int, out *env.Outbox) {
 		}
 		h.phase = phaseReleased
 		j.neededSeq = j.halves[1-i].firstSeq
+		for _, l := range h.logs {
+			l.NoteSynced()
+		}
 	})
 }
 

@@ -78,7 +78,8 @@ func (s *journalHarness) start() error {
 const journalFile = "odradek-journal-1"
 
 func (s *journalHarness) replay(t *env.Task) error {
-	logs, lost, err := storage.LoadJournals(t, "d", s.opts.ID, []string{journalFile})
+	contents, err := storage.LoadJournals(t, "d", s.opts.ID, []string{journalFile})
+	logs, lost := contents.Logs, contents.Damaged
 	if err != nil || lost {
 		return fmt.Errorf("the journal: lost %v, %w", lost, err)
 	}

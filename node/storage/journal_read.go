@@ -23,19 +23,26 @@ type JournaledLog struct {
 // It returns nothing for a journal of another log directory or an earlier incarnation of this one.
 // lost reports that frames are damaged that had been synced and are still needed.
 func ReadJournal(file []byte, dir env.UUID) (logs []*JournaledLog, lost bool) {
+	logs, _, lost = readJournal(file, dir)
+	return logs, lost
+}
+
+// readJournal is ReadJournal, and also returns the position of the last frame.
+func readJournal(file []byte, dir env.UUID) (logs []*JournaledLog, last JournalPosition, lost bool) {
 	owner, id, ok := decodeHeader(file)
 	if !ok {
-		return nil, len(file) > journalHeader && !isZero(file[journalHeader:])
+		return nil, last, len(file) > journalHeader && !isZero(file[journalHeader:])
 	}
 	if owner != dir {
-		return nil, false
+		return nil, last, false
 	}
 	frames, lost := neededFrames(file[journalHeader:], id)
 	r := journalReader{byLog: map[journaledLogKey]*JournaledLog{}}
 	for _, f := range frames {
 		r.addFrame(f)
+		last = JournalPosition{id, f.seq}
 	}
-	return r.logs, lost
+	return r.logs, last, lost
 }
 
 func isZero(b []byte) bool { return len(bytes.Trim(b, "\x00")) == 0 }

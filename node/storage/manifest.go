@@ -21,6 +21,7 @@ import (
 //	  compacted as idle | int64 clean bytes, dirty bytes, oldest dirty, first young, horizon
 //	  open      topic's id, 16 | int64 start, end, from, to, bytes
 //	  journal   int64 least size of the file
+//	  position  as journal | uint64 journal's id, sequence number of a durable frame
 //	  unknown   as open: there are records, but none is known to be committed
 //
 // The slot with the higher sequence number is valid, and the last entry of each name. Slots are
@@ -42,9 +43,10 @@ const (
 	entryIdle    = 2
 	entryOpen    = 3
 
-	entryJournal       = 4
-	entryCommitUnknown = 5
-	entryCompacted     = 6
+	entryJournal         = 4
+	entryCommitUnknown   = 5
+	entryCompacted       = 6
+	entryJournalPosition = 7
 )
 
 // Manifest is the content of a manifest file.
@@ -53,7 +55,7 @@ type Manifest struct {
 	Idle         map[string]IdleLog     // exact state of closed logs, by directory name
 	Expected     map[string]ExpectedLog // what other logs have at least
 
-	Journals map[string]int64 // least sizes of the journals in use
+	Journals map[string]ExpectedJournal // those in use, by file name
 
 	sequence uint64
 }
@@ -80,7 +82,7 @@ func (r IdleLog) Expected() ExpectedLog {
 // ReadManifest reads a manifest file. It reports false if neither slot is intact. If a frame is
 // damaged, the entries before it count, but no log is known to be idle any more.
 func ReadManifest(b []byte) (m Manifest, ok bool) {
-	m = Manifest{Idle: map[string]IdleLog{}, Expected: map[string]ExpectedLog{}, Journals: map[string]int64{}}
+	m = Manifest{Idle: map[string]IdleLog{}, Expected: map[string]ExpectedLog{}, Journals: map[string]ExpectedJournal{}}
 	outdated := false
 	for i := range 2 {
 		flags, found := m.readSlot(b[min(i*manifestSlot, len(b)):])
@@ -102,6 +104,9 @@ func ReadManifest(b []byte) (m Manifest, ok bool) {
 	if outdated {
 		for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
 			m.MarkChanged(name)
+		}
+		for _, name := range slices.Sorted(maps.Keys(m.Journals)) { // a later process may have replaced the file
+			m.Journals[name] = ExpectedJournal{Size: m.Journals[name].Size}
 		}
 	}
 	return m, true
@@ -146,7 +151,7 @@ func (m *Manifest) encode() []byte {
 		entries = append(entries, m.Expected[name].ManifestEntry(name)...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Journals)) {
-		entries = append(entries, JournalEntry(name, m.Journals[name])...)
+		entries = append(entries, m.Journals[name].manifestEntry(name)...)
 	}
 	b := m.encodeSlot(0)
 	return appendManifestFrame(append(b, b...), entries)
@@ -191,10 +196,8 @@ func (m *Manifest) applyEntries(b []byte) bool {
 			h, b, ok = decodeExpectedLog(b)
 			h.CommitUnknown = kind == entryCommitUnknown
 			m.Expected[name] = h
-		case entryJournal:
-			if ok = len(b) >= 8; ok {
-				m.Journals[name], b = int64(be.Uint64(b)), b[8:]
-			}
+		case entryJournal, entryJournalPosition:
+			m.Journals[name], b, ok = decodeExpectedJournal(b, kind)
 		default:
 			ok = false
 		}
@@ -212,11 +215,6 @@ func appendEntryHead(b []byte, kind byte, name string) []byte {
 
 // DeletedEntry returns the manifest entry of a deleted log or journal.
 func DeletedEntry(name string) []byte { return appendEntryHead(nil, entryDeleted, name) }
-
-// JournalEntry returns the manifest entry of a journal that is about to be used.
-func JournalEntry(name string, size int64) []byte {
-	return be.AppendUint64(appendEntryHead(nil, entryJournal, name), uint64(size))
-}
 
 const expectedLogSize = 16 + 5*8
 

@@ -1,6 +1,7 @@
 package storage_test
 
 import (
+	"slices"
 	"testing"
 
 	"odradek/node/env"
@@ -46,5 +47,32 @@ func TestAFullDiskDoesNotKeepAManifestFromBeingTrue(t *testing.T) {
 	w.powerCut()
 	if _, m, _ = w.openManifest(t); m.Idle["idle-0"].End != 7 || m.StorageMarks[1] != mark {
 		t.Fatalf("with room again: %+v", m)
+	}
+}
+
+// marksRestoredManifest restores a manifest under its writer, which then has to rewrite it. It reports
+// whether the next start would take the directory for current.
+func marksRestoredManifest(t *testing.T) bool {
+	const file = "d/" + storage.ManifestFile
+	w := newWorld(1)
+	l, _, _ := w.openManifest(t)
+	l.OnFailure = func(err error) { t.Log(err) }
+	old, _ := w.disk.Durable(file)
+	old, mark := slices.Clone(old), env.NewUUID(w.rng)
+	l.SetStorageMark(w.now, env.UUID{}, mark, func(bool) {}, w.out)
+	w.runUntilIdle()
+	must(t, w.run(func(t *env.Task) error { return storage.ReplaceFile(t, file, old) }, nil))
+	for range 2 {
+		l.Add(w.now, slices.Repeat(storage.DeletedEntry("topic-0"), 10_000), w.out)
+		w.runUntilIdle()
+	}
+	w.powerCut()
+	_, m, _ := w.openManifest(t)
+	return m.StorageMarks[1] == mark
+}
+
+func TestARestoredManifestDoesNotGetTheCurrentMark(t *testing.T) {
+	if marksRestoredManifest(t) {
+		t.Fatal("it has the mark")
 	}
 }

@@ -162,9 +162,14 @@ func (l *ManifestWriter) appendEntries(t *env.Task, entries []byte) error {
 	return nil
 }
 
+var errRestored = errors.New("an older copy has replaced it while the node was running. Restart the node: it then copies missing records from other brokers")
+
 // rewrite writes the current entries of the file and the new ones to a new file.
 func (l *ManifestWriter) rewrite(t *env.Task, entries []byte) error {
-	m, _, err := l.read(t)
+	m, readable, err := l.read(t)
+	if readable && m.sequence < l.header.sequence && !mutant.On("H20") { // H20: the older copy gets the current storage mark
+		err = errRestored
+	}
 	if err != nil {
 		return fmt.Errorf("manifest of %s: %w", l.Dir, err)
 	}

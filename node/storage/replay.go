@@ -18,21 +18,28 @@ import (
 // are replayed. A repeated replay then has no effect, unless the log was truncated (see
 // Options.OldJournalEnd).
 
-// LoadJournals reads the journals of a log directory. lost reports that one has damaged frames
-// that had been synced; it is unknown which logs that concerns.
-func LoadJournals(t *env.Task, dir string, id env.UUID, files []string) (logs []*JournaledLog, lost bool, err error) {
+// JournalContents is what the journals of a log directory hold.
+type JournalContents struct {
+	Logs       []*JournaledLog
+	LastFrames map[string]JournalPosition // by file name
+	Damaged    bool                       // frames that had been synced are missing; it is unknown which logs that concerns
+}
+
+// LoadJournals reads the journals of a log directory.
+func LoadJournals(t *env.Task, dir string, id env.UUID, files []string) (JournalContents, error) {
+	all := JournalContents{LastFrames: map[string]JournalPosition{}}
 	for _, name := range files {
 		b, err := ReadFile(t, path.Join(dir, name))
 		if errors.Is(err, env.ErrNotExist) {
 			continue // it was replayed and removed before
 		}
 		if err != nil {
-			return nil, false, err
+			return JournalContents{}, err
 		}
-		more, damaged := ReadJournal(b, id)
-		logs, lost = append(logs, more...), lost || damaged
+		logs, last, damaged := readJournal(b, id)
+		all.Logs, all.LastFrames[name], all.Damaged = append(all.Logs, logs...), last, all.Damaged || damaged
 	}
-	return logs, lost, nil
+	return all, nil
 }
 
 // RemoveJournals durably removes journals that were replayed.
