@@ -65,11 +65,7 @@ func restartWithOldJournal(t *testing.T) (wrong string) {
 	c.produce("not in the copy")
 	c.runFor(2 * time.Second)
 	n.Kill()
-	for _, op := range []env.Disk{{Kind: env.Open, File: 1, Path: journal}, {Kind: env.Write, File: 1, Data: old}, {Kind: env.Close, File: 1}} {
-		if done := n.Disk().Do(&op); done.Err != nil {
-			t.Fatal(done.Err)
-		}
-	}
+	restoreFile(t, n, journal, old)
 	n.Start()
 	if c.runFor(15 * time.Second); !n.Up() || reports != 1 {
 		return "the node must report the copy, and come into service"

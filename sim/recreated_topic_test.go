@@ -3,12 +3,14 @@ package sim_test
 import (
 	"bytes"
 	"fmt"
+	"path"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/record"
 	"odradek/sim"
 )
 
@@ -69,4 +71,43 @@ func recreateWithoutID(t *testing.T, afterDeletion func(c *rackCluster, down *si
 		return fmt.Sprintf("the replica of the new topic has %q", b)
 	}
 	return ""
+}
+
+// Found by the campaign files.
+func TestANewTopicDoesNotAdoptARestoredSegment(t *testing.T) {
+	if wrong := createOverRestoredSegment(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+func createOverRestoredSegment(t *testing.T) (wrong string) {
+	const log = "/data/t-0/00000000000000000000.log"
+	b := record.NewBuilder(nil)
+	b.Append(record.Record{Timestamp: 1, Value: []byte("old-record")})
+	old, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	record.Assign(old, 0, 0)
+	c := newRackCluster(t)
+	restoreFile(t, c.w.Nodes()[0], log, old)
+	c.create([]int32{1, 2, 3})
+	c.produce("new-record")
+	if b, _ := c.w.Nodes()[0].Disk().Cached(log); bytes.Contains(b, []byte("old-record")) {
+		return "the new topic has the old record"
+	}
+	return ""
+}
+
+// restoreFile writes a file on the disk of a node, as another program would.
+func restoreFile(t *testing.T, n *sim.Node, file string, content []byte) {
+	const id = 1 << 40 // no machine uses it
+	for _, op := range []env.Disk{
+		{Kind: env.Mkdir, Path: path.Dir(file)}, {Kind: env.Open, File: id, Path: file, Flags: env.Create},
+		{Kind: env.Write, File: id, Data: content}, {Kind: env.Close, File: id},
+	} {
+		if done := n.Disk().Do(&op); done.Err != nil {
+			t.Fatal(done.Err)
+		}
+	}
 }

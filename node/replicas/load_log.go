@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -16,9 +17,18 @@ func (r *Replica) logOptions() storage.Options {
 	}
 }
 
+// unknownTopic is the id of no topic.
+var unknownTopic = env.UUID{15: 2}
+
 // previousTopic returns the topic of the log's directory if the manifest names another topic than the
-// replica's; else zero.
+// replica's; else zero. Records that have appeared since the start, and that this process has not
+// written, are of an unknown topic: someone has restored them.
 func (r *Replica) previousTopic() env.UUID {
+	closed := r.partition.Log()
+	isNew := r.s.foundDirs[r.name()] == nil && !r.manifestEntry.HasRecords() && (closed == nil || closed.End() == 0)
+	if isNew && !mutant.On("H21") { // H21: a new topic adopts restored segments
+		return unknownTopic
+	}
 	if id := r.s.manifestTopics[r.name()]; id != r.key.Topic {
 		return id
 	}
