@@ -39,7 +39,7 @@ func (o *options) startBrokers(ctx context.Context, dir string, nodes int) (all 
 	}
 	all = append(all, own)
 	for _, name := range o.peers() {
-		peer, err := o.startPeer(ctx, name, filepath.Join(dir, name), nodes)
+		peer, err := o.startPeer(ctx, name, filepath.Join(dir, "peer-"+filepath.Base(name)), nodes)
 		if err != nil {
 			return all, fmt.Errorf("%s: %w", name, err)
 		}
@@ -48,8 +48,11 @@ func (o *options) startBrokers(ctx context.Context, dir string, nodes int) (all 
 	return all, nil
 }
 
-// startPeer starts Kafka, or our own broker on a tmpfs, where syncs cost nothing.
+// startPeer starts Kafka, another build of Odradek, or our own broker on a tmpfs, where syncs cost nothing.
 func (o *options) startPeer(ctx context.Context, name, dir string, nodes int) (*broker, error) {
+	if strings.ContainsRune(name, filepath.Separator) {
+		return o.startOtherBuild(ctx, name, dir, nodes)
+	}
 	if name != "odradek-tmpfs" {
 		return o.startKafka(ctx, name, dir, nodes)
 	}
@@ -64,6 +67,14 @@ func (o *options) startPeer(ctx context.Context, name, dir string, nodes int) (*
 	stop := b.stop
 	b.name, b.stop = name, func() error { return errors.Join(stop(), os.RemoveAll(dir)) }
 	return b, nil
+}
+
+// startOtherBuild starts another odradek binary. It gets no TLS listener, which it may not support.
+func (o *options) startOtherBuild(ctx context.Context, binary, dir string, nodes int) (*broker, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	return startLocal(ctx, filepath.Base(binary), local.Setup{Binary: binary, Dir: dir, Nodes: nodes, Properties: o.ownProperties(nodes)}, tlsListener{})
 }
 
 // kafkaFsync is the name of Apache Kafka with an fsync before each acknowledgement.
@@ -91,7 +102,7 @@ func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (
 	case kafkaFsync:
 		props["log.flush.interval.messages"] = "1"
 	default:
-		return nil, errors.New("unknown peer: must be kafka, " + kafkaFsync + " or odradek-tmpfs")
+		return nil, errors.New("unknown peer: must be kafka, " + kafkaFsync + ", odradek-tmpfs, or the path of an odradek binary")
 	}
 	s := oracle.Setup{Dir: dir, Overrides: props, JVM: []string{"-Xmx1g", "-Xms1g", "-XX:+UseG1GC"}}
 	secure, err := newTLSListener(dir, nodes, props)
@@ -134,19 +145,29 @@ func startNodes(ctx context.Context, s oracle.Setup, nodes int) ([]*oracle.Kafka
 	return []*oracle.Kafka{k}, nil
 }
 
-func (o *options) startOdradek(ctx context.Context, dir string, nodes int) (*broker, error) {
+func (o *options) ownProperties(nodes int) map[string]string {
 	props := replicationProperties(nodes)
 	maps.Copy(props, o.common)
 	maps.Copy(props, o.properties)
+	return props
+}
+
+func (o *options) startOdradek(ctx context.Context, dir string, nodes int) (*broker, error) {
+	props := o.ownProperties(nodes)
 	secure, err := newTLSListener(dir, nodes, props)
 	if err != nil {
 		return nil, err
 	}
-	c, err := local.Start(ctx, local.Setup{Binary: o.odradek, Dir: dir, Nodes: nodes, Properties: props, Listener: secure.listener, Debug: true})
+	return startLocal(ctx, "odradek", local.Setup{Binary: o.odradek, Dir: dir, Nodes: nodes, Properties: props}, secure)
+}
+
+func startLocal(ctx context.Context, name string, s local.Setup, secure tlsListener) (*broker, error) {
+	s.Listener, s.Debug = secure.listener, true
+	c, err := local.Start(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	b := &broker{name: "odradek", addr: strings.Join(c.BootstrapServers(), ","), tls: secure, stop: c.Stop}
+	b := &broker{name: name, addr: strings.Join(c.BootstrapServers(), ","), tls: secure, stop: c.Stop}
 	b.kill = func() (err error) {
 		for _, n := range c.Nodes {
 			err = errors.Join(err, n.Signal(syscall.SIGKILL), n.Wait())

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -35,7 +34,7 @@ var compactionPlan = []compactionMeasurement{
 // measureCompaction runs compactionPlan, on one broker after the other.
 func (o *options) measureCompaction(ctx context.Context, dir string, r *report) error {
 	for _, m := range compactionPlan {
-		if o.dirtyRecords == 0 || o.address != "" || !strings.Contains(m.name, o.filter) {
+		if o.dirtyRecords == 0 || o.address != "" || !o.selects(m.name) {
 			continue
 		}
 		r.Brokers = append([]string{"odradek"}, o.peers()...)

@@ -29,7 +29,7 @@ func (o *options) measureGrowth(ctx context.Context, brokers []*broker) (rows []
 		}
 		m := growthMeasurement
 		m.name = "100 B records with " + text + " GB in the log"
-		if !strings.Contains(m.name, o.filter) {
+		if !o.selects(m.name) {
 			continue
 		}
 		if free := freeBytes(o.dir); free < want*1e9-logBytes+minFreeBytes {

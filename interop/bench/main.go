@@ -32,6 +32,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"regexp"
 	"strings"
 	"syscall"
 	"time"
@@ -52,7 +53,7 @@ type options struct {
 	idleCount    int
 	nodes        string
 	logSizes     string
-	filter       string
+	filter       *regexp.Regexp    // nil: all measurements
 	properties   map[string]string // of our own broker
 	common       map[string]string // properties of all brokers
 	dirtyRecords int
@@ -69,11 +70,19 @@ func (o *options) property(text string) error {
 	return nil
 }
 
+func (o *options) setFilter(pattern string) (err error) {
+	o.filter, err = regexp.Compile(pattern)
+	return err
+}
+
+// selects reports whether the measurement with this name is run.
+func (o *options) selects(name string) bool { return o.filter == nil || o.filter.MatchString(name) }
+
 func main() {
 	o := options{properties: map[string]string{}, started: time.Now()}
 	flag.StringVar(&o.odradek, "odradek", "bin/odradek", "odradek binary, used as broker and as load generator")
 	flag.StringVar(&o.address, "broker", "", "measure the broker at this address instead of starting one")
-	flag.StringVar(&o.peer, "peer", "", "brokers to compare with, separated by commas: kafka (Apache Kafka 4.4.0), kafka-fsync (the same with log.flush.interval.messages=1), odradek-tmpfs (our own broker with its data in /dev/shm)")
+	flag.StringVar(&o.peer, "peer", "", "brokers to compare with, separated by commas: kafka (Apache Kafka 4.4.0), kafka-fsync (the same with log.flush.interval.messages=1), odradek-tmpfs (our own broker with its data in /dev/shm), the path of another odradek binary")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "directory for the brokers' data")
 	flag.IntVar(&o.rounds, "rounds", 1, "number of rounds of each measurement")
 	flag.DurationVar(&o.duration, "length", 2*time.Second, "duration of each round")
@@ -85,7 +94,7 @@ func main() {
 	flag.StringVar(&o.nodes, "nodes", "1,3", "cluster sizes to measure, separated by commas: 1 and 3")
 	flag.StringVar(&o.logSizes, "grow", "0,1", "log sizes in gigabytes at which to measure the cost per record; empty: skip")
 	flag.IntVar(&o.dirtyRecords, "compact", 1_000_000, "number of records in a log that is compacted, at least 1,000,000; a tenth as many offsets are committed; 0: skip")
-	flag.StringVar(&o.filter, "only", "", "run only measurements whose name contains this text")
+	flag.Func("only", "run only measurements whose name matches this regular expression", o.setFilter)
 	flag.Func("set", "property of our own broker, key=value; repeatable", o.property)
 	flag.Parse()
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

@@ -108,7 +108,7 @@ func (o *options) measureCluster(ctx context.Context, dir string, nodes int, r *
 
 // measureFresh measures the disk, and the brokers before any load.
 func (o *options) measureFresh(ctx context.Context, dir string, brokers []*broker, r *report) error {
-	if o.filter != "" || o.address != "" {
+	if o.filter != nil || o.address != "" {
 		return nil
 	}
 	disk, err := o.diskRows(dir, len(brokers))
@@ -132,7 +132,7 @@ func (o *options) measureUsed(ctx context.Context, brokers []*broker, r *report)
 		return nil
 	}
 	rows, costs, err := o.measureGrowth(ctx, brokers)
-	if r.Rows, r.Costs = append(r.Rows, rows...), append(r.Costs, costs...); err != nil || o.filter != "" {
+	if r.Rows, r.Costs = append(r.Rows, rows...), append(r.Costs, costs...); err != nil || o.filter != nil {
 		return err
 	}
 	r.Rows = append(r.Rows, residentRows("after all measurements", brokers)...)
@@ -145,7 +145,7 @@ func (o *options) measureUsed(ctx context.Context, brokers []*broker, r *report)
 // machine affects all of them.
 func (o *options) runMeasurements(ctx context.Context, nodes int, brokers []*broker, r *report) error {
 	for _, m := range plan {
-		if m.nodes != nodes && o.address == "" || m.usesTLS() && o.address != "" || !strings.Contains(m.name, o.filter) {
+		if m.nodes != nodes && o.address == "" || m.usesTLS() && o.address != "" || !o.selects(m.name) {
 			continue
 		}
 		if m.name == throttledFlood && o.address != "" {
