@@ -1,6 +1,6 @@
 // Command odradek is the broker and its command line tools in one binary.
 //
-//	serve, format, dev                            run a node or a local cluster
+//	serve, format, dev, container                 run a node or a local cluster
 //	cluster, topic, group, transaction            client commands, like Kafka's own tools
 //	produce, consume, acl
 //	tools                                         Kafka's tools; also run through links with their names
@@ -22,9 +22,13 @@ import (
 
 // commands lists the subcommands. Each is implemented in a file of its name.
 type commands struct {
+	VersionFlag kong.VersionFlag `name:"version" help:"Print the version."`
+
 	Serve       serveCmd       `cmd:"" help:"Run a broker, a controller, or both."`
 	Format      formatCmd      `cmd:"" help:"Format the log directories of a node before its first start. Not needed if controller.quorum.voters is set."`
 	Dev         devCmd         `cmd:"" help:"Run a local cluster for development."`
+	Container   containerCmd   `cmd:"" help:"Run a node that is configured by KAFKA_* variables: the entry point of the container image."`
+	Version     versionCmd     `cmd:"" help:"Print the version."`
 	Cluster     clusterCmd     `cmd:"" help:"Show cluster health and manage quorum voters."`
 	Topic       topicCmd       `cmd:"" help:"Create, list, describe and delete topics."`
 	Group       groupCmd       `cmd:"" help:"List and describe consumer groups, reset their offsets, delete them."`
@@ -45,6 +49,6 @@ func main() {
 		os.Exit(tool.Run(context.Background(), toolProcess(os.Stdin, os.Stdout, os.Stderr), args))
 	}
 	ctx := kong.Parse(&commands{}, kong.Name("odradek"), kong.Description("A Kafka-compatible broker and its tools."),
-		kong.Vars{"patience": maelstrom.DefaultAckTimeout.String()})
+		kong.Vars{"patience": maelstrom.DefaultAckTimeout.String(), "version": versionLine()})
 	ctx.FatalIfErrorf(ctx.Run())
 }

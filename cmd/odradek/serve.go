@@ -38,6 +38,8 @@ type serveCmd struct {
 	UserFile string   `help:"For controllers: SCRAM users to create if the cluster has none, one on each line: SCRAM-SHA-512=[name=NAME,password=PASSWORD]." placeholder:"FILE"`
 
 	LogFormat string `help:"Format of the log: text or json. Sets odradek.log.format." placeholder:"FORMAT"`
+
+	announcesLikeKafka bool // see announceLikeKafka
 }
 
 // Run serves until a signal arrives, then shuts down cleanly. A log in JSON also gets the error.
@@ -46,7 +48,15 @@ func (c *serveCmd) Run() error {
 		nodeLog.SetFormat(c.LogFormat)
 		c.Override = append(c.Override, "odradek.log.format="+c.LogFormat)
 	}
-	err := c.serve()
+	settings, err := c.loadConfig()
+	if err == nil {
+		err = c.serve(settings)
+	}
+	return exitIfJSONLog(err)
+}
+
+// exitIfJSONLog logs an error and ends the process if the log is in JSON. Otherwise it returns err.
+func exitIfJSONLog(err error) error {
 	if err != nil && nodeLog.IsJSON() {
 		nodeLog.Fatal(err)
 		os.Exit(1)
@@ -54,11 +64,7 @@ func (c *serveCmd) Run() error {
 	return err
 }
 
-func (c *serveCmd) serve() error {
-	settings, err := c.loadConfig()
-	if err != nil {
-		return err
-	}
+func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	setLogLevels(settings)
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
@@ -69,6 +75,12 @@ func (c *serveCmd) serve() error {
 		return err
 	}
 	cfg := hostConfig(settings)
+	if logReady := cfg.OnReady; c.announcesLikeKafka {
+		cfg.OnReady = func(addrs []net.Addr) {
+			logReady(addrs)
+			announceLikeKafka(settings)
+		}
+	}
 	if cfg.Security, err = security.New(settings, logLine); err != nil {
 		return err
 	}

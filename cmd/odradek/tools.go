@@ -39,7 +39,7 @@ func toolProcess(stdin io.Reader, stdout, stderr io.Writer) tools.Process {
 			return err
 		},
 		Serve: func(file string, overrides []string) error {
-			return (&serveCmd{Config: file, Override: overrides}).Run()
+			return (&serveCmd{Config: file, Override: overrides, announcesLikeKafka: true}).Run()
 		},
 	}
 }

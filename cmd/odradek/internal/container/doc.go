@@ -1,0 +1,12 @@
+// Package container derives the configuration of a node from the environment of a container. It
+// follows the image apache/kafka: its start scripts and kafka.docker.KafkaDockerWrapper.
+//
+//	environment --variables.go--> KAFKA_* --secrets.go--> properties --.
+//	                                                                   +--> Config --Text--> FinalFile
+//	MountedFile, or DefaultFile if nothing else is set ----------------+
+//	                                                                   |
+//	additions.go: volume, cluster id, metrics, log levels -------------'
+//
+// The golden files in testdata are recorded from Kafka's wrapper. docs/deploy.md lists the
+// differences.
+package container
