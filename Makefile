@@ -101,9 +101,23 @@ interop:
 	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./cmd/odradek
 
 # Tests the files in deploy, which is a module of its own: its tests have large dependencies.
-.PHONY: deploy-test
+# Tests that lack root or a program are skipped, or fail if DEPLOY_REQUIRED=1. One package runs at
+# a time, so that the static binary is compiled once.
+.PHONY: deploy-test image release
 deploy-test:
-	cd deploy && $(GO) test -count=1 ./...
+	cd deploy && $(GO) test -count=1 -p 1 ./...
+
+# The version of the image and of a release: from a tag such as v1.2.0, or else from the commit.
+VERSION ?= $(patsubst v%,%,$(shell git describe --tags --match 'v[0-9]*' --dirty 2>/dev/null | sed -E 's/-([0-9]+)-g/+\1.g/' | grep . || \
+	git log -1 --date=format:%Y%m%d%H%M --format=0.0.0-%cd.g%h 2>/dev/null))
+
+# Builds the container image "odradek". ENGINE=podman uses Podman.
+image:
+	$(or $(ENGINE),docker) build -f Containerfile --build-arg VERSION=$(VERSION) -t $(or $(IMAGE),odradek) .
+
+# Builds binaries for Linux and macOS, and Debian packages, into dist. See deploy/release.sh.
+release:
+	GO=$(GO) VERSION=$(VERSION) deploy/release.sh
 
 # Runs Maelstrom's workloads with maelstrom/harness: SEEDS seeds with 1, 3 and 5 nodes each.
 # MAELSTROM=path also runs Maelstrom itself (needs Java).

@@ -1,0 +1,10 @@
+# When machines are drained, a node is evicted only while the two others are ready.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: odradek
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: odradek

@@ -1,0 +1,21 @@
+# Gives each pod a stable name.
+apiVersion: v1
+kind: Service
+metadata:
+  name: odradek-nodes
+spec:
+  clusterIP: None
+  # Nodes must find each other before they can become ready.
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: odradek
+  ports:
+    - name: kafka
+      port: 9092
+      targetPort: kafka
+    - name: controller
+      port: 9093
+      targetPort: controller
+    - name: http
+      port: 9404
+      targetPort: http
