@@ -24,6 +24,7 @@ type consumer struct {
 	done       func()
 	compressor *record.Compressor
 	onRecord   func(topicPartition, record.Record)                    // gets all records that the application gets; nil: not needed
+	onSkip     func(at topicPartition, from, to int64)                // gets the offsets that were deleted before they were read; nil: not needed
 	onBatch    func(topicPartition, record.Batch, *record.Compressor) // gets all batches, also markers; nil: not needed
 }
 
@@ -164,6 +165,9 @@ func (c *consumer) resetOffset(p *cursor) {
 	p.resetting = true
 	c.listOffset(c.client, c.process, p.topicPartition, checker.Earliest, func(offset int64, ok bool) {
 		if ok && offset > p.position {
+			if c.onSkip != nil {
+				c.onSkip(p.topicPartition, p.position, offset)
+			}
 			p.position, p.seeked = offset, true
 		}
 		c.w.After(c.w.randomDuration(0, retryAfter), func() { p.resetting = false })

@@ -24,6 +24,7 @@ type transactions struct {
 
 	sources map[checker.Value]txnSource // of the output records of transactional groups
 	outputs map[txnSource]int           // number of committed output records, when the run ends
+	skipped map[txnSource]bool          // it was deleted when a member wanted to read it
 	mixed   map[txnSource]bool          // it was in a transaction with mayMix, so that more or less than one output is possible
 }
 

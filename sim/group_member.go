@@ -54,6 +54,7 @@ func (g *group) newMember(k memberParams, instance string) *member {
 	if x := g.params.Transactions; x != nil {
 		m.producer, m.stableOffsets = m.newTransactionalProducer(*x), true
 		m.reader.onRecord = func(at topicPartition, r record.Record) { m.inputs[at] = append(m.inputs[at], r.Offset) }
+		m.reader.onSkip = m.skipInputs
 	}
 	return m
 }

@@ -46,6 +46,14 @@ func (m *member) newTransactionalProducer(k txnProducerParams) *txnProducer {
 	return p
 }
 
+// skipInputs notes records that the leader has deleted before the member read them. They need no output,
+// even if they come back with another leader because DeleteRecords was not acknowledged.
+func (m *member) skipInputs(at topicPartition, from, to int64) {
+	for offset := from; offset < to; offset++ {
+		m.txns.skipped[txnSource{m.group.name, at, offset}] = true
+	}
+}
+
 // commitInTransaction writes the output for the records that were read since the last commit, and commits
 // the position of the partition.
 func (m *member) commitInTransaction(x *cursor) {

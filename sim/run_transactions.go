@@ -19,7 +19,7 @@ func (r *run) createTxnTopic() bool {
 		return true
 	}
 	r.txns = &transactions{topic: TxnTopic, bySentData: map[checker.Value]*transaction{}, owners: map[txnSession]*txnProducer{}, timeout: r.params.Transactions.Timeout,
-		sources: map[checker.Value]txnSource{}, outputs: map[txnSource]int{}, mixed: map[txnSource]bool{},
+		sources: map[checker.Value]txnSource{}, outputs: map[txnSource]int{}, mixed: map[txnSource]bool{}, skipped: map[txnSource]bool{},
 		clockMoves: slices.ContainsFunc(r.plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })}
 	r.createTopic(TxnTopic, r.params.Transactions.Partitions, func(all []topicPartition) { r.txns.partitions = all })
 	return r.w.Run(r.w.now+setupTimeout, maxEvents, func() bool { return r.txns.partitions != nil })
@@ -161,7 +161,7 @@ func (r *run) countOutput(_ topicPartition, x record.Record) {
 // checkProcessed reports an error unless all transactional groups have processed a record.
 func (r *run) checkProcessed(at topicPartition, x record.Record) {
 	for _, g := range r.groups {
-		if source := (txnSource{g.name, at, x.Offset}); g.params.Transactions != nil && r.txns.outputs[source] == 0 && !r.txns.mixed[source] {
+		if source := (txnSource{g.name, at, x.Offset}); g.params.Transactions != nil && r.txns.outputs[source] == 0 && !r.txns.mixed[source] && !r.txns.skipped[source] {
 			r.reportError("%s has committed an offset beyond offset %d of %s-%d, but not the output for that record", g.name, x.Offset, at.topic, at.index)
 		}
 	}
