@@ -35,7 +35,11 @@ type harness struct {
 	noIDs     bool            // no producer ids are left
 }
 
-const topicPartitions = 4
+// Topics have topicPartitions partitions; largeTopic has any number.
+const (
+	topicPartitions = 4
+	largeTopic      = "large"
+)
 
 func newHarness(t tester) *harness {
 	h := &harness{t: t, now: env.Time{Wall: 1_700_000_000_000}, responses: map[coordinator.Token]kmsg.Response{}, nextID: 1000, deleted: map[string]bool{},
@@ -53,7 +57,7 @@ func (h *harness) NextProducerID() (id int64, ok bool) {
 }
 
 func (h *harness) Partition(topic string, index int32) (coordinator.Partition, bool) {
-	return coordinator.Partition{Topic: env.UUID{topic[0]}, Index: index}, index < topicPartitions && !h.deleted[topic]
+	return coordinator.Partition{Topic: env.UUID{topic[0]}, Index: index}, (index < topicPartitions || topic == largeTopic) && !h.deleted[topic]
 }
 
 func (h *harness) OffsetsPartition(string) (index int32, ok bool) { return 49, true }

@@ -53,17 +53,22 @@ func (c *Coordinator) requested(topics []kmsg.AddPartitionsToTxnRequestTopic) (a
 	for _, t := range topics {
 		for _, index := range t.Partitions {
 			all = append(all, partition{t.Topic, index})
-			_, exists := c.cluster.Partition(t.Topic, index)
-			missing = missing || !exists
 		}
 	}
 	slices.SortFunc(all, partition.compare)
-	return all, missing
+	return all, slices.ContainsFunc(all, c.isUnknown)
+}
+
+// isUnknown reports whether the metadata of this node lacks a partition. Such a partition must not join a
+// transaction, even if its leader knows it already: writeMarker would take it for deleted.
+func (c *Coordinator) isUnknown(p partition) bool {
+	_, exists := c.cluster.Partition(p.topic, p.index)
+	return !exists
 }
 
 // codeIfOneIsMissing returns the error code of a partition in a request that names a missing one.
 func (c *Coordinator) codeIfOneIsMissing(p partition) int16 {
-	if _, exists := c.cluster.Partition(p.topic, p.index); exists {
+	if !c.isUnknown(p) {
 		return kerr.OperationNotAttempted.Code
 	}
 	return kerr.UnknownTopicOrPartition.Code
@@ -165,9 +170,12 @@ func (c *Coordinator) addAllForBroker(req *kmsg.AddPartitionsToTxnRequest) kmsg.
 		}
 		var t *transaction
 		var err *kerr.Error
-		if x.VerifyOnly {
+		switch {
+		case x.VerifyOnly:
 			t, err = c.find(x.TransactionalID, producer)
-		} else {
+		case slices.ContainsFunc(all, c.isUnknown) && !mutant.On("E34"): // E34: the partition gets no marker
+			err = kerr.UnknownTopicOrPartition
+		default:
 			slices.SortFunc(all, partition.compare)
 			err = c.add(x.TransactionalID, producer, all, epochPerTransaction)
 		}

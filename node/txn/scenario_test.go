@@ -50,11 +50,12 @@ func TestCommitWritesMarkersToAllPartitions(t *testing.T) {
 func TestATransactionWithManyPartitionsEndsInOneStep(t *testing.T) {
 	h := newHarness(t)
 	p := h.newProducer("a")
-	missing := make([]int32, 200_000)
-	for i := range missing {
-		missing[i] = topicPartitions + int32(i)
+	all := make([]int32, 200_000)
+	for i := range all {
+		all[i] = int32(i)
 	}
-	h.add("a", p, false, "x", missing...)
+	h.add("a", p, false, largeTopic, all...)
+	h.deleted[largeTopic] = true
 	h.end("a", p, true, 5)
 	h.expectState("a", "CompleteCommit")
 }

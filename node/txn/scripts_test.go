@@ -6,11 +6,21 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/coordinator"
 )
 
 // scripts are short courses of events, each of which shows the mutant with its name. They return what
 // went wrong, or "".
 var scripts = map[string]func(h *harness) string{
+	"E34": func(h *harness) string { // found by the simulator: the topic is newer than the coordinator's metadata
+		p := h.newProducer("a")
+		h.deleted["new"] = true
+		if err, _ := h.add("a", p, false, "new", 0); !coordinator.Retriable(err) {
+			return "a partition that would get no marker has joined the transaction"
+		}
+		return ""
+	},
 	"E6": func(h *harness) string { // an EndTxn that was delayed arrives during the next transaction
 		p := h.newProducer("a")
 		h.add("a", p, false, "x", 0)
