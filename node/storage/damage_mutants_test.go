@@ -75,6 +75,13 @@ func TestMutantH20MarksARestoredManifest(t *testing.T) {
 	}
 }
 
+func TestMutantH22KeepsTruncatedRecords(t *testing.T) {
+	enableMutant(t, "H22")
+	if readAfterRestoredTail(t) == nil {
+		t.Fatal("the log has the right records")
+	}
+}
+
 func TestMutantB38AdoptsADamagedDirectory(t *testing.T) {
 	enableMutant(t, "B38")
 	if err := openAsOtherTopic(t); err != nil {

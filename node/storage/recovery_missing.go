@@ -113,7 +113,7 @@ func (l *Log) SealedSegments() (from, to, bytes int64) {
 	return from, to, bytes
 }
 
-// checkSealedSizes checks the ends of all sealed segments if they have fewer bytes than the
+// checkSealedSizes checks the ends of all sealed segments if they have another size than the
 // manifest says. Recovery does not read them otherwise.
 func (r *recovery) checkSealedSizes() error {
 	l, h, bytes := r.l, r.l.opts.Expected, int64(0)
@@ -125,7 +125,7 @@ func (r *recovery) checkSealedSizes() error {
 			bytes += s.size
 		}
 	}
-	if bytes >= h.SegmentBytes {
+	if bytes == h.SegmentBytes || bytes > h.SegmentBytes && mutant.On("H22") { // H22: truncated records come back with an older copy
 		return nil
 	}
 	for _, s := range l.segments {
@@ -138,7 +138,8 @@ func (r *recovery) checkSealedSizes() error {
 	return nil
 }
 
-// checkSegmentEnd marks the records that are missing at the end of a sealed segment.
+// checkSegmentEnd marks the records that are missing at the end of a sealed segment. It removes batches
+// that overlap the next segment: the file is then a copy from before a truncation.
 func (r *recovery) checkSegmentEnd(s *segment) error {
 	from, err := r.lastIndexedPosition(s)
 	if err != nil {
@@ -148,7 +149,7 @@ func (r *recovery) checkSegmentEnd(s *segment) error {
 		at, end := from, s.base
 		err := r.l.eachHeader(r.t, s, from, s.size, func(b record.Batch, p int64) bool {
 			size, _ := record.PeekSize(b)
-			if b.BaseOffset() < end || p+int64(size) > s.size {
+			if b.BaseOffset() < end || b.NextOffset() > s.end || p+int64(size) > s.size {
 				return false
 			}
 			at, end = p+int64(size), b.NextOffset()
@@ -157,6 +158,8 @@ func (r *recovery) checkSegmentEnd(s *segment) error {
 		switch {
 		case err != nil && !isCorrupt(err):
 			return err
+		case end == s.end && at < s.size && len(s.damaged) == 0:
+			return r.truncateTail(s, at)
 		case end == s.end:
 			return nil
 		case end == s.base && from > 0: // the index is wrong: read from the beginning

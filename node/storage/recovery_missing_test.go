@@ -2,6 +2,7 @@ package storage_test
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"odradek/node/env"
@@ -263,4 +264,34 @@ func epochAfterRestore(t *testing.T) (got, want int32) {
 	_, err := d.openOnce()
 	must(t, err)
 	return d.log.Epochs().Latest(), want
+}
+
+// readAfterRestoredTail restores a segment as it was before a truncation. The records that have replaced
+// its tail are in the next segment. It returns an error unless readers get only these.
+func readAfterRestoredTail(t *testing.T) error {
+	const first = "d/topic-0/00000000000000000000.log"
+	s := newJournalHarness(t, 1, 1, 8192, 0)
+	s.config.SegmentBytes = 1000
+	b := s.logs[0]
+	for range 2 {
+		must(t, s.append(b, 50))
+	}
+	s.drainAll()
+	old := slices.Concat(b.batches...)
+	b.log.Truncate(s.now, 1, s.out, func(_ env.Time, err error, _ *env.Outbox) { must(t, err) })
+	s.drainAll()
+	b.batches = b.batches[:1]
+	must(t, s.append(b, 900))
+	s.drainAll()
+	must(t, s.run(b.log.Close, nil))
+	x := &b.opts.Expected
+	x.SegmentsFrom, x.SegmentsTo, x.SegmentBytes = b.log.SealedSegments()
+	must(t, s.run(func(t *env.Task) error { return storage.ReplaceFile(t, first, old) }, nil))
+	s.powerCut()
+	must(t, s.start())
+	return s.checkSurvived()
+}
+
+func TestTruncatedRecordsDoNotComeBackWithARestoredSegment(t *testing.T) {
+	must(t, readAfterRestoredTail(t))
 }
