@@ -89,13 +89,14 @@ func (s *shard) sessionShard(req *kmsg.FetchRequest) int {
 func (k *call) replyFetch(a fetchResponse) {
 	a.resp.SetVersion(k.req.Version)
 	k.shard.addFetchLeaders(k, a.resp)
-	sizes := make([]int, len(a.slices))
+	sizes, total := make([]int, len(a.slices)), 0
 	for i := range a.slices {
 		sizes[i] = a.slices[i].Size
+		total += sizes[i]
 	}
-	k.countBytesOut(sizes)
+	k.countBytesOut(total)
 	if t := k.conn.throttle; t != nil {
-		t.chargeFetch(a.resp, sizes)
+		t.chargeFetch(a.resp, total)
 	}
 	var parts []env.Part
 	for _, p := range wire.AppendFetch(nil, k.req.CorrelationID, a.resp, sizes) {
@@ -110,13 +111,11 @@ func (k *call) replyFetch(a fetchResponse) {
 
 // countBytesOut counts the bytes of records sent to consumers. Kafka has another metric for
 // followers.
-func (k *call) countBytesOut(sizes []int) {
+func (k *call) countBytesOut(bytes int) {
 	if k.conn.closed || readerOf(k.req.Body.(*kmsg.FetchRequest), "").IsFollower() {
 		return
 	}
-	for _, n := range sizes {
-		k.shard.bytesOut.Add(n)
-	}
+	k.shard.bytesOut.Add(bytes)
 }
 
 // Serve carries out the fetch. This shard has the session, or the request has none.

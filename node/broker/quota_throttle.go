@@ -138,12 +138,8 @@ func (t *throttle) limitFetch(req *kmsg.FetchRequest) (isThrottled bool) {
 }
 
 // chargeFetch counts the records of a response, and sets its throttle time.
-func (t *throttle) chargeFetch(resp *kmsg.FetchResponse, sizes []int) {
-	sum := 0
-	for _, n := range sizes {
-		sum += n
-	}
-	t.charge(quota.Fetch, float64(sum))
+func (t *throttle) chargeFetch(resp *kmsg.FetchResponse, bytes int) {
+	t.charge(quota.Fetch, float64(bytes))
 	t.report(resp)
 }
 
