@@ -1,6 +1,8 @@
 package group
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -53,11 +55,30 @@ func (g *consumerGroup) validateJoin(id string, req *kmsg.JoinGroupRequest) (sub
 	if req.ProtocolType != consumerProtocolType || !g.supportsProtocols(req.Protocols) {
 		return subscription, errorf(kerr.InconsistentGroupProtocol, "the member's protocols are not supported")
 	}
-	subscription, bad := parseSubscription(req.Protocols[0].Metadata)
+	subscription, bad := g.c.allowedSubscription(req.Protocols)
 	if bad != nil {
 		return subscription, errorf(kerr.InconsistentGroupProtocol, "%v", bad)
 	}
 	return subscription, nil
+}
+
+// allowedSubscription returns the subscription of the requesting classic member, without the topics that
+// it may not describe. These are no error: a classic client expects that from Metadata, and may go on
+// with its other topics.
+func (c *Coordinator) allowedSubscription(protocols []kmsg.JoinGroupRequestProtocol) (kmsg.ConsumerMemberMetadata, error) {
+	subscription, err := parseSubscription(protocols[0].Metadata)
+	subscription.Topics = visibleTopics(subscription.Topics, c.SeesTopic)
+	return subscription, err
+}
+
+// hasOtherPermissions reports whether the requesting classic member would be subscribed to other topics
+// if it joined again.
+func (c *Coordinator) hasOtherPermissions(m *consumerMember) bool {
+	if c.SeesTopic == nil || len(m.metadata.classic.protocols) == 0 {
+		return false
+	}
+	subscription, err := c.allowedSubscription(m.metadata.classic.protocols)
+	return err == nil && !slices.Equal(sortedUnique(subscription.Topics), m.metadata.topics)
 }
 
 // supportsProtocols reports whether all classic members support one of the protocols.

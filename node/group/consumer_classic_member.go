@@ -57,13 +57,14 @@ func (g *consumerGroup) findClassicMember(id string, instance *string, generatio
 }
 
 // heartbeat answers the Heartbeat of a classic member. REBALANCE_IN_PROGRESS tells the
-// member to join again, if its assignment can move towards the target, or if a new target
-// has to be computed.
+// member to join again, if its assignment can move towards the target, if a new target has
+// to be computed, or if its permissions have changed.
 func (g *consumerGroup) heartbeat(from requester, req *kmsg.HeartbeatRequest) {
 	m, err := g.findClassicMember(req.MemberID, req.InstanceID, req.Generation)
 	if err == nil {
 		g.renewSession(m)
-		if m.current.epoch < g.target.epoch || g.needsNewTarget() || m.current.state == unrevokedPartitions || m.current.state == unreleasedPartitions && !g.awaitsRelease(m) {
+		if m.current.epoch < g.target.epoch || g.needsNewTarget() || g.c.hasOtherPermissions(m) ||
+			m.current.state == unrevokedPartitions || m.current.state == unreleasedPartitions && !g.awaitsRelease(m) {
 			err = kerr.RebalanceInProgress
 			g.expectClassicRequest(m, expectJoin)
 		}

@@ -147,7 +147,7 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 	after := maps.Clone(before)
 	epochChanges := false
 	for _, regex := range g.regexesInUse() {
-		match := resolvedRegex{g.visibleTopics(g.matchers[regex].current.matching), g.c.now.Wall}
+		match := resolvedRegex{visibleTopics(g.matchers[regex].current.matching, g.regexSeesTopic), g.c.now.Wall}
 		epochChanges = epochChanges || !slices.Equal(match.topics, before[regex].topics)
 		after[regex] = match
 		records = append(records, match.record(g.id, regex))
@@ -167,10 +167,10 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 	return g.writeAll(records)
 }
 
-// visibleTopics returns the topics that the member whose heartbeat started the lookup may describe.
-func (g *consumerGroup) visibleTopics(names []string) []string {
-	if g.regexSeesTopic == nil {
+// visibleTopics returns the topics that a client may describe. sees is its SeesTopic.
+func visibleTopics(names []string, sees func(name string) bool) []string {
+	if sees == nil {
 		return names
 	}
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !g.regexSeesTopic(name) })
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !sees(name) })
 }
