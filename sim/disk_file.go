@@ -50,7 +50,11 @@ func (d *Disk) read(h *handle, op *env.Disk, done *env.DiskDone) error {
 	if d.takeFailure(faults.EIORead) {
 		return h.ioError(op)
 	}
-	done.Data = h.node.read(op.Off, op.Len)
+	if op.Data == nil {
+		done.Data = h.node.read(op.Off, op.Len)
+	} else {
+		done.Data = append(op.Data, h.node.view(op.Off, op.Len)...)
+	}
 	done.N = len(done.Data)
 	return nil
 }

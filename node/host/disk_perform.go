@@ -176,8 +176,11 @@ func (l *opQueue) read(op *env.Disk, done *env.DiskDone) error {
 		}
 		want = min(want, max(size-op.Off, 0))
 	}
-	buf := make([]byte, want)
-	n, err := l.file.ReadAt(buf, op.Off)
+	buf := op.Data
+	if int64(cap(buf)) < want || buf == nil {
+		buf = make([]byte, want)
+	}
+	n, err := l.file.ReadAt(buf[:want], op.Off)
 	done.N, done.Data = n, buf[:n]
 	if err == io.EOF {
 		return nil

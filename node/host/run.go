@@ -196,6 +196,9 @@ func (h *host) end() error {
 			return errors.New("a disk operation does not return")
 		}
 	}
+	if !returnsWithin(h.cfg.ShutdownTimeout, finishReleases) {
+		return errors.New("a removed file cannot be closed: its disk does not respond")
+	}
 	return nil
 }
 

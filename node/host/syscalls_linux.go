@@ -50,3 +50,22 @@ func cork(socket int, on bool) {
 	}
 	_ = unix.SetsockoptInt(socket, unix.IPPROTO_TCP, unix.TCP_CORK, value) // another kind of socket: sent at once
 }
+
+// disposableBytes returns the size of a file that may be freed gradually, or else 0. It must be large, have
+// no name and no other reader, and its disk must have ten times as much free space.
+func disposableBytes(fd int) int64 {
+	var file unix.Stat_t
+	if unix.Fstat(fd, &file) != nil || file.Nlink > 0 || file.Size < minGradualBytes || os.Getpagesize() != pageBytes {
+		return 0
+	}
+	var disk unix.Statfs_t
+	if unix.Fstatfs(fd, &disk) != nil || int64(disk.Bavail)*int64(disk.Bsize) < 10*file.Size {
+		return 0
+	}
+	for _, lease := range []int{unix.F_WRLCK, unix.F_UNLCK} { // is refused if the file is open elsewhere
+		if _, err := unix.FcntlInt(uintptr(fd), unix.F_SETLEASE, lease); err != nil {
+			return 0
+		}
+	}
+	return file.Size
+}

@@ -35,3 +35,6 @@ func reserve(int, int64, int64) error { return unix.ENOTSUP }
 
 // cork does nothing: data is sent at once.
 func cork(int, bool) {}
+
+// disposableBytes returns 0: only Linux says whether a removed file has another reader.
+func disposableBytes(int) int64 { return 0 }

@@ -11,6 +11,43 @@ type recordLayout struct {
 
 // walkRecord skips one record and checks its structure, without copying it.
 func (c *cursor) walkRecord() (s recordLayout, err error) {
+	// Most records are in the buffer as a whole, and have only short numbers before their headers.
+	buf := c.buf
+	length, begin := shortVarint(buf, c.pos)
+	timeDelta, at := shortVarint(buf, begin+1) // after the attributes
+	offsetDelta, at := shortVarint(buf, at)
+	keyLength, at := shortVarint(buf, at)
+	keyEnd := at + max(keyLength, 0)
+	valueLength, at := shortVarint(buf, keyEnd)
+	if at += max(valueLength, 0); at >= len(buf) {
+		return c.walkAnyRecord()
+	}
+	if buf[at] == 0 && at+1 == begin+length { // no headers
+		c.pos = at + 1
+	} else {
+		c.pos = at
+		err = c.skipHeaders(c.consumed + int64(begin+length))
+	}
+	return recordLayout{int64(timeDelta), int32(offsetDelta), int32(keyLength), int32(valueLength), keyEnd}, err
+}
+
+// shortVarint returns a zigzag-encoded number of one or two bytes, and the position after it. That is
+// len(buf) if the number is longer, or if fewer than two bytes are left.
+func shortVarint(buf []byte, at int) (n, next int) {
+	if at+1 >= len(buf) {
+		return 0, len(buf)
+	}
+	if n = int(buf[at]); n >= 0x80 {
+		at++
+		if n += int(buf[at])<<7 - 0x80; n >= 1<<14 {
+			return 0, len(buf)
+		}
+	}
+	return n>>1 ^ -(n & 1), at + 1
+}
+
+// walkAnyRecord is walkRecord for numbers of all lengths, and across the ends of chunks.
+func (c *cursor) walkAnyRecord() (s recordLayout, err error) {
 	length, err := c.varint()
 	if err != nil {
 		return s, err

@@ -182,6 +182,11 @@ func (c *cleaning) selectSegments() ([]*segment, error) {
 // indexKeys adds the dirty records to the map. If it gets full, Dirty ends there.
 func (c *cleaning) indexKeys(segments []*segment) error {
 	c.offsets = newOffsetMap(c.Dirty.To-c.Dirty.From, c.MapBytes, c.LoadFactor, env.NewUUID(c.l.opts.Rand))
+	for c.offsets.addPage() {
+		if err := c.t.Yield(); err != nil {
+			return err
+		}
+	}
 	for _, s := range segments {
 		if s.end <= c.Dirty.From || s.base >= c.Dirty.To {
 			continue

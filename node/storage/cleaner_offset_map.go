@@ -14,7 +14,8 @@ import (
 // Keys are represented by 128 bits of their SHA-256. The hash has a random salt, so that a client
 // cannot choose a key that deletes the records of another one.
 type offsetMap struct {
-	slots         []keySlot // open addressing; at least one is free
+	pages         [][]keySlot // open addressing; at least one slot is free
+	slots         uint        // in all pages
 	keys, maxKeys int
 	base          int64    // offset of the first record
 	latest        []uint64 // one bit for each offset from base on: the record is the last of its key
@@ -31,12 +32,13 @@ type keySlot struct {
 const (
 	bytesPerKey       = 24 // a slot, and offsetsPerKey bits
 	offsetsPerKey     = 32
+	slotsPerPage      = 1 << 12
 	defaultLoadFactor = 0.9
 	saltSize          = len(env.UUID{})
 )
 
 // newOffsetMap returns a map for a number of offsets that takes at most about maxBytes. It has room
-// for at least one key.
+// for at least one key. Before it is used, addPage must have returned false.
 func newOffsetMap(offsets, maxBytes int64, loadFactor float64, salt env.UUID) *offsetMap {
 	if isValid := loadFactor > 0; !isValid { // Kafka accepts any number
 		loadFactor = defaultLoadFactor
@@ -44,10 +46,22 @@ func newOffsetMap(offsets, maxBytes int64, loadFactor float64, salt env.UUID) *o
 	slots := min(max(maxBytes/bytesPerKey, 2), math.MaxInt32/offsetsPerKey)
 	keys := min(max(int64(float64(slots)*min(loadFactor, 0.99)), 1), slots-1)
 	return &offsetMap{
-		slots: make([]keySlot, min(slots, 2*min(keys, offsets)+1)), maxKeys: int(keys),
+		slots: uint(min(slots, 2*min(keys, offsets)+1)), maxKeys: int(keys),
 		latest: make([]uint64, min(offsets, slots*offsetsPerKey)/64+1), salted: salt[:],
 	}
 }
+
+// addPage allocates the next slots, and reports whether more are missing. To allocate all at once would
+// stop the shard for tens of milliseconds.
+func (m *offsetMap) addPage() (more bool) {
+	missing := m.slots - uint(len(m.pages))*slotsPerPage
+	page := make([]keySlot, min(missing, slotsPerPage))
+	clear(page) // the system provides the memory now, and not to the first thousands of keys
+	m.pages = append(m.pages, page)
+	return missing > slotsPerPage
+}
+
+func (m *offsetMap) slot(i uint) *keySlot { return &m.pages[i/slotsPerPage][i%slotsPerPage] }
 
 // hashedRecord is a record for putAll.
 type hashedRecord struct {
@@ -62,28 +76,32 @@ func (m *offsetMap) hash(key []byte) [16]byte {
 }
 
 // firstSlot returns the index at which the search for a hash begins.
-func (m *offsetMap) firstSlot(hash [16]byte) int {
-	i, _ := bits.Mul64(be.Uint64(hash[:]), uint64(len(m.slots)))
-	return int(i)
+func (m *offsetMap) firstSlot(hash [16]byte) uint {
+	i, _ := bits.Mul64(be.Uint64(hash[:]), uint64(m.slots))
+	return uint(i)
 }
 
 // find returns the slot of a hash, or else the free slot where it belongs.
 func (m *offsetMap) find(hash [16]byte) *keySlot {
-	i := m.firstSlot(hash)
-	for m.slots[i].offset != 0 && m.slots[i].hash != hash {
-		if i++; i == len(m.slots) {
+	for i := m.firstSlot(hash); ; {
+		if s := m.slot(i); s.offset == 0 || s.hash == hash {
+			return s
+		}
+		if i++; i == m.slots {
 			i = 0
 		}
 	}
-	return &m.slots[i]
 }
 
 // putAll adds records until the map is full, and returns how many it has added. It first reads all
 // their slots, so that the processor waits for these cache misses together.
 func (m *offsetMap) putAll(records []hashedRecord) int {
+	var sum uint32
 	for i := range records {
-		m.prefetched += m.slots[m.firstSlot(records[i].hash)].offset
+		s := m.slot(m.firstSlot(records[i].hash))
+		sum += uint32(s.hash[0]) + s.offset // a slot may be in two cache lines
 	}
+	m.prefetched = sum
 	for i, r := range records {
 		if !m.put(r.hash, r.offset) {
 			return i

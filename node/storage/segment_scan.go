@@ -58,10 +58,15 @@ func (l *Log) openFile(t *env.Task, s *segment) error {
 
 // readBytes reads a part of a segment's file.
 func (l *Log) readBytes(t *env.Task, s *segment, at, size int64) ([]byte, error) {
+	return l.readInto(nil, t, s, at, size)
+}
+
+// readInto is readBytes with a buffer that it overwrites if it is large enough.
+func (l *Log) readInto(buffer []byte, t *env.Task, s *segment, at, size int64) ([]byte, error) {
 	if err := l.openFile(t, s); err != nil {
 		return nil, err
 	}
-	done := t.Do(env.Disk{Kind: env.Read, File: s.file, Off: at, Len: int(size)})
+	done := t.Do(env.Disk{Kind: env.Read, File: s.file, Off: at, Len: int(size), Data: buffer[:0]})
 	if done.Err != nil && s.removed {
 		return nil, errSegmentRemoved
 	}
@@ -104,9 +109,9 @@ func (l *Log) eachHeader(t *env.Task, s *segment, at, to int64, visit func(b rec
 
 // eachBatch calls visit with each whole batch between two positions, until it returns false. It
 // stops without an error at bytes that cannot be a whole batch, and returns the position where it
-// stopped. It skips damaged ranges.
+// stopped. It skips damaged ranges. A batch is valid only until visit returns.
 func (l *Log) eachBatch(t *env.Task, s *segment, at, to int64, visit func(b record.Batch, at int64) (bool, error)) (int64, error) {
-	var window []byte
+	var buffer, window []byte // window is the part of buffer from at on
 	for at < to {
 		if next := s.skipDamage(at); next != at {
 			at, window = next, nil
@@ -131,11 +136,11 @@ func (l *Log) eachBatch(t *env.Task, s *segment, at, to int64, visit func(b reco
 			at, window = at+size, window[size:]
 			continue
 		}
-		data, err := l.readBytes(t, s, at, min(max(scanWindow, size), to-at))
+		data, err := l.readInto(buffer, t, s, at, min(max(scanWindow, size), to-at))
 		if err != nil || int64(len(data)) < size {
 			return at, err
 		}
-		window = data
+		buffer, window = data, data
 	}
 	return at, nil
 }
