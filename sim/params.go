@@ -48,6 +48,7 @@ type Params struct {
 	IdleTimeout       time.Duration `json:"Rest"` // odradek.rest.ms; 0: the default, which is longer than a run
 	Transactions      txnParams
 	ACLs              aclParams        `json:",omitzero"`
+	Quotas            quotaParams      `json:",omitzero"`
 	Compaction        compactionParams `json:",omitzero"`
 }
 

@@ -95,6 +95,7 @@ func (k Params) Settings(node int) []config.Setting {
 	all = append(all, k.groupSettings()...)
 	all = append(all, k.transactionSettings()...)
 	all = append(all, k.ACLs.settings()...)
+	all = append(all, k.Quotas.settings()...)
 	all = append(all, k.Compaction.settings()...)
 	if k.Losses.SeparateMetadataDir {
 		all = append(all, config.Setting{Key: "metadata.log.dir", Value: MetadataDir})

@@ -448,15 +448,18 @@ func (r *run) startClients() {
 		p.start()
 	}
 	for i, k := range r.params.Consumers {
-		r.newConsumer(fmt.Sprintf("consumer-%d", i), k, r.randomPartitions()).start()
+		r.newConsumer(consumerName(i), k, r.randomPartitions()).start()
 	}
 	r.startExpiringProducer()
 	r.startExpiringMember()
 	r.startGroups()
 	r.startTransactions()
 	r.changeACLs(0)
+	r.changeQuotas(0)
 	r.startKeyClients()
 }
+
+func consumerName(i int) string { return fmt.Sprintf("consumer-%d", i) }
 
 // newConsumer returns a consumer of some partitions.
 func (r *run) newConsumer(name string, k consumerParams, parts []topicPartition) *consumer {

@@ -19,6 +19,7 @@ func (o RunOptions) paramsOf(seed uint64) Params {
 	o.Forced.apply(seed, &k)
 	k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	k.drawACLs(seed)
+	k.drawQuotas(seed)
 	k.drawTransactions(seed, o.Forced.Transactions)
 	k.drawExpiry(env.RandStream(seed, 0, "expiry"))
 	k.drawCompaction(seed, o.Forced.Compaction)

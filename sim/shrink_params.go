@@ -30,6 +30,7 @@ func (k Params) simplifications() []func(*Params) {
 			}
 		},
 		func(k *Params) { k.ACLs = aclParams{} },
+		func(k *Params) { k.Quotas = quotaParams{} },
 		func(k *Params) { k.Compaction = compactionParams{} },
 		func(k *Params) { k.SlowReaders = 0 },
 		func(k *Params) { k.SnapshotBytes = 0 },

@@ -25,7 +25,7 @@ type mutantsCmd struct {
 
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
-	"J11", "J12", "J13", "J16",
+	"J11", "J12", "J13", "J16", "J20", "J24",
 	"B6", "C2", "C4", "C8", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B25", "B26",
@@ -110,12 +110,12 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H21", "found at seed 1842 of the campaign files: segments of a deleted topic must be restored before its name is used again; a scripted test of sim finds it"},
 	{"H22", "found at seed 3310 of the campaign files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
-	{"J20", quotaReason}, {"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
+	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},
 	{"G12", "not found in 200 seeds: a voter must vote and restart within one election; a scripted test of node/quorum finds it"},
 }
 
-const quotaReason = "simulated clients keep to the protocol; the tests of quotas in sim, whose clients do not, find it"
+const quotaReason = "the probe of a quota has one connection; the scripted tests of quotas in sim find it"
 
 const cleanerReason = "needs a rare event in the fifth of the seeds that compact; a test of node/storage finds it"
 

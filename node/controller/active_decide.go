@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/access/quota"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -51,7 +52,11 @@ func (a *activeController) decide(body kmsg.Request) ([]meta.Record, kmsg.Respon
 	case *kmsg.AlterConfigsRequest:
 		return decision(d.AlterConfigs(req))
 	case *kmsg.AlterClientQuotasRequest:
-		return decision(d.AlterClientQuotas(req))
+		records, resp := d.AlterClientQuotas(req)
+		if mutant.On("J24") { // J24: as J16, for quotas
+			records = a.postponeAllButFirst(records)
+		}
+		return records, resp
 	case *kmsg.AllocateProducerIDsRequest:
 		return decision(d.AllocateProducerIDs(req))
 	case *kmsg.AlterUserSCRAMCredentialsRequest:

@@ -89,12 +89,19 @@ func (c *Controller) decideACLs(from *wire.Sender, req kmsg.Request) (records []
 	for _, r := range records {
 		c.logACLChange(from, r)
 	}
-	if mutant.On("J16") && len(records) > 1 { // J16: the changes of a request are committed in two batches
-		rest := records[1:]
-		records = records[:1]
-		c.active.queue = slices.Insert(c.active.queue, 0, &proposal{decide: func() ([]meta.Record, kmsg.Response) { return rest, nil }, done: func(kmsg.Response, *kerr.Error) {}})
+	if mutant.On("J16") { // J16: the changes of a request are committed in two batches
+		records = c.active.postponeAllButFirst(records)
 	}
 	return records, resp
+}
+
+// postponeAllButFirst returns the first record, and proposes the others next. Only mutants use it.
+func (a *activeController) postponeAllButFirst(records []meta.Record) []meta.Record {
+	if len(records) < 2 {
+		return records
+	}
+	a.queue = slices.Insert(a.queue, 0, &proposal{decide: func() ([]meta.Record, kmsg.Response) { return records[1:], nil }, done: func(kmsg.Response, *kerr.Error) {}})
+	return records[:1]
 }
 
 // logACLChange writes a change to the audit log before it is committed, so that none is missing there.
