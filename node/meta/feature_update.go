@@ -69,6 +69,8 @@ func (c *Controller) updateFeature(
 		return nil, errorf(kerr.InvalidRequest, "%s is named more than once", u.Feature)
 	case upgradeType < upgrade || upgradeType > unsafeDowngrade:
 		return invalid("the upgrade type is unknown")
+	case u.Feature == "kraft.version" && u.MaxVersionLevel == 1: // part of each --release-version; our voters are always in the log
+		return nil, nil
 	case !c.allNodesSupport(u.Feature, u.MaxVersionLevel):
 		return invalid("not all nodes support it")
 	case u.MaxVersionLevel < current && upgradeType == upgrade:
