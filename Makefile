@@ -3,7 +3,7 @@
 GO ?= go
 comma := ,
 
-.PHONY: run build test verify verify-tests verify-seeds explore determinism hashes lint race oracle sim speed mutants fuzz bench interop failover maelstrom tla tla-full tla-traces tla-mutants bench-full
+.PHONY: run build test verify verify-tests verify-seeds explore determinism hashes lint race oracle transcripts sim speed mutants fuzz bench interop failover maelstrom tla tla-full tla-traces tla-mutants bench-full
 
 run: build
 	bin/odradek serve --data data
@@ -75,6 +75,10 @@ race:
 oracle:
 	$(GO) run ./checker/oracle/record
 
+# Records what Kafka's command line tools print, with both brokers (needs Java and Maven Central).
+transcripts:
+	$(GO) test -tags interop ./cmd/odradek -run TranscriptsHave -record
+
 sim: build
 	bin/odradek sim --seeds $(or $(SEEDS),0..10000)
 
@@ -128,7 +132,7 @@ maelstrom: build
 # Runs every fuzz target for FUZZTIME.
 FUZZTIME ?= 20s
 fuzz:
-	@grep -rl --include='*_test.go' '^func Fuzz' node faults checker maelstrom | while read -r file; do \
+	@grep -rl --include='*_test.go' '^func Fuzz' cmd node faults checker maelstrom | while read -r file; do \
 		sed -n 's/^func \(Fuzz[A-Za-z0-9]*\).*/\1/p' "$$file" | while read -r target; do \
 			echo "$$(dirname "$$file") $$target"; \
 			$(GO) test "./$$(dirname "$$file")" -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) </dev/null || exit 1; \

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // addVoterCmd adds a controller to the voters of the metadata quorum (KIP-853). A controller that
@@ -61,7 +62,7 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 		err = kerr.ErrorForCode(done.ErrorCode)
 	}
 	if err != nil {
-		return fmt.Errorf("add voter %d: %w; run the command again with --listener %s", c.Node, err, formatListener(add.Listeners[0]))
+		return fmt.Errorf("add voter %d: %w; run the command again with --listener %s", c.Node, err, console.FormatListener(add.Listeners[0]))
 	}
 	fmt.Printf("Added voter %d.\n", c.Node)
 	return nil
@@ -98,10 +99,6 @@ func (c *addVoterCmd) voterListeners(nodes []kmsg.DescribeQuorumResponseNode) (a
 		return nil, fmt.Errorf("node %d is not a voter now: pass the listener where other controllers reach it, --listener CONTROLLER://HOST:PORT", c.Node)
 	}
 	return all, nil
-}
-
-func formatListener(l kmsg.AddRaftVoterRequestListener) string {
-	return l.Name + "://" + net.JoinHostPort(l.Host, strconv.Itoa(int(l.Port)))
 }
 
 func removeVoter(ctx context.Context, cl *kgo.Client, id int32, dir [16]byte) error {

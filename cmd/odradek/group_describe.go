@@ -28,7 +28,6 @@ func (c *groupDescribeCmd) Run() error {
 }
 
 func (c *groupDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
-	adm := kadm.NewClient(cl)
 	names := c.Group
 	if len(names) == 0 {
 		all, err := groups.List(ctx, cl)
@@ -44,13 +43,13 @@ func (c *groupDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
 		if i > 0 {
 			fmt.Println()
 		}
-		failed = append(failed, c.describeGroup(ctx, adm, name))
+		failed = append(failed, c.describeGroup(ctx, cl, name))
 	}
 	return errors.Join(failed...)
 }
 
-func (c *groupDescribeCmd) describeGroup(ctx context.Context, adm *kadm.Client, name string) error {
-	g, err := groups.Describe(ctx, adm, name)
+func (c *groupDescribeCmd) describeGroup(ctx context.Context, cl *kgo.Client, name string) error {
+	g, err := groups.Describe(ctx, kadm.NewClient(cl), name)
 	if err != nil {
 		return err
 	}
@@ -63,7 +62,7 @@ func (c *groupDescribeCmd) describeGroup(ctx context.Context, adm *kadm.Client, 
 	case c.Members:
 		return groups.PrintMembers(os.Stdout, g, c.Verbose)
 	}
-	all, err := groups.FetchPositions(ctx, adm, g)
+	all, err := groups.FetchPositions(ctx, cl, g)
 	if err != nil {
 		return err
 	}

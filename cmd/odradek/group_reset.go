@@ -39,7 +39,7 @@ func (c *groupResetOffsetsCmd) Run() error {
 
 func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error {
 	adm := kadm.NewClient(cl)
-	plan, err := c.plan(ctx, adm)
+	plan, err := c.plan(ctx, cl)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error 
 	return console.PrintTable(os.Stdout, []string{"GROUP", "TOPIC", "PARTITION", "NEW-OFFSET"}, rows)
 }
 
-func (c *groupResetOffsetsCmd) plan(ctx context.Context, adm *kadm.Client) ([]groups.PartitionReset, error) {
+func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]groups.PartitionReset, error) {
 	spec := groups.ResetSpec{Earliest: c.ToEarliest, Latest: c.ToLatest, Current: c.ToCurrent, Offset: c.ToOffset, Shift: c.ShiftBy, Since: c.ToDatetime}
 	if c.ByDuration != nil {
 		at := time.Now().Add(-*c.ByDuration)
@@ -69,6 +69,7 @@ func (c *groupResetOffsetsCmd) plan(ctx context.Context, adm *kadm.Client) ([]gr
 	if c.AllTopics == (len(c.Topic) > 0) {
 		return nil, errors.New("missing partitions: either --topic or --all-topics")
 	}
+	adm := kadm.NewClient(cl)
 	committed, err := adm.FetchOffsets(ctx, c.Group)
 	if err != nil {
 		return nil, fmt.Errorf("offsets of group %s: %w", c.Group, err)
@@ -79,5 +80,5 @@ func (c *groupResetOffsetsCmd) plan(ctx context.Context, adm *kadm.Client) ([]gr
 			return nil, err
 		}
 	}
-	return groups.PlanReset(ctx, adm, spec, set, committed)
+	return groups.PlanReset(ctx, cl, spec, set, committed)
 }

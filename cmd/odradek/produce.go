@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
 )
@@ -115,18 +116,14 @@ func parseHeaders(pairs []string) (all []kgo.RecordHeader, err error) {
 }
 
 func (c *produceCmd) clientOptions() ([]kgo.Opt, error) {
-	codec, err := parseCompression(c.Compression)
-	if err != nil {
-		return nil, err
-	}
 	opts := []kgo.Opt{
 		kgo.DefaultProduceTopic(c.Topic),
-		kgo.ProducerBatchCompression(codec),
+		kgo.ProducerBatchCompression(client.Codecs[c.Compression]),
 		kgo.ProducerBatchMaxBytes(c.BatchSize),
 		kgo.ProducerLinger(time.Millisecond),
 		kgo.RecordDeliveryTimeout(c.RequestTimeout),
 	}
-	acks, ok := acksByName[c.Acks]
+	acks, ok := client.Acks[c.Acks]
 	if !ok {
 		return nil, fmt.Errorf("invalid acks %q: must be all, -1, 1 or 0", c.Acks)
 	}
@@ -143,20 +140,4 @@ func (c *produceCmd) clientOptions() ([]kgo.Opt, error) {
 		opts = append(opts, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	}
 	return opts, nil
-}
-
-var acksByName = map[string]kgo.Acks{
-	"all": kgo.AllISRAcks(), "-1": kgo.AllISRAcks(), "1": kgo.LeaderAck(), "0": kgo.NoAck(),
-}
-
-// parseCompression returns the codec with the given name in Kafka's compression.type.
-func parseCompression(name string) (kgo.CompressionCodec, error) {
-	codec, ok := map[string]kgo.CompressionCodec{
-		"none": kgo.NoCompression(), "gzip": kgo.GzipCompression(), "snappy": kgo.SnappyCompression(),
-		"lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
-	}[name]
-	if !ok {
-		return codec, fmt.Errorf("unknown compression type %q", name)
-	}
-	return codec, nil
 }

@@ -1,10 +1,10 @@
 package main
 
 import (
-	"context"
-	"fmt"
+	"errors"
+	"os"
 
-	"github.com/twmb/franz-go/pkg/kadm"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // transactionCmd holds the commands for transactions, modelled on kafka-transactions.
@@ -16,16 +16,10 @@ type transactionCmd struct {
 	Abort             transactionAbortCmd             `cmd:"" help:"Abort a hanging transaction on a partition."`
 }
 
-// describeProducers returns the producers of a partition, by producer id.
-func describeProducers(ctx context.Context, adm *kadm.Client, topic string, partition int32) ([]kadm.DescribedProducer, error) {
-	set := kadm.TopicsSet{}
-	set.Add(topic, partition)
-	all, err := adm.DescribeProducers(ctx, set)
-	if err == nil {
-		err = all[topic].Partitions[partition].Err
+// printTransactionTable prints a result of package transactions, if there is one, and returns its error.
+func printTransactionTable(table [][]string, err error) error {
+	if err != nil && len(table) <= 1 {
+		return err
 	}
-	if err != nil {
-		return nil, fmt.Errorf("producers of %s-%d: %w", topic, partition, err)
-	}
-	return all.SortedProducers(), nil
+	return errors.Join(err, console.PrintTable(os.Stdout, table[0], table[1:]))
 }

@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/cmd/odradek/internal/transactions"
 )
 
 // transactionAbortCmd writes the marker that aborts a hanging transaction on one partition. It does
@@ -33,30 +34,27 @@ func (c *transactionAbortCmd) Run() error {
 }
 
 func (c *transactionAbortCmd) abort(ctx context.Context, cl *kgo.Client) error {
-	adm := kadm.NewClient(cl)
-	marker := kadm.TxnMarkers{Topics: kadm.TopicsSet{}}
-	marker.Topics.Add(c.Topic, c.Partition)
-	if c.StartOffset == nil {
-		marker.ProducerID, marker.ProducerEpoch, marker.CoordinatorEpoch = *c.ProducerID, *c.ProducerEpoch, *c.CoordinatorEpoch
-	} else {
-		all, err := describeProducers(ctx, adm, c.Topic, c.Partition)
-		if err != nil {
-			return err
-		}
-		i := slices.IndexFunc(all, func(p kadm.DescribedProducer) bool { return p.CurrentTxnStartOffset == *c.StartOffset })
-		if *c.StartOffset < 0 || i < 0 {
-			return fmt.Errorf("no open transaction of %s-%d begins at offset %d", c.Topic, c.Partition, *c.StartOffset)
-		}
-		marker.ProducerID, marker.ProducerEpoch, marker.CoordinatorEpoch = all[i].ProducerID, all[i].ProducerEpoch, all[i].CoordinatorEpoch
-	}
-	marker.CoordinatorEpoch = max(marker.CoordinatorEpoch, 0) // -1: no transaction of the producer has ended before
-	resp, err := adm.WriteTxnMarkers(ctx, marker)
-	if err == nil {
-		err = resp[marker.ProducerID].Topics[c.Topic].Partitions[c.Partition].Err
-	}
+	p, err := c.producer(ctx, cl)
 	if err != nil {
-		return fmt.Errorf("abort the transaction of producer %d on %s-%d: %w", marker.ProducerID, c.Topic, c.Partition, err)
+		return err
 	}
-	fmt.Printf("Aborted the transaction of producer %d on %s-%d.\n", marker.ProducerID, c.Topic, c.Partition)
+	if err := transactions.Abort(ctx, kadm.NewClient(cl), p); err != nil {
+		return fmt.Errorf("abort the transaction of producer %d on %s: %w", p.ProducerID, p.Partition, err)
+	}
+	fmt.Printf("Aborted the transaction of producer %d on %s.\n", p.ProducerID, p.Partition)
 	return nil
+}
+
+// producer returns the producer that the flags name.
+func (c *transactionAbortCmd) producer(ctx context.Context, cl *kgo.Client) (*transactions.Producer, error) {
+	p := &transactions.Producer{Partition: client.PartitionOf(c.Topic, c.Partition)}
+	if c.StartOffset == nil {
+		p.ProducerID, p.ProducerEpoch, p.CoordinatorEpoch = *c.ProducerID, int32(*c.ProducerEpoch), *c.CoordinatorEpoch
+		return p, nil
+	}
+	all, err := transactions.Producers(ctx, cl, p.Partition)
+	if p = transactions.StartedAt(all, *c.StartOffset); p == nil && err == nil {
+		err = fmt.Errorf("no open transaction of %s-%d begins at offset %d", c.Topic, c.Partition, *c.StartOffset)
+	}
+	return p, err
 }

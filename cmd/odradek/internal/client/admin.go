@@ -42,13 +42,14 @@ func (c *Config) DialAdmin(ctx context.Context) (*Admin, error) {
 }
 
 func (a *Admin) connect() error {
-	cl, seed, err := a.config.dial(a.Context())
+	cl, err := a.config.newBootstrapClient()
 	if err != nil {
 		return err
 	}
 	a.Brokers, a.cleanups = cl, append(a.cleanups, cl.Close)
-	if a.config.text("bootstrap.controllers", "") == "" {
-		return nil
+	seed, err := a.config.awaitBootstrap(a.Context(), cl)
+	if err != nil || a.config.text("bootstrap.controllers", "") == "" {
+		return err
 	}
 	a.controller = seed
 	return a.findActiveController()
@@ -64,7 +65,7 @@ func (a *Admin) findActiveController() error {
 			a.controller, err = a.dialNode(quorum.Brokers[i])
 			return err
 		}
-		if err := cluster.Sleep(ctx, RetryInterval); err != nil {
+		if err := cluster.Sleep(ctx, retryInterval); err != nil {
 			return java.Convert(err)
 		}
 	}
@@ -103,11 +104,14 @@ func (a *Admin) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, e
 
 // Do sends a request, and returns the first error at any level of the response.
 func (a *Admin) Do(req kmsg.Request) error {
-	resp, err := a.Request(a.Context(), req)
-	if err != nil {
-		return err
-	}
-	return FirstError(resp)
+	_, err := Await(a, func(ctx context.Context) (kmsg.Response, error) {
+		resp, err := a.Request(ctx, req)
+		if err == nil {
+			err = FirstError(resp)
+		}
+		return resp, err
+	})
+	return err
 }
 
 // At returns a requestor that is like a, but sends to one node.
@@ -138,7 +142,7 @@ func (r nodeRequestor) Request(ctx context.Context, req kmsg.Request) (kmsg.Resp
 func send(ctx context.Context, to kmsg.Requestor, req kmsg.Request) (kmsg.Response, error) {
 	resp, err := to.Request(ctx, req)
 	if err != nil && strings.Contains(err.Error(), "broker is too old") { // franz-go does not export this error
-		name := regexp.MustCompile(`([a-z])([A-Z])`).ReplaceAllString(kmsg.NameForKey(req.Key()), "${1}_$2")
+		name := regexp.MustCompile(`([a-z])([A-Z])`).ReplaceAllString(java.APIName(req.Key()), "${1}_$2")
 		return nil, java.Errorf(kerr.UnsupportedVersion, "The node does not support %s", strings.ToUpper(name))
 	}
 	if err != nil {

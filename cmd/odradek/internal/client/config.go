@@ -3,11 +3,15 @@ package client
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/cmd/odradek/internal/java"
 	"odradek/node/config"
@@ -75,4 +79,30 @@ func (c *Config) number(key string, fallback int) int32 {
 
 func (c *Config) millis(key string, fallback int) time.Duration {
 	return time.Duration(c.number(key, fallback)) * time.Millisecond
+}
+
+// choice returns the entry of a table that a property names.
+func choice[T any](c *Config, key, fallback string, table map[string]T) T {
+	value, ok := table[strings.ToLower(c.text(key, fallback))]
+	if !ok {
+		c.reject(key, "String must be one of: "+strings.Join(slices.Sorted(maps.Keys(table)), ", "))
+	}
+	return value
+}
+
+func (c *Config) isEnabled(key string, fallback bool) bool {
+	return choice(c, key, strconv.FormatBool(fallback), map[string]bool{"true": true, "false": false})
+}
+
+// clientOptions is a list of options for franz-go.
+type clientOptions []kgo.Opt
+
+func (o *clientOptions) addIf(condition bool, opts ...kgo.Opt) {
+	if condition {
+		*o = append(*o, opts...)
+	}
+}
+
+func (c *Config) warnOfMissing(topic string) {
+	c.Warn("Waiting for topic " + topic + ": UNKNOWN_TOPIC_OR_PARTITION")
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -52,24 +53,16 @@ func (c *Config) bootstrapAddrs() (addrs []string, _ error) {
 	return addrs, nil
 }
 
-// dial returns a client, and the first bootstrap server that responds before ctx is done.
-func (c *Config) dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, *kgo.Broker, error) {
+// newBootstrapClient is newClient for the bootstrap servers.
+func (c *Config) newBootstrapClient(opts ...kgo.Opt) (*kgo.Client, error) {
 	addrs, err := c.bootstrapAddrs()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	cl, err := c.newClient(addrs, opts...)
-	if err != nil {
-		return nil, nil, err
-	}
-	seed, err := c.awaitBootstrap(ctx, cl)
-	if err != nil {
-		cl.Close()
-		return nil, nil, err
-	}
-	return cl, seed, nil
+	return c.newClient(addrs, opts...)
 }
 
+// awaitBootstrap returns the first bootstrap server that responds before ctx is done.
 func (c *Config) awaitBootstrap(ctx context.Context, cl *kgo.Client) (_ *kgo.Broker, err error) {
 	for {
 		for _, seed := range cl.SeedBrokers() {
@@ -83,7 +76,7 @@ func (c *Config) awaitBootstrap(ctx context.Context, cl *kgo.Client) (_ *kgo.Bro
 		if c.NoWait {
 			return nil, err
 		}
-		if err := cluster.Sleep(ctx, RetryInterval); err != nil {
+		if err := cluster.Sleep(ctx, retryInterval); err != nil {
 			return nil, java.Convert(err)
 		}
 	}
@@ -108,8 +101,29 @@ func NewAPIVersionsRequest() *kmsg.ApiVersionsRequest {
 	return req
 }
 
-// RetryInterval is the pause between two attempts.
-const RetryInterval = 100 * time.Millisecond
+// retryInterval is the pause between two attempts.
+const retryInterval = 100 * time.Millisecond
+
+// Retry repeats an attempt while it returns the transient error and ctx is not done. It returns the last result.
+func Retry(ctx context.Context, transient error, attempt func() error) error {
+	for {
+		if err := attempt(); !errors.Is(err, transient) || cluster.Sleep(ctx, retryInterval) != nil {
+			return err
+		}
+	}
+}
+
+// Await repeats an operation while its coordinator or controller is starting or moving, for at
+// most default.api.timeout.ms.
+func Await[T any](a *Admin, operation func(context.Context) (T, error)) (T, error) {
+	transient := []error{kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress, kerr.NotCoordinator, kerr.NotLeaderForPartition, kerr.ConcurrentTransactions}
+	for ctx := a.Context(); ; {
+		result, err := operation(ctx)
+		if !slices.ContainsFunc(transient, func(code error) bool { return errors.Is(err, code) }) || cluster.Sleep(ctx, retryInterval) != nil {
+			return result, err
+		}
+	}
+}
 
 // connectionWarner reports each reason for a failed connection once.
 type connectionWarner struct {

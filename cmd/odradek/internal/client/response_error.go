@@ -38,3 +38,14 @@ func ownError(v reflect.Value) error {
 	}
 	return java.Error(int16(code.Int()), message)
 }
+
+// PartitionErrors returns the error of each partition, or nil for it. The response must have Topics with Partitions.
+func PartitionErrors(resp kmsg.Response) map[Partition]error {
+	all := map[Partition]error{}
+	for _, t := range reflect.ValueOf(resp).Elem().FieldByName("Topics").Seq2() {
+		for _, p := range t.FieldByName("Partitions").Seq2() {
+			all[Partition{t.FieldByName("Topic").String(), int32(p.FieldByName("Partition").Int())}] = ownError(p)
+		}
+	}
+	return all
+}

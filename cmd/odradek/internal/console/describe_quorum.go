@@ -3,6 +3,8 @@ package console
 import (
 	"fmt"
 	"io"
+	"net"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
@@ -56,4 +58,9 @@ func controllerAddress(nodes []kmsg.DescribeQuorumResponseNode, id int32) string
 		return "-"
 	}
 	return strings.Join(all, ",")
+}
+
+// FormatListener returns NAME://host:port.
+func FormatListener(l kmsg.AddRaftVoterRequestListener) string {
+	return l.Name + "://" + net.JoinHostPort(l.Host, strconv.Itoa(int(l.Port)))
 }

@@ -20,10 +20,12 @@ type LineReader struct {
 
 	KeySeparator, HeadersDelimiter, HeadersSeparator, HeadersKeySeparator string
 
-	NullMarker string // a key or value that equals it is null; "" for none
+	NullMarker  string // a key or value that equals it is null; "" for none, unless EmptyIsNull
+	EmptyIsNull bool
 
 	in   *bufio.Reader
 	line int
+	text []byte // of that line
 }
 
 // NewLineReader returns a reader of lines that consist of a value only. These properties change
@@ -34,13 +36,29 @@ func NewLineReader(in io.Reader, props Properties) (*LineReader, error) {
 		KeySeparator: "\t", HeadersDelimiter: "\t", HeadersSeparator: ",", HeadersKeySeparator: ":",
 		in: bufio.NewReaderSize(in, 1<<16),
 	}
-	err := props.apply(map[string]any{
+	return l, props.apply(l.Settings())
+}
+
+// Settings returns the fields of the reader by the names of their properties.
+func (l *LineReader) Settings() map[string]any {
+	return map[string]any{
 		"parse.key": &l.ParseKey, "parse.headers": &l.ParseHeaders, "ignore.error": &l.IgnoreError,
 		"key.separator": &l.KeySeparator, "headers.delimiter": &l.HeadersDelimiter,
 		"headers.separator": &l.HeadersSeparator, "headers.key.separator": &l.HeadersKeySeparator,
 		"null.marker": &l.NullMarker,
-	})
-	return l, err
+	}
+}
+
+// SeparatorError is a line that lacks a separator.
+type SeparatorError struct {
+	Line      int
+	Name      string // "key separator", "headers delimiter" or "header key separator"
+	Separator string
+	Text      string // the line, or the header
+}
+
+func (e *SeparatorError) Error() string {
+	return fmt.Sprintf("line %d: the %s %q is missing", e.Line, e.Name, e.Separator)
 }
 
 // Next returns the record of the next line, or io.EOF after the last.
@@ -50,14 +68,14 @@ func (l *LineReader) Next() (*kgo.Record, error) {
 		return nil, err // end of the input, or a read error
 	}
 	l.line++
-	line = bytes.TrimSuffix(bytes.TrimSuffix(line, []byte("\n")), []byte("\r"))
-	return l.parseRecord(line)
+	l.text = bytes.TrimSuffix(bytes.TrimSuffix(line, []byte("\n")), []byte("\r"))
+	return l.parseRecord(l.text)
 }
 
 func (l *LineReader) parseRecord(rest []byte) (*kgo.Record, error) {
 	r := &kgo.Record{}
 	if l.ParseHeaders {
-		part, after, err := l.cutField(rest, l.HeadersDelimiter, "headers")
+		part, after, err := l.cutField(rest, l.HeadersDelimiter, "headers delimiter")
 		if err == nil {
 			r.Headers, err = l.parseHeaders(part)
 		}
@@ -67,7 +85,7 @@ func (l *LineReader) parseRecord(rest []byte) (*kgo.Record, error) {
 		rest = after
 	}
 	if l.ParseKey {
-		part, after, err := l.cutField(rest, l.KeySeparator, "key")
+		part, after, err := l.cutField(rest, l.KeySeparator, "key separator")
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +98,7 @@ func (l *LineReader) parseRecord(rest []byte) (*kgo.Record, error) {
 }
 
 // cutField splits line at sep. If sep is missing and IgnoreError is set, before is nil.
-func (l *LineReader) cutField(line []byte, sep, field string) (before, after []byte, err error) {
+func (l *LineReader) cutField(line []byte, sep, name string) (before, after []byte, err error) {
 	before, after, ok := bytes.Cut(line, []byte(sep))
 	switch {
 	case ok:
@@ -88,7 +106,7 @@ func (l *LineReader) cutField(line []byte, sep, field string) (before, after []b
 	case l.IgnoreError:
 		return nil, line, nil
 	}
-	return nil, nil, fmt.Errorf("line %d: no %s: the separator %q is missing", l.line, field, sep)
+	return nil, nil, &SeparatorError{l.line, name, sep, string(l.text)}
 }
 
 func (l *LineReader) parseHeaders(part []byte) (all []kgo.RecordHeader, err error) {
@@ -98,7 +116,7 @@ func (l *LineReader) parseHeaders(part []byte) (all []kgo.RecordHeader, err erro
 	for pair := range bytes.SplitSeq(part, []byte(l.HeadersSeparator)) {
 		k, v, ok := bytes.Cut(pair, []byte(l.HeadersKeySeparator))
 		if !ok && !l.IgnoreError {
-			return nil, fmt.Errorf("line %d: header %q has no separator %q", l.line, pair, l.HeadersKeySeparator)
+			return nil, &SeparatorError{l.line, "header key separator", l.HeadersKeySeparator, string(pair)}
 		}
 		h := kgo.RecordHeader{Key: string(k)}
 		if ok {
@@ -110,7 +128,7 @@ func (l *LineReader) parseHeaders(part []byte) (all []kgo.RecordHeader, err erro
 }
 
 func (l *LineReader) valueOrNull(b []byte) []byte {
-	if l.NullMarker != "" && string(b) == l.NullMarker {
+	if (l.NullMarker != "" || l.EmptyIsNull) && string(b) == l.NullMarker {
 		return nil
 	}
 	return append([]byte{}, b...)

@@ -35,7 +35,7 @@ func TestTextHasTheShapeOfKafkasConsoleConsumer(t *testing.T) {
 		"print.offset=true key.separator=\\t\\t":          "Offset:7\t\tv\n",
 		all:                                               "CreateTime:1700000000123\tPartition:3\tOffset:7\ta:1,b:null\tk\tv\n",
 		all + "headers.separator=;":                       "CreateTime:1700000000123\tPartition:3\tOffset:7\ta:1;b:null\tk\tv\n",
-		"print.value=false":                               "\n",
+		"print.value=false":                               "",
 		"null.literal=- print.key=true":                   "k\tv\n",
 	} {
 		p, err := ParseProperties(strings.Fields(props))

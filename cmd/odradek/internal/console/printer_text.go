@@ -17,7 +17,7 @@ type Printer interface {
 //
 //	CreateTime:1700000000000 Partition:0 Offset:7 h1:v1,h2:v2 key value
 type TextPrinter struct {
-	Timestamp, Partition, Offset, Headers, Key, Value bool
+	Timestamp, Partition, Offset, Delivery, Epoch, Headers, Key, Value bool
 
 	KeySeparator, LineSeparator, HeadersSeparator, NullLiteral string
 }
@@ -27,13 +27,18 @@ type TextPrinter struct {
 // line.separator, headers.separator, null.literal.
 func NewTextPrinter(props Properties) (*TextPrinter, error) {
 	t := &TextPrinter{Value: true, KeySeparator: "\t", LineSeparator: "\n", HeadersSeparator: ",", NullLiteral: "null"}
-	err := props.apply(map[string]any{
+	return t, props.apply(t.Settings())
+}
+
+// Settings returns the fields of the printer by the names of their properties.
+func (t *TextPrinter) Settings() map[string]any {
+	return map[string]any{
+		"print.delivery": &t.Delivery, "print.epoch": &t.Epoch,
 		"print.key": &t.Key, "print.value": &t.Value, "print.timestamp": &t.Timestamp,
 		"print.partition": &t.Partition, "print.offset": &t.Offset, "print.headers": &t.Headers,
 		"key.separator": &t.KeySeparator, "line.separator": &t.LineSeparator,
 		"headers.separator": &t.HeadersSeparator, "null.literal": &t.NullLiteral,
-	})
-	return t, err
+	}
 }
 
 // Print writes one record.
@@ -54,9 +59,14 @@ func (t *TextPrinter) Print(w io.Writer, r *kgo.Record) error {
 	add(t.Timestamp, timestamp(r))
 	add(t.Partition, strconv.AppendInt([]byte("Partition:"), int64(r.Partition), 10))
 	add(t.Offset, strconv.AppendInt([]byte("Offset:"), r.Offset, 10))
+	add(t.Delivery, []byte("Delivery:NOT_PRESENT")) // Kafka's tool passes neither to its formatter
+	add(t.Epoch, []byte("Epoch:NOT_PRESENT"))
 	add(t.Headers, t.headers(r.Headers))
 	add(t.Key, t.field(r.Key))
 	add(t.Value, t.field(r.Value))
+	if line == nil {
+		return nil
+	}
 	_, err := w.Write(append(line, t.LineSeparator...))
 	return err
 }

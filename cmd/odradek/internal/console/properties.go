@@ -44,6 +44,19 @@ func (p Properties) apply(known map[string]any) error {
 	return nil
 }
 
+// ApplyLikeKafka sets the known variables as Kafka's tools do. Unknown properties are ignored,
+// everything but "true" is false, and there are no escapes.
+func (p Properties) ApplyLikeKafka(known map[string]any) {
+	for key, value := range p {
+		switch to := known[key].(type) {
+		case *bool:
+			*to = strings.EqualFold(strings.TrimSpace(value), "true")
+		case *string:
+			*to = value
+		}
+	}
+}
+
 // unescape makes it possible to type a tab and a line feed.
 var unescape = strings.NewReplacer(`\t`, "\t", `\n`, "\n", `\\`, `\`)
 

@@ -17,3 +17,11 @@ func PrintTable(w io.Writer, head []string, rows [][]string) error {
 	}
 	return t.Flush()
 }
+
+// Row returns the cells of a row as text.
+func Row(cells ...any) (row []string) {
+	for _, cell := range cells {
+		row = append(row, fmt.Sprint(cell))
+	}
+	return row
+}

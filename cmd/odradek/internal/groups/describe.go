@@ -9,6 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/cmd/odradek/internal/cluster"
 )
 
 // Group is the description of a group.
@@ -28,6 +31,7 @@ type Member struct {
 	ID, Instance, Host, Client string
 	Epoch                      int32 // -1 for a classic group
 	Assigned, Target           kadm.TopicsSet
+	IsUpgraded                 bool // it uses the consumer protocol
 }
 
 // Types of groups, as Kafka's tools name them.
@@ -69,7 +73,7 @@ func fromConsumerGroup(d *kadm.DescribedConsumerGroup) *Group {
 		Epoch: d.Epoch, TargetEpoch: d.AssignmentEpoch, Coordinator: d.Coordinator}
 	for _, m := range d.Members {
 		g.Members = append(g.Members, Member{ID: m.MemberID, Instance: stringOrEmpty(m.InstanceID), Host: m.ClientHost, Client: m.ClientID,
-			Epoch: m.MemberEpoch, Assigned: m.Assignment, Target: m.TargetAssignment})
+			Epoch: m.MemberEpoch, Assigned: m.Assignment, Target: m.TargetAssignment, IsUpgraded: m.MemberType == 1})
 	}
 	return g
 }
@@ -97,11 +101,12 @@ func stringOrEmpty(s *string) string {
 
 // Position is a group's committed offset in one partition.
 type Position struct {
-	Topic     string
-	Partition int32
-	Committed int64 // -1 if nothing is committed
-	LogEnd    int64 // -1 if unknown
-	Owner     *Member
+	Topic       string
+	Partition   int32
+	Committed   int64 // -1 if nothing is committed
+	LogEnd      int64 // -1 if unknown
+	Owner       *Member
+	LeaderEpoch int32 // of the committed offset; -1 if unknown
 }
 
 // Lag returns the number of records after the committed offset, or -1 if it is unknown.
@@ -114,22 +119,23 @@ func (p *Position) Lag() int64 {
 
 // FetchPositions returns the partitions for which the group has committed an offset or has an
 // owner, sorted.
-func FetchPositions(ctx context.Context, adm *kadm.Client, g *Group) ([]Position, error) {
-	committed, err := adm.FetchOffsets(ctx, g.Name)
+func FetchPositions(ctx context.Context, cl *kgo.Client, g *Group) ([]Position, error) {
+	committed, err := kadm.NewClient(cl).FetchOffsets(ctx, g.Name)
 	if err != nil {
 		return nil, fmt.Errorf("offsets of group %s: %w", g.Name, err)
 	}
 	found := map[partition]*Position{}
 	at := func(p partition) *Position {
 		if found[p] == nil {
-			found[p] = &Position{Topic: p.topic, Partition: p.index, Committed: -1, LogEnd: -1}
+			found[p] = &Position{Topic: p.topic, Partition: p.index, Committed: -1, LogEnd: -1, LeaderEpoch: -1}
 		}
 		return found[p]
 	}
 	var failed error
 	committed.Each(func(o kadm.OffsetResponse) {
 		failed = cmp.Or(failed, o.Err)
-		at(partition{o.Topic, o.Partition}).Committed = o.At
+		p := at(partition{o.Topic, o.Partition})
+		p.Committed, p.LeaderEpoch = o.At, o.LeaderEpoch
 	})
 	for i := range g.Members {
 		g.Members[i].Assigned.Each(func(topic string, index int32) { at(partition{topic, index}).Owner = &g.Members[i] })
@@ -137,7 +143,7 @@ func FetchPositions(ctx context.Context, adm *kadm.Client, g *Group) ([]Position
 	if failed != nil {
 		return nil, fmt.Errorf("offsets of group %s: %w", g.Name, failed)
 	}
-	return withLogEnds(ctx, adm, found)
+	return withLogEnds(ctx, cl, found)
 }
 
 // partition identifies a partition of a topic.
@@ -151,7 +157,7 @@ func (p partition) compare(other partition) int {
 }
 
 // withLogEnds adds the log ends, and returns the positions sorted by partition.
-func withLogEnds(ctx context.Context, adm *kadm.Client, found map[partition]*Position) (all []Position, err error) {
+func withLogEnds(ctx context.Context, cl *kgo.Client, found map[partition]*Position) (all []Position, err error) {
 	var topics []string
 	for p := range found {
 		topics = append(topics, p.topic)
@@ -160,7 +166,7 @@ func withLogEnds(ctx context.Context, adm *kadm.Client, found map[partition]*Pos
 	topics = slices.Compact(topics)
 	ends := kadm.ListedOffsets{}
 	if len(topics) > 0 {
-		if ends, err = adm.ListEndOffsets(ctx, topics...); err != nil {
+		if ends, err = cluster.ListOffsets(ctx, cl, cluster.LogEnd, topics...); err != nil {
 			return nil, fmt.Errorf("log ends: %w", err)
 		}
 	}

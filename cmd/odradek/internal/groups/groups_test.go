@@ -46,7 +46,7 @@ func TestAGroupIsShownAsKafkaShowsIt(t *testing.T) {
 		Assigned: kadm.TopicsSet{"t": {1: {}, 0: {}}, "s": {2: {}}}, Target: kadm.TopicsSet{}}
 	g := &Group{Name: "g", State: "Stable", Strategy: "uniform", Epoch: 4, TargetEpoch: 4, Members: []Member{m},
 		Coordinator: kadm.BrokerDetail{NodeID: 2, Host: "h", Port: 9092}}
-	all := []Position{{"t", 0, 3, 10, &g.Members[0]}, {"t", 1, -1, 5, nil}, {"gone", 0, 7, -1, nil}}
+	all := []Position{{"t", 0, 3, 10, &g.Members[0], -1}, {"t", 1, -1, 5, nil, -1}, {"gone", 0, 7, -1, nil, -1}}
 	var b strings.Builder
 	if err := PrintPositions(&b, g, all); err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 // ListedGroup is an entry of the list of groups.
 type ListedGroup struct {
 	Group, Type, State string
+	Protocol           string // "consumer", "connect", ...; "" for a group that only stores offsets
 }
 
 // List returns all groups, sorted by name. It sends one request to each broker, which returns the
@@ -28,7 +29,7 @@ func List(ctx context.Context, cl *kgo.Client) (all []ListedGroup, err error) {
 			return nil, fmt.Errorf("list groups of broker %d: %w", shard.Meta.NodeID, err)
 		}
 		for _, g := range resp.Groups {
-			all = append(all, ListedGroup{g.Group, groupTypeOf(g.GroupType), g.GroupState})
+			all = append(all, ListedGroup{g.Group, groupTypeOf(g.GroupType), g.GroupState, g.ProtocolType})
 		}
 	}
 	slices.SortFunc(all, func(a, b ListedGroup) int { return strings.Compare(a.Group, b.Group) })
@@ -38,8 +39,8 @@ func List(ctx context.Context, cl *kgo.Client) (all []ListedGroup, err error) {
 // groupTypeOf returns the type of a group. Before ListGroups v5 brokers did not return it, and
 // all groups were classic.
 func groupTypeOf(groupType string) string {
-	if strings.EqualFold(groupType, TypeConsumer) {
-		return TypeConsumer
+	if groupType == "" {
+		return TypeClassic
 	}
-	return TypeClassic
+	return strings.ToUpper(groupType[:1]) + groupType[1:]
 }

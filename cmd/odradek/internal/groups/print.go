@@ -20,7 +20,7 @@ func PrintPositions(w io.Writer, g *Group, all []Position) error {
 	var rows [][]string
 	for i := range all {
 		p := &all[i]
-		row := []string{g.Name, p.Topic, strconv.Itoa(int(p.Partition)), formatNumber(p.Committed), formatNumber(p.LogEnd), formatNumber(p.Lag())}
+		row := []string{g.Name, p.Topic, strconv.Itoa(int(p.Partition)), FormatNumber(p.Committed), FormatNumber(p.LogEnd), FormatNumber(p.Lag())}
 		if p.Owner == nil {
 			row = append(row, noValue, noValue, noValue)
 		} else {
@@ -40,9 +40,9 @@ func PrintMembers(w io.Writer, g *Group, verbose bool) error {
 	var rows [][]string
 	for i := range g.Members {
 		m := &g.Members[i]
-		row := []string{g.Name, m.ID, valueOrDash(m.Instance), m.Host, m.Client, strconv.Itoa(countPartitions(m.Assigned))}
+		row := []string{g.Name, m.ID, valueOrDash(m.Instance), m.Host, m.Client, strconv.Itoa(CountPartitions(m.Assigned))}
 		if verbose {
-			row = append(row, formatNumber(int64(m.Epoch)), formatPartitions(m.Assigned), formatNumber(int64(g.TargetEpoch)), formatPartitions(m.Target))
+			row = append(row, FormatNumber(int64(m.Epoch)), FormatPartitions(m.Assigned), FormatNumber(int64(g.TargetEpoch)), FormatPartitions(m.Target))
 		}
 		rows = append(rows, row)
 	}
@@ -54,10 +54,11 @@ func PrintState(w io.Writer, g *Group) error {
 	c := g.Coordinator
 	return console.PrintTable(w, []string{"GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "GROUP-EPOCH", "TARGET-ASSIGNMENT-EPOCH", "#MEMBERS"},
 		[][]string{{g.Name, fmt.Sprintf("%s:%d (%d)", c.Host, c.Port, c.NodeID), valueOrDash(g.Strategy), g.State,
-			formatNumber(int64(g.Epoch)), formatNumber(int64(g.TargetEpoch)), strconv.Itoa(len(g.Members))}})
+			FormatNumber(int64(g.Epoch)), FormatNumber(int64(g.TargetEpoch)), strconv.Itoa(len(g.Members))}})
 }
 
-func formatNumber(n int64) string {
+// FormatNumber returns a dash for negative numbers.
+func FormatNumber(n int64) string {
 	if n < 0 {
 		return noValue
 	}
@@ -71,13 +72,14 @@ func valueOrDash(s string) string {
 	return s
 }
 
-func countPartitions(s kadm.TopicsSet) (n int) {
+// CountPartitions returns the number of partitions in a set.
+func CountPartitions(s kadm.TopicsSet) (n int) {
 	s.Each(func(string, int32) { n++ })
 	return n
 }
 
-// formatPartitions formats partitions like Kafka: topic:0,1;other:2.
-func formatPartitions(s kadm.TopicsSet) string {
+// FormatPartitions formats partitions like Kafka: topic:0,1;other:2.
+func FormatPartitions(s kadm.TopicsSet) string {
 	var all []string
 	for _, t := range s.Sorted() {
 		var ids []string

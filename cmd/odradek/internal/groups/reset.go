@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/cmd/odradek/internal/cluster"
 )
 
 // ResetSpec selects the new offset; exactly one field is set.
@@ -22,18 +25,19 @@ type PartitionReset struct {
 	Topic     string
 	Partition int32
 	Offset    int64
+	IsPastEnd bool // no record is as new as ResetSpec.Since
 }
 
 // PlanReset returns the new offsets, sorted by partition. Offsets outside of a log are moved to
 // its start or end, as in Kafka's tool.
-func PlanReset(ctx context.Context, adm *kadm.Client, s ResetSpec, set kadm.TopicsSet, committed kadm.OffsetResponses) ([]PartitionReset, error) {
-	starts, ends, err := logBounds(ctx, adm, sortedTopics(set))
+func PlanReset(ctx context.Context, cl *kgo.Client, s ResetSpec, set kadm.TopicsSet, committed kadm.OffsetResponses) ([]PartitionReset, error) {
+	starts, ends, err := logBounds(ctx, cl, sortedTopics(set))
 	if err != nil {
 		return nil, err
 	}
 	var since kadm.ListedOffsets
 	if s.Since != nil {
-		if since, err = adm.ListOffsetsAfterMilli(ctx, s.Since.UnixMilli(), sortedTopics(set)...); err != nil {
+		if since, err = cluster.ListOffsets(ctx, cl, s.Since.UnixMilli(), sortedTopics(set)...); err != nil {
 			return nil, fmt.Errorf("offsets by time: %w", err)
 		}
 	}
@@ -47,15 +51,19 @@ func PlanReset(ctx context.Context, adm *kadm.Client, s ResetSpec, set kadm.Topi
 			return
 		}
 		previous, _ := committed.Lookup(topic, index)
-		at, found := since.Lookup(topic, index)
-		if !found || at.Err != nil || at.Offset < 0 {
+		at, _ := since.Lookup(topic, index)
+		if at.Err != nil { // the end of the log would skip records
+			failed = fmt.Errorf("%s-%d: offset by time: %w", topic, index, at.Err)
+		}
+		isPastEnd := at.Offset < 0
+		if isPastEnd {
 			at.Offset = high.Offset
 		}
 		next, err := s.newOffset(low.Offset, high.Offset, previous, at.Offset)
 		if err != nil {
 			failed = fmt.Errorf("%s-%d: %w", topic, index, err)
 		}
-		all = append(all, PartitionReset{topic, index, next})
+		all = append(all, PartitionReset{topic, index, next, isPastEnd})
 	})
 	slices.SortFunc(all, func(a, b PartitionReset) int {
 		return partition{a.Topic, a.Partition}.compare(partition{b.Topic, b.Partition})
@@ -64,9 +72,9 @@ func PlanReset(ctx context.Context, adm *kadm.Client, s ResetSpec, set kadm.Topi
 }
 
 // logBounds returns the start and the end of the log of every partition of the topics.
-func logBounds(ctx context.Context, adm *kadm.Client, topics []string) (starts, ends kadm.ListedOffsets, err error) {
-	if starts, err = adm.ListStartOffsets(ctx, topics...); err == nil {
-		ends, err = adm.ListEndOffsets(ctx, topics...)
+func logBounds(ctx context.Context, cl *kgo.Client, topics []string) (starts, ends kadm.ListedOffsets, err error) {
+	if starts, err = cluster.ListOffsets(ctx, cl, cluster.LogStart, topics...); err == nil {
+		ends, err = cluster.ListOffsets(ctx, cl, cluster.LogEnd, topics...)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("log ends: %w", err)

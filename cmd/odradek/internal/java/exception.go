@@ -42,6 +42,14 @@ func Errorf(code *kerr.Error, format string, args ...any) error {
 	return &Exception{className(code), fmt.Sprintf(format, args...), code}
 }
 
+// Reword replaces the message of an error that has this code, and returns other errors unchanged.
+func Reword(err error, code *kerr.Error, format string, args ...any) error {
+	if errors.Is(err, code) {
+		return Errorf(code, format, args...)
+	}
+	return err
+}
+
 // Convert returns the *Exception for an error that wraps a code or a timeout, and other errors unchanged.
 func Convert(err error) error {
 	if e, ok := errors.AsType[*Exception](err); ok {

@@ -7,6 +7,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // InputError is text that cannot be parsed, with Java's message.
@@ -68,3 +70,9 @@ func withFraction(digits string) string {
 
 // OrNull returns the string, or "null".
 func OrNull(s *string) string { return *cmp.Or(s, new("null")) }
+
+// APIName returns the name of an API as Kafka spells it.
+func APIName(key int16) string {
+	return strings.NewReplacer("SASL", "Sasl", "ACL", "Acl", "SCRAM", "Scram", "ID", "Id",
+		"PartitionAssignments", "PartitionReassignments", "Unknown", "UNKNOWN").Replace(kmsg.NameForKey(key))
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"sync"
 	"time"
 
@@ -47,6 +48,11 @@ func (c *call) logf(level, format string, args ...any) {
 
 // firstGiven returns the first of these options that was given, or "".
 func (c *call) firstGiven(names ...string) string { return cmp.Or(c.Among(names...)...) }
+
+// millis returns an option that is given in milliseconds. Very long durations are cut.
+func (c *call) millis(name string) time.Duration {
+	return time.Duration(min(c.Long(name), math.MaxInt64/int64(time.Second))) * time.Millisecond
+}
 
 // actions are the functions of a tool, by the option or subcommand that selects them.
 type actions map[string]func(*call) error

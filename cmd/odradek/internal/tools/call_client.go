@@ -1,7 +1,14 @@
 package tools
 
 import (
+	"cmp"
+	"context"
+	"math"
+	"regexp"
 	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/cmd/odradek/internal/client"
 )
@@ -59,4 +66,52 @@ func withAdmin(action func(*call) error, adjustments ...func(*call, *client.Conf
 		defer c.admin.Close()
 		return action(c)
 	}
+}
+
+// checkBootstrapPorts returns a usage error unless each bootstrap server has a port.
+func (c *call) checkBootstrapPorts() error {
+	servers := c.Text("bootstrap-server")
+	return cmp.Or(usageIf(servers == "", "Error while validating the bootstrap address\n"),
+		usageIf(!regexp.MustCompile(`^([^,]*:\d+(,|$))+$`).MatchString(servers), "Please provide valid host:port like host1:9091,host2:9092\n"))
+}
+
+// partition returns the partition of --topic and --partition.
+func (c *call) partition() client.Partition {
+	return client.PartitionOf(c.Text("topic"), c.Int("partition"))
+}
+
+// clientID returns an adjustment for withAdmin that sets the default of client.id.
+func clientID(id string) func(*call, *client.Config) {
+	return func(_ *call, cfg *client.Config) { cfg.SetDefault("client.id", id) }
+}
+
+// mergeOptions sets properties from options, given as option and property. A default of an option does
+// not replace a property.
+func (c *call) mergeOptions(cfg *client.Config, properties map[string]string) {
+	for option, key := range properties {
+		if c.Has(option) {
+			cfg.Properties[key] = c.Text(option)
+		} else if c.Text(option) != "" {
+			cfg.SetDefault(key, c.Text(option))
+		}
+	}
+}
+
+// withConfig returns an action that gets the client's configuration, with a default for client.id.
+func withConfig(id string, action func(*call, *client.Config) error) func(*call) error {
+	return func(c *call) error {
+		cfg, err := c.clientConfig()
+		if err != nil {
+			return err
+		}
+		cfg.SetDefault("client.id", id)
+		return action(c, cfg)
+	}
+}
+
+// pollWithin is Consumer.Poll with a timeout. A negative one is unlimited.
+func (c *call) pollWithin(consumer *client.Consumer, timeout time.Duration, limit int, handle func([]*kgo.Record) error) error {
+	ctx, cancel := context.WithTimeout(c.ctx, choose(timeout < 0, math.MaxInt64, timeout))
+	defer cancel()
+	return consumer.Poll(ctx, limit, handle)
 }

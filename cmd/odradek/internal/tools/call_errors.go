@@ -68,6 +68,8 @@ func (c *call) fail(err error) int {
 	switch {
 	case !isType[options.UsageError](err):
 		c.notef("%v", java.Convert(err))
+	case c.tool.usageFormat != "":
+		c.notef(c.tool.usageFormat, err)
 	case c.tool.Syntax == options.JOpt:
 		c.write(c.Stderr, err.Error()+"\n"+c.Command.Help(options.JOpt))
 	default:

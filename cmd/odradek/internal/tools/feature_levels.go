@@ -115,25 +115,27 @@ func printVersionMapping(c *call) error {
 }
 
 func printFeatureDependencies(c *call) error {
-	for _, text := range c.All("feature") {
-		name, level, err := parseFeatureLevel(text)
-		f, isKnown := findFeature(name)
-		switch {
-		case err != nil:
-			return err
-		case name == metadataVersion && !isRelease(level):
-			return failf("Unknown metadata.version %d", level)
-		case name == metadataVersion:
-			c.printf("%s=%d (%s) has no dependencies.\n", name, level, releaseName(level))
-		case !isKnown:
-			return failf("Unknown feature: %s", name)
-		case f.checkLevel(level) != nil:
-			return f.checkLevel(level)
-		case level > 0 && f.requires > 0:
-			c.printf("%s=%d requires:\n    %s=%d (%s)\n", name, level, metadataVersion, f.requires, releaseName(f.requires))
-		default:
-			c.printf("%s=%d has no dependencies.\n", name, level)
-		}
+	return untilError(c.All("feature"), func(text string) error { return printDependenciesOf(c, text) })
+}
+
+func printDependenciesOf(c *call, text string) error {
+	name, level, err := parseFeatureLevel(text)
+	f, isKnown := findFeature(name)
+	switch {
+	case err != nil:
+		return err
+	case name == metadataVersion && !isRelease(level):
+		return failf("Unknown metadata.version %d", level)
+	case name == metadataVersion:
+		c.printf("%s=%d (%s) has no dependencies.\n", name, level, releaseName(level))
+	case !isKnown:
+		return failf("Unknown feature: %s", name)
+	case f.checkLevel(level) != nil:
+		return f.checkLevel(level)
+	case level > 0 && f.requires > 0:
+		c.printf("%s=%d requires:\n    %s=%d (%s)\n", name, level, metadataVersion, f.requires, releaseName(f.requires))
+	default:
+		c.printf("%s=%d has no dependencies.\n", name, level)
 	}
 	return nil
 }

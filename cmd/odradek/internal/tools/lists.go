@@ -58,3 +58,25 @@ func choose[T any](condition bool, yes, no T) T {
 	}
 	return no
 }
+
+// plural returns "s" unless there is one item.
+func plural[T any](items []T) string { return choose(len(items) == 1, "", "s") }
+
+// splitList returns the elements between commas, without blanks and empty ones.
+func splitList(text string) []string {
+	return without(mapped(strings.Split(text, ","), strings.TrimSpace), "")
+}
+
+func containsFold(items []string, wanted string) bool {
+	return slices.ContainsFunc(items, func(item string) bool { return strings.EqualFold(item, wanted) })
+}
+
+// untilError calls do for one item after the other, and stops at the first error.
+func untilError[T any](items []T, do func(T) error) error {
+	for _, item := range items {
+		if err := do(item); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"odradek/cmd/odradek/internal/container"
 	"odradek/cmd/odradek/internal/options"
 )
 
@@ -86,9 +87,6 @@ func (s serverProcess) property(key string) (string, error) {
 	return strings.TrimSpace(all[key]), err
 }
 
-// containerConfig is the file that the entry point of the container image writes.
-const containerConfig = "/opt/kafka/config/server.properties"
-
 func findServers() (all []serverProcess, _ error) {
 	processes, err := commandLines()
 	for _, pid := range sortedKeys(processes) {
@@ -100,7 +98,7 @@ func findServers() (all []serverProcess, _ error) {
 		case name == serverStartCommand.Name:
 			all = append(all, serverProcess{pid, args[1:]})
 		case name == "odradek" && slices.Index(args, "container") == 1:
-			all = append(all, serverProcess{pid, []string{containerConfig}})
+			all = append(all, serverProcess{pid, []string{container.FinalFile}})
 		}
 	}
 	return all, err

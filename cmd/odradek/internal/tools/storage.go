@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"odradek/cmd/odradek/internal/options"
 	"odradek/node/controller"
@@ -34,7 +35,22 @@ var storageTool = Tool{
 	}},
 	Syntax: options.Argparse,
 	run: actions{"info": printStorageInfo, "format": formatStorage, "version-mapping": printVersionMapping,
-		"feature-dependencies": printFeatureDependencies, "random-uuid": printRandomUUID}.bySubcommand,
+		"feature-dependencies": printStorageDependencies, "random-uuid": printRandomUUID}.bySubcommand,
+}
+
+// printStorageDependencies has other error messages than the same subcommand of kafka-features.
+func printStorageDependencies(c *call) error {
+	return untilError(c.All("feature"), func(text string) error {
+		name, level, err := parseFeatureLevel(text)
+		_, number, hasLevel := strings.Cut(text, "=")
+		f, isKnown := findFeature(name)
+		if err := cmp.Or(failIf(!hasLevel, "Invalid feature format: %s. Expected format: 'feature=version' (e.g. 'group.version=1')", text),
+			failIf(err != nil, "Invalid version format: %s for feature %s", number, name),
+			failIf(isKnown && f.checkLevel(level) != nil, "Feature level %d is not supported for feature %s", level, name)); err != nil {
+			return err
+		}
+		return printDependenciesOf(c, text)
+	})
 }
 
 func randomUUID() string {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"odradek/cmd/odradek/internal/java"
@@ -43,14 +44,21 @@ func formatStorage(c *call) error {
 }
 
 func checkQuorumOptions(c *call, node *config.Broker) error {
+	const (
+		flags   = "--standalone, --initial-controllers, or --no-initial-controllers"
+		dynamic = "controller.quorum.voters is empty and one of the flags " + flags + " is used. For dynamic controllers support"
+	)
 	return cmp.Or(
 		failIf(len(node.Voters) > 0 && c.Has("standalone", "initial-controllers"),
 			"You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. "+
 				"If you want to use dynamic quorum, please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers instead."),
 		failIf(c.Has("standalone") && !node.IsController(), "You can only use --standalone on a controller."),
 		failIf(node.IsController() && node.HasDynamicQuorum() && !c.Has(c.Command.AtMostOne...),
-			"Because controller.quorum.voters is not set on this controller, you must specify one of the following: "+
-				"--standalone, --initial-controllers, or --no-initial-controllers."),
+			"Because controller.quorum.voters is not set on this controller, you must specify one of the following: %s.", flags),
+		failIf(len(node.Voters) == 0 && slices.Contains(c.All("feature"), "kraft.version=0"),
+			"Cannot set kraft.version to 0 if %s, try removing the --feature flag for kraft.version.", dynamic),
+		failIf(len(node.Voters) > 0 && slices.Contains(c.All("feature"), "kraft.version=1"),
+			"Cannot set kraft.version to 1 unless %s, try using one of %s and removing controller.quorum.voters.", dynamic, flags),
 		failIf(c.Text("cluster-id") == "", "You must specify the cluster id."))
 }
 

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"odradek/cmd/odradek/internal/options"
 	"odradek/node/config"
@@ -27,13 +28,24 @@ type Tool struct {
 	report func(*call, error) int // prints an error of run, and returns the exit code; nil: call.fail
 
 	stopsGracefully bool // a signal cancels the call's context, and does not kill the process
-	helpWithoutArgs bool // for Argparse; all JOpt tools print their help then
-	isShellScript   bool // in Kafka; run gets the arguments without any checks
+
+	// Kafka's tools differ in how they treat wrong command lines.
+	usageFormat     string // prints all usage errors, without the help; "": with it
+	badOptionFormat string // the same, only for the errors of the parser
+	helpWithoutArgs bool   // for Argparse; all JOpt tools print their help then
+	helpExitCode    int    // for Argparse, after --help; that of all JOpt tools is 1
+	isShellScript   bool   // in Kafka; run gets the arguments without any checks
 }
 
 // All returns the tools, sorted by name.
 func All() []*Tool {
-	return []*Tool{&serverStartTool, &serverStopTool, &storageTool, &topicsTool}
+	return []*Tool{
+		&aclsTool, &brokerAPIVersionsTool, &clusterTool, &configsTool, &consoleConsumerTool, &consoleProducerTool,
+		&consumerGroupsTool, &consumerPerfTool, &deleteRecordsTool, &dumpLogTool, &featuresTool, &getOffsetsTool,
+		&groupsTool, &leaderElectionTool, &logDirsTool, &metadataQuorumTool, &producerPerfTool, &reassignTool,
+		&serverStartTool, &serverStopTool, &storageTool, &topicsTool, &transactionsTool,
+		&verifiableConsumerTool, &verifiableProducerTool,
+	}
 }
 
 // Find returns the tool that a program's path names, with or without ".sh"; nil if there is none.
@@ -66,7 +78,8 @@ func (t *Tool) Run(ctx context.Context, p Process, args []string) int {
 }
 
 // executeUntilSignal is execute, but the first signal cancels the context. The exit code is then
-// 128 plus the number of the signal, like that of a JVM. A second signal kills the process.
+// 128 plus the number of the signal, like that of a JVM. Another signal kills the process, but not
+// within the first second: timeout(1) sends each signal twice.
 func (c *call) executeUntilSignal() int {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
@@ -79,7 +92,7 @@ func (c *call) executeUntilSignal() int {
 	case code := <-done:
 		return code
 	case received := <-signals:
-		signal.Stop(signals)
+		time.AfterFunc(time.Second, func() { signal.Stop(signals) })
 		cancel()
 		<-done
 		return 128 + int(received.(syscall.Signal))
@@ -95,6 +108,8 @@ func (c *call) execute() int {
 		return c.finish(t.run(c))
 	case c.Has("help") || len(c.args) == 0 && (t.Syntax == options.JOpt || t.helpWithoutArgs):
 		return c.printHelp()
+	case isType[options.UsageError](err) && t.badOptionFormat != "":
+		return c.fail(failf(t.badOptionFormat, err))
 	case err != nil:
 		return c.finish(err)
 	case c.Has("version"):
@@ -114,5 +129,5 @@ func (c *call) printHelp() int {
 		return c.fail(options.UsageError(c.tool.Summary))
 	}
 	c.printf("%s\n%s", c.Command.Summary, c.Command.Help(c.tool.Syntax))
-	return 0
+	return choose(c.Has("help"), c.tool.helpExitCode, 0)
 }

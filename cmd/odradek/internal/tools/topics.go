@@ -33,9 +33,10 @@ var topicsTool = Tool{
 	--under-min-isr-partitions        Describe only partitions below min.insync.replicas.
 	--at-min-isr-partitions           Describe only partitions exactly at min.insync.replicas.
 	--partition-size-limit-per-response <int> =2000  Partitions to request at a time.`},
-	check:  checkTopicsOptions,
-	run:    withAdmin(actions{"list": listTopics, "describe": describeTopics, "create": createTopic, "alter": addPartitions, "delete": deleteTopics}.byOption),
-	report: reportAndLog("Error while executing topic command : "),
+	check:           checkTopicsOptions,
+	run:             withAdmin(actions{"list": listTopics, "describe": describeTopics, "create": createTopic, "alter": addPartitions, "delete": deleteTopics}.byOption),
+	report:          reportAndLog("Error while executing topic command : "),
+	badOptionFormat: "%v",
 }
 
 var topicActions = []string{"list", "describe", "create", "alter", "delete"}

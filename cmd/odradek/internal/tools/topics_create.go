@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -33,7 +34,7 @@ func createTopic(c *call) error {
 	if c.Has("if-not-exists") {
 		return ignore(err, kerr.TopicAlreadyExists)
 	}
-	return err
+	return java.Reword(err, kerr.TopicAlreadyExists, "Topic '%s' already exists.", t.Topic)
 }
 
 // newTopic returns the topic with its assignment and configs.
@@ -57,12 +58,23 @@ func parseTopicConfigs(pairs []string) (map[string]string, error) {
 		if len(parts) != 2 || parts[1] == "" {
 			return nil, failf(`requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".`)
 		}
-		if !slices.ContainsFunc(config.TopicKeys(), func(k config.Key) bool { return k.Name == parts[0] }) {
-			return nil, java.Errorf(kerr.InvalidConfig, "Unknown topic config name: %s", parts[0])
+		if err := checkTopicConfig(parts[0], parts[1]); err != nil {
+			return nil, err
 		}
 		configs[parts[0]] = parts[1]
 	}
 	return configs, nil
+}
+
+// checkTopicConfig checks the name, and the type of a number. The broker checks the rest.
+func checkTopicConfig(name, value string) error {
+	i := slices.IndexFunc(config.TopicKeys(), func(k config.Key) bool { return k.Name == name })
+	if i < 0 {
+		return java.Errorf(kerr.InvalidConfig, "Unknown topic config name: %s", name)
+	}
+	kind := config.TopicKeys()[i].Type
+	_, err := strconv.ParseInt(value, 10, choose(kind == kmsg.ConfigTypeInt, 32, 64))
+	return failIf(err != nil && (kind == kmsg.ConfigTypeInt || kind == kmsg.ConfigTypeLong), "Invalid value %s for configuration %s: Not a number of type %s", value, name, kind)
 }
 
 func setTopicSize(c *call, t *kmsg.CreateTopicsRequestTopic) error {

@@ -41,13 +41,19 @@ func describeTopics(c *call) error {
 	if err := d.loadDetails(); err != nil {
 		return err
 	}
-	for _, t := range java.HashOrderFrom(len(d.topics), d.topics, func(t describedTopic) int32 { return java.Hash(*t.Topic) }) {
+	for _, t := range inDescribedOrder(d.topics) {
 		d.printTopic(t)
 		for i := range t.Partitions {
 			d.printPartition(*t.Topic, &t.Partitions[i])
 		}
 	}
 	return nil
+}
+
+// inDescribedOrder returns the order of Java's admin client, which copies the topics from one HashMap to a smaller one.
+func inDescribedOrder(all []describedTopic) []describedTopic {
+	hash := func(t describedTopic) int32 { return java.Hash(*t.Topic) }
+	return java.HashOrderFrom(len(all), java.HashOrderFrom(len(all)*4/3+1, all, hash), hash)
 }
 
 func (d *topicDescriber) loadTopics() error {

@@ -1,0 +1,40 @@
+package client
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/cmd/odradek/internal/java"
+)
+
+// LogDir is a log directory of a broker.
+type LogDir struct {
+	Path     string
+	Err      error
+	Replicas map[Partition]kmsg.DescribeLogDirsResponseDirTopicPartition
+}
+
+// LogDirs returns the log directories of a broker with these partitions, or with all.
+func (a *Admin) LogDirs(broker int32, only ...Partition) (all []LogDir, _ error) {
+	var req kmsg.DescribeLogDirsRequest
+	for topic, indexes := range ByTopic(only) {
+		req.Topics = append(req.Topics, kmsg.DescribeLogDirsRequestTopic{Topic: topic, Partitions: indexes})
+	}
+	resp, err := req.RequestWith(a.Context(), a.At(broker))
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range resp.Dirs {
+		all = append(all, newLogDir(d))
+	}
+	return all, nil
+}
+
+func newLogDir(d kmsg.DescribeLogDirsResponseDir) LogDir {
+	dir := LogDir{d.Dir, java.Error(d.ErrorCode, nil), map[Partition]kmsg.DescribeLogDirsResponseDirTopicPartition{}}
+	for _, t := range d.Topics {
+		for _, p := range t.Partitions {
+			dir.Replicas[Partition{t.Topic, p.Partition}] = p
+		}
+	}
+	return dir
+}

@@ -1,0 +1,169 @@
+package tools
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/cmd/odradek/internal/java"
+	"odradek/cmd/odradek/internal/options"
+	"odradek/node/record"
+)
+
+var dumpLogTool = Tool{
+	Command: options.Command{Name: "kafka-dump-log", Summary: "Print segments, indexes and snapshots, and check them.", Table: `
+	--files <files>                The files, separated by commas.
+	--deep-iteration               Print each record, not only the batches.
+	--print-data-log               Also print keys and values.
+	--skip-record-metadata         Print only keys and values of the records.
+	--max-bytes <int>              Print only the batches in this many bytes of a segment.
+	--key-decoder-class [<class>] =StringDecoder    One of Kafka's own decoders.
+	--value-decoder-class [<class>] =StringDecoder  One of Kafka's own decoders.
+	--offsets-decoder              Decode records of __consumer_offsets.
+	--transaction-log-decoder      Decode records of __transaction_state.
+	--cluster-metadata-decoder     Decode records of __cluster_metadata.
+	--remote-log-metadata-decoder  Not available: there is no tiered storage.
+	--share-group-state-decoder    Not available: there are no share groups.
+	--verify-index-only            Compare an index with its segment, but do not print it.
+	--index-sanity-check           Check only the size and the ends of an index.
+	--max-message-size <int>       No effect: batches of any size are read.`},
+	check: func(c *call) error {
+		missing := c.firstGiven("remote-log-metadata-decoder", "share-group-state-decoder")
+		return cmp.Or(c.Require("files"), failIf(missing != "", "--%s is not available, because Odradek has no such topic. Use Kafka's tool.", missing))
+	},
+	run:             dumpFiles,
+	badOptionFormat: "%v",
+}
+
+// fileDump prints one file.
+type fileDump struct {
+	*call
+	path     string
+	findings map[string][]string // lines for standard error, by their heading
+}
+
+var dumpers = map[string]func(*fileDump) error{
+	".log": (*fileDump).segment, ".checkpoint": (*fileDump).checkpoint, ".index": (*fileDump).offsetIndex, ".timeindex": (*fileDump).timeIndex,
+	".txnindex": (*fileDump).abortedIndex, ".snapshot": (*fileDump).producerSnapshot,
+}
+
+func dumpFiles(c *call) error {
+	out, findings := bufio.NewWriter(c.Stdout), map[string][]string{}
+	c.Stdout = out
+	err := untilError(splitList(c.Text("files")), func(path string) error {
+		c.println("Dumping " + path)
+		if dump, ok := dumpers[filepath.Ext(path)]; ok {
+			return cmp.Or(dump(&fileDump{c, path, findings}), out.Flush())
+		}
+		defer c.notef("Ignoring unknown file %s", path)
+		return out.Flush()
+	})
+	for _, heading := range inReportedOrder(sortedKeys(findings)) {
+		c.notef("%s\n%s", heading, join(findings[heading], "\n"))
+	}
+	return err
+}
+
+// Headings of findings.
+const (
+	wrongOffsets        = "Mismatches in :"
+	wrongTimestamps     = "Found timestamp mismatch in :"
+	unorderedTimestamps = "Found out of order timestamp in :"
+	missingOffsets      = "The following indexed offsets are not found in :"
+	offsetGaps          = "Non-consecutive offsets in "
+)
+
+func inReportedOrder(headings []string) (ordered []string) {
+	for _, kind := range []string{wrongOffsets, wrongTimestamps, unorderedTimestamps, missingOffsets, offsetGaps} {
+		ordered = append(ordered, filtered(headings, func(h string) bool { return strings.HasPrefix(h, kind) })...)
+	}
+	return ordered
+}
+
+// addFinding records an inconsistency. The heading is followed by the path of the file.
+func (d *fileDump) addFinding(heading, format string, args ...any) {
+	heading += absolutePath(d.path)
+	d.findings[heading] = append(d.findings[heading], fmt.Sprintf(format, args...))
+}
+
+// baseOffset returns the number with which the file's name begins.
+func (d *fileDump) baseOffset() (int64, error) {
+	name, _, _ := strings.Cut(filepath.Base(d.path), ".")
+	base, err := strconv.ParseInt(name, 10, 64)
+	return base, failIf(err != nil, `For input string: "%s"`, name)
+}
+
+func (d *fileDump) segment() error {
+	base, err := d.baseOffset()
+	if err != nil {
+		return err
+	}
+	d.printf("Log starting offset: %d\n", base)
+	return d.batches()
+}
+
+func (d *fileDump) checkpoint() error {
+	var end, epoch int64
+	if name := filepath.Base(d.path); name == "bootstrap.checkpoint" {
+		d.println("KRaft bootstrap snapshot")
+	} else if _, err := fmt.Sscanf(name, "%d-%d.checkpoint", &end, &epoch); err == nil {
+		d.printf("Snapshot end offset: %d, epoch: %d\n", end, epoch)
+	} else {
+		return failf("%s is not named like a snapshot: OFFSET-EPOCH.checkpoint", name)
+	}
+	return d.batches()
+}
+
+// scanBatches calls visit with the whole batches in the first bytes of a file, and their positions. It does not
+// check their CRCs. It returns the number of bytes that follow them.
+func scanBatches(path string, limit int64, visit func(b record.Batch, position int64) error) (trailing int64, err error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = cmp.Or(err, file.Close()) }()
+	stat, err := file.Stat()
+	if err != nil {
+		return 0, err
+	}
+	in, end := bufio.NewReaderSize(file, 64<<10), min(stat.Size(), limit)
+	for position := int64(0); ; {
+		b, err := readBatch(in, end-position, path)
+		if b == nil || err != nil {
+			return end - position, err
+		}
+		if err := visit(b, position); err != nil {
+			return 0, err
+		}
+		position += int64(len(b))
+	}
+}
+
+// readBatch returns nil if the next batch is longer than the remaining bytes.
+func readBatch(in *bufio.Reader, remaining int64, path string) (record.Batch, error) {
+	const lengthAt, lengthEnd, magicAt, leastLength = 8, 12, 16, 14
+	head, err := in.Peek(magicAt + 1)
+	if err != nil || remaining <= int64(len(head)) {
+		return nil, ignore(err, io.EOF)
+	}
+	length := int64(int32(binary.BigEndian.Uint32(head[lengthAt:])))
+	switch {
+	case length < leastLength:
+		return nil, java.Errorf(kerr.CorruptMessage, "Found record size %d smaller than minimum record overhead (%d) in file %s.", length, leastLength, path)
+	case lengthEnd+length > remaining:
+		return nil, nil
+	case head[magicAt] != 2 || lengthEnd+length < record.HeaderSize:
+		return nil, java.Errorf(kerr.CorruptMessage, "Found a batch of format %d and size %d in file %s. Only format 2 can be read.", head[magicAt], length, path)
+	}
+	b := make(record.Batch, lengthEnd+length)
+	_, err = io.ReadFull(in, b)
+	return b, err
+}
