@@ -14,7 +14,7 @@ type importRule struct {
 var importRules = []importRule{
 	{from: allRoots, except: []string{"cmd"}, to: []string{"cmd"},
 		reason: "commands are not libraries"},
-	{from: allRoots, except: []string{"cmd", "node/host"}, to: []string{"node/host"},
+	{from: allRoots, except: []string{"cmd", "node/host", "interop/kafkatest"}, to: []string{"node/host"},
 		reason: "only cmd runs on the real clock, network and disk"},
 	{from: []string{"node/env"}, to: allRoots, tests: true,
 		reason: "the interfaces to clock, network and disk depend on nothing"},

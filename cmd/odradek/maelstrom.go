@@ -12,12 +12,12 @@ import (
 	"strings"
 	"time"
 
-	"odradek/cmd/odradek/internal/memory"
 	"odradek/maelstrom"
 	"odradek/node/broker"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/host"
+	"odradek/node/host/memory"
 )
 
 // maelstromCmd runs a node under Maelstrom: all its network traffic goes over standard input and
