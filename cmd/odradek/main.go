@@ -2,7 +2,7 @@
 //
 //	serve, format, dev, container                 run a node or a local cluster
 //	cluster, topic, group, transaction            client commands, like Kafka's own tools
-//	produce, consume, acl
+//	produce, consume, acl, streams
 //	tools                                         Kafka's tools; also run through links with their names
 //	bench                                         performance of any Kafka-compatible broker
 //	sim, check, mutants, maelstrom                tests: simulator, history checker, Maelstrom
@@ -36,6 +36,7 @@ type commands struct {
 	ACL         aclCmd         `cmd:"" name:"acl" help:"Explain why a client may or may not do something."`
 	Produce     produceCmd     `cmd:"" help:"Produce the lines of standard input as records."`
 	Consume     consumeCmd     `cmd:"" help:"Consume and print records."`
+	Streams     streamsCmd     `cmd:"" help:"Reset a stream processing application."`
 	Tools       toolsCmd       `cmd:"" help:"Run or install Kafka's command line tools, such as kafka-topics."`
 	Bench       benchCmd       `cmd:"" help:"Measure the performance of a broker."`
 	Sim         simCmd         `cmd:"" help:"Test the broker in the deterministic simulator."`

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/cmd/odradek/internal/cluster"
+)
+
+// streamsResetCmd deletes the group and the internal topics of an application. The keys of the topic
+// APP-topology name these topics. A prefix would also match those of APP-v2.
+type streamsResetCmd struct {
+	cluster.Flags
+	App    string `arg:"" help:"Name of the application."`
+	DryRun bool   `help:"Only print what would be deleted."`
+}
+
+// Run resets the application. If it is interrupted, it can be repeated.
+func (c *streamsResetCmd) Run() error { return c.WithClient(c.reset) }
+
+func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
+	adm, manifest := kadm.NewClient(cl), c.App+"-topology"
+	topics, err := c.internalTopics(ctx, adm, manifest)
+	if errors.Is(err, kerr.UnknownTopicOrPartition) {
+		return fmt.Errorf("there is no topic %s: application %s has not run since its last reset, or does not use the Go library", manifest, c.App)
+	} else if err != nil {
+		return fmt.Errorf("read topic %s: %w", manifest, err)
+	}
+	err = c.delete("group "+c.App, func() error {
+		_, err := adm.DeleteGroup(ctx, c.App)
+		return err
+	})
+	if errors.Is(err, kerr.NonEmptyGroup) {
+		return fmt.Errorf("application %s is running: stop all instances; one that was killed counts until its timeout, by default 10 s", c.App)
+	}
+	for topics = append(topics, manifest); err == nil && len(topics) > 0; topics = topics[1:] {
+		err = c.delete("topic "+topics[0], func() error {
+			_, err := adm.DeleteTopic(ctx, topics[0])
+			return err
+		})
+	}
+	return err
+}
+
+func (c *streamsResetCmd) delete(name string, do func() error) error {
+	if c.DryRun {
+		fmt.Printf("Would delete %s.\n", name)
+		return nil
+	}
+	if err := do(); err == nil {
+		fmt.Printf("Deleted %s.\n", name)
+	} else if !errors.Is(err, kerr.GroupIDNotFound) && !errors.Is(err, kerr.UnknownTopicOrPartition) {
+		return fmt.Errorf("delete %s: %w", name, err)
+	}
+	return nil
+}
+
+// internalTopics returns the keys of the manifest in order.
+func (c *streamsResetCmd) internalTopics(ctx context.Context, adm *kadm.Client, manifest string) (topics []string, err error) {
+	ends, err := adm.ListEndOffsets(ctx, manifest)
+	if err = errors.Join(err, ends.Error()); err != nil {
+		return nil, err
+	}
+	reader, err := c.Dial(ctx, kgo.ConsumeTopics(manifest))
+	if err != nil {
+		return nil, err
+	}
+	defer reader.Close()
+	internal := regexp.MustCompile("^" + regexp.QuoteMeta(c.App) + "-.+-(changelog|repartition)$")
+	for next := int64(0); next < ends[manifest][0].Offset && err == nil; {
+		fetches := reader.PollFetches(ctx)
+		for r := range fetches.RecordsAll() {
+			if !internal.Match(r.Key) {
+				return nil, fmt.Errorf("key %q is not an internal topic of %s, so nothing was deleted", r.Key, c.App)
+			}
+			topics, next = append(topics, string(r.Key)), r.Offset+1
+		}
+		err = fetches.Err()
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics), err
+}
