@@ -14,7 +14,7 @@ const KafkaVersion = "4.4.0"
 
 const log4jVersion = "2.24.3"
 
-// Artifact names an artifact of Maven Central.
+// Artifact names an artifact of Maven Central. Name may end with a colon and a classifier.
 type Artifact struct{ Group, Name, Version string }
 
 // kafkaArtifacts contain the broker and the storage tool.
@@ -54,7 +54,11 @@ func pomFor(need []Artifact) string {
 		if strings.HasPrefix(a.Name, "connect-") {
 			exclusions = ""
 		}
-		fmt.Fprintf(&all, dependencyTemplate, a.Group, a.Name, a.Version, exclusions)
+		name, classifier, _ := strings.Cut(a.Name, ":")
+		if classifier != "" {
+			classifier = "<classifier>" + classifier + "</classifier>"
+		}
+		fmt.Fprintf(&all, dependencyTemplate, a.Group, name, a.Version, classifier+exclusions)
 	}
 	return fmt.Sprintf(pomTemplate, all.String())
 }
