@@ -63,8 +63,10 @@ determinism: build
 hashes: build
 	.ci/hashes $(if $(RECORD),record 1000 200)
 
+# This gofmt cannot parse the generic methods in streams. `make streams-test` checks them.
+UNFORMATTED := gofmt -l $(filter-out streams/,$(wildcard */))
 lint:
-	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo "gofmt: the files above"; exit 1; }
+	@test -z "$$($(UNFORMATTED))" || { $(UNFORMATTED); echo "gofmt: the files above"; exit 1; }
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 
@@ -128,6 +130,33 @@ release:
 maelstrom: build
 	$(GO) run ./maelstrom/campaign -seeds $(or $(SEEDS),50) $(ARGS)
 	maelstrom/run_maelstrom.sh "$(MAELSTROM)" bin/odradek
+
+# The stream processing library is a module of its own, for Go 1.27. Without cgo, pebble needs no
+# C compiler. docs/streams.md describes these targets.
+STREAMS_GO := GOTOOLCHAIN=go1.27.3 CGO_ENABLED=0 $(GO)
+.PHONY: streams-test streams-verify streams-interop streams-oracle streams-bench streams-rename
+streams-test:
+	@files=$$("$$($(STREAMS_GO) env GOROOT)/bin/gofmt" -l streams) && test -z "$$files" || { echo "gofmt: $$files"; exit 1; }
+	cd streams && $(STREAMS_GO) test -vet=off ./... && $(STREAMS_GO) vet ./...
+
+# Compiles the broker with Go 1.27. ARGS="-seeds 1000" simulates more seeds.
+streams-verify:
+	cd streams/verify && $(STREAMS_GO) test -vet=off -tags streams_mutants -parallel 8 . $(ARGS)
+
+streams-interop: build
+	cd streams/verify && $(STREAMS_GO) test -vet=off -tags interop -timeout 90m -v -run 'Kill9|Guide|Outside' . -chaos $(or $(CHAOS),60s)
+
+streams-oracle:
+	cd streams/verify && $(STREAMS_GO) run ./record $(ARGS)
+
+streams-bench: build
+	cd streams/verify && $(STREAMS_GO) run ./bench $(ARGS)
+
+# streams/go.mod defines the import path of the library. TO=example.org/streams changes it everywhere.
+streams-rename:
+	@test -n "$(TO)" || { echo "set TO to the new import path"; exit 1; }
+	old=$$(sed -n 's/^module //p' streams/go.mod); \
+		grep -rlF "$$old" streams README.md docs | xargs perl -pi -e "s#(?<!/)\Q$$old\E#$(TO)#g"
 
 # Runs every fuzz target for FUZZTIME.
 FUZZTIME ?= 20s

@@ -1,0 +1,223 @@
+package core
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+)
+
+const (
+	pollInterval        = 100 * time.Millisecond // the longest wait for records, and between two polls
+	maintenanceInterval = 5 * time.Second
+	cleanupDelay        = 10 * time.Minute // until the state of an unassigned task is deleted
+)
+
+// Config is what a Worker needs. All fields are required.
+type Config struct {
+	Plan           *Plan
+	Client         Client
+	Disk           Disk
+	Host           Host
+	Context        context.Context // only passed to the functions of the application
+	Log            *slog.Logger
+	ExactlyOnce    bool // the client uses transactions
+	CommitInterval time.Duration
+	CacheBytes     int
+}
+
+// Worker runs the tasks of one instance. It must be discarded after any error.
+type Worker struct {
+	Config
+	tasks          []*Task // all of the plan, by TaskID
+	sinkPartitions []int32 // by Sink.Index
+	assignment     Assignment
+	consumers      map[Partition]consumer
+
+	lastPoll, lastCommit, lastMaintenance time.Time
+}
+
+// consumer takes the batches of a partition.
+type consumer struct {
+	task *Task
+	take func(Batch)
+}
+
+// NewWorker returns a worker without assigned tasks. It deletes local state from before a reset.
+func NewWorker(c Config) (*Worker, error) {
+	w := &Worker{Config: c, consumers: map[Partition]consumer{}, lastMaintenance: c.Host.Now()}
+	for _, sink := range c.Plan.Sinks {
+		w.sinkPartitions = append(w.sinkPartitions, c.Plan.Partitions[sink.Topic])
+	}
+	for _, spec := range c.Plan.Tasks {
+		t := &Task{worker: w, spec: spec, phase: Unassigned, since: c.Host.Now(), byStore: make([]*State, len(c.Plan.Stores))}
+		for i, p := range spec.Inputs() {
+			t.inputs = append(t.inputs, &input{source: spec.Stage.Sources[i], partition: p})
+		}
+		for _, store := range spec.Stage.Stores {
+			if err := t.openState(store); err != nil {
+				return nil, err
+			}
+		}
+		w.tasks = append(w.tasks, t)
+	}
+	return w, nil
+}
+
+func (t *Task) openState(store *StoreSpec) (err error) {
+	s := &State{task: t, changelog: Partition{store.Changelog, t.spec.Partition}}
+	s.disk = t.worker.Disk.Store(s.changelog)
+	t.states, t.byStore[store.Index] = append(t.states, s), s
+	if s.checkpoint, err = s.disk.Checkpoint(); err != nil {
+		return s.diskError(err)
+	}
+	if s.checkpoint.Position > 0 && s.checkpoint.TopicID != t.worker.Plan.TopicIDs[store.Changelog] {
+		return s.clearDisk()
+	}
+	return nil
+}
+
+// Assign commits, and changes the worker's tasks. After it, those that it gave up may run elsewhere.
+func (w *Worker) Assign(a Assignment) error {
+	if err := w.Commit(); err != nil {
+		return err
+	}
+	w.assignment = a
+	for i, t := range w.tasks {
+		switch id := TaskID(i); {
+		case slices.Contains(a.Active, id):
+			if !t.phase.IsActive() {
+				t.setPhase(Waiting)
+			}
+		case slices.Contains(a.Standby, id) || slices.Contains(a.WarmUp, id):
+			if t.phase != Standby {
+				t.stop(t.consumeChangelogs(Standby))
+			}
+		case t.phase != Unassigned:
+			t.setPhase(Unassigned)
+		}
+		if t.err != nil {
+			return t.err
+		}
+	}
+	return nil
+}
+
+// Step does a bounded amount of work. If there is none, it waits for at most 100 ms.
+func (w *Worker) Step() error {
+	for _, part := range []func() error{w.maintain, w.poll, w.process, w.commitIfDue} {
+		if err := part(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *Worker) since(t time.Time) time.Duration { return w.Host.Now().Sub(t) }
+
+func (w *Worker) consume(p Partition, offset int64, t *Task, take func(Batch)) {
+	w.consumers[p] = consumer{t, take}
+	w.Client.Consume(p, offset)
+}
+
+func (w *Worker) stopConsuming(p Partition) {
+	if _, ok := w.consumers[p]; ok {
+		delete(w.consumers, p)
+		w.Client.StopConsuming(p)
+	}
+}
+
+// poll fetches when all records are processed, or when a slow task keeps the others waiting.
+func (w *Worker) poll() error {
+	wait := min(pollInterval, w.CommitInterval-w.since(w.lastCommit))
+	if len(w.readyTasks()) > 0 {
+		if wait = 0; w.since(w.lastPoll) < pollInterval {
+			return nil
+		}
+	}
+	for _, t := range w.tasks {
+		if err := t.prepareToPoll(); err != nil {
+			return err
+		}
+	}
+	batches, err := w.Client.Poll(max(wait, 0))
+	if err != nil {
+		return err
+	}
+	w.lastPoll = w.Host.Now()
+	return w.deliver(batches)
+}
+
+func (t *Task) prepareToPoll() error {
+	if t.phase == Waiting {
+		if err := t.startRestoring(); err != nil {
+			return err
+		}
+	}
+	if t.phase == Restoring && t.remaining() == 0 {
+		return t.startRunning()
+	}
+	for _, in := range t.inputs {
+		in.setPaused(t.worker.Client, len(in.batches) >= maxBatches)
+	}
+	return nil
+}
+
+func (w *Worker) deliver(batches []Batch) error {
+	var tasks []*Task
+	byTask := map[*Task][]Batch{}
+	for _, b := range batches {
+		if c, ok := w.consumers[b.From]; ok {
+			if byTask[c.task] = append(byTask[c.task], b); len(byTask[c.task]) == 1 {
+				tasks = append(tasks, c.task)
+			}
+		}
+	}
+	return w.inParallel(tasks, func(t *Task) {
+		for _, b := range byTask[t] {
+			w.consumers[b.From].take(b)
+		}
+	})
+}
+
+// inParallel calls do for each task, and returns the error of the first one that has stopped.
+func (w *Worker) inParallel(tasks []*Task, do func(*Task)) error {
+	w.Host.Parallel(len(tasks), func(i int) { do(tasks[i]) })
+	for _, t := range tasks {
+		if t.err != nil {
+			return t.err
+		}
+	}
+	return nil
+}
+
+func (w *Worker) tasksWhere(match func(*Task) bool) []*Task {
+	return slices.DeleteFunc(slices.Clone(w.tasks), func(t *Task) bool { return !match(t) })
+}
+
+func (w *Worker) readyTasks() []*Task {
+	return w.tasksWhere(func(t *Task) bool { return t.nextInput() != nil })
+}
+
+func (w *Worker) process() error {
+	ready := w.readyTasks()
+	if err := w.inParallel(ready, (*Task).process); err != nil {
+		return err
+	}
+	for _, t := range ready {
+		if err := t.produce(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *Task) produce() error {
+	if len(t.outputs) == 0 {
+		return nil
+	}
+	err := t.worker.Client.Produce(t.outputs)
+	clear(t.outputs)
+	t.outputs = t.outputs[:0]
+	return err
+}

@@ -1,0 +1,127 @@
+package core
+
+import (
+	"slices"
+
+	"odradek/streams/internal/mutant"
+)
+
+// commit is one attempt to commit the work of some tasks.
+type commit struct {
+	*Worker
+	changed []*Task
+	offsets Offsets
+	changes map[*State][]Record
+	ends    Offsets // of the changelogs, after the changes
+}
+
+func (w *Worker) commitIfDue() error {
+	if w.since(w.lastCommit) < w.CommitInterval && w.cacheSize() <= 2*w.CacheBytes {
+		return nil
+	}
+	return w.Commit()
+}
+
+// Commit makes the work since the last commit permanent. The disk is written last, so it never
+// has a change that may be aborted. If the process ends before that, the changelog has the rest.
+func (w *Worker) Commit() error {
+	c := w.newCommit()
+	steps := []func() error{c.writeChangelogs, c.commitOffsets, c.applyChanges}
+	switch mutant.Active {
+	case mutant.EarlyOffsets:
+		steps = []func() error{c.flush, c.commitOffsets, c.writeChangelogs, c.commitOffsets, c.applyChanges}
+	case mutant.EarlyApply:
+		steps = []func() error{c.writeChangelogs, c.applyChanges, c.commitOffsets}
+	}
+	for i := 0; i < len(steps) && len(c.offsets) > 0; i++ {
+		if err := steps[i](); err != nil {
+			return err
+		}
+	}
+	w.shrinkCaches()
+	w.lastCommit = w.Host.Now()
+	return nil
+}
+
+func (w *Worker) newCommit() *commit {
+	c := &commit{Worker: w, offsets: Offsets{}, changes: map[*State][]Record{}}
+	c.changed = w.tasksWhere(func(t *Task) bool {
+		return t.phase == Running && slices.ContainsFunc(t.inputs, func(in *input) bool { return in.position() > in.committed })
+	})
+	for _, t := range c.changed {
+		for _, in := range t.inputs {
+			c.offsets[in.partition] = in.position()
+		}
+	}
+	return c
+}
+
+func (c *commit) flush() (err error) {
+	c.ends, err = c.Client.Flush()
+	return err
+}
+
+func (c *commit) writeChangelogs() error {
+	if !c.ExactlyOnce { // a window must not be deleted before its result is written
+		if err := c.flush(); err != nil {
+			return err
+		}
+	}
+	for _, t := range c.changed {
+		for _, s := range t.states {
+			if err := c.writeChangelog(s); err != nil {
+				return err
+			}
+		}
+	}
+	return c.flush()
+}
+
+func (c *commit) writeChangelog(s *State) error {
+	c.changes[s] = s.takeChanges(c.Host.Now().UnixMilli())
+	for records := range slices.Chunk(c.changes[s], turnOutputs) {
+		for _, r := range records {
+			s.task.outputs = append(s.task.outputs, Output{s.changelog, r})
+		}
+		if err := s.task.produce(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *commit) commitOffsets() error { return c.Client.Commit(c.offsets) }
+
+func (c *commit) applyChanges() error {
+	return c.inParallel(c.changed, func(t *Task) {
+		for _, in := range t.inputs {
+			in.committed = in.position()
+		}
+		for _, s := range t.states {
+			if len(c.changes[s]) > 0 {
+				t.stop(s.apply(c.changes[s], c.ends[s.changelog]))
+			}
+		}
+	})
+}
+
+func (w *Worker) states() (states []*State) {
+	for _, t := range w.tasks {
+		states = append(states, t.states...)
+	}
+	return states
+}
+
+func (w *Worker) cacheSize() (size int) {
+	for _, s := range w.states() {
+		size += s.size
+	}
+	return size
+}
+
+// shrinkCaches empties the largest caches until the rest fits.
+func (w *Worker) shrinkCaches() {
+	for w.cacheSize() > w.CacheBytes {
+		slices.MaxFunc(w.states(), func(a, b *State) int { return a.size - b.size }).evict()
+	}
+}

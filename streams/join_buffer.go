@@ -1,0 +1,88 @@
+package streams
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"odradek/streams/internal/core"
+)
+
+const (
+	chunkBytes    = 4 << 10 // a list is continued in a new chunk at this size
+	cleanupFactor = 4       // expired entries that are deleted for each new one, at most
+)
+
+// joinBuffer has the recent records of one side of a join. Time is divided into buckets that are
+// as long as the join's window, so two lookups find all partners, without a scan.
+//
+//	space, start of the bucket, 0, key -> number of full chunks, list of the newest records
+//	space, start of the bucket, n, key -> list: full chunk n
+type joinBuffer struct {
+	spec             *core.StoreSpec
+	space            byte
+	newest           clock
+	width, retention int64 // in milliseconds
+}
+
+func newJoinBuffer(spec *core.StoreSpec, space byte, within, grace int64) joinBuffer {
+	return joinBuffer{spec, space, newClock(space), 2 * within, 2*within + grace}
+}
+
+func (b *joinBuffer) bucket(time int64) int64 { return time - time%b.width }
+
+// oldest returns the earliest time that is retained.
+func (b *joinBuffer) oldest(newest int64) int64 { return max(0, newest-b.retention+1) }
+
+func (b *joinBuffer) chunkKey(t *core.Task, bucket int64, chunk uint64, key []byte) []byte {
+	return t.Keep(append(binary.AppendUvarint(core.AppendTimedKey(t.Buffer(), b.space, bucket, nil), chunk), key...))
+}
+
+func splitHead(head []byte) (fullChunks uint64, list []byte) {
+	fullChunks, n := binary.Uvarint(head)
+	return fullChunks, head[max(n, 0):]
+}
+
+// add stores a record unless it is late, and deletes some expired ones.
+func (b *joinBuffer) add(t *core.Task, key []byte, i item) {
+	state := t.State(b.spec)
+	oldest := b.oldest(b.newest.advance(state, i.time))
+	if i.time < oldest {
+		t.Counts.Late++
+		return
+	}
+	for range cleanupFactor {
+		if expired, _ := state.TakeExpired(b.space, b.bucket(oldest)); expired == nil {
+			break
+		}
+	}
+	headKey := b.chunkKey(t, b.bucket(i.time), 0, key)
+	switch head := state.GetInBucket(headKey); {
+	case head == nil:
+		state.Insert(headKey, i.appendTo(append(t.Buffer(), 0)))
+	case len(head) < chunkBytes:
+		state.Put(headKey, i.appendTo(head))
+	default:
+		full, list := splitHead(head)
+		state.Insert(b.chunkKey(t, b.bucket(i.time), full+1, key), list)
+		state.Put(headKey, i.appendTo(binary.AppendUvarint(t.Buffer(), full+1)))
+	}
+}
+
+// find returns the records of a key in [from, to], ordered by time and arrival. It uses the memory
+// of an empty slice.
+func (b *joinBuffer) find(t *core.Task, found []item, key []byte, from, to int64) []item {
+	state := t.State(b.spec)
+	newest := b.newest.read(state)
+	from, to = max(from, b.oldest(newest)), min(to, newest)
+	for bucket := b.bucket(from); bucket <= to; bucket += b.width {
+		full, list := splitHead(state.GetInBucket(b.chunkKey(t, bucket, 0, key)))
+		for chunk := range full {
+			found = storedItems(t, b.spec, found, state.Get(b.chunkKey(t, bucket, chunk+1, key)))
+		}
+		found = storedItems(t, b.spec, found, list)
+	}
+	found = slices.DeleteFunc(found, func(i item) bool { return i.time < from || i.time > to })
+	slices.SortStableFunc(found, func(x, y item) int { return cmp.Compare(x.time, y.time) })
+	return found
+}

@@ -1,0 +1,132 @@
+package streams
+
+import (
+	"errors"
+	"fmt"
+
+	"odradek/streams/internal/core"
+)
+
+var (
+	// ErrRestoring means that the task of a key is being assigned or restored. Try again later.
+	ErrRestoring = errors.New("the state is being moved or restored")
+	// ErrNotRunning means that Run has not begun, or has returned.
+	ErrNotRunning = errors.New("the application is not running")
+)
+
+// ElsewhereError means that another instance has the partition of a key.
+type ElsewhereError struct {
+	Owner     string // its Options.Address
+	Partition int32
+}
+
+func (e *ElsewhereError) Error() string {
+	return fmt.Sprintf("partition %d belongs to the instance with the address %q", e.Partition, e.Owner)
+}
+
+// Get returns the committed value of a key, and whether it exists. Errors include *ElsewhereError,
+// ErrRestoring and ErrNotRunning. Queries may be called from any goroutine. An instance that has
+// lost its tasks returns old values until it notices that.
+func (a *App) Get[K, V any](store Store[K, V], key K) (value V, ok bool, err error) {
+	b, err := findStore(a, store, false)
+	if err != nil {
+		return value, false, err
+	}
+	var r row[V]
+	err = b.queryKey(a, key, func(s core.Store, key []byte) error {
+		data, err := s.Get(key)
+		if err == nil {
+			r, err = b.parseRow(data)
+		}
+		return err
+	})
+	return r.value, r.ok, err
+}
+
+// Window is the aggregate of a key in a window.
+type Window[A any] struct {
+	Span
+	Value A
+}
+
+// Windows returns the open windows or sessions of a key, oldest first. Errors are those of Get.
+func (a *App) Windows[K, A any](store Store[K, A], key K) (windows []Window[A], err error) {
+	b, err := findStore(a, store, true)
+	if err != nil {
+		return nil, err
+	}
+	err = b.queryKey(a, key, func(s core.Store, key []byte) error {
+		stored, err := b.windows(s, key)
+		for _, w := range stored {
+			r, err := b.parseRow(w.aggregate)
+			if err != nil {
+				return err
+			}
+			windows = append(windows, Window[A]{w.span(), r.value})
+		}
+		return err
+	})
+	return windows, err
+}
+
+func findStore[K, V any](a *App, store Store[K, V], windowed bool) (*binding[K, V], error) {
+	b, ok := a.stores[store.name].(*binding[K, V])
+	if !ok {
+		return nil, fmt.Errorf("application %s has no store `%s` with these types", a.topology().Name, store.name)
+	}
+	if schema := b.spec.Schema; windowed && b.windows == nil || !windowed && schema.Kind != tableKind {
+		return nil, fmt.Errorf("%s is %s: query tables with Get and Range, and windows with Windows", schema.Name, schema.Kind)
+	}
+	return b, nil
+}
+
+// queryKey calls read with the partition of a key, and the key in the encoding of the store.
+func (b *binding[K, V]) queryKey(a *App, key K, read func(core.Store, []byte) error) error {
+	hashed, hashErr := b.placement.keys.Append(nil, key)
+	stored, storeErr := b.keys.Append(nil, key)
+	if err := errors.Join(hashErr, storeErr); err != nil {
+		return fmt.Errorf("encode the key: %w", err)
+	}
+	partitions, err := a.current.partitions(b.spec)
+	if err != nil {
+		return err
+	}
+	return a.current.read(b.spec, b.spec.Source.Partitioner.Partition(hashed, partitions), func(s core.Store) error { return read(s, stored) })
+}
+
+// whileRunning calls do unless there is no worker.
+func (v *instanceView) whileRunning(do func(*core.Status) error) error {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	switch status := v.status.Load(); {
+	case v.disk == nil:
+		return ErrNotRunning
+	case status == nil:
+		return ErrRestoring
+	default:
+		return do(status)
+	}
+}
+
+func (v *instanceView) partitions(store *core.StoreSpec) (n int32, err error) {
+	err = v.whileRunning(func(status *core.Status) error {
+		n = status.Plan.Partitions[store.Changelog]
+		return nil
+	})
+	return n, err
+}
+
+// read calls do with a partition of a store, if its task is running here.
+func (v *instanceView) read(store *core.StoreSpec, partition int32, do func(core.Store) error) error {
+	return v.whileRunning(func(status *core.Status) error {
+		task := status.Plan.StageOf(store.Source).FirstTask + core.TaskID(partition)
+		phase := status.Tasks[task].Phase
+		if phase == Running {
+			return do(v.disk.Store(core.Partition{Topic: store.Changelog, Index: partition}))
+		}
+		if owner, ok := status.Owners[task]; ok && !phase.IsActive() {
+			return &ElsewhereError{owner, partition}
+		}
+		return ErrRestoring
+	})
+}

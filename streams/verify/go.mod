@@ -1,0 +1,3 @@
+module odradek/streams/verify
+
+go 1.27

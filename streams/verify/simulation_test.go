@@ -1,0 +1,206 @@
+package verify
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/sim"
+	"odradek/sim/production"
+	"odradek/streams"
+	"odradek/streams/internal/core"
+	"odradek/streams/internal/memory"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 0, "the first seed of the simulation")
+	seeds     = flag.Uint64("seeds", 12, "the number of seeds")
+)
+
+func TestSimulatedInstancesProcessEachRecordOnce(t *testing.T) {
+	seen := map[string]int{}
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		if _, err := simulate(seed, seen); err != nil {
+			t.Fatalf("%v\nrepeat with: go test -run %s -seed %d -seeds 1", err, t.Name(), seed)
+		}
+	}
+	t.Log(seen)
+	for _, event := range []string{"crash", "lost disk", "lost writes", "fenced zombie", "rebalance", "broker crash"} {
+		if seen[event] == 0 && *seeds >= 10 {
+			t.Errorf("no seed had a %s", event)
+		}
+	}
+}
+
+func TestASeedAlwaysHasTheSameTrace(t *testing.T) {
+	first, err := simulate(1, map[string]int{})
+	must(t, err)
+	second, _ := simulate(1, map[string]int{})
+	equal(t, first, second)
+}
+
+const faultPeriod = 30 * time.Second // of virtual time; the input ends with it
+
+// simulation is a broker, a writer of input, and instances of an application.
+type simulation struct {
+	world                *sim.World
+	broker               *sim.Node
+	plan                 *core.Plan
+	standbys             int
+	transactionTimeoutMs int32
+	seen                 map[string]int
+	stops                []func()
+	finished             bool
+	result               error
+}
+
+// simulate runs a seed, counts its events in seen, and returns its trace hash.
+func simulate(seed uint64, seen map[string]int) (hash uint64, err error) {
+	s := &simulation{world: sim.NewWorld(seed), seen: seen}
+	defer s.close()
+	app := addWindows(addWordCount(streams.New("app")), 3*time.Second)
+	if s.plan, err = core.NewPlan(core.TopologyOf(app), func(string) int32 { return partitions }); err != nil {
+		return 0, err
+	}
+	s.standbys, s.transactionTimeoutMs = s.world.Rand.IntN(2), 2000+s.world.Rand.Int32N(8000)
+	s.broker = s.world.AddNode(newBroker, sim.DataDir)
+	s.spawn((*process).direct)
+	if !s.world.Run(4*faultPeriod, 20_000_000, func() bool { return s.finished }) {
+		return 0, cmp.Or(s.world.Crash(), errors.New("the input was not processed after the faults had ended"))
+	}
+	return s.world.Hash(), s.result
+}
+
+func newBroker(b sim.Boot) []env.Machine {
+	params := sim.Params{Nodes: 1}
+	params.Cluster.Shards = []int{2}
+	return production.With(params.IdentitySettings(0), []config.Setting{
+		{Key: "offsets.topic.num.partitions", Value: "1"}, {Key: "transaction.state.log.num.partitions", Value: "1"},
+		{Key: "group.initial.rebalance.delay.ms", Value: "0"}, {Key: "group.min.session.timeout.ms", Value: "100"},
+		{Key: "log.cleaner.backoff.ms", Value: "2000"},
+	}, b)
+}
+
+func (s *simulation) close() {
+	for _, stop := range s.stops {
+		stop()
+	}
+	s.world.Close()
+}
+
+func (s *simulation) finish(err error) { s.finished, s.result = true, err }
+func (s *simulation) isHealed() bool   { return s.world.Now() > faultPeriod }
+func (s *simulation) upTo(d time.Duration) time.Duration {
+	return time.Duration(s.world.Rand.Int64N(int64(d)))
+}
+
+// direct is the main process of a simulation.
+func (p *process) direct() {
+	p.repeat(p.createTopics)
+	for n := range 2 + p.world.Rand.IntN(3) {
+		p.spawn(func(p *process) { (&simInstance{p, fmt.Sprint("instance-", n), memory.Disk{}, memory.Disk{}}).run() })
+	}
+	p.spawn((*process).crashBroker)
+	p.repeat(p.writeInput)
+	p.repeat(p.checkOutput)
+}
+
+func (p *process) createTopics() error {
+	req := kmsg.NewPtrCreateTopicsRequest()
+	for _, topic := range slices.Sorted(maps.Keys(p.plan.Partitions)) {
+		t := kmsg.CreateTopicsRequestTopic{Topic: topic, NumPartitions: partitions, ReplicationFactor: 1}
+		if strings.HasSuffix(topic, "-changelog") {
+			t.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "cleanup.policy", Value: new("compact")}, {Name: "segment.ms", Value: new("5000")}}
+		}
+		req.Topics = append(req.Topics, t)
+	}
+	_, err := p.Request(context.Background(), req)
+	for kind := int8(0); kind < 2 && err == nil; kind++ { // creates the topics of groups and transactions
+		var resp *kmsg.FindCoordinatorResponse
+		if resp, err = (&kmsg.FindCoordinatorRequest{CoordinatorKey: "app", CoordinatorType: kind}).RequestWith(context.Background(), p); err == nil {
+			err = kerr.ErrorForCode(resp.ErrorCode)
+		}
+	}
+	return err
+}
+
+func (p *process) crashBroker() {
+	for p.sleep(p.upTo(2 * faultPeriod)); !p.isHealed() && !p.ended; p.sleep(p.upTo(2 * faultPeriod)) {
+		p.seen["broker crash"]++
+		p.broker.PowerCut()
+		p.sleep(p.upTo(time.Second))
+		p.broker.Start()
+	}
+}
+
+// writeInput writes transactions, and aborts some.
+func (p *process) writeInput() error {
+	c, err := p.newClient("input")
+	for ; err == nil && !p.isHealed(); p.sleep(p.upTo(400 * time.Millisecond)) {
+		random, now := p.world.Rand, p.world.WallClock()
+		if err = c.Produce(append(drawInput(random, now, 6), drawInput(random, now, 6)...)); err == nil {
+			err = c.endTransaction(random.IntN(8) > 0)
+		}
+	}
+	return err
+}
+
+// checkOutput finishes the simulation if the application has committed all of its input.
+func (p *process) checkOutput() error {
+	p.sleep(time.Second)
+	c, err := p.newClient("input")
+	for i := 0; i < len(p.plan.Sources) && err == nil; i++ { // a repartition topic follows its sources
+		err = c.checkProcessed(partitionsOf(p.plan.Sources[i].Topic))
+	}
+	l := newLogs()
+	for all := partitionsOf(topics...); len(all) > 0 && err == nil; all = all[1:] {
+		err = c.readAll(all[0], l)
+	}
+	if err == nil {
+		p.finish(l.check())
+	}
+	return err
+}
+
+func partitionsOf(topics ...string) (all []core.Partition) {
+	for _, topic := range topics {
+		for i := range int32(partitions) {
+			all = append(all, core.Partition{Topic: topic, Index: i})
+		}
+	}
+	return all
+}
+
+func (c *simClient) checkProcessed(inputs []core.Partition) error {
+	_, ends, boundsErr := c.Bounds(inputs)
+	committed, err := c.Committed(inputs)
+	if slices.ContainsFunc(inputs, func(p core.Partition) bool { return committed[p] < ends[p] }) {
+		return errors.New("not all input is processed")
+	}
+	return cmp.Or(boundsErr, err)
+}
+
+func (c *simClient) readAll(p core.Partition, into logs) error {
+	_, ends, err := c.Bounds([]core.Partition{p})
+	defer c.StopConsuming(p)
+	for c.Consume(p, 0); err == nil && c.Cursor(p).Offset < ends[p]; {
+		var batches []core.Batch
+		batches, err = c.Poll(time.Second)
+		for _, b := range batches {
+			into.add(b)
+		}
+	}
+	return err
+}
