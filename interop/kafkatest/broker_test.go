@@ -14,7 +14,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-func TestAGroupReadsWhatATransactionWrote(t *testing.T) {
+func TestAGroupReadsTheRecordsOfATransaction(t *testing.T) {
 	start, ctx := time.Now(), t.Context()
 	broker := kafkatest.Start(t)
 	t.Logf("started in %v", time.Since(start))
