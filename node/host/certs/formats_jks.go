@@ -12,6 +12,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
+	"golang.org/x/crypto/cryptobyte"
 )
 
 // A JKS file begins with jksMagic. It ends with the SHA-1 of the password, jksDigestText and the entries.
@@ -50,7 +51,29 @@ func (s source) openJKS() (keystore.KeyStore, error) {
 	if s.password != "" && string(jksDigest(entries, s.password)) != s.data[end:] {
 		return store, errors.New("the password is wrong, or the file is damaged")
 	}
+	if !hasValidLengths(entries) {
+		return store, errors.New("the file is incomplete or damaged")
+	}
 	return store, store.Load(bytes.NewReader(append(entries, jksDigest(entries, "")...)), nil)
+}
+
+// hasValidLengths reports whether all entries of a JKS file end within it. The library allocates what a
+// length says, up to 160 GiB, and that would end the process.
+func hasValidLengths(file cryptobyte.String) bool {
+	const keyTag, certificateTag, timestampBytes = 1, 2, 8
+	var version, entries, tag, size uint32
+	skipText := func() bool { return file.ReadUint16LengthPrefixed(new(cryptobyte.String)) }
+	skipBytes := func() bool { return file.ReadUint32(&size) && file.Skip(int(size)) }
+	ok := file.Skip(len(jksMagic)) && file.ReadUint32(&version) && file.ReadUint32(&entries)
+	for ; ok && entries > 0; entries-- {
+		certificates := uint32(1)
+		ok = file.ReadUint32(&tag) && skipText() && file.Skip(timestampBytes) &&
+			(tag == certificateTag || tag == keyTag && skipBytes() && file.ReadUint32(&certificates))
+		for ; ok && certificates > 0; certificates-- {
+			ok = (version == 1 || skipText()) && skipBytes() // the type and the content
+		}
+	}
+	return ok
 }
 
 func jksDigest(entries []byte, password string) []byte {

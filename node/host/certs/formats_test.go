@@ -84,3 +84,29 @@ func TestAPartlyWrittenStoreIsRefused(t *testing.T) {
 		}
 	}
 }
+
+// A running node reads changed files, so no content may end the process. Without a password no digest
+// protects the parser.
+func FuzzStores(f *testing.F) {
+	for _, name := range append([]string{"ca.pem", "trust.jks", "trust_pkcs12.jks"}, keyStores...) {
+		f.Add(fixture(f, name).data, true)
+		f.Add(fixture(f, name).data, false)
+	}
+	const oneKey = jksMagic + "\x00\x00\x00\x02\x00\x00\x00\x01\x00\x00\x00\x01"
+	f.Add(oneKey+strings.Repeat("\x00", 14)+strings.Repeat("\xff", 24), false) // a chain of 2^32-1 certificates
+	keys, trust := fixture(f, "pkcs1.pem"), fixture(f, "ca.pem")
+	f.Fuzz(func(t *testing.T, data string, hasPassword bool) {
+		s := source{name: "fuzzed", data: data, keyPassword: keys.keyPassword}
+		if hasPassword {
+			s.password = keys.password
+		}
+		_, _ = s.decode(false)
+		m, err := sources{s, trust}.parse()
+		if err != nil && !strings.Contains(data, "-secret") && strings.Contains(err.Error(), "-secret") {
+			t.Fatalf("the error has a password: %v", err)
+		}
+		if err == nil && len(m.chain) > 0 {
+			Subject(m.chain[0])
+		}
+	})
+}
