@@ -22,6 +22,10 @@ type osFile struct {
 	writeback writeback
 }
 
+// fileMode keeps other users of the machine from new files. The metadata log has SCRAM keys and the
+// passwords of dynamic configs, and ACLs protect the records in the other logs.
+const fileMode = 0o640
+
 // osFlags converts flags of package env to those of package os.
 func osFlags(flags int) int {
 	mode := os.O_RDWR
@@ -38,7 +42,7 @@ func osFlags(flags int) int {
 }
 
 func (osFileSystem) Open(path string, flags int) (File, int64, error) {
-	f, err := os.OpenFile(filepath.FromSlash(path), osFlags(flags), 0o644)
+	f, err := os.OpenFile(filepath.FromSlash(path), osFlags(flags), fileMode)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -115,3 +115,17 @@ func TestAFileSystemThatDoesNotSyncDirectoriesSaysSo(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 }
+
+func TestOtherUsersCannotReadNewFiles(t *testing.T) {
+	f, _, err := osFileSystem{}.Open(filepath.Join(t.TempDir(), "metadata"), env.Create)
+	if err != nil {
+		t.Fatal(err)
+	}
+	info, err := f.(*osFile).Stat()
+	if err := errors.Join(err, f.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if info.Mode()&0o007 != 0 {
+		t.Errorf("mode %v", info.Mode())
+	}
+}
