@@ -18,7 +18,7 @@ import (
 type broker struct {
 	name   string
 	addr   string // of all nodes, separated by commas
-	tls    tlsListener
+	secure secureListeners
 	pids   []int    // empty if the processes cannot be inspected
 	debug  []string // addresses of /debug/cost; empty if not supported
 	isCold bool     // it is a JVM that has not run transactions yet
@@ -69,12 +69,12 @@ func (o *options) startPeer(ctx context.Context, name, dir string, nodes int) (*
 	return b, nil
 }
 
-// startOtherBuild starts another odradek binary. It gets no TLS listener, which it may not support.
+// startOtherBuild starts another odradek binary. It gets no secure listeners, which it may not support.
 func (o *options) startOtherBuild(ctx context.Context, binary, dir string, nodes int) (*broker, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	return startLocal(ctx, filepath.Base(binary), local.Setup{Binary: binary, Dir: dir, Nodes: nodes, Properties: o.ownProperties(nodes)}, tlsListener{})
+	return startLocal(ctx, filepath.Base(binary), local.Setup{Binary: binary, Dir: dir, Nodes: nodes, Properties: o.ownProperties(nodes)}, secureListeners{})
 }
 
 // kafkaFsync is the name of Apache Kafka with an fsync before each acknowledgement.
@@ -105,12 +105,12 @@ func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (
 		return nil, errors.New("unknown peer: must be kafka, " + kafkaFsync + ", odradek-tmpfs, or the path of an odradek binary")
 	}
 	s := oracle.Setup{Dir: dir, Overrides: props, JVM: []string{"-Xmx1g", "-Xms1g", "-XX:+UseG1GC"}}
-	secure, err := newTLSListener(dir, nodes, props)
+	secure, err := newSecureListeners(dir, nodes, props)
 	if err != nil {
 		return nil, err
 	}
-	s.Listeners = strings.Fields(secure.listener)
-	b := &broker{name: name, tls: secure, isCold: true}
+	s.Listeners = strings.Fields(secure.listeners)
+	b := &broker{name: name, secure: secure, isCold: true}
 	var running []*oracle.Kafka
 	b.start = func(ctx context.Context) (err error) {
 		running, err = startNodes(ctx, s, nodes)
@@ -154,20 +154,20 @@ func (o *options) ownProperties(nodes int) map[string]string {
 
 func (o *options) startOdradek(ctx context.Context, dir string, nodes int) (*broker, error) {
 	props := o.ownProperties(nodes)
-	secure, err := newTLSListener(dir, nodes, props)
+	secure, err := newSecureListeners(dir, nodes, props)
 	if err != nil {
 		return nil, err
 	}
 	return startLocal(ctx, "odradek", local.Setup{Binary: o.odradek, Dir: dir, Nodes: nodes, Properties: props}, secure)
 }
 
-func startLocal(ctx context.Context, name string, s local.Setup, secure tlsListener) (*broker, error) {
-	s.Listener, s.Debug = secure.listener, true
+func startLocal(ctx context.Context, name string, s local.Setup, secure secureListeners) (*broker, error) {
+	s.Listener, s.Debug = secure.listeners, true
 	c, err := local.Start(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	b := &broker{name: name, addr: strings.Join(c.BootstrapServers(), ","), tls: secure, stop: c.Stop}
+	b := &broker{name: name, addr: strings.Join(c.BootstrapServers(), ","), secure: secure, stop: c.Stop}
 	b.kill = func() (err error) {
 		for _, n := range c.Nodes {
 			err = errors.Join(err, n.Signal(syscall.SIGKILL), n.Wait())

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -17,7 +18,7 @@ import (
 	"odradek/node/wire"
 )
 
-// The measurements of isolation: the latency of one client while another one floods the broker.
+// The measurements of isolation: the latency of one user while another one floods the broker.
 const (
 	withoutFlood   = "isolation: latency of a client that is alone"
 	throttledFlood = "isolation: latency beside a flood under quotas"
@@ -30,8 +31,8 @@ const (
 	floodBurst   = 2 * time.Second
 )
 
-// startFlood starts a client with quotas that sends bytes, small requests, Metadata requests, new topics
-// and connections as fast as it can, and ignores throttle times. It returns when the client has used its
+// startFlood starts a user with quotas that sends bytes, small requests, Metadata requests, new topics
+// and connections as fast as it can, and ignores throttle times. It returns when the user has used its
 // burst. For other measurements than throttledFlood it does nothing.
 func (o *options) startFlood(ctx context.Context, m measurement, b *broker) (stop func() error, err error) {
 	if m.name != throttledFlood {
@@ -45,9 +46,9 @@ func (o *options) startFlood(ctx context.Context, m measurement, b *broker) (sto
 	var all sync.WaitGroup
 	for range floodConns {
 		for _, next := range requests {
-			all.Go(func() { cancel(floodWithRequests(running, b.addr, next)) })
+			all.Go(func() { cancel(floodWithRequests(running, b.secure.saslAddr, next)) })
 		}
-		all.Go(func() { cancel(floodWithConnections(running, b.addr)) })
+		all.Go(func() { cancel(floodWithConnections(running, b.secure.saslAddr)) })
 	}
 	time.Sleep(floodBurst)
 	return func() error {
@@ -58,7 +59,7 @@ func (o *options) startFlood(ctx context.Context, m measurement, b *broker) (sto
 	}, nil
 }
 
-// setFloodQuotas sets or removes the quotas of the flooding client.
+// setFloodQuotas sets or removes the quotas of the flooding user.
 func setFloodQuotas(ctx context.Context, addr string, remove bool) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(addr))
 	if err != nil {
@@ -67,7 +68,7 @@ func setFloodQuotas(ctx context.Context, addr string, remove bool) error {
 	defer cl.Close()
 	req := kmsg.NewPtrAlterClientQuotasRequest()
 	req.Entries = []kmsg.AlterClientQuotasRequestEntry{{
-		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "client-id", Name: new(floodClient)}},
+		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "user", Name: new(floodUser)}},
 		Ops: []kmsg.AlterClientQuotasRequestEntryOp{
 			{Key: "producer_byte_rate", Value: 1 << 20, Remove: remove},
 			{Key: "request_percentage", Value: 2, Remove: remove},
@@ -115,7 +116,7 @@ func floodWithRequests(ctx context.Context, addr string, next func() kmsg.Reques
 	}
 	// A small buffer is soon full, so that this process takes no CPU time from the broker. The reset at
 	// the end discards what the broker has not read.
-	err = errors.Join(c.(*net.TCPConn).SetWriteBuffer(64<<10), c.(*net.TCPConn).SetLinger(0))
+	err = errors.Join(c.(*net.TCPConn).SetWriteBuffer(64<<10), c.(*net.TCPConn).SetLinger(0), logIn(c))
 	context.AfterFunc(ctx, func() { _ = c.Close() })
 	go func() { _, _ = io.Copy(io.Discard, c) }()
 	for err == nil {
@@ -124,7 +125,7 @@ func floodWithRequests(ctx context.Context, addr string, next func() kmsg.Reques
 	return err
 }
 
-// floodWithConnections opens a new connection whenever the last one has responded or was closed.
+// floodWithConnections opens a new connection whenever the last one has logged in or was closed.
 func floodWithConnections(ctx context.Context, addr string) error {
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(floodAddress)}}
 	for {
@@ -132,8 +133,25 @@ func floodWithConnections(ctx context.Context, addr string) error {
 		if err != nil {
 			return err
 		}
-		_, _ = c.Write(wire.AppendRequest(nil, 1, floodClient, &kmsg.ApiVersionsRequest{})) // the broker may refuse it
-		_, _ = c.Read(make([]byte, 1))
+		_ = logIn(c) // the broker may refuse the connection
 		_ = c.Close()
 	}
+}
+
+// logIn logs in as the flooding user. If the broker refuses that, it closes the connection.
+func logIn(c net.Conn) error {
+	for _, req := range []kmsg.Request{
+		&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: "PLAIN"},
+		&kmsg.SASLAuthenticateRequest{SASLAuthBytes: []byte("\x00" + floodUser + "\x00" + floodUser)},
+	} {
+		var size int32 // of the response
+		_, err := c.Write(wire.AppendRequest(nil, 1, floodClient, req))
+		if err := errors.Join(err, binary.Read(c, binary.BigEndian, &size)); err != nil {
+			return err
+		}
+		if _, err := io.CopyN(io.Discard, c, int64(size)); err != nil {
+			return err
+		}
+	}
+	return nil
 }

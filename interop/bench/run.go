@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -145,11 +146,11 @@ func (o *options) measureUsed(ctx context.Context, brokers []*broker, r *report)
 // machine affects all of them.
 func (o *options) runMeasurements(ctx context.Context, nodes int, brokers []*broker, r *report) error {
 	for _, m := range plan {
-		if m.nodes != nodes && o.address == "" || m.usesTLS() && o.address != "" || !o.selects(m.name) {
+		if m.nodes != nodes && o.address == "" || !o.selects(m.name) {
 			continue
 		}
-		if m.name == throttledFlood && o.address != "" {
-			continue // an external broker is not flooded
+		if (m.usesTLS() || m.usesSASL()) && slices.ContainsFunc(brokers, func(b *broker) bool { return b.secure.listeners == "" }) {
+			continue // an external broker, or another build
 		}
 		for _, b := range brokers {
 			if err := o.warmUpTransactions(ctx, m, b); err != nil {

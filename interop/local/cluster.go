@@ -23,7 +23,7 @@ type Setup struct {
 	Dir        string // for data, configuration and logs
 	Nodes      int
 	Properties map[string]string // in addition to those that form the cluster
-	Listener   string            // a further listener of a single node, NAME://host:port; "": none
+	Listener   string            // further listeners of a single node, NAME://host:port,...; "": none
 	Debug      bool              // serve profiles and runtime metrics at Node.Debug
 
 	Addrs   []string              // client addresses of all nodes, then controller addresses, then debug addresses; nil for loopback
