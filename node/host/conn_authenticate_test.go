@@ -50,14 +50,19 @@ func secureSettings(protocol string, id testpki.Identity) map[string]string {
 	return values
 }
 
-func startSecureNode(t *testing.T, cfg Config, protocol string, more ...config.Setting) *node {
+func newSecurity(t testing.TB, protocol string, more ...config.Setting) (s *security.Node) {
 	b, _, err := config.Load(config.SettingsFrom(secureSettings(protocol, testCA.Issue("node"))), more)
 	if err == nil {
-		cfg.Security, err = security.New(b, func(env.Level, string) {})
+		s, err = security.New(b, func(env.Level, string) {})
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	return s
+}
+
+func startSecureNode(t *testing.T, cfg Config, protocol string, more ...config.Setting) *node {
+	cfg.Security = newSecurity(t, protocol, more...)
 	cfg.Listeners = []Listener{{Name: "A", Addr: "127.0.0.1:0"}}
 	return startNode(t, cfg, identityMachine(t))
 }

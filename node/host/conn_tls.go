@@ -3,6 +3,7 @@ package host
 import (
 	"crypto/tls"
 	"net"
+	"runtime"
 	"sync"
 )
 
@@ -61,6 +62,7 @@ func (t *tlsTransport) Read(p []byte) (int, error) {
 	select {
 	case t.slots <- struct{}{}:
 		t.hasSlot = true
+		runtime.Gosched() // this thread may be the one that polled all sockets: another one takes that over
 		return n, nil
 	case <-t.closed:
 		return 0, net.ErrClosed
