@@ -46,7 +46,11 @@ func init() {
 }
 
 func startBrokers(t *testing.T, n int) *local.Cluster {
-	brokers, err := local.Start(t.Context(), local.Setup{Binary: brokerBinary, Dir: t.TempDir(), Nodes: n, Properties: map[string]string{
+	dir := t.TempDir()
+	for id := 1; id <= n; id++ {
+		printLogOnFailure(t, filepath.Join(dir, fmt.Sprint(id)))
+	}
+	brokers, err := local.Start(t.Context(), local.Setup{Binary: brokerBinary, Dir: dir, Nodes: n, Properties: map[string]string{
 		"default.replication.factor": fmt.Sprint(n), "min.insync.replicas": fmt.Sprint(n/2 + 1),
 		"offsets.topic.num.partitions": "3", "transaction.state.log.num.partitions": "3",
 	}})
@@ -62,6 +66,7 @@ func TestOutputIsExactThroughKill9AndRebalances(t *testing.T) {
 	f := &faultyRun{cluster: c, brokers: brokers, writer: c.newClient(), faults: map[string]int{}}
 	for i := range 6 {
 		p := &instanceProcess{t: t, app: []string{"wordcount", "join"}[i%2], addr: c.addr, dir: t.TempDir()}
+		printLogOnFailure(t, p.dir)
 		t.Cleanup(p.cleanUp)
 		f.processes = append(f.processes, p)
 	}
@@ -157,7 +162,12 @@ func (p *instanceProcess) cleanUp() {
 	if p.cmd != nil {
 		p.kill()
 	}
-	if log, err := os.ReadFile(filepath.Join(p.dir, "log")); p.t.Failed() && err == nil {
-		p.t.Logf("%s", log)
-	}
+}
+
+func printLogOnFailure(t *testing.T, dir string) {
+	t.Cleanup(func() {
+		if log, err := os.ReadFile(filepath.Join(dir, "log")); t.Failed() && err == nil {
+			t.Logf("%s:\n%s", dir, log[max(0, len(log)-20_000):])
+		}
+	})
 }

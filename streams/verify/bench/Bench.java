@@ -4,7 +4,9 @@ import java.util.*;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.*;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.*;
+import org.apache.kafka.streams.state.Stores;
 
 /** Bench NAME CASE ADDR DIRECTORY RESULTS: runs until it has that many results, and prints its memory. */
 public class Bench {
@@ -21,6 +23,10 @@ public class Bench {
         if (!args[0].endsWith("cached")) config.put("statestore.cache.max.bytes", 0);
 
         KafkaStreams streams = new KafkaStreams(topology(args[1]), config);
+        streams.setUncaughtExceptionHandler(e -> {
+            e.printStackTrace();
+            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+        });
         streams.start();
         while (seen.get() < Long.parseLong(args[4]) || streams.state() != KafkaStreams.State.RUNNING) {
             if (streams.state() == KafkaStreams.State.ERROR) System.exit(1);
@@ -40,7 +46,8 @@ public class Bench {
                 .join(builder.<String, String>stream("right"), (l, r) -> l + r, JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMinutes(1)))
                 .peek(Bench::count).to("out");
             default -> builder.stream("left", Consumed.with(Serdes.String(), Serdes.ByteArray())).peek(Bench::count)
-                .toTable(Materialized.as("table"));
+                .toTable(Materialized.<String, byte[]>as(Stores.persistentTimestampedKeyValueStore("table"))
+                    .withKeySerde(Serdes.String()).withValueSerde(Serdes.ByteArray()));
         }
         return builder.build();
     }
