@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
+	"odradek/node/metrics"
 	"odradek/node/record"
 	"odradek/sim"
 	"odradek/sim/invariant"
@@ -100,13 +101,11 @@ func TestAFollowerThatMissedATombstoneDoesNotKeepItsKey(t *testing.T) {
 }
 
 func TestAnUncleanablePartitionIsReportedAndTriedAgain(t *testing.T) {
-	const gauge = "kafka.log:type=LogCleanerManager,name=uncleanable-partitions-count"
+	gauge := metrics.UncleanablePartitions
 	c := newCompactingCluster(t)
 	c.runFor(10 * time.Second)
 	damageBatch(c.w.Nodes()[2].Disk(), "/data/t-0/00000000000000000000.log", 1)
-	if !c.w.Run(c.w.Now()+30*time.Second, 1_000_000, func() bool { return c.readMetrics(2)[gauge] == 1 }) {
-		t.Fatal("no partition is uncleanable")
-	}
+	c.awaitMetric(2, gauge)
 	c.runFor(20 * time.Second)
 	if c.readMetrics(2)[gauge] != 0 {
 		t.Error("the partition stays uncleanable after its repair")

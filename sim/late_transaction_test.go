@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
+	"odradek/node/metrics"
 	"odradek/node/record"
 	"odradek/sim"
 )
@@ -32,7 +33,7 @@ func (c *rackCluster) hang() {
 
 // lateTransactions returns how many partitions have a late transaction, according to the metrics of a node.
 func (c *rackCluster) lateTransactions(node int) int64 {
-	return c.readMetrics(node)["kafka.server:type=ReplicaManager,name=PartitionsWithLateTransactionsCount"]
+	return int64(c.readMetrics(node)[metrics.LateTransactions])
 }
 
 func TestTheLeaderReportsAHangingTransaction(t *testing.T) {

@@ -1,35 +1,184 @@
 package sim_test
 
 import (
-	"maps"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/machine"
+	"odradek/node/config"
+	"odradek/node/metrics"
 	"odradek/node/record"
+	"odradek/node/wire"
+	"odradek/sim"
 )
 
-// readMetrics returns the metrics of a node, summed over its machines.
-func (c *rackCluster) readMetrics(node int) map[string]int64 {
-	got := map[string]int64{}
-	for _, m := range c.machines[node] {
-		for _, x := range m.(machine.Receiver).Self().Metrics.Read() {
-			got[x.MBean] += x.Value
+// readings has a number for each metric.
+type readings map[*metrics.Family]float64
+
+// selectedLabels are the values that series must have for these labels to count in readings.
+var selectedLabels = map[string]string{"topic": "t", "request": "Produce", "quantile": "0.99", "current_state": "follower"}
+
+// sumMetrics returns the sum of the selected series of each metric.
+func sumMetrics(nodes ...*sim.Node) readings {
+	sums := readings{}
+	for _, n := range nodes {
+		for _, x := range n.Metrics() {
+			if isSelected(x.Series) {
+				sums[x.Family] += x.Value
+			}
 		}
 	}
-	return got
+	return sums
 }
 
-// expectMetrics compares the metrics of a node with want. Metrics that are 0 are ignored.
-func (c *rackCluster) expectMetrics(node int, want map[string]int64) {
-	c.t.Helper()
-	got := c.readMetrics(node)
-	maps.DeleteFunc(got, func(_ string, n int64) bool { return n == 0 })
-	if !maps.Equal(got, want) {
-		c.t.Errorf("node %d has %v, want %v", node, got, want)
+func isSelected(s metrics.Series) bool {
+	for i, label := range s.Labels {
+		if want, ok := selectedLabels[label]; ok && s.Values[i] != want {
+			return false
+		}
 	}
+	return true
+}
+
+func (c *rackCluster) readMetrics(node int) readings { return sumMetrics(c.w.Nodes()[node]) }
+
+// awaitMetric waits until a metric of a node is above 0.
+func (c *rackCluster) awaitMetric(node int, f *metrics.Family) {
+	c.t.Helper()
+	for end := c.w.Now() + time.Minute; c.readMetrics(node)[f] == 0; c.runFor(100 * time.Millisecond) {
+		if c.w.Now() > end {
+			c.t.Fatalf("%s stays 0", f.Name)
+		}
+	}
+}
+
+// expectMetrics compares sums over all nodes.
+func (c *rackCluster) expectMetrics(want readings) {
+	c.t.Helper()
+	got := sumMetrics(c.w.Nodes()...)
+	for f, value := range want {
+		if found, ok := got[f]; !ok || found != value {
+			c.t.Errorf("%s is %v (present: %v), want %v", f.Name, found, ok, value)
+		}
+	}
+}
+
+// requestCoordinator sends a request to each node in turn until one accepts it, and returns that node.
+func (c *rackCluster) requestCoordinator(req kmsg.Request) int {
+	c.t.Helper()
+	c.request(0, &kmsg.FindCoordinatorRequest{CoordinatorKey: "g"}) // creates the topic
+	for i := range 60 {
+		if wire.ErrorCode(c.request(i%3, req)) == 0 {
+			return i % 3
+		}
+		c.runFor(50 * time.Millisecond)
+	}
+	c.t.Fatalf("no node accepts %+v", req)
+	return 0
+}
+
+// commitOffset commits the same offset for the first partitions of the topic, and returns the coordinator.
+func (c *rackCluster) commitOffset(group string, partitions int32, offset int64) int {
+	topic := kmsg.OffsetCommitRequestTopic{Topic: "t"}
+	for p := range partitions {
+		topic.Partitions = append(topic.Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: p, Offset: offset})
+	}
+	return c.requestCoordinator(&kmsg.OffsetCommitRequest{Version: 5, Group: group, Generation: -1, Topics: []kmsg.OffsetCommitRequestTopic{topic}})
+}
+
+// fewCoordinators gives each node one coordinator of each kind.
+var fewCoordinators = []config.Setting{{Key: "offsets.topic.num.partitions", Value: "3"}, {Key: "transaction.state.log.num.partitions", Value: "3"}}
+
+func TestLagInSecondsIsTheAgeOfTheNextRecord(t *testing.T) {
+	c := newRackCluster(t, append(fewCoordinators, config.Setting{Key: "odradek.rest.ms", Value: "2000"})...)
+	c.create()
+	c.put([]byte("consumed"))
+	c.runFor(10 * time.Second)
+	written := c.w.Now()
+	c.put([]byte("next"))
+	c.runFor(10 * time.Second)
+	c.put([]byte("last"))
+	for _, group := range []string{"a", "b", "c"} { // one at each node
+		c.commitOffset(group, 1, 1)
+	}
+	c.runFor(10 * time.Second)
+	seen := &openLogs{everOpen: map[int]bool{}, openNow: map[int]bool{}}
+	for i := range 30 {
+		c.runFor(500 * time.Millisecond)
+		got, age := c.readMetrics(i%3), (c.w.Now() - written).Seconds()
+		if seconds := got[metrics.GroupLagSeconds]; got[metrics.GroupLag] != 2 || seconds < age-0.5 || seconds > age+0.5 {
+			t.Fatalf("node %d: lag of %v records and %v s, want 2 and %v", i%3, got[metrics.GroupLag], seconds, age)
+		}
+		c.w.Inspector = seen
+	}
+	if seen.openNow[c.leader] {
+		t.Error("scrapes keep the log open")
+	}
+}
+
+func TestATransactionMarkerIsNoLagInSeconds(t *testing.T) {
+	c := newRackCluster(t, fewCoordinators...)
+	c.create()
+	id, coordinator, p := c.newRemoteProducer()
+	c.commitTransaction(id, coordinator, p, 1)
+	c.commitOffset("g", 1, 1)
+	c.runFor(5 * time.Second)
+	c.expectMetrics(readings{metrics.GroupLag: 1, metrics.GroupLagSeconds: 0})
+	c.commitOffset("g", 1, 1000) // beyond the end
+	c.expectMetrics(readings{metrics.GroupLag: 0, metrics.GroupLagSeconds: 0})
+}
+
+func TestAScrapeDoesNotWaitForALeaderThatHangs(t *testing.T) {
+	c := newRackCluster(t, fewCoordinators...)
+	c.create([]int32{1})
+	for _, group := range []string{"a", "b", "c"} {
+		c.commitOffset(group, 1, 0)
+	}
+	c.expectMetrics(readings{metrics.UnknownLags: 0})
+	c.w.Nodes()[0].Stall(1)
+	got := c.readMetrics(1)
+	if _, hasLag := got[metrics.GroupLag]; hasLag || got[metrics.UnknownLags] != 1 {
+		t.Errorf("has a lag: %v; unknown lags: %v", hasLag, got[metrics.UnknownLags])
+	}
+}
+
+func TestTheLimitOfSeriesKeepsSumsAndUnhealthyPartitions(t *testing.T) {
+	c := newRackCluster(t, append(fewCoordinators, config.Setting{Key: "odradek.metrics.limit", Value: "120"})...)
+	c.create(append(slices.Repeat([][]int32{{1, 2}}, 599), []int32{1, 3})...)
+	c.commitOffset("g", 600, 0)
+	c.commitOffset("not UTF-8: \xff", 1, 0)
+	c.commitOffset(strings.Repeat("long", 1000), 1, 0)
+	series, omitted := map[*metrics.Family]int{}, map[string]float64{}
+	for _, n := range c.w.Nodes() {
+		for _, x := range n.Metrics() {
+			if series[x.Family]++; x.Family == metrics.Omitted {
+				omitted[x.Values[0]] += x.Value
+			}
+		}
+	}
+	if series[metrics.GroupLag] != 120 || series[metrics.LogSize] != 3*120+4 || omitted["offsets"] != 482 || omitted["groups"] != 2 || omitted["partitions"] != 603+602-3*120 {
+		t.Errorf("%d lags, %d sizes, omitted: %v", series[metrics.GroupLag], series[metrics.LogSize], omitted)
+	}
+	c.w.Nodes()[2].Kill()
+	c.runFor(3 * time.Second)
+	c.expectMetrics(readings{metrics.IsUnderReplicated: 1, metrics.Leaders: 603})
+}
+
+func TestClientsMayNeitherRequestLagsNorChangeLoggers(t *testing.T) {
+	c := newACLCluster(t, 1, 0)
+	c.expect(alice, 0, &wire.ConsumerLagRequest{}, kerr.ClusterAuthorizationFailed)
+	alter := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "1",
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "kafka.authorizer.logger", Value: new("FATAL")}},
+	}}}
+	c.expect(alice, 0, alter, kerr.ClusterAuthorizationFailed)
+	c.expectLog(0, "sets the logger")
+	c.change(alter)
+	c.expectLog(1, "sets the logger kafka.authorizer.logger to FATAL")
 }
 
 // idempotentBatch returns a batch of an idempotent producer.
@@ -45,61 +194,3 @@ func idempotentBatch(t *testing.T, sequence int32, records int) []byte {
 	}
 	return batch
 }
-
-func TestMetricsCountRequestsLikeKafka(t *testing.T) {
-	c := newRackCluster(t)
-	c.create()
-	batch := idempotentBatch(t, 0, 3)
-	corrupt := idempotentBatch(t, 3, 1)
-	corrupt[len(corrupt)-1]++
-	for _, x := range []struct {
-		batch []byte
-		want  int16
-	}{
-		{batch, 0},
-		{batch, 0}, // a duplicate counts as well
-		{idempotentBatch(t, 9, 1), kerr.OutOfOrderSequenceNumber.Code}, // counts as failed
-		{corrupt, kerr.CorruptMessage.Code},                            // does not count as failed, as in Kafka
-	} {
-		if code := c.produceBatch(x.batch); code != x.want {
-			t.Fatalf("error %d, want %d", code, x.want)
-		}
-	}
-	c.runFor(time.Second) // fetches of followers are not counted
-	read := 0
-	for range 2 {
-		read += len(c.fetch(c.leader, c.leader, 11, 0, -1, 0).RecordBatches)
-	}
-	if read != 2*len(batch) {
-		t.Fatalf("%d bytes", read)
-	}
-	want := []map[string]int64{{partitions: 1}, {partitions: 1}, {partitions: 1}}
-	want[c.leader] = map[string]int64{
-		partitions: 1,
-		"kafka.server:type=ReplicaManager,name=LeaderCount":                     1,
-		"kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec":               int64(2 * len(batch)),
-		"kafka.server:type=BrokerTopicMetrics,name=BytesOutPerSec":              int64(read),
-		"kafka.server:type=BrokerTopicMetrics,name=FailedProduceRequestsPerSec": 1,
-		"kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec":            6,
-		"kafka.server:type=BrokerTopicMetrics,name=TotalProduceRequestsPerSec":  4,
-	}
-	controller := c.controller(0)
-	want[controller]["kafka.controller:type=KafkaController,name=ActiveControllerCount"] = 1
-	for node := range want {
-		c.expectMetrics(node, want[node])
-	}
-	away := (c.leader + 1) % 3
-	if away == controller {
-		away = (c.leader + 2) % 3
-	}
-	c.w.Nodes()[away].Kill()
-	c.runFor(5 * time.Second)
-	want[c.leader]["kafka.server:type=ReplicaManager,name=UnderReplicatedPartitions"] = 1
-	for node := range want {
-		if node != away {
-			c.expectMetrics(node, want[node])
-		}
-	}
-}
-
-const partitions = "kafka.server:type=ReplicaManager,name=PartitionCount"

@@ -50,6 +50,8 @@ type Node struct {
 
 // process is one run of the node's program.
 type process struct {
+	probeResults []any // bodies, see Node.probe
+
 	node          *Node
 	clockBase     clockBase
 	mailboxes     []*mailbox
@@ -265,6 +267,8 @@ func (p *process) execute(b *mailbox, e env.Effect) {
 		if w.OnLog != nil {
 			w.OnLog(p.node, e.Text)
 		}
+	case env.ProbeResult:
+		p.probeResults = append(p.probeResults, e.Body)
 	case env.Ready:
 		p.ready, p.readyAt = true, p.node.w.now
 	case env.Stopped:

@@ -14,7 +14,7 @@ import (
 type devCmd struct {
 	Nodes    int      `help:"Number of nodes; each is broker and controller." default:"3"`
 	Data     string   `help:"Data directory; each node has a subdirectory." default:"data-dev" placeholder:"DIR"`
-	Port     int      `help:"Client port of node 1; the other nodes use the ports after it. Controller ports are 100 higher." default:"9092"`
+	Port     int      `help:"Client port of node 1; the other nodes use the ports after it. Controller ports are 100 higher, HTTP ports for metrics 312." default:"9092"`
 	Restart  bool     `help:"Restart a node that exits."`
 	Override []string `help:"Property of all nodes, key=value. Repeatable." placeholder:"KEY=VALUE" sep:"none"`
 }

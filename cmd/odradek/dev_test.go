@@ -28,7 +28,7 @@ func awaitLines(t *testing.T, lines *bufio.Scanner, texts ...string) (seen strin
 	return seen
 }
 
-// freePorts returns a port P such that P to P+nodes-1, and the controller ports 100 above them,
+// freePorts returns a port P such that P to P+nodes-1, and the controller and HTTP ports above them,
 // are free.
 func freePorts(t *testing.T, nodes int) int {
 	t.Helper()
@@ -37,7 +37,7 @@ func freePorts(t *testing.T, nodes int) int {
 		port, _ := strconv.Atoi(text)
 		free := port < 60_000
 		for i := range nodes {
-			for _, p := range []int{port + i, port + i + 100} {
+			for _, p := range []int{port + i, port + i + 100, port + i + 312} {
 				l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(p)))
 				if free = free && err == nil; err == nil {
 					l.Close()

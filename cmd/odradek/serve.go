@@ -13,7 +13,6 @@ import (
 	"os/signal"
 	"runtime/pprof"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -246,12 +245,22 @@ func hostConfig(b *config.Broker) host.Config {
 	}
 	for _, l := range slices.Concat(b.Listeners, b.ControllerListeners) {
 		c.Listeners = append(c.Listeners, host.Listener{
-			Name: l.Name, Addr: net.JoinHostPort(l.Host, strconv.Itoa(l.Port)),
-			Controller: slices.Contains(b.ControllerListeners, l),
+			Name: l.Name, Addr: l.Address(),
+			Controller: slices.Contains(b.ControllerListeners, l), Advertised: advertisedAddress(b, l.Name),
 		})
 	}
 	c.OnReady = func(addrs []net.Addr) { nodeLog.Announce(fmt.Sprintf("ready at %v", addrs)) }
 	return c
+}
+
+// advertisedAddress returns the address that clients of a broker's listener get, or "".
+func advertisedAddress(b *config.Broker, listener string) string {
+	for _, l := range b.Advertised {
+		if l.Name == listener {
+			return l.Address()
+		}
+	}
+	return ""
 }
 
 // idleTimeout converts connections.max.idle.ms; a negative value means no timeout.

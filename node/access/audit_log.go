@@ -26,7 +26,7 @@ const (
 type auditLog struct {
 	m           *machine.Machine
 	logsAllowed bool
-	denials     *machine.Counter
+	denials     int64
 
 	events  []auditEvent       // of this window, in order
 	repeats map[auditEvent]int // of each of events
@@ -52,7 +52,7 @@ func (e auditEvent) String() string {
 }
 
 func newAuditLog(m *machine.Machine, logsAllowed bool) *auditLog {
-	return &auditLog{m: m, logsAllowed: logsAllowed, denials: m.Metrics.Counter("odradek:type=Authorizer,name=DeniedPerSec")}
+	return &auditLog{m: m, logsAllowed: logsAllowed}
 }
 
 // record logs a decision, if its result is one that is logged.
@@ -62,7 +62,7 @@ func (l *auditLog) record(c *client, action wire.Action, d Decision) {
 	}
 	result := "allowed"
 	if !d.Allowed {
-		l.denials.Add(1)
+		l.denials++
 		if result = "denied"; !c.enforced {
 			result = "would be denied"
 		}

@@ -116,3 +116,11 @@ func (a *Authorizer) DescribeACLs(req *kmsg.DescribeACLsRequest) kmsg.Response {
 	}
 	return resp
 }
+
+// Denials returns the number of actions that were denied. The authorizer may be nil.
+func (a *Authorizer) Denials() int64 {
+	if a == nil {
+		return 0
+	}
+	return a.audit.denials
+}

@@ -94,7 +94,6 @@ func (k *call) replyFetch(a fetchResponse) {
 		sizes[i] = a.slices[i].Size
 		total += sizes[i]
 	}
-	k.countBytesOut(total)
 	if t := k.conn.throttle; t != nil {
 		t.chargeFetch(a.resp, total)
 	}
@@ -107,15 +106,6 @@ func (k *call) replyFetch(a fetchResponse) {
 		}
 	}
 	k.replyParts(parts)
-}
-
-// countBytesOut counts the bytes of records sent to consumers. Kafka has another metric for
-// followers.
-func (k *call) countBytesOut(bytes int) {
-	if k.conn.closed || readerOf(k.req.Body.(*kmsg.FetchRequest), "").IsFollower() {
-		return
-	}
-	k.shard.bytesOut.Add(bytes)
 }
 
 // Serve carries out the fetch. This shard has the session, or the request has none.

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"errors"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -26,6 +27,8 @@ type call struct {
 	edits        *wire.Edits  // of the access rules, for the response; nil: none
 	onDisconnect []func()     // called if the client disconnects before the response
 	endWait      func()       // ends a long wait because another request is behind this one; nil: there is no such wait
+
+	received, started time.Duration // see requestMetrics
 }
 
 // newCall returns the call for a frame.
@@ -37,10 +40,11 @@ func newCall(frame []byte) *call {
 }
 
 // startCall parses a frame and dispatches the request.
-func (s *shard) startCall(c *conn, frame []byte) {
+func (s *shard) startCall(c *conn, frame []byte, received time.Duration) {
 	k := newCall(frame)
 	c.runningKey = wire.FrameKey(frame)
 	k.shard, k.conn, k.frame = s, c, frame
+	k.received, k.started = received, s.Now.Mono
 	c.calls.push(k)
 	c.running++
 	var err error

@@ -34,7 +34,8 @@ type conn struct {
 	principal string // for instance "User:alice"
 
 	waiting       queue[[]byte]
-	saslResponses queue[[]byte] // one for each nil in waiting
+	saslResponses queue[[]byte]        // one for each nil in waiting
+	arrivals      queue[time.Duration] // one for each frame in waiting
 	waitingBytes  int
 	calls         queue[*call]
 	running       int   // calls that are not finished
@@ -65,6 +66,7 @@ func (s *shard) received(ev *env.Request) {
 		return
 	}
 	c.waiting.push(ev.Frame)
+	c.arrivals.push(cmp.Or(ev.Received, s.Now.Mono))
 	c.waitingBytes += len(ev.Frame)
 	s.startCalls(c)
 }
@@ -116,7 +118,7 @@ func (s *shard) startNext(c *conn) {
 	if c.throttle != nil {
 		c.throttle.chargeRequest(frame)
 	}
-	s.startCall(c, frame)
+	s.startCall(c, frame, c.arrivals.pop())
 }
 
 // endWait ends the wait of the first call, because other requests wait behind it. It returns false
@@ -188,6 +190,7 @@ func (s *shard) sendReplies(c *conn) {
 
 // sendReply sends the response of a call, or closes the connection.
 func (s *shard) sendReply(c *conn, k *call) {
+	s.recordCall(k)
 	if k.closesConn {
 		s.close(c, k.closeReason)
 		return

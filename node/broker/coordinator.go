@@ -23,10 +23,11 @@ import (
 // during one leader epoch. The Runtime runs them as a state machine on the log of the replica.
 type partitionCoordinator struct {
 	*coordinator.Runtime
-	shard   *shard
-	replica *replicas.Replica
-	epoch   int32
-	groups  *group.Coordinator // nil: it coordinates transactions
+	shard        *shard
+	replica      *replicas.Replica
+	epoch        int32
+	groups       *group.Coordinator // nil: it coordinates transactions
+	transactions *txn.Coordinator   // nil: it coordinates groups
 }
 
 // coordinatorRestartPause is the pause before a coordinator that failed is replaced.
@@ -71,7 +72,8 @@ func (s *shard) startCoordinator(r *replicas.Replica) {
 	} else {
 		s.configureTransactions()
 		s.requestProducerIDs()
-		state = txn.New(&s.transactionConfig, transactionCluster{s}, c.epoch)
+		c.transactions = txn.New(&s.transactionConfig, transactionCluster{s}, c.epoch)
+		state = c.transactions
 	}
 	c.Runtime = coordinator.New(&s.Machine, state, coordinatorLog{r}, c)
 	s.coordinators[r.Key()] = c

@@ -57,6 +57,8 @@ func (s *shard) dispatch(k *call) {
 		s.listTransactions(k)
 	case *kmsg.ListGroupsRequest:
 		s.listGroups(k)
+	case *wire.ConsumerLagRequest:
+		s.consumerLag(k, req)
 	default:
 		if !s.forwardToCoordinator(k) {
 			s.forward(k)

@@ -125,6 +125,9 @@ func (f *fetch) cancel() {
 func (f *fetch) finish() {
 	f.end()
 	f.distributeBytes()
+	for i := range f.results {
+		f.s.replicas.CountRead(f.sessionParts[i].key.Topic, &f.spec.reader, &f.results[i])
+	}
 	f.done(f.sessionParts, f.results)
 }
 

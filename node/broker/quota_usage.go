@@ -6,6 +6,7 @@ import (
 	"odradek/node/access/quota"
 	"odradek/node/config"
 	"odradek/node/env"
+	"odradek/node/metrics"
 	"odradek/node/mutant"
 )
 
@@ -52,6 +53,7 @@ func (s *shard) chargeQuota(q quota.Quota, amount float64) time.Duration {
 		s.After(usageShareDelay, s.shareUsage)
 	}
 	wait := s.quotas.usage.Add(s.Now.Mono, q, amount)
+	s.throttles[q.Kind] += metrics.One(wait > 0)
 	if wait > 0 && s.Now.Mono >= s.quotas.nextLogAt {
 		s.quotas.nextLogAt = s.Now.Mono + throttleLogInterval
 		s.Out.Logf(env.Info, "%v is above its quota %v=%.12g: throttled for %v", q.Entity, q.Kind, q.Rate, wait)

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
+	"odradek/node/access/quota"
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/coordinator"
@@ -52,7 +53,11 @@ type shard struct {
 	lastFetch       uint64 // number of the last fetch
 	producerIDs     producerIDBlock
 	produceResponse kmsg.ProduceResponse // used for every Produce, to save memory
-	bytesOut        *machine.Counter     // records sent to consumers
+
+	requests  requestMetrics
+	throttles [quota.Request + 1]int64 // times that a client was above a quota of each kind
+	lags      lagLookups
+	leaders   *partitionLeaders
 
 	coordinators           map[meta.PartitionKey]*partitionCoordinator
 	leaderClient           *coordinator.LeaderClient // for messages of the coordinators
@@ -87,10 +92,10 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	s.Index = index
 	s.LogLevels, _ = n.config.LogLevels()
 	s.authorizer = access.NewAuthorizer(n.config, s.image, &s.Machine)
-	s.bytesOut = s.Metrics.Counter("kafka.server:type=BrokerTopicMetrics,name=BytesOutPerSec")
 	s.replicas = replicas.New(&s.Machine, n.config, s, s.image, s.compressor, rng)
 	s.sessions = newSessions(s)
-	s.leaderClient = coordinator.NewLeaderClient(&s.Machine, &partitionLeaders{s, map[linkKey]*machine.Link{}})
+	s.leaders = &partitionLeaders{s, map[linkKey]*machine.Link{}}
+	s.leaderClient = coordinator.NewLeaderClient(&s.Machine, s.leaders)
 	return s
 }
 
@@ -152,6 +157,8 @@ func (s *shard) Event(ev env.Event) {
 		s.sent(ev)
 	case env.ConnClosed:
 		s.disconnected(ev)
+	case env.Probe:
+		s.ServeScrape(ev, s.node.config.MetricsLimit(), s.addMetrics)
 	case env.Drained:
 		s.leaderClient.Drained() // before the replicas: they sync what it appends
 		s.replicas.Drained()

@@ -52,3 +52,6 @@ func (b *Broker) intValue(name string) int64 {
 	n, _ := b.Int(name)
 	return n
 }
+
+// MetricsLimit returns odradek.metrics.limit.
+func (b *Broker) MetricsLimit() int { return int(b.intValue("odradek.metrics.limit")) }

@@ -17,6 +17,14 @@ type Listener struct {
 	Protocol string // one of SecurityProtocols
 }
 
+// Address returns the address as host:port.
+func (l Listener) Address() string {
+	if strings.Contains(l.Host, ":") {
+		return fmt.Sprintf("[%s]:%d", l.Host, l.Port)
+	}
+	return fmt.Sprintf("%s:%d", l.Host, l.Port)
+}
+
 // Voter is a member of the metadata quorum.
 type Voter struct {
 	ID   int32

@@ -33,6 +33,7 @@ type proposal struct {
 	decide   func() ([]meta.Record, kmsg.Response)
 	done     func(kmsg.Response, *kerr.Error)
 	response kmsg.Response
+	proposed time.Duration // when its records were passed to the quorum
 }
 
 // Intervals and timeouts of the active controller.
@@ -148,7 +149,7 @@ func (a *activeController) decideNext(p *proposal) {
 	for i, r := range records {
 		values[i] = meta.Encode(nil, r)
 	}
-	a.current, a.isCurrentCommitted = p, false
+	a.current, a.isCurrentCommitted, p.proposed = p, false, a.c.Now.Mono
 	a.currentEnd = a.c.quorum.NextOffset() + int64(len(records)) // set first: the records may be committed during Propose
 	if _, err := a.c.quorum.Propose(a.c.Now, values, a.c.Out); err != nil {
 		a.current = nil
@@ -175,6 +176,7 @@ func (a *activeController) recordsCommitted(end int64, epoch int32) {
 		return
 	}
 	a.isCurrentCommitted = true
+	a.c.counters.commitTime.Add(a.c.Now.Mono, int64(a.c.Now.Mono-p.proposed))
 	a.c.AfterReplay(func() {
 		if a.resigned {
 			p.done(p.response, nil) // the records are committed

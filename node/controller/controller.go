@@ -59,6 +59,8 @@ type Controller struct {
 	wasReady         bool // see checkReady
 	stopping         bool // Shutdown was received
 
+	counters counters
+
 	hasPublishedSecurity bool // the world has the credentials of the metadata
 
 	stoppingSince time.Duration
@@ -93,12 +95,6 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	}
 	c.authorizer = access.NewAuthorizer(settings, c.image, &c.Machine)
 	c.decisions = meta.NewController(c.image, settings, rng)
-	c.Metrics.Gauge("kafka.controller:type=KafkaController,name=ActiveControllerCount", func() int {
-		if c.active == nil {
-			return 0
-		}
-		return 1
-	})
 	return c
 }
 
@@ -120,7 +116,7 @@ func (c *Controller) Event(ev env.Event) {
 	case env.Shutdown:
 		c.shutdown()
 	case env.Probe:
-		c.ServeProbe(ev, func(scan *machine.Scan) any { return c.checkReady(scan) })
+		c.probe(ev)
 	case env.Stalled:
 		c.shardStalled(ev)
 	default:

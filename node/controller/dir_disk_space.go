@@ -32,8 +32,9 @@ type diskSpace struct {
 	reserveSize int64 // size of the reserve file, in bytes
 	reserved    bool  // the reserve file exists
 	level       logdir.Space
-	checking    bool // a check is in progress
-	measured    bool // the free space was measured since the start
+	checking    bool  // a check is in progress
+	measured    bool  // the free space was measured since the start
+	free        int64 // bytes, as last measured
 }
 
 // diskSpaceInterval is how often the free space is checked.
@@ -102,6 +103,9 @@ func (d *diskSpace) measure(t *env.Task) (logdir.Space, error) {
 		d.findReserve(t)
 	}
 	free, err := d.releaseReserve(t)
+	if err == nil {
+		d.free = free
+	}
 	if err == nil && !d.measured {
 		d.measured = true
 		d.warnOfLargeJournals(free, t.Out())

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -22,6 +22,8 @@ const metadataLog = "__cluster_metadata-0"
 // Send sends a frame of the quorum to another controller.
 func (c *Controller) Send(to int32, frame []byte, _ *env.Outbox) {
 	if l := c.linkTo(to); l != nil {
+		c.counters.sent++
+		c.counters.sentBytes += int64(len(frame))
 		l.Post(wire.AppendRequest(nil, 0, "odradek", &wire.RaftRequest{Frame: frame}))
 	}
 }
@@ -41,6 +43,7 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 		records[i] = r
 	}
 	c.image.MustReplay(first, records...)
+	c.countCommitted(records, epoch)
 	c.publishSecurityChanges(records)
 	if c.shardsStarted {
 		c.broadcast(Change{First: first, Records: records})
@@ -151,12 +154,7 @@ func (c *Controller) addressOf(id int32) string {
 }
 
 // address returns the address of a voter as host:port.
-func address(v voter) string {
-	if strings.Contains(v.Host, ":") {
-		return fmt.Sprintf("[%s]:%d", v.Host, v.Port)
-	}
-	return fmt.Sprintf("%s:%d", v.Host, v.Port)
-}
+func address(v voter) string { return config.Listener{Host: v.Host, Port: int(v.Port)}.Address() }
 
 // controllerDisconnected is called when the connection to another controller was closed.
 func (c *Controller) controllerDisconnected(id int32) {

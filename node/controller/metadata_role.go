@@ -20,6 +20,7 @@ type metadataReplica interface {
 	Drained(env.Time, *env.Outbox)
 	BytesSinceSnapshot() int64
 	TakeSnapshot(env.Time, *env.Outbox) error
+	Status() quorum.Status
 	Close(*env.Task) error
 }
 

@@ -75,6 +75,8 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 	}
 	if r, ok := req.Body.(*wire.RaftRequest); ok {
 		if c.quorum != nil {
+			c.counters.received++
+			c.counters.receivedBytes += int64(len(r.Frame))
 			c.quorum.Receive(c.Now, r.Frame, c.Out)
 		}
 		return

@@ -84,6 +84,14 @@ func (o *offsetStore) remove(group string, p topicPartition) {
 	}
 }
 
+// countOf returns the number of a group's committed offsets.
+func (o *offsetStore) countOf(group string) (n int) {
+	for _, topic := range slices.Sorted(maps.Keys(o.byGroup[group])) {
+		n += len(o.byGroup[group][topic])
+	}
+	return n
+}
+
 // uncount notes that an offset of a topic was removed.
 func (o *offsetStore) uncount(t topicKey) {
 	if o.countByTopic[t]--; o.countByTopic[t] == 0 {

@@ -15,6 +15,8 @@ import (
 type Listener struct {
 	Name string // for instance PLAINTEXT
 	Addr string // host:port
+	// Advertised is the host:port that clients get in metadata, for advertisedWatch; "": none.
+	Advertised string
 	// Controller marks the listeners named in controller.listener.names. Their connections go to
 	// machine 0. They are accepted from the start, because the node may need other controllers to
 	// become ready. The limits for client connections do not apply.
@@ -43,6 +45,8 @@ type Config struct {
 	Network         Network       // default: TCP
 	ShutdownTimeout time.Duration // from Shutdown until the node is stopped by force; default: 10 s
 	StallTimeout    time.Duration // after which a step counts as stalled; default: 3 s
+
+	ConnectHintDelay time.Duration // until a client that only requests metadata is logged; default: 5 s
 
 	StepTimes *StepTimes // receives the longest steps
 	Monitor   *Monitor   // gets access to the running node
@@ -89,6 +93,7 @@ func (c Config) withDefaults() Config {
 	c.IdleTimeout = valueOr(c.IdleTimeout, 10*time.Minute)
 	c.WriteTimeout = valueOr(c.WriteTimeout, time.Minute)
 	c.ShutdownTimeout = valueOr(c.ShutdownTimeout, 10*time.Second)
+	c.ConnectHintDelay = valueOr(c.ConnectHintDelay, 5*time.Second)
 	c.StallTimeout = valueOr(c.StallTimeout, 3*time.Second)
 	return c
 }

@@ -40,6 +40,10 @@ type conn struct {
 	lastActive atomic.Int64 // time of the last byte in either direction (env.Time.Mono)
 	openHalves atomic.Int32 // reader and writer, as long as they run
 
+	lastRead   time.Duration // used only by the reader
+	advertised string        // address of the listener
+	isWatched  bool          // by advertisedWatch; used only by the runner
+
 	// TLS and SASL:
 	listener     string                    // of an accepted connection
 	stream       io.ReadWriter             // socket, or tls

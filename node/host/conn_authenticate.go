@@ -17,7 +17,6 @@ import (
 //
 //	TLS handshake --> ConnOpened --> SASL login --> requests
 func (c *conn) serve(opened env.ConnOpened) {
-	c.listener = opened.Listener
 	if err := c.authenticate(c.host.cfg.Security.Listeners[c.listener], opened); err != nil {
 		c.logRefusal(err)
 		c.endReading()

@@ -21,6 +21,8 @@ func identityMachine(t testing.TB) env.Machine {
 		switch ev := ev.(type) {
 		case env.ConnOpened:
 			principals[ev.Conn] = ev.Principal
+		case env.Probe:
+			respondToProbe(ev, out)
 		case env.SASLStep:
 			principals[ev.Conn] = ev.Principal
 			out.Emit(&env.Reply{Conn: ev.Conn, Parts: []env.Part{{Bytes: ev.Response}}})

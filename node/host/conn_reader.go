@@ -84,7 +84,9 @@ func (c *conn) deliver(frame []byte) error {
 		return errGateClosed
 	}
 	c.addMemory(-sizePrefixLen, -sizePrefixLen-len(frame))
-	c.mailbox.put(c.host.requests.get(c.id, frame))
+	ev := c.host.requests.get(c.id, frame)
+	ev.Received = c.lastRead
+	c.mailbox.put(ev)
 	return nil
 }
 
@@ -108,6 +110,7 @@ func (c *conn) readSome(space []byte) (int, error) {
 		n, err := c.stream.Read(space)
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			c.markActive()
+			c.lastRead = time.Duration(c.lastActive.Load())
 			return n, err
 		}
 		idle := c.host.now().Mono - time.Duration(c.lastActive.Load())

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"odradek/node/env"
+	"odradek/node/metrics"
 )
 
 // Monitor lets other goroutines see the state of the node in whose Config it is. The zero value is ready for use.
@@ -79,6 +80,9 @@ func (m *Monitor) probe(ctx context.Context, kind env.ProbeKind, runners []*runn
 
 // finishProbe passes a result to the caller of probe.
 func (r *runner) finishProbe(e env.ProbeResult) {
+	if samples, ok := e.Body.(*metrics.Samples); ok {
+		r.addIdleShare(samples)
+	}
 	r.probes[e.ID] <- e.Body
 	delete(r.probes, e.ID)
 }

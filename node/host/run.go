@@ -47,6 +47,7 @@ type host struct {
 	dialers     sync.WaitGroup // goroutines that dial, or reload certificates
 
 	dialFailures dialFailures
+	advertised   advertisedWatch
 }
 
 // errNoMachine means that Run was called without machines.
@@ -92,6 +93,7 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 		loginLog: rareLog{log: cfg.Log, burst: 100}, dialLog: rareLog{log: cfg.Log},
 		handshakeSlots: map[string]chan struct{}{},
 		memory:         clientMemory{limit: int64(cfg.ClientMemory)},
+		advertised:     advertisedWatch{delay: cfg.ConnectHintDelay, log: rareLog{log: cfg.Log, burst: 2}, clients: map[clientHost]*bootstrap{}},
 		dialFailures:   dialFailures{log: cfg.Log, delay: unreachableDelay, since: map[string]time.Time{}},
 	}
 	for _, l := range listeners {
@@ -182,6 +184,7 @@ func (h *host) end() error {
 		r.mailbox.close()
 	}
 	ended := returnsWithin(h.cfg.ShutdownTimeout, h.machines.Wait)
+	h.advertised.stop()
 	h.cancelDials()
 	h.dialers.Wait()
 	if !ended {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/metrics"
 )
 
 // maxBatchEvents is the number of events after which a machine gets Drained even if there are
@@ -25,6 +26,7 @@ type runner struct {
 	dialing   map[env.ConnID]context.CancelFunc // cancels the dials in progress
 	wakeTimer wakeTimer
 	probes    map[uint64]chan<- any // that have no result yet, by id
+	busy      metrics.Meter         // time in batches, in ns
 	isStalled atomic.Bool           // see watchSteps
 }
 
@@ -81,6 +83,7 @@ func (r *runner) run() {
 
 // batch delivers events, then Drained, and carries out the effects.
 func (r *runner) batch(events []env.Event) {
+	began := time.Since(r.host.start)
 	var ended []*conn
 	for _, ev := range events {
 		if h, ok := ev.(readEnded); ok {
@@ -95,7 +98,9 @@ func (r *runner) batch(events []env.Event) {
 		r.perform(e)
 		effects[i] = nil
 	}
-	r.wakeTimer.arm(r.host.now().Mono)
+	now := time.Since(r.host.start)
+	r.busy.Add(now, int64(now-began))
+	r.wakeTimer.arm(now)
 	for _, c := range ended {
 		c.finish("")
 	}
@@ -113,6 +118,7 @@ func (r *runner) deliver(ev env.Event) {
 	switch ev := ev.(type) {
 	case acceptedConn:
 		r.conns[ev.Conn] = ev.conn
+		ev.conn.isWatched = needsWatch(ev.conn.advertised, ev.Local, ev.Peer)
 		r.step(ev.ConnOpened)
 		return
 	case probeRequest:
@@ -124,6 +130,9 @@ func (r *runner) deliver(ev env.Event) {
 		return
 	case *env.Request:
 		c := r.conns[ev.Conn]
+		if c.isWatched {
+			c.isWatched = r.host.advertised.observe(c, ev.Frame)
+		}
 		c.gate.release(len(ev.Frame))
 		c.addMemory(-len(ev.Frame), 0)
 		r.step(ev)

@@ -1,5 +1,5 @@
 // Package machine has what the controller and the shards of a node have in common: the current
-// step, tasks, timers, metrics, messages to other machines of the node, and links to other nodes.
+// step, tasks, timers, probes, messages to other machines of the node, and links to other nodes.
 //
 //	           +------------------------------ Machine --------------------------+
 //	events --> | disk operations -> tasks | responses -> the function that waits | --> effects

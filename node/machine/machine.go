@@ -9,12 +9,11 @@ import (
 // Machine is embedded in each machine of a node. Its exported fields are for the current step; the
 // zero value with an Index is ready for use.
 type Machine struct {
-	Index   int // of this machine in the node
-	Now     env.Time
-	Out     *env.Outbox // nil between steps
-	Tasks   env.Tasks
-	Timers  env.Timers[Timer]
-	Metrics Metrics
+	Index  int // of this machine in the node
+	Now    env.Time
+	Out    *env.Outbox // nil between steps
+	Tasks  env.Tasks
+	Timers env.Timers[Timer]
 
 	LogLevels env.LogLevels // of the node
 

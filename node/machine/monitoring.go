@@ -1,6 +1,9 @@
 package machine
 
-import "odradek/node/env"
+import (
+	"odradek/node/env"
+	"odradek/node/metrics"
+)
 
 // SetLogLevels passes the node's new log levels to a machine.
 type SetLogLevels struct{ Levels env.LogLevels }
@@ -36,3 +39,22 @@ func (s *Scan) Visited(items int) {
 		_ = s.Task.Yield() // a cancelled scan runs to its end, and its result is dropped
 	}
 }
+
+// Scrape is a Scan that collects the metrics of a machine.
+type Scrape struct {
+	*Scan
+	metrics.Samples
+	Limit int // of the topics, partitions, groups and offsets that get series of their own
+}
+
+// ServeScrape responds to a probe with the *metrics.Samples that collect adds.
+func (m *Machine) ServeScrape(p env.Probe, limit int, collect func(*Scrape)) {
+	m.ServeProbe(p, func(scan *Scan) any {
+		out := &Scrape{Scan: scan, Limit: limit}
+		collect(out)
+		return &out.Samples
+	})
+}
+
+// AddOmitted adds the number of items of a kind that have no series. A negative number counts as 0.
+func (s *Scrape) AddOmitted(kind string, n int) { s.Add(metrics.Omitted, int64(max(0, n)), kind) }

@@ -113,6 +113,14 @@ func (im *Image) Topic(name string) *Topic { return im.byName[name] }
 // TopicByID returns the topic with an id, or nil.
 func (im *Image) TopicByID(id env.UUID) *Topic { return im.topics[id] }
 
+// Partition returns a partition, or nil.
+func (im *Image) Partition(key PartitionKey) *Partition {
+	if t := im.topics[key.Topic]; t != nil {
+		return t.Partition(key.Index)
+	}
+	return nil
+}
+
 // TopicCount returns the number of topics.
 func (im *Image) TopicCount() int { return len(im.topics) }
 

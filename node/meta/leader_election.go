@@ -102,3 +102,9 @@ func (d *draft) automaticElection(t *Topic) electionMode {
 	}
 	return electOnline
 }
+
+// IsUncleanElection reports whether a record elects a leader that may lack committed records.
+func IsUncleanElection(r Record) bool {
+	change, ok := r.(*PartitionChangeRecord)
+	return ok && change.Leader >= 0 && change.LeaderRecoveryState == recovering
+}

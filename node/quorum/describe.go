@@ -98,3 +98,22 @@ func (q *Quorum) progress() []progress {
 	})
 	return all
 }
+
+// Status is what the metrics show of a node's metadata log.
+type Status struct {
+	Epoch                 int32 // the last one in which the node was a voter
+	Vote                  int32 // node id that it voted for in that epoch; -1: none
+	HighWatermark, LogEnd int64
+}
+
+// Status returns the state of this voter.
+func (q *Quorum) Status() Status {
+	s := Status{Epoch: int32(q.entries.saved.term), Vote: -1, HighWatermark: q.highWatermark, LogEnd: q.entries.endOffset()}
+	if v, ok := q.voterByRaftID(q.entries.saved.vote); ok {
+		s.Vote = v.ID
+	}
+	return s
+}
+
+// Status returns the state of this observer.
+func (o *Observer) Status() Status { return o.quorum.Status() }

@@ -168,7 +168,7 @@ func (j *AppendJob) appendVerified(i int, r *Replica, err error) {
 	if err == nil {
 		a, err = j.tryAppend(i, r)
 	}
-	j.s.appendMetrics.count(len(j.request.Parts[i].Records), a, err)
+	j.s.countAppend(r, len(j.request.Parts[i].Records), a, err)
 	if err != nil {
 		j.finishPart(i, err)
 		return

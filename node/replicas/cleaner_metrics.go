@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/machine"
+	"odradek/node/metrics"
 	"odradek/node/storage"
 )
 
@@ -27,38 +29,33 @@ func (m *cleanerMetrics) observe(b storage.Backlog, deadline int64) {
 	}
 }
 
-// addGauges adds Kafka's gauges to the metrics of the shard.
-func (c *cleaner) addGauges() {
-	const ofManager, ofCleaner = "kafka.log:type=LogCleanerManager,name=", "kafka.log:type=LogCleaner,name="
-	all, m := &c.s.Metrics, &c.metrics
-	all.Gauge(ofManager+"uncleanable-partitions-count", func() int { return c.s.count((*Replica).isUncleanable) })
-	all.Gauge(ofManager+"uncleanable-bytes", c.uncleanableBytes)
-	all.MaxGauge(ofManager+"max-dirty-percent", func() int { return int(100 * m.dirtyRatio) })
-	all.MaxGauge(ofManager+"time-since-last-run-ms", c.sinceLastRound)
-	all.MaxGauge(ofCleaner+"max-buffer-utilization-percent", func() int { return int(100 * m.last.BufferUtilization) })
-	all.MaxGauge(ofCleaner+"cleaner-recopy-percent", func() int { return int(percent(m.last.WrittenBytes, m.last.ReadBytes)) })
-	all.MaxGauge(ofCleaner+"max-clean-time-secs", func() int { return int(m.last.Time.Seconds()) })
-	all.MaxGauge(ofCleaner+"max-compaction-delay-secs", func() int { return int(m.delayMs / 1000) })
+// addMetrics adds the metrics of the last round and the last cleaning.
+func (c *cleaner) addMetrics(out *machine.Scrape) {
+	m := &c.metrics
+	out.AddFloat(metrics.MaxDirtyPercent, 100*m.dirtyRatio)
+	out.Add(metrics.TimeSinceCleanerRun, c.sinceLastRound())
+	out.AddFloat(metrics.CleanerBufferPercent, 100*m.last.BufferUtilization)
+	out.AddFloat(metrics.CleanerRecopyPercent, percent(m.last.WrittenBytes, m.last.ReadBytes))
+	out.AddFloat(metrics.MaxCleanTime, m.last.Time.Seconds())
+	out.AddFloat(metrics.MaxCompactionDelay, float64(m.delayMs)/1000)
 }
 
 // sinceLastRound returns the time since the last round began, in ms, or 0 if there was none.
-func (c *cleaner) sinceLastRound() int {
+func (c *cleaner) sinceLastRound() int64 {
 	if c.metrics.lastRound == 0 {
 		return 0
 	}
-	return int((c.s.Now.Mono - c.metrics.lastRound).Milliseconds())
+	return (c.s.Now.Mono - c.metrics.lastRound).Milliseconds()
 }
 
 func (r *Replica) isUncleanable() bool { return r.cleaning.failures > 0 && r.topic.log.Compact }
 
-// uncleanableBytes returns the dirty bytes of the logs that were set aside.
-func (c *cleaner) uncleanableBytes() (n int) {
-	for _, r := range c.s.All() {
-		if r.isUncleanable() && r.hasLogBounds() {
-			n += int(r.partition.Log().Backlog(c.s.Now.Wall).DirtyBytes)
-		}
+// uncleanableBytes returns the dirty bytes of a log that was set aside, and 0 for others.
+func (r *Replica) uncleanableBytes() int64 {
+	if !r.isUncleanable() || !r.hasLogBounds() {
+		return 0
 	}
-	return n
+	return r.partition.Log().Backlog(r.s.Now.Wall).DirtyBytes
 }
 
 // report logs a cleaning, with the figures that Kafka logs.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"strconv"
 
+	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
 )
@@ -170,9 +171,19 @@ func (s *Set) applyTopic(t *meta.Topic) {
 func (s *Set) applyState(key meta.PartitionKey) {
 	if r := s.replicas[key]; r != nil {
 		r.markActive()
+		before := r.partition.State()
 		r.partition.Apply(s.Now, r.partitionState(s.image.TopicByID(key.Topic).Partition(key.Index)), s.Out)
+		r.countISRChange(len(before.ISR))
+		r.logStateChange(before.PartitionEpoch)
 		r.clearLossMark()
 		r.updateFetcher()
 		r.s.owner.ReplicaChanged(r)
+	}
+}
+
+// logStateChange logs the state of the partition, unless it is still that of a partition epoch.
+func (r *Replica) logStateChange(before int32) {
+	if x := r.partition.State(); x.PartitionEpoch != before && r.s.IsDebugging(env.StateChangeLogger) {
+		r.s.Out.LogTo(env.StateChangeLogger, env.Debug, "%s: leader %d, leader epoch %d, replicas %v, ISR %v, ELR %v", r.name(), x.Leader, x.LeaderEpoch, x.Replicas, x.ISR, x.ELR)
 	}
 }

@@ -19,6 +19,8 @@ type topic struct {
 	name   string
 	config config.Topic
 	log    storage.Config // the logs keep a pointer to it, so it is changed in place
+
+	traffic traffic
 }
 
 // Replica is the replica of a partition on this shard, from its assignment to its deletion.
@@ -125,7 +127,7 @@ func (r *Replica) Rules(noZstd bool) record.Rules {
 // Append appends a batch of a coordinator, validated with Rules. The log must be open.
 func (r *Replica) Append(v *record.Validated, acks int16) (partition.AppendInfo, error) {
 	a, err := r.append(v, acks)
-	r.s.appendMetrics.count(len(v.Batch), a, err)
+	r.s.countAppend(r, len(v.Batch), a, err)
 	return a, err
 }
 
@@ -196,7 +198,7 @@ func (s *Set) withReplica(key meta.PartitionKey, f func(*Replica, error)) {
 // missingError returns the error for a partition that has no replica here: another node has it, or
 // it does not exist.
 func (s *Set) missingError(key meta.PartitionKey) error {
-	if t := s.image.TopicByID(key.Topic); t != nil && t.Partition(key.Index) != nil {
+	if s.image.Partition(key) != nil {
 		return kerr.NotLeaderForPartition
 	}
 	return kerr.UnknownTopicOrPartition

@@ -62,7 +62,9 @@ type Set struct {
 	checkpointing    bool          // a periodic checkpoint is running
 	diskStall        time.Duration // for how long a log has waited for its disk
 	stopping         bool
-	appendMetrics    appendMetrics
+
+	traffic                traffic // of all topics, including deleted ones
+	isrShrinks, isrExpands int64
 }
 
 // Owner is the shard that a Set belongs to.
@@ -99,9 +101,6 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s
 	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
-	s.appendMetrics = newAppendMetrics(&m.Metrics)
-	s.addGauges()
-	s.cleaner.addGauges()
 	return s
 }
 

@@ -70,35 +70,41 @@ func newSlice(s *segment, from, to, first int64, maxBytes int, minOne bool) Slic
 // ReadSlow finds records as Read does, at any offset. It reads indexes and batch headers from
 // disk.
 func (l *Log) ReadSlow(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, error) {
+	slice, _, err := l.findSlice(t, from, maxBytes, limit, minOne)
+	return slice, err
+}
+
+// findSlice is ReadSlow. It also returns the header of the first batch, or nil if there is none.
+func (l *Log) findSlice(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, record.Batch, error) {
 	for {
 		if from < l.start || from > l.end {
-			return Slice{}, &OffsetError{from, l.start, l.end}
+			return Slice{}, nil, &OffsetError{from, l.start, l.end}
 		}
 		limit = min(limit, l.written)
 		s := l.segmentAt(from)
 		if from >= limit || s == nil {
-			return Slice{}, nil
+			return Slice{}, nil, nil
 		}
 		limit, err := l.intactLimit(from, limit)
 		if err != nil {
-			return Slice{}, err
+			return Slice{}, nil, err
 		}
 		generation, replacements := l.generation, s.replacements
-		slice, found, err := l.readSegment(t, s, from, maxBytes, limit, minOne)
+		slice, first, err := l.readSegment(t, s, from, maxBytes, limit, minOne)
 		if err != nil && (s.removed || from < l.start) || generation != l.generation || replacements != s.replacements { // the segment was deleted, truncated or repaired meanwhile
 			continue
 		}
-		if found || err != nil {
-			return slice, err
+		if first != nil || err != nil {
+			return slice, first, err
 		}
 		if from < s.end && s.end <= limit {
-			return Slice{}, &CorruptError{s.base, s.size, fmt.Errorf("%w: none contains offset %d", errBatchOffsets, from)}
+			return Slice{}, nil, &CorruptError{s.base, s.size, fmt.Errorf("%w: none contains offset %d", errBatchOffsets, from)}
 		}
 		from = s.end // the segment has no record at or after it
 	}
 }
 
-// maxSkippedBatches limits the disk reads of one call of ReadSkippingEmpty.
+// maxSkippedBatches limits the disk reads of one call of ReadSkippingEmpty or NextTimestamp.
 const maxSkippedBatches = 256
 
 // ReadSkippingEmpty is like ReadSlow, but skips empty batches at the beginning, and also returns the
@@ -124,27 +130,27 @@ func (l *Log) segmentAt(offset int64) *segment {
 	return l.segments[i-1]
 }
 
-// readSegment finds the records of one segment for ReadSlow. It reports false if there are none
+// readSegment finds the records of one segment for findSlice. The header is nil if there are none
 // from the offset on.
-func (l *Log) readSegment(t *env.Task, s *segment, from int64, maxBytes int, limit int64, minOne bool) (Slice, bool, error) {
+func (l *Log) readSegment(t *env.Task, s *segment, from int64, maxBytes int, limit int64, minOne bool) (Slice, record.Batch, error) {
 	start, err := l.positionOf(t, s, from)
 	if err != nil {
-		return Slice{}, false, err
+		return Slice{}, nil, err
 	}
 	if mutant.On("A16") { // KAFKA-9835: the log's size is used instead of the limit
 		limit = l.written
 	}
 	end, err := l.positionOf(t, s, limit)
 	if err != nil || start >= end {
-		return Slice{}, false, err
+		return Slice{}, nil, err
 	}
 	first, err := l.firstHeader(t, s, start, end, from)
 	if err != nil {
-		return Slice{}, false, err
+		return Slice{}, nil, err
 	}
 	slice := newSlice(s, start, end, int64(first.Length()), maxBytes, minOne)
 	slice.firstBatchEnd = first.NextOffset()
-	return slice, true, nil
+	return slice, first, nil
 }
 
 // firstHeader returns the header of the batch at a position, and checks that the batch contains

@@ -158,3 +158,21 @@ func (l *Log) maxTimestampOf(b record.Batch) (int64, error) {
 	}
 	return latest, nil
 }
+
+// NextTimestamp finds the first batch from an offset on and below limit that has records for consumers. It returns
+// the offset at which the search ended, and the batch's largest timestamp in ms, or record.NoTimestamp. It reads
+// only the headers of batches, at most maxSkippedBatches.
+func (l *Log) NextTimestamp(t *env.Task, from, limit int64) (offset, timestamp int64, err error) {
+	for range maxSkippedBatches {
+		from = max(from, l.start)
+		_, first, err := l.findSlice(t, from, 0, limit, false)
+		if err != nil || first == nil {
+			return from, record.NoTimestamp, err
+		}
+		if !first.IsControl() && first.Count() > 0 {
+			return from, first.MaxTimestamp(), nil
+		}
+		from = first.NextOffset()
+	}
+	return from, record.NoTimestamp, nil
+}

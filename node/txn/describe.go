@@ -85,3 +85,6 @@ func (c *Coordinator) isListed(t *transaction, req *kmsg.ListTransactionsRequest
 	}
 	return true
 }
+
+// OpenCount returns the number of transactions that are ongoing or ending.
+func (c *Coordinator) OpenCount() int { return len(c.unfinished) }

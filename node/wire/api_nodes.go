@@ -2,7 +2,7 @@ package wire
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// Requests of nodes to controllers: Kafka's, then our own.
+// Requests of nodes to other nodes: Kafka's, then our own.
 
 var brokerAPIs = []API{
 	// The ISR is a list of ids up to v2, then of ids and broker epochs (KIP-903).
@@ -72,5 +72,7 @@ var peerAPIs = []API{
 		errorFormat: topLevelError(func(r *MetadataPullResponse) *int16 { return &r.ErrorCode })},
 	{Key: ReplicaLost, Listener: OnController, Destination: Controller, request: replicaLostSchema, access: rules(onCluster(opClusterAction)),
 		errorFormat: topLevelError(func(r *ReplicaLostResponse) *int16 { return &r.ErrorCode })},
+	{Key: ConsumerLag, Listener: OnBroker, Destination: PartitionLeader, request: consumerLagSchema, access: rules(onCluster(opClusterAction)),
+		errorFormat: topLevelError(func(r *ConsumerLagResponse) *int16 { return &r.ErrorCode })},
 	{Key: Forwarded, Listener: OnController, Destination: Controller, request: forwardedSchema, access: rules(onCluster(opClusterAction))},
 }

@@ -7,20 +7,21 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Keys of the requests between nodes of Odradek, far above all of Kafka's. They are sent to the
-// listener of a controller and framed like Kafka's requests, in version 0. ApiVersions does not
-// list them.
+// Keys of the requests between nodes of Odradek, far above all of Kafka's. All but ConsumerLag are
+// sent to the listener of a controller. They are framed like Kafka's requests, in version 0.
+// ApiVersions does not list them.
 const (
 	Raft         = 20000
 	MetadataPull = 20001
 	ReplicaLost  = 20002
 	Forwarded    = 20003
+	ConsumerLag  = 20004
 
-	firstPeerKey, lastPeerKey = Raft, Forwarded
+	firstPeerKey, lastPeerKey = Raft, ConsumerLag
 )
 
 // peerNames are the names of our own APIs.
-var peerNames = map[int16]string{Raft: "Raft", MetadataPull: "MetadataPull", ReplicaLost: "ReplicaLost", Forwarded: "Forwarded"}
+var peerNames = map[int16]string{Raft: "Raft", MetadataPull: "MetadataPull", ReplicaLost: "ReplicaLost", Forwarded: "Forwarded", ConsumerLag: "ConsumerLag"}
 
 // peerMessage is embedded in all our own messages. They have only version 0, without tagged fields.
 type peerMessage struct{}
@@ -46,6 +47,8 @@ func newRequest(key int16) kmsg.Request {
 		return new(MetadataPullRequest)
 	case ReplicaLost:
 		return new(ReplicaLostRequest)
+	case ConsumerLag:
+		return new(ConsumerLagRequest)
 	case Forwarded:
 		return new(ForwardedRequest)
 	}

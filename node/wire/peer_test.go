@@ -25,6 +25,8 @@ var (
 		{pullResponse, "0006 00000002 00000007 0000000000000104 01 0000000000000100 00000005 00000003 010203"},
 		{lostRequest, "00000003 0000000000000063 a00000000000000000000000000000af 00000004 00000005"},
 		{&ReplicaLostResponse{ErrorCode: 77}, "004d"},
+		{&ConsumerLagRequest{Positions: []LagPosition{{someID, 4, 258}}}, "00000001 a00000000000000000000000000000af 00000004 0000000000000102"},
+		{&ConsumerLagResponse{Results: []LagResult{{6, 3, 2, 1}}}, "0000 00000001 0006 0000000000000003 0000000000000002 0000000000000001"},
 	}
 )
 
@@ -136,7 +138,8 @@ func FuzzPeerMessages(f *testing.F) {
 		for _, m := range []interface {
 			AppendTo([]byte) []byte
 			ReadFrom([]byte) error
-		}{new(RaftRequest), new(MetadataPullRequest), new(MetadataPullResponse), new(ReplicaLostRequest), new(ReplicaLostResponse)} {
+		}{new(RaftRequest), new(MetadataPullRequest), new(MetadataPullResponse), new(ReplicaLostRequest), new(ReplicaLostResponse),
+			new(ConsumerLagRequest), new(ConsumerLagResponse)} {
 			if m.ReadFrom(body) != nil {
 				continue
 			}

@@ -11,12 +11,15 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"odradek/node/metrics"
 )
 
 // Node is the node on which the server reports. host.Monitor implements it.
 type Node interface {
 	Healthy() error
 	Ready(context.Context) error
+	Metrics(context.Context) (metrics.Samples, error)
 }
 
 const (
@@ -30,6 +33,7 @@ func Serve(ln net.Listener, node Node) (stop func() error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /healthz", check(func(context.Context) error { return node.Healthy() }))
 	mux.Handle("GET /readyz", check(node.Ready))
+	mux.Handle("GET /metrics", metricsHandler(node))
 	server := &http.Server{
 		Handler: mux, ReadTimeout: clientTimeout, WriteTimeout: clientTimeout, MaxHeaderBytes: 16 << 10,
 		ConnState: new(connLimit).update, ErrorLog: log.New(io.Discard, "", 0),

@@ -12,6 +12,9 @@ import (
 // controllerPortOffset is the distance between a node's client port and its controller port.
 const controllerPortOffset = 100
 
+// httpPortOffset is the distance to its HTTP port: 9092 gets 9404, as is usual for the metrics of Kafka.
+const httpPortOffset = 312
+
 // Plan describes a local cluster.
 type Plan struct {
 	Nodes     int
@@ -26,7 +29,7 @@ func (p Plan) Check() error {
 	if p.Nodes < 1 || p.Nodes > controllerPortOffset {
 		return fmt.Errorf("%d nodes: the number must be between 1 and %d", p.Nodes, controllerPortOffset)
 	}
-	if p.Port < 1 || p.Port+p.Nodes+controllerPortOffset > 1<<16 {
+	if p.Port < 1 || p.Port+p.Nodes+httpPortOffset > 1<<16 {
 		return fmt.Errorf("not enough ports for %d nodes from port %d on", p.Nodes, p.Port)
 	}
 	have := 0
@@ -53,6 +56,9 @@ func (p Plan) controllerAddr(node int) string {
 	return fmt.Sprintf("127.0.0.1:%d", p.Port+node-1+controllerPortOffset)
 }
 
+// httpAddr returns the address of a node's metrics and health checks.
+func (p Plan) httpAddr(node int) string { return p.Addr(node + httpPortOffset) }
+
 // BootstrapServers returns the client addresses of all nodes, separated by commas.
 func (p Plan) BootstrapServers() string {
 	var all []string
@@ -73,6 +79,7 @@ func (p Plan) serveArgs(node int) []string {
 		fmt.Sprintf("node.id=%d", node),
 		"controller.quorum.voters=" + strings.Join(voters, ","),
 		"listeners=PLAINTEXT://" + p.Addr(node) + ",CONTROLLER://" + p.controllerAddr(node),
+		"odradek.http.address=" + p.httpAddr(node),
 		fmt.Sprintf("default.replication.factor=%d", min(p.Nodes, 3)),
 		fmt.Sprintf("min.insync.replicas=%d", min(max(p.Nodes-1, 1), 2)),
 	}, p.Overrides...) {

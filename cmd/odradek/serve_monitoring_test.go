@@ -1,0 +1,81 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+func TestMetricsAndHealthAreServedBesideIdleConnections(t *testing.T) {
+	addr := freeAddr(t)
+	odradekCLI(startNode(t, "odradek.http.address="+addr)).mustRun(t, "", "topic", "create", "t", "--partitions", "3")
+	for range 100 {
+		idle, err := net.Dial("tcp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer idle.Close()
+	}
+	for path, want := range map[string]string{"/healthz": "ok\n", "/readyz": "ok\n", "/metrics": "\nkafka_topic_partitions{topic=\"t\"} 3\n"} {
+		resp, err := http.Get("http://" + addr + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		if body, err := io.ReadAll(resp.Body); err != nil || resp.StatusCode != http.StatusOK || !strings.Contains(string(body), want) {
+			t.Errorf("%s: %s, %v\n%s", path, resp.Status, err, body)
+		}
+	}
+}
+
+func expectJSONLines(t *testing.T, log string) {
+	t.Helper()
+	for line := range strings.Lines(log) {
+		var fields map[string]string
+		if err := json.Unmarshal([]byte(line), &fields); err != nil || fields["message"] == "" {
+			t.Errorf("%v: %s", err, line)
+		}
+	}
+}
+
+func TestAFailedStartIsLoggedInJSON(t *testing.T) {
+	out, err := command("serve", "--data", t.TempDir(), "--log-format", "json", "--override", "no.such=1", "--override", "odradek.http.address=9404").CombinedOutput()
+	if expectJSONLines(t, string(out)); err == nil || !strings.Contains(string(out), "odradek.http.address must be") {
+		t.Errorf("%v: %s", err, out)
+	}
+}
+
+func TestTheLogOfRequestsIsTurnedOnAtRunTime(t *testing.T) {
+	addr := freeAddr(t)
+	c := command("serve", "--data", t.TempDir(), "--log-format", "json", "--override", "listeners=PLAINTEXT://"+addr, "--override", "odradek.log.level=warn")
+	stderr, err := c.StderrPipe()
+	if err != nil || c.Start() != nil {
+		t.Fatal("the node does not start", err)
+	}
+	defer stopNode(t, c, stderr, new(bytes.Buffer))
+	lines := bufio.NewScanner(stderr)
+	seen := awaitLines(t, lines, "ready at")
+	client, err := kgo.NewClient(kgo.SeedBrokers(addr))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	if _, err := client.Request(t.Context(), &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "1",
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "kafka.request.logger", Value: new("DEBUG")}},
+	}}}); err != nil {
+		t.Fatal(err)
+	}
+	seen += awaitLines(t, lines, `"level":"DEBUG","logger":"kafka.request.logger","message":"IncrementalAlterConfigs v1`)
+	if expectJSONLines(t, seen); strings.Contains(seen, "active controller") || strings.Contains(seen, "ApiVersions") {
+		t.Errorf("the log has messages below their level:\n%s", seen)
+	}
+}

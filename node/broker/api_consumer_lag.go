@@ -1,0 +1,19 @@
+package broker
+
+// ConsumerLag, key 20004, version 0: a request of other brokers for their metrics. See metrics_lag.go.
+
+import (
+	"odradek/node/replicas"
+	"odradek/node/wire"
+)
+
+// consumerLag handles a ConsumerLag request.
+func (s *shard) consumerLag(k *call, req *wire.ConsumerLagRequest) {
+	scatterInSlices(k, req.Positions, replicas.LagKey, newLagRequest, func(results []wire.LagResult) {
+		k.reply(&wire.ConsumerLagResponse{Results: results})
+	})
+}
+
+func newLagRequest(some []wire.LagPosition) replicas.LagRequest {
+	return replicas.LagRequest{Positions: some}
+}

@@ -1,0 +1,54 @@
+package sim
+
+import (
+	"errors"
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/metrics"
+)
+
+// probeTimeout is how long the world runs at most while a probe waits.
+const probeTimeout = 10 * time.Second
+
+// Metrics runs the world until the node has reported its metrics. It returns nil if the node does not respond.
+func (n *Node) Metrics() (all metrics.Samples) {
+	for _, body := range n.probe(env.MetricsProbe) {
+		all = append(all, *body.(*metrics.Samples)...)
+	}
+	if all == nil {
+		return nil
+	}
+	return metrics.Merge(all)
+}
+
+// Readiness runs the world until the node has reported whether it is ready. It returns the reason if it is not.
+func (n *Node) Readiness() error {
+	bodies := n.probe(env.ReadinessProbe)
+	if bodies == nil {
+		return errors.New("the node does not respond")
+	}
+	err, _ := bodies[0].(error)
+	return err
+}
+
+// probe returns the results of all machines that serve a kind of probe, or nil.
+func (n *Node) probe(kind env.ProbeKind) []any {
+	p := n.process
+	if p == nil {
+		return nil
+	}
+	machines := p.mailboxes
+	if kind == env.ReadinessProbe {
+		machines = machines[:1]
+	}
+	p.probeResults = nil
+	for _, b := range machines {
+		b.post(env.Probe{Kind: kind})
+	}
+	n.w.Run(n.w.now+probeTimeout, 1_000_000, func() bool { return p.dead || len(p.probeResults) == len(machines) })
+	if len(p.probeResults) < len(machines) {
+		return nil
+	}
+	return p.probeResults
+}
