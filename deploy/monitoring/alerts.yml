@@ -1,0 +1,88 @@
+# Alert rules for jobs whose name begins with "odradek". docs/operating.md explains each.
+groups:
+  - name: odradek
+    rules:
+      - alert: OdradekNodeDown
+        expr: up{job=~"odradek.*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus cannot scrape the node.
+      - alert: OdradekNoController
+        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount{job=~"odradek.*"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No controller is active, so failed leaders are not replaced.
+      - alert: OdradekOfflinePartitions
+        expr: kafka_controller_kafkacontroller_offlinepartitionscount{job=~"odradek.*"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Partitions have no leader, and cannot be read or written.
+      - alert: OdradekBelowMinISR
+        expr: kafka_server_replicamanager_underminisrpartitioncount{job=~"odradek.*"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Partitions refuse records with acks=all.
+      - alert: OdradekUnderReplicated
+        expr: kafka_server_replicamanager_underreplicatedpartitions{job=~"odradek.*"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Replicas are outside the ISR.
+      - alert: OdradekUncleanElection
+        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total{job=~"odradek.*"}[15m]) > 0
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: A replica that may lack acknowledged records became leader.
+      - alert: OdradekOfflineReplicas
+        expr: kafka_server_replicamanager_offlinereplicacount{job=~"odradek.*"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The broker cannot use some of its logs.
+      - alert: OdradekDiskFillsUp
+        expr: predict_linear(odradek_log_dir_free_bytes{job=~"odradek.*"}[1h], 4 * 3600) < 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: At the rate of the last hour the disk is full within four hours.
+      - alert: OdradekShardsBusy
+        expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job=~"odradek.*"} < 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The shards work more than 90% of the time.
+      - alert: OdradekConsumerLag
+        expr: max by (job, consumergroup, topic) (kafka_consumergroup_lag_seconds{job=~"odradek.*"}) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A group is more than five minutes behind.
+      - alert: OdradekHangingTransaction
+        expr: kafka_server_replicamanager_partitionswithlatetransactionscount{job=~"odradek.*"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: An open transaction blocks read_committed consumers.
+      - alert: OdradekCleaningFails
+        expr: kafka_log_logcleanermanager_uncleanable_partitions_count{job=~"odradek.*"} > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: A compacted log cannot be cleaned, and grows.
+      - alert: OdradekCertificateExpires
+        expr: odradek_certificate_expiry_timestamp_seconds{job=~"odradek.*"} - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of a listener expires within 14 days.
+      - alert: OdradekSeriesOmitted
+        expr: odradek_metrics_omitted{job=~"odradek.*"} > 0
+        for: 30m
+        labels: {severity: info}
+        annotations:
+          summary: Some topics, partitions or groups have no series, so lag may go unnoticed.
