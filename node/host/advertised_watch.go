@@ -40,6 +40,20 @@ type clientHost struct {
 	ip       netip.Addr
 }
 
+// thisMachine stands for all IP addresses of the node's machine. A client there may bootstrap from one of them, and
+// connect to the advertised address from another.
+var thisMachine = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// hostOf returns the host of a connection.
+func hostOf(listener, local, peer string) clientHost {
+	to, _ := netip.ParseAddrPort(local)
+	from, _ := netip.ParseAddrPort(peer)
+	if from.Addr().IsLoopback() || from.Addr() == to.Addr() {
+		return clientHost{listener, thisMachine}
+	}
+	return clientHost{listener, from.Addr()}
+}
+
 // bootstrap is the attempt of a client that has only requested metadata so far.
 type bootstrap struct {
 	clientID string
@@ -58,6 +72,16 @@ func needsWatch(advertised, local, peer string) bool {
 	return advertised != "" && !(isConnected && (isLoopback || from.Addr() == to.Addr()))
 }
 
+// opened looks at a new connection, and reports whether its requests matter.
+func (w *advertisedWatch) opened(listener, advertised, local, peer string) (watch bool) {
+	if watch = needsWatch(advertised, local, peer); !watch && advertised != "" {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.forget(clientHost{listener, thisMachine})
+	}
+	return watch
+}
+
 // observe looks at a request, and reports whether later requests of its connection matter.
 func (w *advertisedWatch) observe(c *conn, frame []byte) (watchMore bool) {
 	key := kmsg.Key(wire.FrameKey(frame))
@@ -71,7 +95,7 @@ func (w *advertisedWatch) observe(c *conn, frame []byte) (watchMore bool) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	from := clientHost{c.listener, c.ip()}
+	from := hostOf(c.listener, c.socket.LocalAddr().String(), c.socket.RemoteAddr().String())
 	b, known := w.clients[from]
 	switch {
 	case b == nil && (known || len(w.clients) >= maxWatchedClients):
@@ -115,7 +139,7 @@ func (w *advertisedWatch) report(from clientHost) {
 	}
 	w.log.printf(level, "client %.100q at %v got metadata through %v, but has not used the advertised address %s since. "+
 		"If it cannot connect, set %s in advertised.listeners to an address that it can reach",
-		b.clientID, from.ip, b.conn.socket.LocalAddr(), b.conn.advertised, from.listener)
+		b.clientID, b.conn.ip(), b.conn.socket.LocalAddr(), b.conn.advertised, from.listener)
 }
 
 // stop ends all watches.

@@ -69,3 +69,21 @@ func TestLocalClientsAtTheAdvertisedAddressAreNotWatched(t *testing.T) {
 		}
 	}
 }
+
+func TestClientsOnThisMachineAreOneHost(t *testing.T) {
+	const local = "10.0.0.1:9092"
+	viaLoopback := hostOf("A", "[::1]:9092", "[::1]:5")
+	if hostOf("A", local, "10.0.0.1:6") != viaLoopback || hostOf("A", local, "10.0.0.2:6") == viaLoopback {
+		t.Error("only the client at the node's own address must be the same host as one at a loopback address")
+	}
+}
+
+func TestAConnectionToTheAdvertisedAddressPreventsTheHint(t *testing.T) {
+	m := &Monitor{}
+	n, _ := startBootstrap(t, Config{ConnectHintDelay: time.Hour, Monitor: m})
+	w := &m.host.Load().advertised
+	w.opened("A", "10.0.0.1:9092", "10.0.0.1:9092", "10.0.0.1:5")
+	if w.report(clientHost{"A", thisMachine}); n.logged("advertised.listeners") {
+		t.Error("the client was logged")
+	}
+}

@@ -118,7 +118,7 @@ func (r *runner) deliver(ev env.Event) {
 	switch ev := ev.(type) {
 	case acceptedConn:
 		r.conns[ev.Conn] = ev.conn
-		ev.conn.isWatched = needsWatch(ev.conn.advertised, ev.Local, ev.Peer)
+		ev.conn.isWatched = r.host.advertised.opened(ev.conn.listener, ev.conn.advertised, ev.Local, ev.Peer)
 		r.step(ev.ConnOpened)
 		return
 	case probeRequest:
