@@ -74,8 +74,8 @@ func (c *containerCmd) exportVariables() error {
 func checkVolume(b *config.Broker) error {
 	dir := b.MetadataDir()
 	if err := errors.Join(os.MkdirAll(dir, 0o755), unix.Access(dir, unix.W_OK)); errors.Is(err, fs.ErrPermission) {
-		return fmt.Errorf("user %d may not write to the log directory %s: mount a named volume at /var/lib/kafka/data and use that, "+
-			"or run \"chown -R %[1]d\" on the host's directory. In Kubernetes set fsGroup", os.Getuid(), dir)
+		return fmt.Errorf("user %d may not write to the log directory %s: "+
+			"run \"chown -R %[1]d\" on the directory that is mounted there. In Kubernetes set fsGroup", os.Getuid(), dir)
 	}
 	_, err := os.Stat(filepath.Join(dir, storage.MetaPropertiesFile))
 	if b.IsController() && b.HasDynamicQuorum() && errors.Is(err, fs.ErrNotExist) {

@@ -16,8 +16,7 @@ func (c *Config) addOwnSettings(v variables) {
 	c.set("cluster.id", v["CLUSTER_ID"])
 	c.setDefault("cluster.id", defaultClusterID)
 	c.setDefault("odradek.http.address", httpAddress(v["KAFKA_OPTS"]+" "+v["KAFKA_JMX_OPTS"]+" "+v["EXTRA_ARGS"]))
-	c.set("odradek.log.level", v["KAFKA_LOG4J_ROOT_LOGLEVEL"])
-	c.set("odradek.loggers", v["KAFKA_LOG4J_LOGGERS"])
+	c.addLogLevels(v)
 	if !c.hasAny("log.dirs", "log.dir") {
 		c.set("log.dirs", dataDir)
 	}

@@ -41,7 +41,7 @@ func TestVariablesSetProperties(t *testing.T) {
 		{"EXTRA_ARGS=-javaagent:/jmx.jar=127.0.0.1:7071:/kafka.yaml", "odradek.http.address", "127.0.0.1:7071"},
 		{"KAFKA_OPTS=-javaagent:/jolokia.jar=port=8778", "odradek.http.address", ":9404"},
 		{"KAFKA_LOG4J_ROOT_LOGLEVEL=WARN", "odradek.log.level", "WARN"},
-		{"KAFKA_LOG4J_LOGGERS=a=INFO,b=OFF", "odradek.loggers", "a=INFO,b=OFF"},
+		{"KAFKA_LOG4J_LOGGERS=a=INFO,b=OFF,c=LOUD,d,", "odradek.loggers", "a=INFO,b=OFF"},
 
 		{"KAFKA_CFG_NODE_ID=2", "node.id", "2"},
 		{"KAFKA_CFG_BROKER_RACK=a KAFKA_BROKER_RACK=b", "broker.rack", "b"},
@@ -81,9 +81,10 @@ func TestErrorsNameTheVariableAndNoPassword(t *testing.T) {
 
 func TestWarningsNameTheAlternative(t *testing.T) {
 	for variable, want := range map[string]string{
-		"KAFKA_CFG_NODE_ID=1":              "official name is KAFKA_NODE_ID",
-		"KAFKA_JMX_PORT=9101":              "/metrics",
-		"STORAGE_FORMAT_ARGS=--standalone": "format the volume once",
+		"KAFKA_CFG_NODE_ID=1":               "official name is KAFKA_NODE_ID",
+		"KAFKA_LOG4J_ROOT_LOGLEVEL=WARNING": "INFO, WARN,",
+		"KAFKA_JMX_PORT=9101":               "/metrics",
+		"STORAGE_FORMAT_ARGS=--standalone":  "format the volume once",
 	} {
 		c, err := Configure([]string{variable}, exampleFiles.read)
 		must(t, err)
