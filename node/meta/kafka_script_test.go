@@ -144,8 +144,8 @@ func TestDecisionsAreThoseOfKafka(t *testing.T) {
 		paths = append(paths, found...)
 	}
 	for _, path := range append(paths, "testdata/alterconfigs.txt") {
-		if strings.HasSuffix(path, "timeouts.txt") {
-			continue // the broker handles timeouts
+		if strings.HasSuffix(path, "timeouts.txt") || strings.HasSuffix(path, "loggers.txt") {
+			continue // the broker handles timeouts and log levels
 		}
 		t.Run(filepath.Base(filepath.Dir(path))+"/"+filepath.Base(path), func(t *testing.T) {
 			script, err := oracle.Load(path)
