@@ -29,10 +29,14 @@ func (m *member) keepPartitions(since time.Duration) {
 		m.findCoordinator(func() { m.keepPartitions(m.w.now) })
 		return
 	}
-	kept := m.w.now - since // not until the response, which may wait long for a commit
+	sent, coordinator := m.w.now, m.nodes[m.node]
 	m.client.send(m.node, m.heartbeatRequest(), false, func(resp kmsg.Response, err error) {
 		if err == nil && resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode == 0 {
-			if kept > 2*consumerRebalanceTimeout {
+			if coordinator.startedAt > since { // a restart between two heartbeats, which starts the timeout again
+				since = m.w.now
+			}
+			// The time until the response does not count: the response may wait long for a commit.
+			if kept := sent - since; kept > 2*consumerRebalanceTimeout {
 				m.reportError("%s has kept its partitions for %v, and is still in the group", m.client.name, kept)
 				m.step()
 				return

@@ -39,6 +39,7 @@ type Node struct {
 	failsAfter   time.Duration  // the next disk operation hangs for this time, and then fails; 0: it does not
 	armed        []faults.Fault // wait for their triggers
 	incarnation  int
+	startedAt    time.Duration            // when the last process started
 	process      *process                 // nil: no process runs
 	backups      map[time.Duration]*inode // of all files, by the time at which they were made
 	afterDamage  int                      // the first process that started after files were last damaged
@@ -115,6 +116,7 @@ func (n *Node) Start() {
 	p := &process{node: n, clockBase: clockBase{since: n.w.now}, conns: map[env.ConnID]*endpoint{}, lastDelivery: map[[2]int]time.Duration{}}
 	p.diskQueue = newDiskQueue(p)
 	n.process = p
+	n.startedAt = n.w.now
 	seed := rand.New(rand.NewPCG(n.w.Rand.Uint64(), uint64(n.incarnation)))
 	var machines []env.Machine
 	n.w.runMachine(func() { machines = n.newMachines(Boot{Rand: seed, Incarnation: n.incarnation, Node: n.index}) })
