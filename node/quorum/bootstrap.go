@@ -34,7 +34,27 @@ func (q *Quorum) sendHellos(now env.Time, out *env.Outbox) {
 			q.sendHello(Voter{ID: v.ID}, true, out)
 		}
 	}
+	if q.ticks == explainWaitTicks {
+		q.explainWait(out)
+	}
 	q.bootstrap(now, out)
+}
+
+// explainWaitTicks is the tick at which an empty voter logs for which voters it waits: after 10 s.
+const explainWaitTicks = 50 * heartbeatTicks
+
+// explainWait logs the voters that prevent the creation of the quorum.
+func (q *Quorum) explainWait(out *env.Outbox) {
+	ids := q.configuredIDs()
+	for _, id := range ids {
+		switch h, received := q.hellos[id]; {
+		case id == q.options.Self.ID:
+		case !received:
+			out.Logf(env.Warn, "the first start of a cluster needs all voters, and node %d has not answered: start it, or correct controller.quorum.voters", id)
+		case !slices.Equal(h.hello.voterIDs, ids):
+			out.Logf(env.Warn, "node %d has the voters %v, and this node %v: set the same controller.quorum.voters on all nodes", id, h.hello.voterIDs, ids)
+		}
+	}
 }
 
 // sendHello tells another voter whether this one is empty, and which voters it is configured with.

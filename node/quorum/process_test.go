@@ -22,6 +22,7 @@ type process struct {
 	completions []*env.DiskDone   // not delivered yet
 	incomplete  map[env.OpID]bool // operations that others may wait for
 	failed      map[env.OpID]bool
+	lastLogLine string
 	truncations int // of the log
 	executed    int // operations so far
 	failAt      int // number of the operation that fails with a device error; 0: none
@@ -48,6 +49,7 @@ func (m *process) collect() {
 			m.pending = append(m.pending, e)
 			m.incomplete[e.Op] = true
 		case env.Log:
+			m.lastLogLine = e.Text
 			if strings.Contains(e.Text, "truncated from") {
 				m.truncations++
 			}
