@@ -79,7 +79,7 @@ func trafficActions(t metricTest) {
 	corrupt[len(corrupt)-1]++
 	size := float64(len(batch))
 	t.expect(c.w, func() { c.produceBatch(batch) }, readings{
-		metrics.Produces: 1, metrics.MessagesIn: 3, metrics.BytesIn: size, metrics.BytesOut: 0, metrics.ReplicationBytesOut: up,
+		metrics.Produces: 1, metrics.MessagesIn: 3, metrics.BytesIn: size, metrics.BytesOut: 0,
 		metrics.LogSize: 3 * size, metrics.CurrentOffset: 3, metrics.Requests: 1, metrics.TotalTimeCount: 1, metrics.TotalTime: up, metrics.RemoteTime: up,
 	})
 	t.expect(c.w, func() { c.produceBatch(batch) }, readings{metrics.MessagesIn: 3, metrics.CurrentOffset: 0})  // a duplicate counts, as in Kafka
@@ -92,6 +92,8 @@ func trafficActions(t metricTest) {
 	t.expect(c.w, func() {
 		c.request(c.leader, &kmsg.DeleteRecordsRequest{Topics: []kmsg.DeleteRecordsRequestTopic{{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}}}})
 	}, readings{metrics.OldestOffset: 2})
+	// Not with the first batch: a follower fetches it again when it has opened its log.
+	t.expect(c.w, func() { c.produceBatch(idempotentBatch(t.T, 3, 3)) }, readings{metrics.ReplicationBytesOut: 2 * size})
 	c.setDefaultQuota("producer_byte_rate", 50)
 	t.expect(c.w, func() { c.produce("first"); c.produce("second") }, readings{metrics.Throttles: 2, metrics.QueueTime: up})
 }
