@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"odradek/node/host"
+	"odradek/node/host/endpoint"
 )
 
 // serveDebug starts an HTTP server for profiling, if addr is not empty:
@@ -46,16 +46,7 @@ func serveDebug(addr string, cfg host.Config) (stop func() error, err error) {
 	mux.HandleFunc("/debug/certs", func(w http.ResponseWriter, _ *http.Request) {
 		_ = json.NewEncoder(w).Encode(cfg.Security.Expiries())
 	})
-	server := &http.Server{Handler: mux}
-	exited := make(chan error, 1)
-	go func() { exited <- server.Serve(ln) }()
-	return func() error {
-		err := server.Close()
-		if end := <-exited; !errors.Is(end, http.ErrServerClosed) {
-			err = errors.Join(err, end)
-		}
-		return err
-	}, nil
+	return endpoint.ServeHandler(ln, mux), nil
 }
 
 // runtimeMetrics maps the names in /debug/cost to metrics of package runtime/metrics.

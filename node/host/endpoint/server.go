@@ -34,8 +34,13 @@ func Serve(ln net.Listener, node Node) (stop func() error) {
 	mux.Handle("GET /healthz", check(func(context.Context) error { return node.Healthy() }))
 	mux.Handle("GET /readyz", check(node.Ready))
 	mux.Handle("GET /metrics", metricsHandler(node))
+	return ServeHandler(ln, mux)
+}
+
+// ServeHandler is Serve for other paths, with the same limits for clients.
+func ServeHandler(ln net.Listener, handler http.Handler) (stop func() error) {
 	server := &http.Server{
-		Handler: mux, ReadTimeout: clientTimeout, WriteTimeout: clientTimeout, MaxHeaderBytes: 16 << 10,
+		Handler: handler, ReadTimeout: clientTimeout, WriteTimeout: clientTimeout, MaxHeaderBytes: 16 << 10,
 		ConnState: new(connLimit).update, ErrorLog: log.New(io.Discard, "", 0),
 	}
 	exited := make(chan error, 1)
