@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestAnEmptyVoterLogsWhyItWaits(t *testing.T) {
+func TestAnEmptyVoterLogsTheReasonForWaiting(t *testing.T) {
 	expect := func(w *world, text string) {
 		t.Helper()
 		if first := w.nodes[0]; !w.tickUntil(200, func() bool { return strings.Contains(first.lastLogLine, text) }) {
