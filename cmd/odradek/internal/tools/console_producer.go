@@ -2,8 +2,10 @@ package tools
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -79,6 +81,7 @@ func produceLines(c *call, cfg *client.Config) error {
 		return err
 	}
 	defer p.large.Close()
+	defer context.AfterFunc(c.ctx, p.explainSlowExit)()
 	return p.sendAll(lines)
 }
 
@@ -117,6 +120,16 @@ func (p *lineProducer) send(r *kgo.Record) (result error) {
 		producer.Drain()
 	}
 	return result
+}
+
+// explainSlowExit logs why the tool still runs a second after a signal. Like Kafka's tool, it first delivers
+// the lines that it has read.
+func (p *lineProducer) explainSlowExit() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	if cmp.Or(p.small.Flush(ctx), p.large.Flush(ctx)) != nil {
+		p.logf("WARN", "Some records are not acknowledged yet. Waiting for up to delivery.timeout.ms; a second signal ends the tool at once.")
+	}
 }
 
 func (p *lineProducer) logFailure(r *kgo.Record, err error) {
