@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -76,6 +77,22 @@ func checkAlerts(t *testing.T, d *database) {
 	for name, expr := range readAlerts(t) {
 		if result := d.query(t, expr); len(result) > 0 && name != "OdradekDiskFillsUp" && name != "OdradekShardsBusy" {
 			t.Errorf("%s fires: %v", name, result)
+		}
+	}
+}
+
+// checkStrimziAlerts checks that the expression of each alert about brokers has a value to compare.
+func checkStrimziAlerts(t *testing.T, d *database) {
+	leftSide := regexp.MustCompile(`(?m)expr: (.*\bkafka_.*) (>|!=|==) \d+$`)
+	for _, name := range []string{"prometheus-kafka-rules.yaml", "prometheus-kafka-exporter-topic-rules-group.yaml"} {
+		rules := leftSide.FindAllSubmatch(readFile(t, filepath.Join(strimziExamples(t), "prometheus-install/prometheus-rules", name)), -1)
+		if t.Logf("%s: %d alerts about brokers", name, len(rules)); len(rules) == 0 {
+			t.Fail()
+		}
+		for _, rule := range rules {
+			if len(d.query(t, string(rule[1]))) == 0 {
+				t.Errorf("no data: %s", rule[1])
+			}
 		}
 	}
 }

@@ -27,6 +27,7 @@ func TestQueriesOnTheClusterOfTheComposeFile(t *testing.T) {
 
 	t.Run("dashboards", func(t *testing.T) { checkOwnDashboards(t, d) })
 	t.Run("Strimzi", func(t *testing.T) { checkStrimziDashboards(t, d) })
+	t.Run("Strimzi's alerts", func(t *testing.T) { checkStrimziAlerts(t, d) })
 	t.Run("alerts", func(t *testing.T) { checkAlerts(t, d) })
 
 	nodes[2].Stop()

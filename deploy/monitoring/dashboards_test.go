@@ -76,13 +76,18 @@ func checkOwnDashboards(t *testing.T, d *database) {
 	}
 }
 
-func checkStrimziDashboards(t *testing.T, d *database) {
+// strimziExamples returns the directory of Strimzi's dashboards and alerts, or skips the test.
+func strimziExamples(t *testing.T) string {
 	source := os.Getenv("ODRADEK_STRIMZI_SOURCE")
 	if source == "" {
 		t.Skip("set ODRADEK_STRIMZI_SOURCE to the absolute path of a checkout of strimzi-kafka-operator")
 	}
+	return filepath.Join(source, "examples/metrics")
+}
+
+func checkStrimziDashboards(t *testing.T, d *database) {
 	for _, name := range []string{"strimzi-kafka.json", "strimzi-kraft.json", "strimzi-kafka-exporter.json"} {
-		for _, q := range emptyQueries(t, d, filepath.Join(source, "examples/metrics/grafana-dashboards", name)) {
+		for _, q := range emptyQueries(t, d, filepath.Join(strimziExamples(t), "grafana-dashboards", name)) {
 			if metric := foreignMetric.FindString(q.expr); metric != "" {
 				t.Logf("%q needs %s", q.title, metric)
 			} else {
