@@ -14,7 +14,7 @@ import (
 // startProfile takes a CPU profile of the broker's first node during a measurement, if -profiles
 // is set. done waits for the profile and takes an allocation profile.
 func (o *options) startProfile(ctx context.Context, m measurement, b *broker) (done func() error) {
-	if o.profiles == "" || len(b.debug) == 0 || !m.timed {
+	if o.profiles == "" || b.name != "odradek" || !m.timed {
 		return func() error { return nil }
 	}
 	base := filepath.Join(o.profiles, profileFileName(m.name))
