@@ -58,6 +58,7 @@ type conn struct {
 	rangeBuffers [][]byte    // those of buffers that hold copied ranges of files
 	rangeBytes   int         // total size of rangeBuffers
 	deadlineSet  time.Time   // when the write deadline was set last
+	lastSent     env.Event   // used again while responses have the same size, which saves an allocation
 	corked       bool        // see cork
 }
 

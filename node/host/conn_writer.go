@@ -135,7 +135,10 @@ func (c *conn) reportSent(replies []queuedReply) {
 		memory += replies[i].memory
 	}
 	c.addMemory(-memory, 0)
-	c.mailbox.put(env.Sent{Conn: c.id, Size: size, Memory: memory})
+	if sent := (env.Sent{Conn: c.id, Size: size, Memory: memory}); c.lastSent != sent {
+		c.lastSent = sent
+	}
+	c.mailbox.put(c.lastSent)
 	c.setWriteDeadline()
 }
 

@@ -15,7 +15,7 @@ import (
 //	           opQueue: [rename, After 7] ..
 //	                      `-- blocked until operation 7 is complete
 //
-// Workers are started when a queue is ready, and end when none is.
+// Workers are started when a queue is ready. When none is, they end, except for maxWaitingWorkers.
 type disk struct {
 	fs         FileSystem // carries out the operations
 	mailbox    *mailbox
@@ -28,6 +28,8 @@ type disk struct {
 	failures    failedOps
 	ready       readyQueues
 	workers     int
+	waiting     int // workers that wait for hasWork, and were not signalled yet
+	hasWork     sync.Cond
 	freeBatches []*opBatch    // from workers that have ended
 	jobs        env.Slab[job] // for writes and syncs, see newJob
 	startWorker func()        // the method work; stored, so that starting a worker does not allocate
@@ -40,7 +42,7 @@ func newDisk(fs FileSystem, mailbox *mailbox, workers int) *disk {
 		fs: fs, mailbox: mailbox, maxWorkers: workers,
 		queues: map[env.FileID]*opQueue{}, pending: map[env.OpID]*job{}, idle: make(chan struct{}),
 	}
-	d.startWorker = d.work
+	d.startWorker, d.hasWork.L = d.work, &d.mu
 	return d
 }
 
@@ -111,7 +113,10 @@ func (d *disk) advance(l *opQueue) {
 		return
 	}
 	d.ready.push(l)
-	if d.workers < d.maxWorkers {
+	if d.waiting > 0 {
+		d.waiting--
+		d.hasWork.Signal()
+	} else if d.workers < d.maxWorkers {
 		d.workers++
 		go d.startWorker()
 	}
@@ -125,27 +130,43 @@ func (d *disk) dropQueue(l *opQueue) {
 	}
 }
 
-// work is the goroutine of a worker. It runs until no queue is ready. Completions are put into the
-// mailbox before the operations that they block may start, so that they arrive in order.
+// work is the goroutine of a worker. Completions are put into the mailbox before the operations
+// that they block may start, so that they arrive in order.
 func (d *disk) work() {
 	d.mu.Lock()
 	r := d.takeBatch()
-	for l := d.ready.pop(); l != nil && !d.stopped; l = d.ready.pop() {
+	for l := d.nextQueue(); l != nil; l = d.nextQueue() {
 		r.take(l, d)
 		d.mu.Unlock()
 		r.perform(d)
 		d.mailbox.put(r.events...)
 		d.mu.Lock()
 		d.finish(r)
+		r.reset()
 		d.advance(l)
 	}
-	r.reset()
 	d.freeBatches = append(d.freeBatches, r)
 	d.workers--
 	if d.stopped && d.workers == 0 {
 		close(d.idle)
 	}
 	d.mu.Unlock()
+}
+
+// maxWaitingWorkers is the number of workers that are kept without work. A new goroutine has to grow
+// its stack twice for a write, which took 4 % of the CPU time with small batches.
+const maxWaitingWorkers = 8
+
+// nextQueue waits for a ready queue. It returns nil if the worker has to end.
+func (d *disk) nextQueue() *opQueue {
+	for !d.stopped {
+		if l := d.ready.pop(); l != nil || d.waiting == maxWaitingWorkers {
+			return l
+		}
+		d.waiting++
+		d.hasWork.Wait()
+	}
+	return nil
 }
 
 // takeBatch returns a batch that can be reused, or a new one.
@@ -191,6 +212,7 @@ func (d *disk) pin(id env.FileID) *openFile {
 func (d *disk) stop(timeout time.Duration) bool {
 	d.mu.Lock()
 	d.stopped = true
+	d.hasWork.Broadcast()
 	if d.workers == 0 {
 		close(d.idle)
 	}

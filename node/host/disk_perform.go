@@ -25,7 +25,6 @@ func completion(op *env.Disk) env.DiskDone {
 
 // take takes the next operations from a queue. The caller holds disk.mu.
 func (r *opBatch) take(l *opQueue, d *disk) {
-	r.reset()
 	first := l.pop()
 	r.queue, r.jobs = l, append(r.jobs, first)
 	r.skipped = d.failures.has(first.op.After)

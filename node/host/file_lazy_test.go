@@ -27,13 +27,13 @@ func newLazyFixture(t *testing.T) (*memoryFileSystem, *diskFixture, env.FileID) 
 	return m, b, f
 }
 
-// runOneByOne waits before each operation until all workers have ended.
+// runOneByOne waits before each operation until no worker has work.
 func (b *diskFixture) runOneByOne(ops ...env.Disk) string {
 	var all []*env.DiskDone
 	for _, op := range ops {
 		for busy := true; busy; runtime.Gosched() {
 			b.disk.mu.Lock()
-			busy = b.disk.workers > 0
+			busy = b.disk.workers > b.disk.waiting
 			b.disk.mu.Unlock()
 		}
 		all = append(all, b.run(op)...)

@@ -47,14 +47,22 @@ func (l *Log) emitSyncs(out *env.Outbox) {
 		}
 		if s.synced < s.end && !s.syncing {
 			s.syncing, s.syncingEnd = true, s.end
-			out.Disk(env.Disk{Kind: env.Sync, File: s.file, OnDone: &segmentSync{l, s, s.end, l.generation}})
+			l.emitSync(s, s.end, out)
 		}
 	}
+}
+
+// emitSync syncs a segment, whose writes up to the offset end were emitted.
+func (l *Log) emitSync(s *segment, end int64, out *env.Outbox) {
+	y := &segmentSync{log: l, segment: s, end: end, generation: l.generation}
+	y.op = env.Disk{Kind: env.Sync, File: s.file, OnDone: y}
+	out.DiskPtr(&y.op)
 }
 
 // segmentSync completes a sync of a segment. It covers the writes that were emitted before it, up
 // to the offset end.
 type segmentSync struct {
+	op         env.Disk
 	log        *Log
 	segment    *segment
 	end        int64
@@ -70,7 +78,7 @@ func (y *segmentSync) Completed(now env.Time, done *env.DiskDone, out *env.Outbo
 	y.segment.syncing = false
 	if done.Err != nil && mutant.On("B9") { // "fsyncgate", 2018: a failed sync is repeated and trusted
 		out.Disk(env.Disk{Kind: env.Reset, File: y.segment.file, OnDone: ignoreResult{}})
-		out.Disk(env.Disk{Kind: env.Sync, File: y.segment.file, OnDone: &segmentSync{y.log, y.segment, y.end, y.generation}})
+		y.log.emitSync(y.segment, y.end, out)
 		y.segment.syncing = true
 		return
 	}
