@@ -120,6 +120,27 @@ func TestLagInSecondsIsTheAgeOfTheNextRecord(t *testing.T) {
 	}
 }
 
+func TestLagInSecondsLeavesOutDeletedRecords(t *testing.T) {
+	c := newRackCluster(t, fewCoordinators...)
+	c.create()
+	c.put([]byte("old"))
+	c.runFor(20 * time.Second)
+	c.put([]byte("new"))
+	c.commitOffset("g", 1, 0)
+	c.runFor(5 * time.Second)
+	for deleted, bounds := range [][2]float64{{25, 35}, {5, 15}, {0, 0}} {
+		c.request(c.leader, &kmsg.DeleteRecordsRequest{TimeoutMillis: 5000, Topics: []kmsg.DeleteRecordsRequestTopic{
+			{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: int64(deleted)}}}}})
+		var seconds float64
+		for node := range 3 {
+			seconds += c.readMetrics(node)[metrics.GroupLagSeconds]
+		}
+		if seconds < bounds[0] || seconds > bounds[1] {
+			t.Errorf("%d records deleted: lag of %v s, want %v", deleted, seconds, bounds)
+		}
+	}
+}
+
 func TestATransactionMarkerIsNoLagInSeconds(t *testing.T) {
 	c := newRackCluster(t, fewCoordinators...)
 	c.create()

@@ -5,12 +5,11 @@ package broker
 //
 //	committed offsets --> positions, by leader --ConsumerLag--> high watermark, timestamp of the next batch
 //
-// A timestamp is kept as long as a group stays at its position. So a group that has stopped causes no disk reads,
+// A timestamp is kept until the group moves or the batch is deleted. So a group that has stopped causes no disk reads,
 // and does not keep a log open.
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -137,9 +136,8 @@ func (s *shard) lookUpAt(leader int32, lookups []*lagLookup) {
 	inSlices(s, wire.ConsumerLag, lookups, slicePositions, func(some []*lagLookup, next func()) {
 		positions := make([]wire.LagPosition, len(some))
 		for i, l := range some {
-			if positions[i] = l.from; l.timestamp >= 0 {
-				positions[i].Offset = math.MaxInt64 // only the high watermark is needed
-			}
+			positions[i] = l.from
+			positions[i].HasTimestamp = l.timestamp >= 0
 		}
 		s.requestLags(leader, positions, func(results []wire.LagResult) {
 			if len(results) != len(some) {
@@ -158,7 +156,7 @@ func (l *lagLookup) update(res wire.LagResult) {
 	if res.ErrorCode != 0 {
 		return
 	}
-	if l.highWatermark, l.isCurrent = res.HighWatermark, true; l.timestamp < 0 {
+	if l.highWatermark, l.isCurrent = res.HighWatermark, true; l.timestamp < 0 || res.Offset != l.from.Offset {
 		l.from.Offset, l.timestamp = res.Offset, res.Timestamp
 	}
 }

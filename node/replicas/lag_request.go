@@ -15,13 +15,14 @@ func LagKey(p *wire.LagPosition) meta.PartitionKey {
 	return meta.PartitionKey{Topic: p.TopicID, Index: p.Partition}
 }
 
-// Serve looks up the positions. It opens a closed log only if there are records after the position.
+// Serve looks up the positions. It opens a closed log only if it has to read a timestamp.
 func (q LagRequest) Serve(s *Set, _ int, reply func([]wire.LagResult)) {
-	forEach(s, q.Positions, LagKey, isCaughtUp, reply, findLag)
+	forEach(s, q.Positions, LagKey, needsNoRead, reply, findLag)
 }
 
-func isCaughtUp(p *wire.LagPosition, r *Replica) bool {
-	return max(p.Offset, r.partition.Log().Start()) >= r.partition.HighWatermark()
+func needsNoRead(p *wire.LagPosition, r *Replica) bool {
+	start := r.partition.Log().Start()
+	return p.HasTimestamp && p.Offset >= start || max(p.Offset, start) >= r.partition.HighWatermark()
 }
 
 // findLag sets the result for one position.
@@ -38,7 +39,7 @@ func findLag(p *wire.LagPosition, r *Replica, err error, res *wire.LagResult, fi
 		return
 	}
 	*res = wire.LagResult{HighWatermark: r.partition.HighWatermark(), Offset: max(p.Offset, r.partition.Log().Start()), Timestamp: record.NoTimestamp}
-	if isCaughtUp(p, r) {
+	if needsNoRead(p, r) {
 		done(nil)
 		return
 	}

@@ -8,7 +8,7 @@ import (
 // ConsumerLagRequest requests from the leader of partitions what a group coordinator needs for the metrics of lag.
 // Unlike our other requests it goes to the listener of a broker.
 //
-//	count int32 | for each: topic id 16 bytes | partition int32 | offset int64
+//	count int32 | for each: topic id 16 bytes | partition int32 | offset int64 | has timestamp bool
 type ConsumerLagRequest struct {
 	peerMessage
 	Positions []LagPosition
@@ -19,6 +19,9 @@ type LagPosition struct {
 	TopicID   [16]byte
 	Partition int32
 	Offset    int64 // at or above the high watermark, the log is not read
+
+	// HasTimestamp is set if the sender knows the batch at Offset. The log is then read only if that was deleted.
+	HasTimestamp bool
 }
 
 // ConsumerLagResponse has a result for each position, in their order, or an error.
@@ -38,7 +41,7 @@ type LagResult struct {
 	Timestamp     int64 // largest one of the batch at Offset, in ms; negative: there is none
 }
 
-var consumerLagSchema = newSchema(never, structs[LagPosition](topicID, i32, i64))
+var consumerLagSchema = newSchema(never, structs[LagPosition](topicID, i32, i64, i8))
 
 // Key returns ConsumerLag.
 func (*ConsumerLagRequest) Key() int16 { return ConsumerLag }
@@ -59,6 +62,7 @@ func (r *ConsumerLagRequest) AppendTo(dst []byte) []byte {
 		dst = kbin.AppendUuid(dst, p.TopicID)
 		dst = kbin.AppendInt32(dst, p.Partition)
 		dst = kbin.AppendInt64(dst, p.Offset)
+		dst = kbin.AppendBool(dst, p.HasTimestamp)
 	}
 	return dst
 }
@@ -68,7 +72,7 @@ func (r *ConsumerLagRequest) ReadFrom(src []byte) error {
 	b := kbin.Reader{Src: src}
 	r.Positions = make([]LagPosition, max(0, b.ArrayLen()))
 	for i := range r.Positions {
-		r.Positions[i] = LagPosition{b.Uuid(), b.Int32(), b.Int64()}
+		r.Positions[i] = LagPosition{b.Uuid(), b.Int32(), b.Int64(), b.Bool()}
 	}
 	return checkComplete(&b)
 }
