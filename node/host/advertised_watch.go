@@ -100,6 +100,10 @@ func (w *advertisedWatch) observe(c *conn, frame []byte) (watchMore bool) {
 	switch {
 	case b == nil && (known || len(w.clients) >= maxWatchedClients):
 		return false
+	case key != kmsg.Metadata && !needsMetadata(key) && (b == nil || b.conn == c):
+		w.forget(from)
+		delete(w.clients, from) // this client does its work at the bootstrap address; the next one may fail
+		return false
 	case key != kmsg.Metadata || b != nil && b.isSecondConn(c, clientID):
 		w.forget(from)
 		return false
@@ -109,6 +113,12 @@ func (w *advertisedWatch) observe(c *conn, frame []byte) (watchMore bool) {
 		b.conn, b.retries = c, b.retries+1
 	}
 	return true
+}
+
+// needsMetadata reports whether clients send the requests of an API only to addresses that a node has advertised.
+func needsMetadata(key kmsg.Key) bool {
+	api := wire.APIForKey(int16(key))
+	return api != nil && (api.Destination == wire.PartitionLeader || api.Destination == wire.Coordinator)
 }
 
 // isSecondConn reports whether the client has two connections at once. One that bootstraps again has closed the first.

@@ -55,6 +55,20 @@ func TestOnlyWorkOrASecondConnectionPreventsTheHint(t *testing.T) {
 	}
 }
 
+func TestAToolThatStaysAtTheBootstrapAddressDoesNotPreventALaterHint(t *testing.T) {
+	m := &Monitor{}
+	n, tool := startBootstrap(t, Config{ConnectHintDelay: time.Hour, Monitor: m})
+	w := &m.host.Load().advertised
+	tool.request("app", &kmsg.DescribeQuorumRequest{})
+	if w.report(clientHost{"A", thisMachine}); n.logged("advertised.listeners") {
+		t.Error("the tool was logged")
+	}
+	n.dial(t).request("consumer", &kmsg.MetadataRequest{})
+	if w.report(clientHost{"A", thisMachine}); !n.logged(`client "consumer"`) {
+		t.Error("the consumer was not logged")
+	}
+}
+
 func TestLocalClientsAtTheAdvertisedAddressAreNotWatched(t *testing.T) {
 	for addrs, want := range map[[3]string]bool{
 		{"localhost:9092", "[::1]:9092", "[::1]:5"}:            false,
