@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -23,6 +24,17 @@ func TestMetricsAndHealthAreServedBesideIdleConnections(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer idle.Close()
+	}
+	for range 8 { // requests whose body never arrives
+		c, err := net.Dial("tcp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		fmt.Fprint(c, "GET /metrics HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\n")
+		if resp, err := http.ReadResponse(bufio.NewReader(c), nil); err != nil || resp.StatusCode != http.StatusBadRequest {
+			t.Fatalf("a request with a body: %v, %v", resp, err)
+		}
 	}
 	for path, want := range map[string]string{"/healthz": "ok\n", "/readyz": "ok\n", "/metrics": "\nkafka_topic_partitions{topic=\"t\"} 3\n"} {
 		resp, err := http.Get("http://" + addr + path)

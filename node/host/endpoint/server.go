@@ -33,7 +33,7 @@ func Serve(ln net.Listener, node Node) (stop func() error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /healthz", check(func(context.Context) error { return node.Healthy() }))
 	mux.Handle("GET /readyz", check(node.Ready))
-	mux.Handle("GET /metrics", metricsHandler(node))
+	mux.Handle("GET /metrics", withoutBody(metricsHandler(node)))
 	return ServeHandler(ln, mux)
 }
 
@@ -51,6 +51,19 @@ func ServeHandler(ln net.Listener, handler http.Handler) (stop func() error) {
 			err = errors.Join(err, end)
 		}
 		return err
+	}
+}
+
+// withoutBody refuses requests that have a body. The server would wait for it while the handler writes its response,
+// and so let an idle client use up one of maxScrapes.
+func withoutBody(next http.Handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, req *http.Request) {
+		if req.ContentLength != 0 {
+			w.Header().Set("Connection", "close")
+			http.Error(w, "the request must not have a body", http.StatusBadRequest)
+			return
+		}
+		next.ServeHTTP(w, req)
 	}
 }
 
