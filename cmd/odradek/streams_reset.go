@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -29,7 +29,8 @@ func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
 	adm, manifest := kadm.NewClient(cl), c.App+"-topology"
 	topics, err := c.internalTopics(ctx, adm, manifest)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
-		return fmt.Errorf("there is no topic %s: application %s has not run since its last reset, or does not use the Go library", manifest, c.App)
+		return errors.Join(c.printUnlisted(ctx, adm, nil), fmt.Errorf(
+			"there is no topic %s: it was deleted, or application %s has not run since its last reset, or does not use the Go library", manifest, c.App))
 	} else if err != nil {
 		return fmt.Errorf("read topic %s: %w", manifest, err)
 	}
@@ -40,6 +41,9 @@ func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
 	if errors.Is(err, kerr.NonEmptyGroup) {
 		return fmt.Errorf("application %s is running: stop all instances; one that was killed counts until its timeout, by default 10 s", c.App)
 	}
+	if err == nil {
+		err = c.printUnlisted(ctx, adm, topics)
+	}
 	for topics = append(topics, manifest); err == nil && len(topics) > 0; topics = topics[1:] {
 		err = c.delete("topic "+topics[0], func() error {
 			_, err := adm.DeleteTopic(ctx, topics[0])
@@ -47,6 +51,29 @@ func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
 		})
 	}
 	return err
+}
+
+// printUnlisted prints the topics that are named like internal ones of the application, but are neither listed nor
+// named like those of another application. They remain if APP-topology was deleted by hand.
+func (c *streamsResetCmd) printUnlisted(ctx context.Context, adm *kadm.Client, listed []string) error {
+	all, err := adm.ListTopics(ctx)
+	names := all.Names()
+	for _, topic := range names {
+		isOwner := func(manifest string) bool {
+			app, ok := strings.CutSuffix(manifest, "-topology")
+			return ok && len(app) > len(c.App) && isInternalTopic(app, topic)
+		}
+		if isInternalTopic(c.App, topic) && !slices.Contains(listed, topic) && !slices.ContainsFunc(names, isOwner) {
+			fmt.Printf("Kept topic %s, which %s-topology does not list. If it belongs to %[2]s: odradek topic delete %[1]s\n", topic, c.App)
+		}
+	}
+	return err
+}
+
+// isInternalTopic reports whether a topic is named like an internal one of an application.
+func isInternalTopic(app, topic string) bool {
+	rest, ok := strings.CutPrefix(topic, app+"-")
+	return ok && (strings.HasSuffix(rest, "-changelog") || strings.HasSuffix(rest, "-repartition"))
 }
 
 func (c *streamsResetCmd) delete(name string, do func() error) error {
@@ -73,11 +100,10 @@ func (c *streamsResetCmd) internalTopics(ctx context.Context, adm *kadm.Client, 
 		return nil, err
 	}
 	defer reader.Close()
-	internal := regexp.MustCompile("^" + regexp.QuoteMeta(c.App) + "-.+-(changelog|repartition)$")
 	for next := int64(0); next < ends[manifest][0].Offset && err == nil; {
 		fetches := reader.PollFetches(ctx)
 		for r := range fetches.RecordsAll() {
-			if !internal.Match(r.Key) {
+			if !isInternalTopic(c.App, string(r.Key)) {
 				return nil, fmt.Errorf("key %q is not an internal topic of %s, so nothing was deleted", r.Key, c.App)
 			}
 			topics, next = append(topics, string(r.Key)), r.Offset+1

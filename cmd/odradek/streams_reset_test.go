@@ -12,7 +12,7 @@ import (
 func TestAResetDeletesOnlyTheTopicsOfAStoppedApplication(t *testing.T) {
 	broker := kafkatest.Start(t)
 	at := odradekCLI(broker.Addr)
-	broker.CreateTopics(1, "shop-topology", "shop-stock-changelog", "shop-v2-stock-changelog", "net-topology")
+	broker.CreateTopics(1, "shop-topology", "shop-stock-changelog", "shop-v2-stock-changelog", "shop-v2-topology", "net-topology")
 	member := broker.Client(kgo.ConsumerGroup("shop"), kgo.ConsumeTopics("shop-topology"))
 	key := []byte("shop-stock-changelog")
 	if err := member.ProduceSync(t.Context(), &kgo.Record{Topic: "shop-topology", Key: key}, &kgo.Record{Topic: "net-topology", Key: key}).FirstErr(); err != nil {
@@ -29,7 +29,11 @@ func TestAResetDeletesOnlyTheTopicsOfAStoppedApplication(t *testing.T) {
 	if out := at.mustRun(t, "", "streams", "reset", "shop"); out != "Deleted group shop.\nDeleted topic shop-stock-changelog.\nDeleted topic shop-topology.\n" {
 		t.Error(out)
 	}
-	if out := at.mustRun(t, "", "topic", "list"); !strings.HasSuffix(out, "net-topology\nshop-v2-stock-changelog\n") {
+	if out := at.mustRun(t, "", "topic", "list"); !strings.HasSuffix(out, "net-topology\nshop-v2-stock-changelog\nshop-v2-topology\n") {
 		t.Error(out)
+	}
+	at.mustRun(t, "", "topic", "delete", "shop-v2-topology")
+	if out, _ := at.mustFail(t, 1, "", "streams", "reset", "shop-v2"); !strings.Contains(out, "odradek topic delete shop-v2-stock-changelog") {
+		t.Errorf("without its list of topics: %s", out)
 	}
 }
