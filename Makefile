@@ -144,7 +144,7 @@ streams-verify:
 	cd streams/verify && $(STREAMS_GO) test -vet=off -tags streams_mutants -parallel 8 . $(ARGS)
 
 streams-interop: build
-	cd streams/verify && $(STREAMS_GO) test -vet=off -tags interop -timeout 90m -v -run 'Kill9|Guide|Outside' . -chaos $(or $(CHAOS),60s)
+	cd streams/verify && $(STREAMS_GO) test -vet=off -tags interop -timeout 90m -v -run 'Kill9|Guide|Outside|Backlog' . -chaos $(or $(CHAOS),60s)
 
 streams-oracle:
 	cd streams/verify && $(STREAMS_GO) run ./record $(ARGS)

@@ -3,6 +3,7 @@ package streams_test
 import (
 	"context"
 	"errors"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -48,6 +49,26 @@ func TestABadRecordStopsTheApplicationUntilItIsSkipped(t *testing.T) {
 		equal(t, d.Values(out), []string{"2", "4", "6"})
 		equal(t, d.Counts(), streams.Counts{Processed: 4, Bad: 1})
 		failsWith(t, send(d, ""), `offset 4: `+name+` at .*: panic: `)
+	}
+}
+
+// logCapture keeps what a Driver logs.
+type logCapture struct {
+	testing.TB
+	text strings.Builder
+}
+
+func (c *logCapture) Output() io.Writer { return &c.text }
+
+func TestALateRecordIsLoggedWithItsOffset(t *testing.T) {
+	log := &logCapture{TB: t}
+	d := streams.Test(log, build(func(_ *streams.App, s stream) {
+		s.Window(streams.Tumbling(time.Millisecond)).Fold(streams.NewStore[string, int]("counts"), streams.Count)
+	}))
+	d.Send(in, "k", "new", time.UnixMilli(100))
+	d.Send(in, "k", "late", time.UnixMilli(1))
+	if text := log.text.String(); !strings.Contains(text, `"late record dropped" error="topic in, partition 0, offset 1: Fold at errors_test.go`) {
+		t.Error(text)
 	}
 }
 

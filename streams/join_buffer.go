@@ -48,7 +48,7 @@ func (b *joinBuffer) add(t *core.Task, key []byte, i item) {
 	state := t.State(b.spec)
 	oldest := b.oldest(b.newest.advance(state, i.time))
 	if i.time < oldest {
-		t.Counts.Late++
+		t.DropLate()
 		return
 	}
 	for range cleanupFactor {

@@ -66,7 +66,7 @@ func (f *sessionFold[K, V, A]) take(t *core.Task, e event[K, V]) {
 	from, to := f.reachable(sessions, e.time)
 	merged := f.mergeAll(t, sessions[from:to], e.time)
 	if merged.end < firstOpen {
-		t.Counts.Late++
+		t.DropLate()
 		return
 	}
 	merged.aggregate = f.add(merged.aggregate, e.value)

@@ -78,7 +78,7 @@ func (f *timeFold[K, V, A]) take(t *core.Task, e event[K, V]) {
 	firstOpen := closeClock.advance(t.State(f.spec), now-f.grace) - f.size + 1
 	for start := max(0, e.time-f.size+f.advance) / f.advance * f.advance; start <= e.time; start += f.advance {
 		if start < firstOpen {
-			t.Counts.Late++
+			t.DropLate()
 		} else {
 			f.update(t, e, timedKey(t, windowSpace, start, key), start)
 		}

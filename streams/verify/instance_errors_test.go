@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/streams"
@@ -77,11 +79,32 @@ func TestKeysOfAnotherPartitionerStopAJoinUntilTheyAreRepartitioned(t *testing.T
 	await(t, func() error { return compare("pairs", c.read().results("pairs"), want) })
 }
 
-func TestARecordThatIsTooLargeStopsTheApplication(t *testing.T) {
-	c, app := startCluster(t), streams.New("app")
-	app.Stream(textTopic("lines")).Map(func(v string) string { return strings.Repeat(v, 1<<20) }).To(textTopic("pairs"))
-	c.produce("lines", "tea")
-	c.refuses(app, `write key "key" to pairs-1: MESSAGE_TOO_LARGE`)
+func TestAResultThatItsTopicWouldRefuseMakesTheRecordBad(t *testing.T) {
+	eventTime := func(v string) time.Time {
+		return time.Now().Add(map[string]time.Duration{"future": 3 * time.Hour, "past": -3 * time.Hour}[v])
+	}
+	newApp := func() *streams.App {
+		app := streams.New("app")
+		app.Stream(textTopic("lines").EventTime(eventTime)).
+			Map(func(v string) string { return strings.Replace(v, "large", strings.Repeat("x", 1<<20), 1) }).To(textTopic("pairs"))
+		return app
+	}
+	for value, reason := range map[string]string{"large": "ProducerBatchMaxBytes", "future": "after.max.ms=3600000", "past": "before.max.ms=60000"} {
+		t.Run(value, func(t *testing.T) {
+			c := startCluster(t)
+			c.check(c.admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "message.timestamp.before.max.ms", Value: new("60000")}}, "pairs"))
+			c.produce("lines", value, "tea")
+			c.refuses(newApp(), "topic lines, partition 1, offset 0: To at ")
+			c.refuses(newApp(), reason)
+			app := newApp()
+			app.DeadLetters("right")
+			c.start(app, streams.Options{ExactlyOnce: true})
+			await(t, func() error {
+				return errors.Join(compare("pairs", c.read().results("pairs"), results{"key": {"tea"}}),
+					compare("dead letters", c.logs.results("right"), results{"key": {value}}))
+			})
+		})
+	}
 }
 
 func TestRunFailsWithoutABroker(t *testing.T) {

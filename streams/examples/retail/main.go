@@ -10,11 +10,10 @@ import (
 	"odradek/streams"
 )
 
-// Movement is a sale or a shipment.
+// Movement is a sale or a shipment. The key of its record is the product.
 type Movement struct {
-	Product string
-	Count   int
-	At      time.Time
+	Count int
+	At    time.Time
 }
 
 // Level is the stock of a product before and after its last movement.
@@ -33,13 +32,12 @@ var (
 )
 
 func movedAt(m Movement) time.Time { return m.At }
-func product(m Movement) string    { return m.Product }
 
 func newApp() *streams.App {
 	app := streams.New("retail")
-	sold := app.Stream(sales).KeyBy("sales", product).Map(func(m Movement) int { return -m.Count })
-	came := app.Stream(shipments).KeyBy("shipments", product).Map(func(m Movement) int { return m.Count })
-	moved := sold.Merge(came)
+	sold := app.Stream(sales).Map(func(m Movement) int { return -m.Count })
+	came := app.Stream(shipments).Map(func(m Movement) int { return m.Count })
+	moved := sold.Merge(came) // oldest first, also after a pause; a KeyBy before it would lose this order
 
 	// Every shipment counts for the stock, however late it is reported.
 	moved.Fold(stock, func(l Level, n int) Level { return Level{l.Now, l.Now + n} }).

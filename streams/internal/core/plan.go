@@ -14,6 +14,7 @@ type Plan struct {
 	Tasks      []TaskSpec          // indexed by TaskID
 	Partitions map[string]int32    // of all topics, internal ones included
 	TopicIDs   map[string][16]byte // filled by the code that creates the internal topics
+	Limits     map[string]Limits   // of the topics that are written; filled by the same code
 }
 
 // Stage is a set of sources that are processed together, with their stores.
@@ -67,7 +68,7 @@ func NewPlan(t *Topology, partitions func(topic string) int32) (*Plan, error) {
 	if err := t.Check(); err != nil {
 		return nil, err
 	}
-	p := &Plan{Topology: t, Partitions: map[string]int32{}, TopicIDs: map[string][16]byte{}}
+	p := &Plan{Topology: t, Partitions: map[string]int32{}, TopicIDs: map[string][16]byte{}, Limits: map[string]Limits{}}
 	for _, topic := range t.ExternalTopics() {
 		p.Partitions[topic] = partitions(topic)
 	}

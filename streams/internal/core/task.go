@@ -2,6 +2,7 @@ package core
 
 import (
 	"context"
+	"fmt"
 	"time"
 )
 
@@ -17,17 +18,18 @@ type Task struct {
 	Origin   Origin    // of the record that is being processed
 	Counts   Counts
 
-	worker   *Worker
-	spec     TaskSpec
-	phase    Phase
-	since    time.Time // when the phase began
-	inputs   []*input
-	states   []*State
-	byStore  []*State // by StoreSpec.Index; nil for stores of other stages
-	outputs  []Output
-	deferred []deferredWork
-	free     []byte // see Buffer
-	err      error  // the reason why nothing more may be committed
+	worker    *Worker
+	spec      TaskSpec
+	phase     Phase
+	since     time.Time // when the phase began
+	turnStart time.Time
+	inputs    []*input
+	states    []*State
+	byStore   []*State // by StoreSpec.Index; nil for stores of other stages
+	outputs   []Output
+	deferred  []deferredWork
+	free      []byte // see Buffer
+	err       error  // the reason why nothing more may be committed
 }
 
 // Origin is a record of a source.
@@ -68,8 +70,17 @@ func (t *Task) Keep(b []byte) []byte {
 	return b[:len(b):len(b)]
 }
 
-// Send produces a record. Those without a key stay in order: they go to one partition.
+// Send produces a record. If the topic would refuse it, the record that is being processed is bad.
 func (t *Task) Send(sink *Sink, r Record) {
+	if err := t.worker.sinkLimits[sink.Index].check(&r, t.turnStart.UnixMilli()); err != nil {
+		t.Reject(fmt.Errorf("topic %s does not accept the result: %w", sink.Topic, err))
+		return
+	}
+	t.send(sink, r)
+}
+
+// send produces a record. Those without a key stay in order: they go to one partition.
+func (t *Task) send(sink *Sink, r Record) {
 	n := t.worker.sinkPartitions[sink.Index]
 	to := Partition{sink.Topic, t.spec.Partition % n}
 	if r.Key != nil {
@@ -81,7 +92,8 @@ func (t *Task) Send(sink *Sink, r Record) {
 // process passes records to the operators for one turn.
 func (t *Task) process() {
 	defer t.stopOnPanic()
-	deadline := t.Host().Now().Add(turnTime)
+	t.turnStart = t.Host().Now()
+	deadline := t.turnStart.Add(turnTime)
 	for in := t.nextInput(); in != nil && t.err == nil; in = t.nextInput() {
 		if len(t.deferred) > 0 && in.partition.Topic != t.Origin.Topic {
 			t.finishDeferred()

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -33,13 +34,25 @@ func (t *Task) Reject(err error) {
 		t.Fail(err)
 		return
 	}
-	if t.Counts.Bad++; t.Counts.Bad <= 10 || t.Counts.Bad%1000 == 0 {
+	if t.Counts.Bad++; isLogged(t.Counts.Bad) {
 		t.worker.Log.Warn("bad record skipped", "error", t.recordError(err), "count", t.Counts.Bad)
 	}
 	if plan.DeadLetters != nil {
-		t.Send(plan.DeadLetters, t.deadLetter(t.recordError(err)))
+		t.send(plan.DeadLetters, t.deadLetter(t.recordError(err)))
 	}
 }
+
+var errLate = errors.New("its window has closed: raise the grace period, or avoid a repartitioning before the window")
+
+// DropLate reports that the running operator has dropped the record from a closed window.
+func (t *Task) DropLate() {
+	if t.Counts.Late++; isLogged(t.Counts.Late) {
+		t.worker.Log.Warn("late record dropped", "error", t.recordError(errLate), "count", t.Counts.Late)
+	}
+}
+
+// isLogged reports whether the n-th dropped record of a task gets a log line: the first ten, then powers of two.
+func isLogged(n int64) bool { return n <= 10 || n&(n-1) == 0 }
 
 // Fail stops the application because of an error of the running operator.
 func (t *Task) Fail(err error) { t.stop(t.recordError(err)) }

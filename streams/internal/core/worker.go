@@ -29,8 +29,9 @@ type Config struct {
 // Worker runs the tasks of one instance. It must be discarded after any error.
 type Worker struct {
 	Config
-	tasks          []*Task // all of the plan, by TaskID
-	sinkPartitions []int32 // by Sink.Index
+	tasks          []*Task  // all of the plan, by TaskID
+	sinkPartitions []int32  // by Sink.Index
+	sinkLimits     []Limits // by Sink.Index
 	assignment     Assignment
 	consumers      map[Partition]consumer
 
@@ -48,6 +49,7 @@ func NewWorker(c Config) (*Worker, error) {
 	w := &Worker{Config: c, consumers: map[Partition]consumer{}, lastMaintenance: c.Host.Now()}
 	for _, sink := range c.Plan.Sinks {
 		w.sinkPartitions = append(w.sinkPartitions, c.Plan.Partitions[sink.Topic])
+		w.sinkLimits = append(w.sinkLimits, c.Plan.Limits[sink.Topic])
 	}
 	for _, spec := range c.Plan.Tasks {
 		t := &Task{worker: w, spec: spec, phase: Unassigned, since: c.Host.Now(), byStore: make([]*State, len(c.Plan.Stores))}

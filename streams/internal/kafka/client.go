@@ -17,8 +17,9 @@ import (
 )
 
 const (
-	retryDelay   = 20 * time.Millisecond
-	closeTimeout = 3 * time.Second
+	retryDelay       = 20 * time.Millisecond
+	closeTimeout     = 3 * time.Second
+	metadataInterval = 15 * time.Second // how long new partitions of an input may go unnoticed
 )
 
 // Config configures a Client. See streams.Options.
@@ -70,7 +71,8 @@ func (c *Client) name() string { return c.Topology.Name + "-" + c.InstanceID }
 
 func (c *Client) newClient(required ...kgo.Opt) (*kgo.Client, error) {
 	defaults := []kgo.Opt{
-		kgo.ClientID(c.Topology.Name), kgo.MetadataMinAge(100 * time.Millisecond), kgo.DisableClientMetrics(),
+		kgo.ClientID(c.Topology.Name), kgo.DisableClientMetrics(),
+		kgo.MetadataMinAge(100 * time.Millisecond), kgo.MetadataMaxAge(metadataInterval),
 		kgo.FetchMaxWait(100 * time.Millisecond), kgo.FetchMaxPartitionBytes(128 << 10), kgo.FetchMaxBytes(4 << 20),
 		kgo.MaxBufferedRecords(32 << 10), kgo.ConcurrentTransactionsBackoff(2 * time.Millisecond),
 		kgo.RetryBackoffFn(func(tries int) time.Duration { return retryDelay << min(tries, 6) }),

@@ -94,7 +94,8 @@ func (m *manifest) add(topic string, e manifestEntry) error {
 		return err
 	}
 	if slices.Max(slices.Collect(maps.Values(ends))) > 0 {
-		return fmt.Errorf("topic %s has records of another application: rename %s, or delete the topic", topic, e.Name)
+		return fmt.Errorf("topic %s has records of another application, or %s was deleted: rename %s, or delete the topic",
+			topic, m.partition.Topic, e.Name)
 	}
 	record := &kgo.Record{Topic: m.partition.Topic, Key: []byte(topic), Value: toJSON(e)}
 	return c.failure("write "+record.Topic, m.client.ProduceSync(c.ctx, record).FirstErr())

@@ -45,7 +45,10 @@ func (c *Client) Prepare() (plan *core.Plan, err error) {
 	for topic, t := range external {
 		c.plan.TopicIDs[topic] = t.TopicID
 	}
-	return c.plan, c.prepareInternalTopics()
+	if err := c.prepareInternalTopics(); err != nil {
+		return nil, err
+	}
+	return c.plan, c.loadLimits()
 }
 
 // describe returns the metadata of a topic, without the cache of franz-go.
