@@ -9,6 +9,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
+	"odradek/node/record"
 )
 
 // A fault at a random time almost always hits the most frequent work: an append and its sync. A fault
@@ -17,9 +18,11 @@ import (
 //	rename:snapshot   a disk operation on a type of file, see triggerOperations
 //	roll              a segment is created or written while another one of its log is being synced
 //	revoke            the node, as coordinator, requests a group member to give up partitions
+//	marker            a transaction marker is written to a segment
 const (
 	rollTrigger   = "roll"
 	revokeTrigger = "revoke"
+	markerTrigger = "marker"
 )
 
 // triggerOperations are the operations that nodes carry out on each type of file.
@@ -88,6 +91,17 @@ func drawCleanerFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	return plan
 }
 
+// drawMarkerFaults draws faults that wait for a transaction marker.
+func drawMarkerFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
+	b := faults.Budget{Nodes: k.Nodes, Horizon: k.Length, MaxDowntime: 300 * time.Millisecond}
+	for range len(k.Transactions.Producers) {
+		f := b.DrawKind(rng, oneOf(rng, faults.NoSpace, faults.NoSpace, faults.PowerCut))
+		f.Trigger = markerTrigger
+		plan = append(plan, f)
+	}
+	return plan
+}
+
 // trigger injects the first fault that waits for an event, and reports whether there was one.
 func (n *Node) trigger(event string) bool {
 	i := slices.IndexFunc(n.armed, func(f faults.Fault) bool { return f.Trigger == event })
@@ -111,7 +125,8 @@ func (l *diskQueue) triggerAt(op *env.Disk) {
 		file = "directory"
 	}
 	isRoll := (op.Kind == env.Write || op.Flags&env.Create != 0) && file == "log" && l.isSyncingSegment(path.Dir(op.Path))
-	if !isRoll || !n.trigger(rollTrigger) {
+	isMarker := op.Kind == env.Write && file == "log" && len(op.Data) >= record.HeaderSize && record.Batch(op.Data).IsControl()
+	if !(isRoll && n.trigger(rollTrigger)) && !(isMarker && n.trigger(markerTrigger)) {
 		n.trigger(op.Kind.String() + ":" + file)
 	}
 }

@@ -35,6 +35,7 @@ type member struct {
 	assignmentID     checker.ID
 	heartbeatSent    time.Duration   // when the last heartbeat was sent
 	lastAccepted     time.Duration   // when the last request was sent that the coordinator accepted
+	syncedGeneration int32           // the highest one in a SyncGroup
 	nextOwned        int             // index in owned of the partition to process next
 	previous         *pastMembership // an earlier membership, from which it may commit too late
 	ended            bool

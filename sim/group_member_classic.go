@@ -88,13 +88,16 @@ func (m *member) handleJoin(got *kmsg.JoinGroupResponse) {
 	switch n := m.w.Rand.IntN(20); {
 	case !m.stopped && (n == 0 || n < 5 && m.group.undisturbed):
 		m.membership.Generation, m.lastAccepted = got.Generation, 0
-		m.delaySync(m.w.now + 6*rebalanceTimeout)
+		m.delaySync(m.w.now, isAssignor(got) && got.Generation > m.syncedGeneration)
 	case strays || n < 10 && !m.stopped:
 		m.w.After(m.w.randomDuration(0, 50*time.Millisecond), func() { m.sync(got) })
 	default:
 		m.sync(got)
 	}
 }
+
+// isAssignor reports whether the member that got a response has to compute the assignments.
+func isAssignor(j *kmsg.JoinGroupResponse) bool { return j.LeaderID == j.MemberID && !j.SkipAssignment }
 
 // rebalanceTimeout is the rebalance timeout of all members with the classic protocol.
 const rebalanceTimeout = 400 * time.Millisecond
@@ -106,7 +109,8 @@ func (m *member) sync(j *kmsg.JoinGroupResponse) {
 	req.Version, req.Group, req.Generation, req.MemberID = m.randomVersion(req, 3), m.group.name, j.Generation, m.membership.MemberID
 	kind, name := "consumer", m.assignor()
 	req.ProtocolType, req.Protocol, req.InstanceID = &kind, &name, m.instanceID()
-	if j.LeaderID == m.membership.MemberID && !j.SkipAssignment {
+	m.syncedGeneration = max(m.syncedGeneration, j.Generation)
+	if isAssignor(j) {
 		req.GroupAssignment = m.group.assign(j.Members)
 	}
 	began := m.w.now

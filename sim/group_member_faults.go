@@ -113,10 +113,11 @@ func (m *member) sendStrayHeartbeat() bool {
 }
 
 // delaySync does not send SyncGroup for much longer than the rebalance timeout and only sends
-// heartbeats, until the coordinator removes the member. (If all members have their assignments
-// already, the group does not wait for this one.)
-func (m *member) delaySync(until time.Duration) {
-	if m.node < 0 || m.w.now > until {
+// heartbeats, until the coordinator removes the member. It must do so if the member blocks the group,
+// as its leader does. If all members have their assignments already, the group does not wait for this one.
+func (m *member) delaySync(since time.Duration, blocksGroup bool) {
+	waited := m.w.now - since
+	if m.node < 0 || waited > 6*rebalanceTimeout {
 		m.step()
 		return
 	}
@@ -129,7 +130,10 @@ func (m *member) delaySync(until time.Duration) {
 			m.handleError(code, err)
 			return
 		}
-		m.w.After(m.group.params.SessionTimeout/8, func() { m.delaySync(until) })
+		if blocksGroup && waited > 4*rebalanceTimeout {
+			m.reportError("%s is still the leader of its group, %v after it should have sent the assignments", m.client.name, waited)
+		}
+		m.w.After(m.group.params.SessionTimeout/8, func() { m.delaySync(since, blocksGroup) })
 	})
 }
 

@@ -57,11 +57,7 @@ func recreateWithoutID(t *testing.T, afterDeletion func(c *rackCluster, down *si
 	}
 	down.Kill()
 	down.Disk().Do(&env.Disk{Kind: env.Remove, Path: "/data/t-0/partition.metadata"})
-	del := kmsg.NewPtrDeleteTopicsRequest()
-	del.Version, del.TopicNames = 5, []string{"t"}
-	if code := c.request(0, del).(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode; code != 0 {
-		t.Fatal(code)
-	}
+	c.deleteTopic()
 	afterDeletion(c, down)
 	c.create([]int32{1, 2, 3})
 	c.produce("new-record")
@@ -97,6 +93,48 @@ func createOverRestoredSegment(t *testing.T) (wrong string) {
 		return "the new topic has the old record"
 	}
 	return ""
+}
+
+// Found by the campaign files.
+func TestAFollowerOfADeletedTopicAcknowledgesNothingInTheNewOne(t *testing.T) {
+	if wrong := fetchDeletedTopic(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+// fetchDeletedTopic continues the session of a follower that has not heard of the new topic.
+func fetchDeletedTopic(t *testing.T) (wrong string) {
+	c := newRackCluster(t)
+	c.create([]int32{1, 2})
+	c.produce("old-record")
+	for shard := 1; shard <= 2; shard++ {
+		c.w.Nodes()[1].Stall(shard)
+	}
+	first := c.fetchRequest(0, 13, 1, 0, 0)
+	first.ReplicaID, first.SessionEpoch = 2, 0
+	session := c.request(0, first).(*kmsg.FetchResponse)
+	c.deleteTopic()
+	c.create([]int32{1, 2})
+	req := produceRequest(idempotentBatch(t, 0, 1))
+	req.Acks = 1
+	if code := c.request(0, req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode; code != 0 {
+		t.Fatal(code)
+	}
+	if resp := c.request(0, continueSession(first, session, 1, 0)).(*kmsg.FetchResponse); session.SessionID == 0 || len(resp.Topics) == 0 && resp.ErrorCode == 0 {
+		t.Fatalf("the session did not reach the topic: %+v", resp)
+	}
+	if p := c.fetch(0, 0, 13, 0, -1, 0); p.ErrorCode != 0 || p.HighWatermark != 0 {
+		return fmt.Sprintf("the new topic is committed up to %d without its follower (error %d)", p.HighWatermark, p.ErrorCode)
+	}
+	return ""
+}
+
+func (c *rackCluster) deleteTopic() {
+	req := kmsg.NewPtrDeleteTopicsRequest()
+	req.Version, req.TopicNames = 5, []string{"t"}
+	if code := c.request(0, req).(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode; code != 0 {
+		c.t.Fatal(code)
+	}
 }
 
 // restoreFile writes a file on the disk of a node, as another program would.

@@ -42,6 +42,7 @@ func (o RunOptions) planOf(seed uint64, k Params) faults.Plan {
 	if k.Triggers {
 		plan = append(plan, drawTriggeredFaults(env.RandStream(seed, 0, "faults with triggers"), k)...)
 		plan = append(plan, drawCleanerFaults(env.RandStream(seed, 0, "faults of the cleaner"), k)...)
+		plan = append(plan, drawMarkerFaults(env.RandStream(seed, 0, "faults at markers"), k)...)
 	}
 	return plan
 }

@@ -45,7 +45,7 @@ var transactionMutants = []string{
 var campaignMutants = []struct {
 	id string
 	in sim.Campaign
-}{{"A2", sim.T1}, {"A9", sim.T2}, {"A36", sim.Files}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B23", sim.Files}, {"B24", sim.Rot},
+}{{"A2", sim.T1}, {"A9", sim.T2}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B23", sim.Files}, {"B24", sim.Rot},
 	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"H9", sim.Files}, {"H10", sim.Files}, {"H11", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
 
 const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
@@ -69,6 +69,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"A18", "logs are truncated by leader epochs: a stale high watermark of a follower loses nothing"},
 	{"A21", "epochs are read from the records only if the checkpoint file was damaged"},
 	{"A31", "a response must overtake the metadata records that it refers to, with a change of min.insync.replicas in between"},
+	{"A36", "found at seed 1048 of the campaign files: a follower must miss the deletion and the creation of a topic; a scripted test of sim finds it"},
 	{"A23", "not found in 200 seeds"},
 	{"A25", "not found in 200 seeds"},
 	{"B33", "not found in 200 seeds: a leader must announce a new log start before the records that delete the old ones are durable; a property test of node/partition finds it"},
