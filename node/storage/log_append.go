@@ -193,6 +193,7 @@ type creationOp struct {
 // the device (env.IOError): the segment may have survived.
 func (c *creationOp) Completed(now env.Time, done *env.DiskDone, out *env.Outbox) {
 	c.s.pendingCreates--
+	c.s.creationFailed = c.s.creationFailed || done.Err != nil
 	if c.l.registerAfter == c.s && done.Err != nil {
 		c.s.pendingCreates--
 		c.l.inManifest, c.l.registerAfter = false, nil

@@ -107,7 +107,11 @@ func (l *Log) recoverFromFullDisk(now env.Time, cause error, out *env.Outbox) {
 // that contains the offset, and updates what is derived from the records. The recovery point must
 // not be above the offset.
 func (l *Log) truncateFiles(t *env.Task, to int64) error {
-	for len(l.segments) > 0 && (l.active().base >= to || l.startsInsideBatch(to)) {
+	kept := 0
+	if to == 0 && l.keepsFirstSegment(t) {
+		kept = 1
+	}
+	for len(l.segments) > kept && (l.active().base >= to || l.startsInsideBatch(to)) {
 		if err := l.removeLastSegment(t); err != nil {
 			return err
 		}
@@ -137,6 +141,17 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 	l.epochs.TruncateFromEnd(to)
 	l.cleaner.truncate(to)
 	return l.rebuildProducers(t)
+}
+
+// keepsFirstSegment reports whether a truncation to offset 0 empties the first segment instead of removing it. A new log
+// is in the manifest as soon as this file exists, but has no recovery point. Without both, a start would report a loss.
+func (l *Log) keepsFirstSegment(t *env.Task) bool {
+	if len(l.segments) == 0 || mutant.On("H23") { // H23: a full disk and a crash look like a loss
+		return false
+	}
+	s := l.segments[0]
+	err := t.Await(func() bool { return s.pendingCreates == 0 || l.closed })
+	return err == nil && !s.creationFailed
 }
 
 // startsInsideBatch reports whether the log starts at this offset in the middle of its first
@@ -170,7 +185,7 @@ func (l *Log) removeSegment(t *env.Task, s *segment) error {
 
 // truncateSegment truncates a segment and its file at an offset, and seals it. The next batch
 // begins a new file, because a fetch response that is being sent may still refer to the removed
-// bytes.
+// bytes. An empty segment stays open: none of its bytes were readable, and a new file would have its name.
 func (l *Log) truncateSegment(t *env.Task, s *segment, to int64) error {
 	if err := l.openFile(t, s); err != nil {
 		return err
@@ -195,7 +210,7 @@ func (l *Log) truncateSegment(t *env.Task, s *segment, to int64) error {
 	}
 	s.offsetIndex.Truncate(position)
 	s.timeIndex.Truncate(to - s.base)
-	s.size, s.end, s.written, s.synced, s.sealed = position, to, to, to, true
+	s.size, s.end, s.written, s.synced, s.sealed = position, to, to, to, to > s.base
 	s.savedOffsetEntries, s.savedTimeEntries = min(s.savedOffsetEntries, s.offsetIndex.Len()), min(s.savedTimeEntries, s.timeIndex.Len())
 	s.bytesSinceEntry = 0
 	s.truncateDamage()

@@ -99,8 +99,8 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 	switch {
 	case err != nil:
 		return err
-	case end < l.start:
-		return l.restartAt(t, l.start, l.producers.Before(l.start)) // the log's start lies inside the only batch that is left
+	case end < l.start || end == l.segments[0].base: // the offset lies inside the first batch
+		return l.restartAt(t, l.start, l.producers.Before(l.start))
 	}
 	if err := l.lowerFirstDirty(t, end); err != nil {
 		return err

@@ -22,6 +22,7 @@ type segment struct {
 	synced  int64 // below: on disk
 
 	pendingCreates int  // unfinished operations that create the file; until they end nothing in it is durable
+	creationFailed bool // one of them has failed
 	removed        bool // the segment was deleted or truncated away
 	syncing        bool
 	syncingEnd     int64                  // offset below which the sync in flight covers the writes
