@@ -77,7 +77,7 @@ func TestMutantH20MarksARestoredManifest(t *testing.T) {
 
 func TestMutantH22KeepsTruncatedRecords(t *testing.T) {
 	enableMutant(t, "H22")
-	if readAfterRestoredTail(t) == nil {
+	if readAfterRestoredTail(t, true) == nil || readAfterRestoredTail(t, false) == nil {
 		t.Fatal("the log has the right records")
 	}
 }

@@ -92,6 +92,15 @@ func (d *driver) checkLastStable() error {
 	return nil
 }
 
+// isListedAs reports whether an entry of the index stands for an aborted transaction. An index that was rebuilt does not
+// know deleted batches, so its entry may begin later, but not after a batch that can be read.
+func (m *model) isListedAs(t modelTransaction, x storage.EndedTransaction) bool {
+	isLeftOut := func(b record.Batch) bool {
+		return b.ProducerID() == t.producer && b.BaseOffset() >= t.first && b.BaseOffset() < x.FirstOffset && b.LastOffset() >= m.start
+	}
+	return t.aborted && t.producer == x.ProducerID && t.marker == x.Marker && x.FirstOffset >= t.first && !slices.ContainsFunc(m.batches, isLeftOut)
+}
+
 // checkAborted checks that the list of aborted transactions contains those that have records in b, the
 // result of a read.
 func (d *driver) checkAborted(q readQuery, b []byte, listed []storage.EndedTransaction) error {
@@ -100,7 +109,7 @@ func (d *driver) checkAborted(q readQuery, b []byte, listed []storage.EndedTrans
 	}
 	all := d.model.transactions()
 	for _, x := range listed {
-		if !slices.Contains(all, modelTransaction{x.ProducerID, x.FirstOffset, x.Marker, true}) {
+		if !slices.ContainsFunc(all, func(t modelTransaction) bool { return d.model.isListedAs(t, x) }) {
 			return fmt.Errorf("read %+v: %+v was not aborted", q, x)
 		}
 	}

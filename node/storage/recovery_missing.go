@@ -113,29 +113,35 @@ func (l *Log) SealedSegments() (from, to, bytes int64) {
 	return from, to, bytes
 }
 
-// checkSealedSizes checks the ends of all sealed segments if they have another size than the
-// manifest says. Recovery does not read them otherwise.
+// checkSealedSizes checks the ends of the sealed segments that the manifest does not cover, and of all if they have
+// another size than it says. Recovery does not read them otherwise.
 func (r *recovery) checkSealedSizes() error {
-	l, h, bytes := r.l, r.l.opts.Expected, int64(0)
-	if len(l.segments) == 0 || l.segments[0].base != h.SegmentsFrom {
-		return nil
+	l, from := r.l, r.l.opts.Expected.SegmentsTo
+	if r.sealedSizeDiffers() {
+		from = 0
 	}
 	for _, s := range l.segments {
-		if s.base < h.SegmentsTo {
-			bytes += s.size
-		}
-	}
-	if bytes == h.SegmentBytes || bytes > h.SegmentBytes && mutant.On("H22") { // H22: truncated records come back with an older copy
-		return nil
-	}
-	for _, s := range l.segments {
-		if s.sealed && s.size > 0 && s.end <= l.recoveryPoint.offset {
+		if s.base >= from && s.sealed && s.size > 0 && s.end <= l.recoveryPoint.offset {
 			if err := r.checkSegmentEnd(s); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// sealedSizeDiffers reports whether the segments that the manifest covers have another size than it says.
+func (r *recovery) sealedSizeDiffers() bool {
+	l, h, bytes := r.l, r.l.opts.Expected, int64(0)
+	if len(l.segments) == 0 || l.segments[0].base != h.SegmentsFrom {
+		return false
+	}
+	for _, s := range l.segments {
+		if s.base < h.SegmentsTo {
+			bytes += s.size
+		}
+	}
+	return bytes != h.SegmentBytes
 }
 
 // checkSegmentEnd marks the records that are missing at the end of a sealed segment. It removes batches
@@ -158,7 +164,7 @@ func (r *recovery) checkSegmentEnd(s *segment) error {
 		switch {
 		case err != nil && !isCorrupt(err):
 			return err
-		case end == s.end && at < s.size && len(s.damaged) == 0:
+		case end == s.end && at < s.size && len(s.damaged) == 0 && !mutant.On("H22"): // H22: truncated records come back with an older copy
 			return r.truncateTail(s, at)
 		case end == s.end:
 			return nil

@@ -268,7 +268,7 @@ func epochAfterRestore(t *testing.T) (got, want int32) {
 
 // readAfterRestoredTail restores a segment as it was before a truncation. The records that have replaced
 // its tail are in the next segment. It returns an error unless readers get only these.
-func readAfterRestoredTail(t *testing.T) error {
+func readAfterRestoredTail(t *testing.T, inManifest bool) error {
 	const first = "d/topic-0/00000000000000000000.log"
 	s := newJournalHarness(t, 1, 1, 8192, 0)
 	s.config.SegmentBytes = 1000
@@ -284,8 +284,9 @@ func readAfterRestoredTail(t *testing.T) error {
 	must(t, s.append(b, 900))
 	s.drainAll()
 	must(t, s.run(b.log.Close, nil))
-	x := &b.opts.Expected
-	x.SegmentsFrom, x.SegmentsTo, x.SegmentBytes = b.log.SealedSegments()
+	if x := &b.opts.Expected; inManifest {
+		x.SegmentsFrom, x.SegmentsTo, x.SegmentBytes = b.log.SealedSegments()
+	}
 	must(t, s.run(func(t *env.Task) error { return storage.ReplaceFile(t, first, old) }, nil))
 	s.powerCut()
 	must(t, s.start())
@@ -293,5 +294,6 @@ func readAfterRestoredTail(t *testing.T) error {
 }
 
 func TestTruncatedRecordsDoNotComeBackWithARestoredSegment(t *testing.T) {
-	must(t, readAfterRestoredTail(t))
+	must(t, readAfterRestoredTail(t, true))
+	must(t, readAfterRestoredTail(t, false)) // the manifest was restored, too
 }
