@@ -81,6 +81,7 @@ func (d *diskSpace) findReserve(t *env.Task) {
 }
 
 // check measures the free space. It informs the shards and the operator if the level has changed.
+// A log directory that has disappeared goes offline: writes to its open files would still succeed.
 func (d *diskSpace) check() {
 	if d.checking || d.c.offlineDirs[d.dir] || d.c.stopping {
 		return
@@ -91,7 +92,10 @@ func (d *diskSpace) check() {
 		level, err = d.measure(t)
 		return err
 	}, func(err error) {
-		if d.checking = false; err == nil && level != d.level {
+		switch d.checking = false; {
+		case errors.Is(err, env.ErrNotExist) && slices.Contains(d.c.config.LogDirs, d.dir) && !mutant.On("H24"): // H24: records go to deleted files
+			d.c.FailDir(logdir.DirFailed{Path: d.dir, Reason: "it was deleted or renamed while the node was running. Restore its name, or restart the node to copy its partitions from other replicas"})
+		case err == nil && level != d.level:
 			d.setLevel(level)
 		}
 	})
