@@ -46,7 +46,7 @@ func (k *Params) drawHealthyNode(rng *rand.Rand) {
 func fileDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 	b := faults.Budget{Nodes: k.Nodes, Horizon: k.Length * 3 / 4, MaxDowntime: 500 * time.Millisecond, Targets: faults.PartitionFiles}
 	for range 1 + rng.IntN(6) {
-		first := b.DrawKind(rng, damageKind(rng))
+		first := drawDamage(rng, b)
 		nodes := 1
 		if k.Losses.HealthyNode > 0 {
 			nodes = k.Losses.MaxNodes
@@ -65,6 +65,26 @@ func fileDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 		}
 	}
 	return plan
+}
+
+// drawDamage draws a damage of files. One in four removes records under a running process, which has to set the
+// partition aside. Among all kinds, actions and targets that would be rare.
+func drawDamage(rng *rand.Rand, b faults.Budget) faults.Fault {
+	if rng.IntN(4) > 0 {
+		return b.DrawKind(rng, damageKind(rng))
+	}
+	f := b.DrawKind(rng, faults.FileDamage)
+	f.File = faults.Damage{Action: oneOf(rng, faults.Delete, faults.Empty), Target: oneOf(rng, faults.Segment, faults.Segments, faults.PartitionDir)}
+	return f
+}
+
+// mayStopNode reports whether a fault may take a log directory offline, and so stop its node. Damage to the files
+// of a partition must not.
+func mayStopNode(f faults.Fault) bool {
+	if f.Kind.DamagesFiles() {
+		return f.File.Target > faults.PartitionDir
+	}
+	return slices.Contains([]faults.Kind{faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate}, f.Kind)
 }
 
 // damageKind returns a random kind of file damage.

@@ -83,6 +83,7 @@ func (w *World) recordFault(f faults.Fault) {
 
 // injectFault carries out a fault of a node.
 func (n *Node) injectFault(f faults.Fault) {
+	n.mayStop = n.mayStop || mayStopNode(f)
 	w := n.w
 	w.recordFault(f)
 	switch f.Kind {

@@ -3,11 +3,14 @@ package sim_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/faults"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/record"
@@ -87,6 +90,62 @@ func retryDamagedBatch(t *testing.T) (wrong string) {
 	}
 	if got := c.readValues(); len(got) != 4 {
 		return fmt.Sprintf("four records were acknowledged, and these are left: %q", got)
+	}
+	return ""
+}
+
+// The first write to a new log fails, and the process dies. Nothing was lost. Found by seed 3233 with transactions.
+func TestAFullDiskAndACrashAreNoLossForANewLog(t *testing.T) {
+	if wrong := crashAfterFailedFirstWrite(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+func crashAfterFailedFirstWrite(t *testing.T) (wrong string) {
+	c := newRackCluster(t)
+	c.create([]int32{1})
+	c.w.OnLog = func(_ *sim.Node, text string) {
+		if strings.Contains(text, "STORAGE LOSS") {
+			wrong = text
+		}
+	}
+	c.w.ScheduleFaults(faults.Plan{{Kind: faults.NoSpace, At: c.w.Now(), Trigger: "write:log"}})
+	if code := c.tryProduce("refused"); code != kerr.KafkaStorageError.Code {
+		t.Fatalf("the write to a full disk got error %d", code)
+	}
+	c.runFor(20 * time.Millisecond)
+	c.w.Nodes()[0].Kill()
+	c.w.Nodes()[0].Start()
+	c.runFor(15 * time.Second)
+	c.conns = nil
+	c.connect(3)
+	c.produce("stored")
+	if got := c.readValues(); got[len(got)-1] != "stored" {
+		t.Errorf("the log has %q", got)
+	}
+	return wrong
+}
+
+// Found by the campaign files.
+func TestANodeNoticesThatItsLogDirectoryIsMissing(t *testing.T) {
+	if wrong := renameLogDir(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+func renameLogDir(t *testing.T) (wrong string) {
+	c := newRackCluster(t, config.Setting{Key: "odradek.reserve.bytes", Value: "65536"})
+	c.create([]int32{1, 2, 3})
+	c.produce("first")
+	c.runFor(5 * time.Second)
+	var stopped error
+	n := c.w.Nodes()[2]
+	n.OnStopped = func(err error) { stopped = err }
+	if done := n.Disk().Do(&env.Disk{Kind: env.Rename, Path: "/data", To: "/data.bak"}); done.Err != nil {
+		t.Fatal(done.Err)
+	}
+	if c.runFor(3 * time.Second); stopped == nil || !strings.Contains(stopped.Error(), "deleted or renamed") {
+		return fmt.Sprint("the node continues with its open files: ", stopped)
 	}
 	return ""
 }

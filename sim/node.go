@@ -42,6 +42,7 @@ type Node struct {
 	startedAt    time.Duration            // when the last process started
 	process      *process                 // nil: no process runs
 	backups      map[time.Duration]*inode // of all files, by the time at which they were made
+	mayStop      bool                     // it had a fault for which mayStopNode is true
 	afterDamage  int                      // the first process that started after files were last damaged
 
 	// OnStopped is called when a process ends by itself. If it is nil, the next process starts
@@ -230,6 +231,9 @@ func (p *process) stoppedItself(err error) {
 	n := p.node
 	p.terminate(false)
 	n.disk.Crash()
+	if err != nil && !p.stopRequested && n.w.IsDamaged != nil && !n.mayStop && n.w.violation == nil {
+		n.w.violation = fmt.Errorf("stopped-by-one-partition: node %d has a working disk and log directory, but stopped: %w", n.index, err)
+	}
 	if n.OnStopped != nil {
 		n.OnStopped(err)
 		return

@@ -110,6 +110,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H20", "found at seed 5004 of the campaign files: the manifest must be rewritten after a restore; a test of node/storage finds it"},
 	{"H21", "found at seed 1842 of the campaign files: segments of a deleted topic must be restored before its name is used again; a scripted test of sim finds it"},
 	{"H22", "found at seed 3310 of the campaign files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
+	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; a scripted test of sim finds it"},
+	{"H24", "the campaign files notices it only in runs that end on full disks; a scripted test of sim finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
 	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},
