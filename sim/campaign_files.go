@@ -1,12 +1,15 @@
 package sim
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"odradek/checker"
 	"odradek/faults"
+	"odradek/node/meta"
 )
 
 // drawFileDamage damages files in a quarter of the swarm's runs that have faults and replicas
@@ -90,6 +93,31 @@ func mayStopNode(f faults.Fault) bool {
 // damageKind returns a random kind of file damage.
 func damageKind(rng *rand.Rand) faults.Kind {
 	return []faults.Kind{faults.FileDamage, faults.CrashDamage, faults.CrashDamage, faults.StopDamage}[rng.IntN(4)]
+}
+
+// deleteDivergedReplica does what the log line of a replica advises that keeps records which its leader lacks. It does
+// so only after files were restored under the running node, which can bring back truncated records (see "Limits" in
+// docs/design.md), and only if the replica is in neither ISR nor ELR.
+func (r *run) deleteDivergedReplica(n *Node, line string) {
+	isRestore := func(f faults.Fault) bool {
+		return f.On == n.index && f.Kind == faults.FileDamage && f.File.Action == faults.Restore
+	}
+	if !strings.Contains(line, "delete the directory of this replica") || !slices.ContainsFunc(r.plan, isRestore) {
+		return
+	}
+	dir, _, _ := strings.Cut(line, ":")
+	r.w.After(5*time.Second, func() {
+		if im := r.newestImage(); im != nil {
+			r.lossBudget.eachPartition(im, func(topic string, p *meta.Partition) {
+				if dir == fmt.Sprintf("%s/%s-%d", DataDir, topic, p.Index) && !slices.Contains(slices.Concat(p.ISR, p.ELR), int32(n.index)+1) {
+					n.Kill()
+					n.disk.tree.remove(dir)
+					n.disk.syncTree()
+					n.Start()
+				}
+			})
+		}
+	})
 }
 
 // damagesOpenFiles reports whether a plan can damage files that a running process has open.

@@ -16,6 +16,12 @@ import (
 
 func TestNothingIsLostWithDamagedFiles(t *testing.T) { checkCampaign(t, sim.Files, 0, 1, 2, 3) }
 
+// Seed 2015 restores a partition under a running node. In 2971 a snapshot of the metadata arrives while the log
+// recovers from a full disk.
+func TestSeedsWithDamagedFilesThatOnceFailedPass(t *testing.T) {
+	checkCampaign(t, sim.Files, 2015, 2971)
+}
+
 func TestASeedWithDamagedFilesIsTheSameAgain(t *testing.T) {
 	if a, b := runCampaign(t, sim.Files, 1), runCampaign(t, sim.Files, 1); a.Hash != b.Hash {
 		t.Errorf("%016x and %016x", a.Hash, b.Hash)

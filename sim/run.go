@@ -215,7 +215,11 @@ func (r *run) play() (Outcome, string) {
 	}
 	if slices.ContainsFunc(r.plan, damagesQuorum) {
 		r.operator = &operator{run: r, client: r.newClient("operator"), inProgress: map[int]bool{}}
-		r.w.OnLog = r.operator.handleLog
+	}
+	r.w.OnLog = func(n *Node, line string) {
+		if r.deleteDivergedReplica(n, line); r.operator != nil {
+			r.operator.handleLog(n, line)
+		}
 	}
 	r.w.ScheduleFaults(r.planFromNow())
 	r.startClients()

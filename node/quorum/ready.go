@@ -141,12 +141,12 @@ func awaitCallback(t *env.Task, begin func(done func(env.Time, error, *env.Outbo
 	return err
 }
 
-// startTask runs a disk task of this voter and then calls done. If the disk is full, the task is
-// started again at the next tick. Any other error stops the voter.
+// startTask runs a disk task of this voter and then calls done. If the disk is full, or the log still
+// removes what a full disk did not store, the task is started again at the next tick. Any other error stops the voter.
 func (q *Quorum) startTask(now env.Time, out *env.Outbox, job func(*env.Task) error, done func(env.Time, *env.Outbox)) {
 	q.options.Tasks.Start(now, out, job, func(now env.Time, err error, out *env.Outbox) {
 		switch {
-		case errors.Is(err, env.ErrNoSpace):
+		case errors.Is(err, env.ErrNoSpace), errors.Is(err, storage.ErrTruncating):
 			q.retries = append(q.retries, func(now env.Time, out *env.Outbox) { q.startTask(now, out, job, done) })
 		case err != nil && !errors.Is(err, env.ErrCancelled):
 			q.fail(now, err, out)

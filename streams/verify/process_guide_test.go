@@ -99,7 +99,7 @@ func TestTheRetailExampleProcessesABacklogInOrder(t *testing.T) {
 	link(t, brokerBinary, dir+"/odradek")
 	link(t, "..", dir+"/streams")
 	got := runScript(t, dir, fmt.Sprintf(`go build -C streams -o "$PWD/" ./examples/retail
-		./retail -brokers %s >&2 &
+		./retail -brokers %s >&2 & trap "kill $!; wait" EXIT
 		./odradek consume price-adjustments -b %[1]s -o earliest -c %d --isolation-level read_committed`, c.addr, hours-1))
 	equal(t, got, strings.Repeat("0\n", hours-1))
 }
