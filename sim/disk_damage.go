@@ -46,8 +46,8 @@ func (n *Node) markDamaged() {
 // RunsOnDamagedFiles reports whether files were damaged since the running process started.
 func (n *Node) RunsOnDamagedFiles() bool { return n.incarnation < n.afterDamage }
 
-// startedAfterDamage reports whether a process runs that started after files were last damaged.
-func (n *Node) startedAfterDamage() bool { return n.process != nil && n.incarnation >= n.afterDamage }
+// startedAfterDamage reports whether a process serves that started after files were last damaged.
+func (n *Node) startedAfterDamage() bool { return n.Up() && n.incarnation >= n.afterDamage }
 
 // backup returns a copy of all files as processes see them.
 func (d *Disk) backup() *inode { return d.tree.root.backup() }
