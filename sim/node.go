@@ -159,6 +159,15 @@ func (n *Node) Stall(machine int) {
 	}
 }
 
+// EndStall lets a machine continue after Stall.
+func (n *Node) EndStall(machine int) {
+	if p := n.process; p != nil {
+		p.mailboxes[machine].stalled = false
+		p.mailboxes[0].post(env.Stalled{Machine: machine})
+		n.w.After(0, p.mailboxes[machine].drainFunc)
+	}
+}
+
 // Kill ends the process at once, as kill -9. The page cache survives.
 func (n *Node) Kill() {
 	if n.process == nil {

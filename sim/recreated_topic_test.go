@@ -10,7 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/record"
+	"odradek/node/wire"
 	"odradek/sim"
 )
 
@@ -125,6 +127,36 @@ func fetchDeletedTopic(t *testing.T) (wrong string) {
 	}
 	if p := c.fetch(0, 0, 13, 0, -1, 0); p.ErrorCode != 0 || p.HighWatermark != 0 {
 		return fmt.Sprintf("the new topic is committed up to %d without its follower (error %d)", p.HighWatermark, p.ErrorCode)
+	}
+	return ""
+}
+
+// Found by the campaign files.
+func TestTheDeletionOfATopicLeavesItsSuccessorAlone(t *testing.T) {
+	if wrong := recreateBeforeDeletion(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+// recreateBeforeDeletion writes to a new topic while another shard has yet to delete the old one of its name.
+func recreateBeforeDeletion(t *testing.T) (wrong string) {
+	c := newRackCluster(t)
+	n := c.w.Nodes()[2]
+	c.create([]int32{3})
+	for round := range 4 { // the shard depends on the id of the topic
+		shard := meta.PartitionKey{Topic: c.topic}.Shard(3)
+		n.Stall(shard)
+		c.deleteTopic()
+		c.create([]int32{3})
+		for range 3 { // one of the connections belongs to the stalled shard
+			c.w.Dial(n, func([]byte) {}, func() {}).Send(wire.AppendRequest(nil, 1, "test", produceRequest(idempotentBatch(t, 0, 1))))
+		}
+		c.runFor(time.Second)
+		n.EndStall(shard)
+		c.runFor(10 * time.Second)
+		if b, _ := n.Disk().Cached("/data/t-0/00000000000000000000.log"); len(b) == 0 {
+			return fmt.Sprintf("round %d: the new topic has no records", round)
+		}
 	}
 	return ""
 }

@@ -46,7 +46,7 @@ var campaignMutants = []struct {
 	id string
 	in sim.Campaign
 }{{"A2", sim.T1}, {"A9", sim.T2}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B23", sim.Files}, {"B24", sim.Rot},
-	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"H9", sim.Files}, {"H10", sim.Files}, {"H11", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
+	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"H11", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
 
 const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
 
@@ -100,6 +100,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"G3", "needs a voter whose committed records differ"},
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},
 	{"G9", "not found in 200 seeds"},
+	{"H9", "not found in 200 seeds of the campaign files: a replica must lead before it has noticed its loss; a test of node/partition finds it"},
+	{"H10", "not found in 200 seeds of the campaign files: a topic must be created during a slow deletion; a scripted test of sim finds it"},
 	{"H12", "found at seed 359 of the campaign files: a broker must crash twice after its journal was deleted; a scripted test of sim finds it"},
 	{"H14", "found at seed 1800 of the campaign files: the log must roll while it copies lost records; a test of node/storage finds it"},
 	{"H15", "found at seed 3756 of the campaign files: the last member of the ISR must lose uncommitted records; a scripted test of sim finds it"},
@@ -112,6 +114,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H22", "found at seed 3310 of the campaign files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
 	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; a scripted test of sim finds it"},
 	{"H24", "the campaign files notices it only in runs that end on full disks; a scripted test of sim finds it"},
+	{"H25", "no drawn fault stalls a single shard; a scripted test of sim finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
 	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},

@@ -177,7 +177,7 @@ func (a *activeController) recordsCommitted(end int64, epoch int32) {
 	}
 	a.isCurrentCommitted = true
 	a.c.counters.commitTime.Add(a.c.Now.Mono, int64(a.c.Now.Mono-p.proposed))
-	a.c.AfterReplay(func() {
+	a.c.afterReplay(func() {
 		if a.resigned {
 			p.done(p.response, nil) // the records are committed
 			return

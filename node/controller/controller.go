@@ -2,6 +2,7 @@ package controller
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"odradek/node/access"
@@ -10,6 +11,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/quorum"
 	"odradek/node/storage"
 )
@@ -56,6 +58,7 @@ type Controller struct {
 	replayedVersions []int64                            // metadata version of each shard
 	stalledShards    []bool                             // shards that do not finish their step
 	replayWaiters    []replayWaiter
+	deletionWaiters  []replayWaiter
 	wasReady         bool // see checkReady
 	stopping         bool // Shutdown was received
 
@@ -140,17 +143,33 @@ func (c *Controller) broadcast(ch Change) {
 	}
 }
 
-// AfterReplay calls done when all shards have replayed the current metadata.
-func (c *Controller) AfterReplay(done func()) {
+// afterReplay calls done when all shards that are not stalled have replayed the current metadata.
+func (c *Controller) afterReplay(done func()) {
 	c.replayWaiters = append(c.replayWaiters, replayWaiter{c.image.Version(), done})
 	c.notifyReplayWaiters()
 }
 
-// notifyReplayWaiters calls the functions whose version was replayed by all shards.
+// AfterDeletions is afterReplay, but also waits for stalled shards: they delete directories by name when they continue.
+func (c *Controller) AfterDeletions(done func()) {
+	if mutant.On("H25") { // H25: a shard that was stalled removes the directory of a new topic
+		c.afterReplay(done)
+		return
+	}
+	c.deletionWaiters = append(c.deletionWaiters, replayWaiter{c.image.Version(), done})
+	c.notifyReplayWaiters()
+}
+
+// notifyReplayWaiters calls the functions whose version was replayed by the shards that they wait for.
 func (c *Controller) notifyReplayWaiters() {
-	for len(c.replayWaiters) > 0 && c.replayWaiters[0].version <= c.replayedByAllShards() {
-		first := c.replayWaiters[0]
-		c.replayWaiters = c.replayWaiters[1:]
+	notifyUpTo(&c.replayWaiters, c.replayedByAllShards)
+	notifyUpTo(&c.deletionWaiters, func() int64 { return slices.Min(c.replayedVersions) })
+}
+
+// notifyUpTo calls and removes the first waiters, as long as their version is replayed.
+func notifyUpTo(waiters *[]replayWaiter, replayed func() int64) {
+	for len(*waiters) > 0 && (*waiters)[0].version <= replayed() {
+		first := (*waiters)[0]
+		*waiters = (*waiters)[1:]
 		first.done()
 	}
 }

@@ -17,9 +17,9 @@ type Controller interface {
 	UpdateManifest(ManifestEntries)
 	OpenLog(req OpenLogRequest, reply func(error))
 	ReplayJournal(req ReplayJournalRequest, reply func(error))
-	// AfterReplay calls done when all shards have carried out the metadata that the controller has
-	// replayed until now.
-	AfterReplay(done func())
+	// AfterDeletions calls done when all shards, even stalled ones, have carried out the metadata that the
+	// controller has replayed until now.
+	AfterDeletions(done func())
 }
 
 // ForwardRequest is a request for the active controller. The response is nil if there is no active
@@ -72,5 +72,5 @@ type ReplayedRequest struct{}
 
 // Serve waits for the shards. The response is nil.
 func (q ReplayedRequest) Serve(c Controller, _ int, reply func(error)) {
-	c.AfterReplay(func() { reply(nil) })
+	c.AfterDeletions(func() { reply(nil) })
 }

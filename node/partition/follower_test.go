@@ -88,6 +88,23 @@ func TestFollowersFetchAgainAfterTheirSync(t *testing.T) {
 	}
 }
 
+func TestAFollowerKeepsCommittedRecordsThatItsLeaderLacks(t *testing.T) {
+	if end := endAfterShorterLeader(t); end != 4 {
+		t.Errorf("4 records are committed, and the log ends at %d", end)
+	}
+}
+
+// endAfterShorterLeader returns the end of a follower with 4 committed records whose leader has 2.
+func endAfterShorterLeader(t *testing.T) int64 {
+	f := newFollower(t)
+	f.receive(4, batch(t, 0, 1), batch(t, 2, 1))
+	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 2, Diverged: true, Epoch: 1, End: 2}, f.out); err != nil {
+		t.Fatal(err)
+	}
+	f.runDisk()
+	return f.p.Log().End()
+}
+
 func TestAFollowerTruncatesItsLogWhereItDivergesFromTheLeaders(t *testing.T) {
 	f := newFollower(t)
 	f.receive(0, batch(t, 0, 1), batch(t, 2, 2), batch(t, 4, 4))

@@ -64,3 +64,13 @@ func TestRandomClustersFindMutants(t *testing.T) {
 		})
 	}
 }
+
+func TestMutantH9DeletesCommittedRecords(t *testing.T) {
+	if err := mutant.Enable("H9"); err != nil {
+		t.Fatal(err)
+	}
+	defer mutant.Enable("")
+	if end := endAfterShorterLeader(t); end != 2 {
+		t.Errorf("the log ends at %d", end)
+	}
+}
