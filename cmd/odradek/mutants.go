@@ -88,6 +88,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; a test of node/coordinator finds it"},
 	{"E33", "runs with damaged files have no transactions; a test of node/storage finds it"},
 	{"E34", "found at seed 1880 with transactions: the coordinator must lack a new topic for a whole transaction; a test of node/txn finds it"},
+	{"E35", "found at seed 7912 with transactions: the flipped bit must be in the entry at which a short read ends; a test of node/storage finds it"},
 	{"E31", "simulated runs are shorter than offsets.retention.minutes; a test of node/group finds it"},
 	{"F7", "a log directory must fail while a coordinator loads its partition; a scripted test of sim finds it"},
 	{"F11", "simulated members get a new member id after they were fenced; a property test of node/group finds it"},

@@ -54,7 +54,7 @@ func (x *committedTransactions) read(n *sim.Node, p *partitionState, highWaterma
 			return
 		}
 		for b, err := range record.Batches(data) {
-			deleted := b != nil && b.BaseOffset() > x.end && b.BaseOffset() <= p.start
+			deleted := err == nil && b.BaseOffset() > x.end && b.BaseOffset() <= p.start
 			if err != nil || b.BaseOffset() > x.end && !deleted || b.NextOffset() > highWatermark {
 				return
 			}
