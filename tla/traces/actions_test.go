@@ -65,7 +65,7 @@ type run struct {
 // runs yields the seeds that `make tla` checks, in which every action occurred when this test was
 // written, followed by many others. The rarest action occurs in one seed of a hundred.
 func runs(yield func(run) bool) {
-	for _, r := range []run{{sim.T2, 1}, {sim.T2, 4}, {sim.T2, 38}, {sim.Chop, 14}} {
+	for _, r := range []run{{sim.T2, 1}, {sim.T2, 4}, {sim.Chop, 14}, {sim.Chop, 2}, {sim.T1, 23}, {sim.T2, 111}} {
 		if !yield(r) {
 			return
 		}
