@@ -195,7 +195,7 @@ tla:
 	$(GO) run ./tla
 	$(GO) run ./tla/traces -campaign T2 -seeds 1..8
 	$(GO) run ./tla/traces -campaign chop -seeds 14..15
-	$(GO) run ./tla/traces -campaign chop -seeds 2..3
+	$(GO) run ./tla/traces -campaign chop -seeds 1..3
 	$(GO) run ./tla/traces -campaign T1 -seeds 23..24
 	$(GO) run ./tla/traces -campaign T2 -seeds 111..112
 	$(GO) run ./tla/txntraces -seeds 0..4

@@ -24,7 +24,9 @@ func (p *partitionTrace) finish(seed uint64, least int) Trace {
 	t := Trace{Seed: seed, Partition: p.name, Brokers: p.brokers, MinISR: least, Up: p.firstUp, Active: p.active, First: p.first, EndReason: p.endReason}
 	f := &finisher{p: p, logs: make([][]batch, len(p.brokers)), byEpoch: map[int32][]batch{}, values: map[batch]int{}}
 	for _, l := range p.lines {
-		t.Lines = append(t.Lines, f.line(l))
+		if out := f.line(l); len(out.Actions) > 0 {
+			t.Lines = append(t.Lines, out)
+		}
 	}
 	return t
 }
@@ -52,6 +54,9 @@ func (f *finisher) act(a *act) []Action {
 		f.appendTo(r, f.fetched(a.span))
 		return singleAct(a, len(f.logs[r-1]))
 	case "Truncate":
+		if f.count(r, a.n) == len(f.logs[r-1]) {
+			return nil // a closed log was opened, and has noticed a loss that the trace already has
+		}
 		f.truncate(r, f.count(r, a.n))
 	case "Sync", "AdvanceHW", "LearnHW":
 		return singleAct(a, f.count(r, a.n))

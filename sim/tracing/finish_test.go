@@ -155,3 +155,13 @@ func TestAPlainRunHasNoFaultsOfDisksThatFail(t *testing.T) {
 		t.Errorf("%+v", k)
 	}
 }
+
+// A closed log reports the end that the manifest has. It notices a loss only when it is opened.
+// Seed 1 of the campaign chop.
+func TestALossThatIsNoticedLateIsNoTruncation(t *testing.T) {
+	noticed := &line{acts: []act{{name: "Truncate", replica: 1, n: 1}}, after: []change{{name: "log", replica: 1, n: 1}}}
+	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3)), crashLine(1, 2, batchAt(7, 0, 3)), noticed)
+	if len(got.Lines) != 2 {
+		t.Errorf("the last line is %+v", got.Lines[len(got.Lines)-1])
+	}
+}
