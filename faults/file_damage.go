@@ -2,6 +2,7 @@ package faults
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -57,6 +58,11 @@ var targetNames = [targets]string{"segment", "segments", "index", "snapshot", "c
 	"partition", "journal", "manifest", "meta.properties", "log-dir", "metadata-log", "quorum-state", "metadata-dir"}
 
 func (t Target) String() string { return targetNames[t] }
+
+// IsOfPartition reports whether the target belongs to one partition, not to a whole log directory or to the quorum.
+func (t Target) IsOfPartition() bool {
+	return slices.Contains([]Target{Segment, Segments, Index, Snapshot, Checkpoint, RecoveryPoint, PartitionDir}, t)
+}
 
 // PartitionFiles are the types of files that belong to partitions and log directories, not to
 // the metadata quorum.

@@ -85,7 +85,7 @@ func drawDamage(rng *rand.Rand, b faults.Budget) faults.Fault {
 // of a partition must not.
 func mayStopNode(f faults.Fault) bool {
 	if f.Kind.DamagesFiles() {
-		return f.File.Target > faults.PartitionDir
+		return !f.File.Target.IsOfPartition()
 	}
 	return slices.Contains([]faults.Kind{faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate}, f.Kind)
 }

@@ -150,6 +150,48 @@ func renameLogDir(t *testing.T) (wrong string) {
 	return ""
 }
 
+// No client reads the segment, so only a scrub can notice that it is missing. Found by the campaign files.
+func TestASegmentThatVanishesIsCopiedAgain(t *testing.T) {
+	if wrong := removeUnreadSegment(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+func removeUnreadSegment(t *testing.T) (wrong string) {
+	c := newRackCluster(t, config.Setting{Key: "log.segment.bytes", Value: "1048576"}, config.Setting{Key: "log.scrub.interval.ms", Value: "20000"})
+	c.create([]int32{1, 2, 3})
+	for _, value := range []string{"a", "b", "c"} {
+		c.produce(strings.Repeat(value, 600_000)) // a segment for each
+	}
+	follower := c.w.Nodes()[2]
+	for _, end := range []func(){follower.Stop, follower.Kill} { // the last process does not open the sealed segments
+		end()
+		c.runFor(5 * time.Second)
+		follower.Start()
+		c.runFor(5 * time.Second)
+		c.produce("opens the log")
+		c.runFor(5 * time.Second)
+	}
+	had := segmentBytes(follower)
+	follower.Disk().Do(&env.Disk{Kind: env.Remove, Path: "/data/t-0/00000000000000000001.log"})
+	if segmentBytes(follower) == had {
+		t.Fatal("no segment was removed")
+	}
+	if c.runFor(time.Minute); segmentBytes(follower) != had {
+		return fmt.Sprintf("the follower had %d bytes, and has %d", had, segmentBytes(follower))
+	}
+	return ""
+}
+
+func segmentBytes(n *sim.Node) (bytes int) {
+	n.Disk().EachWritten("/data/t-0", func(name string, data []byte) {
+		if strings.HasSuffix(name, ".log") {
+			bytes += len(data)
+		}
+	})
+	return bytes
+}
+
 // damageBatch changes the last byte of a file's batch with this number.
 func damageBatch(d *sim.Disk, path string, number int) {
 	const file = 1 << 40 // no process has it open

@@ -46,7 +46,7 @@ var campaignMutants = []struct {
 	id string
 	in sim.Campaign
 }{{"A2", sim.T1}, {"A9", sim.T2}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B23", sim.Files}, {"B24", sim.Rot},
-	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"H11", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
+	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
 
 const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
 
@@ -103,6 +103,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"G9", "not found in 200 seeds"},
 	{"H9", "not found in 200 seeds of the campaign files: a replica must lead before it has noticed its loss; a test of node/partition finds it"},
 	{"H10", "not found in 200 seeds of the campaign files: a topic must be created during a slow deletion; a scripted test of sim finds it"},
+	{"H11", "not found in 200 seeds of the campaign files: the missing segment must not be open; a scripted test of sim finds it"},
 	{"H12", "found at seed 359 of the campaign files: a broker must crash twice after its journal was deleted; a scripted test of sim finds it"},
 	{"H14", "found at seed 1800 of the campaign files: the log must roll while it copies lost records; a test of node/storage finds it"},
 	{"H15", "found at seed 3756 of the campaign files: the last member of the ISR must lose uncommitted records; a scripted test of sim finds it"},
