@@ -27,12 +27,12 @@ type group struct {
 }
 
 // staticInstance is the state of a static member (KIP-345), which survives its processes.
-// joinUnanswered means that a JoinGroup request was not answered: it may take effect at any
-// time and replace the current member.
+// mayBeTaken means that the coordinator may have another member than current: a join was not
+// answered and may take effect at any time, or a later member has joined and crashed.
 type staticInstance struct {
-	current        *member
-	replacing      bool // another member with the same instance id is about to start
-	joinUnanswered bool
+	current    *member
+	replacing  bool // another member with the same instance id is about to start
+	mayBeTaken bool
 }
 
 // startGroups starts the groups, and the clients that commit offsets without being members.

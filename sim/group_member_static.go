@@ -27,13 +27,13 @@ func (m *member) isFirstAssignment() bool { return m.instance != "" && !m.wasAss
 // later.
 func (m *member) noteUnansweredJoin() {
 	if m.instance != "" {
-		m.group.instances[m.instance].joinUnanswered = true
+		m.group.instances[m.instance].mayBeTaken = true
 	}
 }
 
 // handleFenced ends a member that was replaced by another one with the same instance id. If
-// there is none, being fenced is an error of the broker, unless a join of this instance was not
-// answered.
+// there is none, being fenced is an error of the broker, unless a member that has ended or given
+// up a join may have taken the instance id.
 func (m *member) handleFenced() {
 	switch instance := m.group.instances[m.instance]; {
 	case instance == nil:
@@ -41,7 +41,7 @@ func (m *member) handleFenced() {
 		m.ended = true
 	case instance.current != m:
 		m.terminate()
-	case m.wasAssigned && !instance.joinUnanswered:
+	case m.wasAssigned && !instance.mayBeTaken:
 		m.reportError("%s was fenced, but no other member has joined as %s", m.client.name, m.instance)
 		m.ended = true
 	default:
@@ -70,9 +70,14 @@ func (m *member) rejoinAsNew(reason string) {
 // handleUnreleased handles UNRELEASED_INSTANCE_ID: the predecessor is still in the group. If
 // one is still running, this member ends and leaves the place to it. Otherwise it tries again.
 func (m *member) handleUnreleased() {
+	instance, hasEndedSuccessor := m.group.instances[m.instance], false
 	for _, other := range slices.Backward(m.group.members) {
-		if other != m && other.instance == m.instance && !other.ended {
-			m.group.instances[m.instance].current = other
+		switch {
+		case other == m || other.instance != m.instance:
+		case other.ended:
+			hasEndedSuccessor = hasEndedSuccessor || other.wasAssigned
+		default:
+			instance.current, instance.mayBeTaken = other, instance.mayBeTaken || hasEndedSuccessor
 			m.terminate()
 			return
 		}
