@@ -8,10 +8,8 @@ import (
 	"odradek/streams/internal/core"
 )
 
-const (
-	chunkBytes    = 4 << 10 // a list is continued in a new chunk at this size
-	cleanupFactor = 4       // expired entries that are deleted for each new one, at most
-)
+// chunkBytes is the size at which a list is continued in a new chunk.
+const chunkBytes = 4 << 10
 
 // joinBuffer has the recent records of one side of a join. Time is divided into buckets that are
 // as long as the join's window, so two lookups find all partners, without a scan.
@@ -43,7 +41,7 @@ func splitHead(head []byte) (fullChunks uint64, list []byte) {
 	return fullChunks, head[max(n, 0):]
 }
 
-// add stores a record unless it is late, and deletes some expired ones.
+// add stores a record unless it is late, and lets old ones expire.
 func (b *joinBuffer) add(t *core.Task, key []byte, i item) {
 	state := t.State(b.spec)
 	oldest := b.oldest(b.newest.advance(state, i.time))
@@ -51,20 +49,16 @@ func (b *joinBuffer) add(t *core.Task, key []byte, i item) {
 		t.DropLate()
 		return
 	}
-	for range cleanupFactor {
-		if expired, _ := state.TakeExpired(b.space, b.bucket(oldest)); expired == nil {
-			break
-		}
-	}
+	state.DropBuckets(b.space, b.bucket(oldest))
 	headKey := b.chunkKey(t, b.bucket(i.time), 0, key)
 	switch head := state.GetInBucket(headKey); {
 	case head == nil:
-		state.Insert(headKey, i.appendTo(append(t.Buffer(), 0)))
+		state.InsertInBucket(headKey, i.appendTo(append(t.Buffer(), 0)))
 	case len(head) < chunkBytes:
 		state.Put(headKey, i.appendTo(head))
 	default:
 		full, list := splitHead(head)
-		state.Insert(b.chunkKey(t, b.bucket(i.time), full+1, key), list)
+		state.InsertInBucket(b.chunkKey(t, b.bucket(i.time), full+1, key), list)
 		state.Put(headKey, i.appendTo(binary.AppendUvarint(t.Buffer(), full+1)))
 	}
 }

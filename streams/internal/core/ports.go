@@ -92,7 +92,7 @@ type Disk interface {
 	Store(changelog Partition) Store
 }
 
-// Store is an ordered map. A crash may undo the latest calls of Apply and Clear, but no part of
+// Store is an ordered map. A crash may undo the latest calls that change it, but no part of
 // one. Different stores may be used concurrently.
 type Store interface {
 	// Get returns a copy of the value, or nil.
@@ -102,6 +102,8 @@ type Store interface {
 	Scan(from, to []byte, visit func(key, value []byte) bool) error
 	// Apply writes changelog records and the checkpoint. A nil value deletes.
 	Apply([]Record, Checkpoint) error
+	// DeleteRange removes the keys in [from, to).
+	DeleteRange(from, to []byte) error
 	// Checkpoint returns the last one applied, or zero.
 	Checkpoint() (Checkpoint, error)
 	// Clear removes all keys and the checkpoint.

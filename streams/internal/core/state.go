@@ -13,7 +13,8 @@ const entryOverhead = 100
 // State is a store as its task sees it: the disk, and the changes since the last commit. Errors of
 // the disk stop the task, so operators need not handle them.
 //
-// Invariant: an entry that is not dirty equals the disk; dirty entries are never evicted.
+// Invariant: an entry that is not dirty equals the disk, unless its bucket was dropped; dirty
+// entries are never evicted.
 type State struct {
 	task       *Task
 	changelog  Partition
@@ -26,11 +27,15 @@ type State struct {
 	size     int  // of the cache, in bytes
 	complete bool // the cache has all keys
 	queues   []*expiryQueue
+
+	uses      int64 // counts reads and writes
+	evictedTo int64 // no entry was last used at or before this count
 }
 
 type entry struct {
 	key    string
 	value  []byte // nil if it is deleted
+	used   int64  // State.uses at the last read or write
 	dirty  bool
 	stored bool // the disk may have the key
 	queued bool // an expiryQueue has the entry
@@ -39,6 +44,7 @@ type entry struct {
 // Get returns the value of a key, or nil. It is valid until the key is changed.
 func (s *State) Get(key []byte) []byte {
 	if e := s.cache[string(key)]; e != nil {
+		s.touch(e)
 		return e.value
 	}
 	if s.complete {
@@ -65,11 +71,18 @@ func (s *State) entryToWrite(key []byte, stored bool) *entry {
 func (s *State) addEntry(key, value []byte, stored bool) *entry {
 	e := &entry{key: string(key), value: value, stored: stored}
 	s.cache[e.key] = e
+	s.touch(e)
 	s.size += entryOverhead + len(key) + len(value)
 	return e
 }
 
+func (s *State) touch(e *entry) {
+	s.uses++
+	e.used = s.uses
+}
+
 func (s *State) set(e *entry, value []byte) {
+	s.touch(e)
 	s.size += len(value) - len(e.value)
 	if e.value = append(e.value[:0], value...); len(value) == 0 {
 		e.value = nil
@@ -107,10 +120,14 @@ func (s *State) diskError(err error) error {
 	return fmt.Errorf("local copy of %v: %w", s.changelog, err)
 }
 
-// takeChanges returns a changelog record for each key that has changed, ordered by key. The state
-// must not be used until they are applied.
-func (s *State) takeChanges(now int64) []Record {
+// sortChanges orders the result of the next takeChanges by key.
+func (s *State) sortChanges() {
 	slices.SortFunc(s.dirty, func(a, b *entry) int { return strings.Compare(a.key, b.key) })
+}
+
+// takeChanges returns a changelog record for each key that has changed. The state must not be used
+// until they are applied.
+func (s *State) takeChanges(now int64) []Record {
 	changes := make([]Record, 0, len(s.dirty))
 	for _, e := range s.dirty {
 		if e.value != nil || e.stored {
@@ -138,12 +155,27 @@ func (s *State) apply(records []Record, position int64) error {
 	return s.diskError(s.disk.Apply(records, s.checkpoint))
 }
 
-// evict empties the cache, which must have no dirty entries.
-func (s *State) evict() {
-	s.cache, s.size, s.complete = map[string]*entry{}, 0, false
+// evictOlderHalf removes the entries that were not used in the second half of the time that the
+// cache covers. None may be dirty.
+func (s *State) evictOlderHalf() {
+	s.evictedTo, s.complete = (s.evictedTo+s.uses+1)/2, false
 	for _, q := range s.queues {
 		q.unload()
 	}
+	kept := make(map[string]*entry, len(s.cache)/2) // a map does not shrink
+	for key, e := range s.cache {
+		if e.used > s.evictedTo && e.value != nil {
+			kept[key], e.queued = e, false
+		} else {
+			s.size -= entryOverhead + len(key) + len(e.value)
+		}
+	}
+	s.cache = kept
+}
+
+// forget empties the memory. No entry may be dirty.
+func (s *State) forget() {
+	s.cache, s.size, s.complete, s.queues = map[string]*entry{}, 0, false, nil
 }
 
 func (s *State) clearDisk() error {

@@ -2,6 +2,7 @@ package core
 
 import (
 	"maps"
+	"math/bits"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -14,6 +15,7 @@ const maxBucketScan = 200_000
 // Invariant: a filter contains all keys of its bucket.
 type buckets struct {
 	filters map[int64]*keyFilter // by time; nil for a bucket that was too large
+	newest  int64                // the latest time in filters
 	expired int64                // earlier buckets are not used again
 	kept    int                  // filters after the last removal of expired ones
 }
@@ -24,7 +26,7 @@ func (s *State) GetInBucket(key []byte) []byte {
 	b, time := &s.queue(key[0]).buckets, TimeOfKey(key)
 	filter, ok := b.filters[time]
 	if !ok {
-		filter = s.scanBucket(key[0], time)
+		filter = s.scanBucket(key[0], time, b.wordsFor(time))
 		b.add(time, filter)
 	}
 	if filter != nil && !filter.mayContain(key) {
@@ -33,8 +35,8 @@ func (s *State) GetInBucket(key []byte) []byte {
 	return s.Get(key)
 }
 
-func (s *State) scanBucket(space byte, time int64) *keyFilter {
-	filter, n := new(keyFilter), 0
+func (s *State) scanBucket(space byte, time int64, firstWords int) *keyFilter {
+	filter, n := &keyFilter{firstWords: firstWords}, 0
 	s.check(s.disk.Scan(AppendTimedKey(nil, space, time, nil), AppendTimedKey(nil, space, time+1, nil), func(key, _ []byte) bool {
 		filter.add(key)
 		n++
@@ -46,6 +48,16 @@ func (s *State) scanBucket(space byte, time int64) *keyFilter {
 	return filter
 }
 
+// wordsFor returns the size at which the filter of a bucket starts. A new bucket is expected to
+// get as many keys as the one before it, because each further layer of a filter adds errors.
+func (b *buckets) wordsFor(time int64) int {
+	keys := 0
+	if before := b.filters[b.newest]; before != nil && time > b.newest {
+		keys = before.keys
+	}
+	return max(16, 1<<bits.Len(uint(keys/4)))
+}
+
 func (b *buckets) add(time int64, filter *keyFilter) {
 	if b.filters == nil {
 		b.filters = map[int64]*keyFilter{}
@@ -53,7 +65,7 @@ func (b *buckets) add(time int64, filter *keyFilter) {
 		maps.DeleteFunc(b.filters, func(time int64, _ *keyFilter) bool { return time < b.expired })
 		b.kept = len(b.filters)
 	}
-	b.filters[time] = filter
+	b.filters[time], b.newest = filter, max(b.newest, time)
 }
 
 // keyFilter is a Bloom filter that grows by layers. A key sets four bits of one word, and a word
@@ -61,28 +73,32 @@ func (b *buckets) add(time int64, filter *keyFilter) {
 type keyFilter struct {
 	layers [][]uint64 // their lengths are powers of two
 	room   int        // for keys in the last layer
+
+	keys       int // that were added
+	firstWords int // length of the first layer
 }
 
-func filterBits(key []byte) (word int, bits uint64) {
+func filterBits(key []byte) (word int, mask uint64) {
 	h := xxhash.Sum64(key)
 	return int(h >> 33), 1<<(h&63) | 1<<(h>>6&63) | 1<<(h>>12&63) | 1<<(h>>18&63)
 }
 
 func (f *keyFilter) add(key []byte) {
 	if f.room == 0 {
-		words := 16 << (2 * len(f.layers))
+		words := f.firstWords << (2 * len(f.layers))
 		f.layers, f.room = append(f.layers, make([]uint64, words)), 4*words
 	}
-	word, bits := filterBits(key)
+	word, mask := filterBits(key)
 	last := f.layers[len(f.layers)-1]
-	last[word&(len(last)-1)] |= bits
+	last[word&(len(last)-1)] |= mask
 	f.room--
+	f.keys++
 }
 
 func (f *keyFilter) mayContain(key []byte) bool {
-	word, bits := filterBits(key)
+	word, mask := filterBits(key)
 	for _, layer := range f.layers {
-		if layer[word&(len(layer)-1)]&bits == bits {
+		if layer[word&(len(layer)-1)]&mask == mask {
 			return true
 		}
 	}

@@ -28,6 +28,7 @@ type expiryQueue struct {
 	entries []*entry // a heap; some may be deleted
 	unread  string
 	buckets buckets
+	dropper dropper
 }
 
 func (q *expiryQueue) Len() int           { return len(q.entries) }
@@ -68,14 +69,15 @@ func (s *State) queue(space byte) *expiryQueue {
 }
 
 // Insert adds a timed key that does not exist. TakeExpired finds only keys that were added so.
-func (s *State) Insert(key, value []byte) {
+func (s *State) Insert(key, value []byte) { s.queue(key[0]).add(s.insert(key, value)) }
+
+func (s *State) insert(key, value []byte) *entry {
 	e := s.entryToWrite(key, false)
 	s.set(e, value)
-	q := s.queue(key[0])
-	q.add(e)
-	if filter := q.buckets.filters[TimeOfKey(key)]; filter != nil {
+	if filter := s.queue(key[0]).buckets.filters[TimeOfKey(key)]; filter != nil {
 		filter.add(key)
 	}
+	return e
 }
 
 // TakeExpired deletes and returns the first key of a space if its time is before the limit.

@@ -37,8 +37,7 @@ func (t *Task) setPhase(phase Phase) {
 	}
 	for _, s := range t.states {
 		w.stopConsuming(s.changelog)
-		s.queues = nil
-		s.evict()
+		s.forget()
 	}
 	t.phase, t.since = phase, w.Host.Now()
 }

@@ -12,6 +12,7 @@ type commit struct {
 	changed []*Task
 	offsets Offsets
 	changes map[*State][]Record
+	dropped map[*State][]keyRange
 	ends    Offsets // of the changelogs, after the changes
 }
 
@@ -44,7 +45,7 @@ func (w *Worker) Commit() error {
 }
 
 func (w *Worker) newCommit() *commit {
-	c := &commit{Worker: w, offsets: Offsets{}, changes: map[*State][]Record{}}
+	c := &commit{Worker: w, offsets: Offsets{}, changes: map[*State][]Record{}, dropped: map[*State][]keyRange{}}
 	c.changed = w.tasksWhere(func(t *Task) bool {
 		return t.phase == Running && slices.ContainsFunc(t.inputs, func(in *input) bool { return in.position() > in.committed })
 	})
@@ -67,6 +68,11 @@ func (c *commit) writeChangelogs() error {
 			return err
 		}
 	}
+	c.Host.Parallel(len(c.changed), func(i int) {
+		for _, s := range c.changed[i].states {
+			s.sortChanges()
+		}
+	})
 	for _, t := range c.changed {
 		for _, s := range t.states {
 			if err := c.writeChangelog(s); err != nil {
@@ -77,17 +83,25 @@ func (c *commit) writeChangelogs() error {
 	return c.flush()
 }
 
-func (c *commit) writeChangelog(s *State) error {
-	c.changes[s] = s.takeChanges(c.Host.Now().UnixMilli())
-	for records := range slices.Chunk(c.changes[s], turnOutputs) {
-		for _, r := range records {
-			s.task.outputs = append(s.task.outputs, Output{s.changelog, r})
+func (c *commit) writeChangelog(s *State) (err error) {
+	t, now := s.task, c.Host.Now().UnixMilli()
+	write := func(r Record) error {
+		if t.outputs = append(t.outputs, Output{s.changelog, r}); len(t.outputs) < turnOutputs {
+			return nil
 		}
-		if err := s.task.produce(); err != nil {
+		return t.produce()
+	}
+	c.changes[s] = s.takeChanges(now)
+	for _, r := range c.changes[s] {
+		if err := write(r); err != nil {
 			return err
 		}
 	}
-	return nil
+	c.dropped[s], err = s.takeDropped(func(key []byte) error { return write(Record{Key: t.Keep(append(t.Buffer(), key...)), Time: now}) })
+	if err != nil {
+		return err
+	}
+	return t.produce()
 }
 
 func (c *commit) commitOffsets() error { return c.Client.Commit(c.offsets) }
@@ -100,6 +114,7 @@ func (c *commit) applyChanges() error {
 		for _, s := range t.states {
 			if len(c.changes[s]) > 0 {
 				t.stop(s.apply(c.changes[s], c.ends[s.changelog]))
+				t.stop(s.deleteDropped(c.dropped[s]))
 			}
 		}
 	})
@@ -119,9 +134,12 @@ func (w *Worker) cacheSize() (size int) {
 	return size
 }
 
-// shrinkCaches empties the largest caches until the rest fits.
+// shrinkCaches evicts from the largest caches until the rest fits.
 func (w *Worker) shrinkCaches() {
 	for w.cacheSize() > w.CacheBytes {
-		slices.MaxFunc(w.states(), func(a, b *State) int { return a.size - b.size }).evict()
+		states := w.states()
+		largest := slices.MaxFunc(states, func(a, b *State) int { return a.size - b.size }).size
+		states = slices.DeleteFunc(states, func(s *State) bool { return s.size <= largest/2 })
+		w.Host.Parallel(len(states), func(i int) { states[i].evictOlderHalf() })
 	}
 }

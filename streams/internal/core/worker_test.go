@@ -77,6 +77,41 @@ func TestStateEqualsAMapThroughEvictionsAndRestarts(t *testing.T) {
 	}
 }
 
+// Each round fills a bucket, and only the last three are in use.
+func TestDroppedBucketsLeaveTheDiskAndTheChangelog(t *testing.T) {
+	const rounds, keys, inUse = 60, 300, 3
+	h, changelog := newHarness(t), core.Partition{Topic: "log0"}
+	keyAt := func(round, i int) []byte { return core.AppendTimedKey(nil, 1, int64(round), fmt.Append(nil, i)) }
+	for round := range rounds {
+		h.commit(func(s *core.State) {
+			oldest := max(0, round-inUse+1)
+			s.DropBuckets(1, int64(oldest))
+			for i := range keys {
+				s.GetInBucket(keyAt(round, i))
+				if s.InsertInBucket(keyAt(round, i), []byte("v")); s.GetInBucket(keyAt(oldest, i)) == nil {
+					t.Errorf("round %d: key %d of bucket %d is missing", round, i, oldest)
+				}
+			}
+		})
+		if round%7 == 0 {
+			h.restart()
+		}
+	}
+	logged, stored := map[string]bool{}, map[string]bool{}
+	for _, r := range h.cluster.Logs[changelog] {
+		if logged[string(r.Key)] = true; r.Value == nil {
+			delete(logged, string(r.Key))
+		}
+	}
+	must(t, h.disk.Store(changelog).Scan(nil, nil, func(key, _ []byte) bool {
+		stored[string(key)] = true
+		return true
+	}))
+	if want := (inUse + 1) * keys; len(stored) != want || !maps.Equal(logged, stored) { // deletions lag by a commit
+		t.Errorf("the disk has %d keys and the changelog %d, want the same %d", len(stored), len(logged), want)
+	}
+}
+
 type stateModel struct {
 	t      *testing.T
 	random *rand.Rand

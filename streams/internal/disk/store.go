@@ -83,6 +83,10 @@ func (s *store) fill(batch *pebble.Batch, records []core.Record, c core.Checkpoi
 	return err
 }
 
+func (s *store) DeleteRange(from, to []byte) error {
+	return s.disk.db.DeleteRange(s.key(valueTag, from), s.key(valueTag, to), pebble.NoSync)
+}
+
 func (s *store) Checkpoint() (c core.Checkpoint, err error) {
 	value, err := s.disk.get(s.key(checkpointTag, nil))
 	if value != nil {

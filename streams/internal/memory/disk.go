@@ -56,6 +56,11 @@ func (s *store) Apply(records []core.Record, c core.Checkpoint) error {
 	return nil
 }
 
+func (s *store) DeleteRange(from, to []byte) error {
+	maps.DeleteFunc(s.values, func(key string, _ []byte) bool { return key >= string(from) && key < string(to) })
+	return nil
+}
+
 func (s *store) Checkpoint() (core.Checkpoint, error) { return s.checkpoint, nil }
 
 func (s *store) Clear() error {

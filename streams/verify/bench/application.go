@@ -17,7 +17,8 @@ import (
 	"odradek/streams"
 )
 
-// runApplication is Bench.java in Go. If PROFILE is set, it writes a CPU profile to that file.
+// runApplication is Bench.java in Go. It writes a CPU profile to the file PROFILE and a heap profile
+// to the file HEAP, if these variables are set.
 func runApplication(args []string) error {
 	if len(args) != 5 {
 		return fmt.Errorf("unexpected arguments %q", args)
@@ -36,6 +37,9 @@ func runApplication(args []string) error {
 		defer stop()
 		for seen.Load() < results || !isRunning(app.Tasks()) {
 			time.Sleep(20 * time.Millisecond)
+		}
+		if f, err := os.Create(os.Getenv("HEAP")); err == nil {
+			_ = pprof.WriteHeapProfile(f) // a missing profile is noticed
 		}
 	}()
 	err = app.Run(ctx, streams.Options{Brokers: args[2], Dir: args[3], ExactlyOnce: true, Timeout: time.Minute,
