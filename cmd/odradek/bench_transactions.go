@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"time"
 
 	"odradek/cmd/odradek/internal/bench"
@@ -18,12 +19,15 @@ type benchTransactionsCmd struct {
 
 // Run commits transactions for the given duration. --connections is the number of producers.
 func (c *benchTransactionsCmd) Run() error {
+	if c.Records < 1 {
+		return errors.New("--records must be at least 1")
+	}
 	load, err := c.applyTo(bench.Load{Warmup: c.Warmup, Duration: c.Duration})
 	if err != nil {
 		return err
 	}
 	return c.runBenchmark(load, func(s benchRun) ([]*bench.Result, error) {
-		r, err := bench.ProduceTransactions(s.ctx, s.load, bench.TransactionSize{Records: c.Records, Interval: c.Interval}, s.dial)
+		r, err := bench.ProduceTransactions(s.ctx, s.load, bench.TransactionSize{Records: c.Records, Interval: c.Interval}, c.Client == "raw", s.dial)
 		return []*bench.Result{r}, err
 	})
 }

@@ -208,6 +208,21 @@ func TestBenchMeasuresWithBothClients(t *testing.T) {
 	})
 }
 
+func TestBenchCommitsTheTransactionsThatItCounts(t *testing.T) {
+	at := odradekCLI(startNode(t))
+	for _, client := range []string{"raw", "franz"} {
+		args := "bench transactions --partitions 3 --connections 2 --records 7 --warmup 0s --duration 300ms --json - -t " + client + " --client " + client
+		var counted struct{ Records int }
+		if err := json.Unmarshal([]byte(at.mustRun(t, "", strings.Fields(args)...)), &counted); err != nil {
+			t.Fatal(err)
+		}
+		read := strings.Count(at.mustRun(t, "", "consume", "-t", client, "--from-beginning", "-e"), "\n")
+		if uncounted := read - counted.Records; counted.Records == 0 || uncounted != 2*7 { // the first transaction of each producer
+			t.Errorf("%s: %d records were counted, and %d read", client, counted.Records, read)
+		}
+	}
+}
+
 // checkResults checks that every result has counted records and no errors.
 func checkResults(t *testing.T, text, tool string) {
 	t.Helper()

@@ -84,7 +84,8 @@ var plan = []measurement{
 	{"transactions of 1 record, 10 partitions, 100 producers", 1, "transactions", "txn10", "10", "--connections 100 --records 1 --record-size 100", true, "request", false, []figure{commits, p99}},
 	{"transactions of 100 records, 10 partitions, 1 producer", 1, "transactions", "txn10", "10", "--connections 1 --records 100 --record-size 100", true, "request", false, []figure{commits, p99}},
 	{"transactions of 100 records, 10 partitions, 100 producers", 1, "transactions", "txn10", "10", "--connections 100 --records 100 --record-size 100", true, "request", false, []figure{commits, p99}},
-	{"transactions of 100 ms, 10 partitions", 1, "transactions", "txn10", "10", "--connections 1 --interval 100ms --record-size 100", true, "record", false, []figure{records, p50}},
+	{"franz-go: transactions of 100 records, 1 partition, 100 producers", 1, "transactions", "txn1", "1", "--client franz --connections 100 --records 100 --record-size 100", true, "request", false, []figure{commits, p99}},
+	{"transactions of 100 ms, 10 partitions", 1, "transactions", "txn10", "10", "--client franz --connections 1 --interval 100ms --record-size 100", true, "record", false, []figure{records, p50}},
 
 	{"three brokers: 64 KB batches, 6 partitions", 3, "produce", "large6", "6", large, true, "request", false, []figure{megabytes, p99}},
 	{"three brokers: 1 KB batches, 6 partitions", 3, "produce", "small6", "6", small, true, "request", false, []figure{requests, p99}},

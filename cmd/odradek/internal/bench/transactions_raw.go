@@ -1,0 +1,166 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/record"
+	"odradek/node/wire"
+)
+
+// The first versions in which a produce adds its partition to the transaction, and each transaction has
+// a new epoch (KIP-890). Brokers support them since Kafka 4.0.
+const (
+	transactionalProduceVersion = 12
+	endTxnVersion               = 5
+)
+
+// concurrentBackoff is the pause after CONCURRENT_TRANSACTIONS, as in the Java client and in franz-go.
+const concurrentBackoff = 20 * time.Millisecond
+
+// rawTransactor commits transactions over plain connections.
+type rawTransactor struct {
+	*requestBuilder
+	size        TransactionSize
+	id          string
+	coordinator string           // its address
+	conns       map[string]*conn // by address
+	sequences   []int32          // the next one for each partition
+}
+
+// newRawTransactor finds the coordinator and gets a producer id with a client, which it then closes.
+func newRawTransactor(ctx context.Context, l *Load, size TransactionSize, id string, cl *kgo.Client) (transactor, error) {
+	defer cl.Close()
+	t := &rawTransactor{requestBuilder: newRequestBuilder(l), size: size, id: id, conns: map[string]*conn{}, sequences: make([]int32, len(l.Topic.Leaders))}
+	var err error
+	t.builder.Transactional = true
+	if t.builder.ProducerID, t.builder.ProducerEpoch, err = cl.ProducerID(ctx); err != nil {
+		return nil, err
+	}
+	find := kmsg.NewPtrFindCoordinatorRequest()
+	find.CoordinatorKey, find.CoordinatorType = id, 1
+	found, err := find.RequestWith(ctx, cl)
+	if err == nil {
+		t.coordinator, err = net.JoinHostPort(found.Host, strconv.Itoa(int(found.Port))), kerr.ErrorForCode(found.ErrorCode)
+	}
+	return t, err
+}
+
+func (t *rawTransactor) close() {
+	for _, c := range t.conns {
+		c.Close()
+	}
+}
+
+func (t *rawTransactor) commit(ctx context.Context, turn int) (records int, err error) {
+	clear(t.sequences)
+	for start := time.Now(); records == 0 || time.Since(start) < t.size.Interval; records += t.size.Records {
+		requests, err := t.produceRequests(turn + records)
+		if err == nil {
+			_, err = t.exchange(ctx, requests)
+		}
+		if err != nil {
+			return 0, fmt.Errorf("produce in a transaction (before Kafka 4.0, use --client franz): %w", err)
+		}
+	}
+	end := kmsg.NewPtrEndTxnRequest()
+	end.Version, end.TransactionalID, end.Commit = endTxnVersion, t.id, true
+	end.ProducerID, end.ProducerEpoch = t.builder.ProducerID, t.builder.ProducerEpoch
+	resp, err := t.exchange(ctx, map[string]kmsg.Request{t.coordinator: end})
+	if err != nil {
+		return 0, fmt.Errorf("commit a transaction: %w", err)
+	}
+	next := resp.(*kmsg.EndTxnResponse)
+	t.builder.ProducerID, t.builder.ProducerEpoch = next.ProducerID, next.ProducerEpoch
+	return records, nil
+}
+
+// produceRequests returns a request for each leader. The records go to the partitions in turn.
+func (t *rawTransactor) produceRequests(turn int) (map[string]kmsg.Request, error) {
+	requests, partitions := map[string]kmsg.Request{}, len(t.sequences)
+	for i := range min(t.size.Records, partitions) {
+		partition := int32((turn + i) % partitions)
+		batch, err := t.nextBatch(partition, (t.size.Records-i+partitions-1)/partitions)
+		if err != nil {
+			return nil, err
+		}
+		req, leader := t.produceRequest(partition, batch), t.load.Topic.Leaders[partition]
+		req.Version, req.TransactionID, req.Acks = transactionalProduceVersion, &t.id, -1
+		if earlier, ok := requests[leader].(*kmsg.ProduceRequest); ok {
+			req.Topics[0].Partitions = append(earlier.Topics[0].Partitions, req.Topics[0].Partitions...)
+		}
+		requests[leader] = req
+	}
+	return requests, nil
+}
+
+func (t *rawTransactor) nextBatch(partition int32, records int) (record.Batch, error) {
+	t.builder.Reset()
+	t.builder.BaseSequence = t.sequences[partition]
+	t.sequences[partition] += int32(records)
+	now := time.Now().UnixMilli()
+	for range records {
+		t.builder.Append(record.Record{Timestamp: now, Value: t.value})
+	}
+	return t.builder.Build()
+}
+
+// exchange sends requests to their addresses, and returns one of the responses. It repeats those that
+// arrived before the previous transaction had ended.
+func (t *rawTransactor) exchange(ctx context.Context, requests map[string]kmsg.Request) (resp kmsg.Response, err error) {
+	for start := time.Now(); ; time.Sleep(concurrentBackoff) {
+		for addr, req := range requests {
+			if err := t.send(ctx, addr, req); err != nil {
+				return nil, err
+			}
+		}
+		for addr, req := range requests {
+			if resp, err = t.conns[addr].readResponse(0, req); err == nil {
+				err = firstError(resp)
+			}
+			if err == nil {
+				delete(requests, addr)
+			} else if !errors.Is(err, kerr.ConcurrentTransactions) || time.Since(start) > t.load.Timeout {
+				return nil, err
+			}
+		}
+		if len(requests) == 0 {
+			return resp, nil
+		}
+	}
+}
+
+func (t *rawTransactor) send(ctx context.Context, addr string, req kmsg.Request) error {
+	if t.conns[addr] == nil {
+		c, err := dial(ctx, addr, t.load)
+		if err != nil {
+			return err
+		}
+		t.conns[addr] = c
+	}
+	_, err := t.conns[addr].Write(wire.AppendRequest(nil, 0, clientID, req))
+	return err
+}
+
+// firstError returns the error in a response to Produce or EndTxn.
+func firstError(resp kmsg.Response) error {
+	if end, ok := resp.(*kmsg.EndTxnResponse); ok {
+		return kerr.ErrorForCode(end.ErrorCode)
+	}
+	code := int16(0)
+	for _, topic := range resp.(*kmsg.ProduceResponse).Topics {
+		for _, p := range topic.Partitions {
+			code = cmp.Or(code, p.ErrorCode)
+		}
+	}
+	return kerr.ErrorForCode(code)
+}
