@@ -63,6 +63,7 @@ func (t *tlsTransport) Read(p []byte) (int, error) {
 	case t.slots <- struct{}{}:
 		t.hasSlot = true
 		runtime.Gosched() // this thread may be the one that polled all sockets: another one takes that over
+		yieldCore()       // else a series of handshakes keeps its core for a whole time slice of several ms
 		return n, nil
 	case <-t.closed:
 		return 0, net.ErrClosed

@@ -69,3 +69,6 @@ func disposableBytes(fd int) int64 {
 	}
 	return file.Size
 }
+
+// yieldCore lets other threads run that wait for this core.
+func yieldCore() { _, _, _ = unix.Syscall(unix.SYS_SCHED_YIELD, 0, 0, 0) } // never fails

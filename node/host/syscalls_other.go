@@ -38,3 +38,6 @@ func cork(int, bool) {}
 
 // disposableBytes returns 0: only Linux says whether a removed file has another reader.
 func disposableBytes(int) int64 { return 0 }
+
+// yieldCore does nothing.
+func yieldCore() {}
