@@ -132,6 +132,7 @@ func TestMistakesAreNamedAtOnce(t *testing.T) {
 			"produce -t known --property parse.key=yes": "must be true or false",
 			"topic create -t a/b":                       "INVALID_TOPIC_EXCEPTION",
 			"bench fetch -t known":                      "is empty",
+			"bench transactions -t known --records 0":   "must be at least 1",
 			"bench produce -t known --connections 0":    "must be at least 1",
 		} {
 			if _, errs := at.mustFail(t, 1, "x\n", strings.Fields(args)...); !strings.Contains(errs, want) {
@@ -219,6 +220,10 @@ func TestBenchCommitsTheTransactionsThatItCounts(t *testing.T) {
 		read := strings.Count(at.mustRun(t, "", "consume", "-t", client, "--from-beginning", "-e"), "\n")
 		if uncounted := read - counted.Records; counted.Records == 0 || uncounted != 2*7 { // the first transaction of each producer
 			t.Errorf("%s: %d records were counted, and %d read", client, counted.Records, read)
+		}
+		// The markers of the last transactions may be missing yet, so the number is not compared.
+		if at.mustRun(t, "", "consume", "-t", client, "--from-beginning", "-e", "--isolation-level", "read_committed") == "" {
+			t.Errorf("%s: no record is committed", client)
 		}
 	}
 }

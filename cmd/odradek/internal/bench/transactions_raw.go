@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -46,13 +47,9 @@ func newRawTransactor(ctx context.Context, l *Load, size TransactionSize, id str
 	if t.builder.ProducerID, t.builder.ProducerEpoch, err = cl.ProducerID(ctx); err != nil {
 		return nil, err
 	}
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey, find.CoordinatorType = id, 1
-	found, err := find.RequestWith(ctx, cl)
-	if err == nil {
-		t.coordinator, err = net.JoinHostPort(found.Host, strconv.Itoa(int(found.Port))), kerr.ErrorForCode(found.ErrorCode)
-	}
-	return t, err
+	found := kadm.NewClient(cl).FindTxnCoordinators(ctx, id)[id]
+	t.coordinator = net.JoinHostPort(found.Host, strconv.Itoa(int(found.Port)))
+	return t, found.Err
 }
 
 func (t *rawTransactor) close() {
