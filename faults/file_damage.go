@@ -59,15 +59,14 @@ var targetNames = [targets]string{"segment", "segments", "index", "snapshot", "c
 
 func (t Target) String() string { return targetNames[t] }
 
+var filesOfOnePartition = []Target{Segment, Segments, Index, Snapshot, Checkpoint, RecoveryPoint, PartitionDir}
+
 // IsOfPartition reports whether the target belongs to one partition, not to a whole log directory or to the quorum.
-func (t Target) IsOfPartition() bool {
-	return slices.Contains([]Target{Segment, Segments, Index, Snapshot, Checkpoint, RecoveryPoint, PartitionDir}, t)
-}
+func (t Target) IsOfPartition() bool { return slices.Contains(filesOfOnePartition, t) }
 
 // PartitionFiles are the types of files that belong to partitions and log directories, not to
 // the metadata quorum.
-var PartitionFiles = []Target{Segment, Segments, Index, Snapshot, Checkpoint, RecoveryPoint, PartitionDir,
-	Journal, Manifest, Properties, LogDir}
+var PartitionFiles = slices.Concat(filesOfOnePartition, []Target{Journal, Manifest, Properties, LogDir})
 
 // QuorumFiles are the types of files that a voter of the metadata quorum needs.
 var QuorumFiles = []Target{MetadataLog, QuorumState, MetadataDir}
