@@ -32,7 +32,7 @@ func (s *shard) Replay(ch controller.Change) {
 	if ch.IsSnapshot || slices.ContainsFunc(ch.Records, changesQuota) {
 		s.quotasChanged()
 	}
-	s.deliverPostponed()
+	s.DeliverPostponed()
 	s.recheckMetadataWaits()
 	if ch.IsSnapshot || slices.ContainsFunc(ch.Records, changesTopics) {
 		s.notifyCoordinators()
@@ -44,7 +44,7 @@ func (s *shard) startUp(b *logdir.Startup) {
 	s.replicas.Open(b)
 	s.versions = pendingVersions{completed: b.Version, newest: b.Version}
 	s.Out.Send(machine.ControllerIndex, controller.Replayed{Version: b.Version})
-	s.deliverPostponed()
+	s.DeliverPostponed()
 }
 
 // replayed tells the controller up to which version this shard has carried out all changes. They

@@ -46,7 +46,6 @@ type shard struct {
 	unread          int                     // bytes of responses in memory that clients have not read
 	metadataWaits   []*metadataWait         // Metadata requests that wait for leaders
 	pingers         map[int32]*leaderPinger // by broker id
-	postponed       []postponedMessage      // messages based on metadata that is not replayed yet
 	fetches         map[uint64]*fetch       // by number
 	remoteFetches   map[remoteFetch]*fetch  // of this shard's sessions, by the shard of the connection
 	sessions        sessions
@@ -67,12 +66,6 @@ type shard struct {
 	transactionConfig      txn.Config
 	transactionLogSettings coordinator.Settings
 	creatingTopics         map[string]bool // topics of coordinators that are being created
-}
-
-// postponedMessage is a message that waits for metadata.
-type postponedMessage struct {
-	from int
-	body any
 }
 
 // newShard returns a shard without replicas.
@@ -96,6 +89,9 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	s.sessions = newSessions(s)
 	s.leaders = &partitionLeaders{s, map[linkKey]*machine.Link{}}
 	s.leaderClient = coordinator.NewLeaderClient(&s.Machine, s.leaders)
+	s.MetadataVersion = s.image.Version
+	machine.AddReceiver(&s.Machine, s)
+	machine.AddReceiver[controller.Shard](&s.Machine, s)
 	return s
 }
 
@@ -165,25 +161,6 @@ func (s *shard) Event(ev env.Event) {
 	}
 }
 
-// Message handles a message of another machine, or of the shard to itself. A message based on
-// metadata that this shard has not replayed yet is postponed.
-func (s *shard) Message(from int, body any) {
-	if q, is := body.(machine.Versioned); is && q.MetadataVersion() > s.image.Version() {
-		s.postponed = append(s.postponed, postponedMessage{from, body})
-		return
-	}
-	switch m := body.(type) {
-	case machine.Message[*replicas.Set]:
-		m.Receive(s.replicas, from)
-	case machine.Message[controller.Shard]:
-		m.Receive(s, from)
-	case machine.Message[logdir.Replicas]:
-		m.Receive(s.replicas, from)
-	default:
-		body.(machine.Message[*shard]).Receive(s, from)
-	}
-}
-
 // sendToShard sends a request to a shard of the node. If it is this shard, done may be called
 // before sendToShard returns.
 func sendToShard[A any](s *shard, to int, q machine.Request[*shard, A], done func(A)) {
@@ -200,13 +177,4 @@ func sendToReplicas[A any](s *shard, to int, q machine.Request[*replicas.Set, A]
 // there was no response: the change may or may not have been made.
 func (s *shard) sendToController(req kmsg.Request, done func(kmsg.Response)) {
 	s.replicas.SendToController(req, done)
-}
-
-// deliverPostponed delivers the messages that waited for metadata.
-func (s *shard) deliverPostponed() {
-	all := s.postponed
-	s.postponed = nil
-	for _, p := range all {
-		s.Message(p.from, p.body)
-	}
 }

@@ -98,6 +98,8 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	}
 	c.authorizer = access.NewAuthorizer(settings, c.image, &c.Machine)
 	c.decisions = meta.NewController(c.image, settings, rng)
+	machine.AddReceiver(&c.Machine, c)
+	machine.AddReceiver[logdir.Controller](&c.Machine, c)
 	return c
 }
 
@@ -125,15 +127,6 @@ func (c *Controller) Event(ev env.Event) {
 	default:
 		c.connEvent(ev)
 	}
-}
-
-// Message handles a message from a shard.
-func (c *Controller) Message(from int, body any) {
-	if m, is := body.(machine.Message[logdir.Controller]); is {
-		m.Receive(c, from)
-		return
-	}
-	body.(machine.Message[*Controller]).Receive(c, from)
 }
 
 // broadcast sends a change to all shards.

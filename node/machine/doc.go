@@ -12,5 +12,6 @@
 //	SendRequest(m, to, version, q, done) --> q.Serve(receiver, from, reply) ... reply(a) --> done(a)
 //	m.SendMessage(to, msg)               --> msg.Receive(receiver, from)
 //
+// The receiver is the part of the machine that has the type of the method's first parameter (AddReceiver).
 // So "go to definition" on the value that is sent leads to the code that handles it.
 package machine

@@ -17,10 +17,16 @@ type Machine struct {
 
 	LogLevels env.LogLevels // of the node
 
+	// MetadataVersion returns the version that the owner has replayed. Requests that are based on a
+	// newer one wait for DeliverPostponed. nil: no request waits.
+	MetadataVersion func() int64
+
 	wakeAt        time.Duration  // time of the next env.Wake event that was requested; 0: none
 	pending       map[uint64]any // requests without a response, by number: a func(A) for each
 	lastRequest   uint64         // number of the last request
 	localMessages []any          // messages of the machine to itself, delivered at the end of the step
+	receivers     []receiver     // see AddReceiver
+	postponed     []env.Message  // requests based on metadata that is not replayed yet
 	links         map[env.ConnID]*Link
 }
 
@@ -34,34 +40,28 @@ type Timer interface{ Fired() }
 type Owner interface {
 	// Event handles an event that is not for the Machine itself.
 	Event(ev env.Event)
-	// Message handles a message of another machine, or of the owner to itself.
-	Message(from int, body any)
 }
 
 // Run carries out one step of the owner: the event, messages to itself, and timers that are due.
 func (m *Machine) Run(owner Owner, now env.Time, ev env.Event, out *env.Outbox) {
 	m.Now, m.Out = now, out
-	if !m.handle(owner, ev) {
+	if !m.handle(ev) {
 		owner.Event(ev)
 	}
-	m.deliverLocal(owner)
+	m.deliverLocal()
 	for m.runDue() {
-		m.deliverLocal(owner)
+		m.deliverLocal()
 	}
 	m.Out = nil
 }
 
 // handle handles events of tasks, messages, timers and links. It returns false for all others.
-func (m *Machine) handle(owner Owner, ev env.Event) bool {
+func (m *Machine) handle(ev env.Event) bool {
 	switch ev := ev.(type) {
 	case *env.DiskDone:
 		ev.OnDone.Completed(m.Now, ev, m.Out)
 	case env.Message:
-		if r, is := ev.Body.(Message[*Machine]); is {
-			r.Receive(m, ev.From)
-		} else {
-			owner.Message(ev.From, ev.Body)
-		}
+		m.deliver(ev)
 	case env.Wake:
 		m.wakeAt = 0
 	case env.Dialed:

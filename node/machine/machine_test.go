@@ -17,9 +17,6 @@ type counter struct {
 
 func (c *counter) Step(now env.Time, ev env.Event, out *env.Outbox) { c.Run(c, now, ev, out) }
 func (c *counter) Event(env.Event)                                  { c.events++ }
-func (c *counter) Message(from int, body any) {
-	body.(machine.Message[*counter]).Receive(c, from)
-}
 
 // add is a request, answered with the sum.
 type add struct{ N int }
@@ -37,6 +34,7 @@ func (n note) Receive(c *counter, from int) { c.sum += 100*from + n.N }
 func newCounter(index int) *counter {
 	c := &counter{}
 	c.Index = index
+	machine.AddReceiver(&c.Machine, c)
 	return c
 }
 
@@ -93,16 +91,28 @@ func TestAMessageToTheSenderItselfIsTakenAtTheEndOfTheStep(t *testing.T) {
 	}
 }
 
-func TestOnlyVersionedMessagesHaveAVersion(t *testing.T) {
-	a := newCounter(1)
+func TestARequestWaitsForItsMetadata(t *testing.T) {
+	a, b, replayed := newCounter(1), newCounter(2), int64(6)
+	b.MetadataVersion = func() int64 { return replayed }
 	a.Out = env.NewOutbox(1)
-	machine.SendRequest(&a.Machine, 2, 7, add{5}, func(int) {})
+	machine.SendRequest(&a.Machine, 2, 8, add{1000}, func(int) {})
+	machine.SendRequest(&a.Machine, 2, 7, add{20}, func(int) {})
 	a.SendMessage(2, note{5})
-	sent := a.Out.Take()
-	if q, is := sent[0].(env.Send).Body.(machine.Versioned); !is || q.MetadataVersion() != 7 {
-		t.Error("the request has no version")
+	exchange(a, b, a.Out)
+	b.Out = env.NewOutbox(2)
+	for _, want := range []int{105, 125, 1125, 1125} {
+		if b.DeliverPostponed(); b.sum != want {
+			t.Errorf("at version %d the sum is %d, not %d", replayed, b.sum, want)
+		}
+		replayed++
 	}
-	if _, is := sent[1].(env.Send).Body.(machine.Versioned); is {
-		t.Error("a message without a version has one")
-	}
+}
+
+func TestAMessageWithoutAReceiverPanics(t *testing.T) {
+	defer func() {
+		if got, want := recover(), "machine 1 has no receiver for string from machine 2"; got != want {
+			t.Errorf("got %v, want %q", got, want)
+		}
+	}()
+	newCounter(1).Step(env.Time{}, env.Message{From: 2, Body: "text"}, env.NewOutbox(1))
 }

@@ -24,7 +24,7 @@ func (m *Machine) Self() *Machine { return m }
 const NoVersion = -1
 
 // SendRequest sends a request to another machine. done gets the response in a later step. version
-// is that of the metadata on which the request is based (see Versioned).
+// is that of the metadata on which the request is based (see Machine.MetadataVersion).
 func SendRequest[R Receiver, A any](m *Machine, to int, version int64, q Request[R, A], done func(A)) {
 	if m.pending == nil {
 		m.pending = map[uint64]any{}
@@ -53,20 +53,6 @@ func (m *Machine) SendMessage(to int, message any) {
 	m.localMessages = append(m.localMessages, message)
 }
 
-// deliverLocal delivers the messages of the machine to itself.
-func (m *Machine) deliverLocal(owner Owner) {
-	for i := 0; i < len(m.localMessages); i++ {
-		body := m.localMessages[i]
-		m.localMessages[i] = nil
-		owner.Message(m.Index, body)
-	}
-	m.localMessages = m.localMessages[:0]
-}
-
-// Versioned is implemented by requests that depend on metadata. A receiver that has replayed less
-// metadata postpones them.
-type Versioned interface{ MetadataVersion() int64 }
-
 // request is a Request with its number.
 type request[R Receiver, A any] struct {
 	ID      uint64
@@ -74,7 +60,7 @@ type request[R Receiver, A any] struct {
 	Body    Request[R, A]
 }
 
-func (q request[R, A]) MetadataVersion() int64 { return q.Version }
+func (q request[R, A]) metadataVersion() int64 { return q.Version }
 
 // StepName returns the name under which the world reports the duration of the receiver's step: that
 // of the body, or its type.

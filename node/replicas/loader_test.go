@@ -28,9 +28,6 @@ func (noOwner) VerifyTransaction(*Replica, *Transaction, partition.Producer, fun
 type stepper struct{ *Set }
 
 func (stepper) Event(env.Event) {}
-func (x stepper) Message(from int, body any) {
-	body.(machine.Message[*Set]).Receive(x.Set, from)
-}
 
 // step calls the timers that are due at a time.
 func step(s *Set, at time.Duration) {

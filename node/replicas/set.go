@@ -101,6 +101,8 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s
 	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
+	machine.AddReceiver(m, s)
+	machine.AddReceiver[logdir.Replicas](m, s)
 	return s
 }
 
