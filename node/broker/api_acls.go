@@ -10,9 +10,15 @@ import (
 	"odradek/node/wire"
 )
 
-// acls handles all requests about ACLs.
-func (s *shard) acls(k *call, req kmsg.Request) {
-	switch describe, ok := req.(*kmsg.DescribeACLsRequest); {
+func init() {
+	addHandler(handleACLs[*kmsg.DescribeACLsRequest])
+	addHandler(handleACLs[*kmsg.CreateACLsRequest])
+	addHandler(handleACLs[*kmsg.DeleteACLsRequest])
+}
+
+// handleACLs handles all requests about ACLs.
+func handleACLs[Q kmsg.Request](s *shard, k *call, req Q) {
+	switch describe, ok := k.req.Body.(*kmsg.DescribeACLsRequest); {
 	case !wire.ValidACLs(req):
 		k.closeConnection("a request about ACLs has a type or operation UNKNOWN")
 	case ok:

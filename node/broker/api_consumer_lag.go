@@ -7,6 +7,8 @@ import (
 	"odradek/node/wire"
 )
 
+func init() { addHandler((*shard).consumerLag) }
+
 // consumerLag handles a ConsumerLag request.
 func (s *shard) consumerLag(k *call, req *wire.ConsumerLagRequest) {
 	scatterInSlices(k, req.Positions, replicas.LagKey, newLagRequest, func(results []wire.LagResult) {

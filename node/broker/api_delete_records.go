@@ -13,6 +13,8 @@ import (
 	"odradek/node/replicas"
 )
 
+func init() { addHandler((*shard).deleteRecords) }
+
 // deleteRecords handles a DeleteRecords request.
 func (s *shard) deleteRecords(k *call, req *kmsg.DeleteRecordsRequest) {
 	resp := kmsg.NewPtrDeleteRecordsResponse()

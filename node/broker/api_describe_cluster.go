@@ -11,6 +11,8 @@ import (
 	"odradek/node/wire"
 )
 
+func init() { addHandler((*shard).describeCluster) }
+
 // describeCluster handles a DescribeCluster request.
 func (s *shard) describeCluster(k *call, req *kmsg.DescribeClusterRequest) {
 	resp := kmsg.NewPtrDescribeClusterResponse()

@@ -10,6 +10,8 @@ import (
 	"odradek/node/wire"
 )
 
+func init() { addHandler((*shard).describeConfigs) }
+
 // describeConfigs handles a DescribeConfigs request.
 func (s *shard) describeConfigs(k *call, req *kmsg.DescribeConfigsRequest) {
 	if len(req.Resources) <= sliceConfigs {

@@ -10,6 +10,8 @@ import (
 	"odradek/node/replicas"
 )
 
+func init() { addHandler((*shard).describeLogDirs) }
+
 // describeLogDirs handles a DescribeLogDirs request.
 func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 	var all []replicas.PartitionSize

@@ -12,6 +12,8 @@ import (
 	"odradek/node/storage"
 )
 
+func init() { addHandler((*shard).describeProducers) }
+
 // describeProducers handles a DescribeProducers request.
 func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 	resp := kmsg.NewPtrDescribeProducersResponse()

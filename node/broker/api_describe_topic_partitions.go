@@ -16,6 +16,8 @@ import (
 // maxPartitionsPerPage is the default of max.request.partition.size.limit.
 const maxPartitionsPerPage = 2000
 
+func init() { addHandler((*shard).describeTopicPartitions) }
+
 // describeTopicPartitions handles a DescribeTopicPartitions request.
 func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitionsRequest) {
 	resp := kmsg.NewPtrDescribeTopicPartitionsResponse()

@@ -64,6 +64,8 @@ func (m endFetchWait) Receive(s *shard, from int) {
 	}
 }
 
+func init() { addHandler((*shard).handleFetch) }
+
 // handleFetch sends a Fetch request to the shard of its session.
 func (s *shard) handleFetch(k *call, req *kmsg.FetchRequest) {
 	s.lastFetch++

@@ -21,6 +21,8 @@ const (
 	shareCoordinator       = 2
 )
 
+func init() { addHandler((*shard).findCoordinator) }
+
 // findCoordinator handles a FindCoordinator request.
 func (s *shard) findCoordinator(k *call, req *kmsg.FindCoordinatorRequest) {
 	resp := kmsg.NewPtrFindCoordinatorResponse()

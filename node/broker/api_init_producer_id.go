@@ -21,6 +21,8 @@ type producerIDBlock struct {
 // producerIDReserve is how many ids are left when the next block is requested.
 const producerIDReserve = 100
 
+func init() { addHandler((*shard).initProducerID) }
+
 // initProducerID handles an InitProducerId request.
 func (s *shard) initProducerID(k *call, req *kmsg.InitProducerIDRequest) {
 	resp := kmsg.NewPtrInitProducerIDResponse()

@@ -18,6 +18,8 @@ import (
 // configResources are the types that can be listed, in Kafka's order.
 var configResources = []int8{meta.ResourceGroup, meta.ResourceClientMetrics, meta.ResourceBrokerLogger, meta.ResourceBroker, meta.ResourceTopic}
 
+func init() { addHandler((*shard).listConfigResources) }
+
 // listConfigResources handles a ListConfigResources request.
 func (s *shard) listConfigResources(k *call, req *kmsg.ListConfigResourcesRequest) {
 	types := req.ResourceTypes

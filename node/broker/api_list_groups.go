@@ -6,8 +6,12 @@ package broker
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
+func init() { addHandler((*shard).listGroups) }
+
 // listGroups handles a ListGroups request.
-func (s *shard) listGroups(k *call) { s.listFromCoordinators(k, offsetsTopic, mergeGroupLists) }
+func (s *shard) listGroups(k *call, _ *kmsg.ListGroupsRequest) {
+	s.listFromCoordinators(k, offsetsTopic, mergeGroupLists)
+}
 
 // mergeGroupLists merges several responses into one, or returns the first that has an error.
 func mergeGroupLists(all []kmsg.Response) kmsg.Response {

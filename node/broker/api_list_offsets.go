@@ -21,6 +21,8 @@ const debuggingReplica = -2
 var specialTimestampVersions = [...]int16{-replicas.LatestOffset: 0, -replicas.EarliestOffset: 0, -replicas.MaxTimestampOffset: 7,
 	-replicas.EarliestLocalOffset: 8, -replicas.LatestTieredOffset: 9, -replicas.EarliestPendingUploadOffset: 11}
 
+func init() { addHandler((*shard).listOffsets) }
+
 // listOffsets handles a ListOffsets request.
 func (s *shard) listOffsets(k *call, req *kmsg.ListOffsetsRequest) {
 	resp := kmsg.NewPtrListOffsetsResponse()

@@ -6,8 +6,10 @@ package broker
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
+func init() { addHandler((*shard).listTransactions) }
+
 // listTransactions handles a ListTransactions request.
-func (s *shard) listTransactions(k *call) {
+func (s *shard) listTransactions(k *call, _ *kmsg.ListTransactionsRequest) {
 	s.listFromCoordinators(k, transactionsTopic, mergeTransactionLists)
 }
 

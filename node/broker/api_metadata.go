@@ -16,6 +16,8 @@ import (
 	"odradek/node/wire"
 )
 
+func init() { addHandler((*shard).metadata) }
+
 // metadata handles a Metadata request. It may wait until the leaders in the response are known to
 // be alive (see metadata_wait.go).
 func (s *shard) metadata(k *call, req *kmsg.MetadataRequest) {

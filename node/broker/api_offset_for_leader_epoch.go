@@ -9,6 +9,8 @@ import (
 	"odradek/node/replicas"
 )
 
+func init() { addHandler((*shard).offsetForLeaderEpoch) }
+
 // offsetForLeaderEpoch handles an OffsetForLeaderEpoch request.
 func (s *shard) offsetForLeaderEpoch(k *call, req *kmsg.OffsetForLeaderEpochRequest) {
 	resp := kmsg.NewPtrOffsetForLeaderEpochResponse()

@@ -61,6 +61,8 @@ type producePart struct {
 // producePartKey returns the key of the partition.
 func producePartKey(p **producePart) meta.PartitionKey { return (*p).appendPart.Key }
 
+func init() { addHandler((*shard).produce) }
+
 // produce handles a Produce request.
 func (s *shard) produce(k *call, req *kmsg.ProduceRequest) {
 	p := k.produce

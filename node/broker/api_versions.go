@@ -11,6 +11,8 @@ import (
 	"odradek/node/wire"
 )
 
+func init() { addHandler((*shard).apiVersions) }
+
 // apiVersions handles an ApiVersions request.
 func (s *shard) apiVersions(k *call, req *kmsg.ApiVersionsRequest) {
 	resp := kmsg.NewPtrApiVersionsResponse()

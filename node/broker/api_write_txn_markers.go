@@ -23,6 +23,10 @@ type markerTarget struct {
 	code *int16
 }
 
+func init() {
+	addHandler(func(s *shard, k *call, req *kmsg.WriteTxnMarkersRequest) { s.writeTxnMarkers(req, k.reply) })
+}
+
 // writeTxnMarkers handles a WriteTxnMarkers request. done gets the response when all markers are committed.
 func (s *shard) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg.Response)) {
 	resp := wire.ErrorResponse(req, 0).(*kmsg.WriteTxnMarkersResponse)

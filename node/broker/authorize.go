@@ -11,11 +11,8 @@ import (
 const deniedWithoutAcks = "produce with acks=0 was refused: the client lacks a permission, or a topic id is unknown"
 
 // authorize applies the access rules to a call. It leaves the allowed part of the request in the call, or
-// finishes the call and returns false. The active controller authorizes the requests that it handles.
+// finishes the call and returns false.
 func (s *shard) authorize(k *call) bool {
-	if wire.APIForKey(k.req.Key).Destination == wire.Controller {
-		return true
-	}
 	result := s.authorizer.Authorize(k.sender(), k.req.Body)
 	if result.Request == nil {
 		k.refuse(result.Refusal)

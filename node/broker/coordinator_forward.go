@@ -22,23 +22,18 @@ import (
 )
 
 // forwardToCoordinator sends a request to the coordinators of its keys, and returns the response to the
-// client. It reports false for other requests. If the request needs the consumer protocol and that is
-// turned off, the response is UNSUPPORTED_VERSION.
-func (s *shard) forwardToCoordinator(k *call) bool {
-	req, api := k.req.Body, wire.APIForKey(k.req.Key)
-	key, ok := api.CoordinatorKey(req)
-	split := api.CoordinatorSplit(req)
-	switch {
+// client. If the request needs the consumer protocol and that is turned off, the response is
+// UNSUPPORTED_VERSION.
+func (s *shard) forwardToCoordinator(k *call, api *wire.API) {
+	req := k.req.Body
+	switch key, hasOneKey := api.CoordinatorKey(req); {
 	case api.ConsumerProtocol && !s.hasConsumerProtocol():
 		k.reply(wire.ErrorResponse(req, kerr.UnsupportedVersion.Code))
-	case ok:
-		s.sendToCoordinator(k, key, req, func(resp kmsg.Response) { k.reply(resp) })
-	case split != nil:
-		s.sendToEachCoordinator(k, split)
+	case hasOneKey:
+		s.sendToCoordinator(k, key, req, k.reply)
 	default:
-		return false
+		s.sendToEachCoordinator(k, api.CoordinatorSplit(req))
 	}
-	return true
 }
 
 // hasConsumerProtocol reports whether the consumer protocol (KIP-848) is turned on.

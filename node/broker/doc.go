@@ -10,9 +10,10 @@
 //	                            every shard replays the records, then the response is sent
 //
 // A request takes this path: conn.go orders the requests of a connection, call.go parses one,
-// dispatch.go finds its handler, and the handler is in the file api_*.go of its API. The comment at
-// the top of that file lists the versions and what is special about the API. Requests for several
-// partitions go to their shards by scatter.go.
+// and its row in package wire says where it goes: to a coordinator, to the controller, or to the handler
+// that the file api_*.go of its API registers (handlers.go). The comment at the top of that file lists
+// the versions and what is special about the API. Requests for several partitions go to their shards by
+// scatter.go.
 //
 // The partitions of a shard are in package replicas. Groups and transactions are coordinated by the
 // leader of a partition of __consumer_offsets or __transaction_state: coordinator.go runs one coordinator

@@ -30,11 +30,12 @@ func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func
 
 // decideWithinQuota is decide with the controller_mutation_rate of the request's sender.
 func (a *activeController) decideWithinQuota(from *wire.Sender, req kmsg.Request) ([]meta.Record, kmsg.Response) {
-	if from == nil {
+	since := wire.APIForKey(req.Key()).MutationQuotaSince
+	if from == nil || since == 0 {
 		return a.decide(req)
 	}
 	client := quota.Client{Principal: from.Principal, ID: from.ClientID}
-	return a.c.decisions.WithQuota(a.c.Now.Mono, client, req, a.decide)
+	return a.c.decisions.WithQuota(a.c.Now.Mono, client, req, since, a.decide)
 }
 
 // decide returns the records that a request causes, and the response.

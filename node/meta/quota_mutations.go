@@ -9,10 +9,6 @@ import (
 	"odradek/node/access/quota"
 )
 
-// strictSince has the APIs that count against controller_mutation_rate, each with the first version
-// whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599).
-var strictSince = map[kmsg.Key]int16{kmsg.CreateTopics: 6, kmsg.DeleteTopics: 5, kmsg.CreatePartitions: 3}
-
 // mutationQuota is the quota of the request that is being decided. The zero value has no limit.
 type mutationQuota struct {
 	quota    quota.Quota
@@ -22,12 +18,8 @@ type mutationQuota struct {
 }
 
 // WithQuota makes the decision on a client's request within its controller_mutation_rate, and sets the
-// throttle time of the response.
-func (c *Controller) WithQuota(now time.Duration, client quota.Client, req kmsg.Request, decide func(kmsg.Request) ([]Record, kmsg.Response)) ([]Record, kmsg.Response) {
-	since, counts := strictSince[kmsg.Key(req.Key())]
-	if !counts {
-		return decide(req)
-	}
+// throttle time of the response. Requests from version since on are refused above the quota.
+func (c *Controller) WithQuota(now time.Duration, client quota.Client, req kmsg.Request, since int16, decide func(kmsg.Request) ([]Record, kmsg.Response)) ([]Record, kmsg.Response) {
 	q := c.image.quotas.Find(quota.Mutation, client)
 	avoidsWaiting := c.mutations.Throttle(now, q) > c.mutations.Burst // for instance with new connections
 	c.mutationQuota = mutationQuota{quota: q, now: now, isStrict: req.GetVersion() >= since || avoidsWaiting}

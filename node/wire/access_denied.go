@@ -11,11 +11,10 @@ import (
 // It is ErrorResponse with a message where Kafka has one.
 func DeniedResponse(req kmsg.Request, reason *kerr.Error) kmsg.Response {
 	resp, message := ErrorResponse(req, reason.Code), &reason.Description
-	switch resp := resp.(type) {
-	case nil, *kmsg.ProduceResponse, *kmsg.CreatePartitionsResponse, *kmsg.DescribeGroupsResponse, *kmsg.DeleteGroupsResponse,
-		*kmsg.ConsumerGroupHeartbeatResponse, *kmsg.ConsumerGroupDescribeResponse,
-		*kmsg.DescribeClientQuotasResponse, *kmsg.DescribeUserSCRAMCredentialsResponse:
+	if resp == nil || APIForKey(req.Key()).deniesSilently {
 		return resp
+	}
+	switch resp := resp.(type) {
 	case *kmsg.AddPartitionsToTxnResponse:
 		resp.ErrorCode, resp.Transactions = reason.Code, nil
 	case *kmsg.FindCoordinatorResponse:

@@ -10,12 +10,12 @@ import (
 // API is one row of the table of APIs: everything that a node knows about a kind of request, except
 // its handler. To add an API:
 //
-//  1. Add a row in one of the files api_*.go. The tests compare its schema with kmsg's encoding,
-//     and check that its access rules cover each field that names a resource.
-//  2. Add a handler, and a case that calls it. The place depends on Destination:
-//     Controller: activeController.decide in node/controller/active_decide.go.
-//     Coordinator: Coordinator.Handle in node/group/coordinator.go or node/txn/coordinator.go.
-//     AnyBroker, PartitionLeader: shard.dispatch in node/broker/dispatch.go.
+//  1. Add a row with its access rules in one of the files api_*.go. The tests compare its schema with
+//     kmsg's encoding, and check that the rules cover each field that names a resource.
+//  2. Add a handler. The place depends on Destination:
+//     AnyBroker, PartitionLeader: a file node/broker/api_*.go, which registers the handler.
+//     Coordinator: node/group or node/txn, with a case in Coordinator.Handle.
+//     Controller: node/meta, with a case in node/controller/active_decide.go.
 //  3. Write the tables in docs/protocol.md and docs/acls.md: go test ./node/wire -run ProtocolPage -write
 type API struct {
 	Key       kmsg.Key
@@ -28,6 +28,7 @@ type API struct {
 	checksTimeout  bool                      // the controller refuses a request without time left (IsExpired)
 	request        schema                    // how the body is encoded
 	access         []accessRule              // the permissions that it needs; none: it is refused
+	deniesSilently bool                      // a denial has no error message, as in Kafka
 	errorFormat    errorFormat               // how the response carries an error
 	coordinatorKey func(kmsg.Request) string // returns the coordinator key of a request; nil: none, or several
 	split          *CoordinatorSplit         // how to split a request with several coordinator keys; nil: there are none
@@ -35,7 +36,19 @@ type API struct {
 	ConsumerProtocol bool // it needs the consumer protocol (KIP-848), which can be turned off
 	AlwaysWrites     bool // its coordinator always writes to the log
 	Transactional    bool // its coordinator keys are transactional ids, not groups
+
+	// MutationQuotaSince is the first version whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599).
+	// 0: the API does not count against controller_mutation_rate.
+	MutationQuotaSince int16
+
+	index int // see Index
 }
+
+// Index returns the position of the row in the table, from 0 to APICount()-1.
+func (a *API) Index() int { return a.index }
+
+// APICount returns the number of rows.
+func APICount() int { return len(apis) }
 
 // Keys that are needed before a request is parsed.
 const (
@@ -71,7 +84,10 @@ func (a Destination) String() string {
 
 // apis are all rows, ordered by key.
 var apis = slices.SortedFunc(slices.Values(slices.Concat(
-	recordAPIs, topicAPIs, groupAPIs, transactionAPIs, configAPIs, quotaAPIs, clusterAPIs, aclAPIs, saslAPIs, brokerAPIs, peerAPIs,
+	produceFetchAPIs, partitionAPIs, metadataAPIs, topicAPIs,
+	groupAPIs, classicGroupAPIs, consumerGroupAPIs, offsetCommitAPIs, offsetFetchAPIs,
+	transactionAPIs, describeTransactionAPIs,
+	configAPIs, quotaAPIs, clusterAPIs, aclAPIs, saslAPIs, brokerAPIs, peerAPIs,
 )), func(a, b API) int { return cmp.Compare(a.Key, b.Key) })
 
 // Kafka's APIs and our own, indexed by key; nil: no such API.
@@ -82,6 +98,9 @@ var (
 
 // init fills the indexes. Initializers would form a cycle, because access rules call APIForKey.
 func init() {
+	for i := range apis {
+		apis[i].index = i
+	}
 	kafkaAPIsByKey, peerAPIsByKey = indexByKey(0, kmsg.MaxKey), indexByKey(firstPeerKey, lastPeerKey)
 }
 

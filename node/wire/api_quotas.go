@@ -6,7 +6,8 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 
 var quotaAPIs = []API{
 	{Key: kmsg.DescribeClientQuotas, Min: 0, Max: 1, Destination: AnyBroker,
-		access: rules(onCluster(opDescribeConfigs)),
+		deniesSilently: true,
+		access:         rules(onCluster(opDescribeConfigs)),
 		request: newSchema(1,
 			structs[kmsg.DescribeClientQuotasRequestComponent](text(QuotaEntity), i8, text(QuotaEntity).optional()),
 			i8,

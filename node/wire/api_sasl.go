@@ -21,8 +21,9 @@ var saslAPIs = []API{
 		errorFormat: topLevelError(func(r *kmsg.SASLAuthenticateResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.DescribeUserSCRAMCredentials, Min: 0, Max: 0, Listener: OnBoth, Destination: AnyBroker,
-		access:  rules(onCluster(opDescribe)),
-		request: newSchema(0, structs[kmsg.DescribeUserSCRAMCredentialsRequestUser](text(Principal)).nullableFrom(0)),
+		deniesSilently: true,
+		access:         rules(onCluster(opDescribe)),
+		request:        newSchema(0, structs[kmsg.DescribeUserSCRAMCredentialsRequestUser](text(Principal)).nullableFrom(0)),
 		errorFormat: customError(func(req *kmsg.DescribeUserSCRAMCredentialsRequest, resp *kmsg.DescribeUserSCRAMCredentialsResponse, code int16) {
 			resp.ErrorCode = code
 			resp.Results = mapItems(req.Users, func(_ kmsg.DescribeUserSCRAMCredentialsRequestUser, r *kmsg.DescribeUserSCRAMCredentialsResponseResult) {

@@ -1,43 +1,16 @@
 package wire
 
 import (
-	"cmp"
-
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Topics and their partitions: metadata, creating, deleting, leaders and replicas.
+// Creating, growing and deleting topics.
 
 var topicAPIs = []API{
-	{Key: kmsg.Metadata, Min: 0, Max: 13, Destination: AnyBroker,
-		access: metadataAccess,
-		request: newSchema(9,
-			structs[kmsg.MetadataRequestTopic](
-				topicID.from(10), topicName.optional().nullableFrom(10),
-			).nullableFrom(1),
-			i8.from(4), i8.from(8).to(10), i8.from(8),
-		),
-		errorFormat: customError(func(req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse, code int16) {
-			resp.Topics = mapItems(req.Topics, func(t kmsg.MetadataRequestTopic, r *kmsg.MetadataResponseTopic) {
-				r.Topic, r.TopicID, r.ErrorCode = t.Topic, t.TopicID, code
-			})
-		}, func(r *kmsg.MetadataResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
-	},
-	{Key: kmsg.DescribeTopicPartitions, Min: 0, Max: 0, Destination: AnyBroker,
-		access: describeTopicPartitionsAccess,
-		request: newSchema(0,
-			structs[kmsg.DescribeTopicPartitionsRequestTopic](topicName),
-			i32,
-			optionalStruct[kmsg.DescribeTopicPartitionsRequestCursor](topicName, i32),
-		),
-		errorFormat: customError(func(req *kmsg.DescribeTopicPartitionsRequest, resp *kmsg.DescribeTopicPartitionsResponse, code int16) {
-			resp.Topics = mapItems(req.Topics, func(t kmsg.DescribeTopicPartitionsRequestTopic, r *kmsg.DescribeTopicPartitionsResponseTopic) {
-				r.Topic, r.ErrorCode = &t.Topic, code
-			})
-		}, func(r *kmsg.DescribeTopicPartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
-	},
 	{Key: kmsg.CreateTopics, Min: 2, Max: 7, Listener: OnBoth, Destination: Controller, checksTimeout: true,
-		access: createTopicsAccess,
+		MutationQuotaSince: 6,
+		access:             createTopicsAccess,
 		request: newSchema(5,
 			structs[kmsg.CreateTopicsRequestTopic](
 				topicName, i32, i16,
@@ -54,7 +27,8 @@ var topicAPIs = []API{
 		}, func(r *kmsg.CreateTopicsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.DeleteTopics, Min: 1, Max: 6, Listener: OnBoth, Destination: Controller, checksTimeout: true,
-		access: deleteTopicsAccess,
+		MutationQuotaSince: 5,
+		access:             deleteTopicsAccess,
 		request: newSchema(4,
 			values[string](topicName).to(5),
 			structs[kmsg.DeleteTopicsRequestTopic](topicName.optional(), topicID).from(6),
@@ -69,7 +43,9 @@ var topicAPIs = []API{
 		}, func(r *kmsg.DeleteTopicsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.CreatePartitions, Min: 0, Max: 3, Listener: OnBoth, Destination: Controller, checksTimeout: true,
-		access: createPartitionsAccess,
+		MutationQuotaSince: 3,
+		deniesSilently:     true,
+		access:             createPartitionsAccess,
 		request: newSchema(2,
 			structs[kmsg.CreatePartitionsRequestTopic](
 				topicName, i32,
@@ -83,56 +59,73 @@ var topicAPIs = []API{
 			})
 		}, func(r *kmsg.CreatePartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
-	{Key: kmsg.ElectLeaders, Min: 0, Max: 2, Listener: OnBoth, Destination: Controller, checksTimeout: true,
-		access: rules(onCluster(opAlter)),
-		request: newSchema(2,
-			i8.from(1),
-			structs[kmsg.ElectLeadersRequestTopic](topicName, values[int32](i32)).nullableFrom(0),
-			i32,
-		),
-		errorFormat: customError(setElectLeadersError, func(r *kmsg.ElectLeadersResponse) int16 {
-			return cmp.Or(r.ErrorCode, firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode)
-		}),
-	},
-	{Key: kmsg.AlterPartitionAssignments, Min: 0, Max: 1, Listener: OnBoth, Destination: Controller, checksTimeout: true,
-		access: rules(onCluster(opAlter)),
-		request: newSchema(0,
-			i32, i8.from(1),
-			structs[kmsg.AlterPartitionAssignmentsRequestTopic](
-				topicName,
-				structs[kmsg.AlterPartitionAssignmentsRequestTopicPartition](i32, values[int32](i32).nullableFrom(0)),
-			),
-		),
-		errorFormat: customError(setReassignmentsError, func(r *kmsg.AlterPartitionAssignmentsResponse) int16 { return r.ErrorCode }),
-	},
-	{Key: kmsg.ListPartitionReassignments, Min: 0, Max: 0, Listener: OnBoth, Destination: Controller,
-		access: rules(onCluster(opDescribe)),
-		request: newSchema(0,
-			i32,
-			structs[kmsg.ListPartitionReassignmentsRequestTopic](topicName, values[int32](i32)).nullableFrom(0),
-		),
-		errorFormat: topLevelError(func(r *kmsg.ListPartitionReassignmentsResponse) *int16 { return &r.ErrorCode }),
-	},
 }
 
-// setElectLeadersError sets an error in the response and for each partition of the request.
-func setElectLeadersError(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersResponse, code int16) {
-	resp.ErrorCode = code
-	resp.Topics = mapItems(req.Topics, func(t kmsg.ElectLeadersRequestTopic, r *kmsg.ElectLeadersResponseTopic) {
-		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.ElectLeadersResponseTopicPartition) {
-			r.Partition, r.ErrorCode = index, code
-		})
-	})
+var createTopicsAccess = rules(
+	onEach(opCreate, topicResource,
+		func(r *kmsg.CreateTopicsRequest) *[]kmsg.CreateTopicsRequestTopic { return &r.Topics },
+		func(t kmsg.CreateTopicsRequestTopic) string { return t.Topic },
+		func(r *kmsg.CreateTopicsResponse) *[]kmsg.CreateTopicsResponseTopic { return &r.Topics },
+	).unlessCluster(opCreate),
+	onResponse("DESCRIBE_CONFIGS to see its configs", hideCreatedConfigs),
+)
+
+func hideCreatedConfigs(client Permissions, resp *kmsg.CreateTopicsResponse) {
+	for i := range resp.Topics {
+		if t := &resp.Topics[i]; t.ErrorCode == 0 && !client.Sees(TopicAction(opDescribeConfigs, t.Topic)) {
+			t.ConfigErrorCode = kerr.TopicAuthorizationFailed.Code
+			t.NumPartitions, t.ReplicationFactor, t.Configs = -1, -1, []kmsg.CreateTopicsResponseTopicConfig{}
+		}
+	}
 }
 
-// setReassignmentsError sets an error in the response and for each partition of the request.
-func setReassignmentsError(req *kmsg.AlterPartitionAssignmentsRequest, resp *kmsg.AlterPartitionAssignmentsResponse, code int16) {
-	resp.ErrorCode = code
-	resp.Topics = mapItems(req.Topics, func(t kmsg.AlterPartitionAssignmentsRequestTopic, r *kmsg.AlterPartitionAssignmentsResponseTopic) {
-		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.AlterPartitionAssignmentsRequestTopicPartition, r *kmsg.AlterPartitionAssignmentsResponseTopicPartition) {
-			r.Partition, r.ErrorCode = p.Partition, code
-		})
-	})
+var deleteTopicsAccess = rules(
+	onResponse("", nameUndeletedTopics),
+	eachItem("DELETE on each TOPIC",
+		func(r *kmsg.DeleteTopicsRequest) *[]string { return &r.TopicNames },
+		checkDeletedName,
+		func(r *kmsg.DeleteTopicsResponse) *[]kmsg.DeleteTopicsResponseTopic { return &r.Topics },
+	).unlessCluster(opDelete),
+	eachItem("DELETE on each TOPIC",
+		func(r *kmsg.DeleteTopicsRequest) *[]kmsg.DeleteTopicsRequestTopic { return &r.Topics },
+		checkDeletedTopic,
+		func(r *kmsg.DeleteTopicsResponse) *[]kmsg.DeleteTopicsResponseTopic { return &r.Topics },
+	).unlessCluster(opDelete),
+)
+
+// nameUndeletedTopics adds the name to a denied id, if the client may describe the topic.
+func nameUndeletedTopics(client Permissions, resp *kmsg.DeleteTopicsResponse) {
+	for i, t := range resp.Topics {
+		if name := client.TopicName(t.TopicID); t.ErrorCode == kerr.TopicAuthorizationFailed.Code && name != "" && client.Sees(TopicAction(opDescribe, name)) {
+			resp.Topics[i].Topic = &name
+		}
+	}
 }
+
+// checkDeletedName lets a client that may describe a topic find out that it does not exist.
+func checkDeletedName(client Permissions, _ *kmsg.DeleteTopicsRequest, name *string) *kerr.Error {
+	reason := require(client, TopicAction(opDelete, *name))
+	switch {
+	case !client.Require(TopicAction(opDescribe, *name)):
+		return kerr.TopicAuthorizationFailed
+	case reason != nil && !client.HasTopic(*name):
+		return kerr.UnknownTopicOrPartition
+	}
+	return reason
+}
+
+func checkDeletedTopic(client Permissions, req *kmsg.DeleteTopicsRequest, t *kmsg.DeleteTopicsRequestTopic) *kerr.Error {
+	switch hasID := t.TopicID != [16]byte{}; {
+	case hasID == (t.Topic != nil):
+		return kerr.InvalidRequest
+	case hasID:
+		return requireTopic(client, opDelete, true, "", t.TopicID)
+	}
+	return checkDeletedName(client, req, t.Topic)
+}
+
+var createPartitionsAccess = rules(onEach(opAlter, topicResource,
+	func(r *kmsg.CreatePartitionsRequest) *[]kmsg.CreatePartitionsRequestTopic { return &r.Topics },
+	func(t kmsg.CreatePartitionsRequestTopic) string { return t.Topic },
+	func(r *kmsg.CreatePartitionsResponse) *[]kmsg.CreatePartitionsResponseTopic { return &r.Topics },
+))

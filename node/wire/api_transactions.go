@@ -3,6 +3,7 @@ package wire
 import (
 	"cmp"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -62,45 +63,35 @@ var transactionAPIs = []API{
 			return firstOrZero(firstOrZero(firstOrZero(r.Markers).Topics).Partitions).ErrorCode
 		}),
 	},
-	{Key: kmsg.DescribeProducers, Min: 0, Max: 0, Destination: PartitionLeader,
-		access:  describeProducersAccess,
-		request: newSchema(0, structs[kmsg.DescribeProducersRequestTopic](topicName, values[int32](i32))),
-		errorFormat: customError(func(req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse, code int16) {
-			resp.Topics = mapItems(req.Topics, func(t kmsg.DescribeProducersRequestTopic, r *kmsg.DescribeProducersResponseTopic) {
-				r.Topic = t.Topic
-				r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.DescribeProducersResponseTopicPartition) {
-					r.Partition, r.ErrorCode = index, code
-				})
-			})
-		}, func(r *kmsg.DescribeProducersResponse) int16 {
-			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
-		}),
-	},
-	{Key: kmsg.DescribeTransactions, Min: 0, Max: 0, Destination: Coordinator,
-		access:        describeTransactionsAccess,
-		Transactional: true,
-		split: splitByKey(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }, itself,
-			func(r *kmsg.DescribeTransactionsResponse) *[]kmsg.DescribeTransactionsResponseTransactionState {
-				return &r.TransactionStates
-			}),
-		request: newSchema(0, values[string](text(TransactionalID))),
-		errorFormat: customError(func(req *kmsg.DescribeTransactionsRequest, resp *kmsg.DescribeTransactionsResponse, code int16) {
-			resp.TransactionStates = mapItems(req.TransactionalIDs, func(id string, r *kmsg.DescribeTransactionsResponseTransactionState) {
-				r.TransactionalID, r.ErrorCode = id, code
-			})
-		}, func(r *kmsg.DescribeTransactionsResponse) int16 { return firstOrZero(r.TransactionStates).ErrorCode }),
-	},
-	// Lists the transactions of all coordinators on the broker that gets the request.
-	{Key: kmsg.ListTransactions, Min: 0, Max: 2, Destination: Coordinator,
-		access:      listTransactionsAccess,
-		request:     newSchema(0, values[string](text(Filter)), values[int64](i64), i64.from(1), text(Filter).optional().from(2)),
-		errorFormat: topLevelError(func(r *kmsg.ListTransactionsResponse) *int16 { return &r.ErrorCode }),
-	},
 }
+
+var addPartitionsToTxnAccess = rules(
+	onNamed(opWrite, transactionResource, func(r *kmsg.AddPartitionsToTxnRequest) string { return r.TransactionalID }).inVersions(0, addPartitionsBrokerVersion-1),
+	customRule("WRITE on all TOPICs", authorizeAddedPartitions).inVersions(0, addPartitionsBrokerVersion-1),
+	wholeRequest("from version 4 on only CLUSTER_ACTION on CLUSTER", func(client Permissions, _ kmsg.Request) *kerr.Error {
+		return require(client, ClusterAction(opClusterAction))
+	}).inVersions(addPartitionsBrokerVersion, always),
+)
 
 // addPartitionsBrokerVersion is the first version of AddPartitionsToTxn with several transactions, which
 // only brokers send.
 const addPartitionsBrokerVersion = 4
+
+// authorizeAddedPartitions refuses all partitions if one topic is denied.
+func authorizeAddedPartitions(a *Authorization, req *kmsg.AddPartitionsToTxnRequest) {
+	resp, refused := ErrorResponse(req, kerr.OperationNotAttempted.Code).(*kmsg.AddPartitionsToTxnResponse), false
+	for _, t := range resp.Topics {
+		if reason := require(a.client, TopicAction(opWrite, t.Topic)); reason != nil {
+			refused = true
+			for i := range t.Partitions {
+				t.Partitions[i].ErrorCode = reason.Code
+			}
+		}
+	}
+	if refused {
+		a.refuseWith(resp)
+	}
+}
 
 // setAddPartitionsError sets an error for each partition of the request.
 func setAddPartitionsError(req *kmsg.AddPartitionsToTxnRequest, resp *kmsg.AddPartitionsToTxnResponse, code int16) {
@@ -129,6 +120,11 @@ func addPartitionsError(r *kmsg.AddPartitionsToTxnResponse) int16 {
 	return cmp.Or(r.ErrorCode, firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode,
 		firstOrZero(firstOrZero(firstOrZero(r.Transactions).Topics).Partitions).ErrorCode)
 }
+
+var addOffsetsToTxnAccess = rules(
+	onNamed(opWrite, transactionResource, func(r *kmsg.AddOffsetsToTxnRequest) string { return r.TransactionalID }),
+	onNamed(opRead, groupResource, func(r *kmsg.AddOffsetsToTxnRequest) string { return r.Group }),
+)
 
 // setMarkersError sets an error for each partition of each marker.
 func setMarkersError(req *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse, code int16) {

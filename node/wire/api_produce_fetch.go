@@ -2,17 +2,22 @@ package wire
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/record"
 )
 
-// Records: producing, reading, deleting, and the offsets of partitions.
+// Produce and Fetch, and the ids of producers.
 
-var recordAPIs = []API{
+var produceFetchAPIs = []API{
 	// Listed from v0 although v0 to v2 are refused when used: older librdkafka looks for exactly
 	// these versions before it compresses (KAFKA-18659).
 	{Key: kmsg.Produce, Min: 0, Max: 13, minServed: 3, Destination: PartitionLeader,
-		access: produceAccess,
+		deniesSilently: true,
+		access:         produceAccess,
 		request: newSchema(9,
 			text(TransactionalID).optional().from(3), i16, i32,
 			structs[kmsg.ProduceRequestTopic](
@@ -47,33 +52,6 @@ var recordAPIs = []API{
 			return cmp.Or(r.ErrorCode, firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode)
 		}),
 	},
-	{Key: kmsg.ListOffsets, Min: 1, Max: 11, Destination: PartitionLeader,
-		access: listOffsetsAccess,
-		request: newSchema(6,
-			i32, i8.from(2),
-			structs[kmsg.ListOffsetsRequestTopic](
-				topicName,
-				structs[kmsg.ListOffsetsRequestTopicPartition](i32, i32.from(4), i64, i32.to(0)),
-			),
-			i32.from(10),
-		),
-		errorFormat: customError(setListOffsetsError, func(r *kmsg.ListOffsetsResponse) int16 {
-			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
-		}),
-	},
-	{Key: kmsg.DeleteRecords, Min: 0, Max: 2, Destination: PartitionLeader,
-		access: deleteRecordsAccess,
-		request: newSchema(2,
-			structs[kmsg.DeleteRecordsRequestTopic](
-				topicName,
-				structs[kmsg.DeleteRecordsRequestTopicPartition](i32, i64),
-			),
-			i32,
-		),
-		errorFormat: customError(setDeleteRecordsError, func(r *kmsg.DeleteRecordsResponse) int16 {
-			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
-		}),
-	},
 	// A request with a transactional id is for the transaction coordinator.
 	{Key: kmsg.InitProducerID, Min: 0, Max: 5, Destination: AnyBroker,
 		access: initProducerIDAccess,
@@ -84,19 +62,30 @@ var recordAPIs = []API{
 			r.ErrorCode, r.ProducerID, r.ProducerEpoch = code, -1, -1
 		}, func(r *kmsg.InitProducerIDResponse) int16 { return r.ErrorCode }),
 	},
-	{Key: kmsg.OffsetForLeaderEpoch, Min: 2, Max: 4, Destination: PartitionLeader,
-		access: offsetForLeaderEpochAccess,
-		request: newSchema(4,
-			i32.from(3),
-			structs[kmsg.OffsetForLeaderEpochRequestTopic](
-				topicName,
-				structs[kmsg.OffsetForLeaderEpochRequestTopicPartition](i32, i32.from(2), i32),
-			),
-		),
-		errorFormat: customError(setLeaderEpochError, func(r *kmsg.OffsetForLeaderEpochResponse) int16 {
-			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
-		}),
-	},
+}
+
+var produceAccess = rules(
+	wholeRequest("WRITE on TRANSACTIONAL_ID for transactional batches", checkProducedTransaction),
+	eachItem("WRITE on each TOPIC",
+		func(r *kmsg.ProduceRequest) *[]kmsg.ProduceRequestTopic { return &r.Topics },
+		func(client Permissions, r *kmsg.ProduceRequest, t *kmsg.ProduceRequestTopic) *kerr.Error {
+			return requireTopic(client, opWrite, r.Version >= 13, t.Topic, t.TopicID)
+		},
+		func(r *kmsg.ProduceResponse) *[]kmsg.ProduceResponseTopic { return &r.Topics },
+	),
+)
+
+func checkProducedTransaction(client Permissions, req *kmsg.ProduceRequest) *kerr.Error {
+	if req.TransactionID == nil || !slices.ContainsFunc(req.Topics, hasTransactionalBatch) {
+		return nil
+	}
+	return require(client, Action{opWrite, transactionResource, *req.TransactionID})
+}
+
+func hasTransactionalBatch(t kmsg.ProduceRequestTopic) bool {
+	return slices.ContainsFunc(t.Partitions, func(p kmsg.ProduceRequestTopicPartition) bool {
+		return len(p.Records) >= record.HeaderSize && record.Batch(p.Records).IsTransactional()
+	})
 }
 
 // setProduceError sets an error for each partition of the request.
@@ -109,9 +98,9 @@ func setProduceError(req *kmsg.ProduceRequest, resp *kmsg.ProduceResponse, code 
 	})
 }
 
-// fetchTopLevelErrorVersion is the first version of Fetch in which an error for the whole request
-// is only in the response itself, not in its partitions.
-const fetchTopLevelErrorVersion = 13
+// A request in a fetch session does not name the partitions that it reads. The broker calls MayFetch for
+// them.
+var fetchAccess = rules(accessRule{"READ on each TOPIC of the session; replicas CLUSTER_ACTION on CLUSTER", func(*Authorization) {}})
 
 // setFetchError sets an error in the response, and up to version 12 for each partition, too.
 func setFetchError(req *kmsg.FetchRequest, resp *kmsg.FetchResponse, code int16) {
@@ -126,32 +115,26 @@ func setFetchError(req *kmsg.FetchRequest, resp *kmsg.FetchResponse, code int16)
 	})
 }
 
-// setListOffsetsError sets an error for each partition of the request.
-func setListOffsetsError(req *kmsg.ListOffsetsRequest, resp *kmsg.ListOffsetsResponse, code int16) {
-	resp.Topics = mapItems(req.Topics, func(t kmsg.ListOffsetsRequestTopic, r *kmsg.ListOffsetsResponseTopic) {
-		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.ListOffsetsRequestTopicPartition, r *kmsg.ListOffsetsResponseTopicPartition) {
-			r.Partition, r.ErrorCode = p.Partition, code
-		})
-	})
+// fetchTopLevelErrorVersion is the first version of Fetch in which an error for the whole request
+// is only in the response itself, not in its partitions.
+const fetchTopLevelErrorVersion = 13
+
+// MayFetch reports whether a consumer, or a replica, may fetch from a topic.
+func MayFetch(client Permissions, isReplica bool, topic string) bool {
+	if isReplica {
+		return client.Require(ClusterAction(opClusterAction))
+	}
+	return client.Require(TopicAction(opRead, topic))
 }
 
-// setDeleteRecordsError sets an error for each partition of the request.
-func setDeleteRecordsError(req *kmsg.DeleteRecordsRequest, resp *kmsg.DeleteRecordsResponse, code int16) {
-	resp.Topics = mapItems(req.Topics, func(t kmsg.DeleteRecordsRequestTopic, r *kmsg.DeleteRecordsResponseTopic) {
-		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.DeleteRecordsRequestTopicPartition, r *kmsg.DeleteRecordsResponseTopicPartition) {
-			r.Partition, r.ErrorCode, r.LowWatermark = p.Partition, code, -1
-		})
-	})
-}
+var initProducerIDAccess = rules(wholeRequest("WRITE on TRANSACTIONAL_ID; without one WRITE on any TOPIC, or IDEMPOTENT_WRITE on CLUSTER", checkProducer))
 
-// setLeaderEpochError sets an error for each partition of the request.
-func setLeaderEpochError(req *kmsg.OffsetForLeaderEpochRequest, resp *kmsg.OffsetForLeaderEpochResponse, code int16) {
-	resp.Topics = mapItems(req.Topics, func(t kmsg.OffsetForLeaderEpochRequestTopic, r *kmsg.OffsetForLeaderEpochResponseTopic) {
-		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.OffsetForLeaderEpochRequestTopicPartition, r *kmsg.OffsetForLeaderEpochResponseTopicPartition) {
-			r.Partition, r.ErrorCode, r.LeaderEpoch, r.EndOffset = p.Partition, code, -1, -1
-		})
-	})
+func checkProducer(client Permissions, req *kmsg.InitProducerIDRequest) *kerr.Error {
+	switch {
+	case req.TransactionalID != nil:
+		return require(client, Action{opWrite, transactionResource, *req.TransactionalID})
+	case client.HasAny(opWrite, topicResource):
+		return nil
+	}
+	return require(client, ClusterAction(kmsg.ACLOperationIdempotentWrite))
 }
