@@ -64,6 +64,7 @@ func exitIfJSONLog(err error) error {
 }
 
 func (c *serveCmd) serve(settings *config.Broker) (err error) {
+	reserveHeap()
 	setLogLevels(settings)
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()

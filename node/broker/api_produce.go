@@ -1,6 +1,6 @@
 package broker
 
-// Produce, key 0, versions 3 to 13; 0 to 2 are listed and refused (see package wire, api_records.go).
+// Produce, key 0, versions 3 to 13; 0 to 2 are listed and refused (see package wire, api_produce_fetch.go).
 // Topics are named up to version 12 and have ids from 13 on. There is one batch of format 2 for each
 // partition.
 //
@@ -174,6 +174,7 @@ func (p *produceCall) appendRequest(some []*producePart) replicas.AppendRequest 
 	if len(p.validParts) == 1 {
 		q.Parts = p.single.appends[:0]
 	}
+	q.Parts = slices.Grow(q.Parts, len(some))
 	for _, part := range some {
 		q.Parts = append(q.Parts, part.appendPart)
 	}
@@ -239,7 +240,7 @@ func (p *produceCall) newResponse() *kmsg.ProduceResponse {
 
 // maxKeptProduced bounds the topics of a response, and the partitions of each, whose memory is used
 // again.
-const maxKeptProduced = 16
+const maxKeptProduced = 32
 
 // newProduceResponse returns an empty response. The shard has only one, which is encoded before the
 // next one begins.

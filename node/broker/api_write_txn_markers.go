@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/coordinator"
 	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/record"
@@ -30,16 +31,17 @@ func init() {
 // writeTxnMarkers handles a WriteTxnMarkers request. done gets the response when all markers are committed.
 func (s *shard) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg.Response)) {
 	resp := wire.ErrorResponse(req, 0).(*kmsg.WriteTxnMarkersResponse)
-	var parts []replicas.MarkerPart
-	var codes []*int16
+	targets, offsets := s.markerTargets(req, resp), s.image.Topic(offsetsTopic)
+	parts, codes := make([]replicas.MarkerPart, 0, len(targets)), make([]*int16, 0, len(targets))
 	left := 1
 	finish := func() {
 		if left--; left == 0 {
 			done(resp)
 		}
 	}
-	for _, t := range s.markerTargets(req, resp) {
-		if s.image.Topic(offsetsTopic) == nil || t.part.Key.Topic != s.image.Topic(offsetsTopic).ID {
+	for i := range targets {
+		t := &targets[i]
+		if offsets == nil || t.part.Key.Topic != offsets.ID {
 			parts, codes = append(parts, t.part), append(codes, t.code)
 			continue
 		}
@@ -59,7 +61,8 @@ func (s *shard) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg
 }
 
 // markerTargets returns the markers for all partitions that exist. The others get an error.
-func (s *shard) markerTargets(req *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse) (all []markerTarget) {
+func (s *shard) markerTargets(req *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse) []markerTarget {
+	all := make([]markerTarget, 0, len(req.Markers))
 	for i := range req.Markers {
 		m := &req.Markers[i]
 		marker := markerOf(m)
@@ -87,14 +90,10 @@ func markerOf(m *kmsg.WriteTxnMarkersRequestMarker) *partition.Marker {
 
 // writeOffsetsMarker sends the marker for a partition of __consumer_offsets to its coordinator.
 func (s *shard) writeOffsetsMarker(p *replicas.MarkerPart, done func(code int16)) {
-	topic := kmsg.NewWriteTxnMarkersRequestMarkerTopic()
-	topic.Topic, topic.Partitions = offsetsTopic, []int32{p.Key.Index}
-	m := kmsg.NewWriteTxnMarkersRequestMarker()
-	m.ProducerID, m.ProducerEpoch, m.Committed = p.Marker.Producer.ID, p.Marker.Producer.Epoch, p.Marker.Type == record.Commit
-	m.CoordinatorEpoch, m.TransactionVersion = p.Marker.CoordinatorEpoch, p.Marker.TransactionVersion
-	m.Topics = append(m.Topics, topic)
-	req := kmsg.NewPtrWriteTxnMarkersRequest()
-	req.Version, req.Markers = markersVersion, append(req.Markers, m)
+	req := coordinator.NewMarkerRequest(offsetsTopic, p.Key.Index, kmsg.WriteTxnMarkersRequestMarker{
+		ProducerID: p.Marker.Producer.ID, ProducerEpoch: p.Marker.Producer.Epoch, Committed: p.Marker.Type == record.Commit,
+		CoordinatorEpoch: p.Marker.CoordinatorEpoch, TransactionVersion: p.Marker.TransactionVersion,
+	})
 	s.sendOwnRequest(p.Key, req, func(resp kmsg.Response) {
 		code := wire.ErrorCode(resp)
 		switch code {
@@ -104,6 +103,3 @@ func (s *shard) writeOffsetsMarker(p *replicas.MarkerPart, done func(code int16)
 		done(code)
 	})
 }
-
-// markersVersion is the version of WriteTxnMarkers between the machines of a node.
-const markersVersion = 2

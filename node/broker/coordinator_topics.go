@@ -30,8 +30,12 @@ func (s *shard) coordinatorPartition(topic, id string) (meta.PartitionKey, bool)
 // String.hashCode, made positive by Utils.abs, modulo n.
 func partitionForKey(name string, n int32) int32 {
 	h := int32(0)
-	for _, unit := range utf16.Encode([]rune(name)) {
-		h = 31*h + int32(unit)
+	for _, r := range name {
+		if utf16.RuneLen(r) == 2 {
+			high, low := utf16.EncodeRune(r)
+			h, r = 31*h+high, low
+		}
+		h = 31*h + r
 	}
 	if h == -1<<31 {
 		h = 0

@@ -54,9 +54,6 @@ func (s *shard) configureTransactions() {
 // (Kafka's request.timeout.ms of the coordinator).
 const transactionAppendTimeout = 30 * time.Second
 
-// addPartitionsVersion is the version of AddPartitionsToTxn that brokers send.
-const addPartitionsVersion = 5
-
 // VerifyTransaction sends an AddPartitionsToTxn request for the partition of a replica to the coordinator
 // of the transaction.
 func (s *shard) VerifyTransaction(r *replicas.Replica, x *replicas.Transaction, p partition.Producer, done func(error)) {
@@ -65,13 +62,9 @@ func (s *shard) VerifyTransaction(r *replicas.Replica, x *replicas.Transaction, 
 		done(errUnverified)
 		return
 	}
-	topic := kmsg.NewAddPartitionsToTxnRequestTransactionTopic()
-	topic.Topic, topic.Partitions = r.Topic(), []int32{r.Key().Index}
-	t := kmsg.NewAddPartitionsToTxnRequestTransaction()
-	t.TransactionalID, t.ProducerID, t.ProducerEpoch, t.VerifyOnly = x.ID, p.ID, p.Epoch, !x.Adds
-	t.Topics = append(t.Topics, topic)
-	req := kmsg.NewPtrAddPartitionsToTxnRequest()
-	req.Version, req.Transactions = addPartitionsVersion, append(req.Transactions, t)
+	req := coordinator.NewAddPartitionRequest(r.Topic(), r.Key().Index, kmsg.AddPartitionsToTxnRequestTransaction{
+		TransactionalID: x.ID, ProducerID: p.ID, ProducerEpoch: p.Epoch, VerifyOnly: !x.Adds,
+	})
 	s.leaderClient.Send(coordinator.Partition(to), req, func(resp kmsg.Response, err error) {
 		var code int16
 		if err == nil {

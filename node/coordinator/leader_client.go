@@ -23,6 +23,7 @@ type LeaderClient struct {
 	m       *machine.Machine
 	cluster Cluster
 	waiting []*pendingRequest // to be sent by Drained
+	results []result          // to be reported by Fired
 }
 
 // Cluster is what a LeaderClient needs to know about the nodes.
@@ -73,6 +74,13 @@ type pendingRequest struct {
 	done     func(kmsg.Response, error)
 }
 
+// result is the end of a request.
+type result struct {
+	done func(kmsg.Response, error)
+	resp kmsg.Response
+	err  error
+}
+
 // Send sends a request in the version that is set in it. done is called once, in a later step: with
 // the response, or with the error of the last attempt.
 func (l *LeaderClient) Send(to Partition, req kmsg.Request, done func(kmsg.Response, error)) {
@@ -85,7 +93,7 @@ func (l *LeaderClient) Drained() {
 		return
 	}
 	waiting, byDestination := l.waiting, map[destination]*combinedRequest{}
-	l.waiting = nil
+	l.waiting = make([]*pendingRequest, 0, len(waiting))
 	var combined []*combinedRequest
 	for _, s := range waiting {
 		node, local := l.cluster.Leader(s.to)
@@ -169,5 +177,17 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 	if resp != nil {
 		err = nil // the response has the error code
 	}
-	l.m.After(0, func() { s.done(resp, err) })
+	if l.results = append(l.results, result{s.done, resp, err}); len(l.results) == 1 {
+		l.m.SetTimer(l, 0)
+	}
+}
+
+// Fired reports the results of this step, after the code that has produced them has returned.
+func (l *LeaderClient) Fired() {
+	for i := 0; i < len(l.results); i++ {
+		r := l.results[i]
+		r.done(r.resp, r.err)
+	}
+	clear(l.results)
+	l.results = l.results[:0]
 }

@@ -22,6 +22,45 @@ var apis = map[int16]api{
 	kmsg.AddPartitionsToTxn.Int16(): {combineTransactions, transactionsErrorCode},
 }
 
+// Versions of the requests that brokers send.
+const (
+	markersVersion       = 2
+	addPartitionsVersion = 5
+)
+
+// NewMarkerRequest returns the request that writes a marker to one partition. It takes one allocation.
+func NewMarkerRequest(topic string, index int32, m kmsg.WriteTxnMarkersRequestMarker) *kmsg.WriteTxnMarkersRequest {
+	x := new(struct {
+		req        kmsg.WriteTxnMarkersRequest
+		markers    [1]kmsg.WriteTxnMarkersRequestMarker
+		topics     [1]kmsg.WriteTxnMarkersRequestMarkerTopic
+		partitions [1]int32
+	})
+	x.partitions[0] = index
+	x.topics[0].Topic, x.topics[0].Partitions = topic, x.partitions[:]
+	m.Topics = x.topics[:]
+	x.markers[0] = m
+	x.req.Version, x.req.Markers = markersVersion, x.markers[:]
+	return &x.req
+}
+
+// NewAddPartitionRequest returns the request that adds one partition to a transaction, or verifies it. It
+// takes one allocation.
+func NewAddPartitionRequest(topic string, index int32, t kmsg.AddPartitionsToTxnRequestTransaction) *kmsg.AddPartitionsToTxnRequest {
+	x := new(struct {
+		req          kmsg.AddPartitionsToTxnRequest
+		transactions [1]kmsg.AddPartitionsToTxnRequestTransaction
+		topics       [1]kmsg.AddPartitionsToTxnRequestTransactionTopic
+		partitions   [1]int32
+	})
+	x.partitions[0] = index
+	x.topics[0].Topic, x.topics[0].Partitions = topic, x.partitions[:]
+	t.Topics = x.topics[:]
+	x.transactions[0] = t
+	x.req.Version, x.req.Transactions = addPartitionsVersion, x.transactions[:]
+	return &x.req
+}
+
 // combineMarkers combines WriteTxnMarkers requests.
 func combineMarkers(reqs []kmsg.Request) (kmsg.Request, splitFunc) {
 	all := *reqs[0].(*kmsg.WriteTxnMarkersRequest)
@@ -29,13 +68,15 @@ func combineMarkers(reqs []kmsg.Request) (kmsg.Request, splitFunc) {
 	for i, r := range reqs {
 		all.Markers[i] = r.(*kmsg.WriteTxnMarkersRequest).Markers[0]
 	}
+	parts := make([]kmsg.WriteTxnMarkersResponse, len(reqs))
 	return &all, func(resp kmsg.Response, i int) kmsg.Response {
-		part := *resp.(*kmsg.WriteTxnMarkersResponse)
-		if len(part.Markers) != len(reqs) {
+		whole := resp.(*kmsg.WriteTxnMarkersResponse)
+		if len(whole.Markers) != len(reqs) {
 			return nil
 		}
-		part.Markers = part.Markers[i : i+1]
-		return &part
+		parts[i] = *whole
+		parts[i].Markers = whole.Markers[i : i+1]
+		return &parts[i]
 	}
 }
 

@@ -29,12 +29,13 @@ type Runtime struct {
 	lastOffset int64 // offset of the last record loaded or appended; -1: none
 
 	queue        []*step   // steps whose batches are not appended yet
+	spareStep    *step     // see newStep
 	queuedBytes  int       // size of the batches in queue
 	rejected     bool      // the log could not be written at the last attempt
 	hasMore      bool      // the StateMachine has more work to do (Outcome.HasMore)
 	continuation *env.Task // task that continues the StateMachine's work after other events; nil: none
 
-	requests  map[Token]*request
+	requests  map[Token]request
 	tokens    map[RequestID]Token
 	lastToken Token
 }
@@ -57,7 +58,7 @@ type Done func(kmsg.Response, *kerr.Error)
 
 // New returns a Runtime. Load starts it.
 func New(m *machine.Machine, state StateMachine, l Log, h Host) *Runtime {
-	return &Runtime{m: m, state: state, log: l, host: h, requests: map[Token]*request{}, tokens: map[RequestID]Token{}}
+	return &Runtime{m: m, state: state, log: l, host: h, requests: map[Token]request{}, tokens: map[RequestID]Token{}}
 }
 
 // Active reports whether the log is loaded, so that requests can be handled.

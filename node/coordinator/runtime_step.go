@@ -34,7 +34,7 @@ func (r *Runtime) register(from RequestID, req *Request, done Done) bool {
 	}
 	r.lastToken++
 	req.Token = r.lastToken
-	r.requests[req.Token], r.tokens[from] = &request{from, done}, req.Token
+	r.requests[req.Token], r.tokens[from] = request{from, done}, req.Token
 	return true
 }
 
@@ -57,7 +57,7 @@ func (r *Runtime) Fired() { r.Step(r.state.HandleTimer) }
 
 // Step runs one step of the StateMachine and carries out its Outcome. The Runtime must be active.
 func (r *Runtime) Step(do func(now env.Time, out *Outcome)) {
-	s := &step{r: r}
+	s := r.newStep()
 	do(r.m.Now, &s.out)
 	if at, any := r.state.NextTimer(); any {
 		r.m.Timers.Set(r, at)
@@ -65,11 +65,23 @@ func (r *Runtime) Step(do func(now env.Time, out *Outcome)) {
 		r.m.Timers.Cancel(r)
 	}
 	r.hasMore = r.hasMore || s.out.HasMore
-	if !s.isEmpty() {
+	if s.isEmpty() {
+		r.spareStep = s
+	} else {
 		r.enqueue(s)
 		r.appendQueued()
 	}
 	r.continueWork()
+}
+
+// newStep returns an empty step. Many steps have no outcome, so their memory is used again.
+func (r *Runtime) newStep() *step {
+	s := r.spareStep
+	if r.spareStep = nil; s == nil {
+		s = new(step)
+	}
+	*s = step{r: r}
+	return s
 }
 
 // continueWork schedules the next slice of long work, after other events. It waits while the log
@@ -107,6 +119,15 @@ func (r *Runtime) enqueue(s *step) {
 	}
 }
 
+// dequeue removes the first step. The queue usually has one, and keeps its memory then.
+func (r *Runtime) dequeue() {
+	if r.queue[0] = nil; len(r.queue) == 1 {
+		r.queue = r.queue[:0]
+		return
+	}
+	r.queue = r.queue[1:]
+}
+
 // appendQueued appends the batches of the queued steps while the log can be written. Responses and
 // messages behind a batch that cannot be written wait, too.
 func (r *Runtime) appendQueued() {
@@ -116,7 +137,7 @@ func (r *Runtime) appendQueued() {
 			r.retryLater(reason)
 			return
 		}
-		r.queue = r.queue[1:]
+		r.dequeue()
 		if err := r.appendAll(s); err != nil {
 			r.fail(err)
 			return
@@ -226,7 +247,7 @@ func (s *step) Fired() {
 
 // respond ends a request with a response or an error, unless it was dropped.
 func (r *Runtime) respond(token Token, resp kmsg.Response, reason *kerr.Error) {
-	if x := r.requests[token]; x != nil {
+	if x, waits := r.requests[token]; waits {
 		delete(r.requests, token)
 		delete(r.tokens, x.from)
 		x.done(resp, reason)

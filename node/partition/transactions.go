@@ -32,6 +32,7 @@ type Verification struct {
 	producer  Producer
 	fromStart bool // a producer that the partition does not know begins with sequence number 0
 	waiting   []Waiter
+	first     [1]Waiter // memory for waiting
 }
 
 // NeedsVerification reports whether a transactional batch of a producer has to wait for AwaitVerification.
@@ -68,7 +69,8 @@ func (p *Partition) AwaitVerification(x Producer, fromStart bool, w Waiter) *Ver
 	default:
 		p.EndVerification(old, kerr.InvalidProducerEpoch)
 	}
-	v := &Verification{x, fromStart, []Waiter{w}}
+	v := &Verification{producer: x, fromStart: fromStart}
+	v.waiting = append(v.first[:0], w)
 	p.verifications = append(p.verifications, v)
 	return v
 }

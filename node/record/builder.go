@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/bits"
+	"slices"
 )
 
 // Builder builds batches, as a producer does. Its fields may be set at any time before Build. It
@@ -24,7 +26,6 @@ type Builder struct {
 
 	c         *Compressor
 	body      []byte
-	scratch   []byte
 	count     int32
 	lastDelta int32
 	baseTime  int64
@@ -66,22 +67,31 @@ func (b *Builder) AppendAt(delta int32, r Record) {
 	if b.count == 0 {
 		b.baseTime = r.Timestamp
 	}
-	rec := append(b.scratch[:0], 0)
-	rec = binary.AppendVarint(rec, r.Timestamp-b.baseTime)
-	rec = binary.AppendVarint(rec, int64(delta))
-	rec = appendField(rec, r.Key)
-	rec = appendField(rec, r.Value)
-	rec = binary.AppendVarint(rec, int64(len(r.Headers)))
+	timeDelta := r.Timestamp - b.baseTime
+	size := 1 + varintLen(timeDelta) + varintLen(int64(delta)) + fieldLen(r.Key) + fieldLen(r.Value) + varintLen(int64(len(r.Headers)))
 	for _, h := range r.Headers {
-		rec = binary.AppendVarint(rec, int64(len(h.Key)))
-		rec = append(rec, h.Key...)
-		rec = appendField(rec, h.Value)
+		size += varintLen(int64(len(h.Key))) + len(h.Key) + fieldLen(h.Value)
 	}
-	b.scratch = rec
-	b.body = append(binary.AppendVarint(b.body, int64(len(rec))), rec...)
+	body := slices.Grow(b.body, varintLen(int64(size))+size)
+	body = append(binary.AppendVarint(body, int64(size)), 0) // no attributes
+	body = binary.AppendVarint(body, timeDelta)
+	body = binary.AppendVarint(body, int64(delta))
+	body = appendField(appendField(body, r.Key), r.Value)
+	body = binary.AppendVarint(body, int64(len(r.Headers)))
+	for _, h := range r.Headers {
+		body = append(binary.AppendVarint(body, int64(len(h.Key))), h.Key...)
+		body = appendField(body, h.Value)
+	}
+	b.body = body
 	b.count, b.lastDelta = b.count+1, delta
 	b.maxTime = max(b.maxTime, r.Timestamp)
 }
+
+// varintLen returns the number of bytes that binary.AppendVarint appends.
+func varintLen(x int64) int { return (bits.Len64(uint64(x<<1^x>>63)|1) + 6) / 7 }
+
+// fieldLen returns the number of bytes that appendField appends.
+func fieldLen(v []byte) int { return varintLen(int64(len(v))) + len(v) }
 
 // appendField appends a key or value with its length; nil is null.
 func appendField(dst, v []byte) []byte {

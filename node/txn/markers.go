@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -10,9 +11,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 )
-
-// markersVersion is the version of WriteTxnMarkers that is sent.
-const markersVersion = 2
 
 // marker is a marker that has been sent, as coordinator.Message.Tag.
 type marker struct {
@@ -29,6 +27,7 @@ func (m marker) isMissing() bool {
 // writeMarkers sends the marker of an ending transaction to all its partitions.
 func (c *Coordinator) writeMarkers(t *transaction) {
 	t.unmarked = make(map[partition]bool, len(t.partitions))
+	c.out.Messages = slices.Grow(c.out.Messages, len(t.partitions))
 	for _, p := range t.partitions {
 		t.unmarked[p] = true
 		c.writeMarker(t, p)
@@ -45,14 +44,10 @@ func (c *Coordinator) writeMarker(t *transaction, p partition) {
 		delete(t.unmarked, p)
 		return
 	}
-	topic := kmsg.NewWriteTxnMarkersRequestMarkerTopic()
-	topic.Topic, topic.Partitions = p.topic, []int32{p.index}
-	m := kmsg.NewWriteTxnMarkersRequestMarker()
-	m.ProducerID, m.ProducerEpoch, m.Committed = t.producer.ID, t.producer.Epoch, t.state == statePrepareCommit
-	m.CoordinatorEpoch, m.TransactionVersion = c.epoch, int8(t.clientVersion)
-	m.Topics = append(m.Topics, topic)
-	req := kmsg.NewPtrWriteTxnMarkersRequest()
-	req.Version, req.Markers = markersVersion, append(req.Markers, m)
+	req := coordinator.NewMarkerRequest(p.topic, p.index, kmsg.WriteTxnMarkersRequestMarker{
+		ProducerID: t.producer.ID, ProducerEpoch: t.producer.Epoch, Committed: t.state == statePrepareCommit,
+		CoordinatorEpoch: c.epoch, TransactionVersion: int8(t.clientVersion),
+	})
 	c.out.Messages = append(c.out.Messages, coordinator.Message{To: to, Body: req, Tag: marker{t, t.producer, p}})
 }
 

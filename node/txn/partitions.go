@@ -162,7 +162,7 @@ func (c *Coordinator) addAllForBroker(req *kmsg.AddPartitionsToTxnRequest) kmsg.
 	for i := range req.Transactions {
 		x := &req.Transactions[i]
 		producer := coordinator.Producer{ID: x.ProducerID, Epoch: x.ProducerEpoch}
-		var all []partition
+		all := make([]partition, 0, len(x.Topics))
 		for _, t := range x.Topics {
 			for _, index := range t.Partitions {
 				all = append(all, partition{t.Topic, index})
@@ -190,7 +190,7 @@ func (c *Coordinator) addAllForBroker(req *kmsg.AddPartitionsToTxnRequest) kmsg.
 // TRANSACTION_ABORTABLE.
 func resultForBroker(x *kmsg.AddPartitionsToTxnRequestTransaction, t *transaction, err *kerr.Error) kmsg.AddPartitionsToTxnResponseTransaction {
 	result := kmsg.NewAddPartitionsToTxnResponseTransaction()
-	result.TransactionalID = x.TransactionalID
+	result.TransactionalID, result.Topics = x.TransactionalID, slices.Grow(result.Topics, len(x.Topics))
 	for _, topic := range x.Topics {
 		r := kmsg.NewAddPartitionsToTxnResponseTransactionTopic()
 		r.Topic = topic.Topic

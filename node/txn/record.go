@@ -33,21 +33,24 @@ func (t *transaction) record(version int16) coordinator.Record {
 	if t.state != stateEmpty {
 		v.Topics = []kmsg.TxnMetadataValueTopic{}
 	}
-	for _, p := range t.partitions {
-		if n := len(v.Topics); n == 0 || v.Topics[n-1].Topic != p.topic {
-			v.Topics = append(v.Topics, kmsg.TxnMetadataValueTopic{Topic: p.topic})
+	indexes, first := make([]int32, len(t.partitions)), 0
+	for i, p := range t.partitions {
+		if indexes[i] = p.index; i+1 == len(t.partitions) || t.partitions[i+1].topic != p.topic {
+			v.Topics = append(v.Topics, kmsg.TxnMetadataValueTopic{Topic: p.topic, Partitions: indexes[first : i+1]})
+			first = i + 1
 		}
-		last := &v.Topics[len(v.Topics)-1]
-		last.Partitions = append(last.Partitions, p.index)
 	}
-	return coordinator.Record{Key: recordKey(t.id), Value: v.AppendTo(nil)}
+	return coordinator.Record{Key: recordKey(t.id), Value: v.AppendTo(make([]byte, 0, usualValueBytes+4*len(t.partitions)))}
 }
+
+// usualValueBytes is enough for a value with one topic, without its partitions.
+const usualValueBytes = 96
 
 // recordKey returns the key of a transactional id's records.
 func recordKey(id string) []byte {
 	key := kmsg.NewTxnMetadataKey()
 	key.TransactionalID = id
-	return key.AppendTo(nil)
+	return key.AppendTo(make([]byte, 0, 4+len(id)))
 }
 
 // Replay applies a record of the log. Records of versions that this node does not know are skipped,
