@@ -84,7 +84,7 @@ func newConn(h *host, socket net.Conn, mailbox *mailbox) (*conn, error) {
 }
 
 // markActive resets the idle time.
-func (c *conn) markActive() { c.lastActive.Store(int64(c.host.now().Mono)) }
+func (c *conn) markActive() { c.lastActive.Store(int64(c.host.uptime())) }
 
 // send queues a reply.
 func (c *conn) send(o queuedReply) {

@@ -37,7 +37,7 @@ func (r *connectionRates) admit(now time.Duration, listener string, ip netip.Add
 // waitForRate waits until a listener may serve a new connection. If the client's address is above its
 // quota, it returns false, and the connection is closed.
 func (h *host) waitForRate(listener string, socket net.Conn) bool {
-	delay, ok := h.rates.admit(h.now().Mono, listener, remoteIP(socket))
+	delay, ok := h.rates.admit(h.uptime(), listener, remoteIP(socket))
 	if !ok {
 		h.refuseLog.printf(env.Warn, "listener %s: closed the connection of %v: the address is above its quota %v", listener, socket.RemoteAddr(), quota.Connection)
 		go h.closeAfter(delay, socket)

@@ -113,7 +113,7 @@ func (c *conn) readSome(space []byte) (int, error) {
 			c.lastRead = time.Duration(c.lastActive.Load())
 			return n, err
 		}
-		idle := c.host.now().Mono - time.Duration(c.lastActive.Load())
+		idle := c.host.uptime() - time.Duration(c.lastActive.Load())
 		rest := c.host.cfg.IdleTimeout - idle
 		if rest <= 0 {
 			return 0, errIdle

@@ -60,7 +60,7 @@ func (h *host) workers() []*runner { return h.runners[min(1, len(h.runners)-1):]
 // addIdleShare adds the share of the time in which the machine waited for events.
 func (r *runner) addIdleShare(out *metrics.Samples) {
 	if slices.Contains(r.host.workers(), r) {
-		idle := max(0, 1-r.busy.Rate(r.host.now().Mono)/float64(time.Second))
+		idle := max(0, 1-r.busy.Rate(r.host.uptime())/float64(time.Second))
 		out.AddFloat(metrics.HandlerIdle, idle)
 		out.AddFloat(metrics.NetworkIdle, idle)
 	}

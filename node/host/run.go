@@ -106,10 +106,8 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 	return h
 }
 
-func (h *host) now() env.Time {
-	now := time.Now()
-	return env.Time{Mono: now.Sub(h.start), Wall: now.UnixMilli()}
-}
+// uptime returns env.Time.Mono.
+func (h *host) uptime() time.Duration { return time.Since(h.start) }
 
 // ready carries out the effect Ready: clients are accepted.
 func (h *host) ready() {

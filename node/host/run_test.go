@@ -205,6 +205,26 @@ func TestMessagesOfOneMachineArriveInOrder(t *testing.T) {
 	expect(t, receive(t, order), "in order")
 }
 
+func TestBothClocksAdvanceWithinABatch(t *testing.T) {
+	const work = 3 * time.Millisecond
+	steps, before := make(chan env.Time, 2), time.Now().UnixMilli()
+	startNode(t, Config{}, lifecycle(func(now env.Time, _ env.Event, _ *env.Outbox) {
+		for start := time.Now(); time.Since(start) < work; {
+		}
+		select {
+		case steps <- now:
+		default:
+		}
+	}))
+	started, drained := receive(t, steps), receive(t, steps)
+	if drained.Mono-started.Mono < work || drained.Wall-started.Wall < work.Milliseconds() {
+		t.Errorf("the first step took %v, but the steps began at %+v and %+v", work, started, drained)
+	}
+	if after := time.Now().UnixMilli(); started.Wall < before || drained.Wall > after {
+		t.Errorf("%d and %d are not between %d and %d", started.Wall, drained.Wall, before, after)
+	}
+}
+
 func TestAMachineIsWokenAtItsLastWakeAt(t *testing.T) {
 	woken := make(chan time.Duration)
 	const at = 80 * time.Millisecond

@@ -22,6 +22,7 @@ type runner struct {
 	out       *env.Outbox
 	disk      *disk
 	progress  stepProgress
+	clock     stepClock
 	conns     map[env.ConnID]*conn
 	dialing   map[env.ConnID]context.CancelFunc // cancels the dials in progress
 	wakeTimer wakeTimer
@@ -83,7 +84,7 @@ func (r *runner) run() {
 
 // batch delivers events, then Drained, and carries out the effects.
 func (r *runner) batch(events []env.Event) {
-	began := time.Since(r.host.start)
+	began := r.clock.reset(r.host.start)
 	var ended []*conn
 	for _, ev := range events {
 		if h, ok := ev.(readEnded); ok {
@@ -98,7 +99,7 @@ func (r *runner) batch(events []env.Event) {
 		r.perform(e)
 		effects[i] = nil
 	}
-	now := time.Since(r.host.start)
+	now := r.host.uptime()
 	r.busy.Add(now, int64(now-began))
 	r.wakeTimer.arm(now)
 	for _, c := range ended {
@@ -106,11 +107,31 @@ func (r *runner) batch(events []env.Event) {
 	}
 }
 
+// step calls the machine. A step begins when the previous one of its batch has ended.
 func (r *runner) step(ev env.Event) {
 	r.progress.begin()
-	start := r.host.now()
+	start := r.clock.now()
 	r.machine.Step(start, ev, r.out)
-	r.host.cfg.StepTimes.add(ev, time.Since(r.host.start)-start.Mono)
+	r.clock.mono = r.host.uptime()
+	r.host.cfg.StepTimes.add(ev, r.clock.mono-start.Mono)
+}
+
+// stepClock is the time of the next step. The system's wall clock is read once for each batch.
+type stepClock struct {
+	mono   time.Duration // since the start of the host
+	offset time.Duration // of the wall clock from mono
+}
+
+// reset reads both clocks, and returns the time since start.
+func (c *stepClock) reset(start time.Time) time.Duration {
+	now := time.Now()
+	c.mono = now.Sub(start)
+	c.offset = time.Duration(now.UnixNano()) - c.mono
+	return c.mono
+}
+
+func (c *stepClock) now() env.Time {
+	return env.Time{Mono: c.mono, Wall: (c.mono + c.offset).Milliseconds()}
 }
 
 // deliver calls the machine with one event, and keeps track of the connections.
