@@ -74,7 +74,7 @@ func (r *Runtime) End(reason *kerr.Error) {
 	r.m.Timers.Cancel(r)
 	r.m.Timers.Cancel(retryTimer{r})
 	for _, s := range r.queue {
-		r.m.Timers.Cancel(s)
+		r.m.Timers.Remove(s.timeout)
 	}
 	r.queue = nil
 	for _, task := range []*env.Task{r.task, r.continuation} {

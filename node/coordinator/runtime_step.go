@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/record"
 )
 
@@ -99,8 +100,9 @@ func (r *Runtime) continueWork() {
 // step is the Outcome of a step on its way: its batches are appended, then committed, then its
 // responses and messages are sent.
 type step struct {
-	r   *Runtime
-	out Outcome
+	r       *Runtime
+	out     Outcome
+	timeout env.TimerHandle[machine.Timer] // of its responses
 }
 
 // isEmpty reports whether nothing is left to do.
@@ -115,7 +117,7 @@ func (r *Runtime) enqueue(s *step) {
 		r.queuedBytes += s.out.Batches[i].size()
 	}
 	if len(s.out.Responses) > 0 {
-		r.m.SetTimer(s, r.host.Settings().Timeout)
+		s.timeout = r.m.Timers.Add(s, r.m.Now.Mono+r.host.Settings().Timeout)
 	}
 }
 
@@ -209,7 +211,7 @@ func (r *Runtime) buildBatch(batch *Batch) (record.Validated, error) {
 // NOT_ENOUGH_REPLICAS_AFTER_APPEND is no failure here: the records are committed, only by fewer
 // replicas than min.insync.replicas.
 func (s *step) Done(err error) {
-	s.r.m.Timers.Cancel(s)
+	s.r.m.Timers.Remove(s.timeout)
 	switch {
 	case s.r.ended:
 	case err != nil && err != kerr.NotEnoughReplicasAfterAppend:

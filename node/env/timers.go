@@ -20,6 +20,7 @@ type timer[K comparable] struct {
 	at    time.Duration
 	seq   uint64 // orders timers with the same time
 	index int    // in the heap
+	isSet bool   // it is in byKey
 }
 
 // Set sets the timer of a key. It replaces the previous one.
@@ -27,16 +28,38 @@ func (t *Timers[K]) Set(key K, at time.Duration) {
 	if t.byKey == nil {
 		t.byKey = map[K]*timer[K]{}
 	}
-	t.seq++
 	if old := t.byKey[key]; old != nil {
+		t.seq++
 		old.at, old.seq = at, t.seq
 		heap.Fix(&t.heap, old.index)
 		return
 	}
+	n := t.Add(key, at).timer
+	t.byKey[key], n.isSet = n, true
+}
+
+// TimerHandle identifies a timer from Add. The zero value identifies none.
+type TimerHandle[K comparable] struct {
+	timer *timer[K]
+	seq   uint64
+}
+
+// Add adds a timer that Set and Cancel do not find. It needs no map, so it suits the timeouts of frequent
+// requests.
+func (t *Timers[K]) Add(key K, at time.Duration) TimerHandle[K] {
+	t.seq++
 	n := t.alloc()
 	n.key, n.at, n.seq = key, at, t.seq
-	t.byKey[key] = n
 	heap.Push(&t.heap, n)
+	return TimerHandle[K]{n, n.seq}
+}
+
+// Remove removes a timer from Add, unless it has fired or was removed before.
+func (t *Timers[K]) Remove(h TimerHandle[K]) {
+	if h.timer != nil && h.timer.seq == h.seq {
+		heap.Remove(&t.heap, h.timer.index)
+		t.release(h.timer)
+	}
 }
 
 // maxFreeTimers limits the timers that are kept for reuse.
@@ -55,8 +78,7 @@ func (t *Timers[K]) alloc() *timer[K] {
 
 // release returns a timer for reuse.
 func (t *Timers[K]) release(n *timer[K]) {
-	if len(t.free) < maxFreeTimers {
-		*n = timer[K]{}
+	if *n = (timer[K]{}); len(t.free) < maxFreeTimers {
 		t.free = append(t.free, n)
 	}
 }
@@ -76,8 +98,9 @@ func (t *Timers[K]) Pop(now time.Duration) (key K, due bool) {
 		return key, false
 	}
 	first := heap.Pop(&t.heap).(*timer[K])
-	key = first.key
-	delete(t.byKey, key)
+	if key = first.key; first.isSet {
+		delete(t.byKey, key)
+	}
 	t.release(first)
 	return key, true
 }

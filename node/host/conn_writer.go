@@ -70,10 +70,9 @@ func (c *conn) transmit(batch []queuedReply) error {
 // setWriteDeadline sets the deadline for the client to read the next bytes. To save timers, it is
 // renewed only after an eighth of the timeout.
 func (c *conn) setWriteDeadline() {
-	now, allowed := time.Now(), c.host.cfg.WriteTimeout
-	if now.Sub(c.deadlineSet) > allowed/8 {
-		c.deadlineSet = now
-		_ = c.socket.SetWriteDeadline(now.Add(allowed))
+	if allowed := c.host.cfg.WriteTimeout; time.Since(c.deadlineSet) > allowed/8 { // reads only one of the clocks
+		c.deadlineSet = time.Now()
+		_ = c.socket.SetWriteDeadline(c.deadlineSet.Add(allowed))
 	}
 }
 

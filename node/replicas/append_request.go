@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/partition"
@@ -92,6 +94,7 @@ type AppendJob struct {
 	waits   []appendWait // one for each part
 	left    int          // parts without a result
 	caller  appendCaller
+	timeout env.TimerHandle[machine.Timer]
 	single  struct {
 		results [1]AppendResult
 		waits   [1]appendWait
@@ -127,7 +130,7 @@ func (j *AppendJob) Start(s *Set, q AppendRequest, from appendCaller) {
 	}
 	if j.left > 0 {
 		wait := max(time.Duration(q.TimeoutMs)*time.Millisecond, minProduceTimeout)
-		s.Timers.Set(j, s.Now.Mono+wait)
+		j.timeout = s.Timers.Add(j, s.Now.Mono+wait)
 	}
 }
 
@@ -212,7 +215,7 @@ func (j *AppendJob) finishPart(i int, err error) {
 		j.results[i].LogStart = -1
 	}
 	if j.left--; j.left == 0 {
-		j.s.Timers.Cancel(j)
+		j.s.Timers.Remove(j.timeout)
 		j.caller.Appended(j.results)
 	}
 }

@@ -25,23 +25,27 @@ type topic struct {
 
 // Replica is the replica of a partition on this shard, from its assignment to its deletion.
 type Replica struct {
-	s               *Set
+	// Each append uses these. With many partitions it pays to keep them in few cache lines.
+	s             *Set
+	topic         *topic
+	dir           *logdir.Dir
+	partition     *partition.Partition
+	log           *storage.Log  // nil unless open
+	failure       error         // why the log could not be opened, or its directory is offline
+	removalReason error         // nil: the replica was not deleted
+	loadWaiters   []func()      // called when the log is opened or has failed
+	lastUsed      time.Duration // when a request last needed the open log
+	writeGroupEnd int64         // the offset up to which Set.writeGroup waits for writes; 0: it does not wait
+	dirty         bool          // it is in Set.dirty
+	active        bool          // it is in Set.active
+
 	key             meta.PartitionKey
-	topic           *topic
-	dir             *logdir.Dir
-	partition       *partition.Partition
-	log             *storage.Log // nil unless open
-	loading         bool         // the log is being opened or closed
-	replayRequested bool         // the controller was asked to replay journals for this log next
-	journalReplayed bool         // the controller has replayed the journals for this log
-	waitsForName    bool         // a deleted topic of the same name may still have files here
-	predecessor     predecessor  // zero, unless the replica replaced another one
-	failure         error        // why the log could not be opened, or its directory is offline
-	loadWaiters     []func()     // called when the log is opened or has failed
-	loadTask        *env.Task    // that opens the log
-	dirty           bool         // it is in Set.dirty
-	writeGroupEnd   int64        // the offset up to which Set.writeGroup waits for writes; 0: it does not wait
-	removalReason   error        // nil: the replica was not deleted
+	loading         bool        // the log is being opened or closed
+	replayRequested bool        // the controller was asked to replay journals for this log next
+	journalReplayed bool        // the controller has replayed the journals for this log
+	waitsForName    bool        // a deleted topic of the same name may still have files here
+	predecessor     predecessor // zero, unless the replica replaced another one
+	loadTask        *env.Task   // that opens the log
 
 	loadRetried bool // opening the log failed, and is tried again
 
@@ -60,14 +64,12 @@ type Replica struct {
 	pauseUntil    time.Duration // no fetch before this time
 	failedFetches int           // in a row
 	lastAckLimit  int64         // the log's AckLimit at the last tick
-	active        bool          // it is in Set.active
 	unsaved       int64         // bytes past the recovery point, as last counted
 	diskStall     time.Duration // for how long the log has waited for its disk
 
 	transactionAge transactionAge
 	cleaning       cleanerStatus
 
-	lastUsed         time.Duration       // when a request last needed the open log
 	activeReads      int                 // tasks that read the log
 	idle             bool                // it is in Set.idle
 	reopened         bool                // the log was open before in this process

@@ -82,20 +82,25 @@ type Log struct {
 	replicated    bool       // followers read records before they are durable, see MarkReplicated
 	epochs        *Epochs
 	producers     *Producers
-	transactions  transactions // that have ended
 	recent        batchRing
 
-	recovered     bool     // Open has finished
-	inManifest    bool     // the manifest lists the log, or is being updated
-	registerAfter *segment // the log is added to the manifest when this segment has been created; nil: nothing to wait for
-	dirExists     bool     // the log's directory exists
-	dirCreated    env.OpID // the operation that created the directory and partition.metadata
-
+	// Each append uses these, too. With many partitions it pays to keep them in few cache lines.
 	generation      int           // incremented by failures and truncations: older completions are ignored
 	unsyncedRecords int64         // records appended since the last sync was started
 	lastFlush       time.Duration // when the last sync was started
 	stopErr         error         // why the log has stopped for good; nil: it has not
 	truncations     int           // running truncations and state rebuilds: no appends meanwhile
+	inManifest      bool          // the manifest lists the log, or is being updated
+	hasDamage       bool          // some segment may have damaged ranges
+	rebuildingState bool          // epochs and producers are being derived from the records again
+	journal         journalProgress
+
+	transactions transactions // that have ended
+
+	recovered     bool     // Open has finished
+	registerAfter *segment // the log is added to the manifest when this segment has been created; nil: nothing to wait for
+	dirExists     bool     // the log's directory exists
+	dirCreated    env.OpID // the operation that created the directory and partition.metadata
 
 	recoveryPoint      recoveryPoint        // on disk
 	nextPoint          recoveryPoint        // on disk once the running writes have ended
@@ -109,12 +114,9 @@ type Log struct {
 	writingDamage      bool                 // damaged-ranges is being written
 	damageWritten      bool                 // damaged-ranges on disk has the current ranges
 	lostStorage        bool                 // synced records were lost, see ClearLossMark
-	hasDamage          bool                 // some segment may have damaged ranges
 	stateCompleteBelow int64                // see StateIncomplete: epochs and producers are correct below
-	rebuildingState    bool                 // epochs and producers are being derived from the records again
 	rebuildLogged      bool                 // the rebuild of an index was logged
 	scrub              scrubCursor
-	journal            journalProgress
 	cleaner            cleanerState
 }
 
