@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"runtime"
 	"runtime/pprof"
 	"slices"
 	"strings"
@@ -64,7 +65,7 @@ func exitIfJSONLog(err error) error {
 }
 
 func (c *serveCmd) serve(settings *config.Broker) (err error) {
-	reserveHeap()
+	defer runtime.KeepAlive(reserveHeap())
 	setLogLevels(settings)
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()

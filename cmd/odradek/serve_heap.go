@@ -7,13 +7,11 @@ import "os"
 // 10 MB. At 3,000 transactions per second the reserve lowers the collections from 13 to 4 per second.
 const heapReserve = 32 << 20
 
-// ballast is never read or written, so the system gives it no memory. The garbage collector counts it as
-// live.
-var ballast []byte
-
-// reserveHeap makes garbage collections rarer, unless the operator has configured them.
-func reserveHeap() {
-	if os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" {
-		ballast = make([]byte, heapReserve)
+// reserveHeap makes garbage collections rarer while its result is kept alive, unless the operator has
+// configured them. The result is never read or written, so the system gives it no memory.
+func reserveHeap() []byte {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return nil
 	}
+	return make([]byte, heapReserve)
 }
