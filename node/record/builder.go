@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"math/bits"
 	"slices"
+
+	"github.com/twmb/franz-go/pkg/kbin"
 )
 
 // Builder builds batches, as a producer does. Its fields may be set at any time before Build. It
@@ -68,11 +69,11 @@ func (b *Builder) AppendAt(delta int32, r Record) {
 		b.baseTime = r.Timestamp
 	}
 	timeDelta := r.Timestamp - b.baseTime
-	size := 1 + varintLen(timeDelta) + varintLen(int64(delta)) + fieldLen(r.Key) + fieldLen(r.Value) + varintLen(int64(len(r.Headers)))
+	size := 1 + kbin.VarlongLen(timeDelta) + kbin.VarlongLen(int64(delta)) + fieldLen(r.Key) + fieldLen(r.Value) + kbin.VarlongLen(int64(len(r.Headers)))
 	for _, h := range r.Headers {
-		size += varintLen(int64(len(h.Key))) + len(h.Key) + fieldLen(h.Value)
+		size += kbin.VarlongLen(int64(len(h.Key))) + len(h.Key) + fieldLen(h.Value)
 	}
-	body := slices.Grow(b.body, varintLen(int64(size))+size)
+	body := slices.Grow(b.body, kbin.VarlongLen(int64(size))+size)
 	body = append(binary.AppendVarint(body, int64(size)), 0) // no attributes
 	body = binary.AppendVarint(body, timeDelta)
 	body = binary.AppendVarint(body, int64(delta))
@@ -87,11 +88,8 @@ func (b *Builder) AppendAt(delta int32, r Record) {
 	b.maxTime = max(b.maxTime, r.Timestamp)
 }
 
-// varintLen returns the number of bytes that binary.AppendVarint appends.
-func varintLen(x int64) int { return (bits.Len64(uint64(x<<1^x>>63)|1) + 6) / 7 }
-
 // fieldLen returns the number of bytes that appendField appends.
-func fieldLen(v []byte) int { return varintLen(int64(len(v))) + len(v) }
+func fieldLen(v []byte) int { return kbin.VarlongLen(int64(len(v))) + len(v) }
 
 // appendField appends a key or value with its length; nil is null.
 func appendField(dst, v []byte) []byte {
