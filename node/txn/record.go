@@ -43,7 +43,8 @@ func (t *transaction) record(version int16) coordinator.Record {
 	return coordinator.Record{Key: recordKey(t.id), Value: v.AppendTo(make([]byte, 0, usualValueBytes+4*len(t.partitions)))}
 }
 
-// usualValueBytes is enough for a value with one topic, without its partitions.
+// usualValueBytes is the room that a value gets at first, without its partitions. It suits one topic
+// with a short name.
 const usualValueBytes = 96
 
 // recordKey returns the key of a transactional id's records.
