@@ -125,7 +125,7 @@ func (i *instance) startWorker(ctx context.Context, client *kafka.Client) (*core
 	}
 	w, err := core.NewWorker(core.Config{
 		Plan: plan, Client: client, Disk: i.disk, Host: realHost{}, Context: ctx, Log: i.Logger,
-		ExactlyOnce: i.ExactlyOnce, CommitInterval: i.CommitInterval, CacheBytes: i.CacheBytes,
+		ExactlyOnce: i.ExactlyOnce, CommitInterval: i.CommitInterval, CacheBytes: i.disk.CacheBytes(),
 	})
 	if err != nil {
 		return nil, err
@@ -146,6 +146,10 @@ func (i *instance) work(ctx context.Context, client *kafka.Client, w *core.Worke
 		if err := client.ApplyAssignment(assign); err != nil {
 			return err
 		}
+		if err := i.disk.Adapt(w.OnlyRestores()); err != nil {
+			return err
+		}
+		w.CacheBytes = i.disk.CacheBytes()
 		if err := w.Step(); err != nil {
 			return err
 		}

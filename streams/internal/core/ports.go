@@ -65,7 +65,7 @@ type Client interface {
 	Poll(wait time.Duration) ([]Batch, error)
 
 	// Produce sends records, and begins a transaction if necessary. It does not keep the slice,
-	// but may use keys and values until Flush returns.
+	// but may use keys and values until Flush returns. Tasks call it concurrently.
 	Produce([]Output) error
 	// Flush waits for all acknowledgements. For each call of Produce, it returns the offset after
 	// the last record. The highest one counts for a partition.
@@ -87,6 +87,12 @@ type Checkpoint struct {
 	Saved    int64    // wall-clock time in milliseconds
 }
 
+// Change is a new value of a key in a Store. A nil value deletes.
+type Change struct {
+	Key   string
+	Value []byte
+}
+
 // Disk has the local copies of changelog partitions.
 type Disk interface {
 	Store(changelog Partition) Store
@@ -98,10 +104,10 @@ type Store interface {
 	// Get returns a copy of the value, or nil.
 	Get(key []byte) ([]byte, error)
 	// Scan visits the keys in [from, to) in order, until visit returns false. A nil to is no
-	// limit. The arguments of visit are valid during the call.
+	// limit. The arguments of visit are valid during the call, and it must not use the disk.
 	Scan(from, to []byte, visit func(key, value []byte) bool) error
-	// Apply writes changelog records and the checkpoint. A nil value deletes.
-	Apply([]Record, Checkpoint) error
+	// Apply writes changes in their order, and the checkpoint.
+	Apply([]Change, Checkpoint) error
 	// DeleteRange removes the keys in [from, to).
 	DeleteRange(from, to []byte) error
 	// Checkpoint returns the last one applied, or zero.

@@ -3,6 +3,7 @@ package core
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -28,8 +29,13 @@ type State struct {
 	complete bool // the cache has all keys
 	queues   []*expiryQueue
 
+	changes []Change   // of the running commit
+	dropped []keyRange // of the running commit
+
 	uses      int64 // counts reads and writes
 	evictedTo int64 // no entry was last used at or before this count
+
+	mostEntries int // that the map of the cache had at an eviction
 }
 
 type entry struct {
@@ -120,18 +126,14 @@ func (s *State) diskError(err error) error {
 	return fmt.Errorf("local copy of %v: %w", s.changelog, err)
 }
 
-// sortChanges orders the result of the next takeChanges by key.
-func (s *State) sortChanges() {
+// takeChanges returns the keys that have changed, in order. The state must not be used until they
+// are applied.
+func (s *State) takeChanges() []Change {
 	slices.SortFunc(s.dirty, func(a, b *entry) int { return strings.Compare(a.key, b.key) })
-}
-
-// takeChanges returns a changelog record for each key that has changed. The state must not be used
-// until they are applied.
-func (s *State) takeChanges(now int64) []Record {
-	changes := make([]Record, 0, len(s.dirty))
+	changes := make([]Change, 0, len(s.dirty))
 	for _, e := range s.dirty {
 		if e.value != nil || e.stored {
-			changes = append(changes, Record{Key: s.task.Keep(append(s.task.Buffer(), e.key...)), Value: e.value, Time: now})
+			changes = append(changes, Change{e.key, e.value})
 		}
 		e.dirty, e.stored = false, e.value != nil
 		s.removeIfUnused(e)
@@ -148,29 +150,30 @@ func (s *State) removeIfUnused(e *entry) {
 	}
 }
 
-// apply writes committed changelog records to the disk. position is the offset after them.
-func (s *State) apply(records []Record, position int64) error {
+// apply writes committed changes to the disk. position is the offset of the changelog after them.
+func (s *State) apply(changes []Change, position int64) error {
 	w := s.task.worker
 	s.checkpoint = Checkpoint{w.Plan.TopicIDs[s.changelog.Topic], position, w.Host.Now().UnixMilli()}
-	return s.diskError(s.disk.Apply(records, s.checkpoint))
+	return s.diskError(s.disk.Apply(changes, s.checkpoint))
 }
 
-// evictOlderHalf removes the entries that were not used in the second half of the time that the
+// evictOlder removes the entries that were last used in the first two fifths of the time that the
 // cache covers. None may be dirty.
-func (s *State) evictOlderHalf() {
-	s.evictedTo, s.complete = (s.evictedTo+s.uses+1)/2, false
+func (s *State) evictOlder() {
+	s.evictedTo, s.complete = s.evictedTo+(2*(s.uses-s.evictedTo)+4)/5, false
 	for _, q := range s.queues {
 		q.unload()
 	}
-	kept := make(map[string]*entry, len(s.cache)/2) // a map does not shrink
+	s.mostEntries = max(s.mostEntries, len(s.cache))
 	for key, e := range s.cache {
-		if e.used > s.evictedTo && e.value != nil {
-			kept[key], e.queued = e, false
-		} else {
+		if e.queued = false; e.used <= s.evictedTo || e.value == nil {
+			delete(s.cache, key)
 			s.size -= entryOverhead + len(key) + len(e.value)
 		}
 	}
-	s.cache = kept
+	if len(s.cache) < s.mostEntries/4 { // a map does not shrink
+		s.cache, s.mostEntries = maps.Collect(maps.All(s.cache)), 0
+	}
 }
 
 // forget empties the memory. No entry may be dirty.

@@ -2,7 +2,6 @@ package core
 
 import (
 	"maps"
-	"math/bits"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -26,17 +25,20 @@ func (s *State) GetInBucket(key []byte) []byte {
 	b, time := &s.queue(key[0]).buckets, TimeOfKey(key)
 	filter, ok := b.filters[time]
 	if !ok {
-		filter = s.scanBucket(key[0], time, b.wordsFor(time))
+		filter = s.scanBucket(key[0], time, b.blocksFor(time))
 		b.add(time, filter)
 	}
 	if filter != nil && !filter.mayContain(key) {
 		return nil
 	}
+	if e := s.cache[string(key)]; e != nil {
+		return e.value // not touched: its partners arrive soon after the write, or never
+	}
 	return s.Get(key)
 }
 
-func (s *State) scanBucket(space byte, time int64, firstWords int) *keyFilter {
-	filter, n := &keyFilter{firstWords: firstWords}, 0
+func (s *State) scanBucket(space byte, time int64, firstBlocks int) *keyFilter {
+	filter, n := &keyFilter{firstBlocks: firstBlocks}, 0
 	s.check(s.disk.Scan(AppendTimedKey(nil, space, time, nil), AppendTimedKey(nil, space, time+1, nil), func(key, _ []byte) bool {
 		filter.add(key)
 		n++
@@ -48,14 +50,14 @@ func (s *State) scanBucket(space byte, time int64, firstWords int) *keyFilter {
 	return filter
 }
 
-// wordsFor returns the size at which the filter of a bucket starts. A new bucket is expected to
-// get as many keys as the one before it, because each further layer of a filter adds errors.
-func (b *buckets) wordsFor(time int64) int {
+// blocksFor returns the size at which the filter of a bucket starts. A new bucket is expected to
+// get a few more keys than the one before it, because each further layer of a filter adds errors.
+func (b *buckets) blocksFor(time int64) int {
 	keys := 0
 	if before := b.filters[b.newest]; before != nil && time > b.newest {
 		keys = before.keys
 	}
-	return max(16, 1<<bits.Len(uint(keys/4)))
+	return 4 + (keys+keys/8)/keysPerBlock
 }
 
 func (b *buckets) add(time int64, filter *keyFilter) {
@@ -68,37 +70,51 @@ func (b *buckets) add(time int64, filter *keyFilter) {
 	b.filters[time], b.newest = filter, max(b.newest, time)
 }
 
-// keyFilter is a Bloom filter that grows by layers. A key sets four bits of one word, and a word
-// takes four keys on average. A full layer errs for about 1 in 200 absent keys.
+// keyFilter is a Bloom filter that grows by layers. A key sets eight bits of one block, and a block
+// takes keysPerBlock keys on average. A full layer errs for about 1 in 800 absent keys.
 type keyFilter struct {
-	layers [][]uint64 // their lengths are powers of two
-	room   int        // for keys in the last layer
+	layers [][]filterBlock
+	room   int // for keys in the last layer
 
-	keys       int // that were added
-	firstWords int // length of the first layer
+	keys        int // that were added
+	firstBlocks int // length of the first layer
 }
 
-func filterBits(key []byte) (word int, mask uint64) {
+type filterBlock [4]uint64
+
+const keysPerBlock = 16
+
+// filterBits returns the bits of a key, and the number that selects its block.
+func filterBits(key []byte) (mask filterBlock, selector uint64) {
 	h := xxhash.Sum64(key)
-	return int(h >> 33), 1<<(h&63) | 1<<(h>>6&63) | 1<<(h>>12&63) | 1<<(h>>18&63)
+	for i := range mask {
+		mask[i] = 1<<(h>>(10*i)&31) | 1<<(32+h>>(10*i+5)&31)
+	}
+	return mask, h >> 40
+}
+
+func blockOf(layer []filterBlock, selector uint64) *filterBlock {
+	return &layer[selector*uint64(len(layer))>>24]
 }
 
 func (f *keyFilter) add(key []byte) {
 	if f.room == 0 {
-		words := f.firstWords << (2 * len(f.layers))
-		f.layers, f.room = append(f.layers, make([]uint64, words)), 4*words
+		blocks := f.firstBlocks << (2 * len(f.layers))
+		f.layers, f.room = append(f.layers, make([]filterBlock, blocks)), keysPerBlock*blocks
 	}
-	word, mask := filterBits(key)
-	last := f.layers[len(f.layers)-1]
-	last[word&(len(last)-1)] |= mask
+	mask, selector := filterBits(key)
+	block := blockOf(f.layers[len(f.layers)-1], selector)
+	for i := range mask {
+		block[i] |= mask[i]
+	}
 	f.room--
 	f.keys++
 }
 
 func (f *keyFilter) mayContain(key []byte) bool {
-	word, mask := filterBits(key)
+	mask, selector := filterBits(key)
 	for _, layer := range f.layers {
-		if layer[word&(len(layer)-1)]&mask == mask {
+		if b := blockOf(layer, selector); mask[0]&^b[0]|mask[1]&^b[1]|mask[2]&^b[2]|mask[3]&^b[3] == 0 {
 			return true
 		}
 	}

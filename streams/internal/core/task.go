@@ -8,7 +8,7 @@ import (
 
 // A turn is one call of Task.process. These limit it.
 const (
-	turnOutputs = 1024
+	turnOutputs = 512
 	turnTime    = 10 * time.Millisecond
 )
 

@@ -1,7 +1,7 @@
 package core
 
 // maxBatches is the number of unprocessed batches at which an input is paused.
-const maxBatches = 3
+const maxBatches = 2
 
 // input is a partition that a task processes.
 //

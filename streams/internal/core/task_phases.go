@@ -107,7 +107,11 @@ func (s *State) restore(b Batch) {
 		s.end = b.End
 	}
 	if s.task.err == nil && b.Next > 0 {
-		s.task.stop(s.apply(b.Records, b.Next))
+		changes := make([]Change, len(b.Records))
+		for i := range b.Records {
+			changes[i] = Change{string(b.Records[i].Key), b.Records[i].Value}
+		}
+		s.task.stop(s.apply(changes, b.Next))
 	}
 	if mutant.Active == mutant.ShortRestore { // the last stable offset is taken for the end
 		s.end = min(s.end, b.End)

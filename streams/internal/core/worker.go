@@ -23,7 +23,7 @@ type Config struct {
 	Log            *slog.Logger
 	ExactlyOnce    bool // the client uses transactions
 	CommitInterval time.Duration
-	CacheBytes     int
+	CacheBytes     int // may be changed between steps
 }
 
 // Worker runs the tasks of one instance. It must be discarded after any error.
@@ -202,16 +202,11 @@ func (w *Worker) readyTasks() []*Task {
 }
 
 func (w *Worker) process() error {
-	ready := w.readyTasks()
-	if err := w.inParallel(ready, (*Task).process); err != nil {
-		return err
-	}
-	for _, t := range ready {
-		if err := t.produce(); err != nil {
-			return err
+	return w.inParallel(w.readyTasks(), func(t *Task) {
+		if t.process(); t.err == nil {
+			t.stop(t.produce())
 		}
-	}
-	return nil
+	})
 }
 
 func (t *Task) produce() error {

@@ -11,13 +11,11 @@ type commit struct {
 	*Worker
 	changed []*Task
 	offsets Offsets
-	changes map[*State][]Record
-	dropped map[*State][]keyRange
 	ends    Offsets // of the changelogs, after the changes
 }
 
 func (w *Worker) commitIfDue() error {
-	if w.since(w.lastCommit) < w.CommitInterval && w.cacheSize() <= 2*w.CacheBytes {
+	if w.since(w.lastCommit) < w.CommitInterval && w.cacheSize() <= w.CacheBytes+w.CacheBytes/2 {
 		return nil
 	}
 	return w.Commit()
@@ -45,7 +43,7 @@ func (w *Worker) Commit() error {
 }
 
 func (w *Worker) newCommit() *commit {
-	c := &commit{Worker: w, offsets: Offsets{}, changes: map[*State][]Record{}, dropped: map[*State][]keyRange{}}
+	c := &commit{Worker: w, offsets: Offsets{}}
 	c.changed = w.tasksWhere(func(t *Task) bool {
 		return t.phase == Running && slices.ContainsFunc(t.inputs, func(in *input) bool { return in.position() > in.committed })
 	})
@@ -68,36 +66,33 @@ func (c *commit) writeChangelogs() error {
 			return err
 		}
 	}
-	c.Host.Parallel(len(c.changed), func(i int) {
-		for _, s := range c.changed[i].states {
-			s.sortChanges()
+	err := c.inParallel(c.changed, func(t *Task) {
+		for i := 0; i < len(t.states) && t.err == nil; i++ {
+			t.stop(t.states[i].writeChangelog())
 		}
 	})
-	for _, t := range c.changed {
-		for _, s := range t.states {
-			if err := c.writeChangelog(s); err != nil {
-				return err
-			}
-		}
+	if err != nil {
+		return err
 	}
 	return c.flush()
 }
 
-func (c *commit) writeChangelog(s *State) (err error) {
-	t, now := s.task, c.Host.Now().UnixMilli()
-	write := func(r Record) error {
+func (s *State) writeChangelog() (err error) {
+	t, now := s.task, s.task.Host().Now().UnixMilli()
+	write := func(key, value []byte) error { // key is in the task's buffer
+		r := Record{Key: t.Keep(key), Value: value, Time: now}
 		if t.outputs = append(t.outputs, Output{s.changelog, r}); len(t.outputs) < turnOutputs {
 			return nil
 		}
 		return t.produce()
 	}
-	c.changes[s] = s.takeChanges(now)
-	for _, r := range c.changes[s] {
-		if err := write(r); err != nil {
+	s.changes = s.takeChanges()
+	for _, change := range s.changes {
+		if err := write(append(t.Buffer(), change.Key...), change.Value); err != nil {
 			return err
 		}
 	}
-	c.dropped[s], err = s.takeDropped(func(key []byte) error { return write(Record{Key: t.Keep(append(t.Buffer(), key...)), Time: now}) })
+	s.dropped, err = s.takeDropped(func(key []byte) error { return write(append(t.Buffer(), key...), nil) })
 	if err != nil {
 		return err
 	}
@@ -112,10 +107,11 @@ func (c *commit) applyChanges() error {
 			in.committed = in.position()
 		}
 		for _, s := range t.states {
-			if len(c.changes[s]) > 0 {
-				t.stop(s.apply(c.changes[s], c.ends[s.changelog]))
-				t.stop(s.deleteDropped(c.dropped[s]))
+			if len(s.changes) > 0 {
+				t.stop(s.apply(s.changes, c.ends[s.changelog]))
+				t.stop(s.deleteDropped(s.dropped))
 			}
+			s.changes, s.dropped = nil, nil
 		}
 	})
 }
@@ -140,6 +136,6 @@ func (w *Worker) shrinkCaches() {
 		states := w.states()
 		largest := slices.MaxFunc(states, func(a, b *State) int { return a.size - b.size }).size
 		states = slices.DeleteFunc(states, func(s *State) bool { return s.size <= largest/2 })
-		w.Host.Parallel(len(states), func(i int) { states[i].evictOlderHalf() })
+		w.Host.Parallel(len(states), func(i int) { states[i].evictOlder() })
 	}
 }

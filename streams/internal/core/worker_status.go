@@ -1,5 +1,7 @@
 package core
 
+import "slices"
+
 // TaskStatus is a snapshot of a task on one instance.
 type TaskStatus struct {
 	Topic     string // the first of its inputs
@@ -39,4 +41,10 @@ func (t *Task) lag() (n int64) {
 		}
 	}
 	return n
+}
+
+// OnlyRestores reports whether the worker has active tasks, and the next step only restores them.
+func (w *Worker) OnlyRestores() bool {
+	active := w.tasksWhere(func(t *Task) bool { return t.phase.IsActive() })
+	return len(active) > 0 && !slices.ContainsFunc(active, func(t *Task) bool { return t.phase != Restoring || t.remaining() == 0 })
 }

@@ -74,6 +74,36 @@ func TestStateEqualsAMapThroughEvictionsAndRestarts(t *testing.T) {
 		if m.random.IntN(10) == 0 {
 			h.restart()
 		}
+		must(t, h.disk.Adapt(m.random.IntN(10) == 0))
+	}
+}
+
+// lateClient returns nothing from its first poll.
+type lateClient struct {
+	core.Client
+	polled bool
+}
+
+func (c *lateClient) Poll(wait time.Duration) ([]core.Batch, error) {
+	if !c.polled {
+		c.polled = true
+		return nil, nil
+	}
+	return c.Client.Poll(wait)
+}
+
+// The disk needs long to leave its mode for restores. It must do so before a transaction can begin.
+func TestTheStepThatStartsATaskIsNotARestore(t *testing.T) {
+	h := newHarness(t)
+	h.cluster.Append(core.Partition{Topic: "log0"}, core.Record{Key: []byte("key"), Value: []byte("value")})
+	h.worker.Client = &lateClient{Client: h.worker.Client}
+	var got []string
+	for range 4 {
+		got = append(got, fmt.Sprintf("%s %v", h.worker.Status().Tasks[0].Phase, h.worker.OnlyRestores()))
+		must(t, h.worker.Step())
+	}
+	if want := []string{"waiting false", "restoring true", "restoring false", "running false"}; !slices.Equal(got, want) {
+		t.Errorf("before the steps: %q, want %q", got, want)
 	}
 }
 

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/bloom"
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
@@ -21,14 +21,25 @@ type Disk struct {
 	// ID identifies the instance. It stays the same as long as the directory exists.
 	ID string
 
-	db       *pebble.DB
-	lock     *pebble.Lock
-	unsynced atomic.Bool
-	closing  chan struct{}
-	synced   chan error // the result of syncPeriodically
+	dir        string
+	cacheBytes int
+	log        *slog.Logger
+	lock       *pebble.Lock
+	unsynced   atomic.Bool
+	closing    chan struct{}
+	synced     chan error // the result of syncPeriodically
+
+	mu   sync.RWMutex // Adapt holds it while it replaces the database
+	db   *pebble.DB   // nil if that has failed
+	mode mode
+
+	reads, writes, writtenBytes atomic.Int64 // of keys, since the last Adapt
+	excessReads                 int64        // see hasFrequentReads
+	bytesUntilLook              int64        // see hasLargeFiles
+	restoredBytes               int64        // since a task last ran
 }
 
-// Open opens or creates a state directory. The database uses about three times cacheBytes.
+// Open opens or creates a state directory. The database uses up to three times cacheBytes.
 func Open(dir string, cacheBytes int, log *slog.Logger) (*Disk, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("state directory: %w", err)
@@ -37,8 +48,8 @@ func Open(dir string, cacheBytes int, log *slog.Logger) (*Disk, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lock state directory %s: %w: each instance needs its own Options.Dir", dir, err)
 	}
-	d := &Disk{lock: lock, closing: make(chan struct{}), synced: make(chan error, 1)}
-	if d.db, err = pebble.Open(dir, options(lock, cacheBytes, log)); err != nil {
+	d := &Disk{dir: dir, cacheBytes: cacheBytes, log: log, lock: lock, mode: small, closing: make(chan struct{}), synced: make(chan error, 1)}
+	if d.db, err = pebble.Open(dir, d.options()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open state directory %s: %w: %s", dir, err, damageAdvice), lock.Close())
 	}
 	go func() { d.synced <- d.syncPeriodically() }()
@@ -50,30 +61,6 @@ func Open(dir string, cacheBytes int, log *slog.Logger) (*Disk, error) {
 
 const damageAdvice = "if the state directory is damaged, delete it; the state is restored from the changelogs"
 
-func options(lock *pebble.Lock, cacheBytes int, log *slog.Logger) *pebble.Options {
-	memTable := min(max(cacheBytes, 1<<20), 256<<20)
-	o := &pebble.Options{
-		Lock: lock, Logger: logger{log}, FormatMajorVersion: pebble.FormatVirtualSSTables,
-		MemTableSize:          uint64(memTable),
-		CacheSize:             int64(cacheBytes + 2*memTable), // pebble subtracts the memtables
-		L0CompactionThreshold: 8, L0StopWritesThreshold: 64,
-		// By default pebble ends the process. The read that found the damage returns an error.
-		EventListener: &pebble.EventListener{DataCorruption: func(info pebble.DataCorruptionInfo) {
-			log.Error("a file cannot be read: "+damageAdvice, "file", info.Path)
-		}},
-	}
-	// A level inherits the options of the one above. The first two are rewritten too often for
-	// compression to pay.
-	o.Levels[0] = pebble.LevelOptions{FilterPolicy: bloom.FilterPolicy(10), IndexBlockSize: 64 << 10,
-		Compression: func() *sstable.CompressionProfile { return sstable.NoCompression }}
-	o.Levels[2].Compression = func() *sstable.CompressionProfile { return sstable.SnappyCompression }
-	o.TargetFileSizes[0], o.LBaseMaxBytes = 8<<20, 256<<20
-	// Windows delete as many keys as they add, and the scans for expired keys start after the
-	// deleted ones. Extra compactions for deletions and reads would gain nothing.
-	o.Experimental.TombstoneDenseCompactionThreshold, o.Experimental.ReadSamplingMultiplier = 2, -1
-	return o
-}
-
 func (d *Disk) loadID() error {
 	id, err := d.get([]byte("id"))
 	if err == nil && id == nil {
@@ -84,14 +71,29 @@ func (d *Disk) loadID() error {
 	return err
 }
 
-func (d *Disk) get(key []byte) ([]byte, error) {
-	value, closer, err := d.db.Get(key)
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
+// use calls do while the database is open. do must not call use.
+func (d *Disk) use(do func(*pebble.DB) error) error {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	if d.db == nil {
+		return pebble.ErrClosed
 	}
-	return bytes.Clone(value), closer.Close()
+	return do(d.db)
+}
+
+func (d *Disk) get(key []byte) (value []byte, err error) {
+	d.reads.Add(1)
+	err = d.use(func(db *pebble.DB) error {
+		found, closer, err := db.Get(key)
+		if errors.Is(err, pebble.ErrNotFound) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		value = bytes.Clone(found)
+		return closer.Close()
+	})
+	return value, err
 }
 
 func (d *Disk) syncPeriodically() (err error) {
@@ -102,16 +104,33 @@ func (d *Disk) syncPeriodically() (err error) {
 		case <-ticks:
 		}
 		if d.unsynced.Swap(false) {
-			err = d.db.LogData(nil, pebble.Sync)
+			err = d.use(d.syncLog)
 		}
 	}
 	return err
 }
 
+func (d *Disk) syncLog(db *pebble.DB) error {
+	if d.mode == restoring {
+		return nil
+	}
+	return db.LogData(nil, pebble.Sync)
+}
+
 // Close syncs and closes the database. No store may be in use.
 func (d *Disk) Close() error {
 	close(d.closing)
-	return errors.Join(<-d.synced, d.db.Close(), d.lock.Close())
+	return errors.Join(<-d.synced, d.closeDatabase(), d.lock.Close())
+}
+
+func (d *Disk) closeDatabase() error {
+	switch {
+	case d.db == nil:
+		return nil
+	case d.mode == restoring:
+		return errors.Join(d.db.Flush(), d.db.Close())
+	}
+	return d.db.Close()
 }
 
 // logger is a pebble.Logger.
@@ -124,4 +143,19 @@ func (l logger) Errorf(format string, args ...any) { l.log.Error(fmt.Sprintf(for
 func (l logger) Fatalf(format string, args ...any) {
 	l.log.Error("the state directory cannot be written, so the process ends: check its disk", "error", fmt.Sprintf(format, args...))
 	os.Exit(1)
+}
+
+// dataCorruption replaces pebble's default, which ends the process. The read that found the damage
+// returns an error.
+func (l logger) dataCorruption(info pebble.DataCorruptionInfo) {
+	l.log.Error("a file cannot be read: "+damageAdvice, "file", info.Path)
+}
+
+// backgroundError treats a full disk as a failed write of the log. Pebble would repeat its flush
+// without end, and a restore has no log.
+func (l logger) backgroundError(err error) {
+	if errors.Is(err, syscall.ENOSPC) {
+		l.Fatalf("%v", err)
+	}
+	l.Errorf("background error: %v", err)
 }

@@ -45,7 +45,11 @@ func (s *store) Scan(from, to []byte, visit func(key, value []byte) bool) error 
 	} else if bytes.Compare(from, to) >= 0 {
 		return nil
 	}
-	it, err := s.disk.db.NewIter(bounds)
+	return s.disk.use(func(db *pebble.DB) error { return scan(db, bounds, visit) })
+}
+
+func scan(db *pebble.DB, bounds *pebble.IterOptions, visit func(key, value []byte) bool) error {
+	it, err := db.NewIter(bounds)
 	if err != nil {
 		return err
 	}
@@ -57,34 +61,52 @@ func (s *store) Scan(from, to []byte, visit func(key, value []byte) bool) error 
 	return it.Close()
 }
 
-func (s *store) Apply(records []core.Record, c core.Checkpoint) error {
-	batch := s.disk.db.NewBatch()
-	err := s.fill(batch, records, c)
-	if err == nil {
-		err = batch.Commit(pebble.NoSync)
-	}
-	s.disk.unsynced.Store(true)
-	return errors.Join(err, batch.Close())
+func (s *store) Apply(changes []core.Change, c core.Checkpoint) error {
+	size := batchBytes(changes)
+	s.disk.writes.Add(int64(len(changes)))
+	s.disk.writtenBytes.Add(int64(size))
+	defer s.disk.unsynced.Store(true)
+	return s.disk.use(func(db *pebble.DB) error {
+		batch := db.NewBatchWithSize(size)
+		err := s.fill(batch, changes, c)
+		if err == nil {
+			err = batch.Commit(pebble.NoSync)
+		}
+		return errors.Join(err, batch.Close())
+	})
 }
 
-func (s *store) fill(batch *pebble.Batch, records []core.Record, c core.Checkpoint) error {
+// batchBytes returns enough room for a batch with the changes and a checkpoint.
+func batchBytes(changes []core.Change) int {
+	size := 128
+	for _, c := range changes {
+		size += 1 + 2*binary.MaxVarintLen32 + prefixLength + 1 + len(c.Key) + len(c.Value)
+	}
+	return size
+}
+
+func (s *store) fill(batch *pebble.Batch, changes []core.Change, c core.Checkpoint) error {
 	checkpoint, err := binary.Append(nil, binary.BigEndian, c)
 	if err == nil {
 		err = batch.Set(s.key(checkpointTag, nil), checkpoint, nil)
 	}
 	key := s.key(valueTag, nil)
-	for i := 0; i < len(records) && err == nil; i++ {
-		if key = append(key[:prefixLength+1], records[i].Key...); records[i].Value == nil {
+	for i := 0; i < len(changes) && err == nil; i++ {
+		if key = append(key[:prefixLength+1], changes[i].Key...); changes[i].Value == nil {
 			err = batch.Delete(key, nil)
 		} else {
-			err = batch.Set(key, records[i].Value, nil)
+			err = batch.Set(key, changes[i].Value, nil)
 		}
 	}
 	return err
 }
 
 func (s *store) DeleteRange(from, to []byte) error {
-	return s.disk.db.DeleteRange(s.key(valueTag, from), s.key(valueTag, to), pebble.NoSync)
+	return s.disk.deleteRange(s.key(valueTag, from), s.key(valueTag, to))
+}
+
+func (d *Disk) deleteRange(from, to []byte) error {
+	return d.use(func(db *pebble.DB) error { return db.DeleteRange(from, to, pebble.NoSync) })
 }
 
 func (s *store) Checkpoint() (c core.Checkpoint, err error) {
@@ -96,5 +118,5 @@ func (s *store) Checkpoint() (c core.Checkpoint, err error) {
 }
 
 func (s *store) Clear() error {
-	return s.disk.db.DeleteRange(s.key(checkpointTag, nil), s.key(endTag, nil), pebble.NoSync)
+	return s.disk.deleteRange(s.key(checkpointTag, nil), s.key(endTag, nil))
 }

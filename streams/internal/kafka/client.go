@@ -73,8 +73,8 @@ func (c *Client) newClient(required ...kgo.Opt) (*kgo.Client, error) {
 	defaults := []kgo.Opt{
 		kgo.ClientID(c.Topology.Name), kgo.DisableClientMetrics(),
 		kgo.MetadataMinAge(100 * time.Millisecond), kgo.MetadataMaxAge(metadataInterval),
-		kgo.FetchMaxWait(100 * time.Millisecond), kgo.FetchMaxPartitionBytes(128 << 10), kgo.FetchMaxBytes(4 << 20),
-		kgo.MaxBufferedRecords(32 << 10), kgo.ConcurrentTransactionsBackoff(2 * time.Millisecond),
+		kgo.FetchMaxWait(100 * time.Millisecond), kgo.FetchMaxPartitionBytes(64 << 10), kgo.FetchMaxBytes(4 << 20),
+		kgo.MaxBufferedRecords(8 << 10), kgo.ProducerLinger(0), kgo.ConcurrentTransactionsBackoff(2 * time.Millisecond),
 		kgo.RetryBackoffFn(func(tries int) time.Duration { return retryDelay << min(tries, 6) }),
 	}
 	client, err := kgo.NewClient(slices.Concat(defaults, c.Options, required)...)

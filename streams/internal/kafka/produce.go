@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 
 // producer is the part of a Client that writes.
 type producer struct {
+	beginning     sync.Mutex // for inTransaction, among calls of Produce
 	inTransaction bool
 
 	mu   sync.Mutex
@@ -31,11 +33,8 @@ var deliveries = sync.Pool{New: func() any { return new(delivery) }}
 
 // Produce implements core.Client.
 func (c *Client) Produce(outputs []core.Output) error {
-	if c.ExactlyOnce && !c.inTransaction {
-		if err := c.data.BeginTransaction(); err != nil {
-			return c.failure("begin a transaction", err)
-		}
-		c.inTransaction = true
+	if err := c.begin(); err != nil {
+		return c.failure("begin a transaction", err)
 	}
 	d := newDelivery(outputs)
 	records, promise := d.records, func(r *kgo.Record, err error) { c.acknowledged(d, r, err) }
@@ -45,9 +44,20 @@ func (c *Client) Produce(outputs []core.Output) error {
 	return c.failure("produce", c.ctx.Err())
 }
 
+// begin begins a transaction if one is needed.
+func (c *Client) begin() (err error) {
+	c.beginning.Lock()
+	defer c.beginning.Unlock()
+	if c.ExactlyOnce && !c.inTransaction {
+		err = c.data.BeginTransaction()
+		c.inTransaction = err == nil
+	}
+	return err
+}
+
 func newDelivery(outputs []core.Output) *delivery {
 	d := deliveries.Get().(*delivery)
-	d.records, d.pending = d.records[:0], len(outputs)
+	d.records, d.pending = slices.Grow(d.records[:0], len(outputs)), len(outputs)
 	for i := range outputs {
 		o := &outputs[i]
 		d.records = append(d.records, kgo.Record{Topic: o.To.Topic, Partition: o.To.Index, Key: o.Key, Value: o.Value, Timestamp: time.UnixMilli(o.Time)})

@@ -44,12 +44,12 @@ func (s *store) Scan(from, to []byte, visit func(key, value []byte) bool) error 
 	return nil
 }
 
-func (s *store) Apply(records []core.Record, c core.Checkpoint) error {
-	for _, r := range records {
+func (s *store) Apply(changes []core.Change, c core.Checkpoint) error {
+	for _, r := range changes {
 		if r.Value == nil {
-			delete(s.values, string(r.Key))
+			delete(s.values, r.Key)
 		} else {
-			s.values[string(r.Key)] = bytes.Clone(r.Value)
+			s.values[r.Key] = bytes.Clone(r.Value)
 		}
 	}
 	s.checkpoint = c
