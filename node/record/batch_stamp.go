@@ -14,6 +14,14 @@ func (b Batch) SetBaseOffset(offset int64) { be.PutUint64(b, uint64(offset)) }
 // SetLeaderEpoch sets the partition leader epoch, which the CRC does not cover.
 func (b Batch) SetLeaderEpoch(epoch int32) { be.PutUint32(b[atEpoch:], uint32(epoch)) }
 
+// SetProducer sets the producer and the sequence number of the first record, and recomputes the CRC.
+func (b Batch) SetProducer(id int64, epoch int16, sequence int32) {
+	be.PutUint64(b[atProducerID:], uint64(id))
+	be.PutUint16(b[atProdEpoch:], uint16(epoch))
+	be.PutUint32(b[atBaseSequence:], uint32(sequence))
+	b.setCRC()
+}
+
 // SetMaxTimestampAppendTime makes ms the timestamp of every record (LogAppendTime), and recomputes
 // the CRC.
 func (b Batch) SetMaxTimestampAppendTime(ms int64) { b.setMaxTimestamp(LogAppendTime, ms) }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"time"
 
@@ -36,6 +37,8 @@ type rawTransactor struct {
 	coordinator string           // its address
 	conns       map[string]*conn // by address
 	sequences   []int32          // the next one for each partition
+	batches     []record.Batch   // of one transaction; they are built once
+	frame       []byte           // of the last request
 }
 
 // newRawTransactor finds the coordinator and gets a producer id with a client, which it then closes.
@@ -45,6 +48,9 @@ func newRawTransactor(ctx context.Context, l *Load, size TransactionSize, id str
 	var err error
 	t.builder.Transactional = true
 	if t.builder.ProducerID, t.builder.ProducerEpoch, err = cl.ProducerID(ctx); err != nil {
+		return nil, err
+	}
+	if err := t.buildBatches(); err != nil {
 		return nil, err
 	}
 	found := kadm.NewClient(cl).FindTxnCoordinators(ctx, id)[id]
@@ -61,11 +67,7 @@ func (t *rawTransactor) close() {
 func (t *rawTransactor) commit(ctx context.Context, turn int) (records int, err error) {
 	clear(t.sequences)
 	for start := time.Now(); records == 0 || time.Since(start) < t.size.Interval; records += t.size.Records {
-		requests, err := t.produceRequests(turn + records)
-		if err == nil {
-			_, err = t.exchange(ctx, requests)
-		}
-		if err != nil {
+		if _, err := t.exchange(ctx, t.produceRequests(turn+records)); err != nil {
 			return 0, fmt.Errorf("produce in a transaction (before Kafka 4.0, use --client franz): %w", err)
 		}
 	}
@@ -81,34 +83,41 @@ func (t *rawTransactor) commit(ctx context.Context, turn int) (records int, err 
 	return records, nil
 }
 
-// produceRequests returns a request for each leader. The records go to the partitions in turn.
-func (t *rawTransactor) produceRequests(turn int) (map[string]kmsg.Request, error) {
-	requests, partitions := map[string]kmsg.Request{}, len(t.sequences)
+// buildBatches divides the records of a transaction into a batch for each partition.
+func (t *rawTransactor) buildBatches() error {
+	partitions, now := len(t.sequences), time.Now().UnixMilli()
 	for i := range min(t.size.Records, partitions) {
-		partition := int32((turn + i) % partitions)
-		batch, err := t.nextBatch(partition, (t.size.Records-i+partitions-1)/partitions)
+		t.builder.Reset()
+		for range (t.size.Records - i + partitions - 1) / partitions {
+			t.builder.Append(record.Record{Timestamp: now, Value: t.value})
+		}
+		batch, err := t.builder.Build()
 		if err != nil {
-			return nil, err
+			return err
 		}
-		req, leader := t.produceRequest(partition, batch), t.load.Topic.Leaders[partition]
-		req.Version, req.TransactionID, req.Acks = transactionalProduceVersion, &t.id, -1
-		if earlier, ok := requests[leader].(*kmsg.ProduceRequest); ok {
-			req.Topics[0].Partitions = append(earlier.Topics[0].Partitions, req.Topics[0].Partitions...)
-		}
-		requests[leader] = req
+		t.batches = append(t.batches, slices.Clone(batch))
 	}
-	return requests, nil
+	return nil
 }
 
-func (t *rawTransactor) nextBatch(partition int32, records int) (record.Batch, error) {
-	t.builder.Reset()
-	t.builder.BaseSequence = t.sequences[partition]
-	t.sequences[partition] += int32(records)
-	now := time.Now().UnixMilli()
-	for range records {
-		t.builder.Append(record.Record{Timestamp: now, Value: t.value})
+// produceRequests returns a request for each leader. The batches go to the partitions in turn.
+func (t *rawTransactor) produceRequests(turn int) map[string]kmsg.Request {
+	requests := map[string]kmsg.Request{}
+	for i, batch := range t.batches {
+		partition := int32((turn + i) % len(t.sequences))
+		batch.SetProducer(t.builder.ProducerID, t.builder.ProducerEpoch, t.sequences[partition])
+		t.sequences[partition] += batch.Count()
+		leader := t.load.Topic.Leaders[partition]
+		if req, ok := requests[leader].(*kmsg.ProduceRequest); ok {
+			topic := &req.Topics[0]
+			topic.Partitions = append(topic.Partitions, kmsg.ProduceRequestTopicPartition{Partition: partition, Records: batch})
+			continue
+		}
+		req := t.produceRequest(partition, batch)
+		req.Version, req.TransactionID, req.Acks = transactionalProduceVersion, &t.id, -1
+		requests[leader] = req
 	}
-	return t.builder.Build()
+	return requests
 }
 
 // exchange sends requests to their addresses, and returns one of the responses. It repeats those that
@@ -144,7 +153,8 @@ func (t *rawTransactor) send(ctx context.Context, addr string, req kmsg.Request)
 		}
 		t.conns[addr] = c
 	}
-	_, err := t.conns[addr].Write(wire.AppendRequest(nil, 0, clientID, req))
+	t.frame = wire.AppendRequest(t.frame[:0], 0, clientID, req)
+	_, err := t.conns[addr].Write(t.frame)
 	return err
 }
 
