@@ -32,8 +32,9 @@ func (b *joinBuffer) bucket(time int64) int64 { return time - time%b.width }
 // oldest returns the earliest time that is retained.
 func (b *joinBuffer) oldest(newest int64) int64 { return max(0, newest-b.retention+1) }
 
+// chunkKey returns a key in the task's buffer, without keeping it.
 func (b *joinBuffer) chunkKey(t *core.Task, bucket int64, chunk uint64, key []byte) []byte {
-	return t.Keep(append(binary.AppendUvarint(core.AppendTimedKey(t.Buffer(), b.space, bucket, nil), chunk), key...))
+	return append(binary.AppendUvarint(core.AppendTimedKey(t.Buffer(), b.space, bucket, nil), chunk), key...)
 }
 
 func splitHead(head []byte) (fullChunks uint64, list []byte) {
@@ -50,7 +51,7 @@ func (b *joinBuffer) add(t *core.Task, key []byte, i item) {
 		return
 	}
 	state.DropBuckets(b.space, b.bucket(oldest))
-	headKey := b.chunkKey(t, b.bucket(i.time), 0, key)
+	headKey := t.Keep(b.chunkKey(t, b.bucket(i.time), 0, key))
 	switch head := state.GetInBucket(headKey); {
 	case head == nil:
 		state.InsertInBucket(headKey, i.appendTo(append(t.Buffer(), 0)))

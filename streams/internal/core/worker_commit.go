@@ -25,7 +25,7 @@ func (w *Worker) commitIfDue() error {
 // has a change that may be aborted. If the process ends before that, the changelog has the rest.
 func (w *Worker) Commit() error {
 	c := w.newCommit()
-	steps := []func() error{c.writeChangelogs, c.commitOffsets, c.applyChanges}
+	steps := []func() error{c.writeChangelogs, c.commitAndShrink, c.applyChanges}
 	switch mutant.Active {
 	case mutant.EarlyOffsets:
 		steps = []func() error{c.flush, c.commitOffsets, c.writeChangelogs, c.commitOffsets, c.applyChanges}
@@ -100,6 +100,19 @@ func (s *State) writeChangelog() (err error) {
 }
 
 func (c *commit) commitOffsets() error { return c.Client.Commit(c.offsets) }
+
+// commitAndShrink evicts while it waits for the broker. Evicted changes are still applied before
+// the next read.
+func (c *commit) commitAndShrink() (err error) {
+	c.Host.Parallel(2, func(i int) {
+		if i == 0 {
+			err = c.commitOffsets()
+		} else {
+			c.shrinkCaches()
+		}
+	})
+	return err
+}
 
 func (c *commit) applyChanges() error {
 	return c.inParallel(c.changed, func(t *Task) {

@@ -65,7 +65,7 @@ func (d *Disk) loadID() error {
 	id, err := d.get([]byte("id"))
 	if err == nil && id == nil {
 		id = []byte(rand.Text())
-		err = d.db.Set([]byte("id"), id, pebble.Sync)
+		err = errors.Join(d.db.Set([]byte("id"), id, pebble.NoSync), d.sync(d.db))
 	}
 	d.ID = string(id)
 	return err
@@ -96,41 +96,39 @@ func (d *Disk) get(key []byte) (value []byte, err error) {
 	return value, err
 }
 
+// syncInterval limits what must be restored after a crash.
+const syncInterval = 5 * time.Second
+
 func (d *Disk) syncPeriodically() (err error) {
-	for ticks := time.Tick(time.Second); err == nil; {
+	for ticks := time.Tick(syncInterval); err == nil; {
 		select {
 		case <-d.closing:
 			return nil
 		case <-ticks:
 		}
 		if d.unsynced.Swap(false) {
-			err = d.use(d.syncLog)
+			err = d.use(d.sync)
 		}
 	}
 	return err
 }
 
-func (d *Disk) syncLog(db *pebble.DB) error {
-	if d.mode == restoring {
-		return nil
+// sync makes all writes durable.
+func (d *Disk) sync(db *pebble.DB) error {
+	if d.mode.hasLog() {
+		return db.LogData(nil, pebble.Sync)
 	}
-	return db.LogData(nil, pebble.Sync)
+	return db.Flush()
 }
 
 // Close syncs and closes the database. No store may be in use.
 func (d *Disk) Close() error {
 	close(d.closing)
-	return errors.Join(<-d.synced, d.closeDatabase(), d.lock.Close())
-}
-
-func (d *Disk) closeDatabase() error {
-	switch {
-	case d.db == nil:
-		return nil
-	case d.mode == restoring:
-		return errors.Join(d.db.Flush(), d.db.Close())
+	err := <-d.synced
+	if d.db != nil {
+		err = errors.Join(err, d.sync(d.db), d.db.Close())
 	}
-	return d.db.Close()
+	return errors.Join(err, d.lock.Close())
 }
 
 // logger is a pebble.Logger.
@@ -152,7 +150,7 @@ func (l logger) dataCorruption(info pebble.DataCorruptionInfo) {
 }
 
 // backgroundError treats a full disk as a failed write of the log. Pebble would repeat its flush
-// without end, and a restore has no log.
+// without end, and not every mode has a log.
 func (l logger) backgroundError(err error) {
 	if errors.Is(err, syscall.ENOSPC) {
 		l.Fatalf("%v", err)

@@ -18,8 +18,12 @@ type mode string
 const (
 	small     mode = "small"     // small buffers, for state that is small and rarely read from the disk
 	large     mode = "large"     // all buffers
-	restoring mode = "restoring" // no write-ahead log, and files are merged afterwards, in fewer passes
+	restoring mode = "restoring" // files are merged afterwards, in fewer passes
 )
+
+// hasLog reports whether the mode has a write-ahead log. The others write a table instead of syncing
+// the log, which would cause too many compactions of large state.
+func (m mode) hasLog() bool { return m == large }
 
 // These numbers decide when the mode changes. Sizes are multiples of the cacheBytes of Open.
 const (
@@ -100,16 +104,17 @@ func (d *Disk) options() *pebble.Options {
 	switch d.mode {
 	case small: // more files are merged at once, because each is smaller
 		memTable, blocks = memTable/8, blocks/16
-		o.L0CompactionThreshold, o.MemTableStopWritesThreshold = 48, 3
+		o.L0CompactionThreshold, o.MemTableStopWritesThreshold = 64, 3
 		o.Levels[0].BlockSize, o.Levels[0].IndexBlockSize, o.Levels[2].Compression = 8<<10, 8<<10, nil
 		for level := range o.TargetFileSizes {
 			o.TargetFileSizes[level] = 2 << 20 // the writer of a file keeps its filter in memory
 		}
 	case restoring:
-		blocks, o.DisableWAL, o.Levels[0].BlockSize = blocks/16, true, 32<<10
+		blocks, o.Levels[0].BlockSize = blocks/16, 32<<10
 		o.L0CompactionThreshold, o.L0CompactionFileThreshold = 160, 20_000
 	case large:
 	}
+	o.DisableWAL = !d.mode.hasLog()
 	memTable = min(max(memTable, 1<<20), 256<<20)
 	o.MemTableSize, o.CacheSize = uint64(memTable), int64(blocks+2*memTable) // pebble subtracts the memtables
 	return o

@@ -127,7 +127,6 @@ func TestARestoreWithoutALogLosesNothingAtItsEnd(t *testing.T) {
 			f.write(longRestore, testCacheBytes)
 			f.adapt(true, restoring)
 			f.write(10, 1)
-			must(t, f.use(f.syncLog))
 			end(f)
 			f.checkKeys()
 		})
@@ -168,11 +167,36 @@ func (f *filler) remove(pattern string) {
 
 func TestAChangeOfTheModeDoesNotNeedTheLog(t *testing.T) {
 	f := newFiller(t)
+	must(t, f.reopen(large))
 	f.write(10, 1)
 	f.remove("*.log")
-	f.reads.Add(2 * frequentRead)
-	f.adapt(false, large)
+	must(t, f.reopen(restoring))
 	f.checkKeys()
+}
+
+// A copy of the open directory is what a killed process leaves.
+func TestAKillKeepsTheIDAndAllSyncedWrites(t *testing.T) {
+	f := newFiller(t)
+	for _, m := range []mode{small, restoring, large} {
+		checkCopy := func() {
+			dir, copied := t.TempDir(), &filler{t: t, keys: f.keys}
+			_, err := vfs.Clone(vfs.Default, vfs.Default, f.dir, dir)
+			must(t, err)
+			copied.open(dir)
+			copied.checkKeys()
+			if must(t, copied.Close()); copied.ID != f.ID {
+				t.Errorf("%s: the id is %s, want %s", m, copied.ID, f.ID)
+			}
+		}
+		if m == small {
+			checkCopy()
+		} else {
+			must(t, f.reopen(m))
+		}
+		f.write(10, 1)
+		must(t, f.use(f.sync))
+		checkCopy()
+	}
 }
 
 func TestADeletedDatabaseIsNotOpenedAsAnEmptyOne(t *testing.T) {
