@@ -103,8 +103,7 @@ func (d *Disk) options() *pebble.Options {
 	o, memTable, blocks := d.largeOptions(), d.cacheBytes, d.cacheBytes
 	switch d.mode {
 	case small: // more files are merged at once, because each is smaller
-		memTable, blocks = memTable/8, blocks/16
-		o.L0CompactionThreshold, o.MemTableStopWritesThreshold = 64, 3
+		memTable, blocks, o.L0CompactionThreshold = memTable/4, blocks/16, 40
 		o.Levels[0].BlockSize, o.Levels[0].IndexBlockSize, o.Levels[2].Compression = 8<<10, 8<<10, nil
 		for level := range o.TargetFileSizes {
 			o.TargetFileSizes[level] = 2 << 20 // the writer of a file keeps its filter in memory
