@@ -157,10 +157,10 @@ func (s *State) apply(changes []Change, position int64) error {
 	return s.diskError(s.disk.Apply(changes, s.checkpoint))
 }
 
-// evictOlder removes the entries that were last used in the first two fifths of the time that the
-// cache covers. None may be dirty.
-func (s *State) evictOlder() {
-	s.evictedTo, s.complete = s.evictedTo+(2*(s.uses-s.evictedTo)+4)/5, false
+// evictOlder removes the entries that were last used in the first percent of the time that the cache
+// covers. None may be dirty.
+func (s *State) evictOlder(percent int) {
+	s.evictedTo, s.complete = s.evictedTo+(int64(percent)*(s.uses-s.evictedTo)+99)/100, false
 	for _, q := range s.queues {
 		q.unload()
 	}

@@ -8,7 +8,7 @@ import (
 
 // A turn is one call of Task.process. These limit it.
 const (
-	turnOutputs = 512
+	turnOutputs = 1024
 	turnTime    = 10 * time.Millisecond
 )
 

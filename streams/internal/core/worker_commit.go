@@ -143,12 +143,14 @@ func (w *Worker) cacheSize() (size int) {
 	return size
 }
 
-// shrinkCaches evicts from the largest caches until the rest fits.
+// shrinkCaches evicts from the largest caches until the rest fits. Each pass visits all their
+// entries, so it evicts a little more than the excess, and at least a quarter.
 func (w *Worker) shrinkCaches() {
-	for w.cacheSize() > w.CacheBytes {
+	for size := w.cacheSize(); size > w.CacheBytes; size = w.cacheSize() {
+		percent := min(max(25, 3+100*(size-w.CacheBytes)/size), 100)
 		states := w.states()
 		largest := slices.MaxFunc(states, func(a, b *State) int { return a.size - b.size }).size
 		states = slices.DeleteFunc(states, func(s *State) bool { return s.size <= largest/2 })
-		w.Host.Parallel(len(states), func(i int) { states[i].evictOlder() })
+		w.Host.Parallel(len(states), func(i int) { states[i].evictOlder(percent) })
 	}
 }
