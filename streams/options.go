@@ -39,8 +39,8 @@ type Options struct {
 	// so the processing of one record, and a shutdown. Default: 10 s.
 	Timeout time.Duration
 	// CacheBytes is the size of the cache of state. With uncommitted changes and the buffers of the
-	// database, state uses up to five times as much memory. An instance uses a quarter of that or
-	// less until its state is large, or is often read from the disk. Default: 8 MiB.
+	// database, state uses up to five times as much memory. An instance uses about a quarter of
+	// that until its state is large, or is often read from the disk. Default: 8 MiB.
 	CacheBytes int
 	// Client has further options for franz-go, such as TLS, SASL and compression.
 	Client []kgo.Opt
