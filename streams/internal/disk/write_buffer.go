@@ -8,8 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// writeBufferBytes is the size of a write to a table. Pebble's own 4 KiB cost the kernel more than
-// merging the tables costs.
+// writeBufferBytes is the size of a write to a table. Pebble itself makes a system call for
+// every 4 KiB.
 const writeBufferBytes = 128 << 10
 
 // bufferedFS is a file system that buffers the writes to new tables.
