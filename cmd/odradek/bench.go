@@ -71,7 +71,7 @@ func (b *benchFlags) runBenchmark(load bench.Load, measure func(benchRun) ([]*be
 	}
 	results, err := measure(benchRun{ctx, &load, b.Dial, cl})
 	if err != nil {
-		results = slices.DeleteFunc(results, func(r *bench.Result) bool { return r.Requests == 0 })
+		results = slices.DeleteFunc(results, func(r *bench.Result) bool { return r == nil || r.Requests == 0 })
 	}
 	return errors.Join(err, b.printResults(results))
 }

@@ -228,6 +228,13 @@ func TestBenchCommitsTheTransactionsThatItCounts(t *testing.T) {
 	}
 }
 
+func TestBenchReportsAFailureBeforeTheFirstResult(t *testing.T) {
+	args := "bench transactions -t tiny --config max.message.bytes=100 --record-size 200"
+	if _, errs := odradekCLI(startNode(t)).mustFail(t, 1, "", strings.Fields(args)...); !strings.Contains(errs, "MESSAGE_TOO_LARGE") {
+		t.Errorf("%s: %s", args, errs)
+	}
+}
+
 // checkResults checks that every result has counted records and no errors.
 func checkResults(t *testing.T, text, tool string) {
 	t.Helper()

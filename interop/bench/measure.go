@@ -74,6 +74,9 @@ func (o *options) warmUpTransactions(ctx context.Context, m measurement, b *brok
 		return err
 	}
 	b.isCold, m.args = false, "--connections 30 --record-size 100"
+	if err := o.warmUp(ctx, m, b); err != nil {
+		return err
+	}
 	_, err := o.runLoad(ctx, m, b, o.jvmWarmUp.String())
 	return err
 }
