@@ -30,7 +30,7 @@ type conn struct {
 	id         env.ConnID
 	limited    bool // the limits for client connections apply
 	socket     halfCloser
-	rawConn    syscall.RawConn // nil: files are sent by copying
+	rawConn    syscall.RawConn // for sendfile and cork; nil: the socket has no descriptor
 	mailbox    *mailbox
 	host       *host
 	gate       gate

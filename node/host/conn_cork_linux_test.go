@@ -1,6 +1,7 @@
 package host
 
 import (
+	"crypto/tls"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -11,10 +12,30 @@ func TestCorkedRangesAreSentWithTheirHeaders(t *testing.T) {
 	c := startNode(t, Config{FileSystem: layer}, lifecycle(l.step)).dial(t)
 	for range 3 {
 		c.send("range")
-		c.expectRange(l)
+		l.expectRange(t, c)
 	}
 	// Without TCP_CORK each reply would need three segments.
 	if n := c.segments(); n > 5 {
+		t.Fatalf("3 replies came in %d segments", n)
+	}
+}
+
+func TestEncryptedRangesAreSentWithTheirHeaders(t *testing.T) {
+	l, layer := newFileServer(t, 40<<10)
+	cfg := Config{FileSystem: layer, Security: newSecurity(t, "SSL"), Listeners: []Listener{{Name: "A", Addr: "127.0.0.1:0"}}}
+	c := startNode(t, cfg, lifecycle(l.step)).dial(t)
+	encrypted := tls.Client(c, &tls.Config{InsecureSkipVerify: true})
+	if err := encrypted.Handshake(); err != nil {
+		t.Fatal(err)
+	}
+	before := c.segments()
+	for range 3 {
+		if _, err := encrypted.Write(framed("range")); err != nil {
+			t.Fatal(err)
+		}
+		l.expectRange(t, encrypted)
+	}
+	if n := c.segments() - before; n > 6 { // one may have a session ticket
 		t.Fatalf("3 replies came in %d segments", n)
 	}
 }

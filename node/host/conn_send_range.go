@@ -36,7 +36,7 @@ func (c *conn) cork(on bool) {
 // sendRange sends a range of a file. It does not use the file's own offset, because other calls
 // read the file at the same time.
 func (c *conn) sendRange(f *openFile, p env.Part) error {
-	if c.rawConn == nil {
+	if c.rawConn == nil || c.tls.Load() != nil { // sendfile would not encrypt
 		return c.copyRange(f, p)
 	}
 	rest := p

@@ -108,12 +108,13 @@ func newFileServer(t *testing.T, size int) (*fileServer, *countingFileSystem) {
 	return l, &countingFileSystem{FileSystem: osFileSystem{}}
 }
 
-func (c *client) expectRange(l *fileServer) {
-	c.t.Helper()
+// expectRange reads the reply to "range".
+func (l *fileServer) expectRange(t testing.TB, from io.Reader) {
+	t.Helper()
 	want := "head of it" + string(l.content) + "tail" + string(l.content[3:7])
 	got := make([]byte, len(want))
-	if n, err := io.ReadFull(c, got); err != nil || string(got) != want {
-		c.t.Fatalf("%d bytes, %v", n, err)
+	if n, err := io.ReadFull(from, got); err != nil || string(got) != want {
+		t.Fatalf("%d bytes, %v", n, err)
 	}
 }
 
@@ -123,7 +124,7 @@ func TestRangesAreSentBetweenBytesOfMemory(t *testing.T) {
 	for range 3 {
 		c.send("hello", "range", "hello")
 		expect(t, c.receive(), "hello")
-		c.expectRange(l)
+		l.expectRange(t, c)
 		expect(t, c.receive(), "hello")
 	}
 }
@@ -207,7 +208,7 @@ func TestRangesOfALayerWithoutDescriptorsAreCopied(t *testing.T) {
 	n := startNode(t, Config{FileSystem: m}, lifecycle(l.step))
 	c := n.dial(t)
 	c.send("range", "beyond")
-	c.expectRange(l)
+	l.expectRange(t, c)
 	c.expectEnd()
 	failOnce(m, "read", errors.New("a bad sector"))
 	c = n.dial(t)

@@ -110,10 +110,10 @@ func (t *tlsTransport) stopGathering() error {
 	return err
 }
 
-// useTLS encrypts all further data of a connection. Files cannot be sent with sendfile then.
+// useTLS encrypts all further data of a connection.
 func (c *conn) useTLS(conn *tls.Conn, transport *tlsTransport) {
 	s := &tlsStream{conn, transport}
-	c.stream, c.rawConn = s, nil
+	c.stream = s
 	c.tls.Store(s)
 }
 

@@ -37,7 +37,7 @@ func TestRangesAreCopiedOverANetworkThatCannotSendFiles(t *testing.T) {
 	c := n.dial(t)
 	c.send("hello", "range", "hello")
 	expect(t, c.receive(), "hello")
-	c.expectRange(l)
+	l.expectRange(t, c)
 	expect(t, c.receive(), "hello")
 }
 
