@@ -37,16 +37,31 @@ func setOfShape(change func(*ACL, int)) (*Set, []ACL) {
 	return set, all
 }
 
+type question struct{ principal, topic string }
+
+// scatteredQuestions returns a question for each ACL, far from that of the previous one. They are copies in
+// consecutive memory, because a request is in the processor's cache and shares nothing with the set.
+func scatteredQuestions(all []ACL) []question {
+	questions := make([]question, len(all))
+	for i := range questions {
+		a := &all[i*7919%len(all)]
+		both := a.Principal + a.Name
+		questions[i] = question{both[:len(a.Principal)], both[len(a.Principal):]}
+	}
+	return questions
+}
+
 func BenchmarkDecide(b *testing.B) {
 	for _, shape := range shapes {
 		b.Run(shape.name, func(b *testing.B) {
 			set, all := setOfShape(shape.change)
 			policy := Policy{SuperUsers: []string{"User:node", "User:admin"}}
+			questions := scatteredQuestions(all)
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
-				a := &all[i*7919%manyACLs]
-				if !policy.Decide(set, &wire.Sender{Principal: a.Principal, Host: "10.1.2.3"}, wire.TopicAction(a.Operation, a.Name)).Allowed {
-					b.Fatal(a)
+				q := questions[i%len(questions)]
+				if !policy.Decide(set, &wire.Sender{Principal: q.principal, Host: "10.1.2.3"}, wire.TopicAction(kmsg.ACLOperationWrite, q.topic)).Allowed {
+					b.Fatal(q)
 				}
 			}
 		})
