@@ -3,6 +3,8 @@ package access
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"odradek/node/wire"
 )
 
@@ -12,7 +14,7 @@ const maxUnindexed = 8
 // patternEntries are the ACLs that have the same pattern.
 type patternEntries struct {
 	all   []*Entry
-	index entryLists[clientKey] // empty, or it has all entries
+	index *clientIndex // nil, or it has all entries
 }
 
 // clientKey is the principal and the host of an entry. A range counts as the wildcard.
@@ -26,31 +28,48 @@ func (e *Entry) clientKey() clientKey {
 }
 
 func (p *patternEntries) add(e *Entry) {
-	if p.all = append(p.all, e); len(p.index) > 0 {
-		p.index.add(e.clientKey(), e)
+	if p.all = append(p.all, e); p.index != nil {
+		p.index.add(e)
 	} else if len(p.all) > maxUnindexed {
-		p.index = entryLists[clientKey]{}
+		p.index = &clientIndex{lists: entryLists[clientKey]{}}
 		for _, e := range p.all {
-			p.index.add(e.clientKey(), e)
+			p.index.add(e)
 		}
 	}
 }
 
 func (p *patternEntries) remove(e *Entry) {
-	if p.all = without(p.all, e); len(p.index) > 0 {
-		p.index.remove(e.clientKey(), e)
+	if p.all = without(p.all, e); len(p.all) == 0 {
+		p.index = nil
+	} else if p.index != nil {
+		p.index.lists.remove(e.clientKey(), e)
 	}
 }
 
-// candidates returns lists with all entries that match a client, and perhaps others.
-func (p *patternEntries) candidates(from *wire.Sender) [4][]*Entry {
-	if len(p.index) == 0 {
-		return [4][]*Entry{p.all}
+// decide updates a decision with the entries that match a client and an operation.
+func (p *patternEntries) decide(d *Decision, from *wire.Sender, op kmsg.ACLOperation) {
+	if p.index == nil {
+		d.consider(p.all, from, op)
+		return
 	}
-	return [4][]*Entry{
-		p.index[clientKey{from.Principal, from.Host}], p.index[clientKey{from.Principal, wildcard}],
-		p.index[clientKey{wildcardPrincipal, from.Host}], p.index[clientKey{wildcardPrincipal, wildcard}],
+	for _, principal := range [...]string{from.Principal, wildcardPrincipal} {
+		if p.index.hadAddress {
+			d.consider(p.index.lists[clientKey{principal, from.Host}], from, op)
+		}
+		d.consider(p.index.lists[clientKey{principal, wildcard}], from, op)
 	}
+}
+
+// clientIndex has entries by their clientKey.
+type clientIndex struct {
+	lists      entryLists[clientKey]
+	hadAddress bool // a key with a single host was added; most patterns have none
+}
+
+func (x *clientIndex) add(e *Entry) {
+	key := e.clientKey()
+	x.lists.add(key, e)
+	x.hadAddress = x.hadAddress || key.host != wildcard
 }
 
 // entryLists are entries by a key. No list is empty.

@@ -47,18 +47,21 @@ func (t *patternTree) ensureChild(rest string) *patternTree {
 	at := slices.Index(t.firstBytes, rest[0])
 	if at < 0 {
 		at = len(t.children)
-		t.firstBytes, t.children = append(t.firstBytes, rest[0]), append(t.children, patternTree{label: rest})
+		t.firstBytes, t.children = append(t.firstBytes, rest[0]), append(t.children, patternTree{label: newLabel(rest)})
 	}
 	child, common := t.children[at], 0
 	for common < min(len(rest), len(child.label)) && rest[common] == child.label[common] {
 		common++
 	}
 	if common < len(child.label) {
-		child.label = child.label[common:]
-		t.children[at] = patternTree{label: rest[:common], firstBytes: []byte{child.label[0]}, children: []patternTree{child}}
+		child.label = newLabel(child.label[common:])
+		t.children[at] = patternTree{label: newLabel(rest[:common]), firstBytes: []byte{child.label[0]}, children: []patternTree{child}}
 	}
 	return &t.children[at]
 }
+
+// newLabel returns a copy of a part of a name. Labels are short, so their copies need less cache than the names.
+func newLabel(part string) string { return strings.Clone(part) }
 
 // remove removes an entry that is in the tree.
 func (t *patternTree) remove(e *Entry) {
@@ -88,7 +91,7 @@ func (t *patternTree) visit(name string, withLiterals bool, do func(*patternEntr
 			break
 		}
 		at := slices.Index(t.firstBytes, name[0])
-		if at < 0 || !strings.HasPrefix(name, t.children[at].label) {
+		if at < 0 || !t.children[at].continues(name) {
 			return
 		}
 		t = &t.children[at]
@@ -97,4 +100,10 @@ func (t *patternTree) visit(name string, withLiterals bool, do func(*patternEntr
 	if withLiterals && len(t.literals.all) > 0 {
 		do(&t.literals)
 	}
+}
+
+// continues reports whether a name begins with the label. The first byte is known to match, so the many
+// labels of one byte are not read from memory.
+func (t *patternTree) continues(name string) bool {
+	return len(t.label) == 1 || strings.HasPrefix(name, t.label)
 }

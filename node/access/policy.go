@@ -56,15 +56,18 @@ func (p *Policy) Decide(acls *Set, from *wire.Sender, action wire.Action) Decisi
 func (s *Set) decide(from *wire.Sender, action wire.Action, withLiterals bool) (d Decision) {
 	s.trees[action.Type].visit(action.Name, withLiterals, func(entries *patternEntries) {
 		d.hasACLs = true
-		for _, list := range entries.candidates(from) {
-			for _, e := range list {
-				if d.canBeChangedBy(e) && e.covers(action.Operation) && e.matchesClient(from) {
-					d.entry, d.Allowed = e, e.Permission == allow
-				}
-			}
-		}
+		entries.decide(&d, from, action.Operation)
 	})
 	return d
+}
+
+// consider updates the decision with those of the entries that match.
+func (d *Decision) consider(entries []*Entry, from *wire.Sender, op kmsg.ACLOperation) {
+	for _, e := range entries {
+		if d.canBeChangedBy(e) && e.covers(op) && e.matchesClient(from) {
+			d.entry, d.Allowed = e, e.Permission == allow
+		}
+	}
 }
 
 // canBeChangedBy reports whether an ACL that matches would take precedence.

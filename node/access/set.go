@@ -59,7 +59,10 @@ func (s *Set) Add(id env.UUID, a ACL) bool {
 	}
 	e := &Entry{ACL: a, ID: id}
 	e.network, _ = netip.ParsePrefix(a.Host) // other hosts are compared as text
-	s.byID[id], s.byACL[a] = e, e
+	if others := s.byPrincipal[e.Principal]; len(others) > 0 {
+		e.Principal = others[0].Principal // one copy, which stays in the processor's cache
+	}
+	s.byID[id], s.byACL[e.ACL] = e, e
 	s.byPrincipal.add(e.Principal, e)
 	s.trees[a.Type].add(e)
 	return true
