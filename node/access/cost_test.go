@@ -37,18 +37,18 @@ func setOfShape(change func(*ACL, int)) (*Set, []ACL) {
 	return set, all
 }
 
-type question struct{ principal, topic string }
+type request struct{ principal, topic string }
 
-// scatteredQuestions returns a question for each ACL, far from that of the previous one. They are copies in
-// consecutive memory, because a request is in the processor's cache and shares nothing with the set.
-func scatteredQuestions(all []ACL) []question {
-	questions := make([]question, len(all))
-	for i := range questions {
+// scatteredRequests returns a request for each ACL, far from that of the previous one. They are copies in
+// consecutive memory, because a real request is in the processor's cache and shares nothing with the set.
+func scatteredRequests(all []ACL) []request {
+	requests := make([]request, len(all))
+	for i := range requests {
 		a := &all[i*7919%len(all)]
 		both := a.Principal + a.Name
-		questions[i] = question{both[:len(a.Principal)], both[len(a.Principal):]}
+		requests[i] = request{both[:len(a.Principal)], both[len(a.Principal):]}
 	}
-	return questions
+	return requests
 }
 
 func BenchmarkDecide(b *testing.B) {
@@ -56,12 +56,12 @@ func BenchmarkDecide(b *testing.B) {
 		b.Run(shape.name, func(b *testing.B) {
 			set, all := setOfShape(shape.change)
 			policy := Policy{SuperUsers: []string{"User:node", "User:admin"}}
-			questions := scatteredQuestions(all)
+			requests := scatteredRequests(all)
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
-				q := questions[i%len(questions)]
-				if !policy.Decide(set, &wire.Sender{Principal: q.principal, Host: "10.1.2.3"}, wire.TopicAction(kmsg.ACLOperationWrite, q.topic)).Allowed {
-					b.Fatal(q)
+				r := requests[i%len(requests)]
+				if !policy.Decide(set, &wire.Sender{Principal: r.principal, Host: "10.1.2.3"}, wire.TopicAction(kmsg.ACLOperationWrite, r.topic)).Allowed {
+					b.Fatal(r)
 				}
 			}
 		})
