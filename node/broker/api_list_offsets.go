@@ -64,7 +64,9 @@ func checkListOffsets(req *kmsg.ListOffsetsRequest, p *kmsg.ListOffsetsRequestTo
 		return kerr.InvalidRequest.Code
 	case req.IsolationLevel < 0 || req.IsolationLevel > 1:
 		return kerr.UnknownServerError.Code
-	case p.Timestamp < 0 && (-p.Timestamp >= int64(len(specialTimestampVersions)) || req.Version < specialTimestampVersions[-p.Timestamp]):
+	case p.Timestamp <= -int64(len(specialTimestampVersions)):
+		return kerr.UnsupportedVersion.Code
+	case p.Timestamp < 0 && req.Version < specialTimestampVersions[-p.Timestamp]:
 		return kerr.UnsupportedVersion.Code
 	}
 	return replicas.ErrorCode(err)
