@@ -168,7 +168,7 @@ func TestChangesOfUsersAndQuotasAreAlwaysInTheAuditLog(t *testing.T) {
 
 func TestDeniedPartitionsCannotFillAFetchSession(t *testing.T) {
 	c, req := newACLCluster(t, 1, 0), fetchOfT()
-	for i := range int32(700) {
+	for i := range int32(20) {
 		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.FetchRequestTopicPartition{Partition: i})
 	}
 	first := req.Topics[0]

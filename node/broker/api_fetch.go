@@ -134,6 +134,7 @@ func (q fetchRequest) Serve(s *shard, from int, reply func(fetchResponse)) {
 	if fc.client = client; client != nil {
 		s.authorizeFetch(fc)
 	}
+	fc.isNode = fc.brokerEpoch >= 0 && (client == nil || s.authorizer.IsNode(client.from))
 	if code := fc.limitRefused(); code != nil {
 		reply(fetchError(q.Req, code))
 		return
@@ -149,7 +150,9 @@ func (s *shard) runFetch(key remoteFetch, q fetchRequest, fc *fetchContext, done
 	spec.minBytes = int(req.MinBytes)
 	spec.maxBytes = int(min(req.MaxBytes, s.node.config.FetchMaxBytes))
 	spec.reader = readerOf(req, q.Listener)
-	spec.wait = time.Duration(req.MaxWaitMillis) * time.Millisecond
+	if fc.mayWait {
+		spec.wait = time.Duration(req.MaxWaitMillis) * time.Millisecond
+	}
 	if spec.minOne = !q.IsThrottled; q.IsThrottled {
 		spec.maxBytes, spec.wait = 0, 0
 	}

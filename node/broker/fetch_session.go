@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"container/list"
 	"encoding/binary"
 	"slices"
 	"time"
@@ -15,16 +16,13 @@ import (
 	"odradek/node/wire"
 )
 
-// minSessionAge is how long a session is kept after its last use before another one may replace it.
-const minSessionAge = 120 * time.Second
-
 // sessions are the incremental fetch sessions (KIP-227) of one shard. A session id modulo the
 // number of shards names the shard.
 type sessions struct {
 	shard     *shard
 	slots     int // maximum number of sessions
 	byID      map[int32]*session
-	byLastUse []*session // oldest first, with duplicates and ended ones until compact
+	byLastUse *list.List // of all sessions, oldest first
 }
 
 // session is one fetch session: the partitions that a client fetches, and what it was sent last.
@@ -36,6 +34,8 @@ type session struct {
 	parts       []*sessionPart              // in no particular order
 	index       map[sessionKey]*sessionPart // parts by topic and partition
 	used        time.Duration               // time of the last request
+	useEntry    *list.Element               // in sessions.byLastUse
+	isNode      bool                        // it belongs to a follower
 	client      *fetchClient                // its owner; nil: no ACLs apply
 	aclChanges  uint64                      // shard.aclChanges when all partitions were last authorized
 	idle        idleTracker                 // partitions that need not be read
@@ -78,7 +78,7 @@ type sessionPart struct {
 // newSessions returns the empty sessions of a shard.
 func newSessions(s *shard) sessions {
 	slots := max(s.node.config.FetchSessionSlots/s.node.shards, 1)
-	return sessions{shard: s, slots: slots, byID: map[int32]*session{}}
+	return sessions{shard: s, slots: slots, byID: map[int32]*session{}, byLastUse: list.New()}
 }
 
 // owner returns the shard of a session, or this shard if there is no session.
@@ -96,6 +96,8 @@ type fetchContext struct {
 	session     *session     // nil: none, or not yet
 	client      *fetchClient // nil: no ACLs apply
 	create      bool         // the response begins a new session
+	isNode      bool         // the client is a follower, and has the permission for that
+	mayWait     bool         // see limitRefused
 	incremental bool
 	byID        bool
 	brokerEpoch int64 // of the broker that fetches; -1: a consumer
@@ -128,8 +130,7 @@ func (ss *sessions) open(req *kmsg.FetchRequest) (*fetchContext, *kerr.Error) {
 
 // update applies a request to its session.
 func (ss *sessions) update(fc *fetchContext, ses *session, req *kmsg.FetchRequest) *fetchContext {
-	ses.merge(requested(req))
-	ses.removeForgotten(req)
+	ses.merge(ses.removeForgotten(req, requested(req)))
 	if len(ses.parts) == 0 {
 		ss.end(ses)
 		fc.parts = requested(req)
@@ -154,6 +155,7 @@ func (ss *sessions) end(ses *session) {
 		ses.activateAll()
 		ses.idle.ended = true
 		delete(ss.byID, ses.id)
+		ss.byLastUse.Remove(ses.useEntry)
 	}
 }
 
@@ -211,17 +213,27 @@ func (ses *session) addPart(p *sessionPart) {
 	p.listActive()
 }
 
-// removeForgotten removes the partitions that a request names as forgotten.
-func (ses *session) removeForgotten(req *kmsg.FetchRequest) {
+// removeForgotten removes the partitions that a request names as forgotten, from the session and from
+// those that the request adds. The session would keep the memory for a partition that it had only briefly.
+func (ses *session) removeForgotten(req *kmsg.FetchRequest, added []*sessionPart) []*sessionPart {
+	if len(req.ForgottenTopics) == 0 {
+		return added
+	}
+	isAdded := make(map[sessionKey]bool, len(added))
+	for _, p := range added {
+		isAdded[p.sessionKey(ses.byID)] = true
+	}
 	for _, t := range req.ForgottenTopics {
 		for _, index := range t.Partitions {
 			key := (&sessionPart{topic: t.Topic, id: t.TopicID, index: index}).sessionKey(ses.byID)
+			delete(isAdded, key)
 			if p := ses.index[key]; p != nil {
 				delete(ses.index, key)
 				ses.remove(p)
 			}
 		}
 	}
+	return slices.DeleteFunc(added, func(p *sessionPart) bool { return !isAdded[p.sessionKey(ses.byID)] })
 }
 
 // remove removes a partition.
@@ -238,13 +250,14 @@ func (ses *session) remove(p *sessionPart) {
 // add creates the session for a full fetch, and returns its id. It returns NoFetchSession if there
 // is no room.
 func (ss *sessions) add(fc *fetchContext) int32 {
-	if !ss.makeRoom() {
+	if !ss.makeRoom(fc.isNode) {
 		return wire.NoFetchSession
 	}
 	ses := &session{id: ss.newID(), epoch: 1, client: fc.client, byID: fc.byID, brokerEpoch: fc.brokerEpoch, index: map[sessionKey]*sessionPart{}}
 	for _, p := range refusedFirst(fc.parts) {
 		ses.addPart(p)
 	}
+	ses.isNode, ses.useEntry = fc.isNode, ss.byLastUse.PushBack(ses)
 	ss.byID[ses.id] = ses
 	ss.touch(ses)
 	return ses.id
@@ -281,41 +294,7 @@ func (ss *sessions) newID() int32 {
 // touch notes that a session was used.
 func (ss *sessions) touch(ses *session) {
 	ses.used = ss.shard.Now.Mono
-	ss.byLastUse = append(ss.byLastUse, ses)
-	if len(ss.byLastUse) > 4*ss.slots+64 {
-		ss.compact()
-	}
-}
-
-// compact removes duplicates and ended sessions from byLastUse.
-func (ss *sessions) compact() {
-	last := map[*session]int{}
-	for i, ses := range ss.byLastUse {
-		last[ses] = i
-	}
-	kept := ss.byLastUse[:0]
-	for i, ses := range ss.byLastUse {
-		if last[ses] == i && ss.byID[ses.id] == ses {
-			kept = append(kept, ses)
-		}
-	}
-	clear(ss.byLastUse[len(kept):])
-	ss.byLastUse = kept
-}
-
-// makeRoom reports whether a session can be added. If there are too many, it ends the one unused
-// for longest, unless that is younger than minSessionAge.
-func (ss *sessions) makeRoom() bool {
-	if len(ss.byID) < ss.slots {
-		return true
-	}
-	ss.compact()
-	oldest := ss.byLastUse[0]
-	if ss.shard.Now.Mono-oldest.used < minSessionAge {
-		return false
-	}
-	ss.end(oldest)
-	return true
+	ss.byLastUse.MoveToBack(ses.useEntry)
 }
 
 // response returns the response of a fetch. results are those of parts, in the same order.

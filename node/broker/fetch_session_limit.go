@@ -1,27 +1,62 @@
 package broker
 
-import "github.com/twmb/franz-go/pkg/kerr"
+import (
+	"time"
 
-// Partitions that are unknown or denied cost memory in a session, and are in each of its responses. Any
-// client could add them without end.
-const (
-	maxRefusedBytes  = 256 << 10 // of such partitions in one session: about 1,000
-	sessionPartBytes = 240       // memory of a partition, without the name of its topic
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// limitRefused ends the session, or creates none, if too many partitions are unknown or denied. The client
-// then sends full requests. It returns the error for the response, or nil.
-func (fc *fetchContext) limitRefused() *kerr.Error {
-	size := 0
+// minSessionAge is how long a session is kept after its last use before any other one may replace it.
+const minSessionAge = 120 * time.Second
+
+// Partitions that are unknown or denied cost memory in a session, and are in each of its responses. Any
+// client could add them without end, in each of the sessions that the node has room for.
+const (
+	maxRefusedBytes       = 256 << 10 // of such partitions in a follower's session or a waiting fetch: about 1,000
+	maxClientRefusedBytes = 8 << 10   // in the session of any other client: about 30
+	sessionPartBytes      = 240       // memory of a partition, without the name of its topic
+)
+
+// makeRoom reports whether a session can be added. If there are too many, it ends the one unused for
+// longest, unless that is younger than minSessionAge. A follower may end the session of a consumer at any
+// age (KIP-227), so that clients cannot use up the sessions that replication needs.
+func (ss *sessions) makeRoom(forNode bool) bool {
+	if len(ss.byID) < ss.slots {
+		return true
+	}
+	for entry := ss.byLastUse.Front(); entry != nil; entry = entry.Next() {
+		ses := entry.Value.(*session)
+		if ss.shard.Now.Mono-ses.used >= minSessionAge || (forNode && !ses.isNode) {
+			ss.end(ses)
+			return true
+		}
+		if !forNode {
+			break
+		}
+	}
+	return false
+}
+
+// refusedBytes returns the memory of the partitions that are unknown or denied.
+func (fc *fetchContext) refusedBytes() (size int) {
 	for _, p := range fc.parts { // a refused partition is never idle
 		if p.resolveError != nil {
 			size += sessionPartBytes + len(p.topic)
 		}
 	}
-	if size <= maxRefusedBytes {
+	return size
+}
+
+// limitRefused ends the session, or creates none, if too many partitions are unknown or denied. The client
+// then sends full requests. It returns the error for the response, or nil.
+func (fc *fetchContext) limitRefused() *kerr.Error {
+	size := fc.refusedBytes()
+	fc.mayWait = size <= maxRefusedBytes
+	if size <= maxClientRefusedBytes || (fc.isNode && size <= maxRefusedBytes) {
 		return nil
 	}
-	if fc.create = false; fc.session == nil {
+	fc.create = false
+	if fc.session == nil {
 		return nil
 	}
 	fc.sessions.end(fc.session)
