@@ -35,29 +35,28 @@ func (s *shard) logDirsResponse(all []replicas.PartitionSize) *kmsg.DescribeLogD
 		if s.replicas.IsOffline(d.Path) {
 			x.ErrorCode = kerr.KafkaStorageError.Code
 		} else {
-			for _, e := range all {
-				if e.Dir == d.Path {
-					addPartitionSize(&x, e)
-				}
-			}
+			x.Topics = topicsInDir(d.Path, all)
 		}
 		resp.Dirs = append(resp.Dirs, x)
 	}
 	return resp
 }
 
-// addPartitionSize adds the size of a partition to a log directory in the response.
-func addPartitionSize(x *kmsg.DescribeLogDirsResponseDir, e replicas.PartitionSize) {
-	p := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
-	p.Partition, p.Size = e.Index, e.Size
-	for i := range x.Topics {
-		if x.Topics[i].Topic == e.Topic {
-			x.Topics[i].Partitions = append(x.Topics[i].Partitions, p)
-			return
+// topicsInDir returns the sizes of the partitions in a log directory, by topic.
+func topicsInDir(dir string, all []replicas.PartitionSize) (topics []kmsg.DescribeLogDirsResponseDirTopic) {
+	positions := map[string]int{}
+	for _, e := range all {
+		if e.Dir != dir {
+			continue
 		}
+		at, isListed := positions[e.Topic]
+		if !isListed {
+			at, positions[e.Topic] = len(topics), len(topics)
+			topics = append(topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: e.Topic})
+		}
+		p := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
+		p.Partition, p.Size = e.Index, e.Size
+		topics[at].Partitions = append(topics[at].Partitions, p)
 	}
-	t := kmsg.NewDescribeLogDirsResponseDirTopic()
-	t.Topic = e.Topic
-	t.Partitions = append(t.Partitions, p)
-	x.Topics = append(x.Topics, t)
+	return topics
 }

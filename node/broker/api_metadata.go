@@ -45,8 +45,11 @@ func (s *shard) replyMetadata(k *call, req *kmsg.MetadataRequest) {
 	}
 	resp.Topics = []kmsg.MetadataResponseTopic{}
 	if req.Topics == nil || req.Version == 0 && len(req.Topics) == 0 {
+		sees := s.topicFilter(k.checkedSender())
 		for t := range s.image.Topics() {
-			resp.Topics = append(resp.Topics, s.describeTopic(k, req, t))
+			if sees == nil || sees(t.Name) {
+				resp.Topics = append(resp.Topics, s.describeTopic(k, req, t))
+			}
 		}
 	} else {
 		s.listTopics(k, req, resp)
@@ -108,7 +111,7 @@ func (s *shard) listBrokers(c *conn, resp *kmsg.MetadataResponse) {
 
 // listTopics adds the requested topics, without duplicates.
 func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
-	seen := map[string]bool{}
+	seen, sees := map[string]bool{}, s.topicFilter(k.checkedSender())
 	var missing []string
 	for i := range req.Topics {
 		t := &req.Topics[i]
@@ -121,7 +124,12 @@ func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.Metada
 			continue
 		}
 		seen[name] = true
-		if found := s.image.Topic(name); found != nil {
+		found := s.image.Topic(name)
+		if found != nil && sees != nil && !sees(name) { // its partitions must cost nothing; the access rule hides the rest
+			resp.Topics = append(resp.Topics, topicError(&name, found.ID, kerr.TopicAuthorizationFailed.Code))
+			continue
+		}
+		if found != nil {
 			resp.Topics = append(resp.Topics, s.describeTopic(k, req, found))
 			continue
 		}
