@@ -155,6 +155,9 @@ func TestLargeRequestsAreCarriedOutInSlices(t *testing.T) {
 	}
 	configs := kmsg.NewPtrDescribeConfigsRequest()
 	configs.Resources = make([]kmsg.DescribeConfigsRequestResource, slices*sliceConfigs)
+	for i := range configs.Resources {
+		configs.Resources[i].ResourceName = fmt.Sprint(i)
+	}
 	for _, req := range []kmsg.Request{groups, offsets, configs} {
 		s := newTestShard(1 << 30)
 		s.connect(1)

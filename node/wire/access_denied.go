@@ -1,8 +1,6 @@
 package wire
 
 import (
-	"reflect"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -22,20 +20,6 @@ func DeniedResponse(req kmsg.Request, reason *kerr.Error) kmsg.Response {
 			message = new(string)
 		}
 	}
-	setMessages(reflect.ValueOf(resp).Elem(), message)
+	eachMessage(resp, func(field **string) { *field = message })
 	return resp
-}
-
-// setMessages sets the field ErrorMessage of a struct, and of all structs in its slices.
-func setMessages(v reflect.Value, message *string) {
-	for i := range v.NumField() {
-		switch f := v.Field(i); {
-		case f.Kind() == reflect.Pointer && v.Type().Field(i).Name == "ErrorMessage":
-			f.Set(reflect.ValueOf(message))
-		case f.Kind() == reflect.Slice && f.Type().Elem().Kind() == reflect.Struct:
-			for j := range f.Len() {
-				setMessages(f.Index(j), message)
-			}
-		}
-	}
 }

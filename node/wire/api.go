@@ -2,6 +2,7 @@ package wire
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -11,7 +12,8 @@ import (
 // its handler. To add an API:
 //
 //  1. Add a row with its access rules in one of the files api_*.go. The tests compare its schema with
-//     kmsg's encoding, and check that the rules cover each field that names a resource.
+//     kmsg's encoding, and check that the rules cover each field that names a resource. If the
+//     response to an item grows with the data that the item names, the row needs limitRepeats.
 //  2. Add a handler. The place depends on Destination:
 //     AnyBroker, PartitionLeader: a file node/broker/api_*.go, which registers the handler.
 //     Coordinator: node/group or node/txn, with a case in Coordinator.Handle.
@@ -32,6 +34,8 @@ type API struct {
 	errorFormat    errorFormat               // how the response carries an error
 	coordinatorKey func(kmsg.Request) string // returns the coordinator key of a request; nil: none, or several
 	split          *CoordinatorSplit         // how to split a request with several coordinator keys; nil: there are none
+	limitRepeats   func(kmsg.Request)        // see repeats.go; nil: the response to an item is small
+	messages       *messageFields            // where the response has error messages; set by init
 
 	ConsumerProtocol bool // it needs the consumer protocol (KIP-848), which can be turned off
 	AlwaysWrites     bool // its coordinator always writes to the log
@@ -100,6 +104,7 @@ var (
 func init() {
 	for i := range apis {
 		apis[i].index = i
+		apis[i].messages = findMessageFields(reflect.TypeOf(newRequest(int16(apis[i].Key)).ResponseKind()))
 	}
 	kafkaAPIsByKey, peerAPIsByKey = indexByKey(0, kmsg.MaxKey), indexByKey(firstPeerKey, lastPeerKey)
 }

@@ -13,7 +13,8 @@ import (
 var configAPIs = []API{
 	// Each broker describes its own configs.
 	{Key: kmsg.DescribeConfigs, Min: 1, Max: 4, Listener: OnBoth, Destination: AnyBroker,
-		access: describeConfigsAccess,
+		access:       describeConfigsAccess,
+		limitRepeats: limitRepeatedResources,
 		request: newSchema(4,
 			structs[kmsg.DescribeConfigsRequestResource](
 				i8, text(ConfigResource), values[string](text(ConfigEntry)).nullableFrom(0),
@@ -70,6 +71,17 @@ var describeConfigsAccess = rules(eachItem("DESCRIBE_CONFIGS on each TOPIC or GR
 	},
 	func(r *kmsg.DescribeConfigsResponse) *[]kmsg.DescribeConfigsResponseResource { return &r.Resources },
 ))
+
+// limitRepeatedResources removes excess repeats of resources from a DescribeConfigs request.
+func limitRepeatedResources(req kmsg.Request) {
+	type key struct {
+		kind kmsg.ConfigResourceType
+		name string
+	}
+	removeExcess(&req.(*kmsg.DescribeConfigsRequest).Resources, func(r kmsg.DescribeConfigsRequestResource) key {
+		return key{r.ResourceType, r.ResourceName}
+	})
+}
 
 // configAction returns an operation on the resource to which configs belong.
 func configAction(op kmsg.ACLOperation, of kmsg.ConfigResourceType, name string) Action {

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,6 +13,7 @@ import (
 var offsetFetchAPIs = []API{
 	{Key: kmsg.OffsetFetch, Min: 1, Max: 10, Destination: Coordinator,
 		access:         offsetFetchAccess,
+		limitRepeats:   limitRepeatedOffsets,
 		coordinatorKey: keyOf(func(r *kmsg.OffsetFetchRequest) string { return r.Group }),
 		split: splitByKey(
 			func(r *kmsg.OffsetFetchRequest) *[]kmsg.OffsetFetchRequestGroup { return &r.Groups },
@@ -31,6 +33,28 @@ var offsetFetchAPIs = []API{
 			return cmp.Or(r.ErrorCode, firstOrZero(r.Groups).ErrorCode, firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode)
 		}),
 	},
+}
+
+// limitRepeatedOffsets removes excess repeats from an OffsetFetch request: of partitions, and of groups
+// without topics, which stand for all their offsets.
+func limitRepeatedOffsets(r kmsg.Request) {
+	type topic struct {
+		group, name string
+		id          [16]byte
+	}
+	req, partitions := r.(*kmsg.OffsetFetchRequest), partitionCounts[topic]{}
+	for i := range req.Topics {
+		partitions.removeExcess(topic{name: req.Topics[i].Topic}, &req.Topics[i].Partitions)
+	}
+	for _, g := range req.Groups {
+		for i, t := range g.Topics {
+			partitions.removeExcess(topic{g.Group, t.Topic, t.TopicID}, &g.Topics[i].Partitions)
+		}
+	}
+	groups := counts[string]{}
+	req.Groups = slices.DeleteFunc(req.Groups, func(g kmsg.OffsetFetchRequestGroup) bool {
+		return len(g.Topics) == 0 && groups.isExcess(g.Group)
+	})
 }
 
 // The topics of OffsetFetch are checked in the response, because a request without topics means all.

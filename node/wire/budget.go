@@ -2,6 +2,7 @@ package wire
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -14,6 +15,23 @@ const (
 	nextTagSize      = 256 // each further entry, including the growth of the map
 )
 
+// Limits for every request, whatever its size.
+const (
+	// MaxStringBytes is the longest string. Flexible versions could encode more, but Kafka refuses that,
+	// and older versions and the records of coordinators have lengths of 16 bits.
+	MaxStringBytes = math.MaxInt16
+
+	// maxItems bounds the elements of all arrays together. A partition may take 4 bytes in a request,
+	// and 50 times as much memory in its response.
+	maxItems = 1 << 18
+
+	// The name of a resource is encoded once, but is part of the key, record or error message of each
+	// item that belongs to it. maxRepeatedNameBytes bounds the sum over all items. The first
+	// freeNameBytes of each name do not count.
+	maxRepeatedNameBytes = 4 << 20
+	freeNameBytes        = 255
+)
+
 // walker reads the structure of a message from its bytes, and sums up the memory that decoding it
 // would allocate. It allocates nothing itself.
 type walker struct {
@@ -22,12 +40,16 @@ type walker struct {
 	flexible bool
 	budget   int64 // bytes that are left
 	err      error
+
+	items             int   // elements of all arrays so far
+	nameBytes         int64 // of the resources that the current struct belongs to, without the free bytes
+	repeatedNameBytes int64 // sum of nameBytes over all items so far
 }
 
-// checkMemory checks a body before it is decoded. It returns ErrBudget if the decoded message would
-// take more than budget bytes, and ErrMalformed if the bytes end too early or have a null where
-// Kafka allows none.
-func checkMemory(req kmsg.Request, body []byte, budget int64) error {
+// checkBody checks a body before it is decoded. It returns ErrBudget if the decoded message would
+// take more than budget bytes or has too many items, and ErrMalformed if the bytes end too early, or
+// have a string that is too long or a null where Kafka allows none.
+func checkBody(req kmsg.Request, body []byte, budget int64) error {
 	w := walk(req, body, budget)
 	return w.result()
 }
@@ -109,6 +131,13 @@ func (w *walker) walkString(f *field) {
 	if w.isNull(f, n) || !w.canContinue() {
 		return
 	}
+	if n > MaxStringBytes {
+		w.err = fmt.Errorf("%w: string of %d bytes, the limit is %d", ErrMalformed, n, MaxStringBytes)
+		return
+	}
+	if n > freeNameBytes && f.entity.HasAccessControl() {
+		w.nameBytes += int64(n - freeNameBytes)
+	}
 	if f.isPointer {
 		w.charge(stringHeaderSize)
 	}
@@ -136,8 +165,23 @@ func (w *walker) walkArray(f *field) {
 		return
 	}
 	w.charge(allocationSize(int64(n) * int64(f.size)))
+	w.countItems(n)
+	enclosing := w.nameBytes
 	for ; n > 0 && w.canContinue(); n-- {
 		w.walkElement(f)
+		w.nameBytes = enclosing
+	}
+}
+
+// countItems counts the elements of an array against the limits for items.
+func (w *walker) countItems(n int) {
+	w.items += n
+	w.repeatedNameBytes += int64(n) * w.nameBytes
+	switch {
+	case w.items > maxItems:
+		w.err = fmt.Errorf("%w: more than %d items; send several requests", ErrBudget, maxItems)
+	case w.repeatedNameBytes > maxRepeatedNameBytes:
+		w.err = fmt.Errorf("%w: too many items belong to a very long name; send several requests", ErrBudget)
 	}
 }
 
@@ -203,5 +247,5 @@ func (w *walker) walkKnownTag(content []byte, f *fields) {
 	sub := *w
 	sub.Reader = kbin.Reader{Src: content}
 	sub.walkFields(f)
-	w.budget, w.err = sub.budget, sub.result()
+	w.budget, w.items, w.err = sub.budget, sub.items, sub.result()
 }

@@ -1,19 +1,27 @@
 package wire
 
 import (
-	"regexp"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// softwareName matches valid names and versions of client software (KIP-511).
-var softwareName = regexp.MustCompile(`^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$`)
+// isSoftwareName reports whether a name or version of client software is valid (KIP-511): ASCII letters
+// and digits, with dots and hyphens between them.
+func isSoftwareName(s string) bool {
+	for i, c := range []byte(s) {
+		isAlphanumeric := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9')
+		isInside := i > 0 && i < len(s)-1
+		if !isAlphanumeric && !(isInside && (c == '.' || c == '-')) {
+			return false
+		}
+	}
+	return s != ""
+}
 
 // CheckClient returns the error code for a client with an invalid software name, or one that
 // expects another cluster or node (KIP-1242). It returns 0 if there is none.
 func CheckClient(req *kmsg.ApiVersionsRequest, clusterID string, nodeID int32) int16 {
-	if req.Version >= 3 && !(softwareName.MatchString(req.ClientSoftwareName) && softwareName.MatchString(req.ClientSoftwareVersion)) {
+	if req.Version >= 3 && !(isSoftwareName(req.ClientSoftwareName) && isSoftwareName(req.ClientSoftwareVersion)) {
 		return kerr.InvalidRequest.Code
 	}
 	if req.Version < 5 || req.ClusterID == nil && req.NodeID < 0 {

@@ -11,7 +11,8 @@
 //
 // The package is pure: it has no clock, socket or file. Memory for input from outside is bounded. The
 // Splitter allocates as bytes arrive. ParseRequest checks every array length of a frame against a
-// budget before kmsg decodes it, since a hostile frame can decode to eighty times its size.
+// budget before kmsg decodes it, since a hostile frame can decode to eighty times its size. It also limits
+// the length of strings and the number of items (budget.go), and repeats of an item (repeats.go).
 //
 // Nodes of Odradek have requests of their own for one another (peer*.go). They are framed like Kafka's
 // and encoded by hand.

@@ -22,19 +22,29 @@ func NewParser(limits Limits) *Parser {
 }
 
 // Parse parses a frame. The body of a Produce request is valid until the next one is parsed.
-func (p *Parser) Parse(frame []byte) (Request, error) {
+//
+// Parsing changes no state of the node, so a panic in it is only an error of this request.
+func (p *Parser) Parse(frame []byte) (req Request, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("%w: panic while decoding %s: %v", ErrMalformed, KeyName(FrameKey(frame)), cause)
+		}
+	}()
 	h, body, err := p.listener.parseHeader(frame, p.names)
-	req := Request{Header: h}
+	req.Header = h
 	if err != nil {
 		return req, err
 	}
 	msg := p.newBody(h.Key)
 	msg.SetVersion(h.Version)
-	if err := checkMemory(msg, body, p.limits.budgetFor(frame)); err != nil {
+	if err := checkBody(msg, body, p.limits.budgetFor(frame)); err != nil {
 		return req, fmt.Errorf("%s v%d: %w", KeyName(h.Key), h.Version, err)
 	}
 	if err := p.decodeBody(msg, body); err != nil {
 		return req, fmt.Errorf("%w: %s v%d: %w", ErrMalformed, KeyName(h.Key), h.Version, err)
+	}
+	if limit := APIForKey(h.Key).limitRepeats; limit != nil {
+		limit(msg)
 	}
 	req.Body = msg
 	return req, nil

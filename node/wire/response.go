@@ -15,9 +15,19 @@ import (
 func AppendResponse(dst []byte, corrID int32, resp kmsg.Response) []byte {
 	start := len(dst)
 	dst = appendResponseHeader(dst, corrID, flexibleResponse(resp))
-	dst = resp.AppendTo(dst)
+	dst = appendResponseBody(dst, resp)
 	setSize(dst[start:], len(dst)-start)
 	return dst
+}
+
+// appendResponseBody appends the body. It shortens the error messages in resp that are too long for the
+// protocol.
+func appendResponseBody(dst []byte, resp kmsg.Response) []byte {
+	whole := resp.AppendTo(dst)
+	if len(whole)-len(dst) > MaxStringBytes && shortenMessages(resp) {
+		return resp.AppendTo(whole[:len(dst)])
+	}
+	return whole
 }
 
 // appendResponseHeader appends the header, after a size that setSize sets later.

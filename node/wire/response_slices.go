@@ -20,7 +20,7 @@ type DescribedConfigs struct {
 func (d *DescribedConfigs) Add(resources []kmsg.DescribeConfigsResponseResource) {
 	resp := kmsg.NewPtrDescribeConfigsResponse()
 	resp.Version, resp.Resources = d.Version, resources
-	all := resp.AppendTo(nil)
+	all := appendResponseBody(nil, resp)
 	start, end := len(d.appendStart(nil, len(resources))), len(all)-len(d.tags())
 	d.slices, d.count = append(d.slices, all[start:end]), d.count+len(resources)
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // schema describes how a request is encoded in every version, and how much memory the elements of
-// its arrays take when kmsg has decoded them. checkMemory needs it. A test compares it with kmsg's
+// its arrays take when kmsg has decoded them. checkBody needs it. A test compares it with kmsg's
 // encoding in every version.
 type schema struct {
 	flexible int16 // first flexible version
