@@ -198,9 +198,16 @@ func (r *Runtime) buildBatch(batch *Batch) (record.Validated, error) {
 	}
 	b.Codec, b.Levels = r.host.Settings().Codec, rules.Levels
 	for _, x := range batch.Records {
+		if x.IsUnreadable {
+			return record.Validated{}, kerr.UnknownServerError
+		}
 		b.Append(record.Record{Timestamp: rules.Now, Key: x.Key, Value: x.Value})
 	}
 	built, err := b.Build()
+	if err == nil && len(built) > max(b.Size(), rules.MaxMessageBytes) { // compression has made it too large
+		b.Codec = record.None
+		built, err = b.Build()
+	}
 	if err != nil {
 		return record.Validated{}, err
 	}

@@ -48,15 +48,6 @@ type Token uint64
 // Caller is the client that sent a request. Host is an address after a slash.
 type Caller struct{ ClientID, Host string }
 
-// Record is a record of the log. A nil Value is a tombstone.
-type Record struct{ Key, Value []byte }
-
-// recordOverhead is the most that a record takes beside its key and value, in bytes.
-const recordOverhead = 32
-
-// Size returns the most that the record takes in a batch, in bytes.
-func (r Record) Size() int { return recordOverhead + len(r.Key) + len(r.Value) }
-
 // Producer is a producer id with its epoch.
 type Producer struct {
 	ID    int64

@@ -1,17 +1,11 @@
 package group
 
-// batchHeaderBytes is the size of a record batch's header (format v2).
-const batchHeaderBytes = 61
-
-// fitsBatch reports whether the records can be added to the step's batch without exceeding
-// Config.MaxBatchBytes.
+// fitsBatch reports whether the records are readable, and can be added to the step's batch without
+// exceeding Config.MaxBatchBytes.
 func (c *Coordinator) fitsBatch(records []Record) bool {
-	size := batchHeaderBytes
-	for _, r := range c.out.Records {
-		size += r.Size()
-	}
-	for _, r := range records {
-		size += r.Size()
-	}
-	return size <= c.config.MaxBatchBytes
+	room := c.room
+	return room.Take(records...)
 }
+
+// mayFitLater reports whether records that do not fit into the step's batch may fit into the next one.
+func (c *Coordinator) mayFitLater() bool { return len(c.out.Records) > 0 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/coordinator"
 )
 
 // record returns the group's GroupMetadata record: its last complete generation.
@@ -23,7 +25,7 @@ func (g *classicGroup) record() Record {
 			Subscription: m.metadata(g.protocol), Assignment: m.assignment,
 		})
 	}
-	return Record{Key: classicKey(g.id), Value: v.AppendTo(nil)}
+	return coordinator.Encode(classicKey(g.id), &v)
 }
 
 // replayClassic applies a GroupMetadata record: a generation, or a tombstone. A coordinator
@@ -81,7 +83,9 @@ func (c *Coordinator) classicGroupFromRecord(id string, v *kmsg.GroupMetadataVal
 	return g
 }
 
-func (g *classicGroup) tombstones() []Record { return []Record{{Key: classicKey(g.id)}} }
+func (g *classicGroup) tombstones() []Record {
+	return []Record{coordinator.Encode(classicKey(g.id), nil)}
+}
 
 // onLoaded starts the sessions of the members. If group.max.size has been reduced, a group
 // that exceeds it rebalances, and the last members to rejoin are rejected.

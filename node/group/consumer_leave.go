@@ -92,7 +92,7 @@ func (g *consumerGroup) removeMembers(ids []string) *responseError {
 	topicsDiffer, undo := g.previewSubscriptions(nil, removed)
 	for _, regex := range sortedRegexes(g.regexes) {
 		if g.subscriptions.regexes[regex] == 0 {
-			records = append(records, Record{Key: consumerItemKey(keyResolvedRegex, g.id, regex)})
+			records = append(records, consumerTombstone(keyResolvedRegex, g.id, regex))
 		}
 	}
 	next := groupMetadata{g.metadata.epoch + 1, g.topicsHashAfter(topicsDiffer)}

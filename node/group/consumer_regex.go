@@ -28,7 +28,7 @@ func (u *memberUpdate) updateRegex() (changed, resolved bool, err *responseError
 		return false, false, nil
 	}
 	if _, found := u.g.regexes[old]; found && u.g.subscriptions.regexes[old] == 1 {
-		u.records = append(u.records, Record{Key: consumerItemKey(keyResolvedRegex, u.g.id, old)})
+		u.records = append(u.records, consumerTombstone(keyResolvedRegex, u.g.id, old))
 	}
 	if next == "" {
 		return true, true, nil
@@ -132,7 +132,7 @@ func (c *Coordinator) allTopics() []string {
 // minRegexLookupInterval.
 func (g *consumerGroup) finishRegexLookup() bool {
 	g.lastRegexLookup = g.c.now.Wall
-	if err := g.resolveRegexes(); err != nil && len(g.c.out.Records) > 0 {
+	if err := g.resolveRegexes(); err != nil && g.c.mayFitLater() {
 		return false
 	}
 	g.regexLookupPending, g.regexesOutdated = false, false

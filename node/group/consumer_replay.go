@@ -122,14 +122,14 @@ func (g *consumerGroup) tombstones() (all []Record) {
 		all = append(all, g.memberTombstones(id)...)
 	}
 	for _, regex := range sortedRegexes(g.regexes) {
-		all = append(all, Record{Key: consumerItemKey(keyResolvedRegex, g.id, regex)})
+		all = append(all, consumerTombstone(keyResolvedRegex, g.id, regex))
 	}
-	return append(all, Record{Key: consumerKey(keyTargetMetadata, g.id)}, Record{Key: consumerKey(keyConsumerPartitionMetadata, g.id)},
-		Record{Key: consumerKey(keyConsumerMetadata, g.id)})
+	return append(all, consumerTombstone(keyTargetMetadata, g.id),
+		consumerTombstone(keyConsumerPartitionMetadata, g.id), consumerTombstone(keyConsumerMetadata, g.id))
 }
 
 // memberTombstones returns the tombstones of a member's records.
 func (g *consumerGroup) memberTombstones(id string) []Record {
-	return []Record{{Key: consumerItemKey(keyCurrentAssignment, g.id, id)}, {Key: consumerItemKey(keyTargetAssignment, g.id, id)},
-		{Key: consumerItemKey(keyMemberMetadata, g.id, id)}}
+	return []Record{consumerTombstone(keyCurrentAssignment, g.id, id),
+		consumerTombstone(keyTargetAssignment, g.id, id), consumerTombstone(keyMemberMetadata, g.id, id)}
 }

@@ -278,7 +278,7 @@ func TestARecordOfBeforeKafka41IsBuried(t *testing.T) {
 	h := newHarness(t)
 	h.createTopic("t", 2)
 	h.consumerHeartbeat("a", 0, nil)
-	old := Record{Key: consumerKey(keyConsumerPartitionMetadata, testGroup), Value: []byte{0, 0, 1, 0}}
+	old := (&encoder{buf: []byte{0, 0, 1, 0}}).record(keyConsumerPartitionMetadata, testGroup)
 	h.appendToLog(old)
 	h.loadCoordinator()
 	h.consumerHeartbeat("a", 2, nil)

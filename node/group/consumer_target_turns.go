@@ -74,7 +74,7 @@ func (g *consumerGroup) renewTarget() bool {
 		assignor, _ := assign.ByName(g.preferredAssignor())
 		_, records := g.newTarget(g.sortedMembers(), assignor, g.metadata.epoch)
 		err := g.writeAll(records)
-		if err != nil && len(g.c.out.Records) > 0 {
+		if err != nil && g.c.mayFitLater() {
 			return false
 		}
 		g.isTargetTooLarge = err != nil

@@ -184,7 +184,7 @@ func (u *memberUpdate) updateGroupEpoch(force, topicsDiffer bool) int32 {
 		u.records = append(u.records, next.record(u.g.id))
 	}
 	if u.g.hasPartitionMetadataRecord {
-		u.records = append(u.records, Record{Key: consumerKey(keyConsumerPartitionMetadata, u.g.id)})
+		u.records = append(u.records, consumerTombstone(keyConsumerPartitionMetadata, u.g.id))
 	}
 	return next.epoch
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/coordinator"
 	"odradek/node/env"
 	"odradek/node/wire"
 )
@@ -33,8 +34,9 @@ type Coordinator struct {
 	regexLookups  []string // ids of the groups whose regular expressions are being matched
 	targetQueue   []string // ids of the large groups that wait for target assignments
 
-	now env.Time // of the current step
-	out *Outcome // of the current step
+	now  env.Time         // of the current step
+	out  *Outcome         // of the current step
+	room coordinator.Room // in the batch of out
 }
 
 // timer is a deadline of a group or of the coordinator. Values are comparable: setting an
@@ -135,4 +137,7 @@ func (c *Coordinator) Fire(now env.Time, outcome *Outcome) {
 }
 
 // beginStep sets the time and the outcome of the step that begins.
-func (c *Coordinator) beginStep(now env.Time, outcome *Outcome) { c.now, c.out = now, outcome }
+func (c *Coordinator) beginStep(now env.Time, outcome *Outcome) {
+	c.now, c.out, c.room = now, outcome, coordinator.NewRoom(c.config.MaxBatchBytes)
+	c.room.Take(outcome.Records...)
+}

@@ -94,7 +94,7 @@ func (c *Coordinator) deleteGroup(id string) *kerr.Error {
 	}
 	var records []Record
 	for _, p := range c.offsets.partitions(id) {
-		records = append(records, Record{Key: offsetKey(id, p)})
+		records = append(records, offsetTombstone(id, p))
 	}
 	records = append(records, g.tombstones()...)
 	if !c.fitsBatch(records) {

@@ -2,6 +2,7 @@ package group
 
 import (
 	"bytes"
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -32,6 +33,7 @@ type harness struct {
 	lastToken     Token
 	responses     map[Token]kmsg.Response
 	responseOrder []Token // tokens in the order of their responses
+	clientID      string  // of the next requests; "": a default
 	loads         uint64
 	compactedAt   int // length of the log at the last checkCompactedReplay
 }
@@ -95,6 +97,9 @@ func (h *harness) step(do func(outcome *Outcome)) {
 	size := 0
 	for _, r := range out.Records {
 		size += r.Size()
+		if r.IsUnreadable {
+			h.t.Fatalf("an unreadable record of %d bytes", r.Size())
+		}
 	}
 	if size > h.config.MaxBatchBytes {
 		h.t.Fatalf("a batch of %d bytes", size)
@@ -121,7 +126,7 @@ func (h *harness) send(req kmsg.Request) Token {
 	}
 	h.lastToken++
 	h.step(func(outcome *Outcome) {
-		h.c.Handle(h.now, h.lastToken, Caller{ClientID: "tester", Host: "/127.0.0.1"}, came, outcome)
+		h.c.Handle(h.now, h.lastToken, Caller{ClientID: cmp.Or(h.clientID, "tester"), Host: "/127.0.0.1"}, came, outcome)
 	})
 	clear(frame)
 	return h.lastToken

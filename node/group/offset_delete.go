@@ -83,7 +83,7 @@ func (c *Coordinator) deletePartitions(id string, g group, topics []kmsg.OffsetD
 			if kept {
 				result.ErrorCode = kerr.GroupSubscribedToTopic.Code
 			} else if c.offsets.hasAny(id, topicPartition{t.Topic, p.Partition}) {
-				records = append(records, Record{Key: offsetKey(id, topicPartition{t.Topic, p.Partition})})
+				records = append(records, offsetTombstone(id, topicPartition{t.Topic, p.Partition}))
 			}
 			row.Partitions = append(row.Partitions, result)
 		}

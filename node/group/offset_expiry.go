@@ -38,7 +38,7 @@ func (c *Coordinator) expireOffsets(id string) (all bool) {
 		if !c.isExpired(g, p.topic, o) || c.offsets.isPending(id, p) {
 			continue
 		}
-		r := Record{Key: offsetKey(id, p)}
+		r := offsetTombstone(id, p)
 		if !c.fitsBatch([]Record{r}) {
 			return false
 		}
@@ -76,7 +76,7 @@ func (deletedTopicTimer) fire(c *Coordinator) {
 			if !c.offsets.isOfTopic(id, p, deleted) {
 				continue
 			}
-			r := Record{Key: offsetKey(id, p)}
+			r := offsetTombstone(id, p)
 			if !c.fitsBatch([]Record{r}) {
 				c.timers.Set(deletedTopicTimer{}, c.now.Mono+nextBatchDelay)
 				return

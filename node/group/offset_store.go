@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/coordinator"
 	"odradek/node/env"
 	"odradek/node/mutant"
 )
@@ -124,7 +125,7 @@ func (o committedOffset) record(group string, p topicPartition) Record {
 	if o.expiresAt != noExpiry {
 		v.Version = offsetExpiryVersion
 	}
-	return Record{Key: offsetKey(group, p), Value: v.AppendTo(nil)}
+	return coordinator.Encode(offsetKey(group, p), &v)
 }
 
 // replayOffset applies an OffsetCommit record or its tombstone. The tombstone removes pending

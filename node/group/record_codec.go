@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"odradek/node/coordinator"
 	"odradek/node/env"
 )
 
@@ -13,7 +14,10 @@ import (
 //	string   | uvarint length+1 | bytes          0: null
 //	array    | uvarint count+1 | elements        0: null
 //	tags     | uvarint count | (uvarint tag | uvarint size | bytes)*
-type encoder struct{ buf []byte }
+type encoder struct {
+	buf          []byte
+	isUnreadable bool // a string exceeds coordinator.MaxStringBytes
+}
 
 func (e *encoder) int8(v int8)       { e.buf = append(e.buf, byte(v)) }
 func (e *encoder) int32(v int32)     { e.buf = binary.BigEndian.AppendUint32(e.buf, uint32(v)) }
@@ -21,8 +25,14 @@ func (e *encoder) int64(v int64)     { e.buf = binary.BigEndian.AppendUint64(e.b
 func (e *encoder) uvarint(v int)     { e.buf = binary.AppendUvarint(e.buf, uint64(v)) }
 func (e *encoder) uuid(v env.UUID)   { e.buf = append(e.buf, v[:]...) }
 func (e *encoder) arrayLength(n int) { e.uvarint(n + 1) }
-func (e *encoder) string(v string)   { e.arrayLength(len(v)); e.buf = append(e.buf, v...) }
 func (e *encoder) bytes(v []byte)    { e.arrayLength(len(v)); e.buf = append(e.buf, v...) }
+
+func (e *encoder) string(v string) {
+	e.isUnreadable = e.isUnreadable || len(v) > coordinator.MaxStringBytes
+	e.arrayLength(len(v))
+	e.buf = append(e.buf, v...)
+}
+
 func (e *encoder) nullableString(v *string) {
 	if v == nil {
 		e.uvarint(0)

@@ -1,8 +1,10 @@
 package group
 
 import (
+	"encoding/binary"
 	"slices"
 
+	"odradek/node/coordinator"
 	"odradek/node/group/assign"
 )
 
@@ -21,19 +23,21 @@ const (
 	keyResolvedRegex             = 16 // resolvedRegex
 )
 
-// consumerKey returns the key of a record of the group.
-func consumerKey(kind int16, group string) []byte {
-	return appendKeyString([]byte{byte(kind >> 8), byte(kind)}, group)
+// consumerTombstone returns a record without a value. names are the group id and, if the key has one,
+// the member id or regular expression.
+func consumerTombstone(kind int16, names ...string) Record {
+	return new(encoder).record(kind, names...)
 }
 
-// consumerItemKey returns the key of a record of a member or a regular expression.
-func consumerItemKey(kind int16, group, name string) []byte {
-	return appendKeyString(consumerKey(kind, group), name)
-}
-
-// appendKeyString appends a string with its int16 length.
-func appendKeyString(key []byte, text string) []byte {
-	return append(append(key, byte(len(text)>>8), byte(len(text))), text...)
+// record returns a record whose value is what was encoded. Its key is that of consumerTombstone.
+func (e *encoder) record(kind int16, names ...string) Record {
+	r := Record{Key: binary.BigEndian.AppendUint16(nil, uint16(kind)), Value: e.buf, IsUnreadable: e.isUnreadable}
+	for _, name := range names {
+		r.IsUnreadable = r.IsUnreadable || len(name) > coordinator.MaxStringBytes
+		r.Key = binary.BigEndian.AppendUint16(r.Key, uint16(len(name)))
+		r.Key = append(r.Key, name...)
+	}
+	return r
 }
 
 // parseConsumerKey parses a key. name is the member id or regular expression; "" in keys of
@@ -60,7 +64,7 @@ func (v groupMetadata) record(group string) Record {
 	e := encoder{buf: []byte{0, 0}}
 	e.int32(v.epoch)
 	e.taggedField(0, int64Field(v.topicsHash))
-	return Record{Key: consumerKey(keyConsumerMetadata, group), Value: e.buf}
+	return e.record(keyConsumerMetadata, group)
 }
 
 // int64Field returns a tagged field whose default is 0; nil for the default.
@@ -93,7 +97,7 @@ func (v targetMetadata) record(group string) Record {
 	e := encoder{buf: []byte{0, 0}}
 	e.int32(v.epoch)
 	e.taggedField(0, int64Field(v.assignedAt))
-	return Record{Key: consumerKey(keyTargetMetadata, group), Value: e.buf}
+	return e.record(keyTargetMetadata, group)
 }
 
 func parseTargetMetadata(value []byte) (v targetMetadata, err error) {
@@ -119,7 +123,7 @@ func targetRecord(group, member string, target assign.Assignment) Record {
 		e.taggedField(0, nil)
 	}
 	e.taggedField(0, nil)
-	return Record{Key: consumerItemKey(keyTargetAssignment, group, member), Value: e.buf}
+	return e.record(keyTargetAssignment, group, member)
 }
 
 // parseTargetAssignment parses the value of a ConsumerGroupTargetAssignmentMember record.
@@ -159,7 +163,7 @@ func (v resolvedRegex) record(group, regex string) Record {
 	e.int64(0)
 	e.int64(v.resolvedAt)
 	e.taggedField(0, nil)
-	return Record{Key: consumerItemKey(keyResolvedRegex, group, regex), Value: e.buf}
+	return e.record(keyResolvedRegex, group, regex)
 }
 
 func parseResolvedRegex(value []byte) (v resolvedRegex, err error) {

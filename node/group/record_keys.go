@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/coordinator"
 )
 
 // Records of __consumer_offsets have Kafka's schemas. The first number of a key is the type
@@ -39,12 +41,15 @@ func recordType(key []byte) (int16, error) {
 	return int16(binary.BigEndian.Uint16(key)), nil
 }
 
-func offsetKey(group string, p topicPartition) []byte {
-	k := kmsg.OffsetCommitKey{Version: keyOffset, Group: group, Topic: p.topic, Partition: p.partition}
-	return k.AppendTo(nil)
+func offsetKey(group string, p topicPartition) *kmsg.OffsetCommitKey {
+	return &kmsg.OffsetCommitKey{Version: keyOffset, Group: group, Topic: p.topic, Partition: p.partition}
 }
 
-func classicKey(group string) []byte {
-	k := kmsg.GroupMetadataKey{Version: keyClassicMetadata, Group: group}
-	return k.AppendTo(nil)
+// offsetTombstone returns the record that deletes an offset.
+func offsetTombstone(group string, p topicPartition) Record {
+	return coordinator.Encode(offsetKey(group, p), nil)
+}
+
+func classicKey(group string) *kmsg.GroupMetadataKey {
+	return &kmsg.GroupMetadataKey{Version: keyClassicMetadata, Group: group}
 }

@@ -44,16 +44,17 @@ func (v *memberMetadata) record(group, member string) Record {
 	e.string(v.regex)
 	e.int32(v.rebalanceTimeoutMs)
 	e.nullableString(v.assignor)
-	e.taggedField(0, v.classic.encode())
-	return Record{Key: consumerItemKey(keyMemberMetadata, group, member), Value: e.buf}
+	classic := v.classic.encode()
+	e.taggedField(0, classic.buf)
+	e.isUnreadable = e.isUnreadable || classic.isUnreadable
+	return e.record(keyMemberMetadata, group, member)
 }
 
-// encode returns the tagged field; nil for members of the consumer protocol.
-func (v *classicMemberMetadata) encode() []byte {
+// encode returns the tagged field, which has no bytes for members of the consumer protocol.
+func (v *classicMemberMetadata) encode() (e encoder) {
 	if v == nil {
-		return nil
+		return e
 	}
-	e := encoder{}
 	e.int8(1) // not null
 	e.int32(v.sessionTimeoutMs)
 	e.arrayLength(len(v.protocols))
@@ -63,7 +64,7 @@ func (v *classicMemberMetadata) encode() []byte {
 		e.taggedField(0, nil)
 	}
 	e.taggedField(0, nil)
-	return e.buf
+	return e
 }
 
 func parseMemberMetadata(value []byte) (v memberMetadata, err error) {
@@ -145,7 +146,7 @@ func (v *currentAssignment) record(group, member string) Record {
 	e.assignedPartitions(v.assigned)
 	e.assignedPartitions(v.revoking)
 	e.taggedField(0, nil)
-	return Record{Key: consumerItemKey(keyCurrentAssignment, group, member), Value: e.buf}
+	return e.record(keyCurrentAssignment, group, member)
 }
 
 // assignedPartitions writes an array of currentAssignment.

@@ -63,8 +63,8 @@ func TestRecordsOfUnknownKindsArePassedOver(t *testing.T) {
 
 func TestARecordThatCannotBeReadChangesNothing(t *testing.T) {
 	h := newHarness(t)
-	for _, r := range []Record{{}, {Key: []byte{0}}, {Key: []byte{0, 1, 0, 1}}, {Key: offsetKey("g", topicPartition{"t", 0}), Value: []byte{0}},
-		{Key: classicKey("g"), Value: []byte{0, 3, 0}}, {Key: []byte{0, 2, 0}}} {
+	for _, r := range []Record{{}, {Key: []byte{0}}, {Key: []byte{0, 1, 0, 1}}, {Key: offsetTombstone("g", topicPartition{"t", 0}).Key, Value: []byte{0}},
+		{Key: classicKey("g").AppendTo(nil), Value: []byte{0, 3, 0}}, {Key: []byte{0, 2, 0}}} {
 		if h.c.Replay(r, Origin{}) == nil {
 			t.Errorf("%x %x is read", r.Key, r.Value)
 		}
@@ -75,9 +75,9 @@ func TestARecordThatCannotBeReadChangesNothing(t *testing.T) {
 }
 
 func FuzzReplayNeverPanics(f *testing.F) {
-	f.Add(offsetKey("g", topicPartition{"t", 0}), committedOffset{expiresAt: noExpiry}.record("g", topicPartition{"t", 0}).Value)
-	f.Add(classicKey("g"), []byte{0, 3, 0, 0, 0, 0, 0, 1})
-	f.Add(classicKey("g"), []byte(nil))
+	f.Add(offsetTombstone("g", topicPartition{"t", 0}).Key, committedOffset{expiresAt: noExpiry}.record("g", topicPartition{"t", 0}).Value)
+	f.Add(classicKey("g").AppendTo(nil), []byte{0, 3, 0, 0, 0, 0, 0, 1})
+	f.Add(classicKey("g").AppendTo(nil), []byte(nil))
 	f.Fuzz(func(t *testing.T, key, value []byte) {
 		h := newHarness(t)
 		h.c = New(&h.config, h.topics, env.RandStream(1, 1, "fuzz"))

@@ -1,0 +1,82 @@
+package group
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/coordinator"
+)
+
+// longestString is the longest string that a record can have.
+var longestString = strings.Repeat("x", coordinator.MaxStringBytes)
+
+// commitOf returns an OffsetCommit without a member, for partitions of the topic "t".
+func commitOf(group string, partitions ...int32) *kmsg.OffsetCommitRequest {
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Version, req.Group, req.Topics = 8, group, []kmsg.OffsetCommitRequestTopic{{Topic: "t"}}
+	for _, p := range partitions {
+		one := kmsg.OffsetCommitRequestTopicPartition{Partition: p, Offset: 7}
+		req.Topics[0].Partitions = append(req.Topics[0].Partitions, one)
+	}
+	return req
+}
+
+// staticJoinOf returns the first JoinGroup of a static member.
+func staticJoinOf(instance string) *kmsg.JoinGroupRequest {
+	req := kmsg.NewPtrJoinGroupRequest()
+	req.Version, req.Group, req.InstanceID, req.ProtocolType = 9, testGroup, &instance, "consumer"
+	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = 10_000, 20_000
+	req.Protocols = []kmsg.JoinGroupRequestProtocol{joinProtocol("range", subscriptionTo("t")...)}
+	return req
+}
+
+// syncOf returns the SyncGroup that follows a JoinGroup.
+func syncOf(joined *kmsg.JoinGroupResponse) *kmsg.SyncGroupRequest {
+	req := kmsg.NewPtrSyncGroupRequest()
+	req.Version, req.Group, req.MemberID, req.Generation = 4, testGroup, joined.MemberID, joined.Generation
+	return req
+}
+
+// joinAndWait sends a JoinGroup that completes a rebalance, and returns the response.
+func (h *harness) joinAndWait(req *kmsg.JoinGroupRequest) *kmsg.JoinGroupResponse {
+	h.t.Helper()
+	token := h.send(req)
+	h.advance(0)
+	return responseTo[*kmsg.JoinGroupResponse](h, token)
+}
+
+func TestCommitWithAStringThatNoRecordHoldsIsRefused(t *testing.T) {
+	h := newHarness(t)
+	h.config.MaxMetadataBytes = 1 << 20
+	h.createTopic("t", 1)
+	withMetadata := commitOf("g", 0)
+	withMetadata.Topics[0].Partitions[0].Metadata = new(longestString + "x")
+	wrapsAround := strings.Repeat("x", 1<<16+1)
+	for i, req := range []*kmsg.OffsetCommitRequest{
+		commitOf(longestString+"x", 0), commitOf(wrapsAround, 0), withMetadata,
+	} {
+		code := roundTrip[*kmsg.OffsetCommitResponse](h, req).Topics[0].Partitions[0].ErrorCode
+		if code != kerr.UnknownServerError.Code || len(h.log) > 0 {
+			t.Errorf("request %d: error code %d, %d batches", i, code, len(h.log))
+		}
+	}
+	h.send(commitOf(longestString, 0))
+	h.loadCoordinator()
+	if got := h.c.Offsets(longestString, 1); len(got) != 1 {
+		t.Error("the offset of the group with the longest id is lost")
+	}
+}
+
+func TestGenerationWithAStringThatNoRecordHoldsIsRefused(t *testing.T) {
+	h := newHarness(t)
+	req := staticJoinOf("a")
+	req.Protocols[0].Name = longestString + "x"
+	resp := roundTrip[*kmsg.SyncGroupResponse](h, syncOf(h.joinAndWait(req)))
+	if resp.ErrorCode != kerr.UnknownServerError.Code {
+		t.Errorf("error code %d", resp.ErrorCode)
+	}
+	h.loadCoordinator()
+}
