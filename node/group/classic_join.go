@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/coordinator"
 	"odradek/node/env"
 	"odradek/node/mutant"
 )
@@ -74,12 +75,14 @@ func (g *classicGroup) join(from requester, req *kmsg.JoinGroupRequest) {
 		g.c.replyJoinError(from, req, "", kerr.GroupMaxSizeReached)
 	case !g.supportsProtocols(req.ProtocolType, req.Protocols):
 		g.c.replyJoinError(from, req, req.MemberID, kerr.InconsistentGroupProtocol)
+	case req.MemberID == "" && len(memberIDPrefix(from, req)) > maxMemberIDPrefix:
+		g.c.replyJoinError(from, req, "", kerr.UnknownServerError) // as in Kafka
 	case req.MemberID == "" && req.InstanceID != nil:
 		g.joinStaticMember(from, req)
 	case req.MemberID == "" && req.Version >= 4:
 		g.requireMemberID(from, req)
 	case req.MemberID == "":
-		g.joinNewMember(from, req, g.newMemberID(from.client.ClientID))
+		g.joinNewMember(from, req, g.newMemberID(from, req))
 	case g.pendingJoinMembers[req.MemberID] && req.InstanceID == nil:
 		g.joinNewMember(from, req, req.MemberID)
 	default:
@@ -101,10 +104,21 @@ func (g *classicGroup) hasRoomFor(id string) bool {
 	return m != nil || len(g.members) < g.c.config.ClassicMaxSize
 }
 
-// newMemberID returns a new member id: the prefix (client id or instance id) and a random
-// UUID.
-func (g *classicGroup) newMemberID(prefix string) string {
-	u := env.NewUUID(g.c.rand)
+// maxMemberIDPrefix is the length of the longest prefix with which a member id fits into records and
+// responses, in bytes.
+const maxMemberIDPrefix = coordinator.MaxStringBytes - len("-00000000-0000-0000-0000-000000000000")
+
+// memberIDPrefix returns the instance id of a static member, and the client id of others.
+func memberIDPrefix(from requester, req *kmsg.JoinGroupRequest) string {
+	if req.InstanceID != nil {
+		return *req.InstanceID
+	}
+	return from.client.ClientID
+}
+
+// newMemberID returns a new member id: the prefix and a random UUID.
+func (g *classicGroup) newMemberID(from requester, req *kmsg.JoinGroupRequest) string {
+	prefix, u := memberIDPrefix(from, req), env.NewUUID(g.c.rand)
 	return fmt.Sprintf("%s-%x-%x-%x-%x-%x", prefix, u[:4], u[4:6], u[6:8], u[8:10], u[10:])
 }
 
@@ -112,7 +126,7 @@ func (g *classicGroup) newMemberID(prefix string) string {
 // joins again with the id (KIP-394). Without this step a client whose response is lost
 // would leave a member behind that the rebalance waits for.
 func (g *classicGroup) requireMemberID(from requester, req *kmsg.JoinGroupRequest) {
-	id := g.newMemberID(from.client.ClientID)
+	id := g.newMemberID(from, req)
 	g.pendingJoinMembers[id] = true
 	g.startSession(id, millis(req.SessionTimeoutMillis))
 	g.c.replyJoinError(from, req, id, kerr.MemberIDRequired)
@@ -120,7 +134,7 @@ func (g *classicGroup) requireMemberID(from requester, req *kmsg.JoinGroupReques
 
 // joinStaticMember adds a static member, or replaces the member that has its instance id.
 func (g *classicGroup) joinStaticMember(from requester, req *kmsg.JoinGroupRequest) {
-	id := g.newMemberID(*req.InstanceID)
+	id := g.newMemberID(from, req)
 	if old, found := g.staticMembers[*req.InstanceID]; found {
 		g.replaceStaticMember(from, req, old, id)
 		return

@@ -80,3 +80,20 @@ func TestGenerationWithAStringThatNoRecordHoldsIsRefused(t *testing.T) {
 	}
 	h.loadCoordinator()
 }
+
+func TestMemberWithATooLongIDCannotJoin(t *testing.T) {
+	h := newHarness(t)
+	h.clientID = longestString
+	dynamic := staticJoinOf("")
+	dynamic.InstanceID = nil
+	for i, req := range []*kmsg.JoinGroupRequest{dynamic, staticJoinOf(longestString[:maxMemberIDPrefix+1])} {
+		if resp := h.joinAndWait(req); resp.ErrorCode != kerr.UnknownServerError.Code || resp.MemberID != "" {
+			t.Errorf("request %d: error code %d, member id of %d bytes", i, resp.ErrorCode, len(resp.MemberID))
+		}
+	}
+	h.send(syncOf(h.joinAndWait(staticJoinOf(longestString[:maxMemberIDPrefix]))))
+	h.loadCoordinator()
+	if n := h.c.groups[testGroup].memberCount(); n != 1 {
+		t.Errorf("%d members after the load, want the one with the longest id", n)
+	}
+}
