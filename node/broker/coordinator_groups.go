@@ -23,6 +23,11 @@ func (m groupMachine) ReplayMarker(marker coordinator.Marker) error {
 func (m groupMachine) NextTimer() (at time.Duration, any bool) { return m.groups.Next() }
 
 func (m groupMachine) Loaded(now env.Time, out *coordinator.Outcome) {
+	for _, id := range m.groups.GroupsWithLostMembers() {
+		m.shard.Out.Logf(env.Warn, "%s: group %.200q has lost its members: an earlier version stored them with a "+
+			"member id or another string of more than 32767 bytes. The group keeps its offsets, and its members "+
+			"join again", m.replica.Path(), id)
+	}
 	m.step(out, func(o *group.Outcome) { m.groups.Loaded(now, o) })
 }
 
