@@ -72,7 +72,7 @@ func (s *shard) startCoordinator(r *replicas.Replica) {
 	} else {
 		s.configureTransactions()
 		s.requestProducerIDs()
-		c.transactions = txn.New(&s.transactionConfig, transactionCluster{s}, c.epoch)
+		c.transactions = txn.New(&s.transactionConfig, transactionCluster{s, r}, c.epoch)
 		state = c.transactions
 	}
 	c.Runtime = coordinator.New(&s.Machine, state, coordinatorLog{r}, c)

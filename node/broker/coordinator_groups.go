@@ -51,8 +51,7 @@ func (m groupMachine) topicsChanged(now env.Time, out *coordinator.Outcome) {
 
 // step runs one step of the groups and converts its outcome.
 func (m groupMachine) step(out *coordinator.Outcome, do func(*group.Outcome)) {
-	topic := m.replica.Config()
-	m.shard.groupConfig.MaxBatchBytes = int(min(int64(topic.MaxMessageBytes), topic.SegmentBytes))
+	m.shard.groupConfig.MaxBatchBytes = maxBatchBytes(m.replica)
 	var o group.Outcome
 	do(&o)
 	if o.HasBatch() {

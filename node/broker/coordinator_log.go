@@ -58,3 +58,9 @@ func (l coordinatorLog) AwaitDurable(last int64, w coordinator.Waiter) {
 func (l coordinatorLog) AwaitCommitted(last int64, w coordinator.Waiter) {
 	l.r.Partition().AwaitAcks(last, partition.AcksAll, w)
 }
+
+// maxBatchBytes returns the size of the largest batch that can be appended to the log of a replica.
+func maxBatchBytes(r *replicas.Replica) int {
+	topic := r.Config()
+	return int(min(int64(topic.MaxMessageBytes), topic.SegmentBytes))
+}

@@ -13,7 +13,13 @@ import (
 )
 
 // transactionCluster is what a transaction coordinator needs to know about the cluster.
-type transactionCluster struct{ s *shard }
+type transactionCluster struct {
+	s       *shard
+	replica *replicas.Replica // of __transaction_state
+}
+
+// MaxBatchBytes returns the size limit of a batch in the coordinator's log.
+func (c transactionCluster) MaxBatchBytes() int { return maxBatchBytes(c.replica) }
 
 // NextProducerID returns a producer id from the shard's block.
 func (c transactionCluster) NextProducerID() (int64, bool) { return c.s.nextProducerID() }

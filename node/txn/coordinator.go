@@ -30,6 +30,8 @@ type Cluster interface {
 	Partition(topic string, index int32) (coordinator.Partition, bool)
 	// OffsetsPartition returns the partition of __consumer_offsets that stores a group, or false.
 	OffsetsPartition(group string) (index int32, ok bool)
+	// MaxBatchBytes returns the size limit of a batch in __transaction_state.
+	MaxBatchBytes() int
 }
 
 // Coordinator holds the transactional ids of one partition of __transaction_state.
@@ -56,12 +58,19 @@ func New(config *Config, cluster Cluster, epoch int32) *Coordinator {
 	return &Coordinator{config: config, cluster: cluster, epoch: epoch, transactions: map[string]*transaction{}, unfinished: map[string]*transaction{}}
 }
 
-// step runs a step, and returns its records as one batch.
+// step runs a step, and returns its records in as few batches as hold them. Each record is a complete state, so
+// a batch may end after any of them.
 func (c *Coordinator) step(now env.Time, out *coordinator.Outcome, do func()) {
 	c.now, c.out, c.records = now, out, nil
 	do()
-	if len(c.records) > 0 {
-		out.Batches = append(out.Batches, coordinator.Batch{Records: c.records})
+	for rest := c.records; len(rest) > 0; {
+		room, n := coordinator.NewRoom(c.cluster.MaxBatchBytes()), 0
+		for n < len(rest) && room.Take(rest[n]) {
+			n++
+		}
+		n = max(n, 1) // after the limit was lowered: the log decides
+		out.Batches = append(out.Batches, coordinator.Batch{Records: rest[:n]})
+		rest = rest[n:]
 	}
 }
 

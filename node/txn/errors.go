@@ -1,10 +1,6 @@
 package txn
 
-import (
-	"github.com/twmb/franz-go/pkg/kerr"
-
-	"odradek/node/coordinator"
-)
+import "github.com/twmb/franz-go/pkg/kerr"
 
 // First versions of the responses whose clients know PRODUCER_FENCED.
 const (
@@ -34,7 +30,10 @@ func (c *Coordinator) confirm(id string, err *kerr.Error) {
 	if err == nil || err.Retriable || err == kerr.ConcurrentTransactions || id == "" { // kerr does not call the latter retriable
 		return
 	}
-	r := coordinator.Record{Key: recordKey(id)} // it does not exist
+	if !c.canStore(id, nil) {
+		return
+	}
+	r := tombstone(id) // it does not exist
 	if t := c.transactions[id]; t != nil {
 		r = t.record(c.config.RecordVersion)
 	}

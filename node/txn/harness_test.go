@@ -62,6 +62,10 @@ func (h *harness) Partition(topic string, index int32) (coordinator.Partition, b
 
 func (h *harness) OffsetsPartition(string) (index int32, ok bool) { return 49, true }
 
+const maxBatchBytes = 1 << 20
+
+func (h *harness) MaxBatchBytes() int { return maxBatchBytes }
+
 // restart replays the log into a new Coordinator. Messages and waiting requests are lost.
 func (h *harness) restart() {
 	h.epoch++
@@ -79,6 +83,9 @@ func (h *harness) step(do func(env.Time, *coordinator.Outcome)) {
 	var out coordinator.Outcome
 	do(h.now, &out)
 	for _, b := range out.Batches {
+		if room := coordinator.NewRoom(maxBatchBytes); !room.Take(b.Records...) {
+			h.t.Fatalf("a batch of %d records is too large or unreadable", len(b.Records))
+		}
 		h.log = append(h.log, b.Records...)
 	}
 	h.messages = append(h.messages, out.Messages...)

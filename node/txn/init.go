@@ -27,6 +27,9 @@ func (c *Coordinator) initProducerID(req *kmsg.InitProducerIDRequest) kmsg.Respo
 // are exhausted. Producers with earlier epochs are fenced. A request that names a producer must name
 // the current one, unless it is a retry, or the transactional id is new.
 func (c *Coordinator) renewProducer(req *kmsg.InitProducerIDRequest) (*transaction, *kerr.Error) {
+	if !c.canStore(*req.TransactionalID, nil) {
+		return nil, kerr.UnknownServerError
+	}
 	t := c.transactions[*req.TransactionalID]
 	if t == nil {
 		id, ok := c.cluster.NextProducerID()

@@ -47,7 +47,7 @@ func (c *Coordinator) addPartitions(token coordinator.Token, req *kmsg.AddPartit
 	return resp
 }
 
-// requested returns the partitions of a client's request in order. missing reports that one does not
+// requested returns the partitions of a client's request. missing reports that one does not
 // exist: then none is added.
 func (c *Coordinator) requested(topics []kmsg.AddPartitionsToTxnRequestTopic) (all []partition, missing bool) {
 	for _, t := range topics {
@@ -55,7 +55,6 @@ func (c *Coordinator) requested(topics []kmsg.AddPartitionsToTxnRequestTopic) (a
 			all = append(all, partition{t.Topic, index})
 		}
 	}
-	slices.SortFunc(all, partition.compare)
 	return all, slices.ContainsFunc(all, c.isUnknown)
 }
 
@@ -83,14 +82,19 @@ func (c *Coordinator) add(id string, producer coordinator.Producer, all []partit
 	case t.state == stateOngoing && t.hasAll(all):
 		return nil
 	}
+	if t.state == stateOngoing {
+		all = slices.Concat(t.partitions, all)
+	}
+	slices.SortFunc(all, partition.compare)
+	all = slices.Compact(all)
+	if !c.canStore(id, all) {
+		return kerr.UnknownServerError // Kafka's error for a record that is too large
+	}
 	if t.state != stateOngoing {
-		t.state, t.started, t.partitions = stateOngoing, c.now.Wall, nil
+		t.state, t.started = stateOngoing, c.now.Wall
 		c.startTimeout(t)
 	}
-	t.partitions = append(t.partitions, all...)
-	slices.SortFunc(t.partitions, partition.compare)
-	t.partitions = slices.Compact(t.partitions)
-	t.clientVersion = clientVersion
+	t.partitions, t.clientVersion = slices.Clone(all), clientVersion // without the room that repeats took
 	c.write(t, t.producer)
 	if mutant.On("E15") { // Redpanda 6018: an ongoing transaction is only in memory
 		c.records = c.records[:len(c.records)-1]
@@ -176,7 +180,6 @@ func (c *Coordinator) addAllForBroker(req *kmsg.AddPartitionsToTxnRequest) kmsg.
 		case slices.ContainsFunc(all, c.isUnknown) && !mutant.On("E34"): // E34: the partition gets no marker
 			err = kerr.UnknownTopicOrPartition
 		default:
-			slices.SortFunc(all, partition.compare)
 			err = c.add(x.TransactionalID, producer, all, epochPerTransaction)
 		}
 		c.confirm(x.TransactionalID, err)

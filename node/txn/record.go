@@ -40,18 +40,31 @@ func (t *transaction) record(version int16) coordinator.Record {
 			first = i + 1
 		}
 	}
-	return coordinator.Record{Key: recordKey(t.id), Value: v.AppendTo(make([]byte, 0, usualValueBytes+4*len(t.partitions)))}
+	return coordinator.Encode(&kmsg.TxnMetadataKey{TransactionalID: t.id}, &v)
 }
 
-// usualValueBytes is the room that a value gets at first, without its partitions. It suits one topic
-// with a short name.
-const usualValueBytes = 96
+// tombstone returns the record that removes a transactional id.
+func tombstone(id string) coordinator.Record {
+	return coordinator.Encode(&kmsg.TxnMetadataKey{TransactionalID: id}, nil)
+}
 
-// recordKey returns the key of a transactional id's records.
-func recordKey(id string) []byte {
-	key := kmsg.NewTxnMetadataKey()
-	key.TransactionalID = id
-	return key.AppendTo(make([]byte, 0, 4+len(id)))
+// Upper bounds of what a record needs beside the names in it, in any state and version, in bytes.
+const (
+	maxFixedBytes     = 128
+	maxTopicBytes     = 8
+	maxPartitionBytes = 4
+)
+
+// canStore reports whether all records of a transactional id with these sorted partitions are readable and fit
+// into a batch. Otherwise the transaction could never end.
+func (c *Coordinator) canStore(id string, partitions []partition) bool {
+	size := maxFixedBytes + len(id) + maxPartitionBytes*len(partitions)
+	for i, p := range partitions {
+		if i == 0 || partitions[i-1].topic != p.topic {
+			size += maxTopicBytes + len(p.topic)
+		}
+	}
+	return len(id) <= coordinator.MaxStringBytes && size <= int(coordinator.NewRoom(c.cluster.MaxBatchBytes()))
 }
 
 // Replay applies a record of the log. Records of versions that this node does not know are skipped,

@@ -1,10 +1,6 @@
 package txn
 
-import (
-	"time"
-
-	"odradek/node/coordinator"
-)
+import "time"
 
 // startTimeout sets the time at which an ongoing transaction is aborted. The transaction may have begun on
 // another node, whose clock is ahead of this one.
@@ -42,7 +38,7 @@ func (expiryTimer) fire(c *Coordinator) {
 		if next = next.Next(); t.isEnding() || t.state == stateOngoing {
 			continue
 		}
-		c.records = append(c.records, coordinator.Record{Key: recordKey(t.id)})
+		c.records = append(c.records, tombstone(t.id))
 		c.forget(t)
 	}
 	if len(c.records) >= maxExpired {

@@ -1,0 +1,58 @@
+package txn_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/coordinator"
+)
+
+func TestTransactionalIDThatNoRecordHoldsIsRefused(t *testing.T) {
+	h, id := newHarness(t), strings.Repeat("x", coordinator.MaxStringBytes+1)
+	if got := h.init(id, coordinator.Producer{ID: -1, Epoch: -1}); got.err != kerr.UnknownServerError {
+		t.Errorf("InitProducerId: %v", got.err)
+	}
+	if got := h.end(id, coordinator.Producer{}, true, 5); got.err != kerr.InvalidProducerIDMapping {
+		t.Errorf("EndTxn: %v", got.err)
+	}
+	h.restart()
+}
+
+func TestManyLongIDsTimeOutAndExpireTogether(t *testing.T) {
+	h := newHarness(t)
+	var id string
+	for i := range 40 {
+		id = fmt.Sprint(strings.Repeat("x", 32_000), i)
+		h.addOld(id, h.newProducer(id), "t", 0)
+	}
+	h.advanceClock(timeout * time.Millisecond)
+	h.writeMarkers()
+	if got := h.state(id); got != "CompleteAbort" {
+		t.Errorf("after the timeout: %s", got)
+	}
+	h.advanceClock(h.config.Expiration + h.config.ExpirationCheck)
+	if got := h.state(id); got != kerr.TransactionalIDNotFound.Message {
+		t.Errorf("after the expiration: %s", got)
+	}
+}
+
+func TestTransactionThatOutgrowsABatchCanEnd(t *testing.T) {
+	h := newHarness(t)
+	p := h.newProducer("a")
+	var err error
+	for i := 0; err == nil && i < 100; i++ {
+		err = h.addOld("a", p, fmt.Sprint(strings.Repeat("t", 30_000), i), 0)[0]
+	}
+	if err != kerr.UnknownServerError {
+		t.Errorf("AddPartitionsToTxn: %v", err)
+	}
+	h.end("a", p, true, 5)
+	h.writeMarkers()
+	if got := h.state("a"); got != "CompleteCommit" {
+		t.Errorf("state %s", got)
+	}
+}
