@@ -1,5 +1,7 @@
 package group
 
+import "time"
+
 // fitsBatch reports whether the records are readable, and can be added to the step's batch without
 // exceeding Config.MaxBatchBytes.
 func (c *Coordinator) fitsBatch(records []Record) bool {
@@ -9,3 +11,7 @@ func (c *Coordinator) fitsBatch(records []Record) bool {
 
 // mayFitLater reports whether records that do not fit into the step's batch may fit into the next one.
 func (c *Coordinator) mayFitLater() bool { return len(c.out.Records) > 0 }
+
+// minRetryPause is the least pause before a timer fires again that could not do its work, unless the
+// reason is a full batch.
+const minRetryPause = time.Second

@@ -82,7 +82,7 @@ func (g *classicGroup) completeJoin() {
 		}
 	}
 	if len(g.members) > 0 && !g.electJoinedLeader() {
-		g.c.timers.Set(joinTimer{g.id}, g.c.now.Mono+millis(g.maxRebalanceTimeoutMs()))
+		g.c.timers.Set(joinTimer{g.id}, g.c.now.Mono+max(millis(g.maxRebalanceTimeoutMs()), minRetryPause))
 		return
 	}
 	g.generation++

@@ -76,13 +76,17 @@ func (g *consumerGroup) existingMembers(ids []string) (all []*consumerMember) {
 }
 
 // removeMembers removes members and increases the group epoch. If only members of the
-// classic protocol are left, the group is downgraded where the migration policy allows it.
+// classic protocol are left, the group is downgraded where the migration policy allows it and the
+// records for that fit into a batch.
 func (g *consumerGroup) removeMembers(ids []string) *responseError {
 	if len(ids) == 0 {
 		return nil
 	}
 	if g.canDowngrade(ids, 0) {
-		return g.downgrade(ids)
+		err := g.downgrade(ids)
+		if err == nil || g.c.mayFitLater() {
+			return err
+		}
 	}
 	var records []Record
 	removed := g.existingMembers(ids)

@@ -53,7 +53,11 @@ func (c *Coordinator) fenceMember(group, member string, by timer) {
 	if !ok || g.members[member] == nil {
 		return
 	}
-	if err := g.removeMembers([]string{member}); err != nil {
+	switch err := g.removeMembers([]string{member}); {
+	case err == nil:
+	case c.mayFitLater():
 		c.timers.Set(by, c.now.Mono+nextBatchDelay)
+	default:
+		c.timers.Set(by, c.now.Mono+minRetryPause)
 	}
 }

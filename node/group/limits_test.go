@@ -1,8 +1,10 @@
 package group
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -95,5 +97,56 @@ func TestMemberWithATooLongIDCannotJoin(t *testing.T) {
 	h.loadCoordinator()
 	if n := h.c.groups[testGroup].memberCount(); n != 1 {
 		t.Errorf("%d members after the load, want the one with the longest id", n)
+	}
+}
+
+func TestRebalanceTimeoutOfZeroDoesNotRepeatAtOnce(t *testing.T) {
+	h := newHarness(t)
+	req := staticJoinOf("a")
+	req.RebalanceTimeoutMillis = 0
+	h.send(syncOf(h.joinAndWait(staticJoinOf("a"))))
+	h.send(req) // replaces the member, without a rebalance
+	h.step(func(out *Outcome) {
+		h.c.beginStep(h.now, out)
+		g := h.c.groups[testGroup].(*classicGroup)
+		g.prepareRebalance()
+		g.completeJoin()
+	})
+	if at, _ := h.c.Next(); at <= h.now.Mono {
+		t.Error("the timer of the rebalance is due again, so Fire would never return")
+	}
+}
+
+// consumerJoinOf returns the heartbeat with which a member joins a consumer group.
+func consumerJoinOf(group, member string) *kmsg.ConsumerGroupHeartbeatRequest {
+	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
+	req.Version, req.Group, req.MemberID, req.RebalanceTimeoutMillis = 1, group, member, 10_000
+	req.SubscribedTopicNames, req.Topics = []string{"t"}, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
+	return req
+}
+
+func TestMemberExpiresAlthoughTheDowngradeFitsIntoNoBatch(t *testing.T) {
+	h := newHarness(t)
+	h.send(consumerJoinOf(longestString, "a"))
+	for i := range 12 {
+		req := staticJoinOf(fmt.Sprint(i))
+		req.Group, req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = longestString, 600_000, 600_000
+		h.send(req)
+	}
+	h.advance(h.timing.SessionTimeout)
+	if n := h.c.groups[longestString].memberCount(); n != 12 {
+		t.Errorf("%d members, want the 12 classic ones", n)
+	}
+}
+
+func TestTooLargeTombstoneDoesNotStopTheExpiry(t *testing.T) {
+	h := newHarness(t)
+	h.createTopic("t", 1)
+	h.send(commitOf(longestString, 0))
+	h.send(commitOf("y", 0))
+	h.config.MaxBatchBytes, h.config.OffsetsRetention = 1000, time.Minute
+	h.advance(h.config.OffsetsRetentionCheckInterval + time.Second)
+	if h.c.groups["y"] != nil {
+		t.Error("the next group has not expired")
 	}
 }

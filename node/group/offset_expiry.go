@@ -40,12 +40,12 @@ func (c *Coordinator) expireOffsets(id string) (all bool) {
 		}
 		r := offsetTombstone(id, p)
 		if !c.fitsBatch([]Record{r}) {
-			return false
+			return !c.mayFitLater()
 		}
 		c.write(r)
 	}
 	if len(c.offsets.byGroup[id]) == 0 && !c.offsets.hasPending(id) && g.isAutoDeletable() {
-		return c.tombstoneGroup(id)
+		return c.tombstoneGroup(id) || !c.mayFitLater()
 	}
 	return true
 }
@@ -77,11 +77,12 @@ func (deletedTopicTimer) fire(c *Coordinator) {
 				continue
 			}
 			r := offsetTombstone(id, p)
-			if !c.fitsBatch([]Record{r}) {
+			if c.fitsBatch([]Record{r}) {
+				c.write(r)
+			} else if c.mayFitLater() {
 				c.timers.Set(deletedTopicTimer{}, c.now.Mono+nextBatchDelay)
 				return
 			}
-			c.write(r)
 		}
 	}
 }
