@@ -113,6 +113,10 @@ func (c *Controller) checkNewTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate
 	if c.image.Topic(t.Topic) != nil {
 		return nil, errorf(kerr.TopicAlreadyExists, "topic %q already exists", t.Topic)
 	}
+	if isReservedName(t.Topic) {
+		return nil, errorf(kerr.InvalidTopicException,
+			"topic name %q is reserved for files in the log directories; choose another name", t.Topic)
+	}
 	if key, ok := collisionKey(t.Topic); ok && len(c.image.collidingNames[key]) > 0 {
 		return nil, errorf(kerr.InvalidTopicException, "topic %q collides with the existing topic %q: metrics replace '.' by '_'", t.Topic, c.image.collidingNames[key][0])
 	}

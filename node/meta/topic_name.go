@@ -13,6 +13,16 @@ const (
 // metadataTopic is the topic of the metadata log, which clients cannot create.
 const metadataTopic = "__cluster_metadata"
 
+// JournalTopic is the name of a topic whose directories (<topic>-<partition>) would have the names of the
+// journals in a log directory. Earlier versions allowed it.
+const JournalTopic = "odradek-journal"
+
+// isReservedName reports whether the directories of a topic could collide with files of a node. Some file
+// systems ignore case. No other file in a log directory has a name that ends with '-' and a number.
+func isReservedName(name string) bool {
+	return strings.EqualFold(name, JournalTopic) || strings.EqualFold(name, metadataTopic)
+}
+
 // CheckTopicName returns an error if the name is not valid for a topic (Kafka's
 // Topic.validate; INVALID_TOPIC_EXCEPTION).
 func CheckTopicName(name string) error {
