@@ -66,6 +66,11 @@ func (s *Set) addReplica(t *meta.Topic, index int32) {
 		r.predecessor, r.manifestEntry, r.reopened = before, before.manifestEntry, true
 	}
 	r.waitsForName = s.deletedNames[t.Name] > 0 && !mutant.On("H10") // H10: the deletion removes the directory of the new topic
+	r.waitsForName = r.waitsForName || r.collidesWithJournal()
+	if t.Name == meta.JournalTopic && s.needsRestartForJournalTopic() {
+		s.Out.Logf(env.Error, "%s is not opened, because journals have such names. "+
+			"Delete the topic, or restart this node: its journals then get other names", r.Path())
+	}
 	s.replicas[key], s.sorted = r, nil
 	lag, _ := s.staticConfig.Int("replica.lag.time.max.ms")
 	r.partition.SetOwner(r, time.Duration(lag)*time.Millisecond)

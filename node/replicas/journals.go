@@ -3,10 +3,14 @@ package replicas
 import (
 	"cmp"
 	"errors"
+	"maps"
+	"slices"
+	"strings"
 
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/meta"
 	"odradek/node/storage"
 )
 
@@ -24,9 +28,11 @@ func (s *Set) createJournals() {
 	if size < minJournalBytes {
 		return
 	}
+	s.journalsHaveSuffix = s.hasJournalTopic()
 	for _, d := range s.dirs {
 		s.journals = append(s.journals, storage.NewJournal(storage.JournalOptions{
 			Dir: d.Path, ID: d.ID, Shard: s.Index, MaxBytes: size, DirectSyncBytes: large, Tasks: &s.Tasks, Rand: s.rand,
+			HasSuffix: s.journalsHaveSuffix,
 			OnFailure: func(_ env.Time, err error, _ *env.Outbox) { s.reportDir(d, err) },
 			UpdateManifest: func(t *env.Task, entry []byte) error {
 				return s.awaitManifestEntry(t, logdir.OpenLogRequest{Dir: d.Path, Entries: entry})
@@ -35,6 +41,25 @@ func (s *Set) createJournals() {
 	}
 	s.prepareJournals()
 }
+
+// hasJournalTopic reports whether meta.JournalTopic exists, or has left directories.
+func (s *Set) hasJournalTopic() bool {
+	return s.image.Topic(meta.JournalTopic) != nil || slices.ContainsFunc(slices.Sorted(maps.Keys(s.foundDirs)),
+		func(dir string) bool { return dir[:max(strings.LastIndexByte(dir, '-'), 0)] == meta.JournalTopic })
+}
+
+// collidesWithJournal reports whether a journal may have the name of the replica's directory. That ends when
+// the journals of earlier processes are deleted, unless the topic was created after this node has started.
+func (r *Replica) collidesWithJournal() bool {
+	s := r.s
+	if r.topic.name != meta.JournalTopic || s.foundDirs[r.name()] != nil {
+		return false
+	}
+	return s.oldJournals[r.dir.Path] != nil || s.needsRestartForJournalTopic()
+}
+
+// needsRestartForJournalTopic reports whether the journals of this process have their usual names.
+func (s *Set) needsRestartForJournalTopic() bool { return len(s.journals) > 0 && !s.journalsHaveSuffix }
 
 // awaitManifestEntry waits until an entry of a manifest is durable. It returns env.ErrNoSpace if the disk
 // is full.
@@ -50,6 +75,7 @@ func (s *Set) awaitManifestEntry(t *env.Task, req logdir.OpenLogRequest) error {
 func (s *Set) StartJournals(dir string) {
 	delete(s.oldJournals, dir)
 	s.prepareJournals()
+	s.releaseName(meta.JournalTopic)
 	s.loader.resumeWaiting()
 }
 

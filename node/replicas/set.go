@@ -63,6 +63,8 @@ type Set struct {
 	diskStall        time.Duration // for how long a log has waited for its disk
 	stopping         bool
 
+	journalsHaveSuffix bool // see storage.JournalOptions.HasSuffix
+
 	traffic                traffic // of all topics, including deleted ones
 	isrShrinks, isrExpands int64
 }

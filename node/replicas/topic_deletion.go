@@ -47,12 +47,13 @@ func (s *Set) nameFreed(name string) {
 // releaseName lets the logs of the topic that has the name now be opened.
 func (s *Set) releaseName(name string) {
 	t := s.image.Topic(name)
-	if t == nil {
+	if t == nil || s.deletedNames[name] > 0 {
 		return
 	}
 	for i := range t.Partitions {
 		if r := s.replicas[meta.PartitionKey{Topic: t.ID, Index: t.Partitions[i].Index}]; r != nil && r.waitsForName {
-			if r.waitsForName = false; !r.isClosed() { // a request needs the log
+			r.waitsForName = r.collidesWithJournal()
+			if !r.isClosed() { // a request needs the log
 				s.loader.prioritize(r)
 			}
 		}

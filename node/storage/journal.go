@@ -56,6 +56,7 @@ type JournalOptions struct {
 	Shard           int      // whose logs use the journal
 	MaxBytes        int64    // largest size of the file
 	DirectSyncBytes int64    // a log with this many bytes to sync has its segment synced instead
+	HasSuffix       bool     // the usual name of the file may be that of a partition's directory
 	Tasks           *env.Tasks
 	Rand            *rand.Rand
 

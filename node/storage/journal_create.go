@@ -13,13 +13,21 @@ import (
 // journalPrefix begins the name of a journal; the number of the shard follows.
 const journalPrefix = "odradek-journal-"
 
+// journalSuffix ends the name of a journal with JournalOptions.HasSuffix. All versions find journals by
+// their prefix.
+const journalSuffix = ".wal"
+
 // IsJournal reports whether a file of a log directory is a journal.
 func IsJournal(name string) bool { return strings.HasPrefix(name, journalPrefix) }
 
 func dirName(dir string) string { return path.Base(dir) }
 
 func (j *Journal) path() string {
-	return path.Join(j.opts.Dir, fmt.Sprint(journalPrefix, j.opts.Shard))
+	name := fmt.Sprint(journalPrefix, j.opts.Shard)
+	if j.opts.HasSuffix {
+		name += journalSuffix
+	}
+	return path.Join(j.opts.Dir, name)
 }
 
 // zeroChunk is how many zeros are written at a time when a journal is created or grows, in bytes.
