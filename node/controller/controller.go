@@ -46,6 +46,7 @@ type Controller struct {
 	registration   *registration
 	removalCheck   *removalCheck
 	links          map[int32]*machine.Link  // to the controllers of other nodes
+	clientLink     *machine.Link            // to the active controller, for requests of clients; may be nil
 	conns          map[env.ConnID]*peerConn // connections of other nodes and of tools to this controller
 	heartbeatConns map[int32]*peerConn      // the connections of the last heartbeats, by broker id
 

@@ -15,12 +15,19 @@ import (
 //	shard -- ForwardRequest --> Forward --> requestActive -- this node is active -------> active.handle
 //	                              ^            '-- another node -- receiveFrame ---------> active.handle (there)
 //	                              '--- no node is active yet, or no longer: retry
+//
+// Requests of clients have a link of their own. The other one carries Raft and the requests that only nodes send,
+// such as heartbeats, so nothing that a client does can delay these or close their connection.
 
 // forwardTimeout limits the attempts to reach the active controller, forwardRetryDelay is the time
 // between two of them.
 const (
 	forwardTimeout    = 30 * time.Second // longer than Kafka's controller.quorum.request.timeout.ms
 	forwardRetryDelay = 50 * time.Millisecond
+
+	// clientLinkTimeout closes the link for clients. It does not depend on the timeout that a client has chosen, and
+	// is longer than the active controller waits for anything.
+	clientLinkTimeout = voterChangeTimeout + 5*time.Second
 )
 
 // Forward sends a request to the active controller. It retries until the request is decided or the
@@ -65,26 +72,51 @@ type forwardedRequest struct {
 	c        *Controller
 	from     *wire.Sender
 	req      kmsg.Request
-	reply    func(kmsg.Response)
+	reply    func(kmsg.Response) // nil: it was called
 	deadline time.Duration
 }
 
 // attempt sends the request once. It retries only if the request certainly had no effect.
 func (f *forwardedRequest) attempt() {
 	c := f.c
-	c.requestActive(f.from, f.req, max(f.deadline-c.Now.Mono, forwardRetryDelay), func(resp kmsg.Response, err error) {
+	timeout := max(f.deadline-c.Now.Mono, forwardRetryDelay)
+	if c.active == nil && !isOnlyForNodes(f.req.Key()) {
+		c.SetTimer(f, timeout)
+		timeout = clientLinkTimeout
+	}
+	c.requestActive(f.from, f.req, timeout, func(resp kmsg.Response, err error) {
+		c.Timers.Cancel(f)
 		nothingDone := err == machine.ErrUnreachable || err == kerr.NotController
 		switch {
+		case f.reply == nil:
 		case err == nil:
 			f.reply(resp)
+		case err == machine.ErrTooLarge:
+			f.fail(kerr.InvalidRequest)
 		case nothingDone && retriedBySender(f.req):
-			f.reply(wire.ErrorResponse(f.req, kerr.NotController.Code))
+			f.fail(kerr.NotController)
 		case nothingDone && c.Now.Mono < f.deadline && !c.hasStopped:
 			c.After(forwardRetryDelay, f.attempt)
 		default:
-			f.reply(wire.ErrorResponse(f.req, kerr.RequestTimedOut.Code))
+			f.fail(kerr.RequestTimedOut)
 		}
 	})
+}
+
+// Fired responds when the timeout of the request is over. The link stays open for other clients.
+func (f *forwardedRequest) Fired() { f.fail(kerr.RequestTimedOut) }
+
+// fail responds with an error.
+func (f *forwardedRequest) fail(err *kerr.Error) {
+	reply := f.reply
+	f.reply = nil
+	reply(wire.ErrorResponse(f.req, err.Code))
+}
+
+// isOnlyForNodes reports whether an API is one that nodes send on their own behalf, and clients never.
+func isOnlyForNodes(key int16) bool {
+	api := wire.APIForKey(key)
+	return api != nil && api.Listener == wire.OnController && key != wire.Forwarded
 }
 
 // retriedBySender reports whether the sender repeats a request that had no effect.
@@ -111,6 +143,10 @@ func (c *Controller) requestActive(from *wire.Sender, req kmsg.Request, timeout 
 		c.After(0, func() { done(nil, machine.ErrUnreachable) })
 		return
 	}
+	leader, isForNodes := c.leader, isOnlyForNodes(req.Key())
+	if !isForNodes {
+		l = c.ensureClientLink()
+	}
 	if c.authorizer == nil && !c.image.SupportsAccessControl() {
 		from = nil // during an upgrade the active controller may not know wire.ForwardedRequest
 	}
@@ -118,6 +154,26 @@ func (c *Controller) requestActive(from *wire.Sender, req kmsg.Request, timeout 
 		if err == nil && wire.ErrorCode(resp) == kerr.NotController.Code {
 			resp, err = nil, kerr.NotController
 		}
+		if isForNodes && err == machine.ErrDisconnected {
+			c.closeClientLink(leader)
+		}
 		done(resp, err)
 	})
+}
+
+// ensureClientLink returns the link to the active controller for the requests of clients.
+func (c *Controller) ensureClientLink() *machine.Link {
+	if c.clientLink == nil {
+		leader := c.leader
+		c.clientLink = c.NewLink(func() string { return c.addressOf(leader) })
+	}
+	return c.clientLink
+}
+
+// closeClientLink is called when the other link to a node has failed. The link for clients has no heartbeats, so it
+// would notice the same failure only after clientLinkTimeout.
+func (c *Controller) closeClientLink(node int32) {
+	if c.clientLink != nil && node == c.leader {
+		c.clientLink.Close()
+	}
 }

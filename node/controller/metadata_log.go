@@ -91,6 +91,10 @@ func (c *Controller) setLeader(leader int32) {
 	if l := c.links[c.leader]; l != nil && leader != c.leader {
 		l.ResetTimeouts(oldControllerTimeout)
 	}
+	if l := c.clientLink; l != nil && leader != c.leader {
+		c.clientLink = nil
+		c.After(oldControllerTimeout, l.Close)
+	}
 	c.leader = leader
 }
 
@@ -159,6 +163,7 @@ func address(v voter) string { return config.Listener{Host: v.Host, Port: int(v.
 // controllerDisconnected is called when the connection to another controller was closed.
 func (c *Controller) controllerDisconnected(id int32) {
 	if id == c.leader && !c.hasStopped {
+		c.closeClientLink(id)
 		if c.quorum != nil {
 			c.quorum.SuspectLeader(c.Now, id, c.Out)
 		}

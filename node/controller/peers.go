@@ -67,6 +67,9 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 	}
 	if r, ok := req.Body.(*wire.ForwardedRequest); ok && err == nil {
 		req, from, err = r.Unwrap(wire.DefaultLimits)
+		if err != nil && c.refuseForwarded(p, req.Header) {
+			return
+		}
 	}
 	if err != nil {
 		c.Out.Emit(env.CloseConn{Conn: p.id, Reason: err.Error()})
@@ -94,8 +97,23 @@ func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
 		}
 		resp.SetVersion(req.Version)
 		k.resp = wire.AppendResponse(nil, req.CorrelationID, resp)
+		if len(k.resp) > wire.MaxResponse { // the other node would close the connection
+			k.resp = wire.AppendResponse(nil, req.CorrelationID, wire.ErrorResponse(req.Body, kerr.MessageTooLarge.Code))
+		}
 		c.sendResponses(p)
 	})
+}
+
+// refuseForwarded responds to a forwarded request that cannot be decoded, because other clients share its
+// connection. It returns false if the request has no response.
+func (c *Controller) refuseForwarded(p *peerConn, h wire.Header) bool {
+	resp := wire.RefusalOf(h, kerr.InvalidRequest.Code)
+	if resp == nil {
+		return false
+	}
+	p.requests = append(p.requests, &peerRequest{resp: wire.AppendResponse(nil, h.CorrelationID, resp)})
+	c.sendResponses(p)
+	return true
 }
 
 // handlePeerRequest handles a request of another node or a tool. It is not forwarded: the sender

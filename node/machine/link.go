@@ -17,7 +17,8 @@ import (
 //	Request -> dial -> connected -> request ... response -> done
 //	              \------ closed, or no response in time --> done(ErrDisconnected)
 //
-// Responses arrive in the order of the requests.
+// Responses arrive in the order of the requests. A link may carry requests on behalf of many clients, so a request
+// that the other node would refuse to read, or an invalid response, fails only that request.
 type Link struct {
 	OnDisconnect func() // called when the other node has closed an established connection; may be nil
 
@@ -42,8 +43,9 @@ type call struct {
 
 // Errors of a link.
 var (
-	ErrDisconnected = errors.New("connection to another node was lost") // the request may have been carried out
-	ErrUnreachable  = errors.New("another node could not be reached")   // the request was not sent
+	ErrDisconnected = errors.New("connection to another node was lost")   // the request may have been carried out
+	ErrUnreachable  = errors.New("another node could not be reached")     // the request was not sent
+	ErrTooLarge     = errors.New("request is too large for another node") // the request was not sent
 )
 
 // NewLink returns a link. address is called each time that the link is dialed.
@@ -53,7 +55,7 @@ func (m *Machine) NewLink(address func() string) *Link { return &Link{m: m, addr
 func (l *Link) Connected() bool { return l.connected }
 
 // Request sends a request in the version that is set in it. done is called once, in a later step:
-// with the response, ErrUnreachable or ErrDisconnected.
+// with the response, ErrUnreachable, ErrTooLarge or ErrDisconnected.
 func (l *Link) Request(req kmsg.Request, timeout time.Duration, done func(kmsg.Response, error)) {
 	l.Forward(nil, req, timeout, done)
 }
@@ -115,12 +117,19 @@ func (l *Link) dial() {
 func (l *Link) send(c *call) {
 	l.lastID++
 	c.id = l.lastID
-	l.sent = append(l.sent, c)
 	req := c.req
 	if c.from != nil {
 		req = wire.Forward(*c.from, c.id, req)
 	}
-	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: wire.AppendRequest(nil, c.id, wire.NodeClientID, req)}}})
+	request := wire.AppendRequest(nil, c.id, wire.NodeClientID, req)
+	if err := wire.CheckPeerRequest(request); err != nil {
+		l.m.Out.Logf(env.Info, "%s is not sent to node %s: %v", wire.KeyName(c.req.Key()), l.address(), err)
+		l.m.Timers.Cancel(c)
+		l.m.After(0, func() { c.done(nil, ErrTooLarge) })
+		return
+	}
+	l.sent = append(l.sent, c)
+	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: request}}})
 }
 
 // dialed is called when a connection is established.
@@ -151,14 +160,20 @@ func (m *Machine) received(ev *env.Request) {
 	}
 	c := l.sent[0]
 	resp, id, err := wire.ParseResponse(ev.Frame, c.req)
-	if err != nil || id != c.id {
-		m.Out.Logf(env.Warn, "invalid response from node %s to %s: %v, correlation id %d instead of %d. The connection is closed and will be opened again",
-			l.address(), kmsg.NameForKey(c.req.Key()), err, id, c.id)
+	if id != c.id {
+		m.Out.Logf(env.Warn, "invalid response from node %s to %s: correlation id %d instead of %d. "+
+			"The connection is closed and will be opened again", l.address(), wire.KeyName(c.req.Key()), id, c.id)
 		l.Close()
 		return
 	}
+	l.sent[0] = nil
 	l.sent = l.sent[1:]
 	m.Timers.Cancel(c)
+	if err != nil {
+		m.Out.Logf(env.Warn, "invalid response from node %s: %v. The request has failed", l.address(), err)
+		c.done(nil, ErrDisconnected)
+		return
+	}
 	c.done(resp, nil)
 }
 

@@ -28,13 +28,26 @@ func Forward(from Sender, corrID int32, req kmsg.Request) *ForwardedRequest {
 	return &ForwardedRequest{Principal: []byte(from.Principal), Host: []byte(from.Host), Frame: frame}
 }
 
-// Unwrap returns the client's request and its sender. The errors are those of ParseRequest.
+// Unwrap returns the client's request and its sender. The errors are those of ParseRequest. Only limits.Max applies:
+// the broker has applied the others to the request as the client sent it.
 func (r *ForwardedRequest) Unwrap(limits Limits) (Request, Sender, error) {
-	req, err := ParseRequest(r.Frame, limits)
+	req, err := ParseRequest(r.Frame, Limits{Base: limits.Max, Max: limits.Max})
 	if err == nil && APIForKey(req.Key).Destination != Controller {
 		err = fmt.Errorf("%w: %s cannot be forwarded", ErrUnknownKey, KeyName(req.Key))
 	}
 	return req, Sender{Principal: string(r.Principal), Host: string(r.Host), ClientID: req.ClientID}, err
+}
+
+// RefusalOf returns a response with an error for a request for the controller whose body cannot be decoded. It
+// lists no items. The result is nil if the header is not that of such a request.
+func RefusalOf(h Header, code int16) kmsg.Response {
+	api := APIForKey(h.Key)
+	if !api.availableOn(OnBroker) || api.Destination != Controller || !api.servesVersion(h.Version) {
+		return nil
+	}
+	req := newRequest(h.Key)
+	req.SetVersion(h.Version)
+	return ErrorResponse(req, code)
 }
 
 // Key returns Forwarded.

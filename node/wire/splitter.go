@@ -25,8 +25,9 @@ type FrameLimits struct {
 var DefaultFrameLimits = FrameLimits{Produce: 104857600, Other: 8 << 20}
 
 // ControllerFrameLimits are for the listener of a controller. Snapshots of the metadata log are
-// sent in one frame of up to quorum.MaxFrame (100 MiB) and a header.
-var ControllerFrameLimits = FrameLimits{Raft: 100<<20 + 1<<10, Other: 8 << 20}
+// sent in one frame of up to quorum.MaxFrame (100 MiB) and a header. A ForwardedRequest adds the principal
+// to the largest request of a client.
+var ControllerFrameLimits = FrameLimits{Raft: 100<<20 + 1<<10, Other: 9 << 20}
 
 // Splitter splits a stream of bytes into frames:
 //
