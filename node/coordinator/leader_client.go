@@ -104,10 +104,11 @@ func (l *LeaderClient) Drained() {
 		switch p := byDestination[to]; {
 		case node < 0:
 			l.attemptDone(s, nil, kerr.LeaderNotAvailable)
-		case p != nil && apis[to.api].combine != nil:
+		case p != nil && apis[to.api].combine != nil && p.size < maxCombinedSize:
 			p.requests = append(p.requests, s)
+			p.size += combinedSize(s.req)
 		default:
-			p = &combinedRequest{to, []*pendingRequest{s}}
+			p = &combinedRequest{to, []*pendingRequest{s}, combinedSize(s.req)}
 			byDestination[to], combined = p, append(combined, p)
 		}
 	}
@@ -128,6 +129,7 @@ type destination struct {
 type combinedRequest struct {
 	to       destination
 	requests []*pendingRequest
+	size     int // sum of combinedSize
 }
 
 // dispatch sends a combined request, and ends the attempt of each part with the response.

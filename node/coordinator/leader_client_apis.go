@@ -22,6 +22,19 @@ var apis = map[int16]api{
 	kmsg.AddPartitionsToTxn.Int16(): {combineTransactions, transactionsErrorCode},
 }
 
+// maxCombinedSize ends a combined request. It is far below what another node accepts, so the parts of one client
+// cannot make the request fail for the others.
+const maxCombinedSize = 512 << 10
+
+// combinedSize returns an upper bound for the bytes that a request adds to a combined one, encoded or decoded.
+func combinedSize(req kmsg.Request) int {
+	const withoutID = 512 // includes the name of the topic
+	if add, ok := req.(*kmsg.AddPartitionsToTxnRequest); ok && len(add.Transactions) > 0 {
+		return withoutID + len(add.Transactions[0].TransactionalID)
+	}
+	return withoutID
+}
+
 // Versions of the requests that brokers send.
 const (
 	markersVersion       = 2

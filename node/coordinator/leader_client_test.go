@@ -10,6 +10,7 @@ import (
 	"odradek/node/coordinator"
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/wire"
 )
 
 // nodes is a cluster in which leaders[p] leads partition p. This node is 1.
@@ -168,5 +169,25 @@ func TestAnIncompleteResponseIsAnError(t *testing.T) {
 	n.sent[2][0].done(kmsg.NewPtrWriteTxnMarkersResponse(), nil)
 	if n.advanceClock(0); n.failed[0] == nil || n.failed[1] == nil {
 		t.Fatal(n.failed)
+	}
+}
+
+func TestACombinedRequestStaysWithinTheLimitsOfTheOtherNode(t *testing.T) {
+	const count = 100_000
+	n := newNodes(2)
+	for producer := range int64(count) {
+		n.sendMarker(0, producer)
+	}
+	n.Drained()
+	markers := 0
+	for _, c := range n.sent[2] {
+		markers += len(c.req.Markers)
+		c.req.Version = 2
+		if err := wire.CheckPeerRequest(wire.AppendRequest(nil, 1, wire.NodeClientID, c.req)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if markers != count {
+		t.Errorf("%d markers were sent", markers)
 	}
 }
