@@ -20,12 +20,12 @@ test: build
 	$(GO) test -short -vet=off ./checker/house
 	$(GO) test -short -vet=off ./...
 	bin/odradek sim --seeds 0..120
-	bin/odradek sim --seeds 0..200 --campaign T1 --small
-	bin/odradek sim --seeds 0..200 --campaign T2 --small
+	bin/odradek sim --seeds 0..200 --campaign crashes --small
+	bin/odradek sim --seeds 0..200 --campaign lose-disks --small
 	@$(MAKE) --no-print-directory determinism HASHED=0..20
 
-# Simulator campaigns in which no acknowledged record may be lost: see sim/campaign.go.
-CAMPAIGNS := T1 T2 T3 chop voter rot files
+# Simulator campaigns in which no acknowledged record may be lost: see sim/campaign/campaign.go.
+CAMPAIGNS := crashes lose-disks lose-all-but-one truncate-tail lose-voter bit-rot damage-files
 
 # All tests with all their cases, and more simulated seeds. Also deterministic.
 verify: verify-tests verify-seeds
@@ -59,7 +59,7 @@ determinism: build
 
 # Compares the trace hashes of many seeds with those in sim/testdata/hashes.txt, which a
 # refactoring must not change. It prints the command that shows the first difference. RECORD=1
-# writes the file: seeds 0..1000, and 0..200 with --groups --journal. See sim/trace.go.
+# writes the file: seeds 0..1000, and 0..200 with --groups --journal. See sim/world/trace.go.
 hashes: build
 	.ci/hashes $(if $(RECORD),record 1000 200)
 
@@ -91,7 +91,7 @@ speed: build
 # Enables known historical bugs one by one. Prints which unit tests find them (mutant, seconds,
 # test, message), then after how many seeds the simulator does.
 mutants:
-	@$(GO) test -tags mutants -v ./node/... ./sim -run 'Mutant|WhatIsWrong' | awk ' \
+	@$(GO) test -tags mutants -v ./node/... ./sim/... -run 'Mutant|WhatIsWrong' | awk ' \
 		$$2 == "RUN" { test = $$3 } \
 		/_test.go:[0-9]+: / && !(test in said) { said[test] = substr($$0, index($$0, "_test.go:") + 9, 110) } \
 		/^FAIL|^ *--- FAIL/ { print; bad = 1 } \
@@ -193,11 +193,11 @@ failover: build
 # TLA_REQUIRED=1.
 tla:
 	$(GO) run ./tla
-	$(GO) run ./tla/traces -campaign T2 -seeds 1..8
-	$(GO) run ./tla/traces -campaign chop -seeds 14..15
-	$(GO) run ./tla/traces -campaign chop -seeds 1..3
-	$(GO) run ./tla/traces -campaign T1 -seeds 23..24
-	$(GO) run ./tla/traces -campaign T2 -seeds 111..112
+	$(GO) run ./tla/traces -campaign lose-disks -seeds 1..8
+	$(GO) run ./tla/traces -campaign truncate-tail -seeds 14..15
+	$(GO) run ./tla/traces -campaign truncate-tail -seeds 1..3
+	$(GO) run ./tla/traces -campaign crashes -seeds 23..24
+	$(GO) run ./tla/traces -campaign lose-disks -seeds 111..112
 	$(GO) run ./tla/txntraces -seeds 0..4
 
 # Checks the large models as well, and prints the progress every minute.
@@ -205,10 +205,10 @@ tla-full:
 	$(GO) run ./tla -full -memory 4g
 
 # Checks that runs of the simulator are behaviours of the specification. SEEDS=A..B; CAMPAIGN is
-# T1, T2, T3 or chop; VARIANTS is the number of traces with an error in one line, of each kind.
+# crashes, lose-disks, lose-all-but-one or truncate-tail; VARIANTS is the number of traces with an error in one line, of each kind.
 tla-traces:
-	$(GO) run ./tla/traces -campaign $(or $(CAMPAIGN),T2) -seeds $(or $(SEEDS),0..100) -variants $(or $(VARIANTS),0)
+	$(GO) run ./tla/traces -campaign $(or $(CAMPAIGN),lose-disks) -seeds $(or $(SEEDS),0..100) -variants $(or $(VARIANTS),0)
 
 # Shows which replication mutants are detected by checking traces alone.
 tla-mutants:
-	$(GO) run -tags mutants ./tla/traces -mutants all -most 1 -lines 400 -campaign $(or $(CAMPAIGN),T2) -seeds $(or $(SEEDS),2..14)
+	$(GO) run -tags mutants ./tla/traces -mutants all -most 1 -lines 400 -campaign $(or $(CAMPAIGN),lose-disks) -seeds $(or $(SEEDS),2..14)

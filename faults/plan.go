@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -131,4 +132,9 @@ func (p Plan) String() string {
 		b.WriteByte('\n')
 	}
 	return b.String()
+}
+
+// DamagesQuorum reports whether the fault damages the metadata log or the vote of a voter.
+func (f Fault) DamagesQuorum() bool {
+	return f.Kind.DamagesFiles() && slices.Contains(QuorumFiles, f.File.Target)
 }

@@ -6,26 +6,20 @@ import (
 
 	"odradek/node/mutant"
 	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
 )
 
-// logCounter counts texts in the log lines of the nodes.
-type logCounter struct{ text strings.Builder }
-
-func (c *logCounter) Write(b []byte) (int, error) { return c.text.Write(b) }
-
-func (c *logCounter) count(text string) int { return strings.Count(c.text.String(), text) }
-
 // runBitRot runs a seed and adds up how many damaged ranges the nodes have found and repaired.
 func runBitRot(t *testing.T, seed uint64, found, repaired, marked *int) sim.Verdict {
-	lines := &logCounter{}
-	v := sim.Run(seed, sim.RunOptions{New: production.New, Campaign: sim.Rot, NewInspector: invariant.ForCampaign(sim.Rot), LogTo: lines})
-	*found += lines.count("They are not served until they are repaired")
-	*repaired += lines.count("were repaired from node")
-	*marked += lines.count("DAMAGED")
+	lines := &strings.Builder{}
+	v := sim.Run(seed, sim.RunOptions{New: production.New, Campaign: campaign.BitRot, NewInspector: invariant.ForCampaign(campaign.BitRot), LogTo: lines})
+	*found += strings.Count(lines.String(), "They are not served until they are repaired")
+	*repaired += strings.Count(lines.String(), "were repaired from node")
+	*marked += strings.Count(lines.String(), "DAMAGED")
 	if v.Outcome != sim.Passed {
-		t.Logf("%s", lines.text.String())
+		t.Logf("%s", lines.String())
 	}
 	return v
 }
@@ -40,7 +34,7 @@ func TestDamagedRecordsAreRepairedFromAnotherReplica(t *testing.T) {
 	for i := range shortened(*seeds) {
 		v := runBitRot(t, *firstSeed+uint64(i), &found, &repaired, &marked)
 		if v.Outcome != sim.Passed {
-			t.Errorf("seed %d: %v: %s\nknobs %v\n%v", v.Seed, v.Outcome, v.Reason, v.Params, v.Plan)
+			t.Errorf("seed %d: %v: %s\nparams %v\n%v", v.Seed, v.Outcome, v.Reason, v.Params, v.Plan)
 		}
 	}
 	t.Logf("%d ranges found by scrubs, %d by loading; %d repaired", found, marked, repaired)

@@ -10,20 +10,24 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
+	"odradek/sim/world"
 )
 
-func TestNothingIsLostWithDamagedFiles(t *testing.T) { checkCampaign(t, sim.Files, 0, 1, 2, 3) }
+func TestNothingIsLostWithDamagedFiles(t *testing.T) {
+	checkCampaign(t, campaign.DamageFiles, 0, 1, 2, 3)
+}
 
 // Seed 2015 restores a partition under a running node. In 2971 a snapshot of the metadata arrives while the log
 // recovers from a full disk.
 func TestSeedsWithDamagedFilesThatOnceFailedPass(t *testing.T) {
-	checkCampaign(t, sim.Files, 2015, 2971)
+	checkCampaign(t, campaign.DamageFiles, 2015, 2971)
 }
 
 func TestASeedWithDamagedFilesIsTheSameAgain(t *testing.T) {
-	if a, b := runCampaign(t, sim.Files, 1), runCampaign(t, sim.Files, 1); a.Hash != b.Hash {
+	if a, b := runCampaign(t, campaign.DamageFiles, 1), runCampaign(t, campaign.DamageFiles, 1); a.Hash != b.Hash {
 		t.Errorf("%016x and %016x", a.Hash, b.Hash)
 	}
 }
@@ -31,11 +35,11 @@ func TestASeedWithDamagedFilesIsTheSameAgain(t *testing.T) {
 // healthyNodeInspector fails at the step in which a partition's ISR and ELR first lack the node
 // that keeps its storage.
 type healthyNodeInspector struct {
-	sim.Inspector
+	world.Inspector
 	spared int32
 }
 
-func (x healthyNodeInspector) Stepped(n *sim.Node, m env.Machine) error {
+func (x healthyNodeInspector) Stepped(n *world.Node, m env.Machine) error {
 	c, is := m.(interface{ Image() *meta.Image })
 	if !is {
 		return nil
@@ -53,15 +57,15 @@ func (x healthyNodeInspector) Stepped(n *sim.Node, m env.Machine) error {
 // The other nodes have lost their identities, which they notice only at their next start, and
 // form the ISR.
 func TestARunIsBeyondItsBudgetOnceTheLastHealthyReplicaIsNoMember(t *testing.T) {
-	k := sim.DrawCampaign(env.RandStream(3, 0, "knobs"), sim.T3)
-	k.Campaign, k.Losses.DamagedFiles, k.Cluster.MinISR, k.Admin.ReassignEvery, k.Admin.ChangeTopicsEvery = sim.Files, true, 1, 0, 0
+	k := campaign.LoseAllButOne.DrawBase(3)
+	k.Campaign, k.Losses.DamagedFiles, k.Cluster.MinISR, k.Workload.Admin.ReassignEvery, k.Workload.Admin.ChangeTopicsEvery = campaign.DamageFiles, true, 1, 0, 0
 	plan := faults.Plan{{Kind: faults.Crash, On: k.Losses.HealthyNode - 1, At: 2 * time.Second, Delay: time.Minute}}
-	for node := range k.Nodes {
+	for node := range k.Cluster.Brokers {
 		if node != k.Losses.HealthyNode-1 {
 			plan = append(plan, faults.Fault{Kind: faults.FileDamage, On: node, At: time.Second, File: faults.Damage{Target: faults.Properties}})
 		}
 	}
-	v := sim.Run(3, sim.RunOptions{New: production.New, Params: &k, Plan: plan, NewInspector: func(w *sim.World) sim.Inspector {
+	v := sim.Run(3, sim.RunOptions{New: production.New, Params: &k, Plan: plan, NewInspector: func(w *world.World) world.Inspector {
 		return healthyNodeInspector{invariant.New(true)(w), int32(k.Losses.HealthyNode)}
 	}})
 	if !v.FoundInside || v.StorageLosses == 0 || v.OverBudget == "" {
@@ -80,8 +84,8 @@ at 1.95s node 1 crash 3.7s`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := sim.Run(263, sim.RunOptions{New: production.New, Campaign: sim.Files, Plan: plan, NewInspector: invariant.ForCampaign(sim.Files)})
-	if v.Outcome != sim.Passed || v.Params.Nodes != 3 || v.Params.Controllers != 0 {
-		t.Errorf("%v: %s\nknobs %v", v.Outcome, v.Reason, v.Params)
+	v := sim.Run(263, sim.RunOptions{New: production.New, Campaign: campaign.DamageFiles, Plan: plan, NewInspector: invariant.ForCampaign(campaign.DamageFiles)})
+	if v.Outcome != sim.Passed || v.Params.Cluster.Brokers != 3 || v.Params.Cluster.Controllers != 0 {
+		t.Errorf("%v: %s\nparams %v", v.Outcome, v.Reason, v.Params)
 	}
 }

@@ -4,22 +4,23 @@ import (
 	"testing"
 
 	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
 )
 
-func runCampaign(t *testing.T, c sim.Campaign, seed uint64) sim.Verdict {
+func runCampaign(t *testing.T, c campaign.Campaign, seed uint64) sim.Verdict {
 	return sim.Run(seed, sim.RunOptions{New: production.New, Campaign: c, NewInspector: invariant.ForCampaign(c)})
 }
 
 // checkCampaign runs seeds of a campaign and expects that no committed record is lost.
-func checkCampaign(t *testing.T, c sim.Campaign, seeds ...uint64) {
+func checkCampaign(t *testing.T, c campaign.Campaign, seeds ...uint64) {
 	lost := 0
 	for _, seed := range seeds[:shortened(len(seeds))] {
 		v := runCampaign(t, c, seed)
 		lost += v.StorageLosses
 		if v.Outcome != sim.Passed || v.OverBudget != "" {
-			t.Errorf("seed %d: %v: %s %s\nknobs %v\n%v", v.Seed, v.Outcome, v.Reason, v.OverBudget, v.Params, v.Plan)
+			t.Errorf("seed %d: %v: %s %s\nparams %v\n%v", v.Seed, v.Outcome, v.Reason, v.OverBudget, v.Params, v.Plan)
 		}
 	}
 	if c.LosesStorage() == (lost == 0) {
@@ -27,21 +28,27 @@ func checkCampaign(t *testing.T, c sim.Campaign, seeds ...uint64) {
 	}
 }
 
-func TestNothingIsLostWhileAllKeepTheirStorage(t *testing.T) { checkCampaign(t, sim.T1, 0, 1, 2, 3) }
-
-func TestNothingIsLostWithFewerDisksThanTheMinimum(t *testing.T) {
-	checkCampaign(t, sim.T2, 0, 1, 2, 3)
+func TestNothingIsLostWhileAllKeepTheirStorage(t *testing.T) {
+	checkCampaign(t, campaign.Crashes, 0, 1, 2, 3)
 }
 
-func TestNothingIsLostWithAllDisksButOne(t *testing.T) { checkCampaign(t, sim.T3, 0, 1, 2, 3) }
+func TestNothingIsLostWithFewerDisksThanTheMinimum(t *testing.T) {
+	checkCampaign(t, campaign.LoseDisks, 0, 1, 2, 3)
+}
 
-func TestNothingIsLostWithAVote(t *testing.T) { checkCampaign(t, sim.Voter, 0, 1, 2) }
+func TestNothingIsLostWithAllDisksButOne(t *testing.T) {
+	checkCampaign(t, campaign.LoseAllButOne, 0, 1, 2, 3)
+}
+
+func TestNothingIsLostWithAVote(t *testing.T) { checkCampaign(t, campaign.LoseVoter, 0, 1, 2) }
 
 // With seed 3 a node dies again after it has found its loss and before it has reported it.
-func TestNothingIsLostWithTheEndsOfLogs(t *testing.T) { checkCampaign(t, sim.Chop, 0, 1, 2, 3) }
+func TestNothingIsLostWithTheEndsOfLogs(t *testing.T) {
+	checkCampaign(t, campaign.TruncateTail, 0, 1, 2, 3)
+}
 
 func TestMoreThanIsPromisedIsLost(t *testing.T) {
-	for _, c := range []sim.Campaign{sim.ExceedTwoDisks, sim.ExceedOutsideISR} {
+	for _, c := range []campaign.Campaign{campaign.ExceedTwoDisks, campaign.ExceedOutsideISR} {
 		found := false
 		for seed := range uint64(5) {
 			found = found || runCampaign(t, c, seed).Outcome == sim.Violation
@@ -55,7 +62,7 @@ func TestMoreThanIsPromisedIsLost(t *testing.T) {
 // No Inspector is needed to find the loss.
 func TestLossesBeyondTheGuaranteesAreFoundByClients(t *testing.T) {
 	for seed := range uint64(5) {
-		v := sim.Run(seed, sim.RunOptions{New: production.New, Campaign: sim.ExceedTwoDisks})
+		v := sim.Run(seed, sim.RunOptions{New: production.New, Campaign: campaign.ExceedTwoDisks})
 		if v.Outcome == sim.Violation {
 			t.Log(v.Result)
 			return

@@ -3,38 +3,26 @@
 // two runs of a seed are identical. This is deterministic simulation testing, as in
 // FoundationDB and TigerBeetle.
 //
-// A node runs the same code as in production: machines (env.Machine), which take one event at
-// a time and return effects. In production node/host carries out the effects, here a World does:
-//
-//	client --frame--> Conn --pieces--> wire.Splitter --env.Request--> mailbox --Step--> effects
-//	   ^                                                                                   |
-//	   +---- pieces <---- Reply (parts in files are read when they are sent) <-------------+
-//	                      Disk: page cache and durable state <----------------------------+
-//
-// All data between two nodes, or between a client and a node, passes a pipe, which network
-// faults block, delay and clog:
-//
-//	machine --env.Dial--> dialAttempt --> accept: ConnOpened at the other node, Dialed at this one
-//	endpoint --pieces--> pipe --delay--> [blocked: stalled until the block ends] --> endpoint --env.Request-->
-//
-// Run plays one seed and returns a Verdict:
+// Run plays one seed and returns a Verdict (phases.go):
 //
 //	draw parameters and faults -> create topics -> workload with faults -> heal -> all replicas in sync
 //	  -> restart all nodes -> read everything -> check the history of all clients
 //
-// The main types are:
+// Run is built from these packages. Each imports only those above it:
 //
-//	World      a simulated cluster: the queue of events, the clock, the nodes and the network
-//	Node       a computer: its Disk stays while its processes start and end
-//	Params      all settings of a run that are drawn from its seed
-//	Campaign   what kind of parameters and faults are drawn
-//	Inspector  checks the state of the nodes after every step (package invariant)
+//	world       the clock, the network, disks and nodes; it carries out faults
+//	cluster     the layout of a cluster, and the settings of its nodes
+//	workload    the clients of each feature, with their parameters and final checks
+//	campaign    which clusters, workloads and faults are drawn; what the guarantees allow
 //
-// Start reading with Run (run.go), World (world.go) and Node (node.go).
+// These are plugged into a run, or use it:
 //
-// Rules that hold everywhere: events are ordered by time and then by sequence number. An effect
-// is never carried out within the step that returned it. Every event, every effect and the
-// disks enter a hash (trace.go), by which a refactoring can prove that it changed nothing. A
-// machine that panics, sends a message to a machine that does not exist, or changes bytes that
-// it has given away ends the run.
+//	production  creates the machines of a real node
+//	invariant   checks the state of the nodes after every step
+//	search      guided search, and shrinking of failures
+//	diagram     records a run for the report page
+//	tracing     records a run for the TLA+ specification
+//	scenario    scripted tests of the broker
+//
+// docs/testing.md describes how to use the simulator, and how to add to it.
 package sim

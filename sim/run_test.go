@@ -39,7 +39,7 @@ func TestSeedsUnderFaultsShowNothingWrong(t *testing.T) {
 		}
 		v := sim.Run(*firstSeed+uint64(i), o)
 		if v.Outcome != sim.Passed {
-			t.Errorf("seed %d: %v: %s\nknobs %v\n%v", v.Seed, v.Outcome, v.Reason, v.Params, v.Plan)
+			t.Errorf("seed %d: %v: %s\nparams %v\n%v", v.Seed, v.Outcome, v.Reason, v.Params, v.Plan)
 		} else {
 			t.Logf("seed %d %016x %v %d steps: %v", v.Seed, v.Hash, v.VirtualTime, v.Steps, v.Result)
 		}

@@ -4,13 +4,13 @@ import (
 	"testing"
 
 	"odradek/checker"
-	"odradek/sim"
+	"odradek/sim/campaign"
 )
 
 func TestTransactionsAreCommittedAndAborted(t *testing.T) {
 	ends, reads := map[checker.Outcome]int{}, 0
 	for seed := range uint64(2) {
-		v := runForced(t, seed, sim.ForcedFeatures{Transactions: true})
+		v := runForced(t, seed, campaign.Forced{Workloads: []string{"transactions"}})
 		for id := range v.History.Len() {
 			if op := v.History.Op(checker.ID(id)); op.Kind == checker.TxnOp {
 				ends[op.Outcome]++

@@ -4,7 +4,49 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
+
+	"odradek/checker"
+	"odradek/faults"
+	"odradek/sim/campaign"
 )
+
+// Outcome is the kind of result of a run.
+type Outcome int
+
+// The numbers of the outcomes are the exit codes of "odradek sim".
+const (
+	Passed    Outcome = 0
+	Violation Outcome = 1 // clients or the Inspector saw something that must not happen
+	Crashed   Outcome = 3 // a machine panicked or broke a rule of package env
+	Stuck     Outcome = 4 // after all faults ended, the cluster or a client did not finish
+)
+
+func (o Outcome) String() string {
+	return map[Outcome]string{Passed: "ok", Violation: "wrong", Crashed: "crash", Stuck: "lost liveness"}[o]
+}
+
+// Verdict is the result of one run.
+type Verdict struct {
+	Seed          uint64
+	Hash          uint64 // of the trace (World.Hash)
+	MessageHash   uint64 // of the messages between machines (World.MessageHash)
+	Outcome       Outcome
+	Reason        string
+	Params        campaign.Params
+	Plan          faults.Plan
+	Result        *checker.Result
+	History       *checker.History
+	VirtualTime   time.Duration
+	Steps         uint64
+	Events        uint64
+	ProcessStarts int    // by all nodes
+	Faults        int    // faults that happened
+	StorageLosses int    // how often a node lost storage
+	OverBudget    string // why more storage was lost than the campaign allows; "": it was not
+	FoundInside   bool   // found by the Inspector, not by clients
+	Coverage      map[string]int
+}
 
 // FailureNames returns names for the kind of failure: the violated invariant, the anomalies in
 // the history, the panic, or what did not finish. Numbers are removed from them. It returns nil

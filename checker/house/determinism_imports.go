@@ -14,7 +14,7 @@ var deterministicSubpackages = []string{"net/netip", "net/url"}
 
 // replacements are files that import a package in order to replace its source of random
 // numbers by a seeded one, for libraries that read it.
-var replacements = map[string]string{"sim/crypto_source.go": "crypto/rand"}
+var replacements = map[string]string{"sim/world/crypto_source.go": "crypto/rand"}
 
 // importsNothingNondeterministic reports such imports in deterministic packages.
 func importsNothingNondeterministic(f *File, report reporter) {

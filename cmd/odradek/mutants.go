@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/mutant"
 	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
 )
@@ -15,7 +16,7 @@ import (
 // mutantsCmd enables one mutant (a historical bug behind a switch) after the other, and prints
 // after how many seeds the simulator finds it.
 type mutantsCmd struct {
-	Campaign string   `help:"Run all mutants in this campaign; empty: each in its own." enum:",T1,T2,T3,chop,voter,rot,files" default:""`
+	Campaign string   `help:"Run all mutants in this campaign; empty: each in its own." enum:",crashes,lose-disks,lose-all-but-one,lose-voter,truncate-tail,bit-rot,damage-files" default:""`
 	Seeds    int      `help:"Number of seeds to try for each mutant." default:"200"`
 	Only     []string `help:"Run only these mutants." placeholder:"ID"`
 	Guided   bool     `help:"Use a guided search, on one core."`
@@ -44,9 +45,9 @@ var transactionMutants = []string{
 // campaign that finds it.
 var campaignMutants = []struct {
 	id string
-	in sim.Campaign
-}{{"A2", sim.T1}, {"A9", sim.T2}, {"A29", sim.Voter}, {"B30", sim.Chop}, {"B12", sim.Rot}, {"B23", sim.Files}, {"B24", sim.Rot},
-	{"H1", sim.Files}, {"H2", sim.Files}, {"H3", sim.Files}, {"H4", sim.Files}, {"H5", sim.Files}, {"H8", sim.Files}, {"I1", sim.Files}, {"I5", sim.Files}}
+	in campaign.Campaign
+}{{"A2", campaign.Crashes}, {"A9", campaign.LoseDisks}, {"A29", campaign.LoseVoter}, {"B30", campaign.TruncateTail}, {"B12", campaign.BitRot}, {"B23", campaign.DamageFiles}, {"B24", campaign.BitRot},
+	{"H1", campaign.DamageFiles}, {"H2", campaign.DamageFiles}, {"H3", campaign.DamageFiles}, {"H4", campaign.DamageFiles}, {"H5", campaign.DamageFiles}, {"H8", campaign.DamageFiles}, {"I1", campaign.DamageFiles}, {"I5", campaign.DamageFiles}}
 
 const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
 
@@ -58,9 +59,9 @@ var excludedMutants = []struct{ id, reason string }{
 	{"A3", "a replica replays every epoch; it can miss one only through a snapshot"},
 	{"A4", "a fetch request carries the epoch of its last record, which detects diverging logs"},
 	{"A6", "as A4"},
-	{"A10", "not found in 60 seeds each of T2 and T3: a replica must join the ISR while its broker restarts with empty storage"},
-	{"A33", "not found in 60 seeds each of T2 and T3: a fetch must arrive after its sender registered again with empty storage"},
-	{"A34", "needs the loss of all members of ISR and ELR, which only N-two-disks allows; T2 and T3 never lose that many"},
+	{"A10", "not found in 60 seeds each of lose-disks and lose-all-but-one: a replica must join the ISR while its broker restarts with empty storage"},
+	{"A33", "not found in 60 seeds each of lose-disks and lose-all-but-one: a fetch must arrive after its sender registered again with empty storage"},
+	{"A34", "needs the loss of all members of ISR and ELR, which only exceed-two-disks allows; T2 and T3 never lose that many"},
 	{"A13", joiningFollowerReason}, {"A30", joiningFollowerReason},
 	{"A16", "the fetched slice is bounded by one reading of the high watermark; a property test of node/partition finds it"},
 	{"A24", "a truncation and a sync of the same file must overlap; a property test of node/storage finds it"},
@@ -69,7 +70,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"A18", "logs are truncated by leader epochs: a stale high watermark of a follower loses nothing"},
 	{"A21", "epochs are read from the records only if the checkpoint file was damaged"},
 	{"A31", "a response must overtake the metadata records that it refers to, with a change of min.insync.replicas in between"},
-	{"A36", "found at seed 1048 of the campaign files: a follower must miss the deletion and the creation of a topic; a scripted test of sim finds it"},
+	{"A36", "found at seed 1048 of the campaign damage-files: a follower must miss the deletion and the creation of a topic; a scripted test of sim/scenario finds it"},
 	{"A23", "not found in 200 seeds"},
 	{"A25", "not found in 200 seeds"},
 	{"B33", "not found in 200 seeds: a leader must announce a new log start before the records that delete the old ones are durable; a property test of node/partition finds it"},
@@ -90,40 +91,40 @@ var excludedMutants = []struct{ id, reason string }{
 	{"E34", "found at seed 1880 with transactions: the coordinator must lack a new topic for a whole transaction; a test of node/txn finds it"},
 	{"E35", "found at seed 7912 with transactions: the flipped bit must be in the entry at which a short read ends; a test of node/storage finds it"},
 	{"E31", "simulated runs are shorter than offsets.retention.minutes; a test of node/group finds it"},
-	{"F7", "a log directory must fail while a coordinator loads its partition; a scripted test of sim finds it"},
+	{"F7", "a log directory must fail while a coordinator loads its partition; a scripted test of sim/scenario finds it"},
 	{"F11", "simulated members get a new member id after they were fenced; a property test of node/group finds it"},
 	{"F12", "not found in 10,000 seeds: a group must be converted during a cooperative rebalance; a scripted test of node/group finds it"},
 	{"H7", "a step takes no simulated time, however long it is; a scripted test of node/group counts its work"},
 	{"J10", "simulated members have all permissions; a test of node/wire finds it"},
-	{"J14", "no simulated cluster has enough topics for the cache; a scripted test of sim finds it"},
-	{"J15", "no simulated client guesses the id of a session; a scripted test of sim finds it"},
+	{"J14", "no simulated cluster has enough topics for the cache; a scripted test of sim/scenario finds it"},
+	{"J15", "no simulated client guesses the id of a session; a scripted test of sim/scenario finds it"},
 	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason}, {"J6", hostReason},
 	{"G3", "needs a voter whose committed records differ"},
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},
 	{"G9", "not found in 200 seeds"},
-	{"H9", "not found in 200 seeds of the campaign files: a replica must lead before it has noticed its loss; a test of node/partition finds it"},
-	{"H10", "not found in 200 seeds of the campaign files: a topic must be created during a slow deletion; a scripted test of sim finds it"},
-	{"H11", "not found in 200 seeds of the campaign files: the missing segment must not be open; a scripted test of sim finds it"},
-	{"H12", "found at seed 359 of the campaign files: a broker must crash twice after its journal was deleted; a scripted test of sim finds it"},
-	{"H14", "found at seed 1800 of the campaign files: the log must roll while it copies lost records; a test of node/storage finds it"},
-	{"H15", "found at seed 3756 of the campaign files: the last member of the ISR must lose uncommitted records; a scripted test of sim finds it"},
-	{"H16", "found at seed 3785 of the campaign files: the last member of the ISR must get old leader epochs; a test of node/storage finds it"},
+	{"H9", "not found in 200 seeds of the campaign damage-files: a replica must lead before it has noticed its loss; a test of node/partition finds it"},
+	{"H10", "not found in 200 seeds of the campaign damage-files: a topic must be created during a slow deletion; a scripted test of sim/scenario finds it"},
+	{"H11", "not found in 200 seeds of the campaign damage-files: the missing segment must not be open; a scripted test of sim/scenario finds it"},
+	{"H12", "found at seed 359 of the campaign damage-files: a broker must crash twice after its journal was deleted; a scripted test of sim/scenario finds it"},
+	{"H14", "found at seed 1800 of the campaign damage-files: the log must roll while it copies lost records; a test of node/storage finds it"},
+	{"H15", "found at seed 3756 of the campaign damage-files: the last member of the ISR must lose uncommitted records; a scripted test of sim/scenario finds it"},
+	{"H16", "found at seed 3785 of the campaign damage-files: the last member of the ISR must get old leader epochs; a test of node/storage finds it"},
 	{"H17", "found at seed 8536: a process must end while it deletes a segment, and the next one lose power; a test of node/storage finds it"},
-	{"H18", "found at seed 4805 of the campaign files: a segment must be cut short just after old records were committed; a test of node/storage finds it"},
-	{"H19", "found at seed 4971 of the campaign files: the next leader must get an old journal; a scripted test of sim finds it"},
-	{"H20", "found at seed 5004 of the campaign files: the manifest must be rewritten after a restore; a test of node/storage finds it"},
-	{"H21", "found at seed 1842 of the campaign files: segments of a deleted topic must be restored before its name is used again; a scripted test of sim finds it"},
-	{"H22", "found at seed 3310 of the campaign files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
-	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; a scripted test of sim finds it"},
-	{"H24", "the campaign files notices it only in runs that end on full disks; a scripted test of sim finds it"},
-	{"H25", "no drawn fault stalls a single shard; a scripted test of sim finds it"},
-	{"H13", "as B38, with one more restart in between; a scripted test of sim finds it"},
+	{"H18", "found at seed 4805 of the campaign damage-files: a segment must be cut short just after old records were committed; a test of node/storage finds it"},
+	{"H19", "found at seed 4971 of the campaign damage-files: the next leader must get an old journal; a scripted test of sim/scenario finds it"},
+	{"H20", "found at seed 5004 of the campaign damage-files: the manifest must be rewritten after a restore; a test of node/storage finds it"},
+	{"H21", "found at seed 1842 of the campaign damage-files: segments of a deleted topic must be restored before its name is used again; a scripted test of sim/scenario finds it"},
+	{"H22", "found at seed 3310 of the campaign damage-files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
+	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; a scripted test of sim/scenario finds it"},
+	{"H24", "the campaign damage-files notices it only in runs that end on full disks; a scripted test of sim/scenario finds it"},
+	{"H25", "no drawn fault stalls a single shard; a scripted test of sim/scenario finds it"},
+	{"H13", "as B38, with one more restart in between; a scripted test of sim/scenario finds it"},
 	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},
 	{"G12", "not found in 200 seeds: a voter must vote and restart within one election; a scripted test of node/quorum finds it"},
 }
 
-const quotaReason = "the probe of a quota has one connection; the scripted tests of quotas in sim find it"
+const quotaReason = "the probe of a quota has one connection; the scripted tests of quotas in sim/scenario find it"
 
 const cleanerReason = "needs a rare event in the fifth of the seeds that compact; a test of node/storage finds it"
 
@@ -166,13 +167,13 @@ func (c *mutantsCmd) findMutant(id string) (found bool, err error) {
 	}
 	in := c.campaignFor(id)
 	o := sim.RunOptions{New: production.New, Campaign: in, NewInspector: invariant.ForCampaign(in)}
-	o.Forced.Transactions = slices.Contains(transactionMutants, id)
 	needsSearch := slices.Contains(guidedMutants, id)
-	o.Forced.Small = c.Small || needsSearch
+	always := alwaysFlags{Transactions: slices.Contains(transactionMutants, id), Small: c.Small || needsSearch}
+	o.Forced = always.forced()
 	if c.Blind {
 		o.NewInspector = nil
 	}
-	start, run := time.Now(), simCmd{Campaign: string(in), Blind: c.Blind, Guided: c.Guided || needsSearch, Mutant: id, Always: alwaysFlags(o.Forced)}
+	start, run := time.Now(), simCmd{Campaign: string(in), Blind: c.Blind, Guided: c.Guided || needsSearch, Mutant: id, Always: always}
 	runs := 0
 	for v := range run.runs(0, uint64(c.Seeds), o) {
 		if runs++; v.Outcome != sim.Passed {
@@ -185,8 +186,8 @@ func (c *mutantsCmd) findMutant(id string) (found bool, err error) {
 }
 
 // campaignFor returns the campaign in which a mutant is run; empty for the default seeds.
-func (c *mutantsCmd) campaignFor(id string) sim.Campaign {
-	in := sim.Campaign(c.Campaign)
+func (c *mutantsCmd) campaignFor(id string) campaign.Campaign {
+	in := campaign.Campaign(c.Campaign)
 	for _, m := range campaignMutants {
 		if in == "" && m.id == id {
 			in = m.in
@@ -195,7 +196,7 @@ func (c *mutantsCmd) campaignFor(id string) sim.Campaign {
 	return in
 }
 
-func campaignSuffix(c sim.Campaign) string {
+func campaignSuffix(c campaign.Campaign) string {
 	if c == "" {
 		return ""
 	}

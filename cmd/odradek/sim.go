@@ -9,9 +9,11 @@ import (
 	"odradek/faults"
 	"odradek/node/mutant"
 	"odradek/sim"
+	"odradek/sim/campaign"
+	"odradek/sim/diagram"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
-	"odradek/sim/story"
+	"odradek/sim/search"
 )
 
 // simCmd runs seeds in the simulator.
@@ -29,7 +31,7 @@ type simCmd struct {
 	Report   string        `help:"Write an HTML report with the timeline of a failing seed to this file." placeholder:"FILE"`
 	History  string        `help:"Write the client operations of --seed to this file, one per line, for odradek check." placeholder:"FILE"`
 	Blind    bool          `help:"Check only what clients observe; disable the invariants on the nodes' state."`
-	Campaign string        `help:"Draw parameters and faults for a campaign: ${enum}. Empty: the default mix." enum:",T1,T2,T3,chop,voter,rot,files,N-two-disks,N-outside" default:""`
+	Campaign string        `help:"Draw parameters and faults for a campaign: ${enum}. Empty: the default mix." enum:",crashes,lose-disks,lose-all-but-one,lose-voter,truncate-tail,bit-rot,damage-files,exceed-two-disks,exceed-outside-isr" default:""`
 	Always   alwaysFlags   `embed:""`
 	Guided   bool          `help:"Add faults to runs at the moment when they reach a rare situation, instead of drawing every run from its seed."`
 	Jobs     uint64        `help:"Number of seeds to run in parallel; 0: one per core." placeholder:"N"`
@@ -76,7 +78,7 @@ func (c *simCmd) run(o sim.RunOptions) error {
 	if c.Step > 0 {
 		return c.runWorker(o, os.Stdout)
 	}
-	if sim.Campaign(c.Campaign).ExceedsGuarantees() && c.Seed == nil {
+	if campaign.Campaign(c.Campaign).ExceedsGuarantees() && c.Seed == nil {
 		return c.expectLoss(o)
 	}
 	if c.Seed != nil {
@@ -94,13 +96,13 @@ func (c *simCmd) run(o sim.RunOptions) error {
 }
 
 func (c *simCmd) options() (sim.RunOptions, error) {
-	o := sim.RunOptions{New: production.New, Campaign: sim.Campaign(c.Campaign), NewInspector: invariant.ForCampaign(sim.Campaign(c.Campaign))}
-	o.Forced = sim.ForcedFeatures(c.Always)
+	o := sim.RunOptions{New: production.New, Campaign: campaign.Campaign(c.Campaign), NewInspector: invariant.ForCampaign(campaign.Campaign(c.Campaign))}
+	o.Forced = c.Always.forced()
 	if c.Always.Groups && c.Campaign != "" {
 		return o, errors.New("--groups cannot be combined with --campaign")
 	}
-	if c.Always.Small && o.Campaign != sim.T1 && o.Campaign != sim.T2 {
-		return o, errors.New("--small needs --campaign T1 or T2")
+	if c.Always.Small && o.Campaign != campaign.Crashes && o.Campaign != campaign.LoseDisks {
+		return o, errors.New("--small needs --campaign crashes or lose-disks")
 	}
 	if c.Blind {
 		o.NewInspector = nil
@@ -112,7 +114,7 @@ func (c *simCmd) options() (sim.RunOptions, error) {
 		o.TraceTo = os.Stdout
 	}
 	if c.Params != "" {
-		k, err := sim.ParseParams(textOrFile(c.Params))
+		k, err := campaign.ParseParams(textOrFile(c.Params))
 		if err != nil {
 			return o, fmt.Errorf("knobs: %w", err)
 		}
@@ -146,7 +148,7 @@ func printVerdict(v sim.Verdict) {
 	if v.Outcome == sim.Passed {
 		fmt.Println(v.Result)
 	} else {
-		fmt.Printf("%s\nknobs %v\n%v", v.Reason, v.Params, v.Plan)
+		fmt.Printf("%s\nparams %v\n%v", v.Reason, v.Params, v.Plan)
 	}
 }
 
@@ -168,10 +170,10 @@ func (c *simCmd) reportFailure(v sim.Verdict, o sim.RunOptions) error {
 
 // shrink minimizes a failing run and prints its progress.
 func (c *simCmd) shrink(v sim.Verdict, o sim.RunOptions) sim.Verdict {
-	return sim.Shrink(v, o, sim.ShrinkOptions{MaxRuns: c.Runs, Progress: func(runs int, minimum sim.Verdict) {
+	return search.Shrink(v, o, search.ShrinkOptions{MaxRuns: c.Runs, Progress: func(runs int, minimum sim.Verdict) {
 		k := minimum.Params
 		fmt.Fprintf(os.Stderr, "run %d: %d faults, %d nodes, %d producers, %d consumers, %v\n",
-			runs, len(minimum.Plan), k.Nodes+k.Controllers, len(k.Producers), len(k.Consumers), k.Length)
+			runs, len(minimum.Plan), k.Cluster.Nodes(), len(k.Workload.Log.Producers), len(k.Workload.Log.Consumers), k.Workload.Length)
 	}})
 }
 
@@ -193,7 +195,7 @@ func writeReport(name string, v sim.Verdict, o sim.RunOptions, command string) e
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
-	var rec story.Recorder
+	var rec diagram.Recorder
 	o.NewInspector, o.Params, o.Plan = rec.WrapInspector(o.NewInspector), &v.Params, append(faults.Plan{}, v.Plan...)
 	again := sim.Run(v.Seed, o)
 	if again.Hash != v.Hash {

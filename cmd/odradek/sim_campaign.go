@@ -3,9 +3,11 @@ package main
 import (
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"odradek/sim"
+	"odradek/sim/campaign"
 )
 
 // lossTally counts the storage losses in the runs of a campaign. A run is beyond its budget if it
@@ -38,7 +40,7 @@ const (
 
 // check prints the tally, and returns an error if the campaign lost storage too rarely or
 // exceeded its budget too often.
-func (t *lossTally) check(c sim.Campaign) error {
+func (t *lossTally) check(c campaign.Campaign) error {
 	if !c.LosesStorage() {
 		return nil
 	}
@@ -139,4 +141,8 @@ func (a alwaysFlags) args() string {
 		all += " --transactions"
 	}
 	return all
+}
+
+func (a alwaysFlags) forced() campaign.Forced {
+	return campaign.Forced{Workloads: strings.Fields(strings.ReplaceAll(a.args(), "--", "")), Journal: a.Journal, Small: a.Small}
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"odradek/sim"
+	"odradek/sim/search"
 )
 
 // parallelism returns how many seeds run at the same time: one if their output would be
@@ -73,7 +74,7 @@ func (c *simCmd) runs(first, last uint64, o sim.RunOptions) iter.Seq[sim.Verdict
 		return c.runInOrder(first, last, o)
 	}
 	return func(yield func(sim.Verdict) bool) {
-		s := sim.NewSearch(first, o)
+		s := search.NewGuided(first, o)
 		for left := last - first; left > 0 && yield(s.Run()); left-- {
 		}
 	}

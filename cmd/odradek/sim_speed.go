@@ -10,14 +10,15 @@ import (
 
 	"odradek/faults"
 	"odradek/sim"
+	"odradek/sim/campaign"
 )
 
 // speedLoads are the loads with which the simulator's speed is measured. Each takes a few
 // seconds.
 var speedLoads = []struct {
 	name string
-	k    sim.Params
-}{{"light", sim.LightLoad(10 * time.Minute)}, {"heavy", sim.HeavyLoad(10 * time.Second)}}
+	k    campaign.Params
+}{{"light", campaign.LightLoad(10 * time.Minute)}, {"heavy", campaign.HeavyLoad(10 * time.Second)}}
 
 // relaxGC makes garbage collections rare, unless GOGC or GOMEMLIMIT are set. A simulated cluster
 // has a small live heap and allocates much. From 512 MiB on the memory limit triggers

@@ -14,7 +14,7 @@ func TestSeedsSayTheSameOnAnyNumberOfCores(t *testing.T) {
 	}
 	for _, args := range [][]string{
 		{"sim", "--seeds", "3..10", "--hashes"},
-		{"sim", "--seeds", "1..20", "--campaign", "N-two-disks"},
+		{"sim", "--seeds", "1..20", "--campaign", "exceed-two-disks"},
 	} {
 		var first string
 		for _, jobs := range []string{"--jobs=1", "--jobs=3"} {

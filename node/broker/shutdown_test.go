@@ -11,7 +11,7 @@ import (
 	"odradek/node/machine"
 )
 
-// A node that is stopped before it has any metadata (seed 900125 of the campaign voter).
+// A node that is stopped before it has any metadata (seed 900125 of the campaign lose-voter).
 func TestAShardWithoutMetadataStops(t *testing.T) {
 	s := newShard(&node{config: &config.Broker{}, shards: 1}, 1, rand.New(rand.NewPCG(0, 0)))
 	var sender machine.Machine

@@ -52,17 +52,19 @@ func (c *Controller) switchRole() {
 // logNotVoter informs the operator that this controller is not a voter.
 func (c *Controller) logNotVoter() {
 	id := c.config.NodeID
-	c.Out.Logf(env.Warn, "node %d is not a voter of the metadata quorum: it was removed, or its directory is new. It continues as an observer, "+
-		"and its broker keeps serving. To make it a voter, run on any node: odradek cluster add-voter %d --bootstrap-server HOST:PORT", id, id)
+	c.Out.Advisef(env.Advice{Action: env.AddVoter}, env.Warn,
+		"node %d is not a voter of the metadata quorum: it was removed, or its directory is new. It continues as an observer, "+
+			"and its broker keeps serving. To make it a voter, run on any node: odradek cluster add-voter %d --bootstrap-server HOST:PORT", id, id)
 }
 
 // logOutdatedVoter informs the operator that the metadata log of this voter is an older copy.
 func (c *Controller) logOutdatedVoter() {
 	id := c.config.NodeID
-	c.Out.Logf(env.Error, "the metadata log in %s is older than what this voter had acknowledged: the directory was restored "+
-		"from a backup, or lost files. Its vote could undo committed changes, so node %d continues as an observer; its broker keeps serving. The quorum has one voter less. "+
-		"To make it a voter again, run on any node: odradek cluster add-voter %d --bootstrap-server HOST:PORT. "+
-		"If other files of the directory may be older, too: stop the node, delete the directory, start the node, and then run the command",
+	c.Out.Advisef(env.Advice{Action: env.AddVoter}, env.Error,
+		"the metadata log in %s is older than what this voter had acknowledged: the directory was restored "+
+			"from a backup, or lost files. Its vote could undo committed changes, so node %d continues as an observer; its broker keeps serving. The quorum has one voter less. "+
+			"To make it a voter again, run on any node: odradek cluster add-voter %d --bootstrap-server HOST:PORT. "+
+			"If other files of the directory may be older, too: stop the node, delete the directory, start the node, and then run the command",
 		c.quorumOptions().Dir, id, id)
 }
 

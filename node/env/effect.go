@@ -69,6 +69,7 @@ type (
 		Level  Level
 		Logger Logger // RootLogger stands for the logger of the machine
 		Text   string
+		Advice Advice
 	}
 
 	// Ready lets the node accept clients. Only machine 0 emits it, once.

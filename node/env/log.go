@@ -80,3 +80,25 @@ func (all *LogLevels) Of(l Logger) Level {
 func (o *Outbox) LogTo(logger Logger, level Level, format string, args ...any) {
 	o.Emit(Log{Level: level, Logger: logger, Text: fmt.Sprintf(format, args...)})
 }
+
+// Advice is what the text of a log message tells an operator to do, in a form for programs. The simulator
+// follows it, and so tests that it works.
+type Advice struct {
+	Action Action
+	Path   string // the directory of DeleteReplica
+}
+
+// Action is a kind of Advice.
+type Action uint8
+
+// Actions.
+const (
+	NoAction      Action = iota
+	AddVoter             // run "odradek cluster add-voter" for this node
+	DeleteReplica        // delete the directory of a replica
+)
+
+// Advisef emits a log message whose text gives advice.
+func (o *Outbox) Advisef(advice Advice, level Level, format string, args ...any) {
+	o.Emit(Log{Level: level, Text: fmt.Sprintf(format, args...), Advice: advice})
+}

@@ -10,7 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/partition"
 	"odradek/node/storage"
-	"odradek/sim"
+	simworld "odradek/sim/world"
 )
 
 // node is one broker with its replica.
@@ -35,7 +35,7 @@ type node struct {
 func newNode(c *cluster, id int32, seed uint64) *node {
 	n := &node{c: c, id: id, lostAt: -1, config: storage.DefaultConfig(), rng: rand.New(rand.NewPCG(seed, uint64(id)))}
 	n.config.SegmentBytes, n.config.IndexInterval = 400, 100
-	n.disk = sim.NewDisk(n.rng, "d")
+	n.disk = simworld.NewDisk(n.rng, "d")
 	return n
 }
 

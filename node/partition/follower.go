@@ -301,8 +301,9 @@ func (p *Partition) refusesTruncation(to int64) bool {
 func (p *Partition) truncate(now env.Time, to int64, fully bool, producers []byte, out *env.Outbox) {
 	if p.refusesTruncation(to) {
 		p.refusedEpoch = p.state.LeaderEpoch
-		out.Logf(env.Error, "%s: the log of leader %d in epoch %d ends at offset %d, but all records below %d are committed. This replica keeps its records and does not follow the leader. "+
-			"If no other leader is elected, stop broker %d and elect one, or delete the directory of this replica to accept the loss",
+		out.Advisef(env.Advice{Action: env.DeleteReplica, Path: p.owner.Name()}, env.Error,
+			"%s: the log of leader %d in epoch %d ends at offset %d, but all records below %d are committed. This replica keeps its records and does not follow the leader. "+
+				"If no other leader is elected, stop broker %d and elect one, or delete the directory of this replica to accept the loss",
 			p.owner.Name(), p.state.Leader, p.state.LeaderEpoch, to, p.highWatermark, p.state.Leader)
 		p.owner.LeaderLacksRecords(p.state.Leader, p.state.LeaderEpoch)
 		return

@@ -156,7 +156,7 @@ func TestARefusedFollowerIsNotWaitedFor(t *testing.T) {
 	l.wantHighWatermark(2)
 }
 
-// Campaign T1, seed 27: NEW_LEADER_ELECTED says that it was done, and that another
+// Campaign crashes, seed 27: NEW_LEADER_ELECTED says that it was done, and that another
 // leads now.
 func TestAnIsrChangeThatMovedTheLeaderWasNotRefused(t *testing.T) {
 	l := newLeader(t, 1)

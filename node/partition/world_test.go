@@ -6,12 +6,12 @@ import (
 	"odradek/node/env"
 	"odradek/node/partition"
 	"odradek/node/storage"
-	"odradek/sim"
+	simworld "odradek/sim/world"
 )
 
 // world is a replica with its log, on a disk that does one operation at a time.
 type world struct {
-	disk    *sim.Disk
+	disk    *simworld.Disk
 	out     *env.Outbox
 	tasks   env.Tasks
 	pending []*env.Disk
@@ -21,7 +21,7 @@ type world struct {
 }
 
 func newWorld(seed uint64) *world {
-	w := &world{disk: sim.NewDisk(rand.New(rand.NewPCG(seed, 0)), "d"), out: env.NewOutbox(0), failed: map[env.OpID]bool{}, p: partition.New(1)}
+	w := &world{disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 0)), "d"), out: env.NewOutbox(0), failed: map[env.OpID]bool{}, p: partition.New(1)}
 	return w
 }
 

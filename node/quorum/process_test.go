@@ -8,14 +8,14 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
-	"odradek/sim"
+	simworld "odradek/sim/world"
 )
 
 // process carries out the disk operations of one process in a random order: those on one file in
 // the order in which they were emitted, others as Disk.After permits.
 type process struct {
 	rng         *rand.Rand
-	disk        *sim.Disk
+	disk        *simworld.Disk
 	out         *env.Outbox
 	tasks       *env.Tasks
 	pending     []*env.Disk
@@ -29,7 +29,7 @@ type process struct {
 }
 
 func newProcess(rng *rand.Rand) *process {
-	m := &process{rng: rng, disk: sim.NewDisk(rng, "d")}
+	m := &process{rng: rng, disk: simworld.NewDisk(rng, "d")}
 	m.restart()
 	return m
 }

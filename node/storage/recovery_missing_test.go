@@ -206,7 +206,7 @@ func TestALostLogRecoversAlthoughItsDirectoryVanishesAgain(t *testing.T) {
 	}
 }
 
-// A replica has lost records and copies them again. Found by the campaign files.
+// A replica has lost records and copies them again. Found by the campaign damage-files.
 func TestACheckpointSyncsRecordsBelowTheEndBeforeALoss(t *testing.T) {
 	if n := unsyncedAfterRefill(t); n > 0 {
 		t.Fatalf("%d bytes are not durable", n)
@@ -234,7 +234,7 @@ func unsyncedAfterRefill(t *testing.T) int {
 	return len(batches[0]) - len(durable)
 }
 
-// The log must not begin at 0 again unnoticed. Found by the campaign files.
+// The log must not begin at 0 again unnoticed. Found by the campaign damage-files.
 func TestAMissingDirectoryIsStorageLossAlsoAfterAllRecordsWereDeleted(t *testing.T) {
 	d := newPlainDriver(t, 1)
 	d.crash()
@@ -244,7 +244,7 @@ func TestAMissingDirectoryIsStorageLossAlsoAfterAllRecordsWereDeleted(t *testing
 	}
 }
 
-// Found by the campaign files: intact batches of later epochs were taken for damaged.
+// Found by the campaign damage-files: intact batches of later epochs were taken for damaged.
 func TestAnOlderCopyOfTheLeaderEpochsIsRebuilt(t *testing.T) {
 	if got, want := epochAfterRestore(t); got != want {
 		t.Fatalf("the last epoch is %d instead of %d", got, want)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/sim"
+	simworld "odradek/sim/world"
 )
 
 // world carries out the disk operations of a log in a random order drawn from a seed. Operations
@@ -15,7 +15,7 @@ import (
 //	out -> pending --execute--> completions --deliverCompletion--> Completed -> out
 type world struct {
 	rng             *rand.Rand
-	disk            *sim.Disk
+	disk            *simworld.Disk
 	out             *env.Outbox
 	tasks           *env.Tasks
 	now             env.Time
@@ -33,7 +33,7 @@ type world struct {
 
 func newWorld(seed uint64) *world {
 	rng := rand.New(rand.NewPCG(seed, 1))
-	w := &world{rng: rng, disk: sim.NewDisk(rand.New(rand.NewPCG(seed, 2)), "d"), now: env.Time{Wall: 1_700_000_000_000}}
+	w := &world{rng: rng, disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 2)), "d"), now: env.Time{Wall: 1_700_000_000_000}}
 	w.startProcess()
 	return w
 }

@@ -5,13 +5,14 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/campaign"
+	"odradek/sim/world"
 )
 
 // Checker checks the invariants of a cluster after every step of a simulated node. It
-// implements sim.Inspector.
+// implements world.Inspector.
 type Checker struct {
-	w          *sim.World
+	w          *world.World
 	partitions map[partitionKey]*partitionState
 	inOrder    []*partitionState // in the order in which they were first seen
 	processes  []*processView    // by node index
@@ -26,13 +27,13 @@ type Checker struct {
 	storageMayBeLost bool // nodes may lose storage; then one eligible replica with all committed records is enough
 	checksums        map[int64]uint32
 
-	newestImage *meta.Image // that any node has replayed
-	version     int64       // of newestImage when it was checked
+	NewestImage *meta.Image // that any node has replayed
+	version     int64       // of NewestImage when it was checked
 }
 
 // topicExists reports whether the partition's topic has not been deleted.
 func (x *Checker) topicExists(p *partitionState) bool {
-	return x.newestImage == nil || x.newestImage.TopicByID(p.topic) != nil
+	return x.NewestImage == nil || x.NewestImage.TopicByID(p.topic) != nil
 }
 
 // partitionKey identifies a partition.
@@ -61,8 +62,8 @@ type leaderWatermark struct {
 
 // ForCampaign returns New for the runs of a campaign. It returns nil for bit rot, where
 // replicas contain damaged records and only consumers must not get them.
-func ForCampaign(c sim.Campaign) func(*sim.World) sim.Inspector {
-	if c == sim.Rot {
+func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
+	if c == campaign.BitRot {
 		return nil
 	}
 	return New(c.LosesStorage())
@@ -71,8 +72,8 @@ func ForCampaign(c sim.Campaign) func(*sim.World) sim.Inspector {
 // New returns a constructor for the Checker of one world. lossy means that nodes may lose
 // storage: then it is enough that one member of ISR and ELR has all committed records;
 // otherwise all members must have them.
-func New(lossy bool) func(*sim.World) sim.Inspector {
-	return func(w *sim.World) sim.Inspector {
+func New(lossy bool) func(*world.World) world.Inspector {
+	return func(w *world.World) world.Inspector {
 		return &Checker{w: w, partitions: map[partitionKey]*partitionState{}, storageMayBeLost: lossy, coverage: map[string]int{}, journals: map[int][]journal{}, checksums: map[int64]uint32{}}
 	}
 }
@@ -81,7 +82,7 @@ func New(lossy bool) func(*sim.World) sim.Inspector {
 const compareInterval = 4096
 
 // Stepped checks the state that a machine has changed in its last step.
-func (x *Checker) Stepped(n *sim.Node, m env.Machine) error {
+func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 	s := x.processView(n)
 	var err error
 	switch m := m.(type) {
@@ -103,7 +104,7 @@ func (x *Checker) Stepped(n *sim.Node, m env.Machine) error {
 }
 
 // ProcessEnded forgets the state of a node's process.
-func (x *Checker) ProcessEnded(n *sim.Node) {
+func (x *Checker) ProcessEnded(n *world.Node) {
 	*x.processView(n) = newProcessView()
 }
 
@@ -117,7 +118,7 @@ func (x *Checker) MetadataVersion() int64 {
 }
 
 // processView returns the last known state of a node's process.
-func (x *Checker) processView(n *sim.Node) *processView {
+func (x *Checker) processView(n *world.Node) *processView {
 	for len(x.processes) <= n.Index() {
 		s := newProcessView()
 		x.processes = append(x.processes, &s)
@@ -126,7 +127,7 @@ func (x *Checker) processView(n *sim.Node) *processView {
 }
 
 // id returns the node id of a node.
-func id(n *sim.Node) int32 { return int32(n.Index()) + 1 }
+func id(n *world.Node) int32 { return int32(n.Index()) + 1 }
 
 // processID identifies a process: the node, and how many processes it had before.
 type processID struct {

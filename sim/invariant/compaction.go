@@ -3,22 +3,23 @@ package invariant
 import (
 	"odradek/node/meta"
 	"odradek/node/record"
-	"odradek/sim"
+	"odradek/sim/workload"
+	"odradek/sim/world"
 )
 
 // isCompacted reports whether the replicas of a topic may have different batches.
 func isCompacted(topic string) bool {
-	return topic == sim.CompactedTopic || meta.HasCoordinators(topic)
+	return topic == workload.CompactedTopic || meta.HasCoordinators(topic)
 }
 
 // readOriginal adds the records below a replica's high watermark to the original log. It is called
 // when they are committed, so that no replica has compacted them yet.
-func (p *partitionState) readOriginal(n *sim.Node, highWatermark int64) {
+func (p *partitionState) readOriginal(n *world.Node, highWatermark int64) {
 	o := p.original
 	if o == nil || o.End() >= highWatermark {
 		return
 	}
-	n.Disk().EachWritten(sim.DataDir+"/"+p.name, func(name string, data []byte) {
+	n.Disk().EachWritten(world.DataDir+"/"+p.name, func(name string, data []byte) {
 		if _, is := baseOf(name); !is {
 			return
 		}
@@ -35,12 +36,12 @@ func (p *partitionState) readOriginal(n *sim.Node, highWatermark int64) {
 
 // compareCompacted checks that the committed part of a node's log lacks only records that compaction
 // may remove. checkCommitted checks that no batch is missing.
-func (x *Checker) compareCompacted(n *sim.Node, p *partitionState) (err error) {
+func (x *Checker) compareCompacted(n *world.Node, p *partitionState) (err error) {
 	if p.original.End() < p.highestWatermark {
 		return nil // the only files with these records were damaged
 	}
 	c, end := p.original.NewCopy(p.start), int64(0)
-	segments(n, p, func(_ segmentID, f sim.DurableFile) {
+	segments(n, p, func(_ segmentID, f world.DurableFile) {
 		for b, bad := range record.Batches(f.Data) {
 			if bad != nil || err != nil || b.BaseOffset() != end || b.NextOffset() > p.highestWatermark || record.Check(b) != nil {
 				return

@@ -8,7 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // batch identifies a batch. All replicas must have the same batch at an offset.
@@ -20,13 +20,13 @@ type batch struct {
 
 // segments calls each for every durable segment of a partition, ordered by base offset. A swap
 // file of the cleaner takes the place of the segments that it replaces.
-func segments(n *sim.Node, p *partitionState, each func(segmentID, sim.DurableFile)) {
-	dir := sim.DataDir + "/" + p.name
+func segments(n *world.Node, p *partitionState, each func(segmentID, world.DurableFile)) {
+	dir := world.DataDir + "/" + p.name
 	if p.nameReused && !belongsTo(n, dir, p.topic) {
 		return
 	}
 	replacedTo := int64(0)
-	n.Disk().EachDurable(dir, func(f sim.DurableFile) {
+	n.Disk().EachDurable(dir, func(f world.DurableFile) {
 		if swap, is := storage.ParseSwapName(f.Name); is { // its name sorts before theirs
 			replacedTo = swap.To
 			each(segmentID{n.Index(), swap.From}, f)
@@ -39,7 +39,7 @@ func segments(n *sim.Node, p *partitionState, each func(segmentID, sim.DurableFi
 
 // belongsTo reports whether a partition's directory belongs to the topic with this id. It may
 // still belong to a deleted topic of the same name.
-func belongsTo(n *sim.Node, dir string, topic env.UUID) bool {
+func belongsTo(n *world.Node, dir string, topic env.UUID) bool {
 	text, _ := n.Disk().Durable(dir + "/partition.metadata")
 	return len(text) == 0 || strings.Contains(string(text), topic.String()) // a fault may have emptied the file
 }
@@ -58,7 +58,7 @@ func baseOf(name string) (base int64, is bool) {
 
 // readPosition is the position up to which the batches of a file were read.
 type readPosition struct {
-	file sim.DurableFile
+	file world.DurableFile
 	read int   // bytes
 	end  int64 // offset
 }
@@ -72,9 +72,9 @@ type segmentID struct {
 // durableEnd returns the offset at which a node's log would end after a power cut now. It
 // follows the segments up to the first gap, unless records were deleted there, and then the
 // journals.
-func (x *Checker) durableEnd(n *sim.Node, p *partitionState) int64 {
+func (x *Checker) durableEnd(n *world.Node, p *partitionState) int64 {
 	end, found := int64(0), false
-	segments(n, p, func(at segmentID, f sim.DurableFile) {
+	segments(n, p, func(at segmentID, f world.DurableFile) {
 		if x.w.NothingDeleted && at.base > end {
 			return // there is a gap although no records were deleted
 		}
@@ -93,7 +93,7 @@ func (x *Checker) durableEnd(n *sim.Node, p *partitionState) int64 {
 
 // segmentEnd returns the end of the batches in a segment. If the file has only grown it reads
 // only the new part, because it is called each time that records are committed.
-func (p *partitionState) segmentEnd(at segmentID, f sim.DurableFile) int64 {
+func (p *partitionState) segmentEnd(at segmentID, f world.DurableFile) int64 {
 	t := p.readTo[at]
 	if !f.Extends(t.file) {
 		t = readPosition{end: at.base}
@@ -134,7 +134,7 @@ func (t *readPosition) skipDeleted(start int64) bool {
 }
 
 // members returns the nodes that can become leader: those in ISR and ELR.
-func (x *Checker) members(p *partitionState) (all []*sim.Node) {
+func (x *Checker) members(p *partitionState) (all []*world.Node) {
 	if p.current == nil {
 		return nil
 	}
@@ -152,7 +152,7 @@ func (x *Checker) mayLoseRecords() bool { return x.storageMayBeLost || x.w.IsDam
 // mayLackRecords reports whether a node may lack records because its files were damaged. After
 // all faults have ended this is allowed only for a process that has not restarted since the
 // damage.
-func (x *Checker) mayLackRecords(n *sim.Node) bool {
+func (x *Checker) mayLackRecords(n *world.Node) bool {
 	if x.w.IsDamaged == nil {
 		return false
 	}
@@ -202,12 +202,12 @@ func (x *Checker) compareLogs() error {
 
 // compareLog compares the part of a node's log that is new or has changed since the last call
 // with the batches of other replicas.
-func (x *Checker) compareLog(n *sim.Node, p *partitionState) error {
+func (x *Checker) compareLog(n *world.Node, p *partitionState) error {
 	if p.wasCleaned {
 		return x.compareCompacted(n, p)
 	}
 	var err error
-	segments(n, p, func(at segmentID, f sim.DurableFile) {
+	segments(n, p, func(at segmentID, f world.DurableFile) {
 		t := p.comparedTo[at]
 		if !f.Extends(t.file) {
 			t = readPosition{}
@@ -229,7 +229,7 @@ func (x *Checker) compareLog(n *sim.Node, p *partitionState) error {
 
 // checkBatch compares a batch with the one that other replicas have at its offset. It returns
 // false if the batch is torn (then a journal has it) or compacted or, with err set, if it is another one.
-func (p *partitionState) checkBatch(b record.Batch, n *sim.Node, err *error) bool {
+func (p *partitionState) checkBatch(b record.Batch, n *world.Node, err *error) bool {
 	is := batch{b.CRC(), b.PartitionLeaderEpoch(), b.NextOffset()}
 	was, known := p.batches[b.BaseOffset()]
 	switch {
@@ -250,9 +250,9 @@ func (p *partitionState) checkBatch(b record.Batch, n *sim.Node, err *error) boo
 
 // checkFailedSyncs checks that a log that has grown has no segment whose sync has failed. No later
 // sync stores what that one has lost.
-func (p *partitionState) checkFailedSyncs(n *sim.Node, r replicaView) error {
+func (p *partitionState) checkFailedSyncs(n *world.Node, r replicaView) error {
 	for _, file := range n.FailedSyncs() {
-		name, inLog := strings.CutPrefix(file, sim.DataDir+"/"+p.name+"/")
+		name, inLog := strings.CutPrefix(file, world.DataDir+"/"+p.name+"/")
 		if base, isSegment := baseOf(name); inLog && isSegment && base >= r.start {
 			return p.violation("failed-sync-ignored", "node %d appends records although a sync of %s has failed", id(n), name)
 		}

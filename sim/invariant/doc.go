@@ -12,7 +12,7 @@
 //	durable disks ------> all members of ISR and ELR have all committed records, and the same ones
 //	                      (of a compacted log: all that compaction must keep, see CompactedCopy)
 //
-// Checker is the main type; it implements sim.Inspector. checker.go shows how it is called,
+// Checker is the main type; it implements world.Inspector. checker.go shows how it is called,
 // metadata.go, replica.go and disk.go contain the checks in the order of the picture.
 //
 // The Checker does not trust what a node reports. It reads the records of a replica from the

@@ -6,17 +6,17 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // noMachines returns no machines.
-func noMachines(sim.Boot) []env.Machine { return nil }
+func noMachines(world.Boot) []env.Machine { return nil }
 
 // newTestChecker returns a Checker for a world of two nodes with empty disks.
-func newTestChecker(lossy bool) (*Checker, []*sim.Node) {
-	w := sim.NewWorld(1)
-	w.AddNode(noMachines, sim.DataDir)
-	w.AddNode(noMachines, sim.DataDir)
+func newTestChecker(lossy bool) (*Checker, []*world.Node) {
+	w := world.NewWorld(1)
+	w.AddNode(noMachines, world.DataDir)
+	w.AddNode(noMachines, world.DataDir)
 	x := New(lossy)(w).(*Checker)
 	return x, w.Nodes()
 }
@@ -27,7 +27,7 @@ func partitionLedBy1(leaderEpoch, partitionEpoch int32) *meta.Partition {
 }
 
 // replayStates lets a node replay states of one partition and returns the first violation.
-func replayStates(x *Checker, n *sim.Node, states ...*meta.Partition) error {
+func replayStates(x *Checker, n *world.Node, states ...*meta.Partition) error {
 	im := meta.NewImage()
 	for _, s := range states {
 		if err := x.checkState(n, im, x.partition(partitionKey{}, "a"), s); err != nil {
@@ -117,7 +117,7 @@ func testReplica(leads bool, epoch int32, high, end int64) replicaView {
 
 func TestWrongReplicasAreFound(t *testing.T) {
 	x, nodes := newTestChecker(false)
-	judge := func(n *sim.Node, r replicaView) error { return x.checkReplica(n, x.processView(n), r) }
+	judge := func(n *world.Node, r replicaView) error { return x.checkReplica(n, x.processView(n), r) }
 	if err := judge(nodes[0], testReplica(true, 3, 0, 4)); err != nil {
 		t.Error(err)
 	}

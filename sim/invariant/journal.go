@@ -5,18 +5,18 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // journal is the content of a durable journal file, kept until the file changes.
 type journal struct {
-	file sim.DurableFile
+	file world.DurableFile
 	logs []*storage.JournaledLog
 }
 
 // journalEnd returns the end of a partition's log after the journals are replayed on segments
 // that end at end.
-func (x *Checker) journalEnd(n *sim.Node, p *partitionState, end int64) int64 {
+func (x *Checker) journalEnd(n *world.Node, p *partitionState, end int64) int64 {
 	for _, j := range x.journalsOf(n) {
 		for _, l := range j.logs {
 			if l.TopicID != p.topic || l.Name != p.name {
@@ -33,9 +33,9 @@ func (x *Checker) journalEnd(n *sim.Node, p *partitionState, end int64) int64 {
 }
 
 // journalsOf returns the journals of a node. It reads only those that have changed.
-func (x *Checker) journalsOf(n *sim.Node) []journal {
+func (x *Checker) journalsOf(n *world.Node) []journal {
 	was, now := x.journals[n.Index()], []journal(nil)
-	n.Disk().EachDurable(sim.DataDir, func(f sim.DurableFile) {
+	n.Disk().EachDurable(world.DataDir, func(f world.DurableFile) {
 		if !storage.IsJournal(f.Name) {
 			return
 		}
@@ -51,8 +51,8 @@ func (x *Checker) journalsOf(n *sim.Node) []journal {
 }
 
 // directory returns the id of a node's log directory.
-func directory(n *sim.Node) env.UUID {
-	text, _ := n.Disk().Durable(sim.DataDir + "/meta.properties")
+func directory(n *world.Node) env.UUID {
+	text, _ := n.Disk().Durable(world.DataDir + "/meta.properties")
 	p, _ := storage.ParseMetaProperties(text)
 	return p.DirectoryID
 }

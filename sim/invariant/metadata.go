@@ -6,16 +6,16 @@ import (
 	"slices"
 
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // checksumInterval: images are compared as a whole at versions that are multiples of it.
 const checksumInterval = 4
 
 // checkImage checks a metadata image that a node has just replayed.
-func (x *Checker) checkImage(n *sim.Node, im *meta.Image) error {
+func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
 	if im.Version() >= x.version {
-		x.newestImage, x.version = im, im.Version()
+		x.NewestImage, x.version = im, im.Version()
 	}
 	for t := range im.Topics() {
 		for i := range t.Partitions {
@@ -32,7 +32,7 @@ func (x *Checker) checkImage(n *sim.Node, im *meta.Image) error {
 }
 
 // compareImages checks that all nodes have the same image at the same version.
-func (x *Checker) compareImages(n *sim.Node, im *meta.Image) error {
+func (x *Checker) compareImages(n *world.Node, im *meta.Image) error {
 	sum := uint32(0)
 	for r := range im.Records() {
 		sum = crc32.Update(sum, crc32.IEEETable, meta.Encode(nil, r))
@@ -45,7 +45,7 @@ func (x *Checker) compareImages(n *sim.Node, im *meta.Image) error {
 }
 
 // checkState checks the metadata of one partition as one node has replayed it.
-func (x *Checker) checkState(n *sim.Node, im *meta.Image, p *partitionState, s *meta.Partition) error {
+func (x *Checker) checkState(n *world.Node, im *meta.Image, p *partitionState, s *meta.Partition) error {
 	if was := p.states[s.PartitionEpoch]; was != nil {
 		if !sameState(was, s) {
 			return p.violation("metadata-differs", "node %d has replayed %s, another node %s", id(n), formatState(s), formatState(was))

@@ -8,7 +8,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/replicas"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // fakeShard is a shard that reports the given replicas.
@@ -59,7 +59,7 @@ func TestLogsAreComparedAgainWhereTheyHaveChanged(t *testing.T) {
 	x, nodes := newTestChecker(false)
 	p := x.partition(partitionKey{}, "a")
 	p.current, p.highestWatermark = partitionLedBy1(0, 0), 2
-	do := func(n *sim.Node, op env.Disk) {
+	do := func(n *world.Node, op env.Disk) {
 		if op.File = 1; n.Disk().Do(&op).Err != nil {
 			t.Fatal(op)
 		}
@@ -93,7 +93,7 @@ func TestDamageBelowTheStartIsSkipped(t *testing.T) {
 	data := slices.Concat(batchOf(t, 0, "deleted"), damaged, batchOf(t, 2, "start"), batchOf(t, 3, "last"))
 	for _, c := range []struct{ start, end int64 }{{0, 1}, {1, 1}, {2, 4}, {3, 4}} {
 		p.start = c.start
-		if end := p.segmentEnd(segmentID{}, sim.DurableFile{Data: data}); end != c.end {
+		if end := p.segmentEnd(segmentID{}, world.DurableFile{Data: data}); end != c.end {
 			t.Errorf("the segment ends at %d if the log starts at %d; want %d", end, c.start, c.end)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"odradek/node/replicas"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // replicaShard is a machine that has replicas.
@@ -36,7 +36,7 @@ func viewOf(r *replicas.State) replicaView {
 // reports them.
 type shardView struct {
 	checker  *Checker
-	node     *sim.Node
+	node     *world.Node
 	process  *processView
 	views    []replicaView
 	next     int // index of the next replica that Inspect reports
@@ -46,7 +46,7 @@ type shardView struct {
 }
 
 // checkShard checks the replicas that have changed in the last step of a shard.
-func (x *Checker) checkShard(n *sim.Node, s *processView, m replicaShard) error {
+func (x *Checker) checkShard(n *world.Node, s *processView, m replicaShard) error {
 	l := s.shards[m]
 	if l == nil {
 		l = &shardView{checker: x, node: n, process: s}
@@ -73,7 +73,7 @@ func (l *shardView) checkNext() {
 }
 
 // checkReplica checks one replica after a step of its shard.
-func (x *Checker) checkReplica(n *sim.Node, s *processView, r replicaView) error {
+func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) error {
 	if !r.loaded {
 		return nil
 	}
@@ -124,7 +124,7 @@ func (x *Checker) checkReplica(n *sim.Node, s *processView, r replicaView) error
 // checkLeader checks that only one process leads in a leader epoch, and that its high watermark
 // does not decrease. A node that has restarted needs a new leader epoch, too: the end of its log
 // may have been lost, and it would give the same offsets to other records.
-func (p *partitionState) checkLeader(n *sim.Node, s *processView, r replicaView) error {
+func (p *partitionState) checkLeader(n *world.Node, s *processView, r replicaView) error {
 	epoch, self := r.leaderEpoch, processID{id(n), n.Incarnation()}
 	if leader, known := p.leaders[epoch]; known && leader != self {
 		return p.violation("two-leaders", "node %d (process %d) and node %d (process %d) both lead in leader epoch %d",

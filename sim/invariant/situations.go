@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // divergence estimates which replicas of a partition have records that its leader lacks. It only
@@ -16,7 +16,7 @@ type divergence struct {
 }
 
 // update notes a change of a replica, and reports whether it is the first append of a leader.
-func (d *divergence) update(n *sim.Node, was, now replicaView) (isFirstAppend bool) {
+func (d *divergence) update(n *world.Node, was, now replicaView) (isFirstAppend bool) {
 	for len(d.ends) <= n.Index() {
 		d.ends = append(d.ends, 0)
 	}
@@ -48,7 +48,7 @@ func (d *divergence) describe(s *meta.Partition) string {
 
 // reportSituation reports a change of a replica to a guided search. There are few situations on
 // purpose: the search divides its runs among them.
-func (x *Checker) reportSituation(n *sim.Node, was, now replicaView) {
+func (x *Checker) reportSituation(n *world.Node, was, now replicaView) {
 	if x.w.OnSituation == nil || was.partitionKey != now.partitionKey || !now.loaded {
 		return
 	}

@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"odradek/node/record"
-	"odradek/sim"
+	"odradek/sim/workload"
+	"odradek/sim/world"
 )
 
 // committedTransactions are the transactions in the committed part of a log.
@@ -22,8 +23,8 @@ type transactionSpan struct {
 // checkLastStable checks that a replica's last stable offset is not above the first record of a transaction
 // without a marker below the high watermark: consumers with read_committed would read its records. Only the
 // topic that transactional clients use is checked.
-func (p *partitionState) checkLastStable(n *sim.Node, r replicaView) error {
-	if r.name != sim.TxnTopic || p.nameReused || r.truncating {
+func (p *partitionState) checkLastStable(n *world.Node, r replicaView) error {
+	if r.name != workload.TxnTopic || p.nameReused || r.truncating {
 		return nil
 	}
 	if r.lastStable > r.highWatermark {
@@ -44,11 +45,11 @@ func (p *partitionState) checkLastStable(n *sim.Node, r replicaView) error {
 
 // read adds the batches of a node's log below its high watermark that are not in x. All replicas have the same
 // ones.
-func (x *committedTransactions) read(n *sim.Node, p *partitionState, highWatermark int64) {
+func (x *committedTransactions) read(n *world.Node, p *partitionState, highWatermark int64) {
 	if x.end >= highWatermark {
 		return
 	}
-	n.Disk().EachWritten(sim.DataDir+"/"+p.name, func(name string, data []byte) {
+	n.Disk().EachWritten(world.DataDir+"/"+p.name, func(name string, data []byte) {
 		base, is := baseOf(name)
 		if !is || base >= highWatermark {
 			return

@@ -4,7 +4,7 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // controllerTap wraps machine 0 of a node and collects the metadata changes that it sends to
@@ -22,7 +22,7 @@ type decision struct {
 }
 
 // WrapMachines wraps the machines of a new process for recording.
-func (r *Recorder) WrapMachines(b sim.Boot, machines []env.Machine) []env.Machine {
+func (r *Recorder) WrapMachines(b world.Boot, machines []env.Machine) []env.Machine {
 	c := machines[0].(*controller.Controller)
 	for len(r.nodes) <= b.Node {
 		r.nodes = append(r.nodes, &node{})
@@ -50,7 +50,7 @@ func (t *controllerTap) Step(now env.Time, ev env.Event, out *env.Outbox) {
 
 // readDecisions handles the decisions that a node's machine 0 has sent in its last step. If the
 // image is newer than these, because the shards did not run yet, it takes the image.
-func (r *Recorder) readDecisions(n *sim.Node, c *controllerTap) {
+func (r *Recorder) readDecisions(n *world.Node, c *controllerTap) {
 	r.node(n)
 	for _, d := range c.decisions {
 		if d.first > r.decidedImage.Version() {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/workload"
 )
 
 // brokerStatus is the part of a broker's registration that matters to the specification.
@@ -28,7 +28,7 @@ func (r *Recorder) brokers() map[int32]brokerStatus {
 // partitions. was is the status of the brokers before the decision.
 func (r *Recorder) updatePartitions(was map[int32]brokerStatus) {
 	for t := range r.decidedImage.Topics() {
-		if !strings.HasPrefix(t.Name, sim.TopicPrefix) {
+		if !strings.HasPrefix(t.Name, workload.TopicPrefix) {
 			continue
 		}
 		for i := range t.Partitions {

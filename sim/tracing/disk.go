@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"odradek/node/record"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // span is a part of a log. Its batches are known once they are on disk.
@@ -37,7 +37,7 @@ type filePosition struct {
 }
 
 // readWritten reads the batches of all spans that are on disk now.
-func (x *replica) readWritten(p *partitionTrace, n *sim.Node, written int64) {
+func (x *replica) readWritten(p *partitionTrace, n *world.Node, written int64) {
 	for len(x.spans) > 0 && x.spans[0].to <= written {
 		s := x.spans[0]
 		s.batches, _ = p.readBatches(n, x, s.from, s.to)
@@ -47,7 +47,7 @@ func (x *replica) readWritten(p *partitionTrace, n *sim.Node, written int64) {
 
 // readBeforeEnd reads the batches on disk before a process ends. It returns the spans of which
 // a part is not on disk; the next process may find that part in a journal.
-func (p *partitionTrace) readBeforeEnd(n *sim.Node, x *replica) (unwritten []*span) {
+func (p *partitionTrace) readBeforeEnd(n *world.Node, x *replica) (unwritten []*span) {
 	for _, s := range x.spans {
 		var end int64
 		s.batches, end = p.readBatches(n, x, s.from, s.to)
@@ -77,7 +77,7 @@ func (s *span) fillFrom(log *span) {
 }
 
 // readLog reads all batches of a log.
-func (p *partitionTrace) readLog(n *sim.Node, x *replica, end int64) *span {
+func (p *partitionTrace) readLog(n *world.Node, x *replica, end int64) *span {
 	x.readPosition = filePosition{}
 	s := &span{to: end}
 	s.batches, _ = p.readBatches(n, x, 0, end)
@@ -86,9 +86,9 @@ func (p *partitionTrace) readLog(n *sim.Node, x *replica, end int64) *span {
 
 // readBatches reads the batches of a log between two offsets. It returns the end of the last
 // one found.
-func (p *partitionTrace) readBatches(n *sim.Node, x *replica, from, to int64) (found []batch, end int64) {
+func (p *partitionTrace) readBatches(n *world.Node, x *replica, from, to int64) (found []batch, end int64) {
 	end = from
-	n.Disk().EachWritten(sim.DataDir+"/"+p.name, func(name string, data []byte) {
+	n.Disk().EachWritten(world.DataDir+"/"+p.name, func(name string, data []byte) {
 		digits, is := strings.CutSuffix(name, ".log")
 		base, err := strconv.ParseInt(digits, 10, 64)
 		if !is || err != nil || end >= to || base > end {

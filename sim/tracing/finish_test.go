@@ -7,7 +7,8 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/campaign"
+	"odradek/sim/workload"
 )
 
 // batchAt returns a batch with one record.
@@ -150,14 +151,14 @@ func TestAPlainRunHasNoFaultsOfDisksThatFail(t *testing.T) {
 	if SimplifyPlan(nil) == nil {
 		t.Error("nil would have the run draw faults")
 	}
-	k := SimplifyParams(sim.Params{Retention: 1, DeleteAll: true})
-	if k.Retention != 0 || k.DeleteAll || !k.Admin.KeepMinISR {
+	k := SimplifyParams(campaign.Params{Workload: workload.Params{Retention: 1, List: workload.List{Admin: workload.AdminParams{DeleteAll: true}}}})
+	if k.Workload.Retention != 0 || k.Workload.Admin.DeleteAll || !k.Workload.Admin.KeepMinISR {
 		t.Errorf("%+v", k)
 	}
 }
 
 // A closed log reports the end that the manifest has. It notices a loss only when it is opened.
-// Seed 1 of the campaign chop.
+// Seed 1 of the campaign truncate-tail.
 func TestALossThatIsNoticedLateIsNoTruncation(t *testing.T) {
 	noticed := &line{acts: []act{{name: "Truncate", replica: 1, n: 1}}, after: []change{{name: "log", replica: 1, n: 1}}}
 	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3)), crashLine(1, 2, batchAt(7, 0, 3)), noticed)

@@ -7,7 +7,7 @@ import (
 
 	"odradek/node/partition"
 	"odradek/node/replicas"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 func nameOf(topic string, index int32) string { return fmt.Sprintf("%s-%d", topic, index) }
@@ -15,7 +15,7 @@ func nameOf(topic string, index int32) string { return fmt.Sprintf("%s-%d", topi
 // observe compares the state of a replica with its last known state and records the actions
 // between them, in the order in which a step performs them: truncation, metadata, appends,
 // syncs, ISR changes, high watermark.
-func (p *partitionTrace) observe(now time.Duration, n *sim.Node, s *replicas.State) {
+func (p *partitionTrace) observe(now time.Duration, n *world.Node, s *replicas.State) {
 	at := p.place(int32(n.Index()) + 1)
 	if at == 0 || !s.Loaded && p.replica(at).loaded || s.Truncating && p.replica(at).loaded {
 		return
@@ -54,7 +54,7 @@ func (p *partitionTrace) observe(now time.Duration, n *sim.Node, s *replicas.Sta
 
 // logOpened handles the first state of a log in a new process: what the previous process has
 // left.
-func (p *partitionTrace) logOpened(n *sim.Node, x *replica, s *replicas.State) {
+func (p *partitionTrace) logOpened(n *world.Node, x *replica, s *replicas.State) {
 	x.loaded = true
 	if o := x.reopened; o != nil {
 		high := s.HighWatermark

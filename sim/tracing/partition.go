@@ -6,7 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 // partitionTrace is the trace of a partition while it is recorded.
@@ -110,7 +110,7 @@ func (r *Recorder) startTrace(k partitionKey, topic string, m *meta.Partition) {
 func (p *partitionTrace) replica(at int) *replica { return p.replicas[at-1] }
 
 // processEnded handles the end of a process that has a replica.
-func (p *partitionTrace) processEnded(now time.Duration, n *sim.Node, at int, process env.UUID) {
+func (p *partitionTrace) processEnded(now time.Duration, n *world.Node, at int, process env.UUID) {
 	x := p.replica(at)
 	unwritten := p.readBeforeEnd(n, x)
 	wiped := x.beingWiped

@@ -8,14 +8,15 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/replicas"
-	"odradek/sim"
+	"odradek/sim/campaign"
+	"odradek/sim/world"
 )
 
 // Recorder records the traces of one run.
 type Recorder struct {
-	sim.Inspector // the wrapped one; may be nil
+	world.Inspector // the wrapped one; may be nil
 
-	w            *sim.World
+	w            *world.World
 	seed         uint64
 	minISR       int
 	nodes        []*node
@@ -32,20 +33,20 @@ type partitionKey struct {
 
 // node is a node of the run.
 type node struct {
-	n           *sim.Node
+	n           *world.Node
 	incarnation func() env.UUID // returns the incarnation id of its process
 }
 
 // NewRecorder returns a Recorder for the run of a seed. The parameters must come from
 // SimplifyParams.
-func NewRecorder(seed uint64, k sim.Params) *Recorder {
+func NewRecorder(seed uint64, k campaign.Params) *Recorder {
 	return &Recorder{seed: seed, minISR: k.Cluster.MinISR, partitions: map[partitionKey]*partitionTrace{}, decidedImage: meta.NewImage()}
 }
 
 // WrapInspector returns the value of sim.RunOptions.NewInspector for the run. inner is the
 // value without recording; it may be nil.
-func (r *Recorder) WrapInspector(inner func(*sim.World) sim.Inspector) func(*sim.World) sim.Inspector {
-	return func(w *sim.World) sim.Inspector {
+func (r *Recorder) WrapInspector(inner func(*world.World) world.Inspector) func(*world.World) world.Inspector {
+	return func(w *world.World) world.Inspector {
 		r.w, w.Recorder = w, r
 		if inner != nil {
 			r.Inspector = inner(w)
@@ -55,7 +56,7 @@ func (r *Recorder) WrapInspector(inner func(*sim.World) sim.Inspector) func(*sim
 }
 
 // RecordMessage does nothing: messages are not part of a trace.
-func (r *Recorder) RecordMessage(sim.Message) {}
+func (r *Recorder) RecordMessage(world.Message) {}
 
 // RecordFault notes faults that destroy storage.
 func (r *Recorder) RecordFault(f faults.Fault) {
@@ -73,7 +74,7 @@ func (r *Recorder) RecordFault(f faults.Fault) {
 }
 
 // Stepped records the state that a machine has changed in its last step.
-func (r *Recorder) Stepped(n *sim.Node, m env.Machine) error {
+func (r *Recorder) Stepped(n *world.Node, m env.Machine) error {
 	if c, ok := m.(*controllerTap); ok {
 		r.readDecisions(n, c)
 		return r.callInner(n, c)
@@ -92,7 +93,7 @@ func (r *Recorder) Stepped(n *sim.Node, m env.Machine) error {
 }
 
 // callInner calls the wrapped Inspector, if there is one.
-func (r *Recorder) callInner(n *sim.Node, m env.Machine) error {
+func (r *Recorder) callInner(n *world.Node, m env.Machine) error {
 	if r.Inspector == nil {
 		return nil
 	}
@@ -100,7 +101,7 @@ func (r *Recorder) callInner(n *sim.Node, m env.Machine) error {
 }
 
 // ProcessEnded records the end of a process.
-func (r *Recorder) ProcessEnded(n *sim.Node) {
+func (r *Recorder) ProcessEnded(n *world.Node) {
 	id := int32(n.Index()) + 1
 	for _, p := range r.inOrder {
 		if at := p.place(id); at > 0 && p.endReason == "" {
@@ -144,7 +145,7 @@ func (r *Recorder) Traces() (all []Trace) {
 	return all
 }
 
-func (r *Recorder) node(n *sim.Node) *node {
+func (r *Recorder) node(n *world.Node) *node {
 	for len(r.nodes) <= n.Index() {
 		r.nodes = append(r.nodes, &node{})
 	}

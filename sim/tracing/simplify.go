@@ -4,14 +4,15 @@ import (
 	"slices"
 
 	"odradek/faults"
-	"odradek/sim"
+	"odradek/sim/campaign"
+	"odradek/sim/workload"
 )
 
 // SimplifyParams removes from a run what the specification does not contain: deletion of
 // records, reassignment, and changes of min.insync.replicas.
-func SimplifyParams(k sim.Params) sim.Params {
-	k.Retention, k.DeleteAll = 0, false
-	k.Admin.DeleteRecordsEvery, k.Admin.ChangeTopicsEvery, k.Admin.ReassignEvery, k.Admin.KeepMinISR = 0, 0, 0, true
+func SimplifyParams(k campaign.Params) campaign.Params {
+	k.Workload.Retention = 0
+	k.Workload.Admin = workload.AdminParams{Interval: k.Workload.Admin.Interval, KeepMinISR: true}
 	return k
 }
 

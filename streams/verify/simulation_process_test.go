@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/sim"
+	"odradek/sim/world"
 )
 
 var (
@@ -26,7 +26,7 @@ var versions = map[kmsg.Key]int16{
 // process is sequential code in a simulated world. It is a coroutine that events resume.
 type process struct {
 	*simulation
-	conn   *sim.Conn
+	conn   *world.Conn
 	frame  []byte
 	resume func()
 	yield  func(struct{}) bool

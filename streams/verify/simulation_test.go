@@ -17,8 +17,9 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
-	"odradek/sim"
+	simcluster "odradek/sim/cluster"
 	"odradek/sim/production"
+	"odradek/sim/world"
 	"odradek/streams"
 	"odradek/streams/internal/core"
 	"odradek/streams/internal/memory"
@@ -55,8 +56,8 @@ const faultPeriod = 30 * time.Second // of virtual time; the input ends with it
 
 // simulation is a broker, a writer of input, and instances of an application.
 type simulation struct {
-	world                *sim.World
-	broker               *sim.Node
+	world                *world.World
+	broker               *world.Node
 	plan                 *core.Plan
 	standbys             int
 	transactionTimeoutMs int32
@@ -68,14 +69,14 @@ type simulation struct {
 
 // simulate runs a seed, counts its events in seen, and returns its trace hash.
 func simulate(seed uint64, seen map[string]int) (hash uint64, err error) {
-	s := &simulation{world: sim.NewWorld(seed), seen: seen}
+	s := &simulation{world: world.NewWorld(seed), seen: seen}
 	defer s.close()
 	app := addWindows(addWordCount(streams.New("app")), 3*time.Second)
 	if s.plan, err = core.NewPlan(core.TopologyOf(app), func(string) int32 { return partitions }); err != nil {
 		return 0, err
 	}
 	s.standbys, s.transactionTimeoutMs = s.world.Rand.IntN(2), 2000+s.world.Rand.Int32N(8000)
-	s.broker = s.world.AddNode(newBroker, sim.DataDir)
+	s.broker = s.world.AddNode(newBroker, world.DataDir)
 	s.spawn((*process).direct)
 	if !s.world.Run(4*faultPeriod, 20_000_000, func() bool { return s.finished }) {
 		return 0, cmp.Or(s.world.Crash(), errors.New("the input was not processed after the faults had ended"))
@@ -83,9 +84,9 @@ func simulate(seed uint64, seen map[string]int) (hash uint64, err error) {
 	return s.world.Hash(), s.result
 }
 
-func newBroker(b sim.Boot) []env.Machine {
-	params := sim.Params{Nodes: 1}
-	params.Cluster.Shards = []int{2}
+func newBroker(b world.Boot) []env.Machine {
+	params := simcluster.Params{Brokers: 1}
+	params.Shards = []int{2}
 	return production.With(params.IdentitySettings(0), []config.Setting{
 		{Key: "offsets.topic.num.partitions", Value: "1"}, {Key: "transaction.state.log.num.partitions", Value: "1"},
 		{Key: "group.initial.rebalance.delay.ms", Value: "0"}, {Key: "group.min.session.timeout.ms", Value: "100"},

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/production"
 	"odradek/sim/tracing"
 )
@@ -58,20 +59,20 @@ func TestTracesKnowTheActionsOfTheSpecification(t *testing.T) {
 
 // run identifies a run of the simulator.
 type run struct {
-	campaign sim.Campaign
+	campaign campaign.Campaign
 	seed     uint64
 }
 
 // runs yields the seeds that `make tla` checks, in which every action occurred when this test was
 // written, followed by many others. The rarest action occurs in one seed of a hundred.
 func runs(yield func(run) bool) {
-	for _, r := range []run{{sim.T2, 1}, {sim.T2, 4}, {sim.Chop, 14}, {sim.Chop, 2}, {sim.T1, 23}, {sim.T2, 111}} {
+	for _, r := range []run{{campaign.LoseDisks, 1}, {campaign.LoseDisks, 4}, {campaign.TruncateTail, 14}, {campaign.TruncateTail, 2}, {campaign.Crashes, 23}, {campaign.LoseDisks, 111}} {
 		if !yield(r) {
 			return
 		}
 	}
 	for seed := range uint64(400) {
-		for _, c := range []sim.Campaign{sim.T2, sim.Chop, sim.T1} {
+		for _, c := range []campaign.Campaign{campaign.LoseDisks, campaign.TruncateTail, campaign.Crashes} {
 			if !yield(run{c, seed}) {
 				return
 			}
@@ -96,7 +97,7 @@ func TestEachActionOccursInFreshTraces(t *testing.T) {
 }
 
 func TestARunIsTheSameWhenItIsRecorded(t *testing.T) {
-	k, plan := drawRun(2, sim.T1)
+	k, plan := drawRun(2, campaign.Crashes)
 	r := tracing.NewRecorder(2, k)
 	o := sim.RunOptions{Params: &k, Plan: plan, New: production.New}
 	alone := sim.Run(2, o)

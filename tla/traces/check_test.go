@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/tracing"
 	"odradek/tla/tlc"
 )
@@ -30,7 +30,7 @@ func checkWithTLC(t *testing.T, traces []tracing.Trace, variants []variant, step
 }
 
 func TestAFreshTraceIsABehaviourAndItsActionsAreStepsOfNext(t *testing.T) {
-	for _, v := range checkWithTLC(t, record(10, sim.T2), nil, true) {
+	for _, v := range checkWithTLC(t, record(10, campaign.LoseDisks), nil, true) {
 		if !v.accepted {
 			t.Errorf("rejected at line %d, action %d", v.line, v.act)
 		}
@@ -38,7 +38,7 @@ func TestAFreshTraceIsABehaviourAndItsActionsAreStepsOfNext(t *testing.T) {
 }
 
 func TestATraceThatIsWrongAtOneLineIsRefusedThere(t *testing.T) {
-	traces := record(12, sim.T2)
+	traces := record(12, campaign.LoseDisks)
 	variants := drawVariants(rand.New(rand.NewPCG(1, 1)), traces, 5)
 	for _, v := range checkWithTLC(t, traces, variants, false) {
 		switch {

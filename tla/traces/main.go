@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"odradek/node/mutant"
+	"odradek/sim/campaign"
 	"odradek/sim/tracing"
 	"odradek/tla/tlc"
 )
@@ -19,7 +20,11 @@ import (
 func main() {
 	var o options
 	flag.StringVar(&o.seeds, "seeds", "0..20", "seeds to run, A..B")
-	flag.StringVar(&o.campaign, "campaign", "T1", "draw parameters and faults for a campaign: T1, T2, T3 or chop")
+	o.campaign = campaign.Crashes
+	flag.Func("campaign", "crashes (default), lose-disks, lose-all-but-one or truncate-tail", func(name string) (err error) {
+		o.campaign, err = campaign.Parse(name)
+		return err
+	})
 	flag.StringVar(&o.mutant, "mutant", "", "enable a mutant (needs a build with -tags mutants)")
 	flag.StringVar(&o.mutantTable, "mutants", "", "for each of these mutants, or all, print how many traces are rejected (needs a build with -tags mutants)")
 	flag.IntVar(&o.variants, "variants", 0, "number of variants of each kind, with an error in one line")
@@ -38,9 +43,10 @@ func main() {
 
 // options holds the flags.
 type options struct {
-	seeds, campaign, mutant, mutantTable, specs, moduleDir string
-	variants, batch, maxPartitions, lines                  int
-	steps                                                  bool
+	campaign                                     campaign.Campaign
+	seeds, mutant, mutantTable, specs, moduleDir string
+	variants, batch, maxPartitions, lines        int
+	steps                                        bool
 }
 
 // errRejected means that a trace is not a behaviour of the specification.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"odradek/sim"
 	"odradek/sim/tracing"
 )
 
@@ -40,7 +39,7 @@ type traceGroup struct{ replicas, minISR int }
 // checkAll runs all seeds and checks their traces.
 func (s *session) checkAll(ctx context.Context) error {
 	for seed := s.first; seed < s.last; seed++ {
-		if err := s.addTraces(ctx, record(seed, sim.Campaign(s.o.campaign))); err != nil {
+		if err := s.addTraces(ctx, record(seed, s.o.campaign)); err != nil {
 			return err
 		}
 	}

@@ -12,9 +12,12 @@ import (
 	"odradek/node/replicas"
 	"odradek/node/wire"
 	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
 	"odradek/sim/tracing"
+	"odradek/sim/workload"
+	"odradek/sim/world"
 )
 
 const stateTopic = "__transaction_state"
@@ -27,7 +30,7 @@ type session struct {
 
 // recorder records what clients request, and what is committed.
 type recorder struct {
-	sim.Inspector
+	world.Inspector
 	written   map[session][]int32 // partitions of Produce requests
 	decisions map[session]string  // of EndTxn requests
 	logs      map[string]*committedLog
@@ -52,14 +55,17 @@ type position struct {
 // recordRun runs a seed without what the specification lacks: deletion of records, groups, old clients, and
 // exhausted epochs.
 func recordRun(seed uint64) *recorder {
-	k := tracing.SimplifyParams(sim.DrawCampaign(env.RandStream(seed, 0, "knobs"), ""))
-	k.AddTransactions(seed)
-	k.Groups, k.OffsetClients, k.Transactions.FirstEpoch = nil, 0, 0
-	for i := range k.Transactions.Producers {
-		k.Transactions.Producers[i].V1 = false
+	k := tracing.SimplifyParams(campaign.Default.DrawBase(seed))
+	all := k.Workload
+	all.Draw(seed, k.Conditions(), []string{"transactions"})
+	k.Workload.RemoveGroups()
+	k.Workload.Transactions = all.Transactions
+	k.Workload.Transactions.FirstEpoch = 0
+	for i := range k.Workload.Transactions.Producers {
+		k.Workload.Transactions.Producers[i].V1 = false
 	}
 	r := &recorder{written: map[session][]int32{}, decisions: map[session]string{}, logs: map[string]*committedLog{}}
-	sim.Run(seed, sim.RunOptions{Params: &k, New: production.New, NewInspector: func(w *sim.World) sim.Inspector {
+	sim.Run(seed, sim.RunOptions{Params: &k, New: production.New, NewInspector: func(w *world.World) world.Inspector {
 		w.Recorder, r.Inspector = r, invariant.ForCampaign("")(w)
 		return r
 	}})
@@ -70,7 +76,7 @@ func recordRun(seed uint64) *recorder {
 func (r *recorder) RecordFault(faults.Fault) {}
 
 // RecordMessage notes the requests of transactional producers.
-func (r *recorder) RecordMessage(m sim.Message) {
+func (r *recorder) RecordMessage(m world.Message) {
 	if m.From != faults.Clients || m.Frame == nil {
 		return
 	}
@@ -94,11 +100,11 @@ func (r *recorder) RecordMessage(m sim.Message) {
 }
 
 // Stepped notes what a step has committed.
-func (r *recorder) Stepped(n *sim.Node, m env.Machine) error {
+func (r *recorder) Stepped(n *world.Node, m env.Machine) error {
 	if shard, ok := m.(interface{ Inspect(*replicas.State, func()) }); ok {
 		var x replicas.State
 		shard.Inspect(&x, func() {
-			if x.Loaded && (x.TopicName == stateTopic || x.TopicName == sim.TxnTopic) {
+			if x.Loaded && (x.TopicName == stateTopic || x.TopicName == workload.TxnTopic) {
 				r.observe(n, &x)
 			}
 		})
@@ -107,7 +113,7 @@ func (r *recorder) Stepped(n *sim.Node, m env.Machine) error {
 }
 
 // observe notes the high watermark of a replica. Its batches may be in the files only later.
-func (r *recorder) observe(n *sim.Node, x *replicas.State) {
+func (r *recorder) observe(n *world.Node, x *replicas.State) {
 	l := r.logs[x.Name()]
 	if l == nil {
 		l = &committedLog{topic: x.TopicName, index: x.Index, batches: map[int64]record.Batch{}}
@@ -152,7 +158,7 @@ func (r *recorder) traces() (map[int64]*trace, error) {
 		case at.offset >= at.log.read:
 			return nil, fmt.Errorf("offset %d of %s-%d is committed, but in no file", at.offset, at.log.topic, at.log.index)
 		case b == nil: // within a batch
-		case at.log.topic == sim.TxnTopic:
+		case at.log.topic == workload.TxnTopic:
 			of(b.ProducerID()).addBatch(at.log.index, b)
 		default:
 			states, err := readStates(b)

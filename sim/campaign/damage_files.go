@@ -1,0 +1,99 @@
+package campaign
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"odradek/checker"
+	"odradek/faults"
+	"odradek/sim/cluster"
+	"odradek/sim/world"
+)
+
+// drawFileDamage damages files in a quarter of the default runs that have faults and replicas
+// but no groups. Groups are excluded because their offsets topic has min.insync.replicas=1.
+func (k *Params) drawFileDamage(rng *rand.Rand) {
+	if k.Campaign != Default || !k.Faults || k.Cluster.Replicas < 2 || k.Workload.HasGroups() || rng.IntN(4) > 0 {
+		return
+	}
+	k.Workload.Admin.KeepMinISR, k.Workload.Admin.DeleteRecordsEvery, k.Workload.Retention = true, 0, 0
+	k.Workload.Log.Producers[0].Acks = -1
+	k.setFileDamage(rng)
+}
+
+// setFileDamage sets the parameters for damaged files, with the loss budget of T2.
+func (k *Params) setFileDamage(rng *rand.Rand) {
+	k.Cluster.MinISR = 2 + rng.IntN(int(k.Cluster.Replicas)-1)
+	k.Cluster.SessionTimeout = min(k.Cluster.SessionTimeout, 2*time.Second)  // a restarted node can register again soon
+	k.Cluster.ScrubInterval = 500 * time.Millisecond                         // only a scrub detects damage under a running process
+	k.Cluster.Journal = cluster.Journal{Bytes: 1 << 20, BatchBytes: 1 << 16} // only the journal shows that records of the last second are missing
+	k.Losses = LossLimits{MaxNodes: k.Cluster.MinISR - 1, DamagedFiles: true}
+	k.Cluster.SeparateMetadataDir = true
+	if rng.IntN(4) == 0 {
+		k.Workload.Admin.TopicNameLength, k.Workload.Admin.ChangeTopicsEvery = 215+rng.IntN(35), 2
+	}
+}
+
+// drawHealthyNode selects the loss budget of T3 instead of T2 in a third of the runs in which
+// every node has a replica of every partition.
+func (k *Params) drawHealthyNode(rng *rand.Rand) {
+	if int(k.Cluster.Replicas) == k.Cluster.Brokers && rng.IntN(3) == 0 {
+		k.Losses.MaxNodes, k.Losses.HealthyNode = k.Cluster.Brokers-1, 1+rng.IntN(k.Cluster.Brokers)
+		k.Cluster.SessionTimeout, k.Cluster.MaxReplicaLag = 2*time.Second, 30*time.Second
+	}
+}
+
+// fileDamagePlan draws which files are damaged, how and when. Damage that can lose records is
+// delayed during the run until the loss budget allows it.
+func fileDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
+	b := faults.Budget{Nodes: k.Cluster.Brokers, Horizon: k.Workload.Length * 3 / 4, MaxDowntime: 500 * time.Millisecond, Targets: faults.PartitionFiles}
+	for range 1 + rng.IntN(6) {
+		first := drawDamage(rng, b)
+		nodes := 1
+		if k.Losses.HealthyNode > 0 {
+			nodes = k.Losses.MaxNodes
+		}
+		for _, node := range rng.Perm(k.Cluster.Brokers) {
+			if node == k.Losses.HealthyNode-1 || nodes == 0 {
+				continue
+			}
+			f := first
+			f.On, f.Bit = node, rng.Uint64()
+			if f.File.Target == faults.Properties && (f.File.Action == faults.Truncate || f.File.Action == faults.Empty) {
+				f.File.Action = faults.Delete // a node refuses to start with a damaged meta.properties until an operator deletes it
+			}
+			plan = append(plan, f)
+			nodes--
+		}
+	}
+	return plan
+}
+
+// drawDamage draws a damage of files. One in four removes records under a running process, which has to set the
+// partition aside. Among all kinds, actions and targets that would be rare.
+func drawDamage(rng *rand.Rand, b faults.Budget) faults.Fault {
+	if rng.IntN(4) > 0 {
+		return b.DrawKind(rng, damageKind(rng))
+	}
+	f := b.DrawKind(rng, faults.FileDamage)
+	f.File = faults.Damage{Action: world.OneOf(rng, faults.Delete, faults.Empty), Target: world.OneOf(rng, faults.Segment, faults.Segments, faults.PartitionDir)}
+	return f
+}
+
+// damageKind returns a random kind of file damage.
+func damageKind(rng *rand.Rand) faults.Kind {
+	return []faults.Kind{faults.FileDamage, faults.CrashDamage, faults.CrashDamage, faults.StopDamage}[rng.IntN(4)]
+}
+
+// damagesOpenFiles reports whether a plan can damage files that a running process has open.
+func damagesOpenFiles(p faults.Plan) bool {
+	return slices.ContainsFunc(p, func(f faults.Fault) bool { return f.Kind == faults.FileDamage })
+}
+
+// onlyCorruptReads reports whether all anomalies are explained by consumers that read corrupt
+// records. This is allowed if a file was changed while a process had it open: consumers detect
+// the damage by the checksum.
+func onlyCorruptReads(r *checker.Result) bool {
+	return !slices.ContainsFunc(r.Counts, func(n checker.AnomalyCount) bool { return n.Name != "corrupt-read" && n.Name != "unseen" })
+}

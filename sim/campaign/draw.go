@@ -1,0 +1,91 @@
+package campaign
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"odradek/faults"
+	"odradek/node/env"
+	"odradek/sim/world"
+)
+
+// Forced is what a run must have even if its seed does not draw it. What is missing is drawn from separate random
+// streams, so that the other draws of the seed stay the same.
+type Forced struct {
+	Workloads []string // names, see workload.Options
+	Journal   bool
+	Small     bool // a small cluster and workload; this changes all draws
+}
+
+// Draw returns the parameters of a seed. Each optional feature is drawn from a random stream of its own, so that a
+// new one changes few seeds.
+func (c Campaign) Draw(seed uint64, forced Forced) Params {
+	rng := baseStream(seed)
+	k := c.drawBase(rng)
+	if forced.Small {
+		for k.Cluster.Brokers > 3 || k.Cluster.Nodes() > 4 {
+			k = c.drawBase(rng)
+		}
+		k.makeSmall(rng)
+	}
+	if forced.Journal && k.Cluster.Journal.Bytes == 0 {
+		k.Cluster.Journal.Bytes = world.OneOf(env.RandStream(seed, 0, "a journal always"), journalSizes[:]...)
+	}
+	if !slices.Contains(forced.Workloads, "groups") {
+		k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
+	}
+	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
+	if k.Faults && c == Default && !k.Losses.DamagedFiles {
+		k.Triggers = env.RandStream(seed, 0, "triggers").IntN(2) == 0
+	}
+	return k
+}
+
+// DrawBase returns the parameters of a seed without what has a random stream of its own: damaged files in the
+// default campaign, triggers, and all optional workloads but groups.
+func (c Campaign) DrawBase(seed uint64) Params { return c.drawBase(baseStream(seed)) }
+
+// baseStream returns the random numbers for the cluster and the basic workloads. Another name of the stream would
+// change all seeds.
+func baseStream(seed uint64) *rand.Rand { return env.RandStream(seed, 0, "knobs") }
+
+// DrawPlan returns the faults of a seed.
+func (k Params) DrawPlan(seed uint64) faults.Plan {
+	plan := k.DrawBasePlan(seed)
+	if k.Losses.DamagedFiles && k.Campaign == Default {
+		plan = append(plan, fileDamagePlan(env.RandStream(seed, 0, "damage of files"), k)...)
+	}
+	if k.Campaign == DamageFiles {
+		plan = append(plan, quorumPlan(env.RandStream(seed, 0, "damage of the quorum"), k)...)
+	}
+	if k.Triggers {
+		plan = append(plan, drawTriggeredFaults(env.RandStream(seed, 0, "faults with triggers"), k)...)
+		plan = append(plan, drawCleanerFaults(env.RandStream(seed, 0, "faults of the cleaner"), k)...)
+		plan = append(plan, drawMarkerFaults(env.RandStream(seed, 0, "faults at markers"), k)...)
+	}
+	return plan
+}
+
+// DrawBasePlan returns the faults of a seed without those that have a random stream of their own. A single node
+// gets only faults that it can survive without replicas: bits flip only in offset indexes, which can be
+// rebuilt from the records.
+func (k Params) DrawBasePlan(seed uint64) faults.Plan {
+	rng := env.RandStream(seed, 0, "faults")
+	if !k.Faults {
+		return nil
+	}
+	if k.Campaign != Default {
+		return drawCampaignPlan(rng, k)
+	}
+	if k.Cluster.Brokers > 1 {
+		return faults.Draw(rng, clusterBudget(k))
+	}
+	return faults.Draw(rng, faults.Budget{
+		Nodes: 1, Conns: 12, DiskOps: 3000, Horizon: k.Workload.Length, MaxDowntime: 300 * time.Millisecond,
+		Max: map[faults.Kind]int{
+			faults.PowerCut: 4, faults.Crash: 3, faults.Stop: 2, faults.EIOSync: 1, faults.EIOWrite: 1, faults.EIORead: 1,
+			faults.FlipIndex: 80, faults.DiskFull: 3, faults.DiskSlow: 1, faults.Clock: 1, faults.Reset: 4,
+		},
+	})
+}

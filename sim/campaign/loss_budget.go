@@ -1,0 +1,240 @@
+package campaign
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"odradek/faults"
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/storage"
+	"odradek/sim/cluster"
+	"odradek/sim/workload"
+	"odradek/sim/world"
+)
+
+// LossBudget delays faults that lose storage until the guarantees cover them:
+//
+//	         fewer than MaxNodes have lost storage: allowed
+//	a fault ------------------------------------------------> lost --> all replicas in sync: none is lost
+//	         otherwise it waits
+//
+// If the limits name a HealthyNode, all losses happen at one time, while all replicas are in
+// sync. Until that is so again the healthy node must stay in the ISR or ELR of every partition;
+// if it does not, the run has exceeded the budget. If the limits name an OutsideISR node, the
+// losses wait until this node is outside every ISR.
+type LossBudget struct {
+	w                   *world.World
+	params              Params
+	clients             *workload.Driver
+	limits              LossLimits
+	lostNodes           map[int]bool     // indexes of nodes that lost storage since all replicas were last in sync
+	truncatedNodes      map[int]bool     // nodes whose metadata do not show whether they have recovered the lost records
+	incarnations        map[int]env.UUID // by node index: the process that was registered when the node lost storage
+	lossTime            time.Duration
+	count               int
+	incompleteAt        time.Duration // when a replica was last found to lack records; 0: never
+	healthyNodeRequired bool          // storage was lost and not all replicas are in sync again
+	violation           string
+}
+
+// NewLossBudget returns a LossBudget that decides on the losses of a world from now on.
+func NewLossBudget(w *world.World, k Params, clients *workload.Driver) *LossBudget {
+	l := &LossBudget{
+		w: w, params: k, clients: clients, limits: k.Losses,
+		lostNodes: map[int]bool{}, truncatedNodes: map[int]bool{}, incarnations: map[int]env.UUID{},
+	}
+	w.AllowLoss = l.allow
+	if k.Losses.DamagedFiles {
+		w.IsDamaged = func(n *world.Node) bool { return l.lostNodes[n.Index()] }
+		w.NothingDeleted = k.Workload.Retention == 0
+	}
+	return l
+}
+
+// Result returns how often a node lost storage, and why that was more than the campaign allows; "" if it was not.
+func (l *LossBudget) Result() (losses int, excess string) {
+	l.checkHealthyNode()
+	return l.count, l.violation
+}
+
+// allow reports whether a fault that loses storage may happen now, and counts the loss if so.
+func (l *LossBudget) allow(f faults.Fault) bool {
+	if f.DamagesQuorum() {
+		return quorumKeepsAll(l.w, l.params.Cluster.Voters(), f)
+	}
+	now := l.w.Now()
+	im := l.w.NewestImage()
+	n := l.w.Nodes()[f.On]
+	isRestored := f.File.Action == faults.Restore
+	if (isRestored && hasCurrentMark(n, f, im)) || ((isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
+		return false
+	}
+	switch {
+	case l.limits == LossLimits{} || l.count > 0 && l.lossTime == now && l.limits.HealthyNode+l.limits.OutsideISR > 0:
+	case im == nil:
+		return false
+	case l.limits.OutsideISR > 0:
+		if l.count > 0 || !l.isOutsideISR(im) {
+			return false
+		}
+	case l.isFullyReplicated(im):
+		clear(l.lostNodes)
+		maps.Copy(l.lostNodes, l.truncatedNodes)
+	case l.limits.HealthyNode > 0:
+		return false
+	}
+	if l.limits.MaxNodes > 0 && !l.lostNodes[f.On] && len(l.lostNodes) >= l.limits.MaxNodes {
+		return false
+	}
+	l.lossTime = now
+	l.lostNodes[f.On] = true
+	if im != nil && im.Broker(int32(f.On)+1) != nil {
+		l.incarnations[f.On] = im.Broker(int32(f.On) + 1).Incarnation
+	}
+	if f.Kind == faults.Chop {
+		l.truncatedNodes[f.On] = true
+	}
+	if l.count++; l.limits.HealthyNode > 0 {
+		l.healthyNodeRequired = true
+		l.monitorHealthyNode()
+	}
+	return true
+}
+
+// hasCurrentManifest reports whether the process has served long enough to write its committed offsets
+// to the manifest. Records that were in a journal of the previous process are not missed before that.
+func hasCurrentManifest(n *world.Node) bool {
+	return n.Uptime() > cluster.ManifestDelay
+}
+
+// removesRecords reports whether a fault damages files that have records.
+func removesRecords(f faults.Fault) bool {
+	return f.Kind.DamagesFiles() && slices.Contains([]faults.Target{faults.Segment, faults.Segments, faults.PartitionDir}, f.File.Target)
+}
+
+// hasCurrentMark reports whether the copy from which a fault restores has the storage mark that the
+// controller knows. The node cannot recognize such a copy of a log directory as outdated.
+func hasCurrentMark(n *world.Node, f faults.Fault, im *meta.Image) bool {
+	manifest, wasCopied := n.BackupOf(world.DataDir+"/"+storage.ManifestFile, f.File.CopiedAt)
+	if im == nil || im.Broker(int32(f.On)+1) == nil || !wasCopied {
+		return true
+	}
+	mark := im.Broker(int32(f.On) + 1).StorageMark
+	return bytes.Contains(manifest, mark[:])
+}
+
+const monitorInterval = 5 * time.Millisecond
+
+// monitorHealthyNode calls checkHealthyNode regularly until all replicas are in sync again.
+func (l *LossBudget) monitorHealthyNode() {
+	if l.checkHealthyNode(); l.healthyNodeRequired {
+		l.w.After(monitorInterval, l.monitorHealthyNode)
+	}
+}
+
+// checkHealthyNode records a violation of the budget if the healthy node has left the ISR and
+// ELR of a partition while the others lack records. It is called once more when a run has
+// failed: the Inspector may have ended the run at the very change.
+func (l *LossBudget) checkHealthyNode() {
+	im := l.w.NewestImage()
+	if im == nil || !l.healthyNodeRequired {
+		return
+	}
+	if l.isFullyReplicated(im) || l.violation != "" {
+		l.healthyNodeRequired = false
+		return
+	}
+	l.eachPartition(im, func(name string, p *meta.Partition) {
+		if id := int32(l.limits.HealthyNode); !slices.Contains(p.ISR, id) && !slices.Contains(p.ELR, id) {
+			l.violation = fmt.Sprintf("at %v the node with the last healthy replica left the ISR and ELR of %s-%d", l.w.Now(), name, p.Index)
+		}
+	})
+}
+
+// isFullyReplicated reports whether all replicas of all partitions are in the ISR and have
+// their current storage.
+func (l *LossBudget) isFullyReplicated(im *meta.Image) bool {
+	if l.limits.DamagedFiles && l.incompleteAt > 0 && l.w.Now() < l.incompleteAt+recheckInterval {
+		return false // reading the disks is slow
+	}
+	if l.incompleteAt = 0; !l.allReplicasComplete(im) {
+		l.incompleteAt = l.w.Now()
+		return false
+	}
+	return true
+}
+
+// recheckInterval is how long a replica is taken to lack records after it was found to lack
+// some.
+const recheckInterval = 25 * time.Millisecond
+
+// allReplicasComplete reports whether all replicas are in the ISR and all nodes have recovered
+// from their losses.
+func (l *LossBudget) allReplicasComplete(im *meta.Image) bool {
+	full := true
+	l.eachPartition(im, func(_ string, p *meta.Partition) { full = full && p.Leader >= 0 && len(p.ISR) == len(p.Replicas) })
+	for place := range l.params.Cluster.Brokers {
+		if l.lostNodes[place] && !l.truncatedNodes[place] && !(l.isReregistered(im, place) && l.isRepaired(im, place)) {
+			return false
+		}
+	}
+	return full
+}
+
+// isRepaired reports whether a node has recovered from damaged files: its process started and
+// registered after the damage, so that the controller knows what it lacked, and its disk has
+// all records that clients know to be committed. This is read from the disk, not reported by
+// the node.
+func (l *LossBudget) isRepaired(im *meta.Image, place int) bool {
+	n, all := l.w.Nodes()[place], true
+	if !l.limits.DamagedFiles {
+		return true
+	}
+	if b := im.Broker(int32(place) + 1); b == nil || b.Incarnation == l.incarnations[place] || !n.StartedAfterDamage() {
+		return false
+	}
+	l.eachPartition(im, func(name string, p *meta.Partition) {
+		id := im.Topic(name).ID
+		if slices.Contains(p.Replicas, int32(place)+1) {
+			all = all && n.Disk().HasAllBelow(id, fmt.Sprintf("%s-%d", name, p.Index), l.clients.KnownEnd(name, id, p.Index))
+		}
+	})
+	return all
+}
+
+// isReregistered reports whether the node is registered with the log directory that it has now.
+func (l *LossBudget) isReregistered(im *meta.Image, place int) bool {
+	b := im.Broker(int32(place) + 1)
+	text, there := l.w.Nodes()[place].Disk().Cached(world.DataDir + "/meta.properties")
+	if b == nil || b.Fenced || !there {
+		return false
+	}
+	p, err := storage.ParseMetaProperties(text)
+	return err == nil && slices.Contains(b.LogDirs, env.UUID(p.DirectoryID))
+}
+
+// isOutsideISR reports whether the node that shall be outside every ISR is also outside every
+// ELR, while all partitions have leaders.
+func (l *LossBudget) isOutsideISR(im *meta.Image) bool {
+	outside, id := l.w.Now() > l.clients.StartedAt()+l.params.Workload.Length/2, int32(l.limits.OutsideISR)
+	l.eachPartition(im, func(_ string, p *meta.Partition) {
+		outside = outside && p.Leader >= 0 && !slices.Contains(p.ISR, id) && !slices.Contains(p.ELR, id)
+	})
+	return outside
+}
+
+// eachPartition calls visit for each partition that the clients use, or for all partitions if
+// files are damaged.
+func (l *LossBudget) eachPartition(im *meta.Image, visit func(name string, p *meta.Partition)) {
+	for t := range im.Topics() {
+		if l.limits.DamagedFiles || slices.Contains(l.clients.TopicNames(), t.Name) {
+			for i := range t.Partitions {
+				visit(t.Name, &t.Partitions[i])
+			}
+		}
+	}
+}

@@ -1,0 +1,142 @@
+package campaign
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/faults"
+	"odradek/node/env"
+	"odradek/node/storage"
+	"odradek/sim/workload"
+	"odradek/sim/world"
+)
+
+// Operator does what the log messages of the nodes advise (env.Advice), where the faults of the run make it
+// necessary.
+type Operator struct {
+	w          *world.World
+	plan       faults.Plan
+	sendToAny  workload.Sender
+	inProgress map[int]bool // nodes, by index, whose vote is being restored
+}
+
+// StartOperator returns an Operator that follows the advice of all nodes from now on.
+func StartOperator(w *world.World, plan faults.Plan, clients *workload.Driver) *Operator {
+	o := &Operator{w: w, plan: plan, sendToAny: clients.NewSender("operator"), inProgress: map[int]bool{}}
+	w.OnAdvice = o.follow
+	return o
+}
+
+// operatorTimeout is how long the Operator may take after the faults have ended.
+const operatorTimeout = 120 * time.Second
+
+// Wait runs the world until the Operator has nothing left to do.
+func (o *Operator) Wait() error {
+	if !o.w.RunUntil(operatorTimeout, func() bool { return len(o.inProgress) == 0 }) {
+		return errors.New("a voter did not get its vote back")
+	}
+	return nil
+}
+
+func (o *Operator) follow(n *world.Node, advice env.Advice) {
+	isRestore := func(f faults.Fault) bool {
+		return f.On == n.Index() && f.Kind == faults.FileDamage && f.File.Action == faults.Restore
+	}
+	switch advice.Action {
+	case env.AddVoter:
+		if !o.inProgress[n.Index()] && slices.ContainsFunc(o.plan, faults.Fault.DamagesQuorum) {
+			o.inProgress[n.Index()] = true
+			o.w.After(0, func() { o.addVoter(n, false) })
+		}
+	case env.DeleteReplica:
+		// Only files that were restored under the running node can bring back truncated records. See "Limits" in
+		// docs/design.md.
+		if slices.ContainsFunc(o.plan, isRestore) {
+			o.w.After(5*time.Second, func() { o.deleteReplica(n, advice.Path) })
+		}
+	}
+}
+
+// deleteReplica deletes the directory of a replica that is in neither ISR nor ELR.
+func (o *Operator) deleteReplica(n *world.Node, dir string) {
+	im := o.w.NewestImage()
+	if im == nil {
+		return
+	}
+	for t := range im.Topics() {
+		for _, p := range t.Partitions {
+			isMember := slices.Contains(slices.Concat(p.ISR, p.ELR), int32(n.Index())+1)
+			if !isMember && dir == fmt.Sprintf("%s/%s-%d", world.DataDir, t.Name, p.Index) {
+				n.Kill()
+				n.Disk().RemoveAll(dir)
+				n.Start()
+			}
+		}
+	}
+}
+
+// addVoter restores the vote of a node as "odradek cluster add-voter" does:
+// it describes the quorum, removes the node if it is still a voter, and adds it again.
+// removed means that the node was already removed.
+func (o *Operator) addVoter(n *world.Node, removed bool) {
+	req := kmsg.NewPtrDescribeQuorumRequest()
+	req.Version = 2
+	t := kmsg.NewDescribeQuorumRequestTopic()
+	t.Topic, t.Partitions = "__cluster_metadata", append(t.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
+	req.Topics = append(req.Topics, t)
+	o.send(n, removed, req, func(resp kmsg.Response) {
+		quorum := resp.(*kmsg.DescribeQuorumResponse)
+		if quorum.ErrorCode != 0 || len(quorum.Topics) == 0 || quorum.Topics[0].Partitions[0].ErrorCode != 0 {
+			o.retry(n, removed)
+			return
+		}
+		voters := quorum.Topics[0].Partitions[0].CurrentVoters
+		at := slices.IndexFunc(voters, func(v kmsg.DescribeQuorumResponseTopicPartitionReplicaState) bool {
+			return v.ReplicaID == int32(n.Index())+1
+		})
+		switch {
+		case at >= 0 && removed:
+			delete(o.inProgress, n.Index())
+		case at >= 0:
+			req := kmsg.NewPtrRemoveRaftVoterRequest()
+			req.VoterID, req.VoterDirectoryID = voters[at].ReplicaID, voters[at].ReplicaDirectoryID
+			o.send(n, false, req, func(kmsg.Response) { o.retry(n, false) })
+		default:
+			o.send(n, true, o.addRequest(n), func(kmsg.Response) { o.retry(n, true) })
+		}
+	})
+}
+
+// addRequest returns a request that adds a node as voter, with its current directory id.
+func (o *Operator) addRequest(n *world.Node) kmsg.Request {
+	req := kmsg.NewPtrAddRaftVoterRequest()
+	req.TimeoutMillis, req.VoterID = 5000, int32(n.Index())+1
+	text, _ := n.Disk().Cached(metadataDir(n) + "/meta.properties")
+	if p, err := storage.ParseMetaProperties(text); err == nil {
+		req.VoterDirectoryID = p.DirectoryID
+	}
+	host, _, _ := strings.Cut(n.Addr(world.Controller), ":")
+	req.Listeners = []kmsg.AddRaftVoterRequestListener{{Name: world.Controller, Host: host, Port: 9093}}
+	return req
+}
+
+// send sends a request to a random broker. After an error it starts again with addVoter.
+func (o *Operator) send(n *world.Node, removed bool, req kmsg.Request, done func(kmsg.Response)) {
+	o.sendToAny(req, func(resp kmsg.Response, err error) {
+		if err != nil {
+			o.retry(n, removed)
+			return
+		}
+		done(resp)
+	})
+}
+
+// retry calls addVoter again after a pause.
+func (o *Operator) retry(n *world.Node, removed bool) {
+	o.w.After(200*time.Millisecond, func() { o.addVoter(n, removed) })
+}

@@ -1,0 +1,107 @@
+package campaign
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"odradek/checker"
+	"odradek/faults"
+	"odradek/node/config"
+	"odradek/sim/cluster"
+	"odradek/sim/workload"
+)
+
+// Params are all settings of a run that are drawn from its seed before it begins. They are printed as JSON when a
+// run fails, and "odradek sim --params" reads them again. Durations are in nanoseconds there.
+type Params struct {
+	Campaign Campaign `json:",omitzero"`
+	Cluster  cluster.Params
+	Workload workload.Params
+	Faults   bool       // faults are drawn
+	Triggers bool       // some faults wait for rare events, see drawTriggeredFaults
+	Losses   LossLimits `json:",omitzero"`
+	Ending   Ending     // how the nodes are restarted before the final read
+	Small    bool       // see makeSmall; the checks in the quiet cluster are left out
+}
+
+// LossLimits limits how much storage the nodes of a run may lose. The fields that name a node
+// hold its index plus one; 0 means no node.
+type LossLimits struct {
+	MaxNodes     int  // nodes that may lose storage before all replicas are in sync again
+	HealthyNode  int  // this node has no faults, and the others lose storage only while all replicas are in sync
+	OutsideISR   int  // this node is outside every ISR when the others lose their storage
+	OnlyNode     int  // only this node may lose storage
+	DamagedFiles bool // nodes lose single files instead of disks, and may keep running
+}
+
+// AllowLoss reports whether nodes may lose storage.
+func (l LossLimits) AllowLoss() bool { return l != LossLimits{} }
+
+// Ending is how all nodes are restarted after the faults have ended and before everything is
+// read. "" means that they are not restarted.
+type Ending string
+
+// How the nodes are restarted.
+const (
+	EndByPowerCut Ending = "power-cut"
+	EndByCrash    Ending = "crash"
+	EndByStop     Ending = "stop"
+
+	// EndOnFullDisks is a crash after which all nodes start with full disks; the disks have space
+	// again once the nodes are up. Only the campaign DamageFiles uses it.
+	EndOnFullDisks Ending = "full-disks"
+)
+
+// Conditions returns what the workloads must know about the run.
+func (k Params) Conditions() workload.Conditions {
+	return workload.Conditions{
+		Cluster: k.Cluster, InCampaign: k.Campaign != Default, LosesStorage: k.Losses.AllowLoss(),
+		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot, Restarts: k.Ending != "",
+	}
+}
+
+// Settings returns the configuration of the node with an index.
+func (k Params) Settings(node int) []config.Setting {
+	all := append(k.Cluster.Settings(node), k.Workload.Settings(k.Cluster)...)
+	if k.Small && k.Workload.Retention == 0 { // the checks would only take time
+		all = slices.DeleteFunc(all, func(s config.Setting) bool { return s.Key == cluster.RetentionCheckKey })
+	}
+	if k.Losses.DamagedFiles {
+		all = append(all, cluster.Millis("odradek.storage.mark.ms", 100*time.Millisecond),
+			cluster.Number("min.insync.replicas", int64(k.Cluster.MinISR)))
+	}
+	return all
+}
+
+// String returns the parameters as JSON on one line.
+func (k Params) String() string {
+	b, err := json.Marshal(k)
+	if err != nil {
+		panic("sim: " + err.Error())
+	}
+	return string(b)
+}
+
+// ParseParams parses the output of String. An unknown key is an error.
+func ParseParams(line string) (k Params, err error) {
+	decoder := json.NewDecoder(strings.NewReader(line))
+	decoder.DisallowUnknownFields()
+	err = decoder.Decode(&k)
+	return k, err
+}
+
+// Clone returns a copy that shares no memory with k.
+func (k Params) Clone() Params {
+	copied, err := ParseParams(k.String())
+	if err != nil {
+		panic("sim: " + err.Error())
+	}
+	return copied
+}
+
+// Allows reports whether the anomalies of a history are those that the faults of the run may cause.
+func (k Params) Allows(r *checker.Result, plan faults.Plan) bool {
+	return r.Valid() || (k.Campaign == BitRot && onlyBitRotReads(r)) || (damagesOpenFiles(plan) && onlyCorruptReads(r))
+}

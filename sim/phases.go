@@ -1,0 +1,174 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"odradek/checker"
+	"odradek/faults"
+	"odradek/sim/campaign"
+	"odradek/sim/cluster"
+	"odradek/sim/workload"
+	"odradek/sim/world"
+)
+
+// Limits in virtual time.
+const (
+	restartTimeout = 30 * time.Second // until all nodes have stopped, or started
+	repairTimeout  = 30 * time.Second // until scrubs have found all damage and it is repaired
+)
+
+// run is the state of one run.
+type run struct {
+	w       *world.World
+	params  campaign.Params
+	plan    faults.Plan
+	clients *workload.Driver
+}
+
+// play runs all phases. The error says what did not finish.
+func (r *run) play() error {
+	if err := r.clients.Setup(); err != nil {
+		return err
+	}
+	operator := campaign.StartOperator(r.w, r.plan, r.clients)
+	r.w.ScheduleFaults(r.w.FromNow(r.plan))
+	if err := r.clients.Work(); err != nil {
+		return err
+	}
+	r.mark(checker.Heal, "")
+	r.w.Heal()
+	if r.params.Campaign.ExceedsGuarantees() {
+		r.clients.ElectUnclean()
+	}
+	if err := inOrder(r.clients.WaitIdle, r.clients.WaitInSync, operator.Wait, r.clients.BeforeRestart); err != nil {
+		return fmt.Errorf("after the faults ended, %w", err)
+	}
+	if !r.restartNodes() {
+		return errors.New("not all nodes stopped and started again")
+	}
+	if err := inOrder(r.clients.WaitInSync, r.clients.Resume); err != nil {
+		return fmt.Errorf("after the restart, %w", err)
+	}
+	if err := inOrder(r.clients.Finish, r.waitStable, r.clients.CheckStable, r.checkLatency); err != nil {
+		return err
+	}
+	r.checkReplicas()
+	return nil
+}
+
+// inOrder runs phases up to the first error.
+func inOrder(phases ...func() error) error {
+	for _, phase := range phases {
+		if err := phase(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mark adds a mark to the history.
+func (r *run) mark(kind checker.MarkKind, text string) {
+	r.clients.History().Mark(int64(r.w.Now()), kind, text)
+}
+
+// reportSituations passes the situations that occur during the workload to report, which may be nil.
+func (r *run) reportSituations(report func(Sighting)) {
+	if report == nil {
+		return
+	}
+	r.w.OnSituation = func(n *world.Node, name string) {
+		start := r.clients.StartedAt()
+		if at := r.w.Now() - start; start > 0 && at < r.params.Workload.Length {
+			report(Sighting{Name: name, Node: n.Index(), At: at})
+		}
+	}
+}
+
+// restartNodes ends all processes in the way that Params.Ending says, and starts them again. It
+// returns false if that takes too long.
+func (r *run) restartNodes() bool {
+	switch r.params.Ending {
+	case campaign.EndByPowerCut:
+		r.mark(checker.PowerCut, "restart before the final read")
+		r.forEachNode((*world.Node).PowerCut)
+	case campaign.EndByCrash:
+		r.mark(checker.Crash, "restart before the final read")
+		r.forEachNode((*world.Node).Kill)
+	case campaign.EndByStop:
+		if !r.stopNodes() {
+			return false
+		}
+	case campaign.EndOnFullDisks:
+		if !r.waitForNodes(cluster.HasReserve) {
+			return false
+		}
+		r.mark(checker.Crash, "restart on full disks before the final read")
+		r.forEachNode(func(n *world.Node) {
+			n.Disk().SetFull(true)
+			n.Kill()
+		})
+		defer r.forEachNode(func(n *world.Node) { n.Disk().SetFull(false) })
+	}
+	r.forEachNode((*world.Node).Start)
+	return r.waitForNodes((*world.Node).Up)
+}
+
+// stopNodes stops all processes cleanly, and returns false if that takes too long. A node that a
+// fault had stopped before may already run again when the last process has ended.
+func (r *run) stopNodes() bool {
+	ends := map[*world.Node]int{}
+	for _, n := range r.w.Nodes() {
+		ends[n] = n.Incarnation()
+		if !n.Down() {
+			ends[n]++
+		}
+		n.Stop()
+	}
+	return r.waitForNodes(func(n *world.Node) bool { return n.Incarnation() >= ends[n] })
+}
+
+func (r *run) forEachNode(do func(*world.Node)) {
+	for _, n := range r.w.Nodes() {
+		do(n)
+	}
+}
+
+// waitForNodes runs the world until holds is true for every node. It returns false if that takes too long.
+func (r *run) waitForNodes(holds func(*world.Node) bool) bool {
+	return r.w.RunUntil(restartTimeout, func() bool {
+		return !slices.ContainsFunc(r.w.Nodes(), func(n *world.Node) bool { return !holds(n) })
+	})
+}
+
+// waitStable waits until leaders, ISRs and the metadata no longer change. If files are damaged the metadata do
+// not count, because log directories then renew their marks there all the time.
+func (r *run) waitStable() error {
+	if r.params.Small {
+		return nil
+	}
+	if r.w.Inspector == nil || r.params.Losses.DamagedFiles {
+		return r.clients.WaitStable(func() int64 { return 0 })
+	}
+	return r.clients.WaitStable(r.w.Inspector.MetadataVersion)
+}
+
+// checkLatency checks the latency of single requests, unless repairs may still be running.
+func (r *run) checkLatency() error {
+	if r.params.Small || r.params.Losses.DamagedFiles || r.params.Campaign == campaign.BitRot {
+		return nil
+	}
+	return r.clients.CheckLatency()
+}
+
+// checkReplicas lets the Inspector check all replicas. If files were damaged under a running
+// process it waits until a scrub has found the damage and the replica is repaired.
+func (r *run) checkReplicas() {
+	timeout := time.Duration(0)
+	if r.params.Losses.DamagedFiles {
+		timeout = repairTimeout
+	}
+	r.w.CheckHealed(timeout)
+}

@@ -1,0 +1,31 @@
+//go:build mutants
+
+package scenario_test
+
+import (
+	"testing"
+
+	"odradek/node/mutant"
+)
+
+func TestScriptedClustersFindMutants(t *testing.T) {
+	for id, wrong := range map[string]func(*testing.T) string{
+		"F7": loadFromFailedDir, "F8": loadWithSlowDisk, "H8": startOnFullDisks, "H12": restartTwiceWithoutJournal, "H13": restartBeforeRecreation,
+		"H15": retryDamagedBatch, "H19": restartWithOldJournal, "H21": createOverRestoredSegment,
+		"H23": crashAfterFailedFirstWrite, "H24": renameLogDir, "H10": recreateBeforeDeletion, "H25": recreateBeforeDeletion, "A36": fetchDeletedTopic,
+		"H11": removeUnreadSegment,
+		"J20": floodWithRecords, "J21": floodWithRecords, "J22": floodWithRecords, "J23": floodWithRecords,
+	} {
+		t.Run(id, func(t *testing.T) {
+			if err := mutant.Enable(id); err != nil {
+				t.Fatal(err)
+			}
+			defer mutant.Enable("")
+			found := wrong(t)
+			if found == "" {
+				t.Fatal("it is not found")
+			}
+			t.Log(found)
+		})
+	}
+}

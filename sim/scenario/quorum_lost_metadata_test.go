@@ -1,0 +1,114 @@
+package scenario_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/env"
+	"odradek/sim/world"
+)
+
+// A voter loses files of its metadata log. It must keep serving clients, and vote again after
+// it was removed and added.
+func TestANodeServesThoughItsMetadataLogIsDamaged(t *testing.T) {
+	for _, lost := range []string{".log", ".checkpoint", "quorum-state", ""} {
+		c := newRackCluster(t)
+		c.create()
+		place := (c.leader + 1) % 3
+		n := c.w.Nodes()[place]
+		n.Kill()
+		for _, path := range n.Disk().Paths() {
+			if strings.Contains(path, "__cluster_metadata-0/") && strings.HasSuffix(path, lost) {
+				n.Disk().Do(&env.Disk{Kind: env.Remove, Path: path})
+			}
+		}
+		n.Start()
+		if !c.w.Run(c.w.Now()+20*time.Second, 10_000_000, n.Up) {
+			t.Fatalf("without %q it does not start", lost)
+		}
+		c.runFor(3 * time.Second)
+		c.conns[place], _ = world.OracleTransport{World: c.w, Node: n}.Dial()
+		v := c.voter(place)
+		remove := kmsg.NewPtrRemoveRaftVoterRequest()
+		remove.VoterID, remove.VoterDirectoryID = v.ReplicaID, v.ReplicaDirectoryID
+		if code := c.request(place, remove).(*kmsg.RemoveRaftVoterResponse).ErrorCode; code != 0 {
+			t.Fatalf("without %q it is not removed: %v", lost, kerr.ErrorForCode(code))
+		}
+		add := kmsg.NewPtrAddRaftVoterRequest()
+		add.VoterID, add.VoterDirectoryID, add.TimeoutMillis = v.ReplicaID, v.ReplicaDirectoryID, 10_000
+		l := kmsg.NewAddRaftVoterRequestListener()
+		l.Name, l.Host, l.Port = world.Controller, "node", 1
+		add.Listeners = append(add.Listeners, l)
+		if code := c.request(place, add).(*kmsg.AddRaftVoterResponse).ErrorCode; code != 0 {
+			t.Fatalf("without %q it is not added: %v", lost, kerr.ErrorForCode(code))
+		}
+		c.runFor(3 * time.Second)
+		if v := c.voter(place); v.LastCaughtUpTimestamp <= 0 {
+			t.Errorf("without %q it does not vote: %+v", lost, v)
+		}
+	}
+}
+
+// voter returns what DescribeQuorum reports about a voter.
+func (c *rackCluster) voter(place int) (v kmsg.DescribeQuorumResponseTopicPartitionReplicaState) {
+	c.t.Helper()
+	req := kmsg.NewPtrDescribeQuorumRequest()
+	req.Version = 2
+	t := kmsg.NewDescribeQuorumRequestTopic()
+	t.Topic, t.Partitions = "__cluster_metadata", append(t.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
+	req.Topics = append(req.Topics, t)
+	for _, v := range c.request(place, req).(*kmsg.DescribeQuorumResponse).Topics[0].Partitions[0].CurrentVoters {
+		if v.ReplicaID == int32(place+1) {
+			return v
+		}
+	}
+	c.t.Fatalf("node %d has no vote", place+1)
+	return v
+}
+
+// While one voter of three is down the quorum needs both others. Without another one it could
+// commit nothing, not even the addition of a voter.
+func TestAVoterThatTheQuorumNeedsIsNotRemoved(t *testing.T) {
+	c := newRackCluster(t)
+	c.create()
+	away := c.w.Nodes()[(c.leader+1)%3]
+	needed := (c.leader + 2) % 3
+	remove := func() int16 {
+		v, req := c.voter(needed), kmsg.NewPtrRemoveRaftVoterRequest()
+		req.VoterID, req.VoterDirectoryID = v.ReplicaID, v.ReplicaDirectoryID
+		return c.request(c.leader, req).(*kmsg.RemoveRaftVoterResponse).ErrorCode
+	}
+	away.Kill()
+	c.runFor(5 * time.Second)
+	if code := remove(); code != kerr.InvalidRequest.Code {
+		t.Errorf("while another is away: %v", kerr.ErrorForCode(code))
+	}
+	away.Start()
+	c.runFor(5 * time.Second)
+	if code := remove(); code != 0 {
+		t.Errorf("when all are there: %v", kerr.ErrorForCode(code))
+	}
+}
+
+// A voter without its log is removed just after its start. The leader's last message does not show that
+// the log is outdated. The node must find out about its removal. Found by the campaign damage-files.
+func TestAVoterWithoutALogNoticesItsRemoval(t *testing.T) {
+	for _, running := range []time.Duration{20 * time.Millisecond, 50 * time.Millisecond, 80 * time.Millisecond} {
+		c := newRackCluster(t)
+		c.create()
+		active := c.controller(0)
+		n, v := c.w.Nodes()[(active+1)%3], c.voter((active+1)%3)
+		n.Kill()
+		n.Disk().Do(&env.Disk{Kind: env.Remove, Path: "/data/__cluster_metadata-0"})
+		n.Start()
+		c.runFor(running)
+		c.request(active, &kmsg.RemoveRaftVoterRequest{VoterID: v.ReplicaID, VoterDirectoryID: v.ReplicaDirectoryID})
+		if !c.w.Run(c.w.Now()+20*time.Second, 1_000_000, n.Up) {
+			t.Errorf("removed after %v, it does not start", running)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package scenario_test
+
+import (
+	"testing"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/node/replicas"
+	"odradek/sim/world"
+)
+
+// openLogs records which nodes have opened their log of the topic t.
+type openLogs struct {
+	world.Inspector
+	everOpen map[int]bool // by node index
+	openNow  map[int]bool
+}
+
+func (s *openLogs) Stepped(n *world.Node, m env.Machine) error {
+	if shard, is := m.(interface {
+		Inspect(*replicas.State, func())
+	}); is {
+		var r replicas.State
+		shard.Inspect(&r, func() {
+			if r.TopicName == "t" {
+				s.openNow[n.Index()] = r.Loaded && !r.LogClosed
+				s.everOpen[n.Index()] = s.everOpen[n.Index()] || s.openNow[n.Index()]
+			}
+		})
+	}
+	return nil
+}
+
+func (*openLogs) ProcessEnded(*world.Node) {}
+
+func TestALogAtRestIsInSyncAfterAStartThatDoesNotOpenIt(t *testing.T) {
+	for name, end := range map[string]func(*world.Node){
+		"a power cut": (*world.Node).PowerCut, "kill -9": (*world.Node).Kill, "a stop": (*world.Node).Stop,
+	} {
+		c := newRackCluster(t, config.Setting{Key: "odradek.rest.ms", Value: "100"})
+		seen := &openLogs{everOpen: map[int]bool{}, openNow: map[int]bool{}}
+		c.w.Inspector = seen
+		c.create()
+		c.produce("value")
+		c.runFor(5 * time.Second)
+		place := (c.leader + 1) % 3
+		if !seen.everOpen[place] || seen.openNow[place] || seen.openNow[c.leader] {
+			t.Fatalf("open after a while without use: %v", seen.openNow)
+		}
+		clear(seen.everOpen)
+		n := c.w.Nodes()[place]
+		end(n)
+		for range 100 {
+			if c.runFor(100 * time.Millisecond); n.Down() {
+				break
+			}
+		}
+		n.Start()
+		c.runFor(time.Second)
+		if c.waitForISR(3); seen.everOpen[place] || seen.everOpen[c.leader] {
+			t.Errorf("after %s these were opened: %v", name, seen.everOpen)
+		}
+		c.produce("another value")
+		c.runFor(time.Second)
+		if !seen.everOpen[place] {
+			t.Errorf("after %s a record finds its log closed", name)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package workload
+
+import (
+	"math/rand/v2"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// reassign moves a partition to other replicas, or to the same ones in another order, and
+// usually has the preferred leader elected afterwards: leadership changes although no node
+// fails. Sometimes it changes min.insync.replicas instead. It concentrates on the first two
+// partitions, so that one reassignment often begins before the previous one is complete. The
+// answers are ignored.
+func (a *admin) reassign(next func()) {
+	rng := a.w.Rand
+	if !a.params.KeepMinISR && rng.IntN(4) == 0 {
+		a.client.send(a.randomNode(), a.minISRRequest(), false, func(kmsg.Response, error) { next() })
+		return
+	}
+	t := a.partitions[rng.IntN(min(2, len(a.partitions)))]
+	if a.table != nil && rng.IntN(2) == 0 {
+		t = a.table.topicPartition
+	}
+	elect := func(kmsg.Response, error) {
+		if rng.IntN(4) == 0 {
+			next()
+			return
+		}
+		a.client.send(a.randomNode(), a.electionRequest(t), false, func(kmsg.Response, error) { next() })
+	}
+	a.client.send(a.randomNode(), a.reassignmentRequest(t), false, elect)
+}
+
+// minISRRequest returns a request that sets min.insync.replicas of a random topic.
+func (a *admin) minISRRequest() kmsg.Request {
+	rng := a.w.Rand
+	value := strconv.Itoa(1 + rng.IntN(int(a.conditions.Cluster.Replicas)))
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Version = a.randomVersion(req, 0)
+	r := kmsg.NewIncrementalAlterConfigsRequestResource()
+	r.ResourceType, r.ResourceName = kmsg.ConfigResourceTypeTopic, a.topicNames[rng.IntN(len(a.topicNames))]
+	c := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
+	c.Name, c.Op, c.Value = "min.insync.replicas", kmsg.IncrementalAlterConfigOpSet, &value
+	r.Configs = append(r.Configs, c)
+	req.Resources = append(req.Resources, r)
+	return req
+}
+
+// electionRequest returns a request to elect the preferred leader of a partition.
+func (a *admin) electionRequest(t topicPartition) kmsg.Request {
+	req := kmsg.NewPtrElectLeadersRequest()
+	req.Version, req.TimeoutMillis = a.randomVersion(req, 1), 1000
+	x := kmsg.NewElectLeadersRequestTopic()
+	x.Topic, x.Partitions = t.topic, []int32{t.index}
+	req.Topics = append(req.Topics, x)
+	return req
+}
+
+// reassignmentRequest returns a request to reassign a partition to random replicas.
+func (a *admin) reassignmentRequest(t topicPartition) kmsg.Request {
+	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
+	req.Version, req.TimeoutMillis = a.randomVersion(req, 0), 1000
+	p := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
+	p.Partition, p.Replicas = t.index, randomNodeIDs(a.w.Rand, len(a.nodes), int(a.conditions.Cluster.Replicas))
+	x := kmsg.NewAlterPartitionAssignmentsRequestTopic()
+	x.Topic, x.Partitions = t.topic, append(x.Partitions, p)
+	req.Topics = append(req.Topics, x)
+	return req
+}
+
+// randomNodeIDs returns the ids of n different nodes in random order.
+func randomNodeIDs(rng *rand.Rand, total, n int) []int32 {
+	var ids []int32
+	for _, i := range rng.Perm(total)[:n] {
+		ids = append(ids, int32(i)+1)
+	}
+	return ids
+}
+
+// ElectUnclean elects leaders uncleanly, and repeats this until the end of the run, as an operator does when no
+// eligible replica has kept its storage.
+func (d *Driver) ElectUnclean() {
+	req := kmsg.NewPtrElectLeadersRequest()
+	req.Version, req.TimeoutMillis, req.ElectionType = d.randomVersion(req, 1), 1000, 1
+	again := func(kmsg.Response, error) { d.w.After(time.Second, d.ElectUnclean) }
+	d.admin.client.send(d.randomNode(), req, false, again)
+}

@@ -1,0 +1,99 @@
+package workload
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"odradek/node/record"
+)
+
+// CompactedTopic has cleanup.policy=compact and one partition. Its records are not in the history: the
+// clients compare it with a keyTable.
+const CompactedTopic = "compacted"
+
+// keyTable is what the writers know about the compacted topic.
+type keyTable struct {
+	topicPartition
+	writers     []*keyWriter
+	possible    map[string][]string // by key: the values that it may have now; "": none
+	uncommitted map[string]bool     // values of transactions for which no commit was sent
+	compressor  *record.Compressor
+}
+
+// apply notes that records have taken effect or, unless that is certain, may have.
+func (x *keyTable) apply(records []record.Record, certain bool) {
+	for _, r := range records {
+		key, value := string(r.Key), string(r.Value)
+		switch delete(x.uncommitted, value); {
+		case certain:
+			x.possible[key] = []string{value}
+		case x.possible[key] == nil:
+			x.possible[key] = []string{"", value}
+		default:
+			x.possible[key] = append(x.possible[key], value)
+		}
+	}
+}
+
+func (d *Driver) createCompactedTopic() error {
+	d.createTopicWith(CompactedTopic, 1, d.params.compactedTopicConfigs(d.conditions.Cluster), func(all []topicPartition) {
+		d.table = &keyTable{topicPartition: all[0], possible: map[string][]string{}, uncommitted: map[string]bool{}, compressor: record.NewCompressor()}
+	})
+	created := d.w.RunUntil(setupTimeout, func() bool { return d.table != nil })
+	return errorUnless(created, "the compacted topic could not be created")
+}
+
+// startKeyClients starts the writers of the compacted topic, and a reader.
+func (d *Driver) startKeyClients() {
+	for i, k := range d.params.Compaction.Writers {
+		p := &keyWriter{Driver: d, client: d.newClient(fmt.Sprintf("keys-%d", i)), params: k, coordinator: -1}
+		if p.client.setTimeout(time.Second); k.Transactional && d.txns != nil {
+			p.txnID = &p.client.name
+		}
+		d.table.writers = append(d.table.writers, p)
+		p.start()
+	}
+	(&keyReader{Driver: d, client: d.newClient("key-reader"), pause: retryAfter}).readUntilStopped()
+}
+
+// keyWritersIdle reports whether all writes to the compacted topic have a result.
+func (d *Driver) keyWritersIdle() bool {
+	return !slices.ContainsFunc(d.table.writers, func(p *keyWriter) bool { return !p.isIdle })
+}
+
+// checkKeys compares the compacted topic with what the writers know. It returns false if the topic
+// cannot be read to its end, or is not compacted in time.
+//
+// A reader that takes longer than delete.retention.ms may miss a tombstone. So the topic is read until
+// two reads agree. If max.compaction.lag.ms is short, each key must be left only once by then.
+func (d *Driver) checkKeys() bool {
+	c := &keyReader{Driver: d, client: d.newClient("final-keys"), pause: time.Millisecond}
+	mustBeClean := d.params.Compaction.MaxLag <= time.Second && d.hasExactClocks()
+	for limit, before := d.w.Now()+inSyncTimeout, -1; d.w.Now() < limit; before = c.records {
+		ended := false
+		if c.read(func() { ended = true }); !d.w.RunUntil(limit-d.w.Now(), func() bool { return ended }) {
+			return false
+		}
+		if c.records != before {
+			continue
+		}
+		if !mustBeClean || c.records == len(c.values) {
+			d.compareKeys(c.values)
+			return true
+		}
+		d.w.RunFor(time.Second / 2)
+		c.records = -1
+	}
+	return false
+}
+
+func (d *Driver) compareKeys(values map[string]string) {
+	for _, key := range slices.Sorted(maps.Keys(d.table.possible)) {
+		if want := d.table.possible[key]; !slices.Contains(want, values[key]) {
+			d.reportError("key %s of the compacted topic has the value %q, but should have one of %q", key, values[key], want)
+			return
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package workload
+
+import (
+	"strconv"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/node/record"
+	"odradek/sim/cluster"
+	"odradek/sim/world"
+)
+
+// compactionParams are drawn for the compacted topic of a run. Without writers there is none. The
+// settings are the brokers' defaults, so that the topics of the coordinators are compacted with them too.
+type compactionParams struct {
+	Writers         []keyWriterParams
+	SegmentBytes    int64
+	DirtyRatio      float64
+	MinLag, MaxLag  time.Duration
+	DeleteRetention time.Duration
+	Backoff         time.Duration
+	LoadFactor      float64 // of a map for about 80,000 keys
+	BytesPerSecond  int
+}
+
+// keyWriterParams are drawn for each keyWriter.
+type keyWriterParams struct {
+	Transactional bool // if the run has transactions
+	Keys          int  // that are in use at a time
+	Records       int  // per batch, at most
+	Codec         record.Codec
+	Interval      time.Duration
+}
+
+func (compactionParams) define() definition {
+	return definition{
+		help: "a compacted topic, with writers that know the last value of each key",
+		conflict: func(c Conditions) string {
+			if c.ExceedsGuarantees {
+				return "its checks assume that no committed record is lost"
+			}
+			return ""
+		},
+		draw:     drawCompaction,
+		settings: compactionSettings,
+		phases: func(d *Driver) phases {
+			return phases{
+				setup: d.createCompactedTopic, start: d.startKeyClients, isIdle: d.keyWritersIdle,
+				pending: func() string { return "a write to the compacted topic has no result" },
+				check: func() error {
+					return errorUnless(d.checkKeys(), "the compacted topic could not be read to its end, or was not compacted")
+				},
+			}
+		},
+	}
+}
+
+// drawCompaction adds a compacted topic to a fifth of the runs of the default campaign.
+func drawCompaction(k *Params, seed uint64, c Conditions, always bool) {
+	const ms = time.Millisecond
+	rng := env.RandStream(seed, 0, "compaction")
+	if (rng.IntN(5) > 0 || c.InCampaign) && !always {
+		return
+	}
+	k.Compaction = compactionParams{
+		SegmentBytes: world.OneOf[int64](rng, 1<<10, 2<<10, 8<<10), DirtyRatio: world.OneOf(rng, 0, 0.1, 0.5),
+		MinLag: world.OneOf(rng, 0, 0, 100*ms), MaxLag: world.OneOf(rng, 200*ms, time.Second, time.Hour),
+		DeleteRetention: world.OneOf(rng, 0, 50*ms, 500*ms), Backoff: world.OneOf(rng, 30*ms, 200*ms),
+		LoadFactor: world.OneOf(rng, 0.9, 0.9, 0.0003), BytesPerSecond: world.OneOf(rng, 1<<30, 1<<30, 200_000),
+	}
+	for i := range 2 + rng.IntN(2) {
+		k.Compaction.Writers = append(k.Compaction.Writers, keyWriterParams{
+			Transactional: i > 0, Keys: world.OneOf(rng, 2, 8, 30), Records: 1 + rng.IntN(5),
+			Codec: world.OneOf(rng, record.None, record.None, record.Snappy, record.LZ4), Interval: world.OneOf(rng, 20*ms, 50*ms, 300*ms),
+		})
+	}
+}
+
+func compactionSettings(k Params, _ cluster.Params) []config.Setting {
+	c := k.Compaction
+	ms := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
+	return []config.Setting{
+		{Key: "log.cleaner.min.cleanable.ratio", Value: strconv.FormatFloat(c.DirtyRatio, 'f', -1, 64)},
+		{Key: "log.cleaner.min.compaction.lag.ms", Value: ms(c.MinLag)},
+		{Key: "log.cleaner.max.compaction.lag.ms", Value: ms(c.MaxLag)},
+		{Key: "log.cleaner.delete.retention.ms", Value: ms(c.DeleteRetention)},
+		{Key: "log.cleaner.backoff.ms", Value: ms(c.Backoff)},
+		{Key: "log.cleaner.dedupe.buffer.size", Value: "2000000"},
+		{Key: "log.cleaner.io.buffer.load.factor", Value: strconv.FormatFloat(c.LoadFactor, 'f', -1, 64)},
+		{Key: "log.cleaner.io.max.bytes.per.second", Value: strconv.Itoa(c.BytesPerSecond)},
+	}
+}
+
+// compactedTopicConfigs returns the configuration of the compacted topic: names and values in turn. Its
+// retention.ms must have no effect.
+func (k Params) compactedTopicConfigs(c cluster.Params) []string {
+	k.SegmentBytes = k.Compaction.SegmentBytes
+	return append(k.topicConfigs(c), "cleanup.policy", "compact")
+}

@@ -1,0 +1,85 @@
+package workload
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/record"
+	"odradek/sim/world"
+)
+
+// keyReader reads the compacted topic with read_committed, from its start to its end.
+type keyReader struct {
+	*Driver
+	client  *client
+	pause   time.Duration // between two fetches
+	offset  int64
+	values  map[string]string // the last one of each key; "": a tombstone
+	records int
+	done    func()
+}
+
+// read begins at offset 0, and calls done at the end of the log.
+func (c *keyReader) read(done func()) {
+	c.offset, c.values, c.records, c.done = 0, map[string]string{}, 0, done
+	c.fetch()
+}
+
+// readUntilStopped reads the log again and again.
+func (c *keyReader) readUntilStopped() {
+	if !c.stopped {
+		c.read(func() { c.w.After(c.w.RandomDuration(0, time.Second), c.readUntilStopped) })
+	}
+}
+
+func (c *keyReader) fetch() {
+	at := c.table.topicPartition
+	node, _, known := c.client.leader(at)
+	if !known {
+		c.w.After(retryAfter, c.fetch)
+		return
+	}
+	req, p := kmsg.NewPtrFetchRequest(), kmsg.NewFetchRequestTopicPartition()
+	p.FetchOffset, p.PartitionMaxBytes = c.offset, world.OneOf[int32](c.w.Rand, 300, 1<<20, 1<<20)
+	req.Version, req.ReplicaID, req.IsolationLevel, req.MinBytes, req.MaxWaitMillis = 12, -1, 1, 1, 100
+	req.Topics = []kmsg.FetchRequestTopic{{Topic: at.topic, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
+	c.client.send(node, req, false, func(resp kmsg.Response, err error) {
+		got, _ := resp.(*kmsg.FetchResponse)
+		if err != nil || len(got.Topics) == 0 || got.Topics[0].Partitions[0].ErrorCode != 0 {
+			c.client.markStale(at)
+			c.w.After(3*retryAfter, c.fetch)
+			return
+		}
+		x := &got.Topics[0].Partitions[0]
+		if c.apply(x); c.offset >= max(x.HighWatermark, c.knownEnds[at]) {
+			c.done()
+			return
+		}
+		c.w.After(c.pause, c.fetch)
+	})
+}
+
+// apply takes the intact batches of a response. Damaged ones are fetched again.
+func (c *keyReader) apply(x *kmsg.FetchResponseTopicPartition) {
+	aborted := newAbortedFilter(x)
+	for b, err := range record.Batches(x.RecordBatches) {
+		if err != nil || record.Check(b) != nil {
+			return
+		}
+		if !aborted.removes(b) && !b.IsControl() {
+			c.applyRecords(b)
+		}
+		c.offset = b.NextOffset()
+	}
+}
+
+func (c *keyReader) applyRecords(b record.Batch) {
+	for r, err := range record.Records(b, c.table.compressor, 0) {
+		if err != nil || c.table.uncommitted[string(r.Value)] {
+			c.reportError("%s got %q at offset %d with read_committed, which was not committed (error: %v)", c.client.name, r.Value, r.Offset, err)
+		}
+		c.values[string(r.Key)] = string(r.Value)
+		c.records++
+	}
+}

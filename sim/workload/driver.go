@@ -1,0 +1,188 @@
+package workload
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/checker"
+	"odradek/faults"
+	"odradek/node/env"
+	"odradek/node/wire"
+	"odradek/sim/world"
+)
+
+// TopicPrefix is the prefix of the names of the topics that all workloads share.
+const TopicPrefix = "topic-"
+
+// Driver takes the workloads of a run through their phases (phases.go). It holds what their clients share.
+type Driver struct {
+	w          *world.World
+	nodes      []*world.Node // the brokers; clients do not use other nodes
+	params     Params
+	conditions Conditions
+	plan       faults.Plan
+	workloads  []phases
+	startedAt  time.Duration // when the clients started; 0: they have not
+	stopped    bool          // clients start no new requests
+
+	history      *checker.History
+	processes    int32    // of the history
+	clientErrors []string // wrong responses that the history does not show
+
+	topicNames  []string         // of the shared topics
+	partitions  []topicPartition // of the shared topics
+	values      *values
+	producerIDs map[int64]string         // name of the producer that got each producer id
+	knownEnds   map[topicPartition]int64 // by partition: the largest end of the log that any client has seen
+
+	// The state of a workload is here only if others use it.
+	admin     *admin
+	producers []*producer
+	groups    []*group
+	txns      *transactions // nil: clients use no transactions
+	table     *keyTable     // nil: there is no compacted topic
+}
+
+// NewDriver returns a Driver for a world that has its nodes. plan has the faults of the run; the caller
+// schedules them.
+func NewDriver(w *world.World, k Params, c Conditions, plan faults.Plan) *Driver {
+	return &Driver{
+		w: w, nodes: w.Nodes()[:c.Cluster.Brokers], params: k, conditions: c, plan: plan, history: checker.NewHistory(),
+		values: &values{}, producerIDs: map[int64]string{}, knownEnds: map[topicPartition]int64{},
+	}
+}
+
+// History returns the operations of all clients so far.
+func (d *Driver) History() *checker.History { return d.history }
+
+// Errors returns the wrong responses that the history does not show.
+func (d *Driver) Errors() []string { return d.clientErrors }
+
+// StartedAt returns the virtual time at which the clients started; 0 if they have not.
+func (d *Driver) StartedAt() time.Duration { return d.startedAt }
+
+// KnownEnd returns the largest end of a partition's log that any client has seen.
+func (d *Driver) KnownEnd(topic string, id env.UUID, partition int32) int64 {
+	return d.knownEnds[topicPartition{topic, id, partition}]
+}
+
+// Sender sends a request to a random broker, and calls done exactly once, with the response or an error.
+type Sender func(req kmsg.Request, done func(kmsg.Response, error))
+
+// NewSender returns the Sender of a new client whose operations are not in the history.
+func (d *Driver) NewSender(clientID string) Sender {
+	c := d.newClient(clientID)
+	return func(req kmsg.Request, done func(kmsg.Response, error)) { c.send(d.randomNode(), req, false, done) }
+}
+
+// retryAfter is about how long simulated clients wait after a failure. Most draw the pause at random.
+const retryAfter = 20 * time.Millisecond
+
+// noteEnd notes that a log has committed records up to end.
+func (d *Driver) noteEnd(t topicPartition, end int64) { d.knownEnds[t] = max(d.knownEnds[t], end) }
+
+// reportError records a response that a correct broker cannot give, if the history of records
+// and offsets does not show the error.
+func (d *Driver) reportError(format string, args ...any) {
+	d.clientErrors = append(d.clientErrors, fmt.Sprintf(format, args...))
+}
+
+// now returns the virtual time for the history, in nanoseconds.
+func (d *Driver) now() int64 { return int64(d.w.Now()) }
+
+// wallClock returns the clients' wall clock in milliseconds.
+func (d *Driver) wallClock() int64 { return d.w.WallClock() }
+
+// TopicNames returns the topics of all clients.
+func (d *Driver) TopicNames() []string {
+	all := slices.Clone(d.topicNames)
+	if d.txns != nil {
+		all = append(all, d.txns.topic)
+	}
+	if d.table != nil {
+		all = append(all, CompactedTopic)
+	}
+	return all
+}
+
+// newProcess returns a new process number for the history.
+func (d *Driver) newProcess() int32 {
+	d.processes++
+	return d.processes
+}
+
+// randomVersion returns a random version of the request, at least low, that the broker and the
+// client support.
+func (d *Driver) randomVersion(req kmsg.Request, low int16) int16 {
+	api := wire.APIForKey(req.Key())
+	low, high := max(low, api.Min), min(api.Max, req.MaxVersion())
+	return low + int16(d.w.Rand.IntN(int(high-low)+1))
+}
+
+// undisturbed reports whether no leader can change during the workload, because there are
+// neither faults nor reassignments.
+func (d *Driver) undisturbed() bool { return len(d.plan) == 0 && d.params.Admin.ReassignEvery == 0 }
+
+// randomPartitions returns a random choice of partitions, at least one.
+func (d *Driver) randomPartitions() []topicPartition {
+	var some []topicPartition
+	for _, t := range d.partitions {
+		if d.w.Rand.IntN(3) > 0 {
+			some = append(some, t)
+		}
+	}
+	if len(some) == 0 {
+		some = append(some, d.partitions[d.w.Rand.IntN(len(d.partitions))])
+	}
+	return some
+}
+
+// hasExactClocks reports whether the wall clocks of all nodes are that of the clients.
+func (d *Driver) hasExactClocks() bool {
+	return !slices.ContainsFunc(d.plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })
+}
+
+// createTopics creates the shared topics. It returns false if that takes too long.
+func (d *Driver) createTopics() bool {
+	d.admin = d.newAdmin()
+	found := make([][]topicPartition, d.params.Topics)
+	for i := range found {
+		name := fmt.Sprintf("%s%d", TopicPrefix, i)
+		d.topicNames = append(d.topicNames, name)
+		d.createTopic(name, d.params.Partitions, func(all []topicPartition) { found[i] = all })
+	}
+	isMissing := func(all []topicPartition) bool { return all == nil }
+	done := d.w.RunUntil(setupTimeout, func() bool { return !slices.ContainsFunc(found, isMissing) })
+	d.partitions = slices.Concat(found...)
+	return done
+}
+
+// createTopic creates a topic, retries until it exists, and calls done with its partitions.
+func (d *Driver) createTopic(name string, partitions int32, done func([]topicPartition)) {
+	d.createTopicWith(name, partitions, d.params.topicConfigs(d.conditions.Cluster), done)
+}
+
+// createTopicWith is createTopic with a configuration: names and values in turn.
+func (d *Driver) createTopicWith(name string, partitions int32, configs []string, done func([]topicPartition)) {
+	again := func() { d.w.After(retryAfter, func() { d.createTopicWith(name, partitions, configs, done) }) }
+	d.admin.createTopicWith(name, partitions, configs, func(ok bool) {
+		if !ok {
+			again()
+			return
+		}
+		d.admin.describeTopic(name, func(t *kmsg.MetadataResponseTopic) {
+			if t == nil || len(t.Partitions) < int(partitions) {
+				again() // the node that answered does not have the new metadata yet
+				return
+			}
+			var all []topicPartition
+			for p := range t.Partitions {
+				all = append(all, topicPartition{name, t.TopicID, int32(p)})
+			}
+			done(all)
+		})
+	})
+}

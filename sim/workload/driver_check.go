@@ -1,0 +1,40 @@
+package workload
+
+import (
+	"math"
+
+	"odradek/checker"
+	"odradek/sim/world"
+)
+
+// Check checks the history of all clients. It first adds the options of the checker to the history, so that
+// "odradek check" judges a copy in the same way.
+func (d *Driver) Check() *checker.Result {
+	o := d.checkerOptions()
+	text := o.String()
+	if d.txns != nil {
+		text += " markers=" + d.txns.topic
+	}
+	d.history.Mark(d.now(), checker.OptionsMark, text)
+	return checker.CheckWithPorcupine(d.history, o)
+}
+
+// checkerOptions returns which anomalies are allowed in the history of this run. In a cluster leaders change, and
+// therefore: records acknowledged with acks=1 may be lost, a new leader may report an older high watermark, a
+// deposed leader may still answer, and a node that is cut off may have old metadata.
+func (d *Driver) checkerOptions() checker.Options {
+	k := d.params
+	o := checker.Options{Retention: k.Retention > 0, RetentionBytes: k.Expiry.LogBytes, OffsetsExpire: k.Expiry.Offsets > 0}
+	if len(d.nodes) > 1 {
+		o.CoordinatorMayBeDeposed = true
+		o.AcksOneMayBeLost, o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, true, math.MaxInt64/2
+	}
+	o.HeartbeatsMayBeBlind = !d.undisturbed() || d.conditions.Restarts
+	if d.hasExactClocks() {
+		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
+	}
+	if d.txns != nil {
+		o.HasTxnMarkers, o.Allow = func(topic string) bool { return topic == d.txns.topic }, checker.AllowedByKafka()
+	}
+	return o
+}

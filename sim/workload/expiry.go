@@ -1,0 +1,80 @@
+package workload
+
+import (
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/sim/cluster"
+)
+
+// expiryParams are limits that are short enough to be reached during a run. 0 means the default,
+// which is never reached.
+type expiryParams struct {
+	Offsets   time.Duration // after which an empty group and its offsets are deleted
+	Producers time.Duration // after which the state of an expiringProducer is deleted
+	LogBytes  int64         // retention.bytes; needs Params.Retention
+}
+
+// expiryCheckInterval is how often nodes look for expired offsets and producers if the limits are short.
+const expiryCheckInterval = 50 * time.Millisecond
+
+func (expiryParams) define() definition {
+	return definition{
+		help:     "limits so short that producer ids, offsets or records expire",
+		conflict: onlyWithDefaultFaults,
+		draw:     drawExpiry,
+		settings: expirySettings,
+		phases:   expiryPhases,
+		simplifications: func(Params) []func(*Params) {
+			return []func(*Params){
+				func(k *Params) { k.Expiry.Offsets = 0 },
+				func(k *Params) { k.Expiry.Producers = 0 },
+				func(k *Params) { k.Expiry.LogBytes = 0 },
+			}
+		},
+	}
+}
+
+func expiryPhases(d *Driver) phases {
+	var producer *expiringProducer
+	return phases{
+		start: func() {
+			producer = d.startExpiringProducer()
+			d.startExpiringMember()
+		},
+		isIdle:      func() bool { return producer.isIdle() },
+		pending:     func() string { return "a producer id did not expire" },
+		checkStable: func() error { return errorUnless(d.waitForExpiry(), "an empty group did not expire") },
+	}
+}
+
+// drawExpiry draws short limits for some runs. Offsets do not expire in runs with
+// transactions, which would then process records twice.
+func drawExpiry(k *Params, seed uint64, _ Conditions, always bool) {
+	rng := env.RandStream(seed, 0, "expiry")
+	if rng.IntN(2) == 0 && !k.hasTransactions() {
+		k.Expiry.Offsets = time.Duration(250+rng.IntN(400)) * time.Millisecond
+	}
+	if rng.IntN(5) == 0 || always {
+		k.Expiry.Producers = time.Duration(200+rng.IntN(1000)) * time.Millisecond
+	}
+	if rng.IntN(2) == 0 && k.Retention > 0 {
+		k.SegmentBytes = min(k.SegmentBytes, 4<<10)
+		k.Expiry.LogBytes = 1 + rng.Int64N(5*k.SegmentBytes)
+		if rng.IntN(3) > 0 {
+			k.Retention = 24 * time.Hour // only the size counts
+		}
+	}
+}
+
+func expirySettings(k Params, _ cluster.Params) (all []config.Setting) {
+	e := k.Expiry
+	if e.Offsets > 0 {
+		all = append(all, cluster.Millis("odradek.offsets.retention.ms", e.Offsets))
+	}
+	if e.Producers > 0 {
+		all = append(all, cluster.Millis("producer.id.expiration.check.interval.ms", expiryCheckInterval))
+	}
+	return all
+}

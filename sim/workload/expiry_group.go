@@ -1,0 +1,177 @@
+package workload
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// expiringMember is the only member of a classic group that is often empty. It commits an offset
+// once, and checks that the offset stays until the group was empty for the retention time:
+//
+//	join -> sync -> fetch the offset -> commit it if there is none -> stay, or leave for a while -> join ...
+//
+// Each completed rebalance is written to the log, and so proves that the group was not empty. The
+// history has none of these operations.
+type expiringMember struct {
+	committer
+	id        string
+	joinSent  time.Duration // of the current rebalance
+	keptUntil time.Duration // the offset must exist until this time; 0: it need not exist
+}
+
+// startExpiringMember starts an expiringMember if offsets expire during the run.
+func (d *Driver) startExpiringMember() {
+	if d.expiresOffsets() {
+		m := &expiringMember{committer: d.newCommitter(expiringGroup)}
+		m.client.setTimeout(time.Second)
+		m.join()
+	}
+}
+
+const expiringGroup = "expiring"
+
+func (d *Driver) expiresOffsets() bool { return d.params.Expiry.Offsets > 0 && d.params.HasGroups() }
+
+// call sends a request to the coordinator. handle returns the error code of the response; after an
+// error the member joins again.
+func (m *expiringMember) call(req kmsg.Request, handle func(kmsg.Response) int16) {
+	m.client.send(m.node, req, false, func(resp kmsg.Response, err error) {
+		code := kerr.NetworkException.Code
+		if err == nil {
+			code = handle(resp)
+		}
+		if code == kerr.UnknownMemberID.Code {
+			m.id = ""
+		}
+		if code != 0 {
+			m.node = -1
+			m.w.After(retryAfter, m.join)
+		}
+	})
+}
+
+// join begins a rebalance.
+func (m *expiringMember) join() {
+	if m.stopped {
+		return
+	}
+	if m.node < 0 {
+		m.findCoordinator(m.join)
+		return
+	}
+	subscription := kmsg.ConsumerMemberMetadata{Topics: m.topicNames}
+	req := kmsg.NewPtrJoinGroupRequest()
+	req.Version, req.Group, req.MemberID, req.ProtocolType = 3, expiringGroup, m.id, "consumer"
+	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = 500, int32(rebalanceTimeout.Milliseconds())
+	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
+	m.joinSent = m.w.Now()
+	m.call(req, func(resp kmsg.Response) int16 {
+		got := resp.(*kmsg.JoinGroupResponse)
+		if got.ErrorCode == 0 {
+			m.id = got.MemberID
+			m.sync(got.Generation)
+		}
+		return got.ErrorCode
+	})
+}
+
+// sync completes a rebalance.
+func (m *expiringMember) sync(generation int32) {
+	req := kmsg.NewPtrSyncGroupRequest()
+	req.Version, req.Group, req.MemberID, req.Generation = 3, expiringGroup, m.id, generation
+	m.call(req, func(resp kmsg.Response) int16 {
+		code := resp.(*kmsg.SyncGroupResponse).ErrorCode
+		if code == 0 {
+			if m.w.Now() < m.keptUntil {
+				m.extendRetention()
+			}
+			m.checkOffset(generation)
+		}
+		return code
+	})
+}
+
+// extendRetention notes that the offset existed in the current rebalance. Nodes round times to milliseconds.
+func (m *expiringMember) extendRetention() {
+	m.keptUntil = m.joinSent + m.params.Expiry.Offsets - time.Millisecond
+}
+
+// checkOffset fetches the offset, and commits it again if it may have expired.
+func (m *expiringMember) checkOffset(generation int32) {
+	d, t := m.Driver, m.partitions[0]
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Version, req.Group = 7, expiringGroup
+	req.Topics = []kmsg.OffsetFetchRequestTopic{{Topic: t.topic, Partitions: []int32{t.index}}}
+	m.call(req, func(resp kmsg.Response) int16 {
+		got := resp.(*kmsg.OffsetFetchResponse)
+		switch {
+		case got.ErrorCode != 0:
+		case d.w.Now() >= m.keptUntil:
+			m.commit(t, generation)
+		case got.Topics[0].Partitions[0].Offset < 0 && d.hasExactClocks():
+			d.reportError("at %v the group %s has lost its offset, but it was never empty for %v", d.w.Now(), expiringGroup, d.params.Expiry.Offsets)
+		default:
+			m.pause()
+		}
+		return got.ErrorCode
+	})
+}
+
+func (m *expiringMember) commit(t topicPartition, generation int32) {
+	p := kmsg.NewOffsetCommitRequestTopicPartition()
+	p.Partition = t.index
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Version, req.Group, req.MemberID, req.Generation = 8, expiringGroup, m.id, generation
+	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: t.topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}}}
+	m.call(req, func(resp kmsg.Response) int16 {
+		code := resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
+		if code == 0 {
+			m.extendRetention()
+			m.pause()
+		}
+		return code
+	})
+}
+
+// pause waits for the next rebalance, usually outside the group, and sometimes until the offset has expired.
+func (m *expiringMember) pause() {
+	w, longest := m.w, m.params.Expiry.Offsets*3/4
+	if w.Rand.IntN(6) == 0 {
+		longest *= 3
+	}
+	wait := func() { w.After(w.RandomDuration(0, longest), m.join) }
+	if w.Rand.IntN(4) == 0 {
+		wait()
+		return
+	}
+	req := kmsg.NewPtrLeaveGroupRequest()
+	req.Version, req.Group, req.MemberID, m.id = 2, expiringGroup, m.id, ""
+	m.client.send(m.node, req, false, func(kmsg.Response, error) { wait() })
+}
+
+// waitForExpiry waits until the group of the expiringMember is deleted. It returns false after a timeout.
+func (d *Driver) waitForExpiry() bool {
+	if !d.expiresOffsets() || !d.hasExactClocks() {
+		return true
+	}
+	c, isDeleted := d.newCommitter(expiringGroup), false
+	req := kmsg.NewPtrDescribeGroupsRequest()
+	req.Version, req.Groups = 5, []string{expiringGroup}
+	var describe func()
+	describe = func() {
+		if c.node < 0 {
+			c.findCoordinator(describe)
+			return
+		}
+		c.client.send(c.node, req, false, func(resp kmsg.Response, err error) {
+			if isDeleted = err == nil && resp.(*kmsg.DescribeGroupsResponse).Groups[0].State == "Dead"; !isDeleted {
+				c.node = -1
+				d.w.After(expiryCheckInterval, describe)
+			}
+		})
+	}
+	describe()
+	return d.w.RunUntil(setupTimeout, func() bool { return isDeleted })
+}

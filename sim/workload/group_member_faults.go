@@ -1,0 +1,161 @@
+package workload
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/checker"
+)
+
+// pastMembership is an earlier membership of a member and the position of one partition at that
+// time.
+type pastMembership struct {
+	membership checker.Membership
+	partition  topicPartition
+	position   int64
+}
+
+// injectMemberFault sometimes lets a member fail: it crashes, pauses for longer than its
+// session, or commits an offset for an earlier generation. It returns true if the member must
+// not continue.
+func (m *member) injectMemberFault() bool {
+	switch m.w.Rand.IntN(200) {
+	case 0:
+		m.crash()
+		return true
+	case 1:
+		m.pause()
+		return true
+	case 2, 3, 4:
+		m.commitLate()
+	}
+	return false
+}
+
+// crash ends the member and schedules a replacement. A static member with the KIP-848 protocol
+// announces its return in half of the cases (member epoch -2).
+func (m *member) crash() {
+	if m.params.ConsumerProtocol && m.params.Static && m.joined && m.w.Rand.IntN(2) == 0 {
+		req := m.heartbeatRequest()
+		req.MemberEpoch = -2
+		m.client.send(m.node, req, false, func(kmsg.Response, error) {})
+	}
+	m.terminate()
+	m.group.scheduleReplacement(m)
+}
+
+// pause suspends the member for about its session timeout, after which it commits first. A
+// static member may have been replaced by then.
+func (m *member) pause() {
+	if m.params.Static && m.w.Rand.IntN(2) == 0 {
+		m.group.scheduleReplacement(m)
+	}
+	m.w.After(m.w.RandomDuration(m.group.params.SessionTimeout/2, 2*m.group.params.SessionTimeout), func() {
+		switch {
+		case m.joined && len(m.owned) > 0 && m.hasPosition(m.owned[0]):
+			m.commit(m.owned[0])
+		case !m.wasAssigned && m.isReplaced():
+			m.terminate() // a replaced member must not join again and push out its successor
+		default:
+			m.step()
+		}
+	})
+}
+
+// hasPosition reports whether the committed offset of a partition is known and reading has
+// begun.
+func (m *member) hasPosition(x *cursor) bool {
+	_, known := m.committedOffsets[x.topicPartition]
+	return known && !x.seeked
+}
+
+// savePosition remembers the current membership and the position of one random partition, for
+// commitLate.
+func (m *member) savePosition() {
+	if m.joined && len(m.owned) > 0 {
+		x := m.owned[m.w.Rand.IntN(len(m.owned))]
+		m.previous = &pastMembership{m.membership, x.topicPartition, x.position}
+	}
+}
+
+// commitLate commits an offset with an earlier generation. The coordinator must refuse it. In a
+// group with member epochs it is sent only if the member no longer owns the partition, because
+// otherwise the coordinator may accept it (KIP-1251).
+func (m *member) commitLate() {
+	p := m.previous
+	if p == nil || p.membership.Generation == m.membership.Generation || !m.joined {
+		return
+	}
+	for _, x := range m.owned {
+		if x.topicPartition == p.partition && m.group.hasMemberEpochs() {
+			return
+		}
+	}
+	m.previous = nil
+	late := m.committer
+	late.process = m.newProcess()
+	late.commitOffset(p.membership, p.partition, p.position, func(int16, error) {})
+}
+
+// sendStrayHeartbeat sends a heartbeat with the old generation, which arrives while the group
+// waits for the leader's assignment. It returns false if it sends none.
+func (m *member) sendStrayHeartbeat() bool {
+	if m.membership.Generation < 0 || m.membership.MemberID == "" || m.stopped || !m.group.undisturbed && m.w.Rand.IntN(3) > 0 {
+		return false
+	}
+	req, c := m.classicHeartbeat(), m.newClient(m.client.name+"-stray")
+	node := m.node
+	m.w.After(m.w.RandomDuration(0, 20*time.Millisecond), func() {
+		c.send(node, req, false, func(kmsg.Response, error) { c.nodeClients[node].close() })
+	})
+	return true
+}
+
+// delaySync does not send SyncGroup for much longer than the rebalance timeout and only sends
+// heartbeats, until the coordinator removes the member. It must do so if the member blocks the group,
+// as its leader does. If all members have their assignments already, the group does not wait for this one.
+func (m *member) delaySync(since time.Duration, blocksGroup bool) {
+	waited := m.w.Now() - since
+	if m.node < 0 || waited > 6*rebalanceTimeout {
+		m.step()
+		return
+	}
+	m.client.send(m.node, m.classicHeartbeat(), false, func(resp kmsg.Response, err error) {
+		code := int16(0)
+		if err == nil {
+			code = resp.(*kmsg.HeartbeatResponse).ErrorCode
+		}
+		if err != nil || code != 0 {
+			m.handleError(code, err)
+			return
+		}
+		if blocksGroup && waited > 4*rebalanceTimeout {
+			m.reportError("%s is still the leader of its group, %v after it should have sent the assignments", m.client.name, waited)
+		}
+		m.w.After(m.group.params.SessionTimeout/8, func() { m.delaySync(since, blocksGroup) })
+	})
+}
+
+// heartbeatWhileWaiting sends heartbeats while the member waits for its assignment.
+func (m *member) heartbeatWhileWaiting(generation int32, waits *bool) {
+	m.w.After(m.group.params.SessionTimeout/4, func() {
+		if !*waits || m.node < 0 {
+			return
+		}
+		if m.heartbeatClient == nil {
+			m.heartbeatClient = m.newClient(m.client.name + "-beats")
+		}
+		req := m.classicHeartbeat()
+		req.Generation = generation
+		m.heartbeatClient.send(m.node, req, false, func(kmsg.Response, error) { m.heartbeatWhileWaiting(generation, waits) })
+	})
+}
+
+// checkRebalanceTime reports an error of the broker if an undisturbed group took much longer
+// than the rebalance timeout to assign the partitions.
+func (m *member) checkRebalanceTime(since time.Duration) {
+	if m.group.undisturbed && m.w.Now()-since > 3*rebalanceTimeout {
+		m.reportError("%s waited %v for its assignment, much longer than the rebalance timeout", m.client.name, m.w.Now()-since)
+	}
+}

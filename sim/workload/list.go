@@ -1,0 +1,185 @@
+package workload
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"odradek/node/config"
+	"odradek/sim/cluster"
+)
+
+// List is the list of all workloads: each field holds the parameters of one. The lower-case name of the field is
+// the name of the workload, and the zero value of an optional one means that a run does not have it.
+//
+// A workload may build on earlier ones. In each phase they take their turns from the first to the last. They are
+// drawn from the last to the first, so that one can add or change those that it needs.
+type List struct {
+	Admin        AdminParams
+	Log          LogParams
+	Expiry       expiryParams     `json:",omitzero"`
+	Groups       groupsParams     `json:",omitzero"`
+	Transactions txnParams        `json:",omitzero"`
+	ACLs         aclParams        `json:",omitzero"`
+	Quotas       quotaParams      `json:",omitzero"`
+	Compaction   compactionParams `json:",omitzero"`
+}
+
+// definer is implemented by the fields of List.
+type definer interface{ define() definition }
+
+// definition is what the simulator needs to know about a workload. Only phases is required.
+type definition struct {
+	// help says what a run with this workload has, for the flag that forces it. "": every run has it.
+	help string
+	// conflict returns why a run cannot have the workload, or "".
+	conflict func(Conditions) string
+	// draw sets the parameters in some seeds, or in all if always is true. It uses a random stream of its own, so
+	// that a new workload changes only the seeds that have it.
+	draw func(k *Params, seed uint64, c Conditions, always bool)
+	// settings returns the settings of the brokers that the workload needs.
+	settings func(Params, cluster.Params) []config.Setting
+	// phases returns what the clients do in one run. It is called only if the run has the workload.
+	phases func(*Driver) phases
+
+	// remove removes what other workloads have of this one, when shrinking sets its parameters to zero.
+	remove func(*Params)
+	// simplifications returns functions that each set one parameter to a simple value.
+	simplifications func(Params) []func(*Params)
+	// reductions make the workload smaller step by step.
+	reductions []Reduction
+}
+
+// Reduction applies the i-th change of one kind, such as the removal of a client. It returns false if there is no
+// further one.
+type Reduction func(k *Params, i int) bool
+
+// entry is a field of List.
+type entry struct {
+	definition
+	name  string
+	index int
+}
+
+// entries are the fields of List, in their order.
+var entries = listEntries()
+
+func listEntries() (all []entry) {
+	for field, value := range reflect.ValueOf(List{}).Fields() {
+		all = append(all, entry{value.Interface().(definer).define(), strings.ToLower(field.Name), len(all)})
+	}
+	return all
+}
+
+func (e entry) isOptional() bool { return e.help != "" }
+
+// in returns the parameters of the workload.
+func (e entry) in(k *Params) reflect.Value { return reflect.ValueOf(&k.List).Elem().Field(e.index) }
+
+// conflictWith returns why a run cannot have the workload, or "".
+func (e entry) conflictWith(c Conditions) string {
+	if e.conflict == nil {
+		return ""
+	}
+	return e.conflict(c)
+}
+
+// used returns the workloads that the run has.
+func (k *Params) used() []entry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.isOptional() && e.in(k).IsZero() })
+}
+
+// Option describes a workload that only some runs have.
+type Option struct {
+	Name string
+	Help string // what a run with the workload has, for example "consumer groups"
+	// Conflict returns why a run cannot have the workload, or "".
+	Conflict func(Conditions) string
+}
+
+// Options returns the workloads that only some runs have.
+func Options() (all []Option) {
+	for _, e := range entries {
+		if e.isOptional() {
+			all = append(all, Option{e.name, e.help, e.conflictWith})
+		}
+	}
+	return all
+}
+
+// onlyWithDefaultFaults is the conflict of workloads whose checks assume the faults of the default campaign.
+func onlyWithDefaultFaults(c Conditions) string {
+	switch {
+	case c.InCampaign:
+		return "its checks are written for the default campaign"
+	case c.LosesStorage:
+		return "its checks assume that no storage is lost"
+	}
+	return ""
+}
+
+// Draw adds the optional workloads of a seed, and those that forced names. It leaves out those that conflict with
+// the conditions.
+func (k *Params) Draw(seed uint64, c Conditions, forced []string) {
+	for _, e := range slices.Backward(entries) {
+		if e.draw != nil && e.conflictWith(c) == "" {
+			e.draw(k, seed, c, slices.Contains(forced, e.name))
+		}
+	}
+}
+
+// Settings returns the settings of the brokers that the workloads need.
+func (k Params) Settings(c cluster.Params) (all []config.Setting) {
+	for _, e := range k.used() {
+		if e.settings != nil {
+			all = append(all, e.settings(k, c)...)
+		}
+	}
+	return all
+}
+
+// Simplifications returns functions that each remove an optional workload or set a parameter to a simple value.
+// They may be applied in any combination, in their order.
+func (k Params) Simplifications() []func(*Params) {
+	all := []func(*Params){
+		func(k *Params) { k.SlowReaders = 0 },
+		func(k *Params) { k.Retention = 0 },
+		func(k *Params) { k.SegmentBytes, k.IndexInterval = 1<<20, 4096 },
+	}
+	for _, e := range k.used() {
+		if e.simplifications != nil {
+			all = append(all, e.simplifications(k)...)
+		}
+		if e.isOptional() {
+			all = append(all, e.removeFrom)
+		}
+	}
+	return all
+}
+
+func (e entry) removeFrom(k *Params) {
+	e.in(k).SetZero()
+	if e.remove != nil {
+		e.remove(k)
+	}
+}
+
+// Reductions returns the ways to make the workloads smaller.
+func Reductions() (all []Reduction) {
+	for _, e := range entries {
+		all = append(all, e.reductions...)
+	}
+	return append(all,
+		func(k *Params, i int) bool { return Reduce(&k.Topics, i, 1) },
+		func(k *Params, i int) bool { return Reduce(&k.Partitions, i, 1) })
+}
+
+// Reduce makes a number smaller, down to minimum: by three quarters (i=0), by a half (1), or by an eighth (2).
+// It returns false if it changes nothing.
+func Reduce[T int | int32 | int64](n *T, i int, minimum T) bool {
+	if *n <= minimum || i >= 3 {
+		return false
+	}
+	*n = max(minimum, *n-max(1, []T{*n / 4 * 3, *n / 2, *n / 8}[i]))
+	return true
+}

@@ -1,0 +1,66 @@
+package workload
+
+import (
+	"errors"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// probeGap is the size of the gap that a probe leaves in the sequence numbers. It is larger
+// than all that a run sends, so that later batches cannot close the gap before the probe
+// arrives.
+const probeGap = 1 << 20
+
+// createProbe sometimes returns a batch that leaves a gap in the sequence numbers of an
+// acknowledged session. The broker must refuse it. A broker that accepts it has forgotten the
+// state of the producer and would accept duplicates, too.
+func (p *producer) createProbe(f *partitionQueue) *batch {
+	often := 12
+	if f.resumed {
+		often = 2
+	}
+	f.resumed = false
+	if !p.params.Idempotent || !f.acked || p.stopped || p.w.Rand.IntN(often) > 0 {
+		return nil
+	}
+	b := &batch{records: p.values.newRecords(p.w.Rand, 1, p.wallClock(), 0), isProbe: true, sequence: sequenceAfter(f.nextSequence, probeGap)}
+	f.batches = append(f.batches, b)
+	return p.markSent(f, b)
+}
+
+// isIdling reports whether the producer currently leaves a partition idle, and sometimes starts
+// such a pause. It is long enough for the broker to delete all records of the producer and to
+// restart.
+func (p *producer) isIdling(f *partitionQueue) bool {
+	if f.idleUntil > 0 && p.w.Now() >= f.idleUntil {
+		f.idleUntil, f.resumed = 0, true
+	} else if f.idleUntil == 0 && p.params.IdleTime > 0 && !p.stopped && p.w.Rand.IntN(20) == 0 {
+		f.idleUntil = p.w.Now() + p.w.RandomDuration(p.params.IdleTime/2, p.params.IdleTime)
+	}
+	return f.idleUntil > 0 && !p.stopped
+}
+
+// finishProbe records the outcome of a probe, which is never retried. Success is an error of
+// the broker.
+func (p *producer) finishProbe(f *partitionQueue, b *batch, resp kmsg.Response, err error) {
+	if err != nil {
+		p.complete(f, b, func() { p.history.Indeterminate(b.id, p.now(), err.Error()) })
+		return
+	}
+	code, base := partitionResult(resp.(*kmsg.ProduceResponse), f)
+	if code == 0 {
+		p.reportError("%s-%d accepted sequence %d of %s, which leaves a gap", f.topic, f.index, b.sequence, p.client.name)
+		p.complete(f, b, func() { p.history.OKProduce(b.id, p.now(), base) })
+		p.resetProducerID()
+		return
+	}
+	kafkaErr := kerr.ErrorForCode(code)
+	p.complete(f, b, func() {
+		if failed, _ := classifyError(code); failed || errors.Is(kafkaErr, kerr.OutOfOrderSequenceNumber) {
+			p.history.Fail(b.id, p.now(), kafkaErr.Error())
+		} else {
+			p.history.Indeterminate(b.id, p.now(), kafkaErr.Error())
+		}
+	})
+}

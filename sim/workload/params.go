@@ -1,0 +1,48 @@
+package workload
+
+import (
+	"strconv"
+	"time"
+
+	"odradek/sim/cluster"
+)
+
+// Params are the parameters of all clients of a run.
+type Params struct {
+	Length        time.Duration // of the phase with clients and faults
+	Topics        int
+	Partitions    int32         // of each topic
+	SegmentBytes  int64         // segment.bytes
+	IndexInterval int64         // index.interval.bytes
+	Retention     time.Duration // retention.ms; 0: unlimited
+	SlowReaders   int           // one client connection in this many reads slowly; 0: none
+	List
+}
+
+// Conditions are what workloads must know about the cluster and the faults of their run.
+type Conditions struct {
+	Cluster           cluster.Params
+	InCampaign        bool // a campaign other than the default one selects the faults
+	LosesStorage      bool // nodes may lose disks or files
+	ExceedsGuarantees bool // committed records may be lost
+	FlipsRecords      bool // bits of records flip, also those of leader epochs, which no checksum covers
+	Restarts          bool // all nodes are restarted after the faults have ended
+}
+
+// topicConfigs returns the configuration of the run's topics: names and values in turn.
+func (k Params) topicConfigs(c cluster.Params) []string {
+	all := []string{
+		"internal.segment.bytes", strconv.FormatInt(k.SegmentBytes, 10),
+		"index.interval.bytes", strconv.FormatInt(k.IndexInterval, 10),
+	}
+	if c.Brokers > 1 {
+		all = append(all, "min.insync.replicas", strconv.Itoa(c.MinISR))
+	}
+	if k.Retention > 0 && k.Expiry.LogBytes > 0 {
+		all = append(all, "retention.bytes", strconv.FormatInt(k.Expiry.LogBytes, 10))
+	}
+	if k.Retention > 0 {
+		all = append(all, "retention.ms", strconv.FormatInt(k.Retention.Milliseconds(), 10))
+	}
+	return all
+}

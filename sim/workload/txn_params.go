@@ -1,0 +1,148 @@
+package workload
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/sim/cluster"
+)
+
+// txnParams are drawn for the transactions of a run. Without producers there are none.
+type txnParams struct {
+	Producers         []txnProducerParams `json:",omitempty"`
+	Readers           int                 // consumers with read_committed
+	Partitions        int32               // of the topic to which the transactions write
+	StatePartitions   int32               // transaction.state.log.num.partitions
+	Timeout           time.Duration       // transaction.timeout.ms
+	FirstEpoch        int16               // of each producer id; near lastClientEpoch, the epochs are exhausted again and again
+	RepeatMarkerEvery int                 // one marker in this many arrives a second time; 0: none
+}
+
+func (txnParams) define() definition {
+	return definition{
+		help:     "transactional producers, read_committed consumers, and exactly-once groups",
+		conflict: onlyWithDefaultFaults,
+		draw:     drawTransactions,
+		settings: transactionSettings,
+		phases: func(d *Driver) phases {
+			return phases{
+				setup: d.createTxnTopic, start: d.startTransactions, isIdle: d.transactionsIdle,
+				pending: d.pendingTransactions, resume: d.resumeTransactions, finish: d.readTransactions,
+			}
+		},
+		remove: func(k *Params) {
+			for i := range k.Groups.Groups {
+				k.Groups.Groups[i].Transactions = nil
+			}
+		},
+		simplifications: txnSimplifications,
+		reductions:      []Reduction{dropTxnProducer},
+	}
+}
+
+// txnProducerParams are drawn for each transactional id.
+type txnProducerParams struct {
+	V1             bool // the client uses transaction.version 1 or 0
+	Processes      int  // that use the transactional id at the same time
+	Batches        int  // per transaction, at most
+	Records        int  // per batch, at most
+	Padding        int  // bytes per record, at most
+	AbortEvery     int  // one transaction in this many is aborted; 0: none
+	CrashEvery     int  // one transaction in this many is left open by a client that starts again; 0: none
+	StallEvery     int  // one transaction in this many takes longer than its timeout; 0: none
+	DelayEvery     int  // one Produce or EndTxn in this many arrives after the client's timeout; 0: none
+	ReadEvery      int  // one transaction in this many reads the records of others; 0: none
+	Interval       time.Duration
+	RequestTimeout time.Duration
+}
+
+// drawTransactions adds transactions to a quarter of the runs.
+func drawTransactions(k *Params, seed uint64, _ Conditions, always bool) {
+	rng := env.RandStream(seed, 0, "transactions")
+	if rng.IntN(4) > 0 && !always {
+		return
+	}
+	k.Transactions = txnParams{
+		Readers:         1 + rng.IntN(2),
+		Partitions:      1 + rng.Int32N(4),
+		StatePartitions: 1 + rng.Int32N(3),
+		Timeout:         []time.Duration{300 * time.Millisecond, time.Second, 5 * time.Second}[rng.IntN(3)],
+	}
+	for range 1 + rng.IntN(3) {
+		k.Transactions.Producers = append(k.Transactions.Producers, drawTxnProducer(rng))
+	}
+	k.ensureGroups(seed)
+	if rng.IntN(4) > 0 {
+		x := drawTxnProducer(rng)
+		k.Groups.Groups[0].Transactions, k.Retention = &x, 0 // all output is needed at the end
+	}
+	k.Transactions.FirstEpoch = []int16{0, 0, lastClientEpoch - 2, lastClientEpoch - 7}[rng.IntN(4)]
+	k.Transactions.RepeatMarkerEvery = []int{0, 5}[rng.IntN(2)]
+}
+
+// hasTransactionalGroup reports whether a group commits its offsets in transactions.
+func (k Params) hasTransactionalGroup() bool {
+	return slices.ContainsFunc(k.Groups.Groups, func(g groupParams) bool { return g.Transactions != nil })
+}
+
+func drawTxnProducer(rng *rand.Rand) txnProducerParams {
+	return txnProducerParams{
+		V1:             rng.IntN(3) == 0,
+		Processes:      []int{1, 1, 2}[rng.IntN(3)],
+		Batches:        1 + rng.IntN(8),
+		Records:        1 + rng.IntN(4),
+		Padding:        []int{0, 20, 200}[rng.IntN(3)],
+		AbortEvery:     []int{0, 2, 4}[rng.IntN(3)],
+		CrashEvery:     []int{0, 0, 10}[rng.IntN(3)],
+		StallEvery:     []int{0, 0, 20}[rng.IntN(3)],
+		Interval:       time.Duration(1+rng.IntN(20)) * time.Millisecond,
+		RequestTimeout: []time.Duration{150 * time.Millisecond, time.Second, 10 * time.Second}[rng.IntN(3)],
+		DelayEvery:     []int{0, 15}[rng.IntN(2)],
+		ReadEvery:      []int{0, 1, 3}[rng.IntN(3)],
+	}
+}
+
+// hasTransactions reports whether clients use transactions.
+func (k Params) hasTransactions() bool { return len(k.Transactions.Producers) > 0 }
+
+// transactionSettings returns broker settings with short timeouts for transactions.
+func transactionSettings(k Params, c cluster.Params) []config.Setting {
+	return []config.Setting{
+		{Key: "transaction.state.log.num.partitions", Value: strconv.Itoa(int(k.Transactions.StatePartitions))},
+		{Key: "transaction.state.log.replication.factor", Value: strconv.Itoa(int(c.Replicas))},
+		{Key: "transaction.state.log.min.isr", Value: strconv.Itoa(max(c.MinISR, 1))},
+		{Key: "transaction.abort.timed.out.transaction.cleanup.interval.ms", Value: "100"},
+	}
+}
+
+var txnProducerSimplifications = []func(*txnProducerParams){
+	func(k *txnProducerParams) { k.V1 = false },
+	func(k *txnProducerParams) { k.Processes = 1 },
+	func(k *txnProducerParams) { k.Batches, k.Records, k.Padding = 1, 1, 0 },
+	func(k *txnProducerParams) { k.AbortEvery = 0 },
+	func(k *txnProducerParams) { k.CrashEvery = 0 },
+	func(k *txnProducerParams) { k.StallEvery = 0 },
+}
+
+func txnSimplifications(k Params) (all []func(*Params)) {
+	for i := range k.Transactions.Producers {
+		for _, set := range txnProducerSimplifications {
+			all = append(all, func(k *Params) { set(&k.Transactions.Producers[i]) })
+		}
+	}
+	return all
+}
+
+// dropTxnProducer removes one transactional id. The last one is removed with the workload.
+func dropTxnProducer(k *Params, i int) bool {
+	all := k.Transactions.Producers
+	if i >= len(all) || len(all) == 1 {
+		return false
+	}
+	k.Transactions.Producers = slices.Delete(all, i, i+1)
+	return true
+}

@@ -1,0 +1,156 @@
+package workload
+
+import (
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/checker"
+)
+
+// transactionKey is the type of the keys in FindCoordinator that are transactional ids.
+const transactionKey = 1
+
+// findCoordinator looks up the coordinator of the transactional id.
+func (p *txnProducer) findCoordinator() {
+	req := kmsg.NewPtrFindCoordinatorRequest()
+	req.Version, req.CoordinatorType, req.CoordinatorKeys = p.randomVersion(req, 4), transactionKey, []string{p.id.name}
+	p.client.send(p.randomNode(), req, false, func(resp kmsg.Response, err error) {
+		if err == nil {
+			x := resp.(*kmsg.FindCoordinatorResponse).Coordinators[0]
+			p.node = nodeIndex(x.NodeID, x.ErrorCode)
+		}
+		if p.node < 0 {
+			p.retry()
+			return
+		}
+		p.step()
+	})
+}
+
+// initProducerID requests a producer id. If the producer only needs a new epoch, the request names the
+// present one, and is refused if there is another producer since (KIP-360).
+func (p *txnProducer) initProducerID() {
+	req := kmsg.NewPtrInitProducerIDRequest()
+	req.Version, req.TransactionalID, req.TransactionTimeoutMillis = p.randomVersion(req, 0), &p.id.name, int32(p.timeout.Milliseconds())
+	req.ProducerID, req.ProducerEpoch = -1, -1
+	if p.bumpsEpoch {
+		req.Version = max(req.Version, 3)
+		req.ProducerID, req.ProducerEpoch = p.producerID, p.epoch
+	}
+	p.client.send(p.node, req, false, func(resp kmsg.Response, err error) {
+		code := int16(0)
+		if err == nil {
+			code = resp.(*kmsg.InitProducerIDResponse).ErrorCode
+		}
+		p.id.mayBeRenewed = p.id.mayBeRenewed || mayHaveTakenEffect(code, err)
+		switch {
+		case isCoordinatorMoved(code, err):
+			p.node = -1
+		case code == 0:
+			got := resp.(*kmsg.InitProducerIDResponse)
+			p.useSession(txnSession{got.ProducerID, got.ProducerEpoch})
+			p.step()
+			return
+		case isFenced(code):
+			p.forgetProducer()
+		case !isBusy(code):
+			p.reportError("%s got %v for InitProducerId", p.client.name, errorText(code, nil))
+		}
+		p.retry()
+	})
+}
+
+// addPartitions adds the partitions of the next batches to the transaction, as clients of V1 do.
+func (p *txnProducer) addPartitions(t *transaction) {
+	req := kmsg.NewPtrAddPartitionsToTxnRequest()
+	req.Version = min(p.randomVersion(req, 0), 3)
+	req.TransactionalID, req.ProducerID, req.ProducerEpoch = p.id.name, p.producerID, p.epoch
+	topic, until := kmsg.NewAddPartitionsToTxnRequestTopic(), t.allowed
+	topic.Topic = p.txns.topic
+	seen := map[int32]bool{}
+	for _, b := range t.batches[t.added:until] {
+		if !seen[b.index] {
+			seen[b.index] = true
+			topic.Partitions = append(topic.Partitions, b.index)
+		}
+	}
+	req.Topics = append(req.Topics, topic)
+	p.client.send(p.node, req, false, func(resp kmsg.Response, err error) {
+		code := int16(0)
+		if err == nil {
+			code = resp.(*kmsg.AddPartitionsToTxnResponse).Topics[0].Partitions[0].ErrorCode
+		}
+		p.mayBeRepeated = p.mayBeRepeated || mayHaveTakenEffect(code, err)
+		switch {
+		case isCoordinatorMoved(code, err):
+			p.node = -1
+		case code == 0:
+			t.added = until
+			p.step()
+			return
+		case isFenced(code):
+			p.checkFenced(t, code)
+			p.abandon(t, errorText(code, nil))
+			return
+		case !isBusy(code) && code != kerr.UnknownTopicOrPartition.Code: // a node may have old metadata
+			p.reportError("%s got %v for AddPartitionsToTxn", p.client.name, errorText(code, nil))
+		}
+		p.retry()
+	})
+}
+
+// endRequest returns an EndTxn request of the client's generation.
+func (p *txnProducer) endRequest(commit bool) *kmsg.EndTxnRequest {
+	req := kmsg.NewPtrEndTxnRequest()
+	if req.Version = 5; p.params.V1 {
+		req.Version = int16(p.w.Rand.IntN(5))
+	}
+	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.id.name, p.producerID, p.epoch, commit
+	return req
+}
+
+// endTxn sends EndTxn, and repeats it until the outcome is known.
+func (p *txnProducer) endTxn(t *transaction) {
+	t.commitSent = t.commitSent || t.commit
+	send, _ := p.connectionTo(p.node)
+	send(p.endRequest(t.commit), func(resp kmsg.Response, err error) {
+		code := int16(0)
+		if err == nil {
+			code = resp.(*kmsg.EndTxnResponse).ErrorCode
+		}
+		if mayHaveTakenEffect(code, err) {
+			t.endMayFollow, p.mayBeRepeated = true, true
+		}
+		switch {
+		case isCoordinatorMoved(code, err):
+			p.node = -1
+			p.retry()
+		case code == 0:
+			p.ended(t, resp.(*kmsg.EndTxnResponse))
+		case isBusy(code):
+			p.retry()
+		case isFenced(code), code == kerr.InvalidTxnState.Code: // as for any transaction that has ended otherwise
+			p.checkFenced(t, code)
+			p.abandon(t, errorText(code, nil))
+		default:
+			p.reportError("%s got %v for EndTxn", p.client.name, errorText(code, nil))
+			p.abandon(t, errorText(code, nil))
+		}
+	})
+}
+
+// ended continues with the next transaction after EndTxn has succeeded.
+func (p *txnProducer) ended(t *transaction, resp *kmsg.EndTxnResponse) {
+	if t.committed = t.commit; t.committed {
+		p.finish(t, checker.OK, "")
+	} else {
+		p.finish(t, checker.Fail, "aborted")
+	}
+	switch {
+	case !p.params.V1:
+		p.useSession(txnSession{resp.ProducerID, resp.ProducerEpoch})
+	case t.failed:
+		p.bumpsEpoch = true // the sequence numbers of the failed batches may or may not be used
+	}
+	p.schedule(p.w.RandomDuration(0, p.params.Interval))
+}

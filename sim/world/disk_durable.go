@@ -1,0 +1,56 @@
+package world
+
+import (
+	"maps"
+	"slices"
+)
+
+// DurableFile is a file in the state that certainly survives a power cut. Data must not be
+// changed.
+type DurableFile struct {
+	Name string
+	Data []byte
+
+	node     *inode
+	rewrites uint64
+}
+
+func durableOf(name string, n *inode) DurableFile { return DurableFile{name, n.durable, n, n.rewrites} }
+
+// Extends reports whether d is the same file as before, and still begins with the same bytes.
+// Then everything that was read from before is still true.
+func (d DurableFile) Extends(before DurableFile) bool {
+	return d.node == before.node && d.rewrites == before.rewrites && len(d.Data) >= len(before.Data)
+}
+
+// Unchanged reports whether d is the same file as before with the same content.
+func (d DurableFile) Unchanged(before DurableFile) bool {
+	return d.Extends(before) && len(d.Data) == len(before.Data)
+}
+
+// EachDurable calls visit for each file of a directory that certainly survives a power cut,
+// ordered by name.
+func (d *Disk) EachDurable(dir string, visit func(DurableFile)) {
+	at := d.tree.find(dir, true)
+	if at == nil || !at.dir {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(at.durableEntries)) {
+		if n := at.durableEntries[name]; !n.dir {
+			visit(durableOf(name, n))
+		}
+	}
+}
+
+// EachWritten calls visit for each file of a directory as processes see it, ordered by name.
+func (d *Disk) EachWritten(dir string, visit func(name string, data []byte)) {
+	at := d.tree.find(dir, false)
+	if at == nil || !at.dir {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(at.entries)) {
+		if n := at.entries[name]; !n.dir {
+			visit(name, n.cached)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package world
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"odradek/node/env"
+	"odradek/node/record"
+	"odradek/node/storage"
+)
+
+// HasAllBelow reports whether the disk has all records of a partition from offset 0 up to end,
+// both as processes see it and after a power cut.
+func (d *Disk) HasAllBelow(topic env.UUID, dir string, end int64) bool {
+	return d.logEnd(topic, dir, end, false) >= end && d.logEnd(topic, dir, end, true) >= end
+}
+
+// logEnd returns the offset up to which the disk has all records of a partition without a gap,
+// in its segments and in the journals. It stops early once it has found enough.
+func (d *Disk) logEnd(topic env.UUID, dir string, enough int64, durable bool) (end int64) {
+	bytes := func(n *inode) []byte {
+		if durable {
+			return n.durable
+		}
+		return n.cached
+	}
+	found := false
+	d.eachFile(DataDir+"/"+dir, durable, func(name string, n *inode) {
+		digits, log := strings.CutSuffix(name, ".log")
+		base, err := strconv.ParseInt(digits, 10, 64)
+		if !log || err != nil || base != end {
+			return
+		}
+		found = true
+		for b, err := range record.Batches(bytes(n)) {
+			if err != nil || b.BaseOffset() != end {
+				return
+			}
+			end = b.NextOffset()
+		}
+	})
+	if !found || end >= enough {
+		return end
+	}
+	d.eachFile(DataDir, durable, func(name string, n *inode) {
+		if storage.IsJournal(name) {
+			end = journalEnd(bytes(n), d.directoryID(durable), topic, dir, end)
+		}
+	})
+	return end
+}
+
+// journalEnd returns the end of a log after the journal is replayed on a log that ends at end.
+func journalEnd(journal []byte, of, topic env.UUID, dir string, end int64) int64 {
+	logs, _ := storage.ReadJournal(journal, of)
+	for _, l := range logs {
+		if l.TopicID != topic || l.Name != dir {
+			continue
+		}
+		for _, b := range l.Batches {
+			if b.BaseOffset() <= end {
+				end = max(end, b.NextOffset())
+			}
+		}
+	}
+	return end
+}
+
+// eachFile calls visit for each file of a directory, ordered by name.
+func (d *Disk) eachFile(dir string, durable bool, visit func(name string, n *inode)) {
+	at := d.tree.find(dir, durable)
+	if at == nil || !at.dir {
+		return
+	}
+	entries := at.entries
+	if durable {
+		entries = at.durableEntries
+	}
+	for _, name := range slices.Sorted(maps.Keys(entries)) {
+		if n := entries[name]; !n.dir {
+			visit(name, n)
+		}
+	}
+}
+
+// directoryID returns the id of the log directory from its meta.properties.
+func (d *Disk) directoryID(durable bool) env.UUID {
+	n := d.tree.find(DataDir+"/meta.properties", durable)
+	if n == nil || n.dir {
+		return env.UUID{}
+	}
+	text := n.cached
+	if durable {
+		text = n.durable
+	}
+	p, _ := storage.ParseMetaProperties(text)
+	return p.DirectoryID
+}

@@ -1,0 +1,174 @@
+package world
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// tree holds the directories of a disk. All entries that one operation changes form one record
+// of the journal, so that a rename survives a power cut as a whole or not at all.
+type tree struct {
+	root    *inode
+	journal []dirChange // changes that are not durable yet, in order
+}
+
+// dirChange is a set of directory changes that become durable together.
+type dirChange []entryChange
+
+// entryChange sets one entry of a directory; a nil child removes it.
+type entryChange struct {
+	dir   *inode
+	name  string
+	child *inode
+}
+
+// splitPath returns the names in a path.
+func splitPath(path string) []string {
+	return strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
+}
+
+// setEntry sets a directory entry; a nil child removes it.
+func setEntry(entries map[string]*inode, name string, child *inode) {
+	if child == nil {
+		delete(entries, name)
+		return
+	}
+	entries[name] = child
+}
+
+// find returns the file or directory at a path, in the cached or in the durable state; nil if
+// there is none.
+func (t *tree) find(path string, durable bool) *inode {
+	at := t.root
+	for _, name := range splitPath(path) {
+		entries := at.entries
+		if durable {
+			entries = at.durableEntries
+		}
+		if at = entries[name]; at == nil {
+			return nil
+		}
+	}
+	return at
+}
+
+// parent returns the directory that contains a path, and the last name of the path. The
+// directory is nil if it does not exist.
+func (t *tree) parent(path string) (*inode, string) {
+	names := splitPath(path)
+	if len(names) == 0 {
+		return nil, ""
+	}
+	last := len(names) - 1
+	dir := t.find(strings.Join(names[:last], "/"), false)
+	if dir == nil || !dir.dir {
+		return nil, ""
+	}
+	return dir, names[last]
+}
+
+// commit applies a change to the cached state and adds it to the journal.
+func (t *tree) commit(c dirChange) {
+	for _, e := range c {
+		setEntry(e.dir.entries, e.name, e.child)
+	}
+	t.journal = append(t.journal, c)
+}
+
+// link sets one entry of a directory.
+func (t *tree) link(dir *inode, name string, child *inode) {
+	t.commit(dirChange{{dir, name, child}})
+}
+
+// mkdir creates a directory and its missing parents. It returns false if a file is in the way.
+func (t *tree) mkdir(path string) bool {
+	at := t.root
+	for _, name := range splitPath(path) {
+		child := at.entries[name]
+		if child == nil {
+			child = newDir()
+			t.link(at, name, child)
+		}
+		if at = child; !at.dir {
+			return false
+		}
+	}
+	return true
+}
+
+// rename moves an entry, in one record of the journal. It returns false if the source or the
+// target directory does not exist.
+func (t *tree) rename(from, to string) bool {
+	a, x := t.parent(from)
+	b, y := t.parent(to)
+	if a == nil || b == nil || a.entries[x] == nil {
+		return false
+	}
+	if a != b || x != y {
+		t.commit(dirChange{{b, y, a.entries[x]}, {a, x, nil}})
+	}
+	return true
+}
+
+// remove removes a path and everything below it, each in its own record of the journal.
+func (t *tree) remove(path string) {
+	dir, name := t.parent(path)
+	if dir == nil || dir.entries[name] == nil {
+		return
+	}
+	t.clear(dir.entries[name])
+	t.link(dir, name, nil)
+}
+
+// clear removes everything below a directory.
+func (t *tree) clear(dir *inode) {
+	for _, name := range slices.Sorted(maps.Keys(dir.entries)) {
+		t.clear(dir.entries[name])
+		t.link(dir, name, nil)
+	}
+}
+
+// sync makes the changes of a directory durable. Earlier changes of other directories that
+// belong to the same operations become durable, too, so that the order of changes is preserved.
+func (t *tree) sync(dir *inode) {
+	touched := map[*inode]bool{dir: true}
+	chosen := make([]bool, len(t.journal))
+	for i, c := range slices.Backward(t.journal) {
+		chosen[i] = slices.ContainsFunc(c, func(e entryChange) bool { return touched[e.dir] })
+		for _, e := range c {
+			touched[e.dir] = touched[e.dir] || chosen[i]
+		}
+	}
+	var rest []dirChange
+	for i, c := range t.journal {
+		if chosen[i] {
+			c.makeDurable()
+		} else {
+			rest = append(rest, c)
+		}
+	}
+	t.journal = rest
+}
+
+// makeDurable applies the change to the durable state.
+func (c dirChange) makeDurable() {
+	for _, e := range c {
+		setEntry(e.dir.durableEntries, e.name, e.child)
+	}
+}
+
+// walk calls visit for each file and directory below a directory, once each, ordered by path.
+func walk(dir *inode, prefix string, durable bool, visit func(path string, n *inode)) {
+	entries := dir.entries
+	if durable {
+		entries = dir.durableEntries
+	}
+	for _, name := range slices.Sorted(maps.Keys(entries)) {
+		child := entries[name]
+		visit(prefix+name, child)
+		if child.dir {
+			walk(child, prefix+name+"/", durable, visit)
+		}
+	}
+}

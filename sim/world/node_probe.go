@@ -1,0 +1,87 @@
+package world
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/metrics"
+)
+
+// probeTimeout is how long the world runs at most while a probe waits.
+const probeTimeout = 10 * time.Second
+
+// Metrics runs the world until the node has reported its metrics. It returns nil if the node does not respond.
+func (n *Node) Metrics() (all metrics.Samples) {
+	for _, body := range n.probe(env.MetricsProbe) {
+		all = append(all, *body.(*metrics.Samples)...)
+	}
+	if all == nil {
+		return nil
+	}
+	return metrics.Merge(all)
+}
+
+// Readiness runs the world until the node has reported whether it is ready. It returns the reason if it is not.
+func (n *Node) Readiness() error {
+	bodies := n.probe(env.ReadinessProbe)
+	if bodies == nil {
+		return errors.New("the node does not respond")
+	}
+	err, _ := bodies[0].(error)
+	return err
+}
+
+// probe returns the results of all machines that serve a kind of probe, or nil.
+func (n *Node) probe(kind env.ProbeKind) []any {
+	p := n.process
+	if p == nil {
+		return nil
+	}
+	machines := p.mailboxes
+	if kind == env.ReadinessProbe {
+		machines = machines[:1]
+	}
+	p.probeResults = nil
+	for _, b := range machines {
+		b.post(env.Probe{Kind: kind})
+	}
+	n.w.Run(n.w.now+probeTimeout, 1_000_000, func() bool { return p.dead || len(p.probeResults) == len(machines) })
+	if len(p.probeResults) < len(machines) {
+		return nil
+	}
+	return p.probeResults
+}
+
+// image returns the metadata that the node has replayed; nil if it does not run.
+func (n *Node) image() *meta.Image {
+	if n.process == nil || len(n.process.mailboxes) == 0 {
+		return nil
+	}
+	if m, ok := n.process.mailboxes[0].machine.(interface{ Image() *meta.Image }); ok {
+		return m.Image()
+	}
+	return nil
+}
+
+// NewestImage returns the newest metadata that any node has replayed; nil if no node runs.
+func (w *World) NewestImage() (newest *meta.Image) {
+	for _, n := range w.nodes {
+		if im := n.image(); im != nil && (newest == nil || im.Version() > newest.Version()) {
+			newest = im
+		}
+	}
+	return newest
+}
+
+// LogSituation begins the names of situations that are log lines.
+const LogSituation = "logs "
+
+// kindOfLine returns the first words of a log line, without numbers and paths.
+func kindOfLine(text string) string {
+	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool { return strings.ContainsAny(word, "0123456789/-_") })
+	return LogSituation + strings.Join(words[:min(len(words), 5)], " ")
+}
