@@ -32,7 +32,7 @@ func authorize(client allowIf, req kmsg.Request) (a Authorization) {
 // markedRequest returns a request as a node parses it, with the mark in its n-th string or UUID, and the
 // path of that field. The path is "" if there are fewer.
 func markedRequest(t testing.TB, key, version int16, n int) (kmsg.Request, string) {
-	full, req, w := newRequest(key), newRequest(key), markWriter{left: n}
+	full, req, w := NewRequest(key), NewRequest(key), markWriter{left: n}
 	w.value(reflect.ValueOf(full).Elem(), "")
 	full.SetVersion(version)
 	req.SetVersion(version)

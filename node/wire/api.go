@@ -104,7 +104,7 @@ var (
 func init() {
 	for i := range apis {
 		apis[i].index = i
-		apis[i].messages = findMessageFields(reflect.TypeOf(newRequest(int16(apis[i].Key)).ResponseKind()))
+		apis[i].messages = findMessageFields(reflect.TypeOf(NewRequest(int16(apis[i].Key)).ResponseKind()))
 	}
 	kafkaAPIsByKey, peerAPIsByKey = indexByKey(0, kmsg.MaxKey), indexByKey(firstPeerKey, lastPeerKey)
 }

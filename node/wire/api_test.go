@@ -13,7 +13,7 @@ func TestAllAPIsHaveErrorResponses(t *testing.T) {
 		if key == Raft || key == Forwarded || key == int16(kmsg.DescribeLogDirs) && version < 3 {
 			return // there is no response, or it has no error code
 		}
-		req := newRequest(key)
+		req := NewRequest(key)
 		req.SetVersion(version)
 		new(markWriter).value(reflect.ValueOf(req).Elem(), "") // with one element in each array
 		for _, code := range []int16{kerr.InvalidRequest.Code, kerr.NotController.Code} {
@@ -28,7 +28,7 @@ func TestAllAPIsHaveErrorResponses(t *testing.T) {
 
 func TestAResponseWithoutErrorHasCodeZero(t *testing.T) {
 	everyVersion(func(key, version int16) {
-		if resp := newRequest(key).ResponseKind(); resp != nil && ErrorCode(resp) != 0 {
+		if resp := NewRequest(key).ResponseKind(); resp != nil && ErrorCode(resp) != 0 {
 			t.Errorf("%s: %d", KeyName(key), ErrorCode(resp))
 		}
 	})

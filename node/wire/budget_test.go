@@ -16,7 +16,7 @@ const (
 )
 
 func emptyRequest(key, version int16) kmsg.Request {
-	req := newRequest(key)
+	req := NewRequest(key)
 	req.SetVersion(version)
 	return req
 }
@@ -169,7 +169,7 @@ func TestDecodingNeverTakesMoreThanTheWalkFound(t *testing.T) {
 			t.Fatalf("%s v%d: %v, %d bytes left", KeyName(key), version, err, len(w.Src))
 		}
 		took := allocatedBytes(func() {
-			req := newRequest(key)
+			req := NewRequest(key)
 			req.SetVersion(version)
 			if err := req.ReadFrom(body); err != nil {
 				t.Fatal(err)

@@ -31,7 +31,7 @@ func TestNameAndIDFieldsAreMarked(t *testing.T) {
 func everyEntity(a *API, visit func(path string, version int16, found []Entity)) {
 	for version := max(a.Min, a.minServed); version <= a.Max; version++ {
 		for n := 0; ; n++ {
-			req := newRequest(int16(a.Key))
+			req := NewRequest(int16(a.Key))
 			req.SetVersion(version)
 			w := markWriter{left: n}
 			if w.value(reflect.ValueOf(req).Elem(), ""); w.path == "" {

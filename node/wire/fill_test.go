@@ -101,7 +101,7 @@ func everyVersion(visit func(key, version int16)) {
 }
 
 func randomRequest(seed uint64, key, version int16) kmsg.Request {
-	req := newRequest(key)
+	req := NewRequest(key)
 	req.SetVersion(version)
 	newFiller(seed).message(req)
 	return req

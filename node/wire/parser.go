@@ -62,7 +62,7 @@ const maxKeptTopics = 16
 // newBody returns an empty request.
 func (p *Parser) newBody(key int16) kmsg.Request {
 	if key != Produce {
-		return newRequest(key)
+		return NewRequest(key)
 	}
 	topics := p.produce.Topics[:0]
 	if cap(topics) > maxKeptTopics {

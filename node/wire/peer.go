@@ -38,8 +38,8 @@ func (peerMessage) GetVersion() int16 { return 0 }
 // IsFlexible returns false.
 func (peerMessage) IsFlexible() bool { return false }
 
-// newRequest returns an empty request for a key, Kafka's or our own.
-func newRequest(key int16) kmsg.Request {
+// NewRequest returns an empty request for a key, Kafka's or our own, or nil if the key is unknown.
+func NewRequest(key int16) kmsg.Request {
 	switch key {
 	case Raft:
 		return new(RaftRequest)

@@ -45,7 +45,7 @@ func RefusalOf(h Header, code int16) kmsg.Response {
 	if !api.availableOn(OnBroker) || api.Destination != Controller || !api.servesVersion(h.Version) {
 		return nil
 	}
-	req := newRequest(h.Key)
+	req := NewRequest(h.Key)
 	req.SetVersion(h.Version)
 	return ErrorResponse(req, code)
 }

@@ -25,7 +25,7 @@ func checkDecodable(frame []byte) error {
 	if err != nil {
 		return err
 	}
-	req := newRequest(h.Key)
+	req := NewRequest(h.Key)
 	req.SetVersion(h.Version)
 	forwarded, isForwarded := req.(*ForwardedRequest)
 	if !isForwarded {

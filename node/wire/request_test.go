@@ -111,7 +111,7 @@ func TestProducedRecordsAliasTheFrame(t *testing.T) {
 
 func TestEveryAPIHasASchemaOfAllItsVersions(t *testing.T) {
 	for _, r := range apis {
-		req := newRequest(int16(r.Key))
+		req := NewRequest(int16(r.Key))
 		if req.MaxVersion() < r.Max || len(r.request.list) == 0 {
 			t.Errorf("%d: kmsg has versions up to %d, the table lists %d", r.Key, req.MaxVersion(), r.Max)
 		}
