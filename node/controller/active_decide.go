@@ -82,9 +82,9 @@ func (a *activeController) decideForBroker(body kmsg.Request) ([]meta.Record, km
 	switch req := body.(type) {
 	case *kmsg.BrokerRegistrationRequest:
 		if c.isOnlyController() && req.BrokerID == c.config.NodeID {
-			return decision(d.RegisterStandalone(req, c.quorum.NextOffset(), untrustedDirsIn(req)))
+			return decision(d.RegisterStandalone(req, c.quorum.NextOffset()))
 		}
-		return decision(d.RegisterBroker(c.Now.Mono, req, c.quorum.NextOffset(), untrustedDirsIn(req)))
+		return decision(d.RegisterBroker(c.Now.Mono, req, c.quorum.NextOffset()))
 	case *kmsg.BrokerHeartbeatRequest:
 		return decision(d.BrokerHeartbeat(c.Now.Mono, req))
 	case *kmsg.AlterPartitionRequest:

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
@@ -18,13 +16,9 @@ import (
 // Kafka's marker file shows that a log directory was closed cleanly. If it is missing, records
 // that were acknowledged before they were synced may be lost with the page cache, and nothing else
 // would reveal it. Such a directory is reported as untrusted when the broker registers, and its
-// replicas leave ISR and ELR. With the default settings every record is synced before it is
+// replicas of such topics leave ISR and ELR. With the default settings every record is synced before it is
 // acknowledged, and the marker does not matter.
 const cleanShutdownFile = ".kafka_cleanshutdown"
-
-// untrustedDirsTag is the number of a tagged field that Odradek adds to BrokerRegistration: the ids of
-// the untrusted directories, 16 bytes each. Other brokers skip unknown tagged fields.
-const untrustedDirsTag = 20000
 
 // removeCleanShutdownFile removes the marker of a directory, and reports whether it was there.
 func removeCleanShutdownFile(t *env.Task, dir string) (clean bool, err error) {
@@ -56,53 +50,30 @@ func (c *Controller) writeCleanShutdownFiles(t *env.Task) error {
 	return all
 }
 
-// untrustedDirs returns the ids of the directories that may lack acknowledged records.
-func (c *Controller) untrustedDirs() (ids []env.UUID) {
-	relaxed := c.hasDelayedFlush()
+// untrustedStorage returns the storage that may lack acknowledged records.
+func (c *Controller) untrustedStorage() (u meta.UntrustedStorage) {
+	delaysByDefault := c.effectiveConfig().Topic(nil).FlushMessages > 1
+	delayed := c.topicsWithDelayedFlush(delaysByDefault)
 	for _, d := range c.dirs {
-		if relaxed && !slices.Contains(c.cleanDirs, d.Path) || slices.Contains(c.outdatedDirs, d.Path) {
-			ids = append(ids, d.ID)
+		if (delayed != nil && !slices.Contains(c.cleanDirs, d.Path)) || slices.Contains(c.outdatedDirs, d.Path) {
+			u.Dirs = append(u.Dirs, d.ID)
 		}
 	}
-	return ids
+	if !delaysByDefault && len(c.outdatedDirs) == 0 {
+		u.Topics = delayed
+	}
+	return u
 }
 
-// hasDelayedFlush reports whether a topic with a replica on this node acknowledges records before
-// they are synced (flush.messages above 1).
-func (c *Controller) hasDelayedFlush() bool {
-	config := c.effectiveConfig()
+// topicsWithDelayedFlush returns the topics with a replica on this node that acknowledge records before they
+// are synced.
+func (c *Controller) topicsWithDelayedFlush(byDefault bool) (ids []env.UUID) {
+	isHere := func(p meta.Partition) bool { return slices.Contains(p.Replicas, c.config.NodeID) }
 	for t := range c.image.Topics() {
-		topic := config.Topic(c.image.Configs(meta.ResourceTopic, t.Name).Map())
-		if topic.FlushMessages <= 1 {
-			continue
-		}
-		for i := range t.Partitions {
-			if slices.Contains(t.Partitions[i].Replicas, c.config.NodeID) {
-				return true
-			}
+		if c.image.DelaysFlush(t.Name, byDefault) && slices.ContainsFunc(t.Partitions, isHere) {
+			ids = append(ids, t.ID)
 		}
 	}
-	return false
-}
-
-// setUntrustedDirs adds the untrusted directories to a registration.
-func setUntrustedDirs(req *kmsg.BrokerRegistrationRequest, ids []env.UUID) {
-	var list []byte
-	for _, id := range ids {
-		list = append(list, id[:]...)
-	}
-	if len(list) > 0 {
-		req.UnknownTags.Set(untrustedDirsTag, list)
-	}
-}
-
-// untrustedDirsIn returns the untrusted directories of a registration.
-func untrustedDirsIn(req *kmsg.BrokerRegistrationRequest) (ids []env.UUID) {
-	req.UnknownTags.Each(func(key uint32, value []byte) {
-		for ; key == untrustedDirsTag && len(value) >= 16; value = value[16:] {
-			ids = append(ids, env.UUID(value[:16]))
-		}
-	})
 	return ids
 }
 

@@ -55,7 +55,7 @@ func (c *Controller) storageMark() env.UUID {
 
 // reviewManifest compares the manifest of a directory with the metadata. A directory without the
 // last reported storage mark is an older copy, or its manifest and perhaps other files are lost.
-// Its replicas are not trusted (see untrustedDirs). Its marks are removed, so that this also holds after
+// Its replicas are not trusted (see untrustedStorage). Its marks are removed, so that this also holds after
 // a restart.
 func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest, known bool) {
 	mark, f := c.storageMark(), c.oldJournalsIn(d.Path)

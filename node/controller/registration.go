@@ -235,7 +235,7 @@ func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
 		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, x)
 	}
-	setUntrustedDirs(req, c.untrustedDirs())
+	c.untrustedStorage().AddTo(req)
 	if !r.mark.IsZero() {
 		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
 	}

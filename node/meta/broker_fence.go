@@ -10,7 +10,7 @@ import (
 // of their registrations: unavailable replicas leave the ISR, and partitions without an
 // available leader elect one. prepare, if not nil, may change the state of each partition
 // first.
-func (d *draft) updatePartitionsOf(ids []int32, prepare func(p *Partition, next *partitionState)) {
+func (d *draft) updatePartitionsOf(ids []int32, prepare func(t *Topic, p *Partition, next *partitionState)) {
 	for t := range d.c.image.Topics() {
 		for i := range t.Partitions {
 			p := d.partition(t, &t.Partitions[i])
@@ -19,7 +19,7 @@ func (d *draft) updatePartitionsOf(ids []int32, prepare func(p *Partition, next 
 			}
 			next := stateOf(p)
 			if prepare != nil {
-				prepare(p, next)
+				prepare(t, p, next)
 			}
 			d.changeWithAvailableISR(t, p, next)
 		}

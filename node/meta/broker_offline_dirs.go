@@ -36,7 +36,7 @@ func (d *draft) updateLogDirs(id int32, req *kmsg.BrokerHeartbeatRequest) (noneO
 	}
 	d.addBrokerRecord(change)
 	if len(offline) > 0 {
-		d.updatePartitionsOf([]int32{id}, func(p *Partition, next *partitionState) { next.markDirLost(id) })
+		d.updatePartitionsOf([]int32{id}, func(_ *Topic, _ *Partition, next *partitionState) { next.markDirLost(id) })
 	}
 	return noneOnline
 }

@@ -17,10 +17,8 @@ import (
 // than all before: the offset that the first record will have. The broker is fenced until
 // its first heartbeat.
 //
-// untrustedDirs are log directories that may lack acknowledged records, because the node
-// flushes rarely and was not shut down cleanly, or because the directory is an older copy.
-// Replicas in them, and in directories that are missing, have lost their storage: the same
-// decision removes them from the ISR and ELR (see markStorageLoss). All other replicas stay
+// Replicas in the UntrustedStorage of the request, and in directories that are missing, have lost their
+// storage: the same decision removes them from the ISR and ELR (see markStorageLoss). All other replicas stay
 // eligible, whether the shutdown was clean or not.
 //
 // A process that registers again, because the response was lost, gets the same epoch.
@@ -28,7 +26,7 @@ import (
 // DUPLICATE_BROKER_REGISTRATION (another process has this id, and its session has not
 // expired).
 func (c *Controller) RegisterBroker(
-	now time.Duration, req *kmsg.BrokerRegistrationRequest, epoch int64, untrustedDirs []env.UUID,
+	now time.Duration, req *kmsg.BrokerRegistrationRequest, epoch int64,
 ) ([]Record, *kmsg.BrokerRegistrationResponse) {
 	old := c.image.Broker(req.BrokerID)
 	isRetry := old != nil && old.Incarnation == req.IncarnationID
@@ -40,13 +38,15 @@ func (c *Controller) RegisterBroker(
 	}
 	reg := newRegisterRecord(req, epoch)
 	reg.Fenced = true
+	untrustedDirs := c.untrustedDirsOf(req)
 	if isRetry {
 		reg.BrokerEpoch, reg.Fenced, reg.InControlledShutdown = old.Epoch, old.Fenced, old.InControlledShutdown
 		reg.CordonedLogDirs, reg.StorageMark = old.CordonedLogDirs, old.StorageMark
 		if bytes.Equal(Encode(nil, reg), Encode(nil, old.record())) {
 			return registrationResponse(req, reg, nil)
 		}
-		untrustedDirs = nil // the first request had them, and the replicas may have caught up since
+		// The first request had them, and the replicas may have caught up since.
+		untrustedDirs = func(*Topic) []env.UUID { return nil }
 	}
 	return registrationResponse(req, reg, c.register(reg, old, untrustedDirs))
 }
@@ -56,25 +56,25 @@ func (c *Controller) RegisterBroker(
 // once. Partitions that it led get a new leader epoch, because another process led them
 // before. The broker has no session until Activate or a heartbeat starts one.
 func (c *Controller) RegisterStandalone(
-	req *kmsg.BrokerRegistrationRequest, epoch int64, untrustedDirs []env.UUID,
+	req *kmsg.BrokerRegistrationRequest, epoch int64,
 ) ([]Record, *kmsg.BrokerRegistrationResponse) {
 	if err := c.checkRegistration(req); err != nil {
 		return registrationError(req, err)
 	}
 	reg := newRegisterRecord(req, epoch)
-	return registrationResponse(req, reg, c.register(reg, c.image.Broker(req.BrokerID), untrustedDirs))
+	return registrationResponse(req, reg, c.register(reg, c.image.Broker(req.BrokerID), c.untrustedDirsOf(req)))
 }
 
 // register returns the record of a registration and the changes of partitions that follow.
-func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedDirs []env.UUID) []Record {
+func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedDirs func(*Topic) []env.UUID) []Record {
 	if old != nil && reg.StorageMark.IsZero() {
 		reg.StorageMark = old.StorageMark
 	}
 	d := c.draft()
 	d.addBrokerRecord(reg)
 	restarted := old == nil || old.Epoch != reg.BrokerEpoch
-	d.updatePartitionsOf([]int32{reg.BrokerID}, func(p *Partition, next *partitionState) {
-		next.markStorageLoss(reg, old, untrustedDirs)
+	d.updatePartitionsOf([]int32{reg.BrokerID}, func(t *Topic, p *Partition, next *partitionState) {
+		next.markStorageLoss(reg, old, untrustedDirs(t))
 		next.newLeaderEpoch = restarted && p.Leader == reg.BrokerID && !mutant.On("I2") // I2: a restarted leader continues in its old epoch
 	})
 	return d.records

@@ -18,7 +18,7 @@ func newTestCluster(t testing.TB, topics int) (*Image, *Controller) {
 	c := NewController(im, clusterSettings(), env.RandStream(1, 1, "controller"))
 	replay(t, im, BootstrapRecords(1)...)
 	for id := int32(1); id <= 3; id++ {
-		records, _ := c.RegisterBroker(0, registrationRequest(id, testDirOf(id)), im.Version()+1, nil)
+		records, _ := c.RegisterBroker(0, registrationRequest(id, testDirOf(id)), im.Version()+1)
 		replay(t, im, records...)
 		records, _ = c.BrokerHeartbeat(0, heartbeatFrom(im, id))
 		replay(t, im, records...)

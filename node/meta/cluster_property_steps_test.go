@@ -129,7 +129,8 @@ func (m *clusterModel) register(id int32) {
 	}
 	old := m.image.Broker(id)
 	m.decide(permission{storageLoss: true}, func() []Record {
-		records, resp := m.c.RegisterBroker(m.now, req, m.image.Version()+1, p.untrusted)
+		UntrustedStorage{Dirs: p.untrusted}.AddTo(req)
+		records, resp := m.c.RegisterBroker(m.now, req, m.image.Version()+1)
 		switch {
 		case resp.ErrorCode == kerr.DuplicateBrokerRegistration.Code && old != nil && !again && m.c.hasLiveSession(m.now, old):
 			return nil

@@ -42,7 +42,8 @@ func (s *goldenCluster) doRegister(a arguments) []Record {
 	if _, ok := a.get("untrusted"); ok {
 		untrustedDirs = named("untrusted", "")
 	}
-	records, resp := s.c.RegisterBroker(s.now, req, s.image.Version()+1, untrustedDirs)
+	UntrustedStorage{Dirs: untrustedDirs}.AddTo(req)
+	records, resp := s.c.RegisterBroker(s.now, req, s.image.Version()+1)
 	if s.setResponse(resp.ErrorCode); resp.ErrorCode == 0 {
 		s.response = fmt.Sprint("ok, epoch ", resp.BrokerEpoch)
 	}

@@ -41,7 +41,7 @@ func newScriptServer(t testing.TB, props map[string]string) *scriptServer {
 	s.replay(BootstrapRecords(1))
 	reg := registrationRequest(1, dirA)
 	reg.ClusterID = "c"
-	records, resp := s.controller.RegisterStandalone(reg, im.Version()+1, nil)
+	records, resp := s.controller.RegisterStandalone(reg, im.Version()+1)
 	if resp.ErrorCode != 0 {
 		t.Fatal(kerr.ErrorForCode(resp.ErrorCode))
 	}

@@ -35,14 +35,14 @@ func restartBroker1(t *testing.T, n int32, p PartitionRecord, dir env.UUID) *Par
 	c := NewController(im, &config.Broker{}, env.RandStream(1, 1, "c"))
 	replay(t, im, BootstrapRecords(1)...)
 	for id := int32(1); id <= n; id++ {
-		records, _ := c.RegisterStandalone(registrationRequest(id, testDirOf(id)), im.Version()+1, nil)
+		records, _ := c.RegisterStandalone(registrationRequest(id, testDirOf(id)), im.Version()+1)
 		replay(t, im, records...)
 		p.Replicas = append(p.Replicas, id)
 		p.Directories = append(p.Directories, testDirOf(id))
 	}
 	p.TopicID = testTopicID(1)
 	replay(t, im, &TopicRecord{"a", testTopicID(1)}, &p)
-	records, resp := c.RegisterStandalone(registrationRequest(1, dir), im.Version()+1, nil)
+	records, resp := c.RegisterStandalone(registrationRequest(1, dir), im.Version()+1)
 	if resp.ErrorCode != 0 || resp.BrokerEpoch != im.Version()+1 {
 		t.Fatalf("%+v", resp)
 	}
@@ -100,7 +100,7 @@ func TestAnUnregisteredBrokerIsEligibleOnlyWithItsDirectory(t *testing.T) {
 		im := NewImage()
 		ctl := NewController(im, &config.Broker{}, env.RandStream(1, 1, "c"))
 		replay(t, im, BootstrapRecords(1)...)
-		records, _ := ctl.RegisterStandalone(registrationRequest(1, testDirOf(1)), im.Version()+1, nil)
+		records, _ := ctl.RegisterStandalone(registrationRequest(1, testDirOf(1)), im.Version()+1)
 		replay(t, im, records...)
 		replay(t, im, &TopicRecord{"a", testTopicID(1)}, &PartitionRecord{
 			TopicID: testTopicID(1), Replicas: []int32{1}, ISR: []int32{1}, Leader: 1, Directories: []env.UUID{c.known},
@@ -112,7 +112,9 @@ func TestAnUnregisteredBrokerIsEligibleOnlyWithItsDirectory(t *testing.T) {
 		if p := im.Topic("a").Partition(0); fmt.Sprint(p.Leader, p.ISR, p.ELR) != "-1 [] [1]" {
 			t.Fatalf("%s: unregistered, %+v", c.name, p)
 		}
-		records, _ = ctl.RegisterStandalone(registrationRequest(1, c.dirs...), im.Version()+1, c.untrusted)
+		registration := registrationRequest(1, c.dirs...)
+		UntrustedStorage{Dirs: c.untrusted}.AddTo(registration)
+		records, _ = ctl.RegisterStandalone(registration, im.Version()+1)
 		replay(t, im, records...)
 		if p := im.Topic("a").Partition(0); fmt.Sprint(p.Leader, p.ISR, p.ELR) != c.want {
 			t.Errorf("%s: %+v, want %s", c.name, p, c.want)
@@ -137,7 +139,7 @@ func TestARegistrationIsRefused(t *testing.T) {
 	} {
 		req := registrationRequest(1, bad.dirs...)
 		req.ClusterID = bad.cluster
-		if records, resp := c.RegisterBroker(0, req, 5, nil); resp.ErrorCode != bad.want.Code || records != nil {
+		if records, resp := c.RegisterBroker(0, req, 5); resp.ErrorCode != bad.want.Code || records != nil {
 			t.Errorf("%s: %+v", bad.name, resp)
 		}
 	}
