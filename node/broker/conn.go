@@ -37,6 +37,7 @@ type conn struct {
 	saslResponses queue[[]byte]        // one for each nil in waiting
 	arrivals      queue[time.Duration] // one for each frame in waiting
 	waitingBytes  int
+	heldBytes     int // waitingBytes as the host knows it
 	calls         queue[*call]
 	running       int   // calls that are not finished
 	runningKey    int16 // API of the calls that were started last
@@ -143,6 +144,10 @@ func (s *shard) isAboveShare(c *conn) bool {
 
 // limitReading stops reading from a connection that exceeds its limits, and resumes it later.
 func (s *shard) limitReading(c *conn) {
+	if c.heldBytes != c.waitingBytes && !c.closed {
+		c.heldBytes = c.waitingBytes
+		s.Out.Emit(env.Holding{Conn: c.id, Bytes: c.heldBytes})
+	}
 	pause := c.waitingBytes > maxWaitingBytes || c.unsent > maxUnsentBytes || c.waiting.len() > 0 && s.isAboveShare(c) ||
 		c.waiting.len() >= maxThrottledRequests && c.throttle.remaining() > 0
 	if pause != c.paused && !c.closed {

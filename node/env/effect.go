@@ -35,6 +35,14 @@ type (
 	Pause  struct{ Conn ConnID }
 	Resume struct{ Conn ConnID }
 
+	// Holding reports the size of the requests of a connection that the machine has received but not started. It
+	// replaces the previous value. These bytes count as the memory of the connection. If the client disconnects,
+	// ConnClosed waits until there are none, so that all requests that were received are carried out.
+	Holding struct {
+		Conn  ConnID
+		Bytes int
+	}
+
 	// CloseConn closes a connection after the replies emitted before it. Reason is logged; "" is a
 	// normal end.
 	CloseConn struct {
@@ -85,6 +93,7 @@ func (Dial) effect()      {}
 func (*Reply) effect()    {}
 func (Pause) effect()     {}
 func (Resume) effect()    {}
+func (Holding) effect()   {}
 func (CloseConn) effect() {}
 func (WakeAt) effect()    {}
 func (Send) effect()      {}

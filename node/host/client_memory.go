@@ -10,8 +10,8 @@ import (
 // minClientMemory is how much one connection may always have in memory.
 const minClientMemory = 64 << 10
 
-// clientMemory limits the memory for all clients: requests that are being read or wait for the
-// machine, and responses that clients have not read. Ranges of files do not count.
+// clientMemory limits the memory for all clients: requests that are being read or wait to be
+// started, and responses that clients have not read. Ranges of files do not count.
 //
 //	a connection has more than is left for all others: no further request is read from it
 //	all together have more than the limit:             the one that has most is closed

@@ -44,6 +44,10 @@ type conn struct {
 	advertised string        // address of the listener
 	isWatched  bool          // by advertisedWatch; used only by the runner
 
+	// Fields of the runner:
+	heldBytes  int         // see env.Holding
+	closeTimer *time.Timer // set while the reader has ended, and the machine holds requests
+
 	// TLS and SASL:
 	listener     string                    // of an accepted connection
 	stream       io.ReadWriter             // socket, or tls
@@ -111,6 +115,16 @@ func (c *conn) finish(reason string) {
 	c.gate.close(func() { _ = c.socket.SetReadDeadline(pastDeadline) })
 	if start {
 		go c.startWrite()
+	}
+}
+
+// finishAfterHeld closes a connection whose reader has ended. While the machine holds requests it stays
+// open, at most for IdleTimeout.
+func (c *conn) finishAfterHeld() {
+	if c.heldBytes == 0 {
+		c.finish("")
+	} else if c.closeTimer == nil {
+		c.closeTimer = time.AfterFunc(c.host.cfg.IdleTimeout, func() { c.finish("") })
 	}
 }
 

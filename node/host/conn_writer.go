@@ -50,14 +50,14 @@ func (c *conn) transmit(batch []queuedReply) error {
 	first, bytes := 0, 0
 	for i := range batch {
 		o := &batch[i]
-		if err := c.sendParts(o); err != nil {
+		if err := c.sendParts(o); c.endsWriter(err) {
 			return err
 		}
 		bytes += o.size
 		if bytes < flushBytes && i < len(batch)-1 && o.files == nil {
 			continue
 		}
-		if err := c.flush(); err != nil {
+		if err := c.flush(); c.endsWriter(err) {
 			return err
 		}
 		c.cork(false)
@@ -65,6 +65,12 @@ func (c *conn) transmit(batch []queuedReply) error {
 		first, bytes = i+1, 0
 	}
 	return nil
+}
+
+// endsWriter reports whether an error of sending closes the connection. If a client has disconnected, its replies are
+// dropped instead: the requests that it sent before are still read and carried out, and then the reader ends.
+func (c *conn) endsWriter(err error) bool {
+	return err != nil && (c.id.Dialed() || (!errors.Is(err, syscall.ECONNRESET) && !errors.Is(err, syscall.EPIPE)))
 }
 
 // setWriteDeadline sets the deadline for the client to read the next bytes. To save timers, it is

@@ -24,6 +24,7 @@ type runner struct {
 	progress  stepProgress
 	clock     stepClock
 	conns     map[env.ConnID]*conn
+	ended     []*conn                           // whose reader has ended; checked after the effects of the batch
 	dialing   map[env.ConnID]context.CancelFunc // cancels the dials in progress
 	wakeTimer wakeTimer
 	probes    map[uint64]chan<- any // that have no result yet, by id
@@ -85,10 +86,9 @@ func (r *runner) run() {
 // batch delivers events, then Drained, and carries out the effects.
 func (r *runner) batch(events []env.Event) {
 	began := r.clock.reset(r.host.start)
-	var ended []*conn
 	for _, ev := range events {
 		if h, ok := ev.(readEnded); ok {
-			ended = append(ended, h.conn)
+			r.ended = append(r.ended, h.conn)
 			continue
 		}
 		r.deliver(ev)
@@ -102,9 +102,10 @@ func (r *runner) batch(events []env.Event) {
 	now := r.host.uptime()
 	r.busy.Add(now, int64(now-began))
 	r.wakeTimer.arm(now)
-	for _, c := range ended {
-		c.finish("")
+	for _, c := range r.ended {
+		c.finishAfterHeld()
 	}
+	r.ended = nil
 }
 
 // step calls the machine. A step begins when the previous one of its batch has ended.
@@ -160,6 +161,9 @@ func (r *runner) deliver(ev env.Event) {
 		r.host.requests.put(ev)
 		return
 	case env.ConnClosed:
+		if c := r.conns[ev.Conn]; c != nil && c.closeTimer != nil {
+			c.closeTimer.Stop()
+		}
 		delete(r.conns, ev.Conn)
 		delete(r.dialing, ev.Conn)
 	case env.Wake:

@@ -20,6 +20,8 @@ func (r *runner) perform(e env.Effect) {
 		r.onConn(e.Conn, func(c *conn) { c.gate.pause(true) })
 	case env.Resume:
 		r.onConn(e.Conn, func(c *conn) { c.gate.pause(false) })
+	case env.Holding:
+		r.onConn(e.Conn, func(c *conn) { r.setHeld(c, e.Bytes) })
 	case env.CloseConn:
 		r.cancelDial(e.Conn)
 		r.onConn(e.Conn, func(c *conn) { c.finish(e.Reason) })
@@ -47,6 +49,15 @@ func (r *runner) perform(e env.Effect) {
 		r.host.ready()
 	case env.Stopped:
 		r.host.stopped(e.Err)
+	}
+}
+
+// setHeld carries out env.Holding.
+func (r *runner) setHeld(c *conn, bytes int) {
+	c.addMemory(bytes-c.heldBytes, 0)
+	c.heldBytes = bytes
+	if c.closeTimer != nil {
+		r.ended = append(r.ended, c)
 	}
 }
 
