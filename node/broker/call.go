@@ -51,6 +51,7 @@ func (s *shard) startCall(c *conn, frame []byte, received time.Duration) {
 	k.req, err = s.parser.Parse(frame)
 	switch {
 	case err == nil:
+		s.identifyNode(k)
 		s.dispatch(k)
 	case k.req.Key == wire.APIVersions && errors.Is(err, wire.ErrUnsupportedVersion):
 		k.replyUnknownVersion()

@@ -32,6 +32,7 @@ type conn struct {
 	peer      string
 	host      string // IP address of peer
 	principal string // for instance "User:alice"
+	budget    env.Budget
 
 	waiting       queue[[]byte]
 	saslResponses queue[[]byte]        // one for each nil in waiting
@@ -137,9 +138,9 @@ func (c *conn) endWait() bool {
 }
 
 // isAboveShare reports whether a client has more unread responses in memory than is left for all
-// others of the shard. It is not served until it reads them.
+// others of the shard. It is not served until it reads them. Other nodes do not depend on what is left.
 func (s *shard) isAboveShare(c *conn) bool {
-	return c.unread > minUnreadBytes && c.unread > s.node.unreadBytes-s.unread
+	return c.unread > minUnreadBytes && c.budget == env.ClientBudget && c.unread > s.node.unreadBytes-s.unread
 }
 
 // limitReading stops reading from a connection that exceeds its limits, and resumes it later.

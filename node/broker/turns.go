@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/env"
 	"odradek/node/wire"
 )
 
@@ -80,11 +81,15 @@ func (s *shard) mustWaitForTurn(c *conn) bool {
 }
 
 // isHeavy reports whether the next request of a connection is large, or probably has a large
-// response, as the last one had. Produce and Fetch have limits of their own.
+// response, as the last one had. Produce and the responses to Fetch have limits of their own.
+// Followers never wait for clients.
 func (s *shard) isHeavy(c *conn) bool {
 	key := c.nextKey()
-	if key == wire.Produce || key == int16(kmsg.Fetch) {
+	if key == wire.Produce || c.budget == env.NodeBudget {
 		return false
+	}
+	if key == int16(kmsg.Fetch) {
+		return len(c.waiting.items()[0]) > heavyBytes
 	}
 	expected := c.replyBytes
 	if !c.hasReplied {

@@ -43,6 +43,12 @@ type (
 		Bytes int
 	}
 
+	// SetBudget reports that an accepted connection is that of another node. Until then it has ClientBudget.
+	SetBudget struct {
+		Conn   ConnID
+		Budget Budget
+	}
+
 	// CloseConn closes a connection after the replies emitted before it. Reason is logged; "" is a
 	// normal end.
 	CloseConn struct {
@@ -94,6 +100,7 @@ func (*Reply) effect()    {}
 func (Pause) effect()     {}
 func (Resume) effect()    {}
 func (Holding) effect()   {}
+func (SetBudget) effect() {}
 func (CloseConn) effect() {}
 func (WakeAt) effect()    {}
 func (Send) effect()      {}
@@ -102,6 +109,17 @@ func (Ready) effect()     {}
 func (Stopped) effect()   {}
 
 func (LimitConnections) effect() {}
+
+// Budget says with which other connections a connection shares its limit for memory. Only those with ClientBudget
+// are closed to make room for new connections.
+type Budget uint8
+
+// Budgets. That of a connection only moves down this list.
+const (
+	ClientBudget     Budget = iota
+	ForwardingBudget        // requests that other nodes send on behalf of their clients
+	NodeBudget              // Raft, heartbeats and replication
+)
 
 // Part is a part of a reply: bytes in memory, or, if Len > 0, a range of a file. A range is read
 // when it is sent, and the file stays open until then.

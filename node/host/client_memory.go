@@ -7,17 +7,41 @@ import (
 	"odradek/node/env"
 )
 
-// minClientMemory is how much one connection may always have in memory.
+// minClientMemory is how much one connection may have in memory before its share is checked.
 const minClientMemory = 64 << 10
 
-// clientMemory limits the memory for all clients: requests that are being read or wait to be
-// started, and responses that clients have not read. Ranges of files do not count.
+// minNodeMemory is the least limit for the connections of other nodes. It is enough for the largest frames of two.
+const minNodeMemory = 256 << 20
+
+// minControllerMemory is the least limit for the clients of the controller. It is enough for one large request.
+const minControllerMemory = 10 << 20
+
+// memoryPool limits the memory for a class of accepted connections: requests that are being read or wait to be
+// started, and responses that the peers have not read. Ranges of files do not count.
 //
 //	a connection has more than is left for all others: no further request is read from it
 //	all together have more than the limit:             the one that has most is closed
-type clientMemory struct {
+type memoryPool struct {
+	users string // for the log
 	limit int64
 	used  atomic.Int64
+}
+
+// memoryPools are the pools of a node. They are separate, so that clients cannot use up what other nodes need.
+type memoryPools struct {
+	clients           memoryPool // on the listeners of the broker
+	controllerClients memoryPool // on those of the controller
+	forwarding        memoryPool // env.ForwardingBudget
+	nodes             memoryPool // env.NodeBudget
+}
+
+func newMemoryPools(clientMemory int64) *memoryPools {
+	return &memoryPools{
+		clients:           memoryPool{users: "all clients", limit: clientMemory},
+		controllerClients: memoryPool{users: "the clients of the controller", limit: max(clientMemory/4, minControllerMemory)},
+		forwarding:        memoryPool{users: "the clients of other nodes", limit: max(clientMemory, minNodeMemory)},
+		nodes:             memoryPool{users: "other nodes", limit: 2 * max(clientMemory, minNodeMemory)},
+	}
 }
 
 // connMemory is the part of one connection.
@@ -25,29 +49,47 @@ type clientMemory struct {
 // Invariant: 0 <= incomplete <= total.
 type connMemory struct {
 	mu         sync.Mutex
+	pool       *memoryPool // nil: nothing is counted, because the connection was dialed or has ended
 	total      int
-	incomplete int  // bytes of requests that have not arrived completely
-	ended      bool // nothing is counted any more
+	incomplete int // bytes of requests that have not arrived completely
 }
 
-// addMemory counts more bytes for a client's connection, or fewer if the numbers are negative.
-// incomplete is the change of connMemory.incomplete.
+// addMemory counts more bytes for a connection, or fewer if the numbers are negative. incomplete is the change of
+// connMemory.incomplete.
 func (c *conn) addMemory(total, incomplete int) {
-	if !c.limited {
-		return
-	}
 	m := &c.memory
 	m.mu.Lock()
-	if !m.ended {
-		m.total, m.incomplete = m.total+total, m.incomplete+incomplete
-		c.host.memory.used.Add(int64(total))
+	pool := m.pool
+	if pool == nil {
+		m.mu.Unlock()
+		return
 	}
+	m.total, m.incomplete = m.total+total, m.incomplete+incomplete
+	used := pool.used.Add(int64(total))
 	m.mu.Unlock()
 	if total < 0 {
 		c.gate.recheck()
-	} else if c.host.memory.used.Load() > c.host.memory.limit {
-		c.host.closeLargest()
+	} else if used > pool.limit {
+		c.host.closeLargest(pool)
 	}
+}
+
+// setBudget carries out env.SetBudget.
+func (c *conn) setBudget(b env.Budget) {
+	c.isNode.Store(true)
+	pool := &c.host.memory.nodes
+	if b == env.ForwardingBudget {
+		pool = &c.host.memory.forwarding
+	}
+	m := &c.memory
+	m.mu.Lock()
+	if m.pool != nil {
+		m.pool.used.Add(-int64(m.total))
+		pool.used.Add(int64(m.total))
+		m.pool = pool
+	}
+	m.mu.Unlock()
+	c.gate.recheck()
 }
 
 // releaseMemory ends the counting for a connection. Only the first call returns true.
@@ -55,38 +97,39 @@ func (c *conn) releaseMemory() bool {
 	m := &c.memory
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	first := !m.ended
-	c.host.memory.used.Add(-int64(m.total))
-	m.total, m.incomplete, m.ended = 0, 0, true
-	return first
+	if m.pool == nil {
+		return false
+	}
+	m.pool.used.Add(-int64(m.total))
+	m.total, m.incomplete, m.pool = 0, 0, nil
+	return true
 }
 
 // isAboveShare reports whether a connection has more in memory than is left for all others. An
 // incomplete request does not count: the rest of it must be read.
 func (c *conn) isAboveShare() bool {
 	c.memory.mu.Lock()
-	used := int64(c.memory.total - c.memory.incomplete)
+	used, pool := int64(c.memory.total-c.memory.incomplete), c.memory.pool
 	c.memory.mu.Unlock()
-	return used > minClientMemory && used > c.host.memory.limit-c.host.memory.used.Load()
+	return used > minClientMemory && used > pool.limit-pool.used.Load()
 }
 
-// closeLargest closes the connection that has most in memory.
-func (h *host) closeLargest() {
+// closeLargest closes the connection that has most in a pool.
+func (h *host) closeLargest(pool *memoryPool) {
 	var largest *conn
-	most := minClientMemory
+	most := 0
 	h.conns.each(func(c *conn) {
 		c.memory.mu.Lock()
 		defer c.memory.mu.Unlock()
-		if c.memory.total > most {
+		if c.memory.pool == pool && c.memory.total > most {
 			largest, most = c, c.memory.total
 		}
 	})
-	if largest == nil || !largest.releaseMemory() {
+	if largest == nil || pool.used.Load() <= pool.limit || !largest.releaseMemory() {
 		return
 	}
-	h.memoryLog.printf(env.Warn, "%v: closed: requests and unread responses of all clients need more than %d bytes (queued.max.request.bytes), and this client has most of them: %d",
-		largest.socket.RemoteAddr(), h.memory.limit, most)
-	largest.finish("")
-	largest.dropUnsent()
-	_ = largest.socket.Close()
+	h.memoryLog.printf(env.Warn, "%v: closed: requests and unread responses of %s need more than %d bytes "+
+		"(see queued.max.request.bytes), and this connection has most of them: %d",
+		largest.socket.RemoteAddr(), pool.users, pool.limit, most)
+	largest.drop()
 }

@@ -99,18 +99,54 @@ func TestIncompleteRequestsOfAllClientsHaveALimit(t *testing.T) {
 }
 
 func TestAllMemoryIsReleased(t *testing.T) {
-	h := &host{memory: clientMemory{limit: 1 << 20}}
-	c := &conn{host: h, limited: true}
+	h := &host{memory: newMemoryPools(1 << 20)}
+	c := &conn{host: h, memory: connMemory{pool: &h.memory.clients}}
 	c.gate.changed.L = &c.gate.mu
 	c.addMemory(10, 10)
 	c.addMemory(-4, -10)
-	if c.memory.total != 6 || c.memory.incomplete != 0 || h.memory.used.Load() != 6 {
-		t.Fatal(c.memory.total, h.memory.used.Load())
+	if c.memory.total != 6 || c.memory.incomplete != 0 || h.memory.clients.used.Load() != 6 {
+		t.Fatal(c.memory.total, h.memory.clients.used.Load())
 	}
-	if !c.releaseMemory() || c.releaseMemory() || h.memory.used.Load() != 0 {
-		t.Fatal(h.memory.used.Load())
+	if !c.releaseMemory() || c.releaseMemory() || h.memory.clients.used.Load() != 0 {
+		t.Fatal(h.memory.clients.used.Load())
 	}
-	if c.addMemory(5, 0); h.memory.used.Load() != 0 {
+	if c.addMemory(5, 0); h.memory.clients.used.Load() != 0 {
 		t.Fatal("it counts after the end")
+	}
+}
+
+// identifying returns a machine that takes the sender of the request "node" for another node.
+func identifying(other func(env.Time, env.Event, *env.Outbox)) *funcMachine {
+	return lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
+		if conn, text, ok := parseRequest(ev); ok && text == "node" {
+			out.Emit(env.SetBudget{Conn: conn, Budget: env.NodeBudget})
+		}
+		other(now, ev, out)
+	})
+}
+
+func TestClientsOfBothKindsOfListenerCannotUseTheMemoryOfNodes(t *testing.T) {
+	const size = minControllerMemory + 1<<20
+	for _, isController := range []bool{false, true} {
+		closed := make(chan env.ConnID, 100)
+		listeners := []Listener{{Name: "L", Addr: "127.0.0.1:0", Controller: isController}}
+		much := sendLarge(size)
+		n := startNode(t, smallBuffers(Config{ClientMemory: 2 << 20, Listeners: listeners}),
+			identifying(func(now env.Time, ev env.Event, out *env.Outbox) {
+				if ev, ok := ev.(env.ConnClosed); ok {
+					closed <- ev.Conn
+				}
+				much(now, ev, out)
+			}))
+		peer := n.dialWithSmallBuffer(t)
+		expect(t, peer.roundTrip("node"), "node")
+		peer.send("much")
+		n.dialWithSmallBuffer(t).send("much")
+		if id := receive(t, closed); id != 2 {
+			t.Errorf("connection %d was closed", id)
+		}
+		if _, err := io.CopyN(io.Discard, peer, size); err != nil {
+			t.Error(err)
+		}
 	}
 }

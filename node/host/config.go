@@ -19,7 +19,7 @@ type Listener struct {
 	Advertised string
 	// Controller marks the listeners named in controller.listener.names. Their connections go to
 	// machine 0. They are accepted from the start, because the node may need other controllers to
-	// become ready. The limits for client connections do not apply.
+	// become ready. They have limits for memory and connections of their own.
 	Controller bool
 }
 

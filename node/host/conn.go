@@ -40,6 +40,8 @@ type conn struct {
 	lastActive atomic.Int64 // time of the last byte in either direction (env.Time.Mono)
 	openHalves atomic.Int32 // reader and writer, as long as they run
 
+	isNode atomic.Bool // the machine has identified the peer as another node
+
 	lastRead   time.Duration // used only by the reader
 	advertised string        // address of the listener
 	isWatched  bool          // by advertisedWatch; used only by the runner
@@ -135,6 +137,13 @@ func (c *conn) abort() {
 	}
 	c.gate.close(func() {})
 	c.releaseMemory()
+	_ = c.socket.Close()
+}
+
+// drop closes the connection at once, to free what it uses.
+func (c *conn) drop() {
+	c.finish("")
+	c.dropUnsent()
 	_ = c.socket.Close()
 }
 

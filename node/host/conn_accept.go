@@ -96,6 +96,10 @@ func (h *host) admit(l Listener, socket net.Conn) error {
 		return err
 	}
 	c.id, c.limited = env.ConnID(h.lastConn.Add(1)), !l.Controller
+	c.memory.pool = &h.memory.clients
+	if l.Controller {
+		c.memory.pool = &h.memory.controllerClients
+	}
 	c.listener, c.advertised = l.Name, l.Advertised
 	if err := h.conns.admit(c); err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// Incomplete frames of clients that have not logged in do not count as clientMemory. Otherwise they could
+// Incomplete frames of clients that have not logged in do not count in a memoryPool. Otherwise they could
 // make the node close the connections of authenticated clients.
 const (
 	ownLoginBytes    = 16 << 10 // for each connection; enough for ordinary logins

@@ -21,7 +21,7 @@ type host struct {
 	runners     []*runner
 	conns       *connections
 	rates       connectionRates
-	memory      clientMemory
+	memory      *memoryPools
 	buffers     bufferPool
 	requests    requestPool
 	lastConn    atomic.Uint64
@@ -92,7 +92,7 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 		acceptLog: rareLog{log: cfg.Log}, refuseLog: rareLog{log: cfg.Log}, memoryLog: rareLog{log: cfg.Log},
 		loginLog: rareLog{log: cfg.Log, burst: 100}, dialLog: rareLog{log: cfg.Log},
 		handshakeSlots: map[string]chan struct{}{},
-		memory:         clientMemory{limit: int64(cfg.ClientMemory)},
+		memory:         newMemoryPools(int64(cfg.ClientMemory)),
 		advertised:     advertisedWatch{delay: cfg.ConnectHintDelay, log: rareLog{log: cfg.Log, burst: 2}, clients: map[clientHost]*bootstrap{}},
 		dialFailures:   dialFailures{log: cfg.Log, delay: unreachableDelay, since: map[string]time.Time{}},
 	}

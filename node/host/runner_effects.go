@@ -22,6 +22,8 @@ func (r *runner) perform(e env.Effect) {
 		r.onConn(e.Conn, func(c *conn) { c.gate.pause(false) })
 	case env.Holding:
 		r.onConn(e.Conn, func(c *conn) { r.setHeld(c, e.Bytes) })
+	case env.SetBudget:
+		r.onConn(e.Conn, func(c *conn) { c.setBudget(e.Budget) })
 	case env.CloseConn:
 		r.cancelDial(e.Conn)
 		r.onConn(e.Conn, func(c *conn) { c.finish(e.Reason) })

@@ -176,7 +176,7 @@ func (t *trace) effect(item any) {
 	case env.Log:
 		t.mix(18, uint64(x.Level))
 	case env.SetCredentials, env.SetDynamicConfigs: // simulated connections have no TLS and no SASL
-	case env.Holding: // simulated connections have no limit for memory, and end at once
+	case env.Holding, env.SetBudget: // simulated connections have no limit for memory, and end at once
 	case env.LogLevels: // the simulator keeps all messages
 	case env.ProbeResult:
 		t.mix(32, x.ID)
