@@ -51,7 +51,7 @@ func (s *shard) describeNext() {
 		}
 		k.replyParts(parts)
 		if s.configCalls.pop(); s.configCalls.len() > 0 {
-			s.takeTurn(k.req.Key, s.describeNext)
+			s.TakeTurn(k.req.Key, s.describeNext)
 		}
 	})
 }

@@ -47,7 +47,7 @@ type conn struct {
 	replyBytes    int   // size in memory of the last response; see turns
 	needsLogin    bool  // the first SASL login is not complete
 	hasReplied    bool  // replyBytes is set
-	waitsForTurn  bool  // the next request waits in turns
+	waitsForTurn  bool  // the next request waits for its turn
 	startingCalls bool  // startCalls is running
 	paused        bool  // reading from the connection is stopped
 	closed        bool

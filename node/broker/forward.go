@@ -27,7 +27,8 @@ func (s *shard) forward(k *call) {
 
 // sendToController is shard.sendToController on behalf of the call's client.
 func (k *call) sendToController(req kmsg.Request, done func(kmsg.Response)) {
-	machine.SendRequest(&k.shard.Machine, machine.ControllerIndex, 0, logdir.ForwardRequest{Req: req, From: new(k.sender())}, done)
+	q := logdir.ForwardRequest{Req: req, From: new(k.sender()), Size: k.shard.node.limits.MemoryOf(len(k.frame))}
+	machine.SendRequest(&k.shard.Machine, machine.ControllerIndex, 0, q, done)
 }
 
 // sender returns the client of the call.

@@ -122,7 +122,7 @@ func (s *shard) awaitLookups(out *machine.Scrape, byLeader map[int32][]*lagLooku
 	for _, leader := range slices.Sorted(maps.Keys(byLeader)) {
 		if !s.lags.pending[leader] {
 			s.lags.pending[leader] = true
-			s.takeTurn(wire.ConsumerLag, func() { s.lookUpAt(leader, byLeader[leader]) })
+			s.TakeTurn(wire.ConsumerLag, func() { s.lookUpAt(leader, byLeader[leader]) })
 		}
 	}
 	timedOut := false

@@ -39,7 +39,7 @@ type shard struct {
 	aclChanges uint64             // number of replayed changes of ACLs
 
 	conns           map[env.ConnID]*conn
-	turns           turns
+	replyBytes      map[int16]int // size of the last response by API key, for connections without one
 	quotas          quotaUsage
 	metadataCache   metadataCache
 	configCalls     queue[*call]            // large DescribeConfigs requests; the first one is being carried out
@@ -73,7 +73,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	s := &shard{
 		node: n, parser: wire.NewParser(n.limits), rand: rng, compressor: record.NewCompressor(), image: meta.NewImage(),
 		conns:         map[env.ConnID]*conn{},
-		turns:         turns{replyBytes: map[int16]int{}},
+		replyBytes:    map[int16]int{},
 		quotas:        newQuotaUsage(n.config),
 		pingers:       map[int32]*leaderPinger{},
 		fetches:       map[uint64]*fetch{},

@@ -14,7 +14,7 @@ import (
 // events, whichever connections they come from. The largest ones are carried out in slices, each of
 // which is a turn. All other requests start at once.
 //
-//	events:  Produce | Fetch | nextTurn | Fetch | Produce | nextTurn | ...
+//	events:  Produce | Fetch | NextTurn | Fetch | Produce | NextTurn | ...
 //	                              |                            |
 //	turns:                     conn 7                    slice of conn 3 ...
 const (
@@ -23,53 +23,11 @@ const (
 	sliceConfigs = 10       // resources in one slice, each with dozens of configs
 )
 
-// turns are the functions that wait for their turn.
-type turns struct {
-	queue     queue[turn]
-	scheduled bool // nextTurn was sent
-
-	replyBytes map[int16]int // size of the last response by API key, for connections without one
-}
-
-// turn is one turn of a request with an API key.
-type turn struct {
-	key int16
-	run func()
-}
-
-// nextTurn lets a shard run the next turn. The shard sends it to itself, so that it comes after the
-// events that are waiting.
-type nextTurn struct{ Key int16 }
-
-// StepName returns the name of the request.
-func (n nextTurn) StepName() string { return wire.KeyName(n.Key) }
-
-// Receive runs the turn.
-func (nextTurn) Receive(s *shard, _ int) {
-	s.turns.scheduled = false
-	s.turns.queue.pop().run()
-	s.scheduleTurn()
-}
-
-// takeTurn runs a function in a later step, after all others that wait.
-func (s *shard) takeTurn(key int16, run func()) {
-	s.turns.queue.push(turn{key, run})
-	s.scheduleTurn()
-}
-
-// scheduleTurn sends nextTurn if it is needed.
-func (s *shard) scheduleTurn() {
-	if !s.turns.scheduled && s.turns.queue.len() > 0 {
-		s.turns.scheduled = true
-		s.Out.Send(s.Index, nextTurn{s.turns.queue.items()[0].key})
-	}
-}
-
 // mustWaitForTurn reports whether the next request of a connection is heavy. Then it gets a turn.
 func (s *shard) mustWaitForTurn(c *conn) bool {
 	if !c.waitsForTurn && s.isHeavy(c) {
 		c.waitsForTurn = true
-		s.takeTurn(c.nextKey(), func() {
+		s.TakeTurn(c.nextKey(), func() {
 			c.waitsForTurn = false
 			if !c.closed && c.waiting.len() > 0 && s.canStart(c) {
 				s.startNext(c)
@@ -93,7 +51,7 @@ func (s *shard) isHeavy(c *conn) bool {
 	}
 	expected := c.replyBytes
 	if !c.hasReplied {
-		expected = s.turns.replyBytes[key]
+		expected = s.replyBytes[key]
 	}
 	return expected > heavyBytes || len(c.waiting.items()[0]) > heavyBytes
 }
@@ -104,7 +62,7 @@ func (s *shard) recordReply(c *conn, key int16, bytes int) {
 		return
 	}
 	c.replyBytes, c.hasReplied = bytes, true
-	s.turns.replyBytes[key] = bytes
+	s.replyBytes[key] = bytes
 }
 
 // inSlices calls do with slices of a list, of at most size elements. do calls next when a slice is
@@ -121,7 +79,7 @@ func inSlices[P any](s *shard, key int16, list []P, size int, do func(slice []P,
 			done()
 			return
 		}
-		s.takeTurn(key, func() {
+		s.TakeTurn(key, func() {
 			s.quotas.measureStep(s.Now.Mono, served...)
 			inSlices(s, key, list[n:], size, do, done)
 		})

@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/wire"
 )
@@ -59,7 +60,7 @@ func (s *testShard) run() {
 		ev := s.mailbox[0]
 		s.mailbox = s.mailbox[1:]
 		if m, ok := ev.(env.Message); ok {
-			if _, ok := m.Body.(nextTurn); ok {
+			if _, ok := m.Body.(machine.NextTurn); ok {
 				s.turns++
 			}
 		}

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,10 +17,15 @@ import (
 // leader of the metadata quorum:
 //
 //	decide on the current metadata -> records -> committed -> replayed by all shards of this node -> response
+//
+// Changes that clients request have a queue of their own and take turns. So a heartbeat or a change of an ISR waits
+// for at most one of them.
 type activeController struct {
 	c                  *Controller
 	epoch              int32
 	queue              []*proposal // changes that are not decided yet
+	clientQueue        []*proposal // those of clients
+	waitsForTurn       bool        // the first of clientQueue does
 	current            *proposal   // its records are being committed
 	currentEnd         int64       // end offset of the log with the records of current
 	isCurrentCommitted bool        // the records of current are committed; the shards replay them
@@ -32,6 +38,7 @@ type activeController struct {
 type proposal struct {
 	decide   func() ([]meta.Record, kmsg.Response)
 	done     func(kmsg.Response, *kerr.Error)
+	key      int16 // of a client's request
 	response kmsg.Response
 	proposed time.Duration // when its records were passed to the quorum
 }
@@ -119,27 +126,47 @@ func (a *activeController) expireSessions() {
 	}
 }
 
-// propose queues a change.
-func (a *activeController) propose(p proposal) {
+// propose queues a change of a node.
+func (a *activeController) propose(p proposal) { a.enqueue(&a.queue, &p) }
+
+// enqueue adds a change to one of the queues.
+func (a *activeController) enqueue(queue *[]*proposal, p *proposal) {
 	if a.resigned || a.c.hasStopped {
 		p.done(nil, kerr.NotController)
 		return
 	}
-	a.queue = append(a.queue, &p)
+	*queue = append(*queue, p)
 	a.decideQueued()
 }
 
-// decideQueued decides the queued changes until one has to wait for its records.
+// decideQueued decides the queued changes until one has to wait for its records, or for its turn.
 func (a *activeController) decideQueued() {
-	for a.current == nil && len(a.queue) > 0 && !a.resigned {
-		p := a.queue[0]
-		a.queue = a.queue[1:]
-		a.decideNext(p)
+	for a.canDecide(a.queue) {
+		a.decideFirst(&a.queue)
 	}
+	if a.waitsForTurn || !a.canDecide(a.clientQueue) {
+		return
+	}
+	a.waitsForTurn = true
+	a.c.TakeTurn(a.clientQueue[0].key, func() {
+		a.waitsForTurn = false
+		if a.canDecide(a.clientQueue) && !a.c.hasStopped {
+			a.decideFirst(&a.clientQueue)
+			a.decideQueued()
+		}
+	})
 }
 
-// decideNext decides one change and proposes its records.
-func (a *activeController) decideNext(p *proposal) {
+// canDecide reports whether a queue has a change, and all earlier changes are complete.
+func (a *activeController) canDecide(queue []*proposal) bool {
+	return a.current == nil && len(queue) > 0 && !a.resigned
+}
+
+// decideFirst decides the first change of a queue and proposes its records.
+func (a *activeController) decideFirst(queue *[]*proposal) {
+	p := (*queue)[0]
+	(*queue)[0] = nil
+	*queue = (*queue)[1:]
 	records, resp := p.decide()
 	if p.response = resp; len(records) == 0 {
 		p.done(resp, nil)
@@ -194,8 +221,8 @@ func (a *activeController) resign() {
 	if p := a.current; p != nil && !a.isCurrentCommitted {
 		p.done(nil, kerr.RequestTimedOut)
 	}
-	queue := a.queue
-	a.queue = nil
+	queue := slices.Concat(a.queue, a.clientQueue)
+	a.queue, a.clientQueue = nil, nil
 	for _, p := range queue {
 		p.done(nil, kerr.NotController)
 	}

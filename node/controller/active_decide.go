@@ -14,17 +14,24 @@ import (
 // those of a proposal. from is the client or the other node, and nil for a request of this node itself.
 func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func(kmsg.Response, *kerr.Error)) {
 	reply := func(resp kmsg.Response) { done(resp, nil) }
+	propose := func(decide func() ([]meta.Record, kmsg.Response)) {
+		queue := &a.clientQueue
+		if from == nil || isOnlyForNodes(req.Key()) {
+			queue = &a.queue
+		}
+		a.enqueue(queue, &proposal{decide: decide, done: done, key: req.Key()})
+	}
 	switch req := req.(type) {
 	case *kmsg.AddRaftVoterRequest:
 		a.c.addVoter(req, reply)
 	case *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
-		a.propose(proposal{decide: func() ([]meta.Record, kmsg.Response) { return a.c.decideACLs(from, req) }, done: done})
+		propose(func() ([]meta.Record, kmsg.Response) { return a.c.decideACLs(from, req) })
 	case *kmsg.RemoveRaftVoterRequest:
 		a.c.removeVoter(req, reply)
 	case *kmsg.DescribeQuorumRequest:
 		reply(a.c.describeQuorum(req))
 	default:
-		a.propose(proposal{decide: func() ([]meta.Record, kmsg.Response) { return a.decideWithinQuota(from, req) }, done: done})
+		propose(func() ([]meta.Record, kmsg.Response) { return a.decideWithinQuota(from, req) })
 	}
 }
 

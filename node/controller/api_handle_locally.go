@@ -33,16 +33,36 @@ func (c *Controller) handleLocally(p *peerConn, req kmsg.Request, done func(kmsg
 	case *kmsg.DescribeClusterRequest:
 		done(c.describeControllers(p.listener, req))
 	case *kmsg.DescribeConfigsRequest:
-		if c.shards == 0 {
-			done(c.decisions.DescribeConfigs(c.LogLevels, req))
-			return
-		}
-		machine.SendRequest(&c.Machine, machine.ControllerIndex+1, c.image.Version(), DescribeConfigsRequest{req}, done)
+		c.describeConfigs(*req, kmsg.NewPtrDescribeConfigsResponse(), done)
 	case *kmsg.DescribeACLsRequest:
 		done(c.authorizer.DescribeACLs(req))
 	default:
 		done(nil)
 	}
+}
+
+// configsPerTurn is the number of resources that are described in one step. Each has dozens of configs.
+const configsPerTurn = 10
+
+// describeConfigs adds the resources of a request to resp, some in each turn.
+func (c *Controller) describeConfigs(
+	req kmsg.DescribeConfigsRequest, resp *kmsg.DescribeConfigsResponse, done func(kmsg.Response),
+) {
+	some, n := req, min(len(req.Resources), configsPerTurn)
+	some.Resources, req.Resources = req.Resources[:n], req.Resources[n:]
+	described := func(part kmsg.Response) {
+		resp.Resources = append(resp.Resources, part.(*kmsg.DescribeConfigsResponse).Resources...)
+		if len(req.Resources) == 0 {
+			done(resp)
+			return
+		}
+		c.TakeTurn(req.Key(), func() { c.describeConfigs(req, resp, done) })
+	}
+	if c.shards == 0 {
+		described(c.decisions.DescribeConfigs(c.LogLevels, &some))
+		return
+	}
+	machine.SendRequest(&c.Machine, machine.ControllerIndex+1, c.image.Version(), DescribeConfigsRequest{&some}, described)
 }
 
 // apiVersions returns the APIs of a controller, and its features.

@@ -14,6 +14,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/quorum"
 	"odradek/node/storage"
+	"odradek/node/wire"
 )
 
 // Controller is machine 0 of a node. See the package comment.
@@ -48,7 +49,8 @@ type Controller struct {
 	links          map[int32]*machine.Link  // to the controllers of other nodes
 	clientLink     *machine.Link            // to the active controller, for requests of clients; may be nil
 	conns          map[env.ConnID]*peerConn // connections of other nodes and of tools to this controller
-	heartbeatConns map[int32]*peerConn      // the connections of the last heartbeats, by broker id
+	backlog        backlog
+	heartbeatConns map[int32]*peerConn // the connections of the last heartbeats, by broker id
 
 	startup          *logdir.Startup                    // what was found on disk; nil once the shards have it
 	oldJournals      []*oldJournals                     // journals of the previous process
@@ -92,6 +94,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c := &Controller{config: settings, shards: shards, rand: rng, image: meta.NewImage(), offlineDirs: map[string]bool{}, leader: noNode,
 		links: map[int32]*machine.Link{}, conns: map[env.ConnID]*peerConn{}, heartbeatConns: map[int32]*peerConn{}, manifests: map[string]*storage.ManifestWriter{}, replayedVersions: make([]int64, shards), stalledShards: make([]bool, shards)}
 	c.LogLevels, _ = settings.LogLevels()
+	c.backlog.byClient = map[wire.Sender]int{}
 	c.removalCheck = &removalCheck{c: c}
 	c.registration = &registration{c: c, epoch: -1, incarnation: env.NewUUID(rng)}
 	for i := range c.replayedVersions {

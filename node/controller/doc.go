@@ -13,7 +13,7 @@
 //	shard -- logdir.ForwardRequest --> Forward (forward.go)
 //	                                      |  this node is active       another node is active
 //	                                      v                                v
-//	                    activeController.handle (active_decide.go) <-- receiveFrame (peers.go) on that node
+//	                    activeController.handle (active_decide.go) <-- startRequest (peers.go) on that node
 //	                                      |  one change at a time: active_controller.go
 //	                                      v
 //	                               meta.Controller -- records --> metadata log (package quorum)

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/wire"
 )
@@ -13,7 +14,7 @@ import (
 // A request that changes metadata, for instance CreateTopics, goes to the active controller:
 //
 //	shard -- ForwardRequest --> Forward --> requestActive -- this node is active -------> active.handle
-//	                              ^            '-- another node -- receiveFrame ---------> active.handle (there)
+//	                              ^            '-- another node -- startRequest ---------> active.handle (there)
 //	                              '--- no node is active yet, or no longer: retry
 //
 // Requests of clients have a link of their own. The other one carries Raft and the requests that only nodes send,
@@ -31,9 +32,9 @@ const (
 )
 
 // Forward sends a request to the active controller. It retries until the request is decided or the
-// timeout has passed. from is the client, or nil for a request of this node itself.
-func (c *Controller) Forward(from *wire.Sender, req kmsg.Request, reply func(kmsg.Response)) {
-	req = c.withBrokerEpoch(req)
+// timeout has passed.
+func (c *Controller) Forward(q logdir.ForwardRequest, reply func(kmsg.Response)) {
+	req := c.withBrokerEpoch(q.Req)
 	if wire.APIForKey(req.Key()).IsExpired(req) {
 		reply(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
 		return
@@ -42,9 +43,13 @@ func (c *Controller) Forward(from *wire.Sender, req kmsg.Request, reply func(kms
 	if r, ok := req.(kmsg.TimeoutRequest); ok && r.Timeout() > 0 {
 		limit = min(limit, time.Duration(r.Timeout())*time.Millisecond)
 	}
-	c.takeLoggers(from, req, reply, func(req kmsg.Request, reply func(kmsg.Response)) {
-		f := &forwardedRequest{c: c, from: from, req: req, reply: reply, deadline: c.Now.Mono + limit}
-		f.attempt()
+	f := &forwardedRequest{c: c, from: q.From, size: q.Size, deadline: c.Now.Mono + limit}
+	if q.From == nil {
+		f.start(req, reply)
+		return
+	}
+	c.withinBacklog(q.From, q.Size, req, reply, func(req kmsg.Request, reply func(kmsg.Response)) {
+		c.TakeTurn(req.Key(), func() { c.takeLoggers(q.From, req, reply, f.start) })
 	})
 }
 
@@ -71,9 +76,16 @@ func (c *Controller) withBrokerEpoch(req kmsg.Request) kmsg.Request {
 type forwardedRequest struct {
 	c        *Controller
 	from     *wire.Sender
+	size     int // in the backlog
 	req      kmsg.Request
 	reply    func(kmsg.Response) // nil: it was called
 	deadline time.Duration
+}
+
+// start makes the first attempt.
+func (f *forwardedRequest) start(req kmsg.Request, reply func(kmsg.Response)) {
+	f.req, f.reply = req, reply
+	f.attempt()
 }
 
 // attempt sends the request once. It retries only if the request certainly had no effect.
@@ -89,6 +101,7 @@ func (f *forwardedRequest) attempt() {
 		nothingDone := err == machine.ErrUnreachable || err == kerr.NotController
 		switch {
 		case f.reply == nil:
+			f.countInBacklog(-1)
 		case err == nil:
 			f.reply(resp)
 		case err == machine.ErrTooLarge:
@@ -103,8 +116,19 @@ func (f *forwardedRequest) attempt() {
 	})
 }
 
-// Fired responds when the timeout of the request is over. The link stays open for other clients.
-func (f *forwardedRequest) Fired() { f.fail(kerr.RequestTimedOut) }
+// Fired responds when the timeout of the request is over. The link stays open for other clients, and keeps the
+// request until its response.
+func (f *forwardedRequest) Fired() {
+	f.countInBacklog(1)
+	f.fail(kerr.RequestTimedOut)
+}
+
+// countInBacklog adds the request to the backlog (1) or removes it (-1), if it is a client's.
+func (f *forwardedRequest) countInBacklog(sign int) {
+	if f.from != nil {
+		f.c.backlog.add(*f.from, sign*f.size)
+	}
+}
 
 // fail responds with an error.
 func (f *forwardedRequest) fail(err *kerr.Error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/wire"
 )
 
@@ -24,7 +25,7 @@ func listWithTags(tags uint32) *kmsg.ListPartitionReassignmentsRequest {
 // forward forwards the request of a client. The error code of the response is appended to codes.
 func (n *testNode) forward(req kmsg.Request, codes *[]int16) {
 	n.do(func() {
-		n.Forward(&wire.Sender{Principal: "User:a"}, req, func(resp kmsg.Response) {
+		n.Forward(logdir.ForwardRequest{From: &wire.Sender{Principal: "User:a"}, Req: req, Size: 1 << 20}, func(resp kmsg.Response) {
 			*codes = append(*codes, wire.ErrorCode(resp))
 		})
 	})
@@ -103,5 +104,27 @@ func TestAForwardedRequestThatCannotBeDecodedGetsAnError(t *testing.T) {
 		if err != nil || id != 7 || wire.ErrorCode(resp) != want.Code {
 			t.Errorf("%+v, correlation id %d, %v; want %v", resp, id, err, want)
 		}
+	}
+}
+
+func TestOneClientCannotFillTheBacklog(t *testing.T) {
+	n := newTestNode(t, "")
+	var codes []int16
+	hurried := listWithTags(0)
+	hurried.TimeoutMillis = 1
+	for range 1000 {
+		n.forward(hurried, &codes)
+		n.now += time.Millisecond
+	}
+	n.deliver(env.Wake{})
+	if sent := len(effectsOf[*env.Reply](n)); sent != maxBacklog/2>>20 || len(codes) != 1000 {
+		t.Errorf("%d requests were forwarded, %d answered", sent, len(codes))
+	}
+	if !n.backlog.hasRoom(wire.Sender{Principal: "User:b"}, 1<<20) {
+		t.Error("another client is refused")
+	}
+	n.deliver(env.ConnClosed{Conn: effectsOf[env.Dial](n)[0].Conn})
+	if n.backlog.total != 0 || len(n.backlog.byClient) != 0 {
+		t.Errorf("%+v is left", n.backlog)
 	}
 }

@@ -1,119 +1,87 @@
 package controller
 
 import (
-	"cmp"
 	"errors"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/env"
 	"odradek/node/wire"
 )
 
-// peerConn is a connection of another node, or a tool, to this controller. Its requests are
-// answered in order.
-type peerConn struct {
-	id        env.ConnID
-	listener  string
-	peer      string         // "host:port"
-	host      string         // IP address of peer
-	principal string         // for instance "User:alice"
-	requests  []*peerRequest // not answered yet, in order
-
-	brokerID    int32 // the broker that sent heartbeats over it; noNode: none
-	brokerEpoch int64 // epoch in the last heartbeat
-}
-
-// peerRequest is a request whose response was not sent yet.
-type peerRequest struct {
-	req  wire.Request
-	resp []byte // nil: not complete yet
-}
-
-// connEvent handles the events of connections to this controller.
-func (c *Controller) connEvent(ev env.Event) {
-	switch ev := ev.(type) {
-	case env.ConnOpened:
-		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: cmp.Or(ev.Principal, wire.Anonymous), brokerID: noNode}
-	case *env.Request:
-		if p := c.conns[ev.Conn]; p != nil {
-			c.receiveFrame(p, ev.Frame)
-		}
-	case env.SASLStep:
-		if p := c.conns[ev.Conn]; p != nil {
-			p.principal, p.requests = cmp.Or(ev.Principal, p.principal), append(p.requests, &peerRequest{resp: ev.Response})
-			c.sendResponses(p)
-		}
-	case env.ConnClosed:
-		if p := c.conns[ev.Conn]; p != nil {
-			delete(c.conns, ev.Conn)
-			c.brokerDisconnected(p)
-		}
-	}
-}
-
-// receiveFrame handles one request.
-func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
-	req, err := wire.ParseControllerRequest(frame, wire.DefaultLimits)
-	if errors.Is(err, wire.ErrUnsupportedVersion) && req.Key == wire.APIVersions {
-		p.requests = append(p.requests, &peerRequest{req: req, resp: wire.UnknownAPIVersions(req.CorrelationID)})
-		c.sendResponses(p)
+// startRequest parses and handles one request.
+func (c *Controller) startRequest(p *peerConn, k *peerRequest) {
+	req, from, err := c.parseRequest(p, k.frame)
+	size := wire.DefaultLimits.MemoryOf(len(k.frame))
+	if r, ok := req.Body.(*wire.RaftRequest); ok && err == nil {
+		c.receiveRaft(r)
 		return
-	}
-	from := wire.Sender{Principal: p.principal, Host: p.host, ClientID: req.ClientID}
-	if err == nil {
-		err = c.checkPeer(from, req.Body)
-	}
-	if r, ok := req.Body.(*wire.ForwardedRequest); ok && err == nil {
-		req, from, err = r.Unwrap(wire.DefaultLimits)
-		if err != nil && c.refuseForwarded(p, req.Header) {
-			return
-		}
 	}
 	if err != nil {
-		c.Out.Emit(env.CloseConn{Conn: p.id, Reason: err.Error()})
-		delete(c.conns, p.id)
-		return
-	}
-	if r, ok := req.Body.(*wire.RaftRequest); ok {
-		if c.quorum != nil {
-			c.counters.received++
-			c.counters.receivedBytes += int64(len(r.Frame))
-			c.quorum.Receive(c.Now, r.Frame, c.Out)
-		}
+		c.refuse(p, k, req.Header, err)
 		return
 	}
 	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok && c.authorizer.IsNode(from) {
 		c.recordHeartbeat(p, r)
 	}
-	k := &peerRequest{req: req}
-	p.requests = append(p.requests, k)
-	c.handlePeerRequest(p, &from, req.Body, func(resp kmsg.Response) {
+	k.frame, p.started = nil, append(p.started, k)
+	c.withinBacklog(&from, size, req.Body, func(resp kmsg.Response) {
 		if resp == nil {
-			c.Out.Emit(env.CloseConn{Conn: p.id, Reason: "this node cannot handle " + kmsg.NameForKey(req.Key) + " now"})
-			delete(c.conns, p.id)
-			return
+			c.closeConn(p, "this node cannot handle "+wire.KeyName(req.Key)+" now")
+		} else if !p.isClosed {
+			c.respond(p, k, encodeResponse(req, resp))
 		}
-		resp.SetVersion(req.Version)
-		k.resp = wire.AppendResponse(nil, req.CorrelationID, resp)
-		if len(k.resp) > wire.MaxResponse { // the other node would close the connection
-			k.resp = wire.AppendResponse(nil, req.CorrelationID, wire.ErrorResponse(req.Body, kerr.MessageTooLarge.Code))
-		}
-		c.sendResponses(p)
-	})
+	}, func(req kmsg.Request, done func(kmsg.Response)) { c.handlePeerRequest(p, &from, req, done) })
 }
 
-// refuseForwarded responds to a forwarded request that cannot be decoded, because other clients share its
-// connection. It returns false if the request has no response.
-func (c *Controller) refuseForwarded(p *peerConn, h wire.Header) bool {
-	resp := wire.RefusalOf(h, kerr.InvalidRequest.Code)
-	if resp == nil {
-		return false
+// parseRequest returns a request and its sender. Of a forwarded request these are the client's.
+func (c *Controller) parseRequest(p *peerConn, frame []byte) (wire.Request, wire.Sender, error) {
+	req, err := wire.ParseControllerRequest(frame, wire.DefaultLimits)
+	from := wire.Sender{Principal: p.principal, Host: p.host, ClientID: req.ClientID}
+	if err == nil {
+		err = c.checkPeer(from, req.Body)
 	}
-	p.requests = append(p.requests, &peerRequest{resp: wire.AppendResponse(nil, h.CorrelationID, resp)})
-	c.sendResponses(p)
-	return true
+	if r, ok := req.Body.(*wire.ForwardedRequest); ok && err == nil {
+		return r.Unwrap(wire.DefaultLimits)
+	}
+	return req, from, err
+}
+
+// refuse ends a request that cannot be handled. It closes the connection, unless the client has to be told which
+// versions exist, or the request was forwarded: then other clients share the connection.
+func (c *Controller) refuse(p *peerConn, k *peerRequest, h wire.Header, err error) {
+	var resp []byte
+	refusal := wire.RefusalOf(h, kerr.InvalidRequest.Code)
+	if h.Key == wire.APIVersions && errors.Is(err, wire.ErrUnsupportedVersion) {
+		resp = wire.UnknownAPIVersions(h.CorrelationID)
+	} else if refusal != nil && wire.FrameKey(k.frame) == wire.Forwarded {
+		resp = wire.AppendResponse(nil, h.CorrelationID, refusal)
+	}
+	if resp == nil {
+		c.closeConn(p, err.Error())
+		return
+	}
+	k.frame, p.started = nil, append(p.started, k)
+	c.respond(p, k, resp)
+}
+
+// encodeResponse returns the bytes of a response, or of an error if another node would not read so many.
+func encodeResponse(req wire.Request, resp kmsg.Response) []byte {
+	resp.SetVersion(req.Version)
+	encoded := wire.AppendResponse(nil, req.CorrelationID, resp)
+	if len(encoded) > wire.MaxResponse {
+		return wire.AppendResponse(nil, req.CorrelationID, wire.ErrorResponse(req.Body, kerr.MessageTooLarge.Code))
+	}
+	return encoded
+}
+
+// receiveRaft passes a message to the quorum.
+func (c *Controller) receiveRaft(r *wire.RaftRequest) {
+	if c.quorum != nil {
+		c.counters.received++
+		c.counters.receivedBytes += int64(len(r.Frame))
+		c.quorum.Receive(c.Now, r.Frame, c.Out)
+	}
 }
 
 // handlePeerRequest handles a request of another node or a tool. It is not forwarded: the sender
@@ -138,17 +106,6 @@ func (c *Controller) serveIfActive(from *wire.Sender, req kmsg.Request, done fun
 		}
 		done(resp)
 	})
-}
-
-// sendResponses sends all complete responses up to the first incomplete one.
-func (c *Controller) sendResponses(p *peerConn) {
-	for len(p.requests) > 0 && p.requests[0].resp != nil {
-		k := p.requests[0]
-		p.requests = p.requests[1:]
-		if c.conns[p.id] == p {
-			c.Out.Emit(&env.Reply{Conn: p.id, Parts: []env.Part{{Bytes: k.resp}}})
-		}
-	}
 }
 
 // recordHeartbeat notes over which connection a broker sends its heartbeats.

@@ -12,7 +12,7 @@ import (
 type Controller interface {
 	machine.Receiver
 	// Forward sends a request to the active controller, on whichever node that is.
-	Forward(from *wire.Sender, req kmsg.Request, reply func(kmsg.Response))
+	Forward(q ForwardRequest, reply func(kmsg.Response))
 	FailDir(DirFailed)
 	UpdateManifest(ManifestEntries)
 	OpenLog(req OpenLogRequest, reply func(error))
@@ -27,11 +27,12 @@ type Controller interface {
 type ForwardRequest struct {
 	Req  kmsg.Request
 	From *wire.Sender // the client; nil: this node
+	Size int          // memory of a client's request, in bytes
 }
 
 // Serve forwards the request.
 func (q ForwardRequest) Serve(c Controller, _ int, reply func(kmsg.Response)) {
-	c.Forward(q.From, q.Req, reply)
+	c.Forward(q, reply)
 }
 
 // DirFailed reports that a log directory has failed and must not be used any more.

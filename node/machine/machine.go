@@ -28,6 +28,9 @@ type Machine struct {
 	receivers     []receiver     // see AddReceiver
 	postponed     []env.Message  // requests based on metadata that is not replayed yet
 	links         map[env.ConnID]*Link
+
+	turns           []turn // see TakeTurn
+	isTurnScheduled bool   // NextTurn was sent
 }
 
 // ControllerIndex is the index of the controller's machine. The shards have the next ones.

@@ -36,3 +36,9 @@ func checkDecodable(frame []byte) error {
 	}
 	return checkDecodable(forwarded.Frame)
 }
+
+// MemoryOf returns an upper bound for the bytes of a frame and of the request that it decodes to.
+func (l Limits) MemoryOf(frameLen int) int {
+	n := int64(frameLen)
+	return int(n + min(l.Max, l.Base+l.PerByte*n, firstTagSize+nextTagSize*n))
+}

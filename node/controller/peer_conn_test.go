@@ -1,0 +1,95 @@
+package controller
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/wire"
+)
+
+const withACLs = "authorizer.class.name=" + config.StandardAuthorizer + "\nsuper.users=User:node"
+
+// describeGroups returns a request for the configs of many groups.
+func describeGroups(count int) *kmsg.DescribeConfigsRequest {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	for i := range count {
+		req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{
+			ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: fmt.Sprint("group-", i),
+		})
+	}
+	req.Version = 4
+	return req
+}
+
+func TestAClientThatDoesNotReadGetsOneResponse(t *testing.T) {
+	n := newTestNode(t, withACLs)
+	n.deliver(env.ConnOpened{Conn: 1})
+	request := requestOn(1, describeGroups(5000))
+	n.deliver(request, request, request)
+	sent, held := effectsOf[*env.Reply](n), effectsOf[env.Holding](n)
+	if len(sent) != 1 || !n.conns[1].isPaused || held[len(held)-1].Bytes != 2*len(request.Frame) {
+		t.Fatalf("%d responses, and %v wait", len(sent), held)
+	}
+	size, _ := sent[0].Size()
+	n.deliver(env.Sent{Conn: 1, Size: size})
+	if sent := effectsOf[*env.Reply](n); len(sent) != 2 || len(effectsOf[env.Resume](n)) != 1 {
+		t.Errorf("%d responses after the first was read", len(sent))
+	}
+}
+
+func TestOnlyNodesGetTheBudgetOfNodesAndNeedNoTurn(t *testing.T) {
+	n := newTestNode(t, withACLs)
+	const node = 4
+	heartbeat := kmsg.NewPtrBrokerHeartbeatRequest()
+	n.deliver(env.ConnOpened{Conn: 1}, env.ConnOpened{Conn: 2}, env.ConnOpened{Conn: 3},
+		env.ConnOpened{Conn: node, Principal: "User:node"})
+	n.deliver(requestOn(1, heartbeat), requestOn(2, describeGroups(1)), requestOn(3, &wire.RaftRequest{}),
+		requestOn(node, heartbeat))
+	if sent := effectsOf[*env.Reply](n); len(sent) != 3 || sent[0].Conn != node {
+		t.Errorf("%d responses, the first to connection %d", len(sent), sent[0].Conn)
+	}
+	if got := effectsOf[env.SetBudget](n); !slices.Equal(got, []env.SetBudget{{Conn: node, Budget: env.NodeBudget}}) {
+		t.Error(got)
+	}
+}
+
+func TestConfigsAreDescribedInTurns(t *testing.T) {
+	n := newTestNode(t, "")
+	req := describeGroups(5 * configsPerTurn)
+	n.deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
+	resp, _, err := wire.ParseResponse(effectsOf[*env.Reply](n)[0].Parts[0].Bytes[4:], req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	described := len(resp.(*kmsg.DescribeConfigsResponse).Resources)
+	if turns := len(effectsOf[env.Send](n)); turns != 5 || described != len(req.Resources) {
+		t.Errorf("%d turns, %d resources", turns, described)
+	}
+}
+
+func TestHeartbeatsAreDecidedBeforeTheRequestsOfClients(t *testing.T) {
+	n := newTestNode(t, "")
+	n.image.MustReplay(n.image.Version()+1, &meta.RegisterBrokerRecord{BrokerID: 2})
+	n.active = &activeController{c: n.Controller, current: &proposal{}}
+	var order []string
+	n.do(func() {
+		list := listWithTags(0)
+		for _, req := range []kmsg.Request{list, list, kmsg.NewPtrBrokerHeartbeatRequest()} {
+			n.active.handle(&wire.Sender{}, req, func(kmsg.Response, *kerr.Error) {
+				order = append(order, fmt.Sprint(req.Key(), " in turn ", len(effectsOf[env.Send](n))))
+			})
+		}
+		n.active.current = nil
+		n.active.decideQueued()
+	})
+	if want := []string{"63 in turn 0", "46 in turn 1", "46 in turn 2"}; !slices.Equal(order, want) {
+		t.Error(order)
+	}
+}
