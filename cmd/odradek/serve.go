@@ -247,7 +247,7 @@ func hostConfig(b *config.Broker) host.Config {
 	}
 	for _, l := range slices.Concat(b.Listeners, b.ControllerListeners) {
 		c.Listeners = append(c.Listeners, host.Listener{
-			Name: l.Name, Addr: l.Address(),
+			Name: l.Name, Addr: l.Address(), InterBroker: l.Name == b.InterBrokerListener,
 			Controller: slices.Contains(b.ControllerListeners, l), Advertised: advertisedAddress(b, l.Name),
 		})
 	}

@@ -114,15 +114,19 @@ func (c *conn) isAboveShare() bool {
 	return used > minClientMemory && used > pool.limit-pool.used.Load()
 }
 
-// closeLargest closes the connection that has most in a pool.
+// closeLargest closes the connection that has most in a pool. Much memory before a login counts as most.
 func (h *host) closeLargest(pool *memoryPool) {
 	var largest *conn
-	most := 0
+	most, rank := 0, int64(0)
 	h.conns.each(func(c *conn) {
 		c.memory.mu.Lock()
 		defer c.memory.mu.Unlock()
-		if c.memory.pool == pool && c.memory.total > most {
-			largest, most = c, c.memory.total
+		own := int64(c.memory.total)
+		if own > minClientMemory && c.isLoggingIn.Load() {
+			own += pool.limit
+		}
+		if c.memory.pool == pool && own > rank {
+			largest, most, rank = c, c.memory.total, own
 		}
 	})
 	if largest == nil || pool.used.Load() <= pool.limit || !largest.releaseMemory() {

@@ -21,6 +21,8 @@ type Listener struct {
 	// machine 0. They are accepted from the start, because the node may need other controllers to
 	// become ready. They have limits for memory and connections of their own.
 	Controller bool
+	// InterBroker marks the listener that other brokers connect to. See conn_evict.go.
+	InterBroker bool
 }
 
 // Config is the configuration of Run. Fields that are zero get the default in their comment.

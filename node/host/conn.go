@@ -40,7 +40,10 @@ type conn struct {
 	lastActive atomic.Int64 // time of the last byte in either direction (env.Time.Mono)
 	openHalves atomic.Int32 // reader and writer, as long as they run
 
-	isNode atomic.Bool // the machine has identified the peer as another node
+	isNode      atomic.Bool   // the machine has identified the peer as another node
+	isLoggingIn atomic.Bool   // the TLS handshake or the first SASL login is not complete
+	accepted    time.Duration // env.Time.Mono
+	isEvicted   bool          // another connection has its place in the limits; protected by connections.mu
 
 	lastRead   time.Duration // used only by the reader
 	advertised string        // address of the listener

@@ -58,16 +58,36 @@ func (h *host) accept(d boundListener) {
 		if !d.Controller && !h.waitForRate(d.Name, socket) {
 			continue
 		}
-		if !d.Controller && !h.conns.acquireSlot(h.closed) {
+		replacesOther, err := h.awaitRoom(d.Listener, socket)
+		if err != nil {
 			_ = socket.Close()
 			return
 		}
-		if err := h.admit(d.Listener, socket); err != nil {
+		if err := h.admit(d.Listener, socket, replacesOther); err != nil {
 			h.refuseLog.printf(env.Warn, "listener %s: closed the connection of %v: %v", d.Name, socket.RemoteAddr(), err)
 			_ = socket.Close()
 			if !d.Controller {
 				h.conns.releaseSlot()
 			}
+		}
+	}
+}
+
+// awaitRoom waits until a new connection has a slot, or replaces another connection. The error is net.ErrClosed when
+// the node stops.
+func (h *host) awaitRoom(l Listener, socket net.Conn) (replacesOther bool, _ error) {
+	for {
+		replacesOther = h.makeRoom(l, socket)
+		if replacesOther || l.Controller {
+			return replacesOther, nil
+		}
+		var retry <-chan time.Time
+		if l.InterBroker {
+			retry = time.After(evictionRetryDelay)
+		}
+		hasSlot, err := h.conns.acquireSlot(h.closed, retry)
+		if hasSlot || err != nil {
+			return false, err
 		}
 	}
 }
@@ -86,7 +106,7 @@ func (h *host) pause(d time.Duration) bool {
 
 // admit assigns a connection to a machine: that of a controller to machine 0, that of a client to
 // the next shard in turn.
-func (h *host) admit(l Listener, socket net.Conn) error {
+func (h *host) admit(l Listener, socket net.Conn, replacesOther bool) error {
 	r := h.runners[0]
 	if !l.Controller {
 		r = h.nextRunner()
@@ -101,14 +121,17 @@ func (h *host) admit(l Listener, socket net.Conn) error {
 		c.memory.pool = &h.memory.controllerClients
 	}
 	c.listener, c.advertised = l.Name, l.Advertised
-	if err := h.conns.admit(c); err != nil {
+	c.accepted = h.uptime()
+	security := h.cfg.Security.Listeners[l.Name]
+	c.isLoggingIn.Store(security.TLS != nil || security.SASL != nil)
+	if err := h.conns.admit(c, replacesOther); err != nil {
 		return err
 	}
 	opened := env.ConnOpened{
-		Conn: c.id, Listener: l.Name, NeedsLogin: h.cfg.Security.Listeners[l.Name].SASL != nil,
+		Conn: c.id, Listener: l.Name, NeedsLogin: security.SASL != nil,
 		Local: socket.LocalAddr().String(), Peer: socket.RemoteAddr().String(),
 	}
-	if h.cfg.Security.Listeners[l.Name].TLS == nil {
+	if security.TLS == nil {
 		r.mailbox.put(acceptedConn{conn: c, ConnOpened: opened})
 	}
 	go c.serve(opened)

@@ -22,6 +22,7 @@ func (c *conn) serve(opened env.ConnOpened) {
 		c.endReading()
 		return
 	}
+	c.isLoggingIn.Store(false)
 	c.read()
 }
 

@@ -2,6 +2,7 @@ package host
 
 import (
 	"errors"
+	"net"
 	"net/netip"
 	"sync"
 	"time"
@@ -20,7 +21,7 @@ type connections struct {
 	mu          sync.Mutex
 	all         map[*conn]struct{}
 	clients     int
-	controllers int                // accepted connections of controllers
+	controllers map[*conn]struct{} // accepted by the listeners of the controller
 	byIP        map[netip.Addr]int // number of client connections by address
 }
 
@@ -33,7 +34,7 @@ var (
 func newConnections(cfg Config) *connections {
 	c := &connections{
 		perIP: cfg.MaxConnectionsPerIP, descriptors: shareDescriptors(cfg.MaxDescriptors),
-		all: map[*conn]struct{}{}, byIP: map[netip.Addr]int{},
+		all: map[*conn]struct{}{}, controllers: map[*conn]struct{}{}, byIP: map[netip.Addr]int{},
 	}
 	if cfg.MaxConnections > 0 {
 		c.slots = make(chan struct{}, cfg.MaxConnections)
@@ -41,17 +42,19 @@ func newConnections(cfg Config) *connections {
 	return c
 }
 
-// acquireSlot waits until another client connection is allowed. It returns false once quit is
-// closed.
-func (c *connections) acquireSlot(quit <-chan struct{}) bool {
+// acquireSlot waits until another client connection is allowed. It returns false when the timeout is over; nil is
+// none. The error is net.ErrClosed once quit is closed.
+func (c *connections) acquireSlot(quit <-chan struct{}, timeout <-chan time.Time) (bool, error) {
 	if c.slots == nil {
-		return true
+		return true, nil
 	}
 	select {
 	case c.slots <- struct{}{}:
-		return true
+		return true, nil
+	case <-timeout:
+		return false, nil
 	case <-quit:
-		return false
+		return false, net.ErrClosed
 	}
 }
 
@@ -63,11 +66,11 @@ func (c *connections) releaseSlot() {
 }
 
 // admit adds an accepted connection, or returns the limit that it exceeds. A client connection must
-// have a slot.
-func (c *connections) admit(n *conn) error {
+// have a slot. One that replaces another exceeds no limit.
+func (c *connections) admit(n *conn, replacesOther bool) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err := c.exceededLimit(n); err != nil {
+	if err := c.exceededLimit(n); err != nil && !replacesOther {
 		return err
 	}
 	c.insert(n)
@@ -77,7 +80,7 @@ func (c *connections) admit(n *conn) error {
 // exceededLimit returns the limit that another connection would exceed. One address gets only as
 // many connections as are left for all others.
 func (c *connections) exceededLimit(n *conn) error {
-	used, allowed := c.controllers, c.descriptors.controllers
+	used, allowed := len(c.controllers), c.descriptors.controllers
 	if n.limited {
 		used, allowed = c.byIP[n.ip()], c.descriptors.clients-c.clients
 	}
@@ -113,8 +116,10 @@ func (c *connections) count(conn *conn, n int) {
 		if c.byIP[ip] += n; c.byIP[ip] == 0 {
 			delete(c.byIP, ip)
 		}
+	case n < 0:
+		delete(c.controllers, conn)
 	case !conn.id.Dialed():
-		c.controllers += n
+		c.controllers[conn] = struct{}{}
 	}
 }
 
@@ -122,9 +127,12 @@ func (c *connections) count(conn *conn, n int) {
 func (c *connections) remove(n *conn) {
 	c.mu.Lock()
 	delete(c.all, n)
-	c.count(n, -1)
+	isCounted := !n.isEvicted
+	if isCounted {
+		c.count(n, -1)
+	}
 	c.mu.Unlock()
-	if n.limited {
+	if n.limited && isCounted {
 		c.releaseSlot()
 	}
 	c.open.Done()

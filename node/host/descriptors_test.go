@@ -3,7 +3,6 @@ package host
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"strings"
 	"syscall"
@@ -97,12 +96,14 @@ func TestConnectionsLeaveDescriptorsForFilesAndOtherAddresses(t *testing.T) {
 func TestControllersHaveTheirOwnShareOfDescriptors(t *testing.T) {
 	n := startNode(t, Config{MaxDescriptors: 128, Listeners: []Listener{
 		{Name: "CONTROLLER", Addr: "127.0.0.1:0", Controller: true}, {Name: "CLIENT", Addr: "127.0.0.1:0"},
-	}}, lifecycle(echo))
-	served := 0
-	for served < 128 && n.isServed(t, "127.0.0.1") {
-		served++
+	}}, identifying(echo))
+	for range shareDescriptors(128).controllers {
+		n.dial(t).roundTrip("node")
 	}
-	if n.addrs[0] = n.addrs[1]; served != shareDescriptors(128).controllers || !n.isServed(t, "127.0.0.1") {
-		t.Fatal(fmt.Sprint(served, " connections of controllers"))
+	if n.isServed(t, "127.0.0.1") {
+		t.Error("controllers get more than their share")
+	}
+	if n.addrs[0] = n.addrs[1]; !n.isServed(t, "127.0.0.1") {
+		t.Error("a client is refused")
 	}
 }
