@@ -15,9 +15,10 @@ const (
 
 // FrameLimits bound the sizes of frames of one connection, in bytes without the size prefix.
 type FrameLimits struct {
-	Produce int // socket.request.max.bytes
-	Raft    int // messages of the metadata quorum, if more than Other
-	Other   int // all other APIs
+	Produce   int // socket.request.max.bytes
+	Raft      int // messages of the metadata quorum, if more than Other
+	Forwarded int // requests that a broker forwards, if more than Other
+	Other     int // all other APIs
 }
 
 // DefaultFrameLimits are the default of Kafka's socket.request.max.bytes, and for the other APIs
@@ -27,7 +28,7 @@ var DefaultFrameLimits = FrameLimits{Produce: 104857600, Other: 8 << 20}
 // ControllerFrameLimits are for the listener of a controller. Snapshots of the metadata log are
 // sent in one frame of up to quorum.MaxFrame (100 MiB) and a header. A ForwardedRequest adds the principal
 // to the largest request of a client.
-var ControllerFrameLimits = FrameLimits{Raft: 100<<20 + 1<<10, Other: 9 << 20}
+var ControllerFrameLimits = FrameLimits{Raft: 100<<20 + 1<<10, Forwarded: 9 << 20, Other: 8 << 20}
 
 // Splitter splits a stream of bytes into frames:
 //
@@ -151,7 +152,7 @@ func (s *Splitter) readPrefix() error {
 		return nil
 	}
 	size := int32(binary.BigEndian.Uint32(have))
-	if most := max(s.limits.Produce, s.limits.Raft, s.limits.Other); int(size) < s.minSize || int(size) > most {
+	if most := max(s.limits.Produce, s.limits.Raft, s.limits.Forwarded, s.limits.Other); int(size) < s.minSize || int(size) > most {
 		return &FrameError{Size: size, Min: s.minSize, Key: -1, Limit: most}
 	}
 	if len(have) < sizePrefixLen+keyLen {
@@ -173,6 +174,8 @@ func (s *Splitter) checkSize(size int32, key int16) error {
 		limit = s.limits.Produce
 	case Raft:
 		limit = max(limit, s.limits.Raft)
+	case Forwarded:
+		limit = max(limit, s.limits.Forwarded)
 	}
 	if int(size) > limit {
 		return &FrameError{Size: size, Key: key, Limit: limit}
