@@ -106,6 +106,14 @@ mutants:
 interop:
 	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./cmd/odradek
 
+# Attacks clusters with generated requests for ATTACK: simulated ones, then real processes, of which it
+# prints the most expensive requests. ARGS: more flags, such as "-seed 100 -role tenant".
+ATTACK ?= 1m
+.PHONY: attack
+attack: build
+	$(GO) run ./interop/attack -simulated -for $(ATTACK) $(ARGS)
+	$(GO) run ./interop/attack -for $(ATTACK) $(ARGS)
+
 # Tests the files in deploy, which is a module of its own: its tests have large dependencies.
 # Tests that lack root or a program are skipped, or fail if DEPLOY_REQUIRED=1. One package runs at
 # a time, so that the static binary is compiled once.

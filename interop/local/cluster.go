@@ -25,6 +25,7 @@ type Setup struct {
 	Properties map[string]string // in addition to those that form the cluster
 	Listener   string            // further listeners of a single node, NAME://host:port,...; "": none
 	Debug      bool              // serve profiles and runtime metrics at Node.Debug
+	Login      []kgo.Opt         // what a client needs to log in, if the properties require that
 
 	Addrs   []string              // client addresses of all nodes, then controller addresses, then debug addresses; nil for loopback
 	Wrapper func(id int) []string // returns a command that runs a node's binary; may be nil
@@ -40,6 +41,7 @@ type Node struct {
 	Debug  string   // address of profiles and runtime metrics; "" if disabled
 	args   []string // command line
 	dir    string
+	login  []kgo.Opt
 	cmd    *exec.Cmd
 	exited chan struct{} // closed when the process has exited
 }
@@ -64,7 +66,7 @@ func Start(ctx context.Context, s Setup) (*Cluster, error) {
 	}
 	c := &Cluster{}
 	for i := range s.Nodes {
-		n := &Node{ID: i + 1, Addr: addrs[i], dir: filepath.Join(s.Dir, fmt.Sprint(i+1))}
+		n := &Node{ID: i + 1, Addr: addrs[i], dir: filepath.Join(s.Dir, fmt.Sprint(i+1)), login: s.Login}
 		if s.Wrapper != nil {
 			n.args = s.Wrapper(n.ID)
 		}
@@ -158,7 +160,7 @@ func (n *Node) AwaitReady(ctx context.Context) error {
 		case <-ctx.Done():
 		}
 	}()
-	client, err := kgo.NewClient(kgo.SeedBrokers(n.Addr))
+	client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(n.Addr)}, n.login...)...)
 	if err != nil {
 		return err
 	}
@@ -174,6 +176,16 @@ func (n *Node) AwaitReady(ctx context.Context) error {
 func (n *Node) logTail() []byte {
 	text, _ := os.ReadFile(filepath.Join(n.dir, "log"))
 	return text[max(0, len(text)-2000):]
+}
+
+// Err returns an error with the end of the log if the process has exited, and otherwise nil.
+func (n *Node) Err() error {
+	select {
+	case <-n.exited:
+		return fmt.Errorf("node %d has exited; end of its log: %s", n.ID, n.logTail())
+	default:
+		return nil
+	}
 }
 
 // Pid returns the process id.

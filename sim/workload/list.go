@@ -23,6 +23,7 @@ type List struct {
 	ACLs         aclParams        `json:",omitzero"`
 	Quotas       quotaParams      `json:",omitzero"`
 	Compaction   compactionParams `json:",omitzero"`
+	Hostile      hostileParams    `json:",omitzero"`
 }
 
 // definer is implemented by the fields of List.

@@ -1,0 +1,126 @@
+package simulated
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/sim/cluster"
+	"odradek/sim/hostile"
+	"odradek/sim/production"
+	"odradek/sim/world"
+)
+
+// Limits for a simulated cluster.
+const (
+	startTimeout = time.Minute // virtual time
+	maxEvents    = 20_000_000  // in one wait
+)
+
+// Cluster is a hostile.Cluster in the simulator, without faults.
+type Cluster struct {
+	world   *world.World
+	stopped error
+}
+
+// New starts a cluster of one to three nodes. The caller must call Close.
+func New(seed uint64, nodes int) *Cluster {
+	c := &Cluster{world: world.NewWorld(seed)}
+	params := cluster.Params{Brokers: nodes, Shards: []int{2, 1, 3}}
+	settings := config.SettingsFrom(hostile.Settings(nodes))
+	boot := func(b world.Boot) []env.Machine { return production.With(params.IdentitySettings(b.Node), settings, b) }
+	for i := range nodes {
+		n := c.world.AddNode(boot, world.DataDir)
+		n.OnStopped = func(err error) { c.stopped = fmt.Errorf("node %d has stopped: %w", i, err) }
+	}
+	return c
+}
+
+// LogTo writes the log lines of the nodes to out.
+func (c *Cluster) LogTo(out io.Writer) { c.world.LogTo(out) }
+
+// Close ends the simulation.
+func (c *Cluster) Close() { c.world.Close() }
+
+// Nodes implements hostile.Cluster.
+func (c *Cluster) Nodes() int { return len(c.world.Nodes()) }
+
+// Err implements hostile.Cluster.
+func (c *Cluster) Err() error { return errors.Join(c.world.Crash(), c.stopped) }
+
+// Pause implements hostile.Cluster.
+func (c *Cluster) Pause() { c.await(100*time.Millisecond, func() bool { return false }) }
+
+// await runs the world until a condition holds, and reports whether it does.
+func (c *Cluster) await(timeout time.Duration, condition func() bool) bool {
+	return c.world.Run(c.world.Now()+timeout, maxEvents, condition)
+}
+
+// Restart implements hostile.Cluster. It cuts the power.
+func (c *Cluster) Restart() error {
+	for _, n := range c.world.Nodes() {
+		n.PowerCut()
+	}
+	for _, n := range c.world.Nodes() {
+		n.Start()
+	}
+	for i, n := range c.world.Nodes() {
+		if !c.await(startTimeout, n.Up) {
+			return fmt.Errorf("node %d does not accept clients", i)
+		}
+	}
+	return nil
+}
+
+// FileNames implements hostile.Cluster.
+func (c *Cluster) FileNames() (names []string, err error) {
+	for _, path := range c.world.Nodes()[0].Disk().Paths() {
+		name, _, _ := strings.Cut(strings.TrimPrefix(path, world.DataDir+"/"), "/")
+		names = append(names, name)
+	}
+	return slices.Compact(names), nil
+}
+
+// Dial implements hostile.Cluster.
+func (c *Cluster) Dial(to hostile.Endpoint) (hostile.Conn, error) {
+	node := c.world.Nodes()[to.Node]
+	if !c.await(startTimeout, node.Up) {
+		return nil, errors.New("it does not accept clients")
+	}
+	from := world.Origin{Host: "client-" + to.User, Principal: "User:" + to.User, Listener: world.Plaintext}
+	if to.ToController {
+		from.Listener = world.Controller
+	}
+	conn := &clientConn{cluster: c}
+	conn.Conn = c.world.DialAs(from, node,
+		func(frame []byte) { conn.frames = append(conn.frames, frame) },
+		func() { conn.isClosed = true })
+	return conn, nil
+}
+
+// clientConn runs the world while its client waits.
+type clientConn struct {
+	*world.Conn
+	cluster  *Cluster
+	frames   [][]byte
+	isClosed bool
+}
+
+// Receive implements hostile.Conn.
+func (c *clientConn) Receive(timeout time.Duration) ([]byte, error) {
+	c.cluster.await(timeout, func() bool { return len(c.frames) > 0 || c.isClosed })
+	switch {
+	case len(c.frames) > 0:
+		frame := c.frames[0]
+		c.frames = c.frames[1:]
+		return frame, nil
+	case c.isClosed:
+		return nil, hostile.ErrClosed
+	}
+	return nil, hostile.ErrTimeout
+}

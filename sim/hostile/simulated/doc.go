@@ -1,0 +1,7 @@
+// Package simulated is the cluster for hostile.Run in the simulator:
+//
+//	hostile.Run --Send, Receive, Pause--> Cluster --runs until the response--> world.World with production nodes
+//
+// It has no faults, so each election and each change is caused by the hostile client. The workload "hostile"
+// (package workload) sends the same requests beside other clients and faults.
+package simulated
