@@ -48,7 +48,7 @@ var topicKeys = sortedKeys([]Key{
 	{"max.compaction.lag.ms", long, new(maxLong), atLeast(1), Supported, "Maximum age of records that are not yet compacted."},
 	{
 		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), 0,
-		"Maximum size of a decompressed batch in bytes.",
+		"Maximum size of each record in a compressed batch, after decompression, in bytes.",
 	},
 	{"max.message.bytes", integer, new("1048588"), atLeast(0), Supported, "Maximum size of a batch in bytes."},
 	{

@@ -189,6 +189,7 @@ func (r *Runtime) appendAll(s *step) error {
 // buildBatch encodes and validates a batch.
 func (r *Runtime) buildBatch(batch *Batch) (record.Validated, error) {
 	rules := r.log.Rules()
+	rules.MaxRecordBytes = 0 // the StateMachine has changed already, and knows only the limit of a batch
 	if m := batch.Marker; m != nil {
 		return record.NewMarkerBatch(m.Producer.ID, m.Producer.Epoch, m.Type, m.CoordinatorEpoch, rules.Now)
 	}

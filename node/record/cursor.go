@@ -11,12 +11,13 @@ import (
 //	stream   |----- consumed -----|======= buf =======|--- reader ---|
 //	                                   ^ pos
 type cursor struct {
-	buf      []byte
-	pos      int
-	consumed int64     // bytes of the stream before buf
-	limit    int64     // largest length of the stream; 0: no limit
-	reader   io.Reader // nil: buf is the whole stream
-	err      error     // the reader's error, returned after buf
+	buf       []byte
+	pos       int
+	consumed  int64     // bytes of the stream before buf
+	limit     int64     // largest length of the stream; 0: no limit
+	maxRecord int       // largest length of a record; 0: no limit
+	reader    io.Reader // nil: buf is the whole stream
+	err       error     // the reader's error, returned after buf
 }
 
 // offset returns how many bytes of the stream have been read.
@@ -102,12 +103,13 @@ func (c *cursor) end() error {
 // Errors of the records' structure. They are created once, so that validating uncompressed records
 // never allocates.
 var (
-	errShort    = fmt.Errorf("they end early: %w", ErrRecords)
-	errLeftover = fmt.Errorf("bytes are left over: %w", ErrRecords)
-	errVarint   = fmt.Errorf("a varint is too long: %w", ErrRecords)
-	errLength   = fmt.Errorf("a record has another length than it declares: %w", ErrRecords)
-	errHeaders  = fmt.Errorf("impossible record headers: %w", ErrRecords)
-	errDelta    = fmt.Errorf("offset deltas do not count up from 0: %w", ErrRecords)
+	errShort      = fmt.Errorf("they end early: %w", ErrRecords)
+	errLeftover   = fmt.Errorf("bytes are left over: %w", ErrRecords)
+	errVarint     = fmt.Errorf("a varint is too long: %w", ErrRecords)
+	errLength     = fmt.Errorf("a record has another length than it declares: %w", ErrRecords)
+	errHeaders    = fmt.Errorf("impossible record headers: %w", ErrRecords)
+	errRecordSize = fmt.Errorf("a record exceeds max.decompressed.message.bytes: %w", ErrRecords)
+	errDelta      = fmt.Errorf("offset deltas do not count up from 0: %w", ErrRecords)
 )
 
 // recordsEOF turns the end of the stream inside the records into an error.

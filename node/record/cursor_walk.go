@@ -19,7 +19,8 @@ func (c *cursor) walkRecord() (s recordLayout, err error) {
 	keyLength, at := shortVarint(buf, at)
 	keyEnd := at + max(keyLength, 0)
 	valueLength, at := shortVarint(buf, keyEnd)
-	if at += max(valueLength, 0); at >= len(buf) {
+	at += max(valueLength, 0)
+	if at >= len(buf) || c.exceedsMaxRecord(length) {
 		return c.walkAnyRecord()
 	}
 	if buf[at] == 0 && at+1 == begin+length { // no headers
@@ -30,6 +31,9 @@ func (c *cursor) walkRecord() (s recordLayout, err error) {
 	}
 	return recordLayout{int64(timeDelta), int32(offsetDelta), int32(keyLength), int32(valueLength), keyEnd}, err
 }
+
+// exceedsMaxRecord reports whether a record that declares this length is too large.
+func (c *cursor) exceedsMaxRecord(length int) bool { return c.maxRecord > 0 && length > c.maxRecord }
 
 // shortVarint returns a zigzag-encoded number of one or two bytes, and the position after it. That is
 // len(buf) if the number is longer, or if fewer than two bytes are left.
@@ -51,6 +55,9 @@ func (c *cursor) walkAnyRecord() (s recordLayout, err error) {
 	length, err := c.varint()
 	if err != nil {
 		return s, err
+	}
+	if c.exceedsMaxRecord(int(length)) {
+		return s, errRecordSize
 	}
 	end := c.offset() + int64(length)
 	if _, err = c.byte(); err != nil { // record attributes: none are defined

@@ -110,6 +110,7 @@ func validateRecords(b Batch, r *Rules) (TimestampOffset, error) {
 		if cur, err = c.cursor(codec, b[HeaderSize:], r.MaxDecompressed); err != nil {
 			return NoTimestampOffset(), formatProduceError(err)
 		}
+		cur.maxRecord = r.MaxRecordBytes
 	}
 	latest, bad, err := checkRecords(&cur, b, r)
 	if err != nil {

@@ -13,6 +13,7 @@ type Rules struct {
 	AfterMaxMs      int64           // message.timestamp.after.max.ms
 	Compacted       bool            // cleanup.policy contains compact: each record needs a key
 	MaxDecompressed int             // bytes that one batch may decompress to; 0: no limit
+	MaxRecordBytes  int             // max.decompressed.message.bytes: of each record in a compressed batch; 0: no limit
 	NoZstd          bool            // the Produce request is older than version 7 (KIP-110)
 	Compressor      *Compressor     // nil: created when a batch needs it
 }

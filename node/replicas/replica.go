@@ -117,6 +117,7 @@ func (r *Replica) Rules(noZstd bool) record.Rules {
 	c := &r.topic.config
 	rules := record.DefaultRules(r.s.Now.Wall)
 	rules.MaxMessageBytes = c.MaxMessageBytes
+	rules.MaxRecordBytes = c.MaxDecompressedBytes
 	rules.CompressionType = c.CompressionType
 	rules.Levels = c.Levels
 	rules.TimestampType = c.TimestampType
