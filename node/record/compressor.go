@@ -26,8 +26,12 @@ const (
 type Compressor struct {
 	// ZstdWindow is the largest accepted zstd window, in bytes. Set it before the first use.
 	ZstdWindow uint64
+	// Meter, unless nil, is called regularly during the work on a compressed batch. One unit of work is one
+	// decompressed byte. It may suspend the caller; its error ends the work, and is returned, perhaps wrapped.
+	Meter func(work int) error
 
 	src    bytes.Reader
+	plain  plainReader
 	chunk  []byte
 	gzipR  *gzip.Reader
 	snapR  *snappyReader
@@ -43,6 +47,14 @@ type Compressor struct {
 // they are first used.
 func NewCompressor() *Compressor { return &Compressor{ZstdWindow: DefaultZstdWindow} }
 
+// meter reports work to Meter.
+func (c *Compressor) meter(work int) error {
+	if c.Meter == nil {
+		return nil
+	}
+	return c.Meter(work)
+}
+
 // cursor returns a cursor over the records of a batch, which may decompress to at most limit bytes
 // (0: no limit). Only one cursor of a Compressor may be in use at a time.
 func (c *Compressor) cursor(codec Codec, records []byte, limit int) (cursor, error) {
@@ -53,16 +65,48 @@ func (c *Compressor) cursor(codec Codec, records []byte, limit int) (cursor, err
 	if err != nil {
 		return cursor{}, err
 	}
-	if c.chunk == nil {
-		c.chunk = make([]byte, 0, chunkSize)
-	}
-	return cursor{buf: c.chunk[:0], reader: rd, limit: int64(limit)}, nil
+	return cursor{buf: c.chunkBuffer()[:0], reader: rd, limit: int64(limit)}, nil
 }
 
-// reader returns a reader that decompresses data. Its errors have to go through compressionError.
-func (c *Compressor) reader(codec Codec, data []byte) (io.Reader, error) {
+// chunkBuffer returns the memory for one chunk.
+func (c *Compressor) chunkBuffer() []byte {
+	if c.chunk == nil {
+		c.chunk = make([]byte, chunkSize)
+	}
+	return c.chunk
+}
+
+// plainReader reads the decompressed records of a batch, and meters that.
+type plainReader struct {
+	c     *Compressor
+	codec io.Reader
+}
+
+// Read reads at least one byte and at most a chunk, or returns an error: io.EOF, a FormatError, or that of Meter.
+func (r *plainReader) Read(p []byte) (int, error) {
+	n, err := readSome(r.codec, p[:min(len(p), chunkSize)])
+	if stop := r.c.meter(n); stop != nil {
+		return 0, stop
+	}
+	return n, err
+}
+
+// reader returns a reader that decompresses data.
+func (c *Compressor) reader(codec Codec, data []byte) (*plainReader, error) {
+	if err := c.meter(0); err != nil {
+		return nil, err
+	}
+	rd, err := c.codecReader(codec, data)
+	c.plain = plainReader{c, rd}
+	return &c.plain, err
+}
+
+// codecReader returns the reader of a codec. Its errors have to go through compressionError.
+func (c *Compressor) codecReader(codec Codec, data []byte) (io.Reader, error) {
 	c.src.Reset(data)
 	switch codec {
+	case None:
+		return &c.src, nil
 	case Gzip:
 		return c.gzipReader()
 	case Snappy:

@@ -10,33 +10,71 @@ import (
 	"github.com/pierrec/lz4/v4"
 )
 
-// Compress appends the compressed data to dst. It fails only for an undefined codec or level.
+// compressWork is the work to compress one byte (see Compressor.Meter).
+const compressWork = 8
+
+// Compress appends the compressed data to dst. It fails only for an undefined codec or level, and with the
+// error of Meter.
 func (c *Compressor) Compress(dst, data []byte, codec Codec, levels Levels) ([]byte, error) {
-	switch codec {
-	case None:
+	if codec == None {
 		return append(dst, data...), nil
-	case Snappy:
-		return appendXerial(dst, data), nil
 	}
+	return c.compressFrom(dst, bytes.NewReader(data), codec, levels, 0)
+}
+
+// compressFrom appends what it reads to dst, compressed. It returns ErrTooLarge as soon as the result exceeds
+// limit bytes (0: no limit).
+func (c *Compressor) compressFrom(dst []byte, src io.Reader, codec Codec, levels Levels, limit int) ([]byte, error) {
 	out := bytes.NewBuffer(dst)
 	w, err := c.writer(codec, levels, out)
 	if err != nil {
 		return nil, err
 	}
-	if _, err = w.Write(data); err != nil {
-		return nil, fmt.Errorf("%v: %w", codec, err)
-	}
-	if err = w.Close(); err != nil {
-		return nil, fmt.Errorf("%v: %w", codec, err)
+	for more := true; more; {
+		n, err := io.ReadFull(src, c.chunkBuffer())
+		more = err == nil
+		if err == nil || err == io.EOF || err == io.ErrUnexpectedEOF {
+			err = c.meter(compressWork * n)
+		}
+		if err == nil {
+			_, err = w.Write(c.chunk[:n])
+		}
+		if err == nil && !more {
+			err = w.Close()
+		}
+		if err == nil && limit > 0 && out.Len() > limit {
+			err = ErrTooLarge
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%v: %w", codec, err)
+		}
 	}
 	return out.Bytes(), nil
 }
 
-func (c *Compressor) writer(codec Codec, levels Levels, out io.Writer) (io.WriteCloser, error) {
+// bufferWriter is the writer of a codec without a state: it appends each piece to a buffer.
+type bufferWriter struct {
+	out         *bytes.Buffer
+	appendPiece func(dst, piece []byte) []byte
+}
+
+func (w bufferWriter) Write(piece []byte) (int, error) {
+	_, err := w.out.Write(w.appendPiece(w.out.AvailableBuffer(), piece))
+	return len(piece), err
+}
+
+func (bufferWriter) Close() error { return nil }
+
+func (c *Compressor) writer(codec Codec, levels Levels, out *bytes.Buffer) (io.WriteCloser, error) {
 	if levels != c.levels {
 		c.gzipW, c.lz4W, c.zstdW, c.levels = nil, nil, nil, levels
 	}
 	switch codec {
+	case None:
+		return bufferWriter{out, func(dst, piece []byte) []byte { return append(dst, piece...) }}, nil
+	case Snappy:
+		_, err := out.Write(appendXerialHeader(out.AvailableBuffer()))
+		return bufferWriter{out, appendXerialBlocks}, err
 	case Gzip:
 		return c.gzipWriter(levels.Gzip, out)
 	case LZ4:

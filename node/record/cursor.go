@@ -11,13 +11,14 @@ import (
 //	stream   |----- consumed -----|======= buf =======|--- reader ---|
 //	                                   ^ pos
 type cursor struct {
-	buf       []byte
-	pos       int
-	consumed  int64     // bytes of the stream before buf
-	limit     int64     // largest length of the stream; 0: no limit
-	maxRecord int       // largest length of a record; 0: no limit
-	reader    io.Reader // nil: buf is the whole stream
-	err       error     // the reader's error, returned after buf
+	buf         []byte
+	pos         int
+	consumed    int64        // bytes of the stream before buf
+	limit       int64        // largest length of the stream; 0: no limit
+	isValidated bool         // the headers of records are skipped without a check
+	maxRecord   int          // largest length of a record; 0: no limit
+	reader      *plainReader // nil: buf is the whole stream
+	err         error        // the reader's error, returned after buf
 }
 
 // offset returns how many bytes of the stream have been read.
@@ -33,7 +34,7 @@ func (c *cursor) fill() error {
 	}
 	c.consumed += int64(len(c.buf))
 	c.buf, c.pos = c.buf[:cap(c.buf)], 0
-	n, err := readSome(c.reader, c.buf)
+	n, err := c.reader.Read(c.buf)
 	c.buf, c.err = c.buf[:n], err
 	if c.limit > 0 && c.consumed+int64(n) > c.limit {
 		c.buf, c.err = nil, fmt.Errorf("more than %d bytes: %w", c.limit, ErrTooLarge)

@@ -96,6 +96,9 @@ func (c *cursor) skipHeaders(end int64) error {
 	if n < 0 || int64(n) > end-c.offset() {
 		return errHeaders
 	}
+	if c.isValidated {
+		return c.skip(end - c.offset())
+	}
 	for range n {
 		key, err := c.skipField()
 		if err != nil {

@@ -155,10 +155,13 @@ func snappyElement(s []byte) (produced, consumed uint64) {
 	return 1 + tag>>2, 5
 }
 
-// appendXerial appends data, compressed in Java's format.
-func appendXerial(dst, data []byte) []byte {
-	dst = append(dst, xerialMagic...)
-	dst = append(dst, 0, 0, 0, 1, 0, 0, 0, 1)
+// appendXerialHeader appends the beginning of Java's format.
+func appendXerialHeader(dst []byte) []byte {
+	return append(append(dst, xerialMagic...), 0, 0, 0, 1, 0, 0, 0, 1)
+}
+
+// appendXerialBlocks appends data as compressed blocks of Java's format.
+func appendXerialBlocks(dst, data []byte) []byte {
 	var block []byte
 	for len(data) > 0 {
 		n := min(len(data), xerialBlock)

@@ -31,6 +31,13 @@ func (v *Validated) Assign(base int64, epoch int32) {
 	v.Batch.setMaxTimestamp(CreateTime, v.Max.Timestamp)
 }
 
+// SetNow sets the time of the append, in ms, if it replaces the records' timestamps.
+func (v *Validated) SetNow(now int64) {
+	if v.AppendTime != NoTimestamp {
+		v.AppendTime, v.Max.Timestamp = now, now
+	}
+}
+
 // Validate checks the records that a client produced to one partition, as Kafka's ProduceRequest,
 // UnifiedLog and LogValidator do together. The error is a *ProduceError. Validate neither changes
 // b nor keeps a copy; only a batch that needs another codec is built anew. An uncompressed batch
@@ -140,13 +147,17 @@ func checkRecords(cur *cursor, b Batch, r *Rules) (latest TimestampOffset, inval
 			invalid.add(i, "producers must not set the timestamp type to LogAppendTime")
 		case r.TimestampType == CreateTime && ts != NoTimestamp && !r.timestampAllowed(ts):
 			invalid.timestamp = true
-			invalid.add(i, r.timestampMessage(ts))
+			invalid.add(i, r.timestampMessage(ts, &invalid))
 		}
 		latest.Observe(ts, int64(i))
 	}
 	return latest, invalid, cur.end()
 }
 
-func (r *Rules) timestampMessage(ts int64) string {
+// timestampMessage returns the message for a timestamp out of range, or "" if no more records are listed.
+func (r *Rules) timestampMessage(ts int64, invalid *recordErrors) string {
+	if len(invalid.list) == MaxRecordErrors {
+		return ""
+	}
 	return fmt.Sprintf("timestamp %d is out of range: it should be within [%d, %d]", ts, r.Now-r.BeforeMaxMs, r.Now+r.AfterMaxMs)
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -19,17 +20,19 @@ func recompress(v *Validated, r *Rules) error {
 		return nil
 	}
 	c := r.compressor()
-	plain, err := c.Decompress(v.Batch, r.MaxDecompressed)
+	defer c.release()
+	plain, err := c.reader(source, v.Batch[HeaderSize:])
 	if err != nil {
 		return formatProduceError(err)
 	}
-	out := append(make([]byte, 0, HeaderSize+len(plain)/2), v.Batch[:HeaderSize]...)
-	if out, err = c.Compress(out, plain, target, r.Levels); err != nil {
-		return formatProduceError(err)
+	out := append(make([]byte, 0, len(v.Batch)), v.Batch[:HeaderSize]...)
+	out, err = c.compressFrom(out, plain, target, r.Levels, r.MaxMessageBytes)
+	if errors.Is(err, ErrTooLarge) {
+		return newProduceError(kerr.MessageTooLarge,
+			"after compression with %v the record batch exceeds max.message.bytes %d", target, r.MaxMessageBytes)
 	}
-	if r.MaxMessageBytes > 0 && len(out) > r.MaxMessageBytes {
-		return newProduceError(kerr.MessageTooLarge, "the record batch size is %d bytes after compression with %v, which exceeds max.message.bytes %d",
-			len(out), target, r.MaxMessageBytes)
+	if err != nil {
+		return formatProduceError(err)
 	}
 	v.Batch, v.Recompressed = sealBatch(out, target), true
 	return nil
@@ -61,8 +64,10 @@ func (c *Compressor) decompressTo(out []byte, b Batch, limit int) ([]byte, error
 		return nil, err
 	}
 	for {
-		out = slices.Grow(out, 512)
-		n, err := readSome(rd, out[len(out):cap(out)])
+		if len(out) == cap(out) {
+			out = slices.Grow(out, max(len(out), 512))
+		}
+		n, err := rd.Read(out[len(out):cap(out)])
 		out = out[:len(out)+n]
 		if limit > 0 && len(out) > limit {
 			return nil, fmt.Errorf("more than %d bytes: %w", limit, ErrTooLarge)

@@ -106,8 +106,10 @@ type appendWait struct {
 	j        *AppendJob
 	i        int // index of the part
 	finished bool
-	r        *Replica // replica that has appended the part
-	last     int64    // offset of its last record
+	batch    record.Validated // until it is appended
+	invalid  error            // why there is no batch
+	r        *Replica         // replica that has appended the part
+	last     int64            // offset of its last record
 }
 
 // Done is called by the partition when the records are acknowledged, or will not be.
@@ -123,10 +125,10 @@ func (j *AppendJob) Start(s *Set, q AppendRequest, from appendCaller) {
 	for i := range q.Parts {
 		j.waits[i], j.results[i] = appendWait{j: j, i: i}, NothingAppended
 		if r := s.replicas[q.Parts[i].Key]; r != nil && r.isReady() {
-			j.appendPart(i, r, nil)
+			j.validatePart(i, r, nil)
 			continue
 		}
-		s.withReplica(q.Parts[i].Key, func(r *Replica, err error) { j.appendPart(i, r, err) })
+		s.withReplica(q.Parts[i].Key, func(r *Replica, err error) { j.validatePart(i, r, err) })
 	}
 	if j.left > 0 {
 		wait := max(time.Duration(q.TimeoutMs)*time.Millisecond, minProduceTimeout)
@@ -193,9 +195,12 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 	case r.IsFull():
 		return a, kerr.KafkaStorageError
 	}
-	v, err := record.Validate(j.request.Parts[i].Records, r.Rules(j.request.NoZstd))
+	w := &j.waits[i]
+	err = w.invalid
 	if err == nil {
-		a, err = r.append(&v, j.request.Acks)
+		w.batch.SetNow(j.s.Now.Wall)
+		a, err = r.append(&w.batch, j.request.Acks)
+		w.batch = record.Validated{}
 	}
 	res := &j.results[i]
 	if res.LogStart = r.log.Start(); err == nil {

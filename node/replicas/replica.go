@@ -40,12 +40,13 @@ type Replica struct {
 	active        bool          // it is in Set.active
 
 	key             meta.PartitionKey
-	loading         bool        // the log is being opened or closed
-	replayRequested bool        // the controller was asked to replay journals for this log next
-	journalReplayed bool        // the controller has replayed the journals for this log
-	waitsForName    bool        // a deleted topic of the same name may still have files here
-	predecessor     predecessor // zero, unless the replica replaced another one
-	loadTask        *env.Task   // that opens the log
+	loading         bool         // the log is being opened or closed
+	replayRequested bool         // the controller was asked to replay journals for this log next
+	journalReplayed bool         // the controller has replayed the journals for this log
+	waitsForName    bool         // a deleted topic of the same name may still have files here
+	predecessor     predecessor  // zero, unless the replica replaced another one
+	validations     []validation // produced batches that wait for validateAll, in their order
+	loadTask        *env.Task    // that opens the log
 
 	loadRetried bool // opening the log failed, and is tried again
 

@@ -21,7 +21,8 @@ type Set struct {
 	staticConfig *config.Broker // configuration of the node, without dynamic configs
 	owner        Owner
 	rand         *rand.Rand
-	compressor   *record.Compressor
+	compressor   *record.Compressor // of coordinators
+	pacer        *storage.Pacer     // of the batches of clients
 	image        *meta.Image
 
 	incarnation env.UUID       // id of this process in the broker registration
@@ -96,6 +97,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		offline:      map[string]bool{},
 		predecessors: map[meta.PartitionKey]predecessor{},
 		dirSpace:     map[string]logdir.Space{},
+		pacer:        storage.NewPacer(),
 		indexes:      storage.NewIndexCache(maxIndexBytes),
 	}
 	rest, _ := node.Int("odradek.rest.ms")
@@ -123,6 +125,7 @@ func (s *Set) Get(key meta.PartitionKey) *Replica { return s.replicas[key] }
 // Drained is called at the end of a batch of events. It syncs all logs that were written to, so
 // that one sync covers the whole batch.
 func (s *Set) Drained() {
+	s.pacer.Drained()
 	logs := s.dirty
 	s.dirty = s.dirty[:0]
 	s.writeGroup.begin(logs)

@@ -1,0 +1,121 @@
+package storage
+
+import (
+	"errors"
+
+	"odradek/node/env"
+	"odradek/node/record"
+)
+
+// Pacer divides the work on compressed batches into short steps. A batch of some kilobytes may decompress to
+// 128 MiB, and a request may concern thousands of batches.
+//
+//	usual batch: at once, with Quick --ErrPostponed--> in a task, after Drained (Run)
+//	                     |
+//	                     '--ErrLongWork--> from the beginning in a task, one batch at a time, in slices (RunLong)
+//
+// So a shard holds the state of at most two decompressions, and usual batches do not wait for long ones. Work is
+// in the units of record.Compressor.Meter.
+type Pacer struct {
+	quick, long *record.Compressor
+	spent       int  // work of quick since Drained
+	left        int  // work that the current use of quick may do
+	isLongBusy  bool // a task uses long
+}
+
+// Limits of work. One million units take at most about 5 ms.
+const (
+	maxDrainWork     = 16 << 20 // quick work after which no other begins until Drained
+	minQuickWork     = 2 << 20  // what any batch may take at once
+	quickWorkPerByte = 32       // what it may take in addition, up to maxDrainWork
+	sliceWork        = 1 << 20  // between two pauses of a task
+)
+
+// Errors of the Compressor that Quick returns.
+var (
+	ErrPostponed = errors.New("enough was decompressed for this batch of events")
+	ErrLongWork  = errors.New("the record batch takes too long for one step")
+)
+
+// NewPacer returns a Pacer for one shard.
+func NewPacer() *Pacer {
+	p := &Pacer{quick: record.NewCompressor(), long: record.NewCompressor()}
+	p.quick.Meter = p.meterQuick
+	return p
+}
+
+// Drained is called at the end of each batch of events.
+func (p *Pacer) Drained() { p.spent = 0 }
+
+// Quick returns the Compressor for one batch of this size, in bytes. It must be used in this step.
+func (p *Pacer) Quick(size int) *record.Compressor {
+	p.left = min(minQuickWork+quickWorkPerByte*size, maxDrainWork)
+	if p.spent >= maxDrainWork {
+		p.left = 0
+	}
+	return p.quick
+}
+
+func (p *Pacer) meterQuick(work int) error {
+	if p.left == 0 {
+		return ErrPostponed
+	}
+	p.spent += work
+	if work >= p.left {
+		return ErrLongWork
+	}
+	p.left -= work
+	return nil
+}
+
+// Work is work on one batch. It may be started several times, and returns the errors of the Compressor.
+type Work func(*record.Compressor) error
+
+// Run does the work on a batch of this size, in bytes. Long work ends with ErrBusy when isAborted reports true.
+func (p *Pacer) Run(t *env.Task, size int, isAborted func() bool, work Work) error {
+	for {
+		err := work(p.Quick(size))
+		if errors.Is(err, ErrLongWork) {
+			return p.RunLong(t, isAborted, work)
+		}
+		if !errors.Is(err, ErrPostponed) {
+			return err
+		}
+		if err := t.Yield(); err != nil {
+			return err
+		}
+	}
+}
+
+// RunLong is Run for work that has ended with ErrLongWork.
+func (p *Pacer) RunLong(t *env.Task, isAborted func() bool, work Work) error {
+	if err := t.Await(func() bool { return !p.isLongBusy }); err != nil {
+		return err
+	}
+	p.isLongBusy, p.long.Meter = true, sliceMeter(t, isAborted)
+	err := t.Yield() // otherwise all tasks that wait might do their first slice in one step
+	if err == nil {
+		err = work(p.long)
+	}
+	p.isLongBusy, p.long.Meter = false, nil
+	return err
+}
+
+// sliceMeter returns a Meter that lets a task pause after each slice of work. It returns ErrBusy when isAborted
+// reports true.
+func sliceMeter(t *env.Task, isAborted func() bool) func(work int) error {
+	done := 0
+	return func(work int) error {
+		done += work
+		if done >= sliceWork {
+			done = 0
+			if err := t.Yield(); err != nil {
+				return err
+			}
+		}
+		if done == 0 && isAborted() {
+			return ErrBusy
+		}
+		return nil
+	}
+}
