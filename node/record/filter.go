@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 )
 
 // Filter removes records from batches, for compaction. It reuses its buffers: what a method returns
@@ -27,34 +28,40 @@ type Keyed struct {
 	IsTombstone bool   // the value is null
 }
 
-// Select calls keep for each record of a batch that passed Check. It returns how many were kept, and
-// the size of all records without compression, in bytes.
-func (f *Filter) Select(b Batch, keep func(Keyed) bool) (count int32, plainBytes int, err error) {
+// Select calls keep for each record of a batch that passed Check. It returns how many were kept.
+func (f *Filter) Select(b Batch, keep func(Keyed) bool) (count int32, err error) {
 	f.source, f.kept, f.count, f.maxTimestamp = b, f.kept[:0], 0, NoTimestamp
-	cur := cursor{buf: b[HeaderSize:]}
-	if b.Codec() != None && len(cur.buf) > 0 {
+	cur := cursor{buf: b[HeaderSize:], isValidated: true}
+	isCompressed := b.Codec() != None && len(cur.buf) > 0
+	if isCompressed {
 		if f.plain, err = f.Compressor.decompressTo(f.plain[:0], b, 0); err != nil {
-			return 0, 0, err
+			return 0, err
 		}
 		cur.buf = f.plain
 	}
+	f.kept = slices.Grow(f.kept, len(cur.buf))
 	previous, last := b.BaseOffset()-1, b.LastOffset()
 	for range b.Count() {
 		begin := cur.pos
 		layout, err := cur.walkRecord()
 		if err != nil {
-			return 0, 0, err
+			return 0, err
+		}
+		if isCompressed {
+			if err := f.Compressor.meter(cur.pos - begin); err != nil {
+				return 0, err
+			}
 		}
 		r := layout.keyed(b, cur.buf)
 		if r.Offset <= previous || r.Offset > last {
-			return 0, 0, errDelta
+			return 0, errDelta
 		}
 		if previous = r.Offset; keep(r) {
 			f.kept, f.count = append(f.kept, cur.buf[begin:cur.pos]...), f.count+1
 			f.maxTimestamp = max(f.maxTimestamp, b.BaseTimestamp()+layout.timeDelta)
 		}
 	}
-	return f.count, len(cur.buf), cur.end()
+	return f.count, cur.end()
 }
 
 // keyed returns the record with this layout. plain are all records of its batch.
@@ -71,7 +78,10 @@ func (s *recordLayout) keyed(b Batch, plain []byte) Keyed {
 func (f *Filter) Build(horizon int64) (b Batch, err error) {
 	b, records := append(f.out[:0], f.source[:HeaderSize]...), f.kept
 	if horizon != NoTimestamp {
-		records = f.rebase(b.BaseTimestamp() - horizon)
+		records, err = f.rebase(b.BaseTimestamp() - horizon)
+		if err != nil {
+			return nil, err
+		}
 		b.setDeleteHorizon(horizon)
 	}
 	if b.TimestampType() == CreateTime {
@@ -88,8 +98,8 @@ func (f *Filter) Build(horizon int64) (b Batch, err error) {
 }
 
 // rebase returns the selected records with shift ms added to their timestamp deltas.
-func (f *Filter) rebase(shift int64) []byte {
-	f.rebased = f.rebased[:0]
+func (f *Filter) rebase(shift int64) ([]byte, error) {
+	f.rebased = slices.Grow(f.rebased[:0], len(f.kept))
 	var buffer [1 + binary.MaxVarintLen64]byte
 	for cur := (cursor{buf: f.kept}); cur.pos < len(cur.buf); { // Select has checked the structure
 		length, _ := cur.varint()
@@ -100,6 +110,11 @@ func (f *Filter) rebase(shift int64) []byte {
 		f.rebased = binary.AppendVarint(f.rebased, int64(len(head)+end-cur.pos))
 		f.rebased = append(append(f.rebased, head...), cur.buf[cur.pos:end]...)
 		cur.pos = end
+		if f.source.Codec() != None {
+			if err := f.Compressor.meter(int(length)); err != nil {
+				return nil, err
+			}
+		}
 	}
-	return f.rebased
+	return f.rebased, nil
 }

@@ -31,7 +31,7 @@ func FuzzFilter(f *testing.F) {
 		if _, err := c.Decompress(b, fuzzLimit); err != nil {
 			return
 		}
-		count, _, err := filter.Select(b, func(r record.Keyed) bool { return r.Offset%2 == 0 })
+		count, err := filter.Select(b, func(r record.Keyed) bool { return r.Offset%2 == 0 })
 		if err != nil || count == 0 {
 			return
 		}

@@ -108,3 +108,31 @@ func (c *cursor) headers() []Header {
 	}
 	return headers
 }
+
+// EachTimestamp calls visit with the timestamp and offset of each record in a batch of a log, until it returns
+// false. Unlike Records, it needs little memory whatever the batch decompresses to.
+func (c *Compressor) EachTimestamp(b Batch, visit func(TimestampOffset) bool) error {
+	if b.Count() == 0 {
+		return nil
+	}
+	defer c.release()
+	cur, err := c.cursor(b.Codec(), b[HeaderSize:], 0)
+	if err != nil {
+		return err
+	}
+	cur.isValidated = true
+	for range b.Count() {
+		layout, err := cur.walkRecord()
+		if err != nil {
+			return err
+		}
+		r := TimestampOffset{b.BaseTimestamp() + layout.timeDelta, b.BaseOffset() + int64(layout.offsetDelta)}
+		if b.TimestampType() == LogAppendTime {
+			r.Timestamp = b.MaxTimestamp()
+		}
+		if !visit(r) {
+			return nil
+		}
+	}
+	return cur.end()
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/record"
 	"odradek/node/storage"
 )
 
@@ -169,8 +170,9 @@ func (c *cleaner) options(r *Replica) storage.CleanOptions {
 	bufferBytes, _ := config.Int("log.cleaner.io.buffer.size")
 	return storage.CleanOptions{
 		MapBytes: mapBytes / int64(config.NumShards), LoadFactor: config.Float("log.cleaner.io.buffer.load.factor"),
-		BufferBytes: int(bufferBytes) / config.NumShards, Compressor: c.s.compressor, Levels: r.topic.config.Levels, Owner: c,
-		MayRoll: c.s.Now.Mono >= r.cleaning.rollAt,
+		BufferBytes: int(bufferBytes) / config.NumShards, Levels: r.topic.config.Levels, Owner: c,
+		Compressor: record.NewCompressor(),
+		MayRoll:    c.s.Now.Mono >= r.cleaning.rollAt,
 	}
 }
 

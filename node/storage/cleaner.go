@@ -13,11 +13,11 @@ import (
 
 // CleanOptions are the resources of a cleaning.
 type CleanOptions struct {
-	MapBytes    int64   // memory for the keys of dirty records
-	LoadFactor  float64 // share of that memory that may be filled
-	BufferBytes int     // written at a time
-	MayRoll     bool    // the active segment is closed if it is older than max.compaction.lag.ms
-	Compressor  *record.Compressor
+	MapBytes    int64              // memory for the keys of dirty records
+	LoadFactor  float64            // share of that memory that may be filled
+	BufferBytes int                // written at a time
+	MayRoll     bool               // the active segment is closed if it is older than max.compaction.lag.ms
+	Compressor  *record.Compressor // for this cleaning alone
 	Levels      record.Levels
 	Owner       CleanOwner
 }
@@ -65,7 +65,6 @@ type cleaning struct {
 	producers  cleanerProducers
 	horizon    int64 // earliest one of the tombstones and markers that were kept, in ms
 	purged     int64 // offset after the last expired one that was removed
-	work       int   // bytes that were decompressed since the task last yielded
 }
 
 // Clean compacts the log if that is due. It removes the records that a later one with the same key
@@ -85,6 +84,10 @@ func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 		return CleanStats{}, &DamagedError{damaged[0]}
 	}
 	c := &cleaning{CleanOptions: o, l: l, t: t, generation: l.generation, horizon: never}
+	if o.Compressor != nil {
+		o.Compressor.Meter = sliceMeter(t, c.isInterrupted)
+		defer func() { o.Compressor.Meter = nil }()
+	}
 	c.filter = record.Filter{Compressor: o.Compressor, Levels: o.Levels}
 	if c.isInterrupted() {
 		return CleanStats{}, ErrBusy
@@ -243,12 +246,9 @@ func (c *cleaning) indexHashed() {
 
 // selectRecords passes a batch through the filter, and returns how many records it kept.
 func (c *cleaning) selectRecords(b record.Batch, keep func(record.Keyed) bool) (int32, error) {
-	kept, plainBytes, err := c.filter.Select(b, keep)
+	kept, err := c.filter.Select(b, keep)
 	if err != nil {
 		return 0, fmt.Errorf("batch at offset %d: %w", b.BaseOffset(), err)
-	}
-	if b.Codec() != record.None {
-		c.work += plainBytes
 	}
 	return kept, nil
 }
@@ -278,15 +278,10 @@ func (c *cleaning) readBatches(s *segment, from int64, visit func(record.Batch) 
 	return err
 }
 
-// pause counts bytes that were read or written. It waits as long as the rate limit requires, and lets
-// the machine do other work.
+// pause counts bytes that were read or written. It waits as long as the rate limit requires.
 func (c *cleaning) pause(bytes int) error {
 	if c.Owner.Throttle(bytes) || c.isInterrupted() {
 		return c.await(func() bool { return !c.Owner.Throttle(0) })
 	}
-	if c.work < scanWindow {
-		return nil
-	}
-	c.work = 0
-	return c.t.Yield()
+	return nil
 }

@@ -32,6 +32,7 @@ type Options struct {
 	Journal    *Journal // nil: records are durable only once their segment is synced
 	Rand       *rand.Rand
 	IndexCache *IndexCache // of the shard; nil: indexes stay in memory
+	Pacer      *Pacer      // of the shard; nil: each batch has its own limits
 
 	// OldJournalEnd returns the offset below which journals of an earlier process may still hold
 	// records of the log; 0 if none does. A truncation below it waits, because a replay would

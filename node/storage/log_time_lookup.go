@@ -39,7 +39,7 @@ func (l *Log) findTime(t *env.Task, s *segment, ts, limit int64) (offset, timest
 	if err != nil {
 		return 0, 0, false, err
 	}
-	codecs, first, expected := record.NewCompressor(), at, at
+	first, expected := at, at
 	at, err = l.eachBatch(t, s, at, s.size, func(b record.Batch, at int64) (bool, error) {
 		continues := b.BaseOffset() == next || at == first && b.BaseOffset() < next && next < b.NextOffset()
 		if at == expected && !continues { // no checksum covers the base offset
@@ -54,16 +54,13 @@ func (l *Log) findTime(t *env.Task, s *segment, ts, limit int64) (offset, timest
 		if err := record.Check(b); err != nil {
 			return false, &CorruptError{s.base, at, err}
 		}
-		for r, err := range record.Records(b, codecs, 0) {
-			if err != nil {
-				return false, err
-			}
+		err := l.eachTimestamp(t, b, func(r record.TimestampOffset) bool {
 			if r.Timestamp >= ts && r.Offset >= l.start && r.Offset < limit {
 				offset, timestamp, found = r.Offset, r.Timestamp, true
-				return false, nil
 			}
-		}
-		return true, nil
+			return !found
+		})
+		return !found && err == nil, err
 	})
 	if err == nil && !found && next < searchEnd && s.afterDamage(next) < searchEnd {
 		return 0, 0, false, &CorruptError{s.base, at, record.ErrSize}
@@ -134,7 +131,7 @@ func (l *Log) maxTimestampIn(t *env.Task, s *segment, limit int64) (int64, error
 		return 0, err
 	}
 	_, err = l.eachBatch(t, s, begin, end, func(b record.Batch, _ int64) (bool, error) {
-		at, err := l.maxTimestampOf(b)
+		at, err := l.maxTimestampOf(t, b)
 		latest = max(latest, at)
 		return true, err
 	})
@@ -143,20 +140,28 @@ func (l *Log) maxTimestampIn(t *env.Task, s *segment, limit int64) (int64, error
 
 // maxTimestampOf returns the largest timestamp of a batch's records at or above the start of the
 // log.
-func (l *Log) maxTimestampOf(b record.Batch) (int64, error) {
+func (l *Log) maxTimestampOf(t *env.Task, b record.Batch) (int64, error) {
 	if b.BaseOffset() >= l.start && b.Count() > 0 {
 		return b.MaxTimestamp(), nil
 	}
 	latest := int64(record.NoTimestamp)
-	for r, err := range record.Records(b, nil, 0) {
-		if err != nil {
-			return 0, err
-		}
+	err := l.eachTimestamp(t, b, func(r record.TimestampOffset) bool {
 		if r.Offset >= l.start {
 			latest = max(latest, r.Timestamp)
 		}
+		return true
+	})
+	return latest, err
+}
+
+// eachTimestamp calls visit for the records of a batch until it returns false. It may begin again with the first.
+func (l *Log) eachTimestamp(t *env.Task, b record.Batch, visit func(record.TimestampOffset) bool) error {
+	pacer := l.opts.Pacer
+	if pacer == nil {
+		pacer = NewPacer()
 	}
-	return latest, nil
+	isAborted := func() bool { return false } // the batch is in memory, whatever happens to the log
+	return pacer.Run(t, len(b), isAborted, func(c *record.Compressor) error { return c.EachTimestamp(b, visit) })
 }
 
 // NextTimestamp finds the first batch from an offset on and below limit that has records for consumers. It returns

@@ -1,0 +1,85 @@
+package record_test
+
+import (
+	"encoding/binary"
+	"errors"
+	"runtime"
+	"testing"
+
+	"odradek/node/record"
+)
+
+// manyHeaders is the number of headers in batchOfHeaders.
+const manyHeaders = 1 << 20
+
+// batchOfHeaders returns a small batch with one record that has manyHeaders empty headers.
+func batchOfHeaders(t *testing.T, codec record.Codec) record.Batch {
+	builder := record.NewBuilder(nil)
+	builder.Append(record.Record{Timestamp: now})
+	b, err := builder.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	body := binary.AppendVarint([]byte{0, 0, 0, 0, 0}, manyHeaders)
+	body = append(body, make([]byte, 2*manyHeaders)...)
+	b = append(binary.AppendVarint(b[:record.HeaderSize], int64(len(body))), body...)
+	binary.BigEndian.PutUint32(b[8:], uint32(len(b)-record.Overhead))
+	b.SetProducer(record.NoProducerID, record.NoProducerEpoch, record.NoSequence) // computes the CRC
+	rules := record.DefaultRules(now)
+	rules.MaxMessageBytes, rules.CompressionType = 0, record.CompressionType(codec.String())
+	v, err := record.Validate(b, rules)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v.Batch
+}
+
+// usesOf returns all that the node does with the records of a client's batch.
+func usesOf(b record.Batch, c *record.Compressor) map[string]func() error {
+	rules := record.DefaultRules(now)
+	rules.Compressor, rules.MaxMessageBytes, rules.CompressionType = c, 0, "gzip"
+	return map[string]func() error{
+		"validation": func() error {
+			_, err := record.Validate(b, rules)
+			return err
+		},
+		"lookup": func() error { return c.EachTimestamp(b, func(record.TimestampOffset) bool { return true }) },
+		"compaction": func() error {
+			_, err := (&record.Filter{Compressor: c}).Select(b, func(record.Keyed) bool { return true })
+			return err
+		},
+	}
+}
+
+func TestTheMeterEndsAllWorkOnACompressedBatch(t *testing.T) {
+	c, errEnough := record.NewCompressor(), errors.New("enough")
+	for _, codec := range codecs[1:] {
+		for name, use := range usesOf(batchOfHeaders(t, codec), c) {
+			total := 0
+			c.Meter = func(work int) error {
+				total += work
+				if total > manyHeaders {
+					return errEnough
+				}
+				return nil
+			}
+			if err := use(); !errors.Is(err, errEnough) || total > manyHeaders+64<<10 {
+				t.Errorf("%v, %s: %v after work of %d", codec, name, err, total)
+			}
+		}
+	}
+}
+
+func TestValidationAndLookupsDoNotHoldTheDecompressedBatch(t *testing.T) {
+	uses := usesOf(batchOfHeaders(t, record.LZ4), record.NewCompressor())
+	for _, name := range []string{"validation", "lookup"} {
+		var before, after runtime.MemStats
+		warmUp := uses[name]()
+		runtime.ReadMemStats(&before)
+		err := errors.Join(warmUp, uses[name]())
+		runtime.ReadMemStats(&after)
+		if bytes := after.TotalAlloc - before.TotalAlloc; err != nil || bytes > manyHeaders {
+			t.Errorf("%s: %d bytes allocated, error %v", name, bytes, err)
+		}
+	}
+}
