@@ -4,13 +4,18 @@ package broker
 // from version 4 on, and by type from 5 on. While one of the coordinators loads its log, the response
 // is COORDINATOR_LOAD_IN_PROGRESS.
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/group"
+)
 
 func init() { addHandler((*shard).listGroups) }
 
 // listGroups handles a ListGroups request.
-func (s *shard) listGroups(k *call, _ *kmsg.ListGroupsRequest) {
-	s.listFromCoordinators(k, offsetsTopic, mergeGroupLists)
+func (s *shard) listGroups(k *call, req *kmsg.ListGroupsRequest) {
+	group.ShortenFilters(req)
+	s.listFromCoordinators(k, offsetsTopic, func(all []kmsg.Response) { k.reply(mergeGroupLists(all)) })
 }
 
 // mergeGroupLists merges several responses into one, or returns the first that has an error.

@@ -18,16 +18,16 @@ type listRequest struct {
 	Req    kmsg.Request
 }
 
-// listFromCoordinators sends the client's request to all coordinators of a topic on this node, and returns
-// the merged response to the client.
-func (s *shard) listFromCoordinators(k *call, topic string, merge func([]kmsg.Response) kmsg.Response) {
+// listFromCoordinators sends the client's request to all coordinators of a topic on this node, and calls done
+// with their responses.
+func (s *shard) listFromCoordinators(k *call, topic string, done func([]kmsg.Response)) {
 	responses, left := make([][]kmsg.Response, s.node.shards), s.node.shards
 	for i := range responses {
 		s.lastCoordinatorRequest++
 		sendToShard(s, i+1, listRequest{s.lastCoordinatorRequest, k.caller(), topic, k.req.Body}, func(some []kmsg.Response) {
 			responses[i] = some
 			if left--; left == 0 {
-				k.reply(merge(slices.Concat(responses...)))
+				done(slices.Concat(responses...))
 			}
 		})
 	}

@@ -4,6 +4,10 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/coordinator"
 )
 
 // minRegexLookupInterval is the least time between two lookups of a group's regular
@@ -34,8 +38,8 @@ func (u *memberUpdate) updateRegex() (changed, resolved bool, err *responseError
 		return true, true, nil
 	}
 	if u.g.subscriptions.regexes[next] == 0 {
-		if _, err := parseRegex(next); err != nil {
-			return false, false, err
+		if _, err := coordinator.ParseRegex(next); err != nil {
+			return false, false, errorf(kerr.InvalidRegularExpression, "%v", err)
 		}
 	}
 	_, resolved = u.g.regexes[next]
@@ -106,8 +110,7 @@ func (t regexLookupTimer) fire(c *Coordinator) {
 // matchRegexes matches the group's regular expressions until the work is used up, and
 // reports whether all topics are checked.
 func (g *consumerGroup) matchRegexes(work *int) (done bool) {
-	inUse := g.regexesInUse()
-	for _, regex := range inUse {
+	for _, regex := range g.regexesInUse() {
 		if g.matchers[regex] == nil {
 			g.matchers[regex] = &topicMatcher{regex: regex}
 		}
@@ -115,7 +118,7 @@ func (g *consumerGroup) matchRegexes(work *int) (done bool) {
 			return false
 		}
 	}
-	maps.DeleteFunc(g.matchers, func(regex string, _ *topicMatcher) bool { return !slices.Contains(inUse, regex) })
+	maps.DeleteFunc(g.matchers, func(regex string, _ *topicMatcher) bool { return g.subscriptions.regexes[regex] == 0 })
 	return true
 }
 
@@ -145,13 +148,13 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 	var records []Record
 	before := g.regexes
 	after := maps.Clone(before)
-	epochChanges := false
+	epochChanges, room := false, g.c.room
 	for _, regex := range g.regexesInUse() {
 		match := resolvedRegex{visibleTopics(g.matchers[regex].current.matching, g.regexSeesTopic), g.c.now.Wall}
 		epochChanges = epochChanges || !slices.Equal(match.topics, before[regex].topics)
 		after[regex] = match
 		records = append(records, match.record(g.id, regex))
-		if !g.c.fitsBatch(records) {
+		if !room.Take(records[len(records)-1]) {
 			return batchTooLarge()
 		}
 	}

@@ -2,7 +2,6 @@ package group
 
 import (
 	"fmt"
-	"regexp/syntax"
 	"strings"
 	"testing"
 	"time"
@@ -20,32 +19,17 @@ func (h *harness) subscribeRegex(member, regex string) *kmsg.ConsumerGroupHeartb
 
 func TestARegularExpressionOverALimitIsRefused(t *testing.T) {
 	for regex, limit := range map[string]string{
-		strings.Repeat("(a?){1000}", 30) + ".*": "the limit is 2000",
-		strings.Repeat("a", 2001):               "the limit is 2000",
-		strings.Repeat(`\pL`, 21):               "the limit is 20",
-		"(":                                     "missing closing )",
+		strings.Repeat("(a?){1000}", 30) + ".*":             "the limit is 2000",
+		strings.Repeat("a", 2001):                           "the limit is 2000",
+		strings.Repeat(`\pL`, 21):                           "the limit is 20",
+		"(?i)[" + strings.Repeat("B-\U0001E942", 300) + "]": "the limit is 16384",
+		`(?si)[B-\x{1E942}]`:                                "the limit is 16384",
+		"(":                                                 "missing closing )",
 	} {
 		h := newHarness(t)
 		got := h.subscribeRegex("a", regex)
 		if got.ErrorCode != kerr.InvalidRegularExpression.Code || !strings.Contains(deref(got.ErrorMessage), limit) {
 			t.Errorf("%.20s: error %d, %s", regex, got.ErrorCode, deref(got.ErrorMessage))
-		}
-	}
-}
-
-func TestInstructionsAreCountedBeforeCompilation(t *testing.T) {
-	for _, regex := range []string{"", "a", "abc|abd|x", ".*", "(a?){250}.*", "(?i)orders-[0-9]+", "((a|b){2,5}c){3,}", "[^a]{0}", `\pL{7}`, "(?:(?:a{2}){2}){2}"} {
-		parsed, err := syntax.Parse(regex, syntax.Perl)
-		if err != nil {
-			t.Fatal(err)
-		}
-		compiled, err := syntax.Compile(parsed.Simplify())
-		if err != nil {
-			t.Fatal(err)
-		}
-		actual := len(compiled.Inst) - 2 // without those of each program
-		if n := countInstructions(parsed); n < actual || n > 2*actual+2 {
-			t.Errorf("%s: counted %d, compiled %d", regex, n, actual)
 		}
 	}
 }

@@ -22,6 +22,23 @@ func (c *Coordinator) listGroups(from requester, req *kmsg.ListGroupsRequest) {
 	c.out.reply(from.token, resp)
 }
 
+// ShortenFilters removes repeats, and names that match no group, from the filters of a request. Each
+// coordinator compares each group with the rest.
+func ShortenFilters(req *kmsg.ListGroupsRequest) {
+	req.StatesFilter = shortenFilter(req.StatesFilter,
+		"Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Assigning", "Reconciling")
+	req.TypesFilter = shortenFilter(req.TypesFilter, classicGroupType, consumerGroupType)
+}
+
+// shortenFilter returns a short filter that matches the same known values.
+func shortenFilter(filter []string, known ...string) []string {
+	if len(filter) <= len(known) {
+		return filter
+	}
+	matching := slices.DeleteFunc(known, func(value string) bool { return !matchesFilter(filter, value) })
+	return append(matching, "") // an empty filter would match all
+}
+
 // matchesFilter reports whether the filter is empty or contains the value, ignoring case.
 func matchesFilter(filter []string, value string) bool {
 	return len(filter) == 0 || slices.ContainsFunc(filter, func(f string) bool { return strings.EqualFold(f, value) })

@@ -2,6 +2,7 @@ package group
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -148,5 +149,18 @@ func TestTooLargeTombstoneDoesNotStopTheExpiry(t *testing.T) {
 	h.advance(h.config.OffsetsRetentionCheckInterval + time.Second)
 	if h.c.groups["y"] != nil {
 		t.Error("the next group has not expired")
+	}
+}
+
+func TestLongFiltersAreShortenedAndMatchTheSame(t *testing.T) {
+	h := newHarness(t)
+	h.send(consumerJoinOf("g", "a"))
+	for state, want := range map[string]int{"STABLE": 1, "Empty": 0, "unknown": 0} {
+		req := kmsg.NewPtrListGroupsRequest()
+		req.Version, req.StatesFilter = 5, slices.Repeat([]string{state, "other"}, 1000)
+		ShortenFilters(req)
+		if got := len(roundTrip[*kmsg.ListGroupsResponse](h, req).Groups); got != want || len(req.StatesFilter) > 2 {
+			t.Errorf("%s: %d groups with a filter of %d states", state, got, len(req.StatesFilter))
+		}
 	}
 }

@@ -1,9 +1,6 @@
 package txn
 
 import (
-	"regexp"
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -40,50 +37,6 @@ func (t *transaction) describe(x *kmsg.DescribeTransactionsResponseTransactionSt
 		last := &x.Topics[len(x.Topics)-1]
 		last.Partitions = append(last.Partitions, p.index)
 	}
-}
-
-// list handles a ListTransactions request. An invalid pattern matches nothing and has the error
-// INVALID_REGULAR_EXPRESSION.
-func (c *Coordinator) list(req *kmsg.ListTransactionsRequest) kmsg.Response {
-	resp := kmsg.NewPtrListTransactionsResponse()
-	resp.Version = req.Version
-	known := kmsg.TransactionStateStrings()
-	for _, state := range req.StateFilters {
-		if !slices.Contains(known, state) {
-			resp.UnknownStateFilters = append(resp.UnknownStateFilters, state)
-		}
-	}
-	var pattern *regexp.Regexp
-	if text := req.TransactionalIDPattern; text != nil && *text != "" {
-		var err error
-		if pattern, err = regexp.Compile("^(?:" + *text + ")$"); err != nil {
-			resp.ErrorCode = kerr.InvalidRegularExpression.Code
-			return resp
-		}
-	}
-	for _, id := range sortedKeys(c.transactions) {
-		t := c.transactions[id]
-		if !c.isListed(t, req) || pattern != nil && !pattern.MatchString(id) {
-			continue
-		}
-		x := kmsg.NewListTransactionsResponseTransactionState()
-		x.TransactionalID, x.ProducerID, x.TransactionState = id, t.producer.ID, t.state.String()
-		resp.TransactionStates = append(resp.TransactionStates, x)
-	}
-	return resp
-}
-
-// isListed reports whether a transaction passes the filters of a request, except for the pattern.
-func (c *Coordinator) isListed(t *transaction, req *kmsg.ListTransactionsRequest) bool {
-	switch {
-	case len(req.StateFilters) > 0 && !slices.Contains(req.StateFilters, t.state.String()):
-		return false
-	case len(req.ProducerIDFilters) > 0 && !slices.Contains(req.ProducerIDFilters, t.producer.ID):
-		return false
-	case req.DurationFilterMillis >= 0: // as in Kafka, ids without a transaction pass
-		return c.now.Wall-t.started > req.DurationFilterMillis
-	}
-	return true
 }
 
 // OpenCount returns the number of transactions that are ongoing or ending.

@@ -62,6 +62,8 @@ func (s scriptServer) handle(req kmsg.Request) kmsg.Response {
 		resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 		resp.Topics = []kmsg.CreateTopicsResponseTopic{{Topic: req.Topics[0].Topic}}
 		return resp
+	case *kmsg.ListTransactionsRequest:
+		return s.list(req, func() bool { return true })
 	}
 	return s.send(req)
 }

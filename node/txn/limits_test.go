@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
+	"odradek/node/txn"
 )
 
 func TestTransactionalIDThatNoRecordHoldsIsRefused(t *testing.T) {
@@ -54,5 +56,36 @@ func TestTransactionThatOutgrowsABatchCanEnd(t *testing.T) {
 	h.writeMarkers()
 	if got := h.state("a"); got != "CompleteCommit" {
 		t.Errorf("state %s", got)
+	}
+}
+
+// list sends a ListTransactions request, and filters the response as the broker does.
+func (h *harness) list(req *kmsg.ListTransactionsRequest, pause func() bool) *kmsg.ListTransactionsResponse {
+	resp := h.send(req).(*kmsg.ListTransactionsResponse)
+	txn.FilterList(req, resp, pause)
+	return resp
+}
+
+func TestPatternOverALimitIsRefused(t *testing.T) {
+	req := kmsg.NewPtrListTransactionsRequest()
+	for _, copies := range []int{3, 300} {
+		req.TransactionalIDPattern = new(strings.Repeat("a{1000}", copies))
+		if code := newHarness(t).list(req, nil).ErrorCode; code != kerr.InvalidRegularExpression.Code {
+			t.Errorf("%d copies: error code %d", copies, code)
+		}
+	}
+}
+
+func TestOneLongIDIsMatchedInSlices(t *testing.T) {
+	h, pauses := newHarness(t), 0
+	h.newProducer(strings.Repeat("x", 30_000))
+	req := kmsg.NewPtrListTransactionsRequest()
+	req.TransactionalIDPattern = new("x*|a{1000}")
+	resp := h.list(req, func() bool {
+		pauses++
+		return true
+	})
+	if len(resp.TransactionStates) != 1 || pauses < 50 {
+		t.Errorf("%d ids after %d pauses", len(resp.TransactionStates), pauses)
 	}
 }
