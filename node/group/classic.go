@@ -1,7 +1,7 @@
 package group
 
 import (
-	"cmp"
+	"container/list"
 	"maps"
 	"slices"
 	"time"
@@ -46,7 +46,7 @@ type classicGroup struct {
 	leader           string  // member id
 
 	members         map[string]*classicMember
-	joinCount       int               // members that ever joined
+	joinOrder       list.List         // of the members, the oldest first
 	staticMembers   map[string]string // member id by instance id
 	protocolSupport map[string]int    // number of members that support a protocol
 	awaitingJoin    int               // number of members whose JoinGroup is pending
@@ -88,9 +88,11 @@ func (g *classicGroup) memberCount() int         { return len(g.members) }
 
 // memberIDs returns the ids of the members in the order in which they joined.
 func (g *classicGroup) memberIDs() []string {
-	return slices.SortedFunc(maps.Keys(g.members), func(a, b string) int {
-		return cmp.Compare(g.members[a].joinOrder, g.members[b].joinOrder)
-	})
+	ids := make([]string, 0, len(g.members))
+	for e := g.joinOrder.Front(); e != nil; e = e.Next() {
+		ids = append(ids, e.Value.(*classicMember).id)
+	}
+	return ids
 }
 
 // transitionTo sets the state and its time.
@@ -111,8 +113,10 @@ func (g *classicGroup) addMember(m *classicMember) {
 	if g.leader == "" {
 		g.leader = m.id
 	}
-	g.joinCount++
-	m.joinOrder = g.joinCount
+	if old := g.members[m.id]; old != nil { // a record names it twice
+		g.joinOrder.Remove(old.element)
+	}
+	m.element = g.joinOrder.PushBack(m)
 	g.members[m.id] = m
 	g.countProtocols(m, 1)
 	delete(g.pendingJoinMembers, m.id)
@@ -131,13 +135,14 @@ func (g *classicGroup) removeMember(id string) {
 	}
 	g.countProtocols(m, -1)
 	delete(g.members, id)
+	g.joinOrder.Remove(m.element)
 	if m.instanceID != nil {
 		delete(g.staticMembers, *m.instanceID)
 	}
 	if g.leader == id {
 		g.leader = ""
-		if ids := g.memberIDs(); len(ids) > 0 {
-			g.leader = ids[0]
+		if first := g.joinOrder.Front(); first != nil {
+			g.leader = first.Value.(*classicMember).id
 		}
 	}
 }
@@ -145,7 +150,7 @@ func (g *classicGroup) removeMember(id string) {
 // countProtocols adds delta to the number of supporters of each protocol of the member.
 func (g *classicGroup) countProtocols(m *classicMember, delta int) {
 	for _, p := range m.protocols {
-		g.protocolSupport[p.Name] += delta
+		addCount(g.protocolSupport, p.Name, delta)
 	}
 }
 

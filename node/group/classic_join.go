@@ -23,6 +23,7 @@ const newMemberTimeout = 5 * time.Minute
 func (c *Coordinator) joinGroup(from requester, req *kmsg.JoinGroupRequest) {
 	session := millis(req.SessionTimeoutMillis)
 	g := c.groups[req.Group]
+	req = withUniqueProtocols(req)
 	switch {
 	case req.Group == "":
 		c.replyJoinError(from, req, req.MemberID, kerr.InvalidGroupID)
@@ -37,6 +38,20 @@ func (c *Coordinator) joinGroup(from requester, req *kmsg.JoinGroupRequest) {
 	default:
 		c.createClassicGroup(from, req)
 	}
+}
+
+// withUniqueProtocols returns a copy of the request with only the first protocol of each name. Otherwise
+// one member would count as several supporters.
+func withUniqueProtocols(req *kmsg.JoinGroupRequest) *kmsg.JoinGroupRequest {
+	unique, seen := *req, map[string]bool{}
+	unique.Protocols = nil
+	for _, p := range req.Protocols {
+		if !seen[p.Name] {
+			seen[p.Name] = true
+			unique.Protocols = append(unique.Protocols, p)
+		}
+	}
+	return &unique
 }
 
 // createClassicGroup creates a classic group for its first member and writes an empty

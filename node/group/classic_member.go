@@ -2,6 +2,7 @@ package group
 
 import (
 	"bytes"
+	"container/list"
 	"slices"
 	"time"
 
@@ -11,8 +12,8 @@ import (
 // classicMember is a member of a classic group.
 type classicMember struct {
 	id                 string
-	joinOrder          int
-	instanceID         *string // nil: a dynamic member
+	element            *list.Element // in classicGroup.joinOrder
+	instanceID         *string       // nil: a dynamic member
 	client             Caller
 	protocolType       string
 	rebalanceTimeoutMs int32

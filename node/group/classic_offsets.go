@@ -103,9 +103,14 @@ func (g *classicGroup) updateSubscribedTopics() {
 	if g.protocolType != consumerProtocolType || g.protocol == nil && len(g.members) > 0 {
 		return
 	}
-	topics := map[string]bool{}
+	topics, room := map[string]bool{}, g.c.config.MaxBatchBytes
 	for _, id := range g.memberIDs() {
-		names, err := parseSubscribedTopics(g.members[id].metadata(g.protocol))
+		metadata := g.members[id].metadata(g.protocol)
+		room -= len(metadata)
+		if room < 0 && g.state == completingRebalance {
+			return // this generation cannot be stored, and will never be stable
+		}
+		names, err := parseSubscribedTopics(metadata)
 		if err != nil {
 			return
 		}

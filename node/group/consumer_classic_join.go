@@ -66,7 +66,7 @@ func (g *consumerGroup) validateJoin(id string, req *kmsg.JoinGroupRequest) (sub
 // it may not describe. These are no error: a classic client expects that from Metadata, and may go on
 // with its other topics.
 func (c *Coordinator) allowedSubscription(protocols []kmsg.JoinGroupRequestProtocol) (kmsg.ConsumerMemberMetadata, error) {
-	subscription, err := parseSubscription(protocols[0].Metadata)
+	subscription, err := c.parseSubscription(protocols[0].Metadata)
 	subscription.Topics = visibleTopics(subscription.Topics, c.SeesTopic)
 	return subscription, err
 }

@@ -35,7 +35,7 @@ func (g *consumerGroup) findMember(id string, instance *string) (*consumerMember
 	if m := g.members[id]; m != nil {
 		return m, nil
 	}
-	return nil, errorf(kerr.UnknownMemberID, "%q is not a member of group %q", id, g.id)
+	return nil, errorf(kerr.UnknownMemberID, "%q is not a member of group %.100q", id, g.id)
 }
 
 // leaveTemporarily keeps the partitions of a static member for its successor. The successor
@@ -82,6 +82,7 @@ func (g *consumerGroup) removeMembers(ids []string) *responseError {
 	if len(ids) == 0 {
 		return nil
 	}
+	ids = sortedUnique(ids)
 	if g.canDowngrade(ids, 0) {
 		err := g.downgrade(ids)
 		if err == nil || g.c.mayFitLater() {

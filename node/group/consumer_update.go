@@ -88,7 +88,8 @@ func (g *consumerGroup) validateInstance(m *consumerMember, id, instance string)
 	case m == nil:
 		return errorf(kerr.UnknownMemberID, "no member has the instance id %q", instance)
 	case m.id != id:
-		return errorf(kerr.FencedInstanceID, "instance id %q belongs to member %q now, not to %q", instance, m.id, id)
+		return errorf(kerr.FencedInstanceID, "instance id %q belongs to member %.100q now, not to %q",
+			instance, m.id, id)
 	}
 	return nil
 }

@@ -110,8 +110,12 @@ func (c *Coordinator) deleteGroup(id string) *kerr.Error {
 		return err
 	}
 	var records []Record
+	room := c.room
 	for _, p := range c.offsets.partitions(id) {
 		records = append(records, offsetTombstone(id, p))
+		if !room.Take(records[len(records)-1]) {
+			return kerr.UnknownServerError
+		}
 	}
 	records = append(records, g.tombstones()...)
 	if !c.fitsBatch(records) {

@@ -34,8 +34,12 @@ func (c *Coordinator) migrationPolicyIs(policy string) bool {
 }
 
 // parseSubscription parses what a consumer of the classic protocol sends as its protocol's
-// metadata. Unknown later versions begin with the known fields.
-func parseSubscription(metadata []byte) (v kmsg.ConsumerMemberMetadata, err error) {
+// metadata. Unknown later versions begin with the known fields. Metadata that no record can hold is
+// not parsed: its values would take many times its size.
+func (c *Coordinator) parseSubscription(metadata []byte) (v kmsg.ConsumerMemberMetadata, err error) {
+	if len(metadata) > c.config.MaxBatchBytes {
+		return v, errors.New("the consumer subscription is too large to be stored")
+	}
 	if len(metadata) < 2 {
 		return v, errors.New("the consumer subscription is too short for a version")
 	}

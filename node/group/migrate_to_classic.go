@@ -84,12 +84,12 @@ func (g *consumerGroup) writeConversion(records []Record, classic *classicGroup)
 }
 
 // toClassicGroup returns a stable classic group with the members and their target
-// assignments.
+// assignments. removed is sorted.
 func (g *consumerGroup) toClassicGroup(removed []string) *classicGroup {
 	classic := newClassicGroup(g.c, g.id)
 	classic.generation, classic.state = g.metadata.epoch, stable
 	for _, m := range g.sortedMembers() {
-		if slices.Contains(removed, m.id) {
+		if _, isRemoved := slices.BinarySearch(removed, m.id); isRemoved {
 			continue
 		}
 		metadata := m.metadata.classic

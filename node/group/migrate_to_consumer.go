@@ -80,7 +80,7 @@ func (g *consumerGroup) keepOwned(old *classicGroup, protocol *string) error {
 	}
 	var claims []claim
 	for _, id := range old.memberIDs() {
-		subscription, err := parseSubscription(old.members[id].metadata(protocol))
+		subscription, err := old.c.parseSubscription(old.members[id].metadata(protocol))
 		if err != nil {
 			return err
 		}
@@ -96,7 +96,7 @@ func (g *consumerGroup) keepOwned(old *classicGroup, protocol *string) error {
 // toConsumerMember returns the member as a member of a consumer group that speaks the
 // classic protocol.
 func (m *classicMember) toConsumerMember(old *classicGroup, protocol *string) (*consumerMember, error) {
-	subscription, err := parseSubscription(m.metadata(protocol))
+	subscription, err := old.c.parseSubscription(m.metadata(protocol))
 	if err != nil {
 		return nil, err
 	}

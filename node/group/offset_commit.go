@@ -89,6 +89,7 @@ func (c *Coordinator) commitPartitions(req *kmsg.OffsetCommitRequest, by committ
 		return failPartitions(topics, err), nil
 	}
 	var records []Record
+	room, fits := c.room, true
 	for _, t := range topics {
 		for i := range t.partitions {
 			r := &t.partitions[i]
@@ -99,10 +100,13 @@ func (c *Coordinator) commitPartitions(req *kmsg.OffsetCommitRequest, by committ
 				r.errorCode = err.Code
 				continue
 			}
-			records = append(records, c.newOffset(r, req).record(req.Group, topicPartition{t.name, r.request.Partition}))
+			if fits { // each record repeats the group id, so they may be far larger than the request
+				next := c.newOffset(r, req).record(req.Group, topicPartition{t.name, r.request.Partition})
+				records, fits = append(records, next), room.Take(next)
+			}
 		}
 	}
-	if !c.fitsBatch(records) {
+	if !fits {
 		return failPartitions(topics, kerr.UnknownServerError), nil
 	}
 	if g := c.groups[req.Group]; g != nil && !by.isTransactional {

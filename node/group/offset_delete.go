@@ -73,8 +73,10 @@ func (c *Coordinator) splitDeletable(req *kmsg.OffsetDeleteRequest) (known []kms
 }
 
 // deletePartitions returns the rows of the response and the tombstones of the offsets. A
-// partition without an offset is answered like a deleted one.
+// partition without an offset is answered like a deleted one. The tombstones end with the first
+// that does not fit into the batch.
 func (c *Coordinator) deletePartitions(id string, g group, topics []kmsg.OffsetDeleteRequestTopic) (rows []kmsg.OffsetDeleteResponseTopic, records []Record) {
+	room, fits := c.room, true
 	for _, t := range topics {
 		row := kmsg.OffsetDeleteResponseTopic{Topic: t.Topic}
 		kept := g.isSubscribedTo(t.Topic)
@@ -82,8 +84,9 @@ func (c *Coordinator) deletePartitions(id string, g group, topics []kmsg.OffsetD
 			result := kmsg.OffsetDeleteResponseTopicPartition{Partition: p.Partition}
 			if kept {
 				result.ErrorCode = kerr.GroupSubscribedToTopic.Code
-			} else if c.offsets.hasAny(id, topicPartition{t.Topic, p.Partition}) {
+			} else if fits && c.offsets.hasAny(id, topicPartition{t.Topic, p.Partition}) {
 				records = append(records, offsetTombstone(id, topicPartition{t.Topic, p.Partition}))
+				fits = room.Take(records[len(records)-1])
 			}
 			row.Partitions = append(row.Partitions, result)
 		}

@@ -63,7 +63,8 @@ func TestRecordsOfUnknownKindsArePassedOver(t *testing.T) {
 
 func TestARecordThatCannotBeReadChangesNothing(t *testing.T) {
 	h := newHarness(t)
-	for _, r := range []Record{{}, {Key: []byte{0}}, {Key: []byte{0, 1, 0, 1}}, {Key: offsetTombstone("g", topicPartition{"t", 0}).Key, Value: []byte{0}},
+	for _, r := range []Record{{}, {Key: []byte{0}}, {Key: []byte{0, 1, 0, 1}},
+		{Key: offsetTombstone("g", topicPartition{"t", 0}).Key, Value: []byte{0}},
 		{Key: classicKey("g").AppendTo(nil), Value: []byte{0, 3, 0}}, {Key: []byte{0, 2, 0}}} {
 		if h.c.Replay(r, Origin{}) == nil {
 			t.Errorf("%x %x is read", r.Key, r.Value)
@@ -75,7 +76,8 @@ func TestARecordThatCannotBeReadChangesNothing(t *testing.T) {
 }
 
 func FuzzReplayNeverPanics(f *testing.F) {
-	f.Add(offsetTombstone("g", topicPartition{"t", 0}).Key, committedOffset{expiresAt: noExpiry}.record("g", topicPartition{"t", 0}).Value)
+	offset := committedOffset{expiresAt: noExpiry}.record("g", topicPartition{"t", 0})
+	f.Add(offset.Key, offset.Value)
 	f.Add(classicKey("g").AppendTo(nil), []byte{0, 3, 0, 0, 0, 0, 0, 1})
 	f.Add(classicKey("g").AppendTo(nil), []byte(nil))
 	f.Fuzz(func(t *testing.T, key, value []byte) {
