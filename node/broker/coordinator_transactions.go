@@ -33,9 +33,13 @@ func (c transactionCluster) Partition(topic string, index int32) (coordinator.Pa
 	return coordinator.Partition{Topic: t.ID, Index: index}, true
 }
 
-// OffsetsPartition returns the partition that stores the offsets of a group.
+// OffsetsPartition returns the partition that stores the offsets of a group. It has the topic created if that is
+// missing: librdkafka looks for the group's coordinator only after AddOffsetsToTxn has succeeded.
 func (c transactionCluster) OffsetsPartition(group string) (int32, bool) {
 	key, ok := c.s.coordinatorPartition(offsetsTopic, group)
+	if !ok {
+		c.s.createCoordinatorTopic(offsetsTopic)
+	}
 	return key.Index, ok
 }
 
