@@ -11,8 +11,6 @@ package broker
 // connection wait, too.
 
 import (
-	"net/netip"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -93,9 +91,5 @@ func (s *shard) sendToEachCoordinator(k *call, split *wire.CoordinatorSplit) {
 
 // caller returns the client as Kafka shows members of groups: client id, and address after a slash.
 func (k *call) caller() group.Caller {
-	host := k.conn.peer
-	if at, err := netip.ParseAddrPort(host); err == nil {
-		host = at.Addr().Unmap().String()
-	}
-	return group.Caller{ClientID: k.req.ClientID, Host: "/" + host}
+	return group.Caller{ClientID: k.req.ClientID, Host: "/" + wire.HostOf(k.conn.peer)}
 }
