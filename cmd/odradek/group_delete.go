@@ -25,6 +25,9 @@ func (c *groupDeleteCmd) Run() error {
 }
 
 func (c *groupDeleteCmd) delete(ctx context.Context, cl *kgo.Client) error {
+	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, c.Group...); err != nil {
+		return err
+	}
 	adm := kadm.NewClient(cl)
 	var failed []error
 	if len(c.Topic) > 0 {

@@ -49,6 +49,9 @@ func (c *groupDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
 }
 
 func (c *groupDescribeCmd) describeGroup(ctx context.Context, cl *kgo.Client, name string) error {
+	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, name); err != nil {
+		return err
+	}
 	g, err := groups.Describe(ctx, kadm.NewClient(cl), name)
 	if err != nil {
 		return err

@@ -38,6 +38,9 @@ func (c *groupResetOffsetsCmd) Run() error {
 }
 
 func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error {
+	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, c.Group); err != nil {
+		return err
+	}
 	adm := kadm.NewClient(cl)
 	plan, err := c.plan(ctx, cl)
 	if err != nil {

@@ -26,6 +26,9 @@ type streamsResetCmd struct {
 func (c *streamsResetCmd) Run() error { return c.WithClient(c.reset) }
 
 func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
+	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, c.App); err != nil {
+		return err
+	}
 	adm, manifest := kadm.NewClient(cl), c.App+"-topology"
 	topics, err := c.internalTopics(ctx, adm, manifest)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {

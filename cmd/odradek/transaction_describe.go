@@ -22,5 +22,8 @@ func (c *transactionDescribeCmd) Run() error {
 }
 
 func (c *transactionDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
+	if err := cluster.AwaitCoordinators(ctx, cl, cluster.TransactionCoordinator, c.IDs...); err != nil {
+		return err
+	}
 	return printTransactionTable(transactions.Describe(ctx, kadm.NewClient(cl), c.IDs...))
 }

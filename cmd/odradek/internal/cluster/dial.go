@@ -54,7 +54,9 @@ func (f Flags) Dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return NewClient(addrs, secure, append([]kgo.Opt{kgo.RetryTimeout(f.RequestTimeout)}, opts...)...)
+	// The default number of retries is used up while a coordinator loads its log.
+	retries := []kgo.Opt{kgo.RetryTimeout(f.RequestTimeout), kgo.RequestRetries(int(f.RequestTimeout / retryBackoff))}
+	return NewClient(addrs, secure, append(retries, opts...)...)
 }
 
 // NewClient returns a client that has not connected yet. opts replace the defaults.
