@@ -24,6 +24,7 @@ type Consumer struct {
 	subscription Subscription
 	kafka        *kgo.Client
 	isConnected  bool
+	hasUnhandled bool // records were polled that the positions do not include
 	lastWarning  string
 	maxPoll      int // max.poll.records
 
@@ -64,6 +65,7 @@ func (r *Consumer) Poll(ctx context.Context, limit int, handle func([]*kgo.Recor
 		records := slices.DeleteFunc(fetched.Records(), func(x *kgo.Record) bool { return x.Attrs.IsControl() })
 		if len(records) > 0 {
 			if err := handle(records); err != nil {
+				r.hasUnhandled = true
 				return err
 			}
 		}
@@ -134,6 +136,9 @@ const closeTimeout = 10 * time.Second
 
 // Close commits, if enable.auto.commit is true, and leaves the group.
 func (r *Consumer) Close() {
+	if r.autoCommits && !r.hasUnhandled {
+		r.skipMarkers()
+	}
 	r.autoCommit()
 	r.kafka.AllowRebalance()
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)

@@ -25,6 +25,16 @@ func (r *Consumer) advance(fetched kgo.Fetches) {
 	})
 }
 
+// skipMarkers advances the positions over the transaction markers that were fetched with the last records.
+func (r *Consumer) skipMarkers() {
+	markers := cluster.TakeLeadingMarkers(r.kafka)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, m := range markers {
+		r.setPosition(Partition{m.Topic, m.Partition}, kgo.EpochOffset{Epoch: m.LeaderEpoch, Offset: m.Offset + 1})
+	}
+}
+
 func (r *Consumer) setPosition(p Partition, at kgo.EpochOffset) {
 	r.positions[p], r.uncommitted[p] = at, at
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/cmd/odradek/internal/cluster"
 )
 
 // GroupConsumer consumes as a member of a consumer group and prints the records. Offsets of
@@ -28,7 +30,7 @@ func GroupConsumerOptions(group, topic string, earliest bool) []kgo.Opt {
 		reset = kgo.NewOffset().AtStart()
 	}
 	return []kgo.Opt{kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(reset), kgo.AutoCommitMarks(),
-		kgo.BlockRebalanceOnPoll(), kgo.FetchMaxWait(500 * time.Millisecond)}
+		kgo.BlockRebalanceOnPoll(), kgo.KeepControlRecords(), kgo.FetchMaxWait(500 * time.Millisecond)}
 }
 
 // Run prints records to w until a limit is reached or ctx is done, and returns their number.
@@ -41,6 +43,8 @@ func (m *GroupConsumer) Run(ctx context.Context, w io.Writer) (n int, err error)
 			return n, errors.Join(err, m.commitAndLeave())
 		}
 	}
+	m.Client.MarkCommitRecords(cluster.TakeLeadingMarkers(m.Client)...)
+	m.Client.AllowRebalance()
 	return n, m.commitAndLeave()
 }
 
@@ -63,6 +67,10 @@ func (m *GroupConsumer) poll(ctx context.Context, w io.Writer, before int) (n in
 		return 0, fmt.Errorf("%w for %v", ErrIdleTimeout, m.IdleTimeout)
 	}
 	for _, r := range fetched.Records() {
+		if r.Attrs.IsControl() {
+			m.Client.MarkCommitRecords(r)
+			continue
+		}
 		if err := m.Printer.Print(w, r); err != nil {
 			return n, fmt.Errorf("print: %w", err)
 		}
