@@ -91,9 +91,12 @@ func (r *plainReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// inputWork is the work for one compressed byte. Thousands of empty frames take time, and yield nothing.
+const inputWork = 4
+
 // reader returns a reader that decompresses data.
 func (c *Compressor) reader(codec Codec, data []byte) (*plainReader, error) {
-	if err := c.meter(0); err != nil {
+	if err := c.meter(inputWork * len(data)); err != nil {
 		return nil, err
 	}
 	rd, err := c.codecReader(codec, data)
@@ -112,7 +115,7 @@ func (c *Compressor) codecReader(codec Codec, data []byte) (io.Reader, error) {
 	case Snappy:
 		return c.snappyReader(data), nil
 	case LZ4:
-		return c.lz4Reader(), nil
+		return c.lz4Reader(data)
 	case Zstd:
 		return c.zstdReader()
 	}
@@ -137,12 +140,15 @@ func (c *Compressor) snappyReader(data []byte) io.Reader {
 	return c.snapR
 }
 
-func (c *Compressor) lz4Reader() io.Reader {
+func (c *Compressor) lz4Reader(data []byte) (io.Reader, error) {
+	if !isOneLZ4Frame(data) {
+		return nil, errLZ4Frame
+	}
 	if c.lz4R == nil {
 		c.lz4R = lz4.NewReader(nil)
 	}
 	c.lz4R.Reset(&c.src)
-	return c.lz4R
+	return c.lz4R, nil
 }
 
 func (c *Compressor) zstdReader() (io.Reader, error) {
