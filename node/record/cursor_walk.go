@@ -99,7 +99,7 @@ func (c *cursor) skipHeaders(end int64) error {
 	if c.isValidated {
 		return c.skip(end - c.offset())
 	}
-	for range n {
+	for n = c.skipShortHeaders(n); n > 0; n = c.skipShortHeaders(n - 1) {
 		key, err := c.skipField()
 		if err != nil {
 			return err
@@ -115,4 +115,21 @@ func (c *cursor) skipHeaders(end int64) error {
 		return errLength
 	}
 	return nil
+}
+
+// skipShortHeaders skips at most n headers, while they are in the buffer and have short lengths. It returns how many
+// are left.
+func (c *cursor) skipShortHeaders(n int32) int32 {
+	buf, pos := c.buf, c.pos
+	for ; n > 0; n-- {
+		keyLength, at := shortVarint(buf, pos)
+		valueLength, at := shortVarint(buf, at+max(keyLength, 0))
+		at += max(valueLength, 0)
+		if keyLength < 0 || at >= len(buf) {
+			break
+		}
+		pos = at
+	}
+	c.pos = pos
+	return n
 }
