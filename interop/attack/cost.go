@@ -104,7 +104,7 @@ func (all *costs) add(o hostile.Options, r *hostile.Request, c cost) error {
 		all.memory[key] = s
 	}
 	isDenied := o.Role == hostile.NoPermissions || o.Role == hostile.NoLogin
-	if isDenied && c.allocated > baseBytes+int64(bytesPerByte*len(r.Frame)*max(r.Unread, 1)) {
+	if isDenied && c.allocated > baseBytes+int64(bytesPerByte*len(r.Frame)*(1+r.Copies)) {
 		return fmt.Errorf("too-much-memory: %s", s.text)
 	}
 	return nil

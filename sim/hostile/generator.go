@@ -1,6 +1,7 @@
 package hostile
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -37,6 +38,7 @@ type Request struct {
 	ToController bool     // to the controller's listener
 	Unread       int      // it is sent this many times, and then the connection is closed; 0: it is sent once
 	Changes      []string // how it differs from a valid request, in its session and in itself
+	Copies       int      // that Run has sent without reading a response
 }
 
 func (r *Request) String() string {
@@ -58,6 +60,12 @@ func (r *Request) ParseResponse(frame []byte) (kmsg.Response, error) {
 	}
 	resp, _, err := wire.ParseResponse(frame, r.Body)
 	return resp, err
+}
+
+// pad appends zeros to the frame, but does not change its size prefix.
+func (r *Request) pad(bytes int) {
+	r.Frame = append(r.Frame, make([]byte, bytes)...)
+	r.Changes = append(r.Changes, fmt.Sprintf("%d bytes of padding", bytes))
 }
 
 // Generator makes hostile requests. The caller alternates between Next and Observe.
@@ -135,6 +143,7 @@ func (g *Generator) Next() *Request {
 	switch {
 	case g.attempts > 0:
 		g.last = new(*g.last)
+		g.last.Copies = 0
 	case len(g.conversation) > 0:
 		g.last = g.build(g.conversation[0], g.rng.IntN(6)/5)
 		g.conversation = g.conversation[1:]
@@ -142,7 +151,11 @@ func (g *Generator) Next() *Request {
 		g.last = g.build(g.drawAPI(), pick(g.rng, []int{0, 1, 1, 1, 2, 2, 3}))
 		g.remaining--
 	}
-	g.last.Node = g.nodes[routeOf(g.last)]
+	to := routeOf(g.last)
+	if g.attempts == 0 && (to.destination == wire.AnyBroker || to.destination == wire.Controller) {
+		g.nodes[to] = g.rng.IntN(g.options.Nodes)
+	}
+	g.last.Node = g.nodes[to]
 	return g.last
 }
 
@@ -186,7 +199,6 @@ func (g *Generator) beginEpisode() {
 	for range pick(g.rng, []int{0, 1, 1, 2}) {
 		g.makeOdd(pick(g.rng, [][]string{names, names, slices.Sorted(maps.Keys(g.session))}))
 	}
-	g.nodes[route{destination: wire.Controller}] = g.rng.IntN(g.options.Nodes)
 }
 
 // makeOdd changes one of some values of the session.
@@ -242,20 +254,21 @@ func (g *Generator) build(key kmsg.Key, mutations int) *Request {
 // changeTransport sometimes changes the frame of a request, or how it is sent.
 func (g *Generator) changeTransport(r *Request) {
 	const fixedBytes = 12 // size, key, version and correlation id
+	_, err := wire.ParseRequest(r.Frame[4:], wire.DefaultLimits)
 	switch n := g.rng.IntN(100); {
-	case n < 25:
-		padding := drawCount(g.rng, pick(g.rng, []int{8 * len(r.Frame), 8 * len(r.Frame), g.options.MaxBytes}))
-		r.Frame = append(r.Frame, make([]byte, min(padding, g.options.MaxBytes))...)
-		r.Changes = append(r.Changes, fmt.Sprintf("%d bytes of padding", padding))
-	case n < 27:
+	case errors.Is(err, wire.ErrBudget) && n < 80: // the budget for decoding grows with the size
+		r.pad(min(10*len(r.Frame), g.options.MaxBytes))
+	case n < 5:
+		r.pad(drawCount(g.rng, g.options.MaxBytes))
+	case n < 7:
 		r.Frame = r.Frame[:fixedBytes+g.rng.IntN(len(r.Frame)-fixedBytes)]
 		r.Changes = append(r.Changes, "cut")
-	case n < 30:
+	case n < 10:
 		overwrite(g.rng, r.Frame[fixedBytes:])
 		r.Changes = append(r.Changes, "damaged frame")
-	case n < 31:
+	case n < 11:
 		r.ToController = !r.ToController
-	case n < 32:
+	case n < 12:
 		r.Unread = drawCount(g.rng, min(100, g.options.MaxBytes/len(r.Frame)))
 		r.Changes = append(r.Changes, fmt.Sprintf("sent %d times", r.Unread))
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/wire"
@@ -129,40 +130,57 @@ func (a *attack) runEpisode(g *Generator) (err error) {
 	return err
 }
 
-// send sends a hostile request, and checks its response. That is nil if there is none.
+// send sends a hostile request, and checks its response. That is nil if there is none. A request that takes
+// too long may have done harm to one node, so it is then sent to all nodes at once.
 func (a *attack) send(r *Request) (kmsg.Response, error) {
-	to := Endpoint{User: a.Role.user(), Node: r.Node, ToController: r.ToController}
 	if !r.HasResponse() {
-		return nil, a.sendOnly(to, r)
+		return nil, a.flood(r, max(r.Unread, 1))
 	}
-	frame, err := a.client.roundTrip(to, r.Frame, a.Timeout)
+	frame, err := a.client.roundTrip(a.endpoint(r, r.Node), r.Frame, a.Timeout)
 	switch {
-	case errors.Is(err, ErrClosed) || errors.Is(err, ErrTimeout):
+	case errors.Is(err, ErrClosed):
 		return nil, nil
+	case errors.Is(err, ErrTimeout):
+		return nil, a.flood(r, floodCopies)
 	case err != nil:
 		return nil, err
 	case a.Role != SuperUser && bytes.Contains(frame, []byte(secret)):
 		return nil, errors.New("data-leaked: a response has the victim's secret")
 	}
 	resp, err := r.ParseResponse(frame)
-	if err != nil {
+	switch {
+	case err != nil:
 		return nil, fmt.Errorf("bad-response: %w", err)
-	}
-	if resp != nil && routeOf(r).destination == wire.Controller && wire.ErrorCode(resp) == 0 {
+	case resp == nil:
+	case wire.ErrorCode(resp) == kerr.RequestTimedOut.Code:
+		return resp, a.flood(r, floodCopies)
+	case wire.ErrorCode(resp) == 0 && routeOf(r).destination == wire.Controller:
 		a.client.cluster.Pause() // all nodes replay the change
 	}
 	return resp, nil
 }
 
-// sendOnly sends a request, and disconnects without reading.
-func (a *attack) sendOnly(to Endpoint, r *Request) error {
-	conn, err := a.client.conn(to)
-	if err != nil {
-		return err
+func (a *attack) endpoint(r *Request, node int) Endpoint {
+	return Endpoint{User: a.Role.user(), Node: node, ToController: r.ToController}
+}
+
+// floodCopies is how often each node gets a request that has taken too long.
+const floodCopies = 5
+
+// flood sends copies of a request to all nodes, and disconnects without reading.
+func (a *attack) flood(r *Request, copies int) error {
+	for _, node := range a.client.allNodes() {
+		conn, err := a.client.conn(a.endpoint(r, node))
+		if err != nil {
+			return err
+		}
+		conn.Send(bytes.Repeat(r.Frame, copies))
+		r.Copies += copies
 	}
-	conn.Send(bytes.Repeat(r.Frame, max(r.Unread, 1)))
 	a.client.cluster.Pause()
-	a.client.disconnect(to)
+	for _, node := range a.client.allNodes() {
+		a.client.disconnect(a.endpoint(r, node))
+	}
 	return nil
 }
 
