@@ -1,6 +1,7 @@
 # Odradek with the layout of the image apache/kafka. `make image` builds it; see docs/deploy.md.
 
-FROM docker.io/library/golang:1.26.8-alpine AS build
+# The newest patch release of Go. Releases are built with it, too, and `make vuln` checks it.
+FROM docker.io/library/golang:1.27.3-alpine AS build
 WORKDIR /src
 COPY . .
 ARG VERSION

@@ -70,6 +70,11 @@ lint:
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 
+# Looks for known vulnerabilities in what the image and releases contain.
+.PHONY: vuln
+vuln:
+	GO=$(GO) .ci/vuln
+
 race:
 	$(GO) test -race -timeout 2h ./...
 

@@ -11,7 +11,8 @@ if ! echo "${VERSION-}" | grep -Eqx '[0-9]+\.[0-9]+\.[0-9]+([-+][0-9A-Za-z.+-]+)
 	echo "VERSION is '${VERSION-}'. It must have a form such as 1.2.0 or 1.2.0-rc1." >&2
 	exit 1
 fi
-export VERSION MAINTAINER
+GOTOOLCHAIN=$(deploy/go_version.sh)
+export VERSION MAINTAINER GOTOOLCHAIN
 
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT

@@ -10,11 +10,18 @@ import (
 	"odradek/node/config"
 )
 
+func TestAReleaseIsBuiltWithTheGoOfTheImage(t *testing.T) {
+	t.Setenv("DIST", t.TempDir())
+	shell(t, `printf 'echo "$GOTOOLCHAIN" >"$DIST/version"; exit 1' >"$DIST/go"
+		GO="sh $DIST/go" VERSION=1.2.3 ../release.sh || true
+		grep -F "golang:$(sed s/^go// "$DIST/version")-" ../../Containerfile`)
+}
+
 func TestAReleaseHasItsVersionAndAValidUnit(t *testing.T) {
 	requirePrograms(t, "dpkg-deb", "systemd-analyze")
 	t.Setenv("DIST", t.TempDir())
 	t.Setenv("ARCH", runtime.GOARCH)
-	shell(t, `VERSION=1.2.3 PLATFORMS=linux/$ARCH ../release.sh`)
+	shell(t, `RELEASE_GO=local VERSION=1.2.3 PLATFORMS=linux/$ARCH ../release.sh`)
 
 	t.Chdir(os.Getenv("DIST"))
 	shell(t, `sha256sum -c odradek_1.2.3.sha256; tar xf odradek_1.2.3_linux_$ARCH.tar.gz; dpkg-deb -x odradek_1.2.3_$ARCH.deb root`)

@@ -1,6 +1,7 @@
 package image_test
 
 import (
+	"go/version"
 	"os"
 	"regexp"
 	"strings"
@@ -122,9 +123,12 @@ func TestMistakesStopTheContainerWithAnExplanation(t *testing.T) {
 }
 
 // The images of Go do not download another toolchain.
-func TestTheContainerfileUsesTheGoVersionOfTheModule(t *testing.T) {
-	version := regexp.MustCompile(`(?m)^go (.*)`).FindStringSubmatch(readFile(t, "../../go.mod"))[1]
-	expect(t, readFile(t, "../../Containerfile"), "golang:"+version+"-")
+func TestTheContainerfileHasAtLeastTheGoVersionOfTheModule(t *testing.T) {
+	module := regexp.MustCompile(`(?m)^go (.*)`).FindStringSubmatch(readFile(t, "../../go.mod"))[1]
+	image := regexp.MustCompile(`golang:([0-9.]+)-`).FindStringSubmatch(readFile(t, "../../Containerfile"))[1]
+	if version.Compare("go"+image, "go"+module) < 0 {
+		t.Errorf("the image has Go %s, and go.mod needs %s", image, module)
+	}
 }
 
 func expect(t *testing.T, text, part string) {
