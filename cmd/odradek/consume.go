@@ -66,6 +66,9 @@ func (c *consumeCmd) consumeInGroup(ctx context.Context, printer console.Printer
 	if len(c.Partition) > 0 || c.ExitAtEnd {
 		return errors.New("--group cannot be combined with --partition or --exit-at-end")
 	}
+	if c.Offset != "earliest" && c.Offset != "latest" {
+		return errors.New("with --group, --offset must be earliest or latest: use \"odradek group reset-offsets\"")
+	}
 	opts := console.GroupConsumerOptions(c.Group, c.Topic, c.FromBeginning || c.Offset == "earliest")
 	if c.readCommitted() {
 		opts = append(opts, kgo.FetchIsolationLevel(kgo.ReadCommitted()))

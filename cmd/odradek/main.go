@@ -49,7 +49,8 @@ func main() {
 	if tool, args := findTool(os.Args); tool != nil {
 		os.Exit(tool.Run(context.Background(), toolProcess(os.Stdin, os.Stdout, os.Stderr), args))
 	}
-	ctx := kong.Parse(&commands{}, kong.Name("odradek"), kong.Description("A Kafka-compatible broker and its tools."),
+	ctx := kong.Parse(&commands{}, kong.WithHyphenPrefixedParameters(true), // for values such as -1
+		kong.Name("odradek"), kong.Description("A Kafka-compatible broker and its tools."),
 		kong.Vars{"patience": maelstrom.DefaultAckTimeout.String(), "version": versionLine()})
 	ctx.FatalIfErrorf(ctx.Run())
 }

@@ -95,12 +95,14 @@ func TestProducedRecordsAreConsumed(t *testing.T) {
 func TestConsumeRespectsItsRange(t *testing.T) {
 	forEachBroker(t, func(t *testing.T, addr string) {
 		at := odradekCLI(addr)
-		at.mustRun(t, "", "topic", "create", "-t", "ends")
-		at.mustRun(t, "a\nb\nc\nd\n", "produce", "-t", "ends", "-p", "0")
+		at.mustRun(t, "", "topic", "create", "-t", "ends", "--partitions", "-1", "--replication-factor", "-1")
+		at.mustRun(t, "a\nb\nc\nd\n", "produce", "-t", "ends", "-p", "0", "--acks", "-1")
 		for args, want := range map[string]string{
 			"--from-beginning -e":        "a b c d",
 			"--from-beginning -c 2":      "a b",
 			"-o 2 -e":                    "c d",
+			"-o -1 -e":                   "d",
+			"--offset -2 -e":             "c d",
 			"--offset=-1 -e":             "d",
 			"-e":                         "",
 			"-p 0 -o 3 --timeout-ms 500": "d",
@@ -125,6 +127,7 @@ func TestMistakesAreNamedAtOnce(t *testing.T) {
 		for args, want := range map[string]string{
 			"consume -t missing -e":                     "UNKNOWN_TOPIC_OR_PARTITION",
 			"consume -t known -p 1":                     "partition 1 does not exist",
+			"consume -t known -G g -o -1":               "must be earliest or latest",
 			"consume -t known -o soon":                  `invalid offset "soon"`,
 			"consume -t known --property print.kex=y":   "unknown property print.kex",
 			"produce -t known -p 7":                     "partition 7 does not exist",
