@@ -10,6 +10,9 @@ import (
 
 var errMalformed = errors.New("the message is malformed")
 
+// invalidToken is the challenge for a refused token, and the message of the error that follows it.
+const invalidToken = `{"status":"invalid_token"}`
+
 // startOAuth starts an exchange of OAUTHBEARER (RFC 7628). An invalid token gets a challenge with the error,
 // and the login fails with the client's next message.
 func startOAuth(validator *oauth.Validator) exchange {
@@ -24,7 +27,7 @@ func startOAuth(validator *oauth.Validator) exchange {
 		}
 		user, expiry, err := validator.Validate(token, now)
 		if refusal = err; err != nil {
-			return progress{challenge: `{"status":"invalid_token"}`, refusal: err}, nil
+			return progress{challenge: invalidToken, refusal: err}, nil
 		}
 		if id != "" && id != user {
 			return progress{}, errOtherIdentity

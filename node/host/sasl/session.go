@@ -122,11 +122,15 @@ func (s *Session) continueLogin(frame []byte, now time.Time) Result {
 }
 
 func (s *Session) authenticate(req *kmsg.SASLAuthenticateRequest, now time.Time) (kmsg.Response, error) {
+	message := "Authentication failed: invalid credentials for " + s.mechanism
+	if s.refusal != nil {
+		message = invalidToken
+	}
 	challenge, err := s.step(req.SASLAuthBytes, now)
 	resp := &kmsg.SASLAuthenticateResponse{SASLAuthBytes: []byte(challenge), ErrorMessage: new("")}
 	if err != nil {
 		resp.ErrorCode = kerr.SaslAuthenticationFailed.Code
-		resp.ErrorMessage = new("Authentication failed: invalid credentials for " + s.mechanism)
+		resp.ErrorMessage = &message
 	} else if s.exchange == nil && !s.expiry.IsZero() {
 		resp.SessionLifetimeMillis = max(1, min(s.expiry.Sub(now), maxLifetime).Milliseconds())
 	}

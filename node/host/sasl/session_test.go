@@ -91,6 +91,19 @@ func deletedUsersAreRefused(t testing.TB) {
 	}
 }
 
+func TestTheErrorAfterARefusedTokenRepeatsTheChallenge(t *testing.T) {
+	f := newFixture(t)
+	s := f.server.NewSession()
+	s.Handle(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: oauthName}), f.now)
+	expired := f.provider.Token("alice", map[string]any{"exp": 1})
+	for i, message := range []string{"n,,\x01auth=Bearer " + expired + "\x01\x01", "\x01"} {
+		r := s.Handle(frameOf(&kmsg.SASLAuthenticateRequest{Version: 1, SASLAuthBytes: []byte(message)}), f.now)
+		if !bytes.Contains(r.Response, []byte("invalid_token")) || (r.Err != nil) != (i == 1) {
+			t.Errorf("message %d: %q, %v", i, r.Response, r.Err)
+		}
+	}
+}
+
 func TestOnlyApiVersionsIsServedBeforeTheLogin(t *testing.T) {
 	f := newFixture(t)
 	for key := range 1 << 16 {
