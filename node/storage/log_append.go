@@ -2,6 +2,7 @@ package storage
 
 import (
 	"fmt"
+	"math/bits"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
@@ -101,9 +102,16 @@ func (l *Log) shouldRoll(s *segment, b record.Batch, latest record.TimestampOffs
 		waited = latest.Timestamp - s.firstTimestamp
 	}
 	return s.size+int64(len(b)) > c.SegmentBytes ||
-		waited > c.SegmentMs-c.SegmentJitterMs ||
+		waited > c.SegmentMs-jitter(s.firstTimestamp, min(c.SegmentJitterMs, c.SegmentMs)) ||
 		s.offsetIndex.Len() >= int(c.MaxIndexBytes/offsetEntrySize) || s.timeIndex.Len() >= int(c.MaxIndexBytes/timeEntrySize) ||
 		!fitsInt32(l.end+int64(b.LastOffsetDelta())-s.base, s.size+int64(len(b)))
+}
+
+// jitter returns a number from 0 to below limit that looks random and is the same for a seed; 0 for a limit of 0.
+func jitter(seed, limit int64) int64 {
+	const goldenRatio = 0x9e3779b97f4a7c15 // Fibonacci hashing
+	high, _ := bits.Mul64(uint64(seed)*goldenRatio, uint64(limit))
+	return int64(high)
 }
 
 // roll starts a new segment at the end of the log. Records in it count as durable only once its

@@ -57,6 +57,16 @@ func TestDeletedSegmentsLeaveNoFilesAndNoHandles(t *testing.T) {
 	}
 }
 
+func TestALargeJitterDoesNotEndASegmentAfterEachBatch(t *testing.T) {
+	d := newPlainDriver(t, 2)
+	d.config.SegmentBytes, d.config.SegmentMs, d.config.SegmentJitterMs = 1<<30, 1<<40, 1<<62
+	d.fill(t, 20)
+	logs := slices.DeleteFunc(d.files(), func(file string) bool { return !strings.HasSuffix(file, ".log") })
+	if len(logs) != 1 {
+		t.Fatal(logs)
+	}
+}
+
 func TestRetentionStopsAtTheHighWatermark(t *testing.T) {
 	d := newPlainDriver(t, 3)
 	d.fill(t, 60)
