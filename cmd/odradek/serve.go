@@ -9,6 +9,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net"
+	"net/netip"
 	"os"
 	"os/signal"
 	"runtime"
@@ -72,15 +73,20 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	if err := fillAdvertisedHosts(settings); err != nil {
 		return err
 	}
-	if settings.FileUsers, err = readUserFile(c.UserFile); err != nil {
+	users, err := readUserFile(c.UserFile)
+	if err != nil {
 		return err
 	}
+	settings.FileUsers = append(settings.FileUsers, users...)
 	cfg := hostConfig(settings)
 	if logReady := cfg.OnReady; c.announcesLikeKafka {
 		cfg.OnReady = func(addrs []net.Addr) {
 			logReady(addrs)
 			announceLikeKafka(settings)
 		}
+	}
+	if cfg.ConnectionsByIP, err = resolveConnectionOverrides(ctx, settings); err != nil {
+		return err
 	}
 	if cfg.Security, err = security.New(settings, logLine); err != nil {
 		return err
@@ -253,6 +259,21 @@ func hostConfig(b *config.Broker) host.Config {
 	}
 	c.OnReady = func(addrs []net.Addr) { nodeLog.Announce(fmt.Sprintf("ready at %v", addrs)) }
 	return c
+}
+
+// resolveConnectionOverrides returns max.connections.per.ip.overrides by IP address.
+func resolveConnectionOverrides(ctx context.Context, b *config.Broker) (map[netip.Addr]int, error) {
+	limits := map[netip.Addr]int{}
+	for name, limit := range b.ConnectionOverrides() {
+		addresses, err := net.DefaultResolver.LookupNetIP(ctx, "ip", name)
+		if err != nil {
+			return nil, fmt.Errorf("max.connections.per.ip.overrides: %w. Write its IP address", err)
+		}
+		for _, ip := range addresses {
+			limits[ip.Unmap()] = limit
+		}
+	}
+	return limits, nil
 }
 
 // advertisedAddress returns the address that clients of a broker's listener get, or "".

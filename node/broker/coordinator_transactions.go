@@ -45,14 +45,10 @@ func (c transactionCluster) OffsetsPartition(group string) (int32, bool) {
 
 // configureTransactions updates the settings of transactions from the node's configuration.
 func (s *shard) configureTransactions() {
-	millis := func(key string) time.Duration {
-		n, _ := s.config.Int(key)
-		return time.Duration(n) * time.Millisecond
-	}
 	s.transactionConfig = txn.Config{
-		Expiration:      millis("transactional.id.expiration.ms"),
-		ExpirationCheck: millis("transaction.remove.expired.transaction.cleanup.interval.ms"),
-		RetryFor:        millis("add.partitions.to.txn.retry.backoff.max.ms"),
+		Expiration:      s.config.Duration("transactional.id.expiration.ms"),
+		ExpirationCheck: s.config.Duration("transaction.remove.expired.transaction.cleanup.interval.ms"),
+		RetryFor:        s.config.Duration("add.partitions.to.txn.retry.backoff.max.ms"),
 		RecordVersion:   min(s.image.FeatureLevel("transaction.version"), 1),
 		FirstEpoch:      s.node.config.FirstProducerEpoch,
 	}

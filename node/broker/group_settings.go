@@ -61,24 +61,24 @@ func (s *shard) configureGroups() {
 		n, _ := s.config.Int(key)
 		return int(n)
 	}
-	millis := func(key string) time.Duration { return time.Duration(num(key)) * time.Millisecond }
+	duration := s.config.Duration
 	g := &s.groupConfig
-	g.InitialRebalanceDelay = millis("group.initial.rebalance.delay.ms")
-	g.MinSessionTimeout = millis("group.min.session.timeout.ms")
-	g.MaxSessionTimeout = millis("group.max.session.timeout.ms")
+	g.InitialRebalanceDelay = duration("group.initial.rebalance.delay.ms")
+	g.MinSessionTimeout = duration("group.min.session.timeout.ms")
+	g.MaxSessionTimeout = duration("group.max.session.timeout.ms")
 	g.ClassicMaxSize = num("group.max.size")
 	g.ConsumerMaxSize = num("group.consumer.max.size")
-	g.ConsumerAssignors = s.config.List("group.consumer.assignors")
+	g.ConsumerAssignors = s.config.ConsumerAssignors()
 	g.MigrationPolicy = strings.ToLower(s.config.Text("group.consumer.migration.policy"))
 	g.ClassicOnly = !slices.Contains(s.config.List("group.coordinator.rebalance.protocols"), "consumer")
-	g.RegexRefreshInterval = millis("group.consumer.regex.refresh.interval.ms")
+	g.RegexRefreshInterval = duration("group.consumer.regex.refresh.interval.ms")
 	g.MaxMetadataBytes = num("offset.metadata.max.bytes")
-	g.OffsetsRetention = cmp.Or(millis("odradek.offsets.retention.ms"), time.Duration(num("offsets.retention.minutes"))*time.Minute)
-	g.OffsetsRetentionCheckInterval = millis("offsets.retention.check.interval.ms")
+	g.OffsetsRetention = cmp.Or(duration("odradek.offsets.retention.ms"), duration("offsets.retention.minutes"))
+	g.OffsetsRetentionCheckInterval = duration("offsets.retention.check.interval.ms")
 	g.ConsumerTiming = s.groupTimes
 	s.groupLogSettings = coordinator.Settings{
 		Codec: record.Codec(num("offsets.topic.compression.codec")), LoadBuffer: num("offsets.load.buffer.size"),
-		Timeout: millis("offsets.commit.timeout.ms"),
+		Timeout: duration("offsets.commit.timeout.ms"),
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // Broker is the configuration of a node. Load creates it, WithDynamic adds the dynamic configs.
-// Keys without a field here are read with Int, Bool, Float, Text and List.
+// Keys without a field here are read with Int, Duration, Bool, Float, Text and List.
 type Broker struct {
 	NodeID         int32
 	Roles          []string // process.roles
@@ -34,7 +34,6 @@ type Broker struct {
 	DeleteTopics      bool
 	FetchMaxBytes     int32
 	FetchSessionSlots int // max.incremental.fetch.session.cache.slots
-	RetentionCheckMs  int64
 
 	RequestMaxBytes    int   // socket.request.max.bytes
 	QueuedMaxBytes     int64 // queued.max.request.bytes; -1: the default
@@ -42,11 +41,10 @@ type Broker struct {
 	SendBufferBytes    int   // socket.send.buffer.bytes; -1: the system's
 	ReceiveBufferBytes int   // socket.receive.buffer.bytes; -1: the system's
 
-	// These can be changed at runtime.
-	ProducerExpirationMs int64
-	MaxConnections       int
-	MaxConnectionsPerIP  int
-	UncleanElection      bool // unclean.leader.election.enable
+	MaxConnections      int
+	MaxConnectionsPerIP int
+
+	ProducerExpirationMs int64 // it can be changed at runtime
 
 	// These come from other files. The caller of Load sets them.
 	Unresolved  map[string]string // Static before the variables of config providers were replaced
@@ -91,9 +89,6 @@ func (b *Broker) WithDynamic(cluster, own map[string]string) *Broker {
 // setDynamicFields sets the fields that can change at runtime.
 func (b *Broker) setDynamicFields() {
 	b.ProducerExpirationMs = b.intValue("producer.id.expiration.ms")
-	b.MaxConnections = int(b.intValue("max.connections"))
-	b.MaxConnectionsPerIP = int(b.intValue("max.connections.per.ip"))
-	b.UncleanElection = b.Bool("unclean.leader.election.enable")
 }
 
 // setStaticFields sets all fields from the properties given at the start.
@@ -110,11 +105,12 @@ func (b *Broker) setStaticFields() {
 	b.AutoCreateTopics, b.DeleteTopics = b.Bool("auto.create.topics.enable"), b.Bool("delete.topic.enable")
 	b.FetchMaxBytes = int32(b.intValue("fetch.max.bytes"))
 	b.FetchSessionSlots = int(b.intValue("max.incremental.fetch.session.cache.slots"))
-	b.RetentionCheckMs = b.intValue("log.retention.check.interval.ms")
 	b.RequestMaxBytes, b.QueuedMaxBytes = int(b.intValue("socket.request.max.bytes")), b.intValue("queued.max.request.bytes")
 	b.ConnectionIdleMs = b.intValue("connections.max.idle.ms")
 	b.SendBufferBytes = int(b.intValue("socket.send.buffer.bytes"))
 	b.ReceiveBufferBytes = int(b.intValue("socket.receive.buffer.bytes"))
+	b.MaxConnections = int(b.intValue("max.connections"))
+	b.MaxConnectionsPerIP = int(b.intValue("max.connections.per.ip"))
 	b.setDynamicFields()
 }
 

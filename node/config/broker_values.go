@@ -1,5 +1,10 @@
 package config
 
+import (
+	"strings"
+	"time"
+)
+
 // get returns the effective value of a broker's key, or nil. Stored values may have been checked
 // by an older release: if one is invalid now, the default is used.
 func (b *Broker) get(name string) value {
@@ -27,6 +32,25 @@ func (b *Broker) get(name string) value {
 func (b *Broker) Int(name string) (n int64, ok bool) {
 	n, ok = b.get(name).(int64)
 	return n, ok
+}
+
+// maxDuration replaces longer times, so that a sum of several does not overflow. It is about 50 years.
+const maxDuration = 50 * 365 * 24 * time.Hour
+
+// Duration returns a time. The end of the name is its unit: .seconds, .minutes, or else milliseconds. A
+// negative time is 0, and a very long one is 50 years.
+func (b *Broker) Duration(name string) time.Duration { return toDuration(name, b.intValue(name)) }
+
+// toDuration converts the value of a key, see Broker.Duration.
+func toDuration(name string, n int64) time.Duration {
+	unit := time.Millisecond
+	switch {
+	case strings.HasSuffix(name, ".seconds"):
+		unit = time.Second
+	case strings.HasSuffix(name, ".minutes"):
+		unit = time.Minute
+	}
+	return time.Duration(max(0, min(n, int64(maxDuration/unit)))) * unit
 }
 
 // Bool returns a BOOLEAN.

@@ -24,7 +24,7 @@ type Synonym struct {
 
 // newEntry returns the entry of a key with its effective value and its sources.
 func newEntry(k *Key, v value, from []Synonym) Entry {
-	e := Entry{Name: k.Name, Type: k.Type, Doc: k.Doc, Sensitive: k.Sensitive(), Synonyms: from}
+	e := Entry{Name: k.Name, Type: k.Type, Doc: k.documentation(), Sensitive: k.Sensitive(), Synonyms: from}
 	if v != nil && !e.Sensitive {
 		e.Value = new(formatValue(v))
 	}

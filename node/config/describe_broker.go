@@ -50,7 +50,7 @@ func (b *Broker) describe(name string) Entry {
 	if k == nil {
 		return e
 	}
-	e.Type, e.Doc = k.Type, k.Doc
+	e.Type, e.Doc = k.Type, k.documentation()
 	e.ReadOnly = name != k.Name || !k.Is(PerBroker|ClusterWide)
 	if raw, ok := b.rawValue(name); ok && !e.Sensitive {
 		e.Value = new(k.normalize(raw))

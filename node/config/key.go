@@ -31,6 +31,8 @@ const (
 	ClusterWide
 	// Unlisted keys are returned by DescribeConfigs only if they are set.
 	Unlisted
+	// StaticOnly keys accept dynamic values, as in Kafka, but only the value at the start has an effect.
+	StaticOnly
 )
 
 // Is reports whether the key has one of these traits.
@@ -80,6 +82,9 @@ var brokerKeys = sortedKeys(nodeKeys, quorumKeys, networkKeys, logKeys, cleanerK
 
 // BrokerKeys returns all keys of brokers, sorted by name. The slice must not be modified.
 func BrokerKeys() []Key { return brokerKeys }
+
+// GroupKeys returns all keys of groups, sorted by name. The slice must not be modified.
+func GroupKeys() []Key { return groupKeys }
 
 // TopicKeys returns all keys of topics, sorted by name. The slice must not be modified.
 func TopicKeys() []Key { return topicKeys }

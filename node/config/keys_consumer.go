@@ -1,5 +1,10 @@
 package config
 
+import (
+	"cmp"
+	"errors"
+)
+
 // consumerKeys configure consumer groups (KIP-848).
 var consumerKeys = []Key{
 	{
@@ -10,7 +15,10 @@ var consumerKeys = []Key{
 		"group.consumer.assignor.offload.enable", boolean, new("true"), nil, ClusterWide | Unlisted,
 		"Whether assignments are computed in the background.",
 	},
-	{"group.consumer.assignors", list, new("uniform,range"), notEmpty, Supported, "Assignors; the first is the default."},
+	{
+		"group.consumer.assignors", list, new("uniform,range"), builtInAssignors, Supported,
+		"Assignors; the first is the default.",
+	},
 	{
 		"group.consumer.heartbeat.interval.ms", integer, new("5000"), atLeast(1), Supported,
 		"Time between heartbeats of a member.",
@@ -52,4 +60,28 @@ var consumerKeys = []Key{
 		"group.consumer.session.timeout.ms", integer, new("45000"), atLeast(1), Supported,
 		"Time without a heartbeat after which a member is removed from its group.",
 	},
+}
+
+// assignorNames are the names of the assignors, by the values that select them.
+var assignorNames = map[string]string{
+	"uniform": "uniform", "org.apache.kafka.coordinator.group.assignor.UniformAssignor": "uniform",
+	"range": "range", "org.apache.kafka.coordinator.group.assignor.RangeAssignor": "range",
+}
+
+// builtInAssignors accepts a list of assignors that Odradek has.
+func builtInAssignors(v value) (err error) {
+	for _, name := range v.([]string) {
+		if assignorNames[name] == "" {
+			err = errors.New("must be uniform, range or both")
+		}
+	}
+	return cmp.Or(notEmpty(v), err)
+}
+
+// ConsumerAssignors returns the names of the assignors in group.consumer.assignors.
+func (b *Broker) ConsumerAssignors() (names []string) {
+	for _, given := range b.List("group.consumer.assignors") {
+		names = append(names, assignorNames[given])
+	}
+	return names
 }

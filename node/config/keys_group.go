@@ -2,14 +2,17 @@ package config
 
 // groupKeys are the keys of a group.
 var groupKeys = sortedKeys([]Key{
-	{"consumer.assignment.interval.ms", integer, new("1000"), atLeast(0), 0, "Time between two assignments."},
+	{"consumer.assignment.interval.ms", integer, new("1000"), atLeast(0), Supported, "Time between two assignments."},
 	{
 		"consumer.assignor.offload.enable", boolean, new("true"), nil, Unlisted,
 		"Whether assignments are computed in the background.",
 	},
-	{"consumer.heartbeat.interval.ms", integer, new("5000"), atLeast(1), 0, "Time between heartbeats of a member."},
 	{
-		"consumer.session.timeout.ms", integer, new("45000"), atLeast(1), 0,
+		"consumer.heartbeat.interval.ms", integer, new("5000"), atLeast(1), Supported,
+		"Time between heartbeats of a member.",
+	},
+	{
+		"consumer.session.timeout.ms", integer, new("45000"), atLeast(1), Supported,
 		"Time without a heartbeat after which a member is removed from its group.",
 	},
 	{

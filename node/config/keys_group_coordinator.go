@@ -38,7 +38,13 @@ var coordinatorKeys = []Key{
 		"How long offsets of a group without members are kept.",
 	},
 	{"offsets.topic.compression.codec", integer, new("0"), between(0, 4), Supported, "Codec of the offsets topic, by number."},
-	{"offsets.topic.num.partitions", integer, new("50"), atLeast(1), Supported, "Partitions of the offsets topic."},
+	{
+		"offsets.topic.num.partitions", integer, new("50"), between(1, 10000), Supported,
+		"Partitions of the offsets topic.",
+	},
 	{"offsets.topic.replication.factor", short, new("3"), atLeast(1), Supported, "Replicas of the offsets topic."},
-	{"offsets.topic.segment.bytes", integer, new("104857600"), atLeast(1), Supported, "Segment size of the offsets topic."},
+	{
+		"offsets.topic.segment.bytes", integer, new("104857600"), atLeast(1048576), Supported,
+		"Segment size of the offsets topic.",
+	},
 }

@@ -32,12 +32,15 @@ var networkKeys = []Key{
 	},
 	{"max.connection.creation.rate", integer, new(maxInt), atLeast(0), Supported | ClusterWide, "New connections per second."},
 	{
-		"max.connections", integer, new(maxInt), atLeast(0), Supported | ClusterWide,
-		"Maximum number of connections of the node, or of one listener.",
+		"max.connections", integer, new(maxInt), atLeast(0), Supported | ClusterWide | StaticOnly,
+		"Maximum number of client connections of the node.",
 	},
-	{"max.connections.per.ip", integer, new(maxInt), atLeast(0), Supported | ClusterWide, "Maximum number of connections from one IP address."},
 	{
-		"max.connections.per.ip.overrides", text, new(""), nil, ClusterWide,
+		"max.connections.per.ip", integer, new(maxInt), atLeast(0), Supported | ClusterWide | StaticOnly,
+		"Maximum number of connections from one IP address.",
+	},
+	{
+		"max.connections.per.ip.overrides", text, new(""), nil, Supported | ClusterWide | StaticOnly,
 		"Exceptions to max.connections.per.ip, as address:number.",
 	},
 	{

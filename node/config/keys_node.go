@@ -1,8 +1,10 @@
 package config
 
+import "errors"
+
 // nodeKeys configure the identity and the roles of a node, and its threads.
 var nodeKeys = []Key{
-	{"alter.config.policy.class.name", class, nil, nil, 0, "Java class that can reject changes of configs."},
+	{"alter.config.policy.class.name", class, nil, noPolicy, 0, "Java class that can reject changes of configs."},
 	{"auto.create.topics.enable", boolean, new("true"), nil, Supported, "Whether a missing topic is created when a client requests it."},
 	{
 		"auto.leader.rebalance.enable", boolean, new("true"), nil, Supported,
@@ -11,7 +13,10 @@ var nodeKeys = []Key{
 	{"background.threads", integer, new("10"), atLeast(1), ClusterWide, "Threads for background work."},
 	{"broker.id", integer, new("-1"), nil, Supported, "Old name of node.id. If both are set, they must be equal."},
 	{"broker.rack", text, nil, nil, Supported, "The rack or availability zone of the node. Replicas are distributed over racks."},
-	{"config.providers", list, new(""), noEmptyElements, Supported | ClusterWide, "Names of config providers for values of other keys."},
+	{
+		"config.providers", list, new(""), noEmptyElements, Supported | ClusterWide | StaticOnly,
+		"Names of config providers for values of other keys.",
+	},
 	{
 		"controlled.shutdown.enable", boolean, new("true"), nil, 0,
 		"Whether a node moves its leaderships to other nodes before it stops.",
@@ -24,9 +29,9 @@ var nodeKeys = []Key{
 		"controller.performance.sample.period.ms", long, new("60000"), atLeast(100), Unlisted,
 		"How often the controller logs its performance.",
 	},
-	{"create.topic.policy.class.name", class, nil, nil, 0, "Java class that can reject new topics."},
+	{"create.topic.policy.class.name", class, nil, noPolicy, 0, "Java class that can reject new topics."},
 	{
-		"default.replication.factor", integer, new("1"), nil, Supported,
+		"default.replication.factor", integer, new("1"), between(1, 32767), Supported,
 		"Replication factor of new topics, if the request contains none.",
 	},
 	{"delete.topic.enable", boolean, new("true"), nil, Supported, "Whether topics may be deleted."},
@@ -59,7 +64,7 @@ var nodeKeys = []Key{
 	},
 	{"server.max.startup.time.ms", long, new(maxLong), atLeast(0), Unlisted, "Maximum duration of the start."},
 	{
-		"unclean.leader.election.interval.ms", long, new("300000"), atLeast(1), Unlisted,
+		"unclean.leader.election.interval.ms", long, new("300000"), atLeast(1), Supported | Unlisted,
 		"How often the controller looks for partitions that need an unclean election.",
 	},
 	{
@@ -70,4 +75,12 @@ var nodeKeys = []Key{
 		"unstable.feature.versions.enable", boolean, new("false"), nil, Unlisted,
 		"Whether feature levels that are not final are allowed.",
 	},
+}
+
+// noPolicy accepts no class. To ignore a policy would allow the changes that it rejects.
+func noPolicy(v value) error {
+	if v != "" {
+		return errors.New("must not be set, because Odradek cannot run Java classes: remove it, and use ACLs")
+	}
+	return nil
 }

@@ -35,7 +35,7 @@ var odradekKeys = []Key{
 		"Number of logs without other replicas that each shard opens at its start. The others are opened when they are used, or later in the background.",
 	},
 	{
-		"odradek.reserve.bytes", long, new("16777216"), atLeast(0), Supported,
+		"odradek.reserve.bytes", long, new("16777216"), between(0, 1<<30), Supported,
 		"Size of a reserve file in each log directory. It is deleted when the disk is full, so that the node can start, serve reads and delete records. 0 disables it.",
 	},
 	{

@@ -3,10 +3,13 @@ package config
 // quorumKeys configure controllers and the metadata log.
 var quorumKeys = []Key{
 	{
-		"broker.heartbeat.interval.ms", integer, new("2000"), nil, Supported,
+		"broker.heartbeat.interval.ms", integer, new("2000"), atLeast(10), Supported,
 		"How often a broker sends a heartbeat to the active controller.",
 	},
-	{"broker.session.timeout.ms", integer, new("9000"), nil, Supported, "Time without a heartbeat after which a broker is fenced."},
+	{
+		"broker.session.timeout.ms", integer, new("9000"), atLeast(20), Supported,
+		"Time without a heartbeat after which a broker is fenced.",
+	},
 	{"controller.listener.names", list, nil, notEmpty, Supported, "Names of the listeners for controllers, separated by commas."},
 	{
 		"controller.quorum.append.linger.ms", integer, new("25"), atLeast(0), 0,

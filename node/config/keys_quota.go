@@ -20,11 +20,11 @@ var quotaKeys = []Key{
 		"Length of a sample for quotas on changes of the metadata.",
 	},
 	{
-		"follower.replication.throttled.rate", long, nil, atLeast(0), ClusterWide | Unlisted,
+		"follower.replication.throttled.rate", long, nil, atLeast(0), Supported | ClusterWide | Unlisted,
 		"Bytes per second that throttled followers fetch.",
 	},
 	{
-		"leader.replication.throttled.rate", long, nil, atLeast(0), ClusterWide | Unlisted,
+		"leader.replication.throttled.rate", long, nil, atLeast(0), Supported | ClusterWide | Unlisted,
 		"Bytes per second that throttled leaders send to followers.",
 	},
 	{"quota.window.num", integer, new("11"), atLeast(1), Supported, "Samples kept for client quotas."},

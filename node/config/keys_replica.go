@@ -3,13 +3,16 @@ package config
 // replicaKeys configure followers.
 var replicaKeys = []Key{
 	{"num.replica.fetchers", integer, new("1"), atLeast(1), ClusterWide, "Threads that fetch from each other broker."},
-	{"replica.fetch.backoff.ms", integer, new("1000"), atLeast(0), Supported, "Pause after a fetch of a partition that failed."},
+	{
+		"replica.fetch.backoff.ms", integer, new("1000"), atLeast(0), Supported,
+		"Longest pause after a failed fetch; 20 at least.",
+	},
 	{"replica.fetch.max.bytes", integer, new("1048576"), atLeast(0), Supported, "Bytes to fetch of each partition."},
 	{"replica.fetch.min.bytes", integer, new("1"), nil, Supported, "Minimum size of a fetch response; the leader waits until it is reached."},
 	{"replica.fetch.response.max.bytes", integer, new("10485760"), atLeast(0), Supported, "Bytes of one fetch of a follower."},
 	{
 		"replica.fetch.wait.max.ms", integer, new("500"), nil, Supported,
-		"How long the leader waits until there is enough to fetch.",
+		"How long the leader waits until there is enough to fetch; 10 at least.",
 	},
 	{
 		"replica.high.watermark.checkpoint.interval.ms", long, new("5000"), nil, Supported,

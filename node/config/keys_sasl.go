@@ -42,5 +42,8 @@ var saslKeys = []Key{
 	{"sasl.mechanism.controller.protocol", text, new("GSSAPI"), nil, Supported, "Mechanism towards controllers."},
 	{"sasl.mechanism.inter.broker.protocol", text, new("GSSAPI"), nil, Supported | PerBroker, "Mechanism between brokers."},
 	{"sasl.server.callback.handler.class", class, nil, nil, Supported, "A Java class that answers for a server."},
-	{"sasl.server.max.receive.size", integer, new("524288"), nil, Supported, "Most bytes of a message during authentication."},
+	{
+		"sasl.server.max.receive.size", integer, new("524288"), atLeast(1), Supported,
+		"Most bytes of a message during authentication.",
+	},
 }

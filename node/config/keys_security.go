@@ -19,7 +19,7 @@ var securityKeys = []Key{
 	{"delegation.token.secret.key", password, nil, nil, 0, "Secret with which delegation tokens are made."},
 	{
 		"principal.builder.class", class, new("org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder"), nil, PerBroker,
-		"A Java class that names who is behind a connection.",
+		"A Java class that names the principal of a connection.",
 	},
 	{"security.providers", text, nil, nil, 0, "Java classes of security providers."},
 }

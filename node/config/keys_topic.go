@@ -28,13 +28,13 @@ var topicKeys = sortedKeys([]Key{
 		"Time after which written records are synced, if records alone do not cause it.",
 	},
 	{
-		"follower.replication.throttled.replicas", list, new(""), throttledReplicas, 0,
+		"follower.replication.throttled.replicas", list, new(""), throttledReplicas, Supported,
 		"Replicas whose fetching is throttled, as partition:broker, or * for all.",
 	},
 	{"index.interval.bytes", integer, new("4096"), atLeast(0), Supported, "Bytes between two entries of the offset index."},
-	{"internal.segment.bytes", integer, nil, nil, Unlisted, "Size at which a segment ends; for tests."},
+	{"internal.segment.bytes", integer, nil, nil, Supported | Unlisted, "Size at which a segment ends; for tests."},
 	{
-		"leader.replication.throttled.replicas", list, new(""), throttledReplicas, 0,
+		"leader.replication.throttled.replicas", list, new(""), throttledReplicas, Supported,
 		"Replicas whose sending to followers is throttled, as partition:broker, or * for all.",
 	},
 	{
@@ -47,7 +47,7 @@ var topicKeys = sortedKeys([]Key{
 	},
 	{"max.compaction.lag.ms", long, new(maxLong), atLeast(1), Supported, "Maximum age of records that are not yet compacted."},
 	{
-		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), 0,
+		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), Supported,
 		"Maximum size of each record in a compressed batch, after decompression, in bytes.",
 	},
 	{"max.message.bytes", integer, new("1048588"), atLeast(0), Supported, "Maximum size of a batch in bytes."},
@@ -97,7 +97,7 @@ var topicKeys = sortedKeys([]Key{
 	{"segment.jitter.ms", long, new("0"), atLeast(0), Supported, "Maximum random time by which a segment ends earlier."},
 	{"segment.ms", long, new("604800000"), atLeast(1), Supported, "Age at which a segment ends."},
 	{
-		"unclean.leader.election.enable", boolean, new("false"), nil, 0,
+		"unclean.leader.election.enable", boolean, new("false"), nil, Supported,
 		"Whether a replica that may lack records can become the leader, if no other can.",
 	},
 })

@@ -71,8 +71,8 @@ var topicDefaultKeys = []Key{
 		"How long the files of a removed segment are kept.",
 	},
 	{
-		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), ClusterWide,
-		"Maximum size of a decompressed batch in bytes.",
+		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), Supported | ClusterWide,
+		"Maximum size of each record in a compressed batch, after decompression, in bytes.",
 	},
 	{"message.max.bytes", integer, new("1048588"), atLeast(0), Supported | ClusterWide, "Maximum size of a batch in bytes."},
 	{
@@ -80,7 +80,7 @@ var topicDefaultKeys = []Key{
 		"Minimum number of in-sync replicas for writes with acks=all.",
 	},
 	{
-		"unclean.leader.election.enable", boolean, new("false"), nil, ClusterWide,
+		"unclean.leader.election.enable", boolean, new("false"), nil, Supported | ClusterWide,
 		"Whether a replica that may lack records can become the leader, if no other can.",
 	},
 }

@@ -34,8 +34,8 @@ type Voter struct {
 
 var (
 	listenerForm = regexp.MustCompile(`^(.+)://\[?([0-9a-zA-Z\-%._:]*)\]?:([0-9]+)$`)
-	voterForm    = regexp.MustCompile(`^([0-9]+)@\[?([0-9a-zA-Z\-%._:]+)\]?:([0-9]+)$`)
-	addressForm  = regexp.MustCompile(`^\[?([0-9a-zA-Z\-%._:]+)\]?:([0-9]+)$`)
+	voterForm    = regexp.MustCompile(`^([0-9]+)@(?:[\w%.-]*://)?\[?([0-9a-zA-Z\-%._:]+)\]?:([0-9]+)$`)
+	addressForm  = regexp.MustCompile(`^(?:[\w%.-]*://)?(\[?[0-9a-zA-Z\-%._:]+\]?:[0-9]+)$`)
 	ipv4Form     = regexp.MustCompile(`^[0-9]+(\.[0-9]+){3}$`)
 )
 
@@ -89,19 +89,26 @@ func checkPorts(all []Listener) error {
 
 func isIPv6(l Listener) bool { return strings.Contains(l.Host, ":") }
 
+// splitPairs returns the elements of a list of key:value, which may end with a comma.
+func splitPairs(s string) []string { return splitList(strings.TrimRight(s, ", \t")) }
+
 // parseProtocols parses a list of name:protocol.
 func parseProtocols(s string) (map[string]string, error) {
 	protocols := map[string]string{}
-	for _, pair := range splitList(strings.TrimSpace(s)) {
+	for _, pair := range splitPairs(s) {
 		name, protocol, ok := strings.Cut(pair, ":")
 		if !ok {
 			return nil, fmt.Errorf("%q is not of the form name:protocol", pair)
 		}
 		protocol = strings.ToUpper(strings.TrimSpace(protocol))
 		if !slices.Contains(SecurityProtocols, protocol) {
-			return nil, fmt.Errorf("%s is not a security protocol", protocol)
+			return nil, fmt.Errorf("%s is not a security protocol: use one of %v", protocol, SecurityProtocols)
 		}
-		protocols[strings.ToUpper(strings.TrimSpace(name))] = protocol
+		name = strings.ToUpper(strings.TrimSpace(name))
+		if old := protocols[name]; old != "" && old != protocol {
+			return nil, fmt.Errorf("listener %s has the protocols %s and %s: remove one", name, old, protocol)
+		}
+		protocols[name] = protocol
 	}
 	return protocols, nil
 }

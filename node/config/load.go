@@ -63,12 +63,14 @@ func Load(settings, overrides []Setting) (*Broker, []Warning, error) {
 		l.given[s.Key] = s
 	}
 	l.checkEach()
-	l.checkListenerPrefixes()
 	b := &Broker{Static: l.withImpliedDefaults()}
 	if l.errs == nil {
 		b.setStaticFields()
 		l.loadListeners(b)
 		l.checkRules(b)
+	}
+	if l.errs == nil {
+		l.warnOfIgnored(b)
 	}
 	slices.SortStableFunc(l.warnings, func(a, b Warning) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), strings.Compare(a.Key, b.Key))
@@ -120,7 +122,6 @@ const maxUnknownWord = 24
 func (l *loader) checkEach() {
 	for _, name := range slices.Sorted(maps.Keys(l.given)) {
 		s, k := l.given[name], brokerKey(name)
-		base, ofListener := baseName(name)
 		switch {
 		case strings.HasPrefix(name, "config.providers."):
 			continue
@@ -130,13 +131,21 @@ func (l *loader) checkEach() {
 		case k == nil:
 			l.addWarning(s, "unknown property %s is ignored", name)
 			continue
-		case ofListener && !isSecurityKey(base):
-			l.addWarning(s, "%s is ignored: Odradek does not support this setting for a single listener", name)
-		case !k.Is(Supported):
-			l.addWarning(s, "%s has no effect in Odradek", name)
 		}
 		if _, err := k.parseChecked(s.Value); err != nil {
 			l.addError(err, name)
+		}
+	}
+}
+
+// warnOfIgnored adds a warning for each known key without an effect.
+func (l *loader) warnOfIgnored(b *Broker) {
+	for _, name := range slices.Sorted(maps.Keys(l.given)) {
+		if brokerKey(name) == nil {
+			continue
+		}
+		if reason := b.ignoredReason(name); reason != "" {
+			l.addWarning(l.given[name], "%s %s", name, reason)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 package config
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -44,8 +44,9 @@ func (l *loader) loadListeners(b *Broker) {
 	if len(b.Listeners) == 0 {
 		l.addError(fmt.Errorf("listeners: a broker needs a listener that is not in controller.listener.names"), "listeners")
 	}
-	l.setAdvertised(b, all, controllers)
-	l.setInterBrokerListener(b)
+	if l.setAdvertised(b, all, controllers) {
+		l.setInterBrokerListener(b)
+	}
 	l.loadVoters(b)
 }
 
@@ -78,55 +79,76 @@ func (l *loader) setProtocols(b *Broker, all []Listener, controllers []string) b
 		l.addError(fmt.Errorf("%s: %w", key, err), key)
 		return false
 	}
+	names := slices.Clone(controllers)
+	for _, x := range all {
+		names = append(names, x.Name)
+	}
+	// With TLS or SASL anywhere, a listener of controllers must not be open by default: it can change all metadata.
 	_, explicit := l.given[key]
-	complete := true
-	protocolOf := func(name string) string {
-		if protocols[name] == "" && complete && (explicit || !slices.Contains(controllers, name)) {
-			l.addError(fmt.Errorf("%s: the protocol of listener %s is missing", key, name), key, "listeners")
-			complete = false
+	hasDefault := !explicit && !slices.ContainsFunc(names, func(name string) bool {
+		return protocols[name] != "" && protocols[name] != "PLAINTEXT"
+	})
+	for _, name := range names {
+		if hasDefault && slices.Contains(controllers, name) {
+			protocols[name] = "PLAINTEXT"
 		}
-		return cmp.Or(protocols[name], "PLAINTEXT")
+		if protocols[name] == "" {
+			const form = "%s: the protocol of listener %s is missing: add %[2]s:PROTOCOL, with one of %v"
+			l.addError(fmt.Errorf(form, key, name, SecurityProtocols), key, "listeners")
+			return false
+		}
 	}
 	for i := range all {
-		all[i].Protocol = protocolOf(all[i].Name)
+		all[i].Protocol = protocols[all[i].Name]
 	}
 	if len(controllers) > 0 {
-		b.ControllerProtocol = protocolOf(controllers[0])
+		b.ControllerProtocol = protocols[controllers[0]]
 	}
-	return complete
+	return true
 }
 
-// setAdvertised sets the addresses that are announced to clients and other nodes.
-func (l *loader) setAdvertised(b *Broker, all []Listener, controllers []string) {
+// setAdvertised sets the addresses that are announced to clients and other nodes. It returns false after an
+// error.
+func (l *loader) setAdvertised(b *Broker, all []Listener, controllers []string) bool {
 	const key = "advertised.listeners"
-	advertised := slices.Clone(all)
-	if list := b.List(key); list != nil {
-		var err error
-		if advertised, err = parseListeners(list); err != nil {
-			l.addError(fmt.Errorf("%s: %w", key, err), key)
-			return
+	brokers, _ := splitControllers(all, controllers)
+	given, err := parseListeners(b.List(key))
+	if given == nil && err == nil {
+		given = brokers
+	}
+	for _, x := range given {
+		at := slices.IndexFunc(all, func(own Listener) bool { return own.Name == x.Name })
+		isController := slices.Contains(controllers, x.Name)
+		switch {
+		case (isController && !b.IsController()) || (!isController && !b.IsBroker()):
+			l.addWarning(l.given[key], "%s: %s is ignored: it is not for a role of this node", key, x.Name)
+		case at < 0:
+			err = fmt.Errorf("there is no listener %s in listeners", x.Name)
+		case x.Host == "0.0.0.0" && (b.IsBroker() || b.HasDynamicQuorum()):
+			err = fmt.Errorf("0.0.0.0 is not an address at which others can reach %s: set %s", x.Name, key)
+		case isController:
+			x.Protocol = all[at].Protocol
+			b.AdvertisedControllers = append(b.AdvertisedControllers, x)
+		default:
+			x.Protocol = all[at].Protocol
+			b.Advertised = append(b.Advertised, x)
 		}
 	}
-	for i := range advertised {
-		index := slices.IndexFunc(all, func(x Listener) bool { return x.Name == advertised[i].Name })
-		if index < 0 {
-			l.addError(fmt.Errorf("%s: there is no listener %s in listeners", key, advertised[i].Name), key)
-			return
-		}
-		if advertised[i].Protocol = all[index].Protocol; advertised[i].Host == "0.0.0.0" && (b.IsBroker() || b.HasDynamicQuorum()) {
-			l.addError(fmt.Errorf("%s: 0.0.0.0 is not an address at which others can reach %s: set advertised.listeners", key, advertised[i].Name), key, "listeners")
-			return
-		}
-	}
-	b.Advertised, b.AdvertisedControllers = splitControllers(advertised, controllers)
 	for _, x := range b.ControllerListeners {
+		if x.Host == "0.0.0.0" {
+			x.Host = "" // the name of the machine
+		}
 		if !hasListener(b.AdvertisedControllers, x.Name) {
 			b.AdvertisedControllers = append(b.AdvertisedControllers, x)
 		}
 	}
-	if b.IsBroker() && len(b.Advertised) == 0 {
-		l.addError(fmt.Errorf("%s: a broker needs an address that is not in controller.listener.names", key), key, "listeners")
+	if err == nil && b.IsBroker() && len(b.Advertised) == 0 {
+		err = errors.New("a broker needs an address that is not in controller.listener.names")
 	}
+	if err != nil {
+		l.addError(fmt.Errorf("%s: %w", key, err), key, "listeners")
+	}
+	return err == nil
 }
 
 // setInterBrokerListener sets the listener that brokers use among themselves.
@@ -140,7 +162,8 @@ func (l *loader) setInterBrokerListener(b *Broker) {
 		return
 	}
 	if !hasListener(b.Advertised, b.InterBrokerListener) {
-		l.addError(fmt.Errorf("%s: %s is not an advertised listener", key, b.InterBrokerListener), key, old, "advertised.listeners", "listeners")
+		err := fmt.Errorf("%s: %s is not an advertised listener: set it to one of them", key, b.InterBrokerListener)
+		l.addError(err, key, old, "advertised.listeners", "listeners")
 	}
 }
 
@@ -157,17 +180,23 @@ func (l *loader) loadVoters(b *Broker) {
 	named := slices.ContainsFunc(b.Voters, func(v Voter) bool { return v.ID == b.NodeID })
 	switch {
 	case b.IsController() && len(b.Voters) > 0 && !named:
-		l.addError(fmt.Errorf("%s: node %d is missing, but process.roles makes it a controller", key, b.NodeID), key, "node.id", "process.roles")
+		const form = "%s: node %d is missing, but process.roles makes it a controller: check node.id"
+		l.addError(fmt.Errorf(form, key, b.NodeID), key, "node.id", "process.roles")
 	case !b.IsController() && named:
 		l.addError(fmt.Errorf("%s: node %d is a voter, but process.roles does not make it a controller", key, b.NodeID), key, "node.id", "process.roles")
 	case !b.IsController() && len(b.Voters) == 0 && len(b.BootstrapServers) == 0:
 		l.addError(fmt.Errorf("%s or %s must be set on a node that is a broker only", key, seeds), key)
 	case b.IsController() && b.HasDynamicQuorum() && len(b.ControllerListeners) == 0:
 		l.addError(fmt.Errorf("%s: a controller needs a listener that is in controller.listener.names", seeds), seeds)
+	case b.ControllerListenerName == "" && (!b.IsController() || len(b.Voters) > 1):
+		const names = "controller.listener.names"
+		l.addError(errors.New(names+" must be set in a cluster: name the listener of the controllers"), names)
 	}
 	l.checkOwnVoter(b)
-	for _, s := range b.BootstrapServers {
-		if !addressForm.MatchString(s) {
+	for i, s := range b.BootstrapServers {
+		if m := addressForm.FindStringSubmatch(s); m != nil {
+			b.BootstrapServers[i] = m[1] // Kafka ignores the name of a listener before it
+		} else {
 			l.addError(fmt.Errorf("%s: %q is not of the form host:port", seeds, s), seeds)
 		}
 	}

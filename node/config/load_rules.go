@@ -3,7 +3,6 @@ package config
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // rule is a condition on several keys (Kafka's KafkaConfig.validateValues). violation returns what
@@ -53,6 +52,10 @@ var rules = append([]rule{
 		late := idle >= 0 && b.intValue("connection.failed.authentication.delay.ms") >= idle
 		return messageIf(late, "connection.failed.authentication.delay.ms must be less than connections.max.idle.ms")
 	}},
+	{[]string{"group.coordinator.rebalance.protocols"}, func(b *Broker) string {
+		hasClassic := slices.Contains(b.List("group.coordinator.rebalance.protocols"), "classic")
+		return messageIf(!hasClassic, "group.coordinator.rebalance.protocols must contain classic")
+	}},
 	{[]string{"cordoned.log.dirs"}, checkCordonedDirs},
 	{[]string{"broker.id", "node.id"}, func(b *Broker) string {
 		return messageIf(b.intValue("broker.id") != b.intValue("node.id"), "broker.id and node.id must be equal")
@@ -61,6 +64,22 @@ var rules = append([]rule{
 		return messageIf(len(b.List("process.roles")) == 0, "process.roles is empty")
 	}},
 }, groupRules()...)
+
+// startRules apply only to server.properties. Kafka accepts dynamic configs that violate them.
+var startRules = []rule{
+	{[]string{"log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"}, func(b *Broker) string {
+		return b.requireAtMost("log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms")
+	}},
+	{[]string{"max.connections"}, func(b *Broker) string {
+		return messageIf(b.MaxConnections == 0, "max.connections must be at least 1: remove it for no limit")
+	}},
+	{[]string{"broker.heartbeat.interval.ms", "broker.session.timeout.ms"}, func(b *Broker) string {
+		// The timeout of a node that is only a broker has no effect: that of the controller counts.
+		isLate := b.IsBroker() && b.IsController() &&
+			b.intValue("broker.heartbeat.interval.ms") >= b.intValue("broker.session.timeout.ms")
+		return messageIf(isLate, "broker.heartbeat.interval.ms must be less than broker.session.timeout.ms")
+	}},
+}
 
 // messageIf returns the message if the condition is true, or else "".
 func messageIf(condition bool, reason string) string {
@@ -92,26 +111,9 @@ func checkCordonedDirs(b *Broker) string {
 	return ""
 }
 
-// parseAddressCounts parses a list of address:number.
-func parseAddressCounts(s string) (map[string]int, error) {
-	counts := map[string]int{}
-	for _, pair := range splitList(strings.TrimSpace(s)) {
-		at := strings.LastIndex(pair, ":")
-		if at < 1 {
-			return nil, fmt.Errorf("%q is not of the form address:number", pair)
-		}
-		n, err := parseInt(strings.TrimSpace(pair[at+1:]), 32, "INT")
-		if err != nil {
-			return nil, fmt.Errorf("%q: %w", pair, err)
-		}
-		counts[strings.TrimSpace(pair[:at])] = int(n.(int64))
-	}
-	return counts, nil
-}
-
 // checkRules checks all rules.
 func (l *loader) checkRules(b *Broker) {
-	for _, r := range rules {
+	for _, r := range slices.Concat(rules, startRules) {
 		if reason := r.violation(b); reason != "" {
 			l.addError(fmt.Errorf("%s", reason), r.keys...)
 		}

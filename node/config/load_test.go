@@ -71,7 +71,7 @@ func TestNothingGivenIsASingleNode(t *testing.T) {
 		Listeners:           []Listener{{"PLAINTEXT", "", 9092, "PLAINTEXT"}},
 		Advertised:          []Listener{{"PLAINTEXT", "", 9092, "PLAINTEXT"}},
 		InterBrokerListener: "PLAINTEXT", BootstrapServers: []string{}, NumPartitions: 1, ReplicationFactor: 1, AutoCreateTopics: true,
-		DeleteTopics: true, FetchMaxBytes: 57671680, FetchSessionSlots: 1000, RetentionCheckMs: 300000,
+		DeleteTopics: true, FetchMaxBytes: 57671680, FetchSessionSlots: 1000,
 		RequestMaxBytes: 104857600, QueuedMaxBytes: -1, ConnectionIdleMs: 600000, SendBufferBytes: 102400,
 		ReceiveBufferBytes: 102400, ProducerExpirationMs: 86400000, MaxConnections: math.MaxInt32,
 		MaxConnectionsPerIP: math.MaxInt32,

@@ -2,8 +2,7 @@ package config
 
 import (
 	"fmt"
-	"maps"
-	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,21 +31,6 @@ func (b *Broker) IsSecured() bool {
 func isSecurityKey(name string) bool {
 	return strings.HasPrefix(name, "ssl.") || strings.HasPrefix(name, "sasl.") ||
 		slices.Contains([]string{"connections.max.reauth.ms", "connection.failed.authentication.delay.ms", "principal.builder.class"}, name)
-}
-
-// IsStaticSecurity reports whether a property for TLS or SASL has an effect only in the configuration file.
-func IsStaticSecurity(name string) bool {
-	base, _ := baseName(name)
-	return isSecurityKey(base) && !slices.Contains(keystoreKeys, base)
-}
-
-// checkListenerPrefixes warns of security settings whose prefix has capitals. Kafka ignores them, too.
-func (l *loader) checkListenerPrefixes() {
-	for _, name := range slices.Sorted(maps.Keys(l.given)) {
-		if base, ok := baseName(name); ok && isSecurityKey(base) && name != strings.ToLower(name) {
-			l.addWarning(l.given[name], "%s is ignored: write the listener and the mechanism in lower case", name)
-		}
-	}
 }
 
 // Security has the TLS and SASL settings of a listener or a client. The first of these is effective:
@@ -78,14 +62,22 @@ func (s Security) FullName(key string) string {
 // Own returns the value that is set under the FullName of a key, or "".
 func (s Security) Own(key string) string { return strings.TrimSpace(s.Values[s.FullName(key)]) }
 
-// Text returns the effective value of a key without surrounding blanks, or "".
-func (s Security) Text(key string) string {
+// Lookup returns the value of a key without surrounding blanks, and whether it is set.
+func (s Security) Lookup(key string) (_ string, isSet bool) {
 	for _, name := range []string{s.FullName(key), s.ForMechanism("").FullName(key), key} {
 		if v, ok := s.Values[name]; ok {
-			return strings.TrimSpace(v)
+			return strings.TrimSpace(v), true
 		}
 	}
-	v, _ := lookupDefault(key)
+	return "", false
+}
+
+// Text returns the effective value of a key without surrounding blanks, or "".
+func (s Security) Text(key string) string {
+	v, isSet := s.Lookup(key)
+	if !isSet {
+		v, _ = lookupDefault(key)
+	}
 	return v
 }
 
@@ -101,16 +93,20 @@ func (s Security) Int(key string) int64 {
 	return n
 }
 
-// Millis returns a duration that is given in milliseconds. Very long ones are cut, and negative ones are 0.
-func (s Security) Millis(key string) time.Duration {
-	return time.Duration(max(0, min(s.Int(key), math.MaxInt64/int64(time.Millisecond)))) * time.Millisecond
-}
+// Duration returns a time, like Broker.Duration.
+func (s Security) Duration(key string) time.Duration { return toDuration(key, s.Int(key)) }
+
+// builtInClass matches the plugins that are part of Kafka. The package alone is no proof: third parties use it.
+var builtInClass = regexp.MustCompile(`^org\.apache\.kafka\.common\.security\.[a-z.]+\.(` +
+	`DefaultKafkaPrincipalBuilder|(Default|CommonNameLogging)SslEngineFactory|(Default|OAuthBearerRefreshing)Login|` +
+	`(Default|Broker|Client)JwtValidator|(Default|File|ClientCredentials|JwtBearer)JwtRetriever|` +
+	`((Plain|Scram|Sasl)Server|(OAuthBearer)?SaslClient|OAuthBearer(Unsecured)?(Login|Validator))CallbackHandler)$`)
 
 // CheckClasses returns an error if one of the keys names a Java class that is not part of Kafka. To ignore
 // such a plugin could let in clients that it refuses.
 func (s Security) CheckClasses(keys ...string) error {
 	for _, key := range keys {
-		if class := s.Text(key); class != "" && !strings.HasPrefix(class, "org.apache.kafka.common.security.") {
+		if class := s.Text(key); class != "" && !builtInClass.MatchString(class) {
 			return fmt.Errorf("%s is %s, and Odradek cannot run Java classes: remove the setting, see docs/security.md", key, class)
 		}
 	}

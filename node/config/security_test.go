@@ -7,7 +7,8 @@ import (
 )
 
 func TestWarningsNameCapitalPrefixesButNoLinesOfKeys(t *testing.T) {
-	settings, _ := Parse("listener.name.A.ssl.client.auth=required\nlistener.name.a.ssl.client.auth=required\nMIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEH")
+	settings, _ := Parse("listener.name.SSL.ssl.client.auth=required\nlistener.name.ssl.ssl.client.auth=required\n" +
+		"listeners=PLAINTEXT://:1,SSL://:2\nMIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEH")
 	_, warnings, err := Load(settings, nil)
 	if text := fmt.Sprint(warnings); err != nil || len(warnings) != 2 || !strings.Contains(text, "lower case") || strings.Contains(text, "MIGH") {
 		t.Errorf("%s, %v", text, err)

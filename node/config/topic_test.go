@@ -58,11 +58,11 @@ func TestATopicsOverridesAreTyped(t *testing.T) {
 
 func TestDynamicConfigsAreFollowedAndTheRestStays(t *testing.T) {
 	b := &Broker{NodeID: 9, NumPartitions: 4}
-	next := b.WithDynamic(map[string]string{"producer.id.expiration.ms": "5"}, map[string]string{"max.connections": "3", "num.partitions": "8"})
-	if next.ProducerExpirationMs != 5 || next.MaxConnections != 3 || next.NodeID != 9 || next.NumPartitions != 4 {
+	next := b.WithDynamic(map[string]string{"producer.id.expiration.ms": "5"}, map[string]string{"num.partitions": "8"})
+	if next.ProducerExpirationMs != 5 || next.NodeID != 9 || next.NumPartitions != 4 {
 		t.Errorf("%+v", next)
 	}
-	if b.ProducerExpirationMs != 0 || b.MaxConnections != 0 {
+	if b.ProducerExpirationMs != 0 {
 		t.Errorf("the old one changed: %+v", b)
 	}
 }

@@ -51,9 +51,8 @@ const (
 	// alive sends a heartbeat at once when its connection to the active controller breaks, or when
 	// there is a new active controller. If none arrives in this time, the broker is fenced. In the
 	// worst case this causes an unnecessary election.
-	disconnectGrace         = 500 * time.Millisecond
-	newControllerGrace      = 3 * time.Second
-	uncleanElectionInterval = 5 * time.Minute // unclean.leader.election.interval.ms
+	disconnectGrace    = 500 * time.Millisecond
+	newControllerGrace = 3 * time.Second
 )
 
 // newActive returns the active controller for an epoch.
@@ -73,8 +72,10 @@ func (a *activeController) start() {
 		a.proposeInternal(a.c.initialUsers)
 	}
 	a.repeatEvery(sessionCheckInterval, a.expireSessions)
-	a.repeatEvery(a.c.secondsValue("leader.imbalance.check.interval.seconds"), func() { a.proposeUntilDone(a.c.decisions.Balance) })
-	a.repeatEvery(uncleanElectionInterval, func() { a.proposeUntilDone(a.c.decisions.ElectUnclean) })
+	balancePeriod := a.c.config.Duration("leader.imbalance.check.interval.seconds")
+	a.repeatEvery(balancePeriod, func() { a.proposeUntilDone(a.c.decisions.Balance) })
+	uncleanPeriod := a.c.config.Duration("unclean.leader.election.interval.ms")
+	a.repeatEvery(uncleanPeriod, func() { a.proposeUntilDone(a.c.decisions.ElectUnclean) })
 }
 
 // suspectVoters shortens the sessions of brokers on controllers to which this node has no
@@ -226,18 +227,6 @@ func (a *activeController) resign() {
 	for _, p := range queue {
 		p.done(nil, kerr.NotController)
 	}
-}
-
-// secondsValue returns a setting given in seconds.
-func (c *Controller) secondsValue(key string) time.Duration {
-	n, _ := c.config.Int(key)
-	return time.Duration(n) * time.Second
-}
-
-// millisValue returns a setting given in milliseconds.
-func (c *Controller) millisValue(key string) time.Duration {
-	n, _ := c.config.Int(key)
-	return time.Duration(n) * time.Millisecond
 }
 
 var _ env.Machine = (*Controller)(nil)

@@ -23,7 +23,8 @@ type testNode struct {
 
 // newTestNode returns a node whose active controller is node 2.
 func newTestNode(t *testing.T, properties string) *testNode {
-	settings := settingsOf(t, "node.id=1\ncontroller.quorum.voters=1@localhost:9093,2@b:9093\n"+properties)
+	const listeners = "listeners=PLAINTEXT://:9092,CONTROLLER://:9093\ncontroller.listener.names=CONTROLLER\n"
+	settings := settingsOf(t, listeners+"node.id=1\ncontroller.quorum.voters=1@localhost:9093,2@b:9093\n"+properties)
 	n := &testNode{Controller: New(settings, 0, rand.New(rand.NewPCG(0, 0))), out: env.NewOutbox(0)}
 	n.leader, n.shardsStarted = 2, true
 	n.image.MustReplay(0, meta.BootstrapRecords(1)...)

@@ -28,7 +28,8 @@ func settingsOf(t *testing.T, text string) *config.Broker {
 const (
 	aController = "node.id=1\nprocess.roles=controller\ncontroller.listener.names=CONTROLLER\nlisteners=CONTROLLER://a:1\nlog.dirs=/d\n"
 	dynamically = aController + "controller.quorum.bootstrap.servers=a:1,b:1\n"
-	aBroker     = "node.id=4\nprocess.roles=broker\nlog.dirs=/d,/e\ncontroller.quorum.bootstrap.servers=a:1\n"
+	aBroker     = "node.id=4\nprocess.roles=broker\nlog.dirs=/d,/e\ncontroller.quorum.bootstrap.servers=a:1\n" +
+		"controller.listener.names=CONTROLLER\n"
 )
 
 func format(b *config.Broker, f FormatOptions) ([]File, error) {

@@ -46,6 +46,7 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 	c.countCommitted(records, epoch)
 	c.publishSecurityChanges(records)
 	if c.shardsStarted {
+		c.warnOfIgnoredConfigs(records)
 		c.broadcast(Change{First: first, Records: records})
 	}
 	c.startShardsIfCaughtUp()
@@ -116,6 +117,7 @@ func (c *Controller) LoadSnapshot(_ env.Time, end int64, _ int32, values iter.Se
 	*c.image = *image
 	c.publishSecurity()
 	if c.shardsStarted {
+		c.warnOfIgnoredConfigs(records)
 		c.broadcast(Change{IsSnapshot: true, First: end - int64(len(records)), Records: records})
 	}
 }

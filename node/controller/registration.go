@@ -164,7 +164,7 @@ func (r *registration) heartbeatSucceeded(got *kmsg.BrokerHeartbeatResponse) {
 		return
 	case !got.IsFenced && r.onShutdownAllowed == nil:
 		r.startServing()
-		r.scheduleHeartbeat(r.c.millisValue("broker.heartbeat.interval.ms"))
+		r.scheduleHeartbeat(r.c.config.Duration("broker.heartbeat.interval.ms"))
 		return
 	}
 	r.scheduleHeartbeat(retryDelay)

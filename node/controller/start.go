@@ -370,6 +370,7 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 	startup.Incarnation = c.registration.incarnation
 	c.shardsStarted = true
 	c.warnOfAuthorizer()
+	c.warnOfIgnoredConfigs(startup.Records)
 	c.publishSecurity()
 	c.broadcast(Change{Startup: startup})
 	for _, f := range slices.Clone(c.oldJournals) {
@@ -377,6 +378,6 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 	}
 	if c.config.IsBroker() {
 		c.renewStorageMark(c.registration.register)
-		c.Every(c.millisValue("odradek.storage.mark.ms"), func() { c.renewStorageMark(func() {}) })
+		c.Every(c.config.Duration("odradek.storage.mark.ms"), func() { c.renewStorageMark(func() {}) })
 	}
 }

@@ -2,6 +2,7 @@ package host
 
 import (
 	"net"
+	"net/netip"
 	"time"
 
 	"odradek/node/env"
@@ -33,13 +34,17 @@ type Config struct {
 	Security         *security.Node // default: plain text
 	HandshakeTimeout time.Duration  // for the TLS handshake and the login of a client; default: 30 s
 
-	MaxConnections      int           // max.connections: further ones wait in the backlog. 0: unlimited
-	MaxConnectionsPerIP int           // max.connections.per.ip: further ones are closed. 0: unlimited
-	IdleTimeout         time.Duration // connections.max.idle.ms; default: 10 minutes
-	WriteTimeout        time.Duration // for the client to read what is sent; default: 1 minute
-	ClientMemory        int           // queued.max.request.bytes; default: 256 MiB
-	SendBuffer          int           // socket.send.buffer.bytes; 0 or less: the system's
-	ReceiveBuffer       int           // socket.receive.buffer.bytes; 0 or less: the system's
+	MaxConnections      int // max.connections: further ones wait in the backlog. 0: unlimited
+	MaxConnectionsPerIP int // max.connections.per.ip: further ones are closed. 0: unlimited
+	// ConnectionsByIP is max.connections.per.ip.overrides. If it has entries, a MaxConnectionsPerIP of 0 allows
+	// no connection from other addresses.
+	ConnectionsByIP map[netip.Addr]int
+
+	IdleTimeout   time.Duration // connections.max.idle.ms; default: 10 minutes
+	WriteTimeout  time.Duration // for the client to read what is sent; default: 1 minute
+	ClientMemory  int           // queued.max.request.bytes; default: 256 MiB
+	SendBuffer    int           // socket.send.buffer.bytes; 0 or less: the system's
+	ReceiveBuffer int           // socket.receive.buffer.bytes; 0 or less: the system's
 
 	DiskWorkers     int           // parallel disk operations of each machine; default: 16
 	FileSystem      FileSystem    // default: that of the operating system

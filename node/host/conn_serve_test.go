@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -320,6 +321,15 @@ func TestConnectionsOfOneAddressAboveTheLimitAreClosed(t *testing.T) {
 	if got := n.dial(t).roundTrip("two"); got != "two" {
 		t.Fatal(got)
 	}
+}
+
+func TestOnlyAddressesWithAnOverrideConnectIfTheLimitIsZero(t *testing.T) {
+	step, _ := recordConnEvents()
+	allow := func(ip string) Config { return Config{ConnectionsByIP: map[netip.Addr]int{netip.MustParseAddr(ip): 1}} }
+	startNode(t, allow("10.0.0.1"), lifecycle(step)).dial(t).expectEnd()
+	n := startNode(t, allow("127.0.0.1"), lifecycle(step))
+	expect(t, n.dial(t).roundTrip("one"), "one")
+	n.dial(t).expectEnd()
 }
 
 func isTimeout(err error) bool {

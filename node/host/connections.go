@@ -2,6 +2,7 @@ package host
 
 import (
 	"errors"
+	"math"
 	"net"
 	"net/netip"
 	"sync"
@@ -13,10 +14,11 @@ const drainTimeout = 500 * time.Millisecond
 
 // connections are the open connections of a node, with the limits for accepted ones.
 type connections struct {
-	slots       chan struct{}    // one for each client connection; nil: unlimited
-	perIP       int              // 0: unlimited
-	descriptors descriptorShares // for connections
-	open        sync.WaitGroup   // counts the connections
+	slots       chan struct{}      // one for each client connection; nil: unlimited
+	perIP       int                // 0: unlimited
+	overrides   map[netip.Addr]int // of perIP, see Config.ConnectionsByIP
+	descriptors descriptorShares   // for connections
+	open        sync.WaitGroup     // counts the connections
 
 	mu          sync.Mutex
 	all         map[*conn]struct{}
@@ -33,8 +35,9 @@ var (
 
 func newConnections(cfg Config) *connections {
 	c := &connections{
-		perIP: cfg.MaxConnectionsPerIP, descriptors: shareDescriptors(cfg.MaxDescriptors),
-		all: map[*conn]struct{}{}, controllers: map[*conn]struct{}{}, byIP: map[netip.Addr]int{},
+		perIP: cfg.MaxConnectionsPerIP, overrides: cfg.ConnectionsByIP,
+		descriptors: shareDescriptors(cfg.MaxDescriptors),
+		all:         map[*conn]struct{}{}, controllers: map[*conn]struct{}{}, byIP: map[netip.Addr]int{},
 	}
 	if cfg.MaxConnections > 0 {
 		c.slots = make(chan struct{}, cfg.MaxConnections)
@@ -85,12 +88,23 @@ func (c *connections) exceededLimit(n *conn) error {
 		used, allowed = c.byIP[n.ip()], c.descriptors.clients-c.clients
 	}
 	switch {
-	case n.limited && c.perIP > 0 && used >= c.perIP:
+	case n.limited && used >= c.limitOf(n.ip()):
 		return errTooManyPerIP
 	case used >= allowed:
 		return errTooManyConnections
 	}
 	return nil
+}
+
+// limitOf returns the number of connections that an address may have.
+func (c *connections) limitOf(ip netip.Addr) int {
+	if limit, ok := c.overrides[ip]; ok {
+		return limit
+	}
+	if c.perIP == 0 && len(c.overrides) == 0 {
+		return math.MaxInt
+	}
+	return c.perIP
 }
 
 // add adds a dialed connection.

@@ -13,8 +13,7 @@ type brokerSession struct {
 
 // sessionTimeout returns broker.session.timeout.ms.
 func (c *Controller) sessionTimeout() time.Duration {
-	ms, _ := c.config.Int("broker.session.timeout.ms")
-	return time.Duration(ms) * time.Millisecond
+	return c.config.Duration("broker.session.timeout.ms")
 }
 
 // Activate starts the sessions of all active brokers. The owner calls it when its node has

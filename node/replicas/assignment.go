@@ -3,7 +3,6 @@ package replicas
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -72,8 +71,7 @@ func (s *Set) addReplica(t *meta.Topic, index int32) {
 			"Delete the topic, or restart this node: its journals then get other names", r.Path())
 	}
 	s.replicas[key], s.sorted = r, nil
-	lag, _ := s.staticConfig.Int("replica.lag.time.max.ms")
-	r.partition.SetOwner(r, time.Duration(lag)*time.Millisecond)
+	r.partition.SetOwner(r, s.staticConfig.Duration("replica.lag.time.max.ms"))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	r.updateFetcher()
 	if s.offline[r.dir.Path] {

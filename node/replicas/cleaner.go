@@ -49,9 +49,8 @@ type cleanerStatus struct {
 func (c *cleaner) configure() {
 	config, before := c.s.config, c.backoff
 	threads, _ := config.Int("log.cleaner.threads")
-	backoff, _ := config.Int("log.cleaner.backoff.ms")
 	c.enabled = config.Bool("log.cleaner.enable") && threads > 0
-	c.backoff = max(time.Duration(min(backoff, 1<<40))*time.Millisecond, minCleanerBackoff)
+	c.backoff = max(config.Duration("log.cleaner.backoff.ms"), minCleanerBackoff)
 	c.nanosPerByte, c.busyUntil = 0, 0
 	if rate := config.Float("log.cleaner.io.max.bytes.per.second"); rate > 0 {
 		c.nanosPerByte = float64(time.Second) / max(rate/float64(config.NumShards), 1)
@@ -216,8 +215,7 @@ func (c *cleaner) IsCancelled() bool {
 // KeepTombstones keeps expired tombstones and markers for replica.lag.time.max.ms. A reader that must
 // not miss any calls it before each read.
 func (r *Replica) KeepTombstones() {
-	lag, _ := r.s.staticConfig.Int("replica.lag.time.max.ms")
-	r.cleaning.keepUntil = r.s.Now.Mono + time.Duration(lag)*time.Millisecond
+	r.cleaning.keepUntil = r.s.Now.Mono + r.s.staticConfig.Duration("replica.lag.time.max.ms")
 }
 
 func (r *Replica) mayPurge() bool { return r.s.Now.Mono >= r.cleaning.keepUntil }

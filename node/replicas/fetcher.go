@@ -188,7 +188,7 @@ func (f *fetcher) updateSession() bool {
 // nextFetch returns what a replica fetches next.
 func (f *fetcher) nextFetch(r *Replica) partitionFetch {
 	w := partitionFetch{replica: r, paused: f.s.Now.Mono < r.pauseUntil || r.lostStorage() || r.isOpening() || r.IsFull()}
-	if !w.paused && r.isThrottledFollower() && f.s.followerThrottle.isExceeded(f.s) {
+	if !w.paused && !r.isCaughtUp && r.isThrottledFollower() && f.s.followerThrottle.isExceeded(f.s) {
 		w.paused = true
 		f.retryThrottled()
 	}
@@ -231,6 +231,9 @@ func (r *Replica) hasUnsynced() bool {
 	return r.log != nil && r.failure == nil && r.log.AckLimit() < r.log.End()
 }
 
+// minFetchWaitMs replaces lower values of replica.fetch.wait.max.ms.
+const minFetchWaitMs = 10
+
 // request returns a Fetch request without partitions.
 func (f *fetcher) request() *kmsg.FetchRequest {
 	c := f.s.staticConfig
@@ -238,7 +241,9 @@ func (f *fetcher) request() *kmsg.FetchRequest {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID = 17, -1
 	req.ReplicaState.ID, req.ReplicaState.Epoch = c.NodeID, f.s.brokerEpoch()
-	req.MaxWaitMillis, req.MinBytes = number("replica.fetch.wait.max.ms"), number("replica.fetch.min.bytes")
+	// With less, the leader would respond at once, and idle nodes would exchange fetches without a pause.
+	req.MaxWaitMillis = max(number("replica.fetch.wait.max.ms"), minFetchWaitMs)
+	req.MinBytes = max(number("replica.fetch.min.bytes"), 1)
 	req.MaxBytes = number("replica.fetch.response.max.bytes")
 	return req
 }
@@ -295,6 +300,7 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	}
 	r.mustRefetch = false
 	err := r.partition.HandleResponse(f.s.Now, w.fetch, response, f.s.Out)
+	r.isCaughtUp = err == nil && r.partition.Log().End() >= x.HighWatermark
 	f.enqueue(r)
 	if err == partition.ErrMustLeaveISR {
 		r.reportLoss()
@@ -337,8 +343,8 @@ func (f *fetcher) pause() {
 
 // backoff returns the pause after a number of failures in a row.
 func (f *fetcher) backoff(failures int) time.Duration {
-	maxBackoff, _ := f.s.staticConfig.Int("replica.fetch.backoff.ms")
-	return min(minFetchBackoff<<min(failures, 10), time.Duration(maxBackoff)*time.Millisecond)
+	limit := max(f.s.staticConfig.Duration("replica.fetch.backoff.ms"), minFetchBackoff)
+	return min(minFetchBackoff<<min(failures, 10), limit)
 }
 
 // brokerEpoch returns the epoch of this broker, as replayed, or -1 if it is not registered.

@@ -66,8 +66,7 @@ func (s *Set) reportLateTransactions() {
 
 // lateTransactionLimit returns for how long a transaction may be open.
 func (s *Set) lateTransactionLimit() time.Duration {
-	ms, _ := s.staticConfig.Int("transaction.max.timeout.ms")
-	return time.Duration(ms)*time.Millisecond + lateTransactionBuffer
+	return s.staticConfig.Duration("transaction.max.timeout.ms") + lateTransactionBuffer
 }
 
 // hasLateTransaction reports whether the replica leads, and its oldest open transaction is late.

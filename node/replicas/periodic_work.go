@@ -32,13 +32,12 @@ func (s *Set) unsavedLimit() int64 {
 
 // startPeriodicWork starts the timers of all periodic work.
 func (s *Set) startPeriodicWork() {
-	s.Every(time.Duration(s.staticConfig.RetentionCheckMs)*time.Millisecond, s.applyRetention)
+	s.Every(s.staticConfig.Duration("log.retention.check.interval.ms"), s.applyRetention)
 	s.Every(checkpointPeriod, s.checkpoint)
 	if len(s.journals) > 0 {
 		s.Every(checkpointPeriod, s.prepareJournals)
 	}
-	expiry, _ := s.staticConfig.Int("producer.id.expiration.check.interval.ms")
-	s.Every(time.Duration(expiry)*time.Millisecond, s.expireProducers)
+	s.Every(s.staticConfig.Duration("producer.id.expiration.check.interval.ms"), s.expireProducers)
 	s.Every(lateTransactionPeriod, s.reportLateTransactions)
 	if wait := s.closeAfter; wait > 0 {
 		s.Every(min(wait, closeIdlePeriod), s.closeIdle)
@@ -46,8 +45,8 @@ func (s *Set) startPeriodicWork() {
 	s.Every(flushPeriod, s.flushIdle)
 	s.Every(manifestPeriod, s.updateManifests)
 	s.Every(tickPeriod, s.tickPartitions)
-	high, _ := s.staticConfig.Int("replica.high.watermark.checkpoint.interval.ms")
-	s.Every(time.Duration(max(high, 1))*time.Millisecond, s.saveHighWatermarks)
+	high := s.staticConfig.Duration("replica.high.watermark.checkpoint.interval.ms")
+	s.Every(max(high, time.Millisecond), s.saveHighWatermarks)
 	s.scrubber.nextRound = min(s.scrubber.interval(), firstScrubDelay)
 	s.Every(scrubPeriod, s.scrubber.scrub)
 	s.Every(repairPeriod, s.repairs.repair)

@@ -62,6 +62,7 @@ type Replica struct {
 	fetcher       *fetcher      // fetches from the leader; nil: there is no leader, or this replica leads
 	fetcherIndex  int           // index in fetcher.replicas
 	queued        bool          // it is in fetcher.queue
+	isCaughtUp    bool          // after the last response it had the leader's high watermark
 	pauseUntil    time.Duration // no fetch before this time
 	failedFetches int           // in a row
 	lastAckLimit  int64         // the log's AckLimit at the last tick
@@ -117,7 +118,7 @@ func (r *Replica) Leads() bool {
 func (r *Replica) Rules(noZstd bool) record.Rules {
 	c := &r.topic.config
 	rules := record.DefaultRules(r.s.Now.Wall)
-	rules.MaxMessageBytes = c.MaxMessageBytes
+	rules.MaxMessageBytes = max(c.MaxMessageBytes, 1) // 0 refuses all batches, but means no limit in rules
 	rules.MaxRecordBytes = c.MaxDecompressedBytes
 	rules.CompressionType = c.CompressionType
 	rules.Levels = c.Levels

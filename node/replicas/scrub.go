@@ -27,8 +27,7 @@ type scrubber struct {
 
 // interval returns the time between the beginnings of two rounds.
 func (c *scrubber) interval() time.Duration {
-	ms, _ := c.s.staticConfig.Int("log.scrub.interval.ms")
-	return time.Duration(ms) * time.Millisecond
+	return c.s.staticConfig.Duration("log.scrub.interval.ms")
 }
 
 // scrub reads as much as the rate allows for one period.

@@ -100,8 +100,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		pacer:        storage.NewPacer(),
 		indexes:      storage.NewIndexCache(maxIndexBytes),
 	}
-	rest, _ := node.Int("odradek.rest.ms")
-	s.closeAfter = time.Duration(rest) * time.Millisecond
+	s.closeAfter = node.Duration("odradek.rest.ms")
 	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s
 	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}

@@ -11,7 +11,8 @@ import (
 // per second:
 //
 //	leader:   a follower's fetch gets no records while the limit is exceeded
-//	follower: a partition is not fetched while the limit is exceeded
+//	follower: a partition is not fetched while the limit is exceeded, unless the replica has caught up. The
+//	          leader's high watermark waits for such a replica, although it is not in the ISR yet
 //
 // Each shard has an equal part of the rate, and may exceed it by one second's worth. A single fetch is
 // never shortened, so that even a rate of one byte makes progress.

@@ -28,7 +28,7 @@ func IsUnsigned(s config.Security) bool {
 func newUnsignedValidator(options map[string]string) *Validator {
 	return &Validator{
 		userClaim: cmp.Or(options["unsecuredValidatorPrincipalClaimName"], "sub"),
-		skew:      config.Security{Values: options}.Millis("unsecuredValidatorAllowableClockSkewMs"),
+		skew:      config.Security{Values: options}.Duration("unsecuredValidatorAllowableClockSkewMs"),
 		payload: func(token string, _ time.Time) ([]byte, error) {
 			var header struct{ Alg string }
 			if json.Unmarshal(tokenPart(token, 0), &header) != nil || header.Alg != "none" || !strings.HasSuffix(token, ".") {

@@ -47,7 +47,7 @@ func NewValidator(s config.Security, options map[string]string, warn func(string
 			return nil, fmt.Errorf("set sasl.oauthbearer.expected.%s, or sasl.oauthbearer.allow.unverified.%[1]s=true", claim)
 		}
 	}
-	keys := &keySet{from: from, warn: warn, maxAge: s.Millis("sasl.oauthbearer.jwks.endpoint.refresh.ms")}
+	keys := &keySet{from: from, warn: warn, maxAge: s.Duration("sasl.oauthbearer.jwks.endpoint.refresh.ms")}
 	keys.current.Store(&fetchedKeys{})
 	if err := keys.fetch(time.Now()); err != nil && from.isFile() {
 		return nil, err
@@ -56,7 +56,7 @@ func NewValidator(s config.Security, options map[string]string, warn func(string
 	}
 	return &Validator{
 		payload: keys.verify, issuer: s.Text("sasl.oauthbearer.expected.issuer"), audiences: s.List("sasl.oauthbearer.expected.audience"),
-		userClaim: s.Text("sasl.oauthbearer.sub.claim.name"), skew: time.Duration(s.Int("sasl.oauthbearer.clock.skew.seconds")) * time.Second,
+		userClaim: s.Text("sasl.oauthbearer.sub.claim.name"), skew: s.Duration("sasl.oauthbearer.clock.skew.seconds"),
 	}, nil
 }
 

@@ -56,8 +56,9 @@ type progress struct {
 // NewServer returns the server for a listener. warn logs a warning, now or later.
 func NewServer(s config.Security, users *Users, warn func(string)) (*Server, error) {
 	server := &Server{
-		MaxFrame: int(s.Int("sasl.server.max.receive.size")), FailureDelay: s.Millis("connection.failed.authentication.delay.ms"),
-		mechanisms: map[string]mechanism{},
+		MaxFrame:     int(s.Int("sasl.server.max.receive.size")),
+		FailureDelay: s.Duration("connection.failed.authentication.delay.ms"),
+		mechanisms:   map[string]mechanism{},
 	}
 	for _, name := range s.List("sasl.enabled.mechanisms") {
 		if loginModules[name] == "" {
@@ -69,7 +70,7 @@ func NewServer(s config.Security, users *Users, warn func(string)) (*Server, err
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		server.names = append(server.names, name)
-		server.mechanisms[name] = mechanism{start, s.ForMechanism(name).Millis("connections.max.reauth.ms")}
+		server.mechanisms[name] = mechanism{start, s.ForMechanism(name).Duration("connections.max.reauth.ms")}
 	}
 	if len(server.names) == 0 {
 		return nil, errors.New("sasl.enabled.mechanisms must contain " + supportedNames)
@@ -96,7 +97,7 @@ func newMechanism(s config.Security, users *Users, warn func(string)) (start fun
 		}
 		return func() exchange { return passwords.check }, nil
 	case oauthName:
-		if len(modules) == 0 && oauth.IsUnsigned(s) {
+		if !modules.Has(loginModules[oauthName]) && oauth.IsUnsigned(s) { // anyone could log in
 			return nil, errors.New("set sasl.oauthbearer.jwks.endpoint.url")
 		}
 		validator, err := oauth.NewValidator(s, options, warn)

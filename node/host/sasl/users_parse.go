@@ -42,6 +42,11 @@ func ParseCredential(text string) (env.Credential, error) {
 	return newCredential(meta.SCRAMMechanism(m[1]), fields)
 }
 
+// NewCredential returns the credential of a user, with a random salt. mechanism is the name of one of SCRAM.
+func NewCredential(mechanism, user, password string) (env.Credential, error) {
+	return newCredential(meta.SCRAMMechanism(mechanism), map[string]string{"name": user, "password": password})
+}
+
 // newCredential returns the credential for the fields of --add-scram.
 func newCredential(mechanism int8, fields map[string]string) (c env.Credential, err error) {
 	if fields["name"] == "" || (fields["password"] == "") == (fields["saltedpassword"] == "") {

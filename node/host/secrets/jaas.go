@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"odradek/node/config"
@@ -17,6 +18,11 @@ type Module struct {
 
 // Modules are the entries of one section.
 type Modules []Module
+
+// Has reports whether there is a module of a class.
+func (all Modules) Has(class string) bool {
+	return slices.ContainsFunc(all, func(m Module) bool { return m.Class == class })
+}
 
 // Options returns the options of all modules of a class. The first module that has an option sets it.
 func (all Modules) Options(class string) map[string]string {

@@ -33,7 +33,7 @@ func (n *Node) newListener(c config.Listener) (l Listener, err error) {
 			return l, errors.New("TLS needs a key and a certificate: set ssl.keystore.location")
 		}
 		if l.rules, err = certs.ParseRules(s.Text("ssl.principal.mapping.rules")); err != nil {
-			return l, fmt.Errorf("ssl.principal.mapping.rules: %w", err)
+			return l, fmt.Errorf("ssl.principal.mapping.rules: %w. Write rules without lookaround", err)
 		}
 	}
 	if c.UsesSASL() {

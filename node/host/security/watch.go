@@ -36,11 +36,6 @@ type watchedStore struct {
 // comes after the users of the metadata were set, and before the listeners of brokers open. If it returns true,
 // the listeners of controllers may have accepted outdated credentials, and their connections must be closed.
 func (n *Node) SetDynamicConfigs(values map[string]string) (mustReconnect bool) {
-	for name := range values {
-		if config.IsStaticSecurity(name) {
-			n.log(env.Warn, "the dynamic config "+name+" has no effect: set it in the configuration file and restart the node")
-		}
-	}
 	if n.dynamic.Load() == nil {
 		return n.finishStart(values)
 	}

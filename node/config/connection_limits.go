@@ -1,7 +1,9 @@
 package config
 
 import (
+	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -29,4 +31,29 @@ func (b *Broker) connectionRate(name string) float64 {
 		return 0
 	}
 	return float64(max(n, 1))
+}
+
+// ConnectionOverrides returns max.connections.per.ip.overrides: limits by IP address or host name.
+func (b *Broker) ConnectionOverrides() map[string]int {
+	counts, _ := parseAddressCounts(b.Text("max.connections.per.ip.overrides")) // Load has checked it
+	return counts
+}
+
+var addressCountForm = regexp.MustCompile(`^\[?([0-9a-zA-Z\-%._:]+)\]?\s*:\s*(-?[0-9]+)$`)
+
+// parseAddressCounts parses a list of address:number.
+func parseAddressCounts(s string) (map[string]int, error) {
+	counts := map[string]int{}
+	for _, pair := range splitPairs(s) {
+		m := addressCountForm.FindStringSubmatch(pair)
+		if m == nil {
+			return nil, fmt.Errorf("%q is not of the form address:number", pair)
+		}
+		n, err := parseInt(m[2], 32, "INT")
+		if err != nil {
+			return nil, fmt.Errorf("%q: %w", pair, err)
+		}
+		counts[m[1]] = int(n.(int64))
+	}
+	return counts, nil
 }

@@ -1,0 +1,48 @@
+package controller
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/env"
+	"odradek/node/meta"
+)
+
+// maxConfigWarnings limits the warnings for one batch of records. Brokers accept configs of any name.
+const maxConfigWarnings = 100
+
+// warnOfIgnoredConfigs logs the dynamic configs in records that have no effect on this node. A key is logged
+// once for each call, with the first resource that has it.
+func (c *Controller) warnOfIgnoredConfigs(records []meta.Record) {
+	logged := map[string]bool{}
+	for _, r := range records {
+		set, ok := r.(*meta.ConfigRecord)
+		if !ok || set.Value == nil || c.isOfOtherBroker(set) {
+			continue
+		}
+		text := c.config.IgnoredDynamic(kmsg.ConfigResourceType(set.ResourceType), set.Name)
+		if text != "" && !logged[text] && len(logged) < maxConfigWarnings {
+			logged[text] = true
+			c.Out.Logf(env.Warn, "%s: the config %s", resourceOf(set), text)
+		}
+	}
+}
+
+func (c *Controller) isOfOtherBroker(r *meta.ConfigRecord) bool {
+	isOwn := r.ResourceName == "" || r.ResourceName == strconv.Itoa(int(c.config.NodeID))
+	return r.ResourceType == meta.ResourceBroker && !isOwn
+}
+
+// resourceOf returns the type and the name of a config's resource, for the log.
+func resourceOf(r *meta.ConfigRecord) string {
+	kind := map[int8]string{
+		meta.ResourceTopic: "topic", meta.ResourceBroker: "broker", meta.ResourceGroup: "group",
+		meta.ResourceClientMetrics: "client metrics",
+	}[r.ResourceType]
+	if r.ResourceName == "" {
+		return "all brokers"
+	}
+	return fmt.Sprintf("%s %.250q", kind, r.ResourceName)
+}
