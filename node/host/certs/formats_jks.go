@@ -1,96 +1,105 @@
 package certs
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha1"
-	"crypto/x509"
+	"crypto/subtle"
+	"encoding/asn1"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 	"unicode/utf16"
 
-	"github.com/pavlo-v-chernykh/keystore-go/v4"
 	"golang.org/x/crypto/cryptobyte"
 )
 
 // A JKS file begins with jksMagic. It ends with the SHA-1 of the password, jksDigestText and the entries.
+// JCEKS has the same layout, but encrypts keys in another way, and can have secret keys.
 const (
 	jksMagic      = "\xfe\xed\xfe\xed"
+	jceksMagic    = "\xce\xce\xce\xce"
 	jksDigestText = "Mighty Aphrodite"
 )
 
-// decodeJKS returns the first key with its chain, or else the trusted certificates.
-func (s source) decodeJKS(needsKey bool) (c contents, err error) {
-	store, err := s.openJKS()
-	if err != nil {
-		return c, err
-	}
-	for _, alias := range store.Aliases() {
-		if needsKey && store.IsPrivateKeyEntry(alias) {
-			return jksKey(store, alias, cmp.Or(s.keyPassword, s.password))
-		}
-		chain, _ := store.GetPrivateKeyEntryCertificateChain(alias) // empty for the other type of entry
-		if trusted, err := store.GetTrustedCertificateEntry(alias); err == nil {
-			chain = append(chain, trusted.Certificate)
-		}
-		if len(chain) > 0 {
-			err = errors.Join(err, c.addCertificate(chain[0].Content))
-		}
-	}
-	return c, err
-}
+// Types of entries.
+const (
+	jksPrivateKey = 1 + iota
+	jksCertificate
+	jceksSecretKey
+)
 
-// openJKS checks the digest before any length in the file is used. Without a password it is not checked,
-// as in Java.
-func (s source) openJKS() (keystore.KeyStore, error) {
-	store := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
+// jksKeyEncryption identifies the encryption of keys in JKS.
+var jksKeyEncryption = asn1.ObjectIdentifier{1, 3, 6, 1, 4, 1, 42, 2, 17, 1, 1}
+
+// decodeJKS returns the entries of a JKS or JCEKS file. Without a password the digest is not checked, as in
+// Java.
+func (s source) decodeJKS() (entries []entry, _ error) {
 	end := max(0, len(s.data)-sha1.Size)
-	entries := []byte(s.data[:end])
-	if s.password != "" && string(jksDigest(entries, s.password)) != s.data[end:] {
-		return store, errors.New("the password is wrong, or the file is damaged")
+	file := cryptobyte.String(s.data[:end])
+	digest := sha1.Sum(slices.Concat(utf16Bytes(s.password), []byte(jksDigestText), file))
+	if s.password != "" && string(digest[:]) != s.data[end:] {
+		return nil, errPassword
 	}
-	if !hasValidLengths(entries) {
-		return store, errors.New("the file is incomplete or damaged")
+	var version, count uint32
+	ok := file.Skip(len(jksMagic)) && file.ReadUint32(&version) && file.ReadUint32(&count)
+	for ; ok && count > 0; count-- {
+		const timestampBytes = 8
+		var kind uint32
+		var alias cryptobyte.String
+		ok = file.ReadUint32(&kind) && file.ReadUint16LengthPrefixed(&alias) && file.Skip(timestampBytes)
+		if ok && kind == jceksSecretKey { // a serialized Java object, without a length
+			return nil, s.withConversion(fmt.Errorf("entry %q is a secret key", alias))
+		}
+		e := entry{alias: string(alias)}
+		ok = ok && s.readJKSEntry(&file, version, kind, &e)
+		entries = append(entries, e)
 	}
-	return store, store.Load(bytes.NewReader(append(entries, jksDigest(entries, "")...)), nil)
+	if !ok {
+		return nil, errors.New("the file is incomplete or damaged")
+	}
+	return entries, nil
 }
 
-// hasValidLengths reports whether all entries of a JKS file end within it. The library allocates what a
-// length says, up to 160 GiB, and that would end the process.
-func hasValidLengths(file cryptobyte.String) bool {
-	const keyTag, certificateTag, timestampBytes = 1, 2, 8
-	var version, entries, tag, size uint32
-	skipText := func() bool { return file.ReadUint16LengthPrefixed(new(cryptobyte.String)) }
-	skipBytes := func() bool { return file.ReadUint32(&size) && file.Skip(int(size)) }
-	ok := file.Skip(len(jksMagic)) && file.ReadUint32(&version) && file.ReadUint32(&entries)
-	for ; ok && entries > 0; entries-- {
-		certificates := uint32(1)
-		ok = file.ReadUint32(&tag) && skipText() && file.Skip(timestampBytes) &&
-			(tag == certificateTag || tag == keyTag && skipBytes() && file.ReadUint32(&certificates))
-		for ; ok && certificates > 0; certificates-- {
-			ok = (version == 1 || skipText()) && skipBytes() // the type and the content
-		}
+// readJKSEntry reads the key and the certificates of an entry. It reports whether they are complete.
+func (s source) readJKSEntry(file *cryptobyte.String, version, kind uint32, e *entry) bool {
+	readBytes := func(out *[]byte) bool {
+		var size uint32
+		return file.ReadUint32(&size) && file.ReadBytes(out, int(size))
+	}
+	ok, count := kind == jksCertificate, uint32(1)
+	if kind == jksPrivateKey {
+		var key []byte
+		ok = readBytes(&key) && file.ReadUint32(&count)
+		e.key = func() (any, error) { return s.decryptJKSKey(key) }
+	}
+	for ; ok && count > 0; count-- {
+		var certificateType cryptobyte.String
+		var der []byte
+		ok = (version == 1 || file.ReadUint16LengthPrefixed(&certificateType)) && readBytes(&der)
+		e.certificates = append(e.certificates, der)
 	}
 	return ok
 }
 
-func jksDigest(entries []byte, password string) []byte {
-	sum := sha1.Sum(slices.Concat(utf16Bytes(password), []byte(jksDigestText), entries))
-	return sum[:]
-}
-
-func jksKey(store keystore.KeyStore, alias, password string) (c contents, err error) {
-	entry, err := store.GetPrivateKeyEntry(alias, []byte(password))
-	if err != nil {
-		return c, fmt.Errorf("cannot decrypt the key %q: check ssl.key.password", alias)
+// decryptJKSKey decrypts a salt, the key and a checksum. The key stream is a chain of SHA-1 digests.
+func (s source) decryptJKSKey(der []byte) (any, error) {
+	var info encryptedKey
+	_, err := asn1.Unmarshal(der, &info)
+	if err != nil || !info.Algorithm.Algorithm.Equal(jksKeyEncryption) || len(info.Data) < 2*sha1.Size {
+		return nil, s.withConversion(errEncryption)
 	}
-	c.key, err = x509.ParsePKCS8PrivateKey(entry.PrivateKey)
-	for _, cert := range entry.CertificateChain {
-		err = errors.Join(err, c.addCertificate(cert.Content))
+	password := utf16Bytes(cmp.Or(s.keyPassword, s.password))
+	end := len(info.Data) - sha1.Size
+	stream, key := [sha1.Size]byte(info.Data), slices.Clone(info.Data[sha1.Size:end])
+	for part := range slices.Chunk(key, sha1.Size) {
+		stream = sha1.Sum(slices.Concat(password, stream[:]))
+		subtle.XORBytes(part, part, stream[:])
 	}
-	return c, err
+	if sha1.Sum(slices.Concat(password, key)) != [sha1.Size]byte(info.Data[end:]) {
+		return nil, errKeyPassword
+	}
+	return parseKey(key)
 }
 
 // utf16Bytes encodes a text in big-endian UTF-16.

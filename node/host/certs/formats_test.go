@@ -17,7 +17,7 @@ func fixture(t testing.TB, name string) source {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return source{name, string(data), "store-secret", "key-secret"}
+	return source{name, "testdata/" + name, string(data), "store-secret", "key-secret"}
 }
 
 // settings takes alternating keys and values.
@@ -51,11 +51,44 @@ func TestStoresOfKeytoolAndOpenSSLAreRead(t *testing.T) {
 	}
 }
 
+func TestUnusedEntriesAreNamed(t *testing.T) {
+	for _, x := range []struct{ keys, trust, want string }{
+		{"keys.jks", "unusual/trust_odd.p12", `entry "brainpool"`},
+		{"keys.jks", "unusual/trust_odd.jks", `entry "brainpool"`},
+		{"keys.jks", "unusual/trust_odd.pem", `entry "PEM block 2"`},
+		{"unusual/several_keys.p12", "ca.pem", `entry "dsa"`},
+		{"unusual/several_keys.jks", "ca.pem", `entry "dsa"`},
+	} {
+		keys := fixture(t, x.keys)
+		if strings.Contains(x.keys, "several") {
+			keys.keyPassword = ""
+		}
+		m, err := sources{keys, fixture(t, x.trust)}.parse()
+		if err != nil || !strings.Contains(strings.Join(m.warnings, "\n"), x.want) {
+			t.Fatalf("%s, %s: warnings %q, error %v", x.keys, x.trust, m.warnings, err)
+		}
+		if strings.Contains(strings.Join(m.warnings, "\n"), "negative") {
+			t.Errorf("%s: a negative serial number is refused: %q", x.trust, m.warnings)
+		}
+	}
+}
+
+func TestTheIssuerOfAKeyInATrustStoreIsNotTrusted(t *testing.T) {
+	m, err := sources{trust: fixture(t, "unusual/chain.p12")}.parse()
+	wantError(t, "parse", err, "")
+	ca, err := sources{trust: fixture(t, "ca.pem")}.parse()
+	wantError(t, "parse", err, "")
+	entries, _ := fixture(t, "ca.pem").decode(false)
+	issuer, _ := parseCertificates(entries[0].certificates)
+	wantError(t, "the CA's store", ca.verify(issuer, x509.ExtKeyUsageAny), "")
+	wantError(t, "the key's store", m.verify(issuer, x509.ExtKeyUsageAny), "unknown authority")
+}
+
 func TestAWrongPasswordIsNamedAndNotShown(t *testing.T) {
 	for _, name := range keyStores {
 		s := fixture(t, name)
 		s.password, s.keyPassword = "hunter2", "hunter2"
-		_, _, err := s.parseKeyStore()
+		err := new(material).addKeyStore(s)
 		if name != "pkcs1.pem" && (err == nil || !strings.Contains(err.Error(), "password") || strings.Contains(err.Error(), "hunter2")) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -78,7 +111,7 @@ func TestAPartlyWrittenStoreIsRefused(t *testing.T) {
 		for _, missing := range []int{50, 700} {
 			s := fixture(t, name)
 			s.data = s.data[:len(s.data)-missing]
-			if _, _, err := s.parseKeyStore(); err == nil {
+			if err := new(material).addKeyStore(s); err == nil {
 				t.Errorf("%s without its last %d bytes is accepted", name, missing)
 			}
 		}
@@ -100,7 +133,7 @@ func FuzzStores(f *testing.F) {
 		if hasPassword {
 			s.password = keys.password
 		}
-		_, _ = s.decode(false)
+		_ = new(material).addTrustStore(s)
 		m, err := sources{s, trust}.parse()
 		if err != nil && !strings.Contains(data, "-secret") && strings.Contains(err.Error(), "-secret") {
 			t.Fatalf("the error has a password: %v", err)

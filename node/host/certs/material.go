@@ -2,6 +2,7 @@ package certs
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"crypto/tls"
 	"crypto/x509"
@@ -30,11 +31,15 @@ func readSources(s config.Security) (sources, error) {
 // readSource reads a store from its file, or from the setting inlineKey.
 func readSource(s config.Security, store, inlineKey string) (source, error) {
 	file, inline := s.Text(store+".location"), s.Text(inlineKey)
+	_, hasLocation := s.Lookup(store + ".location")
 	switch {
 	case file != "" && inline != "":
 		return source{}, fmt.Errorf("%s.location and %s are both set: remove one", store, inlineKey)
 	case inline != "":
 		return source{name: inlineKey, data: inline}, nil
+	case file == "" && store == "ssl.truststore" && (hasLocation || s.Text(store+".password") != ""):
+		return source{}, errors.New("ssl.truststore.location is empty: set it, or remove it and " +
+			"ssl.truststore.password to trust all CAs of the system")
 	case file == "":
 		return source{}, nil
 	}
@@ -42,44 +47,105 @@ func readSource(s config.Security, store, inlineKey string) (source, error) {
 	if err != nil {
 		return source{}, fmt.Errorf("%s.location: %w", store, err)
 	}
-	return source{name: store + ".location " + file, data: string(data), password: s.Text(store + ".password")}, nil
+	password := s.Text(store + ".password")
+	return source{name: store + ".location " + file, file: file, data: string(data), password: password}, nil
 }
 
 // material is the decoded content of sources.
 type material struct {
-	key   crypto.Signer
-	chain []*x509.Certificate // begins with the certificate of key; empty: there is no key store
-	roots *x509.CertPool      // nil: those of the system
+	key      crypto.Signer
+	chain    []*x509.Certificate // begins with the certificate of key; empty: there is no key store
+	roots    *x509.CertPool      // nil: those of the system
+	warnings []string            // of entries that are not used
 }
 
 func (s sources) parse() (m material, err error) {
-	if m.key, m.chain, err = s.keys.parseKeyStore(); err != nil {
+	if err := m.addKeyStore(s.keys); err != nil {
 		return m, fmt.Errorf("%s: %w", s.keys.name, err)
 	}
-	if m.roots, err = s.trust.parseTrustStore(); err != nil {
+	if err := m.addTrustStore(s.trust); err != nil {
 		return m, fmt.Errorf("%s: %w", s.trust.name, err)
 	}
 	return m, nil
 }
 
-func (s source) parseKeyStore() (crypto.Signer, []*x509.Certificate, error) {
+// newKeyAdvice is the fix for a key or a certificate that no command can convert.
+const newKeyAdvice = "create an RSA, ECDSA or Ed25519 key with 'keytool -genkeypair -keyalg RSA', and have it signed"
+
+// addKeyStore takes the first usable key of a store.
+func (m *material) addKeyStore(s source) (err error) {
 	if s.name == "" {
-		return nil, nil, nil
+		return nil
 	}
-	c, err := s.decode(true)
+	defer recoverDamage(&err)
+	entries, err := s.decode(true)
+	if err != nil {
+		return err
+	}
+	var unused []error
+	for _, e := range entries {
+		switch {
+		case e.key == nil:
+			continue
+		case m.key != nil:
+			err = errors.New("a listener uses only its first key")
+		default:
+			m.key, m.chain, err = e.keyAndChain(entries)
+		}
+		if err != nil {
+			unused = append(unused, fmt.Errorf("entry %q: %w", e.alias, err))
+		}
+	}
+	if m.key == nil {
+		return cmp.Or(errors.Join(unused...), errors.New("it has no private key: "+newKeyAdvice))
+	}
+	m.addWarnings(s, unused)
+	return nil
+}
+
+// keyAndChain returns the key of an entry and its certificates. Issuers may be in other entries.
+func (e entry) keyAndChain(all []entry) (crypto.Signer, []*x509.Certificate, error) {
+	parsed, err := e.key()
 	if err != nil {
 		return nil, nil, err
 	}
-	key, ok := c.key.(crypto.Signer)
+	key, ok := parsed.(crypto.Signer)
 	if !ok {
-		return nil, nil, errors.New("it has no private key")
+		return nil, nil, errors.New("the key cannot sign: " + newKeyAdvice)
 	}
+	certificates, parseErr := parseCertificates(e.certificates)
 	public := key.Public().(interface{ Equal(crypto.PublicKey) bool })
-	at := slices.IndexFunc(c.certificates, func(c *x509.Certificate) bool { return public.Equal(c.PublicKey) })
-	if at < 0 {
+	at := slices.IndexFunc(certificates, func(c *x509.Certificate) bool { return public.Equal(c.PublicKey) })
+	switch {
+	case at < 0 && parseErr != nil:
+		return nil, nil, fmt.Errorf("its certificate is not supported (%w): %s", parseErr, newKeyAdvice)
+	case at < 0:
 		return nil, nil, errors.New("it has no certificate that matches the private key")
 	}
-	return key, chainOf(c.certificates[at], c.certificates), nil
+	for _, other := range all {
+		issuers, _ := parseCertificates(other.certificates)
+		certificates = append(certificates, issuers...)
+	}
+	return key, chainOf(certificates[at], certificates), nil
+}
+
+// parseCertificates returns the valid certificates, and the error of the first other one. Negative serial
+// numbers are valid, as in Java: see godebug in go.mod.
+func parseCertificates(all [][]byte) (valid []*x509.Certificate, first error) {
+	for _, der := range all {
+		c, err := x509.ParseCertificate(der)
+		if err == nil {
+			valid = append(valid, c)
+		}
+		first = cmp.Or(first, err)
+	}
+	return valid, first
+}
+
+func (m *material) addWarnings(s source, unused []error) {
+	for _, err := range unused {
+		m.warnings = append(m.warnings, fmt.Sprintf("%s: ignoring %v", s.name, err))
+	}
 }
 
 // chainOf returns a certificate and its issuers in order. A key store may have other certificates, too.
@@ -100,18 +166,33 @@ func isIssuer(issuer, c *x509.Certificate) bool {
 	return bytes.Equal(issuer.RawSubject, c.RawIssuer) && issuer.CheckSignature(c.SignatureAlgorithm, c.RawTBSCertificate, c.Signature) == nil
 }
 
-func (s source) parseTrustStore() (*x509.CertPool, error) {
+// addTrustStore takes the trusted certificates and, as Java does, the certificate of each key. To leave out
+// one that Go cannot parse only refuses more peers.
+func (m *material) addTrustStore(s source) (err error) {
 	if s.name == "" {
-		return nil, nil
+		return nil
 	}
-	c, err := s.decode(false)
+	defer recoverDamage(&err)
+	entries, err := s.decode(false)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if len(c.certificates) == 0 {
-		return nil, errors.New("it has no certificate")
+	var trusted []*x509.Certificate
+	var unused []error
+	for _, e := range entries {
+		valid, err := parseCertificates(e.certificates[:min(1, len(e.certificates))])
+		trusted = append(trusted, valid...)
+		if err != nil {
+			unused = append(unused, fmt.Errorf("entry %q: the certificate is not supported (%w)", e.alias, err))
+		}
 	}
-	return poolOf(c.certificates), nil
+	if len(trusted) == 0 {
+		const none = "it has no certificate: add that of a CA, to a JKS or PKCS12 file with 'keytool -importcert'"
+		return errors.Join(append(unused, errors.New(none))...)
+	}
+	m.roots = poolOf(trusted)
+	m.addWarnings(s, unused)
+	return nil
 }
 
 func poolOf(all []*x509.Certificate) *x509.CertPool {

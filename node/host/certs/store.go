@@ -99,6 +99,9 @@ func (s *Store) replace(from sources, settings config.Security, checks Checks) e
 	return err
 }
 
+// Warnings returns a message for each entry of the current stores that is not used.
+func (s *Store) Warnings() []string { return s.current.Load().warnings }
+
 // Server returns the configuration for an accepted connection.
 func (s *Store) Server() *tls.Config { return s.current.Load().server }
 

@@ -94,6 +94,7 @@ func (n *Node) openStore(l config.Listener) (*certs.Store, error) {
 			return nil, err
 		}
 		n.stores[l.Name] = &watchedStore{Store: store, listener: l.Name, log: n.log, checks: certs.ClientChecks}
+		n.stores[l.Name].logUnusedEntries()
 	}
 	return n.stores[l.Name].Store, nil
 }

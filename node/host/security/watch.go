@@ -135,11 +135,20 @@ func (s *watchedStore) logReload(changed bool, err error) {
 		s.log(env.Error, fmt.Sprintf("listener %s: cannot reload the certificates, the previous ones stay in use: %v", s.listener, err))
 	}
 	s.lastError = fmt.Sprint(err)
+	if changed {
+		s.logUnusedEntries()
+	}
 	if changed && err != nil {
 		s.log(env.Info, fmt.Sprintf("listener %s: reloaded only the trust store", s.listener))
 	} else if changed {
 		s.nextWarning = time.Time{}
 		s.log(env.Info, fmt.Sprintf("listener %s: reloaded the certificates", s.listener))
+	}
+}
+
+func (s *watchedStore) logUnusedEntries() {
+	for _, text := range s.Warnings() {
+		s.log(env.Warn, fmt.Sprintf("listener %s: %s", s.listener, text))
 	}
 }
 
