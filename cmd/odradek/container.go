@@ -15,6 +15,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/env"
+	"odradek/node/host/sasl"
 	"odradek/node/storage"
 )
 
@@ -50,7 +51,7 @@ func (c *containerCmd) run() error {
 	if err != nil {
 		logLine(env.Warn, fmt.Sprintf("%s does not show the configuration of this node, which runs without the file: %v", container.FinalFile, err))
 	}
-	if err := checkVolume(settings); err != nil {
+	if err := errors.Join(checkVolume(settings), addLogins(given, settings)); err != nil {
 		return err
 	}
 	nodeLog.Announce(fmt.Sprintf("Odradek %s, node %d of cluster %s, data in %s",
@@ -67,6 +68,21 @@ func (c *containerCmd) exportVariables() error {
 		}
 	}
 	return nil
+}
+
+// addLogins passes on the users and the JAAS file that were given for Bitnami's image.
+func addLogins(given *container.Config, b *config.Broker) error {
+	for _, u := range given.Users {
+		c, err := sasl.NewCredential(u.Mechanism, u.Name, u.Password)
+		if err != nil {
+			return fmt.Errorf("user %s: %w", u.Name, err)
+		}
+		b.FileUsers = append(b.FileUsers, c)
+	}
+	if given.JAASFile == "" {
+		return nil
+	}
+	return os.Setenv("KAFKA_OPTS", "-Djava.security.auth.login.config="+given.JAASFile+" "+os.Getenv("KAFKA_OPTS"))
 }
 
 // checkVolume returns an error if the directory of the metadata log belongs to another user, or if

@@ -29,6 +29,8 @@ type Config struct {
 	File      []config.Setting // of MountedFile or DefaultFile
 	Overrides []config.Setting // of the environment; they take precedence
 	Warnings  []string         // for the log
+	Users     []User           // from Bitnami's variables
+	JAASFile  string           // mounted for Bitnami's image; "": none
 }
 
 // Configure returns the configuration for an environment, a list of NAME=value in which later
@@ -36,10 +38,10 @@ type Config struct {
 func Configure(environment []string, read ReadFile) (*Config, error) {
 	v := parseVariables(environment)
 	c := &Config{Warnings: v.renameBitnami()}
-	if err := errors.Join(v.completeListeners(), v.resolveSecrets(read)); err != nil {
+	bitnami, err := v.takeBitnami(read)
+	if err := errors.Join(err, v.completeListeners(), v.resolveSecrets(read)); err != nil {
 		return nil, err
 	}
-	var err error
 	if c.Overrides, err = v.properties(); err != nil {
 		return nil, err
 	}
@@ -52,7 +54,7 @@ func Configure(environment []string, read ReadFile) (*Config, error) {
 			"set KAFKA_PROCESS_ROLES and KAFKA_CONTROLLER_QUORUM_VOTERS instead")
 	}
 	c.addOwnSettings(v)
-	return c, nil
+	return c, c.addBitnami(bitnami, read)
 }
 
 // readFile reads MountedFile, or DefaultFile if that is missing or blank and there are no overrides.

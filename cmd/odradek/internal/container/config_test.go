@@ -66,11 +66,13 @@ func TestVariablesSetProperties(t *testing.T) {
 
 func TestErrorsNameTheVariableAndNoPassword(t *testing.T) {
 	for environment, want := range map[string]string{
-		withTLS + "KAFKA_PROCESS_ROLES=controller":      "KAFKA_ADVERTISED_LISTENERS",
-		withTLS + "KAFKA_SSL_KEYSTORE_FILENAME=missing": "/etc/kafka/secrets/missing",
-		withTLS + "KAFKA_SSL_KEY_CREDENTIALS=s3cret":    "KAFKA_SSL_KEY_CREDENTIALS",
-		`KAFKA_SSL_KEY_PASSWORD=\us3cret`:               "KAFKA_SSL_KEY_PASSWORD",
-		"KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181":        "KAFKA_PROCESS_ROLES",
+		withTLS + "KAFKA_PROCESS_ROLES=controller":                             "KAFKA_ADVERTISED_LISTENERS",
+		withTLS + "KAFKA_SSL_KEYSTORE_FILENAME=missing":                        "/etc/kafka/secrets/missing",
+		withTLS + "KAFKA_SSL_KEY_CREDENTIALS=s3cret":                           "KAFKA_SSL_KEY_CREDENTIALS",
+		`KAFKA_SSL_KEY_PASSWORD=\us3cret`:                                      "KAFKA_SSL_KEY_PASSWORD",
+		"KAFKA_NODE_ID=1 KAFKA_CLIENT_USERS=a,b KAFKA_CLIENT_PASSWORDS=s3cret": "one password for each",
+		"KAFKA_CLIENT_PASSWORDS_FILE=s3cret":                                   "KAFKA_CLIENT_PASSWORDS_FILE",
+		"KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181":                               "KAFKA_PROCESS_ROLES",
 	} {
 		_, err := Configure(strings.Fields(environment), exampleFiles.read)
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3c") {
@@ -83,10 +85,12 @@ func TestWarningsNameTheAlternative(t *testing.T) {
 	for variable, want := range map[string]string{
 		"KAFKA_CFG_NODE_ID=1":               "official name is KAFKA_NODE_ID",
 		"KAFKA_LOG4J_ROOT_LOGLEVEL=WARNING": "INFO, WARN,",
+		"KAFKA_INTER_BROKER_USER=a":         "set KAFKA_INTER_BROKER_PASSWORD",
+		"KAFKA_CLIENT_PASSWORDS=a":          "no listener uses SASL",
 		"KAFKA_JMX_PORT=9101":               "/metrics",
 		"STORAGE_FORMAT_ARGS=--standalone":  "format the volume once",
 	} {
-		c, err := Configure([]string{variable}, exampleFiles.read)
+		c, err := Configure([]string{variable, "KAFKA_BROKER_RACK=a"}, exampleFiles.read)
 		must(t, err)
 		if len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], want) {
 			t.Errorf("%s: got %q, want a warning with %q", variable, c.Warnings, want)

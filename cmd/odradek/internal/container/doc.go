@@ -5,7 +5,9 @@
 //	                                                                   +--> Config --Text--> FinalFile
 //	MountedFile, or DefaultFile if nothing else is set ----------------+
 //	                                                                   |
-//	additions.go: volume, cluster id, metrics, log levels -------------'
+//	additions.go: volume, cluster id, metrics, log levels -------------+
+//	                                                                   |
+//	bitnami*.go: users and certificates of the image bitnami/kafka ----'
 //
 // The golden files in testdata are recorded from Kafka's wrapper. docs/deploy.md lists the
 // differences.

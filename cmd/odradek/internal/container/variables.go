@@ -32,36 +32,6 @@ func parseVariables(environment []string) variables {
 
 func (v variables) names() []string { return slices.Sorted(maps.Keys(v)) }
 
-// renameBitnami gives the variables of the image bitnami/kafka their official names, and returns a
-// warning for each. If both names are set, the official one counts.
-func (v variables) renameBitnami() (warnings []string) {
-	for _, name := range v.names() {
-		official := officialName(name)
-		if official == name {
-			continue
-		}
-		if _, both := v[official]; both {
-			warnings = append(warnings, fmt.Sprintf("%s is ignored because %s is set", name, official))
-		} else {
-			v[official] = v[name]
-			warnings = append(warnings, fmt.Sprintf("%s is accepted; its official name is %s", name, official))
-		}
-		delete(v, name)
-	}
-	return warnings
-}
-
-// officialName returns the name that a variable has in apache/kafka.
-func officialName(name string) string {
-	if rest, ok := strings.CutPrefix(name, "KAFKA_CFG_"); ok {
-		return "KAFKA_" + rest
-	}
-	if name == "KAFKA_KRAFT_CLUSTER_ID" {
-		return "CLUSTER_ID"
-	}
-	return name
-}
-
 // listenerHost matches the host of a listener, with the separators around it.
 var listenerHost = regexp.MustCompile(`://(\[[^\]]*\]|[^:]*):`)
 
