@@ -186,7 +186,7 @@ func (p *produceCall) Appended(results []replicas.AppendResult) {
 	for i, r := range results {
 		p.validParts[i].result = r
 	}
-	p.replyAll()
+	p.shard.Out.For(p.cause, p.replyAll)
 }
 
 // replyAll sends the response. With acks=0 it closes the connection if there was an error.

@@ -16,6 +16,7 @@ type call struct {
 	shard        *shard
 	conn         *conn
 	req          wire.Request
+	cause        *env.Cause // nil: the request is invalid
 	finished     bool
 	closesConn   bool // the call ends by closing the connection
 	closeReason  string
@@ -52,12 +53,22 @@ func (s *shard) startCall(c *conn, frame []byte, received time.Duration) {
 	switch {
 	case err == nil:
 		s.identifyNode(k)
-		s.dispatch(k)
+		k.cause = c.causeOf(&k.req.Header)
+		s.Out.For(k.cause, func() { s.dispatch(k) })
 	case k.req.Key == wire.APIVersions && errors.Is(err, wire.ErrUnsupportedVersion):
 		k.replyUnknownVersion()
 	default:
 		k.closeConnection(err.Error())
 	}
+}
+
+// causeOf returns the cause for a request. Consecutive requests mostly have the same, which saves an allocation.
+func (c *conn) causeOf(h *wire.Header) *env.Cause {
+	cause := env.Cause{Key: h.Key, Principal: c.principal, ClientID: h.ClientID}
+	if c.cause == nil || *c.cause != cause {
+		c.cause = new(cause)
+	}
+	return c.cause
 }
 
 // singleReply is a response in one piece. Its buffer is large enough for most responses to Produce.
@@ -68,7 +79,10 @@ type singleReply struct {
 }
 
 // reply finishes the call with a response.
-func (k *call) reply(resp kmsg.Response) {
+func (k *call) reply(resp kmsg.Response) { k.shard.Out.For(k.cause, func() { k.encodeReply(resp) }) }
+
+// encodeReply is reply without the cause.
+func (k *call) encodeReply(resp kmsg.Response) {
 	if k.finished || k.conn.closed {
 		k.finish()
 		return

@@ -30,8 +30,9 @@ type conn struct {
 	listener  string
 	local     string
 	peer      string
-	host      string // IP address of peer
-	principal string // for instance "User:alice"
+	host      string     // IP address of peer
+	principal string     // for instance "User:alice"
+	cause     *env.Cause // of the last request
 	budget    env.Budget
 
 	waiting       queue[[]byte]

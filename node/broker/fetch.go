@@ -21,6 +21,7 @@ import (
 type fetch struct {
 	s            *shard
 	id           uint64
+	cause        *env.Cause
 	spec         fetchSpec
 	done         func([]*sessionPart, []replicas.ReadResult)
 	plan         fetchPlan             // of the current or last read
@@ -46,7 +47,7 @@ type fetchSpec struct {
 // fetch starts a fetch. done is called when its wait is over, perhaps before fetch returns.
 func (s *shard) fetch(spec fetchSpec, done func([]*sessionPart, []replicas.ReadResult)) *fetch {
 	s.lastFetch++
-	f := &fetch{s: s, id: s.lastFetch, spec: spec, done: done}
+	f := &fetch{s: s, id: s.lastFetch, cause: s.Cause(), spec: spec, done: done}
 	s.fetches[f.id] = f
 	if ses := spec.context.session; ses != nil {
 		ses.idle.fetch = f
@@ -103,14 +104,14 @@ func (f *fetch) isSatisfied() bool {
 // wake is called when a watched partition has changed.
 func (f *fetch) wake() {
 	if f.woken = true; !f.reading {
-		f.read(true)
+		f.s.Out.For(f.cause, func() { f.read(true) })
 	}
 }
 
 // Fired is called when the time is up. The response has the results of the last read.
 func (f *fetch) Fired() {
 	if f.timedOut = true; !f.reading {
-		f.finish()
+		f.s.Out.For(f.cause, f.finish)
 	}
 }
 

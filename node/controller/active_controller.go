@@ -39,6 +39,7 @@ type proposal struct {
 	decide   func() ([]meta.Record, kmsg.Response)
 	done     func(kmsg.Response, *kerr.Error)
 	key      int16 // of a client's request
+	cause    *env.Cause
 	response kmsg.Response
 	proposed time.Duration // when its records were passed to the quorum
 }
@@ -136,6 +137,7 @@ func (a *activeController) enqueue(queue *[]*proposal, p *proposal) {
 		p.done(nil, kerr.NotController)
 		return
 	}
+	p.cause = a.c.Out.Cause
 	*queue = append(*queue, p)
 	a.decideQueued()
 }
@@ -163,11 +165,16 @@ func (a *activeController) canDecide(queue []*proposal) bool {
 	return a.current == nil && len(queue) > 0 && !a.resigned
 }
 
-// decideFirst decides the first change of a queue and proposes its records.
+// decideFirst removes the first change of a queue and decides it.
 func (a *activeController) decideFirst(queue *[]*proposal) {
 	p := (*queue)[0]
 	(*queue)[0] = nil
 	*queue = (*queue)[1:]
+	a.c.Out.For(p.cause, func() { a.decideNext(p) })
+}
+
+// decideNext decides one change and proposes its records.
+func (a *activeController) decideNext(p *proposal) {
 	records, resp := p.decide()
 	if p.response = resp; len(records) == 0 {
 		p.done(resp, nil)
@@ -183,6 +190,14 @@ func (a *activeController) decideFirst(queue *[]*proposal) {
 		a.current = nil
 		p.done(nil, proposalError(err))
 	}
+}
+
+// causeOfCommit returns the request whose records are being committed. a may be nil.
+func (a *activeController) causeOfCommit() *env.Cause {
+	if a == nil || a.current == nil {
+		return nil
+	}
+	return a.current.cause
 }
 
 // proposalError converts an error of the quorum to one of the protocol.
@@ -211,7 +226,7 @@ func (a *activeController) recordsCommitted(end int64, epoch int32) {
 			return
 		}
 		a.current = nil
-		p.done(p.response, nil)
+		a.c.Out.For(p.cause, func() { p.done(p.response, nil) })
 		a.decideQueued()
 	})
 }

@@ -42,12 +42,13 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 		}
 		records[i] = r
 	}
-	c.image.MustReplay(first, records...)
+	cause := c.active.causeOfCommit()
+	c.Out.For(cause, func() { c.image.MustReplay(first, records...) })
 	c.countCommitted(records, epoch)
 	c.publishSecurityChanges(records)
 	if c.shardsStarted {
 		c.warnOfIgnoredConfigs(records)
-		c.broadcast(Change{First: first, Records: records})
+		c.broadcast(Change{First: first, Records: records, Cause: cause})
 	}
 	c.startShardsIfCaughtUp()
 	c.respondToPendingPulls()

@@ -3,6 +3,7 @@ package controller
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -92,4 +93,17 @@ func TestHeartbeatsAreDecidedBeforeTheRequestsOfClients(t *testing.T) {
 	if want := []string{"63 in turn 0", "46 in turn 1", "46 in turn 2"}; !slices.Equal(order, want) {
 		t.Error(order)
 	}
+}
+
+func TestAPanicOfADecisionNamesTheClientOfAForwardedRequest(t *testing.T) {
+	n := newTestNode(t, "")
+	n.active, n.decisions = &activeController{c: n.Controller}, nil
+	defer func() {
+		const want = `(while handling ListPartitionReassignments of principal "User:a", client id "b")`
+		if got := fmt.Sprint(recover()); !strings.HasSuffix(got, want) {
+			t.Error(got)
+		}
+	}()
+	req := wire.Forward(wire.Sender{Principal: "User:a", ClientID: "b"}, 1, listWithTags(0))
+	n.deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/env"
 	"odradek/node/wire"
 )
 
@@ -13,8 +14,9 @@ import (
 func (c *Controller) startRequest(p *peerConn, k *peerRequest) {
 	req, from, err := c.parseRequest(p, k.frame)
 	size := wire.DefaultLimits.MemoryOf(len(k.frame))
+	cause := &env.Cause{Key: req.Key, Principal: from.Principal, ClientID: from.ClientID}
 	if r, ok := req.Body.(*wire.RaftRequest); ok && err == nil {
-		c.receiveRaft(r)
+		c.Out.For(cause, func() { c.receiveRaft(r) })
 		return
 	}
 	if err != nil {
@@ -25,13 +27,15 @@ func (c *Controller) startRequest(p *peerConn, k *peerRequest) {
 		c.recordHeartbeat(p, r)
 	}
 	k.frame, p.started = nil, append(p.started, k)
-	c.withinBacklog(&from, size, req.Body, func(resp kmsg.Response) {
+	done := func(resp kmsg.Response) {
 		if resp == nil {
 			c.closeConn(p, "this node cannot handle "+wire.KeyName(req.Key)+" now")
 		} else if !p.isClosed {
 			c.respond(p, k, encodeResponse(req, resp))
 		}
-	}, func(req kmsg.Request, done func(kmsg.Response)) { c.handlePeerRequest(p, &from, req, done) })
+	}
+	handle := func(req kmsg.Request, done func(kmsg.Response)) { c.handlePeerRequest(p, &from, req, done) }
+	c.Out.For(cause, func() { c.withinBacklog(&from, size, req.Body, done, handle) })
 }
 
 // parseRequest returns a request and its sender. Of a forwarded request these are the client's.

@@ -3,6 +3,7 @@ package controller
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -28,10 +29,11 @@ type Change struct {
 	IsSnapshot bool            // the records are a snapshot that replaces all metadata
 	First      int64           // offset of the first record
 	Records    []meta.Record
+	Cause      *env.Cause // known only on the active controller
 }
 
 // Receive passes the change to the shard.
-func (ch Change) Receive(s Shard, _ int) { s.Replay(ch) }
+func (ch Change) Receive(s Shard, _ int) { s.Self().Out.For(ch.Cause, func() { s.Replay(ch) }) }
 
 // DescribeConfigsRequest asks a shard to describe configurations.
 type DescribeConfigsRequest struct{ Req *kmsg.DescribeConfigsRequest }

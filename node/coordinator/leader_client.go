@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/mutant"
 )
@@ -72,19 +73,21 @@ type pendingRequest struct {
 	req      kmsg.Request
 	deadline time.Duration
 	done     func(kmsg.Response, error)
+	cause    *env.Cause
 }
 
 // result is the end of a request.
 type result struct {
-	done func(kmsg.Response, error)
-	resp kmsg.Response
-	err  error
+	done  func(kmsg.Response, error)
+	resp  kmsg.Response
+	err   error
+	cause *env.Cause
 }
 
 // Send sends a request in the version that is set in it. done is called once, in a later step: with
 // the response, or with the error of the last attempt.
 func (l *LeaderClient) Send(to Partition, req kmsg.Request, done func(kmsg.Response, error)) {
-	l.waiting = append(l.waiting, &pendingRequest{to, req, l.m.Now.Mono + sendTimeout, done})
+	l.waiting = append(l.waiting, &pendingRequest{to, req, l.m.Now.Mono + sendTimeout, done, l.m.Cause()})
 }
 
 // Drained is called at the end of a batch of events. It sends the requests that wait.
@@ -179,7 +182,7 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 	if resp != nil {
 		err = nil // the response has the error code
 	}
-	if l.results = append(l.results, result{s.done, resp, err}); len(l.results) == 1 {
+	if l.results = append(l.results, result{s.done, resp, err, s.cause}); len(l.results) == 1 {
 		l.m.SetTimer(l, 0)
 	}
 }
@@ -188,7 +191,7 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 func (l *LeaderClient) Fired() {
 	for i := 0; i < len(l.results); i++ {
 		r := l.results[i]
-		r.done(r.resp, r.err)
+		l.m.Out.For(r.cause, func() { r.done(r.resp, r.err) })
 	}
 	clear(l.results)
 	l.results = l.results[:0]

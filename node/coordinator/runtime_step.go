@@ -81,7 +81,7 @@ func (r *Runtime) newStep() *step {
 	if r.spareStep = nil; s == nil {
 		s = new(step)
 	}
-	*s = step{r: r}
+	*s = step{r: r, cause: r.m.Cause()}
 	return s
 }
 
@@ -101,6 +101,7 @@ func (r *Runtime) continueWork() {
 // responses and messages are sent.
 type step struct {
 	r       *Runtime
+	cause   *env.Cause
 	out     Outcome
 	timeout env.TimerHandle[machine.Timer] // of its responses
 }
@@ -225,7 +226,7 @@ func (s *step) Done(err error) {
 	case err != nil && err != kerr.NotEnoughReplicasAfterAppend:
 		s.r.fail(err)
 	default:
-		s.release()
+		s.r.m.Out.For(s.cause, s.release)
 	}
 }
 

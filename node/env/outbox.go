@@ -12,6 +12,7 @@ import (
 // different.
 type Outbox struct {
 	Effects []Effect
+	Cause   *Cause // of the current work; nil: no request, or not known
 	ops     OpID
 	files   FileID
 	conns   ConnID

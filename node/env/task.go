@@ -22,6 +22,7 @@ type Task struct {
 	out       *Outbox
 	err       error                                  // returned by the function
 	done      func(now Time, err error, out *Outbox) // called after the function has returned
+	cause     *Cause                                 // of the step that has started it
 	cancelled bool
 	slot      int // index in Tasks.live
 }
@@ -51,7 +52,7 @@ func (s *Tasks) Len() int { return len(s.live) }
 // Start runs a function as a task, up to its first operation. When the function has returned, done
 // is called with its error, unless the task was cancelled.
 func (s *Tasks) Start(now Time, out *Outbox, run func(*Task) error, done func(Time, error, *Outbox)) *Task {
-	t := &Task{set: s, done: done, slot: len(s.live)}
+	t := &Task{set: s, done: done, cause: out.Cause, slot: len(s.live)}
 	s.live = append(s.live, t)
 	t.next, t.stop = iter.Pull(func(yield func(yielded) bool) {
 		t.yield = yield
@@ -103,7 +104,10 @@ func (t *Task) Completed(now Time, done *DiskDone, out *Outbox) {
 }
 
 // resume runs the function until its next operation.
-func (t *Task) resume(now Time, out *Outbox) {
+func (t *Task) resume(now Time, out *Outbox) { out.For(t.cause, func() { t.advance(now, out) }) }
+
+// advance is resume without the cause.
+func (t *Task) advance(now Time, out *Outbox) {
 	t.now, t.out = now, out
 	s, more := t.next()
 	t.out = nil

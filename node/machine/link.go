@@ -34,11 +34,12 @@ type Link struct {
 
 // call is one request over a link. It is also the timer for its response.
 type call struct {
-	l    *Link
-	req  kmsg.Request
-	from *wire.Sender // the client whose request is forwarded; nil: it is this node's own
-	id   int32        // correlation id
-	done func(kmsg.Response, error)
+	l     *Link
+	req   kmsg.Request
+	from  *wire.Sender // the client whose request is forwarded; nil: it is this node's own
+	cause *env.Cause
+	id    int32 // correlation id
+	done  func(kmsg.Response, error)
 }
 
 // Errors of a link.
@@ -62,7 +63,7 @@ func (l *Link) Request(req kmsg.Request, timeout time.Duration, done func(kmsg.R
 
 // Forward is Request on behalf of a client, or of this node if from is nil.
 func (l *Link) Forward(from *wire.Sender, req kmsg.Request, timeout time.Duration, done func(kmsg.Response, error)) {
-	c := &call{l: l, req: req, from: from, done: done}
+	c := &call{l: l, req: req, from: from, cause: l.m.Cause(), done: done}
 	l.m.SetTimer(c, timeout)
 	if !l.connected {
 		l.unsent = append(l.unsent, c)
@@ -125,7 +126,7 @@ func (l *Link) send(c *call) {
 	if err := wire.CheckPeerRequest(request); err != nil {
 		l.m.Out.Logf(env.Info, "%s is not sent to node %s: %v", wire.KeyName(c.req.Key()), l.address(), err)
 		l.m.Timers.Cancel(c)
-		l.m.After(0, func() { c.done(nil, ErrTooLarge) })
+		l.m.After(0, func() { c.finish(nil, ErrTooLarge) })
 		return
 	}
 	l.sent = append(l.sent, c)
@@ -143,7 +144,7 @@ func (m *Machine) dialed(ev env.Dialed) {
 	waiting := l.unsent
 	l.unsent = nil
 	for _, c := range waiting {
-		l.send(c)
+		m.Out.For(c.cause, func() { l.send(c) })
 	}
 	posted := l.posted
 	l.posted = nil
@@ -171,10 +172,10 @@ func (m *Machine) received(ev *env.Request) {
 	m.Timers.Cancel(c)
 	if err != nil {
 		m.Out.Logf(env.Warn, "invalid response from node %s: %v. The request has failed", l.address(), err)
-		c.done(nil, ErrDisconnected)
+		c.finish(nil, ErrDisconnected)
 		return
 	}
-	c.done(resp, nil)
+	c.finish(resp, nil)
 }
 
 // disconnected is called when a connection was closed, or could not be established.
@@ -217,12 +218,17 @@ func (l *Link) failAll(err error) {
 	l.unsent, l.sent = nil, nil
 	for _, c := range waiting {
 		l.m.Timers.Cancel(c)
-		c.done(nil, ErrUnreachable)
+		c.finish(nil, ErrUnreachable)
 	}
 	for _, c := range sent {
 		l.m.Timers.Cancel(c)
-		c.done(nil, err)
+		c.finish(nil, err)
 	}
+}
+
+// finish passes the result to the sender.
+func (c *call) finish(resp kmsg.Response, err error) {
+	c.l.m.Out.For(c.cause, func() { c.done(resp, err) })
 }
 
 // Fired is called when there was no response in time. It closes the connection, because later

@@ -1,9 +1,11 @@
 package machine
 
 import (
+	"fmt"
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/wire"
 )
 
 // Machine is embedded in each machine of a node. Its exported fields are for the current step; the
@@ -47,6 +49,7 @@ type Owner interface {
 
 // Run carries out one step of the owner: the event, messages to itself, and timers that are due.
 func (m *Machine) Run(owner Owner, now env.Time, ev env.Event, out *env.Outbox) {
+	defer nameCause(out)
 	m.Now, m.Out = now, out
 	if !m.handle(ev) {
 		owner.Event(ev)
@@ -56,6 +59,28 @@ func (m *Machine) Run(owner Owner, now env.Time, ev env.Event, out *env.Outbox) 
 		m.deliverLocal()
 	}
 	m.Out = nil
+}
+
+// nameCause adds the request that the machine worked for to a panic. The panic continues and stops the node: the
+// state of the machine may be inconsistent.
+func nameCause(out *env.Outbox) {
+	c := out.Cause
+	if c == nil {
+		return
+	}
+	out.Cause = nil
+	if reason := recover(); reason != nil {
+		panic(fmt.Sprintf("%v (while handling %s of principal %.200q, client id %.200q)",
+			reason, wire.KeyName(c.Key), c.Principal, c.ClientID))
+	}
+}
+
+// Cause returns the request that the current step works for, or nil.
+func (m *Machine) Cause() *env.Cause {
+	if m.Out == nil {
+		return nil
+	}
+	return m.Out.Cause
 }
 
 // handle handles events of tasks, messages, timers and links. It returns false for all others.
@@ -120,12 +145,16 @@ func (m *Machine) runDue() (any bool) {
 func (m *Machine) SetTimer(t Timer, wait time.Duration) { m.Timers.Set(t, m.Now.Mono+wait) }
 
 // After calls do once, after a duration, in a later step.
-func (m *Machine) After(wait time.Duration, do func()) { m.SetTimer(&once{do}, wait) }
+func (m *Machine) After(wait time.Duration, do func()) { m.SetTimer(&once{m, m.Cause(), do}, wait) }
 
 // once is the timer of After.
-type once struct{ do func() }
+type once struct {
+	m     *Machine
+	cause *env.Cause
+	do    func()
+}
 
-func (o *once) Fired() { o.do() }
+func (o *once) Fired() { o.m.Out.For(o.cause, o.do) }
 
 // Every calls do periodically, first after one period.
 func (m *Machine) Every(period time.Duration, do func()) {

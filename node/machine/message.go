@@ -1,6 +1,10 @@
 package machine
 
-import "fmt"
+import (
+	"fmt"
+
+	"odradek/node/env"
+)
 
 // Message is an immutable value that one machine of a node sends to another. R is the type that
 // receives it: the other machine, or a part of it.
@@ -31,7 +35,7 @@ func SendRequest[R Receiver, A any](m *Machine, to int, version int64, q Request
 	}
 	m.lastRequest++
 	m.pending[m.lastRequest] = done
-	m.Out.Send(to, request[R, A]{ID: m.lastRequest, Version: version, Body: q})
+	m.Out.Send(to, request[R, A]{ID: m.lastRequest, Version: version, Cause: m.Out.Cause, Body: q})
 }
 
 // SendPeerRequest is SendRequest for a machine of the sender's type, which may be the sender
@@ -57,6 +61,7 @@ func (m *Machine) SendMessage(to int, message any) {
 type request[R Receiver, A any] struct {
 	ID      uint64
 	Version int64
+	Cause   *env.Cause
 	Body    Request[R, A]
 }
 
@@ -73,14 +78,17 @@ func (q request[R, A]) StepName() string {
 
 // Receive serves the request and sends the response.
 func (q request[R, A]) Receive(by R, from int) {
-	m, id := by.Self(), q.ID
-	q.Body.Serve(by, from, func(a A) { m.Out.Send(from, response[A]{id, a}) })
+	m, id, cause := by.Self(), q.ID, q.Cause
+	m.Out.For(cause, func() {
+		q.Body.Serve(by, from, func(a A) { m.Out.Send(from, response[A]{id, cause, a}) })
+	})
 }
 
 // response is the response to the request with the same number.
 type response[A any] struct {
-	ID   uint64
-	Body A
+	ID    uint64
+	Cause *env.Cause
+	Body  A
 }
 
 // Receive calls the function that waits for the response.
@@ -90,5 +98,5 @@ func (r response[A]) Receive(m *Machine, from int) {
 		panic(fmt.Sprintf("machine %d got a response from machine %d to request %d, which it did not send", m.Index, from, r.ID))
 	}
 	delete(m.pending, r.ID)
-	done(r.Body)
+	m.Out.For(r.Cause, func() { done(r.Body) })
 }

@@ -1,0 +1,23 @@
+package broker
+
+import (
+	"testing"
+
+	"odradek/node/env"
+	"odradek/node/wire"
+)
+
+func TestAPanicOfAHandlerNamesTheRequest(t *testing.T) {
+	index := wire.APIForKey(describeAll().Key()).Index()
+	defer func(old func(*shard, *call)) {
+		handlers[index] = old
+		if got := recover(); got != `bug (while handling Metadata of principal "User:a", client id "test")` {
+			t.Error(got)
+		}
+	}(handlers[index])
+	handlers[index] = func(*shard, *call) { panic("bug") }
+	s := newTestShard(1 << 30)
+	s.mailbox = append(s.mailbox, env.ConnOpened{Conn: 1, Principal: "User:a"})
+	s.request(1, describeAll(), 1)
+	s.run()
+}
