@@ -184,6 +184,10 @@ func (p *produceCall) appendRequest(some []*producePart) replicas.AppendRequest 
 // Appended sets the results of all valid parts, in their order, and responds.
 func (p *produceCall) Appended(results []replicas.AppendResult) {
 	for i, r := range results {
+		if r.HasPanicked {
+			p.closeConnection(r.Message)
+			return
+		}
 		p.validParts[i].result = r
 	}
 	p.shard.Out.For(p.cause, p.replyAll)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"odradek/node/env"
+	"odradek/node/replicas"
 	"odradek/node/wire"
 )
 
@@ -20,4 +21,16 @@ func TestAPanicOfAHandlerNamesTheRequest(t *testing.T) {
 	s.mailbox = append(s.mailbox, env.ConnOpened{Conn: 1, Principal: "User:a"})
 	s.request(1, describeAll(), 1)
 	s.run()
+}
+
+func TestAPanicOfAValidationClosesTheConnection(t *testing.T) {
+	s, c := newTestShard(1<<30), &conn{id: 1}
+	s.Out = env.NewOutbox(1)
+	k := newProduceCall()
+	k.shard, k.conn, k.produce.validParts = s.shard, c, []*producePart{{}}
+	c.calls.push(k)
+	k.produce.Appended([]replicas.AppendResult{{HasPanicked: true, Message: "bug"}})
+	if effects := s.Out.Take(); len(effects) != 1 || effects[0] != (env.CloseConn{Conn: 1, Reason: "bug"}) {
+		t.Error(effects)
+	}
 }

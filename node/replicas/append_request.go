@@ -42,13 +42,14 @@ type AppendPart struct {
 
 // AppendResult is the result of an append to one partition.
 type AppendResult struct {
-	Code       int16
-	Message    string
-	Records    []record.RecordError
-	BaseOffset int64
-	AppendTime int64
-	LogStart   int64
-	BufferFree bool // the bytes of the request's records are not needed any more
+	Code        int16
+	Message     string
+	Records     []record.RecordError
+	BaseOffset  int64
+	AppendTime  int64
+	LogStart    int64
+	BufferFree  bool // the bytes of the request's records are not needed any more
+	HasPanicked bool // the validation has; Message has the reason, and the connection must be closed
 }
 
 // NothingAppended is a result without offsets. A result of an append that was not acknowledged in
@@ -60,6 +61,9 @@ var NothingAppended = AppendResult{BaseOffset: -1, AppendTime: -1, LogStart: -1}
 func (r *AppendResult) SetError(err error) {
 	if r.Code = ErrorCode(err); r.Code == 0 {
 		return
+	}
+	if errors.Is(err, errValidationPanic) {
+		r.HasPanicked, r.Message = true, err.Error()
 	}
 	var refusal *record.ProduceError
 	var transaction *TransactionError

@@ -2,6 +2,7 @@ package replicas
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -44,8 +45,16 @@ func (j *AppendJob) validatePart(i int, r *Replica, err error) {
 // records returns the produced bytes of the part.
 func (w *appendWait) records() []byte { return w.j.request.Parts[w.i].Records }
 
-// validate sets the batch of the part, or returns why it is invalid.
+var errValidationPanic = errors.New("panic while validating records")
+
+// validate sets the batch of the part, or returns why it is invalid. It changes no state of the node, so a panic in it
+// is only an error of this request.
 func (w *appendWait) validate(r *Replica, c *record.Compressor) (err error) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("%w: %v", errValidationPanic, reason)
+		}
+	}()
 	if w.finished {
 		return kerr.RequestTimedOut
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"runtime"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -53,7 +54,14 @@ func (s *Session) Principal() string { return s.principal }
 func (s *Session) Refusal() error { return s.refusal }
 
 // Handle takes the next frame of the client. It must not be called after an error.
-func (s *Session) Handle(frame []byte, now time.Time) Result {
+//
+// A login changes only its own session, so a panic in it is an error of this connection.
+func (s *Session) Handle(frame []byte, now time.Time) (result Result) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			result = Result{Err: panicError(reason)}
+		}
+	}()
 	key := wire.FrameKey(frame)
 	switch {
 	case s.exchange != nil:
@@ -69,6 +77,14 @@ func (s *Session) Handle(frame []byte, now time.Time) Result {
 		return Result{Err: fmt.Errorf("the session of %q has expired, and the client did not log in again", s.principal)}
 	}
 	return Result{Pass: true}
+}
+
+// panicError returns the error for a panic. Only those of Go's runtime are known not to quote a password.
+func panicError(reason any) error {
+	if err, ok := reason.(runtime.Error); ok {
+		return fmt.Errorf("panic during the login: %w", err)
+	}
+	return fmt.Errorf("panic during the login: a value of type %T", reason)
 }
 
 // mayLogIn reports whether a login may begin. As in Kafka, only a session that expires can be renewed.

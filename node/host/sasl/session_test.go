@@ -146,3 +146,13 @@ func FuzzSession(f *testing.F) {
 		}
 	})
 }
+
+func TestAPanicOfAMechanismEndsOnlyItsLogin(t *testing.T) {
+	f := newFixture(t)
+	s := f.server.NewSession()
+	s.isBare = true
+	s.exchange = func(message string, _ time.Time) (progress, error) { panic(message) }
+	if r := s.Handle([]byte("hunter2"), f.now); r.Pass || r.Err == nil || strings.Contains(r.Err.Error(), "hunter2") {
+		t.Errorf("%+v", r)
+	}
+}
