@@ -7,10 +7,11 @@ const (
 	minFrame      = 8 // API key, version and correlation id
 	minResponse   = 4 // correlation id
 	sizePrefixLen = 4
-	keyLen        = 2         // the API key decides the limit
-	stagingLen    = 8 << 10   // small frames are collected here, many by one read
-	initialAlloc  = 128 << 10 // a frame of up to twice this size is allocated at once
-	growthFactor  = 8         // memory is at most 2*growthFactor times the bytes that arrived
+	keyLen        = 2              // the API key decides the limit
+	stagingLen    = 8 << 10        // small frames are collected here, many by one read
+	minStaged     = stagingLen / 2 // of a larger frame must have arrived before it gets memory
+	initialAlloc  = 128 << 10      // a frame of up to twice this size is allocated at once
+	growthFactor  = 8              // memory is at most 2*growthFactor times the bytes that arrived
 )
 
 // FrameLimits bound the sizes of frames of one connection, in bytes without the size prefix.
@@ -112,6 +113,9 @@ func (s *Splitter) Frame() ([]byte, bool, error) {
 	}
 	if s.err != nil || s.frameSize == 0 {
 		return nil, false, s.err
+	}
+	if s.frame == nil && s.w-s.r < min(s.frameSize, minStaged) {
+		return nil, false, nil
 	}
 	s.copyStaged()
 	if len(s.frame) < s.frameSize {

@@ -219,3 +219,14 @@ func TestAResponseMayBeShorterThanAnyRequestAndLargerThanTheirCaps(t *testing.T)
 		}
 	}
 }
+
+func TestTheBeginningOfALargeFrameGetsNoMemory(t *testing.T) {
+	s := NewSplitter(DefaultFrameLimits)
+	s.SetAllocator(func(size int) []byte {
+		t.Errorf("%d bytes were allocated", size)
+		return newBuffer(size)
+	})
+	if err := s.Feed([]byte{0, 4, 0, 0, 0, 3, 0, 0}, nil); err != nil || len(s.Buffer()) == 0 {
+		t.Error(err)
+	}
+}

@@ -13,6 +13,10 @@ var errMalformed = errors.New("the message is malformed")
 // invalidToken is the challenge for a refused token, and the message of the error that follows it.
 const invalidToken = `{"status":"invalid_token"}`
 
+// maxTokenHeader bounds the part of a token that is decoded before its signature is checked, in bytes. It is enough
+// for a chain of certificates.
+const maxTokenHeader = 16 << 10
+
 // startOAuth starts an exchange of OAUTHBEARER (RFC 7628). An invalid token gets a challenge with the error,
 // and the login fails with the client's next message.
 func startOAuth(validator *oauth.Validator) exchange {
@@ -22,7 +26,7 @@ func startOAuth(validator *oauth.Validator) exchange {
 			return progress{}, refusal
 		}
 		id, token, ok := parseOAuthMessage(message)
-		if !ok {
+		if !ok || strings.IndexByte(token, '.') > maxTokenHeader {
 			return progress{}, errMalformed
 		}
 		user, expiry, err := validator.Validate(token, now)

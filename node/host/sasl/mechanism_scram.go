@@ -15,6 +15,9 @@ import (
 	"odradek/node/meta"
 )
 
+// maxSCRAMFields bounds the first message, which the library splits. It has four fields, and its extensions.
+const maxSCRAMFields = 100
+
 // scramExchange is one login with SCRAM (RFC 5802).
 type scramExchange struct {
 	mechanism                int8
@@ -42,6 +45,9 @@ func (e *scramExchange) step(message string, _ time.Time) (progress, error) {
 func (e *scramExchange) first(message string) (progress, error) {
 	if strings.Contains(message, ",tokenauth=true") {
 		return progress{}, errors.New("delegation tokens are not supported")
+	}
+	if strings.Count(message, ",") > maxSCRAMFields {
+		return progress{}, errMalformed
 	}
 	server, err := scram.HashGeneratorFcn(meta.SCRAMHash(e.mechanism)).NewServer(e.lookUp)
 	if err != nil {

@@ -23,6 +23,9 @@ const (
 	maxLifetime = 10 * 365 * 24 * time.Hour
 )
 
+// loginLimits bound the memory for decoding a request during a login. Its message is not copied, and does not count.
+var loginLimits = wire.Limits{PerByte: 2, Base: 4 << 10, Max: 64 << 10}
+
 // Session is the state of the authentication of one accepted connection.
 type Session struct {
 	server          *Server
@@ -94,7 +97,7 @@ func (s *Session) mayLogIn(now time.Time) bool {
 
 // handshake begins a login.
 func (s *Session) handshake(frame []byte, now time.Time) Result {
-	req, err := wire.ParseRequest(frame, wire.DefaultLimits)
+	req, err := wire.ParseRequest(frame, loginLimits)
 	if err != nil {
 		return Result{Err: errMalformed}
 	}
@@ -126,7 +129,7 @@ func (s *Session) continueLogin(frame []byte, now time.Time) Result {
 		}
 		return Result{Response: append(binary.BigEndian.AppendUint32(nil, uint32(len(challenge))), challenge...)}
 	}
-	req, err := wire.ParseRequest(frame, wire.DefaultLimits)
+	req, err := wire.ParseRequest(frame, loginLimits)
 	if err != nil {
 		return Result{Err: errMalformed}
 	}
