@@ -83,6 +83,7 @@ type (
 		Level  Level
 		Logger Logger // RootLogger stands for the logger of the machine
 		Text   string
+		Kind   string // the same for similar messages that clients can cause; these are limited. "": no limit
 		Advice Advice
 	}
 

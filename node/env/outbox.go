@@ -72,7 +72,12 @@ func (o *Outbox) Send(to int, body any) { o.Emit(Send{To: to, Body: body}) }
 // WakeAt requests the next Wake.
 func (o *Outbox) WakeAt(at time.Duration) { o.Emit(WakeAt{At: at}) }
 
-// Logf writes a log message.
+// Logf writes a log message. If the request of a client has caused it, the world drops it after too many with the
+// same format.
 func (o *Outbox) Logf(level Level, format string, args ...any) {
-	o.Emit(Log{Level: level, Text: fmt.Sprintf(format, args...)})
+	m := Log{Level: level, Text: fmt.Sprintf(format, args...)}
+	if o.Cause != nil {
+		m.Kind = format
+	}
+	o.Emit(m)
 }

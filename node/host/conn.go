@@ -173,7 +173,11 @@ func remoteIP(socket net.Conn) netip.Addr {
 	return netip.Addr{}
 }
 
-// log logs a message with the address of the peer.
+// log logs why a connection was closed, with the address of the peer. Clients can cause all but errors.
 func (c *conn) log(level env.Level, text string) {
+	if level < env.Error {
+		c.host.closeLog.printf(level, "%v: %s", c.socket.RemoteAddr(), text)
+		return
+	}
 	c.host.cfg.Log(level, c.socket.RemoteAddr().String()+": "+text)
 }

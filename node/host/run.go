@@ -29,6 +29,7 @@ type host struct {
 	acceptLog   rareLog       // errors of Accept
 	refuseLog   rareLog       // connections that were closed at once
 	memoryLog   rareLog       // connections that were closed to free memory
+	closeLog    rareLog       // connections that were closed for another reason
 	loginLog    rareLog       // clients that failed to authenticate
 	dialLog     rareLog       // failed handshakes with other nodes
 
@@ -91,6 +92,7 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 		closed: make(chan struct{}), result: make(chan error, 1),
 		acceptLog: rareLog{log: cfg.Log}, refuseLog: rareLog{log: cfg.Log}, memoryLog: rareLog{log: cfg.Log},
 		loginLog: rareLog{log: cfg.Log, burst: 100}, dialLog: rareLog{log: cfg.Log},
+		closeLog:       rareLog{log: cfg.Log, burst: 100},
 		handshakeSlots: map[string]chan struct{}{},
 		memory:         newMemoryPools(int64(cfg.ClientMemory)),
 		advertised:     advertisedWatch{delay: cfg.ConnectHintDelay, log: rareLog{log: cfg.Log, burst: 2}, clients: map[clientHost]*bootstrap{}},

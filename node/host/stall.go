@@ -73,7 +73,10 @@ func (w *stallWatch) check() {
 	if now != 0 && now == w.last {
 		if w.unchanged++; w.unchanged == stallChecks {
 			w.host.cfg.Log(env.Error, "machine "+w.label()+" has not finished a step for "+w.host.cfg.StallTimeout.String()+
-				"; if other brokers are available, they take over. Its stack:\n"+w.stack())
+				"; if other brokers are available, they take over. Its stack:")
+			for line := range strings.SplitSeq(w.stack(), "\n") {
+				w.host.cfg.Log(env.Error, line)
+			}
 			w.report(true)
 		}
 		return

@@ -1,5 +1,13 @@
 package metrics
 
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
 // Family is a metric: all series with one name.
 type Family struct {
 	Name   string
@@ -62,6 +70,9 @@ func One(is bool) int64 {
 func Merge(all Samples) Samples {
 	merged, counts, index := all[:0], make([]int, len(all)), make(map[Series]int, len(all))
 	for _, x := range all {
+		for i, value := range x.Values {
+			x.Values[i] = safeLabel(value)
+		}
 		at, known := index[x.Series]
 		if known {
 			merged[at].merge(x, counts[at])
@@ -72,6 +83,26 @@ func Merge(all Samples) Samples {
 		counts[at]++
 	}
 	return expandQuantiles(merged)
+}
+
+// maxLabel is the longest value of a label, in bytes. It is enough for the name of every topic.
+const maxLabel = 512
+
+// safeLabel returns a name that a client has chosen as the value of a label. A name that is too long or not printable
+// is replaced by its beginning and a hash, so that different names remain different series.
+func safeLabel(name string) string {
+	isUnsafe := func(r rune) bool { return r == utf8.RuneError || !unicode.IsGraphic(r) }
+	if len(name) <= maxLabel && !strings.ContainsFunc(name, isUnsafe) {
+		return name
+	}
+	beginning := strings.Map(func(r rune) rune {
+		if isUnsafe(r) {
+			return '?'
+		}
+		return r
+	}, name[:min(len(name), maxLabel/2)])
+	hash := sha256.Sum256([]byte(name))
+	return fmt.Sprintf("%s~%x", beginning, hash[:8])
 }
 
 // merge adds a sample to one that was merged from count samples.

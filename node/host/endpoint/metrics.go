@@ -3,7 +3,6 @@ package endpoint
 import (
 	"context"
 	"net/http"
-	"strings"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -60,9 +59,5 @@ func (c *collector) convert(x metrics.Sample) prometheus.Metric {
 	if x.Kind == metrics.Counter {
 		kind = prometheus.CounterValue
 	}
-	values := x.Values[:len(x.Labels)]
-	for i := range values {
-		values[i] = strings.ToValidUTF8(values[i], "?") // the only thing that Prometheus requires of them
-	}
-	return prometheus.MustNewConstMetric(c.descs[x.Family], kind, x.Value, values...)
+	return prometheus.MustNewConstMetric(c.descs[x.Family], kind, x.Value, x.Values[:len(x.Labels)]...)
 }

@@ -1,13 +1,16 @@
 // Package logs writes the log of a node, as text or as JSON.
 //
-//	machines (env.Log), host --> Write --> at or above the logger's level? --> one line
+//	machines (env.Log), host --> Write --> at or above the logger's level? --> within its limit? --> one line
 //	machine 0 (env.LogLevels) --> SetLevels ------^
+//
+// Messages contain names that clients have chosen. So each is escaped and shortened here, in both formats.
 package logs
 
 import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +23,7 @@ type Writer struct {
 	out    io.Writer
 	isJSON bool
 	levels env.LogLevels
+	limit  kindLimit
 }
 
 // entry is a message in the format "json".
@@ -58,7 +62,13 @@ func (w *Writer) SetLevels(levels env.LogLevels) {
 func (w *Writer) Write(m env.Log) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if m.Level >= w.levels.Of(m.Logger) {
+	if m.Level < w.levels.Of(m.Logger) {
+		return
+	}
+	for _, summary := range w.limit.endWindow(time.Now()) {
+		w.write(summary)
+	}
+	if w.limit.admit(m) {
 		w.write(m)
 	}
 }
@@ -78,9 +88,10 @@ func (w *Writer) force(m env.Log) {
 // write ignores errors: there is no other place to report them.
 func (w *Writer) write(m env.Log) {
 	now := time.Now().Format(time.RFC3339Nano)
+	m.Text = sanitize(m)
 	if w.isJSON {
 		_ = json.NewEncoder(w.out).Encode(entry{now, m.Level.Name(), env.LoggerNames[m.Logger], m.Text})
 		return
 	}
-	fmt.Fprintf(w.out, "%s %-5s %s\n", now, m.Level.Name(), m.Text)
+	fmt.Fprintf(w.out, "%s %-5s %s\n", now, m.Level.Name(), strings.ReplaceAll(m.Text, "\n", "\n\t"))
 }
