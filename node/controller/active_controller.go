@@ -180,9 +180,11 @@ func (a *activeController) decideNext(p *proposal) {
 		p.done(resp, nil)
 		return
 	}
-	values := make([][]byte, len(records))
-	for i, r := range records {
-		values[i] = meta.Encode(nil, r)
+	values, err := meta.EncodeAll(records)
+	if err != nil {
+		a.c.Out.Logf(env.Error, "a change of the metadata is refused, because it could not be read back: %v", err)
+		p.done(nil, kerr.UnknownServerError)
+		return
 	}
 	a.current, a.isCurrentCommitted, p.proposed = p, false, a.c.Now.Mono
 	a.currentEnd = a.c.quorum.NextOffset() + int64(len(records)) // set first: the records may be committed during Propose

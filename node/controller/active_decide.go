@@ -5,6 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access/quota"
+	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/wire"
@@ -14,12 +15,12 @@ import (
 // those of a proposal. from is the client or the other node, and nil for a request of this node itself.
 func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func(kmsg.Response, *kerr.Error)) {
 	reply := func(resp kmsg.Response) { done(resp, nil) }
-	propose := func(decide func() ([]meta.Record, kmsg.Response)) {
-		queue := &a.clientQueue
+	propose := func(decide decider) {
 		if from == nil || isOnlyForNodes(req.Key()) {
-			queue = &a.queue
+			a.propose(proposal{decide: decide, done: done})
+			return
 		}
-		a.enqueue(queue, &proposal{decide: decide, done: done, key: req.Key()})
+		a.enqueue(&a.clientQueue, &proposal{decide: a.withinImageLimit(req, decide), done: done, key: req.Key()})
 	}
 	switch req := req.(type) {
 	case *kmsg.AddRaftVoterRequest:
@@ -32,6 +33,21 @@ func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func
 		reply(a.c.describeQuorum(req))
 	default:
 		propose(func() ([]meta.Record, kmsg.Response) { return a.decideWithinQuota(from, req) })
+	}
+}
+
+// decider returns the records of a change and its response.
+type decider = func() ([]meta.Record, kmsg.Response)
+
+// withinImageLimit returns a decider that refuses a client's request if the metadata would become too large.
+func (a *activeController) withinImageLimit(req kmsg.Request, decide decider) decider {
+	return func() ([]meta.Record, kmsg.Response) {
+		records, resp := decide()
+		if err := a.c.image.CheckGrowth(records); err != nil {
+			a.c.Out.Logf(env.Warn, "%s is refused: %v", wire.KeyName(req.Key()), err)
+			return nil, wire.ErrorResponse(req, kerr.PolicyViolation.Code)
+		}
+		return records, resp
 	}
 }
 

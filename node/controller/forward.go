@@ -106,6 +106,8 @@ func (f *forwardedRequest) attempt() {
 			f.reply(resp)
 		case err == machine.ErrTooLarge:
 			f.fail(kerr.InvalidRequest)
+		case err == kerr.RecordListTooLarge:
+			f.fail(kerr.RecordListTooLarge)
 		case nothingDone && retriedBySender(f.req):
 			f.fail(kerr.NotController)
 		case nothingDone && c.Now.Mono < f.deadline && !c.hasStopped:

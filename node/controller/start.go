@@ -338,7 +338,11 @@ func (c *Controller) tick() {
 	}
 	every, _ := c.config.Int("metadata.log.max.record.bytes.between.snapshots")
 	if log := c.replica(); log != nil && log.BytesSinceSnapshot() > every {
-		_ = log.TakeSnapshot(c.Now, c.Out) // ErrBusy: a snapshot is already being written
+		err := log.TakeSnapshot(c.Now, c.Out) // ErrBusy: a snapshot is already being written
+		if errors.Is(err, quorum.ErrTooLarge) {
+			c.Out.Logf(env.Error, "cannot write a metadata snapshot, so the metadata log keeps growing: %v. "+
+				"Delete topics, configs, ACLs, quotas or users", err)
+		}
 	}
 	c.removalCheck.check()
 	c.switchRole()

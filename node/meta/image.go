@@ -34,6 +34,8 @@ type Image struct {
 	features       map[string]int16 // finalized levels
 	nextProducerID int64
 	acls           *access.Set
+
+	size int // estimate of a snapshot, in bytes; see growth
 }
 
 // Topic is a topic and its partitions, by ascending index (0, 1, 2, ...).

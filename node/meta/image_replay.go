@@ -21,10 +21,12 @@ func (im *Image) Replay(offset int64, r Record) error {
 	if offset <= im.version {
 		return fmt.Errorf("%w: offset %d after %d", ErrReplay, offset, im.version)
 	}
+	growth := im.growth(r)
 	if err := im.apply(r); err != nil {
 		return fmt.Errorf("offset %d: %T: %w", offset, r, err)
 	}
 	im.version = offset
+	im.size += growth
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package meta
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -26,6 +27,25 @@ func Encode(dst []byte, r Record) []byte {
 	c := codec{buf: dst, version: k.version}
 	r.fields(&c)
 	return c.buf
+}
+
+// EncodeAll returns the values of records, or an error if one would not be read back as the same record. Such a record
+// in the log would stop every node.
+func EncodeAll(records []Record) ([][]byte, error) {
+	values := make([][]byte, len(records))
+	var again []byte
+	for i, r := range records {
+		values[i] = Encode(nil, r)
+		decoded, err := Decode(values[i])
+		if err != nil {
+			return nil, err
+		}
+		again = Encode(again[:0], decoded)
+		if !bytes.Equal(again, values[i]) {
+			return nil, fmt.Errorf("%w: %T changes when it is read", ErrRecord, r)
+		}
+	}
+	return values, nil
 }
 
 // Decode parses a value written by Encode or by Kafka, in any version that Kafka 4.4.0

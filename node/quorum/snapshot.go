@@ -36,6 +36,7 @@ func (q *Quorum) writeSnapshot(now env.Time, out *env.Outbox) error {
 	}
 	c := &checkpoint{offset: q.highWatermark, epoch: e.batch.PartitionLeaderEpoch(), index: q.applied, voters: q.voters}
 	if err := c.build(e.batch.MaxTimestamp(), q.options.Owner.Snapshot()); err != nil {
+		q.bytesSinceSnapshot = 0 // otherwise the owner would build the same snapshot again with each tick
 		return err
 	}
 	q.snapshotting, q.bytesSinceSnapshot = true, 0
