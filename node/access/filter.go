@@ -14,20 +14,41 @@ type Filter kmsg.DeleteACLsRequestFilter
 
 // Find returns the entries that a filter selects, sorted by their patterns.
 func (s *Set) Find(f Filter) (found []*Entry) {
-	switch {
-	case f.ResourceName != nil:
-		for i := range s.trees {
-			s.trees[i].visit(*f.ResourceName, true, func(p *patternEntries) { found = f.appendMatching(found, p.all) })
-		}
-	case f.Principal != nil:
-		found = f.appendMatching(nil, s.byPrincipal[*f.Principal])
-	default:
+	lists, size := s.candidates(f)
+	if lists == nil && size > 0 {
 		for _, principal := range slices.Sorted(maps.Keys(s.byPrincipal)) {
-			found = f.appendMatching(found, s.byPrincipal[principal])
+			lists = append(lists, s.byPrincipal[principal])
 		}
+	}
+	for _, list := range lists {
+		found = f.appendMatching(found, list)
 	}
 	slices.SortFunc(found, func(a, b *Entry) int { return compareACLs(a.ACL, b.ACL) })
 	return found
+}
+
+// SearchSize returns the number of entries that Find compares with a filter.
+func (s *Set) SearchSize(f Filter) int {
+	_, size := s.candidates(f)
+	return size
+}
+
+// candidates returns the fewest entries that the indexes have for a filter, and their number. If these are all
+// entries, lists is nil.
+func (s *Set) candidates(f Filter) (lists [][]*Entry, size int) {
+	if f.ResourceName == nil {
+		size = s.Len()
+	}
+	for i := 0; i < len(s.trees) && f.ResourceName != nil; i++ {
+		s.trees[i].visit(*f.ResourceName, true, func(p *patternEntries) {
+			lists, size = append(lists, p.all), size+len(p.all)
+		})
+	}
+	if f.Principal != nil && len(s.byPrincipal[*f.Principal]) <= size {
+		own := s.byPrincipal[*f.Principal]
+		return [][]*Entry{own}, len(own)
+	}
+	return lists, size
 }
 
 func (f *Filter) appendMatching(found, list []*Entry) []*Entry {

@@ -73,7 +73,7 @@ func (s *shard) refuseOtherBroker(kind kmsg.ConfigResourceType, name string) *re
 	if kind != kmsg.ConfigResourceTypeBroker || err != nil || int32(id) == s.node.config.NodeID {
 		return nil
 	}
-	text := fmt.Sprintf("this is broker %d, not broker %s", s.node.config.NodeID, name)
+	text := fmt.Sprintf("this is broker %d, not broker %.100s", s.node.config.NodeID, name)
 	return &refusedResource{ErrorCode: kerr.InvalidRequest.Code, ErrorMessage: &text, ResourceType: kind, ResourceName: name}
 }
 

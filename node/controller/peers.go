@@ -100,6 +100,12 @@ func (c *Controller) handlePeerRequest(p *peerConn, from *wire.Sender, req kmsg.
 
 // serveIfActive handles a request that only the active controller may decide.
 func (c *Controller) serveIfActive(from *wire.Sender, req kmsg.Request, done func(kmsg.Response)) {
+	if c.active == nil && req.Key() == int16(kmsg.DescribeQuorum) { // the error has a message for each partition
+		if result := c.authorize(from, req); result.Request == nil {
+			done(result.Refusal)
+			return
+		}
+	}
 	if c.active == nil {
 		done(wire.ErrorResponse(req, kerr.NotController.Code))
 		return

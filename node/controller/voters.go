@@ -36,7 +36,7 @@ func (c *Controller) addVoter(req *kmsg.AddRaftVoterRequest, done func(kmsg.Resp
 	case code != 0:
 	case c.hasVoter(func(x quorum.Voter) bool { return x.ID == v.ID }):
 		code = kerr.DuplicateVoter.Code
-	case len(v.Endpoints) == 0:
+	case v.ID < 0 || !hasValidEndpoints(v):
 		code = kerr.InvalidRequest.Code
 	}
 	if code != 0 {
@@ -56,6 +56,18 @@ func (c *Controller) addVoter(req *kmsg.AddRaftVoterRequest, done func(kmsg.Resp
 		}
 		c.awaitVoters(req, until-c.Now.Mono, func() bool { return c.hasVoter(isVoter(v)) }, done)
 	})
+}
+
+// Limits for the endpoints of a voter. The set of all voters is one record, which each snapshot has.
+const (
+	maxEndpoints     = 100
+	maxEndpointBytes = 255 // of a listener's name or a host
+)
+
+// hasValidEndpoints reports whether a voter has endpoints, and they are within the limits.
+func hasValidEndpoints(v quorum.Voter) bool {
+	isTooLong := func(e quorum.Endpoint) bool { return max(len(e.Name), len(e.Host)) > maxEndpointBytes }
+	return len(v.Endpoints) > 0 && len(v.Endpoints) <= maxEndpoints && !slices.ContainsFunc(v.Endpoints, isTooLong)
 }
 
 // removeVoter removes a voter if a majority of the remaining ones is online.

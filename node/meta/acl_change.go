@@ -11,6 +11,12 @@ import (
 // maxACLsPerRequest is the greatest number of ACLs that one request may create or delete, as in Kafka.
 const maxACLsPerRequest = 10000
 
+// maxSearchedACLs is the number of ACLs after whose comparison with its filters a request searches no further.
+const maxSearchedACLs = 1_000_000
+
+var errTooManyFilters = errorf(kerr.InvalidRequest,
+	"the filters take too long: name resources or principals in them, or send fewer")
+
 // CreateACLs creates ACLs (API key 30, v1 to v3). It is no error if one exists.
 func (c *Controller) CreateACLs(req *kmsg.CreateACLsRequest) (records []Record, resp *kmsg.CreateACLsResponse) {
 	resp = req.ResponseKind().(*kmsg.CreateACLsResponse)
@@ -53,9 +59,14 @@ func (c *Controller) checkNewACLs(count int) *responseError {
 func (c *Controller) DeleteACLs(req *kmsg.DeleteACLsRequest) (records []Record, resp *kmsg.DeleteACLsResponse) {
 	resp = req.ResponseKind().(*kmsg.DeleteACLsResponse)
 	resp.Results = make([]kmsg.DeleteACLsResponseResult, len(req.Filters))
-	deleted, left := map[env.UUID]bool{}, maxACLsPerRequest
+	deleted, left, searched := map[env.UUID]bool{}, maxACLsPerRequest, 0
 	for i, f := range req.Filters {
 		r := &resp.Results[i]
+		if searched > maxSearchedACLs {
+			errTooManyFilters.fill(&r.ErrorCode, &r.ErrorMessage)
+			continue
+		}
+		searched += c.image.acls.SearchSize(access.Filter(f))
 		found, err := c.findDeletedACLs(access.Filter(f), &left)
 		err.fill(&r.ErrorCode, &r.ErrorMessage)
 		for _, e := range found {

@@ -94,6 +94,9 @@ func registrationError(req *kmsg.BrokerRegistrationRequest, err *kerr.Error) ([]
 	return nil, resp
 }
 
+// maxBrokerItems is the greatest number of log directories, listeners or features of a broker.
+const maxBrokerItems = 1000
+
 // checkRegistration returns the error with which a registration is refused.
 func (c *Controller) checkRegistration(req *kmsg.BrokerRegistrationRequest) *kerr.Error {
 	switch {
@@ -101,6 +104,8 @@ func (c *Controller) checkRegistration(req *kmsg.BrokerRegistrationRequest) *ker
 		return kerr.InconsistentClusterID
 	case req.IsMigratingZkBroker:
 		return kerr.BrokerIDNotRegistered
+	case req.BrokerID < 0 || max(len(req.LogDirs), len(req.Listeners), len(req.Features)) > maxBrokerItems:
+		return kerr.InvalidRegistration
 	case !c.hasValidDirs(req):
 		return kerr.InvalidRegistration
 	case !c.supportsFinalizedFeatures(req), c.image.Topic(TransactionsTopic) != nil && !registersFeature(req, TransactionsFeature):

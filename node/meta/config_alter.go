@@ -78,6 +78,12 @@ type configOp = kmsg.IncrementalAlterConfigsRequestResourceConfig
 // alterConfigs returns the records of all alterations, and sets the errors of those that
 // are refused.
 func (c *Controller) alterConfigs(list []configAlteration, validateOnly bool) (records []Record) {
+	if len(list) > maxItemsPerRequest {
+		for i := range list {
+			list[i].err = errTooManyItems
+		}
+		return nil
+	}
 	times := map[resource]int{}
 	for i := range list {
 		times[list[i].resource]++

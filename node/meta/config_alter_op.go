@@ -24,15 +24,32 @@ func (c *Controller) applyOp(o configOp, kind int8, current ConfigSet) (*string,
 		list = value
 	}
 	parts := slices.DeleteFunc(strings.Split(list, ","), func(part string) bool { return part == "" })
-	for _, part := range strings.Split(*o.Value, ",") {
-		at := slices.Index(parts, part)
-		switch {
-		case o.Op == kmsg.IncrementalAlterConfigOpAppend && at < 0:
-			parts = append(parts, part)
-		case o.Op == kmsg.IncrementalAlterConfigOpSubtract && at >= 0:
-			parts = slices.Delete(parts, at, at+1)
-		}
+	if o.Op == kmsg.IncrementalAlterConfigOpAppend {
+		parts = appendMissing(parts, strings.Split(*o.Value, ","))
+	} else {
+		parts = subtract(parts, strings.Split(*o.Value, ","))
 	}
 	value := strings.Join(parts, ",")
 	return &value, nil
+}
+
+// appendMissing appends the items that a list does not have yet.
+func appendMissing(list, items []string) []string {
+	has := countOf(list)
+	for _, item := range items {
+		if has[item] == 0 {
+			list = append(list, item)
+		}
+		has[item]++
+	}
+	return list
+}
+
+// subtract removes the first occurrence of each item from a list.
+func subtract(list, items []string) []string {
+	left := countOf(items)
+	return slices.DeleteFunc(list, func(item string) bool {
+		left[item]--
+		return left[item] >= 0
+	})
 }

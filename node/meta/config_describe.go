@@ -2,7 +2,6 @@ package meta
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -40,8 +39,9 @@ func (d configDescriber) describeResource(req *kmsg.DescribeConfigsRequest, r *k
 	out.ResourceType, out.ResourceName = r.ResourceType, r.ResourceName
 	entries, code, text := d.configEntries(r)
 	out.ErrorCode, out.ErrorMessage = code, &text
+	requested := countOf(r.ConfigNames)
 	for i := range entries {
-		if len(r.ConfigNames) == 0 || slices.Contains(r.ConfigNames, entries[i].Name) {
+		if len(requested) == 0 || requested[entries[i].Name] > 0 {
 			out.Configs = append(out.Configs, describedConfig(req, &entries[i]))
 		}
 	}
@@ -87,9 +87,9 @@ func (d configDescriber) brokerEntries(name string) ([]config.Entry, int16, stri
 	id, err := strconv.ParseInt(name, 10, 32)
 	switch {
 	case err != nil:
-		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("the name of a broker must be its id, not %q", name)
+		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("the name of a broker must be its id, not %.100q", name)
 	case int32(id) != d.config.NodeID:
-		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("broker %d has no configs of broker %s; an empty name stands for the defaults of all brokers", d.config.NodeID, name)
+		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("broker %d has no configs of broker %.100s; an empty name stands for the defaults of all brokers", d.config.NodeID, name)
 	}
 	return d.config.DescribeBroker(), 0, ""
 }

@@ -3,6 +3,8 @@ package meta
 import (
 	"math/rand/v2"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"odradek/node/access/quota"
 	"odradek/node/config"
 	"odradek/node/env"
@@ -40,6 +42,13 @@ func NewController(image *Image, settings *config.Broker, random *rand.Rand) *Co
 
 // maxPartitionsPerRequest is the greatest number of partitions that one request may create.
 const maxPartitionsPerRequest = 10000
+
+// maxItemsPerRequest is the greatest number of topics, resources or reassignments in one request. Kafka has the same
+// limit for the records of one request.
+const maxItemsPerRequest = 10000
+
+var errTooManyItems = errorf(kerr.PolicyViolation,
+	"a request cannot have more than %d changes: split it", maxItemsPerRequest)
 
 // Directory ids without a directory (KIP-858, Kafka's DirectoryId).
 var (

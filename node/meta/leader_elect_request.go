@@ -11,6 +11,13 @@ const (
 	uncleanElection   int8 = 1
 )
 
+// Errors of a partition. Like errUnknownPartition they do not name it.
+var (
+	errElectionNotNeeded = errorf(kerr.ElectionNotNeeded, "the partition has such a leader")
+	errNoPreferredLeader = errorf(kerr.PreferredLeaderNotAvailable, "the preferred leader is not available")
+	errNoEligibleLeader  = errorf(kerr.EligibleLeadersNotAvailable, "no available replica could lead")
+)
+
 // ElectLeaders decides on elections that an administrator requests (API key 43, v0 to v2;
 // KIP-183, KIP-460): of the preferred replica, or of any available replica for partitions
 // without a leader, which may lose committed records. If Topics is nil, all partitions are
@@ -84,12 +91,12 @@ func (c *Controller) allPartitions() (all []kmsg.ElectLeadersRequestTopic) {
 func (d *draft) electRequested(topic string, index int32, kind int8) *responseError {
 	t := d.c.image.Topic(topic)
 	if t == nil || t.Partition(index) == nil {
-		return errorf(kerr.UnknownTopicOrPartition, "partition %s-%d does not exist", topic, index)
+		return errUnknownPartition
 	}
 	p := d.partition(t, t.Partition(index))
 	switch {
 	case kind == preferredElection && p.Leader == p.Replicas[0], kind == uncleanElection && p.Leader != NoLeader:
-		return errorf(kerr.ElectionNotNeeded, "partition %s-%d needs no election: it has such a leader", topic, index)
+		return errElectionNotNeeded
 	}
 	next := stateOf(p)
 	next.election = electPreferred
@@ -100,7 +107,7 @@ func (d *draft) electRequested(topic string, index int32, kind int8) *responseEr
 	case d.changePartition(t, p, next):
 		return nil
 	case kind == preferredElection:
-		return errorf(kerr.PreferredLeaderNotAvailable, "the preferred leader of partition %s-%d is not available", topic, index)
+		return errNoPreferredLeader
 	}
-	return errorf(kerr.EligibleLeadersNotAvailable, "partition %s-%d has no available replica that could lead", topic, index)
+	return errNoEligibleLeader
 }

@@ -23,3 +23,12 @@ func intersection(list, keep []int32) []int32 {
 	}
 	return rest
 }
+
+// countOf returns how often each item occurs in a list.
+func countOf(list []string) map[string]int {
+	counts := map[string]int{}
+	for _, item := range list {
+		counts[item]++
+	}
+	return counts
+}

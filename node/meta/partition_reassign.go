@@ -45,9 +45,12 @@ func (c *Controller) AlterPartitionReassignments(
 
 // reassign starts, changes or cancels the reassignment of one partition.
 func (d *draft) reassign(topic string, want *kmsg.AlterPartitionAssignmentsRequestTopicPartition, sameFactor bool) *responseError {
+	if len(d.records) >= maxItemsPerRequest {
+		return errTooManyItems
+	}
 	t := d.c.image.Topic(topic)
 	if t == nil || t.Partition(want.Partition) == nil {
-		return errorf(kerr.UnknownTopicOrPartition, "partition %s-%d does not exist", topic, want.Partition)
+		return errUnknownPartition
 	}
 	p := d.partition(t, t.Partition(want.Partition))
 	if want.Replicas == nil {
@@ -110,11 +113,11 @@ func (d *draft) cancelReassignment(t *Topic, p *Partition) *responseError {
 func (c *Controller) ListPartitionReassignments(req *kmsg.ListPartitionReassignmentsRequest) *kmsg.ListPartitionReassignmentsResponse {
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	resp.Topics = []kmsg.ListPartitionReassignmentsResponseTopic{}
-	list := func(t *Topic, wanted func(int32) bool) {
+	list := func(t *Topic, indexes []int32) {
 		to := kmsg.NewListPartitionReassignmentsResponseTopic()
 		to.Topic = t.Name
-		for i := range t.Partitions {
-			if p := &t.Partitions[i]; len(p.Adding)+len(p.Removing) > 0 && wanted(p.Index) {
+		for _, index := range indexes {
+			if p := t.Partition(index); p != nil && len(p.Adding)+len(p.Removing) > 0 {
 				to.Partitions = append(to.Partitions, p.reassignment())
 			}
 		}
@@ -123,13 +126,13 @@ func (c *Controller) ListPartitionReassignments(req *kmsg.ListPartitionReassignm
 		}
 	}
 	if req.Topics == nil {
-		for t := range c.image.Topics() {
-			list(t, func(int32) bool { return true })
+		for _, all := range c.allPartitions() {
+			list(c.image.Topic(all.Topic), all.Partitions)
 		}
 	}
-	for i := range req.Topics {
-		if t := c.image.Topic(req.Topics[i].Topic); t != nil {
-			list(t, func(index int32) bool { return slices.Contains(req.Topics[i].Partitions, index) })
+	for _, requested := range req.Topics {
+		if t := c.image.Topic(requested.Topic); t != nil {
+			list(t, slices.Compact(slices.Sorted(slices.Values(requested.Partitions))))
 		}
 	}
 	return resp

@@ -3,6 +3,7 @@ package meta
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -15,11 +16,21 @@ type responseError struct {
 	message *string
 }
 
-// errorf returns an error with a formatted message.
+// maxMessageBytes bounds the message of an error. It may quote several names, and old versions of the protocol cannot
+// encode more than 32,767 bytes.
+const maxMessageBytes = 2000
+
+// errorf returns an error with a formatted message. The middle of a very long one is left out.
 func errorf(code *kerr.Error, format string, args ...any) *responseError {
 	text := fmt.Sprintf(format, args...)
+	if len(text) > maxMessageBytes {
+		text = strings.ToValidUTF8(text[:maxMessageBytes/2]+"..."+text[len(text)-maxMessageBytes/2:], "")
+	}
 	return &responseError{code, &text}
 }
+
+// errUnknownPartition names no partition. A request can list one in four bytes, and its row of the response names it.
+var errUnknownPartition = errorf(kerr.UnknownTopicOrPartition, "the partition does not exist")
 
 // configError converts an error of package config; nil stays nil.
 func configError(err error) *responseError {

@@ -10,6 +10,9 @@ import (
 	"odradek/node/env"
 )
 
+// maxSaltBytes bounds a salt, which every client that names the user gets before its login. Kafka's have 26 bytes.
+const maxSaltBytes = 1024
+
 // credentialChange is what a request does to one user: a record, or an error.
 type credentialChange struct {
 	record Record
@@ -71,6 +74,8 @@ func upsertCredential(u kmsg.AlterUserSCRAMCredentialsRequestUpsertion) credenti
 	case err != nil:
 	case u.Iterations < MinSCRAMIterations || u.Iterations > MaxSCRAMIterations:
 		err = errorf(kerr.UnacceptableCredential, "iterations must be %d to %d", MinSCRAMIterations, MaxSCRAMIterations)
+	case len(u.Salt) > maxSaltBytes:
+		err = errorf(kerr.UnacceptableCredential, "the salt is longer than %d bytes", maxSaltBytes)
 	case len(u.SaltedPassword) == 0:
 		err = errorf(kerr.UnacceptableCredential, "the salted password is empty")
 	default:

@@ -19,7 +19,7 @@ func (c *Controller) CreateTopics(req *kmsg.CreateTopicsRequest) ([]Record, *kms
 	for i := range req.Topics {
 		count[req.Topics[i].Topic]++
 	}
-	if c.createsTooManyPartitions(req.Topics, count) {
+	if len(count) > maxItemsPerRequest || c.createsTooManyPartitions(req.Topics, count) {
 		err := errorf(kerr.PolicyViolation, "a request cannot create more than %d partitions", maxPartitionsPerRequest)
 		for i := range req.Topics {
 			resp.Topics = append(resp.Topics, failedTopic(req.Topics[i].Topic, err))
@@ -87,7 +87,9 @@ func (c *Controller) createTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate b
 	}
 	id := env.NewUUID(c.random)
 	records := append([]Record{&TopicRecord{Name: t.Topic, TopicID: id}}, topicConfigRecords(t.Topic, configs)...)
-	records = append(records, c.clearELRRecords(records)...)
+	if _, isSet := configs[minInsyncReplicas]; isSet && c.elrEnabled() {
+		records = append(records, &ClearELRRecord{TopicName: t.Topic}) // as Kafka; there is no ELR to restore
+	}
 	for i, replicas := range assignment {
 		p, ok := c.newPartitionRecord(id, int32(i), replicas)
 		if !ok {
