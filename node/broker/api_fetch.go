@@ -134,7 +134,7 @@ func (q fetchRequest) Serve(s *shard, from int, reply func(fetchResponse)) {
 	if fc.client = client; client != nil {
 		s.authorizeFetch(fc)
 	}
-	fc.isNode = fc.brokerEpoch >= 0 && (client == nil || s.authorizer.IsNode(client.from))
+	fc.isNode = s.isRegistered(q.Req.ReplicaState) && (client == nil || s.authorizer.IsNode(client.from))
 	if code := fc.limitRefused(); code != nil {
 		reply(fetchError(q.Req, code))
 		return

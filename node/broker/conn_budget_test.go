@@ -46,3 +46,17 @@ func TestOnlyFollowersAreServedWithoutTurnsAndWithoutTheMemoryOfClients(t *testi
 		}
 	}
 }
+
+func TestAClientThatClaimsAReplicaIDGetsNoSessionOfAFollower(t *testing.T) {
+	for wrongEpoch := range int64(2) {
+		s := newTestShard(1 << 30)
+		s.connect(1)
+		req := largeFetch(1, s.image.Broker(1).Epoch+wrongEpoch)
+		req.SessionEpoch, req.Topics[0].Partitions = wire.FirstFetchEpoch, req.Topics[0].Partitions[:1]
+		s.request(1, req, 1)
+		s.run()
+		if got := s.sessions.byLastUse.Front().Value.(*session).isNode; got != (wrongEpoch == 0) {
+			t.Errorf("epoch wrong by %d: the session is a follower's: %v", wrongEpoch, got)
+		}
+	}
+}

@@ -80,7 +80,7 @@ func TestRefusedPartitionsLeaveNoMemoryBehind(t *testing.T) {
 func TestAFollowerTakesTheSessionOfAConsumer(t *testing.T) {
 	s := sessionShard(2)
 	follower := fetchUnknown(0, 0, 1)
-	follower.ReplicaState.ID, follower.ReplicaState.Epoch = 2, 7
+	follower.ReplicaState.ID, follower.ReplicaState.Epoch = 1, s.image.Broker(1).Epoch
 	for i, step := range []struct {
 		req         *kmsg.FetchRequest
 		getsSession bool
