@@ -4,9 +4,12 @@ package interop
 
 import (
 	"encoding/binary"
+	"fmt"
+	"net"
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -64,4 +67,46 @@ func TestForwardedRequestsCauseNoElection(t *testing.T) {
 			t.Errorf("node %d has closed a connection:\n%s", s.id, tail)
 		}
 	}
+}
+
+// peakMemory returns the most memory that the process of a node has had, in MiB.
+func (s *server) peakMemory() (mib int) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.cmd.Process.Pid))
+	if err != nil {
+		s.t.Skip(err)
+	}
+	_, peak, _ := strings.Cut(string(status), "VmHWM:")
+	_, err = fmt.Sscan(peak, &mib)
+	must(s.t, err)
+	return mib >> 10
+}
+
+// floodWithoutReading sends up to 500 MB of requests to an address, until the node stops reading them.
+func floodWithoutReading(t *testing.T, addr string) {
+	req := kmsg.NewPtrDeleteTopicsRequest()
+	req.Version, req.TimeoutMillis = 4, 1000
+	for i := range 5000 {
+		req.TopicNames = append(req.TopicNames, fmt.Sprintf("%0200d", i))
+	}
+	conn, err := net.Dial("tcp", addr)
+	must(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	frame := encodeRequest(req)
+	for i := 0; i < 500 && err == nil; i++ {
+		_ = conn.SetWriteDeadline(time.Now().Add(2 * time.Second))
+		_, err = conn.Write(frame)
+	}
+}
+
+func TestUnreadResponsesOfTheControllerHaveALimit(t *testing.T) {
+	addr, controller := freeAddr(t), freeAddr(t)
+	s := newServer(t, 1, addr, controller, "1@"+controller)
+	s.startAndWait()
+	before := s.peakMemory()
+	floodWithoutReading(t, controller)
+	growth := s.peakMemory() - before
+	if t.Logf("%d MiB more", growth); growth > 150 {
+		t.Error("that is too much")
+	}
+	s.create("afterwards", 1)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -45,4 +46,30 @@ func TestAQuotaOfKafkasConfigToolThrottlesClients(t *testing.T) {
 		read += fetches.NumRecords()
 	}
 	checkRate("consuming")
+}
+
+func TestRecordsWithoutAcksAreStoredThoughAThrottledProducerHasClosed(t *testing.T) {
+	const records, size = 40, 20_000
+	s := serve(t)
+	s.create("limited", 1)
+	ctx, admin := testContext(t), kadm.NewClient(s.client())
+	_, err := admin.AlterClientQuotas(ctx, []kadm.AlterClientQuotaEntry{{
+		Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("app")}},
+		Ops:    []kadm.AlterClientQuotaOp{{Key: "producer_byte_rate", Value: 50_000}},
+	}})
+	must(t, err)
+	c := s.client(kgo.ClientID("app"), kgo.RequiredAcks(kgo.NoAck()), kgo.DisableIdempotentWrite(),
+		kgo.ProducerBatchCompression(kgo.NoCompression()))
+	for range records {
+		must(t, c.ProduceSync(ctx, &kgo.Record{Topic: "limited", Value: make([]byte, size)}).FirstErr())
+	}
+	c.Close()
+	consumer := s.client(kgo.ConsumeTopics("limited"))
+	for read := 0; read < records; {
+		fetches := consumer.PollFetches(ctx)
+		if err := fetches.Err(); err != nil {
+			t.Fatalf("after %d records: %v", read, err)
+		}
+		read += fetches.NumRecords()
+	}
 }
