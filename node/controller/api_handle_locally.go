@@ -62,7 +62,8 @@ func (c *Controller) describeConfigs(
 		described(c.decisions.DescribeConfigs(c.LogLevels, &some))
 		return
 	}
-	machine.SendRequest(&c.Machine, machine.ControllerIndex+1, c.image.Version(), DescribeConfigsRequest{&some}, described)
+	const firstShard = machine.ControllerIndex + 1
+	machine.SendRequest(&c.Machine, firstShard, c.image.Version(), DescribeConfigsRequest{&some}, described)
 }
 
 // apiVersions returns the APIs of a controller, and its features.

@@ -25,7 +25,8 @@ func listWithTags(tags uint32) *kmsg.ListPartitionReassignmentsRequest {
 // forward forwards the request of a client. The error code of the response is appended to codes.
 func (n *testNode) forward(req kmsg.Request, codes *[]int16) {
 	n.do(func() {
-		n.Forward(logdir.ForwardRequest{From: &wire.Sender{Principal: "User:a"}, Req: req, Size: 1 << 20}, func(resp kmsg.Response) {
+		q := logdir.ForwardRequest{From: &wire.Sender{Principal: "User:a"}, Req: req, Size: 1 << 20}
+		n.Forward(q, func(resp kmsg.Response) {
 			*codes = append(*codes, wire.ErrorCode(resp))
 		})
 	})

@@ -38,7 +38,7 @@ type memoryPools struct {
 func newMemoryPools(clientMemory int64) *memoryPools {
 	return &memoryPools{
 		clients:           memoryPool{users: "all clients", limit: clientMemory},
-		controllerClients: memoryPool{users: "the clients of the controller", limit: max(clientMemory/4, minControllerMemory)},
+		controllerClients: memoryPool{users: "controller clients", limit: max(clientMemory/4, minControllerMemory)},
 		forwarding:        memoryPool{users: "the clients of other nodes", limit: max(clientMemory, minNodeMemory)},
 		nodes:             memoryPool{users: "other nodes", limit: 2 * max(clientMemory, minNodeMemory)},
 	}

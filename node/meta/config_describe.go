@@ -89,7 +89,8 @@ func (d configDescriber) brokerEntries(name string) ([]config.Entry, int16, stri
 	case err != nil:
 		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("the name of a broker must be its id, not %.100q", name)
 	case int32(id) != d.config.NodeID:
-		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("broker %d has no configs of broker %.100s; an empty name stands for the defaults of all brokers", d.config.NodeID, name)
+		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("broker %d has no configs of broker %.100s; "+
+			"an empty name stands for the defaults of all brokers", d.config.NodeID, name)
 	}
 	return d.config.DescribeBroker(), 0, ""
 }

@@ -35,7 +35,8 @@ func TestRequestsWithTooManyChangesAreRefused(t *testing.T) {
 	moves := kmsg.AlterPartitionAssignmentsRequestTopic{Topic: "t"}
 	for i := range int32(2 * maxItemsPerRequest) {
 		topics.Topics = append(topics.Topics, newTopic(fmt.Sprint(i), 0, 1))
-		configs.Resources = append(configs.Resources, setConfigRequest(ResourceGroup, fmt.Sprint(i), "a", "b").Resources...)
+		configs.Resources = append(configs.Resources,
+			setConfigRequest(ResourceGroup, fmt.Sprint(i), "a", "b").Resources...)
 		moves.Partitions = append(moves.Partitions,
 			kmsg.AlterPartitionAssignmentsRequestTopicPartition{Replicas: []int32{1 + i%2, 2 - i%2}})
 	}
@@ -54,7 +55,7 @@ func TestRequestsWithTooManyChangesAreRefused(t *testing.T) {
 
 func TestErrorsOfPartitionsShareTheirMessages(t *testing.T) {
 	_, c := newTestController(t, "")
-	req := &kmsg.ElectLeadersRequest{Topics: []kmsg.ElectLeadersRequestTopic{{Topic: "t", Partitions: make([]int32, 1000)}}}
+	req := &kmsg.ElectLeadersRequest{Topics: []kmsg.ElectLeadersRequestTopic{{Partitions: make([]int32, 1000)}}}
 	if n := testing.AllocsPerRun(1, func() { c.ElectLeaders(req) }); n > 100 {
 		t.Errorf("%v allocations", n)
 	}
@@ -66,7 +67,8 @@ func TestTheFiltersOfARequestSearchABoundedNumberOfACLs(t *testing.T) {
 	broad, exact := kmsg.NewPtrDeleteACLsRequest(), kmsg.NewPtrDeleteACLsRequest()
 	for i := range count {
 		acl := access.ACL{Type: kmsg.ACLResourceTypeTopic, Name: "t", Pattern: kmsg.ACLResourcePatternTypeLiteral,
-			Principal: fmt.Sprint("User:", i), Host: "*", Operation: kmsg.ACLOperationRead, Permission: kmsg.ACLPermissionTypeAllow}
+			Principal: fmt.Sprint("User:", i), Host: "*",
+			Operation: kmsg.ACLOperationRead, Permission: kmsg.ACLPermissionTypeAllow}
 		replay(t, im, &AccessControlEntryRecord{testTopicID(i), acl})
 		filter := kmsg.DeleteACLsRequestFilter{ResourceType: acl.Type, ResourceName: &acl.Name,
 			ResourcePatternType: acl.Pattern, Operation: kmsg.ACLOperationWrite, PermissionType: acl.Permission}
@@ -96,7 +98,9 @@ func TestARegistrationWithExtremeValuesIsRefused(t *testing.T) {
 	for i := range maxBrokerItems + 1 {
 		dirs = append(dirs, testTopicID(i))
 	}
-	for _, req := range []*kmsg.BrokerRegistrationRequest{{BrokerID: -1, LogDirs: dirs[:1]}, {BrokerID: 1, LogDirs: dirs}} {
+	for _, req := range []*kmsg.BrokerRegistrationRequest{
+		{BrokerID: -1, LogDirs: dirs[:1]}, {BrokerID: 1, LogDirs: dirs},
+	} {
 		req.ClusterID = c.image.ClusterID
 		if err := c.checkRegistration(req); err != kerr.InvalidRegistration {
 			t.Errorf("broker %d: %v", req.BrokerID, err)

@@ -19,7 +19,8 @@ func TestAllNamesBecomeShortPrintableAndDifferentLabels(t *testing.T) {
 		t.Fatalf("%d series", len(merged))
 	}
 	for _, x := range merged {
-		if label := x.Values[0]; len(label) > maxLabel || !utf8.ValidString(label) || strings.ContainsAny(label, "\n\x1b") {
+		label := x.Values[0]
+		if len(label) > maxLabel || !utf8.ValidString(label) || strings.ContainsAny(label, "\n\x1b") {
 			t.Errorf("%.300q", label)
 		}
 	}

@@ -20,7 +20,8 @@ func TestALoginCostsASmallMultipleOfItsSize(t *testing.T) {
 	for i := range uint32(4000) {
 		tagged.UnknownTags.Set(i, nil)
 	}
-	header := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"RS256","x":[0` + strings.Repeat(",0", 150_000) + "]}"))
+	numbers := strings.Repeat(",0", 150_000)
+	header := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"RS256","x":[0` + numbers + "]}"))
 	for mechanism, req := range map[string]kmsg.Request{
 		plainName:    tagged,
 		scram256Name: message("n,,n=alice,r=a" + strings.Repeat(",", 400_000)),
