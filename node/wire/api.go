@@ -13,7 +13,7 @@ import (
 //
 //  1. Add a row with its access rules in one of the files api_*.go. The tests compare its schema with
 //     kmsg's encoding, and check that the rules cover each field that names a resource. If the
-//     response to an item grows with the data that the item names, the row needs limitRepeats.
+//     response to an item grows with the data that the item names, the row needs limitItems.
 //  2. Add a handler. The place depends on Destination:
 //     AnyBroker, PartitionLeader: a file node/broker/api_*.go, which registers the handler.
 //     Coordinator: node/group or node/txn, with a case in Coordinator.Handle.
@@ -34,7 +34,7 @@ type API struct {
 	errorFormat    errorFormat               // how the response carries an error
 	coordinatorKey func(kmsg.Request) string // returns the coordinator key of a request; nil: none, or several
 	split          *CoordinatorSplit         // how to split a request with several coordinator keys; nil: there are none
-	limitRepeats   func(kmsg.Request)        // see repeats.go; nil: the response to an item is small
+	limitItems     func(kmsg.Request) error  // see repeats.go; nil: the response to an item is small
 	messages       *messageFields            // where the response has error messages; set by init
 
 	ConsumerProtocol bool // it needs the consumer protocol (KIP-848), which can be turned off

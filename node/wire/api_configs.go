@@ -2,6 +2,7 @@ package wire
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -13,8 +14,8 @@ import (
 var configAPIs = []API{
 	// Each broker describes its own configs.
 	{Key: kmsg.DescribeConfigs, Min: 1, Max: 4, Listener: OnBoth, Destination: AnyBroker,
-		access:       describeConfigsAccess,
-		limitRepeats: limitRepeatedResources,
+		access:     describeConfigsAccess,
+		limitItems: limitResources,
 		request: newSchema(4,
 			structs[kmsg.DescribeConfigsRequestResource](
 				i8, text(ConfigResource), values[string](text(ConfigEntry)).nullableFrom(0),
@@ -72,15 +73,27 @@ var describeConfigsAccess = rules(eachItem("DESCRIBE_CONFIGS on each TOPIC or GR
 	func(r *kmsg.DescribeConfigsResponse) *[]kmsg.DescribeConfigsResponseResource { return &r.Resources },
 ))
 
-// limitRepeatedResources removes excess repeats of resources from a DescribeConfigs request.
-func limitRepeatedResources(req kmsg.Request) {
+// maxOtherResources limits the resources of a DescribeConfigs request that are not topics. Every name is that of
+// a group, and has kilobytes of defaults.
+const maxOtherResources = 10_000
+
+// limitResources removes excess repeats of resources from a DescribeConfigs request, and checks their number.
+func limitResources(req kmsg.Request) error {
 	type key struct {
 		kind kmsg.ConfigResourceType
 		name string
 	}
-	removeExcess(&req.(*kmsg.DescribeConfigsRequest).Resources, func(r kmsg.DescribeConfigsRequestResource) key {
-		return key{r.ResourceType, r.ResourceName}
-	})
+	resources, others := &req.(*kmsg.DescribeConfigsRequest).Resources, 0
+	removeExcess(resources, func(r kmsg.DescribeConfigsRequestResource) key { return key{r.ResourceType, r.ResourceName} })
+	for _, r := range *resources {
+		if r.ResourceType != kmsg.ConfigResourceTypeTopic {
+			others++
+		}
+	}
+	if others > maxOtherResources {
+		return fmt.Errorf("%w: more than %d resources that are not topics; send several requests", ErrBudget, maxOtherResources)
+	}
+	return nil
 }
 
 // configAction returns an operation on the resource to which configs belong.

@@ -28,7 +28,7 @@ var consumerGroupAPIs = []API{
 	{Key: kmsg.ConsumerGroupDescribe, Min: 0, Max: 1, Destination: Coordinator,
 		deniesSilently:   true,
 		access:           consumerGroupDescribeAccess,
-		limitRepeats:     repeatedNames(func(r *kmsg.ConsumerGroupDescribeRequest) *[]string { return &r.Groups }),
+		limitItems:       repeatedNames(func(r *kmsg.ConsumerGroupDescribeRequest) *[]string { return &r.Groups }),
 		ConsumerProtocol: true,
 		split: splitByKey(func(r *kmsg.ConsumerGroupDescribeRequest) *[]string { return &r.Groups }, itself,
 			func(r *kmsg.ConsumerGroupDescribeResponse) *[]kmsg.ConsumerGroupDescribeResponseGroup {

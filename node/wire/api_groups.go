@@ -28,7 +28,7 @@ var groupAPIs = []API{
 	{Key: kmsg.DescribeGroups, Min: 0, Max: 6, Destination: Coordinator,
 		deniesSilently: true,
 		access:         describeGroupsAccess,
-		limitRepeats:   repeatedNames(func(r *kmsg.DescribeGroupsRequest) *[]string { return &r.Groups }),
+		limitItems:     repeatedNames(func(r *kmsg.DescribeGroupsRequest) *[]string { return &r.Groups }),
 		split: splitByKey(func(r *kmsg.DescribeGroupsRequest) *[]string { return &r.Groups }, itself,
 			func(r *kmsg.DescribeGroupsResponse) *[]kmsg.DescribeGroupsResponseGroup { return &r.Groups }),
 		request: newSchema(5, values[string](groupID), i8.from(3)),

@@ -13,7 +13,7 @@ import (
 var offsetFetchAPIs = []API{
 	{Key: kmsg.OffsetFetch, Min: 1, Max: 10, Destination: Coordinator,
 		access:         offsetFetchAccess,
-		limitRepeats:   limitRepeatedOffsets,
+		limitItems:     limitRepeatedOffsets,
 		coordinatorKey: keyOf(func(r *kmsg.OffsetFetchRequest) string { return r.Group }),
 		split: splitByKey(
 			func(r *kmsg.OffsetFetchRequest) *[]kmsg.OffsetFetchRequestGroup { return &r.Groups },
@@ -37,7 +37,7 @@ var offsetFetchAPIs = []API{
 
 // limitRepeatedOffsets removes excess repeats from an OffsetFetch request: of partitions, and of groups
 // without topics, which stand for all their offsets.
-func limitRepeatedOffsets(r kmsg.Request) {
+func limitRepeatedOffsets(r kmsg.Request) error {
 	type topic struct {
 		group, name string
 		id          [16]byte
@@ -55,6 +55,7 @@ func limitRepeatedOffsets(r kmsg.Request) {
 	req.Groups = slices.DeleteFunc(req.Groups, func(g kmsg.OffsetFetchRequestGroup) bool {
 		return len(g.Topics) == 0 && groups.isExcess(g.Group)
 	})
+	return nil
 }
 
 // The topics of OffsetFetch are checked in the response, because a request without topics means all.

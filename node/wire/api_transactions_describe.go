@@ -6,9 +6,9 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 
 var describeTransactionAPIs = []API{
 	{Key: kmsg.DescribeProducers, Min: 0, Max: 0, Destination: PartitionLeader,
-		access:       describeProducersAccess,
-		limitRepeats: limitRepeatedProducers,
-		request:      newSchema(0, structs[kmsg.DescribeProducersRequestTopic](topicName, values[int32](i32))),
+		access:     describeProducersAccess,
+		limitItems: limitRepeatedProducers,
+		request:    newSchema(0, structs[kmsg.DescribeProducersRequestTopic](topicName, values[int32](i32))),
 		errorFormat: customError(func(req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse, code int16) {
 			resp.Topics = mapItems(req.Topics, func(t kmsg.DescribeProducersRequestTopic, r *kmsg.DescribeProducersResponseTopic) {
 				r.Topic = t.Topic
@@ -22,7 +22,7 @@ var describeTransactionAPIs = []API{
 	},
 	{Key: kmsg.DescribeTransactions, Min: 0, Max: 0, Destination: Coordinator,
 		access:        describeTransactionsAccess,
-		limitRepeats:  repeatedNames(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }),
+		limitItems:    repeatedNames(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }),
 		Transactional: true,
 		split: splitByKey(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }, itself,
 			func(r *kmsg.DescribeTransactionsResponse) *[]kmsg.DescribeTransactionsResponseTransactionState {
@@ -50,11 +50,12 @@ var describeProducersAccess = rules(onEach(opRead, topicResource,
 ))
 
 // limitRepeatedProducers removes excess repeats of partitions from a DescribeProducers request.
-func limitRepeatedProducers(req kmsg.Request) {
+func limitRepeatedProducers(req kmsg.Request) error {
 	topics, partitions := req.(*kmsg.DescribeProducersRequest).Topics, partitionCounts[string]{}
 	for i := range topics {
 		partitions.removeExcess(topics[i].Topic, &topics[i].Partitions)
 	}
+	return nil
 }
 
 var describeTransactionsAccess = rules(

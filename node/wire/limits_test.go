@@ -4,6 +4,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -143,6 +144,20 @@ func TestExcessRepeatsAreRemoved(t *testing.T) {
 	}
 }
 
+func TestTheConfigsOfAnyNumberOfTopicsButNotOfGroupsCanBeDescribed(t *testing.T) {
+	for kind, want := range map[kmsg.ConfigResourceType]error{
+		kmsg.ConfigResourceTypeTopic: nil, kmsg.ConfigResourceTypeGroupConfig: ErrBudget,
+	} {
+		req := &kmsg.DescribeConfigsRequest{Version: 4}
+		for i := range maxOtherResources + 1 {
+			req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kind, ResourceName: strconv.Itoa(i)})
+		}
+		if _, err := reparse(req); !errors.Is(err, want) {
+			t.Errorf("%v: got %v, want %v", kind, err, want)
+		}
+	}
+}
+
 func TestAnErrorMessageThatQuotesALongNameFitsTheProtocol(t *testing.T) {
 	for _, version := range []int16{2, 7} {
 		req := &kmsg.CreateTopicsRequest{Version: version, Topics: make([]kmsg.CreateTopicsRequestTopic, 2)}
@@ -161,8 +176,8 @@ func TestAnErrorMessageThatQuotesALongNameFitsTheProtocol(t *testing.T) {
 
 func TestAPanicWhileParsingIsAnError(t *testing.T) {
 	row := APIForKey(int16(kmsg.DescribeGroups))
-	defer func(old func(kmsg.Request)) { row.limitRepeats = old }(row.limitRepeats)
-	row.limitRepeats = func(kmsg.Request) { panic("a bug") }
+	defer func(old func(kmsg.Request) error) { row.limitItems = old }(row.limitItems)
+	row.limitItems = func(kmsg.Request) error { panic("a bug") }
 	body, err := reparse(kmsg.NewPtrDescribeGroupsRequest())
 	if body != nil || !errors.Is(err, ErrMalformed) || !strings.Contains(err.Error(), "DescribeGroups: a bug") {
 		t.Errorf("got %v, %v", body, err)

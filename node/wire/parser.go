@@ -43,8 +43,10 @@ func (p *Parser) Parse(frame []byte) (req Request, err error) {
 	if err := p.decodeBody(msg, body); err != nil {
 		return req, fmt.Errorf("%w: %s v%d: %w", ErrMalformed, KeyName(h.Key), h.Version, err)
 	}
-	if limit := APIForKey(h.Key).limitRepeats; limit != nil {
-		limit(msg)
+	if limit := APIForKey(h.Key).limitItems; limit != nil {
+		if err := limit(msg); err != nil {
+			return req, fmt.Errorf("%s v%d: %w", KeyName(h.Key), h.Version, err)
+		}
 	}
 	req.Body = msg
 	return req, nil

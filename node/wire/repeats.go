@@ -33,9 +33,12 @@ func removeExcess[T any, K comparable](items *[]T, key func(T) K) {
 	*items = slices.DeleteFunc(*items, func(item T) bool { return seen.isExcess(key(item)) })
 }
 
-// repeatedNames returns API.limitRepeats for a request with a list of names.
-func repeatedNames[Q kmsg.Request](names func(Q) *[]string) func(kmsg.Request) {
-	return func(req kmsg.Request) { removeExcess(names(req.(Q)), itself) }
+// repeatedNames returns API.limitItems for a request with a list of names.
+func repeatedNames[Q kmsg.Request](names func(Q) *[]string) func(kmsg.Request) error {
+	return func(req kmsg.Request) error {
+		removeExcess(names(req.(Q)), itself)
+		return nil
+	}
 }
 
 // partitionCounts are the occurrences of the partitions of each topic, which may be in several lists.

@@ -66,6 +66,9 @@ func newSession(rng *rand.Rand, name string) session {
 	s := commonValues.with(nil)
 	s["Topic"], s["Group"], s["TransactionalID"], s["Partition"] = name, name, name, rng.Int64N(2)
 	s["Name"], s["Value"] = drawTopicConfig(rng)
+	s["DescribeConfigs.ResourceType"] = int64(pick(rng, []kmsg.ConfigResourceType{
+		kmsg.ConfigResourceTypeTopic, kmsg.ConfigResourceTypeGroupConfig, kmsg.ConfigResourceTypeClientMetrics,
+	}))
 	s["BrokerEpoch"] = rng.Int64N(16) // a new cluster has small ones
 	s["JoinGroup.Metadata"] = (&kmsg.ConsumerMemberMetadata{Topics: []string{name}}).AppendTo(nil)
 	s["MemberAssignment"] = (&kmsg.ConsumerMemberAssignment{

@@ -74,6 +74,7 @@ var protectedState = []victimRequest{
 // newVictim creates the victim's data.
 func newVictim(c *client) (*victimData, error) {
 	v := &victimData{client: c, session: newSession(rand.New(rand.NewPCG(0, 0)), victim)}
+	delete(v.session, "DescribeConfigs.ResourceType")
 	v.session["Partition"], v.session["Metadata"] = int64(0), secret
 	for _, r := range victimSetup {
 		resp, err := v.send(r, c.allNodes()...)
