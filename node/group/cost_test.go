@@ -55,7 +55,7 @@ func TestMembersLeaveInTheOrderOfTheirLeadership(t *testing.T) {
 func TestASubscriptionThatCannotBeStoredIsNotParsed(t *testing.T) {
 	h := newHarness(t)
 	req := staticJoinOf("a")
-	req.Protocols[0].Metadata = slices.Concat([]byte{0, 0, 0, 0x10, 0, 0}, make([]byte, 1<<20)) // 2^20 topics
+	req.Protocols[0].Metadata = slices.Concat([]byte{0, 0, 0, 0x10, 0, 0}, make([]byte, 2<<20)) // 2^20 topics
 	checkAllocation(h, "classic group", req)
 	req.Group = "consumers"
 	h.send(consumerJoinOf(req.Group, "b"))
