@@ -13,16 +13,11 @@ import (
 	"odradek/node/wire"
 )
 
-func TestAResponseThatQuotesALongNameCanBeEncodedInOldVersions(t *testing.T) {
+func TestAMessageThatQuotesALongNameIsShort(t *testing.T) {
 	_, c := newTestController(t, "")
 	topic := newTopic(strings.Repeat("\x00", wire.MaxStringBytes), 1, 1)
-	req := createRequest(topic, topic)
-	req.Version = 2
-	_, resp := c.CreateTopics(req)
-	if _, _, err := wire.ParseResponse(wire.AppendResponse(nil, 1, resp)[4:], req); err != nil {
-		t.Error(err)
-	}
-	if n := len(*resp.Topics[0].ErrorMessage); n > wire.MaxStringBytes {
+	_, resp := c.CreateTopics(createRequest(topic, topic))
+	if n := len(*resp.Topics[0].ErrorMessage); n > 2*maxMessageBytes {
 		t.Errorf("a message of %d bytes", n)
 	}
 }

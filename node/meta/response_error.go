@@ -16,8 +16,7 @@ type responseError struct {
 	message *string
 }
 
-// maxMessageBytes bounds the message of an error. It may quote several names, and old versions of the protocol cannot
-// encode more than 32,767 bytes.
+// maxMessageBytes bounds the message of an error. A quoted name can be four times as long as in the request.
 const maxMessageBytes = 2000
 
 // errorf returns an error with a formatted message. The middle of a very long one is left out.
