@@ -95,30 +95,56 @@ func eachItem[Q, I, O any, P requestOf[Q], R kmsg.Response](
 		return part
 	}
 	return customRule(text, func(a *Authorization, req P) {
-		var reasons []*kerr.Error // in the order in which they occur
-		var denied [][]I          // for each reason
-		allowed := withoutDenied(*items(req), func(item *I) bool {
-			reason := check(a.client, req, item)
+		all := *items(req)
+		var reasonOf []*kerr.Error // for each item; nil while all are allowed
+		var reasons []*kerr.Error  // each once, in the order in which they occur
+		for i := range all {
+			reason := check(a.client, req, &all[i])
 			if reason == nil {
-				return false
+				continue
 			}
+			if reasonOf == nil {
+				reasonOf = make([]*kerr.Error, len(all))
+			}
+			reasonOf[i] = reason
 			if !slices.Contains(reasons, reason) {
-				reasons, denied = append(reasons, reason), append(denied, nil)
+				reasons = append(reasons, reason)
 			}
-			at := slices.Index(reasons, reason)
-			denied[at] = append(denied[at], *item)
-			return true
-		})
+		}
 		if reasons == nil {
 			return
 		}
-		for i, reason := range reasons {
-			addResults(a, results, *results(DeniedResponse(with(req, denied[i]), reason).(R)))
+		for _, reason := range reasons {
+			denied := with(req, itemsWithReason(all, reasonOf, reason))
+			addResults(a, results, *results(DeniedResponse(denied, reason).(R)))
 		}
-		if a.Request = with(req, allowed); len(allowed) == 0 {
+		allowed := itemsWithReason(all, reasonOf, nil)
+		a.Request = with(req, allowed)
+		if len(allowed) == 0 {
 			a.refuseWith(req.ResponseKind())
 		}
 	})
+}
+
+// itemsWithReason returns the items that were denied for a reason, or for nil the allowed ones. A client
+// without permissions must cause little work, so it allocates no more than the result.
+func itemsWithReason[I any](items []I, reasonOf []*kerr.Error, reason *kerr.Error) []I {
+	count := 0
+	for _, r := range reasonOf {
+		if r == reason {
+			count++
+		}
+	}
+	if count == len(items) {
+		return items
+	}
+	some := make([]I, 0, count)
+	for i, r := range reasonOf {
+		if r == reason {
+			some = append(some, items[i])
+		}
+	}
+	return some
 }
 
 // addResults lets the results of denied items be appended to the response.

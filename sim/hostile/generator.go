@@ -257,7 +257,7 @@ func (g *Generator) changeTransport(r *Request) {
 	_, err := wire.ParseRequest(r.Frame[4:], wire.DefaultLimits)
 	switch n := g.rng.IntN(100); {
 	case errors.Is(err, wire.ErrBudget) && n < 80: // the budget for decoding grows with the size
-		r.pad(min(10*len(r.Frame), g.options.MaxBytes))
+		r.pad(max(0, min(10*len(r.Frame), g.options.MaxBytes-len(r.Frame))))
 	case n < 5:
 		r.pad(drawCount(g.rng, g.options.MaxBytes))
 	case n < 7:

@@ -125,7 +125,11 @@ func (m mutator) changeList(t target, room int) string {
 	if size == 0 {
 		return ""
 	}
-	count, isNumbered := drawCount(m.rng, room/size), m.rng.IntN(2) == 0
+	isNumbered := m.rng.IntN(2) == 0
+	if isNumbered {
+		size += len("-123456")
+	}
+	count := drawCount(m.rng, room/size)
 	longer := reflect.MakeSlice(v.Type(), v.Len()+count-1, v.Len()+count-1)
 	for i := reflect.Copy(longer, v) - 1; i < longer.Len(); i++ {
 		longer.Index(i).Set(last)
