@@ -31,7 +31,14 @@ func TestNodesAuthenticateWithEachMechanism(t *testing.T) {
 			c := &cluster{t: t, options: files.franzOptions(mechanism, "alice")}
 			for i, roles := range []string{"controller", "broker,controller", "broker"} {
 				s := newServer(t, int32(i+1), freeAddr(t), "", "1@"+controllers[0]+",2@"+controllers[1], shortSessions)
-				files.secure(s, "BROKER", "CONTROLLER")
+				var withLogin []string // the node warns of a login module that it does not use
+				if mechanism != mutualTLS {
+					withLogin = append(withLogin, "CONTROLLER")
+				}
+				if mechanism != mutualTLS && roles != "controller" {
+					withLogin = append(withLogin, "BROKER")
+				}
+				files.secure(s, withLogin...)
 				listeners := strings.NewReplacer("broker", "BROKER://"+s.addr, "controller", "CONTROLLER://"+controllers[i%2]).Replace(roles)
 				s.addProperties("process.roles="+roles, "listeners="+listeners, "inter.broker.listener.name=BROKER",
 					"listener.security.protocol.map=BROKER:"+protocol+",CONTROLLER:"+protocol,
