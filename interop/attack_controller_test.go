@@ -17,7 +17,7 @@ import (
 // elections returns how often a node has become the active controller.
 func (c *cluster) elections() (n int) {
 	for _, s := range c.nodes {
-		text, err := os.ReadFile(s.log.Name())
+		text, err := os.ReadFile(s.Log)
 		must(c.t, err)
 		n += strings.Count(string(text), "this node is the active controller")
 	}
@@ -63,7 +63,7 @@ func TestForwardedRequestsCauseNoElection(t *testing.T) {
 		t.Errorf("%d elections", got)
 	}
 	for _, s := range c.nodes {
-		if tail := s.tail(); strings.Contains(tail, "closed: ") {
+		if tail := s.LogTail(); strings.Contains(tail, "closed: ") {
 			t.Errorf("node %d has closed a connection:\n%s", s.id, tail)
 		}
 	}

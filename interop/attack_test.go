@@ -37,7 +37,7 @@ func attackedTopic(i int) string { return fmt.Sprintf("attacked-%d", i%attackedT
 func TestClientsDoNotDelayOthers(t *testing.T) {
 	addr, controller := freeAddr(t), freeAddr(t)
 	s := newServer(t, 1, addr, controller, "1@"+controller, "num.shards=2", "offsets.topic.num.partitions=4")
-	s.wrapper, s.debug = []string{"prlimit", "--nofile=1024:1024"}, freeAddr(t)
+	s.Wrapper, s.Debug = []string{"prlimit", "--nofile=1024:1024"}, freeAddr(t)
 	s.startAndWait()
 	s.createAttacked()
 	s.createOffsetsTopic()
@@ -95,7 +95,7 @@ func (s *server) createOffsetsTopic() {
 
 // longestSteps returns the longest steps of the node, longest first.
 func (s *server) longestSteps() string {
-	resp, err := http.Get("http://" + s.debug + "/debug/steps")
+	resp, err := http.Get("http://" + s.Debug + "/debug/steps")
 	must(s.t, err)
 	defer resp.Body.Close()
 	var steps map[string]float64

@@ -51,7 +51,7 @@ func startClusterAt(t *testing.T, addrs, controllers []string, wrapper func(i in
 	for i := range addrs {
 		s := newServer(t, int32(i+1), addrs[i], controllers[i], strings.Join(voters, ","), properties...)
 		if wrapper != nil {
-			s.wrapper = wrapper(i)
+			s.Wrapper = wrapper(i)
 		}
 		c.nodes = append(c.nodes, s)
 		s.start()
@@ -68,7 +68,7 @@ func startClusterAt(t *testing.T, addrs, controllers []string, wrapper func(i in
 func (c *cluster) stopAll() {
 	for _, s := range c.nodes {
 		s.resume()
-		_ = s.cmd.Process.Signal(syscall.SIGTERM) // it may have exited
+		_ = s.Signal(syscall.SIGTERM) // it may have exited
 	}
 }
 
@@ -155,7 +155,7 @@ func (c *cluster) leader(topic string, partition int) *server {
 // suspend stops a process with SIGSTOP, which simulates a long pause of the machine.
 func (s *server) suspend() {
 	s.t.Helper()
-	must(s.t, s.cmd.Process.Signal(syscall.SIGSTOP))
+	must(s.t, s.Signal(syscall.SIGSTOP))
 }
 
-func (s *server) resume() { _ = s.cmd.Process.Signal(syscall.SIGCONT) } // it may have exited
+func (s *server) resume() { _ = s.Signal(syscall.SIGCONT) } // it may have exited

@@ -34,7 +34,7 @@ func TestKafkasToolsDescribeTheQuorum(t *testing.T) {
 // controllerOf returns the address of a node's CONTROLLER listener.
 func controllerOf(t *testing.T, s *server) string {
 	t.Helper()
-	out, err := exec.Command("sed", "-n", "s/^listeners=.*CONTROLLER:..//p", s.config).Output()
+	out, err := exec.Command("sed", "-n", "s/^listeners=.*CONTROLLER:..//p", s.Config).Output()
 	must(t, err)
 	return strings.TrimSpace(string(out))
 }

@@ -66,7 +66,7 @@ func (d *damager) addVotersBack() error {
 
 // addVoterCommands returns the add-voter commands in a node's log.
 func (s *server) addVoterCommands() (commands []string) {
-	text, err := os.ReadFile(s.log.Name())
+	text, err := os.ReadFile(s.Log)
 	must(s.t, err)
 	for _, line := range addVoterLine.FindAllSubmatch(text, -1) {
 		commands = append(commands, string(line[1]))

@@ -130,12 +130,12 @@ func (d *damager) interruptNode(rng *rand.Rand, i int) {
 	s := d.c.nodes[i]
 	d.checkRunning(s)
 	if rng.IntN(2) == 0 {
-		must(s.t, s.cmd.Process.Signal(syscall.SIGTERM))
+		must(s.t, s.Signal(syscall.SIGTERM))
 		select {
-		case <-s.exited:
+		case <-s.Exited():
 			return
 		case <-time.After(startTimeout):
-			s.t.Errorf("%s\nnode %d did not end within %v of SIGTERM:\n%s", d.description, s.id, startTimeout, s.tail())
+			s.t.Errorf("%s\nnode %d did not end within %v of SIGTERM:\n%s", d.description, s.id, startTimeout, s.LogTail())
 		}
 	}
 	s.kill9()
@@ -144,8 +144,8 @@ func (d *damager) interruptNode(rng *rand.Rand, i int) {
 // checkRunning fails the test if a node has exited.
 func (d *damager) checkRunning(s *server) {
 	select {
-	case <-s.exited:
-		d.c.t.Fatalf("%s\nnode %d has ended by itself:\n%s", d.description, s.id, s.tail())
+	case <-s.Exited():
+		d.c.t.Fatalf("%s\nnode %d has ended by itself:\n%s", d.description, s.id, s.LogTail())
 	default:
 	}
 }
@@ -153,11 +153,11 @@ func (d *damager) checkRunning(s *server) {
 func (d *damager) awaitReady(i int) {
 	s := d.c.nodes[i]
 	select {
-	case <-s.ready:
-	case <-s.exited:
-		d.c.t.Fatalf("%s\nnode %d does not start:\n%s", d.description, s.id, s.tail())
+	case <-s.Ready():
+	case <-s.Exited():
+		d.c.t.Fatalf("%s\nnode %d does not start:\n%s", d.description, s.id, s.LogTail())
 	case <-time.After(awaitTimeout):
-		d.c.t.Fatalf("%s\nnode %d is not ready after %v:\n%s", d.description, s.id, awaitTimeout, s.tail())
+		d.c.t.Fatalf("%s\nnode %d is not ready after %v:\n%s", d.description, s.id, awaitTimeout, s.LogTail())
 	}
 }
 

@@ -58,14 +58,14 @@ func TestANodeOnAFullDiskStartsReadsAndIsFreedByADeletion(t *testing.T) {
 			t.Fatal("records are taken though the disk is full")
 		}
 	}
-	if text, err := os.ReadFile(s.log.Name()); err != nil || !bytes.Contains(text, []byte("is full: records for its partitions are refused")) {
+	if text, err := os.ReadFile(s.Log); err != nil || !bytes.Contains(text, []byte("is full: records for its partitions are refused")) {
 		t.Errorf("its log does not say that the disk is full: %v", err)
 	}
 	_, err = kadm.NewClient(s.client()).DeleteTopic(testContext(t), "filling")
 	must(t, err)
 	for start := time.Now(); full("other"); time.Sleep(50 * time.Millisecond) {
 		if time.Since(start) > startTimeout {
-			t.Fatalf("no record is taken %v after the deletion:\n%s", startTimeout, s.tail())
+			t.Fatalf("no record is taken %v after the deletion:\n%s", startTimeout, s.LogTail())
 		}
 	}
 }

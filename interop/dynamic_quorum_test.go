@@ -31,7 +31,7 @@ func newDynamicNodes(t *testing.T, n, controllers int) (nodes []*server, control
 			text = strings.Replace(text, "process.roles=broker,controller", "process.roles=broker", 1)
 			text = strings.Replace(text, ",CONTROLLER://"+controllerAddrs[controllers-1], "", 1)
 		}
-		must(t, os.WriteFile(s.config, []byte(text), 0o644))
+		must(t, os.WriteFile(s.Config, []byte(text), 0o644))
 		nodes = append(nodes, s)
 	}
 	return nodes, controllerAddrs
@@ -42,7 +42,7 @@ func (s *server) format(args ...string) {
 	s.t.Helper()
 	path, err := buildBinary()
 	must(s.t, err)
-	out, err := exec.Command(path, append([]string{"format", "--config", s.config}, args...)...).CombinedOutput()
+	out, err := exec.Command(path, append([]string{"format", "--config", s.Config}, args...)...).CombinedOutput()
 	if err != nil {
 		s.t.Fatalf("format: %v\n%s", err, out)
 	}
@@ -70,7 +70,7 @@ func TestAQuorumFoundedByFormatGrowsAndShrinksByKafkasTool(t *testing.T) {
 	at := []string{"--bootstrap-server", nodes[3].addr}
 	checkOutput(t, quorumTool(t, append(at, "describe", "--replication")...), "Leader", "Observer")
 	for _, s := range nodes[1:3] {
-		checkOutput(t, quorumTool(t, append([]string{"--command-config", s.config}, append(at, "add-controller")...)...),
+		checkOutput(t, quorumTool(t, append([]string{"--command-config", s.Config}, append(at, "add-controller")...)...),
 			fmt.Sprintf("Added controller %d with directory id ", s.id))
 	}
 	checkOutput(t, quorumTool(t, "--bootstrap-controller", controllerAddrs[0], "describe", "--status"), `CONTROLLER://`+controllerAddrs[1], `CONTROLLER://`+controllerAddrs[2])
@@ -115,7 +115,7 @@ func TestABrokerLearnsTheClusterOfALoneCombinedVoter(t *testing.T) {
 	s := serve(t)
 	b := newServer(t, 2, freeAddr(t), "", "")
 	controllerAddr := regexp.MustCompile(`CONTROLLER://(\S+)`).FindStringSubmatch(readConfig(t, s))[1]
-	must(t, os.WriteFile(b.config, fmt.Appendf(nil, "node.id=2\nprocess.roles=broker\ncontroller.listener.names=CONTROLLER\n"+
+	must(t, os.WriteFile(b.Config, fmt.Appendf(nil, "node.id=2\nprocess.roles=broker\ncontroller.listener.names=CONTROLLER\n"+
 		"controller.quorum.voters=1@%s\nlog.dirs=%s\nlisteners=PLAINTEXT://%s\n", controllerAddr, b.data, b.addr), 0o644))
 	b.startAndWait()
 	if x, y := clusterID(t, s), clusterID(t, b); x != y {

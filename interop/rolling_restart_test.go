@@ -35,7 +35,7 @@ func TestARollingRestartLosesNothingAndKeepsLeaders(t *testing.T) {
 		s, addr := c.nodes[i%len(c.nodes)], freeAddr(t)
 		s.stop()
 		l.awaitAckedRecords(1000) // the node has to catch up with them
-		s.args = []string{"--override", "odradek.http.address=" + addr}
+		s.Args = []string{"--override", "odradek.http.address=" + addr}
 		s.start()
 		s.awaitReadyz(addr)
 	}

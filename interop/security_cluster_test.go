@@ -96,7 +96,7 @@ func TestADynamicQuorumOfKafkaStorageIsSecuredUnderLoad(t *testing.T) {
 	nodes, controllers := newDynamicNodes(t, 3, 3)
 	m := &migration{cluster: &cluster{t: t, nodes: nodes}, files: newCredentials(t), nextCA: testpki.NewCA("next"), isDynamic: true}
 	java := smallJava(t, requireInstalled(t, "Kafka's jars", kafkaClasses), "kafka.tools.StorageTool", "format", "--standalone", "-t", "b2RyYWRlay1vcmFjbGUtMQ",
-		"-c", nodes[0].config, "--add-scram", scramUser("SCRAM-SHA-512", "node"), "--add-scram", scramUser("SCRAM-SHA-256", "alice"))
+		"-c", nodes[0].Config, "--add-scram", scramUser("SCRAM-SHA-512", "node"), "--add-scram", scramUser("SCRAM-SHA-256", "alice"))
 	execute(t, nil, java[0], java[1:]...)
 	m.each((*server).start, (*server).awaitReady)
 	for i, s := range nodes[1:] {

@@ -68,7 +68,7 @@ func loginModule(mechanism, user, password string) string {
 
 // secure gives a node the settings for all mechanisms on some listeners. It does not set their protocols.
 func (c *credentials) secure(s *server, listeners ...string) {
-	s.args = []string{"--user-file", c.path("users")}
+	s.Args = []string{"--user-file", c.path("users")}
 	s.addProperties("ssl.keystore.location="+c.path("node.pem"), "ssl.truststore.location="+c.path("ca.pem"), "ssl.client.auth=required",
 		"ssl.principal.mapping.rules=RULE:CN=(.*)/$1/", "sasl.enabled.mechanisms="+strings.Join(loginMechanisms[1:], ","),
 		"sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512", "sasl.mechanism.controller.protocol=SCRAM-SHA-512",
@@ -92,19 +92,19 @@ func (s *server) setLogin(user, password string, listeners ...string) {
 
 // addProperties sets properties of the form key=value for the next start.
 func (s *server) addProperties(properties ...string) {
-	text, err := os.ReadFile(s.config)
+	text, err := os.ReadFile(s.Config)
 	must(s.t, err)
 	lines := strings.Split(string(text), "\n")
 	for _, p := range properties {
 		key, _, _ := strings.Cut(p, "=")
 		lines = append(slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, key+"=") }), p)
 	}
-	must(s.t, os.WriteFile(s.config, []byte(strings.Join(lines, "\n")), 0o600))
+	must(s.t, os.WriteFile(s.Config, []byte(strings.Join(lines, "\n")), 0o600))
 }
 
 // countLogged returns how often a text is in the log.
 func (s *server) countLogged(text string) int {
-	log, err := os.ReadFile(s.log.Name())
+	log, err := os.ReadFile(s.Log)
 	must(s.t, err)
 	return strings.Count(string(log), text)
 }

@@ -3,16 +3,10 @@
 package interop
 
 import (
-	"bufio"
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -20,6 +14,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/interop/local"
 )
 
 const startTimeout = 20 * time.Second
@@ -38,20 +34,13 @@ var buildBinary = sync.OnceValues(func() (string, error) {
 	return path, nil
 })
 
-// server is a broker with its data directory. Its process can be stopped and started again.
+// server is a node of a test. Its process can be stopped and started again.
 type server struct {
-	t       *testing.T
-	id      int32
-	addr    string
-	data    string   // log.dirs
-	wrapper []string // command that runs the binary, such as strace
-	args    []string // further arguments of odradek serve
-	config  string
-	debug   string // address for profiles and the longest steps; "": none
-	log     *os.File
-	cmd     *exec.Cmd
-	ready   chan struct{}
-	exited  chan struct{} // closed when the process has exited
+	*local.Node
+	t    *testing.T
+	id   int32
+	addr string
+	data string // log.dirs
 }
 
 // serve starts a broker that is stopped at the end of the test.
@@ -59,7 +48,7 @@ func serve(t *testing.T, wrapper ...string) *server {
 	t.Helper()
 	addr, controller := freeAddr(t), freeAddr(t)
 	s := newServer(t, 1, addr, controller, "1@"+controller)
-	s.wrapper = wrapper
+	s.Wrapper = wrapper
 	s.startAndWait()
 	return s
 }
@@ -76,15 +65,12 @@ func serveWith(t *testing.T, properties ...string) *server {
 // newServer returns a broker and controller whose process is not started yet.
 func newServer(t *testing.T, id int32, addr, controller, voters string, more ...string) *server {
 	t.Helper()
-	dir := t.TempDir()
-	s := &server{t: t, id: id, addr: addr, data: filepath.Join(dir, "data"), config: filepath.Join(dir, "server.properties")}
-	text := fmt.Sprintf("node.id=%d\nprocess.roles=broker,controller\ncontroller.listener.names=CONTROLLER\n"+
-		"controller.quorum.voters=%s\nlog.dirs=%s\nlisteners=PLAINTEXT://%s,CONTROLLER://%s\n%s\n",
-		id, voters, s.data, addr, controller, strings.Join(more, "\n"))
-	must(t, os.WriteFile(s.config, []byte(text), 0o644))
-	var err error
-	s.log, err = os.Create(filepath.Join(dir, "server.log"))
+	binary, err := buildBinary()
 	must(t, err)
+	identity := local.Identity{ID: int(id), Addr: addr, Controller: controller, Voters: voters}
+	n, err := local.NewNode(binary, t.TempDir(), identity, more...)
+	must(t, err)
+	s := &server{Node: n, t: t, id: id, addr: addr, data: n.Data}
 	t.Cleanup(s.cleanUp)
 	return s
 }
@@ -98,87 +84,39 @@ func (s *server) startAndWait() {
 
 func (s *server) start() {
 	s.t.Helper()
-	path, err := buildBinary()
-	must(s.t, err)
-	args := append(append([]string{}, s.wrapper...), path, "serve", "--config", s.config)
-	args = append(args, s.args...)
-	if s.debug != "" {
-		args = append(args, "--debug", s.debug)
-	}
-	s.cmd = exec.Command(args[0], args[1:]...)
-	out, err := s.cmd.StderrPipe()
-	must(s.t, err)
-	must(s.t, s.cmd.Start())
-	s.ready, s.exited = make(chan struct{}), make(chan struct{})
-	go copyLog(s.cmd, out, s.log, s.ready, s.exited)
+	must(s.t, s.Start())
 }
 
 func (s *server) awaitReady() {
 	s.t.Helper()
-	select {
-	case <-s.ready:
-	case <-s.exited:
-		s.t.Fatalf("the broker ended while starting:\n%s", s.tail())
-	case <-time.After(startTimeout):
-		s.t.Fatalf("the broker was not ready within %v:\n%s", startTimeout, s.tail())
-	}
-}
-
-func copyLog(cmd *exec.Cmd, out io.Reader, log io.Writer, ready, exited chan struct{}) {
-	for lines := bufio.NewScanner(out); lines.Scan(); {
-		fmt.Fprintln(log, lines.Text())
-		if ready != nil && strings.Contains(lines.Text(), "ready at") {
-			close(ready)
-			ready = nil
-		}
-	}
-	_ = cmd.Wait() // the reason is in cmd.ProcessState
-	close(exited)
+	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+	defer cancel()
+	must(s.t, s.AwaitReady(ctx))
 }
 
 // kill9 kills the process, like the kernel's out-of-memory killer.
 func (s *server) kill9() {
 	s.t.Helper()
-	must(s.t, s.cmd.Process.Kill())
-	<-s.exited
+	must(s.t, s.Signal(syscall.SIGKILL))
+	<-s.Exited()
 }
 
-// stop sends SIGTERM, like an init system, and fails the test unless the process exits cleanly.
+// stop sends SIGTERM, and fails the test unless the process exits cleanly.
 func (s *server) stop() {
 	s.t.Helper()
-	if err := s.cmd.Process.Signal(syscall.SIGTERM); !errors.Is(err, os.ErrProcessDone) {
-		must(s.t, err)
-	}
-	select {
-	case <-s.exited:
-	case <-time.After(startTimeout):
-		s.kill9()
-		s.t.Fatalf("the broker did not end within %v of SIGTERM:\n%s", startTimeout, s.tail())
-	}
-	if code := s.cmd.ProcessState.ExitCode(); code != 0 {
-		s.t.Errorf("the broker ended with %v after SIGTERM:\n%s", s.cmd.ProcessState, s.tail())
+	if err := s.Stop(); err != nil {
+		s.t.Error(err)
 	}
 }
 
 // cleanUp stops the process if it runs, and prints the log if the test failed.
 func (s *server) cleanUp() {
-	if s.exited != nil {
-		select {
-		case <-s.exited:
-		default:
-			s.resume()
-			s.stop()
-		}
+	if s.IsRunning() {
+		s.stop()
 	}
 	if s.t.Failed() {
-		s.t.Logf("the log of broker %d:\n%s", s.id, s.tail())
+		s.t.Logf("the log of broker %d:\n%s", s.id, s.LogTail())
 	}
-	s.log.Close()
-}
-
-func (s *server) tail() string {
-	text, _ := os.ReadFile(s.log.Name())
-	return string(text[max(0, len(text)-4000):])
 }
 
 // create creates a topic; config has alternating keys and values.
@@ -204,10 +142,9 @@ func (s *server) client(opts ...kgo.Opt) *kgo.Client {
 
 func freeAddr(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	addrs, err := local.FreeAddrs(1)
 	must(t, err)
-	defer l.Close()
-	return l.Addr().String()
+	return addrs[0]
 }
 
 // testContext returns a context for one step of a test, with a timeout of two minutes.

@@ -33,7 +33,7 @@ func checkSyncedBeforeReplies(t *testing.T, config string) *syncChecker {
 	}
 	addr, controller := freeAddr(t), freeAddr(t)
 	s := newServer(t, 1, addr, controller, "1@"+controller, config)
-	s.wrapper = []string{strace, "-f", "-yy", "-xx", "-s", "4096", "-e", tracedCalls, "-o", file}
+	s.Wrapper = []string{strace, "-f", "-yy", "-xx", "-s", "4096", "-e", tracedCalls, "-o", file}
 	s.startAndWait()
 	const produces = 50
 	s.create("synced", 1) // this also writes to the metadata log and gets a response
@@ -66,10 +66,10 @@ func checkSyncedBeforeReplies(t *testing.T, config string) *syncChecker {
 // stopTraced stops the traced process; strace exits with it.
 func (s *server) stopTraced() {
 	s.t.Helper()
-	children, err := os.ReadFile("/proc/" + itoa(s.cmd.Process.Pid) + "/task/" + itoa(s.cmd.Process.Pid) + "/children")
+	children, err := os.ReadFile("/proc/" + itoa(s.Pid()) + "/task/" + itoa(s.Pid()) + "/children")
 	must(s.t, err)
 	must(s.t, run("kill", "-TERM", strings.Fields(string(children))[0]))
-	<-s.exited
+	<-s.Exited()
 }
 
 func TestAReplyBeforeTheSyncIsSeen(t *testing.T) {

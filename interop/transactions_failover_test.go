@@ -80,8 +80,8 @@ func (c *cluster) restartWithPastTransactions(each int16) {
 	}
 	for _, s := range c.nodes {
 		select { // the start checks all new records, which may take longer than startTimeout
-		case <-s.ready:
-		case <-s.exited:
+		case <-s.Ready():
+		case <-s.Exited():
 		}
 		s.awaitReady()
 	}

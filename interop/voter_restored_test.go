@@ -31,7 +31,7 @@ func TestAVoterWithARestoredDirectoryServesAndIsAddedAgain(t *testing.T) {
 	s.startAndWait()
 	for start := time.Now(); len(s.addVoterCommands()) == 0; time.Sleep(50 * time.Millisecond) {
 		if time.Since(start) > startTimeout {
-			t.Fatalf("it does not say that its directory is an older copy:\n%s", s.tail())
+			t.Fatalf("it does not say that its directory is an older copy:\n%s", s.LogTail())
 		}
 	}
 	c.awaitPartitions("a full ISR with the restored node", func(all []kadm.PartitionDetail) bool {

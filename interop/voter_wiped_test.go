@@ -99,7 +99,7 @@ func TestAVoterThatLostItsDiskFollowsUntilItIsAddedAgain(t *testing.T) {
 
 func readConfig(t *testing.T, s *server) string {
 	t.Helper()
-	text, err := os.ReadFile(s.config)
+	text, err := os.ReadFile(s.Config)
 	must(t, err)
 	return string(text)
 }

@@ -1,16 +1,14 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
-	"io"
-	"net"
 	"os"
 	"os/exec"
 	"strings"
-	"syscall"
 	"testing"
+
+	"odradek/interop/local"
 )
 
 // runAsMainEnv is an environment variable that makes the test binary run the command.
@@ -85,53 +83,44 @@ func startNode(t *testing.T, overrides ...string) string {
 // startNodeInDir is like startNode, with a data directory that may have been used before.
 func startNodeInDir(t *testing.T, data string, overrides ...string) string {
 	t.Helper()
-	addr, controller := freeAddr(t), freeAddr(t)
-	args := []string{"serve", "--data", data}
-	for _, o := range append([]string{
-		"listeners=PLAINTEXT://" + addr + ",CONTROLLER://" + controller,
-		"controller.quorum.voters=1@" + controller,
-	}, overrides...) {
+	args := []string{"--data", data}
+	for _, o := range overrides {
 		args = append(args, "--override", o)
 	}
-	c := command(args...)
-	stderr, err := c.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	var log bytes.Buffer
-	t.Cleanup(func() { stopNode(t, c, stderr, &log) })
-	for lines := bufio.NewReader(io.TeeReader(stderr, &log)); ; {
-		line, err := lines.ReadString('\n')
-		if err != nil {
-			t.Fatalf("the node ended while starting: %v\n%s", err, log.String())
-		}
-		if strings.Contains(line, "ready at") {
-			return addr
-		}
-	}
+	return startNodeWith(t, args...).Addr
 }
 
-func stopNode(t *testing.T, c *exec.Cmd, stderr io.Reader, log *bytes.Buffer) {
+// startNodeWith is like startNode, with arguments for the command serve.
+func startNodeWith(t *testing.T, args ...string) *local.Node {
 	t.Helper()
-	if err := c.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		t.Error(err)
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
-	_, copied := io.Copy(log, stderr) // Wait closes the pipe
-	if err := errors.Join(copied, c.Wait()); err != nil || t.Failed() {
-		t.Errorf("the node ended: %v\n%s", err, log.String())
-	}
+	id, err := local.Alone()
+	check(err)
+	n, err := local.NewNode(os.Args[0], t.TempDir(), id)
+	check(err)
+	n.Args, n.Env = args, []string{runAsMainEnv + "=1"}
+	check(n.Start())
+	t.Cleanup(func() {
+		check(n.Stop())
+		if t.Failed() {
+			t.Logf("the log of the node:\n%s", n.LogTail())
+		}
+	})
+	check(n.AwaitReady(t.Context()))
+	return n
 }
 
 // freeAddr returns a loopback address with a free port.
 func freeAddr(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	addrs, err := local.FreeAddrs(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	return addrs[0]
 }

@@ -2,12 +2,12 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 
@@ -66,16 +66,8 @@ func TestAFailedStartIsLoggedInJSON(t *testing.T) {
 }
 
 func TestTheLogOfRequestsIsTurnedOnAtRunTime(t *testing.T) {
-	addr := freeAddr(t)
-	c := command("serve", "--data", t.TempDir(), "--log-format", "json", "--override", "listeners=PLAINTEXT://"+addr, "--override", "odradek.log.level=warn")
-	stderr, err := c.StderrPipe()
-	if err != nil || c.Start() != nil {
-		t.Fatal("the node does not start", err)
-	}
-	defer stopNode(t, c, stderr, new(bytes.Buffer))
-	lines := bufio.NewScanner(stderr)
-	seen := awaitLines(t, lines, "ready at")
-	client, err := kgo.NewClient(kgo.SeedBrokers(addr))
+	node := startNodeWith(t, "--log-format", "json", "--override", "odradek.log.level=warn")
+	client, err := kgo.NewClient(kgo.SeedBrokers(node.Addr))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +78,15 @@ func TestTheLogOfRequestsIsTurnedOnAtRunTime(t *testing.T) {
 	}}}); err != nil {
 		t.Fatal(err)
 	}
-	seen += awaitLines(t, lines, `"level":"DEBUG","logger":"kafka.request.logger","message":"IncrementalAlterConfigs v1`)
+	if err := node.Stop(); err != nil { // so that its log is complete
+		t.Fatal(err)
+	}
+	log, err := os.ReadFile(node.Log)
+	seen := string(log)
+	const want = `"level":"DEBUG","logger":"kafka.request.logger","message":"IncrementalAlterConfigs v1`
+	if !strings.Contains(seen, want) {
+		t.Errorf("the request is not in the log (%v):\n%s", err, seen)
+	}
 	if expectJSONLines(t, seen); strings.Contains(seen, "active controller") || strings.Contains(seen, "ApiVersions") {
 		t.Errorf("the log has messages below their level:\n%s", seen)
 	}

@@ -11,9 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-
 	"odradek/interop/local"
 	"odradek/sim/hostile"
 )
@@ -41,7 +38,6 @@ func startProcesses(binary string) (*processes, error) {
 	}
 	cluster, err := local.Start(context.Background(), local.Setup{
 		Binary: binary, Dir: dir, Nodes: nodes, Addrs: addrs, Debug: true, Properties: properties(),
-		Login: []kgo.Opt{kgo.SASL(plain.Auth{User: hostile.Admin, Pass: password}.AsMechanism())},
 	})
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))

@@ -1,4 +1,8 @@
-// Package local runs a cluster of odradek processes on loopback, for programs that measure it.
+// Package local runs "odradek serve" as processes on this machine. All tests and benchmarks that need such a
+// process start it with this package.
 //
-//	Start -> n processes, each broker and controller -> Signal, Wait, Node.Start -> Stop
+//	NewNode -> Start -> AwaitReady -> Signal, Wait, Start again -> Stop
+//	Start: the same for a Cluster of n nodes, each broker and controller
+//
+// Applications that need only a broker in their own process use package kafkatest.
 package local

@@ -1,0 +1,200 @@
+package local
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// Identity is the place of a node, which is broker and controller, in its cluster.
+type Identity struct {
+	ID         int
+	Addr       string // of the client listener
+	Controller string // address of the controller listener
+	Voters     string // controller.quorum.voters
+}
+
+func (id Identity) listeners() string {
+	return "PLAINTEXT://" + id.Addr + ",CONTROLLER://" + id.Controller
+}
+
+// Alone returns the identity of the only node of a cluster, with free ports on loopback.
+func Alone() (Identity, error) {
+	addrs, err := FreeAddrs(2)
+	if err != nil {
+		return Identity{}, err
+	}
+	return Identity{ID: 1, Addr: addrs[0], Controller: addrs[1], Voters: "1@" + addrs[1]}, nil
+}
+
+// Node is a node whose process can be stopped and started again. Its process ends with the one that started it.
+type Node struct {
+	Identity
+	Config string // path of server.properties
+	Data   string // log.dirs
+	Log    string // path of the file with the output of all its processes
+
+	// These may be changed before a start.
+	Wrapper []string // command that runs the binary, such as strace
+	Args    []string // further arguments of "odradek serve"
+	Env     []string // further environment variables, KEY=value
+	Debug   string   // address of profiles and runtime metrics; "" if disabled
+
+	binary        string
+	cmd           *exec.Cmd // nil: it was never started
+	ready, exited chan struct{}
+}
+
+const (
+	startTimeout = time.Minute
+	stopTimeout  = 20 * time.Second
+)
+
+// NewNode writes the configuration of a node to dir, where its data and its log will be, too. properties are
+// further lines of the configuration, and take precedence.
+func NewNode(binary, dir string, id Identity, properties ...string) (*Node, error) {
+	n := &Node{
+		Identity: id, binary: binary,
+		Config: filepath.Join(dir, "server.properties"),
+		Data:   filepath.Join(dir, "data"), Log: filepath.Join(dir, "log"),
+	}
+	lines := append([]string{
+		fmt.Sprintf("node.id=%d", id.ID), "process.roles=broker,controller", "controller.listener.names=CONTROLLER",
+		"controller.quorum.voters=" + id.Voters, "log.dirs=" + n.Data, "listeners=" + id.listeners(),
+	}, properties...)
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	return n, os.WriteFile(n.Config, []byte(strings.Join(lines, "\n")+"\n"), 0o644)
+}
+
+// Start starts the node's process.
+func (n *Node) Start() error {
+	args := slices.Concat(n.Wrapper, []string{n.binary, "serve", "--config", n.Config}, n.Args)
+	if n.Debug != "" {
+		args = append(args, "--debug", n.Debug)
+	}
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Env, cmd.SysProcAttr = append(os.Environ(), n.Env...), &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	log, err := os.OpenFile(n.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	output, err := cmd.StderrPipe()
+	if err == nil {
+		cmd.Stdout = cmd.Stderr
+		err = cmd.Start()
+	}
+	if err != nil {
+		return errors.Join(fmt.Errorf("start node %d: %w", n.ID, err), log.Close())
+	}
+	ready, exited := make(chan struct{}), make(chan struct{})
+	n.cmd, n.ready, n.exited = cmd, ready, exited
+	go func() {
+		defer close(exited)
+		defer log.Close()
+		copyLog(log, bufio.NewReader(output), sync.OnceFunc(func() { close(ready) }))
+		_ = cmd.Wait() // the reason is in cmd.ProcessState
+	}()
+	return nil
+}
+
+// copyLog copies lines until the process has ended. It calls onReady for the line by which a node tells an operator
+// that it accepts clients. Unlike a request, that needs no login.
+func copyLog(log io.Writer, output *bufio.Reader, onReady func()) {
+	for {
+		line, err := output.ReadBytes('\n')
+		_, _ = log.Write(line) // a test may have filled the disk; the node must not wait for its log
+		if bytes.Contains(line, []byte("ready at")) {
+			onReady()
+		}
+		if err != nil {
+			return
+		}
+	}
+}
+
+// Ready returns a channel that is closed when the last process that was started accepts clients.
+func (n *Node) Ready() <-chan struct{} { return n.ready }
+
+// Exited returns a channel that is closed when the last process that was started has exited.
+func (n *Node) Exited() <-chan struct{} { return n.exited }
+
+// AwaitReady waits until the node accepts clients, for at most a minute.
+func (n *Node) AwaitReady(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	select {
+	case <-n.ready:
+		return nil
+	case <-n.exited:
+		return n.Err()
+	case <-ctx.Done():
+		return fmt.Errorf("node %d is not ready: %w; end of its log:\n%s", n.ID, ctx.Err(), n.LogTail())
+	}
+}
+
+// LogTail returns the last 4,000 bytes of the log.
+func (n *Node) LogTail() string {
+	text, _ := os.ReadFile(n.Log) // there is none before the first start
+	return string(text[max(0, len(text)-4000):])
+}
+
+// Err returns an error with the end of the log if the process has exited, and otherwise nil.
+func (n *Node) Err() error {
+	select {
+	case <-n.exited:
+		return fmt.Errorf("node %d has exited (%v); end of its log:\n%s", n.ID, n.cmd.ProcessState, n.LogTail())
+	default:
+		return nil
+	}
+}
+
+// IsRunning reports whether a process was started and has not exited.
+func (n *Node) IsRunning() bool { return n.cmd != nil && n.Err() == nil }
+
+// Pid returns the process id.
+func (n *Node) Pid() int { return n.cmd.Process.Pid }
+
+// Signal sends a signal to the process.
+func (n *Node) Signal(s os.Signal) error { return n.cmd.Process.Signal(s) }
+
+// Wait waits until the process has exited, and fails after a timeout.
+func (n *Node) Wait() error {
+	select {
+	case <-n.exited:
+		return nil
+	case <-time.After(stopTimeout):
+		return fmt.Errorf("node %d did not exit within %v; end of its log:\n%s", n.ID, stopTimeout, n.LogTail())
+	}
+}
+
+// Stop sends SIGTERM, like an init system, and returns an error unless the process exits with 0 in time. It kills
+// one that does not.
+func (n *Node) Stop() error {
+	n.terminate()
+	if err := n.Wait(); err != nil {
+		return errors.Join(err, n.Signal(syscall.SIGKILL), n.Wait())
+	}
+	if !n.cmd.ProcessState.Success() {
+		return n.Err()
+	}
+	return nil
+}
+
+// terminate asks the process to stop, even if it is suspended.
+func (n *Node) terminate() {
+	_ = n.Signal(syscall.SIGCONT) // it may have exited
+	_ = n.Signal(syscall.SIGTERM)
+}
