@@ -3,13 +3,23 @@
 GO ?= go
 comma := ,
 
-.PHONY: run build test verify verify-tests verify-seeds explore determinism hashes lint race oracle transcripts sim speed mutants fuzz bench interop failover maelstrom tla tla-full tla-traces tla-mutants bench-full
+.PHONY: run build demo docs test verify verify-tests verify-seeds explore determinism hashes lint race oracle transcripts sim speed mutants fuzz bench interop failover maelstrom tla tla-full tla-traces tla-mutants bench-full
 
 run: build
 	bin/odradek serve --data data
 
 build:
 	$(GO) build -o bin/odradek ./cmd/odradek
+
+# Plants a historical bug, and lets the simulator find, shrink and explain it.
+demo:
+	$(GO) build -tags mutants -o bin/odradek-mutants ./cmd/odradek
+	@.ci/demo bin/odradek-mutants
+
+# Updates the output of seeds that the README and the guides show. `make test` runs their commands,
+# but ignores the numbers in this output; `make hashes` compares them.
+docs:
+	$(GO) test -vet=off -count=1 ./cmd/odradek -run 'TestGuides/(readme|testing)' -seed-output $(or $(SEED_OUTPUT),update)
 
 # Required for every change: all tests in short form, including the golden scripts recorded
 # from Apache Kafka, and some simulated seeds. The run is deterministic and takes less than 5
@@ -62,6 +72,7 @@ determinism: build
 # writes the file: seeds 0..1000, and 0..200 with --groups --journal. See sim/world/trace.go.
 hashes: build
 	.ci/hashes $(if $(RECORD),record 1000 200)
+	@$(MAKE) --no-print-directory docs SEED_OUTPUT=$(if $(RECORD),update,compare)
 
 # This gofmt cannot parse the generic methods in streams. `make streams-test` checks them.
 UNFORMATTED := gofmt -l $(filter-out streams/,$(wildcard */))

@@ -23,6 +23,8 @@
 //	diagram     records a run for the report page
 //	tracing     records a run for the TLA+ specification
 //	scenario    scripted tests of the broker
+//	extremes    tests with the limits of every setting
+//	hostile     a client that sends malformed and oversized requests
 //
 // docs/testing.md describes how to use the simulator, and how to add to it.
 package sim

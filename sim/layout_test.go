@@ -50,7 +50,7 @@ func TestLayoutsOfAllSortsAreDrawn(t *testing.T) {
 		k := campaign.Default.DrawBase(seed)
 		most = max(most, k.Cluster.Brokers+k.Cluster.Controllers)
 		apart[k.Cluster.Controllers]++
-		if k.Cluster.Brokers == 1 && k.Cluster.Controllers > 0 || len(k.Cluster.Shards) != k.Cluster.Brokers || k.Cluster.Controllers < 0 {
+		if c := k.Cluster; (c.Brokers == 1 && c.Controllers > 0) || len(c.Shards) != c.Brokers || c.Controllers < 0 {
 			t.Fatalf("seed %d: %v", seed, k)
 		}
 	}

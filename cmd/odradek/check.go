@@ -13,9 +13,27 @@ import (
 type checkCmd struct {
 	History   string `arg:"" help:"File with the history; - for standard input."`
 	Format    string `help:"Format of the history: ${enum}. lines: written by sim --history; jepsen: EDN of Jepsen's Kafka workload; auto: detected." enum:"auto,lines,jepsen" default:"auto"`
-	Given     string `help:"Anomalies that the checker accepts, in addition to those named in the file: words such as end-may-lag, retention, markers=*, allow=none; see the README of checker." placeholder:"WORDS"`
+	Options   string `help:"Options of the checker, in addition to those in the file: words such as end-may-lag, retention, markers=* or allow=none. See checker/README.md." placeholder:"WORDS"`
 	Porcupine bool   `help:"Also check windows of each partition with Porcupine."`
 	Report    string `help:"Write an HTML report to this file; empty for none." default:"report.html" placeholder:"FILE"`
+}
+
+// Help returns the text of --help above the flags.
+func (*checkCmd) Help() string {
+	return `A history lists what clients sent and received. It is valid if a correct log can explain it: no acknowledged
+record is lost, repeated or reordered, and no aborted one is read.
+
+Examples:
+
+  odradek sim --seed 71 --history seed71.jsonl && odradek check seed71.jsonl
+  odradek check store/latest/history.edn              from Jepsen or Maelstrom
+  odradek check history.edn --options allow=none      also what Kafka's transactions allow
+
+Exit codes:
+
+  0  the history is valid
+  1  it is invalid
+  2  it cannot be read`
 }
 
 // Exit codes of the check command besides 0.
@@ -37,23 +55,17 @@ func (c *checkCmd) Run() error {
 	}
 	r := judge(h, o)
 	fmt.Println(r)
-	if c.Report != "" {
-		if err := c.writeReport(r); err != nil {
-			return exitError{exitUnreadableHistory, fmt.Sprintf("report: %v", err)}
-		}
+	command := fmt.Sprintf("odradek check %s --format %s --options '%s'", c.History, c.Format, c.Options)
+	err = writeFile(c.Report, func(out io.Writer) error {
+		return r.WriteRunReport(out, checker.RunInfo{Command: command})
+	})
+	if err != nil {
+		return exitError{exitUnreadableHistory, fmt.Sprintf("report: %v", err)}
 	}
 	if !r.Valid() {
-		return exitError{exitInvalidHistory, "the history is invalid" + reportNote(c.Report)}
+		return exitError{exitInvalidHistory, "the history is invalid"}
 	}
 	return nil
-}
-
-// reportNote returns the end of a message that names the report file, or "" without a report.
-func reportNote(name string) string {
-	if name == "" {
-		return ""
-	}
-	return "; report: " + name
 }
 
 func (c *checkCmd) readHistory() (*checker.History, checker.Options, error) {
@@ -71,16 +83,7 @@ func (c *checkCmd) readHistory() (*checker.History, checker.Options, error) {
 		err = errors.New("the history has no operations")
 	}
 	if err == nil {
-		o, err = checker.ParseOptions(c.Given, o)
+		o, err = checker.ParseOptions(c.Options, o)
 	}
 	return h, o, err
-}
-
-func (c *checkCmd) writeReport(r *checker.Result) error {
-	f, err := os.Create(c.Report)
-	if err != nil {
-		return err
-	}
-	command := fmt.Sprintf("odradek check %s --format %s --given '%s'", c.History, c.Format, c.Given)
-	return errors.Join(r.WriteRunReport(f, checker.RunInfo{Command: command}), f.Close())
 }

@@ -51,13 +51,13 @@ func TestARecordedHistoryIsJudged(t *testing.T) {
 		{jepsenSend + jepsenPhantomPoll, nil, exitInvalidHistory, "phantom x1"},
 		{lostWriteHistory, nil, exitInvalidHistory, "lost-write x1"},
 		{lostWriteHistory, []string{"--porcupine"}, exitInvalidHistory, "porcupine-illegal x1"},
-		{lostWriteHistory, []string{"--given", "end-may-lag"}, 0, "valid: 2 operations"},
+		{lostWriteHistory, []string{"--options", "end-may-lag"}, 0, "valid: 2 operations"},
 		{lostWriteHistory + `{"mark":"given","at":0,"text":"end-may-lag"}`, nil, 0, "valid: 2 operations"},
 		{lostWriteHistory + `{"op":"fetch`, nil, exitUnreadableHistory, "line 3: "},
 		{"{:type :info, :process :nemesis}", nil, exitUnreadableHistory, "no operations"},
 		{jepsenSend + `{:type`, nil, exitUnreadableHistory, "line 4: "},
 		{jepsenSend, []string{"--format", "lines"}, exitUnreadableHistory, "line 1: "},
-		{lostWriteHistory, []string{"--given", "nonsense"}, exitUnreadableHistory, `option "nonsense"`},
+		{lostWriteHistory, []string{"--options", "nonsense"}, exitUnreadableHistory, `option "nonsense"`},
 	}
 	for _, c := range cases {
 		out, code, page := runCheck(t, c.text, c.flags...)

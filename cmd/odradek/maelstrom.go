@@ -24,8 +24,8 @@ import (
 // output.
 type maelstromCmd struct {
 	Data       string        `help:"Data directory; each node has a subdirectory. Without it, data is kept in memory." placeholder:"DIR"`
-	AckTimeout time.Duration `name:"patience" help:"Close a connection if the other node does not acknowledge within this time." default:"${patience}"`
-	StartDelay time.Duration `name:"settle" help:"Send nothing to other nodes for this long after init: Maelstrom aborts if a message goes to a node that has not joined its network yet." default:"300ms"`
+	AckTimeout time.Duration `help:"Close a connection if the other node does not acknowledge within this time." default:"${ack_timeout}"`
+	StartDelay time.Duration `help:"Send nothing to other nodes for this long after init: Maelstrom aborts if a message goes to a node that has not joined its network yet." default:"300ms"`
 	Shards     int           `help:"Number of shards of the node." default:"2"`
 	Override   []string      `help:"Property that overrides the command's own configuration, key=value. Repeatable." placeholder:"KEY=VALUE" sep:"none"`
 	Verbose    bool          `help:"Log to standard error at debug level."`
@@ -37,8 +37,32 @@ const (
 	controllerPort = 9093
 )
 
+// Help returns the text of --help above the flags.
+func (*maelstromCmd) Help() string {
+	return `Maelstrom starts this command once for each node, and exchanges messages with it as lines of JSON
+on standard input and output. The workloads are echo, kafka and lin-kv. See maelstrom/README.md.
+
+Examples:
+
+  make maelstrom SEEDS=1      in a clone of Odradek: the same workloads, without Java
+  maelstrom test -w kafka --bin bin/odradek --node-count 3 --concurrency 2n \
+      --nemesis partition -- maelstrom`
+}
+
+// maelstromUsage is for a person who starts the command by hand.
+const maelstromUsage = `This node waits for Maelstrom's messages on standard input,
+one JSON object per line. The first must be:
+
+  {"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
+
+Ctrl-D ends it. "odradek maelstrom --help" shows how to run a whole test.
+`
+
 // Run serves until the input ends.
 func (c *maelstromCmd) Run() error {
+	if isTerminal(os.Stdin) {
+		fmt.Fprint(os.Stderr, maelstromUsage)
+	}
 	node, err := maelstrom.Join(os.Stdin, os.Stdout, c.AckTimeout, func(text string) { logLine(env.Warn, text) })
 	if errors.Is(err, io.EOF) {
 		return nil // the input ended before init

@@ -13,7 +13,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
+	"slices"
 
 	"github.com/alecthomas/kong"
 
@@ -24,33 +26,75 @@ import (
 type commands struct {
 	VersionFlag kong.VersionFlag `name:"version" help:"Print the version."`
 
-	Serve       serveCmd       `cmd:"" help:"Run a broker, a controller, or both."`
-	Format      formatCmd      `cmd:"" help:"Format the log directories of a node before its first start. Not needed if controller.quorum.voters is set."`
-	Dev         devCmd         `cmd:"" help:"Run a local cluster for development."`
-	Container   containerCmd   `cmd:"" help:"Run a node that is configured by KAFKA_* variables: the entry point of the container image."`
-	Version     versionCmd     `cmd:"" help:"Print the version."`
-	Cluster     clusterCmd     `cmd:"" help:"Show cluster health and manage quorum voters."`
-	Topic       topicCmd       `cmd:"" help:"Create, list, describe and delete topics."`
-	Group       groupCmd       `cmd:"" help:"List and describe consumer groups, reset their offsets, delete them."`
-	Transaction transactionCmd `cmd:"" help:"List and describe transactions, and abort those that hang."`
-	ACL         aclCmd         `cmd:"" name:"acl" help:"Explain why a client may or may not do something."`
-	Produce     produceCmd     `cmd:"" help:"Produce the lines of standard input as records."`
-	Consume     consumeCmd     `cmd:"" help:"Consume and print records."`
-	Streams     streamsCmd     `cmd:"" help:"Reset a stream processing application."`
-	Tools       toolsCmd       `cmd:"" help:"Run or install Kafka's command line tools, such as kafka-topics."`
-	Bench       benchCmd       `cmd:"" help:"Measure the performance of a broker."`
-	Sim         simCmd         `cmd:"" help:"Test the broker in the deterministic simulator."`
-	Check       checkCmd       `cmd:"" help:"Check a recorded history. Exits with 0 if it is valid, 1 if it is invalid, 2 if it cannot be read."`
-	Maelstrom   maelstromCmd   `cmd:"" help:"Run a node under Maelstrom, over standard input and output."`
-	Mutants     mutantsCmd     `cmd:"" help:"Enable known historical bugs one by one and check that the simulator finds them (needs a build with -tags mutants)."`
+	Serve     serveCmd     `cmd:"" group:"nodes" help:"Run a broker, a controller, or both."`
+	Dev       devCmd       `cmd:"" group:"nodes" help:"Run a local cluster for development."`
+	Format    formatCmd    `cmd:"" group:"nodes" help:"Format the log directories of a node, unless it has controller.quorum.voters."`
+	Container containerCmd `cmd:"" group:"nodes" help:"Run a node from KAFKA_* variables, as the container image does."`
+
+	Sim       simCmd       `cmd:"" group:"verify" help:"Test the broker under faults in the deterministic simulator."`
+	Check     checkCmd     `cmd:"" group:"verify" help:"Check a recorded history of the simulator, Jepsen or Maelstrom."`
+	Maelstrom maelstromCmd `cmd:"" group:"verify" help:"Run a node under Maelstrom, over standard input and output."`
+	Mutants   mutantsCmd   `cmd:"" group:"verify" help:"Check that the simulator finds historical bugs (needs -tags mutants)."`
+	Bench     benchCmd     `cmd:"" group:"verify" help:"Measure the performance of a broker."`
+
+	Topic   topicCmd   `cmd:"" group:"records" help:"Create, list, describe and delete topics."`
+	Produce produceCmd `cmd:"" group:"records" help:"Produce the lines of standard input as records."`
+	Consume consumeCmd `cmd:"" group:"records" help:"Consume and print records."`
+
+	Cluster     clusterCmd     `cmd:"" group:"operate" help:"Show cluster health and manage quorum voters."`
+	Group       groupCmd       `cmd:"" group:"operate" help:"List and describe consumer groups, reset their offsets, delete them."`
+	Transaction transactionCmd `cmd:"" group:"operate" help:"List and describe transactions, and abort those that hang."`
+	ACL         aclCmd         `cmd:"" group:"operate" name:"acl" help:"Explain why a client may or may not do something."`
+	Streams     streamsCmd     `cmd:"" group:"operate" help:"Reset a stream processing application."`
+	Tools       toolsCmd       `cmd:"" group:"operate" help:"Run or install Kafka's command line tools, such as kafka-topics."`
+	Version     versionCmd     `cmd:"" group:"operate" help:"Print the version."`
 }
+
+// commandGroups are the headings in the help.
+var commandGroups = []kong.Group{
+	{Key: "nodes", Title: "Run nodes:"},
+	{Key: "verify", Title: "Test and verify:"},
+	{Key: "records", Title: "Write and read records:"},
+	{Key: "operate", Title: "Operate a cluster:"},
+}
+
+const description = `A simulation and verification suite for replicated logs, and a broker that speaks Kafka's protocol.
+
+Begin with "odradek serve" or "odradek sim --seed 71".`
 
 func main() {
 	if tool, args := findTool(os.Args); tool != nil {
 		os.Exit(tool.Run(context.Background(), toolProcess(os.Stdin, os.Stdout, os.Stderr), args))
 	}
-	ctx := kong.Parse(&commands{}, kong.WithHyphenPrefixedParameters(true), // for values such as -1
-		kong.Name("odradek"), kong.Description("A Kafka-compatible broker and its tools."),
-		kong.Vars{"patience": maelstrom.DefaultAckTimeout.String(), "version": versionLine()})
-	ctx.FatalIfErrorf(ctx.Run())
+	parser, args := newParser(), os.Args[1:]
+	if len(args) == 0 || args[0] == "help" {
+		args = append(args[min(1, len(args)):], "--help")
+	}
+	ctx, err := parser.Parse(args)
+	parser.FatalIfErrorf(err)
+	err = ctx.Run()
+	if exit, ok := errors.AsType[exitError](err); ok && exit.text == "" {
+		os.Exit(exit.code)
+	}
+	parser.FatalIfErrorf(err)
 }
+
+func newParser() *kong.Kong {
+	return kong.Must(&commands{Sim: simCmd{Workloads: workloadFlags()}},
+		kong.Name("odradek"), kong.Description(description),
+		kong.ExplicitGroups(slices.Concat(commandGroups, simFlagGroups)),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, WrapUpperBound: 120}),
+		kong.WithHyphenPrefixedParameters(true), // for values such as -1
+		kong.Vars{"ack_timeout": maelstrom.DefaultAckTimeout.String(), "version": versionLine()})
+}
+
+// exitError ends the command with the given exit code. Without a text nothing more is printed.
+type exitError struct {
+	code int
+	text string
+}
+
+func (e exitError) Error() string { return e.text }
+
+// ExitCode returns the exit code of the process; kong calls it.
+func (e exitError) ExitCode() int { return e.code }

@@ -2,26 +2,24 @@ package main
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
 
-	"odradek/node/mutant"
 	"odradek/sim"
 	"odradek/sim/campaign"
-	"odradek/sim/invariant"
-	"odradek/sim/production"
 )
 
 // mutantsCmd enables one mutant (a historical bug behind a switch) after the other, and prints
 // after how many seeds the simulator finds it.
 type mutantsCmd struct {
-	Campaign string   `help:"Run all mutants in this campaign; empty: each in its own." enum:",crashes,lose-disks,lose-all-but-one,lose-voter,truncate-tail,bit-rot,damage-files" default:""`
-	Seeds    int      `help:"Number of seeds to try for each mutant." default:"200"`
-	Only     []string `help:"Run only these mutants." placeholder:"ID"`
-	Guided   bool     `help:"Use a guided search, on one core."`
-	Small    bool     `help:"Use small runs, as odradek sim --small."`
-	Blind    bool     `help:"Check only what clients observe; disable the invariants on the nodes' state."`
+	Campaign     string   `help:"Run all mutants in this campaign (see odradek sim --help). Default: each in its own." placeholder:"NAME"`
+	Seeds        uint64   `help:"Number of seeds to try for each mutant." default:"200"`
+	Only         []string `help:"Run only these mutants." placeholder:"ID"`
+	Guided       bool     `help:"Use a guided search, on one core."`
+	Small        bool     `help:"Use small runs, as odradek sim --small."`
+	NoInvariants bool     `help:"Check only what clients observe, not the state inside the nodes."`
 }
 
 // expectedMutants are those that the default seeds must find.
@@ -153,7 +151,9 @@ func (c *mutantsCmd) Run() error {
 	}
 	fmt.Printf("%d of %d found\n", len(ids)-missed, len(ids))
 	for _, m := range excludedMutants {
-		fmt.Printf("%-7s not run: %s\n", m.id, m.reason)
+		if len(c.Only) == 0 {
+			fmt.Printf("%-7s not run: %s\n", m.id, m.reason)
+		}
 	}
 	if missed > 0 {
 		return exitError{1, fmt.Sprintf("%d mutants were not found", missed)}
@@ -162,22 +162,30 @@ func (c *mutantsCmd) Run() error {
 }
 
 func (c *mutantsCmd) findMutant(id string) (found bool, err error) {
-	if err := mutant.Enable(id); err != nil {
+	in, err := c.campaignFor(id)
+	if err != nil {
 		return false, err
 	}
-	in := c.campaignFor(id)
-	o := sim.RunOptions{New: production.New, Campaign: in, NewInspector: invariant.ForCampaign(in)}
 	needsSearch := slices.Contains(guidedMutants, id)
-	always := alwaysFlags{Transactions: slices.Contains(transactionMutants, id), Small: c.Small || needsSearch}
-	o.Forced = always.forced()
-	if c.Blind {
-		o.NewInspector = nil
+	spec := runSpec{Campaign: in, Mutant: id, NoInvariants: c.NoInvariants}
+	spec.Forced.Small = c.Small || needsSearch
+	if slices.Contains(transactionMutants, id) {
+		spec.Forced.Workloads = []string{"transactions"}
 	}
-	start, run := time.Now(), simCmd{Campaign: string(in), Blind: c.Blind, Guided: c.Guided || needsSearch, Mutant: id, Always: always}
-	runs := 0
-	for v := range run.runs(0, uint64(c.Seeds), o) {
-		if runs++; v.Outcome != sim.Passed {
-			fmt.Printf("%-7s %6d %8.1f  %s%s\n", id, runs, time.Since(start).Seconds(), foundBy(v), campaignSuffix(in))
+	if err := spec.plantMutant(); err != nil {
+		return false, err
+	}
+	seeds := seedRange{0, c.Seeds}
+	verdicts := runInOrder(spec, seeds, uint64(runtime.GOMAXPROCS(0)))
+	if c.Guided || needsSearch {
+		verdicts = runGuided(spec, seeds)
+	}
+	start, runs := time.Now(), 0
+	for v := range verdicts {
+		runs++
+		if v.Outcome != sim.Passed {
+			fmt.Printf("%-7s %6d %8.1f  %s%s\n", id, runs, time.Since(start).Seconds(),
+				foundBy(v.Verdict), campaignSuffix(in))
 			return true, nil
 		}
 	}
@@ -185,15 +193,26 @@ func (c *mutantsCmd) findMutant(id string) (found bool, err error) {
 	return false, nil
 }
 
-// campaignFor returns the campaign in which a mutant is run; empty for the default seeds.
-func (c *mutantsCmd) campaignFor(id string) campaign.Campaign {
-	in := campaign.Campaign(c.Campaign)
+// isMutant reports whether one of the lists has the id.
+func isMutant(id string) bool {
+	all := slices.Concat(expectedMutants, transactionMutants)
 	for _, m := range campaignMutants {
-		if in == "" && m.id == id {
-			in = m.in
+		all = append(all, m.id)
+	}
+	for _, m := range excludedMutants {
+		all = append(all, m.id)
+	}
+	return slices.Contains(all, id)
+}
+
+// campaignFor returns the campaign in which a mutant is run.
+func (c *mutantsCmd) campaignFor(id string) (campaign.Campaign, error) {
+	for _, m := range campaignMutants {
+		if c.Campaign == "" && m.id == id {
+			return m.in, nil
 		}
 	}
-	return in
+	return campaign.Parse(c.Campaign)
 }
 
 func campaignSuffix(c campaign.Campaign) string {

@@ -3,8 +3,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"strings"
-	"time"
 
 	"odradek/sim"
 	"odradek/sim/campaign"
@@ -63,86 +61,18 @@ func (t *lossTally) check(c campaign.Campaign) error {
 // are no error.
 func isFailure(v sim.Verdict) bool { return v.Outcome != sim.Passed && v.OverBudget == "" }
 
-// lossSummary describes the storage losses of a run.
-func lossSummary(v sim.Verdict) string {
-	if v.OverBudget != "" {
-		return fmt.Sprintf("storage losses: %d, beyond the budget: %s", v.StorageLosses, v.OverBudget)
-	}
-	return fmt.Sprintf("storage losses: %d, within the budget", v.StorageLosses)
-}
-
-// replayFlags returns the flags that repeat a run, besides its seed.
-func (c *simCmd) replayFlags(v sim.Verdict) string {
-	all := ""
-	if c.Campaign != "" {
-		all += " --campaign " + c.Campaign
-	}
-	if c.Mutant != "" {
-		all += " --mutant " + c.Mutant
-	}
-	if c.Blind {
-		all += " --blind"
-	}
-	if c.Shrink || c.Guided || c.Params != "" { // the verdict has the values that were used
-		all += fmt.Sprintf(" --knobs '%v'", v.Params)
-	} else {
-		all += c.Always.args()
-	}
-	if c.Shrink || c.Guided || c.Plan != nil {
-		all += fmt.Sprintf(" --plan '%s'", v.Plan.OneLine())
-	}
-	return all
-}
-
 // expectLoss runs the seeds of a campaign that exceeds the guarantees, until one loses records.
 // It fails if none does. Other failures on the way are printed and ignored.
-func (c *simCmd) expectLoss(o sim.RunOptions) error {
-	first, last, err := parseSeedRange(c.Seeds)
-	if err != nil {
-		return err
-	}
-	start := time.Now()
-	for v := range c.runInOrder(first, last, o) {
+func expectLoss(spec runSpec, seeds seedRange, jobs uint64) error {
+	for v := range runInOrder(spec, seeds, jobs) {
 		if v.Outcome == sim.Violation {
-			fmt.Printf("%s: records were lost as expected at seed %d (%d of %d): %s\n", c.Campaign, v.Seed, v.Seed-first+1, last-first, foundBy(v))
+			fmt.Printf("%v: records were lost as expected at seed %d (%d of %d): %s\n",
+				spec.Campaign, v.Seed, v.Seed-seeds.first+1, seeds.count(), foundBy(v.Verdict))
 			return nil
-		} else if v.Outcome != sim.Passed {
+		}
+		if v.Outcome != sim.Passed {
 			fmt.Printf("seed %d: %v: %s\n", v.Seed, v.Outcome, v.Reason)
 		}
 	}
-	return exitError{1, fmt.Sprintf("%s: no records were lost in %d seeds, %v", c.Campaign, last-first, time.Since(start).Round(time.Millisecond))}
-}
-
-// alwaysFlags force features on in every seed; all else is drawn as without them.
-type alwaysFlags struct {
-	Groups  bool `help:"Use consumer groups in every seed."`
-	Journal bool `help:"Use a journal in every seed."`
-	Small   bool `help:"Use a small cluster and few records: many more seeds in the same time."`
-
-	Transactions bool `help:"Use transactions in every seed, except for those with damaged files."`
-	Compaction   bool `help:"Use a compacted topic in every seed."`
-}
-
-func (a alwaysFlags) args() string {
-	all := ""
-	if a.Groups {
-		all += " --groups"
-	}
-	if a.Small {
-		all += " --small"
-	}
-	if a.Journal {
-		all += " --journal"
-	}
-	if a.Compaction {
-		all += " --compaction"
-	}
-	if a.Transactions {
-		all += " --transactions"
-	}
-	return all
-}
-
-func (a alwaysFlags) forced() campaign.Forced {
-	return campaign.Forced{Workloads: strings.Fields(strings.ReplaceAll(a.args(), "--", "")), Journal: a.Journal, Small: a.Small}
+	return exitError{1, fmt.Sprintf("%v: no records were lost in %d seeds", spec.Campaign, seeds.count())}
 }

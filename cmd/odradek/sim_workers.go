@@ -2,14 +2,18 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
 	"os"
 	"os/exec"
-	"strings"
+	"os/signal"
+	"syscall"
+	"time"
 
 	"odradek/sim"
+	"odradek/sim/campaign"
 )
 
 // worker is a process that runs every n-th seed and writes each verdict as a line of JSON.
@@ -20,18 +24,36 @@ type worker struct {
 	verdicts *json.Decoder
 }
 
-// runInOrder runs the seeds first to last-1 on several cores and yields their verdicts in the
-// order of the seeds. So the output does not depend on the number of cores.
-func (c *simCmd) runInOrder(first, last uint64, o sim.RunOptions) iter.Seq[sim.Verdict] {
-	return func(yield func(sim.Verdict) bool) {
-		all := c.startWorkers(first, last)
+// workerTask is the work of one worker: the seed First and every Step-th after it, Count seeds in all.
+type workerTask struct {
+	Spec               runSpec
+	First, Step, Count uint64
+}
+
+// timedVerdict is a verdict with the cost of its run.
+type timedVerdict struct {
+	sim.Verdict
+	CPUTime time.Duration
+}
+
+func timed(run func() sim.Verdict) timedVerdict {
+	start := cpuTime()
+	v := run()
+	return timedVerdict{v, cpuTime() - start}
+}
+
+// runInOrder runs seeds on several cores and yields their verdicts in the order of the seeds. So the output does
+// not depend on the number of cores.
+func runInOrder(spec runSpec, seeds seedRange, jobs uint64) iter.Seq[timedVerdict] {
+	return func(yield func(timedVerdict) bool) {
+		all := startWorkers(spec, seeds, min(jobs, seeds.count()))
 		defer stopWorkers(all)
-		for seed := first; seed < last; seed++ {
-			var reported *sim.Verdict
+		for i := range seeds.count() {
+			var reported *timedVerdict
 			if n := uint64(len(all)); n > 0 {
-				reported = all[(seed-first)%n].nextVerdict()
+				reported = all[i%n].nextVerdict()
 			}
-			if !yield(confirmVerdict(seed, o, reported)) {
+			if !yield(confirmVerdict(seeds.first+i, spec.options(), reported)) {
 				return
 			}
 		}
@@ -42,26 +64,27 @@ func (c *simCmd) runInOrder(first, last uint64, o sim.RunOptions) iter.Seq[sim.V
 // seed in this process: reported is nil if there is no worker or it exited, and a failure carries
 // few details. If the seed passes here but failed there, the simulation is not deterministic,
 // which is a failure as well.
-func confirmVerdict(seed uint64, o sim.RunOptions, reported *sim.Verdict) sim.Verdict {
+func confirmVerdict(seed uint64, o sim.RunOptions, reported *timedVerdict) timedVerdict {
 	if reported != nil && reported.Outcome == sim.Passed {
 		return *reported
 	}
-	v := sim.Run(seed, o)
+	v := timed(func() sim.Verdict { return sim.Run(seed, o) })
 	if reported != nil && v.Outcome == sim.Passed {
-		v.Outcome, v.Reason = reported.Outcome, fmt.Sprintf("passed in this process, but failed in another one with trace hash %016x: %s", reported.Hash, reported.Reason)
+		v.Outcome = reported.Outcome
+		v.Reason = fmt.Sprintf("passed in this process, but failed in another one with trace hash %016x: %s",
+			reported.Hash, reported.Reason)
 	}
 	return v
 }
 
-// startWorkers starts a worker for each core. It returns nil if one core is enough, or if a
+// startWorkers starts n workers. It returns nil if one core is enough, or if a
 // worker cannot be started.
-func (c *simCmd) startWorkers(first, last uint64) (all []*worker) {
-	n := min(c.parallelism(), last-first)
+func startWorkers(spec runSpec, seeds seedRange, n uint64) (all []*worker) {
 	if n < 2 {
 		return nil
 	}
 	for i := range n {
-		w, err := c.startWorker(first+i, last, n)
+		w, err := startWorker(workerTask{spec, seeds.first + i, n, (seeds.count()-i-1)/n + 1})
 		if err != nil {
 			fmt.Fprintln(os.Stderr, "running all seeds in this process:", err)
 			stopWorkers(all)
@@ -72,21 +95,14 @@ func (c *simCmd) startWorkers(first, last uint64) (all []*worker) {
 	return all
 }
 
-// startWorker starts a process of this binary that runs the seed first and every step-th after it,
-// below last.
-func (c *simCmd) startWorker(first, last, step uint64) (*worker, error) {
-	self, err := os.Executable()
-	if err != nil {
+// startWorker starts a process of this binary.
+func startWorker(task workerTask) (*worker, error) {
+	self, selfErr := os.Executable()
+	text, jsonErr := json.Marshal(task)
+	if err := errors.Join(selfErr, jsonErr); err != nil {
 		return nil, err
 	}
-	args := []string{"sim", fmt.Sprintf("--seeds=%d..%d", first, last), fmt.Sprintf("--step=%d", step), "--campaign=" + c.Campaign, "--mutant=" + c.Mutant, "--knobs=" + c.Params}
-	if c.Plan != nil {
-		args = append(args, "--plan="+*c.Plan)
-	}
-	if c.Blind {
-		args = append(args, "--blind")
-	}
-	w := &worker{process: exec.Command(self, append(args, strings.Fields(c.Always.args())...)...)}
+	w := &worker{process: exec.Command(self, "sim", "--worker="+string(text))}
 	w.process.Env, w.process.Stderr = append(os.Environ(), "GOMAXPROCS=1"), os.Stderr
 	out, err := w.process.StdoutPipe()
 	if err != nil {
@@ -97,8 +113,8 @@ func (c *simCmd) startWorker(first, last, step uint64) (*worker, error) {
 }
 
 // nextVerdict returns the verdict of the worker's next seed, or nil if the worker exited.
-func (w *worker) nextVerdict() *sim.Verdict {
-	var v sim.Verdict
+func (w *worker) nextVerdict() *timedVerdict {
+	var v timedVerdict
 	if err := w.verdicts.Decode(&v); err != nil {
 		fmt.Fprintln(os.Stderr, "a worker exited; running its seed in this process:", err)
 		return nil
@@ -114,16 +130,22 @@ func stopWorkers(all []*worker) {
 	}
 }
 
-// runWorker runs the seeds of a worker process and writes their verdicts to out.
-func (c *simCmd) runWorker(o sim.RunOptions, out io.Writer) error {
-	first, last, err := parseSeedRange(c.Seeds)
-	if err != nil {
+// runWorker runs the seeds of a workerTask in JSON, and writes their verdicts to out. It ends when they are done,
+// or when out is closed.
+func runWorker(text string, out io.Writer) error {
+	signal.Ignore(os.Interrupt, syscall.SIGTERM) // sent to the whole process group; the parent ends its workers
+	var task workerTask
+	if err := json.Unmarshal([]byte(text), &task); err != nil {
 		return err
 	}
-	say := json.NewEncoder(out)
-	for seed := first; seed < last; seed += c.Step {
-		v := sim.Run(seed, o)
-		if err := say.Encode(sim.Verdict{Seed: seed, Hash: v.Hash, MessageHash: v.MessageHash, Outcome: v.Outcome, Reason: v.Reason, StorageLosses: v.StorageLosses, OverBudget: v.OverBudget, Coverage: v.Coverage}); err != nil {
+	if err := task.Spec.plantMutant(); err != nil {
+		return err
+	}
+	encoder := json.NewEncoder(out)
+	for i := range task.Count {
+		v := timed(func() sim.Verdict { return sim.Run(task.First+i*task.Step, task.Spec.options()) })
+		v.Params, v.Plan, v.Result, v.History = campaign.Params{}, nil, nil, nil
+		if err := encoder.Encode(v); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,11 @@
 package main
 
 import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -34,15 +39,38 @@ func TestSeedsSayTheSameOnAnyNumberOfCores(t *testing.T) {
 // A seed that failed in a worker and passes in this process is a failure. A worker that exited
 // says nothing about its seed.
 func TestAnAlarmIsNotForgottenBecauseTheNextRunIsFine(t *testing.T) {
-	o, err := new(simCmd).options()
-	if err != nil {
-		t.Fatal(err)
-	}
+	o := runSpec{}.options()
 	if v := confirmVerdict(3, o, nil); v.Outcome != sim.Passed {
 		t.Fatalf("seed 3 alone: %v: %s", v.Outcome, v.Reason)
 	}
-	v := confirmVerdict(3, o, &sim.Verdict{Seed: 3, Hash: 0xabc, Outcome: sim.Stuck, Reason: "a producer waits"})
+	alarm := sim.Verdict{Seed: 3, Hash: 0xabc, Outcome: sim.Stuck, Reason: "a producer waits"}
+	v := confirmVerdict(3, o, &timedVerdict{Verdict: alarm})
 	if v.Outcome != sim.Stuck || !strings.Contains(v.Reason, "0000000000000abc: a producer waits") {
 		t.Errorf("told of an alarm, it says %v: %s", v.Outcome, v.Reason)
+	}
+}
+
+func TestAnInterruptedSweepWritesItsResults(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "results.json")
+	c := command("sim", "--for", "5m", "--campaign", "crashes", "--small", "--hashes", "--json", name)
+	stdout, err := c.StdoutPipe()
+	if err := errors.Join(err, c.Start()); err != nil {
+		t.Fatal(err)
+	}
+	lines := bufio.NewScanner(stdout)
+	awaitLines(t, lines, "0 ")
+	if err := c.Process.Signal(os.Interrupt); err != nil {
+		t.Error(err)
+	}
+	seeds := 1
+	for lines.Scan() {
+		seeds++
+	}
+	_ = c.Wait() // its exit code is checked below
+	var got results
+	text, err := os.ReadFile(name)
+	err = errors.Join(err, json.Unmarshal(text, &got))
+	if code := c.ProcessState.ExitCode(); code != exitInterrupted || got.Passed != seeds {
+		t.Errorf("exit code %d; %d of %d seeds are in the file: %v", code, got.Passed, seeds, err)
 	}
 }

@@ -4,4 +4,5 @@
 //	   '-----> odradek-N.odradek-nodes.NAMESPACE.svc --> pod N of the StatefulSet --> its volume
 //
 // The tests decode the manifests into the types of the Kubernetes API, and run the pods.
+// sweep/job.yaml is no part of the cluster: it runs seeds of the simulator.
 package kubernetes

@@ -65,6 +65,8 @@ func main() {
 		os.Exit(2)
 	}
 	c.total = *seeds * len(nodes)
+	fmt.Printf("%d runs of %v with %s nodes and network partitions; logs in %s\n",
+		c.total, c.duration, *sizes, c.outputDir)
 	if !c.runAll(*first, *seeds, nodes) {
 		os.Exit(1)
 	}
@@ -96,9 +98,12 @@ func (c *campaign) runAll(first, seeds int, nodes []int) bool {
 		}
 	}
 	running.Wait()
-	fmt.Printf("\r%s\n%d of %d runs are valid\n", &c.totals, c.finished-len(c.failures), c.total)
+	fmt.Printf("%s\n%d of %d runs are valid\n", &c.totals, c.finished-len(c.failures), c.total)
 	return len(c.failures) == 0
 }
+
+// progressEvery is the number of runs between two lines of progress.
+const progressEvery = 10
 
 // runOne runs one seed.
 func (c *campaign) runOne(seed uint64, nodes int) {
@@ -120,9 +125,11 @@ func (c *campaign) runOne(seed uint64, nodes int) {
 	c.finished++
 	if !valid {
 		c.failures = append(c.failures, text)
-		fmt.Printf("\r%s: %s\n  see %s\n", o.Name(), text, dir)
+		fmt.Printf("%s: %s\n  see %s\n", o.Name(), text, dir)
 	}
-	fmt.Printf("\r%d of %d, %d invalid; %s", c.finished, c.total, len(c.failures), &c.totals)
+	if c.finished%progressEvery == 0 {
+		fmt.Printf("%d of %d runs are done, %d invalid\n", c.finished, c.total, len(c.failures))
+	}
 }
 
 func (c *campaign) run(o harness.Options, workload string) (valid bool, text string, err error) {
@@ -164,7 +171,8 @@ func writeHistory(out *harness.Outcome, name string) error {
 type totals struct{ completed, uncertain, messages, lostMessages int }
 
 func (t *totals) String() string {
-	return fmt.Sprintf("%d operations, %d sends with unknown outcome, %d messages between nodes, %d of them lost", t.completed, t.uncertain, t.messages, t.lostMessages)
+	return fmt.Sprintf("%d operations, %d with unknown outcome; %d messages between nodes, %d of them lost",
+		t.completed, t.uncertain, t.messages, t.lostMessages)
 }
 
 func (c *campaign) addTotals(good, uncertain, messages, lost int) {

@@ -39,7 +39,7 @@ func shortOptions(t *testing.T, nodes int, seed uint64) Options {
 		t.Skip("runs real processes for seconds")
 	}
 	return Options{
-		Command: []string{odradekBinary, "maelstrom", "--patience", "1s", "--override", "broker.session.timeout.ms=1500"},
+		Command: []string{odradekBinary, "maelstrom", "--ack-timeout", "1s", "--override", "broker.session.timeout.ms=1500"},
 		Nodes:   nodes, Seed: seed, Duration: 8 * time.Second, Workers: 2 * nodes, Rate: 100, LogDir: t.TempDir(),
 	}
 }

@@ -68,6 +68,12 @@ func Describe() string {
 // LosesStorage reports whether nodes lose storage in this campaign.
 func (c Campaign) LosesStorage() bool { return c != Default && c != Crashes && c != BitRot }
 
+// AllowsMoreFaults reports whether the guarantees hold if faults that lose no storage are added to a run. A run
+// with a LossLimits.HealthyNode is an exception in any campaign.
+func (c Campaign) AllowsMoreFaults() bool {
+	return c != LoseAllButOne && c != BitRot && !c.ExceedsGuarantees()
+}
+
 // ExceedsGuarantees reports whether this campaign loses more storage than the guarantees allow.
 func (c Campaign) ExceedsGuarantees() bool { return c == ExceedTwoDisks || c == ExceedOutsideISR }
 

@@ -1,21 +1,45 @@
 package campaign
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"odradek/faults"
 	"odradek/node/env"
+	"odradek/sim/workload"
 	"odradek/sim/world"
 )
 
 // Forced is what a run must have even if its seed does not draw it. What is missing is drawn from separate random
-// streams, so that the other draws of the seed stay the same.
+// streams, so that the other draws of the seed stay the same. Only damaged files are left out, if a forced
+// workload conflicts with them.
 type Forced struct {
 	Workloads []string // names, see workload.Options
 	Journal   bool
 	Small     bool // a small cluster and workload; this changes all draws
+}
+
+// Check returns an error if the runs of a campaign cannot have what is forced. It names flags of "odradek sim".
+func (f Forced) Check(c Campaign) error {
+	if f.Small && c != Crashes && c != LoseDisks {
+		return fmt.Errorf("--small needs --campaign %v or %v", Crashes, LoseDisks)
+	}
+	if name, reason := f.conflict(c.DrawBase(0).Conditions()); name != "" {
+		return fmt.Errorf("--%s has no effect in the campaign %v: %s; remove it, or --campaign", name, c, reason)
+	}
+	return nil
+}
+
+// conflict returns a forced workload that a run cannot have, and the reason; "" if there is none.
+func (f Forced) conflict(c workload.Conditions) (name, reason string) {
+	for _, w := range workload.Options() {
+		if reason := w.Conflict(c); reason != "" && slices.Contains(f.Workloads, w.Name) {
+			return w.Name, reason
+		}
+	}
+	return "", ""
 }
 
 // Draw returns the parameters of a seed. Each optional feature is drawn from a random stream of its own, so that a
@@ -32,7 +56,9 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	if forced.Journal && k.Cluster.Journal.Bytes == 0 {
 		k.Cluster.Journal.Bytes = world.OneOf(env.RandStream(seed, 0, "a journal always"), journalSizes[:]...)
 	}
-	if !slices.Contains(forced.Workloads, "groups") {
+	withDamage := k.Conditions()
+	withDamage.LosesStorage = true
+	if name, _ := forced.conflict(withDamage); name == "" {
 		k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	}
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)

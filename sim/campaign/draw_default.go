@@ -79,12 +79,12 @@ func drawLayout(rng *rand.Rand, k *Params) {
 		}
 	}
 	if rng.IntN(3) == 0 {
-		k.Cluster.Controllers = min([]int{1, 2, 3, 3}[rng.IntN(4)], maxNodes-k.Cluster.Brokers)
+		k.Cluster.Controllers = min([]int{1, 2, 3, 3}[rng.IntN(4)], MaxNodes-k.Cluster.Brokers)
 	}
 }
 
-// maxNodes is the largest number of nodes in a run.
-const maxNodes = 7
+// MaxNodes is the largest number of nodes in a run.
+const MaxNodes = 7
 
 // journalSizes are the sizes from which a run's journal size is drawn. The largest is enough
 // for a whole run.

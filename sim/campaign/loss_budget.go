@@ -200,7 +200,8 @@ func (l *LossBudget) isRepaired(im *meta.Image, place int) bool {
 	l.eachPartition(im, func(name string, p *meta.Partition) {
 		id := im.Topic(name).ID
 		if slices.Contains(p.Replicas, int32(place)+1) {
-			all = all && n.Disk().HasAllBelow(id, fmt.Sprintf("%s-%d", name, p.Index), l.clients.KnownEnd(name, id, p.Index))
+			dir := fmt.Sprintf("%s-%d", name, p.Index)
+			all = all && n.Disk().HasAllBelow(id, dir, l.clients.KnownEnd(name, id, p.Index))
 		}
 	})
 	return all

@@ -2,6 +2,8 @@ package campaign
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -84,18 +86,41 @@ func (k Params) String() string {
 	return string(b)
 }
 
-// ParseParams parses the output of String. An unknown key is an error.
+// ParseParams parses the output of String. It returns an error for an unknown key, and for parameters with which
+// no run is possible.
 func ParseParams(line string) (k Params, err error) {
 	decoder := json.NewDecoder(strings.NewReader(line))
 	decoder.DisallowUnknownFields()
-	err = decoder.Decode(&k)
-	return k, err
+	if err := decoder.Decode(&k); err != nil {
+		return k, err
+	}
+	k.Campaign, err = Parse(string(k.Campaign))
+	if err != nil {
+		return k, err
+	}
+	return k, k.check()
+}
+
+// check returns an error if no run is possible.
+func (k Params) check() error {
+	c, w := k.Cluster, k.Workload
+	switch {
+	case c.Brokers < 1 || c.Controllers < 0 || len(c.Shards) != c.Brokers:
+		return errors.New("the cluster needs Brokers, and a number in Shards for each")
+	case c.Replicas < 1 || int(c.Replicas) > c.Brokers:
+		return errors.New("the cluster needs from 1 to Brokers Replicas")
+	case w.Topics < 1 || w.Partitions < 1 || w.Length <= 0:
+		return errors.New("the workload needs Topics, Partitions and a Length")
+	case !slices.Contains([]Ending{"", EndByPowerCut, EndByCrash, EndByStop, EndOnFullDisks}, k.Ending):
+		return fmt.Errorf("there is no Ending %q", k.Ending)
+	}
+	_, _, err := config.Load(k.Settings(0), nil)
+	return err
 }
 
 // Clone returns a copy that shares no memory with k.
-func (k Params) Clone() Params {
-	copied, err := ParseParams(k.String())
-	if err != nil {
+func (k Params) Clone() (copied Params) {
+	if err := json.Unmarshal([]byte(k.String()), &copied); err != nil {
 		panic("sim: " + err.Error())
 	}
 	return copied

@@ -42,7 +42,8 @@ func drawCampaignPlan(rng *rand.Rand, k Params) faults.Plan {
 // messages that the node sent before the loss arrive after its restart, and the node loses its
 // storage again while it copies its partitions back.
 func delayedMessagesPlan(rng *rand.Rand, k Params, f faults.Fault) faults.Plan {
-	late := faults.Fault{Kind: faults.DelayLink, On: f.On, To: (f.On + 1 + rng.IntN(k.Cluster.Brokers-1)) % k.Cluster.Brokers}
+	other := (f.On + 1 + rng.IntN(k.Cluster.Brokers-1)) % k.Cluster.Brokers
+	late := faults.Fault{Kind: faults.DelayLink, On: f.On, To: other}
 	late.At, late.Until = f.At-200*time.Millisecond, f.At+time.Millisecond
 	late.Delay = 300*time.Millisecond + world.RandomBelow(rng, 600*time.Millisecond)
 	again := f
@@ -98,7 +99,8 @@ func storageLossPlan(rng *rand.Rand, k Params, at time.Duration) (plan faults.Pl
 func exceedingPlan(rng *rand.Rand, k Params) faults.Plan {
 	first := 50*time.Millisecond + world.RandomBelow(rng, 300*time.Millisecond)
 	plan := faults.Plan{{Kind: faults.Crash, On: k.Losses.OutsideISR - 1, At: first, Delay: 10 * k.Workload.Length}}
-	others := Params{Cluster: k.Cluster, Losses: LossLimits{MaxNodes: k.Cluster.Brokers, HealthyNode: k.Losses.OutsideISR}}
+	others := Params{Cluster: k.Cluster}
+	others.Losses = LossLimits{MaxNodes: k.Cluster.Brokers, HealthyNode: k.Losses.OutsideISR}
 	return append(plan, storageLossPlan(rng, others, k.Workload.Length/2)...)
 }
 
@@ -107,7 +109,8 @@ func exceedingPlan(rng *rand.Rand, k Params) faults.Plan {
 func clusterBudget(k Params) faults.Budget {
 	n := k.Cluster.Nodes()
 	return faults.Budget{
-		Nodes: n, Conns: 40, DiskOps: 3000, Horizon: k.Workload.Length, MaxDowntime: time.Second, MaxDuration: k.Workload.Length / 2,
+		Nodes: n, Conns: 40, DiskOps: 3000, Horizon: k.Workload.Length,
+		MaxDowntime: time.Second, MaxDuration: k.Workload.Length / 2,
 		Max: map[faults.Kind]int{
 			faults.PowerCut: 2 * n, faults.Crash: 2 * n, faults.Stop: n, faults.Pause: n,
 			faults.EIOSync: 1, faults.EIOWrite: 1, faults.EIORead: 1, faults.FlipIndex: 40, faults.DiskFull: 2, faults.DiskSlow: 2,

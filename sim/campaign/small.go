@@ -11,7 +11,8 @@ import (
 // timeouts. It has as many faults per node as other runs, and takes a fraction of their time.
 func (k *Params) makeSmall(rng *rand.Rand) {
 	k.Small, k.Faults = true, true
-	k.Workload.Topics, k.Workload.Partitions, k.Workload.Length = 1, 1+rng.Int32N(2), time.Duration(1500+rng.IntN(1500))*time.Millisecond
+	k.Workload.Topics, k.Workload.Partitions = 1, 1+rng.Int32N(2)
+	k.Workload.Length = time.Duration(1500+rng.IntN(1500)) * time.Millisecond
 	k.Workload.Log.Producers, k.Workload.Log.Consumers = k.Workload.Log.Producers[:1], k.Workload.Log.Consumers[:1]
 	p := &k.Workload.Log.Producers[0]
 	p.Interval, p.Padding, p.IdleTime, p.Codec = p.Interval+20*time.Millisecond, min(p.Padding, 200), 0, record.None

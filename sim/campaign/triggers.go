@@ -58,7 +58,8 @@ func drawTriggeredFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 func drawCleanerFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	b := faults.Budget{Nodes: k.Cluster.Brokers, Horizon: k.Workload.Length, MaxDowntime: 300 * time.Millisecond}
 	for range 2 * len(k.Workload.Compaction.Writers) {
-		f := b.DrawKind(rng, world.OneOf(rng, faults.EIO, faults.NoSpace, faults.Crash, faults.PowerCut, faults.PowerCut))
+		kind := world.OneOf(rng, faults.EIO, faults.NoSpace, faults.Crash, faults.PowerCut, faults.PowerCut)
+		f := b.DrawKind(rng, kind)
 		f.Trigger = world.OneOf(rng, "write:cleaned", "sync:cleaned", "rename:cleaned", "remove:log", "rename:swap", "write:cleaner-checkpoint", "rename:cleaner-checkpoint")
 		plan = append(plan, f)
 	}

@@ -70,7 +70,7 @@ func (s *Guided) Run() sim.Verdict {
 
 // allowsMoreFaults reports whether the guarantees hold under any faults that lose no storage.
 func allowsMoreFaults(k campaign.Params) bool {
-	return k.Losses.HealthyNode == 0 && k.Campaign != campaign.BitRot && !k.Campaign.ExceedsGuarantees()
+	return k.Losses.HealthyNode == 0 && k.Campaign.AllowsMoreFaults()
 }
 
 // Reached returns the number of situations that were reached.

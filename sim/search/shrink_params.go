@@ -34,11 +34,11 @@ func simplifications(k campaign.Params) []func(*campaign.Params) {
 			func(k *campaign.Params) { k.Cluster.Journal = cluster.Journal{} },
 			func(k *campaign.Params) { k.Cluster.ScrubInterval = 0 })
 	}
-	if !k.Losses.AllowLoss() {
-		all = append(all, replicationSimplifications...)
-	}
 	for _, set := range k.Workload.Simplifications() {
 		all = append(all, func(k *campaign.Params) { set(&k.Workload) })
+	}
+	if !k.Losses.AllowLoss() {
+		all = append(all, replicationSimplifications...)
 	}
 	return all
 }
@@ -47,7 +47,11 @@ func simplifications(k campaign.Params) []func(*campaign.Params) {
 var replicationSimplifications = []func(*campaign.Params){
 	func(k *campaign.Params) { k.Cluster.Shards = slices.Repeat([]int{1}, k.Cluster.Brokers) },
 	func(k *campaign.Params) { k.Cluster.Replicas = int16(k.Cluster.Brokers) },
-	func(k *campaign.Params) { k.Cluster.MinISR = 1 },
+	func(k *campaign.Params) {
+		if !k.Workload.Admin.ChangesMinISR() { // otherwise the failure would come to depend on that
+			k.Cluster.MinISR = 1
+		}
+	},
 	func(k *campaign.Params) { k.Cluster.CheckpointInterval = 0 },
 	func(k *campaign.Params) {
 		if c := &k.Cluster; c.Brokers > 1 {

@@ -17,7 +17,8 @@ func violationUnderFaults(t *testing.T) (sim.Verdict, sim.RunOptions) {
 	for seed := range uint64(60) {
 		o := modelbroker.Options(seed, true)
 		o.Params.Ending = ""
-		if v := sim.Run(seed, o); v.Outcome == sim.Violation && len(v.Plan) >= 4 && len(v.Params.Workload.Log.Producers) > 1 {
+		v := sim.Run(seed, o)
+		if v.Outcome == sim.Violation && len(v.Plan) >= 4 && len(v.Params.Workload.Log.Producers) > 1 {
 			return v, o
 		}
 	}
@@ -56,7 +57,8 @@ func TestShrinkingGivesTheSameEachTimeWithinItsBound(t *testing.T) {
 		}
 		return make(k, b)
 	}
-	one, other := search.Shrink(v, o, search.ShrinkOptions{MaxRuns: 60}), search.Shrink(v, o, search.ShrinkOptions{MaxRuns: 60})
+	limits := search.ShrinkOptions{MaxRuns: 60}
+	one, other := search.Shrink(v, o, limits), search.Shrink(v, o, limits)
 	if one.Hash != other.Hash || one.Params.String() != other.Params.String() || one.Plan.String() != other.Plan.String() {
 		t.Errorf("seed %d %v%v and\nseed %d %v%v", one.Seed, one.Params, one.Plan, other.Seed, other.Params, other.Plan)
 	}

@@ -8,7 +8,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/sim/campaign"
-	"odradek/sim/workload"
 )
 
 // batchAt returns a batch with one record.
@@ -151,7 +150,9 @@ func TestAPlainRunHasNoFaultsOfDisksThatFail(t *testing.T) {
 	if SimplifyPlan(nil) == nil {
 		t.Error("nil would have the run draw faults")
 	}
-	k := SimplifyParams(campaign.Params{Workload: workload.Params{Retention: 1, List: workload.List{Admin: workload.AdminParams{DeleteAll: true}}}})
+	var k campaign.Params
+	k.Workload.Retention, k.Workload.Admin.DeleteAll = 1, true
+	k = SimplifyParams(k)
 	if k.Workload.Retention != 0 || k.Workload.Admin.DeleteAll || !k.Workload.Admin.KeepMinISR {
 		t.Errorf("%+v", k)
 	}

@@ -32,7 +32,7 @@ type aclParams struct {
 
 func (aclParams) define() definition {
 	return definition{
-		help:     "ACLs that are granted and revoked, and clients that probe them",
+		help:     "ACLs that are granted and revoked",
 		conflict: onlyWithDefaultFaults,
 		draw:     drawACLs,
 		settings: aclSettings,

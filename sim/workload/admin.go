@@ -40,6 +40,11 @@ type AdminParams struct {
 	DeleteAll          bool          // delete all records before the nodes are restarted
 }
 
+// ChangesMinISR reports whether the admin client may change min.insync.replicas of topics.
+func (k AdminParams) ChangesMinISR() bool {
+	return k.Interval > 0 && k.ReassignEvery > 0 && !k.KeepMinISR
+}
+
 func (AdminParams) define() definition {
 	return definition{
 		phases: func(d *Driver) phases {

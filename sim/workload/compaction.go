@@ -38,7 +38,8 @@ func (x *keyTable) apply(records []record.Record, certain bool) {
 }
 
 func (d *Driver) createCompactedTopic() error {
-	d.createTopicWith(CompactedTopic, 1, d.params.compactedTopicConfigs(d.conditions.Cluster), func(all []topicPartition) {
+	configs := d.params.compactedTopicConfigs(d.conditions.Cluster)
+	d.createTopicWith(CompactedTopic, 1, configs, func(all []topicPartition) {
 		d.table = &keyTable{topicPartition: all[0], possible: map[string][]string{}, uncommitted: map[string]bool{}, compressor: record.NewCompressor()}
 	})
 	created := d.w.RunUntil(setupTimeout, func() bool { return d.table != nil })

@@ -35,7 +35,7 @@ type keyWriterParams struct {
 
 func (compactionParams) define() definition {
 	return definition{
-		help: "a compacted topic, with writers that know the last value of each key",
+		help: "a compacted topic",
 		conflict: func(c Conditions) string {
 			if c.ExceedsGuarantees {
 				return "its checks assume that no committed record is lost"
@@ -49,7 +49,8 @@ func (compactionParams) define() definition {
 				setup: d.createCompactedTopic, start: d.startKeyClients, isIdle: d.keyWritersIdle,
 				pending: func() string { return "a write to the compacted topic has no result" },
 				check: func() error {
-					return errorUnless(d.checkKeys(), "the compacted topic could not be read to its end, or was not compacted")
+					return errorUnless(d.checkKeys(),
+						"the compacted topic could not be read to its end, or was not compacted")
 				},
 			}
 		},

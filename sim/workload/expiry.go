@@ -21,7 +21,7 @@ const expiryCheckInterval = 50 * time.Millisecond
 
 func (expiryParams) define() definition {
 	return definition{
-		help:     "limits so short that producer ids, offsets or records expire",
+		help:     "producer ids, offsets or records that expire",
 		conflict: onlyWithDefaultFaults,
 		draw:     drawExpiry,
 		settings: expirySettings,

@@ -21,7 +21,7 @@ type groupsParams struct {
 
 func (groupsParams) define() definition {
 	return definition{
-		help:     "consumer groups of both protocols, and clients that commit offsets",
+		help:     "consumer groups of both protocols",
 		conflict: onlyWithDefaultFaults,
 		draw: func(k *Params, seed uint64, _ Conditions, always bool) {
 			if always {
@@ -124,7 +124,7 @@ func groupSettings(all Params, c cluster.Params) []config.Setting {
 		{Key: "group.consumer.session.timeout.ms", Value: session},
 	}
 	if k.LoadBuffer > 0 {
-		settings = append(settings, config.Setting{Key: "offsets.load.buffer.size", Value: strconv.Itoa(int(k.LoadBuffer))})
+		settings = append(settings, cluster.Number("offsets.load.buffer.size", int64(k.LoadBuffer)))
 	}
 	return settings
 }

@@ -90,6 +90,16 @@ func (k *Params) used() []entry {
 	return slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.isOptional() && e.in(k).IsZero() })
 }
 
+// Optional returns the names of the optional workloads that the run has.
+func (k Params) Optional() (names []string) {
+	for _, e := range k.used() {
+		if e.isOptional() {
+			names = append(names, e.name)
+		}
+	}
+	return names
+}
+
 // Option describes a workload that only some runs have.
 type Option struct {
 	Name string

@@ -71,7 +71,8 @@ func (d *Driver) Work() error {
 	d.startedAt = d.w.Now()
 	d.w.RunFor(d.params.Length)
 	d.stopped = true
-	return errorUnless(d.w.Now() >= d.startedAt+d.params.Length, "the workload did not finish within the limit of events")
+	isOver := d.w.Now() >= d.startedAt+d.params.Length
+	return errorUnless(isOver, "the workload did not finish within the limit of events")
 }
 
 // WaitIdle waits until all writes have an outcome.

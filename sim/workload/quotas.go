@@ -39,7 +39,7 @@ type quotaParams struct {
 
 func (quotaParams) define() definition {
 	return definition{
-		help:     "quotas that are set and removed, and clients that ignore them",
+		help:     "quotas that are set and removed",
 		conflict: onlyWithDefaultFaults,
 		draw:     drawQuotas,
 		settings: func(k Params, _ cluster.Params) []config.Setting {

@@ -24,7 +24,7 @@ type txnParams struct {
 
 func (txnParams) define() definition {
 	return definition{
-		help:     "transactional producers, read_committed consumers, and exactly-once groups",
+		help:     "transactions, also with the offsets of groups",
 		conflict: onlyWithDefaultFaults,
 		draw:     drawTransactions,
 		settings: transactionSettings,

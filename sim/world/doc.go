@@ -1,5 +1,5 @@
 // Package world simulates computers in one thread: a clock, nodes with their disks, and a network. Time is
-// virtual, and every random decision comes from one seed. It knows nothing of workloads or guarantees.
+// virtual, and every random decision comes from one seed. It does not depend on workloads or guarantees.
 //
 // A node runs the same code as in production: machines (env.Machine), which take one event at
 // a time and return effects. In production node/host carries out the effects, here a World does:

@@ -66,7 +66,10 @@ type run struct {
 // runs yields the seeds that `make tla` checks, in which every action occurred when this test was
 // written, followed by many others. The rarest action occurs in one seed of a hundred.
 func runs(yield func(run) bool) {
-	for _, r := range []run{{campaign.LoseDisks, 1}, {campaign.LoseDisks, 4}, {campaign.TruncateTail, 14}, {campaign.TruncateTail, 2}, {campaign.Crashes, 23}, {campaign.LoseDisks, 111}} {
+	for _, r := range []run{
+		{campaign.LoseDisks, 1}, {campaign.LoseDisks, 4}, {campaign.TruncateTail, 14}, {campaign.TruncateTail, 2},
+		{campaign.Crashes, 23}, {campaign.LoseDisks, 111},
+	} {
 		if !yield(r) {
 			return
 		}

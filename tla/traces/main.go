@@ -21,7 +21,8 @@ func main() {
 	var o options
 	flag.StringVar(&o.seeds, "seeds", "0..20", "seeds to run, A..B")
 	o.campaign = campaign.Crashes
-	flag.Func("campaign", "crashes (default), lose-disks, lose-all-but-one or truncate-tail", func(name string) (err error) {
+	const campaigns = "crashes (default), lose-disks, lose-all-but-one or truncate-tail"
+	flag.Func("campaign", campaigns, func(name string) (err error) {
 		o.campaign, err = campaign.Parse(name)
 		return err
 	})

@@ -1,0 +1,210 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"odradek/faults"
+	"odradek/sim/campaign"
+	"odradek/sim/workload"
+)
+
+// simFlagGroups are the headings in the help of sim.
+var simFlagGroups = []kong.Group{
+	{Key: "seeds", Title: "Which seeds:"},
+	{Key: "run", Title: "What happens in a run:"},
+	{Key: "failure", Title: "After a failure:"},
+	{Key: "output", Title: "Output:"},
+	{Key: "speed", Title: "Speed of the simulator:"},
+}
+
+// workloadFlags returns a flag for each optional workload, which adds it to every run.
+func workloadFlags() kong.Plugins {
+	var fields []reflect.StructField
+	for i, w := range workload.Options() {
+		tag := fmt.Sprintf(`name:%q group:"run" help:"In every run: %s."`, w.Name, w.Help)
+		fields = append(fields, reflect.StructField{
+			Name: fmt.Sprintf("Workload%d", i), Type: reflect.TypeFor[bool](), Tag: reflect.StructTag(tag),
+		})
+	}
+	return kong.Plugins{reflect.New(reflect.StructOf(fields)).Interface()}
+}
+
+// flagSet has the names of the flags on a command line.
+type flagSet []string
+
+func flagsOf(parsed *kong.Context) (names flagSet) {
+	for _, p := range parsed.Path {
+		if p.Flag != nil && parsed.FlagValue(p.Flag) != false {
+			names = append(names, p.Flag.Name)
+		}
+	}
+	return names
+}
+
+func (f flagSet) has(name string) bool { return slices.Contains(f, name) }
+
+// flagRule says that some flags cannot take effect if a condition holds.
+type flagRule struct {
+	applies bool
+	flags   string // separated by spaces
+	reason  string // follows the name of the flag
+}
+
+// checkFlags returns an error if a flag cannot take effect.
+func (c *simCmd) checkFlags(flags flagSet, s runSpec) error {
+	oneSeed := c.Seed != nil
+	drawn := "campaign journal small " + strings.Join(s.Forced.Workloads, " ")
+	notForSpeed := slices.DeleteFunc(slices.Clone(flags), flagSet{"speed", "profile", "mutant"}.has)
+	for _, rule := range []flagRule{
+		{c.Speed != "", strings.Join(notForSpeed, " "), "has no effect with --speed, which has its own runs"},
+		{oneSeed, "seeds for shard jobs guided keep-going", "has no effect with --seed, which is a single run"},
+		{!oneSeed, "history inputs", "is about a single run: add --seed"},
+		{!c.Shrink, "shrink-runs", "has no effect without --shrink"},
+		{s.Params != nil, drawn, "has no effect with --params, which replaces all that is drawn but the faults"},
+		{c.Guided, "jobs", "has no effect with --guided, which uses one core"},
+		{c.Jobs > 1, "logs trace profile", "needs the runs in one process: remove --jobs"},
+		{!s.Campaign.AllowsMoreFaults(), "guided",
+			fmt.Sprintf("adds faults, which the campaign %v does not allow", s.Campaign)},
+		{s.Campaign.ExceedsGuarantees() && !oneSeed, "for keep-going shrink report junit json hashes coverage",
+			fmt.Sprintf("needs --seed: a sweep of %v only looks for a seed that loses records", s.Campaign)},
+	} {
+		for name := range strings.FieldsSeq(rule.flags) {
+			if rule.applies && flags.has(name) {
+				return fmt.Errorf("--%s %s", name, rule.reason)
+			}
+		}
+	}
+	if c.ShrinkRuns < 1 || (flags.has("for") && c.For <= 0) {
+		return errors.New("--shrink-runs and --for must be above 0")
+	}
+	return s.Forced.Check(s.Campaign)
+}
+
+// spec returns the runs that the flags describe, or an error if they do not go together.
+func (c *simCmd) spec(flags flagSet) (s runSpec, err error) {
+	s = runSpec{Mutant: c.Mutant, NoInvariants: c.NoInvariants}
+	s.Forced = campaign.Forced{Journal: c.Journal, Small: c.Small}
+	for _, w := range workload.Options() {
+		if flags.has(w.Name) {
+			s.Forced.Workloads = append(s.Forced.Workloads, w.Name)
+		}
+	}
+	s.Campaign, err = campaign.Parse(c.Campaign)
+	if err != nil {
+		return s, err
+	}
+	if flags.has("params") {
+		k, err := campaign.ParseParams(textOrFile(c.Params))
+		if err != nil {
+			return s, fmt.Errorf("--params: %w; give JSON as --inputs prints it, or a file with it", err)
+		}
+		s.Params, s.Campaign = &k, k.Campaign
+	}
+	if c.Plan != nil {
+		plan, err := faults.Parse(textOrFile(*c.Plan))
+		if err != nil {
+			return s, fmt.Errorf("--plan: %w; give faults as --inputs prints them, or a file with them", err)
+		}
+		s.Plan = append(faults.Plan{}, plan...)
+	}
+	if c.Logs {
+		s.logTo = os.Stdout
+	}
+	if c.Trace {
+		s.traceTo = os.Stdout
+	}
+	if err := c.checkFlags(flags, s); err != nil {
+		return s, err
+	}
+	return s, c.checkPlan(s)
+}
+
+// checkPlan returns an error if a fault of --plan names a node that no run has. If the cluster depends on the
+// seed, runs ignore the faults of the nodes that they lack.
+func (c *simCmd) checkPlan(s runSpec) error {
+	nodes := campaign.MaxNodes
+	switch {
+	case s.Params != nil:
+		nodes = s.Params.Cluster.Nodes()
+	case c.Seed != nil:
+		nodes = s.Campaign.Draw(*c.Seed, s.Forced).Cluster.Nodes()
+	}
+	for _, f := range s.Plan {
+		if f.Kind != faults.Reset && max(f.On, f.To) >= nodes {
+			return fmt.Errorf("--plan: %q cannot happen: the last node of the cluster is node %d", f, nodes-1)
+		}
+	}
+	return nil
+}
+
+// textOrFile returns the content of the file named by argument, or the argument itself if there
+// is no such file.
+func textOrFile(argument string) string {
+	text, err := os.ReadFile(argument)
+	if err != nil {
+		return argument
+	}
+	return string(text)
+}
+
+// seedRange is the seeds from first to end-1.
+type seedRange struct{ first, end uint64 }
+
+// endless is the end of a range without a last seed.
+const endless = math.MaxUint64
+
+func (r seedRange) count() uint64 { return r.end - r.first }
+
+// seeds returns the seeds that the flags select.
+func (c *simCmd) seeds() (seedRange, error) {
+	if c.Seed != nil {
+		return seedRange{*c.Seed, *c.Seed + 1}, nil
+	}
+	first, end, ok := parsePair(cmp.Or(c.Seeds, "0..100"), "..")
+	if !ok || end < first {
+		return seedRange{}, fmt.Errorf("--seeds %s is not a range such as 0..100; one seed is run with --seed", c.Seeds)
+	}
+	if c.For > 0 && (c.Seeds == "" || first == end) {
+		end = endless
+	}
+	switch {
+	case first == end:
+		return seedRange{}, fmt.Errorf("--seeds %s is empty, because the end is not included", c.Seeds)
+	case c.Shard == "":
+		return seedRange{first, end}, nil
+	case end == endless:
+		return seedRange{}, errors.New("--shard needs a last seed: add --seeds A..B")
+	}
+	return seedRange{first, end}.shard(c.Shard)
+}
+
+// shard returns part I of N, for the text I/N. The parts are consecutive, and their sizes differ by at most one.
+func (r seedRange) shard(text string) (seedRange, error) {
+	i, n, ok := parsePair(text, "/")
+	if !ok || i >= n {
+		return r, fmt.Errorf("--shard %s is not of the form I/N, with I from 0 to N-1", text)
+	}
+	if n > r.count() {
+		return r, fmt.Errorf("--shard %s has more parts than the %d seeds", text, r.count())
+	}
+	start := func(i uint64) uint64 { return r.first + r.count()/n*i + min(i, r.count()%n) }
+	return seedRange{start(i), start(i + 1)}, nil
+}
+
+// parsePair parses two numbers with a separator between them.
+func parsePair(text, separator string) (a, b uint64, ok bool) {
+	left, right, _ := strings.Cut(text, separator)
+	a, leftErr := strconv.ParseUint(left, 10, 64)
+	b, rightErr := strconv.ParseUint(right, 10, 64)
+	return a, b, leftErr == nil && rightErr == nil
+}
