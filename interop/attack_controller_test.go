@@ -71,7 +71,7 @@ func TestForwardedRequestsCauseNoElection(t *testing.T) {
 
 // peakMemory returns the most memory that the process of a node has had, in MiB.
 func (s *server) peakMemory() (mib int) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.cmd.Process.Pid))
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.Pid()))
 	if err != nil {
 		s.t.Skip(err)
 	}
