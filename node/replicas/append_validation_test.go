@@ -24,7 +24,7 @@ func newAppendOrder(partitions int32) *appendOrder {
 	s := New(&machine.Machine{Out: env.NewOutbox(1)}, &config.Broker{}, noOwner{}, meta.NewImage(), nil, nil)
 	for i := range partitions {
 		r := &Replica{s: s, key: meta.PartitionKey{Index: i}, topic: &topic{name: "t"}, partition: partition.New(1)}
-		r.log, r.dir = new(storage.Log), &logdir.Dir{}
+		r.log, r.dir, r.topic.config.MaxMessageBytes = new(storage.Log), &logdir.Dir{}, 1<<20
 		s.replicas[r.key] = r
 	}
 	return &appendOrder{Set: s}
