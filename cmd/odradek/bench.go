@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"slices"
@@ -99,14 +100,7 @@ func (b *benchFlags) printResults(results []*bench.Result) error {
 		return bench.JSON(os.Stdout, results)
 	}
 	err := bench.Table(os.Stdout, results)
-	if b.JSON == "" {
-		return err
-	}
-	f, ferr := os.Create(b.JSON)
-	if ferr != nil {
-		return errors.Join(err, fmt.Errorf("results: %w", ferr))
-	}
-	return errors.Join(err, bench.JSON(f, results), f.Close())
+	return errors.Join(err, writeFile(b.JSON, func(out io.Writer) error { return bench.JSON(out, results) }))
 }
 
 // offsetRanges returns the range from the first offset to the log end of every partition.

@@ -102,7 +102,7 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	if err := loadFormatUsers(settings); err != nil {
 		return errors.Join(err, unlock())
 	}
-	stop, err := startCPUProfile(c.Profile)
+	stop, err := startCPUProfile(c.Profile, func(name string) { logLine(env.Info, "wrote "+name) })
 	if err != nil {
 		return errors.Join(err, unlock())
 	}
@@ -118,8 +118,8 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	return errors.Join(host.Run(ctx, cfg, machines), closeHTTP(), closeDebug(), stop(), unlock())
 }
 
-// startCPUProfile starts a CPU profile if name is not empty. stop writes it and closes the file.
-func startCPUProfile(name string) (stop func() error, err error) {
+// startCPUProfile starts a CPU profile if name is not empty. stop writes it, and calls announce.
+func startCPUProfile(name string, announce func(name string)) (stop func() error, err error) {
 	if name == "" {
 		return func() error { return nil }, nil
 	}
@@ -132,7 +132,11 @@ func startCPUProfile(name string) (stop func() error, err error) {
 	}
 	return func() error {
 		pprof.StopCPUProfile()
-		return f.Close()
+		if err := f.Close(); err != nil {
+			return err
+		}
+		announce(name)
+		return nil
 	}, nil
 }
 

@@ -99,7 +99,7 @@ func (c *simCmd) run(flags flagSet) error {
 	if err := spec.plantMutant(); err != nil {
 		return err
 	}
-	stop, err := startCPUProfile(c.Profile)
+	stop, err := startCPUProfile(c.Profile, announceFile)
 	if err != nil {
 		return err
 	}
@@ -110,9 +110,6 @@ func (c *simCmd) run(flags flagSet) error {
 	}
 	if stopErr := stop(); stopErr != nil {
 		return stopErr
-	}
-	if c.Profile != "" {
-		announceFile(c.Profile)
 	}
 	return err
 }
