@@ -165,10 +165,10 @@ streams-test:
 
 # Compiles the broker with Go 1.27. ARGS="-seeds 1000" simulates more seeds.
 streams-verify:
-	cd streams/verify && $(STREAMS_GO) test -vet=off -tags streams_mutants -parallel 8 . $(ARGS)
+	cd streams/verify && $(STREAMS_GO) test -vet=off -tags streams_mutants -timeout 60m -parallel 8 . $(ARGS)
 
 streams-interop: build
-	cd streams/verify && $(STREAMS_GO) test -vet=off -tags interop -timeout 90m -v -run 'Kill9|Guide|Outside|Backlog' . -chaos $(or $(CHAOS),60s)
+	cd streams/verify && $(STREAMS_GO) test -vet=off -tags interop -timeout 90m -v -run 'Kill9|Guide|Outside|Example' . -chaos $(or $(CHAOS),60s)
 
 streams-oracle:
 	cd streams/verify && $(STREAMS_GO) run ./record $(ARGS)

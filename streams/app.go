@@ -24,7 +24,7 @@ type App struct {
 // that it creates.
 func New(name string) *App {
 	a := &App{stores: map[string]any{}}
-	a.topology().Name = name
+	a.topology().Name, a.topology().IdleTimeout = name, defaultIdleTimeout
 	a.checkName(&core.Operator{Name: "New", Site: callSite()}, name)
 	return a
 }
@@ -39,7 +39,9 @@ type RecordError = core.RecordError
 func (a *App) SkipBadRecords() { a.topology().SkipsBadRecords = true }
 
 // DeadLetters is SkipBadRecords, and also copies the source record to an existing topic. Its
-// headers __streams.errors.* describe the error, as in Kafka Streams.
+// headers __streams.errors.* describe the error, as in Kafka Streams. If the result of a window or a
+// timer fails, that is the dead letter. One that is too large for the topic is cut, and its header
+// __streams.errors.truncated has the length of the whole value.
 func (a *App) DeadLetters(topic string) {
 	a.SkipBadRecords()
 	a.topology().DeadLetters = a.newSink(a.newOperator("DeadLetters"), topic, Murmur2)

@@ -131,3 +131,13 @@ func (c *Codec[T]) encode(t *core.Task, v T) []byte {
 	}
 	return t.Keep(data)
 }
+
+// describe returns the encoding of a value, or text if it has none.
+func (c *Codec[T]) describe(v T) []byte {
+	if c.Append != nil && c.problem == "" {
+		if data, err := c.Append([]byte{}, v); err == nil {
+			return data
+		}
+	}
+	return fmt.Appendf(nil, "%+v", v)
+}

@@ -8,6 +8,9 @@
 //
 // Build an [App], then call [App.Run] in as many processes as you need, or [Test] in a test.
 //
+// If each input partition is in order within the grace period, final window results and join results
+// depend only on the input. [App.IdleTimeout] describes the exception.
+//
 // Functions are never called concurrently for one partition, except by [Stream.MapConcurrent].
 // They are called concurrently for different partitions, and again for the same record after a
 // failure. They must not change their arguments, except the aggregate of a fold.

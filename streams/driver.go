@@ -2,9 +2,7 @@ package streams
 
 import (
 	"context"
-	"fmt"
 	"io"
-	"log/slog"
 	"maps"
 	"slices"
 	"time"
@@ -22,28 +20,63 @@ type TB interface {
 	Output() io.Writer
 }
 
-// Driver runs an application in a test, without a broker, a disk or a goroutine. Each topic has one
-// partition. When a method returns, all records are processed and committed. If the application
-// stops, the test fails.
+// TestOptions configure a Driver.
+type TestOptions struct {
+	// Partitions is the number of partitions of each topic. Default: 1, and 4 with a Seed.
+	Partitions int
+	// Seed, unless it is 0, spreads the tasks over up to three instances, and decides how much each
+	// fetch returns and which instance runs next.
+	Seed uint64
+	// WallClock is the time at the start. Only Advance changes it. Default: the present.
+	WallClock time.Time
+}
+
+// Driver runs an application in a test, without a broker, a disk or a goroutine. When a method returns,
+// all partitions are idle, and all records that can be processed are committed. So send records in the
+// order of their times, or in Backlog. If the application stops, the test fails.
 //
-// Queries are those of the embedded App.
+// Queries are those of the embedded App, and see all partitions.
 type Driver struct {
 	*App
-	t       TB
-	cluster *memory.Cluster
-	worker  *core.Worker // nil after a stop
-	schemas map[string]core.Schema
-	read    map[string]int // by topic: the records that Read has returned
-	caught  *error         // see Try
+	t         TB
+	instances *testInstances
+	schemas   map[string]core.Schema
+	read      map[string]int // by topic: the records that Read has returned
+	unsent    []core.Output  // see Backlog
+	inBacklog bool
+	caught    *error // see Try
 }
 
 // Test starts an application in a Driver.
-func Test(t TB, app *App) *Driver {
+func Test(t TB, app *App, options ...TestOptions) *Driver {
 	t.Helper()
-	d := &Driver{App: app, t: t, cluster: memory.NewCluster(), schemas: map[string]core.Schema{}, read: map[string]int{}}
+	var o TestOptions
+	for _, o = range options {
+	}
+	d := &Driver{
+		App: app, t: t, instances: newTestInstances(t, o), schemas: map[string]core.Schema{}, read: map[string]int{},
+	}
 	t.Cleanup(func() { d.current.detach() })
 	d.check(d.start())
 	return d
+}
+
+// Backlog calls send, and processes the records that it has sent only afterwards. No partition is idle
+// before its last record, so only those of each partition need be in the order of their times.
+func (d *Driver) Backlog(send func()) {
+	d.t.Helper()
+	outer := d.inBacklog
+	d.inBacklog = true
+	send()
+	d.inBacklog = outer
+	d.check(d.processAll())
+}
+
+// Advance moves the wall clock, for its timers and for App.FollowWallClock.
+func (d *Driver) Advance(by time.Duration) {
+	d.t.Helper()
+	d.instances.now = d.instances.now.Add(by)
+	d.check(d.processAll())
 }
 
 // Send appends a record with an event time to an input topic.
@@ -52,7 +85,8 @@ func (d *Driver) Send[K, V any](topic Topic[K, V], key K, value V, at time.Time)
 	d.SendRecords(topic, Record[K, V]{Key: key, Value: value, Time: at})
 }
 
-// SendRecords appends records, which may have headers and nulls. To send bytes that cannot be
+// SendRecords appends records, which may have headers and nulls. The partitioner of the topic
+// places them, and those without a key take turns. To send bytes that cannot be
 // decoded, declare the topic again with string values.
 func (d *Driver) SendRecords[K, V any](topic Topic[K, V], records ...Record[K, V]) {
 	d.t.Helper()
@@ -70,18 +104,20 @@ func (d *Driver) SendRecords[K, V any](topic Topic[K, V], records ...Record[K, V
 		if err != nil {
 			d.t.Fatal(err)
 		}
-		d.cluster.Append(core.Partition{Topic: topic.name}, encoded)
+		d.unsent = append(d.unsent,
+			core.Output{To: d.instances.place(topic.name, topic.partitioner, encoded.Key), Record: encoded})
 	}
 	d.check(d.processAll())
 }
 
-// Read returns the records of an output topic since the last Read.
+// Read returns the records of an output topic since the last Read, in the order in which they were
+// written. Among tasks that order depends on the seed.
 func (d *Driver) Read[K, V any](topic Topic[K, V]) (records []Record[K, V]) {
 	d.t.Helper()
 	if !slices.ContainsFunc(d.topology().Sinks, func(s *core.Sink) bool { return s.Topic == topic.name }) {
 		d.t.Fatal("the application does not write topic " + topic.name)
 	}
-	for _, r := range d.cluster.Logs[core.Partition{Topic: topic.name}][d.read[topic.name]:] {
+	for _, r := range d.instances.cluster.Topics[topic.name][d.read[topic.name]:] {
 		e, err := topic.decode(&r)
 		if err != nil {
 			d.t.Fatal(err)
@@ -103,7 +139,7 @@ func (d *Driver) Values[K, V any](topic Topic[K, V]) (values []V) {
 	return values
 }
 
-// Restart replaces the instance by one with an empty disk, which restores from the changelogs.
+// Restart replaces the instances by others with empty disks, which restore from the changelogs.
 func (d *Driver) Restart() {
 	d.t.Helper()
 	d.Upgrade(d.App)
@@ -114,7 +150,7 @@ func (d *Driver) Upgrade(app *App) {
 	d.t.Helper()
 	d.current.detach()
 	if app.topology().Name != d.topology().Name {
-		clear(d.cluster.Offsets)
+		clear(d.instances.cluster.Commits)
 	}
 	d.App = app
 	d.check(d.start())
@@ -132,7 +168,10 @@ func (d *Driver) Try(do func()) (err error) {
 // Counts returns the numbers of records since the last start. Look here if a result is missing.
 func (d *Driver) Counts() (sum Counts) {
 	for _, t := range d.Tasks() {
-		sum = Counts{Processed: sum.Processed + t.Processed, Late: sum.Late + t.Late, Null: sum.Null + t.Null, Bad: sum.Bad + t.Bad}
+		sum = Counts{
+			Processed: sum.Processed + t.Processed, Late: sum.Late + t.Late, Null: sum.Null + t.Null,
+			Bad: sum.Bad + t.Bad, Outliers: sum.Outliers + t.Outliers, NewerRows: sum.NewerRows + t.NewerRows,
+		}
 	}
 	return sum
 }
@@ -142,7 +181,8 @@ func (d *Driver) check(err error) {
 	if err == nil {
 		return
 	}
-	if d.worker = nil; d.caught == nil {
+	d.instances.workers = nil
+	if d.caught == nil {
 		d.t.Fatal(err)
 	} else if *d.caught == nil {
 		*d.caught = err
@@ -150,7 +190,7 @@ func (d *Driver) check(err error) {
 }
 
 func (d *Driver) start() error {
-	plan, err := core.NewPlan(d.topology(), func(string) int32 { return 1 })
+	plan, err := core.NewPlan(d.topology(), func(string) int32 { return d.instances.partitions })
 	if err == nil {
 		err = plan.CheckSchemas(d.schemas)
 	}
@@ -158,48 +198,25 @@ func (d *Driver) start() error {
 		return err
 	}
 	maps.Copy(d.schemas, plan.Schemas())
-	if !d.current.attach(memory.Disk{}) {
+	disk := memory.Disk{}
+	if !d.current.attach(disk) {
 		return errRunning
 	}
-	if d.worker, err = d.newWorker(plan); err != nil {
+	if err := d.instances.start(plan, disk); err != nil {
 		return err
 	}
 	return d.processAll()
 }
 
-func (d *Driver) newWorker(plan *core.Plan) (*core.Worker, error) {
-	w, err := core.NewWorker(core.Config{
-		Plan: plan, Client: d.cluster.NewClient(), Disk: d.current.disk, Context: d.t.Context(),
-		Host: memory.Host(func() time.Time { return toTime(0) }), ExactlyOnce: true, CacheBytes: defaultCacheBytes,
-		Log: slog.New(slog.NewTextHandler(d.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
-	})
-	if err != nil {
-		return nil, err
-	}
-	return w, w.Assign(core.Assign(plan, make([]core.Member, 1), 0)[0])
-}
-
 func (d *Driver) processAll() error {
-	const maxSteps = 100_000
-	if d.worker == nil {
-		return ErrNotRunning
+	if d.inBacklog {
+		return nil
 	}
-	for range maxSteps {
-		if err := d.worker.Step(); err != nil {
-			return err
-		}
-		if d.current.status.Store(d.worker.Status()); d.isIdle() {
-			return nil
-		}
+	unsent := d.unsent
+	d.unsent = nil
+	err := d.instances.process(unsent)
+	if err == nil {
+		d.current.status.Store(d.instances.status())
 	}
-	return fmt.Errorf("the application is busy after %d steps: it may read its own output for ever", maxSteps)
-}
-
-func (d *Driver) isIdle() bool {
-	for _, s := range d.topology().Sources {
-		if p := (core.Partition{Topic: s.Topic}); d.cluster.Offsets[p] < d.cluster.End(p) {
-			return false
-		}
-	}
-	return !slices.ContainsFunc(d.Tasks(), func(t TaskStatus) bool { return t.Phase != Running })
+	return err
 }

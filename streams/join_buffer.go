@@ -11,6 +11,9 @@ import (
 // chunkBytes is the size at which a list is continued in a new chunk.
 const chunkBytes = 4 << 10
 
+// entryOverhead is the most that an entry adds to the key and the value of a record, in bytes.
+const entryOverhead = 64
+
 // joinBuffer has the recent records of one side of a join. Time is divided into buckets that are
 // as long as the join's window, so two lookups find all partners, without a scan.
 //
@@ -23,14 +26,14 @@ type joinBuffer struct {
 	width, retention int64 // in milliseconds
 }
 
-func newJoinBuffer(spec *core.StoreSpec, space byte, within, grace int64) joinBuffer {
-	return joinBuffer{spec, space, newClock(space), 2 * within, 2*within + grace}
+func newJoinBuffer(spec *core.StoreSpec, space byte, width, grace int64) joinBuffer {
+	return joinBuffer{spec, space, newClock(space), width, width + grace}
 }
 
 func (b *joinBuffer) bucket(time int64) int64 { return time - time%b.width }
 
-// oldest returns the earliest time that is retained.
-func (b *joinBuffer) oldest(newest int64) int64 { return max(0, newest-b.retention+1) }
+// oldest returns the earliest time that is retained at a watermark.
+func (b *joinBuffer) oldest(watermark int64) int64 { return max(0, watermark-b.retention) }
 
 // chunkKey returns a key in the task's buffer, without keeping it.
 func (b *joinBuffer) chunkKey(t *core.Task, bucket int64, chunk uint64, key []byte) []byte {
@@ -42,20 +45,19 @@ func splitHead(head []byte) (fullChunks uint64, list []byte) {
 	return fullChunks, head[max(n, 0):]
 }
 
-// add stores a record unless it is late, and lets old ones expire.
-func (b *joinBuffer) add(t *core.Task, key []byte, i item) {
-	state := t.State(b.spec)
-	oldest := b.oldest(b.newest.advance(state, i.time))
-	if i.time < oldest {
-		t.DropLate()
+// add stores a record unless it has expired, and lets older ones expire.
+func (b *joinBuffer) add(t *core.Task, key []byte, i item, watermark int64) {
+	state, oldest := t.State(b.spec), b.oldest(watermark)
+	if i.time < oldest || !t.Fits(b.spec, len(key)+len(i.data)+entryOverhead) {
 		return
 	}
+	b.newest.advance(state, i.time)
 	state.DropBuckets(b.space, b.bucket(oldest))
 	headKey := t.Keep(b.chunkKey(t, b.bucket(i.time), 0, key))
 	switch head := state.GetInBucket(headKey); {
 	case head == nil:
 		state.InsertInBucket(headKey, i.appendTo(append(t.Buffer(), 0)))
-	case len(head) < chunkBytes:
+	case len(head)+len(i.data) < chunkBytes:
 		state.Put(headKey, i.appendTo(head))
 	default:
 		full, list := splitHead(head)
@@ -66,10 +68,9 @@ func (b *joinBuffer) add(t *core.Task, key []byte, i item) {
 
 // find returns the records of a key in [from, to], ordered by time and arrival. It uses the memory
 // of an empty slice.
-func (b *joinBuffer) find(t *core.Task, found []item, key []byte, from, to int64) []item {
+func (b *joinBuffer) find(t *core.Task, found []item, key []byte, from, to, watermark int64) []item {
 	state := t.State(b.spec)
-	newest := b.newest.read(state)
-	from, to = max(from, b.oldest(newest)), min(to, newest)
+	from, to = max(from, b.oldest(watermark)), min(to, b.newest.read(state))
 	for bucket := b.bucket(from); bucket <= to; bucket += b.width {
 		full, list := splitHead(state.GetInBucket(b.chunkKey(t, bucket, 0, key)))
 		for chunk := range full {

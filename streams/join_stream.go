@@ -7,162 +7,221 @@ import (
 	"odradek/streams/internal/mutant"
 )
 
-// Grace is how long a join of streams waits for records that are out of order. The default is 0.
+// Grace is how far the records of a join may be out of order in their partitions. The default is 0.
 type Grace time.Duration
 
 // JoinWithin combines all pairs of records with the same key whose times differ by at most within.
 // A result has the later time of the two. name is that of the join's store.
 //
-// A record can be found until its own stream has advanced by twice within, plus the grace period.
+// A record is late, and dropped, if the watermark is past its time plus within plus the grace period.
 func (s Stream[K, V]) JoinWithin[R, V2 any](name string, other Stream[K, R], within time.Duration, f func(V, R) V2, grace ...Grace) Stream[K, V2] {
-	return joinStreams(name, s.node, other.node, innerJoiner(f), within, grace)
+	return joinStreams(name, s.node, other.node, innerJoiner(f), interval{"Within", within, within}, grace)
 }
 
 // LeftJoinWithin is JoinWithin, and also calls f with nil for each record of this stream that has
-// no partner. That happens when a record arrives that is newer by more than within plus the grace
-// period.
+// no partner. That happens when the watermark passes its time plus within plus the grace period.
 func (s Stream[K, V]) LeftJoinWithin[R, V2 any](name string, other Stream[K, R], within time.Duration, f func(V, *R) V2, grace ...Grace) Stream[K, V2] {
-	return joinStreams(name, s.node, other.node, leftJoiner(f), within, grace)
+	return joinStreams(name, s.node, other.node, leftJoiner(f), interval{"Within", within, within}, grace)
 }
 
 // OuterJoinWithin is LeftJoinWithin for the records of both streams.
 func (s Stream[K, V]) OuterJoinWithin[R, V2 any](name string, other Stream[K, R], within time.Duration, f func(*V, *R) V2, grace ...Grace) Stream[K, V2] {
-	return joinStreams(name, s.node, other.node, outerJoiner(f), within, grace)
+	return joinStreams(name, s.node, other.node, outerJoiner(f), interval{"Within", within, within}, grace)
+}
+
+// JoinBetween is JoinWithin for records of the other stream that are at most before earlier, and at
+// most after later, than those of this one. One of the two may be 0.
+func (s Stream[K, V]) JoinBetween[R, V2 any](
+	name string, other Stream[K, R], before, after time.Duration, f func(V, R) V2, grace ...Grace,
+) Stream[K, V2] {
+	return joinStreams(name, s.node, other.node, innerJoiner(f), interval{"Between", before, after}, grace)
+}
+
+// LeftJoinBetween is LeftJoinWithin with the interval of JoinBetween.
+func (s Stream[K, V]) LeftJoinBetween[R, V2 any](
+	name string, other Stream[K, R], before, after time.Duration, f func(V, *R) V2, grace ...Grace,
+) Stream[K, V2] {
+	return joinStreams(name, s.node, other.node, leftJoiner(f), interval{"Between", before, after}, grace)
+}
+
+// OuterJoinBetween is OuterJoinWithin with the interval of JoinBetween.
+func (s Stream[K, V]) OuterJoinBetween[R, V2 any](
+	name string, other Stream[K, R], before, after time.Duration, f func(*V, *R) V2, grace ...Grace,
+) Stream[K, V2] {
+	return joinStreams(name, s.node, other.node, outerJoiner(f), interval{"Between", before, after}, grace)
+}
+
+// interval is the times of the partners of a left record, relative to its own.
+type interval struct {
+	method        string // the end of its name
+	before, after time.Duration
+}
+
+func (i interval) String() string {
+	if i.before == i.after {
+		return formatDuration(i.after)
+	}
+	return "-" + formatDuration(i.before) + " to " + formatDuration(i.after)
 }
 
 // The spaces of a join's store. The first two are joinBuffers.
 const (
 	leftSpace byte = iota
 	rightSpace
-	unmatchedSpace // time, space of the side, key -> list of values
+	unmatchedSpace      // time, space of the other side, key -> list of values
+	rightUnmatchedSpace // the same for the right side, if it closes at other times than the left
 )
-
-var joinClock = newClock(unmatchedSpace) // the latest time of both sides
 
 // streamJoin is what the sides of a join share. Times are in milliseconds.
 type streamJoin[K, V any] struct {
-	spec          *core.StoreSpec
-	keys          Codec[K]
-	out           *node[K, V]
-	within, grace int64
-	alone         [2]func(t *core.Task, value []byte) V // by side: the result without a partner
+	spec       *core.StoreSpec
+	keys       Codec[K]
+	out        *node[K, V]
+	sendResult func(*core.Task, event[K, V])
+	lag        lag // of the inputs
+	grace      int64
+	alone      [2]func(t *core.Task, value []byte) V // by side: the result without a partner
+}
+
+// joinInput is the records of one stream.
+type joinInput[V any] struct {
+	joinBuffer
+	values    Codec[V]
+	reach     int64 // how much later a partner may be
+	unmatched byte  // the space
 }
 
 // joinSide handles the records of one stream, which is the left one for its joiner.
 type joinSide[K, L, R, V any] struct {
 	*streamJoin[K, V]
 	joiner[L, R, V]
-	own, other  joinBuffer
-	ownValues   Codec[L]
-	otherValues Codec[R]
+	in    *node[K, L]
+	own   joinInput[L]
+	other joinInput[R]
 }
 
-func joinStreams[K, L, R, V any](name string, left *node[K, L], right *node[K, R], f joiner[L, R, V], within time.Duration, grace []Grace) Stream[K, V] {
-	out := withTwoInputs[V](left, right, f.name+"Within")
-	b := bind(NewStore[K, []byte](name), out, "a "+formatDuration(within)+" "+out.op.Name)
-	j := &streamJoin[K, V]{spec: b.spec, keys: b.keys, out: out, within: out.milliseconds("the time difference", within, 1)}
-	for _, g := range grace {
-		j.grace = out.milliseconds("the grace period", time.Duration(g), 0)
+func joinStreams[K, L, R, V any](
+	name string, left *node[K, L], right *node[K, R], f joiner[L, R, V], i interval, grace []Grace,
+) Stream[K, V] {
+	separateSides(left.app.topology(), streamSide(&left, name+"-left"), streamSide(&right, name+"-right"))
+	out := withTwoInputs[V](left, right, f.name+i.method)
+	b := bind(NewStore[K, []byte](name), out, "a "+i.String()+" "+out.op.Name)
+	j := &streamJoin[K, V]{
+		spec: b.spec, keys: b.keys, out: out, sendResult: out.resultSender(), lag: out.lag,
+		grace: out.gracePeriod(grace...),
 	}
-	leftValues, rightValues := left.values.checked(out.app, out.op), right.values.checked(out.app, out.op)
-	b.spec.Schema.Values = leftValues.Format + " and " + rightValues.Format
-	l, r := newJoinBuffer(b.spec, leftSpace, j.within, j.grace), newJoinBuffer(b.spec, rightSpace, j.within, j.grace)
-	(&joinSide[K, L, R, V]{j, f, l, r, leftValues, rightValues}).attach(left)
-	(&joinSide[K, R, L, V]{j, f.swapped(), r, l, rightValues, leftValues}).attach(right)
+	before := out.milliseconds("the time difference", i.before, 0)
+	after := out.milliseconds("the time difference", i.after, 0)
+	width := out.milliseconds("the length of the interval", i.before+i.after, 1)
+	l := joinInput[L]{
+		newJoinBuffer(b.spec, leftSpace, width, j.grace), left.values.checked(out.app, out.op), after, unmatchedSpace,
+	}
+	r := joinInput[R]{
+		newJoinBuffer(b.spec, rightSpace, width, j.grace), right.values.checked(out.app, out.op), before,
+		unmatchedSpace,
+	}
+	if before != after {
+		r.unmatched = rightUnmatchedSpace
+	}
+	b.spec.Schema.Values, b.spec.UsesTime = l.values.Format+" and "+r.values.Format, true
+	if f.keepsRight && before != after {
+		j.sendUnmatchedLater(r.unmatched, r.reach)
+	}
+	if f.keepsLeft {
+		j.sendUnmatchedLater(l.unmatched, l.reach)
+	}
+	(&joinSide[K, L, R, V]{j, f, left, l, r}).attach()
+	(&joinSide[K, R, L, V]{j, f.swapped(), right, r, l}).attach()
 	return Stream[K, V]{out}
 }
 
-func (s *joinSide[K, L, R, V]) attach(in *node[K, L]) {
+func (s *joinSide[K, L, R, V]) attach() {
 	s.alone[s.own.space] = func(t *core.Task, value []byte) V {
-		return s.join(some(decodeStored(t, s.spec, &s.ownValues, value)), optional[R]{})
+		return s.join(some(decodeStored(t, s.spec, &s.own.values, value)), optional[R]{})
 	}
-	in.subscribe(s.out.op, s.take)
+	s.in.subscribe(s.out.op, s.take)
 }
 
 func (s *joinSide[K, L, R, V]) take(t *core.Task, e event[K, L]) {
-	var now int64
-	isOuter := s.keepsLeft || s.keepsRight
-	if isOuter {
-		now = joinClock.advance(t.State(s.spec), e.time)
-	}
 	if e.noKey && !e.deleted && s.keepsLeft {
-		s.sendAlone(t, e)
+		s.out.send(t, event[K, V]{e.key, s.join(some(e.value), optional[R]{}), e.attributes})
 		return
 	}
 	key, value, ok := s.encode(t, e)
-	if !ok {
+	if !ok || !t.Fits(s.spec, len(key)+len(value)+entryOverhead) {
 		return
 	}
-	if isOuter && e.time == now {
-		s.sendUnmatched(t, now-s.within-s.grace)
+	watermark := s.lag.watermark(t.Watermark())
+	if e.time+s.own.reach+s.grace < watermark {
+		t.DropLate()
+		s.in.sendLate(t, e)
+		return
 	}
-	if matched := s.sendPairs(t, e, key); !matched && s.keepsLeft {
-		if e.time+s.within < now {
-			s.sendAlone(t, e)
-		} else {
-			s.addUnmatched(t, key, item{e.time, value})
-		}
+	matched := s.sendPairs(t, e, key, watermark)
+	if !matched && s.keepsLeft {
+		s.addUnmatched(t, key, item{e.time, value})
 	}
-	s.own.add(t, key, item{e.time, value})
+	s.own.add(t, key, item{e.time, value}, watermark)
 }
 
 func (s *joinSide[K, L, R, V]) encode(t *core.Task, e event[K, L]) (key, value []byte, ok bool) {
 	if dropNull(t, e.noKey || e.deleted) {
 		return nil, nil, false
 	}
-	if key = s.keys.encode(t, e.key); key != nil {
-		value = s.ownValues.encode(t, e.value)
+	key = s.keys.encode(t, e.key)
+	if key != nil {
+		value = s.own.values.encode(t, e.value)
 	}
 	return key, value, value != nil
 }
 
-func (s *joinSide[K, L, R, V]) sendAlone(t *core.Task, e event[K, L]) {
-	s.out.send(t, event[K, V]{e.key, s.join(some(e.value), optional[R]{}), e.attributes})
-}
-
 // sendPairs sends a result for each partner of a record, and reports whether there is one.
-func (s *joinSide[K, L, R, V]) sendPairs(t *core.Task, e event[K, L], key []byte) bool {
-	to := e.time + s.within
+func (s *joinSide[K, L, R, V]) sendPairs(t *core.Task, e event[K, L], key []byte, watermark int64) bool {
+	to := e.time + s.own.reach
 	if mutant.Active == mutant.OneSidedJoin {
 		to = e.time
 	}
-	partners := s.other.find(t, make([]item, 0, 8), key, e.time-s.within, to)
+	partners := s.other.find(t, make([]item, 0, 8), key, e.time-s.other.reach, to, watermark)
 	for _, p := range partners {
 		if s.keepsRight {
-			if state, k := t.State(s.spec), unmatchedKey(t, s.other.space, key, p.time); state.Get(k) != nil {
+			if state, k := t.State(s.spec), s.other.unmatchedKey(t, key, p.time); state.Get(k) != nil {
 				state.Put(k, nil)
 			}
 		}
-		v := s.join(some(e.value), some(decodeStored(t, s.spec, &s.otherValues, p.data)))
+		v := s.join(some(e.value), some(decodeStored(t, s.spec, &s.other.values, p.data)))
 		s.out.send(t, event[K, V]{e.key, v, e.at(max(e.time, p.time))})
 	}
 	return len(partners) > 0
 }
 
-func unmatchedKey(t *core.Task, side byte, key []byte, time int64) []byte {
-	return t.Keep(append(core.AppendTimedKey(t.Buffer(), unmatchedSpace, time, []byte{rightSpace - side}), key...))
+func (in *joinInput[V]) unmatchedKey(t *core.Task, key []byte, time int64) []byte {
+	return t.Keep(append(core.AppendTimedKey(t.Buffer(), in.unmatched, time, []byte{rightSpace - in.space}), key...))
 }
 
 func (s *joinSide[K, L, R, V]) addUnmatched(t *core.Task, key []byte, i item) {
-	state, k := t.State(s.spec), unmatchedKey(t, s.own.space, key, i.time)
-	if list := state.Get(k); list != nil {
-		state.Put(k, i.appendTo(list))
-	} else {
+	state, k := t.State(s.spec), s.own.unmatchedKey(t, key, i.time)
+	switch list := state.Get(k); {
+	case list == nil:
 		state.Insert(k, i.appendTo(t.Buffer()))
+	case t.Fits(s.spec, len(k)+len(list)+len(i.data)+entryOverhead):
+		state.Put(k, i.appendTo(list))
 	}
 }
 
-// sendUnmatched sends the records before a time that found no partner, oldest first. At equal
-// times the right side is first, as in Kafka Streams.
-func (j *streamJoin[K, V]) sendUnmatched(t *core.Task, before int64) {
-	for {
-		k, list := t.State(j.spec).TakeExpired(unmatchedSpace, before)
+// sendUnmatchedLater adds the timer that sends the records of a space that found no partner, oldest
+// first. At equal times the right side is first, as in Kafka Streams.
+func (j *streamJoin[K, V]) sendUnmatchedLater(space byte, reach int64) {
+	wait := reach + j.grace
+	j.out.lag = j.out.lag.merged(j.lag.plus(wait))
+	next := func(t *core.Task) int64 { return j.lag.due(t.State(j.spec).FirstTime(space), wait+1) }
+	j.out.addTimer(core.Timer{Store: j.spec, Next: next, Fire: func(t *core.Task, due int64) {
+		k, list := t.State(j.spec).TakeExpired(space, j.lag.watermark(due)-wait)
 		if k == nil {
 			return
 		}
 		side, key := rightSpace-k[core.TimedKeyPrefix], decodeStored(t, j.spec, &j.keys, k[core.TimedKeyPrefix+1:])
 		for _, i := range storedItems(t, j.spec, nil, list) {
-			j.out.send(t, event[K, V]{key, j.alone[side](t, i.data), attributes{time: i.time}})
+			j.sendResult(t, event[K, V]{key, j.alone[side](t, i.data), attributes{time: i.time}})
 		}
-	}
+	}})
 }

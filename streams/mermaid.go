@@ -10,6 +10,7 @@ import (
 
 // Mermaid returns the topology as a Mermaid flowchart of topics, operators and stores.
 func (a *App) Mermaid() string {
+	a.topology().Finish()
 	t, lines := a.topology(), []string{"flowchart TD"}
 	add := func(format string, args ...any) { lines = append(lines, "  "+fmt.Sprintf(format, args...)) }
 	id := func(op *core.Operator) int { return slices.Index(t.Operators, op) }

@@ -15,6 +15,7 @@ type node[K, V any] struct {
 	placement[K]
 	values      Codec[V] // may be zero
 	subscribers []subscriber[K, V]
+	late        *node[K, V] // see Stream.Late; may be nil
 }
 
 type subscriber[K, V any] struct {
@@ -22,11 +23,12 @@ type subscriber[K, V any] struct {
 	take func(*core.Task, event[K, V])
 }
 
-// placement describes in which task a key appears.
+// placement describes in which task a key appears, and when.
 type placement[K any] struct {
 	sources   []*core.Source
 	keys      Codec[K] // the input of the partitioner; may be zero
 	scattered string   // the reason why a key may appear in any task; "" if it does not
+	lag       lag
 }
 
 func (n *node[K, V]) subscribe(op *core.Operator, take func(*core.Task, event[K, V])) {
@@ -54,6 +56,7 @@ func withSameKeys[V2, K, V any](in *node[K, V], name string) *node[K, V2] {
 func withNewKeys[K2, V2, K, V any](in *node[K, V], name string) *node[K2, V2] {
 	out := &node[K2, V2]{app: in.app, op: in.app.newOperator(name)}
 	out.sources, out.scattered = in.sources, fmt.Sprintf("%v may change the keys", out.op)
+	out.lag = in.lag
 	out.values, _ = any(in.values).(Codec[V2])
 	return out
 }
@@ -65,6 +68,7 @@ func withTwoInputs[V2, K, L, R any](left *node[K, L], right *node[K, R], name st
 		left.app.mistake(out.op, "the inputs belong to different applications")
 	}
 	out.sources, out.scattered = slices.Concat(left.sources, right.sources), cmp.Or(left.scattered, right.scattered)
+	out.lag = left.lag.merged(right.lag)
 	if out.scattered == "" && left.hashing() != right.hashing() {
 		out.scattered = fmt.Sprintf("%s is partitioned by %s, %s by %s",
 			left.sources[0].Topic, left.hashing(), right.sources[0].Topic, right.hashing())
@@ -95,7 +99,7 @@ func repartition[K, V any](in *node[K, V], name, kind string) *node[K, V] {
 	topic := NewTopic[K, V](a.internalTopic(op, name, "repartition")).Codec(in.keys, in.values)
 	topic.write(in, op)
 	out := topic.read(a, a.newOperator("Stream"))
-	out.sources[0].Upstream = in.sources
+	out.sources[0].Upstream, out.lag = in.sources, in.lag
 	out.sources[0].Schema = core.Schema{
 		Name: "repartitioning `" + name + "`", Kind: kind, Keys: topic.keys.Format, Values: topic.values.Format, Partitioner: Murmur2.Name,
 	}

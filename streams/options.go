@@ -39,20 +39,25 @@ type Options struct {
 	// so the processing of one record, and a shutdown. Default: 10 s.
 	Timeout time.Duration
 	// CacheBytes is the size of the cache of state. With uncommitted changes and the buffers of the
-	// database, state uses up to five times as much memory. An instance uses about a quarter of
-	// that until its state is large, or is often read from the disk. Default: 8 MiB.
+	// database, state uses up to five times as much memory. Records that wait for slower partitions
+	// use about four times as much for each repartitioning. Default: 8 MiB.
 	CacheBytes int
+	// Metrics is a host:port at which the instance serves /metrics for Prometheus. Default: none.
+	Metrics string
 	// Client has further options for franz-go, such as TLS, SASL and compression.
 	Client []kgo.Opt
 	// Logger gets assignments, the progress of restores, and warnings. Default: slog.Default().
 	Logger *slog.Logger
 }
 
-// AddFlags defines -brokers, -dir, -address and -standbys, which set these options.
+// AddFlags defines -brokers, -dir, -address, -metrics and -standbys, which set these options.
 func (o *Options) AddFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.Brokers, "brokers", cmp.Or(o.Brokers, defaultBrokers), "comma-separated addresses of brokers")
 	flags.StringVar(&o.Dir, "dir", cmp.Or(o.Dir, defaultDir), "directory for the state of this instance")
 	flags.StringVar(&o.Address, "address", o.Address, "address at which this instance serves queries")
+	if flags.Lookup("metrics") == nil { // the program may have its own
+		flags.StringVar(&o.Metrics, "metrics", o.Metrics, "address at which this instance serves /metrics")
+	}
 	flags.IntVar(&o.Standbys, "standbys", o.Standbys, "number of standby copies of the state")
 }
 

@@ -3,6 +3,7 @@ package streams
 import (
 	"context"
 	"iter"
+	"strings"
 
 	"odradek/streams/internal/core"
 )
@@ -31,20 +32,44 @@ func (n *node[K, V]) emitter(t *core.Task, input attributes) func(K, V) {
 func (s Stream[K, V]) ProcessWith[S, K2, V2 any](store Store[K, S],
 	f func(ctx context.Context, r Record[K, V], state State[K, S], emit func(K2, V2)) error,
 ) Stream[K2, V2] {
-	out := withNewKeys[K2, V2](s.node, "ProcessWith")
-	b := bindShared(store, &node[K, V]{app: out.app, op: out.op, placement: s.node.placement})
-	s.node.subscribe(out.op, func(t *core.Task, e event[K, V]) {
-		if err := f(t.Context(), e.record(), State[K, S]{b, t, e.time}, out.emitter(t, e.attributes)); err != nil {
+	p := newProcessor[K2, V2](s.node, "ProcessWith", store)
+	p.callForRecords(f)
+	return Stream[K2, V2]{p.out}
+}
+
+// processor is an operator whose functions get a State.
+type processor[K, V, S, K2, V2 any] struct {
+	in    *node[K, V]
+	keyed *node[K, V] // the operator with the placement of its input
+	out   *node[K2, V2]
+	state State[K, S] // without a task and a time
+}
+
+func newProcessor[K2, V2, K, V, S any](in *node[K, V], name string, store Store[K, S]) *processor[K, V, S, K2, V2] {
+	if in.app.stores[store.name] == nil {
+		in = separate(in, store.name)
+	}
+	out := withNewKeys[K2, V2](in, name)
+	keyed := &node[K, V]{app: out.app, op: out.op, placement: in.placement}
+	return &processor[K, V, S, K2, V2]{in, keyed, out, State[K, S]{store: bindShared(store, keyed), lag: in.lag}}
+}
+
+func (p *processor[K, V, S, K2, V2]) callForRecords(
+	f func(context.Context, Record[K, V], State[K, S], func(K2, V2)) error,
+) {
+	p.in.subscribe(p.out.op, func(t *core.Task, e event[K, V]) {
+		state := p.state
+		state.task, state.time = t, e.time
+		if err := f(t.Context(), e.record(), state, p.out.emitter(t, e.attributes)); err != nil {
 			t.Reject(err)
 		}
 	})
-	return Stream[K2, V2]{out}
 }
 
 // bindShared is bind for a store that an earlier ProcessWith may have bound.
 func bindShared[K, S, V any](store Store[K, S], n *node[K, V]) *binding[K, S] {
 	b, ok := n.app.stores[store.name].(*binding[K, S])
-	if !ok || b.spec.Operators[0].Name != n.op.Name {
+	if !ok || !strings.HasPrefix(b.spec.Operators[0].Name, "ProcessWith") {
 		return bind(store, n, tableKind)
 	}
 	if n.scattered == "" && n.hashing() != b.placement.hashing() {
@@ -61,9 +86,11 @@ func bindShared[K, S, V any](store Store[K, S], n *node[K, V]) *binding[K, S] {
 //
 // Any key may be written, but App.Get looks for a key only in the partition of records with that key.
 type State[K, V any] struct {
-	store *binding[K, V]
-	task  *core.Task
-	time  int64
+	store  *binding[K, V]
+	timers *core.StoreSpec // nil without ProcessWithTimers
+	lag    lag
+	task   *core.Task
+	time   int64
 }
 
 // Get returns the value of a key, and whether it exists.

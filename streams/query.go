@@ -3,6 +3,7 @@ package streams
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"odradek/streams/internal/core"
 )
@@ -50,21 +51,20 @@ type Window[A any] struct {
 }
 
 // Windows returns the open windows or sessions of a key, oldest first. Errors are those of Get.
+// For a fold that sorts, it reads all records that the partition keeps for the grace period.
 func (a *App) Windows[K, A any](store Store[K, A], key K) (windows []Window[A], err error) {
 	b, err := findStore(a, store, true)
 	if err != nil {
 		return nil, err
 	}
 	err = b.queryKey(a, key, func(s core.Store, key []byte) error {
-		stored, err := b.windows(s, key)
-		for _, w := range stored {
-			r, err := b.parseRow(w.aggregate)
-			if err != nil {
-				return err
+		return s.Snapshot(func(v core.View) error {
+			found, err := b.windows(v, key)
+			for _, w := range found {
+				windows = append(windows, Window[A]{w.span(), w.aggregate})
 			}
-			windows = append(windows, Window[A]{w.span(), r.value})
-		}
-		return err
+			return err
+		})
 	})
 	return windows, err
 }
@@ -74,7 +74,7 @@ func findStore[K, V any](a *App, store Store[K, V], windowed bool) (*binding[K, 
 	if !ok {
 		return nil, fmt.Errorf("application %s has no store `%s` with these types", a.topology().Name, store.name)
 	}
-	if schema := b.spec.Schema; windowed && b.windows == nil || !windowed && schema.Kind != tableKind {
+	if schema := b.spec.Schema; (windowed && b.windows == nil) || (!windowed && schema.Kind != tableKind) {
 		return nil, fmt.Errorf("%s is %s: query tables with Get and Range, and windows with Windows", schema.Name, schema.Kind)
 	}
 	return b, nil
@@ -91,7 +91,8 @@ func (b *binding[K, V]) queryKey(a *App, key K, read func(core.Store, []byte) er
 	if err != nil {
 		return err
 	}
-	return a.current.read(b.spec, b.spec.Source.Partitioner.Partition(hashed, partitions), func(s core.Store) error { return read(s, stored) })
+	partition := partitions[b.spec.Source.Partitioner.Partition(hashed, int32(len(partitions)))]
+	return a.current.read(b.spec, partition, func(s core.Store) error { return read(s, stored) })
 }
 
 // whileRunning calls do unless there is no worker.
@@ -108,12 +109,20 @@ func (v *instanceView) whileRunning(do func(*core.Status) error) error {
 	}
 }
 
-func (v *instanceView) partitions(store *core.StoreSpec) (n int32, err error) {
+// partitions returns those that have the rows of a store. For a global one that is any single one.
+func (v *instanceView) partitions(store *core.StoreSpec) (all []int32, err error) {
 	err = v.whileRunning(func(status *core.Status) error {
-		n = status.Plan.Partitions[store.Changelog]
+		stage := status.Plan.StageOf(store.Source)
+		for i := range stage.Partitions {
+			all = append(all, i)
+		}
+		if store.IsGlobal {
+			isLocal := func(i int32) bool { return status.Tasks[stage.FirstTask+core.TaskID(i)].Phase == Running }
+			all = []int32{int32(max(0, slices.IndexFunc(all, isLocal)))}
+		}
 		return nil
 	})
-	return n, err
+	return all, err
 }
 
 // read calls do with a partition of a store, if its task is running here.

@@ -63,7 +63,7 @@ func (b *binding[K, V]) newCursors(v *instanceView, from, to *K) (cursors []*ran
 	if err == nil && to != nil {
 		c.to, err = b.keys.Append([]byte{}, *to)
 	}
-	for c.partition = range partitions {
+	for _, c.partition = range partitions {
 		cursors = append(cursors, new(c))
 	}
 	return cursors, err

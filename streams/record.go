@@ -1,6 +1,7 @@
 package streams
 
 import (
+	"fmt"
 	"time"
 
 	"odradek/streams/internal/core"
@@ -36,6 +37,38 @@ func toTime(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 
 func (e event[K, V]) record() Record[K, V] {
 	return Record[K, V]{e.key, e.value, toTime(e.time), e.headers, e.noKey, e.deleted}
+}
+
+func decodeEvent[K, V any](keys *Codec[K], values *Codec[V], r *core.Record) (e event[K, V], err error) {
+	e.attributes = attributes{r.Time, r.Headers, r.Key == nil, r.Value == nil}
+	if !e.noKey {
+		e.key, err = keys.Decode(r.Key)
+		if err != nil {
+			return e, fmt.Errorf("decode the key as %s: %w", keys.Format, err)
+		}
+	}
+	if !e.deleted {
+		e.value, err = values.Decode(r.Value)
+		if err != nil {
+			return e, fmt.Errorf("decode the value as %s: %w", values.Format, err)
+		}
+	}
+	return e, nil
+}
+
+// encodeEvent rejects the record that is being processed, and returns false, if it fails.
+func encodeEvent[K, V any](t *core.Task, keys *Codec[K], values *Codec[V], e event[K, V]) (r core.Record, ok bool) {
+	r = core.Record{Time: e.time, Headers: e.headers}
+	if !e.noKey {
+		r.Key = keys.encode(t, e.key)
+		if r.Key == nil {
+			return r, false
+		}
+	}
+	if !e.deleted {
+		r.Value = values.encode(t, e.value)
+	}
+	return r, e.deleted || r.Value != nil
 }
 
 // at returns the attributes of a result that has a key and a value.

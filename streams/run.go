@@ -39,7 +39,7 @@ func (a *App) Run(ctx context.Context, o Options) error {
 		return err
 	}
 	if a.current.attach(d) {
-		err = (&instance{Options: o, app: a, disk: d}).run(ctx)
+		err = (&instance{Options: o, app: a, disk: d}).serve(ctx)
 		a.current.detach()
 	} else {
 		err = errRunning
@@ -72,6 +72,20 @@ type instance struct {
 	app          *App
 	disk         *disk.Disk
 	hasConnected bool
+}
+
+func (i *instance) serve(ctx context.Context) error {
+	stopMetrics, err := i.app.serveMetrics(i.Metrics)
+	if err != nil {
+		return err
+	}
+	for _, s := range i.app.topology().Sources {
+		if i.app.topology().IsFeedback(s) {
+			i.Logger.Info("a store is shared across a repartitioning, so its records are not ordered", "topic", s.Topic)
+		}
+	}
+	err = i.run(ctx)
+	return errors.Join(err, stopMetrics())
 }
 
 func (i *instance) run(ctx context.Context) error {
@@ -125,7 +139,8 @@ func (i *instance) startWorker(ctx context.Context, client *kafka.Client) (*core
 	}
 	w, err := core.NewWorker(core.Config{
 		Plan: plan, Client: client, Disk: i.disk, Host: realHost{}, Context: ctx, Log: i.Logger,
-		ExactlyOnce: i.ExactlyOnce, CommitInterval: i.CommitInterval, CacheBytes: i.disk.CacheBytes(),
+		ExactlyOnce: i.ExactlyOnce, CommitInterval: i.CommitInterval, CacheBytes: i.CacheBytes,
+		IdleTimeout: plan.IdleTimeout,
 	})
 	if err != nil {
 		return nil, err
@@ -146,10 +161,6 @@ func (i *instance) work(ctx context.Context, client *kafka.Client, w *core.Worke
 		if err := client.ApplyAssignment(assign); err != nil {
 			return err
 		}
-		if err := i.disk.Adapt(w.OnlyRestores()); err != nil {
-			return err
-		}
-		w.CacheBytes = i.disk.CacheBytes()
 		if err := w.Step(); err != nil {
 			return err
 		}

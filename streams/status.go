@@ -11,9 +11,10 @@ import (
 type (
 	// TaskStatus describes a task: partition i of the topics that are processed together. It has
 	// the fields Topic, Partition, Phase, Restored and Remaining (changelog offsets), Lag (input
-	// offsets), and Counts.
+	// offsets), Watermark, Buffered (bytes), and Counts.
 	TaskStatus = core.TaskStatus
-	// Counts has the numbers of Processed, Late, Null and Bad records.
+	// Counts has the numbers of Processed, Late, Null and Bad records, of Outliers, and of joins with
+	// NewerRows.
 	Counts = core.Counts
 	// Phase is what an instance does with a task.
 	Phase = core.Phase

@@ -24,14 +24,14 @@ func (s Store[K, V]) Codec(keys Codec[K], values Codec[V]) Store[K, V] {
 	return Store[K, V]{s.name, keys.or(s.keys), values.or(s.values)}
 }
 
-const tableKind = "a table"
+const tableKind, historyKind = "a table", "the history of a table"
 
 // binding is a store in an application.
 type binding[K, V any] struct {
 	Store[K, V]
 	spec      *core.StoreSpec
 	placement placement[K]
-	windows   func(s core.Store, key []byte) ([]storedWindow, error) // nil unless it has windows
+	windows   func(v core.View, key []byte) ([]windowed[V], error) // nil unless it has windows
 }
 
 // bind adds a store for the operator of a node.
@@ -45,7 +45,10 @@ func bind[K, S, V any](store Store[K, S], n *node[K, V], kind string) *binding[K
 		Schema: core.Schema{Name: "store `" + store.name + "`", Kind: kind, Keys: store.keys.Format, Values: store.values.Format, Partitioner: n.hashing()},
 	}}
 	b.placement.keys = n.keys.orDefault()
-	t.Stores, a.stores[store.name] = append(t.Stores, b.spec), b
+	t.Stores = append(t.Stores, b.spec)
+	if kind != historyKind { // that is added when queries may have begun
+		a.stores[store.name] = b
+	}
 	return b
 }
 
@@ -120,13 +123,14 @@ func (b *binding[K, V]) lookup(t *core.Task, key K) (r row[V]) {
 	return r
 }
 
-// put writes or deletes a row, and reports whether it could be encoded.
+// put writes or deletes a row, and reports whether the store has accepted it.
 func (b *binding[K, V]) put(t *core.Task, key []byte, r row[V]) bool {
 	var data []byte
 	if r.ok {
-		if data = b.encodeRow(t, r); data == nil {
-			return false
-		}
+		data = b.encodeRow(t, r)
+	}
+	if (r.ok && data == nil) || !t.Fits(b.spec, len(key)+len(data)) {
+		return false
 	}
 	t.State(b.spec).Put(key, data)
 	return true

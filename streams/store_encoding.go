@@ -13,11 +13,13 @@ type clock []byte
 func newClock(id byte) clock { return clock{0xff, id} }
 
 // read returns the time, which starts at 0.
-func (c clock) read(s *core.State) int64 {
-	if data := s.Get(c); data != nil {
-		return readTime(data)
+func (c clock) read(s *core.State) int64 { return parseClock(s.Get(c)) }
+
+func parseClock(data []byte) int64 {
+	if len(data) < timeLength {
+		return 0
 	}
-	return 0
+	return readTime(data)
 }
 
 // advance sets the clock if the time is later, and returns the clock's time.
@@ -27,6 +29,45 @@ func (c clock) advance(s *core.State, time int64) int64 {
 	}
 	s.Put(c, appendTime(make([]byte, 0, timeLength), time))
 	return time
+}
+
+// increment uses the clock as a counter, and returns its new value.
+func (c clock) increment(s *core.State) int64 { return c.advance(s, c.read(s)+1) }
+
+// appendField appends the length of data plus 1, or 0 for nil, and the data.
+func appendField(dst, data []byte) []byte {
+	if data == nil {
+		return append(dst, 0)
+	}
+	return append(binary.AppendUvarint(dst, uint64(len(data))+1), data...)
+}
+
+func appendFields(dst []byte, fields ...[]byte) []byte {
+	for _, data := range fields {
+		dst = appendField(dst, data)
+	}
+	return dst
+}
+
+// fieldReader decodes what appendField wrote. After an error it returns nil.
+type fieldReader struct {
+	rest []byte
+	err  error
+}
+
+func (r *fieldReader) next() []byte {
+	size, n := binary.Uvarint(r.rest)
+	if n <= 0 || size > uint64(len(r.rest)-n)+1 {
+		r.rest, r.err = nil, errTruncated
+		return nil
+	}
+	r.rest = r.rest[n:]
+	if size == 0 {
+		return nil
+	}
+	data := r.rest[: size-1 : size-1]
+	r.rest = r.rest[size-1:]
+	return data
 }
 
 func timedKey(t *core.Task, space byte, time int64, rest []byte) []byte {

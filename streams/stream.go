@@ -111,13 +111,33 @@ func (s Stream[K, V]) Merge(other Stream[K, V]) Stream[K, V] {
 
 // KeyBy takes a new key from each value, and then calls Repartition.
 func (s Stream[K, V]) KeyBy[K2 any](name string, key func(V) K2) Stream[K2, V] {
-	out := withNewKeys[K2, V](s.node, "KeyBy")
-	s.node.subscribe(out.op, func(t *core.Task, e event[K, V]) {
-		if !dropNull(t, e.deleted) {
-			out.send(t, event[K2, V]{key(e.value), e.value, e.at(e.time)})
+	return keyBy(s.node, "KeyBy", func(_ *core.Task, e event[K, V]) (K2, error) {
+		return key(e.value), nil
+	}).Repartition(name)
+}
+
+// KeyByRecord is KeyBy with the whole record, which has the old key. An error makes it a bad record.
+func (s Stream[K, V]) KeyByRecord[K2 any](
+	name string, key func(context.Context, Record[K, V]) (K2, error),
+) Stream[K2, V] {
+	return keyBy(s.node, "KeyByRecord", func(t *core.Task, e event[K, V]) (K2, error) {
+		return key(t.Context(), e.record())
+	}).Repartition(name)
+}
+
+func keyBy[K, V, K2 any](in *node[K, V], method string, key func(*core.Task, event[K, V]) (K2, error)) Stream[K2, V] {
+	out := withNewKeys[K2, V](in, method)
+	in.subscribe(out.op, func(t *core.Task, e event[K, V]) {
+		if dropNull(t, e.deleted) {
+			return
+		}
+		if k, err := key(t, e); err != nil {
+			t.Reject(err)
+		} else {
+			out.send(t, event[K2, V]{k, e.value, e.at(e.time)})
 		}
 	})
-	return Stream[K2, V]{out}.Repartition(name)
+	return Stream[K2, V]{out}
 }
 
 // Repartition brings all records of a key to one task, through the topic APP-name-repartition. That

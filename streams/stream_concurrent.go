@@ -8,7 +8,8 @@ import (
 
 // MapConcurrent is MapRecord for functions that wait for other services. It calls f for up to n
 // records of a partition at once, and passes the results on in the order of the records. Other
-// branches of the same topic may be up to n records ahead.
+// branches of the same topic may be up to n records ahead, so if they meet this one
+// again, call Repartition on it first.
 func (s Stream[K, V]) MapConcurrent[V2 any](n int, f func(context.Context, Record[K, V]) (V2, error)) Stream[K, V2] {
 	out := withSameKeys[V2](s.node, "MapConcurrent")
 	if n < 1 {
@@ -17,7 +18,8 @@ func (s Stream[K, V]) MapConcurrent[V2 any](n int, f func(context.Context, Recor
 	create := func() core.Work { return &concurrentCalls[K, V, V2]{f: f, out: out} }
 	s.node.subscribe(out.op, func(t *core.Task, e event[K, V]) {
 		c := t.Deferred(create).(*concurrentCalls[K, V, V2])
-		if c.calls = append(c.calls, call[K, V, V2]{event: e, origin: t.Origin}); len(c.calls) >= n {
+		c.calls = append(c.calls, call[K, V, V2]{event: e, origin: t.Origin})
+		if len(c.calls) >= n {
 			c.Finish(t)
 		}
 	})
@@ -39,10 +41,12 @@ type call[K, V, V2 any] struct {
 }
 
 func (c *concurrentCalls[K, V, V2]) Finish(t *core.Task) {
-	t.Host().Parallel(len(c.calls), func(i int) { c.run(t.Context(), &c.calls[i]) })
-	current := t.Origin
-	for _, call := range c.calls {
-		switch t.Origin = call.origin; {
+	calls, current := c.calls, t.Origin
+	c.calls = nil // Resume may call Finish again
+	t.Host().Parallel(len(calls), func(i int) { c.run(t.Context(), &calls[i]) })
+	for _, call := range calls {
+		t.Resume(call.origin)
+		switch {
 		case call.panicked != nil:
 			t.Fail(call.panicked)
 		case call.err != nil:
@@ -51,7 +55,7 @@ func (c *concurrentCalls[K, V, V2]) Finish(t *core.Task) {
 			c.out.send(t, event[K, V2]{call.key, call.result, call.attributes})
 		}
 	}
-	t.Origin, c.calls = current, c.calls[:0]
+	t.Origin = current
 }
 
 func (c *concurrentCalls[K, V, V2]) run(ctx context.Context, call *call[K, V, V2]) {

@@ -1,13 +1,19 @@
 package streams
 
-import "odradek/streams/internal/core"
+import (
+	"bytes"
+
+	"odradek/streams/internal/core"
+)
 
 // Table has the latest value of each key. It passes on every update.
 type Table[K, V any] struct {
-	node       *node[K, change[V]]
-	values     Codec[V] // may be zero
-	lookup     func(*core.Task, K) row[V]
-	requireOld func() // makes the changes include old values, which costs time
+	node        *node[K, change[V]]
+	values      Codec[V] // may be zero
+	name        string   // of a store that it is computed from
+	lookup      func(t *core.Task, key K, asOf int64) row[V]
+	requireOld  func()                // makes the changes include old values, which costs time
+	keepHistory func(retention int64) // lets lookups go back this many milliseconds
 }
 
 // change is an update of a table.
@@ -18,6 +24,7 @@ type storedTable[K, V any] struct {
 	*binding[K, V]
 	out      *node[K, change[V]]
 	sendsOld bool
+	history  *tableHistory // may be nil
 }
 
 func newStoredTable[K, V, In any](in *node[K, In], name string, store Store[K, V]) *storedTable[K, V] {
@@ -26,7 +33,7 @@ func newStoredTable[K, V, In any](in *node[K, In], name string, store Store[K, V
 }
 
 func (s *storedTable[K, V]) table() Table[K, V] {
-	return Table[K, V]{s.out, s.values, s.lookup, func() { s.sendsOld = true }}
+	return Table[K, V]{s.out, s.values, s.name, s.lookupAt, func() { s.sendsOld = true }, s.keepHistory}
 }
 
 // update replaces the row of a key by the result of next, and sends the change.
@@ -39,13 +46,23 @@ func (s *storedTable[K, V]) update(t *core.Task, key K, input attributes, next f
 	if s.sendsOld {
 		old = s.get(t, encoded) // a copy of its own, because a fold may change its aggregate
 	}
-	if r := next(encoded); s.put(t, encoded, r) {
-		s.out.send(t, event[K, change[V]]{key, change[V]{old.optional, r.optional}, input.at(r.time)})
+	var replaced []byte
+	if s.history != nil {
+		replaced = bytes.Clone(t.State(s.spec).Get(encoded))
 	}
+	r := next(encoded)
+	if !s.put(t, encoded, r) {
+		return
+	}
+	if s.history != nil {
+		s.history.add(t, encoded, replaced, r.time)
+	}
+	s.out.send(t, event[K, change[V]]{key, change[V]{old.optional, r.optional}, input.at(r.time)})
 }
 
 // ToTable returns the last value of each key, in the order of offsets. A deletion removes its key.
 func (s Stream[K, V]) ToTable(store Store[K, V]) Table[K, V] {
+	s.node = separate(s.node, store.name)
 	store.values = store.values.or(s.node.values)
 	stored := newStoredTable(s.node, "ToTable", store)
 	s.node.subscribe(stored.out.op, func(t *core.Task, e event[K, V]) {
@@ -59,6 +76,7 @@ func (s Stream[K, V]) ToTable(store Store[K, V]) Table[K, V] {
 // Fold aggregates the values of each key, starting with the zero value of A. An aggregate has the
 // latest time of its records.
 func (s Stream[K, V]) Fold[A any](store Store[K, A], add func(A, V) A) Table[K, A] {
+	s.node = separate(s.node, store.name)
 	stored := newStoredTable(s.node, "Fold", store)
 	s.node.subscribe(stored.out.op, func(t *core.Task, e event[K, V]) {
 		if dropNull(t, e.noKey || e.deleted) {
@@ -110,7 +128,10 @@ func (tb Table[K, V]) Filter(keep func(V) bool) Table[K, V] {
 // view returns a table whose rows are computed from those of another. With dropsAbsent it does not
 // send changes from absent to absent.
 func view[K, V, V2 any](in Table[K, V], name string, dropsAbsent bool, f func(V) optional[V2]) Table[K, V2] {
-	out := Table[K, V2]{node: withSameKeys[change[V2]](in.node, name), requireOld: in.requireOld}
+	out := Table[K, V2]{
+		node: withSameKeys[change[V2]](in.node, name), name: in.name, requireOld: in.requireOld,
+		keepHistory: in.keepHistory,
+	}
 	out.values, _ = any(in.values).(Codec[V2])
 	apply := func(o optional[V]) (result optional[V2]) {
 		if o.ok {
@@ -118,8 +139,8 @@ func view[K, V, V2 any](in Table[K, V], name string, dropsAbsent bool, f func(V)
 		}
 		return result
 	}
-	out.lookup = func(t *core.Task, key K) row[V2] {
-		r := in.lookup(t, key)
+	out.lookup = func(t *core.Task, key K, asOf int64) row[V2] {
+		r := in.lookup(t, key, asOf)
 		return row[V2]{apply(r.optional), r.time}
 	}
 	in.node.subscribe(out.node.op, func(t *core.Task, e event[K, change[V]]) {

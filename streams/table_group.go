@@ -1,10 +1,6 @@
 package streams
 
-import (
-	"encoding/binary"
-
-	"odradek/streams/internal/core"
-)
+import "odradek/streams/internal/core"
 
 // GroupedTable is the rows of a table in groups.
 type GroupedTable[K, V any] struct{ node *node[K, change[V]] }
@@ -69,18 +65,17 @@ func (o optional[V]) appendTo(dst []byte, c *Codec[V]) ([]byte, error) {
 	if !o.ok {
 		return append(dst, 0), nil
 	}
-	data, err := c.Append(nil, o.value)
-	return append(binary.AppendUvarint(dst, uint64(len(data))+1), data...), err
+	data, err := c.Append([]byte{}, o.value)
+	return appendField(dst, append([]byte{}, data...)), err
 }
 
 func (o *optional[V]) readFrom(data []byte, c *Codec[V]) (rest []byte, err error) {
-	size, n := binary.Uvarint(data)
-	if n <= 0 || size > uint64(len(data)-n)+1 {
-		return nil, errTruncated
+	fields := fieldReader{rest: data}
+	field := fields.next()
+	o.ok = field != nil
+	if !o.ok {
+		return fields.rest, fields.err
 	}
-	if data, o.ok = data[n:], size > 0; !o.ok {
-		return data, nil
-	}
-	o.value, err = c.Decode(data[:size-1])
-	return data[size-1:], err
+	o.value, err = c.Decode(field)
+	return fields.rest, err
 }

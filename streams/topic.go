@@ -2,7 +2,6 @@ package streams
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"odradek/streams/internal/core"
@@ -93,7 +92,7 @@ func (t *Topic[K, V]) source(a *App, op *core.Operator) *core.Source {
 		}
 		return s
 	}
-	s := &core.Source{Topic: t.name, Partitioner: t.partitioner}
+	s := &core.Source{Topic: t.name, Partitioner: t.partitioner, IsDecodable: t.isDecodable}
 	if t.eventTime != nil {
 		s.Time = t.timeOf
 	}
@@ -101,36 +100,30 @@ func (t *Topic[K, V]) source(a *App, op *core.Operator) *core.Source {
 	return s
 }
 
-func (t *Topic[K, V]) timeOf(r *core.Record) int64 {
-	if r.Value != nil {
-		if v, err := t.values.Decode(r.Value); err == nil {
-			return t.eventTime(v).UnixMilli()
-		}
+// timeOf returns the event time of a record. A deletion has its timestamp.
+func (t *Topic[K, V]) timeOf(r *core.Record) (ms int64, kind core.TimeKind) {
+	switch e, err := decodeEvent(&t.keys, &t.values, r); {
+	case err != nil:
+		return r.Time, core.InvalidTime
+	case e.deleted:
+		return r.Time, core.FallbackTime
+	default:
+		return t.eventTime(e.value).UnixMilli(), core.EventTime
 	}
-	return r.Time
 }
 
-// maxTime is the start of the year 2262, in milliseconds. franz-go cannot write later timestamps.
-const maxTime = 9_214_646_400_000
+func (t *Topic[K, V]) isDecodable(r *core.Record) bool {
+	_, err := t.decode(r)
+	return err == nil
+}
 
 var errBadTime = errors.New("the event time is not between 1970 and 2261")
 
 func (t *Topic[K, V]) decode(r *core.Record) (e event[K, V], err error) {
-	e.attributes = attributes{r.Time, r.Headers, r.Key == nil, r.Value == nil}
-	if r.Time < 0 || r.Time >= maxTime {
+	if r.Time < 0 || r.Time >= core.MaxTime {
 		return e, errBadTime
 	}
-	if !e.noKey {
-		if e.key, err = t.keys.Decode(r.Key); err != nil {
-			return e, fmt.Errorf("decode the key as %s: %w", t.keys.Format, err)
-		}
-	}
-	if !e.deleted {
-		if e.value, err = t.values.Decode(r.Value); err != nil {
-			return e, fmt.Errorf("decode the value as %s: %w", t.values.Format, err)
-		}
-	}
-	return e, nil
+	return decodeEvent(&t.keys, &t.values, r)
 }
 
 // write lets an operator send the events of a node to the topic.
@@ -138,17 +131,8 @@ func (t *Topic[K, V]) write(in *node[K, V], op *core.Operator) {
 	sink := in.app.newSink(op, t.name, t.partitioner)
 	keys, values := t.keys.checked(in.app, op), t.values.checked(in.app, op)
 	in.subscribe(op, func(task *core.Task, e event[K, V]) {
-		r := core.Record{Time: e.time, Headers: e.headers}
-		if !e.noKey {
-			if r.Key = keys.encode(task, e.key); r.Key == nil {
-				return
-			}
+		if r, ok := encodeEvent(task, &keys, &values, e); ok {
+			task.Send(sink, r)
 		}
-		if !e.deleted {
-			if r.Value = values.encode(task, e.value); r.Value == nil {
-				return
-			}
-		}
-		task.Send(sink, r)
 	})
 }

@@ -8,15 +8,25 @@ import (
 )
 
 // SessionWindows are periods of activity of a key.
-type SessionWindows struct{ gap, grace time.Duration }
+type SessionWindows struct {
+	gap, grace time.Duration
+	isUnsorted bool
+}
 
 // Gap returns sessions in which consecutive records are at most this far apart.
 func Gap(gap time.Duration) SessionWindows { return SessionWindows{gap: gap} }
 
 // Grace keeps sessions open for records that are out of order. A session closes when its last
-// record plus gap and grace period is before the latest time in its partition. The default is 0.
+// record plus gap and grace period is before the watermark. The default is 0.
 func (w SessionWindows) Grace(grace time.Duration) SessionWindows {
-	return SessionWindows{w.gap, grace}
+	w.grace = grace
+	return w
+}
+
+// Unsorted is TimeWindows.Unsorted for sessions.
+func (w SessionWindows) Unsorted() SessionWindows {
+	w.isUnsorted = true
+	return w
 }
 
 // SessionStream is a stream in sessions.
@@ -35,12 +45,13 @@ func (s Stream[K, V]) Sessions(w SessionWindows) SessionStream[K, V] {
 // would be closed is dropped, and counted as late.
 func (s SessionStream[K, V]) Fold[A any](store Store[K, A], add func(A, V) A, merge func(A, A) A) WindowTable[K, A] {
 	kind := "a session window with a " + formatDuration(s.windows.gap) + " gap"
-	f := &sessionFold[K, V, A]{windowFold: newWindowFold(s.node, store, kind), add: add, merge: merge}
+	f := &sessionFold[K, V, A]{
+		windowFold: newWindowFold(s.node, store, kind, Grace(s.windows.grace)), add: add, merge: merge,
+	}
 	f.gap = f.changes.milliseconds("the gap", s.windows.gap, 1)
-	f.grace = f.changes.milliseconds("the grace period", s.windows.grace, 0)
-	f.windows = querySessions
-	s.node.subscribe(f.changes.op, f.take)
-	return f.WindowTable
+	f.margin += f.gap
+	f.finals.lag = f.in.lag.plus(f.margin)
+	return f.start(f, s.windows.isUnsorted)
 }
 
 const (
@@ -50,54 +61,72 @@ const (
 
 // sessionFold aggregates in sessions. Times are in milliseconds.
 type sessionFold[K, V, A any] struct {
-	windowFold[K, A]
-	add        func(A, V) A
-	merge      func(A, A) A
-	gap, grace int64
+	*windowFold[K, V, A]
+	add   func(A, V) A
+	merge func(A, A) A
+	gap   int64
 }
 
-func (f *sessionFold[K, V, A]) take(t *core.Task, e event[K, V]) {
-	key := f.keyOf(t, e.key, e.attributes)
-	if key == nil {
-		return
-	}
-	firstOpen := closeClock.advance(t.State(f.spec), e.time-f.gap-f.grace)
+func (f *sessionFold[K, V, A]) update(t *core.Task, e event[K, V], key []byte, firstOpen int64) bool {
 	sessions := f.load(t, key)
-	from, to := f.reachable(sessions, e.time)
-	merged := f.mergeAll(t, sessions[from:to], e.time)
+	from, to := reachable(sessions, e.time, f.gap)
+	reached := make([]windowed[A], 0, 2)
+	for _, s := range sessions[from:to] {
+		reached = append(reached, windowed[A]{s.start, s.end, f.decodeRow(t, s.aggregate).value})
+	}
+	merged := f.mergeAll(reached, e.time)
 	if merged.end < firstOpen {
 		t.DropLate()
-		return
+		return false
 	}
 	merged.aggregate = f.add(merged.aggregate, e.value)
-	if data := t.Keep(f.encodeRow(t, row[A]{some(merged.aggregate), merged.end})); data != nil {
+	data := t.Keep(f.encodeRow(t, row[A]{some(merged.aggregate), merged.end}))
+	updated := slices.Concat(sessions[:from], []storedWindow{{merged.start, merged.end, data}}, sessions[to:])
+	if data != nil && t.Fits(f.spec, entryBytes(key, updated)) {
 		f.retract(t, e, key, sessions[from:to], merged)
-		f.save(t, key, slices.Replace(sessions, from, to, storedWindow{merged.start, merged.end, data}))
+		f.save(t, key, updated)
 		t.State(f.spec).Insert(sessionEndKey(t, merged.start, merged.end, key), []byte{1})
 		f.changes.send(t, event[K, windowed[A]]{e.key, merged, e.at(merged.end)})
 	}
-	f.closeBefore(t, firstOpen)
+	return true
+}
+
+func entryBytes(key []byte, sessions []storedWindow) int {
+	size := len(key)
+	for _, s := range sessions {
+		size += entryOverhead + len(s.aggregate)
+	}
+	return size
+}
+
+func (f *sessionFold[K, V, A]) preview(sessions []windowed[A], time int64, value V, firstOpen int64) []windowed[A] {
+	from, to := reachable(sessions, time, f.gap)
+	merged := f.mergeAll(sessions[from:to], time)
+	if merged.end < firstOpen {
+		return sessions
+	}
+	merged.aggregate = f.add(merged.aggregate, value)
+	return slices.Replace(sessions, from, to, merged)
 }
 
 // reachable returns the range of sessions that are within the gap of a time.
-func (f *sessionFold[K, V, A]) reachable(sessions []storedWindow, time int64) (from, to int) {
-	for from < len(sessions) && sessions[from].end < time-f.gap {
+func reachable[A any](sessions []windowed[A], time, gap int64) (from, to int) {
+	for from < len(sessions) && sessions[from].end < time-gap {
 		from++
 	}
-	for to = from; to < len(sessions) && sessions[to].start <= time+f.gap; {
+	for to = from; to < len(sessions) && sessions[to].start <= time+gap; {
 		to++
 	}
 	return from, to
 }
 
-func (f *sessionFold[K, V, A]) mergeAll(t *core.Task, sessions []storedWindow, time int64) windowed[A] {
+func (f *sessionFold[K, V, A]) mergeAll(sessions []windowed[A], time int64) windowed[A] {
 	merged := windowed[A]{start: time, end: time}
 	for i, s := range sessions {
-		aggregate := f.decodeRow(t, s.aggregate).value
 		if i > 0 {
-			aggregate = f.merge(merged.aggregate, aggregate)
+			s.aggregate = f.merge(merged.aggregate, s.aggregate)
 		}
-		merged = windowed[A]{min(merged.start, s.start), max(merged.end, s.end), aggregate}
+		merged = windowed[A]{min(merged.start, s.start), max(merged.end, s.end), s.aggregate}
 	}
 	return merged
 }
@@ -114,20 +143,22 @@ func (f *sessionFold[K, V, A]) retract(t *core.Task, e event[K, V], key []byte, 
 	}
 }
 
-// closeBefore sends and deletes the sessions that end before a time.
-func (f *sessionFold[K, V, A]) closeBefore(t *core.Task, firstOpen int64) {
-	for {
-		expired, _ := t.State(f.spec).TakeExpired(sessionEndSpace, firstOpen)
-		if expired == nil {
-			return
-		}
-		key := expired[core.TimedKeyPrefix+timeLength:]
-		// Without transactions, a crash can leave ends and sessions that do not match.
-		for s := f.load(t, key); len(s) > 0 && s[0].end <= core.TimeOfKey(expired); s = f.load(t, key) {
-			f.sendFinal(t, key, s[0])
-			f.save(t, key, s[1:])
-		}
+func (f *sessionFold[K, V, A]) nextClose(s *core.State) int64 {
+	return min(s.FirstTime(sessionEndSpace), core.Never-1) + 1
+}
+
+func (f *sessionFold[K, V, A]) closeFirst(t *core.Task, firstOpen int64) bool {
+	expired, _ := t.State(f.spec).TakeExpired(sessionEndSpace, firstOpen)
+	if expired == nil {
+		return false
 	}
+	key := expired[core.TimedKeyPrefix+timeLength:]
+	// Without transactions, a crash can leave ends and sessions that do not match.
+	for s := f.load(t, key); len(s) > 0 && s[0].end <= core.TimeOfKey(expired); s = f.load(t, key) {
+		f.sendFinal(t, key, s[0])
+		f.save(t, key, s[1:])
+	}
+	return true
 }
 
 func sessionEndKey(t *core.Task, start, end int64, key []byte) []byte {
@@ -165,7 +196,7 @@ func parseSessions(list []byte) (sessions []storedWindow, err error) {
 	return sessions, err
 }
 
-func querySessions(s core.Store, key []byte) ([]storedWindow, error) {
+func (*sessionFold[K, V, A]) stored(s core.View, key []byte) ([]storedWindow, error) {
 	list, err := s.Get(appendSessionKey(nil, key))
 	if err != nil {
 		return nil, err

@@ -24,60 +24,39 @@ type storedWindow = windowed[[]byte]
 
 func (w windowed[A]) span() Span { return Span{toTime(w.start), toTime(w.end)} }
 
-// closeClock is the stream time minus the grace period, and minus the gap of sessions. Storing
-// this difference keeps windows closed when the grace period is raised.
-var closeClock = newClock(0)
-
-// Final returns one record for each window, when it closes. f returns its key and value.
+// Final returns one record for each window, when the watermark closes it. f returns its key and value.
+// It has the latest time of the window's records. Call Repartition before an operator with state.
 //
-// Only a newer record in the same partition closes a window, with any key. The wall clock does
-// not: the last windows of an idle partition stay open.
+// Without newer records the watermark does not advance, unless App.FollowWallClock is called.
 func (w WindowTable[K, A]) Final[K2, V any](f func(K, Span, A) (K2, V)) Stream[K2, V] {
-	return windowResults(w.finals, "Final", f)
+	return windowResults(w.finals, withNewKeys[K2, V](w.finals, "Final"), f)
+}
+
+// FinalValues is Final with the key of the window, so the results need no repartitioning.
+func (w WindowTable[K, A]) FinalValues[V any](f func(K, Span, A) V) Stream[K, V] {
+	return windowResults(w.finals, withSameKeys[V](w.finals, "FinalValues"), func(key K, span Span, a A) (K, V) {
+		return key, f(key, span, a)
+	})
 }
 
 // Changes returns a record for each update of a window. f returns its key and value. When a session
 // grows or is merged, there is first a deletion of the key that f returns for the old session.
 func (w WindowTable[K, A]) Changes[K2, V any](f func(K, Span, A) (K2, V)) Stream[K2, V] {
-	return windowResults(w.changes, "Changes", f)
+	return windowResults(w.changes, withNewKeys[K2, V](w.changes, "Changes"), f)
 }
 
-func windowResults[K, A, K2, V any](in *node[K, windowed[A]], name string, f func(K, Span, A) (K2, V)) Stream[K2, V] {
-	out := withNewKeys[K2, V](in, name)
+func windowResults[K, A, K2, V any](
+	in *node[K, windowed[A]], out *node[K2, V], f func(K, Span, A) (K2, V),
+) Stream[K2, V] {
+	send := out.resultSender()
 	in.subscribe(out.op, func(t *core.Task, e event[K, windowed[A]]) {
 		key, value := f(e.key, e.value.span(), e.value.aggregate)
 		if e.deleted {
 			value = *new(V)
 		}
-		out.send(t, event[K2, V]{key, value, e.attributes})
+		send(t, event[K2, V]{key, value, e.attributes})
 	})
 	return Stream[K2, V]{out}
-}
-
-// windowFold is what all folds of windows share.
-type windowFold[K, A any] struct {
-	*binding[K, A]
-	WindowTable[K, A]
-}
-
-func newWindowFold[K, V, A any](in *node[K, V], store Store[K, A], kind string) windowFold[K, A] {
-	out := withSameKeys[windowed[A]](in, "Fold")
-	return windowFold[K, A]{bind(store, out, kind), WindowTable[K, A]{out, new(*out)}}
-}
-
-// keyOf returns the encoded key of a record, or nil if the record is dropped.
-func (f *windowFold[K, A]) keyOf(t *core.Task, key K, a attributes) []byte {
-	if dropNull(t, a.noKey || a.deleted) {
-		return nil
-	}
-	return f.keys.encode(t, key)
-}
-
-func (f *windowFold[K, A]) sendFinal(t *core.Task, key []byte, w storedWindow) {
-	if len(f.finals.subscribers) > 0 {
-		r := f.decodeRow(t, w.aggregate)
-		f.finals.send(t, event[K, windowed[A]]{decodeStored(t, f.spec, &f.keys, key), windowed[A]{w.start, w.end, r.value}, attributes{time: r.time}})
-	}
 }
 
 // milliseconds converts a parameter of the node's operator.

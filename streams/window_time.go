@@ -1,14 +1,18 @@
 package streams
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"odradek/streams/internal/core"
-	"odradek/streams/internal/mutant"
 )
 
 // TimeWindows are windows of a fixed size, aligned to 1970-01-01 UTC.
-type TimeWindows struct{ size, advance, grace time.Duration }
+type TimeWindows struct {
+	size, advance, grace time.Duration
+	isUnsorted           bool
+}
 
 // Tumbling returns windows that do not overlap.
 func Tumbling(size time.Duration) TimeWindows { return Hopping(size, size) }
@@ -19,9 +23,17 @@ func Hopping(size, advance time.Duration) TimeWindows {
 }
 
 // Grace keeps windows open for records that are out of order. A window closes when its end plus
-// the grace period is at or before the latest time in its partition. The default is 0.
+// the grace period is at or before the watermark. The default is 0.
 func (w TimeWindows) Grace(grace time.Duration) TimeWindows {
 	w.grace = grace
+	return w
+}
+
+// Unsorted lets the fold add records as they arrive. Otherwise, if only its final results are used, it
+// stores each record for the grace period, to add them in the order of their times. Call it if that
+// order does not matter, as for a count.
+func (w TimeWindows) Unsorted() TimeWindows {
+	w.isUnsorted = true
 	return w
 }
 
@@ -46,51 +58,49 @@ func (s Stream[K, V]) Window(w TimeWindows) WindowedStream[K, V] {
 // Fold aggregates the values of each key and window, starting with the zero value of A. Records
 // for closed windows are dropped, and counted as late.
 func (s WindowedStream[K, V]) Fold[A any](store Store[K, A], add func(A, V) A) WindowTable[K, A] {
-	f := &timeFold[K, V, A]{windowFold: newWindowFold(s.node, store, s.windows.kind()), add: add}
+	f := &timeFold[K, V, A]{
+		windowFold: newWindowFold(s.node, store, s.windows.kind(), Grace(s.windows.grace)), add: add,
+	}
 	f.size = f.changes.milliseconds("the size of the window", s.windows.size, 1)
 	f.advance = f.changes.milliseconds("the advance", s.windows.advance, 1)
-	f.grace = f.changes.milliseconds("the grace period", s.windows.grace, 0)
 	if f.advance > f.size {
 		s.node.app.mistake(f.changes.op, "the advance must not exceed the size of the window")
 	}
-	f.windows = f.query
-	s.node.subscribe(f.changes.op, f.take)
-	return f.WindowTable
+	f.finals.lag = lag{f.in.lag.most() + f.margin + f.size - f.advance, f.advance} // the start of the first open window
+	return f.start(f, s.windows.isUnsorted)
 }
 
 const windowSpace byte = 0 // start, key -> row
 
 // timeFold aggregates in tumbling or hopping windows. Times are in milliseconds.
 type timeFold[K, V, A any] struct {
-	windowFold[K, A]
-	add                  func(A, V) A
-	size, advance, grace int64
+	*windowFold[K, V, A]
+	add           func(A, V) A
+	size, advance int64
 }
 
-func (f *timeFold[K, V, A]) take(t *core.Task, e event[K, V]) {
-	key, now := f.keyOf(t, e.key, e.attributes), e.time
-	if key == nil {
-		return
-	}
-	if mutant.Active == mutant.WallClock {
-		now = max(now, t.Host().Now().UnixMilli())
-	}
-	firstOpen := closeClock.advance(t.State(f.spec), now-f.grace) - f.size + 1
-	for start := max(0, e.time-f.size+f.advance) / f.advance * f.advance; start <= e.time; start += f.advance {
-		if start < firstOpen {
+// firstStart returns the start of the first window that contains a time.
+func (f *timeFold[K, V, A]) firstStart(time int64) int64 {
+	return max(0, time-f.size+f.advance) / f.advance * f.advance
+}
+
+func (f *timeFold[K, V, A]) update(t *core.Task, e event[K, V], key []byte, closed int64) bool {
+	first := f.firstStart(e.time)
+	for start := first; start <= e.time; start += f.advance {
+		if start+f.size <= closed {
 			t.DropLate()
 		} else {
-			f.update(t, e, timedKey(t, windowSpace, start, key), start)
+			f.updateWindow(t, e, timedKey(t, windowSpace, start, key), start)
 		}
 	}
-	f.closeBefore(t, firstOpen)
+	return first+f.size > closed
 }
 
-func (f *timeFold[K, V, A]) update(t *core.Task, e event[K, V], key []byte, start int64) {
+func (f *timeFold[K, V, A]) updateWindow(t *core.Task, e event[K, V], key []byte, start int64) {
 	old := f.decodeRow(t, t.State(f.spec).GetInBucket(key))
 	r := row[A]{some(f.add(old.value, e.value)), max(old.time, e.time)}
 	switch data := f.encodeRow(t, r); {
-	case data == nil:
+	case data == nil || !t.Fits(f.spec, len(key)+len(data)):
 		return
 	case old.ok:
 		t.State(f.spec).Put(key, data)
@@ -100,24 +110,39 @@ func (f *timeFold[K, V, A]) update(t *core.Task, e event[K, V], key []byte, star
 	f.changes.send(t, event[K, windowed[A]]{e.key, windowed[A]{start, start + f.size, r.value}, e.at(r.time)})
 }
 
-// closeBefore sends and deletes the windows that start before a time.
-func (f *timeFold[K, V, A]) closeBefore(t *core.Task, firstOpen int64) {
-	for {
-		key, data := t.State(f.spec).TakeExpired(windowSpace, firstOpen)
-		if key == nil {
-			return
-		}
+func (f *timeFold[K, V, A]) nextClose(s *core.State) int64 {
+	return min(s.FirstTime(windowSpace), core.Never-f.size) + f.size
+}
+
+func (f *timeFold[K, V, A]) closeFirst(t *core.Task, closed int64) bool {
+	key, data := t.State(f.spec).TakeExpired(windowSpace, closed-f.size+1)
+	if key != nil {
 		start := core.TimeOfKey(key)
 		f.sendFinal(t, key[core.TimedKeyPrefix:], storedWindow{start, start + f.size, data})
 	}
+	return key != nil
 }
 
-// query looks for a key in each window that has any key.
-func (f *timeFold[K, V, A]) query(s core.Store, key []byte) (windows []storedWindow, err error) {
+func (f *timeFold[K, V, A]) preview(windows []windowed[A], time int64, value V, closed int64) []windowed[A] {
+	for start := max(f.firstStart(time), f.firstStart(closed)); start <= time; start += f.advance {
+		i, exists := slices.BinarySearchFunc(windows, start, func(w windowed[A], start int64) int {
+			return cmp.Compare(w.start, start)
+		})
+		if !exists {
+			windows = slices.Insert(windows, i, windowed[A]{start: start, end: start + f.size})
+		}
+		windows[i].aggregate = f.add(windows[i].aggregate, value)
+	}
+	return windows
+}
+
+// stored looks for a key in each window that has any key.
+func (f *timeFold[K, V, A]) stored(s core.View, key []byte) (windows []storedWindow, err error) {
 	for start := int64(0); ; start++ {
 		found := false
 		err := s.Scan(core.AppendTimedKey(nil, windowSpace, start, nil), []byte{windowSpace + 1}, func(k, _ []byte) bool {
-			if found = len(k) >= core.TimedKeyPrefix; found {
+			found = len(k) >= core.TimedKeyPrefix
+			if found {
 				start = core.TimeOfKey(k)
 			}
 			return false

@@ -76,7 +76,8 @@ func (c *streamsResetCmd) printUnlisted(ctx context.Context, adm *kadm.Client, l
 // isInternalTopic reports whether a topic is named like an internal one of an application.
 func isInternalTopic(app, topic string) bool {
 	rest, ok := strings.CutPrefix(topic, app+"-")
-	return ok && (strings.HasSuffix(rest, "-changelog") || strings.HasSuffix(rest, "-repartition"))
+	return ok && (rest == "progress" || strings.HasSuffix(rest, "-changelog") || strings.HasSuffix(rest,
+		"-repartition"))
 }
 
 func (c *streamsResetCmd) delete(name string, do func() error) error {

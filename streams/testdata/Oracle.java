@@ -13,6 +13,9 @@ import org.apache.kafka.streams.state.*;
  * Oracle DIRECTORY RECORDS: runs topologies.txt in Kafka's TopologyTestDriver with random input, and
  * writes the golden files. Go functions cannot take null, so the functions here pass null values on,
  * and filters remove them before keyby and windows.
+ *
+ * In Kafka each operator has its own stream time, which only the records that reach it advance. A
+ * watermark is that of all inputs. So before each record, windows and joins get a tick with the latest time.
  */
 @SuppressWarnings({"unchecked", "deprecation", "removal"})
 public class Oracle {
@@ -38,17 +41,25 @@ public class Oracle {
 
     static List<String> play(String program, int records) throws Exception {
         List<String> lines = new ArrayList<>(List.of(program));
-        List<String> topics = Arrays.stream(program.split(" ")).filter(word -> word.length() == 1).toList();
+        List<String> topics = Arrays.stream(program.replace("global", " b").split(" ")).filter(word -> word.length() == 1).toList();
         Random random = new Random(program.hashCode());
-        try (TopologyTestDriver driver = new TopologyTestDriver(new Oracle().build(program), config())) {
+        Oracle oracle = new Oracle();
+        try (TopologyTestDriver driver = new TopologyTestDriver(oracle.build(program), config())) {
             var out = driver.createOutputTopic("out", new StringDeserializer(), new StringDeserializer());
-            long now = 0;
+            long now = 0, watermark = 0;
             for (int i = 0; i < records; i++) {
                 now += random.nextInt(30) == 0 ? random.nextInt(40) : random.nextInt(4);
                 long time = Math.max(0, now - (random.nextInt(3) == 0 ? random.nextInt(25) : 0));
                 String topic = topics.get(random.nextInt(topics.size()));
                 String key = random.nextInt(15) == 0 ? null : "k" + random.nextInt(3);
                 String value = random.nextInt(8) == 0 ? null : "" + random.nextInt(100);
+                watermark = Math.max(watermark, time);
+                time = Math.max(time, watermark - oracle.maxDisorder);
+                if (program.contains("versioned") && topic.equals("b")) time = watermark;
+                for (String side : oracle.ticks.keySet()) {
+                    disableOuterJoinShortcut(driver);
+                    driver.createInputTopic(side, new StringSerializer(), new StringSerializer()).pipeInput(side, "0", watermark);
+                }
                 disableOuterJoinShortcut(driver);
                 driver.createInputTopic(topic, new StringSerializer(), new StringSerializer()).pipeInput(key, value, time);
                 StringBuilder line = new StringBuilder(topic + " " + key + " " + value + " " + time);
@@ -85,6 +96,7 @@ public class Oracle {
 
     static boolean isEven(String v) { return v.charAt(v.length() - 1) % 2 == 0; }
     static String group(String v) { return "g" + v.charAt(v.length() - 1) % 3; }
+    static String foreignKey(String v) { return "k" + v.charAt(v.length() - 1) % 4; }
     static String mark(String v) { return v == null ? null : "m" + v; }
     static String tail(String v) { return v.substring(Math.max(0, v.length() - 16)); }
     static String plus(String k, String v, String a) { return tail(a + "+" + v); }
@@ -98,6 +110,9 @@ public class Oracle {
     final Deque<Object> stack = new ArrayDeque<>();
     int words;
     List<Duration> args;
+    final Map<String, KStream<String, String>> ticks = new TreeMap<>(); // by topic, which is also their key
+    boolean hasWindow;
+    long maxDisorder = Integer.MAX_VALUE;
 
     Topology build(String program) {
         for (String word : program.split(" ")) {
@@ -113,15 +128,44 @@ public class Oracle {
     String name() { return "n" + words; }
     KStream<String, String> stream() { return (KStream<String, String>) stack.pop(); }
     KTable<String, String> table() { return (KTable<String, String>) stack.pop(); }
-    JoinWindows within() { return JoinWindows.ofTimeDifferenceAndGrace(args.get(0), args.get(1)); }
+
+    KStream<String, String> withTicks(KStream<String, String> s, String topic) { return s.merge(ticks.computeIfAbsent(topic, builder::stream)); }
+
+    static KStream<String, String> withoutTicks(KStream<String, String> s) { return s.filter((k, v) -> k == null || !k.startsWith("tick")); }
+
+    // A second window gets no ticks: its watermark waits for the results of the first.
+    KGroupedStream<String, String> forWindows(KStream<String, String> s) {
+        boolean isFirst = !hasWindow;
+        hasWindow = true;
+        return (isFirst ? withTicks(withValues(s), "tick") : withValues(s)).groupByKey();
+    }
+
+    /**
+     * The input of joins has no late records, which the library drops and Kafka joins in part. Kafka also
+     * sends an unmatched record at once if it arrives in the grace period, although its partner may come.
+     */
+    KStream<String, String> join(String kind, KStream<String, String> right) {
+        Duration before = args.get(0), after = args.get(args.size() - 2), grace = args.get(args.size() - 1);
+        JoinWindows windows = JoinWindows.ofTimeDifferenceAndGrace(before, grace).after(after);
+        long nearest = Math.min(before.toMillis(), after.toMillis());
+        maxDisorder = Math.min(maxDisorder, kind.equals("join") ? Math.max(0, nearest + grace.toMillis() - 1) : Math.max(0, nearest - 1));
+        KStream<String, String> l = withTicks(stream(), "tick"), r = withTicks(right, "tick-right");
+        return withoutTicks(switch (kind) {
+            case "join" -> l.join(r, Oracle::pair, windows);
+            case "left" -> l.leftJoin(r, Oracle::pair, windows);
+            default -> l.outerJoin(r, Oracle::pair, windows);
+        });
+    }
 
     Object apply(String word) {
         if (word.length() == 1) return builder.stream(word);
+        if (word.equals("global")) return withValues(stream()).join(builder.<String, String>globalTable("b"), (k, v) -> foreignKey(v), Oracle::pair);
+        if (word.equals("leftglobal")) return withValues(stream()).leftJoin(builder.<String, String>globalTable("b"), (k, v) -> foreignKey(v), Oracle::pair);
         if (word.equals("dup")) return stack.peek();
         if (stack.peek() instanceof KStream) return apply(word, stream());
         if (stack.peek() instanceof KTable) return apply(word, table());
-        return ((Windows) stack.pop()).fold(word.equals("final") ? EmitStrategy.onWindowClose() : EmitStrategy.onWindowUpdate())
-            .toStream((k, v) -> k.key() + "@" + k.window().start() + "-" + k.window().end());
+        return withoutTicks(((Windows) stack.pop()).fold(word.equals("final") ? EmitStrategy.onWindowClose() : EmitStrategy.onWindowUpdate())
+            .toStream((k, v) -> k.key() + "@" + k.window().start() + "-" + k.window().end()));
     }
 
     Object apply(String word, KStream<String, String> s) {
@@ -135,15 +179,15 @@ public class Oracle {
                 yield branches.get(name() + "0");
             }
             case "merge" -> stream().merge(s);
+            case "keybykey" -> withValues(s).selectKey((k, v) -> (k == null ? "" : k) + group(v)).repartition();
             case "keyby" -> withValues(s).selectKey((k, v) -> group(v)).repartition();
             case "table" -> s.toTable(Materialized.as(name()));
             // Kafka passes the initial aggregate on as the old value of a new row. Null avoids that.
             case "fold" -> s.groupByKey().<String>aggregate(() -> null, (k, v, a) -> plus(k, v, a == null ? "" : a));
-            case "window" -> windows(withValues(s).groupByKey(), args.get(0), args.get(1), args.get(2));
-            case "session" -> sessions(withValues(s).groupByKey(), args.get(0), args.get(1));
-            case "join" -> stream().join(s, Oracle::pair, within());
-            case "left" -> stream().leftJoin(s, Oracle::pair, within());
-            case "outer" -> stream().outerJoin(s, Oracle::pair, within());
+            case "window" -> windows(forWindows(s), args.get(0), args.get(1), args.get(2));
+            case "session" -> sessions(forWindows(s), args.get(0), args.get(1));
+            case "join", "left", "outer" -> join(word, s);
+            case "versioned" -> s.toTable(Materialized.as(Stores.persistentVersionedKeyValueStore(name(), Duration.ofDays(1))));
             default -> throw new IllegalArgumentException(word);
         };
     }
@@ -164,6 +208,9 @@ public class Oracle {
                 Materialized.<String, String, SessionStore<Bytes, byte[]>>as(name()).withRetention(gap.plus(grace).plusMillis(1)));
     }
 
+    // Kafka also sends deletions of rows that its foreign-key join does not have.
+    KTable<String, String> withoutEmptyDeletions(KTable<String, String> t) { return t.toStream().toTable(Materialized.as(name())).filter((k, v) -> true); }
+
     Object apply(String word, KTable<String, String> t) {
         return switch (word) {
             case "map" -> t.mapValues(Oracle::mark);
@@ -175,6 +222,8 @@ public class Oracle {
             case "join" -> table().join(t, Oracle::pair);
             case "left" -> table().leftJoin(t, Oracle::pair);
             case "outer" -> table().outerJoin(t, Oracle::pair);
+            case "foreign" -> withoutEmptyDeletions(table().join(t, Oracle::foreignKey, Oracle::pair));
+            case "leftforeign" -> withoutEmptyDeletions(table().leftJoin(t, Oracle::foreignKey, Oracle::pair));
             default -> throw new IllegalArgumentException(word);
         };
     }

@@ -54,7 +54,7 @@ func TestStateThatDoesNotFitStopsTheStartUntilAReset(t *testing.T) {
 	c.refuses(newWordCount(), "store `counts` has 3 partitions, but its input now has 4")
 
 	c.check(c.admin.DeleteGroup(ctx, "app"))
-	c.check(c.admin.DeleteTopics(ctx, "app-counts-changelog", "app-words-repartition", "app-topology"))
+	c.check(c.admin.DeleteTopics(ctx, "app-counts-changelog", "app-words-repartition", "app-progress", "app-topology"))
 	c.start(newWordCount(), options)
 	await(t, func() error { return compare("counts", c.read().results("counts"), results{"tea": {"1", "1"}}) })
 }

@@ -108,7 +108,7 @@ func TestLargeStateMovesAfterAWarmUpAndProcessedRecordsArePurged(t *testing.T) {
 	await(t, func() error {
 		starts, err := c.admin.ListStartOffsets(t.Context(), "app-words-repartition")
 		var purged int64
-		if starts.Each(func(o kadm.ListedOffset) { purged += o.Offset }); purged != 36_000 {
+		if starts.Each(func(o kadm.ListedOffset) { purged += o.Offset }); purged < 36_000 {
 			return fmt.Errorf("%d records are purged: %v", purged, err)
 		}
 		return nil

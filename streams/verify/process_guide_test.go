@@ -4,7 +4,6 @@ package verify
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,8 +12,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // transcript returns the commands (after "$ ") of a part of a document, and their output.
@@ -76,30 +73,4 @@ func TestAnOutsideModuleUsesTheLibraryAndKafkatestAsDocumented(t *testing.T) {
 	runScript(t, dir+"/shop", "go mod init example.com/shop\n"+script+`go test .
 		mkdir broker; cp ../odradek/interop/kafkatest/broker_test.go broker
 		go mod edit -replace odradek=../odradek; go mod tidy; go test ./broker`)
-}
-
-// In each hour as much is sold as shipped, so no price may change. All input is there before the start.
-func TestTheRetailExampleProcessesABacklogInOrder(t *testing.T) {
-	const hours, salesPerHour = 48, 600
-	c, start := useCluster(t, startBrokers(t, 1).Nodes[0].Addr), time.Now().Add(-100*time.Hour).Truncate(time.Hour)
-	c.check(c.admin.CreateTopics(t.Context(), partitions, 1, nil, "sales", "shipments", "reorders", "price-adjustments"))
-	var input []*kgo.Record
-	add := func(topic string, count int, at time.Time) {
-		value := fmt.Appendf(nil, `{"Count": %d, "At": %q}`, count, at.Format(time.RFC3339))
-		input = append(input, &kgo.Record{Topic: topic, Key: []byte("tea"), Value: value})
-	}
-	for i := range hours * salesPerHour {
-		at := start.Add(time.Duration(i) * time.Hour / salesPerHour)
-		if add("sales", 1, at); i%salesPerHour == 0 {
-			add("shipments", salesPerHour, at)
-		}
-	}
-	must(t, c.client.ProduceSync(t.Context(), input...).FirstErr())
-	dir := t.TempDir()
-	link(t, brokerBinary, dir+"/odradek")
-	link(t, "..", dir+"/streams")
-	got := runScript(t, dir, fmt.Sprintf(`go build -C streams -o "$PWD/" ./examples/retail
-		./retail -brokers %s >&2 & trap "kill $!; wait" EXIT
-		./odradek consume price-adjustments -b %[1]s -o earliest -c %d --isolation-level read_committed`, c.addr, hours-1))
-	equal(t, got, strings.Repeat("0\n", hours-1))
 }

@@ -39,6 +39,9 @@ func init() {
 	case "join":
 		options.Standbys = 1
 		addWindows(streams.New(name), time.Minute).Main(options)
+	case "rekeyed":
+		options.Timeout = 10 * time.Second
+		newRekeyedWindows().Main(options)
 	default:
 		return
 	}
@@ -114,6 +117,7 @@ func (f *faultyRun) tick() {
 // instanceProcess is an instance that is started again after each fault.
 type instanceProcess struct {
 	t              *testing.T
+	command        []string // nil for this test binary, which then runs app
 	app, addr, dir string
 	cmd            *exec.Cmd // nil while there is no process
 	resumeAt       time.Time
@@ -127,7 +131,10 @@ func (p *instanceProcess) resume() {
 	log, err := os.OpenFile(filepath.Join(p.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	must(p.t, err)
 	defer log.Close() // the process has its own descriptor
-	p.cmd = exec.Command(os.Args[0], "-brokers", p.addr, "-dir", p.dir)
+	if p.command == nil {
+		p.command = os.Args[:1]
+	}
+	p.cmd = exec.Command(p.command[0], append([]string{"-brokers", p.addr, "-dir", p.dir}, p.command[1:]...)...)
 	p.cmd.Env, p.cmd.Stderr = append(os.Environ(), appVariable+"="+p.app), log
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	must(p.t, p.cmd.Start())

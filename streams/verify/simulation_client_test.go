@@ -7,6 +7,7 @@ import (
 	"errors"
 	"hash/crc32"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,6 +17,7 @@ import (
 	"odradek/streams/internal/core"
 	"odradek/streams/internal/kafka"
 	"odradek/streams/internal/memory"
+	"odradek/streams/internal/mutant"
 )
 
 // simClient is a core.Client in place of franz-go. The requests about offsets and the balancer are
@@ -59,8 +61,8 @@ func (c *simClient) Poll(wait time.Duration) (batches []core.Batch, err error) {
 	resp, err := req.RequestWith(c.Context, c)
 	for i := 0; err == nil && i < len(resp.Topics); i++ {
 		for _, p := range resp.Topics[i].Partitions {
-			fetched := c.decode(resp.Topics[i].Topic, &p)
-			batches, err = append(batches, kafka.ToBatch(fetched)), cmp.Or(err, fetched.Err)
+			b, decodeErr := c.decode(resp.Topics[i].Topic, &p)
+			batches, err = append(batches, b), cmp.Or(err, decodeErr)
 		}
 	}
 	return batches, err
@@ -68,12 +70,25 @@ func (c *simClient) Poll(wait time.Duration) (batches []core.Batch, err error) {
 
 var decompressor = kgo.DefaultDecompressor()
 
-func (c *simClient) decode(topic string, p *kmsg.FetchResponseTopicPartition) kgo.FetchTopicPartition {
-	cursor, fetched := c.Cursor(core.Partition{Topic: topic, Index: p.Partition}), kgo.FetchTopicPartition{Topic: topic}
-	fetched.FetchPartition, cursor.Offset = kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{
+func (c *simClient) decode(topic string, p *kmsg.FetchResponseTopicPartition) (core.Batch, error) {
+	cursor := c.Cursor(core.Partition{Topic: topic, Index: p.Partition})
+	options := kgo.ProcessFetchPartitionOpts{
 		KeepControlRecords: true, Offset: cursor.Offset, IsolationLevel: kgo.ReadCommitted(), Topic: topic, Partition: p.Partition,
-	}, p, decompressor, nil)
-	return fetched
+	}
+	fetched, next := kgo.ProcessFetchPartition(options, p, decompressor, nil)
+	b := kafka.ToBatch(kgo.FetchTopicPartition{Topic: topic, FetchPartition: fetched})
+	cursor.Offset = next
+	if mutant.Active == mutant.AbortedWatermark {
+		options.IsolationLevel = kgo.ReadUncommitted()
+		all, _ := kgo.ProcessFetchPartition(options, p, decompressor, nil)
+		uncommitted := kafka.ToBatch(kgo.FetchTopicPartition{FetchPartition: all})
+		b.Records = slices.DeleteFunc(uncommitted.Records, func(r core.Record) bool {
+			return !r.IsWatermark() && !slices.ContainsFunc(b.Records, func(committed core.Record) bool {
+				return committed.Offset == r.Offset
+			})
+		})
+	}
+	return b, fetched.Err
 }
 
 func (c *simClient) Produce(outputs []core.Output) error {
@@ -125,7 +140,10 @@ func (c *simClient) encode(records []core.Record, sequence int32) []byte {
 	}
 	for i, r := range records {
 		record := kmsg.Record{TimestampDelta64: r.Time - batch.FirstTimestamp, OffsetDelta: int32(i), Key: r.Key, Value: r.Value}
-		record.Length = int32(len(record.AppendTo(nil)) - 1)
+		for _, h := range r.Headers {
+			record.Headers = append(record.Headers, kmsg.Header(h))
+		}
+		record.Length = int32(len(record.AppendTo(nil)) - 1) // without the length of 0
 		batch.Records, batch.MaxTimestamp = record.AppendTo(batch.Records), max(batch.MaxTimestamp, r.Time)
 	}
 	data := batch.AppendTo(nil)
@@ -136,7 +154,7 @@ func (c *simClient) encode(records []core.Record, sequence int32) []byte {
 
 func (c *simClient) Flush() (core.Offsets, error) { return c.ends, nil }
 
-func (c *simClient) Commit(offsets core.Offsets) error {
+func (c *simClient) Commit(offsets core.Commits) error {
 	if len(c.sequences) == 0 {
 		return c.Committer.Commit(offsets)
 	}

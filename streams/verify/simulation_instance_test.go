@@ -42,18 +42,18 @@ func (i *simInstance) run() {
 
 // drawFault crashes or suspends the instance. That is most likely in a commit.
 func (i *simInstance) drawFault(key kmsg.Key) error {
-	oneIn := 2000
+	oneIn := 30 * i.faultRarity
 	if key == kmsg.AddOffsetsToTxn || key == kmsg.EndTxn {
-		oneIn = 60
+		oneIn = i.faultRarity
 	}
-	if i.isHealed() || i.world.Rand.IntN(oneIn) > 0 {
+	if i.isHealed() || oneIn == 0 || i.world.Rand.IntN(oneIn) > 0 {
 		return nil
 	}
 	if i.world.Rand.IntN(2) == 0 {
 		i.seen["crash"]++
 		return errCrashed
 	}
-	i.sleep(i.upTo(10 * time.Second))
+	i.sleep(i.upTo(i.faultPeriod / 3))
 	return nil
 }
 
@@ -75,9 +75,12 @@ func (i *simInstance) session() error {
 	}
 	w, err := core.NewWorker(core.Config{
 		Plan: i.plan, Client: c, Disk: i.disk, Host: memory.Host(func() time.Time { return time.UnixMilli(i.world.WallClock()) }),
-		Context: c.Context, Log: slog.New(slog.DiscardHandler), ExactlyOnce: true,
+		Context: c.Context, Log: slog.New(slog.DiscardHandler), ExactlyOnce: true, IdleTimeout: i.plan.IdleTimeout,
 		CommitInterval: 100*time.Millisecond + i.upTo(300*time.Millisecond), CacheBytes: 1 << (9 + i.world.Rand.IntN(10)),
 	})
+	if err != nil {
+		return err
+	}
 	balancer := &kafka.Balancer{Plan: i.plan, Standbys: i.standbys, Status: w.Status}
 	for err == nil {
 		err = c.takePartInGroup(balancer, w)

@@ -31,14 +31,19 @@ var (
 )
 
 func TestSimulatedInstancesProcessEachRecordOnce(t *testing.T) {
+	simulateSeeds(t, simulate, "crash", "lost disk", "lost writes", "fenced zombie", "rebalance", "broker crash")
+}
+
+// simulateSeeds runs the seeds of the flags, which must together have some events.
+func simulateSeeds(t *testing.T, run func(uint64, map[string]int) (uint64, error), events ...string) {
 	seen := map[string]int{}
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
-		if _, err := simulate(seed, seen); err != nil {
+		if _, err := run(seed, seen); err != nil {
 			t.Fatalf("%v\nrepeat with: go test -run %s -seed %d -seeds 1", err, t.Name(), seed)
 		}
 	}
 	t.Log(seen)
-	for _, event := range []string{"crash", "lost disk", "lost writes", "fenced zombie", "rebalance", "broker crash"} {
+	for _, event := range events {
 		if seen[event] == 0 && *seeds >= 10 {
 			t.Errorf("no seed had a %s", event)
 		}
@@ -46,19 +51,21 @@ func TestSimulatedInstancesProcessEachRecordOnce(t *testing.T) {
 }
 
 func TestASeedAlwaysHasTheSameTrace(t *testing.T) {
-	first, err := simulate(1, map[string]int{})
-	must(t, err)
-	second, _ := simulate(1, map[string]int{})
-	equal(t, first, second)
+	for _, run := range []func(uint64, map[string]int) (uint64, error){simulate, simulateGenerated} {
+		first, err := run(1, map[string]int{})
+		must(t, err)
+		second, _ := run(1, map[string]int{})
+		equal(t, first, second)
+	}
 }
-
-const faultPeriod = 30 * time.Second // of virtual time; the input ends with it
 
 // simulation is a broker, a writer of input, and instances of an application.
 type simulation struct {
 	world                *world.World
 	broker               *world.Node
 	plan                 *core.Plan
+	faultPeriod          time.Duration // of virtual time
+	faultRarity          int           // one in this many requests of a commit has a fault; 0 for none
 	standbys             int
 	transactionTimeoutMs int32
 	seen                 map[string]int
@@ -67,18 +74,30 @@ type simulation struct {
 	result               error
 }
 
-// simulate runs a seed, counts its events in seen, and returns its trace hash.
+// simulate runs a seed of the fixed workload, counts its events in seen, and returns its trace hash.
 func simulate(seed uint64, seen map[string]int) (hash uint64, err error) {
-	s := &simulation{world: world.NewWorld(seed), seen: seen}
+	s := &simulation{world: world.NewWorld(seed), seen: seen, faultPeriod: 30 * time.Second, faultRarity: 60}
+	return s.run(addWindows(addWordCount(streams.New("app")), 3*time.Second), func(p *process) {
+		p.startInstances()
+		p.repeat(p.writeInput)
+		p.repeat(p.checkOutput)
+	})
+}
+
+// run creates the topics of an application, and calls direct as the main process.
+func (s *simulation) run(app *streams.App, direct func(*process)) (hash uint64, err error) {
 	defer s.close()
-	app := addWindows(addWordCount(streams.New("app")), 3*time.Second)
-	if s.plan, err = core.NewPlan(core.TopologyOf(app), func(string) int32 { return partitions }); err != nil {
+	s.plan, err = core.NewPlan(core.TopologyOf(app), func(string) int32 { return partitions })
+	if err != nil {
 		return 0, err
 	}
 	s.standbys, s.transactionTimeoutMs = s.world.Rand.IntN(2), 2000+s.world.Rand.Int32N(8000)
 	s.broker = s.world.AddNode(newBroker, world.DataDir)
-	s.spawn((*process).direct)
-	if !s.world.Run(4*faultPeriod, 20_000_000, func() bool { return s.finished }) {
+	s.spawn(func(p *process) {
+		p.repeat(p.createTopics)
+		direct(p)
+	})
+	if !s.world.Run(s.faultPeriod+3*time.Minute, 20_000_000, func() bool { return s.finished }) {
 		return 0, cmp.Or(s.world.Crash(), errors.New("the input was not processed after the faults had ended"))
 	}
 	return s.world.Hash(), s.result
@@ -102,26 +121,24 @@ func (s *simulation) close() {
 }
 
 func (s *simulation) finish(err error) { s.finished, s.result = true, err }
-func (s *simulation) isHealed() bool   { return s.world.Now() > faultPeriod }
+func (s *simulation) isHealed() bool   { return s.world.Now() > s.faultPeriod }
 func (s *simulation) upTo(d time.Duration) time.Duration {
 	return time.Duration(s.world.Rand.Int64N(int64(d)))
 }
 
-// direct is the main process of a simulation.
-func (p *process) direct() {
-	p.repeat(p.createTopics)
+func (p *process) startInstances() {
 	for n := range 2 + p.world.Rand.IntN(3) {
 		p.spawn(func(p *process) { (&simInstance{p, fmt.Sprint("instance-", n), memory.Disk{}, memory.Disk{}}).run() })
 	}
-	p.spawn((*process).crashBroker)
-	p.repeat(p.writeInput)
-	p.repeat(p.checkOutput)
+	if p.faultRarity > 0 {
+		p.spawn((*process).crashBroker)
+	}
 }
 
 func (p *process) createTopics() error {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	for _, topic := range slices.Sorted(maps.Keys(p.plan.Partitions)) {
-		t := kmsg.CreateTopicsRequestTopic{Topic: topic, NumPartitions: partitions, ReplicationFactor: 1}
+		t := kmsg.CreateTopicsRequestTopic{Topic: topic, NumPartitions: p.plan.Partitions[topic], ReplicationFactor: 1}
 		if strings.HasSuffix(topic, "-changelog") {
 			t.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "cleanup.policy", Value: new("compact")}, {Name: "segment.ms", Value: new("5000")}}
 		}
@@ -138,7 +155,7 @@ func (p *process) createTopics() error {
 }
 
 func (p *process) crashBroker() {
-	for p.sleep(p.upTo(2 * faultPeriod)); !p.isHealed() && !p.ended; p.sleep(p.upTo(2 * faultPeriod)) {
+	for p.sleep(p.upTo(2 * p.faultPeriod)); !p.isHealed() && !p.ended; p.sleep(p.upTo(2 * p.faultPeriod)) {
 		p.seen["broker crash"]++
 		p.broker.PowerCut()
 		p.sleep(p.upTo(time.Second))
@@ -169,10 +186,19 @@ func (p *process) checkOutput() error {
 	for all := partitionsOf(topics...); len(all) > 0 && err == nil; all = all[1:] {
 		err = c.readAll(all[0], l)
 	}
-	if err == nil {
-		p.finish(l.check())
+	if err != nil {
+		return err
 	}
-	return err
+	return p.finishIfDecided(l.check())
+}
+
+// finishIfDecided finishes the simulation if the output is right, or if it has had enough time.
+func (p *process) finishIfDecided(problem error) error {
+	if problem == nil || p.world.Now() > p.faultPeriod+time.Minute {
+		p.finish(problem)
+		return nil
+	}
+	return problem
 }
 
 func partitionsOf(topics ...string) (all []core.Partition) {
@@ -187,7 +213,7 @@ func partitionsOf(topics ...string) (all []core.Partition) {
 func (c *simClient) checkProcessed(inputs []core.Partition) error {
 	_, ends, boundsErr := c.Bounds(inputs)
 	committed, err := c.Committed(inputs)
-	if slices.ContainsFunc(inputs, func(p core.Partition) bool { return committed[p] < ends[p] }) {
+	if slices.ContainsFunc(inputs, func(p core.Partition) bool { return committed[p].Offset < ends[p] }) {
 		return errors.New("not all input is processed")
 	}
 	return cmp.Or(boundsErr, err)

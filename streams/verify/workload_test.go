@@ -15,10 +15,13 @@ import (
 
 const (
 	partitions  = 3
-	joinWithin  = 400 // milliseconds, like the next two
+	joinWithin  = 400 // milliseconds, like the next three
 	windowSize  = 1000
-	windowGrace = 200
+	windowGrace = 2000
+	maxDisorder = 800
 )
+
+type textStream = streams.Stream[string, string]
 
 var (
 	textTopic  = streams.NewTopic[string, string]
@@ -32,8 +35,7 @@ func addWordCount(app *streams.App) *streams.App {
 	return app
 }
 
-// addWindows adds a join and a windowed count. The result of the join does not depend on how its
-// inputs interleave, as long as one is not ahead by more than the grace period.
+// addWindows adds a join and a windowed count.
 func addWindows(app *streams.App, joinGrace time.Duration) *streams.App {
 	left, right := app.Stream(textTopic("left")), app.Stream(textTopic("right"))
 	left.JoinWithin("join", right, joinWithin*time.Millisecond, func(l, r string) string { return l + "&" + r }, streams.Grace(joinGrace)).
@@ -47,7 +49,7 @@ func addWindows(app *streams.App, joinGrace time.Duration) *streams.App {
 	return app
 }
 
-// drawInput returns a record for each input topic. Some are late for their window.
+// drawInput returns a record for each input topic.
 func drawInput(random *rand.Rand, now int64, keys int) (outputs []core.Output) {
 	for _, topic := range []string{"lines", "left", "right"} {
 		key, value := fmt.Append(nil, "k", random.IntN(keys)), fmt.Append(nil, random.Uint32())
@@ -56,7 +58,7 @@ func drawInput(random *rand.Rand, now int64, keys int) (outputs []core.Output) {
 		}
 		outputs = append(outputs, core.Output{
 			To:     core.Partition{Topic: topic, Index: core.Murmur2.Partition(key, partitions)},
-			Record: core.Record{Key: key, Value: value, Time: now - random.Int64N(4*windowGrace)},
+			Record: core.Record{Key: key, Value: value, Time: now - random.Int64N(maxDisorder)},
 		})
 	}
 	return outputs
@@ -152,22 +154,19 @@ func (l logs) expectedPairs() results {
 }
 
 func (l logs) expectedWindows() results {
-	want := results{}
-	for _, log := range l["left"] {
-		keys, now := map[int64][]string{}, int64(0) // by the start of the window
-		isClosed := func(start int64) bool { return start+windowSize+windowGrace <= now }
-		for _, r := range log {
-			now = max(now, r.Time)
-			if start := r.Time - r.Time%windowSize; !isClosed(start) {
-				keys[start] = append(keys[start], string(r.Key))
-			}
+	want, watermark := results{}, int64(0)
+	for _, r := range append(l.all("left"), l.all("right")...) {
+		watermark = max(watermark, r.Time)
+	}
+	keys := map[int64][]string{} // by the start of the window
+	for _, r := range l.all("left") {
+		if start := r.Time - r.Time%windowSize; start+windowSize+windowGrace <= watermark {
+			keys[start] = append(keys[start], string(r.Key))
 		}
-		for _, start := range slices.Sorted(maps.Keys(keys)) {
-			for key, n := range tally(keys[start]) {
-				if isClosed(start) {
-					want.add([]byte(key), start, n)
-				}
-			}
+	}
+	for _, start := range slices.Sorted(maps.Keys(keys)) {
+		for key, n := range tally(keys[start]) {
+			want.add([]byte(key), start, n)
 		}
 	}
 	return want

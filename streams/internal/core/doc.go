@@ -4,7 +4,7 @@
 //
 //	Topology + partition counts --NewPlan--> Plan --Assign--> the tasks of each Worker
 //
-//	Client.Poll --> inputs of a Task --oldest first--> operators --> Client.Produce
+//	Client.Poll --> inputs of a Task --by position---> operators --> Client.Produce
 //	     |                                               |   ^
 //	     | changelog (restore, standby)                  v   |
 //	     '-----------> Disk <---after the commit-------- State
@@ -14,6 +14,18 @@
 //	stage    source topics that meet in stores, and these stores (a sub-topology in Kafka Streams)
 //	task     partition i of all topics of a stage
 //	worker   the tasks of one instance, which share one transaction
+//	position the place of a record or timer in an order that depends only on the input topics
+//	lane     the records of an input that come from one sender: an input partition, or an upstream task
+//
+// A task always takes the record or timer with the lowest position. If that is the lower bound of an
+// empty lane, it waits. With each commit it sends its own position to all partitions of its
+// repartition topics, as their watermark. So every task does the same in every run, as in the
+// conservative simulation of Chandy and Misra.
+//
+//	task_order.go        the merge of lanes and timers
+//	input_*.go           where positions come from, and how they survive a restart
+//	worker_idle.go       idle partitions
+//	task_alignment.go    bounded memory, and why there is no deadlock
 //
 // The changelog is the truth. The disk holds a prefix of its committed records, and the length of
 // that prefix. So there is one way to handle any failure: discard the Worker and create a new one.

@@ -10,11 +10,12 @@ import (
 // Plan is a topology on a cluster: its stages and their tasks.
 type Plan struct {
 	*Topology
-	Stages     []*Stage            // ordered by their first topic
-	Tasks      []TaskSpec          // indexed by TaskID
-	Partitions map[string]int32    // of all topics, internal ones included
-	TopicIDs   map[string][16]byte // filled by the code that creates the internal topics
-	Limits     map[string]Limits   // of the topics that are written; filled by the same code
+	Stages     []*Stage             // ordered by their first topic
+	Tasks      []TaskSpec           // indexed by TaskID
+	Partitions map[string]int32     // of all topics, internal ones included
+	TopicIDs   map[string][16]byte  // filled by the code that creates the internal topics
+	Limits     map[string]Limits    // of the topics that are written; filled by the same code
+	Senders    map[*Source][]TaskID // the tasks whose watermarks the readers of a repartition topic wait for
 }
 
 // Stage is a set of sources that are processed together, with their stores.
@@ -23,6 +24,9 @@ type Stage struct {
 	Stores     []*StoreSpec
 	Partitions int32
 	FirstTask  TaskID // that of partition 0; the others follow
+	Timers     []*Timer
+	IsOrdered  bool  // its tasks wait for their slowest input
+	depth      int32 // the most repartitionings that lead to it
 }
 
 // TaskID identifies a task among instances with the same Plan.Layout.
@@ -57,6 +61,7 @@ func (t *Topology) ExternalTopics() (topics []string) {
 
 // Check returns the mistakes that show without a cluster.
 func (t *Topology) Check() error {
+	t.Finish()
 	if len(t.Sources) == 0 {
 		return fmt.Errorf("application %s reads no topic: call Stream or Table", t.Name)
 	}
@@ -68,7 +73,10 @@ func NewPlan(t *Topology, partitions func(topic string) int32) (*Plan, error) {
 	if err := t.Check(); err != nil {
 		return nil, err
 	}
-	p := &Plan{Topology: t, Partitions: map[string]int32{}, TopicIDs: map[string][16]byte{}, Limits: map[string]Limits{}}
+	p := &Plan{
+		Topology: t, Partitions: map[string]int32{}, TopicIDs: map[string][16]byte{}, Limits: map[string]Limits{},
+		Senders: map[*Source][]TaskID{},
+	}
 	for _, topic := range t.ExternalTopics() {
 		p.Partitions[topic] = partitions(topic)
 	}
@@ -84,6 +92,7 @@ func NewPlan(t *Topology, partitions func(topic string) int32) (*Plan, error) {
 	}
 	p.sizeInternalTopics()
 	p.numberTasks()
+	p.planOrder()
 	return p, nil
 }
 
@@ -121,6 +130,9 @@ func (p *Plan) sizeInternalTopics() {
 		stage := p.StageOf(store.Source)
 		stage.Stores = append(stage.Stores, store)
 		p.Partitions[store.Changelog] = stage.Partitions
+	}
+	if len(p.Stores) > 0 {
+		p.Partitions[p.ProgressPartition().Topic] = 1
 	}
 }
 

@@ -45,6 +45,15 @@ type Batch struct {
 // Offsets has an offset for each of some partitions.
 type Offsets map[Partition]int64
 
+// Commit is a committed offset.
+type Commit struct {
+	Offset   int64
+	Metadata string
+}
+
+// Commits has a Commit for each of some partitions.
+type Commits map[Partition]Commit
+
 // ErrUnstable means that an open transaction contains offsets of the group.
 var ErrUnstable = errors.New("a transaction of the previous owner is open")
 
@@ -52,9 +61,13 @@ var ErrUnstable = errors.New("a transaction of the previous owner is open")
 // ErrUnstable.
 type Client interface {
 	// Committed returns the offsets of the group, for those partitions that have one.
-	Committed([]Partition) (Offsets, error)
+	Committed([]Partition) (Commits, error)
 	// Bounds returns log start offsets and high watermarks.
 	Bounds([]Partition) (starts, ends Offsets, err error)
+	// Ends returns high watermarks, or none if a leader is not available.
+	Ends([]Partition) (Offsets, error)
+	// NextOffset returns an offset such that Poll returns nothing from the given one up to it.
+	NextOffset(p Partition, offset int64) (int64, error)
 
 	// Consume adds a partition to those that Poll reads, and StopConsuming removes it.
 	Consume(p Partition, offset int64)
@@ -72,7 +85,7 @@ type Client interface {
 	Flush() (Offsets, error)
 	// Commit commits offsets and ends the transaction. It fails if the group may have given a
 	// task of this member to another one.
-	Commit(Offsets) error
+	Commit(Commits) error
 
 	// Purge deletes the records before the offsets, if it can.
 	Purge(Offsets)
@@ -98,14 +111,21 @@ type Disk interface {
 	Store(changelog Partition) Store
 }
 
-// Store is an ordered map. A crash may undo the latest calls that change it, but no part of
-// one. Different stores may be used concurrently.
-type Store interface {
+// View reads an ordered map.
+type View interface {
 	// Get returns a copy of the value, or nil.
 	Get(key []byte) ([]byte, error)
 	// Scan visits the keys in [from, to) in order, until visit returns false. A nil to is no
 	// limit. The arguments of visit are valid during the call, and it must not use the disk.
 	Scan(from, to []byte, visit func(key, value []byte) bool) error
+}
+
+// Store is an ordered map. A crash may undo the latest calls that change it, but no part of
+// one. Different stores may be used concurrently.
+type Store interface {
+	View
+	// Snapshot calls read with a view that later changes do not affect.
+	Snapshot(read func(View) error) error
 	// Apply writes changes in their order, and the checkpoint.
 	Apply([]Change, Checkpoint) error
 	// DeleteRange removes the keys in [from, to).

@@ -22,6 +22,7 @@ func (t *Topology) Schemas() map[string]Schema {
 	schemas := map[string]Schema{}
 	for _, s := range t.Stores {
 		schemas[s.Changelog] = s.Schema
+		schemas[t.ProgressPartition().Topic] = Schema{Name: "the progress of the tasks", Kind: "version 1"}
 	}
 	for _, s := range t.Sources {
 		if s.IsInternal() {

@@ -3,7 +3,6 @@ package core
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -19,6 +18,7 @@ const entryOverhead = 100
 type State struct {
 	task       *Task
 	changelog  Partition
+	limits     Limits // of the changelog
 	disk       Store
 	checkpoint Checkpoint
 	end        int64 // of the changelog, while it is consumed
@@ -34,8 +34,6 @@ type State struct {
 
 	uses      int64 // counts reads and writes
 	evictedTo int64 // no entry was last used at or before this count
-
-	mostEntries int // that the map of the cache had at an eviction
 }
 
 type entry struct {
@@ -164,15 +162,11 @@ func (s *State) evictOlder(percent int) {
 	for _, q := range s.queues {
 		q.unload()
 	}
-	s.mostEntries = max(s.mostEntries, len(s.cache))
 	for key, e := range s.cache {
 		if e.queued = false; e.used <= s.evictedTo || e.value == nil {
 			delete(s.cache, key)
 			s.size -= entryOverhead + len(key) + len(e.value)
 		}
-	}
-	if len(s.cache) < s.mostEntries/4 { // a map does not shrink
-		s.cache, s.mostEntries = maps.Collect(maps.All(s.cache)), 0
 	}
 }
 

@@ -71,6 +71,15 @@ func (s *State) queue(space byte) *expiryQueue {
 // Insert adds a timed key that does not exist. TakeExpired finds only keys that were added so.
 func (s *State) Insert(key, value []byte) { s.queue(key[0]).add(s.insert(key, value)) }
 
+// InsertOrPut is Insert for a key that may exist.
+func (s *State) InsertOrPut(key, value []byte) {
+	if s.Get(key) == nil {
+		s.Insert(key, value)
+	} else {
+		s.Put(key, value)
+	}
+}
+
 func (s *State) insert(key, value []byte) *entry {
 	e := s.entryToWrite(key, false)
 	s.set(e, value)
@@ -80,24 +89,36 @@ func (s *State) insert(key, value []byte) *entry {
 	return e
 }
 
+// FirstTime returns the time of the first key that was added to a space with Insert, or Never.
+func (s *State) FirstTime(space byte) int64 {
+	q := s.queue(space)
+	for {
+		switch {
+		case len(q.entries) > 0 && q.entries[0].key < q.unread:
+			if e := q.entries[0]; e.value != nil {
+				return TimeOfKey([]byte(e.key[:TimedKeyPrefix]))
+			}
+			s.removeIfUnused(heap.Pop(q).(*entry))
+		case q.unread[0] == space:
+			s.loadPage(q, space)
+		default:
+			return Never
+		}
+	}
+}
+
 // TakeExpired deletes and returns the first key of a space if its time is before the limit.
 // Otherwise it returns nil. Buckets before the limit must not be used again.
 func (s *State) TakeExpired(space byte, limit int64) (key, value []byte) {
-	q, end := s.queue(space), AppendTimedKey(make([]byte, 0, TimedKeyPrefix), space, max(limit, 0), nil)
+	q := s.queue(space)
 	q.buckets.expired = limit
-	for first := q.lowerBound(); first < string(end); first = q.lowerBound() {
-		if first == q.unread {
-			s.loadPage(q, space)
-			continue
-		}
-		e := heap.Pop(q).(*entry)
-		if value = e.value; value != nil {
-			s.set(e, nil)
-			return s.task.Keep(append(s.task.Buffer(), e.key...)), value
-		}
-		s.removeIfUnused(e)
+	if s.FirstTime(space) >= limit {
+		return nil, nil
 	}
-	return nil, nil
+	e := heap.Pop(q).(*entry)
+	value = e.value
+	s.set(e, nil)
+	return s.task.Keep(append(s.task.Buffer(), e.key...)), value
 }
 
 func (s *State) loadPage(q *expiryQueue, space byte) {

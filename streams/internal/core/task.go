@@ -26,24 +26,38 @@ type Task struct {
 	inputs    []*input
 	states    []*State
 	byStore   []*State // by StoreSpec.Index; nil for stores of other stages
+	routes    []route  // to the repartition topics that it writes
 	outputs   []Output
 	deferred  []deferredWork
-	free      []byte // see Buffer
-	err       error  // the reason why nothing more may be committed
+	err       error // the reason why nothing more may be committed
+
+	now       Position // all before it is processed; it never goes back
+	hasWorked bool     // since the last commit
+	alignment alignment
+
+	progress, published progress // while it runs here
+	fetchedProgress     progress
+
+	free        []byte // see Buffer
+	freeHeaders []Header
 }
 
-// Origin is a record of a source.
+// Origin is the cause of what a task does: a record of a source, or a timer of a store.
 type Origin struct {
-	Topic  string
-	Record *Record
+	Topic  string        // the changelog for a timer
+	Record *Record       // nil for a timer
+	Result func() Record // encodes the result of a timer that is being passed on; may be nil
+	At     Position
 }
 
 // Counts are numbers of records.
 type Counts struct {
 	Processed int64 // read from input and repartition topics
-	Late      int64 // dropped by a window that had closed; once for each window
+	Late      int64 // dropped by a window or a join that had closed; once for each window
 	Null      int64 // dropped by an operator that needs a key or a value
 	Bad       int64 // skipped, or sent to the dead-letter topic
+	Outliers  int64 // processed without advancing the watermark, because their time was far ahead
+	NewerRows int64 // joined with a row of a later time, because they were older than the grace period
 }
 
 // Context returns the context for functions of the application.
@@ -72,6 +86,12 @@ func (t *Task) Keep(b []byte) []byte {
 
 // Send produces a record. If the topic would refuse it, the record that is being processed is bad.
 func (t *Task) Send(sink *Sink, r Record) {
+	for _, route := range t.routes {
+		if route.sink == sink {
+			r = t.withPosition(r, positionHeader, route.lane, t.Origin.At)
+			t.countSent(&r)
+		}
+	}
 	if err := t.worker.sinkLimits[sink.Index].check(&r, t.turnStart.UnixMilli()); err != nil {
 		t.Reject(fmt.Errorf("topic %s does not accept the result: %w", sink.Topic, err))
 		return
@@ -82,61 +102,24 @@ func (t *Task) Send(sink *Sink, r Record) {
 // send produces a record. Those without a key stay in order: they go to one partition.
 func (t *Task) send(sink *Sink, r Record) {
 	n := t.worker.sinkPartitions[sink.Index]
-	to := Partition{sink.Topic, t.spec.Partition % n}
-	if r.Key != nil {
-		to.Index = sink.Partitioner.Partition(r.Key, n)
+	switch {
+	case sink.Broadcasts:
+		for i := range n {
+			t.outputs = append(t.outputs, Output{Partition{sink.Topic, i}, r})
+		}
+	case r.Key == nil:
+		t.outputs = append(t.outputs, Output{Partition{sink.Topic, t.spec.Partition % n}, r})
+	default:
+		t.outputs = append(t.outputs, Output{Partition{sink.Topic, sink.Partitioner.Partition(r.Key, n)}, r})
 	}
-	t.outputs = append(t.outputs, Output{to, r})
 }
 
-// process passes records to the operators for one turn.
-func (t *Task) process() {
-	defer t.stopOnPanic()
-	t.turnStart = t.Host().Now()
-	deadline := t.turnStart.Add(turnTime)
-	for in := t.nextInput(); in != nil && t.err == nil; in = t.nextInput() {
-		if len(t.deferred) > 0 && in.partition.Topic != t.Origin.Topic {
-			t.finishDeferred()
-		}
-		t.Origin = Origin{in.partition.Topic, in.take()}
-		t.Counts.Processed++
-		for _, reader := range in.source.Readers {
-			t.Operator = reader.Operator
-			reader.Read(t, t.Origin.Record)
-		}
-		if len(t.outputs) >= turnOutputs || t.Host().Now().After(deadline) {
-			break
-		}
+// Fits reports whether the changelog of a store accepts an entry with this many bytes of key and
+// value. If not, the record that is being processed is bad.
+func (t *Task) Fits(store *StoreSpec, bytes int) bool {
+	err := t.State(store).limits.checkSize(recordOverhead + bytes)
+	if err != nil {
+		t.Reject(fmt.Errorf("%s does not accept the entry: %w", store.Schema.Name, err))
 	}
-	t.finishDeferred()
-	t.Origin = Origin{}
-}
-
-// Work is records that an operator holds back to process them together.
-type Work interface{ Finish(*Task) }
-
-type deferredWork struct {
-	operator *Operator
-	work     Work
-}
-
-// Deferred returns the work of the running operator, which it creates if there is none. The work
-// is finished before a record of another topic is processed, and before the turn ends.
-func (t *Task) Deferred(create func() Work) Work {
-	for _, d := range t.deferred {
-		if d.operator == t.Operator {
-			return d.work
-		}
-	}
-	work := create()
-	t.deferred = append(t.deferred, deferredWork{t.Operator, work})
-	return work
-}
-
-func (t *Task) finishDeferred() {
-	for len(t.deferred) > 0 && t.err == nil {
-		d := t.deferred[0]
-		t.deferred, t.Operator = t.deferred[1:], d.operator
-		d.work.Finish(t)
-	}
+	return err == nil
 }

@@ -31,9 +31,11 @@ const TombstoneRetention = 24 * time.Hour
 func (t *Task) setPhase(phase Phase) {
 	w := t.worker
 	for _, in := range t.inputs {
-		in.batches = nil
 		in.setPaused(w.Client, false)
 		w.stopConsuming(in.partition)
+		if t.phase == Running {
+			t.resume(in, Commit{})
+		}
 	}
 	for _, s := range t.states {
 		w.stopConsuming(s.changelog)
@@ -52,8 +54,10 @@ func (t *Task) startRestoring() error {
 	} else if err != nil {
 		return err
 	}
+	t.now, t.progress, t.published = Position{}, progress{}, progress{}
+	t.alignment = alignment{peers: t.alignment.peers}
 	for _, in := range t.inputs {
-		in.committed = committed[in.partition]
+		t.resume(in, committed[in.partition])
 	}
 	return t.consumeChangelogs(Restoring)
 }
@@ -86,7 +90,7 @@ func (t *Task) consumeChangelogs(phase Phase) error {
 func (s *State) checkContinuity(start int64) error {
 	w, position := s.task.worker, s.checkpoint.Position
 	isBehind := position > 0 && position+1 < s.end // by more than a transaction marker
-	if position > s.end || isBehind && s.age() > TombstoneRetention {
+	if position > s.end || (isBehind && s.age() > TombstoneRetention) {
 		w.Log.Warn("local state is too old for its changelog, or ahead of it: restoring all of it", "changelog", s.changelog)
 		if err := s.clearDisk(); err != nil {
 			return err
@@ -151,11 +155,12 @@ func (t *Task) startRunning() error {
 			if in.committed > 0 {
 				w.Log.Warn("the committed offset is not in the log: continuing at its start", "partition", in.partition, "offset", in.committed, "start", start)
 			}
-			in.committed = start
+			t.resume(in, Commit{Offset: start})
 		}
-		in.fetched, in.end = in.committed, ends[in.partition]
+		in.fetched, in.end, in.lastBatch = in.committed, ends[in.partition], w.Host.Now()
 		w.consume(in.partition, in.committed, t, func(b Batch) { t.enqueue(in, b) })
 	}
+	t.refreshProgress()
 	t.logProgress()
 	return t.err
 }

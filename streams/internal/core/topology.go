@@ -1,5 +1,7 @@
 package core
 
+import "time"
+
 // Topology is an application without its types.
 type Topology struct {
 	Name      string
@@ -8,10 +10,29 @@ type Topology struct {
 	Sinks     []*Sink
 	Stores    []*StoreSpec
 	Links     []Link
-	Mistakes  []error // found while the topology was built
+	Timers    []*Timer // in the order of their operators
+	Mistakes  []error  // found while the topology was built
+	Finishers []func() // complete the topology when all operators are known
 
 	SkipsBadRecords bool
 	DeadLetters     *Sink // gets the records that are skipped; may be nil
+
+	IdleTimeout      time.Duration
+	NeverIdle        bool
+	FollowsWallClock bool
+	WallClockDelay   time.Duration
+	LongestGrace     int64 // of all operators, in milliseconds
+
+	tiePairs [][2]*Source // see PreferTable
+}
+
+// Finish calls the Finishers once.
+func (t *Topology) Finish() {
+	for len(t.Finishers) > 0 {
+		finish := t.Finishers[0]
+		t.Finishers = t.Finishers[1:]
+		finish()
+	}
 }
 
 // Operator identifies a step of the topology in errors and diagrams.
@@ -28,9 +49,9 @@ type Source struct {
 	Topic       string
 	Partitioner Partitioner
 	Readers     []Reader
-	Time        func(*Record) int64 // returns the event time; nil for the record's timestamp
-	WinsTies    bool                // it updates a table, which records of other sources with the same time should see
-	KeyedBy     *Operator           // an operator that relies on the partitioner; may be nil
+	Time        func(*Record) (ms int64, kind TimeKind) // returns the event time; nil for the record's timestamp
+	IsDecodable func(*Record) bool
+	KeyedBy     *Operator // an operator that relies on the partitioner; may be nil
 
 	// These are set for repartition topics only.
 	Upstream []*Source
@@ -52,6 +73,7 @@ type Sink struct {
 	Topic       string
 	Partitioner Partitioner
 	Operator    *Operator
+	Broadcasts  bool // each partition gets all records
 }
 
 // StoreSpec describes a store.
@@ -61,6 +83,8 @@ type StoreSpec struct {
 	Schema    Schema
 	Source    *Source // one of those that are partitioned like the store
 	Operators []*Operator
+	UsesTime  bool // its operator reads the watermark
+	IsGlobal  bool // all of its partitions have the same rows
 }
 
 // Link states that an operator needs the same partition of several sources in one task.

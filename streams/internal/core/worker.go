@@ -23,7 +23,8 @@ type Config struct {
 	Log            *slog.Logger
 	ExactlyOnce    bool // the client uses transactions
 	CommitInterval time.Duration
-	CacheBytes     int // may be changed between steps
+	IdleTimeout    time.Duration // that of the Topology, except in tests; may be changed between steps
+	CacheBytes     int
 }
 
 // Worker runs the tasks of one instance. It must be discarded after any error.
@@ -33,41 +34,56 @@ type Worker struct {
 	sinkPartitions []int32  // by Sink.Index
 	sinkLimits     []Limits // by Sink.Index
 	assignment     Assignment
-	consumers      map[Partition]consumer
+	consumers      map[Partition]*consumer
+	clocks         []*sharedClock
+	byProgressKey  map[string]*Task
 
 	lastPoll, lastCommit, lastMaintenance time.Time
 }
 
 // consumer takes the batches of a partition.
 type consumer struct {
-	task *Task
-	take func(Batch)
+	task      *Task // nil for the progress topic
+	take      func(Batch)
+	next      int64
+	lastBatch time.Time
 }
 
 // NewWorker returns a worker without assigned tasks. It deletes local state from before a reset.
 func NewWorker(c Config) (*Worker, error) {
-	w := &Worker{Config: c, consumers: map[Partition]consumer{}, lastMaintenance: c.Host.Now()}
+	w := &Worker{
+		Config: c, consumers: map[Partition]*consumer{}, byProgressKey: map[string]*Task{},
+		lastMaintenance: c.Host.Now(),
+	}
 	for _, sink := range c.Plan.Sinks {
 		w.sinkPartitions = append(w.sinkPartitions, c.Plan.Partitions[sink.Topic])
 		w.sinkLimits = append(w.sinkLimits, c.Plan.Limits[sink.Topic])
 	}
-	for _, spec := range c.Plan.Tasks {
+	for _, tasks := range c.Plan.relatedTasks() {
+		w.clocks = append(w.clocks, &sharedClock{tasks: tasks, newest: -1})
+	}
+	ranks := c.Plan.ranks()
+	for id, spec := range c.Plan.Tasks {
 		t := &Task{worker: w, spec: spec, phase: Unassigned, since: c.Host.Now(), byStore: make([]*State, len(c.Plan.Stores))}
 		for i, p := range spec.Inputs() {
-			t.inputs = append(t.inputs, &input{source: spec.Stage.Sources[i], partition: p})
+			t.inputs = append(t.inputs,
+				&input{source: spec.Stage.Sources[i], partition: p, rank: ranks[spec.Stage.Sources[i]]})
 		}
 		for _, store := range spec.Stage.Stores {
 			if err := t.openState(store); err != nil {
 				return nil, err
 			}
 		}
-		w.tasks = append(w.tasks, t)
+		t.findRoutes(TaskID(id))
+		w.tasks, w.byProgressKey[t.progressKey()] = append(w.tasks, t), t
 	}
 	return w, nil
 }
 
 func (t *Task) openState(store *StoreSpec) (err error) {
-	s := &State{task: t, changelog: Partition{store.Changelog, t.spec.Partition}}
+	s := &State{
+		task: t, changelog: Partition{store.Changelog, t.spec.Partition}, limits: t.worker.Plan.Limits[store.Changelog],
+	}
 	s.disk = t.worker.Disk.Store(s.changelog)
 	t.states, t.byStore[store.Index] = append(t.states, s), s
 	if s.checkpoint, err = s.disk.Checkpoint(); err != nil {
@@ -102,12 +118,12 @@ func (w *Worker) Assign(a Assignment) error {
 			return t.err
 		}
 	}
-	return nil
+	return w.consumeProgress()
 }
 
 // Step does a bounded amount of work. If there is none, it waits for at most 100 ms.
 func (w *Worker) Step() error {
-	for _, part := range []func() error{w.maintain, w.poll, w.process, w.commitIfDue} {
+	for _, part := range []func() error{w.maintain, w.poll, w.advanceIdleInputs, w.process, w.commitIfDue} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -118,7 +134,7 @@ func (w *Worker) Step() error {
 func (w *Worker) since(t time.Time) time.Duration { return w.Host.Now().Sub(t) }
 
 func (w *Worker) consume(p Partition, offset int64, t *Task, take func(Batch)) {
-	w.consumers[p] = consumer{t, take}
+	w.consumers[p] = &consumer{t, take, offset, w.Host.Now()}
 	w.Client.Consume(p, offset)
 }
 
@@ -133,7 +149,8 @@ func (w *Worker) stopConsuming(p Partition) {
 func (w *Worker) poll() error {
 	wait := min(pollInterval, w.CommitInterval-w.since(w.lastCommit))
 	if len(w.readyTasks()) > 0 {
-		if wait = 0; w.since(w.lastPoll) < pollInterval {
+		wait = 0
+		if w.since(w.lastPoll) < min(pollInterval, w.CommitInterval) {
 			return nil
 		}
 	}
@@ -147,6 +164,13 @@ func (w *Worker) poll() error {
 		return err
 	}
 	w.lastPoll = w.Host.Now()
+	if err := w.deliver(batches); err != nil {
+		return err
+	}
+	batches, err = w.skipGaps()
+	if err != nil {
+		return err
+	}
 	return w.deliver(batches)
 }
 
@@ -160,7 +184,7 @@ func (t *Task) prepareToPoll() error {
 		return t.startRunning()
 	}
 	for _, in := range t.inputs {
-		in.setPaused(t.worker.Client, len(in.batches) >= maxBatches)
+		in.setPaused(t.worker.Client, t.phase == Running && t.hasEnough(in))
 	}
 	return nil
 }
@@ -169,11 +193,21 @@ func (w *Worker) deliver(batches []Batch) error {
 	var tasks []*Task
 	byTask := map[*Task][]Batch{}
 	for _, b := range batches {
-		if c, ok := w.consumers[b.From]; ok {
-			if byTask[c.task] = append(byTask[c.task], b); len(byTask[c.task]) == 1 {
-				tasks = append(tasks, c.task)
-			}
+		c := w.consumers[b.From]
+		if c == nil {
+			continue
 		}
+		if b.Next > 0 {
+			c.next, c.lastBatch = b.Next, w.Host.Now()
+		}
+		if c.task == nil {
+			c.take(b)
+			continue
+		}
+		if byTask[c.task] == nil {
+			tasks = append(tasks, c.task)
+		}
+		byTask[c.task] = append(byTask[c.task], b)
 	}
 	return w.inParallel(tasks, func(t *Task) {
 		for _, b := range byTask[t] {
@@ -197,13 +231,31 @@ func (w *Worker) tasksWhere(match func(*Task) bool) []*Task {
 	return slices.DeleteFunc(slices.Clone(w.tasks), func(t *Task) bool { return !match(t) })
 }
 
+func (w *Worker) runningTasks() []*Task {
+	return w.tasksWhere(func(t *Task) bool { return t.phase == Running })
+}
+
+// refresh advances the running tasks to their next steps.
+func (w *Worker) refresh() {
+	running := w.runningTasks()
+	for _, t := range running {
+		t.nextStep()
+		t.refreshProgress()
+	}
+	for _, t := range running {
+		t.align()
+	}
+}
+
 func (w *Worker) readyTasks() []*Task {
-	return w.tasksWhere(func(t *Task) bool { return t.nextInput() != nil })
+	w.refresh()
+	return w.tasksWhere((*Task).isReady)
 }
 
 func (w *Worker) process() error {
 	return w.inParallel(w.readyTasks(), func(t *Task) {
-		if t.process(); t.err == nil {
+		t.process()
+		if t.err == nil {
 			t.stop(t.produce())
 		}
 	})

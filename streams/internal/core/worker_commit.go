@@ -10,7 +10,7 @@ import (
 type commit struct {
 	*Worker
 	changed []*Task
-	offsets Offsets
+	offsets Commits
 	ends    Offsets // of the changelogs, after the changes
 }
 
@@ -24,7 +24,10 @@ func (w *Worker) commitIfDue() error {
 // Commit makes the work since the last commit permanent. The disk is written last, so it never
 // has a change that may be aborted. If the process ends before that, the changelog has the rest.
 func (w *Worker) Commit() error {
-	c := w.newCommit()
+	c, err := w.newCommit()
+	if err != nil {
+		return err
+	}
 	steps := []func() error{c.writeChangelogs, c.commitAndShrink, c.applyChanges}
 	switch mutant.Active {
 	case mutant.EarlyOffsets:
@@ -42,17 +45,23 @@ func (w *Worker) Commit() error {
 	return nil
 }
 
-func (w *Worker) newCommit() *commit {
-	c := &commit{Worker: w, offsets: Offsets{}}
-	c.changed = w.tasksWhere(func(t *Task) bool {
-		return t.phase == Running && slices.ContainsFunc(t.inputs, func(in *input) bool { return in.position() > in.committed })
-	})
-	for _, t := range c.changed {
+func (w *Worker) newCommit() (*commit, error) {
+	w.refresh()
+	c := &commit{Worker: w, offsets: Commits{}}
+	for _, t := range w.runningTasks() {
+		if t.err != nil {
+			return nil, t.err
+		}
+		hasRead := slices.ContainsFunc(t.inputs, func(in *input) bool { return in.offset() > in.committed })
+		if !hasRead && !t.hasWorked && t.progress == t.published {
+			continue
+		}
+		c.changed = append(c.changed, t)
 		for _, in := range t.inputs {
-			c.offsets[in.partition] = in.position()
+			c.offsets[in.partition] = t.checkpoint(in)
 		}
 	}
-	return c
+	return c, nil
 }
 
 func (c *commit) flush() (err error) {
@@ -67,6 +76,8 @@ func (c *commit) writeChangelogs() error {
 		}
 	}
 	err := c.inParallel(c.changed, func(t *Task) {
+		t.publishProgress()
+		t.stop(t.produce())
 		for i := 0; i < len(t.states) && t.err == nil; i++ {
 			t.stop(t.states[i].writeChangelog())
 		}
@@ -116,8 +127,9 @@ func (c *commit) commitAndShrink() (err error) {
 
 func (c *commit) applyChanges() error {
 	return c.inParallel(c.changed, func(t *Task) {
+		t.hasWorked = false
 		for _, in := range t.inputs {
-			in.committed = in.position()
+			in.committed = c.offsets[in.partition].Offset
 		}
 		for _, s := range t.states {
 			if len(s.changes) > 0 {

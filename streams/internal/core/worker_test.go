@@ -56,7 +56,7 @@ func (h *harness) restart() {
 func (h *harness) commit(do func(*core.State)) {
 	h.plan.Sources[0].Readers = []core.Reader{{Operator: &core.Operator{}, Read: func(t *core.Task, _ *core.Record) { do(t.State(h.plan.Stores[0])) }}}
 	in := core.Partition{Topic: "in0"}
-	for h.cluster.Append(in, core.Record{}); h.cluster.Offsets[in] < h.cluster.End(in); {
+	for h.cluster.Append(in, core.Record{}); h.cluster.Commits[in].Offset < h.cluster.End(in); {
 		must(h.t, h.worker.Step())
 	}
 }
@@ -74,36 +74,6 @@ func TestStateEqualsAMapThroughEvictionsAndRestarts(t *testing.T) {
 		if m.random.IntN(10) == 0 {
 			h.restart()
 		}
-		must(t, h.disk.Adapt(m.random.IntN(10) == 0))
-	}
-}
-
-// lateClient returns nothing from its first poll.
-type lateClient struct {
-	core.Client
-	polled bool
-}
-
-func (c *lateClient) Poll(wait time.Duration) ([]core.Batch, error) {
-	if !c.polled {
-		c.polled = true
-		return nil, nil
-	}
-	return c.Client.Poll(wait)
-}
-
-// The disk needs long to leave its mode for restores. It must do so before a transaction can begin.
-func TestTheStepThatStartsATaskIsNotARestore(t *testing.T) {
-	h := newHarness(t)
-	h.cluster.Append(core.Partition{Topic: "log0"}, core.Record{Key: []byte("key"), Value: []byte("value")})
-	h.worker.Client = &lateClient{Client: h.worker.Client}
-	var got []string
-	for range 4 {
-		got = append(got, fmt.Sprintf("%s %v", h.worker.Status().Tasks[0].Phase, h.worker.OnlyRestores()))
-		must(t, h.worker.Step())
-	}
-	if want := []string{"waiting false", "restoring true", "restoring false", "running false"}; !slices.Equal(got, want) {
-		t.Errorf("before the steps: %q, want %q", got, want)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -21,25 +20,14 @@ type Disk struct {
 	// ID identifies the instance. It stays the same as long as the directory exists.
 	ID string
 
-	dir        string
-	cacheBytes int
-	log        *slog.Logger
-	lock       *pebble.Lock
-	unsynced   atomic.Bool
-	closing    chan struct{}
-	synced     chan error // the result of syncPeriodically
-
-	mu   sync.RWMutex // Adapt holds it while it replaces the database
-	db   *pebble.DB   // nil if that has failed
-	mode mode
-
-	reads, writes, writtenBytes atomic.Int64 // of keys, since the last Adapt
-	excessReads                 int64        // see hasFrequentReads
-	bytesUntilLook              int64        // see hasLargeFiles
-	restoredBytes               int64        // since a task last ran
+	db       *pebble.DB
+	lock     *pebble.Lock
+	unsynced atomic.Bool
+	closing  chan struct{}
+	synced   chan error // the result of syncPeriodically
 }
 
-// Open opens or creates a state directory. The database uses up to three times cacheBytes.
+// Open opens or creates a state directory. The database uses about three times cacheBytes.
 func Open(dir string, cacheBytes int, log *slog.Logger) (*Disk, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("state directory: %w", err)
@@ -48,8 +36,9 @@ func Open(dir string, cacheBytes int, log *slog.Logger) (*Disk, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lock state directory %s: %w: each instance needs its own Options.Dir", dir, err)
 	}
-	d := &Disk{dir: dir, cacheBytes: cacheBytes, log: log, lock: lock, mode: small, closing: make(chan struct{}), synced: make(chan error, 1)}
-	if d.db, err = pebble.Open(dir, d.options()); err != nil {
+	d := &Disk{lock: lock, closing: make(chan struct{}), synced: make(chan error, 1)}
+	d.db, err = pebble.Open(dir, options(lock, cacheBytes, log))
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open state directory %s: %w: %s", dir, err, damageAdvice), lock.Close())
 	}
 	go func() { d.synced <- d.syncPeriodically() }()
@@ -62,38 +51,24 @@ func Open(dir string, cacheBytes int, log *slog.Logger) (*Disk, error) {
 const damageAdvice = "if the state directory is damaged, delete it; the state is restored from the changelogs"
 
 func (d *Disk) loadID() error {
-	id, err := d.get([]byte("id"))
+	id, err := get(d.db, []byte("id"))
 	if err == nil && id == nil {
 		id = []byte(rand.Text())
-		err = errors.Join(d.db.Set([]byte("id"), id, pebble.NoSync), d.sync(d.db))
+		err = d.db.Set([]byte("id"), id, pebble.Sync)
 	}
 	d.ID = string(id)
 	return err
 }
 
-// use calls do while the database is open. do must not call use.
-func (d *Disk) use(do func(*pebble.DB) error) error {
-	d.mu.RLock()
-	defer d.mu.RUnlock()
-	if d.db == nil {
-		return pebble.ErrClosed
+func get(from pebble.Reader, key []byte) ([]byte, error) {
+	found, closer, err := from.Get(key)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
 	}
-	return do(d.db)
-}
-
-func (d *Disk) get(key []byte) (value []byte, err error) {
-	d.reads.Add(1)
-	err = d.use(func(db *pebble.DB) error {
-		found, closer, err := db.Get(key)
-		if errors.Is(err, pebble.ErrNotFound) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		value = bytes.Clone(found)
-		return closer.Close()
-	})
-	return value, err
+	value := bytes.Clone(found)
+	return value, closer.Close()
 }
 
 // syncInterval limits what must be restored after a crash.
@@ -107,28 +82,19 @@ func (d *Disk) syncPeriodically() (err error) {
 		case <-ticks:
 		}
 		if d.unsynced.Swap(false) {
-			err = d.use(d.sync)
+			err = d.sync()
 		}
 	}
 	return err
 }
 
 // sync makes all writes durable.
-func (d *Disk) sync(db *pebble.DB) error {
-	if d.mode.hasLog() {
-		return db.LogData(nil, pebble.Sync)
-	}
-	return db.Flush()
-}
+func (d *Disk) sync() error { return d.db.LogData(nil, pebble.Sync) }
 
 // Close syncs and closes the database. No store may be in use.
 func (d *Disk) Close() error {
 	close(d.closing)
-	err := <-d.synced
-	if d.db != nil {
-		err = errors.Join(err, d.sync(d.db), d.db.Close())
-	}
-	return errors.Join(err, d.lock.Close())
+	return errors.Join(<-d.synced, d.sync(), d.db.Close(), d.lock.Close())
 }
 
 // logger is a pebble.Logger.
@@ -150,7 +116,7 @@ func (l logger) dataCorruption(info pebble.DataCorruptionInfo) {
 }
 
 // backgroundError treats a full disk as a failed write of the log. Pebble would repeat its flush
-// without end, and not every mode has a log.
+// without end.
 func (l logger) backgroundError(err error) {
 	if errors.Is(err, syscall.ENOSPC) {
 		l.Fatalf("%v", err)

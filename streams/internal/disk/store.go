@@ -20,36 +20,44 @@ const (
 
 const prefixLength = 8
 
+// view is a core.View.
+type view struct {
+	reader pebble.Reader
+	prefix []byte
+}
+
 // store is a core.Store.
 type store struct {
-	disk   *Disk
-	prefix []byte
+	view
+	disk *Disk
 }
 
 // Store implements core.Disk.
 func (d *Disk) Store(changelog core.Partition) core.Store {
 	hash := sha256.Sum256([]byte(changelog.String()))
-	return &store{d, hash[:prefixLength]}
+	return &store{view{d.db, hash[:prefixLength]}, d}
 }
 
-func (s *store) key(tag byte, rest []byte) []byte {
+func (s *store) Snapshot(read func(core.View) error) error {
+	snapshot := s.disk.db.NewSnapshot()
+	err := read(&view{snapshot, s.prefix})
+	return errors.Join(err, snapshot.Close())
+}
+
+func (s *view) key(tag byte, rest []byte) []byte {
 	return append(append(append(make([]byte, 0, prefixLength+1+len(rest)), s.prefix...), tag), rest...)
 }
 
-func (s *store) Get(key []byte) ([]byte, error) { return s.disk.get(s.key(valueTag, key)) }
+func (s *view) Get(key []byte) ([]byte, error) { return get(s.reader, s.key(valueTag, key)) }
 
-func (s *store) Scan(from, to []byte, visit func(key, value []byte) bool) error {
+func (s *view) Scan(from, to []byte, visit func(key, value []byte) bool) error {
 	bounds := &pebble.IterOptions{LowerBound: s.key(valueTag, from), UpperBound: s.key(valueTag, to)}
 	if to == nil {
 		bounds.UpperBound = s.key(endTag, nil)
 	} else if bytes.Compare(from, to) >= 0 {
 		return nil
 	}
-	return s.disk.use(func(db *pebble.DB) error { return scan(db, bounds, visit) })
-}
-
-func scan(db *pebble.DB, bounds *pebble.IterOptions, visit func(key, value []byte) bool) error {
-	it, err := db.NewIter(bounds)
+	it, err := s.reader.NewIter(bounds)
 	if err != nil {
 		return err
 	}
@@ -62,18 +70,13 @@ func scan(db *pebble.DB, bounds *pebble.IterOptions, visit func(key, value []byt
 }
 
 func (s *store) Apply(changes []core.Change, c core.Checkpoint) error {
-	size := batchBytes(changes)
-	s.disk.writes.Add(int64(len(changes)))
-	s.disk.writtenBytes.Add(int64(size))
 	defer s.disk.unsynced.Store(true)
-	return s.disk.use(func(db *pebble.DB) error {
-		batch := db.NewBatchWithSize(size)
-		err := s.fill(batch, changes, c)
-		if err == nil {
-			err = batch.Commit(pebble.NoSync)
-		}
-		return errors.Join(err, batch.Close())
-	})
+	batch := s.disk.db.NewBatchWithSize(batchBytes(changes))
+	err := s.fill(batch, changes, c)
+	if err == nil {
+		err = batch.Commit(pebble.NoSync)
+	}
+	return errors.Join(err, batch.Close())
 }
 
 // batchBytes returns enough room for a batch with the changes and a checkpoint.
@@ -102,15 +105,11 @@ func (s *store) fill(batch *pebble.Batch, changes []core.Change, c core.Checkpoi
 }
 
 func (s *store) DeleteRange(from, to []byte) error {
-	return s.disk.deleteRange(s.key(valueTag, from), s.key(valueTag, to))
-}
-
-func (d *Disk) deleteRange(from, to []byte) error {
-	return d.use(func(db *pebble.DB) error { return db.DeleteRange(from, to, pebble.NoSync) })
+	return s.disk.db.DeleteRange(s.key(valueTag, from), s.key(valueTag, to), pebble.NoSync)
 }
 
 func (s *store) Checkpoint() (c core.Checkpoint, err error) {
-	value, err := s.disk.get(s.key(checkpointTag, nil))
+	value, err := get(s.reader, s.key(checkpointTag, nil))
 	if value != nil {
 		_, err = binary.Decode(value, binary.BigEndian, &c)
 	}
@@ -118,5 +117,5 @@ func (s *store) Checkpoint() (c core.Checkpoint, err error) {
 }
 
 func (s *store) Clear() error {
-	return s.disk.deleteRange(s.key(checkpointTag, nil), s.key(endTag, nil))
+	return s.disk.db.DeleteRange(s.key(checkpointTag, nil), s.key(endTag, nil), pebble.NoSync)
 }

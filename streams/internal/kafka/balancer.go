@@ -24,7 +24,7 @@ type Balancer struct {
 
 // ProtocolName depends on the layout, so the broker admits only instances with the same tasks.
 func (b *Balancer) ProtocolName() string {
-	return fmt.Sprintf("go-streams-1-%.6x", sha256.Sum256([]byte(b.Plan.Layout())))
+	return fmt.Sprintf("go-streams-2-%.6x", sha256.Sum256([]byte(b.Plan.Layout())))
 }
 
 // IsCooperative returns true: tasks keep running during a rebalance.

@@ -44,6 +44,7 @@ type Client struct {
 	admin  *kadm.Client
 	plan   *core.Plan
 	purges sync.WaitGroup
+	batchLimits
 	membership
 	producer
 }
@@ -51,7 +52,11 @@ type Client struct {
 // Connect returns a client whose calls end with ctx. It must be closed.
 func Connect(ctx context.Context, cfg Config) (c *Client, err error) {
 	c = &Client{Config: cfg}
+	if err := c.loadClientLimit(); err != nil {
+		return nil, err
+	}
 	required := []kgo.Opt{
+		kgo.ProducerBatchMaxBytesFn(c.batchBytes),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(), kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(),
 	}
@@ -73,8 +78,9 @@ func (c *Client) newClient(required ...kgo.Opt) (*kgo.Client, error) {
 	defaults := []kgo.Opt{
 		kgo.ClientID(c.Topology.Name), kgo.DisableClientMetrics(),
 		kgo.MetadataMinAge(100 * time.Millisecond), kgo.MetadataMaxAge(metadataInterval),
-		kgo.FetchMaxWait(100 * time.Millisecond), kgo.FetchMaxPartitionBytes(64 << 10), kgo.FetchMaxBytes(4 << 20),
-		kgo.MaxBufferedRecords(8 << 10), kgo.ProducerLinger(0), kgo.ConcurrentTransactionsBackoff(2 * time.Millisecond),
+		kgo.FetchMaxWait(100 * time.Millisecond), kgo.FetchMaxPartitionBytes(128 << 10), kgo.FetchMaxBytes(4 << 20),
+		kgo.MaxBufferedRecords(32 << 10), kgo.ProducerLinger(0),
+		kgo.ConcurrentTransactionsBackoff(2 * time.Millisecond),
 		kgo.RetryBackoffFn(func(tries int) time.Duration { return retryDelay << min(tries, 6) }),
 	}
 	client, err := kgo.NewClient(slices.Concat(defaults, c.Options, required)...)

@@ -49,13 +49,21 @@ func ToBatch(p kgo.FetchTopicPartition) core.Batch {
 		From: core.Partition{Topic: p.Topic, Index: p.Partition}, Records: make([]core.Record, 0, len(p.Records)),
 		End: p.LastStableOffset,
 	}
+	var headers []core.Header
 	for _, r := range p.Records {
-		if b.Next = r.Offset + 1; r.Attrs.IsControl() {
+		b.Next = r.Offset + 1
+		if r.Attrs.IsControl() {
 			continue
 		}
 		record := core.Record{Key: r.Key, Value: r.Value, Time: r.Timestamp.UnixMilli(), Offset: r.Offset}
-		for _, h := range r.Headers {
-			record.Headers = append(record.Headers, core.Header(h))
+		if n := len(r.Headers); n > 0 {
+			if len(headers) < n {
+				headers = make([]core.Header, max(n, len(p.Records)))
+			}
+			record.Headers, headers = headers[:n:n], headers[n:]
+		}
+		for i, h := range r.Headers {
+			record.Headers[i] = core.Header(h)
 		}
 		b.Records = append(b.Records, record)
 	}

@@ -3,6 +3,7 @@ package kafka
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -26,7 +27,8 @@ type producer struct {
 // delivery is the records of one call of Produce.
 type delivery struct {
 	records []kgo.Record
-	pending int // franz-go calls promises one after the other
+	headers []kgo.RecordHeader // of all records
+	pending int                // franz-go calls promises one after the other
 }
 
 var deliveries = sync.Pool{New: func() any { return new(delivery) }}
@@ -61,9 +63,11 @@ func newDelivery(outputs []core.Output) *delivery {
 	for i := range outputs {
 		o := &outputs[i]
 		d.records = append(d.records, kgo.Record{Topic: o.To.Topic, Partition: o.To.Index, Key: o.Key, Value: o.Value, Timestamp: time.UnixMilli(o.Time)})
+		first := len(d.headers)
 		for _, h := range o.Headers {
-			d.records[i].Headers = append(d.records[i].Headers, kgo.RecordHeader(h))
+			d.headers = append(d.headers, kgo.RecordHeader(h))
 		}
+		d.records[i].Headers = slices.Clip(d.headers[first:])
 	}
 	return d
 }
@@ -82,6 +86,8 @@ func (c *Client) acknowledged(d *delivery, r *kgo.Record, err error) {
 	c.ends[p] = max(c.ends[p], last.Offset+1)
 	c.mu.Unlock()
 	clear(d.records)
+	clear(d.headers)
+	d.headers = d.headers[:0]
 	deliveries.Put(d)
 }
 
@@ -98,7 +104,7 @@ func (c *Client) Flush() (ends core.Offsets, err error) {
 //
 // During a rebalance the commit is repeated in the new generation. That is safe while the member
 // id is the same: the member then took part in every rebalance, and claimed its tasks in each.
-func (c *Client) Commit(offsets core.Offsets) error {
+func (c *Client) Commit(offsets core.Commits) error {
 	err := c.retry(func() error {
 		_, generation := c.group.GroupMetadata()
 		if generation < 0 { // the broker would not check the member
@@ -117,6 +123,10 @@ func (c *Client) Commit(offsets core.Offsets) error {
 	if err == nil && c.inTransaction {
 		err = c.data.EndTransaction(c.ctx, kgo.TryCommit)
 		c.inTransaction = err != nil
+	}
+	if errors.Is(err, kerr.OffsetMetadataTooLarge) {
+		return fmt.Errorf(
+			"commit: %w: raise offset.metadata.max.bytes of the brokers to 12 bytes for each input partition", err)
 	}
 	return c.failure("commit", err)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/streams/internal/core"
@@ -37,43 +38,55 @@ func ByTopic(partitions iter.Seq[core.Partition]) iter.Seq2[string, []core.Parti
 }
 
 // Committed returns the stable offsets of the group, or core.ErrUnstable.
-func (r Requests) Committed(partitions []core.Partition) (core.Offsets, error) {
-	offsets := core.Offsets{}
+func (r Requests) Committed(partitions []core.Partition) (core.Commits, error) {
+	commits := core.Commits{}
 	for _, p := range partitions {
-		offset, err := r.committed(p)
+		c, err := r.committed(p)
 		if errors.Is(err, kerr.UnstableOffsetCommit) {
 			return nil, core.ErrUnstable
 		} else if err != nil {
 			return nil, err
 		}
-		if offset >= 0 {
-			offsets[p] = offset
+		if c.Offset >= 0 {
+			commits[p] = c
 		}
 	}
-	return offsets, nil
+	return commits, nil
 }
 
 var errIncomplete = errors.New("the response lacks a partition")
 
-func (r Requests) committed(p core.Partition) (int64, error) {
+func (r Requests) committed(p core.Partition) (c core.Commit, err error) {
 	req := kmsg.OffsetFetchRequest{RequireStable: true, Groups: []kmsg.OffsetFetchRequestGroup{{
 		Group: r.Plan.Name, MemberEpoch: -1,
 		Topics: []kmsg.OffsetFetchRequestGroupTopic{{Topic: p.Topic, TopicID: r.Plan.TopicIDs[p.Topic], Partitions: []int32{p.Index}}},
 	}}}
 	resp, err := req.RequestWith(r.Context, r.To)
 	if err != nil || len(resp.Groups) != 1 {
-		return 0, cmp.Or(err, errIncomplete)
+		return c, cmp.Or(err, errIncomplete)
 	}
 	g := resp.Groups[0]
 	if g.ErrorCode != 0 || len(g.Topics) != 1 || len(g.Topics[0].Partitions) != 1 {
-		return 0, cmp.Or(kerr.ErrorForCode(g.ErrorCode), errIncomplete)
+		return c, cmp.Or(kerr.ErrorForCode(g.ErrorCode), errIncomplete)
 	}
-	return g.Topics[0].Partitions[0].Offset, kerr.ErrorForCode(g.Topics[0].Partitions[0].ErrorCode)
+	found := g.Topics[0].Partitions[0]
+	c.Offset = found.Offset
+	if found.Metadata != nil {
+		c.Metadata = *found.Metadata
+	}
+	return c, kerr.ErrorForCode(found.ErrorCode)
+}
+
+// Timestamps of ListOffsets.
+const earliest, latest = -2, -1
+
+// Ends returns high watermarks.
+func (r Requests) Ends(partitions []core.Partition) (core.Offsets, error) {
+	return r.listOffsets(partitions, latest)
 }
 
 // Bounds returns log start offsets and high watermarks.
 func (r Requests) Bounds(partitions []core.Partition) (starts, ends core.Offsets, err error) {
-	const earliest, latest = -2, -1
 	if starts, err = r.listOffsets(partitions, earliest); err == nil {
 		ends, err = r.listOffsets(partitions, latest)
 	}
@@ -123,4 +136,28 @@ func (r Requests) DeleteRecords(offsets core.Offsets) error {
 		}
 	}
 	return err
+}
+
+// NextOffset returns the end of the batches at an offset if they have no records or markers, and
+// otherwise that offset. r.To must lead the partition.
+func (r Requests) NextOffset(p core.Partition, offset int64) (int64, error) {
+	wanted := kmsg.NewFetchRequestTopicPartition()
+	wanted.Partition, wanted.FetchOffset, wanted.PartitionMaxBytes = p.Index, offset, 16<<10
+	req := kmsg.NewPtrFetchRequest()
+	req.IsolationLevel = 1
+	req.Topics = []kmsg.FetchRequestTopic{{
+		Topic: p.Topic, TopicID: r.Plan.TopicIDs[p.Topic], Partitions: []kmsg.FetchRequestTopicPartition{wanted},
+	}}
+	resp, err := req.RequestWith(r.Context, r.To)
+	if err != nil || len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+		return offset, err
+	}
+	fetched, next := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{
+		KeepControlRecords: true, Offset: offset, IsolationLevel: kgo.ReadCommitted(), Topic: p.Topic,
+		Partition: p.Index,
+	}, &resp.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+	if fetched.Err != nil || len(fetched.Records) > 0 {
+		return offset, fetched.Err
+	}
+	return next, nil
 }

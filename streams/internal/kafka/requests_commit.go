@@ -19,12 +19,14 @@ type Committer struct {
 }
 
 // Commit commits offsets outside of a transaction.
-func (c Committer) Commit(offsets core.Offsets) error {
+func (c Committer) Commit(offsets core.Commits) error {
 	req := kmsg.OffsetCommitRequest{Group: c.Plan.Name, MemberID: c.MemberID, Generation: c.Generation, RetentionTimeMillis: -1}
 	for topic, group := range ByTopic(maps.Keys(offsets)) {
 		t := kmsg.OffsetCommitRequestTopic{Topic: topic, TopicID: c.Plan.TopicIDs[topic]}
 		for _, p := range group {
-			t.Partitions = append(t.Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: p.Index, Offset: offsets[p], LeaderEpoch: -1})
+			t.Partitions = append(t.Partitions, kmsg.OffsetCommitRequestTopicPartition{
+				Partition: p.Index, Offset: offsets[p].Offset, Metadata: new(offsets[p].Metadata), LeaderEpoch: -1,
+			})
 		}
 		req.Topics = append(req.Topics, t)
 	}
@@ -38,7 +40,9 @@ func (c Committer) Commit(offsets core.Offsets) error {
 }
 
 // CommitInTransaction adds offsets to the open transaction of a producer.
-func (c Committer) CommitInTransaction(offsets core.Offsets, transactionalID string, producerID int64, epoch int16) error {
+func (c Committer) CommitInTransaction(
+	offsets core.Commits, transactionalID string, producerID int64, epoch int16,
+) error {
 	add := kmsg.AddOffsetsToTxnRequest{TransactionalID: transactionalID, ProducerID: producerID, ProducerEpoch: epoch, Group: c.Plan.Name}
 	if added, err := add.RequestWith(c.Context, c.To); err != nil {
 		return err
@@ -52,7 +56,9 @@ func (c Committer) CommitInTransaction(offsets core.Offsets, transactionalID str
 	for topic, group := range ByTopic(maps.Keys(offsets)) {
 		t := kmsg.TxnOffsetCommitRequestTopic{Topic: topic, TopicID: c.Plan.TopicIDs[topic]}
 		for _, p := range group {
-			t.Partitions = append(t.Partitions, kmsg.TxnOffsetCommitRequestTopicPartition{Partition: p.Index, Offset: offsets[p], LeaderEpoch: -1})
+			t.Partitions = append(t.Partitions, kmsg.TxnOffsetCommitRequestTopicPartition{
+				Partition: p.Index, Offset: offsets[p].Offset, Metadata: new(offsets[p].Metadata), LeaderEpoch: -1,
+			})
 		}
 		req.Topics = append(req.Topics, t)
 	}

@@ -19,6 +19,8 @@ var (
 		"cleanup.policy": new("compact"), "segment.bytes": new("67108864"),
 		"delete.retention.ms": new(fmt.Sprint(core.TombstoneRetention.Milliseconds())),
 	}
+	// Each start reads all of the progress topic, so its segments are small.
+	progressConfig = map[string]*string{"cleanup.policy": new("compact"), "segment.bytes": new("1048576")}
 	// Repartitioned records keep their event time, and stay until they are processed.
 	repartitionConfig = map[string]*string{
 		"cleanup.policy": new("delete"), "segment.bytes": new("67108864"), "retention.ms": new("-1"), "retention.bytes": new("-1"),
@@ -81,6 +83,8 @@ func (c *Client) ensure(topic string, partitions int32) (kmsg.MetadataResponseTo
 	config := compactedConfig
 	if strings.HasSuffix(topic, "-repartition") {
 		config = repartitionConfig
+	} else if topic == c.plan.ProgressPartition().Topic {
+		config = progressConfig
 	}
 	if _, err := c.admin.CreateTopic(c.ctx, partitions, c.Replicas, config, topic); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return t, c.failure("create topic "+topic, err)

@@ -36,13 +36,22 @@ func (d Disk) Clone() Disk {
 func (s *store) Get(key []byte) ([]byte, error) { return bytes.Clone(s.values[string(key)]), nil }
 
 func (s *store) Scan(from, to []byte, visit func(key, value []byte) bool) error {
-	for _, key := range slices.Sorted(maps.Keys(s.values)) {
-		if key >= string(from) && (to == nil || key < string(to)) && !visit([]byte(key), s.values[key]) {
+	var keys []string
+	for key := range s.values {
+		if key >= string(from) && (to == nil || key < string(to)) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	for _, key := range keys {
+		if !visit([]byte(key), s.values[key]) {
 			break
 		}
 	}
 	return nil
 }
+
+func (s *store) Snapshot(read func(core.View) error) error { return read(s) }
 
 func (s *store) Apply(changes []core.Change, c core.Checkpoint) error {
 	for _, r := range changes {

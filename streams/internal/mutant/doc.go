@@ -12,4 +12,9 @@ const (
 	WallClock    = "window closed by wall-clock time"
 	OneSidedJoin = "join misses the later side"
 	EarlyApply   = "store updated before the transaction ended"
+
+	EarlyWatermark   = "watermark overtakes its records"
+	AbortedWatermark = "watermark of an aborted transaction"
+	FastestInput     = "maximum of the watermarks"
+	DeadIsIdle       = "dead instance taken for idle"
 )

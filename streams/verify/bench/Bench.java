@@ -39,7 +39,7 @@ public class Bench {
     static Topology topology(String kind) {
         StreamsBuilder builder = new StreamsBuilder();
         switch (kind) {
-            case "wordcount" -> builder.<String, String>stream("left").flatMapValues(line -> Arrays.asList(line.split(" ")))
+            case "wordcount", "keys" -> builder.<String, String>stream("left").flatMapValues(line -> Arrays.asList(line.split(" ")))
                 .selectKey((key, word) -> word).repartition().peek(Bench::count)
                 .groupByKey().count().toStream().to("out", Produced.with(Serdes.String(), Serdes.Long()));
             case "join" -> builder.<String, String>stream("left")

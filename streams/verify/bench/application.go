@@ -56,7 +56,14 @@ func isRunning(tasks []streams.TaskStatus) bool {
 func newApplication(name, kind string, count func(string) bool) *streams.App {
 	app, topic := streams.New(name), streams.NewTopic[string, string]
 	switch left := app.Stream(topic("left")); kind {
-	case "wordcount":
+	case "backlog3", "backlog30":
+		left.KeyBy("products", func(p string) string { return p }).Filter(count).
+			Window(streams.Tumbling(time.Hour).Grace(30*time.Minute)).
+			Fold(streams.NewStore[string, int]("counts"), streams.Count).
+			Final(func(product string, _ streams.Span, n int) (string, int) {
+				return product, n
+			}).To(streams.NewTopic[string, int]("out"))
+	case "wordcount", "keys":
 		left.FlatMap(strings.Fields).KeyBy("words", func(w string) string { return w }).Filter(count).
 			Fold(streams.NewStore[string, int]("counts"), streams.Count).Changes().To(streams.NewTopic[string, int]("out"))
 	case "join":

@@ -5,13 +5,30 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/streams"
 )
 
-const partitions = 4
+const (
+	partitions = 4
+	dayMs      = 24 * 60 * 60 * 1000
+)
+
+// keyIn returns a key of a partition.
+func keyIn(partition int) []byte {
+	key := []byte{0}
+	for int(streams.Murmur2.Partition(key, partitions)) != partition {
+		key[0]++
+	}
+	return key
+}
 
 // writeInput creates the topics, and returns the number of results that the input causes.
 func (t trial) writeInput() (results int, err error) {
@@ -38,7 +55,20 @@ func generate(name string, write func(topic string, key, value []byte, ms int)) 
 	switch name {
 	case "wordcount": // one of 10,000 words in each record
 		for ; results < *records; results++ {
-			write("left", nil, fmt.Append(nil, "word", random.Uint64()%10_000), 0)
+			write("left", nil, fmt.Append(nil, "word", random.Uint64()%10_000), results/100)
+		}
+	case "keys": // 3 million different words for 10 million records, in a fixed random order
+		distinct := uint64(*records) * 3 / 10
+		for ; results < *records; results++ {
+			write("left", nil, fmt.Append(nil, "word", uint64(results)*2_654_435_761%distinct), results/100)
+		}
+	case "backlog3", "backlog30": // 3 or 30 days of sales; four stores have 70, 20, 8 and 2 % of them
+		days, _ := strconv.Atoi(strings.TrimPrefix(name, "backlog")) // digits
+		perDay := *records / 30
+		for ; results < days*perDay; results++ {
+			store, _ := slices.BinarySearch([]uint64{69, 89, 97}, random.Uint64()%100)
+			write("left", keyIn(store), fmt.Append(nil, "product", random.Uint64()%1000),
+				(results-days*perDay)*dayMs/perDay)
 		}
 	case "join": // 1,000 pairs in a second, each with its own key
 		for ; results < *records/2; results++ {

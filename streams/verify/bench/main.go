@@ -26,9 +26,11 @@ import (
 )
 
 var (
-	binary    = flag.String("odradek", "../../bin/odradek", "the broker's binary")
-	records   = flag.Int("records", 10_000_000, "input records of wordcount and join; the state to restore has 100 bytes for each")
-	cases     = flag.String("cases", "wordcount,join,restore", "what to measure")
+	binary  = flag.String("odradek", "../../bin/odradek", "the broker's binary")
+	records = flag.Int("records", 10_000_000,
+		"input records, or a tenth for backlog3; the state to restore has 100 bytes for each")
+	cases = flag.String("cases", "wordcount,keys,join,restore,backlog3,backlog30",
+		"what to measure; the backlogs only with go")
 	libraries = flag.String("libraries", "go,java", "go, java, java-cached (with the record cache, which drops intermediate counts)")
 )
 
@@ -65,7 +67,7 @@ func measureCase(name string) (err error) {
 	t := trial{name, dir, cluster.Nodes[0].Addr}
 	results, err := t.writeInput()
 	for library := range strings.SplitSeq(*libraries, ",") {
-		if err == nil {
+		if err == nil && (library == "go" || !strings.HasPrefix(name, "backlog")) {
 			err = t.measure(library, results)
 		}
 		if err == nil && name == "restore" {
