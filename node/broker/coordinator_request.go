@@ -116,7 +116,7 @@ func (c *partitionCoordinator) checkWritable(req kmsg.Request) *kerr.Error {
 	return nil
 }
 
-// Receive drops the request. The group does not change: a member stays until its session times out,
+// Receive ends the request. The group does not change: a member stays until its session times out,
 // as in Kafka.
 func (f cancelCoordinatorRequest) Receive(s *shard, from int) {
 	if c := s.coordinators[f.Key]; c != nil {

@@ -44,12 +44,11 @@ func (r *Runtime) handle(req *Request) {
 	r.Step(func(now env.Time, out *Outcome) { r.state.Handle(now, req, out) })
 }
 
-// DropRequest drops the response to a request whose client has disconnected. The StateMachine is
-// not affected.
+// DropRequest ends a request whose client has disconnected, with an error. Without one the sender would keep the
+// request for ever. The StateMachine is not affected.
 func (r *Runtime) DropRequest(from RequestID) {
 	if token, waits := r.tokens[from]; waits {
-		delete(r.tokens, from)
-		delete(r.requests, token)
+		r.respond(token, nil, kerr.RequestTimedOut)
 	}
 }
 

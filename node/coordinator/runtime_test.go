@@ -187,11 +187,16 @@ func TestALostEndOfTheLogIsLoadedAgain(t *testing.T) {
 	}
 }
 
-func TestCancelledRequestsGetNoResponse(t *testing.T) {
+func TestACancelledRequestEndsAtOnceAndIsCarriedOut(t *testing.T) {
 	w := newLoadedWorld(t)
 	w.request(&add{by: []int64{1}})
 	w.runtime.DropRequest(coordinator.RequestID{Number: w.lastID})
-	if w.finishAll(); len(w.responses) > 0 || w.tally.sum != 1 {
+	if len(w.responses) != 1 {
+		t.Fatal("the sender still waits for a response")
+	}
+	clear(w.responses)
+	w.finishAll()
+	if len(w.responses) > 0 || w.tally.sum != 1 {
 		t.Fatal(w.responses)
 	}
 }
