@@ -2,6 +2,7 @@ package replicas
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -103,6 +104,8 @@ type AppendJob struct {
 		results [1]AppendResult
 		waits   [1]appendWait
 	} // memory for the one part that nearly every request has
+
+	recordErrors int // in all results
 }
 
 // appendWait waits until one part is acknowledged.
@@ -219,7 +222,9 @@ func (j *AppendJob) finishPart(i int, err error) {
 		return
 	}
 	j.waits[i].finished = true
+	j.request.Parts[i].Records, j.waits[i].batch = nil, record.Validated{} // a job stays in queues after its timeout
 	j.results[i].SetError(err)
+	j.limitRecordErrors(&j.results[i])
 	if isExpected(j.results[i].Code) {
 		j.results[i].LogStart = -1
 	}
@@ -227,6 +232,15 @@ func (j *AppendJob) finishPart(i int, err error) {
 		j.s.Timers.Remove(j.timeout)
 		j.caller.Appended(j.results)
 	}
+}
+
+// limitRecordErrors shortens the invalid records of a result to one when the request has record.MaxRecordErrors. The
+// message for a record is 40 times as large as a compressed record.
+func (j *AppendJob) limitRecordErrors(r *AppendResult) {
+	if allowed := max(record.MaxRecordErrors-j.recordErrors, 1); len(r.Records) > allowed {
+		r.Records = slices.Clone(r.Records[:allowed])
+	}
+	j.recordErrors += len(r.Records)
 }
 
 // Fired is called when the request has timed out. Records that were appended may still be
