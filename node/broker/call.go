@@ -29,6 +29,8 @@ type call struct {
 	onDisconnect []func()     // called if the client disconnects before the response
 	endWait      func()       // ends a long wait because another request is behind this one; nil: there is no such wait
 
+	memory, description claim // see shares
+
 	received, started time.Duration // see requestMetrics
 }
 
@@ -53,6 +55,7 @@ func (s *shard) startCall(c *conn, frame []byte, received time.Duration) {
 	switch {
 	case err == nil:
 		s.identifyNode(k)
+		s.claimShares(k)
 		k.cause = c.causeOf(&k.req.Header)
 		s.Out.For(k.cause, func() { s.dispatch(k) })
 	case k.req.Key == wire.APIVersions && errors.Is(err, wire.ErrUnsupportedVersion):
@@ -78,8 +81,15 @@ type singleReply struct {
 	buffer [128]byte
 }
 
-// reply finishes the call with a response.
-func (k *call) reply(resp kmsg.Response) { k.shard.Out.For(k.cause, func() { k.encodeReply(resp) }) }
+// reply finishes the call with a response, perhaps in a later turn.
+func (k *call) reply(resp kmsg.Response) {
+	s := k.shard
+	if s.hasTooManyUnread() && mayBeLarge(k.req.Key) {
+		s.TakeTurn(k.req.Key, func() { s.Out.For(k.cause, func() { k.encodeReply(resp) }) })
+		return
+	}
+	s.Out.For(k.cause, func() { k.encodeReply(resp) })
+}
 
 // encodeReply is reply without the cause.
 func (k *call) encodeReply(resp kmsg.Response) {
@@ -146,6 +156,7 @@ func (k *call) finish() {
 	k.finished = true
 	k.conn.running--
 	if k.conn.closed {
+		k.shard.releaseShares(k)
 		return
 	}
 	k.shard.sendReplies(k.conn)
@@ -154,6 +165,9 @@ func (k *call) finish() {
 
 // disconnected is called when the client has disconnected.
 func (k *call) disconnected() {
+	if k.finished {
+		k.shard.releaseShares(k)
+	}
 	cancel := k.onDisconnect
 	k.onDisconnect = nil
 	for _, f := range cancel {

@@ -49,6 +49,7 @@ type conn struct {
 	needsLogin    bool  // the first SASL login is not complete
 	hasReplied    bool  // replyBytes is set
 	waitsForTurn  bool  // the next request waits for its turn
+	waitsForShare bool  // the next request waits for other requests of the client; see shares
 	startingCalls bool  // startCalls is running
 	paused        bool  // reading from the connection is stopped
 	closed        bool
@@ -89,6 +90,7 @@ func (s *shard) disconnected(ev env.ConnClosed) {
 	if c := s.conns[ev.Conn]; c != nil {
 		c.closed = true
 		s.unread -= c.unread
+		c.waiting = queue[[]byte]{}
 		delete(s.conns, ev.Conn)
 		s.dropThrottle(c)
 		for _, k := range c.calls.items() {
@@ -103,7 +105,8 @@ func (s *shard) startCalls(c *conn) {
 		return
 	}
 	c.startingCalls = true
-	for !c.closed && c.waiting.len() > 0 && (s.canStart(c) || c.endWait() && s.canStart(c)) && !s.mustWaitForQuota(c) && !s.mustWaitForTurn(c) {
+	for !c.closed && c.waiting.len() > 0 && (s.canStart(c) || (c.endWait() && s.canStart(c))) &&
+		!s.mustWaitForQuota(c) && !s.mustWaitForShare(c) && !s.mustWaitForTurn(c) {
 		s.startNext(c)
 	}
 	c.startingCalls = false
@@ -191,7 +194,9 @@ func (s *shard) close(c *conn, reason string) {
 // sendReplies sends the responses that are next in order.
 func (s *shard) sendReplies(c *conn) {
 	for c.calls.len() > 0 && c.calls.items()[0].finished && !c.closed {
-		s.sendReply(c, c.calls.pop())
+		k := c.calls.pop()
+		s.sendReply(c, k)
+		s.releaseShares(k)
 	}
 }
 

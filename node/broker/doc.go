@@ -9,7 +9,8 @@
 //	                                        v
 //	                            every shard replays the records, then the response is sent
 //
-// A request takes this path: conn.go orders the requests of a connection, call.go parses one,
+// A request takes this path: conn.go orders the requests of a connection, shares.go and turns.go those
+// of all clients, call.go parses one,
 // and its row in package wire says where it goes: to a coordinator, to the controller, or to the handler
 // that the file api_*.go of its API registers (handlers.go). The comment at the top of that file lists
 // the versions and what is special about the API. Requests for several partitions go to their shards by

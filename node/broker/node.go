@@ -17,7 +17,8 @@ type node struct {
 	shards int         // number of shards
 	limits wire.Limits // of the memory for one request
 
-	unreadBytes int // limit of each shard for responses that clients have not read
+	unreadBytes  int // limit of each shard for responses that clients have not read
+	runningBytes int // limit of each shard for requests that have started
 }
 
 // New returns the machines of a node: the controller, and the shards if the node is a broker. All
@@ -31,6 +32,7 @@ func New(c *config.Broker, rng *rand.Rand) ([]env.Machine, error) {
 		n.shards = 0
 	}
 	n.unreadBytes = c.ClientMemory() / 4 / max(1, n.shards) // the rest is for requests and for the system's delay
+	n.runningBytes = c.ClientMemory() / max(1, n.shards)
 	machines := []env.Machine{controller.New(c, n.shards, fork(rng))}
 	for i := range n.shards {
 		machines = append(machines, newShard(n, i+1, fork(rng)))

@@ -41,6 +41,8 @@ type shard struct {
 	conns           map[env.ConnID]*conn
 	replyBytes      map[int16]int // size of the last response by API key, for connections without one
 	quotas          quotaUsage
+	memory          shares // bytes of the requests that have started
+	descriptions    shares // number of such requests; see isDescription
 	metadataCache   metadataCache
 	configCalls     queue[*call]            // large DescribeConfigs requests; the first one is being carried out
 	unread          int                     // bytes of responses in memory that clients have not read
@@ -75,6 +77,8 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 		conns:         map[env.ConnID]*conn{},
 		replyBytes:    map[int16]int{},
 		quotas:        newQuotaUsage(n.config),
+		memory:        newShares(max(n.runningBytes, minRunningBytes)),
+		descriptions:  newShares(maxDescriptions),
 		pingers:       map[int32]*leaderPinger{},
 		fetches:       map[uint64]*fetch{},
 		remoteFetches: map[remoteFetch]*fetch{},

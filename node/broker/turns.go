@@ -29,7 +29,7 @@ func (s *shard) mustWaitForTurn(c *conn) bool {
 		c.waitsForTurn = true
 		s.TakeTurn(c.nextKey(), func() {
 			c.waitsForTurn = false
-			if !c.closed && c.waiting.len() > 0 && s.canStart(c) {
+			if !c.closed && c.waiting.len() > 0 && s.canStart(c) && !s.mustWaitForShare(c) {
 				s.startNext(c)
 			}
 			s.startCalls(c)
@@ -53,8 +53,15 @@ func (s *shard) isHeavy(c *conn) bool {
 	if !c.hasReplied {
 		expected = s.replyBytes[key]
 	}
-	return expected > heavyBytes || len(c.waiting.items()[0]) > heavyBytes
+	return s.hasTooManyUnread() || expected > heavyBytes || len(c.waiting.items()[0]) > heavyBytes
 }
+
+// hasTooManyUnread reports whether the unread responses exceed the limit of the shard. Then requests and large
+// responses take turns, because the host can close connections only between batches of events.
+func (s *shard) hasTooManyUnread() bool { return s.unread > s.node.unreadBytes }
+
+// mayBeLarge reports whether the response to an API comes from other shards, and may have any size.
+func mayBeLarge(key int16) bool { return isDescription(key) || key == int16(kmsg.JoinGroup) }
 
 // recordReply remembers the size of a response.
 func (s *shard) recordReply(c *conn, key int16, bytes int) {

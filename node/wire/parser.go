@@ -37,7 +37,9 @@ func (p *Parser) Parse(frame []byte) (req Request, err error) {
 	}
 	msg := p.newBody(h.Key)
 	msg.SetVersion(h.Version)
-	if err := checkBody(msg, body, p.limits.budgetFor(frame)); err != nil {
+	budget := p.limits.budgetFor(frame)
+	checked := walk(msg, body, budget)
+	if err := checked.result(); err != nil {
 		return req, fmt.Errorf("%s v%d: %w", KeyName(h.Key), h.Version, err)
 	}
 	if err := p.decodeBody(msg, body); err != nil {
@@ -48,7 +50,7 @@ func (p *Parser) Parse(frame []byte) (req Request, err error) {
 			return req, fmt.Errorf("%s v%d: %w", KeyName(h.Key), h.Version, err)
 		}
 	}
-	req.Body = msg
+	req.Body, req.DecodedBytes = msg, int(budget-checked.budget)
 	return req, nil
 }
 

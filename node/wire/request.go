@@ -12,6 +12,8 @@ type Request struct {
 	// Body is nil if ParseRequest failed. Bytes in it, such as the records of a Produce request,
 	// refer to the frame; strings are copies.
 	Body kmsg.Request
+	// DecodedBytes is an upper bound for the memory of Body, without the frame.
+	DecodedBytes int
 }
 
 // Limits bound the memory that one request may decode to: min(Max, Base + PerByte*len(frame))

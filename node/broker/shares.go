@@ -1,0 +1,193 @@
+package broker
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/env"
+	"odradek/node/wire"
+)
+
+// The limits of a connection do not bound the requests that have started. A client can open many connections, and a
+// Produce goes on after its connection is closed. So a shard divides two resources among clients:
+//
+//	memory:       of all requests, from their start until their responses are next in order
+//	descriptions: number of requests for which other shards collect a response of unknown size
+//
+// A client may use as much as is left for all others. Beyond that its requests wait, in the order of their arrival,
+// and count as the memory of their connections (env.Holding).
+const (
+	minRunningBytes = 64 << 20 // least limit of a shard for memory
+	maxDescriptions = 16
+
+	callBytes     = 1 << 10 // memory of a call, without its request
+	decodedFactor = 4       // a handler needs up to this multiple of the memory of a decoded request
+	smallRequest  = 1 << 10 // bytes up to which a request never waits for memory, unless it is a Produce
+)
+
+// shares is one resource of a shard.
+//
+// Invariant: byClient has the shares that are used or blocked; blocked has those with waiting connections.
+type shares struct {
+	limit, total int
+	byClient     map[clientKey]*share
+	blocked      queue[*share]
+	hasTurn      bool // a turn will look for a waiting request that may start
+}
+
+// clientKey identifies a client. It has no client id, because clients choose these.
+type clientKey struct {
+	principal, host string
+	isNode          bool
+}
+
+// share is the part of one client.
+type share struct {
+	key     clientKey
+	used    int
+	waiting queue[*conn]
+}
+
+// claim is what a call uses of a resource.
+type claim struct {
+	amount int
+	share  *share // nil: it counts only in the total
+}
+
+func newShares(limit int) shares { return shares{limit: limit, byClient: map[clientKey]*share{}} }
+
+// isDescription reports whether a few bytes of a request can make other shards copy much of their state.
+func isDescription(key int16) bool {
+	switch kmsg.Key(key) {
+	case kmsg.OffsetFetch, kmsg.ListGroups, kmsg.DescribeGroups, kmsg.ConsumerGroupDescribe, kmsg.ListTransactions,
+		kmsg.DescribeTransactions, kmsg.DescribeProducers, kmsg.DescribeLogDirs:
+		return true
+	}
+	return false
+}
+
+// claimShares counts a call that starts.
+func (s *shard) claimShares(k *call) {
+	c := k.conn
+	key := clientKey{c.principal, c.host, c.budget != env.ClientBudget}
+	k.memory = s.memory.claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
+	if isDescription(k.req.Key) {
+		k.description = s.descriptions.claim(key, 1)
+	}
+}
+
+// releaseShares ends the counting of a finished call, and drops its request. It may be called again.
+func (s *shard) releaseShares(k *call) {
+	k.frame = nil // the partition may refer to a Produce that has timed out
+	if k.produce != nil {
+		clear(k.produce.parts)
+	}
+	s.memory.release(&k.memory)
+	s.descriptions.release(&k.description)
+	s.scheduleWaiting(&s.memory)
+	s.scheduleWaiting(&s.descriptions)
+}
+
+// claim adds to what a client uses. While the resource is hardly used it does not look up the client.
+func (all *shares) claim(key clientKey, amount int) claim {
+	all.total += amount
+	if all.total <= all.limit/16 {
+		return claim{amount: amount}
+	}
+	own := all.byClient[key]
+	if own == nil {
+		own = &share{key: key}
+		all.byClient[key] = own
+	}
+	own.used += amount
+	return claim{amount, own}
+}
+
+// release removes a claim, and sets it to zero.
+func (all *shares) release(c *claim) {
+	all.total -= c.amount
+	if c.share != nil {
+		c.share.used -= c.amount
+		all.removeIfUnused(c.share)
+	}
+	*c = claim{}
+}
+
+func (all *shares) removeIfUnused(own *share) {
+	if own.used == 0 && own.waiting.len() == 0 {
+		delete(all.byClient, own.key)
+	}
+}
+
+// hasRoom reports whether a client may start a request. Others cannot take a small part of the limit from it.
+func (all *shares) hasRoom(own *share) bool {
+	return own.used <= max(all.limit-all.total, all.limit/64)
+}
+
+// mustWaitForShare reports whether the next request of a connection waits for other requests of its client.
+// Followers never wait.
+func (s *shard) mustWaitForShare(c *conn) bool {
+	if c.waitsForShare || c.waitsForTurn || c.budget == env.NodeBudget {
+		return c.waitsForShare
+	}
+	key := c.nextKey()
+	if isDescription(key) {
+		s.waitUnlessRoom(c, &s.descriptions)
+	}
+	if !c.waitsForShare && (key == wire.Produce || len(c.waiting.items()[0]) > smallRequest) {
+		s.waitUnlessRoom(c, &s.memory)
+	}
+	return c.waitsForShare
+}
+
+// waitUnlessRoom adds a connection to those that wait, if its client has no room or an earlier request waits.
+func (s *shard) waitUnlessRoom(c *conn, all *shares) {
+	if all.total <= all.limit/2 && all.blocked.len() == 0 {
+		return
+	}
+	isNode := c.budget != env.ClientBudget || s.isOtherBroker(c, s.parser.ClientID(c.waiting.items()[0]))
+	own := all.byClient[clientKey{c.principal, c.host, isNode}]
+	if own == nil || (own.waiting.len() == 0 && all.hasRoom(own)) {
+		return
+	}
+	if own.waiting.len() == 0 {
+		all.blocked.push(own)
+	}
+	own.waiting.push(c)
+	c.waitsForShare = true
+}
+
+// scheduleWaiting takes a turn for the requests that wait for a resource.
+func (s *shard) scheduleWaiting(all *shares) {
+	if all.blocked.len() == 0 || all.hasTurn {
+		return
+	}
+	all.hasTurn = true
+	s.TakeTurn(all.blocked.items()[0].waiting.items()[0].runningKey, func() {
+		all.hasTurn = false
+		c := all.popWaiting()
+		if c == nil {
+			return
+		}
+		c.waitsForShare = false
+		if !c.closed && c.waiting.len() > 0 && s.canStart(c) {
+			s.startNext(c)
+		}
+		s.startCalls(c)
+		s.scheduleWaiting(all)
+	})
+}
+
+// popWaiting removes and returns the first waiting connection of the next client that has room, or nil.
+func (all *shares) popWaiting() (c *conn) {
+	for left := all.blocked.len(); left > 0 && c == nil; left-- {
+		own := all.blocked.pop()
+		if all.hasRoom(own) {
+			c = own.waiting.pop()
+		}
+		if own.waiting.len() > 0 {
+			all.blocked.push(own)
+		}
+		all.removeIfUnused(own)
+	}
+	return c
+}

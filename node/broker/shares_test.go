@@ -1,0 +1,147 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/env"
+	"odradek/node/machine"
+	"odradek/node/wire"
+)
+
+// holdCalls replaces the handler of an API by one that only collects the calls.
+func holdCalls(t *testing.T, req kmsg.Request) *[]*call {
+	index, held := wire.APIForKey(req.Key()).Index(), new([]*call)
+	old := handlers[index]
+	t.Cleanup(func() { handlers[index] = old })
+	handlers[index] = func(_ *shard, k *call) { *held = append(*held, k) }
+	return held
+}
+
+// finishAll finishes the calls that are held, and those that start then. It returns their number.
+func (s *testShard) finishAll(held *[]*call) (finished int) {
+	s.Out = env.NewOutbox(1)
+	for ; len(*held) > 0; finished++ {
+		k := (*held)[0]
+		*held = (*held)[1:]
+		s.TakeTurn(0, k.replyNothing)
+		for _, e := range s.Out.Take() {
+			if send, ok := e.(env.Send); ok {
+				s.mailbox = append(s.mailbox, env.Message{From: 1, Body: send.Body})
+			}
+		}
+		s.run()
+		s.Out = env.NewOutbox(1)
+	}
+	return finished
+}
+
+// padded returns the request with an unknown tagged field of 1 MiB.
+func padded(req kmsg.Request, tags *kmsg.Tags) kmsg.Request {
+	tags.Set(99, make([]byte, 1<<20))
+	return req
+}
+
+func TestAClientGetsOnlyItsShareOfRunningRequests(t *testing.T) {
+	const conns = 100
+	produce, fetch := &kmsg.ProduceRequest{Version: 9}, &kmsg.FetchRequest{Version: 12}
+	for _, c := range []struct {
+		req  kmsg.Request
+		most int
+	}{
+		{padded(produce, &produce.UnknownTags), 34},
+		{padded(fetch, &fetch.UnknownTags), 34},
+		{&kmsg.DescribeProducersRequest{}, 9},
+	} {
+		t.Run(kmsg.NameForKey(c.req.Key()), func(t *testing.T) {
+			s, held := newTestShard(1<<30), holdCalls(t, c.req)
+			s.connect(conns)
+			for conn := range env.ConnID(conns) {
+				s.request(conn+1, c.req, 1)
+			}
+			s.run()
+			started := len(*held)
+			if started < c.most/2 || started > c.most {
+				t.Fatalf("%d requests run, want at most %d", started, c.most)
+			}
+
+			for _, k := range *held {
+				s.mailbox = append(s.mailbox, env.ConnClosed{Conn: k.conn.id})
+			}
+			s.mailbox = append(s.mailbox, env.ConnOpened{Conn: conns + 1, Principal: "User:other"})
+			s.request(conns+1, c.req, 1)
+			s.run()
+			if len(*held) != started+1 || (*held)[started].conn.principal != "User:other" {
+				t.Fatalf("%d more requests run, want only that of the other client", len(*held)-started)
+			}
+
+			if finished := s.finishAll(held); finished != conns+1 {
+				t.Errorf("%d of %d requests have run", finished, conns+1)
+			}
+			if s.memory.total+s.descriptions.total+len(s.memory.byClient)+len(s.descriptions.byClient) != 0 {
+				t.Errorf("still counted: %+v, %+v", s.memory, s.descriptions)
+			}
+		})
+	}
+}
+
+func TestFinishedRequestsBehindAWaitingOneCountUntilTheConnectionEnds(t *testing.T) {
+	produce := &kmsg.ProduceRequest{Version: 9}
+	s, held := newTestShard(1<<30), holdCalls(t, produce)
+	s.connect(1)
+	s.request(1, padded(produce, &produce.UnknownTags), 100)
+	s.run()
+	first := (*held)[0]
+	*held = (*held)[1:]
+	if finished := s.finishAll(held); finished > 34 {
+		t.Errorf("%d MiB of requests wait for the first response", finished)
+	}
+	s.mailbox = append(s.mailbox, env.ConnClosed{Conn: 1})
+	s.run()
+	s.finishAll(&[]*call{first})
+	if s.memory.total != 0 || first.frame != nil {
+		t.Errorf("%d bytes are counted, %d are kept", s.memory.total, len(first.frame))
+	}
+}
+
+func TestRequestsTakeTurnsWhileTooManyResponsesAreUnread(t *testing.T) {
+	const conns = 50
+	s := newTestShard(100 << 10)
+	s.connect(conns)
+	for conn := range env.ConnID(conns) {
+		s.request(conn+1, kmsg.NewPtrApiVersionsRequest(), 1) // a small last response
+	}
+	s.run()
+	for conn := range env.ConnID(conns) {
+		s.request(conn+1, describeAll(), 1)
+	}
+	s.run()
+	if s.turns < conns-5 {
+		t.Errorf("only %d of %d large responses were made in turns", s.turns, conns)
+	}
+}
+
+func TestLargeResponsesTakeTurnsWhileTooManyAreUnread(t *testing.T) {
+	const conns = 20
+	join := &kmsg.JoinGroupRequest{}
+	s, held := newTestShard(100<<10), holdCalls(t, join)
+	s.connect(conns)
+	for conn := range env.ConnID(conns) {
+		s.request(conn+1, join, 1)
+	}
+	s.run()
+	s.Out = env.NewOutbox(1)
+	members := []kmsg.JoinGroupResponseMember{{ProtocolMetadata: make([]byte, 1<<20)}}
+	for _, k := range *held {
+		k.reply(&kmsg.JoinGroupResponse{Members: members})
+	}
+	if s.unread > 2<<20 {
+		t.Errorf("%d bytes were encoded in one step", s.unread)
+	}
+	s.mailbox = append(s.mailbox, env.Message{From: 1, Body: machine.NextTurn{}})
+	s.run()
+	if len(s.replies) != conns-1 {
+		t.Errorf("%d responses follow in turns", len(s.replies))
+	}
+}
