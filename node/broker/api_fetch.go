@@ -74,6 +74,9 @@ func (s *shard) handleFetch(k *call, req *kmsg.FetchRequest) {
 	if req.ReplicaState.ID >= 0 {
 		k.endWait = func() { s.SendMessage(to, endFetchWait{id}) }
 	}
+	if s.memory.isScarce() {
+		req.MaxWaitMillis = min(req.MaxWaitMillis, maxScarceWaitMillis)
+	}
 	isThrottled := k.conn.throttle != nil && k.conn.throttle.limitFetch(req)
 	sendToShard(s, to, fetchRequest{ID: id, Req: req, Listener: k.conn.listener, From: k.checkedSender(), IsThrottled: isThrottled}, k.replyFetch)
 }

@@ -19,6 +19,8 @@ const (
 	minRunningBytes = 64 << 20 // least limit of a shard for memory
 	maxDescriptions = 16
 
+	maxScarceWaitMillis = 1000 // of a Fetch that starts while memory is scarce: other requests may wait for its end
+
 	callBytes     = 1 << 10 // memory of a call, without its request
 	decodedFactor = 4       // a handler needs up to this multiple of the memory of a decoded request
 	smallRequest  = 1 << 10 // bytes up to which a request never waits for memory, unless it is a Produce
@@ -117,6 +119,9 @@ func (all *shares) removeIfUnused(own *share) {
 		delete(all.byClient, own.key)
 	}
 }
+
+// isScarce reports whether so much is used that requests may have to wait soon.
+func (all *shares) isScarce() bool { return all.total > all.limit/4 }
 
 // hasRoom reports whether a client may start a request. Others cannot take a small part of the limit from it.
 func (all *shares) hasRoom(own *share) bool {

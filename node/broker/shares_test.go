@@ -145,3 +145,15 @@ func TestLargeResponsesTakeTurnsWhileTooManyAreUnread(t *testing.T) {
 		t.Errorf("%d responses follow in turns", len(s.replies))
 	}
 }
+
+func TestAFetchWaitsOnlyBrieflyWhileMemoryIsScarce(t *testing.T) {
+	for used, want := range map[int]int32{0: 60000, minRunningBytes / 2: maxScarceWaitMillis} {
+		s := newTestShard(1 << 30)
+		s.Out, s.memory.total = env.NewOutbox(1), used
+		req := &kmsg.FetchRequest{Version: 12, MaxWaitMillis: 60000}
+		s.handleFetch(&call{shard: s.shard, conn: &conn{closed: true}, req: wire.Request{Body: req}}, req)
+		if req.MaxWaitMillis != want {
+			t.Errorf("%d bytes are used: it waits for %d ms, want %d", used, req.MaxWaitMillis, want)
+		}
+	}
+}
