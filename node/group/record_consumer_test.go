@@ -54,7 +54,7 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 		for _, r := range []Record{epoch.record("g"), target.record("g"), says.record("g", "m"), next.record("g", "m"),
 			match.record("g", "r"), targetRecord("g", "m", wanted)} {
 			if err := h.c.Replay(r, Origin{}); err != nil {
-				t.Fatalf("%x: %v", r, err)
+				t.Fatalf("%v: %v", r, err)
 			}
 		}
 		g := h.c.groups["g"].(*consumerGroup)

@@ -53,7 +53,7 @@ var commonValues = session{
 	"Type": "user", "EntityType": "user", "Match": "own", "Key": "producer_byte_rate", "Mechanism": int64(1),
 	"Iterations": int64(4096), "Salt": []byte("salt"), "SaltedPassword": make([]byte, 32),
 	"Feature": "group.version", "MaxVersionLevel": int64(1), "UpgradeType": int64(1), "Port": int64(1),
-	"AlterClientQuotas.Value": int64(1 << 20), "Forwarded.Principal": "User:" + Admin, "UnregisterBroker.BrokerID": int64(5),
+	"AlterClientQuotas.Value": int64(1 << 20), "Forwarded.Principal": "User:" + Admin,
 
 	"InstanceID": absent, "SubscribedTopicRegex": absent, "ServerAssignor": absent, "Cursor": absent,
 	"ReplicaAssignment": absent, "Assignment": absent, "ForgottenTopics": absent, "Deletions": absent,
@@ -69,7 +69,8 @@ func newSession(rng *rand.Rand, name string) session {
 	s["DescribeConfigs.ResourceType"] = int64(pick(rng, []kmsg.ConfigResourceType{
 		kmsg.ConfigResourceTypeTopic, kmsg.ConfigResourceTypeGroupConfig, kmsg.ConfigResourceTypeClientMetrics,
 	}))
-	s["BrokerEpoch"] = rng.Int64N(16) // a new cluster has small ones
+	s["UnregisterBroker.BrokerID"] = 1 + rng.Int64N(10) // mostly none: without its brokers the cluster has little state
+	s["BrokerEpoch"] = rng.Int64N(16)                   // a new cluster has small ones
 	s["JoinGroup.Metadata"] = (&kmsg.ConsumerMemberMetadata{Topics: []string{name}}).AppendTo(nil)
 	s["MemberAssignment"] = (&kmsg.ConsumerMemberAssignment{
 		Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: name, Partitions: []int32{0}}},

@@ -38,7 +38,7 @@ var victimSetup = []victimRequest{
 	{kmsg.FindCoordinator, 3, nil},
 	{kmsg.FindCoordinator, 3, session{"CoordinatorType": int64(1)}},
 	{kmsg.Produce, 9, session{"TransactionalID": absent}},
-	{kmsg.JoinGroup, 3, session{"SessionTimeoutMillis": int64(1_800_000)}},
+	{kmsg.JoinGroup, 3, session{"SessionTimeoutMillis": int64(1_800_000), "RebalanceTimeoutMillis": int64(60_000)}},
 	{kmsg.SyncGroup, 3, session{"MemberAssignment": []byte(secret)}},
 	{kmsg.OffsetCommit, 8, nil},
 	{kmsg.InitProducerID, 4, session{"TransactionTimeoutMillis": int64(900_000)}},
