@@ -2,10 +2,12 @@ package invariant
 
 import (
 	"fmt"
+	"strings"
 
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/sim/campaign"
+	"odradek/sim/hostile"
 	"odradek/sim/world"
 )
 
@@ -154,8 +156,13 @@ type partitionState struct {
 	wasCleaned       bool         // a replica has a batch that compaction has changed
 }
 
-// violation returns an error that begins with the name of the violated invariant.
+// violation returns an error that begins with the name of the violated invariant. It returns nil for a topic of
+// the hostile client, whose configs need not meet the premises of the invariants: it may be compacted, or
+// acknowledge records before they are synced.
 func (p *partitionState) violation(name, format string, args ...any) error {
+	if strings.HasPrefix(p.name, hostile.OwnPrefix) {
+		return nil
+	}
 	return fmt.Errorf("%s: %s: %s", name, p.name, fmt.Sprintf(format, args...))
 }
 
