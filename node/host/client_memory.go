@@ -77,6 +77,7 @@ func (c *conn) addMemory(total, incomplete int) {
 // setBudget carries out env.SetBudget.
 func (c *conn) setBudget(b env.Budget) {
 	c.isNode.Store(true)
+	c.host.conns.nodes.add(c.ip())
 	pool := &c.host.memory.nodes
 	if b == env.ForwardingBudget {
 		pool = &c.host.memory.forwarding

@@ -43,6 +43,12 @@ func closeAll(listeners []boundListener) {
 
 // accept accepts connections until the listener is closed.
 func (h *host) accept(d boundListener) {
+	serve := func(socket net.Conn) { h.serveInTurn(d.Listener, socket, &h.rates) }
+	if d.InterBroker {
+		queues := h.startAcceptQueues(d.Listener)
+		defer queues.close()
+		serve = queues.add
+	}
 	for {
 		socket, err := d.socket.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -55,22 +61,33 @@ func (h *host) accept(d boundListener) {
 			}
 			continue
 		}
-		if !d.Controller && !h.waitForRate(d.Name, socket) {
-			continue
-		}
-		replacesOther, err := h.awaitRoom(d.Listener, socket)
-		if err != nil {
-			_ = socket.Close()
-			return
-		}
-		if err := h.admit(d.Listener, socket, replacesOther); err != nil {
-			h.refuseLog.printf(env.Warn, "listener %s: closed the connection of %v: %v", d.Name, socket.RemoteAddr(), err)
-			_ = socket.Close()
-			if !d.Controller {
-				h.conns.releaseSlot()
-			}
+		serve(socket)
+	}
+}
+
+// serveInTurn waits until the limits allow a new connection, and begins to serve it. Otherwise it closes it.
+func (h *host) serveInTurn(l Listener, socket net.Conn, rates *connectionRates) {
+	if !l.Controller && !h.waitForRate(rates, l.Name, socket) {
+		return
+	}
+	replacesOther, err := h.awaitRoom(l, socket)
+	if err != nil {
+		_ = socket.Close()
+		return
+	}
+	err = h.admit(l, socket, replacesOther)
+	if err != nil {
+		h.refuse(l, socket, err)
+		if !l.Controller {
+			h.conns.releaseSlot()
 		}
 	}
+}
+
+// refuse closes a new connection, and logs the reason.
+func (h *host) refuse(l Listener, socket net.Conn, reason error) {
+	h.refuseLog.printf(env.Warn, "listener %s: closed the connection of %v: %v", l.Name, socket.RemoteAddr(), reason)
+	_ = socket.Close() // nothing was written
 }
 
 // awaitRoom waits until a new connection has a slot, or replaces another connection. The error is net.ErrClosed when

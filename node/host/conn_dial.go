@@ -60,6 +60,7 @@ func (h *host) connect(ctx context.Context, mailbox *mailbox, e env.Dial, client
 	c.id = e.Conn
 	c.gate.pause(true)
 	h.conns.add(c)
+	h.conns.nodes.add(c.ip())
 	return c, nil
 }
 

@@ -12,7 +12,8 @@ import (
 // use is full, a new connection replaces one that is known not to be a node's, or has had the time to show it:
 //
 //	listener of the controller: any connection to the controller
-//	inter-broker listener:      one on another listener of the broker, as in Kafka, or one that has not logged in
+//	inter-broker listener:      one on another listener of the broker, as in Kafka, or one that has not logged in;
+//	                            for the address of a node, also any from an address without a node
 //
 // It is taken from the address that has most, and is the one that was idle for longest.
 const (
@@ -46,10 +47,12 @@ func (c *connections) evictFor(l Listener, ip netip.Addr, now time.Duration) (vi
 			victim = selectVictim(all)
 		}
 	case l.InterBroker && c.isFullFor(ip):
+		isFromNode := c.nodes.has(ip)
 		victim = selectVictim(candidates(c.all, func(n *conn) bool {
 			isOverdue := n.isLoggingIn.Load() && now-n.accepted > loginGrace
 			hasMore := c.byIP[n.ip()] >= c.byIP[ip] || c.hasNoSlot()
-			return n.limited && (isOverdue || (n.listener != l.Name && hasMore))
+			hasLowerPriority := isFromNode && !c.nodes.has(n.ip())
+			return n.limited && (isOverdue || hasLowerPriority || (n.listener != l.Name && hasMore))
 		}))
 	}
 	if victim != nil {

@@ -19,6 +19,7 @@ const maxDelayedCloses = maxOtherDescriptors / 2
 type connectionRates struct {
 	mu      sync.Mutex
 	rates   quota.ConnectionRates
+	delays  atomic.Bool  // the broker or a listener has a limit
 	closing atomic.Int32 // refused connections that are not closed yet
 }
 
@@ -26,6 +27,7 @@ func (r *connectionRates) configure(l env.LimitConnections) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rates.Configure(l)
+	r.delays.Store(l.Broker > 0 || len(l.ByListener) > 0)
 }
 
 func (r *connectionRates) admit(now time.Duration, listener string, ip netip.Addr) (delay time.Duration, ok bool) {
@@ -36,8 +38,8 @@ func (r *connectionRates) admit(now time.Duration, listener string, ip netip.Add
 
 // waitForRate waits until a listener may serve a new connection. If the client's address is above its
 // quota, it returns false, and the connection is closed.
-func (h *host) waitForRate(listener string, socket net.Conn) bool {
-	delay, ok := h.rates.admit(h.uptime(), listener, remoteIP(socket))
+func (h *host) waitForRate(rates *connectionRates, listener string, socket net.Conn) bool {
+	delay, ok := rates.admit(h.uptime(), listener, remoteIP(socket))
 	if !ok {
 		h.refuseLog.printf(env.Warn, "listener %s: closed the connection of %v: the address is above its quota %v", listener, socket.RemoteAddr(), quota.Connection)
 		go h.closeAfter(delay, socket)

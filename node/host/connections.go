@@ -19,6 +19,7 @@ type connections struct {
 	overrides   map[netip.Addr]int // of perIP, see Config.ConnectionsByIP
 	descriptors descriptorShares   // for connections
 	open        sync.WaitGroup     // counts the connections
+	nodes       nodeAddresses
 
 	mu          sync.Mutex
 	all         map[*conn]struct{}

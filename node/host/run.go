@@ -21,6 +21,7 @@ type host struct {
 	runners     []*runner
 	conns       *connections
 	rates       connectionRates
+	nodeRates   connectionRates // for the addresses of nodes, see acceptQueues
 	memory      *memoryPools
 	buffers     bufferPool
 	requests    requestPool

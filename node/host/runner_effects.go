@@ -29,6 +29,7 @@ func (r *runner) perform(e env.Effect) {
 		r.onConn(e.Conn, func(c *conn) { c.finish(e.Reason) })
 	case env.LimitConnections:
 		r.host.rates.configure(e)
+		r.host.nodeRates.configure(e)
 	case env.WakeAt:
 		r.wakeTimer.set(e.At)
 	case env.Send:
