@@ -64,6 +64,11 @@ func (a *Authorizer) IsNode(from wire.Sender) bool {
 	return a == nil || a.ReportOnly || a.Decide(a.metadata.ACLs(), &from, wire.ClusterAction(kmsg.ACLOperationClusterAction)).Allowed
 }
 
+// SeesNone reports whether every list of a type of resource is empty for a sender. The authorizer may be nil.
+func (a *Authorizer) SeesNone(from wire.Sender, of kmsg.ACLResourceType) bool {
+	return a != nil && !a.ReportOnly && a.AllowsNone(a.metadata.ACLs(), &from, kmsg.ACLOperationDescribe, of)
+}
+
 // client implements wire.Permissions.
 type client struct {
 	Metadata

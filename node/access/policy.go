@@ -91,3 +91,19 @@ func (p *Policy) AllowsAny(acls *Set, from *wire.Sender, op kmsg.ACLOperation, o
 	}
 	return slices.ContainsFunc(acls.byPrincipal[from.Principal], allows) || slices.ContainsFunc(acls.byPrincipal[wildcardPrincipal], allows)
 }
+
+// AllowsNone reports whether an operation is denied on every possible resource of a type. Unlike AllowsAny, which
+// follows Kafka, it agrees with Decide. Its cost depends only on the ACLs about the client.
+func (p *Policy) AllowsNone(acls *Set, from *wire.Sender, op kmsg.ACLOperation, of kmsg.ACLResourceType) bool {
+	onPattern := func(name string, isPrefix bool) Decision {
+		return acls.decide(from, wire.Action{Operation: op, Type: of, Name: name}, !isPrefix)
+	}
+	if p.IsSuperUser(from.Principal) || (p.AllowIfNoACL && !onPattern("", true).hasACLs) {
+		return false
+	}
+	allows := func(e *Entry) bool {
+		return e.Type == of && e.Permission == allow && e.covers(op) && onPattern(e.place()).Allowed
+	}
+	return !slices.ContainsFunc(acls.byPrincipal[from.Principal], allows) &&
+		!slices.ContainsFunc(acls.byPrincipal[wildcardPrincipal], allows)
+}

@@ -68,14 +68,14 @@ func (k *call) replyTopicErrors(req *kmsg.DescribeTopicPartitionsRequest, resp *
 // topicNamesFrom returns the names of the requested topics, or of all that the client sees if none
 // is named: sorted, from the cursor on.
 func (s *shard) topicNamesFrom(k *call, req *kmsg.DescribeTopicPartitionsRequest) func(func(string) bool) {
-	first, sees := "", s.topicFilter(k.checkedSender())
+	first := ""
 	if req.Cursor != nil {
 		first = req.Cursor.Topic
 	}
 	return func(yield func(string) bool) {
 		if len(req.Topics) == 0 {
-			for t := range s.image.TopicsFrom(first) {
-				if (sees == nil || sees(t.Name)) && !yield(t.Name) {
+			for t := range k.visibleTopics(first) {
+				if !yield(t.Name) {
 					return
 				}
 			}

@@ -8,12 +8,17 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/group"
+	"odradek/node/wire"
 )
 
 func init() { addHandler((*shard).listGroups) }
 
 // listGroups handles a ListGroups request.
 func (s *shard) listGroups(k *call, req *kmsg.ListGroupsRequest) {
+	if k.seesNone(kmsg.ACLResourceTypeGroup) && !k.permissions().Sees(wire.ClusterAction(kmsg.ACLOperationDescribe)) {
+		k.reply(kmsg.NewPtrListGroupsResponse())
+		return
+	}
 	group.ShortenFilters(req)
 	s.listFromCoordinators(k, offsetsTopic, func(all []kmsg.Response) { k.reply(mergeGroupLists(all)) })
 }

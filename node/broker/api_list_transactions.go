@@ -15,7 +15,7 @@ func init() { addHandler((*shard).listTransactions) }
 
 // listTransactions handles a ListTransactions request.
 func (s *shard) listTransactions(k *call, req *kmsg.ListTransactionsRequest) {
-	s.listFromCoordinators(k, transactionsTopic, func(all []kmsg.Response) {
+	reply := func(all []kmsg.Response) {
 		resp := mergeTransactionLists(all)
 		if resp.ErrorCode != 0 {
 			k.reply(resp)
@@ -26,7 +26,12 @@ func (s *shard) listTransactions(k *call, req *kmsg.ListTransactionsRequest) {
 			txn.FilterList(req, resp, func() bool { return t.Yield() == nil && !k.conn.closed })
 			return nil
 		}, func(error) { k.reply(resp) })
-	})
+	}
+	if k.seesNone(kmsg.ACLResourceTypeTransactionalId) {
+		reply(nil)
+		return
+	}
+	s.listFromCoordinators(k, transactionsTopic, reply)
 }
 
 // mergeTransactionLists merges several responses into one, or returns the first that has an error.

@@ -45,11 +45,8 @@ func (s *shard) replyMetadata(k *call, req *kmsg.MetadataRequest) {
 	}
 	resp.Topics = []kmsg.MetadataResponseTopic{}
 	if req.Topics == nil || req.Version == 0 && len(req.Topics) == 0 {
-		sees := s.topicFilter(k.checkedSender())
-		for t := range s.image.Topics() {
-			if sees == nil || sees(t.Name) {
-				resp.Topics = append(resp.Topics, s.describeTopic(k, req, t))
-			}
+		for t := range k.visibleTopics("") {
+			resp.Topics = append(resp.Topics, s.describeTopic(k, req, t))
 		}
 	} else {
 		s.listTopics(k, req, resp)

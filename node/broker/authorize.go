@@ -1,8 +1,11 @@
 package broker
 
 import (
+	"iter"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/wire"
 )
@@ -65,6 +68,26 @@ func (s *shard) topicFilter(from *wire.Sender) func(name string) bool {
 	}
 	return func(name string) bool {
 		return s.authorizer.Permissions(*from, int16(kmsg.Metadata)).Sees(wire.TopicAction(kmsg.ACLOperationDescribe, name))
+	}
+}
+
+// seesNone reports whether the client may describe no resource of a type. Its lists then need no work for each name.
+func (k *call) seesNone(of kmsg.ACLResourceType) bool {
+	return k.shard.authorizer.SeesNone(k.sender(), of)
+}
+
+// visibleTopics iterates by name over the topics that the client may describe, from a name on.
+func (k *call) visibleTopics(first string) iter.Seq[*meta.Topic] {
+	return func(yield func(*meta.Topic) bool) {
+		if k.seesNone(kmsg.ACLResourceTypeTopic) {
+			return
+		}
+		sees := k.shard.topicFilter(k.checkedSender())
+		for t := range k.shard.image.TopicsFrom(first) {
+			if (sees == nil || sees(t.Name)) && !yield(t) {
+				return
+			}
+		}
 	}
 }
 

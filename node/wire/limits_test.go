@@ -194,3 +194,12 @@ func TestNamesOfClientSoftware(t *testing.T) {
 		}
 	}
 }
+
+// A client sends this name before it logs in.
+func TestALongNameOfClientSoftwareIsNotDecoded(t *testing.T) {
+	req := &kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareVersion: "1"}
+	req.ClientSoftwareName = strings.Repeat("a", 500_000)
+	if _, err := reparse(req); !errors.Is(err, ErrMalformed) {
+		t.Errorf("a name of 500 KB is decoded: %v", err)
+	}
+}
