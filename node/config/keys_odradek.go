@@ -12,6 +12,11 @@ var odradekKeys = []Key{
 	{"log.scrub.interval.ms", long, new("86400000"), atLeast(1), Supported, "How often all logs are checked for damaged records."},
 	{"odradek.http.address", text, nil, nil, Supported, "HOST:PORT or :PORT at which /metrics, /healthz and /readyz are served over HTTP. Default: none."},
 	{
+		"odradek.initial.version", integer, new("-1"), between(-1, 32767), Supported,
+		"Level of odradek.version with which a new cluster starts, so that older binaries can join it. " +
+			"-1 for the latest.",
+	},
+	{
 		"odradek.journal.batch.bytes", long, new("49152"), atLeast(0), Supported,
 		"Size from which on appended batches are synced in the log's own file and not written to the journal.",
 	},

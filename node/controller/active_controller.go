@@ -67,8 +67,7 @@ func (a *activeController) start() {
 	a.c.decisions.Activate(a.c.Now.Mono, newControllerGrace)
 	a.suspectVoters()
 	if a.c.image.Version() < 0 {
-		minISR, _ := a.c.config.Int("min.insync.replicas")
-		a.proposeInternal(func() []meta.Record { return append(meta.BootstrapRecords(minISR), a.c.initialUsers()...) })
+		a.proposeInternal(a.c.firstRecords)
 	} else if len(a.c.config.FileUsers) > 0 {
 		a.proposeInternal(a.c.initialUsers)
 	}
@@ -178,6 +177,11 @@ func (a *activeController) decideNext(p *proposal) {
 	records, resp := p.decide()
 	if p.response = resp; len(records) == 0 {
 		p.done(resp, nil)
+		return
+	}
+	if err := a.c.image.CheckLevels(records); err != nil {
+		a.c.Out.Logf(env.Error, "a change of the metadata is refused, because the upgrade is not finalized: %v", err)
+		p.done(nil, kerr.UnsupportedVersion)
 		return
 	}
 	values, err := meta.EncodeAll(records)

@@ -33,6 +33,9 @@ type Controller struct {
 
 	diskSpaces []*diskSpace // of the log directories' disks
 
+	level         meta.Level // the finalized level for which levelFinalized was called
+	isSavingLevel bool       // see saveLevel
+
 	fetchedClusterID string // from another controller; "": was not requested
 
 	quorum         *quorum.Quorum           // nil: this node is not a voter, or is still starting

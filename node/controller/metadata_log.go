@@ -44,6 +44,7 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 	}
 	cause := c.active.causeOfCommit()
 	c.Out.For(cause, func() { c.image.MustReplay(first, records...) })
+	c.noteLevel()
 	c.countCommitted(records, epoch)
 	c.publishSecurityChanges(records)
 	if c.shardsStarted {
@@ -116,6 +117,7 @@ func (c *Controller) LoadSnapshot(_ env.Time, end int64, _ int32, values iter.Se
 	}
 	image := meta.ImageFromSnapshot(c.image.ClusterID, end, records)
 	*c.image = *image
+	c.noteLevel()
 	c.publishSecurity()
 	if c.shardsStarted {
 		c.warnOfIgnoredConfigs(records)

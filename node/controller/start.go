@@ -12,6 +12,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
 )
@@ -56,9 +57,15 @@ func (c *Controller) prepare(t *env.Task, startup *logdir.Startup) error {
 			return err
 		}
 	}
+	if err := c.setAsideStaleFiles(t, filesOfLevels, meta.Level(props.Level)); err != nil {
+		return err
+	}
 	votes, err := c.startsAsVoter(t)
 	if err == nil {
 		err = c.openLog(t, votes)
+	}
+	if err == nil {
+		err = c.saveLastLevel(t)
 	}
 	if err != nil {
 		return fmt.Errorf("metadata log: %w", err)
@@ -161,6 +168,7 @@ func (c *Controller) readIdentities(t *env.Task, startup *logdir.Startup) (stora
 			return props, err
 		}
 		props.ClusterID, props.NodeID = dirProps.ClusterID, dirProps.NodeID
+		props.Level = max(props.Level, dirProps.Level)
 		c.addDir(startup, dir, dirProps.DirectoryID)
 	}
 	if props.ClusterID == "" {

@@ -8,10 +8,11 @@ import (
 // BootstrapRecords returns the first records of a new cluster's log: the features, at the
 // levels of Kafka 4.4.0, and min.insync.replicas of the first controller as the default of
 // all brokers. Kafka writes it, too, when eligible leader replicas are enabled (KIP-966).
+// The caller adds the LevelRecord.
 func BootstrapRecords(minISR int64) []Record {
 	records := []Record{&FeatureLevelRecord{metadataVersion, 33}}
 	for _, f := range SupportedFeatures() {
-		if f.Name != metadataVersion && f.Max > 0 {
+		if f.Name != metadataVersion && f.Name != LevelFeature {
 			records = append(records, &FeatureLevelRecord{f.Name, f.Max})
 		}
 	}
@@ -48,12 +49,13 @@ func (im *Image) allBrokersHave(feature string) bool {
 }
 
 // SupportedFeatures returns the features that this version supports, by name (Kafka 4.4.0's
-// MetadataVersion and Feature).
+// MetadataVersion and Feature, and LevelFeature).
 func SupportedFeatures() []FeatureRange {
 	return []FeatureRange{
 		{"eligible.leader.replicas.version", 0, 1},
 		{"group.version", 0, 1},
 		{"metadata.version", 7, 33},
+		{LevelFeature, 0, int16(LatestLevel)},
 		{"share.version", 0, 2},
 		{"streams.version", 0, 1},
 		{"transaction.version", 0, 2},

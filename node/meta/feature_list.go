@@ -29,7 +29,7 @@ func (im *Image) ListFeatures(resp *kmsg.ApiVersionsResponse, version int16) {
 // implemented.
 func isImplemented(feature string) bool {
 	switch feature {
-	case "metadata.version", "eligible.leader.replicas.version", "group.version", "transaction.version":
+	case "metadata.version", "eligible.leader.replicas.version", "group.version", "transaction.version", LevelFeature:
 		return true
 	}
 	return false

@@ -77,7 +77,7 @@ func (c *Controller) updateFeature(
 		return invalid("that would be a downgrade")
 	case u.MaxVersionLevel > current && upgradeType != upgrade:
 		return invalid("that would be an upgrade")
-	case u.MaxVersionLevel < current && u.Feature == metadataVersion:
+	case u.MaxVersionLevel < current && (u.Feature == metadataVersion || u.Feature == LevelFeature):
 		return invalid("the log has records of the current version")
 	case u.MaxVersionLevel == current:
 		return nil, nil

@@ -147,7 +147,7 @@ func TestARegistrationIsRefused(t *testing.T) {
 
 func TestANewClusterHasTheFeaturesThatItsBrokersSupport(t *testing.T) {
 	im := NewImage()
-	replay(t, im, BootstrapRecords(1)...)
+	replay(t, im, append(BootstrapRecords(1), LevelRecord(LatestLevel))...)
 	for _, f := range SupportedFeatures() {
 		if im.FeatureLevel(f.Name) != f.Max {
 			t.Errorf("%s is at level %d of %d", f.Name, im.FeatureLevel(f.Name), f.Max)

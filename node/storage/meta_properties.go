@@ -19,15 +19,27 @@ const MetaPropertiesFile = "meta.properties"
 //	cluster.id=<text, usually a UUID>
 //	node.id=<number>
 //	directory.id=<UUID>
+//	odradek.version=<number>    not in Kafka; missing if it is 0
 type MetaProperties struct {
 	ClusterID   string
 	NodeID      int32
 	DirectoryID env.UUID
+	Level       int16 // finalized level of odradek.version; a binary that does not support it must not start
 }
+
+// tooOldKey makes the first release refuse a directory with a Level. That release ignores unknown keys, unless they
+// are there twice. Then it stops and prints the key. Kafka's tools accept this.
+const tooOldKey = "the.upgrade.is.finalized.so.start.a.newer.odradek"
 
 // Encode returns the file's text.
 func (p MetaProperties) Encode() []byte {
-	return fmt.Appendf(nil, "version=1\ncluster.id=%s\nnode.id=%d\ndirectory.id=%s\n", p.ClusterID, p.NodeID, p.DirectoryID)
+	text := fmt.Appendf(nil, "version=1\ncluster.id=%s\nnode.id=%d\ndirectory.id=%s\n",
+		p.ClusterID, p.NodeID, p.DirectoryID)
+	if p.Level == 0 {
+		return text
+	}
+	return fmt.Appendf(text, "odradek.version=%d\n# Twice, so that the first release stops:\n%s=true\n%[2]s=true\n",
+		p.Level, tooOldKey)
 }
 
 var metaKeys = []string{"version", "cluster.id", "node.id", "directory.id"}
@@ -44,7 +56,7 @@ func ParseMetaProperties(text []byte) (p MetaProperties, err error) {
 		}
 		key, value, _ := strings.Cut(line, "=")
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
-		if seen[key] {
+		if seen[key] && key != tooOldKey {
 			return p, fmt.Errorf("line %d: duplicate key %s", n, key)
 		}
 		seen[key] = true
@@ -76,8 +88,18 @@ func (p *MetaProperties) set(key, value string) (err error) {
 		p.NodeID, err = parseNode(value)
 	case "directory.id":
 		p.DirectoryID, err = env.ParseUUID(value)
+	case "odradek.version":
+		p.Level, err = parseLevel(value)
 	}
 	return err
+}
+
+func parseLevel(value string) (int16, error) {
+	level, err := strconv.ParseUint(value, 10, 15)
+	if err != nil {
+		return 0, fmt.Errorf("%q is not a level", value)
+	}
+	return int16(level), nil
 }
 
 func parseNode(value string) (int32, error) {

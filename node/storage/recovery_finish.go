@@ -174,7 +174,7 @@ func (r *recovery) removeLeftovers(entries []env.Entry) error {
 // isLeftover reports whether a file is temporary, or an index without a segment.
 func (r *recovery) isLeftover(file string) bool {
 	if strings.HasSuffix(file, tmpSuffix) {
-		return true
+		return file != LastLevelFile
 	}
 	for _, suffix := range []string{indexSuffix, timeSuffix, abortedSuffix} {
 		if base, ok := parseBaseOffset(file, suffix); ok {

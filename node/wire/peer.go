@@ -2,6 +2,7 @@ package wire
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -23,8 +24,10 @@ const (
 // peerNames are the names of our own APIs.
 var peerNames = map[int16]string{Raft: "Raft", MetadataPull: "MetadataPull", ReplicaLost: "ReplicaLost", Forwarded: "Forwarded", ConsumerLag: "ConsumerLag"}
 
-// peerMessage is embedded in all our own messages. They have only version 0, without tagged fields.
-type peerMessage struct{}
+// peerMessage is embedded in all our own messages. They have only version 0.
+type peerMessage struct {
+	Tags Tags // after the body; refers to the bytes that were decoded
+}
 
 // MaxVersion returns 0.
 func (peerMessage) MaxVersion() int16 { return 0 }
@@ -63,10 +66,17 @@ func KeyName(key int16) string {
 	return kmsg.NameForKey(key)
 }
 
-// checkComplete returns an error if a message has ended too early.
-func checkComplete(r *kbin.Reader) error {
+// appendTags ends the encoding of a message.
+func (m *peerMessage) appendTags(dst []byte) []byte { return append(dst, m.Tags...) }
+
+// readTags ends the decoding of a message. It returns an error if the body has ended too early.
+func (m *peerMessage) readTags(r *kbin.Reader) error {
 	if !r.Ok() {
 		return fmt.Errorf("%w: ends too early", ErrMalformed)
+	}
+	m.Tags = nil
+	if len(r.Src) > 0 {
+		m.Tags = slices.Clip(r.Src)
 	}
 	return nil
 }

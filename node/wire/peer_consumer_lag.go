@@ -64,7 +64,7 @@ func (r *ConsumerLagRequest) AppendTo(dst []byte) []byte {
 		dst = kbin.AppendInt64(dst, p.Offset)
 		dst = kbin.AppendBool(dst, p.HasTimestamp)
 	}
-	return dst
+	return r.appendTags(dst)
 }
 
 // ReadFrom decodes the body. The error is ErrMalformed.
@@ -74,7 +74,7 @@ func (r *ConsumerLagRequest) ReadFrom(src []byte) error {
 	for i := range r.Positions {
 		r.Positions[i] = LagPosition{b.Uuid(), b.Int32(), b.Int64(), b.Bool()}
 	}
-	return checkComplete(&b)
+	return r.readTags(&b)
 }
 
 // AppendTo appends the body.
@@ -86,7 +86,7 @@ func (r *ConsumerLagResponse) AppendTo(dst []byte) []byte {
 		dst = kbin.AppendInt64(dst, x.Offset)
 		dst = kbin.AppendInt64(dst, x.Timestamp)
 	}
-	return dst
+	return r.appendTags(dst)
 }
 
 // ReadFrom decodes the body. The error is ErrMalformed.
@@ -96,5 +96,5 @@ func (r *ConsumerLagResponse) ReadFrom(src []byte) error {
 	for n := b.ArrayLen(); n > 0 && b.Ok(); n-- {
 		r.Results = append(r.Results, LagResult{b.Int16(), b.Int64(), b.Int64(), b.Int64()})
 	}
-	return checkComplete(&b)
+	return r.readTags(&b)
 }

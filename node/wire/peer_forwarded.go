@@ -60,12 +60,12 @@ func (*ForwardedRequest) ResponseKind() kmsg.Response { return nil }
 func (r *ForwardedRequest) AppendTo(dst []byte) []byte {
 	dst = kbin.AppendBytes(dst, r.Principal)
 	dst = kbin.AppendBytes(dst, r.Host)
-	return kbin.AppendBytes(dst, r.Frame)
+	return r.appendTags(kbin.AppendBytes(dst, r.Frame))
 }
 
 // ReadFrom decodes the body, to which the fields then refer. The error is ErrMalformed.
 func (r *ForwardedRequest) ReadFrom(src []byte) error {
 	b := kbin.Reader{Src: src}
 	r.Principal, r.Host, r.Frame = b.Bytes(), b.Bytes(), b.Bytes()
-	return checkComplete(&b)
+	return r.readTags(&b)
 }

@@ -59,7 +59,7 @@ func (r *MetadataPullRequest) AppendTo(dst []byte) []byte {
 	dst = kbin.AppendUuid(dst, r.DirectoryID)
 	dst = kbin.AppendInt64(dst, r.FromOffset)
 	dst = kbin.AppendInt32(dst, r.MaxBytes)
-	return kbin.AppendInt32(dst, r.WaitMillis)
+	return r.appendTags(kbin.AppendInt32(dst, r.WaitMillis))
 }
 
 // ReadFrom decodes the body. The error is ErrMalformed.
@@ -71,7 +71,7 @@ func (r *MetadataPullRequest) ReadFrom(src []byte) error {
 	r.FromOffset = b.Int64()
 	r.MaxBytes = b.Int32()
 	r.WaitMillis = b.Int32()
-	return checkComplete(&b)
+	return r.readTags(&b)
 }
 
 // AppendTo appends the body.
@@ -83,7 +83,7 @@ func (r *MetadataPullResponse) AppendTo(dst []byte) []byte {
 	dst = kbin.AppendBool(dst, r.Snapshot)
 	dst = kbin.AppendInt64(dst, r.SnapshotEnd)
 	dst = kbin.AppendInt32(dst, r.SnapshotEpoch)
-	return kbin.AppendBytes(dst, r.Payload)
+	return r.appendTags(kbin.AppendBytes(dst, r.Payload))
 }
 
 // ReadFrom decodes the body. The error is ErrMalformed.
@@ -97,5 +97,5 @@ func (r *MetadataPullResponse) ReadFrom(src []byte) error {
 	r.SnapshotEnd = b.Int64()
 	r.SnapshotEpoch = b.Int32()
 	r.Payload = b.Bytes()
-	return checkComplete(&b)
+	return r.readTags(&b)
 }

@@ -24,11 +24,13 @@ func (*RaftRequest) Key() int16 { return Raft }
 func (*RaftRequest) ResponseKind() kmsg.Response { return nil }
 
 // AppendTo appends the body.
-func (r *RaftRequest) AppendTo(dst []byte) []byte { return kbin.AppendBytes(dst, r.Frame) }
+func (r *RaftRequest) AppendTo(dst []byte) []byte {
+	return r.appendTags(kbin.AppendBytes(dst, r.Frame))
+}
 
 // ReadFrom decodes the body. The error is ErrMalformed.
 func (r *RaftRequest) ReadFrom(src []byte) error {
 	b := kbin.Reader{Src: src}
 	r.Frame = b.Bytes()
-	return checkComplete(&b)
+	return r.readTags(&b)
 }

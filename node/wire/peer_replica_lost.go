@@ -54,7 +54,7 @@ func (r *ReplicaLostRequest) AppendTo(dst []byte) []byte {
 	dst = kbin.AppendInt64(dst, r.BrokerEpoch)
 	dst = kbin.AppendUuid(dst, r.TopicID)
 	dst = kbin.AppendInt32(dst, r.Partition)
-	return kbin.AppendInt32(dst, r.Leader)
+	return r.appendTags(kbin.AppendInt32(dst, r.Leader))
 }
 
 // ReadFrom decodes the body. The error is ErrMalformed.
@@ -65,15 +65,17 @@ func (r *ReplicaLostRequest) ReadFrom(src []byte) error {
 	r.TopicID = b.Uuid()
 	r.Partition = b.Int32()
 	r.Leader = b.Int32()
-	return checkComplete(&b)
+	return r.readTags(&b)
 }
 
 // AppendTo appends the body.
-func (r *ReplicaLostResponse) AppendTo(dst []byte) []byte { return kbin.AppendInt16(dst, r.ErrorCode) }
+func (r *ReplicaLostResponse) AppendTo(dst []byte) []byte {
+	return r.appendTags(kbin.AppendInt16(dst, r.ErrorCode))
+}
 
 // ReadFrom decodes the body. The error is ErrMalformed.
 func (r *ReplicaLostResponse) ReadFrom(src []byte) error {
 	b := kbin.Reader{Src: src}
 	r.ErrorCode = b.Int16()
-	return checkComplete(&b)
+	return r.readTags(&b)
 }

@@ -1,0 +1,95 @@
+package controller
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/storage"
+)
+
+// An upgrade has two steps, see docs/upgrades.md. First the binaries are replaced, which can be undone. Then the
+// operator finalizes their level of meta.LevelFeature:
+//
+//	UpdateFeatures -> all nodes support the level -> record -> on each node: levelFinalized -> meta.properties
+
+// saveLevelRetry is the time between attempts to write the level into meta.properties.
+const saveLevelRetry = 10 * time.Second
+
+// firstRecords returns the records with which a new cluster begins.
+func (c *Controller) firstRecords() []meta.Record {
+	minISR, _ := c.config.Int("min.insync.replicas")
+	records := meta.BootstrapRecords(minISR)
+	level := meta.LatestLevel
+	if wanted, _ := c.config.Int("odradek.initial.version"); wanted >= 0 {
+		level = min(level, meta.Level(wanted))
+	}
+	if level > meta.LevelFirstRelease {
+		records = append(records, meta.LevelRecord(level))
+	}
+	return append(records, c.initialUsers()...)
+}
+
+// noteLevel is called after the image has changed.
+func (c *Controller) noteLevel() {
+	if c.image.Level() > c.level {
+		c.level = c.image.Level()
+		c.After(0, c.levelFinalized)
+	}
+}
+
+// levelFinalized is called on every node when its image has reached a higher level: when an upgrade is finalized,
+// when a cluster is new, and when a start replays the log.
+func (c *Controller) levelFinalized() {
+	c.saveLevel()
+}
+
+// saveLevel writes the finalized level into meta.properties of all directories, so that older binaries refuse
+// them.
+func (c *Controller) saveLevel() {
+	if c.stopping || c.hasStopped || c.isSavingLevel {
+		return
+	}
+	level := c.level
+	c.isSavingLevel = true
+	c.Start(func(t *env.Task) (all error) {
+		for _, dir := range AllDirs(c.config) {
+			if !c.offlineDirs[dir] {
+				all = errors.Join(all, raiseLevelOfDir(t, dir, level))
+			}
+		}
+		return all
+	}, func(err error) {
+		c.isSavingLevel = false
+		if err != nil {
+			c.Out.Logf(env.Warn, "cannot record %s %d in a log directory; retrying: %v", meta.LevelFeature, level, err)
+			c.After(saveLevelRetry, c.saveLevel)
+		} else if level < c.level {
+			c.saveLevel()
+		}
+	})
+}
+
+// raiseLevelOfDir writes a level into meta.properties, unless the file has it already or is missing.
+func raiseLevelOfDir(t *env.Task, dir string, level meta.Level) error {
+	file := path.Join(dir, storage.MetaPropertiesFile)
+	text, err := storage.ReadFile(t, file)
+	if errors.Is(err, env.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	p, err := storage.ParseMetaProperties(text)
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	if meta.Level(p.Level) >= level {
+		return nil
+	}
+	p.Level = int16(level)
+	return storage.ReplaceFile(t, file, p.Encode())
+}

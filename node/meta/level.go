@@ -1,0 +1,56 @@
+package meta
+
+import "fmt"
+
+// LevelFeature is the feature that says which of Odradek's own formats the nodes may write: files, metadata
+// records and requests. It is finalized like Kafka's features (KIP-584), and never lowered.
+const LevelFeature = "odradek.version"
+
+// Level is a level of LevelFeature. A binary reads all levels up to its LatestLevel. It writes nothing that a binary
+// of the finalized level cannot read or safely ignore, so that it can be replaced by that one. See docs/upgrades.md.
+type Level int16
+
+// The levels. A release that adds a format adds a level.
+const (
+	// LevelFirstRelease is that of commit 74741a95, which does not know the feature.
+	LevelFirstRelease Level = 0
+	// LevelRecovery adds what is needed to survive failed disks, lost controllers and wrong clocks.
+	LevelRecovery Level = 1
+
+	// LatestLevel is the highest level that this binary supports.
+	LatestLevel = LevelRecovery
+)
+
+// Level returns the finalized level.
+func (im *Image) Level() Level { return Level(im.features[LevelFeature]) }
+
+// Finalized reports whether the formats of a level may be written. Once true, it stays true. It is false until the
+// record that finalizes the level is replayed, so also early in the start of a node.
+func (im *Image) Finalized(l Level) bool { return im.Level() >= l }
+
+// LevelRecord returns the record that finalizes a level.
+func LevelRecord(l Level) Record { return &FeatureLevelRecord{LevelFeature, int16(l)} }
+
+// LevelOf returns the lowest level at which a record may be written. A type that the first release does not know
+// has a method level.
+func LevelOf(r Record) Level {
+	if newer, ok := r.(interface{ level() Level }); ok {
+		return newer.level()
+	}
+	return LevelFirstRelease
+}
+
+// CheckLevels returns an error if one of the records needs a level that neither the image nor a record before it
+// finalizes.
+func (im *Image) CheckLevels(records []Record) error {
+	finalized := im.Level()
+	for _, r := range records {
+		if f, ok := r.(*FeatureLevelRecord); ok && f.Name == LevelFeature {
+			finalized = Level(f.Level)
+		}
+		if needed := LevelOf(r); needed > finalized {
+			return fmt.Errorf("%T needs %s %d, and the finalized level is %d", r, LevelFeature, needed, finalized)
+		}
+	}
+	return nil
+}
