@@ -53,6 +53,10 @@ func (q *Quorum) apply(now env.Time, rd *raft.Ready, out *env.Outbox) {
 // applyEntry applies one committed entry: a change of voters here, records of data at the owner.
 func (q *Quorum) applyEntry(now env.Time, e *entry, out *env.Outbox) {
 	b := e.batch
+	if err := q.history.add(b, e.raft.GetIndex()); err != nil {
+		q.fail(now, err, out)
+		return
+	}
 	q.applied, q.highWatermark, q.bytesSinceSnapshot = e.raft.GetIndex(), b.NextOffset(), q.bytesSinceSnapshot+int64(len(b))
 	switch {
 	case e.voters != nil:

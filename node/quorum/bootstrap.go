@@ -59,7 +59,7 @@ func (q *Quorum) explainWait(out *env.Outbox) {
 
 // sendHello tells another voter whether this one is empty, and which voters it is configured with.
 func (q *Quorum) sendHello(to Voter, wantsReply bool, out *env.Outbox) {
-	h := hello{wantsReply: wantsReply, empty: q.entries.snapshot == nil, voterIDs: q.configuredIDs()}
+	h := hello{wantsReply: wantsReply, empty: q.history.Generation == 0, voterIDs: q.configuredIDs()}
 	q.send(helloKind, to, h.encode(), out)
 }
 
@@ -99,7 +99,7 @@ func (q *Quorum) receiveHello(now env.Time, e *envelope, out *env.Outbox) {
 // bootstrap writes the first checkpoint if this voter has to create the quorum, and starts raft.
 func (q *Quorum) bootstrap(now env.Time, out *env.Outbox) {
 	voters, ok := q.bootstrapVoters()
-	if q.bootstrapping || !ok {
+	if q.bootstrapping || !ok || q.history.Generation != 0 {
 		return
 	}
 	q.bootstrapping = true
@@ -111,7 +111,7 @@ func (q *Quorum) bootstrap(now env.Time, out *env.Outbox) {
 	q.startTask(now, out, func(t *env.Task) error {
 		return storage.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file)
 	}, func(now env.Time, out *env.Outbox) {
-		q.entries.snapshot = c
+		q.entries.snapshot, q.history.Identity = c, c.history.Identity
 		q.startRaft(now, out)
 		for _, v := range q.options.Voters {
 			if v.ID != q.options.Self.ID {

@@ -15,7 +15,7 @@ import (
 // checkpoint is a snapshot of the metadata: the state after all records before offset. The file
 // has Kafka's format (KIP-630), a sequence of batches with their own offsets:
 //
-//	control: SnapshotHeader (with the raft index), KRaftVersion, KRaftVoters
+//	control: SnapshotHeader (with the raft index and the History), KRaftVersion, KRaftVoters
 //	data:    records, about 64 KiB in each batch
 //	control: SnapshotFooter
 //
@@ -26,6 +26,8 @@ type checkpoint struct {
 	index  uint64 // raft index of the last entry that is included
 	voters []Voter
 	file   []byte // content of the file
+
+	history History // up to offset
 }
 
 // bootstrapIndex is the raft index of a cluster's first checkpoint. It is not 0, so that a leader
@@ -41,13 +43,14 @@ var errCheckpoint = errors.New("checkpoint is damaged")
 
 // build writes the file into c.file. The offsets of its batches begin at 0.
 func (c *checkpoint) build(timestamp int64, records iter.Seq[[]byte]) error {
+	c.completeHistory()
 	at := position{0, c.epoch}
 	add := func(control bool, records ...record.Record) error {
 		b, err := newBatch(at, control, records)
 		c.file, at.offset = append(c.file, b...), at.offset+int64(len(records))
 		return err
 	}
-	err := add(true, controlRecord(snapshotHeader, timestamp, encodeSnapshotHeader(timestamp, c.index)),
+	err := add(true, controlRecord(snapshotHeader, timestamp, encodeSnapshotHeader(timestamp, c.index, &c.history)),
 		controlRecord(kraftVersion, timestamp, []byte{0, 0, 0, 1, 0}),
 		controlRecord(kraftVoters, timestamp, encodeVoters(c.voters)))
 	var some []record.Record
@@ -88,7 +91,16 @@ func parseCheckpoint(offset int64, epoch int32, file []byte) (*checkpoint, error
 	if !ended || c.index == 0 || c.voters == nil {
 		return nil, fmt.Errorf("%w: header, voters or footer are missing", errCheckpoint)
 	}
+	c.completeHistory()
 	return c, nil
+}
+
+// completeHistory adds what the name of the checkpoint says to its history. The first release wrote none.
+func (c *checkpoint) completeHistory() {
+	if c.history.Generation == 0 {
+		c.history.Identity = Unidentified
+	}
+	c.history.extend(Epoch{Number: c.epoch, Start: c.offset - 1, End: c.offset}, c.index)
 }
 
 // parseControlBatch reads the control records of a batch and reports whether the footer was among
@@ -102,7 +114,7 @@ func (c *checkpoint) parseControlBatch(b record.Batch) (ended bool, err error) {
 		switch {
 		case err != nil:
 		case kind == snapshotHeader:
-			c.index, err = decodeSnapshotHeader(r.Value)
+			c.index, c.history, err = decodeSnapshotHeader(r.Value)
 		case kind == kraftVoters:
 			c.voters, err = decodeVoters(r.Value)
 		case kind == snapshotFooter:

@@ -16,7 +16,7 @@ func KafkaVoters(file []byte) (voters []Voter, ok bool) {
 			}
 		}
 	}
-	if _, err := decodeSnapshotHeader(values[snapshotHeader]); err == nil || values[snapshotHeader] == nil || values[snapshotFooter] == nil {
+	if _, _, err := decodeSnapshotHeader(values[snapshotHeader]); err == nil || values[snapshotHeader] == nil || values[snapshotFooter] == nil {
 		return nil, false
 	}
 	if values[kraftVoters] == nil {

@@ -30,9 +30,11 @@ const (
 	kraftVoters    = 6
 )
 
-// indexTag is the number of a tagged field that Odradek adds to SnapshotHeader: the raft index of
-// the last entry in the snapshot, 8 bytes. Kafka skips unknown tagged fields.
-const indexTag = 10_001
+// The tagged fields that Odradek adds to SnapshotHeader. Kafka skips unknown tagged fields.
+const (
+	indexTag   = 10_001 // the raft index of the last entry in the snapshot, 8 bytes
+	historyTag = 10_002 // the History up to this entry
+)
 
 // errControl means that a control record cannot be parsed.
 var errControl = errors.New("control record is damaged")
@@ -96,26 +98,30 @@ func skipTags(r *kbin.Reader) {
 	}
 }
 
-func encodeSnapshotHeader(timestamp int64, index uint64) []byte {
+func encodeSnapshotHeader(timestamp int64, index uint64, h *History) []byte {
 	b := kbin.AppendInt64([]byte{0, 0}, timestamp)
-	b = append(b, 1)
-	b = kbin.AppendUvarint(b, indexTag)
-	return binary.BigEndian.AppendUint64(append(b, 8), index)
+	b = kbin.AppendUvarint(append(b, 2), indexTag)
+	b = binary.BigEndian.AppendUint64(append(b, 8), index)
+	history := h.appendTo(nil)
+	b = kbin.AppendUvarint(kbin.AppendUvarint(b, historyTag), uint32(len(history)))
+	return append(b, history...)
 }
 
-// decodeSnapshotHeader returns the raft index in a SnapshotHeader.
-func decodeSnapshotHeader(value []byte) (index uint64, err error) {
+// decodeSnapshotHeader returns the raft index in a SnapshotHeader, and the history if it has one.
+func decodeSnapshotHeader(value []byte) (index uint64, h History, err error) {
 	r := kbin.Reader{Src: value}
 	r.Int16()
 	r.Int64()
-	for n := r.Uvarint(); n > 0 && r.Ok(); n-- {
-		tag, span := r.Uvarint(), r.Span(int(r.Uvarint()))
-		if tag == indexTag && len(span) == 8 {
+	for n := r.Uvarint(); n > 0 && r.Ok() && err == nil; n-- {
+		switch tag, span := r.Uvarint(), r.Span(int(r.Uvarint())); {
+		case tag == indexTag && len(span) == 8:
 			index = binary.BigEndian.Uint64(span)
+		case tag == historyTag:
+			h, err = parseHistory(span)
 		}
 	}
-	if err := r.Complete(); err != nil || index == 0 {
-		return 0, fmt.Errorf("snapshot header without an index: %w", errors.Join(errControl, err))
+	if err := errors.Join(err, r.Complete()); err != nil || index == 0 {
+		return 0, h, fmt.Errorf("snapshot header without an index or a valid history: %w", errors.Join(errControl, err))
 	}
-	return index, nil
+	return index, h, nil
 }

@@ -17,6 +17,8 @@
 //   - Observer is the replica of a node that does not vote. It pulls committed batches from a voter.
 //   - Owner is the interface through which both report committed records. The controller
 //     implements it.
+//   - History is what a node knows to be committed: the Identity of the log and its epochs. It keeps
+//     the logs apart that exist after a majority of the voters has lost its storage.
 //
 // Start reading with Owner (owner.go), then processReady (ready.go), which carries out what raft
 // asks for.

@@ -45,6 +45,9 @@ func OpenObserver(t *env.Task, o Options) (*Observer, error) {
 	if err := q.readLog(t); err != nil {
 		return nil, err
 	}
+	if err := q.checkOpened(); err != nil {
+		return nil, err
+	}
 	q.loadSnapshot(t.Now(), t.Out())
 	q.resetToCheckpoint()
 	q.applyDurable(t.Now(), t.Out())
@@ -94,6 +97,9 @@ func (o *Observer) appendBatch(now env.Time, b record.Batch, out *env.Outbox) er
 	if q.entries.snapshot == nil || b.BaseOffset() != q.entries.endOffset() {
 		return fmt.Errorf("batch %d, expected %d", b.BaseOffset(), q.entries.endOffset())
 	}
+	if err := o.checkContinues(b); err != nil {
+		return err
+	}
 	e, err := newEntry(q.entries.last()+1, b)
 	if err != nil {
 		return err
@@ -103,6 +109,18 @@ func (o *Observer) appendBatch(now env.Time, b record.Batch, out *env.Outbox) er
 	}
 	q.entries.list = append(q.entries.list, e)
 	return nil
+}
+
+// checkContinues returns ErrDivergedLog if a batch at the end offset of the log is from another log. It also
+// protects against voters of the first release, which do not compare positions.
+func (o *Observer) checkContinues(b record.Batch) error {
+	q, e := o.quorum, epochOf(b)
+	term, _ := q.entries.Term(q.entries.last())
+	last := int32(term)
+	if e.Number < last || (e.Number > last && e.Checksum == 0) {
+		return fmt.Errorf("%w: epoch %d continues at offset %d, where epoch %d ends", ErrDivergedLog, e.Number, e.Start, last)
+	}
+	return q.history.checkEpoch(e)
 }
 
 // Install replaces the log by a pulled snapshot and passes it to the owner. A snapshot that is not
@@ -119,6 +137,9 @@ func (o *Observer) Install(now env.Time, end int64, epoch int32, file []byte, ou
 		return ErrBusy
 	case q.entries.snapshot != nil && c.offset <= q.entries.endOffset():
 		return nil
+	}
+	if err := q.checkCheckpoint(c); err != nil {
+		return fmt.Errorf("%w: %w", ErrPulled, err)
 	}
 	q.busy = true
 	q.startTask(now, out, func(t *env.Task) error { return q.installCheckpoint(t, c) }, func(now env.Time, out *env.Outbox) {

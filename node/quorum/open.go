@@ -55,6 +55,9 @@ func Open(t *env.Task, o Options) (*Quorum, error) {
 	if !q.hasVoted && !q.demoted && q.log.End() > q.entries.startOffset() && len(q.entries.latestVoters()) > 1 && !mutant.On("G12") {
 		return nil, fmt.Errorf("%w: %s is missing, so the last vote of this node is unknown", ErrLost, stateFile)
 	}
+	if err := q.checkOpened(); err != nil {
+		return nil, err
+	}
 	q.endAtOpen = q.log.End()
 	q.loadSnapshot(t.Now(), t.Out())
 	return q, nil
@@ -63,6 +66,7 @@ func Open(t *env.Task, o Options) (*Quorum, error) {
 func newQuorum(o Options) *Quorum {
 	q := &Quorum{options: o, config: logConfig(), senders: map[uint64]Voter{}, hellos: map[int32]receivedHello{}, reported: leadership{-1, -1}}
 	q.entries.coversVoters = q.coversVoters
+	q.history = cmp.Or(o.History, &History{})
 	return q
 }
 

@@ -59,6 +59,7 @@ type Options struct {
 	ClusterID string  // frames of other clusters are dropped
 	Self      Voter   // this node, with its directory id
 	Voters    []Voter // from the configuration; nil in a dynamic quorum
+	History   *History // what this node knows to be committed; the replica checks and extends it. nil: nothing
 	Owner     Owner
 	Tasks     *env.Tasks
 	Rand      *rand.Rand

@@ -17,6 +17,7 @@ type Quorum struct {
 	log     *storage.Log
 	config  storage.Config
 	entries entries
+	history *History
 	rawNode *raft.RawNode // nil: this voter is empty and does not know of an existing quorum
 
 	hasVoted      bool                    // the quorum-state file exists, and is that of a voter

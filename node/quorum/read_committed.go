@@ -37,7 +37,7 @@ func (q *Quorum) ReadCommitted(from int64, max int) (batches []byte, err error) 
 // be lost or an older copy. So the leader's commit index counts, too.
 func (q *Quorum) CaughtUp() bool {
 	switch {
-	case q.rawNode == nil || q.Outdated() || q.highWatermark < min(q.endAtOpen, q.log.End()):
+	case q.rawNode == nil || q.Outdated() || q.highWatermark < max(min(q.endAtOpen, q.log.End()), q.history.End()):
 		return false
 	case q.leaderTerm != 0:
 		return true

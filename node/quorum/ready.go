@@ -235,7 +235,7 @@ func (q *Quorum) sendMessages(all []*pb.Message, beforeSync bool, out *env.Outbo
 // sendMessage sends a raft message to another voter.
 func (q *Quorum) sendMessage(m *pb.Message, out *env.Outbox) {
 	to, ok := q.voterByRaftID(m.GetTo())
-	if !ok || q.Outdated() {
+	if !ok || q.Outdated() || q.isUnfitCandidate(m) {
 		return
 	}
 	if !q.fillEmptyEntries(m) {

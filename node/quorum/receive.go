@@ -17,29 +17,34 @@ var allowedMessages = []pb.MessageType{pb.MsgApp, pb.MsgAppResp, pb.MsgVote, pb.
 	pb.MsgPreVoteResp, pb.MsgSnap, pb.MsgHeartbeat, pb.MsgHeartbeatResp, pb.MsgTimeoutNow}
 
 // Receive handles a frame of another voter. Frames for another cluster or directory, and damaged
-// ones, are dropped and counted (see DroppedFrames).
-func (q *Quorum) Receive(now env.Time, frame []byte, out *env.Outbox) {
+// ones, are dropped and counted (see DroppedFrames). The error is that of History.Check if the
+// frame was dropped because it would replace committed records.
+func (q *Quorum) Receive(now env.Time, frame []byte, out *env.Outbox) error {
 	if q.failed != nil || q.Outdated() {
-		return
+		return nil
 	}
 	e, err := decodeEnvelope(frame)
 	if err != nil || !q.isAddressee(&e) {
 		q.droppedFrames++
-		return
+		return nil
 	}
 	q.senders[e.from.raftID()] = e.from
 	if e.kind == helloKind {
 		q.receiveHello(now, &e, out)
-		return
+		return nil
 	}
 	m, err := decodeMessage(e.payload)
 	if err != nil || m.GetFrom() != e.from.raftID() || m.GetTo() != q.options.Self.raftID() {
 		q.droppedFrames++
-		return
+		return nil
 	}
-	if q.rawNode != nil {
+	if err := q.checkLeader(m); err != nil {
+		return err
+	}
+	if q.rawNode != nil && !q.isUnfitCandidate(m) {
 		q.step(now, m, out)
 	}
+	return nil
 }
 
 // DroppedFrames returns the number of frames that were dropped.

@@ -35,6 +35,7 @@ func (q *Quorum) writeSnapshot(now env.Time, out *env.Outbox) error {
 		return nil // nothing was applied since the last snapshot
 	}
 	c := &checkpoint{offset: q.highWatermark, epoch: e.batch.PartitionLeaderEpoch(), index: q.applied, voters: q.voters}
+	c.history = q.history.until(c.offset, c.index)
 	if err := c.build(e.batch.MaxTimestamp(), q.options.Owner.Snapshot()); err != nil {
 		q.bytesSinceSnapshot = 0 // otherwise the owner would build the same snapshot again with each tick
 		return err
@@ -87,6 +88,9 @@ func (q *Quorum) installCheckpoint(t *env.Task, c *checkpoint) error {
 		return err
 	}
 	q.entries.reset(c)
+	if err := q.adoptCheckpoint(c); err != nil {
+		return err
+	}
 	return q.removeOldCheckpoints(t)
 }
 
