@@ -115,6 +115,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H22", "found at seed 3310 of the campaign damage-files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
 	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; a scripted test of sim/scenario finds it"},
 	{"H24", "the campaign damage-files notices it only in runs that end on full disks; a scripted test of sim/scenario finds it"},
+	{"N1", "the voters restore their votes from each other; a test of node/quorum finds it"},
+	{"N2", "needs a damaged metadata log on all voters; a scripted test of sim/scenario finds it"},
 	{"H25", "no drawn fault stalls a single shard; a scripted test of sim/scenario finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim/scenario finds it"},
 	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},

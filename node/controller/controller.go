@@ -42,6 +42,7 @@ type Controller struct {
 	puller         *metadataPuller          // nil: this node is a voter, or is still starting
 	switchingRole  bool                     // between voter and observer
 	lostVote       bool                     // the node was a voter; its log may still name it
+	damagedLog     *damagedLog              // nil: the metadata log can be used
 	pendingPulls   []*pendingPull           // requests of observers that wait for new records
 	observers      map[int32]*observerState // by node id; only on a voter
 	leader         int32                    // node id of the active controller; -1: unknown

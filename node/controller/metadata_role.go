@@ -1,9 +1,7 @@
 package controller
 
 import (
-	"errors"
 	"fmt"
-	"path"
 	"slices"
 
 	"odradek/node/env"
@@ -126,30 +124,6 @@ func (c *Controller) quorumOptions() quorum.Options {
 	}
 }
 
-// damagedMetadata is the directory into which a damaged metadata log is moved.
-const damagedMetadata = "odradek-damaged-metadata"
-
-// openLog opens the metadata log as a voter or as an observer. If the log is damaged and there are
-// other controllers, it is moved aside, and the node continues as an observer with an empty log.
-func (c *Controller) openLog(t *env.Task, votes bool) error {
-	err := c.openReplica(t, votes)
-	if !errors.Is(err, quorum.ErrLost) || !c.hasPeers() {
-		return err
-	}
-	to := path.Join(c.config.MetadataDir(), damagedMetadata)
-	t.Out().Logf(env.Error, "the metadata log in %s is damaged. It was moved to %s, which may be deleted. The metadata is read from other controllers: %v",
-		c.quorumOptions().Dir, to, err)
-	if err := quorum.MoveAside(t, c.quorumOptions(), to); err != nil {
-		return err
-	}
-	return c.openReplica(t, false)
-}
-
-// hasPeers reports whether the configuration names other controllers.
-func (c *Controller) hasPeers() bool {
-	return len(c.config.Voters) > 1 || len(c.config.BootstrapServers) > 1 || !c.config.IsController()
-}
-
 // openReplica opens the log of a voter or of an observer.
 func (c *Controller) openReplica(t *env.Task, votes bool) error {
 	o := c.quorumOptions()
@@ -169,7 +143,7 @@ func (c *Controller) openReplica(t *env.Task, votes bool) error {
 func (c *Controller) startReplica() {
 	if c.quorum != nil {
 		c.quorum.Start(c.Now, c.Out)
-	} else {
+	} else if c.puller != nil {
 		c.puller.pull()
 	}
 	c.startShardsIfCaughtUp()

@@ -26,6 +26,8 @@ func (c *Controller) checkReady(scan *machine.Scan) error {
 	switch {
 	case c.stopping || c.hasStopped:
 		return errors.New("the node is shutting down")
+	case c.metadataDamage() != nil:
+		return c.metadataDamage()
 	case !c.shardsStarted:
 		return errors.New("the node is loading the metadata, for which a majority of the controllers must run")
 	case c.shards == 0:

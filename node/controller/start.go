@@ -311,7 +311,7 @@ func (c *Controller) listPartitions(t *env.Task, startup *logdir.Startup, d *log
 		switch {
 		case !e.Dir && storage.IsJournal(e.Name):
 			d.OldJournals = append(d.OldJournals, e.Name)
-		case !e.Dir || e.Name == metadataLog || e.Name == damagedMetadata:
+		case !e.Dir || e.Name == metadataLog || strings.HasPrefix(e.Name, damagedMetadata):
 		case storage.IsDeleted(e.Name):
 			if done := t.Do(env.Disk{Kind: env.Remove, Path: path.Join(d.Path, e.Name)}); done.Err != nil {
 				t.Out().Logf(env.Warn, "cannot delete %s/%s, which belongs to a deleted partition: %v. Delete it by hand, or the next start tries again", d.Path, e.Name, done.Err)
@@ -352,6 +352,7 @@ func (c *Controller) tick() {
 				"Delete topics, configs, ACLs, quotas or users", err)
 		}
 	}
+	c.checkDamagedLog()
 	c.removalCheck.check()
 	c.switchRole()
 	c.startShardsIfCaughtUp() // the last missing record may be a control record, which is not passed to Committed

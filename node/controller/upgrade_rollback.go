@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/quorum"
 	"odradek/node/storage"
 )
 
@@ -23,7 +24,9 @@ type levelFile struct {
 }
 
 // filesOfLevels are the files that are stale after a binary of a lower level has run.
-var filesOfLevels = []levelFile{}
+var filesOfLevels = []levelFile{
+	{meta.LevelRecovery, path.Join(metadataLog, quorum.StateCopyFile)},
+}
 
 // staleSuffix ends the name of a file that was set aside after a rollback.
 const staleSuffix = ".stale"

@@ -39,13 +39,8 @@ func (r *removalCheck) check() {
 	if c.Now.Mono-r.leaderKnownAt < removalCheckAfter && !removed || c.Now.Mono-r.lastRequest < removalCheckInterval || r.pending {
 		return
 	}
-	var all []string
-	for _, v := range c.knownVoters() {
-		if v.ID != c.config.NodeID {
-			all = append(all, address(v))
-		}
-	}
-	if all = append(all, c.config.BootstrapServers...); len(all) == 0 {
+	all := c.otherControllers()
+	if len(all) == 0 {
 		return
 	}
 	r.request(all[r.attempts%len(all)])

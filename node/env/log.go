@@ -93,9 +93,10 @@ type Action uint8
 
 // Actions.
 const (
-	NoAction      Action = iota
-	AddVoter             // run "odradek cluster add-voter" for this node
-	DeleteReplica        // delete the directory of a replica
+	NoAction       Action = iota
+	AddVoter              // run "odradek cluster add-voter" for this node
+	DeleteReplica         // delete the directory of a replica
+	RecoverCluster        // run "odradek cluster recover" if all controllers run and none is active
 )
 
 // Advisef emits a log message whose text gives advice.

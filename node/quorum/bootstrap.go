@@ -83,7 +83,7 @@ func (q *Quorum) receiveHello(now env.Time, e *envelope, out *env.Outbox) {
 	if h.wantsReply {
 		q.sendHello(e.from, false, out)
 	}
-	if q.rawNode != nil || q.bootstrapping {
+	if q.rawNode != nil || q.bootstrapping || q.lostVote != nil {
 		return
 	}
 	if !h.empty {

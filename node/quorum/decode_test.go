@@ -1,6 +1,7 @@
 package quorum
 
 import (
+	"bytes"
 	"reflect"
 	"slices"
 	"testing"
@@ -87,21 +88,27 @@ func testCheckpoint(t testing.TB) *checkpoint {
 }
 
 func TestTermAndVoteSurviveTheirFile(t *testing.T) {
-	q := newQuorum(Options{Self: one})
-	q.voters = []Voter{one, two}
-	b, err := q.encodeState(voterState{7, two.raftID(), 9, 5}, false)
-	want := `{"leaderId":-1,"leaderEpoch":7,"votedId":2,"votedDirectoryId":"AgAAAAAAAAAAAAAAAAAAAA","data_version":1,"commitIndex":9,"outdated":5}`
-	if err != nil || string(b) != want {
-		t.Fatalf("%s (%v)", b, err)
-	}
-	if p, voted, observes, err := parseState(b); err != nil || !voted.equals(two) || observes || p != (voterState{7, two.raftID(), 9, 5}) {
+	const firstRelease = `{"leaderId":-1,"leaderEpoch":7,"votedId":2,"votedDirectoryId":"AgAAAAAAAAAAAAAAAAAAAA","data_version":1,"commitIndex":9,"outdated":5`
+	state := voterState{7, two.raftID(), 9, 5}
+	if p, err := parseState([]byte(firstRelease + "}")); err != nil || p.voterState != state {
 		t.Fatalf("%+v (%v)", p, err)
 	}
-	if b, err = q.encodeState(voterState{7, two.raftID(), 9, 5}, true); err != nil {
-		t.Fatal(err)
-	}
-	if p, voted, observes, err := parseState(b); err != nil || !voted.equals(two) || !observes || p != (voterState{7, two.raftID(), 9, 5}) {
-		t.Fatalf("who was removed forgets: %+v (%v)", p, err)
+	for _, observes := range []bool{false, true} {
+		b, err := storedState{state, two, observes, 3}.encode()
+		if err != nil || (!observes && !bytes.HasPrefix(b, []byte(firstRelease+`,"sequence":3,"checksum":`))) {
+			t.Fatalf("%s (%v)", b, err)
+		}
+		p, err := parseState(b)
+		if err != nil || !p.votedFor.equals(two) || p.observes != observes || p.voterState != state || p.sequence != 3 {
+			t.Fatalf("%+v (%v)", p, err)
+		}
+		for bit := range 8 * len(b) {
+			flipped := bytes.Clone(b)
+			flipped[bit/8] ^= 1 << (bit % 8)
+			if _, err := parseState(flipped); err == nil {
+				t.Errorf("%s is accepted", flipped)
+			}
+		}
 	}
 }
 
@@ -150,6 +157,7 @@ func FuzzFramesAndFiles(f *testing.F) {
 		decodeMessage(b)
 		decodeHello(b)
 		parseState(b)
+		decodeTermQuery(b)
 		if v, err := decodeVoters(b); err == nil && checkVoters(v) != nil {
 			t.Fatalf("voters %v", v)
 		}

@@ -27,6 +27,7 @@
 //
 //	00000000000000000000.log ...                the log, a storage.Log: one batch for each raft entry
 //	quorum-state                                term and vote, in Kafka's JSON format
+//	odradek-quorum-state                        a second copy of it (state_files.go)
 //	00000000000000000123-0000000004.checkpoint  snapshot of the state before offset 123; the last
 //	                                            record in it has epoch 4
 //

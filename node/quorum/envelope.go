@@ -12,7 +12,7 @@ import (
 //	int8 kind | int8 version 0 | compact string cluster id
 //	int32 node id, uuid directory id (sender)
 //	int32 node id, uuid directory id (receiver; zero if the sender does not know it)
-//	payload: a raft message in protocol buffers (kind 1) or a hello (kind 2)
+//	payload: a raft message in protocol buffers (kind 1), a hello (kind 2) or a termQuery (kind 3)
 type envelope struct {
 	kind    int8
 	cluster string
@@ -24,6 +24,7 @@ type envelope struct {
 const (
 	raftKind  = 1
 	helloKind = 2
+	termKind  = 3
 )
 
 // errFrame means that a frame of another voter is damaged or was sent in error.
@@ -50,7 +51,7 @@ func decodeEnvelope(frame []byte) (e envelope, err error) {
 	switch err := r.Complete(); {
 	case err != nil:
 		return e, fmt.Errorf("%w: %w", errFrame, err)
-	case version != 0 || e.kind != raftKind && e.kind != helloKind:
+	case version != 0 || e.kind < raftKind || e.kind > termKind:
 		return e, fmt.Errorf("%w: kind %d, version %d", errFrame, e.kind, version)
 	case e.from.ID < 0 || e.to.ID < 0 || e.from.Dir.IsZero():
 		return e, fmt.Errorf("%w: from %v to %v", errFrame, e.from, e.to)

@@ -58,3 +58,20 @@ func TestMutantG12VotesTwiceInATerm(t *testing.T) {
 		t.Fatal("it refused the second candidate")
 	}
 }
+
+func TestMutantN1NeedsQuorumState(t *testing.T) {
+	if err := mutant.Enable("N1"); err != nil {
+		t.Fatal(err)
+	}
+	defer mutant.Enable("")
+	w := quorumOf(t, 3)
+	commit(t, w, 5)
+	n := w.leader()
+	n.kill(true)
+	n.disk.RemoveAll(statePath)
+	for n.start(); !n.ready && w.processEvent(); {
+	}
+	if len(n.q.AwaitedVoters()) == 0 {
+		t.Fatal("it knows its vote")
+	}
+}

@@ -42,6 +42,9 @@ func OpenObserver(t *env.Task, o Options) (*Observer, error) {
 	case q.entries.snapshot == nil && q.log.End() > 0:
 		return nil, fmt.Errorf("%w: no checkpoint for a log of %d records", ErrLost, q.log.End())
 	}
+	if err := q.repairStateFiles(t); err != nil {
+		return nil, err
+	}
 	if err := q.readLog(t); err != nil {
 		return nil, err
 	}

@@ -49,11 +49,12 @@ func Open(t *env.Task, o Options) (*Quorum, error) {
 			return nil, err
 		}
 	}
+	savedTerm := q.entries.saved.term
 	if err := q.readLog(t); err != nil {
 		return nil, err
 	}
-	if !q.hasVoted && !q.demoted && q.log.End() > q.entries.startOffset() && len(q.entries.latestVoters()) > 1 && !mutant.On("G12") {
-		return nil, fmt.Errorf("%w: %s is missing, so the last vote of this node is unknown", ErrLost, stateFile)
+	if err := q.checkVoteKnown(t, savedTerm); err != nil {
+		return nil, err
 	}
 	if err := q.checkOpened(); err != nil {
 		return nil, err
@@ -141,14 +142,20 @@ func listCheckpoints(t *env.Task, dir string) (names []string, err error) {
 
 // openLog opens the storage.Log.
 func (q *Quorum) openLog(t *env.Task) error {
-	l, report, err := storage.Open(t, storage.Options{Dir: q.options.Dir, Config: &q.config, Owner: q, Tasks: q.options.Tasks, Rand: q.options.Rand})
+	l, report, err := storage.Open(t, storage.Options{
+		Dir: q.options.Dir, Config: &q.config, Owner: q, Tasks: q.options.Tasks, Rand: q.options.Rand,
+		Repairable: true, // keeps the records after a damaged one: they may be the last copy
+	})
 	if err != nil {
 		return fmt.Errorf("metadata log: %w", err)
 	}
-	report.Log(t.Out(), q.options.Dir)
 	if report.StorageLost {
-		return fmt.Errorf("%w: %v", ErrLost, report)
+		return fmt.Errorf("%w: records that had been synced are missing", ErrLost)
 	}
+	if damaged := l.DamagedRanges(); len(damaged) > 0 {
+		return fmt.Errorf("%w: offsets %d to %d cannot be read", ErrLost, damaged[0].From, damaged[0].To-1)
+	}
+	report.Log(t.Out(), q.options.Dir)
 	q.log = l
 	return nil
 }

@@ -3,14 +3,12 @@ package quorum
 import (
 	"fmt"
 	"math"
-	"path"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
-	"odradek/node/storage"
 )
 
 // A voter whose directory was restored from an older copy does not know which entries it has
@@ -58,11 +56,7 @@ func (q *Quorum) saveOutdatedState(t *env.Task) error {
 	if lead := q.rawNode.BasicStatus().Lead; p.vote == 0 && lead != raft.None {
 		p.vote = lead
 	}
-	b, err := q.encodeState(p, true)
-	if err != nil {
-		return err
-	}
-	return storage.ReplaceFile(t, path.Join(q.options.Dir, stateFile), b)
+	return q.writeStateFiles(t, p, true)
 }
 
 // clearOutdatedOnRemoval ends the outdated state of an observer once a later set of voters does
@@ -90,14 +84,12 @@ func (o *Observer) ResolveOutdated() {
 	}
 }
 
-// MoveAside moves a directory for which Open or OpenObserver returned ErrLost to another path, and
-// creates an empty one for an observer. The node must not vote, because its acknowledgements are
-// lost.
+// MoveAside moves a directory for which Open or OpenObserver returned ErrLost to a path that does
+// not exist, and creates an empty one for an observer. The node must not vote, because its
+// acknowledgements are lost.
 func MoveAside(t *env.Task, o Options, to string) error {
-	for _, d := range []env.Disk{{Kind: env.Remove, Path: to}, {Kind: env.Rename, Path: o.Dir, To: to}} {
-		if done := t.Do(d); done.Err != nil {
-			return fmt.Errorf("%v %s: %w", d.Kind, d.Path, done.Err)
-		}
+	if done := t.Do(env.Disk{Kind: env.Rename, Path: o.Dir, To: to}); done.Err != nil {
+		return fmt.Errorf("rename %s: %w", o.Dir, done.Err)
 	}
 	if err := makeDir(t, o.Dir); err != nil {
 		return err

@@ -118,23 +118,6 @@ func TestAVoterWithAnOlderLogVotesOnceItWasRemovedAndAdded(t *testing.T) {
 	}
 }
 
-func TestAVoterThatForgotItsVoteDoesNotVote(t *testing.T) {
-	w := newWorld(3, 3)
-	w.startAll()
-	if !w.tickUntil(400, func() bool { w.propose(); return w.leader() != nil && len(w.acked) >= 5 }) {
-		t.Fatal(w.report())
-	}
-	n := w.nodes[2]
-	n.kill(false)
-	n.runTask(t, func(task *env.Task, o quorum.Options) error {
-		task.Do(env.Disk{Kind: env.Remove, Path: o.Dir + "/quorum-state"})
-		if _, err := quorum.Open(task, o); !errors.Is(err, quorum.ErrLost) {
-			t.Errorf("it is opened as a voter: %v", err)
-		}
-		return nil
-	})
-}
-
 // Found by the simulator (files, seed 263): the process ended after it had detected that it was
 // outdated, and before it had turned the directory into that of an observer.
 func TestAnOutdatedVoterThatDiedIsTakenForLost(t *testing.T) {
@@ -142,7 +125,8 @@ func TestAnOutdatedVoterThatDiedIsTakenForLost(t *testing.T) {
 	old.runTask(t, func(task *env.Task, _ quorum.Options) error { return old.q.PrepareObserving(task) })
 	old.stop(false)
 	old.up = false
-	text := strings.Replace(stateFile(t, old), `"observes":true`, `"observes":false`, 1)
+	text := strings.Replace(promises(t, old), `"observes":true`, `"observes":false`, 1) + "}"
+	old.disk.RemoveAll(copyPath)
 	old.runTask(t, func(task *env.Task, o quorum.Options) error {
 		if err := storage.ReplaceFile(task, o.Dir+"/quorum-state", []byte(text)); err != nil {
 			return err

@@ -31,6 +31,10 @@ type Quorum struct {
 	campaignTicks int                     // ticks until an election because the leader may have failed; 0: none
 	bootstrapping bool                    // the first checkpoint is being written
 
+	stateSequence  uint64    // of the last write of quorum-state
+	staleStateFile string    // quorum-state or its copy, if Open found it missing, damaged or older than the other
+	lostVote       *lostVote // nil: term and vote are known
+
 	ready    raft.Ready // the current raft.Ready, which is being made durable
 	busy     bool       // a Ready is being processed, or a pulled snapshot installed
 	readyEnd int64      // end offset of the log with the entries of ready; -1: they are not written yet
@@ -74,11 +78,16 @@ func (q *Quorum) raftConfig() *raft.Config {
 
 // Start starts the voter after Open. The only voter of a quorum becomes the leader at once.
 func (q *Quorum) Start(now env.Time, out *env.Outbox) {
-	if q.entries.snapshot != nil {
+	switch {
+	case q.lostVote != nil:
+		q.resetToCheckpoint()
+		q.queryTerms(out)
+		q.restoreVote(now, out)
+	case q.entries.snapshot != nil:
 		q.startRaft(now, out)
-		return
+	default:
+		q.sendHellos(now, out)
 	}
-	q.sendHellos(now, out)
 }
 
 // leaderWaitTicks is how long an empty voter waits for a leader before it concludes that it is not
@@ -137,6 +146,8 @@ func (q *Quorum) Tick(now env.Time, out *env.Outbox) {
 	case q.rawNode != nil:
 		q.callRaft(now, out, func() error { q.rawNode.Tick(); return q.campaignIfDue() })
 		q.processReady(now, out)
+	case q.lostVote != nil:
+		q.queryTerms(out)
 	case q.ticks%heartbeatTicks == 0:
 		q.sendHellos(now, out)
 	}

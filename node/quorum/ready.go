@@ -3,7 +3,6 @@ package quorum
 import (
 	"errors"
 	"fmt"
-	"path"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -93,11 +92,7 @@ func (q *Quorum) saveState(t *env.Task, p voterState) error {
 	if p == q.entries.saved || mutant.On("G12") {
 		return nil
 	}
-	state, err := q.encodeState(p, false)
-	if err == nil {
-		err = storage.ReplaceFile(t, path.Join(q.options.Dir, stateFile), state)
-	}
-	if err != nil {
+	if err := q.writeStateFiles(t, p, false); err != nil {
 		return err
 	}
 	q.entries.saved, q.hasVoted = p, true

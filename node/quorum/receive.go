@@ -33,6 +33,10 @@ func (q *Quorum) Receive(now env.Time, frame []byte, out *env.Outbox) error {
 		q.receiveHello(now, &e, out)
 		return nil
 	}
+	if e.kind == termKind {
+		q.receiveTermQuery(now, &e, out)
+		return nil
+	}
 	m, err := decodeMessage(e.payload)
 	if err != nil || m.GetFrom() != e.from.raftID() || m.GetTo() != q.options.Self.raftID() {
 		q.droppedFrames++

@@ -33,6 +33,13 @@ func stateFile(t *testing.T, n *node) (text string) {
 	return text
 }
 
+// promises returns quorum-state without the sequence number, the checksum and the closing brace.
+func promises(t *testing.T, n *node) string {
+	t.Helper()
+	text, _, _ := strings.Cut(stateFile(t, n), `,"sequence"`)
+	return text
+}
+
 func hasVote(t *testing.T, n *node) (yes bool) {
 	t.Helper()
 	n.runTask(t, func(task *env.Task, o quorum.Options) (err error) {
@@ -107,9 +114,9 @@ func TestThePromisesOfAVoterThatWasRemovedOutliveItsTimeAsAnObserver(t *testing.
 	w := quorumOf(t, 3)
 	x := removeLastVoter(t, w)
 	x.stop(false)
-	promised := strings.Replace(stateFile(t, x.node), `,"observes":true`, "", 1)
+	promised := strings.Replace(promises(t, x.node), `,"observes":true`, "", 1)
 	x.runTask(t, quorum.MakeVoter)
-	if now := stateFile(t, x.node); now != promised || !strings.Contains(now, `"votedId":1,`) {
+	if now := promises(t, x.node); now != promised || !strings.Contains(now, `"votedId":1,`) {
 		t.Fatalf("%s\nbecame\n%s", promised, now)
 	}
 }

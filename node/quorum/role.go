@@ -2,10 +2,9 @@ package quorum
 
 import (
 	"errors"
-	"path"
+	"slices"
 
 	"odradek/node/env"
-	"odradek/node/storage"
 )
 
 // With controller.quorum.bootstrap.servers (a dynamic quorum, KIP-853), "odradek format" writes
@@ -28,9 +27,8 @@ func BootstrapCheckpoint(timestamp int64, voters []Voter) (name string, file []b
 	return c.name(), c.file, nil
 }
 
-// HasVote reports whether a directory belongs to a voter: it contains a vote, or its checkpoint
-// names this node. The log after the checkpoint is not read. An observer reads it and finds out
-// there (see Voters).
+// HasVote reports whether a directory belongs to a voter: its quorum-state says so, or it has none
+// and its checkpoint or log names this node. Such a log may contain uncommitted entries.
 func HasVote(t *env.Task, o Options) (bool, error) {
 	q := newQuorum(o)
 	if err := makeDir(t, o.Dir); err != nil {
@@ -41,7 +39,18 @@ func HasVote(t *env.Task, o Options) (bool, error) {
 		return false, err
 	}
 	c := q.entries.snapshot
-	return hasVoted || !q.demoted && c != nil && containsVoter(c.voters, o.Self), nil
+	switch {
+	case hasVoted || q.demoted || c == nil:
+		return hasVoted, nil
+	case containsVoter(c.voters, o.Self):
+		return true, nil
+	}
+	if err := q.openLog(t); err != nil {
+		return false, err
+	}
+	err = q.readLog(t)
+	isNamed := slices.ContainsFunc(q.entries.list, func(e *entry) bool { return containsVoter(e.voters, o.Self) })
+	return isNamed, errors.Join(err, q.log.Close(t))
 }
 
 // MakeVoter turns the directory of a closed Observer into that of a voter. From then on the log
@@ -64,13 +73,4 @@ func MakeObserver(t *env.Task, o Options) error {
 		return err
 	}
 	return q.writeState(t, true)
-}
-
-// writeState writes the file quorum-state.
-func (q *Quorum) writeState(t *env.Task, observes bool) error {
-	b, err := q.encodeState(q.entries.saved, observes)
-	if err != nil {
-		return err
-	}
-	return storage.ReplaceFile(t, path.Join(q.options.Dir, stateFile), b)
 }

@@ -1,18 +1,20 @@
 package quorum
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"math"
-	"path"
+	"slices"
 
 	"odradek/node/env"
-	"odradek/node/storage"
 )
 
 // quorumState is the content of the file quorum-state: version 1 of Kafka's QuorumStateData with
-// three additional fields that Kafka ignores.
+// additional fields that Kafka ignores.
 type quorumState struct {
 	LeaderID    int32  `json:"leaderId"` // always -1: it is not stored, the leader announces itself
 	LeaderEpoch int32  `json:"leaderEpoch"`
@@ -22,48 +24,68 @@ type quorumState struct {
 	CommitIndex uint64 `json:"commitIndex"`        // additional, see voterState
 	Observes    bool   `json:"observes,omitempty"` // additional: the node was a voter and is an observer now
 	Outdated    uint64 `json:"outdated,omitempty"` // additional, see voterState.missingIndex
+	Sequence    uint64 `json:"sequence"`           // additional, see storedState
 }
 
-// stateFile is the name of the file for term and vote, as in Kafka.
-const stateFile = "quorum-state"
+var errState = errors.New("the file is damaged")
 
-var errState = errors.New("quorum-state is damaged")
+// storedState is the decoded content of quorum-state or of its copy.
+type storedState struct {
+	voterState
+	votedFor Voter  // the voter that got this voter's vote
+	observes bool   // the node is an observer now
+	sequence uint64 // incremented by each write; 0: the file has no checksum
+}
 
-// encodeState returns the content of quorum-state.
-func (q *Quorum) encodeState(p voterState, observes bool) ([]byte, error) {
+// checksumKey precedes the last field of the file: the CRC-32 of the text before it.
+const checksumKey = `,"checksum":`
+
+// encode returns the content of quorum-state.
+func (p storedState) encode() ([]byte, error) {
 	s := quorumState{LeaderID: -1, LeaderEpoch: int32(p.term), VotedID: -1, VotedDir: env.UUID{}.String(), Version: 1,
-		CommitIndex: p.commit, Observes: observes, Outdated: p.missingIndex}
+		CommitIndex: p.commit, Observes: p.observes, Outdated: p.missingIndex, Sequence: p.sequence}
 	if p.vote != 0 {
-		v, ok := q.voterByRaftID(p.vote)
-		if !ok {
-			return nil, fmt.Errorf("%w: it contains a vote for the unknown voter %x", errState, p.vote)
-		}
-		s.VotedID, s.VotedDir = v.ID, v.Dir.String()
+		s.VotedID, s.VotedDir = p.votedFor.ID, p.votedFor.Dir.String()
 	}
 	b, err := json.Marshal(s)
-	return b, err
+	return appendChecksum(bytes.TrimSuffix(b, []byte("}"))), err
 }
 
-// parseState reads quorum-state. votedFor is the voter that got this voter's vote, observes
-// whether the node is an observer now.
-func parseState(b []byte) (state voterState, votedFor Voter, observes bool, err error) {
-	s := quorumState{VotedID: -1}
+// appendChecksum completes a JSON object that lacks its closing brace.
+func appendChecksum(text []byte) []byte {
+	return fmt.Appendf(slices.Clip(text), "%s%d}", checksumKey, crc32.ChecksumIEEE(text))
+}
+
+// parseState reads quorum-state. The first release wrote neither sequence nor checksum.
+func parseState(b []byte) (p storedState, err error) {
+	s := quorumState{LeaderEpoch: -1, VotedID: -1}
 	if err := json.Unmarshal(b, &s); err != nil {
-		return state, votedFor, false, fmt.Errorf("%w: %w", errState, err)
+		return p, fmt.Errorf("%w: %w", errState, err)
+	}
+	text, _, hasChecksum := bytes.Cut(b, []byte(checksumKey))
+	if (hasChecksum || s.Sequence > 0) && !bytes.Equal(appendChecksum(text), bytes.TrimSpace(b)) {
+		return p, fmt.Errorf("%w: wrong checksum", errState)
 	}
 	if s.Version != 1 || s.LeaderEpoch < 0 {
-		return state, votedFor, false, fmt.Errorf("%w: version %d, epoch %d", errState, s.Version, s.LeaderEpoch)
+		return p, fmt.Errorf("%w: version %d, epoch %d", errState, s.Version, s.LeaderEpoch)
 	}
 	if s.VotedID >= 0 {
 		dir, err := env.ParseUUID(s.VotedDir)
 		if err != nil {
-			return state, votedFor, false, fmt.Errorf("%w: %w", errState, err)
+			return p, fmt.Errorf("%w: %w", errState, err)
 		}
-		votedFor = Voter{ID: s.VotedID, Dir: dir}
-		state.vote = votedFor.raftID()
+		p.votedFor = Voter{ID: s.VotedID, Dir: dir}
+		p.vote = p.votedFor.raftID()
 	}
-	state.term, state.commit, state.missingIndex = uint64(s.LeaderEpoch), s.CommitIndex, s.Outdated
-	return state, votedFor, s.Observes, nil
+	p.term, p.commit, p.missingIndex = uint64(s.LeaderEpoch), s.CommitIndex, s.Outdated
+	p.observes, p.sequence = s.Observes, s.Sequence
+	return p, nil
+}
+
+// isNewerThan reports whether this state was written after another one. Terms only grow, and a vote
+// is not taken back within a term.
+func (p storedState) isNewerThan(o storedState) bool {
+	return cmp.Or(cmp.Compare(p.term, o.term), cmp.Compare(min(p.vote, 1), min(o.vote, 1)), cmp.Compare(p.sequence, o.sequence)) > 0
 }
 
 // voterState is what a voter must not forget: its term, the raft id that it voted for in this term
@@ -71,27 +93,6 @@ func parseState(b []byte) (state voterState, votedFor Voter, observes bool, err 
 // latter it could start an election among former voters. missingIndex is an entry that this voter
 // had acknowledged and has lost; 0: none.
 type voterState struct{ term, vote, commit, missingIndex uint64 }
-
-// readState reads quorum-state. hasVoted is false if there is no such file, or if the node is an
-// observer now.
-func (q *Quorum) readState(t *env.Task) (hasVoted bool, err error) {
-	b, err := storage.ReadFile(t, path.Join(q.options.Dir, stateFile))
-	if errors.Is(err, env.ErrNotExist) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	state, votedFor, observes, err := parseState(b)
-	if err != nil {
-		return true, fmt.Errorf("%w: %w", ErrLost, err)
-	}
-	q.entries.saved, q.hasVoted, q.demoted = state, !observes, observes
-	if state.vote != 0 {
-		q.senders[state.vote] = votedFor // its identity is needed to write the file again
-	}
-	return q.hasVoted, nil
-}
 
 // maxTerm is the largest term that fits into the epoch of a batch.
 const maxTerm = math.MaxInt32

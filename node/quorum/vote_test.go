@@ -16,7 +16,10 @@ func TestAVoteSurvivesAPowerCut(t *testing.T) {
 
 // votesTwice reports whether a voter grants its vote to a second candidate of a term, if it loses
 // power as soon as it has sent its first vote.
-func votesTwice(t *testing.T) bool {
+func votesTwice(t *testing.T) bool { return votesTwiceAfter(t, func(*node, []byte) {}) }
+
+// votesTwiceAfter is votesTwice with an accident after the first vote. older is quorum-state before it.
+func votesTwiceAfter(t *testing.T, accident func(voter *node, older []byte)) bool {
 	w := quorumOf(t, 3)
 	voter := w.leader()
 	var requests [][]byte
@@ -25,9 +28,13 @@ func votesTwice(t *testing.T) bool {
 			requests = append(requests, voteRequest(t, w, n, voter))
 		}
 	}
+	older, _ := voter.disk.Cached(statePath)
+	older = slices.Clone(older)
 	if !grantsAfterPowerCut(t, voter, requests[0]) {
 		t.Fatal("the first candidate got no vote")
 	}
+	voter.kill(true)
+	accident(voter, older)
 	return grantsAfterPowerCut(t, voter, requests[1])
 }
 

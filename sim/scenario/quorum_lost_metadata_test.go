@@ -15,7 +15,7 @@ import (
 // A voter loses files of its metadata log. It must keep serving clients, and vote again after
 // it was removed and added.
 func TestANodeServesThoughItsMetadataLogIsDamaged(t *testing.T) {
-	for _, lost := range []string{".log", ".checkpoint", "quorum-state", ""} {
+	for _, lost := range []string{".log", ".checkpoint", ""} {
 		c := newRackCluster(t)
 		c.create()
 		place := (c.leader + 1) % 3
