@@ -19,6 +19,7 @@ import (
 	"syscall"
 	"time"
 
+	"odradek/node/assert"
 	"odradek/node/broker"
 	"odradek/node/config"
 	"odradek/node/controller"
@@ -115,6 +116,7 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	if err != nil {
 		return errors.Join(err, closeDebug(), stop(), unlock())
 	}
+	assert.Expensive = false
 	return errors.Join(host.Run(ctx, cfg, machines), closeHTTP(), closeDebug(), stop(), unlock())
 }
 

@@ -174,6 +174,7 @@ func (a *activeController) decideFirst(queue *[]*proposal) {
 
 // decideNext decides one change and proposes its records.
 func (a *activeController) decideNext(p *proposal) {
+	a.assertCanDecide()
 	records, resp := p.decide()
 	if p.response = resp; len(records) == 0 {
 		p.done(resp, nil)

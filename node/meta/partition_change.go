@@ -40,10 +40,12 @@ func stateOf(p *Partition) *partitionState {
 // changePartition completes the intended state of a partition and adds the record that
 // changes p to it. It returns false if nothing changes.
 func (d *draft) changePartition(t *Topic, p *Partition, next *partitionState) bool {
+	inSync := next.isr
 	next.completeReassignment()
 	d.updateELR(t, p, next)
 	d.elect(t, p, next)
 	next.updateLastKnownLeader(p, d.c.elrEnabled())
+	next.assertSafe(t, p, inSync)
 	r := next.record(t, p)
 	if r == nil {
 		return false

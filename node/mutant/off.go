@@ -11,3 +11,6 @@ func On(string) bool { return false }
 
 // Enable returns an error, because this binary was built without the tag mutants.
 func Enable(id string) error { return errNotBuilt }
+
+// IsNone reports whether no mutant is enabled.
+func IsNone() bool { return true }

@@ -13,3 +13,6 @@ func Enable(id string) error {
 	active = id
 	return nil
 }
+
+// IsNone reports whether no mutant is enabled.
+func IsNone() bool { return active == "" }

@@ -318,6 +318,7 @@ func (p *Partition) truncate(now env.Time, to int64, fully bool, producers []byt
 
 // startTruncation is truncate without regard to committed records.
 func (p *Partition) startTruncation(now env.Time, to int64, fully bool, producers []byte, out *env.Outbox) {
+	p.assertTruncatable(to)
 	p.copiedPurgeID = 0
 	p.following.generation++
 	p.following.truncating, p.following.leaderHighWatermark = true, -1

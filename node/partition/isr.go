@@ -71,6 +71,7 @@ func (p *Partition) shrinkISR(now env.Time) {
 
 // proposeISR proposes an ISR. joining is the replica that it adds, or -1.
 func (p *Partition) proposeISR(isr []int32, joining int32) {
+	p.assertProposal(isr)
 	c := &isrChange{joining: joining, proposal: Proposal{LeaderEpoch: p.state.LeaderEpoch, PartitionEpoch: p.state.PartitionEpoch, ISR: p.members(isr)}}
 	p.leading.pending = c
 	p.sendProposal(c)

@@ -148,6 +148,7 @@ func (p *Partition) updateHighWatermark(now env.Time) {
 		}
 	}
 	if reached > p.highWatermark {
+		p.assertCommittable(reached)
 		p.setHighWatermark(reached)
 		p.commitWaiters.complete(reached, p.minISRError())
 		p.notifyWatchers()

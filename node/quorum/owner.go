@@ -55,10 +55,10 @@ type Owner interface {
 
 // Options describe the replica to open.
 type Options struct {
-	Dir       string  // <log dir>/__cluster_metadata-0
-	ClusterID string  // frames of other clusters are dropped
-	Self      Voter   // this node, with its directory id
-	Voters    []Voter // from the configuration; nil in a dynamic quorum
+	Dir       string   // <log dir>/__cluster_metadata-0
+	ClusterID string   // frames of other clusters are dropped
+	Self      Voter    // this node, with its directory id
+	Voters    []Voter  // from the configuration; nil in a dynamic quorum
 	History   *History // what this node knows to be committed; the replica checks and extends it. nil: nothing
 	Owner     Owner
 	Tasks     *env.Tasks

@@ -38,6 +38,7 @@ func (s *Set) applyAssignment(key meta.PartitionKey, deletions *deletions) {
 	if r == nil {
 		return
 	}
+	s.assertNotNeeded(r, t.Partition(key.Index))
 	done := deletions.begin()
 	s.deleting[key] = true
 	s.deleteReplica(r, kerr.NotLeaderForPartition, func() {
@@ -107,6 +108,7 @@ func (s *Set) deleteReplica(r *Replica, reason error, done func()) {
 		return
 	}
 	s.withReplica(r.key, func(*Replica, error) {
+		s.assertNoSuccessor(r)
 		if r.log == nil || r.failure != nil {
 			done()
 			return

@@ -73,6 +73,7 @@ func (w *cleanedSegment) announce(t *env.Task) error {
 // replaceInMemory makes the new segment a part of the log. Running reads of the group begin again.
 func (w *cleanedSegment) replaceInMemory() {
 	l, s := w.l, w.segment
+	l.assertReplaces(s, w.group)
 	for _, old := range w.group {
 		old.removed = true
 		old.replacements++
@@ -80,6 +81,7 @@ func (w *cleanedSegment) replaceInMemory() {
 	}
 	i := slices.Index(l.segments, w.group[0])
 	l.segments, w.swapped = slices.Concat(l.segments[:i], []*segment{s}, l.segments[i+len(w.group):]), true
+	l.assertSegments()
 	l.recent.dropBefore(s.end)
 	l.transactions.aborted = slices.DeleteFunc(l.transactions.aborted, w.producers.isEmptied)
 	for _, p := range []*recoveryPoint{&l.recoveryPoint, &l.nextPoint} {

@@ -178,6 +178,7 @@ func (j *Journal) frameSizeOf(logs []*Log) (size int64) {
 // beginFrame begins the next frame in frameBuf, with its header and without entries.
 func (j *Journal) beginFrame() {
 	j.frameLogs = j.frameLogs[:0]
+	j.assertSequence()
 	j.frameBuf = frame{id: j.id, seq: j.nextSeq, synced: j.syncedSeq, needed: j.neededSeq}.appendHead(j.frameBuf[:0])
 }
 

@@ -129,6 +129,7 @@ func (l *Log) roll(out *env.Outbox) *segment {
 		out.Disk(env.Disk{Kind: env.SyncDir, Path: l.opts.Dir, After: open, OnDone: l.creationStep(s)})
 	}
 	l.segments = append(l.segments, s)
+	l.assertSegments()
 	return s
 }
 

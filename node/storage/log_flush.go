@@ -105,6 +105,7 @@ func (l *Log) advance(now env.Time, out *env.Outbox) {
 	d := max(l.durable, l.synced, min(l.journaledEnd(), w))
 	if w > l.written || d > l.durable {
 		l.written, l.durable = w, d
+		l.assertOffsets()
 		l.opts.Owner.LogAdvanced(now, out)
 	}
 	l.checkpointAfterRoll(now, out)

@@ -61,6 +61,7 @@ func (l *Log) writeStart(t *env.Task, to int64) error {
 func (l *Log) removeOldSegments(t *env.Task) error {
 	for len(l.segments) > 1 && l.segments[1].base <= min(l.start, l.recoveryPoint.offset) && !l.segments[0].replacing {
 		s := l.segments[0]
+		l.assertDeletable(s)
 		l.segments = l.segments[1:]
 		l.recent.dropBefore(s.end)
 		if err := l.removeSegment(t, s); err != nil {
@@ -110,6 +111,7 @@ func (l *Log) applyRetention(t *env.Task, highWatermark int64) error {
 	if err != nil || to <= l.start || generation != l.generation {
 		return err // other, newer records may have these offsets now
 	}
+	l.assertRetainable(to, highWatermark)
 	return l.advanceStart(t, to)
 }
 

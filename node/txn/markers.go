@@ -39,6 +39,7 @@ func (c *Coordinator) writeMarkers(t *transaction) {
 
 // writeMarker sends the marker to one partition. A partition whose topic was deleted needs none.
 func (c *Coordinator) writeMarker(t *transaction, p partition) {
+	t.assertDecided()
 	to, exists := c.cluster.Partition(p.topic, p.index)
 	if !exists {
 		delete(t.unmarked, p)

@@ -42,8 +42,9 @@ const (
 //
 // Invariant: partitions is empty unless the transaction is ongoing or ending.
 type transaction struct {
-	id    string
-	state kmsg.TransactionState
+	id      string
+	state   kmsg.TransactionState
+	written kmsg.TransactionState // the state in the last record
 
 	producer       coordinator.Producer // epoch -1: it is new
 	previousID     int64                // producer id before the last change; -1: none
@@ -92,6 +93,7 @@ func (t *transaction) has(p partition) bool {
 
 // write writes a changed transaction to the log. previous is its producer before the change.
 func (c *Coordinator) write(t *transaction, previous coordinator.Producer) {
+	t.assertTransition()
 	t.previousID, t.updated = previous.ID, c.now.Wall
 	c.records = append(c.records, t.record(c.config.RecordVersion))
 	c.index(t)
@@ -99,6 +101,7 @@ func (c *Coordinator) write(t *transaction, previous coordinator.Producer) {
 
 // index updates what the Coordinator knows about a transaction beside its id.
 func (c *Coordinator) index(t *transaction) {
+	t.written = t.state
 	if t.element == nil {
 		t.element = c.byUpdate.PushBack(t)
 	} else {

@@ -1,0 +1,61 @@
+package partition
+
+import (
+	"slices"
+
+	"odradek/node/assert"
+)
+
+// assertCommittable is called before a leader raises its high watermark: enough replicas are in sync, and each has
+// the records.
+func (p *Partition) assertCommittable(offset int64) {
+	s := &p.state
+	if s.Leader != p.nodeID || p.lostStorage || len(s.ISR) < s.MinISR || offset > p.log.AckLimit() {
+		assert.Failf("%s: offset %d is committed with leader %d, ISR %v, minimum %d, durable end %d, lost storage %t",
+			p.owner.Name(), offset, s.Leader, s.ISR, s.MinISR, p.log.AckLimit(), p.lostStorage)
+	}
+	for _, id := range s.ISR {
+		if id != p.nodeID && !p.leading.hasReached(id, offset) {
+			assert.Failf("%s: offset %d is committed, but replica %d of the ISR has not reached it", p.owner.Name(), offset, id)
+		}
+	}
+	if c := p.leading.pending; c != nil && c.joining >= 0 && slices.Contains(s.Replicas, c.joining) {
+		p.assertMayJoin(c.joining, offset)
+	}
+}
+
+// assertMayJoin checks that a replica that joins the ISR has the committed records.
+func (p *Partition) assertMayJoin(id int32, committed int64) {
+	if !p.leading.hasReached(id, committed) {
+		assert.Failf("%s: replica %d joins the ISR without the records below %d", p.owner.Name(), id, committed)
+	}
+}
+
+// hasReached reports whether a follower has all records below an offset.
+func (l *leaderState) hasReached(id int32, offset int64) bool {
+	f := l.follower(id)
+	return f != nil && f.durableEnd >= offset
+}
+
+// assertProposal is called before a leader proposes an ISR: it is a member, and adds only a replica that is in sync.
+func (p *Partition) assertProposal(isr []int32) {
+	if p.state.Leader != p.nodeID || !slices.Contains(isr, p.nodeID) {
+		assert.Failf("%s: broker %d proposes the ISR %v with leader %d", p.owner.Name(), p.nodeID, isr, p.state.Leader)
+	}
+	for _, id := range isr {
+		if !slices.Contains(p.state.ISR, id) {
+			p.assertMayJoin(id, max(p.highWatermark, p.leading.epochStart))
+		}
+	}
+}
+
+// assertTruncatable is called before a truncation: a leader never truncates, and a replica that may be elected keeps
+// its committed records, unless their loss was accepted.
+func (p *Partition) assertTruncatable(to int64) {
+	s := &p.state
+	isEligible := slices.Contains(s.ISR, p.nodeID) || slices.Contains(s.ELR, p.nodeID)
+	if s.Leader == p.nodeID || (isEligible && p.refusesTruncation(to)) {
+		assert.Failf("%s: truncation at %d with high watermark %d, leader %d, ISR %v and ELR %v",
+			p.owner.Name(), to, p.highWatermark, s.Leader, s.ISR, s.ELR)
+	}
+}
