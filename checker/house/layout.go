@@ -6,6 +6,7 @@ import "strings"
 var packageRoots = []string{
 	"cmd/odradek",
 	"node/assert",
+	"node/recovery",
 	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
 	"node/machine", "node/metrics", "node/logdir", "node/controller", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/mutant", "node/broker", "node/host",
 	"faults", "sim", "models", "checker", "interop", "maelstrom", "streams", "tla", "deploy",

@@ -4,4 +4,5 @@ package main
 type clusterCmd struct {
 	Describe clusterDescribeCmd `cmd:"" help:"Show the metadata quorum, the brokers, and partitions that are offline or under-replicated."`
 	AddVoter addVoterCmd        `cmd:"" help:"Add a controller to the voters of the metadata quorum, or add it again after it lost its directory."`
+	Recover  recoverCmd         `cmd:"" help:"Rebuild the metadata quorum from the files of stopped nodes, after most voters are lost."`
 }

@@ -99,13 +99,13 @@ func (f FormatOptions) voters(b *config.Broker, ownDir env.UUID) ([]quorum.Voter
 	case given != 1 && b.IsController() && b.HasDynamicQuorum():
 		return nil, fmt.Errorf("%w: a controller without controller.quorum.voters requires exactly one of %s", errFormat, options)
 	case f.Standalone:
-		return []quorum.Voter{{ID: b.NodeID, Dir: ownDir, Endpoints: advertisedEndpoints(b)}}, nil
+		return []quorum.Voter{{ID: b.NodeID, Dir: ownDir, Endpoints: VoterEndpoints(b)}}, nil
 	}
 	return f.parseInitialControllers(b)
 }
 
-// advertisedEndpoints returns the addresses at which other nodes reach this controller.
-func advertisedEndpoints(b *config.Broker) (all []quorum.Endpoint) {
+// VoterEndpoints returns the addresses at which other nodes reach this controller.
+func VoterEndpoints(b *config.Broker) (all []quorum.Endpoint) {
 	for _, l := range b.AdvertisedControllers {
 		all = append(all, quorum.Endpoint{Name: l.Name, Host: l.Host, Port: uint16(l.Port)})
 	}

@@ -1,0 +1,216 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/controller"
+	"odradek/node/env"
+	"odradek/node/host"
+	"odradek/node/recovery"
+)
+
+// recoverCmd rebuilds the metadata quorum from the files of stopped nodes (docs/recovery.md). It sends no request,
+// so it needs no credentials, but the permission to write the node's directories.
+type recoverCmd struct {
+	Config   string   `help:"The server.properties file of this node, as for serve." type:"existingfile"`
+	Override []string `help:"Property that overrides the file, as for serve. Repeatable." placeholder:"KEY=VALUE" sep:"none"`
+	Data     string   `help:"Data directory, as for serve." placeholder:"DIR"`
+
+	Save string   `help:"Step 1, on each other surviving node: write what it has to this file, and change nothing." placeholder:"FILE" xor:"from,join,adopt,metadata"`
+	From []string `help:"Step 2, on one controller: the files of the other nodes. Repeatable." placeholder:"FILE" type:"existingfile" xor:"from,from-join"`
+	Join bool     `help:"Step 3, on each other node that has old files: set its metadata log aside." xor:"join,from-join"`
+
+	AdoptTopics bool   `help:"Make topics of partition directories that the metadata do not know." xor:"adopt"`
+	MetadataOf  *int32 `help:"Use the metadata of this node instead of the newest." placeholder:"NODE" xor:"metadata"`
+	Force       bool   `help:"Go on although the quorum seems to be intact, or an address of a controller accepts connections."`
+	Yes         bool   `help:"Do not ask: all other controllers are stopped, and the lost ones stay so."`
+}
+
+// Help returns the text above the flags.
+func (*recoverCmd) Help() string {
+	return "Stop all nodes first. Without --save and --join, the command compares the copies of the metadata, prints " +
+		"what it will use and what may be missing, and after a confirmation makes this controller the only voter. " +
+		"It deletes no file, and can be repeated after an interruption. See docs/recovery.md."
+}
+
+// Run carries out one of the three steps.
+func (c *recoverCmd) Run() (err error) {
+	if c.Config == "" && c.Data == "" && len(c.Override) == 0 {
+		return errors.New("pass the configuration of the node as for serve: --config FILE")
+	}
+	settings, err := (&serveCmd{Config: c.Config, Override: c.Override, Data: c.Data}).loadConfig()
+	if err != nil {
+		return err
+	}
+	if err := fillAdvertisedHosts(settings); err != nil {
+		return err
+	}
+	unlock, err := host.LockDirs(controller.AllDirs(settings))
+	if err != nil {
+		return fmt.Errorf("%w. A recovery needs all nodes stopped; a cluster that has an active controller needs none", err)
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+	own, err := runOnFiles(func(t *env.Task) (*recovery.Survey, error) { return recovery.Read(t, settings) })
+	switch {
+	case err != nil:
+		return err
+	case c.Save != "":
+		return c.save(own)
+	case c.Join:
+		return c.join(settings, own)
+	}
+	return c.rebuild(settings, own)
+}
+
+// runOnFiles runs a task on the real file system.
+func runOnFiles[T any](task func(*env.Task) (T, error)) (result T, err error) {
+	job := recovery.NewJob(func(t *env.Task) (err error) {
+		result, err = task(t)
+		return err
+	})
+	cfg := host.Config{Log: logLine, StallTimeout: time.Hour}
+	err = host.Run(context.Background(), cfg, []env.Machine{job})
+	return result, err
+}
+
+func (c *recoverCmd) save(own *recovery.Survey) error {
+	file, err := own.Encode()
+	if err != nil {
+		return err
+	}
+	if own.ClusterID == "" && len(own.Copies) == 0 {
+		return fmt.Errorf("the directories of node %d are empty: it needs neither --save nor --join", own.NodeID)
+	}
+	if err := writeFileAtomically(controller.File{Path: c.Save, Data: file}); err != nil {
+		return err
+	}
+	fmt.Printf("Saved the state of node %d in %s. Keep the node stopped.\n", own.NodeID, c.Save)
+	return nil
+}
+
+func (c *recoverCmd) join(settings *config.Broker, own *recovery.Survey) error {
+	if err := recovery.CheckJoin(own); err != nil && !c.Force {
+		return err
+	}
+	err := c.confirm(fmt.Sprintf("Node %d gives up its metadata log and its vote, and follows the recovered quorum.\n"+
+		"It deletes records that the recovered partitions do not have.", own.NodeID))
+	if err != nil {
+		return err
+	}
+	kept, err := runOnFiles(func(t *env.Task) ([]string, error) { return recovery.Join(t, settings) })
+	if err != nil {
+		return err
+	}
+	printKeptLogs(kept)
+	fmt.Printf("Node %d joins the recovered quorum at its next start.\n", own.NodeID)
+	return nil
+}
+
+func (c *recoverCmd) rebuild(settings *config.Broker, own *recovery.Survey) error {
+	req := recovery.Request{
+		Config: settings, Own: own, Nonce: newRand().Uint32(),
+		AdoptTopics: c.AdoptTopics, MetadataOf: c.MetadataOf, Force: c.Force,
+	}
+	for _, name := range c.From {
+		other, err := readSurvey(name)
+		if err != nil {
+			return err
+		}
+		req.Others = append(req.Others, other)
+	}
+	if err := c.checkStopped(req.ControllerAddresses()); err != nil {
+		return err
+	}
+	plan, err := recovery.Decide(req)
+	if errors.Is(err, recovery.ErrRecovered) {
+		fmt.Printf("Nothing to do: %v. To decide again with other files, add --force.\n%s", err, new(recovery.Plan).NextSteps())
+		_, err = runOnFiles(func(t *env.Task) (any, error) { return nil, recovery.Sync(t, settings) })
+		return err
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Print(plan)
+	err = c.confirm("All other controllers must be stopped, and none may start with its old metadata log.\n" +
+		"Rebuild the quorum on one node only.")
+	if err != nil {
+		return err
+	}
+	kept, err := runOnFiles(func(t *env.Task) ([]string, error) { return recovery.Apply(t, settings, plan, newRand()) })
+	if err != nil {
+		return fmt.Errorf("%w. Nothing is lost: remove the cause, and repeat the command", err)
+	}
+	printKeptLogs(kept)
+	fmt.Print("The quorum is rebuilt. ", plan.NextSteps())
+	return nil
+}
+
+func readSurvey(name string) (*recovery.Survey, error) {
+	file, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	s, err := recovery.Decode(file)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return s, nil
+}
+
+func printKeptLogs(kept []string) {
+	for _, dir := range kept {
+		fmt.Printf("The old metadata log is kept in %s.\n", dir)
+	}
+}
+
+// controllerProbeTimeout is how long a controller has to accept a connection.
+const controllerProbeTimeout = 3 * time.Second
+
+// checkStopped returns an error if any of the addresses accepts connections. That works with any security protocol.
+func (c *recoverCmd) checkStopped(addresses []string) error {
+	if c.Force {
+		return nil
+	}
+	var probes sync.WaitGroup
+	running := make([]string, len(addresses))
+	for i, address := range addresses {
+		probes.Go(func() {
+			if conn, err := net.DialTimeout("tcp", address, controllerProbeTimeout); err == nil {
+				running[i] = address
+				_ = conn.Close() // nothing was sent
+			}
+		})
+	}
+	probes.Wait()
+	running = slices.DeleteFunc(running, func(address string) bool { return address == "" })
+	if len(running) == 0 {
+		return nil
+	}
+	return fmt.Errorf("controllers are running at %s. If they have an active controller and the right metadata, "+
+		"the cluster needs no recovery: start this node. Otherwise stop them, also empty ones, and repeat the command. "+
+		"If only a proxy accepts the connections, add --force", strings.Join(running, ", "))
+}
+
+// confirm prints a warning, and returns an error unless the operator agrees.
+func (c *recoverCmd) confirm(warning string) error {
+	fmt.Println(warning)
+	if c.Yes {
+		return nil
+	}
+	fmt.Println(`Type "yes" to go on:`)
+	line, _ := bufio.NewReader(os.Stdin).ReadString('\n') // without input it is empty
+	if strings.TrimSpace(line) != "yes" {
+		return errors.New("not confirmed, nothing was changed. Without a terminal, confirm with --yes")
+	}
+	return nil
+}

@@ -1,0 +1,102 @@
+package recovery
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"odradek/node/meta"
+	"odradek/node/mutant"
+	"odradek/node/quorum"
+)
+
+// source is a copy of the metadata log that a recovery can begin with.
+type source struct {
+	node *Survey
+	*Copy
+	image *meta.Image
+}
+
+// sourcesOf returns the copies that contain metadata.
+func sourcesOf(surveys []*Survey) (all []source, err error) {
+	for _, s := range surveys {
+		for i := range s.Copies {
+			c := source{s, &s.Copies[i], meta.NewImage()}
+			if err := replay(c.image, 0, c.Records); err != nil {
+				return nil, fmt.Errorf("the metadata of node %d cannot be read: %w", s.NodeID, err)
+			}
+			if len(c.Records) > 0 {
+				all = append(all, c)
+			}
+		}
+	}
+	return all, nil
+}
+
+// newest returns the best of at least one source. In this order:
+//
+//  1. It is of the cluster that the partitions belong to, and not of one that empty controllers founded.
+//  2. It has the highest generation: an earlier recovery stands.
+//  3. The fewest brokers contradict it. Controllers that were restored from an old copy go on to higher terms.
+//  4. It has the highest last epoch, then the highest end, as in a Raft election. So it has every committed
+//     record that any of the others has. Records at its end that were not committed yet are taken, too.
+func newest(sources []source, surveys []*Survey, logs *survivingLogs) source {
+	known := slices.MaxFunc(sources, func(a, b source) int {
+		return cmp.Or(
+			cmp.Compare(logs.countIn(a.image), logs.countIn(b.image)),
+			cmp.Compare(a.image.TopicCount(), b.image.TopicCount()),
+		)
+	})
+	sources = slices.DeleteFunc(slices.Clone(sources), func(c source) bool { return !c.isRelatedTo(known) })
+	return slices.MaxFunc(sources, func(a, b source) int {
+		return cmp.Or(
+			cmp.Compare(a.History.Generation, b.History.Generation),
+			cmp.Compare(b.contradictions(surveys), a.contradictions(surveys)),
+			cmp.Compare(a.Epoch, b.Epoch),
+			cmp.Compare(a.End, b.End),
+		)
+	})
+}
+
+// isRelatedTo reports whether two sources are of the same cluster, or the other one has no topic to tell.
+func (c source) isRelatedTo(other source) bool {
+	if origin := c.History.Origin; !origin.IsZero() && origin == other.History.Origin {
+		return true
+	}
+	for t := range other.image.Topics() {
+		if c.image.TopicByID(t.ID) != nil {
+			return true
+		}
+	}
+	return other.image.TopicCount() == 0 || mutant.On("R3") // R3: the log of a new, empty cluster is taken
+}
+
+// contradictions returns the number of brokers that have replayed other records than the source has.
+func (c source) contradictions(surveys []*Survey) (n int) {
+	for _, s := range surveys {
+		if len(s.LogDirs) > 0 && errors.Is(c.History.Compare(&s.History), quorum.ErrDivergedLog) {
+			n++
+		}
+	}
+	return n
+}
+
+// hasIntactQuorum reports whether a majority of the source's voters can vote, and one of them has its records.
+func (c source) hasIntactQuorum(surveys []*Survey) bool {
+	intact, hasRecords := 0, false
+	for _, s := range surveys {
+		own := s.current()
+		if own == nil || !own.CanVote || own.History.Identity != c.History.Identity || !s.isAmong(c.Voters) {
+			continue
+		}
+		intact++
+		hasRecords = hasRecords || (own.Epoch == c.Epoch && own.End == c.End)
+	}
+	return hasRecords && intact > len(c.Voters)/2
+}
+
+// isAmong reports whether the node, with the directory that it has now, is one of the voters.
+func (s *Survey) isAmong(voters []quorum.Voter) bool {
+	return slices.ContainsFunc(voters, func(v quorum.Voter) bool { return v.ID == s.NodeID && v.Dir == s.MetadataDirID })
+}

@@ -1,0 +1,283 @@
+package recovery
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/mutant"
+	"odradek/node/quorum"
+)
+
+// The margins by which counters jump beyond the highest value in all surveys. They cover what the lost nodes did
+// after the surviving copies were made.
+const (
+	EpochMargin      = 10_000        // the term of the quorum; leader and partition epochs
+	OffsetMargin     = 1_000_000_000 // offsets of the metadata log, and so broker epochs
+	ProducerIDMargin = 1_000_000_000
+)
+
+// Request is the input of Decide.
+type Request struct {
+	Config *config.Broker // of the controller that becomes the only voter
+	Own    *Survey        // of this controller
+	Others []*Survey
+	Nonce  uint32 // random: it tells apart two recoveries from the same copies
+
+	AdoptTopics bool   // make topics of directories that the metadata do not know
+	MetadataOf  *int32 // use the metadata of this node; nil: the newest
+	Force       bool   // also if the quorum seems to be intact
+}
+
+// Plan is a new metadata log, and what the operator has to know about it.
+type Plan struct {
+	ClusterID string
+	Log       quorum.Recovered
+	Records   []meta.Record
+
+	Copies         []CopySummary
+	ReplayedEnd    int64          // some node had replayed the metadata up to here
+	OldVoters      []quorum.Voter // of the chosen copy, without this node
+	MissingVoters  []int32        // those of which there is no survey with their directory
+	MissingBrokers []int32        // registered, and there is no survey of them
+	Finalizes      bool           // the upgrade had not been finalized
+
+	Partitions    []Partition
+	AdoptedTopics []string
+	UnknownTopics []string // their directories are left as they are
+}
+
+// CopySummary describes a copy of the metadata log.
+type CopySummary struct {
+	Node     int32
+	Copy     *Copy
+	Topics   int
+	IsChosen bool
+}
+
+// Errors of Decide.
+var (
+	// ErrRecovered means that the controller has a recovered log which no broker has used yet.
+	ErrRecovered = errors.New("the quorum has been rebuilt on this node already")
+	// ErrIntact means that the quorum works if its voters are started.
+	ErrIntact = errors.New("a majority of the voters has an intact and current metadata log: start them instead. " +
+		"If they elect no active controller, repeat this command with --force")
+)
+
+// decision is the state of Decide.
+type decision struct {
+	Request
+	surveys []*Survey // by node id
+	logs    *survivingLogs
+	image   *meta.Image // the chosen copy, with what is added to it
+	isStale bool        // the logs of partitions are ahead of the chosen copy
+	plan    Plan
+}
+
+// Decide plans a recovery. The result does not depend on the order of the surveys.
+func Decide(r Request) (*Plan, error) {
+	d := &decision{Request: r, surveys: append([]*Survey{r.Own}, r.Others...)}
+	slices.SortStableFunc(d.surveys, func(a, b *Survey) int { return cmp.Compare(a.NodeID, b.NodeID) })
+	if err := d.checkSurveys(); err != nil {
+		return nil, err
+	}
+	d.logs = logsOf(d.surveys)
+	chosen, err := d.chooseSource()
+	if err != nil {
+		return nil, err
+	}
+	d.image = chosen.image
+	isUnused := chosen.node == r.Own && chosen.isUnusedRecovery()
+	if err := cmp.Or(d.placeLog(chosen), d.finalize(), d.adoptLogs(), d.rewriteRecords()); err != nil {
+		return nil, err
+	}
+	switch {
+	case r.Force || d.isStale || d.plan.ReplayedEnd > chosen.End || !chosen.hasIntactQuorum(d.surveys):
+		return &d.plan, nil
+	case isUnused:
+		return nil, ErrRecovered
+	}
+	return nil, ErrIntact
+}
+
+// checkSurveys returns an error unless the surveys are of different nodes of one cluster.
+func (d *decision) checkSurveys() error {
+	if !d.Config.IsController() {
+		return fmt.Errorf("node %d is not a controller: run the command with --save here, "+
+			"and pass the file with --from on a controller, which may be an empty one", d.Own.NodeID)
+	}
+	id, idFrom := d.Config.ClusterID, d.Own.NodeID
+	for i, s := range d.surveys {
+		if i > 0 && s.NodeID == d.surveys[i-1].NodeID {
+			return fmt.Errorf("node %d is given twice: pass one file for each other node, and none for this one", s.NodeID)
+		}
+		if id == "" {
+			id, idFrom = s.ClusterID, s.NodeID
+		}
+		if s.ClusterID != "" && s.ClusterID != id {
+			return fmt.Errorf("node %d belongs to cluster %s, and node %d to %s. If one of them is a replacement that got "+
+				"a new cluster id, move the contents of its directories away, and pass no file for it", idFrom, id, s.NodeID, s.ClusterID)
+		}
+	}
+	d.plan.ClusterID = id
+	return nil
+}
+
+// chooseSource returns the copy to begin with. If there is none and topics are adopted, it is an empty one.
+func (d *decision) chooseSource() (source, error) {
+	all, err := sourcesOf(d.surveys)
+	if err != nil {
+		return source{}, err
+	}
+	allowed := slices.DeleteFunc(slices.Clone(all), func(c source) bool {
+		return d.MetadataOf != nil && c.node.NodeID != *d.MetadataOf
+	})
+	chosen := source{Copy: &Copy{}, image: meta.NewImage()}
+	switch {
+	case len(allowed) > 0:
+		chosen = newest(allowed, d.surveys, d.logs)
+	case d.MetadataOf != nil:
+		return chosen, fmt.Errorf("there is no copy of the metadata of node %d", *d.MetadataOf)
+	case len(d.logs.topics) == 0:
+		return chosen, errors.New("neither metadata nor partitions were found: " +
+			"run the command with --save on the surviving nodes, and pass the files with --from")
+	case !d.AdoptTopics:
+		return chosen, errors.New("no copy of the metadata was found. Pass the files of further nodes with --from, or make " +
+			"topics of the partition directories with --adopt-topics; configs, ACLs, quotas and users are then lost")
+	}
+	if d.plan.ClusterID == "" {
+		return chosen, errors.New("no meta.properties with the cluster id was found: set cluster.id in the configuration of all nodes")
+	}
+	for _, c := range all {
+		d.plan.Copies = append(d.plan.Copies, CopySummary{c.node.NodeID, c.Copy, c.image.TopicCount(), c.Copy == chosen.Copy})
+	}
+	return chosen, nil
+}
+
+// isUnusedRecovery reports whether the source is the result of a recovery with which no broker has registered.
+func (c source) isUnusedRecovery() bool {
+	for b := range c.image.Brokers() {
+		if !b.Incarnation.IsZero() {
+			return false
+		}
+	}
+	return c.History.Generation > 1
+}
+
+// placeLog sets the identity, the term and the offset of the new log beyond those of all surveys, and lists the nodes.
+func (d *decision) placeLog(chosen source) error {
+	p := &d.plan
+	generation, term, end := int32(0), int32(0), int64(0)
+	note := func(h quorum.History) {
+		generation, end = max(generation, h.Generation), max(end, h.End())
+		for _, e := range h.Epochs {
+			term = max(term, e.Number)
+		}
+	}
+	for _, s := range d.surveys {
+		note(s.History)
+		if chosen.History.Compare(&s.History) == nil {
+			p.ReplayedEnd = max(p.ReplayedEnd, s.History.End())
+		}
+		for _, c := range s.Copies {
+			note(c.History)
+			term, end = max(term, c.Term), max(end, c.End)
+		}
+	}
+	if max(term, generation) > math.MaxInt32-2*EpochMargin || end > math.MaxInt64/2 {
+		return fmt.Errorf("term %d and offset %d cannot be raised: a copy of the metadata is damaged", term, end)
+	}
+	p.Log = quorum.Recovered{Identity: chosen.History.Successor(generation, d.Nonce), Epoch: term + EpochMargin, Offset: end + OffsetMargin}
+	for _, v := range chosen.Voters {
+		if v.ID == d.Own.NodeID {
+			continue
+		}
+		p.OldVoters = append(p.OldVoters, v)
+		if s := d.surveyOf(v.ID); s == nil || s.MetadataDirID != v.Dir {
+			p.MissingVoters = append(p.MissingVoters, v.ID)
+		}
+	}
+	return nil
+}
+
+// finalize adds the features of a new cluster to an empty image, and finalizes the upgrade: the first release cannot
+// tell a recovered log from the old one.
+func (d *decision) finalize() error {
+	var records []meta.Record
+	if d.image.Version() < 0 {
+		minISR, _ := d.Config.Int("min.insync.replicas")
+		records = meta.BootstrapRecords(minISR)
+	}
+	if !d.image.Finalized(meta.LevelRecovery) {
+		d.plan.Finalizes = len(records) == 0
+		records = append(records, meta.LevelRecord(meta.LevelRecovery))
+	}
+	return d.add(records...)
+}
+
+// add replays records in the image.
+func (d *decision) add(records ...meta.Record) error {
+	for _, r := range records {
+		if err := d.image.Replay(d.image.Version()+1, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rewriteRecords makes the records of the new log from those of the image.
+func (d *decision) rewriteRecords() error {
+	p := &d.plan
+	for r := range d.image.Records() {
+		switch r := r.(type) {
+		case *meta.RegisterBrokerRecord:
+			d.fence(r)
+		case *meta.PartitionRecord:
+			if err := d.elect(r); err != nil {
+				return err
+			}
+		case *meta.ProducerIdsRecord:
+			continue
+		}
+		p.Records = append(p.Records, r)
+	}
+	// Clients of other clusters may have written any producer id. Those in the upper half are not from this one.
+	next := max(d.image.NextProducerID(), min(d.logs.maxProducerID, math.MaxInt64/2)+1) + ProducerIDMargin
+	if mutant.On("R4") { // R4: producer ids continue from stale metadata
+		next = d.image.NextProducerID() + 1
+	}
+	p.Records = append(p.Records, &meta.ProducerIdsRecord{BrokerID: -1, BrokerEpoch: -1, NextProducerID: next})
+	return nil
+}
+
+// fence ends the registration of a broker's process. The directories of a surveyed broker are trusted as they are,
+// whatever storage mark the copy has for them.
+func (d *decision) fence(r *meta.RegisterBrokerRecord) {
+	r.Fenced, r.InControlledShutdown = true, false
+	r.BrokerEpoch, r.IncarnationID = d.plan.Log.Offset-1, env.UUID{}
+	s := d.surveyOf(r.BrokerID)
+	if s == nil {
+		d.plan.MissingBrokers = append(d.plan.MissingBrokers, r.BrokerID)
+		return
+	}
+	r.StorageMark, r.LogDirs = env.UUID{}, nil
+	for _, dir := range s.LogDirs {
+		if !dir.ID.IsZero() {
+			r.LogDirs = append(r.LogDirs, dir.ID)
+		}
+	}
+}
+
+// surveyOf returns the survey of a node, or nil.
+func (d *decision) surveyOf(node int32) *Survey {
+	at, found := slices.BinarySearchFunc(d.surveys, node, func(s *Survey, id int32) int { return cmp.Compare(s.NodeID, id) })
+	if !found {
+		return nil
+	}
+	return d.surveys[at]
+}

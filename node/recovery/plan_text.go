@@ -1,0 +1,115 @@
+package recovery
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+)
+
+// String returns what the plan uses, what may be missing, and what it will write.
+func (p *Plan) String() string {
+	var b strings.Builder
+	p.describeCopies(&b)
+	p.describePartitions(&b)
+	if len(p.MissingBrokers) > 0 {
+		fmt.Fprintf(&b, "Nothing is known of brokers %s. Records that only they have are deleted when they join.\n",
+			list(p.MissingBrokers))
+	}
+	if len(p.MissingVoters) > 0 {
+		fmt.Fprintf(&b, "Voters %s are lost. Changes of the metadata that only they had are missing.\n", list(p.MissingVoters))
+	}
+	if p.Finalizes {
+		b.WriteString("This finalizes the upgrade: there is no rollback to an earlier release afterwards.\n")
+	}
+	fmt.Fprintf(&b, "This node becomes the only voter of generation %d, at epoch %d and offset %d.\n",
+		p.Log.Identity.Generation, p.Log.Epoch, p.Log.Offset)
+	return b.String()
+}
+
+func (p *Plan) describeCopies(b *strings.Builder) {
+	if len(p.Copies) == 0 {
+		fmt.Fprintf(b, "No metadata of cluster %s survive. Configs, ACLs, quotas and users are lost.\n", p.ClusterID)
+		return
+	}
+	fmt.Fprintf(b, "Copies of the metadata of cluster %s:\n", p.ClusterID)
+	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "  NODE\tDIRECTORY\tGENERATION\tEPOCH\tEND\tTOPICS\tUSED")
+	var chosen *Copy
+	for _, c := range p.Copies {
+		used := "no"
+		if c.IsChosen {
+			used, chosen = "yes", c.Copy
+		}
+		fmt.Fprintf(table, "  %d\t%s\t%d\t%d\t%d\t%d\t%s\n",
+			c.Node, c.Copy.Path, c.Copy.History.Generation, c.Copy.Epoch, c.Copy.End, c.Topics, used)
+	}
+	_ = table.Flush() // a strings.Builder does not fail
+	if chosen.Damage != "" {
+		fmt.Fprintf(b, "The copy is damaged, and is used up to its offset %d: %s.\n", chosen.End, chosen.Damage)
+	}
+	if p.ReplayedEnd > chosen.End {
+		fmt.Fprintf(b, "The copy is stale: the changes at offsets %d to %d are missing.\n", chosen.End, p.ReplayedEnd-1)
+	}
+}
+
+func (p *Plan) describePartitions(b *strings.Builder) {
+	inSync, _ := p.partitionsWith(InSync)
+	fmt.Fprintf(b, "%d of %d partitions have a replica that was in sync, according to this copy.\n", inSync, len(p.Partitions))
+	if n, names := p.partitionsWith(MayLackRecords); n > 0 {
+		fmt.Fprintf(b, "These continue with their most complete replica, which may lack records:%s\n", names)
+	}
+	if n, names := p.partitionsWith(Offline); n > 0 {
+		fmt.Fprintf(b, "These have no intact replica on the given nodes, and stay offline:%s\n", names)
+	}
+	if len(p.AdoptedTopics) > 0 {
+		fmt.Fprintf(b, "These topics are made of their directories, without their configs: %s.\n", strings.Join(p.AdoptedTopics, ", "))
+	}
+	if len(p.UnknownTopics) > 0 {
+		fmt.Fprintf(b, "These topics were deleted, or are newer than the copy: %s.\n"+
+			"Their directories are kept and not served; --adopt-topics serves those whose name is free.\n",
+			strings.Join(p.UnknownTopics, ", "))
+	}
+}
+
+// partitionsWith counts the partitions with an outcome, and lists them, with a new line for each topic.
+func (p *Plan) partitionsWith(outcome Outcome) (n int, names string) {
+	var b strings.Builder
+	topic := ""
+	for _, x := range p.Partitions {
+		if x.Outcome != outcome {
+			continue
+		}
+		if x.Topic != topic {
+			fmt.Fprintf(&b, "\n  %s:", x.Topic)
+		}
+		fmt.Fprintf(&b, " %d", x.Index)
+		n, topic = n+1, x.Topic
+	}
+	return n, b.String()
+}
+
+// NextSteps returns what the operator has to do after Apply.
+func (p *Plan) NextSteps() string {
+	var b strings.Builder
+	b.WriteString("Run on every other node, unless its directories are empty:\n")
+	b.WriteString("  odradek cluster recover --config FILE --join\nThen start all nodes.")
+	if len(p.OldVoters) > 0 {
+		b.WriteString(" Give the other controllers their votes back:")
+	}
+	for _, v := range p.OldVoters {
+		fmt.Fprintf(&b, "\n  odradek cluster add-voter %d", v.ID)
+		for _, e := range v.Endpoints {
+			fmt.Fprintf(&b, " --listener %s://%s", e.Name, address(e))
+		}
+	}
+	return b.String() + "\n"
+}
+
+func list(ids []int32) string {
+	texts := make([]string, len(ids))
+	for i, id := range ids {
+		texts[i] = strconv.Itoa(int(id))
+	}
+	return strings.Join(texts, ", ")
+}

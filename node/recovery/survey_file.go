@@ -1,0 +1,57 @@
+package recovery
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+)
+
+// surveyFile is a survey on its way to another node: JSON in gzip, which has a checksum.
+type surveyFile struct {
+	Version int
+	Survey  *Survey
+}
+
+const (
+	surveyVersion  = 1
+	maxSurveyBytes = 2 << 30 // uncompressed
+)
+
+// Encode returns the survey as a file. It contains all metadata, with the credentials of SCRAM users.
+func (s *Survey) Encode() ([]byte, error) {
+	var file bytes.Buffer
+	w := gzip.NewWriter(&file)
+	err := json.NewEncoder(w).Encode(surveyFile{surveyVersion, s})
+	err = errors.Join(err, w.Close())
+	return file.Bytes(), err
+}
+
+// Decode reads the result of Encode.
+func Decode(file []byte) (*Survey, error) {
+	var f surveyFile
+	text, err := decompress(file)
+	if err == nil {
+		err = json.Unmarshal(text, &f)
+	}
+	switch {
+	case f.Version > surveyVersion:
+		return nil, fmt.Errorf("the file has version %d: use the odradek that wrote it", f.Version)
+	case err == nil && f.Survey == nil:
+		err = errors.New("it has no survey")
+		fallthrough
+	case err != nil:
+		return nil, fmt.Errorf("the file is damaged, or was not written by --save: %w", err)
+	}
+	return f.Survey, nil
+}
+
+func decompress(file []byte) ([]byte, error) {
+	r, err := gzip.NewReader(bytes.NewReader(file))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(io.LimitReader(r, maxSurveyBytes))
+}

@@ -1,0 +1,211 @@
+package storage
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"odradek/node/env"
+	"odradek/node/record"
+)
+
+// LogSummary says how far the files of a log reach. It predicts what the next start will find.
+type LogSummary struct {
+	Name          string // of the log's directory
+	TopicID       env.UUID
+	Start, End    int64
+	LastEpoch     int32 // leader epoch of the record before End, or NoEpoch
+	MaxProducerID int64 // -1: no producer is known
+	HasLostSynced bool  // records that had been synced are missing, see Log.LostStorage
+}
+
+// InspectLogs summarizes the logs in a log directory of a stopped node, by name. id is that of the directory.
+// It also returns the storage marks of the manifest. It changes no file, but syncs the segments that it
+// reads, so that a power cut cannot shorten a log afterwards. Of each log it reads only what follows the
+// recovery point.
+func InspectLogs(t *env.Task, dir string, id env.UUID) (logs []LogSummary, marks [2]env.UUID, err error) {
+	list := t.Do(env.Disk{Kind: env.List, Path: dir})
+	if list.Err != nil {
+		return nil, marks, fmt.Errorf("list %s: %w", dir, list.Err)
+	}
+	file, err := ReadFile(t, path.Join(dir, ManifestFile))
+	if err != nil && !errors.Is(err, env.ErrNotExist) {
+		return nil, marks, err
+	}
+	manifest, _ := ReadManifest(file)
+	expected := maps.Clone(manifest.Expected)
+	for _, name := range slices.Sorted(maps.Keys(manifest.Idle)) {
+		expected[name] = manifest.Idle[name].Expected()
+	}
+	names, journalFiles := slices.Sorted(maps.Keys(expected)), []string(nil)
+	for _, e := range list.Entries {
+		if !e.Dir && IsJournal(e.Name) {
+			journalFiles = append(journalFiles, e.Name)
+		} else if e.Dir && !IsDeleted(e.Name) && !strings.HasSuffix(e.Name, straySuffix) {
+			names = append(names, e.Name)
+		}
+	}
+	journals, err := LoadJournals(t, dir, id, journalFiles)
+	if err != nil {
+		return nil, marks, err
+	}
+	journaled := map[string][]*JournaledLog{}
+	for _, x := range journals.Logs {
+		journaled[x.Name] = append(journaled[x.Name], x)
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		s, err := inspectLog(t, path.Join(dir, name), expected[name], journaled[name])
+		if err != nil {
+			return nil, marks, fmt.Errorf("read %s: %w", path.Join(dir, name), err)
+		}
+		if !s.TopicID.IsZero() {
+			s.HasLostSynced = s.HasLostSynced || journals.Damaged
+			logs = append(logs, s)
+		}
+	}
+	return logs, manifest.StorageMarks, nil
+}
+
+// inspection is the state of reading one log. It uses the steps of a recovery that do not write.
+type inspection struct {
+	recovery
+	summary LogSummary
+}
+
+// inspectLog summarizes one log. The topic id of the result is zero if the directory is not that of a partition.
+func inspectLog(t *env.Task, dir string, expected ExpectedLog, journaled []*JournaledLog) (LogSummary, error) {
+	x := inspection{recovery: recovery{t: t, l: &Log{opts: Options{Dir: dir}}}}
+	s := &x.summary
+	*s = LogSummary{Name: path.Base(dir), TopicID: expected.TopicID, LastEpoch: NoEpoch, MaxProducerID: -1}
+	list := t.Do(env.Disk{Kind: env.List, Path: dir})
+	if errors.Is(list.Err, env.ErrNotExist) {
+		s.HasLostSynced = expected.HasRecords()
+		return *s, nil
+	}
+	x.listFiles(list.Entries)
+	if err := cmp.Or(list.Err, x.readMetadataFile()); err != nil {
+		return *s, err
+	}
+	s.TopicID = cmp.Or(x.report.TopicID, s.TopicID)
+	if s.TopicID.IsZero() {
+		return *s, nil
+	}
+	syncedEnd, batches := int64(0), []record.Batch(nil)
+	if expected.TopicID == s.TopicID {
+		syncedEnd = expected.End
+	}
+	for _, j := range journaled {
+		if j.TopicID == s.TopicID {
+			syncedEnd, batches = max(syncedEnd, j.DurableEnd), append(batches, j.Batches...)
+		}
+	}
+	err := errors.Join(x.readRecords(batches), x.readProducers(), x.l.closeFiles(t))
+	s.HasLostSynced = x.files[lossFile] || s.End < max(syncedEnd, x.l.recoveryPoint.offset)
+	return *s, err
+}
+
+// readRecords follows the batches from the recovery point on, through the segments and the journal.
+func (x *inspection) readRecords(journaled []record.Batch) error {
+	segments, position, err := x.beginAtRecoveryPoint()
+	if err != nil {
+		return err
+	}
+	for _, s := range segments {
+		x.addAll(journaled) // they may fill the end of the previous segment
+		if s.base > x.summary.End {
+			break
+		}
+		_, err := x.l.eachBatch(x.t, s, position, s.size, func(b record.Batch, _ int64) (bool, error) {
+			return record.Check(b) == nil && x.add(b), nil
+		})
+		if err == nil && s.file != 0 {
+			err = x.t.Do(env.Disk{Kind: env.Sync, File: s.file}).Err
+		}
+		if err != nil {
+			return err
+		}
+		position = 0
+	}
+	x.addAll(journaled)
+	x.summary.End = max(x.summary.End, x.summary.Start)
+	if x.summary.LastEpoch != NoEpoch || !x.files[epochFile] {
+		return nil
+	}
+	text, err := ReadFile(x.t, x.l.path(epochFile)) // all records were deleted, or the point has no epoch
+	if epochs, damage := ParseEpochs(text); damage == nil && x.summary.End > 0 {
+		x.summary.LastEpoch = epochs.EpochAt(x.summary.End - 1)
+		if x.summary.LastEpoch == NoEpoch {
+			x.summary.LastEpoch = epochs.Latest()
+		}
+	}
+	return err
+}
+
+// beginAtRecoveryPoint sets the summary to the recovery point, and returns the segments that follow, with the
+// position in the first one. If the files do not reach the point, it begins at the start of a segment.
+func (x *inspection) beginAtRecoveryPoint() (segments []*segment, position int64, err error) {
+	if x.files[RecoveryPointFile] {
+		file, err := ReadFile(x.t, x.l.path(RecoveryPointFile))
+		if err != nil {
+			return nil, 0, err
+		}
+		x.l.recoveryPoint, x.hasPoint, _ = parseRecoveryPoint(file)
+	}
+	p, s := x.l.recoveryPoint, &x.summary
+	segments = x.l.segments
+	s.Start, s.End = p.start, p.start
+	if len(segments) == 0 {
+		return nil, 0, nil
+	}
+	beforeRevived := x.l.segmentBeyondPoint(p)
+	for len(segments) > 1 && segments[1].base <= p.offset && segments[0] != beforeRevived {
+		segments = segments[1:]
+	}
+	first := segments[0]
+	switch {
+	case !x.hasPoint || first.base > p.offset:
+		s.End = first.base
+	case first.base == p.offset:
+		s.End, s.LastEpoch = p.offset, p.nextEpoch-1
+	case p.position > 0 && p.position <= first.size:
+		s.End, s.LastEpoch, position = p.offset, p.nextEpoch-1, p.position
+	default:
+		s.End = first.base
+	}
+	return segments, position, nil
+}
+
+// add extends the summary by a batch. It returns false if there is a gap before the batch.
+func (x *inspection) add(b record.Batch) bool {
+	s := &x.summary
+	if b.BaseOffset() == s.End {
+		s.End, s.LastEpoch = b.NextOffset(), b.PartitionLeaderEpoch()
+		s.MaxProducerID = max(s.MaxProducerID, b.ProducerID())
+	}
+	return b.NextOffset() <= s.End
+}
+
+func (x *inspection) addAll(batches []record.Batch) {
+	for _, b := range batches {
+		x.add(b)
+	}
+}
+
+// readProducers adds the producers of the latest snapshot to the summary, unless it is damaged.
+func (x *inspection) readProducers() error {
+	if len(x.snapshots) == 0 {
+		return nil
+	}
+	file, err := ReadFile(x.t, x.l.path(fileName(x.snapshots[len(x.snapshots)-1], snapshotSuffix)))
+	if producers, damage := DecodeProducers(file); damage == nil {
+		for _, p := range producers.Describe() {
+			x.summary.MaxProducerID = max(x.summary.MaxProducerID, p.ID)
+		}
+	}
+	return err
+}
