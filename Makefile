@@ -35,7 +35,7 @@ test: build
 	@$(MAKE) --no-print-directory determinism HASHED=0..20
 
 # Simulator campaigns in which no acknowledged record may be lost: see sim/campaign/campaign.go.
-CAMPAIGNS := crashes lose-disks lose-all-but-one truncate-tail lose-voter bit-rot damage-files
+CAMPAIGNS := crashes lose-disks lose-all-but-one truncate-tail lose-voter bit-rot damage-files lose-quorum restore-quorum
 
 # All tests with all their cases, and more simulated seeds. Also deterministic.
 verify: verify-tests verify-seeds

@@ -26,6 +26,8 @@ type run struct {
 	params  campaign.Params
 	plan    faults.Plan
 	clients *workload.Driver
+
+	disaster *campaign.Disaster // nil: the workload has not started
 }
 
 // play runs all phases. The error says what did not finish.
@@ -34,6 +36,7 @@ func (r *run) play() error {
 		return err
 	}
 	operator := campaign.StartOperator(r.w, r.plan, r.clients)
+	r.disaster = campaign.StartDisaster(r.w, r.params, operator)
 	r.w.ScheduleFaults(r.w.FromNow(r.plan))
 	if err := r.clients.Work(); err != nil {
 		return err
@@ -43,7 +46,7 @@ func (r *run) play() error {
 	if r.params.Campaign.ExceedsGuarantees() {
 		r.clients.ElectUnclean()
 	}
-	if err := inOrder(r.clients.WaitIdle, r.clients.WaitInSync, operator.Wait, r.clients.BeforeRestart); err != nil {
+	if err := inOrder(r.disaster.Wait, r.clients.WaitIdle, r.clients.WaitInSync, operator.Wait, r.clients.BeforeRestart); err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
 	if !r.restartNodes() {

@@ -58,6 +58,9 @@ func Run(seed uint64, o RunOptions) Verdict {
 	stuck := r.play()
 
 	v.StorageLosses, v.OverBudget = budget.Result()
+	if r.disaster != nil {
+		v.StorageLosses += r.disaster.Losses()
+	}
 	v.Hash, v.MessageHash = w.Hash(), w.MessageHash()
 	v.VirtualTime, v.Steps, v.Events = w.Now(), w.Steps(), w.Events()
 	for _, n := range w.Nodes() {

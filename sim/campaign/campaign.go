@@ -21,6 +21,8 @@ const (
 	TruncateTail     Campaign = "truncate-tail"
 	BitRot           Campaign = "bit-rot"
 	DamageFiles      Campaign = "damage-files"
+	LoseQuorum       Campaign = "lose-quorum"
+	RestoreQuorum    Campaign = "restore-quorum"
 	ExceedTwoDisks   Campaign = "exceed-two-disks"
 	ExceedOutsideISR Campaign = "exceed-outside-isr"
 )
@@ -40,6 +42,8 @@ var All = []struct {
 	{TruncateTail, "a node loses the synced end of one log"},
 	{BitRot, "bits of records flip on one node"},
 	{DamageFiles, "files are deleted, truncated, renamed or replaced by old copies"},
+	{LoseQuorum, "most or all voters lose their disks; then cluster recover"},
+	{RestoreQuorum, "all voters get an old copy of their metadata; then cluster recover"},
 	{ExceedTwoDisks, "both in-sync replicas of three lose their disks: must lose records"},
 	{ExceedOutsideISR, "only a replica outside the ISR keeps its disk: must lose records"},
 }
@@ -80,6 +84,9 @@ func (c Campaign) ExceedsGuarantees() bool { return c == ExceedTwoDisks || c == 
 // drawBase draws the cluster and the basic workloads. It draws until the parameters fit the
 // campaign, and then changes those that the campaign prescribes.
 func (c Campaign) drawBase(rng *rand.Rand) Params {
+	if c.losesQuorum() {
+		return c.drawQuorumLoss(rng)
+	}
 	k := drawDefault(rng)
 	if c == Default {
 		return k

@@ -62,6 +62,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 		k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	}
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
+	k.fitToDisaster()
 	if k.Faults && c == Default && !k.Losses.DamagedFiles {
 		k.Triggers = env.RandStream(seed, 0, "triggers").IntN(2) == 0
 	}
@@ -101,7 +102,7 @@ func (k Params) DrawBasePlan(seed uint64) faults.Plan {
 	if !k.Faults {
 		return nil
 	}
-	if k.Campaign != Default {
+	if k.Campaign != Default && !k.Campaign.losesQuorum() {
 		return drawCampaignPlan(rng, k)
 	}
 	if k.Cluster.Brokers > 1 {

@@ -21,11 +21,12 @@ type Params struct {
 	Campaign Campaign `json:",omitzero"`
 	Cluster  cluster.Params
 	Workload workload.Params
-	Faults   bool       // faults are drawn
-	Triggers bool       // some faults wait for rare events, see drawTriggeredFaults
-	Losses   LossLimits `json:",omitzero"`
-	Ending   Ending     // how the nodes are restarted before the final read
-	Small    bool       // see makeSmall; the checks in the quiet cluster are left out
+	Faults   bool           // faults are drawn
+	Triggers bool           // some faults wait for rare events, see drawTriggeredFaults
+	Losses   LossLimits     `json:",omitzero"`
+	Disaster DisasterParams `json:",omitzero"`
+	Ending   Ending         // how the nodes are restarted before the final read
+	Small    bool           // see makeSmall; the checks in the quiet cluster are left out
 }
 
 // LossLimits limits how much storage the nodes of a run may lose. The fields that name a node
@@ -59,7 +60,7 @@ const (
 // Conditions returns what the workloads must know about the run.
 func (k Params) Conditions() workload.Conditions {
 	return workload.Conditions{
-		Cluster: k.Cluster, InCampaign: k.Campaign != Default, LosesStorage: k.Losses.AllowLoss(),
+		Cluster: k.Cluster, InCampaign: k.Campaign != Default && !k.Campaign.losesQuorum(), LosesStorage: k.Losses.AllowLoss(),
 		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot, Restarts: k.Ending != "",
 	}
 }

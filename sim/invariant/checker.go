@@ -85,6 +85,9 @@ const compareInterval = 4096
 
 // Stepped checks the state that a machine has changed in its last step.
 func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
+	if n.HasOtherLog {
+		return nil
+	}
 	s := x.processView(n)
 	var err error
 	switch m := m.(type) {

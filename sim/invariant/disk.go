@@ -147,7 +147,7 @@ func (x *Checker) members(p *partitionState) (all []*world.Node) {
 }
 
 // mayLoseRecords reports whether replicas in this world may lose records.
-func (x *Checker) mayLoseRecords() bool { return x.storageMayBeLost || x.w.IsDamaged != nil }
+func (x *Checker) mayLoseRecords() bool { return x.storageMayBeLost || x.w.IsDamaged != nil || x.w.LosesQuorum }
 
 // mayLackRecords reports whether a node may lack records because its files were damaged. After
 // all faults have ended this is allowed only for a process that has not restarted since the

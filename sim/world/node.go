@@ -47,6 +47,10 @@ type Node struct {
 	backups      map[time.Duration]*inode // of all files, by the time at which they were made
 	mayStop      bool                     // it had a fault for which mayStopNode is true
 	afterDamage  int                      // the first process that started after files were last damaged
+	isHeld       bool                     // see Hold
+
+	// HasOtherLog means that the node may run with a metadata log that is not the cluster's. It is not checked.
+	HasOtherLog bool
 
 	// OnStopped is called when a process ends by itself. If it is nil, the next process starts
 	// after World.RestartDelay.
@@ -127,7 +131,7 @@ func (n *Node) Incarnation() int { return n.incarnation }
 
 // Start starts a process unless one runs.
 func (n *Node) Start() {
-	if n.process != nil {
+	if n.process != nil || n.isHeld {
 		return
 	}
 	n.withoutPower = false

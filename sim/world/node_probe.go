@@ -58,7 +58,7 @@ func (n *Node) probe(kind env.ProbeKind) []any {
 
 // image returns the metadata that the node has replayed; nil if it does not run.
 func (n *Node) image() *meta.Image {
-	if n.process == nil || len(n.process.mailboxes) == 0 {
+	if n.process == nil || len(n.process.mailboxes) == 0 || n.HasOtherLog {
 		return nil
 	}
 	if m, ok := n.process.mailboxes[0].machine.(interface{ Image() *meta.Image }); ok {

@@ -39,6 +39,8 @@ type World struct {
 	// NothingDeleted means that no client has deleted records so far: every log starts at
 	// offset 0.
 	NothingDeleted bool
+	// LosesQuorum means that most voters may lose their storage, with their replicas.
+	LosesQuorum bool
 	// Inspector checks the nodes after each step. It may be nil.
 	Inspector Inspector
 	// Recorder gets all messages between nodes and clients. It may be nil.

@@ -1,0 +1,179 @@
+package campaign
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"odradek/node/meta"
+	"odradek/node/record"
+	"odradek/sim/cluster"
+	"odradek/sim/world"
+)
+
+// Disaster destroys the metadata quorum during the workload, and then follows docs/recovery.md:
+//
+//	the survivors have all that is committed -> victims lose their disks, or get old metadata -> a pause
+//	  -> Recovery: stop all nodes, "odradek cluster recover", start them -> the Operator adds the voters
+//
+// All other faults of the run go on meanwhile. No committed record, offset or transaction may be lost.
+type Disaster struct {
+	w        *world.World
+	params   Params
+	operator *Operator
+	restores []func() // for each voter
+	left     int      // how often the quorum is still to be lost
+	recovery *Recovery
+	losses   int
+}
+
+// disasterRetryInterval is the time between two checks whether a disaster would lose committed data.
+const disasterRetryInterval = 20 * time.Millisecond
+
+// StartDisaster schedules the disasters of a run, whose workload starts now.
+func StartDisaster(w *world.World, k Params, operator *Operator) *Disaster {
+	d := &Disaster{w: w, params: k, operator: operator, left: k.Disaster.Times}
+	if d.left == 0 {
+		return d
+	}
+	w.LosesQuorum = true
+	if k.Disaster.Restores {
+		w.After(k.Disaster.CopiedAt, d.backUp)
+	}
+	w.After(k.Disaster.At, d.strikeWhenAllowed)
+	return d
+}
+
+// Wait cancels the disasters that have not happened, and runs the world until the last one is recovered from.
+func (d *Disaster) Wait() error {
+	d.left = 0
+	if d.recovery == nil {
+		return nil
+	}
+	if !d.w.RunUntil(operatorTimeout, d.recovery.IsDone) {
+		return errors.Join(errors.New("the quorum was not recovered"), d.recovery.Err())
+	}
+	return d.recovery.Err()
+}
+
+// Losses returns how often a node has lost storage.
+func (d *Disaster) Losses() int { return d.losses }
+
+func (d *Disaster) backUp() {
+	for _, i := range d.params.Cluster.Voters() {
+		d.restores = append(d.restores, d.w.Nodes()[i].BackUp(cluster.MetadataDir))
+	}
+}
+
+// strikeWhenAllowed draws victims until the others have all that is committed, and destroys their storage.
+func (d *Disaster) strikeWhenAllowed() {
+	if d.left == 0 {
+		return
+	}
+	defer d.w.After(disasterRetryInterval, d.strikeWhenAllowed)
+	if (d.recovery != nil && !d.recovery.IsDone()) || len(d.operator.inProgress) > 0 {
+		return
+	}
+	victims, absent := d.drawVictims()
+	if !d.params.losesMetadata() && !d.isSurvivable(append(slices.Clone(victims), absent...)) {
+		return
+	}
+	d.left--
+	d.losses += len(victims)
+	for i, n := range victims {
+		n.Hold()
+		n.HasOtherLog = true
+		if d.params.Disaster.Restores {
+			n.PowerCut()
+			d.restores[i]()
+		} else {
+			n.Wipe()
+		}
+		if d.params.Disaster.RunsAgain {
+			d.w.After(d.w.RandomDuration(0, 100*time.Millisecond), n.Release)
+		}
+	}
+	d.recovery = &Recovery{Operator: d.operator, Params: d.params, Absent: absent, IsStale: d.params.losesMetadata()}
+	d.w.After(d.w.RandomDuration(101*time.Millisecond, 2*time.Second), d.recovery.Start)
+}
+
+// drawVictims returns so many voters that no majority is left, and at times a further broker. absent is at times a
+// node that survives, but takes no part in the recovery.
+func (d *Disaster) drawVictims() (victims, absent []*world.Node) {
+	c, nodes, rng := d.params.Cluster, d.w.Nodes(), d.w.Rand
+	voters := c.Voters()
+	if !d.params.Disaster.Restores {
+		rng.Shuffle(len(voters), func(i, j int) { voters[i], voters[j] = voters[j], voters[i] })
+		least := (len(voters) + 1) / 2
+		voters = voters[:least+rng.IntN(len(voters)-least+1)]
+	}
+	for _, i := range voters {
+		victims = append(victims, nodes[i])
+	}
+	other := nodes[rng.IntN(c.Brokers)]
+	switch {
+	case slices.Contains(victims, other) || d.params.Disaster.Restores:
+	case rng.IntN(4) == 0:
+		victims = append(victims, other)
+	case rng.IntN(3) == 0:
+		absent = append(absent, other)
+	}
+	return victims, absent
+}
+
+// isSurvivable reports whether nothing that is committed is lost with these nodes: another node has the newest
+// metadata, and each partition has a member of its ISR or ELR on another node. If the voters get old copies, all
+// brokers must have the newest metadata, because one that is not ahead of the copies would go on with them.
+func (d *Disaster) isSurvivable(lost []*world.Node) bool {
+	im := d.w.NewestImage()
+	if im == nil || !keepsEligibleReplicas(im, lost) {
+		return false
+	}
+	complete := 0
+	for _, n := range d.w.Nodes() {
+		switch last := lastMetadataRecord(n); {
+		case last > im.Version():
+			return false // it may be committed, and change an ISR
+		case last == im.Version() && !slices.Contains(lost, n):
+			complete++
+		}
+	}
+	return complete > 0 && (!d.params.Disaster.Restores || complete == d.params.Cluster.Brokers)
+}
+
+func keepsEligibleReplicas(im *meta.Image, lost []*world.Node) bool {
+	survives := func(id int32) bool {
+		return !slices.ContainsFunc(lost, func(n *world.Node) bool { return n.Index() == int(id)-1 })
+	}
+	for t := range im.Topics() {
+		for _, p := range t.Partitions {
+			if !slices.ContainsFunc(slices.Concat(p.ISR, p.ELR), survives) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// lastMetadataRecord returns the offset of the last durable record of a node's metadata log that is not a control
+// record, or the last one in its checkpoint; -1 if there is none.
+func lastMetadataRecord(n *world.Node) int64 {
+	last := int64(-1)
+	n.Disk().EachDurable(metadataDir(n)+"/__cluster_metadata-0", func(f world.DurableFile) {
+		var end int64
+		if _, err := fmt.Sscanf(f.Name, "%d-", &end); err == nil && strings.HasSuffix(f.Name, ".checkpoint") {
+			last = max(last, end-1)
+		}
+		if !strings.HasSuffix(f.Name, ".log") {
+			return
+		}
+		for b, err := range record.Batches(f.Data) {
+			if err == nil && !b.IsControl() {
+				last = max(last, b.LastOffset())
+			}
+		}
+	})
+	return last
+}

@@ -1,0 +1,69 @@
+package campaign
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"odradek/sim/workload"
+	"odradek/sim/world"
+)
+
+// DisasterParams describe how the metadata quorum of a run is lost. See Disaster.
+type DisasterParams struct {
+	Times     int           // how often; 0: never
+	At        time.Duration // not before this time of the workload
+	Restores  bool          // all voters get an old copy of their metadata directory; otherwise most lose their disks
+	CopiedAt  time.Duration // with Restores
+	RunsAgain bool          // the victims are started before the recovery, with what they have then
+}
+
+// losesQuorum reports whether the campaign loses the metadata quorum in every run.
+func (c Campaign) losesQuorum() bool { return c == LoseQuorum || c == RestoreQuorum }
+
+// drawQuorumLoss draws the cluster and the basic workloads of a campaign that loses the quorum.
+func (c Campaign) drawQuorumLoss(rng *rand.Rand) Params {
+	k := drawDefault(rng)
+	for !k.canLoseQuorum() {
+		k = drawDefault(rng)
+	}
+	k.Campaign = c
+	k.drawDisaster(rng, c == RestoreQuorum)
+	return k
+}
+
+// canLoseQuorum reports whether records survive if most voters lose their disks.
+func (k Params) canLoseQuorum() bool {
+	c := k.Cluster
+	return c.Brokers > 1 && (c.Controllers > 0 || int(c.Replicas) > (c.Brokers+1)/2)
+}
+
+// drawDisaster adds the loss of the quorum to a run.
+func (k *Params) drawDisaster(rng *rand.Rand, restores bool) {
+	at := k.Workload.Length/4 + world.RandomBelow(rng, k.Workload.Length/2)
+	k.Disaster = DisasterParams{Times: 1, At: at, Restores: restores, RunsAgain: rng.IntN(2) == 0}
+	k.Workload.Length += 3 * time.Second
+	k.Workload.Admin.KeepMinISR = true
+	switch {
+	case restores:
+		k.Disaster.CopiedAt = world.RandomBelow(rng, at)
+		k.Cluster.SeparateMetadataDir = true
+	case rng.IntN(4) == 0:
+		k.Disaster.Times = 2
+		k.Workload.Length += 4 * time.Second
+	}
+}
+
+// losesMetadata reports whether no copy of the newest metadata survives the disaster.
+func (k Params) losesMetadata() bool { return k.Disaster.Restores && k.Cluster.Controllers == 0 }
+
+// fitToDisaster removes the clients that check changes of the metadata, if these are lost. Leaders, ISRs,
+// reassignments, producer ids and the topics of coordinators are lost all the same.
+func (k *Params) fitToDisaster() {
+	if !k.losesMetadata() {
+		return
+	}
+	var none workload.List
+	k.Workload.ACLs, k.Workload.Quotas, k.Workload.Hostile = none.ACLs, none.Quotas, none.Hostile
+	k.Workload.Admin.ChangeTopicsEvery, k.Workload.Admin.TopicNameLength = 0, 0
+	k.Disaster.RunsAgain = false // a copy of the last second is not noticed (docs/recovery.md)
+}
