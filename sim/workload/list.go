@@ -150,7 +150,7 @@ func (k Params) Settings(c cluster.Params) (all []config.Setting) {
 }
 
 // Simplifications returns functions that each remove an optional workload or set a parameter to a simple value.
-// They may be applied in any combination, in their order.
+// They may be applied in any combination and order.
 func (k Params) Simplifications() []func(*Params) {
 	all := []func(*Params){
 		func(k *Params) { k.SlowReaders = 0 },
@@ -159,13 +159,24 @@ func (k Params) Simplifications() []func(*Params) {
 	}
 	for _, e := range k.used() {
 		if e.simplifications != nil {
-			all = append(all, e.simplifications(k)...)
+			for _, set := range e.simplifications(k) {
+				all = append(all, e.unlessRemoved(set))
+			}
 		}
 		if e.isOptional() {
 			all = append(all, e.removeFrom)
 		}
 	}
 	return all
+}
+
+// unlessRemoved returns a function that calls set if the run still has the workload.
+func (e entry) unlessRemoved(set func(*Params)) func(*Params) {
+	return func(k *Params) {
+		if !e.in(k).IsZero() {
+			set(k)
+		}
+	}
 }
 
 func (e entry) removeFrom(k *Params) {
