@@ -213,6 +213,14 @@ func (j *oldJournals) replayLog(t *env.Task, l *journalLog) error {
 	for _, x := range l.parts {
 		dir := path.Join(j.dir.Path, x.Name)
 		report, err := x.Replay(t, j.c.logOptions(dir, x))
+		if storage.IsDamage(err) { // files may have been deleted during the replay
+			report, err = x.Replay(t, j.c.logOptions(dir, x))
+		}
+		if storage.IsDamage(err) { // only this partition is affected
+			t.Out().Logf(env.Error, "%s: the journal is not replayed, files are missing or damaged: %v", dir, err)
+			report.StorageLost = true
+			err = storage.MarkStorageLoss(t, dir)
+		}
 		if err != nil {
 			return fmt.Errorf("replay journal into %s: %w", dir, err)
 		}
@@ -292,7 +300,8 @@ func markPartitionsDamaged(t *env.Task, startup *logdir.Startup, d *logdir.Dir) 
 		if startup.PartitionDirs[name] != d {
 			continue
 		}
-		if err := storage.MarkStorageLoss(t, path.Join(d.Path, name)); err != nil {
+		err := storage.MarkStorageLoss(t, path.Join(d.Path, name))
+		if err != nil && !errors.Is(err, env.ErrNotExist) { // the manifest shows the loss of a whole directory
 			return err
 		}
 	}

@@ -69,7 +69,8 @@ func (p *Partition) HasLostStorage() bool { return p.lostStorage }
 // replica they are committed; otherwise the high watermark is that of the last checkpoint.
 func (p *Partition) Attach(now env.Time, l *storage.Log) {
 	known := p.highWatermark // while the log was closed
-	if known > l.End() {     // an older copy of the files, which may have records that were truncated since
+	// An older copy of the files may have records that were truncated since.
+	if known > l.End() || l.LostStorage() {
 		known = 0
 		p.following.reset(&p.state, &p.state)
 	}

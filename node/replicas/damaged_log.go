@@ -112,7 +112,7 @@ func (s *Set) replaceReplica(r *Replica, keepFiles bool) {
 		return storage.ReplaceDamagedDir(t, r.logOptions())
 	}, func(err error) {
 		delete(s.deleting, r.key)
-		if err != nil {
+		if err != nil && !storage.IsDamage(err) { // the new replica finds out which files are missing
 			s.reportDir(r.dir, err)
 		}
 		if t := s.image.TopicByID(r.key.Topic); t != nil && !s.stopping {

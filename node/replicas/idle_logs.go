@@ -8,6 +8,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -145,10 +146,12 @@ func (r *Replica) logClosed(rest storage.IdleLog, err error) {
 	s := r.s
 	switch r.loading = false; {
 	case errors.Is(err, env.ErrNoSpace): // the next start has to open the log
-	case err != nil:
-		r.failure = err
+	case err != nil && mutant.On("H28"): // H28: a partition that vanishes while it is closed counts as a failed disk
 		s.reportDir(r.dir, err)
+	case err != nil:
+		r.handleLogFailure(err)
 		r.runLoadWaiters()
+		s.owner.ReplicaChanged(r)
 	case !rest.TopicID.IsZero():
 		r.listedAsClosed = true
 		r.manifestEntry = rest.Expected()

@@ -8,6 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/meta"
 	"odradek/node/storage"
 )
 
@@ -27,6 +28,9 @@ func (r *Replica) newManifestEntry() storage.ExpectedLog {
 	end := min(r.partition.HighWatermark(), l.Durable())
 	h := storage.ExpectedLog{TopicID: r.key.Topic, Start: min(l.Start(), end), End: end}
 	h.CommitUnknown = h.Start == end && l.Durable() > l.Start()
+	if h.Start < end && r.s.image.Finalized(meta.LevelRecovery) && !l.StateIncomplete() {
+		h.NextEpoch = l.Epochs().EpochAt(end-1) + 1
+	}
 	if r.log != nil {
 		h.SegmentsFrom, h.SegmentsTo, h.SegmentBytes = r.log.SealedSegments()
 	} else {

@@ -289,6 +289,15 @@ func (res *ReadResult) setDivergence(r *Replica, p *ReadPart) bool {
 
 // read reads records before end, from memory if possible.
 func (j *readJob) read(p *ReadPart, r *Replica, end int64, res *ReadResult, finish func()) {
+	if j.request.Reader.ReadCommitted {
+		limit, err := r.partition.Log().CommittedLimit(p.Offset, end)
+		if err != nil {
+			res.setSlice(storage.Slice{}, err)
+			finish()
+			return
+		}
+		end = limit
+	}
 	slice, ok, err := r.partition.Log().Read(p.Offset, min(p.MaxBytes, j.request.MaxBytes), end, j.request.MinOne)
 	if !ok && err == nil || slice.BeginsEmpty() && j.request.Reader.IsConsumer() {
 		j.readFromDisk(p, r, end, res, finish)

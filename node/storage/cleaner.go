@@ -109,7 +109,7 @@ func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 func (c *cleaning) isInterrupted() bool {
 	l := c.l
 	return l.stopErr != nil || l.truncations > 0 || l.generation != c.generation || !l.opts.Config.Compact ||
-		l.rebuildingState || len(l.DamagedRanges()) > 0 || c.Owner.IsCancelled()
+		l.rebuildingState || len(l.DamagedRanges()) > 0 || l.hasUncertainTransactions() || c.Owner.IsCancelled()
 }
 
 // await returns when a condition holds, or with ErrBusy when the cleaning has to end.

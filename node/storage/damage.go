@@ -44,13 +44,32 @@ func (l *Log) DamagedRanges() (all []Range) {
 	return all
 }
 
-// StateIncomplete reports whether damaged records lie past the recovery point. Epochs and
-// producers are derived from the records there, so they are incomplete: the log must not be a
-// leader's, and it is not checkpointed until it is repaired.
+// StateIncomplete reports whether epochs or producers were derived from records of which some are
+// damaged: past the recovery point, after a truncation, or in place of a missing file. The log must
+// then not be a leader's, and it is not checkpointed until it is repaired.
 func (l *Log) StateIncomplete() bool {
 	return l.rebuildingState || l.hasDamage && slices.ContainsFunc(l.segments, func(s *segment) bool {
 		return slices.ContainsFunc(s.damaged, func(d damagedRange) bool { return d.missingFromState && d.To > l.start })
 	})
+}
+
+// markMissingFromState notes that epochs or producers were derived from the records at or after an offset, and
+// so lack the damaged ones among them. Without other replicas there will never be a better state.
+func (l *Log) markMissingFromState(from int64) {
+	if !l.opts.Repairable {
+		return
+	}
+	for _, s := range l.segments {
+		for i, d := range s.damaged {
+			if d.To <= max(from, l.start) {
+				continue
+			}
+			if !l.StateIncomplete() || d.From < l.stateCompleteBelow {
+				l.stateCompleteBelow = d.From
+			}
+			s.damaged[i].missingFromState = true
+		}
+	}
 }
 
 // intactLimit returns the offset up to which a read that begins at from may go: limit, or the next
@@ -84,11 +103,11 @@ func (s *segment) skipDamage(at int64) int64 {
 	return at
 }
 
-// afterDamage returns the offset after the damaged range that begins at an offset, or the offset
+// afterDamage returns the offset after the damaged range that contains an offset, or the offset
 // itself.
 func (s *segment) afterDamage(offset int64) int64 {
 	for _, d := range s.damaged {
-		if d.From == offset {
+		if d.From <= offset && offset < d.To {
 			offset = d.To
 		}
 	}

@@ -2,6 +2,7 @@ package storage_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -57,13 +58,21 @@ func (d *driver) checkRead() error {
 		return nil // it changed meanwhile
 	case err != nil:
 		return fmt.Errorf("slow read %+v: %w", q, err)
-	case ok && !reflect.DeepEqual(fast, slow):
+	case ok && !isSameSlice(fast, slow):
 		return fmt.Errorf("read %+v: %+v, and slowly %+v", q, fast, slow)
 	}
 	if err := q.check(b, slow, want); err != nil {
 		return err
 	}
-	return d.checkAborted(q, b, l.AbortedTransactions(q.from, q.limit, &slow))
+	if ok {
+		err = d.checkAborted(q, b, l.AbortedTransactions(q.from, q.limit, &fast))
+	}
+	return cmp.Or(err, d.checkAborted(q, b, l.AbortedTransactions(q.from, q.limit, &slow)))
+}
+
+// isSameSlice reports whether two slices have the same bytes.
+func isSameSlice(a, b storage.Slice) bool {
+	return reflect.DeepEqual(a.Parts, b.Parts) && a.Size == b.Size && a.FirstBatchSize == b.FirstBatchSize
 }
 
 // check compares the result of a read with all records that could be read.

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
-	"odradek/node/record"
 )
 
 // The aborted transactions of a segment, by the offsets of their markers, are in its .txnindex file
@@ -49,7 +49,7 @@ func decodeAborted(b []byte, s *segment) (all []EndedTransaction) {
 }
 
 // abortedChecksum returns the sum of all fields of the entries whose markers are in [from, to), in 32
-// bits. It differs if entries are missing or a bit has flipped.
+// bits, but below math.MaxUint32. It differs if entries are missing or a bit has flipped.
 func (l *Log) abortedChecksum(from, to int64) (sum int64) {
 	for _, t := range l.abortedBetween(from, to) {
 		sum += t.ProducerID + t.FirstOffset + t.Marker + t.LastStable
@@ -91,7 +91,7 @@ func (r *recovery) rebuildTransactions() error {
 		return err
 	}
 	// After a crash the snapshot may be newer than the recovery point. Markers in between are not counted.
-	hasUncounted := from > l.recoveryPoint.offset && l.producers.hasEnded() && !l.hasDamage
+	hasUncounted := from > l.recoveryPoint.offset && (l.producers.hasEnded() || (l.StateIncomplete() && p.hasEnded()))
 	l.setProducers(p, from)
 	if p.hasEnded() {
 		l.transactions.knownFrom, l.transactions.savedLastStable = from, l.recoveryPoint.lastStable
@@ -129,31 +129,26 @@ func (r *recovery) checkAborted(hasUncounted bool) error {
 	}
 	r.changed = true
 	r.report.Rebuilt = append(r.report.Rebuilt, "*"+abortedSuffix)
-	all := NewProducers()
-	if err := l.replayProducers(r.t, all, 0, l.end); err != nil {
+	return l.rebuildAborted(r.t)
+}
+
+// rebuildAborted derives the aborted transactions from all durable batches, and saves them. Records may be
+// appended meanwhile.
+func (l *Log) rebuildAborted(t *env.Task) error {
+	all, end := NewProducers(), l.durable
+	if err := l.replayProducers(t, all, 0, end); err != nil {
 		return err
 	}
-	l.transactions.aborted = nil
-	for _, t := range all.ended {
-		if t.aborted {
-			l.transactions.aborted = append(l.transactions.aborted, t)
-		}
-	}
-	for _, s := range l.segments {
+	x := &l.transactions
+	x.uncertain = l.DamagedRanges()
+	l.markInterrupted(all, 0)
+	aborted := slices.DeleteFunc(all.ended, func(t EndedTransaction) bool { return !t.aborted })
+	x.aborted = append(aborted, l.abortedBetween(end, math.MaxInt64)...)
+	for _, s := range slices.Clone(l.segments) {
 		s.abortedChanged = true
-		if err := l.saveAborted(r.t, s); err != nil && !errors.Is(err, env.ErrNoSpace) {
+		if err := l.saveAborted(t, s); err != nil && !errors.Is(err, env.ErrNoSpace) {
 			return err
 		}
 	}
 	return nil
-}
-
-// readMarker returns the whole control batch at a position, of which only the header was read. A
-// damaged one ends no transaction.
-func (l *Log) readMarker(t *env.Task, s *segment, head record.Batch, at int64) (record.Batch, error) {
-	size, err := record.PeekSize(head)
-	if err != nil || at+int64(size) > s.size {
-		return head, nil
-	}
-	return l.readBytes(t, s, at, int64(size))
 }

@@ -10,3 +10,10 @@ func TestMutantE33CommitsAbortedRecords(t *testing.T) {
 		t.Fatal("all transactions are still aborted")
 	}
 }
+
+func TestMutantE35TrustsTheOffsetIndex(t *testing.T) {
+	enableMutant(t, "E35")
+	if readWithShiftedIndex(t) == nil {
+		t.Fatal("no aborted transaction is hidden")
+	}
+}

@@ -57,21 +57,17 @@ func (x *OffsetIndex) Lookup(relative int64) int64 {
 	return int64(position)
 }
 
-// offsetAfter returns a relative offset above all batches before a position. That also holds if an entry is damaged but
-// still lies between its neighbours: the result is the offset of the second entry at or after the position.
-func (x *OffsetIndex) offsetAfter(position int64) int64 {
+// firstFrom returns the first entry at or after a position.
+func (x *OffsetIndex) firstFrom(position int64) (relative, at int64, found bool) {
 	i := sort.Search(x.Len(), func(i int) bool {
 		_, p := x.at(i)
 		return int64(p) >= position
 	})
-	if !mutant.On("E35") { // E35: a flipped bit in the offset index makes aborted records visible
-		i++
+	if i == x.Len() {
+		return 0, 0, false
 	}
-	if i >= x.Len() {
-		return math.MaxInt32 + 1
-	}
-	r, _ := x.at(i)
-	return int64(r) + 1
+	r, p := x.at(i)
+	return int64(r), int64(p), true
 }
 
 // last returns the last entry, or -1 and 0 if there is none.

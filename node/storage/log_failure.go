@@ -140,7 +140,10 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 	l.recent.reset()
 	l.epochs.TruncateFromEnd(to)
 	l.cleaner.truncate(to)
-	return l.rebuildProducers(t)
+	if err := l.rebuildProducers(t); err != nil {
+		return err
+	}
+	return l.resolveUncertain(t)
 }
 
 // keepsFirstSegment reports whether a truncation to offset 0 empties the first segment instead of removing it. A new log

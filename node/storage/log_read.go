@@ -17,6 +17,7 @@ type Slice struct {
 	FirstBatchSize int // in bytes
 
 	firstBatchEnd int64 // offset after the first batch
+	endBound      int64 // no batch of the slice has this offset, or a later one; 0: unknown
 }
 
 // BeginsEmpty reports whether the first batch has no records, as compaction leaves them.
@@ -51,6 +52,10 @@ func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Sl
 	last := batches[n-1]
 	slice = newSlice(first.segment, first.position, last.position+last.size, first.size, maxBytes, minOne)
 	slice.firstBatchEnd = first.last + 1
+	if len(l.transactions.aborted) > 0 {
+		end := first.position + int64(slice.Size)
+		slice.endBound = batches[sort.Search(n-1, func(i int) bool { return batches[i+1].position >= end })].last + 1
+	}
 	return slice, true, nil
 }
 
@@ -150,7 +155,30 @@ func (l *Log) readSegment(t *env.Task, s *segment, from int64, maxBytes int, lim
 	}
 	slice := newSlice(s, start, end, int64(first.Length()), maxBytes, minOne)
 	slice.firstBatchEnd = first.NextOffset()
-	return slice, first, nil
+	if len(l.transactions.aborted) > 0 {
+		slice.endBound, err = l.offsetAfter(t, s, start+int64(slice.Size), end)
+	}
+	return slice, first, err
+}
+
+// offsetAfter returns an offset above all batches of a segment that begin before a position. It reads only below the
+// position end. No checksum covers the index, and a result that is too low would hide aborted transactions: so an
+// entry counts only if its batch confirms it.
+func (l *Log) offsetAfter(t *env.Task, s *segment, position, end int64) (int64, error) {
+	if s.offsetIndex == nil {
+		return s.end, nil
+	}
+	relative, at, found := s.offsetIndex.firstFrom(position)
+	if !found || at+record.HeaderSize > end {
+		return s.end, nil
+	}
+	head, err := l.readBytes(t, s, at, record.HeaderSize)
+	b := record.Batch(head)
+	isConfirmed := len(b) == record.HeaderSize && b.Magic() == record.Magic && b.LastOffset() == s.base+relative
+	if !isConfirmed && !mutant.On("E35") { // E35: a flipped bit in the offset index makes aborted records visible
+		return s.end, err
+	}
+	return s.base + relative, err
 }
 
 // firstHeader returns the header of the batch at a position, and checks that the batch contains

@@ -25,8 +25,13 @@ func (l *Log) Scrub(t *env.Task, maxBytes int64) (read int64, found []Range, end
 		if !l.nextScrubSegment() {
 			return read, nil, true, nil
 		}
-		at := l.scrub.position
-		if found, err = l.scrubBatches(t, &l.scrub, maxBytes-read); err != nil {
+		c := l.scrub
+		at := c.position
+		found, err = l.scrubBatches(t, &l.scrub, maxBytes-read)
+		if at == 0 && err == nil {
+			err = l.checkName(t, c)
+		}
+		if err != nil {
 			l.scrub = scrubCursor{}
 			return read, found, true, err
 		}
@@ -139,7 +144,6 @@ func (l *Log) ScrubAt(t *env.Task, offset int64) (found []Range, err error) {
 		return nil, nil
 	}
 	s := l.segmentAt(offset)
-	c := scrubCursor{segment: s, offset: s.base, generation: l.generation, replacements: s.replacements}
 	at, err := l.positionOf(t, s, offset)
 	if err == nil {
 		var b record.Batch
@@ -147,9 +151,15 @@ func (l *Log) ScrubAt(t *env.Task, offset int64) (found []Range, err error) {
 			return nil, nil
 		}
 	}
-	if isCorrupt(err) {
-		err = nil
+	if err != nil && !isCorrupt(err) {
+		return nil, err
 	}
+	return l.scrubUpTo(t, s, offset)
+}
+
+// scrubUpTo marks the first damage of a segment that is not marked yet, if it begins at or before an offset.
+func (l *Log) scrubUpTo(t *env.Task, s *segment, offset int64) (found []Range, err error) {
+	c := scrubCursor{segment: s, offset: s.base, generation: l.generation, replacements: s.replacements}
 	for err == nil && len(found) == 0 && !l.scrubOutdated(&c) && c.offset <= offset && c.offset < min(s.end, l.durable) {
 		found, err = l.scrubBatches(t, &c, scanWindow)
 	}

@@ -134,9 +134,13 @@ func (l *Log) lowerRecoveryPoint(t *env.Task, s *segment, end int64) error {
 // saveProducersAt writes a producer snapshot at the new end of the log. All other snapshots may be
 // above it, and records below it may be deleted before the next checkpoint.
 func (l *Log) saveProducersAt(t *env.Task, end int64) error {
-	producers, _, err := l.producersAt(t, end)
+	producers, from, err := l.producersAt(t, end)
 	if err != nil {
 		return err
+	}
+	isReplayed := func(d Range) bool { return from < d.To && d.From < end }
+	if l.opts.Repairable && slices.ContainsFunc(l.DamagedRanges(), isReplayed) {
+		return nil // a snapshot would lack the damaged batches even after their repair
 	}
 	producers.addUnknown(l.producers.Before(end))
 	return l.writeSnapshot(t, end, producers)

@@ -23,6 +23,7 @@ import (
 //	  journal   int64 least size of the file
 //	  position  as journal | uint64 journal's id, sequence number of a durable frame
 //	  unknown   as open: there are records, but none is known to be committed
+//	  epoch     as open | int32 leader epoch of the record before end, plus 1; only when the upgrade is finalized
 //
 // The slot with the higher sequence number is valid, and the last entry of each name. Slots are
 // overwritten in place, alternately: that works on a full disk, and a power cut leaves one intact.
@@ -47,6 +48,7 @@ const (
 	entryCommitUnknown   = 5
 	entryCompacted       = 6
 	entryJournalPosition = 7
+	entryOpenWithEpoch   = 8
 )
 
 // Manifest is the content of a manifest file.
@@ -67,7 +69,8 @@ type ExpectedLog struct {
 	Start, End                             int64
 	SegmentsFrom, SegmentsTo, SegmentBytes int64
 
-	CommitUnknown bool // there are records on disk, but none is known to be committed: Start = End
+	CommitUnknown bool  // there are records on disk, but none is known to be committed: Start = End
+	NextEpoch     int32 // leader epoch of the record before End, plus 1; 0: unknown
 }
 
 // HasRecords reports whether the log had records on disk. If its directory is missing, they were
@@ -191,11 +194,8 @@ func (m *Manifest) applyEntries(b []byte) bool {
 			m.Idle[name], b, ok = decodeIdleLog(b)
 		case entryCompacted:
 			m.Idle[name], b, ok = decodeCompactedLog(b)
-		case entryOpen, entryCommitUnknown:
-			var h ExpectedLog
-			h, b, ok = decodeExpectedLog(b)
-			h.CommitUnknown = kind == entryCommitUnknown
-			m.Expected[name] = h
+		case entryOpen, entryCommitUnknown, entryOpenWithEpoch:
+			m.Expected[name], b, ok = decodeExpectedLog(b, kind)
 		case entryJournal, entryJournalPosition:
 			m.Journals[name], b, ok = decodeExpectedJournal(b, kind)
 		default:
@@ -221,17 +221,23 @@ const expectedLogSize = 16 + 5*8
 // ManifestEntry returns the manifest entry of an open log.
 func (h ExpectedLog) ManifestEntry(name string) []byte {
 	kind := byte(entryOpen)
-	if h.CommitUnknown {
+	switch {
+	case h.CommitUnknown:
 		kind = entryCommitUnknown
+	case h.NextEpoch > 0:
+		kind = entryOpenWithEpoch
 	}
 	b := append(appendEntryHead(nil, kind, name), h.TopicID[:]...)
 	for _, x := range []int64{h.Start, h.End, h.SegmentsFrom, h.SegmentsTo, h.SegmentBytes} {
 		b = be.AppendUint64(b, uint64(x))
 	}
+	if kind == entryOpenWithEpoch {
+		b = be.AppendUint32(b, uint32(h.NextEpoch))
+	}
 	return b
 }
 
-func decodeExpectedLog(b []byte) (h ExpectedLog, rest []byte, ok bool) {
+func decodeExpectedLog(b []byte, kind byte) (h ExpectedLog, rest []byte, ok bool) {
 	if len(b) < expectedLogSize {
 		return h, nil, false
 	}
@@ -239,7 +245,15 @@ func decodeExpectedLog(b []byte) (h ExpectedLog, rest []byte, ok bool) {
 	for i, x := range []*int64{&h.Start, &h.End, &h.SegmentsFrom, &h.SegmentsTo, &h.SegmentBytes} {
 		*x = int64(be.Uint64(b[16+8*i:]))
 	}
-	return h, b[expectedLogSize:], true
+	h.CommitUnknown, b = kind == entryCommitUnknown, b[expectedLogSize:]
+	switch {
+	case kind != entryOpenWithEpoch:
+		return h, b, true
+	case len(b) < 4:
+		return h, nil, false
+	}
+	h.NextEpoch = int32(be.Uint32(b))
+	return h, b[4:], true
 }
 
 const idleLogSize = 16 + 6*8 + 2

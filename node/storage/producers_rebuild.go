@@ -1,8 +1,8 @@
 package storage
 
 import (
-	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 
 	"odradek/node/env"
@@ -45,33 +45,57 @@ func (l *Log) latestSnapshot(t *env.Task, end int64) (p *Producers, at int64, er
 	return NewProducers(), 0, nil
 }
 
-// replayProducers applies the batches of a range of offsets, including those below the log's
-// start.
+// replayProducers applies the intact batches of a range of offsets, including those below the log's
+// start. It skips damaged ranges, and marks those that it finds: the caller has to account for them.
 func (l *Log) replayProducers(t *env.Task, p *Producers, from, end int64) error {
 	for _, s := range slices.Clone(l.segments) {
-		if s.end <= from || s.base >= end {
-			continue
-		}
-		at, err := l.positionOf(t, s, from)
-		if err == nil {
-			var markerErr error
-			err = l.eachHeader(t, s, at, s.size, func(b record.Batch, at int64) bool {
-				if b.BaseOffset() < from || b.LastOffset() >= end {
-					return true
-				}
-				if b.IsControl() {
-					if b, markerErr = l.readMarker(t, s, b, at); markerErr != nil {
-						return false
-					}
-				}
-				p.Update(b)
-				return true
-			})
-			err = cmp.Or(err, markerErr)
-		}
-		if err != nil && !isCorrupt(err) {
+		err := l.replaySegment(t, s, p, Range{max(from, s.base), min(end, s.end)})
+		isTolerated := s.removed || (isCorrupt(err) && !l.opts.Repairable)
+		if err != nil && !isTolerated {
 			return err
 		}
 	}
 	return nil
+}
+
+// replaySegment is replayProducers for offsets of one segment. It returns a CorruptError for damage
+// whose end is unknown.
+func (l *Log) replaySegment(t *env.Task, s *segment, p *Producers, offsets Range) error {
+	for offsets.From < offsets.To {
+		next, err := l.replayIntact(t, s, p, offsets)
+		if next >= offsets.To || (err != nil && !isCorrupt(err)) {
+			return err
+		}
+		found, err := l.scrubUpTo(t, s, next)
+		if err != nil && !errors.Is(err, env.ErrNoSpace) {
+			return err
+		}
+		if len(found) == 0 && s.afterDamage(next) == next {
+			return &CorruptError{s.base, s.size, fmt.Errorf("%w: none is intact at offset %d", errBatchOffsets, next)}
+		}
+		offsets.From = next
+	}
+	return nil
+}
+
+// replayIntact applies batches up to the first damage that is not marked, and returns the offset
+// after them. It verifies checksums: one flipped bit would turn an abort into a commit.
+func (l *Log) replayIntact(t *env.Task, s *segment, p *Producers, offsets Range) (next int64, err error) {
+	next = s.afterDamage(offsets.From)
+	at, err := l.positionOf(t, s, next)
+	if err != nil || next >= offsets.To {
+		return next, err
+	}
+	_, err = l.eachBatch(t, s, at, s.size, func(b record.Batch, position int64) (bool, error) {
+		isAroundFirst := position == at && b.BaseOffset() < next && next <= b.LastOffset()
+		if record.Check(b) != nil || (b.BaseOffset() != next && !isAroundFirst) {
+			return false, nil
+		}
+		if !isAroundFirst && b.LastOffset() < offsets.To {
+			p.Update(b)
+		}
+		next = s.afterDamage(b.NextOffset())
+		return next < offsets.To, nil
+	})
+	return next, err
 }

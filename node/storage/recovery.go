@@ -99,6 +99,8 @@ type recovery struct {
 	snapshots []int64 // offsets of producer snapshots, ascending
 	hasPoint  bool    // a recovery point was found
 	changed   bool    // there were records past the recovery point, or something was repaired
+
+	savedEpochs Epochs // below the recovery point, according to their file
 }
 
 // run carries out the steps of the recovery in order.
@@ -138,11 +140,11 @@ func (r *recovery) run(entries []env.Entry) error {
 	if err := r.readDamage(); err != nil {
 		return err
 	}
-	if err := r.checkSealedSizes(); err != nil {
-		return err
-	}
 	scanEpochs, err := r.readEpochs()
 	if err != nil {
+		return err
+	}
+	if err := r.checkSealedSizes(); err != nil {
 		return err
 	}
 	if err := r.scan(scanEpochs); err != nil {
@@ -294,7 +296,7 @@ func (r *recovery) readEpochs() (scan bool, err error) {
 		r.changed = true
 		return true, nil
 	}
-	r.l.epochs = e
+	r.l.epochs, r.savedEpochs = e, *e.copyBelow(r.l.recoveryPoint.offset)
 	return false, nil
 }
 

@@ -38,9 +38,12 @@ func (r *recovery) finish() error {
 	if err := r.finishCleanerPoint(); err != nil {
 		return err
 	}
+	known := l.DamagedRanges()
 	if err := r.rebuildTransactions(); err != nil {
 		return err
 	}
+	found := slices.DeleteFunc(l.DamagedRanges(), func(d Range) bool { return slices.Contains(known, d) })
+	r.report.Damaged = append(r.report.Damaged, found...)
 	r.checkExpected()
 	if err := r.saveLossMark(); err != nil {
 		return err

@@ -80,21 +80,46 @@ func (l *Log) recreateMissingDir(t *env.Task) error {
 }
 
 // checkExpected compares the recovered log with its entry in the manifest. An older copy of the
-// files is consistent in itself, and only shorter. The records listed in the manifest are
-// committed, even if the recovery point has a lower high watermark.
+// files is consistent in itself. It is shorter, or has records of another leader epoch, which were
+// truncated later. The records listed in the manifest are committed, even if the recovery point has
+// a lower high watermark.
 //
 // A log is listed after its first segment is durable. Without a segment and a recovery point it has
 // lost all files.
 func (r *recovery) checkExpected() {
 	l, h := r.l, r.l.opts.Expected
+	synced := min(l.end, l.recoveryPoint.offset)
 	switch {
 	case h.CommitUnknown && len(l.segments) == 0 && !r.hasPoint:
 		r.reportLoss()
+	case r.hasOtherEpoch(h.End, h.NextEpoch), r.hasOtherEpoch(synced, r.savedEpochs.EpochAt(synced-1)+1):
+		r.reportLoss()
+		l.highWatermark = 0 // the recovery point may be newer than the segments
 	case l.end >= h.End:
 		l.highWatermark = max(l.highWatermark, h.End)
 	case !mutant.On("H3"):
 		r.reportLoss()
 	}
+}
+
+// hasOtherEpoch reports whether the log has an intact record before an offset, and its leader epoch is not
+// nextEpoch-1. It reports false if nextEpoch is 0, or if there is no other replica to get the right records from.
+func (r *recovery) hasOtherEpoch(offset int64, nextEpoch int32) bool {
+	l := r.l
+	// H27: a copy that is long enough is trusted.
+	if nextEpoch == 0 || offset <= l.start || offset > l.end || !l.opts.Repairable || mutant.On("H27") {
+		return false
+	}
+	_, damage := l.intactLimit(offset-1, offset)
+	return damage == nil && l.epochs.EpochAt(offset-1)+1 != nextEpoch
+}
+
+// contradictsEpochs reports whether a batch has another leader epoch than the checkpoint of epochs says, and another
+// replica may have the right one. Its file may be a copy from before a truncation.
+func (r *recovery) contradictsEpochs(b record.Batch) bool {
+	known := r.l.epochs.EpochAt(b.BaseOffset())
+	isKnown := known != NoEpoch && b.BaseOffset() >= r.l.start && b.PartitionLeaderEpoch() != NoEpoch
+	return isKnown && b.PartitionLeaderEpoch() != known && r.l.opts.Repairable && !mutant.On("H27")
 }
 
 // SealedSegments returns the range in which the sealed segments begin that do not change any more,
@@ -155,7 +180,7 @@ func (r *recovery) checkSegmentEnd(s *segment) error {
 		at, end := from, s.base
 		err := r.l.eachHeader(r.t, s, from, s.size, func(b record.Batch, p int64) bool {
 			size, _ := record.PeekSize(b)
-			if b.BaseOffset() < end || b.NextOffset() > s.end || p+int64(size) > s.size {
+			if b.BaseOffset() < end || b.NextOffset() > s.end || p+int64(size) > s.size || r.contradictsEpochs(b) {
 				return false
 			}
 			at, end = p+int64(size), b.NextOffset()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 
 	"odradek/node/env"
 )
@@ -61,6 +62,9 @@ func (l *Log) writeRecoveryPoint(t *env.Task, change func(*recoveryPoint)) error
 	l.nextPoint.highWatermark = min(l.highWatermark, l.synced) // a follower may have synced less than the high watermark
 	l.nextPoint.lastStable = l.LastStable(l.nextPoint.highWatermark)
 	l.nextPoint.aborted = l.abortedChecksum(l.nextPoint.start, l.nextPoint.offset)
+	if l.hasUncertainTransactions() {
+		l.nextPoint.aborted = math.MaxUint32 // no files have this checksum
+	}
 	l.nextPoint.nextEpoch = l.epochs.EpochAt(l.nextPoint.offset-1) + 1
 	slot, f := l.nextPoint, l.pointWriter
 	if f == nil || f.size >= maxRecoveryFileSize {

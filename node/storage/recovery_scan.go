@@ -23,6 +23,7 @@ func (r *recovery) scan(scanEpochs bool) error {
 		if err := r.rebuildEpochs(); err != nil {
 			return err
 		}
+		l.markMissingFromState(0)
 	}
 	first, at := r.findRecoveryPoint()
 	l.end = l.recoveryPoint.offset
@@ -137,6 +138,7 @@ func (r *recovery) readShortSegment(s *segment) (position int64, err error) {
 		r.reportLoss()
 	}
 	r.changed = true
+	r.l.epochs.TruncateFromEnd(s.base) // the file may be an older copy, with other records
 	return r.readSegment(s, 0, s.base)
 }
 
@@ -173,7 +175,7 @@ func (r *recovery) pointFits(s *segment, at, offset int64) (fits bool, err error
 	if err == nil {
 		err = r.l.eachHeader(r.t, s, last, at, func(b record.Batch, p int64) bool {
 			size, _ := record.PeekSize(b)
-			fits = b.NextOffset() == offset && p+int64(size) == at
+			fits = b.NextOffset() == offset && p+int64(size) == at && !r.contradictsEpochs(b)
 			return false
 		})
 	}

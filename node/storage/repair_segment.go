@@ -1,6 +1,8 @@
 package storage
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -26,6 +28,8 @@ func (l *Log) replaceSegment(t *env.Task, s *segment, d damagedRange, records []
 			return fmt.Errorf("repair segment %d: %w", s.base, done.Err)
 		}
 	}
+	_, current := l.findDamage(d.Range) // a full disk may have truncated the log meanwhile
+	d.missingFromState = d.missingFromState || current.missingFromState
 	old := s.file
 	s.file, s.size = file, s.size+int64(len(records))-(d.endPosition-d.position)
 	s.replacements++
@@ -39,10 +43,15 @@ func (l *Log) replaceSegment(t *env.Task, s *segment, d damagedRange, records []
 	if err := l.rebuildIndexes(t, s); err != nil && !isCorrupt(err) {
 		return err
 	}
+	save := l.saveDamage
 	if l.rebuildingState {
-		return l.rebuildState(t)
+		save = l.rebuildState
 	}
-	return l.saveDamage(t)
+	err := save(t)
+	if err != nil && !errors.Is(err, env.ErrNoSpace) {
+		return err
+	}
+	return cmp.Or(l.resolveUncertain(t), err)
 }
 
 // writeReplacement durably writes the new file.

@@ -30,6 +30,7 @@ type EndedTransaction struct {
 type transactions struct {
 	aborted   []EndedTransaction // in the order of their markers
 	undecided []EndedTransaction // whose markers may be uncommitted or unsynced, in the same order
+	uncertain []Range            // offsets for which aborted may be wrong, see transactions_damaged.go
 
 	// When a log is opened, transactions that ended before knownFrom are not in undecided. Until the
 	// high watermark has reached that offset, the last stable offset is savedLastStable.
@@ -104,6 +105,8 @@ func (l *Log) setProducers(p *Producers, from int64) {
 	l.transactions.truncate(from)
 	l.transactions.knownFrom = min(l.transactions.knownFrom, from)
 	l.producers = p
+	l.markMissingFromState(from)
+	l.markInterrupted(p, from)
 	l.collectEnded()
 }
 
@@ -141,11 +144,7 @@ func (l *Log) AbortedTransactions(from, limit int64, slice *Slice) (found []Ende
 	if len(slice.Parts) == 0 || len(l.transactions.aborted) == 0 {
 		return nil
 	}
-	s := l.segmentAt(from)
-	limit = min(limit, s.end)
-	if s.offsetIndex != nil {
-		limit = min(limit, s.base+s.offsetIndex.offsetAfter(slice.Parts[0].Off+int64(slice.Size)))
-	}
+	limit = min(limit, cmp.Or(slice.endBound, l.segmentAt(from).end))
 	for _, t := range l.abortedBetween(from, l.end) {
 		if t.FirstOffset < limit {
 			found = append(found, t)

@@ -13,7 +13,8 @@ func TestScriptedClustersFindMutants(t *testing.T) {
 		"F7": loadFromFailedDir, "F8": loadWithSlowDisk, "H8": startOnFullDisks, "H12": restartTwiceWithoutJournal, "H13": restartBeforeRecreation,
 		"H15": retryDamagedBatch, "H19": restartWithOldJournal, "H21": createOverRestoredSegment,
 		"H23": crashAfterFailedFirstWrite, "H24": renameLogDir, "H10": recreateBeforeDeletion, "H25": recreateBeforeDeletion, "A36": fetchDeletedTopic,
-		"H11": removeUnreadSegment,
+		"H11": removeUnreadSegment, "H26": removeOpenSegments, "H28": removeIdlePartition, "E36": repairAbortedTransaction,
+		"H27": func(t *testing.T) string { return restoreTruncatedRecords(t, "before a checkpoint") },
 		"J20": floodWithRecords, "J21": floodWithRecords, "J22": floodWithRecords, "J23": floodWithRecords,
 	} {
 		t.Run(id, func(t *testing.T) {
