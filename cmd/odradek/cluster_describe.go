@@ -16,6 +16,7 @@ import (
 
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
+	"odradek/node/wire"
 )
 
 // clusterDescribeCmd prints the state of the cluster.
@@ -44,10 +45,13 @@ func (c *clusterDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error
 		return err
 	}
 	fmt.Printf("Cluster %s\n\n", brokers.ClusterID)
-	if err := c.showQuorum(ctx); err != nil {
+	versions, err := c.showQuorum(ctx)
+	if err != nil {
 		return err
 	}
-	printBrokers(os.Stdout, brokers.Brokers, topics, metadataVersions(ctx, cl, brokers.Brokers))
+	ofBrokers := brokerVersions(ctx, cl, brokers.Brokers)
+	printBrokers(os.Stdout, brokers.Brokers, topics)
+	printVersions(os.Stdout, versions, ofBrokers)
 	more, end := c.RequestContext() // a new timeout: unreachable brokers may have used up the first one
 	defer end()
 	return printPartitions(more, os.Stdout, cl, brokers.Brokers, topics)
@@ -58,32 +62,29 @@ func (c *clusterDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error
 const quorumTimeout = 3 * time.Second
 
 // showQuorum prints the state of the metadata quorum. It uses its own connection: a broker
-// answers the requests of a connection in order, and finding the controller may take long.
-func (c *clusterDescribeCmd) showQuorum(ctx context.Context) error {
+// answers the requests of a connection in order, and finding the controller may take long. It returns
+// the versions of the nodes, if the active controller has reported them.
+func (c *clusterDescribeCmd) showQuorum(ctx context.Context) ([]wire.NodeVersion, error) {
 	cl, err := c.Dial(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer cl.Close()
-	printQuorum(ctx, os.Stdout, cl)
-	return nil
-}
-
-func printQuorum(ctx context.Context, w io.Writer, cl *kgo.Client) {
 	ctx, cancel := context.WithTimeout(ctx, quorumTimeout)
 	defer cancel()
 	resp, err := cluster.DescribeQuorum(ctx, cl)
 	if err != nil {
-		fmt.Fprintf(w, "Controller: unknown (%v)\n\n", err)
-		return
+		fmt.Printf("Controller: unknown (%v)\n\n", err)
+		return nil, nil
 	}
-	console.PrintQuorum(w, &resp.Topics[0].Partitions[0], resp.Nodes)
+	console.PrintQuorum(os.Stdout, &resp.Topics[0].Partitions[0], resp.Nodes)
+	return wire.NodeVersionsIn(resp), nil
 }
 
-func printBrokers(w io.Writer, brokers []kmsg.DescribeClusterResponseBroker, topics []topicInfo, versions []string) {
+func printBrokers(w io.Writer, brokers []kmsg.DescribeClusterResponseBroker, topics []topicInfo) {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(t, "BROKER\tADDRESS\tSTATE\tRACK\tMETADATA VERSION\tLEADS\tREPLICAS")
-	for i, b := range brokers {
+	fmt.Fprintln(t, "BROKER\tADDRESS\tSTATE\tRACK\tLEADS\tREPLICAS")
+	for _, b := range brokers {
 		state := "in service"
 		if b.IsFenced {
 			state = "fenced"
@@ -93,39 +94,23 @@ func printBrokers(w io.Writer, brokers []kmsg.DescribeClusterResponseBroker, top
 			rack = *b.Rack
 		}
 		leads, has := partitionCounts(topics, b.NodeID)
-		fmt.Fprintf(t, "%d\t%s:%d\t%s\t%s\t%s\t%d\t%d\n", b.NodeID, b.Host, b.Port, state, rack, versions[i], leads, has)
+		fmt.Fprintf(t, "%d\t%s:%d\t%s\t%s\t%d\t%d\n", b.NodeID, b.Host, b.Port, state, rack, leads, has)
 	}
 	t.Flush()
 	fmt.Fprintln(w)
 }
 
-// metadataVersions queries all brokers concurrently and gives up after cluster.BrokerTimeout.
-func metadataVersions(ctx context.Context, cl *kgo.Client, brokers []kmsg.DescribeClusterResponseBroker) []string {
+// brokerVersions queries all brokers concurrently and gives up after cluster.BrokerTimeout.
+func brokerVersions(ctx context.Context, cl *kgo.Client, brokers []kmsg.DescribeClusterResponseBroker) []wire.NodeVersion {
 	ctx, cancel := context.WithTimeout(ctx, cluster.BrokerTimeout)
 	defer cancel()
-	found := make([]string, len(brokers))
+	found := make([]wire.NodeVersion, len(brokers))
 	var all sync.WaitGroup
 	for i, b := range brokers {
-		all.Go(func() { found[i] = metadataVersionRange(ctx, cl, b.NodeID) })
+		all.Go(func() { found[i] = brokerVersion(ctx, cl, b.NodeID) })
 	}
 	all.Wait()
 	return found
-}
-
-// metadataVersionRange returns the range of metadata versions that a broker supports.
-func metadataVersionRange(ctx context.Context, cl *kgo.Client, id int32) string {
-	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = "odradek", "1"
-	resp, err := cl.Broker(int(id)).Request(ctx, req)
-	if err != nil {
-		return "no response"
-	}
-	for _, f := range resp.(*kmsg.ApiVersionsResponse).SupportedFeatures {
-		if f.Name == "metadata.version" {
-			return fmt.Sprintf("%d to %d", f.MinVersion, f.MaxVersion)
-		}
-	}
-	return "?"
 }
 
 // partitionCounts returns how many partitions a broker leads, and how many replicas it has.

@@ -19,6 +19,7 @@ import (
 	"syscall"
 	"time"
 
+	"odradek/cmd/odradek/internal/version"
 	"odradek/node/assert"
 	"odradek/node/broker"
 	"odradek/node/config"
@@ -79,6 +80,7 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 		return err
 	}
 	settings.FileUsers = append(settings.FileUsers, users...)
+	settings.Release = version.String()
 	cfg := hostConfig(settings)
 	if logReady := cfg.OnReady; c.announcesLikeKafka {
 		cfg.OnReady = func(addrs []net.Addr) {

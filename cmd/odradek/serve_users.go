@@ -12,14 +12,14 @@ import (
 	"odradek/node/host/sasl"
 )
 
-// loadFormatUsers adds the SCRAM users with which the node was formatted to its configuration.
+// loadFormatUsers adds the SCRAM users and the level with which the node was formatted to its configuration.
 func loadFormatUsers(b *config.Broker) error {
 	if err := convertKafkaFormat(b); err != nil {
 		return fmt.Errorf("convert the files of kafka-storage: %w", err)
 	}
 	data, err := os.ReadFile(controller.BootstrapFile(b))
 	if err == nil {
-		b.FormatUsers, err = controller.BootstrapUsers(data)
+		err = controller.LoadBootstrapFile(b, data)
 	}
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("%s: %w. The file is needed only for the first start of a cluster", controller.BootstrapFile(b), err)

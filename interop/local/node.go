@@ -46,12 +46,12 @@ type Node struct {
 	Log    string // path of the file with the output of all its processes
 
 	// These may be changed before a start.
+	Binary  string   // path of odradek
 	Wrapper []string // command that runs the binary, such as strace
 	Args    []string // further arguments of "odradek serve"
 	Env     []string // further environment variables, KEY=value
 	Debug   string   // address of profiles and runtime metrics; "" if disabled
 
-	binary        string
 	cmd           *exec.Cmd // nil: it was never started
 	ready, exited chan struct{}
 }
@@ -65,7 +65,7 @@ const (
 // further lines of the configuration, and take precedence.
 func NewNode(binary, dir string, id Identity, properties ...string) (*Node, error) {
 	n := &Node{
-		Identity: id, binary: binary,
+		Identity: id, Binary: binary,
 		Config: filepath.Join(dir, "server.properties"),
 		Data:   filepath.Join(dir, "data"), Log: filepath.Join(dir, "log"),
 	}
@@ -81,7 +81,7 @@ func NewNode(binary, dir string, id Identity, properties ...string) (*Node, erro
 
 // Start starts the node's process.
 func (n *Node) Start() error {
-	args := slices.Concat(n.Wrapper, []string{n.binary, "serve", "--config", n.Config}, n.Args)
+	args := slices.Concat(n.Wrapper, []string{n.Binary, "serve", "--config", n.Config}, n.Args)
 	if n.Debug != "" {
 		args = append(args, "--debug", n.Debug)
 	}

@@ -50,6 +50,8 @@ type Broker struct {
 	Unresolved  map[string]string // Static before the variables of config providers were replaced
 	FormatUsers []env.Credential  // SCRAM users for a new cluster, from --add-scram
 	FileUsers   []env.Credential  // SCRAM users for a cluster that has none, from --user-file
+	FormatLevel *int16            // level of odradek.version for a new cluster, from kafka-storage format; nil: none
+	Release     string            // version of this binary
 
 	Static                        map[string]string // all properties given at the start, by name
 	clusterDynamic, brokerDynamic map[string]string // dynamic configs of all brokers, and of this one

@@ -32,6 +32,7 @@ func (c *Controller) describeQuorum(req *kmsg.DescribeQuorumRequest) kmsg.Respon
 	for _, v := range c.quorum.Voters() {
 		resp.Nodes = append(resp.Nodes, quorumNode(v))
 	}
+	c.addVersions(req, resp)
 	return resp
 }
 

@@ -33,8 +33,9 @@ type Controller struct {
 
 	diskSpaces []*diskSpace // of the log directories' disks
 
-	level         meta.Level // the finalized level for which levelFinalized was called
-	isSavingLevel bool       // see saveLevel
+	level         meta.Level            // the finalized level for which levelFinalized was called
+	isSavingLevel bool                  // see saveLevel
+	peerVersions  map[int32]peerVersion // by node id
 
 	fetchedClusterID string // from another controller; "": was not requested
 
@@ -99,6 +100,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 		links: map[int32]*machine.Link{}, conns: map[env.ConnID]*peerConn{}, heartbeatConns: map[int32]*peerConn{}, manifests: map[string]*storage.ManifestWriter{}, replayedVersions: make([]int64, shards), stalledShards: make([]bool, shards)}
 	c.LogLevels, _ = settings.LogLevels()
 	c.backlog.byClient = map[wire.Sender]int{}
+	c.peerVersions = map[int32]peerVersion{}
 	c.removalCheck = &removalCheck{c: c}
 	c.registration = &registration{c: c, epoch: -1, incarnation: env.NewUUID(rng)}
 	for i := range c.replayedVersions {
@@ -106,6 +108,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	}
 	c.authorizer = access.NewAuthorizer(settings, c.image, &c.Machine)
 	c.decisions = meta.NewController(c.image, settings, rng)
+	c.decisions.SupportedLevels = c.supportedLevels
 	machine.AddReceiver(&c.Machine, c)
 	machine.AddReceiver[logdir.Controller](&c.Machine, c)
 	return c

@@ -11,6 +11,7 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
 )
@@ -25,6 +26,7 @@ type FormatOptions struct {
 	AlreadyFormatted     []string // directories to leave unchanged
 
 	Users []env.Credential // the first SCRAM users of the cluster
+	Level *meta.Level      // with which the cluster starts; nil: see odradek.initial.version
 }
 
 // File is a file to write.
@@ -40,7 +42,7 @@ var errFormat = errors.New("format")
 // meta.properties comes last, because it marks the directory as formatted. wall is the time in ms.
 //
 //	<log dir>/meta.properties
-//	<metadata dir>/bootstrap.checkpoint                                             with SCRAM users
+//	<metadata dir>/bootstrap.checkpoint                                             with SCRAM users or a level
 //	<metadata dir>/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint  for an initial voter
 func Format(b *config.Broker, f FormatOptions, wall int64, rng *rand.Rand) ([]File, error) {
 	voters, err := f.voters(b, env.NewUUID(rng))
@@ -61,8 +63,8 @@ func Format(b *config.Broker, f FormatOptions, wall int64, rng *rand.Rand) ([]Fi
 			}
 			files = append(files, File{path.Join(dir, metadataLog, name), data})
 		}
-		if dir == b.MetadataDir() && len(f.Users) > 0 {
-			data, err := encodeBootstrapUsers(f.Users, wall)
+		if dir == b.MetadataDir() && (len(f.Users) > 0 || f.Level != nil) {
+			data, err := encodeBootstrapFile(f, wall)
 			if err != nil {
 				return nil, fmt.Errorf("%w: %w", errFormat, err)
 			}

@@ -4,7 +4,6 @@ import (
 	"path"
 
 	"odradek/node/config"
-	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/record"
 )
@@ -12,37 +11,45 @@ import (
 // MetadataLogDir returns the directory with the files of the metadata log.
 func MetadataLogDir(b *config.Broker) string { return path.Join(b.MetadataDir(), metadataLog) }
 
-// BootstrapFile returns the path of the file with the users of --add-scram: batches of metadata records.
+// BootstrapFile returns the path of the file with the users of --add-scram and the level of --feature: batches of
+// metadata records.
 func BootstrapFile(b *config.Broker) string {
 	return path.Join(b.MetadataDir(), "bootstrap.checkpoint")
 }
 
-func encodeBootstrapUsers(users []env.Credential, wall int64) ([]byte, error) {
+func encodeBootstrapFile(f FormatOptions, wall int64) ([]byte, error) {
+	records := meta.CredentialRecords(f.Users)
+	if f.Level != nil {
+		records = append(records, meta.LevelRecord(*f.Level))
+	}
 	b := record.NewBuilder(nil)
-	for _, r := range meta.CredentialRecords(users) {
+	for _, r := range records {
 		b.Append(record.Record{Timestamp: wall, Value: meta.Encode(nil, r)})
 	}
 	return b.Build()
 }
 
-// BootstrapUsers returns the SCRAM credentials in a BootstrapFile. Other records are ignored.
-func BootstrapUsers(file []byte) (users []env.Credential, _ error) {
+// LoadBootstrapFile sets FormatUsers and FormatLevel from the content of a BootstrapFile. Other records are ignored.
+func LoadBootstrapFile(settings *config.Broker, file []byte) error {
 	for b, err := range record.Batches(file) {
 		if err == nil {
 			err = record.Check(b)
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for r, err := range record.Records(b, nil, len(file)) {
 			if err != nil {
-				return nil, err
+				return err
 			}
 			decoded, _ := meta.Decode(r.Value) // nil for control records
 			if c, ok := decoded.(*meta.CredentialRecord); ok {
-				users = append(users, c.Credential)
+				settings.FormatUsers = append(settings.FormatUsers, c.Credential)
+			}
+			if f, ok := decoded.(*meta.FeatureLevelRecord); ok && f.Name == meta.LevelFeature {
+				settings.FormatLevel = &f.Level
 			}
 		}
 	}
-	return users, nil
+	return nil
 }

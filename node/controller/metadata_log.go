@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/mutant"
+	"odradek/node/storage"
 	"odradek/node/wire"
 )
 
@@ -24,7 +26,9 @@ func (c *Controller) Send(to int32, frame []byte, _ *env.Outbox) {
 	if l := c.linkTo(to); l != nil {
 		c.counters.sent++
 		c.counters.sentBytes += int64(len(frame))
-		l.Post(wire.AppendRequest(nil, 0, "odradek", &wire.RaftRequest{Frame: frame}))
+		req := &wire.RaftRequest{Frame: frame}
+		req.Tags = c.versionTags()
+		l.Post(wire.AppendRequest(nil, 0, "odradek", req))
 	}
 }
 
@@ -138,6 +142,9 @@ func (c *Controller) Snapshot() iter.Seq[[]byte] {
 
 // Failed stops the node. It cannot continue without its metadata log.
 func (c *Controller) Failed(_ env.Time, err error, _ *env.Outbox) {
+	if errors.Is(err, storage.ErrNewerFormat) {
+		err = tooOld(err)
+	}
 	if !c.stopping {
 		c.stop(err)
 	}

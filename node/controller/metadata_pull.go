@@ -56,6 +56,7 @@ func (p *metadataPuller) pull() {
 	p.pending = true
 	req := &wire.MetadataPullRequest{ClusterID: p.c.image.ClusterID, NodeID: p.c.config.NodeID, DirectoryID: p.c.metadataDirID,
 		MaxBytes: maxPullBytes, WaitMillis: int32(maxPullWait.Milliseconds())}
+	req.Tags = p.c.versionTags()
 	var ok bool
 	if req.FromOffset, ok = p.log.NextOffset(); !ok {
 		req.FromOffset = -1
@@ -126,6 +127,7 @@ func (p *metadataPuller) linkTo(at string) *machine.Link {
 // handleResponse stores the records or the snapshot in a response.
 func (p *metadataPuller) handleResponse(resp *wire.MetadataPullResponse) error {
 	if resp.ErrorCode != 0 {
+		p.c.stopForLevelOf(wire.VersionIn(resp.Tags))
 		return kerr.ErrorForCode(resp.ErrorCode)
 	}
 	c := p.c
@@ -143,7 +145,7 @@ func (p *metadataPuller) handleResponse(resp *wire.MetadataPullResponse) error {
 	} else {
 		err = p.log.Append(c.Now, resp.Payload, c.Out)
 	}
-	if err != nil && !errors.Is(err, quorum.ErrBusy) {
+	if err != nil && !errors.Is(err, quorum.ErrBusy) && !c.hasStopped {
 		c.Out.Logf(env.Warn, "cannot store metadata received from another controller; retrying: %v", err)
 	}
 	c.startShardsIfCaughtUp()

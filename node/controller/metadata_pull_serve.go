@@ -19,6 +19,12 @@ type pendingPull struct {
 
 // handlePull responds to the pull of an observer at once if there are new records, or else later.
 func (c *Controller) handlePull(req *wire.MetadataPullRequest, done func(kmsg.Response)) {
+	if !c.acceptsPull(req) {
+		refusal := &wire.MetadataPullResponse{ErrorCode: kerr.UnsupportedVersion.Code, LeaderID: noNode}
+		refusal.Tags = c.versionTags()
+		done(refusal)
+		return
+	}
 	p := &pendingPull{c, req, done}
 	if c.quorum != nil && req.ClusterID == c.image.ClusterID {
 		c.recordObserverPull(req)

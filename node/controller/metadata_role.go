@@ -120,7 +120,7 @@ func (c *Controller) quorumOptions() quorum.Options {
 	me := quorum.Voter{ID: c.config.NodeID, Dir: c.metadataDirID}
 	return quorum.Options{
 		Dir: c.config.MetadataDir() + "/" + metadataLog, ClusterID: c.image.ClusterID, Self: me, Voters: c.configuredVoters(me),
-		Owner: c, Tasks: &c.Tasks, Rand: c.rand,
+		Owner: c, Tasks: &c.Tasks, Rand: c.rand, CheckRecord: checkRecord,
 	}
 }
 

@@ -49,6 +49,7 @@ func (c *Controller) addMetrics(out *machine.Scrape) {
 	if c.shards > 0 && len(c.config.Advertised) > 0 {
 		out.Add(metrics.BrokerInfo, 1, strconv.Itoa(int(c.config.NodeID)), c.config.Advertised[0].Address())
 	}
+	c.addVersionMetrics(out)
 	c.addQuorumState(out)
 	c.counters.addMetrics(out, c.Now.Mono)
 	out.Add(metrics.ActiveControllers, metrics.One(c.active != nil))

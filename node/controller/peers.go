@@ -81,7 +81,7 @@ func encodeResponse(req wire.Request, resp kmsg.Response) []byte {
 
 // receiveRaft passes a message to the quorum.
 func (c *Controller) receiveRaft(r *wire.RaftRequest) {
-	if c.quorum != nil {
+	if c.quorum != nil && c.acceptsRaft(r) {
 		c.counters.received++
 		c.counters.receivedBytes += int64(len(r.Frame))
 		c.quorum.Receive(c.Now, r.Frame, c.Out)

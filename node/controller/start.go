@@ -37,6 +37,9 @@ func (c *Controller) prepare(t *env.Task, startup *logdir.Startup) error {
 	if err := c.refuseKafkaData(t); err != nil {
 		return err
 	}
+	if err := c.refuseNewerFormats(t); err != nil {
+		return err
+	}
 	if err := c.openDiskSpaces(t); err != nil {
 		return err
 	}

@@ -8,7 +8,9 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/wire"
 )
 
 // An upgrade has two steps, see docs/upgrades.md. First the binaries are replaced, which can be undone. Then the
@@ -23,20 +25,38 @@ const saveLevelRetry = 10 * time.Second
 func (c *Controller) firstRecords() []meta.Record {
 	minISR, _ := c.config.Int("min.insync.replicas")
 	records := meta.BootstrapRecords(minISR)
-	level := meta.LatestLevel
-	if wanted, _ := c.config.Int("odradek.initial.version"); wanted >= 0 {
-		level = min(level, meta.Level(wanted))
-	}
-	if level > meta.LevelFirstRelease {
+	if level := c.firstLevel(); level > meta.LevelFirstRelease {
 		records = append(records, meta.LevelRecord(level))
 	}
 	return append(records, c.initialUsers()...)
 }
 
+// firstLevel returns the level of a new cluster: the highest that all known nodes support, unless the operator has
+// chosen a lower one.
+func (c *Controller) firstLevel() meta.Level {
+	level := meta.LatestLevel
+	for _, v := range c.nodeVersions() {
+		if v.Supported != wire.UnknownLevel {
+			level = min(level, meta.Level(v.Supported))
+		}
+	}
+	if configured, _ := c.config.Int("odradek.initial.version"); configured >= 0 {
+		level = min(level, meta.Level(configured))
+	}
+	if c.config.FormatLevel != nil {
+		level = min(level, meta.Level(*c.config.FormatLevel))
+	}
+	return level
+}
+
 // noteLevel is called after the image has changed.
 func (c *Controller) noteLevel() {
-	if c.image.Level() > c.level {
-		c.level = c.image.Level()
+	level := c.image.Level()
+	if mutant.On("U1") { // U1: a new binary acts as if its level were finalized
+		level = meta.LatestLevel
+	}
+	if level > c.level {
+		c.level = level
 		c.After(0, c.levelFinalized)
 	}
 }

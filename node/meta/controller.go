@@ -22,6 +22,10 @@ import (
 // The sessions of brokers are not in the log. A node that becomes the active controller
 // starts them with Activate.
 type Controller struct {
+	// SupportedLevels returns the highest Level of each node that is known outside the log, by node id. It is
+	// negative for a voter that does not respond. nil: only the registrations of brokers count.
+	SupportedLevels func() map[int32]Level
+
 	image          *Image
 	config         *config.Broker // static settings of the controller's node
 	random         *rand.Rand

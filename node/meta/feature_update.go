@@ -22,13 +22,18 @@ const elrFeature = "eligible.leader.replicas.version"
 // KIP-778): all changes of the request, or none. A downgrade must be requested as such,
 // which v0 cannot. metadata.version cannot be downgraded, because the log has records of
 // the newest versions. Eligible leader replicas cannot be disabled while a partition has no
-// other replicas. Errors, always of the request: INVALID_UPDATE_VERSION, INVALID_REQUEST.
+// other replicas. Kafka's tools do not know LevelFeature, so an upgrade to the latest
+// metadata.version finalizes LatestLevel, too, unless the request names a level. Errors, always of
+// the request: INVALID_UPDATE_VERSION, INVALID_REQUEST.
 func (c *Controller) UpdateFeatures(req *kmsg.UpdateFeaturesRequest) ([]Record, *kmsg.UpdateFeaturesResponse) {
 	resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 	var records []Record
 	for i := range req.FeatureUpdates {
 		u := &req.FeatureUpdates[i]
 		newRecords, err := c.updateFeature(u, upgradeTypeOf(req, u), req.FeatureUpdates[:i])
+		if err == nil && impliesLatestLevel(req, u) {
+			newRecords, err = c.withLatestLevel(newRecords)
+		}
 		if err != nil {
 			err.fill(&resp.ErrorCode, &resp.ErrorMessage)
 			resp.Results = nil
@@ -69,6 +74,8 @@ func (c *Controller) updateFeature(
 		return nil, errorf(kerr.InvalidRequest, "%s is named more than once", u.Feature)
 	case upgradeType < upgrade || upgradeType > unsafeDowngrade:
 		return invalid("the upgrade type is unknown")
+	case u.Feature == LevelFeature:
+		return c.updateLevel(Level(u.MaxVersionLevel), upgradeType)
 	case u.Feature == "kraft.version" && u.MaxVersionLevel == 1: // part of each --release-version; our voters are always in the log
 		return nil, nil
 	case !c.allNodesSupport(u.Feature, u.MaxVersionLevel):
@@ -77,7 +84,7 @@ func (c *Controller) updateFeature(
 		return invalid("that would be a downgrade")
 	case u.MaxVersionLevel > current && upgradeType != upgrade:
 		return invalid("that would be an upgrade")
-	case u.MaxVersionLevel < current && (u.Feature == metadataVersion || u.Feature == LevelFeature):
+	case u.MaxVersionLevel < current && u.Feature == metadataVersion:
 		return invalid("the log has records of the current version")
 	case u.MaxVersionLevel == current:
 		return nil, nil

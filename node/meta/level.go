@@ -1,6 +1,9 @@
 package meta
 
-import "fmt"
+import (
+	"fmt"
+	"math"
+)
 
 // LevelFeature is the feature that says which of Odradek's own formats the nodes may write: files, metadata
 // records and requests. It is finalized like Kafka's features (KIP-584), and never lowered.
@@ -53,4 +56,41 @@ func (im *Image) CheckLevels(records []Record) error {
 		}
 	}
 	return nil
+}
+
+// NeedsNewerBinary returns a phrase such as "a record of type 99" if the value of a record has a type or a version
+// that Decode does not know, or finalizes a level above LatestLevel. Otherwise it returns "", also for a malformed
+// value. It decodes the fields only of a FeatureLevelRecord.
+func NeedsNewerBinary(value []byte) string {
+	c := codec{buf: value, reading: true}
+	frame, key, version := c.uvarint(), c.uvarint(), c.uvarint()
+	if c.err != nil || frame < frameVersion {
+		return ""
+	}
+	r := newRecord(int16(min(key, math.MaxInt16)))
+	switch {
+	case frame > frameVersion:
+		return fmt.Sprintf("a record of frame version %d", frame)
+	case r == nil:
+		return fmt.Sprintf("a record of type %d", key)
+	case version > uint64(r.recordType().version):
+		return fmt.Sprintf("a record of type %d, version %d", key, version)
+	}
+	if _, isFeature := r.(*FeatureLevelRecord); isFeature {
+		r, _ = Decode(value)
+	}
+	if f, ok := r.(*FeatureLevelRecord); ok && f.Name == LevelFeature && Level(f.Level) > LatestLevel {
+		return fmt.Sprintf("the finalized level %d", f.Level)
+	}
+	return ""
+}
+
+// LatestLevel returns the highest level that the broker has registered.
+func (b *Broker) LatestLevel() Level {
+	for _, f := range b.Features {
+		if f.Name == LevelFeature {
+			return Level(f.Max)
+		}
+	}
+	return LevelFirstRelease
 }

@@ -198,6 +198,12 @@ var (
 var (
 	BrokerInfo = define(Gauge, "kafka_broker_info",
 		"1, with the first advertised address of this broker.", "id", "address")
+	BuildInfo = define(Gauge, "odradek_build_info",
+		"1, with the version of this node's binary.", "version")
+	SupportedLevel = define(Gauge, "odradek_version_supported_level",
+		"Highest level of odradek.version that this node's binary supports.")
+	FinalizedLevel = define(Gauge, "odradek_version_finalized_level",
+		"Finalized level of odradek.version. While it is below the supported one, the upgrade can be undone.")
 	Omitted = define(Gauge, "odradek_metrics_omitted",
 		"Topics, partitions, groups or offsets without series of their own (odradek.metrics.limit).", "kind")
 )

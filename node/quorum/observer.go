@@ -68,6 +68,9 @@ func (o *Observer) NextOffset() (at int64, ok bool) {
 // gap or damage; the batches before it are stored.
 func (o *Observer) Append(now env.Time, batches []byte, out *env.Outbox) error {
 	q := o.quorum
+	if q.stopsAtNewer(now, batches, out) {
+		return q.failed
+	}
 	for b, err := range record.Batches(batches) {
 		switch {
 		case q.failed != nil:
@@ -130,6 +133,9 @@ func (o *Observer) checkContinues(b record.Batch) error {
 // ahead of the log is ignored.
 func (o *Observer) Install(now env.Time, end int64, epoch int32, file []byte, out *env.Outbox) error {
 	q := o.quorum
+	if q.stopsAtNewer(now, file, out) {
+		return q.failed
+	}
 	c, err := parseCheckpoint(end, epoch, file)
 	switch {
 	case err != nil:

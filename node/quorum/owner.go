@@ -63,6 +63,8 @@ type Options struct {
 	Owner     Owner
 	Tasks     *env.Tasks
 	Rand      *rand.Rand
+
+	CheckRecord RecordCheck // for records of other nodes, before they are stored; may be nil
 }
 
 // Errors of a Quorum.

@@ -45,6 +45,9 @@ func (q *Quorum) Receive(now env.Time, frame []byte, out *env.Outbox) error {
 	if err := q.checkLeader(m); err != nil {
 		return err
 	}
+	if q.stopsAtNewerMessage(now, m, out) {
+		return nil
+	}
 	if q.rawNode != nil && !q.isUnfitCandidate(m) {
 		q.step(now, m, out)
 	}

@@ -27,6 +27,9 @@ type quorumState struct {
 	Sequence    uint64 `json:"sequence"`           // additional, see storedState
 }
 
+// stateVersion is the version of the format of quorum-state.
+const stateVersion = 1
+
 var errState = errors.New("the file is damaged")
 
 // storedState is the decoded content of quorum-state or of its copy.
@@ -42,7 +45,7 @@ const checksumKey = `,"checksum":`
 
 // encode returns the content of quorum-state.
 func (p storedState) encode() ([]byte, error) {
-	s := quorumState{LeaderID: -1, LeaderEpoch: int32(p.term), VotedID: -1, VotedDir: env.UUID{}.String(), Version: 1,
+	s := quorumState{LeaderID: -1, LeaderEpoch: int32(p.term), VotedID: -1, VotedDir: env.UUID{}.String(), Version: stateVersion,
 		CommitIndex: p.commit, Observes: p.observes, Outdated: p.missingIndex, Sequence: p.sequence}
 	if p.vote != 0 {
 		s.VotedID, s.VotedDir = p.votedFor.ID, p.votedFor.Dir.String()
@@ -66,7 +69,7 @@ func parseState(b []byte) (p storedState, err error) {
 	if (hasChecksum || s.Sequence > 0) && !bytes.Equal(appendChecksum(text), bytes.TrimSpace(b)) {
 		return p, fmt.Errorf("%w: wrong checksum", errState)
 	}
-	if s.Version != 1 || s.LeaderEpoch < 0 {
+	if s.Version != stateVersion || s.LeaderEpoch < 0 {
 		return p, fmt.Errorf("%w: version %d, epoch %d", errState, s.Version, s.LeaderEpoch)
 	}
 	if s.VotedID >= 0 {

@@ -51,6 +51,8 @@ type node struct {
 	leaderID  int32      // the known leader
 	proposals []proposal // not committed yet
 	leading   int
+
+	checkRecord quorum.RecordCheck // from its next start on
 }
 
 // proposal is a proposed record: the offset after it, and its value.
@@ -104,7 +106,7 @@ func (n *node) start() {
 
 func (n *node) options() quorum.Options {
 	return quorum.Options{Dir: "d/__cluster_metadata-0", ClusterID: "c", Self: n.self, Voters: n.w.configured(),
-		Owner: n, Tasks: n.tasks, Rand: n.rng}
+		Owner: n, Tasks: n.tasks, Rand: n.rng, CheckRecord: n.checkRecord}
 }
 
 // kill stops the node. With power it also loses what was not synced.

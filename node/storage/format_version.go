@@ -1,11 +1,90 @@
 package storage
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"odradek/node/env"
+)
 
 // ErrNewerFormat means that a file is intact, and has a format that only a later release can read. Such a file is
-// never repaired, replaced or moved aside: the node stops.
+// never repaired, replaced or moved aside.
 var ErrNewerFormat = errors.New("written by a newer version of Odradek")
 
 // LastLevelFile, in the directory of the metadata log, has the level of the binary that has last opened this log.
 // The first release cannot write it. It deletes it instead, because the name is that of a temporary file.
 const LastLevelFile = "last-odradek-version" + tmpSuffix
+
+// versionedByName are the files of a partition without a field for a version. These names are those of version 1;
+// that of version 2 is NAME.v2. So a list of the directory shows the versions.
+var versionedByName = []string{RecoveryPointFile, cleanerFile, damageFile, lossFile}
+
+// NewerVersion returns the error for a file of a version that this binary does not know.
+func NewerVersion(file string, version int) error {
+	return fmt.Errorf("%s has format version %d, %w", file, version, ErrNewerFormat)
+}
+
+// FindNewerFormat returns an error that wraps ErrNewerFormat if a log directory has a finalized level above
+// latestLevel, or a file of a newer format. It only reads, and ignores what is missing or damaged. It looks into
+// the directories of partitions only if withPartitions is set.
+func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions bool) error {
+	if err := findNewerProperties(t, path.Join(dir, MetaPropertiesFile), latestLevel); err != nil {
+		return err
+	}
+	for _, e := range t.Do(env.Disk{Kind: env.List, Path: dir}).Entries {
+		var err error
+		switch file := path.Join(dir, e.Name); {
+		case e.Dir && withPartitions:
+			err = findNewerName(file, t.Do(env.Disk{Kind: env.List, Path: file}).Entries)
+		case e.Name == ManifestFile:
+			err = findNewerMagic(t, file, manifestMagic)
+		case !e.Dir && IsJournal(e.Name):
+			err = findNewerMagic(t, file, journalMagic)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findNewerProperties checks the version and the level in meta.properties.
+func findNewerProperties(t *env.Task, file string, latestLevel int16) error {
+	text, _ := ReadFile(t, file)
+	for line := range strings.Lines(string(text)) {
+		key, value, _ := strings.Cut(line, "=")
+		n, _ := strconv.Atoi(strings.TrimSpace(value))
+		switch key = strings.TrimSpace(key); {
+		case key == "version" && n > 1:
+			return NewerVersion(file, n)
+		case key == levelKey && n > int(latestLevel):
+			return fmt.Errorf("%s has the finalized level %d, %w", file, n, ErrNewerFormat)
+		}
+	}
+	return nil
+}
+
+// findNewerMagic checks a file that begins with a magic string, whose last character is the version.
+func findNewerMagic(t *env.Task, file, magic string) error {
+	head, last := string(peek(t, file, 0, len(magic))), len(magic)-1
+	if len(head) == len(magic) && head[:last] == magic[:last] && head[last] > magic[last] && head[last] <= '9' {
+		return NewerVersion(file, int(head[last]-'0'))
+	}
+	return nil
+}
+
+// findNewerName checks the names of the files of a partition.
+func findNewerName(dir string, entries []env.Entry) error {
+	for _, e := range entries {
+		name, suffix, _ := strings.Cut(e.Name, ".v")
+		version, _ := strconv.Atoi(suffix)
+		if version > 1 && slices.Contains(versionedByName, name) {
+			return NewerVersion(path.Join(dir, e.Name), version)
+		}
+	}
+	return nil
+}

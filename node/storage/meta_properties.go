@@ -27,6 +27,9 @@ type MetaProperties struct {
 	Level       int16 // finalized level of odradek.version; a binary that does not support it must not start
 }
 
+// levelKey is the key of MetaProperties.Level.
+const levelKey = "odradek.version"
+
 // tooOldKey makes the first release refuse a directory with a Level. That release ignores unknown keys, unless they
 // are there twice. Then it stops and prints the key. Kafka's tools accept this.
 const tooOldKey = "the.upgrade.is.finalized.so.start.a.newer.odradek"
@@ -38,8 +41,8 @@ func (p MetaProperties) Encode() []byte {
 	if p.Level == 0 {
 		return text
 	}
-	return fmt.Appendf(text, "odradek.version=%d\n# Twice, so that the first release stops:\n%s=true\n%[2]s=true\n",
-		p.Level, tooOldKey)
+	return fmt.Appendf(text, "%s=%d\n# Twice, so that the first release stops:\n%s=true\n%[3]s=true\n",
+		levelKey, p.Level, tooOldKey)
 }
 
 var metaKeys = []string{"version", "cluster.id", "node.id", "directory.id"}
@@ -88,7 +91,7 @@ func (p *MetaProperties) set(key, value string) (err error) {
 		p.NodeID, err = parseNode(value)
 	case "directory.id":
 		p.DirectoryID, err = env.ParseUUID(value)
-	case "odradek.version":
+	case levelKey:
 		p.Level, err = parseLevel(value)
 	}
 	return err

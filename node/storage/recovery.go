@@ -105,6 +105,9 @@ type recovery struct {
 
 // run carries out the steps of the recovery in order.
 func (r *recovery) run(entries []env.Entry) error {
+	if err := findNewerName(r.l.opts.Dir, entries); err != nil {
+		return err
+	}
 	entries, err := r.completeSwap(entries)
 	if err != nil {
 		return err

@@ -31,6 +31,7 @@ type Checker struct {
 
 	NewestImage *meta.Image // that any node has replayed
 	version     int64       // of NewestImage when it was checked
+	isFinalized bool        // a node has replayed a level above that of the first release
 }
 
 // topicExists reports whether the partition's topic has not been deleted.
@@ -98,6 +99,9 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 				return fmt.Errorf("metadata-version-fell: the process of node %d had replayed version %d, and is now at %d", id(n), was, s.version)
 			}
 			err = x.checkImage(n, im)
+		}
+		if err == nil {
+			err = x.checkFirstRelease(n)
 		}
 	case replicaShard:
 		err = x.checkShard(n, s, m)

@@ -11,6 +11,7 @@
 //	                         v
 //	durable disks ------> all members of ISR and ELR have all committed records, and the same ones
 //	                      (of a compacted log: all that compaction must keep, see CompactedCopy)
+//	written files ------> the first release can read them, until the upgrade is finalized (first_release.go)
 //
 // Checker is the main type; it implements world.Inspector. checker.go shows how it is called,
 // metadata.go, replica.go and disk.go contain the checks in the order of the picture.

@@ -14,6 +14,7 @@ const checksumInterval = 4
 
 // checkImage checks a metadata image that a node has just replayed.
 func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
+	x.isFinalized = x.isFinalized || im.Level() > meta.LevelFirstRelease
 	if im.Version() >= x.version {
 		x.NewestImage, x.version = im, im.Version()
 	}

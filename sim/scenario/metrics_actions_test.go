@@ -47,6 +47,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	test := metricTest{t, map[*metrics.Family]bool{}}
 	for _, actions := range []func(metricTest){
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions, cleanerActions, diskActions, accessActions,
+		versionActions,
 	} {
 		actions(test)
 	}
@@ -55,6 +56,13 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 			t.Errorf("no action changes %s", f.Name)
 		}
 	}
+}
+
+func versionActions(t metricTest) {
+	c := newRackCluster(t.T, unfinalized)
+	c.create()
+	t.expect(c.w, c.thenWait(func() { c.finalize() }), readings{metrics.FinalizedLevel: up})
+	t.expect(c.w, c.w.Nodes()[2].Kill, readings{metrics.BuildInfo: -1, metrics.SupportedLevel: down})
 }
 
 func topicActions(t metricTest) {
@@ -158,7 +166,8 @@ func transactionActions(t metricTest) {
 
 func cleanerActions(t metricTest) {
 	c := newCompactingCluster(t.T)
-	t.expect(c.w, func() { c.runFor(10 * time.Second) }, readings{metrics.TimeSinceCleanerRun: differs})
+	const wait = 10*time.Second + 7*time.Millisecond // not a multiple of the cleaner's period
+	t.expect(c.w, func() { c.runFor(wait) }, readings{metrics.TimeSinceCleanerRun: differs})
 	damageBatch(c.w.Nodes()[2].Disk(), "/data/t-0/00000000000000000000.log", 1)
 	t.expect(c.w, func() { c.awaitMetric(2, metrics.UncleanablePartitions) }, readings{metrics.UncleanablePartitions: 1, metrics.UncleanableBytes: up})
 	c = newCompactingCluster(t.T)

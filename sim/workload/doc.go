@@ -18,6 +18,7 @@
 //	quotas      throttling
 //	compaction  a compacted topic
 //	hostile     a tenant who sends extreme and malformed requests
+//	upgrade     a cluster that starts at the level of the first release, and is finalized
 //
 // To add a workload, write a file with a type for its parameters that has the method define, and add a field of
 // that type to List. The JSON of the parameters, shrinking, and the flag of "odradek sim" that forces the workload

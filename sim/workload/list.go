@@ -24,6 +24,7 @@ type List struct {
 	Quotas       quotaParams      `json:",omitzero"`
 	Compaction   compactionParams `json:",omitzero"`
 	Hostile      hostileParams    `json:",omitzero"`
+	Upgrade      upgradeParams    `json:",omitzero"`
 }
 
 // definer is implemented by the fields of List.

@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/wire"
 )
 
 // DefaultPageSize is the number of partitions in one response to DescribeTopicPartitions.
@@ -45,6 +47,7 @@ func DescribeQuorum(ctx context.Context, cl kmsg.Requestor) (*kmsg.DescribeQuoru
 	t := kmsg.NewDescribeQuorumRequestTopic()
 	t.Topic, t.Partitions = "__cluster_metadata", append(t.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
 	req.Topics = append(req.Topics, t)
+	req.UnknownTags.Set(wire.NodeVersionsTag, nil)
 	resp, err := req.RequestWith(ctx, cl)
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)

@@ -14,6 +14,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/host/sasl"
+	"odradek/node/meta"
 	"odradek/node/storage"
 )
 
@@ -26,6 +27,9 @@ func formatStorage(c *call) error {
 	f, optionsErr := formatOptions(c, node)
 	if err := cmp.Or(checkQuorumOptions(c, node), levelsErr, optionsErr); err != nil {
 		return err
+	}
+	if level, isGiven := levels[meta.LevelFeature]; isGiven {
+		f.Level = new(meta.Level(level))
 	}
 	empty := without(controller.AllDirs(node), f.AlreadyFormatted...)
 	if len(empty) == 0 {
@@ -134,6 +138,9 @@ func checkInitialLevel(c *call, name string, level int16) error {
 			failIf(!isRelease(level), "No MetadataVersion with feature level %d. Valid feature levels are from 7 to 34.", level),
 			failIf(level > latestRelease, "metadata.version %s is not yet stable.", releaseName(level)))
 	}
+	if name == meta.LevelFeature {
+		return failIf(level < 0 || meta.Level(level) > meta.LatestLevel, "No feature:%s with feature level %d", name, level)
+	}
 	f, ok := findFeature(name)
 	known := without(sortedKeys(defaultLevels(latestRelease)), metadataVersion)
 	return cmp.Or(failIf(!ok, "Unsupported feature: %s. Supported features are: %s", name, join(known, ", ")), f.checkLevel(level))
@@ -146,7 +153,7 @@ func printBootstrapMetadata(c *call, levels map[string]int16) {
 		if levels[name] > 0 {
 			records = append(records, fmt.Sprintf("ApiMessageAndVersion(FeatureLevelRecord(name='%s', featureLevel=%d) at version 0)", name, levels[name]))
 		}
-		if latest := defaultLevels(latestRelease)[name]; levels[name] != latest {
+		if latest := defaultLevels(latestRelease)[name]; levels[name] != latest && name != meta.LevelFeature {
 			c.logf("WARN", "%s=%d has no effect: a new cluster of Odradek starts with level %d", name, levels[name], latest)
 		}
 	}

@@ -1,0 +1,95 @@
+package storage
+
+import (
+	"errors"
+	"iter"
+	"path"
+	"slices"
+
+	"odradek/node/env"
+	"odradek/node/record"
+)
+
+// Sizes of the reads of PeekBatches. The larger one is used for a batch that exceeds the smaller one.
+const (
+	peekBytes    = 1 << 20
+	maxPeekBytes = 64 << 20
+)
+
+// PeekBatches iterates over the batches of a log that is not open, from an offset on or somewhat before it. Unlike
+// Open it changes no file. It does not check the batches, and skips the rest of a segment that it cannot read.
+func PeekBatches(t *env.Task, dir string, from int64) iter.Seq[record.Batch] {
+	return func(yield func(record.Batch) bool) {
+		var bases []int64
+		for _, e := range t.Do(env.Disk{Kind: env.List, Path: dir}).Entries {
+			if base, ok := parseBaseOffset(e.Name, logSuffix); ok {
+				bases = append(bases, base)
+			}
+		}
+		slices.Sort(bases)
+		for i, base := range bases {
+			if i+1 < len(bases) && bases[i+1] <= from {
+				continue
+			}
+			if !peekSegment(t, path.Join(dir, fileName(base, logSuffix)), peekPosition(t, dir, base, from), yield) {
+				return
+			}
+		}
+	}
+}
+
+// peekPosition returns the position of a batch at or before an offset, according to the index of a segment.
+func peekPosition(t *env.Task, dir string, base, offset int64) (position int64) {
+	if offset <= base {
+		return 0
+	}
+	const entryBytes = 8 // relative offset, position
+	index, _ := ReadFile(t, path.Join(dir, fileName(base, indexSuffix)))
+	for ; len(index) >= entryBytes && base+int64(be.Uint32(index)) <= offset; index = index[entryBytes:] {
+		position = max(position, int64(be.Uint32(index[4:])))
+	}
+	return position
+}
+
+// peekSegment yields the batches of a segment from a position on. It returns false if the iteration was stopped.
+func peekSegment(t *env.Task, file string, position int64, yield func(record.Batch) bool) bool {
+	for size := peekBytes; ; {
+		chunk, start := peek(t, file, position, size), position
+		for b, err := range record.Batches(chunk) {
+			if errors.Is(err, record.ErrTruncated) {
+				break
+			}
+			if err != nil {
+				return true
+			}
+			if !yield(b) {
+				return false
+			}
+			position += int64(len(b))
+		}
+		if len(chunk) < size || (position == start && size == maxPeekBytes) {
+			return true
+		}
+		if position == start {
+			size = maxPeekBytes
+		}
+	}
+}
+
+// peek returns up to size bytes of a file, or nil after an error.
+func peek(t *env.Task, file string, position int64, size int) []byte {
+	id := t.Out().NewFile()
+	open := t.Do(env.Disk{Kind: env.Open, File: id, Path: file, Flags: env.ReadOnly})
+	if open.Err != nil {
+		return nil
+	}
+	read := &env.DiskDone{}
+	if n := min(int64(size), open.Size-position); n > 0 {
+		read = t.Do(env.Disk{Kind: env.Read, File: id, Off: position, Len: int(n)})
+	}
+	closed := t.Do(env.Disk{Kind: env.Close, File: id})
+	if read.Err != nil || closed.Err != nil {
+		return nil
+	}
+	return read.Data
+}
