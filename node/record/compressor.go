@@ -2,6 +2,7 @@ package record
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -30,7 +31,7 @@ type Compressor struct {
 	// decompressed byte. It may suspend the caller; its error ends the work, and is returned, perhaps wrapped.
 	Meter func(work int) error
 
-	src    bytes.Reader
+	src    meteredSource
 	plain  plainReader
 	chunk  []byte
 	gzipR  *gzip.Reader
@@ -65,6 +66,9 @@ func (c *Compressor) cursor(codec Codec, records []byte, limit int) (cursor, err
 	if err != nil {
 		return cursor{}, err
 	}
+	if codec == Snappy {
+		c.snapR.maxBlock = limit
+	}
 	return cursor{buf: c.chunkBuffer()[:0], reader: rd, limit: int64(limit)}, nil
 }
 
@@ -85,14 +89,44 @@ type plainReader struct {
 // Read reads at least one byte and at most a chunk, or returns an error: io.EOF, a FormatError, or that of Meter.
 func (r *plainReader) Read(p []byte) (int, error) {
 	n, err := readSome(r.codec, p[:min(len(p), chunkSize)])
+	if r.c.src.stop != nil {
+		return 0, r.c.src.stop
+	}
 	if stop := r.c.meter(n); stop != nil {
 		return 0, stop
 	}
 	return n, err
 }
 
-// inputWork is the work for one compressed byte. Thousands of empty frames take time, and yield nothing.
-const inputWork = 4
+// Work for compressed input. Thousands of empty blocks take time, and yield nothing.
+const (
+	inputWork     = 4   // for one byte, in advance
+	readWork      = 512 // for one read: lz4 and zstd read block by block
+	gzipInputWork = 16  // for one byte that gzip reads: it may build tables for every 12 bytes
+)
+
+// meteredSource is the input of a codec. It reports work while the codec yields nothing.
+type meteredSource struct {
+	c        *Compressor
+	data     bytes.Reader
+	byteWork int   // for one byte, beside readWork
+	stop     error // of Meter; the codec may return another error for it
+}
+
+func (s *meteredSource) Read(p []byte) (int, error) {
+	if err := s.meter(min(len(p), s.data.Len())); err != nil {
+		return 0, err
+	}
+	return s.data.Read(p)
+}
+
+// meter reports one read of n bytes.
+func (s *meteredSource) meter(n int) error {
+	if s.stop == nil {
+		s.stop = s.c.meter(readWork + s.byteWork*n)
+	}
+	return s.stop
+}
 
 // reader returns a reader that decompresses data.
 func (c *Compressor) reader(codec Codec, data []byte) (*plainReader, error) {
@@ -101,15 +135,16 @@ func (c *Compressor) reader(codec Codec, data []byte) (*plainReader, error) {
 	}
 	rd, err := c.codecReader(codec, data)
 	c.plain = plainReader{c, rd}
-	return &c.plain, err
+	return &c.plain, cmp.Or(c.src.stop, err)
 }
 
 // codecReader returns the reader of a codec. Its errors have to go through compressionError.
 func (c *Compressor) codecReader(codec Codec, data []byte) (io.Reader, error) {
-	c.src.Reset(data)
+	c.src = meteredSource{c: c}
+	c.src.data.Reset(data)
 	switch codec {
 	case None:
-		return &c.src, nil
+		return &c.src.data, nil
 	case Gzip:
 		return c.gzipReader()
 	case Snappy:
@@ -126,6 +161,7 @@ func (c *Compressor) gzipReader() (io.Reader, error) {
 	if c.gzipR == nil {
 		c.gzipR = new(gzip.Reader)
 	}
+	c.src.byteWork = gzipInputWork
 	if err := c.gzipR.Reset(&c.src); err != nil {
 		return nil, compressionError(unexpectedEOF(err))
 	}
@@ -134,7 +170,7 @@ func (c *Compressor) gzipReader() (io.Reader, error) {
 
 func (c *Compressor) snappyReader(data []byte) io.Reader {
 	if c.snapR == nil {
-		c.snapR = new(snappyReader)
+		c.snapR = &snappyReader{meter: c.src.meter}
 	}
 	c.snapR.reset(data)
 	return c.snapR
@@ -169,7 +205,7 @@ func (c *Compressor) zstdReader() (io.Reader, error) {
 // release drops the references to the batch that was read, whose bytes belong to the caller, and
 // unusually large buffers.
 func (c *Compressor) release() {
-	c.src.Reset(nil)
+	c.src.data.Reset(nil)
 	if c.snapR != nil {
 		c.snapR.reset(nil)
 		if cap(c.snapR.block) > maxKeptBlock {

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"runtime"
+	"slices"
+	"strings"
 	"testing"
 
 	"odradek/node/record"
@@ -81,5 +83,53 @@ func TestValidationAndLookupsDoNotHoldTheDecompressedBatch(t *testing.T) {
 		if bytes := after.TotalAlloc - before.TotalAlloc; err != nil || bytes > manyHeaders {
 			t.Errorf("%s: %d bytes allocated, error %v", name, bytes, err)
 		}
+	}
+}
+
+// withRecords returns a batch of one record with these compressed bytes.
+func withRecords(t *testing.T, codec record.Codec, records []byte) record.Batch {
+	b := record.Batch(slices.Concat(batchOfHeaders(t, codec)[:record.HeaderSize], records))
+	binary.BigEndian.PutUint32(b[8:], uint32(len(b)-record.Overhead))
+	b.SetProducer(record.NoProducerID, record.NoProducerEpoch, record.NoSequence) // computes the CRC
+	return b
+}
+
+// A block takes time even if it yields nothing: gzip and zstd build tables for each.
+func TestTheMeterEndsTheWorkOnEmptyBlocks(t *testing.T) {
+	c, errEnough := record.NewCompressor(), errors.New("enough")
+	for codec, stream := range map[record.Codec]struct{ head, block, end string }{
+		record.Gzip:   {"\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\x00", "\x00\x00\x00\xff\xff", ""},
+		record.Snappy: {"\x82SNAPPY\x00\x00\x00\x00\x01\x00\x00\x00\x01", "\x00\x00\x00\x01\x00", ""},
+		record.LZ4:    {"\x04\x22\x4d\x18\x60\x70\x73", "\x01\x00\x00\x00\x00", "\x00\x00\x00\x00"},
+		record.Zstd:   {"\x28\xb5\x2f\xfd\x00\x00", "\x00\x00\x00", ""},
+	} {
+		b := withRecords(t, codec, []byte(stream.head+strings.Repeat(stream.block, 20_000)+stream.end))
+		for name, use := range usesOf(b, c) {
+			calls := 0
+			c.Meter = func(int) error {
+				calls++
+				if calls == 10 {
+					return errEnough
+				}
+				return nil
+			}
+			if err := use(); !errors.Is(err, errEnough) || errors.Is(err, record.ErrCompression) {
+				t.Errorf("%v, %s: %v after %d calls of the meter", codec, name, err, calls)
+			}
+		}
+	}
+}
+
+func TestASnappyBlockAboveTheLimitIsNotDecoded(t *testing.T) {
+	const copies = 1 << 18 // of 64 bytes
+	block := append(binary.AppendUvarint(nil, 1+64*copies), "\x00a"+strings.Repeat("\xfe\x01\x00", copies)...)
+	b, rules := withRecords(t, record.Snappy, block), record.DefaultRules(now)
+	rules.MaxDecompressed = 1 << 20
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err := record.Validate(b, rules)
+	runtime.ReadMemStats(&after)
+	if bytes := after.TotalAlloc - before.TotalAlloc; !errors.Is(err, record.ErrTooLarge) || bytes > 1<<20 {
+		t.Errorf("%d bytes allocated, error %v", bytes, err)
 	}
 }

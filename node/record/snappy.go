@@ -32,11 +32,14 @@ type snappyReader struct {
 	framed bool
 	block  []byte // the decoded block; its memory is reused
 	pos    int
+
+	maxBlock int               // largest size of a decoded block; 0: no limit
+	meter    func(n int) error // called before a block of n bytes is decoded
 }
 
 func (r *snappyReader) reset(src []byte) {
 	r.framed = bytes.HasPrefix(src, xerialMagic)
-	r.src, r.block, r.pos = src, r.block[:0], 0
+	r.src, r.block, r.pos, r.maxBlock = src, r.block[:0], 0, 0
 }
 
 // Read returns bytes of the current block or, if it is used up, of the next one.
@@ -47,6 +50,9 @@ func (r *snappyReader) Read(p []byte) (int, error) {
 		}
 		raw, err := r.nextBlock()
 		if err != nil {
+			return 0, err
+		}
+		if err = r.meter(len(raw)); err != nil {
 			return 0, err
 		}
 		if err = r.decode(raw); err != nil {
@@ -93,6 +99,10 @@ func (r *snappyReader) decode(raw []byte) error {
 	}
 	if !snappyLengthMatches(raw) {
 		return errSnappy
+	}
+	size, _ := binary.Uvarint(raw)
+	if r.maxBlock > 0 && size > uint64(r.maxBlock) {
+		return fmt.Errorf("more than %d bytes: %w", r.maxBlock, ErrTooLarge)
 	}
 	block, err := s2.Decode(r.block[:cap(r.block)], raw)
 	if err != nil {
