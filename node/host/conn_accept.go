@@ -67,7 +67,7 @@ func (h *host) accept(d boundListener) {
 
 // serveInTurn waits until the limits allow a new connection, and begins to serve it. Otherwise it closes it.
 func (h *host) serveInTurn(l Listener, socket net.Conn, rates *connectionRates) {
-	if !l.Controller && !h.waitForRate(rates, l.Name, socket) {
+	if !l.Controller && !h.waitForRate(rates, l, socket) {
 		return
 	}
 	replacesOther, err := h.awaitRoom(l, socket)

@@ -5,11 +5,13 @@ import (
 	"net"
 	"net/netip"
 	"sync"
+	"time"
 )
 
 const (
 	maxQueuedConns   = 1024 // in one queue; fewer if the limit of open files is low
 	maxNodeAddresses = 4096
+	fullQueueDelay   = time.Millisecond
 )
 
 var errTooManyWaiting = errors.New("too many connections wait because of max.connections or a connection rate")
@@ -42,15 +44,26 @@ func (h *host) startAcceptQueues(l Listener) *acceptQueues {
 // behind it in the backlog of the socket.
 func (q *acceptQueues) add(socket net.Conn) {
 	h := q.host
-	hasLimit := h.conns.slots != nil || h.rates.delays.Load()
 	switch {
 	case h.conns.nodes.has(remoteIP(socket)):
 		q.nodes <- socket
-	case len(q.clients) == cap(q.clients) && hasLimit && !h.conns.nodes.isEmpty():
-		h.refuse(q.listener, socket, errTooManyWaiting)
-	default:
+	case h.conns.nodes.isEmpty() || q.awaitClientRoom():
 		q.clients <- socket
+	default:
+		h.refuse(q.listener, socket, errTooManyWaiting)
 	}
+}
+
+// awaitClientRoom waits until the queue of clients has room: a burst of connections fills it for a moment. It returns
+// false if the queue is full because a limit is reached.
+func (q *acceptQueues) awaitClientRoom() bool {
+	for len(q.clients) == cap(q.clients) {
+		if q.host.conns.hasNoSlot() || q.host.rates.delaysInterBroker.Load() {
+			return false
+		}
+		time.Sleep(fullQueueDelay)
+	}
+	return true
 }
 
 // close lets the goroutines end after the last connection.

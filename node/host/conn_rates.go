@@ -19,15 +19,15 @@ const maxDelayedCloses = maxOtherDescriptors / 2
 type connectionRates struct {
 	mu      sync.Mutex
 	rates   quota.ConnectionRates
-	delays  atomic.Bool  // the broker or a listener has a limit
 	closing atomic.Int32 // refused connections that are not closed yet
+
+	delaysInterBroker atomic.Bool // a connection of the inter-broker listener waits for a rate
 }
 
 func (r *connectionRates) configure(l env.LimitConnections) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rates.Configure(l)
-	r.delays.Store(l.Broker > 0 || len(l.ByListener) > 0)
 }
 
 func (r *connectionRates) admit(now time.Duration, listener string, ip netip.Addr) (delay time.Duration, ok bool) {
@@ -38,12 +38,17 @@ func (r *connectionRates) admit(now time.Duration, listener string, ip netip.Add
 
 // waitForRate waits until a listener may serve a new connection. If the client's address is above its
 // quota, it returns false, and the connection is closed.
-func (h *host) waitForRate(rates *connectionRates, listener string, socket net.Conn) bool {
-	delay, ok := rates.admit(h.uptime(), listener, remoteIP(socket))
+func (h *host) waitForRate(rates *connectionRates, l Listener, socket net.Conn) bool {
+	delay, ok := rates.admit(h.uptime(), l.Name, remoteIP(socket))
 	if !ok {
-		h.refuseLog.printf(env.Warn, "listener %s: closed the connection of %v: the address is above its quota %v", listener, socket.RemoteAddr(), quota.Connection)
+		h.refuseLog.printf(env.Warn, "listener %s: closed the connection of %v: the address is above its quota %v",
+			l.Name, socket.RemoteAddr(), quota.Connection)
 		go h.closeAfter(delay, socket)
 	} else if delay > 0 {
+		if l.InterBroker {
+			rates.delaysInterBroker.Store(true)
+			defer rates.delaysInterBroker.Store(false)
+		}
 		h.pause(delay)
 	}
 	return ok
