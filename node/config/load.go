@@ -71,6 +71,7 @@ func Load(settings, overrides []Setting) (*Broker, []Warning, error) {
 	}
 	if l.errs == nil {
 		l.warnOfIgnored(b)
+		l.warnOfTinyLimits(b)
 	}
 	slices.SortStableFunc(l.warnings, func(a, b Warning) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), strings.Compare(a.Key, b.Key))
