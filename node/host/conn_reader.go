@@ -16,7 +16,9 @@ func (c *conn) read() {
 	err := c.readFrames()
 	var bad *wire.FrameError
 	switch {
-	case errors.As(err, &bad):
+	case errors.As(err, &bad) && c.limited && int(bad.Size) > c.host.cfg.FrameLimits.Produce:
+		c.log(env.Warn, fmt.Sprintf("closed: %v (see socket.request.max.bytes)", err))
+	case bad != nil:
 		c.log(env.Warn, fmt.Sprintf("closed: %v", err))
 	case err == errIdle:
 		c.log(env.Info, "closed: idle for connections.max.idle.ms")

@@ -58,7 +58,7 @@ func TestAFrameAboveItsCapEndsTheConnectionAfterTheRepliesBefore(t *testing.T) {
 		t.Fatalf("got %q", got)
 	}
 	c.expectEnd()
-	if !n.logged("frame of 101 bytes") {
+	if !n.logged("frame of 101 bytes is outside [8, 100] (see socket.request.max.bytes)") {
 		t.Fatalf("lines %q", n.lines)
 	}
 }
