@@ -161,8 +161,11 @@ func (ss *sessions) end(ses *session) {
 
 // requested returns the partitions of a request. Of duplicates the last one counts.
 func requested(req *kmsg.FetchRequest) []*sessionPart {
-	var parts []*sessionPart
-	index := map[sessionKey]int{}
+	count := 0
+	for i := range req.Topics {
+		count += len(req.Topics[i].Partitions)
+	}
+	parts, index := make([]*sessionPart, 0, count), make(map[sessionKey]int, count)
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		for j := range t.Partitions {
@@ -392,8 +395,16 @@ func (b *fetchBuilder) add(p *sessionPart, r *replicas.ReadResult) {
 	if r.HasPreferred {
 		x.PreferredReadReplica = r.PreferredReplica
 	}
-	t.Partitions = append(t.Partitions, x)
-	b.slices = append(b.slices, r.Slice)
+	t.Partitions = appendDoubling(t.Partitions, x)
+	b.slices = appendDoubling(b.slices, r.Slice)
+}
+
+// appendDoubling is append with fewer copies: append enlarges a long slice only by a quarter.
+func appendDoubling[T any](all []T, x T) []T {
+	if len(all) == cap(all) {
+		all = append(make([]T, 0, max(1, 2*len(all))), all...)
+	}
+	return append(all, x)
 }
 
 // abortedTransactions returns the list of aborted transactions for the response.
@@ -412,6 +423,6 @@ func (b *fetchBuilder) addError(p *sessionPart) {
 	x.Partition, x.ErrorCode = p.index, replicas.ErrorCode(p.resolveError)
 	x.HighWatermark, x.LastStableOffset, x.LogStartOffset = -1, -1, -1
 	x.AbortedTransactions = []kmsg.FetchResponseTopicPartitionAbortedTransaction{}
-	t.Partitions = append(t.Partitions, x)
-	b.slices = append(b.slices, storage.Slice{})
+	t.Partitions = appendDoubling(t.Partitions, x)
+	b.slices = appendDoubling(b.slices, storage.Slice{})
 }

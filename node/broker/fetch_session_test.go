@@ -1,9 +1,11 @@
 package broker
 
 import (
+	"runtime"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/controller"
 	"odradek/node/env"
@@ -48,5 +50,20 @@ func TestAFetchOfADeletedTopicDoesNotReadTheNewOneOfItsName(t *testing.T) {
 	}
 	if p.key.Topic == recreated {
 		t.Fatal("a follower of the deleted topic would acknowledge records of the new one")
+	}
+}
+
+func TestARefusedPartitionOfAFetchNeedsLittleMemory(t *testing.T) {
+	const count, maxBytesEach = 100_000, 1000
+	req := &kmsg.FetchRequest{Version: 4, Topics: []kmsg.FetchRequestTopic{{Topic: "t"}}}
+	for i := range int32(count) {
+		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.FetchRequestTopicPartition{Partition: i})
+	}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	refused := invalidIsolationLevel(req)
+	runtime.ReadMemStats(&after)
+	if each := (after.TotalAlloc - before.TotalAlloc) / count; each > maxBytesEach || len(refused.slices) != count {
+		t.Errorf("%d bytes for each of %d partitions", each, len(refused.slices))
 	}
 }
