@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
+	_ "odradek/checker/fixedseed"
 	"odradek/node/env"
 	"odradek/node/wire"
 )
