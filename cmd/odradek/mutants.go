@@ -25,6 +25,7 @@ type mutantsCmd struct {
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
 	"J11", "J12", "J13", "J16", "J20", "J24",
+	"W1", "W2",
 	"B6", "C2", "C4", "C8", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B25", "B26",

@@ -50,6 +50,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: At the rate of the last hour the disk is full within four hours.
+      - alert: OdradekClockWrong
+        expr: abs(odradek_clock_offset_seconds{job=~"odradek.*"}) > 2
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of the machine differs from that of the other nodes.
+      - alert: OdradekClockJumped
+        expr: increase(odradek_clock_jumps_total{job=~"odradek.*"}[15m]) > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of the machine has jumped.
+      - alert: OdradekTimeNotConfirmed
+        expr: odradek_clock_confirmed{job=~"odradek.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Too few nodes agree on the time, so retention may have stopped.
       - alert: OdradekShardsBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job=~"odradek.*"} < 0.1
         for: 15m

@@ -15,6 +15,10 @@ func init() { addHandler((*shard).apiVersions) }
 
 // apiVersions handles an ApiVersions request.
 func (s *shard) apiVersions(k *call, req *kmsg.ApiVersionsRequest) {
+	if wire.IsClockRequest(req) {
+		k.reply(wire.NewClockResponse(s.SystemClock()))
+		return
+	}
 	resp := kmsg.NewPtrApiVersionsResponse()
 	resp.FinalizedFeaturesEpoch = -1
 	if resp.ErrorCode = wire.CheckClient(req, s.image.ClusterID, s.node.config.NodeID); resp.ErrorCode == 0 {

@@ -19,6 +19,10 @@ func (c *Controller) handleLocally(p *peerConn, req kmsg.Request, done func(kmsg
 		c.handlePull(pull, done)
 		return
 	}
+	if wire.IsClockRequest(req) {
+		done(wire.NewClockResponse(c.SystemClock()))
+		return
+	}
 	if !c.shardsStarted {
 		done(nil)
 		return

@@ -51,6 +51,7 @@ type Controller struct {
 	active         *activeController        // nil: this node is not the active controller
 	registration   *registration
 	removalCheck   *removalCheck
+	clock          *clockCheck
 	links          map[int32]*machine.Link  // to the controllers of other nodes
 	clientLink     *machine.Link            // to the active controller, for requests of clients; may be nil
 	conns          map[env.ConnID]*peerConn // connections of other nodes and of tools to this controller
@@ -101,6 +102,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.LogLevels, _ = settings.LogLevels()
 	c.backlog.byClient = map[wire.Sender]int{}
 	c.peerVersions = map[int32]peerVersion{}
+	c.clock = &clockCheck{c: c}
 	c.removalCheck = &removalCheck{c: c}
 	c.registration = &registration{c: c, epoch: -1, incarnation: env.NewUUID(rng)}
 	for i := range c.replayedVersions {

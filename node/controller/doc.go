@@ -5,6 +5,7 @@
 //     (active_controller.go);
 //   - forwards requests of this node to the active controller (forward.go);
 //   - registers the broker and sends its heartbeats (registration.go);
+//   - compares the clock with those of other nodes (clock.go);
 //   - starts and stops the node (start.go, shutdown.go), and maintains its log directories
 //     (the files dir_*.go).
 //

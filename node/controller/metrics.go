@@ -50,6 +50,7 @@ func (c *Controller) addMetrics(out *machine.Scrape) {
 		out.Add(metrics.BrokerInfo, 1, strconv.Itoa(int(c.config.NodeID)), c.config.Advertised[0].Address())
 	}
 	c.addVersionMetrics(out)
+	c.clock.addMetrics(out)
 	c.addQuorumState(out)
 	c.counters.addMetrics(out, c.Now.Mono)
 	out.Add(metrics.ActiveControllers, metrics.One(c.active != nil))

@@ -46,6 +46,10 @@ func (r *registration) register() {
 	if r.c.hasStopped {
 		return
 	}
+	if !r.c.clock.wasCompared { // it calls heartbeatNow
+		r.mustRegister = true
+		return
+	}
 	r.epoch, r.mustRegister = -1, false
 	r.c.requestActive(nil, r.registrationRequest(), requestTimeout, func(resp kmsg.Response, err error) {
 		if err == nil {

@@ -356,6 +356,7 @@ func (c *Controller) tick() {
 		}
 	}
 	c.checkDamagedLog()
+	c.clock.tick()
 	c.removalCheck.check()
 	c.switchRole()
 	c.startShardsIfCaughtUp() // the last missing record may be a control record, which is not passed to Committed
@@ -388,6 +389,7 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 	c.warnOfAuthorizer()
 	c.warnOfIgnoredConfigs(startup.Records)
 	c.publishSecurity()
+	c.clock.start()
 	c.broadcast(Change{Startup: startup})
 	for _, f := range slices.Clone(c.oldJournals) {
 		f.startReplays()

@@ -23,7 +23,14 @@ import "time"
 type Time struct {
 	Mono time.Duration // since the start of the process; never goes back
 	Wall int64         // milliseconds since the Unix epoch; may jump
+
+	// Uncertainty is by how many ms Wall may be ahead of the true time. The world passes 0; package machine sets it.
+	Uncertainty int64
 }
+
+// Earliest returns a time that has surely come, in ms since the Unix epoch. It decides whether something is old enough
+// to be deleted. Times that are stored are taken from Wall. So a wrong clock makes nothing expire early.
+func (t Time) Earliest() int64 { return t.Wall - t.Uncertainty }
 
 // Machine is one shard of a node, or its controller.
 type Machine interface {

@@ -58,9 +58,9 @@ func (c *Coordinator) isExpired(g group, topic string, o committedOffset) bool {
 		return false
 	}
 	if o.expiresAt != noExpiry {
-		return c.now.Wall >= o.expiresAt
+		return c.now.Earliest() >= o.expiresAt
 	}
-	return c.now.Wall-since >= c.config.OffsetsRetention.Milliseconds()
+	return c.now.Earliest()-since >= c.config.OffsetsRetention.Milliseconds()
 }
 
 // fire deletes the offsets of deleted topics. A topic that is missing in the metadata was

@@ -127,7 +127,7 @@ type stepClock struct {
 func (c *stepClock) reset(start time.Time) time.Duration {
 	now := time.Now()
 	c.mono = now.Sub(start)
-	c.offset = time.Duration(now.UnixNano()) - c.mono
+	c.offset = time.Duration(now.UnixNano()) + clockShift() - c.mono
 	return c.mono
 }
 

@@ -31,6 +31,10 @@ type Machine struct {
 	postponed     []env.Message  // requests based on metadata that is not replayed yet
 	links         map[env.ConnID]*Link
 
+	clusterTime ClusterTime
+	systemClock int64
+	clockLinks  map[string]*Link // by address
+
 	turns           []turn // see TakeTurn
 	isTurnScheduled bool   // NextTurn was sent
 }
@@ -50,7 +54,7 @@ type Owner interface {
 // Run carries out one step of the owner: the event, messages to itself, and timers that are due.
 func (m *Machine) Run(owner Owner, now env.Time, ev env.Event, out *env.Outbox) {
 	defer nameCause(out)
-	m.Now, m.Out = now, out
+	m.Now, m.systemClock, m.Out = m.clusterTime.correct(now), now.Wall, out
 	if !m.handle(ev) {
 		owner.Event(ev)
 	}

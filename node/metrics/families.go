@@ -72,6 +72,12 @@ var (
 		"Partitions led here with a transaction that is open for too long.")
 	FreeBytes = define(Gauge, "odradek_log_dir_free_bytes",
 		"Free space on the disk of the log directory, unless odradek.reserve.bytes is 0.", "dir")
+	ClockOffset = define(Gauge, "odradek_clock_offset_seconds",
+		"By how much the clock of the machine is ahead of the time that the node uses; negative: behind.")
+	ClockJumps = define(Counter, "odradek_clock_jumps_total",
+		"Jumps of the machine's clock by more than two seconds.")
+	ClockConfirmed = define(Gauge, "odradek_clock_confirmed",
+		"1 if enough nodes agree on the time. While it is 0, records and offsets expire late or not at all.")
 	OfflineDirs = define(Gauge, "kafka_log_logmanager_offlinelogdirectorycount",
 		"Log directories that have failed.")
 )

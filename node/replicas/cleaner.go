@@ -124,9 +124,9 @@ func (c *cleaner) dueReplicas() (due []*Replica) {
 		if !r.topic.log.Compact || !r.hasLogBounds() || now.Mono < r.cleaning.retryAt {
 			continue
 		}
-		backlog := r.partition.Log().Backlog(now.Wall)
-		c.metrics.observe(backlog, now.Wall-r.topic.log.MaxCompactionLagMs)
-		if backlog.IsDue(now.Wall, &r.topic.log, r.mayPurge()) {
+		backlog := r.partition.Log().Backlog(now.Earliest())
+		c.metrics.observe(backlog, now.Earliest()-r.topic.log.MaxCompactionLagMs)
+		if backlog.IsDue(now.Earliest(), &r.topic.log, r.mayPurge()) {
 			due, ratios[r] = append(due, r), backlog.DirtyRatio()
 		} else {
 			r.cleaning.failures = 0

@@ -55,7 +55,7 @@ func (r *Replica) uncleanableBytes() int64 {
 	if !r.isUncleanable() || !r.hasLogBounds() {
 		return 0
 	}
-	return r.partition.Log().Backlog(r.s.Now.Wall).DirtyBytes
+	return r.partition.Log().Backlog(r.s.Now.Earliest()).DirtyBytes
 }
 
 // report logs a cleaning, with the figures that Kafka logs.

@@ -135,7 +135,7 @@ func (r *Replica) closeIfUnused() bool {
 func (r *Replica) idleLog() (storage.IdleLog, bool) {
 	rest, ok := r.log.Idle()
 	if r.topic.log.Compact {
-		rest.Backlog = r.log.Backlog(r.s.Now.Wall)
+		rest.Backlog = r.log.Backlog(r.s.Now.Earliest())
 	}
 	return rest, ok
 }

@@ -95,7 +95,7 @@ func (s *Set) expireProducers() {
 		c = s.staticConfig
 	}
 	for r := range s.openLogs() {
-		r.log.Producers().Expire(s.Now.Wall, c.ProducerExpirationMs)
+		r.log.Producers().Expire(s.Now.Earliest(), c.ProducerExpirationMs)
 	}
 }
 

@@ -159,13 +159,13 @@ func (c *cleaning) run() error {
 // recovery point, and below the last stable offset that a restart would find.
 func (c *cleaning) selectSegments() ([]*segment, error) {
 	l, config := c.l, c.l.opts.Config
-	if s := l.active(); c.MayRoll && s != nil && s.size > 0 && s.firstTimestamp >= 0 && c.t.Now().Wall-config.MaxCompactionLagMs > s.firstTimestamp {
+	if s := l.active(); c.MayRoll && s != nil && s.size > 0 && s.firstTimestamp >= 0 && c.t.Now().Earliest()-config.MaxCompactionLagMs > s.firstTimestamp {
 		l.roll(c.t.Out())
 	}
 	if err := l.loadTimestamps(c.t); err != nil {
 		return nil, err
 	}
-	c.start, c.now = l.start, c.t.Now().Wall
+	c.start, c.now = l.start, c.t.Now().Earliest()
 	backlog, segments := l.cleanable(c.now)
 	if !backlog.hasWork(c.now, config, c.Owner.MayPurge()) {
 		return nil, nil

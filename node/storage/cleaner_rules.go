@@ -111,7 +111,7 @@ func (c *cleaning) isExpired(b record.Batch) bool {
 
 // newHorizon returns the delete horizon for a batch, in ms (KIP-534).
 func (c *cleaning) newHorizon(b record.Batch) int64 {
-	from := max(c.now, 0)
+	from := max(c.t.Now().Wall, 0)
 	if mutant.On("C1") { // KAFKA-8522: the time counts from when the tombstone was written
 		from = max(b.MaxTimestamp(), 0)
 	}

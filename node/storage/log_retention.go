@@ -158,10 +158,10 @@ func (l *Log) excessBytes() int64 { return l.Size() - l.opts.Config.RetentionByt
 func (l *Log) isExpired(s *segment, now env.Time) bool {
 	retention := l.opts.Config.RetentionMs
 	if mutant.On("I7") { // I7: the first record decides, not the youngest one
-		return retention >= 0 && s.firstTimestamp >= 0 && now.Wall-s.firstTimestamp > retention
+		return retention >= 0 && s.firstTimestamp >= 0 && now.Earliest()-s.firstTimestamp > retention
 	}
 	latest := s.latestTimestamp()
-	return retention >= 0 && latest >= 0 && now.Wall-latest > retention
+	return retention >= 0 && latest >= 0 && now.Earliest()-latest > retention
 }
 
 // isExcess reports whether retention.bytes lets the segment be deleted. excess is by how many bytes

@@ -5,7 +5,7 @@ import "time"
 // startTimeout sets the time at which an ongoing transaction is aborted. The transaction may have begun on
 // another node, whose clock is ahead of this one.
 func (c *Coordinator) startTimeout(t *transaction) {
-	age := min(max(c.now.Wall-t.started, 0), int64(t.timeout))
+	age := min(max(c.now.Earliest()-t.started, 0), int64(t.timeout))
 	c.timers.Set(timeoutTimer{t}, c.now.Mono+time.Duration(int64(t.timeout)-age)*time.Millisecond)
 }
 
@@ -28,7 +28,7 @@ const maxExpired = 1000
 type expiryTimer struct{}
 
 func (expiryTimer) fire(c *Coordinator) {
-	pause, limit := c.config.ExpirationCheck, c.now.Wall-c.config.Expiration.Milliseconds()
+	pause, limit := c.config.ExpirationCheck, c.now.Earliest()-c.config.Expiration.Milliseconds()
 	next := c.byUpdate.Front()
 	for range maxExpired {
 		if next == nil || next.Value.(*transaction).updated > limit {

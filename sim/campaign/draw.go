@@ -83,6 +83,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	if k.Losses.DamagedFiles && k.Campaign == Default {
 		plan = append(plan, fileDamagePlan(env.RandStream(seed, 0, "damage of files"), k)...)
 	}
+	if k.Faults && k.Campaign == Default {
+		plan = withWrongClocks(env.RandStream(seed, 0, "wrong clocks"), k, plan)
+	}
 	if k.Campaign == DamageFiles {
 		plan = append(plan, quorumPlan(env.RandStream(seed, 0, "damage of the quorum"), k)...)
 	}

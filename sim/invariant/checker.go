@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -23,6 +24,8 @@ type Checker struct {
 	journals map[int][]journal // on disk, by node index
 
 	coverage map[string]int // number of occurrences
+
+	hadWrongMajority bool // of the clocks
 
 	healed bool // all faults have ended and all replicas are in sync
 
@@ -104,7 +107,7 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 			err = x.checkFirstRelease(n)
 		}
 	case replicaShard:
-		err = x.checkShard(n, s, m)
+		err = cmp.Or(x.checkTime(n, m), x.checkShard(n, s, m))
 	}
 	if x.steps++; err == nil && x.steps%compareInterval == 0 {
 		err = x.compareLogs()

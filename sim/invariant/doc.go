@@ -6,7 +6,8 @@
 //	                                         version of a process only grow; the leader is in the
 //	                                         ISR; ISR and ELR are disjoint
 //	step of a shard ----> its replicas ----> one process leads in a leader epoch; its high watermark
-//	                         |               never decreases; no replica truncates below it
+//	                         |               never decreases; no replica truncates below it; nothing
+//	                         |               expires early because of a wrong clock (clock.go)
 //	                         | when the high watermark or the ISR has changed, and regularly
 //	                         v
 //	durable disks ------> all members of ISR and ELR have all committed records, and the same ones

@@ -48,6 +48,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	for _, actions := range []func(metricTest){
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions, cleanerActions, diskActions, accessActions,
 		versionActions,
+		clockActions,
 	} {
 		actions(test)
 	}
@@ -198,4 +199,17 @@ func diskActions(t metricTest) {
 func accessActions(t metricTest) {
 	c := newACLCluster(t.T, 1, 1)
 	t.expect(c.w, func() { c.expect(bob, 0, &wire.ConsumerLagRequest{}, kerr.ClusterAuthorizationFailed) }, readings{metrics.Denials: 1})
+}
+
+func clockActions(t metricTest) {
+	c := newRackCluster(t.T)
+	shift := func(node int, by time.Duration) func() {
+		return c.thenWait(func() { c.w.ScheduleFaults(c.w.FromNow(faults.Plan{{Kind: faults.Clock, On: node, Delay: by}})) })
+	}
+	c.runFor(5 * time.Second)
+	t.expect(c.w, shift(0, time.Hour), readings{metrics.ClockJumps: 1, metrics.ClockOffset: up, metrics.ClockConfirmed: 0})
+	c.w.Nodes()[0].Kill()
+	c.w.Nodes()[1].Kill()
+	t.expect(c.w, c.thenWait(c.thenWait(c.w.Nodes()[0].Start)), readings{metrics.ClockConfirmed: 0}) // only node 3 knows better
+	t.expect(c.w, c.thenWait(c.w.Nodes()[1].Start), readings{metrics.ClockConfirmed: 2})
 }

@@ -145,6 +145,22 @@ func (d *Driver) hasExactClocks() bool {
 	return !slices.ContainsFunc(d.plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })
 }
 
+// outvotesWrongClocks reports whether nothing may expire early: the clocks are exact, or a minority is wrong by days.
+// A node tolerates small errors, and relies on its monotonic clock while its wall clock is wrong.
+func (d *Driver) outvotesWrongClocks() bool {
+	wrong := map[int]bool{}
+	for _, f := range d.plan {
+		if f.Kind == faults.Clock && f.Delay.Abs() < time.Hour {
+			return false
+		}
+		if f.Kind == faults.Clock {
+			wrong[f.On] = true
+		}
+	}
+	drifts := slices.ContainsFunc(d.plan, func(f faults.Fault) bool { return f.Kind == faults.Drift && wrong[f.On] })
+	return !drifts && 2*len(wrong) < len(d.w.Nodes())
+}
+
 // createTopics creates the shared topics. It returns false if that takes too long.
 func (d *Driver) createTopics() bool {
 	d.admin = d.newAdmin()

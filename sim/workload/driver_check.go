@@ -30,7 +30,7 @@ func (d *Driver) checkerOptions() checker.Options {
 		o.AcksOneMayBeLost, o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, true, math.MaxInt64/2
 	}
 	o.HeartbeatsMayBeBlind = !d.undisturbed() || d.conditions.Restarts
-	if d.hasExactClocks() {
+	if d.outvotesWrongClocks() {
 		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
 	}
 	if d.txns != nil {

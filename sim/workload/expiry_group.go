@@ -110,7 +110,7 @@ func (m *expiringMember) checkOffset(generation int32) {
 		case got.ErrorCode != 0:
 		case d.w.Now() >= m.keptUntil:
 			m.commit(t, generation)
-		case got.Topics[0].Partitions[0].Offset < 0 && d.hasExactClocks():
+		case got.Topics[0].Partitions[0].Offset < 0 && d.outvotesWrongClocks():
 			d.reportError("at %v the group %s has lost its offset, but it was never empty for %v", d.w.Now(), expiringGroup, d.params.Expiry.Offsets)
 		default:
 			m.pause()

@@ -126,7 +126,7 @@ func (p *expiringProducer) send() {
 func (p *expiringProducer) handleOffset(offset int64) {
 	p.noteEnd(p.partition, offset+1)
 	hasExpired := p.offset >= 0 && offset != p.offset
-	if hasExpired && p.w.Now() < p.expiresAt && p.hasExactClocks() {
+	if hasExpired && p.w.Now() < p.expiresAt && p.outvotesWrongClocks() {
 		p.reportError("at %v a batch is at the offsets %d and %d of %v, but its producer expires at %v", p.w.Now(), p.offset, offset, p.partition.forChecker(), p.expiresAt)
 	}
 	mustExpire := p.hasExactClocks() && p.conditions.Cluster.IdleTimeout == 0

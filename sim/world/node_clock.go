@@ -18,6 +18,9 @@ func (p *process) clockTime() env.Time {
 	return env.Time{Mono: p.monotonic(), Wall: WallStart + (p.node.w.now + p.node.wallSkew).Milliseconds()}
 }
 
+// ClockError returns by how much the wall clock of the node is ahead; negative: behind.
+func (n *Node) ClockError() time.Duration { return n.wallSkew }
+
 // monotonic returns the monotonic clock of the process.
 func (p *process) monotonic() time.Duration {
 	d := p.node.w.now - p.clockBase.since

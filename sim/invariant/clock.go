@@ -1,0 +1,42 @@
+package invariant
+
+import (
+	"fmt"
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/machine"
+	"odradek/sim/world"
+)
+
+// maxClockError is by how many ms the time of a node may be wrong: it may agree with a clock that agrees with a right one.
+const maxClockError = 2 * machine.ClockTolerance
+
+// checkTime checks the time of a shard's last step, in a cluster of three or more nodes in which a majority of the
+// clocks has always been right. Everything expires by Earliest, and all stored times are taken from Wall. So neither
+// may be wrong in the direction that deletes early. The workloads check that from outside, for what they let expire.
+func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
+	timed, hasTime := shard.(interface{ Time() (env.Time, bool) })
+	if !hasTime {
+		return nil
+	}
+	now, hasStarted := timed.Time()
+	wrong, nodes := 0, x.w.Nodes()
+	for _, other := range nodes {
+		if other.ClockError() != 0 {
+			wrong++
+		}
+	}
+	x.hadWrongMajority = x.hadWrongMajority || (wrong > 0 && 2*wrong >= len(nodes))
+	if x.hadWrongMajority || !hasStarted {
+		return nil
+	}
+	truth, knowsTime := x.w.WallClock(), now.Earliest() > 0
+	if ahead := now.Earliest() - truth; ahead > maxClockError {
+		return fmt.Errorf("expires-early: node %d deletes by a time that is %v ahead", id(n), time.Duration(ahead)*time.Millisecond)
+	}
+	if behind := truth - now.Wall; behind > maxClockError && knowsTime {
+		return fmt.Errorf("stores-old-time: node %d stores a time that is %v behind", id(n), time.Duration(behind)*time.Millisecond)
+	}
+	return nil
+}
