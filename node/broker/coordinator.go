@@ -51,7 +51,9 @@ func (s *shard) updateCoordinator(r *replicas.Replica) {
 		}
 	}
 	switch {
-	case !leads || r.Log() == nil || s.coordinators[r.Key()] != nil:
+	case !leads || r.Log() == nil:
+	case s.coordinators[r.Key()] != nil:
+		c.LogChanged()
 	case r.Log().CheckAppendable() != nil: // the log is being truncated
 		s.After(coordinatorRestartPause, func() { s.updateCoordinator(r) })
 	default:
@@ -65,19 +67,30 @@ func isCoordinator(r *replicas.Replica) bool { return meta.HasCoordinators(r.Top
 // startCoordinator starts a coordinator, which loads the log first.
 func (s *shard) startCoordinator(r *replicas.Replica) {
 	c := &partitionCoordinator{shard: s, replica: r, epoch: r.Partition().State().LeaderEpoch}
-	var state coordinator.StateMachine
-	if r.Topic() == offsetsTopic {
-		c.groups = group.New(&s.groupConfig, groupTopics{s}, fork(s.rand))
-		state = groupMachine{c}
-	} else {
+	if r.Topic() != offsetsTopic {
 		s.configureTransactions()
 		s.requestProducerIDs()
-		c.transactions = txn.New(&s.transactionConfig, transactionCluster{s, r}, c.epoch)
-		state = c.transactions
 	}
-	c.Runtime = coordinator.New(&s.Machine, state, coordinatorLog{r}, c)
+	c.Runtime = coordinator.New(&s.Machine, c.createState(), coordinatorLog{r}, c)
 	s.coordinators[r.Key()] = c
 	c.Load()
+}
+
+// createState creates the groups or the transactions, without any records.
+func (c *partitionCoordinator) createState() coordinator.StateMachine {
+	s := c.shard
+	if c.replica.Topic() == offsetsTopic {
+		c.groups = group.New(&s.groupConfig, groupTopics{s}, fork(s.rand))
+		return groupMachine{c}
+	}
+	c.transactions = txn.New(&s.transactionConfig, transactionCluster{s, c.replica}, c.epoch)
+	return c.transactions
+}
+
+// NewState returns a second, empty state for the same partition.
+func (c *partitionCoordinator) NewState() coordinator.StateMachine {
+	second := &partitionCoordinator{shard: c.shard, replica: c.replica, epoch: c.epoch}
+	return second.createState()
 }
 
 // Settings returns the settings for the log. partitionCoordinator implements coordinator.Host.
@@ -93,9 +106,9 @@ func (c *partitionCoordinator) Send(m coordinator.Message, done func(kmsg.Respon
 	c.shard.leaderClient.Send(m.To, m.Body, done)
 }
 
-// AppendRejected logs why changes have to wait.
+// AppendRejected logs why changes are refused.
 func (c *partitionCoordinator) AppendRejected(reason error) {
-	c.shard.Out.Logf(env.Warn, "%s: the log cannot be written now (%v). Changes of its consumer groups or transactions wait, and offset commits are refused", c.replica.Path(), reason)
+	c.shard.Out.Logf(env.Warn, "%s: the log cannot be written now (%v). Its consumer groups or transactions can be read; changes and offset commits are refused", c.replica.Path(), reason)
 }
 
 // LoadFailed logs the error, and has damaged records repaired.

@@ -18,6 +18,8 @@ func (l coordinatorLog) Start() int64        { return l.r.Log().Start() }
 func (l coordinatorLog) End() int64          { return l.r.Log().End() }
 func (l coordinatorLog) Rules() record.Rules { return l.r.Rules(false) }
 
+func (l coordinatorLog) HighWatermark() int64 { return l.r.Partition().HighWatermark() }
+
 func (l coordinatorLog) Read(t *env.Task, from, end int64, maxBytes int) ([]byte, error) {
 	l.r.KeepTombstones()
 	minOne := !mutant.On("F8") // KAFKA-7286: batches larger than the buffer are never read

@@ -68,7 +68,7 @@ func (q coordinatorRequest) handle(c *partitionCoordinator, from int, reply func
 		reply(q.errorResponse(kerr.NotCoordinator))
 		return
 	}
-	req := coordinator.Request{Caller: q.Caller, SeesTopic: c.shard.topicFilter(q.From), Body: q.Req}
+	req := coordinator.Request{Caller: q.Caller, SeesTopic: c.shard.topicFilter(q.From), Body: q.Req, Access: accessOf(q.Req)}
 	c.Handle(coordinator.RequestID{Machine: from, Number: q.ID}, req, func(resp kmsg.Response, reason *kerr.Error) {
 		if reason != nil {
 			resp = q.errorResponse(reason)
@@ -107,10 +107,10 @@ func (q coordinatorRequest) StepName() string {
 	return kmsg.NameForKey(q.Req.Key()) + " at the coordinator"
 }
 
-// checkWritable returns an error for requests that always write to the log, while it cannot be
-// written. Other requests may need no write, and otherwise wait.
+// checkWritable returns an error for a write while the log cannot be written. It comes before anything else that the
+// request causes, such as a message to the coordinator of its transaction.
 func (c *partitionCoordinator) checkWritable(req kmsg.Request) *kerr.Error {
-	if wire.APIForKey(req.Key()).AlwaysWrites {
+	if accessOf(req) == coordinator.Writes {
 		return kerr.TypedErrorForCode(replicas.ErrorCode(coordinatorLog{c.replica}.CheckAppend()))
 	}
 	return nil

@@ -16,7 +16,8 @@
 // requests get an error and the Runtime ends. The next Runtime loads the log again.
 //
 // If the log cannot be written (fewer replicas are in sync than min.insync.replicas, for example),
-// batches wait, and so do all later responses and messages.
+// the Runtime is paused: it refuses writes, and answers reads from the committed state
+// (runtime_pause.go).
 //
 // The package depends neither on the broker nor on a particular state machine. Log and Host are its
 // interfaces to the node. LeaderClient sends requests to the leaders of partitions.

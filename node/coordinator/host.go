@@ -13,6 +13,8 @@ import (
 type Log interface {
 	Start() int64
 	End() int64
+	// HighWatermark returns the offset before which this node knows the records to be committed.
+	HighWatermark() int64
 	// Read returns batches from an offset on, below end. The first batch is complete, whatever its
 	// size; the last one may be incomplete.
 	Read(t *env.Task, from, end int64, maxBytes int) ([]byte, error)
@@ -35,12 +37,14 @@ type Waiter interface{ Done(err error) }
 // Host is the owner of a Runtime. Its methods are called only in steps of the machine.
 type Host interface {
 	Settings() Settings
+	// NewState returns another empty StateMachine. It gets only records to replay, and reads.
+	NewState() StateMachine
 	// Send sends a message to the leader of its partition, on this or another node. done is called
 	// once, in a later step.
 	Send(m Message, done func(kmsg.Response, error))
-	// AppendRejected is called when batches begin to wait because the log cannot be written.
+	// AppendRejected is called when a pause begins, because the log cannot be written.
 	AppendRejected(reason error)
-	// LoadFailed is called before Failed if the log could not be read or replayed.
+	// LoadFailed is called if the log could not be read or replayed. Failed follows, unless the Runtime is active.
 	LoadFailed(offset int64, err error)
 	// Failed is called when the Runtime has ended by itself, because its state differs from the
 	// log. The host starts another one after a pause.

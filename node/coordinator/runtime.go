@@ -25,15 +25,16 @@ type Runtime struct {
 	task       *env.Task // that loads the log; nil: none
 	active     bool
 	ended      bool
-	loadOffset int64 // next offset to be loaded
+	loadedEnd  int64 // end of the log when it was loaded
 	lastOffset int64 // offset of the last record loaded or appended; -1: none
 
 	queue        []*step   // steps whose batches are not appended yet
 	spareStep    *step     // see newStep
-	queuedBytes  int       // size of the batches in queue
-	rejected     bool      // the log could not be written at the last attempt
 	hasMore      bool      // the StateMachine has more work to do (Outcome.HasMore)
 	continuation *env.Task // task that continues the StateMachine's work after other events; nil: none
+
+	pause     pause
+	committed *committedState // nil: not needed
 
 	requests  map[Token]request
 	tokens    map[RequestID]Token
@@ -50,6 +51,7 @@ type RequestID struct {
 // request is a request that has no response yet.
 type request struct {
 	from RequestID
+	req  *Request
 	done Done
 }
 
@@ -77,6 +79,7 @@ func (r *Runtime) End(reason *kerr.Error) {
 		r.m.Timers.Remove(s.timeout)
 	}
 	r.queue = nil
+	r.dropCommittedState()
 	for _, task := range []*env.Task{r.task, r.continuation} {
 		if task != nil {
 			task.Cancel()

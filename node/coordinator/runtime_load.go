@@ -22,7 +22,7 @@ const maxLoadChunk = 256 << 10
 
 // Load starts to load the log, as soon as it is durable up to its end.
 func (r *Runtime) Load() {
-	r.lastOffset = r.log.End() - 1
+	r.loadedEnd, r.lastOffset = r.log.End(), r.log.End()-1
 	r.log.AwaitDurable(r.lastOffset, loadWaiter{r})
 }
 
@@ -36,18 +36,19 @@ func (d loadWaiter) Done(err error) {
 	case err != nil:
 		r.fail(err)
 	default:
-		task := r.m.Start(r.replayAll, r.loaded)
+		p := r.newReplayer(r.state)
+		task := r.m.Start(func(t *env.Task) error { return p.replayTo(t, r.loadedEnd) }, func(err error) { r.loaded(p.next, err) })
 		if !r.active && !r.ended {
 			r.task = task
 		}
 	}
 }
 
-// loaded is called when the log is replayed, or could not be.
-func (r *Runtime) loaded(err error) {
+// loaded is called when the log is replayed, or could not be from an offset on.
+func (r *Runtime) loaded(offset int64, err error) {
 	r.task = nil
 	if err != nil && !mutant.On("E27") { // E27: the coordinator continues with a part of its state
-		r.host.LoadFailed(r.loadOffset, err)
+		r.host.LoadFailed(offset, err)
 		r.fail(err)
 		return
 	}
@@ -55,13 +56,26 @@ func (r *Runtime) loaded(err error) {
 	r.Step(r.state.Loaded)
 	if !r.ended {
 		r.log.AwaitCommitted(r.lastOffset, &step{r: r}) // the Runtime has to end if the end of the log is lost
+		r.LogChanged()
 	}
 }
 
-// replayAll replays the log up to lastOffset.
-func (r *Runtime) replayAll(t *env.Task) error {
-	for r.loadOffset = r.log.Start(); r.loadOffset <= r.lastOffset; {
-		chunk, err := r.log.Read(t, r.loadOffset, r.lastOffset+1, min(r.host.Settings().LoadBuffer, maxLoadChunk))
+// replayer applies the records of the log to a StateMachine.
+type replayer struct {
+	log   Log
+	host  Host
+	state StateMachine
+	next  int64 // offset
+}
+
+func (r *Runtime) newReplayer(state StateMachine) replayer {
+	return replayer{r.log, r.host, state, r.log.Start()}
+}
+
+// replayTo replays the records before an offset.
+func (r *replayer) replayTo(t *env.Task, end int64) error {
+	for r.next < end {
+		chunk, err := r.log.Read(t, r.next, end, min(r.host.Settings().LoadBuffer, maxLoadChunk))
 		if err != nil {
 			return err
 		}
@@ -69,16 +83,16 @@ func (r *Runtime) replayAll(t *env.Task) error {
 		if err != nil {
 			return err
 		}
-		if next <= r.loadOffset {
-			return fmt.Errorf("no batch at offset %d, the log ends at %d", r.loadOffset, r.lastOffset+1)
+		if next <= r.next {
+			return fmt.Errorf("no batch at offset %d, the log ends at %d", r.next, end)
 		}
-		r.loadOffset = next
+		r.next = next
 	}
 	return nil
 }
 
 // replayChunk replays the complete batches of a chunk, and returns the offset after them.
-func (r *Runtime) replayChunk(chunk []byte) (next int64, err error) {
+func (r *replayer) replayChunk(chunk []byte) (next int64, err error) {
 	for b, err := range record.Batches(chunk) {
 		if errors.Is(err, record.ErrTruncated) {
 			break // the next chunk begins with this batch
@@ -98,7 +112,7 @@ func (r *Runtime) replayChunk(chunk []byte) (next int64, err error) {
 }
 
 // replayBatch replays the records of one batch.
-func (r *Runtime) replayBatch(b record.Batch) error {
+func (r *replayer) replayBatch(b record.Batch) error {
 	var producer *Producer
 	if b.IsTransactional() {
 		producer = &Producer{b.ProducerID(), b.ProducerEpoch()}
@@ -119,7 +133,7 @@ func (r *Runtime) replayBatch(b record.Batch) error {
 }
 
 // replayControl replays a transaction marker. Other control records are ignored.
-func (r *Runtime) replayControl(x record.Record, producer *Producer) error {
+func (r *replayer) replayControl(x record.Record, producer *Producer) error {
 	kind, err := record.ParseControl(x.Key)
 	if err != nil || producer == nil || kind != record.Commit && kind != record.Abort {
 		return err

@@ -1,9 +1,6 @@
 package coordinator
 
 import (
-	"slices"
-	"time"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -12,31 +9,21 @@ import (
 	"odradek/node/record"
 )
 
-// maxQueuedBytes bounds the batches that wait for the log. While there are more, requests are
-// refused.
-const maxQueuedBytes = 1 << 20
-
-// retryInterval is the pause between attempts to write to a log that could not be written.
-const retryInterval = 100 * time.Millisecond
-
 // Handle passes a request to the StateMachine. The Runtime must be active.
 func (r *Runtime) Handle(from RequestID, req Request, done Done) {
-	if r.register(from, &req, done) {
-		r.handle(&req)
-	}
-}
-
-// register notes a request until its response. It returns false, after a response with an error, if
-// too many batches wait.
-func (r *Runtime) register(from RequestID, req *Request, done Done) bool {
-	if r.queuedBytes > maxQueuedBytes {
-		done(nil, kerr.NotEnoughReplicas)
-		return false
+	r.checkLog()
+	if r.ended {
+		done(nil, kerr.NotCoordinator)
+		return
 	}
 	r.lastToken++
 	req.Token = r.lastToken
-	r.requests[req.Token], r.tokens[from] = request{from, done}, req.Token
-	return true
+	r.requests[req.Token], r.tokens[from] = request{from, &req, done}, req.Token
+	if r.isPaused() {
+		r.handlePaused(&req)
+	} else {
+		r.handle(&req)
+	}
 }
 
 // handle passes a registered request to the StateMachine.
@@ -58,12 +45,8 @@ func (r *Runtime) Fired() { r.Step(r.state.HandleTimer) }
 // Step runs one step of the StateMachine and carries out its Outcome. The Runtime must be active.
 func (r *Runtime) Step(do func(now env.Time, out *Outcome)) {
 	s := r.newStep()
-	do(r.m.Now, &s.out)
-	if at, any := r.state.NextTimer(); any {
-		r.m.Timers.Set(r, at)
-	} else {
-		r.m.Timers.Cancel(r)
-	}
+	do(r.stateTime(), &s.out)
+	r.setTimer()
 	r.hasMore = r.hasMore || s.out.HasMore
 	if s.isEmpty() {
 		r.spareStep = s
@@ -72,6 +55,22 @@ func (r *Runtime) Step(do func(now env.Time, out *Outcome)) {
 		r.appendQueued()
 	}
 	r.continueWork()
+}
+
+// stateTime returns the time of the StateMachine.
+func (r *Runtime) stateTime() env.Time {
+	now := r.m.Now
+	now.Mono = r.stateMono()
+	return now
+}
+
+// setTimer sets the time of the next HandleTimer.
+func (r *Runtime) setTimer() {
+	if at, any := r.state.NextTimer(); any && !r.isPaused() {
+		r.m.Timers.Set(r, at+r.pause.total)
+	} else {
+		r.m.Timers.Cancel(r)
+	}
 }
 
 // newStep returns an empty step. Many steps have no outcome, so their memory is used again.
@@ -87,7 +86,7 @@ func (r *Runtime) newStep() *step {
 // continueWork schedules the next slice of long work, after other events. It waits while the log
 // cannot be written.
 func (r *Runtime) continueWork() {
-	if r.hasMore && r.continuation == nil && !r.rejected && !r.ended {
+	if r.hasMore && r.continuation == nil && !r.isPaused() && !r.ended {
 		r.hasMore = false
 		r.continuation = r.m.Start((*env.Task).Yield, func(error) {
 			r.continuation = nil
@@ -113,9 +112,6 @@ func (s *step) isEmpty() bool {
 // enqueue adds a step to the queue.
 func (r *Runtime) enqueue(s *step) {
 	r.queue = append(r.queue, s)
-	for i := range s.out.Batches {
-		r.queuedBytes += s.out.Batches[i].size()
-	}
 	if len(s.out.Responses) > 0 {
 		s.timeout = r.m.Timers.Add(s, r.m.Now.Mono+r.host.Settings().Timeout)
 	}
@@ -130,13 +126,13 @@ func (r *Runtime) dequeue() {
 	r.queue = r.queue[1:]
 }
 
-// appendQueued appends the batches of the queued steps while the log can be written. Responses and
-// messages behind a batch that cannot be written wait, too.
+// appendQueued appends the batches of the queued steps while the log can be written. Messages
+// behind a batch that cannot be written wait, too.
 func (r *Runtime) appendQueued() {
 	for len(r.queue) > 0 {
 		s := r.queue[0]
 		if reason := r.log.CheckAppend(); reason != nil && len(s.out.Batches) > 0 {
-			r.retryLater(reason)
+			r.beginPause(reason)
 			return
 		}
 		r.dequeue()
@@ -146,33 +142,12 @@ func (r *Runtime) appendQueued() {
 		}
 		r.log.AwaitCommitted(r.lastOffset, s)
 	}
-	r.rejected = false
-}
-
-// retryLater sets the timer for the next attempt to write.
-func (r *Runtime) retryLater(reason error) {
-	if !r.rejected {
-		r.rejected = true
-		r.host.AppendRejected(reason)
-	}
-	r.queue = slices.DeleteFunc(r.queue, (*step).isEmpty)
-	r.m.SetTimer(retryTimer{r}, retryInterval)
-}
-
-// retryTimer is the timer for the next attempt to write.
-type retryTimer struct{ r *Runtime }
-
-// Fired tries to write the queued batches again.
-func (x retryTimer) Fired() {
-	x.r.appendQueued()
-	x.r.continueWork()
 }
 
 // appendAll appends all batches of a step.
 func (r *Runtime) appendAll(s *step) error {
 	for i := range s.out.Batches {
 		b := &s.out.Batches[i]
-		r.queuedBytes -= b.size()
 		v, err := r.buildBatch(b)
 		if err != nil {
 			return err

@@ -2,7 +2,6 @@ package coordinator_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -54,55 +53,6 @@ func TestReadsWaitForTheStateTheyReturn(t *testing.T) {
 	}
 }
 
-func TestARejectedAppendWaitsWithAllThatFollows(t *testing.T) {
-	w := newLoadedWorld(t)
-	w.log.appendError = kerr.NotEnoughReplicas
-	first, second := w.request(&add{by: []int64{1, 2}}), w.request(&read{})
-	w.advanceClock(time.Second)
-	if len(w.responses) > 0 || w.rejected != 1 || w.epochs != 1 {
-		t.Fatalf("%v, rejected %d times, %d epochs", w.responses, w.rejected, w.epochs)
-	}
-	w.log.appendError = nil
-	w.advanceClock(time.Second)
-	if w.log.commit(2); w.sumOf(first) != 3 || w.sumOf(second) != 3 || w.epochs != 1 {
-		t.Fatalf("%v, %d epochs", w.responses, w.epochs)
-	}
-}
-
-func TestARequestTimesOutWhileTheLogRejectsItsBatchAndTheStateStays(t *testing.T) {
-	w := newLoadedWorld(t)
-	w.log.appendError = kerr.NotEnoughReplicas
-	id := w.request(&add{by: []int64{1}})
-	if w.advanceClock(timeout - 1); len(w.responses) > 0 {
-		t.Fatal("too early")
-	}
-	if w.advanceClock(1); w.responses[id].reason != kerr.RequestTimedOut {
-		t.Fatal(w.responses)
-	}
-	w.finishAll()
-	if w.tally.sum != 1 || w.log.end() != 1 {
-		t.Fatalf("the sum is %d, the log ends at %d", w.tally.sum, w.log.end())
-	}
-}
-
-func TestRequestsAreRefusedWhileTooMuchWaitsForTheLog(t *testing.T) {
-	w := newLoadedWorld(t)
-	w.log.appendError = kerr.NotEnoughReplicas
-	for w.request(&add{by: make([]int64, 100)}); len(w.responses) == 0; w.request(&add{by: make([]int64, 100)}) {
-		if w.lastID > 1000 {
-			t.Fatal("no request is refused")
-		}
-	}
-	if reason := w.responses[w.lastID].reason; reason != kerr.NotEnoughReplicas {
-		t.Fatal(reason)
-	}
-	w.finishAll()
-	w.request(&add{by: []int64{1}})
-	if w.finishAll(); w.sumOf(w.lastID) != 1 {
-		t.Fatal("requests are still refused")
-	}
-}
-
 func TestALongWorkLetsOtherRequestsIn(t *testing.T) {
 	w := newLoadedWorld(t)
 	long := w.request(&count{to: 10})
@@ -119,8 +69,8 @@ func TestALongWorkLetsOtherRequestsIn(t *testing.T) {
 
 func TestALongWorkPausesWhileTheLogTakesNothing(t *testing.T) {
 	w := newLoadedWorld(t)
-	w.log.appendError = kerr.NotEnoughReplicas
 	w.request(&count{to: 10})
+	w.refuseAppends()
 	for w.completeDiskOp() {
 	}
 	if w.tally.sum != 1 {

@@ -40,7 +40,21 @@ type Request struct {
 	Caller    Caller
 	SeesTopic func(name string) bool // reports whether the client may describe a topic; nil: all topics
 	Body      kmsg.Request
+	Access    Access
 }
+
+// Access says what a request does with the state. It matters while the log cannot be written (runtime_pause.go).
+type Access uint8
+
+// The kinds of access. The StateMachine responds to a read in the same step, and changes nothing.
+const (
+	MayWrite    Access = iota // usually changes nothing, like a heartbeat
+	Writes                    // asks for a change
+	Reads                     // any committed state may answer it
+	ReadsLatest               // the response must show every change that was acknowledged
+)
+
+func (a Access) isRead() bool { return a == Reads || a == ReadsLatest }
 
 // Token identifies a request until its response.
 type Token uint64
@@ -84,15 +98,6 @@ type Batch struct {
 	Records  []Record
 	Producer *Producer // the records belong to its transaction; nil: to none
 	Marker   *Marker   // instead of records
-}
-
-// size returns the most that the batch takes, in bytes, without compression.
-func (b *Batch) size() int {
-	size := record.HeaderSize
-	for _, r := range b.Records {
-		size += r.Size()
-	}
-	return size
 }
 
 // Response is the response to the request with a token. Each request gets one.

@@ -85,6 +85,8 @@ func (w *world) LoadFailed(offset int64, err error) {
 	w.log.readError = nil
 }
 
+func (w *world) NewState() coordinator.StateMachine { return newTally() }
+
 func (w *world) Failed() { w.startEpoch() }
 
 func (w *world) Send(m coordinator.Message, done func(kmsg.Response, error)) {
@@ -117,8 +119,16 @@ func (w *world) receive(id uint64) coordinator.Done {
 }
 
 func (w *world) request(body kmsg.Request) (id uint64) {
+	if _, isRead := body.(*read); isRead {
+		return w.requestWith(coordinator.Reads, body)
+	}
+	return w.requestWith(coordinator.Writes, body)
+}
+
+func (w *world) requestWith(access coordinator.Access, body kmsg.Request) (id uint64) {
 	w.lastID++
-	w.runtime.Handle(coordinator.RequestID{Number: w.lastID}, coordinator.Request{Body: body}, w.receive(w.lastID))
+	req := coordinator.Request{Body: body, Access: access}
+	w.runtime.Handle(coordinator.RequestID{Number: w.lastID}, req, w.receive(w.lastID))
 	return w.lastID
 }
 
@@ -189,6 +199,8 @@ func (l *fakeLog) end() int64 {
 func (l *fakeLog) Start() int64       { return 0 }
 func (l *fakeLog) End() int64         { return l.end() }
 func (l *fakeLog) CheckAppend() error { return l.appendError }
+
+func (l *fakeLog) HighWatermark() int64 { return l.highWatermark }
 
 func (l *fakeLog) Rules() record.Rules {
 	r := record.DefaultRules(l.w.m.Now.Wall)

@@ -38,7 +38,6 @@ type API struct {
 	messages       *messageFields            // where the response has error messages; set by init
 
 	ConsumerProtocol bool // it needs the consumer protocol (KIP-848), which can be turned off
-	AlwaysWrites     bool // its coordinator always writes to the log
 	Transactional    bool // its coordinator keys are transactional ids, not groups
 
 	// MutationQuotaSince is the first version whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599).

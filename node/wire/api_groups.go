@@ -39,7 +39,6 @@ var groupAPIs = []API{
 	{Key: kmsg.DeleteGroups, Min: 0, Max: 3, Destination: Coordinator,
 		deniesSilently: true,
 		access:         deleteGroupsAccess,
-		AlwaysWrites:   true,
 		split: splitByKey(func(r *kmsg.DeleteGroupsRequest) *[]string { return &r.Groups }, itself,
 			func(r *kmsg.DeleteGroupsResponse) *[]kmsg.DeleteGroupsResponseGroup { return &r.Groups }).unique(),
 		request: newSchema(2, values[string](groupID)),

@@ -10,7 +10,6 @@ import (
 var offsetCommitAPIs = []API{
 	{Key: kmsg.OffsetCommit, Min: 2, Max: 10, Destination: Coordinator,
 		access:         offsetCommitAccess,
-		AlwaysWrites:   true,
 		coordinatorKey: keyOf(func(r *kmsg.OffsetCommitRequest) string { return r.Group }),
 		request: newSchema(8,
 			groupID, i32, memberID, memberID.optional().from(7), i64.to(4),
@@ -25,7 +24,6 @@ var offsetCommitAPIs = []API{
 	},
 	{Key: kmsg.TxnOffsetCommit, Min: 0, Max: 6, Destination: Coordinator,
 		access:         txnOffsetCommitAccess,
-		AlwaysWrites:   true,
 		coordinatorKey: keyOf(func(r *kmsg.TxnOffsetCommitRequest) string { return r.Group }),
 		request: newSchema(3,
 			text(TransactionalID), groupID, i64, i16, i32.from(3), memberID.from(3), memberID.optional().from(3),
@@ -40,7 +38,6 @@ var offsetCommitAPIs = []API{
 	},
 	{Key: kmsg.OffsetDelete, Min: 0, Max: 0, Destination: Coordinator,
 		access:         offsetDeleteAccess,
-		AlwaysWrites:   true,
 		coordinatorKey: keyOf(func(r *kmsg.OffsetDeleteRequest) string { return r.Group }),
 		request: newSchema(never,
 			groupID,

@@ -68,30 +68,6 @@ func TestACommitIsRefusedWhileThereAreTooFewReplicas(t *testing.T) {
 	}
 }
 
-func TestAChangeOfAGroupWaitsWhileThereAreTooFewReplicas(t *testing.T) {
-	g := newGroupCluster(t, 3, config.Setting{Key: "min.insync.replicas", Value: "3"}, config.Setting{Key: "offsets.commit.timeout.ms", Value: "20000"})
-	joined := g.joinGroup("g")
-	at := g.coordinator("g")
-	down := g.w.Nodes()[(at+1)%3]
-	down.Kill()
-	g.runFor(4 * time.Second) // the node has left the ISR
-	var frame []byte
-	sync := kmsg.NewPtrSyncGroupRequest()
-	sync.Version, sync.Group, sync.MemberID, sync.Generation = 3, "g", joined.MemberID, joined.Generation
-	sync.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: joined.MemberID, MemberAssignment: []byte("all")}}
-	conn := g.w.Dial(g.w.Nodes()[at], func(b []byte) { frame = b }, func() {})
-	conn.Send(wire.AppendRequest(nil, 1, "test", sync))
-	if g.runFor(2 * time.Second); frame != nil {
-		t.Fatal("it is answered before it is committed")
-	}
-	down.Start()
-	g.eventually("answer", func() bool { return frame != nil })
-	resp, _, err := wire.ParseResponse(frame, sync)
-	if got, ok := resp.(*kmsg.SyncGroupResponse); !ok || got.ErrorCode != 0 || string(got.MemberAssignment) != "all" {
-		t.Errorf("%+v, %v", resp, err)
-	}
-}
-
 func TestGroupsRestartAfterTheOffsetsTopicIsDeleted(t *testing.T) {
 	g := newGroupCluster(t, 1)
 	g.joinGroup("g")
