@@ -15,6 +15,7 @@ type topicCmd struct {
 	List     topicListCmd     `cmd:"" help:"List topics."`
 	Describe topicDescribeCmd `cmd:"" help:"Show the partitions of topics with their leaders, replicas and ISR."`
 	Delete   topicDeleteCmd   `cmd:"" help:"Delete topics."`
+	Restore  topicRestoreCmd  `cmd:"" help:"Produce the records in the directories of a deleted topic to a topic."`
 }
 
 // topicError wraps an error for a topic, with the broker's message if it sent one.

@@ -18,7 +18,10 @@ var topicKeys = sortedKeys([]Key{
 		"errors.deadletterqueue.group.enable", boolean, new("false"), nil, 0,
 		"Whether share groups may use the topic for dead letters.",
 	},
-	{"file.delete.delay.ms", long, new("60000"), atLeast(0), 0, "How long the files of a removed segment are kept."},
+	{
+		"file.delete.delay.ms", long, new("60000"), atLeast(0), Supported,
+		"How long the files are kept when the topic is deleted, unless the disk is full.",
+	},
 	{
 		"flush.messages", long, new("1"), atLeast(1), Supported,
 		"Records after which the log is synced. Odradek's default is 1: synced before it is acknowledged.",

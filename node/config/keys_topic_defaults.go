@@ -67,8 +67,8 @@ var topicDefaultKeys = []Key{
 	{"log.roll.ms", long, nil, nil, Supported | ClusterWide, "Age at which a segment ends; goes before log.roll.hours."},
 	{"log.segment.bytes", integer, new("1073741824"), atLeast(1048576), Supported | ClusterWide, "Size at which a segment ends."},
 	{
-		"log.segment.delete.delay.ms", long, new("60000"), atLeast(0), ClusterWide,
-		"How long the files of a removed segment are kept.",
+		"log.segment.delete.delay.ms", long, new("60000"), atLeast(0), Supported | ClusterWide,
+		"How long the files of a deleted topic are kept, unless the disk is full.",
 	},
 	{
 		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), Supported | ClusterWide,

@@ -31,7 +31,8 @@ type Controller struct {
 
 	authorizer *access.Authorizer // nil: every client may do everything
 
-	diskSpaces []*diskSpace // of the log directories' disks
+	deletedDirs *deletedDirs
+	diskSpaces  []*diskSpace // of the log directories' disks
 
 	level         meta.Level            // the finalized level for which levelFinalized was called
 	isSavingLevel bool                  // see saveLevel
@@ -102,6 +103,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.LogLevels, _ = settings.LogLevels()
 	c.backlog.byClient = map[wire.Sender]int{}
 	c.peerVersions = map[int32]peerVersion{}
+	c.deletedDirs = &deletedDirs{c: c, missed: map[env.UUID]int64{}}
 	c.clock = &clockCheck{c: c}
 	c.removalCheck = &removalCheck{c: c}
 	c.registration = &registration{c: c, epoch: -1, incarnation: env.NewUUID(rng)}

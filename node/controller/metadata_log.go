@@ -46,6 +46,7 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 		}
 		records[i] = r
 	}
+	c.deletedDirs.noteDeletions(records)
 	cause := c.active.causeOfCommit()
 	c.Out.For(cause, func() { c.image.MustReplay(first, records...) })
 	c.noteLevel()

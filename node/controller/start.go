@@ -302,9 +302,7 @@ func writeMetaProperties(t *env.Task, dir string, p storage.MetaProperties) erro
 	return storage.ReplaceFile(t, path.Join(dir, storage.MetaPropertiesFile), p.Encode())
 }
 
-// listPartitions finds the partitions in a log directory. It also deletes the directories of
-// deleted partitions that an earlier process did not delete completely. If that fails, the next
-// start tries again.
+// listPartitions finds the partitions in a log directory. It also finds those of deleted partitions.
 func (c *Controller) listPartitions(t *env.Task, startup *logdir.Startup, d *logdir.Dir) error {
 	done := t.Do(env.Disk{Kind: env.List, Path: d.Path})
 	if done.Err != nil {
@@ -316,9 +314,7 @@ func (c *Controller) listPartitions(t *env.Task, startup *logdir.Startup, d *log
 			d.OldJournals = append(d.OldJournals, e.Name)
 		case !e.Dir || e.Name == metadataLog || strings.HasPrefix(e.Name, damagedMetadata):
 		case storage.IsDeleted(e.Name):
-			if done := t.Do(env.Disk{Kind: env.Remove, Path: path.Join(d.Path, e.Name)}); done.Err != nil {
-				t.Out().Logf(env.Warn, "cannot delete %s/%s, which belongs to a deleted partition: %v. Delete it by hand, or the next start tries again", d.Path, e.Name, done.Err)
-			}
+			c.deletedDirs.found(t, d.Path, e.Name)
 		case startup.PartitionDirs[e.Name] != nil:
 			startup.DuplicateDirs = append(startup.DuplicateDirs, logdir.PartitionCopy{Name: e.Name, Dir: d})
 		default:
@@ -371,7 +367,9 @@ func (c *Controller) startShardsIfCaughtUp() {
 	}
 	c.startup = nil
 	c.setAsideCopies(startup, func() {
-		c.readOldJournals(startup, func() { c.readManifests(startup, func() { c.startShards(startup) }) })
+		c.readOldJournals(startup, func() {
+			c.readManifests(startup, func() { c.deletedDirs.renameMissed(startup, func() { c.startShards(startup) }) })
+		})
 	})
 }
 

@@ -14,6 +14,7 @@ type Controller interface {
 	// Forward sends a request to the active controller, on whichever node that is.
 	Forward(q ForwardRequest, reply func(kmsg.Response))
 	FailDir(DirFailed)
+	KeepDeleted(DeletedDir)
 	UpdateManifest(ManifestEntries)
 	OpenLog(req OpenLogRequest, reply func(error))
 	ReplayJournal(req ReplayJournalRequest, reply func(error))

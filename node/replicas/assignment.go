@@ -41,7 +41,7 @@ func (s *Set) applyAssignment(key meta.PartitionKey, deletions *deletions) {
 	s.assertNotNeeded(r, t.Partition(key.Index))
 	done := deletions.begin()
 	s.deleting[key] = true
-	s.deleteReplica(r, kerr.NotLeaderForPartition, func() {
+	s.deleteReplica(r, kerr.NotLeaderForPartition, 0, func() {
 		delete(s.deleting, key)
 		if t := s.image.TopicByID(key.Topic); t != nil && !s.stopping {
 			s.addReplica(t, key.Index)
@@ -98,8 +98,8 @@ func (s *Set) dirFor(r *Replica, p *meta.Partition) *logdir.Dir {
 }
 
 // deleteReplica deletes a replica with its files, once its log is loaded or has failed to load.
-// Requests that wait for it get the reason as their error.
-func (s *Set) deleteReplica(r *Replica, reason error, done func()) {
+// Requests that wait for it get the reason as their error. The files stay for delay, in ms.
+func (s *Set) deleteReplica(r *Replica, reason error, delay int64, done func()) {
 	if r.waitsForName { // it has no files
 		r.waitsForName = false
 		s.detach(r, reason)
@@ -113,7 +113,7 @@ func (s *Set) deleteReplica(r *Replica, reason error, done func()) {
 			done()
 			return
 		}
-		s.Start(r.log.Delete, func(err error) {
+		s.Start(func(t *env.Task) error { return r.deleteLog(t, delay) }, func(err error) {
 			if err != nil {
 				s.Out.Logf(env.Error, "%s: the directory of this deleted partition cannot be removed: %v. Remove it by hand to free its space", r.Path(), err)
 			}

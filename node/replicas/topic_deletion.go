@@ -3,6 +3,7 @@ package replicas
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -23,10 +24,27 @@ func (s *Set) deleteTopic(t *meta.Topic, deletions *deletions) {
 	s.reserveName(t.Name)
 	for i := range t.Partitions {
 		if r := s.replicas[meta.PartitionKey{Topic: t.ID, Index: t.Partitions[i].Index}]; r != nil {
-			s.deleteReplica(r, kerr.UnknownTopicOrPartition, deletions.begin())
+			s.deleteReplica(r, kerr.UnknownTopicOrPartition, r.topic.config.FileDeleteDelayMs, deletions.begin())
 		}
 	}
 	delete(s.topics, t.ID)
+}
+
+// deleteLog deletes the log. With a delay, in ms, it only renames the directory, and the controller removes it later.
+func (r *Replica) deleteLog(t *env.Task, delay int64) error {
+	if delay == 0 {
+		return r.log.Delete(t)
+	}
+	until := logdir.RemovalTime(t.Now(), delay)
+	kept, err := r.log.DeleteLater(t, until)
+	if kept == "" {
+		return err
+	}
+	t.Out().Send(machine.ControllerIndex, logdir.DeletedDir{LogDir: r.dir.Path, Path: kept, Until: until})
+	if err == nil {
+		t.Out().Logf(env.Info, "partition %s is deleted. Its files stay in %s for %d ms (file.delete.delay.ms)", r.name(), kept, delay)
+	}
+	return err
 }
 
 // reserveName lets new topics of this name wait until all shards have carried out the metadata that

@@ -70,6 +70,14 @@ func (l *Log) refuseWork() {
 // Delete closes the log and removes its directory. The directory is durably renamed first, so that
 // a crash leaves either the whole log or a name with the suffix -delete.
 func (l *Log) Delete(t *env.Task) error {
+	if err := l.closeForDeletion(t); err != nil {
+		return err
+	}
+	return DeleteDir(t, l.opts.Dir, env.NewUUID(l.opts.Rand))
+}
+
+// closeForDeletion closes the log. Its records in journals are not replayed any more.
+func (l *Log) closeForDeletion(t *env.Task) error {
 	l.refuseWork()
 	err := l.truncateJournals(t, truncateAll)
 	if err == nil {
@@ -78,7 +86,7 @@ func (l *Log) Delete(t *env.Task) error {
 	if err != nil {
 		return fmt.Errorf("delete %s: %w", l.opts.Dir, err)
 	}
-	return DeleteDir(t, l.opts.Dir, env.NewUUID(l.opts.Rand))
+	return nil
 }
 
 // DeleteDir removes the directory of a log that is not open.

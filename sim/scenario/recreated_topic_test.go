@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/record"
@@ -48,7 +49,8 @@ func restartBeforeRecreation(t *testing.T) (wrong string) {
 }
 
 func recreateWithoutID(t *testing.T, afterDeletion func(c *rackCluster, down *world.Node)) (wrong string) {
-	c := newRackCluster(t)
+	// With the record of the deletion instead of a snapshot, the start would rename the directory.
+	c := newRackCluster(t, config.Setting{Key: "metadata.log.max.record.bytes.between.snapshots", Value: "1"})
 	c.create([]int32{1, 2, 3})
 	c.produce("old-record")
 	c.runFor(5 * time.Second)

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/sim/cluster"
 	"odradek/sim/world"
@@ -47,6 +48,9 @@ func (k AdminParams) ChangesMinISR() bool {
 
 func (AdminParams) define() definition {
 	return definition{
+		settings: func(Params, cluster.Params) []config.Setting { // directories of side topics are removed within a run
+			return []config.Setting{cluster.Millis("log.segment.delete.delay.ms", 300*time.Millisecond)}
+		},
 		phases: func(d *Driver) phases {
 			return phases{start: d.admin.start, beforeRestart: d.admin.deleteAllRecords}
 		},

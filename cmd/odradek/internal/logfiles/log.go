@@ -1,0 +1,171 @@
+package logfiles
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/node/record"
+	"odradek/node/storage"
+)
+
+// Log is the directory of a partition.
+type Log struct {
+	segments  []string       // paths, oldest first
+	start     int64          // records before it were deleted
+	committed map[int64]bool // first offsets of the committed transactions
+}
+
+// Open reads a directory once. It returns an error if a batch is damaged. An incomplete batch at the end is ignored: a
+// crash has interrupted its write.
+func Open(dir string) (*Log, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	l := &Log{committed: map[int64]bool{}}
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), ".log") {
+			l.segments = append(l.segments, filepath.Join(dir, e.Name()))
+		}
+	}
+	if len(l.segments) == 0 {
+		return nil, fmt.Errorf("%s has no .log files", dir)
+	}
+	point, _ := os.ReadFile(filepath.Join(dir, storage.RecoveryPointFile)) // without it all records count
+	l.start, _ = storage.SyncedMark(point)
+	open := transactions{}
+	for b, err := range l.batches() {
+		if err != nil {
+			return nil, err
+		}
+		first := open.firstOffset(b)
+		if kind, _, isMarker := record.ReadMarkerBatch(b); isMarker && kind == record.Commit {
+			l.committed[first] = true
+		}
+	}
+	return l, nil
+}
+
+// transactions has the first offsets of the open transactions, by producer id.
+type transactions map[int64]int64
+
+// firstOffset returns where the transaction of the next batch began; -1 if it belongs to none.
+func (open transactions) firstOffset(b record.Batch) int64 {
+	if !b.IsTransactional() {
+		return -1
+	}
+	first, isOpen := open[b.ProducerID()]
+	if !isOpen {
+		first = b.BaseOffset()
+		open[b.ProducerID()] = first
+	}
+	if b.IsControl() {
+		delete(open, b.ProducerID())
+	}
+	return first
+}
+
+// Records returns the records with their keys, values, headers and timestamps. It ends at the first error.
+func (l *Log) Records() iter.Seq2[*kgo.Record, error] {
+	return func(yield func(*kgo.Record, error) bool) {
+		open, codecs := transactions{}, record.NewCompressor()
+		for b, err := range l.batches() {
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if first := open.firstOffset(b); b.IsControl() || (first >= 0 && !l.committed[first]) {
+				continue
+			}
+			for r, err := range record.Records(b, codecs, 0) {
+				if err != nil {
+					yield(nil, fmt.Errorf("batch at offset %d: %w", b.BaseOffset(), err))
+					return
+				}
+				if r.Offset >= l.start && !yield(clientRecord(r), nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func clientRecord(r record.Record) *kgo.Record {
+	out := &kgo.Record{Key: r.Key, Value: r.Value, Timestamp: time.UnixMilli(r.Timestamp)}
+	for _, h := range r.Headers {
+		out.Headers = append(out.Headers, kgo.RecordHeader{Key: h.Key, Value: h.Value})
+	}
+	return out
+}
+
+// batches returns the batches of all segments. It ends at the first error.
+func (l *Log) batches() iter.Seq2[record.Batch, error] {
+	return func(yield func(record.Batch, error) bool) {
+		goesOn, next := true, int64(0)
+		for i, name := range l.segments {
+			err := readSegment(name, func(b record.Batch) bool {
+				if b.BaseOffset() >= next { // an interrupted compaction leaves segments that overlap
+					goesOn, next = yield(b, nil), b.NextOffset()
+				}
+				return goesOn
+			})
+			isTorn := i == len(l.segments)-1 && errors.Is(err, io.ErrUnexpectedEOF)
+			if err != nil && !isTorn {
+				yield(nil, fmt.Errorf("%s is damaged at offset %d: %w. Use the directory of another replica", name, next, err))
+				return
+			}
+			if !goesOn {
+				return
+			}
+		}
+	}
+}
+
+// readSegment calls visit with each batch, until it returns false.
+func readSegment(name string, visit func(record.Batch) bool) error {
+	file, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	in := bufio.NewReaderSize(file, 1<<20)
+	for {
+		b, err := readBatch(in)
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil || !visit(b) {
+			return err
+		}
+	}
+}
+
+// readBatch returns the next batch, io.EOF before one, or io.ErrUnexpectedEOF within one.
+func readBatch(in io.Reader) (record.Batch, error) {
+	header := make([]byte, record.HeaderSize)
+	if _, err := io.ReadFull(in, header); err != nil {
+		return nil, err
+	}
+	size, err := record.PeekSize(header)
+	if err != nil {
+		return nil, err
+	}
+	rest, err := io.ReadAll(io.LimitReader(in, int64(size-len(header)))) // a damaged size allocates nothing
+	if err != nil {
+		return nil, err
+	}
+	b := record.Batch(append(header, rest...))
+	if len(b) < size {
+		return nil, io.ErrUnexpectedEOF
+	}
+	return b, record.Check(b)
+}

@@ -1,0 +1,80 @@
+package scenario_test
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+
+	"odradek/faults"
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/sim/world"
+)
+
+// newClusterWithRecord returns a cluster whose topic t has a record, and keeps its files for 20 s.
+func newClusterWithRecord(t *testing.T) *rackCluster {
+	c := newRackCluster(t, config.Setting{Key: "log.segment.delete.delay.ms", Value: "20000"},
+		config.Setting{Key: "odradek.journal.bytes", Value: "65536"})
+	c.create([]int32{1, 2, 3})
+	c.produce("first")
+	c.runFor(3 * time.Second)
+	c.produce("precious")
+	return c
+}
+
+// keptRecord returns whether a node has a directory of t-0, and whether that is renamed and has the record.
+func keptRecord(n *world.Node) (hasDir, isKept bool) {
+	for _, e := range n.Disk().Do(&env.Disk{Kind: env.List, Path: "/data"}).Entries {
+		if strings.HasPrefix(e.Name, "t-0") {
+			b, _ := n.Disk().Cached("/data/" + e.Name + "/00000000000000000000.log")
+			return true, strings.HasSuffix(e.Name, "-delete") && bytes.Contains(b, []byte("precious"))
+		}
+	}
+	return false, false
+}
+
+// checkKept checks for each node that it has the record of the deleted topic, or no directory.
+func (c *rackCluster) checkKept(want ...bool) {
+	c.t.Helper()
+	for i, n := range c.w.Nodes() {
+		if hasDir, isKept := keptRecord(n); hasDir != want[i] || isKept != want[i] {
+			c.t.Errorf("at %v node %d: has a directory %v, keeps the record %v", c.w.Now(), i+1, hasDir, isKept)
+		}
+	}
+}
+
+func TestFilesOfADeletedTopicStayOverAPowerCutAndAJumpOfTheClock(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.deleteTopic()
+	c.runFor(time.Second)
+	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{
+		{Kind: faults.PowerCut, On: 1, Delay: time.Second}, {Kind: faults.Clock, On: 1, Delay: eightDays},
+	}))
+	c.runFor(18 * time.Second)
+	c.checkKept(true, true, true)
+	c.runFor(6 * time.Second)
+	c.checkKept(false, false, false)
+}
+
+func TestTheDelayOfABrokerThatMissedTheDeletionBeginsAtItsStart(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.w.Nodes()[2].PowerCut()
+	c.runFor(15 * time.Second)
+	c.deleteTopic()
+	c.runFor(22 * time.Second)
+	c.w.Nodes()[2].Start()
+	c.runFor(19 * time.Second)
+	c.checkKept(false, false, true)
+	c.runFor(8 * time.Second)
+	c.checkKept(false, false, false)
+}
+
+func TestAFullDiskDoesNotKeepFilesOfADeletedTopic(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.deleteTopic()
+	c.runFor(time.Second)
+	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{{Kind: faults.DiskFull, On: 1, Until: time.Minute}}))
+	c.runFor(2 * time.Second)
+	c.checkKept(true, false, true)
+}
