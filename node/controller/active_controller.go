@@ -30,6 +30,8 @@ type activeController struct {
 	currentEnd         int64       // end offset of the log with the records of current
 	isCurrentCommitted bool        // the records of current are committed; the shards replay them
 	resigned           bool        // another node is active, or none
+
+	aheadNodes map[int32]*aheadNode // by node id, see isBehind
 }
 
 // proposal is a requested change. decide is called when the earlier ones are complete. A change
@@ -58,7 +60,7 @@ const (
 
 // newActive returns the active controller for an epoch.
 func newActive(c *Controller, epoch int32) *activeController {
-	return &activeController{c: c, epoch: epoch}
+	return &activeController{c: c, epoch: epoch, aheadNodes: map[int32]*aheadNode{}}
 }
 
 // start gives all brokers new sessions and starts the periodic checks. In a new cluster it creates
@@ -132,7 +134,8 @@ func (a *activeController) propose(p proposal) { a.enqueue(&a.queue, &p) }
 
 // enqueue adds a change to one of the queues.
 func (a *activeController) enqueue(queue *[]*proposal, p *proposal) {
-	if a.resigned || a.c.hasStopped {
+	isSuspended := a.c.suspension() != nil && a.c.image.Version() >= 0 // the first records are proposed only once
+	if a.resigned || a.c.hasStopped || isSuspended {
 		p.done(nil, kerr.NotController)
 		return
 	}

@@ -38,6 +38,11 @@ type Controller struct {
 	isSavingLevel bool                  // see saveLevel
 	peerVersions  map[int32]peerVersion // by node id
 
+	history      quorum.History // what this node knows to be committed
+	historyFiles []*historyFile
+	conflicts    logConflicts
+	watch        quorumWatch
+
 	fetchedClusterID string // from another controller; "": was not requested
 
 	quorum         *quorum.Quorum           // nil: this node is not a voter, or is still starting

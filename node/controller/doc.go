@@ -1,6 +1,7 @@
 // Package controller is machine 0 of a node. Every node has one, whatever its process.roles are. It
 //
 //   - keeps the metadata log, as a voter or as an observer (metadata_log.go, metadata_role.go);
+//   - keeps it apart from other metadata logs (the files log_*.go), and reports a missing quorum (quorum_watch.go);
 //   - decides all changes of the metadata while this node is the active controller
 //     (active_controller.go);
 //   - forwards requests of this node to the active controller (forward.go);

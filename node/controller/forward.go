@@ -191,7 +191,7 @@ func (c *Controller) requestActive(from *wire.Sender, req kmsg.Request, timeout 
 func (c *Controller) ensureClientLink() *machine.Link {
 	if c.clientLink == nil {
 		leader := c.leader
-		c.clientLink = c.NewLink(func() string { return c.addressOf(leader) })
+		c.clientLink = c.newControllerLink(func() string { return c.addressOf(leader) })
 	}
 	return c.clientLink
 }

@@ -172,7 +172,7 @@ func (c *Controller) setDamagedLogAside() {
 		}
 		c.startReplica()
 		if c.config.IsController() {
-			c.logOutdatedVoter()
+			c.watch.voterAdvice = c.logOutdatedVoter
 		}
 	})
 }

@@ -28,13 +28,13 @@ func (c *Controller) Send(to int32, frame []byte, _ *env.Outbox) {
 		c.counters.sentBytes += int64(len(frame))
 		req := &wire.RaftRequest{Frame: frame}
 		req.Tags = c.versionTags()
-		l.Post(wire.AppendRequest(nil, 0, "odradek", req))
+		l.Post(wire.AppendRequest(nil, 0, "odradek", c.withPosition(req)))
 	}
 }
 
 // Committed replays committed records, here and in all shards.
 func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch int32, _ *env.Outbox) {
-	if first+int64(len(values)) <= c.image.Version()+1 {
+	if first+int64(len(values)) <= c.image.Version()+1 || c.hasStopped {
 		return // already replayed: the log was reopened
 	}
 	records := make([]meta.Record, len(values))
@@ -48,7 +48,10 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 	}
 	c.deletedDirs.noteDeletions(records)
 	cause := c.active.causeOfCommit()
-	c.Out.For(cause, func() { c.image.MustReplay(first, records...) })
+	c.Out.For(cause, func() { c.replay(first, records) })
+	if c.hasStopped {
+		return
+	}
 	c.noteLevel()
 	c.countCommitted(records, epoch)
 	c.publishSecurityChanges(records)
@@ -61,6 +64,17 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 	c.registration.metadataReplayed()
 	if c.active != nil {
 		c.active.recordsCommitted(first+int64(len(records)), epoch)
+	}
+}
+
+// replay applies committed records to the image. It stops the node if one does not fit.
+func (c *Controller) replay(first int64, records []meta.Record) {
+	for i, r := range records {
+		if err := c.image.Replay(first+int64(i), r); err != nil {
+			c.stop(fmt.Errorf("the metadata log is inconsistent: %w. If other controllers have a working quorum, run %s. Otherwise %s",
+				err, joinCommand, recoverAdvice))
+			return
+		}
 	}
 }
 
@@ -147,14 +161,14 @@ func (c *Controller) Failed(_ env.Time, err error, _ *env.Outbox) {
 		err = tooOld(err)
 	}
 	if !c.stopping {
-		c.stop(err)
+		c.stop(c.explainHistory(err))
 	}
 }
 
 // linkTo returns the connection to another controller, or nil if its address is unknown.
 func (c *Controller) linkTo(id int32) *machine.Link {
 	if c.links[id] == nil && c.addressOf(id) != "" {
-		c.links[id] = c.NewLink(func() string { return c.addressOf(id) })
+		c.links[id] = c.newControllerLink(func() string { return c.addressOf(id) })
 		c.links[id].OnDisconnect = func() { c.controllerDisconnected(id) }
 	}
 	return c.links[id]

@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/mutant"
 	"odradek/node/quorum"
 	"odradek/node/wire"
 )
@@ -32,6 +33,9 @@ const (
 	minLeaderBackoff = 2 * time.Second
 	maxLeaderBackoff = time.Minute
 )
+
+// errOtherLog means that a response is from a controller with another metadata log.
+var errOtherLog = errors.New("the controller has another metadata log")
 
 // metadataPuller keeps the log of an observer up to date.
 type metadataPuller struct {
@@ -73,7 +77,7 @@ func (p *metadataPuller) pull() {
 			return // this node votes now: raft knows the leader, and this response may be older
 		}
 		if err == nil {
-			err = p.handleResponse(resp.(*wire.MetadataPullResponse))
+			err = p.handleResponse(resp.(*wire.MetadataPullResponse), isLeader)
 		}
 		switch {
 		case err != nil && isLeader:
@@ -119,18 +123,30 @@ func (p *metadataPuller) source() (l *machine.Link, isLeader bool) {
 // would wait until the pull is answered.
 func (p *metadataPuller) linkTo(at string) *machine.Link {
 	if p.links[at] == nil {
-		p.links[at] = p.c.NewLink(func() string { return at })
+		p.links[at] = p.c.newControllerLink(func() string { return at })
 	}
 	return p.links[at]
 }
 
 // handleResponse stores the records or the snapshot in a response.
-func (p *metadataPuller) handleResponse(resp *wire.MetadataPullResponse) error {
+func (p *metadataPuller) handleResponse(resp *wire.MetadataPullResponse, isLeader bool) error {
+	c := p.c
+	if !c.admitResponse(resp) {
+		if isLeader {
+			c.setLeader(noNode)
+		}
+		return errOtherLog
+	}
 	if resp.ErrorCode != 0 {
 		p.c.stopForLevelOf(wire.VersionIn(resp.Tags))
 		return kerr.ErrorForCode(resp.ErrorCode)
 	}
-	c := p.c
+	if resp.LeaderID != noNode {
+		if resp.LeaderEpoch < c.history.Position().Epoch.Number && !mutant.On("L1") { // L1: nor is the epoch
+			return errOtherLog // or it has not noticed yet that there is a new leader
+		}
+		c.watch.leaderSeenAt = c.Now.Mono
+	}
 	if resp.LeaderID != c.leader {
 		c.setLeader(resp.LeaderID)
 		p.leaderBackoff, p.leaderBackoffEnd = 0, 0

@@ -26,21 +26,34 @@ func (c *Controller) handlePull(req *wire.MetadataPullRequest, done func(kmsg.Re
 		return
 	}
 	p := &pendingPull{c, req, done}
+	if req.MaxBytes == positionOnly {
+		p.respond(&wire.MetadataPullResponse{LeaderID: noNode})
+		return
+	}
 	if c.quorum != nil && req.ClusterID == c.image.ClusterID {
 		c.recordObserverPull(req)
 	}
 	if resp := p.response(); resp != nil {
-		done(resp)
+		p.respond(resp)
 		return
 	}
 	c.pendingPulls = append(c.pendingPulls, p)
 	c.Timers.Set(p, c.Now.Mono+min(time.Duration(req.WaitMillis)*time.Millisecond, maxPullWait))
 }
 
+// respond sends a response, with the position of this node.
+func (p *pendingPull) respond(resp *wire.MetadataPullResponse) {
+	if p.c.image.ClusterID != "" {
+		puller := p.c.parsePosition(p.req.Tags.Get(wire.PositionTag))
+		resp.Tags.Set(wire.PositionTag, p.c.encodePosition(p.c.history.PositionFor(puller.Position)))
+	}
+	p.done(resp)
+}
+
 // leaderForObservers returns the leader, or noNode while this voter is not caught up: its high
-// watermark may then be far behind (see metadataPuller.isCurrent).
+// watermark may then be far behind (see metadataPuller.isCurrent). A suspended quorum has no leader either.
 func (c *Controller) leaderForObservers() int32 {
-	if !c.caughtUp() {
+	if !c.caughtUp() || c.suspension() != nil {
 		return noNode
 	}
 	return c.leader
@@ -89,7 +102,7 @@ func (p *pendingPull) Fired() {
 		d := p.c.quorum.Describe(p.c.Now)
 		resp = &wire.MetadataPullResponse{LeaderID: p.c.leaderForObservers(), LeaderEpoch: d.Epoch, HighWatermark: d.HighWatermark}
 	}
-	p.done(resp)
+	p.respond(resp)
 }
 
 // respondToPendingPulls is called when new records are committed.
@@ -99,7 +112,7 @@ func (c *Controller) respondToPendingPulls() {
 	for _, p := range all {
 		if resp := p.response(); resp != nil {
 			c.Timers.Cancel(p)
-			p.done(resp)
+			p.respond(resp)
 			continue
 		}
 		c.pendingPulls = append(c.pendingPulls, p)

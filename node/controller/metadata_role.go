@@ -31,7 +31,7 @@ func (c *Controller) switchRole() {
 	switch {
 	case c.switchingRole || c.hasStopped || c.stopping:
 	case c.quorum != nil && c.quorum.Outdated() && c.quorum.ShouldObserve():
-		c.logOutdatedVoter()
+		c.watch.voterAdvice = c.logOutdatedVoter
 		c.reopenLog(false)
 	case c.quorum != nil && c.quorum.ShouldObserve():
 		c.lostVote = true
@@ -39,11 +39,11 @@ func (c *Controller) switchRole() {
 	case c.puller == nil || !c.puller.isCaughtUp():
 	case c.puller.log.MayVote() && slices.ContainsFunc(c.puller.log.Voters(), c.isSelf):
 		c.Out.Logf(env.Info, "this node is a voter of the metadata quorum now")
-		c.lostVote = false
+		c.lostVote, c.watch.voterAdvice = false, nil
 		c.reopenLog(true)
 	case c.lostVote && len(c.puller.log.Voters()) > 0: // a quorum that is being created has no voters in its log yet
 		c.lostVote = false
-		c.logNotVoter()
+		c.watch.voterAdvice = c.logNotVoter
 	}
 }
 
@@ -97,7 +97,7 @@ func (c *Controller) reopenLog(votes bool) {
 		return c.openLog(t, votes)
 	}, func(err error) {
 		if c.switchingRole = false; err != nil {
-			c.stop(fmt.Errorf("metadata log: %w", err))
+			c.stop(fmt.Errorf("metadata log: %w", c.explainHistory(err)))
 			return
 		}
 		c.startReplica()
@@ -120,7 +120,7 @@ func (c *Controller) quorumOptions() quorum.Options {
 	me := quorum.Voter{ID: c.config.NodeID, Dir: c.metadataDirID}
 	return quorum.Options{
 		Dir: c.config.MetadataDir() + "/" + metadataLog, ClusterID: c.image.ClusterID, Self: me, Voters: c.configuredVoters(me),
-		Owner: c, Tasks: &c.Tasks, Rand: c.rand, CheckRecord: checkRecord,
+		History: &c.history, Owner: c, Tasks: &c.Tasks, Rand: c.rand, CheckRecord: checkRecord,
 	}
 }
 

@@ -52,6 +52,7 @@ func (c *Controller) addMetrics(out *machine.Scrape) {
 	c.addVersionMetrics(out)
 	c.clock.addMetrics(out)
 	c.addQuorumState(out)
+	out.Add(metrics.QuorumConflicts, int64(len(c.conflicts.all)))
 	c.counters.addMetrics(out, c.Now.Mono)
 	out.Add(metrics.ActiveControllers, metrics.One(c.active != nil))
 	cluster := c.image

@@ -12,18 +12,21 @@ import (
 
 // startRequest parses and handles one request.
 func (c *Controller) startRequest(p *peerConn, k *peerRequest) {
-	req, from, err := c.parseRequest(p, k.frame)
+	req, from, sender, err := c.parseRequest(p, k.frame)
+	isAdmitted := err == nil && c.admitRequest(sender, req.Body)
 	size := wire.DefaultLimits.MemoryOf(len(k.frame))
 	cause := &env.Cause{Key: req.Key, Principal: from.Principal, ClientID: from.ClientID}
 	if r, ok := req.Body.(*wire.RaftRequest); ok && err == nil {
-		c.Out.For(cause, func() { c.receiveRaft(r) })
+		if isAdmitted {
+			c.Out.For(cause, func() { c.receiveRaft(r, sender) })
+		}
 		return
 	}
 	if err != nil {
 		c.refuse(p, k, req.Header, err)
 		return
 	}
-	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok && c.authorizer.IsNode(from) {
+	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok && isAdmitted && c.authorizer.IsNode(from) {
 		c.recordHeartbeat(p, r)
 	}
 	k.frame, p.started = nil, append(p.started, k)
@@ -34,21 +37,31 @@ func (c *Controller) startRequest(p *peerConn, k *peerRequest) {
 			c.respond(p, k, encodeResponse(req, resp))
 		}
 	}
+	if !isAdmitted {
+		c.refuseOtherLog(req.Body, done)
+		return
+	}
 	handle := func(req kmsg.Request, done func(kmsg.Response)) { c.handlePeerRequest(p, &from, req, done) }
 	c.Out.For(cause, func() { c.withinBacklog(&from, size, req.Body, done, handle) })
 }
 
-// parseRequest returns a request and its sender. Of a forwarded request these are the client's.
-func (c *Controller) parseRequest(p *peerConn, frame []byte) (wire.Request, wire.Sender, error) {
-	req, err := wire.ParseControllerRequest(frame, wire.DefaultLimits)
-	from := wire.Sender{Principal: p.principal, Host: p.host, ClientID: req.ClientID}
+// parseRequest returns a request and its sender. Of a forwarded request these are the client's. node is the
+// position of the node that has sent or forwarded it, or nil.
+func (c *Controller) parseRequest(
+	p *peerConn, frame []byte,
+) (req wire.Request, from wire.Sender, node *peerPosition, err error) {
+	req, err = wire.ParseControllerRequest(frame, wire.DefaultLimits)
+	from = wire.Sender{Principal: p.principal, Host: p.host, ClientID: req.ClientID}
 	if err == nil {
 		err = c.checkPeer(from, req.Body)
 	}
-	if r, ok := req.Body.(*wire.ForwardedRequest); ok && err == nil {
-		return r.Unwrap(wire.DefaultLimits)
+	if err == nil {
+		node = c.senderOf(from, req.Body)
 	}
-	return req, from, err
+	if r, ok := req.Body.(*wire.ForwardedRequest); ok && err == nil {
+		req, from, err = r.Unwrap(wire.DefaultLimits)
+	}
+	return req, from, node, err
 }
 
 // refuse ends a request that cannot be handled. It closes the connection, unless the client has to be told which
@@ -80,11 +93,15 @@ func encodeResponse(req wire.Request, resp kmsg.Response) []byte {
 }
 
 // receiveRaft passes a message to the quorum.
-func (c *Controller) receiveRaft(r *wire.RaftRequest) {
-	if c.quorum != nil && c.acceptsRaft(r) {
-		c.counters.received++
-		c.counters.receivedBytes += int64(len(r.Frame))
-		c.quorum.Receive(c.Now, r.Frame, c.Out)
+func (c *Controller) receiveRaft(r *wire.RaftRequest, sender *peerPosition) {
+	if c.quorum == nil || !c.acceptsRaft(r) {
+		return
+	}
+	c.counters.received++
+	c.counters.receivedBytes += int64(len(r.Frame))
+	err := c.quorum.Receive(c.Now, r.Frame, c.Out)
+	if err != nil && sender != nil {
+		c.noteConflict(*sender, err)
 	}
 }
 

@@ -15,19 +15,21 @@ import (
 //
 //	metadata loaded -> registered and unfenced -> all replicas in the ISR, or maxCatchUpTime -> ready
 //
-// After that only its own state counts. Otherwise the failure of one node would take the others out of a load
-// balancer.
+// After that only its own state and that of the metadata quorum count. Otherwise the failure of one node would take
+// the others out of a load balancer.
 
 // maxCatchUpTime is how long after it began to serve a broker is ready with replicas outside the ISR.
 const maxCatchUpTime = 10 * time.Minute
 
 // checkReady returns nil if the node is ready, and else the reason.
 func (c *Controller) checkReady(scan *machine.Scan) error {
-	switch {
-	case c.stopping || c.hasStopped:
+	switch quorumErr := c.checkQuorum(); {
+	case c.stopping || c.hasStopped || c.isSuperseded():
 		return errors.New("the node is shutting down")
 	case c.metadataDamage() != nil:
 		return c.metadataDamage()
+	case quorumErr != nil:
+		return quorumErr
 	case !c.shardsStarted:
 		return errors.New("the node is loading the metadata, for which a majority of the controllers must run")
 	case c.shards == 0:

@@ -67,6 +67,7 @@ func (c *Controller) closeLog(report logdir.StopReport) {
 				t.Out().Logf(env.Warn, "cannot write the clean shutdown marker, the next start treats this as an unclean shutdown: %v", err)
 			}
 		}
+		c.closeHistory(t)
 		return log.Close(t)
 	}, func(err error) { c.stop(errors.Join(report.Err, err)) })
 }

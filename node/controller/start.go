@@ -63,6 +63,9 @@ func (c *Controller) prepare(t *env.Task, startup *logdir.Startup) error {
 	if err := c.setAsideStaleFiles(t, filesOfLevels, meta.Level(props.Level)); err != nil {
 		return err
 	}
+	if err := c.readHistory(t); err != nil {
+		return err
+	}
 	votes, err := c.startsAsVoter(t)
 	if err == nil {
 		err = c.openLog(t, votes)
@@ -71,7 +74,7 @@ func (c *Controller) prepare(t *env.Task, startup *logdir.Startup) error {
 		err = c.saveLastLevel(t)
 	}
 	if err != nil {
-		return fmt.Errorf("metadata log: %w", err)
+		return fmt.Errorf("metadata log: %w", c.explainHistory(err))
 	}
 	return nil
 }
@@ -326,12 +329,12 @@ func (c *Controller) listPartitions(t *env.Task, startup *logdir.Startup, d *log
 
 // joinQuorum starts the metadata log and the periodic checks.
 func (c *Controller) joinQuorum(startup *logdir.Startup) {
-	c.startup = startup
+	c.startup, c.watch.leaderSeenAt = startup, c.Now.Mono
 	c.Every(quorum.TickInterval, c.tick)
 	c.Every(diskSpaceInterval, c.checkDiskSpaces)
 	c.startReplica()
 	if c.config.IsController() && c.puller != nil && !c.puller.log.MayVote() {
-		c.logOutdatedVoter()
+		c.watch.voterAdvice = c.logOutdatedVoter
 	}
 	if !c.config.IsBroker() {
 		c.Out.Emit(env.Ready{})
@@ -353,6 +356,10 @@ func (c *Controller) tick() {
 	}
 	c.checkDamagedLog()
 	c.clock.tick()
+	c.saveHistory()
+	c.checkConflicts()
+	c.watchQuorum()
+	c.probeControllers()
 	c.removalCheck.check()
 	c.switchRole()
 	c.startShardsIfCaughtUp() // the last missing record may be a control record, which is not passed to Committed

@@ -51,7 +51,7 @@ func (r *removalCheck) request(addr string) {
 	c := r.c
 	r.lastRequest, r.pending = c.Now.Mono, true
 	r.attempts++
-	l := c.NewLink(func() string { return addr })
+	l := c.newControllerLink(func() string { return addr })
 	req := &wire.MetadataPullRequest{ClusterID: c.image.ClusterID, NodeID: c.config.NodeID, DirectoryID: c.metadataDirID,
 		FromOffset: c.quorum.HighWatermark(), MaxBytes: maxPullBytes}
 	l.Request(req, removalCheckInterval, func(resp kmsg.Response, err error) {
@@ -66,7 +66,7 @@ func (r *removalCheck) request(addr string) {
 // handleResponse passes the records in the response to the quorum, which finds out whether they
 // remove this node from the voters.
 func (r *removalCheck) handleResponse(resp *wire.MetadataPullResponse) {
-	if resp.ErrorCode != 0 || resp.LeaderID == noNode || resp.LeaderID == r.c.config.NodeID {
+	if !r.c.admitResponse(resp) || resp.ErrorCode != 0 || resp.LeaderID == noNode || resp.LeaderID == r.c.config.NodeID {
 		return
 	}
 	q := r.c.quorum

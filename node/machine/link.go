@@ -22,6 +22,8 @@ import (
 type Link struct {
 	OnDisconnect func() // called when the other node has closed an established connection; may be nil
 
+	BeforeSend func(kmsg.Request) kmsg.Request // returns what is sent for a request; may be nil
+
 	m         *Machine
 	address   func() string // address of the node; "": not known
 	conn      env.ConnID    // 0: not dialed
@@ -121,6 +123,9 @@ func (l *Link) send(c *call) {
 	req := c.req
 	if c.from != nil {
 		req = wire.Forward(*c.from, c.id, req)
+	}
+	if l.BeforeSend != nil {
+		req = l.BeforeSend(req)
 	}
 	request := wire.AppendRequest(nil, c.id, wire.NodeClientID, req)
 	if err := wire.CheckPeerRequest(request); err != nil {

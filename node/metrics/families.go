@@ -184,6 +184,8 @@ var (
 		"High watermark of the metadata log.")
 	QuorumLogEnd = define(Gauge, "kafka_server_raftmetrics_log_end_offset",
 		"End of the metadata log.")
+	QuorumConflicts = define(Gauge, "odradek_metadata_log_conflicts",
+		"Nodes with another metadata log that this node has met in the last 30 s.")
 	QuorumCommitLatency = define(Gauge, "kafka_server_raftmetrics_commit_latency_avg",
 		"Mean time to commit a change of the metadata, in ms.")
 	QuorumAppendRate = define(Gauge, "kafka_server_raftmetrics_append_records_rate",

@@ -57,7 +57,7 @@ func (q *Quorum) checkLeader(m *pb.Message) error {
 		if err != nil {
 			return err
 		}
-		return q.checkCheckpoint(c)
+		return q.history.Compare(&c.history)
 	}
 	if m.GetTerm() < max(q.entries.saved.term, uint64(q.history.Position().Epoch.Number)) {
 		return nil // a former leader may have entries that were never committed; raft refuses them
@@ -72,13 +72,4 @@ func (q *Quorum) checkLeader(m *pb.Message) error {
 		}
 	}
 	return nil
-}
-
-// checkCheckpoint returns the error of History.Compare for the checkpoint of another node. A node without a log
-// accepts any later generation.
-func (q *Quorum) checkCheckpoint(c *checkpoint) error {
-	if q.entries.snapshot == nil && c.history.Generation > q.history.Generation {
-		return nil
-	}
-	return q.history.Compare(&c.history)
 }

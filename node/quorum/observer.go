@@ -147,7 +147,7 @@ func (o *Observer) Install(now env.Time, end int64, epoch int32, file []byte, ou
 	case q.entries.snapshot != nil && c.offset <= q.entries.endOffset():
 		return nil
 	}
-	if err := q.checkCheckpoint(c); err != nil {
+	if err := q.history.Compare(&c.history); err != nil {
 		return fmt.Errorf("%w: %w", ErrPulled, err)
 	}
 	q.busy = true

@@ -13,6 +13,8 @@ type Tag uint32
 const (
 	// VersionTag has the version of the sender, in Raft and MetadataPull.
 	VersionTag Tag = 0
+	// PositionTag has the position of the sender's metadata log, see WithPosition.
+	PositionTag Tag = 10
 )
 
 // Tags are the optional fields after the body of one of our own messages. A node ignores those that it does not

@@ -31,6 +31,7 @@ type Checker struct {
 
 	storageMayBeLost bool // nodes may lose storage; then one eligible replica with all committed records is enough
 	checksums        map[int64]uint32
+	lineage          Lineage
 
 	NewestImage *meta.Image // that any node has replayed
 	version     int64       // of NewestImage when it was checked
@@ -101,7 +102,7 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 			if s.version = im.Version(); s.version < was {
 				return fmt.Errorf("metadata-version-fell: the process of node %d had replayed version %d, and is now at %d", id(n), was, s.version)
 			}
-			err = x.checkImage(n, im)
+			err = cmp.Or(x.lineage.Stepped(n, m.(env.Machine)), x.checkImage(n, im))
 		}
 		if err == nil {
 			err = x.checkFirstRelease(n)
@@ -118,6 +119,7 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 // ProcessEnded forgets the state of a node's process.
 func (x *Checker) ProcessEnded(n *world.Node) {
 	*x.processView(n) = newProcessView()
+	x.lineage.ProcessEnded(n)
 }
 
 // MetadataVersion returns the newest metadata version that any running node has replayed.

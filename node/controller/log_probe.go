@@ -1,0 +1,61 @@
+package controller
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/wire"
+)
+
+// Frames of Raft have no response, so a voter whose frames are refused does not learn why. While it has no leader,
+// or leads a quorum with a silent voter, it therefore asks the other controllers for their position. This is how an
+// old majority that is started after a recovery finds the recovered quorum.
+
+const (
+	probeInterval = time.Second // also the timeout of a probe
+
+	// positionOnly is MaxBytes of a pull that asks for no records.
+	positionOnly = -1
+)
+
+// probeControllers is called at each tick.
+func (c *Controller) probeControllers() {
+	if c.quorum == nil || c.Now.Mono < c.watch.nextProbe || c.stopping {
+		return
+	}
+	addresses := c.addressesToProbe()
+	if len(addresses) > 0 {
+		c.watch.nextProbe = c.Now.Mono + probeInterval
+	}
+	for _, at := range addresses {
+		l := c.newControllerLink(func() string { return at })
+		req := &wire.MetadataPullRequest{ClusterID: c.image.ClusterID, NodeID: c.config.NodeID, DirectoryID: c.metadataDirID,
+			FromOffset: c.quorum.HighWatermark(), MaxBytes: positionOnly}
+		if !c.hasLog() {
+			req.FromOffset = -1
+		}
+		l.Request(req, probeInterval, func(resp kmsg.Response, err error) {
+			l.Close()
+			if err == nil {
+				c.admitResponse(resp.(*wire.MetadataPullResponse))
+			}
+		})
+	}
+}
+
+// addressesToProbe returns the addresses of the controllers that may refuse the frames of this voter.
+func (c *Controller) addressesToProbe() (all []string) {
+	if c.leader == noNode {
+		return c.otherControllers()
+	}
+	if c.active == nil {
+		return nil
+	}
+	for _, r := range c.quorum.Describe(c.Now).Voters {
+		if c.Now.Wall-r.LastFetch > voterSilenceTimeout.Milliseconds() && r.Voter.ID != c.config.NodeID {
+			all = append(all, c.addressOf(r.Voter.ID))
+		}
+	}
+	return all
+}
