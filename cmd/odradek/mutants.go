@@ -50,6 +50,8 @@ var campaignMutants = []struct {
 	{"A2", campaign.Crashes}, {"A9", campaign.LoseDisks}, {"A29", campaign.LoseVoter}, {"B30", campaign.TruncateTail}, {"B12", campaign.BitRot}, {"B23", campaign.DamageFiles}, {"B24", campaign.BitRot},
 	{"H1", campaign.DamageFiles}, {"H2", campaign.DamageFiles}, {"H3", campaign.DamageFiles}, {"H4", campaign.DamageFiles}, {"H5", campaign.DamageFiles}, {"H8", campaign.DamageFiles}, {"I1", campaign.DamageFiles}, {"I5", campaign.DamageFiles}}
 
+const twoLogsReason = "two metadata logs must run at the same time; a scripted test of sim/scenario finds it"
+
 const hostReason = "TLS and SASL are not simulated; a test below node/host finds it"
 
 // guidedMutants are run in a guided search of small runs: plain seeds take too long to find them.
@@ -125,6 +127,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"N1", "the voters restore their votes from each other; a test of node/quorum finds it"},
 	{"N2", "needs a damaged metadata log on all voters; a scripted test of sim/scenario finds it"},
 	{"R1", "replicas rarely differ so at a recovery; a test of node/recovery finds it"},
+	{"L1", twoLogsReason}, {"L2", twoLogsReason}, {"L3", twoLogsReason},
 	{"H25", "no drawn fault stalls a single shard; a scripted test of sim/scenario finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim/scenario finds it"},
 	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},

@@ -14,6 +14,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No controller is active, so failed leaders are not replaced.
+      - alert: OdradekMetadataConflict
+        expr: odradek_metadata_log_conflicts{job=~"odradek.*"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses nodes that have another metadata log."
       - alert: OdradekOfflinePartitions
         expr: kafka_controller_kafkacontroller_offlinepartitionscount{job=~"odradek.*"} > 0
         for: 1m

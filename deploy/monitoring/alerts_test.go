@@ -17,6 +17,7 @@ import (
 var alertValues = map[string]struct{ good, bad float64 }{
 	"OdradekNodeDown":           {1, 0},
 	"OdradekNoController":       {1, 0},
+	"OdradekMetadataConflict":   {0, 1},
 	"OdradekOfflinePartitions":  {0, 1},
 	"OdradekBelowMinISR":        {0, 1},
 	"OdradekUnderReplicated":    {0, 1},

@@ -20,15 +20,19 @@ func (c *rackCluster) expectReadiness(node int, want string) {
 	}
 }
 
-func TestAReadyNodeStaysReadyWhenOthersFail(t *testing.T) {
+func TestAReadyNodeStaysReadyWhileThereIsAQuorum(t *testing.T) {
 	c := newRackCluster(t)
 	c.create()
 	c.expectReadiness(0, ready)
 	nodes := c.w.Nodes()
 	nodes[1].Kill()
-	nodes[2].Kill()
 	c.runFor(30 * time.Second)
 	c.expectReadiness(0, ready)
+	nodes[2].Kill()
+	c.runFor(9 * time.Second)
+	c.expectReadiness(0, ready)
+	c.runFor(5 * time.Second)
+	c.expectReadiness(0, "no active controller")
 	nodes[0].Stop()
 	c.expectReadiness(0, "shutting down")
 	c.runFor(10 * time.Second)
