@@ -96,7 +96,7 @@ func (c *Controller) hasLog() (has bool) {
 
 // admitRequest reports whether the request of a node may be handled. sender is nil for a client.
 func (c *Controller) admitRequest(sender *peerPosition, req kmsg.Request) bool {
-	if sender == nil || mutant.On("L1") { // L1: requests are not checked
+	if sender == nil {
 		return true
 	}
 	pull, isPull := req.(*wire.MetadataPullRequest)
@@ -122,9 +122,6 @@ func (c *Controller) refuseOtherLog(req kmsg.Request, done func(kmsg.Response)) 
 
 // admitResponse reports whether the response to a pull is from a node with the same log.
 func (c *Controller) admitResponse(resp *wire.MetadataPullResponse) bool {
-	if mutant.On("L1") { // L1: neither are responses
-		return true
-	}
 	position := resp.Tags.Get(wire.PositionTag)
 	if position == nil && resp.ErrorCode != 0 {
 		return true // it has nothing but the error

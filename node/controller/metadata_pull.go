@@ -9,7 +9,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
-	"odradek/node/mutant"
 	"odradek/node/quorum"
 	"odradek/node/wire"
 )
@@ -142,7 +141,7 @@ func (p *metadataPuller) handleResponse(resp *wire.MetadataPullResponse, isLeade
 		return kerr.ErrorForCode(resp.ErrorCode)
 	}
 	if resp.LeaderID != noNode {
-		if resp.LeaderEpoch < c.history.Position().Epoch.Number && !mutant.On("L1") { // L1: nor is the epoch
+		if resp.LeaderEpoch < c.history.Position().Epoch.Number {
 			return errOtherLog // or it has not noticed yet that there is a new leader
 		}
 		c.watch.leaderSeenAt = c.Now.Mono

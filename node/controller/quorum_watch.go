@@ -85,6 +85,10 @@ func (c *Controller) checkQuorum() error {
 	if lost := c.lostVoters(); len(lost) > 0 {
 		cause += fmt.Sprintf(". The voters %v run, but have lost their metadata log, and cannot vote", lost)
 	}
+	if log := c.replica(); log != nil && log.Status().LogEnd < c.history.End() {
+		cause += fmt.Sprintf(". The metadata log of this node was lost or replaced by an older copy: it ends at offset %d, and had reached %d",
+			log.Status().LogEnd, c.history.End())
+	}
 	return fmt.Errorf("no active controller for %v: %s. The metadata cannot change, so failed leaders are not replaced. "+
 		"Start the missing voters. If too many of them have lost their files for good, %s", since, cause, recoverAdvice)
 }
@@ -100,10 +104,10 @@ func (c *Controller) lostVoters() (ids []int32) {
 	return ids
 }
 
-// hasLostLog reports whether a voter is known to run with another directory, or with too short a log.
+// hasLostLog reports whether a voter is known to run with another directory.
 func (c *Controller) hasLostLog(v quorum.Voter) bool {
 	if v.ID == c.config.NodeID {
-		return !c.isSelf(v) || c.replica().Status().LogEnd < c.history.End()
+		return !c.isSelf(v)
 	}
 	o := c.observers[v.ID]
 	return o != nil && o.directoryID != v.Dir && c.Now.Mono-o.lastPull.Mono <= observerTimeout

@@ -47,8 +47,8 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	test := metricTest{t, map[*metrics.Family]bool{}}
 	for _, actions := range []func(metricTest){
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions, cleanerActions, diskActions, accessActions,
-		versionActions,
 		clockActions,
+		versionActions, conflictActions,
 	} {
 		actions(test)
 	}

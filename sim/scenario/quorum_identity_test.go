@@ -51,6 +51,14 @@ func TestBrokersRefuseTheLogOfEmptiedControllers(t *testing.T) {
 	})
 }
 
+func conflictActions(t metricTest) {
+	c := newTwoLogs(t.T, twoLogsLayout{})
+	t.expect(c.w, func() {
+		each(c.voters, wipe, start)
+		c.run(5 * time.Second)
+	}, readings{metrics.QuorumConflicts: up})
+}
+
 // A cluster that was deliberately founded again does not depend on a node that was forgotten.
 func TestAForgottenBrokerDoesNotStopANewCluster(t *testing.T) {
 	c := newTwoLogs(t, twoLogsLayout{})
@@ -119,9 +127,6 @@ func fenceNewerBrokers(t *testing.T) string {
 }
 
 func TestABrokerRefusesARestoredLogThatHasOutgrownItsOwn(t *testing.T) {
-	if wrong := outgrowBrokers(t); wrong != "" {
-		t.Error(wrong)
-	}
 	for _, snapshots := range []bool{false, true} {
 		c := newOutgrownBroker(t, twoLogsLayout{snapshots: snapshots, dynamic: snapshots})
 		c.expectConflict(c.brokers[:1], "restored from an older copy")
@@ -132,7 +137,7 @@ func TestABrokerRefusesARestoredLogThatHasOutgrownItsOwn(t *testing.T) {
 
 // outgrowBrokers returns the violation of invariant.Lineage in newOutgrownBroker.
 func outgrowBrokers(t *testing.T) string {
-	if err := newOutgrownBroker(t, twoLogsLayout{}).w.Violation(); err != nil {
+	if err := newOutgrownBroker(t, twoLogsLayout{snapshots: true}).w.Violation(); err != nil {
 		return err.Error()
 	}
 	return ""
@@ -238,7 +243,7 @@ func TestNodesNoticeThatAllMetadataLogsAreShorterThanTheirHistory(t *testing.T) 
 		clear(c.logs)
 		each(c.voters, start)
 		c.run(15 * time.Second)
-		c.expectReport(c.voters, "lost their metadata log")
+		c.expectReport(c.voters, "was lost or replaced by an older copy")
 		for _, n := range c.voters {
 			if strings.Contains(c.logs[n], "is the active controller") || len(c.files(n, "/first-0/")) == 0 {
 				t.Errorf("node %d leads, or has lost its partition:\n%s", n.Index()+1, c.logs[n])
