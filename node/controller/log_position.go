@@ -131,10 +131,10 @@ func (c *Controller) admitResponse(resp *wire.MetadataPullResponse) bool {
 
 // admit reports whether another node may have the same log as this one. If not, it handles the conflict.
 func (c *Controller) admit(p peerPosition) bool {
-	if c.isSuperseded() || c.image.ClusterID == "" {
+	if c.isSuperseded() {
 		return false
 	}
-	if p.isOtherCluster {
+	if p.isOtherCluster && c.image.ClusterID != "" {
 		c.noteConflict(p, errOtherCluster)
 		return false
 	}

@@ -15,7 +15,7 @@ func TestScriptedClustersFindMutants(t *testing.T) {
 		"H23": crashAfterFailedFirstWrite, "H24": renameLogDir, "H10": recreateBeforeDeletion, "H25": recreateBeforeDeletion, "A36": fetchDeletedTopic,
 		"H11": removeUnreadSegment, "H26": removeOpenSegments, "H28": removeIdlePartition, "E36": repairAbortedTransaction,
 		"H27": func(t *testing.T) string { return restoreTruncatedRecords(t, "before a checkpoint") },
-		"L1":  outgrowBrokers, "L3": fenceNewerBrokers,
+		"L1":  outgrowBrokers, "L2": startOldMajority, "L3": fenceNewerBrokers,
 		"J20": floodWithRecords, "J21": floodWithRecords, "J22": floodWithRecords, "J23": floodWithRecords,
 	} {
 		t.Run(id, func(t *testing.T) {

@@ -34,8 +34,7 @@ type twoLogs struct {
 	voters  []*world.Node
 
 	machines map[*world.Node][]env.Machine
-	nextBoot map[*world.Node]env.Machine // runs once instead of the node
-	logs     map[*world.Node]string      // with the errors that ended its processes
+	logs     map[*world.Node]string // with the errors that ended its processes
 }
 
 // twoLogsLayout are the variants of a twoLogs cluster. It has three brokers and three voters.
@@ -49,7 +48,7 @@ const recoverCommand = "odradek cluster recover --config FILE"
 
 func newTwoLogs(t *testing.T, layout twoLogsLayout) *twoLogs {
 	c := &twoLogs{t: t, w: world.NewWorld(5), layout: layout, machines: map[*world.Node][]env.Machine{},
-		nextBoot: map[*world.Node]env.Machine{}, logs: map[*world.Node]string{}}
+		logs: map[*world.Node]string{}}
 	t.Cleanup(c.w.Close)
 	c.params = cluster.Params{Brokers: 3, Controllers: 3, Shards: []int{1, 1, 1}, Replicas: 3, MinISR: 1,
 		SessionTimeout: 9 * time.Second, MaxReplicaLag: 30 * time.Second, MaxFetchWait: 5 * time.Second, FetchBackoff: time.Second}
@@ -93,10 +92,6 @@ func (c *twoLogs) config(n *world.Node) *config.Broker {
 
 func (c *twoLogs) boot(b world.Boot) []env.Machine {
 	n := c.w.Nodes()[b.Node]
-	if m := c.nextBoot[n]; m != nil {
-		delete(c.nextBoot, n)
-		return []env.Machine{m}
-	}
 	if c.layout.dynamic && slices.Contains(c.params.Voters(), b.Node) && len(c.files(n, "")) == 0 {
 		c.format(n)
 	}
