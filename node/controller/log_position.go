@@ -138,8 +138,8 @@ func (c *Controller) admit(p peerPosition) bool {
 		c.noteConflict(p, errOtherCluster)
 		return false
 	}
-	if p.Generation > c.history.Generation && c.history.Generation > 0 && c.replica() != nil && !c.hasLog() {
-		c.history = quorum.History{Identity: p.Identity} // the old log was set aside, so that the node can join
+	if c.mayJoin(p.Identity) {
+		c.history = quorum.History{Identity: p.Identity}
 	}
 	err := c.history.Check(p.Position)
 	switch {
@@ -152,6 +152,16 @@ func (c *Controller) admit(p peerPosition) bool {
 		c.supersede(p)
 	}
 	return false
+}
+
+// mayJoin reports whether this node may exchange its history for that of a recovered log, because its own log was
+// set aside. A history without epochs is only the identity of a recovery, which may have been repeated since.
+func (c *Controller) mayJoin(id quorum.Identity) bool {
+	h := &c.history
+	if h.Generation == 0 || c.replica() == nil || c.hasLog() {
+		return false
+	}
+	return id.Generation > h.Generation || (id.Generation == h.Generation && h.End() == 0)
 }
 
 // aheadNode is a node that has shown more committed records than the active controller had in its log.

@@ -70,7 +70,7 @@ func (c *twoLogs) recoverBesideOldMajority() (recovered *world.Node, old []*worl
 	c.recoverAlone(recovered)
 	c.run(5 * time.Second)
 	clear(c.logs)
-	recovered.Start()
+	recovered.Release()
 	c.run(10 * time.Second)
 	return recovered, old
 }
@@ -119,11 +119,11 @@ func TestTwoRecoveriesOfTheSameLogAreNotMixed(t *testing.T) {
 	each(c.w.Nodes(), kill)
 	each(c.voters[:2], c.recoverAlone)
 	each(c.brokers, c.join)
-	c.voters[0].Start()
+	c.voters[0].Release()
 	each(c.brokers, start)
 	c.run(10 * time.Second)
 	c.voters[0].Kill()
-	c.voters[1].Start()
+	c.voters[1].Release()
 	c.run(15 * time.Second)
 	c.expectConflict(c.brokers, "founded separately")
 }
@@ -133,6 +133,6 @@ func TestANodeWithAnotherLogJoins(t *testing.T) {
 	c := newOutgrownBroker(t, twoLogsLayout{})
 	c.brokers[0].Kill()
 	c.join(c.brokers[0])
-	c.brokers[0].Start()
+	c.brokers[0].Release()
 	c.awaitReady(c.w.Nodes()...)
 }

@@ -12,7 +12,7 @@ import (
 
 var (
 	kill  = (*world.Node).Kill
-	start = (*world.Node).Start
+	start = (*world.Node).Release // also after a tool has run
 	wipe  = (*world.Node).Wipe
 )
 
