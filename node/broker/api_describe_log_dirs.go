@@ -1,12 +1,13 @@
 package broker
 
-// DescribeLogDirs, key 35, versions 1 to 5: the log directories with the sizes of their partitions. The
-// sizes of the disks are not known here (-1).
+// DescribeLogDirs, key 35, versions 1 to 5: the log directories with the sizes of their partitions and of
+// their disks (KIP-827).
 
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/env"
 	"odradek/node/replicas"
 )
 
@@ -20,7 +21,8 @@ func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 		sendToReplicas(s, i+1, replicas.LogSizesRequest{Req: req}, func(some []replicas.PartitionSize) {
 			all = append(all, some...)
 			if left--; left == 0 {
-				k.reply(s.logDirsResponse(all))
+				resp := s.logDirsResponse(all)
+				s.Start(func(t *env.Task) error { return addDiskSizes(t, resp) }, func(error) { k.reply(resp) })
 			}
 		})
 	}
@@ -40,6 +42,21 @@ func (s *shard) logDirsResponse(all []replicas.PartitionSize) *kmsg.DescribeLogD
 		resp.Dirs = append(resp.Dirs, x)
 	}
 	return resp
+}
+
+// addDiskSizes adds the total and usable bytes of the directories that are online. They stay -1 where the disk
+// reports an error.
+func addDiskSizes(t *env.Task, resp *kmsg.DescribeLogDirsResponse) error {
+	for i := range resp.Dirs {
+		d := &resp.Dirs[i]
+		if d.ErrorCode != 0 {
+			continue
+		}
+		if done := t.Do(env.Disk{Kind: env.FreeSpace, Path: d.Dir}); done.Err == nil {
+			d.TotalBytes, d.UsableBytes = done.Capacity, done.Size
+		}
+	}
+	return nil
 }
 
 // topicsInDir returns the sizes of the partitions in a log directory, by topic.

@@ -55,7 +55,8 @@ func (c *Controller) untrustedStorage() (u meta.UntrustedStorage) {
 	delaysByDefault := c.effectiveConfig().Topic(nil).FlushMessages > 1
 	delayed := c.topicsWithDelayedFlush(delaysByDefault)
 	for _, d := range c.dirs {
-		if (delayed != nil && !slices.Contains(c.cleanDirs, d.Path)) || slices.Contains(c.outdatedDirs, d.Path) {
+		isUnclean := delayed != nil && !slices.Contains(c.cleanDirs, d.Path) && !d.ID.IsZero()
+		if isUnclean || slices.Contains(c.outdatedDirs, d.Path) {
 			u.Dirs = append(u.Dirs, d.ID)
 		}
 	}

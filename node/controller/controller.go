@@ -26,6 +26,9 @@ type Controller struct {
 	image         *meta.Image     // the committed metadata
 	dirs          []*logdir.Dir   // all log directories, including offline ones
 	offlineDirs   map[string]bool // by path
+	dirFailures   []string        // path and reason of each offline directory
+	unreadDirs    []env.UUID      // ids that the directories may have which could not be read at the start
+	metadataDir   string          // the directory with the metadata log, see metadata_dir.go
 	cleanDirs     []string        // directories that the previous process closed cleanly
 	metadataDirID env.UUID        // id of the directory with the metadata log
 
@@ -105,6 +108,7 @@ type replayWaiter struct {
 func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c := &Controller{config: settings, shards: shards, rand: rng, image: meta.NewImage(), offlineDirs: map[string]bool{}, leader: noNode,
 		links: map[int32]*machine.Link{}, conns: map[env.ConnID]*peerConn{}, heartbeatConns: map[int32]*peerConn{}, manifests: map[string]*storage.ManifestWriter{}, replayedVersions: make([]int64, shards), stalledShards: make([]bool, shards)}
+	c.metadataDir = settings.MetadataDir()
 	c.LogLevels, _ = settings.LogLevels()
 	c.backlog.byClient = map[wire.Sender]int{}
 	c.peerVersions = map[int32]peerVersion{}

@@ -9,7 +9,9 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/meta"
 	"odradek/node/mutant"
+	"odradek/node/storage"
 )
 
 // reserveFile is a file in each log directory that only occupies space. It is deleted when the
@@ -49,14 +51,36 @@ func (c *Controller) openDiskSpaces(t *env.Task) error {
 	c.diskSpaces = nil
 	for _, dir := range AllDirs(c.config) {
 		x := &diskSpace{c: c, dir: dir, reserveSize: size}
-		if x.findReserve(t); x.reserved {
-			if _, err := x.releaseReserve(t); err != nil {
-				return err
-			}
+		if err := c.useDir(dir, func() error { return x.open(t) }); err != nil {
+			return err
 		}
 		c.diskSpaces = append(c.diskSpaces, x)
 	}
 	return nil
+}
+
+// open looks for the reserve file, and deletes it if the disk is nearly full.
+func (d *diskSpace) open(t *env.Task) error {
+	d.findReserve(t)
+	if !d.reserved {
+		return nil
+	}
+	_, err := d.releaseReserve(t)
+	return err
+}
+
+// fullDirs returns the ids of the log directories on full disks.
+func (c *Controller) fullDirs() (full meta.FullDirs) {
+	for _, x := range c.diskSpaces {
+		at := slices.IndexFunc(c.dirs, func(d *logdir.Dir) bool { return d.Path == x.dir })
+		if at >= 0 && x.level >= logdir.SpaceScarce {
+			full.Scarce = append(full.Scarce, c.dirs[at].ID)
+		}
+		if at >= 0 && x.level >= logdir.SpaceExhausted {
+			full.Exhausted = append(full.Exhausted, c.dirs[at].ID)
+		}
+	}
+	return full
 }
 
 // checkDiskSpaces checks the free space of all log directories.
@@ -94,7 +118,7 @@ func (d *diskSpace) check() {
 	}, func(err error) {
 		switch d.checking = false; {
 		case errors.Is(err, env.ErrNotExist) && slices.Contains(d.c.config.LogDirs, d.dir) && !mutant.On("H24"): // H24: records go to deleted files
-			d.c.FailDir(logdir.DirFailed{Path: d.dir, Reason: "it was deleted or renamed while the node was running. Restore its name, or restart the node to copy its partitions from other replicas"})
+			d.c.FailDir(logdir.DirFailed{Path: d.dir, Reason: "it was deleted, renamed or unmounted while the node was running. Restore its name, or restart the node to copy its partitions from other replicas"})
 		case err == nil && level != d.level:
 			d.setLevel(level)
 		}
@@ -105,6 +129,9 @@ func (d *diskSpace) check() {
 func (d *diskSpace) measure(t *env.Task) (logdir.Space, error) {
 	if d.reserved {
 		d.findReserve(t)
+		if !d.reserved && d.isEmptied(t) {
+			return d.level, env.ErrNotExist
+		}
 	}
 	free, err := d.releaseReserve(t)
 	if err == nil {
@@ -126,6 +153,13 @@ func (d *diskSpace) measure(t *env.Task) (logdir.Space, error) {
 		return logdir.SpaceExhausted, nil
 	}
 	return logdir.SpaceScarce, nil
+}
+
+// isEmptied reports whether one of several log directories has lost its meta.properties, as a mount point does when
+// its disk is unmounted.
+func (d *diskSpace) isEmptied(t *env.Task) bool {
+	exists, err := hasFile(t, d.dir, storage.MetaPropertiesFile)
+	return err == nil && !exists && d.c.isOneOfSeveralDirs(d.dir)
 }
 
 // warnOfLargeJournals logs a warning if the journals may take up more than what is free.
@@ -173,18 +207,24 @@ func (d *diskSpace) writeReserve(t *env.Task) error {
 	return done.Err
 }
 
-// setLevel informs the shards and the operator of a new level.
+// setLevel informs the shards, the active controller and the operator of a new level. An active controller whose
+// metadata log is about to run out of space hands over to another voter.
 func (d *diskSpace) setLevel(level logdir.Space) {
 	previous := d.level
 	d.level = level
 	for i := range d.c.shards {
 		d.c.Out.Send(i+1, logdir.DirSpace{Dir: d.dir, Level: level})
 	}
+	if level == logdir.SpaceExhausted && d.dir == d.c.metadataDir && d.c.quorum != nil {
+		d.c.quorum.Resign(d.c.Now, d.c.Out)
+	}
+	d.c.registration.heartbeatNow()
 	if level == logdir.SpaceAmple {
 		d.c.Out.Logf(env.Info, "the disk of log directory %s has free space again: records are accepted", d.dir)
 	}
 	if previous == logdir.SpaceAmple {
 		d.c.Out.Logf(env.Error, "the disk of log directory %s is full: records for its partitions are refused with KAFKA_STORAGE_ERROR. "+
+			"Other in-sync replicas take over where they can. "+
 			"Reading and deleting still work. Delete topics or records, shorten their retention, or free other space on the disk", d.dir)
 	}
 	if level == logdir.SpaceExhausted {

@@ -65,12 +65,10 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 		if !mutant.On("H12") { // H12: a start before the registration no longer knows of a missing journal
 			clear(m.StorageMarks[:])
 		}
-		t.Out().Logf(env.Error, "log directory %s is an older copy or incomplete: it was restored from a backup, or its %s or a journal is missing. "+
-			"Its replicas leave the ISR and copy missing records from other brokers. "+
-			"A partition without another in-sync replica stays offline until an unclean leader election.", d.Path, storage.ManifestFile)
+		c.logOutdatedDir(d)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
-		if mark.IsZero() || !current || f != nil && f.contents.Damaged || startup.PartitionDirs[name] != d {
+		if mark.IsZero() || !current || f != nil && f.contents.Damaged || startup.PartitionDirs[name] != d || c.isAssignedElsewhere(name, d) {
 			m.MarkChanged(name)
 		}
 	}
@@ -83,6 +81,7 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 	ofDeletedTopics := c.logsOfDeletedTopics(startup, d, m)
 	maps.DeleteFunc(m.Idle, func(name string, r storage.IdleLog) bool { return !c.assigned(r.TopicID, name) })
 	maps.DeleteFunc(m.Expected, func(name string, h storage.ExpectedLog) bool { return !c.assigned(h.TopicID, name) })
+	maps.DeleteFunc(m.Expected, func(name string, _ storage.ExpectedLog) bool { return c.isInOtherManifest(name, d) })
 	maps.Copy(startup.IdleLogs, m.Idle)
 	maps.Copy(startup.ExpectedLogs, m.Expected)
 	if !mutant.On("H13") { // H13: the next start does not know the topics of these directories
@@ -91,6 +90,37 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 	if f != nil {
 		f.skipComplete(m.Idle)
 	}
+}
+
+// logOutdatedDir informs the operator of a log directory without the last storage mark.
+func (c *Controller) logOutdatedDir(d *logdir.Dir) {
+	if len(c.dirs) > 1 && !slices.Contains(c.image.Broker(c.config.NodeID).LogDirs, d.ID) {
+		c.Out.Logf(env.Info, "log directory %s is new, or was offline: its replicas copy missing records from other brokers", d.Path)
+		return
+	}
+	c.Out.Logf(env.Error, "log directory %s is an older copy or incomplete: it was restored from a backup, or its %s or a journal is missing. "+
+		"Its replicas leave the ISR and copy missing records from other brokers. "+
+		"A partition without another in-sync replica stays offline until an unclean leader election.", d.Path, storage.ManifestFile)
+}
+
+// isAssignedElsewhere reports whether the metadata assign the replica with a directory name to another log
+// directory than d.
+func (c *Controller) isAssignedElsewhere(name string, d *logdir.Dir) bool {
+	_, p := c.partitionIn(name)
+	if p == nil {
+		return false
+	}
+	id, isKnown := p.DirOf(c.config.NodeID)
+	return isKnown && id != d.ID
+}
+
+// isInOtherManifest reports whether another log directory than d says which records a replica must have.
+func (c *Controller) isInOtherManifest(name string, d *logdir.Dir) bool {
+	if !c.isAssignedElsewhere(name, d) {
+		return false
+	}
+	_, p := c.partitionIn(name)
+	return logdir.AssignedDir(p, c.config.NodeID, c.dirs) != nil
 }
 
 // addTopics adds the topics to which the partition directories belong according to their manifest.
@@ -216,6 +246,11 @@ func (c *Controller) renewStorageMark(then func()) {
 		then()
 		return
 	}
+	if !confirmed.IsZero() && c.awaitsDir() && !mutant.On("H41") { // H41: a disk that returns counts as an older copy
+		c.keepStorageMark(confirmed)
+		then()
+		return
+	}
 	if mark := c.unconfirmedMark(confirmed); !mark.IsZero() {
 		c.registration.mark = mark
 		then()
@@ -239,6 +274,20 @@ func (c *Controller) renewStorageMark(then func()) {
 		}
 	}
 	done(len(c.manifests) > 0)
+}
+
+// keepStorageMark writes the present mark into the log directories that lack it. With a new mark, a directory that
+// is not online now would be an older copy when it returns.
+func (c *Controller) keepStorageMark(mark env.UUID) {
+	for _, d := range c.dirs {
+		l := c.manifests[d.Path]
+		if l == nil || c.offlineDirs[d.Path] {
+			continue
+		}
+		if marks := l.StorageMarks(); !slices.Contains(marks[:], mark) {
+			l.SetStorageMark(c.Now, mark, mark, func(bool) {}, c.Out) // the next renewal repeats it
+		}
+	}
 }
 
 // unconfirmedMark returns the mark that an earlier process wrote into all directories and may have

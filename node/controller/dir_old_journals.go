@@ -61,7 +61,7 @@ func (c *Controller) readOldJournals(startup *logdir.Startup, then func()) {
 		}
 	}
 	for _, d := range startup.Dirs {
-		if len(d.OldJournals) > 0 {
+		if len(d.OldJournals) > 0 && !c.offlineDirs[d.Path] {
 			remaining++
 			c.readJournalsIn(startup, d, done)
 		}

@@ -64,6 +64,10 @@ func (c *Controller) withBrokerEpoch(req kmsg.Request) kmsg.Request {
 		own := *req
 		own.BrokerID, own.BrokerEpoch = c.config.NodeID, c.registration.epoch
 		return &own
+	case *kmsg.AssignReplicasToDirsRequest:
+		own := *req
+		own.BrokerID, own.BrokerEpoch = c.config.NodeID, c.registration.epoch
+		return &own
 	case *wire.ReplicaLostRequest:
 		own := *req
 		own.BrokerID, own.BrokerEpoch = c.config.NodeID, c.registration.epoch

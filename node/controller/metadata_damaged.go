@@ -154,7 +154,7 @@ func (c *Controller) setDamagedLogAside() {
 				return err
 			}
 		}
-		to, err := unusedPath(t, c.config.MetadataDir(), damagedMetadata)
+		to, err := unusedPath(t, c.metadataDir, damagedMetadata)
 		if err != nil {
 			return err
 		}
@@ -167,7 +167,7 @@ func (c *Controller) setDamagedLogAside() {
 	}, func(err error) {
 		c.switchingRole = false
 		if err != nil {
-			c.stop(fmt.Errorf("metadata log: %w", err))
+			c.metadataLogFailed(fmt.Errorf("metadata log: %w", err))
 			return
 		}
 		c.startReplica()

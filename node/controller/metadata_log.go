@@ -155,13 +155,13 @@ func (c *Controller) Snapshot() iter.Seq[[]byte] {
 	}
 }
 
-// Failed stops the node. It cannot continue without its metadata log.
+// Failed is called when the metadata log cannot be used any more.
 func (c *Controller) Failed(_ env.Time, err error, _ *env.Outbox) {
 	if errors.Is(err, storage.ErrNewerFormat) {
 		err = tooOld(err)
 	}
 	if !c.stopping {
-		c.stop(c.explainHistory(err))
+		c.metadataLogFailed(c.explainHistory(err))
 	}
 }
 

@@ -30,6 +30,8 @@ func (c *Controller) switchRole() {
 	}
 	switch {
 	case c.switchingRole || c.hasStopped || c.stopping:
+	case c.offlineDirs[c.metadataDir]:
+		c.leaveMetadataDir()
 	case c.quorum != nil && c.quorum.Outdated() && c.quorum.ShouldObserve():
 		c.watch.voterAdvice = c.logOutdatedVoter
 		c.reopenLog(false)
@@ -97,7 +99,7 @@ func (c *Controller) reopenLog(votes bool) {
 		return c.openLog(t, votes)
 	}, func(err error) {
 		if c.switchingRole = false; err != nil {
-			c.stop(fmt.Errorf("metadata log: %w", c.explainHistory(err)))
+			c.metadataLogFailed(fmt.Errorf("metadata log: %w", c.explainHistory(err)))
 			return
 		}
 		c.startReplica()
@@ -119,7 +121,7 @@ func (c *Controller) replica() metadataReplica {
 func (c *Controller) quorumOptions() quorum.Options {
 	me := quorum.Voter{ID: c.config.NodeID, Dir: c.metadataDirID}
 	return quorum.Options{
-		Dir: c.config.MetadataDir() + "/" + metadataLog, ClusterID: c.image.ClusterID, Self: me, Voters: c.configuredVoters(me),
+		Dir: c.metadataDir + "/" + metadataLog, ClusterID: c.image.ClusterID, Self: me, Voters: c.configuredVoters(me),
 		History: &c.history, Owner: c, Tasks: &c.Tasks, Rand: c.rand, CheckRecord: checkRecord,
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/metrics"
@@ -44,6 +45,9 @@ func (c *Controller) countCommitted(records []meta.Record, epoch int32) {
 func (c *Controller) addMetrics(out *machine.Scrape) {
 	out.Add(metrics.Denials, c.authorizer.Denials())
 	out.Add(metrics.OfflineDirs, int64(len(c.offlineDirs)))
+	for _, d := range c.dirs {
+		out.Add(metrics.IsDirOffline, metrics.One(c.offlineDirs[d.Path]), d.Path)
+	}
 	c.addFreeSpace(out)
 	out.AddOmitted("topics", c.image.TopicCount()-out.Limit)
 	if c.shards > 0 && len(c.config.Advertised) > 0 {
@@ -68,6 +72,7 @@ func (c *Controller) addFreeSpace(out *machine.Scrape) {
 	for _, d := range c.diskSpaces {
 		if d.measured && !c.offlineDirs[d.dir] {
 			out.Add(metrics.FreeBytes, d.free, d.dir)
+			out.Add(metrics.IsDirFull, metrics.One(d.level != logdir.SpaceAmple), d.dir)
 		}
 	}
 }

@@ -32,8 +32,9 @@ func (c *Controller) checkReady(scan *machine.Scan) error {
 		return quorumErr
 	case !c.shardsStarted:
 		return errors.New("the node is loading the metadata, for which a majority of the controllers must run")
-	case c.shards == 0:
-		return nil
+	}
+	if err := c.checkDisks(); err != nil || c.shards == 0 {
+		return err
 	}
 	if err := c.checkRegistered(); err != nil || c.wasReady {
 		return err
@@ -47,6 +48,16 @@ func (c *Controller) checkReady(scan *machine.Scan) error {
 			"odradek topic describe --under-replicated-partitions", maxCatchUpTime, err)
 	}
 	c.wasReady = true
+	return nil
+}
+
+// checkDisks returns an error if a disk of the node is full.
+func (c *Controller) checkDisks() error {
+	for _, d := range c.diskSpaces {
+		if d.level != logdir.SpaceAmple && !c.offlineDirs[d.dir] {
+			return fmt.Errorf("the disk of log directory %s is full", d.dir)
+		}
+	}
 	return nil
 }
 
@@ -66,12 +77,14 @@ func (c *Controller) checkRegistered() error {
 }
 
 // checkInSync returns an error if replicas of this broker are not in the ISR. Those that a reassignment is adding
-// do not count.
+// do not count, nor do those in offline directories.
 func (c *Controller) checkInSync(scan *machine.Scan) error {
 	id, missing, first := c.config.NodeID, 0, ""
 	for t := range c.image.ScanTopics() {
 		for i := range t.Partitions {
-			if p := &t.Partitions[i]; slices.Contains(p.Replicas, id) && !slices.Contains(p.ISR, id) && !slices.Contains(p.Adding, id) {
+			p := &t.Partitions[i]
+			isExpected := slices.Contains(p.Replicas, id) && !slices.Contains(p.Adding, id) && !p.IsInOfflineDir(c.image.Broker(id))
+			if isExpected && !slices.Contains(p.ISR, id) {
 				if missing++; missing == 1 {
 					first = logdir.DirName(t.Name, p.Index)
 				}

@@ -18,16 +18,17 @@ import (
 type registration struct {
 	c                 *Controller
 	incarnation       env.UUID
-	epoch             int64    // broker epoch; -1: not registered, -2: shutdown is complete
-	mark              env.UUID // storage mark in all log directories, see renewStorageMark; zero: none was written yet
-	mustRegister      bool     // the last registration failed: the timer sends the next one
-	isServing         bool     // clients are accepted
-	onShutdownAllowed func()   // called when the controller allows the shutdown; nil: no shutdown
-	pending           bool     // a heartbeat is in progress
-	attempt           int      // number of the current heartbeat; responses to earlier ones are ignored
-	failedHeartbeats  int      // in a row
-	withheldFor       string   // why heartbeats are withheld; "": they are not
-	loggedError       error    // the last error of a registration; each is logged once
+	epoch             int64      // broker epoch; -1: not registered, -2: shutdown is complete
+	mark              env.UUID   // storage mark in all log directories, see renewStorageMark; zero: none was written yet
+	offlineDirs       []env.UUID // that heartbeats report, see reportOfflineDirs
+	mustRegister      bool       // the last registration failed: the timer sends the next one
+	isServing         bool       // clients are accepted
+	onShutdownAllowed func()     // called when the controller allows the shutdown; nil: no shutdown
+	pending           bool       // a heartbeat is in progress
+	attempt           int        // number of the current heartbeat; responses to earlier ones are ignored
+	failedHeartbeats  int        // in a row
+	withheldFor       string     // why heartbeats are withheld; "": they are not
+	loggedError       error      // the last error of a registration; each is logged once
 
 	servingSince time.Duration
 }
@@ -104,11 +105,9 @@ func (r *registration) sendHeartbeatRequest(attempt int) {
 	req.Version = 1
 	req.BrokerID, req.BrokerEpoch = r.c.config.NodeID, r.epoch
 	req.CurrentMetadataOffset, req.WantShutdown = r.c.replayedByAllShards(), r.onShutdownAllowed != nil
-	for _, d := range r.c.dirs {
-		if r.c.offlineDirs[d.Path] {
-			req.OfflineLogDirs = append(req.OfflineLogDirs, d.ID)
-		}
-	}
+	req.WantFence = !r.isServing && len(r.offlineDirs) < len(r.c.offlineDirIDs()) // their replicas must not be elected
+	meta.AddOfflineDirs(req, r.offlineDirs)
+	r.c.fullDirs().AddTo(req)
 	if r.mark != r.c.storageMark() && !r.mark.IsZero() {
 		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
 	}
@@ -227,7 +226,12 @@ func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
 		req.Rack = &rack
 	}
 	for _, d := range c.dirs {
-		req.LogDirs = append(req.LogDirs, d.ID)
+		if !d.ID.IsZero() {
+			req.LogDirs = append(req.LogDirs, d.ID)
+		}
+	}
+	for _, id := range c.unreadDirs { // a heartbeat reports them as offline; otherwise they would be missing
+		req.LogDirs = append(req.LogDirs, id)
 	}
 	for _, l := range c.config.Advertised {
 		x := kmsg.NewBrokerRegistrationRequestListener()

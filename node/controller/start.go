@@ -49,34 +49,29 @@ func (c *Controller) prepare(t *env.Task, startup *logdir.Startup) error {
 	}
 	c.image.ClusterID, startup.ClusterID, c.dirs = props.ClusterID, props.ClusterID, startup.Dirs
 	for _, d := range startup.Dirs {
-		clean, err := removeCleanShutdownFile(t, d.Path)
-		if err != nil {
+		if err := c.useDir(d.Path, func() error { return c.readDir(t, startup, d) }); err != nil {
 			return err
 		}
-		if clean {
-			c.cleanDirs = append(c.cleanDirs, d.Path)
+		if c.offlineDirs[d.Path] {
+			d.ID = env.UUID{} // its partitions are unknown
 		}
-		if err := c.listPartitions(t, startup, d); err != nil {
-			return err
-		}
-	}
-	if err := c.setAsideStaleFiles(t, filesOfLevels, meta.Level(props.Level)); err != nil {
-		return err
 	}
 	if err := c.readHistory(t); err != nil {
 		return err
 	}
-	votes, err := c.startsAsVoter(t)
-	if err == nil {
-		err = c.openLog(t, votes)
-	}
-	if err == nil {
-		err = c.saveLastLevel(t)
-	}
+	return c.openLogInOnlineDir(t, meta.Level(props.Level))
+}
+
+// readDir finds out how a log directory was closed, and which partitions it has.
+func (c *Controller) readDir(t *env.Task, startup *logdir.Startup, d *logdir.Dir) error {
+	clean, err := removeCleanShutdownFile(t, d.Path)
 	if err != nil {
-		return fmt.Errorf("metadata log: %w", c.explainHistory(err))
+		return err
 	}
-	return nil
+	if clean {
+		c.cleanDirs = append(c.cleanDirs, d.Path)
+	}
+	return c.listPartitions(t, startup, d)
 }
 
 // startsAsVoter reports whether this node starts as a voter. In a dynamic quorum it must already
@@ -86,7 +81,7 @@ func (c *Controller) startsAsVoter(t *env.Task) (votes bool, err error) {
 	switch {
 	case !c.config.IsController():
 		return false, nil
-	case c.config.HasDynamicQuorum():
+	case c.config.HasDynamicQuorum(), c.metadataDir != c.config.MetadataDir():
 		votes, err = quorum.HasVote(t, c.quorumOptions())
 	default:
 		votes, err = quorum.MayVote(t, c.quorumOptions())
@@ -162,10 +157,18 @@ func (c *Controller) readIdentities(t *env.Task, startup *logdir.Startup) (stora
 	var props storage.MetaProperties
 	var newDirs []string
 	for _, dir := range AllDirs(c.config) {
-		dirProps, found, err := readMetaProperties(t, dir)
+		var dirProps storage.MetaProperties
+		var found bool
+		err := c.useDir(dir, func() (err error) {
+			dirProps, found, err = readMetaProperties(t, dir)
+			return err
+		})
 		switch {
 		case err != nil:
 			return props, err
+		case c.offlineDirs[dir]:
+			c.addDir(startup, dir, env.UUID{})
+			continue
 		case !found:
 			newDirs = append(newDirs, dir)
 			continue
@@ -185,7 +188,7 @@ func (c *Controller) readIdentities(t *env.Task, startup *logdir.Startup) (stora
 	for _, dir := range newDirs {
 		dirProps := props
 		dirProps.DirectoryID = env.NewUUID(c.rand)
-		if err := writeMetaProperties(t, dir, dirProps); err != nil {
+		if err := c.useDir(dir, func() error { return writeMetaProperties(t, dir, dirProps) }); err != nil {
 			return props, err
 		}
 		c.addDir(startup, dir, dirProps.DirectoryID)
@@ -195,7 +198,7 @@ func (c *Controller) readIdentities(t *env.Task, startup *logdir.Startup) (stora
 
 // addDir adds a log directory with its id.
 func (c *Controller) addDir(startup *logdir.Startup, dir string, id env.UUID) {
-	if dir == c.config.MetadataDir() {
+	if dir == c.metadataDir {
 		c.metadataDirID = id
 	}
 	if slices.Contains(c.config.LogDirs, dir) {
@@ -390,12 +393,14 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 		startup.Records = append(startup.Records, r)
 	}
 	startup.Incarnation = c.registration.incarnation
+	c.findAbsentDirs(startup)
 	c.shardsStarted = true
 	c.warnOfAuthorizer()
 	c.warnOfIgnoredConfigs(startup.Records)
 	c.publishSecurity()
 	c.clock.start()
 	c.broadcast(Change{Startup: startup})
+	c.reportOfflineDirs()
 	for _, f := range slices.Clone(c.oldJournals) {
 		f.startReplays()
 	}

@@ -17,18 +17,34 @@ var kafkaFiles = []string{"recovery-point-offset-checkpoint", metadataLog + "/pa
 func (c *Controller) refuseKafkaData(t *env.Task) error {
 	for _, dir := range AllDirs(c.config) {
 		for _, name := range kafkaFiles {
-			id, file := t.Out().NewFile(), path.Join(dir, name)
-			done := t.Do(env.Disk{Kind: env.Open, File: id, Path: file, Flags: env.ReadOnly})
-			switch {
-			case errors.Is(done.Err, env.ErrNotExist):
-				continue
-			case done.Err != nil:
-				return fmt.Errorf("log directory %s: %w", dir, done.Err)
+			exists := false
+			err := c.useDir(dir, func() (err error) {
+				exists, err = hasFile(t, dir, name)
+				return err
+			})
+			if err != nil {
+				return err
 			}
-			t.Do(env.Disk{Kind: env.Close, File: id})
+			if !exists {
+				continue
+			}
 			return fmt.Errorf("log directory %s has data of Apache Kafka (%s), which Odradek cannot read. Its files were not changed. "+
 				"Set log.dirs to an empty directory, and copy the topics from the running Kafka cluster, for example with MirrorMaker 2", dir, name)
 		}
 	}
 	return nil
+}
+
+// hasFile reports whether a log directory has a file.
+func hasFile(t *env.Task, dir, name string) (bool, error) {
+	id := t.Out().NewFile()
+	done := t.Do(env.Disk{Kind: env.Open, File: id, Path: path.Join(dir, name), Flags: env.ReadOnly})
+	switch {
+	case errors.Is(done.Err, env.ErrNotExist):
+		return false, nil
+	case done.Err != nil:
+		return false, fmt.Errorf("log directory %s: %w", dir, done.Err)
+	}
+	t.Do(env.Disk{Kind: env.Close, File: id})
+	return true, nil
 }

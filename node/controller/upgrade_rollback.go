@@ -33,7 +33,7 @@ const staleSuffix = ".stale"
 
 // lastLevelPath returns the path of storage.LastLevelFile.
 func (c *Controller) lastLevelPath() string {
-	return path.Join(MetadataLogDir(c.config), storage.LastLevelFile)
+	return path.Join(c.metadataDir, metadataLog, storage.LastLevelFile)
 }
 
 // readLastLevel returns the level of the binary that has last opened the metadata log. Without a valid file that is
@@ -76,10 +76,7 @@ func (c *Controller) setAsideStaleFiles(t *env.Task, files []levelFile, finalize
 			continue
 		}
 		for _, dir := range AllDirs(c.config) {
-			if c.offlineDirs[dir] {
-				continue
-			}
-			if err := setAsideStaleFile(t, path.Join(dir, f.path)); err != nil {
+			if err := c.useDir(dir, func() error { return setAsideStaleFile(t, path.Join(dir, f.path)) }); err != nil {
 				return err
 			}
 		}

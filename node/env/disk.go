@@ -27,7 +27,7 @@ const (
 	Rename                    // Path, To. Files and directories; replaces To
 	Remove                    // Path, with everything in it; a missing path is not an error
 	List                      // Path -> Entries
-	FreeSpace                 // Path of a directory -> Size: free bytes on its disk
+	FreeSpace                 // Path of a directory -> Size, Capacity: free and all bytes of its disk
 )
 
 // Flags of Open.

@@ -57,15 +57,16 @@ type (
 
 	// DiskDone reports the completion of a disk operation.
 	DiskDone struct {
-		Op      OpID
-		Kind    DiskKind
-		File    FileID
-		OnDone  Completer // from the effect
-		N       int       // bytes read or written
-		Size    int64     // Open: the file's size
-		Data    []byte    // Read: the bytes, owned by the machine
-		Entries []Entry   // List: sorted by name
-		Err     error     // nil, ErrNotExist, ErrExist, ErrNoSpace, ErrSkipped, or an *IOError
+		Op       OpID
+		Kind     DiskKind
+		File     FileID
+		OnDone   Completer // from the effect
+		N        int       // bytes read or written
+		Size     int64     // Open: the file's size; FreeSpace: the free bytes
+		Capacity int64     // FreeSpace: the size of the disk, in bytes
+		Data     []byte    // Read: the bytes, owned by the machine
+		Entries  []Entry   // List: sorted by name
+		Err      error     // nil, ErrNotExist, ErrExist, ErrNoSpace, ErrSkipped, or an *IOError
 	}
 
 	// Drained is the last event of a batch: the machine has handled all events that were waiting.

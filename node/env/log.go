@@ -97,6 +97,7 @@ const (
 	AddVoter              // run "odradek cluster add-voter" for this node
 	DeleteReplica         // delete the directory of a replica
 	RecoverCluster        // run "odradek cluster recover" if all controllers run and none is active
+	RestartNode           // repair the disk of the log directory, and restart the node
 )
 
 // Advisef emits a log message whose text gives advice.

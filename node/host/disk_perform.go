@@ -104,7 +104,7 @@ func (d *disk) performOnPath(op *env.Disk, done *env.DiskDone) (err error) {
 	case env.List:
 		done.Entries, err = d.fs.List(op.Path)
 	case env.FreeSpace:
-		done.Size, err = d.fs.Free(op.Path)
+		done.Size, done.Capacity, err = d.fs.Free(op.Path)
 	}
 	return err
 }

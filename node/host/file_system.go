@@ -18,7 +18,7 @@ type FileSystem interface {
 	Remove(path string) error
 	List(path string) ([]env.Entry, error)
 	// Free returns the free bytes on the file system of a directory.
-	Free(path string) (int64, error)
+	Free(path string) (free, capacity int64, err error)
 }
 
 // fileWithDescriptor is a File that supports sendfile. The descriptor is valid during the call.

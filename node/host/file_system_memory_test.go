@@ -241,4 +241,6 @@ func (f *memoryFile) Reserve(int64, int64) error {
 	return nil
 }
 
-func (m *memoryFileSystem) Free(string) (int64, error) { return 1 << 40, nil }
+func (m *memoryFileSystem) Free(string) (free, capacity int64, err error) {
+	return 1 << 40, 1 << 40, nil
+}

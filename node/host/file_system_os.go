@@ -142,7 +142,9 @@ func (osFileSystem) Remove(path string) error {
 }
 
 // Free returns the space available to unprivileged processes.
-func (osFileSystem) Free(path string) (int64, error) { return freeBytes(filepath.FromSlash(path)) }
+func (osFileSystem) Free(path string) (free, capacity int64, err error) {
+	return freeBytes(filepath.FromSlash(path))
+}
 
 func (osFileSystem) List(path string) ([]env.Entry, error) {
 	names, err := os.ReadDir(filepath.FromSlash(path))

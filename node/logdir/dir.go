@@ -11,7 +11,7 @@ import (
 // Dir is a log directory: an entry of log.dirs.
 type Dir struct {
 	Path        string
-	ID          env.UUID
+	ID          env.UUID // zero: the directory could not be read at the start, and is offline
 	OldJournals []string // file names of the journals that an earlier process left; only the controller uses them
 }
 
@@ -20,14 +20,12 @@ func DirName(topic string, index int32) string { return fmt.Sprintf("%s-%d", top
 
 // AssignedDir returns the log directory that the metadata assigns to a node's replica, or nil.
 func AssignedDir(p *meta.Partition, node int32, dirs []*Dir) *Dir {
-	if at := slices.Index(p.Replicas, node); at >= 0 && at < len(p.Directories) {
-		for _, d := range dirs {
-			if d.ID == p.Directories[at] {
-				return d
-			}
-		}
+	id, isKnown := p.DirOf(node)
+	at := slices.IndexFunc(dirs, func(d *Dir) bool { return d.ID == id })
+	if !isKnown || at < 0 {
+		return nil
 	}
-	return nil
+	return dirs[at]
 }
 
 // DefaultDir returns the log directory of a partition for which the metadata assigns none.

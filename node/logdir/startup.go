@@ -12,6 +12,7 @@ type Startup struct {
 	Dirs          []*Dir
 	PartitionDirs map[string]*Dir // log directory of each partition directory found, by its name
 	DuplicateDirs []PartitionCopy // further partition directories with the same names
+	AbsentDirs    []env.UUID      // log directories of the last registration that were not found among Dirs
 	Records       []meta.Record   // the metadata image, as records
 	Version       int64
 

@@ -6,6 +6,7 @@ import "odradek/node/machine"
 type Replicas interface {
 	machine.Receiver
 	TakeDirOffline(DirOffline)
+	AfterOfflineAssignments(done func())
 	SetDirSpace(DirSpace)
 	StartJournals(dir string)
 }
@@ -18,6 +19,15 @@ type DirOffline struct {
 
 // Receive takes all replicas in the log directory offline.
 func (m DirOffline) Receive(s Replicas, _ int) { s.TakeDirOffline(m) }
+
+// OfflineAssignmentsRequest asks for a response when the metadata have the directory of all replicas in offline
+// directories.
+type OfflineAssignmentsRequest struct{}
+
+// Serve waits for the metadata. The response is nil.
+func (OfflineAssignmentsRequest) Serve(s Replicas, _ int, reply func(error)) {
+	s.AfterOfflineAssignments(func() { reply(nil) })
+}
 
 // DirSpace tells the shards how much free space a log directory has.
 type DirSpace struct {

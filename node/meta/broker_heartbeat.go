@@ -34,6 +34,7 @@ func (c *Controller) BrokerHeartbeat(now time.Duration, req *kmsg.BrokerHeartbea
 	d := c.draft()
 	want := requestedState{fence: req.WantFence, shutdown: req.WantShutdown, caughtUp: req.CurrentMetadataOffset >= b.Epoch}
 	want.fence = d.updateLogDirs(b.ID, req) || want.fence
+	d.updateFullDirs(b.ID, req)
 	d.updateStorageMark(b, req)
 	resp.ShouldShutdown = d.changeBrokerState(b, s, want)
 	resp.IsCaughtUp = want.caughtUp

@@ -10,10 +10,10 @@ import (
 
 // updateLogDirs removes the log directories that a heartbeat reports as offline (KIP-858),
 // and records which are cordoned (KIP-1066). Replicas in them leave the ISR. The broker's
-// next registration shows if they have kept their storage. A replica whose directory
-// is unknown leaves the ISR, too, until the broker has reported its directory
-// (AssignReplicasToDirs) and it has caught up. The result reports whether the broker has no
-// directory left; then it has to be fenced.
+// next registration shows if they have kept their storage. Unless the broker says that
+// it has reported all replicas of the directories (AssignReplicasToDirs), those whose directory
+// is unknown leave the ISR, too. The result reports whether the broker has no directory left;
+// then it has to be fenced.
 func (d *draft) updateLogDirs(id int32, req *kmsg.BrokerHeartbeatRequest) (noneOnline bool) {
 	b := d.broker(id)
 	change := &BrokerRegistrationChangeRecord{BrokerID: id, BrokerEpoch: b.Epoch}
@@ -35,10 +35,28 @@ func (d *draft) updateLogDirs(id int32, req *kmsg.BrokerHeartbeatRequest) (noneO
 		return noneOnline
 	}
 	d.addBrokerRecord(change)
-	if len(offline) > 0 {
+	isAssigned := idsInTag(&req.UnknownTags, assignedDirsTag)
+	switch {
+	case len(difference(offline, isAssigned)) > 0:
 		d.updatePartitionsOf([]int32{id}, func(_ *Topic, _ *Partition, next *partitionState) { next.markDirLost(id) })
+	case len(offline) > 0:
+		d.updatePartitionsOf([]int32{id}, nil)
 	}
 	return noneOnline
+}
+
+// assignedDirsTag is a tagged field that Odradek adds to BrokerHeartbeat: the offline directories of which the
+// metadata have all replicas.
+const assignedDirsTag = 20052
+
+// AddOfflineDirs adds offline log directories to a heartbeat. All their replicas must be assigned to them.
+func AddOfflineDirs(req *kmsg.BrokerHeartbeatRequest, dirs []env.UUID) {
+	for _, id := range dirs {
+		req.OfflineLogDirs = append(req.OfflineLogDirs, id)
+	}
+	if len(dirs) > 0 {
+		req.UnknownTags.Set(assignedDirsTag, joinIDs(dirs))
+	}
 }
 
 // markDirLost records that the broker's replica may be in an offline directory, if its

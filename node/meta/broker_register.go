@@ -17,9 +17,9 @@ import (
 // than all before: the offset that the first record will have. The broker is fenced until
 // its first heartbeat.
 //
-// Replicas in the UntrustedStorage of the request, and in directories that are missing, have lost their
-// storage: the same decision removes them from the ISR and ELR (see markStorageLoss). All other replicas stay
-// eligible, whether the shutdown was clean or not.
+// Replicas in the UntrustedStorage of the request, and in a sole directory that is new, have lost their
+// storage: the same decision removes them from the ISR and ELR (see markStorageLoss). For other directories that
+// are missing see relocateMissingReplicas. All other replicas stay eligible, whether the shutdown was clean or not.
 //
 // A process that registers again, because the response was lost, gets the same epoch.
 // Errors: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION,
@@ -42,6 +42,7 @@ func (c *Controller) RegisterBroker(
 	if isRetry {
 		reg.BrokerEpoch, reg.Fenced, reg.InControlledShutdown = old.Epoch, old.Fenced, old.InControlledShutdown
 		reg.CordonedLogDirs, reg.StorageMark = old.CordonedLogDirs, old.StorageMark
+		reg.FullDirs, reg.MissingDirs = old.FullDirs, old.MissingDirs
 		if bytes.Equal(Encode(nil, reg), Encode(nil, old.record())) {
 			return registrationResponse(req, reg, nil)
 		}
@@ -70,6 +71,7 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 	if old != nil && reg.StorageMark.IsZero() {
 		reg.StorageMark = old.StorageMark
 	}
+	reg.MissingDirs = c.image.missingDirs(reg, old)
 	d := c.draft()
 	d.addBrokerRecord(reg)
 	restarted := old == nil || old.Epoch != reg.BrokerEpoch

@@ -105,6 +105,7 @@ func drawRecord(t *rapid.T) Record {
 			BrokerID: id("broker"), MigratingZk: flag("zk"), IncarnationID: drawUUID(t), BrokerEpoch: long("epoch"),
 			Rack: rapid.Ptr(rapid.String(), true).Draw(t, "rack"), Fenced: flag("fenced"),
 			InControlledShutdown: flag("leaving"), LogDirs: nilIfEmpty(drawUUIDs(t)), CordonedLogDirs: drawUUIDs(t),
+			FullDirs: drawFullDirs(t), MissingDirs: nilIfEmpty(drawUUIDs(t)),
 		}
 		for range rapid.IntRange(0, 2).Draw(t, "endpoints") {
 			r.EndPoints = append(r.EndPoints, EndPoint{word("name"), word("host"), rapid.Uint16().Draw(t, "port"), short("protocol")})
@@ -137,8 +138,9 @@ func drawRecord(t *rapid.T) Record {
 	case 8:
 		return &ProducerIdsRecord{id("broker"), long("epoch"), long("next")}
 	case 9:
+		full := rapid.Ptr(rapid.Custom(drawFullDirs), true).Draw(t, "full")
 		return &BrokerRegistrationChangeRecord{
-			id("broker"), long("epoch"), tiny("fenced"), tiny("leaving"), nilIfEmpty(drawUUIDs(t)), drawUUIDs(t), drawUUID(t),
+			id("broker"), long("epoch"), tiny("fenced"), tiny("leaving"), nilIfEmpty(drawUUIDs(t)), drawUUIDs(t), drawUUID(t), full,
 		}
 	case 10:
 		return &NoOpRecord{}
@@ -162,6 +164,10 @@ func drawIDs(t *rapid.T) []int32 {
 
 func drawUUID(t *rapid.T) env.UUID {
 	return env.UUID(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "uuid"))
+}
+
+func drawFullDirs(t *rapid.T) FullDirs {
+	return FullDirs{nilIfEmpty(drawUUIDs(t)), nilIfEmpty(drawUUIDs(t))}
 }
 
 func drawUUIDs(t *rapid.T) []env.UUID {

@@ -61,6 +61,9 @@ var (
 	dirLost       = env.UUID{15: 2} // a directory that went offline before the broker reported it
 )
 
+// LostDir returns the id to which a broker assigns a replica that is in one of several offline directories.
+func LostDir() env.UUID { return dirLost }
+
 // isUnknownDir reports whether the controller does not know the replica's directory.
 func isUnknownDir(dir env.UUID) bool { return dir == dirMigrating || dir == dirUnassigned }
 
@@ -72,7 +75,7 @@ func isReservedDir(dir env.UUID) bool {
 
 // newPartitionRecord returns the record of a new partition. ok is false if none of the
 // replicas' brokers is active.
-func (c *Controller) newPartitionRecord(topic env.UUID, index int32, replicas []int32) (r *PartitionRecord, ok bool) {
+func (c *Controller) newPartitionRecord(t *Topic, index int32, replicas []int32) (r *PartitionRecord, ok bool) {
 	var isr []int32
 	dirs := make([]env.UUID, len(replicas))
 	for i, id := range replicas {
@@ -85,8 +88,9 @@ func (c *Controller) newPartitionRecord(topic env.UUID, index int32, replicas []
 	if len(isr) == 0 {
 		return nil, false
 	}
+	isr = c.draft().withoutFullReplicas(t, &partitionState{replicas: replicas, dirs: dirs}, isr)
 	return &PartitionRecord{
-		PartitionID: index, TopicID: topic, Replicas: replicas, ISR: isr, Leader: isr[0], Directories: dirs,
+		PartitionID: index, TopicID: t.ID, Replicas: replicas, ISR: isr, Leader: isr[0], Directories: dirs,
 	}, true
 }
 

@@ -72,6 +72,8 @@ type Broker struct {
 	InControlledShutdown bool
 	LogDirs              []env.UUID // online ones
 	CordonedLogDirs      []env.UUID // online, but closed for new replicas (KIP-1066)
+	FullDirs             FullDirs   // not in Kafka
+	MissingDirs          []env.UUID // not in Kafka; had replicas when the broker registered without them
 
 	// StorageMark is the id that the manifest of each log directory has, unless the directory was
 	// restored from an older copy. Zero: the broker has not reported one. A new registration keeps it.

@@ -18,6 +18,7 @@ func newBroker(r *RegisterBrokerRecord) *Broker {
 		ID: r.BrokerID, Epoch: r.BrokerEpoch, Incarnation: r.IncarnationID, EndPoints: r.EndPoints,
 		Features: r.Features, Rack: r.Rack, Fenced: r.Fenced, InControlledShutdown: r.InControlledShutdown,
 		LogDirs: r.LogDirs, CordonedLogDirs: r.CordonedLogDirs, StorageMark: r.StorageMark,
+		FullDirs: r.FullDirs, MissingDirs: r.MissingDirs,
 	}
 }
 
@@ -64,6 +65,9 @@ func (b *Broker) merge(r *BrokerRegistrationChangeRecord) {
 	}
 	if r.CordonedLogDirs != nil {
 		b.CordonedLogDirs = r.CordonedLogDirs
+	}
+	if r.FullDirs != nil {
+		b.FullDirs = *r.FullDirs
 	}
 	if !r.StorageMark.IsZero() {
 		b.StorageMark = r.StorageMark

@@ -71,6 +71,7 @@ func (b *Broker) record() *RegisterBrokerRecord {
 		BrokerID: b.ID, IncarnationID: b.Incarnation, BrokerEpoch: b.Epoch, EndPoints: b.EndPoints,
 		Features: b.Features, Rack: b.Rack, Fenced: b.Fenced, InControlledShutdown: b.InControlledShutdown,
 		LogDirs: b.LogDirs, CordonedLogDirs: b.CordonedLogDirs, StorageMark: b.StorageMark,
+		FullDirs: b.FullDirs, MissingDirs: b.MissingDirs,
 	}
 }
 

@@ -63,11 +63,16 @@ func (d *draft) eligibleLeader(p *Partition, next *partitionState) int32 {
 }
 
 // uncleanLeader returns any available replica, or NoLeader. The last known leader and
-// replicas with lost storage are the last choice.
+// replicas with lost storage are the last choice, and after them those in missing directories, which begin empty.
 func (d *draft) uncleanLeader(p *Partition, next *partitionState) int32 {
 	lastChoices := slices.Concat(next.lastKnownLeader, next.lostReplicas)
 	for _, id := range slices.Concat(difference(next.replicas, lastChoices), intersection(next.replicas, lastChoices)) {
 		if d.isAvailable(next, id) {
+			return id
+		}
+	}
+	for _, id := range next.replicas {
+		if d.isInMissingDir(next, id) && d.broker(id).Active() {
 			return id
 		}
 	}

@@ -3,8 +3,8 @@ package meta
 import "slices"
 
 // difference returns the ids of list that are not in drop.
-func difference(list, drop []int32) []int32 {
-	var rest []int32
+func difference[T comparable](list, drop []T) []T {
+	var rest []T
 	for _, id := range list {
 		if !slices.Contains(drop, id) {
 			rest = append(rest, id)
@@ -14,8 +14,8 @@ func difference(list, drop []int32) []int32 {
 }
 
 // intersection returns the ids of list that are in keep.
-func intersection(list, keep []int32) []int32 {
-	var rest []int32
+func intersection[T comparable](list, keep []T) []T {
+	var rest []T
 	for _, id := range list {
 		if slices.Contains(keep, id) {
 			rest = append(rest, id)

@@ -126,8 +126,15 @@ func (d *draft) checkAlterPartition(
 		return nil, kerr.InvalidRequest
 	case slices.ContainsFunc(isr, func(m isrMember) bool { return !d.isEligibleForISR(p, m) }):
 		return nil, kerr.IneligibleReplica
+	case d.addsFullReplica(t, p, brokerIDs(isr)):
+		return nil, kerr.IneligibleReplica
 	}
 	return p, nil
+}
+
+// addsFullReplica reports whether a replica would join the ISR that has to leave it because its disk is full.
+func (d *draft) addsFullReplica(t *Topic, p *Partition, isr []int32) bool {
+	return len(difference(difference(isr, p.ISR), d.withoutFullReplicas(t, stateOf(p), isr))) > 0
 }
 
 // isValidISR reports whether the ISR contains the leader and only replicas, each once. A

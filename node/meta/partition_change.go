@@ -42,8 +42,10 @@ func stateOf(p *Partition) *partitionState {
 func (d *draft) changePartition(t *Topic, p *Partition, next *partitionState) bool {
 	inSync := next.isr
 	next.completeReassignment()
+	next.isr = d.withoutFullReplicas(t, next, next.isr)
 	d.updateELR(t, p, next)
 	d.elect(t, p, next)
+	d.relocateMissingReplicas(next)
 	next.updateLastKnownLeader(p, d.c.elrEnabled())
 	next.assertSafe(t, p, inSync)
 	r := next.record(t, p)

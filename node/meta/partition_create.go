@@ -84,7 +84,7 @@ func (c *Controller) addPartitions(req *kmsg.CreatePartitionsRequestTopic) ([]Re
 	}
 	var records []Record
 	for i, replicas := range lists {
-		p, ok := c.newPartitionRecord(t.ID, int32(first+i), replicas)
+		p, ok := c.newPartitionRecord(t, int32(first+i), replicas)
 		if !ok {
 			return nil, noActiveReplica(req.Assignment != nil, first+i)
 		}

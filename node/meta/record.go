@@ -38,6 +38,8 @@ type (
 		LogDirs              []env.UUID // v3, KIP-858
 		CordonedLogDirs      []env.UUID // v4, KIP-1066; nil: unknown
 		StorageMark          env.UUID   // not in Kafka, see Broker
+		FullDirs             FullDirs   // the same
+		MissingDirs          []env.UUID // the same
 	}
 
 	// UnregisterBrokerRecord removes a broker from the cluster (type 1).
@@ -117,6 +119,7 @@ type (
 		LogDirs              []env.UUID // empty: no change; v2
 		CordonedLogDirs      []env.UUID // nil: no change; v3
 		StorageMark          env.UUID   // not in Kafka, see Broker; zero: no change
+		FullDirs             *FullDirs  // not in Kafka; nil: no change
 	}
 
 	// NoOpRecord changes nothing (type 20).

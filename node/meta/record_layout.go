@@ -79,6 +79,8 @@ func (r *RegisterBrokerRecord) fields(c *codec) {
 		taggedField{0, 3, len(r.LogDirs) > 0, func() { c.uuids(&r.LogDirs) }},
 		taggedField{1, 4, r.CordonedLogDirs != nil, func() { c.nullableUUIDs(&r.CordonedLogDirs) }},
 		storageMarkField(c, &r.StorageMark),
+		taggedField{fullDirsTag, 0, len(r.FullDirs.Scarce)+len(r.FullDirs.Exhausted) > 0, func() { r.FullDirs.fields(c) }},
+		taggedField{missingDirsTag, 0, len(r.MissingDirs) > 0, func() { c.uuids(&r.MissingDirs) }},
 	)
 }
 
@@ -194,6 +196,12 @@ func (r *BrokerRegistrationChangeRecord) fields(c *codec) {
 		taggedField{2, 2, len(r.LogDirs) > 0, func() { c.uuids(&r.LogDirs) }},
 		taggedField{3, 3, r.CordonedLogDirs != nil, func() { c.nullableUUIDs(&r.CordonedLogDirs) }},
 		storageMarkField(c, &r.StorageMark),
+		taggedField{fullDirsTag, 0, r.FullDirs != nil, func() {
+			if c.reading {
+				r.FullDirs = &FullDirs{}
+			}
+			r.FullDirs.fields(c)
+		}},
 	)
 }
 

@@ -17,9 +17,9 @@ import (
 //	b     20 21          20  20*       21*
 //	c     30 31          30  30 31*    ...
 //
-// The first replica is never on a fenced broker. An error means INVALID_REPLICATION_FACTOR.
+// The first replica is never on a fenced broker. For full disks see newStripedPlacer. An error means INVALID_REPLICATION_FACTOR.
 func placeReplicas(im *Image, random *rand.Rand, partitions int, replicas int16) ([][]int32, error) {
-	racks := newStripedPlacer(im, random)
+	racks := newStripedPlacer(im, random, int(replicas))
 	switch {
 	case replicas <= 0:
 		return nil, fmt.Errorf("replication factor %d is not positive", replicas)
@@ -52,11 +52,20 @@ type rack struct {
 
 // newStripedPlacer returns a placer for the brokers that accept new replicas. It starts
 // with a random rack, and with a random broker in each rack.
-func newStripedPlacer(im *Image, random *rand.Rand) *stripedPlacer {
+//
+// A broker whose disks are all full is left out if the others suffice for this number of replicas. Otherwise it is
+// used like a fenced one, unless all are full.
+func newStripedPlacer(im *Image, random *rand.Rand, replicas int) *stripedPlacer {
 	s := &stripedPlacer{random: random}
+	withRoom := 0
 	for b := range im.Brokers() {
-		if b.acceptsNewReplicas() {
-			s.add(b)
+		if b.acceptsNewReplicas() && !b.Fenced && b.hasRoom() {
+			withRoom++
+		}
+	}
+	for b := range im.Brokers() {
+		if b.acceptsNewReplicas() && (b.hasRoom() || withRoom < replicas) {
+			s.add(b, b.Fenced || (!b.hasRoom() && withRoom > 0))
 		}
 	}
 	slices.SortFunc(s.racks, func(a, b *rack) int { return cmp.Compare(a.name, b.name) })
@@ -76,8 +85,11 @@ func (b *Broker) acceptsNewReplicas() bool {
 	return !b.InControlledShutdown && (len(b.LogDirs) == 0 || len(b.CordonedLogDirs) < len(b.LogDirs))
 }
 
+// hasRoom reports whether the broker has a log directory that is not full.
+func (b *Broker) hasRoom() bool { return !b.isFull(dirUnassigned, "") }
+
 // add adds a broker to its rack.
-func (s *stripedPlacer) add(b *Broker) {
+func (s *stripedPlacer) add(b *Broker, asFenced bool) {
 	name := "" // brokers without a rack form one, which sorts first
 	if b.Rack != nil {
 		name = "/" + *b.Rack
@@ -88,7 +100,7 @@ func (s *stripedPlacer) add(b *Broker) {
 		s.racks = append(s.racks, &rack{name: name})
 	}
 	s.total++
-	if b.Fenced {
+	if asFenced {
 		s.racks[at].fenced.brokers = append(s.racks[at].fenced.brokers, b.ID)
 		return
 	}

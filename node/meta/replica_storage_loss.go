@@ -13,6 +13,9 @@ import (
 // it has. A committed record survives as long as one member of ISR or ELR keeps its
 // storage. A replica that may have lost it must therefore be in neither.
 func (s *partitionState) markStorageLoss(reg *RegisterBrokerRecord, old *Broker, untrustedDirs []env.UUID) {
+	if slices.Contains(reg.MissingDirs, s.dirOf(reg.BrokerID)) {
+		return // see relocateMissingReplicas
+	}
 	// A9 (KIP-966): a restarted broker stays eligible though its log is lost.
 	if mutant.On("A9") || s.hasKeptStorage(reg, old, untrustedDirs) {
 		return

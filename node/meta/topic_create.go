@@ -91,7 +91,7 @@ func (c *Controller) createTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate b
 		records = append(records, &ClearELRRecord{TopicName: t.Topic}) // as Kafka; there is no ELR to restore
 	}
 	for i, replicas := range assignment {
-		p, ok := c.newPartitionRecord(id, int32(i), replicas)
+		p, ok := c.newPartitionRecord(&Topic{Name: t.Topic, ID: id}, int32(i), replicas)
 		if !ok {
 			return nil, failedTopic(t.Topic, noActiveReplica(len(t.ReplicaAssignment) > 0, i))
 		}

@@ -42,9 +42,9 @@ func joinIDs(ids []env.UUID) (list []byte) {
 	return list
 }
 
-// idsInTag returns the ids in a tagged field of a registration.
-func idsInTag(req *kmsg.BrokerRegistrationRequest, tag uint32) (ids []env.UUID) {
-	req.UnknownTags.Each(func(key uint32, value []byte) {
+// idsInTag returns the ids in a tagged field of a request.
+func idsInTag(tags *kmsg.Tags, tag uint32) (ids []env.UUID) {
+	tags.Each(func(key uint32, value []byte) {
 		for ; key == tag && len(value) >= len(env.UUID{}); value = value[len(env.UUID{}):] {
 			ids = append(ids, env.UUID(value))
 		}
@@ -55,8 +55,8 @@ func idsInTag(req *kmsg.BrokerRegistrationRequest, tag uint32) (ids []env.UUID) 
 // untrustedDirsOf returns a function that returns the directories in which a registering broker may lack
 // records of a topic. The broker's metadata may be old, so the topic's current config counts, too.
 func (c *Controller) untrustedDirsOf(req *kmsg.BrokerRegistrationRequest) func(*Topic) []env.UUID {
-	dirs, isListed := idsInTag(req, untrustedDirsTag), map[env.UUID]bool{}
-	for _, id := range idsInTag(req, untrustedTopicsTag) {
+	dirs, isListed := idsInTag(&req.UnknownTags, untrustedDirsTag), map[env.UUID]bool{}
+	for _, id := range idsInTag(&req.UnknownTags, untrustedTopicsTag) {
 		isListed[id] = true
 	}
 	return func(t *Topic) []env.UUID {

@@ -80,6 +80,10 @@ var (
 		"1 if enough nodes agree on the time. While it is 0, records and offsets expire late or not at all.")
 	OfflineDirs = define(Gauge, "kafka_log_logmanager_offlinelogdirectorycount",
 		"Log directories that have failed.")
+	IsDirOffline = define(Gauge, "kafka_log_logmanager_logdirectoryoffline",
+		"1 if the log directory has failed.", "logdirectory")
+	IsDirFull = define(Gauge, "odradek_log_dir_full",
+		"1 if the disk of the log directory is full, so that its replicas take no records.", "dir")
 )
 
 // Each replica of a broker.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 )
 
 // leaderState is the state of a replica that leads. It is reset in each leader epoch.
@@ -168,7 +169,11 @@ func (p *Partition) holdsHighWatermark(now env.Time, f *follower) bool {
 	if slices.Contains(p.state.ISR, f.id) || p.leading.pending.isJoining(f.id) {
 		return true
 	}
-	return f.durableEnd >= 0 && f.inSync(now.Mono, p.log.Written(), p.maxLag) && p.isEligible(f)
+	mayJoin := f.durableEnd >= 0 && f.inSync(now.Mono, p.log.Written(), p.maxLag) && p.isEligible(f)
+	if !mayJoin || p.state.HasNoDisk == nil || mutant.On("H42") { // H42: it waits for a follower that cannot write
+		return mayJoin
+	}
+	return !p.state.HasNoDisk(f.id)
 }
 
 // IsIdle reports whether the replica needs no calls of Tick and FollowLeaderStart until something

@@ -14,6 +14,9 @@ type State struct {
 	// BrokerStatus returns the epoch of a broker, and whether it is active: neither fenced nor
 	// shutting down. It uses the metadata replayed so far. nil: no broker is known.
 	BrokerStatus func(id int32) (epoch int64, active bool)
+	// HasNoDisk reports whether the replica of a broker is in a log directory that is offline or full. It uses the
+	// metadata replayed so far. nil: none is.
+	HasNoDisk func(id int32) bool
 }
 
 // Owner connects a replica to the controller and to its leader. Its methods must not call the

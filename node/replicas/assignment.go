@@ -58,7 +58,7 @@ func (s *Set) addReplica(t *meta.Topic, index int32) {
 		return
 	}
 	r := &Replica{s: s, key: key, topic: s.topics[t.ID], partition: partition.New(s.staticConfig.NodeID)}
-	r.dir = s.dirFor(r, p)
+	r.dir = s.dirFor(r, p, s.isOpening)
 	if held := s.manifestLogs[r.name()]; held.TopicID == key.Topic {
 		r.manifestEntry = held
 	}
@@ -66,7 +66,6 @@ func (s *Set) addReplica(t *meta.Topic, index int32) {
 		r.predecessor, r.manifestEntry, r.reopened = before, before.manifestEntry, true
 	}
 	r.waitsForName = s.deletedNames[t.Name] > 0 && !mutant.On("H10") // H10: the deletion removes the directory of the new topic
-	r.waitsForName = r.waitsForName || r.collidesWithJournal()
 	if t.Name == meta.JournalTopic && s.needsRestartForJournalTopic() {
 		s.Out.Logf(env.Error, "%s is not opened, because journals have such names. "+
 			"Delete the topic, or restart this node: its journals then get other names", r.Path())
@@ -75,26 +74,23 @@ func (s *Set) addReplica(t *meta.Topic, index int32) {
 	r.partition.SetOwner(r, s.staticConfig.Duration("replica.lag.time.max.ms"))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	r.updateFetcher()
-	if s.offline[r.dir.Path] {
+	r.useDir()
+	s.dirAssignments.add(r)
+}
+
+// useDir opens the log of a replica that has got its log directory, or leaves it closed.
+func (r *Replica) useDir() {
+	s := r.s
+	if r.isAbsent() || s.offline[r.dir.Path] {
 		r.failure = errOffline
 		return
 	}
+	r.waitsForName = r.waitsForName || r.collidesWithJournal()
+	r.waitsForAssignment = !r.isAssigned()
 	if !r.attachClosed() {
 		s.loader.add(r)
 		s.loader.run()
 	}
-}
-
-// dirFor returns the log directory of a replica: the one where its files are, else the one that the
-// metadata names, else one chosen by its key.
-func (s *Set) dirFor(r *Replica, p *meta.Partition) *logdir.Dir {
-	if d := s.foundDirs[r.name()]; d != nil {
-		return d
-	}
-	if d := logdir.AssignedDir(p, s.staticConfig.NodeID, s.dirs); d != nil {
-		return d
-	}
-	return logdir.DefaultDir(r.key, s.dirs, s.staticConfig.NumShards)
 }
 
 // deleteReplica deletes a replica with its files, once its log is loaded or has failed to load.
@@ -107,6 +103,7 @@ func (s *Set) deleteReplica(r *Replica, reason error, delay int64, done func()) 
 		done()
 		return
 	}
+	r.waitsForAssignment = false
 	s.withReplica(r.key, func(*Replica, error) {
 		s.assertNoSuccessor(r)
 		if r.log == nil || r.failure != nil {

@@ -14,8 +14,9 @@
 // node; other shards send it requests. Only that shard calls the methods of a Replica.
 //
 // The main types are Set (set.go) and Replica (replica.go). metadata.go and assignment.go create and
-// delete replicas, loader.go opens their logs, fetcher.go follows leaders, and append_request.go and
-// read_request.go serve clients. cleaner.go decides when logs are compacted.
+// delete replicas, dir_assignment.go chooses their log directories, loader.go opens their logs,
+// fetcher.go follows leaders, and append_request.go and read_request.go serve clients.
+// cleaner.go decides when logs are compacted.
 //
 // A replica with missing or damaged records is repaired (repair.go) or replaced (damaged_log.go);
 // docs/design.md says when.

@@ -187,7 +187,7 @@ func (f *fetcher) updateSession() bool {
 
 // nextFetch returns what a replica fetches next.
 func (f *fetcher) nextFetch(r *Replica) partitionFetch {
-	w := partitionFetch{replica: r, paused: f.s.Now.Mono < r.pauseUntil || r.lostStorage() || r.isOpening() || r.IsFull()}
+	w := partitionFetch{replica: r, paused: f.s.Now.Mono < r.pauseUntil || r.lostStorage() || r.isOpening()}
 	if !w.paused && !r.isCaughtUp && r.isThrottledFollower() && f.s.followerThrottle.isExceeded(f.s) {
 		w.paused = true
 		f.retryThrottled()
@@ -295,6 +295,9 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 		f.s.followerThrottle.count(f.s, len(x.RecordBatches))
 	}
 	response.Diverged = x.ErrorCode == 0 && x.DivergingEpoch.EndOffset >= 0
+	if r.IsFull() {
+		f.skipRecords(w, &response)
+	}
 	if !f.canHandle(w, &response) {
 		return
 	}
@@ -320,6 +323,21 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	r.pauseUntil = f.s.Now.Mono + f.backoff(r.failedFetches)
 	r.failedFetches++
 	f.s.After(f.backoff(r.failedFetches), func() { f.schedule(r) })
+}
+
+// fullDiskPause is the time between the fetches of a replica that has no room for the leader's records.
+const fullDiskPause = 500 * time.Millisecond
+
+// skipRecords removes the records from a response for a replica on a full disk. The replica still fetches now and
+// then, to delete what the leader has deleted.
+func (f *fetcher) skipRecords(w *partitionFetch, a *partition.Response) {
+	if len(a.Records) == 0 && a.HighWatermark <= w.fetch.Offset {
+		return
+	}
+	r := w.replica
+	a.Records, r.pauseUntil = nil, f.s.Now.Mono+fullDiskPause
+	f.enqueue(r)
+	f.s.After(fullDiskPause, func() { f.schedule(r) })
 }
 
 // fetchLogInterval is how many failed fetches of a partition in a row are logged as one.

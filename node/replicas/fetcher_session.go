@@ -102,6 +102,9 @@ func addPartition(req *kmsg.FetchRequest, w *partitionFetch, maxBytes int32) {
 	p.Partition, p.CurrentLeaderEpoch = w.replica.key.Index, w.fetch.LeaderEpoch
 	p.FetchOffset, p.LastFetchedEpoch, p.LogStartOffset = w.fetch.Offset, w.fetch.LastEpoch, w.fetch.LogStart
 	p.PartitionMaxBytes = maxBytes
+	if w.replica.IsFull() {
+		p.PartitionMaxBytes = 1 // see skipRecords
+	}
 	if n := len(req.Topics); n > 0 && req.Topics[n-1].TopicID == w.replica.key.Topic {
 		req.Topics[n-1].Partitions = append(req.Topics[n-1].Partitions, p)
 		return

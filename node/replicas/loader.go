@@ -87,9 +87,14 @@ func (l *loader) scheduleBackground() {
 	})
 }
 
-// prioritize opens the log of a replica before those that no request waits for.
+// prioritize opens the log of a replica before those that no request waits for. If it has failed, the
+// requests get the error.
 func (l *loader) prioritize(r *Replica) {
-	if !r.loading {
+	switch {
+	case r.loading:
+	case r.failure != nil:
+		r.runLoadWaiters()
+	default:
 		l.urgent = append(l.urgent, r)
 		l.run()
 	}
@@ -102,12 +107,18 @@ func (l *loader) next() *Replica {
 			r := (*from)[0]
 			(*from)[0] = nil
 			*from = (*from)[1:]
-			if !r.loading && !r.waitsForName && (r.removalReason == nil || len(r.loadWaiters) > 0) && r.log == nil && r.failure == nil && !l.waitsForJournal(r) && !l.waitsForManifest(r) {
+			if r.canLoad() && !l.waitsForJournal(r) && !l.waitsForManifest(r) {
 				return r
 			}
 		}
 	}
 	return nil
+}
+
+// canLoad reports whether the log is closed, is still needed, and waits for no change of the metadata.
+func (r *Replica) canLoad() bool {
+	isNeeded := r.removalReason == nil || len(r.loadWaiters) > 0
+	return r.log == nil && r.failure == nil && isNeeded && !r.loading && !r.waitsForName && !r.waitsForAssignment
 }
 
 // waitsForJournal reports whether journals of earlier processes have records of the log that must
@@ -124,9 +135,6 @@ func (l *loader) waitsForJournal(r *Replica) bool {
 		r.replayRequested = true
 		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, logdir.ReplayJournalRequest{Dir: r.dir.Path, Name: r.name()}, func(error) {
 			r.journalReplayed = true
-			if r.failure != nil {
-				r.runLoadWaiters()
-			}
 			l.prioritize(r)
 		})
 	}
@@ -140,9 +148,6 @@ func (l *loader) waitsForManifest(r *Replica) bool {
 		r.updatingManifest = true
 		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, logdir.OpenLogRequest{Dir: r.dir.Path, Entries: r.updateManifestEntry()}, func(error) {
 			r.listedAsClosed, r.updatingManifest = false, false
-			if r.failure != nil {
-				r.runLoadWaiters()
-			}
 			if len(r.loadWaiters) > 0 {
 				l.prioritize(r)
 				return

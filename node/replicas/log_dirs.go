@@ -29,6 +29,8 @@ func (s *Set) TakeDirOffline(d logdir.DirOffline) {
 			r.failure = fmt.Errorf("%w: %s", errOffline, d.Reason)
 			r.s.owner.ReplicaChanged(r)
 			r.partition.Close(kerr.KafkaStorageError)
+			r.FetchReady() // leaves the fetch session
+			s.loader.prioritize(r)
 		}
 	}
 }
@@ -39,6 +41,7 @@ func (s *Set) SetDirSpace(d logdir.DirSpace) {
 	s.dirSpace[d.Dir] = d.Level
 	for _, r := range s.All() {
 		if r.dir.Path == d.Dir && r.fetcher != nil {
+			r.fetcher.session.remove(r.key) // the size of its fetch changes
 			r.fetcher.schedule(r)
 		}
 	}
@@ -52,4 +55,11 @@ func (r *Replica) IsFull() bool {
 		return r.s.dirSpace[r.dir.Path] >= logdir.SpaceExhausted
 	}
 	return r.s.dirSpace[r.dir.Path] >= logdir.SpaceScarce
+}
+
+// hasNoDisk reports whether the metadata say that another broker's replica of the partition is in a log directory
+// that is offline or full.
+func (r *Replica) hasNoDisk(broker int32) bool {
+	p, b := r.s.image.Partition(r.key), r.s.image.Broker(broker)
+	return p != nil && b != nil && (p.IsInOfflineDir(b) || p.IsInFullDir(b, r.topic.name))
 }

@@ -79,10 +79,11 @@ func (s *Set) Open(b *logdir.Startup) {
 	s.createJournals()
 	s.loader.openAtStartLeft, _ = s.staticConfig.Int("odradek.open.at.start")
 	s.closedLogs, s.manifestLogs = b.IdleLogs, b.ExpectedLogs
+	s.absentDirs, s.isOpening = b.AbsentDirs, true
 	for t := range s.image.Topics() {
 		s.addTopic(t)
 	}
-	s.closedLogs, s.manifestLogs = nil, nil
+	s.closedLogs, s.manifestLogs, s.isOpening = nil, nil, false
 	s.startPeriodicWork()
 	s.loader.run()
 }
@@ -172,7 +173,9 @@ func (s *Set) applyState(key meta.PartitionKey) {
 	if r := s.replicas[key]; r != nil {
 		r.markActive()
 		before := r.partition.State()
-		r.partition.Apply(s.Now, r.partitionState(s.image.TopicByID(key.Topic).Partition(key.Index)), s.Out)
+		p := s.image.Partition(key)
+		r.partition.Apply(s.Now, r.partitionState(p), s.Out)
+		r.applyDir(p)
 		r.countISRChange(len(before.ISR))
 		r.logStateChange(before.PartitionEpoch)
 		r.clearLossMark()

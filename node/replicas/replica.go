@@ -48,6 +48,9 @@ type Replica struct {
 	validations     []validation // produced batches that wait for validateAll, in their order
 	loadTask        *env.Task    // that opens the log
 
+	waitsForAssignment bool // the log is not opened until the metadata have its log directory
+	isBeingAssigned    bool // the log directory is being reported to the controller
+
 	loadRetried bool // opening the log failed, and is tried again
 
 	repair        *rangeRepair  // of a damaged range; nil: none
@@ -237,5 +240,6 @@ func (r *Replica) partitionState(p *meta.Partition) partition.State {
 	return partition.State{
 		Leader: leader, LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch,
 		Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR, MinISR: minISR(r.topic, p), BrokerStatus: r.s.brokerStatus, UncleanEpoch: p.UncleanEpoch,
+		HasNoDisk: r.hasNoDisk,
 	}
 }

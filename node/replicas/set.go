@@ -28,23 +28,25 @@ type Set struct {
 	incarnation env.UUID       // id of this process in the broker registration
 	config      *config.Broker // configuration of the node with the dynamic configs of brokers
 
-	topics       map[env.UUID]*topic
-	replicas     map[meta.PartitionKey]*Replica
-	sorted       []*Replica                 // all replicas in the order of their keys; nil: to be sorted again
-	deleting     map[meta.PartitionKey]bool // partitions whose directories are being deleted
-	deletedNames map[string]int             // names of deleted topics whose directories may still exist, with the number of deletions
-	fetchers     map[int32]*fetcher         // by the leader's broker id
-	isrChanges   isrChanges
-	loader       loader
-	writeGroup   writeGroup
-	dirty        []*Replica     // logs with records to sync
-	active       activeReplicas // replicas that periodic work looks at
-	idle         []idleReplica  // replicas whose logs may be closed, those idle longest first
-	closeAfter   time.Duration  // logs that were idle for this time are closed (odradek.rest.ms)
-	unsaved      int64          // bytes past the recovery points of all logs, as last counted
-	watches      map[watchKey]*watch
+	topics         map[env.UUID]*topic
+	replicas       map[meta.PartitionKey]*Replica
+	sorted         []*Replica                 // all replicas in the order of their keys; nil: to be sorted again
+	deleting       map[meta.PartitionKey]bool // partitions whose directories are being deleted
+	deletedNames   map[string]int             // names of deleted topics whose directories may still exist, with the number of deletions
+	fetchers       map[int32]*fetcher         // by the leader's broker id
+	isrChanges     isrChanges
+	dirAssignments dirAssignments
+	loader         loader
+	writeGroup     writeGroup
+	dirty          []*Replica     // logs with records to sync
+	active         activeReplicas // replicas that periodic work looks at
+	idle           []idleReplica  // replicas whose logs may be closed, those idle longest first
+	closeAfter     time.Duration  // logs that were idle for this time are closed (odradek.rest.ms)
+	unsaved        int64          // bytes past the recovery points of all logs, as last counted
+	watches        map[watchKey]*watch
 
 	dirs             []*logdir.Dir
+	absentDirs       []env.UUID                    // see logdir.Startup
 	oldJournals      map[string]logdir.JournalEnds // what journals of earlier processes have, by log directory
 	journals         []*storage.Journal            // one for each of dirs, in their order; empty if journals are off
 	indexes          *storage.IndexCache
@@ -62,6 +64,7 @@ type Set struct {
 	followerThrottle throttle      // for records fetched from leaders
 	checkpointing    bool          // a periodic checkpoint is running
 	diskStall        time.Duration // for how long a log has waited for its disk
+	isOpening        bool          // Open is running
 	stopping         bool
 
 	journalsHaveSuffix bool // see storage.JournalOptions.HasSuffix
@@ -102,6 +105,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	}
 	s.closeAfter = node.Duration("odradek.rest.ms")
 	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s
+	s.dirAssignments.s = s
 	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
 	machine.AddReceiver(m, s)

@@ -109,7 +109,8 @@ func TestAPartitionThatGoesOfflineInMidLoadHasNoCoordinator(t *testing.T) {
 func loadFromFailedDir(t *testing.T) (wrong string) {
 	reached := 0
 	for partition := range int32(4) {
-		g := newGroupCluster(t, 1, smallLoadBuffer, config.Setting{Key: "log.dirs", Value: "/data,/more"})
+		g := newGroupCluster(t, 1, smallLoadBuffer, config.Setting{Key: "log.dirs", Value: "/data,/more"},
+			config.Setting{Key: "metadata.log.dir", Value: "/metadata"})
 		for i := range 150 {
 			g.commit("g", int64(i), strings.Repeat("x", 900))
 		}

@@ -144,7 +144,7 @@ func renameLogDir(t *testing.T) (wrong string) {
 	if done := n.Disk().Do(&env.Disk{Kind: env.Rename, Path: "/data", To: "/data.bak"}); done.Err != nil {
 		t.Fatal(done.Err)
 	}
-	if c.runFor(3 * time.Second); stopped == nil || !strings.Contains(stopped.Error(), "deleted or renamed") {
+	if c.runFor(3 * time.Second); stopped == nil || !strings.Contains(stopped.Error(), "deleted, renamed or unmounted") {
 		return fmt.Sprint("the node continues with its open files: ", stopped)
 	}
 	return ""

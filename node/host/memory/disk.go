@@ -123,4 +123,4 @@ func (d *Disk) List(dir string) (entries []env.Entry, err error) {
 }
 
 // Free returns a large constant.
-func (d *Disk) Free(string) (int64, error) { return 1 << 40, nil }
+func (d *Disk) Free(string) (free, capacity int64, err error) { return 1 << 40, 1 << 40, nil }
