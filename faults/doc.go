@@ -16,6 +16,8 @@
 //	at 1s on roll node 0 no-space         the disk is full for one operation
 //	at 1s on sync:log node 0 eio-late 9ms  the operation hangs before it fails
 //	from 2s to 3s node 0 disk-full
+//	from 2s to 3s node 0 dir-full 1       only the second log directory
+//	from 2s to 3s node 0 dir-fail 1       all operations in it fail
 //	from 2s to 3s node 0 space-limit 900  the files can grow by 900 bytes
 //	from 2s to 3s node 0 file-limit 2     two more files can be open
 //	from 2s to 3s node 0 disk-slow 10ms   added to each disk operation

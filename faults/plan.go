@@ -61,13 +61,16 @@ const (
 	EIOLate                 // one disk operation hangs for Delay, and then fails
 	FileLimit               // only Bit more files can be open from At to Until
 	SpaceLimit              // only Bit more bytes fit on the disk from At to Until
+	DirFail                 // all operations in log directory number Bit fail from At to Until
+	DirFull                 // no space is left in log directory number Bit from At to Until
 	kinds
 )
 
 var kindNames = [kinds]string{"power-cut", "crash", "stop", "eio-sync", "eio-write", "eio-read",
 	"disk-full", "disk-slow", "flip", "flip-index", "clock", "reset",
 	"partition", "block", "delay-link", "clog-link", "pause", "wipe", "drift", "flip-record",
-	"wipe-logs", "chop", "damage", "crash-damage", "stop-damage", "eio", "no-space", "eio-late", "file-limit", "space-limit"}
+	"wipe-logs", "chop", "damage", "crash-damage", "stop-damage", "eio", "no-space", "eio-late", "file-limit", "space-limit",
+	"dir-fail", "dir-full"}
 
 func (k Kind) String() string {
 	if k < kinds {
@@ -82,12 +85,15 @@ func (k Kind) HasEnd() bool {
 	case DiskFull, DiskSlow, Partition, Pause, Drift, FileLimit, SpaceLimit:
 		return true
 	}
-	return k.OnLink()
+	return k.OnLink() || k.OnDir()
 }
 
 // OnLink reports whether faults of this kind affect a link: one direction between two nodes, or
 // between a node and all clients.
 func (k Kind) OnLink() bool { return k == Block || k == DelayLink || k == ClogLink }
+
+// OnDir reports whether faults of this kind affect one log directory: that with the number Bit, modulo their count.
+func (k Kind) OnDir() bool { return k == DirFail || k == DirFull }
 
 // HasDelay reports whether faults of this kind use Delay.
 func (k Kind) HasDelay() bool {

@@ -66,6 +66,9 @@ func (b Budget) DrawKind(rng *rand.Rand, k Kind) Fault {
 	if k.IsLimit() {
 		f.Bit = rng.Uint64N(map[Kind]uint64{FileLimit: 8, SpaceLimit: 32 << 10}[k])
 	}
+	if k.OnDir() {
+		f.Bit = rng.Uint64N(6) // each of up to three directories is as likely
+	}
 	if k.DamagesFiles() {
 		f.Bit, f.File = rng.Uint64(), b.damage(rng, f.At)
 	}

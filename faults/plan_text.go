@@ -13,7 +13,7 @@ func (f Fault) String() string {
 	switch {
 	case f.Kind == Partition:
 		return s + " " + string(f.Groups)
-	case f.Kind.HasBit(), f.Kind.IsLimit():
+	case f.Kind.HasBit(), f.Kind.IsLimit(), f.Kind.OnDir():
 		return s + " " + strconv.FormatUint(f.Bit, 10)
 	case f.Kind == FileDamage:
 		return s + " " + f.damage()
@@ -220,7 +220,7 @@ func (w *lineParser) argument(f *Fault) {
 	switch {
 	case f.Kind == Partition:
 		f.Groups = w.groups()
-	case f.Kind.HasBit(), f.Kind.IsLimit():
+	case f.Kind.HasBit(), f.Kind.IsLimit(), f.Kind.OnDir():
 		f.Bit = w.number(64)
 	case f.Kind.HasDelay():
 		f.Delay = w.duration()

@@ -46,7 +46,7 @@ func (r *run) play() error {
 	if r.params.Campaign.ExceedsGuarantees() {
 		r.clients.ElectUnclean()
 	}
-	if err := inOrder(r.disaster.Wait, r.clients.WaitIdle, r.clients.WaitInSync, operator.Wait, r.clients.BeforeRestart); err != nil {
+	if err := inOrder(r.disaster.Wait, r.clients.WaitIdle, operator.Wait, r.clients.WaitInSync, r.clients.BeforeRestart); err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
 	if !r.restartNodes() {
@@ -59,7 +59,7 @@ func (r *run) play() error {
 		return err
 	}
 	r.checkReplicas()
-	return nil
+	return r.clients.CheckProgress(r.params.Outage)
 }
 
 // inOrder runs phases up to the first error.

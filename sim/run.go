@@ -111,8 +111,8 @@ func (o RunOptions) newWorld(seed uint64, k campaign.Params) *world.World {
 	if o.NewInspector != nil {
 		w.Inspector = o.NewInspector(w)
 	}
-	for range k.Cluster.Nodes() {
-		w.AddNode(func(b world.Boot) []env.Machine { return o.New(k, b) }, k.Cluster.Dirs()...)
+	for node := range k.Cluster.Nodes() {
+		w.AddNode(func(b world.Boot) []env.Machine { return o.New(k, b) }, k.Cluster.Dirs(node)...)
 	}
 	return w
 }

@@ -25,7 +25,7 @@ type mutantsCmd struct {
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
 	"J11", "J12", "J13", "J16", "J20", "J24",
-	"W1", "W2",
+	"W1", "W2", "H40", "H42",
 	"B6", "C2", "C4", "C8", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
 	"B1", "B3", "B5", "B8", "B9", "B10", "B14", "B16", "B18", "B19", "B20", "B25", "B26",
@@ -129,6 +129,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"R1", "replicas rarely differ so at a recovery; a test of node/recovery finds it"},
 	{"L1", twoLogsReason}, {"L2", twoLogsReason}, {"L3", twoLogsReason},
 	{"H25", "no drawn fault stalls a single shard; a scripted test of sim/scenario finds it"},
+	{"H41", "the last copy of a partition must be in a directory that is offline during a start; a scripted test of sim/scenario finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim/scenario finds it"},
 	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},

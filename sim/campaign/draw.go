@@ -61,6 +61,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	if name, _ := forced.conflict(withDamage); name == "" {
 		k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	}
+	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
 	k.fitToDisaster()
 	if k.Faults && c == Default && !k.Losses.DamagedFiles {
@@ -70,7 +71,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 }
 
 // DrawBase returns the parameters of a seed without what has a random stream of its own: damaged files in the
-// default campaign, triggers, and all optional workloads but groups.
+// default campaign, log directories, triggers, and all optional workloads but groups.
 func (c Campaign) DrawBase(seed uint64) Params { return c.drawBase(baseStream(seed)) }
 
 // baseStream returns the random numbers for the cluster and the basic workloads. Another name of the stream would
@@ -88,6 +89,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	}
 	if k.Campaign == DamageFiles {
 		plan = append(plan, quorumPlan(env.RandStream(seed, 0, "damage of the quorum"), k)...)
+	}
+	if k.Faults && k.Cluster.LogDirs > 1 {
+		plan = append(plan, logDirPlan(env.RandStream(seed, 0, "faults of log directories"), k)...)
 	}
 	if k.Triggers {
 		plan = append(plan, drawTriggeredFaults(env.RandStream(seed, 0, "faults with triggers"), k)...)

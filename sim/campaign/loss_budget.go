@@ -119,12 +119,14 @@ func removesRecords(f faults.Fault) bool {
 // hasCurrentMark reports whether the copy from which a fault restores has the storage mark that the
 // controller knows. The node cannot recognize such a copy of a log directory as outdated.
 func hasCurrentMark(n *world.Node, f faults.Fault, im *meta.Image) bool {
-	manifest, wasCopied := n.BackupOf(world.DataDir+"/"+storage.ManifestFile, f.File.CopiedAt)
-	if im == nil || im.Broker(int32(f.On)+1) == nil || !wasCopied {
+	if im == nil || im.Broker(int32(f.On)+1) == nil {
 		return true
 	}
 	mark := im.Broker(int32(f.On) + 1).StorageMark
-	return bytes.Contains(manifest, mark[:])
+	return slices.ContainsFunc(n.Disk().LogDirs(), func(dir string) bool {
+		manifest, wasCopied := n.BackupOf(dir+"/"+storage.ManifestFile, f.File.CopiedAt)
+		return !wasCopied || bytes.Contains(manifest, mark[:])
+	})
 }
 
 const monitorInterval = 5 * time.Millisecond
@@ -207,15 +209,11 @@ func (l *LossBudget) isRepaired(im *meta.Image, place int) bool {
 	return all
 }
 
-// isReregistered reports whether the node is registered with the log directory that it has now.
+// isReregistered reports whether the node is registered with the log directories that it has now.
 func (l *LossBudget) isReregistered(im *meta.Image, place int) bool {
-	b := im.Broker(int32(place) + 1)
-	text, there := l.w.Nodes()[place].Disk().Cached(world.DataDir + "/meta.properties")
-	if b == nil || b.Fenced || !there {
-		return false
-	}
-	p, err := storage.ParseMetaProperties(text)
-	return err == nil && slices.Contains(b.LogDirs, env.UUID(p.DirectoryID))
+	b, disk := im.Broker(int32(place)+1), l.w.Nodes()[place].Disk()
+	isUnknown := func(dir string) bool { return !slices.Contains(b.LogDirs, disk.DirectoryID(dir, false)) }
+	return b != nil && !b.Fenced && !slices.ContainsFunc(disk.LogDirs(), isUnknown)
 }
 
 // isOutsideISR reports whether the node that shall be outside every ISR is also outside every

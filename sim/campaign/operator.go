@@ -3,6 +3,7 @@ package campaign
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +24,7 @@ type Operator struct {
 	plan       faults.Plan
 	sendToAny  workload.Sender
 	inProgress map[int]bool // nodes, by index, whose vote is being restored
+	restarts   int          // that wait for the repair of a disk, or for the next process
 }
 
 // StartOperator returns an Operator that follows the advice of all nodes from now on.
@@ -37,8 +39,8 @@ const operatorTimeout = 120 * time.Second
 
 // Wait runs the world until the Operator has nothing left to do.
 func (o *Operator) Wait() error {
-	if !o.w.RunUntil(operatorTimeout, func() bool { return len(o.inProgress) == 0 }) {
-		return errors.New("a voter did not get its vote back")
+	if !o.w.RunUntil(operatorTimeout, func() bool { return len(o.inProgress)+o.restarts == 0 }) {
+		return errors.New("a voter did not get its vote back, or a node did not restart after the repair of its disk")
 	}
 	return nil
 }
@@ -53,6 +55,9 @@ func (o *Operator) follow(n *world.Node, advice env.Advice) {
 			o.inProgress[n.Index()] = true
 			o.w.After(0, func() { o.addVoter(n, false) })
 		}
+	case env.RestartNode:
+		o.restarts++
+		o.restartAfterRepair(n, advice.Path, n.Incarnation())
 	case env.DeleteReplica:
 		// Only files that were restored under the running node can bring back truncated records. See "Limits" in
 		// docs/design.md.
@@ -60,6 +65,20 @@ func (o *Operator) follow(n *world.Node, advice env.Advice) {
 			o.w.After(5*time.Second, func() { o.deleteReplica(n, advice.Path) })
 		}
 	}
+}
+
+// restartAfterRepair restarts a process of a node when one of its log directories works again.
+func (o *Operator) restartAfterRepair(n *world.Node, dir string, process int) {
+	o.w.After(o.w.RestartDelay, func() {
+		if n.Incarnation() > process && n.Up() {
+			o.restarts--
+			return
+		}
+		if n.Incarnation() == process && !n.Disk().IsFailing(dir) {
+			n.Restart()
+		}
+		o.restartAfterRepair(n, dir, process)
+	})
 }
 
 // deleteReplica deletes the directory of a replica that is in neither ISR nor ELR.
@@ -71,7 +90,7 @@ func (o *Operator) deleteReplica(n *world.Node, dir string) {
 	for t := range im.Topics() {
 		for _, p := range t.Partitions {
 			isMember := slices.Contains(slices.Concat(p.ISR, p.ELR), int32(n.Index())+1)
-			if !isMember && dir == fmt.Sprintf("%s/%s-%d", world.DataDir, t.Name, p.Index) {
+			if !isMember && path.Base(dir) == fmt.Sprintf("%s-%d", t.Name, p.Index) {
 				n.Kill()
 				n.Disk().RemoveAll(dir)
 				n.Start()

@@ -13,6 +13,7 @@ import (
 	"odradek/node/config"
 	"odradek/sim/cluster"
 	"odradek/sim/workload"
+	"odradek/sim/world"
 )
 
 // Params are all settings of a run that are drawn from its seed before it begins. They are printed as JSON when a
@@ -21,12 +22,13 @@ type Params struct {
 	Campaign Campaign `json:",omitzero"`
 	Cluster  cluster.Params
 	Workload workload.Params
-	Faults   bool           // faults are drawn
-	Triggers bool           // some faults wait for rare events, see drawTriggeredFaults
-	Losses   LossLimits     `json:",omitzero"`
-	Disaster DisasterParams `json:",omitzero"`
-	Ending   Ending         // how the nodes are restarted before the final read
-	Small    bool           // see makeSmall; the checks in the quiet cluster are left out
+	Faults   bool            // faults are drawn
+	Triggers bool            // some faults wait for rare events, see drawTriggeredFaults
+	Losses   LossLimits      `json:",omitzero"`
+	Disaster DisasterParams  `json:",omitzero"`
+	Outage   workload.Outage `json:",omitzero"` // during which progress is checked, at the end of the run
+	Ending   Ending          // how the nodes are restarted before the final read
+	Small    bool            // see makeSmall; the checks in the quiet cluster are left out
 }
 
 // LossLimits limits how much storage the nodes of a run may lose. The fields that name a node
@@ -110,6 +112,8 @@ func (k Params) check() error {
 		return errors.New("the cluster needs Brokers, and a number in Shards for each")
 	case c.Replicas < 1 || int(c.Replicas) > c.Brokers:
 		return errors.New("the cluster needs from 1 to Brokers Replicas")
+	case c.LogDirs < 0 || c.LogDirs > len(world.LogDirs):
+		return errors.New("a broker can have up to three LogDirs")
 	case w.Topics < 1 || w.Partitions < 1 || w.Length <= 0:
 		return errors.New("the workload needs Topics, Partitions and a Length")
 	case !slices.Contains([]Ending{"", EndByPowerCut, EndByCrash, EndByStop, EndOnFullDisks}, k.Ending):

@@ -39,6 +39,7 @@ type Params struct {
 	Journal             Journal
 	OpenAtStart         int64         // odradek.open.at.start plus one; 0: the default
 	IdleTimeout         time.Duration // odradek.rest.ms; 0: the default, which is longer than a run
+	LogDirs             int           `json:",omitzero"` // of each broker, up to three; 0: one
 	SeparateMetadataDir bool          // the metadata log is in MetadataDir, and survives the loss of the log directory
 }
 
@@ -62,11 +63,19 @@ func (k Params) Voters() (indexes []int) {
 }
 
 // Dirs returns the directories that exist on a node's disk at first.
-func (k Params) Dirs() []string {
+func (k Params) Dirs(node int) []string {
 	if k.SeparateMetadataDir {
-		return []string{world.DataDir, MetadataDir}
+		return append(k.logDirs(node), MetadataDir)
 	}
-	return []string{world.DataDir}
+	return k.logDirs(node)
+}
+
+// logDirs returns log.dirs of a node.
+func (k Params) logDirs(node int) []string {
+	if node >= k.Brokers {
+		return []string{world.DataDir}
+	}
+	return slices.Clone(world.LogDirs[:max(k.LogDirs, 1)])
 }
 
 // HasReserve reports whether each log directory has the space that a node reserves for a full
@@ -117,7 +126,7 @@ func (k Params) IdentitySettings(node int) []config.Setting {
 		config.Setting{Key: "node.id", Value: strconv.Itoa(node + 1)},
 		config.Setting{Key: "controller.quorum.voters", Value: strings.Join(voters, ",")},
 		config.Setting{Key: "controller.listener.names", Value: world.Controller},
-		config.Setting{Key: "log.dirs", Value: world.DataDir},
+		config.Setting{Key: "log.dirs", Value: strings.Join(k.logDirs(node), ",")},
 		config.Setting{Key: "odradek.reserve.bytes", Value: strconv.Itoa(reserveBytes)},
 	)
 }

@@ -19,7 +19,7 @@ func (p *partitionState) readOriginal(n *world.Node, highWatermark int64) {
 	if o == nil || o.End() >= highWatermark {
 		return
 	}
-	n.Disk().EachWritten(world.DataDir+"/"+p.name, func(name string, data []byte) {
+	n.Disk().EachWritten(p.dirOn(n), func(name string, data []byte) {
 		if _, is := baseOf(name); !is {
 			return
 		}

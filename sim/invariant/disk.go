@@ -18,10 +18,22 @@ type batch struct {
 	next  int64
 }
 
+// logDirOn returns the log directory in which a node has the partition.
+func (p *partitionState) logDirOn(n *world.Node) string {
+	var assigned env.UUID
+	if p.current != nil {
+		assigned, _ = p.current.DirOf(id(n))
+	}
+	return n.Disk().AssignedLogDirOf(p.name, assigned)
+}
+
+// dirOn returns the directory of the partition on a node.
+func (p *partitionState) dirOn(n *world.Node) string { return p.logDirOn(n) + "/" + p.name }
+
 // segments calls each for every durable segment of a partition, ordered by base offset. A swap
 // file of the cleaner takes the place of the segments that it replaces.
 func segments(n *world.Node, p *partitionState, each func(segmentID, world.DurableFile)) {
-	dir := world.DataDir + "/" + p.name
+	dir := p.dirOn(n)
 	if p.nameReused && !belongsTo(n, dir, p.topic) {
 		return
 	}
@@ -147,7 +159,9 @@ func (x *Checker) members(p *partitionState) (all []*world.Node) {
 }
 
 // mayLoseRecords reports whether replicas in this world may lose records.
-func (x *Checker) mayLoseRecords() bool { return x.storageMayBeLost || x.w.IsDamaged != nil || x.w.LosesQuorum }
+func (x *Checker) mayLoseRecords() bool {
+	return x.storageMayBeLost || x.w.IsDamaged != nil || x.w.LosesQuorum
+}
 
 // mayLackRecords reports whether a node may lack records because its files were damaged. After
 // all faults have ended this is allowed only for a process that has not restarted since the
@@ -252,7 +266,7 @@ func (p *partitionState) checkBatch(b record.Batch, n *world.Node, err *error) b
 // sync stores what that one has lost.
 func (p *partitionState) checkFailedSyncs(n *world.Node, r replicaView) error {
 	for _, file := range n.FailedSyncs() {
-		name, inLog := strings.CutPrefix(file, world.DataDir+"/"+p.name+"/")
+		name, inLog := strings.CutPrefix(file, p.dirOn(n)+"/")
 		if base, isSegment := baseOf(name); inLog && isSegment && base >= r.start {
 			return p.violation("failed-sync-ignored", "node %d appends records although a sync of %s has failed", id(n), name)
 		}

@@ -3,7 +3,6 @@ package invariant
 import (
 	"slices"
 
-	"odradek/node/env"
 	"odradek/node/storage"
 	"odradek/sim/world"
 )
@@ -17,7 +16,7 @@ type journal struct {
 // journalEnd returns the end of a partition's log after the journals are replayed on segments
 // that end at end.
 func (x *Checker) journalEnd(n *world.Node, p *partitionState, end int64) int64 {
-	for _, j := range x.journalsOf(n) {
+	for _, j := range x.journalsOf(n, p.logDirOn(n)) {
 		for _, l := range j.logs {
 			if l.TopicID != p.topic || l.Name != p.name {
 				continue
@@ -32,10 +31,16 @@ func (x *Checker) journalEnd(n *world.Node, p *partitionState, end int64) int64 
 	return end
 }
 
-// journalsOf returns the journals of a node. It reads only those that have changed.
-func (x *Checker) journalsOf(n *world.Node) []journal {
-	was, now := x.journals[n.Index()], []journal(nil)
-	n.Disk().EachDurable(world.DataDir, func(f world.DurableFile) {
+// nodeDir identifies a log directory of a node.
+type nodeDir struct {
+	node int // index
+	path string
+}
+
+// journalsOf returns the journals in a log directory of a node. It reads only those that have changed.
+func (x *Checker) journalsOf(n *world.Node, dir string) []journal {
+	was, now := x.journals[nodeDir{n.Index(), dir}], []journal(nil)
+	n.Disk().EachDurable(dir, func(f world.DurableFile) {
 		if !storage.IsJournal(f.Name) {
 			return
 		}
@@ -43,16 +48,9 @@ func (x *Checker) journalsOf(n *world.Node) []journal {
 			now = append(now, was[at])
 			return
 		}
-		logs, _ := storage.ReadJournal(f.Data, directory(n))
+		logs, _ := storage.ReadJournal(f.Data, n.Disk().DirectoryID(dir, true))
 		now = append(now, journal{f, logs})
 	})
-	x.journals[n.Index()] = now
+	x.journals[nodeDir{n.Index(), dir}] = now
 	return now
-}
-
-// directory returns the id of a node's log directory.
-func directory(n *world.Node) env.UUID {
-	text, _ := n.Disk().Durable(world.DataDir + "/meta.properties")
-	p, _ := storage.ParseMetaProperties(text)
-	return p.DirectoryID
 }

@@ -49,7 +49,7 @@ func (x *committedTransactions) read(n *world.Node, p *partitionState, highWater
 	if x.end >= highWatermark {
 		return
 	}
-	n.Disk().EachWritten(world.DataDir+"/"+p.name, func(name string, data []byte) {
+	n.Disk().EachWritten(p.dirOn(n), func(name string, data []byte) {
 		base, is := baseOf(name)
 		if !is || base >= highWatermark {
 			return

@@ -6,6 +6,7 @@ import (
 
 	"odradek/sim/campaign"
 	"odradek/sim/cluster"
+	"odradek/sim/workload"
 )
 
 // simplifyParams sets as many parameters as possible to simple values. It reports whether it
@@ -27,6 +28,8 @@ func simplifications(k campaign.Params) []func(*campaign.Params) {
 		func(k *campaign.Params) { k.Ending = "" },
 		func(k *campaign.Params) { k.Cluster.SnapshotBytes = 0 },
 		func(k *campaign.Params) { k.Cluster.OpenAtStart = 0 },
+		func(k *campaign.Params) { k.Cluster.LogDirs = 0 },
+		func(k *campaign.Params) { k.Outage = workload.Outage{} },
 		func(k *campaign.Params) { k.Cluster.PreferredLeaders = false },
 	}
 	if !k.Losses.DamagedFiles { // otherwise nodes need both to notice the damage

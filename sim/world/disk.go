@@ -25,6 +25,9 @@ type Disk struct {
 	failures []faults.Kind
 	full     bool
 
+	logDirs   []string
+	dirFaults map[string]*dirFaults // by log directory
+
 	limits    Limits
 	freeBytes int64 // while the disk is full: bytes that were deleted and can be written again
 
@@ -46,8 +49,12 @@ var errDevice = errors.New("input/output error")
 // NewDisk returns an empty disk on which these directories exist and are durable.
 func NewDisk(rng *rand.Rand, dirs ...string) *Disk {
 	d := &Disk{tree: tree{root: newDir()}, files: map[env.FileID]*handle{}, rng: rng, limits: linuxLimits}
+	d.dirFaults = map[string]*dirFaults{}
 	for _, dir := range dirs {
 		d.tree.mkdir(dir)
+		if slices.Contains(LogDirs[:], dir) {
+			d.logDirs = append(d.logDirs, dir)
+		}
 	}
 	d.syncTree()
 	return d
@@ -106,7 +113,8 @@ func (d *Disk) free(op *env.Disk, done *env.DiskDone) error {
 	if d.tree.find(op.Path, false) == nil {
 		return env.ErrNotExist
 	}
-	if done.Size = diskCapacity; d.full {
+	done.Size, done.Capacity = diskCapacity, diskCapacity
+	if d.full {
 		done.Size = d.freeBytes
 	} else if d.limits.Space > 0 {
 		done.Size = max(d.limits.Space-d.used(), 0)
@@ -127,8 +135,8 @@ func (d *Disk) takeExactly(k faults.Kind) bool {
 	return true
 }
 
-// Do executes one operation and returns its result.
-func (d *Disk) Do(op *env.Disk) *env.DiskDone {
+// execute executes one operation, without the faults of its log directory.
+func (d *Disk) execute(op *env.Disk) *env.DiskDone {
 	done := &env.DiskDone{Op: op.Op, Kind: op.Kind, File: op.File, OnDone: op.OnDone}
 	switch op.Kind {
 	case env.Nop:

@@ -135,10 +135,10 @@ func matchesTarget(t faults.Target, path string, n *inode) bool {
 	name, metadata := names[len(names)-1], strings.Contains(path, "/__cluster_metadata")
 	switch {
 	case len(names) == 1:
-		return t == faults.LogDir && "/"+path == DataDir
+		return t == faults.LogDir && isLogDir(name)
 	case n.dir:
 		return t == faults.PartitionDir && !metadata || t == faults.MetadataDir && metadata
-	case len(names) == 2 && "/"+names[0] == DataDir:
+	case len(names) == 2 && isLogDir(names[0]):
 		return t == faults.Journal && storage.IsJournal(name) || t == faults.Manifest && name == storage.ManifestFile ||
 			t == faults.Properties && name == "meta.properties"
 	case metadata:

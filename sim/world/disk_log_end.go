@@ -26,8 +26,8 @@ func (d *Disk) logEnd(topic env.UUID, dir string, enough int64, durable bool) (e
 		}
 		return n.cached
 	}
-	found := false
-	d.eachFile(DataDir+"/"+dir, durable, func(name string, n *inode) {
+	found, logDir := false, d.LogDirOf(dir)
+	d.eachFile(logDir+"/"+dir, durable, func(name string, n *inode) {
 		digits, log := strings.CutSuffix(name, ".log")
 		base, err := strconv.ParseInt(digits, 10, 64)
 		if !log || err != nil || base != end {
@@ -44,9 +44,9 @@ func (d *Disk) logEnd(topic env.UUID, dir string, enough int64, durable bool) (e
 	if !found || end >= enough {
 		return end
 	}
-	d.eachFile(DataDir, durable, func(name string, n *inode) {
+	d.eachFile(logDir, durable, func(name string, n *inode) {
 		if storage.IsJournal(name) {
-			end = journalEnd(bytes(n), d.directoryID(durable), topic, dir, end)
+			end = journalEnd(bytes(n), d.DirectoryID(logDir, durable), topic, dir, end)
 		}
 	})
 	return end
@@ -85,9 +85,9 @@ func (d *Disk) eachFile(dir string, durable bool, visit func(name string, n *ino
 	}
 }
 
-// directoryID returns the id of the log directory from its meta.properties.
-func (d *Disk) directoryID(durable bool) env.UUID {
-	n := d.tree.find(DataDir+"/meta.properties", durable)
+// DirectoryID returns the id of a log directory from its meta.properties; zero if it has none.
+func (d *Disk) DirectoryID(dir string, durable bool) env.UUID {
+	n := d.tree.find(dir+"/meta.properties", durable)
 	if n == nil || n.dir {
 		return env.UUID{}
 	}

@@ -106,6 +106,10 @@ func (n *Node) injectFault(f faults.Fault) {
 	case faults.DiskFull:
 		n.changeFullFaults(1)
 		w.afterUnlessHealed(f.Until-w.now, func() { n.changeFullFaults(-1) })
+	case faults.DirFail, faults.DirFull:
+		disk := n.disk
+		disk.changeDirFaults(f, 1)
+		w.afterUnlessHealed(f.Until-w.now, func() { disk.changeDirFaults(f, -1) })
 	case faults.DiskSlow:
 		n.diskDelay += f.Delay
 		w.afterUnlessHealed(f.Until-w.now, func() { n.diskDelay -= f.Delay })
@@ -196,6 +200,7 @@ func (w *World) Heal() {
 	for _, n := range w.nodes {
 		n.changeFullFaults(-n.fullFaults)
 		n.disk.failures, n.armed, n.failsAfter = nil, nil, 0
+		clear(n.disk.dirFaults)
 		n.disk.SetLimits(linuxLimits)
 		n.diskDelay = 0
 		n.setDrift(0)
@@ -214,7 +219,7 @@ func mayStopNode(f faults.Fault) bool {
 	if f.Kind.DamagesFiles() {
 		return !f.File.Target.IsOfPartition()
 	}
-	return slices.Contains([]faults.Kind{faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate}, f.Kind)
+	return f.Kind == faults.DirFail || slices.Contains([]faults.Kind{faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate}, f.Kind)
 }
 
 // FromNow returns a plan with its times, operations and connection numbers shifted, so

@@ -11,7 +11,7 @@ import (
 	"odradek/node/env"
 )
 
-// DataDir is the log directory of every node.
+// DataDir is the first log directory of every node.
 const DataDir = "/data"
 
 // Boot is the input of a new process of a node.
@@ -170,6 +170,9 @@ func (n *Node) Stop() {
 		p.mailboxes[0].post(env.Shutdown{})
 	}
 }
+
+// Restart stops the process cleanly, if one runs, and starts the next one.
+func (n *Node) Restart() { n.stopAndRestart(time.Millisecond, func() {}) }
 
 // Stall lets one machine, other than machine 0, handle no more events until the process ends. The
 // node notices it, as in production.

@@ -1,0 +1,96 @@
+package world
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"odradek/faults"
+	"odradek/node/env"
+)
+
+// LogDirs are the paths of a node's first, second and third log directory. Each can fail or fill up alone, as if it
+// had a disk of its own.
+var LogDirs = [...]string{DataDir, "/data2", "/data3"}
+
+// dirFaults is the state of a log directory with faults, which may overlap.
+type dirFaults struct {
+	failing, filling int   // numbers of faults
+	freeBytes        int64 // as Disk.freeBytes
+}
+
+// LogDirs returns the log directories with which the disk was created.
+func (d *Disk) LogDirs() []string { return d.logDirs }
+
+// LogDirOf returns the first log directory that has the directory of a partition; DataDir if none has.
+func (d *Disk) LogDirOf(partition string) string {
+	for _, dir := range d.logDirs {
+		if len(d.logDirs) > 1 && d.tree.find(dir+"/"+partition, false) != nil {
+			return dir
+		}
+	}
+	return DataDir
+}
+
+// AssignedLogDirOf is like LogDirOf, but prefers the log directory with an id: another one may have an old copy.
+func (d *Disk) AssignedLogDirOf(partition string, id env.UUID) string {
+	if len(d.logDirs) < 2 {
+		return DataDir
+	}
+	text := []byte(id.String()) // parsing the files would make runs slow
+	for _, dir := range d.logDirs {
+		if n := d.tree.find(dir+"/meta.properties", false); n != nil && bytes.Contains(n.cached, text) {
+			return dir
+		}
+	}
+	return d.LogDirOf(partition)
+}
+
+// IsFailing reports whether all operations in a log directory fail.
+func (d *Disk) IsFailing(dir string) bool {
+	return d.dirFaults[dir] != nil && d.dirFaults[dir].failing > 0
+}
+
+// changeDirFaults begins (1) or ends (-1) a fault of a log directory.
+func (d *Disk) changeDirFaults(f faults.Fault, change int) {
+	if len(d.logDirs) == 0 {
+		return
+	}
+	dir := d.logDirs[f.Bit%uint64(len(d.logDirs))]
+	if d.dirFaults[dir] == nil {
+		d.dirFaults[dir] = &dirFaults{}
+	}
+	x := d.dirFaults[dir]
+	if f.Kind == faults.DirFail {
+		x.failing += change
+		return
+	}
+	x.filling += change
+	if x.filling == 0 {
+		x.freeBytes = 0
+	}
+}
+
+// Do executes one operation and returns its result.
+func (d *Disk) Do(op *env.Disk) *env.DiskDone {
+	if len(d.dirFaults) == 0 {
+		return d.execute(op)
+	}
+	name, _, _ := strings.Cut(strings.TrimPrefix(d.pathOf(op), "/"), "/")
+	x := d.dirFaults["/"+name]
+	switch {
+	case x == nil:
+	case x.failing > 0:
+		pending := d.failures
+		d.failures = []faults.Kind{faults.EIO}
+		defer func() { d.failures = pending }()
+	case x.filling > 0:
+		full, freeBytes := d.full, d.freeBytes
+		d.full, d.freeBytes = true, x.freeBytes
+		defer func() { x.freeBytes, d.full, d.freeBytes = d.freeBytes, full, freeBytes }()
+	}
+	return d.execute(op)
+}
+
+// isLogDir reports whether a name in the root directory is that of a log directory.
+func isLogDir(name string) bool { return slices.Contains(LogDirs[:], "/"+name) }
