@@ -47,8 +47,13 @@ func TestARecordOfANewTypeIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) 
 	s := u.nodes[0]
 	u.expectRefusal(s, "this version of Odradek is too old")
 
-	// The metadata log reveals it, too.
 	s.stop()
+	output, _ := runBinary(t, u.older, "cluster", "recover", "--config", s.Config, "--force", "--yes")
+	if !strings.Contains(output, "too old") {
+		t.Errorf("the older binary recovers the quorum:\n%s", output)
+	}
+
+	// The metadata log reveals it, too.
 	properties := filepath.Join(s.data, "meta.properties")
 	text, err := os.ReadFile(properties)
 	must(t, err)

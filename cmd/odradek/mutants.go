@@ -32,7 +32,7 @@ var expectedMutants = []string{
 	"B27", "B28", "B29", "B31", "B32", "B35", "D1", "D2", "D4", "D5", "D9",
 	"F1", "F2", "F3", "F5", "F8", "F9", "F10", "G2", "G5", "G7",
 	"I2", "I3", "I4", "I6", "I7", "I8", "I9", "I10", "I11", "I12", "I13", "I14", "I15",
-	"U1",
+	"U1", "U2",
 }
 
 // transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.

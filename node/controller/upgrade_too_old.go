@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/quorum"
@@ -20,7 +21,7 @@ import (
 // tooOld returns the error with which this node stops. reason says what is newer.
 func tooOld(reason error) error {
 	return fmt.Errorf("this version of Odradek is too old, it supports %s up to level %d: %w. "+
-		"The files are intact. Start the node with a newer version", meta.LevelFeature, meta.LatestLevel, reason)
+		"The files are intact. Use a newer version", meta.LevelFeature, meta.LatestLevel, reason)
 }
 
 // checkRecord returns an error if the value of a metadata record needs a newer binary.
@@ -31,13 +32,19 @@ func checkRecord(value []byte) error {
 	return nil
 }
 
-// refuseNewerFormats returns an error if a directory has something that only a newer binary can read. It only
-// reads, and leaves all other errors to the steps that use the files.
+// refuseNewerFormats calls RefuseNewerFormats at a start. The partitions may be many, so they are listed only if
+// another binary has run last. Otherwise each is checked when it is opened.
 func (c *Controller) refuseNewerFormats(t *env.Task) error {
-	// The partitions may be many. They are listed only if another binary has run last; else when they are opened.
 	last, _ := c.readLastLevel(t)
-	for _, dir := range AllDirs(c.config) {
-		if err := storage.FindNewerFormat(t, dir, int16(meta.LatestLevel), last != meta.LatestLevel); err != nil {
+	return RefuseNewerFormats(t, c.config, last != meta.LatestLevel)
+}
+
+// RefuseNewerFormats returns an error if a directory of a node has something that only a newer binary can read. It
+// only reads, and leaves all other errors to the steps that use the files. It looks into the directories of
+// partitions only if withPartitions is set.
+func RefuseNewerFormats(t *env.Task, b *config.Broker, withPartitions bool) error {
+	for _, dir := range AllDirs(b) {
+		if err := storage.FindNewerFormat(t, dir, int16(meta.LatestLevel), withPartitions); err != nil {
 			return tooOld(err)
 		}
 		if err := quorum.FindNewerFormat(t, path.Join(dir, metadataLog), checkRecord); err != nil {

@@ -53,6 +53,9 @@ const (
 
 // Read surveys the files of a stopped node. It changes none of them.
 func Read(t *env.Task, b *config.Broker) (*Survey, error) {
+	if err := controller.RefuseNewerFormats(t, b, true); err != nil {
+		return nil, err
+	}
 	s := &Survey{NodeID: b.NodeID}
 	for _, dir := range controller.AllDirs(b) {
 		err := s.readDir(t, b, dir)

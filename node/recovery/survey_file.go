@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"odradek/node/meta"
 )
 
 // surveyFile is a survey on its way to another node: JSON in gzip, which has a checksum.
@@ -45,7 +47,19 @@ func Decode(file []byte) (*Survey, error) {
 	case err != nil:
 		return nil, fmt.Errorf("the file is damaged, or was not written by --save: %w", err)
 	}
-	return f.Survey, nil
+	return f.Survey, f.Survey.checkRecords()
+}
+
+// checkRecords returns an error if the metadata in a survey need a newer binary.
+func (s *Survey) checkRecords() error {
+	for _, c := range s.Copies {
+		for _, value := range c.Records {
+			if reason := meta.NeedsNewerBinary(value); reason != "" {
+				return fmt.Errorf("the metadata in the file have %s: use the odradek that wrote it", reason)
+			}
+		}
+	}
+	return nil
 }
 
 func decompress(file []byte) ([]byte, error) {

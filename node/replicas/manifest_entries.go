@@ -9,6 +9,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -28,7 +29,9 @@ func (r *Replica) newManifestEntry() storage.ExpectedLog {
 	end := min(r.partition.HighWatermark(), l.Durable())
 	h := storage.ExpectedLog{TopicID: r.key.Topic, Start: min(l.Start(), end), End: end}
 	h.CommitUnknown = h.Start == end && l.Durable() > l.Start()
-	if h.Start < end && r.s.image.Finalized(meta.LevelRecovery) && !l.StateIncomplete() {
+	// U2: a new kind of entry is written before the upgrade is finalized.
+	mayWriteEpoch := r.s.image.Finalized(meta.LevelRecovery) || mutant.On("U2")
+	if h.Start < end && mayWriteEpoch && !l.StateIncomplete() {
 		h.NextEpoch = l.Epochs().EpochAt(end-1) + 1
 	}
 	if r.log != nil {

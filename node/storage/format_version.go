@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -41,7 +42,7 @@ func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions 
 		case e.Dir && withPartitions:
 			err = findNewerName(file, t.Do(env.Disk{Kind: env.List, Path: file}).Entries)
 		case e.Name == ManifestFile:
-			err = findNewerMagic(t, file, manifestMagic)
+			err = cmp.Or(findNewerMagic(t, file, manifestMagic), findNewerEntries(t, file))
 		case !e.Dir && IsJournal(e.Name):
 			err = findNewerMagic(t, file, journalMagic)
 		}
@@ -73,6 +74,20 @@ func findNewerMagic(t *env.Task, file, magic string) error {
 	head, last := string(peek(t, file, 0, len(magic))), len(magic)-1
 	if len(head) == len(magic) && head[:last] == magic[:last] && head[last] > magic[last] && head[last] <= '9' {
 		return NewerVersion(file, int(head[last]-'0'))
+	}
+	return nil
+}
+
+// findNewerEntries checks the entries of a manifest. Those in an intact frame are not damaged.
+func findNewerEntries(t *env.Task, file string) error {
+	b, _ := ReadFile(t, file)
+	m, isIntact := ReadManifest(b[:min(len(b), manifestFrames)])
+	for b = b[min(len(b), manifestFrames):]; isIntact; {
+		var entries []byte
+		entries, b, isIntact = splitManifestFrame(b)
+		if isIntact && !m.applyEntries(entries) {
+			return fmt.Errorf("%s has an entry of an unknown kind, %w", file, ErrNewerFormat)
+		}
 	}
 	return nil
 }

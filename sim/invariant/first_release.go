@@ -4,16 +4,19 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"odradek/node/meta"
 	"odradek/node/record"
+	"odradek/node/storage"
 	"odradek/sim/world"
 )
 
 // Until an upgrade is finalized, the first release must be able to start on the files of each node. This file says
-// what commit 74741a95 can read. It uses no constants of the node, because those change with later releases.
+// what commit 74741a95 can read. Its versions are not those of the node, which change with later releases.
 
 // firstReleaseRecords has the newest version of each type of metadata record that the first release can read.
 var firstReleaseRecords = map[uint64]uint64{
@@ -52,12 +55,23 @@ func newerThanFirstRelease(name string, data []byte) string {
 		return repeatedLine(data)
 	case hasOtherMagic("ODRMNFT2"), hasOtherMagic("ODRJRNL1"):
 		return "another magic string"
+	case name == storage.ManifestFile && hasEntryWithEpoch(data):
+		return "an entry with a leader epoch"
 	case name == "quorum-state" && bytes.HasSuffix(data, []byte("}")) && !bytes.Contains(data, []byte(`"data_version":1,`)):
 		return "another data_version"
 	case strings.HasSuffix(name, ".log"), strings.HasSuffix(name, ".checkpoint"):
 		return newerRecord(data)
 	}
 	return ""
+}
+
+// hasEntryWithEpoch reports whether a manifest has an entry of kind 8.
+func hasEntryWithEpoch(file []byte) (found bool) {
+	m, _ := storage.ReadManifest(file)
+	for _, name := range slices.Sorted(maps.Keys(m.Expected)) {
+		found = found || m.Expected[name].NextEpoch > 0
+	}
+	return found
 }
 
 // repeatedLine describes the first line that meta.properties has twice.

@@ -2,6 +2,8 @@ package scenario_test
 
 import (
 	"bytes"
+	"encoding/binary"
+	"hash/crc32"
 	"path"
 	"slices"
 	"strings"
@@ -76,6 +78,12 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 		{"meta.properties", edit("odradek.version=1", "odradek.version=9"), "has the finalized level 9"},
 		{"meta.properties", edit("version=1", "version=2"), "has format version 2"},
 		{storage.ManifestFile, edit("ODRMNFT2", "ODRMNFT3"), "has format version 3"},
+		{storage.ManifestFile, func(_ *testing.T, d *world.Disk, file string) {
+			content, _ := d.Cached(file)
+			entry := []byte{99, 0, 0}
+			sum := crc32.Checksum(entry, crc32.MakeTable(crc32.Castagnoli))
+			d.WriteFile(file, slices.Concat(content, binary.BigEndian.AppendUint32([]byte{0, 0, 0, 3}, sum), entry))
+		}, "an entry of an unknown kind"},
 		{"odradek-journal-0.wal", func(_ *testing.T, d *world.Disk, file string) {
 			d.WriteFile(file, []byte("ODRJRNL2"))
 		}, "has format version 2"},
@@ -108,6 +116,22 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestANewerFileOfAPartitionIsFoundWhenItIsOpened(t *testing.T) {
+	c := newRackCluster(t)
+	c.create()
+	c.produce("a")
+	n, lines := c.w.Nodes()[1], &logCounter{}
+	c.stopNode(n)
+	n.Disk().WriteFile(world.DataDir+"/t-0/cleaner-checkpoint.v2", nil)
+	c.w.LogTo(lines)
+	c.findLeader()
+	c.produce("b") // a log that is complete is not opened
+	n.Start()
+	eventually(t, c.w, time.Minute, time.Second, "the file is reported", func() bool {
+		return lines.count("cleaner-checkpoint.v2 has format version 2, written by a newer version") > 0
+	})
 }
 
 // The first release deletes storage.LastLevelFile at its start, and does not update the copy of the vote.
