@@ -69,7 +69,7 @@ func TestARecordOfANewTypeIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) 
 }
 
 // upgrade is a cluster under load whose binaries are replaced. Nodes 1 to 3 are controllers and brokers, node 4 is
-// only a broker.
+// only a broker. Nodes 2 and 3 have two log directories.
 type upgrade struct {
 	*cluster
 	older, newer string // binaries
@@ -90,6 +90,9 @@ func startUpgrade(t *testing.T, older, newer string, from meta.Level) *upgrade {
 		properties := []string{"metadata.log.max.record.bytes.between.snapshots=3000", "odradek.storage.mark.ms=500",
 			"broker.heartbeat.interval.ms=300", "broker.session.timeout.ms=4000", "offsets.topic.num.partitions=3",
 			"transaction.state.log.num.partitions=3"}
+		if i == 1 || i == 2 {
+			properties = append(properties, "log.dirs="+t.TempDir()+","+t.TempDir())
+		}
 		if i == 3 {
 			properties = append(properties, "process.roles=broker", "listeners=PLAINTEXT://"+addr)
 		}
