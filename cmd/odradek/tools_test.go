@@ -56,7 +56,7 @@ func TestATopicWithALongNameIsDeletedAndCreatedAgain(t *testing.T) {
 	}
 	left, err := os.ReadDir(data)
 	for _, e := range left {
-		if strings.HasPrefix(e.Name(), "x") {
+		if strings.HasPrefix(e.Name(), "x") && !strings.HasSuffix(e.Name(), "-delete") { // file.delete.delay.ms
 			t.Errorf("%s is left", e.Name())
 		}
 	}
