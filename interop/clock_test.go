@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -35,20 +36,26 @@ type shiftableCluster struct {
 	dir string // has the shift of each node's clock
 }
 
-func startShiftableCluster(t *testing.T, nodes int, more ...string) *shiftableCluster {
+func shiftableBinary(t *testing.T) string {
 	binary, err := buildShiftable()
 	must(t, err)
+	return binary
+}
+
+// startShiftableCluster starts a node with each binary.
+func startShiftableCluster(t *testing.T, binaries []string, more ...string) *shiftableCluster {
 	c := &shiftableCluster{dir: t.TempDir()}
 	var addrs, controllers []string
-	for range nodes {
+	for range binaries {
 		addrs, controllers = append(addrs, freeAddr(t)), append(controllers, freeAddr(t))
 	}
 	otherBinary := func(i int) []string {
-		return []string{"env", "ODRADEK_CLOCK_SHIFT=" + c.shiftFile(i), "sh", "-c", `shift; exec "$0" "$@"`, binary}
+		return []string{"env", "ODRADEK_CLOCK_SHIFT=" + c.shiftFile(i), "sh", "-c", `shift; exec "$0" "$@"`, binaries[i]}
 	}
 	c.cluster = startClusterAt(t, addrs, controllers, otherBinary, append(more,
-		"log.retention.check.interval.ms=200", "offsets.retention.check.interval.ms=200", "offsets.topic.num.partitions=3",
-		"log.message.timestamp.type=LogAppendTime", "leader.imbalance.check.interval.seconds=1"))
+		"log.retention.check.interval.ms=200", "offsets.retention.check.interval.ms=200",
+		"offsets.topic.num.partitions=3", "log.message.timestamp.type=LogAppendTime",
+		"leader.imbalance.check.interval.seconds=1"))
 	return c
 }
 
@@ -69,7 +76,9 @@ func (c *cluster) commitIdleGroups(topic string) {
 	var offsets kadm.Offsets
 	offsets.AddOffset(topic, 0, 1, -1)
 	for _, group := range idleGroups {
-		awaitSuccess(c.t, awaitTimeout, func() error { return c.admin.CommitAllOffsets(testContext(c.t), group, offsets) })
+		awaitSuccess(c.t, awaitTimeout, func() error {
+			return c.admin.CommitAllOffsets(testContext(c.t), group, offsets)
+		})
 	}
 }
 
@@ -110,7 +119,7 @@ func (s *server) checkLogHas(text string) {
 }
 
 func TestOneWrongClockDeletesNothing(t *testing.T) {
-	c := startShiftableCluster(t, 3, fastFailureDetection...)
+	c := startShiftableCluster(t, slices.Repeat([]string{shiftableBinary(t)}, 3), fastFailureDetection...)
 	c.create("t", 3, 2, 1, 2, 3)
 	load := c.startLoad("t", 3, 1)
 	for node, x := range []struct {
@@ -124,7 +133,9 @@ func TestOneWrongClockDeletesNothing(t *testing.T) {
 			c.nodes[node].kill9()
 			c.nodes[node].startAndWait()
 		}
-		c.awaitPartitions("preferred leader", func(all []kadm.PartitionDetail) bool { return all[node].Leader == int32(node+1) }, "t")
+		c.awaitPartitions("preferred leader", func(all []kadm.PartitionDetail) bool {
+			return all[node].Leader == int32(node+1)
+		}, "t")
 		if x.shift < 0 {
 			c.commitIdleGroups("t")
 		}
@@ -156,7 +167,7 @@ func TestOneWrongClockDeletesNothing(t *testing.T) {
 
 func TestASingleNodeReportsAJumpOfItsClock(t *testing.T) {
 	address := freeAddr(t)
-	c := startShiftableCluster(t, 1, "odradek.http.address="+address)
+	c := startShiftableCluster(t, []string{shiftableBinary(t)}, "odradek.http.address="+address)
 	c.create("t", 1, 1, 1)
 	load := c.startLoad("t", 1, 1)
 	load.awaitAckedRecords(100)
@@ -176,6 +187,24 @@ func TestASingleNodeReportsAJumpOfItsClock(t *testing.T) {
 		t.Errorf("%d groups and %d replicas have expired", groups, replicas)
 	}
 	load.finish()
+}
+
+func TestRetentionWorksBesideNodesOfTheFirstRelease(t *testing.T) {
+	old, current := firstReleaseBinary(t), shiftableBinary(t)
+	for name, binaries := range map[string][]string{"one": {old, old, current}, "two": {old, current, current}} {
+		t.Run(name+" upgraded", func(t *testing.T) {
+			c := startShiftableCluster(t, binaries, "log.retention.ms=500", "odradek.initial.version=0")
+			c.create("t", 1, 1, 3) // no leader of the first release tells it the start of the log
+			must(t, c.client().ProduceSync(testContext(t), &kgo.Record{Topic: "t"}).FirstErr())
+			awaitSuccess(t, startTimeout, func() error {
+				starts, err := c.admin.ListStartOffsets(testContext(t), "t")
+				if start, _ := starts.Lookup("t", 0); start.Offset != 1 {
+					return fmt.Errorf("the log starts at %d: %v", start.Offset, err)
+				}
+				return nil
+			})
+		})
+	}
 }
 
 func TestTheReleaseBinaryIgnoresTheShiftOfItsClock(t *testing.T) {

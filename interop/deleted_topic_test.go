@@ -59,7 +59,8 @@ func TestRecordsOfATopicThatWasDeletedUnderLoadAreRestored(t *testing.T) {
 	defer stop()
 	var writer sync.WaitGroup
 	missing, progress := map[string]bool{}, make(chan struct{})
-	producer := c.client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kgo.AllowIdempotentProduceCancellation())
+	producer := c.client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0),
+		kgo.AllowIdempotentProduceCancellation())
 	writer.Go(func() {
 		produceUntilRefused(ctx, producer, func(r *kgo.Record) {
 			missing[describeRecord(r)] = true

@@ -39,14 +39,17 @@ func initProducerOnce(s *server, id string) (epoch int16, err error) {
 func TestCoordinatorsAnswerReadsAndRefuseWritesBelowTheMinimumISR(t *testing.T) {
 	const transactions, offsets = "__transaction_state", "__consumer_offsets"
 	c := startCluster(t, 3, append(fastFailureDetection, "min.insync.replicas=3", "transaction.state.log.min.isr=3",
-		"transaction.state.log.num.partitions=1", "offsets.topic.num.partitions=1", "auto.leader.rebalance.enable=false")...)
+		"transaction.state.log.num.partitions=1", "offsets.topic.num.partitions=1",
+		"auto.leader.rebalance.enable=false")...)
 	c.create("t", 1, 2, 1, 2, 3)
 	load := c.startLoad("t", 1, 1)
 	c.commitIdleGroups("t")
 	c.admin.FindTxnCoordinators(testContext(t), "x")
 	awaitISR := func(size int) {
 		for _, topic := range []string{transactions, offsets} {
-			c.awaitPartitions(fmt.Sprint("ISR of ", size), func(all []kadm.PartitionDetail) bool { return len(all[0].ISR) == size }, topic)
+			c.awaitPartitions(fmt.Sprint("ISR of ", size), func(all []kadm.PartitionDetail) bool {
+				return len(all[0].ISR) == size
+			}, topic)
 		}
 	}
 	awaitISR(3)
@@ -73,22 +76,27 @@ func TestCoordinatorsAnswerReadsAndRefuseWritesBelowTheMinimumISR(t *testing.T) 
 		t.Errorf("InitProducerId: %v", err)
 	}
 	join := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-	join.Group, join.MemberID, join.RebalanceTimeoutMillis, join.SubscribedTopicNames = "refused", "member", 10_000, []string{"t"}
+	join.Group, join.MemberID, join.RebalanceTimeoutMillis = "refused", "member", 10_000
+	join.SubscribedTopicNames = []string{"t"}
 	join.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
-	if resp, err := requestOnce[*kmsg.ConsumerGroupHeartbeatResponse](ofGroups, join); err != nil || resp.ErrorCode != kerr.CoordinatorNotAvailable.Code {
-		t.Errorf("join: %+v, %v", resp, err)
+	joined, err := requestOnce[*kmsg.ConsumerGroupHeartbeatResponse](ofGroups, join)
+	if err != nil || joined.ErrorCode != kerr.CoordinatorNotAvailable.Code {
+		t.Errorf("join: %+v, %v", joined, err)
 	}
-	if resp, err := requestOnce[*kmsg.ListTransactionsResponse](ofTransactions, kmsg.NewPtrListTransactionsRequest()); err != nil || len(resp.TransactionStates) != 1 {
-		t.Errorf("ListTransactions: %+v, %v", resp, err)
+	listed, err := requestOnce[*kmsg.ListTransactionsResponse](ofTransactions, kmsg.NewPtrListTransactionsRequest())
+	if err != nil || len(listed.TransactionStates) != 1 {
+		t.Errorf("ListTransactions: %+v, %v", listed, err)
 	}
 	describe := &kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{"x"}}
-	if resp, err := requestOnce[*kmsg.DescribeTransactionsResponse](ofTransactions, describe); err != nil || resp.TransactionStates[0].State != "Empty" {
-		t.Errorf("DescribeTransactions: %+v, %v", resp, err)
+	described, err := requestOnce[*kmsg.DescribeTransactionsResponse](ofTransactions, describe)
+	if err != nil || described.TransactionStates[0].State != "Empty" {
+		t.Errorf("DescribeTransactions: %+v, %v", described, err)
 	}
 	checkGroups := func() {
 		t.Helper()
-		if resp, err := requestOnce[*kmsg.ListGroupsResponse](ofGroups, kmsg.NewPtrListGroupsRequest()); err != nil || len(resp.Groups) != len(idleGroups) {
-			t.Errorf("ListGroups: %+v, %v", resp, err)
+		groups, err := requestOnce[*kmsg.ListGroupsResponse](ofGroups, kmsg.NewPtrListGroupsRequest())
+		if err != nil || len(groups.Groups) != len(idleGroups) {
+			t.Errorf("ListGroups: %+v, %v", groups, err)
 		}
 	}
 	checkGroups()

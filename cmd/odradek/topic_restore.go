@@ -25,9 +25,9 @@ import (
 type topicRestoreCmd struct {
 	cluster.Flags
 	Topic     string   `arg:"" help:"The topic to produce to. It must exist."`
-	Dirs      []string `arg:"" name:"directory" help:"Directories of partitions, such as orders-0.<id>.<time>-delete; one for each partition."`
+	Dirs      []string `arg:"" name:"directory" help:"One directory for each partition: <topic>-<partition>..."`
 	Append    bool     `help:"Produce to partitions that have records, too."`
-	BatchSize int32    `help:"Maximum size of a batch in bytes; at most max.message.bytes of the topic." default:"1048588"`
+	BatchSize int32    `help:"Maximum size of a batch in bytes: max.message.bytes of the topic." default:"1048588"`
 }
 
 // partitionDirName matches the end of a partition's directory name, also after a node has renamed it.
@@ -79,7 +79,8 @@ func partitionsOfDirs(dirs []string) (partitions []int32, _ error) {
 			return nil, fmt.Errorf("%s: %w", dir, err)
 		}
 		if other, found := seen[index]; found {
-			return nil, fmt.Errorf("%s and %s are both partition %d: name only one, of replicas the largest", other, dir, index)
+			return nil, fmt.Errorf("%s and %s are both partition %d: name only one, of replicas the largest",
+				other, dir, index)
 		}
 		seen[index], partitions = dir, append(partitions, int32(index))
 	}
@@ -98,7 +99,8 @@ func (c *topicRestoreCmd) checkTopic(ctx context.Context, cl *kgo.Client, partit
 	}
 	for _, index := range partitions {
 		if int(index) >= len(topic.Leaders) {
-			return fmt.Errorf("topic %s has %d partitions: partition %d does not exist", c.Topic, len(topic.Leaders), index)
+			return fmt.Errorf("topic %s has %d partitions: partition %d does not exist",
+				c.Topic, len(topic.Leaders), index)
 		}
 		if end, _ := ends.Lookup(c.Topic, index); end.Offset > 0 && !c.Append {
 			return fmt.Errorf("%s-%d has records already: restore to a new topic, or add --append", c.Topic, index)

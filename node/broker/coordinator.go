@@ -108,7 +108,8 @@ func (c *partitionCoordinator) Send(m coordinator.Message, done func(kmsg.Respon
 
 // AppendRejected logs why changes are refused.
 func (c *partitionCoordinator) AppendRejected(reason error) {
-	c.shard.Out.Logf(env.Warn, "%s: the log cannot be written now (%v). Its consumer groups or transactions can be read; changes and offset commits are refused", c.replica.Path(), reason)
+	c.shard.Out.Logf(env.Warn, "%s: the log cannot be written now (%v). Its consumer groups or transactions "+
+		"can be read; changes and offset commits are refused", c.replica.Path(), reason)
 }
 
 // LoadFailed logs the error, and has damaged records repaired.

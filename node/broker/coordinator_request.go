@@ -68,7 +68,9 @@ func (q coordinatorRequest) handle(c *partitionCoordinator, from int, reply func
 		reply(q.errorResponse(kerr.NotCoordinator))
 		return
 	}
-	req := coordinator.Request{Caller: q.Caller, SeesTopic: c.shard.topicFilter(q.From), Body: q.Req, Access: accessOf(q.Req)}
+	req := coordinator.Request{
+		Caller: q.Caller, SeesTopic: c.shard.topicFilter(q.From), Body: q.Req, Access: accessOf(q.Req),
+	}
 	c.Handle(coordinator.RequestID{Machine: from, Number: q.ID}, req, func(resp kmsg.Response, reason *kerr.Error) {
 		if reason != nil {
 			resp = q.errorResponse(reason)

@@ -66,8 +66,8 @@ func (k *clockCheck) tick() {
 	if isDue {
 		k.jumps++
 		k.jumpedUntil = k.c.Now.Mono + jumpDelay
-		k.c.Out.Logf(env.Warn, "the clock of this machine has jumped by %v, to %s. Nothing expires by the new time until other nodes "+
-			"confirm it or, without other nodes, for %v. If it is wrong, set the clock",
+		k.c.Out.Logf(env.Warn, "the clock of this machine has jumped by %v, to %s. Nothing expires by the "+
+			"new time until other nodes confirm it or, without other nodes, for %v. If it is wrong, set the clock",
 			roundedMillis(own-before), time.UnixMilli(k.c.SystemClock()).UTC().Format(time.RFC3339), jumpDelay)
 	}
 	if k.version != k.c.image.Version() {
@@ -131,7 +131,8 @@ func (k *clockCheck) beginRound() {
 		k.count(true)
 	}
 	for _, p := range k.peers {
-		machine.SendPeerRequest(&k.c.Machine, p.via, machine.NoVersion, machine.ClockRequest{Address: p.address}, func(r machine.ClockReading) {
+		req := machine.ClockRequest{Address: p.address}
+		machine.SendPeerRequest(&k.c.Machine, p.via, machine.NoVersion, req, func(r machine.ClockReading) {
 			if k.round != round {
 				return
 			}
@@ -185,15 +186,17 @@ func (k *clockCheck) report(r *clockRound) {
 	isWrong := k.vote.isConfirmed() && !machine.ClocksAgree(r.own, k.vote.time.Latest)
 	if isWrong && !k.isWrong {
 		out.Logf(env.Error, "the clock of this machine is wrong by %v, compared with a majority of the nodes. "+
-			"This node uses their time. Set the clock, and check its synchronization (NTP)", roundedMillis(r.own-k.vote.time.Latest))
+			"This node uses their time. Set the clock, and check its synchronization (NTP)",
+			roundedMillis(r.own-k.vote.time.Latest))
 	}
 	if !isWrong && k.isWrong && k.vote.isConfirmed() {
 		out.Logf(env.Info, "the clock of this machine agrees with the other nodes again")
 	}
 	isPaused := !k.vote.isConfirmed() && r.nodes > 1 && r.uptime >= majorityWait
 	if isPaused && !k.isPaused {
-		out.Logf(env.Warn, "the time is not confirmed: the clocks of %d of %d nodes could be read, and too few of them agree. Records and "+
-			"offsets expire late or not at all. Start the other nodes, or set their clocks", len(r.others)+1, r.nodes)
+		out.Logf(env.Warn, "the time is not confirmed: the clocks of %d of %d nodes could be read, "+
+			"and too few of them agree. Records and offsets expire late or not at all. "+
+			"Start the other nodes, or set their clocks", len(r.others)+1, r.nodes)
 	}
 	if k.isPaused && k.vote.isConfirmed() {
 		out.Logf(env.Info, "the time is confirmed again")

@@ -44,8 +44,10 @@ func (v *clockVote) needed(r *clockRound, isComplete bool) int {
 	switch {
 	case !isComplete || read >= majority:
 		return majority
-	case r.nodes < 3 || r.withoutClock > 0:
+	case r.nodes < 3 || read+r.withoutClock == r.nodes:
 		return read
+	case r.withoutClock > 0: // a node that is down has a clock if it has shown it before
+		return max(read, min(v.agreedBy, majority))
 	case r.uptime >= majorityWait && v.agreedBy < majority:
 		return max(read, 2)
 	}
@@ -67,7 +69,7 @@ func (v *clockVote) count(r *clockRound, isComplete bool) (agree bool) {
 		earliest, latest = offsets[len(offsets)-needed], offsets[needed-1]
 		agree = machine.ClocksAgree(earliest, latest)
 	}
-	isPossible := !hasEnough || (v.agreed >= earliest-machine.ClockTolerance && v.agreed <= latest+machine.ClockTolerance)
+	isPossible := !hasEnough || machine.ClocksAgree(v.agreed, min(max(v.agreed, earliest), latest))
 	switch {
 	case agree:
 		v.agreed, v.agreedBy = latest, needed

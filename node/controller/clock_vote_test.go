@@ -31,7 +31,8 @@ func TestTheTimeAfterRoundsOfClocks(t *testing.T) {
 		"two of five, at the start":  {[]clockRound{{nodes: 5, others: []int64{0}}}, unknown, 0},
 		"two of five, later":         {[]clockRound{{nodes: 5, others: []int64{0}, uptime: majorityWait}}, 0, 0},
 		"nodes of the first release": {[]clockRound{{nodes: 3, withoutClock: 1}}, 0, 0},
-		"a second node joins":        {[]clockRound{{nodes: 1, own: day}, {nodes: 2, own: day, others: []int64{0}}}, 0, day},
+		"an upgraded one restarts":   {[]clockRound{agreed, {nodes: 3, own: day, withoutClock: 1}}, 0, 0},
+		"a second node joins":        {[]clockRound{{nodes: 1}, {nodes: 2, others: []int64{day}}}, 0, day},
 		"a single node jumps":        {[]clockRound{{nodes: 1}, {nodes: 1, own: day, hasJumped: true}}, 0, day},
 		"and stays there":            {[]clockRound{{nodes: 1}, {nodes: 1, own: day}}, day, day},
 	} {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"sort"
 	"time"
 
 	"odradek/node/env"
@@ -23,7 +24,7 @@ type deletedDirs struct {
 	c          *Controller
 	kept       []logdir.DeletedDir // the first to be removed first
 	isChecking bool                // the timer is set, or its task runs
-	missed     map[env.UUID]int64  // topics whose deletion was replayed before the shards started, with their delays in ms
+	missed     map[env.UUID]int64  // delays in ms of the topics that were deleted before the shards started
 }
 
 // deletedDirsInterval is how often the kept directories are checked.
@@ -32,7 +33,7 @@ const deletedDirsInterval = 500 * time.Millisecond
 // KeepDeleted removes a directory later.
 func (c *Controller) KeepDeleted(dir logdir.DeletedDir) {
 	d := c.deletedDirs
-	at, _ := slices.BinarySearchFunc(d.kept, dir.Until, func(x logdir.DeletedDir, until int64) int { return cmp.Compare(x.Until, until) })
+	at := sort.Search(len(d.kept), func(i int) bool { return d.kept[i].Until > dir.Until })
 	d.kept = slices.Insert(d.kept, at, dir)
 	d.schedule()
 }
@@ -65,7 +66,8 @@ func (d *deletedDirs) removeDue(t *env.Task) error {
 			if hasRoom[logDir] {
 				continue
 			}
-			t.Out().Logf(env.Warn, "%s is removed before the end of file.delete.delay.ms, because the disk is full", dir.Path)
+			t.Out().Logf(env.Warn, "%s is removed before the end of file.delete.delay.ms, because the disk is full",
+				dir.Path)
 		}
 		if err := removeDeletedDir(t, dir.Path); err != nil {
 			return err
@@ -102,7 +104,8 @@ func removeDeletedDir(t *env.Task, dir string) error {
 		return err
 	}
 	if err != nil {
-		t.Out().Logf(env.Warn, "cannot delete %s, which belongs to a deleted partition: %v. Delete it by hand, or the next start tries again", dir, err)
+		t.Out().Logf(env.Warn, "cannot delete %s, which belongs to a deleted partition: %v. "+
+			"Delete it by hand, or the next start tries again", dir, err)
 	}
 	return nil
 }
@@ -150,10 +153,12 @@ func (d *deletedDirs) rename(t *env.Task, startup *logdir.Startup, name string, 
 	until := logdir.RemovalTime(t.Now(), delay)
 	kept, err := storage.RenameToDeleted(t, path.Join(logDir, name), env.NewUUID(c.rand), until)
 	if err != nil {
-		t.Out().Logf(env.Warn, "partition %s was deleted while this broker was down: %v. Delete its directory by hand", name, err)
+		t.Out().Logf(env.Warn, "partition %s was deleted while this broker was down: %v. "+
+			"Delete its directory by hand", name, err)
 		return
 	}
-	t.Out().Logf(env.Info, "partition %s was deleted while this broker was down. Its files stay in %s for %d ms", name, kept, delay)
+	t.Out().Logf(env.Info, "partition %s was deleted while this broker was down. Its files stay in %s for %d ms",
+		name, kept, delay)
 	delete(startup.PartitionDirs, name)
 	delete(startup.ManifestTopics, name)
 	c.UpdateManifest(logdir.ManifestEntries{Dir: logDir, Entries: storage.DeletedEntry(name)})

@@ -37,7 +37,8 @@ func (d loadWaiter) Done(err error) {
 		r.fail(err)
 	default:
 		p := r.newReplayer(r.state)
-		task := r.m.Start(func(t *env.Task) error { return p.replayTo(t, r.loadedEnd) }, func(err error) { r.loaded(p.next, err) })
+		replayAll := func(t *env.Task) error { return p.replayTo(t, r.loadedEnd) }
+		task := r.m.Start(replayAll, func(err error) { r.loaded(p.next, err) })
 		if !r.active && !r.ended {
 			r.task = task
 		}

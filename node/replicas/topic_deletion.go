@@ -42,7 +42,8 @@ func (r *Replica) deleteLog(t *env.Task, delay int64) error {
 	}
 	t.Out().Send(machine.ControllerIndex, logdir.DeletedDir{LogDir: r.dir.Path, Path: kept, Until: until})
 	if err == nil {
-		t.Out().Logf(env.Info, "partition %s is deleted. Its files stay in %s for %d ms (file.delete.delay.ms)", r.name(), kept, delay)
+		t.Out().Logf(env.Info, "partition %s is deleted. Its files stay in %s for %d ms (file.delete.delay.ms)",
+			r.name(), kept, delay)
 	}
 	return err
 }

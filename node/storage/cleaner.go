@@ -159,7 +159,8 @@ func (c *cleaning) run() error {
 // recovery point, and below the last stable offset that a restart would find.
 func (c *cleaning) selectSegments() ([]*segment, error) {
 	l, config := c.l, c.l.opts.Config
-	if s := l.active(); c.MayRoll && s != nil && s.size > 0 && s.firstTimestamp >= 0 && c.t.Now().Earliest()-config.MaxCompactionLagMs > s.firstTimestamp {
+	overdue := c.t.Now().Earliest() - config.MaxCompactionLagMs
+	if s := l.active(); c.MayRoll && s != nil && s.size > 0 && s.firstTimestamp >= 0 && s.firstTimestamp < overdue {
 		l.roll(c.t.Out())
 	}
 	if err := l.loadTimestamps(c.t); err != nil {

@@ -26,7 +26,8 @@ func withWrongClocks(rng *rand.Rand, k Params, plan faults.Plan) faults.Plan {
 			plan = append(plan, faults.Fault{Kind: faults.Crash, On: node, At: at, Delay: 20 * time.Millisecond})
 		}
 		if rng.IntN(2) == 0 {
-			plan = append(plan, faults.Fault{Kind: faults.Clock, On: node, At: at + world.RandomBelow(rng, length/2), Delay: -shift})
+			end := at + world.RandomBelow(rng, length/2)
+			plan = append(plan, faults.Fault{Kind: faults.Clock, On: node, At: end, Delay: -shift})
 		}
 	}
 	return plan

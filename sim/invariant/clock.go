@@ -2,14 +2,13 @@ package invariant
 
 import (
 	"fmt"
-	"time"
 
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/sim/world"
 )
 
-// maxClockError is by how many ms the time of a node may be wrong: it may agree with a clock that agrees with a right one.
+// maxClockError is by how many ms a node's time may be wrong: it may agree with a clock that agrees with a right one.
 const maxClockError = 2 * machine.ClockTolerance
 
 // checkTime checks the time of a shard's last step, in a cluster of three or more nodes in which a majority of the
@@ -33,10 +32,10 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 	}
 	truth, knowsTime := x.w.WallClock(), now.Earliest() > 0
 	if ahead := now.Earliest() - truth; ahead > maxClockError {
-		return fmt.Errorf("expires-early: node %d deletes by a time that is %v ahead", id(n), time.Duration(ahead)*time.Millisecond)
+		return fmt.Errorf("expires-early: node %d deletes by a time that is %d ms ahead", id(n), ahead)
 	}
 	if behind := truth - now.Wall; behind > maxClockError && knowsTime {
-		return fmt.Errorf("stores-old-time: node %d stores a time that is %v behind", id(n), time.Duration(behind)*time.Millisecond)
+		return fmt.Errorf("stores-old-time: node %d stores a time that is %d ms behind", id(n), behind)
 	}
 	return nil
 }

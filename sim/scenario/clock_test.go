@@ -64,7 +64,8 @@ func initRequest(id string) *kmsg.InitProducerIDRequest {
 // initProducer returns the next epoch of a transactional id.
 func (g *groupCluster) initProducer(id string) (epoch int16) {
 	g.t.Helper()
-	g.request(0, &kmsg.FindCoordinatorRequest{Version: 4, CoordinatorType: 1, CoordinatorKeys: []string{id}}) // creates the topic
+	find := &kmsg.FindCoordinatorRequest{Version: 4, CoordinatorType: 1, CoordinatorKeys: []string{id}}
+	g.request(0, find) // creates the topic
 	g.atSomeNode(initRequest(id), func(resp kmsg.Response) bool {
 		epoch = resp.(*kmsg.InitProducerIDResponse).ProducerEpoch
 		return resp.(*kmsg.InitProducerIDResponse).ErrorCode == 0

@@ -60,7 +60,8 @@ func TestTransactionsAreReadButNotChangedBelowTheMinimumISR(t *testing.T) {
 		t.Errorf("listed: %+v", listed)
 	}
 	describe := &kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{"old"}}
-	if x := g.atOnce(at, describe).(*kmsg.DescribeTransactionsResponse).TransactionStates[0]; x.ErrorCode != 0 || x.ProducerEpoch != 0 {
+	x := g.atOnce(at, describe).(*kmsg.DescribeTransactionsResponse).TransactionStates[0]
+	if x.ErrorCode != 0 || x.ProducerEpoch != 0 {
 		t.Errorf("described: %+v", x)
 	}
 	g.startAll()
@@ -74,7 +75,8 @@ func TestGroupsAreReadButNotChangedBelowTheMinimumISR(t *testing.T) {
 	g.commit("g", 1, "")
 	at := g.coordinator("g")
 	g.killFollowerDuring(at, commitRequest("g", 2, ""))
-	if code := g.atOnce(at, joinRequest("g", "")).(*kmsg.JoinGroupResponse).ErrorCode; code != kerr.CoordinatorNotAvailable.Code {
+	code := g.atOnce(at, joinRequest("g", "")).(*kmsg.JoinGroupResponse).ErrorCode
+	if code != kerr.CoordinatorNotAvailable.Code {
 		t.Errorf("JoinGroup: %v", kerr.ErrorForCode(code))
 	}
 	if listed := g.atOnce(at, kmsg.NewPtrListGroupsRequest()).(*kmsg.ListGroupsResponse); len(listed.Groups) != 1 {
@@ -84,7 +86,8 @@ func TestGroupsAreReadButNotChangedBelowTheMinimumISR(t *testing.T) {
 	if x := g.atOnce(at, describe).(*kmsg.DescribeGroupsResponse).Groups[0]; x.State != "Empty" {
 		t.Errorf("described: %+v", x)
 	}
-	if x := g.atOnce(at, fetchOffsetsRequest("g")).(*kmsg.OffsetFetchResponse).Groups[0]; x.ErrorCode != 0 || x.Topics[0].Partitions[0].Offset != 1 {
+	x := g.atOnce(at, fetchOffsetsRequest("g")).(*kmsg.OffsetFetchResponse).Groups[0]
+	if x.ErrorCode != 0 || x.Topics[0].Partitions[0].Offset != 1 {
 		t.Errorf("fetched: %+v", x)
 	}
 }
@@ -97,7 +100,9 @@ func TestAMemberDoesNotTimeOutWhileItsRequestsAreRefused(t *testing.T) {
 	g.runFor(4 * time.Second) // the node has left the ISR
 	sync := kmsg.NewPtrSyncGroupRequest()
 	sync.Version, sync.Group, sync.MemberID, sync.Generation = 3, "g", joined.MemberID, joined.Generation
-	sync.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: joined.MemberID, MemberAssignment: []byte("all")}}
+	sync.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{
+		{MemberID: joined.MemberID, MemberAssignment: []byte("all")},
+	}
 	if code := g.atOnce(at, sync).(*kmsg.SyncGroupResponse).ErrorCode; code != kerr.CoordinatorNotAvailable.Code {
 		t.Fatalf("SyncGroup: %v", kerr.ErrorForCode(code))
 	}

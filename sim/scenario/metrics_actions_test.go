@@ -204,12 +204,14 @@ func accessActions(t metricTest) {
 func clockActions(t metricTest) {
 	c := newRackCluster(t.T)
 	shift := func(node int, by time.Duration) func() {
-		return c.thenWait(func() { c.w.ScheduleFaults(c.w.FromNow(faults.Plan{{Kind: faults.Clock, On: node, Delay: by}})) })
+		plan := faults.Plan{{Kind: faults.Clock, On: node, Delay: by}}
+		return c.thenWait(func() { c.w.ScheduleFaults(c.w.FromNow(plan)) })
 	}
 	c.runFor(5 * time.Second)
-	t.expect(c.w, shift(0, time.Hour), readings{metrics.ClockJumps: 1, metrics.ClockOffset: up, metrics.ClockConfirmed: 0})
+	t.expect(c.w, shift(0, time.Hour), readings{metrics.ClockJumps: 1, metrics.ClockOffset: up})
 	c.w.Nodes()[0].Kill()
 	c.w.Nodes()[1].Kill()
-	t.expect(c.w, c.thenWait(c.thenWait(c.w.Nodes()[0].Start)), readings{metrics.ClockConfirmed: 0}) // only node 3 knows better
+	// The new process has two clocks that differ.
+	t.expect(c.w, c.thenWait(c.thenWait(c.w.Nodes()[0].Start)), readings{metrics.ClockConfirmed: 0})
 	t.expect(c.w, c.thenWait(c.w.Nodes()[1].Start), readings{metrics.ClockConfirmed: 2})
 }

@@ -120,7 +120,8 @@ func (l *Log) batches() iter.Seq2[record.Batch, error] {
 			})
 			isTorn := i == len(l.segments)-1 && errors.Is(err, io.ErrUnexpectedEOF)
 			if err != nil && !isTorn {
-				yield(nil, fmt.Errorf("%s is damaged at offset %d: %w. Use the directory of another replica", name, next, err))
+				yield(nil, fmt.Errorf("%s is damaged at offset %d: %w. Use the directory of another replica",
+					name, next, err))
 				return
 			}
 			if !goesOn {

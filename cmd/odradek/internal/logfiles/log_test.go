@@ -20,7 +20,8 @@ func segment(t *testing.T, base int64, words string) (file []byte) {
 		}
 		b.Append(record.Record{Timestamp: 1, Value: []byte(word)})
 		batch, err := b.Build()
-		if kind, isMarker := map[string]record.ControlType{"commit": record.Commit, "abort": record.Abort}[word]; isMarker {
+		markers := map[string]record.ControlType{"commit": record.Commit, "abort": record.Abort}
+		if kind, isMarker := markers[word]; isMarker {
 			var marker record.Validated
 			marker, err = record.NewMarkerBatch(b.ProducerID, 0, kind, 0, 1)
 			batch = marker.Batch
