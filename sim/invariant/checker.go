@@ -3,12 +3,10 @@ package invariant
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/sim/campaign"
-	"odradek/sim/hostile"
 	"odradek/sim/world"
 )
 
@@ -166,15 +164,11 @@ type partitionState struct {
 	transactions     committedTransactions
 	original         *OriginalLog // nil: the topic is not compacted
 	wasCleaned       bool         // a replica has a batch that compaction has changed
+	mayLoseCommitted bool         // the guarantees do not cover the partition, see notePremises
 }
 
-// violation returns an error that begins with the name of the violated invariant. It returns nil for a topic of
-// the hostile client, whose configs need not meet the premises of the invariants: it may be compacted, or
-// acknowledge records before they are synced.
+// violation returns an error that begins with the name of the violated invariant.
 func (p *partitionState) violation(name, format string, args ...any) error {
-	if strings.HasPrefix(p.name, hostile.OwnPrefix) {
-		return nil
-	}
 	return fmt.Errorf("%s: %s: %s", name, p.name, fmt.Sprintf(format, args...))
 }
 
@@ -184,9 +178,6 @@ func (x *Checker) partition(k partitionKey, topic string) *partitionState {
 	if p == nil {
 		name := fmt.Sprintf("%s-%d", topic, k.index)
 		p = &partitionState{partitionKey: k, name: name, states: map[int32]*meta.Partition{}, leaders: map[int32]processID{}, batches: map[int64]batch{}, readTo: map[segmentID]readPosition{}, comparedTo: map[segmentID]readPosition{}}
-		if isCompacted(topic) {
-			p.original = &OriginalLog{}
-		}
 		x.partitions[k] = p
 		x.markReusedName(p)
 		x.inOrder = append(x.inOrder, p)

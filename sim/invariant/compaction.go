@@ -1,16 +1,9 @@
 package invariant
 
 import (
-	"odradek/node/meta"
 	"odradek/node/record"
-	"odradek/sim/workload"
 	"odradek/sim/world"
 )
-
-// isCompacted reports whether the replicas of a topic may have different batches.
-func isCompacted(topic string) bool {
-	return topic == workload.CompactedTopic || meta.HasCoordinators(topic)
-}
 
 // readOriginal adds the records below a replica's high watermark to the original log. It is called
 // when they are committed, so that no replica has compacted them yet.

@@ -177,7 +177,8 @@ func (x *Checker) mayLackRecords(n *world.Node) bool {
 // nodes may lose storage, one such node is enough; but a node whose files were never damaged
 // must have all records.
 func (x *Checker) checkCommitted(p *partitionState) error {
-	if p.start >= p.highestWatermark || !x.topicExists(p) { // followers may delete a topic before its leader does
+	// Followers may delete a topic before its leader does.
+	if p.start >= p.highestWatermark || p.mayLoseCommitted || !x.topicExists(p) {
 		return nil
 	}
 	holding, lacking, end, healthy := 0, int32(0), int64(0), false
@@ -203,7 +204,7 @@ func (x *Checker) compareLogs() error {
 			continue // a directory without a topic id may be that of a new topic with the same name
 		}
 		for _, n := range x.members(p) {
-			if x.mayLackRecords(n) {
+			if p.mayLoseCommitted || x.mayLackRecords(n) {
 				continue
 			}
 			if err := x.compareLog(n, p); err != nil {

@@ -19,8 +19,10 @@ func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
 		x.NewestImage, x.version = im, im.Version()
 	}
 	for t := range im.Topics() {
+		configs := im.Configs(meta.ResourceTopic, t.Name).Map()
 		for i := range t.Partitions {
 			p := x.partition(partitionKey{t.ID, t.Partitions[i].Index}, t.Name)
+			x.notePremises(p, configs)
 			if err := x.checkState(n, im, p, &t.Partitions[i]); err != nil {
 				return err
 			}

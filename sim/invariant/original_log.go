@@ -71,7 +71,7 @@ func (o *OriginalLog) IsReplaced(offset int64) bool {
 // CompactedCopy checks the batches of a copy of an OriginalLog, in order. A record may be missing only
 // if it is
 //
-//	aborted, or replaced by a later visible record
+//	aborted, without a key, or replaced by a later visible record
 //	a tombstone, and the copy has no earlier record of its key
 //	a marker, and the copy has no batch of its transaction
 //
@@ -139,7 +139,7 @@ func (c *CompactedCopy) checkMissing(r *OriginalRecord) error {
 	case r.IsMarker && c.open[r.ProducerID]:
 		return fmt.Errorf("the marker at offset %d is missing, but its transaction has a batch", r.Offset)
 	case r.IsMarker:
-	case r.IsAborted, r.IsVisible && c.original.IsReplaced(r.Offset):
+	case r.IsAborted, r.Key == nil, r.IsVisible && c.original.IsReplaced(r.Offset):
 		c.Removed++
 		return nil
 	case r.Value != nil || !r.IsVisible:

@@ -89,12 +89,12 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 	x.count(Truncations, r.end < s.ends[p.partitionKey])
 	s.ends[p.partitionKey] = r.end
 	x.count(IdleLogs, r.closed && r.end > r.start)
-	if r.closed && !x.mayLoseRecords() && r.end > r.start {
+	if r.closed && !x.mayLoseRecords() && !p.mayLoseCommitted && r.end > r.start {
 		if end := x.durableEnd(n, p); end != r.end {
 			return p.violation("changed-at-rest", "node %d has closed its log and takes it to end at %d, but it ends at %d", id(n), r.end, end)
 		}
 	}
-	if r.cutsBelowWatermark > 0 {
+	if r.cutsBelowWatermark > 0 && !p.mayLoseCommitted {
 		return p.violation("cut-below-high-watermark", "node %d has truncated committed records; its log ends at %d", id(n), r.end)
 	}
 	if !r.truncating && (r.highWatermark < r.start || r.highWatermark > r.end) {
@@ -106,7 +106,7 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 		}
 	}
 	switch {
-	case !x.w.NothingDeleted:
+	case !x.w.NothingDeleted || p.mayLoseCommitted:
 		p.start = max(p.start, r.start)
 	case r.start > 0 && (r.isLeader || p.current != nil && slices.Contains(p.current.ISR, id(n))):
 		return p.violation("log-start-moved", "the log of node %d, which is in sync, begins at %d, but no records were deleted", id(n), r.start)

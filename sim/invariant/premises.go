@@ -1,0 +1,26 @@
+package invariant
+
+import (
+	"strconv"
+	"strings"
+
+	"odradek/sim/hostile"
+)
+
+// notePremises derives from the configs of a topic which invariants hold for one of its partitions. What a config
+// has allowed may have happened, and so it stays allowed when the config changes again:
+//
+//	cleanup.policy has compact                      replicas may lack what compaction removes
+//	flush.messages > 1, or unclean leader election  committed records may be lost and replaced
+//
+// Those about metadata, leaders and high watermarks always hold.
+func (x *Checker) notePremises(p *partitionState, all map[string]string) {
+	if p.original == nil && strings.Contains(strings.ToLower(all["cleanup.policy"]), "compact") {
+		p.original = &OriginalLog{}
+	}
+	flushMessages, _ := strconv.ParseInt(strings.TrimSpace(all["flush.messages"]), 10, 64)
+	isUnclean := strings.EqualFold(strings.TrimSpace(all["unclean.leader.election.enable"]), "true")
+	// The loss budget does not wait for the replicas of the hostile client's topics, which may be single ones.
+	isOutsideBudget := x.mayLoseRecords() && strings.HasPrefix(p.name, hostile.OwnPrefix)
+	p.mayLoseCommitted = p.mayLoseCommitted || flushMessages > 1 || isUnclean || isOutsideBudget
+}
