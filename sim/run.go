@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -52,6 +53,9 @@ func Run(seed uint64, o RunOptions) Verdict {
 	budget := campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {
 		v.Faults++
+		if name := campaign.FaultName(f); !slices.Contains(v.FaultNames, name) {
+			v.FaultNames = append(v.FaultNames, name)
+		}
 		r.mark(markOf(f.Kind), f.String())
 	}
 	r.reportSituations(o.OnSituation)

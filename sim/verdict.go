@@ -40,11 +40,12 @@ type Verdict struct {
 	VirtualTime   time.Duration
 	Steps         uint64
 	Events        uint64
-	ProcessStarts int    // by all nodes
-	Faults        int    // faults that happened
-	StorageLosses int    // how often a node lost storage
-	OverBudget    string // why more storage was lost than the campaign allows; "": it was not
-	FoundInside   bool   // found by the Inspector, not by clients
+	ProcessStarts int      // by all nodes
+	Faults        int      // faults that happened
+	FaultNames    []string // of these faults, each once (campaign.FaultName)
+	StorageLosses int      // how often a node lost storage
+	OverBudget    string   // why more storage was lost than the campaign allows; "": it was not
+	FoundInside   bool     // found by the Inspector, not by clients
 	Coverage      map[string]int
 }
 

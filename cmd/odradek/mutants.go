@@ -90,7 +90,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"D10", "every replica must lose the same records, which no campaign allows; a test of node/storage finds it"},
 	{"E22", "found only after 165 seeds with transactions: the coordinator must move during the markers of a last epoch; a test of node/txn finds it"},
 	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; a test of node/coordinator finds it"},
-	{"E33", "runs with damaged files have no transactions; a test of node/storage finds it"},
+	{"E33", "a .txnindex must be lost on a replica that later leads; a test of node/storage finds it"},
 	{"E34", "found at seed 1880 with transactions: the coordinator must lack a new topic for a whole transaction; a test of node/txn finds it"},
 	{"E35", "found at seed 7912 with transactions: the flipped bit must be in the entry at which a short read ends; a test of node/storage finds it"},
 	{"E36", "a repaired replica must lead or serve a consumer; a scripted test of sim/scenario finds it"},

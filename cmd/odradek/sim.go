@@ -40,7 +40,7 @@ type simCmd struct {
 	Logs     bool   `group:"output" help:"Print the log lines of the nodes."`
 	Trace    bool   `group:"output" help:"Print every event and effect."`
 	Hashes   bool   `group:"output" help:"Print each seed's hashes: of its trace, and of the messages within its nodes."`
-	Coverage bool   `group:"output" help:"Print how often the runs reached each rare situation."`
+	Coverage bool   `group:"output" help:"Print how often the runs reached each rare situation, and each pair of a feature and a fault."`
 
 	Speed   string `group:"speed" help:"Measure the speed on one core under a load: light, heavy or all." enum:",light,heavy,all" default:"" placeholder:"LOAD"`
 	Profile string `group:"speed" help:"Write a CPU profile." placeholder:"FILE"`

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"odradek/sim"
+	"odradek/sim/campaign"
 	"odradek/sim/search"
 )
 
@@ -25,6 +26,7 @@ type sweep struct {
 	progress *progress
 	results  results
 	coverage map[string]int
+	pairs    campaign.Pairs
 	storage  lossTally
 	outcome  sim.Outcome // of the first failure
 }
@@ -52,7 +54,8 @@ func (c *simCmd) runSeeds(spec runSpec) error {
 		// A later signal ends the process at once. One that follows immediately is a copy, as timeout(1) sends it.
 		context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
 	}
-	s := &sweep{flags: c, spec: spec, coverage: map[string]int{}, results: newResults(spec, seeds)}
+	s := &sweep{flags: c, spec: spec, coverage: map[string]int{}, pairs: campaign.Pairs{}}
+	s.results = newResults(spec, seeds)
 	s.progress = newProgress("seeds", seeds.count(), c.Seed == nil && !c.Logs && !c.Trace && !c.Hashes)
 	err = s.run(ctx, seeds)
 	s.progress.clear()
@@ -116,6 +119,7 @@ func (s *sweep) add(v timedVerdict) error {
 	}
 	s.storage.add(v.Verdict)
 	s.results.add(v, spec)
+	s.pairs.Add(v.Params, v.FaultNames)
 	for situation, n := range v.Coverage {
 		s.coverage[situation] += n
 	}
@@ -149,7 +153,15 @@ func (s *sweep) printSummary() {
 			fmt.Printf("%8d  %s\n", s.coverage[situation], situation)
 		}
 	}
+	if s.flags.Coverage || len(r.Runs) >= minRunsForPairs {
+		fmt.Fprint(os.Stderr, s.pairs.Table(s.spec.Campaign.Possibilities(s.spec.Forced, sampleForPairs)))
+	}
 }
+
+const (
+	minRunsForPairs = 100  // a shorter sweep prints the pairs of features and faults only with --coverage
+	sampleForPairs  = 1000 // seeds that are drawn to find the impossible pairs
+)
 
 // runGuided yields the verdicts of a guided search that has as many runs as there are seeds. It uses one core.
 func runGuided(spec runSpec, seeds seedRange) iter.Seq[timedVerdict] {

@@ -30,7 +30,8 @@ func newLogWithTransactions(t *testing.T) *damagedLog {
 	for i := range 34 {
 		id, epoch := int64(2*(i%2)), int16(i/2)
 		if epoch > 0 {
-			add(record.NewMarkerBatch(id, epoch, []record.ControlType{record.Abort, record.Commit}[epoch%2], 0, d.now.Wall))
+			kind := []record.ControlType{record.Abort, record.Commit}[epoch%2]
+			add(record.NewMarkerBatch(id, epoch, kind, 0, d.now.Wall))
 		}
 		if i >= 32 {
 			continue

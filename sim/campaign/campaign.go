@@ -95,7 +95,9 @@ func (c Campaign) drawBase(rng *rand.Rand) Params {
 		k = drawDefault(rng)
 	}
 	k.Campaign = c
-	k.Workload.RemoveGroups()
+	if c.ExceedsGuarantees() {
+		k.Workload.RemoveGroups()
+	}
 	if c == BitRot {
 		k.setBitRot(rng)
 	}

@@ -11,10 +11,9 @@ import (
 	"odradek/sim/world"
 )
 
-// drawFileDamage damages files in a quarter of the default runs that have faults and replicas
-// but no groups. Groups are excluded because their offsets topic has min.insync.replicas=1.
+// drawFileDamage damages files in a quarter of the default runs that have faults and replicas.
 func (k *Params) drawFileDamage(rng *rand.Rand) {
-	if k.Campaign != Default || !k.Faults || k.Cluster.Replicas < 2 || k.Workload.HasGroups() || rng.IntN(4) > 0 {
+	if k.Campaign != Default || !k.Faults || k.Cluster.Replicas < 2 || rng.IntN(4) > 0 {
 		return
 	}
 	k.Workload.Admin.KeepMinISR, k.Workload.Admin.DeleteRecordsEvery, k.Workload.Retention = true, 0, 0

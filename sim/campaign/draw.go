@@ -13,8 +13,7 @@ import (
 )
 
 // Forced is what a run must have even if its seed does not draw it. What is missing is drawn from separate random
-// streams, so that the other draws of the seed stay the same. Only damaged files are left out, if a forced
-// workload conflicts with them.
+// streams, so that the other draws of the seed stay the same.
 type Forced struct {
 	Workloads []string // names, see workload.Options
 	Journal   bool
@@ -56,14 +55,13 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	if forced.Journal && k.Cluster.Journal.Bytes == 0 {
 		k.Cluster.Journal.Bytes = world.OneOf(env.RandStream(seed, 0, "a journal always"), journalSizes[:]...)
 	}
-	withDamage := k.Conditions()
-	withDamage.LosesStorage = true
-	if name, _ := forced.conflict(withDamage); name == "" {
-		k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
-	}
+	k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
 	k.fitToDisaster()
+	if c == BitRot && k.Workload.HasGroups() { // their clients wait for the repair of a damaged batch
+		k.Cluster.ScrubInterval = 100 * time.Millisecond
+	}
 	if k.Faults && c == Default && !k.Losses.DamagedFiles {
 		k.Triggers = env.RandStream(seed, 0, "triggers").IntN(2) == 0
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"odradek/faults"
@@ -12,6 +13,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/storage"
 	"odradek/sim/cluster"
+	"odradek/sim/hostile"
 	"odradek/sim/workload"
 	"odradek/sim/world"
 )
@@ -203,10 +205,29 @@ func (l *LossBudget) isRepaired(im *meta.Image, place int) bool {
 		id := im.Topic(name).ID
 		if slices.Contains(p.Replicas, int32(place)+1) {
 			dir := fmt.Sprintf("%s-%d", name, p.Index)
-			all = all && n.Disk().HasAllBelow(id, dir, l.clients.KnownEnd(name, id, p.Index))
+			end := l.clients.KnownEnd(name, id, p.Index)
+			if all && meta.HasCoordinators(name) {
+				end = l.commonEnd(id, dir, p)
+			}
+			all = all && n.Disk().HasAllBelow(id, dir, end)
 		}
 	})
 	return all
+}
+
+// commonEnd returns the offset below which all replicas that have lost nothing have all records. It is at least
+// the high watermark if they are in the ISR. No client knows that of a coordinator's partition.
+func (l *LossBudget) commonEnd(topic env.UUID, dir string, p *meta.Partition) int64 {
+	var ends []int64
+	for _, id := range p.Replicas {
+		if !l.lostNodes[int(id)-1] {
+			ends = append(ends, l.w.Nodes()[id-1].Disk().DurableEnd(topic, dir))
+		}
+	}
+	if len(ends) == 0 {
+		return 0
+	}
+	return slices.Min(ends)
 }
 
 // isReregistered reports whether the node is registered with the log directories that it has now.
@@ -226,11 +247,13 @@ func (l *LossBudget) isOutsideISR(im *meta.Image) bool {
 	return outside
 }
 
-// eachPartition calls visit for each partition that the clients use, or for all partitions if
-// files are damaged.
+// eachPartition calls visit for each partition that the clients use, also through a coordinator, or
+// for all partitions if files are damaged. Those of the hostile client have any number of replicas,
+// and never count.
 func (l *LossBudget) eachPartition(im *meta.Image, visit func(name string, p *meta.Partition)) {
 	for t := range im.Topics() {
-		if l.limits.DamagedFiles || slices.Contains(l.clients.TopicNames(), t.Name) {
+		isUsed := meta.HasCoordinators(t.Name) || slices.Contains(l.clients.TopicNames(), t.Name)
+		if isUsed || (l.limits.DamagedFiles && !strings.HasPrefix(t.Name, hostile.OwnPrefix)) {
 			for i := range t.Partitions {
 				visit(t.Name, &t.Partitions[i])
 			}

@@ -62,7 +62,7 @@ const (
 // Conditions returns what the workloads must know about the run.
 func (k Params) Conditions() workload.Conditions {
 	return workload.Conditions{
-		Cluster: k.Cluster, InCampaign: k.Campaign != Default && !k.Campaign.losesQuorum(), LosesStorage: k.Losses.AllowLoss(),
+		Cluster: k.Cluster, Small: k.Small, LosesStorage: k.Losses.AllowLoss(),
 		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot, Restarts: k.Ending != "",
 	}
 }
@@ -74,8 +74,10 @@ func (k Params) Settings(node int) []config.Setting {
 		all = slices.DeleteFunc(all, func(s config.Setting) bool { return s.Key == cluster.RetentionCheckKey })
 	}
 	if k.Losses.DamagedFiles {
-		all = append(all, cluster.Millis("odradek.storage.mark.ms", 100*time.Millisecond),
-			cluster.Number("min.insync.replicas", int64(k.Cluster.MinISR)))
+		all = append(all, cluster.Millis("odradek.storage.mark.ms", 100*time.Millisecond))
+	}
+	if k.Losses.DamagedFiles || (k.Losses.AllowLoss() && k.Workload.HasGroups()) { // T2 for committed offsets
+		all = append(all, cluster.Number("min.insync.replicas", int64(k.Cluster.MinISR)))
 	}
 	return all
 }

@@ -11,6 +11,7 @@ import (
 // timeouts. It has as many faults per node as other runs, and takes a fraction of their time.
 func (k *Params) makeSmall(rng *rand.Rand) {
 	k.Small, k.Faults = true, true
+	k.Workload.RemoveGroups()
 	k.Workload.Topics, k.Workload.Partitions = 1, 1+rng.Int32N(2)
 	k.Workload.Length = time.Duration(1500+rng.IntN(1500)) * time.Millisecond
 	k.Workload.Log.Producers, k.Workload.Log.Consumers = k.Workload.Log.Producers[:1], k.Workload.Log.Consumers[:1]

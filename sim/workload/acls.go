@@ -33,7 +33,6 @@ type aclParams struct {
 func (aclParams) define() definition {
 	return definition{
 		help:     "ACLs that are granted and revoked",
-		conflict: onlyWithDefaultFaults,
 		draw:     drawACLs,
 		settings: aclSettings,
 		phases:   func(d *Driver) phases { return phases{start: func() { d.changeACLs(0) }} },

@@ -35,13 +35,8 @@ type keyWriterParams struct {
 
 func (compactionParams) define() definition {
 	return definition{
-		help: "a compacted topic",
-		conflict: func(c Conditions) string {
-			if c.ExceedsGuarantees {
-				return "its checks assume that no committed record is lost"
-			}
-			return ""
-		},
+		help:     "a compacted topic",
+		conflict: onlyWithinGuarantees,
 		draw:     drawCompaction,
 		settings: compactionSettings,
 		phases: func(d *Driver) phases {
@@ -57,11 +52,11 @@ func (compactionParams) define() definition {
 	}
 }
 
-// drawCompaction adds a compacted topic to a fifth of the runs of the default campaign.
-func drawCompaction(k *Params, seed uint64, c Conditions, always bool) {
+// drawCompaction adds a compacted topic to a fifth of the runs.
+func drawCompaction(k *Params, seed uint64, _ Conditions, always bool) {
 	const ms = time.Millisecond
 	rng := env.RandStream(seed, 0, "compaction")
-	if (rng.IntN(5) > 0 || c.InCampaign) && !always {
+	if rng.IntN(5) > 0 && !always {
 		return
 	}
 	k.Compaction = compactionParams{

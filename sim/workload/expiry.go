@@ -22,7 +22,7 @@ const expiryCheckInterval = 50 * time.Millisecond
 func (expiryParams) define() definition {
 	return definition{
 		help:     "producer ids, offsets or records that expire",
-		conflict: onlyWithDefaultFaults,
+		conflict: onlyWithinGuarantees,
 		draw:     drawExpiry,
 		settings: expirySettings,
 		phases:   expiryPhases,

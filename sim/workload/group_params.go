@@ -22,7 +22,7 @@ type groupsParams struct {
 func (groupsParams) define() definition {
 	return definition{
 		help:     "consumer groups of both protocols",
-		conflict: onlyWithDefaultFaults,
+		conflict: onlyWithinGuarantees,
 		draw: func(k *Params, seed uint64, _ Conditions, always bool) {
 			if always {
 				k.ensureGroups(seed)
@@ -38,7 +38,7 @@ func (groupsParams) define() definition {
 func (k Params) HasGroups() bool { return len(k.Groups.Groups) > 0 }
 
 // DrawGroups adds groups to a third of the runs. Unlike other optional workloads they are drawn together with the
-// cluster, because they rule out damaged files.
+// cluster.
 func (k *Params) DrawGroups(rng *rand.Rand) {
 	if rng.IntN(3) == 0 {
 		k.Groups = drawGroups(rng)

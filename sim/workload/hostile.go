@@ -25,7 +25,7 @@ type hostileParams struct {
 func (hostileParams) define() definition {
 	return definition{
 		help:     "a tenant who sends extreme and malformed requests",
-		conflict: onlyWithDefaultFaults,
+		conflict: onlyWithinGuarantees,
 		draw:     drawHostile,
 		settings: aclSettings,
 		phases:   func(d *Driver) phases { return phases{start: d.startHostileClient} },

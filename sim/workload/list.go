@@ -119,23 +119,21 @@ func Options() (all []Option) {
 	return all
 }
 
-// onlyWithDefaultFaults is the conflict of workloads whose checks assume the faults of the default campaign.
-func onlyWithDefaultFaults(c Conditions) string {
-	switch {
-	case c.InCampaign:
-		return "its checks are written for the default campaign"
-	case c.LosesStorage:
-		return "its checks assume that no storage is lost"
+// onlyWithinGuarantees is the conflict of workloads whose checks need all committed records.
+func onlyWithinGuarantees(c Conditions) string {
+	if c.ExceedsGuarantees {
+		return "its checks assume that no committed record is lost"
 	}
 	return ""
 }
 
 // Draw adds the optional workloads of a seed, and those that forced names. It leaves out those that conflict with
-// the conditions.
+// the conditions, and in a small run all that are not forced.
 func (k *Params) Draw(seed uint64, c Conditions, forced []string) {
 	for _, e := range slices.Backward(entries) {
-		if e.draw != nil && e.conflictWith(c) == "" {
-			e.draw(k, seed, c, slices.Contains(forced, e.name))
+		isForced := slices.Contains(forced, e.name)
+		if e.draw != nil && e.conflictWith(c) == "" && (isForced || !c.Small) {
+			e.draw(k, seed, c, isForced)
 		}
 	}
 }

@@ -105,6 +105,11 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 	if c.params.Version >= 5 {
 		f.LogStart = x.LogStartOffset
 	}
+	if c.conditions.FlipsRecords && c.Driver.params.HasGroups() && !keepIntactBatches(x, p.position) {
+		c.history.Corrupt(p.fetchID, c.now(), "the first batch is damaged")
+		p.seeked = true
+		return
+	}
 	next, aborted := p.position, newAbortedFilter(x)
 	for b, err := range record.Batches(x.RecordBatches) {
 		if err != nil {
@@ -158,6 +163,25 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 	p.position, p.highWatermark = next, max(p.highWatermark, x.HighWatermark)
 	c.noteEnd(p.topicPartition, x.HighWatermark)
 	c.history.OKFetch(p.fetchID, c.now(), f)
+}
+
+// keepIntactBatches cuts the records of a response off before the first damaged batch, so that it is fetched again
+// until it is repaired. Groups and transactions cannot skip it: it may be a marker, or must be processed exactly once.
+// It reports false if that is the first batch, which must contain the offset from.
+func keepIntactBatches(x *kmsg.FetchResponseTopicPartition, from int64) bool {
+	size := 0
+	for b, err := range record.Batches(x.RecordBatches) {
+		if err != nil {
+			break // the size limit cut off the last batch
+		}
+		isNext := b.BaseOffset() == from || (size == 0 && b.BaseOffset() < from && from < b.NextOffset())
+		if !isNext || record.Check(b) != nil {
+			x.RecordBatches = x.RecordBatches[:size]
+			return size > 0
+		}
+		size, from = size+len(b), b.NextOffset()
+	}
+	return true
 }
 
 // resetOffset moves the cursor to the start of the log after OFFSET_OUT_OF_RANGE.

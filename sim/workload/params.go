@@ -22,7 +22,7 @@ type Params struct {
 // Conditions are what workloads must know about the cluster and the faults of their run.
 type Conditions struct {
 	Cluster           cluster.Params
-	InCampaign        bool // a campaign other than the default one selects the faults
+	Small             bool // the run has only the basic workloads, and those that are forced
 	LosesStorage      bool // nodes may lose disks or files
 	ExceedsGuarantees bool // committed records may be lost
 	FlipsRecords      bool // bits of records flip, also those of leader epochs, which no checksum covers

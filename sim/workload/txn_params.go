@@ -25,7 +25,7 @@ type txnParams struct {
 func (txnParams) define() definition {
 	return definition{
 		help:     "transactions, also with the offsets of groups",
-		conflict: onlyWithDefaultFaults,
+		conflict: onlyWithinGuarantees,
 		draw:     drawTransactions,
 		settings: transactionSettings,
 		phases: func(d *Driver) phases {

@@ -27,7 +27,6 @@ type upgradeParams struct {
 func (upgradeParams) define() definition {
 	return definition{
 		help:     "an upgrade that is finalized during the run",
-		conflict: onlyWithDefaultFaults,
 		draw:     drawUpgrade,
 		settings: func(Params, cluster.Params) []config.Setting {
 			return []config.Setting{cluster.Number("odradek.initial.version", int64(meta.LevelFirstRelease))}

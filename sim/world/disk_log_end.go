@@ -2,6 +2,7 @@ package world
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +16,11 @@ import (
 // both as processes see it and after a power cut.
 func (d *Disk) HasAllBelow(topic env.UUID, dir string, end int64) bool {
 	return d.logEnd(topic, dir, end, false) >= end && d.logEnd(topic, dir, end, true) >= end
+}
+
+// DurableEnd returns the offset up to which the disk would have all records of a partition after a power cut.
+func (d *Disk) DurableEnd(topic env.UUID, dir string) int64 {
+	return d.logEnd(topic, dir, math.MaxInt64, true)
 }
 
 // logEnd returns the offset up to which the disk has all records of a partition without a gap,

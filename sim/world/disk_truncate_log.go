@@ -21,7 +21,7 @@ func (d *Disk) truncateLog(bit uint64) {
 	var logs []syncedRange
 	total := uint64(0)
 	walk(d.tree.root, "", true, func(path string, n *inode) {
-		if n.dir && !strings.Contains(path, "/__") {
+		if n.dir && !strings.Contains(path, "/__cluster_metadata") {
 			for _, m := range syncedRanges(n) {
 				logs = append(logs, m)
 				total += m.size

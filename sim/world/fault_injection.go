@@ -164,7 +164,7 @@ func (p *process) resume(count int) {
 
 // isPartitionLog reports whether a file holds records of a partition, not of the metadata log.
 func isPartitionLog(path string) bool {
-	return strings.HasSuffix(path, ".log") && !strings.Contains(path, "/__")
+	return strings.HasSuffix(path, ".log") && !strings.Contains(path, "/__cluster_metadata")
 }
 
 // changeFullFaults changes the number of faults that make the disk full. They may overlap.
