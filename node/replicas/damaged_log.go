@@ -3,6 +3,7 @@ package replicas
 import (
 	"errors"
 	"path"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -19,7 +20,7 @@ import (
 //	log stops, or cannot be opened -> log directory there? -- no --> offline
 //	      |                                    | yes
 //	      |    files missing: opened again with what is left
-//	      `--> files damaged: renamed, and an empty log instead, if there are other replicas
+//	      `--> files damaged: renamed, and an empty log instead, if other replicas have taken over
 
 // maxRecoveries is how often one process replaces the replica of a partition.
 const maxRecoveries = 5
@@ -40,7 +41,9 @@ func (r *Replica) handleLogFailure(reason error) {
 	case !storage.IsDamage(reason) || mutant.On("H5"): // H5: one damaged partition takes the directory offline
 		s.reportDir(r.dir, reason)
 	case r.predecessor.recoveries == maxRecoveries:
-		s.Out.Logf(env.Error, "%s is offline: %v. Its files were recovered %d times. Delete the directory and restart the node to copy it from other replicas", r.Path(), reason, maxRecoveries)
+		s.Out.Logf(env.Error, "%s is offline: %v. Its files were recovered %d times. "+
+			"If the partition has a leader, stop the node, move the directory out of the log directory, and start the node to copy the records. "+
+			"If it has none, keep the directory: it may be the last copy", r.Path(), reason, maxRecoveries)
 		r.partition.MarkStorageLost()
 		r.reportLoss()
 		log, held := r.log, r.newManifestEntry()
@@ -70,13 +73,39 @@ func (r *Replica) abandonLog(t *env.Task, log *storage.Log, held storage.Expecte
 func (r *Replica) recoverLog(reason error) {
 	s := r.s
 	r.checkDir(func() {
-		sole, next := len(r.partition.State().Replicas) == 1, "The missing records are copied from other replicas"
-		if sole {
+		next := "The missing records are copied from other replicas"
+		if len(r.partition.State().Replicas) == 1 {
 			next = "There is no other replica to copy the missing records from"
 		}
 		s.Out.Logf(env.Error, "%s: files are missing or damaged: %v. %s", r.Path(), reason, next)
-		s.replaceReplica(r, errors.Is(reason, env.ErrNotExist) || sole)
+		isMissing := errors.Is(reason, env.ErrNotExist)
+		if r.log == nil && !isMissing && len(r.partition.State().Replicas) > 1 { // opening it again would fail again
+			r.partition.MarkStorageLost()
+			r.reportLoss()
+			r.setAsideOnceRedundant()
+			return
+		}
+		s.replaceReplica(r, isMissing || !r.isRedundant())
 	})
+}
+
+// setAsideOnceRedundant replaces the replica by one without files, as soon as others have taken over.
+func (r *Replica) setAsideOnceRedundant() {
+	switch {
+	case r.removalReason != nil || r.s.stopping:
+	case r.isRedundant():
+		r.s.replaceReplica(r, false)
+	default:
+		r.s.After(tickPeriod, r.setAsideOnceRedundant)
+	}
+}
+
+// isRedundant reports whether the partition does not depend on the files of this replica: it has a
+// leader, and this replica is in neither ISR nor ELR. Until then the accident that damaged them may have
+// hit all replicas, and their intact part may be the last copy.
+func (r *Replica) isRedundant() bool {
+	state := r.partition.State()
+	return state.Leader >= 0 && !slices.Contains(slices.Concat(state.ISR, state.ELR), r.s.staticConfig.NodeID)
 }
 
 // checkDir calls then if the log directory of the replica exists. Otherwise the directory goes

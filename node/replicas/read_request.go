@@ -211,6 +211,10 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 		return
 	}
 	res.HighWatermark, res.LastStable, res.LogStart = r.partition.HighWatermark(), r.partition.LastStable(), r.partition.Log().Start()
+	if j.request.Reader.ReplicaID == repairReplicaID && res.describeDamage(r, p.Offset) {
+		finish()
+		return
+	}
 	if res.PreferredReplica, res.HasPreferred = j.s.preferredReadReplica(r, &j.request.Reader, p.Offset); res.HasPreferred || res.setDivergence(r, p) {
 		finish()
 		return

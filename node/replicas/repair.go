@@ -25,7 +25,7 @@ const (
 	repairPeriod      = time.Second
 	repairTimeout     = 10 * time.Second // for a response
 	repairFetchBytes  = 8 << 20          // maximum of one fetch
-	maxRepairBytes    = 256 << 20        // maximum of one damaged range
+	maxRepairBytes    = 256 << 20        // a larger range is repaired in several parts
 	maxStoreAttempts  = 100              // to write the records, while the log is busy
 	repairLogInterval = 60               // one of so many failures is logged
 	maxRepairRounds   = 3                // of all other replicas, until a leader that cannot lead gives up
@@ -63,6 +63,7 @@ type rangeRepair struct {
 	records  []byte
 	next     int64 // next offset to be fetched
 	lostFrom int64 // no replica has records from this offset on; -1: not known
+	lostTo   int64 // no replica has the records of the range before this offset; 0: not known
 }
 
 // startRepair starts the repair of a range from the replica whose turn it is.
@@ -124,11 +125,9 @@ func (m *rangeRepair) fetch() {
 			err = m.handle(resp.(*kmsg.FetchResponse))
 		}
 		switch {
-		case err == errMissingRecords && len(m.records) > 0: // the source has only the beginning
-			m.store(maxStoreAttempts)
-		case err != nil:
+		case err != nil && len(m.records) == 0:
 			m.fail(err)
-		case m.next >= m.damaged.To:
+		case err != nil, m.next >= m.damaged.To, len(m.records) > maxRepairBytes: // all of it, or the beginning
 			m.store(maxStoreAttempts)
 		default:
 			m.fetch()
@@ -140,7 +139,6 @@ func (m *rangeRepair) fetch() {
 var (
 	errUnexpectedResponse = errors.New("the response does not match the request")
 	errMissingRecords     = fmt.Errorf("%w: the replica does not have them", storage.ErrRepairMismatch)
-	errTooManyRecords     = fmt.Errorf("%w: there are too many to repair them in place", storage.ErrRepairMismatch)
 )
 
 // handle collects the batches of a response. If it has none, the source lacks them or does not know
@@ -156,6 +154,8 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 	switch {
 	case p.ErrorCode == kerr.OffsetOutOfRange.Code:
 		return errMissingRecords
+	case p.ErrorCode == kerr.CorruptMessage.Code && p.DivergingEpoch.EndOffset > m.next:
+		return &storage.DamagedError{Range: storage.Range{From: m.next, To: p.DivergingEpoch.EndOffset}}
 	case p.ErrorCode != 0:
 		return errorFromCode(p.ErrorCode)
 	case p.DivergingEpoch.EndOffset >= 0:
@@ -174,19 +174,16 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 		}
 		m.records, m.next = append(m.records, b...), b.NextOffset()
 	}
-	switch {
-	case m.next <= before:
+	if m.next <= before {
 		return errMissingRecords
-	case len(m.records) > maxRepairBytes:
-		return errTooManyRecords
 	}
 	return nil
 }
 
 // write writes the records to the log, which verifies them.
 func (m *rangeRepair) write(t *env.Task) error {
-	if m.lostFrom >= 0 {
-		return m.replica.log.ReplaceLost(t, m.damaged)
+	if m.lostTo > 0 {
+		return m.replica.log.ReplaceLost(t, m.damaged, m.lostTo)
 	}
 	return m.replica.log.Repair(t, m.damaged, m.records)
 }
@@ -214,10 +211,10 @@ func (m *rangeRepair) store(attempts int) {
 // finish ends the repair of a range and starts the next one.
 func (m *rangeRepair) finish() {
 	r, s := m.replica, m.repairer.s
-	r.repair, r.failedRepairs, r.unfitRepairs = nil, 0, 0
-	if m.lostFrom >= 0 {
+	r.repair, r.failedRepairs, r.unfitRepairs, r.sourceGaps = nil, 0, 0, nil
+	if m.lostTo > 0 {
 		r.partition.FailWaiters(kerr.KafkaStorageError) // the lost records may be theirs
-		if m.replaceLost() {
+		if m.lostFrom >= 0 && m.replaceLastLost() {
 			return
 		}
 	} else {
@@ -250,35 +247,30 @@ func (m *rangeRepair) fail(err error) {
 	}
 	state, rounds := r.partition.State(), maxRepairRounds*len(r.repairSources())
 	leads := state.Leader == s.staticConfig.NodeID
-	isLost := r.unfitRepairs >= rounds && r.partition.HasOnlyCopy(m.damaged.From, r.unfitSince)
+	isNewGap := m.noteGap(err)
+	commonEnd, isDamagedEverywhere := m.commonGap()
+	isLost := (leads && isDamagedEverywhere) || (r.unfitRepairs >= rounds && r.partition.HasOnlyCopy(m.damaged.From, r.unfitSince))
+	hasSuccessor := len(state.ISR)+len(state.ELR) > 1
 	// What a member of the ELR lacks was never committed. The records after it must not be committed either,
 	// and a producer's retry must not be taken for a duplicate. H15: the leader keeps them.
 	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= r.partition.HighWatermark() && !mutant.On("H15")
 	switch {
 	case r.partition.HasLostStorage():
-	case r.unfitRepairs >= rounds && !leads && state.Leader >= 0:
+	case r.unfitRepairs >= rounds && m.source == state.Leader && errors.Is(err, storage.ErrRepairMismatch):
 		r.handleLogFailure(fmt.Errorf("records %d to %d cannot be repaired: %w", m.damaged.From, m.damaged.To-1, err)) // the leader has all committed records
-	case leads && (r.log.StateIncomplete() && r.failedRepairs >= rounds || r.unfitRepairs >= rounds && len(state.ISR) > 1 || isUncommitted):
+	case isLost && isDamagedEverywhere && !isUncommitted:
+		m.replaceLost(commonEnd)
+	case leads && (r.log.StateIncomplete() && r.failedRepairs >= rounds && hasSuccessor || r.unfitRepairs >= rounds && len(state.ISR) > 1 || isUncommitted):
 		s.Out.Logf(env.Error, "%s: no other replica has the damaged records. This replica leaves the ISR and copies the log of the next leader", r.Path())
 		r.partition.MarkStorageLost()
 		r.s.owner.ReplicaChanged(r)
 		r.reportLoss()
 	case isLost:
 		m.lostFrom = m.damaged.From
-		m.replaceLost()
+		m.replaceLastLost()
+	case leads && isNewGap:
+		m.repairer.startRepair(r, m.damaged) // from the next source, without waiting for the next period
 	}
-}
-
-// replaceLost replaces the last damaged range that no replica has. It returns false if there is none.
-func (m *rangeRepair) replaceLost() bool {
-	r, all := m.replica, m.replica.log.DamagedRanges()
-	if len(all) == 0 || all[len(all)-1].From < m.lostFrom {
-		return false
-	}
-	m.damaged, r.repair = all[len(all)-1], m
-	r.s.Out.Logf(env.Error, "%s: records %d to %d are lost: they are damaged, and no other replica has them. Consumers skip these offsets", r.Path(), m.damaged.From, m.damaged.To-1)
-	m.store(maxStoreAttempts)
-	return true
 }
 
 // BrokerAddress returns the address of a broker's listener for other brokers, or "" if it is not

@@ -59,6 +59,8 @@ type Options struct {
 	// the offset that is known to have been synced is then marked when the log is opened, and the
 	// records after it are kept. Otherwise the log is truncated at the damage.
 	Repairable bool
+
+	syncedBelow int64 // a journal shows that the records before this offset were synced in the segments
 }
 
 // Log is the log of one partition. Its methods are called only from the steps of its shard.

@@ -64,7 +64,7 @@ func (r *recovery) skipDamage(s *segment, at, size int64) (int64, error) {
 func (r *recovery) canMarkDamage() bool {
 	l := r.l
 	// B12 (NATS 7549): all records after a flipped bit are dropped.
-	return l.opts.Repairable && l.end < max(l.recoveryPoint.offset, l.highWatermark, l.opts.Expected.End) && !mutant.On("B12")
+	return l.opts.Repairable && l.end < max(l.recoveryPoint.offset, l.highWatermark, l.opts.Expected.End, l.opts.syncedBelow) && !mutant.On("B12")
 }
 
 // markDamaged marks a range past the recovery point, and continues the log after it.

@@ -78,7 +78,7 @@ func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int6
 	if d.From < l.Compacted() && !mutant.On("C12") { // C12: a repair brings back records that compaction has removed
 		return 0, fmt.Errorf("%w: %w", ErrRepairMismatch, errCompacted)
 	}
-	next, last := d.From, l.epochs.EpochAt(d.From-1)
+	next, last, hasEmpty := d.From, l.epochs.EpochAt(d.From-1), false
 	for b, err := range record.Batches(records) {
 		if err == nil {
 			err = record.Check(b)
@@ -90,14 +90,16 @@ func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int6
 			return 0, fmt.Errorf("%w: at offset %d: %w", ErrRepairMismatch, next, err)
 		}
 		next, last = b.NextOffset(), max(last, b.PartitionLeaderEpoch())
+		hasEmpty = hasEmpty || b.IsSparse()
 	}
 	_, damaged := l.intactLimit(d.To, d.To+1)
 	switch {
-	case next == d.From || next < d.To && s.damaged[len(s.damaged)-1].Range != d.Range:
+	case next == d.From:
 		return 0, fmt.Errorf("%w: they end at offset %d", ErrRepairMismatch, next)
 	case next < d.To:
 	case d.To < l.end && damaged == nil && last > l.epochs.EpochAt(d.To):
 		return 0, fmt.Errorf("%w: they end in leader epoch %d", ErrRepairMismatch, last)
+	case hasEmpty: // the other replica has lost the records too, see ReplaceLost
 	case d.endPosition != s.size && d.position != d.endPosition && d.endPosition-d.position != int64(len(records)):
 		return 0, fmt.Errorf("%w: they have %d bytes instead of %d", ErrRepairMismatch, len(records), d.endPosition-d.position)
 	}

@@ -8,25 +8,26 @@ import (
 
 // ReplaceLost replaces a damaged range, whose records no replica has any more, by empty batches, so
 // that followers can copy the records after it. Consumers skip the offsets. A producer whose batch
-// was lost gets no duplicate result for it any more. The range must be the last damaged one of its
-// segment. Errors are those of Repair.
-func (l *Log) ReplaceLost(t *env.Task, damaged Range) error {
+// was lost gets no duplicate result for it any more. Only the records before the offset end are
+// replaced. Errors are those of Repair.
+func (l *Log) ReplaceLost(t *env.Task, damaged Range, end int64) error {
+	lost := Range{damaged.From, end}
 	s, d := l.findDamage(damaged)
 	if s == nil {
 		return nil
 	}
 	return l.runRepair(t, s, func(t *env.Task) error {
 		if !mutant.On("D10") { // D10: retries of lost batches count as duplicates
-			l.producers.forget(d.Range)
+			l.producers.forget(lost)
 			if err := l.removeSnapshotsAfter(t, d.From); err != nil {
 				return err
 			}
 		}
-		records, err := l.emptyBatches(d.Range)
+		records, err := l.emptyBatches(lost)
 		if err != nil {
 			return err
 		}
-		return l.replaceSegment(t, s, d, records, d.To)
+		return l.replaceSegment(t, s, d, records, end)
 	})
 }
 

@@ -14,8 +14,14 @@ import (
 const repairSuffix = ".mend" + tmpSuffix
 
 // replaceSegment gives a segment a new file, with records in place of a damaged range. The range
-// remains damaged from the offset end on, and must then be the last one of the segment.
+// remains damaged from the offset end on.
 func (l *Log) replaceSegment(t *env.Task, s *segment, d damagedRange, records []byte, end int64) error {
+	growth := int64(len(records)) - (d.endPosition - d.position)
+	if growth != 0 && s.damaged[len(s.damaged)-1].Range != d.Range { // after a crash the saved positions would be wrong
+		if err := doInOrder(t, env.Disk{Kind: env.Remove, Path: l.path(damageFile)}, env.Disk{Kind: env.SyncDir, Path: l.opts.Dir}); err != nil {
+			return err
+		}
+	}
 	file, path := t.Out().NewFile(), l.path(fileName(s.base, repairSuffix))
 	if err := l.writeReplacement(t, s, d, records, file, path); err != nil {
 		t.Do(env.Disk{Kind: env.Close, File: file}) // it may not be open
@@ -31,11 +37,16 @@ func (l *Log) replaceSegment(t *env.Task, s *segment, d damagedRange, records []
 	_, current := l.findDamage(d.Range) // a full disk may have truncated the log meanwhile
 	d.missingFromState = d.missingFromState || current.missingFromState
 	old := s.file
-	s.file, s.size = file, s.size+int64(len(records))-(d.endPosition-d.position)
+	s.file, s.size = file, s.size+growth
 	s.replacements++
 	s.damaged = slices.DeleteFunc(s.damaged, func(x damagedRange) bool { return x.Range == d.Range })
+	for i := range s.damaged {
+		if later := &s.damaged[i]; later.From >= d.To {
+			later.position, later.endPosition = later.position+growth, later.endPosition+growth
+		}
+	}
 	if at := d.position + int64(len(records)); end < d.To {
-		s.damaged = append(s.damaged, damagedRange{Range{end, d.To}, at, at, d.missingFromState})
+		l.markDamaged(s, damagedRange{Range{end, d.To}, at, at, d.missingFromState})
 	}
 	l.rebuildingState = d.missingFromState && !l.StateIncomplete()
 	l.hasDamage = slices.ContainsFunc(l.segments, func(s *segment) bool { return len(s.damaged) > 0 })

@@ -247,7 +247,7 @@ func loseRecords(t *testing.T, seed uint64) (duplicate bool) {
 	lost := p.log.DamagedRanges()[0]
 	must(t, p.run(func(t *env.Task) error {
 		for {
-			if err := p.log.ReplaceLost(t, lost); !errors.Is(err, storage.ErrBusy) {
+			if err := p.log.ReplaceLost(t, lost, lost.To); !errors.Is(err, storage.ErrBusy) {
 				return err
 			}
 			p.runUntilIdle()

@@ -79,6 +79,10 @@ func (x *JournaledLog) Replay(t *env.Task, o Options) (Report, error) {
 
 // replayOpen recovers the log, and then appends the journaled records that it lacks.
 func (x *JournaledLog) replayOpen(t *env.Task, o Options) (Report, error) {
+	o.syncedBelow = x.DurableEnd
+	if len(x.Batches) > 0 {
+		o.syncedBelow = min(x.DurableEnd, x.Batches[0].BaseOffset())
+	}
 	l, report, err := Open(t, o)
 	if err != nil {
 		return report, err

@@ -1,0 +1,92 @@
+package replicas
+
+import (
+	"errors"
+	"math"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/env"
+	"odradek/node/storage"
+)
+
+// The same records may be damaged on all replicas. Each source of a repair then says where its own
+// damage ends, and the leader gives up only the records that all of them lack:
+//
+//	leader      |######################|
+//	source 1 |##############|
+//	source 2    |##################|
+//	            | empty batch | repaired
+
+// describeDamage sets the result of a repair's fetch if the records are damaged here too: the error
+// CORRUPT_MESSAGE, and the end of the damage as that of the diverging epoch. Damage that is not known
+// yet is found for the next attempt.
+func (res *ReadResult) describeDamage(r *Replica, offset int64) (isDamaged bool) {
+	if r.log == nil {
+		return false
+	}
+	for _, d := range r.log.DamagedRanges() {
+		if d.From <= offset && offset < d.To {
+			res.Code, res.Diverged, res.Epoch, res.End = kerr.CorruptMessage.Code, true, -1, d.To
+			return true
+		}
+	}
+	r.Verify(offset)
+	return false
+}
+
+// endless is the end of the gap of a source whose log does not have the records at all.
+const endless = math.MaxInt64
+
+// noteGap notes which records the source lacks, if its error says so. It reports whether the source
+// was not known to lack them.
+func (m *rangeRepair) noteGap(err error) (isNew bool) {
+	r, gap := m.replica, storage.Range{From: m.damaged.From, To: endless}
+	var damaged *storage.DamagedError
+	switch {
+	case errors.As(err, &damaged):
+		gap = damaged.Range
+	case err != errMissingRecords:
+		return false
+	}
+	if r.sourceGaps == nil {
+		r.sourceGaps = map[int32]storage.Range{}
+	}
+	isNew = r.sourceGaps[m.source] != gap
+	r.sourceGaps[m.source] = gap
+	return isNew
+}
+
+// commonGap returns the offset up to which no replica has the records of the range. ok is false
+// unless all other replicas have said that they lack the first one, and at least one has it damaged.
+func (m *rangeRepair) commonGap() (end int64, ok bool) {
+	end = endless
+	for _, source := range m.replica.repairSources() {
+		gap, isKnown := m.replica.sourceGaps[source]
+		if !isKnown || gap.From != m.damaged.From {
+			return 0, false
+		}
+		end = min(end, gap.To)
+	}
+	return min(end, m.damaged.To), end != endless
+}
+
+// replaceLastLost replaces the last damaged range from lostFrom on. It returns false if there is none.
+func (m *rangeRepair) replaceLastLost() bool {
+	all := m.replica.log.DamagedRanges()
+	if len(all) == 0 || all[len(all)-1].From < m.lostFrom {
+		return false
+	}
+	m.damaged = all[len(all)-1]
+	m.replaceLost(m.damaged.To)
+	return true
+}
+
+// replaceLost replaces the records of the range before an offset by empty batches.
+func (m *rangeRepair) replaceLost(end int64) {
+	r := m.replica
+	m.lostTo, r.repair = end, m
+	r.s.Out.Logf(env.Error, "%s: records %d to %d are lost: they are damaged, and no other replica has them. Consumers skip these offsets",
+		r.Path(), m.damaged.From, end-1)
+	m.store(maxStoreAttempts)
+}
