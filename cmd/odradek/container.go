@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -16,7 +15,6 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host/sasl"
-	"odradek/node/storage"
 )
 
 // containerCmd is the entry point of the container image.
@@ -93,7 +91,7 @@ func checkVolume(b *config.Broker) error {
 		return fmt.Errorf("user %d may not write to the log directory %s: "+
 			"run \"chown -R %[1]d\" on the directory that is mounted there. In Kubernetes set fsGroup", os.Getuid(), dir)
 	}
-	_, err := os.Stat(filepath.Join(dir, storage.MetaPropertiesFile))
+	err := statMetaProperties(dir)
 	if b.IsController() && b.HasDynamicQuorum() && errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s is not formatted: set KAFKA_CONTROLLER_QUORUM_VOTERS, or run \"odradek format\" once, see docs/deploy.md", dir)
 	}

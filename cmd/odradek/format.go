@@ -11,6 +11,7 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host/sasl"
+	"odradek/node/storage"
 )
 
 // formatCmd formats the log directories of a node in a cluster with a dynamic quorum (KIP-853),
@@ -97,7 +98,7 @@ func (c *formatCmd) users() ([]env.Credential, error) {
 // is an error if there are any.
 func (c *formatCmd) formattedDirs(b *config.Broker) (all []string, err error) {
 	for _, dir := range controller.AllDirs(b) {
-		_, err := os.Stat(filepath.Join(dir, "meta.properties"))
+		err := statMetaProperties(dir)
 		switch {
 		case errors.Is(err, os.ErrNotExist):
 		case err != nil:
@@ -109,6 +110,16 @@ func (c *formatCmd) formattedDirs(b *config.Broker) (all []string, err error) {
 		}
 	}
 	return all, nil
+}
+
+// statMetaProperties returns os.ErrNotExist unless a directory has meta.properties, or the copy from
+// which a node restores it.
+func statMetaProperties(dir string) error {
+	_, err := os.Stat(filepath.Join(dir, storage.MetaPropertiesFile))
+	if errors.Is(err, os.ErrNotExist) {
+		_, err = os.Stat(filepath.Join(dir, storage.MetaPropertiesCopyFile))
+	}
+	return err
 }
 
 // writeFileAtomically writes a file durably: after a crash it is complete or missing.

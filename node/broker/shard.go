@@ -124,6 +124,9 @@ const maxStall = 5 * time.Second
 // DiskStalled reports whether a log has waited for its disk for maxStall.
 func (s *shard) DiskStalled() bool { return s.replicas.DiskStall() >= maxStall }
 
+// LogEnds returns the ends of logs for an unclean election.
+func (s *shard) LogEnds(keys []meta.PartitionKey) []meta.LogEnd { return s.replicas.LogEnds(keys) }
+
 // Stop closes the connections and logs of the shard.
 func (s *shard) Stop(reply func(logdir.StopReport)) {
 	for _, id := range s.sortedConns() {

@@ -180,7 +180,7 @@ func (l *loader) loadVoters(b *Broker) {
 	named := slices.ContainsFunc(b.Voters, func(v Voter) bool { return v.ID == b.NodeID })
 	switch {
 	case b.IsController() && len(b.Voters) > 0 && !named:
-		const form = "%s: node %d is missing, but process.roles makes it a controller: check node.id"
+		const form = "%s: node %d is missing, but process.roles makes it a controller: check node.id, or add this node to the list"
 		l.addError(fmt.Errorf(form, key, b.NodeID), key, "node.id", "process.roles")
 	case !b.IsController() && named:
 		l.addError(fmt.Errorf("%s: node %d is a voter, but process.roles does not make it a controller", key, b.NodeID), key, "node.id", "process.roles")

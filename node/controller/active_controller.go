@@ -32,6 +32,8 @@ type activeController struct {
 	resigned           bool        // another node is active, or none
 
 	aheadNodes map[int32]*aheadNode // by node id, see isBehind
+
+	electionAdviceAt time.Duration // see adviseElection
 }
 
 // proposal is a requested change. decide is called when the earlier ones are complete. A change
@@ -74,6 +76,7 @@ func (a *activeController) start() {
 		a.proposeInternal(a.c.initialUsers)
 	}
 	a.repeatEvery(sessionCheckInterval, a.expireSessions)
+	a.repeatEvery(electionAdviceCheck, a.adviseElection)
 	balancePeriod := a.c.config.Duration("leader.imbalance.check.interval.seconds")
 	a.repeatEvery(balancePeriod, func() { a.proposeUntilDone(a.c.decisions.Balance) })
 	uncleanPeriod := a.c.config.Duration("unclean.leader.election.interval.ms")

@@ -29,6 +29,8 @@ func (a *activeController) handle(from *wire.Sender, req kmsg.Request, done func
 		propose(func() ([]meta.Record, kmsg.Response) { return a.c.decideACLs(from, req) })
 	case *kmsg.RemoveRaftVoterRequest:
 		a.c.removeVoter(req, reply)
+	case *kmsg.ElectLeadersRequest:
+		a.awaitLogEnds(req, func() { propose(func() ([]meta.Record, kmsg.Response) { return a.decideWithinQuota(from, req) }) })
 	case *kmsg.DescribeQuorumRequest:
 		reply(a.c.describeQuorum(req))
 	default:

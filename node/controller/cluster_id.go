@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/wire"
 )
 
 // A new node whose cluster id is neither in its configuration nor on its disk asks the controllers
@@ -46,31 +45,23 @@ func (c *Controller) fetchClusterID(attempt int) {
 		c.Out.Logf(env.Warn, "cannot get the cluster id from the controllers at %v; retrying. Start them. If the cluster is new and has no "+
 			"controller.quorum.voters, run 'odradek format' for its first controller", addresses)
 	}
-	address := addresses[attempt%len(addresses)]
-	l := c.NewLink(func() string { return address })
-	req := kmsg.NewPtrDescribeClusterRequest()
-	req.Version, req.EndpointType = 1, wire.ControllerEndpoints
-	l.Request(req, clusterIDTimeout, func(resp kmsg.Response, err error) {
-		l.Close()
-		if err == nil {
-			err = c.handleClusterID(resp.(*kmsg.DescribeClusterResponse))
-		}
+	c.describeClusterAt(addresses[attempt%len(addresses)], func(resp *kmsg.DescribeClusterResponse, err error) {
 		if err != nil {
 			c.After(clusterIDRetryDelay, func() { c.fetchClusterID(attempt + 1) })
 			return
 		}
+		c.fetchedClusterID = resp.ClusterID
 		c.startNode()
 	})
 }
 
-// handleClusterID stores the cluster id in a controller's response.
-func (c *Controller) handleClusterID(resp *kmsg.DescribeClusterResponse) error {
+// checkClusterID returns an error unless a controller's response has a cluster id.
+func checkClusterID(resp *kmsg.DescribeClusterResponse) error {
 	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 		return err
 	}
 	if resp.ClusterID == "" {
 		return fmt.Errorf("%w to this controller either", errClusterUnknown)
 	}
-	c.fetchedClusterID = resp.ClusterID
 	return nil
 }

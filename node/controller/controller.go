@@ -80,6 +80,7 @@ type Controller struct {
 	wasReady         bool // see checkReady
 	stopping         bool // Shutdown was received
 
+	logEnds  logEndReporter
 	counters counters
 
 	hasPublishedSecurity bool // the world has the credentials of the metadata

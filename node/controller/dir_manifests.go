@@ -100,7 +100,7 @@ func (c *Controller) logOutdatedDir(d *logdir.Dir) {
 	}
 	c.Out.Logf(env.Error, "log directory %s is an older copy or incomplete: it was restored from a backup, or its %s or a journal is missing. "+
 		"Its replicas leave the ISR and copy missing records from other brokers. "+
-		"A partition without another in-sync replica stays offline until an unclean leader election.", d.Path, storage.ManifestFile)
+		"A partition without another in-sync replica stays offline until you run 'odradek cluster elect-leaders'", d.Path, storage.ManifestFile)
 }
 
 // isAssignedElsewhere reports whether the metadata assign the replica with a directory name to another log

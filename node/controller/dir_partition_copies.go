@@ -41,11 +41,12 @@ func (c *Controller) setAsideCopy(t *env.Task, startup *logdir.Startup, x logdir
 	dir := path.Join(other.Path, x.Name)
 	err := storage.RenameToStray(t, dir, env.NewUUID(c.rand))
 	if err != nil {
-		t.Out().Logf(env.Error, "partition %s exists in two log directories, %s and %s: the first one is used. The other one cannot be renamed: %v. Delete %s by hand",
+		t.Out().Logf(env.Error, "partition %s exists in two log directories, %s and %s: the first one is used. The other one cannot be renamed: %v. Move %s out of the log directory",
 			x.Name, used.Path, other.Path, err, dir)
 		return err
 	}
-	t.Out().Logf(env.Warn, "partition %s exists in two log directories, %s and %s: the first one is used. The other one was renamed with the suffix -stray and may be deleted",
+	t.Out().Logf(env.Warn, "partition %s exists in two log directories, %s and %s: the first one is used. The other one was renamed with the suffix -stray. "+
+		"Keep it until you have checked that the partition has all its records",
 		x.Name, used.Path, other.Path)
 	return nil
 }

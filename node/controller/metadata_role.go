@@ -54,7 +54,7 @@ func (c *Controller) logNotVoter() {
 	id := c.config.NodeID
 	c.Out.Advisef(env.Advice{Action: env.AddVoter}, env.Warn,
 		"node %d is not a voter of the metadata quorum: it was removed, or its directory is new. It continues as an observer, "+
-			"and its broker keeps serving. To make it a voter, run on any node: odradek cluster add-voter %d --bootstrap-server HOST:PORT", id, id)
+			"and its broker keeps serving. To make it a voter, run on any node: %s", id, c.addVoterCommand())
 }
 
 // logOutdatedVoter informs the operator that the metadata log of this voter is an older copy.
@@ -63,9 +63,9 @@ func (c *Controller) logOutdatedVoter() {
 	c.Out.Advisef(env.Advice{Action: env.AddVoter}, env.Error,
 		"the metadata log in %s is older than what this voter had acknowledged: the directory was restored "+
 			"from a backup, or lost files. Its vote could undo committed changes, so node %d continues as an observer; its broker keeps serving. The quorum has one voter less. "+
-			"To make it a voter again, run on any node: odradek cluster add-voter %d --bootstrap-server HOST:PORT. "+
-			"If other files of the directory may be older, too: stop the node, delete the directory, start the node, and then run the command",
-		c.quorumOptions().Dir, id, id)
+			"To make it a voter again, run on any node: %s. "+
+			"If other files of the directory may be older, too: stop the node, delete odradek-manifest in its log directories, and start it",
+		c.quorumOptions().Dir, id, c.addVoterCommand())
 }
 
 // isSelf reports whether a voter is this node with its current directory.

@@ -81,6 +81,7 @@ func (r *registration) sendHeartbeat() {
 	r.attempt++
 	r.pending = true
 	attempt := r.attempt
+	r.c.requestLogEnds() // the shards reply before they reply to the check
 	r.c.checkShards(func(failure string) {
 		if attempt != r.attempt {
 			return
@@ -108,6 +109,7 @@ func (r *registration) sendHeartbeatRequest(attempt int) {
 	req.WantFence = !r.isServing && len(r.offlineDirs) < len(r.c.offlineDirIDs()) // their replicas must not be elected
 	meta.AddOfflineDirs(req, r.offlineDirs)
 	r.c.fullDirs().AddTo(req)
+	r.c.addLogEnds(req)
 	if r.mark != r.c.storageMark() && !r.mark.IsZero() {
 		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
 	}

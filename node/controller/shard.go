@@ -19,6 +19,8 @@ type Shard interface {
 	DescribeConfigs(*kmsg.DescribeConfigsRequest) kmsg.Response
 	// DiskStalled reports whether disk operations of the shard are overdue.
 	DiskStalled() bool
+	// LogEnds returns the ends of those logs that the shard has, once they are open.
+	LogEnds([]meta.PartitionKey) []meta.LogEnd
 	// Stop closes the connections and logs.
 	Stop(reply func(logdir.StopReport))
 }

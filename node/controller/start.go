@@ -160,7 +160,7 @@ func (c *Controller) readIdentities(t *env.Task, startup *logdir.Startup) (stora
 		var dirProps storage.MetaProperties
 		var found bool
 		err := c.useDir(dir, func() (err error) {
-			dirProps, found, err = readMetaProperties(t, dir)
+			dirProps, found, err = readMetaProperties(t, dir, c.config.NodeID)
 			return err
 		})
 		switch {
@@ -188,7 +188,7 @@ func (c *Controller) readIdentities(t *env.Task, startup *logdir.Startup) (stora
 	for _, dir := range newDirs {
 		dirProps := props
 		dirProps.DirectoryID = env.NewUUID(c.rand)
-		if err := c.useDir(dir, func() error { return writeMetaProperties(t, dir, dirProps) }); err != nil {
+		if err := c.useDir(dir, func() error { return storage.WriteMetaProperties(t, dir, dirProps) }); err != nil {
 			return props, err
 		}
 		c.addDir(startup, dir, dirProps.DirectoryID)
@@ -256,7 +256,8 @@ func (c *Controller) checkIdentity(dir string, p, known storage.MetaProperties, 
 		return fmt.Errorf("log directories %s and %s have the same directory.id in %s: one is a copy of the other. Remove one from log.dirs, or empty it",
 			earlier[original].Path, dir, storage.MetaPropertiesFile)
 	case p.NodeID != c.config.NodeID:
-		return fmt.Errorf("%s belongs to node %d, and this is node %d", dir, p.NodeID, c.config.NodeID)
+		return fmt.Errorf("%s belongs to node %d, and this is node %d. Correct node.id or log.dirs. If only %s was overwritten, delete that file",
+			dir, p.NodeID, c.config.NodeID, storage.MetaPropertiesFile)
 	case want != "" && p.ClusterID != want:
 		return fmt.Errorf("%s belongs to cluster %s and not to %s", dir, p.ClusterID, want)
 	}
@@ -265,8 +266,7 @@ func (c *Controller) checkIdentity(dir string, p, known storage.MetaProperties, 
 
 // isOnlyController reports whether this node is the only voter.
 func (c *Controller) isOnlyController() bool {
-	if c.config.HasDynamicQuorum() {
-		v := c.loggedVoters()
+	if v := c.loggedVoters(); c.config.HasDynamicQuorum() || len(v) > 0 {
 		return len(v) == 1 && c.isSelf(v[0])
 	}
 	v := c.config.Voters
@@ -274,22 +274,15 @@ func (c *Controller) isOnlyController() bool {
 }
 
 // readMetaProperties reads meta.properties. It creates the directory if it is missing.
-func readMetaProperties(t *env.Task, dir string) (p storage.MetaProperties, found bool, err error) {
+func readMetaProperties(t *env.Task, dir string, node int32) (p storage.MetaProperties, found bool, err error) {
 	if done := t.Do(env.Disk{Kind: env.Mkdir, Path: dir}); done.Err != nil {
 		return p, false, fmt.Errorf("log directory %s: %w", dir, done.Err)
 	}
-	text, err := storage.ReadFile(t, path.Join(dir, storage.MetaPropertiesFile))
+	p, err = storage.LoadMetaProperties(t, dir, node)
 	if errors.Is(err, env.ErrNotExist) {
 		return p, false, syncParent(t, dir)
 	}
-	if err != nil {
-		return p, false, err
-	}
-	p, err = storage.ParseMetaProperties(text)
-	if err != nil {
-		err = fmt.Errorf("%s: %w", path.Join(dir, storage.MetaPropertiesFile), err)
-	}
-	return p, true, err
+	return p, err == nil, err
 }
 
 // syncParent makes the entry of a new log directory durable. Otherwise a power failure could
@@ -302,10 +295,6 @@ func syncParent(t *env.Task, dir string) error {
 		return nil
 	}
 	return fmt.Errorf("log directory %s: %w", dir, err)
-}
-
-func writeMetaProperties(t *env.Task, dir string, p storage.MetaProperties) error {
-	return storage.ReplaceFile(t, path.Join(dir, storage.MetaPropertiesFile), p.Encode())
 }
 
 // listPartitions finds the partitions in a log directory. It also finds those of deleted partitions.
@@ -336,6 +325,7 @@ func (c *Controller) joinQuorum(startup *logdir.Startup) {
 	c.Every(quorum.TickInterval, c.tick)
 	c.Every(diskSpaceInterval, c.checkDiskSpaces)
 	c.startReplica()
+	c.searchRunningCluster(0)
 	if c.config.IsController() && c.puller != nil && !c.puller.log.MayVote() {
 		c.watch.voterAdvice = c.logOutdatedVoter
 	}

@@ -2,8 +2,6 @@ package controller
 
 import (
 	"errors"
-	"fmt"
-	"path"
 	"time"
 
 	"odradek/node/env"
@@ -78,7 +76,7 @@ func (c *Controller) saveLevel() {
 	c.Start(func(t *env.Task) (all error) {
 		for _, dir := range AllDirs(c.config) {
 			if !c.offlineDirs[dir] {
-				all = errors.Join(all, raiseLevelOfDir(t, dir, level))
+				all = errors.Join(all, c.raiseLevelOfDir(t, dir, level))
 			}
 		}
 		return all
@@ -94,22 +92,14 @@ func (c *Controller) saveLevel() {
 }
 
 // raiseLevelOfDir writes a level into meta.properties, unless the file has it already or is missing.
-func raiseLevelOfDir(t *env.Task, dir string, level meta.Level) error {
-	file := path.Join(dir, storage.MetaPropertiesFile)
-	text, err := storage.ReadFile(t, file)
+func (c *Controller) raiseLevelOfDir(t *env.Task, dir string, level meta.Level) error {
+	p, err := storage.LoadMetaProperties(t, dir, c.config.NodeID)
 	if errors.Is(err, env.ErrNotExist) {
 		return nil
 	}
-	if err != nil {
+	if err != nil || meta.Level(p.Level) >= level {
 		return err
 	}
-	p, err := storage.ParseMetaProperties(text)
-	if err != nil {
-		return fmt.Errorf("%s: %w", file, err)
-	}
-	if meta.Level(p.Level) >= level {
-		return nil
-	}
 	p.Level = int16(level)
-	return storage.ReplaceFile(t, file, p.Encode())
+	return storage.WriteMetaProperties(t, dir, p)
 }

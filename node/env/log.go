@@ -93,11 +93,12 @@ type Action uint8
 
 // Actions.
 const (
-	NoAction       Action = iota
-	AddVoter              // run "odradek cluster add-voter" for this node
-	DeleteReplica         // delete the directory of a replica
-	RecoverCluster        // run "odradek cluster recover" if all controllers run and none is active
-	RestartNode           // repair the disk of the log directory, and restart the node
+	NoAction         Action = iota
+	AddVoter                // run "odradek cluster add-voter" for this node
+	DeleteReplica           // delete the directory of a replica
+	RecoverCluster          // run "odradek cluster recover" if all controllers run and none is active
+	RestartNode             // repair the disk of the log directory, and restart the node
+	ElectLongestLogs        // run "odradek cluster elect-leaders" when all brokers run
 )
 
 // Advisef emits a log message whose text gives advice.

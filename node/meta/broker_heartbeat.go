@@ -31,6 +31,7 @@ func (c *Controller) BrokerHeartbeat(now time.Duration, req *kmsg.BrokerHeartbea
 	}
 	s := c.renewSession(now, b.ID, b.Epoch)
 	s.replayedOffset = max(s.replayedOffset, req.CurrentMetadataOffset)
+	s.noteLogEnds(req)
 	d := c.draft()
 	want := requestedState{fence: req.WantFence, shutdown: req.WantShutdown, caughtUp: req.CurrentMetadataOffset >= b.Epoch}
 	want.fence = d.updateLogDirs(b.ID, req) || want.fence

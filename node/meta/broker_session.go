@@ -9,6 +9,9 @@ type brokerSession struct {
 	lastHeartbeat  time.Duration // on the controller's monotonic clock
 	replayedOffset int64         // of the metadata log; -1: unknown
 	shutdownOffset int64         // all brokers must have replayed it before this one may shut down; -1: unset
+
+	logEnds      map[PartitionKey]LogEnd // of the last heartbeat
+	cannotReport bool                    // the broker has a version that sends no log ends
 }
 
 // sessionTimeout returns broker.session.timeout.ms.

@@ -19,8 +19,8 @@ var (
 )
 
 // ElectLeaders decides on elections that an administrator requests (API key 43, v0 to v2;
-// KIP-183, KIP-460): of the preferred replica, or of any available replica for partitions
-// without a leader, which may lose committed records. If Topics is nil, all partitions are
+// KIP-183, KIP-460): of the preferred replica, or of an available replica for partitions
+// without a leader, which may lose committed records (see LogEnd). If Topics is nil, all partitions are
 // meant, and the response leaves out those that need no election.
 //
 // Errors of the request: INVALID_REQUEST (unknown type). Errors of a partition:
@@ -97,6 +97,9 @@ func (d *draft) electRequested(topic string, index int32, kind int8) *responseEr
 	switch {
 	case kind == preferredElection && p.Leader == p.Replicas[0], kind == uncleanElection && p.Leader != NoLeader:
 		return errElectionNotNeeded
+	}
+	if id := d.awaitedReplica(t, p); kind == uncleanElection && id != NoLeader {
+		return errorf(kerr.EligibleLeadersNotAvailable, "broker %d is still opening its log, which may be the longest: try again", id)
 	}
 	next := stateOf(p)
 	next.election = electPreferred

@@ -25,7 +25,7 @@ const (
 func (d *draft) elect(t *Topic, p *Partition, next *partitionState) {
 	leader := d.eligibleLeader(p, next)
 	if leader == NoLeader && next.election == electUnclean {
-		leader = d.uncleanLeader(p, next)
+		leader = d.uncleanLeader(t, p, next)
 		next.electedUncleanly = leader != NoLeader
 	}
 	// A34 (KIP-966): the last known leader is elected again without a check of its storage.
@@ -62,14 +62,21 @@ func (d *draft) eligibleLeader(p *Partition, next *partitionState) int32 {
 	return NoLeader
 }
 
-// uncleanLeader returns any available replica, or NoLeader. The last known leader and
-// replicas with lost storage are the last choice, and after them those in missing directories, which begin empty.
-func (d *draft) uncleanLeader(p *Partition, next *partitionState) int32 {
+// uncleanLeader returns the available replica that has reported the longest log, or NoLeader. Among
+// equals, the last known leader and replicas with lost storage are the last choice. Replicas in
+// missing directories begin empty, and are elected only if no other is available.
+func (d *draft) uncleanLeader(t *Topic, p *Partition, next *partitionState) int32 {
+	leader, longest := int32(NoLeader), LogEnd{}
 	lastChoices := slices.Concat(next.lastKnownLeader, next.lostReplicas)
 	for _, id := range slices.Concat(difference(next.replicas, lastChoices), intersection(next.replicas, lastChoices)) {
-		if d.isAvailable(next, id) {
-			return id
+		end, _ := d.c.reportedEnd(id, t, p)
+		isLonger := end.compare(longest) > 0 && !mutant.On("N3") // N3: an unclean election takes any replica
+		if d.isAvailable(next, id) && (leader == NoLeader || isLonger) {
+			leader, longest = id, end
 		}
+	}
+	if leader != NoLeader {
+		return leader
 	}
 	for _, id := range next.replicas {
 		if d.isInMissingDir(next, id) && d.broker(id).Active() {

@@ -303,8 +303,10 @@ func (p *Partition) truncate(now env.Time, to int64, fully bool, producers []byt
 		p.refusedEpoch = p.state.LeaderEpoch
 		out.Advisef(env.Advice{Action: env.DeleteReplica, Path: p.owner.Name()}, env.Error,
 			"%s: the log of leader %d in epoch %d ends at offset %d, but all records below %d are committed. This replica keeps its records and does not follow the leader. "+
-				"If no other leader is elected, stop broker %d and elect one, or delete the directory of this replica to accept the loss",
-			p.owner.Name(), p.state.Leader, p.state.LeaderEpoch, to, p.highWatermark, p.state.Leader)
+				"It may have the last copy. If no other leader is elected, stop all other brokers of the partition, "+
+				"move its directory out of their log directories, start them, and run 'odradek cluster elect-leaders'. "+
+				"To accept the loss instead, stop only this broker and move the directory away here",
+			p.owner.Name(), p.state.Leader, p.state.LeaderEpoch, to, p.highWatermark)
 		p.owner.LeaderLacksRecords(p.state.Leader, p.state.LeaderEpoch)
 		return
 	}

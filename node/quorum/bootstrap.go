@@ -49,11 +49,29 @@ func (q *Quorum) explainWait(out *env.Outbox) {
 	for _, id := range ids {
 		switch h, received := q.hellos[id]; {
 		case id == q.options.Self.ID:
+		case !received && q.otherClusters[id] != "":
+			out.Logf(env.Warn, "node %d belongs to cluster %s, and this node to %s. To add this node to a running cluster, give it that "+
+				"cluster.id or none. To found a cluster, set the same cluster.id and controller.quorum.voters on all nodes. "+
+				"Empty the log directories of the new nodes before their next start", id, q.otherClusters[id], q.options.ClusterID)
+		case !received && len(q.otherClusters) > 0:
 		case !received:
-			out.Logf(env.Warn, "the first start of a cluster needs all voters, and node %d has not answered: start it, or correct controller.quorum.voters", id)
+			out.Logf(env.Warn, "the first start of a cluster needs all voters, and node %d has not answered: start it. "+
+				"If controller.quorum.voters of a new cluster is wrong, correct it and empty the log directories", id)
 		case !slices.Equal(h.hello.voterIDs, ids):
 			out.Logf(env.Warn, "node %d has the voters %v, and this node %v: set the same controller.quorum.voters on all nodes", id, h.hello.voterIDs, ids)
 		}
+	}
+}
+
+// IsFounding reports whether this voter has no data and knows of no quorum.
+func (q *Quorum) IsFounding() bool {
+	return q.entries.snapshot == nil && q.rawNode == nil && !q.bootstrapping
+}
+
+// NoteOtherCluster notes that a configured voter belongs to another cluster, for explainWait.
+func (q *Quorum) NoteOtherCluster(node int32, cluster string) {
+	if q.IsFounding() && slices.Contains(q.configuredIDs(), node) {
+		q.otherClusters[node] = cluster
 	}
 }
 

@@ -66,6 +66,7 @@ func Open(t *env.Task, o Options) (*Quorum, error) {
 
 func newQuorum(o Options) *Quorum {
 	q := &Quorum{options: o, config: logConfig(), senders: map[uint64]Voter{}, hellos: map[int32]receivedHello{}, reported: leadership{-1, -1}}
+	q.otherClusters = map[int32]string{}
 	q.entries.coversVoters = q.coversVoters
 	q.history = cmp.Or(o.History, &History{})
 	return q

@@ -26,6 +26,7 @@ type Quorum struct {
 	isObserver    bool                    // the log contains only committed entries
 	senders       map[uint64]Voter        // nodes that have sent a frame, by raft id
 	hellos        map[int32]receivedHello // by node id; only while this voter is empty
+	otherClusters map[int32]string        // cluster ids that differ from this one, by node id; only while this voter is empty
 	ticks         int                     // since the start
 	startTick     int                     // the tick at which raft was started
 	campaignTicks int                     // ticks until an election because the leader may have failed; 0: none

@@ -24,6 +24,9 @@ func (q *Quorum) Receive(now env.Time, frame []byte, out *env.Outbox) error {
 		return nil
 	}
 	e, err := decodeEnvelope(frame)
+	if err == nil && e.cluster != q.options.ClusterID {
+		q.NoteOtherCluster(e.from.ID, e.cluster)
+	}
 	if err != nil || !q.isAddressee(&e) {
 		q.droppedFrames++
 		return nil

@@ -246,6 +246,9 @@ func (r *recovery) readMetadataFile() error {
 			r.report.TopicID, _ = env.ParseUUID(strings.TrimSpace(text)) // an incomplete line has no valid id
 		}
 	}
+	if isDamagedID(r.report.TopicID.String(), r.l.opts.TopicID.String()) {
+		r.report.TopicID = env.UUID{}
+	}
 	return nil
 }
 

@@ -66,6 +66,9 @@ func printRandomUUID(c *call) error {
 func readMetaProperties(dir string) (p storage.MetaProperties, _ error) {
 	file := filepath.Join(dir, storage.MetaPropertiesFile)
 	text, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) { // the node restores it
+		text, err = os.ReadFile(filepath.Join(dir, storage.MetaPropertiesCopyFile))
+	}
 	if err != nil {
 		return p, err
 	}

@@ -1,0 +1,96 @@
+package storage
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"path"
+	"strings"
+
+	"odradek/node/env"
+	"odradek/node/mutant"
+)
+
+// MetaPropertiesCopyFile is a copy of meta.properties with a checksum in its last line. Without its
+// directory id a voter loses its vote, and a replica its place in the ISR. If that happened to all nodes,
+// the cluster would stop although it has all its data.
+const MetaPropertiesCopyFile = "odradek-meta.properties"
+
+// encodeCopy returns the text of MetaPropertiesCopyFile.
+func (p MetaProperties) encodeCopy() []byte {
+	text := p.Encode()
+	return fmt.Appendf(text, "# crc32 %d\n", crc32.ChecksumIEEE(text))
+}
+
+// WriteMetaProperties durably writes meta.properties of a directory, and then its copy.
+func WriteMetaProperties(t *env.Task, dir string, p MetaProperties) error {
+	if err := ReplaceFile(t, path.Join(dir, MetaPropertiesFile), p.Encode()); err != nil {
+		return err
+	}
+	return writeMetaPropertiesCopy(t, dir, p)
+}
+
+// writeMetaPropertiesCopy writes the copy. On a full disk it leaves that to the next start.
+func writeMetaPropertiesCopy(t *env.Task, dir string, p MetaProperties) error {
+	err := ReplaceFile(t, path.Join(dir, MetaPropertiesCopyFile), p.encodeCopy())
+	if errors.Is(err, env.ErrNoSpace) {
+		return nil
+	}
+	return err
+}
+
+// LoadMetaProperties reads meta.properties of a directory and keeps its copy up to date. If the file
+// is missing or damaged, and the copy is intact and belongs to this node, the file is written again.
+// Otherwise the error for a missing file is env.ErrNotExist.
+func LoadMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, error) {
+	file := path.Join(dir, MetaPropertiesFile)
+	copyText, err := ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
+	if err != nil && !errors.Is(err, env.ErrNotExist) {
+		return MetaProperties{}, err
+	}
+	second, err := ParseMetaProperties(copyText)
+	isIntact := err == nil && bytes.Equal(copyText, second.encodeCopy())
+	hasCopy := isIntact && second.NodeID == node && !mutant.On("N4") // N4: the directory id is in one place only
+
+	text, readErr := ReadFile(t, file)
+	if readErr != nil && (!hasCopy || !errors.Is(readErr, env.ErrNotExist)) {
+		return MetaProperties{}, readErr
+	}
+	p, err := ParseMetaProperties(text)
+	switch {
+	case hasCopy && (err != nil || p.hasDamagedID(second)):
+		t.Out().Logf(env.Warn, "%s is missing or damaged: it is written again from %s", file, MetaPropertiesCopyFile)
+		err := ReplaceFile(t, file, second.Encode())
+		if errors.Is(err, env.ErrNoSpace) {
+			return second, nil
+		}
+		return second, err
+	case err != nil:
+		return p, fmt.Errorf("%s: %w. Restore the file, or delete it: the directory then gets a new id", file, err)
+	case p.NodeID != node || (hasCopy && p == second):
+		return p, nil
+	}
+	return p, writeMetaPropertiesCopy(t, dir, p)
+}
+
+// hasDamagedID reports whether the cluster id or the directory id is a damaged form of that in the copy.
+func (p MetaProperties) hasDamagedID(second MetaProperties) bool {
+	return isDamagedID(p.ClusterID, second.ClusterID) || isDamagedID(p.DirectoryID.String(), second.DirectoryID.String())
+}
+
+// isDamagedID reports whether the text of a UUID differs from the original in one or two characters. Two
+// random ids never do. An id with many zero bits in a row is not random.
+func isDamagedID(id, original string) bool {
+	const length = 22
+	if len(id) != length || len(original) != length || strings.Contains(original, "AAAA") {
+		return false
+	}
+	differences := 0
+	for i := range length {
+		if id[i] != original[i] {
+			differences++
+		}
+	}
+	return differences == 1 || differences == 2
+}
