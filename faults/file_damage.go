@@ -51,11 +51,12 @@ const (
 	MetadataLog // a file of the metadata log
 	QuorumState // the file with a voter's term and vote
 	MetadataDir // the directory of the metadata log
+	Votes       // both files with a voter's term and vote
 	targets
 )
 
 var targetNames = [targets]string{"segment", "segments", "index", "snapshot", "checkpoint", "recovery-point",
-	"partition", "journal", "manifest", "meta.properties", "log-dir", "metadata-log", "quorum-state", "metadata-dir"}
+	"partition", "journal", "manifest", "meta.properties", "log-dir", "metadata-log", "quorum-state", "metadata-dir", "votes"}
 
 func (t Target) String() string { return targetNames[t] }
 

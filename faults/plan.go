@@ -142,5 +142,5 @@ func (p Plan) String() string {
 
 // DamagesQuorum reports whether the fault damages the metadata log or the vote of a voter.
 func (f Fault) DamagesQuorum() bool {
-	return f.Kind.DamagesFiles() && slices.Contains(QuorumFiles, f.File.Target)
+	return f.Kind.DamagesFiles() && (slices.Contains(QuorumFiles, f.File.Target) || f.File.Target == Votes)
 }

@@ -33,6 +33,7 @@ var expectedMutants = []string{
 	"F1", "F2", "F3", "F5", "F8", "F9", "F10", "G2", "G5", "G7",
 	"I2", "I3", "I4", "I6", "I7", "I8", "I9", "I10", "I11", "I12", "I13", "I14", "I15",
 	"U1", "U2",
+	"N3", "N4",
 }
 
 // transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.

@@ -57,6 +57,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	}
 	k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
+	k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
 	k.fitToDisaster()
 	if c == BitRot && k.Workload.HasGroups() { // their clients wait for the repair of a damaged batch
@@ -90,6 +91,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	}
 	if k.Faults && k.Cluster.LogDirs > 1 {
 		plan = append(plan, logDirPlan(env.RandStream(seed, 0, "faults of log directories"), k)...)
+	}
+	if k.SameDamage {
+		plan = append(plan, sameDamagePlan(env.RandStream(seed, 0, "damage on all nodes"), k)...)
 	}
 	if k.Triggers {
 		plan = append(plan, drawTriggeredFaults(env.RandStream(seed, 0, "faults with triggers"), k)...)

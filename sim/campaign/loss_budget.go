@@ -65,6 +65,9 @@ func (l *LossBudget) Result() (losses int, excess string) {
 
 // allow reports whether a fault that loses storage may happen now, and counts the loss if so.
 func (l *LossBudget) allow(f faults.Fault) bool {
+	if l.params.isSameDamage(f) {
+		return true
+	}
 	if f.DamagesQuorum() {
 		return quorumKeepsAll(l.w, l.params.Cluster.Voters(), f)
 	}

@@ -23,6 +23,7 @@ type Operator struct {
 	w          *world.World
 	plan       faults.Plan
 	sendToAny  workload.Sender
+	elects     bool         // electLongestLogs is running
 	inProgress map[int]bool // nodes, by index, whose vote is being restored
 	restarts   int          // that wait for the repair of a disk, or for the next process
 }
@@ -58,6 +59,11 @@ func (o *Operator) follow(n *world.Node, advice env.Advice) {
 	case env.RestartNode:
 		o.restarts++
 		o.restartAfterRepair(n, advice.Path, n.Incarnation())
+	case env.ElectLongestLogs:
+		if !o.elects && slices.ContainsFunc(o.plan, func(f faults.Fault) bool { return isOnAllNodes(o.plan, f, len(o.w.Nodes())) }) {
+			o.elects = true
+			o.w.After(0, o.electLongestLogs)
+		}
 	case env.DeleteReplica:
 		// Only files that were restored under the running node can bring back truncated records. See "Limits" in
 		// docs/design.md.

@@ -29,6 +29,8 @@ type Params struct {
 	Outage   workload.Outage `json:",omitzero"` // during which progress is checked, at the end of the run
 	Ending   Ending          // how the nodes are restarted before the final read
 	Small    bool            // see makeSmall; the checks in the quiet cluster are left out
+
+	SameDamage bool `json:",omitzero"` // all nodes lose the same files, see sameDamagePlan
 }
 
 // LossLimits limits how much storage the nodes of a run may lose. The fields that name a node

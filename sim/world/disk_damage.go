@@ -114,6 +114,10 @@ func selectFiles(root *inode, t faults.Target, number uint64) (paths []string, q
 			return
 		}
 		last := len(all) - 1
+		if t == faults.Votes && last >= 0 {
+			all[last] = append(all[last], path)
+			return
+		}
 		if t == faults.Segments && last >= 0 && parentDir(all[last][0]) == parentDir(path) {
 			all = append(all, append(slices.Clone(all[last]), path)) // the oldest segments, one more than before
 			return
@@ -141,6 +145,8 @@ func matchesTarget(t faults.Target, path string, n *inode) bool {
 	case len(names) == 2 && isLogDir(names[0]):
 		return t == faults.Journal && storage.IsJournal(name) || t == faults.Manifest && name == storage.ManifestFile ||
 			t == faults.Properties && name == "meta.properties"
+	case metadata && t == faults.Votes:
+		return strings.HasSuffix(name, "quorum-state")
 	case metadata:
 		return t == faults.QuorumState && name == "quorum-state" || t == faults.MetadataLog && name != "quorum-state"
 	}

@@ -91,16 +91,20 @@ func (d *Disk) eachFile(dir string, durable bool, visit func(name string, n *ino
 	}
 }
 
-// DirectoryID returns the id of a log directory from its meta.properties; zero if it has none.
+// DirectoryID returns the id of a log directory from its meta.properties or the copy; zero if it has none.
 func (d *Disk) DirectoryID(dir string, durable bool) env.UUID {
-	n := d.tree.find(dir+"/meta.properties", durable)
-	if n == nil || n.dir {
-		return env.UUID{}
+	for _, name := range []string{storage.MetaPropertiesFile, storage.MetaPropertiesCopyFile} {
+		n := d.tree.find(dir+"/"+name, durable)
+		if n == nil || n.dir {
+			continue
+		}
+		text := n.cached
+		if durable {
+			text = n.durable
+		}
+		if p, err := storage.ParseMetaProperties(text); err == nil {
+			return p.DirectoryID
+		}
 	}
-	text := n.cached
-	if durable {
-		text = n.durable
-	}
-	p, _ := storage.ParseMetaProperties(text)
-	return p.DirectoryID
+	return env.UUID{}
 }

@@ -213,6 +213,9 @@ func (w *World) Heal() {
 	clear(w.resets)
 }
 
+// IsHealed reports whether Heal was called.
+func (w *World) IsHealed() bool { return w.healings > 0 }
+
 // mayStopNode reports whether a fault may take a log directory offline, and so stop its node. Damage to the files
 // of a partition must not.
 func mayStopNode(f faults.Fault) bool {
