@@ -46,7 +46,7 @@ func (d *damager) damageQuorum(rng *rand.Rand, i int) {
 }
 
 // addVoterLine matches the command in a node's log that makes it a voter again.
-var addVoterLine = regexp.MustCompile(`odradek (cluster add-voter \d+ --bootstrap-server) HOST:PORT`)
+var addVoterLine = regexp.MustCompile(`odradek (cluster add-voter \d+ --listener \S+ --bootstrap-server) HOST:PORT`)
 
 // addVotersBack runs the commands that nodes ask their operator to run.
 func (d *damager) addVotersBack() error {
