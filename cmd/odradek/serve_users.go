@@ -4,12 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host/sasl"
+	"odradek/node/storage"
 )
 
 // loadFormatUsers adds the SCRAM users and the level with which the node was formatted to its configuration.
@@ -21,10 +23,16 @@ func loadFormatUsers(b *config.Broker) error {
 	if err == nil {
 		err = controller.LoadBootstrapFile(b, data)
 	}
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err != nil && !errors.Is(err, os.ErrNotExist) && !isUnreadable(b.MetadataDir()) {
 		return fmt.Errorf("%s: %w. The file is needed only for the first start of a cluster", controller.BootstrapFile(b), err)
 	}
 	return nil
+}
+
+// isUnreadable reports whether a directory has failed. The node then takes it offline, or stops with the reason.
+func isUnreadable(dir string) bool {
+	_, err := os.ReadFile(filepath.Join(dir, storage.MetaPropertiesFile))
+	return err != nil && !errors.Is(err, os.ErrNotExist)
 }
 
 // readUserFile returns the credentials in a file, which has one on each line. Without a name there are none.

@@ -21,6 +21,10 @@ func init() { addHandler((*shard).metadata) }
 // metadata handles a Metadata request. It may wait until the leaders in the response are known to
 // be alive (see metadata_wait.go).
 func (s *shard) metadata(k *call, req *kmsg.MetadataRequest) {
+	if s.isStale {
+		k.closeConnection("") // the response has no error after which a client asks another node
+		return
+	}
 	if !s.awaitLeaders(k, req, func() { s.replyMetadata(k, req) }) {
 		s.replyMetadata(k, req)
 	}

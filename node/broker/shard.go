@@ -33,6 +33,7 @@ type shard struct {
 	compressor *record.Compressor
 	image      *meta.Image     // replayed metadata, shared with the replicas
 	versions   pendingVersions // metadata changes that are being carried out
+	isStale    bool            // the image is outdated, see controller.MetadataStale
 	config     *config.Broker  // configuration of the node with the dynamic configs of brokers
 
 	authorizer *access.Authorizer // nil: every client may do everything
@@ -126,6 +127,9 @@ func (s *shard) DiskStalled() bool { return s.replicas.DiskStall() >= maxStall }
 
 // LogEnds returns the ends of logs for an unclean election.
 func (s *shard) LogEnds(keys []meta.PartitionKey) []meta.LogEnd { return s.replicas.LogEnds(keys) }
+
+// SetMetadataStale sets whether Metadata requests are refused.
+func (s *shard) SetMetadataStale(isStale bool) { s.isStale = isStale }
 
 // Stop closes the connections and logs of the shard.
 func (s *shard) Stop(reply func(logdir.StopReport)) {

@@ -78,6 +78,7 @@ type Controller struct {
 	replayWaiters    []replayWaiter
 	deletionWaiters  []replayWaiter
 	wasReady         bool // see checkReady
+	isMetadataStale  bool // see checkStale
 	stopping         bool // Shutdown was received
 
 	logEnds  logEndReporter

@@ -219,6 +219,7 @@ func (d *diskSpace) setLevel(level logdir.Space) {
 		d.c.quorum.Resign(d.c.Now, d.c.Out)
 	}
 	d.c.registration.heartbeatNow()
+	d.c.checkStale(-1)
 	if level == logdir.SpaceAmple {
 		d.c.Out.Logf(env.Info, "the disk of log directory %s has free space again: records are accepted", d.dir)
 	}

@@ -110,6 +110,9 @@ func (r *registration) sendHeartbeatRequest(attempt int) {
 	meta.AddOfflineDirs(req, r.offlineDirs)
 	r.c.fullDirs().AddTo(req)
 	r.c.addLogEnds(req)
+	if r.c.isMetadataDirExhausted() {
+		meta.RequestVersion(req)
+	}
 	if r.mark != r.c.storageMark() && !r.mark.IsZero() {
 		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
 	}
@@ -163,6 +166,7 @@ func (r *registration) heartbeatNow() {
 // heartbeatSucceeded handles a response without an error.
 func (r *registration) heartbeatSucceeded(got *kmsg.BrokerHeartbeatResponse) {
 	r.failedHeartbeats = 0
+	r.c.checkStale(meta.VersionIn(got))
 	switch {
 	case r.onShutdownAllowed != nil && got.ShouldShutdown:
 		r.finishShutdown()

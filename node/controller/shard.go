@@ -21,6 +21,8 @@ type Shard interface {
 	DiskStalled() bool
 	// LogEnds returns the ends of those logs that the shard has, once they are open.
 	LogEnds([]meta.PartitionKey) []meta.LogEnd
+	// SetMetadataStale sets whether clients must get their metadata from other nodes.
+	SetMetadataStale(bool)
 	// Stop closes the connections and logs.
 	Stop(reply func(logdir.StopReport))
 }

@@ -1,6 +1,7 @@
 package meta
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,10 +14,11 @@ import (
 // suffice to commit records. Otherwise nothing changes: no leader could take records, and the present one serves
 // reads and deletions. Kafka takes a full log directory offline instead.
 
-// Tagged fields that Odradek adds to BrokerHeartbeat. Each is a list of ids of 16 bytes.
+// Tagged fields that Odradek adds to BrokerHeartbeat.
 const (
-	scarceDirsTag    = 20050
-	exhaustedDirsTag = 20051
+	scarceDirsTag    = 20050 // ids of 16 bytes
+	exhaustedDirsTag = 20051 // the same
+	versionTag       = 20053 // empty in a request, an int64 in a response
 )
 
 // fullDirsTag is the tagged field of records with FullDirs.
@@ -88,4 +90,27 @@ func (d *draft) withoutFullReplicas(t *Topic, s *partitionState, isr []int32) []
 		return isr
 	}
 	return others
+}
+
+// RequestVersion lets a heartbeat ask for the metadata version of the active controller.
+func RequestVersion(req *kmsg.BrokerHeartbeatRequest) { req.UnknownTags.Set(versionTag, nil) }
+
+// addVersion adds the metadata version to the response to a heartbeat that asks for it.
+func (c *Controller) addVersion(req *kmsg.BrokerHeartbeatRequest, resp *kmsg.BrokerHeartbeatResponse) {
+	req.UnknownTags.Each(func(key uint32, _ []byte) {
+		if key == versionTag {
+			resp.UnknownTags.Set(versionTag, binary.BigEndian.AppendUint64(nil, uint64(c.image.Version())))
+		}
+	})
+}
+
+// VersionIn returns the metadata version in the response to a heartbeat; -1 if it has none.
+func VersionIn(resp *kmsg.BrokerHeartbeatResponse) int64 {
+	version := int64(-1)
+	resp.UnknownTags.Each(func(key uint32, value []byte) {
+		if key == versionTag && len(value) == 8 {
+			version = int64(binary.BigEndian.Uint64(value))
+		}
+	})
+	return version
 }

@@ -38,6 +38,7 @@ func (c *Controller) BrokerHeartbeat(now time.Duration, req *kmsg.BrokerHeartbea
 	d.updateFullDirs(b.ID, req)
 	d.updateStorageMark(b, req)
 	resp.ShouldShutdown = d.changeBrokerState(b, s, want)
+	c.addVersion(req, resp)
 	resp.IsCaughtUp = want.caughtUp
 	resp.IsFenced = d.broker(b.ID).Fenced
 	if resp.ShouldShutdown {

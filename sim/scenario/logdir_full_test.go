@@ -13,6 +13,8 @@ import (
 	"odradek/faults"
 	"odradek/node/config"
 	"odradek/node/metrics"
+	"odradek/node/wire"
+	"odradek/sim/world"
 )
 
 var minISRTwo = config.Setting{Key: "min.insync.replicas", Value: "2"}
@@ -51,9 +53,27 @@ func TestAnActiveControllerWithoutAnySpaceIsReplaced(t *testing.T) {
 	if c.controller((node+1)%3) == node {
 		t.Error("it is still the active controller")
 	}
+	c.runFor(3 * time.Second)
+	if c.servesMetadata(node) {
+		t.Error("it names itself as the leader")
+	}
 	disk.SetFull(false)
 	c.runFor(5 * time.Second)
+	if !c.servesMetadata(node) {
+		t.Error("it serves no metadata when it has room")
+	}
 	c.expectISR(node, true, 0, 1)
+}
+
+// servesMetadata reports whether a node responds to a Metadata request.
+func (c *dirCluster) servesMetadata(node int) bool {
+	conn, err := world.OracleTransport{World: c.w, Node: c.w.Nodes()[node]}.Dial()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer conn.Close()
+	frame, _, _ := conn.RoundTrip(wire.AppendRequest(nil, 1, "test", kmsg.NewPtrMetadataRequest())[4:], true)
+	return frame != nil
 }
 
 func TestNewReplicasAvoidFullDisks(t *testing.T) {
