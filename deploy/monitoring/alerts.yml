@@ -50,6 +50,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The broker cannot use some of its logs.
+      - alert: OdradekLogDirOffline
+        expr: kafka_log_logmanager_logdirectoryoffline{job=~"odradek.*"} > 0
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: A log directory has failed.
+      - alert: OdradekDiskFull
+        expr: odradek_log_dir_full{job=~"odradek.*"} > 0
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: The replicas in a log directory take no records.
       - alert: OdradekDiskFillsUp
         expr: predict_linear(odradek_log_dir_free_bytes{job=~"odradek.*"}[1h], 4 * 3600) < 0
         for: 15m

@@ -23,6 +23,8 @@ var alertValues = map[string]struct{ good, bad float64 }{
 	"OdradekUnderReplicated":    {0, 1},
 	"OdradekUncleanElection":    {1, 2},
 	"OdradekOfflineReplicas":    {0, 1},
+	"OdradekLogDirOffline":      {0, 1},
+	"OdradekDiskFull":           {0, 1},
 	"OdradekDiskFillsUp":        {100e9, 99e9},
 	"OdradekClockWrong":         {0, -60},
 	"OdradekClockJumped":        {1, 2},

@@ -67,7 +67,7 @@ func TestOnlyTheReplicasOfAFailedDirectoryGoOffline(t *testing.T) {
 		c.expectOffline(node, dir, failed)
 		for _, p := range healthy {
 			if c.partition(p).LeaderEpoch != 0 {
-				t.Errorf("a partition in the healthy directory had an election: %+v", c.partition(p))
+				c.t.Errorf("a partition in the healthy directory had an election: %+v", c.partition(p))
 			}
 		}
 		c.restart(node, func() {})
@@ -76,7 +76,7 @@ func TestOnlyTheReplicasOfAFailedDirectoryGoOffline(t *testing.T) {
 		c.restart(node, c.w.Heal)
 		c.expectISR(node, true, slices.Concat(failed, healthy)...)
 		if c.logs.count("not a voter")+c.logs.count("older copy") > 0 {
-			t.Error("the directory is not trusted when it is back")
+			c.t.Error("the directory is not trusted when it is back")
 		}
 	})
 }
