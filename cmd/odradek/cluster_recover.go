@@ -7,16 +7,20 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host"
 	"odradek/node/recovery"
+	"odradek/node/storage"
 )
 
 // recoverCmd rebuilds the metadata quorum from the files of stopped nodes (docs/recovery.md). It sends no request,
@@ -55,6 +59,9 @@ func (c *recoverCmd) Run() (err error) {
 	if err := fillAdvertisedHosts(settings); err != nil {
 		return err
 	}
+	if err := checkOwner(controller.AllDirs(settings)); err != nil {
+		return err
+	}
 	unlock, err := host.LockDirs(controller.AllDirs(settings))
 	if err != nil {
 		return fmt.Errorf("%w. A recovery needs all nodes stopped; a cluster that has an active controller needs none", err)
@@ -70,6 +77,22 @@ func (c *recoverCmd) Run() (err error) {
 		return c.join(settings, own)
 	}
 	return c.rebuild(settings, own)
+}
+
+// checkOwner returns an error if root would create files in the directories of another user. The node could not
+// write them.
+func checkOwner(dirs []string) error {
+	for _, dir := range dirs {
+		var status unix.Stat_t
+		err := unix.Stat(filepath.Join(dir, storage.MetaPropertiesFile), &status)
+		if err != nil {
+			err = unix.Stat(dir, &status)
+		}
+		if err == nil && os.Geteuid() == 0 && status.Uid != 0 {
+			return fmt.Errorf("%s belongs to user %d: run the command as the user of the node, not as root", dir, status.Uid)
+		}
+	}
+	return nil
 }
 
 // runOnFiles runs a task on the real file system.
@@ -88,7 +111,7 @@ func (c *recoverCmd) save(own *recovery.Survey) error {
 	if err != nil {
 		return err
 	}
-	if own.ClusterID == "" && len(own.Copies) == 0 {
+	if own.IsEmpty() {
 		return fmt.Errorf("the directories of node %d are empty: it needs neither --save nor --join", own.NodeID)
 	}
 	if err := writeFileAtomically(controller.File{Path: c.Save, Data: file}); err != nil {
@@ -101,6 +124,10 @@ func (c *recoverCmd) save(own *recovery.Survey) error {
 func (c *recoverCmd) join(settings *config.Broker, own *recovery.Survey) error {
 	if err := recovery.CheckJoin(own); err != nil && !c.Force {
 		return err
+	}
+	if own.IsEmpty() {
+		fmt.Printf("Nothing to do: %s is empty.\n", strings.Join(controller.AllDirs(settings), ", "))
+		return nil
 	}
 	err := c.confirm(fmt.Sprintf("Node %d gives up its metadata log and its vote, and follows the recovered quorum.\n"+
 		"It deletes records that the recovered partitions do not have.", own.NodeID))

@@ -178,5 +178,10 @@ func (r Recovered) Write(t *env.Task, dir string, self Voter, records iter.Seq[[
 	if err := makeDir(t, dir); err != nil {
 		return err
 	}
-	return storage.ReplaceFile(t, path.Join(dir, c.name()), c.file)
+	if err := storage.ReplaceFile(t, path.Join(dir, c.name()), c.file); err != nil {
+		return err
+	}
+	q := newQuorum(Options{Dir: dir})
+	q.entries.saved.term = uint64(r.Epoch)
+	return q.writeState(t, false)
 }

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"path"
 	"slices"
-	"strconv"
 
 	"odradek/node/config"
 	"odradek/node/controller"
@@ -25,10 +24,10 @@ import (
 // has the same result.
 func Apply(t *env.Task, b *config.Broker, p *Plan, rng *rand.Rand) (kept []string, err error) {
 	dir := b.MetadataDir()
-	props, err := readProperties(t, dir)
+	props, err := readProperties(t, dir, b.NodeID)
 	if err == nil && props.ClusterID == "" {
 		props = storage.MetaProperties{ClusterID: p.ClusterID, NodeID: b.NodeID, DirectoryID: env.NewUUID(rng)}
-		err = storage.ReplaceFile(t, path.Join(dir, storage.MetaPropertiesFile), props.Encode())
+		err = storage.WriteMetaProperties(t, dir, props)
 	}
 	if err != nil {
 		return nil, err
@@ -109,10 +108,10 @@ func setAsideLogs(t *env.Task, b *config.Broker) (kept []string, err error) {
 			continue
 		}
 		n := 1
-		for slices.Contains(names, keptPrefix+strconv.Itoa(n)) {
+		for slices.Contains(names, controller.KeptLog(n)) {
 			n++
 		}
-		to := path.Join(dir, keptPrefix+strconv.Itoa(n))
+		to := path.Join(dir, controller.KeptLog(n))
 		if err := renameDurably(t, path.Join(dir, currentLog), to); err != nil {
 			return nil, err
 		}

@@ -75,11 +75,20 @@ func (c source) isRelatedTo(other source) bool {
 // contradictions returns the number of brokers that have replayed other records than the source has.
 func (c source) contradictions(surveys []*Survey) (n int) {
 	for _, s := range surveys {
-		if len(s.LogDirs) > 0 && errors.Is(c.History.Compare(&s.History), quorum.ErrDivergedLog) {
+		if len(s.LogDirs) > 0 && errors.Is(c.History.Compare(s.committed()), quorum.ErrDivergedLog) {
 			n++
 		}
 	}
 	return n
+}
+
+// committed returns the longest history that the node knows to be committed. All records of an observer are.
+func (s *Survey) committed() *quorum.History {
+	c := s.current()
+	if c != nil && len(c.Voters) > 0 && !s.isAmong(c.Voters) && c.End > s.History.End() {
+		return &c.History
+	}
+	return &s.History
 }
 
 // hasIntactQuorum reports whether a majority of the source's voters can vote, and one of them has its records.
@@ -89,6 +98,9 @@ func (c source) hasIntactQuorum(surveys []*Survey) bool {
 		own := s.current()
 		if own == nil || !own.CanVote || own.History.Identity != c.History.Identity || !s.isAmong(c.Voters) {
 			continue
+		}
+		if own.End < s.History.End() || own.History.Compare(&s.History) != nil {
+			continue // the node knows that its log was replaced by an old copy
 		}
 		intact++
 		hasRecords = hasRecords || (own.Epoch == c.Epoch && own.End == c.End)

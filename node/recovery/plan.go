@@ -42,7 +42,7 @@ type Plan struct {
 
 	Copies         []CopySummary
 	ReplayedEnd    int64          // some node had replayed the metadata up to here
-	OldVoters      []quorum.Voter // of the chosen copy, without this node
+	OldVoters      []quorum.Voter // without this node
 	MissingVoters  []int32        // those of which there is no survey with their directory
 	MissingBrokers []int32        // registered, and there is no survey of them
 	Finalizes      bool           // the upgrade had not been finalized
@@ -92,6 +92,7 @@ func Decide(r Request) (*Plan, error) {
 		return nil, err
 	}
 	d.image = chosen.image
+	d.listVoters(chosen)
 	isUnused := chosen.node == r.Own && chosen.isUnusedRecovery()
 	if err := cmp.Or(d.placeLog(chosen), d.finalize(), d.adoptLogs(), d.rewriteRecords()); err != nil {
 		return nil, err
@@ -169,7 +170,7 @@ func (c source) isUnusedRecovery() bool {
 	return c.History.Generation > 1
 }
 
-// placeLog sets the identity, the term and the offset of the new log beyond those of all surveys, and lists the nodes.
+// placeLog sets the identity, the term and the offset of the new log beyond those of all surveys.
 func (d *decision) placeLog(chosen source) error {
 	p := &d.plan
 	generation, term, end := int32(0), int32(0), int64(0)
@@ -193,6 +194,13 @@ func (d *decision) placeLog(chosen source) error {
 		return fmt.Errorf("term %d and offset %d cannot be raised: a copy of the metadata is damaged", term, end)
 	}
 	p.Log = quorum.Recovered{Identity: chosen.History.Successor(generation, d.Nonce), Epoch: term + EpochMargin, Offset: end + OffsetMargin}
+	return nil
+}
+
+// listVoters lists the other voters: those of the chosen copy, and those of the configuration that it lacks, for
+// instance after an earlier recovery.
+func (d *decision) listVoters(chosen source) {
+	p := &d.plan
 	for _, v := range chosen.Voters {
 		if v.ID == d.Own.NodeID {
 			continue
@@ -202,7 +210,13 @@ func (d *decision) placeLog(chosen source) error {
 			p.MissingVoters = append(p.MissingVoters, v.ID)
 		}
 	}
-	return nil
+	for _, v := range d.Config.Voters {
+		isListed := slices.ContainsFunc(p.OldVoters, func(x quorum.Voter) bool { return x.ID == v.ID })
+		if v.ID != d.Own.NodeID && !isListed {
+			e := quorum.Endpoint{Name: d.Config.ControllerListenerName, Host: v.Host, Port: uint16(v.Port)}
+			p.OldVoters = append(p.OldVoters, quorum.Voter{ID: v.ID, Endpoints: []quorum.Endpoint{e}})
+		}
+	}
 }
 
 // finalize adds the features of a new cluster to an empty image, and finalizes the upgrade: the first release cannot

@@ -137,7 +137,7 @@ func TestTheNewestCopyOfTheClusterIsUsed(t *testing.T) {
 		{"that before a recovery", copyOf(2, 20), recovered},
 	} {
 		controller, broker := surveyOf(1, c.loser), surveyOf(2, c.best, ordersLog(5, 10))
-		controller.LogDirs, broker.History = nil, c.best.History
+		controller.LogDirs, broker.MetadataDirID = nil, dirOf(9) // the broker is an observer
 		plan, _ := decide(t, requestOf(controller, broker))
 		if !plan.Copies[1].IsChosen {
 			t.Errorf("%s is used:\n%v", c.name, plan)
@@ -189,6 +189,9 @@ func TestMistakesAreRefused(t *testing.T) {
 	r := requestOf(intact(1), surveyOf(2, copyOf(1, 20), ordersLog(6, 11)))
 	r.Force = false
 	decide(t, r) // the voters are intact, but the logs show that they were restored
+	r = requestOf(intact(1), intact(2))
+	r.Force, r.Own.History = false, copyOf(2, 20).History
+	decide(t, r) // so does the history of one of them
 }
 
 func TestCountersJumpBeyondAllSurveysInAnyOrder(t *testing.T) {

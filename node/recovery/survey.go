@@ -47,7 +47,6 @@ type LogDir struct {
 const (
 	currentLog    = "__cluster_metadata-0"
 	newLog        = "odradek-recovered-metadata" // until it is complete
-	keptPrefix    = "odradek-metadata-before-recovery-"
 	damagedPrefix = "odradek-damaged-metadata"
 )
 
@@ -81,7 +80,7 @@ func (s *Survey) readCopies(t *env.Task, dir string, isMetadataDir bool) error {
 		return err
 	}
 	for _, name := range names {
-		if name != currentLog && !strings.HasPrefix(name, keptPrefix) && !strings.HasPrefix(name, damagedPrefix) {
+		if name != currentLog && !controller.IsKeptLog(name) && !strings.HasPrefix(name, damagedPrefix) {
 			continue
 		}
 		c, err := readCopy(t, path.Join(dir, name))
@@ -111,7 +110,7 @@ func subdirs(t *env.Task, dir string) (names []string, err error) {
 
 // readDir adds a log directory, or the metadata directory.
 func (s *Survey) readDir(t *env.Task, b *config.Broker, dir string) error {
-	props, err := readProperties(t, dir)
+	props, err := readProperties(t, dir, b.NodeID)
 	switch {
 	case err != nil:
 		return err
@@ -141,18 +140,13 @@ func (s *Survey) readDir(t *env.Task, b *config.Broker, dir string) error {
 }
 
 // readProperties returns the content of meta.properties, or the zero value if there is none.
-func readProperties(t *env.Task, dir string) (storage.MetaProperties, error) {
-	file := path.Join(dir, storage.MetaPropertiesFile)
-	text, err := storage.ReadFile(t, file)
+func readProperties(t *env.Task, dir string, node int32) (storage.MetaProperties, error) {
+	props, err := storage.PeekMetaProperties(t, dir, node)
 	if errors.Is(err, env.ErrNotExist) {
 		return storage.MetaProperties{}, nil
 	}
 	if err != nil {
-		return storage.MetaProperties{}, err
-	}
-	props, err := storage.ParseMetaProperties(text)
-	if err != nil {
-		return props, fmt.Errorf("%s: %w", file, err)
+		return props, fmt.Errorf("%s: %w", path.Join(dir, storage.MetaPropertiesFile), err)
 	}
 	return props, nil
 }
@@ -183,6 +177,12 @@ func replay(image *meta.Image, first int64, values [][]byte) error {
 		}
 	}
 	return nil
+}
+
+// IsEmpty reports whether the node has no files.
+func (s *Survey) IsEmpty() bool {
+	hasLogs := slices.ContainsFunc(s.LogDirs, func(d LogDir) bool { return len(d.Logs) > 0 })
+	return s.ClusterID == "" && len(s.Copies) == 0 && !hasLogs
 }
 
 // current returns the metadata log that the node uses, or nil.

@@ -33,6 +33,7 @@ type driver struct {
 	oldJournalEnd int64            // end of the records in the previous process's journal; 0: it is removed
 	hasManifest   bool             // the log directory has a manifest
 	isPlain       bool             // only the test sets the high watermark
+	inspects      bool             // each start is compared with storage.InspectLogs
 	manifestState
 }
 
@@ -346,7 +347,7 @@ func (d *driver) reopen(sheltered bool) error {
 		d.options.Tasks = d.tasks
 		var report storage.Report
 		err := d.run(func(t *env.Task) (err error) {
-			report, err = d.openAll(t)
+			report, err = d.inspectAndOpen(t)
 			return err
 		}, crash)
 		switch {

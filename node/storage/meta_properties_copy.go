@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -40,6 +41,30 @@ func writeMetaPropertiesCopy(t *env.Task, dir string, p MetaProperties) error {
 	return err
 }
 
+// parseMetaPropertiesCopy reads the copy, and reports whether it is intact and belongs to the node.
+func parseMetaPropertiesCopy(text []byte, node int32) (MetaProperties, bool) {
+	p, err := ParseMetaProperties(text)
+	isIntact := err == nil && bytes.Equal(text, p.encodeCopy())
+	return p, isIntact && p.NodeID == node && !mutant.On("N4") // N4: the directory id is in one place only
+}
+
+// PeekMetaProperties returns what LoadMetaProperties would, and writes nothing.
+func PeekMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, error) {
+	copyText, copyErr := ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
+	text, readErr := ReadFile(t, path.Join(dir, MetaPropertiesFile))
+	for _, err := range []error{copyErr, readErr} {
+		if err != nil && !errors.Is(err, env.ErrNotExist) {
+			return MetaProperties{}, err
+		}
+	}
+	second, hasCopy := parseMetaPropertiesCopy(copyText, node)
+	p, err := ParseMetaProperties(text)
+	if hasCopy && (err != nil || p.hasDamagedID(second)) {
+		return second, nil
+	}
+	return p, cmp.Or(readErr, err)
+}
+
 // LoadMetaProperties reads meta.properties of a directory and keeps its copy up to date. If the file
 // is missing or damaged, and the copy is intact and belongs to this node, the file is written again.
 // Otherwise the error for a missing file is env.ErrNotExist.
@@ -49,10 +74,7 @@ func LoadMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, er
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return MetaProperties{}, err
 	}
-	second, err := ParseMetaProperties(copyText)
-	isIntact := err == nil && bytes.Equal(copyText, second.encodeCopy())
-	hasCopy := isIntact && second.NodeID == node && !mutant.On("N4") // N4: the directory id is in one place only
-
+	second, hasCopy := parseMetaPropertiesCopy(copyText, node)
 	text, readErr := ReadFile(t, file)
 	if readErr != nil && (!hasCopy || !errors.Is(readErr, env.ErrNotExist)) {
 		return MetaProperties{}, readErr
