@@ -9,6 +9,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/record"
+	"odradek/sim/cluster"
 	"odradek/sim/world"
 )
 
@@ -87,4 +88,9 @@ func metadataLogEnd(n *world.Node) (end logEnd, term int32) {
 }
 
 // metadataDir returns the directory that has the metadata log of a node.
-func metadataDir(n *world.Node) string { return n.Dirs()[len(n.Dirs())-1] }
+func metadataDir(n *world.Node) string {
+	if slices.Contains(n.Dirs(), cluster.MetadataDir) {
+		return cluster.MetadataDir
+	}
+	return n.Dirs()[0]
+}

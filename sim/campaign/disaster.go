@@ -161,7 +161,7 @@ func keepsEligibleReplicas(im *meta.Image, lost []*world.Node) bool {
 // record, or the last one in its checkpoint; -1 if there is none.
 func lastMetadataRecord(n *world.Node) int64 {
 	last := int64(-1)
-	n.Disk().EachDurable(metadataDir(n)+"/__cluster_metadata-0", func(f world.DurableFile) {
+	visit := func(f world.DurableFile) {
 		var end int64
 		if _, err := fmt.Sscanf(f.Name, "%d-", &end); err == nil && strings.HasSuffix(f.Name, ".checkpoint") {
 			last = max(last, end-1)
@@ -174,6 +174,9 @@ func lastMetadataRecord(n *world.Node) int64 {
 				last = max(last, b.LastOffset())
 			}
 		}
-	})
+	}
+	for _, dir := range n.Dirs() {
+		n.Disk().EachDurable(dir+"/__cluster_metadata-0", visit)
+	}
 	return last
 }

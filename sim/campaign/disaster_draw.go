@@ -37,6 +37,14 @@ func (k Params) canLoseQuorum() bool {
 	return c.Brokers > 1 && (c.Controllers > 0 || int(c.Replicas) > (c.Brokers+1)/2)
 }
 
+// drawRareDisaster lets most voters lose their disks in an eighth of the default runs that have faults, can
+// survive it, and lose no other storage.
+func (k *Params) drawRareDisaster(rng *rand.Rand) {
+	if rng.IntN(8) == 0 && k.Faults && k.canLoseQuorum() && !k.Losses.AllowLoss() && !k.SameDamage {
+		k.drawDisaster(rng, false)
+	}
+}
+
 // drawDisaster adds the loss of the quorum to a run.
 func (k *Params) drawDisaster(rng *rand.Rand, restores bool) {
 	at := k.Workload.Length/4 + world.RandomBelow(rng, k.Workload.Length/2)

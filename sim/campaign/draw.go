@@ -66,6 +66,9 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	if k.Faults && c == Default && !k.Losses.DamagedFiles {
 		k.Triggers = env.RandStream(seed, 0, "triggers").IntN(2) == 0
 	}
+	if c == Default {
+		k.drawRareDisaster(env.RandStream(seed, 0, "loss of the quorum"))
+	}
 	return k
 }
 

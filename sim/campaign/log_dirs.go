@@ -12,7 +12,7 @@ import (
 // drawLogDirs gives the brokers two or three log directories in half of the default runs. It adds the check of
 // progress to half of the runs with faults, unless files are damaged: then a replica in the ISR may not be healthy.
 func (k *Params) drawLogDirs(rng *rand.Rand) {
-	if k.Campaign != Default {
+	if k.Campaign != Default && !k.Campaign.losesQuorum() {
 		return
 	}
 	k.Cluster.LogDirs = world.OneOf(rng, 0, 0, 2, 3)

@@ -66,6 +66,7 @@ func (k Params) Conditions() workload.Conditions {
 	return workload.Conditions{
 		Cluster: k.Cluster, Small: k.Small, LosesStorage: k.Losses.AllowLoss(),
 		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot, Restarts: k.Ending != "",
+		LosesQuorum: k.Disaster.Times > 0,
 	}
 }
 

@@ -124,7 +124,9 @@ func (d *Driver) randomVersion(req kmsg.Request, low int16) int16 {
 
 // undisturbed reports whether no leader can change during the workload, because there are
 // neither faults nor reassignments.
-func (d *Driver) undisturbed() bool { return len(d.plan) == 0 && d.params.Admin.ReassignEvery == 0 }
+func (d *Driver) undisturbed() bool {
+	return len(d.plan) == 0 && !d.conditions.LosesQuorum && d.params.Admin.ReassignEvery == 0
+}
 
 // randomPartitions returns a random choice of partitions, at least one.
 func (d *Driver) randomPartitions() []topicPartition {

@@ -26,6 +26,7 @@ type Conditions struct {
 	LosesStorage      bool // nodes may lose disks or files
 	ExceedsGuarantees bool // committed records may be lost
 	FlipsRecords      bool // bits of records flip, also those of leader epochs, which no checksum covers
+	LosesQuorum       bool // most voters lose their storage, and all nodes are stopped for a recovery
 	Restarts          bool // all nodes are restarted after the faults have ended
 }
 
