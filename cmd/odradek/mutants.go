@@ -128,7 +128,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"N1", "the voters restore their votes from each other; a test of node/quorum finds it"},
 	{"N2", "needs a damaged metadata log on all voters; a scripted test of sim/scenario finds it"},
 	{"R1", "replicas rarely differ so at a recovery; a test of node/recovery finds it"},
-	{"L1", twoLogsReason}, {"L2", twoLogsReason}, {"L3", twoLogsReason},
+	{"L1", twoLogsReason}, {"L2", twoLogsReason}, {"L3", twoLogsReason}, {"L4", twoLogsReason},
 	{"H25", "no drawn fault stalls a single shard; a scripted test of sim/scenario finds it"},
 	{"H41", "the last copy of a partition must be in a directory that is offline during a start; a scripted test of sim/scenario finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim/scenario finds it"},

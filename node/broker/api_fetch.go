@@ -119,6 +119,10 @@ func (q fetchRequest) Serve(s *shard, from int, reply func(fetchResponse)) {
 		reply(invalidIsolationLevel(q.Req))
 		return
 	}
+	if s.replicas.IsForOtherProcess(q.Req) {
+		reply(fetchError(q.Req, kerr.FencedLeaderEpoch))
+		return
+	}
 	client := q.client()
 	if code := s.sessions.checkOwner(q.Req, client); code != nil {
 		reply(fetchError(q.Req, code))

@@ -203,6 +203,9 @@ func (f *fetcher) send() {
 	req := f.request()
 	maxBytes, _ := f.s.staticConfig.Int("replica.fetch.max.bytes")
 	f.session.fill(req, int32(maxBytes))
+	if req.SessionID == wire.NoFetchSession {
+		f.s.nameIncarnation(req, f.node)
+	}
 	f.inFlight, f.longPollEnded = true, false
 	f.link.Request(req, fetchTimeout, func(resp kmsg.Response, err error) {
 		f.inFlight = false

@@ -2,6 +2,7 @@ package scenario_test
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -101,6 +102,22 @@ func TestBrokersRefuseTheLogOfRestoredControllers(t *testing.T) {
 			c.expectTopics(c.brokers, "first", "second", "third")
 		})
 	}
+}
+
+// The controllers were started without their volume.
+func TestBrokersGoOnWhenTheRightDirectoriesAreBack(t *testing.T) {
+	c := newTwoLogs(t, twoLogsLayout{})
+	c.create("first")
+	restore := c.backUp(c.voters, "")
+	each(c.voters, wipe, start)
+	c.run(15 * time.Second)
+	if !c.tryProduce(c.brokers, "first") {
+		t.Error("the brokers do not serve in the meantime")
+	}
+	restore()
+	each(c.voters, start)
+	c.awaitReady(c.w.Nodes()...)
+	c.create("second")
 }
 
 func TestRestoredControllersFenceNoBroker(t *testing.T) {
@@ -250,4 +267,48 @@ func TestNodesNoticeThatAllMetadataLogsAreShorterThanTheirHistory(t *testing.T) 
 			}
 		}
 	}
+}
+
+func TestAFollowerCopiesNothingFromALeaderOfAnotherLog(t *testing.T) {
+	if wrong := followRestoredLeader(t); wrong != "" {
+		t.Error(wrong)
+	}
+}
+
+// followRestoredLeader restores the controllers and a leader, which then gets the same leader epoch a second time.
+// It returns what happens to the records of a follower that has kept running.
+func followRestoredLeader(t *testing.T) string {
+	c := newTwoLogs(t, twoLogsLayout{})
+	c.create("first")
+	leader, follower := c.brokers[0], c.brokers[1]
+	each(c.brokers[1:], kill)
+	c.run(5 * time.Second)
+	restore := c.backUp(append([]*world.Node{leader}, c.voters...), "")
+	restartAndProduce := func(records int) (epoch int32) {
+		each(c.voters, start)
+		leader.Start()
+		c.run(10 * time.Second)
+		for range records {
+			if !c.tryProduce(c.brokers[:1], "first") {
+				t.Fatal("a record is refused")
+			}
+		}
+		return c.image(leader).Topic("first").Partition(0).LeaderEpoch
+	}
+	leader.Kill()
+	epoch := restartAndProduce(2)
+	follower.Start()
+	c.awaitReady(follower)
+	before := c.files(follower, "first-0/00000000000000000000.log")
+	follower.Stall(1) // until the leader has more records than before
+	restore()
+	if again := restartAndProduce(5); again != epoch || len(before) == 0 {
+		t.Fatalf("the leader epochs are %d and %d, and the follower has %d segments", epoch, again, len(before))
+	}
+	follower.EndStall(1)
+	c.run(5 * time.Second)
+	if !reflect.DeepEqual(c.files(follower, "first-0/00000000000000000000.log"), before) {
+		return "the log of the follower has changed"
+	}
+	return ""
 }
