@@ -129,6 +129,18 @@ func (c *Controller) admitResponse(resp *wire.MetadataPullResponse) bool {
 	return c.admit(c.parsePosition(position))
 }
 
+// admitLeader reports whether the leader in a response is as new as the history. An older one has not noticed its
+// successor yet. If there has been no other for a long time, it leads another log.
+func (c *Controller) admitLeader(resp *wire.MetadataPullResponse) bool {
+	if resp.LeaderEpoch >= c.history.Position().Epoch.Number {
+		return true
+	}
+	if c.lacksQuorum() {
+		c.noteConflict(c.parsePosition(resp.Tags.Get(wire.PositionTag)), quorum.ErrDivergedLog)
+	}
+	return false
+}
+
 // admit reports whether another node may have the same log as this one. If not, it handles the conflict.
 func (c *Controller) admit(p peerPosition) bool {
 	if c.isSuperseded() {

@@ -69,12 +69,16 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 
 // replay applies committed records to the image. It stops the node if one does not fit.
 func (c *Controller) replay(first int64, records []meta.Record) {
+	isFirstBatch := c.image.Version() < 0
 	for i, r := range records {
 		if err := c.image.Replay(first+int64(i), r); err != nil {
 			c.stop(fmt.Errorf("the metadata log is inconsistent: %w. If other controllers have a working quorum, run %s. Otherwise %s",
 				err, joinCommand, recoverAdvice))
 			return
 		}
+	}
+	if isFirstBatch && c.image.Finalized(meta.LevelRecovery) && !c.history.Origin.IsZero() {
+		c.history.KeepsOrigin = true
 	}
 }
 

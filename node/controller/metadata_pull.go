@@ -141,8 +141,8 @@ func (p *metadataPuller) handleResponse(resp *wire.MetadataPullResponse, isLeade
 		return kerr.ErrorForCode(resp.ErrorCode)
 	}
 	if resp.LeaderID != noNode {
-		if resp.LeaderEpoch < c.history.Position().Epoch.Number {
-			return errOtherLog // or it has not noticed yet that there is a new leader
+		if !c.admitLeader(resp) {
+			return errOtherLog
 		}
 		c.watch.leaderSeenAt = c.Now.Mono
 	}

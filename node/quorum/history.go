@@ -96,6 +96,9 @@ func (p Position) String() string {
 	return fmt.Sprintf("log %v, epoch %d, offset %d", p.Identity, p.Epoch.Number, p.Epoch.End)
 }
 
+// hasLostOrigin reports whether the log begins with a snapshot of the first release.
+func (p Position) hasLostOrigin() bool { return p.Origin.IsZero() && p.Epoch.End > 0 }
+
 // History is what a node knows to be committed. The zero value is that of a node that has never had a log.
 //
 // Invariant: the numbers and offsets of Epochs ascend. Old epochs may be missing.
@@ -135,6 +138,9 @@ func (h *History) Check(p Position) error {
 	if err := h.Identity.check(p.Identity); err != nil {
 		return err
 	}
+	if own := h.Position(); (own.KeepsOrigin && p.hasLostOrigin()) || (p.KeepsOrigin && own.hasLostOrigin()) {
+		return ErrForeignLog
+	}
 	return h.checkEpoch(p.Epoch)
 }
 
@@ -164,7 +170,7 @@ func (h *History) add(b record.Batch, index uint64) error {
 	if err := h.checkEpoch(e); err != nil {
 		return err
 	}
-	if e.Start == 0 && h.Origin.IsZero() {
+	if e.Start == 0 && h.End() == 0 {
 		sum := sha256.Sum256(b)
 		h.Origin = env.UUID(sum[:len(h.Origin)])
 	}
@@ -197,6 +203,7 @@ func (h *History) merge(other *History) error {
 	if h.Origin.IsZero() {
 		h.Origin = other.Origin
 	}
+	h.KeepsOrigin = h.KeepsOrigin || other.KeepsOrigin
 	for _, e := range other.Epochs {
 		h.extend(e, other.Index)
 	}

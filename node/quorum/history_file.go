@@ -15,7 +15,7 @@ import (
 
 // The formats of a Position, in requests, and of a History, in the header of a checkpoint and in HistoryFile:
 //
-//	identity     uuid origin | int32 generation | uint32 recovery
+//	identity     uuid origin | int32 generation | uint32 recovery | bool keeps origin
 //	epoch        int32 number | int64 start | int64 end | uint32 checksum
 //	position     identity | epoch
 //	history      identity | int64 raft index | compact array of epochs
@@ -31,10 +31,13 @@ const HistoryFile = "odradek-metadata-history"
 var ErrHistory = errors.New("history of the metadata log is damaged")
 
 func (id Identity) appendTo(b []byte) []byte {
-	return kbin.AppendUint32(kbin.AppendInt32(kbin.AppendUuid(b, id.Origin), id.Generation), id.Recovery)
+	b = kbin.AppendInt32(kbin.AppendUuid(b, id.Origin), id.Generation)
+	return kbin.AppendBool(kbin.AppendUint32(b, id.Recovery), id.KeepsOrigin)
 }
 
-func readIdentity(r *kbin.Reader) Identity { return Identity{r.Uuid(), r.Int32(), r.Uint32()} }
+func readIdentity(r *kbin.Reader) Identity {
+	return Identity{r.Uuid(), r.Int32(), r.Uint32(), r.Bool()}
+}
 
 func (e Epoch) appendTo(b []byte) []byte {
 	b = kbin.AppendInt64(kbin.AppendInt32(b, e.Number), e.Start)

@@ -2,8 +2,6 @@ package quorum
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 
 	"odradek/node/env"
 )
@@ -18,6 +16,9 @@ type Identity struct {
 	Generation int32
 	// Recovery is a random number that the last recovery has chosen; 0 in the first generation.
 	Recovery uint32
+	// KeepsOrigin means that the first release has never had a part in this log, so that all its copies know Origin.
+	// The owner sets it, in the first generation only.
+	KeepsOrigin bool
 }
 
 // firstGeneration is that of a log that was never recovered.
@@ -29,25 +30,12 @@ var Unidentified = Identity{Generation: firstGeneration}
 // Successor returns the identity of a log that is recovered from this one. highest is the highest generation of all
 // surviving copies and histories.
 func (id Identity) Successor(highest int32, random uint32) Identity {
-	return Identity{id.Origin, max(id.Generation, highest, firstGeneration) + 1, random}
+	return Identity{Origin: id.Origin, Generation: max(id.Generation, highest, firstGeneration) + 1, Recovery: random}
 }
 
 // String returns GENERATION.RECOVERY.ORIGIN, for instance 2.5f3a09c1.CHgjkapLTlG-8ySeKwlWWg.
 func (id Identity) String() string {
 	return fmt.Sprintf("%d.%x.%v", id.Generation, id.Recovery, id.Origin)
-}
-
-// ParseIdentity reads the result of String.
-func ParseIdentity(text string) (Identity, error) {
-	if parts := strings.Split(text, "."); len(parts) == 3 {
-		generation, err1 := strconv.ParseInt(parts[0], 10, 32)
-		recovery, err2 := strconv.ParseUint(parts[1], 16, 32)
-		origin, err3 := env.ParseUUID(parts[2])
-		if err1 == nil && err2 == nil && err3 == nil && generation >= firstGeneration {
-			return Identity{origin, int32(generation), uint32(recovery)}, nil
-		}
-	}
-	return Identity{}, fmt.Errorf("%q is not the id of a metadata log, such as 2.5f3a09c1.CHgjkapLTlG-8ySeKwlWWg", text)
 }
 
 // check returns nil if two identities may be those of the same log, and else the error of History.Check.
