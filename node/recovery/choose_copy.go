@@ -96,7 +96,10 @@ func (c source) hasIntactQuorum(surveys []*Survey) bool {
 	intact, hasRecords := 0, false
 	for _, s := range surveys {
 		own := s.current()
-		if own == nil || !own.CanVote || own.History.Identity != c.History.Identity || !s.isAmong(c.Voters) {
+		if own == nil || !own.CanVote || !s.isAmong(c.Voters) {
+			continue
+		}
+		if own.History.Check(quorum.Position{Identity: c.History.Identity}) != nil {
 			continue
 		}
 		if own.End < s.History.End() || own.History.Compare(&s.History) != nil {
