@@ -51,8 +51,9 @@ func (m monitored) awaitReport(c *cluster, nodes []*server, text string, hasConf
 				c.t.Fatalf("node %d advises add-voter", s.id)
 			}
 			status, reason, err := m.get(s, "/readyz")
-			isReported := strings.Contains(string(log), text) && strings.Contains(string(log), "odradek cluster recover")
-			if err != nil || status != http.StatusServiceUnavailable || !strings.Contains(reason, "odradek cluster recover") || !isReported {
+			const command = "odradek cluster recover"
+			isLogged := strings.Contains(string(log), text) && strings.Contains(string(log), command)
+			if status != http.StatusServiceUnavailable || !strings.Contains(reason, command) || !isLogged {
 				return fmt.Errorf("node %d does not report %q; /readyz: %d %s %v", s.id, text, status, reason, err)
 			}
 			_, all, err := m.get(s, "/metrics")
