@@ -76,12 +76,13 @@ func (c *Controller) explainConflict(k *logConflict) string {
 		other = "a node of an older version"
 	}
 	if errors.Is(k.err, quorum.ErrOldGeneration) {
-		return fmt.Sprintf("%s has the metadata log from before the recovery of the cluster, and is refused. Stop it, and run there: %s",
-			other, joinCommand)
+		return fmt.Sprintf("%s has the metadata log from before the recovery of the cluster, and is refused. "+
+			"Stop it, and run there: %s", other, joinCommand)
 	}
 	if k.err == errOtherCluster {
-		return fmt.Sprintf("%s is not of the cluster %s, and is refused. Check the addresses of the controllers in the configuration. "+
-			"If the controllers have lost their directories and were formatted again, %s", other, c.image.ClusterID, recoverAdvice)
+		return fmt.Sprintf("%s is not of the cluster %s, and is refused. Check the addresses of the controllers "+
+			"in the configuration. If the controllers have lost their directories and were formatted again, %s",
+			other, c.image.ClusterID, recoverAdvice)
 	}
 	cause := "controllers were restored from an older copy"
 	if errors.Is(k.err, quorum.ErrForeignLog) {
@@ -91,8 +92,9 @@ func (c *Controller) explainConflict(k *logConflict) string {
 	if c.suspendsDecisions(k) {
 		effect += fmt.Sprintf(", and the metadata do not change while %s runs", other)
 	}
-	return fmt.Sprintf("%s has another metadata log than this node: %v (there: %v; here: %v). Probably %s. %s. To rebuild the quorum, %s. "+
-		"If the log of the controllers is the right one, stop the node with the other log instead, and run there: %s",
+	return fmt.Sprintf("%s has another metadata log than this node: %v (there: %v; here: %v). Probably %s. %s. "+
+		"To rebuild the quorum, %s. If the log of the controllers is the right one, "+
+		"stop the node with the other log instead, and run there: %s",
 		other, k.err, k.Position, c.history.Position(), cause, effect, recoverAdvice, joinCommand)
 }
 
@@ -137,8 +139,8 @@ func (c *Controller) isSuperseded() bool { return c.conflicts.successor.Generati
 
 // supersede makes it durable that a recovery has replaced the log of this node. The node then stops.
 func (c *Controller) supersede(p peerPosition) {
-	c.Out.Logf(env.Error, "node %d has a recovered metadata log (%v), and this node the one from before the recovery: stopping",
-		p.node, p.Position)
+	c.Out.Logf(env.Error, "node %d has a recovered metadata log (%v), and this node the one "+
+		"from before the recovery: stopping", p.node, p.Position)
 	c.conflicts.successor, c.conflicts.stopAt = p.Identity, c.Now.Mono+supersedeTimeout
 	c.saveHistory()
 }
@@ -149,12 +151,13 @@ func (c *Controller) explainHistory(err error) error {
 	dir := c.quorumOptions().Dir
 	switch {
 	case errors.Is(err, quorum.ErrSuperseded):
-		return fmt.Errorf("%s: %w of the cluster, so this node must not serve with it. To join the recovered cluster, run %s "+
-			"and start the node. Its partitions then follow their new leaders, and lose records that these lack (docs/recovery.md)",
-			dir, err, joinCommand)
+		return fmt.Errorf("%s: %w of the cluster, so this node must not serve with it. "+
+			"To join the recovered cluster, run %s and start the node. Its partitions then follow "+
+			"their new leaders, and lose records that these lack (docs/recovery.md)", dir, err, joinCommand)
 	case errors.Is(err, quorum.ErrForeignLog), errors.Is(err, quorum.ErrDivergedLog), errors.Is(err, quorum.ErrBehind):
-		return fmt.Errorf("%s is not the metadata log that this node has used, according to its files %s: %w. It was lost, or replaced "+
-			"by a copy. Put the right directory back. If there is none, and other controllers have a working quorum, run %s. Otherwise %s",
+		return fmt.Errorf("%s is not the metadata log that this node has used, according to its files %s: %w. "+
+			"It was lost, or replaced by a copy. Put the right directory back. If there is none, "+
+			"and other controllers have a working quorum, run %s. Otherwise %s",
 			dir, quorum.HistoryFile, err, joinCommand, recoverAdvice)
 	}
 	return err

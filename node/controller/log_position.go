@@ -189,6 +189,9 @@ const aheadTicks = 30
 // leader and will notice it soon, or its log is another one. This finds conflicts that the histories do not show,
 // because the other node or its snapshot is of the first release.
 func (a *activeController) isBehind(p peerPosition) bool {
+	if p.end == 0 {
+		return false
+	}
 	ahead := a.aheadNodes[p.node]
 	if ahead == nil || ahead.end != p.end {
 		if p.end <= a.c.quorum.NextOffset() {

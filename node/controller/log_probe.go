@@ -30,8 +30,8 @@ func (c *Controller) probeControllers() {
 	}
 	for _, at := range addresses {
 		l := c.newControllerLink(func() string { return at })
-		req := &wire.MetadataPullRequest{ClusterID: c.image.ClusterID, NodeID: c.config.NodeID, DirectoryID: c.metadataDirID,
-			FromOffset: c.quorum.HighWatermark(), MaxBytes: positionOnly}
+		req := &wire.MetadataPullRequest{ClusterID: c.image.ClusterID, NodeID: c.config.NodeID,
+			DirectoryID: c.metadataDirID, FromOffset: c.quorum.HighWatermark(), MaxBytes: positionOnly}
 		if !c.hasLog() {
 			req.FromOffset = -1
 		}

@@ -86,11 +86,12 @@ func (c *Controller) checkQuorum() error {
 		cause += fmt.Sprintf(". The voters %v run, but have lost their metadata log, and cannot vote", lost)
 	}
 	if log := c.replica(); log != nil && log.Status().LogEnd < c.history.End() {
-		cause += fmt.Sprintf(". The metadata log of this node was lost or replaced by an older copy: it ends at offset %d, and had reached %d",
-			log.Status().LogEnd, c.history.End())
+		cause += fmt.Sprintf(". The metadata log of this node was lost or replaced by an older copy: "+
+			"it ends at offset %d, and had reached %d", log.Status().LogEnd, c.history.End())
 	}
-	return fmt.Errorf("no active controller for %v: %s. The metadata cannot change, so failed leaders are not replaced. "+
-		"Start the missing voters. If too many of them have lost their files for good, %s", since, cause, recoverAdvice)
+	return fmt.Errorf("no active controller for %v: %s. The metadata cannot change, so failed leaders "+
+		"are not replaced. Start the missing voters. If too many of them have lost their files for good, %s",
+		since, cause, recoverAdvice)
 }
 
 // lostVoters returns the ids of the voters that are known to run without their metadata log.

@@ -153,7 +153,8 @@ func (h *History) Compare(other *History) error {
 func (h *History) checkEpoch(e Epoch) error {
 	for _, own := range slices.Backward(h.Epochs) {
 		if own.contradicts(e) {
-			return fmt.Errorf("%w: one has epoch %d at the offsets %d to %d, the other one another epoch %d at %d to %d",
+			return fmt.Errorf("%w: one has epoch %d at the offsets %d to %d, the other one "+
+				"another epoch %d at %d to %d",
 				ErrDivergedLog, own.Number, own.Start, own.End-1, e.Number, e.Start, e.End-1)
 		}
 		if own.Number < e.Number {

@@ -30,7 +30,8 @@ func (q *Quorum) checkOpened() error {
 		voters = q.options.Voters
 	}
 	if q.lacksCommitted() && !q.isObserver && len(voters) == 1 && voters[0].equals(q.options.Self) {
-		return fmt.Errorf("%w: it ends at offset %d, and had reached %d", ErrBehind, q.entries.endOffset(), q.history.End())
+		return fmt.Errorf("%w: it ends at offset %d, and had reached %d",
+			ErrBehind, q.entries.endOffset(), q.history.End())
 	}
 	return nil
 }

@@ -90,7 +90,8 @@ func TestBothSidesNoticeThatTheirLogsHaveDiverged(t *testing.T) {
 		}
 		client, server := historyOf(t, drawBatches(t, shared, 200)), historyOf(t, drawBatches(t, shared, 300))
 		response := server.PositionFor(client.Position())
-		for _, err := range []error{client.Check(response), server.Check(client.PositionFor(response)), server.Compare(client)} {
+		verdicts := []error{client.Check(response), server.Check(client.PositionFor(response)), server.Compare(client)}
+		for _, err := range verdicts {
 			if !errors.Is(err, want) {
 				t.Fatal(client, server, err)
 			}
@@ -129,7 +130,8 @@ func TestARecoveredLogSupersedesOnlyItsOwnOrigin(t *testing.T) {
 	}{
 		{old, recovered, ErrSuperseded}, {Unidentified, recovered, ErrSuperseded},
 		{recovered, old, ErrOldGeneration}, {recovered, Unidentified, ErrOldGeneration},
-		{recovered, old.Successor(0, 6), ErrForeignLog}, {Identity{Origin: [16]byte{2}, Generation: 1}, recovered, ErrForeignLog},
+		{recovered, old.Successor(0, 6), ErrForeignLog},
+		{Identity{Origin: [16]byte{2}, Generation: 1}, recovered, ErrForeignLog},
 		{recovered, Identity{}, nil}, {old, Unidentified, nil},
 	} {
 		if err := x.own.check(x.other); err != x.want {

@@ -76,7 +76,8 @@ func (l *Lineage) readLog(n *world.Node, from, to int64) (last batchID, err erro
 				}
 				return
 			}
-			if strings.HasSuffix(name, ".log") && b.NextOffset() >= from && b.NextOffset() <= to && record.Check(b) == nil {
+			isWanted := b.NextOffset() >= from && b.NextOffset() <= to
+			if isWanted && strings.HasSuffix(name, ".log") && record.Check(b) == nil {
 				byEnd[b.NextOffset()] = batchID{b.NextOffset(), b.MaxTimestamp()}
 				added = append(added, b)
 			}
@@ -92,8 +93,8 @@ func (l *Lineage) readLog(n *world.Node, from, to int64) (last batchID, err erro
 		}
 		child := byEnd[b.NextOffset()]
 		if known, ok := l.parents[child]; ok && known != parent {
-			return batchID{}, fmt.Errorf("metadata-mixed: on node %d the batch at offset %d follows another batch than on other nodes",
-				id(n), b.BaseOffset())
+			return batchID{}, fmt.Errorf("metadata-mixed: on node %d the batch at offset %d follows "+
+				"another batch than on other nodes", id(n), b.BaseOffset())
 		}
 		l.parents[child] = parent
 	}

@@ -32,7 +32,8 @@ func (c *twoLogs) recoverAlone(n *world.Node) {
 		if err != nil {
 			return err
 		}
-		plan, err := recovery.Decide(recovery.Request{Config: c.config(n), Own: own, Nonce: uint32(n.Index()), Force: true})
+		req := recovery.Request{Config: c.config(n), Own: own, Nonce: uint32(n.Index()), Force: true}
+		plan, err := recovery.Decide(req)
 		if err != nil {
 			return err
 		}

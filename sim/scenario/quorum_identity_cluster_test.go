@@ -51,7 +51,8 @@ func newTwoLogs(t *testing.T, layout twoLogsLayout) *twoLogs {
 		logs: map[*world.Node]string{}}
 	t.Cleanup(c.w.Close)
 	c.params = cluster.Params{Brokers: 3, Controllers: 3, Shards: []int{1, 1, 1}, Replicas: 3, MinISR: 1,
-		SessionTimeout: 9 * time.Second, MaxReplicaLag: 30 * time.Second, MaxFetchWait: 5 * time.Second, FetchBackoff: time.Second}
+		SessionTimeout: 9 * time.Second, MaxReplicaLag: 30 * time.Second,
+		MaxFetchWait: 5 * time.Second, FetchBackoff: time.Second}
 	if layout.combined {
 		c.params.Controllers = 0
 	}
@@ -245,7 +246,8 @@ func (c *twoLogs) expectReport(nodes []*world.Node, text string) {
 	c.t.Helper()
 	for _, n := range nodes {
 		log := c.logs[n]
-		if n.Down() || !strings.Contains(log, text) || !strings.Contains(log, recoverCommand) || strings.Contains(log, "add-voter") {
+		isReported := strings.Contains(log, text) && strings.Contains(log, recoverCommand)
+		if n.Down() || !isReported || strings.Contains(log, "add-voter") {
 			c.t.Fatalf("node %d must run and log %q and the recovery, but not add-voter:\n%s", n.Index()+1, text, log)
 		}
 		if reason := fmt.Sprint(n.Readiness()); !strings.Contains(reason, recoverCommand) {
