@@ -45,7 +45,7 @@ func TestATopicThatIsDeletedWhileItWaitsForItsNameHasNoFiles(t *testing.T) {
 	var waiting error
 	s.withReplica(r.key, func(_ *Replica, err error) { waiting = err })
 	done := false
-	s.deleteReplica(r, env.ErrNotExist, func() { done = true })
+	s.deleteReplica(r, env.ErrNotExist, 0, func() { done = true })
 	if !done || waiting != env.ErrNotExist || len(s.replicas) != 0 {
 		t.Errorf("done %v, the waiting request got %v, %d replicas are left", done, waiting, len(s.replicas))
 	}
