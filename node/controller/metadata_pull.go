@@ -160,7 +160,7 @@ func (p *metadataPuller) handleResponse(resp *wire.MetadataPullResponse, isLeade
 	} else {
 		err = p.log.Append(c.Now, resp.Payload, c.Out)
 	}
-	if err != nil && !errors.Is(err, quorum.ErrBusy) && !c.hasStopped {
+	if err != nil && !errors.Is(err, quorum.ErrBusy) && !c.hasStopped && !c.stopping {
 		c.Out.Logf(env.Warn, "cannot store metadata received from another controller; retrying: %v", err)
 	}
 	c.startShardsIfCaughtUp()

@@ -96,7 +96,10 @@ func (c *Controller) reopenLog(votes bool) {
 		if err := switchDir(t, c.quorumOptions()); err != nil {
 			return err
 		}
-		return c.openLog(t, votes)
+		if err := c.openLog(t, votes); err != nil {
+			return err
+		}
+		return c.saveLastLevel(t) // the directory may be new since the start
 	}, func(err error) {
 		if c.switchingRole = false; err != nil {
 			c.metadataLogFailed(fmt.Errorf("metadata log: %w", c.explainHistory(err)))

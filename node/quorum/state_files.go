@@ -66,7 +66,7 @@ func (q *Quorum) repairStateFiles(t *env.Task) error {
 	if q.staleStateFile == "" {
 		return nil
 	}
-	t.Out().Logf(env.Info, "%s/%s is missing, damaged or older: it is written again from the other copy of term and vote",
+	t.Out().Logf(env.Info, "%s/%s is missing or not current: it is written from the other copy of term and vote",
 		q.options.Dir, q.staleStateFile)
 	return q.rewriteStateFiles(t)
 }
