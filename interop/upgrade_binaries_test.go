@@ -81,7 +81,8 @@ func nextReleaseBinary(t *testing.T) string {
 	}
 	write("node/meta/next_record.go", nextRecordFile)
 	edit("node/meta/level.go", `LatestLevel = \w+`, fmt.Sprintf("LatestLevel Level = %d", meta.LatestLevel+1))
-	edit("node/meta/record_layout.go", `switch key \{`, fmt.Sprintf("$0\ncase %d: return &nextRecord{}", nextRecordType))
+	edit("node/meta/record_layout.go", `switch key \{`,
+		fmt.Sprintf("$0\ncase %d: return &nextRecord{}", nextRecordType))
 	edit("node/controller/active_decide.go", `:= d.AlterClientQuotas\(req\)`,
 		"$0\nrecords = a.c.image.WithNextRecord(records)")
 	list, err := json.Marshal(map[string]any{"Replace": overlay})

@@ -59,6 +59,7 @@ func TestARecordOfANewTypeIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) 
 	must(t, err)
 	withoutLevel, _, _ := strings.Cut(string(text), meta.LevelFeature)
 	must(t, os.WriteFile(properties, []byte(withoutLevel), 0o644))
+	must(t, os.Remove(filepath.Join(s.data, "odradek-meta.properties")))
 	u.expectRefusal(s, "__cluster_metadata-0")
 	u.finish()
 

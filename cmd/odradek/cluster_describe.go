@@ -101,7 +101,9 @@ func printBrokers(w io.Writer, brokers []kmsg.DescribeClusterResponseBroker, top
 }
 
 // brokerVersions queries all brokers concurrently and gives up after cluster.BrokerTimeout.
-func brokerVersions(ctx context.Context, cl *kgo.Client, brokers []kmsg.DescribeClusterResponseBroker) []wire.NodeVersion {
+func brokerVersions(
+	ctx context.Context, cl *kgo.Client, brokers []kmsg.DescribeClusterResponseBroker,
+) []wire.NodeVersion {
 	ctx, cancel := context.WithTimeout(ctx, cluster.BrokerTimeout)
 	defer cancel()
 	found := make([]wire.NodeVersion, len(brokers))

@@ -23,7 +23,7 @@ import (
 // peerVersion is the version in the last message of another node.
 type peerVersion struct {
 	wire.NodeVersion
-	heard     time.Duration
+	lastSeen  time.Duration
 	isRefused bool // this was logged
 }
 
@@ -82,7 +82,7 @@ func (c *Controller) nodeVersions() (all []wire.NodeVersion) {
 	for _, v := range c.loggedVoters() {
 		byID[v.ID] = wire.NodeVersion{NodeID: v.ID, Supported: wire.UnknownLevel}
 	}
-	maps.DeleteFunc(c.peerVersions, func(_ int32, v peerVersion) bool { return c.Now.Mono-v.heard > observerTimeout })
+	maps.DeleteFunc(c.peerVersions, func(_ int32, v peerVersion) bool { return c.Now.Mono-v.lastSeen > observerTimeout })
 	for _, id := range slices.Sorted(maps.Keys(c.peerVersions)) {
 		byID[id] = c.peerVersions[id].NodeVersion
 	}
@@ -104,7 +104,7 @@ func (c *Controller) supportedLevels() map[int32]meta.Level {
 
 // addVersions adds the versions of all nodes to a response, if its request asks for them.
 func (c *Controller) addVersions(req *kmsg.DescribeQuorumRequest, resp *kmsg.DescribeQuorumResponse) {
-	if !wire.AsksForVersions(req) {
+	if !wire.RequestsVersions(req) {
 		return
 	}
 	var list []byte

@@ -32,7 +32,8 @@ func TestALevelIsFinalizedOnlyIfAllNodesSupportIt(t *testing.T) {
 		"old controller":   {broker: LatestLevel, updates: []update{latest}, message: ": node 8 supports only level 0"},
 		"stopped voter": {broker: LatestLevel, voter: -1, updates: []update{latest}, dryRun: true,
 			message: "node 8 is a voter and does not respond"},
-		"unknown level": {updates: []update{set(LevelFeature, LatestLevel+1, upgrade)}, message: "the active controller"},
+		"unknown level": {updates: []update{set(LevelFeature, LatestLevel+1, upgrade)},
+			message: "the active controller"},
 		"downgrade": {from: LatestLevel, updates: []update{set(LevelFeature, 0, unsafeDowngrade)}, want: LatestLevel,
 			message: "There is no downgrade"},
 	} {
@@ -74,7 +75,7 @@ func TestARecordIsRefusedBeforeItsLevelIsFinalized(t *testing.T) {
 	}
 }
 
-func TestRecordsOfANewerBinaryAreToldFromDamagedOnes(t *testing.T) {
+func TestRecordsOfANewerBinaryDifferFromDamagedOnes(t *testing.T) {
 	for value, want := range map[string]string{
 		string(Encode(nil, LevelRecord(LatestLevel))): "",
 		string(Encode(nil, LevelRecord(99))):          "the finalized level 99",

@@ -33,8 +33,10 @@ func NewerVersion(file string, version int) error {
 // latestLevel, or a file of a newer format. It only reads, and ignores what is missing or damaged. It looks into
 // the directories of partitions only if withPartitions is set.
 func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions bool) error {
-	if err := findNewerProperties(t, path.Join(dir, MetaPropertiesFile), latestLevel); err != nil {
-		return err
+	for _, name := range []string{MetaPropertiesFile, MetaPropertiesCopyFile} {
+		if err := findNewerProperties(t, path.Join(dir, name), latestLevel); err != nil {
+			return err
+		}
 	}
 	for _, e := range t.Do(env.Disk{Kind: env.List, Path: dir}).Entries {
 		var err error

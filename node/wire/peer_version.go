@@ -12,12 +12,12 @@ import (
 //	node id int32 | supported int16 | finalized int16 | release string (int16 length)
 type NodeVersion struct {
 	NodeID    int32
-	Supported int16  // the highest level; UnknownLevel if the node was not heard from
+	Supported int16  // the highest level; UnknownLevel if the node does not respond
 	Finalized int16  // as far as the node has replayed the metadata log
 	Release   string // as "odradek --version" prints it; "": unknown
 }
 
-// UnknownLevel is the level of a node that was not heard from.
+// UnknownLevel is the level of a node that does not respond.
 const UnknownLevel = -1
 
 // maxReleaseBytes limits NodeVersion.Release.
@@ -59,10 +59,10 @@ func VersionIn(tags Tags) NodeVersion {
 	return v
 }
 
-// AsksForVersions reports whether a request has NodeVersionsTag.
-func AsksForVersions(req *kmsg.DescribeQuorumRequest) (asks bool) {
-	req.UnknownTags.Each(func(tag uint32, _ []byte) { asks = asks || tag == NodeVersionsTag })
-	return asks
+// RequestsVersions reports whether a request has NodeVersionsTag.
+func RequestsVersions(req *kmsg.DescribeQuorumRequest) (found bool) {
+	req.UnknownTags.Each(func(tag uint32, _ []byte) { found = found || tag == NodeVersionsTag })
+	return found
 }
 
 // NodeVersionsIn returns the versions in a response, or nil if the active controller runs the first release.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,9 @@ import (
 var firstReleaseRecords = map[uint64]uint64{
 	0: 4, 1: 0, 2: 0, 3: 2, 4: 0, 5: 2, 9: 0, 11: 0, 12: 0, 14: 0, 15: 0, 17: 3, 18: 0, 19: 0, 20: 0, 22: 0, 28: 0,
 }
+
+// otherDataVersion matches a quorum-state that does not have version 1.
+var otherDataVersion = regexp.MustCompile(`"data_version":([2-9]|1[0-9])`)
 
 // firstReleaseInterval: the files of a node are checked after the steps of its controller whose number is a multiple.
 const firstReleaseInterval = 16
@@ -48,7 +52,8 @@ func (x *Checker) checkFirstRelease(n *world.Node) (err error) {
 // newerThanFirstRelease returns what the first release cannot read in a file, or "".
 func newerThanFirstRelease(name string, data []byte) string {
 	hasOtherMagic := func(magic string) bool {
-		return bytes.HasPrefix(data, []byte(magic[:len(magic)-1])) && len(data) >= len(magic) && !bytes.HasPrefix(data, []byte(magic))
+		version, hasName := bytes.CutPrefix(data, []byte(magic[:len(magic)-1]))
+		return hasName && len(version) > 0 && version[0] != magic[len(magic)-1]
 	}
 	switch {
 	case name == "meta.properties":
@@ -57,7 +62,7 @@ func newerThanFirstRelease(name string, data []byte) string {
 		return "another magic string"
 	case name == storage.ManifestFile && hasEntryWithEpoch(data):
 		return "an entry with a leader epoch"
-	case name == "quorum-state" && bytes.HasSuffix(data, []byte("}")) && !bytes.Contains(data, []byte(`"data_version":1,`)):
+	case name == "quorum-state" && otherDataVersion.Match(data):
 		return "another data_version"
 	case strings.HasSuffix(name, ".log"), strings.HasSuffix(name, ".checkpoint"):
 		return newerRecord(data)

@@ -77,6 +77,7 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 	}{
 		{"meta.properties", edit("odradek.version=1", "odradek.version=9"), "has the finalized level 9"},
 		{"meta.properties", edit("version=1", "version=2"), "has format version 2"},
+		{storage.MetaPropertiesCopyFile, edit("version=1", "version=2"), "has format version 2"},
 		{storage.ManifestFile, edit("ODRMNFT2", "ODRMNFT3"), "has format version 3"},
 		{storage.ManifestFile, func(_ *testing.T, d *world.Disk, file string) {
 			content, _ := d.Cached(file)
@@ -92,7 +93,8 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 			d.WriteFile(path.Join(metadataLogDir, storage.LastLevelFile), []byte("9\n"))
 		}, "has format version 2"},
 		{"__cluster_metadata-0/quorum-state", edit(`"data_version":1`, `"data_version":2`), "has format version 2"},
-		{"__cluster_metadata-0/" + quorum.StateCopyFile, edit(`"data_version":1`, `"data_version":2`), "has format version 2"},
+		{"__cluster_metadata-0/" + quorum.StateCopyFile, edit(`"data_version":1`, `"data_version":2`),
+			"has format version 2"},
 		{"__cluster_metadata-0/00000000000000000000.log", add([]byte{1, 99, 0, 0}), "a record of type 99"},
 		{"__cluster_metadata-0/00000000000000000000-0000000000.checkpoint", add(meta.Encode(nil, meta.LevelRecord(9))),
 			"the finalized level 9"},
@@ -159,7 +161,7 @@ func TestFilesThatAnOlderBinaryHasIgnoredAreSetAside(t *testing.T) {
 		_, isSetAside := n.Disk().Durable(path.Join(metadataLogDir, quorum.StateCopyFile+".stale"))
 		_, hasCopy := n.Disk().Durable(path.Join(metadataLogDir, quorum.StateCopyFile))
 		if isSetAside != k.wantSetAside || !hasCopy {
-			t.Errorf("%s: the copy of the vote was set aside: %v; there is a current one: %v", name, isSetAside, hasCopy)
+			t.Errorf("%s: the copy was set aside: %v; there is a current one: %v", name, isSetAside, hasCopy)
 		}
 	}
 }
