@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"odradek/sim/workload"
 	"odradek/sim/world"
 )
 
@@ -64,14 +63,12 @@ func (k *Params) drawDisaster(rng *rand.Rand, restores bool) {
 // losesMetadata reports whether no copy of the newest metadata survives the disaster.
 func (k Params) losesMetadata() bool { return k.Disaster.Restores && k.Cluster.Controllers == 0 }
 
-// fitToDisaster removes the clients that check changes of the metadata, if these are lost. Leaders, ISRs,
+// fitToDisaster keeps the admin client from changing topics, if the metadata are lost. Leaders, ISRs,
 // reassignments, producer ids and the topics of coordinators are lost all the same.
 func (k *Params) fitToDisaster() {
 	if !k.losesMetadata() {
 		return
 	}
-	var none workload.List
-	k.Workload.ACLs, k.Workload.Quotas, k.Workload.Hostile = none.ACLs, none.Quotas, none.Hostile
 	k.Workload.Admin.ChangeTopicsEvery, k.Workload.Admin.TopicNameLength = 0, 0
 	k.Disaster.RunsAgain = false // a copy of the last second is not noticed (docs/recovery.md)
 }

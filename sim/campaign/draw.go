@@ -25,10 +25,23 @@ func (f Forced) Check(c Campaign) error {
 	if f.Small && c != Crashes && c != LoseDisks {
 		return fmt.Errorf("--small needs --campaign %v or %v", Crashes, LoseDisks)
 	}
-	if name, reason := f.conflict(c.DrawBase(0).Conditions()); name != "" {
+	if name, reason := f.conflict(f.drawBase(c, baseStream(0)).Conditions()); name != "" {
 		return fmt.Errorf("--%s has no effect in the campaign %v: %s; remove it, or --campaign", name, c, reason)
 	}
 	return nil
+}
+
+// drawBase draws the cluster and the basic workloads until the forced workloads have no conflict with them. It gives
+// up if that seems impossible in the campaign.
+func (f Forced) drawBase(c Campaign, rng *rand.Rand) (k Params) {
+	const attempts = 100
+	for range attempts {
+		k = c.drawBase(rng)
+		if name, _ := f.conflict(k.Conditions()); name == "" {
+			break
+		}
+	}
+	return k
 }
 
 // conflict returns a forced workload that a run cannot have, and the reason; "" if there is none.
@@ -45,7 +58,7 @@ func (f Forced) conflict(c workload.Conditions) (name, reason string) {
 // new one changes few seeds.
 func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	rng := baseStream(seed)
-	k := c.drawBase(rng)
+	k := forced.drawBase(c, rng)
 	if forced.Small {
 		for k.Cluster.Brokers > 3 || k.Cluster.Nodes() > 4 {
 			k = c.drawBase(rng)
@@ -92,7 +105,7 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	if k.Campaign == DamageFiles {
 		plan = append(plan, quorumPlan(env.RandStream(seed, 0, "damage of the quorum"), k)...)
 	}
-	if k.Faults && k.Cluster.LogDirs > 1 {
+	if k.hasLogDirFaults() {
 		plan = append(plan, logDirPlan(env.RandStream(seed, 0, "faults of log directories"), k)...)
 	}
 	if k.SameDamage {

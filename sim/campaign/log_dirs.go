@@ -9,19 +9,32 @@ import (
 	"odradek/sim/world"
 )
 
-// drawLogDirs gives the brokers two or three log directories in half of the default runs. It adds the check of
-// progress to half of the runs with faults, unless files are damaged: then a replica in the ISR may not be healthy.
+// drawLogDirs gives the brokers two or three log directories in half of the runs. It adds the check of progress to
+// half of the default runs with faults, unless files are damaged: then a replica in the ISR may not be healthy.
 func (k *Params) drawLogDirs(rng *rand.Rand) {
-	if k.Campaign != Default && !k.Campaign.losesQuorum() {
+	if k.Small {
 		return
 	}
 	k.Cluster.LogDirs = world.OneOf(rng, 0, 0, 2, 3)
-	if k.Faults && !k.Losses.DamagedFiles && rng.IntN(2) == 0 {
+	if k.Campaign == Default && k.Faults && !k.Losses.DamagedFiles && rng.IntN(2) == 0 {
 		k.Outage = workload.Outage{
 			Dir: 1 + rng.IntN(max(k.Cluster.LogDirs, 1)), Node: rng.IntN(k.Cluster.Brokers),
 			IsFull: rng.IntN(2) == 0, Restarts: rng.IntN(3) == 0,
 		}
 	}
+}
+
+// logDirsConflict returns why the brokers of a run cannot have several log directories, or "".
+func logDirsConflict(k Params) string {
+	if k.SameDamage {
+		return "the same damage on all nodes is simulated only with one log directory"
+	}
+	return ""
+}
+
+// hasLogDirFaults reports whether single log directories may fail and fill up.
+func (k Params) hasLogDirFaults() bool {
+	return k.Faults && k.Cluster.LogDirs > 1 && k.Campaign.AllowsMoreFaults() && k.Losses.HealthyNode == 0
 }
 
 // logDirPlan draws faults of single log directories. They fail, in half of the cases with a restart of the node,

@@ -34,6 +34,7 @@ func features() (all []feature) {
 	return append(all,
 		feature{"journal", func(k Params) bool { return k.Cluster.Journal.Bytes > 0 }, never},
 		feature{"idle-logs", func(k Params) bool { return k.Cluster.IdleTimeout > 0 }, never},
+		feature{"log-dirs", func(k Params) bool { return k.Cluster.LogDirs > 1 }, logDirsConflict},
 		feature{"reassignments", func(k Params) bool { return k.Workload.Admin.ReassignEvery > 0 }, reassignmentConflict},
 		feature{"deletion", deletesRecords, deletionConflict})
 }
@@ -51,8 +52,11 @@ func deletesRecords(k Params) bool {
 }
 
 func deletionConflict(k Params) string {
-	if k.Losses.AllowLoss() {
-		return "the checks tell lost records from deleted ones only if all logs begin at offset 0"
+	switch {
+	case k.Losses.AllowLoss():
+		return "the checks distinguish lost records from deleted ones only if all logs begin at offset 0"
+	case k.SameDamage:
+		return "deleted records may come back if all replicas lose their recovery points"
 	}
 	return ""
 }
@@ -116,7 +120,7 @@ func (c Campaign) Possibilities(forced Forced, seeds uint64) Possibilities {
 func (f feature) conflictIn(k Params) string {
 	reason := f.conflict(k)
 	if reason == "" && k.Small && !f.isIn(k) {
-		return "a small run has it only if a flag says so"
+		return "a small run has only what a flag adds"
 	}
 	return reason
 }

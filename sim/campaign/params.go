@@ -64,7 +64,7 @@ const (
 // Conditions returns what the workloads must know about the run.
 func (k Params) Conditions() workload.Conditions {
 	return workload.Conditions{
-		Cluster: k.Cluster, Small: k.Small, LosesStorage: k.Losses.AllowLoss(),
+		Cluster: k.Cluster, Small: k.Small, LosesStorage: k.Losses.AllowLoss(), LosesMetadata: k.losesMetadata(),
 		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot, Restarts: k.Ending != "",
 		LosesQuorum: k.Disaster.Times > 0,
 	}

@@ -33,6 +33,7 @@ type aclParams struct {
 func (aclParams) define() definition {
 	return definition{
 		help:     "ACLs that are granted and revoked",
+		conflict: onlyWithAllMetadata,
 		draw:     drawACLs,
 		settings: aclSettings,
 		phases:   func(d *Driver) phases { return phases{start: func() { d.changeACLs(0) }} },

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,7 +26,7 @@ type hostileParams struct {
 func (hostileParams) define() definition {
 	return definition{
 		help:     "a tenant who sends extreme and malformed requests",
-		conflict: onlyWithinGuarantees,
+		conflict: func(c Conditions) string { return cmp.Or(onlyWithinGuarantees(c), onlyWithAllMetadata(c)) },
 		draw:     drawHostile,
 		settings: aclSettings,
 		phases:   func(d *Driver) phases { return phases{start: d.startHostileClient} },

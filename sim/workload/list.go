@@ -127,6 +127,14 @@ func onlyWithinGuarantees(c Conditions) string {
 	return ""
 }
 
+// onlyWithAllMetadata is the conflict of workloads that check changes of the metadata.
+func onlyWithAllMetadata(c Conditions) string {
+	if c.LosesMetadata {
+		return "its checks assume that no change of the metadata is lost"
+	}
+	return ""
+}
+
 // Draw adds the optional workloads of a seed, and those that forced names. It leaves out those that conflict with
 // the conditions, and in a small run all that are not forced.
 func (k *Params) Draw(seed uint64, c Conditions, forced []string) {

@@ -24,6 +24,7 @@ type Conditions struct {
 	Cluster           cluster.Params
 	Small             bool // the run has only the basic workloads, and those that are forced
 	LosesStorage      bool // nodes may lose disks or files
+	LosesMetadata     bool // committed changes of the metadata are lost
 	ExceedsGuarantees bool // committed records may be lost
 	FlipsRecords      bool // bits of records flip, also those of leader epochs, which no checksum covers
 	LosesQuorum       bool // most voters lose their storage, and all nodes are stopped for a recovery

@@ -39,8 +39,9 @@ type quotaParams struct {
 
 func (quotaParams) define() definition {
 	return definition{
-		help: "quotas that are set and removed",
-		draw: drawQuotas,
+		help:     "quotas that are set and removed",
+		conflict: onlyWithAllMetadata,
+		draw:     drawQuotas,
 		settings: func(k Params, _ cluster.Params) []config.Setting {
 			return []config.Setting{{Key: "quota.window.num", Value: strconv.Itoa(k.Quotas.Windows)}}
 		},

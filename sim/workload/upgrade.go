@@ -26,8 +26,8 @@ type upgradeParams struct {
 
 func (upgradeParams) define() definition {
 	return definition{
-		help:     "an upgrade that is finalized during the run",
-		draw:     drawUpgrade,
+		help: "an upgrade that is finalized during the run",
+		draw: drawUpgrade,
 		settings: func(Params, cluster.Params) []config.Setting {
 			return []config.Setting{cluster.Number("odradek.initial.version", int64(meta.LevelFirstRelease))}
 		},

@@ -219,11 +219,13 @@ func (n *Node) Wipe() {
 	n.changeFullFaults(0)
 }
 
-// WipeLogs is a power cut after which the log directory is empty. Other directories survive as
-// in a power cut.
+// WipeLogs is a power cut after which the log directories are empty. Other directories survive
+// as in a power cut.
 func (n *Node) WipeLogs() {
 	n.PowerCut()
-	n.disk.Empty(DataDir)
+	for _, dir := range n.disk.LogDirs() {
+		n.disk.Empty(dir)
+	}
 }
 
 // TruncateLog is a power cut after which the end of one partition's log is missing, from a
