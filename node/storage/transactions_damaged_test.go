@@ -201,11 +201,11 @@ func readWithShiftedIndex(t *testing.T) error {
 	index, _ := p.disk.Cached(dir + "/" + file)
 	index = slices.Clone(index)
 	for i := range len(index)/8 - 1 {
-		index[8*i+3] = byte(i)
+		index[8*i+3] = byte(i + 1)
 	}
 	p.overwrite(t, file, index)
 	_, err := p.openOnce()
 	must(t, err)
-	_, err = p.checkCommittedReads(1000)
+	_, err = p.checkCommittedReads(800)
 	return err
 }

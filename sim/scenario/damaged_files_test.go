@@ -43,7 +43,8 @@ func TestARepairedReplicaKnowsItsAbortedTransactions(t *testing.T) {
 
 func repairAbortedTransaction(t *testing.T) (wrong string) {
 	c := newRackCluster(t, config.Setting{Key: "transaction.partition.verification.enable", Value: "false"},
-		config.Setting{Key: "log.segment.bytes", Value: "1048576"}, config.Setting{Key: "log.retention.ms", Value: "-1"})
+		config.Setting{Key: "log.segment.bytes", Value: "1048576"}, config.Setting{Key: "log.retention.ms", Value: "-1"},
+		config.Setting{Key: "log.roll.ms", Value: "9000000000000"}) // the timestamps of the records are years apart
 	c.create([]int32{1, 2})
 	c.hang()
 	abort := kmsg.NewPtrWriteTxnMarkersRequest()
@@ -57,6 +58,7 @@ func repairAbortedTransaction(t *testing.T) (wrong string) {
 	leader, follower := c.w.Nodes()[0], c.w.Nodes()[1]
 	c.stop(follower)
 	follower.Disk().RemoveAll(firstSegment)
+	follower.Disk().RemoveAll(strings.TrimSuffix(firstSegment, ".log") + ".txnindex")
 	c.restart(follower)
 	c.stop(leader)
 	c.restart(leader)
