@@ -84,6 +84,12 @@ func (c *Controller) explainConflict(k *logConflict) string {
 			"in the configuration. If the controllers have lost their directories and were formatted again, %s",
 			other, c.image.ClusterID, recoverAdvice)
 	}
+	if c.isRebuiltTwice(k) {
+		return fmt.Sprintf("the quorum was rebuilt twice: %s has the log %v, and this node %v. They refuse each other, "+
+			"and their controllers decide nothing. Stop the nodes of one of the logs, and run on each of them, "+
+			"with --force on its voter: %s. Records that only they have taken since are lost",
+			other, k.Identity, c.history.Identity, joinCommand)
+	}
 	cause := "controllers were restored from an older copy"
 	if errors.Is(k.err, quorum.ErrForeignLog) {
 		cause = "the controllers have lost their directories and founded a new log"
@@ -98,6 +104,11 @@ func (c *Controller) explainConflict(k *logConflict) string {
 		other, k.err, k.Position, c.history.Position(), cause, effect, recoverAdvice, joinCommand)
 }
 
+// isRebuiltTwice reports whether another node has the log of another recovery of the same generation.
+func (c *Controller) isRebuiltTwice(k *logConflict) bool {
+	return k.err == quorum.ErrForeignLog && k.Generation == c.history.Generation && k.Recovery != c.history.Recovery
+}
+
 // suspendsDecisions reports whether a conflict suggests that the log of this voter is the wrong one. Elections by a
 // restored log would choose replicas that lack acknowledged records, and a log without topics has nothing to lose.
 // A forgotten node of an earlier cluster, or one that has long been fenced, does not stop a working quorum.
@@ -106,7 +117,7 @@ func (c *Controller) suspendsDecisions(k *logConflict) bool {
 		return false
 	}
 	if errors.Is(k.err, quorum.ErrForeignLog) {
-		return c.image.TopicCount() == 0
+		return c.image.TopicCount() == 0 || c.isRebuiltTwice(k)
 	}
 	b := c.image.Broker(k.node)
 	isMember := (b != nil && !b.Fenced) || c.hasVoter(func(v quorum.Voter) bool { return v.ID == k.node })

@@ -76,7 +76,7 @@ func CheckJoin(s *Survey) error {
 }
 
 // Join sets the metadata log of a node aside, so that it copies the recovered one at its next start. It returns the
-// paths at which logs are kept. The history of the old log is removed, unless it only names its successor.
+// paths at which logs are kept. The history of the old log is emptied, unless it only names its successor.
 func Join(t *env.Task, b *config.Broker) (kept []string, err error) {
 	kept, err = setAsideLogs(t, b)
 	if err != nil {
@@ -85,7 +85,8 @@ func Join(t *env.Task, b *config.Broker) (kept []string, err error) {
 	for _, dir := range controller.AllDirs(b) {
 		history, err := quorum.ReadHistory(t, dir)
 		if errors.Is(err, quorum.ErrHistory) || history.End() > 0 {
-			err = do(t, env.Disk{Kind: env.Remove, Path: path.Join(dir, quorum.HistoryFile)})
+			// It fits any log, and keeps the node from founding a new cluster beside its partitions.
+			err = quorum.WriteHistory(t, dir, &quorum.History{Identity: quorum.Unidentified})
 		}
 		if err == nil {
 			err = do(t, env.Disk{Kind: env.SyncDir, Path: dir})

@@ -126,7 +126,32 @@ func TestTwoRecoveriesOfTheSameLogAreNotMixed(t *testing.T) {
 	c.voters[0].Kill()
 	c.voters[1].Release()
 	c.run(15 * time.Second)
-	c.expectConflict(c.brokers, "founded separately")
+	c.expectConflict(c.brokers, "rebuilt twice")
+}
+
+// Each of them is the only voter of its log, so neither sends frames of Raft to the other.
+func TestTwoRecoveredControllersFindEachOther(t *testing.T) {
+	inEachLayout(t, true, func(c *twoLogs) {
+		c.create("first")
+		each(c.voters, kill)
+		each(c.voters[:2], c.recoverAlone)
+		c.voters[0].Release()
+		c.run(time.Second) // invariant.Lineage tells batches apart by their offset and time
+		c.voters[1].Release()
+		c.run(20 * time.Second)
+		c.expectConflict(c.voters[:2], "rebuilt twice")
+		c.voters[1].Kill()
+		each(c.voters[1:], c.join, start)
+		c.awaitReady(c.voters...)
+	})
+}
+
+func TestNodesThatHaveAllJoinedFoundNoCluster(t *testing.T) {
+	c := newTwoLogs(t, twoLogsLayout{combined: true})
+	c.create("first")
+	each(c.voters, kill, c.join, start)
+	c.run(15 * time.Second)
+	c.expectReport(c.voters, "no active controller")
 }
 
 // The advice for a single node with another log works: it joins, and serves again.

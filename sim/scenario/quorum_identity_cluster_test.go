@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -32,6 +33,8 @@ type twoLogs struct {
 	params  cluster.Params
 	brokers []*world.Node
 	voters  []*world.Node
+
+	clusterID string // with which voters are formatted from now on; "": the first one
 
 	machines map[*world.Node][]env.Machine
 	logs     map[*world.Node]string // with the errors that ended its processes
@@ -102,7 +105,7 @@ func (c *twoLogs) boot(b world.Boot) []env.Machine {
 
 // format does what the start script of a container does.
 func (c *twoLogs) format(n *world.Node) {
-	options := controller.FormatOptions{ClusterID: "c"}
+	options := controller.FormatOptions{ClusterID: cmp.Or(c.clusterID, "c")}
 	for _, i := range c.params.Voters() {
 		options.InitialControllers = append(options.InitialControllers,
 			fmt.Sprintf("%d@%s:%v", i+1, world.Addr(i, world.Controller), env.UUID{0: byte(i + 1)}))

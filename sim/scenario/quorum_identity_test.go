@@ -52,6 +52,21 @@ func TestBrokersRefuseTheLogOfEmptiedControllers(t *testing.T) {
 	})
 }
 
+func TestBrokersReportControllersThatWereFormattedWithAnotherClusterID(t *testing.T) {
+	c := newTwoLogs(t, twoLogsLayout{dynamic: true})
+	c.create("first")
+	c.clusterID = "other"
+	each(c.voters, wipe, start)
+	c.run(15 * time.Second)
+	c.expectConflict(c.brokers, "is not of the cluster c,")
+	c.expectTopics(c.brokers, "first")
+	for _, n := range c.voters {
+		if log := c.logs[n]; !strings.Contains(log, "is not of the cluster other,") || !strings.Contains(log, recoverCommand) {
+			t.Errorf("node %d does not report the brokers:\n%s", n.Index()+1, log)
+		}
+	}
+}
+
 func conflictActions(t metricTest) {
 	c := newTwoLogs(t.T, twoLogsLayout{})
 	t.expect(c.w, func() {
