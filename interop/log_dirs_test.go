@@ -65,7 +65,9 @@ func startDiskCluster(t *testing.T, dirs ...string) *diskCluster {
 
 // setLogDirs sets log.dirs for the next start of the first node.
 func (c *diskCluster) setLogDirs(dirs ...string) {
-	c.node.Args = []string{"--override", "log.dirs=" + strings.Join(dirs, ","), "--override", "odradek.http.address=" + c.http}
+	c.node.Args = []string{
+		"--override", "log.dirs=" + strings.Join(dirs, ","), "--override", "odradek.http.address=" + c.http,
+	}
 }
 
 // awaitWrites waits until each partition has acknowledged further records.

@@ -118,7 +118,8 @@ func (d *diskSpace) check() {
 	}, func(err error) {
 		switch d.checking = false; {
 		case errors.Is(err, env.ErrNotExist) && slices.Contains(d.c.config.LogDirs, d.dir) && !mutant.On("H24"): // H24: records go to deleted files
-			d.c.FailDir(logdir.DirFailed{Path: d.dir, Reason: "it was deleted, renamed or unmounted while the node was running. Restore its name, or restart the node to copy its partitions from other replicas"})
+			d.c.FailDir(logdir.DirFailed{Path: d.dir, Reason: "it was deleted, renamed or unmounted while the node was running. " +
+				"Restore its name, or restart the node to copy its partitions from other replicas"})
 		case err == nil && level != d.level:
 			d.setLevel(level)
 		}

@@ -68,7 +68,8 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 		c.logOutdatedDir(d)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
-		if mark.IsZero() || !current || f != nil && f.contents.Damaged || startup.PartitionDirs[name] != d || c.isAssignedElsewhere(name, d) {
+		isElsewhere := startup.PartitionDirs[name] != d || c.isAssignedElsewhere(name, d)
+		if mark.IsZero() || !current || (f != nil && f.contents.Damaged) || isElsewhere {
 			m.MarkChanged(name)
 		}
 	}
@@ -95,10 +96,11 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 // logOutdatedDir informs the operator of a log directory without the last storage mark.
 func (c *Controller) logOutdatedDir(d *logdir.Dir) {
 	if len(c.dirs) > 1 && !slices.Contains(c.image.Broker(c.config.NodeID).LogDirs, d.ID) {
-		c.Out.Logf(env.Info, "log directory %s is new, or was offline: its replicas copy missing records from other brokers", d.Path)
+		c.Out.Logf(env.Info, "log directory %s is new, or was offline: its replicas copy what they lack", d.Path)
 		return
 	}
-	c.Out.Logf(env.Error, "log directory %s is an older copy or incomplete: it was restored from a backup, or its %s or a journal is missing. "+
+	c.Out.Logf(env.Error, "log directory %s is an older copy or incomplete: "+
+		"it was restored from a backup, or its %s or a journal is missing. "+
 		"Its replicas leave the ISR and copy missing records from other brokers. "+
 		"A partition without another in-sync replica stays offline until you run 'odradek cluster elect-leaders'", d.Path, storage.ManifestFile)
 }

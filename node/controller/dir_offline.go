@@ -38,8 +38,8 @@ func (c *Controller) FailDir(d logdir.DirFailed) {
 			"Repair or mount the disk, and start the node again", d.Path, d.Reason))
 	default:
 		c.Out.Advisef(env.Advice{Action: env.RestartNode, Path: d.Path}, env.Warn,
-			"the node serves its other log directories. To use %s again, repair or replace its disk and restart the node; "+
-				"or remove it from log.dirs (docs/recovery.md)", d.Path)
+			"the node serves its other log directories. To use %s again, repair or replace its disk "+
+				"and restart the node; or remove it from log.dirs (docs/recovery.md)", d.Path)
 		c.reportOfflineDirs()
 	}
 }

@@ -50,8 +50,10 @@ func (c *Controller) openLogInItsRole(t *env.Task) error {
 // useNextMetadataDir makes the first online log directory that of the metadata log.
 func (c *Controller) useNextMetadataDir() {
 	next := c.dirs[slices.IndexFunc(c.dirs, func(d *logdir.Dir) bool { return !c.offlineDirs[d.Path] })]
-	c.Out.Logf(env.Warn, "the metadata log is in the offline directory %s. The node copies it from the controllers to %s. "+
-		"If it was a voter, the quorum has one voter less until the disk is back (docs/recovery.md)", c.metadataDir, next.Path)
+	c.Out.Logf(env.Warn, "the metadata log is in the offline directory %s. "+
+		"The node copies it from the controllers to %s. "+
+		"If it was a voter, the quorum has one voter less until the disk is back (docs/recovery.md)",
+		c.metadataDir, next.Path)
 	c.metadataDir, c.metadataDirID = next.Path, next.ID
 }
 

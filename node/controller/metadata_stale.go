@@ -43,8 +43,8 @@ func (c *Controller) checkStale(version int64) {
 			c.Out.Send(i+1, MetadataStale(isStale))
 		}
 		if isStale {
-			c.Out.Logf(env.Error, "the metadata log in %s has no room, and is behind: clients must get their metadata from other nodes. "+
-				"Free space on the disk", c.metadataDir)
+			c.Out.Logf(env.Error, "the metadata log in %s has no room, and is behind: "+
+				"clients must get their metadata from other nodes. Free space on the disk", c.metadataDir)
 		}
 	})
 }

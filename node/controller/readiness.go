@@ -83,8 +83,8 @@ func (c *Controller) checkInSync(scan *machine.Scan) error {
 	for t := range c.image.ScanTopics() {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			isExpected := slices.Contains(p.Replicas, id) && !slices.Contains(p.Adding, id) && !p.IsInOfflineDir(c.image.Broker(id))
-			if isExpected && !slices.Contains(p.ISR, id) {
+			isExpected := slices.Contains(p.Replicas, id) && !slices.Contains(p.Adding, id)
+			if isExpected && !slices.Contains(p.ISR, id) && !p.IsInOfflineDir(c.image.Broker(id)) {
 				if missing++; missing == 1 {
 					first = logdir.DirName(t.Name, p.Index)
 				}

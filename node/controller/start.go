@@ -340,8 +340,9 @@ func (c *Controller) tick() {
 		log.Tick(c.Now, c.Out)
 	}
 	every, _ := c.config.Int("metadata.log.max.record.bytes.between.snapshots")
-	// The image is ahead of a log that is being copied to another directory.
-	if log := c.replica(); log != nil && log.BytesSinceSnapshot() > every && c.image.Version() < log.Status().HighWatermark {
+	log := c.replica()
+	isDue := log != nil && log.BytesSinceSnapshot() > every
+	if isDue && c.image.Version() < log.Status().HighWatermark { // the image is ahead of a log that is being copied
 		err := log.TakeSnapshot(c.Now, c.Out) // ErrBusy: a snapshot is already being written
 		if errors.Is(err, quorum.ErrTooLarge) {
 			c.Out.Logf(env.Error, "cannot write a metadata snapshot, so the metadata log keeps growing: %v. "+

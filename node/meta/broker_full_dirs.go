@@ -38,6 +38,8 @@ func (f FullDirs) AddTo(req *kmsg.BrokerHeartbeatRequest) {
 	}
 }
 
+func (f *FullDirs) isEmpty() bool { return len(f.Scarce)+len(f.Exhausted) == 0 }
+
 func (f *FullDirs) fields(c *codec) {
 	c.uuids(&f.Scarce)
 	c.uuids(&f.Exhausted)

@@ -140,7 +140,8 @@ func drawRecord(t *rapid.T) Record {
 	case 9:
 		full := rapid.Ptr(rapid.Custom(drawFullDirs), true).Draw(t, "full")
 		return &BrokerRegistrationChangeRecord{
-			id("broker"), long("epoch"), tiny("fenced"), tiny("leaving"), nilIfEmpty(drawUUIDs(t)), drawUUIDs(t), drawUUID(t), full,
+			id("broker"), long("epoch"), tiny("fenced"), tiny("leaving"),
+			nilIfEmpty(drawUUIDs(t)), drawUUIDs(t), drawUUID(t), full,
 		}
 	case 10:
 		return &NoOpRecord{}

@@ -79,7 +79,7 @@ func (r *RegisterBrokerRecord) fields(c *codec) {
 		taggedField{0, 3, len(r.LogDirs) > 0, func() { c.uuids(&r.LogDirs) }},
 		taggedField{1, 4, r.CordonedLogDirs != nil, func() { c.nullableUUIDs(&r.CordonedLogDirs) }},
 		storageMarkField(c, &r.StorageMark),
-		taggedField{fullDirsTag, 0, len(r.FullDirs.Scarce)+len(r.FullDirs.Exhausted) > 0, func() { r.FullDirs.fields(c) }},
+		taggedField{fullDirsTag, 0, !r.FullDirs.isEmpty(), func() { r.FullDirs.fields(c) }},
 		taggedField{missingDirsTag, 0, len(r.MissingDirs) > 0, func() { c.uuids(&r.MissingDirs) }},
 	)
 }

@@ -17,7 +17,8 @@ import (
 //	b     20 21          20  20*       21*
 //	c     30 31          30  30 31*    ...
 //
-// The first replica is never on a fenced broker. For full disks see newStripedPlacer. An error means INVALID_REPLICATION_FACTOR.
+// The first replica is never on a fenced broker. For full disks see newStripedPlacer.
+// An error means INVALID_REPLICATION_FACTOR.
 func placeReplicas(im *Image, random *rand.Rand, partitions int, replicas int16) ([][]int32, error) {
 	racks := newStripedPlacer(im, random, int(replicas))
 	switch {

@@ -156,7 +156,8 @@ func assignmentRequest(all []*Replica) *kmsg.AssignReplicasToDirsRequest {
 			d.Topics = append(d.Topics, kmsg.AssignReplicasToDirsRequestDirectoryTopic{TopicID: r.key.Topic})
 		}
 		t := &d.Topics[len(d.Topics)-1]
-		t.Partitions = append(t.Partitions, kmsg.AssignReplicasToDirsRequestDirectoryTopicPartition{Partition: r.key.Index})
+		p := kmsg.AssignReplicasToDirsRequestDirectoryTopicPartition{Partition: r.key.Index}
+		t.Partitions = append(t.Partitions, p)
 	}
 	return req
 }

@@ -38,7 +38,9 @@ func newDirCluster(t *testing.T, dirs int, more ...config.Setting) *dirCluster {
 	for node := range k.Brokers {
 		c.logDirs[node] = strings.Join(k.Dirs(node), ",")
 		c.w.AddNode(func(b world.Boot) []env.Machine {
-			own := []config.Setting{{Key: "log.dirs", Value: c.logDirs[node]}, cluster.Millis("odradek.storage.mark.ms", time.Second)}
+			own := []config.Setting{
+				{Key: "log.dirs", Value: c.logDirs[node]}, cluster.Millis("odradek.storage.mark.ms", time.Second),
+			}
 			return production.With(slices.Concat(k.Settings(node), own, more), nil, b)
 		}, k.Dirs(node)...)
 	}

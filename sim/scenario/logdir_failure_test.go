@@ -22,7 +22,9 @@ import (
 // eachDir runs a test for the first of two log directories, which has the metadata log, and for the second.
 func eachDir(t *testing.T, test func(c *dirCluster, dir string)) {
 	for _, dir := range world.LogDirs[:2] {
-		t.Run(dir[1:], func(t *testing.T) { test(newDirCluster(t, 2, cluster.Number("odradek.journal.bytes", 1<<16)), dir) })
+		t.Run(dir[1:], func(t *testing.T) {
+			test(newDirCluster(t, 2, cluster.Number("odradek.journal.bytes", 1<<16)), dir)
+		})
 	}
 }
 
@@ -41,12 +43,15 @@ func (c *dirCluster) expectOffline(node int, dir string, partitions []int) {
 	describe.Version = 4
 	for _, d := range c.request(node, describe).(*kmsg.DescribeLogDirsResponse).Dirs {
 		hasFailed := d.ErrorCode == kerr.KafkaStorageError.Code && d.Topics == nil && d.UsableBytes == -1
-		isHealthy := d.ErrorCode == 0 && d.TotalBytes > 0 && len(d.Topics) == 1 && len(d.Topics[0].Partitions) == dirPartitions-len(partitions)
+		isHealthy := d.ErrorCode == 0 && d.TotalBytes > 0 && len(d.Topics) == 1 &&
+			len(d.Topics[0].Partitions) == dirPartitions-len(partitions)
 		if hasFailed != (d.Dir == dir) || hasFailed == isHealthy {
 			c.t.Errorf("DescribeLogDirs: %+v", d)
 		}
 	}
-	for family, want := range map[*metrics.Family]int{metrics.OfflineReplicas: len(partitions), metrics.OfflineDirs: 1, metrics.IsDirOffline: 1} {
+	for family, want := range map[*metrics.Family]int{
+		metrics.OfflineReplicas: len(partitions), metrics.OfflineDirs: 1, metrics.IsDirOffline: 1,
+	} {
 		if got := c.metric(node, family); got != float64(want) {
 			c.t.Errorf("%s is %v, not %d", family.Name, got, want)
 		}
@@ -86,7 +91,9 @@ func TestADirectoryMayFailBeforeTheControllerKnowsItsReplicas(t *testing.T) {
 	c.runFor(3 * time.Second)
 	active := c.controller(0)
 	node := 1 + active%2
-	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{{Kind: faults.DelayLink, On: node, To: active, Until: 4 * time.Second, Delay: 3500 * time.Millisecond}}))
+	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{
+		{Kind: faults.DelayLink, On: node, To: active, Until: 4 * time.Second, Delay: 3500 * time.Millisecond},
+	}))
 	c.create(slices.Repeat([][]int32{{int32(node) + 1, int32(active) + 1}}, dirPartitions)...)
 	if _, isKnown := c.partition(0).DirOf(int32(node) + 1); isKnown {
 		t.Fatal("the controller knows the directories")
@@ -208,7 +215,8 @@ func TestASoleReplicaOfAReplacedDirectoryBeginsEmptyOnlyOnRequest(t *testing.T) 
 }
 
 func TestANodeStopsWithoutALogDirectoryOrItsOnlyMetadataLog(t *testing.T) {
-	for failed, want := range map[int]string{1: "/data has the metadata log", 2: "all log directories are offline: /data: "} {
+	reasons := map[int]string{1: "/data has the metadata log", 2: "all log directories are offline: /data: "}
+	for failed, want := range reasons {
 		w := world.NewWorld(1)
 		t.Cleanup(w.Close)
 		k := cluster.Params{Brokers: 1, Shards: []int{1}, LogDirs: 2, SeparateMetadataDir: failed == 2}

@@ -93,7 +93,8 @@ func TestNewReplicasAvoidFullDisks(t *testing.T) {
 		c.runFor(time.Second)
 		for _, p := range c.w.NewestImage().Topic(topic.Topic).Partitions {
 			dir, _ := p.DirOf(2)
-			isAvoided := slices.Contains(p.Replicas, 1) == (replicas == 3) && len(p.ISR) == 2 && !slices.Contains(p.ISR, 1)
+			isAvoided := slices.Contains(p.Replicas, 1) == (replicas == 3) &&
+				len(p.ISR) == 2 && !slices.Contains(p.ISR, 1)
 			if !isAvoided || dir != c.w.Nodes()[1].Disk().DirectoryID("/data", false) {
 				t.Errorf("%s: %+v", topic.Topic, p)
 			}
@@ -119,8 +120,11 @@ func TestWhenAllDisksAreFullLeadersStayAndRecordsCanBeDeleted(t *testing.T) {
 	}
 	req := kmsg.NewPtrDeleteRecordsRequest()
 	req.TimeoutMillis = 5000
-	req.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}}}
-	if code := c.request(int(p.Leader)-1, req).(*kmsg.DeleteRecordsResponse).Topics[0].Partitions[0].ErrorCode; code != 0 {
+	req.Topics = []kmsg.DeleteRecordsRequestTopic{
+		{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}},
+	}
+	resp := c.request(int(p.Leader)-1, req).(*kmsg.DeleteRecordsResponse)
+	if code := resp.Topics[0].Partitions[0].ErrorCode; code != 0 {
 		t.Fatal(kerr.ErrorForCode(code))
 	}
 	c.runFor(5 * time.Second)

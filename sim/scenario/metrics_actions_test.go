@@ -193,7 +193,8 @@ func diskActions(t metricTest) {
 		c.w.Nodes()[0].Disk().FailNext(faults.EIO)
 		c.tryProduce("second")
 	}), readings{metrics.OfflineDirs: 1, metrics.IsDirOffline: 1, metrics.OfflineReplicas: 1})
-	t.expect(c.w, c.thenWait(func() { c.w.Nodes()[2].Disk().SetFull(true) }), readings{metrics.FreeBytes: down, metrics.IsDirFull: 1})
+	t.expect(c.w, c.thenWait(func() { c.w.Nodes()[2].Disk().SetFull(true) }),
+		readings{metrics.FreeBytes: down, metrics.IsDirFull: 1})
 }
 
 func accessActions(t metricTest) {

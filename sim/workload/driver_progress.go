@@ -120,7 +120,8 @@ func (d *Driver) writableDuring(o Outage) []topicPartition {
 		p := im.Partition(meta.PartitionKey{Topic: t.topicID, Index: t.index})
 		assigned, _ := p.DirOf(int32(o.Node) + 1)
 		healthy := len(p.ISR)
-		if slices.Contains(p.ISR, int32(o.Node)+1) && disk.AssignedLogDirOf(logdir.DirName(t.topic, t.index), assigned) == dir {
+		isInDir := disk.AssignedLogDirOf(logdir.DirName(t.topic, t.index), assigned) == dir
+		if isInDir && slices.Contains(p.ISR, int32(o.Node)+1) {
 			healthy--
 		}
 		text, _ := im.Configs(meta.ResourceTopic, t.topic).Get("min.insync.replicas")

@@ -222,7 +222,9 @@ func mayStopNode(f faults.Fault) bool {
 	if f.Kind.DamagesFiles() {
 		return !f.File.Target.IsOfPartition()
 	}
-	return f.Kind == faults.DirFail || slices.Contains([]faults.Kind{faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate}, f.Kind)
+	return slices.Contains([]faults.Kind{
+		faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate, faults.DirFail,
+	}, f.Kind)
 }
 
 // FromNow returns a plan with its times, operations and connection numbers shifted, so
