@@ -172,7 +172,8 @@ func newStaticNodes(t *testing.T, n int, properties ...string) (nodes []*server)
 		}
 	}
 	for i, controller := range addrs {
-		addr, more := freeAddr(t), slices.Concat(fastFailureDetection, []string{"offsets.topic.num.partitions=4"}, properties)
+		addr := freeAddr(t)
+		more := slices.Concat(fastFailureDetection, []string{"offsets.topic.num.partitions=4"}, properties)
 		if i >= 3 {
 			more = append(more, "process.roles=controller", "listeners=CONTROLLER://"+controller)
 		} else if i < n-3 {
@@ -216,7 +217,8 @@ func TestTwoOfThreeNodesOfADynamicQuorumAreDestroyedAndNothingIsLost(t *testing.
 	nodes[0].format("--standalone")
 	d := startDisaster(t, nodes, func(c *cluster) {
 		for i := 1; i < 3; i++ {
-			must(t, c.runCommand(fmt.Sprintf("cluster add-voter %d --listener CONTROLLER://%s -b", i+1, controllers[i])))
+			command := fmt.Sprintf("cluster add-voter %d --listener CONTROLLER://%s -b", i+1, controllers[i])
+			must(t, c.runCommand(command))
 		}
 	})
 	destroy(nodes[0], nodes[2])

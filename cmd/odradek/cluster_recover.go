@@ -64,7 +64,8 @@ func (c *recoverCmd) Run() (err error) {
 	}
 	unlock, err := host.LockDirs(controller.AllDirs(settings))
 	if err != nil {
-		return fmt.Errorf("%w. A recovery needs all nodes stopped; a cluster that has an active controller needs none", err)
+		return fmt.Errorf("%w. A recovery needs all nodes stopped; "+
+			"a cluster that has an active controller needs none", err)
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 	own, err := runOnFiles(func(t *env.Task) (*recovery.Survey, error) { return recovery.Read(t, settings) })
@@ -89,7 +90,8 @@ func checkOwner(dirs []string) error {
 			err = unix.Stat(dir, &status)
 		}
 		if err == nil && os.Geteuid() == 0 && status.Uid != 0 {
-			return fmt.Errorf("%s belongs to user %d: run the command as the user of the node, not as root", dir, status.Uid)
+			return fmt.Errorf("%s belongs to user %d: run the command as the user of the node, not as root",
+				dir, status.Uid)
 		}
 	}
 	return nil
@@ -113,6 +115,11 @@ func (c *recoverCmd) save(own *recovery.Survey) error {
 	}
 	if own.IsEmpty() {
 		return fmt.Errorf("the directories of node %d are empty: it needs neither --save nor --join", own.NodeID)
+	}
+	if existing, err := os.Stat(c.Save); err == nil && (existing.Size() > 0 || !existing.Mode().IsRegular()) {
+		if !existing.Mode().IsRegular() || !isSurvey(c.Save) {
+			return fmt.Errorf("%s exists, and was not written by --save: choose another name", c.Save)
+		}
 	}
 	if err := writeFileAtomically(controller.File{Path: c.Save, Data: file}); err != nil {
 		return err
@@ -160,7 +167,8 @@ func (c *recoverCmd) rebuild(settings *config.Broker, own *recovery.Survey) erro
 	}
 	plan, err := recovery.Decide(req)
 	if errors.Is(err, recovery.ErrRecovered) {
-		fmt.Printf("Nothing to do: %v. To decide again with other files, add --force.\n%s", err, new(recovery.Plan).NextSteps())
+		fmt.Printf("Nothing to do: %v. To decide again with other files, add --force.\n%s",
+			err, new(recovery.Plan).NextSteps())
 		_, err = runOnFiles(func(t *env.Task) (any, error) { return nil, recovery.Sync(t, settings) })
 		return err
 	}
@@ -194,6 +202,11 @@ func readSurvey(name string) (*recovery.Survey, error) {
 	return s, nil
 }
 
+func isSurvey(name string) bool {
+	_, err := readSurvey(name)
+	return err == nil
+}
+
 func printKeptLogs(kept []string) {
 	for _, dir := range kept {
 		fmt.Printf("The old metadata log is kept in %s.\n", dir)
@@ -224,8 +237,9 @@ func (c *recoverCmd) checkStopped(addresses []string) error {
 		return nil
 	}
 	return fmt.Errorf("controllers are running at %s. If they have an active controller and the right metadata, "+
-		"the cluster needs no recovery: start this node. Otherwise stop them, also empty ones, and repeat the command. "+
-		"If only a proxy accepts the connections, add --force", strings.Join(running, ", "))
+		"the cluster needs no recovery: start this node. Otherwise stop them, also empty ones, "+
+		"and repeat the command. If only a proxy accepts the connections, add --force",
+		strings.Join(running, ", "))
 }
 
 // confirm prints a warning, and returns an error unless the operator agrees.

@@ -47,7 +47,7 @@ var transactionMutants = []string{
 var campaignMutants = []struct {
 	id string
 	in campaign.Campaign
-}{{"R2", campaign.RestoreQuorum}, {"R3", campaign.LoseQuorum}, {"R4", campaign.RestoreQuorum},
+}{{"R2", campaign.RestoreQuorum}, {"R1", campaign.RestoreQuorum},
 	{"A2", campaign.Crashes}, {"A9", campaign.LoseDisks}, {"A29", campaign.LoseVoter}, {"B30", campaign.TruncateTail}, {"B12", campaign.BitRot}, {"B23", campaign.DamageFiles}, {"B24", campaign.BitRot},
 	{"H1", campaign.DamageFiles}, {"H2", campaign.DamageFiles}, {"H3", campaign.DamageFiles}, {"H4", campaign.DamageFiles}, {"H5", campaign.DamageFiles}, {"H8", campaign.DamageFiles}, {"I1", campaign.DamageFiles}, {"I5", campaign.DamageFiles}}
 
@@ -127,7 +127,6 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H24", "the campaign damage-files notices it only in runs that end on full disks; a scripted test of sim/scenario finds it"},
 	{"N1", "the voters restore their votes from each other; a test of node/quorum finds it"},
 	{"N2", "needs a damaged metadata log on all voters; a scripted test of sim/scenario finds it"},
-	{"R1", "replicas rarely differ so at a recovery; a test of node/recovery finds it"},
 	{"L1", twoLogsReason}, {"L2", twoLogsReason}, {"L3", twoLogsReason}, {"L4", twoLogsReason},
 	{"H25", "no drawn fault stalls a single shard; a scripted test of sim/scenario finds it"},
 	{"H41", "the last copy of a partition must be in a directory that is offline during a start; a scripted test of sim/scenario finds it"},

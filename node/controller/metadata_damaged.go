@@ -28,7 +28,7 @@ import (
 const damagedMetadata = "odradek-damaged-metadata"
 
 // recoverAdvice is what to do if no controller has a usable metadata log.
-const recoverAdvice = `stop all nodes and run "odradek cluster recover --config FILE" (docs/recovery.md)`
+const recoverAdvice = `stop all nodes and run "odradek cluster recover --config FILE" on ONE controller (docs/recovery.md)`
 
 const (
 	termsTimeout        = 5 * time.Second // for which a voter without term and vote waits for those of all others

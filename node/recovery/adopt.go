@@ -57,7 +57,8 @@ func (d *decision) newTopic(id env.UUID, t survivingTopic) []meta.Record {
 	if meta.HasCoordinators(t.name) {
 		records = append(records, config("cleanup.policy", "compact"), config("compression.type", "producer"))
 	} else {
-		records = append(records, config("cleanup.policy", "delete"), config("retention.ms", "-1"), config("retention.bytes", "-1"))
+		records = append(records, config("cleanup.policy", "delete"))
+		records = append(records, config("retention.ms", "-1"), config("retention.bytes", "-1"))
 	}
 	return append(records, d.newPartitions(id, 0, max(t.partitions, int32(partitions)))...)
 }

@@ -38,8 +38,13 @@ func diskOfSurvivor(t *testing.T, rng *rand.Rand) *world.Disk {
 	props := storage.MetaProperties{ClusterID: "c", NodeID: 1, DirectoryID: dirOf(1)}
 	disk.WriteFile("/data/"+storage.MetaPropertiesFile, props.Encode())
 	err := runOn(disk, 1000, func(t *env.Task) error {
+		history := copyOf(3, 100).History
+		if err := quorum.WriteHistory(t, "/data", &history); err != nil {
+			return err
+		}
 		old := quorum.Recovered{Identity: original, Epoch: 3, Offset: 100}
-		return old.Write(t, "/data/"+currentLog, quorum.Voter{ID: 2, Dir: dirOf(2)}, slices.Values(copyOf(3, 100).Records))
+		lost := quorum.Voter{ID: 2, Dir: dirOf(2)}
+		return old.Write(t, "/data/"+currentLog, lost, slices.Values(copyOf(3, 100).Records))
 	})
 	if err != nil {
 		t.Fatal(err)

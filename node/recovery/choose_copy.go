@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/quorum"
 )
 
@@ -69,7 +68,7 @@ func (c source) isRelatedTo(other source) bool {
 			return true
 		}
 	}
-	return other.image.TopicCount() == 0 || mutant.On("R3") // R3: the log of a new, empty cluster is taken
+	return other.image.TopicCount() == 0
 }
 
 // contradictions returns the number of brokers that have replayed other records than the source has.
@@ -102,7 +101,8 @@ func (c source) hasIntactQuorum(surveys []*Survey) bool {
 		if own.History.Check(quorum.Position{Identity: c.History.Identity}) != nil {
 			continue
 		}
-		if own.End < s.History.End() || own.History.Compare(&s.History) != nil {
+		isUnstarted := own.History.Generation > s.History.Generation // the history is from before a recovery
+		if !isUnstarted && (own.End < s.History.End() || own.History.Compare(&s.History) != nil) {
 			continue // the node knows that its log was replaced by an old copy
 		}
 		intact++
@@ -113,5 +113,6 @@ func (c source) hasIntactQuorum(surveys []*Survey) bool {
 
 // isAmong reports whether the node, with the directory that it has now, is one of the voters.
 func (s *Survey) isAmong(voters []quorum.Voter) bool {
-	return slices.ContainsFunc(voters, func(v quorum.Voter) bool { return v.ID == s.NodeID && v.Dir == s.MetadataDirID })
+	isSelf := func(v quorum.Voter) bool { return v.ID == s.NodeID && v.Dir == s.MetadataDirID }
+	return slices.ContainsFunc(voters, isSelf)
 }

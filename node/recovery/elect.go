@@ -50,7 +50,8 @@ func (d *decision) elect(r *meta.PartitionRecord) error {
 	}
 	d.isStale = d.isStale || epoch > r.LeaderEpoch
 	if max(epoch, r.PartitionEpoch) > math.MaxInt32-2*EpochMargin {
-		return fmt.Errorf("%s has the epoch %d, which cannot be raised: a log of it is damaged; move it out of its log directory",
+		return fmt.Errorf("%s has the epoch %d, which cannot be raised: "+
+			"a log of it is damaged; move it out of its log directory",
 			logdir.DirName(topic, r.PartitionID), max(epoch, r.PartitionEpoch))
 	}
 	if !mutant.On("R2") { // R2: leader epochs continue from stale metadata
@@ -91,7 +92,8 @@ func (d *decision) keptDir(r *meta.PartitionRecord, id int32) *LogDir {
 	if dir := s.dir(r.Directories[slices.Index(r.Replicas, id)]); dir != nil {
 		return dir
 	}
-	if b == nil || len(b.LogDirs) == 0 || slices.ContainsFunc(b.LogDirs, func(x env.UUID) bool { return s.dir(x) == nil }) {
+	isMissing := func(dir env.UUID) bool { return s.dir(dir) == nil }
+	if b == nil || len(b.LogDirs) == 0 || slices.ContainsFunc(b.LogDirs, isMissing) {
 		return nil
 	}
 	return s.dir(b.LogDirs[0]) // the broker has not reported which one it uses, and has kept them all

@@ -10,7 +10,6 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/quorum"
 )
 
@@ -115,14 +114,16 @@ func (d *decision) checkSurveys() error {
 	id, idFrom := d.Config.ClusterID, d.Own.NodeID
 	for i, s := range d.surveys {
 		if i > 0 && s.NodeID == d.surveys[i-1].NodeID {
-			return fmt.Errorf("node %d is given twice: pass one file for each other node, and none for this one", s.NodeID)
+			return fmt.Errorf("node %d is given twice: pass one file for each other node, and none for this one",
+				s.NodeID)
 		}
 		if id == "" {
 			id, idFrom = s.ClusterID, s.NodeID
 		}
 		if s.ClusterID != "" && s.ClusterID != id {
-			return fmt.Errorf("node %d belongs to cluster %s, and node %d to %s. If one of them is a replacement that got "+
-				"a new cluster id, move the contents of its directories away, and pass no file for it", idFrom, id, s.NodeID, s.ClusterID)
+			return fmt.Errorf("node %d belongs to cluster %s, and node %d to %s. If one of them is a "+
+				"replacement that got a new cluster id, empty its directories, and pass no file for it",
+				idFrom, id, s.NodeID, s.ClusterID)
 		}
 	}
 	d.plan.ClusterID = id
@@ -148,14 +149,17 @@ func (d *decision) chooseSource() (source, error) {
 		return chosen, errors.New("neither metadata nor partitions were found: " +
 			"run the command with --save on the surviving nodes, and pass the files with --from")
 	case !d.AdoptTopics:
-		return chosen, errors.New("no copy of the metadata was found. Pass the files of further nodes with --from, or make " +
-			"topics of the partition directories with --adopt-topics; configs, ACLs, quotas and users are then lost")
+		return chosen, errors.New("no copy of the metadata was found. Pass the files of further nodes with --from, " +
+			"or make topics of the partition directories with --adopt-topics; " +
+			"configs, ACLs, quotas and users are then lost")
 	}
 	if d.plan.ClusterID == "" {
-		return chosen, errors.New("no meta.properties with the cluster id was found: set cluster.id in the configuration of all nodes")
+		return chosen, errors.New("no meta.properties with the cluster id was found: " +
+			"set cluster.id in the configuration of all nodes")
 	}
 	for _, c := range all {
-		d.plan.Copies = append(d.plan.Copies, CopySummary{c.node.NodeID, c.Copy, c.image.TopicCount(), c.Copy == chosen.Copy})
+		summary := CopySummary{c.node.NodeID, c.Copy, c.image.TopicCount(), c.Copy == chosen.Copy}
+		d.plan.Copies = append(d.plan.Copies, summary)
 	}
 	return chosen, nil
 }
@@ -193,7 +197,8 @@ func (d *decision) placeLog(chosen source) error {
 	if max(term, generation) > math.MaxInt32-2*EpochMargin || end > math.MaxInt64/2 {
 		return fmt.Errorf("term %d and offset %d cannot be raised: a copy of the metadata is damaged", term, end)
 	}
-	p.Log = quorum.Recovered{Identity: chosen.History.Successor(generation, d.Nonce), Epoch: term + EpochMargin, Offset: end + OffsetMargin}
+	successor := chosen.History.Successor(generation, d.Nonce)
+	p.Log = quorum.Recovered{Identity: successor, Epoch: term + EpochMargin, Offset: end + OffsetMargin}
 	return nil
 }
 
@@ -262,9 +267,6 @@ func (d *decision) rewriteRecords() error {
 	}
 	// Clients of other clusters may have written any producer id. Those in the upper half are not from this one.
 	next := max(d.image.NextProducerID(), min(d.logs.maxProducerID, math.MaxInt64/2)+1) + ProducerIDMargin
-	if mutant.On("R4") { // R4: producer ids continue from stale metadata
-		next = d.image.NextProducerID() + 1
-	}
 	p.Records = append(p.Records, &meta.ProducerIdsRecord{BrokerID: -1, BrokerEpoch: -1, NextProducerID: next})
 	return nil
 }
@@ -289,7 +291,8 @@ func (d *decision) fence(r *meta.RegisterBrokerRecord) {
 
 // surveyOf returns the survey of a node, or nil.
 func (d *decision) surveyOf(node int32) *Survey {
-	at, found := slices.BinarySearchFunc(d.surveys, node, func(s *Survey, id int32) int { return cmp.Compare(s.NodeID, id) })
+	byID := func(s *Survey, id int32) int { return cmp.Compare(s.NodeID, id) }
+	at, found := slices.BinarySearchFunc(d.surveys, node, byID)
 	if !found {
 		return nil
 	}

@@ -92,7 +92,7 @@ func TestTheISRIsElectedFromTheLogs(t *testing.T) {
 		{"the epoch counts before the end", logs{1: ordersLog(5, 10), 2: ordersLog(4, 99)}, "[1]", "[1 2 3]", InSync},
 		{"the ISR is stale", logs{1: ordersLog(5, 10), 2: ordersLog(9, 11)}, "[2]", "[1 2 3]", MayLackRecords},
 		{"equal logs", logs{1: ordersLog(5, 10), 2: ordersLog(5, 10)}, "[1 2]", "[1 2 3]", InSync},
-		{"a reassignment is missing", logs{1: ordersLog(5, 10), 4: ordersLog(6, 11)}, "[4]", "[1 2 3 4]", MayLackRecords},
+		{"a missed reassignment", logs{1: ordersLog(5, 10), 4: ordersLog(6, 11)}, "[4]", "[1 2 3 4]", MayLackRecords},
 		{"an equal log has lost records", logs{1: lost, 3: ordersLog(5, 10)}, "[3]", "[1 2 3]", InSync},
 		{"the only log has lost records", logs{1: lost}, "[1]", "[1 2 3]", Offline},
 		{"retention has emptied the best", logs{1: emptied, 2: ordersLog(4, 20)}, "[1]", "[1 2 3]", InSync},
@@ -107,7 +107,8 @@ func TestTheISRIsElectedFromTheLogs(t *testing.T) {
 		}
 		plan, image := decide(t, requestOf(surveys...))
 		p := image.Topic("orders").Partition(0)
-		if fmt.Sprint(p.ISR) != c.isr || fmt.Sprint(p.Replicas) != c.replicas || plan.Partitions[0].Outcome != c.outcome {
+		if fmt.Sprint(p.ISR) != c.isr || fmt.Sprint(p.Replicas) != c.replicas ||
+			plan.Partitions[0].Outcome != c.outcome {
 			t.Errorf("%s: ISR %v, replicas %v, outcome %v", c.name, p.ISR, p.Replicas, plan.Partitions[0].Outcome)
 		}
 	}
@@ -139,7 +140,8 @@ func TestTheNewestCopyOfTheClusterIsUsed(t *testing.T) {
 		controller, broker := surveyOf(1, c.loser), surveyOf(2, c.best, ordersLog(5, 10))
 		controller.LogDirs, broker.MetadataDirID = nil, dirOf(9) // the broker is an observer
 		plan, _ := decide(t, requestOf(controller, broker))
-		if !plan.Copies[1].IsChosen {
+		isExplained := strings.Contains(plan.String(), "A copy with a higher epoch is not used")
+		if !plan.Copies[1].IsChosen || isExplained != (c.loser.Epoch > c.best.Epoch) {
 			t.Errorf("%s is used:\n%v", c.name, plan)
 		}
 		r := requestOf(controller, broker)
@@ -163,7 +165,8 @@ func TestUnknownPartitionsAreAddedAndUnknownTopicsOnlyOnRequest(t *testing.T) {
 	r.AdoptTopics = true
 	plan, image = decide(t, r)
 	offsets := image.TopicByID(otherID)
-	if len(offsets.Partitions) != 50 || len(offsets.Partitions[49].ISR) != 1 || fmt.Sprint(plan.UnknownTopics) != "[orders]" {
+	if len(offsets.Partitions) != 50 || len(offsets.Partitions[49].ISR) != 1 ||
+		fmt.Sprint(plan.UnknownTopics) != "[orders]" {
 		t.Error(plan)
 	}
 }

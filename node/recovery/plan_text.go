@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -17,7 +18,8 @@ func (p *Plan) String() string {
 			list(p.MissingBrokers))
 	}
 	if len(p.MissingVoters) > 0 {
-		fmt.Fprintf(&b, "Voters %s are lost. Changes of the metadata that only they had are missing.\n", list(p.MissingVoters))
+		fmt.Fprintf(&b, "Voters %s are lost. Changes of the metadata that only they had are missing.\n",
+			list(p.MissingVoters))
 	}
 	if p.Finalizes {
 		b.WriteString("This finalizes the upgrade: there is no rollback to an earlier release afterwards.\n")
@@ -45,6 +47,10 @@ func (p *Plan) describeCopies(b *strings.Builder) {
 			c.Node, c.Copy.Path, c.Copy.History.Generation, c.Copy.Epoch, c.Copy.End, c.Topics, used)
 	}
 	_ = table.Flush() // a strings.Builder does not fail
+	if slices.ContainsFunc(p.Copies, func(c CopySummary) bool { return c.Copy.Epoch > chosen.Epoch }) {
+		b.WriteString("A copy with a higher epoch is not used: its controllers were emptied or restored, " +
+			"or --metadata-of excludes it.\n")
+	}
 	if chosen.Damage != "" {
 		fmt.Fprintf(b, "The copy is damaged, and is used up to its offset %d: %s.\n", chosen.End, chosen.Damage)
 	}
@@ -54,8 +60,12 @@ func (p *Plan) describeCopies(b *strings.Builder) {
 }
 
 func (p *Plan) describePartitions(b *strings.Builder) {
+	if len(p.Partitions) == 0 {
+		b.WriteString("The copy has NO TOPICS. If other nodes survive, do not go on: pass their files with --from.\n")
+	}
 	inSync, _ := p.partitionsWith(InSync)
-	fmt.Fprintf(b, "%d of %d partitions have a replica that was in sync, according to this copy.\n", inSync, len(p.Partitions))
+	fmt.Fprintf(b, "%d of %d partitions have a replica that was in sync, according to this copy.\n",
+		inSync, len(p.Partitions))
 	if n, names := p.partitionsWith(MayLackRecords); n > 0 {
 		fmt.Fprintf(b, "These continue with their most complete replica, which may lack records:%s\n", names)
 	}
@@ -63,7 +73,8 @@ func (p *Plan) describePartitions(b *strings.Builder) {
 		fmt.Fprintf(b, "These have no intact replica on the given nodes, and stay offline:%s\n", names)
 	}
 	if len(p.AdoptedTopics) > 0 {
-		fmt.Fprintf(b, "These topics are made of their directories, without their configs: %s.\n", strings.Join(p.AdoptedTopics, ", "))
+		fmt.Fprintf(b, "These topics are made of their directories, without their configs: %s.\n",
+			strings.Join(p.AdoptedTopics, ", "))
 	}
 	if len(p.UnknownTopics) > 0 {
 		fmt.Fprintf(b, "These topics were deleted, or are newer than the copy: %s.\n"+

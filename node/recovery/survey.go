@@ -115,7 +115,8 @@ func (s *Survey) readDir(t *env.Task, b *config.Broker, dir string) error {
 	case err != nil:
 		return err
 	case props.ClusterID != "" && props.NodeID != s.NodeID:
-		return fmt.Errorf("%s belongs to node %d, and the configuration is that of node %d", dir, props.NodeID, s.NodeID)
+		return fmt.Errorf("%s belongs to node %d, and the configuration is that of node %d",
+			dir, props.NodeID, s.NodeID)
 	case props.ClusterID != "" && props.ClusterID != cmp.Or(s.ClusterID, props.ClusterID):
 		return fmt.Errorf("%s belongs to cluster %s and not to %s", dir, props.ClusterID, s.ClusterID)
 	}
@@ -154,7 +155,9 @@ func readProperties(t *env.Task, dir string, node int32) (storage.MetaProperties
 // readCopy replays a metadata log up to its end, or to the first damage.
 func readCopy(t *env.Task, dir string) (Copy, error) {
 	image := meta.NewImage()
-	read, err := quorum.ReadCopy(t, dir, func(first int64, values [][]byte) error { return replay(image, first, values) })
+	read, err := quorum.ReadCopy(t, dir, func(first int64, values [][]byte) error {
+		return replay(image, first, values)
+	})
 	if err != nil {
 		return Copy{}, fmt.Errorf("read %s: %w", dir, err)
 	}

@@ -92,8 +92,8 @@ func mostComplete(replicas []replica) []replica {
 		start = max(start, min(r.Start, r.End))
 	}
 	compare := func(a, b replica) int {
-		if mutant.On("R1") { // R1: the longest log is elected
-			return cmp.Compare(a.End, b.End)
+		if mutant.On("R1") { // R1: any surviving replica may be elected
+			return 0
 		}
 		return cmp.Or(
 			compareBools(a.End >= start, b.End >= start),
