@@ -185,7 +185,7 @@ func unusedPath(t *env.Task, dir, name string) (string, error) {
 	}
 	unused := name
 	for n := 2; slices.ContainsFunc(list.Entries, func(e env.Entry) bool { return e.Name == unused }); n++ {
-		unused = name + "-" + strconv.Itoa(n)
+		unused = name + "." + strconv.Itoa(n) // with a dash it would be the name of a partition
 	}
 	return path.Join(dir, unused), nil
 }

@@ -233,3 +233,31 @@ func TestADynamicQuorumLosesNothingWhileVotersComeAndGo(t *testing.T) {
 		})
 	}
 }
+
+// The voters were added after the first snapshot, and one node is an observer in every other seed.
+func TestADynamicQuorumSurvivesTheLossOfItsVotesOnAllNodes(t *testing.T) {
+	for seed, files := range []string{"quorum-state", "quorum-state", "*quorum-state", "*quorum-state"} {
+		f := newDynamicQuorum(t, uint64(seed))
+		voters := 2 + seed%2
+		for node := 1; node < voters; node++ {
+			f.toggleVoter(node)
+		}
+		for range 2 {
+			f.createTopic()
+			for _, n := range f.w.Nodes() {
+				n.Kill()
+				for _, file := range (accidentRow{patterns: "__cluster_metadata-0/" + files}).paths(n) {
+					n.Disk().RemoveAll(file)
+				}
+				n.Start()
+			}
+		}
+		f.createTopic()
+		for node, n := range f.w.Nodes() {
+			f.eventually("all topics are known", func() bool { return f.knowsAllTopics(node) })
+			if aside := (accidentRow{patterns: "odradek-damaged-*"}).paths(n); len(aside) > 0 || len(f.voters()) != voters {
+				t.Errorf("without %s: voters %v, set aside: %v", files, f.voters(), aside)
+			}
+		}
+	}
+}
