@@ -58,7 +58,9 @@ func (m *rangeRepair) noteGap(err error) (isNew bool) {
 }
 
 // commonGap returns the offset up to which no replica has the records of the range. ok is false
-// unless all other replicas have said that they lack the first one, and at least one has it damaged.
+// unless all other replicas have said that they lack the first one. If none of them has it damaged,
+// their fetches decide (see HasOnlyCopy), unless they cannot fetch from this incomplete log and no other
+// replica can take over.
 func (m *rangeRepair) commonGap() (end int64, ok bool) {
 	end = endless
 	for _, source := range m.replica.repairSources() {
@@ -68,7 +70,9 @@ func (m *rangeRepair) commonGap() (end int64, ok bool) {
 		}
 		end = min(end, gap.To)
 	}
-	return min(end, m.damaged.To), end != endless
+	state := m.replica.partition.State()
+	isStuck := m.replica.log.StateIncomplete() && len(state.ISR)+len(state.ELR) == 1
+	return min(end, m.damaged.To), end != endless || isStuck
 }
 
 // replaceLastLost replaces the last damaged range from lostFrom on. It returns false if there is none.

@@ -126,7 +126,7 @@ func (l *Log) markCorrupt(t *env.Task, cursor *scrubCursor, limit int64) ([]Rang
 	}
 	cursor.position, cursor.offset = s.size, limit
 	switch {
-	case !found && (!s.sealed || s.end > limit):
+	case !found && ((!s.sealed && l.recovered) || s.end > limit): // during the recovery nothing is being appended
 		return nil, nil // the end of the damage is unknown until a batch follows it
 	case !found:
 		next, base = s.size, limit
