@@ -74,7 +74,8 @@ func (c *electLeadersCmd) request(topics []topicInfo) (*kmsg.ElectLeadersRequest
 		return req, nil
 	}
 	return req, fmt.Errorf("%d partitions stay without a leader because they have offline replicas, such as %s. "+
-		"Start these brokers and run the command again, or give up their records with --ignore-offline", skipped, example)
+		"Start these brokers with all their disks, and run the command again. "+
+		"If the brokers are lost, or their disks were replaced, add --ignore-offline", skipped, example)
 }
 
 // electionResults returns the number of new leaders, and an error if an election has failed.
