@@ -188,7 +188,17 @@ func (c *Controller) readIdentities(t *env.Task, startup *logdir.Startup) (stora
 	for _, dir := range newDirs {
 		dirProps := props
 		dirProps.DirectoryID = env.NewUUID(c.rand)
-		if err := c.useDir(dir, func() error { return storage.WriteMetaProperties(t, dir, dirProps) }); err != nil {
+		err := c.useDir(dir, func() error {
+			known, err := storage.DirectoryIDInJournals(t, dir)
+			if err != nil {
+				return err
+			}
+			if !known.IsZero() {
+				dirProps.DirectoryID = known
+			}
+			return storage.WriteMetaProperties(t, dir, dirProps)
+		})
+		if err != nil {
 			return props, err
 		}
 		c.addDir(startup, dir, dirProps.DirectoryID)

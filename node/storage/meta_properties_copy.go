@@ -96,6 +96,31 @@ func LoadMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, er
 	return p, writeMetaPropertiesCopy(t, dir, p)
 }
 
+// DirectoryIDInJournals returns the id of a directory that has lost meta.properties and its copy, as
+// a journal has it; zero if none does. With another id the journals would not be replayed, and they
+// may have the only copy of the last records. A directory that was copied from another node has that
+// node's MetaPropertiesCopyFile, and gets zero.
+func DirectoryIDInJournals(t *env.Task, dir string) (env.UUID, error) {
+	text, err := ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
+	if err != nil && !errors.Is(err, env.ErrNotExist) {
+		return env.UUID{}, err
+	}
+	if p, err := ParseMetaProperties(text); err == nil && bytes.Equal(text, p.encodeCopy()) {
+		return env.UUID{}, nil
+	}
+	list := t.Do(env.Disk{Kind: env.List, Path: dir})
+	for _, e := range list.Entries {
+		if e.Dir || !IsJournal(e.Name) {
+			continue
+		}
+		journal, err := ReadFile(t, path.Join(dir, e.Name))
+		if id, _, ok := decodeHeader(journal); ok || err != nil {
+			return id, err
+		}
+	}
+	return env.UUID{}, list.Err
+}
+
 // hasDamagedID reports whether the cluster id or the directory id is a damaged form of that in the copy.
 func (p MetaProperties) hasDamagedID(second MetaProperties) bool {
 	return isDamagedID(p.ClusterID, second.ClusterID) || isDamagedID(p.DirectoryID.String(), second.DirectoryID.String())

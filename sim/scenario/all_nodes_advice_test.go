@@ -110,3 +110,16 @@ func TestTheAdviceOfAFollowerWithTheLastCopyKeepsItsRecords(t *testing.T) {
 		t.Error(wrong)
 	}
 }
+
+// With a new directory id the journals, which may have the only copy of the last records, would be ignored.
+func TestKilledNodesTakeTheirDirectoryIDsFromTheJournals(t *testing.T) {
+	c := newAccidentCluster(t, 1)
+	c.write(3)
+	c.end("killed")
+	for _, n := range c.w.Nodes() {
+		c.deleteFiles(n, "*meta.properties")
+	}
+	if wrong := c.restartAndCheck(c.acknowledged, nothing); wrong != "" {
+		t.Error(wrong)
+	}
+}
