@@ -242,6 +242,7 @@ func TestADynamicQuorumSurvivesTheLossOfItsVotesOnAllNodes(t *testing.T) {
 		for node := 1; node < voters; node++ {
 			f.toggleVoter(node)
 		}
+		f.runFor(2 * time.Second) // a voter that still observes does not report its epoch
 		for range 2 {
 			f.createTopic()
 			for _, n := range f.w.Nodes() {
