@@ -51,7 +51,7 @@ type Disk struct {
 	Data  []byte // Write: must not be modified until the operation is complete. Read: empty; the result may use its capacity
 	// Lazy (for Write): the write may be delayed after it was reported as complete. It is lost if
 	// the process dies before the next operation on the file. If it fails, the next write or sync
-	// of the file fails.
+	// of the file fails. A read of delayed bytes only does not count as such an operation.
 	Lazy   bool
 	After  OpID      // starts only after this operation is complete, and is skipped if that one has failed; 0: none
 	OnDone Completer // is called with the completion; may be nil

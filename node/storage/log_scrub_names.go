@@ -49,6 +49,10 @@ func (l *Log) compareWithNamedFile(t *env.Task, s *segment) error {
 	if err != nil || len(more) == 0 {
 		return err // the open file itself was cut short: its records show that
 	}
+	// A read at the end makes the host write the lazy writes that it has in memory.
+	if _, err := l.readBytes(t, s, s.size, 1); err != nil {
+		return err
+	}
 	later, err := fileSize(t, file)
 	if err == nil && later == size {
 		return errReplaced

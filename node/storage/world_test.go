@@ -24,11 +24,12 @@ type world struct {
 	unfinished      map[env.OpID]bool
 	failed          map[env.OpID]bool
 	openFiles       map[env.FileID]string
-	onOperation     func(*env.Disk)       // called for each operation; may be nil
-	failWith        func(*env.Disk) error // returns an error to fail an operation; may be nil
-	deviceErrorSeen bool                  // a device error occurred since the log was opened
-	synced          []string              // the synced files, in order
-	logged          []string              // log messages
+	onOperation     func(*env.Disk)                // called for each operation; may be nil
+	failWith        func(*env.Disk) error          // returns an error to fail an operation; may be nil
+	onResult        func(*env.Disk, *env.DiskDone) // may change the result of an operation; may be nil
+	deviceErrorSeen bool                           // a device error occurred since the log was opened
+	synced          []string                       // the synced files, in order
+	logged          []string                       // log messages
 }
 
 func newWorld(seed uint64) *world {
@@ -122,6 +123,9 @@ func (w *world) perform(op *env.Disk) *env.DiskDone {
 		}
 	}
 	done := w.disk.Do(op)
+	if w.onResult != nil {
+		w.onResult(op, done)
+	}
 	var device *env.IOError
 	switch {
 	case errors.As(done.Err, &device):
