@@ -137,7 +137,9 @@ func (c *recoverCmd) join(settings *config.Broker, own *recovery.Survey) error {
 		return nil
 	}
 	err := c.confirm(fmt.Sprintf("Node %d gives up its metadata log and its vote, and follows the recovered quorum.\n"+
-		"It deletes records that the recovered partitions do not have.", own.NodeID))
+		"It deletes records that the recovered partitions do not have.\n"+
+		"It belongs to cluster %s. If the recovery has named another one, empty its directories instead.",
+		own.NodeID, own.ClusterID))
 	if err != nil {
 		return err
 	}
