@@ -12,9 +12,13 @@ const keptLogPrefix = "odradek-metadata-before-recovery."
 // KeptLog returns the name of the n-th directory in which a recovery keeps a metadata log.
 func KeptLog(n int) string { return keptLogPrefix + strconv.Itoa(n) }
 
-// IsKeptLog reports whether a name is a result of KeptLog.
+// IsKeptLog reports whether a name is that of a metadata log that was set aside, by a recovery or because of damage.
+// It is false for the partitions of every topic.
 func IsKeptLog(name string) bool {
-	number, hasPrefix := strings.CutPrefix(name, keptLogPrefix)
-	_, err := strconv.ParseUint(number, 10, 31)
-	return hasPrefix && err == nil
+	isNumbered := func(prefix string) bool {
+		number, hasPrefix := strings.CutPrefix(name, prefix)
+		_, err := strconv.ParseUint(number, 10, 31)
+		return hasPrefix && err == nil
+	}
+	return name == damagedMetadata || isNumbered(damagedMetadata+".") || isNumbered(keptLogPrefix)
 }

@@ -317,7 +317,7 @@ func (c *Controller) listPartitions(t *env.Task, startup *logdir.Startup, d *log
 		switch {
 		case !e.Dir && storage.IsJournal(e.Name):
 			d.OldJournals = append(d.OldJournals, e.Name)
-		case !e.Dir || e.Name == metadataLog || strings.HasPrefix(e.Name, damagedMetadata) || IsKeptLog(e.Name):
+		case !e.Dir || e.Name == metadataLog || IsKeptLog(e.Name):
 		case storage.IsDeleted(e.Name):
 			c.deletedDirs.found(t, d.Path, e.Name)
 		case startup.PartitionDirs[e.Name] != nil:

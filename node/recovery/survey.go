@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"odradek/node/config"
 	"odradek/node/controller"
@@ -45,9 +44,8 @@ type LogDir struct {
 
 // Directories beside one another in the metadata directory of a node.
 const (
-	currentLog    = "__cluster_metadata-0"
-	newLog        = "odradek-recovered-metadata" // until it is complete
-	damagedPrefix = "odradek-damaged-metadata"
+	currentLog = "__cluster_metadata-0"
+	newLog     = "odradek-recovered-metadata" // until it is complete
 )
 
 // Read surveys the files of a stopped node. It changes none of them.
@@ -80,7 +78,7 @@ func (s *Survey) readCopies(t *env.Task, dir string, isMetadataDir bool) error {
 		return err
 	}
 	for _, name := range names {
-		if name != currentLog && !controller.IsKeptLog(name) && !strings.HasPrefix(name, damagedPrefix) {
+		if name != currentLog && !controller.IsKeptLog(name) {
 			continue
 		}
 		c, err := readCopy(t, path.Join(dir, name))
