@@ -36,7 +36,7 @@ func initProducerOnce(s *server, id string) (epoch int16, err error) {
 	return resp.ProducerEpoch, kerr.ErrorForCode(resp.ErrorCode)
 }
 
-func TestCoordinatorsAnswerReadsAndRefuseWritesBelowTheMinimumISR(t *testing.T) {
+func TestCoordinatorsServeReadsAndRefuseWritesBelowTheMinimumISR(t *testing.T) {
 	const transactions, offsets = "__transaction_state", "__consumer_offsets"
 	c := startCluster(t, 3, append(fastFailureDetection, "min.insync.replicas=3", "transaction.state.log.min.isr=3",
 		"transaction.state.log.num.partitions=1", "offsets.topic.num.partitions=1",

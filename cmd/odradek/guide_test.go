@@ -21,6 +21,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
+// progressLine is printed only if the machine is slow.
+var progressLine = regexp.MustCompile(`(?m)^.* so far, [0-9.]+ a second\n`)
+
 var seedOutput = flag.String("seed-output", "",
 	`what to do with the numbers in the output of seeds that guides show: "compare" or "update"; default: ignore them`)
 
@@ -248,7 +251,7 @@ func (g *guide) run(mustFail bool, args []string) {
 		if (err != nil) != mustFail {
 			problem = fmt.Errorf("its error is %v:\n%s", err, output)
 		} else {
-			problem = g.difference(x, string(output), options)
+			problem = g.difference(x, progressLine.ReplaceAllString(string(output), ""), options)
 		}
 		return problem == nil || !options.has("-eventually")
 	})

@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "odradek/checker/fixedseed"
 	"odradek/node/machine"
 )
 

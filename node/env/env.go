@@ -28,8 +28,8 @@ type Time struct {
 	Uncertainty int64
 }
 
-// Earliest returns a time that has surely come, in ms since the Unix epoch. It decides whether something is old enough
-// to be deleted. Times that are stored are taken from Wall. So a wrong clock makes nothing expire early.
+// Earliest returns a time that is not in the future, in ms since the Unix epoch. It decides whether something is
+// old enough to be deleted. Times that are stored are taken from Wall. So a wrong clock makes nothing expire early.
 func (t Time) Earliest() int64 { return t.Wall - t.Uncertainty }
 
 // Machine is one shard of a node, or its controller.

@@ -173,12 +173,12 @@ func TestUnknownPartitionsAreAddedAndUnknownTopicsOnlyOnRequest(t *testing.T) {
 
 func TestMistakesAreRefused(t *testing.T) {
 	intact := func(node int32) *Survey { return surveyOf(node, copyOf(1, 20), ordersLog(5, 10)) }
-	stranger, withoutLog := intact(2), intact(1)
-	stranger.ClusterID, withoutLog.Copies = "d", nil
+	foreign, withoutLog := intact(2), intact(1)
+	foreign.ClusterID, withoutLog.Copies = "d", nil
 	for want, surveys := range map[string][]*Survey{
 		"start them instead":     {intact(1), intact(2)},
 		"given twice":            {intact(1), intact(1)},
-		"belongs to cluster":     {intact(1), stranger},
+		"belongs to cluster":     {intact(1), foreign},
 		"with --adopt-topics":    {withoutLog},
 		"neither metadata nor":   {{NodeID: 1}},
 		"which cannot be raised": {surveyOf(1, copyOf(1, 20), ordersLog(math.MaxInt32, 1))},

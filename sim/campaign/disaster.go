@@ -42,7 +42,7 @@ func StartDisaster(w *world.World, k Params, operator *Operator) *Disaster {
 	if k.Disaster.Restores {
 		w.After(k.Disaster.CopiedAt, d.backUp)
 	}
-	w.After(k.Disaster.At, d.strikeWhenAllowed)
+	w.After(k.Disaster.At, d.destroyWhenAllowed)
 	return d
 }
 
@@ -67,12 +67,12 @@ func (d *Disaster) backUp() {
 	}
 }
 
-// strikeWhenAllowed draws victims until the others have all that is committed, and destroys their storage.
-func (d *Disaster) strikeWhenAllowed() {
+// destroyWhenAllowed draws victims until the others have all that is committed, and destroys their storage.
+func (d *Disaster) destroyWhenAllowed() {
 	if d.left == 0 {
 		return
 	}
-	defer d.w.After(disasterRetryInterval, d.strikeWhenAllowed)
+	defer d.w.After(disasterRetryInterval, d.destroyWhenAllowed)
 	if (d.recovery != nil && !d.recovery.IsDone()) || len(d.operator.inProgress) > 0 {
 		return
 	}

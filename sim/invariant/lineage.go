@@ -2,6 +2,8 @@ package invariant
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -110,8 +112,8 @@ func (*Lineage) CheckHealed() error { return nil }
 // MetadataVersion returns the highest metadata version of any running node.
 func (l *Lineage) MetadataVersion() int64 {
 	newest := int64(-1)
-	for _, last := range l.replayed {
-		newest = max(newest, last.end-1)
+	for _, node := range slices.Sorted(maps.Keys(l.replayed)) {
+		newest = max(newest, l.replayed[node].end-1)
 	}
 	return newest
 }
