@@ -77,11 +77,16 @@ func (c *Controller) joinRunningCluster(node int32, running *kmsg.DescribeCluste
 	case running.ClusterID == c.image.ClusterID:
 		c.lostVote = true
 		c.reopenLog(false)
-	case c.config.ClusterID != "" || c.image.ClusterID != clusterIDOfVoters(c.config.Voters) || c.hasData():
+	case !c.mayAdoptClusterID():
 		c.quorum.NoteOtherCluster(node, running.ClusterID)
 	default:
 		c.adoptClusterID(running.ClusterID)
 	}
+}
+
+// mayAdoptClusterID reports whether this node is new, and has only the hash of its voters as the cluster id.
+func (c *Controller) mayAdoptClusterID() bool {
+	return c.config.ClusterID == "" && c.image.ClusterID == clusterIDOfVoters(c.config.Voters) && !c.hasData()
 }
 
 // hasData reports whether the start has found the history of a metadata log, or directories of partitions.

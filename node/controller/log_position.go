@@ -147,7 +147,9 @@ func (c *Controller) admit(p peerPosition) bool {
 		return false
 	}
 	if p.isOtherCluster && c.image.ClusterID != "" {
-		c.noteConflict(p, errOtherCluster)
+		if p.Generation > 0 && !c.mayAdoptClusterID() { // a new node reports a wrong id itself
+			c.noteConflict(p, errOtherCluster)
+		}
 		return false
 	}
 	if c.mayJoin(p.Identity) {

@@ -81,6 +81,9 @@ func TestAControllerIsAddedToAStaticQuorum(t *testing.T) {
 			c.runFor(3 * time.Second)
 			c.startAll()
 			c.runFor(15 * time.Second)
+			if c.log.count("is not of the cluster") > 0 {
+				t.Fatalf("the new node is reported as one of another cluster:\n%s", &c.log.text)
+			}
 			c.followAddVoter(before + 1)
 			c.runFor(time.Second)
 			c.end("killed")
