@@ -54,7 +54,9 @@ func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Sl
 	slice.firstBatchEnd = first.last + 1
 	if len(l.transactions.aborted) > 0 {
 		end := first.position + int64(slice.Size)
-		slice.endBound = batches[sort.Search(n-1, func(i int) bool { return batches[i+1].position >= end })].last + 1
+		exact := batches[sort.Search(n-1, func(i int) bool { return batches[i+1].position >= end })].last + 1
+		indexed, _ := first.segment.indexedFrom(end)
+		slice.endBound = max(exact, indexed) // Kafka lists the transactions up to the next entry of the index
 	}
 	return slice, true, nil
 }
@@ -165,20 +167,29 @@ func (l *Log) readSegment(t *env.Task, s *segment, from int64, maxBytes int, lim
 // position end. No checksum covers the index, and a result that is too low would hide aborted transactions: so an
 // entry counts only if its batch confirms it.
 func (l *Log) offsetAfter(t *env.Task, s *segment, position, end int64) (int64, error) {
-	if s.offsetIndex == nil {
-		return s.end, nil
-	}
-	relative, at, found := s.offsetIndex.firstFrom(position)
-	if !found || at+record.HeaderSize > end {
+	offset, at := s.indexedFrom(position)
+	if at+record.HeaderSize > end {
 		return s.end, nil
 	}
 	head, err := l.readBytes(t, s, at, record.HeaderSize)
 	b := record.Batch(head)
-	isConfirmed := len(b) == record.HeaderSize && b.Magic() == record.Magic && b.LastOffset() == s.base+relative
+	isConfirmed := len(b) == record.HeaderSize && b.Magic() == record.Magic && b.LastOffset() == offset
 	if !isConfirmed && !mutant.On("E35") { // E35: a flipped bit in the offset index makes aborted records visible
 		return s.end, err
 	}
-	return s.base + relative, err
+	return offset, err
+}
+
+// indexedFrom returns the first entry of the offset index at or after a position, or else the end of the segment.
+func (s *segment) indexedFrom(position int64) (offset, at int64) {
+	if s.offsetIndex == nil {
+		return s.end, s.size
+	}
+	relative, at, found := s.offsetIndex.firstFrom(position)
+	if !found {
+		return s.end, s.size
+	}
+	return s.base + relative, at
 }
 
 // firstHeader returns the header of the batch at a position, and checks that the batch contains
