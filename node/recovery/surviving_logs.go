@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -63,11 +62,6 @@ func (l *survivingLogs) add(r replica) {
 	l.byPartition[key] = append(l.byPartition[key], r)
 	l.topics[r.TopicID] = survivingTopic{r.Name[:dash], max(t.partitions, int32(min(index+1, maxPartitions)))}
 	l.maxProducerID = max(l.maxProducerID, r.MaxProducerID)
-}
-
-// keys returns the partitions in a fixed order.
-func (l *survivingLogs) keys() []meta.PartitionKey {
-	return slices.SortedFunc(maps.Keys(l.byPartition), meta.PartitionKey.Compare)
 }
 
 // countIn returns the number of surviving partitions that an image has.

@@ -16,7 +16,7 @@ import (
 // never repaired, replaced or moved aside.
 var ErrNewerFormat = errors.New("written by a newer version of Odradek")
 
-// LastLevelFile, in the directory of the metadata log, has the level of the binary that has last opened this log.
+// LastLevelFile has the level of the binary that has last opened the metadata log, and lies in its directory.
 // The first release cannot write it. It deletes it instead, because the name is that of a temporary file.
 const LastLevelFile = "last-odradek-version" + tmpSuffix
 

@@ -34,3 +34,18 @@ func TestScriptedClustersFindMutants(t *testing.T) {
 		})
 	}
 }
+
+// startOldMajority returns what is wrong after an old majority has met a recovered quorum.
+func startOldMajority(t *testing.T) string {
+	c := newTwoLogs(t, twoLogsLayout{combined: true})
+	_, old := c.recoverBesideOldMajority()
+	return c.notFenced(old)
+}
+
+// outgrowBrokers returns the violation of invariant.Lineage in newOutgrownBroker.
+func outgrowBrokers(t *testing.T) string {
+	if err := newOutgrownBroker(t, twoLogsLayout{snapshots: true}).w.Violation(); err != nil {
+		return err.Error()
+	}
+	return ""
+}

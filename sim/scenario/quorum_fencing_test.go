@@ -76,13 +76,6 @@ func (c *twoLogs) recoverBesideOldMajority() (recovered *world.Node, old []*worl
 	return recovered, old
 }
 
-// startOldMajority returns what is wrong after an old majority has met a recovered quorum.
-func startOldMajority(t *testing.T) string {
-	c := newTwoLogs(t, twoLogsLayout{combined: true})
-	_, old := c.recoverBesideOldMajority()
-	return c.notFenced(old)
-}
-
 func TestOldNodesStopWhenTheyMeetARecoveredQuorum(t *testing.T) {
 	test := func(c *twoLogs) {
 		recovered, old := c.recoverBesideOldMajority()

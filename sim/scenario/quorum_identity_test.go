@@ -167,14 +167,6 @@ func TestABrokerRefusesARestoredLogThatHasOutgrownItsOwn(t *testing.T) {
 	}
 }
 
-// outgrowBrokers returns the violation of invariant.Lineage in newOutgrownBroker.
-func outgrowBrokers(t *testing.T) string {
-	if err := newOutgrownBroker(t, twoLogsLayout{snapshots: true}).w.Violation(); err != nil {
-		return err.Error()
-	}
-	return ""
-}
-
 // newOutgrownBroker returns a cluster that was restored from a copy, except for the first broker. That one comes back
 // when the restored log has its last epoch again, with the same start, and is longer.
 func newOutgrownBroker(t *testing.T, layout twoLogsLayout) *twoLogs {
