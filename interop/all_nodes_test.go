@@ -3,6 +3,7 @@
 package interop
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -124,16 +125,47 @@ func TestFilesThatAreMissingOnAllNodesNeedNoCommand(t *testing.T) {
 
 var electLeadersLine = regexp.MustCompile(`odradek (cluster elect-leaders --bootstrap-server) HOST:PORT`)
 
-func TestNoRecordIsLostWithTheManifestsOrJournalsOfAllNodes(t *testing.T) {
-	for pattern, killed := range map[string]bool{"odradek-manifest": false, "odradek-journal-*": true} {
-		t.Run(pattern, func(t *testing.T) {
-			c := startLoadedCluster(t)
-			c.restartWithout(killed, pattern)
-			c.followAdvice(electLeadersLine, c.nodes...)
-			c.awaitWhole()
-			c.load.finish()
+func TestNoRecordIsLostWithTheManifestsOfAllNodes(t *testing.T) {
+	c := startLoadedCluster(t)
+	c.restartWithout(false, "odradek-manifest")
+	c.followAdvice(electLeadersLine, c.nodes...)
+	c.awaitWhole()
+	c.load.finish()
+}
+
+// The records of the last second may be only in the journals, so the load ends before the accident.
+func TestRecordsInSegmentsAreNotLostWithTheJournalsOfAllNodes(t *testing.T) {
+	c := startLoadedCluster(t)
+	c.load.finish()
+	admin := kadm.NewClient(c.client())
+	before, err := admin.ListEndOffsets(t.Context(), "load")
+	must(t, errors.Join(err, before.Error()))
+	c.retry(func() error { return c.checkSegmentsAreWritten(admin) })
+	c.restartWithout(true, "odradek-journal-*")
+	c.followAdvice(electLeadersLine, c.nodes...)
+	c.retry(func() error {
+		after, err := admin.ListEndOffsets(t.Context(), "load")
+		before.Each(func(want kadm.ListedOffset) {
+			if got, _ := after.Lookup("load", want.Partition); got.Offset != want.Offset {
+				err = fmt.Errorf("partition %d ends at %d instead of %d", want.Partition, got.Offset, want.Offset)
+			}
+		})
+		return err
+	})
+}
+
+// checkSegmentsAreWritten returns an error while a node has records that are not in the file of their segment.
+func (c loadedCluster) checkSegmentsAreWritten(admin *kadm.Client) error {
+	all, err := admin.DescribeAllLogDirs(c.t.Context(), nil)
+	for _, s := range c.nodes {
+		all[int32(s.id)].EachPartition(func(p kadm.DescribedLogDirPartition) {
+			name := fmt.Sprintf("%s-%d/%020d.log", p.Topic, p.Partition, 0)
+			if file, _ := os.Stat(filepath.Join(s.data, name)); file == nil || file.Size() != p.Size {
+				err = fmt.Errorf("node %d: %s does not have %d bytes", s.id, name, p.Size)
+			}
 		})
 	}
+	return err
 }
 
 // The steps are those of docs/quorum.md.
