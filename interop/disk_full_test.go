@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"os"
+	"path/filepath"
 	"runtime"
 	"testing"
 	"time"
@@ -34,6 +35,14 @@ func TestANodeOnAFullDiskStartsReadsAndIsFreedByADeletion(t *testing.T) {
 	s := newServer(t, 1, addr, controller, "1@"+controller, "odradek.reserve.bytes=8388608", "log.dirs="+dir)
 	s.data = dir
 	s.startAndWait()
+	for start := time.Now(); ; time.Sleep(50 * time.Millisecond) { // a new node writes it after a second
+		if reserve, _ := os.Stat(filepath.Join(dir, "odradek-reserve")); reserve != nil && reserve.Size() == 8<<20 {
+			break
+		}
+		if time.Since(start) > startTimeout {
+			t.Fatal("the node writes no reserve")
+		}
+	}
 	s.create("filling", 1)
 	s.create("other", 1)
 	values := make([]uint64, 5000)

@@ -90,6 +90,16 @@ func (c *Controller) checkDiskSpaces() {
 	}
 }
 
+// checkDisksWithoutReserve is called when the shards start. The disks of a broker that has run before were full if
+// they have no reserve file. Records would use up its space before the first periodic check.
+func (c *Controller) checkDisksWithoutReserve() {
+	for _, x := range c.diskSpaces {
+		if !x.reserved && !c.storageMark().IsZero() {
+			x.check()
+		}
+	}
+}
+
 // file returns the path of the reserve file.
 func (d *diskSpace) file() string { return path.Join(d.dir, reserveFile) }
 
