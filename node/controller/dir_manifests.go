@@ -95,8 +95,8 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 
 // logOutdatedDir informs the operator of a log directory without the last storage mark.
 func (c *Controller) logOutdatedDir(d *logdir.Dir) {
-	if len(c.dirs) > 1 && !slices.Contains(c.image.Broker(c.config.NodeID).LogDirs, d.ID) {
-		c.Out.Logf(env.Info, "log directory %s is new, or was offline: its replicas copy what they lack", d.Path)
+	if !slices.Contains(c.image.Broker(c.config.NodeID).LogDirs, d.ID) {
+		c.Out.Logf(env.Warn, "log directory %s is new, or was offline: its replicas copy what they lack", d.Path)
 		return
 	}
 	c.Out.Logf(env.Error, "log directory %s is an older copy or incomplete: "+
