@@ -70,8 +70,8 @@ func exitIfJSONLog(err error) error {
 func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	defer runtime.KeepAlive(reserveHeap())
 	setLogLevels(settings)
-	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer cancel()
+	// The signals stay caught until the process exits: a repeated one must not change its exit status.
+	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	if err := fillAdvertisedHosts(settings); err != nil {
 		return err
 	}
