@@ -104,6 +104,9 @@ func (s *Set) closeIdle() {
 
 // isUnused reports whether no task uses the log and no request waits for it.
 func (r *Replica) isUnused() bool {
+	if r.hasNoEligibleReplica() {
+		return false // the election needs its end: see LogEnds
+	}
 	return r.activeReads == 0 && len(r.loadWaiters) == 0 && r.repair == nil && !r.mustRefetch && !r.verifying && !r.clearingLossMark &&
 		!r.partition.HasLostStorage() && !r.partition.IsVerifying() && r.partition.HighWatermark() == r.log.End() && !meta.HasCoordinators(r.topic.name)
 }

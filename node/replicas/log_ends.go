@@ -16,7 +16,7 @@ func (s *Set) LogEnds(keys []meta.PartitionKey) (all []meta.LogEnd) {
 		switch {
 		case r.failure != nil:
 			all = append(all, end)
-		case r.isClosed() && len(state.ISR)+len(state.ELR) == 0:
+		case r.isClosed() && r.hasNoEligibleReplica():
 			r.reopen()
 		case r.isClosed(), r.isReady() && !r.partition.HasLostStorage():
 			r.lastUsed = s.Now.Mono
@@ -29,4 +29,10 @@ func (s *Set) LogEnds(keys []meta.PartitionKey) (all []meta.LogEnd) {
 		}
 	}
 	return all
+}
+
+// hasNoEligibleReplica reports whether only an unclean election can give the partition a leader.
+func (r *Replica) hasNoEligibleReplica() bool {
+	state := r.partition.State()
+	return len(state.ISR)+len(state.ELR) == 0
 }

@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/sim/world"
 )
@@ -22,8 +25,25 @@ func TestTheLongestLogIsElected(t *testing.T) {
 	}
 }
 
+// From the default seeds 443 and 844: each log was closed again before the heartbeat that should report its end.
+func TestTheLongestLogIsElectedIfIdleLogsAreClosedAtOnce(t *testing.T) {
+	c := newAccidentCluster(t, 1, config.Setting{Key: "odradek.rest.ms", Value: "20"})
+	empty := kmsg.CreateTopicsRequestTopic{Topic: "without-records", NumPartitions: 1, ReplicationFactor: 3}
+	c.send(0, &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 10_000, Topics: []kmsg.CreateTopicsRequestTopic{empty}})
+	c.runFor(time.Second)
+	if wrong := c.restartWithoutManifests(); wrong != "" {
+		t.Error(wrong)
+	}
+	if count, first := c.w.NewestImage().PartitionsWithoutEligibleReplica(); count > 0 {
+		t.Errorf("%s stays offline", first)
+	}
+}
+
 func deleteAllManifests(t *testing.T) (wrong string) {
-	c := newAccidentCluster(t, 1)
+	return newAccidentCluster(t, 1).restartWithoutManifests()
+}
+
+func (c *accidentCluster) restartWithoutManifests() (wrong string) {
 	c.end("stopped")
 	for _, n := range c.w.Nodes() {
 		c.deleteFiles(n, "odradek-manifest")

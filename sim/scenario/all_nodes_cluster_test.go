@@ -28,11 +28,11 @@ type accidentCluster struct {
 	lastError    string     // with which a node has stopped
 }
 
-func newAccidentCluster(t *testing.T, seed uint64) *accidentCluster {
-	c := &accidentCluster{rackCluster: newSeededRackCluster(t, seed,
+func newAccidentCluster(t *testing.T, seed uint64, more ...config.Setting) *accidentCluster {
+	c := &accidentCluster{rackCluster: newSeededRackCluster(t, seed, append(more,
 		config.Setting{Key: "min.insync.replicas", Value: "2"}, config.Setting{Key: "odradek.journal.bytes", Value: "65536"},
 		config.Setting{Key: "odradek.reserve.bytes", Value: "65536"}, config.Setting{Key: "log.retention.ms", Value: "-1"},
-		config.Setting{Key: "log.scrub.interval.ms", Value: "20000"})}
+		config.Setting{Key: "log.scrub.interval.ms", Value: "20000"})...)}
 	c.w.OnAdvice = func(_ *world.Node, a env.Advice) {
 		if a.Action == env.ElectLongestLogs || a.Action == env.RecoverCluster {
 			c.advice = a.Action
