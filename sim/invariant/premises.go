@@ -13,7 +13,7 @@ import (
 //	cleanup.policy has compact                      replicas may lack what compaction removes
 //	flush.messages > 1, or unclean leader election  committed records may be lost and replaced
 //
-// Those about metadata, leaders and high watermarks always hold.
+// Those about metadata and leaders always hold, and so do those about high watermarks if there are several replicas.
 func (x *Checker) notePremises(p *partitionState, all map[string]string) {
 	if p.original == nil && strings.Contains(strings.ToLower(all["cleanup.policy"]), "compact") {
 		p.original = &OriginalLog{}
