@@ -1,6 +1,9 @@
 package checker
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // group holds the operations of one consumer group, in order of invocation.
 type group struct {
@@ -9,6 +12,7 @@ type group struct {
 	assignments      []ID // successful ones
 	accepted         []ID // successful commits and heartbeats: they prove that the sender was a member
 	leaves           []ID
+	notFound         []ID // requests for an assignment that found no group
 	revocations      []ID
 	partitions       []*groupPartition
 	byTP             map[int32]*groupPartition
@@ -89,6 +93,8 @@ func (g *group) addMemberOp(id ID, r *row) {
 	switch {
 	case r.kind == AssignOp && r.outcome == OK:
 		g.assignments = append(g.assignments, id)
+	case r.kind == AssignOp && strings.HasPrefix(g.history.texts.values[r.reason], "GROUP_ID_NOT_FOUND"):
+		g.notFound = append(g.notFound, id)
 	case r.kind == HeartbeatOp && r.outcome == OK && !g.opts.HeartbeatsMayBeBlind:
 		g.accepted = append(g.accepted, id)
 	case r.kind == LeaveOp:

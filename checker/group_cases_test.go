@@ -64,6 +64,17 @@ func (t testHistory) heartbeat(from, to int64, by Membership) {
 	t.OK(t.InvokeHeartbeat(processOfMember(by), from, by, 1), to)
 }
 
+// rejoinInTheSameEpoch lets a classic member of a consumer group join again, after another member got an error.
+func (t testHistory) rejoinInTheSameEpoch(failure string) {
+	classic, other := consumerMember("m1", 1), consumerMember("m2", 2)
+	t.assign(0, 1, classic, tp)
+	t.heartbeat(2, 3, classic)
+	t.assign(4, 5, other, tp)
+	t.Fail(t.InvokeAssign(processOfMember(other), 6, other, 1), 7, failure)
+	t.assign(8, 9, classic, tp)
+	t.commit(10, 11, classic, 5, "a")
+}
+
 // fetchAsMember adds a fetch that returned values from an offset on.
 func (t testHistory) fetchAsMember(from, to int64, by Membership, offset int64, values ...Value) {
 	t.fetchWith(processOfMember(by), from, to, Fetch{From: offset, Seek: true, Membership: by}, FetchResult{Records: recordsAt(offset, values...), HighWatermark: Unknown, LogStart: Unknown})
@@ -295,6 +306,10 @@ func memberCases() []anomalyCase {
 			t.assign(2, 3, consumerMember("m1", 1), tp)
 			t.commit(4, 5, consumerMember("m1", 1), 5, "a")
 		},
+	}, {
+		name:    "fenced-commit", // valid if the group was created anew, although m1 got the same epoch again
+		invalid: func(t testHistory) { t.rejoinInTheSameEpoch("timeout") },
+		valid:   func(t testHistory) { t.rejoinInTheSameEpoch("GROUP_ID_NOT_FOUND") },
 	}, {
 		name: "fenced-commit", // of a static member that was replaced
 		invalid: func(t testHistory) {

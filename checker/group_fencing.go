@@ -1,5 +1,7 @@
 package checker
 
+import "slices"
+
 // checkFencing checks whose requests the group accepted. A generation is written to the log
 // before it is assigned. Whatever begins later must therefore come from one of its members:
 //
@@ -61,10 +63,10 @@ func (g *group) laterOwner(tp TP, by *Membership, until int64) (timedValue, bool
 
 // memberSince returns since when, as seen at a time, a client has certainly been a member of
 // this life of the group. A consumer group accepts an unknown member id in a JoinGroup of the
-// classic protocol as a new member. If such a member gets an earlier epoch than before, the
-// group has been created anew.
+// classic protocol as a new member. If such a member gets an earlier epoch than before, or the
+// group did not exist in between, it has been created anew.
 func (g *group) memberSince(by *Membership, at int64) int64 {
-	since, last := g.firstAssignedAt(by.MemberID), int32(0)
+	since, last, lastAt := g.firstAssignedAt(by.MemberID), int32(0), int64(never)
 	if !by.PerMember || !g.classicMembers[by.MemberID] {
 		return since
 	}
@@ -73,10 +75,13 @@ func (g *group) memberSince(by *Membership, at int64) int64 {
 		if assigned.MemberID != by.MemberID || r.ret > at {
 			continue
 		}
-		if assigned.Generation < last && g.isClassicJoin(id) {
+		wasMissing := slices.ContainsFunc(g.notFound, func(x ID) bool {
+			return lastAt < g.row(x).ret && g.row(x).invoke < r.ret
+		})
+		if (assigned.Generation < last || wasMissing) && g.isClassicJoin(id) {
 			since = max(since, r.ret)
 		}
-		last = assigned.Generation
+		last, lastAt = assigned.Generation, r.invoke
 	}
 	return since
 }
