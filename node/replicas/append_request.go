@@ -180,6 +180,9 @@ func (j *AppendJob) appendVerified(i int, r *Replica, err error) {
 	if err == nil {
 		a, err = j.tryAppend(i, r)
 	}
+	if err == kerr.KafkaStorageError && r != nil && r.log != nil {
+		r.log.Producers().RememberRefused(j.request.Parts[i].Records)
+	}
 	j.s.countAppend(r, len(j.request.Parts[i].Records), a, err)
 	if err != nil {
 		j.finishPart(i, err)

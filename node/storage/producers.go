@@ -105,6 +105,17 @@ func (p *Producers) RememberTruncated(original *Producers, end int64) {
 	}
 }
 
+// RememberRefused notes that a batch was refused because of the disk, and will be sent again. If its producer is
+// unknown, a later batch that is already in flight would otherwise be accepted first. The bytes need not be valid.
+func (p *Producers) RememberRefused(b record.Batch) {
+	isIdempotent := len(b) >= record.HeaderSize && b.Magic() == record.Magic && b.HasProducerID() && !b.IsTransactional()
+	if !isIdempotent || p.byID[b.ProducerID()] != nil || b.ProducerEpoch() < 0 || b.BaseSequence() < 0 {
+		return
+	}
+	x := p.getOrCreate(b.ProducerID())
+	x.truncated, x.lastTimestamp = truncatedBatch{true, b.ProducerEpoch(), b.BaseSequence()}, b.MaxTimestamp()
+}
+
 // hasTruncated reports whether some producer has to send a truncated batch again. No snapshot
 // contains that.
 func (p *Producers) hasTruncated() bool {
