@@ -27,6 +27,7 @@ type run struct {
 	plan    faults.Plan
 	clients *workload.Driver
 
+	budget   *campaign.LossBudget
 	disaster *campaign.Disaster // nil: the workload has not started
 }
 
@@ -49,6 +50,7 @@ func (r *run) play() error {
 	if err := inOrder(r.disaster.Wait, r.clients.WaitIdle, operator.Wait, r.clients.WaitInSync, r.clients.BeforeRestart); err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
+	r.budget.BeforeRestart()
 	if !r.restartNodes() {
 		return errors.New("not all nodes stopped and started again")
 	}

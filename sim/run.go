@@ -50,7 +50,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	defer w.Close()
 	r := &run{w: w, params: k, plan: plan, clients: workload.NewDriver(w, k.Workload, k.Conditions(), plan)}
 	v := Verdict{Seed: seed, Params: k, Plan: plan, History: r.clients.History()}
-	budget := campaign.NewLossBudget(w, k, r.clients)
+	r.budget = campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {
 		v.Faults++
 		if name := campaign.FaultName(f); !slices.Contains(v.FaultNames, name) {
@@ -61,7 +61,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	r.reportSituations(o.OnSituation)
 	stuck := r.play()
 
-	v.StorageLosses, v.OverBudget = budget.Result()
+	v.StorageLosses, v.OverBudget = r.budget.Result()
 	if r.disaster != nil {
 		v.StorageLosses += r.disaster.Losses()
 	}

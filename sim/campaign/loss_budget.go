@@ -57,6 +57,10 @@ func NewLossBudget(w *world.World, k Params, clients *workload.Driver) *LossBudg
 	return l
 }
 
+// BeforeRestart is called when all replicas are in sync, which may last for less than monitorInterval. The restart
+// of all nodes that follows may take the healthy node out of an ISR.
+func (l *LossBudget) BeforeRestart() { l.checkHealthyNode() }
+
 // Result returns how often a node lost storage, and why that was more than the campaign allows; "" if it was not.
 func (l *LossBudget) Result() (losses int, excess string) {
 	l.checkHealthyNode()
