@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/mutant"
+	"odradek/node/wire"
 )
 
 // Replication relies on a leader epoch having one leader process. That holds within one metadata log. Controllers
@@ -23,14 +24,10 @@ func (s *Set) nameIncarnation(req *kmsg.FetchRequest, node int32) {
 }
 
 // IsForOtherProcess reports whether a fetch names another incarnation of this broker.
-func (s *Set) IsForOtherProcess(req *kmsg.FetchRequest) (isOther bool) {
+func (s *Set) IsForOtherProcess(req *kmsg.FetchRequest) bool {
 	if req.UnknownTags.Len() == 0 || mutant.On("L4") { // L4: a follower copies from a leader of another metadata log
 		return false
 	}
-	req.UnknownTags.Each(func(key uint32, value []byte) {
-		if key == incarnationTag {
-			isOther = !bytes.Equal(value, s.incarnation[:])
-		}
-	})
-	return isOther
+	named, found := wire.TaggedField(&req.UnknownTags, incarnationTag)
+	return found && !bytes.Equal(named, s.incarnation[:])
 }

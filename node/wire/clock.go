@@ -25,7 +25,7 @@ func IsClockRequest(req kmsg.Request) bool {
 	if !ok {
 		return false
 	}
-	_, found := clockField(&versions.UnknownTags)
+	_, found := TaggedField(&versions.UnknownTags, clockTag)
 	return found
 }
 
@@ -41,18 +41,9 @@ const maxClock = 1 << 50
 
 // ClockOf returns the time in the response to NewClockRequest, or false if it has none.
 func ClockOf(resp kmsg.Response) (ms int64, ok bool) {
-	field, _ := clockField(&resp.(*kmsg.ApiVersionsResponse).UnknownTags)
+	field, _ := TaggedField(&resp.(*kmsg.ApiVersionsResponse).UnknownTags, clockTag)
 	if len(field) != 8 {
 		return 0, false
 	}
 	return min(max(int64(binary.BigEndian.Uint64(field)), 0), maxClock), true
-}
-
-func clockField(tags *kmsg.Tags) (field []byte, found bool) {
-	tags.Each(func(key uint32, value []byte) {
-		if key == clockTag {
-			field, found = value, true
-		}
-	})
-	return field, found
 }

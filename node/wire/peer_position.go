@@ -58,11 +58,7 @@ func PositionIn(req kmsg.Request) (position []byte, isOfNode bool) {
 	if tags == nil {
 		return nil, false
 	}
-	tags.Each(func(key uint32, value []byte) {
-		if key == kafkaPositionTag {
-			position = value
-		}
-	})
+	position, _ = TaggedField(tags, kafkaPositionTag)
 	return position, true
 }
 

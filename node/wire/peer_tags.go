@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Tag is the number of an optional field in our own requests and responses.
@@ -44,4 +45,14 @@ func (t Tags) Get(tag Tag) []byte {
 		}
 	}
 	return nil
+}
+
+// TaggedField returns a tagged field that Odradek adds to a message of Kafka, and whether the message has it.
+func TaggedField(tags *kmsg.Tags, tag uint32) (field []byte, found bool) {
+	tags.Each(func(key uint32, value []byte) {
+		if key == tag {
+			field, found = value, true
+		}
+	})
+	return field, found
 }

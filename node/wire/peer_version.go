@@ -61,7 +61,7 @@ func VersionIn(tags Tags) NodeVersion {
 
 // RequestsVersions reports whether a request has NodeVersionsTag.
 func RequestsVersions(req *kmsg.DescribeQuorumRequest) (found bool) {
-	req.UnknownTags.Each(func(tag uint32, _ []byte) { found = found || tag == NodeVersionsTag })
+	_, found = TaggedField(&req.UnknownTags, NodeVersionsTag)
 	return found
 }
 
