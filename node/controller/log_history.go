@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"cmp"
 	"errors"
 	"time"
 
@@ -41,7 +40,7 @@ func (c *Controller) readHistory(t *env.Task) error {
 			t.Out().Logf(env.Warn, "cannot read %s in %s; it will be written again: %v", quorum.HistoryFile, dir, err)
 		}
 		c.historyFiles = append(c.historyFiles, &historyFile{dir: dir, saved: h.Position()})
-		if cmp.Or(cmp.Compare(h.Generation, c.history.Generation), cmp.Compare(h.End(), c.history.End())) > 0 {
+		if h.IsLaterThan(&c.history) {
 			c.history = h
 		}
 	}

@@ -1,6 +1,7 @@
 package quorum
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -121,6 +122,11 @@ func (h *History) Position() Position {
 
 // End returns the offset after the last committed record.
 func (h *History) End() int64 { return h.Position().Epoch.End }
+
+// IsLaterThan reports whether this history has a later generation than another one, or the same and more records.
+func (h *History) IsLaterThan(other *History) bool {
+	return cmp.Or(cmp.Compare(h.Generation, other.Generation), cmp.Compare(h.End(), other.End())) > 0
+}
 
 // PositionFor returns the position to show to a node at another position. If the logs have diverged, it has an
 // epoch that proves this to the other node, whose log may be too short to be compared with the last one.

@@ -126,7 +126,7 @@ func (s *Survey) readDir(t *env.Task, b *config.Broker, dir string) error {
 	if err != nil && !errors.Is(err, quorum.ErrHistory) {
 		return err
 	}
-	if cmp.Or(cmp.Compare(history.Generation, s.History.Generation), cmp.Compare(history.End(), s.History.End())) > 0 {
+	if history.IsLaterThan(&s.History) {
 		s.History = history
 	}
 	if !b.IsBroker() || !slices.Contains(b.LogDirs, dir) {
