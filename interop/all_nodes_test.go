@@ -3,6 +3,7 @@
 package interop
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 )
@@ -72,28 +72,14 @@ func (c loadedCluster) awaitWhole() {
 		return !slices.ContainsFunc(all, func(p kadm.PartitionDetail) bool { return len(p.ISR) < 3 })
 	}, "load")
 	c.load.awaitAckedRecords(200)
-	c.retry(func() error { return c.checkVoters(c.client()) })
-}
-
-// retry calls try until it succeeds, and fails the test after awaitTimeout.
-func (c loadedCluster) retry(try func() error) {
-	c.t.Helper()
-	for start := time.Now(); ; time.Sleep(100 * time.Millisecond) {
-		err := try()
-		if err == nil {
-			return
-		}
-		if time.Since(start) > awaitTimeout {
-			c.t.Fatal(err)
-		}
-	}
+	c.eventually(func(context.Context) error { return c.checkVoters(c.client()) })
 }
 
 // followAdvice waits until one of the nodes logs a command that matches, and runs it once.
 func (c loadedCluster) followAdvice(line *regexp.Regexp, nodes ...*server) {
 	c.t.Helper()
 	command := ""
-	c.retry(func() error {
+	c.eventually(func(context.Context) error {
 		for _, s := range nodes {
 			text, err := os.ReadFile(s.Log)
 			must(c.t, err)
@@ -140,10 +126,10 @@ func TestRecordsInSegmentsAreNotLostWithTheJournalsOfAllNodes(t *testing.T) {
 	admin := kadm.NewClient(c.client())
 	before, err := admin.ListEndOffsets(t.Context(), "load")
 	must(t, errors.Join(err, before.Error()))
-	c.retry(func() error { return c.checkSegmentsAreWritten(admin) })
+	c.eventually(func(context.Context) error { return c.checkSegmentsAreWritten(admin) })
 	c.restartWithout(true, "odradek-journal-*")
 	c.followAdvice(electLeadersLine, c.nodes...)
-	c.retry(func() error {
+	c.eventually(func(context.Context) error {
 		after, err := admin.ListEndOffsets(t.Context(), "load")
 		before.Each(func(want kadm.ListedOffset) {
 			if got, _ := after.Lookup("load", want.Partition); got.Offset != want.Offset {
