@@ -14,11 +14,12 @@ type importRule struct {
 var importRules = []importRule{
 	{from: allRoots, except: []string{"cmd"}, to: []string{"cmd"},
 		reason: "commands are not libraries"},
-	{from: allRoots, except: []string{"cmd", "node/host", "interop/kafkatest"}, to: []string{"node/host"},
-		reason: "only cmd runs on the real clock, network and disk"},
+	{from: allRoots, except: []string{"cmd", "node/host", "kafkatest"}, to: []string{"node/host"},
+		reason: "only cmd and kafkatest run on the real clock, network and disk"},
 	{from: []string{"node/env"}, to: allRoots, tests: true,
 		reason: "the interfaces to clock, network and disk depend on nothing"},
-	{from: []string{"node"}, to: []string{"sim", "checker", "models", "faults", "interop", "maelstrom", "streams"}, tests: true,
+	{from: []string{"node"}, tests: true,
+		to:     []string{"sim", "checker", "models", "faults", "kafkatest", "interop", "maelstrom", "streams"},
 		reason: "a node does not depend on what runs or checks it"},
 	{from: []string{"models"}, to: []string{"node"},
 		reason: "a model that uses the code repeats its bugs"},
@@ -54,7 +55,9 @@ var importRules = []importRule{
 
 const separateReason = "group, txn, meta and partition meet in the broker only"
 
-var allRoots = []string{"cmd", "node", "faults", "sim", "models", "checker", "interop", "maelstrom", "streams", "tla", "deploy"}
+var allRoots = []string{
+	"cmd", "node", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
+}
 
 // followsImportRules reports forbidden imports. A test file may always import the package that it tests.
 func followsImportRules(f *File, report reporter) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/interop/kafkatest"
+	"odradek/kafkatest"
 )
 
 func TestAResetDeletesOnlyTheTopicsOfAStoppedApplication(t *testing.T) {

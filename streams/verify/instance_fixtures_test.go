@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/interop/kafkatest"
+	"odradek/kafkatest"
 	"odradek/streams"
 	"odradek/streams/internal/kafka"
 )
