@@ -74,6 +74,11 @@ hashes: build
 	.ci/hashes $(if $(RECORD),record 1000 200)
 	@$(MAKE) --no-print-directory docs SEED_OUTPUT=$(if $(RECORD),update,compare)
 
+# Runs a fixed set of drawn seeds, and lists the functions of node that never ran.
+.PHONY: coverage
+coverage:
+	@GO=$(GO) .ci/coverage 1000 50 $(CAMPAIGNS)
+
 # This gofmt cannot parse the generic methods in streams. `make streams-test` checks them.
 UNFORMATTED := gofmt -l $(filter-out streams/,$(wildcard */))
 lint:
