@@ -106,7 +106,7 @@ func (o RunOptions) inputOf(seed uint64) (k campaign.Params, plan faults.Plan) {
 // newWorld returns the world of a run, with its nodes.
 func (o RunOptions) newWorld(seed uint64, k campaign.Params) *world.World {
 	w := world.NewWorld(seed)
-	w.SlowReaders = k.Workload.SlowReaders
+	w.SlowReaders, w.Knobs = k.Workload.SlowReaders, k.Knobs
 	if k.Triggers {
 		w.RestartDelay /= 5 // many of these faults end a process
 	}

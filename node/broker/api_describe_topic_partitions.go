@@ -4,6 +4,7 @@ package broker
 // at most ResponsePartitionLimit partitions. The cursor says where the next page begins.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -29,7 +30,7 @@ func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitio
 		k.replyTopicErrors(req, resp, kerr.UnknownServerError.Code) // as Kafka
 		return
 	}
-	left := int(min(max(req.ResponsePartitionLimit, 1), maxPartitionsPerPage))
+	left := int(min(max(req.ResponsePartitionLimit, 1), cmp.Or(s.Out.Knobs.PartitionsPerPage, maxPartitionsPerPage)))
 	for name := range s.topicNamesFrom(k, req) {
 		t := s.image.Topic(name)
 		if t == nil {

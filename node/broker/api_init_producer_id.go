@@ -4,6 +4,7 @@ package broker
 // request with a transactional id goes to the coordinator of that id.
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -68,7 +69,8 @@ func (s *shard) nextProducerID() (id int64, ok bool) {
 		id = p.next
 		p.next++
 	}
-	if p.end-p.next < producerIDReserve && s.hasTransactions() || !ok {
+	isLow := p.end-p.next < cmp.Or(s.Out.Knobs.ProducerIDReserve, producerIDReserve)
+	if (isLow && s.hasTransactions()) || !ok {
 		s.requestProducerIDs()
 	}
 	return id, ok

@@ -147,14 +147,20 @@ func (s *shard) isAboveShare(c *conn) bool {
 	return c.unread > minUnreadBytes && c.budget == env.ClientBudget && c.unread > s.node.unreadBytes-s.unread
 }
 
+// hasTooManyUnsent reports whether so many responses of a connection wait that no further request may start.
+func (s *shard) hasTooManyUnsent(c *conn) bool {
+	return c.unsent > cmp.Or(s.Out.Knobs.ConnUnsentBytes, maxUnsentBytes)
+}
+
 // limitReading stops reading from a connection that exceeds its limits, and resumes it later.
 func (s *shard) limitReading(c *conn) {
 	if c.heldBytes != c.waitingBytes && !c.closed {
 		c.heldBytes = c.waitingBytes
 		s.Out.Emit(env.Holding{Conn: c.id, Bytes: c.heldBytes})
 	}
-	pause := c.waitingBytes > maxWaitingBytes || c.unsent > maxUnsentBytes || c.waiting.len() > 0 && s.isAboveShare(c) ||
-		c.waiting.len() >= maxThrottledRequests && c.throttle.remaining() > 0
+	pause := c.waitingBytes > cmp.Or(s.Out.Knobs.ConnWaitingBytes, maxWaitingBytes) || s.hasTooManyUnsent(c) ||
+		(c.waiting.len() > 0 && s.isAboveShare(c)) ||
+		(c.waiting.len() >= maxThrottledRequests && c.throttle.remaining() > 0)
 	if pause != c.paused && !c.closed {
 		c.paused = pause
 		if pause {
@@ -167,10 +173,11 @@ func (s *shard) limitReading(c *conn) {
 
 // canStart reports whether the next request of a connection may start.
 func (s *shard) canStart(c *conn) bool {
-	if c.unsent > maxUnsentBytes || s.isAboveShare(c) {
+	if s.hasTooManyUnsent(c) || s.isAboveShare(c) {
 		return false
 	}
-	return c.running == 0 || c.running < maxRunning && c.nextKey() == c.runningKey && runsTogether(c.runningKey)
+	hasRoom := c.running < cmp.Or(s.Out.Knobs.ConnRunning, maxRunning)
+	return c.running == 0 || (hasRoom && c.nextKey() == c.runningKey && runsTogether(c.runningKey))
 }
 
 // runsTogether reports whether consecutive requests of an API run at the same time.

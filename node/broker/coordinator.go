@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -33,6 +34,11 @@ type partitionCoordinator struct {
 // coordinatorRestartPause is the pause before a coordinator that failed is replaced.
 const coordinatorRestartPause = 500 * time.Millisecond
 
+// restartCoordinator calls updateCoordinator after a pause.
+func (s *shard) restartCoordinator(r *replicas.Replica) {
+	s.After(cmp.Or(s.Out.Knobs.CoordinatorRestart, coordinatorRestartPause), func() { s.updateCoordinator(r) })
+}
+
 // updateCoordinator starts or ends the coordinator of a replica, so that there is one in each epoch
 // in which the replica leads. It does nothing for replicas of topics without coordinators.
 func (s *shard) updateCoordinator(r *replicas.Replica) {
@@ -55,7 +61,7 @@ func (s *shard) updateCoordinator(r *replicas.Replica) {
 	case s.coordinators[r.Key()] != nil:
 		c.LogChanged()
 	case r.Log().CheckAppendable() != nil: // the log is being truncated
-		s.After(coordinatorRestartPause, func() { s.updateCoordinator(r) })
+		s.restartCoordinator(r)
 	default:
 		s.startCoordinator(r)
 	}
@@ -124,7 +130,7 @@ func (c *partitionCoordinator) LoadFailed(offset int64, err error) {
 // Failed starts another coordinator after a pause.
 func (c *partitionCoordinator) Failed() {
 	delete(c.shard.coordinators, c.replica.Key())
-	c.shard.After(coordinatorRestartPause, func() { c.shard.updateCoordinator(c.replica) })
+	c.shard.restartCoordinator(c.replica)
 }
 
 // coordinatorFor returns the coordinator of a partition, or the error why there is none.

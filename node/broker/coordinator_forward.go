@@ -75,7 +75,7 @@ func (s *shard) sendOwnRequest(p meta.PartitionKey, req kmsg.Request, done func(
 func (s *shard) sendToEachCoordinator(k *call, split *wire.CoordinatorSplit) {
 	req := k.req.Body
 	responses := []kmsg.Response{}
-	inSlices(s, k.req.Key, split.Parts(req), sliceParts, func(slice []wire.CoordinatorPart, next func()) {
+	inSlices(s, k.req.Key, split.Parts(req), s.sliceParts(), func(slice []wire.CoordinatorPart, next func()) {
 		first, left := len(responses), len(slice)
 		responses = append(responses, make([]kmsg.Response, left)...)
 		for i, part := range slice {

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -51,9 +52,11 @@ func (s *shard) configureTransactions() {
 		RetryFor:        s.config.Duration("add.partitions.to.txn.retry.backoff.max.ms"),
 		RecordVersion:   min(s.image.FeatureLevel("transaction.version"), 1),
 		FirstEpoch:      s.node.config.FirstProducerEpoch,
+		Knobs:           s.Out.Knobs,
 	}
 	buffer, _ := s.config.Int("transaction.state.log.load.buffer.size")
-	s.transactionLogSettings = coordinator.Settings{LoadBuffer: int(buffer), Timeout: transactionAppendTimeout}
+	timeout := cmp.Or(s.Out.Knobs.TransactionAppend, transactionAppendTimeout)
+	s.transactionLogSettings = coordinator.Settings{LoadBuffer: int(buffer), Timeout: timeout}
 }
 
 // transactionAppendTimeout is how long a response of a transaction coordinator waits for its records

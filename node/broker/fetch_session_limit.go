@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -21,12 +22,13 @@ const (
 // longest, unless that is younger than minSessionAge. A follower may end the session of a consumer at any
 // age (KIP-227), so that clients cannot use up the sessions that replication needs.
 func (ss *sessions) makeRoom(forNode bool) bool {
+	minAge := cmp.Or(ss.shard.Out.Knobs.SessionAge, minSessionAge)
 	if len(ss.byID) < ss.slots {
 		return true
 	}
 	for entry := ss.byLastUse.Front(); entry != nil; entry = entry.Next() {
 		ses := entry.Value.(*session)
-		if ss.shard.Now.Mono-ses.used >= minSessionAge || (forNode && !ses.isNode) {
+		if ss.shard.Now.Mono-ses.used >= minAge || (forNode && !ses.isNode) {
 			ss.end(ses)
 			return true
 		}
@@ -52,7 +54,8 @@ func (fc *fetchContext) refusedBytes() (size int) {
 func (fc *fetchContext) limitRefused() *kerr.Error {
 	size := fc.refusedBytes()
 	fc.mayWait = size <= maxRefusedBytes
-	if size <= maxClientRefusedBytes || (fc.isNode && size <= maxRefusedBytes) {
+	maxOfClient := cmp.Or(fc.sessions.shard.Out.Knobs.RefusedBytes, maxClientRefusedBytes)
+	if size <= maxOfClient || (fc.isNode && size <= maxRefusedBytes) {
 		return nil
 	}
 	fc.create = false

@@ -75,7 +75,7 @@ func (s *shard) configureGroups() {
 	g.MaxMetadataBytes = num("offset.metadata.max.bytes")
 	g.OffsetsRetention = cmp.Or(duration("odradek.offsets.retention.ms"), duration("offsets.retention.minutes"))
 	g.OffsetsRetentionCheckInterval = duration("offsets.retention.check.interval.ms")
-	g.ConsumerTiming = s.groupTimes
+	g.ConsumerTiming, g.Knobs = s.groupTimes, s.Out.Knobs
 	s.groupLogSettings = coordinator.Settings{
 		Codec: record.Codec(num("offsets.topic.compression.codec")), LoadBuffer: num("offsets.load.buffer.size"),
 		Timeout: duration("offsets.commit.timeout.ms"),

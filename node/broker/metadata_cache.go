@@ -57,7 +57,7 @@ func (s *shard) replyCachedMetadata(k *call, req *kmsg.MetadataRequest) bool {
 
 // cacheMetadata stores the response of a call if it is large.
 func (s *shard) cacheMetadata(k *call, req *kmsg.MetadataRequest) {
-	if req.Topics == nil && k.singleReply != nil && len(k.singleReply.part[0].Bytes) > heavyBytes {
+	if req.Topics == nil && k.singleReply != nil && len(k.singleReply.part[0].Bytes) > s.heavyBytes() {
 		s.metadataCache = metadataCache{s.metadataKey(k, req), k.singleReply.part[0].Bytes}
 	}
 }

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -37,7 +38,7 @@ func (s *shard) awaitLeaders(k *call, req *kmsg.MetadataRequest, then func()) bo
 		return false
 	}
 	s.metadataWaits = append(s.metadataWaits, w)
-	s.Timers.Set(w, s.Now.Mono+maxMetadataWait)
+	s.Timers.Set(w, s.Now.Mono+cmp.Or(s.Out.Knobs.MetadataWait, maxMetadataWait))
 	k.endWait = w.Fired
 	return true
 }

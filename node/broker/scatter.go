@@ -46,7 +46,7 @@ func scatter[P, R any, Q machine.Request[*replicas.Set, []R]](s *shard, parts []
 // many parts in several turns.
 func scatterInSlices[P, R any, Q machine.Request[*replicas.Set, []R]](k *call, parts []P, key func(*P) meta.PartitionKey, newRequest func([]P) Q, done func([]R)) {
 	results := make([]R, 0, len(parts))
-	inSlices(k.shard, k.req.Key, parts, sliceParts, func(slice []P, next func()) {
+	inSlices(k.shard, k.req.Key, parts, k.shard.sliceParts(), func(slice []P, next func()) {
 		scatter(k.shard, slice, key, newRequest, func(some []R) {
 			results = append(results, some...)
 			next()

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"time"
 
@@ -154,6 +155,9 @@ func (s *shard) Step(now env.Time, ev env.Event, out *env.Outbox) {
 // Event handles an event of a client's connection, or the end of a batch of events.
 func (s *shard) Event(ev env.Event) {
 	switch ev := ev.(type) {
+	case env.Started:
+		s.memory.limit = cmp.Or(s.Out.Knobs.RunningBytes, s.memory.limit)
+		s.descriptions.limit = cmp.Or(s.Out.Knobs.Descriptions, s.descriptions.limit)
 	case env.ConnOpened:
 		s.opened(ev)
 	case *env.Request:

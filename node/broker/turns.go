@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -38,6 +39,15 @@ func (s *shard) mustWaitForTurn(c *conn) bool {
 	return c.waitsForTurn
 }
 
+// heavyBytes returns the size above which a request or response is heavy.
+func (s *shard) heavyBytes() int { return cmp.Or(s.Out.Knobs.HeavyBytes, heavyBytes) }
+
+// sliceParts returns the number of partitions or groups in one slice.
+func (s *shard) sliceParts() int { return cmp.Or(s.Out.Knobs.SliceParts, sliceParts) }
+
+// sliceConfigs returns the number of resources in one slice.
+func (s *shard) sliceConfigs() int { return cmp.Or(s.Out.Knobs.SliceConfigs, sliceConfigs) }
+
 // isHeavy reports whether the next request of a connection is large, or probably has a large
 // response, as the last one had. Produce and the responses to Fetch have limits of their own.
 // Followers never wait for clients.
@@ -47,13 +57,13 @@ func (s *shard) isHeavy(c *conn) bool {
 		return false
 	}
 	if key == int16(kmsg.Fetch) {
-		return len(c.waiting.items()[0]) > heavyBytes
+		return len(c.waiting.items()[0]) > s.heavyBytes()
 	}
 	expected := c.replyBytes
 	if !c.hasReplied {
 		expected = s.replyBytes[key]
 	}
-	return s.hasTooManyUnread() || expected > heavyBytes || len(c.waiting.items()[0]) > heavyBytes
+	return s.hasTooManyUnread() || expected > s.heavyBytes() || len(c.waiting.items()[0]) > s.heavyBytes()
 }
 
 // hasTooManyUnread reports whether the unread responses exceed the limit of the shard. Then requests and large

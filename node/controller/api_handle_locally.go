@@ -5,6 +5,8 @@ package controller
 // tools send them with --bootstrap-controller.
 
 import (
+	"cmp"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -52,7 +54,7 @@ const configsPerTurn = 10
 func (c *Controller) describeConfigs(
 	req kmsg.DescribeConfigsRequest, resp *kmsg.DescribeConfigsResponse, done func(kmsg.Response),
 ) {
-	some, n := req, min(len(req.Resources), configsPerTurn)
+	some, n := req, min(len(req.Resources), cmp.Or(c.Out.Knobs.SliceConfigs, configsPerTurn))
 	some.Resources, req.Resources = req.Resources[:n], req.Resources[n:]
 	described := func(part kmsg.Response) {
 		resp.Resources = append(resp.Resources, part.(*kmsg.DescribeConfigsResponse).Resources...)

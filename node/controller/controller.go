@@ -139,6 +139,7 @@ func (c *Controller) Step(now env.Time, ev env.Event, out *env.Outbox) { c.Run(c
 func (c *Controller) Event(ev env.Event) {
 	switch ev := ev.(type) {
 	case env.Started:
+		c.decisions.Knobs = c.Out.Knobs
 		c.startNode()
 	case env.Drained:
 		if log := c.replica(); log != nil {

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"errors"
 	"math/rand/v2"
 	"path"
@@ -200,7 +201,7 @@ const reserveChunk = 1 << 20
 
 // writeReserve writes the reserve file with random bytes, which no file system can compress.
 func (d *diskSpace) writeReserve(t *env.Task) error {
-	chunk := make([]byte, min(d.reserveSize, reserveChunk))
+	chunk := make([]byte, min(d.reserveSize, cmp.Or(t.Out().Knobs.ReserveChunkBytes, reserveChunk)))
 	noise := rand.NewChaCha8([32]byte{})
 	_, _ = noise.Read(chunk)
 	id := t.Out().NewFile()

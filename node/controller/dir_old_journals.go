@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -170,7 +171,7 @@ func (j *oldJournals) startReplays() {
 		j.finish(nil)
 		return
 	}
-	for j.active < maxParallelReplays {
+	for j.active < cmp.Or(j.c.Out.Knobs.ParallelReplays, maxParallelReplays) {
 		l := j.nextLog()
 		if l == nil {
 			break

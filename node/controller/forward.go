@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -39,7 +40,7 @@ func (c *Controller) Forward(q logdir.ForwardRequest, reply func(kmsg.Response))
 		reply(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
 		return
 	}
-	limit := forwardTimeout
+	limit := cmp.Or(c.Out.Knobs.ForwardTimeout, forwardTimeout)
 	if r, ok := req.(kmsg.TimeoutRequest); ok && r.Timeout() > 0 {
 		limit = min(limit, time.Duration(r.Timeout())*time.Millisecond)
 	}

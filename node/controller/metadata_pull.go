@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -58,7 +59,7 @@ func (p *metadataPuller) pull() {
 	}
 	p.pending = true
 	req := &wire.MetadataPullRequest{ClusterID: p.c.image.ClusterID, NodeID: p.c.config.NodeID, DirectoryID: p.c.metadataDirID,
-		MaxBytes: maxPullBytes, WaitMillis: int32(maxPullWait.Milliseconds())}
+		MaxBytes: cmp.Or(p.c.Out.Knobs.PullBytes, maxPullBytes), WaitMillis: int32(maxPullWait.Milliseconds())}
 	req.Tags = p.c.versionTags()
 	var ok bool
 	if req.FromOffset, ok = p.log.NextOffset(); !ok {

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -38,7 +39,8 @@ func (c *Controller) handlePull(req *wire.MetadataPullRequest, done func(kmsg.Re
 		return
 	}
 	c.pendingPulls = append(c.pendingPulls, p)
-	c.Timers.Set(p, c.Now.Mono+min(time.Duration(req.WaitMillis)*time.Millisecond, maxPullWait))
+	maxWait := cmp.Or(c.Out.Knobs.PullWait, maxPullWait)
+	c.Timers.Set(p, c.Now.Mono+min(time.Duration(req.WaitMillis)*time.Millisecond, maxWait))
 }
 
 // respond sends a response, with the position of this node.

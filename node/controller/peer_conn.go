@@ -109,9 +109,9 @@ func (c *Controller) identifyNode(p *peerConn, key int16) {
 
 // startRequests starts the requests of a connection that may start now.
 func (c *Controller) startRequests(p *peerConn) {
-	for !p.isStarting && p.canStart() {
+	for !p.isStarting && p.canStart(&c.Out.Knobs) {
 		p.isStarting = true
-		if frame := p.waiting[0].frame; p.needsTurn(frame) {
+		if frame := p.waiting[0].frame; p.needsTurn(frame, &c.Out.Knobs) {
 			c.TakeTurn(wire.FrameKey(frame), func() {
 				c.startNext(p)
 				c.startRequests(p)
@@ -124,20 +124,21 @@ func (c *Controller) startRequests(p *peerConn) {
 }
 
 // canStart reports whether a request waits and is within the limits of the connection.
-func (p *peerConn) canStart() bool {
+func (p *peerConn) canStart(knobs *env.Knobs) bool {
 	switch {
 	case len(p.waiting) == 0:
 		return false
 	case p.budget == env.ClientBudget:
 		return len(p.started) == 0 && p.unsent <= maxUnsentToClient
 	}
-	return len(p.started) < maxNodeRequests && p.unsent <= maxUnsentToNode
+	return len(p.started) < cmp.Or(knobs.NodeRequests, maxNodeRequests) &&
+		p.unsent <= cmp.Or(knobs.NodeUnsentBytes, maxUnsentToNode)
 }
 
 // needsTurn reports whether a request has to let the events of other connections pass.
-func (p *peerConn) needsTurn(frame []byte) bool {
+func (p *peerConn) needsTurn(frame []byte, knobs *env.Knobs) bool {
 	isOfNode := p.budget == env.NodeBudget && isOnlyForNodes(wire.FrameKey(frame))
-	return frame != nil && (!isOfNode || len(frame) > heavyNodeRequest)
+	return frame != nil && (!isOfNode || len(frame) > cmp.Or(knobs.NodeHeavyBytes, heavyNodeRequest))
 }
 
 // startNext starts the first waiting request, unless the connection was closed.

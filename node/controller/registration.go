@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -42,6 +43,11 @@ const (
 	maxShutdownAttempts = 20
 )
 
+// timeout returns the time for a response to a registration or a heartbeat.
+func (r *registration) timeout() time.Duration {
+	return cmp.Or(r.c.Out.Knobs.HeartbeatTimeout, requestTimeout)
+}
+
 // register registers the broker, and repeats it until it succeeds.
 func (r *registration) register() {
 	if r.c.hasStopped {
@@ -52,7 +58,7 @@ func (r *registration) register() {
 		return
 	}
 	r.epoch, r.mustRegister = -1, false
-	r.c.requestActive(nil, r.registrationRequest(), requestTimeout, func(resp kmsg.Response, err error) {
+	r.c.requestActive(nil, r.registrationRequest(), r.timeout(), func(resp kmsg.Response, err error) {
 		if err == nil {
 			registered := resp.(*kmsg.BrokerRegistrationResponse)
 			if err = kerr.ErrorForCode(registered.ErrorCode); err == nil {
@@ -116,7 +122,7 @@ func (r *registration) sendHeartbeatRequest(attempt int) {
 	if r.mark != r.c.storageMark() && !r.mark.IsZero() {
 		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
 	}
-	r.c.requestActive(nil, req, requestTimeout, func(resp kmsg.Response, err error) {
+	r.c.requestActive(nil, req, r.timeout(), func(resp kmsg.Response, err error) {
 		if attempt != r.attempt {
 			return
 		}
@@ -199,7 +205,7 @@ func (r *registration) metadataReplayed() {
 // partitions of this one, or after shutdownTimeout.
 func (r *registration) requestShutdown(done func()) {
 	r.onShutdownAllowed = done
-	r.c.After(shutdownTimeout, r.finishShutdown)
+	r.c.After(cmp.Or(r.c.Out.Knobs.ShutdownTimeout, shutdownTimeout), r.finishShutdown)
 	r.sendHeartbeat()
 }
 

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -87,7 +88,12 @@ type result struct {
 // Send sends a request in the version that is set in it. done is called once, in a later step: with
 // the response, or with the error of the last attempt.
 func (l *LeaderClient) Send(to Partition, req kmsg.Request, done func(kmsg.Response, error)) {
-	l.waiting = append(l.waiting, &pendingRequest{to, req, l.m.Now.Mono + sendTimeout, done, l.m.Cause()})
+	l.waiting = append(l.waiting, &pendingRequest{to, req, l.m.Now.Mono + l.timeout(), done, l.m.Cause()})
+}
+
+// timeout returns the time for all attempts to send a request.
+func (l *LeaderClient) timeout() time.Duration {
+	return cmp.Or(l.m.Out.Knobs.LeaderTimeout, sendTimeout)
 }
 
 // Drained is called at the end of a batch of events. It sends the requests that wait.
@@ -107,7 +113,7 @@ func (l *LeaderClient) Drained() {
 		switch p := byDestination[to]; {
 		case node < 0:
 			l.attemptDone(s, nil, kerr.LeaderNotAvailable)
-		case p != nil && apis[to.api].combine != nil && p.size < maxCombinedSize:
+		case p != nil && apis[to.api].combine != nil && p.size < cmp.Or(l.m.Out.Knobs.CombinedBytes, maxCombinedSize):
 			p.requests = append(p.requests, s)
 			p.size += combinedSize(s.req)
 		default:
@@ -165,7 +171,7 @@ func (l *LeaderClient) transmit(to destination, req kmsg.Request, done func(kmsg
 		l.cluster.Serve(to.partition, req, done)
 		return
 	}
-	l.cluster.Link(to.node, to.api).Request(req, sendTimeout, done)
+	l.cluster.Link(to.node, to.api).Request(req, l.timeout(), done)
 }
 
 // attemptDone ends an attempt. After a retriable error the request is sent again until its

@@ -16,6 +16,8 @@ type Outbox struct {
 	ops     OpID
 	files   FileID
 	conns   ConnID
+
+	Knobs Knobs // set by the world before the first step
 }
 
 // NewOutbox returns the outbox for a machine.

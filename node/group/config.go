@@ -49,6 +49,9 @@ type Config struct {
 	// (the same keys with the prefix "group.").
 	ConsumerTiming func(group string) ConsumerTiming
 
+	// Knobs are those of the node.
+	Knobs env.Knobs
+
 	// pauseEnd is the time of the next slice of regular expressions, or the next target assignment
 	// of a large group. The coordinators of a shard have the same Config, and take turns.
 	pauseEnd time.Duration

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -57,7 +58,7 @@ func (g *consumerGroup) scheduleRegexLookup() {
 	due := inUse != len(g.regexes) || g.regexesOutdated
 	if g.lastRegexLookup != 0 {
 		since := g.c.now.Wall - g.lastRegexLookup
-		if since >= 0 && since <= minRegexLookupInterval.Milliseconds() {
+		if since >= 0 && since <= cmp.Or(g.c.config.Knobs.RegexInterval, minRegexLookupInterval).Milliseconds() {
 			return
 		}
 		due = due || since > g.c.config.RegexRefreshInterval.Milliseconds()
@@ -83,7 +84,7 @@ func (t regexLookupTimer) fire(c *Coordinator) {
 		c.timers.Set(t, c.config.pauseEnd)
 		return
 	}
-	work := regexSliceWork
+	work := cmp.Or(c.config.Knobs.RegexSliceWork, regexSliceWork)
 	for len(c.regexLookups) > 0 {
 		g, ok := c.groups[c.regexLookups[0]].(*consumerGroup)
 		c.regexLookups = c.regexLookups[1:]

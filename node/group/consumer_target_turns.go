@@ -1,6 +1,8 @@
 package group
 
 import (
+	"cmp"
+
 	"odradek/node/group/assign"
 )
 
@@ -38,16 +40,16 @@ func (g *consumerGroup) mustWaitForTarget() bool {
 
 // isLarge reports whether the group has at least largeTarget members and partitions.
 func (g *consumerGroup) isLarge() bool {
-	n := len(g.members)
+	n, large := len(g.members), cmp.Or(g.c.config.Knobs.LargeTarget, largeTarget)
 	for _, name := range g.topicNames() {
-		if n >= largeTarget {
+		if n >= large {
 			break
 		}
 		if id, ok := g.c.topics.ID(name); ok {
 			n += int(g.c.topics.Partitions(id))
 		}
 	}
-	return n >= largeTarget
+	return n >= large
 }
 
 // fire computes the target of the first group in the queue that needs one.

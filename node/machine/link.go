@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -91,7 +92,7 @@ const maxPosted = 16
 func (l *Link) Post(frame []byte) {
 	if !l.connected {
 		l.dial()
-		if l.conn != 0 && len(l.posted) < maxPosted {
+		if l.conn != 0 && len(l.posted) < cmp.Or(l.m.Out.Knobs.PostedFrames, maxPosted) {
 			l.posted = append(l.posted, frame)
 		}
 		return

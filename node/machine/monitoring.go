@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"cmp"
+
 	"odradek/node/env"
 	"odradek/node/metrics"
 )
@@ -34,7 +36,7 @@ type Scan struct {
 
 // Visited counts items. It may suspend the task, so any state may have changed when it returns.
 func (s *Scan) Visited(items int) {
-	if s.items += items; s.items >= itemsPerStep {
+	if s.items += items; s.items >= cmp.Or(s.Task.Out().Knobs.ScanItems, itemsPerStep) {
 		s.items = 0
 		_ = s.Task.Yield() // a cancelled scan runs to its end, and its result is dropped
 	}

@@ -25,6 +25,8 @@ type Controller struct {
 	// SupportedLevels returns the highest Level of each node that is known outside the log, by node id. It is
 	// negative for a voter that does not respond. nil: only the registrations of brokers count.
 	SupportedLevels func() map[int32]Level
+	// Knobs are those of the node.
+	Knobs env.Knobs
 
 	image          *Image
 	config         *config.Broker // static settings of the controller's node

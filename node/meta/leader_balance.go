@@ -1,5 +1,7 @@
 package meta
 
+import "cmp"
+
 // maxElectionsPerRound limits the leaders that one call of Balance or ElectUnclean changes
 // (Kafka's ReplicationControlManager.MAX_ELECTIONS_PER_IMBALANCE).
 const maxElectionsPerRound = 1000
@@ -39,7 +41,7 @@ func (c *Controller) changeEachPartition(change func(d *draft, t *Topic, p *Part
 	d := c.draft()
 	for t := range c.image.Topics() {
 		for i := range t.Partitions {
-			if len(d.records) >= maxElectionsPerRound {
+			if len(d.records) >= cmp.Or(c.Knobs.ElectionsPerRound, maxElectionsPerRound) {
 				return d.records, true
 			}
 			change(d, t, &t.Partitions[i])

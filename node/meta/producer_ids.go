@@ -1,6 +1,7 @@
 package meta
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -25,11 +26,12 @@ func (c *Controller) AllocateProducerIDs(req *kmsg.AllocateProducerIDsRequest) (
 	if mutant.On("G9") { // Redpanda 14375: a failed allocation is rolled back, and its ids are given again
 		start = c.image.NextProducerID()
 	}
-	if start > math.MaxInt64-producerIDBlockSize {
+	size := cmp.Or(c.Knobs.ProducerIDBlock, producerIDBlockSize)
+	if start > math.MaxInt64-int64(size) {
 		resp.ErrorCode = kerr.UnknownServerError.Code
 		return nil, resp
 	}
-	c.nextProducerID = start + producerIDBlockSize
-	resp.ProducerIDStart, resp.ProducerIDLen = start, producerIDBlockSize
+	c.nextProducerID = start + int64(size)
+	resp.ProducerIDStart, resp.ProducerIDLen = start, size
 	return []Record{&ProducerIdsRecord{req.BrokerID, req.BrokerEpoch, c.nextProducerID}}, resp
 }

@@ -219,7 +219,7 @@ func (q *Quorum) logContinues(c *checkpoint) bool {
 
 // readBatches reads batches from an offset on. The last one may be incomplete.
 func (q *Quorum) readBatches(t *env.Task, at int64) ([]byte, error) {
-	slice, err := q.log.ReadSlow(t, at, readChunkBytes, q.log.End(), true)
+	slice, err := q.log.ReadSlow(t, at, cmp.Or(t.Out().Knobs.QuorumReadBytes, readChunkBytes), q.log.End(), true)
 	if err != nil {
 		return nil, err
 	}

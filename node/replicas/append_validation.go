@@ -29,7 +29,7 @@ func (j *AppendJob) validatePart(i int, r *Replica, err error) {
 	}
 	w.invalid = storage.ErrPostponed
 	if len(r.validations) == 0 {
-		w.invalid = w.validate(r, j.s.pacer.Quick(len(w.records())))
+		w.invalid = w.validate(r, j.s.pacer.Quick(len(w.records()), &j.s.Out.Knobs))
 	}
 	isLong := errors.Is(w.invalid, storage.ErrLongWork)
 	if !isLong && !errors.Is(w.invalid, storage.ErrPostponed) {

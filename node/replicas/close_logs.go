@@ -54,7 +54,7 @@ func (c *logCloser) closeNext() {
 		return // called by a log that was closed at once
 	}
 	c.closingNext = true
-	for c.active < maxParallelCloses && len(c.left) > 0 {
+	for c.active < cmp.Or(c.s.Out.Knobs.ParallelCloses, maxParallelCloses) && len(c.left) > 0 {
 		r := c.left[0]
 		c.left = c.left[1:]
 		c.active++

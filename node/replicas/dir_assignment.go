@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -128,7 +129,7 @@ func (sendDirAssignments) Receive(s *Set, _ int) { s.dirAssignments.send() }
 func (a *dirAssignments) send() {
 	all := a.waiting
 	a.waiting = nil
-	for some := range slices.Chunk(all, maxAssignments) {
+	for some := range slices.Chunk(all, cmp.Or(a.s.Out.Knobs.DirAssignments, maxAssignments)) {
 		a.s.SendToController(assignmentRequest(some), func(kmsg.Response) {
 			a.s.After(assignmentRetryDelay, func() {
 				for _, r := range some {

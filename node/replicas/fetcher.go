@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"encoding/binary"
 	"time"
 
@@ -207,7 +208,7 @@ func (f *fetcher) send() {
 		f.s.nameIncarnation(req, f.node)
 	}
 	f.inFlight, f.longPollEnded = true, false
-	f.link.Request(req, fetchTimeout, func(resp kmsg.Response, err error) {
+	f.link.Request(req, cmp.Or(f.s.Out.Knobs.FetchTimeout, fetchTimeout), func(resp kmsg.Response, err error) {
 		f.inFlight = false
 		if err != nil {
 			f.session.reset()

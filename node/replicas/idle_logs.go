@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -86,7 +87,8 @@ type idleReplica struct {
 // closeIdle closes logs that were not used for odradek.rest.ms.
 func (s *Set) closeIdle() {
 	due := s.Now.Mono - s.closeAfter
-	for left := closedPerRound; left > 0 && len(s.idle) > 0 && s.idle[0].since <= due && !s.stopping; {
+	limit := cmp.Or(s.Out.Knobs.IdleCloses, closedPerRound)
+	for left := limit; left > 0 && len(s.idle) > 0 && s.idle[0].since <= due && !s.stopping; {
 		r := s.idle[0].r
 		s.idle[0].r = nil
 		s.idle = s.idle[1:]

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -76,7 +77,7 @@ func (a *isrChanges) send() {
 	a.scheduled = false
 	all := a.waiting
 	a.waiting = nil
-	for changes := range slices.Chunk(all, maxISRChanges) {
+	for changes := range slices.Chunk(all, cmp.Or(a.s.Out.Knobs.ISRChanges, maxISRChanges)) {
 		a.inFlight++
 		a.s.SendToController(alterPartitionRequest(changes), func(resp kmsg.Response) {
 			a.inFlight--

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"time"
 
 	"odradek/node/env"
@@ -66,7 +67,8 @@ func (s *Set) reportLateTransactions() {
 
 // lateTransactionLimit returns for how long a transaction may be open.
 func (s *Set) lateTransactionLimit() time.Duration {
-	return s.staticConfig.Duration("transaction.max.timeout.ms") + lateTransactionBuffer
+	limit := s.staticConfig.Duration("transaction.max.timeout.ms") + lateTransactionBuffer
+	return cmp.Or(s.Out.Knobs.LateTransactionTime, limit)
 }
 
 // hasLateTransaction reports whether the replica leads, and its oldest open transaction is late.

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -72,7 +73,7 @@ func (l *loader) scheduleBackground() {
 	}
 	l.scheduled = true
 	l.s.After(backgroundOpenInterval, func() {
-		n := min(backgroundOpensPerInterval, len(l.background))
+		n := min(cmp.Or(l.s.Out.Knobs.BackgroundOpens, backgroundOpensPerInterval), len(l.background))
 		for _, r := range l.background[:n] {
 			if r.isClosed() && !r.retentionDue {
 				r.checkFiles()
@@ -168,7 +169,7 @@ func (l *loader) resumeWaiting() {
 
 // run opens logs until maxParallelLoads are being opened.
 func (l *loader) run() {
-	for l.loading < maxParallelLoads && !l.s.stopping {
+	for l.loading < cmp.Or(l.s.Out.Knobs.ParallelLoads, maxParallelLoads) && !l.s.stopping {
 		r := l.next()
 		if r == nil {
 			return

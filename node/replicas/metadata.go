@@ -1,12 +1,14 @@
 package replicas
 
 import (
+	"cmp"
 	"maps"
 	"strconv"
 
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
+	"odradek/node/storage"
 )
 
 // isRegistered reports whether the metadata has the registration of this process. Until then it
@@ -77,6 +79,7 @@ func (s *Set) Open(b *logdir.Startup) {
 	s.oldJournals = maps.Clone(b.OldJournals)
 	s.reloadConfig()
 	s.createJournals()
+	s.indexes = storage.NewIndexCache(cmp.Or(s.Out.Knobs.IndexCacheBytes, maxIndexBytes))
 	s.loader.openAtStartLeft, _ = s.staticConfig.Int("odradek.open.at.start")
 	s.closedLogs, s.manifestLogs = b.IdleLogs, b.ExpectedLogs
 	s.absentDirs, s.isOpening = b.AbsentDirs, true

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"errors"
 	"iter"
 	"time"
@@ -27,27 +28,28 @@ const (
 
 // unsavedLimit returns how many bytes may be past the recovery points before logs are checkpointed.
 func (s *Set) unsavedLimit() int64 {
-	return min(max(minUnsavedLimit, int64(len(s.active.list))*unsavedPerLog), maxUnsavedLimit)
+	limit := max(minUnsavedLimit, int64(len(s.active.list))*unsavedPerLog)
+	return min(limit, cmp.Or(s.Out.Knobs.UnsavedBytes, maxUnsavedLimit))
 }
 
 // startPeriodicWork starts the timers of all periodic work.
 func (s *Set) startPeriodicWork() {
 	s.Every(s.staticConfig.Duration("log.retention.check.interval.ms"), s.applyRetention)
-	s.Every(checkpointPeriod, s.checkpoint)
+	s.Every(cmp.Or(s.Out.Knobs.CheckpointPeriod, checkpointPeriod), s.checkpoint)
 	if len(s.journals) > 0 {
 		s.Every(checkpointPeriod, s.prepareJournals)
 	}
 	s.Every(s.staticConfig.Duration("producer.id.expiration.check.interval.ms"), s.expireProducers)
-	s.Every(lateTransactionPeriod, s.reportLateTransactions)
+	s.Every(cmp.Or(s.Out.Knobs.LateTransactionTime, lateTransactionPeriod), s.reportLateTransactions)
 	if wait := s.closeAfter; wait > 0 {
 		s.Every(min(wait, closeIdlePeriod), s.closeIdle)
 	}
 	s.Every(flushPeriod, s.flushIdle)
-	s.Every(manifestPeriod, s.updateManifests)
+	s.Every(cmp.Or(s.Out.Knobs.ManifestPeriod, manifestPeriod), s.updateManifests)
 	s.Every(tickPeriod, s.tickPartitions)
 	high := s.staticConfig.Duration("replica.high.watermark.checkpoint.interval.ms")
 	s.Every(max(high, time.Millisecond), s.saveHighWatermarks)
-	s.scrubber.nextRound = min(s.scrubber.interval(), firstScrubDelay)
+	s.scrubber.nextRound = min(s.scrubber.interval(), cmp.Or(s.Out.Knobs.FirstScrubDelay, firstScrubDelay))
 	s.Every(scrubPeriod, s.scrubber.scrub)
 	s.Every(repairPeriod, s.repairs.repair)
 }
@@ -128,7 +130,7 @@ func (s *Set) checkpoint() {
 // saveHighWatermarks saves high watermarks that have changed. After a restart a leader then knows
 // which records are committed without waiting for its followers.
 func (s *Set) saveHighWatermarks() {
-	left := highWatermarksPerRound
+	left := cmp.Or(s.Out.Knobs.SavedHighWatermarks, highWatermarksPerRound)
 	for r := range s.activeLogs() {
 		if len(r.partition.State().Replicas) > 1 && r.log.HighWatermarkUnsaved() && left > 0 {
 			left--

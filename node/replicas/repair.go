@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -110,9 +111,10 @@ func (m *rangeRepair) fetch() {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID = 17, repairReplicaID
 	req.ReplicaState.ID, req.ReplicaState.Epoch = repairReplicaID, -1
-	req.MaxBytes, req.SessionEpoch = repairFetchBytes, wire.FinalFetchEpoch
+	knobs := &m.repairer.s.Out.Knobs
+	req.MaxBytes, req.SessionEpoch = cmp.Or(knobs.RepairFetchBytes, repairFetchBytes), wire.FinalFetchEpoch
 	p := kmsg.NewFetchRequestTopicPartition()
-	p.Partition, p.FetchOffset, p.PartitionMaxBytes = m.replica.key.Index, m.next, repairFetchBytes
+	p.Partition, p.FetchOffset, p.PartitionMaxBytes = m.replica.key.Index, m.next, req.MaxBytes
 	if l := m.replica.log; m.next == m.damaged.From && m.next > l.Start() {
 		p.LastFetchedEpoch = l.Epochs().EpochAt(m.next - 1)
 	}
@@ -120,14 +122,15 @@ func (m *rangeRepair) fetch() {
 	t.TopicID = m.replica.key.Topic
 	t.Partitions = append(t.Partitions, p)
 	req.Topics = append(req.Topics, t)
-	m.repairer.link(m.source).Request(req, repairTimeout, func(resp kmsg.Response, err error) {
+	maxBytes := cmp.Or(knobs.RepairBytes, maxRepairBytes)
+	m.repairer.link(m.source).Request(req, cmp.Or(knobs.RepairTimeout, repairTimeout), func(resp kmsg.Response, err error) {
 		if err == nil {
 			err = m.handle(resp.(*kmsg.FetchResponse))
 		}
 		switch {
 		case err != nil && len(m.records) == 0:
 			m.fail(err)
-		case err != nil, m.next >= m.damaged.To, len(m.records) > maxRepairBytes: // all of it, or the beginning
+		case err != nil, m.next >= m.damaged.To, len(m.records) > maxBytes: // all of it, or the beginning
 			m.store(maxStoreAttempts)
 		default:
 			m.fetch()

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -42,7 +43,7 @@ func (c *scrubber) scrub() {
 	if len(c.queue) == 0 {
 		return
 	}
-	for _, r := range c.queue[1:min(len(c.queue), scrubAhead)] {
+	for _, r := range c.queue[1:min(len(c.queue), cmp.Or(c.s.Out.Knobs.ScrubAhead, scrubAhead))] {
 		if r.isClosed() {
 			r.reopen()
 		}

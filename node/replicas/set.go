@@ -101,7 +101,6 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		predecessors: map[meta.PartitionKey]predecessor{},
 		dirSpace:     map[string]logdir.Space{},
 		pacer:        storage.NewPacer(),
-		indexes:      storage.NewIndexCache(maxIndexBytes),
 	}
 	s.closeAfter = node.Duration("odradek.rest.ms")
 	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s

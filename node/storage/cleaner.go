@@ -226,7 +226,7 @@ func (c *cleaning) indexBatch(b record.Batch) (more bool, err error) {
 		if r.Key != nil && r.Offset >= c.Dirty.From && r.Offset < c.Dirty.To {
 			c.hashed = append(c.hashed, hashedRecord{c.offsets.hash(r.Key), r.Offset})
 		}
-		if len(c.hashed) == maxHashedRecords {
+		if len(c.hashed) == cmp.Or(c.t.Out().Knobs.CleanerHashedKeys, maxHashedRecords) {
 			c.indexHashed()
 		}
 		return false

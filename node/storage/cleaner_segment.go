@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -152,7 +153,7 @@ func (w *cleanedSegment) flush() error {
 		return errSegmentOverflow
 	}
 	ops := []env.Disk{{Kind: env.Write, File: s.file, Off: s.size - int64(n), Data: w.buffer}}
-	if w.unsynced += n; w.unsynced >= cleanerSyncBytes {
+	if w.unsynced += n; w.unsynced >= cmp.Or(w.t.Out().Knobs.CleanerSyncBytes, cleanerSyncBytes) {
 		ops, w.unsynced = append(ops, env.Disk{Kind: env.Sync, File: s.file}), 0
 	}
 	if err := doInOrder(w.t, ops...); err != nil {

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +14,11 @@ import (
 // maxCheckedBytes bounds what a check of indexes reads of a segment, in bytes. An offset index
 // whose last entry is followed by more than this (or four index intervals) lacks entries.
 const maxCheckedBytes = 1 << 20
+
+// checkedBytes returns how many bytes after an entry of the offset index a check reads at most.
+func (l *Log) checkedBytes(t *env.Task) int64 {
+	return max(cmp.Or(t.Out().Knobs.CheckedIndexBytes, maxCheckedBytes), 4*l.opts.Config.IndexInterval)
+}
 
 // checkIndexes returns errIndex for indexes that are well formed, but do not belong to the segment
 // or lack entries. It reads the batches that the last entries refer to, and those after them:
@@ -28,7 +34,7 @@ func (l *Log) checkIndexes(t *env.Task, s *segment, index *OffsetIndex, times *T
 	times.Truncate(s.end - s.base) // recovery may have truncated the segment
 	last, position := index.last()
 	latest, at := times.Last()
-	maxPosition, problem := position+max(maxCheckedBytes, 4*l.opts.Config.IndexInterval), ""
+	maxPosition, problem := position+l.checkedBytes(t), ""
 	err := l.eachHeader(t, s, position, s.size, func(b record.Batch, p int64) bool {
 		switch {
 		case p == position && p > 0 && !isBatchWithin(b, s.base, s.base+last):
@@ -76,7 +82,7 @@ func (l *Log) hasTimestamp(t *env.Task, s *segment, index *OffsetIndex, timestam
 	from := index.Lookup(relative)
 	err = l.eachHeader(t, s, from, s.size, func(b record.Batch, p int64) bool {
 		found := b.LastOffset() >= offset
-		ok = p-from > maxCheckedBytes || found && b.BaseOffset() <= offset && b.MaxTimestamp() == timestamp
+		ok = p-from > l.checkedBytes(t) || found && b.BaseOffset() <= offset && b.MaxTimestamp() == timestamp
 		return !found && !ok
 	})
 	if isCorrupt(err) {

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -69,7 +70,7 @@ func (j *Journal) createFile(t *env.Task) error {
 	if open.Err != nil {
 		return fmt.Errorf("create journal: %w", open.Err)
 	}
-	ops := zeroOps(j.file, j.file, area{0, j.end})
+	ops := zeroOps(t, j.file, j.file, area{0, j.end})
 	if mutant.On("B29") { // the file of an earlier process is reused, and its frames are taken for new ones
 		if j.id = 1; open.Size >= j.end {
 			ops = nil
@@ -122,11 +123,12 @@ func JournalExists(t *env.Task, file string, dir env.UUID, size int64) (bool, er
 
 // zeroOps returns the operations that fill an area with zeros. Each chunk is synced, through its
 // own file handle.
-func zeroOps(write, sync env.FileID, a area) (ops []env.Disk) {
-	zero := make([]byte, min(zeroChunk, a.end-a.start))
-	for at := a.start; at < a.end; at += zeroChunk {
+func zeroOps(t *env.Task, write, sync env.FileID, a area) (ops []env.Disk) {
+	chunk := cmp.Or(t.Out().Knobs.JournalZeroBytes, zeroChunk)
+	zero := make([]byte, min(chunk, a.end-a.start))
+	for at := a.start; at < a.end; at += chunk {
 		ops = append(ops,
-			env.Disk{Kind: env.Write, File: write, Off: at, Data: zero[:min(zeroChunk, a.end-at)]},
+			env.Disk{Kind: env.Write, File: write, Off: at, Data: zero[:min(chunk, a.end-at)]},
 			env.Disk{Kind: env.Sync, File: sync},
 		)
 	}

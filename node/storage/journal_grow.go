@@ -62,7 +62,7 @@ func (j *Journal) grow(now env.Time, out *env.Outbox) {
 // sync of a frame must not succeed.
 func (j *Journal) writeZeros(t *env.Task, a area) error {
 	file := t.Out().NewFile()
-	ops := append([]env.Disk{{Kind: env.Open, File: file, Path: j.path()}}, zeroOps(file, j.file, a)...)
+	ops := append([]env.Disk{{Kind: env.Open, File: file, Path: j.path()}}, zeroOps(t, file, j.file, a)...)
 	var failed error
 	for _, d := range ops {
 		if done := t.Do(d); done.Err != nil {

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -53,7 +54,7 @@ func (j *Journal) switchIfFull(now env.Time, size int64, out *env.Outbox) {
 	}
 	full := j.activeHalf
 	j.activeHalf = 1 - full
-	if now.Mono-j.halves[full].activeSince < minFillTime {
+	if now.Mono-j.halves[full].activeSince < cmp.Or(out.Knobs.JournalFillTime, minFillTime) {
 		j.grow(now, out)
 	}
 	other.nextFrame, other.firstSeq, other.activeSince, other.phase = other.start, j.nextSeq, now.Mono, phaseActive
@@ -143,8 +144,7 @@ func (j *Journal) release(t *env.Task, i int) error {
 	}
 	for remaining := j.halves[i].logs; len(remaining) > 0; {
 		var unreleased []*Log
-		for n := 0; n < len(remaining); n += maxParallelReleases {
-			group := remaining[n:min(n+maxParallelReleases, len(remaining))]
+		for group := range slices.Chunk(remaining, cmp.Or(t.Out().Knobs.JournalReleases, maxParallelReleases)) {
 			if err := syncLogs(t, group, i); err != nil {
 				return err
 			}

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -217,8 +218,9 @@ func (l *Log) active() *segment {
 
 // applyBatch updates the indexes, epochs, producers and the end of the log for a batch that was
 // just appended to a segment.
-func (l *Log) applyBatch(s *segment, b record.Batch, max record.TimestampOffset) {
-	l.recent.add(batchPosition{s, b.BaseOffset(), b.LastOffset(), s.size, int64(len(b))})
+func (l *Log) applyBatch(s *segment, b record.Batch, max record.TimestampOffset, knobs *env.Knobs) {
+	position := batchPosition{s, b.BaseOffset(), b.LastOffset(), s.size, int64(len(b))}
+	l.recent.add(position, cmp.Or(knobs.RecentBatches, maxRecentBatches))
 	s.applyBatch(b, max, l.opts.Config.IndexInterval)
 	l.epochs.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())
 	l.producers.Update(b)

@@ -75,7 +75,7 @@ func (l *Log) appendBatch(now env.Time, b record.Batch, latest record.TimestampO
 		l.registerInManifest()
 	}
 	at := s.size
-	l.applyBatch(s, b, latest)
+	l.applyBatch(s, b, latest, &out.Knobs)
 	l.unsyncedRecords += int64(b.Count())
 	if l.usesJournal() {
 		l.journal.addPending(b, l.opts.Journal.opts.DirectSyncBytes)

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"fmt"
 	"sort"
 
@@ -119,9 +120,10 @@ const maxSkippedBatches = 256
 // repeat a fetch for ever that returns only empty batches. The last batch below limit is never
 // skipped, so that other clients reach the end of the log.
 func (l *Log) ReadSkippingEmpty(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, int64, error) {
+	maxSkipped := cmp.Or(t.Out().Knobs.SkippedBatches, maxSkippedBatches)
 	for skipped := 0; ; skipped++ {
 		slice, err := l.ReadSlow(t, from, maxBytes, limit, minOne)
-		if err != nil || !slice.BeginsEmpty() || slice.firstBatchEnd >= limit || skipped == maxSkippedBatches {
+		if err != nil || !slice.BeginsEmpty() || slice.firstBatchEnd >= limit || skipped == maxSkipped {
 			return slice, from, err
 		}
 		from = slice.firstBatchEnd

@@ -19,13 +19,13 @@ type batchPosition struct {
 	size        int64
 }
 
-// add adds the position of a new batch. The oldest one is dropped if there are maxRecentBatches.
-func (r *batchRing) add(p batchPosition) {
-	if len(r.list)-r.head >= maxRecentBatches {
+// add adds the position of a new batch. The oldest one is dropped if there are limit.
+func (r *batchRing) add(p batchPosition, limit int) {
+	if len(r.list)-r.head >= limit {
 		r.list[r.head] = batchPosition{}
 		r.head++
 	}
-	if r.head > maxRecentBatches {
+	if r.head > limit {
 		r.list = append(r.list[:0], r.list[r.head:]...)
 		r.head = 0
 	}

@@ -161,7 +161,7 @@ func (l *Log) ScrubAt(t *env.Task, offset int64) (found []Range, err error) {
 func (l *Log) scrubUpTo(t *env.Task, s *segment, offset int64) (found []Range, err error) {
 	c := scrubCursor{segment: s, offset: s.base, generation: l.generation, replacements: s.replacements}
 	for err == nil && len(found) == 0 && !l.scrubOutdated(&c) && c.offset <= offset && c.offset < min(s.end, l.durable) {
-		found, err = l.scrubBatches(t, &c, scanWindow)
+		found, err = l.scrubBatches(t, &c, scanBytes(t))
 	}
 	return found, err
 }

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"slices"
 
 	"odradek/node/env"
@@ -168,7 +169,7 @@ func (l *Log) eachTimestamp(t *env.Task, b record.Batch, visit func(record.Times
 // the offset at which the search ended, and the batch's largest timestamp in ms, or record.NoTimestamp. It reads
 // only the headers of batches, at most maxSkippedBatches.
 func (l *Log) NextTimestamp(t *env.Task, from, limit int64) (offset, timestamp int64, err error) {
-	for range maxSkippedBatches {
+	for range cmp.Or(t.Out().Knobs.SkippedBatches, maxSkippedBatches) {
 		from = max(from, l.start)
 		_, first, err := l.findSlice(t, from, 0, limit, false)
 		if err != nil || first == nil {

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -149,7 +150,7 @@ func (l *ManifestWriter) appendEntries(t *env.Task, entries []byte) error {
 	switch {
 	case len(entries) == 0:
 		return nil
-	case l.file == 0 || l.outdated || l.size > 2*l.rewrittenSize+manifestSlack:
+	case l.file == 0 || l.outdated || l.size > 2*l.rewrittenSize+cmp.Or(t.Out().Knobs.ManifestSlackBytes, manifestSlack):
 		return l.rewrite(t, entries)
 	}
 	frame := appendManifestFrame(nil, entries)

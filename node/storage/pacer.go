@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 
 	"odradek/node/env"
@@ -48,9 +49,10 @@ func NewPacer() *Pacer {
 func (p *Pacer) Drained() { p.spent = 0 }
 
 // Quick returns the Compressor for one batch of this size, in bytes. It must be used in this step.
-func (p *Pacer) Quick(size int) *record.Compressor {
-	p.left = min(minQuickWork+quickWorkPerByte*size, maxDrainWork)
-	if p.spent >= maxDrainWork {
+func (p *Pacer) Quick(size int, knobs *env.Knobs) *record.Compressor {
+	drainWork := cmp.Or(knobs.DrainWork, maxDrainWork)
+	p.left = min(cmp.Or(knobs.QuickWork, minQuickWork+quickWorkPerByte*size), drainWork)
+	if p.spent >= drainWork {
 		p.left = 0
 	}
 	return p.quick
@@ -74,7 +76,7 @@ type Work func(*record.Compressor) error
 // Run does the work on a batch of this size, in bytes. Long work ends with ErrBusy when isAborted reports true.
 func (p *Pacer) Run(t *env.Task, size int, isAborted func() bool, work Work) error {
 	for {
-		err := work(p.Quick(size))
+		err := work(p.Quick(size, &t.Out().Knobs))
 		if errors.Is(err, ErrLongWork) {
 			return p.RunLong(t, isAborted, work)
 		}
@@ -104,10 +106,10 @@ func (p *Pacer) RunLong(t *env.Task, isAborted func() bool, work Work) error {
 // sliceMeter returns a Meter that lets a task pause after each slice of work. It returns ErrBusy when isAborted
 // reports true.
 func sliceMeter(t *env.Task, isAborted func() bool) func(work int) error {
-	done := 0
+	done, limit := 0, cmp.Or(t.Out().Knobs.SliceWork, sliceWork)
 	return func(work int) error {
 		done += work
-		if done >= sliceWork {
+		if done >= limit {
 			done = 0
 			if err := t.Yield(); err != nil {
 				return err

@@ -67,7 +67,7 @@ func (l *Log) writeRecoveryPoint(t *env.Task, change func(*recoveryPoint)) error
 	}
 	l.nextPoint.nextEpoch = l.epochs.EpochAt(l.nextPoint.offset-1) + 1
 	slot, f := l.nextPoint, l.pointWriter
-	if f == nil || f.size >= maxRecoveryFileSize {
+	if f == nil || f.size >= cmp.Or(t.Out().Knobs.RecoveryFileBytes, maxRecoveryFileSize) {
 		l.createPointFile(slot, t.Out())
 		f = l.pointWriter
 	} else {

@@ -199,7 +199,7 @@ func (r *recovery) acceptBatch(s *segment, b record.Batch, at int64) (bool, erro
 	if done.Err != nil {
 		return false, fmt.Errorf("write segment %d again: %w", s.base, done.Err)
 	}
-	r.l.applyBatch(s, b, batchMark(b))
+	r.l.applyBatch(s, b, batchMark(b), &r.t.Out().Knobs)
 	return true, nil
 }
 

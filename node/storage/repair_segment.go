@@ -107,9 +107,9 @@ func (w *segmentWriter) write(b []byte) {
 
 // copy copies bytes of the old file.
 func (w *segmentWriter) copy(from, to int64) {
-	for ; w.err == nil && from < to; from += scanWindow {
+	for size := scanBytes(w.task); w.err == nil && from < to; from += size {
 		var b []byte
-		if b, w.err = w.log.readBytes(w.task, w.source, from, min(scanWindow, to-from)); w.err == nil {
+		if b, w.err = w.log.readBytes(w.task, w.source, from, min(size, to-from)); w.err == nil {
 			w.write(b)
 		}
 	}

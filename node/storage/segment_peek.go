@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"iter"
 	"path"
@@ -53,7 +54,7 @@ func peekPosition(t *env.Task, dir string, base, offset int64) (position int64) 
 
 // peekSegment yields the batches of a segment from a position on. It returns false if the iteration was stopped.
 func peekSegment(t *env.Task, file string, position int64, yield func(record.Batch) bool) bool {
-	for size := peekBytes; ; {
+	for size := cmp.Or(t.Out().Knobs.PeekBytes, peekBytes); ; {
 		chunk, start := peek(t, file, position, size), position
 		for b, err := range record.Batches(chunk) {
 			if errors.Is(err, record.ErrTruncated) {

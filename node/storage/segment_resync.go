@@ -25,7 +25,7 @@ func (l *Log) findIntactBatch(t *env.Task, s *segment, at, to, offset, limit int
 		}
 	}
 	for at++; to-at >= record.HeaderSize; {
-		window, err := l.readBytes(t, s, at, min(scanWindow, to-at))
+		window, err := l.readBytes(t, s, at, min(scanBytes(t), to-at))
 		if err != nil || len(window) < record.HeaderSize {
 			return 0, 0, false, err
 		}

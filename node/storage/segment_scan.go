@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -76,11 +77,14 @@ func (l *Log) readInto(buffer []byte, t *env.Task, s *segment, at, size int64) (
 	return done.Data, nil
 }
 
+// scanBytes returns how many bytes a scan reads at a time.
+func scanBytes(t *env.Task) int64 { return cmp.Or(t.Out().Knobs.ScanBytes, scanWindow) }
+
 // eachHeader calls visit with the header of each batch between two positions, until it returns
 // false. Only the header's bytes of the Batch are valid. It skips damaged ranges.
 func (l *Log) eachHeader(t *env.Task, s *segment, at, to int64, visit func(b record.Batch, at int64) bool) error {
 	var window []byte
-	first, readSize := at, int64(firstWindow) // position of the window, size of the next one
+	first, readSize := at, min(firstWindow, scanBytes(t)) // position of the window, size of the next one
 	for {
 		if at = s.skipDamage(at); at >= to {
 			return nil
@@ -90,7 +94,7 @@ func (l *Log) eachHeader(t *env.Task, s *segment, at, to int64, visit func(b rec
 			if err != nil {
 				return err
 			}
-			window, first, readSize = data, at, min(2*readSize, scanWindow)
+			window, first, readSize = data, at, min(2*readSize, scanBytes(t))
 		}
 		head := record.Batch(window[at-first:])
 		if len(head) < record.HeaderSize {
@@ -136,7 +140,7 @@ func (l *Log) eachBatch(t *env.Task, s *segment, at, to int64, visit func(b reco
 			at, window = at+size, window[size:]
 			continue
 		}
-		data, err := l.readInto(buffer, t, s, at, min(max(scanWindow, size), to-at))
+		data, err := l.readInto(buffer, t, s, at, min(max(scanBytes(t), size), to-at))
 		if err != nil || int64(len(data)) < size {
 			return at, err
 		}

@@ -19,6 +19,7 @@ type Config struct {
 	RetryFor        time.Duration // add.partitions.to.txn.retry.backoff.max.ms
 	RecordVersion   int16         // of new records: 1 if transaction.version is at least 1, else 0
 	FirstEpoch      int16         // of a new producer id: 0, except in the simulator
+	Knobs           env.Knobs
 }
 
 // Cluster is what a Coordinator needs to know about the cluster.

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -79,7 +80,7 @@ func (c *Coordinator) HandleMessageResult(now env.Time, r *coordinator.MessageRe
 			if mutant.On("E12") { // KAFKA-9749: the marker is not sent again
 				return
 			}
-			c.timers.Set(markerTimer(m), now.Mono+markerRetryPause)
+			c.timers.Set(markerTimer(m), now.Mono+cmp.Or(c.config.Knobs.MarkerRetry, markerRetryPause))
 		}
 	})
 }

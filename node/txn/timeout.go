@@ -1,6 +1,9 @@
 package txn
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // startTimeout sets the time at which an ongoing transaction is aborted. The transaction may have begun on
 // another node, whose clock is ahead of this one.
@@ -30,7 +33,8 @@ type expiryTimer struct{}
 func (expiryTimer) fire(c *Coordinator) {
 	pause, limit := c.config.ExpirationCheck, c.now.Earliest()-c.config.Expiration.Milliseconds()
 	next := c.byUpdate.Front()
-	for range maxExpired {
+	most := cmp.Or(c.config.Knobs.ExpiredTransactions, maxExpired)
+	for range most {
 		if next == nil || next.Value.(*transaction).updated > limit {
 			break
 		}
@@ -41,7 +45,7 @@ func (expiryTimer) fire(c *Coordinator) {
 		c.records = append(c.records, tombstone(t.id))
 		c.forget(t)
 	}
-	if len(c.records) >= maxExpired {
+	if len(c.records) >= most {
 		pause, c.out.HasMore = 0, true
 	}
 	c.timers.Set(expiryTimer{}, c.now.Mono+pause)

@@ -72,6 +72,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
 	k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
+	k.drawKnobs(seed)
 	k.fitToDisaster()
 	if c == BitRot && k.Workload.HasGroups() { // their clients wait for the repair of a damaged batch
 		k.Cluster.ScrubInterval = 100 * time.Millisecond

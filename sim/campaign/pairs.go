@@ -33,6 +33,7 @@ func features() (all []feature) {
 	never := func(Params) string { return "" }
 	return append(all,
 		feature{"journal", func(k Params) bool { return k.Cluster.Journal.Bytes > 0 }, never},
+		feature{"knobs", func(k Params) bool { return len(k.KnobSimplifications()) > 0 }, never},
 		feature{"idle-logs", func(k Params) bool { return k.Cluster.IdleTimeout > 0 }, never},
 		feature{"log-dirs", func(k Params) bool { return k.Cluster.LogDirs > 1 }, logDirsConflict},
 		feature{"reassignments", func(k Params) bool { return k.Workload.Admin.ReassignEvery > 0 }, reassignmentConflict},

@@ -11,6 +11,7 @@ import (
 	"odradek/checker"
 	"odradek/faults"
 	"odradek/node/config"
+	"odradek/node/env"
 	"odradek/sim/cluster"
 	"odradek/sim/workload"
 	"odradek/sim/world"
@@ -31,6 +32,9 @@ type Params struct {
 	Small    bool            // see makeSmall; the checks in the quiet cluster are left out
 
 	SameDamage bool `json:",omitzero"` // all nodes lose the same files, see sameDamagePlan
+
+	Knobs         env.Knobs        `json:",omitzero"`  // constants of the nodes, see drawKnobs
+	SmallSettings map[string]int64 `json:",omitempty"` // by key; the cluster and the workloads override them
 }
 
 // LossLimits limits how much storage the nodes of a run may lose. The fields that name a node
@@ -72,7 +76,7 @@ func (k Params) Conditions() workload.Conditions {
 
 // Settings returns the configuration of the node with an index.
 func (k Params) Settings(node int) []config.Setting {
-	all := append(k.Cluster.Settings(node), k.Workload.Settings(k.Cluster)...)
+	all := slices.Concat(k.smallSettings(), k.Cluster.Settings(node), k.Workload.Settings(k.Cluster))
 	if k.Small && k.Workload.Retention == 0 { // the checks would only take time
 		all = slices.DeleteFunc(all, func(s config.Setting) bool { return s.Key == cluster.RetentionCheckKey })
 	}
@@ -123,6 +127,9 @@ func (k Params) check() error {
 		return errors.New("the workload needs Topics, Partitions and a Length")
 	case !slices.Contains([]Ending{"", EndByPowerCut, EndByCrash, EndByStop, EndOnFullDisks}, k.Ending):
 		return fmt.Errorf("there is no Ending %q", k.Ending)
+	}
+	if err := k.checkKnobs(); err != nil {
+		return err
 	}
 	_, _, err := config.Load(k.Settings(0), nil)
 	return err

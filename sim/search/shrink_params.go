@@ -40,6 +40,7 @@ func simplifications(k campaign.Params) []func(*campaign.Params) {
 	for _, set := range k.Workload.Simplifications() {
 		all = append(all, func(k *campaign.Params) { set(&k.Workload) })
 	}
+	all = append(all, k.KnobSimplifications()...)
 	if !k.Losses.AllowLoss() {
 		all = append(all, replicationSimplifications...)
 	}

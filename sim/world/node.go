@@ -144,7 +144,7 @@ func (n *Node) Start() {
 	n.w.runMachine(func() { machines = n.newMachines(Boot{Rand: seed, Incarnation: n.incarnation, Node: n.index}) })
 	for i, m := range machines {
 		b := &mailbox{process: p, index: i, machine: m, out: env.NewOutbox(i)}
-		b.drainFunc = b.drain
+		b.drainFunc, b.out.Knobs = b.drain, n.w.Knobs
 		p.mailboxes = append(p.mailboxes, b)
 	}
 	for _, b := range p.mailboxes {

@@ -21,6 +21,8 @@ type World struct {
 	NoSlowSyncs bool
 	// RestartDelay is the time until a node starts again after its process has ended by itself.
 	RestartDelay time.Duration
+	// Knobs replace constants in the processes that start from now on.
+	Knobs env.Knobs
 	// OnFault is called for each fault when it happens. It may be nil.
 	OnFault func(faults.Fault)
 	// AllowLoss reports whether a fault that loses storage may happen now; otherwise the fault
