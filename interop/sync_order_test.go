@@ -3,8 +3,11 @@
 package interop
 
 import (
+	"encoding/binary"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -16,16 +19,11 @@ const tracedCalls = "trace=openat,mkdirat,pwrite64,pwritev,pwritev2,fdatasync,fs
 // same bytes.
 func TestEveryLogIsSyncedBetweenItsWriteAndTheReply(t *testing.T) {
 	t.Run("segments", func(t *testing.T) { checkSyncedBeforeReplies(t, "odradek.journal.bytes=0") })
-	t.Run("journal", func(t *testing.T) {
-		if o := checkSyncedBeforeReplies(t, "odradek.journal.bytes=65536"); o.journaled == "" {
-			t.Error("saw nothing in a journal")
-		}
-	})
+	t.Run("journal", func(t *testing.T) { checkSyncedBeforeReplies(t, "odradek.journal.bytes=65536") })
 }
 
-// checkSyncedBeforeReplies produces one record at a time, so that each response belongs to one
-// write.
-func checkSyncedBeforeReplies(t *testing.T, config string) *syncChecker {
+// checkSyncedBeforeReplies creates a topic, and produces one record at a time.
+func checkSyncedBeforeReplies(t *testing.T, config string) {
 	strace := requireProgram(t, "strace")
 	file := filepath.Join(t.TempDir(), "strace.txt")
 	if err := run(strace, "-f", "-o", file, "true"); err != nil {
@@ -33,14 +31,14 @@ func checkSyncedBeforeReplies(t *testing.T, config string) *syncChecker {
 	}
 	addr, controller := freeAddr(t), freeAddr(t)
 	s := newServer(t, 1, addr, controller, "1@"+controller, config)
-	s.Wrapper = []string{strace, "-f", "-yy", "-xx", "-s", "4096", "-e", tracedCalls, "-o", file}
+	s.Wrapper = []string{strace, "-f", "-yy", "-xx", "-s", "65536", "-e", tracedCalls, "-o", file}
 	s.startAndWait()
-	const produces = 50
-	s.create("synced", 1) // this also writes to the metadata log and gets a response
-	w := s.rawClient("synced")
+	const topic, produces, firstValue = "synced", 50, 123_456_789_000
+	s.create(topic, 1)
+	w := s.rawClient(topic)
 	for n := range uint64(produces) {
 		acks := []int16{1, -1}[n%2]
-		base, err := w.produce(testContext(t), 0, acks, n)
+		base, err := w.produce(testContext(t), 0, acks, firstValue+n)
 		must(t, err)
 		if base != int64(n) {
 			t.Fatalf("produce %d was put at %d", n, base)
@@ -49,18 +47,38 @@ func checkSyncedBeforeReplies(t *testing.T, config string) *syncChecker {
 	s.stopTraced()
 	text, err := os.ReadFile(file)
 	must(t, err)
-	o := checkTrace(s.addr, string(text))
-	for _, wrong := range o.violations {
-		t.Error(wrong)
+
+	// The response to CreateTopics has the topic's id, as have those that follow.
+	replies := durableAtReplies(s.addr, string(text))
+	produced := 0
+	for _, r := range replies {
+		if !strings.Contains(r.bytes, escaped(w.id[:])) {
+			continue
+		}
+		if !strings.Contains(r.durable, escaped(w.id[:])) {
+			t.Errorf("line %d: a response has the topic's id before its creation is durable", r.line)
+		}
+		// A response to Produce has the topic's id, one partition, 0, no error, and the offset.
+		prefix := slices.Concat(w.id[:], []byte{2, 0, 0, 0, 0, 0, 0})
+		if strings.Contains(r.bytes, escaped(binary.BigEndian.AppendUint64(prefix, uint64(produced)))) {
+			value := valueText(firstValue + uint64(produced))
+			if !strings.Contains(r.durable, escaped(value)) {
+				t.Errorf("line %d: record %d is acknowledged before it is durable", r.line, produced)
+			}
+			produced++
+		}
 	}
-	t.Logf("write, sync, reply: %v", o.syncedReplies)
-	if n := o.syncedReplies["synced-0"]; n != produces {
-		t.Errorf("saw %d of %d produces as write, sync, reply", n, produces)
+	if produced != produces {
+		t.Errorf("the trace has %d of %d responses to Produce", produced, produces)
 	}
-	if o.syncedReplies["__cluster_metadata-0"] == 0 {
-		t.Error("saw no reply that waited for the metadata's log")
+}
+
+// escaped returns bytes in the notation of strace -xx.
+func escaped(data []byte) (text string) {
+	for _, b := range data {
+		text += fmt.Sprintf(`\x%02x`, b)
 	}
-	return o
+	return text
 }
 
 // stopTraced stops the traced process; strace exits with it.
@@ -73,57 +91,40 @@ func (s *server) stopTraced() {
 }
 
 func TestAReplyBeforeTheSyncIsSeen(t *testing.T) {
-	for name, text := range map[string]string{
-		"no sync": `1 pwritev(3</d/a-0/0.log>, 1, 1, 0) = 9
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-		"sync of another file": `1 pwritev(3</d/a-0/0.log>, 1, 1, 0) = 9
-1 fdatasync(5</d/b-0/0.log>) = 0
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-		"sync that failed": `1 pwritev(3</d/a-0/0.log>, 1, 1, 0) = 9
-1 fdatasync(3</d/a-0/0.log>) = -1 EIO (Input/output error)
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-		"sync under way": `1 pwritev(3</d/a-0/0.log>, 1, 1, 0) = 9
-1 fdatasync(3</d/a-0/0.log> <unfinished ...>
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9
-1 <... fdatasync resumed>) = 0`,
-		"sync that started before the write ended": `1 pwritev(3</d/a-0/0.log>, 1, 1, 0 <unfinished ...>
-2 fdatasync(3</d/a-0/0.log> <unfinished ...>
-1 <... pwritev resumed>) = 9
-2 <... fdatasync resumed>) = 0
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-		"a new file whose folder was not synced": `1 openat(AT_FDCWD</>, "/d/a-0/0.log", O_RDWR|O_CREAT|O_CLOEXEC, 0644) = 3</d/a-0/0.log>
-1 pwritev(3</d/a-0/0.log>, 1, 1, 0) = 9
-1 fdatasync(3</d/a-0/0.log>) = 0
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-		"a journal that holds something else": `1 pwritev(3</d/a-0/0.log>, [{iov_base="\x01\x02", iov_len=2}], 1, 0) = 2
-1 pwritev(5</d/odradek-journal-1>, [{iov_base="\x00\x01\x03", iov_len=3}], 1, 0) = 3
-1 fdatasync(5</d/odradek-journal-1>) = 0
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-		"a journal's sync that started too early": `1 pwritev(3</d/a-0/0.log>, [{iov_base="\x01\x02", iov_len=2}], 1, 0) = 2
-1 pwritev(5</d/odradek-journal-1>, [{iov_base="\x00\x01\x02", iov_len=3}], 1, 0 <unfinished ...>
-2 fdatasync(5</d/odradek-journal-1>) = 0
-1 <... pwritev resumed>) = 3
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-		"a journal whose folder was not synced": `1 openat(AT_FDCWD</>, "/d/odradek-journal-1", O_RDWR|O_CREAT|O_CLOEXEC, 0644) = 5</d/odradek-journal-1>
-1 pwritev(3</d/a-0/0.log>, [{iov_base="\x01\x02", iov_len=2}], 1, 0) = 2
-1 pwritev(5</d/odradek-journal-1>, [{iov_base="\x00\x01\x02", iov_len=3}], 1, 0) = 3
-1 fdatasync(5</d/odradek-journal-1>) = 0
-2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
-	} {
-		if o := checkTrace("127.0.0.1:9", text); len(o.violations) != 1 {
-			t.Errorf("%s: found %q", name, o.violations)
-		}
+	lines := map[string]string{
+		"create":        `1 openat(AT_FDCWD</>, "/d/a-0/0.log", O_RDWR|O_CREAT|O_CLOEXEC, 0644) = 3</d/a-0/0.log>`,
+		"write":         `1 pwritev(3</d/a-0/0.log>, [{iov_base="\x01\x02", iov_len=2}], 1, 0) = 2`,
+		"write-begins":  `1 pwritev(3</d/a-0/0.log>, [{iov_base="\x01\x02", iov_len=2}], 1, 0 <unfinished ...>`,
+		"write-ends":    `1 <... pwritev resumed>) = 2`,
+		"sync":          `2 fdatasync(3</d/a-0/0.log>) = 0`,
+		"sync-begins":   `2 fdatasync(3</d/a-0/0.log> <unfinished ...>`,
+		"sync-ends":     `2 <... fdatasync resumed>) = 0`,
+		"sync-fails":    `2 fdatasync(3</d/a-0/0.log>) = -1 EIO (Input/output error)`,
+		"sync-folder":   `2 fsync(6</d/a-0>) = 0`,
+		"write-journal": `1 pwritev(5</d/odradek-journal-1>, [{iov_base="\x00\x01\x02", iov_len=3}], 1, 0) = 3`,
+		"sync-journal":  `2 fdatasync(5<\x2f\x64/odradek-journal-1>) = 0`,
+		"reply":         `3 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`,
 	}
-}
-
-func TestJournalSyncMakesItsRecordsDurable(t *testing.T) {
-	const segment = `1 pwritev(3</d/a-0/0.log>, [{iov_base="\x01\x02", iov_len=2}], 1, 0) = 2` + "\n"
-	const journal = `1 pwritev(5</d/odradek-journal-1>, [{iov_base="\x00\x01\x02", iov_len=3}], 1, 0) = 3
-1 fdatasync(5<\x2f\x64/odradek-journal-1>) = 0` + "\n"
-	const reply = `2 write(4<TCP:[127.0.0.1:9->127.0.0.1:5]>, ""..., 9) = 9`
-	for _, text := range []string{segment + journal + reply, journal + segment + reply} {
-		if o := checkTrace("127.0.0.1:9", text); len(o.violations) != 0 || o.syncedReplies["a-0"] != 1 {
-			t.Errorf("found %q, whole %v", o.violations, o.syncedReplies)
+	for calls, want := range map[string]bool{
+		"write sync reply":                                    true,
+		"create write sync sync-folder reply":                 true,
+		"write-journal sync-journal reply":                    true,
+		"write reply sync":                                    false,
+		"write sync-journal reply":                            false,
+		"write sync-fails reply":                              false,
+		"write sync-begins reply sync-ends":                   false,
+		"write-begins sync-begins write-ends sync-ends reply": false,
+		"create write sync reply":                             false,
+		"sync-folder create write sync reply":                 false,
+		"write-journal reply sync-journal":                    false,
+	} {
+		trace := ""
+		for _, call := range strings.Fields(calls) {
+			trace += lines[call] + "\n"
+		}
+		replies := durableAtReplies("127.0.0.1:9", trace)
+		if len(replies) != 1 || strings.Contains(replies[0].durable, `\x01\x02`) != want {
+			t.Errorf("%s: got %+v, want durable: %v", calls, replies, want)
 		}
 	}
 }

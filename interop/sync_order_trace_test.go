@@ -4,7 +4,7 @@ package interop
 
 import (
 	"cmp"
-	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -48,36 +48,34 @@ func parseTrace(trace string) (all []systemCall) {
 	return all
 }
 
-// syncChecker tracks writes that are not synced yet, and checks them at each response.
+// syncChecker computes from a trace which bytes of logs and journals were durable at each response.
 type syncChecker struct {
-	reply            *regexp.Regexp // matches the socket of a client, in the format of strace -yy
-	steps            []step
-	pending          []unsynced
-	journalWrites    []unsynced      // to journals, not synced yet
-	journaled        string          // bytes in synced journals
-	unsyncedJournals map[string]bool // journals whose directory entry is not synced, so that a power failure may delete them
-	synced           map[string]bool
-	syncedReplies    map[string]int // number of responses that followed a write and its sync, by partition
-	violations       []string
+	reply   *regexp.Regexp // matches the socket of a client, in the format of strace -yy
+	steps   []step
+	writes  []write        // those that are not durable yet
+	created map[string]int // files whose directory entry is not synced, with the line at which they were created
+	durable string         // in the notation of strace
+	replies []tracedReply
 }
 
-// unsynced is a write, or the creation of a file in a directory. A sync that begins after end
-// covers it.
-type unsynced struct {
-	path  string
-	end   int
-	bytes string // in the notation of strace
+// tracedReply is a response to a client, and what was durable when it began. Both are in the notation of strace.
+type tracedReply struct {
+	line           int
+	bytes, durable string
+}
+
+// write is a write to a log or journal. A sync that begins after end covers it.
+type write struct {
+	path     string
+	end      int
+	bytes    string // in the notation of strace
+	isSynced bool
 }
 
 // step is an action to take at a line of the trace.
 type step struct {
 	at int
 	do func()
-}
-
-func newSyncChecker(addr string) *syncChecker {
-	return &syncChecker{reply: regexp.MustCompile(`^\d+<TCP:\[` + regexp.QuoteMeta(addr) + `->`),
-		unsyncedJournals: map[string]bool{}, synced: map[string]bool{}, syncedReplies: map[string]int{}}
 }
 
 // descriptorPath matches a file descriptor with its path, as strace -y prints it.
@@ -106,9 +104,12 @@ func bytesOf(args string) string {
 	return text
 }
 
-// checkTrace processes the beginnings and ends of all calls in order.
-func checkTrace(addr, trace string) *syncChecker {
-	o := newSyncChecker(addr)
+// durableAtReplies returns the responses to the clients of addr.
+func durableAtReplies(addr, trace string) []tracedReply {
+	o := syncChecker{
+		reply:   regexp.MustCompile(`^\d+<TCP:\[` + regexp.QuoteMeta(addr) + `->`),
+		created: map[string]int{},
+	}
 	for _, c := range parseTrace(trace) {
 		o.schedule(c)
 	}
@@ -116,96 +117,48 @@ func checkTrace(addr, trace string) *syncChecker {
 	for _, s := range o.steps {
 		s.do()
 	}
-	return o
+	return o.replies
 }
 
 func (o *syncChecker) at(at int, do func()) { o.steps = append(o.steps, step{at, do}) }
 
 // schedule registers the effects of a call: a write counts from its end, a sync covers writes
-// that ended before it started, and a response is checked when it begins.
+// that ended before it started, and a response counts when it begins.
 func (o *syncChecker) schedule(c systemCall) {
-	path, ok := pathOf(c.args), !strings.HasPrefix(c.result, "-1")
+	if strings.HasPrefix(c.result, "-1") {
+		return
+	}
+	path := pathOf(c.args)
 	switch c.name {
 	case "openat":
-		if ok && strings.Contains(c.args, "O_CREAT") {
-			o.at(c.end, func() { o.created(pathOf(c.result), c.end) })
+		if strings.Contains(c.args, "O_CREAT") {
+			o.at(c.end, func() { o.created[pathOf(c.result)] = c.end })
 		}
 	case "pwrite64", "pwritev", "pwritev2":
-		o.at(c.begin, func() { o.write(unsynced{path, c.end, bytesOf(c.args)}) })
+		if strings.HasSuffix(path, ".log") || strings.HasPrefix(filepath.Base(path), "odradek-journal-") {
+			o.at(c.end, func() { o.writes = append(o.writes, write{path: path, end: c.end, bytes: bytesOf(c.args)}) })
+		}
 	case "fdatasync", "fsync":
-		o.at(c.end, func() { o.sync(path, c, ok) })
+		o.at(c.end, func() { o.sync(path, c.begin) })
 	default:
 		if o.reply.MatchString(c.args) {
-			o.at(c.begin, func() { o.checkReply(c) })
+			o.at(c.begin, func() { o.replies = append(o.replies, tracedReply{c.begin + 1, bytesOf(c.args), o.durable}) })
 		}
 	}
 }
 
-func isLog(path string) bool { return strings.HasSuffix(path, ".log") }
-
-func isJournal(path string) bool {
-	return strings.HasPrefix(filepath.Base(path), "odradek-journal-")
-}
-
-func (o *syncChecker) created(path string, at int) {
-	switch {
-	case isLog(path):
-		o.pending = append(o.pending, unsynced{path: filepath.Dir(path), end: at})
-	case isJournal(path):
-		o.unsyncedJournals[path] = true
-	}
-}
-
-func (o *syncChecker) write(w unsynced) {
-	switch {
-	case isJournal(w.path):
-		o.journalWrites = append(o.journalWrites, w)
-	case !isLog(w.path):
-	case o.isJournaled(w):
-		o.synced[w.path] = true
-	default:
-		o.pending = append(o.pending, w)
-	}
-}
-
-// isJournaled reports whether a synced journal contains the bytes of a write. They include its
-// offset, so they are unique.
-func (o *syncChecker) isJournaled(w unsynced) bool {
-	return w.bytes != "" && strings.Contains(o.journaled, w.bytes)
-}
-
-func (o *syncChecker) sync(path string, c systemCall, ok bool) {
-	covered := func(w unsynced) bool { return ok && w.path == path && w.end < c.begin }
-	o.journalWrites = slices.DeleteFunc(o.journalWrites, func(w unsynced) bool {
-		if covered(w) && !o.unsyncedJournals[path] {
-			o.journaled += w.bytes + " "
-		}
-		return covered(w)
-	})
-	o.pending = slices.DeleteFunc(o.pending, func(w unsynced) bool {
-		if !covered(w) && !o.isJournaled(w) {
-			return false
-		}
-		o.synced[w.path] = true
-		return true
-	})
-	for journal := range o.unsyncedJournals {
-		if ok && filepath.Dir(journal) == path {
-			delete(o.unsyncedJournals, journal)
+// sync applies the sync of a file or directory. A write is durable when its file and the file's entry are synced.
+func (o *syncChecker) sync(path string, begin int) {
+	maps.DeleteFunc(o.created, func(file string, at int) bool { return filepath.Dir(file) == path && at < begin })
+	var pending []write
+	for _, w := range o.writes {
+		w.isSynced = w.isSynced || (w.path == path && w.end < begin)
+		_, isNew := o.created[w.path]
+		if w.isSynced && !isNew {
+			o.durable += w.bytes + " "
+		} else {
+			pending = append(pending, w)
 		}
 	}
-}
-
-// checkReply reports each write that is not synced when a response is sent. It also counts the response
-// for each partition that was synced since the previous one.
-func (o *syncChecker) checkReply(c systemCall) {
-	for _, w := range o.pending {
-		o.violations = append(o.violations, fmt.Sprintf("line %d: a reply while %s is not synced", c.begin+1, w.path))
-	}
-	for path := range o.synced {
-		if isLog(path) {
-			o.syncedReplies[filepath.Base(filepath.Dir(path))]++
-		}
-	}
-	clear(o.synced)
+	o.writes = pending
 }
