@@ -43,16 +43,15 @@ verify: verify-tests verify-seeds
 verify-tests: build
 	$(GO) test -vet=off -timeout 20m ./...
 
-# FOR=30s runs each range of seeds for at most this long.
 verify-seeds: build
 	@set -e; seeds() { \
 		echo "bin/odradek sim --seeds $$*"; \
-		bin/odradek sim --seeds "$$@" $(if $(FOR),--for $(FOR)); \
+		bin/odradek sim --seeds "$$@"; \
 	}; \
 	seeds 120..1200; \
 	seeds 0..200 --groups --journal; \
 	for campaign in $(CAMPAIGNS); do seeds 0..50 --campaign $$campaign; done
-	@[ -n "$(FOR)" ] || $(MAKE) --no-print-directory determinism
+	@$(MAKE) --no-print-directory determinism
 
 # Runs property tests and the simulator with new seeds for TIME. A failure is printed with the
 # command that repeats it.
@@ -93,6 +92,20 @@ vuln:
 
 race:
 	$(GO) test -race -timeout 2h ./...
+
+# Short samples of race, mutants and interop, for CI. Only node/host and what is built on it has goroutines.
+.PHONY: race-sample mutants-sample interop-sample
+race-sample:
+	$(GO) test -race -short -vet=off ./node/host/... ./kafkatest/...
+
+mutants-sample:
+	$(GO) test -tags mutants -vet=off ./node/partition ./node/txn ./node/coordinator -run 'Mutant|WhatIsWrong'
+	$(GO) build -tags mutants -o bin/odradek-mutants ./cmd/odradek
+	bin/odradek-mutants mutants --only A1,A8,B1,C2,D1,E1,F1,G2,H1,J11
+
+interop-sample:
+	$(GO) test -tags interop -vet=off -count=1 -timeout 15m -v ./interop \
+		-run 'TwentyKills|LossBehind|SyncedBetween|LastOfNReplicas|RollingRestartLoses|OpenTransactionSurvives'
 
 # Records the golden scripts with Apache Kafka 4.4.0 (needs Java and Maven Central).
 oracle:
