@@ -24,7 +24,7 @@ type mutantsCmd struct {
 
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
-	"J11", "J12", "J13", "J16", "J20", "J24",
+	"J10", "J11", "J12", "J13", "J15", "J16", "J20", "J24",
 	"W1", "W2", "H40", "H42",
 	"B6", "C2", "C4", "C8", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",
@@ -103,9 +103,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"F11", "simulated members get a new member id after they were fenced; a property test of node/group finds it"},
 	{"F12", "not found in 10,000 seeds: a group must be converted during a cooperative rebalance; a scripted test of node/group finds it"},
 	{"H7", "a step takes no simulated time, however long it is; a scripted test of node/group counts its work"},
-	{"J10", "simulated members have all permissions; a test of node/wire finds it"},
 	{"J14", "no simulated cluster has enough topics for the cache; a scripted test of sim/scenario finds it"},
-	{"J15", "no simulated client guesses the id of a session; a scripted test of sim/scenario finds it"},
 	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason}, {"J6", hostReason},
 	{"G3", "needs a voter whose committed records differ"},
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},

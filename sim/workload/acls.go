@@ -1,12 +1,8 @@
 package workload
 
 import (
-	"fmt"
-	"slices"
+	"strconv"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
 	"odradek/node/env"
@@ -14,200 +10,83 @@ import (
 	"odradek/sim/cluster"
 )
 
-// In a run with ACLs the nodes and the usual clients are super users. The admin client grants one new
-// principal after the other some permissions with one request, and revokes them with another. Probes use
-// these permissions all the time. Whatever the faults are, each of their connections must see
+// In a run with ACLs the nodes and the usual clients are super users. Other principals test two things:
 //
-//	none of the permissions --> all of them --> none of them
-//
-// or a part of that sequence. Without faults a revocation must take effect within aclDelay.
-
-// aclDelay is how long after its response a change of ACLs may take effect, if there are no faults.
-const aclDelay = time.Second
+//	acls_revocation.go  when a change of ACLs takes effect on connections that are in use
+//	acls_rounds.go      what random ACLs allow, through every API (acls_probes*.go). The expected responses come
+//	                    from a model of Kafka's authorizer (acls_model.go, acls_response.go)
 
 // aclParams are drawn for the ACLs of a run.
 type aclParams struct {
-	Interval time.Duration // between two changes, at most
+	Interval     time.Duration // between a grant and its revocation, at most; 0: there are no grants
+	Rounds       int           // with random ACLs, about
+	AllowIfNoACL bool          // allow.everyone.if.no.acl.found
+	LogAllowed   bool          // odradek.acl.log.allowed
 }
+
+// superUser is in super.users, beside the principal of the nodes.
+const superUser = "User:acl"
 
 func (aclParams) define() definition {
 	return definition{
-		help:     "ACLs that are granted and revoked",
+		help:     "ACLs that are granted, probed through every API, and revoked",
 		conflict: onlyWithAllMetadata,
 		draw:     drawACLs,
-		settings: aclSettings,
-		phases:   func(d *Driver) phases { return phases{start: func() { d.changeACLs(0) }} },
+		settings: func(k Params, c cluster.Params) []config.Setting {
+			return append(aclSettings(k, c), smallCoordinatorTopics(k, c)...)
+		},
+		phases: func(d *Driver) phases {
+			r := &aclRounds{Driver: d, topicIDs: map[string]env.UUID{}, produced: map[string]int64{}}
+			start := func() {
+				if d.params.ACLs.Interval > 0 {
+					d.changeACLs(0)
+				}
+				r.start()
+			}
+			return phases{setup: r.createTopics, start: start, check: r.check}
+		},
+		simplifications: func(Params) []func(*Params) {
+			return []func(*Params){
+				func(k *Params) { k.ACLs.Interval = 0 },
+				func(k *Params) { k.ACLs.LogAllowed = false },
+			}
+		},
 	}
 }
 
-// drawACLs adds ACLs to a fifth of the runs.
+// drawACLs adds ACLs to a fifth of the runs. Grants and the hostile client rely on being denied by default.
 func drawACLs(k *Params, seed uint64, _ Conditions, always bool) {
 	rng := env.RandStream(seed, 0, "ACLs")
-	if rng.IntN(5) == 0 || always {
-		k.ACLs.Interval = time.Duration(100+rng.IntN(500)) * time.Millisecond
-	}
-}
-
-func aclSettings(Params, cluster.Params) []config.Setting {
-	return []config.Setting{{Key: "authorizer.class.name", Value: config.StandardAuthorizer}, {Key: "super.users", Value: wire.Anonymous}}
-}
-
-// Topics that only probes request. They do not exist.
-var (
-	grantedTopics  = []string{"granted-a", "granted-b", "granted-c"}
-	forbiddenTopic = "forbidden-a" // one ACL allows it, and a wider one denies it
-)
-
-// grant is the permissions of one principal.
-type grant struct {
-	*Driver
-	principal string
-	revokedAt time.Duration // when the revocation was acknowledged; 0: it was not
-}
-
-// changeACLs makes and revokes the grants from the n-th on. No request is repeated, and a grant with an
-// unknown outcome is not revoked.
-func (d *Driver) changeACLs(n int) {
-	if d.stopped {
+	if rng.IntN(5) != 0 && !always {
 		return
 	}
-	later := func(do func()) { d.w.After(d.w.RandomDuration(d.params.ACLs.Interval/2, d.params.ACLs.Interval), do) }
-	next := func() { d.changeACLs(n + 1) }
-	g := &grant{Driver: d, principal: fmt.Sprintf("User:probe-%d", n)}
-	g.startProbe(0)
-	g.startProbe(2 * aclDelay)
-	d.admin.client.send(d.admin.randomNode(), g.creation(), false, func(resp kmsg.Response, err error) {
-		if err != nil || wire.ErrorCode(resp) != 0 {
-			later(next)
-			return
-		}
-		later(func() { g.revoke(next) })
-	})
-}
-
-// creation returns the request for the ACLs. Each proper part of them has another effect than all or none.
-func (g *grant) creation() kmsg.Request {
-	req := &kmsg.CreateACLsRequest{Version: 3}
-	add := func(permission kmsg.ACLPermissionType, pattern kmsg.ACLResourcePatternType, names ...string) {
-		for _, name := range names {
-			req.Creations = append(req.Creations, kmsg.CreateACLsRequestCreation{ResourceType: kmsg.ACLResourceTypeTopic, ResourceName: name,
-				ResourcePatternType: pattern, Principal: g.principal, Host: "*", Operation: kmsg.ACLOperationAll, PermissionType: permission})
-		}
+	k.ACLs = aclParams{Interval: time.Duration(100+rng.IntN(500)) * time.Millisecond, Rounds: 4 + rng.IntN(8)}
+	k.ACLs.LogAllowed = rng.IntN(8) == 0
+	if rng.IntN(4) == 0 && k.Hostile.Interval == 0 {
+		k.ACLs.Interval, k.ACLs.AllowIfNoACL = 0, true
 	}
-	add(kmsg.ACLPermissionTypeAllow, kmsg.ACLResourcePatternTypeLiteral, forbiddenTopic)
-	add(kmsg.ACLPermissionTypeAllow, kmsg.ACLResourcePatternTypeLiteral, grantedTopics...)
-	for _, t := range g.partitions {
-		add(kmsg.ACLPermissionTypeAllow, kmsg.ACLResourcePatternTypeLiteral, t.topic)
+}
+
+func aclSettings(k Params, _ cluster.Params) []config.Setting {
+	return []config.Setting{
+		{Key: "authorizer.class.name", Value: config.StandardAuthorizer},
+		{Key: "super.users", Value: wire.Anonymous + ";" + superUser},
+		{Key: "allow.everyone.if.no.acl.found", Value: strconv.FormatBool(k.ACLs.AllowIfNoACL)},
+		{Key: "odradek.acl.log.allowed", Value: strconv.FormatBool(k.ACLs.LogAllowed)},
 	}
-	add(kmsg.ACLPermissionTypeDeny, kmsg.ACLResourcePatternTypePrefixed, "forbidden-")
-	return req
 }
 
-func (g *grant) revoke(next func()) {
-	req := &kmsg.DeleteACLsRequest{Version: 3, Filters: []kmsg.DeleteACLsRequestFilter{{Principal: &g.principal, ResourceType: kmsg.ACLResourceTypeAny,
-		ResourcePatternType: kmsg.ACLResourcePatternTypeAny, Operation: kmsg.ACLOperationAny, PermissionType: kmsg.ACLPermissionTypeAny}}}
-	g.admin.client.send(g.admin.randomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err == nil && wire.ErrorCode(resp) == 0 {
-			g.revokedAt = g.w.Now()
-		}
-		next()
-	})
-}
-
-// aclProbe sends Metadata and Fetch requests in turn, until its one connection ends.
-type aclProbe struct {
-	*grant
-	conn       *nodeClient
-	fetch      *kmsg.FetchRequest // the next one in the session
-	partition  topicPartition
-	wasAllowed bool
-	denials    int // since it was allowed
-	until      time.Duration
-}
-
-// startProbe starts a probe whose fetches wait for a time.
-func (g *grant) startProbe(wait time.Duration) {
-	t := g.partitions[g.w.Rand.IntN(len(g.partitions))]
-	node, _, known := g.admin.client.leader(t)
-	if !known {
-		node = g.admin.randomNode()
+// smallCoordinatorTopics returns settings for the internal topics that only probes cause to be created.
+func smallCoordinatorTopics(k Params, c cluster.Params) (all []config.Setting) {
+	add := func(prefix string) {
+		all = append(all, cluster.Number(prefix+".num.partitions", 1))
+		all = append(all, cluster.Number(prefix+".replication.factor", int64(c.Replicas)))
 	}
-	p := &aclProbe{grant: g, conn: newNodeClient(g.w, g.nodes[node], "probe"), fetch: kmsg.NewPtrFetchRequest(), partition: t,
-		until: g.w.Now() + g.params.ACLs.Interval + 2*aclDelay}
-	p.conn.principal = g.principal
-	p.fetch.Version, p.fetch.SessionEpoch, p.fetch.MinBytes, p.fetch.MaxWaitMillis = 12, wire.FirstFetchEpoch, 1<<30, int32(wait.Milliseconds())
-	p.seek(g.knownEnds[t])
-	p.describe()
-}
-
-func (p *aclProbe) seek(offset int64) {
-	x := kmsg.NewFetchRequestTopicPartition()
-	x.Partition, x.FetchOffset, x.PartitionMaxBytes = p.partition.index, offset, 1
-	p.fetch.Topics = []kmsg.FetchRequestTopic{{Topic: p.partition.topic, Partitions: []kmsg.FetchRequestTopicPartition{x}}}
-}
-
-// send sends a request after a pause, unless the probe has seen enough.
-func (p *aclProbe) send(req kmsg.Request, done func(kmsg.Response)) {
-	if p.denials > 2 || p.w.Now() > p.until {
-		p.conn.close()
-		return
+	if !k.HasGroups() {
+		add("offsets.topic")
 	}
-	p.w.After(p.w.RandomDuration(time.Microsecond, 10*time.Millisecond), func() {
-		if p.conn.conn == nil && p.conn.lastID > 0 {
-			return
-		}
-		p.conn.send(req, false, func(resp kmsg.Response, err error) {
-			if err == nil {
-				done(resp)
-			}
-		})
-	})
-}
-
-func (p *aclProbe) describe() {
-	req := &kmsg.MetadataRequest{Version: 9, Topics: []kmsg.MetadataRequestTopic{{Topic: &forbiddenTopic}}}
-	for _, name := range grantedTopics {
-		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+	if !k.hasTransactions() {
+		add("transaction.state.log")
 	}
-	p.send(req, func(resp kmsg.Response) {
-		var allowed []string
-		for _, t := range resp.(*kmsg.MetadataResponse).Topics {
-			if t.ErrorCode != kerr.TopicAuthorizationFailed.Code {
-				allowed = append(allowed, *t.Topic)
-			}
-		}
-		if allowed != nil && !slices.Equal(allowed, grantedTopics) {
-			p.reportError("%s may describe %v, but was granted %v together", p.principal, allowed, grantedTopics)
-		}
-		p.observe("Metadata", allowed != nil)
-		p.send(p.fetch, p.fetched)
-	})
-}
-
-func (p *aclProbe) fetched(response kmsg.Response) {
-	resp := response.(*kmsg.FetchResponse)
-	if resp.ErrorCode != 0 || resp.SessionID == wire.NoFetchSession {
-		p.conn.close()
-		return
-	}
-	p.fetch.SessionID, p.fetch.SessionEpoch, p.fetch.Topics = resp.SessionID, p.fetch.SessionEpoch+1, nil
-	if len(resp.Topics) > 0 {
-		p.seek(max(resp.Topics[0].Partitions[0].HighWatermark, p.knownEnds[p.partition]))
-	}
-	p.observe("Fetch", wire.ErrorCode(resp) != kerr.TopicAuthorizationFailed.Code)
-	p.describe()
-}
-
-// observe checks whether a response may allow what it does.
-func (p *aclProbe) observe(api string, allowed bool) {
-	switch {
-	case allowed && p.denials > 0:
-		p.reportError("%s of %s was allowed after its connection had seen the revocation", api, p.principal)
-	case allowed && p.undisturbed() && p.revokedAt > 0 && p.w.Now() > p.revokedAt+aclDelay && (!p.stopped || !p.conditions.Restarts):
-		p.reportError("%s of %s was allowed %v after the revocation", api, p.principal, p.w.Now()-p.revokedAt)
-	case allowed:
-		p.wasAllowed = true
-	case p.wasAllowed:
-		p.denials++
-	}
+	return all
 }

@@ -33,7 +33,7 @@ type nodeClient struct {
 	pending map[int32]*pendingRequest
 	order   []int32 // correlation ids of pending requests, in the order of their responses
 
-	principal string // "": anonymous
+	from world.Origin
 }
 
 // pendingRequest is a request without a response.
@@ -44,7 +44,10 @@ type pendingRequest struct {
 
 // newNodeClient returns a client for one node. It connects with the first request.
 func newNodeClient(w *world.World, n *world.Node, name string) *nodeClient {
-	return &nodeClient{w: w, n: n, name: name, timeout: 10 * time.Second, pending: map[int32]*pendingRequest{}}
+	return &nodeClient{
+		w: w, n: n, name: name, timeout: 10 * time.Second, pending: map[int32]*pendingRequest{},
+		from: world.Origin{Host: "client", Listener: world.Plaintext},
+	}
 }
 
 // send sends a request and calls done exactly once, with the response or an error. noReply is
@@ -52,8 +55,7 @@ func newNodeClient(w *world.World, n *world.Node, name string) *nodeClient {
 func (c *nodeClient) send(req kmsg.Request, noReply bool, done func(kmsg.Response, error)) {
 	if c.conn == nil {
 		var conn *world.Conn
-		from := world.Origin{Host: "client", Principal: c.principal, Listener: world.Plaintext}
-		conn = c.w.DialAs(from, c.n, func(f []byte) { c.handleFrame(conn, f) }, func() { c.disconnected(conn, closeError(conn)) })
+		conn = c.w.DialAs(c.from, c.n, func(f []byte) { c.handleFrame(conn, f) }, func() { c.disconnected(conn, closeError(conn)) })
 		c.conn = conn
 	}
 	c.lastID++

@@ -75,7 +75,7 @@ func (d *Driver) changeQuotas(n int) {
 	}
 	q := &quotaRound{Driver: d, user: fmt.Sprintf("limited-%d", n), until: d.w.Now() + interval + 2*quotaDelay,
 		conn: newNodeClient(d.w, d.nodes[d.admin.randomNode()], "probe")}
-	q.conn.principal = "User:" + q.user
+	q.conn.from.Principal = "User:" + q.user
 	q.probe(0)
 	d.admin.client.send(d.admin.randomNode(), q.change(false), false, func(kmsg.Response, error) {
 		d.w.After(d.w.RandomDuration(interval/2, interval), func() { q.remove(func() { d.changeQuotas(n + 1) }) })

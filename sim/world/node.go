@@ -238,6 +238,7 @@ func (n *Node) TruncateLog(bit uint64) {
 // terminate ends the process: none of its pending work completes. The other sides of its
 // connections are notified, but after a power cut perhaps only much later.
 func (p *process) terminate(withoutPower bool) {
+	p.node.w.endedVersion = p.node.w.MetadataVersion()
 	p.dead = true
 	p.node.process = nil
 	p.node.incarnation++

@@ -77,6 +77,29 @@ func (w *World) NewestImage() (newest *meta.Image) {
 	return newest
 }
 
+// MetadataVersion returns the highest version of the metadata that any process has replayed, also one that has ended.
+func (w *World) MetadataVersion() int64 {
+	if im := w.NewestImage(); im != nil {
+		return max(im.Version(), w.endedVersion)
+	}
+	return w.endedVersion
+}
+
+// HasStaleController reports whether a node may decide requests without the metadata up to a version: it takes itself
+// for the active controller although it was deposed, or it has another log.
+func (w *World) HasStaleController(version int64) bool {
+	return slices.ContainsFunc(w.nodes, func(n *Node) bool {
+		if im := n.image(); im == nil || im.Version() >= version {
+			return n.HasOtherLog
+		}
+		c, ok := n.process.mailboxes[0].machine.(interface{ ActiveEpoch() (int32, bool) })
+		if ok {
+			_, ok = c.ActiveEpoch()
+		}
+		return ok
+	})
+}
+
 // LogSituation begins the names of situations that are log lines.
 const LogSituation = "logs "
 

@@ -61,6 +61,7 @@ type World struct {
 	crash        error // a panic of a machine, or a broken rule of package env
 	violation    error // what the Inspector found
 	logs         io.Writer
+	endedVersion int64 // MetadataVersion when the last process ended
 
 	healings int                     // number of calls of Heal; faults scheduled before the last one are cancelled
 	resets   map[int][]time.Duration // when connections are reset, by connection number
