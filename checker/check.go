@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -64,10 +65,13 @@ type partitionLog struct {
 // newCheckRun prepares a check: it finds the marks, indexes the sent records and the
 // transactions, and groups the operations by partition.
 func newCheckRun(h *History, o Options) *checkRun {
-	if o.KeepPerName == 0 {
-		o.KeepPerName = 20
+	o.KeepPerName = cmp.Or(o.KeepPerName, 20)
+	o.WindowSize = cmp.Or(o.WindowSize, 64)
+	o.WindowSeconds = cmp.Or(o.WindowSeconds, 10)
+	c := &checkRun{
+		history: h, opts: o, result: &Result{history: h, opts: o}, sent: h.indexSentRecords(),
+		finalRead: never, groupsCaughtUp: never,
 	}
-	c := &checkRun{history: h, opts: o, result: &Result{history: h, keepPerName: o.KeepPerName, allow: o.Allow}, sent: h.indexSentRecords(), finalRead: never, groupsCaughtUp: never}
 	for _, m := range h.marks {
 		if m.Kind == FinalRead {
 			c.finalRead = m.At

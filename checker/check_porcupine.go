@@ -1,12 +1,9 @@
 package checker
 
 import (
-	"bytes"
 	"time"
 
 	"github.com/anishathalye/porcupine"
-
-	"odradek/models"
 )
 
 // CheckWithPorcupine judges a history with Check, and in addition gives windows of it to
@@ -17,12 +14,6 @@ import (
 // not finish a window within Options.WindowSeconds. Stats.NotInWindows counts the operations
 // that no window contains.
 func CheckWithPorcupine(h *History, o Options) *Result {
-	if o.WindowSize == 0 {
-		o.WindowSize = 64
-	}
-	if o.WindowSeconds == 0 {
-		o.WindowSeconds = 10
-	}
 	c := newCheckRun(h, o)
 	for _, p := range c.logs {
 		p.sweep()
@@ -40,8 +31,12 @@ func CheckWithPorcupine(h *History, o Options) *Result {
 	return c.result
 }
 
-// maxPages limits how many of Porcupine's HTML pages a result keeps.
-const maxPages = 4
+// porcupineWindow is a part of a history that is small enough for Porcupine, with its specification.
+type porcupineWindow struct {
+	model porcupine.Model
+	ops   []porcupine.Operation
+	ids   []ID // of ops
+}
 
 // checkWithPorcupine gives every window of the partition to Porcupine, and compares the
 // verdicts.
@@ -49,8 +44,7 @@ func (p *partitionLog) checkWithPorcupine() {
 	w := newWindowBuilder(p)
 	illegal, decided := false, true
 	for w.next() {
-		model := models.Log(models.KnownPrefix{End: w.lengthBefore, Value: w.valueAt})
-		switch p.checkWindow(model, w) {
+		switch p.checkWindow(w) {
 		case porcupine.Illegal:
 			illegal = true
 		case porcupine.Unknown:
@@ -68,31 +62,18 @@ func (p *partitionLog) checkWithPorcupine() {
 
 // checkWindow returns Porcupine's verdict on the current window of w, and reports it unless it
 // is legal.
-func (p *partitionLog) checkWindow(model porcupine.Model, w *windowBuilder) porcupine.CheckResult {
+func (p *partitionLog) checkWindow(w *windowBuilder) porcupine.CheckResult {
 	if len(w.ops) == 0 {
 		return porcupine.Ok
 	}
 	p.result.Stats.Windows++
 	limit := time.Duration(p.opts.WindowSeconds) * time.Second
-	verdict := porcupine.CheckOperationsTimeout(model, w.ops, limit)
+	verdict := porcupine.CheckOperationsTimeout(w.model, w.ops, limit)
 	switch verdict {
 	case porcupine.Illegal:
 		p.report("porcupine-illegal", w.ids, "no order of these %d operations is possible after a log of %d records", len(w.ops), w.lengthBefore)
-		p.addPage(model, w, limit)
 	case porcupine.Unknown:
 		p.report("porcupine-unknown", w.ids, "no verdict within %v", limit)
 	}
 	return verdict
-}
-
-// addPage keeps Porcupine's picture of an illegal window for the report.
-func (p *partitionLog) addPage(model porcupine.Model, w *windowBuilder, limit time.Duration) {
-	if len(p.result.porcupinePages) == maxPages {
-		return
-	}
-	_, info := porcupine.CheckOperationsVerbose(model, w.ops, limit)
-	var html bytes.Buffer
-	if porcupine.Visualize(model, info, &html) == nil { // writing to a bytes.Buffer never fails
-		p.result.porcupinePages = append(p.result.porcupinePages, porcupinePage{p.tp, html.String()})
-	}
 }

@@ -1,8 +1,11 @@
 package checker
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/anishathalye/porcupine"
 )
 
 func TestCheckersThatDisagreeAreReported(t *testing.T) {
@@ -42,27 +45,24 @@ func TestWindowsAreBoundedAndCoverAlmostAll(t *testing.T) {
 	}
 }
 
-func TestTheReportShowsAnomaliesOperationsAndPorcupinesPage(t *testing.T) {
+func TestPorcupineViewsBeginWithTheWindowOfTheAnomaly(t *testing.T) {
 	h := testHistory{NewHistory()}
-	h.produce(1, 0, 1, 0, 10)
-	h.Mark(2, Crash, "node <2>")
-	h.fetch(2, 3, 4, 0, 0)
-	h.fetch(2, 5, 6, 0, 1, 10)
-	r := CheckWithPorcupine(h.History, Options{})
-	var page strings.Builder
-	if err := r.WriteReport(&page); err != nil {
-		t.Fatal(err)
+	for i := range int64(40) {
+		h.produce(700, 10*i, 10*i+1, i, Value(i))
 	}
-	for _, want := range []string{"stale-read", "that began after an acknowledgement", "reported the end 0", "blamed", "process 2", "crash node &lt;2&gt;",
-		"fetch from 0 -&gt; nothing, high watermark 0", "porcupine-illegal", "srcdoc=", "append([10])"} {
-		if !strings.Contains(page.String(), want) {
-			t.Errorf("the page lacks %q", want)
+	h.fetch(-3, 392, 393, 39, 40, 99)
+	for name, judge := range map[string]func(*History, Options) *Result{"sweep": Check, "both": CheckWithPorcupine} {
+		views, err := judge(h.History, Options{WindowSize: 8}).PorcupineViews(4)
+		if err != nil || len(views) != 1 {
+			t.Fatalf("%s: %d views, %v", name, len(views), err)
 		}
-	}
-	valid := Check(NewHistory(), Options{})
-	page.Reset()
-	if err := valid.WriteReport(&page); err != nil || !strings.Contains(page.String(), "valid: 0 operations") {
-		t.Errorf("the page of a valid history: %v\n%s", err, page.String())
+		v := views[0]
+		if v.Verdict != porcupine.Illegal || !slices.Contains(v.Ops, 40) || !strings.Contains(v.HTML, "39:99") {
+			t.Errorf("%s: %v, operations %v", name, v.Verdict, v.Ops)
+		}
+		if v.Processes[0] != -3 || strings.Contains(v.HTML, `"ClientId":700`) || strings.Contains(v.HTML, `"ClientId":-3`) {
+			t.Errorf("%s: the rows are not numbered from 0: %v", name, v.Processes)
+		}
 	}
 }
 

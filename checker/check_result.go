@@ -108,11 +108,12 @@ type Result struct {
 	Allowed   []AnomalyCount // anomalies found that Options.Allow lists
 	Stats     Stats
 
-	history        *History
-	keepPerName    int
-	allow          []string
-	porcupinePages []porcupinePage // diagrams of illegal windows, drawn by Porcupine
+	history *History
+	opts    Options
 }
+
+// History returns the history that was checked.
+func (r *Result) History() *History { return r.history }
 
 // Valid reports whether no anomaly was found, other than allowed ones.
 func (r *Result) Valid() bool { return len(r.Counts) == 0 }
@@ -128,9 +129,9 @@ func (r *Result) Count(name string) int {
 }
 
 func (r *Result) add(a Anomaly) {
-	if slices.Contains(r.allow, a.Name) {
+	if slices.Contains(r.opts.Allow, a.Name) {
 		increment(&r.Allowed, a.Name)
-	} else if increment(&r.Counts, a.Name) <= r.keepPerName {
+	} else if increment(&r.Counts, a.Name) <= r.opts.KeepPerName {
 		r.Anomalies = append(r.Anomalies, a)
 	}
 }

@@ -14,7 +14,7 @@
 //	        |
 //	        +--------> CheckWithPorcupine: the same, and in addition Porcupine
 //	                      |                for windows of logs and committed offsets
-//	                   Result ----> String, WriteReport
+//	                   Result ----> String, PorcupineViews; package report makes a page of it
 //
 // Where to start reading: History records operations (history.go, history_record.go), and Op describes
 // one (history_op.go). Check runs all checks (check.go). The heart of the sweep are the end claims

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"io"
 	"math"
 	"math/rand/v2"
 	"testing"
@@ -29,7 +28,7 @@ func TestAnyHistoryOfAGroupIsJudged(t *testing.T) {
 		if r.Count("checkers-disagree") > 0 {
 			t.Fatal(r)
 		}
-		if err := r.WriteReport(io.Discard); err != nil {
+		if _, err := r.PorcupineViews(2); err != nil {
 			t.Fatal(err)
 		}
 	})

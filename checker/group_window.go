@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"bytes"
 	"math"
 	"slices"
 	"time"
@@ -23,42 +22,45 @@ import (
 //
 // It checks the other checker of offsets: it reports only if the two disagree.
 func (p *groupPartition) checkWithPorcupine() {
-	var ops []ID
-	for _, ids := range [][]ID{p.commits, p.deletions, p.offsetFetches} {
-		ops = append(ops, ids...)
-	}
-	slices.SortStableFunc(ops, func(a, b ID) int { return compare(p.row(a).invoke, p.row(b).invoke) })
-	illegal, decided, from := false, true, int64(math.MinInt64)
-	for first := 0; first < len(ops); first += p.opts.WindowSize {
-		to := int64(math.MaxInt64)
-		if next := first + p.opts.WindowSize; next < len(ops) {
-			to = p.row(ops[next]).invoke
-		}
-		switch p.checkWindow(p.window(ops, from, to), first == 0) {
+	illegal, decided := false, true
+	windows := p.windows()
+	for _, w := range windows {
+		switch p.checkWindow(w) {
 		case porcupine.Illegal:
 			illegal = true
 		case porcupine.Unknown:
 			decided = false
 		}
-		from = to
 	}
 	switch {
 	case illegal && !p.illegal && !p.inconclusive:
 		p.report("checkers-disagree", p.tp, nil, "Porcupine found no linearization, but the sweep did")
-	case !illegal && p.illegal && decided && len(ops) <= p.opts.WindowSize && !p.opts.CoordinatorMayBeDeposed:
+	case !illegal && p.illegal && decided && len(windows) <= 1 && !p.opts.CoordinatorMayBeDeposed:
 		p.report("checkers-disagree", p.tp, nil, "Porcupine found a linearization, but the sweep did not")
 	}
 }
 
-// commitWindow is a window of operations on a committed offset.
-type commitWindow struct {
-	ops []porcupine.Operation
-	ids []ID
+// windows divides the operations on the committed offset into windows. The first one starts without a
+// committed offset.
+func (p *groupPartition) windows() (all []porcupineWindow) {
+	ops := slices.Concat(p.commits, p.deletions, p.offsetFetches)
+	slices.SortStableFunc(ops, func(a, b ID) int { return compare(p.row(a).invoke, p.row(b).invoke) })
+	from := int64(math.MinInt64)
+	for first := 0; first < len(ops); first += p.opts.WindowSize {
+		to := int64(math.MaxInt64)
+		if next := first + p.opts.WindowSize; next < len(ops) {
+			to = p.row(ops[next]).invoke
+		}
+		w := p.window(ops, from, to)
+		w.model = models.Committed(first == 0)
+		all = append(all, w)
+		from = to
+	}
+	return all
 }
 
 // window returns the operations of a window between two times.
-func (p *groupPartition) window(ops []ID, from, to int64) *commitWindow {
-	w := &commitWindow{}
+func (p *groupPartition) window(ops []ID, from, to int64) (w porcupineWindow) {
 	last := int64(math.MinInt64)
 	returned := map[models.OffsetAndMetadata]bool{}
 	for _, id := range ops {
@@ -103,23 +105,17 @@ func (p *groupPartition) positionOf(r *row) models.OffsetAndMetadata {
 	return models.OffsetAndMetadata{Offset: r.offset, Metadata: p.history.texts.values[r.metadata]}
 }
 
-// checkWindow returns Porcupine's verdict on a window, and reports it unless it is legal. The
-// first window of a history starts without a committed offset.
-func (p *groupPartition) checkWindow(w *commitWindow, isFirst bool) porcupine.CheckResult {
+// checkWindow returns Porcupine's verdict on a window, and reports it unless it is legal.
+func (p *groupPartition) checkWindow(w porcupineWindow) porcupine.CheckResult {
 	if len(w.ops) == 0 {
 		return porcupine.Ok
 	}
 	p.result.Stats.Windows++
 	limit := time.Duration(p.opts.WindowSeconds) * time.Second
-	model := models.Committed(isFirst)
-	verdict, info := porcupine.CheckOperationsVerbose(model, w.ops, limit)
+	verdict := porcupine.CheckOperationsTimeout(w.model, w.ops, limit)
 	switch verdict {
 	case porcupine.Illegal:
 		p.report("porcupine-illegal", p.tp, w.ids, "no order of these %d operations is possible for a committed offset", len(w.ops))
-		var html bytes.Buffer
-		if len(p.result.porcupinePages) < maxPages && porcupine.Visualize(model, info, &html) == nil { // writing to a bytes.Buffer never fails
-			p.result.porcupinePages = append(p.result.porcupinePages, porcupinePage{p.tp, html.String()})
-		}
 	case porcupine.Unknown:
 		p.report("porcupine-unknown", p.tp, w.ids, "no verdict within %v", limit)
 	}

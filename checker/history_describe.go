@@ -8,7 +8,13 @@ import (
 // Describe returns a description of an operation on one line.
 func (h *History) Describe(id ID) string {
 	op := h.Op(id)
-	text := fmt.Sprintf("[%d] process %d, %d..%d: %s -> %s", id, op.Process, op.Invoke, op.Return, h.requestText(&op), h.responseText(&op))
+	return fmt.Sprintf("[%d] process %d, %d..%d: %s", id, op.Process, op.Invoke, op.Return, h.Exchange(id))
+}
+
+// Exchange returns the request and the response of an operation on one line, with " -> " between them.
+func (h *History) Exchange(id ID) string {
+	op := h.Op(id)
+	text := h.requestText(&op) + " -> " + h.responseText(&op)
 	if op.Txn != 0 && op.Kind != TxnOp {
 		text += fmt.Sprintf(", in transaction %d", op.Txn)
 	}
@@ -100,6 +106,15 @@ func (h *History) valuesText(rs []Record) string {
 		b.WriteString(" " + h.valueText(r.Value))
 	}
 	return b.String()
+}
+
+// ValueTexts returns the values of some records as the clients know them: numbers, or strings in quotes.
+func (h *History) ValueTexts(rs []Record) []string {
+	texts := make([]string, len(rs))
+	for i, r := range rs {
+		texts[i] = h.valueText(r.Value)
+	}
+	return texts
 }
 
 // valueText returns a value as the client knows it.

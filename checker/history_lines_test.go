@@ -161,7 +161,7 @@ func FuzzReadLines(f *testing.F) {
 		if r.Count("checkers-disagree") > 0 {
 			t.Fatal(r)
 		}
-		if err := r.WriteReport(&bytes.Buffer{}); err != nil {
+		if _, err := r.PorcupineViews(2); err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -142,6 +142,9 @@ const (
 	// GroupsCaughtUp says that from this time on every group has all its partitions assigned,
 	// read to the end, and committed.
 	GroupsCaughtUp MarkKind = "groups-settled"
+
+	// WrongResponse says that a client got a response which is wrong in a way that operations do not show.
+	WrongResponse MarkKind = "wrong-response"
 )
 
 // Mark is an event that is not an operation, such as a crash. Reports show it beside the

@@ -21,7 +21,7 @@ import (
 //     unique only within their key.
 //   - An operation with several sends and polls is a transaction. All records that it polls from
 //     one key are one fetch.
-//   - Operations are ignored if their process is not a number (the nemesis), or if they neither
+//   - Operations whose process is not a number (the nemesis) become marks. Others are ignored if they neither
 //     send nor poll, such as :crash and :debug-topic-partitions.
 //   - After :assign and :subscribe a consumer keeps its position in the keys that it had before.
 //     While it is subscribed, and where a rebalance was logged, it may continue anywhere.
@@ -90,6 +90,7 @@ type jepsenOp struct {
 	value          edn.Value
 	rebalances     edn.Value
 	reason         string
+	action         string // the :f of an operation that is not among jepsenFunctions
 	toBeginning    bool
 	hasValue       bool
 	hasProcess     bool
@@ -103,8 +104,12 @@ func (j *jepsenReader) addForm(form edn.Value) error {
 	if form.Kind() != edn.Map {
 		return errNotAMap
 	}
-	if err := j.parse(form); err != nil || !j.op.isClient {
+	if err := j.parse(form); err != nil {
 		return err
+	}
+	if !j.op.isClient {
+		j.history.Mark(j.op.time, Fault, j.op.action)
+		return nil
 	}
 	if !j.hasOps {
 		j.hasOps, j.firstTime = true, j.op.time
@@ -137,6 +142,9 @@ func (j *jepsenReader) parse(form edn.Value) error {
 			op.kind = keywordAmong(value, jepsenTypes)
 		case "f":
 			op.function = keywordAmong(value, jepsenFunctions)
+			if op.function == "" && value.Kind() == edn.Keyword {
+				op.action = string(value.Text())
+			}
 		case "process":
 			op.hasProcess, op.isClient = true, value.Kind() == edn.Int
 			op.process = int32(value.Int())

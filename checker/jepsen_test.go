@@ -2,7 +2,6 @@ package checker
 
 import (
 	"bytes"
-	"io"
 	"os"
 	"strings"
 	"testing"
@@ -391,7 +390,7 @@ func FuzzReadJepsen(f *testing.F) {
 		if r.Count("checkers-disagree") > 0 {
 			t.Fatal(r)
 		}
-		if err := r.WriteReport(io.Discard); err != nil {
+		if _, err := r.PorcupineViews(2); err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -21,6 +21,7 @@ import (
 //	|--m--------------------    m      never observed: optional, or nowhere
 type windowBuilder struct {
 	*partitionLog
+	porcupineWindow // the current one
 	cuts            []int64
 	begin           int64      // start time of the current window
 	placedAppends   []endClaim // claims of all appends with a known offset
@@ -32,10 +33,8 @@ type windowBuilder struct {
 
 	lengthBefore int64 // least length of the log at the beginning of the window
 	lengthAfter  int64 // and at its end
-	ops          []porcupine.Operation
-	ids          []ID
-	notInWindows int  // number of operations that no window contains
-	isComplete   bool // the windows show Porcupine everything that the sweep uses
+	notInWindows int   // number of operations that no window contains
+	isComplete   bool  // the windows show Porcupine everything that the sweep uses
 }
 
 // maxOptionalAppends limits the appends in a window of which nothing is known, because each of
@@ -118,6 +117,7 @@ func (w *windowBuilder) next() bool {
 	end := w.cuts[0]
 	w.ops, w.ids = nil, nil
 	w.lengthBefore, w.lengthAfter = w.minLengthAt(w.begin), w.minLengthAt(end)
+	w.model = models.Log(models.KnownPrefix{End: w.lengthBefore, Value: w.valueAt})
 	w.addReads(end)
 	earlier := len(w.unplacedPending)
 	w.addAppends(end)

@@ -23,6 +23,15 @@ func (g Groups) Separate(a, b int) bool {
 	return in >= 0 && other >= 0 && in != other
 }
 
+// Sides returns the indexes of the nodes in all groups, and Clients if they are in one.
+func (g Groups) Sides() (sides []int) {
+	var w lineParser
+	for name := range strings.FieldsFuncSeq(string(g), func(r rune) bool { return r == ',' || r == '|' }) {
+		sides = append(sides, w.side(name))
+	}
+	return sides
+}
+
 // indexOf returns the number of the group that contains a; -1 if none does.
 func (g Groups) indexOf(a int) int {
 	return slices.IndexFunc(strings.Split(string(g), "|"), func(group string) bool {

@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
+	"strings"
 
 	"odradek/checker"
+	"odradek/checker/report"
 )
 
 // checkCmd checks a recorded history of client operations.
@@ -55,9 +58,8 @@ func (c *checkCmd) Run() error {
 	}
 	r := judge(h, o)
 	fmt.Println(r)
-	command := fmt.Sprintf("odradek check %s --format %s --options '%s'", c.History, c.Format, c.Options)
 	err = writeFile(c.Report, func(out io.Writer) error {
-		return r.WriteRunReport(out, checker.RunInfo{Command: command})
+		return report.Write(out, report.Run{Result: r, Command: c.command()})
 	})
 	if err != nil {
 		return exitError{exitUnreadableHistory, fmt.Sprintf("report: %v", err)}
@@ -66,6 +68,21 @@ func (c *checkCmd) Run() error {
 		return exitError{exitInvalidHistory, "the history is invalid"}
 	}
 	return nil
+}
+
+// command returns the command that repeats the check.
+func (c *checkCmd) command() string {
+	text := fmt.Sprintf("%s check %s", os.Args[0], shellQuote(c.History))
+	if c.Format != string(checker.AutoFormat) {
+		text += " --format " + c.Format
+	}
+	if c.Options != "" {
+		text += " --options " + shellQuote(c.Options)
+	}
+	if c.Porcupine {
+		text += " --porcupine"
+	}
+	return text
 }
 
 func (c *checkCmd) readHistory() (*checker.History, checker.Options, error) {
@@ -86,4 +103,14 @@ func (c *checkCmd) readHistory() (*checker.History, checker.Options, error) {
 		o, err = checker.ParseOptions(c.Options, o)
 	}
 	return h, o, err
+}
+
+var plainWord = regexp.MustCompile(`^[\w./=,:-]+$`)
+
+// shellQuote returns a text as one word of a shell command.
+func shellQuote(text string) string {
+	if plainWord.MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

@@ -64,7 +64,8 @@ func TestARecordedHistoryIsJudged(t *testing.T) {
 		if code != c.code || !strings.Contains(out, c.say) {
 			t.Errorf("%q: code %d, want %d with %q; it said\n%s", c.flags, code, c.code, c.say, out)
 		}
-		if wrote := strings.Contains(page, "</html>"); wrote != (c.code != exitUnreadableHistory) || c.code == exitInvalidHistory && !strings.Contains(page, "<h2>Details</h2>") {
+		verdict := map[int]string{0: "The history is valid", exitInvalidHistory: "The history is invalid"}[c.code]
+		if (page == "") != (verdict == "") || !strings.Contains(page, verdict) {
 			t.Errorf("%q: the page is %q", c.text, page)
 		}
 	}

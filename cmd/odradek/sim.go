@@ -32,7 +32,7 @@ type simCmd struct {
 	ShrinkRuns int  `group:"failure" help:"Make at most this many runs for --shrink." default:"1000"`
 	KeepGoing  bool `group:"failure" help:"Continue with the next seed instead of stopping."`
 
-	Report   string `group:"output" help:"Write an HTML page with the timeline of --seed, or of the first failure." placeholder:"FILE"`
+	Report   string `group:"output" help:"Write an HTML page about the first failure, or the last seed." placeholder:"FILE"`
 	JUnit    string `group:"output" name:"junit" help:"Write the result of each seed as JUnit XML." placeholder:"FILE"`
 	JSON     string `group:"output" help:"Write the result of each seed as JSON." placeholder:"FILE"`
 	History  string `group:"output" help:"Write the client operations of --seed, for odradek check." placeholder:"FILE"`

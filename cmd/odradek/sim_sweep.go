@@ -29,6 +29,8 @@ type sweep struct {
 	pairs    campaign.Pairs
 	storage  lossTally
 	outcome  sim.Outcome // of the first failure
+	last     sim.Verdict
+	lastSpec runSpec
 }
 
 // exitInterrupted is the exit code after Ctrl-C, as in a shell.
@@ -60,6 +62,7 @@ func (c *simCmd) runSeeds(spec runSpec) error {
 	err = s.run(ctx, seeds)
 	s.progress.clear()
 	s.printSummary()
+	err = errors.Join(err, s.writeLastReport())
 	err = errors.Join(err, writeFile(c.JUnit, s.results.writeJUnit), writeFile(c.JSON, s.results.writeJSON))
 	switch {
 	case err != nil:
@@ -117,6 +120,7 @@ func (s *sweep) add(v timedVerdict) error {
 	if c.Guided {
 		spec = spec.with(v.Verdict)
 	}
+	s.last, s.lastSpec = v.Verdict, spec
 	s.storage.add(v.Verdict)
 	s.results.add(v, spec)
 	s.pairs.Add(v.Params, v.FaultNames)
@@ -135,6 +139,14 @@ func (s *sweep) add(v timedVerdict) error {
 		s.outcome = v.Outcome
 	}
 	return c.show(v.Verdict, spec, wantsReport)
+}
+
+// writeLastReport writes the report page of the last seed, if a range of seeds had no failure to report.
+func (s *sweep) writeLastReport() error {
+	if s.flags.Seed != nil || s.outcome != sim.Passed || len(s.results.Runs) == 0 {
+		return nil
+	}
+	return writeRun(s.last, s.lastSpec, "", s.flags.Report)
 }
 
 func (s *sweep) printSummary() {

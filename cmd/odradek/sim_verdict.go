@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"odradek/faults"
 	"odradek/sim"
 	"odradek/sim/campaign"
-	"odradek/sim/diagram"
 	"odradek/sim/search"
 )
 
@@ -30,10 +28,10 @@ func (c *simCmd) show(v sim.Verdict, spec runSpec, wantsReport bool) error {
 	if isFailure(v) {
 		fmt.Println("repeat it with:", spec.command(v.Seed))
 	}
-	if err := writeFile(c.History, v.History.WriteLines); err != nil || !wantsReport {
-		return err
+	if !wantsReport {
+		return nil
 	}
-	return writeFile(c.Report, func(out io.Writer) error { return writeReport(out, v, spec) })
+	return writeRun(v, spec, c.History, c.Report)
 }
 
 func headline(v sim.Verdict) string {
@@ -140,16 +138,4 @@ func (c *simCmd) shrink(v sim.Verdict, spec runSpec) sim.Verdict {
 	}
 	fmt.Printf("shrunk in %s, from %s to %s\n", plural(runs, "run"), size(v), size(small))
 	return small
-}
-
-// writeReport writes the HTML report of a run. It repeats the run to record its timeline.
-func writeReport(out io.Writer, v sim.Verdict, spec runSpec) error {
-	var recorder diagram.Recorder
-	o := spec.with(v).options()
-	o.NewInspector, o.LogTo, o.TraceTo = recorder.WrapInspector(o.NewInspector), nil, nil
-	again := sim.Run(v.Seed, o)
-	if again.Hash != v.Hash {
-		return fmt.Errorf("the repeated run of seed %d has another trace hash: %016x", v.Seed, again.Hash)
-	}
-	return again.Result.WriteRunReport(out, recorder.Case(again, spec.command(v.Seed)))
 }

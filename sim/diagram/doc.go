@@ -1,10 +1,9 @@
-// Package diagram records a simulated run for the space-time diagram of a report
-// (checker.Diagram):
+// Package diagram records a simulated run for the timeline of its report page (package report):
 //
-//	every step -> Stepped: processes, leaders, high watermarks --+
-//	every frame -> RecordMessage: arrows                         +--> Diagram
-//	every fault -> RecordFault: bars and points -----------------+
+//	every step -> Stepped: processes, replicas, metadata --+
+//	every frame -> RecordMessage                           +--> report.Run
+//	every log line ----------------------------------------+
 //
-// A Recorder wraps the Inspector of a run and passes everything on to it. Recording does not
-// change the run.
+// The operations and the faults are in the history. A Recorder wraps the Inspector of a run and passes everything on
+// to it. Recording does not change the run.
 package diagram

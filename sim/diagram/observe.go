@@ -1,11 +1,10 @@
 package diagram
 
 import (
-	"fmt"
 	"slices"
 
 	"odradek/checker"
-	"odradek/faults"
+	"odradek/checker/report"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/replicas"
@@ -14,43 +13,41 @@ import (
 
 // node is the last known state of a node.
 type node struct {
-	lane     int
-	alive    bool
+	id       int32
+	isDown   bool
 	since    int64 // when its last process ended
-	replicas map[string]*replica
-	order    []string
+	replicas []*replica
 }
 
 // replica is the last known state of a replica on a node.
 type replica struct {
-	lane          int
-	row           string
-	isLeader      bool
-	epoch         int32
-	since         int64
-	highWatermark int64
-	shard         any   // the shard that has the replica
-	seenAt        int64 // when the shard last reported the replica
+	state  report.ReplicaState // without its time
+	shard  any                 // the shard that has the replica
+	seenIn uint64              // the step in which the shard last reported the replica
+}
+
+// epoch identifies a state of a partition's metadata.
+type epoch struct {
+	topic     env.UUID
+	partition int32
 }
 
 // Stepped records the state that a machine has changed in its last step.
 func (r *Recorder) Stepped(n *world.Node, m env.Machine) error {
 	x := r.node(n)
-	if !x.alive {
-		x.alive = true
-		if n.Incarnation() > 0 {
-			r.addSpan(checker.Span{Lane: x.lane, From: x.since, To: r.now(), Kind: checker.SpanDown, Label: "down", Text: "no process"})
-		}
+	if x.isDown {
+		x.isDown = false
+		r.run.Downtimes = append(r.run.Downtimes, report.Downtime{Node: x.id, From: x.since, To: r.now()})
 	}
 	switch m := m.(type) {
 	case interface{ Image() *meta.Image }:
-		r.image(m.Image())
+		r.recordImage(m.Image())
 	case interface {
 		Inspect(*replicas.State, func())
 	}:
 		var s replicas.State
-		m.Inspect(&s, func() { r.replica(x, m, &s) })
-		r.endRemoved(x, m)
+		m.Inspect(&s, func() { r.recordReplica(x, m, &s) })
+		r.closeReplicas(x, func(p *replica) bool { return p.shard == m && p.seenIn != r.w.Steps() })
 	}
 	if r.Inspector == nil {
 		return nil
@@ -58,98 +55,64 @@ func (r *Recorder) Stepped(n *world.Node, m env.Machine) error {
 	return r.Inspector.Stepped(n, m)
 }
 
-// ProcessEnded records the end of a node's process.
+// ProcessEnded records the end of a node's process, unless the end of the run is its cause.
 func (r *Recorder) ProcessEnded(n *world.Node) {
 	x := r.node(n)
-	x.alive, x.since = false, r.now()
-	for _, s := range x.roleSpans(x.since) {
-		r.addSpan(s)
+	if r.w.Recorder != nil && !x.isDown {
+		x.isDown, x.since = true, r.now()
+		r.closeReplicas(x, func(*replica) bool { return true })
 	}
-	x.replicas, x.order = map[string]*replica{}, nil
 	if r.Inspector != nil {
 		r.Inspector.ProcessEnded(n)
 	}
 }
 
-// addSpan adds a span to the diagram unless it is too short to be visible.
-func (r *Recorder) addSpan(s checker.Span) {
-	if isVisible(s.From, s.To) {
-		r.story.Spans = append(r.story.Spans, s)
-	}
-}
-
 func (r *Recorder) node(n *world.Node) *node {
 	for len(r.nodes) <= n.Index() {
-		r.nodes = append(r.nodes, &node{lane: lane(len(r.nodes)), replicas: map[string]*replica{}})
+		r.nodes = append(r.nodes, &node{id: report.NodeID(len(r.nodes))})
 	}
 	return r.nodes[n.Index()]
 }
 
-// replica records changes of a replica's role and high watermark.
-func (r *Recorder) replica(x *node, on any, s *replicas.State) {
+// recordReplica records the state of a replica if it has changed.
+func (r *Recorder) recordReplica(x *node, shard any, s *replicas.State) {
 	if !s.Loaded {
 		return
 	}
-	name := s.Name()
-	was := x.replicas[name]
-	if was == nil {
-		was = &replica{lane: x.lane, row: name, since: r.now(), isLeader: s.Leads, epoch: s.State.LeaderEpoch, highWatermark: checker.Unknown}
-		x.replicas[name], x.order = was, append(x.order, name)
+	state := report.ReplicaState{
+		TP: checker.TP{Topic: s.TopicName, Partition: s.Index}, Node: x.id, Role: report.Follower,
+		Epoch: s.State.LeaderEpoch, Start: s.Start, HighWatermark: s.HighWatermark, End: s.End,
 	}
-	was.shard, was.seenAt = on, r.now()
-	if was.isLeader != s.Leads || was.epoch != s.State.LeaderEpoch {
-		r.addSpan(was.roleSpan(r.now()))
-		was.isLeader, was.epoch, was.since = s.Leads, s.State.LeaderEpoch, r.now()
+	if s.Leads {
+		state.Role = report.Leader
 	}
-	if was.highWatermark != s.HighWatermark {
-		was.highWatermark = s.HighWatermark
-		r.story.Points = append(r.story.Points, checker.Point{Lane: x.lane, Row: name, At: r.now(), Kind: checker.PointHighWatermark,
-			Label: fmt.Sprint(s.HighWatermark), Text: fmt.Sprintf("high watermark %d", s.HighWatermark)})
+	i := slices.IndexFunc(x.replicas, func(p *replica) bool { return p.shard == shard && p.state.TP == state.TP })
+	if i < 0 {
+		i = len(x.replicas)
+		x.replicas = append(x.replicas, &replica{shard: shard})
+	}
+	p := x.replicas[i]
+	p.seenIn = r.w.Steps()
+	if p.state != state {
+		p.state = state
+		state.At = r.now()
+		r.run.Replicas = append(r.run.Replicas, state)
 	}
 }
 
-// endRemoved ends the role of each replica that a shard no longer has.
-func (r *Recorder) endRemoved(x *node, on any) {
-	x.order = slices.DeleteFunc(x.order, func(name string) bool {
-		was := x.replicas[name]
-		removed := was.shard == on && was.seenAt != r.now()
-		if removed {
-			r.addSpan(was.roleSpan(r.now()))
-			delete(x.replicas, name)
+// closeReplicas records the end of some replicas of a node, and forgets them.
+func (r *Recorder) closeReplicas(x *node, isClosed func(*replica) bool) {
+	for _, p := range x.replicas {
+		if isClosed(p) {
+			p.state.At, p.state.Role = r.now(), report.Closed
+			r.run.Replicas = append(r.run.Replicas, p.state)
 		}
-		return removed
-	})
-}
-
-// roleSpan returns the time from the last change of the replica's role until now.
-func (x *replica) roleSpan(now int64) checker.Span {
-	s := checker.Span{Lane: x.lane, Row: x.row, From: x.since, To: now, Kind: checker.SpanFollower, Label: fmt.Sprintf("follows, epoch %d", x.epoch)}
-	if x.isLeader {
-		s.Kind, s.Label = checker.SpanLeader, fmt.Sprintf("leads, epoch %d", x.epoch)
 	}
-	s.Text = x.row + " " + s.Label
-	return s
+	x.replicas = slices.DeleteFunc(x.replicas, isClosed)
 }
 
-// roleSpans returns the current roles of all replicas of a node until now.
-func (x *node) roleSpans(now int64) (spans []checker.Span) {
-	for _, name := range x.order {
-		spans = append(spans, x.replicas[name].roleSpan(now))
-	}
-	return spans
-}
-
-// openSpans returns the spans that are still open at the end of the run.
-func (x *node) openSpans(end int64) []checker.Span {
-	spans := x.roleSpans(end)
-	if !x.alive && isVisible(x.since, end) {
-		spans = append(spans, checker.Span{Lane: x.lane, From: x.since, To: end, Kind: checker.SpanDown, Label: "down", Text: "no process"})
-	}
-	return spans
-}
-
-// image records elections and changes of the ISR when a node has replayed new metadata.
-func (r *Recorder) image(im *meta.Image) {
+// recordImage records elections and changes of the ISR when a node has replayed new metadata.
+func (r *Recorder) recordImage(im *meta.Image) {
 	if im.Version() <= r.version {
 		return
 	}
@@ -157,28 +120,16 @@ func (r *Recorder) image(im *meta.Image) {
 	for t := range im.Topics() {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			r.partition(fmt.Sprintf("%s-%d", t.Name, p.Index), t.ID, p)
+			tp, current := checker.TP{Topic: t.Name, Partition: p.Index}, epoch{t.ID, p.PartitionEpoch}
+			if r.epochs[tp] == current {
+				continue
+			}
+			r.epochs[tp] = current
+			r.run.Partitions = append(r.run.Partitions, report.PartitionState{
+				At: r.now(), TP: tp, Leader: p.Leader, Epoch: p.LeaderEpoch, ISR: slices.Clone(p.ISR), ELR: slices.Clone(p.ELR),
+			})
 		}
 	}
-}
-
-// partition records a change of a partition's metadata.
-func (r *Recorder) partition(name string, topic env.UUID, p *meta.Partition) {
-	key := partition{topic, p.Index}
-	was := r.partitions[key]
-	if was.PartitionEpoch == p.PartitionEpoch && was.Replicas != nil {
-		return
-	}
-	r.partitions[key] = *p
-	x := checker.Point{Lane: lane(int(p.Leader) - 1), Row: name, At: r.now(), Kind: checker.PointChange,
-		Text: fmt.Sprintf("%s: leader %d, leader epoch %d, ISR %v, ELR %v", name, p.Leader, p.LeaderEpoch, p.ISR, p.ELR)}
-	if p.Leader < 0 {
-		x.Lane, x.Row = lane(faults.Clients), ""
-	}
-	if was.LeaderEpoch != p.LeaderEpoch {
-		x.Kind, x.Row, x.Label = checker.PointElected, "", fmt.Sprintf("%s epoch %d", name, p.LeaderEpoch)
-	}
-	r.story.Points = append(r.story.Points, x)
 }
 
 // The remaining methods of world.Inspector call the wrapped Inspector, if there is one.

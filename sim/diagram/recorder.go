@@ -2,12 +2,12 @@ package diagram
 
 import (
 	"fmt"
-	"time"
+	"slices"
+	"strings"
 
 	"odradek/checker"
+	"odradek/checker/report"
 	"odradek/faults"
-	"odradek/node/env"
-	"odradek/node/meta"
 	"odradek/node/wire"
 	"odradek/sim"
 	"odradek/sim/world"
@@ -17,28 +17,23 @@ import (
 type Recorder struct {
 	world.Inspector // the wrapped one; may be nil
 
-	w          *world.World
-	story      checker.Diagram
-	nodes      []*node
-	version    int64 // of the newest metadata recorded
-	partitions map[partition]meta.Partition
-}
-
-// partition identifies a partition.
-type partition struct {
-	topic env.UUID
-	index int32
+	w       *world.World
+	run     report.Run
+	nodes   []*node
+	version int64                // of the newest metadata recorded
+	epochs  map[checker.TP]epoch // of each partition in that metadata
 }
 
 // WrapInspector returns the value of sim.RunOptions.NewInspector for a run that is recorded.
-// inner is the value without recording; it may be nil.
+// inner is the value without recording; it may be nil. The Recorder replaces sim.RunOptions.LogTo.
 func (r *Recorder) WrapInspector(inner func(*world.World) world.Inspector) func(*world.World) world.Inspector {
 	return func(w *world.World) world.Inspector {
-		*r = Recorder{w: w, version: -1, partitions: map[partition]meta.Partition{}}
+		*r = Recorder{w: w, version: -1, epochs: map[checker.TP]epoch{}}
 		if inner != nil {
 			r.Inspector = inner(w)
 		}
 		w.Recorder = r
+		w.LogTo(logWriter{r})
 		return r
 	}
 }
@@ -46,88 +41,74 @@ func (r *Recorder) WrapInspector(inner func(*world.World) world.Inspector) func(
 // now returns the virtual time in nanoseconds.
 func (r *Recorder) now() int64 { return int64(r.w.Now()) }
 
-// lane returns the lane of a side in the diagram. The clients have the first lane.
-func lane(side int) int { return side + 1 }
+// logWriter records the lines of world.World.LogTo, which begin like "1.5s node 0: " or "1.5s node 0 stopped: ".
+type logWriter struct{ *Recorder }
 
-// RecordMessage adds an arrow for a message.
+func (w logWriter) Write(line []byte) (int, error) {
+	_, text, _ := strings.Cut(string(line), " node ")
+	var index int
+	if _, err := fmt.Sscanf(text, "%d", &index); err != nil {
+		return 0, fmt.Errorf("log line %q: %w", line, err)
+	}
+	_, text, _ = strings.Cut(strings.TrimSpace(text), " ")
+	w.run.Logs = append(w.run.Logs, report.LogLine{At: w.now(), Node: report.NodeID(index), Text: text})
+	return len(line), nil
+}
+
+// RecordMessage records a message with the name of its API.
 func (r *Recorder) RecordMessage(m world.Message) {
-	a := checker.Message{From: lane(m.From), To: lane(m.To), Sent: int64(m.Sent), Arrived: int64(m.Arrived)}
+	x := report.Message{
+		From: report.NodeID(m.From), To: report.NodeID(m.To), Sent: int64(m.Sent), Arrived: int64(m.Arrived),
+	}
 	switch {
 	case m.Arrived < 0:
-		a.Arrived, a.Text = checker.Unknown, "lost message"
+		x.Arrived, x.Text = checker.Unknown, "lost message"
 	case m.RequestKey >= 0:
-		a.Kind, a.Text = "answer", "response to "+wire.KeyName(int16(m.RequestKey))
+		x.Text = wire.KeyName(int16(m.RequestKey)) + " response"
 	case len(m.Frame) >= 2:
-		key := int16(m.Frame[0])<<8 | int16(m.Frame[1])
-		if a.Text = wire.KeyName(key); key == wire.Raft {
-			a.Kind = "raft"
-		}
+		x.Text = wire.KeyName(int16(m.Frame[0])<<8 | int16(m.Frame[1]))
 	}
-	r.story.Messages = append(r.story.Messages, a)
+	r.run.Messages = append(r.run.Messages, x)
 }
 
-// RecordFault adds a fault to the lanes that it affects.
-func (r *Recorder) RecordFault(f faults.Fault) {
-	for _, side := range affectedSides(f, len(r.w.Nodes())) {
-		text := f.Kind.String()
-		if f.Kind == faults.Partition {
-			text += " " + string(f.Groups)
-		}
-		if !f.Kind.HasEnd() {
-			r.story.Points = append(r.story.Points, checker.Point{Lane: lane(side), At: r.now(), Kind: checker.PointFault, Label: text, Text: f.String()})
-			continue
-		}
-		s := checker.Span{Lane: lane(side), From: r.now(), To: int64(f.Until), Kind: checker.SpanFault, Label: text, Text: f.String()}
-		if f.Kind == faults.Pause {
-			s.Kind, s.Label = checker.SpanPause, "paused"
-		}
-		r.story.Spans = append(r.story.Spans, s)
-	}
-}
+// RecordFault does nothing: the history has a mark for each fault.
+func (r *Recorder) RecordFault(faults.Fault) {}
 
-// affectedSides returns on whose lanes of the diagram a fault is shown: indexes of nodes, or
-// faults.Clients.
-func affectedSides(f faults.Fault, nodes int) []int {
+// Run returns the recorded run, whose verdict is v.
+func (r *Recorder) Run(v sim.Verdict) report.Run {
+	run := r.run
+	run.Result, run.Title = v.Result, fmt.Sprintf("Seed %d", v.Seed)
+	run.Failure, run.FailedAt = failureOf(v)
 	switch {
-	case f.Kind == faults.Reset:
-		return []int{faults.Clients} // a connection's number does not say to which node it belongs
-	case f.Kind == faults.Partition:
-		var all []int
-		for side := faults.Clients; side < nodes; side++ {
-			for other := faults.Clients; other < nodes; other++ {
-				if f.Groups.Separate(side, other) {
-					all = append(all, side)
-					break
-				}
-			}
-		}
-		return all
-	case f.Kind.OnLink():
-		return []int{f.On, f.To}
+	case v.Outcome != sim.Passed && v.OverBudget != "":
+		run.Expected = "more storage was lost than the guarantees allow: " + v.OverBudget
+	case v.Outcome == sim.Passed && !v.Result.Valid():
+		run.Expected = "files were damaged on purpose"
 	}
-	return []int{f.On}
-}
-
-// Case returns the recorded run for a report. v is its verdict, command repeats it.
-func (r *Recorder) Case(v sim.Verdict, command string) checker.RunInfo {
-	s := r.story
-	s.End, s.Lanes = int64(v.VirtualTime), []string{"clients"}
 	for i := range r.w.Nodes() {
-		name := fmt.Sprintf("node %d (id %d)", i, i+1)
+		role := "broker"
 		if i >= v.Params.Cluster.Brokers {
-			name += ", controller"
+			role = "controller"
 		}
-		s.Lanes = append(s.Lanes, name)
+		run.Nodes = append(run.Nodes, report.Node{ID: report.NodeID(i), Note: fmt.Sprintf("%s; %d in plans", role, i)})
 	}
-	for _, n := range r.nodes {
-		s.Spans = append(s.Spans, n.openSpans(s.End)...)
+	for _, x := range r.nodes {
+		if x.isDown {
+			run.Downtimes = append(run.Downtimes, report.Downtime{Node: x.id, From: x.since, To: int64(v.VirtualTime)})
+		}
 	}
-	c := checker.RunInfo{Title: fmt.Sprintf("Seed %d: %v", v.Seed, v.Outcome), Reason: v.Reason, Command: command, Diagram: &s}
-	for _, f := range v.Plan {
-		c.Faults = append(c.Faults, f.String())
-	}
-	return c
+	return run
 }
 
-// isVisible reports whether a span is long enough for the diagram.
-func isVisible(from, to int64) bool { return to-from > int64(time.Microsecond) }
+// failureOf returns the reason and the time of a failure, unless the anomalies of the history are its reason.
+func failureOf(v sim.Verdict) (reason string, at int64) {
+	if v.Outcome == sim.Passed || v.Reason == v.Result.String() {
+		return "", 0
+	}
+	marks := v.History.Marks()
+	first := slices.IndexFunc(marks, func(m checker.Mark) bool { return m.Kind == checker.WrongResponse })
+	if first >= 0 && v.Outcome == sim.Violation && !v.FoundInside {
+		return v.Reason, marks[first].At
+	}
+	return v.Reason, int64(v.VirtualTime)
+}

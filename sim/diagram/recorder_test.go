@@ -1,10 +1,11 @@
 package diagram_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
-	"odradek/checker"
+	"odradek/checker/report"
 	"odradek/faults"
 	"odradek/sim"
 	"odradek/sim/campaign"
@@ -42,36 +43,31 @@ func TestARecordedRunIsTheSameRun(t *testing.T) {
 	}
 }
 
-func TestStoryDescribesTheRun(t *testing.T) {
+func TestARecordingHasTheStateOfEveryNode(t *testing.T) {
 	seed, o := cluster(t)
 	var rec diagram.Recorder
 	o.NewInspector = rec.WrapInspector(nil)
 	v := sim.Run(seed, o)
-	c := rec.Case(v, "odradek sim")
-	s := c.Diagram
-	if len(s.Lanes) != v.Params.Cluster.Brokers+1 || s.End != int64(v.VirtualTime) || len(c.Faults) != 4 {
-		t.Errorf("%v, %d, %v", s.Lanes, s.End, c.Faults)
+	run := rec.Run(v)
+	if len(run.Nodes) != v.Params.Cluster.Brokers || run.Failure != "" || len(run.Partitions) == 0 {
+		t.Errorf("nodes %v, failure %q, %d states of partitions", run.Nodes, run.Failure, len(run.Partitions))
 	}
-	kinds := map[string]int{}
-	for _, x := range s.Spans {
-		kinds[x.Kind]++
-		if x.From > x.To || x.Lane < 0 || x.Lane >= len(s.Lanes) {
-			t.Errorf("%+v", x)
+	isTheCrash := func(x report.Downtime) bool { return x.Node == 2 && (x.To-x.From)/1e6 == 300 }
+	if !slices.ContainsFunc(run.Downtimes, isTheCrash) {
+		t.Errorf("downtimes: %v", run.Downtimes)
+	}
+	for _, role := range []report.Role{report.Leader, report.Follower, report.Closed} {
+		if !slices.ContainsFunc(run.Replicas, func(s report.ReplicaState) bool { return s.Role == role && s.End > 0 }) {
+			t.Errorf("no replica with records is %s", role)
 		}
 	}
-	for _, p := range s.Points {
-		kinds[p.Kind]++
-	}
-	for _, a := range s.Messages {
-		kinds[a.Kind]++
-		if a.Arrived != checker.Unknown && a.Arrived < a.Sent || strings.Contains(a.Text, "Unknown") {
-			t.Errorf("%+v", a)
+	for _, text := range []string{"Produce", "Produce response"} {
+		if !slices.ContainsFunc(run.Messages, func(m report.Message) bool { return m.Text == text }) {
+			t.Errorf("no message %q", text)
 		}
 	}
-	for _, kind := range []string{checker.SpanDown, checker.SpanPause, checker.SpanFault, checker.SpanLeader, checker.SpanFollower,
-		checker.PointFault, checker.PointElected, checker.PointHighWatermark, "", "answer", "raft"} {
-		if kinds[kind] == 0 {
-			t.Errorf("nothing of the kind %q", kind)
-		}
+	isElection := func(l report.LogLine) bool { return strings.HasPrefix(l.Text, "this node is the active controller") }
+	if !slices.ContainsFunc(run.Logs, isElection) {
+		t.Errorf("log lines: %v", run.Logs)
 	}
 }

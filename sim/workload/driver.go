@@ -87,7 +87,9 @@ func (d *Driver) noteEnd(t topicPartition, end int64) { d.knownEnds[t] = max(d.k
 // reportError records a response that a correct broker cannot give, if the history of records
 // and offsets does not show the error.
 func (d *Driver) reportError(format string, args ...any) {
-	d.clientErrors = append(d.clientErrors, fmt.Sprintf(format, args...))
+	text := fmt.Sprintf(format, args...)
+	d.clientErrors = append(d.clientErrors, text)
+	d.history.Mark(d.now(), checker.WrongResponse, text)
 }
 
 // now returns the virtual time for the history, in nanoseconds.

@@ -11,7 +11,7 @@ func (r *Result) String() string {
 	var b strings.Builder
 	b.WriteString(r.headline())
 	for _, a := range r.Anomalies {
-		fmt.Fprintf(&b, "\n  %s%s: %s", a.Name, a.location(), a.Detail)
+		fmt.Fprintf(&b, "\n  %s%s: %s", a.Name, textIf(a.Location() != "", " ")+a.Location(), a.Detail)
 		for _, id := range a.Ops {
 			fmt.Fprintf(&b, "\n    %s", r.history.Describe(id))
 		}
@@ -44,13 +44,10 @@ func countsText(counts []AnomalyCount) string {
 	return strings.Join(names, ", ")
 }
 
-// location returns the topic or partition of the anomaly with a space before it, or "".
-func (a *Anomaly) location() string {
-	switch {
-	case a.TP == TP{}:
-		return ""
-	case a.TP.Partition < 0:
-		return " " + a.TP.Topic
+// Location returns the topic or partition of the anomaly, or "".
+func (a *Anomaly) Location() string {
+	if a.TP == (TP{}) || a.TP.Partition < 0 {
+		return a.TP.Topic
 	}
-	return fmt.Sprintf(" %s-%d", a.TP.Topic, a.TP.Partition)
+	return a.TP.String()
 }
