@@ -84,20 +84,11 @@ func (c *Controller) fullDirs() (full meta.FullDirs) {
 	return full
 }
 
-// checkDiskSpaces checks the free space of all log directories.
+// checkDiskSpaces checks the free space of all log directories. The first check is made when the shards start:
+// records must not use up the space for a missing reserve file.
 func (c *Controller) checkDiskSpaces() {
 	for _, x := range c.diskSpaces {
 		x.check()
-	}
-}
-
-// checkDisksWithoutReserve is called when the shards start. The disks of a broker that has run before were full if
-// they have no reserve file. Records would use up its space before the first periodic check.
-func (c *Controller) checkDisksWithoutReserve() {
-	for _, x := range c.diskSpaces {
-		if !x.reserved && !c.storageMark().IsZero() {
-			x.check()
-		}
 	}
 }
 

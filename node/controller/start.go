@@ -402,7 +402,7 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 	c.publishSecurity()
 	c.clock.start()
 	c.broadcast(Change{Startup: startup})
-	c.checkDisksWithoutReserve()
+	c.checkDiskSpaces()
 	c.reportOfflineDirs()
 	for _, f := range slices.Clone(c.oldJournals) {
 		f.startReplays()
