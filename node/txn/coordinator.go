@@ -125,10 +125,10 @@ func (c *Coordinator) respond(to coordinator.Token, resp kmsg.Response) {
 // NextTimer returns the time for the next call of HandleTimer; false: none.
 func (c *Coordinator) NextTimer() (at time.Duration, any bool) { return c.timers.Next() }
 
-// HandleTimer runs the timers that are due.
+// HandleTimer runs the timers that are due, until one leaves work for the next step.
 func (c *Coordinator) HandleTimer(now env.Time, out *coordinator.Outcome) {
 	c.step(now, out, func() {
-		for {
+		for !out.HasMore {
 			t, due := c.timers.Pop(now.Mono)
 			if !due {
 				return

@@ -32,20 +32,17 @@ type expiryTimer struct{}
 
 func (expiryTimer) fire(c *Coordinator) {
 	pause, limit := c.config.ExpirationCheck, c.now.Earliest()-c.config.Expiration.Milliseconds()
-	next := c.byUpdate.Front()
-	most := cmp.Or(c.config.Knobs.ExpiredTransactions, maxExpired)
-	for range most {
-		if next == nil || next.Value.(*transaction).updated > limit {
-			break
-		}
+	next, room := c.byUpdate.Front(), cmp.Or(c.config.Knobs.ExpiredTransactions, maxExpired)
+	for room > 0 && next != nil && next.Value.(*transaction).updated <= limit {
 		t := next.Value.(*transaction)
-		if next = next.Next(); t.isEnding() || t.state == stateOngoing {
-			continue
+		next = next.Next()
+		if !t.isEnding() && t.state != stateOngoing {
+			c.records = append(c.records, tombstone(t.id))
+			c.forget(t)
+			room--
 		}
-		c.records = append(c.records, tombstone(t.id))
-		c.forget(t)
 	}
-	if len(c.records) >= most {
+	if room == 0 {
 		pause, c.out.HasMore = 0, true
 	}
 	c.timers.Set(expiryTimer{}, c.now.Mono+pause)
