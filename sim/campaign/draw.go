@@ -72,6 +72,9 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
 	k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
+	if k.Workload.IsLong() && k.Cluster.Brokers > 1 { // the default; idle followers then cost little
+		k.Cluster.MaxFetchWait = 500 * time.Millisecond
+	}
 	k.drawKnobs(seed)
 	k.fitToDisaster()
 	if c == BitRot && k.Workload.HasGroups() { // their clients wait for the repair of a damaged batch

@@ -69,8 +69,10 @@ const (
 func (k Params) Conditions() workload.Conditions {
 	return workload.Conditions{
 		Cluster: k.Cluster, Small: k.Small, LosesStorage: k.Losses.AllowLoss(), LosesMetadata: k.losesMetadata(),
-		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot, Restarts: k.Ending != "",
-		LosesQuorum: k.Disaster.Times > 0,
+		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot,
+		LosesQuorum: k.Disaster.Times > 0, Restarts: k.Ending != "" || k.Workload.IsLong(),
+		KeepsRecords:    k.Losses.AllowLoss() || k.SameDamage,
+		HasLatentDamage: k.Losses.DamagedFiles || k.SameDamage || k.Campaign == BitRot,
 	}
 }
 
@@ -86,7 +88,7 @@ func (k Params) Settings(node int) []config.Setting {
 	if k.Losses.DamagedFiles || (k.Losses.AllowLoss() && k.Workload.HasGroups()) { // T2 for committed offsets
 		all = append(all, cluster.Number("min.insync.replicas", int64(k.Cluster.MinISR)))
 	}
-	return all
+	return k.Workload.WithDefaultPeriods(all)
 }
 
 // String returns the parameters as JSON on one line.
@@ -127,6 +129,9 @@ func (k Params) check() error {
 		return errors.New("the workload needs Topics, Partitions and a Length")
 	case !slices.Contains([]Ending{"", EndByPowerCut, EndByCrash, EndByStop, EndOnFullDisks}, k.Ending):
 		return fmt.Errorf("there is no Ending %q", k.Ending)
+	}
+	if _, err := w.RoundFaults(); err != nil {
+		return err
 	}
 	if err := k.checkKnobs(); err != nil {
 		return err

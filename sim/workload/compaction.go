@@ -59,6 +59,14 @@ func (d *Driver) startKeyClients() {
 	(&keyReader{Driver: d, client: d.newClient("key-reader"), pause: retryAfter}).readUntilStopped()
 }
 
+// resumeKeyWriters lets the writers continue, each in a new session.
+func (d *Driver) resumeKeyWriters() {
+	for _, p := range d.table.writers {
+		p.isIdle = false
+		p.start()
+	}
+}
+
 // keyWritersIdle reports whether all writes to the compacted topic have a result.
 func (d *Driver) keyWritersIdle() bool {
 	return !slices.ContainsFunc(d.table.writers, func(p *keyWriter) bool { return !p.isIdle })

@@ -43,6 +43,7 @@ func (compactionParams) define() definition {
 			return phases{
 				setup: d.createCompactedTopic, start: d.startKeyClients, isIdle: d.keyWritersIdle,
 				pending: func() string { return "a write to the compacted topic has no result" },
+				resume:  d.resumeKeyWriters,
 				check: func() error {
 					return errorUnless(d.checkKeys(),
 						"the compacted topic could not be read to its end, or was not compacted")

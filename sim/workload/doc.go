@@ -11,6 +11,7 @@
 //
 //	admin       deletes records, changes topics, reassigns partitions
 //	log         producers and consumers
+//	long        days of virtual time, with the default limits of retention and expiry
 //	expiry      producer ids, offsets and records that expire
 //	group       consumer groups of both protocols
 //	txn         transactions

@@ -49,6 +49,8 @@ type Driver struct {
 // NewDriver returns a Driver for a world that has its nodes. plan has the faults of the run; the caller
 // schedules them.
 func NewDriver(w *world.World, k Params, c Conditions, plan faults.Plan) *Driver {
+	later, _ := k.RoundFaults() // the round with the error reports it
+	plan = slices.Concat(plan, later)
 	return &Driver{
 		w: w, nodes: w.Nodes()[:c.Cluster.Brokers], params: k, conditions: c, plan: plan, history: checker.NewHistory(),
 		values: &values{}, producerIDs: map[int64]string{}, knownEnds: map[topicPartition]int64{},
@@ -125,9 +127,9 @@ func (d *Driver) randomVersion(req kmsg.Request, low int16) int16 {
 }
 
 // undisturbed reports whether no leader can change during the workload, because there are
-// neither faults nor reassignments.
+// no faults, reassignments or gaps.
 func (d *Driver) undisturbed() bool {
-	return len(d.plan) == 0 && !d.conditions.LosesQuorum && d.params.Admin.ReassignEvery == 0
+	return len(d.plan) == 0 && !d.conditions.LosesQuorum && d.params.Admin.ReassignEvery == 0 && !d.params.IsLong()
 }
 
 // randomPartitions returns a random choice of partitions, at least one.

@@ -25,6 +25,7 @@ func (d *Driver) Check() *checker.Result {
 func (d *Driver) checkerOptions() checker.Options {
 	k := d.params
 	o := checker.Options{Retention: k.Retention > 0, RetentionBytes: k.Expiry.LogBytes, OffsetsExpire: k.Expiry.Offsets > 0}
+	o.OffsetsExpire = o.OffsetsExpire || k.lastsFor(defaultRetention) || (k.IsLong() && !d.hasExactClocks())
 	if len(d.nodes) > 1 {
 		o.CoordinatorMayBeDeposed = true
 		o.AcksOneMayBeLost, o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, true, math.MaxInt64/2

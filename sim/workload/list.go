@@ -17,6 +17,7 @@ import (
 type List struct {
 	Admin        AdminParams
 	Log          LogParams
+	Long         longParams       `json:",omitzero"`
 	Expiry       expiryParams     `json:",omitzero"`
 	Groups       groupsParams     `json:",omitzero"`
 	Transactions txnParams        `json:",omitzero"`

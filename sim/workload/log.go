@@ -133,6 +133,7 @@ func (d *Driver) resumeProducers() {
 	for _, p := range d.producers {
 		for _, f := range p.partitions {
 			f.idleUntil, f.resumed = 0, true
+			f.acked = f.acked && !p.mayHaveExpired(f)
 		}
 		p.start()
 	}

@@ -65,6 +65,7 @@ type partitionQueue struct {
 	node         int           // index of the node to which the batches in flight were sent
 	retrying     bool          // no batch is sent until all in flight are answered; then the first one is sent again
 	acked        bool          // the broker has acknowledged a batch of this session
+	ackedAt      time.Duration // when the last acknowledged batch was created
 	idleUntil    time.Duration // the producer does not write to the partition before this time
 	resumed      bool          // the producer has just begun to write again
 }
@@ -290,7 +291,7 @@ func (p *producer) handleOutcome(f *partitionQueue, b *batch, resp kmsg.Response
 	}
 	switch kafkaErr := kerr.ErrorForCode(code); {
 	case code == 0:
-		f.acked = f.acked || p.producerID >= 0
+		f.acked, f.ackedAt = f.acked || p.producerID >= 0, b.created
 		if p.params.Acks < 0 {
 			p.noteEnd(f.topicPartition, base+int64(len(b.records)))
 		}

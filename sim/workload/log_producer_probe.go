@@ -2,6 +2,7 @@ package workload
 
 import (
 	"errors"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -27,6 +28,16 @@ func (p *producer) createProbe(f *partitionQueue) *batch {
 	b := &batch{records: p.values.newRecords(p.w.Rand, 1, p.wallClock(), 0), isProbe: true, sequence: sequenceAfter(f.nextSequence, probeGap)}
 	f.batches = append(f.batches, b)
 	return p.markSent(f, b)
+}
+
+// mayHaveExpired reports whether the broker may have deleted the state of the producer for a partition, during the
+// gaps of a long run.
+func (p *producer) mayHaveExpired(f *partitionQueue) bool {
+	limit := defaultProducerExpiration
+	if p.Driver.params.Expiry.Producers > 0 {
+		limit = producerExpiration
+	}
+	return p.Driver.params.IsLong() && (p.w.Now()-f.ackedAt > limit-10*time.Minute || !p.hasExactClocks())
 }
 
 // isIdling reports whether the producer currently leaves a partition idle, and sometimes starts

@@ -28,6 +28,8 @@ type Conditions struct {
 	ExceedsGuarantees bool // committed records may be lost
 	FlipsRecords      bool // bits of records flip, also those of leader epochs, which no checksum covers
 	LosesQuorum       bool // most voters lose their storage, and all nodes are stopped for a recovery
+	KeepsRecords      bool // the checks need logs that begin at offset 0
+	HasLatentDamage   bool // files may be damaged after the faults have ended, because no node has read them yet
 	Restarts          bool // all nodes are restarted after the faults have ended
 }
 
@@ -43,7 +45,7 @@ func (k Params) topicConfigs(c cluster.Params) []string {
 	if k.Retention > 0 && k.Expiry.LogBytes > 0 {
 		all = append(all, "retention.bytes", strconv.FormatInt(k.Expiry.LogBytes, 10))
 	}
-	if k.Retention > 0 {
+	if k.Retention > 0 && k.Retention != defaultRetention {
 		all = append(all, "retention.ms", strconv.FormatInt(k.Retention.Milliseconds(), 10))
 	}
 	return all

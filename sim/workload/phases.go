@@ -24,7 +24,7 @@ type phases struct {
 	pending func() string // describes the writes that have none; required with isIdle
 
 	beforeRestart func() error // the faults have ended, and all replicas are in sync
-	resume        func()       // the nodes were restarted; the clients write for a short time again
+	resume        func()       // after the restart and in each round of a long run: the clients write again
 	finish        func() error // lets the clients end
 	check         func() error // reads and checks what was written
 	checkStable   func() error // leaders and ISRs no longer change
@@ -100,15 +100,20 @@ const resumeTime = 200 * time.Millisecond
 
 // Resume lets the producers continue in their old sessions, which the restarted nodes must still know.
 func (d *Driver) Resume() error {
+	d.writeFor(resumeTime)
+	return d.WaitIdle()
+}
+
+// writeFor lets the clients that have stopped send new requests for a time.
+func (d *Driver) writeFor(length time.Duration) {
 	d.stopped = false
 	for _, p := range d.workloads {
 		if p.resume != nil {
 			p.resume()
 		}
 	}
-	d.w.RunFor(resumeTime)
+	d.w.RunFor(length)
 	d.stopped = true
-	return d.WaitIdle()
 }
 
 // Finish lets all clients end, and reads everything that they have written.

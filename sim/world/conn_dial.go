@@ -113,7 +113,7 @@ func (c *dialAttempt) connect() {
 	near.out, near.in = w.connect(near, from.index, far, n.index)
 	far.out, far.in = near.in, near.out
 	wait := w.linkDelay() + w.net.delays[far.out.link]
-	far.out.lastArrival = w.now + wait
+	far.out.lastArrival = w.runningTime() + wait
 	w.After(wait, near.connected)
 	w.scheduleResets(c.number, far)
 }

@@ -23,7 +23,7 @@ type pipe struct {
 	w *World
 	link
 	sender, receiver connSide
-	lastArrival      time.Duration // when the last piece in flight arrives
+	lastArrival      time.Duration // when the last piece in flight arrives, in running time
 	inFlight         int           // bytes sent and not yet consumed by the receiver
 	senderWaits      bool          // the sender waits for spaceFreed
 	stalled          [][]byte
@@ -54,12 +54,12 @@ func (w *World) linkDelay() time.Duration {
 func (l *pipe) send(piece []byte) {
 	w := l.w
 	l.inFlight += len(piece)
-	at := w.now + w.linkDelay() + w.net.delays[l.link]
+	at := w.runningTime() + w.linkDelay() + w.net.delays[l.link]
 	if each := w.net.pieceIntervals[l.link]; each > 0 {
 		at = max(at, l.lastArrival+each)
 	}
 	l.lastArrival = max(l.lastArrival, at)
-	w.After(l.lastArrival-w.now, func() { l.arrive(piece) })
+	w.After(l.lastArrival-w.runningTime(), func() { l.arrive(piece) })
 }
 
 // arrive delivers a piece, or stalls it while the link is blocked.

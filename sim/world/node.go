@@ -337,8 +337,8 @@ func (p *process) send(b *mailbox, e env.Send) {
 		takes = w.RandomDuration(0, 2*time.Millisecond)
 	}
 	pair := [2]int{b.index, e.To}
-	p.lastDelivery[pair] = max(p.lastDelivery[pair], w.now+takes)
-	w.After(p.lastDelivery[pair]-w.now, func() { p.mailboxes[e.To].post(env.Message{From: b.index, Body: e.Body}) })
+	p.lastDelivery[pair] = max(p.lastDelivery[pair], w.runningTime()+takes)
+	w.After(p.lastDelivery[pair]-w.runningTime(), func() { p.mailboxes[e.To].post(env.Message{From: b.index, Body: e.Body}) })
 }
 
 // AllUp reports whether all nodes accept clients.

@@ -44,6 +44,11 @@ func (n *Node) setDrift(drift time.Duration) {
 	}
 	p.clockBase = clockBase{since: n.w.now, at: p.monotonic()}
 	n.drift = drift
+	p.renewAlarms()
+}
+
+// renewAlarms schedules the pending alarms again, after a change of the clock.
+func (p *process) renewAlarms() {
 	for _, b := range p.mailboxes {
 		if b.alarmSet {
 			b.setAlarm(b.alarm)

@@ -32,3 +32,30 @@ func TestAClockDriftsAndWakeUpsFollowIt(t *testing.T) {
 		}
 	}
 }
+
+func TestSuspendAdvancesAllClocksAndFiresEachTimerOnce(t *testing.T) {
+	const gap = 100 * time.Hour
+	var wakes []env.Time
+	w := NewWorld(1)
+	w.AddNode(machinesOf(func(now env.Time, ev env.Event, out *env.Outbox) {
+		switch ev.(type) {
+		case env.Started, env.Wake:
+			wakes = append(wakes, now)
+			out.WakeAt(now.Mono + time.Hour)
+		}
+	}), "/d")
+	var clientAt time.Duration
+	w.After(3*time.Second, func() { clientAt = w.Now() })
+	w.RunFor(time.Second)
+	w.Suspend(gap)
+	w.RunFor(time.Minute)
+	if len(wakes) != 2 || wakes[1].Mono.Round(time.Second) != gap+time.Second {
+		t.Fatalf("the node ran at %v", wakes)
+	}
+	if want := WallStart + (gap + time.Second).Milliseconds(); wakes[1].Wall != want {
+		t.Errorf("the wall clock is %d, want %d", wakes[1].Wall, want)
+	}
+	if clientAt != gap+3*time.Second {
+		t.Errorf("the timer of a client fired at %v", clientAt)
+	}
+}

@@ -54,6 +54,7 @@ type World struct {
 	cryptoSource cryptoSource // for code of the nodes that reads crypto/rand
 	queue        queue
 	now          time.Duration
+	suspended    time.Duration // the part of now that has passed in Suspend
 	trace        trace
 	dialed       int // connections so far
 	steps        uint64
