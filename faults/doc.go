@@ -38,4 +38,14 @@
 //
 // Data on a blocked connection stalls. After the block it is delivered, or the connection is
 // reset.
+//
+// These kinds are only for tests of applications (package kafkatest). The name * stands for all
+// topics, groups or transactional ids:
+//
+//	at 1s topic orders:0 move-leader      without ":0", in each partition of the topic
+//	at 1s group billing move-coordinator
+//	at 1s txn billing-1 move-txn-coordinator
+//	at 1s group * rebalance               the members are removed, and have to join again
+//	at 1s api Produce fail NOT_ENOUGH_REPLICAS  the next such request is not carried out
+//	at 1s api OffsetCommit drop-response  it is carried out, and its connection is reset
 package faults

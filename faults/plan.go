@@ -24,6 +24,8 @@ type Fault struct {
 	Bit     uint64        // selects a bit, the place where a log is cut off, or the damaged file; the amount of a limit
 	Trigger string        // the fault waits from At on for this event of the node; package sim defines the events
 	File    Damage        // for FileDamage, CrashDamage and StopDamage
+	Name    string        // a topic, group, transactional id or API; see Kind.IsForApplications
+	Error   string        // for FailRequest: Kafka's name of an error, such as NOT_COORDINATOR
 }
 
 // Kind is the kind of a fault.
@@ -75,6 +77,9 @@ var kindNames = [kinds]string{"power-cut", "crash", "stop", "eio-sync", "eio-wri
 func (k Kind) String() string {
 	if k < kinds {
 		return kindNames[k]
+	}
+	if k.IsForApplications() {
+		return applicationKinds[k-firstApplicationKind].name
 	}
 	return "unknown"
 }

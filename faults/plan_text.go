@@ -13,6 +13,8 @@ func (f Fault) String() string {
 	switch {
 	case f.Kind == Partition:
 		return s + " " + string(f.Groups)
+	case f.Kind == FailRequest:
+		return s + " " + f.Error
 	case f.Kind.HasBit(), f.Kind.IsLimit(), f.Kind.OnDir():
 		return s + " " + strconv.FormatUint(f.Bit, 10)
 	case f.Kind == FileDamage:
@@ -45,8 +47,10 @@ func (f Fault) subject() string {
 		return noun
 	case "link":
 		return noun + " " + sideName(f.On) + ">" + sideName(f.To)
-	default:
+	case "node", "conn":
 		return noun + " " + strconv.Itoa(f.On)
+	default:
+		return noun + " " + f.Name
 	}
 }
 
@@ -77,12 +81,14 @@ func ParseFault(line string) (Fault, error) {
 	w := lineParser{rest: strings.Fields(line)}
 	var f Fault
 	w.when(&f)
-	noun := w.oneOf("node", "conn", "link", "net")
+	noun := w.oneOf("node", "conn", "link", "net", "topic", "group", "txn", "api")
 	switch noun {
 	case "link":
 		w.link(&f)
 	case "node", "conn":
 		f.On = int(w.number(31))
+	case "topic", "group", "txn", "api":
+		f.Name = w.next()
 	}
 	f.Kind = w.kind()
 	w.argument(&f)
@@ -118,9 +124,11 @@ func (f Fault) check(noun string) error {
 	return nil
 }
 
-// subjectWord returns the word that precedes the kind: net, conn, link or node.
+// subjectWord returns the word that precedes the kind, such as net, link or node.
 func (k Kind) subjectWord() string {
 	switch {
+	case k.IsForApplications():
+		return applicationKinds[k-firstApplicationKind].subject
 	case k == Partition:
 		return "net"
 	case k == Reset:
@@ -211,6 +219,11 @@ func (w *lineParser) kind() Kind {
 			return Kind(k)
 		}
 	}
+	for i, words := range applicationKinds {
+		if s == words.name {
+			return firstApplicationKind + Kind(i)
+		}
+	}
 	w.fail("%q is not a kind of fault", s)
 	return kinds
 }
@@ -220,6 +233,8 @@ func (w *lineParser) argument(f *Fault) {
 	switch {
 	case f.Kind == Partition:
 		f.Groups = w.groups()
+	case f.Kind == FailRequest:
+		f.Error = w.next()
 	case f.Kind.HasBit(), f.Kind.IsLimit(), f.Kind.OnDir():
 		f.Bit = w.number(64)
 	case f.Kind.HasDelay():

@@ -115,6 +115,11 @@ func (c *simCmd) spec(flags flagSet) (s runSpec, err error) {
 		if err != nil {
 			return s, fmt.Errorf("--plan: %w; give faults as --inputs prints them, or a file with them", err)
 		}
+		for _, f := range plan {
+			if f.Kind.IsForApplications() {
+				return s, fmt.Errorf("--plan: remove %q: only kafkatest and `odradek dev` have this kind of fault", f)
+			}
+		}
 		s.Plan = append(faults.Plan{}, plan...)
 	}
 	if c.Logs {

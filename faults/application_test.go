@@ -1,0 +1,26 @@
+package faults
+
+import "testing"
+
+func TestFaultsForApplicationsSurviveTheirTextForm(t *testing.T) {
+	for text, want := range map[string]Fault{
+		"at 0s topic orders:0 move-leader":       {Kind: MoveLeader, Name: "orders:0"},
+		"at 0s group billing move-coordinator":   {Kind: MoveCoordinator, Name: "billing"},
+		"at 0s txn t move-txn-coordinator":       {Kind: MoveTxnCoordinator, Name: "t"},
+		"at 0s group * rebalance":                {Kind: Rebalance, Name: All},
+		"at 0s api Produce fail CORRUPT_MESSAGE": {Kind: FailRequest, Name: "Produce", Error: "CORRUPT_MESSAGE"},
+		"at 0s api OffsetCommit drop-response":   {Kind: DropResponse, Name: "OffsetCommit"},
+	} {
+		got, err := ParseFault(text)
+		if err != nil || got != want || got.String() != text {
+			t.Errorf("%q became %#v (%v)", text, got, err)
+		}
+	}
+	for _, text := range []string{
+		"at 0s node 0 rebalance", "at 0s group g crash 1s", "at 0s api Produce fail", "at op 3 group g rebalance",
+	} {
+		if f, err := ParseFault(text); err == nil {
+			t.Errorf("%q was accepted as %v", text, f)
+		}
+	}
+}
