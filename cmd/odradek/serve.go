@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"net"
 	"net/netip"
@@ -17,7 +16,6 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"odradek/cmd/odradek/internal/version"
 	"odradek/node/assert"
@@ -28,7 +26,6 @@ import (
 	"odradek/node/host"
 	"odradek/node/host/secrets"
 	"odradek/node/host/security"
-	"odradek/node/wire"
 )
 
 // serveCmd runs one node until a signal arrives.
@@ -251,20 +248,8 @@ func newRand() *rand.Rand {
 }
 
 func hostConfig(b *config.Broker) host.Config {
-	c := host.Config{
-		Log:            logLine,
-		FrameLimits:    wire.FrameLimits{Produce: b.RequestMaxBytes, Other: min(b.RequestMaxBytes, wire.DefaultFrameLimits.Other)},
-		MaxConnections: b.MaxConnections, MaxConnectionsPerIP: b.MaxConnectionsPerIP,
-		ClientMemory: b.ClientMemory(),
-		SendBuffer:   b.SendBufferBytes, ReceiveBuffer: b.ReceiveBufferBytes,
-		IdleTimeout: idleTimeout(b.ConnectionIdleMs),
-	}
-	for _, l := range slices.Concat(b.Listeners, b.ControllerListeners) {
-		c.Listeners = append(c.Listeners, host.Listener{
-			Name: l.Name, Addr: l.Address(), InterBroker: l.Name == b.InterBrokerListener,
-			Controller: slices.Contains(b.ControllerListeners, l), Advertised: advertisedAddress(b, l.Name),
-		})
-	}
+	c := host.ConfigOf(b)
+	c.Log = logLine
 	c.OnReady = func(addrs []net.Addr) { nodeLog.Announce(fmt.Sprintf("ready at %v", addrs)) }
 	return c
 }
@@ -282,22 +267,4 @@ func resolveConnectionOverrides(ctx context.Context, b *config.Broker) (map[neti
 		}
 	}
 	return limits, nil
-}
-
-// advertisedAddress returns the address that clients of a broker's listener get, or "".
-func advertisedAddress(b *config.Broker, listener string) string {
-	for _, l := range b.Advertised {
-		if l.Name == listener {
-			return l.Address()
-		}
-	}
-	return ""
-}
-
-// idleTimeout converts connections.max.idle.ms; a negative value means no timeout.
-func idleTimeout(ms int64) time.Duration {
-	if ms < 0 {
-		return math.MaxInt64
-	}
-	return time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond
 }

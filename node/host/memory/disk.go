@@ -122,5 +122,14 @@ func (d *Disk) List(dir string) (entries []env.Entry, err error) {
 	return entries, nil
 }
 
+// PowerCut returns each file to its content at its last Sync. No node may be using the disk.
+func (d *Disk) PowerCut() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, f := range d.files {
+		f.dropUnsynced()
+	}
+}
+
 // Free returns a large constant.
 func (d *Disk) Free(string) (free, capacity int64, err error) { return 1 << 40, 1 << 40, nil }

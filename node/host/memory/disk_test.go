@@ -6,6 +6,9 @@ import (
 	"io/fs"
 	"testing"
 
+	"pgregory.net/rapid"
+
+	_ "odradek/checker/fixedseed"
 	"odradek/node/env"
 )
 
@@ -66,4 +69,29 @@ func TestATruncatedFileIsShortOrHasZeros(t *testing.T) {
 	if string(f.data) != "a\x00\x00" {
 		t.Fatalf("%q", f.data)
 	}
+}
+
+func TestAPowerCutLeavesTheContentOfTheLastSync(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		d, synced := New(), ""
+		_, _, _ = d.Open("f", env.Create)
+		f, offsets := d.files["f"], rapid.Int64Range(0, 20)
+		t.Repeat(map[string]func(*rapid.T){
+			"write": func(t *rapid.T) {
+				data := rapid.SliceOfN(rapid.Byte(), 1, 8).Draw(t, "data")
+				_, _ = f.Writev([][]byte{data}, offsets.Draw(t, "offset"))
+			},
+			"truncate": func(t *rapid.T) { _ = f.Truncate(offsets.Draw(t, "size")) },
+			"sync": func(*rapid.T) {
+				_ = f.Sync()
+				synced = string(f.data)
+			},
+			"power cut": func(t *rapid.T) {
+				d.PowerCut()
+				if string(f.data) != synced {
+					t.Fatalf("%q is left, want %q", f.data, synced)
+				}
+			},
+		})
+	})
 }

@@ -3,5 +3,6 @@
 //
 //	node/host: Write, Sync, Rename ... --> Disk: paths --> file: bytes
 //
-// Sync does nothing, since no crash can lose the files and leave the process running.
+// Disk.PowerCut takes back what was written to files after their last Sync. Changes of directories
+// are durable at once.
 package memory

@@ -2,6 +2,7 @@ package memory
 
 import (
 	"io"
+	"slices"
 	"sync"
 )
 
@@ -10,6 +11,15 @@ type file struct {
 	dir  bool
 	mu   sync.RWMutex
 	data []byte
+
+	syncedSize int
+	replaced   []extent // bytes below syncedSize that were overwritten or truncated since, oldest first
+}
+
+// extent is a part of a file.
+type extent struct {
+	offset int
+	data   []byte
 }
 
 func (f *file) ReadAt(p []byte, off int64) (int, error) {
@@ -27,6 +37,7 @@ func (f *file) Writev(bufs [][]byte, off int64) (n int, err error) {
 	defer f.mu.Unlock()
 	for _, b := range bufs {
 		at := int(off) + n
+		f.saveSynced(at, at+len(b))
 		f.resize(max(len(f.data), at+len(b)))
 		n += copy(f.data[at:], b)
 	}
@@ -41,11 +52,36 @@ func (f *file) resize(size int) {
 	f.data = f.data[:size]
 }
 
-func (f *file) Sync() error { return nil }
+// saveSynced keeps the synced bytes of a range that is about to change.
+func (f *file) saveSynced(from, to int) {
+	to = min(to, f.syncedSize, len(f.data))
+	if from < to {
+		f.replaced = append(f.replaced, extent{from, slices.Clone(f.data[from:to])})
+	}
+}
+
+func (f *file) Sync() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.syncedSize, f.replaced = len(f.data), nil
+	return nil
+}
+
+// dropUnsynced restores the content of the last Sync.
+func (f *file) dropUnsynced() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.resize(f.syncedSize)
+	for _, old := range slices.Backward(f.replaced) {
+		copy(f.data[old.offset:], old.data)
+	}
+	f.replaced = nil
+}
 
 func (f *file) Truncate(size int64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.saveSynced(int(size), len(f.data))
 	f.resize(int(size))
 	return nil
 }
