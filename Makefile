@@ -42,6 +42,7 @@ verify: verify-tests verify-seeds
 
 verify-tests: build
 	$(GO) test -vet=off -timeout 20m ./...
+	$(GO) test -vet=off -tags synctests ./kafkatest/examples
 
 verify-seeds: build
 	@set -e; seeds() { \

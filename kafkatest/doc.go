@@ -1,10 +1,23 @@
-// Package kafkatest runs a real broker inside a test process, for tests of any Kafka client.
+// Package kafkatest runs a real cluster inside a test process, causes faults in it, and checks whether an
+// application has lost or repeated work. It serves any Kafka client. The guide is docs/kafkatest.md.
 //
-//	broker := kafkatest.Start(t)
-//	broker.CreateTopics(3, "orders")
-//	client, err := kgo.NewClient(kgo.SeedBrokers(broker.Addr))
+//	cluster := kafkatest.StartCluster(t, 3)
+//	cluster.CreateTopics(3, "orders", "invoices")
+//	cluster.Run(func(ctx context.Context) error { return bill(ctx, cluster.ClientOptions()) })
+//	cluster.Chaos(7)
+//	for i := range 300 {
+//		cluster.Produce("orders", kgo.StringRecord(fmt.Sprint("order-", i)))
+//		time.Sleep(100 * time.Millisecond)
+//	}
+//	cluster.ExactlyOnce(t, "orders", "invoices", kafkatest.SameValue)
 //
-// It is the production code with its files in memory:
+// The nodes are the production code, with their files in memory:
 //
-//	client --TCP on loopback--> node/host --> node/broker --> node/host/memory
+//	client --TCP on loopback--> faults of requests --> faults of the network --> node --> disk in memory
+//
+// Inside testing/synctest the cluster opens no socket, and timeouts take almost no real time. Clients then
+// need [Cluster.ClientOptions] or [Cluster.Dial], and franz-go needs "go test -tags synctests".
+//
+// A method that cannot do its work calls t.Fatal of the test that started the cluster. So call methods from the
+// goroutine of that test, except for Dial and ClientOptions.
 package kafkatest

@@ -71,6 +71,6 @@ func TestAnOutsideModuleUsesTheLibraryAndKafkatestAsDocumented(t *testing.T) {
 	must(t, os.CopyFS(dir+"/shop", os.DirFS("../examples/retail")))
 	script, _ := transcript(t, "../../README.md", "## Stream processing", "\n## ")
 	runScript(t, dir+"/shop", "go mod init example.com/shop\n"+script+`go test .
-		mkdir broker; cp ../odradek/kafkatest/broker_test.go broker
+		mkdir broker; cp ../odradek/kafkatest/cluster_test.go broker
 		go mod edit -replace odradek=../odradek; go mod tidy; go test ./broker`)
 }

@@ -32,7 +32,7 @@ func TestAGroupReadsTheRecordsOfATransaction(t *testing.T) {
 }
 
 func TestBrokersHaveTheirOwnTopicsAndProperties(t *testing.T) {
-	for want, broker := range map[int32]*kafkatest.Broker{1: kafkatest.Start(t), 4: kafkatest.Start(t, "num.partitions=4")} {
+	for want, broker := range map[int32]*kafkatest.Cluster{1: kafkatest.Start(t), 4: kafkatest.Start(t, "num.partitions=4")} {
 		created, err := kadm.NewClient(broker.Client()).CreateTopic(t.Context(), -1, -1, nil, "orders")
 		if err != nil || created.NumPartitions != want {
 			t.Errorf("%d partitions, want %d: %v", created.NumPartitions, want, err)

@@ -1,0 +1,197 @@
+package proxy
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/kafkatest/internal/network"
+	"odradek/node/wire"
+)
+
+const (
+	sizeBytes   = 4 // before each frame
+	maxInFlight = 256
+)
+
+// errIntercepted ends a connection in place of a response.
+var errIntercepted = errors.New("intercepted")
+
+// Connection is a client's connection with its continuation to a node.
+type Connection struct {
+	Client, Node net.Conn
+	NodeID       int
+	IsExempt     bool // from interceptions
+}
+
+// session passes on the frames of one connection, with a goroutine for each direction.
+type session struct {
+	Connection
+	proxy    *Proxy
+	inFlight chan *exchange // in the order of the requests, which is that of the responses
+	last     *exchange      // nil: none yet
+	ended    chan struct{}  // closed when no more responses are passed on
+}
+
+// exchange is a request that waits for the response of the node.
+type exchange struct {
+	request Request       // Body is nil if it is malformed
+	drop    *Interception // nil: none
+	done    chan struct{} // closed when the client has the response
+}
+
+// Serve passes on requests and responses until the connection ends, and closes both its parts.
+func (p *Proxy) Serve(c Connection) {
+	s := &session{Connection: c, proxy: p, inFlight: make(chan *exchange, maxInFlight), ended: make(chan struct{})}
+	var requests sync.WaitGroup
+	requests.Go(func() { s.end(repeat(s.passRequest)) })
+	s.end(repeat(s.passResponse))
+	close(s.ended)
+	requests.Wait()
+}
+
+func repeat(step func() error) error {
+	for {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+}
+
+// end closes the connection. The node still reads the requests that it was sent.
+func (s *session) end(reason error) {
+	if reason != io.EOF {
+		Reset(s.Client)
+	}
+	_ = s.Client.Close() // nothing is buffered
+	_ = s.Node.Close()
+}
+
+// Reset closes a connection so that its peer reads ECONNRESET. Clients take an early EOF for a
+// wrong security setting, and do not retry.
+func Reset(c net.Conn) {
+	switch c := c.(type) {
+	case *network.Conn:
+		c.Reset()
+	case *net.TCPConn:
+		_ = c.SetLinger(0) // it may be closed
+		_ = c.Close()
+	}
+}
+
+// passRequest passes on one request, or responds to it.
+func (s *session) passRequest() error {
+	frame, err := readFrame(s.Client)
+	if err != nil {
+		return err
+	}
+	parsed, _ := wire.ParseRequest(frame[sizeBytes:], wire.DefaultLimits) // the node deals with a malformed one
+	e := &exchange{done: make(chan struct{})}
+	e.request = Request{Node: s.NodeID, ClientID: parsed.ClientID, Body: parsed.Body}
+	if parsed.Body != nil && !s.IsExempt {
+		for _, x := range s.proxy.selecting(e.request) {
+			if x.Code == 0 {
+				e.drop = x
+				break
+			}
+			if s.proxy.use(x, e.request) {
+				return s.fail(parsed, x.Code)
+			}
+		}
+	}
+	if hasResponse(parsed.Body) {
+		select {
+		case s.inFlight <- e:
+			s.last = e
+		case <-s.ended:
+			return net.ErrClosed
+		}
+	}
+	_, err = s.Node.Write(frame)
+	if err == nil && e.drop != nil {
+		return s.awaitResponses() // so that later requests are not carried out, too
+	}
+	return err
+}
+
+func hasResponse(req kmsg.Request) bool {
+	produce, isProduce := req.(*kmsg.ProduceRequest)
+	return !isProduce || produce.Acks != 0
+}
+
+// fail responds with an error. As in Kafka, the error of a request without a response closes the connection.
+func (s *session) fail(req wire.Request, code int16) error {
+	err := s.awaitResponses()
+	if err != nil {
+		return err
+	}
+	resp := wire.ErrorResponse(req.Body, code)
+	if resp == nil || !hasResponse(req.Body) {
+		return errIntercepted
+	}
+	_, err = s.Client.Write(wire.AppendResponse(nil, req.CorrelationID, resp))
+	return err
+}
+
+// awaitResponses waits until no request is in flight.
+func (s *session) awaitResponses() error {
+	if s.last == nil {
+		return nil
+	}
+	select {
+	case <-s.last.done:
+		return nil
+	case <-s.ended:
+		return net.ErrClosed
+	}
+}
+
+// passResponse passes on one response, or drops it.
+func (s *session) passResponse() error {
+	frame, err := readFrame(s.Node)
+	if err != nil {
+		return err
+	}
+	var e *exchange
+	select {
+	case e = <-s.inFlight:
+	default:
+		return errors.New("a response without a request")
+	}
+	produce, isProduce := e.request.Body.(*kmsg.ProduceRequest)
+	if isProduce || e.drop != nil {
+		resp, _, err := wire.ParseResponse(frame[sizeBytes:], e.request.Body)
+		if err != nil {
+			return err
+		}
+		if isProduce {
+			s.proxy.noteAcknowledged(produce, resp.(*kmsg.ProduceResponse))
+		}
+		if e.drop != nil && wire.ErrorCode(resp) == 0 && s.proxy.use(e.drop, e.request) {
+			return errIntercepted
+		}
+	}
+	_, err = s.Client.Write(frame)
+	close(e.done)
+	return err
+}
+
+// readFrame returns a frame with its size. It allocates as the bytes arrive.
+func readFrame(r io.Reader) ([]byte, error) {
+	var frame bytes.Buffer
+	_, err := io.CopyN(&frame, r, sizeBytes)
+	if err != nil {
+		return nil, err
+	}
+	size := binary.BigEndian.Uint32(frame.Bytes())
+	if size > wire.MaxResponse {
+		return nil, errors.New("the frame is too large")
+	}
+	_, err = io.CopyN(&frame, r, int64(size))
+	return frame.Bytes(), err
+}
