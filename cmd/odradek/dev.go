@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
 
 	"odradek/cmd/odradek/internal/dev"
+	"odradek/node/assert"
 )
 
 // devCmd runs a cluster of local processes for development.
@@ -17,6 +19,8 @@ type devCmd struct {
 	Port     int      `help:"Client port of node 1; the other nodes use the ports after it. Controller ports are 100 higher, HTTP ports for metrics 312." default:"9092"`
 	Restart  bool     `help:"Restart a node that exits."`
 	Override []string `help:"Property of all nodes, key=value. Repeatable." placeholder:"KEY=VALUE" sep:"none"`
+	Faults   bool     `help:"Run the nodes in this process with their data in memory, and take faults from \"odradek chaos\"."`
+	Chaos    *uint64  `help:"Like --faults, and draw faults from this seed all the time." placeholder:"SEED"`
 }
 
 // Run runs the nodes until a signal arrives, then stops them.
@@ -28,10 +32,23 @@ func (c *devCmd) Run() error {
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
 	plan := dev.Plan{Nodes: c.Nodes, Data: c.Data, Port: c.Port, Overrides: c.Override}
+	if c.Faults || c.Chaos != nil {
+		return c.runWithFaults(ctx, plan)
+	}
 	if err := plan.Check(); err != nil {
 		return err
 	}
 	fmt.Printf("%d nodes in %s; bootstrap servers: %s\n", c.Nodes, c.Data, plan.BootstrapServers())
 	all := dev.Cluster{Plan: plan, Binary: binary, Restart: c.Restart, Out: os.Stdout}
+	return all.Run(ctx)
+}
+
+func (c *devCmd) runWithFaults(ctx context.Context, plan dev.Plan) error {
+	if c.Data != "data-dev" || c.Restart {
+		return errors.New("with --faults or --chaos the data is in memory, and faults restart the nodes: " +
+			"remove --data and --restart")
+	}
+	assert.Expensive = false
+	all := dev.FaultCluster{Plan: plan, Seed: c.Chaos, Out: os.Stdout}
 	return all.Run(ctx)
 }

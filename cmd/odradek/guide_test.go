@@ -127,7 +127,7 @@ const (
 // port and the controller port.
 const defaultPorts = `case " $* " in
 *" -b "* | *" --bootstrap-server "* | *" --config "*) ;;
-" dev "*) set -- "$@" --port %[1]d ;;
+" dev "* | " chaos "*) set -- "$@" --port %[1]d ;;
 " serve "*) set -- "$@" --override listeners=PLAINTEXT://127.0.0.1:%[1]d,CONTROLLER://127.0.0.1:%[2]d \
 	--override controller.quorum.voters=1@127.0.0.1:%[2]d ;;
 " topic "* | " produce "* | " consume "* | " group "* | " cluster "* | " transaction "* | " acl "*)

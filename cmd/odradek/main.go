@@ -4,6 +4,7 @@
 //	cluster, topic, group, transaction            client commands, like Kafka's own tools
 //	produce, consume, acl, streams
 //	tools                                         Kafka's tools; also run through links with their names
+//	chaos                                         faults and checks for applications, with dev --faults
 //	bench                                         performance of any Kafka-compatible broker
 //	sim, check, mutants, maelstrom                tests: simulator, history checker, Maelstrom
 //
@@ -33,6 +34,7 @@ type commands struct {
 
 	Sim       simCmd       `cmd:"" group:"verify" help:"Test the broker under faults in the deterministic simulator."`
 	Check     checkCmd     `cmd:"" group:"verify" help:"Check a recorded history of the simulator, Jepsen or Maelstrom."`
+	Chaos     chaosCmd     `cmd:"" group:"verify" help:"Cause faults in a development cluster, and check an application."`
 	Maelstrom maelstromCmd `cmd:"" group:"verify" help:"Run a node under Maelstrom, over standard input and output."`
 	Mutants   mutantsCmd   `cmd:"" group:"verify" help:"Check that the simulator finds historical bugs (needs -tags mutants)."`
 	Bench     benchCmd     `cmd:"" group:"verify" help:"Measure the performance of a broker."`

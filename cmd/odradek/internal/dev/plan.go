@@ -26,11 +26,8 @@ type Plan struct {
 // Check returns an error if the ports are not valid, or if the data belongs to a cluster of
 // another size: the voters are fixed at the first start.
 func (p Plan) Check() error {
-	if p.Nodes < 1 || p.Nodes > controllerPortOffset {
-		return fmt.Errorf("%d nodes: the number must be between 1 and %d", p.Nodes, controllerPortOffset)
-	}
-	if p.Port < 1 || p.Port+p.Nodes+httpPortOffset > 1<<16 {
-		return fmt.Errorf("not enough ports for %d nodes from port %d on", p.Nodes, p.Port)
+	if err := p.checkPorts(); err != nil {
+		return err
 	}
 	have := 0
 	for p.nodeDirExists(have + 1) {
@@ -38,6 +35,16 @@ func (p Plan) Check() error {
 	}
 	if have != 0 && have != p.Nodes {
 		return fmt.Errorf("%s has the data of a cluster of %d nodes, not %d", p.Data, have, p.Nodes)
+	}
+	return nil
+}
+
+func (p Plan) checkPorts() error {
+	if p.Nodes < 1 || p.Nodes > controllerPortOffset {
+		return fmt.Errorf("%d nodes: the number must be between 1 and %d", p.Nodes, controllerPortOffset)
+	}
+	if p.Port < 1 || p.Port+p.Nodes+httpPortOffset > 1<<16 {
+		return fmt.Errorf("not enough ports for %d nodes from port %d on", p.Nodes, p.Port)
 	}
 	return nil
 }
