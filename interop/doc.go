@@ -44,6 +44,7 @@
 //	sync_order_test.go        traces system calls: no response before the fsync;
 //	                          sync_order_trace_test.go parses the trace
 //
+//	browser                   the report page in Chromium
 //	local                     runs nodes for the programs bench and failover
 //	java, python, kafkajs     small client programs
 //

@@ -165,7 +165,8 @@ func (d *data) addFindings(run *Run) {
 
 // firstNameIn returns the index of the partition that a text names first, or -1.
 func (d *data) firstNameIn(text string) int {
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" \n:;,/()[]\"", r) }) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(" \n:;,/()[]\"", r) }
+	for word := range strings.FieldsFuncSeq(text, isSeparator) {
 		if i := slices.Index(d.Names, strings.TrimSuffix(word, ".")); i >= 0 {
 			return i
 		}

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,11 +32,11 @@ func isFault(m checker.Mark) bool {
 func faultOf(m checker.Mark) Fault {
 	f, err := faults.ParseFault(m.Text)
 	if err != nil {
-		name := string(m.Kind)
-		if word, _, _ := strings.Cut(m.Text, " "); m.Kind == checker.Fault {
-			name = cmp.Or(word, name)
+		name := m.Text
+		if m.Kind != checker.Fault || name == "" {
+			name = strings.TrimSpace(string(m.Kind) + " " + name)
 		}
-		return Fault{From: m.At, To: m.At, Name: name, Text: cmp.Or(m.Text, name)}
+		return Fault{From: m.At, To: m.At, Name: name, Text: name}
 	}
 	out := Fault{From: m.At, To: m.At, Name: f.Kind.String(), Text: m.Text + "\n" + planNote}
 	if f.Kind.HasEnd() {

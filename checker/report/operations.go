@@ -35,7 +35,7 @@ func (d *data) addOperations(r *checker.Result) {
 	}
 	limit := recordsPerOperation(h)
 	if limit < maxRecords {
-		d.omitted = append(d.omitted, "all but the first "+count(limit, "record")+" of an operation outside of anomalies")
+		d.omitted = append(d.omitted, "all but the first "+count(limit, "record")+" of most operations")
 	}
 	for id := range checker.ID(h.Len()) {
 		op := h.Op(id)

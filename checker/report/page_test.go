@@ -66,7 +66,7 @@ func TestTheVerdictIsOneSentence(t *testing.T) {
 	valid, invalid := check(t, produceLine+fetchLine), check(t, produceLine+wrongFetchLine)
 	cases := map[string]Run{
 		"The history is valid: no anomaly in 2 operations, with 1 acknowledged write and 0 faults.": {Result: valid},
-		`Seed 7 failed: at 4ms in t-0, offset 0 holds "a" and "</script>" ` +
+		`Seed 7 failed: in t-0, offset 0 holds "a" and "</script>" ` +
 			`(inconsistent-offsets, the first of 3 anomalies).`: {Result: invalid, Title: "Seed 7"},
 		"Seed 7 failed: a panic.": {Result: valid, Title: "Seed 7", Failure: "a panic\nits stack"},
 		"Seed 7 passed: what was found is expected, because disks were lost.": {
@@ -102,7 +102,7 @@ func TestMarksOfFaultsBecomeBandsThatEndWhenHealed(t *testing.T) {
 		{Nodes: []int32{2, Clients}, From: 20, To: 40, Name: "block 2→clients"},
 		{Nodes: []int32{1, 2, 3}, From: 30, To: 35, Name: "partition 1,2 | 3"},
 		{Nodes: []int32{3}, From: 50, To: 50, Name: "clock"},
-		{From: 60, To: 60, Name: "kill"},
+		{From: 60, To: 60, Name: "kill the leader"},
 	}, d.Faults)
 	wantEqual(t, []checker.Mark{{At: 40, Kind: checker.Heal}}, d.Marks)
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"odradek/checker"
 )
@@ -40,14 +39,14 @@ func newVerdict(run *Run, d *data) verdict {
 		v.Sentence = fmt.Sprintf("no anomaly in %s, with %s and %s", count(r.Stats.Ops, "operation"),
 			count(r.Stats.Acked, "acknowledged write"), count(len(d.Faults), "fault"))
 	default:
-		v.Sentence = anomalySentence(r, d.Origin)
+		v.Sentence = anomalySentence(r)
 	}
 	v.Sentence = strings.TrimSuffix(v.Sentence, ".") + "."
 	return v
 }
 
 // anomalySentence describes the first anomaly, and says how many others there are.
-func anomalySentence(r *checker.Result, origin int64) string {
+func anomalySentence(r *checker.Result) string {
 	if len(r.Anomalies) == 0 {
 		return anomalyCounts(r.Counts)
 	}
@@ -55,10 +54,6 @@ func anomalySentence(r *checker.Result, origin int64) string {
 	text := a.Detail + " (" + a.Name
 	if a.Location() != "" {
 		text = "in " + a.Location() + ", " + text
-	}
-	if len(a.Ops) > 0 {
-		op := r.History().Op(a.Ops[len(a.Ops)-1])
-		text = fmt.Sprintf("at %v %s", time.Duration(returnTime(&op)-origin).Round(time.Millisecond), text)
 	}
 	total := 0
 	for _, c := range r.Counts {

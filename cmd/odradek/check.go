@@ -105,11 +105,11 @@ func (c *checkCmd) readHistory() (*checker.History, checker.Options, error) {
 	return h, o, err
 }
 
-var plainWord = regexp.MustCompile(`^[\w./=,:-]+$`)
+var safeInShell = regexp.MustCompile(`^[\w./=,:-]+$`)
 
 // shellQuote returns a text as one word of a shell command.
 func shellQuote(text string) string {
-	if plainWord.MatchString(text) {
+	if safeInShell.MatchString(text) {
 		return text
 	}
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"

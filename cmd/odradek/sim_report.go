@@ -25,7 +25,8 @@ func writeRun(v sim.Verdict, spec runSpec, historyFile, reportFile string) error
 	run := recorder.Run(again)
 	run.Command = spec.command(v.Seed)
 	run.Facts = []report.Fact{
-		{Label: "cluster", Text: describeCluster(again.Params)}, {Label: "trace hash", Text: fmt.Sprintf("%016x", v.Hash)},
+		{Label: "cluster", Text: describeCluster(again.Params)},
+		{Label: "trace hash", Text: fmt.Sprintf("%016x", v.Hash)},
 	}
 	run.MarkHistory()
 	if err := writeFile(historyFile, again.History.WriteLines); err != nil {

@@ -126,7 +126,8 @@ func (r *Recorder) recordImage(im *meta.Image) {
 			}
 			r.epochs[tp] = current
 			r.run.Partitions = append(r.run.Partitions, report.PartitionState{
-				At: r.now(), TP: tp, Leader: p.Leader, Epoch: p.LeaderEpoch, ISR: slices.Clone(p.ISR), ELR: slices.Clone(p.ELR),
+				At: r.now(), TP: tp, Leader: p.Leader, Epoch: p.LeaderEpoch,
+				ISR: slices.Clone(p.ISR), ELR: slices.Clone(p.ELR),
 			})
 		}
 	}

@@ -2,6 +2,7 @@ package diagram
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -90,7 +91,7 @@ func (r *Recorder) Run(v sim.Verdict) report.Run {
 		if i >= v.Params.Cluster.Brokers {
 			role = "controller"
 		}
-		run.Nodes = append(run.Nodes, report.Node{ID: report.NodeID(i), Note: fmt.Sprintf("%s; %d in plans", role, i)})
+		run.Nodes = append(run.Nodes, report.Node{ID: report.NodeID(i), Note: fmt.Sprintf("%s, index %d", role, i)})
 	}
 	for _, x := range r.nodes {
 		if x.isDown {
@@ -99,6 +100,8 @@ func (r *Recorder) Run(v sim.Verdict) report.Run {
 	}
 	return run
 }
+
+var leadingTime = regexp.MustCompile(`^at [0-9]\S*[,:] `)
 
 // failureOf returns the reason and the time of a failure, unless the anomalies of the history are its reason.
 func failureOf(v sim.Verdict) (reason string, at int64) {
@@ -110,5 +113,5 @@ func failureOf(v sim.Verdict) (reason string, at int64) {
 	if first >= 0 && v.Outcome == sim.Violation && !v.FoundInside {
 		return v.Reason, marks[first].At
 	}
-	return v.Reason, int64(v.VirtualTime)
+	return leadingTime.ReplaceAllString(v.Reason, ""), int64(v.VirtualTime)
 }

@@ -1,6 +1,7 @@
 // The charts are lanes (see lanes.js) with a scale: labels for the top and the bottom of their range.
 
 const CHART_HEIGHT = 58;
+const STACK = [COLORS.produce, COLORS.fetch, COLORS.other, COLORS.failed, COLORS.unknown, COLORS.wrong]; // from below
 
 // chart returns a lane for values from low to high. plot gets the function from a value to its y.
 function chart(name, note, low, high, format, plot) {
@@ -13,14 +14,16 @@ function chart(name, note, low, high, format, plot) {
   };
 }
 
-// drawPoints draws a point at the end of each operation, and at most one on each square of two pixels.
+// drawPoints draws a point at the end of each operation. Each square of three pixels gets at most one operation that
+// succeeded, and one other.
 function drawPoints(p, ops, yOf) {
-  const drawn = new Set(), size = ops.length < 300 ? 4 : 2.5;
+  const rows = 32, drawn = new Uint8Array(p.width * rows), size = ops.length < 300 ? 4 : 3;
   for (const op of ops) {
-    const x = p.x(op.end), y = yOf(op), key = ((x >> 1) * 4096 + (y >> 1)) * 2 + Number(op.outcome === 'ok');
-    if (drawn.has(key)) continue;
-    drawn.add(key);
-    p.rect(x - size / 2, y - size / 2, size, size, opColor(op));
+    const x = p.x(op.end), y = yOf(op), square = (x / 3 | 0) * rows + (y / 3 & (rows - 1));
+    const bit = op.outcome === 'ok' ? 1 : 2;
+    if (drawn[square] & bit) continue;
+    drawn[square] |= bit;
+    p.rect(x - size / 2, y - size / 2, size, size, op.color);
     p.addTarget(x - 1.5, y - 2, 3, 4, {op});
   }
 }
@@ -89,14 +92,14 @@ function loadCharts(p, state) {
   const ops = state.model.ops.filter(op => op.end >= p.start && op.end <= p.end && state.includes(op));
   const note = state.onlyPartition ? 'this partition' : 'all partitions';
   const timed = ops.filter(op => op.duration > 0);
-  const low = Math.floor(Math.log10(timed.reduce((least, op) => Math.min(least, op.duration), Infinity)));
-  const high = Math.ceil(Math.log10(timed.reduce((most, op) => Math.max(most, op.duration), 1)));
+  const low = Math.floor(timed.reduce((least, op) => Math.min(least, op.magnitude), Infinity));
+  const high = Math.ceil(timed.reduce((most, op) => Math.max(most, op.magnitude), 0));
   const bins = binsOf(p, state.model.axis, ops);
   const peak = bins.reduce((most, bin) => Math.max(most, bin.ops.length / bin.seconds), 0);
   return [
     chart('latency', note, low, high, n => formatDuration(10 ** n), y => {
       for (let power = low; power <= high; power++) p.rect(p.left, y(power), p.right - p.left, 1, COLORS.grid);
-      drawPoints(p, timed, op => y(Math.log10(op.duration)));
+      drawPoints(p, timed, op => y(op.magnitude));
     }),
     chart('throughput', 'operations', 0, peak, n => formatNumber(n) + '/s', (y, top) => {
       drawBins(p, bins, y);
@@ -108,23 +111,27 @@ function loadCharts(p, state) {
 // binsOf sorts operations by their end into the columns of the plot. Few operations get wide columns.
 function binsOf(p, axis, ops) {
   const timeAt = x => axis.time(p.position(x)), width = ops.length < 500 ? 20 : 5;
-  return [...groupBy(ops, op => Math.floor((p.x(op.end) - p.left) / width))].map(([column, ops]) => {
-    const x = p.left + column * width;
-    return {x, width, ops, from: timeAt(x), seconds: (timeAt(x + width) - timeAt(x)) / SECOND};
+  const bins = [];
+  const newBin = x => ({
+    x, width, ops: [], counts: STACK.map(() => 0), from: timeAt(x), seconds: (timeAt(x + width) - timeAt(x)) / SECOND,
   });
+  for (const op of ops) {
+    const column = (p.x(op.end) - p.left) / width | 0, bin = bins[column] ??= newBin(p.left + column * width);
+    bin.ops.push(op);
+    bin.counts[STACK.indexOf(op.color)]++;
+  }
+  return bins.filter(bin => bin);
 }
 
 // drawBins draws the operations per second in each bin, stacked by color.
 function drawBins(p, bins, y) {
-  const order = [COLORS.produce, COLORS.fetch, COLORS.other, COLORS.failed, COLORS.unknown, COLORS.wrong];
   for (const bin of bins) {
-    const byColor = groupBy(bin.ops, opColor);
     let below = 0;
-    for (const color of order.filter(c => byColor.has(c))) {
-      const rate = byColor.get(color).length / bin.seconds;
-      p.rect(bin.x, y(below + rate), bin.width - 0.5, y(below) - y(below + rate), color);
-      below += rate;
-    }
+    bin.counts.forEach((count, i) => {
+      const above = below + count / bin.seconds;
+      if (count) p.rect(bin.x, y(above), bin.width - 0.5, y(below) - y(above), STACK[i]);
+      below = above;
+    });
   }
 }
 
@@ -152,7 +159,8 @@ function drawOverview(p, model) {
     const [x, width] = p.extent(fault, 1);
     p.rect(x, 2, width, 4, COLORS.faultMark, 0.45);
   }
-  for (const f of model.findings.filter(f => f.At >= 0)) p.rect(p.x(f.start) - 1, 0, 2, p.height, COLORS.wrong);
+  for (const f of model.findings.filter(f => f.At >= 0)) p.rect(p.x(f.start) - 1, 0, 2, 11, COLORS.wrong);
+  p.drawLabels();
 }
 
 function drawIdlePeriods(p, axis, top) {

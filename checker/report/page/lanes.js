@@ -1,11 +1,9 @@
 // A lane is an object with a name, a note, a height, and draw(top). The functions here return the lanes for one
 // frame: p is its Painter, and state the State of the page.
 
-function opColor(op) {
-  if (op.outcome === 'fail') return COLORS.failed;
-  if (op.outcome === 'corrupt') return COLORS.wrong;
-  if (op.outcome !== 'ok') return COLORS.unknown;
-  return op.kind === 'produce' || op.kind === 'fetch' ? COLORS[op.kind] : COLORS.other;
+// briefText returns the request and the response of an operation, each up to its first comma.
+function briefText(op) {
+  return op.text.split(' → ').map(part => part.split(',')[0]).join(' → ');
 }
 
 // findingLanes returns a lane for each of the last operations of the chosen finding. Its label is beside the bar,
@@ -17,14 +15,16 @@ function findingLanes(p, state) {
       const [edge, width] = p.extent(op, 5), x = Math.min(edge, p.right), y = top + 2;
       const before = x - p.left - 8, after = p.right - x - width - 8;
       const arrow = p.shows(op) ? '' : op.start > p.end ? '▸ later: ' : '◂ earlier: ';
-      const text = p.shorten(arrow + op.text, Math.max(before, after, width - 8));
+      const room = Math.max(before, after, width - 8);
+      const text = p.shorten(arrow + (p.measure(arrow + op.text) <= room ? op.text : briefText(op)), room);
       const length = p.measure(text);
       const textX = length <= after ? x + width + 6 : length <= before ? x - 6 - length : x + 4;
       if (p.shows(op)) {
-        p.rect(x, y + 1, width, ROW - 2, opColor(op));
+        p.rect(x, y + 1, width, ROW - 2, op.color);
         p.outline(x, y + 1, width, ROW - 2, COLORS.wrong);
       }
-      p.text(text, textX, y + ROW / 2, op === state.finding.ops.at(-1) ? COLORS.wrong : COLORS.text);
+      const color = op === state.finding.ops.at(-1) ? COLORS.wrong : COLORS.text;
+      p.text(text, textX, y + ROW / 2, color, Infinity, '#fff');
       p.addTarget(p.left, top, p.right - p.left, ROW + 4, {op});
     },
   }));
@@ -49,7 +49,7 @@ function faultRows(p, faults) {
     const {fault} = item, [x, width] = p.extent(item, 3);
     const next = i + 1 < items.length ? p.x(items[i + 1].start) : p.right;
     const color = fault.isMark ? COLORS.gray : COLORS.faultMark;
-    const labels = [fault.Name, fault.Name.split(' ')[0]];
+    const labels = [fault.Name, fault.Nodes && fault.Name.split(' ')[0]];
     p.rect(x, y + 1, width, ROW - 2, COLORS.fault);
     p.rect(x, y + 1, fault.To > fault.From ? 1 : 3, ROW - 2, color);
     if (!p.text(labels, x + 4, y + ROW / 2 + 0.5, COLORS.text, Math.min(x + width, next) - x - 6)) {
@@ -98,7 +98,7 @@ function partitionLanes(p, {partition}) {
     },
   });
   return [
-    lane('leader', leaderText, s => s.Leader < 0 ? '–' : String(s.Leader),
+    lane('leader', leaderText, s => s.Leader < 0 ? 'none' : String(s.Leader),
       s => s.Leader < 0 ? COLORS.failed : nodeColor(s.Leader) + '48'),
     lane('ISR', isrText, s => s.ISR?.join(',') ?? '', s => s.ISR?.length === fullSize ? '#d6f0db' : '#ffe2b8'),
   ];
@@ -108,7 +108,7 @@ function partitionLanes(p, {partition}) {
 function nodeLanes(p, {model, partition}) {
   return model.nodes.map(node => {
     const rows = faultRows(p, node.faults), states = partition?.replicas.get(node.id) ?? [];
-    const firstRow = model.messages.length || node.logs.length || node.downtimes.length || states.length ? ROW + 4 : 1;
+    const ticksAt = model.messages.length || node.downtimes.length || states.length ? ROW : 0, firstRow = ticksAt + 4;
     const height = Math.max(firstRow + rows.height, ROW) + 2;
     return {
       name: nodeName(node.id), note: node.note, node: node.id, height,
@@ -122,7 +122,7 @@ function nodeLanes(p, {model, partition}) {
         for (const s of mergeStates(states, s => `${s.Role}, epoch ${s.Epoch}`).filter(s => s.Role !== 'closed')) {
           p.bar(s, top + 1, COLORS[s.Role], [s.key, s.Role], {text: `${partition.name}: ${s.key}`});
         }
-        drawLogTicks(p, node.logs, top + ROW);
+        drawLogTicks(p, node.logs, top + ticksAt);
         rows.draw(top + firstRow);
       },
     };
@@ -147,7 +147,6 @@ const MAX_MESSAGES = 160;
 function drawMessages(p, messages, yOf) {
   const shown = messages.filter(m => p.shows(m) && m.From !== m.To && (m.start >= p.start || m.end <= p.end));
   if (shown.length > MAX_MESSAGES) return;
-  const labelEnds = new Map(); // by the height of a label
   for (const m of shown) {
     const isLost = m.Arrived < 0, color = isLost ? COLORS.wrong : m.Text.endsWith(' response') ? '#8fa6c0' : '#35588a';
     const x1 = p.x(m.start), y1 = yOf.get(m.From), x2 = isLost ? x1 + 10 : p.x(m.end), y2 = yOf.get(m.To);
@@ -158,36 +157,33 @@ function drawMessages(p, messages, yOf) {
     p.addTarget(x1 - 2, y1 - 5, 4, 10, {text});
     p.addTarget(x2 - 2, y2 - 5, 4, 10, {text});
     const isRequest = !isLost && !m.Text.endsWith(' response');
-    if (isRequest && x1 > (labelEnds.get(y1) ?? p.left + 110)) {
-      p.rect(x1 + 2, y1 - 6, p.measure(m.Text) + 4, 12, '#fff', 0.85);
-      labelEnds.set(y1, x1 + 8 + p.text(m.Text, x1 + 4, y1, color));
-    }
+    if (isRequest && x1 >= p.left) p.text(m.Text, x1 + 4, y1, color, p.right - x1, '#fff');
   }
 }
 
 // clientLanes returns a lane for each process that has operations in the view. Those of the finding come first.
 function clientLanes(p, state) {
-  const offending = new Set(state.finding?.ops), first = new Set(state.findingOps().map(op => op.process));
+  const first = new Set(state.findingOps().map(op => op.process));
   const lanes = [];
   for (const process of state.model.processes) {
-    const ops = process.ops.filter(op => p.shows(op) && (state.includes(op) || offending.has(op)));
+    const ops = process.ops.filter(op => p.shows(op) && (state.includes(op) || op.isOffending));
     if (!ops.length) continue;
     const rows = assignRows(ops, 4);
     lanes.push({
       name: `process ${process.id}`, note: process.role, height: rows * ROW + 2, isFirst: first.has(process.id),
       color: first.has(process.id) ? COLORS.wrong : COLORS.text,
-      draw: top => drawOperations(p, state, ops, offending, top + 1),
+      draw: top => drawOperations(p, state, ops, top + 1),
     });
   }
   return lanes.sort((a, b) => b.isFirst - a.isFirst);
 }
 
 // drawOperations draws at most one operation for each pixel of a row. It prefers those that did not succeed.
-function drawOperations(p, state, ops, offending, top) {
+function drawOperations(p, state, ops, top) {
   const draw = op => {
     const width = p.extent(op)[1];
-    const labels = width < 30 ? [] : [state.model.describe(op), op.text, op.text.split(',')[0], op.kind];
-    p.bar(op, top + op.row * ROW, opColor(op), labels, {op});
+    const labels = width < 30 ? [] : [state.model.describe(op), op.text, briefText(op), op.kind];
+    p.bar(op, top + op.row * ROW, op.color, labels, {op});
   };
   for (const isOK of [true, false]) {
     const drawnTo = [];
@@ -198,7 +194,7 @@ function drawOperations(p, state, ops, offending, top) {
       draw(op);
     }
   }
-  for (const op of ops.filter(op => op === state.op || offending.has(op))) {
+  for (const op of ops.filter(op => op === state.op || op.isOffending)) {
     const [x, width] = p.extent(op, 4);
     draw(op);
     p.outline(x, top + op.row * ROW + 1, width, ROW - 2, op === state.op ? COLORS.chosen : COLORS.wrong);

@@ -31,7 +31,9 @@ class State {
   }
 
   selectFinding(finding) {
+    this.finding?.ops.forEach(op => op.isOffending = false);
     this.finding = finding;
+    finding.ops.forEach(op => op.isOffending = true);
     const partition = finding.Partition >= 0 ? finding.Partition : finding.ops.at(-1)?.partition ?? -1;
     this.setPartition(partition, finding.Partition >= 0);
     this.select({time: finding.At >= 0 ? finding.At : this.time, describe: () => findingDetails(this, finding)});
@@ -39,10 +41,12 @@ class State {
     showFindings(this);
   }
 
-  // showFinding shows all operations of the finding, or the seconds before it.
+  // showFinding shows all operations of the finding, or the seconds before it. A record that is missing from the final
+  // read was lost at some time before that read, so the view then includes it.
   showFinding() {
     const {finding, timeline} = this;
-    if (finding.ops.length) timeline.showItems(finding.ops);
+    const reads = this.model.marks.filter(m => m.Kind === 'final-read' && finding.Detail.includes('final read'));
+    if (finding.ops.length) timeline.showItems([...finding.ops, ...reads]);
     else if (finding.At >= 0) timeline.show(Math.max(0, finding.start - 5 * SECOND), finding.start + 200 * MS);
     else timeline.showAll();
     timeline.scroller.scrollTop = 0;

@@ -35,6 +35,8 @@ class Model {
     this.names = data.Names;
     this.ops = Model.operationsOf(data.Ops);
     this.findings = data.Findings.map(f => ({...f, ops: (f.Ops ?? []).map(id => this.ops[id])}));
+    groupBy(this.findings, f => f.Name).forEach(alike => alike.forEach((f, i) => f.rank = Math.min(i, 1)));
+    this.findings.sort((a, b) => a.rank - b.rank); // one of each name comes first
     this.views = data.Views;
     this.marks = data.Marks;
     this.faults = data.Faults;
@@ -56,25 +58,28 @@ class Model {
       id, kind, outcome: c.Outcome[id], group: c.Group[id], text: c.Text[id].replace(' -> ', ' → '),
       process: c.Process[id], partition: c.Partition[id], invoke: c.Invoke[id], duration: c.Duration[id],
       highWatermark: c.HighWatermark[id], count: c.Count[id], offsets: c.Offsets[id], values: c.Values[id],
-      start: 0, end: 0, row: 0, isWrong: false,
+      color: operationColor(kind, c.Outcome[id]), magnitude: Math.log10(c.Duration[id]),
+      start: 0, end: 0, row: 0, isWrong: false, isOffending: false,
     }));
   }
 
   placeOnAxis(data) {
-    const lasting = x => [x.From, x.To], instant = x => [x.At, x.At];
+    const instant = x => [x.At, x.At];
     const lists = [
       [this.ops, op => [op.invoke, op.invoke + op.duration]],
       [this.messages, m => [m.Sent, Math.max(m.Sent, m.Arrived)]],
-      [this.faults, lasting], [this.downtimes, lasting],
+      [this.faults, f => [f.From, f.From]], [this.downtimes, x => [x.From, x.To]],
       [this.marks, instant], [this.logs, instant], [data.Partitions, instant], [data.Replicas, instant],
       [this.findings.filter(f => f.At >= 0), instant],
     ];
     const times = [];
     for (const [list, timesOf] of lists) list.forEach(x => times.push(...timesOf(x)));
-    this.axis = new Axis(times);
+    const last = times.reduce((a, b) => Math.max(a, b), 0); // a fault may be planned to outlast the run
+    this.axis = new Axis(times.concat(this.faults.map(f => Math.min(f.To, last))));
     for (const [list, timesOf] of lists) {
       for (const x of list) [x.start, x.end] = timesOf(x).map(t => this.axis.position(t));
     }
+    for (const f of this.faults) f.end = this.axis.position(Math.min(f.To, last));
   }
 
   // partitionsOf returns the operations and the states of each partition. A state lasts until the next one.

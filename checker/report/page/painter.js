@@ -8,6 +8,13 @@ const COLORS = {
 };
 const NODE_COLORS = ['#0b7285', '#9c36b5', '#a16207', '#364fc7', '#c2255c', '#5c940d'];
 
+function operationColor(kind, outcome) {
+  if (outcome === 'fail') return COLORS.failed;
+  if (outcome === 'corrupt') return COLORS.wrong;
+  if (outcome !== 'ok') return COLORS.unknown;
+  return kind === 'produce' || kind === 'fetch' ? COLORS[kind] : COLORS.other;
+}
+
 function nodeColor(id) {
   return NODE_COLORS[Math.abs(id) % NODE_COLORS.length];
 }
@@ -21,7 +28,7 @@ class Painter {
     canvas.height = height * ratio;
     canvas.style.width = width + 'px';
     canvas.style.height = height + 'px';
-    Object.assign(this, {width, height, start, end, left: LABEL_WIDTH, right: width - 8, targets: []});
+    Object.assign(this, {width, height, start, end, left: LABEL_WIDTH, right: width - 8, targets: [], labels: []});
     this.scale = (this.right - this.left) / (end - start);
     this.context = canvas.getContext('2d');
     this.context.scale(ratio, ratio);
@@ -72,14 +79,25 @@ class Painter {
     return this.context.measureText(text).width;
   }
 
-  // text draws a text, or the first of several that fits into room. If none fits it draws nothing. It returns the
-  // width that it used.
-  text(texts, x, y, color = COLORS.text, room = Infinity) {
-    const text = [texts].flat().find(t => t.length * 3 <= room && this.measure(t) <= room);
-    if (!text) return 0;
-    this.context.fillStyle = color;
-    this.context.fillText(text, x, y);
-    return this.measure(text);
+  // text adds a label: a text, or the first of several that fits into room and touches no other label. It returns
+  // the width of the label, or 0 if there is none. Labels appear with drawLabels, above everything else.
+  text(texts, x, y, color = COLORS.text, room = Infinity, background = null) {
+    const touches = (l, width) => Math.abs(l.y - y) < 12 && x < l.x + l.width + 3 && l.x < x + width + 3;
+    for (const text of [texts].flat().filter(t => t && t.length * 3 <= room)) {
+      const width = this.measure(text);
+      if (width > Math.min(room, this.width - x) || this.labels.some(l => touches(l, width))) continue;
+      this.labels.push({text, x, y, width, color, background});
+      return width;
+    }
+    return 0;
+  }
+
+  drawLabels() {
+    for (const {text, x, y, width, color, background} of this.labels.splice(0)) {
+      if (background) this.rect(x - 2, y - 6, width + 4, 12, background, 0.85);
+      this.context.fillStyle = color;
+      this.context.fillText(text, x, y);
+    }
   }
 
   // shorten returns a text that fits into room, if necessary by ending it with an ellipsis.
@@ -116,6 +134,7 @@ class Painter {
     this.context.rect(this.left - 3, top, this.right - this.left + 9, this.height);
     this.context.clip();
     draw();
+    this.drawLabels();
     this.context.restore();
   }
 }

@@ -97,7 +97,8 @@ const MAX_RECORDS = 200;
 // recordDetails returns the records of an operation. Those whose offset a finding names are marked, and come first.
 function recordDetails(state, op, findings) {
   if (!op.values.length) return [];
-  const named = new Set(findings.flatMap(f => [...f.Detail.matchAll(/offsets? (\d+)/g)].map(match => Number(match[1]))));
+  const matches = findings.flatMap(f => [...f.Detail.matchAll(/offsets? (\d+)/g)]);
+  const named = new Set(matches.map(match => Number(match[1])));
   const records = op.values.map((value, i) => ({value, offset: op.offsets[i], isNamed: named.has(op.offsets[i])}));
   const rows = records.sort((a, b) => b.isNamed - a.isNamed).slice(0, MAX_RECORDS).map(({value, offset, isNamed}) => {
     const query = offset < 0 ? `value:${value}` : `offset:${offset} value:${value}`;

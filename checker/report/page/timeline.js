@@ -36,7 +36,8 @@ class Timeline {
 
   // showItems shows some items with their surroundings.
   showItems(items) {
-    const start = Math.min(...items.map(x => x.start)), end = Math.max(...items.map(x => x.end));
+    const start = items.reduce((least, x) => Math.min(least, x.start), Infinity);
+    const end = items.reduce((most, x) => Math.max(most, x.end), 0);
     const margin = (end - start) * 0.25 || this.axis.length / 200;
     this.show(start - margin, end + margin);
   }
@@ -68,16 +69,17 @@ class Timeline {
   }
 
   draw() {
-    const {state, scroller} = this;
-    const p = this.painter = new Painter(this.canvas, scroller.clientWidth, scroller.clientHeight, this.start, this.end);
-    const lanes = this.lanes = this.arrange([
+    const {state} = this, {clientWidth, clientHeight} = this.scroller;
+    const p = this.painter = new Painter(this.canvas, clientWidth, clientHeight, this.start, this.end);
+    const lanes = this.arrange([
       findingLanes(p, state), [...partitionLanes(p, state), ...offsetCharts(p, state)],
       [...eventLanes(p, state), ...nodeLanes(p, state)], loadCharts(p, state), clientLanes(p, state),
     ]);
     const shown = lanes.filter(lane => lane.top + lane.height > AXIS_HEIGHT && lane.top < p.height);
-    const step = roundStep(Math.max(1, (this.axis.time(this.axis.length) < HOUR ? 90 : 130) / p.scale));
+    const step = roundStep(Math.max(1, 80 / p.scale));
     const ticks = this.axis.ticks(p.start, p.end, step);
     shown.forEach(lane => drawLaneName(p, lane));
+    p.drawLabels();
     p.clipped(AXIS_HEIGHT, () => {
       for (const t of ticks) p.rect(p.x(this.axis.position(t)), 0, 1, p.height, COLORS.grid);
       drawIdlePeriods(p, this.axis, AXIS_HEIGHT);
@@ -137,21 +139,15 @@ class Timeline {
     p.rect(0, 0, p.width, AXIS_HEIGHT, '#f6f8fa');
     p.rect(0, AXIS_HEIGHT - 1, p.width, 1, COLORS.line);
     p.text(`view: ${formatDuration(this.axis.time(p.end) - this.axis.time(p.start))}`, 10, 11, COLORS.gray);
-    const taken = []; // ranges of x that have a label
-    const label = (text, x, color) => {
-      const end = x + p.measure(text) + 6;
-      if (end > p.width || taken.some(([from, to]) => x < to && end > from)) return false;
-      taken.push([x - 6, end]);
-      return p.text(text, x, 11, color);
-    };
     for (const piece of this.axis.pieces.filter(piece => piece.isIdle && p.shows(piece))) {
       const [x, width] = p.extent(piece), text = '+' + formatDuration(piece.to - piece.from);
-      label(text, x + (width - p.measure(text)) / 2, COLORS.chosen);
+      p.text(text, x + (width - p.measure(text)) / 2, 11, COLORS.chosen);
     }
     for (const t of ticks) {
       const x = p.x(this.axis.position(t));
-      if (label(formatTime(t, Math.min(step, SECOND)), x + 4, COLORS.text)) p.rect(x, 6, 1, 16, COLORS.failed);
+      if (p.text(formatTime(t, Math.min(step, SECOND)), x + 4, 11)) p.rect(x, 6, 1, 16, COLORS.failed);
     }
+    p.drawLabels();
   }
 
   // drawOverview draws the whole run, which changes only with the width, and a frame around the view.
