@@ -177,11 +177,13 @@ func (w verifiedAppend) Done(err error) { w.j.appendVerified(w.i, w.r, err) }
 // appendVerified appends one part and waits for its acknowledgement.
 func (j *AppendJob) appendVerified(i int, r *Replica, err error) {
 	var a partition.AppendInfo
+	b := j.waits[i].batch.Batch
+	isValid := b != nil && j.waits[i].invalid == nil
 	if err == nil {
 		a, err = j.tryAppend(i, r)
 	}
-	if err == kerr.KafkaStorageError && r != nil && r.log != nil {
-		r.log.Producers().RememberRefused(j.request.Parts[i].Records)
+	if err == kerr.KafkaStorageError && isValid && r.log != nil {
+		r.log.Producers().RememberRefused(b, j.s.Now.Wall)
 	}
 	j.s.countAppend(r, len(j.request.Parts[i].Records), a, err)
 	if err != nil {

@@ -24,6 +24,8 @@ type Producers struct {
 	byID  map[int64]*producer
 	open  []openTransaction  // in the order of their first offsets
 	ended []EndedTransaction // by batches that Update has applied; the log removes them from here
+
+	refused int // producers without an appended batch; Expire counts them again
 }
 
 // DuplicateResult says whether a batch is already in the log, and if so its first and last offset
@@ -105,15 +107,19 @@ func (p *Producers) RememberTruncated(original *Producers, end int64) {
 	}
 }
 
-// RememberRefused notes that a batch was refused because of the disk, and will be sent again. If its producer is
-// unknown, a later batch that is already in flight would otherwise be accepted first. The bytes need not be valid.
-func (p *Producers) RememberRefused(b record.Batch) {
-	isIdempotent := len(b) >= record.HeaderSize && b.Magic() == record.Magic && b.HasProducerID() && !b.IsTransactional()
-	if !isIdempotent || p.byID[b.ProducerID()] != nil || b.ProducerEpoch() < 0 || b.BaseSequence() < 0 {
+// maxRefused bounds the producers that are known only by a refused batch. They cost a client no disk space.
+const maxRefused = 1000
+
+// RememberRefused notes that a valid batch was refused because of the disk, and will be sent again. If its producer
+// is unknown, a later batch that is already in flight would otherwise be accepted first. The note expires like a
+// producer that wrote at now, in ms.
+func (p *Producers) RememberRefused(b record.Batch, now int64) {
+	if !b.HasProducerID() || b.IsTransactional() || p.byID[b.ProducerID()] != nil || p.refused >= maxRefused {
 		return
 	}
+	p.refused++
 	x := p.getOrCreate(b.ProducerID())
-	x.truncated, x.lastTimestamp = truncatedBatch{true, b.ProducerEpoch(), b.BaseSequence()}, b.MaxTimestamp()
+	x.truncated, x.lastTimestamp = truncatedBatch{true, b.ProducerEpoch(), b.BaseSequence()}, now
 }
 
 // hasTruncated reports whether some producer has to send a truncated batch again. No snapshot
@@ -145,9 +151,13 @@ func (p *Producers) addUnknown(others *Producers) {
 // Expire removes producers that have appended nothing for expiration ms
 // (producer.id.expiration.ms) and have no open transaction. now is in ms.
 func (p *Producers) Expire(now, expiration int64) {
+	p.refused = 0
 	for _, id := range slices.Sorted(maps.Keys(p.byID)) {
-		if x := p.byID[id]; x.txn.firstOffset < 0 && now-x.lastTimestamp >= expiration {
+		switch x := p.byID[id]; {
+		case x.txn.firstOffset < 0 && now-x.lastTimestamp >= expiration:
 			delete(p.byID, id)
+		case x.epoch == record.NoProducerEpoch:
+			p.refused++
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/record"
 	"odradek/sim/world"
 )
 
@@ -79,5 +80,36 @@ func TestADeletedReserveFileIsWrittenAgain(t *testing.T) {
 	c.runFor(5 * time.Second)
 	if file, _ := disk.Cached("/data/odradek-reserve"); len(file) == 0 {
 		t.Error("it is missing")
+	}
+}
+
+func TestAnInvalidBatchAddsNoProducerWhileTheDiskIsFull(t *testing.T) {
+	c := newRackCluster(t)
+	c.create()
+	c.produce("v")
+	for _, n := range c.w.Nodes() {
+		n.Disk().SetFull(true)
+	}
+	c.runFor(3 * time.Second)
+	c.findLeader()
+	build := record.NewBuilder(nil)
+	build.ProducerID, build.ProducerEpoch, build.BaseSequence = 77, 0, 0
+	build.Append(record.Record{Value: []byte("v")})
+	b, err := build.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	b[len(b)-2]++ // the checksum no longer matches
+	produce := &kmsg.ProduceRequest{Version: 9, Acks: -1, TimeoutMillis: 1000}
+	produce.Topics = []kmsg.ProduceRequestTopic{{Topic: "t", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: b}}}}
+	code := c.request(c.leader, produce).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode
+	if code != kerr.KafkaStorageError.Code {
+		t.Fatalf("a batch on a full disk: %v", kerr.ErrorForCode(code))
+	}
+	describe := &kmsg.DescribeProducersRequest{}
+	describe.Topics = []kmsg.DescribeProducersRequestTopic{{Topic: "t", Partitions: []int32{0}}}
+	got := c.request(c.leader, describe).(*kmsg.DescribeProducersResponse).Topics[0].Partitions[0]
+	if got.ErrorCode != 0 || len(got.ActiveProducers) > 0 {
+		t.Errorf("the producers of the partition: %+v", got)
 	}
 }
