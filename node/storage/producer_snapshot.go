@@ -64,8 +64,14 @@ func (p *Producers) Before(offset int64) *Producers {
 	return some
 }
 
-// snapshotBatches returns the remembered batches, or a placeholder if there are none.
+// snapshotBatches returns the remembered batches, or a placeholder if there are none. The last one has the time from
+// which the producer expires, as in Kafka: that of a marker, if one has followed.
 func (p *producer) snapshotBatches() []producerBatch {
+	if len(p.window) > 0 && p.txn.coordinatorEpoch >= 0 {
+		all := slices.Clone(p.window)
+		all[len(all)-1].maxTimestamp = p.lastTimestamp
+		return all
+	}
 	if len(p.window) > 0 || p.truncated.set && p.epoch == record.NoProducerEpoch {
 		return p.window
 	}
