@@ -89,3 +89,18 @@ func TestOneLongIDIsMatchedInSlices(t *testing.T) {
 		t.Errorf("%d ids after %d pauses", len(resp.TransactionStates), pauses)
 	}
 }
+
+// The coordinator once repeated its timer without end when more ids expired than fit into one step.
+func TestThousandsOfIDsExpireTogether(t *testing.T) {
+	h := newHarness(t)
+	for i := range 2500 {
+		req := kmsg.NewPtrInitProducerIDRequest()
+		req.TransactionalID, req.TransactionTimeoutMillis = new(fmt.Sprint(i)), 1000
+		h.send(req)
+	}
+	h.advanceClock(h.config.Expiration + h.config.ExpirationCheck)
+	left := h.send(kmsg.NewPtrListTransactionsRequest()).(*kmsg.ListTransactionsResponse).TransactionStates
+	if len(left) > 0 {
+		t.Errorf("%d transactional ids have not expired", len(left))
+	}
+}
