@@ -49,6 +49,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	w := o.newWorld(seed, k)
 	defer w.Close()
 	r := &run{w: w, params: k, plan: plan, clients: workload.NewDriver(w, k.Workload, k.Conditions(), plan)}
+	defer r.clients.Close()
 	v := Verdict{Seed: seed, Params: k, Plan: plan, History: r.clients.History()}
 	r.budget = campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {

@@ -34,6 +34,7 @@ var expectedMutants = []string{
 	"I2", "I3", "I4", "I6", "I7", "I8", "I9", "I10", "I11", "I12", "I13", "I14", "I15",
 	"U1", "U2",
 	"N3", "N4",
+	"J140", "J141", "J142", "J143", "J144", "J145", "J146",
 }
 
 // transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/mutant"
 )
 
 // recompress gives a valid batch the codec that the topic requires. The bytes of the records are
@@ -16,7 +18,7 @@ func recompress(v *Validated, r *Rules) error {
 	if err != nil {
 		return formatProduceError(err)
 	}
-	if target == source {
+	if target == source || mutant.On("J140") { // J140: compression.type is ignored
 		return nil
 	}
 	c := r.compressor()

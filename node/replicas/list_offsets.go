@@ -175,7 +175,7 @@ func (q EpochsRequest) Serve(s *Set, _ int, reply func([]EpochsResult)) {
 	forEach(s, q.Parts, (*EpochsPart).PartitionKey, func(*EpochsPart, *Replica) bool { return true }, reply,
 		func(p *EpochsPart, r *Replica, err error, res *EpochsResult, finish func()) {
 			res.Epoch, res.End = -1, -1
-			if err == nil {
+			if err == nil && !mutant.On("J141") { // J141: any replica responds, in any leader epoch
 				err = checkLeader(r, p.LeaderEpoch)
 			}
 			if err == nil {

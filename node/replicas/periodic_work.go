@@ -70,7 +70,7 @@ func (s *Set) openLogs() iter.Seq[*Replica] {
 func (s *Set) applyRetention() {
 	for _, r := range s.All() {
 		switch {
-		case r.isOpen():
+		case r.isOpen() && !mutant.On("J146"): // J146: retention is not applied to open logs
 			r.log.Retain(s.Now, r.partition.HighWatermark(), s.Out)
 		case r.isClosed() && !r.retentionDue && r.partition.Log().RetentionDue(s.Now):
 			r.retentionDue = true

@@ -78,7 +78,8 @@ func (l *Log) cleanable(now int64) (b Backlog, segments []*segment) {
 			return b, segments
 		case s.end <= firstDirty:
 			b.CleanBytes += s.size
-		case lag > 0 && s.base >= firstDirty && (s.latestTimestamp() == timestampUnknown || s.latestTimestamp() > now-lag):
+		case lag > 0 && s.base >= firstDirty && !mutant.On("J144") && // J144: min.compaction.lag.ms is ignored
+			(s.latestTimestamp() == timestampUnknown || s.latestTimestamp() > now-lag):
 			b.FirstYoung = s.latestTimestamp()
 			return b, segments
 		default:

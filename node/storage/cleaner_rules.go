@@ -54,7 +54,7 @@ func (c *cleaning) cleanRecords(b record.Batch) (record.Batch, error) {
 		if !c.isLatest(r) {
 			return false
 		}
-		if r.IsTombstone && expired {
+		if r.IsTombstone && expired && !mutant.On("J145") { // J145: tombstones stay forever
 			c.purged = b.NextOffset()
 			return false
 		}

@@ -80,7 +80,7 @@ func newProduceError(code *kerr.Error, format string, args ...any) error {
 // add appends a batch to the window. A new epoch forgets the batches of the old one.
 func (p *producer) add(epoch int16, a producerBatch) {
 	p.setEpoch(epoch)
-	if len(p.window) == windowSize {
+	if len(p.window) == windowSize || (len(p.window) == windowSize-1 && mutant.On("J142")) { // J142: one too few
 		p.window = slices.Delete(p.window, 0, 1)
 	}
 	p.window = append(p.window, a)

@@ -3,6 +3,8 @@ package txn
 import (
 	"cmp"
 	"time"
+
+	"odradek/node/mutant"
 )
 
 // startTimeout sets the time at which an ongoing transaction is aborted. The transaction may have begun on
@@ -36,7 +38,7 @@ func (expiryTimer) fire(c *Coordinator) {
 	for room > 0 && next != nil && next.Value.(*transaction).updated <= limit {
 		t := next.Value.(*transaction)
 		next = next.Next()
-		if !t.isEnding() && t.state != stateOngoing {
+		if !t.isEnding() && t.state != stateOngoing && !mutant.On("J143") { // J143: no id expires
 			c.records = append(c.records, tombstone(t.id))
 			c.forget(t)
 			room--

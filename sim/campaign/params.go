@@ -79,6 +79,7 @@ func (k Params) Conditions() workload.Conditions {
 // Settings returns the configuration of the node with an index.
 func (k Params) Settings(node int) []config.Setting {
 	all := slices.Concat(k.smallSettings(), k.Cluster.Settings(node), k.Workload.Settings(k.Cluster))
+	all = append(all, k.Workload.Lookups.RackSettings(node)...)
 	if k.Small && k.Workload.Retention == 0 { // the checks would only take time
 		all = slices.DeleteFunc(all, func(s config.Setting) bool { return s.Key == cluster.RetentionCheckKey })
 	}

@@ -22,9 +22,9 @@ type transactionSpan struct {
 
 // checkLastStable checks that a replica's last stable offset is not above the first record of a transaction
 // without a marker below the high watermark: consumers with read_committed would read its records. Only the
-// topic that transactional clients use is checked.
+// topics that transactional clients use are checked.
 func (p *partitionState) checkLastStable(n *world.Node, r replicaView) error {
-	if r.name != workload.TxnTopic || p.nameReused || r.truncating {
+	if !workload.IsTxnTopic(r.name) || p.nameReused || r.truncating {
 		return nil
 	}
 	if r.lastStable > r.highWatermark {

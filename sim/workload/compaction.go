@@ -20,12 +20,24 @@ type keyTable struct {
 	possible    map[string][]string // by key: the values that it may have now; "": none
 	uncommitted map[string]bool     // values of transactions for which no commit was sent
 	compressor  *record.Compressor
+
+	written map[int64]*keyRecord  // by offset: acknowledged records, and markers that were read
+	latest  map[string]*keyRecord // by key: the last one that was sent
+}
+
+// valueOf returns the value of a record in a keyTable. Its headers make an empty value unique.
+func valueOf(r record.Record) string {
+	if r.Value == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s%s", r.Value, r.Headers)
 }
 
 // apply notes that records have taken effect or, unless that is certain, may have.
-func (x *keyTable) apply(records []record.Record, certain bool) {
+func (x *keyTable) apply(records []*keyRecord, certain bool) {
 	for _, r := range records {
-		key, value := string(r.Key), string(r.Value)
+		key, value := string(r.Key), valueOf(r.Record)
+		r.isCommitted = certain
 		switch delete(x.uncommitted, value); {
 		case certain:
 			x.possible[key] = []string{value}
@@ -41,6 +53,7 @@ func (d *Driver) createCompactedTopic() error {
 	configs := d.params.compactedTopicConfigs(d.conditions.Cluster)
 	d.createTopicWith(CompactedTopic, 1, configs, func(all []topicPartition) {
 		d.table = &keyTable{topicPartition: all[0], possible: map[string][]string{}, uncommitted: map[string]bool{}, compressor: record.NewCompressor()}
+		d.table.written, d.table.latest = map[int64]*keyRecord{}, map[string]*keyRecord{}
 	})
 	created := d.w.RunUntil(setupTimeout, func() bool { return d.table != nil })
 	return errorUnless(created, "the compacted topic could not be created")
@@ -72,30 +85,32 @@ func (d *Driver) keyWritersIdle() bool {
 	return !slices.ContainsFunc(d.table.writers, func(p *keyWriter) bool { return !p.isIdle })
 }
 
-// checkKeys compares the compacted topic with what the writers know. It returns false if the topic
+// checkKeys compares the compacted topic with what the writers know. It returns an error if the topic
 // cannot be read to its end, or is not compacted in time.
 //
 // A reader that takes longer than delete.retention.ms may miss a tombstone. So the topic is read until
-// two reads agree. If max.compaction.lag.ms is short, each key must be left only once by then.
-func (d *Driver) checkKeys() bool {
+// two reads agree.
+func (d *Driver) checkKeys() error {
 	c := &keyReader{Driver: d, client: d.newClient("final-keys"), pause: time.Millisecond}
-	mustBeClean := d.params.Compaction.MaxLag <= time.Second && d.hasExactClocks()
+	left := ""
 	for limit, before := d.w.Now()+inSyncTimeout, -1; d.w.Now() < limit; before = c.records {
 		ended := false
-		if c.read(func() { ended = true }); !d.w.RunUntil(limit-d.w.Now(), func() bool { return ended }) {
-			return false
+		c.read(func() { ended = true })
+		if !d.w.RunUntil(limit-d.w.Now(), func() bool { return ended }) {
+			break
 		}
 		if c.records != before {
 			continue
 		}
-		if !mustBeClean || c.records == len(c.values) {
+		left = c.overdue()
+		if left == "" {
 			d.compareKeys(c.values)
-			return true
+			return nil
 		}
 		d.w.RunFor(time.Second / 2)
 		c.records = -1
 	}
-	return false
+	return fmt.Errorf("the compacted topic could not be read to its end, or was not compacted: %s", left)
 }
 
 func (d *Driver) compareKeys(values map[string]string) {

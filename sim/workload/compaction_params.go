@@ -22,6 +22,7 @@ type compactionParams struct {
 	Backoff         time.Duration
 	LoadFactor      float64 // of a map for about 80,000 keys
 	BytesPerSecond  int
+	SetsTopic       bool `json:",omitzero"` // MinLag and DeleteRetention are configs of the topic; the brokers have 0
 }
 
 // keyWriterParams are drawn for each keyWriter.
@@ -31,6 +32,7 @@ type keyWriterParams struct {
 	Records       int  // per batch, at most
 	Codec         record.Codec
 	Interval      time.Duration
+	MaxAge        time.Duration `json:",omitzero"` // of a record's timestamp when it is sent
 }
 
 func (compactionParams) define() definition {
@@ -44,10 +46,7 @@ func (compactionParams) define() definition {
 				setup: d.createCompactedTopic, start: d.startKeyClients, isIdle: d.keyWritersIdle,
 				pending: func() string { return "a write to the compacted topic has no result" },
 				resume:  d.resumeKeyWriters,
-				check: func() error {
-					return errorUnless(d.checkKeys(),
-						"the compacted topic could not be read to its end, or was not compacted")
-				},
+				check:   d.checkKeys,
 			}
 		},
 	}
@@ -62,20 +61,25 @@ func drawCompaction(k *Params, seed uint64, _ Conditions, always bool) {
 	}
 	k.Compaction = compactionParams{
 		SegmentBytes: world.OneOf[int64](rng, 1<<10, 2<<10, 8<<10), DirtyRatio: world.OneOf(rng, 0, 0.1, 0.5),
-		MinLag: world.OneOf(rng, 0, 0, 100*ms), MaxLag: world.OneOf(rng, 200*ms, time.Second, time.Hour),
-		DeleteRetention: world.OneOf(rng, 0, 50*ms, 500*ms), Backoff: world.OneOf(rng, 30*ms, 200*ms),
+		MinLag: world.OneOf(rng, 0, 0, 100*ms, time.Second), MaxLag: world.OneOf(rng, 200*ms, time.Second, time.Hour),
+		DeleteRetention: world.OneOf(rng, 0, 50*ms, 500*ms, 2*time.Second), Backoff: world.OneOf(rng, 30*ms, 200*ms),
 		LoadFactor: world.OneOf(rng, 0.9, 0.9, 0.0003), BytesPerSecond: world.OneOf(rng, 1<<30, 1<<30, 200_000),
+		SetsTopic: rng.IntN(2) == 0,
 	}
+	k.Compaction.MaxLag = max(k.Compaction.MaxLag, k.Compaction.MinLag)
 	for i := range 2 + rng.IntN(2) {
 		k.Compaction.Writers = append(k.Compaction.Writers, keyWriterParams{
 			Transactional: i > 0, Keys: world.OneOf(rng, 2, 8, 30), Records: 1 + rng.IntN(5),
-			Codec: world.OneOf(rng, record.None, record.None, record.Snappy, record.LZ4), Interval: world.OneOf(rng, 20*ms, 50*ms, 300*ms),
+			Codec: drawCodec(rng), Interval: world.OneOf(rng, 20*ms, 50*ms, 300*ms), MaxAge: world.OneOf(rng, 0, 20*ms, 5000*ms),
 		})
 	}
 }
 
 func compactionSettings(k Params, _ cluster.Params) []config.Setting {
 	c := k.Compaction
+	if c.SetsTopic {
+		c.MinLag, c.DeleteRetention = 0, 0
+	}
 	ms := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
 	return []config.Setting{
 		{Key: "log.cleaner.min.cleanable.ratio", Value: strconv.FormatFloat(c.DirtyRatio, 'f', -1, 64)},
@@ -93,5 +97,10 @@ func compactionSettings(k Params, _ cluster.Params) []config.Setting {
 // retention.ms must have no effect.
 func (k Params) compactedTopicConfigs(c cluster.Params) []string {
 	k.SegmentBytes = k.Compaction.SegmentBytes
-	return append(k.topicConfigs(c), "cleanup.policy", "compact")
+	all := append(k.topicConfigs(c), "cleanup.policy", "compact")
+	if x := k.Compaction; x.SetsTopic {
+		all = append(all, "min.compaction.lag.ms", strconv.FormatInt(x.MinLag.Milliseconds(), 10),
+			"delete.retention.ms", strconv.FormatInt(x.DeleteRetention.Milliseconds(), 10))
+	}
+	return all
 }

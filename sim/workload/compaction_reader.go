@@ -17,12 +17,14 @@ type keyReader struct {
 	offset  int64
 	values  map[string]string // the last one of each key; "": a tombstone
 	records int
+	rest    removable
 	done    func()
 }
 
 // read begins at offset 0, and calls done at the end of the log.
 func (c *keyReader) read(done func()) {
 	c.offset, c.values, c.records, c.done = 0, map[string]string{}, 0, done
+	c.rest = newRemovable()
 	c.fetch()
 }
 
@@ -67,19 +69,36 @@ func (c *keyReader) apply(x *kmsg.FetchResponseTopicPartition) {
 		if err != nil || record.Check(b) != nil {
 			return
 		}
-		if !aborted.removes(b) && !b.IsControl() {
-			c.applyRecords(b)
+		isAborted := aborted.removes(b)
+		records := c.decode(b)
+		c.compareWithWritten(b, records)
+		c.rest.add(b, records, isAborted)
+		if !isAborted && !b.IsControl() {
+			c.applyRecords(records)
 		}
 		c.offset = b.NextOffset()
 	}
 }
 
-func (c *keyReader) applyRecords(b record.Batch) {
+// decode returns the records of an intact batch.
+func (c *keyReader) decode(b record.Batch) (all []record.Record) {
 	for r, err := range record.Records(b, c.table.compressor, 0) {
-		if err != nil || c.table.uncommitted[string(r.Value)] {
-			c.reportError("%s got %q at offset %d with read_committed, which was not committed (error: %v)", c.client.name, r.Value, r.Offset, err)
+		if err != nil {
+			c.reportError("%s cannot decode the batch at offset %d: %v", c.client.name, b.BaseOffset(), err)
+			break
 		}
-		c.values[string(r.Key)] = string(r.Value)
+		all = append(all, r)
+	}
+	return all
+}
+
+func (c *keyReader) applyRecords(all []record.Record) {
+	for _, r := range all {
+		value := valueOf(r)
+		if c.table.uncommitted[value] {
+			c.reportError("%s got %q at offset %d with read_committed, which was not committed", c.client.name, value, r.Offset)
+		}
+		c.values[string(r.Key)] = value
 		c.records++
 	}
 }

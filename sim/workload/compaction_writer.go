@@ -20,8 +20,8 @@ type keyWriter struct {
 	coordinator int     // index of the node; -1: unknown
 	session     txnSession
 	sequence    int32
-	written     int             // records so far
-	open        []record.Record // acknowledged records of the open transaction
+	written     int          // records so far
+	open        []*keyRecord // acknowledged records of the open transaction
 	isIdle      bool
 }
 
@@ -78,6 +78,7 @@ func (p *keyWriter) beginEpoch(code int16, s txnSession) {
 		p.retry(p.start)
 		return
 	}
+	p.noteProducerID(s.producerID, p.client.name)
 	p.step()
 }
 
@@ -93,22 +94,35 @@ func (p *keyWriter) step() {
 	}
 }
 
-func (p *keyWriter) newRecords() (all []record.Record) {
+func (p *keyWriter) newRecords() (all []*keyRecord) {
 	rng := p.w.Rand
 	for range 1 + rng.IntN(p.params.Records) {
 		p.written++
-		r := record.Record{Timestamp: p.wallClock(), Key: fmt.Appendf(nil, "%s-%d", p.client.name, p.written/6+rng.IntN(p.params.Keys))}
-		if rng.IntN(3) > 0 {
-			r.Value = fmt.Appendf(nil, "%s-%d", p.client.name, p.written)
-			p.table.uncommitted[string(r.Value)] = p.txnID != nil
+		r := &keyRecord{sentAt: p.wallClock()}
+		r.Timestamp = r.sentAt - rng.Int64N(p.params.MaxAge.Milliseconds()+1)
+		r.Key = fmt.Appendf(nil, "%s-%d", p.client.name, p.written/6+rng.IntN(p.params.Keys))
+		if p == p.table.writers[0] && rng.IntN(10) == 0 {
+			r.Key = []byte{}
 		}
+		r.Headers = randomHeaders(rng)
+		switch name := fmt.Appendf(nil, "%s-%d", p.client.name, p.written); rng.IntN(6) {
+		case 0, 1: // a tombstone
+		case 2:
+			r.Value, r.Headers = []byte{}, append(r.Headers, record.Header{Key: "name", Value: name})
+		default:
+			r.Value = name
+		}
+		if r.Value != nil {
+			p.table.uncommitted[valueOf(r.Record)] = p.txnID != nil
+		}
+		p.table.latest[string(r.Key)] = r
 		all = append(all, r)
 	}
 	return all
 }
 
 // produce sends a batch until it is acknowledged, or its transaction has failed.
-func (p *keyWriter) produce(records []record.Record) {
+func (p *keyWriter) produce(records []*keyRecord) {
 	again := func() { p.produce(records) }
 	node, _, known := p.client.leader(p.table.topicPartition)
 	if !known {
@@ -122,7 +136,7 @@ func (p *keyWriter) produce(records []record.Record) {
 		}
 		switch _, retriable := classifyError(code); {
 		case code == 0:
-			p.acknowledged(records, base)
+			p.acknowledged(records, base, resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].LogAppendTime)
 		case retriable || isBusy(code):
 			p.client.markStale(p.table.topicPartition)
 			p.retry(again)
@@ -135,24 +149,27 @@ func (p *keyWriter) produce(records []record.Record) {
 	})
 }
 
-func (p *keyWriter) produceRequest(records []record.Record) *kmsg.ProduceRequest {
+func (p *keyWriter) produceRequest(records []*keyRecord) *kmsg.ProduceRequest {
 	build := record.NewBuilder(p.table.compressor)
 	build.ProducerID, build.ProducerEpoch, build.BaseSequence = p.session.producerID, p.session.epoch, p.sequence
 	build.Transactional, build.Codec = p.txnID != nil, p.params.Codec
 	for _, r := range records {
-		build.Append(r)
+		build.Append(r.Record)
 	}
-	raw, err := build.Build()
-	if err != nil {
-		panic("sim: " + err.Error())
-	}
+	raw := buildBatch(build, nil)
 	req := kmsg.NewPtrProduceRequest()
 	req.Version, req.Acks, req.TimeoutMillis, req.TransactionID = 12, -1, 1000, p.txnID
 	req.Topics = []kmsg.ProduceRequestTopic{{Topic: CompactedTopic, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: raw}}}}
 	return req
 }
 
-func (p *keyWriter) acknowledged(records []record.Record, base int64) {
+func (p *keyWriter) acknowledged(records []*keyRecord, base, appendTime int64) {
+	for i, r := range records {
+		p.table.written[base+int64(i)] = r
+		if p.Driver.params.Formats.AppendTime {
+			r.Timestamp = appendTime
+		}
+	}
 	p.sequence += int32(len(records))
 	p.noteEnd(p.table.topicPartition, base+int64(len(records)))
 	if p.txnID == nil {

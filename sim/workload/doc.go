@@ -12,6 +12,9 @@
 //	admin       deletes records, changes topics, reassigns partitions
 //	log         producers and consumers
 //	long        days of virtual time, with the default limits of retention and expiry
+//	formats     headers, null keys and values, timestamps, recompression
+//	lookups     offsets by time and by leader epoch, producer state, fetches from followers
+//	fencing     producers that repeat or skip sequence numbers, use old epochs, or send invalid batches
 //	expiry      producer ids, offsets and records that expire
 //	group       consumer groups of both protocols
 //	txn         transactions

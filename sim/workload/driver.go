@@ -9,6 +9,7 @@ import (
 
 	"odradek/checker"
 	"odradek/faults"
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/wire"
 	"odradek/sim/world"
@@ -24,9 +25,11 @@ type Driver struct {
 	params     Params
 	conditions Conditions
 	plan       faults.Plan
+	config     *config.Broker // see setting
 	workloads  []phases
 	startedAt  time.Duration // when the clients started; 0: they have not
 	stopped    bool          // clients start no new requests
+	scripts    []*script     // that may be waiting
 
 	history      *checker.History
 	processes    int32    // of the history
@@ -34,6 +37,7 @@ type Driver struct {
 
 	topicNames  []string         // of the shared topics
 	partitions  []topicPartition // of the shared topics
+	ownTopics   []string         // of single workloads
 	values      *values
 	producerIDs map[int64]string         // name of the producer that got each producer id
 	knownEnds   map[topicPartition]int64 // by partition: the largest end of the log that any client has seen
@@ -44,6 +48,7 @@ type Driver struct {
 	groups    []*group
 	txns      *transactions // nil: clients use no transactions
 	table     *keyTable     // nil: there is no compacted topic
+	knownLogs knownLogs     // nil: no client compares lookups with the logs
 }
 
 // NewDriver returns a Driver for a world that has its nodes. plan has the faults of the run; the caller
@@ -53,7 +58,7 @@ func NewDriver(w *world.World, k Params, c Conditions, plan faults.Plan) *Driver
 	plan = slices.Concat(plan, later)
 	return &Driver{
 		w: w, nodes: w.Nodes()[:c.Cluster.Brokers], params: k, conditions: c, plan: plan, history: checker.NewHistory(),
-		values: &values{}, producerIDs: map[int64]string{}, knownEnds: map[topicPartition]int64{},
+		values: &values{format: k.Formats}, producerIDs: map[int64]string{}, knownEnds: map[topicPartition]int64{},
 	}
 }
 
@@ -86,6 +91,15 @@ const retryAfter = 20 * time.Millisecond
 // noteEnd notes that a log has committed records up to end.
 func (d *Driver) noteEnd(t topicPartition, end int64) { d.knownEnds[t] = max(d.knownEnds[t], end) }
 
+// noteProducerID reports an error if a producer id was given before, unless that was for the same transactional id.
+// owner is that id, or else a unique name.
+func (d *Driver) noteProducerID(id int64, owner string) {
+	if other, isGiven := d.producerIDs[id]; isGiven && other != owner {
+		d.reportError("%s got producer id %d, which %s has already", owner, id, other)
+	}
+	d.producerIDs[id] = owner
+}
+
 // reportError records a response that a correct broker cannot give, if the history of records
 // and offsets does not show the error.
 func (d *Driver) reportError(format string, args ...any) {
@@ -102,9 +116,9 @@ func (d *Driver) wallClock() int64 { return d.w.WallClock() }
 
 // TopicNames returns the topics of all clients.
 func (d *Driver) TopicNames() []string {
-	all := slices.Clone(d.topicNames)
+	all := slices.Concat(d.topicNames, d.ownTopics)
 	if d.txns != nil {
-		all = append(all, d.txns.topic)
+		all = append(all, d.txns.topics...)
 	}
 	if d.table != nil {
 		all = append(all, CompactedTopic)

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"math"
+	"strings"
 
 	"odradek/checker"
 	"odradek/sim/world"
@@ -13,7 +14,7 @@ func (d *Driver) Check() *checker.Result {
 	o := d.checkerOptions()
 	text := o.String()
 	if d.txns != nil {
-		text += " markers=" + d.txns.topic
+		text += " markers=" + strings.Join(d.txns.topics, ",")
 	}
 	d.history.Mark(d.now(), checker.OptionsMark, text)
 	return checker.CheckWithPorcupine(d.history, o)
@@ -35,7 +36,7 @@ func (d *Driver) checkerOptions() checker.Options {
 		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
 	}
 	if d.txns != nil {
-		o.HasTxnMarkers, o.Allow = func(topic string) bool { return topic == d.txns.topic }, checker.AllowedByKafka()
+		o.HasTxnMarkers, o.Allow = IsTxnTopic, checker.AllowedByKafka()
 	}
 	return o
 }

@@ -78,6 +78,7 @@ func (p *expiringProducer) initProducerID() {
 		case err != nil || got.ErrorCode != 0:
 			p.later(p.initProducerID)
 		default:
+			p.noteProducerID(got.ProducerID, p.client.name+" at "+p.w.Now().String())
 			p.createBatch(got.ProducerID, got.ProducerEpoch)
 			p.send()
 		}
@@ -88,19 +89,15 @@ func (p *expiringProducer) initProducerID() {
 func (p *expiringProducer) createBatch(producerID int64, epoch int16) {
 	t := p.partitions[p.w.Rand.IntN(len(p.partitions))]
 	p.partition, p.offset, p.expiresAt = t, -1, (p.w.Now() + p.params.Expiry.Producers).Truncate(time.Millisecond)
-	r := p.values.newRecords(p.w.Rand, 1, 0, 0)[0]
+	records := p.values.newRecords(p.w.Rand, 1, 0, 0)
+	r := &records[0]
 	r.Timestamp = world.WallStart + (p.expiresAt - producerExpiration).Milliseconds()
 	build := record.NewBuilder(nil)
 	build.ProducerID, build.ProducerEpoch, build.BaseSequence = producerID, epoch, 0
-	build.Append(r)
-	raw, err := build.Build()
-	if err != nil {
-		panic("sim: " + err.Error())
-	}
 	p.request = p.admin.recordFor(t.topicID, t.index)
-	p.request.Topics[0].Partitions[0].Records = raw
+	p.request.Topics[0].Partitions[0].Records = buildBatch(build, records)
 	p.id = p.history.InvokeProduce(p.newProcess(), p.now(), t.forChecker(),
-		checker.Produce{Producer: checker.Unknown, Acks: -1, Resends: true, Records: []checker.Record{checkerRecord(r, checker.Unknown)}})
+		checker.Produce{Producer: checker.Unknown, Acks: -1, Resends: true, Records: []checker.Record{checkerRecord(*r, checker.Unknown)}})
 }
 
 // send sends the batch, and repeats it after an error.

@@ -18,6 +18,9 @@ type List struct {
 	Admin        AdminParams
 	Log          LogParams
 	Long         longParams       `json:",omitzero"`
+	Formats      formatParams     `json:",omitzero"`
+	Lookups      lookupParams     `json:",omitzero"`
+	Fencing      fencingParams    `json:",omitzero"`
 	Expiry       expiryParams     `json:",omitzero"`
 	Groups       groupsParams     `json:",omitzero"`
 	Transactions txnParams        `json:",omitzero"`

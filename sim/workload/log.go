@@ -23,7 +23,7 @@ func (LogParams) define() definition {
 		phases: func(d *Driver) phases {
 			return phases{
 				start: d.startLogClients, isIdle: d.producersIdle, pending: d.pendingProducers,
-				resume: d.resumeProducers, check: d.finalRead,
+				resume: d.resumeProducers, check: d.finalRead, checkStable: d.checkRetention,
 			}
 		},
 		simplifications: logSimplifications,
@@ -86,20 +86,25 @@ func drawConsumer(rng *rand.Rand) ConsumerParams {
 
 func (d *Driver) startLogClients() {
 	for i, k := range d.params.Log.Producers {
-		p := &producer{
-			Driver: d, client: d.newClient(fmt.Sprintf("producer-%d", i)), process: d.newProcess(), params: k,
-			producerID: -1, compressor: record.NewCompressor(), inFlightByNode: make([]int, len(d.nodes)),
-		}
-		p.client.setTimeout(k.RequestTimeout)
-		for _, t := range d.randomPartitions() {
-			p.partitions = append(p.partitions, &partitionQueue{topicPartition: t})
-		}
-		d.producers = append(d.producers, p)
-		p.start()
+		d.startProducer(fmt.Sprintf("producer-%d", i), k, d.randomPartitions())
 	}
 	for i, k := range d.params.Log.Consumers {
 		d.newConsumer(consumerName(i), k, d.randomPartitions()).start()
 	}
+}
+
+// startProducer starts a producer that writes to some partitions.
+func (d *Driver) startProducer(name string, k ProducerParams, parts []topicPartition) {
+	p := &producer{
+		Driver: d, client: d.newClient(name), process: d.newProcess(), params: k,
+		producerID: -1, compressor: record.NewCompressor(), inFlightByNode: make([]int, len(d.nodes)),
+	}
+	p.client.setTimeout(k.RequestTimeout)
+	for _, t := range parts {
+		p.partitions = append(p.partitions, &partitionQueue{topicPartition: t})
+	}
+	d.producers = append(d.producers, p)
+	p.start()
 }
 
 func consumerName(i int) string { return fmt.Sprintf("consumer-%d", i) }

@@ -136,6 +136,7 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 			next, p.seeked = b.NextOffset(), true
 			break
 		}
+		c.noteBatch(p.topicPartition, b)
 		if c.onBatch != nil {
 			c.onBatch(p.topicPartition, b, c.compressor)
 		}
@@ -149,6 +150,7 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 				return
 			}
 			if r.Offset >= next {
+				c.checkRecord(p.topicPartition, b, r)
 				f.Records = append(f.Records, checkerRecord(r, r.Offset))
 				if c.onRecord != nil {
 					c.onRecord(p.topicPartition, r)

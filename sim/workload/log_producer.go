@@ -2,6 +2,7 @@ package workload
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -181,6 +182,9 @@ func (p *producer) nextBatch(f *partitionQueue, node int) *batch {
 		return nil
 	}
 	b := &batch{records: p.values.newRecords(p.w.Rand, 1+p.w.Rand.IntN(p.params.Records), p.wallClock(), p.params.Padding)}
+	if !p.params.Idempotent { // its state would expire by these timestamps
+		p.values.format.varyTimestamps(p.w.Rand, b.records)
+	}
 	b.sequence = f.nextSequence
 	f.nextSequence = sequenceAfter(f.nextSequence, len(b.records))
 	f.batches = append(f.batches, b)
@@ -216,16 +220,15 @@ func (p *producer) addBatch(req *kmsg.ProduceRequest, f *partitionQueue, b *batc
 	if p.params.SetsOffsets && p.w.Rand.IntN(5) == 0 {
 		build.BaseOffset = p.w.Rand.Int64N(1000)
 	}
-	for _, r := range b.records {
-		build.Append(r)
-	}
-	raw, err := build.Build()
-	if err != nil {
-		panic("sim: " + err.Error())
-	}
+	raw := buildBatch(build, b.records)
 	p.history.AddAttempt(b.id, len(raw))
+	addProducePartition(req, f.topicPartition, raw)
+}
+
+// addProducePartition adds the batch of a partition to a request.
+func addProducePartition(req *kmsg.ProduceRequest, f topicPartition, b record.Batch) {
 	x := kmsg.NewProduceRequestTopicPartition()
-	x.Partition, x.Records = f.index, raw
+	x.Partition, x.Records = f.index, b
 	for i := range req.Topics {
 		if req.Topics[i].Topic == f.topic {
 			req.Topics[i].Partitions = append(req.Topics[i].Partitions, x)
@@ -407,10 +410,7 @@ func (p *producer) initProducerID() {
 			p.backOff()
 			return
 		}
-		if other, given := p.producerIDs[got.ProducerID]; given {
-			p.reportError("%s got producer id %d, which %s has already", p.client.name, got.ProducerID, other)
-		}
-		p.producerIDs[got.ProducerID] = p.client.name
+		p.noteProducerID(got.ProducerID, fmt.Sprintf("%s at %v", p.client.name, p.w.Now()))
 		p.producerID, p.epoch, p.firstEpoch = got.ProducerID, got.ProducerEpoch, got.ProducerEpoch
 		for _, f := range p.partitions {
 			f.nextSequence, f.acked = p.params.FirstSequence, false

@@ -43,6 +43,8 @@ const (
 const (
 	lastGap  = 2 * time.Hour // longer than the default period of each check
 	lastGaps = 2
+
+	longOverdue = lastGaps*lastGap + time.Hour // for how long something may be due at the end
 )
 
 func (longParams) define() definition {
@@ -76,7 +78,7 @@ func drawLong(k *Params, seed uint64, c Conditions, always bool) {
 	if rng.IntN(3) == 0 && !k.HasGroups() { // their members send heartbeats every 50 ms
 		k.Long.Rounds[rng.IntN(len(k.Long.Rounds))].Quiet = 70 * time.Second // beyond the timers of one minute
 	}
-	k.Expiry.Offsets, k.Expiry.LogBytes, k.Retention = 0, 0, 0
+	k.Expiry.Offsets, k.Expiry.LogBytes, k.Retention, k.Transactions.IDExpiration = 0, 0, 0, 0
 	if !c.KeepsRecords && !k.hasTransactionalGroup() {
 		k.Retention = defaultRetention
 	}

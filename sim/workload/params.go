@@ -39,6 +39,7 @@ func (k Params) topicConfigs(c cluster.Params) []string {
 		"internal.segment.bytes", strconv.FormatInt(k.SegmentBytes, 10),
 		"index.interval.bytes", strconv.FormatInt(k.IndexInterval, 10),
 	}
+	all = append(all, k.Formats.topicConfigs()...)
 	if c.Brokers > 1 {
 		all = append(all, "min.insync.replicas", strconv.Itoa(c.MinISR))
 	}

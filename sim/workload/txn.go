@@ -11,16 +11,35 @@ import (
 	"odradek/node/record"
 )
 
-// TxnTopic is the topic to which transactions write. Only transactional clients use it.
-const TxnTopic = "txn"
+// The topics to which transactions write. Only some runs have the second one.
+const (
+	TxnTopic       = "txn"
+	secondTxnTopic = "txn-second"
+)
 
-// createTxnTopic creates the topic for transactions.
-func (d *Driver) createTxnTopic() error {
-	d.txns = &transactions{topic: TxnTopic, bySentData: map[checker.Value]*transaction{}, owners: map[txnSession]*txnProducer{}, timeout: d.params.Transactions.Timeout,
+// IsTxnTopic reports whether the transactions of the history write to a topic.
+func IsTxnTopic(name string) bool { return name == TxnTopic || name == secondTxnTopic }
+
+// createTxnTopics creates the topics for transactions.
+func (d *Driver) createTxnTopics() error {
+	k := d.params.Transactions
+	d.txns = &transactions{bySentData: map[checker.Value]*transaction{}, owners: map[txnSession]*txnProducer{}, timeout: k.Timeout,
 		sources: map[checker.Value]txnSource{}, outputs: map[txnSource]int{}, mixed: map[txnSource]bool{}, skipped: map[txnSource]bool{},
 		clockMoves: slices.ContainsFunc(d.plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })}
-	d.createTopic(TxnTopic, d.params.Transactions.Partitions, func(all []topicPartition) { d.txns.partitions = all })
-	created := d.w.RunUntil(setupTimeout, func() bool { return d.txns.partitions != nil })
+	if !k.TwoTopics {
+		return d.createTxnTopic(TxnTopic, k.Partitions)
+	}
+	if err := d.createTxnTopic(TxnTopic, max(k.Partitions/2, 1)); err != nil {
+		return err
+	}
+	return d.createTxnTopic(secondTxnTopic, (k.Partitions+1)/2)
+}
+
+func (d *Driver) createTxnTopic(name string, partitions int32) error {
+	d.createTopic(name, partitions, func(all []topicPartition) {
+		d.txns.topics, d.txns.partitions = append(d.txns.topics, name), append(d.txns.partitions, all...)
+	})
+	created := d.w.RunUntil(setupTimeout, func() bool { return slices.Contains(d.txns.topics, name) })
 	return errorUnless(created, "the topic for transactions could not be created")
 }
 
@@ -34,6 +53,9 @@ func (d *Driver) startTransactions() {
 			d.txns.producers = append(d.txns.producers, p)
 			p.start()
 		}
+	}
+	if k.Plain != nil {
+		d.startProducer("txn-plain", *k.Plain, d.txns.partitions)
 	}
 	d.txns.lookups = &txnLookups{Driver: d, client: d.newClient("txn-lookups"), results: map[topicPartition][]txnLookup{}}
 	d.txns.lookups.step()

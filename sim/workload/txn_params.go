@@ -8,7 +8,9 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
+	"odradek/node/record"
 	"odradek/sim/cluster"
+	"odradek/sim/world"
 )
 
 // txnParams are drawn for the transactions of a run. Without producers there are none.
@@ -20,6 +22,10 @@ type txnParams struct {
 	Timeout           time.Duration       // transaction.timeout.ms
 	FirstEpoch        int16               // of each producer id; near lastClientEpoch, the epochs are exhausted again and again
 	RepeatMarkerEvery int                 // one marker in this many arrives a second time; 0: none
+
+	TwoTopics    bool            `json:",omitzero"` // the partitions are those of two topics
+	Plain        *ProducerParams `json:",omitzero"` // a producer that writes to them without transactions
+	IDExpiration time.Duration   `json:",omitzero"` // transactional.id.expiration.ms; 0: the default
 }
 
 func (txnParams) define() definition {
@@ -30,7 +36,7 @@ func (txnParams) define() definition {
 		settings: transactionSettings,
 		phases: func(d *Driver) phases {
 			return phases{
-				setup: d.createTxnTopic, start: d.startTransactions, isIdle: d.transactionsIdle,
+				setup: d.createTxnTopics, start: d.startTransactions, isIdle: d.transactionsIdle,
 				pending: d.pendingTransactions, resume: d.resumeTransactions, finish: d.readTransactions,
 			}
 		},
@@ -58,6 +64,7 @@ type txnProducerParams struct {
 	ReadEvery      int  // one transaction in this many reads the records of others; 0: none
 	Interval       time.Duration
 	RequestTimeout time.Duration
+	Codec          record.Codec `json:",omitzero"`
 }
 
 // drawTransactions adds transactions to a quarter of the runs.
@@ -82,6 +89,20 @@ func drawTransactions(k *Params, seed uint64, _ Conditions, always bool) {
 	}
 	k.Transactions.FirstEpoch = []int16{0, 0, lastClientEpoch - 2, lastClientEpoch - 7}[rng.IntN(4)]
 	k.Transactions.RepeatMarkerEvery = []int{0, 5}[rng.IntN(2)]
+	k.Transactions.drawVariety(rng)
+}
+
+// drawVariety draws the second topic, plain records, codecs, and the expiry of transactional ids.
+func (k *txnParams) drawVariety(rng *rand.Rand) {
+	k.TwoTopics = rng.IntN(2) == 0
+	if rng.IntN(2) == 0 {
+		k.Plain = new(drawProducer(rng))
+		k.Plain.Interval, k.Plain.Codec = k.Plain.Interval+50*time.Millisecond, record.None
+	}
+	for i := range k.Producers {
+		k.Producers[i].Codec = world.OneOf(rng, record.None, record.None, record.Snappy, record.LZ4)
+	}
+	k.IDExpiration = world.OneOf(rng, 0, 300*time.Millisecond, 800*time.Millisecond)
 }
 
 // hasTransactionalGroup reports whether a group commits its offsets in transactions.
@@ -111,12 +132,17 @@ func (k Params) hasTransactions() bool { return len(k.Transactions.Producers) > 
 
 // transactionSettings returns broker settings with short timeouts for transactions.
 func transactionSettings(k Params, c cluster.Params) []config.Setting {
-	return []config.Setting{
+	all := []config.Setting{
 		{Key: "transaction.state.log.num.partitions", Value: strconv.Itoa(int(k.Transactions.StatePartitions))},
 		{Key: "transaction.state.log.replication.factor", Value: strconv.Itoa(int(c.Replicas))},
 		{Key: "transaction.state.log.min.isr", Value: strconv.Itoa(max(c.MinISR, 1))},
 		{Key: "transaction.abort.timed.out.transaction.cleanup.interval.ms", Value: "100"},
 	}
+	if limit := k.Transactions.IDExpiration; limit > 0 {
+		all = append(all, cluster.Millis("transactional.id.expiration.ms", limit),
+			cluster.Millis("transaction.remove.expired.transaction.cleanup.interval.ms", expiryCheckInterval))
+	}
+	return all
 }
 
 var txnProducerSimplifications = []func(*txnProducerParams){
@@ -129,6 +155,10 @@ var txnProducerSimplifications = []func(*txnProducerParams){
 }
 
 func txnSimplifications(k Params) (all []func(*Params)) {
+	all = append(all,
+		func(k *Params) { k.Transactions.TwoTopics = false },
+		func(k *Params) { k.Transactions.Plain = nil },
+		func(k *Params) { k.Transactions.IDExpiration = 0 })
 	for i := range k.Transactions.Producers {
 		for _, set := range txnProducerSimplifications {
 			all = append(all, func(k *Params) { set(&k.Transactions.Producers[i]) })

@@ -65,15 +65,10 @@ func oneForEachPartition(all []*txnBatch) (first, rest []*txnBatch) {
 func (p *txnProducer) sendBatches(t *transaction, send sendFunc, batches []*txnBatch) {
 	req := kmsg.NewPtrProduceRequest()
 	req.Version, req.Acks, req.TimeoutMillis, req.TransactionID = p.produceVersion(), -1, 5000, &p.id.name
-	topic := kmsg.NewProduceRequestTopic()
-	topic.Topic, topic.TopicID = p.txns.topic, batches[0].topicID
 	for _, b := range batches {
-		x := kmsg.NewProduceRequestTopicPartition()
-		x.Partition, x.Records = b.index, p.encode(b)
-		topic.Partitions = append(topic.Partitions, x)
+		addProducePartition(req, b.topicPartition, p.encode(b))
 		p.record(t, b)
 	}
-	req.Topics = append(req.Topics, topic)
 	p.inFlight++
 	send(req, func(resp kmsg.Response, err error) {
 		p.inFlight--
@@ -102,14 +97,8 @@ func (p *txnProducer) produceVersion() int16 {
 func (p *txnProducer) encode(b *txnBatch) []byte {
 	build := record.NewBuilder(p.compressor)
 	build.ProducerID, build.ProducerEpoch, build.BaseSequence, build.Transactional = p.producerID, p.epoch, b.sequence, true
-	for _, r := range b.records {
-		build.Append(r)
-	}
-	raw, err := build.Build()
-	if err != nil {
-		panic("sim: " + err.Error())
-	}
-	return raw
+	build.Codec = p.params.Codec
+	return buildBatch(build, b.records)
 }
 
 // record adds a batch to the history when it is sent for the first time. If the transaction may be mixed with

@@ -22,6 +22,7 @@ type txnProducer struct {
 	params        txnProducerParams
 	id            *transactionalID
 	timeout       time.Duration // transaction.timeout.ms
+	usedAt        time.Duration // the coordinator has written the state of the transactional id since then
 	node          int           // index of the coordinator; -1: unknown
 	producerID    int64         // -1: the producer needs a new one
 	epoch         int16
@@ -69,10 +70,8 @@ func (p *txnProducer) useSession(s txnSession) {
 	if owner := p.txns.owners[s]; owner != nil && owner != p {
 		p.reportError("%s got producer id %d with epoch %d, which %s has already", p.client.name, s.producerID, s.epoch, owner.client.name)
 	}
-	if other, given := p.producerIDs[s.producerID]; given && other != p.id.name {
-		p.reportError("%s got producer id %d, which %s has already", p.client.name, s.producerID, other)
-	}
-	p.txns.owners[s], p.producerIDs[s.producerID] = p, p.id.name
+	p.noteProducerID(s.producerID, p.id.name)
+	p.txns.owners[s] = p
 	p.producerID, p.epoch, p.bumpsEpoch, p.mayBeRepeated = s.producerID, s.epoch, false, false
 	p.sequences = map[topicPartition]int32{}
 }
@@ -210,8 +209,11 @@ func (p *txnProducer) finish(t *transaction, outcome checker.Outcome, reason str
 }
 
 // isOnlyProducer reports whether only this client can have ended the transaction: no other process uses the
-// transactional id, and the transaction is younger than its timeout.
+// transactional id, the id has not expired, and the transaction is younger than its timeout.
 func (p *txnProducer) isOnlyProducer(t *transaction) bool {
+	if p.w.Now()-p.usedAt >= p.setting("transactional.id.expiration.ms")-time.Millisecond {
+		return false
+	}
 	return p.id.processes == 1 && !p.id.mayBeRenewed && !t.mayMix && !p.txns.clockMoves && p.w.Now()-t.started < p.timeout*3/4
 }
 

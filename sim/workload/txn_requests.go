@@ -1,6 +1,8 @@
 package workload
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -36,6 +38,8 @@ func (p *txnProducer) initProducerID() {
 	if p.bumpsEpoch {
 		req.Version = max(req.Version, 3)
 		req.ProducerID, req.ProducerEpoch = p.producerID, p.epoch
+	} else {
+		p.usedAt = p.w.Now()
 	}
 	p.client.send(p.node, req, false, func(resp kmsg.Response, err error) {
 		code := int16(0)
@@ -65,16 +69,10 @@ func (p *txnProducer) addPartitions(t *transaction) {
 	req := kmsg.NewPtrAddPartitionsToTxnRequest()
 	req.Version = min(p.randomVersion(req, 0), 3)
 	req.TransactionalID, req.ProducerID, req.ProducerEpoch = p.id.name, p.producerID, p.epoch
-	topic, until := kmsg.NewAddPartitionsToTxnRequestTopic(), t.allowed
-	topic.Topic = p.txns.topic
-	seen := map[int32]bool{}
+	until := t.allowed
 	for _, b := range t.batches[t.added:until] {
-		if !seen[b.index] {
-			seen[b.index] = true
-			topic.Partitions = append(topic.Partitions, b.index)
-		}
+		addTxnPartition(req, b.topicPartition)
 	}
-	req.Topics = append(req.Topics, topic)
 	p.client.send(p.node, req, false, func(resp kmsg.Response, err error) {
 		code := int16(0)
 		if err == nil {
@@ -92,11 +90,24 @@ func (p *txnProducer) addPartitions(t *transaction) {
 			p.checkFenced(t, code)
 			p.abandon(t, errorText(code, nil))
 			return
-		case !isBusy(code) && code != kerr.UnknownTopicOrPartition.Code: // a node may have old metadata
+		case code == kerr.UnknownTopicOrPartition.Code, code == kerr.OperationNotAttempted.Code: // old metadata
+		case !isBusy(code):
 			p.reportError("%s got %v for AddPartitionsToTxn", p.client.name, errorText(code, nil))
 		}
 		p.retry()
 	})
+}
+
+// addTxnPartition adds a partition to a request, unless it is there.
+func addTxnPartition(req *kmsg.AddPartitionsToTxnRequest, t topicPartition) {
+	i := slices.IndexFunc(req.Topics, func(x kmsg.AddPartitionsToTxnRequestTopic) bool { return x.Topic == t.topic })
+	if i < 0 {
+		i = len(req.Topics)
+		req.Topics = append(req.Topics, kmsg.AddPartitionsToTxnRequestTopic{Topic: t.topic})
+	}
+	if x := &req.Topics[i]; !slices.Contains(x.Partitions, t.index) {
+		x.Partitions = append(x.Partitions, t.index)
+	}
 }
 
 // endRequest returns an EndTxn request of the client's generation.
@@ -141,6 +152,9 @@ func (p *txnProducer) endTxn(t *transaction) {
 
 // ended continues with the next transaction after EndTxn has succeeded.
 func (p *txnProducer) ended(t *transaction, resp *kmsg.EndTxnResponse) {
+	if !t.mayMix {
+		p.usedAt = t.started
+	}
 	if t.committed = t.commit; t.committed {
 		p.finish(t, checker.OK, "")
 	} else {

@@ -12,7 +12,7 @@ import (
 
 // transactions is the state that all clients share about the transactions of a run.
 type transactions struct {
-	topic      string
+	topics     []string
 	partitions []topicPartition
 	producers  []*txnProducer
 	numbers    int64 // of transactions in the history

@@ -1,9 +1,11 @@
 package workload
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -23,30 +25,71 @@ func (t topicPartition) forChecker() checker.TP {
 	return checker.TP{Topic: t.topic, Partition: t.index}
 }
 
-// values numbers the records of a run, so that each value is unique.
-type values struct{ last uint64 }
+// values numbers the records of a run, so that each is unique, and keeps them for a comparison with those that are
+// read.
+type values struct {
+	format formatParams
+	sent   []sentRecord // by number, from 1 on
+}
 
-// newRecords returns n records. The value of each is a unique number and random padding.
+// sentRecord is a record as its producer has created it.
+type sentRecord struct {
+	*record.Record
+	createdAt int64 // in ms
+}
+
+// newRecords returns n records. The value of each is a unique number and random padding, unless the records of the
+// run are varied.
 func (v *values) newRecords(rng *rand.Rand, n int, now int64, padding int) []record.Record {
 	rs := make([]record.Record, n)
 	for i := range rs {
-		v.last++
-		b := binary.BigEndian.AppendUint64(nil, v.last)
+		v.sent = append(v.sent, sentRecord{&rs[i], now})
+		b := binary.BigEndian.AppendUint64(nil, uint64(len(v.sent)))
 		rs[i] = record.Record{Timestamp: now - rng.Int64N(5000), Value: append(b, make([]byte, rng.IntN(padding+1))...)}
 		if rng.IntN(2) == 0 {
 			rs[i].Key = b
 		}
+		v.format.vary(rng, &rs[i])
 	}
 	return rs
 }
 
+// numberOf returns the number of a record. It is in the value, or else in the key, or else in the first header.
+func numberOf(r record.Record) checker.Value {
+	switch {
+	case len(r.Value) >= 8:
+		return checker.Value(binary.BigEndian.Uint64(r.Value))
+	case len(r.Key) >= 8:
+		return checker.Value(binary.BigEndian.Uint64(r.Key))
+	case len(r.Headers) > 0 && len(r.Headers[0].Value) >= 8:
+		return checker.Value(binary.BigEndian.Uint64(r.Headers[0].Value))
+	}
+	return 0
+}
+
 // checkerRecord returns a record in the form in which the history has it.
 func checkerRecord(r record.Record, offset int64) checker.Record {
-	value := checker.Value(0)
-	if len(r.Value) >= 8 {
-		value = checker.Value(binary.BigEndian.Uint64(r.Value))
+	return checker.Record{Offset: offset, Timestamp: r.Timestamp, Value: numberOf(r)}
+}
+
+// isSameRecord reports whether two records have the same timestamp, key, value and headers. Null differs from empty.
+func isSameRecord(a, b record.Record) bool {
+	isSame := func(x, y []byte) bool { return bytes.Equal(x, y) && (x == nil) == (y == nil) }
+	isSameHeader := func(x, y record.Header) bool { return x.Key == y.Key && isSame(x.Value, y.Value) }
+	return a.Timestamp == b.Timestamp && isSame(a.Key, b.Key) && isSame(a.Value, b.Value) &&
+		slices.EqualFunc(a.Headers, b.Headers, isSameHeader)
+}
+
+// buildBatch returns a batch with the fields of build and these records.
+func buildBatch(build *record.Builder, records []record.Record) record.Batch {
+	for _, r := range records {
+		build.Append(r)
 	}
-	return checker.Record{Offset: offset, Timestamp: r.Timestamp, Value: value}
+	b, err := build.Build()
+	if err != nil {
+		panic("sim: " + err.Error())
+	}
+	return b
 }
 
 // classifyError classifies the error code of a Produce response. failed means that the batch

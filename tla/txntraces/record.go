@@ -53,14 +53,15 @@ type position struct {
 }
 
 // recordRun runs a seed without what the specification lacks: deletion of records, groups, old clients, and
-// exhausted epochs.
+// exhausted epochs, expiry, and other topics and producers.
 func recordRun(seed uint64) *recorder {
 	k := tracing.SimplifyParams(campaign.Default.DrawBase(seed))
 	all := k.Workload
 	all.Draw(seed, k.Conditions(), []string{"transactions"})
 	k.Workload.RemoveGroups()
 	k.Workload.Transactions = all.Transactions
-	k.Workload.Transactions.FirstEpoch = 0
+	k.Workload.Transactions.FirstEpoch, k.Workload.Transactions.IDExpiration = 0, 0
+	k.Workload.Transactions.TwoTopics, k.Workload.Transactions.Plain = false, nil
 	for i := range k.Workload.Transactions.Producers {
 		k.Workload.Transactions.Producers[i].V1 = false
 	}

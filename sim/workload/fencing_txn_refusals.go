@@ -1,0 +1,148 @@
+package workload
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/sim/world"
+)
+
+// The steps of a txnModel in this file must not change the state of the transactional id, except addDeletedTopic.
+
+func describeRequest(req kmsg.Request) string { return fmt.Sprintf("%+v", req) }
+
+// endAgain sends EndTxn without an ongoing transaction. Only a repetition of the last one succeeds.
+func (m *txnModel) endAgain() bool {
+	if m.lastEnd == nil {
+		return m.send(m.endRequest(m.session, true), kerr.InvalidTxnState.Code) != nil
+	}
+	req := *m.lastEnd
+	if m.w.Rand.IntN(2) == 0 {
+		req.Commit = !req.Commit
+		return m.send(&req, kerr.InvalidTxnState.Code) != nil
+	}
+	resp, ok := m.send(&req, 0).(*kmsg.EndTxnResponse)
+	if ok && !m.isV1 && m.session != (txnSession{resp.ProducerID, resp.ProducerEpoch}) {
+		return !m.isVoid() && m.fail("%s: the same EndTxn gets epoch %d now", m, resp.ProducerEpoch)
+	}
+	return ok
+}
+
+// useOldEpoch sends a request of a fenced producer. With the last of them, EndTxn and InitProducerId may count as
+// repetitions.
+func (m *txnModel) useOldEpoch() bool {
+	if len(m.fenced) == 0 {
+		return true
+	}
+	rng, t := m.w.Rand, world.OneOf(m.w.Rand, m.partitions...)
+	age := min(1+rng.IntN(3), len(m.fenced))
+	s := m.fenced[len(m.fenced)-age]
+	var req kmsg.Request = m.addRequest(s, t)
+	firstVersion := int16(2) // that has the error PRODUCER_FENCED
+	switch kind := rng.IntN(5); {
+	case kind == 0:
+		return m.expectRefusedRecord(t, s, 0, kerr.InvalidProducerEpoch, kerr.InvalidProducerIDMapping)
+	case kind == 1 && (age > 1 || m.state == txnOngoing):
+		req = m.endRequest(s, rng.IntN(2) == 0)
+	case kind == 2 && age > 1:
+		req, firstVersion = m.initRequest(s), 4
+	case kind == 3:
+		req = &kmsg.AddOffsetsToTxnRequest{Version: int16(rng.IntN(5)), TransactionalID: m.id, Group: m.id,
+			ProducerID: s.producerID, ProducerEpoch: s.epoch}
+	}
+	want := kerr.ProducerFenced.Code
+	switch {
+	case s.producerID != m.session.producerID && req.Key() != kmsg.InitProducerID.Int16():
+		want = kerr.InvalidProducerIDMapping.Code
+	case req.GetVersion() < firstVersion:
+		want = kerr.InvalidProducerEpoch.Code
+	}
+	return m.send(req, want, kerr.UnknownTopicOrPartition.Code) != nil
+}
+
+// expectRefusedRecord sends a record that must get one of these errors, and must never be visible.
+func (m *txnModel) expectRefusedRecord(t topicPartition, s txnSession, sequence int32, want ...*kerr.Error) bool {
+	if _, _, known := m.client.leader(t); !known {
+		return true
+	}
+	code := m.produceRecord(t, s, sequence, m.newOutcome()).ErrorCode
+	switch {
+	case code == 0:
+		return m.fail("%s: %v accepts a batch of %+v instead of %s", m, t.forChecker(), s, want[0].Message)
+	case slices.Contains(want, kerr.TypedErrorForCode(code)):
+		return true
+	}
+	return m.checkProduceError(t, code)
+}
+
+// writeWithoutAdding writes to a partition that is not in the transaction. No marker would follow (KIP-890).
+func (m *txnModel) writeWithoutAdding() bool {
+	t := world.OneOf(m.w.Rand, m.partitions...)
+	if slices.Contains(m.added, t) {
+		return true
+	}
+	return m.expectRefusedRecord(t, m.session, m.sequences[t], kerr.InvalidTxnState, kerr.TransactionAbortable)
+}
+
+// sendInvalid sends a request with an invalid timeout, id or partition.
+func (m *txnModel) sendInvalid() bool {
+	init, end := m.initRequest(txnSession{-1, -1}), m.endRequest(m.session, true)
+	switch m.w.Rand.IntN(5) {
+	case 0:
+		limit := m.setting("transaction.max.timeout.ms").Milliseconds()
+		init.TransactionTimeoutMillis = world.OneOf(m.w.Rand, 0, -1, int32(limit)+1)
+		return m.send(init, kerr.InvalidTransactionTimeout.Code) != nil
+	case 1:
+		end.ProducerID += firstUnusedID
+		return m.send(end, kerr.InvalidProducerIDMapping.Code) != nil
+	case 2:
+		end.ProducerEpoch++
+		return m.send(end, kerr.ProducerFenced.Code, kerr.InvalidProducerEpoch.Code) != nil
+	case 3:
+		id := world.OneOf(m.w.Rand, "", strings.Repeat("x", 1<<15)) // the limit of a string in the log is one less
+		init.Version, init.TransactionalID, end.Version, end.TransactionalID = 4, &id, 4, id
+		if resp, code := m.sendOnce(world.OneOf[kmsg.Request](m.w.Rand, init, end)); code == 0 {
+			return m.fail("a transactional id of %d bytes gets %+v", len(id), resp)
+		}
+		return true
+	}
+	t := world.OneOf(m.w.Rand, m.partitions...)
+	missing := topicPartition{topic: t.topic, index: 1000}
+	return m.send(m.addRequest(m.session, t, missing),
+		kerr.OperationNotAttempted.Code, kerr.UnknownTopicOrPartition.Code) != nil
+}
+
+// addDeletedTopic sometimes adds a topic to the transaction, deletes it, and ends the transaction. The other partitions
+// must get their markers.
+func (m *txnModel) addDeletedTopic() bool {
+	if m.state != txnOngoing || m.conditions.LosesQuorum || m.w.Rand.IntN(4) > 0 {
+		return true
+	}
+	t := topicPartition{topic: m.newName()}
+	create := kmsg.NewPtrCreateTopicsRequest()
+	create.Version, create.TimeoutMillis = 5, 1000
+	create.Topics = []kmsg.CreateTopicsRequestTopic{
+		{Topic: t.topic, NumPartitions: 1, ReplicationFactor: m.conditions.Cluster.Replicas},
+	}
+	create.Topics[0].Configs = []kmsg.CreateTopicsRequestTopicConfig{
+		{Name: "min.insync.replicas", Value: new(fmt.Sprint(m.conditions.Cluster.MinISR))},
+	}
+	resp, err := m.script.call(m.client, m.node, create)
+	if err != nil || !isSuccess(resp) {
+		return true
+	}
+	resp = m.send(m.addRequest(m.session, t), 0, kerr.UnknownTopicOrPartition.Code)
+	if !isSuccess(resp) {
+		return resp != nil
+	}
+	m.noteAdded(t, m.w.Now())
+	remove := &kmsg.DeleteTopicsRequest{Version: 5, TimeoutMillis: 1000, TopicNames: []string{t.topic}}
+	m.sendDelayed(m.randomNode(), remove)
+	m.sleep(m.w.RandomDuration(0, 20*time.Millisecond))
+	return m.end()
+}

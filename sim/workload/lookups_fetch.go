@@ -1,0 +1,234 @@
+package workload
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/record"
+	"odradek/sim/world"
+)
+
+// replicaFetcher has one fetch session at a time, with any node, whether that leads or follows. It adds and removes
+// partitions, seeks, and changes the limits. It checks each response against the state that the session must have.
+type replicaFetcher struct {
+	*lookups
+	client  *client
+	node    int
+	request kmsg.FetchRequest // without partitions
+	parts   []*sessionPartition
+	reader  consumer // passes batches to the known logs
+}
+
+// sessionPartition is a partition of a fetch session.
+type sessionPartition struct {
+	topicPartition
+	sent        kmsg.FetchRequestTopicPartition  // the last request
+	got         kmsg.FetchResponseTopicPartition // the last response
+	next        int64                            // offset to fetch next
+	knownEnd    int64                            // of the log, when the last request was sent
+	hasResponse bool
+	diverges    bool // the request names an epoch that the record before its offset lacks
+}
+
+// restart begins a new session.
+func (f *replicaFetcher) restart(node int) {
+	rng, req := f.w.Rand, kmsg.NewFetchRequest()
+	req.Version, req.IsolationLevel, req.SessionEpoch = f.randomVersion(&req, 11), int8(rng.IntN(2)), 0
+	if rng.IntN(2) == 0 {
+		req.Rack = f.params.Lookups.rackOf(f.randomNode())
+	}
+	if node == f.node {
+		req.SessionID = f.request.SessionID // ends it
+	}
+	if f.reader.compressor == nil {
+		f.reader = consumer{Driver: f.Driver, client: f.client, compressor: record.NewCompressor()}
+	}
+	f.node, f.request, f.parts = node, req, nil
+	f.later(f.fetch)
+}
+
+// fetch sends the next request of the session.
+func (f *replicaFetcher) fetch() {
+	rng, req := f.w.Rand, f.request
+	req.MaxBytes = world.OneOf[int32](rng, 0, 300, 3000, 1<<20)
+	req.MinBytes, req.MaxWaitMillis = world.OneOf[int32](rng, 0, 1, 1, 2000), rng.Int32N(50)
+	for _, t := range f.partitions {
+		f.changePartition(&req, t)
+	}
+	for _, p := range f.parts {
+		p.knownEnd = f.knownEnds[p.topicPartition]
+	}
+	isWrong := req.SessionEpoch > 1 && rng.IntN(20) == 0
+	if isWrong {
+		req.SessionEpoch += world.OneOf[int32](rng, -1, 1)
+	}
+	f.client.send(f.node, &req, false, func(resp kmsg.Response, err error) {
+		got, _ := resp.(*kmsg.FetchResponse)
+		switch {
+		case err != nil || got.ErrorCode != 0:
+			f.restart(f.randomNode())
+		case isWrong:
+			f.reportError("node %d accepts epoch %d in a fetch session that is at %d",
+				f.node+1, req.SessionEpoch, f.request.SessionEpoch)
+		default:
+			f.handleResponse(&req, got)
+		}
+	})
+}
+
+// changePartition adds a partition to the session, removes it, moves its offset, or leaves it as it is.
+func (f *replicaFetcher) changePartition(req *kmsg.FetchRequest, t topicPartition) {
+	rng := f.w.Rand
+	i := slices.IndexFunc(f.parts, func(p *sessionPartition) bool { return p.topicPartition == t })
+	switch {
+	case i < 0 && (req.SessionEpoch == 0 || rng.IntN(8) == 0):
+		f.parts = append(f.parts, &sessionPartition{topicPartition: t})
+		f.seek(req, f.parts[len(f.parts)-1], max(f.knownEnds[t]-rng.Int64N(20), 0))
+	case i < 0:
+	case f.parts[i].got.ErrorCode != 0 || rng.IntN(12) == 0:
+		addForgottenPartition(req, &cursor{topicPartition: t})
+		f.parts = slices.Delete(f.parts, i, i+1)
+	case rng.IntN(8) == 0 || f.parts[i].diverges:
+		f.seek(req, f.parts[i], rng.Int64N(f.knownEnds[t]+1))
+	case f.parts[i].next != f.parts[i].sent.FetchOffset && rng.IntN(6) > 0:
+		f.seek(req, f.parts[i], f.parts[i].next)
+	}
+}
+
+// seek puts a partition into the request, with a new offset.
+func (f *replicaFetcher) seek(req *kmsg.FetchRequest, p *sessionPartition, offset int64) {
+	rng := f.w.Rand
+	addFetchPartition(req, &cursor{topicPartition: p.topicPartition, position: offset}, -1,
+		world.OneOf[int32](rng, 0, 200, 2000, 1<<14))
+	t := &req.Topics[slices.IndexFunc(req.Topics, func(t kmsg.FetchRequestTopic) bool { return t.Topic == p.topic })]
+	x := &t.Partitions[len(t.Partitions)-1]
+	p.diverges = false
+	if b := f.knownLogs[p.topicPartition].at(offset - 1); b != nil && req.Version >= 12 && rng.IntN(3) == 0 {
+		x.LastFetchedEpoch = b.PartitionLeaderEpoch()
+		p.diverges = x.LastFetchedEpoch > 0 && rng.IntN(3) == 0
+	}
+	if p.diverges {
+		x.LastFetchedEpoch--
+	}
+	p.sent, p.next = *x, offset
+}
+
+// handleResponse checks a response without a global error, and goes on.
+func (f *replicaFetcher) handleResponse(req *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
+	size, nextNode := 0, -1
+	for _, t := range resp.Topics {
+		for _, x := range t.Partitions {
+			i := slices.IndexFunc(f.parts, func(p *sessionPartition) bool {
+				return p.index == x.Partition && (p.topic == t.Topic || p.topicID == t.TopicID)
+			})
+			if i < 0 {
+				f.reportError("node %d returns a partition that is not in the fetch session", f.node+1)
+				continue
+			}
+			f.parts[i].got, f.parts[i].hasResponse = x, true
+			f.report(f.parts[i], f.checkPartition(f.parts[i], int(req.MaxBytes)-size, size == 0))
+			size += len(x.RecordBatches)
+			nextNode = max(nextNode, nodeIndex(x.PreferredReadReplica, 0))
+		}
+	}
+	for _, p := range f.parts {
+		f.report(p, f.checkProgress(p, size == 0 && resp.ThrottleMillis == 0))
+	}
+	switch {
+	case nextNode >= 0 && nextNode < len(f.nodes):
+		f.restart(nextNode)
+	case resp.SessionID == 0 || f.w.Rand.IntN(15) == 0:
+		f.restart(f.randomNode())
+	default:
+		f.request.SessionID = resp.SessionID
+		f.request.SessionEpoch++
+		f.later(f.fetch)
+	}
+}
+
+func (f *replicaFetcher) report(p *sessionPartition, problem string) {
+	if problem != "" {
+		f.reportError("at %v a fetch of offset %d of %v from node %d, with isolation level %d, %s",
+			f.w.Now(), p.sent.FetchOffset, p.forChecker(), f.node+1, f.request.IsolationLevel, problem)
+	}
+}
+
+// limit returns the offset up to which the node lets the session read.
+func (f *replicaFetcher) limit(p *sessionPartition) int64 {
+	if f.request.IsolationLevel == 1 {
+		return p.got.LastStableOffset
+	}
+	return p.got.HighWatermark
+}
+
+// checkPartition returns what is wrong with the response for a partition, or "". room is what earlier partitions
+// have left of the response's size; isFirst says that they have no records.
+func (f *replicaFetcher) checkPartition(p *sessionPartition, room int, isFirst bool) string {
+	x, offset, racks := &p.got, p.sent.FetchOffset, f.params.Lookups
+	hasDiverged := x.DivergingEpoch.EndOffset >= 0
+	switch preferred := nodeIndex(x.PreferredReadReplica, 0); {
+	case x.ErrorCode != 0:
+		return ""
+	case x.LogStartOffset > x.LastStableOffset || x.LastStableOffset > x.HighWatermark:
+		return fmt.Sprintf("has the start %d, last stable offset %d and high watermark %d",
+			x.LogStartOffset, x.LastStableOffset, x.HighWatermark)
+	case preferred >= 0 && (racks.rackOf(preferred) != f.request.Rack || racks.rackOf(f.node) == f.request.Rack):
+		return fmt.Sprintf("for the rack %q is directed to node %d", f.request.Rack, preferred+1)
+	case preferred >= 0:
+		return ""
+	case offset > x.LogStartOffset && offset <= x.HighWatermark && hasDiverged != p.diverges:
+		return fmt.Sprintf("after epoch %d has the diverging epoch %+v", p.sent.LastFetchedEpoch, x.DivergingEpoch)
+	case offset < x.LogStartOffset && !hasDiverged:
+		return fmt.Sprintf("succeeds, but the log begins at %d", x.LogStartOffset)
+	}
+	at, start, lastStable, end := p.topicPartition, x.LogStartOffset, x.LastStableOffset, x.HighWatermark
+	f.checks = append(f.checks, func() {
+		if limit := f.knownLogs[at].maxLastStable(start, end); lastStable > limit {
+			f.reportError("%v had the last stable offset %d, but a transaction was open at %d",
+				at.forChecker(), lastStable, limit)
+		}
+	})
+	return f.checkBatches(p, min(room, int(p.sent.PartitionMaxBytes)), isFirst)
+}
+
+// checkBatches returns what is wrong with the batches of a partition, or "". Only the first batch of a response may
+// exceed the size limit (KIP-74).
+func (f *replicaFetcher) checkBatches(p *sessionPartition, maxBytes int, isFirst bool) string {
+	data, next := p.got.RecordBatches, p.sent.FetchOffset
+	for b, err := range record.Batches(data) {
+		if err != nil || record.Check(b) != nil { // cut off by the size limit, or damaged
+			break
+		}
+		switch {
+		case len(data) > maxBytes && !(isFirst && len(data) == len(b)):
+			return fmt.Sprintf("returns %d bytes, but the limit is %d", len(data), maxBytes)
+		case b.Count() == 0: // its records are lost on all replicas
+			return ""
+		case b.BaseOffset() > next || b.NextOffset() <= next || b.BaseOffset() >= f.limit(p):
+			return fmt.Sprintf("returns the batch at offset %d after %d, and the limit is %d",
+				b.BaseOffset(), next, f.limit(p))
+		}
+		f.reader.noteBatch(p.topicPartition, b)
+		next = b.NextOffset()
+	}
+	p.next = next
+	return ""
+}
+
+// checkProgress returns what the node has withheld from the session, or "". A partition that is not in a response has
+// its previous offsets.
+func (f *replicaFetcher) checkProgress(p *sessionPartition, isEmpty bool) string {
+	switch x := &p.got; {
+	case !p.hasResponse:
+		return "has no response, although the partition is new in the session"
+	case x.ErrorCode != 0 || x.PreferredReadReplica >= 0 || x.DivergingEpoch.EndOffset >= 0:
+	case isEmpty && p.sent.FetchOffset < f.limit(p):
+		return fmt.Sprintf("returns no records, although it may read up to %d", f.limit(p))
+	case len(f.nodes) == 1 && x.HighWatermark < p.knownEnd:
+		return fmt.Sprintf("leaves the session at the high watermark %d, but clients have seen %d",
+			x.HighWatermark, p.knownEnd)
+	}
+	return ""
+}
