@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"odradek/checker/report"
 	"odradek/sim"
 	"odradek/sim/campaign"
 	"odradek/sim/diagram"
@@ -30,9 +31,9 @@ func TestALoneControllerServesBrokersThatHaveNoVote(t *testing.T) { runLayout(t,
 func TestClientsTalkToBrokersOnly(t *testing.T) {
 	v, rec := runLayout(t, 3, 3)
 	controllers, brokers := 0, 0
-	for _, a := range rec.Case(v, "").Diagram.Messages {
+	for _, a := range rec.Run(v).Messages {
 		switch side := max(a.From, a.To); {
-		case min(a.From, a.To) > 0: // lane 0 belongs to the clients
+		case min(a.From, a.To) != report.Clients:
 		case side > 3:
 			controllers++
 		default:
