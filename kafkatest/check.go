@@ -24,9 +24,9 @@ func SameValue(input, output *kgo.Record) bool { return bytes.Equal(input.Value,
 //   - an output has no input, or only one of a transaction that was not committed, or
 //   - the outputs of two inputs with the same key are in one partition, in the wrong order.
 //
-// Call it after the last input is written. It waits for the end of Chaos and Inject, and then until the application
-// makes no more progress: for a second if all is processed and committed, and for at most two minutes.
-// Other faults remain in effect.
+// Call it after the last input is written. It waits for the end of Chaos, of Inject and of open transactions in the
+// input, and then until the application makes no more progress: for a second if all is processed and committed, and
+// for at most two minutes. Other faults remain in effect.
 func (c *Cluster) ExactlyOnce(t testing.TB, input, output string, match Match) {
 	t.Helper()
 	c.runCheck(t, inprocess.Check{Input: input, Output: output, Match: match})

@@ -52,6 +52,42 @@ func TestAtLeastOnceWaitsForASlowApplicationAndAllowsRepeats(t *testing.T) {
 	})
 }
 
+func TestAnOpenTransactionDoesNotHideALostInput(t *testing.T) {
+	simulate(t, func(t *testing.T, cluster *kafkatest.Cluster) {
+		produce(cluster, "in", "a")
+		produce(cluster, "out", "a")
+		client := cluster.Client(kgo.TransactionalID("t"), kgo.DefaultProduceTopic("in"))
+		if err := client.BeginTransaction(); err != nil {
+			t.Fatal(err)
+		}
+		send(t, client, "b", nil)
+		time.AfterFunc(20*time.Second, func() { _ = client.EndTransaction(t.Context(), kgo.TryCommit) })
+		_, got := record(t, func(t testing.TB) { cluster.AtLeastOnce(t, "in", "out", kafkatest.SameValue) })
+		if !strings.Contains(got, `value "b") has no output`) {
+			t.Errorf("the check says %q", got)
+		}
+	})
+}
+
+func TestRecordsHasATransactionAsSoonAsItIsCommitted(t *testing.T) {
+	simulate(t, func(t *testing.T, cluster *kafkatest.Cluster) {
+		coordinator := cluster.TransactionCoordinator("t")
+		if cluster.Leader("in", 0) == coordinator {
+			cluster.MoveLeader("in", 0)
+		}
+		client := cluster.Client(kgo.TransactionalID("t"), kgo.DefaultProduceTopic("in"))
+		if err := client.BeginTransaction(); err != nil {
+			t.Fatal(err)
+		}
+		send(t, client, "a", nil)
+		cluster.Inject(fmt.Sprintf("from 0s to 1s link %d>%d block", coordinator, cluster.Leader("in", 0)))
+		if err := client.EndTransaction(t.Context(), kgo.TryCommit); err != nil {
+			t.Fatal(err)
+		}
+		wantValues(t, cluster, "in", "a")
+	})
+}
+
 // copyUnderChaos writes the same records to "in" and, with a client that the faults apply to, to "out".
 func copyUnderChaos(t testing.TB, seed uint64, opts ...kgo.Opt) {
 	cluster := kafkatest.StartCluster(t, 3)

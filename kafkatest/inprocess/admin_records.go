@@ -71,7 +71,23 @@ func (c *Cluster) Produce(ctx context.Context, topic string, records []*kgo.Reco
 
 // Records returns the committed records of a topic, ordered by partition and offset.
 func (c *Cluster) Records(ctx context.Context, topic string) ([]*kgo.Record, error) {
+	c.awaitMarkers(ctx)
 	return c.newReader(topic, true).read(ctx)
+}
+
+// awaitMarkers waits until the transactions that have ended are visible: EndTxn responds before that. It gives up
+// if a fault keeps a marker from being written.
+func (c *Cluster) awaitMarkers(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	defer cancel()
+	_ = retry(ctx, func(ctx context.Context) error {
+		// An error is that of a node that is not available. The others are listed.
+		ending, _ := c.admin.tools.ListTransactions(ctx, nil, []string{"PrepareCommit", "PrepareAbort"})
+		if len(ending) > 0 {
+			return errors.New("markers are pending")
+		}
+		return nil
+	})
 }
 
 // reader reads a topic piece by piece.

@@ -1,11 +1,13 @@
 package inprocess
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/kafkatest/internal/compare"
@@ -70,6 +72,7 @@ type position struct {
 // follow reads both topics until the application has finished with the inputs that exist at the start.
 func (o *observation) follow(ctx context.Context) error {
 	o.inputs, o.lastOutputs = map[position]bool{}, map[int32]*kgo.Record{}
+	o.awaitOpenInputs(ctx)
 	err := o.readMore(ctx, true)
 	for progress := time.Now(); err == nil && o.pairs.Inputs > 0; {
 		missing, quiet := o.pairs.Missing, time.Since(progress)
@@ -85,6 +88,30 @@ func (o *observation) follow(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// awaitOpenInputs waits for the end of the transactions that are open in the input, since they hide all records
+// behind them. It gives up after quietWithoutSign. Errors are left to the reader.
+func (o *observation) awaitOpenInputs(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, quietWithoutSign)
+	defer cancel()
+	tools, topic := o.cluster.admin.tools, o.input.topic
+	var ends kadm.ListedOffsets
+	err := retry(ctx, func(ctx context.Context) (err error) {
+		_, err = o.cluster.partition(ctx, topic, 0)
+		if err == nil {
+			ends, err = tools.ListEndOffsets(ctx, topic)
+		}
+		return cmp.Or(err, ends.Error())
+	})
+	for isOpen := err == nil; isOpen; {
+		stable, _ := tools.ListCommittedOffsets(ctx, topic)
+		isOpen = false
+		for partition, end := range ends[topic] {
+			isOpen = isOpen || stable[topic][partition].Offset < end.Offset
+		}
+		isOpen = isOpen && sleep(ctx, maxRetryDelay)
+	}
 }
 
 // readMore reads the output first, so that the inputs of its records are known.
