@@ -160,7 +160,7 @@ func (s *shard) limitReading(c *conn) {
 	}
 	pause := c.waitingBytes > cmp.Or(s.Out.Knobs.ConnWaitingBytes, maxWaitingBytes) || s.hasTooManyUnsent(c) ||
 		(c.waiting.len() > 0 && s.isAboveShare(c)) ||
-		(c.waiting.len() >= maxThrottledRequests && c.throttle.remaining() > 0)
+		(c.waiting.len() >= cmp.Or(s.Out.Knobs.ConnThrottled, maxThrottledRequests) && c.throttle.remaining() > 0)
 	if pause != c.paused && !c.closed {
 		c.paused = pause
 		if pause {

@@ -9,6 +9,7 @@ package broker
 // and does not keep a log open.
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -133,7 +134,8 @@ func (s *shard) awaitLookups(out *machine.Scrape, byLeader map[int32][]*lagLooku
 // lookUpAt carries out lookups at one leader, in slices. It gives up if a request fails.
 func (s *shard) lookUpAt(leader int32, lookups []*lagLookup) {
 	finish := func() { delete(s.lags.pending, leader) }
-	inSlices(s, wire.ConsumerLag, lookups, slicePositions, func(some []*lagLookup, next func()) {
+	size := cmp.Or(s.Out.Knobs.SlicePositions, slicePositions)
+	inSlices(s, wire.ConsumerLag, lookups, size, func(some []*lagLookup, next func()) {
 		positions := make([]wire.LagPosition, len(some))
 		for i, l := range some {
 			positions[i] = l.from

@@ -124,7 +124,9 @@ func (s *shard) ConfigChanged(c *config.Broker) {
 const maxStall = 5 * time.Second
 
 // DiskStalled reports whether a log has waited for its disk for maxStall.
-func (s *shard) DiskStalled() bool { return s.replicas.DiskStall() >= maxStall }
+func (s *shard) DiskStalled() bool {
+	return s.replicas.DiskStall() >= cmp.Or(s.Out.Knobs.DiskStall, maxStall)
+}
 
 // LogEnds returns the ends of logs for an unclean election.
 func (s *shard) LogEnds(keys []meta.PartitionKey) []meta.LogEnd { return s.replicas.LogEnds(keys) }

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -161,7 +162,7 @@ func (k *clockCheck) count(isComplete bool) {
 	k.publish()
 	k.report(r)
 	if k.vote.isConfirmed() {
-		k.c.SetTimer(k, clockInterval)
+		k.c.SetTimer(k, cmp.Or(k.c.Out.Knobs.ClockPeriod, clockInterval))
 	} else {
 		k.c.SetTimer(k, clockRetryInterval)
 	}

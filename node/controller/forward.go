@@ -116,7 +116,7 @@ func (f *forwardedRequest) attempt() {
 		case nothingDone && retriedBySender(f.req):
 			f.fail(kerr.NotController)
 		case nothingDone && c.Now.Mono < f.deadline && !c.hasStopped:
-			c.After(forwardRetryDelay, f.attempt)
+			c.After(cmp.Or(c.Out.Knobs.ForwardRetry, forwardRetryDelay), f.attempt)
 		default:
 			f.fail(kerr.RequestTimedOut)
 		}

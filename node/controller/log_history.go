@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -87,7 +88,7 @@ func (c *Controller) writeHistory(t *env.Task, f *historyFile) error {
 	position := h.Position()
 	f.isWriting = true
 	err := quorum.WriteHistory(t, f.dir, h)
-	f.isWriting, f.nextWrite = false, t.Now().Mono+historyInterval
+	f.isWriting, f.nextWrite = false, t.Now().Mono+cmp.Or(t.Out().Knobs.HistoryPeriod, historyInterval)
 	switch {
 	case err == nil:
 		f.saved = position

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -333,7 +334,7 @@ func (c *Controller) listPartitions(t *env.Task, startup *logdir.Startup, d *log
 func (c *Controller) joinQuorum(startup *logdir.Startup) {
 	c.startup, c.watch.leaderSeenAt = startup, c.Now.Mono
 	c.Every(quorum.TickInterval, c.tick)
-	c.Every(diskSpaceInterval, c.checkDiskSpaces)
+	c.Every(cmp.Or(c.Out.Knobs.DiskSpacePeriod, diskSpaceInterval), c.checkDiskSpaces)
 	c.startReplica()
 	c.searchRunningCluster(0)
 	if c.config.IsController() && c.puller != nil && !c.puller.log.MayVote() {

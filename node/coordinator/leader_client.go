@@ -181,8 +181,9 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 		err = kerr.ErrorForCode(code(resp))
 	}
 	isFinal := mutant.On("E12") && errors.Is(err, kerr.KafkaStorageError) // KAFKA-9749: a marker is not sent again
-	if Retriable(err) && !isFinal && l.m.Now.Mono+retryPause < s.deadline {
-		l.m.After(retryPause, func() { l.waiting = append(l.waiting, s) })
+	pause := cmp.Or(l.m.Out.Knobs.LeaderRetry, retryPause)
+	if Retriable(err) && !isFinal && l.m.Now.Mono+pause < s.deadline {
+		l.m.After(pause, func() { l.waiting = append(l.waiting, s) })
 		return
 	}
 	if resp != nil {

@@ -12,7 +12,8 @@ import "time"
 // constant. A node must keep all guarantees with any combination of such values. To add a knob, add a field and
 // use it.
 type Knobs struct {
-	// package storage
+	// packages record and storage
+	ChunkBytes         int           `json:",omitzero" small:"8..500"`
 	IndexCacheBytes    int64         `json:",omitzero" small:"1..2000"`
 	CheckedIndexBytes  int64         `json:",omitzero" small:"1..2000"`
 	RecentBatches      int           `json:",omitzero" small:"1..16"`
@@ -26,6 +27,7 @@ type Knobs struct {
 	JournalFillTime    time.Duration `json:",omitzero" small:"10ms..500ms"`
 	JournalReleases    int           `json:",omitzero" small:"1..2"`
 	CleanerHashedKeys  int           `json:",omitzero" small:"1..4"`
+	CleanerPageBits    int           `json:",omitzero" small:"1..5"`
 	CleanerSyncBytes   int           `json:",omitzero" small:"1..2000"`
 	DrainWork          int           `json:",omitzero" small:"1000..100000"`
 	QuickWork          int           `json:",omitzero" small:"100..20000"`
@@ -44,6 +46,9 @@ type Knobs struct {
 	DirAssignments      int           `json:",omitzero" small:"1..3"`
 	FetchTimeout        time.Duration `json:",omitzero" small:"1s..3s"` // above replica.fetch.wait.max.ms
 	FirstScrubDelay     time.Duration `json:",omitzero" small:"1ms..3s"`
+	ScrubPeriod         time.Duration `json:",omitzero" small:"100ms..500ms"`
+	RepairPeriod        time.Duration `json:",omitzero" small:"100ms..500ms"`
+	FullDiskPause       time.Duration `json:",omitzero" small:"20ms..200ms"`
 	ScrubAhead          int           `json:",omitzero" small:"1..3"`
 	RepairFetchBytes    int32         `json:",omitzero" small:"1..2000"`
 	RepairBytes         int           `json:",omitzero" small:"500..8000"`
@@ -55,6 +60,9 @@ type Knobs struct {
 	ConnWaitingBytes   int           `json:",omitzero" small:"1..4000"`
 	ConnUnsentBytes    int           `json:",omitzero" small:"1..4000"`
 	ConnRunning        int           `json:",omitzero" small:"1..3"`
+	ConnThrottled      int           `json:",omitzero" small:"1..2"`
+	DiskStall          time.Duration `json:",omitzero" small:"1s..2s"`
+	SlicePositions     int           `json:",omitzero" small:"1..3"`
 	HeavyBytes         int           `json:",omitzero" small:"100..4000"`
 	SliceParts         int           `json:",omitzero" small:"1..3"`
 	SliceConfigs       int           `json:",omitzero" small:"1..2"` // also in package controller
@@ -74,11 +82,16 @@ type Knobs struct {
 	ExpiredTransactions int           `json:",omitzero" small:"1..2"`
 	MarkerRetry         time.Duration `json:",omitzero" small:"10ms..200ms"`
 	CombinedBytes       int           `json:",omitzero" small:"1..200"`
+	LeaderRetry         time.Duration `json:",omitzero" small:"5ms..25ms"`
 	LeaderTimeout       time.Duration `json:",omitzero" small:"200ms..2s"`
 
 	// package controller
 	ParallelReplays   int           `json:",omitzero" small:"1..2"`
 	ReserveChunkBytes int64         `json:",omitzero" small:"10000..50000"`
+	DiskSpacePeriod   time.Duration `json:",omitzero" small:"100ms..500ms"`
+	ClockPeriod       time.Duration `json:",omitzero" small:"500ms..2s"`
+	HistoryPeriod     time.Duration `json:",omitzero" small:"1ms..200ms"`
+	ForwardRetry      time.Duration `json:",omitzero" small:"5ms..25ms"`
 	PullBytes         int32         `json:",omitzero" small:"1..1000"`
 	PullWait          time.Duration `json:",omitzero" small:"100ms..300ms"`
 	ForwardTimeout    time.Duration `json:",omitzero" small:"500ms..3s"`
@@ -89,9 +102,10 @@ type Knobs struct {
 	NodeHeavyBytes    int           `json:",omitzero" small:"100..1000"`
 
 	// packages meta, quorum and machine
-	ElectionsPerRound int   `json:",omitzero" small:"1..3"`
-	ProducerIDBlock   int32 `json:",omitzero" small:"1..8"`
-	PostedFrames      int   `json:",omitzero" small:"1..2"`
-	ScanItems         int   `json:",omitzero" small:"1..4"`
-	QuorumReadBytes   int   `json:",omitzero" small:"1..1000"`
+	ElectionsPerRound  int   `json:",omitzero" small:"1..3"`
+	ProducerIDBlock    int32 `json:",omitzero" small:"1..8"`
+	PostedFrames       int   `json:",omitzero" small:"1..2"`
+	ScanItems          int   `json:",omitzero" small:"1..4"`
+	SnapshotBatchBytes int   `json:",omitzero" small:"1..1000"`
+	QuorumReadBytes    int   `json:",omitzero" small:"1..1000"`
 }

@@ -33,5 +33,8 @@ func (c *Controller) AllocateProducerIDs(req *kmsg.AllocateProducerIDsRequest) (
 	}
 	c.nextProducerID = start + int64(size)
 	resp.ProducerIDStart, resp.ProducerIDLen = start, size
+	if mutant.On("J111") { // J111: the last id of a block is also the first of the next one
+		resp.ProducerIDLen++
+	}
 	return []Record{&ProducerIdsRecord{req.BrokerID, req.BrokerEpoch, c.nextProducerID}}, resp
 }

@@ -1,6 +1,7 @@
 package quorum
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"iter"
@@ -21,6 +22,8 @@ import (
 //
 // The first checkpoint of a cluster, 0-0, contains only the voters (KIP-853).
 type checkpoint struct {
+	batchBytes int // for build; 0: checkpointBatchBytes
+
 	offset int64  // first offset that is not included
 	epoch  int32  // of the last record that is included
 	index  uint64 // raft index of the last entry that is included
@@ -57,7 +60,7 @@ func (c *checkpoint) build(timestamp int64, records iter.Seq[[]byte]) error {
 	size := 0
 	for r := range records {
 		some = append(some, record.Record{Timestamp: timestamp, Value: r})
-		if size += len(r); size >= checkpointBatchBytes {
+		if size += len(r); size >= cmp.Or(c.batchBytes, checkpointBatchBytes) {
 			err = errors.Join(err, add(false, some...))
 			some, size = nil, 0
 		}

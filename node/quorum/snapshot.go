@@ -35,7 +35,7 @@ func (q *Quorum) writeSnapshot(now env.Time, out *env.Outbox) error {
 		return nil // nothing was applied since the last snapshot
 	}
 	c := &checkpoint{offset: q.highWatermark, epoch: e.batch.PartitionLeaderEpoch(), index: q.applied, voters: q.voters}
-	c.history = q.history.until(c.offset, c.index)
+	c.history, c.batchBytes = q.history.until(c.offset, c.index), out.Knobs.SnapshotBatchBytes
 	if err := c.build(e.batch.MaxTimestamp(), q.options.Owner.Snapshot()); err != nil {
 		q.bytesSinceSnapshot = 0 // otherwise the owner would build the same snapshot again with each tick
 		return err

@@ -27,6 +27,8 @@ const (
 type Compressor struct {
 	// ZstdWindow is the largest accepted zstd window, in bytes. Set it before the first use.
 	ZstdWindow uint64
+	// ChunkBytes replaces chunkSize unless it is 0. Set it before the first use.
+	ChunkBytes int
 	// Meter, unless nil, is called regularly during the work on a compressed batch. One unit of work is one
 	// decompressed byte. It may suspend the caller; its error ends the work, and is returned, perhaps wrapped.
 	Meter func(work int) error
@@ -75,7 +77,7 @@ func (c *Compressor) cursor(codec Codec, records []byte, limit int) (cursor, err
 // chunkBuffer returns the memory for one chunk.
 func (c *Compressor) chunkBuffer() []byte {
 	if c.chunk == nil {
-		c.chunk = make([]byte, chunkSize)
+		c.chunk = make([]byte, cmp.Or(c.ChunkBytes, chunkSize))
 	}
 	return c.chunk
 }

@@ -339,9 +339,10 @@ func (f *fetcher) skipRecords(w *partitionFetch, a *partition.Response) {
 		return
 	}
 	r := w.replica
-	a.Records, r.pauseUntil = nil, f.s.Now.Mono+fullDiskPause
+	pause := cmp.Or(f.s.Out.Knobs.FullDiskPause, fullDiskPause)
+	a.Records, r.pauseUntil = nil, f.s.Now.Mono+pause
 	f.enqueue(r)
-	f.s.After(fullDiskPause, func() { f.schedule(r) })
+	f.s.After(pause, func() { f.schedule(r) })
 }
 
 // fetchLogInterval is how many failed fetches of a partition in a row are logged as one.

@@ -50,8 +50,8 @@ func (s *Set) startPeriodicWork() {
 	high := s.staticConfig.Duration("replica.high.watermark.checkpoint.interval.ms")
 	s.Every(max(high, time.Millisecond), s.saveHighWatermarks)
 	s.scrubber.nextRound = min(s.scrubber.interval(), cmp.Or(s.Out.Knobs.FirstScrubDelay, firstScrubDelay))
-	s.Every(scrubPeriod, s.scrubber.scrub)
-	s.Every(repairPeriod, s.repairs.repair)
+	s.Every(cmp.Or(s.Out.Knobs.ScrubPeriod, scrubPeriod), s.scrubber.scrub)
+	s.Every(cmp.Or(s.Out.Knobs.RepairPeriod, repairPeriod), s.repairs.repair)
 }
 
 // openLogs returns the replicas whose logs are open and work, in the order of their keys.

@@ -186,6 +186,7 @@ func (c *cleaning) selectSegments() ([]*segment, error) {
 // indexKeys adds the dirty records to the map. If it gets full, Dirty ends there.
 func (c *cleaning) indexKeys(segments []*segment) error {
 	c.offsets = newOffsetMap(c.Dirty.To-c.Dirty.From, c.MapBytes, c.LoadFactor, env.NewUUID(c.l.opts.Rand))
+	c.offsets.pageBits = cmp.Or(c.t.Out().Knobs.CleanerPageBits, usualPageBits)
 	for c.offsets.addPage() {
 		if err := c.t.Yield(); err != nil {
 			return err

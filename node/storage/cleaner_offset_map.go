@@ -15,6 +15,7 @@ import (
 // cannot choose a key that deletes the records of another one.
 type offsetMap struct {
 	pages         [][]keySlot // open addressing; at least one slot is free
+	pageBits      int         // a page has 1<<pageBits slots
 	slots         uint        // in all pages
 	keys, maxKeys int
 	base          int64    // offset of the first record
@@ -32,7 +33,7 @@ type keySlot struct {
 const (
 	bytesPerKey       = 24 // a slot, and offsetsPerKey bits
 	offsetsPerKey     = 32
-	slotsPerPage      = 1 << 12
+	usualPageBits     = 12
 	defaultLoadFactor = 0.9
 	saltSize          = len(env.UUID{})
 )
@@ -47,13 +48,14 @@ func newOffsetMap(offsets, maxBytes int64, loadFactor float64, salt env.UUID) *o
 	keys := min(max(int64(float64(slots)*min(loadFactor, 0.99)), 1), slots-1)
 	return &offsetMap{
 		slots: uint(min(slots, 2*min(keys, offsets)+1)), maxKeys: int(keys),
-		latest: make([]uint64, min(offsets, slots*offsetsPerKey)/64+1), salted: salt[:],
+		pageBits: usualPageBits, latest: make([]uint64, min(offsets, slots*offsetsPerKey)/64+1), salted: salt[:],
 	}
 }
 
 // addPage allocates the next slots, and reports whether more are missing. To allocate all at once would
 // stop the shard for tens of milliseconds.
 func (m *offsetMap) addPage() (more bool) {
+	slotsPerPage := uint(1) << m.pageBits
 	missing := m.slots - uint(len(m.pages))*slotsPerPage
 	page := make([]keySlot, min(missing, slotsPerPage))
 	clear(page) // the system provides the memory now, and not to the first thousands of keys
@@ -61,7 +63,7 @@ func (m *offsetMap) addPage() (more bool) {
 	return missing > slotsPerPage
 }
 
-func (m *offsetMap) slot(i uint) *keySlot { return &m.pages[i/slotsPerPage][i%slotsPerPage] }
+func (m *offsetMap) slot(i uint) *keySlot { return &m.pages[i>>m.pageBits][i&(1<<m.pageBits-1)] }
 
 // hashedRecord is a record for putAll.
 type hashedRecord struct {

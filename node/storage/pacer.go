@@ -50,6 +50,7 @@ func (p *Pacer) Drained() { p.spent = 0 }
 
 // Quick returns the Compressor for one batch of this size, in bytes. It must be used in this step.
 func (p *Pacer) Quick(size int, knobs *env.Knobs) *record.Compressor {
+	p.quick.ChunkBytes, p.long.ChunkBytes = knobs.ChunkBytes, knobs.ChunkBytes
 	drainWork := cmp.Or(knobs.DrainWork, maxDrainWork)
 	p.left = min(cmp.Or(knobs.QuickWork, minQuickWork+quickWorkPerByte*size), drainWork)
 	if p.spent >= drainWork {

@@ -42,9 +42,6 @@ func NewProducers() *Producers { return &Producers{byID: map[int64]*producer{}} 
 // Len returns the number of known producers.
 func (p *Producers) Len() int { return len(p.byID) }
 
-// Reset removes all producers.
-func (p *Producers) Reset() { *p = *NewProducers() }
-
 // Check checks a batch that a client produced, as Kafka's ProducerAppendInfo does. It changes
 // nothing. The error is a *record.ProduceError: INVALID_PRODUCER_EPOCH for a fenced producer,
 // OUT_OF_ORDER_SEQUENCE_NUMBER for a gap, INVALID_TXN_STATE for a batch outside of the transaction that

@@ -177,7 +177,4 @@ func TestOnlyProducersThatAreIdleLongEnoughExpire(t *testing.T) {
 	}
 	expect(t, p, sent{id: 1, first: 77, count: 1}, "")
 	expect(t, p, sent{id: 3, first: 77, count: 1}, outOfOrder)
-	if p.Reset(); p.Len() != 0 {
-		t.Errorf("%d after Reset", p.Len())
-	}
 }

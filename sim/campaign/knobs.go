@@ -28,11 +28,13 @@ type knob struct {
 var settingKnobs = []knob{
 	{"add.partitions.to.txn.retry.backoff.max.ms", 1, 30},
 	{"fetch.max.bytes", 1024, 8000},
+	{"group.consumer.assignment.interval.ms", 1, 300},
 	{"log.cleaner.io.buffer.size", 1, 2000},
 	{"log.index.size.max.bytes", 24, 400},
 	{"log.roll.jitter.ms", 1, 500},
 	{"log.roll.ms", 200, 3000},
 	{"log.scrub.bytes.per.second", 30_000, 300_000},
+	{"log.scrub.interval.ms", 1000, 5000},
 	{"log.segment.delete.delay.ms", 1, 500},
 	{"max.incremental.fetch.session.cache.slots", 1, 6},
 	{"offsets.commit.timeout.ms", 200, 2000},
@@ -40,6 +42,7 @@ var settingKnobs = []knob{
 	{"replica.fetch.response.max.bytes", 1000, 16_000},
 	{"replica.high.watermark.checkpoint.interval.ms", 100, 1000},
 	{"transaction.state.log.load.buffer.size", 1, 1000},
+	{"unclean.leader.election.interval.ms", 200, 2000},
 }
 
 // constantKnobs are the fields of env.Knobs.

@@ -46,7 +46,7 @@ func TestEveryKnobHasAnEffect(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	used, use := map[string]bool{}, regexp.MustCompile(`[kK]nobs\.(\w+), `)
+	used, use := map[string]bool{}, regexp.MustCompile(`[kK]nobs\.(\w+)`)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -87,5 +87,37 @@ func TestKnobsArePrintedParsedAndRemoved(t *testing.T) {
 	k.Knobs.ScanBytes = 1
 	if _, err := ParseParams(k.String()); err == nil {
 		t.Error("a value below the range of a knob was accepted")
+	}
+}
+
+// undrawnSettings has patterns of the keys for which the nodes of no run start with a small value, and the reasons.
+var undrawnSettings = map[string]string{
+	`^(connections?|socket|sasl|queued)\.`:                      "the host applies them, which the simulator replaces",
+	`^group\..*(max|min)\.|^(offset.metadata|transaction)\.max`: "they only refuse requests or other settings",
+	`^log\.(index.interval|retention|segment.bytes|message)`:    "workloads set them for their topics",
+	`message\.(max\.)?bytes`:                                    "the same",
+	`\.(hours|minutes)$|expir|regex.refresh`:                    "long runs reach the defaults",
+	`^(offsets.topic|transaction.state.log)\.segment`:           "at least 1 MiB; log.roll.ms ends these segments",
+	`window.size.seconds$|fetch.min.bytes$`:                     "the default is the smallest value",
+	`^log\.flush\.`:                                             "by default each record is synced at once",
+}
+
+// A new setting with a size or a period fails this test until it is drawn, or has a reason.
+func TestEverySizeAndPeriodAmongTheSettingsIsDrawnOrHasAReason(t *testing.T) {
+	isDrawn := map[string]bool{}
+	for seed := range uint64(300) {
+		for _, s := range Default.Draw(seed, Forced{}).Settings(0) {
+			isDrawn[s.Key] = true
+		}
+	}
+	hasUnit := regexp.MustCompile(`\.(bytes|size|slots|ms|seconds|minutes|hours)$`)
+	for _, key := range config.BrokerKeys() {
+		hasReason := false
+		for pattern := range undrawnSettings {
+			hasReason = hasReason || regexp.MustCompile(pattern).MatchString(key.Name)
+		}
+		if key.Is(config.Supported) && hasUnit.MatchString(key.Name) && !isDrawn[key.Name] && !hasReason {
+			t.Errorf("no run has a small %s", key.Name)
+		}
 	}
 }
