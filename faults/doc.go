@@ -35,6 +35,14 @@
 //	from 1s to 2s link 0>2 block          nothing gets from node 0 to node 2
 //	from 1s to 2s link 2>clients delay-link 90ms  added to each piece of data
 //	from 1s to 2s link 0>1 clog-link 5ms  one piece every 5 ms on each connection
+//	from 1s to 2s node 2 lag 20ms         gets records from its leaders later; also lag-metadata
+//	at 1s node 0 fence 50ms               as if its session had expired, for 50 ms
+//	at 1s on ack:EndTxn node any power-cut 1s    the node that first acknowledges an EndTxn from 1 s on
+//	at 1s on ack:Produce node all power-cut 1s   all nodes, when any has acknowledged a Produce
+//	from 1s to 2s on sync:log node 0 stall leaders    the sync takes 1 s, while the node is fenced
+//
+// A fault that has a trigger and an end begins at the trigger, and lasts as long as its times say.
+// sim/world/fault_triggers.go lists the triggers, and type Change what can happen during a stall.
 //
 // Data on a blocked connection stalls. After the block it is delivered, or the connection is
 // reset.

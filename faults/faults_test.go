@@ -53,6 +53,15 @@ func TestEveryKindIsDrawnAndStaysInItsBudget(t *testing.T) {
 	}
 }
 
+func TestFaultsWithTriggersSurviveTheirTextFormAndTheRemovalOfANode(t *testing.T) {
+	const text = "at 1s on ack:EndTxn node any power-cut 1s; from 1s to 2s on request:EndTxn node all lag 20ms; " +
+		"from 1s to 2s on message:3 node any stall topic"
+	p, err := Parse(text)
+	if err != nil || p.WithoutNode(0).OneLine() != text {
+		t.Fatalf("%v (%v)", p, err)
+	}
+}
+
 func TestAnEmptyBudgetDrawsNothing(t *testing.T) {
 	if p := Draw(rand.New(rand.NewPCG(1, 1)), Budget{}); len(p) != 0 {
 		t.Fatal(p)
@@ -71,7 +80,8 @@ func TestLinesThatMeanNothingAreSkippedAndWrongOnesNamed(t *testing.T) {
 		"from 1s to 2s node 0 crash 1s", "at 1s node 0 reset", "from 1s to 2s node 0 block", "from 1s to 2s link 0 block",
 		"from 1s to 2s link 1>1 block", "from 1s to 2s link 0>x block", "at 1s link 0>1 block", "from 1s to 2s link 0>1 pause",
 		"from 1s to 2s link 0>1 delay-link", "from 1s to 2s net partition 0,1", "from 1s to 2s net partition 0|0,1",
-		"from 1s to 2s net partition 0||1", "from 1s to 2s net partition", "from 1s to 2s node 0 drift 1s"} {
+		"from 1s to 2s net partition 0||1", "from 1s to 2s net partition", "from 1s to 2s node 0 drift 1s",
+		"at 1s node any crash 1s", "from 1s to 2s node 0 stall leaders", "from 1s to 2s on yield node all stall", "at 1s conn any reset"} {
 		if _, err := Parse("\n" + bad); err == nil || !strings.HasPrefix(err.Error(), "line 2") {
 			t.Errorf("%q gave %v", bad, err)
 		}

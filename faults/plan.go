@@ -13,7 +13,7 @@ type Plan []Fault
 // depends on the kind.
 type Fault struct {
 	Kind    Kind
-	On      int           // index of a node; start of a link; for Reset the number of a connection, in the order of dialing
+	On      int           // index of a node, AnyNode or AllNodes; start of a link; for Reset the number of a connection, in the order of dialing
 	To      int           // end of a link: index of a node, or Clients
 	Groups  Groups        // for Partition
 	ByOp    bool          // the fault happens at operation Op, not at time At
@@ -22,7 +22,8 @@ type Fault struct {
 	Until   time.Duration // end of the fault, if its kind has one
 	Delay   time.Duration // downtime, added latency, clock jump, or clock drift per second
 	Bit     uint64        // selects a bit, the place where a log is cut off, or the damaged file; the amount of a limit
-	Trigger string        // the fault waits from At on for this event of the node; package sim defines the events
+	Trigger string        // the fault waits from At on for this event of the node; package world defines the events
+	Change  Change        // for Stall
 	File    Damage        // for FileDamage, CrashDamage and StopDamage
 	Name    string        // a topic, group, transactional id or API; see Kind.IsForApplications
 	Error   string        // for FailRequest: Kafka's name of an error, such as NOT_COORDINATOR
@@ -65,6 +66,10 @@ const (
 	SpaceLimit              // only Bit more bytes fit on the disk from At to Until
 	DirFail                 // all operations in log directory number Bit fail from At to Until
 	DirFull                 // no space is left in log directory number Bit from At to Until
+	Lag                     // the node gets records from its leaders Delay later, or never if the leader fails meanwhile
+	LagMetadata             // the same for the metadata log
+	Fence                   // the controller fences the broker for Delay, as if its session had expired
+	Stall                   // the operation that is the trigger is delayed by Until - At, while Change happens
 	kinds
 )
 
@@ -72,7 +77,7 @@ var kindNames = [kinds]string{"power-cut", "crash", "stop", "eio-sync", "eio-wri
 	"disk-full", "disk-slow", "flip", "flip-index", "clock", "reset",
 	"partition", "block", "delay-link", "clog-link", "pause", "wipe", "drift", "flip-record",
 	"wipe-logs", "chop", "damage", "crash-damage", "stop-damage", "eio", "no-space", "eio-late", "file-limit", "space-limit",
-	"dir-fail", "dir-full"}
+	"dir-fail", "dir-full", "lag", "lag-metadata", "fence", "stall"}
 
 func (k Kind) String() string {
 	if k < kinds {
@@ -87,10 +92,10 @@ func (k Kind) String() string {
 // HasEnd reports whether faults of this kind last from At to Until.
 func (k Kind) HasEnd() bool {
 	switch k {
-	case DiskFull, DiskSlow, Partition, Pause, Drift, FileLimit, SpaceLimit:
+	case DiskFull, DiskSlow, Partition, Pause, Drift, FileLimit, SpaceLimit, Stall:
 		return true
 	}
-	return k.OnLink() || k.OnDir()
+	return k.OnLink() || k.OnDir() || k.IsLag()
 }
 
 // OnLink reports whether faults of this kind affect a link: one direction between two nodes, or
@@ -103,10 +108,10 @@ func (k Kind) OnDir() bool { return k == DirFail || k == DirFull }
 // HasDelay reports whether faults of this kind use Delay.
 func (k Kind) HasDelay() bool {
 	switch k {
-	case PowerCut, Crash, Stop, DiskSlow, Clock, DelayLink, ClogLink, Wipe, WipeLogs, Drift, CrashDamage, StopDamage, EIOLate:
+	case PowerCut, Crash, Stop, DiskSlow, Clock, DelayLink, ClogLink, Wipe, WipeLogs, Drift, CrashDamage, StopDamage, EIOLate, Fence:
 		return true
 	}
-	return false
+	return k.IsLag()
 }
 
 // CanStartAtOp reports whether faults of this kind can happen at a disk operation instead of a

@@ -69,6 +69,9 @@ func (b Budget) DrawKind(rng *rand.Rand, k Kind) Fault {
 	if k.OnDir() {
 		f.Bit = rng.Uint64N(6) // each of up to three directories is as likely
 	}
+	if k == Stall {
+		f.Trigger, f.Change = "sync:log", Change(rng.IntN(int(changes)))
+	}
 	if k.DamagesFiles() {
 		f.Bit, f.File = rng.Uint64(), b.damage(rng, f.At)
 	}
@@ -119,13 +122,13 @@ func (b Budget) groups(rng *rand.Rand) Groups {
 // delay draws the Delay of a fault. Its meaning and range depend on the kind.
 func (b Budget) delay(rng *rand.Rand, k Kind) time.Duration {
 	switch k {
-	case PowerCut, Crash, Stop, Wipe, WipeLogs, CrashDamage, StopDamage:
+	case PowerCut, Crash, Stop, Wipe, WipeLogs, CrashDamage, StopDamage, Fence:
 		return time.Microsecond + randomBelow(rng, b.MaxDowntime)
 	case DiskSlow, EIOLate:
 		return time.Microsecond + randomBelow(rng, 200*time.Millisecond)
 	case DelayLink:
 		return time.Microsecond + randomBelow(rng, 500*time.Millisecond)
-	case ClogLink:
+	case ClogLink, Lag, LagMetadata:
 		return time.Microsecond + randomBelow(rng, 50*time.Millisecond)
 	case Drift:
 		return randomBelow(rng, 100*time.Millisecond) - 50*time.Millisecond

@@ -15,6 +15,8 @@ func (f Fault) String() string {
 		return s + " " + string(f.Groups)
 	case f.Kind == FailRequest:
 		return s + " " + f.Error
+	case f.Kind == Stall:
+		return s + " " + f.Change.String()
 	case f.Kind.HasBit(), f.Kind.IsLimit(), f.Kind.OnDir():
 		return s + " " + strconv.FormatUint(f.Bit, 10)
 	case f.Kind == FileDamage:
@@ -29,15 +31,17 @@ func (f Fault) String() string {
 
 // timing returns when the fault happens: "at 1s", "at op 3", "at 1s on roll" or "from 1s to 2s".
 func (f Fault) timing() string {
+	s := "at " + f.At.String()
 	switch {
 	case f.Kind.HasEnd():
-		return "from " + f.At.String() + " to " + f.Until.String()
-	case f.Trigger != "":
-		return "at " + f.At.String() + " on " + f.Trigger
-	case f.ByOp:
-		return "at op " + strconv.FormatUint(f.Op, 10)
+		s = "from " + f.At.String() + " to " + f.Until.String()
+	case f.ByOp && f.Trigger == "":
+		s = "at op " + strconv.FormatUint(f.Op, 10)
 	}
-	return "at " + f.At.String()
+	if f.Trigger != "" {
+		s += " on " + f.Trigger
+	}
+	return s
 }
 
 // subject returns what the fault happens to, for example "node 0" or "link 0>2".
@@ -48,7 +52,7 @@ func (f Fault) subject() string {
 	case "link":
 		return noun + " " + sideName(f.On) + ">" + sideName(f.To)
 	case "node", "conn":
-		return noun + " " + strconv.Itoa(f.On)
+		return noun + " " + nodeName(f.On)
 	default:
 		return noun + " " + f.Name
 	}
@@ -85,7 +89,9 @@ func ParseFault(line string) (Fault, error) {
 	switch noun {
 	case "link":
 		w.link(&f)
-	case "node", "conn":
+	case "node":
+		f.On = w.node()
+	case "conn":
 		f.On = int(w.number(31))
 	case "topic", "group", "txn", "api":
 		f.Name = w.next()
@@ -106,8 +112,10 @@ func (f Fault) check(noun string) error {
 	switch {
 	case noun != f.Kind.subjectWord():
 		return fmt.Errorf("%v is not a fault of a %s", f.Kind, noun)
-	case (f.ByOp || f.Trigger != "") && !f.Kind.CanStartAtOp():
+	case (f.ByOp && !f.Kind.CanStartAtOp()) || (f.Trigger != "" && !f.Kind.CanHaveTrigger()):
 		return fmt.Errorf("%v needs a time, not an operation", f.Kind)
+	case f.Trigger == "" && (f.Kind == Stall || f.On == AnyNode || f.On == AllNodes):
+		return fmt.Errorf("%v of node %s needs a trigger, such as 'on sync:log' after the time", f.Kind, nodeName(f.On))
 	case f.Kind.HasEnd() != (f.Until > 0):
 		return fmt.Errorf("%v: a fault that lasts needs 'from ... to ...', any other 'at ...'", f.Kind)
 	case f.Until != 0 && f.Until <= f.At:
@@ -197,18 +205,24 @@ func (w *lineParser) when(f *Fault) {
 		f.At = w.duration()
 		w.oneOf("to")
 		f.Until = w.duration()
-		return
-	}
-	if len(w.rest) > 0 && w.rest[0] == "op" {
-		w.next()
+	} else if w.skip("op") {
 		f.ByOp, f.Op = true, w.number(64)
 		return
+	} else {
+		f.At = w.duration()
 	}
-	f.At = w.duration()
-	if len(w.rest) > 0 && w.rest[0] == "on" {
-		w.next()
+	if w.skip("on") {
 		f.Trigger = w.next()
 	}
+}
+
+// skip removes the next word if it is the given one, and reports whether it was.
+func (w *lineParser) skip(word string) bool {
+	if len(w.rest) == 0 || w.rest[0] != word {
+		return false
+	}
+	w.next()
+	return true
 }
 
 // kind parses the kind of a fault.
@@ -235,6 +249,8 @@ func (w *lineParser) argument(f *Fault) {
 		f.Groups = w.groups()
 	case f.Kind == FailRequest:
 		f.Error = w.next()
+	case f.Kind == Stall:
+		f.Change = Change(w.indexOf(changeNames[:]))
 	case f.Kind.HasBit(), f.Kind.IsLimit(), f.Kind.OnDir():
 		f.Bit = w.number(64)
 	case f.Kind.HasDelay():

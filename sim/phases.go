@@ -38,6 +38,7 @@ func (r *run) play() error {
 	}
 	operator := campaign.StartOperator(r.w, r.plan, r.clients)
 	r.disaster = campaign.StartDisaster(r.w, r.params, operator)
+	r.w.Changer = campaign.NewChanger(r.w, r.params, r.clients)
 	r.w.ScheduleFaults(r.w.FromNow(r.plan))
 	if err := r.clients.Work(); err != nil {
 		return err
@@ -50,8 +51,7 @@ func (r *run) play() error {
 	if err := inOrder(r.disaster.Wait, r.clients.WaitIdle, operator.Wait, r.clients.WaitInSync, r.clients.BeforeRestart); err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
-	r.budget.BeforeRestart()
-	if !r.restartNodes() {
+	if !r.restartNodes(r.budget.RestartableNodes()) {
 		return errors.New("not all nodes stopped and started again")
 	}
 	if err := inOrder(r.clients.WaitInSync, r.clients.Resume); err != nil {
@@ -92,18 +92,18 @@ func (r *run) reportSituations(report func(Sighting)) {
 	}
 }
 
-// restartNodes ends all processes in the way that Params.Ending says, and starts them again. It
+// restartNodes ends the processes of nodes in the way that Params.Ending says, and starts them again. It
 // returns false if that takes too long.
-func (r *run) restartNodes() bool {
+func (r *run) restartNodes(nodes []*world.Node) bool {
 	switch r.params.Ending {
 	case campaign.EndByPowerCut:
 		r.mark(checker.PowerCut, "restart before the final read")
-		r.forEachNode((*world.Node).PowerCut)
+		forEachNode(nodes, (*world.Node).PowerCut)
 	case campaign.EndByCrash:
 		r.mark(checker.Crash, "restart before the final read")
-		r.forEachNode((*world.Node).Kill)
+		forEachNode(nodes, (*world.Node).Kill)
 	case campaign.EndByStop:
-		if !r.stopNodes() {
+		if !r.stopNodes(nodes) {
 			return false
 		}
 	case campaign.EndOnFullDisks:
@@ -111,21 +111,21 @@ func (r *run) restartNodes() bool {
 			return false
 		}
 		r.mark(checker.Crash, "restart on full disks before the final read")
-		r.forEachNode(func(n *world.Node) {
+		forEachNode(nodes, func(n *world.Node) {
 			n.Disk().SetFull(true)
 			n.Kill()
 		})
-		defer r.forEachNode(func(n *world.Node) { n.Disk().SetFull(false) })
+		defer forEachNode(nodes, func(n *world.Node) { n.Disk().SetFull(false) })
 	}
-	r.forEachNode((*world.Node).Start)
+	forEachNode(nodes, (*world.Node).Start)
 	return r.waitForNodes((*world.Node).Up)
 }
 
-// stopNodes stops all processes cleanly, and returns false if that takes too long. A node that a
+// stopNodes stops processes cleanly, and returns false if that takes too long. A node that a
 // fault had stopped before may already run again when the last process has ended.
-func (r *run) stopNodes() bool {
+func (r *run) stopNodes(nodes []*world.Node) bool {
 	ends := map[*world.Node]int{}
-	for _, n := range r.w.Nodes() {
+	for _, n := range nodes {
 		ends[n] = n.Incarnation()
 		if !n.Down() {
 			ends[n]++
@@ -135,8 +135,8 @@ func (r *run) stopNodes() bool {
 	return r.waitForNodes(func(n *world.Node) bool { return n.Incarnation() >= ends[n] })
 }
 
-func (r *run) forEachNode(do func(*world.Node)) {
-	for _, n := range r.w.Nodes() {
+func forEachNode(nodes []*world.Node, do func(*world.Node)) {
+	for _, n := range nodes {
 		do(n)
 	}
 }

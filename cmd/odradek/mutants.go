@@ -41,7 +41,7 @@ var expectedMutants = []string{
 // transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.
 var transactionMutants = []string{
 	"E1", "E2", "E3", "E4", "E6", "E7", "E8", "E10", "E12", "E13", "E15", "E16", "E18", "E19",
-	"E20", "E21", "E23", "E24", "E25", "E26", "E28", "E29", "E30", "E32",
+	"E20", "E21", "E23", "E24", "E25", "E26", "E28", "E29", "E30", "E32", "J120", "J121",
 }
 
 // campaignMutants need faults that the default seeds have rarely or never. Each is run in the
@@ -98,6 +98,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"E35", "found at seed 7912 with transactions: the flipped bit must be in the entry at which a short read ends; a test of node/storage finds it"},
 	{"E36", "a repaired replica must lead or serve a consumer; a scripted test of sim/scenario finds it"},
 	{"H26", "a run ends with a restart, which finds the loss; a scripted test of sim/scenario finds it"},
+	{"J122", "a log directory must fail just after a recovery of the quorum; a scripted test of sim/scenario finds it"},
+	{"J123", "the manifest must fail just after a replay, in the last copy of a partition; a scripted test of sim/scenario finds it"},
 	{"H27", "a copy must have records that are truncated later; a scripted test of sim/scenario finds it"},
 	{"H28", "a partition must vanish just before its log is closed; a scripted test of sim/scenario finds it"},
 	{"E31", "simulated runs are shorter than offsets.retention.minutes; a test of node/group finds it"},

@@ -101,7 +101,7 @@ func describeFaults(plan faults.Plan) string {
 		switch {
 		case len(plan) > shortPlan:
 			texts = append(texts, f.Kind.String())
-		case f.Kind == faults.Reset || f.Kind == faults.Partition || f.Kind.OnLink():
+		case f.Kind == faults.Reset || f.Kind == faults.Partition || f.Kind.OnLink() || f.On < 0:
 			texts = append(texts, f.String())
 		default:
 			texts = append(texts, fmt.Sprintf("%v (node.id=%d)", f, f.On+1)) // messages of the nodes have ids

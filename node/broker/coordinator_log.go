@@ -58,7 +58,11 @@ func (l coordinatorLog) AwaitDurable(last int64, w coordinator.Waiter) {
 }
 
 func (l coordinatorLog) AwaitCommitted(last int64, w coordinator.Waiter) {
-	l.r.Partition().AwaitAcks(last, partition.AcksAll, w)
+	acks := int16(partition.AcksAll)
+	if mutant.On("J120") { // J120: a coordinator responds before the followers have its records
+		acks = acksLeader
+	}
+	l.r.Partition().AwaitAcks(last, acks, w)
 }
 
 // maxBatchBytes returns the size of the largest batch that can be appended to the log of a replica.

@@ -52,6 +52,7 @@ type Disk struct {
 	// Lazy (for Write): the write may be delayed after it was reported as complete. It is lost if
 	// the process dies before the next operation on the file. If it fails, the next write or sync
 	// of the file fails. A read of delayed bytes only does not count as such an operation.
+	// Until then only this FileID has the bytes: Open, List and other FileIDs of the file lack them.
 	Lazy   bool
 	After  OpID      // starts only after this operation is complete, and is skipped if that one has failed; 0: none
 	OnDone Completer // is called with the completion; may be nil

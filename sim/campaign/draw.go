@@ -120,6 +120,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 		plan = append(plan, drawCleanerFaults(env.RandStream(seed, 0, "faults of the cleaner"), k)...)
 		plan = append(plan, drawMarkerFaults(env.RandStream(seed, 0, "faults at markers"), k)...)
 	}
+	if k.Faults && !k.Campaign.ExceedsGuarantees() {
+		plan = append(plan, drawAcksAndStalls(env.RandStream(seed, 0, "acknowledgements and stalls"), k)...)
+	}
 	return plan
 }
 

@@ -57,9 +57,13 @@ func NewLossBudget(w *world.World, k Params, clients *workload.Driver) *LossBudg
 	return l
 }
 
-// BeforeRestart is called when all replicas are in sync, which may last for less than monitorInterval. The restart
-// of all nodes that follows may take the healthy node out of an ISR.
-func (l *LossBudget) BeforeRestart() { l.checkHealthyNode() }
+// RestartableNodes returns the nodes that may be restarted now: all, but not the healthy one while another has yet
+// to copy records from it, or to find out that it lacks some. A restart may take it out of an ISR.
+func (l *LossBudget) RestartableNodes() []*world.Node {
+	l.checkHealthyNode()
+	isNeeded := func(n *world.Node) bool { return l.healthyNodeRequired && n.Index() == l.limits.HealthyNode-1 }
+	return slices.DeleteFunc(slices.Clone(l.w.Nodes()), isNeeded)
+}
 
 // Result returns how often a node lost storage, and why that was more than the campaign allows; "" if it was not.
 func (l *LossBudget) Result() (losses int, excess string) {

@@ -9,6 +9,7 @@ import (
 
 	"odradek/faults"
 	"odradek/sim/workload"
+	"odradek/sim/world"
 )
 
 // Pair is a feature and a kind of fault that meet in one run.
@@ -62,10 +63,17 @@ func deletionConflict(k Params) string {
 	return ""
 }
 
-// FaultName returns the name of a fault in a Pair: its kind, and whether it damages the metadata log.
+// FaultName returns the name of a fault in a Pair: its kind, whether it damages the metadata log or follows an
+// acknowledgement, and what changes during a stall.
 func FaultName(f faults.Fault) string {
-	if f.DamagesQuorum() {
+	isAck := strings.HasPrefix(f.Trigger, world.AckTrigger) || strings.HasPrefix(f.Trigger, world.SendTrigger)
+	switch {
+	case f.DamagesQuorum():
 		return f.Kind.String() + " (metadata)"
+	case f.Kind == faults.Stall:
+		return fmt.Sprintf("%v (%v)", f.Kind, f.Change)
+	case isAck && !f.Kind.HasEnd():
+		return f.Kind.String() + " (after ack)"
 	}
 	return f.Kind.String()
 }

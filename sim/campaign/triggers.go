@@ -25,6 +25,12 @@ var triggerOperations = []struct{ file, operations string }{
 	{"directory", "syncdir mkdir list"},
 }
 
+// drawDiskOperation returns one of triggerOperations as a trigger.
+func drawDiskOperation(rng *rand.Rand) string {
+	x := world.OneOf(rng, triggerOperations...)
+	return world.OneOf(rng, strings.Fields(x.operations)...) + ":" + x.file
+}
+
 // drawTriggeredFaults draws faults with triggers, and limits of the disks.
 func drawTriggeredFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	b := faults.Budget{Nodes: k.Cluster.Nodes(), Horizon: k.Workload.Length, MaxDowntime: 300 * time.Millisecond}
@@ -34,9 +40,7 @@ func drawTriggeredFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 		plan = append(plan, f)
 	}
 	for range 1 + rng.IntN(6) {
-		x := triggerOperations[rng.IntN(len(triggerOperations))]
-		operations := strings.Fields(x.operations)
-		add(operations[rng.IntN(len(operations))]+":"+x.file, faults.EIO, faults.EIOLate, faults.NoSpace, faults.PowerCut)
+		add(drawDiskOperation(rng), faults.EIO, faults.EIOLate, faults.NoSpace, faults.PowerCut)
 	}
 	if k.Workload.SegmentBytes <= 4<<10 {
 		for range 1 + rng.IntN(3) { // a full disk truncates a log while one of its syncs hangs
@@ -50,6 +54,17 @@ func drawTriggeredFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	}
 	for node := range k.Cluster.Brokers {
 		plan = append(plan, faults.Fault{Kind: faults.Crash, On: node, Trigger: world.RevokeTrigger, At: world.RandomBelow(rng, k.Workload.Length/4), Delay: 20 * time.Millisecond})
+	}
+	return plan
+}
+
+// drawAcksAndStalls draws faults after acknowledgements in half of the runs, and stalls in half of them.
+func drawAcksAndStalls(rng *rand.Rand, k Params) (plan faults.Plan) {
+	if rng.IntN(2) == 0 {
+		plan = drawAckFaults(rng, k)
+	}
+	if rng.IntN(2) == 0 {
+		plan = append(plan, drawStalls(rng, k)...)
 	}
 	return plan
 }

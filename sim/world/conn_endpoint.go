@@ -26,6 +26,10 @@ type endpoint struct {
 	sending   bool
 	closing   bool
 	closed    bool // the machine knows that the connection has ended
+
+	lastKey         int16            // API key of the last request
+	watched         []watchedRequest // that have no response yet
+	isAcknowledging bool             // a fault is being injected because of what was just sent
 }
 
 // isClosed reports whether no machine uses this end any more.
@@ -47,6 +51,9 @@ func (e *endpoint) receive(piece []byte) {
 		err := e.splitter.Feed(piece, func(frame []byte) {
 			e.in.recordArrival(frame, !e.id.Dialed(), e.out)
 			e.mailbox.post(&env.Request{Conn: e.id, Frame: frame})
+			if !e.id.Dialed() && !e.process.dead {
+				e.noteRequest(frame)
+			}
 		})
 		if err != nil {
 			e.reset()
@@ -148,6 +155,11 @@ func (e *endpoint) processEnded(withoutPower bool) {
 	wait := w.RandomDuration(20*time.Microsecond, time.Millisecond)
 	if withoutPower && e.isPeer && w.Rand.IntN(2) == 0 {
 		wait = w.RandomDuration(100*time.Millisecond, 30*time.Second)
+	}
+	if e.isAcknowledging {
+		wait += e.out.lastArrival - w.runningTime()
+	} else {
+		e.out.isCut = e.out.lagsUntil > w.runningTime()
 	}
 	w.After(wait, func() { e.out.arrive(nil) })
 }

@@ -29,6 +29,10 @@ type pipe struct {
 	stalled          [][]byte
 	stallCount       int // so far
 	sentFrames       sentFrames
+	holds            int           // number of faults of kind Stall
+	held             [][]byte      // what has arrived meanwhile
+	lagsUntil        time.Duration // when the last piece arrives that a lag has delayed
+	isCut            bool          // the data in flight is lost
 }
 
 // connSide is one of the two sides of a connection.
@@ -51,19 +55,32 @@ func (w *World) linkDelay() time.Duration {
 }
 
 // send sends a piece; nil closes the connection.
-func (l *pipe) send(piece []byte) {
+func (l *pipe) send(piece []byte) { l.sendLate(piece, 0) }
+
+// sendLate is send with an additional delay.
+func (l *pipe) sendLate(piece []byte, lag time.Duration) {
 	w := l.w
 	l.inFlight += len(piece)
-	at := w.runningTime() + w.linkDelay() + w.net.delays[l.link]
+	at := w.runningTime() + w.linkDelay() + w.net.delays[l.link] + lag
 	if each := w.net.pieceIntervals[l.link]; each > 0 {
 		at = max(at, l.lastArrival+each)
 	}
 	l.lastArrival = max(l.lastArrival, at)
+	if lag > 0 {
+		l.lagsUntil = l.lastArrival
+	}
 	w.After(l.lastArrival-w.runningTime(), func() { l.arrive(piece) })
 }
 
 // arrive delivers a piece, or stalls it while the link is blocked.
 func (l *pipe) arrive(piece []byte) {
+	if l.isCut && piece != nil {
+		return
+	}
+	if l.holds > 0 {
+		l.held = append(l.held, piece)
+		return
+	}
 	if len(l.stalled) == 0 && !l.w.net.blocked(l.link) {
 		l.receiver.receive(piece)
 		return

@@ -10,12 +10,15 @@ import (
 // they are sent.
 type outgoingReply struct {
 	parts     []env.Part
-	checksums []uint32 // of the parts in memory, to detect changes
-	files     []*inode // of the parts that refer to files
+	checksums []uint32  // of the parts in memory, to detect changes
+	files     []*handle // of the parts that refer to files
 	part      int
 	offset    int // in the current part
 	size      int
 	memory    int // size of the parts in memory
+
+	request watchedRequest // this one, or that to which it responds; without a name if no fault waits
+	sent    []byte         // of a response to a watched request
 }
 
 // reply queues a reply. It holds on to the files to which the reply refers, so that they can be
@@ -30,7 +33,7 @@ func (b *mailbox) reply(r *env.Reply) {
 		b.process.node.w.fail("machine %d sends on connection %d before it is established", e.mailbox.index, e.id)
 		return
 	}
-	o := &outgoingReply{parts: r.Parts, checksums: make([]uint32, len(r.Parts)), files: make([]*inode, len(r.Parts))}
+	o := &outgoingReply{parts: r.Parts, checksums: make([]uint32, len(r.Parts)), files: make([]*handle, len(r.Parts))}
 	o.size, o.memory = r.Size()
 	for i, part := range r.Parts {
 		if part.Len == 0 {
@@ -42,8 +45,9 @@ func (b *mailbox) reply(r *env.Reply) {
 			e.reset()
 			return
 		}
-		o.files[i] = h.node
+		o.files[i] = h
 	}
+	e.noteReply(o)
 	e.replies = append(e.replies, o)
 	e.out.recordSend()
 	e.sendNext()
@@ -103,10 +107,17 @@ func (e *endpoint) sendPiece() {
 		e.reset() // the file is shorter than the reply says
 		return
 	}
-	e.out.send(piece)
+	e.out.sendLate(piece, e.lag())
+	isWatched := o.request.name != ""
+	if isWatched && !e.id.Dialed() {
+		o.sent = append(o.sent, piece...)
+	}
 	if whole {
 		e.replies = e.replies[1:]
 		e.mailbox.post(env.Sent{Conn: e.id, Size: o.size, Memory: o.memory})
+	}
+	if whole && isWatched {
+		e.triggerAtSent(o)
 	}
 	e.sendNext()
 }

@@ -202,7 +202,7 @@ func (d *Disk) open(op *env.Disk, done *env.DiskDone) error {
 		d.tree.link(dir, name, n)
 	}
 	d.files[op.File] = &handle{node: n, path: op.Path, readOnly: op.Flags&env.ReadOnly != 0}
-	done.Size = int64(len(n.cached))
+	done.Size = n.flushedSize()
 	return nil
 }
 
@@ -238,7 +238,7 @@ func (d *Disk) list(op *env.Disk, done *env.DiskDone) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.entries)) {
 		c := n.entries[name]
-		done.Entries = append(done.Entries, env.Entry{Name: name, Dir: c.dir, Size: int64(len(c.cached))})
+		done.Entries = append(done.Entries, env.Entry{Name: name, Dir: c.dir, Size: c.flushedSize()})
 	}
 	return nil
 }

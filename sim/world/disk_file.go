@@ -16,7 +16,7 @@ func (d *Disk) executeOnFile(op *env.Disk, done *env.DiskDone) error {
 	}
 	switch op.Kind {
 	case env.Close:
-		h.node.lazyWrites = 0
+		h.node.flushUnless(h.node.lazyHandle != h)
 		delete(d.files, op.File)
 		return nil
 	case env.Reset:
@@ -50,11 +50,7 @@ func (d *Disk) read(h *handle, op *env.Disk, done *env.DiskDone) error {
 	if d.takeFailure(faults.EIORead) {
 		return h.ioError(op)
 	}
-	if op.Data == nil {
-		done.Data = h.node.read(op.Off, op.Len)
-	} else {
-		done.Data = append(op.Data, h.node.view(op.Off, op.Len)...)
-	}
+	done.Data = append(op.Data, h.view(op.Off, op.Len)...)
 	done.N = len(done.Data)
 	return nil
 }
@@ -105,7 +101,7 @@ func (d *Disk) write(h *handle, op *env.Disk, done *env.DiskDone) error {
 	switch {
 	case done.N == 0:
 	case op.Lazy && err == nil:
-		h.node.writeLazy(op.Off, op.Data)
+		h.node.writeLazy(h, op.Off, op.Data)
 	default:
 		h.node.write(op.Off, op.Data[:done.N])
 	}
@@ -120,7 +116,7 @@ func (d *Disk) sync(h *handle, op *env.Disk) error {
 		h.node.syncSome(d.rng)
 		return h.ioError(op)
 	}
-	h.node.sync()
+	h.sync()
 	return nil
 }
 

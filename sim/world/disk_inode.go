@@ -17,9 +17,10 @@ type inode struct {
 	cached     []byte
 	durable    []byte
 	dirty      []change
-	lazyWrites int    // the last changes of dirty that may still be in the memory of the process (env.Disk.Lazy)
-	diverged   bool   // the file did not only grow, and the three slices have their own bytes
-	rewrites   uint64 // how often a byte of durable was changed or removed
+	lazyWrites int     // the last changes of dirty that may still be in the memory of the process (env.Disk.Lazy)
+	lazyHandle *handle // through which they were written; others do not see them
+	diverged   bool    // the file did not only grow, and the three slices have their own bytes
+	rewrites   uint64  // how often a byte of durable was changed or removed
 
 	entries        map[string]*inode // of a directory, as processes see it
 	durableEntries map[string]*inode // of a directory, after a power cut
@@ -71,12 +72,29 @@ func (n *inode) write(off int64, data []byte) {
 }
 
 // writeLazy writes data that stays in the memory of the process for a while. The page cache has
-// it certainly only after another operation on the file that is not lazy.
-func (n *inode) writeLazy(off int64, data []byte) {
+// it certainly only after another operation through the same handle, as env.Disk.Lazy says.
+func (n *inode) writeLazy(h *handle, off int64, data []byte) {
+	n.flushUnless(n.lazyHandle == h)
 	late, grows := n.lazyWrites, off == int64(len(n.cached))
-	if n.write(off, data); grows {
-		n.lazyWrites = late + 1
+	n.write(off, data)
+	if grows {
+		n.lazyWrites, n.lazyHandle = late+1, h
 	}
+}
+
+// flushUnless passes the lazy writes to the page cache, unless they stay in the memory of the process.
+func (n *inode) flushUnless(stay bool) {
+	if !stay {
+		n.lazyWrites = 0
+	}
+}
+
+// flushedSize returns the size of the file without its lazy writes.
+func (n *inode) flushedSize() int64 {
+	if n.lazyWrites == 0 {
+		return int64(len(n.cached))
+	}
+	return n.dirty[len(n.dirty)-n.lazyWrites].off
 }
 
 // dropLazyWrites discards a random number of the latest lazy writes. They were still in the
@@ -134,14 +152,33 @@ func growCapacity(image []byte, more int) []byte {
 	return slices.Grow(image, max(more, len(image)))
 }
 
-func (n *inode) read(off int64, size int) []byte { return slices.Clone(n.view(off, size)) }
-
-// view returns what read copies. Lazy writes are certainly in the page cache afterwards.
-func (n *inode) view(off int64, size int) []byte {
-	n.lazyWrites = 0
-	from := min(max(off, 0), int64(len(n.cached)))
-	to := min(from+int64(max(size, 0)), int64(len(n.cached)))
+// view returns a range of the file without copying it. As in node/host, a range that lies within the handle's lazy
+// writes is read from memory, and any other one flushes them.
+func (h *handle) view(off int64, size int) []byte {
+	n := h.node
+	end := n.flushedSize()
+	if n.lazyHandle == h {
+		n.flushUnless(off >= end && off+int64(size) <= int64(len(n.cached)))
+		end = int64(len(n.cached))
+	}
+	from := min(max(off, 0), end)
+	to := min(from+int64(max(size, 0)), end)
 	return n.cached[from:to]
+}
+
+// sync makes the changes of the file durable, except for the lazy writes of another handle.
+func (h *handle) sync() {
+	n := h.node
+	if n.lazyWrites == 0 || n.lazyHandle == h {
+		n.sync()
+		return
+	}
+	n.diverge()
+	flushed := len(n.dirty) - n.lazyWrites
+	lazy := n.dirty[flushed:]
+	n.dirty = n.dirty[:flushed]
+	n.sync()
+	n.dirty, n.lazyWrites = lazy, len(lazy)
 }
 
 // sync makes all changes durable.

@@ -34,6 +34,7 @@ type diskOp struct {
 	checksum  uint32 // of the data to write, to detect changes
 	started   bool
 	failsLate bool // see faults.EIOLate
+	isHeld    bool // see faults.Stall
 }
 
 // newDiskQueue returns a queue with a random number of parallel operations.
@@ -129,24 +130,29 @@ func (l *diskQueue) finish(d *diskOp) {
 			return
 		}
 	}
-	if l.triggerAt(d.op); l.process.dead || l.hang(d) {
+	l.triggerAt(d)
+	if l.process.dead || (!d.isHeld && l.hang(d)) {
 		return
 	}
-	l.complete(d)
+	if !d.isHeld {
+		l.report(d, l.carryOut(d))
+	}
 	l.startReady()
 }
 
-// complete executes an operation on the disk and sends the result to its machine.
-func (l *diskQueue) complete(d *diskOp) {
+// carryOut executes an operation on the disk, or skips it.
+func (l *diskQueue) carryOut(d *diskOp) *env.DiskDone {
 	if checksum(d.op.Data) != d.checksum {
 		l.process.node.w.fail("a machine changed data while it was being written (operation %d)", d.op.Op)
 	}
-	var done *env.DiskDone
 	if d.op.After != 0 && l.failed[d.op.After] {
-		done = l.process.node.disk.Skip(d.op)
-	} else {
-		done = l.execute(d)
+		return l.process.node.disk.Skip(d.op)
 	}
+	return l.execute(d)
+}
+
+// report sends the result of an operation to its machine.
+func (l *diskQueue) report(d *diskOp, done *env.DiskDone) {
 	delete(l.incomplete, d.op.Op)
 	if done.Err != nil {
 		l.failed[d.op.Op] = true

@@ -25,14 +25,15 @@ func (w *World) ScheduleFaults(plan faults.Plan) {
 		if f.On >= len(w.nodes) {
 			continue
 		}
+		if f.Trigger != "" {
+			w.afterUnlessHealed(f.At-w.now, func() { w.armed = append(w.armed, &armedFault{Fault: f}) })
+			continue
+		}
 		n := w.nodes[f.On]
 		if f.Kind.DamagesFiles() && f.File.Action == faults.Restore {
 			w.afterUnlessHealed(f.File.CopiedAt-w.now, func() { n.backups[f.File.CopiedAt] = n.disk.backup() })
 		}
 		inject := func() { w.injectWhenAllowed(f, func() { n.injectFault(f) }) }
-		if f.Trigger != "" {
-			inject = func() { n.armed = append(n.armed, f) }
-		}
 		if f.ByOp {
 			n.faultsAtOp[f.Op] = append(n.faultsAtOp[f.Op], inject)
 		} else {
@@ -113,6 +114,13 @@ func (n *Node) injectFault(f faults.Fault) {
 	case faults.DiskSlow:
 		n.diskDelay += f.Delay
 		w.afterUnlessHealed(f.Until-w.now, func() { n.diskDelay -= f.Delay })
+	case faults.Lag, faults.LagMetadata:
+		n.changeLag(f.Kind, f.Delay)
+		w.afterUnlessHealed(f.Until-w.now, func() { n.changeLag(f.Kind, -f.Delay) })
+	case faults.Fence:
+		if w.Changer != nil {
+			w.Changer.Fence(n, f.Delay)
+		}
 	case faults.Flip:
 		n.disk.Flip(f.Bit, func(string) bool { return true })
 	case faults.FlipIndex:
@@ -196,13 +204,15 @@ func (n *Node) stopAndRestart(down time.Duration, meanwhile func()) {
 // Heal ends all faults, cancels the scheduled ones and starts all nodes that are down.
 func (w *World) Heal() {
 	w.healings++
+	w.armed = nil
+	w.endStalls()
 	w.healNetwork()
 	for _, n := range w.nodes {
 		n.changeFullFaults(-n.fullFaults)
-		n.disk.failures, n.armed, n.failsAfter = nil, nil, 0
+		n.disk.failures, n.failsAfter = nil, 0
 		clear(n.disk.dirFaults)
 		n.disk.SetLimits(linuxLimits)
-		n.diskDelay = 0
+		n.diskDelay, n.recordLag, n.metadataLag = 0, 0, 0
 		n.setDrift(0)
 		if n.process != nil {
 			n.process.resume(n.process.pauses)

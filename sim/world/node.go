@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"odradek/faults"
 	"odradek/node/env"
 )
 
@@ -39,8 +38,9 @@ type Node struct {
 	withoutPower bool          // the node lost power and no process has started since
 	diskOps      uint64        // disk operations of all processes so far
 	faultsAtOp   map[uint64][]func()
-	failsAfter   time.Duration  // the next disk operation hangs for this time, and then fails; 0: it does not
-	armed        []faults.Fault // wait for their triggers
+	failsAfter   time.Duration // the next disk operation hangs for this time, and then fails; 0: it does not
+	recordLag    time.Duration // see faults.Lag
+	metadataLag  time.Duration
 	incarnation  int
 	startedAt    time.Duration            // when the last process started
 	process      *process                 // nil: no process runs
@@ -74,7 +74,8 @@ type process struct {
 	nextShard     int
 	stopRequested bool
 	failedSyncs   []failedSync
-	lastDelivery  map[[2]int]time.Duration // when the last message from one machine to another arrives
+	lastDelivery  map[machinePair]time.Duration // when the last message from one machine to another arrives
+	heldMessages  map[machinePair][]any         // bodies, while they are stalled
 }
 
 // AddNode adds a node whose disk has these directories, and starts it. Nodes are numbered from
@@ -135,7 +136,8 @@ func (n *Node) Start() {
 		return
 	}
 	n.withoutPower = false
-	p := &process{node: n, clockBase: clockBase{since: n.w.now}, conns: map[env.ConnID]*endpoint{}, lastDelivery: map[[2]int]time.Duration{}}
+	p := &process{node: n, clockBase: clockBase{since: n.w.now}, conns: map[env.ConnID]*endpoint{}}
+	p.lastDelivery, p.heldMessages = map[machinePair]time.Duration{}, map[machinePair][]any{}
 	p.diskQueue = newDiskQueue(p)
 	n.process = p
 	n.startedAt = n.w.now
@@ -324,21 +326,34 @@ func (p *process) execute(b *mailbox, e env.Effect) {
 	}
 }
 
-// send delivers a message between machines after a short, sometimes long, delay. Messages from
-// one machine to another stay in order.
+// send carries out env.Send.
 func (p *process) send(b *mailbox, e env.Send) {
 	w := p.node.w
 	if e.To < 0 || e.To >= len(p.mailboxes) {
 		w.fail("machine %d sends to machine %d, but there are only %d machines", b.index, e.To, len(p.mailboxes))
 		return
 	}
+	pair := machinePair{b.index, e.To}
+	if _, isHeld := p.heldMessages[pair]; !isHeld {
+		p.node.triggerAtMessage(pair, e.Body)
+	}
+	if bodies, isHeld := p.heldMessages[pair]; isHeld {
+		p.heldMessages[pair] = append(bodies, e.Body)
+		return
+	}
+	p.deliverMessage(pair, e.Body)
+}
+
+// deliverMessage delivers a message between machines after a short, sometimes long, delay. Messages from
+// one machine to another stay in order.
+func (p *process) deliverMessage(pair machinePair, body any) {
+	w := p.node.w
 	takes := w.RandomDuration(0, 20*time.Microsecond)
 	if w.Rand.IntN(100) == 0 {
 		takes = w.RandomDuration(0, 2*time.Millisecond)
 	}
-	pair := [2]int{b.index, e.To}
 	p.lastDelivery[pair] = max(p.lastDelivery[pair], w.runningTime()+takes)
-	w.After(p.lastDelivery[pair]-w.runningTime(), func() { p.mailboxes[e.To].post(env.Message{From: b.index, Body: e.Body}) })
+	w.After(p.lastDelivery[pair]-w.runningTime(), func() { p.mailboxes[pair.to].post(env.Message{From: pair.from, Body: body}) })
 }
 
 // AllUp reports whether all nodes accept clients.

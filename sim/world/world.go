@@ -43,6 +43,8 @@ type World struct {
 	NothingDeleted bool
 	// LosesQuorum means that most voters may lose their storage, with their replicas.
 	LosesQuorum bool
+	// Changer changes leaders and topics for faults. If it is nil they stay.
+	Changer Changer
 	// Inspector checks the nodes after each step. It may be nil.
 	Inspector Inspector
 	// Recorder gets all messages between nodes and clients. It may be nil.
@@ -66,6 +68,8 @@ type World struct {
 
 	healings int                     // number of calls of Heal; faults scheduled before the last one are cancelled
 	resets   map[int][]time.Duration // when connections are reset, by connection number
+	armed    []*armedFault           // wait for their triggers
+	stalls   []*func()               // release the operations that are stalled
 }
 
 // Inspector checks the state of the nodes. An error from it ends the run.

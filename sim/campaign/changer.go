@@ -1,0 +1,70 @@
+package campaign
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/meta"
+	"odradek/node/wire"
+	"odradek/sim/workload"
+	"odradek/sim/world"
+)
+
+// Changer moves leaders and creates topics again when a fault needs that. It implements world.Changer.
+type Changer struct {
+	*workload.Recreator
+	w         *world.World
+	voters    []int
+	sendToAny workload.Sender
+}
+
+// NewChanger returns the Changer of a run whose topics exist.
+func NewChanger(w *world.World, k Params, clients *workload.Driver) *Changer {
+	return &Changer{Recreator: clients.NewRecreator(), w: w, voters: k.Cluster.Voters(), sendToAny: clients.NewSender("changer")}
+}
+
+// Fence sends heartbeats in the name of a broker: one that asks for a fence, and after d one that does not. The
+// effect is that of an expired session, which would take longer than most workloads.
+func (c *Changer) Fence(n *world.Node, d time.Duration) {
+	im := c.w.NewestImage()
+	if im == nil || !n.Up() || n.HasOtherLog {
+		return
+	}
+	b := im.Broker(int32(n.Index()) + 1)
+	if b == nil || !b.Active() {
+		return
+	}
+	registration, incarnation := *b, n.Incarnation()
+	c.sendHeartbeat(registration, true)
+	c.w.After(d, func() {
+		if n.Incarnation() == incarnation && !c.w.IsHealed() {
+			c.sendHeartbeat(registration, false)
+		}
+	})
+}
+
+// sendHeartbeat sends a heartbeat to all voters. The responses are ignored.
+func (c *Changer) sendHeartbeat(b meta.Broker, wantFence bool) {
+	req := kmsg.NewPtrBrokerHeartbeatRequest()
+	req.Version, req.BrokerID, req.BrokerEpoch, req.CurrentMetadataOffset, req.WantFence = 1, b.ID, b.Epoch, b.Epoch, wantFence
+	b.FullDirs.AddTo(req)
+	meta.AddLogEnds(req, nil)
+	for _, index := range c.voters {
+		voter := c.w.Nodes()[index]
+		if voter.HasOtherLog {
+			continue
+		}
+		var conn *world.Conn
+		from := world.Origin{Host: "changer", Listener: world.Controller}
+		conn = c.w.DialAs(from, voter, func([]byte) { conn.Close() }, func() {})
+		conn.Send(wire.AppendRequest(nil, 1, wire.NodeClientID, req))
+	}
+}
+
+// ElectPreferred requests the election of all preferred leaders. The response is ignored.
+func (c *Changer) ElectPreferred() {
+	req := kmsg.NewPtrElectLeadersRequest()
+	req.Version, req.TimeoutMillis = 2, 1000
+	c.sendToAny(req, func(kmsg.Response, error) {})
+}
