@@ -229,11 +229,14 @@ func (c *Controller) OpenLog(req logdir.OpenLogRequest, reply func(error)) {
 		return
 	}
 	l.ReplaceIdleEntry(c.Now, req.Entries, func() {
-		if l.IsOutdated() {
+		switch {
+		case c.offlineDirs[req.Dir]: // the entry may not have been written
+			reply(errors.New("the log directory is offline"))
+		case l.IsOutdated():
 			reply(env.ErrNoSpace)
-			return
+		default:
+			reply(nil)
 		}
-		reply(nil)
 	}, c.Out)
 }
 
@@ -248,7 +251,8 @@ func (c *Controller) renewStorageMark(then func()) {
 		then()
 		return
 	}
-	if !confirmed.IsZero() && c.awaitsDir() && !mutant.On("H41") { // H41: a disk that returns counts as an older copy
+	hasMarkToKeep := !confirmed.IsZero() || !mutant.On("J122") // J122: after a recovery of the quorum, as H41
+	if hasMarkToKeep && c.awaitsDir() && !mutant.On("H41") { // H41: a disk that returns counts as an older copy
 		c.keepStorageMark(confirmed)
 		then()
 		return
@@ -279,8 +283,12 @@ func (c *Controller) renewStorageMark(then func()) {
 }
 
 // keepStorageMark writes the present mark into the log directories that lack it. With a new mark, a directory that
-// is not online now would be an older copy when it returns.
+// is not online now would be an older copy when it returns. After a recovery of the quorum the mark is zero, and all
+// directories are trusted.
 func (c *Controller) keepStorageMark(mark env.UUID) {
+	if mark.IsZero() {
+		return
+	}
 	for _, d := range c.dirs {
 		l := c.manifests[d.Path]
 		if l == nil || c.offlineDirs[d.Path] {

@@ -12,6 +12,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -190,6 +191,10 @@ func (j *oldJournals) startReplays() {
 func (j *oldJournals) removeJournals() {
 	c := j.c
 	remove := func() {
+		if c.offlineDirs[j.dir.Path] && !mutant.On("J123") { // J123: the manifest still names the deleted journals
+			j.finish(nil)
+			return
+		}
 		c.Start(func(t *env.Task) error { return storage.RemoveJournals(t, j.dir.Path, j.dir.OldJournals) }, j.finish)
 	}
 	l := c.manifests[j.dir.Path]

@@ -24,6 +24,7 @@ type Operator struct {
 	plan       faults.Plan
 	sendToAny  workload.Sender
 	elects     bool         // electLongestLogs is running
+	mustElect  bool         // a recovery of the quorum has announced that partitions stay offline
 	inProgress map[int]bool // nodes, by index, whose vote is being restored
 	restarts   int          // that wait for the repair of a disk, or for the next process
 }
@@ -60,7 +61,8 @@ func (o *Operator) follow(n *world.Node, advice env.Advice) {
 		o.restarts++
 		o.restartAfterRepair(n, advice.Path, n.Incarnation())
 	case env.ElectLongestLogs:
-		if !o.elects && slices.ContainsFunc(o.plan, func(f faults.Fault) bool { return isOnAllNodes(o.plan, f, len(o.w.Nodes())) }) {
+		isEverywhere := func(f faults.Fault) bool { return isOnAllNodes(o.plan, f, len(o.w.Nodes())) }
+		if !o.elects && (o.mustElect || slices.ContainsFunc(o.plan, isEverywhere)) {
 			o.elects = true
 			o.w.After(0, o.electLongestLogs)
 		}
