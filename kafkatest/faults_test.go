@@ -234,7 +234,7 @@ func TestOnlyTheChosenRequestFailsAndIsNotCarriedOut(t *testing.T) {
 	})
 }
 
-func TestARequestWhoseResponseIsDroppedIsCarriedOut(t *testing.T) {
+func TestARequestWithADroppedResponseIsCarriedOut(t *testing.T) {
 	simulate(t, func(t *testing.T, cluster *kafkatest.Cluster) {
 		client := cluster.Client(kgo.DefaultProduceTopic("out"), kgo.DisableIdempotentWrite())
 		send(t, client, "a", nil)

@@ -27,7 +27,6 @@ var discouraged = termTable(`
 	finish, resolve, apply: settle settles settled settling settler unsettled
 	heartbeat:              beat beats pulse
 	address, listener:      door doors
-	options, settings:      knob knobs
 	damage, disturb:        hurt wounded befall
 	idle, stalled:          calm asleep drowse drowsy doze dozes nap naps still
 	active, wake up:        astir rouse stir stirs stirring

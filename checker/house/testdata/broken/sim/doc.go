@@ -2,7 +2,7 @@
 package sim
 
 import (
-	_ "broken/node/host" // want import: only cmd runs
+	_ "broken/node/host" // want import: only cmd and kafkatest run
 	_ "broken/node/storage"
 	_ "os" // want determinism: "os"
 )

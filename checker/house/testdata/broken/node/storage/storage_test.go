@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"broken/faults"
-	_ "broken/node/host" // want import: only cmd runs on the real clock
+	_ "broken/node/host" // want import: only cmd and kafkatest run on the real clock
 )
 
 func TestTestsMayUseTheWorld(t *testing.T) {
