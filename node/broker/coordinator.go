@@ -49,7 +49,8 @@ func (s *shard) updateCoordinator(r *replicas.Replica) {
 	if mutant.On("F7") && c != nil && !c.Active() && r.Failed() { // KAFKA-16030: becomes active although its log went offline while loading
 		return
 	}
-	if c != nil && (!leads || c.epoch != r.Partition().State().LeaderEpoch) {
+	mayEnd := leads || !mutant.On("J134") // J134: the coordinator continues after its node has lost the partition
+	if c != nil && mayEnd && (!leads || c.epoch != r.Partition().State().LeaderEpoch) {
 		delete(s.coordinators, r.Key())
 		c.End(kerr.NotCoordinator)
 		if mutant.On("E13") && c.groups == nil { // KAFKA-9307: the state of an earlier epoch prevents the load

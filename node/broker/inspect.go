@@ -2,6 +2,7 @@ package broker
 
 import (
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/replicas"
 )
 
@@ -11,3 +12,10 @@ func (s *shard) Inspect(x *replicas.State, look func()) { s.replicas.Inspect(x, 
 
 // Time returns the corrected time of the last step, and whether the shard has its replicas yet.
 func (s *shard) Time() (now env.Time, hasStarted bool) { return s.Now, s.config != nil }
+
+// InspectCoordinators calls look for each coordinator of groups or transactions, also while it loads its log.
+func (s *shard) InspectCoordinators(look func(partition meta.PartitionKey, leaderEpoch int32)) {
+	for _, c := range s.sortedCoordinators() {
+		look(c.replica.Key(), c.epoch)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"odradek/node/env"
+	"odradek/node/mutant"
 )
 
 // subscriptions counts the members of a group by topic, regular expression, assignor and
@@ -135,7 +136,8 @@ func (g *consumerGroup) idsByMember(members []*consumerMember) [][]env.UUID {
 	all := make([][]env.UUID, len(members))
 	for i, m := range members {
 		known, found := last[m.metadata.regex]
-		if !found || !slices.Equal(known.topics, m.metadata.topics) {
+		// J131: all members count as subscribed to the topics of the first one
+		if !found || (!slices.Equal(known.topics, m.metadata.topics) && !mutant.On("J131")) {
 			known = subscription{m.metadata.topics, g.subscribedIDs(m)}
 			last[m.metadata.regex] = known
 		}

@@ -130,7 +130,8 @@ func (c *Coordinator) ReplayMarker(m Marker) {
 	for _, at := range slices.SortedFunc(maps.Keys(ended), groupPartition.compare) {
 		c.offsets.removePendingOf(m.Producer.ID, at)
 		committed, found := c.offsets.get(at.group, at.topicPartition)
-		if m.Type == record.Commit && (!found || committed.position < ended[at].position) {
+		// J130: a transaction overwrites a later commit
+		if m.Type == record.Commit && (!found || committed.position < ended[at].position || mutant.On("J130")) {
 			c.ensureGroup(at.group)
 			c.offsets.put(at.group, at.topicPartition, ended[at])
 		}

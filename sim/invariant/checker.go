@@ -106,7 +106,7 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 			err = x.checkFirstRelease(n)
 		}
 	case replicaShard:
-		err = cmp.Or(x.checkTime(n, m), x.checkShard(n, s, m))
+		err = cmp.Or(x.checkTime(n, m), x.checkShard(n, s, m), x.checkCoordinators(n, s, m))
 	}
 	if x.steps++; err == nil && x.steps%compareInterval == 0 {
 		err = x.compareLogs()

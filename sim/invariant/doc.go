@@ -7,7 +7,8 @@
 //	                                         ISR; ISR and ELR are disjoint
 //	step of a shard ----> its replicas ----> one process leads in a leader epoch; its high watermark
 //	                         |               never decreases; no replica truncates below it; nothing
-//	                         |               expires early because of a wrong clock (clock.go)
+//	                         |               expires early because of a wrong clock (clock.go); only a
+//	                         |               leader coordinates groups or transactions (coordinator.go)
 //	                         | when the high watermark or the ISR has changed, and regularly
 //	                         v
 //	durable disks ------> all members of ISR and ELR have all committed records, and the same ones

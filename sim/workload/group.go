@@ -37,7 +37,7 @@ type staticInstance struct {
 
 func groupPhases(d *Driver) phases {
 	var offsetClients []*offsetClient
-	return phases{
+	p := phases{
 		start: func() {
 			d.startGroups()
 			for i := range d.params.Groups.OffsetClients {
@@ -60,6 +60,10 @@ func groupPhases(d *Driver) phases {
 			return nil
 		},
 	}
+	if c := d.newModelClient(); c != nil {
+		return c.addTo(p)
+	}
+	return p
 }
 
 func (d *Driver) startGroups() {

@@ -207,8 +207,13 @@ func (m *member) handleError(code int16, err error) {
 	switch {
 	case err != nil, errors.Is(kafkaErr, kerr.NotCoordinator), errors.Is(kafkaErr, kerr.CoordinatorNotAvailable):
 		m.node = -1
+		if m.params.ConsumerProtocol { // it may have missed a new epoch
+			m.lastAccepted = 0
+		}
 	case errors.Is(kafkaErr, kerr.RebalanceInProgress):
 		m.rejoin()
+	case errors.Is(kafkaErr, kerr.GroupMaxSizeReached): // members that have crashed fill it
+		m.lastAccepted = 0
 	case errors.Is(kafkaErr, kerr.FencedInstanceID):
 		m.handleFenced()
 	case errors.Is(kafkaErr, kerr.UnreleasedInstanceID):
@@ -226,8 +231,12 @@ func (m *member) handleError(code int16, err error) {
 // predecessor; a group that is converted to another protocol removes members; and a coordinator
 // that has just loaded the group accepts heartbeats without checking them.
 func (m *member) handleUnknownMember(reason error) {
-	undisturbed := m.group.undisturbed && !m.group.coordinatorReloads && m.instance == "" && !m.group.hasMemberEpochs()
-	if since := m.w.Now() - m.lastAccepted; undisturbed && m.lastAccepted > 0 && since < min(m.group.params.SessionTimeout, rebalanceTimeout)*3/4 {
+	undisturbed := m.group.undisturbed && !m.group.coordinatorReloads && m.instance == "" && !m.group.params.hasBothProtocols()
+	session := m.group.params.SessionTimeout
+	if m.params.ConsumerProtocol {
+		session = m.Driver.params.Groups.Groups[0].SessionTimeout // a setting of the brokers
+	}
+	if since := m.w.Now() - m.lastAccepted; undisturbed && m.lastAccepted > 0 && since < min(session, rebalanceTimeout)*3/4 {
 		m.reportError("%s got %v, but its session was valid %v before", m.client.name, reason, since)
 	}
 	m.rejoinAsNew(reason.Error())

@@ -17,20 +17,31 @@ type groupsParams struct {
 	OffsetClients     int   // clients that commit offsets without being group members
 	OffsetsPartitions int32 // offsets.topic.num.partitions
 	LoadBuffer        int32 // offsets.load.buffer.size; 0: the default
+
+	Model modelParams `json:",omitzero"`
 }
 
 func (groupsParams) define() definition {
 	return definition{
 		help:     "consumer groups of both protocols",
 		conflict: onlyWithinGuarantees,
-		draw: func(k *Params, seed uint64, _ Conditions, always bool) {
+		draw: func(k *Params, seed uint64, c Conditions, always bool) {
 			if always {
 				k.ensureGroups(seed)
 			}
+			drawModel(k, seed, c)
 		},
 		settings:   groupSettings,
 		phases:     groupPhases,
 		reductions: []Reduction{dropMember},
+		simplifications: func(Params) []func(*Params) {
+			return []func(*Params){
+				func(k *Params) { k.Groups.Model = modelParams{} },
+				func(k *Params) { k.Groups.Model.MemberEvery = 0 },
+				func(k *Params) { k.Groups.Model.TopicEvery = 0 },
+				func(k *Params) { k.Groups.Model.Compacts = false },
+			}
+		},
 	}
 }
 
@@ -98,6 +109,11 @@ func drawGroup(rng *rand.Rand) groupParams {
 	return k
 }
 
+func (k groupParams) hasBothProtocols() bool {
+	differs := func(m memberParams) bool { return m.ConsumerProtocol != k.Members[0].ConsumerProtocol }
+	return slices.ContainsFunc(k.Members, differs)
+}
+
 // without returns the parameters of the group without one member.
 func (k groupParams) without(member int) groupParams {
 	k.Members = slices.Delete(slices.Clone(k.Members), member, member+1)
@@ -126,7 +142,7 @@ func groupSettings(all Params, c cluster.Params) []config.Setting {
 	if k.LoadBuffer > 0 {
 		settings = append(settings, cluster.Number("offsets.load.buffer.size", int64(k.LoadBuffer)))
 	}
-	return settings
+	return append(settings, modelSettings(all)...)
 }
 
 // dropMember removes one client that commits offsets: one without a group, or a group member.
