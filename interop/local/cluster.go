@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
+	"time"
 )
 
 // Setup configures a cluster.
@@ -23,52 +26,101 @@ type Setup struct {
 
 	Addrs   []string              // client addresses of all nodes, then controller addresses, then debug addresses; nil for loopback
 	Wrapper func(id int) []string // returns a command that runs a node's binary; may be nil
+
+	Kafka        *Kafka                    // not nil: run Apache Kafka instead of Binary
+	Faults       []string                  // the kinds that Cluster.Inject will get; some need proxies or disk images
+	StartTimeout time.Duration             // 0: a minute
+	OnLog        func(id int, line string) // see Node.OnLog
 }
 
 // Cluster is a set of running nodes with ids from 1.
-type Cluster struct{ Nodes []*Node }
+type Cluster struct {
+	Nodes []*Node
+
+	network *network // nil if no fault needs it
+}
 
 // Start starts the nodes and waits until they accept clients. If it fails, it stops those that it
 // has started.
 func Start(ctx context.Context, s Setup) (*Cluster, error) {
-	addrs, err := s.Addrs, error(nil)
-	if addrs == nil {
-		if addrs, err = FreeAddrs(3 * s.Nodes); err != nil {
-			return nil, err
-		}
-	}
-	var voters []string
-	for i := range s.Nodes {
-		voters = append(voters, fmt.Sprintf("%d@%s", i+1, addrs[s.Nodes+i]))
-	}
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(s.StartTimeout, startTimeout))
+	defer cancel()
 	c := &Cluster{}
-	for i := range s.Nodes {
-		n, err := s.newNode(i, addrs, strings.Join(voters, ","))
-		if err != nil {
-			return nil, err
-		}
-		c.Nodes = append(c.Nodes, n)
-	}
+	err := c.prepare(ctx, s)
 	for _, n := range c.Nodes {
 		if err == nil {
-			err = n.Start()
+			err = c.start(n)
 		}
 	}
 	for _, n := range c.Nodes {
 		if err == nil {
-			err = n.AwaitReady(ctx)
+			err = n.awaitReady(ctx)
 		}
 	}
 	if err != nil {
-		return nil, errors.Join(err, c.Stop())
+		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
 }
 
-// newNode returns the node with the index i. addrs are as in Setup.
-func (s Setup) newNode(i int, addrs []string, voters string) (*Node, error) {
-	id := Identity{ID: i + 1, Addr: addrs[i], Controller: addrs[s.Nodes+i], Voters: voters}
-	var properties []string
+// prepare creates the nodes with their configuration and storage, and the proxies.
+func (c *Cluster) prepare(ctx context.Context, s Setup) (err error) {
+	if err := checkFaults(s.Faults); err != nil {
+		return err
+	}
+	addrs := s.Addrs
+	if addrs == nil {
+		if addrs, err = FreeAddrs(3 * s.Nodes); err != nil {
+			return err
+		}
+	}
+	advertised := addrs
+	if slices.ContainsFunc(s.Faults, isNetworkFault) {
+		c.network = newNetwork()
+		if advertised, err = c.network.proxy(addrs[:2*s.Nodes], s.Nodes); err != nil {
+			return err
+		}
+	}
+	for i := range s.Nodes {
+		n, err := s.newNode(i, addrs, advertised)
+		if err != nil {
+			return err
+		}
+		c.Nodes = append(c.Nodes, n)
+		if slices.Contains(s.Faults, PowerCut) {
+			n.disk = &disk{image: n.Data + ".ext4", dir: n.Data}
+		}
+	}
+	failures := make([]error, s.Nodes)
+	var all sync.WaitGroup
+	for i, n := range c.Nodes {
+		all.Go(func() { failures[i] = n.prepareStorage(ctx) })
+	}
+	all.Wait()
+	return cmp.Or(failures...)
+}
+
+func (c *Cluster) start(n *Node) error {
+	if err := n.Start(); err != nil {
+		return err
+	}
+	if c.network != nil {
+		c.network.setProcess(n.ID, n.Pid())
+	}
+	return nil
+}
+
+// newNode returns the node with the index i. addrs are as in Setup, and others reach them at advertised.
+func (s Setup) newNode(i int, addrs, advertised []string) (*Node, error) {
+	var voters, properties []string
+	for i := range s.Nodes {
+		voters = append(voters, fmt.Sprintf("%d@%s", i+1, advertised[s.Nodes+i]))
+	}
+	id := Identity{ID: i + 1, Addr: addrs[i], Controller: addrs[s.Nodes+i], Voters: strings.Join(voters, ",")}
+	if advertised[i] != addrs[i] {
+		public := Identity{Addr: advertised[i], Controller: advertised[s.Nodes+i]}
+		properties = append(properties, "advertised.listeners="+public.listeners())
+	}
 	if s.Listener != "" {
 		properties = append(properties, "listeners="+id.listeners()+","+s.Listener)
 	}
@@ -79,6 +131,7 @@ func (s Setup) newNode(i int, addrs []string, voters string) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	n.kafka, n.OnLog = s.Kafka, s.OnLog
 	if s.Wrapper != nil {
 		n.Wrapper = s.Wrapper(n.ID)
 	}
@@ -115,6 +168,20 @@ func (c *Cluster) Stop() (err error) {
 		if late := n.Wait(); late != nil {
 			err = errors.Join(err, late, n.Signal(syscall.SIGKILL))
 		}
+	}
+	return err
+}
+
+// Close kills all nodes, closes the proxies and unmounts the disk images. It removes no file.
+func (c *Cluster) Close() (err error) {
+	for _, n := range c.Nodes {
+		err = errors.Join(err, n.kill())
+		if n.disk != nil {
+			err = errors.Join(err, n.disk.unmount())
+		}
+	}
+	if c.network != nil {
+		c.network.close()
 	}
 	return err
 }

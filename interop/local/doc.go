@@ -1,8 +1,10 @@
-// Package local runs "odradek serve" as processes on this machine. All tests and benchmarks that need such a
-// process start it with this package.
+// Package local runs "odradek serve", or Apache Kafka, as processes on this machine, and injects faults into them.
+// All tests and benchmarks that need such a process of Odradek start it with this package.
 //
 //	NewNode -> Start -> AwaitReady -> Signal, Wait, Start again -> Stop
-//	Start: the same for a Cluster of n nodes, each broker and controller
+//	Start: the same for a Cluster of n nodes, each broker and controller -> Inject, Heal -> Close
+//
+//	client or node --> proxy (network.go) --> node --> ext4 image (disk.go)      only if a fault needs them
 //
 // Applications that need only a broker in their own process use package kafkatest.
 package local

@@ -46,12 +46,16 @@ type Node struct {
 	Log    string // path of the file with the output of all its processes
 
 	// These may be changed before a start.
-	Binary  string   // path of odradek
-	Wrapper []string // command that runs the binary, such as strace
-	Args    []string // further arguments of "odradek serve"
-	Env     []string // further environment variables, KEY=value
-	Debug   string   // address of profiles and runtime metrics; "" if disabled
+	Binary  string                    // path of odradek
+	Wrapper []string                  // command that runs the binary, such as strace
+	Args    []string                  // further arguments of "odradek serve"
+	Env     []string                  // further environment variables, KEY=value
+	Debug   string                    // address of profiles and runtime metrics; "" if disabled
+	OnLog   func(id int, line string) // gets each line of the output, from another goroutine; may be nil
 
+	kafka         *Kafka    // not nil: the process is Apache Kafka instead of Binary
+	disk          *disk     // mounted at Data; nil if no fault needs it
+	isKilled      bool      // a fault has ended the last process
 	cmd           *exec.Cmd // nil: it was never started
 	ready, exited chan struct{}
 }
@@ -79,14 +83,35 @@ func NewNode(binary, dir string, id Identity, properties ...string) (*Node, erro
 	return n, os.WriteFile(n.Config, []byte(strings.Join(lines, "\n")+"\n"), 0o644)
 }
 
+// prepareStorage creates the disk image, and formats the directory of Kafka. Odradek formats its own.
+func (n *Node) prepareStorage(ctx context.Context) (err error) {
+	if n.disk != nil {
+		err = n.disk.create()
+	}
+	if err == nil && n.kafka != nil {
+		err = n.kafka.format(ctx, n.Config)
+	}
+	if err == nil && n.disk != nil {
+		err = n.disk.remount() // makes all of this durable
+	}
+	if err != nil {
+		return fmt.Errorf("storage of node %d: %w", n.ID, err)
+	}
+	return nil
+}
+
 // Start starts the node's process.
 func (n *Node) Start() error {
-	args := slices.Concat(n.Wrapper, []string{n.Binary, "serve", "--config", n.Config}, n.Args)
+	command, readyText := []string{n.Binary, "serve", "--config", n.Config}, "ready at"
+	if n.kafka != nil {
+		command, readyText = n.kafka.command("kafka.Kafka", n.Config), "Kafka Server started"
+	}
+	args := slices.Concat(n.Wrapper, command, n.Args)
 	if n.Debug != "" {
 		args = append(args, "--debug", n.Debug)
 	}
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Env, cmd.SysProcAttr = append(os.Environ(), n.Env...), &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.Env, cmd.SysProcAttr = append(os.Environ(), n.Env...), processAttributes()
 	log, err := os.OpenFile(n.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
@@ -100,11 +125,11 @@ func (n *Node) Start() error {
 		return errors.Join(fmt.Errorf("start node %d: %w", n.ID, err), log.Close())
 	}
 	ready, exited := make(chan struct{}), make(chan struct{})
-	n.cmd, n.ready, n.exited = cmd, ready, exited
+	n.cmd, n.ready, n.exited, n.isKilled = cmd, ready, exited, false
 	go func() {
 		defer close(exited)
 		defer log.Close()
-		copyLog(log, bufio.NewReader(output), sync.OnceFunc(func() { close(ready) }))
+		n.copyLog(log, bufio.NewReader(output), readyText, sync.OnceFunc(func() { close(ready) }))
 		_ = cmd.Wait() // the reason is in cmd.ProcessState
 	}()
 	return nil
@@ -112,11 +137,14 @@ func (n *Node) Start() error {
 
 // copyLog copies lines until the process has ended. It calls onReady for the line by which a node tells an operator
 // that it accepts clients. Unlike a request, that needs no login.
-func copyLog(log io.Writer, output *bufio.Reader, onReady func()) {
+func (n *Node) copyLog(log io.Writer, output *bufio.Reader, readyText string, onReady func()) {
 	for {
 		line, err := output.ReadBytes('\n')
 		_, _ = log.Write(line) // a test may have filled the disk; the node must not wait for its log
-		if bytes.Contains(line, []byte("ready at")) {
+		if n.OnLog != nil && len(line) > 0 {
+			n.OnLog(n.ID, string(bytes.TrimRight(line, "\n")))
+		}
+		if bytes.Contains(line, []byte(readyText)) {
 			onReady()
 		}
 		if err != nil {
@@ -135,6 +163,10 @@ func (n *Node) Exited() <-chan struct{} { return n.exited }
 func (n *Node) AwaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
+	return n.awaitReady(ctx)
+}
+
+func (n *Node) awaitReady(ctx context.Context) error {
 	select {
 	case <-n.ready:
 		return nil
@@ -191,6 +223,15 @@ func (n *Node) Stop() error {
 		return n.Err()
 	}
 	return nil
+}
+
+// kill ends the process, if there is one, with SIGKILL.
+func (n *Node) kill() error {
+	if !n.IsRunning() {
+		return nil
+	}
+	_ = n.Signal(syscall.SIGKILL) // it may have exited
+	return n.Wait()
 }
 
 // terminate asks the process to stop, even if it is suspended.
