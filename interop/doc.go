@@ -4,7 +4,7 @@
 //	go test -tags interop ./interop       (or: make interop)
 //
 //	server_test.go            builds the binary, and starts, stops and kills a broker
-//	cluster_test.go           the same for several nodes; cluster_load_test.go: producers and readers
+//	cluster_test.go           the same for several nodes; cluster_load_test.go: the load, by package torture
 //	program_test.go           runs other programs in the background
 //	requirements_test.go      programs that a test needs; it is skipped if they are missing
 //
@@ -26,7 +26,7 @@
 //	security_attack_test.go   thousands of unfinished handshakes
 //	dump_test.go              Kafka's dump tool reads log and metadata files; dump_offsets_test.go
 //
-//	kill9_test.go             SIGKILL under load (load_test.go), with a check of the history
+//	kill9_test.go             SIGKILL under load, with a check of the history
 //	chaos_test.go             SIGKILL and SIGSTOP in a cluster (ODRADEK_CHAOS=10m)
 //	network_faults_test.go    disconnected nodes, in network namespaces
 //	last_replica_test.go      permanent loss of N-1 of N replicas
@@ -45,7 +45,8 @@
 //	                          sync_order_trace_test.go parses the trace
 //
 //	browser                   the report page in Chromium
-//	local                     runs nodes for the programs bench and failover
+//	local                     runs nodes, and injects faults into them
+//	torture                   workloads, faults and a verdict for any cluster
 //	java, python, kafkajs     small client programs
 //
 // A client program reads its records from the test, and prints those that it has consumed:

@@ -6,6 +6,7 @@
 //	tools                                         Kafka's tools; also run through links with their names
 //	chaos                                         faults and checks for applications, with dev --faults
 //	bench                                         performance of any Kafka-compatible broker
+//	torture                                       test of any Kafka-compatible cluster
 //	sim, check, mutants, maelstrom                tests: simulator, history checker, Maelstrom
 //
 // Each command has a file of its name. Start reading at serve.go, which connects the
@@ -33,6 +34,7 @@ type commands struct {
 	Container containerCmd `cmd:"" group:"nodes" help:"Run a node from KAFKA_* variables, as the container image does."`
 
 	Sim       simCmd       `cmd:"" group:"verify" help:"Test the broker under faults in the deterministic simulator."`
+	Torture   tortureCmd   `cmd:"" group:"verify" help:"Test a real cluster of any Kafka-compatible broker, with or without faults."`
 	Check     checkCmd     `cmd:"" group:"verify" help:"Check a recorded history of the simulator, Jepsen or Maelstrom."`
 	Chaos     chaosCmd     `cmd:"" group:"verify" help:"Cause faults in a development cluster, and check an application."`
 	Maelstrom maelstromCmd `cmd:"" group:"verify" help:"Run a node under Maelstrom, over standard input and output."`
@@ -73,6 +75,9 @@ func main() {
 		args = append(args[min(1, len(args)):], "--help")
 	}
 	ctx, err := parser.Parse(args)
+	if err != nil && args[0] == "torture" {
+		err = exitError{exitTortureUnusable, err.Error()}
+	}
 	parser.FatalIfErrorf(err)
 	err = ctx.Run()
 	if exit, ok := errors.AsType[exitError](err); ok && exit.text == "" {
@@ -84,7 +89,7 @@ func main() {
 func newParser() *kong.Kong {
 	return kong.Must(&commands{Sim: simCmd{Workloads: workloadFlags()}},
 		kong.Name("odradek"), kong.Description(description),
-		kong.ExplicitGroups(slices.Concat(commandGroups, simFlagGroups)),
+		kong.ExplicitGroups(slices.Concat(commandGroups, simFlagGroups, tortureFlagGroups)),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, WrapUpperBound: 120}),
 		kong.WithHyphenPrefixedParameters(true), // for values such as -1
 		kong.Vars{"ack_timeout": maelstrom.DefaultAckTimeout.String(), "version": versionLine()})

@@ -26,10 +26,12 @@ type results struct {
 type runResult struct {
 	Seed       uint64   `json:"seed"`
 	Outcome    string   `json:"outcome"`
-	TraceHash  string   `json:"trace_hash"`
+	TraceHash  string   `json:"trace_hash,omitempty"`
 	CPUSeconds float64  `json:"cpu_seconds"`
 	OverBudget string   `json:"over_budget,omitempty"`
 	Failure    *failure `json:"failure,omitempty"`
+
+	Torture *tortureDetails `json:"torture,omitempty"`
 }
 
 // failure is why a seed failed.
@@ -105,6 +107,10 @@ func (r *results) writeJUnit(out io.Writer) error {
 	for _, run := range r.Runs {
 		c := junitCase{Name: fmt.Sprintf("seed %d", run.Seed), Class: suite.Name}
 		c.Time = fmt.Sprintf("%.3f", run.CPUSeconds)
+		if run.Torture != nil { // its only run has the same name each time, and takes real time
+			c.Name, c.Class, c.Time = "run", r.Campaign, fmt.Sprintf("%.3f", run.Torture.Seconds)
+			suite.Name, suite.Time = c.Class, c.Time
+		}
 		if f := run.Failure; f != nil {
 			details := f.Reason + "\nrepeat it with: " + f.Command
 			c.Failure = &junitMessage{strings.Join(f.Names, ", "), run.Outcome, details}

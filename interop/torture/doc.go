@@ -1,0 +1,20 @@
+// Package torture tests a running cluster that speaks Kafka's protocol. It is the command "odradek torture", which
+// docs/torture.md describes, and the load of the fault tests in package interop.
+//
+//	Start ------> AwaitRecovery ------> Follow ----------> Finish ------------> Close
+//	topics,       each workload         a plan of faults,  heal, stop, read     delete topics
+//	clients       has succeeded         by a Nemesis       everything, judge    and groups
+//	   |                                   |                  ^
+//	   '---> operations ---> History <--- marks               '--- package checker, Porcupine
+//
+// Run does all of it. Each workload has a topic of its own:
+//
+//	log           idempotent producers (producer.go), and a reader of each partition (reader.go)
+//	classic       a producer, and members of a group (group.go) that use JoinGroup (group_classic.go)
+//	consumer      the same with ConsumerGroupHeartbeat of KIP-848 (group_consumer.go)
+//	transactions  producers that commit and abort (transactions.go), and readers of committed records
+//	compaction    producers that overwrite and delete keys (compaction.go), and readers
+//
+// Producers are franz-go's own. Readers and members send single requests through franz-go, without retries: the
+// checker needs the outcome of each request, and a consumer would hide a loss by resetting its position.
+package torture

@@ -1,0 +1,103 @@
+package torture
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/checker"
+)
+
+// maxBufferedRecords limits the records that a producer sends at once after an outage.
+const maxBufferedRecords = 200
+
+var padding = bytes.Repeat([]byte("x"), 100)
+
+// newRecord returns a record for a partition, whose value begins with a number that no other record has.
+func (w *workload) newRecord(partition int32) *kgo.Record {
+	value := fmt.Appendf(nil, "%d %s", w.history.next(), padding)
+	return &kgo.Record{Topic: w.topic, Partition: partition, Value: value}
+}
+
+// numberOf returns the number of a record. A tombstone has it in a header. For a record that no client can have
+// sent it returns a number that none has used, so that the checker reports a phantom.
+func numberOf(r *kgo.Record) checker.Value {
+	text := r.Value
+	if text == nil && len(r.Headers) == 1 {
+		text = r.Headers[0].Value
+	}
+	digits, rest, _ := bytes.Cut(text, []byte(" "))
+	n, err := strconv.ParseUint(string(digits), 10, 63)
+	if err != nil || !bytes.Equal(rest, padding) {
+		return math.MaxInt64
+	}
+	return checker.Value(n)
+}
+
+func (w *workload) producerOptions() []kgo.Opt {
+	opts := []kgo.Opt{
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(-1),
+		kgo.MaxBufferedRecords(maxBufferedRecords),
+		kgo.ProduceRequestTimeout(max(w.config.RequestTimeout/2, retryPause)),
+	}
+	if w.config.LeaderAck && w.kind.name == logWorkload {
+		opts = append(opts, kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
+	}
+	return opts
+}
+
+// startProducers starts producers that write to all partitions in turn, without waiting for acknowledgements. done
+// gets each record with its invocation time and outcome.
+func (w *workload) startProducers(n int, next func(int32) *kgo.Record, done func(*kgo.Record, int64, error)) {
+	for range n {
+		w.spawn(func(cl *kgo.Client) {
+			process := w.newProcess()
+			tick := time.NewTicker(time.Duration(n) * w.interval)
+			defer tick.Stop()
+			var pending sync.WaitGroup
+			for partition := int32(0); w.running.Err() == nil; partition = (partition + 1) % w.partitions {
+				invoked := w.history.now()
+				pending.Add(1)
+				cl.Produce(w.connected, next(partition), func(r *kgo.Record, err error) {
+					defer pending.Done()
+					w.recordProduce(checker.Op{Process: process, Invoke: invoked}, r, err)
+					done(r, invoked, err)
+				})
+				select {
+				case <-tick.C:
+				case <-w.running.Done():
+				}
+			}
+			pending.Wait()
+		}, w.producerOptions()...)
+	}
+}
+
+// recordProduce completes op with the outcome of a record. Each record is an operation, because the client does not
+// report its batches. After an error it may be in the log, because the client does not report its attempts either.
+func (w *workload) recordProduce(op checker.Op, r *kgo.Record, err error) {
+	op.Kind, op.TP, op.Flags, op.Acks = checker.ProduceOp, w.partition(r.Partition), checker.Resends, -1
+	op.Records = []checker.Record{{Offset: checker.Unknown, Timestamp: checker.Unknown, Value: numberOf(r)}}
+	op.Offset, op.Producer = checker.Unknown, checker.Unknown
+	if err != nil {
+		w.progress.fail(err)
+	} else {
+		op.Offset, op.Producer, op.Epoch = max(r.Offset, checker.Unknown), r.ProducerID, r.ProducerEpoch
+	}
+	if w.config.LeaderAck && w.kind.name == logWorkload {
+		op.Acks, op.Producer = 1, checker.Unknown
+	}
+	w.history.complete(op, err, checker.Indeterminate)
+}
+
+// countWrite counts an acknowledged record as progress.
+func (w *workload) countWrite(r *kgo.Record, invoked int64, err error) {
+	if err == nil {
+		w.progress.succeed(r.Partition, invoked, w.history)
+	}
+}
