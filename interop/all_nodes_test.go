@@ -25,7 +25,7 @@ type loadedCluster struct {
 func startLoadedCluster(t *testing.T) loadedCluster {
 	c := startCluster(t, 3, fastFailureDetection...)
 	c.create("load", 3, 2, 1, 2, 3)
-	l := c.startLoad("load", 3, 2)
+	l := c.startLoad("load")
 	l.awaitAckedRecords(200)
 	return loadedCluster{c, l}
 }

@@ -3,13 +3,13 @@
 package interop
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
+	"odradek/interop/local"
+	"odradek/interop/torture"
 )
 
 // chaosDuration returns how long faults are injected: ODRADEK_CHAOS, such as 10m, or 20 s by
@@ -30,61 +30,29 @@ func TestFiveNodesLoseNothingToKillsAndPauses(t *testing.T)  { runKillsAndPauses
 // runKillsAndPauses repeatedly kills or suspends up to atOnce nodes under load.
 func runKillsAndPauses(t *testing.T, n, atOnce int) {
 	c := startCluster(t, n, fastFailureDetection...)
-	nodes := []int32{1, 2, 3}
-	c.create("kept", 3, 2, nodes...)
-	l := c.startLoad("kept", 3, 2)
-	l.startLibrdkafka(100)
-	runChaos(t, c, l, func(rng *rand.Rand) {
-		victims := rng.Perm(n)[:1+rng.IntN(atOnce)]
-		if leader := c.leader("kept", rng.IntN(3)); leader != nil && rng.IntN(2) == 0 {
-			victims[0] = int(leader.id) - 1
-			victims = victims[:1]
-		}
-		var heal []func()
-		for _, i := range victims {
-			heal = append(heal, c.nodes[i].injectFault(rng))
-		}
-		time.Sleep(time.Duration(200+rng.IntN(5000)) * time.Millisecond)
-		for _, f := range heal {
-			f()
-		}
+	c.torture(torture.Faults{
+		Nemesis: c.processes(), Kinds: []string{local.Kill, local.Pause}, AtOnce: atOnce, MaxLength: 5 * time.Second,
 	})
 }
 
-// injectFault kills or suspends a node. heal undoes it.
-func (s *server) injectFault(rng *rand.Rand) (heal func()) {
-	if rng.IntN(2) == 0 {
-		s.t.Logf("%v kill -9 of %d", time.Now().Format(time.TimeOnly), s.id)
-		s.kill9()
-		return func() { s.start() }
+// processes returns the nodes as a nemesis that kills and suspends them.
+func (c *cluster) processes() *local.Cluster {
+	all := &local.Cluster{}
+	for _, s := range c.nodes {
+		all.Nodes = append(all.Nodes, s.Node)
 	}
-	s.t.Logf("%v SIGSTOP of %d", time.Now().Format(time.TimeOnly), s.id)
-	s.suspend()
-	return func() { s.resume() }
+	return all
 }
 
-// runChaos alternates between faults and waiting for progress until the time is over. Then all
-// replicas must return to the ISR, and the history must be valid.
-func runChaos(t *testing.T, c *cluster, l *clusterLoad, inject func(*rand.Rand)) {
-	seed := uint64(time.Now().UnixNano())
-	rng := rand.New(rand.NewPCG(seed, 0))
-	rounds, longest := 0, time.Duration(0)
-	for start := time.Now(); time.Since(start) < chaosDuration(t); rounds++ {
-		l.awaitAckedRecords(50)
-		inject(rng)
-		healed := time.Now()
-		l.awaitAckedRecords(50)
-		longest = max(longest, time.Since(healed))
-	}
-	c.awaitPartitions("full ISR at the end", func(all []kadm.PartitionDetail) bool {
-		for _, p := range all {
-			if len(p.ISR) < len(p.Replicas) {
-				return false
-			}
-		}
-		return true
-	}, "kept")
-	r := l.finish()
-	fmt.Printf("%s: seed %d, %d rounds, progress at most %v after the mending; %d acknowledged\n",
-		t.Name(), seed, rounds, longest.Round(time.Millisecond), r.Stats.Acked)
+// torture runs all workloads of package torture, and a producer of librdkafka, through random faults.
+func (c *cluster) torture(f torture.Faults) {
+	c.create("kept", 3, 2, 1, 2, 3)
+	l := c.startLoadWith(torture.Config{
+		LogTopic: "kept", TopicConfigs: map[string]string{"min.insync.replicas": "2"}, Health: c.processes().Err,
+	})
+	l.startLibrdkafka()
+	f.For, f.Seed = chaosDuration(c.t), envNumber(c.t, "ODRADEK_SEED", rand.Uint64())
+	c.t.Logf("ODRADEK_SEED=%d", f.Seed)
+	l.follow(f)
+	l.finish()
 }

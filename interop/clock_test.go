@@ -121,7 +121,7 @@ func (s *server) checkLogHas(text string) {
 func TestOneWrongClockDeletesNothing(t *testing.T) {
 	c := startShiftableCluster(t, slices.Repeat([]string{shiftableBinary(t)}, 3), fastFailureDetection...)
 	c.create("t", 3, 2, 1, 2, 3)
-	load := c.startLoad("t", 3, 1)
+	load := c.startLoad("t")
 	for node, x := range []struct {
 		shift    time.Duration
 		restarts bool
@@ -169,7 +169,7 @@ func TestASingleNodeReportsAJumpOfItsClock(t *testing.T) {
 	address := freeAddr(t)
 	c := startShiftableCluster(t, []string{shiftableBinary(t)}, "odradek.http.address="+address)
 	c.create("t", 1, 1, 1)
-	load := c.startLoad("t", 1, 1)
+	load := c.startLoad("t")
 	load.awaitAckedRecords(100)
 	c.commitIdleGroups("t")
 	c.shiftClock(0, eightDays)

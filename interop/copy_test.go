@@ -88,6 +88,18 @@ func injectCopyFault(t *testing.T, c *cluster, groups []*testGroup) {
 	}
 }
 
+// injectFault kills or suspends a node. heal undoes it.
+func (s *server) injectFault(rng *rand.Rand) (heal func()) {
+	if rng.IntN(2) == 0 {
+		s.t.Logf("%v kill -9 of %d", time.Now().Format(time.TimeOnly), s.id)
+		s.kill9()
+		return func() { s.start() }
+	}
+	s.t.Logf("%v SIGSTOP of %d", time.Now().Format(time.TimeOnly), s.id)
+	s.suspend()
+	return func() { s.resume() }
+}
+
 // suspendMember suspends a member's process until its transaction has timed out and its partitions belong to
 // others. Then it continues where it was. Members in the test process are not suspended.
 func (g *testGroup) suspendMember(t *testing.T) {

@@ -42,11 +42,11 @@ func TestDamagedFilesLoseNothing(t *testing.T) {
 	seed, first, rounds := envNumber(t, "ODRADEK_DAMAGE_SEED", 1), envNumber(t, "ODRADEK_DAMAGE_FIRST", 0), envNumber(t, "ODRADEK_DAMAGE_ROUNDS", 5)
 	c := startCluster(t, 3, damageProperties...)
 	c.create("idle", 2, 2, 1, 2, 3)
-	idle := c.startLoad("idle", 2, 1)
+	idle := c.startLoad("idle")
 	idle.awaitAckedRecords(500)
 	idle.finish()
 	c.create("kept", 3, 2, 1, 2, 3)
-	d := &damager{c: c, cl: c.client(), loads: []*clusterLoad{idle, c.startLoad("kept", 3, 1)}, backups: make([]string, 3), votersAdded: map[int32]int{}}
+	d := &damager{c: c, cl: c.client(), loads: []*clusterLoad{idle, c.startLoad("kept")}, backups: make([]string, 3), votersAdded: map[int32]int{}}
 	for n := first; n < first+rounds; n++ {
 		d.description = fmt.Sprintf("ODRADEK_DAMAGE_SEED=%d ODRADEK_DAMAGE_FIRST=%d:", seed, n)
 		d.loads[1].awaitAckedRecords(100)

@@ -32,7 +32,7 @@ func runLastReplica(t *testing.T, n, minISR int, atOnce bool) {
 		replicas[i] = int32(i + 1)
 	}
 	c.create("kept", 1, minISR, replicas...)
-	l := c.startLoad("kept", 1, 1)
+	l := c.startLoad("kept")
 	l.awaitAckedRecords(200)
 	for dead := 1; dead < n; dead++ {
 		c.nodes[dead-1].kill9()

@@ -58,7 +58,7 @@ func startDiskCluster(t *testing.T, dirs ...string) *diskCluster {
 	}
 	c.admin = kadm.NewClient(c.client())
 	c.create(diskTopic, diskPartitions, 2, 1, 2, 3)
-	c.load = c.startLoad(diskTopic, diskPartitions, 1)
+	c.load = c.startLoad(diskTopic)
 	c.awaitWrites()
 	return c
 }
@@ -222,7 +222,7 @@ func TestANodeStartsWithAReadOnlyLogDirectory(t *testing.T) {
 func TestSoleReplicasOnAnUnmountedDiskReturnWithIt(t *testing.T) {
 	c := startDiskCluster(t, filepath.Join(t.TempDir(), "disk1"), filepath.Join(t.TempDir(), "disk2"))
 	c.create("sole", diskPartitions, 1, 1)
-	sole := c.startLoad("sole", diskPartitions, 1)
+	sole := c.startLoad("sole")
 	sole.awaitAckedRecords(10 * diskPartitions)
 	c.restart(func() { must(t, os.Rename(c.dirs[1], c.dirs[1]+".away")) })
 	c.awaitISR(nil, false)

@@ -42,7 +42,7 @@ func TestCoordinatorsServeReadsAndRefuseWritesBelowTheMinimumISR(t *testing.T) {
 		"transaction.state.log.num.partitions=1", "offsets.topic.num.partitions=1",
 		"auto.leader.rebalance.enable=false")...)
 	c.create("t", 1, 2, 1, 2, 3)
-	load := c.startLoad("t", 1, 1)
+	load := c.startLoad("t")
 	c.commitIdleGroups("t")
 	c.admin.FindTxnCoordinators(testContext(t), "x")
 	awaitISR := func(size int) {

@@ -3,12 +3,15 @@
 package interop
 
 import (
+	"context"
+	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"odradek/interop/torture"
 )
 
 // testNetwork has a network namespace for each node, connected by a bridge. Clients use the
@@ -67,40 +70,35 @@ func (l *testNetwork) startCluster(nodes int) *cluster {
 	return startClusterAt(l.t, addrs, controllers, func(i int) []string { return []string{"ip", "netns", "exec", l.space(i)} }, fastFailureDetection)
 }
 
-// disconnect drops all packets from and to a node. heal ends this.
-func (l *testNetwork) disconnect(i int) (heal func()) {
-	l.t.Logf("%v node %d is unplugged", time.Now().Format(time.TimeOnly), i+1)
-	l.ip("link set %s down", l.port(i))
-	return func() { l.ip("link set %s up", l.port(i)) }
+// The faults of a testNetwork. Unlike those of a proxy, they drop packets.
+const (
+	unplug   = "unplug"   // from and to a node
+	separate = "separate" // between a node and the next one
+)
+
+// Inject implements torture.Nemesis.
+func (l *testNetwork) Inject(_ context.Context, kind string, nodes []int32) error {
+	return l.set(kind, int(nodes[0]), "down", "on")
 }
 
-// separate drops all packets between two nodes. heal ends this.
-func (l *testNetwork) separate(i, j int) (heal func()) {
-	l.t.Logf("%v nodes %d and %d do not hear each other", time.Now().Format(time.TimeOnly), i+1, j+1)
-	set := func(how string) {
-		for _, port := range []string{l.port(i), l.port(j)} {
-			must(l.t, run("bridge", "link", "set", "dev", port, "isolated", how))
-		}
+// Heal implements torture.Nemesis.
+func (l *testNetwork) Heal(_ context.Context, kind string, node int32) error {
+	return l.set(kind, int(node), "up", "off")
+}
+
+func (l *testNetwork) set(kind string, node int, link, isolated string) error {
+	if kind == unplug {
+		return run("ip", "link", "set", l.port(node-1), link)
 	}
-	set("on")
-	return func() { set("off") }
+	return errors.Join(
+		run("bridge", "link", "set", "dev", l.port(node-1), "isolated", isolated),
+		run("bridge", "link", "set", "dev", l.port(node%3), "isolated", isolated),
+	)
 }
 
 func TestThreeNodesLoseNothingToBrokenNetworks(t *testing.T) {
 	network := newTestNetwork(t, 3)
-	c := network.startCluster(3)
-	c.create("kept", 3, 2, 1, 2, 3)
-	l := c.startLoad("kept", 3, 2)
-	l.startLibrdkafka(100)
-	runChaos(t, c, l, func(rng *rand.Rand) {
-		victims := rng.Perm(3)
-		var heal func()
-		if rng.IntN(3) > 0 {
-			heal = network.disconnect(victims[0])
-		} else {
-			heal = network.separate(victims[0], victims[1])
-		}
-		time.Sleep(time.Duration(500+rng.IntN(8000)) * time.Millisecond)
-		heal()
+	network.startCluster(3).torture(torture.Faults{
+		Nemesis: network, Kinds: []string{unplug, separate}, MaxLength: 8 * time.Second,
 	})
 }

@@ -64,18 +64,12 @@ type fetchResult struct {
 }
 
 func (r *rawClient) fetch(ctx context.Context, partition int32, from int64) (f fetchResult, err error) {
-	return r.fetchInEpoch(ctx, partition, -1, from)
-}
-
-// fetchInEpoch is like fetch with the leader epoch that the client expects; -1 for any.
-func (r *rawClient) fetchInEpoch(ctx context.Context, partition, epoch int32, from int64) (f fetchResult, err error) {
 	req := kmsg.NewPtrFetchRequest()
 	req.MaxWaitMillis, req.MinBytes, req.MaxBytes = 100, 1, 4<<20
 	topic := kmsg.NewFetchRequestTopic()
 	topic.Topic, topic.TopicID = r.topic, r.id
 	part := kmsg.NewFetchRequestTopicPartition()
 	part.Partition, part.FetchOffset, part.PartitionMaxBytes = partition, from, 4<<20
-	part.CurrentLeaderEpoch = epoch
 	topic.Partitions = append(topic.Partitions, part)
 	req.Topics = append(req.Topics, topic)
 	resp, err := r.broker.Request(ctx, req)

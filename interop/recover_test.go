@@ -38,7 +38,7 @@ func startDisaster(t *testing.T, nodes []*server, prepare func(*cluster)) *disas
 	c.admin = kadm.NewClient(c.client())
 	prepare(c)
 	c.create(disasterTopic, 3, 2, 1, 2, 3)
-	d := &disaster{cluster: c, load: c.startLoad(disasterTopic, 3, 2)}
+	d := &disaster{cluster: c, load: c.startLoad(disasterTopic)}
 	d.work()
 	return d
 }

@@ -21,7 +21,7 @@ func TestARollingRestartLosesNothingAndKeepsLeaders(t *testing.T) {
 	c := startCluster(t, 3)
 	c.create(topic, partitions, 2, 1, 2, 3)
 	c.create("pair", 1, 1, 1, 2)
-	l := c.startLoad(topic, partitions, 2)
+	l := c.startLoad(topic)
 	ctx, cancel := context.WithCancel(t.Context())
 	var watches sync.WaitGroup
 	defer watches.Wait()

@@ -50,7 +50,7 @@ func TestNodesAuthenticateWithEachMechanism(t *testing.T) {
 			c.options = append(c.options, kgo.SeedBrokers(c.addrs()[1:]...))
 			c.admin = kadm.NewClient(c.client())
 			c.create("kept", 2, 2, 2, 3)
-			load := c.startLoad("kept", 2, 1)
+			load := c.startLoad("kept")
 			for start := time.Now(); time.Since(start) < 6*time.Second; {
 				load.awaitAckedRecords(50)
 			}
@@ -118,7 +118,7 @@ func (s *server) setVoterListeners(listeners string) {
 func (m *migration) startClients(topic string) {
 	m.admin = kadm.NewClient(m.client())
 	m.create(topic, 3, 2, 1, 2, 3)
-	m.load = m.startLoad(topic, 3, 1)
+	m.load = m.startLoad(topic)
 }
 
 // roll restarts one node after the other with a changed configuration.

@@ -108,7 +108,7 @@ func startUpgrade(t *testing.T, older, newer string, from meta.Level) *upgrade {
 	}
 	u.admin = kadm.NewClient(u.client())
 	u.create(upgradedTopic, 4, 2, 1, 2, 3, 4)
-	u.load = u.startLoad(upgradedTopic, 4, 2)
+	u.load = u.startLoad(upgradedTopic)
 	u.changeMetadata()
 	return u
 }
