@@ -19,7 +19,7 @@ import (
 	"odradek/interop/torture"
 )
 
-// runLocal tests a cluster in a temporary directory, which it keeps if the run is invalid.
+// runLocal tests a cluster in a temporary directory, which it keeps if the run is invalid or fails.
 func (c *tortureCmd) runLocal(ctx context.Context, config torture.Config, f torture.Faults) (*torture.Result, error) {
 	setup, err := c.localSetup(ctx, f)
 	if err != nil {
@@ -39,7 +39,7 @@ func (c *tortureCmd) runLocal(ctx context.Context, config torture.Config, f tort
 	if closeErr := nodes.Close(); closeErr != nil {
 		return result, errors.Join(err, closeErr)
 	}
-	if result != nil && !result.Valid() {
+	if (result != nil && !result.Valid()) || (err != nil && ctx.Err() == nil) {
 		logTorture("the logs and data of the nodes stay in " + setup.Dir)
 		return result, err
 	}

@@ -69,15 +69,15 @@ func (m *member) run(protocol groupProtocol) {
 	var lastHeartbeat time.Time
 	var err error
 	for turn := 0; err != errRemoved && sleep(m.running, max(m.pollPause()/2, retryPause/2)); turn++ {
-		owned := m.ownedPartitions()
-		if err == nil && len(owned) > 0 && time.Now().After(until) {
+		if err == nil && len(m.owned) > 0 && time.Now().After(until) {
 			break
 		}
 		err = nil
 		if time.Since(lastHeartbeat) >= heartbeatInterval {
 			err = protocol.heartbeat(m.running)
 			lastHeartbeat = time.Now()
-		} else if len(owned) > 0 {
+		}
+		if owned := m.ownedPartitions(); err == nil && len(owned) > 0 {
 			err = m.consume(owned[turn%len(owned)])
 		}
 		if err != nil && m.running.Err() == nil {

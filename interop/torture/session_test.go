@@ -175,6 +175,7 @@ func TestOffsetsThatAreNotReturnedAreFound(t *testing.T) {
 	for _, workload := range []string{classicWorkload, consumerWorkload} {
 		t.Run(workload, func(t *testing.T) {
 			f := startFake(t, workload)
+			f.config.Rate = 5 // each turn of a member is then long enough for a heartbeat
 			intercept(f, func(req *kmsg.OffsetCommitRequest) kmsg.Response {
 				req.Topics[0].Partitions[0].Offset = 0
 				return nil
