@@ -211,3 +211,15 @@ func cleanWithWrongIndex(t testing.TB) {
 		t.Fatalf("the cleaning returned %v", err)
 	}
 }
+
+// The cleaner rolls a log without traffic. Its recovery point then is at the beginning of an empty segment.
+func TestALogHasNoBytesToRecoverAfterItsLastSegmentWasCleaned(t *testing.T) {
+	c := newCompactedLog(t, 1)
+	c.config.MaxCompactionLagMs = 500
+	c.put("a", "1", "b", "1")
+	c.now.Wall += 1000
+	c.cleanAll()
+	if n := c.log.BytesToRecover(); n != 0 {
+		t.Errorf("%d bytes are past the recovery point, and cause one checkpoint after the other", n)
+	}
+}

@@ -204,6 +204,9 @@ func (l *Log) BytesToRecover() int64 {
 			return n + max(s.size-l.recoveryPoint.position, 0)
 		}
 		n += s.size
+		if s.base == l.recoveryPoint.offset {
+			break
+		}
 	}
 	return n
 }
