@@ -86,7 +86,8 @@ func validateHeader(b Batch, r *Rules) error {
 	if !b.Codec().Known() {
 		return formatProduceError(fmt.Errorf("codec %d: %w", b.Codec(), ErrCodec))
 	}
-	if count, delta := b.Count(), b.LastOffsetDelta(); count <= 0 || delta != count-1 {
+	// J112: the last offset delta of a client is trusted.
+	if count, delta := b.Count(), b.LastOffsetDelta(); count <= 0 || (delta != count-1 && !mutant.On("J112")) {
 		return formatProduceError(fmt.Errorf("%d records, last offset delta %d: %w", count, delta, ErrCount))
 	}
 	return validateProducer(b)

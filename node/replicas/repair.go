@@ -122,8 +122,8 @@ func (m *rangeRepair) fetch() {
 	t.TopicID = m.replica.key.Topic
 	t.Partitions = append(t.Partitions, p)
 	req.Topics = append(req.Topics, t)
-	maxBytes := cmp.Or(knobs.RepairBytes, maxRepairBytes)
-	m.repairer.link(m.source).Request(req, cmp.Or(knobs.RepairTimeout, repairTimeout), func(resp kmsg.Response, err error) {
+	maxBytes, timeout := cmp.Or(knobs.RepairBytes, maxRepairBytes), cmp.Or(knobs.RepairTimeout, repairTimeout)
+	m.repairer.link(m.source).Request(req, timeout, func(resp kmsg.Response, err error) {
 		if err == nil {
 			err = m.handle(resp.(*kmsg.FetchResponse))
 		}

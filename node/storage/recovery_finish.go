@@ -149,7 +149,8 @@ const smallRecoveryBytes = 16 << 10
 func (r *recovery) isSmall() bool {
 	n := &r.report
 	whole := r.hasPoint && !n.StorageLost && n.TruncatedBytes == 0 && len(n.Rebuilt) == 0 && len(n.Damaged) == 0
-	return whole && n.RecoveredBytes > 0 && n.RecoveredBytes <= cmp.Or(r.t.Out().Knobs.SmallRecoveryBytes, smallRecoveryBytes)
+	limit := cmp.Or(r.t.Out().Knobs.SmallRecoveryBytes, smallRecoveryBytes)
+	return whole && n.RecoveredBytes > 0 && n.RecoveredBytes <= limit
 }
 
 // syncDirs makes the files of the log, and its directory itself, durable.

@@ -50,7 +50,7 @@ func (c *fencingClient) useIdempotentSession() {
 	for isKnown := m.append(); isKnown && !c.stopped; {
 		c.pause()
 		isKnown = world.OneOf(rng, m.append, m.append, m.append, m.append, m.append, m.repeat, m.repeat, m.repeat,
-			m.skip, m.sendInvalid, m.describe, m.changeEpoch)()
+			m.skip, m.sendInvalid, m.sendMalformed, m.sendMalformed, m.describe, m.changeEpoch)()
 	}
 }
 
