@@ -114,7 +114,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.LogLevels, _ = settings.LogLevels()
 	c.backlog.byClient = map[wire.Sender]int{}
 	c.peerVersions = map[int32]peerVersion{}
-	c.deletedDirs = &deletedDirs{c: c, missed: map[env.UUID]int64{}}
+	c.deletedDirs = &deletedDirs{c: c, missed: map[env.UUID]int64{}, moved: map[meta.PartitionKey]bool{}}
 	c.clock = &clockCheck{c: c}
 	c.removalCheck = &removalCheck{c: c}
 	c.registration = &registration{c: c, epoch: -1, incarnation: env.NewUUID(rng)}

@@ -12,6 +12,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -19,12 +20,15 @@ import (
 //
 //	a shard deletes a topic ---------------------------.
 //	a topic was deleted while the broker was down ------+--> renamed to *-delete --> removed
+//	a replica was moved while the broker was down ------+
 //	found with such a name at the start ---------------------^
 type deletedDirs struct {
 	c          *Controller
 	kept       []logdir.DeletedDir // the first to be removed first
 	isChecking bool                // the timer is set, or its task runs
 	missed     map[env.UUID]int64  // delays in ms of the topics that were deleted before the shards started
+
+	moved map[meta.PartitionKey]bool // replicas that were taken from this broker before the shards started
 }
 
 // deletedDirsInterval is how often the kept directories are checked.
@@ -39,7 +43,7 @@ func (c *Controller) KeepDeleted(dir logdir.DeletedDir) {
 }
 
 func (d *deletedDirs) schedule() {
-	if !d.isChecking && len(d.kept) > 0 {
+	if !d.isChecking && len(d.kept) > 0 && !mutant.On("J153") { // J153: deleted directories stay
 		d.isChecking = true
 		d.c.SetTimer(d, deletedDirsInterval)
 	}
@@ -117,25 +121,49 @@ func (d *deletedDirs) noteDeletions(records []meta.Record) {
 		return
 	}
 	for _, r := range records {
+		if change, ok := r.(*meta.PartitionChangeRecord); ok && change.Replicas != nil {
+			key := meta.PartitionKey{Topic: change.TopicID, Index: change.PartitionID}
+			d.moved[key] = d.moved[key] || (c.isAssigned(key) && !slices.Contains(change.Replicas, c.config.NodeID))
+		}
 		if removal, ok := r.(*meta.RemoveTopicRecord); ok && c.image.TopicByID(removal.TopicID) != nil {
-			configs := c.image.Configs(meta.ResourceTopic, c.image.TopicByID(removal.TopicID).Name)
-			d.missed[removal.TopicID] = c.effectiveConfig().Topic(configs.Map()).FileDeleteDelayMs
+			d.missed[removal.TopicID] = c.deleteDelay(c.image.TopicByID(removal.TopicID))
 		}
 	}
 }
 
-// renameMissed renames the directories of topics that were deleted while this broker was down, and then calls then.
-// It needs the record of the deletion: a directory that the metadata merely do not name may be the last copy. If a new
-// topic has the name, its shard renames the directory to -stray.
+// deleteDelay returns file.delete.delay.ms of a topic.
+func (c *Controller) deleteDelay(t *meta.Topic) int64 {
+	return c.effectiveConfig().Topic(c.image.Configs(meta.ResourceTopic, t.Name).Map()).FileDeleteDelayMs
+}
+
+// hasMoved reports whether a partition exists, was taken from this broker, and has not come back.
+func (d *deletedDirs) hasMoved(key meta.PartitionKey) bool {
+	return d.moved[key] && d.c.image.Partition(key) != nil && !d.c.isAssigned(key)
+}
+
+// isAssigned reports whether this broker is a replica of a partition.
+func (c *Controller) isAssigned(key meta.PartitionKey) bool {
+	p := c.image.Partition(key)
+	return p != nil && slices.Contains(p.Replicas, c.config.NodeID)
+}
+
+// renameMissed renames the directories of replicas that were deleted or moved while this broker was down, and then
+// calls then. It needs the record of that change: a directory that the metadata merely do not name may be the last
+// copy. If a new topic has the name, its shard renames the directory to -stray.
 func (d *deletedDirs) renameMissed(startup *logdir.Startup, then func()) {
 	d.c.Start(func(t *env.Task) error {
 		for _, name := range slices.Sorted(maps.Keys(startup.ManifestTopics)) {
 			delay, isDeleted := d.missed[startup.ManifestTopics[name]]
-			if successor, _ := d.c.partitionIn(name); isDeleted && successor == nil {
+			successor, p := d.c.partitionIn(name)
+			if isDeleted && successor == nil {
 				d.rename(t, startup, name, delay)
+			}
+			if p != nil && d.hasMoved(meta.PartitionKey{Topic: startup.ManifestTopics[name], Index: p.Index}) {
+				d.rename(t, startup, name, d.c.deleteDelay(successor))
 			}
 		}
 		clear(d.missed)
+		clear(d.moved)
 		return nil
 	}, func(error) { then() })
 }
@@ -153,11 +181,12 @@ func (d *deletedDirs) rename(t *env.Task, startup *logdir.Startup, name string, 
 	until := logdir.RemovalTime(t.Now(), delay)
 	kept, err := storage.RenameToDeleted(t, path.Join(logDir, name), env.NewUUID(c.rand), until)
 	if err != nil {
-		t.Out().Logf(env.Warn, "partition %s was deleted while this broker was down: %v. "+
+		t.Out().Logf(env.Warn, "partition %s was deleted or moved while this broker was down: %v. "+
 			"Delete its directory by hand", name, err)
 		return
 	}
-	t.Out().Logf(env.Info, "partition %s was deleted while this broker was down. Its files stay in %s for %d ms",
+	t.Out().Logf(env.Info,
+		"partition %s was deleted or moved while this broker was down. Its files stay in %s for %d ms",
 		name, kept, delay)
 	delete(startup.PartitionDirs, name)
 	delete(startup.ManifestTopics, name)

@@ -78,3 +78,22 @@ func TestAFullDiskDoesNotKeepFilesOfADeletedTopic(t *testing.T) {
 	c.runFor(2 * time.Second)
 	c.checkKept(true, false, true)
 }
+
+// Found by the check of directories, in seed 32 with --management.
+func TestABrokerRemovesAReplicaThatWasMovedWhileItWasDown(t *testing.T) {
+	c := newRackCluster(t)
+	c.create([]int32{1, 2, 3})
+	c.produce("record")
+	c.runFor(5 * time.Second)
+	down := c.w.Nodes()[2]
+	down.Kill()
+	c.assign(1, 2)
+	c.runFor(15 * time.Second)
+	down.Start()
+	c.runFor(90 * time.Second)
+	for _, name := range down.Disk().Paths() {
+		if strings.Contains(name, "/t-0") {
+			t.Fatalf("the broker has %s", name)
+		}
+	}
+}
