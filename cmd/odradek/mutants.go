@@ -25,6 +25,7 @@ type mutantsCmd struct {
 // expectedMutants are those that the default seeds must find.
 var expectedMutants = []string{
 	"J10", "J11", "J12", "J13", "J15", "J16", "J20", "J24",
+	"J150", "J151", "J152", "J153",
 	"W1", "W2", "H40", "H42",
 	"B6", "C2", "C4", "C8", "C11", "C14",
 	"A1", "A8", "A11", "A15", "A19", "A22", "A32", "A35",

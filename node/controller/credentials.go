@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/mutant"
 )
 
 // The world authenticates connections. It gets the SCRAM credentials and the dynamic configs when the node has
@@ -42,7 +43,7 @@ func (c *Controller) publishSecurityChanges(records []meta.Record) {
 			changesBroker = changesBroker || r.ResourceType == meta.ResourceBroker
 		}
 	}
-	if len(changes) > 0 {
+	if len(changes) > 0 && !mutant.On("J151") { // J151: logins are checked with the old passwords
 		c.Out.Emit(env.SetCredentials{Credentials: changes})
 	}
 	if changesBroker {

@@ -4,6 +4,8 @@ import (
 	"iter"
 	"maps"
 	"slices"
+
+	"odradek/node/mutant"
 )
 
 // metadataVersion is the feature that decides on the versions of records. A snapshot begins
@@ -116,5 +118,6 @@ func configRecord(res resource, name, value string) *ConfigRecord {
 }
 
 func (im *Image) producerRecords(yield func(Record) bool) bool {
-	return im.nextProducerID == 0 || yield(&ProducerIdsRecord{-1, -1, im.nextProducerID})
+	// J152: a snapshot lacks the producer ids.
+	return im.nextProducerID == 0 || mutant.On("J152") || yield(&ProducerIdsRecord{-1, -1, im.nextProducerID})
 }

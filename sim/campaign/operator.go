@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -141,15 +140,12 @@ func (o *Operator) addVoter(n *world.Node, removed bool) {
 
 // addRequest returns a request that adds a node as voter, with its current directory id.
 func (o *Operator) addRequest(n *world.Node) kmsg.Request {
-	req := kmsg.NewPtrAddRaftVoterRequest()
-	req.TimeoutMillis, req.VoterID = 5000, int32(n.Index())+1
+	var directory env.UUID
 	text, _ := n.Disk().Cached(metadataDir(n) + "/meta.properties")
 	if p, err := storage.ParseMetaProperties(text); err == nil {
-		req.VoterDirectoryID = p.DirectoryID
+		directory = p.DirectoryID
 	}
-	host, _, _ := strings.Cut(n.Addr(world.Controller), ":")
-	req.Listeners = []kmsg.AddRaftVoterRequestListener{{Name: world.Controller, Host: host, Port: 9093}}
-	return req
+	return workload.AddVoterRequest(n, directory)
 }
 
 // send sends a request to a random broker. After an error it starts again with addVoter.

@@ -30,10 +30,13 @@ type Checker struct {
 	storageMayBeLost bool // nodes may lose storage; then one eligible replica with all committed records is enough
 	checksums        map[int64]uint32
 	lineage          Lineage
+	ids              idHistory
+	controllers      []activeController // in the order of their first steps
 
-	NewestImage *meta.Image // that any node has replayed
-	version     int64       // of NewestImage when it was checked
-	isFinalized bool        // a node has replayed a level above that of the first release
+	NewestImage     *meta.Image // that any node has replayed
+	version         int64       // of NewestImage when it was checked
+	snapshotVersion int64       // at which a snapshot was last checked
+	isFinalized     bool        // a node has replayed a level above that of the first release
 }
 
 // topicExists reports whether the partition's topic has not been deleted.
@@ -103,7 +106,7 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 			err = cmp.Or(x.lineage.Stepped(n, m.(env.Machine)), x.checkImage(n, im))
 		}
 		if err == nil {
-			err = x.checkFirstRelease(n)
+			err = cmp.Or(x.checkController(n, m.(env.Machine)), x.checkFirstRelease(n))
 		}
 	case replicaShard:
 		err = cmp.Or(x.checkTime(n, m), x.checkShard(n, s, m), x.checkCoordinators(n, s, m))

@@ -5,6 +5,8 @@
 //	step of machine 0 --> metadata image --> one state for each partition epoch; epochs and the
 //	                                         version of a process only grow; the leader is in the
 //	                                         ISR; ISR and ELR are disjoint
+//	                          |              ids are not given twice (ids.go); a node has only the roles
+//	                          '------------> that it was given (roles.go); a snapshot has all (snapshot.go)
 //	step of a shard ----> its replicas ----> one process leads in a leader epoch; its high watermark
 //	                         |               never decreases; no replica truncates below it; nothing
 //	                         |               expires early because of a wrong clock (clock.go); only a

@@ -12,5 +12,10 @@ func (x *Checker) CheckHealed() error {
 			return err
 		}
 	}
+	if im := x.w.NewestImage(); im != nil {
+		if err := checkSnapshot(im); err != nil {
+			return err
+		}
+	}
 	return x.compareLogs()
 }

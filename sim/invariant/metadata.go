@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"slices"
@@ -15,6 +16,11 @@ const checksumInterval = 4
 // checkImage checks a metadata image that a node has just replayed.
 func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
 	x.isFinalized = x.isFinalized || im.Level() > meta.LevelFirstRelease
+	if im.Version() > x.version {
+		if err := cmp.Or(x.ids.check(im), checkLeadersAreUnfenced(im), x.checkSnapshotAtTimes(im)); err != nil {
+			return err
+		}
+	}
 	if im.Version() >= x.version {
 		x.NewestImage, x.version = im, im.Version()
 	}
@@ -76,8 +82,18 @@ func (x *Checker) checkState(n *world.Node, im *meta.Image, p *partitionState, s
 		return p.violation("in-isr-and-elr", "%s", formatState(s))
 	case old != nil && s.PartitionEpoch == old.PartitionEpoch+1 && addsFencedBroker(im, old, s):
 		return p.violation("fenced-joined-isr", "%s after %s", formatState(s), formatState(old))
+	case old != nil && s.PartitionEpoch == old.PartitionEpoch+1 && removesReplicaEarly(old, s):
+		return p.violation("replica-removed-early",
+			"the replicas are %v after %v: %s", s.Replicas, old.Replicas, formatState(s))
 	}
 	return x.checkCommitted(p)
+}
+
+// removesReplicaEarly reports whether an original replica is removed before all that remain are in sync.
+func removesReplicaEarly(old, s *meta.Partition) bool {
+	isRemoved := func(id int32) bool { return !slices.Contains(s.Replicas, id) && !slices.Contains(old.Adding, id) }
+	isBehind := func(id int32) bool { return !slices.Contains(s.ISR, id) && !slices.Contains(old.ISR, id) }
+	return slices.ContainsFunc(old.Replicas, isRemoved) && slices.ContainsFunc(s.Replicas, isBehind)
 }
 
 // isOnlyExpansion reports whether the only change is that the ISR has grown. Then the leader

@@ -131,6 +131,9 @@ func (p *partitionState) checkLeader(n *world.Node, s *processView, r replicaVie
 			leader.node, leader.incarnation, self.node, self.incarnation, epoch)
 	}
 	p.leaders[epoch] = self
+	if state := p.states[r.partitionEpoch]; state != nil && (state.Leader != id(n) || state.LeaderEpoch != epoch) {
+		return p.violation("leads-without-role", "node %d leads in epoch %d: %s", id(n), epoch, formatState(state))
+	}
 	was, known := s.watermarks[p.partitionKey]
 	s.watermarks[p.partitionKey] = leaderWatermark{epoch, r.highWatermark}
 	// A sole replica that has lost files goes on with what is left: see docs/design.md.

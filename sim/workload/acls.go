@@ -60,7 +60,7 @@ func drawACLs(k *Params, seed uint64, _ Conditions, always bool) {
 	if rng.IntN(5) != 0 && !always {
 		return
 	}
-	k.ACLs = aclParams{Interval: time.Duration(100+rng.IntN(500)) * time.Millisecond, Rounds: 4 + rng.IntN(8)}
+	k.ACLs = aclParams{Interval: time.Duration(100+rng.IntN(500)) * time.Millisecond, Rounds: 3 + rng.IntN(7)}
 	k.ACLs.LogAllowed = rng.IntN(8) == 0
 	if rng.IntN(4) == 0 && k.Hostile.Interval == 0 {
 		k.ACLs.Interval, k.ACLs.AllowIfNoACL = 0, true

@@ -20,11 +20,7 @@ func (p *accessProbe) produce() kmsg.Request {
 		build.Transactional, build.ProducerID, build.ProducerEpoch, build.BaseSequence = true, missingID, 0, 0
 		req.TransactionID = new(p.requireOne(opWrite, txnType))
 	}
-	build.Append(record.Record{Timestamp: p.wallClock(), Value: []byte("x")})
-	batch, err := build.Build()
-	if err != nil {
-		panic("sim: " + err.Error())
-	}
+	batch := buildBatch(build, []record.Record{{Timestamp: p.wallClock(), Value: []byte("x")}})
 	partition := kmsg.ProduceRequestTopicPartition{Records: batch}
 	if build.Transactional || p.conditions.LosesStorage || p.conditions.LosesQuorum || p.conditions.FlipsRecords {
 		partition.Partition = missingID

@@ -52,7 +52,7 @@ func (AdminParams) define() definition {
 			return []config.Setting{cluster.Millis("log.segment.delete.delay.ms", 300*time.Millisecond)}
 		},
 		phases: func(d *Driver) phases {
-			return phases{start: d.admin.start, beforeRestart: d.admin.deleteAllRecords}
+			return phases{start: d.admin.start, beforeRestart: d.admin.beforeRestart, checkStable: d.admin.checkCleanup}
 		},
 		simplifications: func(Params) []func(*Params) {
 			return []func(*Params){

@@ -2,17 +2,21 @@ package workload
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/meta"
+	"odradek/sim/world"
 )
 
 // reassign moves a partition to other replicas, or to the same ones in another order, and
 // usually has the preferred leader elected afterwards: leadership changes although no node
 // fails. Sometimes it changes min.insync.replicas instead. It concentrates on the first two
-// partitions, so that one reassignment often begins before the previous one is complete. The
-// answers are ignored.
+// partitions and those of coordinators, so that one reassignment often begins, or is cancelled,
+// before the previous one is complete. The responses are ignored.
 func (a *admin) reassign(next func()) {
 	rng := a.w.Rand
 	if !a.params.KeepMinISR && rng.IntN(4) == 0 {
@@ -22,6 +26,9 @@ func (a *admin) reassign(next func()) {
 	t := a.partitions[rng.IntN(min(2, len(a.partitions)))]
 	if a.table != nil && rng.IntN(2) == 0 {
 		t = a.table.topicPartition
+	}
+	if internal, exists := a.randomInternalPartition(); exists && rng.IntN(4) == 0 {
+		t = internal
 	}
 	elect := func(kmsg.Response, error) {
 		if rng.IntN(4) == 0 {
@@ -58,16 +65,46 @@ func (a *admin) electionRequest(t topicPartition) kmsg.Request {
 	return req
 }
 
-// reassignmentRequest returns a request to reassign a partition to random replicas.
+// reassignmentRequest returns a request to reassign a partition to random replicas, at times to one more than it was
+// created with, or to cancel its reassignment.
 func (a *admin) reassignmentRequest(t topicPartition) kmsg.Request {
-	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
-	req.Version, req.TimeoutMillis = a.randomVersion(req, 0), 1000
-	p := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
-	p.Partition, p.Replicas = t.index, randomNodeIDs(a.w.Rand, len(a.nodes), int(a.conditions.Cluster.Replicas))
-	x := kmsg.NewAlterPartitionAssignmentsRequestTopic()
-	x.Topic, x.Partitions = t.topic, append(x.Partitions, p)
-	req.Topics = append(req.Topics, x)
+	var replicas []int32
+	if n := a.w.Rand.IntN(6); n > 0 {
+		count := int(a.conditions.Cluster.Replicas)
+		if n == 1 {
+			count = min(count+1, len(a.nodes))
+		}
+		replicas = randomNodeIDs(a.w.Rand, len(a.nodes), count)
+	}
+	req := reassignmentOf(t, replicas)
+	req.Version = a.randomVersion(req, 0)
 	return req
+}
+
+// reassignmentOf returns a request to reassign a partition. Without replicas it cancels the reassignment.
+func reassignmentOf(t topicPartition, replicas []int32) *kmsg.AlterPartitionAssignmentsRequest {
+	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
+	req.TimeoutMillis = 1000
+	p := kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: t.index, Replicas: replicas}
+	req.Topics = []kmsg.AlterPartitionAssignmentsRequestTopic{{Topic: t.topic}}
+	req.Topics[0].Partitions = append(req.Topics[0].Partitions, p)
+	return req
+}
+
+// randomInternalPartition returns one of the first partitions of the topics of coordinators, if there are any.
+func (a *admin) randomInternalPartition() (_ topicPartition, exists bool) {
+	im := a.w.NewestImage()
+	if im == nil || len(coordinatorTopics(im)) == 0 {
+		return topicPartition{}, false
+	}
+	t := im.Topic(world.OneOf(a.w.Rand, coordinatorTopics(im)...))
+	return topicPartition{t.Name, t.ID, a.w.Rand.Int32N(int32(min(len(t.Partitions), 3)))}, true
+}
+
+// coordinatorTopics returns the internal topics that exist.
+func coordinatorTopics(im *meta.Image) []string {
+	isMissing := func(name string) bool { return !im.HasTopic(name) }
+	return slices.DeleteFunc([]string{meta.OffsetsTopic, meta.TransactionsTopic}, isMissing)
 }
 
 // randomNodeIDs returns the ids of n different nodes in random order.

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/meta"
 	"odradek/node/wire"
 	"odradek/sim/world"
 )
@@ -29,15 +30,16 @@ var apiVersionsRequest = kmsg.ApiVersionsRequest{
 // at the first failure, and does not connect again.
 type metadataSession struct {
 	*Driver
-	conn    *nodeClient
-	version int64
-	failed  func() // called once, instead of the continuation of a request
+	conn        *nodeClient
+	version     int64
+	incarnation int    // of the node when the session began
+	failed      func() // called once, instead of the continuation of a request
 }
 
 // newMetadataSession returns a session with a node, by default as an anonymous client of the broker.
 func (d *Driver) newMetadataSession(n *world.Node, failed func()) *metadataSession {
 	s := &metadataSession{Driver: d, conn: newNodeClient(d.w, n, "administrator"), failed: failed}
-	s.conn.timeout = metadataSessionTimeout
+	s.incarnation, s.conn.timeout = n.Incarnation(), metadataSessionTimeout
 	return s
 }
 
@@ -91,6 +93,14 @@ func isUndecided(resp kmsg.Response) bool {
 	}
 	isForwarded := wire.APIForKey(resp.Key()).Destination == wire.Controller
 	return isForwarded && slices.Contains(undecidedCodes, wire.ErrorCode(resp))
+}
+
+// committedImage returns metadata with all changes that were acknowledged; nil if no running node has them.
+func (d *Driver) committedImage() *meta.Image {
+	if im := d.w.NewestImage(); im != nil && im.Version() == d.w.MetadataVersion() {
+		return im
+	}
+	return nil
 }
 
 // randomController returns a node that has a listener for controllers.

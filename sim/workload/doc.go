@@ -22,6 +22,7 @@
 //	quotas      throttling
 //	compaction  a compacted topic
 //	hostile     a tenant who sends extreme and malformed requests
+//	management  an administrator whose changes are compared with a model
 //	upgrade     a cluster that starts at the level of the first release, and is finalized
 //
 // To add a workload, write a file with a type for its parameters that has the method define, and add a field of

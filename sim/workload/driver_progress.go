@@ -44,6 +44,9 @@ func (d *Driver) CheckProgress(o Outage) error {
 	if o.Dir == 0 {
 		return nil
 	}
+	if len(d.nodes) == 1 { // no earlier phase may have waited, and the history must not get the records of this one
+		d.w.RunFor(lastFetches)
+	}
 	acked := map[topicPartition]time.Duration{} // when the last acknowledged record was sent
 	waitsFor := func(all []topicPartition, since time.Duration) []topicPartition {
 		return slices.DeleteFunc(slices.Clone(all), func(t topicPartition) bool { return acked[t] >= since })

@@ -29,6 +29,7 @@ type List struct {
 	Compaction   compactionParams `json:",omitzero"`
 	Hostile      hostileParams    `json:",omitzero"`
 	Upgrade      upgradeParams    `json:",omitzero"`
+	Management   managementParams `json:",omitzero"`
 }
 
 // definer is implemented by the fields of List.

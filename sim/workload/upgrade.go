@@ -33,7 +33,7 @@ func (upgradeParams) define() definition {
 		},
 		phases: func(d *Driver) phases {
 			u := &upgrade{Driver: d}
-			return phases{start: u.start, beforeRestart: u.await}
+			return phases{start: u.start, beforeRestart: u.await, check: u.check}
 		},
 	}
 }
@@ -53,20 +53,65 @@ type upgrade struct {
 }
 
 func (u *upgrade) start() {
-	u.w.After(u.params.Length*time.Duration(u.params.Upgrade.AfterPercent)/100, u.finalize)
+	at := u.params.Length * time.Duration(u.params.Upgrade.AfterPercent) / 100
+	u.w.After(at/2, func() {
+		req := u.request()
+		req.ValidateOnly = true
+		u.admin.client.send(u.admin.randomNode(), req, false, func(kmsg.Response, error) {})
+	})
+	u.w.After(at, func() {
+		im := u.w.NewestImage()
+		if im != nil && im.Level() != meta.LevelFirstRelease && !u.conditions.LosesQuorum { // a recovery finalizes
+			u.reportError("admin-change: level %d is finalized after a request that only validates", im.Level())
+		}
+		u.finalize()
+	})
+}
+
+// request returns a request that names the level, or the latest metadata.version as Kafka's tools do.
+func (u *upgrade) request() *kmsg.UpdateFeaturesRequest {
+	update := kmsg.UpdateFeaturesRequestFeatureUpdate{
+		Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LatestLevel), UpgradeType: upgradeFeature,
+	}
+	if im := u.w.NewestImage(); im != nil && u.w.Rand.IntN(2) == 0 {
+		update.Feature, update.MaxVersionLevel = "metadata.version", im.FeatureLevel("metadata.version")
+	}
+	req := &kmsg.UpdateFeaturesRequest{TimeoutMillis: 1000}
+	req.Version, req.FeatureUpdates = u.randomVersion(req, 1), append(req.FeatureUpdates, update)
+	return req
 }
 
 func (u *upgrade) finalize() {
-	req := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 1000}
-	req.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{
-		{Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LatestLevel), UpgradeType: 1},
-	}
-	u.admin.client.send(u.admin.randomNode(), req, false, func(resp kmsg.Response, err error) {
+	u.admin.client.send(u.admin.randomNode(), u.request(), false, func(resp kmsg.Response, err error) {
 		u.isFinalized = err == nil && wire.ErrorCode(resp) == 0
 		if !u.isFinalized {
 			u.w.After(upgradeRetryDelay, u.finalize)
 		}
 	})
+}
+
+// check tries a downgrade through each broker. It must be refused, and the broker must have the latest level.
+func (u *upgrade) check() error {
+	if u.conditions.LosesMetadata {
+		return nil
+	}
+	downgrade := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 1000}
+	downgrade.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{
+		{Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LevelFirstRelease), UpgradeType: downgradeFeature},
+	}
+	isDescribed := u.onEachBroker(func(s *metadataSession, done func()) {
+		s.send(downgrade, func(result kmsg.Response) {
+			s.send(new(apiVersionsRequest), func(versions kmsg.Response) {
+				level := finalizedLevel(versions, meta.LevelFeature)
+				if level != int16(meta.LatestLevel) || wire.ErrorCode(result) == 0 {
+					u.reportError("admin-state: node %d has level %d, and responds to a downgrade with %s",
+						s.conn.n.Index(), level, asJSON(result))
+				}
+				done()
+			})
+		})
+	})
+	return errorUnless(isDescribed, "the finalized level could not be described")
 }
 
 func (u *upgrade) await() error {

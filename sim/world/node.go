@@ -59,7 +59,8 @@ type Node struct {
 
 // process is one run of the node's program.
 type process struct {
-	probeResults []any // bodies, see Node.probe
+	probeResults []any            // bodies, see Node.probe
+	credentials  []env.Credential // with which logins would be checked
 
 	node          *Node
 	clockBase     clockBase
@@ -314,6 +315,8 @@ func (p *process) execute(b *mailbox, e env.Effect) {
 		if w.OnAdvice != nil && e.Advice.Action != env.NoAction {
 			w.OnAdvice(p.node, e.Advice)
 		}
+	case env.SetCredentials:
+		p.setCredentials(e)
 	case env.ProbeResult:
 		p.probeResults = append(p.probeResults, e.Body)
 	case env.Ready:

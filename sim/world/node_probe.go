@@ -35,6 +35,17 @@ func (n *Node) Readiness() error {
 	return err
 }
 
+// StartProbes lets the node collect its metrics and check its readiness while the world runs on. The results are
+// dropped.
+func (n *Node) StartProbes() {
+	if p := n.process; p != nil {
+		p.mailboxes[0].post(env.Probe{Kind: env.ReadinessProbe})
+		for _, b := range p.mailboxes {
+			b.post(env.Probe{Kind: env.MetricsProbe})
+		}
+	}
+}
+
 // probe returns the results of all machines that serve a kind of probe, or nil.
 func (n *Node) probe(kind env.ProbeKind) []any {
 	p := n.process

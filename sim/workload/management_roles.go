@@ -1,0 +1,101 @@
+package workload
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/meta"
+	"odradek/node/wire"
+	"odradek/sim/world"
+)
+
+// probeRoles sends a request for the leader of a partition, or for a coordinator, to a broker that has a replica but
+// does not lead it, or has none. It must be refused unless the leader changes meanwhile.
+func (m *management) probeRoles(s *metadataSession, then func()) {
+	im := m.committedImage()
+	if im == nil {
+		then()
+		return
+	}
+	topic := world.OneOf(m.w.Rand, slices.Concat(m.topicNames, coordinatorTopics(im))...)
+	if own := m.randomTopic(); len(own.want) > 0 && m.oneIn(2) {
+		topic = own.name
+	}
+	req, partition, want := m.requestForRole(im.Topic(topic))
+	key := meta.PartitionKey{Topic: im.Topic(topic).ID, Index: partition}
+	before := *im.Partition(key)
+	if before.Leader == int32(s.conn.n.Index()+1) {
+		then()
+		return
+	}
+	s.catchUp(func() {
+		s.send(req, func(resp kmsg.Response) {
+			im := m.committedImage()
+			isUnchanged := im != nil && im.Partition(key).LeaderEpoch == before.LeaderEpoch
+			if isUnchanged && !slices.Contains(want, wire.ErrorCode(resp)) {
+				m.reportError("wrong-role: node %d does not lead %s-%d, and responds to %s v%d with %s",
+					s.conn.n.Index(), topic, partition, wire.KeyName(req.Key()), req.GetVersion(), asJSON(resp))
+			}
+			if m.oneIn(4) {
+				then()
+				return
+			}
+			m.probeRoles(s, then)
+		})
+	})
+}
+
+// requestForRole returns a request that is harmless if a leader gets it, the partition that it needs, and the errors of
+// other nodes.
+func (m *management) requestForRole(t *meta.Topic) (req kmsg.Request, partition int32, refusals []int16) {
+	key := string(rune('a' + m.w.Rand.IntN(26))) // the hash of one letter is its code
+	partition = int32(key[0]) % int32(len(t.Partitions))
+	refusals = []int16{kerr.NotCoordinator.Code}
+	switch t.Name {
+	case meta.OffsetsTopic:
+		req = world.OneOf[kmsg.Request](m.w.Rand,
+			&kmsg.OffsetFetchRequest{Version: 7, Group: key},
+			&kmsg.HeartbeatRequest{Version: 4, Group: key, MemberID: missingMember},
+			&kmsg.DescribeGroupsRequest{Version: 5, Groups: []string{key}},
+			&kmsg.DeleteGroupsRequest{Version: 2, Groups: []string{key}})
+	case meta.TransactionsTopic:
+		req = world.OneOf[kmsg.Request](m.w.Rand,
+			&kmsg.EndTxnRequest{Version: 3, TransactionalID: key},
+			&kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{key}})
+	default:
+		req = m.requestForLeader(t, partition)
+		refusals = []int16{kerr.NotLeaderForPartition.Code, kerr.KafkaStorageError.Code}
+	}
+	return req, partition, refusals
+}
+
+// requestForLeader returns a request that only the leader of a partition serves. From version 11 on followers
+// serve fetches, too (KIP-392).
+func (m *management) requestForLeader(t *meta.Topic, partition int32) kmsg.Request {
+	fetch := waitingFetch(topicPartition{t.Name, t.ID, partition}, 0)
+	fetch.Version, fetch.MaxWaitMillis = int16(6+m.w.Rand.IntN(5)), 0
+	all := []kmsg.Request{
+		fetch,
+		&kmsg.ListOffsetsRequest{Version: 7, ReplicaID: -1, Topics: []kmsg.ListOffsetsRequestTopic{{
+			Topic: t.Name, Partitions: []kmsg.ListOffsetsRequestTopicPartition{
+				{Partition: partition, CurrentLeaderEpoch: -1, Timestamp: world.OneOf[int64](m.w.Rand, -1, -2, 0)},
+			},
+		}}},
+		&kmsg.DeleteRecordsRequest{Version: 2, TimeoutMillis: probeTimeout, Topics: []kmsg.DeleteRecordsRequestTopic{{
+			Topic: t.Name, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: partition}},
+		}}},
+		&kmsg.OffsetForLeaderEpochRequest{Version: 4, ReplicaID: -1, Topics: []kmsg.OffsetForLeaderEpochRequestTopic{{
+			Topic: t.Name, Partitions: []kmsg.OffsetForLeaderEpochRequestTopicPartition{
+				{Partition: partition, CurrentLeaderEpoch: -1},
+			},
+		}}},
+	}
+	if !slices.Contains(m.topicNames, t.Name) && m.conditions.keepsStorage() {
+		produce := m.admin.recordFor(t.ID, partition)
+		produce.Acks = world.OneOf[int16](m.w.Rand, 1, -1)
+		all = append(all, produce, produce)
+	}
+	return world.OneOf(m.w.Rand, all...)
+}
