@@ -60,17 +60,11 @@ func drawAckFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	return plan
 }
 
-// mayHaveRequest reports false for some requests that a run cannot have. This only keeps plans short.
+// mayHaveRequest reports false for requests between nodes in a run with one node. This only keeps plans short.
 func (k Params) mayHaveRequest(name string) bool {
-	hasTransactions := slices.Contains(k.Workload.Optional(), "transactions") || k.Workload.HasGroups()
 	betweenNodes := []string{"AlterPartition", "BrokerRegistration", "BrokerHeartbeat", "AssignReplicasToDirs", "AllocateProducerIDs", "MetadataPull", "UnregisterBroker"}
-	switch {
-	case strings.Contains(name, "Txn"):
-		return hasTransactions
-	case strings.Contains(name, "Raft") || strings.HasPrefix(name, "Replica") || slices.Contains(betweenNodes, name):
-		return k.Cluster.Brokers > 1
-	}
-	return true
+	isBetweenNodes := strings.Contains(name, "Raft") || strings.HasPrefix(name, "Replica") || slices.Contains(betweenNodes, name)
+	return k.Cluster.Brokers > 1 || !isBetweenNodes
 }
 
 // drawDelay draws a fault that lets one follower or all lag, or makes a disk slow.

@@ -55,12 +55,10 @@ func drawStalls(rng *rand.Rand, k Params) (plan faults.Plan) {
 	if hasPeers && rng.IntN(4) == 0 {
 		add(faults.ChangeController, quorumOperations)
 	}
-	if k.mayHaveRequest("EndTxn") {
-		add(faults.ChangeLeaders, transactionRequests)
-		f := add(faults.ChangeLeaders, coordinatorOperations)
-		if mayFence { // coordinators load their logs
-			plan = append(plan, faults.Fault{Kind: faults.Fence, On: rng.IntN(k.Cluster.Brokers), At: f.At, Delay: 10 * time.Millisecond})
-		}
+	add(faults.ChangeLeaders, transactionRequests)
+	at := add(faults.ChangeLeaders, coordinatorOperations).At
+	if mayFence { // so that coordinators load their logs
+		plan = append(plan, faults.Fault{Kind: faults.Fence, On: faults.AnyNode, At: at, Trigger: "write:coordinator-log", Delay: 10 * time.Millisecond})
 	}
 	if len(k.Workload.Compaction.Writers) > 0 {
 		add(faults.ChangeLeaders, cleanerOperations)
