@@ -25,6 +25,7 @@ type State struct {
 	AckLimit             int64 // see storage.Log.AckLimit
 	Truncating           bool  // the log is being truncated, or is about to be
 	LostStorage          bool  // the log has lost records, and the replica waits to leave ISR and ELR
+	IsIncomplete         bool  // epochs, producers and transactions lack what is in damaged records
 	Failed               error
 	CommittedTruncations int // truncations below the high watermark
 	Proposing            bool
@@ -58,7 +59,7 @@ func (r *Replica) inspect(t *meta.Topic, x *State) {
 	}
 	x.Proposal, x.Joining, x.Proposing = r.partition.PendingISRChange()
 	if l := r.partition.Log(); l != nil {
-		x.Truncating = l.CheckAppendable() != nil
+		x.Truncating, x.IsIncomplete = l.CheckAppendable() != nil, l.StateIncomplete()
 		x.Loaded, x.HighWatermark, x.Start, x.End, x.AckLimit = true, r.partition.HighWatermark(), l.Start(), l.End(), l.AckLimit()
 		x.Written, x.LogClosed, x.LastStable = l.Written(), r.log == nil, r.partition.LastStable()
 	}

@@ -17,6 +17,7 @@ type replicaView struct {
 	partitionKey
 	name                                                       string // of the topic
 	loaded, isLeader, truncating, closed, proposing, expanding bool
+	isIncomplete                                               bool
 	replayedEpoch, partitionEpoch, leaderEpoch                 int32
 	highWatermark, lastStable, start, end                      int64
 	cutsBelowWatermark                                         int
@@ -28,6 +29,7 @@ func viewOf(r *replicas.State) replicaView {
 		partitionKey: partitionKey{r.Topic, r.Index}, name: r.TopicName, loaded: r.Loaded, isLeader: r.Leads, truncating: r.Truncating, closed: r.LogClosed,
 		proposing: r.Proposing, expanding: r.Proposing && r.Joining >= 0,
 		replayedEpoch: r.ReplayedEpoch, partitionEpoch: r.State.PartitionEpoch, leaderEpoch: r.State.LeaderEpoch,
+		isIncomplete:  r.IsIncomplete,
 		highWatermark: r.HighWatermark, lastStable: r.LastStable, start: r.Start, end: r.End, cutsBelowWatermark: r.CommittedTruncations,
 	}
 }

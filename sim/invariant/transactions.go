@@ -22,9 +22,10 @@ type transactionSpan struct {
 
 // checkLastStable checks that a replica's last stable offset is not above the first record of a transaction
 // without a marker below the high watermark: consumers with read_committed would read its records. Only the
-// topics that transactional clients use are checked.
+// topics that transactional clients use are checked. A replica whose transactions lack damaged records neither
+// leads nor serves these offsets.
 func (p *partitionState) checkLastStable(n *world.Node, r replicaView) error {
-	if !workload.IsTxnTopic(r.name) || p.nameReused || r.truncating {
+	if !workload.IsTxnTopic(r.name) || p.nameReused || r.truncating || r.isIncomplete {
 		return nil
 	}
 	if r.lastStable > r.highWatermark {
