@@ -54,6 +54,9 @@ func (k *Params) drawDisaster(rng *rand.Rand, restores bool) {
 	case restores:
 		k.Disaster.CopiedAt = world.RandomBelow(rng, at)
 		k.Cluster.SeparateMetadataDir = true
+		if rng.IntN(3) == 0 {
+			k.Disaster.CopiedAt = 0 // the copies lack the topics of coordinators
+		}
 	case rng.IntN(4) == 0:
 		k.Disaster.Times = 2
 		k.Workload.Length += 4 * time.Second

@@ -95,6 +95,10 @@ func (r *Recovery) runOnEach(nodes []*world.Node, run step, then func()) {
 		})
 	}
 	r.when(n.Down, func() {
+		if errors.Is(r.err, errAccepted) {
+			r.isDone = true
+			return
+		}
 		if r.err == nil {
 			r.runOnEach(nodes[1:], run, then)
 			return
@@ -114,7 +118,7 @@ func (r *Recovery) save(t *env.Task, n *world.Node, b *config.Broker) error {
 		return err
 	}
 	r.surveys[n], err = recovery.Decode(file)
-	return err
+	return errors.Join(err, checkTruncatedFile(file))
 }
 
 // rebuild runs the command on the chosen controller, and lets the others join.
@@ -129,6 +133,9 @@ func (r *Recovery) rebuild(others []*world.Node) {
 		req := recovery.Request{Config: b, Own: own, Nonce: w.Rand.Uint32(), AdoptTopics: r.IsStale, Force: r.IsStale}
 		for _, n := range others {
 			req.Others = append(req.Others, r.surveys[n])
+		}
+		if err := checkRefusals(req); err != nil {
+			return err
 		}
 		plan, err := recovery.Decide(req)
 		isIntact = errors.Is(err, recovery.ErrIntact)
@@ -145,7 +152,10 @@ func (r *Recovery) rebuild(others []*world.Node) {
 			r.Operator.mustElect = true
 		}
 		_, err = recovery.Apply(t, b, plan, w.Rand)
-		return err
+		if err != nil {
+			return err
+		}
+		return errors.Join(r.checkAdvice(req, plan), checkJoinIsRefused(t, req))
 	}
 	r.runOnEach([]*world.Node{r.chosen}, decideAndApply, func() {
 		if isIntact { // the copies were not older after all
