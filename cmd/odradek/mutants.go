@@ -52,7 +52,7 @@ var campaignMutants = []struct {
 	id string
 	in campaign.Campaign
 }{{"R2", campaign.RestoreQuorum}, {"R1", campaign.RestoreQuorum},
-	{"A2", campaign.Crashes}, {"A9", campaign.LoseDisks}, {"A29", campaign.LoseVoter}, {"B30", campaign.TruncateTail}, {"B12", campaign.BitRot}, {"B23", campaign.DamageFiles}, {"B24", campaign.BitRot},
+	{"A2", campaign.Crashes}, {"A9", campaign.LoseDisks}, {"A29", campaign.LoseVoter}, {"B30", campaign.TruncateTail}, {"B12", campaign.BitRot}, {"B23", campaign.DamageFiles}, {"B24", campaign.BitRot}, {"J124", campaign.BitRot},
 	{"H1", campaign.DamageFiles}, {"H2", campaign.DamageFiles}, {"H3", campaign.DamageFiles}, {"H4", campaign.DamageFiles}, {"H5", campaign.DamageFiles}, {"H8", campaign.DamageFiles}, {"I1", campaign.DamageFiles}, {"I5", campaign.DamageFiles}}
 
 const twoLogsReason = "two metadata logs must run at the same time; a scripted test of sim/scenario finds it"

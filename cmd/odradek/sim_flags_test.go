@@ -34,6 +34,10 @@ func TestShardsHaveEachSeedOnce(t *testing.T) {
 
 func TestEachWorkloadHasAFlagThatAddsItToEveryRunOrIsRefused(t *testing.T) {
 	for _, w := range workload.Options() {
+		home := campaign.Default
+		if w.Name == "rot" {
+			home = campaign.BitRot
+		}
 		for _, c := range campaign.All {
 			parser := newParser()
 			parsed, err := parser.Parse([]string{"sim", "--" + w.Name, "--campaign", c.Campaign.String()})
@@ -41,7 +45,7 @@ func TestEachWorkloadHasAFlagThatAddsItToEveryRunOrIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 			spec, err := parsed.Selected().Target.Addr().Interface().(*simCmd).spec(flagsOf(parsed))
-			if err != nil && c.Campaign == campaign.Default {
+			if err != nil && c.Campaign == home {
 				t.Fatal(err)
 			}
 			for seed := uint64(0); seed < 100 && err == nil; seed++ {

@@ -39,6 +39,9 @@ func (l *Log) replaceSegment(t *env.Task, s *segment, d damagedRange, records []
 	old := s.file
 	s.file, s.size = file, s.size+growth
 	s.replacements++
+	if growth != 0 && !mutant.On("J124") { // J124: later batches are read at their old positions
+		l.recent.dropBefore(s.end)
+	}
 	s.damaged = slices.DeleteFunc(s.damaged, func(x damagedRange) bool { return x.Range == d.Range })
 	for i := range s.damaged {
 		if later := &s.damaged[i]; later.From >= d.To {

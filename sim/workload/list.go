@@ -27,6 +27,7 @@ type List struct {
 	ACLs         aclParams        `json:",omitzero"`
 	Quotas       quotaParams      `json:",omitzero"`
 	Compaction   compactionParams `json:",omitzero"`
+	Rot          rotParams        `json:",omitzero"`
 	Hostile      hostileParams    `json:",omitzero"`
 	Upgrade      upgradeParams    `json:",omitzero"`
 	Management   managementParams `json:",omitzero"`

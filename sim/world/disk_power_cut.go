@@ -71,6 +71,18 @@ func (d *Disk) Flip(bit uint64, of func(path string) bool) string {
 	return where
 }
 
+// Garble inverts a bit of a text wherever the segments in a directory have it, and syncs them.
+func (d *Disk) Garble(dir string, text []byte) {
+	d.EachWritten(dir, func(name string, data []byte) {
+		at := bytes.Index(data, text)
+		if at >= 0 && strings.HasSuffix(name, ".log") {
+			n := d.tree.find(dir+"/"+name, false)
+			n.sync()
+			n.flip(8 * uint64(at))
+		}
+	})
+}
+
 // locate returns the file that has a stored bit, its path, and the number of the bit in it.
 func (d *Disk) locate(bit uint64, of func(path string) bool) (where string, found *inode, at uint64) {
 	total := uint64(0)
