@@ -72,8 +72,8 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
 	k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
-	if k.Workload.IsLong() && k.Cluster.Brokers > 1 { // the default; idle followers then cost little
-		k.Cluster.MaxFetchWait = 500 * time.Millisecond
+	if k.Workload.IsLong() { // the defaults, with which an idle cluster costs little
+		k.Cluster.MaxFetchWait, k.Cluster.IdleTimeout = 500*time.Millisecond, 0
 	}
 	k.drawKnobs(seed)
 	k.fitToDisaster()

@@ -38,7 +38,7 @@ type Params struct {
 	SnapshotBytes       int64 // metadata.log.max.record.bytes.between.snapshots; 0: the default
 	Journal             Journal
 	OpenAtStart         int64         // odradek.open.at.start plus one; 0: the default
-	IdleTimeout         time.Duration // odradek.rest.ms; 0: the default, which is longer than a run
+	IdleTimeout         time.Duration // odradek.rest.ms; 0: the default, which only long runs reach
 	LogDirs             int           `json:",omitzero"` // of each broker, up to three; 0: one
 	SeparateMetadataDir bool          // the metadata log is in MetadataDir, and survives the loss of the log directory
 }
