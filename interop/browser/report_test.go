@@ -176,6 +176,15 @@ func TestTheIdleDaysOfARunAreShortened(t *testing.T) {
 	}
 }
 
+func TestALongPrefixOfAllTopicsIsAbbreviated(t *testing.T) {
+	h := checker.NewHistory()
+	for _, topic := range []string{"odradek-torture-1234-log", "odradek-torture-1234-lookups"} {
+		h.Fail(h.InvokeFetch(1, 0, checker.TP{Topic: topic}, checker.Fetch{}), 5, "timeout")
+	}
+	b := open(t, report.Run{Result: checker.Check(h, checker.Options{})})
+	b.wantText("#partition", "…log-0", "…lookups-0")
+}
+
 func TestAFailureWithoutOperationsIsShownAsText(t *testing.T) {
 	const text = `<img src="x"></script>`
 	b := open(t, report.Run{

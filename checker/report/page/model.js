@@ -23,6 +23,15 @@ function stateAt(states, time) {
   return states[countBefore(states, s => s.At <= time) - 1];
 }
 
+// commonPrefix returns the words with which the topics of all partitions begin, if they are long enough to hide the
+// rest of a name in a label. Otherwise it returns "".
+function commonPrefix(names) {
+  const topics = names.map(name => name.replace(/-\d+$/, '')).sort();
+  let prefix = topics[0] ?? '';
+  while (prefix && !(/[-._]$/.test(prefix) && topics.at(-1).startsWith(prefix))) prefix = prefix.slice(0, -1);
+  return prefix.length > 12 ? prefix : '';
+}
+
 function nodeName(id) {
   return id === CLIENTS ? 'clients' : `node ${id}`;
 }
@@ -32,9 +41,12 @@ function nodeName(id) {
 class Model {
   constructor(data) {
     for (const key of Object.keys(data)) data[key] ??= [];
-    this.names = data.Names;
-    this.ops = Model.operationsOf(data.Ops);
-    this.findings = data.Findings.map(f => ({...f, ops: (f.Ops ?? []).map(id => this.ops[id])}));
+    const prefix = commonPrefix(data.Names), abbreviate = text => prefix ? text.replaceAll(prefix, '…') : text;
+    this.names = data.Names.map(abbreviate);
+    this.ops = Model.operationsOf(data.Ops, abbreviate);
+    this.findings = data.Findings.map(f => ({
+      ...f, Location: abbreviate(f.Location), ops: (f.Ops ?? []).map(id => this.ops[id]),
+    }));
     groupBy(this.findings, f => f.Name).forEach(alike => alike.forEach((f, i) => f.rank = Math.min(i, 1)));
     this.findings.sort((a, b) => a.rank - b.rank); // one of each name comes first
     this.views = data.Views;
@@ -53,9 +65,10 @@ class Model {
     for (const f of this.findings.filter(f => f.ops.length)) f.ops.at(-1).isWrong = true;
   }
 
-  static operationsOf(c) {
+  static operationsOf(c, abbreviate) {
     return (c.Kind ?? []).map((kind, id) => ({
-      id, kind, outcome: c.Outcome[id], group: c.Group[id], text: c.Text[id].replace(' -> ', ' → '),
+      id, kind, outcome: c.Outcome[id],
+      group: abbreviate(c.Group[id]), text: abbreviate(c.Text[id]).replace(' -> ', ' → '),
       process: c.Process[id], partition: c.Partition[id], invoke: c.Invoke[id], duration: c.Duration[id],
       highWatermark: c.HighWatermark[id], count: c.Count[id], offsets: c.Offsets[id], values: c.Values[id],
       color: operationColor(kind, c.Outcome[id]), magnitude: Math.log10(c.Duration[id]),

@@ -19,7 +19,7 @@ function formatTime(time, step = MS) {
 // formatDuration returns a duration with three digits in the largest unit that fits.
 function formatDuration(duration) {
   const units = [[DAY, 'days'], [HOUR, 'h'], [MINUTE, 'min'], [SECOND, 's'], [MS, 'ms'], [1e3, 'µs']];
-  const [size, name] = units.find(([size]) => duration >= size) ?? [1, 'ns'];
+  const [size, name] = units.find(([size]) => duration >= (size > SECOND ? 2 * size : size)) ?? [1, 'ns'];
   return `${Number((duration / size).toPrecision(3))} ${name}`;
 }
 
