@@ -17,8 +17,8 @@ func TestScriptedClustersFindMutants(t *testing.T) {
 		"E36":  repairAbortedTransaction,
 		"H27":  func(t *testing.T) string { return restoreTruncatedRecords(t, "before a checkpoint") },
 		"H41":  func(t *testing.T) string { return newDirCluster(t, 2).returnWithLastCopy("failed", "/data2") },
-		"J123": failManifestAfterReplay,
-		"N2":   damageAllMetadataLogs, "N3": deleteAllManifests,
+		"J122": failDirAfterRecovery, "J123": failManifestAfterReplay,
+		"N2": damageAllMetadataLogs, "N3": deleteAllManifests,
 		"L1": outgrowBrokers, "L2": startOldMajority, "L3": fenceNewerBrokers, "L4": followRestoredLeader,
 		"J20": floodWithRecords, "J21": floodWithRecords, "J22": floodWithRecords, "J23": floodWithRecords,
 	} {
