@@ -22,7 +22,7 @@ func (p *accessProbe) produce() kmsg.Request {
 	}
 	batch := buildBatch(build, []record.Record{{Timestamp: p.wallClock(), Value: []byte("x")}})
 	partition := kmsg.ProduceRequestTopicPartition{Records: batch}
-	if build.Transactional || p.conditions.LosesStorage || p.conditions.LosesQuorum || p.conditions.FlipsRecords {
+	if build.Transactional || !p.conditions.keepsStorage() {
 		partition.Partition = missingID
 	}
 	for _, name := range p.requireEach(opWrite, topicType, p.topicsByID(13)) {

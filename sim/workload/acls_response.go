@@ -42,8 +42,8 @@ type responseItem struct {
 	got, want int16       // denials
 }
 
-// judge returns what is wrong with a response, or "".
-func (p *accessProbe) judge(resp kmsg.Response) string {
+// verify returns what is wrong with a response, or "".
+func (p *accessProbe) verify(resp kmsg.Response) string {
 	p.visit(reflect.ValueOf(resp).Elem(), responseItem{resource: clusterResource, want: p.refusal})
 	if p.checkMore != nil && p.refusal == 0 {
 		p.checkMore(resp)

@@ -336,7 +336,7 @@ func (r *aclRound) sendProbes(s *metadataSession, count int, then func()) {
 		pause = 0
 	}
 	s.send(p.req, func(resp kmsg.Response) {
-		if problem := p.judge(resp); problem != "" {
+		if problem := p.verify(resp); problem != "" {
 			r.reportError("acl-decision: %s v%d of %v at node %d: %s\n  request %s\n  response %s\n  ACLs %v",
 				wire.KeyName(p.req.Key()), p.version, p.client, s.conn.n.Index(), problem,
 				asJSON(p.req), asJSON(resp), r.acls)

@@ -79,6 +79,7 @@ func hasReplica(im *meta.Image, n *world.Node, name string) bool {
 // removalFaults can make the removal of a directory fail. The node then leaves it to the operator.
 var removalFaults = []faults.Kind{
 	faults.EIO, faults.EIOLate, faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.NoSpace, faults.DirFail,
+	faults.DiskFull, faults.DirFull, faults.FileLimit, faults.SpaceLimit,
 }
 
 // findDirectory describes the first directory of a partition that is left over; "" if there is none. The hostile

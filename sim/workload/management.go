@@ -77,7 +77,9 @@ func drawManagement(k *Params, seed uint64, c Conditions, always bool) {
 }
 
 // keepsStorage reports whether records are safe even in a partition with one replica.
-func (c Conditions) keepsStorage() bool { return !c.LosesStorage && !c.LosesQuorum && !c.FlipsRecords }
+func (c Conditions) keepsStorage() bool {
+	return !c.LosesStorage && !c.LosesQuorum && !c.HasLatentDamage
+}
 
 // management is the administrator.
 type management struct {

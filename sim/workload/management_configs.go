@@ -100,7 +100,7 @@ func (m *management) changeConfigs(s *metadataSession, then func()) {
 			c.code = cmp.Or(c.code, kerr.UnknownTopicOrPartition.Code)
 		case c.kind == brokerConfigs && c.name != strconv.Itoa(s.conn.n.Index()+1):
 			c.code = kerr.InvalidRequest.Code
-		case c.kind == brokerConfigs && m.params.Management.Nodes: // it may not be registered
+		case c.kind == brokerConfigs && !m.undisturbed(): // it may not be registered
 			c.tolerated = []int16{kerr.InvalidRequest.Code}
 		}
 	}
