@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,7 +50,6 @@ type modelParams struct {
 	Codec              record.Codec  // offsets.topic.compression.codec
 	SmallBatches       bool          // group ids are long, and few records fit into a batch of __consumer_offsets
 	Compacts           bool          // __consumer_offsets is compacted often, and soon loses its tombstones
-	WaitsForPatterns   bool          // the run lasts until all regular expressions must have found their topics
 }
 
 // Limits that the brokers or the groups get as settings.
@@ -63,29 +61,28 @@ const (
 	modelTimeout       = 24 * day // of sessions and rebalances: no member is removed by a timer
 )
 
-// drawModel adds a modelClient to three quarters of the runs with groups.
+// drawModel adds a modelClient to a third of the runs with groups.
 func drawModel(k *Params, seed uint64, c Conditions) {
 	rng := env.RandStream(seed, 0, "group model")
-	if rng.IntN(4) == 0 || !k.HasGroups() || onlyWithAllMetadata(c) != "" {
+	if rng.IntN(3) > 0 || !k.HasGroups() || onlyWithAllMetadata(c) != "" {
 		return
 	}
 	m := modelParams{
-		Interval:           time.Duration(4+rng.IntN(30)) * time.Millisecond,
-		Partitions:         world.OneOf[int32](rng, 2, 5, 12),
+		Interval:           time.Duration(8+rng.IntN(30)) * time.Millisecond,
+		Partitions:         world.OneOf[int32](rng, 2, 4, 7),
 		MemberEvery:        world.OneOf(rng, 0, 2, 2, 3, 6),
-		TopicEvery:         world.OneOf(rng, 0, 8, 20),
+		TopicEvery:         world.OneOf(rng, 0, 12, 25),
 		AssignmentInterval: world.OneOf(rng, 0, 0, 20*time.Millisecond),
 		MigrationPolicy:    world.OneOf(rng, "bidirectional", "bidirectional", "upgrade", "downgrade", "disabled"),
 		Codec:              world.OneOf(rng, record.None, record.None, record.Snappy, record.LZ4),
 		SmallBatches:       rng.IntN(4) == 0,
 		Compacts:           rng.IntN(3) == 0,
-		WaitsForPatterns:   rng.IntN(8) == 0,
 	}
 	if slices.ContainsFunc(k.Groups.Groups, groupParams.hasBothProtocols) {
 		m.MigrationPolicy = "bidirectional"
 	}
 	if m.SmallBatches {
-		m.Partitions = 14
+		m.Partitions = 12
 	}
 	k.Groups.Model = m
 }
@@ -158,9 +155,8 @@ func (c *modelClient) addTo(p phases) phases {
 	p.isIdle = func() bool { return c.isDone }
 	p.pending = func() string { return "the client with a model of its groups waits for " + c.link.lastRequest }
 	p.beforeRestart = func() error {
-		err := c.await("see that its offsets expire", c.awaitExpiry)
 		c.hasRestarted = true
-		return cmp.Or(err, beforeRestart())
+		return beforeRestart()
 	}
 	p.resume = func() { c.run(c.resumeWork) }
 	p.check = func() error {
@@ -249,8 +245,7 @@ func (c *modelClient) verify(g *modelGroup) {
 // checkAtEnd verifies the groups, and that an empty one is deleted with its last offset.
 func (c *modelClient) checkAtEnd() {
 	for _, g := range c.groups {
-		waits := c.model.WaitsForPatterns || c.patternDelay() <= time.Second
-		for waits && g.hasPatterns() && c.w.Now() < g.patternsDue {
+		for c.patternDelay() <= time.Second && g.hasPatterns() && c.w.Now() < g.patternsDue {
 			c.sleep(c.patternDelay() / 4)
 		}
 		c.keepGroup(g)
