@@ -20,8 +20,12 @@ const ChaosLength = 30 * time.Second
 // earlier after Heal. The faults of requests that did not come end with it.
 func (c *Cluster) Chaos(seed, round uint64) (over <-chan struct{}) {
 	plan := drawChaos(rand.New(rand.NewPCG(seed, round)), len(c.nodes))
-	c.cfg.Log(fmt.Sprintf("# chaos of seed %d. The plan repeats; the timing of the application does not.\n%s",
-		seed, strings.TrimSuffix(plan.String(), "\n")))
+	name := fmt.Sprint("seed ", seed)
+	if round > 0 {
+		name += fmt.Sprint(", round ", round+1)
+	}
+	c.cfg.Log(fmt.Sprintf("# chaos of %s. The plan repeats; the timing of the application does not.\n%s",
+		name, strings.TrimSuffix(plan.String(), "\n")))
 	c.mu.Lock()
 	ctx, cancel := context.WithCancel(c.epoch.ctx)
 	p := c.newPlayer(ctx)
