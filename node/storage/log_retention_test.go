@@ -150,3 +150,27 @@ func TestALogThatIsClosedTakesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// From seed 307: the start passed the record with the largest timestamp during the search, which then found none.
+func TestTheLargestTimestampIsFoundWhileRecordsAreDeleted(t *testing.T) {
+	for seed := range uint64(40) {
+		d := newPlainDriver(t, seed)
+		d.fill(t, 12)
+		d.deleteRecords(t, 1)
+		to := d.log.Durable() - 1
+		d.model.maxStart = to
+		d.log.AdvanceStart(d.now, to, d.out, ignoreError)
+		var found, wasMissing bool
+		must(t, d.run(func(task *env.Task) (err error) {
+			for i, isDeleted := 0, false; i < 100 && !isDeleted && err == nil; i++ {
+				isDeleted = d.log.Start() == to
+				_, _, _, found, err = d.log.MaxTimestamp(task, d.log.End())
+				wasMissing = wasMissing || !found
+			}
+			return err
+		}, nil))
+		if found && wasMissing { // the last record need not have a timestamp
+			t.Errorf("seed %d: for a time no record had the largest timestamp", seed)
+		}
+	}
+}

@@ -79,12 +79,13 @@ func (l *Log) findTime(t *env.Task, s *segment, ts, limit int64) (offset, timest
 // MaxTimestamp returns the first record below limit that has the largest timestamp (KIP-734).
 func (l *Log) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64, epoch int32, found bool, err error) {
 	for {
+		start := l.start
 		best, latest, err := l.segmentWithMaxTimestamp(t, limit)
 		if best == nil || err != nil {
 			return -1, -1, -1, false, err
 		}
 		offset, timestamp, found, err = l.findTime(t, best, latest, limit)
-		if best.removed { // deleted meanwhile: search again
+		if best.removed || l.start != start { // the record may have been deleted meanwhile: search again
 			continue
 		}
 		return offset, timestamp, l.epochs.EpochAt(offset), found, err
