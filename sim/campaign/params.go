@@ -71,6 +71,7 @@ func (k Params) Conditions() workload.Conditions {
 		Cluster: k.Cluster, Small: k.Small, LosesStorage: k.Losses.AllowLoss(), LosesMetadata: k.losesMetadata(),
 		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot,
 		LosesQuorum: k.Disaster.Times > 0, Restarts: k.Ending != "" || k.Workload.IsLong(),
+		EndsUncleanly:   k.Ending != "" && k.Ending != EndByStop,
 		KeepsRecords:    k.Losses.AllowLoss() || k.SameDamage,
 		HasLatentDamage: k.Losses.DamagedFiles || k.SameDamage || k.Campaign == BitRot,
 	}

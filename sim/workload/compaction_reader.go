@@ -25,6 +25,9 @@ type keyReader struct {
 func (c *keyReader) read(done func()) {
 	c.offset, c.values, c.records, c.done = 0, map[string]string{}, 0, done
 	c.rest = newRemovable()
+	for range 3 {
+		c.lookUpTime()
+	}
 	c.fetch()
 }
 

@@ -198,7 +198,8 @@ func (d *Driver) createTopics() bool {
 
 // createTopic creates a topic, retries until it exists, and calls done with its partitions.
 func (d *Driver) createTopic(name string, partitions int32, done func([]topicPartition)) {
-	d.createTopicWith(name, partitions, d.params.topicConfigs(d.conditions.Cluster), done)
+	configs := append(d.params.topicConfigs(d.conditions.Cluster), d.flushConfigs()...)
+	d.createTopicWith(name, partitions, configs, done)
 }
 
 // createTopicWith is createTopic with a configuration: names and values in turn.

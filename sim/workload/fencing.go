@@ -42,7 +42,7 @@ func (fencingParams) define() definition {
 		phases: func(d *Driver) phases {
 			x := &fencing{Driver: d, bySentData: map[string]*fencingOutcome{}, sessions: map[txnSession]bool{}}
 			return phases{
-				setup: x.createTopics, start: x.start, resume: x.start, check: x.check,
+				setup: x.createTopics, start: x.start, resume: x.start, check: x.check, checkStable: x.changePolicy,
 				isIdle:  func() bool { return !slices.ContainsFunc(x.clients, (*fencingClient).isBusy) },
 				pending: x.pending,
 			}
@@ -184,9 +184,13 @@ func (c *fencingClient) fail(format string, args ...any) bool {
 // reports that a timeout or an expiry may explain the problem. A definite problem is an error on a single node. In a
 // cluster it may come from a deposed leader: then it is an error if it lasts, since the client does not become idle.
 func (c *fencingClient) expect(isVoid func() bool, attempt func() (problem string, isDefinite bool)) bool {
+	hasDefinite := false
 	for {
 		problem, isDefinite := attempt()
-		switch c.problem = problem; {
+		if isDefinite || !hasDefinite {
+			c.problem, hasDefinite = problem, isDefinite
+		}
+		switch {
 		case problem == "":
 			return true
 		case isVoid():

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -75,7 +76,8 @@ func (m *txnModel) randomStep() func() bool {
 	steps := []func() bool{m.write, m.write, m.write, m.write, m.write,
 		m.useOldEpoch, m.useOldEpoch, m.sendInvalid, m.list}
 	if m.state == txnOngoing {
-		steps = append(steps, m.end, m.end, m.end, m.end, m.describeProducer, m.initProducer, m.stall)
+		steps = append(steps, m.end, m.end, m.end, m.end, m.describeProducer, m.initProducer, m.stall,
+			m.sendOldMarker, m.writeOutside)
 	} else {
 		steps = append(steps, m.endAgain, m.endAgain, m.initProducer, m.bumpEpoch, m.awaitExpiry)
 	}
@@ -91,6 +93,9 @@ func (m *txnModel) sendOnce(req kmsg.Request) (kmsg.Response, int16) {
 	if m.node < 0 {
 		find := kmsg.NewPtrFindCoordinatorRequest()
 		find.Version, find.CoordinatorType, find.CoordinatorKey = 1+int16(m.w.Rand.IntN(3)), transactionKey, m.id
+		if len(m.id) > math.MaxInt16 {
+			find.Version = 3
+		}
 		resp, err := m.script.call(m.client, m.randomNode(), find)
 		if err == nil {
 			got := resp.(*kmsg.FindCoordinatorResponse)
@@ -220,6 +225,9 @@ func (m *txnModel) produceRecord(t topicPartition, s txnSession, sequence int32,
 	build := m.builder(s, sequence)
 	build.Transactional, m.bySentData[name] = true, o
 	r := record.Record{Timestamp: m.wallClock(), Key: []byte(name), Value: []byte(name)}
+	if m.w.Rand.IntN(3) == 0 { // the producer must not expire while its transaction is open
+		r.Timestamp -= 2 * defaultProducerExpiration.Milliseconds()
+	}
 	got := m.produce(t, buildBatch(build, []record.Record{r}), version, &m.id)
 	if got.ErrorCode == 0 {
 		o.sent = append(o.sent, fencingRecord{t, got.BaseOffset, name})

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/record"
 	"odradek/sim/world"
 )
 
@@ -89,6 +90,52 @@ func (m *txnModel) writeWithoutAdding() bool {
 	return m.expectRefusedRecord(t, m.session, m.sequences[t], kerr.InvalidTxnState, kerr.TransactionAbortable)
 }
 
+// writeOutside sends the next batch for a partition of the transaction without the transactional flag.
+func (m *txnModel) writeOutside() bool {
+	t := world.OneOf(m.w.Rand, m.added...)
+	if _, hasRecords := m.first[t]; !hasRecords {
+		return true
+	}
+	r := record.Record{Timestamp: m.wallClock(), Key: []byte{0}}
+	b := buildBatch(m.builder(m.session, m.sequences[t]), []record.Record{r})
+	code := m.produce(t, b, 9, nil).ErrorCode
+	if code == 0 {
+		return !m.isVoid() && m.fail("%s: %v accepts a batch outside of the open transaction", m, t.forChecker())
+	}
+	return code == kerr.InvalidTxnState.Code || m.checkProduceError(t, code)
+}
+
+// sendOldMarker sends an abort marker for the open transaction, as a deposed coordinator would. It has an older epoch
+// of the producer or of the coordinator than the partition knows. Compaction may remove the marker with the latter.
+func (m *txnModel) sendOldMarker() bool {
+	t, known := world.OneOf(m.w.Rand, m.added...), int32(-1)
+	if _, hasRecords := m.first[t]; !hasRecords || t.topic != fencingTopic {
+		return true
+	}
+	isKnown := m.expectProducer(t, m.session.producerID, m.isVoid, func(p activeProducer) bool {
+		known = p.CoordinatorEpoch
+		return p.CurrentTxnStartOffset == m.first[t]
+	})
+	marker := kmsg.WriteTxnMarkersRequestMarker{
+		ProducerID: m.session.producerID, ProducerEpoch: m.session.epoch, CoordinatorEpoch: known,
+		Topics: []kmsg.WriteTxnMarkersRequestMarkerTopic{{Topic: t.topic, Partitions: []int32{t.index}}},
+	}
+	switch {
+	case isKnown && known >= 0 && m.w.Rand.IntN(2) == 0:
+		marker.CoordinatorEpoch--
+	case isKnown && marker.ProducerEpoch > 0:
+		marker.ProducerEpoch--
+	default:
+		return isKnown
+	}
+	req := &kmsg.WriteTxnMarkersRequest{Version: 1, Markers: []kmsg.WriteTxnMarkersRequestMarker{marker}}
+	resp, err := m.callLeader(t, req)
+	if err == nil && isSuccess(resp) {
+		return m.fail("%s: %v accepts the marker %+v", m, t.forChecker(), marker)
+	}
+	return true
+}
+
 // sendInvalid sends a request with an invalid timeout, id or partition.
 func (m *txnModel) sendInvalid() bool {
 	init, end := m.initRequest(txnSession{-1, -1}), m.endRequest(m.session, true)
@@ -104,17 +151,26 @@ func (m *txnModel) sendInvalid() bool {
 		end.ProducerEpoch++
 		return m.send(end, kerr.ProducerFenced.Code, kerr.InvalidProducerEpoch.Code) != nil
 	case 3:
-		id := world.OneOf(m.w.Rand, "", strings.Repeat("x", 1<<15)) // the limit of a string in the log is one less
-		init.Version, init.TransactionalID, end.Version, end.TransactionalID = 4, &id, 4, id
-		if resp, code := m.sendOnce(world.OneOf[kmsg.Request](m.w.Rand, init, end)); code == 0 {
-			return m.fail("a transactional id of %d bytes gets %+v", len(id), resp)
-		}
-		return true
+		return m.useInvalidID()
 	}
 	t := world.OneOf(m.w.Rand, m.partitions...)
 	missing := topicPartition{topic: t.topic, index: 1000}
 	return m.send(m.addRequest(m.session, t, missing),
 		kerr.OperationNotAttempted.Code, kerr.UnknownTopicOrPartition.Code) != nil
+}
+
+// useInvalidID sends a request with a transactional id that is empty, or too long for a string in the log.
+func (m *txnModel) useInvalidID() bool {
+	other := *m
+	other.id = ""
+	if m.w.Rand.IntN(2) == 0 {
+		other.id, other.node = strings.Repeat("x", 1<<15), -1
+	}
+	init, end := other.initRequest(txnSession{-1, -1}), other.endRequest(m.session, true)
+	init.Version, end.Version = 4, 4
+	describe := &kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{other.id}}
+	resp, code := other.sendOnce(world.OneOf[kmsg.Request](m.w.Rand, init, end, describe))
+	return code != 0 || m.fail("a transactional id of %d bytes gets %.300s", len(other.id), fmt.Sprint(resp))
 }
 
 // addDeletedTopic sometimes adds a topic to the transaction, deletes it, and ends the transaction. The other partitions

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 
 	"odradek/node/env"
@@ -14,10 +15,11 @@ import (
 // formatParams vary the records of all producers, and how the topics store them. The workload has no clients of its
 // own: every consumer compares each record with the one that was sent.
 type formatParams struct {
-	Varied     bool   // records have headers, and null or empty keys and values
-	Timestamps bool   // some timestamps are missing, a day old, or in the future
-	AppendTime bool   // message.timestamp.type=LogAppendTime
-	Codec      string `json:",omitzero"` // compression.type; "": that of the producer
+	Varied        bool   // records have headers, and null or empty keys and values
+	Timestamps    bool   // some timestamps are missing, a day old, or in the future
+	AppendTime    bool   // message.timestamp.type=LogAppendTime
+	Codec         string `json:",omitzero"` // compression.type; "": that of the producer
+	FlushMessages int    `json:",omitzero"` // flush.messages, if no node crashes; 0: the default
 }
 
 func (formatParams) define() definition {
@@ -30,6 +32,7 @@ func (formatParams) define() definition {
 				func(k *Params) { k.Formats.Timestamps = false },
 				func(k *Params) { k.Formats.AppendTime = false },
 				func(k *Params) { k.Formats.Codec = "" },
+				func(k *Params) { k.Formats.FlushMessages = 0 },
 			}
 		},
 	}
@@ -47,6 +50,7 @@ func drawFormats(k *Params, seed uint64, _ Conditions, always bool) {
 	if rng.IntN(3) == 0 && k.Expiry.LogBytes == 0 {
 		k.Formats.Codec = compressionTypes[drawCodec(rng)]
 	}
+	k.Formats.FlushMessages = world.OneOf(rng, 0, 0, 5, 1000)
 }
 
 // compressionTypes are the values of compression.type, by codec.
@@ -71,6 +75,16 @@ func (k formatParams) topicConfigs() (all []string) {
 		all = append(all, "compression.type", k.Codec)
 	}
 	return all
+}
+
+// flushConfigs returns names and values in turn. Records that are acknowledged before they are synced must survive a
+// stop. After a crash of all nodes, none would be known to have them.
+func (d *Driver) flushConfigs() []string {
+	n := d.params.Formats.FlushMessages
+	if n == 0 || len(d.plan) > 0 || d.conditions.EndsUncleanly || d.conditions.LosesQuorum || d.params.IsLong() {
+		return nil
+	}
+	return []string{"flush.messages", strconv.Itoa(n), "flush.ms", "300"}
 }
 
 // vary changes a new record, whose value begins with its number.

@@ -3,6 +3,7 @@ package workload
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -64,6 +65,7 @@ func (f *replicaFetcher) fetch() {
 	if isWrong {
 		req.SessionEpoch += world.OneOf[int32](rng, -1, 1)
 	}
+	sentAt := f.w.Now()
 	f.client.send(f.node, &req, false, func(resp kmsg.Response, err error) {
 		got, _ := resp.(*kmsg.FetchResponse)
 		switch {
@@ -73,9 +75,26 @@ func (f *replicaFetcher) fetch() {
 			f.reportError("node %d accepts epoch %d in a fetch session that is at %d",
 				f.node+1, req.SessionEpoch, f.request.SessionEpoch)
 		default:
+			f.checkWait(&req, got, f.w.Now()-sentAt)
 			f.handleResponse(&req, got)
 		}
 	})
+}
+
+// checkWait reports an error if a response with nothing to act on comes before the wait is over.
+func (f *replicaFetcher) checkWait(req *kmsg.FetchRequest, resp *kmsg.FetchResponse, waited time.Duration) {
+	for _, t := range resp.Topics {
+		for _, x := range t.Partitions {
+			if x.ErrorCode != 0 || len(x.RecordBatches) > 0 || x.PreferredReadReplica >= 0 || x.DivergingEpoch.EndOffset >= 0 {
+				return
+			}
+		}
+	}
+	mustWait := req.MinBytes > 0 && len(f.parts) > 0 && resp.ThrottleMillis == 0 && f.undisturbed() && !f.stopped
+	if mustWait && waited.Milliseconds() < int64(req.MaxWaitMillis) {
+		f.reportError("node %d returns no records after %v, but the fetch may wait for %d ms",
+			f.node+1, waited, req.MaxWaitMillis)
+	}
 }
 
 // changePartition adds a partition to the session, removes it, moves its offset, or leaves it as it is.
@@ -184,8 +203,8 @@ func (f *replicaFetcher) checkPartition(p *sessionPartition, room int, isFirst b
 		return fmt.Sprintf("succeeds, but the log begins at %d", x.LogStartOffset)
 	}
 	at, start, lastStable, end := p.topicPartition, x.LogStartOffset, x.LastStableOffset, x.HighWatermark
-	f.checks = append(f.checks, func() {
-		if limit := f.knownLogs[at].maxLastStable(start, end); lastStable > limit {
+	f.checks = append(f.checks, func() { // a follower knows no transactions in its damaged ranges, and serves none
+		if limit := f.knownLogs[at].maxLastStable(start, end); lastStable > limit && !f.mayLoseFiles() {
 			f.reportError("%v had the last stable offset %d, but a transaction was open at %d",
 				at.forChecker(), lastStable, limit)
 		}

@@ -28,6 +28,7 @@ type Conditions struct {
 	ExceedsGuarantees bool // committed records may be lost
 	FlipsRecords      bool // bits of records flip, also those of leader epochs, which no checksum covers
 	LosesQuorum       bool // most voters lose their storage, and all nodes are stopped for a recovery
+	EndsUncleanly     bool // that restart follows a crash or a power cut
 	KeepsRecords      bool // the checks need logs that begin at offset 0
 	HasLatentDamage   bool // files may be damaged after the faults have ended, because no node has read them yet
 	Restarts          bool // all nodes are restarted after the faults have ended

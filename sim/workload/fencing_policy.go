@@ -1,0 +1,68 @@
+package workload
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/checker"
+	"odradek/node/wire"
+)
+
+// changePolicy ends the workload. Its compacted topic must refuse DeleteRecords. When it gets the policy
+// "compact,delete" and a short retention, it must lose all its records.
+func (x *fencing) changePolicy() error {
+	if x.conditions.KeepsRecords || x.conditions.FlipsRecords || x.params.IsLong() || !x.hasExactClocks() {
+		return nil
+	}
+	c := x.addClient("fencing-policy", nil)
+	c.run(func() {
+		for _, t := range x.partitions {
+			if t.topic == compactedFencingTopic && c.expectNoDeletion(t) {
+				c.expectRetention(t)
+			}
+		}
+	})
+	isDone := x.w.RunUntil(time.Minute, func() bool { return !c.isBusy() })
+	return errorUnless(isDone, "a topic does not follow its cleanup.policy: "+x.pending())
+}
+
+func (c *fencingClient) expectNoDeletion(t topicPartition) bool {
+	req := &kmsg.DeleteRecordsRequest{TimeoutMillis: 1000, Topics: []kmsg.DeleteRecordsRequestTopic{
+		{Topic: t.topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: t.index, Offset: -1}}},
+	}}
+	return c.expect(never, func() (string, bool) {
+		resp, err := c.callLeader(t, req)
+		if err == nil && wire.ErrorCode(resp) == kerr.PolicyViolation.Code {
+			return "", true
+		}
+		c.client.markStale(t)
+		return fmt.Sprintf("DeleteRecords for a compacted topic gets %+v", resp), err == nil && isSuccess(resp)
+	})
+}
+
+func (c *fencingClient) expectRetention(t topicPartition) {
+	req := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: t.topic,
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
+			{Name: "cleanup.policy", Value: new("compact,delete")}, {Name: "retention.ms", Value: new("1")},
+		},
+	}}}
+	c.w.NothingDeleted = false
+	c.expect(never, func() (string, bool) {
+		resp, err := c.script.call(c.client, c.randomNode(), req)
+		if err != nil || !isSuccess(resp) {
+			return "the configuration cannot be changed", false
+		}
+		return "", true
+	})
+	end := c.findOffset(t, checker.Latest)
+	c.expect(never, func() (string, bool) {
+		if start := c.findOffset(t, checker.Earliest); start < end {
+			return fmt.Sprintf("retention keeps the offsets from %d to %d", start, end), false
+		}
+		return "", true
+	})
+}
