@@ -166,6 +166,7 @@ func (c *tortureCmd) checkFlags(flags flagSet) error {
 		{has("local") == has("bootstrap-server"), "name the cluster with either --bootstrap-server or --local"},
 		{has("local") && c.Local != "odradek" && c.Local != "kafka", "--local must be odradek or kafka"},
 		{has("local") && has("nemesis"), "--nemesis is for --bootstrap-server; a local cluster needs only --faults"},
+		{has("local") && has("command-config"), "--command-config is for --bootstrap-server"},
 		{!has("local") && has("nodes", "set"), "--nodes and --set need --local"},
 		{c.Local != "kafka" && has("feature", "kafka-libs"), "--feature and --kafka-libs need --local kafka"},
 		{!has("local", "nemesis") && has("faults", "plan"), "faults in a running cluster need --nemesis"},

@@ -105,7 +105,7 @@ func (c *Cluster) start(n *Node) error {
 		return err
 	}
 	if c.network != nil {
-		c.network.setProcess(n.ID, n.Pid())
+		c.network.dialers.setProcess(n.ID, n.Pid())
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package local
 
 import (
 	"context"
-	"maps"
 	"net"
 	"sync"
 	"time"
@@ -12,13 +11,13 @@ import (
 // proxy that knows only its own node, like Toxiproxy, cannot cut the connections that a node opens. This one asks
 // the kernel which process has dialed.
 type network struct {
-	ctx  context.Context
-	stop context.CancelFunc
-	all  sync.WaitGroup
+	ctx     context.Context
+	stop    context.CancelFunc
+	all     sync.WaitGroup
+	dialers dialers
 
 	mu      sync.Mutex
 	changed sync.Cond
-	pids    map[int]int          // by node id
 	faults  map[int]networkFault // by node id
 }
 
@@ -42,7 +41,7 @@ const (
 )
 
 func newNetwork() *network {
-	n := &network{pids: map[int]int{}, faults: map[int]networkFault{}}
+	n := &network{dialers: dialers{pids: map[int]int{}}, faults: map[int]networkFault{}}
 	n.changed.L = &n.mu
 	n.ctx, n.stop = context.WithCancel(context.Background())
 	return n
@@ -89,12 +88,8 @@ func (n *network) serve(in *net.TCPConn, node int, addr string) {
 	}
 	defer out.Close()
 	defer context.AfterFunc(n.ctx, func() { _, _ = in.Close(), out.Close() })()
-	r.from = sync.OnceValue(func() int {
-		n.mu.Lock()
-		pids := maps.Clone(n.pids)
-		n.mu.Unlock()
-		return findDialer(pids, in.RemoteAddr().(*net.TCPAddr).Port, in.LocalAddr().(*net.TCPAddr).Port)
-	})
+	dialed := ports{in.RemoteAddr().(*net.TCPAddr).Port, in.LocalAddr().(*net.TCPAddr).Port}
+	r.from = sync.OnceValue(func() int { return n.dialers.find(dialed, r.opened) })
 	var requests sync.WaitGroup
 	requests.Go(func() { n.forward(r, in, out.(*net.TCPConn)) })
 	n.forward(r, out.(*net.TCPConn), in)
@@ -147,12 +142,6 @@ func (n *network) isBlocked(r route) bool {
 	return (from.kind == Partition) != (to.kind == Partition)
 }
 
-func (n *network) setProcess(node, pid int) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.pids[node] = pid
-}
-
 // setFault replaces the fault of nodes; "" is none.
 func (n *network) setFault(kind string, nodes ...int32) {
 	n.mu.Lock()
@@ -171,4 +160,33 @@ func (n *network) close() {
 	n.stop()
 	n.setFault("") // wakes the connections that are blocked
 	n.all.Wait()
+}
+
+// ports identifies a connection on loopback.
+type ports struct{ from, to int }
+
+// dialers finds the node that has opened a connection.
+type dialers struct {
+	mu      sync.Mutex
+	pids    map[int]int // by node id
+	sockets map[ports]int
+	listed  time.Time // when the listing of sockets began
+}
+
+func (d *dialers) setProcess(node, pid int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.pids[node] = pid
+}
+
+// find returns a node id, or client. A listing of all sockets takes milliseconds, so it serves all connections that
+// were opened before it.
+func (d *dialers) find(connection ports, opened time.Time) int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.listed.Before(opened) {
+		d.listed = time.Now()
+		d.sockets = findSockets(d.pids)
+	}
+	return d.sockets[connection]
 }

@@ -27,7 +27,7 @@ func startProxy(t *testing.T, dialer int) (*network, func() link) {
 	n := newNetwork()
 	t.Cleanup(n.close)
 	if dialer != client {
-		n.setProcess(dialer, os.Getpid())
+		n.dialers.setProcess(dialer, os.Getpid())
 	}
 	proxies, err := n.proxy([]string{"unused", l.Addr().String()}, 2)
 	check(t, err)

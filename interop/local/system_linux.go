@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"syscall"
 
 	"github.com/prometheus/procfs"
@@ -29,32 +28,30 @@ func shutDownFileSystem(dir string) error {
 	return nil
 }
 
-// findDialer returns the key of the process in pids that has a TCP connection between these ports, or 0.
-func findDialer(pids map[int]int, from, to int) int {
+// findSockets returns the TCP connections of processes, each with the key of its process in pids.
+func findSockets(pids map[int]int) map[ports]int {
 	fs, err := procfs.NewDefaultFS()
 	if err != nil {
-		return 0
+		return nil
 	}
+	owners := map[string]int{}
+	for key, pid := range pids {
+		process, err := fs.Proc(pid)
+		if err != nil {
+			continue // it was killed
+		}
+		files, _ := process.FileDescriptorTargets() // the same
+		for _, file := range files {
+			owners[file] = key
+		}
+	}
+	found := map[ports]int{}
 	sockets, _ := fs.NetTCP()
 	sockets6, _ := fs.NetTCP6() // Java's sockets; missing without IPv6
 	for _, s := range append(sockets, sockets6...) {
-		if s.LocalPort != uint64(from) || s.RemPort != uint64(to) {
-			continue
-		}
-		for key, pid := range pids {
-			if hasSocket(fs, pid, s.Inode) {
-				return key
-			}
+		if key, ok := owners[fmt.Sprintf("socket:[%d]", s.Inode)]; ok {
+			found[ports{int(s.LocalPort), int(s.RemPort)}] = key
 		}
 	}
-	return 0
-}
-
-func hasSocket(fs procfs.FS, pid int, inode uint64) bool {
-	process, err := fs.Proc(pid)
-	if err != nil {
-		return false
-	}
-	files, _ := process.FileDescriptorTargets() // none if it has exited
-	return slices.Contains(files, fmt.Sprintf("socket:[%d]", inode))
+	return found
 }

@@ -11,4 +11,4 @@ func processAttributes() *syscall.SysProcAttr { return nil }
 
 func shutDownFileSystem(string) error { return errors.ErrUnsupported }
 
-func findDialer(map[int]int, int, int) int { return 0 }
+func findSockets(map[int]int) map[ports]int { return nil }

@@ -43,8 +43,8 @@ func (s *Session) Finish(ctx context.Context) *Result {
 	}
 	s.measureUnavailability(end)
 	if isHealed && ctx.Err() == nil {
-		s.checkActivity()
 		s.readEverything(ctx)
+		s.checkActivity()
 	}
 	return s.check()
 }
@@ -65,7 +65,11 @@ func (s *Session) checkActivity() {
 // report records as lost that may only be unavailable.
 func (s *Session) readEverything(ctx context.Context) {
 	s.log("reading everything")
-	limited, cancel := context.WithTimeout(ctx, s.config.RecoveryTimeout)
+	timeout := s.config.RecoveryTimeout
+	if len(s.anomalies) > 0 { // the run is invalid anyway, and the cluster may be down
+		timeout = min(timeout, 6*s.config.RequestTimeout)
+	}
+	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	start := s.history.now()
 	err := forEach(int32(len(s.workloads)), func(i int32) error { return s.workloads[i].readAll(limited, s.admin) })

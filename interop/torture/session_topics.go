@@ -173,7 +173,10 @@ func (s *Session) createTopic(ctx context.Context, topic, policy string, default
 		case code == kerr.TopicAlreadyExists: // the name is random, so an earlier attempt has created it
 			return nil
 		case hasCode && !code.Retriable:
-			refusal = fmt.Errorf("%w %s", err, response.ErrMessage)
+			refusal = err
+			if !strings.Contains(err.Error(), response.ErrMessage) {
+				refusal = fmt.Errorf("%w %s", err, response.ErrMessage)
+			}
 			return nil
 		}
 		return err
