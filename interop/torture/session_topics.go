@@ -212,7 +212,8 @@ func (s *Session) Close() (err error) {
 			_, err := admin.DeleteGroup(ctx, w.topic)
 			return err
 		})
-		if deleteErr != nil {
+		neverExisted := isDenied(deleteErr) && w.progress.count() == 0
+		if deleteErr != nil && !neverExisted {
 			err = errors.Join(err, fmt.Errorf("delete the group %s by hand: %w", w.topic, deleteErr))
 		}
 	}
