@@ -85,7 +85,8 @@ func (f *replicaFetcher) fetch() {
 func (f *replicaFetcher) checkWait(req *kmsg.FetchRequest, resp *kmsg.FetchResponse, waited time.Duration) {
 	for _, t := range resp.Topics {
 		for _, x := range t.Partitions {
-			if x.ErrorCode != 0 || len(x.RecordBatches) > 0 || x.PreferredReadReplica >= 0 || x.DivergingEpoch.EndOffset >= 0 {
+			if x.ErrorCode != 0 || len(x.RecordBatches) > 0 ||
+				x.PreferredReadReplica >= 0 || x.DivergingEpoch.EndOffset >= 0 {
 				return
 			}
 		}
