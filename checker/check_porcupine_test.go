@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -63,6 +64,30 @@ func TestPorcupineViewsBeginWithTheWindowOfTheAnomaly(t *testing.T) {
 		if v.Processes[0] != -3 || strings.Contains(v.HTML, `"ClientId":700`) || strings.Contains(v.HTML, `"ClientId":-3`) {
 			t.Errorf("%s: the rows are not numbered from 0: %v", name, v.Processes)
 		}
+	}
+}
+
+func TestPorcupineViewsEscapeTheMetadataOfCommits(t *testing.T) {
+	h := testHistory{NewHistory()}
+	h.commit(0, 1, nonMember, 0, "<img src=x>")
+	h.fetchOffset(2, 3, 0, "<img src=x>")
+	views, err := Check(h.History, Options{}).PorcupineViews(4)
+	if err != nil || len(views) != 1 {
+		t.Fatalf("%d views, %v", len(views), err)
+	}
+	fields := regexp.MustCompile(`"(StateDescription|Metadata)":"(\\.|[^"])*"`).FindAllString(views[0].HTML, -1)
+	text := strings.Join(fields, "\n")
+	if strings.Contains(text, `\u003c`) || strings.Count(text, `\u0026lt;img`) != 4 {
+		t.Errorf("the visualizer inserts these as HTML:\n%s", text)
+	}
+}
+
+func TestOperationsAreDescribedWithDurations(t *testing.T) {
+	h := NewHistory()
+	sent := Produce{Producer: 7, Sequence: -1, Acks: -1, Records: []Record{{Value: 5}}}
+	h.OKProduce(h.InvokeProduce(1, 1_500_000, tp, sent), 62_250_000_000, 3)
+	if got := h.Describe(0); got != "[0] process 1, 1.5ms to 1m2.25s: produce 5, acks -1, producer 7/0 -> at 3" {
+		t.Error(got)
 	}
 }
 

@@ -118,6 +118,8 @@ func (r *Result) visualize(c viewCandidate) (PorcupineView, error) {
 		op.ClientId = slices.Index(v.Processes, int32(op.ClientId))
 		op.Metadata = html.EscapeString(r.history.Describe(c.ids[i])) // the visualizer inserts it as HTML
 	}
+	describe := c.model.DescribeState // a state is inserted as HTML, too, and may have the metadata of a commit
+	c.model.DescribeState = func(state any) string { return html.EscapeString(describe(state)) }
 	verdict, info := porcupine.CheckOperationsVerbose(c.model, c.ops, viewTimeout)
 	var page strings.Builder
 	err := porcupine.Visualize(c.model, info, &page)

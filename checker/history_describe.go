@@ -3,12 +3,14 @@ package checker
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
-// Describe returns a description of an operation on one line.
+// Describe returns a description of an operation on one line, with the times of its request and its response.
 func (h *History) Describe(id ID) string {
 	op := h.Op(id)
-	return fmt.Sprintf("[%d] process %d, %d..%d: %s", id, op.Process, op.Invoke, op.Return, h.Exchange(id))
+	from, to := time.Duration(op.Invoke), time.Duration(op.Return)
+	return fmt.Sprintf("[%d] process %d, %v to %v: %s", id, op.Process, from, to, h.Exchange(id))
 }
 
 // Exchange returns the request and the response of an operation on one line, with " -> " between them.
@@ -54,7 +56,8 @@ func (h *History) requestText(op *Op) string {
 func (h *History) produceText(op *Op) string {
 	by := fmt.Sprintf(", acks %d", op.Acks)
 	if op.Producer != Unknown {
-		by += fmt.Sprintf(", producer %d/%d sequence %d", op.Producer, op.Epoch, op.Sequence)
+		by += fmt.Sprintf(", producer %d/%d", op.Producer, op.Epoch)
+		by += textIf(op.Sequence >= 0, fmt.Sprint(" sequence ", op.Sequence))
 	}
 	return "produce" + h.valuesText(op.Records) + by + textIf(op.Flags&Resends != 0, ", may be resent")
 }
