@@ -27,24 +27,31 @@ func (*chaosCmd) Help() string {
 check finds a wrong result, and 2 if a command cannot be carried out. See docs/kafkatest.md.`
 }
 
+// Exit codes of the chaos command besides 0.
+const (
+	exitChaosWrongResult = 1
+	exitChaosFailed      = 2
+)
+
 // send sends a command, and prints the response.
 func (c *chaosCmd) send(command string, query url.Values, body string) error {
 	addr := dev.Plan{Port: c.Port}.CommandAddr()
 	resp, err := http.Post("http://"+addr+"/"+command+"?"+query.Encode(), "text/plain", strings.NewReader(body))
 	if err != nil {
-		return exitError{2, err.Error() + `; run the cluster with "odradek dev --faults", and give the same --port`}
+		const advice = `; run the cluster with "odradek dev --faults", and give the same --port`
+		return exitError{exitChaosFailed, err.Error() + advice}
 	}
 	defer resp.Body.Close()
 	text, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return exitError{2, err.Error()}
+		return exitError{exitChaosFailed, err.Error()}
 	}
 	if resp.StatusCode != http.StatusOK && resp.StatusCode != dev.StatusWrongResult {
-		return exitError{2, strings.TrimSpace(string(text))}
+		return exitError{exitChaosFailed, strings.TrimSpace(string(text))}
 	}
 	fmt.Print(string(text))
 	if resp.StatusCode == dev.StatusWrongResult {
-		return exitError{code: 1}
+		return exitError{code: exitChaosWrongResult}
 	}
 	return nil
 }

@@ -57,6 +57,7 @@ func TestARecordedHistoryIsJudged(t *testing.T) {
 		{"{:type :info, :process :nemesis}", nil, exitUnreadableHistory, "no operations"},
 		{jepsenSend + `{:type`, nil, exitUnreadableHistory, "line 4: "},
 		{jepsenSend, []string{"--format", "lines"}, exitUnreadableHistory, "line 1: "},
+		{lostWriteHistory, []string{"--format", "xml"}, exitUnreadableHistory, "--format must be"},
 		{lostWriteHistory, []string{"--options", "nonsense"}, exitUnreadableHistory, `option "nonsense"`},
 	}
 	for _, c := range cases {

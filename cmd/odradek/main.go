@@ -66,6 +66,11 @@ const description = `A simulation and verification suite for replicated logs, an
 
 Begin with "odradek serve" or "odradek sim --seed 71".`
 
+// usageExitCodes replace kong's code for wrong arguments in the commands whose help lists all their exit codes.
+var usageExitCodes = map[string]int{
+	"torture": exitTortureUnusable, "check": exitUnreadableHistory, "chaos": exitChaosFailed,
+}
+
 func main() {
 	if tool, args := findTool(os.Args); tool != nil {
 		os.Exit(tool.Run(context.Background(), toolProcess(os.Stdin, os.Stdout, os.Stderr), args))
@@ -75,8 +80,8 @@ func main() {
 		args = append(args[min(1, len(args)):], "--help")
 	}
 	ctx, err := parser.Parse(args)
-	if err != nil && args[0] == "torture" {
-		err = exitError{exitTortureUnusable, err.Error()}
+	if code, isDocumented := usageExitCodes[args[0]]; err != nil && isDocumented {
+		err = exitError{code, err.Error()}
 	}
 	parser.FatalIfErrorf(err)
 	err = ctx.Run()

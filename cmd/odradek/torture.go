@@ -96,6 +96,9 @@ const (
 	exitTortureUnusable = 2
 )
 
+// maxLocalNodes is the limit of "odradek dev". Each node takes a process and up to five ports.
+const maxLocalNodes = 100
+
 // Run runs the test and prints its result.
 func (c *tortureCmd) Run(parsed *kong.Context) error {
 	// Signals stay caught until the end: a second Ctrl-C, or a closed pipe, must not leave a fault in place.
@@ -171,9 +174,12 @@ func (c *tortureCmd) checkFlags(flags flagSet) error {
 		{c.Local != "kafka" && has("feature", "kafka-libs"), "--feature and --kafka-libs need --local kafka"},
 		{!has("local", "nemesis") && has("faults", "plan"), "faults in a running cluster need --nemesis"},
 		{has("plan") && has("faults", "for"), "--plan sets the faults and the length: remove --faults and --for"},
+		{(has("plan") && c.Plan == "") || (has("faults") && len(c.Faults) == 0) || (has("nemesis") && c.Nemesis == ""),
+			"--plan, --faults and --nemesis must not be empty; leave them out for a run without faults"},
 		{!drawsFaults && has("seed", "at-once", "fault-length"), "--seed, --at-once and --fault-length need --faults"},
 		{min(c.Nodes, c.Rate, c.AtOnce, int(c.Partitions)) < 1,
 			"--nodes, --rate, --at-once and --partitions must be 1 or more"},
+		{c.Nodes > maxLocalNodes, fmt.Sprintf("--nodes must be %d or less", maxLocalNodes)},
 		{min(c.For, c.FaultLength, c.RequestTimeout, c.RecoveryTimeout) <= 0, "times must be positive"},
 		{slices.ContainsFunc(c.Faults, func(kind string) bool { return !torture.IsFault(kind) }),
 			"heal, wait and recover are steps of a plan, not faults"},

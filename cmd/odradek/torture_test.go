@@ -85,6 +85,11 @@ func TestTortureExplainsWhyItCannotRun(t *testing.T) {
 		"--local odradek --faults flood": `unknown fault "flood"`,
 		"--local odradek --workloads x":  `unknown workload "x"`,
 		"--local odradek --for soon":     "expected duration",
+		"--local odradek --nodes 101":    "100 or less",
+		"--local odradek --plan=":        "must not be empty",
+		"--local odradek --faults=":      "must not be empty",
+		"-b x --nemesis=":                "must not be empty",
+		"--bootstrap-server=":            "--bootstrap-server is empty",
 		"--local odradek --json /no/x":   "cannot write a file",
 	} {
 		run := command(append([]string{"torture"}, strings.Fields(args)...)...)

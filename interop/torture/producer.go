@@ -84,6 +84,7 @@ func (w *workload) recordProduce(op checker.Op, r *kgo.Record, err error) {
 	op.Kind, op.TP, op.Flags, op.Acks = checker.ProduceOp, w.partition(r.Partition), checker.Resends, -1
 	op.Records = []checker.Record{{Offset: checker.Unknown, Timestamp: checker.Unknown, Value: numberOf(r)}}
 	op.Offset, op.Producer = checker.Unknown, checker.Unknown
+	op.Sequence = -1 // the client does not report it
 	if err != nil {
 		w.progress.fail(err)
 	} else {

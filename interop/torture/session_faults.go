@@ -47,7 +47,19 @@ func (s *Session) Follow(ctx context.Context, f Faults) (err error) {
 		err = s.takeStep(ctx, f.Nemesis, step)
 	}
 	s.to = s.history.now()
+	if f.Plan == nil {
+		s.noteUnusedKinds(f.Kinds)
+	}
 	return errors.Join(err, s.heal(f.Nemesis, s.brokers))
+}
+
+// noteUnusedKinds keeps a run that was too short for its faults from looking like a test of them.
+func (s *Session) noteUnusedKinds(kinds []string) {
+	for _, kind := range kinds {
+		if !slices.ContainsFunc(s.faults, func(f Fault) bool { return f.Verb == kind }) {
+			s.note("the fault %s was not tested: the run ended before its turn", kind)
+		}
+	}
 }
 
 func (s *Session) takeStep(ctx context.Context, nemesis Nemesis, step Step) error {

@@ -222,6 +222,15 @@ func TestAClusterThatDoesNotRecoverIsInvalidAndGetsNoMoreFaults(t *testing.T) {
 	}
 }
 
+func TestARunThatIsTooShortForItsFaultsSaysSo(t *testing.T) {
+	f := startFake(t, "log")
+	r, err := Run(t.Context(), f.config, Faults{Nemesis: f, For: time.Millisecond, Kinds: []string{"kill"}})
+	must(t, err)
+	if !strings.Contains(r.String(), "note: the fault kill was not tested") {
+		t.Error(r)
+	}
+}
+
 func TestARunWithoutSuccessIsInvalid(t *testing.T) {
 	w := &workload{kind: workloadKinds[0], progress: newProgress(1), interval: time.Millisecond}
 	s := &Session{workloads: []*workload{w}, from: 1, to: int64(time.Minute)}

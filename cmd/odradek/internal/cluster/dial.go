@@ -79,6 +79,9 @@ func NewClient(addrs []string, secure security.Client, opts ...kgo.Opt) (*kgo.Cl
 // bootstrapAddrs returns the addresses of all bootstrap servers if one of them accepts a
 // connection.
 func (f Flags) bootstrapAddrs(ctx context.Context, secure security.Client) ([]string, error) {
+	if len(f.BootstrapServer) == 0 {
+		return nil, errors.New("--bootstrap-server is empty: give HOST:PORT")
+	}
 	var failed []error
 	var addrs []string
 	reached := false
