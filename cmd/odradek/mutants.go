@@ -37,7 +37,7 @@ var expectedMutants = []string{
 	"J110", "J111", "J112",
 	"J130", "J131", "J132", "J133", "J134",
 	"N3", "N4",
-	"J140", "J141", "J142", "J143", "J144", "J145", "J146",
+	"J140", "J141", "J142", "J143", "J144", "J145", "J146", "J147", "J148",
 }
 
 // transactionMutants are run in the default seeds with --transactions: only a quarter of them would have any.

@@ -100,7 +100,7 @@ func (p *Partition) endVerificationAt(marker record.Batch) {
 	case v == nil:
 	case marker.ProducerEpoch() > v.producer.Epoch:
 		p.EndVerification(v, kerr.InvalidProducerEpoch)
-	case !v.fromStart:
+	case !v.fromStart && !mutant.On("J147"): // J147: a batch that is being verified may follow its marker
 		p.EndVerification(v, kerr.InvalidTxnState)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/mutant"
 )
 
 // Acknowledgements that a producer may request.
@@ -46,7 +48,8 @@ func (p *Partition) LowWatermark() int64 {
 	low := p.log.Start()
 	for _, f := range p.leading.followers {
 		_, active := p.state.brokerStatus(f.id)
-		if active || slices.Contains(p.state.ISR, f.id) || slices.Contains(p.state.ELR, f.id) {
+		isInELR := slices.Contains(p.state.ELR, f.id) && !mutant.On("J148") // J148: an offline one is not awaited
+		if active || slices.Contains(p.state.ISR, f.id) || isInELR {
 			low = min(low, f.logStart)
 		}
 	}

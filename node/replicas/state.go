@@ -5,6 +5,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/partition"
+	"odradek/node/storage"
 )
 
 // State is the state of one replica, for the simulator's checks.
@@ -18,6 +19,7 @@ type State struct {
 	ReplayedEpoch        int32           // partition epoch that the shard has replayed; -1: the topic was deleted
 	Loaded               bool            // the fields below are valid
 	LogClosed            bool            // the replica is idle
+	Log                  *storage.Log    // nil: it is not open
 	HighWatermark        int64
 	LastStable           int64
 	Start, End           int64 // log start offset, and end of the log
@@ -62,5 +64,6 @@ func (r *Replica) inspect(t *meta.Topic, x *State) {
 		x.Truncating, x.IsIncomplete = l.CheckAppendable() != nil, l.StateIncomplete()
 		x.Loaded, x.HighWatermark, x.Start, x.End, x.AckLimit = true, r.partition.HighWatermark(), l.Start(), l.End(), l.AckLimit()
 		x.Written, x.LogClosed, x.LastStable = l.Written(), r.log == nil, r.partition.LastStable()
+		x.Log = r.log
 	}
 }

@@ -55,11 +55,15 @@ type processView struct {
 	version    int64 // of its metadata image; -1: none
 	watermarks map[partitionKey]leaderWatermark
 	ends       map[partitionKey]int64 // end offsets of the logs
+	derivedDue map[partitionKey]int64 // end offsets from which on checkDerived is due
 	shards     map[replicaShard]*shardView
 }
 
 func newProcessView() processView {
-	return processView{version: -1, watermarks: map[partitionKey]leaderWatermark{}, ends: map[partitionKey]int64{}, shards: map[replicaShard]*shardView{}}
+	return processView{
+		version: -1, watermarks: map[partitionKey]leaderWatermark{}, ends: map[partitionKey]int64{},
+		derivedDue: map[partitionKey]int64{}, shards: map[replicaShard]*shardView{},
+	}
 }
 
 // leaderWatermark is the last known high watermark of a leader. It must not fall within a leader epoch.

@@ -15,6 +15,8 @@
 //	                         v
 //	durable disks ------> all members of ISR and ELR have all committed records, and the same ones
 //	                      (of a compacted log: all that compaction must keep, see CompactedCopy)
+//	open logs ----------> what counts as synced is synced; a truncation leaves no later file (log_files.go);
+//	                      epochs, producers and aborted transactions follow from the batches (log_derived.go)
 //	written files ------> the first release can read them, until the upgrade is finalized (first_release.go)
 //
 // Checker is the main type; it implements world.Inspector. checker.go shows how it is called,

@@ -20,18 +20,24 @@ type replicaView struct {
 	isIncomplete                                               bool
 	replayedEpoch, partitionEpoch, leaderEpoch                 int32
 	highWatermark, lastStable, start, end                      int64
+	synced                                                     int64 // see storage.Log.Synced
+	aborted                                                    int   // transactions
 	cutsBelowWatermark                                         int
 }
 
 // viewOf returns the checked part of a replica's state.
 func viewOf(r *replicas.State) replicaView {
-	return replicaView{
+	v := replicaView{
 		partitionKey: partitionKey{r.Topic, r.Index}, name: r.TopicName, loaded: r.Loaded, isLeader: r.Leads, truncating: r.Truncating, closed: r.LogClosed,
 		proposing: r.Proposing, expanding: r.Proposing && r.Joining >= 0,
 		replayedEpoch: r.ReplayedEpoch, partitionEpoch: r.State.PartitionEpoch, leaderEpoch: r.State.LeaderEpoch,
 		isIncomplete:  r.IsIncomplete,
 		highWatermark: r.HighWatermark, lastStable: r.LastStable, start: r.Start, end: r.End, cutsBelowWatermark: r.CommittedTruncations,
 	}
+	if r.Log != nil {
+		v.synced, v.aborted = r.Log.Synced(), r.Log.AbortedCount()
+	}
+	return v
 }
 
 // shardView holds the last known state of a shard's replicas, in the order in which Inspect
@@ -68,8 +74,16 @@ func (l *shardView) checkNext() {
 		l.views = append(l.views, replicaView{})
 	}
 	if was := &l.views[l.next]; *was != now && l.err == nil {
-		l.checker.reportSituation(l.node, *was, now)
-		*was, l.err = now, l.checker.checkReplica(l.node, l.process, now)
+		old := *was
+		old.synced, old.aborted = now.synced, now.aborted
+		if old != now { // more than the log has changed
+			l.checker.reportSituation(l.node, *was, now)
+			l.err = l.checker.checkReplica(l.node, l.process, now)
+		}
+		if l.err == nil {
+			l.err = l.checkLog(*was, now)
+		}
+		*was = now
 	}
 	l.next++
 }

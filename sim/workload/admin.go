@@ -169,6 +169,7 @@ func (a *admin) deleteRecordsBefore(t topicPartition, before int64, next func())
 	x.Partitions = append(x.Partitions, p)
 	req.Topics = append(req.Topics, x)
 	a.w.NothingDeleted = false
+	was := a.newestPartition(t)
 	id := a.history.InvokeDeleteRecords(a.process, a.now(), t.forChecker(), before)
 	a.client.send(node, req, false, func(resp kmsg.Response, err error) {
 		defer next()
@@ -184,6 +185,7 @@ func (a *admin) deleteRecordsBefore(t topicPartition, before int64, next func())
 			return
 		}
 		a.history.OKDeleteRecords(id, a.now(), got.LowWatermark)
+		a.checkDeleted(t, node, was, got.LowWatermark)
 	})
 }
 

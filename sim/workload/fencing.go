@@ -17,7 +17,8 @@ import (
 // fencingParams are the parameters of producers that send one request at a time, and know the response that each must
 // get. Many of their requests break the rules: they repeat or skip sequence numbers, use old epochs, or are invalid.
 // One is idempotent (fencing_idempotent.go). If the run has transactions, there is another one for each of the two
-// protocols (fencing_txn.go). Their records are not in the history.
+// protocols (fencing_txn.go), and one whose batches race with their markers (fencing_txn_races.go). Their records are
+// not in the history.
 type fencingParams struct {
 	Steps int // of each producer in a run, about
 }
@@ -61,13 +62,14 @@ func drawFencing(k *Params, seed uint64, _ Conditions, always bool) {
 // fencing is the state of the workload.
 type fencing struct {
 	*Driver
-	partitions []topicPartition
-	clients    []*fencingClient
-	names      int                        // of records, transactional ids and topics so far
-	sessions   map[txnSession]bool        // that coordinators have given to the clients
-	bySentData map[string]*fencingOutcome // by the value of a transactional record
-	outcomes   []*fencingOutcome
-	retired    []*txnModel // transactional ids that are no longer used, and whose state is known
+	partitions    []topicPartition
+	racePartition topicPartition // see fencing_txn_races.go
+	clients       []*fencingClient
+	names         int                        // of records, transactional ids and topics so far
+	sessions      map[txnSession]bool        // that coordinators have given to the clients
+	bySentData    map[string]*fencingOutcome // by the value of a transactional record
+	outcomes      []*fencingOutcome
+	retired       []*txnModel // transactional ids that are no longer used, and whose state is known
 }
 
 func (x *fencing) createTopics() error {
@@ -79,7 +81,13 @@ func (x *fencing) createTopics() error {
 	x.createTopicWith(fencingTopic, 2, configs, add)
 	x.createTopicWith(compactedFencingTopic, 1, slices.Concat(configs, []string{"cleanup.policy", "compact"}), add)
 	x.ownTopics = append(x.ownTopics, fencingTopic, compactedFencingTopic)
-	created := x.w.RunUntil(setupTimeout, func() bool { return len(x.partitions) == 3 })
+	if k.hasTransactions() {
+		x.createTopicWith(raceTopic, 1, configs, func(all []topicPartition) { x.racePartition = all[0] })
+		x.ownTopics = append(x.ownTopics, raceTopic)
+	}
+	created := x.w.RunUntil(setupTimeout, func() bool {
+		return len(x.partitions) == 3 && (x.racePartition.topic != "" || !k.hasTransactions())
+	})
 	return errorUnless(created, "the topics for fencing could not be created")
 }
 
@@ -90,6 +98,7 @@ func (x *fencing) start() {
 		if x.txns != nil {
 			x.addClient("fencing-v1", func(c *fencingClient) { c.useTransactionalID(true) })
 			x.addClient("fencing-v2", func(c *fencingClient) { c.useTransactionalID(false) })
+			x.addClient("fencing-races", (*fencingClient).raceTransactions)
 		}
 	}
 	for _, c := range x.clients {

@@ -38,11 +38,14 @@ func (n *Node) injectFileDamage(f faults.Fault) {
 // markDamaged notes that the running process, if any, has not seen the current state of its
 // files.
 func (n *Node) markDamaged() {
-	n.afterDamage = n.incarnation
+	n.wasDamaged, n.afterDamage = true, n.incarnation
 	if n.process != nil {
 		n.afterDamage++
 	}
 }
+
+// WasDamaged reports whether a fault has ever damaged files of the node.
+func (n *Node) WasDamaged() bool { return n.wasDamaged }
 
 // RunsOnDamagedFiles reports whether files were damaged since the running process started.
 func (n *Node) RunsOnDamagedFiles() bool { return n.incarnation < n.afterDamage }

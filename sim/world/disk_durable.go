@@ -3,6 +3,8 @@ package world
 import (
 	"maps"
 	"slices"
+
+	"odradek/node/env"
 )
 
 // DurableFile is a file in the state that certainly survives a power cut. Data must not be
@@ -53,4 +55,12 @@ func (d *Disk) EachWritten(dir string, visit func(name string, data []byte)) {
 			visit(name, n.cached)
 		}
 	}
+}
+
+// FirstUnsynced returns the data of the oldest write to an open file that no sync has covered, or nil.
+func (d *Disk) FirstUnsynced(file env.FileID) []byte {
+	if h := d.files[file]; h != nil && len(h.node.dirty) > 0 {
+		return h.node.dirty[0].data
+	}
+	return nil
 }

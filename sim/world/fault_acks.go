@@ -157,6 +157,8 @@ func (e *endpoint) lag() time.Duration {
 		return follower.metadataLag
 	case !e.id.Dialed() && e.lastKey == kmsg.Fetch.Int16():
 		return follower.recordLag
+	case !e.id.Dialed() && e.lastKey == kmsg.AddPartitionsToTxn.Int16():
+		return e.process.node.w.VerificationDelay
 	}
 	return 0
 }

@@ -46,6 +46,7 @@ type Node struct {
 	process      *process                 // nil: no process runs
 	backups      map[time.Duration]*inode // of all files, by the time at which they were made
 	mayStop      bool                     // it had a fault for which mayStopNode is true
+	wasDamaged   bool                     // see WasDamaged
 	afterDamage  int                      // the first process that started after files were last damaged
 	isHeld       bool                     // see Hold
 

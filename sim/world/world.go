@@ -19,6 +19,8 @@ type World struct {
 	SlowReaders int
 	// NoSlowSyncs makes disks sync at their usual speed, never much slower.
 	NoSlowSyncs bool
+	// VerificationDelay delays the responses of transaction coordinators to the leaders that verify a batch.
+	VerificationDelay time.Duration
 	// RestartDelay is the time until a node starts again after its process has ended by itself.
 	RestartDelay time.Duration
 	// Knobs replace constants in the processes that start from now on.

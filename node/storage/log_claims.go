@@ -1,0 +1,26 @@
+package storage
+
+import "odradek/node/env"
+
+// The methods in this file let the simulator compare what a log assumes with its files.
+
+// Synced returns the offset below which the log takes all records to be synced in their segments. A recovery point
+// says the same about the records below it, also while it is being written.
+func (l *Log) Synced() int64 { return max(l.synced, l.nextPoint.offset) }
+
+// SegmentFiles calls visit for each segment whose file is open. The log takes its records below synced to be synced.
+func (l *Log) SegmentFiles(visit func(file env.FileID, synced int64)) {
+	for _, s := range l.segments {
+		if s.file != 0 && !s.replacing {
+			visit(s.file, max(s.synced, l.Synced()))
+		}
+	}
+}
+
+// AbortedCount returns the number of aborted transactions that the log remembers.
+func (l *Log) AbortedCount() int { return len(l.transactions.aborted) }
+
+// AbortedAt returns the aborted transactions that a fetch of the record at an offset lists.
+func (l *Log) AbortedAt(offset int64) []EndedTransaction {
+	return l.AbortedTransactions(offset, l.end, &Slice{Parts: make([]env.Part, 1), endBound: offset + 1})
+}

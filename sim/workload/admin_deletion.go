@@ -1,0 +1,55 @@
+package workload
+
+import (
+	"slices"
+
+	"odradek/node/logdir"
+	"odradek/node/meta"
+	"odradek/node/storage"
+)
+
+// newestPartition returns the newest metadata of a partition that any node has, or nil.
+func (d *Driver) newestPartition(t topicPartition) *meta.Partition {
+	im := d.w.NewestImage()
+	if im == nil || im.TopicByID(t.topicID) == nil {
+		return nil
+	}
+	return im.TopicByID(t.topicID).Partition(t.index)
+}
+
+// keepsStorage reports whether no fault of the run removes or damages files.
+func (d *Driver) keepsStorage() bool {
+	c := d.conditions
+	return !c.LosesStorage && !c.LosesMetadata && !c.LosesQuorum && !c.HasLatentDamage
+}
+
+// checkDeleted reports an error if a replica that can be elected has records whose deletion a node has just
+// acknowledged. They would come back with its election. was is the partition at the time of the request.
+func (a *admin) checkDeleted(t topicPartition, node int, was *meta.Partition, lowWatermark int64) {
+	p := a.newestPartition(t)
+	if was == nil || p == nil || !a.keepsStorage() || p.LeaderEpoch != was.LeaderEpoch || int(p.Leader) != node+1 {
+		return
+	}
+	if p.PartitionEpoch != was.PartitionEpoch && a.params.ChangesMinISR() {
+		return // the ELR may have been cleared and restored
+	}
+	for _, id := range slices.Concat(p.ISR, p.ELR) {
+		if !slices.Contains(was.ISR, id) && !slices.Contains(was.ELR, id) {
+			continue
+		}
+		disk := a.nodes[nodeIndex(id, 0)].Disk()
+		assigned, _ := p.DirOf(id)
+		name := logdir.DirName(t.topic, t.index)
+		start, hasFiles := int64(0), false
+		disk.EachWritten(disk.AssignedLogDirOf(name, assigned)+"/"+name, func(file string, data []byte) {
+			hasFiles = true
+			if file == storage.RecoveryPointFile {
+				start, _ = storage.SyncedMark(data)
+			}
+		})
+		if hasFiles && start < lowWatermark {
+			a.reportError("deleted-records-kept: %s: the records below %d were deleted, but the log of node %d starts "+
+				"at %d; the ISR is %v, the ELR %v", name, lowWatermark, id, start, p.ISR, p.ELR)
+		}
+	}
+}
