@@ -125,7 +125,7 @@ func (o committedOffset) record(group string, p topicPartition) Record {
 	if o.expiresAt != noExpiry {
 		v.Version = offsetExpiryVersion
 	}
-	return coordinator.Encode(offsetKey(group, p), &v)
+	return assertValue(group, coordinator.Encode(offsetKey(group, p), &v), o, parseOffset)
 }
 
 // replayOffset applies an OffsetCommit record or its tombstone. The tombstone removes pending

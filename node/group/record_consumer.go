@@ -64,7 +64,7 @@ func (v groupMetadata) record(group string) Record {
 	e := encoder{buf: []byte{0, 0}}
 	e.int32(v.epoch)
 	e.taggedField(0, int64Field(v.topicsHash))
-	return e.record(keyConsumerMetadata, group)
+	return assertValue(group, e.record(keyConsumerMetadata, group), v, parseGroupMetadata)
 }
 
 // int64Field returns a tagged field whose default is 0; nil for the default.
@@ -97,7 +97,7 @@ func (v targetMetadata) record(group string) Record {
 	e := encoder{buf: []byte{0, 0}}
 	e.int32(v.epoch)
 	e.taggedField(0, int64Field(v.assignedAt))
-	return e.record(keyTargetMetadata, group)
+	return assertValue(group, e.record(keyTargetMetadata, group), v, parseTargetMetadata)
 }
 
 func parseTargetMetadata(value []byte) (v targetMetadata, err error) {
@@ -163,7 +163,7 @@ func (v resolvedRegex) record(group, regex string) Record {
 	e.int64(0)
 	e.int64(v.resolvedAt)
 	e.taggedField(0, nil)
-	return e.record(keyResolvedRegex, group, regex)
+	return assertValue(group, e.record(keyResolvedRegex, group, regex), v, parseResolvedRegex)
 }
 
 func parseResolvedRegex(value []byte) (v resolvedRegex, err error) {

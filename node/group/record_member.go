@@ -47,7 +47,7 @@ func (v *memberMetadata) record(group, member string) Record {
 	classic := v.classic.encode()
 	e.taggedField(0, classic.buf)
 	e.isUnreadable = e.isUnreadable || classic.isUnreadable
-	return e.record(keyMemberMetadata, group, member)
+	return assertValue(group, e.record(keyMemberMetadata, group, member), *v, parseMemberMetadata)
 }
 
 // encode returns the tagged field, which has no bytes for members of the consumer protocol.
@@ -146,7 +146,7 @@ func (v *currentAssignment) record(group, member string) Record {
 	e.assignedPartitions(v.assigned)
 	e.assignedPartitions(v.revoking)
 	e.taggedField(0, nil)
-	return e.record(keyCurrentAssignment, group, member)
+	return assertValue(group, e.record(keyCurrentAssignment, group, member), *v, parseCurrentAssignment)
 }
 
 // assignedPartitions writes an array of currentAssignment.

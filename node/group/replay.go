@@ -34,6 +34,7 @@ func (c *Coordinator) Replay(r Record, from Origin) error {
 // write adds a record to the step's batch and applies it. The caller has checked that it
 // fits (fitsBatch).
 func (c *Coordinator) write(r Record) {
+	c.assertStored(r)
 	c.room.Take(r)
 	c.out.Records = append(c.out.Records, r)
 	if mutant.On("E18") && c.out.Producer != nil { // KAFKA-15784: memory and log do not change together

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+
+	"odradek/node/assert"
 )
 
 // frameVersion is the only version of the frame so far.
@@ -43,6 +45,9 @@ func EncodeAll(records []Record) ([][]byte, error) {
 		again = Encode(again[:0], decoded)
 		if !bytes.Equal(again, values[i]) {
 			return nil, fmt.Errorf("%w: %T changes when it is read", ErrRecord, r)
+		}
+		if assert.Expensive { // the bytes cannot show a field that is neither written nor read
+			assert.ReadBack("metadata", r, decoded)
 		}
 	}
 	return values, nil

@@ -48,6 +48,7 @@ func (p *Producers) Encode(dst []byte) []byte {
 	be.PutUint16(head, snapshotVersion)
 	be.PutUint32(head[snapshotBody:], count)
 	be.PutUint32(head[2:], crc32.Checksum(head[snapshotBody:], castagnoli))
+	p.assertStored(head)
 	return dst
 }
 

@@ -95,8 +95,10 @@ func (t *transaction) has(p partition) bool {
 func (c *Coordinator) write(t *transaction, previous coordinator.Producer) {
 	t.assertTransition()
 	t.previousID, t.updated = previous.ID, c.now.Wall
-	c.records = append(c.records, t.record(c.config.RecordVersion))
+	r := t.record(c.config.RecordVersion)
+	c.records = append(c.records, r)
 	c.index(t)
+	t.assertStored(r)
 }
 
 // index updates what the Coordinator knows about a transaction beside its id.
