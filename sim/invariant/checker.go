@@ -31,12 +31,12 @@ type Checker struct {
 	checksums        map[int64]uint32
 	lineage          Lineage
 	ids              idHistory
+	snapshots        snapshotChecks
 	controllers      []activeController // in the order of their first steps
 
-	NewestImage     *meta.Image // that any node has replayed
-	version         int64       // of NewestImage when it was checked
-	snapshotVersion int64       // at which a snapshot was last checked
-	isFinalized     bool        // a node has replayed a level above that of the first release
+	NewestImage *meta.Image // that any node has replayed
+	version     int64       // of NewestImage when it was checked
+	isFinalized bool        // a node has replayed a level above that of the first release
 }
 
 // topicExists reports whether the partition's topic has not been deleted.

@@ -17,7 +17,7 @@ const checksumInterval = 4
 func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
 	x.isFinalized = x.isFinalized || im.Level() > meta.LevelFirstRelease
 	if im.Version() > x.version {
-		if err := cmp.Or(x.ids.check(im), checkLeadersAreUnfenced(im), x.checkSnapshotAtTimes(im)); err != nil {
+		if err := cmp.Or(x.ids.check(im), checkLeadersAreUnfenced(im), x.snapshots.check(im)); err != nil {
 			return err
 		}
 	}

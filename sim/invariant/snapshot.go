@@ -7,15 +7,56 @@ import (
 	"odradek/node/meta"
 )
 
-// snapshotInterval is the least number of records between two checks of a snapshot.
+// snapshotInterval is the number of records after which a snapshot is checked again.
 const snapshotInterval = 48
 
-func (x *Checker) checkSnapshotAtTimes(im *meta.Image) error {
-	if im.Version() < x.snapshotVersion+snapshotInterval {
+// snapshotChecks decides when a snapshot is checked: at an interval, and whenever the image has a part of a shape that
+// no checked image had. Many fields are set only for a few records, such as those of a reassignment.
+type snapshotChecks struct {
+	version int64 // of the last check
+	checked map[shape]bool
+}
+
+// shape says which optional fields a part of an image has.
+type shape struct {
+	part   string
+	fields [8]bool
+}
+
+func (c *snapshotChecks) check(im *meta.Image) error {
+	if c.checked == nil {
+		c.checked = map[shape]bool{}
+	}
+	known := len(c.checked)
+	c.addShapes(im)
+	if len(c.checked) == known && im.Version() < c.version+snapshotInterval {
 		return nil
 	}
-	x.snapshotVersion = im.Version()
+	c.version = im.Version()
 	return checkSnapshot(im)
+}
+
+func (c *snapshotChecks) addShapes(im *meta.Image) {
+	for t := range im.Topics() {
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			c.checked[shape{"partition", [8]bool{len(p.Adding) > 0, len(p.Removing) > 0, len(p.ELR) > 0,
+				len(p.LastKnownELR) > 0, p.Leader < 0, p.LeaderRecoveryState != 0, p.UncleanEpoch != 0}}] = true
+		}
+	}
+	for b := range im.Brokers() {
+		c.checked[shape{"broker", [8]bool{b.Fenced, b.InControlledShutdown, len(b.CordonedLogDirs) > 0,
+			len(b.FullDirs.Scarce) > 0, len(b.FullDirs.Exhausted) > 0, len(b.MissingDirs) > 0}}] = true
+	}
+	for _, e := range im.Quotas().Entities() {
+		c.checked[shape{"quota", [8]bool{e.User.IsSet, e.User.Value == "", e.ClientID.IsSet, e.ClientID.Value == "",
+			e.IP.IsSet, e.IP.Value == ""}}] = true
+	}
+	previous := ""
+	for _, user := range im.Credentials() {
+		c.checked[shape{"user", [8]bool{user.Mechanism == 1, user.User == previous}}] = true
+		previous = user.User
+	}
 }
 
 // checkSnapshot checks that an image stays the same if it is written to a snapshot and loaded. Comparing the records
