@@ -22,6 +22,8 @@ import (
 //
 // A probe of this user produces without regard for throttle times. Whatever the faults are, it must wait
 // for them, and never get one of hiddenRate. Without faults a removal must take effect within quotaDelay.
+//
+// At the end the throttle times of all kinds of quotas are compared with a model (quotas_model.go).
 const (
 	hiddenRate = 1      // bytes per second
 	probeRate  = 10_000 // bytes per second
@@ -45,7 +47,10 @@ func (quotaParams) define() definition {
 		settings: func(k Params, _ cluster.Params) []config.Setting {
 			return []config.Setting{{Key: "quota.window.num", Value: strconv.Itoa(k.Quotas.Windows)}}
 		},
-		phases: func(d *Driver) phases { return phases{start: func() { d.changeQuotas(0) }} },
+		phases: func(d *Driver) phases {
+			c := &quotaChanges{Driver: d}
+			return phases{start: func() { c.changeQuotas(0) }, check: c.finish}
+		},
 	}
 }
 
@@ -57,9 +62,21 @@ func drawQuotas(k *Params, seed uint64, _ Conditions, always bool) {
 	}
 }
 
+// quotaChanges runs the rounds.
+type quotaChanges struct {
+	*Driver
+	hasEnded bool // the model has set default quotas, which apply to the last probe too
+}
+
+func (c *quotaChanges) finish() error {
+	c.hasEnded = true
+	c.checkQuotaModel()
+	return nil
+}
+
 // quotaRound is the quotas of one request, with the probe of their user.
 type quotaRound struct {
-	*Driver
+	*quotaChanges
 	user        string
 	conn        *nodeClient
 	until       time.Duration // the probe ends then at the latest
@@ -68,17 +85,18 @@ type quotaRound struct {
 }
 
 // changeQuotas runs the rounds from the n-th on. After a fault quotas may stay until the run ends.
-func (d *Driver) changeQuotas(n int) {
-	interval := d.params.Quotas.Interval
-	if d.stopped {
+func (c *quotaChanges) changeQuotas(n int) {
+	interval := c.params.Quotas.Interval
+	if c.stopped {
 		return
 	}
-	q := &quotaRound{Driver: d, user: fmt.Sprintf("limited-%d", n), until: d.w.Now() + interval + 2*quotaDelay,
-		conn: newNodeClient(d.w, d.nodes[d.admin.randomNode()], "probe")}
+	q := &quotaRound{quotaChanges: c, user: fmt.Sprintf("limited-%d", n),
+		until: c.w.Now() + interval + 2*quotaDelay,
+		conn:  newNodeClient(c.w, c.nodes[c.admin.randomNode()], "probe")}
 	q.conn.from.Principal = "User:" + q.user
 	q.probe(0)
-	d.admin.client.send(d.admin.randomNode(), q.change(false), false, func(kmsg.Response, error) {
-		d.w.After(d.w.RandomDuration(interval/2, interval), func() { q.remove(func() { d.changeQuotas(n + 1) }) })
+	c.admin.client.send(c.admin.randomNode(), q.change(false), false, func(kmsg.Response, error) {
+		c.w.After(c.w.RandomDuration(interval/2, interval), func() { q.remove(func() { c.changeQuotas(n + 1) }) })
 	})
 }
 
@@ -119,7 +137,8 @@ func (q *quotaRound) probe(earliest time.Duration) {
 		{Topic: "missing", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: make([]byte, probeBytes)}}}}}
 	sent := q.w.Now()
 	q.conn.send(req, false, func(resp kmsg.Response, err error) {
-		if err != nil {
+		if err != nil || q.hasEnded {
+			q.conn.close()
 			return
 		}
 		throttle := time.Duration(resp.(*kmsg.ProduceResponse).ThrottleMillis) * time.Millisecond

@@ -60,8 +60,9 @@ type Node struct {
 
 // process is one run of the node's program.
 type process struct {
-	probeResults []any            // bodies, see Node.probe
-	credentials  []env.Credential // with which logins would be checked
+	probeResults     []any            // bodies, see Node.probe
+	credentials      []env.Credential // with which logins would be checked
+	connectionLimits env.LimitConnections
 
 	node          *Node
 	clockBase     clockBase
@@ -121,6 +122,14 @@ func (n *Node) Uptime() time.Duration {
 		return 0
 	}
 	return n.w.now - n.process.readyAt
+}
+
+// ConnectionLimits returns the limits that the process would apply to new connections. The simulator applies none.
+func (n *Node) ConnectionLimits() env.LimitConnections {
+	if n.process == nil {
+		return env.LimitConnections{}
+	}
+	return n.process.connectionLimits
 }
 
 // Dirs returns the directories with which the node was added.
@@ -318,6 +327,8 @@ func (p *process) execute(b *mailbox, e env.Effect) {
 		}
 	case env.SetCredentials:
 		p.setCredentials(e)
+	case env.LimitConnections:
+		p.connectionLimits = e
 	case env.ProbeResult:
 		p.probeResults = append(p.probeResults, e.Body)
 	case env.Ready:
