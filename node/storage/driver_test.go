@@ -401,7 +401,7 @@ func (d *driver) checkOpened(report storage.Report) error {
 	if err := m.acceptRestart(found, l.Start(), l.End()); err != nil {
 		return err
 	}
-	if got, want := l.Producers().Encode(nil), m.producers().Encode(nil); !m.producersLost && !bytes.Equal(got, want) {
+	if got, want := comparableEntries(l.Producers()), comparableEntries(m.producers()); !m.producersLost && !bytes.Equal(got, want) {
 		return fmt.Errorf("the producers are\n%x and not\n%x", got, want)
 	}
 	for _, b := range m.batchesBetween(l.Start(), l.End()) {
