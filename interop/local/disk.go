@@ -22,17 +22,28 @@ func (d *disk) create() error {
 	if err := errors.Join(err, os.Mkdir(d.dir, 0o755)); err != nil {
 		return err
 	}
-	if err := d.remount(); err != nil {
+	if err := d.mount(); err != nil {
 		return err
 	}
 	return os.Remove(filepath.Join(d.dir, "lost+found")) // Kafka refuses a foreign directory
 }
 
-// remount mounts the image anew. If it was shut down, its dirty pages are dropped; otherwise they are written.
-func (d *disk) remount() error {
+// powerOn mounts what has reached the image before the shutdown. It mounts a copy: a mount namespace that another
+// program has created in the meantime keeps the old file system alive, and mounting the same file would return it.
+func (d *disk) powerOn() error {
 	if err := d.unmount(); err != nil {
 		return err
 	}
+	if err := run(context.Background(), "cp", d.image, d.image+".new"); err != nil { // it keeps the holes
+		return err
+	}
+	if err := os.Rename(d.image+".new", d.image); err != nil {
+		return err
+	}
+	return d.mount()
+}
+
+func (d *disk) mount() error {
 	err := run(context.Background(), "mount", "-t", "ext4", "-o", "loop,noinit_itable", d.image, d.dir)
 	d.isMounted = err == nil
 	return err

@@ -77,7 +77,7 @@ func (c *Cluster) Heal(_ context.Context, kind string, id int32) error {
 	case kind == Pause:
 		_ = n.Signal(syscall.SIGCONT) // Err reports a process that has exited
 	case n.isKilled && kind == PowerCut:
-		if err := n.disk.remount(); err != nil {
+		if err := n.disk.powerOn(); err != nil {
 			return err
 		}
 		return c.start(n)

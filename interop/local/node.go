@@ -92,7 +92,7 @@ func (n *Node) prepareStorage(ctx context.Context) (err error) {
 		err = n.kafka.format(ctx, n.Config)
 	}
 	if err == nil && n.disk != nil {
-		err = n.disk.remount() // makes all of this durable
+		err = run(ctx, "sync", "-f", n.Data)
 	}
 	if err != nil {
 		return fmt.Errorf("storage of node %d: %w", n.ID, err)
