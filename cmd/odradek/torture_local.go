@@ -116,14 +116,15 @@ func (l *nodeLogs) add(node int, line string) {
 	l.lines = append(l.lines, report.LogLine{At: time.Now().UnixNano(), Node: int32(node), Text: line})
 }
 
-// since returns the lines from start on, with times that count from there. The nodes must have exited.
-func (l *nodeLogs) since(start time.Time) (lines []report.LogLine) {
+// during returns the lines of a time that begins at start, with times that count from there. The nodes must have
+// exited.
+func (l *nodeLogs) during(start time.Time, length time.Duration) (lines []report.LogLine) {
 	if l == nil {
 		return nil
 	}
 	for _, line := range l.lines {
 		line.At -= start.UnixNano()
-		if line.At >= 0 {
+		if line.At >= 0 && line.At <= int64(length) {
 			lines = append(lines, line)
 		}
 	}

@@ -34,7 +34,7 @@ type faultResult struct {
 func (c *tortureCmd) writeFiles(r *torture.Result, incomplete error, started time.Time) error {
 	command := c.repeatCommand(os.Args[1:])
 	page := r.Page()
-	page.Command, page.Logs = command, c.logs.since(r.Started)
+	page.Command, page.Logs = command, c.logs.during(r.Started, r.End)
 	page.MarkHistory()
 	run := runResult{Outcome: "ok", CPUSeconds: cpuTime().Seconds(), Torture: newTortureDetails(r)}
 	if c.Seed != nil {

@@ -40,7 +40,7 @@ type Session struct {
 	created   []string // the topics that may exist because of this run
 	notes     []string
 
-	partitions []report.PartitionState // belongs to watchPartitions until the clients have stopped
+	leaders leaderWatch // belongs to a client until the clients have stopped
 
 	faults    []Fault
 	from, to  int64             // the time of Follow; 0 without it
@@ -65,35 +65,9 @@ func Start(ctx context.Context, c Config) (_ *Session, err error) {
 		w.interval = max(time.Duration(len(s.workloads))*time.Second/time.Duration(s.config.Rate), time.Microsecond)
 		w.kind.start(w)
 	}
-	s.spawn(s.watchPartitions)
+	s.leaders = leaderWatch{clients: &s.clients, topics: s.topics(), last: map[checker.TP]report.PartitionState{}}
+	s.spawn(s.leaders.run)
 	return s, nil
-}
-
-const watchInterval = 500 * time.Millisecond
-
-// watchPartitions notes the changes of leaders and ISRs for the report page.
-func (s *Session) watchPartitions(cl *kgo.Client) {
-	last := map[checker.TP]report.PartitionState{}
-	for isRunning := true; isRunning; isRunning = sleep(s.running, watchInterval) {
-		metadata, err := s.describe(s.running, cl, s.topics()...)
-		if err != nil {
-			continue
-		}
-		for _, t := range metadata.Topics {
-			for _, p := range t.Partitions {
-				tp := checker.TP{Topic: *t.Topic, Partition: p.Partition}
-				old, isKnown := last[tp]
-				isSame := p.Leader == old.Leader && p.LeaderEpoch == old.Epoch && slices.Equal(p.ISR, old.ISR)
-				if isKnown && (isSame || p.LeaderEpoch < old.Epoch) {
-					continue
-				}
-				last[tp] = report.PartitionState{
-					At: s.history.now(), TP: tp, Leader: p.Leader, Epoch: p.LeaderEpoch, ISR: p.ISR,
-				}
-				s.partitions = append(s.partitions, last[tp])
-			}
-		}
-	}
 }
 
 // Recorder returns the recorder of the history, to which other clients of the topics must add their operations.

@@ -125,7 +125,9 @@ func (s *Session) healNode(nemesis Nemesis, f *Fault, id int32) error {
 		return fmt.Errorf("node %d may still have the fault %s: %w", id, f.Verb, err)
 	}
 	f.affected = slices.DeleteFunc(f.affected, func(other int32) bool { return other == id })
-	s.history.mark(int64(f.To), checker.Heal, step.String())
+	if !s.hasFault() {
+		s.history.mark(int64(f.To), checker.Heal, step.String())
+	}
 	return nil
 }
 

@@ -43,6 +43,7 @@ func (s *Session) Finish(ctx context.Context) *Result {
 	}
 	s.measureUnavailability(end)
 	if isHealed && ctx.Err() == nil {
+		s.leaders.poll(ctx, s.admin)
 		s.readEverything(ctx)
 		s.checkActivity()
 	}
@@ -138,7 +139,7 @@ func (s *Session) check() *Result {
 	// The text is valid: brokers accept no topic with a space or a comma in its name.
 	options, _ := checker.ParseOptions(text, checker.Options{KeepPerName: 3, WindowSeconds: 120})
 	r := &Result{History: s.history.sorted(), Brokers: s.brokers, Faults: s.faults, Notes: s.notes}
-	r.Started, r.End, r.Partitions = s.history.Started, time.Duration(s.history.now()), s.partitions
+	r.Started, r.End, r.Partitions = s.history.Started, time.Duration(s.history.now()), s.leaders.changes
 	r.Result = checker.CheckWithPorcupine(r.History, options)
 	for _, a := range s.anomalies {
 		r.Add(a)
