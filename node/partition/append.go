@@ -64,11 +64,9 @@ func (p *Partition) CheckAppend(acks int16) error {
 
 // isUnderMinISR reports whether the committed ISR is smaller than min.insync.replicas.
 func (p *Partition) isUnderMinISR() bool {
-	n := len(p.state.ISR)
-	if mutant.On("A32") && p.leading.pending != nil && p.leading.pending.joining >= 0 { // KAFKA-15583: a pending member counts
-		n++
-	}
-	return n < p.state.MinISR
+	missing, c := p.state.MinISR-len(p.state.ISR), p.leading.pending
+	// A32 (KAFKA-15583): a pending member counts.
+	return missing > 0 && !(mutant.On("A32") && missing == 1 && c != nil && c.joining >= 0)
 }
 
 // minISRError returns the error for a producer with acks=all whose records are committed by fewer

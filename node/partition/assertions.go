@@ -15,19 +15,20 @@ func (p *Partition) assertCommittable(offset int64) {
 			p.owner.Name(), offset, s.Leader, s.ISR, s.MinISR, p.log.AckLimit(), p.lostStorage)
 	}
 	for _, id := range s.ISR {
-		if id != p.nodeID && !p.leading.hasReached(id, offset) {
-			assert.Failf("%s: offset %d is committed, but replica %d of the ISR has not reached it", p.owner.Name(), offset, id)
+		if id != p.nodeID {
+			p.assertReached(id, offset)
 		}
 	}
 	if c := p.leading.pending; c != nil && c.joining >= 0 && slices.Contains(s.Replicas, c.joining) {
-		p.assertMayJoin(c.joining, offset)
+		p.assertReached(c.joining, offset)
 	}
 }
 
-// assertMayJoin checks that a replica that joins the ISR has the committed records.
-func (p *Partition) assertMayJoin(id int32, committed int64) {
+// assertReached checks that a follower that is in the ISR, or joins it, has the committed records.
+func (p *Partition) assertReached(id int32, committed int64) {
 	if !p.leading.hasReached(id, committed) {
-		assert.Failf("%s: replica %d joins the ISR without the records below %d", p.owner.Name(), id, committed)
+		assert.Failf("%s: replica %d is in the ISR or joins it, but lacks the committed records below %d",
+			p.owner.Name(), id, committed)
 	}
 }
 
@@ -44,7 +45,7 @@ func (p *Partition) assertProposal(isr []int32) {
 	}
 	for _, id := range isr {
 		if !slices.Contains(p.state.ISR, id) {
-			p.assertMayJoin(id, max(p.highWatermark, p.leading.epochStart))
+			p.assertReached(id, max(p.highWatermark, p.leading.epochStart))
 		}
 	}
 }

@@ -7,6 +7,14 @@ import (
 	"odradek/node/storage"
 )
 
+// SilentOwner is the owner of a replica in tests that need neither a controller nor a leader.
+type SilentOwner struct{}
+
+func (SilentOwner) Name() string                  { return "partition" }
+func (SilentOwner) AlterPartition(Proposal)       {}
+func (SilentOwner) FetchReady()                   {}
+func (SilentOwner) LeaderLacksRecords(_, _ int32) {}
+
 func TestAnUnsafeStepOfALeaderFailsAnAssertion(t *testing.T) {
 	for name, do := range map[string]func(p *Partition){
 		"not durable here":  func(p *Partition) { p.leading.followers[0].durableEnd = 1; p.assertCommittable(1) },
@@ -22,6 +30,8 @@ func TestAnUnsafeStepOfALeaderFailsAnAssertion(t *testing.T) {
 	} {
 		p := New(1)
 		p.state = State{Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2}, MinISR: 2}
+		p.state.BrokerStatus = func(int32) (int64, bool) { return 1, true }
+		p.SetOwner(SilentOwner{}, 0)
 		p.leading.followers = []*follower{{id: 2}, {id: 3, durableEnd: -1}}
 		p.log = storage.NewIdleLog(storage.IdleLog{}, &storage.Config{})
 		p.assertCommittable(0)

@@ -48,7 +48,7 @@ func (n *node) start(epoch int64) {
 	n.out, n.tasks, n.pending, n.failed = env.NewOutbox(0), env.Tasks{}, nil, map[env.OpID]bool{}
 	n.p = partition.New(n.id)
 	n.p.SetOwner(n, maxLag)
-	o := storage.Options{Dir: "d/t-0", Config: &n.config, Owner: n.p, Tasks: &n.tasks, Rand: n.rng}
+	o := storage.Options{Dir: "d/t-0", Config: &n.config, Owner: logOwner{n.p}, Tasks: &n.tasks, Rand: n.rng}
 	n.tasks.Start(n.c.now, n.out, func(t *env.Task) error {
 		l, report, err := storage.Open(t, o)
 		if err != nil {

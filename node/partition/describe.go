@@ -19,12 +19,9 @@ type ReplicaStatus struct {
 	Eligible bool          // its broker is active, and was not restarted since its last fetch
 }
 
-// DescribeReplicas returns the status of all replicas, in the order of the metadata. It returns nil
-// if this replica does not lead.
+// DescribeReplicas returns the status of all replicas, in the order of the metadata. This replica
+// must lead, and have a log.
 func (p *Partition) DescribeReplicas(now env.Time) []ReplicaStatus {
-	if !p.Leads() || p.log == nil {
-		return nil
-	}
 	var all []ReplicaStatus
 	for _, id := range p.state.Replicas {
 		s := ReplicaStatus{ID: id, InISR: slices.Contains(p.state.ISR, id), Joining: p.leading.pending.isJoining(id)}

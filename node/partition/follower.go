@@ -116,17 +116,16 @@ func (f *followerState) reset(old, s *State) {
 // After an error the owner should log it and pause. The error is ErrStaleResponse, that of the
 // leader, or says which batch is invalid; the batches before that one are appended.
 func (p *Partition) HandleResponse(now env.Time, f Fetch, r Response, out *env.Outbox) error {
-	if p.isStale(&f) {
-		if mutant.On("A6") && !p.Leads() && p.log != nil { // A6: the high watermark of an older epoch is used
-			p.setLeaderHighWatermark(r.HighWatermark)
-		}
+	isStale := p.isStale(&f)
+	// A6: the high watermark of an older epoch is used. A15 (KAFKA-14704): it is used before the truncation.
+	if (mutant.On("A6") && isStale && !p.Leads() && p.log != nil) || (mutant.On("A15") && !isStale) {
+		p.setLeaderHighWatermark(r.HighWatermark)
+	}
+	if isStale {
 		return ErrStaleResponse
 	}
 	p.following.notifyWhenReady = true
 	defer p.notifyFetchReady()
-	if mutant.On("A15") { // KAFKA-14704: the high watermark first
-		p.setLeaderHighWatermark(r.HighWatermark)
-	}
 	switch {
 	case r.Err == kerr.OffsetOutOfRange:
 		return p.handleOutOfRange(now, &r, out)
@@ -188,10 +187,8 @@ func (p *Partition) isBehindLeaderStart() bool {
 // isStale reports whether a fetch was made for another leader epoch, or before the log was
 // truncated.
 func (p *Partition) isStale(f *Fetch) bool {
-	if mutant.On("A25") { // NATS 7209: a delayed response of an old leader is used
-		return !p.canFetch()
-	}
-	return f.generation != p.following.generation || !p.canFetch()
+	// A25 (NATS 7209): a delayed response of an old leader is used.
+	return (f.generation != p.following.generation && !mutant.On("A25")) || !p.canFetch()
 }
 
 // overlapsLeaderStart reports whether the leader has deleted all records that this log has, and its
@@ -232,10 +229,9 @@ func (p *Partition) appendBatch(now env.Time, f *Fetch, b record.Batch, out *env
 	if e := b.PartitionLeaderEpoch(); e > f.LeaderEpoch || e < p.log.Epochs().EpochAt(p.log.End()-1) {
 		return fmt.Errorf("%w: %d", errInvalidEpoch, e)
 	}
-	if mutant.On("D4") { // D4: a follower without producer state expects sequence number 0
-		if b.HasProducerID() && b.BaseSequence() > 0 && p.log.Producers().Len() == 0 {
-			return kerr.OutOfOrderSequenceNumber
-		}
+	// D4: a follower without producer state expects sequence number 0.
+	if mutant.On("D4") && b.HasProducerID() && b.BaseSequence() > 0 && p.log.Producers().Len() == 0 {
+		return kerr.OutOfOrderSequenceNumber
 	}
 	return p.log.AppendFollower(now, b, out)
 }
@@ -261,11 +257,11 @@ func (p *Partition) followHighWatermark() {
 func (p *Partition) truncateToDivergence(now env.Time, r *Response, out *env.Outbox) error {
 	l := p.log
 	to := min(r.End, l.End())
-	if epoch, end := l.Epochs().EndOffset(r.Epoch, l.End()); end >= 0 && !mutant.On("A2") {
+	epoch, end := l.Epochs().EndOffset(r.Epoch, l.End())
+	if end >= 0 && !mutant.On("A2") {
 		to = min(to, end)
-	} else if epoch != r.Epoch {
-		p.following.omitsLastEpoch = mutant.On("A2") // KIP-279: the next fetch does not compare epochs
 	}
+	p.following.omitsLastEpoch = mutant.On("A2") && epoch != r.Epoch // KIP-279: the next fetch does not compare epochs
 	if to < 0 {
 		return fmt.Errorf("leader %d names a negative offset %d as the end of epoch %d: %w", p.state.Leader, r.End, r.Epoch, kerr.InvalidRequest)
 	}

@@ -37,11 +37,9 @@ func (l *leaderState) clearDecided(old, s *State) {
 
 // isEligible reports whether the broker of a follower may be in the ISR (KIP-841, KIP-903).
 func (p *Partition) isEligible(f *follower) bool {
-	epoch, active := p.state.brokerStatus(f.id)
-	if mutant.On("A11") { // KAFKA-13916: a fenced broker is admitted
-		active = true
-	}
-	return active && (epoch == f.brokerEpoch || mutant.On("A10"))
+	epoch, active := p.state.BrokerStatus(f.id)
+	// A11 (KAFKA-13916): a fenced broker is admitted.
+	return (active || mutant.On("A11")) && (epoch == f.brokerEpoch || mutant.On("A10"))
 }
 
 // expandISR proposes to add a follower to the ISR if it has reached the high watermark and the
@@ -71,27 +69,31 @@ func (p *Partition) shrinkISR(now env.Time) {
 
 // proposeISR proposes an ISR. joining is the replica that it adds, or -1.
 func (p *Partition) proposeISR(isr []int32, joining int32) {
-	p.assertProposal(isr)
 	c := &isrChange{joining: joining, proposal: Proposal{LeaderEpoch: p.state.LeaderEpoch, PartitionEpoch: p.state.PartitionEpoch, ISR: p.members(isr)}}
+	p.assertProposal(c.proposal.IDs())
 	p.leading.pending = c
 	p.sendProposal(c)
 }
 
-// members returns the replicas with the broker epochs of their last fetches, or those of the
-// metadata.
+// members returns the replicas with their broker epochs.
 func (p *Partition) members(isr []int32) []Member {
 	all := make([]Member, len(isr))
 	for i, id := range isr {
-		all[i].ID = id
-		all[i].Epoch, _ = p.state.brokerStatus(id)
-		if f := p.leading.follower(id); f != nil && f.brokerEpoch >= 0 {
-			all[i].Epoch = f.brokerEpoch
-		}
-		if mutant.On("A10") { // KAFKA-14617: AlterPartition without broker epochs
-			all[i].Epoch = -1
+		all[i] = Member{ID: id, Epoch: -1}
+		if !mutant.On("A10") { // KAFKA-14617: AlterPartition without broker epochs
+			all[i].Epoch = p.brokerEpoch(id)
 		}
 	}
 	return all
+}
+
+// brokerEpoch returns the broker epoch of a replica's last fetch, or that of the metadata.
+func (p *Partition) brokerEpoch(id int32) int64 {
+	if f := p.leading.follower(id); f != nil && f.brokerEpoch >= 0 {
+		return f.brokerEpoch
+	}
+	epoch, _ := p.state.BrokerStatus(id)
+	return epoch
 }
 
 // sendProposal sends a change to the controller, unless an attempt is in flight.
@@ -119,9 +121,7 @@ func (p *Partition) HandleProposalResponse(now env.Time, a Proposal, err error) 
 	switch {
 	case err == nil, err == kerr.NewLeaderElected: // accepted; NEW_LEADER_ELECTED: and this replica does not lead any more
 		p.applyResponseEarly(c)
-	case mutant.On("A30"): // KIP-497: a missing response counts as a refusal
-		p.leading.pending = nil
-	case !isRefusal(err):
+	case !isRefusal(err) && !mutant.On("A30"): // KIP-497: a missing response counts as a refusal
 		c.inFlight, c.uncertain = false, true
 	case c.uncertain:
 		c.inFlight, c.proposal.ISR = false, p.members(p.state.ISR)

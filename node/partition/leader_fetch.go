@@ -87,7 +87,7 @@ func (p *Partition) checkFollowerFetch(x *FollowerFetchRequest) (*follower, erro
 	if f == nil {
 		return nil, kerr.NotLeaderForPartition
 	}
-	epoch, _ := p.state.brokerStatus(x.Replica)
+	epoch, _ := p.state.BrokerStatus(x.Replica)
 	if x.BrokerEpoch >= 0 && x.BrokerEpoch < epoch && !mutant.On("A33") { // KAFKA-15221: sent before the broker restarted
 		return nil, kerr.NotLeaderForPartition
 	}

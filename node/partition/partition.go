@@ -40,19 +40,10 @@ type Partition struct {
 	following            followerState
 }
 
-// New returns a replica without a log; Attach gives it one. SetOwner is needed only if there are
-// other replicas.
+// New returns a replica without an owner and a log; SetOwner and Attach give it these.
 func New(me int32) *Partition {
-	return &Partition{nodeID: me, refusedEpoch: -1, state: State{Leader: -1, LeaderEpoch: -1, PartitionEpoch: -1}, owner: noOwner{}}
+	return &Partition{nodeID: me, refusedEpoch: -1, state: State{Leader: -1, LeaderEpoch: -1, PartitionEpoch: -1}}
 }
-
-// noOwner is the owner of a replica that is the only one.
-type noOwner struct{}
-
-func (noOwner) Name() string                  { return "partition" }
-func (noOwner) AlterPartition(Proposal)       {}
-func (noOwner) FetchReady()                   {}
-func (noOwner) LeaderLacksRecords(_, _ int32) {}
 
 // SetOwner sets the owner, and how long a follower may lag before it leaves the ISR.
 func (p *Partition) SetOwner(o Owner, maxLag time.Duration) { p.owner, p.maxLag = o, maxLag }
@@ -104,11 +95,8 @@ func (p *Partition) State() State { return p.state }
 func (p *Partition) HighWatermark() int64 { return p.highWatermark }
 
 // LastStable returns the offset below which a read_committed consumer may read (KIP-98). Without
-// transactions it is the high watermark.
+// transactions it is the high watermark. The replica must have a log.
 func (p *Partition) LastStable() int64 {
-	if p.log == nil {
-		return p.highWatermark
-	}
 	if mutant.On("E2") { // KAFKA-9807: the high watermark is read twice, and moves in between
 		first := min(p.lastReading, p.highWatermark)
 		if p.lastReading = p.highWatermark; p.log.LastStable(first) == first {
@@ -150,10 +138,8 @@ func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	if mutant.On("A22") && old.Leader == p.nodeID && s.Leader < 0 { // KAFKA-14296: it still leads during controlled shutdown
 		return
 	}
-	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch
-	if mutant.On("G7") { // KAFKA-13790: a new partition epoch counts as a new leader epoch
-		moved = moved || s.PartitionEpoch != old.PartitionEpoch
-	}
+	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch ||
+		(mutant.On("G7") && s.PartitionEpoch != old.PartitionEpoch) // KAFKA-13790: it counts as a new leader epoch
 	p.state = s
 	p.clearStorageLoss()
 	if moved {
@@ -192,12 +178,9 @@ func (p *Partition) CheckEpoch(epoch int32) error {
 	return kerr.UnknownLeaderEpoch
 }
 
-// LogAdvanced is called by the log when records were written or became durable, when its start has
-// moved, and when a truncation is done.
+// LogAdvanced is called, after Attach, when records were written or became durable, when the start of
+// the log has moved, and when a truncation is done.
 func (p *Partition) LogAdvanced(now env.Time, out *env.Outbox) {
-	if p.log == nil {
-		return // it is being opened
-	}
 	p.startFollowerLag(now)
 	p.startLeaderEpoch()
 	p.updateHighWatermark(now) // before the waiters are called: they may use the high watermark
@@ -211,12 +194,9 @@ func (p *Partition) LogAdvanced(now env.Time, out *env.Outbox) {
 	p.notifyFetchReady()
 }
 
-// LogFailed is called by the log when a write or sync failed. Waiters get an error, because their
+// LogFailed is called, after Attach, when a write or sync failed. Waiters get an error, because their
 // records are truncated or the log has stopped.
 func (p *Partition) LogFailed(_ env.Time, err error, _ *env.Outbox) {
-	if p.log == nil {
-		return // the caller of storage.Open gets the error
-	}
 	if p.log.StopError() != nil {
 		p.failure = err
 	}

@@ -12,7 +12,7 @@ type State struct {
 	UncleanEpoch   int32   // leader epoch of the last unclean election: committed records of earlier epochs may be lost
 
 	// BrokerStatus returns the epoch of a broker, and whether it is active: neither fenced nor
-	// shutting down. It uses the metadata replayed so far. nil: no broker is known.
+	// shutting down. It uses the metadata replayed so far.
 	BrokerStatus func(id int32) (epoch int64, active bool)
 	// HasNoDisk reports whether the replica of a broker is in a log directory that is offline or full. It uses the
 	// metadata replayed so far. nil: none is.
@@ -54,12 +54,4 @@ func (p Proposal) IDs() []int32 {
 		ids[i] = m.ID
 	}
 	return ids
-}
-
-// brokerStatus calls BrokerStatus if it is set.
-func (s *State) brokerStatus(id int32) (epoch int64, active bool) {
-	if s.BrokerStatus == nil {
-		return -1, false
-	}
-	return s.BrokerStatus(id)
 }

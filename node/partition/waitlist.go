@@ -47,7 +47,7 @@ func (p *Partition) AwaitLogStart(before int64, w Waiter) {
 func (p *Partition) LowWatermark() int64 {
 	low := p.log.Start()
 	for _, f := range p.leading.followers {
-		_, active := p.state.brokerStatus(f.id)
+		_, active := p.state.BrokerStatus(f.id)
 		isInELR := slices.Contains(p.state.ELR, f.id) && !mutant.On("J148") // J148: an offline one is not awaited
 		if active || slices.Contains(p.state.ISR, f.id) || isInELR {
 			low = min(low, f.logStart)

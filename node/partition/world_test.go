@@ -22,12 +22,28 @@ type world struct {
 
 func newWorld(seed uint64) *world {
 	w := &world{disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 0)), "d"), out: env.NewOutbox(0), failed: map[env.OpID]bool{}, p: partition.New(1)}
+	w.p.SetOwner(partition.SilentOwner{}, 0)
 	return w
+}
+
+// logOwner passes the events of a log on to its replica once the log is attached, as package replicas does.
+type logOwner struct{ *partition.Partition }
+
+func (o logOwner) LogAdvanced(now env.Time, out *env.Outbox) {
+	if o.Log() != nil {
+		o.Partition.LogAdvanced(now, out)
+	}
+}
+
+func (o logOwner) LogFailed(now env.Time, err error, out *env.Outbox) {
+	if o.Log() != nil {
+		o.Partition.LogFailed(now, err, out)
+	}
 }
 
 // open opens the log and attaches it to the replica.
 func (w *world) open(config *storage.Config) {
-	o := storage.Options{Dir: "d/t-0", Config: config, Owner: w.p, Tasks: &w.tasks}
+	o := storage.Options{Dir: "d/t-0", Config: config, Owner: logOwner{w.p}, Tasks: &w.tasks}
 	w.tasks.Start(env.Time{}, w.out, func(t *env.Task) error {
 		l, _, err := storage.Open(t, o)
 		if err != nil {

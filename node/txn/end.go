@@ -106,10 +106,8 @@ func (c *Coordinator) isRepeatedEnd(t *transaction, given coordinator.Producer) 
 	if t.state != stateCompleteCommit && t.state != stateCompleteAbort || t.clientVersion < epochPerTransaction {
 		return false
 	}
-	if mutant.On("E16") { // Redpanda 3616: a repeated commit is refused
-		return false
-	}
-	return c.hasReplaced(t, given) || given.ID == t.producer.ID && given.Epoch+1 == t.producer.Epoch
+	isPrevious := c.hasReplaced(t, given) || (given.ID == t.producer.ID && given.Epoch+1 == t.producer.Epoch)
+	return isPrevious && !mutant.On("E16") // Redpanda 3616: a repeated commit is refused
 }
 
 // hasReplaced reports whether the producer id has replaced that of a producer with exhausted epochs.

@@ -77,10 +77,9 @@ func (c *Coordinator) HandleMessageResult(now env.Time, r *coordinator.MessageRe
 		case nil, kerr.InvalidProducerEpoch, kerr.TransactionCoordinatorFenced:
 			c.markerWritten(m)
 		default:
-			if mutant.On("E12") { // KAFKA-9749: the marker is not sent again
-				return
+			if !mutant.On("E12") { // KAFKA-9749: the marker is not sent again
+				c.timers.Set(markerTimer(m), now.Mono+cmp.Or(c.config.Knobs.MarkerRetry, markerRetryPause))
 			}
-			c.timers.Set(markerTimer(m), now.Mono+cmp.Or(c.config.Knobs.MarkerRetry, markerRetryPause))
 		}
 	})
 }

@@ -26,9 +26,9 @@ func (t *transaction) record(version int16) coordinator.Record {
 	v.Version, v.State, v.TimeoutMillis = version, t.state, t.timeout
 	v.ProducerID, v.ProducerEpoch = t.producer.ID, t.producer.Epoch
 	v.LastUpdateTimestamp, v.StartTimestamp = t.updated, t.started
-	v.PreviousProducerID, v.NextProducerID, v.ClientTransactionVersion = t.previousID, t.nextID, t.clientVersion
-	if mutant.On("E22") { // KAFKA-20310: the next producer id is not stored
-		v.NextProducerID = noProducerID
+	v.PreviousProducerID, v.ClientTransactionVersion = t.previousID, t.clientVersion
+	if !mutant.On("E22") { // KAFKA-20310: the next producer id is not stored
+		v.NextProducerID = t.nextID
 	}
 	if t.state != stateEmpty {
 		v.Topics = []kmsg.TxnMetadataValueTopic{}
