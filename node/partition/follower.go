@@ -195,8 +195,9 @@ func (p *Partition) isStale(f *Fetch) bool {
 // first batch begins before the end of this log. Such a batch cannot be appended: the log has to
 // begin again at the leader's start.
 func (p *Partition) overlapsLeaderStart(r *Response) bool {
-	l := p.log
-	return len(r.Records) >= record.HeaderSize && l.End() > l.Start() && r.LogStart >= l.End() && record.Batch(r.Records).BaseOffset() < l.End()
+	l, b := p.log, record.Batch(r.Records)
+	overlaps := len(b) >= record.HeaderSize && r.LogStart >= l.End() && b.BaseOffset() < l.End()
+	return overlaps && (l.End() > l.Start() || (l.HasSegments() && !b.IsGap()))
 }
 
 // appendBatches appends the batches of a response. The last one may be incomplete and is then

@@ -187,6 +187,21 @@ func TestAFollowerBelowTheLeadersStartBeginsThere(t *testing.T) {
 }
 
 // Seed 3012 of T1: the records were deleted, and there was no space for the new first segment.
+func TestAFollowerThatHasDeletedAllRecordsTakesABatchAcrossItsEnd(t *testing.T) {
+	f := newFollower(t)
+	f.receive(2, batch(t, 0, 4))
+	overlapping := partition.Response{HighWatermark: 3, LogStart: 2, Records: batch(t, 1, 5)}
+	for _, r := range []partition.Response{{HighWatermark: 2, LogStart: 2}, overlapping, overlapping} {
+		if err := f.p.HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+			t.Fatal(err)
+		}
+		f.runDisk()
+	}
+	if l := f.p.Log(); l.Start() != 2 || l.End() != 3 {
+		t.Errorf("the log has the offsets from %d to %d", l.Start(), l.End())
+	}
+}
+
 func TestAHighWatermarkStaysWithinALogThatAFullDiskTook(t *testing.T) {
 	for steps, going := 0, true; going; steps++ {
 		f := newFollower(t)

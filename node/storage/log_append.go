@@ -42,6 +42,10 @@ func (l *Log) AppendFollower(now env.Time, b record.Batch, out *env.Outbox) erro
 	return nil
 }
 
+// HasSegments reports whether the log has segments, even if all their records are deleted. Only a log without any
+// accepts a batch of its leader that begins before its end.
+func (l *Log) HasSegments() bool { return len(l.segments) > 0 }
+
 // batchMark returns the largest timestamp of a batch with the offset delta of its last record, as
 // Kafka's followers do.
 func batchMark(b record.Batch) record.TimestampOffset {
