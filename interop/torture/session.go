@@ -1,6 +1,7 @@
 package torture
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,7 @@ func Run(ctx context.Context, c Config, f Faults) (_ *Result, err error) {
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
 	if err := s.AwaitRecovery(ctx); err != nil {
-		return nil, fmt.Errorf("the cluster does not work even without faults: %w", err)
+		return nil, cmp.Or(context.Cause(ctx), fmt.Errorf("the cluster does not work even without faults: %w", err))
 	}
 	err = s.Follow(ctx, f)
 	return s.Finish(ctx), errors.Join(err, context.Cause(ctx))
