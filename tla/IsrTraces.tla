@@ -105,7 +105,7 @@ TraceInit ==
     /\ applied = [r \in Replicas |-> IF r \in first.up THEN 1 ELSE 0]
     /\ pending = [r \in Replicas |-> Nil]
     /\ metalog = <<m>>
-    /\ m.leaderEpoch = 0 /\ m.leader # Nil /\ m.leader \in m.isr /\ m.elr = {}
+    /\ m.leaderEpoch = 0 /\ m.leader # Nil /\ m.leader \in m.isr /\ m.elr \subseteq Limit(m.isr, Replicas \ m.isr)
     /\ asked = {}
     /\ led = [e \in LeaderEpochs |-> IF e = 0 THEN [log |-> <<>>, hw |-> 0, start |-> 0] ELSE Nil]
     /\ acks = FirstAcks(m.leader)

@@ -166,7 +166,7 @@ func (m *clusterModel) isReplicaOnline(key PartitionKey, id int32) bool {
 func (m *clusterModel) placeNewReplicas(t *Topic, p *Partition) {
 	key := PartitionKey{t.ID, p.Index}
 	if m.completeReplicas[key] == nil {
-		m.completeReplicas[key] = toSet(p.ISR)
+		m.completeReplicas[key] = toSet(slices.Concat(p.ISR, p.ELR))
 	}
 	for _, id := range p.Replicas {
 		at := replicaID{key, id}

@@ -2,6 +2,7 @@ package meta
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -77,11 +78,15 @@ func isReservedDir(dir env.UUID) bool {
 
 // newPartitionRecord returns the record of a new partition. ok is false if none of the
 // replicas' brokers is active.
-func (c *Controller) newPartitionRecord(t *Topic, index int32, replicas []int32) (r *PartitionRecord, ok bool) {
+//
+// If the ISR is too small to commit records, the other replicas are in the ELR, as if they had
+// just left the ISR. Kafka begins with an empty ELR; there, the loss of the ISR's storage leaves
+// the partition offline, although no replica lacks a committed record.
+func (d *draft) newPartitionRecord(t *Topic, index int32, replicas []int32) (r *PartitionRecord, ok bool) {
 	var isr []int32
 	dirs := make([]env.UUID, len(replicas))
 	for i, id := range replicas {
-		b := c.image.Broker(id)
+		b := d.broker(id)
 		dirs[i] = b.defaultDir()
 		if b.Active() {
 			isr = append(isr, id)
@@ -90,10 +95,15 @@ func (c *Controller) newPartitionRecord(t *Topic, index int32, replicas []int32)
 	if len(isr) == 0 {
 		return nil, false
 	}
-	isr = c.draft().withoutFullReplicas(t, &partitionState{replicas: replicas, dirs: dirs}, isr)
-	return &PartitionRecord{
+	isr = d.withoutFullReplicas(t, &partitionState{replicas: replicas, dirs: dirs}, isr)
+	r = &PartitionRecord{
 		PartitionID: index, TopicID: t.ID, Replicas: replicas, ISR: isr, Leader: isr[0], Directories: dirs,
-	}, true
+	}
+	if d.c.elrEnabled() && len(isr) < d.minISR(t, replicas) {
+		r.ELR = difference(replicas, isr)
+		slices.Sort(r.ELR)
+	}
+	return r, true
 }
 
 // defaultDir returns the directory in which the broker puts a new replica. If it has several,

@@ -21,6 +21,7 @@ type draft struct {
 	brokers    map[int32]*Broker           // changed registrations; nil: unregistered
 	partitions map[PartitionKey]*Partition // changed partitions
 	settings   map[electionConfigs]config.Topic
+	newConfigs ConfigSet // of the topic that the decision creates
 }
 
 // draft starts a decision.
@@ -88,6 +89,9 @@ type electionConfigs struct {
 // topicSettings returns the settings of a topic; only those of electionConfigs are valid.
 func (d *draft) topicSettings(name string) config.Topic {
 	set := d.c.image.Configs(ResourceTopic, name)
+	if d.c.image.Topic(name) == nil {
+		set = d.newConfigs
+	}
 	var r electionConfigs
 	r.minISR, _ = set.Get(minInsyncReplicas)
 	r.unclean, _ = set.Get(uncleanElectionConfig)

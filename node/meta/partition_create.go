@@ -85,8 +85,9 @@ func (c *Controller) addPartitions(req *kmsg.CreatePartitionsRequestTopic) ([]Re
 		return nil, err
 	}
 	var records []Record
+	d := c.draft()
 	for i, replicas := range lists {
-		p, ok := c.newPartitionRecord(t, int32(first+i), replicas)
+		p, ok := d.newPartitionRecord(t, int32(first+i), replicas)
 		if !ok {
 			return nil, noActiveReplica(req.Assignment != nil, first+i)
 		}

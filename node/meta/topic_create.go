@@ -90,8 +90,10 @@ func (c *Controller) createTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate b
 	if _, isSet := configs[minInsyncReplicas]; isSet && c.elrEnabled() {
 		records = append(records, &ClearELRRecord{TopicName: t.Topic}) // as Kafka; there is no ELR to restore
 	}
+	d := c.draft()
+	d.newConfigs = c.configsAfter(records)(resource{ResourceTopic, t.Topic})
 	for i, replicas := range assignment {
-		p, ok := c.newPartitionRecord(&Topic{Name: t.Topic, ID: id}, int32(i), replicas)
+		p, ok := d.newPartitionRecord(&Topic{Name: t.Topic, ID: id}, int32(i), replicas)
 		if !ok {
 			return nil, failedTopic(t.Topic, noActiveReplica(len(t.ReplicaAssignment) > 0, i))
 		}
