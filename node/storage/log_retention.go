@@ -72,10 +72,20 @@ func (l *Log) removeOldSegments(t *env.Task) error {
 	return nil
 }
 
+// deletionAwaitsCheckpoint reports whether the oldest segment ends at or before the log's start, but past the
+// recovery point.
+func (l *Log) deletionAwaitsCheckpoint() bool {
+	return len(l.segments) > 1 && l.segments[1].base <= l.start && l.segments[1].base > l.recoveryPoint.offset
+}
+
 // Retain deletes the oldest segments if they are too old (retention.ms, by their largest
 // timestamp) or the log is too large (retention.bytes). It never deletes records at or above the
-// high watermark, nor, by age, segments without a timestamp.
+// high watermark, nor, by age, segments without a timestamp. It also repeats the checkpoint after a roll, if
+// that has failed and keeps a segment from being deleted.
 func (l *Log) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
+	if l.deletionAwaitsCheckpoint() && !l.isBusy() {
+		l.opts.Tasks.Start(now, out, l.Checkpoint, nil)
+	}
 	c := l.opts.Config
 	if l.retaining || l.stopErr != nil || l.truncations > 0 || l.active() == nil || c.RetentionMs < 0 && c.RetentionBytes < 0 {
 		return

@@ -1,6 +1,7 @@
 package storage_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -173,4 +174,31 @@ func TestTheLargestTimestampIsFoundWhileRecordsAreDeleted(t *testing.T) {
 			t.Errorf("seed %d: for a time no record had the largest timestamp", seed)
 		}
 	}
+}
+
+// From a variant of seed 267: the disk was full during the checkpoint after a roll, and no record followed.
+func TestDeletedSegmentsAreRemovedAfterAFailedCheckpoint(t *testing.T) {
+	err := eachFailure(func(number int, full bool) (bool, error) {
+		if !full {
+			return false, nil
+		}
+		d := newPlainDriver(t, 6)
+		d.config.SegmentBytes, d.config.SegmentMs = 1<<30, 1<<40
+		d.fill(t, 10)
+		d.config.RetentionMs = 1000
+		d.now.Wall += 100_000
+		d.log.AdvanceStart(d.now, 1, d.out, ignoreError)
+		d.runUntilIdle()
+		wasReached := d.failOperation(number, full)
+		d.log.Retain(d.now, d.log.End(), d.out)
+		d.runUntilIdle()
+		reached := wasReached()
+		d.log.Retain(d.now, d.log.End(), d.out)
+		d.runUntilIdle()
+		if d.log.StopError() == nil && slices.Contains(d.files(), "00000000000000000000.log") {
+			return reached, errors.New("the expired segment is kept")
+		}
+		return reached, nil
+	})
+	must(t, err)
 }
