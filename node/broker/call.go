@@ -30,6 +30,7 @@ type call struct {
 	endWait      func()       // ends a long wait because another request is behind this one; nil: there is no such wait
 
 	memory, description claim // see shares
+	heldBytes           int   // its part of conn.runningBytes
 
 	received, started time.Duration // see requestMetrics
 }

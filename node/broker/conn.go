@@ -39,7 +39,8 @@ type conn struct {
 	saslResponses queue[[]byte]        // one for each nil in waiting
 	arrivals      queue[time.Duration] // one for each frame in waiting
 	waitingBytes  int
-	heldBytes     int // waitingBytes as the host knows it
+	runningBytes  int // of a call that counts as memory of the connection; see shares
+	heldBytes     int // waitingBytes and runningBytes, as the host knows them
 	calls         queue[*call]
 	running       int   // calls that are not finished
 	runningKey    int16 // API of the calls that were started last
@@ -154,8 +155,9 @@ func (s *shard) hasTooManyUnsent(c *conn) bool {
 
 // limitReading stops reading from a connection that exceeds its limits, and resumes it later.
 func (s *shard) limitReading(c *conn) {
-	if c.heldBytes != c.waitingBytes && !c.closed {
-		c.heldBytes = c.waitingBytes
+	held := c.waitingBytes + c.runningBytes
+	if c.heldBytes != held && !c.closed {
+		c.heldBytes = held
 		s.Out.Emit(env.Holding{Conn: c.id, Bytes: c.heldBytes})
 	}
 	pause := c.waitingBytes > cmp.Or(s.Out.Knobs.ConnWaitingBytes, maxWaitingBytes) || s.hasTooManyUnsent(c) ||

@@ -14,7 +14,9 @@ import (
 //	descriptions: number of requests for which other shards collect a response of unknown size
 //
 // A client may use as much as is left for all others. Beyond that its requests wait, in the order of their arrival,
-// and count as the memory of their connections (env.Holding).
+// and count as the memory of their connections (env.Holding). So does a JoinGroup or SyncGroup that has started, unless
+// memory is hardly used: it waits for requests of other members, which its share could keep from starting. It then
+// goes on after its client has disconnected.
 const (
 	minRunningBytes = 64 << 20 // least limit of a shard for memory
 	maxDescriptions = 16
@@ -67,11 +69,21 @@ func isDescription(key int16) bool {
 	return false
 }
 
+// waitsForMembers reports whether a request may end only after requests of other connections have started.
+func waitsForMembers(key int16) bool {
+	return key == int16(kmsg.JoinGroup) || key == int16(kmsg.SyncGroup)
+}
+
 // claimShares counts a call that starts.
 func (s *shard) claimShares(k *call) {
 	c := k.conn
 	key := clientKey{c.principal, c.host, c.budget != env.ClientBudget}
 	k.memory = s.memory.claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
+	if k.memory.share != nil && waitsForMembers(k.req.Key) {
+		s.memory.release(&k.memory)
+		k.heldBytes = callBytes + len(k.frame) + k.req.DecodedBytes
+		c.runningBytes += k.heldBytes
+	}
 	if isDescription(k.req.Key) {
 		k.description = s.descriptions.claim(key, 1)
 	}
@@ -83,6 +95,8 @@ func (s *shard) releaseShares(k *call) {
 	if k.produce != nil {
 		clear(k.produce.parts)
 	}
+	k.conn.runningBytes -= k.heldBytes
+	k.heldBytes = 0
 	s.memory.release(&k.memory)
 	s.descriptions.release(&k.description)
 	s.scheduleWaiting(&s.memory)

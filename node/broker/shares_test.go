@@ -157,3 +157,36 @@ func TestAFetchWaitsOnlyBrieflyWhileMemoryIsScarce(t *testing.T) {
 		}
 	}
 }
+
+// From seed 1216: the last member of a group waited for the memory of the others, which waited for that member.
+func TestRequestsThatWaitForOtherMembersCountAsMemoryOfTheirConnections(t *testing.T) {
+	const conns = 50
+	join, sync := &kmsg.JoinGroupRequest{Version: 6}, &kmsg.SyncGroupRequest{Version: 4}
+	for _, req := range []kmsg.Request{padded(join, &join.UnknownTags), padded(sync, &sync.UnknownTags)} {
+		t.Run(kmsg.NameForKey(req.Key()), func(t *testing.T) {
+			s, held := newTestShard(1<<30), holdCalls(t, req)
+			s.connect(conns)
+			for conn := range env.ConnID(conns) {
+				s.request(conn+1, req, 1)
+			}
+			s.run()
+			if len(*held) != conns {
+				t.Fatalf("the requests of %d of %d members have started", len(*held), conns)
+			}
+			counted := func() int {
+				bytes := s.memory.total
+				for conn := range env.ConnID(conns) {
+					bytes += s.conns[conn+1].heldBytes
+				}
+				return bytes
+			}
+			if counted() < conns<<20 {
+				t.Errorf("only %d bytes are counted", counted())
+			}
+			s.finishAll(held)
+			if counted() != 0 {
+				t.Errorf("%d bytes are still counted", counted())
+			}
+		})
+	}
+}

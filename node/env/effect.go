@@ -35,9 +35,9 @@ type (
 	Pause  struct{ Conn ConnID }
 	Resume struct{ Conn ConnID }
 
-	// Holding reports the size of the requests of a connection that the machine has received but not started. It
-	// replaces the previous value. These bytes count as the memory of the connection. If the client disconnects,
-	// ConnClosed waits until there are none, so that all requests that were received are carried out.
+	// Holding reports the size of the requests of a connection that the machine has received but not started, or
+	// that wait for other clients. It replaces the previous value. These bytes count as memory of the connection. If
+	// the client disconnects, ConnClosed waits until there are none, so that all received requests are carried out.
 	Holding struct {
 		Conn  ConnID
 		Bytes int
