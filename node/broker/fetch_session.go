@@ -152,6 +152,9 @@ func (ss *sessions) update(fc *fetchContext, ses *session, req *kmsg.FetchReques
 // end removes a session. nil is ignored.
 func (ss *sessions) end(ses *session) {
 	if ses != nil {
+		if ses.idle.idleCount > 0 {
+			ses.idle.wakeFetch() // it has to watch these partitions itself now
+		}
 		ses.activateAll()
 		ses.idle.ended = true
 		delete(ss.byID, ses.id)

@@ -113,7 +113,12 @@ func (p *sessionPart) markActive() {
 // session.
 func (p *sessionPart) Changed() {
 	p.markActive()
-	if x := &p.session.idle; x.fetch != nil && !x.notified {
+	p.session.idle.wakeFetch()
+}
+
+// wakeFetch lets the current fetch read its active partitions again.
+func (x *idleTracker) wakeFetch() {
+	if x.fetch != nil && !x.notified {
 		x.notified = true
 		x.fetch.s.SendMessage(x.fetch.s.Index, replicas.FetchWakeup{Fetch: x.fetch.id})
 	}

@@ -71,3 +71,18 @@ func TestIdlePartitionsAreReadWhenTheyHaveChanged(t *testing.T) {
 		t.Fatal(ses.idle.idleCount, "partitions are still idle")
 	}
 }
+
+// From seed 1601: nothing watched the idle partitions of an evicted session, so its fetch missed new records.
+func TestAWaitingFetchIsWokenWhenItsSessionEnds(t *testing.T) {
+	s, ids := shardWithTopics(t, 1)
+	ses := &session{index: map[sessionKey]*sessionPart{}}
+	ses.useEntry = s.sessions.byLastUse.PushBack(ses)
+	part := &sessionPart{replica: s.replicas.Get(meta.PartitionKey{Topic: ids[0]})}
+	ses.merge([]*sessionPart{part})
+	part.markIdle(false)
+	ses.idle.fetch = &fetch{s: s, id: 7}
+	s.sessions.end(ses)
+	if !ses.idle.notified {
+		t.Error("the fetch is not woken")
+	}
+}
