@@ -139,6 +139,9 @@ func (ss *sessions) update(fc *fetchContext, ses *session, req *kmsg.FetchReques
 	if epoch := req.ReplicaState.Epoch; epoch != ses.brokerEpoch { // the leaders have to know the new epoch
 		ses.brokerEpoch = epoch
 		ses.activateAll()
+		for _, p := range ses.parts { // a broker that was unregistered has stopped following, and needs all values again
+			p.sentHighWatermark = -1
+		}
 	}
 	fc.session, fc.incremental = ses, true
 	fc.parts = ses.activeParts()

@@ -67,3 +67,19 @@ func TestARefusedPartitionOfAFetchNeedsLittleMemory(t *testing.T) {
 		t.Errorf("%d bytes for each of %d partitions", each, len(refused.slices))
 	}
 }
+
+// Seed 1718: a follower that had been unregistered never learned the log start offset, and stayed out of the ISR.
+func TestAReplicaWithANewBrokerEpochIsSentAllValuesAgain(t *testing.T) {
+	s, _ := shardWithTopics(t, 0)
+	for epoch, want := range map[int64]int64{5: 7, 6: -1} {
+		ses := &session{index: map[sessionKey]*sessionPart{}, brokerEpoch: 5}
+		ses.useEntry = s.sessions.byLastUse.PushBack(ses)
+		ses.merge([]*sessionPart{{sentHighWatermark: 7}})
+		req := kmsg.NewPtrFetchRequest()
+		req.ReplicaState.Epoch = epoch
+		s.sessions.update(&fetchContext{}, ses, req)
+		if got := ses.parts[0].sentHighWatermark; got != want {
+			t.Errorf("broker epoch %d: the last high watermark sent is %d, want %d", epoch, got, want)
+		}
+	}
+}
