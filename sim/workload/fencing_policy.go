@@ -17,6 +17,9 @@ func (x *fencing) changePolicy() error {
 	if x.conditions.KeepsRecords || x.conditions.FlipsRecords || x.params.IsLong() || !x.hasExactClocks() {
 		return nil
 	}
+	if x.conditions.Small && x.params.Retention == 0 { // the nodes check retention only every five minutes
+		return nil
+	}
 	c := x.addClient("fencing-policy", nil)
 	c.run(func() {
 		for _, t := range x.partitions {
