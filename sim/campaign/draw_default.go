@@ -63,6 +63,7 @@ func drawCluster(rng *rand.Rand, k *Params) {
 	c.MinISR = 1 + rng.IntN(int(c.Replicas))
 	k.Cluster = c
 	k.Workload.Admin.ReassignEvery = []int{0, 1, 2, 4}[rng.IntN(4)]
+	k.Workload.Admin.Throttles = k.Workload.Admin.ReassignEvery == 2
 	k.Workload.Length *= 2
 }
 

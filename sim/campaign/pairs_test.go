@@ -34,7 +34,7 @@ func TestTheTableOfPairsHasCountsAndReasons(t *testing.T) {
 		return strings.Fields(lines[row])[slices.Index(strings.Fields(lines[0]), feature)-1]
 	}
 	got := []string{cell("groups", "wipe-logs"), cell("groups", "crash"), cell("groups", "pause"), cell("deletion", "crash")}
-	if !slices.Equal(got, []string{"2", "1", "0", "(b)"}) || !strings.HasPrefix(lines[len(lines)-2], "(b) impossible: ") {
+	if !slices.Equal(got, []string{"2", "1", "0", "(c)"}) || !strings.HasPrefix(lines[len(lines)-2], "(c) impossible: ") {
 		t.Errorf("cells %v of\n%s", got, strings.Join(lines, "\n"))
 	}
 }

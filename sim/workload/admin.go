@@ -28,6 +28,7 @@ type admin struct {
 	created    int // number of topics with long names created and deleted so far
 	sideTopics []string
 	sideWrites map[env.UUID]*sideWrites // by topic id
+	throttle   throttleState
 }
 
 // AdminParams are the parameters of the admin client.
@@ -36,6 +37,7 @@ type AdminParams struct {
 	DeleteRecordsEvery int           // one action in this many deletes records; 0: none
 	ChangeTopicsEvery  int           // one action in this many changes topics; 0: none
 	ReassignEvery      int           // one action in this many reassigns a partition or elects a leader; 0: none
+	Throttles          bool          // throttle some reassignments for a while
 	KeepMinISR         bool          // never change min.insync.replicas
 	TopicNameLength    int           // of one topic that is created and deleted again and again; 0: there is none
 	DeleteAll          bool          // delete all records before the nodes are restarted
@@ -59,6 +61,7 @@ func (AdminParams) define() definition {
 				func(k *Params) { k.Admin.DeleteAll = false },
 				func(k *Params) { k.Admin.DeleteRecordsEvery = 0 },
 				func(k *Params) { k.Admin.ChangeTopicsEvery = 0 },
+				func(k *Params) { k.Admin.Throttles = false },
 				func(k *Params) { k.Admin.ReassignEvery = 0 },
 				func(k *Params) { k.Admin.Interval = 0 },
 			}
@@ -118,6 +121,7 @@ func (a *admin) deleteAllRecords() error {
 // step performs one random action and schedules the next one.
 func (a *admin) step() {
 	if a.stopped {
+		a.removeLateThrottle()
 		return
 	}
 	rng := a.w.Rand

@@ -14,13 +14,17 @@ import (
 
 // reassign moves a partition to other replicas, or to the same ones in another order, and
 // usually has the preferred leader elected afterwards: leadership changes although no node
-// fails. Sometimes it changes min.insync.replicas instead. It concentrates on the first two
-// partitions and those of coordinators, so that one reassignment often begins, or is cancelled,
-// before the previous one is complete. The responses are ignored.
+// fails. Sometimes it changes min.insync.replicas or sets a throttle instead. It concentrates on the
+// first two partitions and those of coordinators, so that one reassignment often begins, or is
+// cancelled, before the previous one is complete. The responses are ignored.
 func (a *admin) reassign(next func()) {
 	rng := a.w.Rand
 	if !a.params.KeepMinISR && rng.IntN(4) == 0 {
 		a.client.send(a.randomNode(), a.minISRRequest(), false, func(kmsg.Response, error) { next() })
+		return
+	}
+	if a.params.Throttles && !a.params.KeepMinISR && !a.throttle.isSet && rng.IntN(4) == 0 {
+		a.setThrottle(next)
 		return
 	}
 	t := a.partitions[rng.IntN(min(2, len(a.partitions)))]

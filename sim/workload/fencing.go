@@ -43,7 +43,7 @@ func (fencingParams) define() definition {
 		phases: func(d *Driver) phases {
 			x := &fencing{Driver: d, bySentData: map[string]*fencingOutcome{}, sessions: map[txnSession]bool{}}
 			return phases{
-				setup: x.createTopics, start: x.start, resume: x.start, check: x.check, checkStable: x.changePolicy,
+				setup: x.createTopics, start: x.start, resume: x.start, check: x.check, checkStable: x.changeConfigs,
 				isIdle:  func() bool { return !slices.ContainsFunc(x.clients, (*fencingClient).isBusy) },
 				pending: x.pending,
 			}
@@ -144,6 +144,14 @@ func (x *fencing) check() error {
 	})
 	isDone := x.w.RunUntil(phaseTimeout, func() bool { return !c.isBusy() })
 	return errorUnless(isDone, "the transactions for fencing could not be checked: "+x.pending())
+}
+
+// changeConfigs checks the effect of changed topic configs.
+func (x *fencing) changeConfigs() error {
+	if err := x.changePolicy(); err != nil {
+		return err
+	}
+	return x.limitStateRecords()
 }
 
 // fencingClient is one of the producers. Its methods return when they have a response.

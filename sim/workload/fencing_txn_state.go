@@ -3,6 +3,7 @@ package workload
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -168,6 +169,9 @@ func (m *txnModel) awaitChange(since timeRange, period time.Duration, hasChanged
 	}
 }
 
+// deepestPattern is nested as deeply as RE2 allows. It matches no transactional id.
+var deepestPattern = strings.Repeat("(", 999) + "a" + strings.Repeat(")", 999)
+
 // list checks whether the transactional id passes random filters of ListTransactions.
 func (m *txnModel) list() bool {
 	rng, req, isListed := m.w.Rand, kmsg.NewPtrListTransactionsRequest(), true
@@ -186,8 +190,9 @@ func (m *txnModel) list() bool {
 		isListed = isListed && req.DurationFilterMillis != m.timeout.Milliseconds()
 	}
 	if rng.IntN(2) == 0 {
-		req.TransactionalIDPattern = new(world.OneOf(rng, "", m.id, "f.*-[0-9]+", "fencing", "("))
-		isListed = isListed && *req.TransactionalIDPattern != "fencing"
+		pattern := world.OneOf(rng, "", m.id, "f.*-[0-9]+", "fencing", "(", deepestPattern)
+		req.TransactionalIDPattern = &pattern
+		isListed = isListed && pattern != "fencing" && pattern != deepestPattern
 	}
 	if p := req.TransactionalIDPattern; p != nil && *p == "(" {
 		return m.send(req, kerr.InvalidRegularExpression.Code) != nil

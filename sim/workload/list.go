@@ -31,6 +31,7 @@ type List struct {
 	Hostile      hostileParams    `json:",omitzero"`
 	Upgrade      upgradeParams    `json:",omitzero"`
 	Management   managementParams `json:",omitzero"`
+	Unclean      uncleanParams    `json:",omitzero"`
 }
 
 // definer is implemented by the fields of List.

@@ -1,0 +1,272 @@
+package workload
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/env"
+	"odradek/node/record"
+	"odradek/sim/world"
+)
+
+// uncleanParams are the parameters of an unclean election in a topic of its own, after the faults have ended:
+//
+//	old leader   writes  writes alone  stopped ........................  must follow
+//	new leader   writes  stopped ....  is elected, writes other records
+//
+// The old leader must give up its committed records, and end with those of the new one. The records are not in the
+// history.
+type uncleanParams struct {
+	IsUsed bool
+}
+
+const uncleanTopic = "unclean"
+
+// The partitions of the topic.
+const (
+	plainPartition    = iota
+	emptiedPartition  // the old leader deletes all its records, so that it has no epoch to compare
+	overlapPartition  // the new leader's log begins at the old one's end, in the middle of a batch
+	handoverPartition // the new leader leads it at first, and deletes records while it shuts down
+	uncleanPartitions
+)
+
+func (uncleanParams) define() definition {
+	return definition{
+		help: "an unclean election, after which the old leader returns",
+		conflict: func(c Conditions) string {
+			switch {
+			case c.Cluster.Brokers < 2 || (c.Cluster.Brokers < 3 && c.Cluster.Controllers == 0):
+				return "it needs two brokers, and a quorum while one is stopped"
+			case !c.keepsStorage() || c.LosesQuorum || c.FlipsRecords || c.HasLatentDamage:
+				return "it stops nodes that may have the last copy of records"
+			}
+			return ""
+		},
+		draw: func(k *Params, seed uint64, _ Conditions, always bool) {
+			k.Unclean.IsUsed = env.RandStream(seed, 0, "unclean").IntN(10) == 0 || always
+		},
+		phases: func(d *Driver) phases { return phases{beforeRestart: d.runUncleanElection} },
+	}
+}
+
+// uncleanElection is the state of the workload. After an error its steps do nothing.
+type uncleanElection struct {
+	*Driver
+	client *client
+	keys   int
+	err    error
+}
+
+func (d *Driver) runUncleanElection() error {
+	if len(d.plan) == 0 { // the other clients expect no node to stop
+		return nil
+	}
+	x := &uncleanElection{Driver: d, client: d.newClient("unclean")}
+	order := d.w.Rand.Perm(len(d.nodes))
+	oldLeader, newLeader := order[0], order[1]
+	d.w.NothingDeleted = false
+	x.createTopic(oldLeader, newLeader)
+	x.stopDuringDeletion(newLeader)
+	oldEnds := x.writeAlone(oldLeader)
+	x.stop(oldLeader)
+	d.nodes[newLeader].Start()
+	var compareFrom [uncleanPartitions]int64
+	x.elect(newLeader)
+	x.write(newLeader, plainPartition, 4, 25)
+	x.write(newLeader, overlapPartition, 4, 25)
+	x.deleteRecords(newLeader, overlapPartition, oldEnds[overlapPartition])
+	compareFrom[overlapPartition] = oldEnds[overlapPartition]
+	compareFrom[emptiedPartition] = x.write(newLeader, emptiedPartition, 1, 25)
+	compareFrom[handoverPartition] = x.write(newLeader, handoverPartition, 1, 25)
+	d.nodes[oldLeader].Start()
+	x.awaitISR(2)
+	for p, from := range compareFrom {
+		x.compare(int32(p), from, oldLeader, newLeader)
+	}
+	remove := &kmsg.DeleteTopicsRequest{Version: 5, TimeoutMillis: 1000, TopicNames: []string{uncleanTopic}}
+	x.client.call(newLeader, remove)
+	if x.err != nil {
+		return x.err
+	}
+	return d.WaitInSync()
+}
+
+// await repeats an attempt until it succeeds.
+func (x *uncleanElection) await(goal string, attempt func() bool) {
+	limit := x.w.Now() + inSyncTimeout
+	for x.err == nil && !attempt() {
+		before := x.w.Now()
+		x.w.RunFor(2 * retryAfter)
+		if before >= limit || x.w.Now() == before {
+			x.err = fmt.Errorf("the unclean election waits in vain for %s", goal)
+		}
+	}
+}
+
+// send repeats a request until it succeeds, and returns the response, or nil.
+func (x *uncleanElection) send(node int, req kmsg.Request) (resp kmsg.Response) {
+	x.await(fmt.Sprintf("%s on node %d", kmsg.NameForKey(req.Key()), node+1), func() bool {
+		resp = x.client.call(node, req)
+		return resp != nil && len(errorCodes(resp)) == 0
+	})
+	return resp
+}
+
+// createTopic creates the topic, and gives both replicas the same records. It is compacted if the run has a cleaner
+// that starts soon.
+func (x *uncleanElection) createTopic(oldLeader, newLeader int) {
+	t := kmsg.CreateTopicsRequestTopic{Topic: uncleanTopic, NumPartitions: -1, ReplicationFactor: -1}
+	configs := []string{"unclean.leader.election.enable", "true", "min.insync.replicas", "1", "retention.ms", "-1",
+		"retention.bytes", "-1", "internal.segment.bytes", "1024", "min.cleanable.dirty.ratio", "0"}
+	if x.table != nil {
+		configs = append(configs, "cleanup.policy", "compact,delete")
+	}
+	for c := range slices.Chunk(configs, 2) {
+		t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: c[0], Value: &c[1]})
+	}
+	for p := range int32(uncleanPartitions) {
+		replicas := []int32{int32(oldLeader) + 1, int32(newLeader) + 1}
+		if p == handoverPartition {
+			slices.Reverse(replicas)
+		}
+		t.ReplicaAssignment = append(t.ReplicaAssignment,
+			kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: p, Replicas: replicas})
+	}
+	req := &kmsg.CreateTopicsRequest{Version: 5, TimeoutMillis: 1000, Topics: []kmsg.CreateTopicsRequestTopic{t}}
+	x.await("the topic", func() bool {
+		x.client.call(oldLeader, req)
+		im := x.w.NewestImage()
+		return im != nil && im.HasTopic(uncleanTopic)
+	})
+	x.awaitISR(2)
+	for p := range int32(uncleanPartitions) {
+		x.write(x.leader(p), p, 1, 30)
+	}
+}
+
+// leader returns the index of the leader of a partition, or 0 if there is none.
+func (x *uncleanElection) leader(p int32) int {
+	im := x.w.NewestImage()
+	if im == nil || !im.HasTopic(uncleanTopic) {
+		return 0
+	}
+	return max(int(im.Topic(uncleanTopic).Partition(p).Leader)-1, 0)
+}
+
+// awaitISR waits until all ISRs have a size.
+func (x *uncleanElection) awaitISR(size int) {
+	for p := range int32(uncleanPartitions) {
+		x.await(fmt.Sprintf("an ISR of %d in partition %d", size, p), func() bool {
+			im := x.w.NewestImage()
+			return im != nil && im.HasTopic(uncleanTopic) && len(im.Topic(uncleanTopic).Partition(p).ISR) == size
+		})
+	}
+}
+
+func (x *uncleanElection) stop(node int) {
+	x.nodes[node].Stop()
+	x.await(fmt.Sprintf("the end of node %d", node+1), x.nodes[node].Down)
+}
+
+// stopDuringDeletion stops a node while it deletes one record after the other.
+func (x *uncleanElection) stopDuringDeletion(node int) {
+	for before := range int64(20) {
+		x.client.send(node, deletionInUncleanTopic(handoverPartition, before+1, 0), false, func(kmsg.Response, error) {})
+	}
+	x.w.RunFor(x.w.RandomDuration(0, 5*time.Millisecond))
+	x.stop(node)
+	x.awaitISR(1)
+}
+
+// writeAlone writes the records that will be lost, and returns the ends of the logs.
+func (x *uncleanElection) writeAlone(node int) (ends [uncleanPartitions]int64) {
+	for p := range int32(uncleanPartitions) {
+		ends[p] = x.write(node, p, 3, 30)
+	}
+	x.deleteRecords(node, emptiedPartition, ends[emptiedPartition])
+	x.w.RunFor(world.OneOf(x.w.Rand, 0, time.Second)) // for the cleaner
+	return ends
+}
+
+// elect requests unclean elections until a node leads all partitions.
+func (x *uncleanElection) elect(node int) {
+	for p := range int32(uncleanPartitions) {
+		req := &kmsg.ElectLeadersRequest{Version: 2, TimeoutMillis: 1000, ElectionType: 1}
+		req.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: uncleanTopic, Partitions: []int32{p}}}
+		x.await("a new leader", func() bool {
+			x.client.call(node, req)
+			im := x.w.NewestImage()
+			return im != nil && im.Topic(uncleanTopic).Partition(p).Leader == int32(node)+1
+		})
+	}
+}
+
+// write writes batches of records with unique keys, and returns the offset after them.
+func (x *uncleanElection) write(node int, p int32, batches, size int) (end int64) {
+	for range batches {
+		records := make([]record.Record, size)
+		for i := range records {
+			x.keys++
+			records[i] = record.Record{Timestamp: x.wallClock(), Key: []byte(strconv.Itoa(x.keys)), Value: []byte("v")}
+		}
+		req := &kmsg.ProduceRequest{Version: 9, Acks: -1, TimeoutMillis: 1000}
+		b := buildBatch(record.NewBuilder(nil), records)
+		addProducePartition(req, topicPartition{topic: uncleanTopic, index: p}, b)
+		if resp, ok := x.send(node, req).(*kmsg.ProduceResponse); ok {
+			end = resp.Topics[0].Partitions[0].BaseOffset + int64(size)
+		}
+	}
+	return end
+}
+
+func (x *uncleanElection) deleteRecords(node int, p int32, before int64) {
+	x.send(node, deletionInUncleanTopic(p, before, 1000))
+}
+
+func deletionInUncleanTopic(p int32, before int64, timeoutMillis int32) kmsg.Request {
+	return &kmsg.DeleteRecordsRequest{TimeoutMillis: timeoutMillis, Topics: []kmsg.DeleteRecordsRequestTopic{
+		{Topic: uncleanTopic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: p, Offset: before}}},
+	}}
+}
+
+// compare writes another batch, and checks that two replicas have the same records from an offset on.
+func (x *uncleanElection) compare(p int32, from int64, first, second int) {
+	end := x.write(x.leader(p), p, 1, 5)
+	got, want := x.read(first, p, from, end), x.read(second, p, from, end)
+	if x.err == nil && !slices.Equal(got, want) {
+		x.reportError("after an unclean election, node %d has the keys %v in %s-%d from offset %d, but node %d has %v",
+			first+1, got, uncleanTopic, p, from, second+1, want)
+	}
+}
+
+// read returns the keys that a replica has between two offsets.
+func (x *uncleanElection) read(node int, p int32, next, end int64) (keys []string) {
+	x.await(fmt.Sprintf("the records of partition %d on node %d", p, node+1), func() bool {
+		req := kmsg.NewPtrFetchRequest()
+		req.Version = 11
+		addFetchPartition(req, &cursor{topicPartition: topicPartition{topic: uncleanTopic, index: p}, position: next},
+			-1, 1<<14)
+		resp, ok := x.client.call(node, req).(*kmsg.FetchResponse)
+		if !ok || len(resp.Topics) == 0 {
+			return false
+		}
+		for b, err := range record.Batches(resp.Topics[0].Partitions[0].RecordBatches) {
+			if err != nil {
+				break
+			}
+			for r, err := range record.Records(b, record.NewCompressor(), 0) {
+				if err == nil && r.Offset >= next {
+					keys = append(keys, string(r.Key))
+				}
+			}
+			next = b.NextOffset()
+		}
+		return next >= end
+	})
+	return keys
+}
