@@ -252,7 +252,7 @@ func (c *Controller) renewStorageMark(then func()) {
 		return
 	}
 	hasMarkToKeep := !confirmed.IsZero() || !mutant.On("J122") // J122: after a recovery of the quorum, as H41
-	if hasMarkToKeep && c.awaitsDir() && !mutant.On("H41") { // H41: a disk that returns counts as an older copy
+	if hasMarkToKeep && c.awaitsDir() && !mutant.On("H41") {   // H41: a disk that returns counts as an older copy
 		c.keepStorageMark(confirmed)
 		then()
 		return
