@@ -75,7 +75,7 @@ func TestTortureHealsAndCleansUpAfterCtrlC(t *testing.T) {
 	}
 }
 
-func TestTortureExplainsWhyItCannotRun(t *testing.T) {
+func TestTortureGivesTheReasonIfItCannotRun(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{
 		"":                               "either --bootstrap-server or --local",

@@ -34,7 +34,8 @@ func TestTheTableOfPairsHasCountsAndReasons(t *testing.T) {
 		return strings.Fields(lines[row])[slices.Index(strings.Fields(lines[0]), feature)-1]
 	}
 	got := []string{cell("groups", "wipe-logs"), cell("groups", "crash"), cell("groups", "pause"), cell("deletion", "crash")}
-	if !slices.Equal(got, []string{"2", "1", "0", "(c)"}) || !strings.HasPrefix(lines[len(lines)-2], "(c) impossible: ") {
+	isReason := func(line string) bool { return strings.HasPrefix(line, got[3]+" impossible: the checks distinguish") }
+	if !slices.Equal(got[:3], []string{"2", "1", "0"}) || !slices.ContainsFunc(lines, isReason) {
 		t.Errorf("cells %v of\n%s", got, strings.Join(lines, "\n"))
 	}
 }
