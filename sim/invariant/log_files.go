@@ -48,11 +48,16 @@ func (l *shardView) checkLog(was, now replicaView) error {
 const minDerivedInterval = 32
 
 // checkSynced checks that a sync has covered each batch that a log takes to be synced. The journal drops such batches,
-// and recovery does not verify them.
+// and recovery does not verify them. A follower's log may start inside its first batch: the deleted records of that
+// batch count as synced before it is written, but the batch does not.
 func (p *partitionState) checkSynced(n *world.Node, r *replicas.State) (err error) {
 	r.Log.SegmentFiles(func(file env.FileID, synced int64) {
 		b := record.Batch(n.Disk().FirstUnsynced(file))
-		if len(b) >= record.HeaderSize && b.Magic() == record.Magic && b.BaseOffset() < synced {
+		if len(b) < record.HeaderSize || b.Magic() != record.Magic {
+			return
+		}
+		startsInside := synced <= r.Start && synced < b.NextOffset()
+		if b.BaseOffset() < synced && !startsInside {
 			err = p.violation("not-synced", "node %d takes the records below %d to be synced, but no sync has "+
 				"covered the batch at %d", id(n), synced, b.BaseOffset())
 		}

@@ -95,3 +95,22 @@ func TestAnUnsyncedBatchThatCountsAsSyncedIsFound(t *testing.T) {
 	r.Log.SegmentFiles(func(file env.FileID, _ int64) { n.Disk().Do(&env.Disk{Kind: env.Write, File: file, Data: b}) })
 	wantViolation(t, p.checkSynced(n, r), "not-synced")
 }
+
+func TestALogMayStartInsideAnUnsyncedBatch(t *testing.T) {
+	x, nodes := newTestChecker(false)
+	p, n := x.partition(partitionKey{}, "a"), nodes[0]
+	r := openLog(t, n, batchOf(t, 0, "a")) // synced below 1
+	build := record.NewBuilder(nil)
+	build.Append(record.Record{})
+	build.Append(record.Record{})
+	b, err := build.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Log.SegmentFiles(func(file env.FileID, _ int64) { n.Disk().Do(&env.Disk{Kind: env.Write, File: file, Data: b}) })
+	wantViolation(t, p.checkSynced(n, r), "not-synced")
+	r.Start = 1
+	if err := p.checkSynced(n, r); err != nil {
+		t.Fatal(err)
+	}
+}
