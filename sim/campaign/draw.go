@@ -54,6 +54,13 @@ func (f Forced) conflict(c workload.Conditions) (name, reason string) {
 	return "", ""
 }
 
+// allowsDamage reports whether the forced workloads remain possible if a run gets damaged files.
+func (f Forced) allowsDamage(c workload.Conditions) bool {
+	c.HasLatentDamage = true
+	name, _ := f.conflict(c)
+	return name == ""
+}
+
 // Draw returns the parameters of a seed. Each optional feature is drawn from a random stream of its own, so that a
 // new one changes few seeds.
 func (c Campaign) Draw(seed uint64, forced Forced) Params {
@@ -68,9 +75,14 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	if forced.Journal && k.Cluster.Journal.Bytes == 0 {
 		k.Cluster.Journal.Bytes = world.OneOf(env.RandStream(seed, 0, "a journal always"), journalSizes[:]...)
 	}
-	k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
+	allowsDamage := forced.allowsDamage(k.Conditions())
+	if allowsDamage {
+		k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
+	}
 	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
-	k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
+	if allowsDamage {
+		k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
+	}
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
 	if k.Workload.IsLong() { // the defaults, with which an idle cluster costs little
 		k.Cluster.MaxFetchWait, k.Cluster.IdleTimeout = 500*time.Millisecond, 0

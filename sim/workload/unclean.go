@@ -78,7 +78,7 @@ func (d *Driver) runUncleanElection() error {
 	var compareFrom [uncleanPartitions]int64
 	x.elect(newLeader)
 	x.write(newLeader, plainPartition, 4, 25)
-	x.write(newLeader, overlapPartition, 4, 25)
+	x.writeBeyond(newLeader, overlapPartition, oldEnds[overlapPartition])
 	x.deleteRecords(newLeader, overlapPartition, oldEnds[overlapPartition])
 	compareFrom[overlapPartition] = oldEnds[overlapPartition]
 	compareFrom[emptiedPartition] = x.write(newLeader, emptiedPartition, 1, 25)
@@ -103,7 +103,7 @@ func (x *uncleanElection) await(goal string, attempt func() bool) {
 		before := x.w.Now()
 		x.w.RunFor(2 * retryAfter)
 		if before >= limit || x.w.Now() == before {
-			x.err = fmt.Errorf("the unclean election waits in vain for %s", goal)
+			x.err = fmt.Errorf("the unclean election timed out waiting for %s", goal)
 		}
 	}
 }
@@ -117,8 +117,8 @@ func (x *uncleanElection) send(node int, req kmsg.Request) (resp kmsg.Response) 
 	return resp
 }
 
-// createTopic creates the topic, and gives both replicas the same records. It is compacted if the run has a cleaner
-// that starts soon.
+// createTopic creates the topic, and writes records to the replicas that stay in the ISR. It is compacted if the run
+// has a cleaner that starts soon.
 func (x *uncleanElection) createTopic(oldLeader, newLeader int) {
 	t := kmsg.CreateTopicsRequestTopic{Topic: uncleanTopic, NumPartitions: -1, ReplicationFactor: -1}
 	configs := []string{"unclean.leader.election.enable", "true", "min.insync.replicas", "1", "retention.ms", "-1",
@@ -222,6 +222,15 @@ func (x *uncleanElection) write(node int, p int32, batches, size int) (end int64
 		}
 	}
 	return end
+}
+
+// writeBeyond writes at least four batches, until the log ends after an offset. The number varies: a replica that
+// left the ISR early lacks even the first records of the topic.
+func (x *uncleanElection) writeBeyond(node int, p int32, offset int64) {
+	end := x.write(node, p, 4, 25)
+	for x.err == nil && end <= offset {
+		end = x.write(node, p, 1, 25)
+	}
 }
 
 func (x *uncleanElection) deleteRecords(node int, p int32, before int64) {
