@@ -180,7 +180,7 @@ func (c *modelClient) run(part func()) {
 // await runs the world until a part of the client's work is done.
 func (c *modelClient) await(goal string, part func()) error {
 	c.run(part)
-	if c.w.RunUntil(phaseTimeout, func() bool { return c.isDone }) {
+	if c.w.RunUntil(phaseTimeout+c.expiryDelay(), func() bool { return c.isDone }) {
 		return nil
 	}
 	return fmt.Errorf("the client with a model of its groups could not %s: it waits for %s", goal, c.link.lastRequest)

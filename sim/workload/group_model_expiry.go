@@ -107,6 +107,16 @@ func (c *modelClient) awaitOffsetsOfDeletedTopic(g *modelGroup) {
 	}
 }
 
+// expiryDelay returns how long the end of a run may have to wait for the coordinator's next check of offsets. In a
+// long run the checks after the gaps may all have been lost: a leader whose session has ended in a gap writes
+// tombstones that are never committed, and its successor checks only after a whole period.
+func (c *modelClient) expiryDelay() time.Duration {
+	if c.params.IsLong() {
+		return defaultOffsetsCheckInterval
+	}
+	return 0
+}
+
 // awaitExpiry checks that offsets and groups are removed whose time has come, or will come soon. The faults have ended.
 func (c *modelClient) awaitExpiry() {
 	if !c.hasExactClocks() {
@@ -131,7 +141,7 @@ func (c *modelClient) awaitExpiry() {
 				break
 			}
 			switch {
-			case c.w.Now() < began+setupTimeout:
+			case c.w.Now() < began+setupTimeout+c.expiryDelay():
 			case found:
 				c.fail(g, "the offset of %v does not expire: %+v", at, g.offsets[at])
 			default:

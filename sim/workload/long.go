@@ -36,6 +36,8 @@ const (
 	day                       = 24 * time.Hour
 	defaultRetention          = 7 * day // of records, offsets and transactional ids
 	defaultProducerExpiration = day
+
+	defaultOffsetsCheckInterval = 10 * time.Minute // offsets.retention.check.interval.ms
 )
 
 // Every long run ends with such gaps without faults. A periodic check runs once after each gap, at a time when its
