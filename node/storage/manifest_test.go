@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/storage"
 )
@@ -74,5 +75,21 @@ func marksRestoredManifest(t *testing.T) bool {
 func TestARestoredManifestDoesNotGetTheCurrentMark(t *testing.T) {
 	if marksRestoredManifest(t) {
 		t.Fatal("it has the mark")
+	}
+}
+
+func TestAStorageMarkIsNotDurableAfterAnIOError(t *testing.T) {
+	for _, kind := range []faults.Kind{faults.EIOWrite, faults.EIOSync} {
+		w := newWorld(1)
+		l, _, _ := w.openManifest(t)
+		hasFailed := false
+		l.OnFailure = func(error) { hasFailed = true }
+		var results []bool
+		w.disk.FailNext(kind)
+		l.SetStorageMark(w.now, env.UUID{}, env.NewUUID(w.rng), func(ok bool) { results = append(results, ok) }, w.out)
+		w.runUntilIdle()
+		if !hasFailed || !slices.Equal(results, []bool{false}) {
+			t.Errorf("%v: the directory failed: %v, the mark is durable: %v", kind, hasFailed, results)
+		}
 	}
 }

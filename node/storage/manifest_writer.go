@@ -238,7 +238,8 @@ func (l *ManifestWriter) writeSlot(t *env.Task) error {
 	return nil
 }
 
-// writeMarks writes storage marks. It reports false if there is no file because the disk is full.
+// writeMarks writes storage marks, and reports whether they are durable. They are not after an error,
+// or if there is no file because the disk is full.
 func (l *ManifestWriter) writeMarks(t *env.Task, r *markRequest) (ok bool, err error) {
 	if l.file == 0 {
 		if err := l.rewrite(t, nil); err != nil || l.file == 0 {
@@ -246,7 +247,8 @@ func (l *ManifestWriter) writeMarks(t *env.Task, r *markRequest) (ok bool, err e
 		}
 	}
 	l.header.StorageMarks = [2]env.UUID{r.confirmed, r.mark}
-	return true, l.writeSlot(t)
+	err = l.writeSlot(t)
+	return err == nil, err
 }
 
 // closeFile closes the manifest if it is open.
