@@ -56,14 +56,31 @@ func drawVariants(rng *rand.Rand, traces []tracing.Trace, each int) (all []varia
 func (k kind) apply(t *tracing.Trace, at int) (tracing.Line, bool) {
 	l := cloneLine(t.Lines[at])
 	switch k {
-	case stepDropped: // dropping the last line is not detectable
-		return l, at+1 < len(t.Lines)
+	case stepDropped:
+		return l, isBuiltOn(t, at)
 	case highWatermarkRaised:
 		return l, raiseHighWatermark(&l)
 	case epochChanged:
 		return l, changeEpoch(&l)
 	}
 	return l, addISRMember(&l, len(t.Brokers))
+}
+
+// isBuiltOn reports whether the replica of a line takes another step before it crashes or the trace ends. If not,
+// the trace may be a behaviour without that line, too.
+func isBuiltOn(t *tracing.Trace, at int) bool {
+	if len(t.Lines[at].Actions) == 0 {
+		return false
+	}
+	replica := t.Lines[at].Actions[0].Replica
+	for _, l := range t.Lines[at+1:] {
+		for _, a := range l.Actions {
+			if a.Replica == replica {
+				return a.Name != "Crash" && a.Name != "LoseStorage"
+			}
+		}
+	}
+	return false
 }
 
 func cloneLine(l tracing.Line) tracing.Line {
