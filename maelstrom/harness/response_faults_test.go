@@ -69,7 +69,7 @@ var responseFaults = []responseFault{
 	}},
 	{"a poll descends", "int-nonmonotonic-poll", func(l *faultInjector, kind string, fields map[string]any, reply any) error {
 		err := l.callFunc(kind, fields, reply)
-		if r, is := reply.(*pollReply); is && l.isDue(kind, "poll") {
+		if r, is := reply.(*pollReply); is { // all of them: few polls return more than one record
 			for _, pairs := range r.Msgs {
 				slices.Reverse(pairs)
 			}
