@@ -159,6 +159,7 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 			return batchTooLarge()
 		}
 	}
+	epochChanges = epochChanges || (len(after) > len(before) && g.hasUnsubscribedTarget())
 	hash := g.metadata.topicsHash
 	if epochChanges || g.topicsChanged {
 		g.regexes, g.subscribedTopics = after, nil
@@ -169,6 +170,23 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 		records = append(records, groupMetadata{g.metadata.epoch + 1, hash}.record(g.id))
 	}
 	return g.writeAll(records)
+}
+
+// hasUnsubscribedTarget reports whether the current target gives a member a topic to which it is not subscribed. That
+// happens when it changes to an expression that matches nothing. Without a new epoch no other member would get these
+// partitions.
+func (g *consumerGroup) hasUnsubscribedTarget() bool {
+	if g.metadata.epoch > g.target.epoch {
+		return false
+	}
+	for _, id := range g.memberIDs() {
+		for _, p := range partitionsOf(g.targetAssignments[id]) {
+			if !g.isSubscribed(g.members[id], p.topicID) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // visibleTopics returns the topics that a client may describe. sees is its SeesTopic.

@@ -34,6 +34,35 @@ func TestARegularExpressionOverALimitIsRefused(t *testing.T) {
 	}
 }
 
+func TestAMemberThatChangesToAnExpressionWithoutMatchesLosesItsTarget(t *testing.T) {
+	h := newHarness(t)
+	h.topics["orders"] = testTopic{[16]byte{9}, 2}
+	h.notifyTopicsChanged()
+	epochs := map[string]int32{}
+	settle := func() {
+		for range 20 {
+			h.setClock(h.now.Mono + time.Second)
+			h.step(func(outcome *Outcome) { h.c.Fire(h.now, outcome) })
+			for _, id := range []string{"a", "b"} {
+				epochs[id] = h.consumerHeartbeat(id, epochs[id], func(req *kmsg.ConsumerGroupHeartbeatRequest) {
+					req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
+				}).MemberEpoch
+			}
+		}
+	}
+	epochs["a"] = h.subscribeRegex("a", "orders").MemberEpoch
+	epochs["b"] = h.subscribeRegex("b", "orders").MemberEpoch
+	settle()
+	h.consumerHeartbeat("a", epochs["a"], func(req *kmsg.ConsumerGroupHeartbeatRequest) {
+		req.SubscribedTopicRegex = new("nothing")
+	})
+	settle()
+	g := h.c.groups[testGroup].(*consumerGroup)
+	if got := partitionsOf(g.targetAssignments["b"]); len(got) != 2 {
+		t.Errorf("the only subscriber has the target %v", got)
+	}
+}
+
 // matchInSlices lets a member subscribe with a costly expression while there are many
 // topics. Other requests are handled between the slices.
 func matchInSlices(h *harness) {
