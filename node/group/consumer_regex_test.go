@@ -39,7 +39,7 @@ func TestAMemberThatChangesToAnExpressionWithoutMatchesLosesItsTarget(t *testing
 	h.topics["orders"] = testTopic{[16]byte{9}, 2}
 	h.notifyTopicsChanged()
 	epochs := map[string]int32{}
-	settle := func() {
+	runHeartbeats := func() {
 		for range 20 {
 			h.setClock(h.now.Mono + time.Second)
 			h.step(func(outcome *Outcome) { h.c.Fire(h.now, outcome) })
@@ -52,11 +52,11 @@ func TestAMemberThatChangesToAnExpressionWithoutMatchesLosesItsTarget(t *testing
 	}
 	epochs["a"] = h.subscribeRegex("a", "orders").MemberEpoch
 	epochs["b"] = h.subscribeRegex("b", "orders").MemberEpoch
-	settle()
+	runHeartbeats()
 	h.consumerHeartbeat("a", epochs["a"], func(req *kmsg.ConsumerGroupHeartbeatRequest) {
 		req.SubscribedTopicRegex = new("nothing")
 	})
-	settle()
+	runHeartbeats()
 	g := h.c.groups[testGroup].(*consumerGroup)
 	if got := partitionsOf(g.targetAssignments["b"]); len(got) != 2 {
 		t.Errorf("the only subscriber has the target %v", got)

@@ -143,7 +143,11 @@ func (c *modelClient) compareConsumerGroup(g *modelGroup) (problem string) {
 			m.SubscribedTopics, textOf(m.SubscribedTopicRegex), textOf(m.RackID), m.MemberType == 0, m.MemberEpoch)
 		d.assigned = describedPartitions(m.Assignment)
 		members = append(members, d)
-		if m.MemberEpoch != got.Epoch || !isSameSet(d.assigned, describedPartitions(m.TargetAssignment)) {
+		hasTarget := isSameSet(d.assigned, describedPartitions(m.TargetAssignment))
+		if !hasTarget && textOf(m.SubscribedTopicRegex) != "" { // a new pattern raises the epoch once it is resolved
+			return fmt.Sprintf("the member %s with a pattern lacks its target assignment", m.MemberID)
+		}
+		if m.MemberEpoch != got.Epoch || !hasTarget {
 			c.fail(g, "it is stable in epoch %d, but has the member %+v", got.Epoch, m)
 		}
 	}
