@@ -46,7 +46,9 @@ func findSockets(pids map[int]int) map[ports]int {
 		}
 	}
 	found := map[ports]int{}
+	//lint:ignore SA1019 netlink is faster, but a local cluster has few sockets
 	sockets, _ := fs.NetTCP()
+	//lint:ignore SA1019 the same
 	sockets6, _ := fs.NetTCP6() // Java's sockets; missing without IPv6
 	for _, s := range append(sockets, sockets6...) {
 		if key, ok := owners[fmt.Sprintf("socket:[%d]", s.Inode)]; ok {

@@ -70,11 +70,11 @@ type quotaAccount struct {
 }
 
 // levels returns the entities that apply to a client, in Kafka's order of precedence (KIP-55).
-func (c quotaEntity) levels() []quotaEntity {
+func (e quotaEntity) levels() []quotaEntity {
 	return []quotaEntity{
-		{user: c.user, clientID: c.clientID}, {user: c.user, clientID: defaultName}, {user: c.user},
-		{user: defaultName, clientID: c.clientID}, {user: defaultName, clientID: defaultName}, {user: defaultName},
-		{clientID: c.clientID}, {clientID: defaultName},
+		{user: e.user, clientID: e.clientID}, {user: e.user, clientID: defaultName}, {user: e.user},
+		{user: defaultName, clientID: e.clientID}, {user: defaultName, clientID: defaultName}, {user: defaultName},
+		{clientID: e.clientID}, {clientID: defaultName},
 	}
 }
 
