@@ -122,7 +122,7 @@ func (p *aclProbe) send(req kmsg.Request, done func(kmsg.Response)) {
 		return
 	}
 	p.w.After(p.w.RandomDuration(time.Microsecond, 10*time.Millisecond), func() {
-		if p.conn.conn == nil && p.conn.lastID > 0 {
+		if p.conn.hasEnded() {
 			return
 		}
 		p.conn.send(req, false, func(resp kmsg.Response, err error) {

@@ -17,17 +17,16 @@ func (d *Driver) newestPartition(t topicPartition) *meta.Partition {
 	return im.TopicByID(t.topicID).Partition(t.index)
 }
 
-// keepsStorage reports whether no fault of the run removes or damages files.
-func (d *Driver) keepsStorage() bool {
-	c := d.conditions
-	return !c.LosesStorage && !c.LosesMetadata && !c.LosesQuorum && !c.HasLatentDamage
+// keepsAllFiles reports whether no fault of the run removes or damages files.
+func (d *Driver) keepsAllFiles() bool {
+	return d.conditions.keepsStorage() && !d.conditions.LosesMetadata
 }
 
 // checkDeleted reports an error if a replica that can be elected has records whose deletion a node has just
 // acknowledged. They would come back with its election. was is the partition at the time of the request.
 func (a *admin) checkDeleted(t topicPartition, node int, was *meta.Partition, lowWatermark int64) {
 	p := a.newestPartition(t)
-	if was == nil || p == nil || !a.keepsStorage() || p.LeaderEpoch != was.LeaderEpoch || int(p.Leader) != node+1 {
+	if was == nil || p == nil || !a.keepsAllFiles() || p.LeaderEpoch != was.LeaderEpoch || int(p.Leader) != node+1 {
 		return
 	}
 	if p.PartitionEpoch != was.PartitionEpoch && a.params.ChangesMinISR() {

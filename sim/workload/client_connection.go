@@ -120,3 +120,6 @@ func (c *nodeClient) close() {
 		c.conn = nil
 	}
 }
+
+// hasEnded reports whether the client had a connection, and has none now.
+func (c *nodeClient) hasEnded() bool { return c.conn == nil && c.lastID > 0 }

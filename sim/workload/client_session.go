@@ -64,7 +64,7 @@ func (s *metadataSession) poll(attempts int, then func()) {
 
 // send sends a request, and calls done if its response can be judged.
 func (s *metadataSession) send(req kmsg.Request, done func(kmsg.Response)) {
-	hasEnded := s.conn.conn == nil && s.conn.lastID > 0
+	hasEnded := s.conn.hasEnded()
 	if hasEnded || s.w.HasStaleController(s.version) {
 		s.fail()
 		return

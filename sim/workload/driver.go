@@ -223,3 +223,6 @@ func (d *Driver) createTopicWith(name string, partitions int32, configs []string
 		})
 	})
 }
+
+// oneIn reports true in one of n cases, and never if n is 0.
+func (d *Driver) oneIn(n int) bool { return n > 0 && d.w.Rand.IntN(n) == 0 }

@@ -37,10 +37,13 @@ func (d *Driver) eventually(timeout time.Duration, check func() string) {
 	}
 }
 
+// call is like nodeClient.call, for the node with an index.
+func (c *client) call(node int, req kmsg.Request) kmsg.Response { return c.nodeClients[node].call(req) }
+
 // call sends a request, and runs the world until it has a response. It returns nil if there is none.
-func (c *client) call(node int, req kmsg.Request) (resp kmsg.Response) {
+func (c *nodeClient) call(req kmsg.Request) (resp kmsg.Response) {
 	isDone := false
-	c.send(node, req, false, func(got kmsg.Response, err error) {
+	c.send(req, false, func(got kmsg.Response, err error) {
 		isDone = true
 		if err == nil {
 			resp = got

@@ -110,7 +110,7 @@ func (d *Driver) leaderEpochs(t topicPartition) int32 {
 // coordinator may confirm a batch, as in Kafka.
 func (m *txnModel) checkNothingOpen(t topicPartition, epochs int32) {
 	p := m.newestPartition(t)
-	if epochs < 0 || p == nil || p.Leader < 1 || !m.keepsStorage() {
+	if epochs < 0 || p == nil || p.Leader < 1 || !m.keepsAllFiles() {
 		return
 	}
 	req := kmsg.NewPtrDescribeProducersRequest()

@@ -186,8 +186,6 @@ func (c *modelClient) await(goal string, part func()) error {
 	return fmt.Errorf("the client with a model of its groups could not %s: it waits for %s", goal, c.link.lastRequest)
 }
 
-func (c *modelClient) oneIn(n int) bool { return n > 0 && c.w.Rand.IntN(n) == 0 }
-
 // work makes random changes until the workload stops.
 func (c *modelClient) work() {
 	for !c.stopped {

@@ -52,7 +52,7 @@ func (c *modelClient) pollConsumer(g *modelGroup, m *modelMember) {
 	if resp.Assignment == nil && m.mustSendAll {
 		c.fail(g, "%s has sent all fields, and got no assignment", m.client.name)
 	}
-	hasChanged := !isSameSet(partitions, m.assigned)
+	hasChanged := !isPermutation(m.assigned, partitions)
 	c.assign(g, m, resp.MemberEpoch, partitions)
 	m.mustSendAll, m.isRestarted = false, false
 	m.mustSendOwning = hasChanged || len(m.owned) != len(m.assigned)

@@ -98,7 +98,7 @@ func (c *modelClient) compareDescriptions(
 		want := memberDescription{m.id, textOf(m.instance), m.client.name, subscriptionOf(m), m.assigned}
 		isEqual := func(d memberDescription) bool {
 			return d.id == want.id && d.instance == want.instance && d.subscription == want.subscription &&
-				(d.clientID == want.clientID || m.instance != nil) && isSameSet(d.assigned, want.assigned)
+				(d.clientID == want.clientID || m.instance != nil) && isPermutation(want.assigned, d.assigned)
 		}
 		if len(got) != len(g.members) || !slices.ContainsFunc(got, isEqual) {
 			report(g, "one of its %d members is %+v, but it is described with %+v", len(g.members), want, got)
@@ -143,7 +143,7 @@ func (c *modelClient) compareConsumerGroup(g *modelGroup) (problem string) {
 			m.SubscribedTopics, textOf(m.SubscribedTopicRegex), textOf(m.RackID), m.MemberType == 0, m.MemberEpoch)
 		d.assigned = describedPartitions(m.Assignment)
 		members = append(members, d)
-		hasTarget := isSameSet(d.assigned, describedPartitions(m.TargetAssignment))
+		hasTarget := isPermutation(describedPartitions(m.TargetAssignment), d.assigned)
 		if !hasTarget && textOf(m.SubscribedTopicRegex) != "" { // a new pattern raises the epoch once it is resolved
 			return fmt.Sprintf("the member %s with a pattern lacks its target assignment", m.MemberID)
 		}

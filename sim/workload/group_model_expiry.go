@@ -123,7 +123,7 @@ func (c *modelClient) awaitExpiry() {
 		return
 	}
 	checksOften := !c.params.IsLong() // which has the default period
-	deadline := c.w.Now() - lastGaps*lastGap - time.Hour
+	deadline := c.w.Now() - longOverdue
 	if checksOften {
 		deadline = c.w.Now() + time.Second
 	}

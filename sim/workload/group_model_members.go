@@ -365,14 +365,10 @@ func (c *modelClient) restartMember(g *modelGroup, old *modelMember) {
 		}
 		g.members[slices.Index(g.members, old)], g.removed = m, old
 	})
-	if !migrates && !g.hasPatterns() && (m.epoch != old.epoch || !isSameSet(m.assigned, old.assigned)) {
+	if !migrates && !g.hasPatterns() && (m.epoch != old.epoch || !isPermutation(old.assigned, m.assigned)) {
 		c.failUnlessDisturbed(g, "the static member %s had %v in epoch %d, and has %v in %d after its restart",
 			m.client.name, old.assigned, old.epoch, m.assigned, m.epoch)
 	}
-}
-
-func isSameSet(a, b []topicPartition) bool {
-	return len(a) == len(b) && !slices.ContainsFunc(a, func(p topicPartition) bool { return !slices.Contains(b, p) })
 }
 
 // setID takes the id from a response. A new one must not have been given out before.

@@ -152,7 +152,7 @@ func (k Params) RoundFaults() (all faults.Plan, err error) {
 
 // lastsFor reports whether the gaps of the run add up to about limit, or more.
 func (k Params) lastsFor(limit time.Duration) bool {
-	total := lastGaps*lastGap + time.Hour // with the time that is simulated
+	total := longOverdue // with the time that is simulated
 	for _, r := range k.Long.Rounds {
 		total += r.Gap
 	}

@@ -229,9 +229,6 @@ func resultCode(resp kmsg.Response, index int, name string) int16 {
 	return wire.ErrorCode(resp)
 }
 
-// oneIn reports true with a probability of 1/n.
-func (m *management) oneIn(n int) bool { return m.w.Rand.IntN(n) == 0 }
-
 // someOf returns one or both of two prefixes, in any order.
 func (m *management) someOf(a, b string) []string {
 	return world.OneOf(m.w.Rand, []string{a}, []string{b}, []string{a, b}, []string{b, a})

@@ -106,18 +106,11 @@ func (m *quotaModel) connect(client quotaEntity) *nodeClient {
 }
 
 // call returns the response to a request, or nil if there is none, or the connection has ended before.
-func (m *quotaModel) call(conn *nodeClient, req kmsg.Request) (resp kmsg.Response) {
-	isDone := conn.conn == nil && conn.lastID > 0
-	if !isDone {
-		conn.send(req, false, func(got kmsg.Response, err error) {
-			isDone = true
-			if err == nil {
-				resp = got
-			}
-		})
-		m.w.RunUntil(phaseTimeout, func() bool { return isDone })
+func (m *quotaModel) call(conn *nodeClient, req kmsg.Request) kmsg.Response {
+	if conn.hasEnded() {
+		return nil
 	}
-	return resp
+	return conn.call(req)
 }
 
 // catchUp reports whether the shard of a connection has replayed all changes, after some attempts.

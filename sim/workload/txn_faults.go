@@ -21,9 +21,6 @@ const lastClientEpoch = math.MaxInt16 - 1
 // sendFunc sends a request, and calls done with the response or an error.
 type sendFunc func(req kmsg.Request, done func(kmsg.Response, error))
 
-// oneIn reports true in one of n cases, and never if n is 0.
-func (p *txnProducer) oneIn(n int) bool { return n > 0 && p.w.Rand.IntN(n) == 0 }
-
 // connectionTo returns how the requests of this step are sent to a node. If they are delayed they time out
 // at once, and arrive later in their order.
 func (p *txnProducer) connectionTo(node int) (send sendFunc, delayed bool) {

@@ -42,7 +42,7 @@ func (uncleanParams) define() definition {
 			switch {
 			case c.Cluster.Brokers < 2 || (c.Cluster.Brokers < 3 && c.Cluster.Controllers == 0):
 				return "it needs two brokers, and a quorum while one is stopped"
-			case !c.keepsStorage() || c.LosesQuorum || c.FlipsRecords || c.HasLatentDamage:
+			case !c.keepsStorage() || c.FlipsRecords:
 				return "it stops nodes that may have the last copy of records"
 			}
 			return ""
