@@ -39,8 +39,8 @@ func (g Groups) indexOf(a int) int {
 	})
 }
 
-// groupsOf returns the text form of groups.
-func groupsOf(groups [][]int) Groups {
+// GroupsOf returns the text form of groups. A member is a node index, or Clients.
+func GroupsOf(groups [][]int) Groups {
 	var texts []string
 	for _, group := range groups {
 		var names []string
@@ -94,9 +94,9 @@ func (w *lineParser) groups() Groups {
 	}
 	slices.Sort(all)
 	if w.err == nil && (len(groups) < 2 || len(slices.Compact(all)) < count(groups)) {
-		w.err = fmt.Errorf("%q: expected at least two groups, such as 0,1|2, with each node in one of them", groupsOf(groups))
+		w.err = fmt.Errorf("%q: expected at least two groups, such as 0,1|2, with each node in one of them", GroupsOf(groups))
 	}
-	return groupsOf(groups)
+	return GroupsOf(groups)
 }
 
 // count returns the number of members in all groups.

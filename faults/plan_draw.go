@@ -114,7 +114,7 @@ func (b Budget) groups(rng *rand.Rand) Groups {
 		}
 		drawn = slices.DeleteFunc(drawn, func(group []int) bool { return len(group) == 0 })
 		if len(drawn) > 1 {
-			return groupsOf(drawn)
+			return GroupsOf(drawn)
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (g Groups) without(node int) Groups {
 			left = append(left, members)
 		}
 	}
-	return groupsOf(left)
+	return GroupsOf(left)
 }
 
 // Weaker returns the fault with half its duration and half its Delay. It returns false if both

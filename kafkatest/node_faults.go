@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"odradek/faults"
 )
@@ -88,23 +87,14 @@ func (c *Cluster) Partition(a, b []int) {
 	if len(a) == 0 || len(b) == 0 || overlap {
 		c.check("partition", errors.New("each side needs members, and none can be on both"))
 	}
-	groups := faults.Groups(c.groupText(a) + "|" + c.groupText(b))
+	for _, member := range slices.Concat(a, b) {
+		if member != Clients {
+			c.check("partition", c.nodes.CheckNode(member))
+		}
+	}
+	groups := faults.GroupsOf([][]int{a, b})
 	c.record("net partition %s", groups)
 	c.nodes.Block(groups.Separate)
-}
-
-func (c *Cluster) groupText(members []int) string {
-	c.t.Helper()
-	var names []string
-	for _, member := range members {
-		if member == Clients {
-			names = append(names, "clients")
-			continue
-		}
-		c.check("partition", c.nodes.CheckNode(member))
-		names = append(names, fmt.Sprint(member))
-	}
-	return strings.Join(names, ",")
 }
 
 // Heal ends all faults, also those of plans and those that wait for a request. It starts the nodes that are down,

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -108,17 +107,17 @@ func drawOutages(rng *rand.Rand, nodes int) (plan faults.Plan) {
 
 // drawGroups cuts a node off from the other nodes, from the clients, or from both.
 func drawGroups(rng *rand.Rand, node, nodes int) faults.Groups {
-	var others []string
+	var others []int
 	for i := range nodes {
 		if i != node {
-			others = append(others, strconv.Itoa(i))
+			others = append(others, i)
 		}
 	}
-	choices := [][]string{{"clients"}, others, append(slices.Clone(others), "clients")}
+	choices := [][]int{{faults.Clients}, others, append(slices.Clone(others), faults.Clients)}
 	if nodes == 1 {
 		choices = choices[:1]
 	}
-	return faults.Groups(strconv.Itoa(node) + "|" + strings.Join(choices[rng.IntN(len(choices))], ","))
+	return faults.GroupsOf([][]int{{node}, choices[rng.IntN(len(choices))]})
 }
 
 // between draws a duration in whole milliseconds.
