@@ -153,7 +153,7 @@ func (c *checkRun) finish() {
 	c.checkCycles()
 	c.collectStats()
 	if share := c.result.Stats.IndeterminateShare(); c.opts.MaxIndeterminateShare > 0 && share > c.opts.MaxIndeterminateShare {
-		c.result.add(Anomaly{Name: "too-many-maybes", Detail: fmt.Sprintf("%.1f %% of %d produces", 100*share, c.result.Stats.Produces)})
+		c.result.Add(Anomaly{Name: "too-many-maybes", Detail: fmt.Sprintf("%.1f %% of %d produces", 100*share, c.result.Stats.Produces)})
 	}
 }
 
@@ -167,7 +167,7 @@ func (p *partitionLog) report(name string, ops []ID, format string, args ...any)
 
 func (c *checkRun) reportAt(name string, at TP, ops []ID, format string, args ...any) {
 	ops = slices.DeleteFunc(ops, func(id ID) bool { return id < 0 })
-	c.result.add(Anomaly{Name: name, TP: at, Ops: slices.Compact(ops), Detail: fmt.Sprintf(format, args...)})
+	c.result.Add(Anomaly{Name: name, TP: at, Ops: slices.Compact(ops), Detail: fmt.Sprintf(format, args...)})
 }
 
 // reportIllegal adds an anomaly that by itself leaves the log without a linearization.

@@ -128,10 +128,8 @@ func (r *Result) Count(name string) int {
 	return 0
 }
 
-// Add adds an anomaly that the caller has found by other means than the history.
-func (r *Result) Add(a Anomaly) { r.add(a) }
-
-func (r *Result) add(a Anomaly) {
+// Add adds an anomaly. A caller may have found it by other means than the history.
+func (r *Result) Add(a Anomaly) {
 	if slices.Contains(r.opts.Allow, a.Name) {
 		increment(&r.Allowed, a.Name)
 	} else if increment(&r.Counts, a.Name) <= r.opts.KeepPerName {

@@ -100,9 +100,9 @@ func (l *clusterLoad) finish() *torture.Result {
 	if !r.Valid() {
 		l.t.Error("the history is not that of a correct cluster")
 	}
-	for id := range checker.ID(r.History.Len()) {
-		if op := r.History.Op(id); op.Kind == checker.ProduceOp && op.TP.Topic == l.topic && op.Outcome != checker.OK {
-			l.t.Fatalf("a producer gave up: %s", r.History.Describe(id))
+	for id := range checker.ID(r.History().Len()) {
+		if op := r.History().Op(id); op.Kind == checker.ProduceOp && op.TP.Topic == l.topic && op.Outcome != checker.OK {
+			l.t.Fatalf("a producer gave up: %s", r.History().Describe(id))
 		}
 	}
 	return r

@@ -105,11 +105,9 @@ func (c *checkCmd) readHistory() (*checker.History, checker.Options, error) {
 	return h, o, err
 }
 
-var safeInShell = regexp.MustCompile(`^[\w./=,:-]+$`)
-
 // shellQuote returns a text as one word of a shell command.
 func shellQuote(text string) string {
-	if safeInShell.MatchString(text) {
+	if regexp.MustCompile(`^[\w./=,:-]+$`).MatchString(text) {
 		return text
 	}
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"

@@ -56,7 +56,7 @@ func (c *tortureCmd) writeFiles(r *torture.Result, incomplete error, started tim
 	}
 	all.Runs, all.CPUSeconds = []runResult{run}, run.CPUSeconds
 	return errors.Join(
-		writeFile(c.History, r.History.WriteLines),
+		writeFile(c.History, r.History().WriteLines),
 		writeFile(c.Report, func(out io.Writer) error { return report.Write(out, page) }),
 		writeFile(c.JSON, all.writeJSON),
 		writeFile(c.JUnit, all.writeJUnit),

@@ -45,7 +45,7 @@ func (w *workload) producerOptions() []kgo.Opt {
 		kgo.MaxBufferedRecords(maxBufferedRecords),
 		kgo.ProduceRequestTimeout(max(w.config.RequestTimeout/2, retryPause)),
 	}
-	if w.config.LeaderAck && w.kind.name == logWorkload {
+	if w.usesLeaderAck() {
 		opts = append(opts, kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
 	}
 	return opts
@@ -90,7 +90,7 @@ func (w *workload) recordProduce(op checker.Op, r *kgo.Record, err error) {
 	} else {
 		op.Offset, op.Producer, op.Epoch = max(r.Offset, checker.Unknown), r.ProducerID, r.ProducerEpoch
 	}
-	if w.config.LeaderAck && w.kind.name == logWorkload {
+	if w.usesLeaderAck() {
 		op.Acks, op.Producer = 1, checker.Unknown
 	}
 	w.history.complete(op, err, checker.Indeterminate)
@@ -102,3 +102,6 @@ func (w *workload) countWrite(r *kgo.Record, invoked int64, err error) {
 		w.progress.succeed(r.Partition, invoked, w.history)
 	}
 }
+
+// usesLeaderAck reports whether the producers of the workload send with acks=1.
+func (w *workload) usesLeaderAck() bool { return w.config.LeaderAck && w.kind.name == logWorkload }

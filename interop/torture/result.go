@@ -14,7 +14,6 @@ import (
 // Result is the verdict on a run, and what the run did.
 type Result struct {
 	*checker.Result
-	History    *checker.History
 	Started    time.Time               // time 0 of the history
 	End        time.Duration           // of the history
 	Partitions []report.PartitionState // the changes of leaders and ISRs

@@ -138,9 +138,9 @@ func (s *Session) check() *Result {
 	s.history.mark(0, checker.OptionsMark, text)
 	// The text is valid: brokers accept no topic with a space or a comma in its name.
 	options, _ := checker.ParseOptions(text, checker.Options{KeepPerName: 3, WindowSeconds: 120})
-	r := &Result{History: s.history.sorted(), Brokers: s.brokers, Faults: s.faults, Notes: s.notes}
+	r := &Result{Brokers: s.brokers, Faults: s.faults, Notes: s.notes}
 	r.Started, r.End, r.Partitions = s.history.Started, time.Duration(s.history.now()), s.leaders.changes
-	r.Result = checker.CheckWithPorcupine(r.History, options)
+	r.Result = checker.CheckWithPorcupine(s.history.sorted(), options)
 	for _, a := range s.anomalies {
 		r.Add(a)
 	}
