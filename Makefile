@@ -24,10 +24,10 @@ docs:
 # Required for every change: all tests in short form, including the golden scripts recorded
 # from Apache Kafka, and some simulated seeds. The run is deterministic and takes less than 5
 # minutes on two slow cores, including the build. `make verify` runs all cases of long tests.
-# The codebase rules (checker/house) run first: their test compiles every package, which would
+# The codebase rules (internal/house) run first: their test compiles every package, which would
 # happen twice if it ran in parallel with the others. `make lint` runs vet.
 test: build
-	$(GO) test -short -vet=off ./checker/house
+	$(GO) test -short -vet=off ./internal/house
 	$(GO) test -short -vet=off ./...
 	bin/odradek sim --seeds 0..120
 	bin/odradek sim --seeds 0..200 --campaign crashes --small
@@ -110,7 +110,7 @@ interop-sample:
 
 # Records the golden scripts with Apache Kafka 4.4.0 (needs Java and Maven Central).
 oracle:
-	$(GO) run ./checker/oracle/record
+	$(GO) run ./conformance/record
 
 # Records what Kafka's command line tools print, with both brokers (needs Java and Maven Central).
 transcripts:
@@ -217,19 +217,19 @@ fuzz:
 # only that broker. ARGS: more flags.
 bench: build
 	$(GO) test ./node/access -run '^$$' -bench Decide
-	$(GO) run ./interop/bench -peer "$(PEER)" -broker "$(BROKER)" -profiles bin/profiles -json bin/bench.json $(ARGS)
+	$(GO) run ./bench -peer "$(PEER)" -broker "$(BROKER)" -profiles bin/profiles -json bin/bench.json $(ARGS)
 
 # Writes docs/performance.md and its plot: medians of five rounds, compared with Apache Kafka.
 # Needs 30 GB of disk space, and 70 GB more for the log of 50 GB. Takes more than an hour.
 bench-full: build
-	$(GO) run ./interop/bench -peer "$(if $(PEER),$(PEER),kafka$(comma)kafka-fsync)" -rounds 5 -length 4s -grow 1,10,50 -compact 10000000 \
+	$(GO) run ./bench -peer "$(if $(PEER),$(PEER),kafka$(comma)kafka-fsync)" -rounds 5 -length 4s -grow 1,10,50 -compact 10000000 \
 		-profiles bin/profiles -json docs/performance.json -page docs/performance.md $(ARGS)
 
 # Measures how long a producer is blocked when the partition's leader is killed, shut down or
 # suspended, in a cluster of three nodes. ARGS: more flags, such as "-rounds 5 -set
 # broker.session.timeout.ms=1000", or "-how hole" for dropped packets (needs root on Linux).
 failover: build
-	$(GO) run ./interop/failover $(ARGS)
+	$(GO) run ./bench/failover $(ARGS)
 
 # Checks the TLA+ specifications: models that hold, and models with a historical bug that violate
 # a property. Needs Java and Maven Central, or TLA2TOOLS_JAR. Otherwise it is skipped, or fails if

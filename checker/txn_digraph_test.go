@@ -5,7 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 )
 
 // randomGraph returns up to 12 nodes, and edges of all kinds.

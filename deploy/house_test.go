@@ -3,7 +3,7 @@ package deploy_test
 import (
 	"testing"
 
-	"odradek/checker/house"
+	"odradek/internal/house"
 )
 
 func TestTheModuleKeepsTheRulesOfTheRepository(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 )
 
 func everything() Budget {

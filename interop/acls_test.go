@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 )
 
@@ -97,10 +97,10 @@ func TestKafkasACLToolGrantsAndRevokes(t *testing.T) {
 
 // mirrorClasses returns a class path with MirrorMaker 2.
 var mirrorClasses = sync.OnceValues(func() (string, error) {
-	jars, err := oracle.FetchJars(context.Background(), "kafka-mirror-"+connectVersion,
-		oracle.Artifact{Group: "org.apache.kafka", Name: "connect-runtime", Version: connectVersion},
-		oracle.Artifact{Group: "org.apache.kafka", Name: "connect-mirror", Version: connectVersion},
-		oracle.Artifact{Group: "org.slf4j", Name: "slf4j-simple", Version: "1.7.36"})
+	jars, err := conformance.FetchJars(context.Background(), "kafka-mirror-"+connectVersion,
+		conformance.Artifact{Group: "org.apache.kafka", Name: "connect-runtime", Version: connectVersion},
+		conformance.Artifact{Group: "org.apache.kafka", Name: "connect-mirror", Version: connectVersion},
+		conformance.Artifact{Group: "org.slf4j", Name: "slf4j-simple", Version: "1.7.36"})
 	return filepath.Join(jars, "*"), err
 })
 

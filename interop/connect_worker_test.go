@@ -15,18 +15,18 @@ import (
 	"sync"
 	"testing"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
-// connectVersion is older than oracle.KafkaVersion, for which Maven has no connect-file.
+// connectVersion is older than conformance.KafkaVersion, for which Maven has no connect-file.
 const connectVersion = "4.3.0"
 
 // connectClasses returns a class path with Kafka Connect and its file connectors.
 var connectClasses = sync.OnceValues(func() (string, error) {
-	jars, err := oracle.FetchJars(context.Background(), "kafka-connect-"+connectVersion,
-		oracle.Artifact{Group: "org.apache.kafka", Name: "connect-runtime", Version: connectVersion},
-		oracle.Artifact{Group: "org.apache.kafka", Name: "connect-file", Version: connectVersion},
-		oracle.Artifact{Group: "org.slf4j", Name: "slf4j-simple", Version: "1.7.36"})
+	jars, err := conformance.FetchJars(context.Background(), "kafka-connect-"+connectVersion,
+		conformance.Artifact{Group: "org.apache.kafka", Name: "connect-runtime", Version: connectVersion},
+		conformance.Artifact{Group: "org.apache.kafka", Name: "connect-file", Version: connectVersion},
+		conformance.Artifact{Group: "org.slf4j", Name: "slf4j-simple", Version: "1.7.36"})
 	return filepath.Join(jars, "*"), err
 })
 

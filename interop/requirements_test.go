@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
 const (
@@ -41,7 +41,7 @@ func requireInstalled(t *testing.T, program string, get func() (string, error)) 
 }
 
 func cacheDir(name string) (string, error) {
-	cache, err := oracle.CacheDir()
+	cache, err := conformance.CacheDir()
 	if err != nil {
 		return "", err
 	}
@@ -81,7 +81,7 @@ var nodeModules = sync.OnceValues(func() (string, error) {
 
 // kafkaClasses returns a class path with Kafka's jars.
 var kafkaClasses = sync.OnceValues(func() (string, error) {
-	jars, err := oracle.FetchKafka(context.Background())
+	jars, err := conformance.FetchKafka(context.Background())
 	return filepath.Join(jars, "*"), err
 })
 

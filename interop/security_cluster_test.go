@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 )
 
 // shortSessions makes all connections log in again during a test.

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 )
 
 // mutualTLS stands for a client certificate in a list of mechanisms.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
 // smokeVersion is the last release of Kafka Streams whose tests are published.
@@ -17,10 +17,10 @@ const smokeVersion = "4.3.1"
 
 func TestTheSmokeTestOfKafkaStreamsPasses(t *testing.T) {
 	jars := requireInstalled(t, "the smoke test of Kafka Streams", func() (string, error) {
-		return oracle.FetchJars(t.Context(), "kafka-streams-smoke-"+smokeVersion,
-			oracle.Artifact{Group: "org.apache.kafka", Name: "kafka-streams", Version: smokeVersion},
-			oracle.Artifact{Group: "org.apache.kafka", Name: "kafka-clients:test", Version: smokeVersion},
-			oracle.Artifact{Group: "org.apache.kafka", Name: "kafka-streams:test", Version: smokeVersion})
+		return conformance.FetchJars(t.Context(), "kafka-streams-smoke-"+smokeVersion,
+			conformance.Artifact{Group: "org.apache.kafka", Name: "kafka-streams", Version: smokeVersion},
+			conformance.Artifact{Group: "org.apache.kafka", Name: "kafka-clients:test", Version: smokeVersion},
+			conformance.Artifact{Group: "org.apache.kafka", Name: "kafka-streams:test", Version: smokeVersion})
 	})
 	for _, guarantee := range []string{"at_least_once", "exactly_once_v2"} {
 		t.Run(guarantee, func(t *testing.T) {

@@ -19,13 +19,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
 // streamsClasses returns a class path with Kafka Streams and the programs in java/ that use it.
 var streamsClasses = sync.OnceValues(func() (string, error) {
-	jars, err := oracle.FetchJars(context.Background(), "kafka-streams-"+oracle.KafkaVersion,
-		oracle.Artifact{Group: "org.apache.kafka", Name: "kafka-streams", Version: oracle.KafkaVersion})
+	jars, err := conformance.FetchJars(context.Background(), "kafka-streams-"+conformance.KafkaVersion,
+		conformance.Artifact{Group: "org.apache.kafka", Name: "kafka-streams", Version: conformance.KafkaVersion})
 	if err != nil {
 		return "", err
 	}

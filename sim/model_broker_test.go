@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
 	"odradek/faults"
+	_ "odradek/internal/fixedseed"
 	"odradek/node/env"
 	"odradek/sim"
 	"odradek/sim/campaign"

@@ -13,15 +13,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"odradek/checker/oracle"
-	"odradek/checker/testpki"
+	"odradek/conformance"
+	"odradek/internal/testpki"
 	"odradek/node/host/sasl"
 	"odradek/node/wire"
 )
 
 // loginScript is a golden script that the simulator cannot play, because node/host handles logins.
-func loginScript(t *testing.T) *oracle.Script {
-	s, err := oracle.Load("testdata/logins.txt")
+func loginScript(t *testing.T) *conformance.Script {
+	s, err := conformance.Load("testdata/logins.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func TestLoginsMatchKafka(t *testing.T) {
 	for key, value := range s.Config {
 		overrides = append(overrides, strings.Replace(key, "sasl_plaintext", "plaintext", 1)+"="+value)
 	}
-	if diff, err := oracle.Play(s, oracle.TCP{Addr: startNode(t, overrides...)}); diff != "" || err != nil {
+	if diff, err := conformance.Play(s, conformance.TCP{Addr: startNode(t, overrides...)}); diff != "" || err != nil {
 		t.Errorf("%v\n%s", err, diff)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
 // With the build tag interop, all tests of the commands also run against Apache Kafka, and those
@@ -17,7 +17,7 @@ func init() { brokers["kafka"] = startKafka }
 
 func startKafka(t *testing.T) string {
 	t.Helper()
-	k, err := oracle.StartKafka(context.Background(), t.TempDir(), nil)
+	k, err := conformance.StartKafka(context.Background(), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

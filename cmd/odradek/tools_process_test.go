@@ -17,9 +17,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/testpki"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/transcript"
+	"odradek/internal/testpki"
 	"odradek/node/config"
 )
 

@@ -17,11 +17,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/checker/oracle"
-	"odradek/checker/testpki"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/transcript"
+	"odradek/conformance"
+	"odradek/internal/testpki"
 	"odradek/node/config"
 	"odradek/node/host/security"
 )
@@ -34,7 +34,7 @@ type toolNode struct {
 
 // nodeStarter starts nodes that run until the end of the test. A single node has a dynamic quorum and
 // its files in dir. Several have controller.quorum.voters, and subdirectories 1, 2, ...
-type nodeStarter func(t *testing.T, count int, setup oracle.Setup) []toolNode
+type nodeStarter func(t *testing.T, count int, setup conformance.Setup) []toolNode
 
 // toolSession is the surroundings of the commands in a transcript.
 type toolSession struct {
@@ -65,8 +65,8 @@ func newToolSession(t *testing.T, count int, start nodeStarter, run toolRunner) 
 }
 
 // nodeSetup gives a single node ACLs, and a second listener with TLS and SCRAM.
-func (s *toolSession) nodeSetup(count int, variables map[string]string) oracle.Setup {
-	setup := oracle.Setup{Dir: s.dir, Overrides: map[string]string{"group.initial.rebalance.delay.ms": "0",
+func (s *toolSession) nodeSetup(count int, variables map[string]string) conformance.Setup {
+	setup := conformance.Setup{Dir: s.dir, Overrides: map[string]string{"group.initial.rebalance.delay.ms": "0",
 		"offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1", "auto.leader.rebalance.enable": "false"}}
 	if count > 1 {
 		setup.Overrides["offsets.topic.replication.factor"] = "3"
@@ -150,7 +150,7 @@ func (s *toolSession) hasMetadata(ctx context.Context) bool {
 }
 
 // startOdradekNodes is a nodeStarter that uses kafka-storage and kafka-server-start.
-func startOdradekNodes(t *testing.T, count int, setup oracle.Setup) []toolNode {
+func startOdradekNodes(t *testing.T, count int, setup conformance.Setup) []toolNode {
 	nodes, voters := make([]toolNode, count), make([]string, count)
 	for i := range nodes {
 		nodes[i].addr, nodes[i].controller = freeAddr(t), freeAddr(t)
@@ -161,7 +161,7 @@ func startOdradekNodes(t *testing.T, count int, setup oracle.Setup) []toolNode {
 		if count > 1 {
 			dir, quorum, mode = filepath.Join(dir, fmt.Sprint(i+1)), "voters="+strings.Join(voters, ","), "--no-initial-controllers"
 		}
-		properties := oracle.Properties()
+		properties := conformance.Properties()
 		maps.Copy(properties, setup.Overrides)
 		maps.Copy(properties, map[string]string{"node.id": fmt.Sprint(i + 1), "log.dirs": dir + "/logs", "controller.listener.names": "CONTROLLER",
 			"listeners": strings.Join(append([]string{"PLAINTEXT://" + n.addr, "CONTROLLER://" + n.controller}, setup.Listeners...), ",")})

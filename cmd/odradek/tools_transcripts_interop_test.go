@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/checker/oracle"
 	"odradek/cmd/odradek/internal/transcript"
+	"odradek/conformance"
 )
 
 var recordTranscripts = flag.Bool("record", false, "write the results of Kafka's tools into testdata/tools")
@@ -48,15 +48,15 @@ func TestToolsWorkWithKafka(t *testing.T) {
 }
 
 // startKafkaNodes is a nodeStarter.
-func startKafkaNodes(t *testing.T, count int, setup oracle.Setup) (nodes []toolNode) {
-	started, err := make([]*oracle.Kafka, 1), error(nil)
+func startKafkaNodes(t *testing.T, count int, setup conformance.Setup) (nodes []toolNode) {
+	started, err := make([]*conformance.Kafka, 1), error(nil)
 	if count == 1 {
-		started[0], err = oracle.Start(context.Background(), setup)
+		started[0], err = conformance.Start(context.Background(), setup)
 	} else {
-		started, err = oracle.StartCluster(context.Background(), setup, count)
+		started, err = conformance.StartCluster(context.Background(), setup, count)
 	}
 	requireNoError(t, err)
-	t.Cleanup(func() { requireNoError(t, oracle.StopAll(started)) })
+	t.Cleanup(func() { requireNoError(t, conformance.StopAll(started)) })
 	for _, k := range started {
 		nodes = append(nodes, toolNode{k.Addr(), k.Transport().Controller, k.Stop})
 	}
@@ -82,9 +82,9 @@ func toolClass(name string) string {
 
 // startKafkasTools returns a runner that uses one JVM, except for calls that would end it.
 func startKafkasTools(t *testing.T) toolRunner {
-	jars, err := oracle.FetchKafka(t.Context())
+	jars, err := conformance.FetchKafka(t.Context())
 	requireNoError(t, err)
-	flags := slices.Concat(oracle.SmallJVM, []string{"-Dorg.apache.logging.log4j.level=OFF", "-Dfile.encoding=UTF-8", "-Duser.language=en", "-cp", filepath.Join(jars, "*")})
+	flags := slices.Concat(conformance.SmallJVM, []string{"-Dorg.apache.logging.log4j.level=OFF", "-Dfile.encoding=UTF-8", "-Duser.language=en", "-cp", filepath.Join(jars, "*")})
 	shared := startToolRunner(t, flags)
 	return func(ctx context.Context, words []string, stdin string) transcript.Result {
 		line := append([]string{toolClass(words[0])}, words[1:]...)

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/checker/oracle"
 	"odradek/cmd/odradek/internal/tools"
 	"odradek/cmd/odradek/internal/transcript"
+	"odradek/conformance"
 )
 
 // toolSuites are the directories of testdata/tools, with the number of nodes that they need. The
@@ -29,7 +29,7 @@ func TestToolsMatchTheTranscripts(t *testing.T) {
 
 func compareResult(t *testing.T, s *transcript.Step, want, got string) {
 	if got != want {
-		t.Errorf("$ %s\n%s", s.Command, oracle.Diff(want, got))
+		t.Errorf("$ %s\n%s", s.Command, conformance.Diff(want, got))
 	}
 }
 

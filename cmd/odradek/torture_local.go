@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"odradek/checker/oracle"
 	"odradek/checker/report"
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/conformance"
 	"odradek/interop/local"
 	"odradek/interop/torture"
 )
@@ -67,9 +67,9 @@ func (c *tortureCmd) localSetup(ctx context.Context, f torture.Faults) (s local.
 	if _, err := exec.LookPath("java"); err != nil {
 		return s, fmt.Errorf("--local kafka needs Java 17 or later: %w", err)
 	}
-	s.Kafka = &local.Kafka{Jars: c.KafkaLibs, JVM: oracle.SmallJVM, Features: c.Feature}
+	s.Kafka = &local.Kafka{Jars: c.KafkaLibs, JVM: conformance.SmallJVM, Features: c.Feature}
 	if c.KafkaLibs == "" {
-		if s.Kafka.Jars, err = oracle.FetchKafka(ctx); err != nil {
+		if s.Kafka.Jars, err = conformance.FetchKafka(ctx); err != nil {
 			return s, fmt.Errorf("cannot download Kafka; install Maven, or name its jars with --kafka-libs: %w", err)
 		}
 	}

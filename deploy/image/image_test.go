@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/checker/testpki"
 	"odradek/deploy/internal/engine"
+	"odradek/internal/testpki"
 )
 
 func TestMain(m *testing.M) { engine.Main(m) }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/env"
 	"odradek/node/wire"
 )
@@ -42,7 +42,7 @@ func hashLine(results []byte) []byte { return fmt.Appendf(nil, "%x\n", sha256.Su
 
 // recordKafka stores the hash of Kafka's results, and reports the first one that differs.
 func recordKafka(t *testing.T) {
-	jars, err := oracle.FetchKafka(t.Context())
+	jars, err := conformance.FetchKafka(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,6 +20,6 @@
 // leader of a partition of __consumer_offsets or __transaction_state: coordinator.go runs one coordinator
 // for each such partition, and coordinator_forward.go sends it the requests of clients.
 //
-// Broker and controller exchange only messages. The golden scripts of checker/oracle run against
+// Broker and controller exchange only messages. The golden scripts of conformance run against
 // this package.
 package broker

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 )
 
 // runDiskOps carries out the disk operations in the outbox one by one.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
 // scriptServer answers golden scripts with one coordinator. Its clock advances while a
@@ -28,15 +28,15 @@ type scriptRequest struct {
 	header []byte // of the response
 }
 
-func (s scriptServer) Dial() (oracle.Conn, error) { return &scriptConn{server: s}, nil }
-func (s scriptServer) Pause()                     { s.advance(50 * time.Millisecond) }
-func (c *scriptConn) Close()                      {}
+func (s scriptServer) Dial() (conformance.Conn, error) { return &scriptConn{server: s}, nil }
+func (s scriptServer) Pause()                          { s.advance(50 * time.Millisecond) }
+func (c *scriptConn) Close()                           {}
 
 // A cluster of one: what ends begins again with what is in its log.
-func (s scriptServer) Node(int) oracle.Transport { return s }
-func (s scriptServer) Stop(int) error            { return nil }
-func (s scriptServer) Kill(int) error            { return nil }
-func (s scriptServer) Start(int) error           { s.loadCoordinator(); return nil }
+func (s scriptServer) Node(int) conformance.Transport { return s }
+func (s scriptServer) Stop(int) error                 { return nil }
+func (s scriptServer) Kill(int) error                 { return nil }
+func (s scriptServer) Start(int) error                { s.loadCoordinator(); return nil }
 
 func (c *scriptConn) RoundTrip(frame []byte, wantReply bool) ([]byte, bool, error) {
 	req, client, head, err := parseFrame(frame)
@@ -204,7 +204,7 @@ func TestResponsesAreThoseOfKafka(t *testing.T) {
 	for _, pattern := range []string{"joingroup/*", "syncgroup/*", "heartbeat/*", "leavegroup/*", "offsetcommit/*", "offsetfetch/*",
 		"offsetdelete/*", "listgroups/*", "describegroups/*", "deletegroups/*", "consumergroupheartbeat/*", "consumergroupdescribe/*",
 		"transactions/offsets_delete", "transactions/offsets_members"} {
-		paths, err := filepath.Glob(filepath.Join("../../checker/oracle/testdata", pattern+".txt"))
+		paths, err := filepath.Glob(filepath.Join("../../conformance/testdata", pattern+".txt"))
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("%d scripts %s: %v", len(paths), pattern, err)
 		}
@@ -216,13 +216,13 @@ func TestResponsesAreThoseOfKafka(t *testing.T) {
 
 // playScript compares the group coordinator with responses recorded from Kafka.
 func playScript(t *testing.T, path string) {
-	script, err := oracle.Load(path)
+	script, err := conformance.Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	h := newHarness(t)
 	h.applyProperties(script.Config)
-	diff, err := oracle.Play(script, scriptServer{h})
+	diff, err := conformance.Play(script, scriptServer{h})
 	if err != nil {
 		t.Error(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/host/sasl"

@@ -5,7 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 )
 
 // TestWritebackStartsOncePerPage checks that writeback is started once for each

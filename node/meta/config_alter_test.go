@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 )
 
 // alterConfigRequest returns a request with one operation on one config.

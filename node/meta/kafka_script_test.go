@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/wire"
@@ -28,7 +28,7 @@ func newScriptServer(t testing.TB, props map[string]string) *scriptServer {
 	im := NewImage()
 	im.ClusterID = "c"
 	var static []config.Setting
-	for _, from := range []map[string]string{oracle.Properties(), props} {
+	for _, from := range []map[string]string{conformance.Properties(), props} {
 		for _, key := range slices.Sorted(maps.Keys(from)) {
 			static = append(static, config.Setting{Key: key, Value: from[key]})
 		}
@@ -60,8 +60,8 @@ func (s *scriptServer) replay(records []Record) {
 	}
 }
 
-func (s *scriptServer) Dial() (oracle.Conn, error) { return s, nil }
-func (s *scriptServer) Close()                     {}
+func (s *scriptServer) Dial() (conformance.Conn, error) { return s, nil }
+func (s *scriptServer) Close()                          {}
 
 func (s *scriptServer) RoundTrip(frame []byte, _ bool) (reply []byte, closed bool, err error) {
 	req, err := wire.ParseRequest(frame, wire.DefaultLimits)
@@ -137,7 +137,7 @@ func TestDecisionsAreThoseOfKafka(t *testing.T) {
 	for _, glob := range []string{
 		"createtopics/*.txt", "deletetopics/*.txt", "createpartitions/*.txt", "incrementalalterconfigs/*.txt",
 	} {
-		found, err := filepath.Glob(filepath.Join("../../checker/oracle/testdata", glob))
+		found, err := filepath.Glob(filepath.Join("../../conformance/testdata", glob))
 		if err != nil || len(found) == 0 {
 			t.Fatalf("%s: %v, %v", glob, found, err)
 		}
@@ -148,11 +148,11 @@ func TestDecisionsAreThoseOfKafka(t *testing.T) {
 			continue // the broker handles timeouts and log levels
 		}
 		t.Run(filepath.Base(filepath.Dir(path))+"/"+filepath.Base(path), func(t *testing.T) {
-			script, err := oracle.Load(path)
+			script, err := conformance.Load(path)
 			if err != nil {
 				t.Fatal(err)
 			}
-			diff, err := oracle.Play(script, newScriptServer(t, script.Config))
+			diff, err := conformance.Play(script, newScriptServer(t, script.Config))
 			if err != nil {
 				t.Error(err)
 			}

@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"

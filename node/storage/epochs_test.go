@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 )
 
 // epochsOf returns the epochs with these pairs of epoch and start offset.

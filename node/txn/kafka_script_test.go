@@ -9,15 +9,15 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
 // scriptServer plays golden scripts with one Coordinator. Markers are written, and time passes, between
 // two attempts of the same request.
 type scriptServer struct{ *harness }
 
-func (s scriptServer) Dial() (oracle.Conn, error) { return s, nil }
-func (s scriptServer) Close()                     {}
+func (s scriptServer) Dial() (conformance.Conn, error) { return s, nil }
+func (s scriptServer) Close()                          {}
 func (s scriptServer) Receive() ([]byte, bool, error) {
 	return nil, false, errors.New("scripts of transactions await no responses")
 }
@@ -28,10 +28,10 @@ func (s scriptServer) Pause() {
 }
 
 // Node, Stop, Kill and Start are for scripts with several nodes.
-func (s scriptServer) Node(int) oracle.Transport { return s }
-func (s scriptServer) Stop(int) error            { return nil }
-func (s scriptServer) Kill(int) error            { return nil }
-func (s scriptServer) Start(int) error           { return nil }
+func (s scriptServer) Node(int) conformance.Transport { return s }
+func (s scriptServer) Stop(int) error                 { return nil }
+func (s scriptServer) Kill(int) error                 { return nil }
+func (s scriptServer) Start(int) error                { return nil }
 
 func (s scriptServer) RoundTrip(frame []byte, _ bool) (reply []byte, closed bool, err error) {
 	req := kmsg.RequestForKey(int16(binary.BigEndian.Uint16(frame)))
@@ -71,13 +71,13 @@ func (s scriptServer) handle(req kmsg.Request) kmsg.Response {
 func TestResponsesAreThoseOfKafka(t *testing.T) {
 	for _, name := range []string{"end", "end_old", "init", "list", "partitions"} {
 		t.Run(name, func(t *testing.T) {
-			script, err := oracle.Load(filepath.Join("../../checker/oracle/testdata/transactions", name+".txt"))
+			script, err := conformance.Load(filepath.Join("../../conformance/testdata/transactions", name+".txt"))
 			if err != nil {
 				t.Fatal(err)
 			}
 			h := newHarness(t)
 			h.nextID = -1 // the first producer id of a new Kafka is 0
-			diff, err := oracle.Play(script, scriptServer{h})
+			diff, err := conformance.Play(script, scriptServer{h})
 			if err != nil || diff != "" {
 				t.Errorf("%v\n%s", err, diff)
 			}

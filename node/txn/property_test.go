@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 	"odradek/node/coordinator"
 )
 

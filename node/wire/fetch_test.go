@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 )
 
 // randomFetch returns a response, the lengths of its records, and the records.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/wire"
@@ -43,7 +43,7 @@ func settingsOf(node int) []config.Setting {
 // fixture is a simulated cluster with one client.
 type fixture struct {
 	world    *world.World
-	conns    [nodeCount]oracle.Conn
+	conns    [nodeCount]conformance.Conn
 	clientID string
 	log      []string
 	err      error // the first failure that no setting justifies

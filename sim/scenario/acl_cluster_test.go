@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/wire"
@@ -85,7 +85,7 @@ func (c *aclCluster) send(from world.Origin, node int, req kmsg.Request) func() 
 	c.must(err)
 	return func() kmsg.Response {
 		defer conn.Close()
-		frame, closed, err := conn.(oracle.Receiver).Receive()
+		frame, closed, err := conn.(conformance.Receiver).Receive()
 		if c.must(err); closed {
 			return nil
 		}

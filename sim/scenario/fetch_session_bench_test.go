@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/wire"
@@ -24,7 +24,7 @@ var singleNodeParams = cluster.Params{Brokers: 1, Shards: []int{1}, Replicas: 1,
 type wideTopic struct {
 	b         testing.TB
 	world     *world.World
-	conn      oracle.Conn
+	conn      conformance.Conn
 	lastID    int32
 	topic     [16]byte
 	batch     []byte

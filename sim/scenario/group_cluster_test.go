@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/wire"
@@ -20,12 +20,12 @@ import (
 type groupCluster struct {
 	t      *testing.T
 	w      *world.World
-	conns  map[int]oracle.Conn
+	conns  map[int]conformance.Conn
 	lastID int32
 }
 
 func newGroupCluster(t *testing.T, nodes int, settings ...config.Setting) *groupCluster {
-	g := &groupCluster{t: t, w: world.NewWorld(5), conns: map[int]oracle.Conn{}}
+	g := &groupCluster{t: t, w: world.NewWorld(5), conns: map[int]conformance.Conn{}}
 	k := cluster.Params{Brokers: nodes, Shards: []int{2, 1, 3}, Replicas: int16(nodes), MinISR: 1, SessionTimeout: 2 * time.Second,
 		MaxReplicaLag: 30 * time.Second, MaxFetchWait: 50 * time.Millisecond, FetchBackoff: 50 * time.Millisecond}
 	for range nodes {

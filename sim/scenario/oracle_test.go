@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/broker"
 	"odradek/node/config"
 	"odradek/node/env"
@@ -20,8 +20,8 @@ import (
 
 var accept = flag.String("accept", "", "write Odradek's responses into the scripts, with this reason")
 
-func acceptDifferences(t *testing.T, s *oracle.Script, to oracle.Transport) {
-	if err := oracle.RecordDifferences(s, to, *accept); err != nil {
+func acceptDifferences(t *testing.T, s *conformance.Script, to conformance.Transport) {
+	if err := conformance.RecordDifferences(s, to, *accept); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(s.Name, []byte(s.String()), 0o644); err != nil {
@@ -31,16 +31,16 @@ func acceptDifferences(t *testing.T, s *oracle.Script, to oracle.Transport) {
 
 // Plays every golden script against a simulated node or cluster of its own.
 func TestScriptsOfKafkaMatch(t *testing.T) {
-	scripts, err := oracle.LoadAll("../../checker/oracle/testdata")
+	scripts, err := conformance.LoadAll("../../conformance/testdata")
 	if err != nil || len(scripts) == 0 {
 		t.Fatalf("%d scripts: %v", len(scripts), err)
 	}
-	toCome, err := oracle.UnsupportedScripts("../../checker/oracle/testdata")
+	toCome, err := conformance.UnsupportedScripts("../../conformance/testdata")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i, s := range scripts {
-		name := strings.TrimPrefix(s.Name, "../../checker/oracle/testdata/")
+		name := strings.TrimPrefix(s.Name, "../../conformance/testdata/")
 		t.Run(name, func(t *testing.T) {
 			w := world.NewWorld(uint64(i))
 			to := transportTo(t, s, w)
@@ -48,7 +48,7 @@ func TestScriptsOfKafkaMatch(t *testing.T) {
 				acceptDifferences(t, s, to)
 				return
 			}
-			diff, err := oracle.Play(s, to)
+			diff, err := conformance.Play(s, to)
 			if reason := toCome[name]; reason != "" {
 				expectDifference(t, diff, cmp.Or(err, w.Crash()), reason)
 			}
@@ -72,7 +72,7 @@ func expectDifference(t *testing.T, diff string, err error, reason string) {
 }
 
 // transportTo creates the node or cluster for a script.
-func transportTo(t *testing.T, s *oracle.Script, w *world.World) oracle.Transport {
+func transportTo(t *testing.T, s *conformance.Script, w *world.World) conformance.Transport {
 	if s.Nodes == 0 {
 		return world.OracleTransport{World: w, Node: w.AddNode(nodeFor(t, s), world.DataDir)}
 	}
@@ -83,13 +83,13 @@ func transportTo(t *testing.T, s *oracle.Script, w *world.World) oracle.Transpor
 }
 
 // memberFor returns the factory for the nodes of a cluster. Their numbers of shards differ.
-func memberFor(t *testing.T, s *oracle.Script) world.MachineFactory {
+func memberFor(t *testing.T, s *conformance.Script) world.MachineFactory {
 	k := cluster.Params{Brokers: s.Nodes}
 	for i := range s.Nodes {
 		k.Shards = append(k.Shards, 1+i%3)
 	}
-	common := oracle.Properties()
-	maps.Copy(common, oracle.ClusterProperties())
+	common := conformance.Properties()
+	maps.Copy(common, conformance.ClusterProperties())
 	delete(common, "node.id")
 	delete(common, "process.roles")
 	return func(b world.Boot) []env.Machine {
@@ -98,7 +98,7 @@ func memberFor(t *testing.T, s *oracle.Script) world.MachineFactory {
 	}
 }
 
-func nodeFor(t *testing.T, s *oracle.Script) world.MachineFactory {
+func nodeFor(t *testing.T, s *conformance.Script) world.MachineFactory {
 	return func(b world.Boot) []env.Machine {
 		c := testConfig(t, s.Config, 1+b.Rand.IntN(3))
 		machines, err := broker.New(c, b.Rand)
@@ -111,7 +111,7 @@ func nodeFor(t *testing.T, s *oracle.Script) world.MachineFactory {
 
 // testConfig returns the configuration of a simulated node, with the properties of a script.
 func testConfig(t testing.TB, own map[string]string, shards int) *config.Broker {
-	given := append(config.SettingsFrom(oracle.Properties()), []config.Setting{
+	given := append(config.SettingsFrom(conformance.Properties()), []config.Setting{
 		{Key: "controller.quorum.voters", Value: "1@node:9093"},
 		{Key: "controller.listener.names", Value: "CONTROLLER"},
 		{Key: "listeners", Value: "PLAINTEXT://node:9092,CONTROLLER://node:9093"},

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/record"
@@ -23,7 +23,7 @@ import (
 type rackCluster struct {
 	t      *testing.T
 	w      *world.World
-	conns  []oracle.Conn
+	conns  []conformance.Conn
 	lastID int32
 	topic  env.UUID
 	leader int // node index

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
-// OracleTransport plays golden scripts (checker/oracle) against a simulated node. The world
+// OracleTransport plays golden scripts (conformance) against a simulated node. The world
 // runs until each response has arrived.
 type OracleTransport struct {
 	World *World
@@ -22,12 +22,12 @@ const (
 )
 
 // Dial waits until the node accepts clients, and connects.
-func (t OracleTransport) Dial() (oracle.Conn, error) {
+func (t OracleTransport) Dial() (conformance.Conn, error) {
 	return t.DialAs(Origin{Host: "client", Listener: Plaintext})
 }
 
-// DialFrom implements oracle.HostDialer.
-func (t OracleTransport) DialFrom(host string, toController bool) (oracle.Conn, error) {
+// DialFrom implements conformance.HostDialer.
+func (t OracleTransport) DialFrom(host string, toController bool) (conformance.Conn, error) {
 	if toController {
 		return t.DialAs(Origin{Host: host, Listener: Controller})
 	}
@@ -35,7 +35,7 @@ func (t OracleTransport) DialFrom(host string, toController bool) (oracle.Conn, 
 }
 
 // DialAs is Dial for a client with a given address and principal.
-func (t OracleTransport) DialAs(from Origin) (oracle.Conn, error) {
+func (t OracleTransport) DialAs(from Origin) (conformance.Conn, error) {
 	w := t.World
 	if !w.Run(w.now+oracleWait, oracleEvents, t.Node.Up) {
 		return nil, w.timeoutError("the node does not accept clients")

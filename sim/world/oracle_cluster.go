@@ -3,10 +3,10 @@ package world
 import (
 	"time"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
-// OracleCluster plays golden scripts for clusters (oracle.Cluster) against the nodes of a
+// OracleCluster plays golden scripts for clusters (conformance.Cluster) against the nodes of a
 // world.
 type OracleCluster struct{ World *World }
 
@@ -17,12 +17,12 @@ const (
 )
 
 // Node returns the transport to one node, numbered from 1.
-func (c OracleCluster) Node(node int) oracle.Transport {
+func (c OracleCluster) Node(node int) conformance.Transport {
 	return OracleTransport{World: c.World, Node: c.World.nodes[node-1]}
 }
 
 // Dial connects to the first node that runs.
-func (c OracleCluster) Dial() (oracle.Conn, error) {
+func (c OracleCluster) Dial() (conformance.Conn, error) {
 	for i, n := range c.World.nodes {
 		if !n.Down() {
 			return c.Node(i + 1).Dial()
@@ -60,7 +60,7 @@ func (c OracleCluster) Start(node int) error {
 // Pause lets some virtual time pass.
 func (c OracleCluster) Pause() { c.World.RunFor(oraclePause) }
 
-// WaitForMetadata implements oracle.MetadataWaiter.
+// WaitForMetadata implements conformance.MetadataWaiter.
 func (c OracleCluster) WaitForMetadata() error {
 	c.World.RunFor(oracleReplayDelay)
 	return c.World.crash

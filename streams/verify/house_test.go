@@ -3,7 +3,7 @@ package verify
 import (
 	"testing"
 
-	"odradek/checker/house"
+	"odradek/internal/house"
 )
 
 func TestTheModulesKeepTheRulesOfTheRepository(t *testing.T) {

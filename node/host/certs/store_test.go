@@ -5,7 +5,7 @@ import (
 	"crypto/x509"
 	"testing"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 )
 
 func TestClientsVerifyServers(t *testing.T) { clientsVerifyServers(t) }

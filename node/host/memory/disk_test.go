@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
+	_ "odradek/internal/fixedseed"
 	"odradek/node/env"
 )
 

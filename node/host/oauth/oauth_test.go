@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 	"odradek/node/config"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/wire"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 	"odradek/node/config"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 	"odradek/node/config"
 	"odradek/node/env"
 )

@@ -14,7 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 	"odradek/node/env"
 )
@@ -177,7 +177,7 @@ func isAcceptedOnPurpose(s config.Setting) bool {
 }
 
 func recordRanges(t *testing.T, settings []config.Setting, results []string) {
-	text, last := "# The extreme numbers with which Kafka "+oracle.KafkaVersion+" does not start.", ""
+	text, last := "# The extreme numbers with which Kafka "+conformance.KafkaVersion+" does not start.", ""
 	for i, s := range settings {
 		if results[i] == "< starts" {
 			continue
@@ -192,7 +192,7 @@ func recordRanges(t *testing.T, settings []config.Setting, results []string) {
 
 // resultsOfKafka returns Kafka's result for each configuration. One JVM checks all.
 func resultsOfKafka(t *testing.T, all []map[string]string) (results []string) {
-	jars, err := oracle.FetchKafka(t.Context())
+	jars, err := conformance.FetchKafka(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

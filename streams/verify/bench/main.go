@@ -21,7 +21,7 @@ import (
 	"syscall"
 	"time"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/interop/local"
 )
 
@@ -108,8 +108,8 @@ func (t trial) command(library string) ([]string, error) {
 	if library == "go" {
 		return []string{os.Args[0]}, nil
 	}
-	jars, err := oracle.FetchJars(context.Background(), "kafka-streams-"+oracle.KafkaVersion,
-		oracle.Artifact{Group: "org.apache.kafka", Name: "kafka-streams", Version: oracle.KafkaVersion})
+	jars, err := conformance.FetchJars(context.Background(), "kafka-streams-"+conformance.KafkaVersion,
+		conformance.Artifact{Group: "org.apache.kafka", Name: "kafka-streams", Version: conformance.KafkaVersion})
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 )
 
 func main() {
@@ -19,8 +19,8 @@ func main() {
 	records := flag.String("records", "150", "input records of each topology")
 	flag.Parse()
 	const name = "kafka-streams-test-utils"
-	jars, err := oracle.FetchJars(context.Background(), name+"-"+oracle.KafkaVersion,
-		oracle.Artifact{Group: "org.apache.kafka", Name: name, Version: oracle.KafkaVersion})
+	jars, err := conformance.FetchJars(context.Background(), name+"-"+conformance.KafkaVersion,
+		conformance.Artifact{Group: "org.apache.kafka", Name: name, Version: conformance.KafkaVersion})
 	if err != nil {
 		log.Fatal(err)
 	}

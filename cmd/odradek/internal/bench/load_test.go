@@ -7,8 +7,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "odradek/checker/fixedseed"
 	"odradek/cmd/odradek/internal/cluster"
+	_ "odradek/internal/fixedseed"
 )
 
 func TestEveryPartitionIsOnALaneToItsLeader(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/tools/txtar"
 
-	"odradek/checker/oracle"
+	"odradek/conformance"
 	"odradek/node/config"
 )
 
@@ -68,7 +68,7 @@ func inputsOf(golden *txtar.Archive) (environment []string, given files) {
 // runWrapper returns the FinalFile of "KafkaDockerWrapper setup". Without CLUSTER_ID the wrapper
 // stops after it has written the file, and does not format the log directories.
 func runWrapper(t *testing.T, environment []string, given files) []byte {
-	jars, err := oracle.FetchKafka(t.Context())
+	jars, err := conformance.FetchKafka(t.Context())
 	must(t, err)
 	root := t.TempDir()
 	dirOf := func(file string) string {

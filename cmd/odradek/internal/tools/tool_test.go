@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/checker/testpki"
+	"odradek/internal/testpki"
 )
 
 func runTool(ctx context.Context, t *Tool, args ...string) (output string, code int) {

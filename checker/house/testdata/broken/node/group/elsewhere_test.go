@@ -1,5 +1,0 @@
-//go:build plan9 && mutants
-
-package group
-
-import _ "broken/checker/fixedseed"

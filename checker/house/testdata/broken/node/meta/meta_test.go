@@ -1,7 +1,0 @@
-package meta
-
-import (
-	_ "pgregory.net/rapid"
-
-	_ "broken/checker/fixedseed"
-)

@@ -1,0 +1,64 @@
+package conformance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"strings"
+	"sync"
+)
+
+// StartCluster starts n Kafka nodes, each a broker and a controller, with ids from 1 and a
+// subdirectory of setup.Dir each. It returns when all of them answer requests. The processes end
+// with StopAll, or when ctx is done.
+func StartCluster(ctx context.Context, setup Setup, n int) ([]*Kafka, error) {
+	jars, err := FetchKafka(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ports, err := freePorts(2 * n)
+	if err != nil {
+		return nil, err
+	}
+	var voters []string
+	for i := range n {
+		voters = append(voters, fmt.Sprintf("%d@127.0.0.1:%d", i+1, ports[n+i]))
+	}
+	quorum := map[string]string{"controller.quorum.voters": strings.Join(voters, ",")}
+	nodes, failed := make([]*Kafka, n), make([]error, n)
+	var all sync.WaitGroup
+	for i := range n {
+		all.Go(func() {
+			one := setup
+			one.Dir = filepath.Join(setup.Dir, fmt.Sprint(i+1))
+			one.Overrides = maps.Clone(setup.Overrides)
+			if one.Overrides == nil {
+				one.Overrides = map[string]string{}
+			}
+			one.Overrides["node.id"] = fmt.Sprint(i + 1)
+			nodes[i], failed[i] = one.run(ctx, jars, fmt.Sprintf("127.0.0.1:%d", ports[i]), fmt.Sprintf("127.0.0.1:%d", ports[n+i]), quorum)
+			if failed[i] == nil {
+				failed[i] = nodes[i].waitReady(ctx)
+			}
+		})
+	}
+	all.Wait()
+	if err := errors.Join(failed...); err != nil {
+		return nil, errors.Join(err, StopAll(nodes))
+	}
+	return nodes, nil
+}
+
+// StopAll kills the nodes; nil stands for one that was never started. With SIGTERM the last
+// nodes would wait for a quorum that no longer exists (controlled shutdown).
+func StopAll(nodes []*Kafka) error {
+	var failed []error
+	for _, k := range nodes {
+		if k != nil {
+			failed = append(failed, k.Kill())
+		}
+	}
+	return errors.Join(failed...)
+}

@@ -1,0 +1,37 @@
+package house
+
+import "strings"
+
+// packageRoots are the packages of docs/design.md; each may have packages below it.
+var packageRoots = []string{
+	"cmd/odradek",
+	"node/assert",
+	"node/recovery",
+	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
+	"node/machine", "node/metrics", "node/logdir", "node/controller", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/mutant", "node/broker", "node/host",
+	"faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
+	"bench", "conformance", "internal",
+}
+
+// inKnownPackage reports packages outside of packageRoots.
+func inKnownPackage(f *File, report reporter) {
+	if !below(f.dir(), packageRoots...) {
+		report(f.AST.Package, "%s is not a known package: add it to packageRoots in layout.go, or move it", f.dir())
+	}
+}
+
+// deterministic reports whether the file runs in the simulator, where it must do the same in
+// every run of a seed. Tests may start goroutines and read the clock.
+func (f *File) deterministic() bool {
+	return !f.Test && below(f.dir(), "node", "sim", "faults") && !below(f.dir(), "node/host")
+}
+
+// below reports whether folder is one of roots, or inside one.
+func below(folder string, roots ...string) bool {
+	for _, root := range roots {
+		if folder == root || strings.HasPrefix(folder, root+"/") {
+			return true
+		}
+	}
+	return false
+}

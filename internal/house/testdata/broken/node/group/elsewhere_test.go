@@ -1,0 +1,5 @@
+//go:build plan9 && mutants
+
+package group
+
+import _ "broken/internal/fixedseed"

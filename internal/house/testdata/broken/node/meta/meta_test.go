@@ -1,0 +1,7 @@
+package meta
+
+import (
+	_ "pgregory.net/rapid"
+
+	_ "broken/internal/fixedseed"
+)
