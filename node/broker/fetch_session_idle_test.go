@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"odradek/node/config"
-	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/wire"
 )
@@ -58,7 +58,7 @@ func TestIdlePartitionsAreReadWhenTheyHaveChanged(t *testing.T) {
 		p.markIdle(true)
 	}
 	wantActive(2)
-	s.Replay(controller.Change{First: s.image.Version() + 1, Records: []meta.Record{&meta.RemoveTopicRecord{TopicID: ids[1]}}})
+	s.Replay(message.Change{First: s.image.Version() + 1, Records: []meta.Record{&meta.RemoveTopicRecord{TopicID: ids[1]}}})
 	if wantActive(1, 2); !parts[1].mustRead || parts[0].mustRead {
 		t.Fatal("a partition that has changed must be read before it is idle again")
 	}

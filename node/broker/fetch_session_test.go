@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/controller"
 	"odradek/node/env"
+	"odradek/node/message"
 	"odradek/node/meta"
 )
 
@@ -43,7 +43,7 @@ func TestAFetchOfADeletedTopicDoesNotReadTheNewOneOfItsName(t *testing.T) {
 		t.Fatal(p.key, p.resultError, err)
 	}
 	recreated := env.UUID{99}
-	s.Replay(controller.Change{First: s.image.Version() + 1, Records: []meta.Record{
+	s.Replay(message.Change{First: s.image.Version() + 1, Records: []meta.Record{
 		&meta.RemoveTopicRecord{TopicID: ids[0]}, &meta.TopicRecord{Name: "t0", TopicID: recreated}, &meta.PartitionRecord{TopicID: recreated}}})
 	if err := s.resolve(p, true); err != nil || p.resultError != kerr.InconsistentTopicID {
 		t.Fatal(p.resultError, err)

@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/wire"
 )
 
@@ -27,7 +27,7 @@ func (s *shard) forward(k *call) {
 
 // sendToController is shard.sendToController on behalf of the call's client.
 func (k *call) sendToController(req kmsg.Request, done func(kmsg.Response)) {
-	q := logdir.ForwardRequest{Req: req, From: new(k.sender()), Size: k.shard.node.limits.MemoryOf(len(k.frame))}
+	q := message.ForwardRequest{Req: req, From: new(k.sender()), Size: k.shard.node.limits.MemoryOf(len(k.frame))}
 	machine.SendRequest(&k.shard.Machine, machine.ControllerIndex, 0, q, done)
 }
 

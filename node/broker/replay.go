@@ -4,16 +4,16 @@ import (
 	"maps"
 	"slices"
 
-	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 )
 
 // Replay passes committed metadata records to the replicas, and tells the controller when they are
 // carried out.
-func (s *shard) Replay(ch controller.Change) {
+func (s *shard) Replay(ch message.Change) {
 	if ch.Startup != nil {
 		s.startUp(ch.Startup)
 		return
@@ -43,7 +43,7 @@ func (s *shard) Replay(ch controller.Change) {
 func (s *shard) startUp(b *logdir.Startup) {
 	s.replicas.Open(b)
 	s.versions = pendingVersions{completed: b.Version, newest: b.Version}
-	s.Out.Send(machine.ControllerIndex, controller.Replayed{Version: b.Version})
+	s.Out.Send(machine.ControllerIndex, message.Replayed{Version: b.Version})
 	s.DeliverPostponed()
 }
 
@@ -51,7 +51,7 @@ func (s *shard) startUp(b *logdir.Startup) {
 // may finish in another order than they came.
 func (s *shard) replayed(version int64) {
 	s.versions.end(version)
-	s.Out.Send(machine.ControllerIndex, controller.Replayed{Version: s.versions.completed})
+	s.Out.Send(machine.ControllerIndex, message.Replayed{Version: s.versions.completed})
 }
 
 // sortedConns returns the ids of all connections in order.

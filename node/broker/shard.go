@@ -10,12 +10,11 @@ import (
 	"odradek/node/access"
 	"odradek/node/access/quota"
 	"odradek/node/config"
-	"odradek/node/controller"
 	"odradek/node/coordinator"
 	"odradek/node/env"
 	"odradek/node/group"
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/record"
 	"odradek/node/replicas"
@@ -34,7 +33,7 @@ type shard struct {
 	compressor *record.Compressor
 	image      *meta.Image     // replayed metadata, shared with the replicas
 	versions   pendingVersions // metadata changes that are being carried out
-	isStale    bool            // the image is outdated, see controller.MetadataStale
+	isStale    bool            // the image is outdated, see message.MetadataStale
 	config     *config.Broker  // configuration of the node with the dynamic configs of brokers
 
 	authorizer *access.Authorizer // nil: every client may do everything
@@ -97,7 +96,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	s.leaderClient = coordinator.NewLeaderClient(&s.Machine, s.leaders)
 	s.MetadataVersion = s.image.Version
 	machine.AddReceiver(&s.Machine, s)
-	machine.AddReceiver[controller.Shard](&s.Machine, s)
+	machine.AddReceiver[message.Shard](&s.Machine, s)
 	return s
 }
 
@@ -135,7 +134,7 @@ func (s *shard) LogEnds(keys []meta.PartitionKey) []meta.LogEnd { return s.repli
 func (s *shard) SetMetadataStale(isStale bool) { s.isStale = isStale }
 
 // Stop closes the connections and logs of the shard.
-func (s *shard) Stop(reply func(logdir.StopReport)) {
+func (s *shard) Stop(reply func(message.StopReport)) {
 	for _, id := range s.sortedConns() {
 		s.close(s.conns[id], "")
 	}

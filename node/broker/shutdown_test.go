@@ -5,10 +5,9 @@ import (
 	"testing"
 
 	"odradek/node/config"
-	"odradek/node/controller"
 	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 )
 
 // A node that is stopped before it has any metadata (seed 900125 of the campaign lose-voter).
@@ -17,7 +16,7 @@ func TestAShardWithoutMetadataStops(t *testing.T) {
 	var sender machine.Machine
 	sender.Out = env.NewOutbox(0)
 	ended := false
-	machine.SendRequest(&sender, 1, machine.NoVersion, controller.StopRequest{}, func(r logdir.StopReport) { ended = r.Err == nil })
+	machine.SendRequest(&sender, 1, machine.NoVersion, message.StopRequest{}, func(r message.StopReport) { ended = r.Err == nil })
 	out := env.NewOutbox(1)
 	s.Step(env.Time{}, env.Message{Body: sender.Out.Take()[0].(env.Send).Body}, out)
 	for _, e := range out.Take() {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/wire"
 )
 
@@ -69,7 +70,7 @@ func (c *Controller) describeConfigs(
 		return
 	}
 	const firstShard = machine.ControllerIndex + 1
-	machine.SendRequest(&c.Machine, firstShard, c.image.Version(), DescribeConfigsRequest{&some}, described)
+	machine.SendRequest(&c.Machine, firstShard, c.image.Version(), message.DescribeConfigsRequest{&some}, described)
 }
 
 // apiVersions returns the APIs of a controller, and its features.

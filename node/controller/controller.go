@@ -10,6 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/quorum"
@@ -90,12 +91,9 @@ type Controller struct {
 	hasStopped    bool // the effect Stopped was emitted
 }
 
-// Replayed reports the metadata version that a shard has replayed.
-type Replayed struct{ Version int64 }
-
-// Receive stores the version.
-func (m Replayed) Receive(c *Controller, from int) {
-	c.replayedVersions[from-1] = m.Version
+// SetReplayed records the metadata version that the shard with this machine index has replayed.
+func (c *Controller) SetReplayed(shard int, version int64) {
+	c.replayedVersions[shard-1] = version
 	c.notifyReplayWaiters()
 }
 
@@ -125,7 +123,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.decisions = meta.NewController(c.image, settings, rng)
 	c.decisions.SupportedLevels = c.supportedLevels
 	machine.AddReceiver(&c.Machine, c)
-	machine.AddReceiver[logdir.Controller](&c.Machine, c)
+	machine.AddReceiver[message.Controller](&c.Machine, c)
 	return c
 }
 
@@ -157,7 +155,7 @@ func (c *Controller) Event(ev env.Event) {
 }
 
 // broadcast sends a change to all shards.
-func (c *Controller) broadcast(ch Change) {
+func (c *Controller) broadcast(ch message.Change) {
 	for i := range c.shards {
 		c.Out.Send(i+1, ch)
 	}

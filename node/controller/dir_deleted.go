@@ -11,6 +11,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -190,6 +191,6 @@ func (d *deletedDirs) rename(t *env.Task, startup *logdir.Startup, name string, 
 		name, kept, delay)
 	delete(startup.PartitionDirs, name)
 	delete(startup.ManifestTopics, name)
-	c.UpdateManifest(logdir.ManifestEntries{Dir: logDir, Entries: storage.DeletedEntry(name)})
+	c.UpdateManifest(message.ManifestEntries{Dir: logDir, Entries: storage.DeletedEntry(name)})
 	c.KeepDeleted(logdir.DeletedDir{LogDir: logDir, Path: kept, Until: until})
 }

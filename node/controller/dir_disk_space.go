@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -120,7 +121,7 @@ func (d *diskSpace) check() {
 	}, func(err error) {
 		switch d.checking = false; {
 		case errors.Is(err, env.ErrNotExist) && slices.Contains(d.c.config.LogDirs, d.dir) && !mutant.On("H24"): // H24: records go to deleted files
-			d.c.FailDir(logdir.DirFailed{Path: d.dir, Reason: "it was deleted, renamed or unmounted while the node was running. " +
+			d.c.FailDir(message.DirFailed{Path: d.dir, Reason: "it was deleted, renamed or unmounted while the node was running. " +
 				"Restore its name, or restart the node to copy its partitions from other replicas"})
 		case err == nil && level != d.level:
 			d.setLevel(level)
@@ -216,7 +217,7 @@ func (d *diskSpace) setLevel(level logdir.Space) {
 	previous := d.level
 	d.level = level
 	for i := range d.c.shards {
-		d.c.Out.Send(i+1, logdir.DirSpace{Dir: d.dir, Level: level})
+		d.c.Out.Send(i+1, message.DirSpace{Dir: d.dir, Level: level})
 	}
 	if level == logdir.SpaceExhausted && d.dir == d.c.metadataDir && d.c.quorum != nil {
 		d.c.quorum.Resign(d.c.Now, d.c.Out)

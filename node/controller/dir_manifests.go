@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -30,13 +31,13 @@ func (c *Controller) readManifests(startup *logdir.Startup, then func()) {
 			if c.offlineDirs[d.Path] {
 				continue
 			}
-			l := &storage.ManifestWriter{Dir: d.Path, Tasks: &c.Tasks, OnFailure: func(err error) { c.FailDir(logdir.DirFailed{Path: d.Path, Reason: err.Error()}) }}
+			l := &storage.ManifestWriter{Dir: d.Path, Tasks: &c.Tasks, OnFailure: func(err error) { c.FailDir(message.DirFailed{Path: d.Path, Reason: err.Error()}) }}
 			err := l.Open(t, func(m *storage.Manifest, known bool) { c.reviewManifest(t, startup, d, m, known) })
 			if errors.Is(err, env.ErrCancelled) {
 				return err
 			}
 			if err != nil {
-				c.FailDir(logdir.DirFailed{Path: d.Path, Reason: err.Error()})
+				c.FailDir(message.DirFailed{Path: d.Path, Reason: err.Error()})
 			}
 			c.manifests[d.Path] = l
 		}
@@ -215,14 +216,14 @@ func (j *oldJournals) skipComplete(idle map[string]storage.IdleLog) {
 }
 
 // UpdateManifest appends entries to the manifest of a directory.
-func (c *Controller) UpdateManifest(e logdir.ManifestEntries) {
+func (c *Controller) UpdateManifest(e message.ManifestEntries) {
 	if l := c.manifests[e.Dir]; l != nil {
 		l.Add(c.Now, e.Entries, c.Out)
 	}
 }
 
 // OpenLog replaces the manifest entry of an idle log before a shard writes to it.
-func (c *Controller) OpenLog(req logdir.OpenLogRequest, reply func(error)) {
+func (c *Controller) OpenLog(req message.OpenLogRequest, reply func(error)) {
 	l := c.manifests[req.Dir]
 	if l == nil {
 		reply(nil)

@@ -9,6 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/storage"
 )
 
@@ -20,7 +21,7 @@ import (
 
 // FailDir takes a log directory offline, here and in all shards. The node stops when no directory is left, as in
 // Kafka, or when no other node has its metadata log.
-func (c *Controller) FailDir(d logdir.DirFailed) {
+func (c *Controller) FailDir(d message.DirFailed) {
 	if c.offlineDirs[d.Path] {
 		return
 	}
@@ -28,7 +29,7 @@ func (c *Controller) FailDir(d logdir.DirFailed) {
 	c.dirFailures = append(c.dirFailures, d.Path+": "+d.Reason)
 	c.Out.Logf(env.Error, "log directory %s is offline: %s", d.Path, d.Reason)
 	for i := range c.shards {
-		c.Out.Send(i+1, logdir.DirOffline(d))
+		c.Out.Send(i+1, message.DirOffline(d))
 	}
 	switch {
 	case len(c.offlineDirs) == len(c.config.LogDirs):
@@ -55,7 +56,7 @@ func (c *Controller) useDir(dir string, use func() error) error {
 	if err == nil || isOfNode || !c.isOneOfSeveralDirs(dir) {
 		return err
 	}
-	c.FailDir(logdir.DirFailed{Path: dir, Reason: strings.TrimPrefix(err.Error(), "log directory "+dir+": ")})
+	c.FailDir(message.DirFailed{Path: dir, Reason: strings.TrimPrefix(err.Error(), "log directory "+dir+": ")})
 	if c.hasStopped {
 		return err
 	}
@@ -124,7 +125,7 @@ func (c *Controller) reportOfflineDirs() {
 		return
 	}
 	for i := range c.shards {
-		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, logdir.OfflineAssignmentsRequest{}, func(error) {
+		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, message.OfflineAssignmentsRequest{}, func(error) {
 			remaining--
 			if remaining == 0 {
 				c.registration.offlineDirs = union(c.registration.offlineDirs, ids)

@@ -11,6 +11,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -90,7 +91,7 @@ func (c *Controller) readJournalsIn(startup *logdir.Startup, d *logdir.Dir, done
 			c.After(fullDiskRetryDelay, func() { c.readJournalsIn(startup, d, done) })
 			return
 		case err != nil:
-			c.FailDir(logdir.DirFailed{Path: d.Path, Reason: err.Error()})
+			c.FailDir(message.DirFailed{Path: d.Path, Reason: err.Error()})
 		default:
 			startup.OldJournals[d.Path] = f.indexLogs()
 			c.oldJournals = append(c.oldJournals, f)
@@ -128,7 +129,7 @@ func (c *Controller) oldJournalsIn(dir string) *oldJournals {
 }
 
 // ReplayJournal replays a log before the others, and replies when it can be opened.
-func (c *Controller) ReplayJournal(q logdir.ReplayJournalRequest, reply func(error)) {
+func (c *Controller) ReplayJournal(q message.ReplayJournalRequest, reply func(error)) {
 	f := c.oldJournalsIn(q.Dir)
 	if f == nil {
 		reply(nil)
@@ -244,7 +245,7 @@ func (j *oldJournals) replayEnded(l *journalLog, err error) {
 		c.After(fullDiskRetryDelay, func() { j.startReplay(l) })
 		return
 	case err != nil && !c.hasStopped:
-		c.FailDir(logdir.DirFailed{Path: j.dir.Path, Reason: err.Error()})
+		c.FailDir(message.DirFailed{Path: j.dir.Path, Reason: err.Error()})
 	}
 	j.active--
 	if l.done = true; err == nil && l.canOpenEarly() {
@@ -269,11 +270,11 @@ func (j *oldJournals) finish(err error) {
 		return // finish was called before
 	}
 	if err != nil && !c.hasStopped {
-		c.FailDir(logdir.DirFailed{Path: j.dir.Path, Reason: err.Error()})
+		c.FailDir(message.DirFailed{Path: j.dir.Path, Reason: err.Error()})
 	}
 	c.oldJournals = slices.DeleteFunc(c.oldJournals, func(x *oldJournals) bool { return x == j })
 	for i := range c.shards {
-		c.Out.Send(i+1, logdir.JournalsReplayed{Dir: j.dir.Path})
+		c.Out.Send(i+1, message.JournalsReplayed{Dir: j.dir.Path})
 	}
 	for _, l := range j.logs {
 		l.notifyWaiters()

@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/storage"
 )
 
@@ -29,7 +30,7 @@ func (j *oldJournals) order() (names []string) {
 func TestRequestedLogsAreReplayedFirst(t *testing.T) {
 	f := newOldJournals("a-0", "b-0", "c-0", "a-0")
 	c := &Controller{oldJournals: []*oldJournals{f}}
-	logdir.ReplayJournalRequest{Dir: "d", Name: "c-0"}.Serve(c, 1, func(error) { t.Error("c-0 is not replayed yet") })
+	message.ReplayJournalRequest{Dir: "d", Name: "c-0"}.Serve(c, 1, func(error) { t.Error("c-0 is not replayed yet") })
 	if got := f.order(); !slices.Equal(got, []string{"c-0", "a-0", "b-0"}) {
 		t.Fatal(got)
 	}
@@ -43,7 +44,7 @@ func TestIncompleteLogsWaitForTheOldJournals(t *testing.T) {
 	f.byName["a-0"].parts[0].InSegments = true
 	replied := map[string]bool{}
 	for _, name := range []string{"a-0", "b-0", "c-0"} {
-		logdir.ReplayJournalRequest{Dir: "d", Name: name}.Serve(c, 1, func(error) { replied[name] = true })
+		message.ReplayJournalRequest{Dir: "d", Name: name}.Serve(c, 1, func(error) { replied[name] = true })
 	}
 	if !replied["a-0"] || replied["b-0"] || !replied["c-0"] {
 		t.Fatal(replied)

@@ -12,7 +12,7 @@
 //
 // The path of a request that changes metadata, for instance CreateTopics:
 //
-//	shard -- logdir.ForwardRequest --> Forward (forward.go)
+//	shard -- message.ForwardRequest --> Forward (forward.go)
 //	                                      |  this node is active       another node is active
 //	                                      v                                v
 //	                    activeController.handle (active_decide.go) <-- startRequest (peers.go) on that node
@@ -24,7 +24,7 @@
 //	   '-- Replayed, from all shards --> response
 //
 // The decisions themselves are in package meta. The controller exchanges messages with the shards of
-// its node: they implement the interface Shard, it implements logdir.Controller. It does not import
+// its node: they implement message.Shard, it implements message.Controller. It does not import
 // the packages broker and replicas.
 //
 // Start reading with Controller (controller.go) and startNode (start.go).

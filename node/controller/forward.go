@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/wire"
 )
 
@@ -34,7 +34,7 @@ const (
 
 // Forward sends a request to the active controller. It retries until the request is decided or the
 // timeout has passed.
-func (c *Controller) Forward(q logdir.ForwardRequest, reply func(kmsg.Response)) {
+func (c *Controller) Forward(q message.ForwardRequest, reply func(kmsg.Response)) {
 	req := c.withBrokerEpoch(q.Req)
 	if wire.APIForKey(req.Key()).IsExpired(req) {
 		reply(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/wire"
 )
 
@@ -25,7 +25,7 @@ func listWithTags(tags uint32) *kmsg.ListPartitionReassignmentsRequest {
 // forward forwards the request of a client. The error code of the response is appended to codes.
 func (n *testNode) forward(req kmsg.Request, codes *[]int16) {
 	n.do(func() {
-		q := logdir.ForwardRequest{From: &wire.Sender{Principal: "User:a"}, Req: req, Size: 1 << 20}
+		q := message.ForwardRequest{From: &wire.Sender{Principal: "User:a"}, Req: req, Size: 1 << 20}
 		n.Forward(q, func(resp kmsg.Response) {
 			*codes = append(*codes, wire.ErrorCode(resp))
 		})

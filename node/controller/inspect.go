@@ -2,6 +2,7 @@ package controller
 
 import (
 	"odradek/node/env"
+	"odradek/node/message"
 	"odradek/node/meta"
 )
 
@@ -23,7 +24,7 @@ func (c *Controller) Incarnation() env.UUID { return c.registration.incarnation 
 // of the first one. ok is false if the message does not contain committed records, or contains a
 // snapshot.
 func CommittedRecords(body any) (first int64, records []meta.Record, ok bool) {
-	ch, ok := body.(Change)
+	ch, ok := body.(message.Change)
 	if !ok || ch.Startup != nil || ch.IsSnapshot {
 		return 0, nil, false
 	}

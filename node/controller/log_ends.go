@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 )
 
@@ -20,12 +21,6 @@ const (
 	electionAdviceCheck  = 5 * time.Second
 	electionAdvicePeriod = time.Minute
 )
-
-// LogEndsRequest asks a shard for the ends of those of these logs that it has.
-type LogEndsRequest struct{ Keys []meta.PartitionKey }
-
-// Serve replies at once.
-func (q LogEndsRequest) Serve(s Shard, _ int, reply func([]meta.LogEnd)) { reply(s.LogEnds(q.Keys)) }
 
 // logEndReporter collects the log ends for the heartbeats of this broker.
 type logEndReporter struct {
@@ -54,7 +49,7 @@ func (c *Controller) requestLogEnds() {
 	ends := map[int][]meta.LogEnd{}
 	r.ends = ends
 	for i := range c.shards {
-		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, LogEndsRequest{r.keys}, func(some []meta.LogEnd) { ends[i] = some })
+		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, message.LogEndsRequest{r.keys}, func(some []meta.LogEnd) { ends[i] = some })
 	}
 }
 

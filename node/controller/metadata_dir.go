@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/meta"
 )
 
@@ -66,7 +67,7 @@ func (c *Controller) metadataLogFailed(err error) {
 		c.stop(err)
 		return
 	}
-	c.FailDir(logdir.DirFailed{Path: c.metadataDir, Reason: err.Error()})
+	c.FailDir(message.DirFailed{Path: c.metadataDir, Reason: err.Error()})
 }
 
 // leaveMetadataDir abandons the metadata log in an offline directory, and opens one in another directory.

@@ -10,6 +10,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -57,7 +58,7 @@ func (c *Controller) Committed(now env.Time, first int64, values [][]byte, epoch
 	c.publishSecurityChanges(records)
 	if c.shardsStarted {
 		c.warnOfIgnoredConfigs(records)
-		c.broadcast(Change{First: first, Records: records, Cause: cause})
+		c.broadcast(message.Change{First: first, Records: records, Cause: cause})
 	}
 	c.startShardsIfCaughtUp()
 	c.respondToPendingPulls()
@@ -144,7 +145,7 @@ func (c *Controller) LoadSnapshot(_ env.Time, end int64, _ int32, values iter.Se
 	c.publishSecurity()
 	if c.shardsStarted {
 		c.warnOfIgnoredConfigs(records)
-		c.broadcast(Change{IsSnapshot: true, First: end - int64(len(records)), Records: records})
+		c.broadcast(message.Change{IsSnapshot: true, First: end - int64(len(records)), Records: records})
 	}
 }
 

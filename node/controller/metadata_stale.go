@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 )
 
 // A node without any space for its metadata log replays no more changes. A client that is connected only to this
@@ -14,12 +15,6 @@ import (
 
 // staleAfter is the time that a node has to replay the metadata version of a heartbeat response.
 const staleAfter = 500 * time.Millisecond
-
-// MetadataStale tells the shards whether the metadata of this node are outdated, because its disk is full.
-type MetadataStale bool
-
-// Receive passes the state to the shard.
-func (m MetadataStale) Receive(s Shard, _ int) { s.SetMetadataStale(bool(m)) }
 
 // isMetadataDirExhausted reports whether the metadata log may lack the space for further records.
 func (c *Controller) isMetadataDirExhausted() bool {
@@ -40,7 +35,7 @@ func (c *Controller) checkStale(version int64) {
 		}
 		c.isMetadataStale = isStale
 		for i := range c.shards {
-			c.Out.Send(i+1, MetadataStale(isStale))
+			c.Out.Send(i+1, message.MetadataStale(isStale))
 		}
 		if isStale {
 			c.Out.Logf(env.Error, "the metadata log in %s has no room, and is behind: "+

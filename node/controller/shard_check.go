@@ -5,6 +5,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/message"
 )
 
 // checkShards asks all shards whether their disks respond, and calls done with what does not
@@ -17,7 +18,7 @@ func (c *Controller) checkShards(done func(failure string)) {
 	}
 	remaining, failure := c.shards, ""
 	for i := range c.shards {
-		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, DiskCheckRequest{}, func(healthy bool) {
+		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, message.DiskCheckRequest{}, func(healthy bool) {
 			if !healthy {
 				failure = "disk"
 			}

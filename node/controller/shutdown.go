@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 )
 
 // shutdown stops the node cleanly: other brokers take over its partitions, the shards close their
@@ -29,17 +29,17 @@ func (c *Controller) shutdown() {
 // closeShards stops the shards. It first waits for the replay of old journals, but not longer than
 // saving the logs may take.
 func (c *Controller) closeShards() {
-	if len(c.oldJournals) > 0 && c.Now.Mono < c.stoppingSince+logdir.MaxSaveTime {
+	if len(c.oldJournals) > 0 && c.Now.Mono < c.stoppingSince+message.MaxSaveTime {
 		c.After(retryDelay, c.closeShards)
 		return
 	}
-	remaining, all := c.shards, logdir.StopReport{ManifestEntries: logdir.EntriesByDir{}}
+	remaining, all := c.shards, message.StopReport{ManifestEntries: message.EntriesByDir{}}
 	if remaining == 0 {
 		c.closeLog(all)
 		return
 	}
 	for i := range c.shards {
-		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, StopRequest{}, func(report logdir.StopReport) {
+		machine.SendRequest(&c.Machine, i+1, machine.NoVersion, message.StopRequest{}, func(report message.StopReport) {
 			all = all.Add(report)
 			if remaining--; remaining == 0 {
 				c.closeLog(all)
@@ -49,7 +49,7 @@ func (c *Controller) closeShards() {
 }
 
 // closeLog closes the manifests and the metadata log, and stops the node.
-func (c *Controller) closeLog(report logdir.StopReport) {
+func (c *Controller) closeLog(report message.StopReport) {
 	if c.quorum != nil {
 		c.quorum.Resign(c.Now, c.Out) // saves the others an election timeout
 	}

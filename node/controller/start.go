@@ -13,6 +13,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
@@ -402,7 +403,7 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 	c.warnOfIgnoredConfigs(startup.Records)
 	c.publishSecurity()
 	c.clock.start()
-	c.broadcast(Change{Startup: startup})
+	c.broadcast(message.Change{Startup: startup})
 	c.checkDiskSpaces()
 	c.reportOfflineDirs()
 	for _, f := range slices.Clone(c.oldJournals) {

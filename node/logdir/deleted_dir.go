@@ -12,9 +12,6 @@ type DeletedDir struct {
 	Until        int64 // when it is removed, in ms since the Unix epoch
 }
 
-// Receive lets the controller remove the directory in time.
-func (m DeletedDir) Receive(c Controller, _ int) { c.KeepDeleted(m) }
-
 // RemovalTime returns DeletedDir.Until for a deletion that happens now. delay is file.delete.delay.ms.
 func RemovalTime(now env.Time, delay int64) int64 {
 	from := max(now.Wall, 0)

@@ -32,3 +32,13 @@ func AssignedDir(p *meta.Partition, node int32, dirs []*Dir) *Dir {
 func DefaultDir(key meta.PartitionKey, dirs []*Dir, shards int) *Dir {
 	return dirs[key.Hash()/uint64(shards)%uint64(len(dirs))]
 }
+
+// Space is a level of free space on the disk of a log directory.
+type Space int
+
+// The levels of free space.
+const (
+	SpaceAmple     Space = iota
+	SpaceScarce          // records of clients and leaders are refused, committed offsets are accepted
+	SpaceExhausted       // half of the reserve is used: the rest is for the metadata log
+)

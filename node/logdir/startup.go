@@ -33,3 +33,7 @@ type PartitionCopy struct {
 	Name string
 	Dir  *Dir
 }
+
+// JournalEnds has, for each log with records in the journals of a log directory, the offset after
+// the last one. The shards share it; it never changes.
+type JournalEnds map[string]int64

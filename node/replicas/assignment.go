@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/partition"
@@ -117,7 +117,7 @@ func (s *Set) deleteReplica(r *Replica, reason error, delay int64, done func()) 
 			done()
 		})
 	})
-	s.Out.Send(machine.ControllerIndex, logdir.ManifestEntries{Dir: r.dir.Path, Entries: storage.DeletedEntry(r.name())})
+	s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: storage.DeletedEntry(r.name())})
 	s.detach(r, reason)
 	delete(s.foundDirs, r.name())
 	delete(s.manifestTopics, r.name())

@@ -9,14 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
+	"odradek/node/message"
 )
 
 // Close closes all logs and then the journals, and calls done. Logs with the most records that are
 // not durable come first.
-func (s *Set) Close(done func(logdir.StopReport)) {
+func (s *Set) Close(done func(message.StopReport)) {
 	s.stopping = true
-	c := &logCloser{s: s, left: slices.Collect(s.openLogs()), deadline: s.Now.Mono + logdir.MaxSaveTime, report: logdir.StopReport{ManifestEntries: logdir.EntriesByDir{}}}
+	c := &logCloser{s: s, left: slices.Collect(s.openLogs()), deadline: s.Now.Mono + message.MaxSaveTime, report: message.StopReport{ManifestEntries: message.EntriesByDir{}}}
 	slices.SortStableFunc(c.left, func(a, b *Replica) int { return cmp.Compare(b.undurableRecords(), a.undurableRecords()) })
 	for _, r := range c.left {
 		r.s.owner.ReplicaChanged(r)
@@ -44,7 +44,7 @@ type logCloser struct {
 	deadline    time.Duration // logs with unsaved records are abandoned after it
 	active      int           // logs that are being closed
 	closingNext bool          // closeNext is running
-	report      logdir.StopReport
+	report      message.StopReport
 	done        func()
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
+	"odradek/node/message"
 	"odradek/node/mutant"
 	"odradek/node/storage"
 )
@@ -61,7 +61,7 @@ func (r *Replica) abandonLog(t *env.Task, log *storage.Log, held storage.Expecte
 	}
 	_ = log.CloseWithoutSaving(t) // its error is known
 	if !held.TopicID.IsZero() {
-		if err := r.s.awaitManifestEntry(t, logdir.OpenLogRequest{Dir: r.dir.Path, Entries: held.ManifestEntry(r.name())}); err != nil && !errors.Is(err, env.ErrNoSpace) {
+		if err := r.s.awaitManifestEntry(t, message.OpenLogRequest{Dir: r.dir.Path, Entries: held.ManifestEntry(r.name())}); err != nil && !errors.Is(err, env.ErrNoSpace) {
 			return err
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -160,7 +160,7 @@ func (r *Replica) logClosed(rest storage.IdleLog, err error) {
 	case !rest.TopicID.IsZero():
 		r.listedAsClosed = true
 		r.manifestEntry = rest.Expected()
-		s.Out.Send(machine.ControllerIndex, logdir.ManifestEntries{Dir: r.dir.Path, Entries: rest.ManifestEntry(r.name())})
+		s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: rest.ManifestEntry(r.name())})
 	}
 	if len(r.loadWaiters) > 0 {
 		s.loader.prioritize(r)

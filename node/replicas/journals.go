@@ -10,6 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/storage"
 )
@@ -35,7 +36,7 @@ func (s *Set) createJournals() {
 			HasSuffix: s.journalsHaveSuffix,
 			OnFailure: func(_ env.Time, err error, _ *env.Outbox) { s.reportDir(d, err) },
 			UpdateManifest: func(t *env.Task, entry []byte) error {
-				return s.awaitManifestEntry(t, logdir.OpenLogRequest{Dir: d.Path, Entries: entry})
+				return s.awaitManifestEntry(t, message.OpenLogRequest{Dir: d.Path, Entries: entry})
 			},
 		}))
 	}
@@ -63,7 +64,7 @@ func (s *Set) needsRestartForJournalTopic() bool { return len(s.journals) > 0 &&
 
 // awaitManifestEntry waits until an entry of a manifest is durable. It returns env.ErrNoSpace if the disk
 // is full.
-func (s *Set) awaitManifestEntry(t *env.Task, req logdir.OpenLogRequest) error {
+func (s *Set) awaitManifestEntry(t *env.Task, req message.OpenLogRequest) error {
 	var failure error
 	responded := false
 	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, req, func(err error) { responded, failure = true, err })

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -134,7 +134,7 @@ func (l *loader) waitsForJournal(r *Replica) bool {
 	}
 	if !r.replayRequested {
 		r.replayRequested = true
-		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, logdir.ReplayJournalRequest{Dir: r.dir.Path, Name: r.name()}, func(error) {
+		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, message.ReplayJournalRequest{Dir: r.dir.Path, Name: r.name()}, func(error) {
 			r.journalReplayed = true
 			l.prioritize(r)
 		})
@@ -147,7 +147,7 @@ func (l *loader) waitsForJournal(r *Replica) bool {
 func (l *loader) waitsForManifest(r *Replica) bool {
 	if r.listedAsClosed && !r.updatingManifest {
 		r.updatingManifest = true
-		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, logdir.OpenLogRequest{Dir: r.dir.Path, Entries: r.updateManifestEntry()}, func(error) {
+		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, message.OpenLogRequest{Dir: r.dir.Path, Entries: r.updateManifestEntry()}, func(error) {
 			r.listedAsClosed, r.updatingManifest = false, false
 			if len(r.loadWaiters) > 0 {
 				l.prioritize(r)

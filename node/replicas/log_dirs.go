@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 )
 
@@ -15,11 +16,11 @@ var errOffline = errors.New("log directory is offline")
 
 // reportDir reports a failed log directory to the controller, which takes it offline in all shards.
 func (s *Set) reportDir(d *logdir.Dir, err error) {
-	s.Out.Send(machine.ControllerIndex, logdir.DirFailed{Path: d.Path, Reason: err.Error()})
+	s.Out.Send(machine.ControllerIndex, message.DirFailed{Path: d.Path, Reason: err.Error()})
 }
 
 // TakeDirOffline takes all replicas of a log directory offline.
-func (s *Set) TakeDirOffline(d logdir.DirOffline) {
+func (s *Set) TakeDirOffline(d message.DirOffline) {
 	s.offline[d.Path] = true
 	if j := s.journalIn(d.Path); j != nil {
 		j.Stop()
@@ -37,7 +38,7 @@ func (s *Set) TakeDirOffline(d logdir.DirOffline) {
 
 // SetDirSpace notes how much space a log directory has. Followers fetch again if it has room for more
 // records.
-func (s *Set) SetDirSpace(d logdir.DirSpace) {
+func (s *Set) SetDirSpace(d message.DirSpace) {
 	s.dirSpace[d.Dir] = d.Level
 	for _, r := range s.All() {
 		if r.dir.Path == d.Dir && r.fetcher != nil {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -54,7 +54,7 @@ func (r *Replica) updateManifestEntry() []byte {
 func (r *Replica) enterManifest(done func(env.Time, *env.Outbox)) {
 	s := r.s
 	r.manifestEntry = storage.ExpectedLog{TopicID: r.key.Topic, CommitUnknown: true}
-	req := logdir.OpenLogRequest{Dir: r.dir.Path, Entries: r.manifestEntry.ManifestEntry(r.name())}
+	req := message.OpenLogRequest{Dir: r.dir.Path, Entries: r.manifestEntry.ManifestEntry(r.name())}
 	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, req, func(error) { done(s.Now, s.Out) })
 }
 
@@ -82,6 +82,6 @@ func (s *Set) updateManifests() {
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(entries)) {
-		s.Out.Send(machine.ControllerIndex, logdir.ManifestEntries{Dir: dir, Entries: entries[dir]})
+		s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: dir, Entries: entries[dir]})
 	}
 }

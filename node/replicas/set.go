@@ -8,6 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/record"
@@ -108,7 +109,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
 	machine.AddReceiver(m, s)
-	machine.AddReceiver[logdir.Replicas](m, s)
+	machine.AddReceiver[message.Replicas](m, s)
 	return s
 }
 

@@ -6,6 +6,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
 )
 
@@ -40,7 +41,7 @@ func (r *Replica) deleteLog(t *env.Task, delay int64) error {
 	if kept == "" {
 		return err
 	}
-	t.Out().Send(machine.ControllerIndex, logdir.DeletedDir{LogDir: r.dir.Path, Path: kept, Until: until})
+	t.Out().Send(machine.ControllerIndex, message.DeletedDir{LogDir: r.dir.Path, Path: kept, Until: until})
 	if err == nil {
 		t.Out().Logf(env.Info, "partition %s is deleted. Its files stay in %s for %d ms (file.delete.delay.ms)",
 			r.name(), kept, delay)
@@ -52,7 +53,7 @@ func (r *Replica) deleteLog(t *env.Task, delay int64) error {
 // deletes the old one.
 func (s *Set) reserveName(name string) {
 	s.deletedNames[name]++
-	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, logdir.ReplayedRequest{}, func(error) { s.nameFreed(name) })
+	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, message.ReplayedRequest{}, func(error) { s.nameFreed(name) })
 }
 
 // nameFreed is called for each deleted topic when no shard has files of it under its name any more.

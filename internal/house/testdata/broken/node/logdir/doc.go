@@ -1,4 +1,4 @@
 // Package logdir knows more than it may.
 package logdir
 
-import _ "broken/node/controller" // want import: by the messages of logdir alone
+import _ "broken/node/controller" // want import: by messages alone

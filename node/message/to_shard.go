@@ -1,4 +1,4 @@
-package controller
+package message
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -24,7 +24,7 @@ type Shard interface {
 	// SetMetadataStale sets whether clients must get their metadata from other nodes.
 	SetMetadataStale(bool)
 	// Stop closes the connections and logs.
-	Stop(reply func(logdir.StopReport))
+	Stop(reply func(StopReport))
 }
 
 // Change is a change of the metadata: committed records, or a snapshot.
@@ -53,8 +53,20 @@ type DiskCheckRequest struct{}
 // Serve replies at once. A shard that hangs does not reply.
 func (DiskCheckRequest) Serve(s Shard, _ int, reply func(bool)) { reply(!s.DiskStalled()) }
 
+// LogEndsRequest asks a shard for the ends of those of these logs that it has.
+type LogEndsRequest struct{ Keys []meta.PartitionKey }
+
+// Serve replies at once.
+func (q LogEndsRequest) Serve(s Shard, _ int, reply func([]meta.LogEnd)) { reply(s.LogEnds(q.Keys)) }
+
+// MetadataStale tells the shards whether the metadata of this node are outdated, because its disk is full.
+type MetadataStale bool
+
+// Receive passes the state to the shard.
+func (m MetadataStale) Receive(s Shard, _ int) { s.SetMetadataStale(bool(m)) }
+
 // StopRequest asks a shard to stop.
 type StopRequest struct{}
 
 // Serve replies when the shard has stopped.
-func (StopRequest) Serve(s Shard, _ int, reply func(logdir.StopReport)) { s.Stop(reply) }
+func (StopRequest) Serve(s Shard, _ int, reply func(StopReport)) { s.Stop(reply) }

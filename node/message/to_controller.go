@@ -1,10 +1,11 @@
-package logdir
+package message
 
 import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/wire"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Controller is the part of the node's controller that the replicas use. The controller owns the
@@ -14,10 +15,12 @@ type Controller interface {
 	// Forward sends a request to the active controller, on whichever node that is.
 	Forward(q ForwardRequest, reply func(kmsg.Response))
 	FailDir(DirFailed)
-	KeepDeleted(DeletedDir)
+	KeepDeleted(logdir.DeletedDir)
 	UpdateManifest(ManifestEntries)
 	OpenLog(req OpenLogRequest, reply func(error))
 	ReplayJournal(req ReplayJournalRequest, reply func(error))
+	// SetReplayed records the metadata version that the shard with this machine index has replayed.
+	SetReplayed(shard int, version int64)
 	// AfterDeletions calls done when all shards, even stalled ones, have carried out the metadata that the
 	// controller has replayed until now.
 	AfterDeletions(done func())
@@ -41,6 +44,12 @@ type DirFailed DirOffline
 
 // Receive takes the log directory offline.
 func (m DirFailed) Receive(c Controller, _ int) { c.FailDir(m) }
+
+// DeletedDir reports the renamed directory of a deleted topic's partition.
+type DeletedDir logdir.DeletedDir
+
+// Receive lets the controller remove the directory in time.
+func (m DeletedDir) Receive(c Controller, _ int) { c.KeepDeleted(logdir.DeletedDir(m)) }
 
 // ManifestEntries are entries for the manifest of a log directory.
 type ManifestEntries struct {
@@ -67,6 +76,12 @@ type ReplayJournalRequest struct{ Dir, Name string }
 func (q ReplayJournalRequest) Serve(c Controller, _ int, reply func(error)) {
 	c.ReplayJournal(q, reply)
 }
+
+// Replayed reports the metadata version that a shard has replayed.
+type Replayed struct{ Version int64 }
+
+// Receive stores the version.
+func (m Replayed) Receive(c Controller, from int) { c.SetReplayed(from, m.Version) }
 
 // ReplayedRequest asks for a response when all shards have carried out the metadata that the sender
 // has replayed. The directories of topics that it deletes have lost their names then.

@@ -1,6 +1,9 @@
-package logdir
+package message
 
-import "odradek/node/machine"
+import (
+	"odradek/node/logdir"
+	"odradek/node/machine"
+)
 
 // Replicas is the part of a shard's replicas that the controller uses.
 type Replicas interface {
@@ -32,25 +35,11 @@ func (OfflineAssignmentsRequest) Serve(s Replicas, _ int, reply func(error)) {
 // DirSpace tells the shards how much free space a log directory has.
 type DirSpace struct {
 	Dir   string
-	Level Space
+	Level logdir.Space
 }
 
 // Receive stores the level.
 func (m DirSpace) Receive(s Replicas, _ int) { s.SetDirSpace(m) }
-
-// Space is a level of free space on the disk of a log directory.
-type Space int
-
-// The levels of free space.
-const (
-	SpaceAmple     Space = iota
-	SpaceScarce          // records of clients and leaders are refused, committed offsets are accepted
-	SpaceExhausted       // half of the reserve is used: the rest is for the metadata log
-)
-
-// JournalEnds has, for each log with records in the journals of a log directory, the offset after
-// the last one. The shards share it; it never changes.
-type JournalEnds map[string]int64
 
 // JournalsReplayed tells the shards that the journals of an earlier process are replayed and
 // removed.
