@@ -10,7 +10,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // Kafka's marker file shows that a log directory was closed cleanly. If it is missing, records
@@ -23,7 +23,7 @@ const cleanShutdownFile = ".kafka_cleanshutdown"
 // removeCleanShutdownFile removes the marker of a directory, and reports whether it was there.
 func removeCleanShutdownFile(t *env.Task, dir string) (clean bool, err error) {
 	file := path.Join(dir, cleanShutdownFile)
-	if _, err := storage.ReadFile(t, file); err != nil {
+	if _, err := diskio.ReadFile(t, file); err != nil {
 		if errors.Is(err, env.ErrNotExist) {
 			return false, nil
 		}
@@ -45,7 +45,7 @@ func (c *Controller) writeCleanShutdownFiles(t *env.Task) error {
 			continue
 		}
 		text := fmt.Appendf(nil, `{"version":0,"brokerEpoch":%d}`, c.registration.epoch)
-		all = errors.Join(all, storage.ReplaceFile(t, path.Join(d.Path, cleanShutdownFile), text))
+		all = errors.Join(all, diskio.ReplaceFile(t, path.Join(d.Path, cleanShutdownFile), text))
 	}
 	return all
 }

@@ -10,7 +10,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/message"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // A log directory that fails, at the start or later, is offline until the next start (KIP-112, KIP-858):
@@ -52,7 +52,7 @@ func (c *Controller) useDir(dir string, use func() error) error {
 		return nil
 	}
 	err := use()
-	isOfNode := errors.Is(err, env.ErrCancelled) || errors.Is(err, storage.ErrNewerFormat)
+	isOfNode := errors.Is(err, env.ErrCancelled) || errors.Is(err, diskio.ErrNewerFormat)
 	if err == nil || isOfNode || !c.isOneOfSeveralDirs(dir) {
 		return err
 	}

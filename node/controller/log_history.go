@@ -7,7 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/quorum"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // Each directory of a node has a copy of its quorum.History. So the node knows after a restart which metadata its
@@ -34,7 +34,7 @@ func (c *Controller) readHistory(t *env.Task) error {
 			continue
 		}
 		h, err := quorum.ReadHistory(t, dir)
-		if errors.Is(err, env.ErrCancelled) || errors.Is(err, storage.ErrNewerFormat) {
+		if errors.Is(err, env.ErrCancelled) || errors.Is(err, diskio.ErrNewerFormat) {
 			return err
 		}
 		if err != nil {

@@ -13,7 +13,7 @@ import (
 	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 	"odradek/node/wire"
 )
 
@@ -162,7 +162,7 @@ func (c *Controller) Snapshot() iter.Seq[[]byte] {
 
 // Failed is called when the metadata log cannot be used any more.
 func (c *Controller) Failed(_ env.Time, err error, _ *env.Outbox) {
-	if errors.Is(err, storage.ErrNewerFormat) {
+	if errors.Is(err, diskio.ErrNewerFormat) {
 		err = tooOld(err)
 	}
 	if !c.stopping {

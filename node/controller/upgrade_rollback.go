@@ -11,6 +11,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // Before an upgrade is finalized, a node may write new files that the previous binary ignores. After a rollback that
@@ -39,7 +40,7 @@ func (c *Controller) lastLevelPath() string {
 // readLastLevel returns the level of the binary that has last opened the metadata log. Without a valid file that is
 // the first release.
 func (c *Controller) readLastLevel(t *env.Task) (meta.Level, error) {
-	text, err := storage.ReadFile(t, c.lastLevelPath())
+	text, err := diskio.ReadFile(t, c.lastLevelPath())
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return 0, err
 	}
@@ -57,7 +58,7 @@ func (c *Controller) saveLastLevel(t *env.Task) error {
 	if err != nil || last == meta.LatestLevel {
 		return err
 	}
-	err = storage.ReplaceFile(t, c.lastLevelPath(), fmt.Appendf(nil, "%d\n", meta.LatestLevel))
+	err = diskio.ReplaceFile(t, c.lastLevelPath(), fmt.Appendf(nil, "%d\n", meta.LatestLevel))
 	if errors.Is(err, env.ErrNoSpace) && last < meta.LatestLevel {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // A binary that is too old must not take newer formats for damage, and repair them. It stops before it writes:
@@ -27,7 +28,7 @@ func tooOld(reason error) error {
 // checkRecord returns an error if the value of a metadata record needs a newer binary.
 func checkRecord(value []byte) error {
 	if reason := meta.NeedsNewerBinary(value); reason != "" {
-		return fmt.Errorf("%s, %w", reason, storage.ErrNewerFormat)
+		return fmt.Errorf("%s, %w", reason, diskio.ErrNewerFormat)
 	}
 	return nil
 }
@@ -50,7 +51,7 @@ func RefuseNewerFormats(t *env.Task, b *config.Broker, withPartitions bool) erro
 		if err := quorum.FindNewerFormat(t, path.Join(dir, metadataLog), checkRecord); err != nil {
 			return tooOld(err)
 		}
-		if _, err := quorum.ReadHistory(t, dir); errors.Is(err, storage.ErrNewerFormat) {
+		if _, err := quorum.ReadHistory(t, dir); errors.Is(err, diskio.ErrNewerFormat) {
 			return tooOld(err)
 		}
 	}

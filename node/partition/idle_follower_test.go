@@ -7,6 +7,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/partition"
 	"odradek/node/storage"
+	"odradek/node/storage/epochs"
 )
 
 // newIdleFollower returns a leader whose follower 2 has all records and knows the high watermark,
@@ -93,7 +94,7 @@ func TestALogThatWasLongerWhenItWasClosedIsNotTakenForCommitted(t *testing.T) {
 	}
 	f.sync()
 	copy, config := f.p.Log(), storage.DefaultConfig()
-	f.p.AttachClosed(storage.NewIdleLog(storage.IdleLog{End: 10, Epochs: &storage.Epochs{}}, &config))
+	f.p.AttachClosed(storage.NewIdleLog(storage.IdleLog{End: 10, Epochs: &epochs.Cache{}}, &config))
 	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 10}, f.out); err != nil {
 		t.Fatal(err)
 	}

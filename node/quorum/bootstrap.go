@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // With controller.quorum.voters, the voters create the quorum themselves when all of them are new.
@@ -127,7 +127,7 @@ func (q *Quorum) bootstrap(now env.Time, out *env.Outbox) {
 		return
 	}
 	q.startTask(now, out, func(t *env.Task) error {
-		return storage.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file)
+		return diskio.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file)
 	}, func(now env.Time, out *env.Outbox) {
 		q.entries.snapshot, q.history.Identity = c, c.history.Identity
 		q.startRaft(now, out)

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // The formats of a Position, in requests, and of a History, in the header of a checkpoint and in HistoryFile:
@@ -88,7 +88,7 @@ func parseHistory(b []byte) (History, error) {
 // ErrHistory if the file is damaged.
 func ReadHistory(t *env.Task, dir string) (History, error) {
 	file := path.Join(dir, HistoryFile)
-	b, err := storage.ReadFile(t, file)
+	b, err := diskio.ReadFile(t, file)
 	if errors.Is(err, env.ErrNotExist) {
 		return History{}, nil
 	}
@@ -100,7 +100,7 @@ func ReadHistory(t *env.Task, dir string) (History, error) {
 		return History{}, fmt.Errorf("%s: %w", file, ErrHistory)
 	}
 	if version := binary.BigEndian.Uint16(b); version != 0 {
-		return History{}, fmt.Errorf("%s has version %d: %w", file, version, storage.ErrNewerFormat)
+		return History{}, fmt.Errorf("%s has version %d: %w", file, version, diskio.ErrNewerFormat)
 	}
 	return parseHistory(b[2:end])
 }
@@ -109,5 +109,5 @@ func ReadHistory(t *env.Task, dir string) (History, error) {
 // History{Identity: id}, and that has no metadata log, follows only the log id.
 func WriteHistory(t *env.Task, dir string, h *History) error {
 	b := h.appendTo([]byte{0, 0})
-	return storage.ReplaceFile(t, path.Join(dir, HistoryFile), binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
+	return diskio.ReplaceFile(t, path.Join(dir, HistoryFile), binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)))
 }

@@ -10,12 +10,13 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
-// RecordCheck returns an error that wraps storage.ErrNewerFormat if the owner cannot read the value of a record.
+// RecordCheck returns an error that wraps diskio.ErrNewerFormat if the owner cannot read the value of a record.
 type RecordCheck func(value []byte) error
 
-// FindNewerFormat returns an error that wraps storage.ErrNewerFormat if the directory of a metadata log has a file
+// FindNewerFormat returns an error that wraps diskio.ErrNewerFormat if the directory of a metadata log has a file
 // or a record that needs a newer binary. It only reads, and ignores what is missing or damaged.
 func FindNewerFormat(t *env.Task, dir string, check RecordCheck) error {
 	names, err := listCheckpoints(t, dir)
@@ -31,7 +32,7 @@ func FindNewerFormat(t *env.Task, dir string, check RecordCheck) error {
 	if len(names) > 0 {
 		last := names[len(names)-1]
 		start, _, _ = parseCheckpointName(last)
-		file, _ := storage.ReadFile(t, path.Join(dir, last))
+		file, _ := diskio.ReadFile(t, path.Join(dir, last))
 		if err := check.batches(file); err != nil {
 			return fmt.Errorf("%s has %w", path.Join(dir, last), err)
 		}
@@ -49,9 +50,9 @@ func findNewerState(t *env.Task, file string) error {
 	var s struct {
 		Version int `json:"data_version"`
 	}
-	text, _ := storage.ReadFile(t, file)
+	text, _ := diskio.ReadFile(t, file)
 	if json.Unmarshal(text, &s) == nil && s.Version > stateVersion {
-		return storage.NewerVersion(file, s.Version)
+		return diskio.NewerVersion(file, s.Version)
 	}
 	return nil
 }

@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"odradek/node/quorum"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // refuseAll is the check of a binary that can read no record.
-func refuseAll([]byte) error { return storage.ErrNewerFormat }
+func refuseAll([]byte) error { return diskio.ErrNewerFormat }
 
 func TestAVoterStopsBeforeItStoresARecordThatItCannotRead(t *testing.T) {
 	for name, inSnapshot := range map[string]bool{"entries": false, "snapshot": true} {
@@ -29,7 +29,7 @@ func TestAVoterStopsBeforeItStoresARecordThatItCannotRead(t *testing.T) {
 		old.runDisk()
 		end := old.q.Status().LogEnd
 		w.tickUntil(100, func() bool { return old.failure != nil })
-		if !errors.Is(old.failure, storage.ErrNewerFormat) || old.q.Status().LogEnd != end {
+		if !errors.Is(old.failure, diskio.ErrNewerFormat) || old.q.Status().LogEnd != end {
 			t.Errorf("%s: the log has grown from %d to %d: %v", name, end, old.q.Status().LogEnd, old.failure)
 		}
 	}
@@ -48,7 +48,7 @@ func TestAnObserverStopsBeforeItStoresARecordThatItCannotRead(t *testing.T) {
 		}
 		x.step(1000)
 	}
-	if next, _ := x.observer.NextOffset(); !errors.Is(x.failure, storage.ErrNewerFormat) || next != 0 {
+	if next, _ := x.observer.NextOffset(); !errors.Is(x.failure, diskio.ErrNewerFormat) || next != 0 {
 		t.Errorf("the log ends at %d: %v", next, x.failure)
 	}
 }

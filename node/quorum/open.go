@@ -12,6 +12,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // readChunkBytes is the size of one read of the log.
@@ -87,7 +88,7 @@ func (q *Quorum) convertOldLog(t *env.Task) error {
 		return err
 	}
 	q.entries.snapshot = c
-	return storage.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file)
+	return diskio.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file)
 }
 
 // makeDir creates a directory if it is missing, and makes its entry durable.
@@ -112,7 +113,7 @@ func (q *Quorum) readStateAndCheckpoint(t *env.Task) (found bool, err error) {
 		return found, err
 	}
 	last := names[len(names)-1]
-	file, err := storage.ReadFile(t, path.Join(q.options.Dir, last))
+	file, err := diskio.ReadFile(t, path.Join(q.options.Dir, last))
 	if err != nil {
 		return found, err
 	}

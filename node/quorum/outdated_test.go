@@ -8,7 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/quorum"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // backup returns the files of a stopped node.
@@ -29,7 +29,7 @@ func restore(t *testing.T, n *node, files map[string][]byte) {
 	n.runTask(t, func(task *env.Task, o quorum.Options) error {
 		task.Do(env.Disk{Kind: env.Mkdir, Path: o.Dir})
 		for path, data := range files {
-			if err := storage.ReplaceFile(task, path, data); err != nil {
+			if err := diskio.ReplaceFile(task, path, data); err != nil {
 				return err
 			}
 		}
@@ -128,7 +128,7 @@ func TestAnOutdatedVoterThatDiedIsTakenForLost(t *testing.T) {
 	text := strings.Replace(promises(t, old), `"observes":true`, `"observes":false`, 1) + "}"
 	old.disk.RemoveAll(copyPath)
 	old.runTask(t, func(task *env.Task, o quorum.Options) error {
-		if err := storage.ReplaceFile(task, o.Dir+"/quorum-state", []byte(text)); err != nil {
+		if err := diskio.ReplaceFile(task, o.Dir+"/quorum-state", []byte(text)); err != nil {
 			return err
 		}
 		if _, err := quorum.OpenObserver(task, o); !errors.Is(err, quorum.ErrLost) {
@@ -143,9 +143,9 @@ func TestAnOutdatedVoterThatDiedIsTakenForLost(t *testing.T) {
 func TestAVoterWithADamagedClosedSegmentLostItsStorage(t *testing.T) {
 	n, logs := voterWithTwoSegments(t)
 	n.runTask(t, func(task *env.Task, o quorum.Options) error {
-		b, err := storage.ReadFile(task, logs[0])
+		b, err := diskio.ReadFile(task, logs[0])
 		if err == nil {
-			err = storage.ReplaceFile(task, logs[0], b[:len(b)*2/3])
+			err = diskio.ReplaceFile(task, logs[0], b[:len(b)*2/3])
 		}
 		if err != nil {
 			return err

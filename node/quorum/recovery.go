@@ -10,7 +10,8 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
+	logcheckpoint "odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
 )
 
 // When a majority of the voters is lost, package recovery reads the logs that are left, and writes a new one.
@@ -67,13 +68,13 @@ func (r *copyReader) readCheckpoint() error {
 		return err
 	}
 	for _, name := range slices.Backward(names) {
-		file, err := storage.ReadFile(r.t, path.Join(r.dir, name))
+		file, err := diskio.ReadFile(r.t, path.Join(r.dir, name))
 		if err != nil {
 			return err
 		}
 		offset, epoch, _ := parseCheckpointName(name)
 		c, err := parseCheckpoint(offset, epoch, file)
-		if errors.Is(err, storage.ErrNewerFormat) {
+		if errors.Is(err, diskio.ErrNewerFormat) {
 			return err
 		}
 		if err != nil {
@@ -98,14 +99,14 @@ func (r *copyReader) readSegments() error {
 	syncedEnd := int64(0)
 	for _, e := range list.Entries {
 		isSegment := strings.HasSuffix(e.Name, ".log")
-		if !isSegment && e.Name != storage.RecoveryPointFile {
+		if !isSegment && e.Name != logcheckpoint.PointFile {
 			continue
 		}
-		file, err := storage.ReadFile(r.t, path.Join(r.dir, e.Name))
+		file, err := diskio.ReadFile(r.t, path.Join(r.dir, e.Name))
 		if err == nil && isSegment {
 			err = r.addBatches(file)
 		} else {
-			_, syncedEnd = storage.SyncedMark(file)
+			_, syncedEnd = logcheckpoint.SyncedOffsets(file)
 		}
 		if err != nil {
 			return err
@@ -178,7 +179,7 @@ func (r Recovered) Write(t *env.Task, dir string, self Voter, records iter.Seq[[
 	if err := makeDir(t, dir); err != nil {
 		return err
 	}
-	if err := storage.ReplaceFile(t, path.Join(dir, c.name()), c.file); err != nil {
+	if err := diskio.ReplaceFile(t, path.Join(dir, c.name()), c.file); err != nil {
 		return err
 	}
 	q := newQuorum(Options{Dir: dir})

@@ -7,7 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/quorum"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // runTask runs a disk task on a stopped node.
@@ -26,7 +26,7 @@ func (n *node) runTask(t *testing.T, how func(*env.Task, quorum.Options) error) 
 func stateFile(t *testing.T, n *node) (text string) {
 	t.Helper()
 	n.runTask(t, func(task *env.Task, o quorum.Options) error {
-		b, err := storage.ReadFile(task, o.Dir+"/quorum-state")
+		b, err := diskio.ReadFile(task, o.Dir+"/quorum-state")
 		text = string(b)
 		return err
 	})

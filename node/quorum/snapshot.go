@@ -8,7 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // BytesSinceSnapshot returns the size of the batches applied since the last snapshot. The owner
@@ -50,7 +50,7 @@ func (q *Quorum) writeSnapshot(now env.Time, out *env.Outbox) error {
 
 // saveSnapshot makes a snapshot of this voter's state durable and deletes the log before it.
 func (q *Quorum) saveSnapshot(t *env.Task, c *checkpoint) error {
-	err := storage.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file)
+	err := diskio.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file)
 	if errors.Is(err, env.ErrNoSpace) {
 		t.Out().Logf(env.Warn, "cannot write a metadata snapshot at offset %d, the log is kept instead: %v", c.offset, err)
 		return nil
@@ -81,7 +81,7 @@ func (q *Quorum) installSnapshot(t *env.Task, s *pb.Snapshot) error {
 // installCheckpoint makes a checkpoint durable and resets the log to its end. If the process ends
 // in between, Open completes it.
 func (q *Quorum) installCheckpoint(t *env.Task, c *checkpoint) error {
-	if err := storage.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file); err != nil {
+	if err := diskio.ReplaceFile(t, path.Join(q.options.Dir, c.name()), c.file); err != nil {
 		return err
 	}
 	if err := q.resetLog(t, c.offset); err != nil {

@@ -7,7 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
-	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // Term and vote are kept in two files with the same content, because tools for Kafka delete
@@ -29,7 +29,7 @@ func (q *Quorum) readState(t *env.Task) (hasVoted bool, err error) {
 	intact := map[string]storedState{}
 	var newest storedState
 	for _, name := range []string{stateFile, StateCopyFile} {
-		b, err := storage.ReadFile(t, path.Join(q.options.Dir, name))
+		b, err := diskio.ReadFile(t, path.Join(q.options.Dir, name))
 		if errors.Is(err, env.ErrNotExist) {
 			continue
 		}
@@ -104,8 +104,8 @@ func (q *Quorum) writeStateFiles(t *env.Task, p voterState, observes bool) error
 	if err != nil {
 		return err
 	}
-	if err := storage.ReplaceFile(t, path.Join(q.options.Dir, stateFile), b); err != nil {
+	if err := diskio.ReplaceFile(t, path.Join(q.options.Dir, stateFile), b); err != nil {
 		return err
 	}
-	return storage.ReplaceFile(t, path.Join(q.options.Dir, StateCopyFile), b)
+	return diskio.ReplaceFile(t, path.Join(q.options.Dir, StateCopyFile), b)
 }

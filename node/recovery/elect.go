@@ -10,6 +10,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/epochs"
 )
 
 // Outcome says what a recovery makes of a partition.
@@ -77,7 +78,7 @@ func (d *decision) emptyReplicas(r *meta.PartitionRecord, withFiles []replica) (
 		dir := d.keptDir(r, id)
 		hasFiles := slices.ContainsFunc(withFiles, func(x replica) bool { return x.node == id })
 		if dir != nil && !hasFiles && (hasAll || wasEligible(r, id)) {
-			all = append(all, replica{id, dir, storage.LogSummary{LastEpoch: storage.NoEpoch}})
+			all = append(all, replica{id, dir, storage.LogSummary{LastEpoch: epochs.None}})
 		}
 	}
 	return all

@@ -17,6 +17,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
+	"odradek/node/storage/epochs"
 )
 
 var (
@@ -80,7 +81,7 @@ func decide(t rapid.TB, r Request) (*Plan, *meta.Image) {
 }
 
 func TestTheISRIsElectedFromTheLogs(t *testing.T) {
-	lost, emptied := ordersLog(5, 10), ordersLog(storage.NoEpoch, 50)
+	lost, emptied := ordersLog(5, 10), ordersLog(epochs.None, 50)
 	lost.HasLostSynced, emptied.Start = true, 50
 	type logs = map[int32]storage.LogSummary
 	for _, c := range []struct {

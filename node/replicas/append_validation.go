@@ -9,15 +9,16 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/decompress"
 )
 
-// Most produced batches are validated at once. If that would make the step long (see storage.Pacer), a task
+// Most produced batches are validated at once. If that would make the step long (see decompress.Pacer), a task
 // validates the batch. Later batches of the partition wait behind it, so that their order stays the same.
 
 // validation is a part of a request that a task has to validate.
 type validation struct {
 	w      *appendWait
-	isLong bool // an attempt has ended with storage.ErrLongWork
+	isLong bool // an attempt has ended with decompress.ErrLongWork
 }
 
 // validatePart validates one part and then appends it, now or later. err is why there is no replica.
@@ -27,12 +28,12 @@ func (j *AppendJob) validatePart(i int, r *Replica, err error) {
 		j.appendPart(i, r, err)
 		return
 	}
-	w.invalid = storage.ErrPostponed
+	w.invalid = decompress.ErrPostponed
 	if len(r.validations) == 0 {
 		w.invalid = w.validate(r, j.s.pacer.Quick(len(w.records()), &j.s.Out.Knobs))
 	}
-	isLong := errors.Is(w.invalid, storage.ErrLongWork)
-	if !isLong && !errors.Is(w.invalid, storage.ErrPostponed) {
+	isLong := errors.Is(w.invalid, decompress.ErrLongWork)
+	if !isLong && !errors.Is(w.invalid, decompress.ErrPostponed) {
 		j.appendPart(i, r, nil)
 		return
 	}

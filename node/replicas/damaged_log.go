@@ -11,6 +11,7 @@ import (
 	"odradek/node/message"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // If files of one partition are missing or damaged, its log directory stays online. A new replica
@@ -113,7 +114,7 @@ func (r *Replica) isRedundant() bool {
 func (r *Replica) checkDir(then func()) {
 	s := r.s
 	s.Start(func(t *env.Task) error {
-		_, err := storage.ReadFile(t, path.Join(r.dir.Path, storage.MetaPropertiesFile))
+		_, err := diskio.ReadFile(t, path.Join(r.dir.Path, storage.MetaPropertiesFile))
 		return err
 	}, func(err error) {
 		switch {

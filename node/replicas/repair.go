@@ -59,7 +59,7 @@ func (x *repairer) repair() {
 type rangeRepair struct {
 	repairer *repairer
 	replica  *Replica
-	damaged  storage.Range
+	damaged  record.Range
 	source   int32
 	records  []byte
 	next     int64 // next offset to be fetched
@@ -68,7 +68,7 @@ type rangeRepair struct {
 }
 
 // startRepair starts the repair of a range from the replica whose turn it is.
-func (x *repairer) startRepair(r *Replica, where storage.Range) {
+func (x *repairer) startRepair(r *Replica, where record.Range) {
 	sources := r.repairSources()
 	if len(sources) == 0 {
 		return
@@ -158,7 +158,7 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 	case p.ErrorCode == kerr.OffsetOutOfRange.Code:
 		return errMissingRecords
 	case p.ErrorCode == kerr.CorruptMessage.Code && p.DivergingEpoch.EndOffset > m.next:
-		return &storage.DamagedError{Range: storage.Range{From: m.next, To: p.DivergingEpoch.EndOffset}}
+		return &storage.DamagedError{Range: record.Range{From: m.next, To: p.DivergingEpoch.EndOffset}}
 	case p.ErrorCode != 0:
 		return errorFromCode(p.ErrorCode)
 	case p.DivergingEpoch.EndOffset >= 0:

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/record"
 	"odradek/node/storage"
 )
 
@@ -41,7 +42,7 @@ const endless = math.MaxInt64
 // noteGap notes which records the source lacks, if its error says so. It reports whether the source
 // was not known to lack them.
 func (m *rangeRepair) noteGap(err error) (isNew bool) {
-	r, gap := m.replica, storage.Range{From: m.damaged.From, To: endless}
+	r, gap := m.replica, record.Range{From: m.damaged.From, To: endless}
 	var damaged *storage.DamagedError
 	switch {
 	case errors.As(err, &damaged):
@@ -50,7 +51,7 @@ func (m *rangeRepair) noteGap(err error) (isNew bool) {
 		return false
 	}
 	if r.sourceGaps == nil {
-		r.sourceGaps = map[int32]storage.Range{}
+		r.sourceGaps = map[int32]record.Range{}
 	}
 	isNew = r.sourceGaps[m.source] != gap
 	r.sourceGaps[m.source] = gap

@@ -53,11 +53,11 @@ type Replica struct {
 
 	loadRetried bool // opening the log failed, and is tried again
 
-	repair        *rangeRepair            // of a damaged range; nil: none
-	failedRepairs int                     // in a row
-	unfitRepairs  int                     // those of failedRepairs for which no other replica had records that fit
-	sourceGaps    map[int32]storage.Range // what other replicas lack of the range under repair, by broker id
-	unfitSince    time.Duration           // time of the first unfit repair
+	repair        *rangeRepair           // of a damaged range; nil: none
+	failedRepairs int                    // in a row
+	unfitRepairs  int                    // those of failedRepairs for which no other replica had records that fit
+	sourceGaps    map[int32]record.Range // what other replicas lack of the range under repair, by broker id
+	unfitSince    time.Duration          // time of the first unfit repair
 
 	clearingLossMark bool // a task removes the mark that records were lost
 

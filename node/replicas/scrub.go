@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/record"
 	"odradek/node/storage"
 )
 
@@ -64,7 +65,7 @@ func (c *scrubber) read(t *env.Task, left int64) error {
 			if r.log == nil {
 				return nil
 			}
-			var found []storage.Range
+			var found []record.Range
 			var err error
 			r.activeReads++
 			read, found, ended, err = r.log.Scrub(t, left)
@@ -112,7 +113,7 @@ func (r *Replica) scrubFailed(err error) {
 
 // reportDamaged logs damaged ranges that were found. The next repair fetches them from other
 // replicas.
-func (r *Replica) reportDamaged(out *env.Outbox, found []storage.Range) {
+func (r *Replica) reportDamaged(out *env.Outbox, found []record.Range) {
 	for _, d := range found {
 		r.markActive()
 		r.s.repairs.found++

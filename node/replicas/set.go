@@ -13,6 +13,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/decompress"
 )
 
 // Set manages the replicas of a shard: it opens and closes their logs, follows leaders, and does
@@ -23,7 +24,7 @@ type Set struct {
 	owner        Owner
 	rand         *rand.Rand
 	compressor   *record.Compressor // of coordinators
-	pacer        *storage.Pacer     // of the batches of clients
+	pacer        *decompress.Pacer  // of the batches of clients
 	image        *meta.Image
 
 	incarnation env.UUID       // id of this process in the broker registration
@@ -101,7 +102,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		offline:      map[string]bool{},
 		predecessors: map[meta.PartitionKey]predecessor{},
 		dirSpace:     map[string]logdir.Space{},
-		pacer:        storage.NewPacer(),
+		pacer:        decompress.NewPacer(),
 	}
 	s.closeAfter = node.Duration("odradek.rest.ms")
 	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s

@@ -9,6 +9,8 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/decompress"
 )
 
 // CleanOptions are the resources of a cleaning.
@@ -35,7 +37,7 @@ type CleanOwner interface {
 
 // CleanStats say what a cleaning did (Kafka's CleanerStats).
 type CleanStats struct {
-	Dirty                       Range // the offsets whose keys were indexed
+	Dirty                       record.Range // the offsets whose keys were indexed
 	IndexedBytes                int64
 	ReadBytes, WrittenBytes     int64 // sizes of the segments before and after; 0: there was nothing to do
 	ReadRecords, WrittenRecords int64
@@ -85,7 +87,7 @@ func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 	}
 	c := &cleaning{CleanOptions: o, l: l, t: t, generation: l.generation, horizon: never}
 	if o.Compressor != nil {
-		o.Compressor.Meter = sliceMeter(t, c.isInterrupted)
+		o.Compressor.Meter = decompress.SliceMeter(t, c.isInterrupted)
 		defer func() { o.Compressor.Meter = nil }()
 	}
 	c.filter = record.Filter{Compressor: o.Compressor, Levels: o.Levels}
@@ -171,15 +173,15 @@ func (c *cleaning) selectSegments() ([]*segment, error) {
 	if !backlog.hasWork(c.now, config, c.Owner.MayPurge()) {
 		return nil, nil
 	}
-	c.Dirty = Range{max(l.cleaner.firstDirty, l.start), segments[len(segments)-1].end}
+	c.Dirty = record.Range{From: max(l.cleaner.firstDirty, l.start), To: segments[len(segments)-1].end}
 	return segments, c.exclusively(func(t *env.Task) error {
-		if l.recoveryPoint.offset < c.Dirty.To {
+		if l.recoveryPoint.Offset < c.Dirty.To {
 			return l.checkpoint(t)
 		}
 		if err := l.syncUpTo(t, l.highWatermark); err != nil {
 			return err
 		}
-		return l.writeRecoveryPoint(t, func(*recoveryPoint) {})
+		return l.writeRecoveryPoint(t, func(*checkpoint.Point) {})
 	})
 }
 

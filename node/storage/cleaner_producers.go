@@ -12,20 +12,20 @@ import (
 // cleanerProducers is what a cleaning knows about producers and their transactions. A replica that
 // copies the cleaned log derives the producer state from it, so the batches for that have to stay.
 type cleanerProducers struct {
-	committed *Producers        // at the high watermark: later batches may be truncated
-	current   *Producers        // without those that have expired
-	aborted   map[int64][]Range // by producer id, ascending: from the first batch to the marker
-	open      map[int64]bool    // by producer id: a transaction has begun; true: one of its batches stays
-	emptied   map[int64]bool    // offsets of the group's markers whose transactions have no batch left
+	committed *Producers               // at the high watermark: later batches may be truncated
+	current   *Producers               // without those that have expired
+	aborted   map[int64][]record.Range // by producer id, ascending: from the first batch to the marker
+	open      map[int64]bool           // by producer id: a transaction has begun; true: one of its batches stays
+	emptied   map[int64]bool           // offsets of the group's markers whose transactions have no batch left
 
 	unverified map[int64]bool // by producer id: the marker was not read yet; true: the index says that it aborts
 }
 
 // load reads the state of a log.
 func (p *cleanerProducers) load(t *env.Task, l *Log) (err error) {
-	*p = cleanerProducers{current: l.producers, aborted: map[int64][]Range{}, open: map[int64]bool{}, emptied: map[int64]bool{}, unverified: map[int64]bool{}}
+	*p = cleanerProducers{current: l.producers, aborted: map[int64][]record.Range{}, open: map[int64]bool{}, emptied: map[int64]bool{}, unverified: map[int64]bool{}}
 	for _, x := range l.transactions.aborted {
-		p.aborted[x.ProducerID] = append(p.aborted[x.ProducerID], Range{x.FirstOffset, x.Marker})
+		p.aborted[x.ProducerID] = append(p.aborted[x.ProducerID], record.Range{From: x.FirstOffset, To: x.Marker})
 	}
 	p.committed, _, err = l.producersAt(t, min(l.highWatermark, l.written))
 	return err

@@ -10,12 +10,13 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 const (
-	cleanedSuffix    = ".cleaned" + tmpSuffix // after the name that the file is going to have
-	maxGroupBytes    = 1 << 30                // half of what a segment can hold: batches may grow (KAFKA-20036)
-	cleanerSyncBytes = 4 << 20                // written between syncs: a large sync would delay those of producers
+	cleanedSuffix    = ".cleaned" + diskio.TmpSuffix // after the name that the file is going to have
+	maxGroupBytes    = 1 << 30                       // half of what a segment can hold: batches may grow (KAFKA-20036)
+	cleanerSyncBytes = 4 << 20                       // written between syncs: a large sync would delay those of producers
 )
 
 var errSegmentOverflow = errors.New("a cleaned segment would be larger than 2 GiB")
@@ -82,7 +83,7 @@ func (w *cleanedSegment) discard() {
 // writeBatches writes what stays of the group.
 func (w *cleanedSegment) writeBatches() error {
 	path := w.tmpPath(logSuffix)
-	if err := doInOrder(w.t, env.Disk{Kind: env.Remove, Path: path}, env.Disk{Kind: env.Open, File: w.segment.file, Path: path, Flags: env.Create}); err != nil {
+	if err := diskio.DoInOrder(w.t, env.Disk{Kind: env.Remove, Path: path}, env.Disk{Kind: env.Open, File: w.segment.file, Path: path, Flags: env.Create}); err != nil {
 		return err
 	}
 	for _, s := range w.group {
@@ -156,7 +157,7 @@ func (w *cleanedSegment) flush() error {
 	if w.unsynced += n; w.unsynced >= cmp.Or(w.t.Out().Knobs.CleanerSyncBytes, cleanerSyncBytes) {
 		ops, w.unsynced = append(ops, env.Disk{Kind: env.Sync, File: s.file}), 0
 	}
-	if err := doInOrder(w.t, ops...); err != nil {
+	if err := diskio.DoInOrder(w.t, ops...); err != nil {
 		return fmt.Errorf("cleaned segment %d: %w", s.base, err)
 	}
 	w.buffer = w.buffer[:0]
@@ -173,12 +174,12 @@ func (w *cleanedSegment) finishFiles() error {
 	s.hasAbortedFile = len(aborted) > 0
 	contents := map[string][]byte{indexSuffix: s.offsetIndex.Bytes(0), timeSuffix: s.timeIndex.Bytes(0), abortedSuffix: encodeAborted(aborted)}
 	for _, suffix := range s.suffixes()[1:] {
-		if err := writeNewFile(w.t, w.tmpPath(suffix), contents[suffix], env.Sync); err != nil {
+		if err := diskio.WriteNewFile(w.t, w.tmpPath(suffix), contents[suffix], env.Sync); err != nil {
 			return err
 		}
 	}
 	if mutant.On("B6") { // NATS 8475: the rewritten file is not synced
 		return nil
 	}
-	return doInOrder(w.t, env.Disk{Kind: env.Sync, File: s.file})
+	return diskio.DoInOrder(w.t, env.Disk{Kind: env.Sync, File: s.file})
 }

@@ -2,11 +2,11 @@ package storage
 
 import (
 	"errors"
-	"hash/crc32"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // cleanerFile has the cleanerPoint of a log that is or was compacted:
@@ -88,7 +88,7 @@ func (l *Log) saveCleanerPoint(t *env.Task) error {
 		return nil
 	}
 	b := appendInt64s(nil, p.fields())
-	err := ReplaceFile(t, l.path(cleanerFile), be.AppendUint32(b, crc32.Checksum(b, castagnoli)))
+	err := diskio.ReplaceFile(t, l.path(cleanerFile), be.AppendUint32(b, diskio.Checksum(b)))
 	c.saved, c.isSaved, c.hasFile = p, err == nil, true
 	return err
 }
@@ -138,11 +138,11 @@ func (r *recovery) readCleanerPoint() error {
 	if c.hasFile = r.files[cleanerFile]; !c.hasFile {
 		return nil
 	}
-	b, err := ReadFile(r.t, r.l.path(cleanerFile))
+	b, err := diskio.ReadFile(r.t, r.l.path(cleanerFile))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return err
 	}
-	if end := cleanerFileSize - 4; len(b) != cleanerFileSize || crc32.Checksum(b[:end], castagnoli) != be.Uint32(b[end:]) {
+	if end := cleanerFileSize - 4; len(b) != cleanerFileSize || diskio.Checksum(b[:end]) != be.Uint32(b[end:]) {
 		r.report.Rebuilt, r.changed = append(r.report.Rebuilt, cleanerFile), true
 		return nil
 	}
@@ -168,7 +168,7 @@ func (r *recovery) finishCleanerPoint() error {
 func (r *recovery) deriveCleanerPoint() error {
 	l := r.l
 	for _, s := range l.segments {
-		if s.base >= l.recoveryPoint.offset {
+		if s.base >= l.recoveryPoint.Offset {
 			break
 		}
 		r.changed = true

@@ -7,6 +7,9 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
 )
 
 // A cleaned segment replaces several others in three steps, with a sync of the directory after each:
@@ -18,18 +21,18 @@ import (
 // Indexes that a crash leaves without their names are derived from the records again.
 const swapSuffix = ".swap"
 
-func swapName(r Range) string { return fileName(r.From, "-") + fileName(r.To, swapSuffix) }
+func swapName(r record.Range) string { return fileName(r.From, "-") + fileName(r.To, swapSuffix) }
 
 // ParseSwapName returns the offsets of a file that replaces all segments that begin in this range. It
 // reports false for other files.
-func ParseSwapName(name string) (Range, bool) {
+func ParseSwapName(name string) (record.Range, bool) {
 	if !strings.HasSuffix(name, swapSuffix) {
-		return Range{}, false
+		return record.Range{}, false
 	}
 	left, right, _ := strings.Cut(name, "-")
 	from, hasFrom := parseBaseOffset(left, "")
 	to, hasTo := parseBaseOffset(right, swapSuffix)
-	return Range{from, to}, hasFrom && hasTo && from < to
+	return record.Range{From: from, To: to}, hasFrom && hasTo && from < to
 }
 
 // swap replaces the group by the new segment. Readers change to it first and in one step, so that
@@ -55,7 +58,7 @@ func (w *cleanedSegment) swap() error {
 		if w.segment.replacing = false; err != nil {
 			return err
 		}
-		if err := l.writeRecoveryPoint(t, func(*recoveryPoint) {}); err != nil { // it counts the aborted transactions
+		if err := l.writeRecoveryPoint(t, func(*checkpoint.Point) {}); err != nil { // it counts the aborted transactions
 			return err
 		}
 		return l.removeOldSegments(t) // their deletion may have waited for the swap
@@ -84,9 +87,9 @@ func (w *cleanedSegment) replaceInMemory() {
 	l.assertSegments()
 	l.recent.dropBefore(s.end)
 	l.transactions.aborted = slices.DeleteFunc(l.transactions.aborted, w.producers.isEmptied)
-	for _, p := range []*recoveryPoint{&l.recoveryPoint, &l.nextPoint} {
-		if p.offset == s.end && p.position > 0 {
-			p.position = s.size
+	for _, p := range []*checkpoint.Point{&l.recoveryPoint, &l.nextPoint} {
+		if p.Offset == s.end && p.Position > 0 {
+			p.Position = s.size
 		}
 	}
 	l.opts.IndexCache.touch(l, s)
@@ -95,7 +98,7 @@ func (w *cleanedSegment) replaceInMemory() {
 // replaceFiles carries out the swap on disk.
 func (w *cleanedSegment) replaceFiles() error {
 	l, s := w.l, w.segment
-	offsets := Range{s.base, s.end}
+	offsets := record.Range{From: s.base, To: s.end}
 	var old []string
 	for _, x := range w.group {
 		for _, suffix := range x.suffixes() {
@@ -107,14 +110,14 @@ func (w *cleanedSegment) replaceFiles() error {
 	for _, suffix := range s.suffixes()[1:] {
 		ops = append(ops, env.Disk{Kind: env.Rename, Path: w.tmpPath(suffix), To: l.path(fileName(s.base, suffix))})
 	}
-	return doInOrder(w.t, append(ops, env.Disk{Kind: env.SyncDir, Path: l.opts.Dir})...)
+	return diskio.DoInOrder(w.t, append(ops, env.Disk{Kind: env.SyncDir, Path: l.opts.Dir})...)
 }
 
 // closeGroup closes the replaced files. Fetch responses that are being sent keep them open.
 func (w *cleanedSegment) closeGroup() (err error) {
 	for _, s := range w.group {
 		if s.file != 0 {
-			err = errors.Join(err, doInOrder(w.t, env.Disk{Kind: env.Close, File: s.file}))
+			err = errors.Join(err, diskio.DoInOrder(w.t, env.Disk{Kind: env.Close, File: s.file}))
 		}
 	}
 	return err
@@ -122,7 +125,7 @@ func (w *cleanedSegment) closeGroup() (err error) {
 
 // swapOps returns the operations by which a swap file replaces old files. A sync of the directory has
 // to follow.
-func (l *Log) swapOps(offsets Range, old []string) (ops []env.Disk) {
+func (l *Log) swapOps(offsets record.Range, old []string) (ops []env.Disk) {
 	sync := env.Disk{Kind: env.SyncDir, Path: l.opts.Dir}
 	if !mutant.On("C13") { // C13: old segments are removed before the new one has a durable name
 		ops = append(ops, sync)
@@ -142,7 +145,7 @@ func (r *recovery) completeSwap(entries []env.Entry) ([]env.Entry, error) {
 		}
 		r.changed = true
 		ops := append(r.l.swapOps(offsets, segmentFiles(entries, offsets)), env.Disk{Kind: env.SyncDir, Path: r.l.opts.Dir})
-		if err := doInOrder(r.t, ops...); err != nil {
+		if err := diskio.DoInOrder(r.t, ops...); err != nil {
 			return nil, err
 		}
 		list := r.t.Do(env.Disk{Kind: env.List, Path: r.l.opts.Dir})
@@ -152,7 +155,7 @@ func (r *recovery) completeSwap(entries []env.Entry) ([]env.Entry, error) {
 }
 
 // segmentFiles returns the names of the files of the segments that begin in a range.
-func segmentFiles(entries []env.Entry, offsets Range) (names []string) {
+func segmentFiles(entries []env.Entry, offsets record.Range) (names []string) {
 	for _, e := range entries {
 		for _, suffix := range segmentSuffixes {
 			if base, ok := parseBaseOffset(e.Name, suffix); ok && offsets.From <= base && base < offsets.To {

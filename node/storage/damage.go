@@ -5,13 +5,12 @@ import (
 	"slices"
 
 	"odradek/node/env"
+	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
-// Range is the range of offsets [From, To).
-type Range struct{ From, To int64 }
-
 // DamagedError is returned for a read in a range of which the log has no intact copy.
-type DamagedError struct{ Range }
+type DamagedError struct{ record.Range }
 
 func (e *DamagedError) Error() string {
 	return fmt.Sprintf("records %d to %d are damaged", e.From, e.To-1)
@@ -23,14 +22,14 @@ func (e *DamagedError) Error() string {
 //	intact | From ... To-1               | intact
 //	       | position ... endPosition-1  |          equal positions: the bytes are missing
 type damagedRange struct {
-	Range
+	record.Range
 	position, endPosition int64
 	missingFromState      bool // epochs and producers lack these records
 }
 
 // DamagedRanges returns the known damaged ranges that end after the log's start, in ascending
 // order. Reads in them fail with a DamagedError; all other records can be read.
-func (l *Log) DamagedRanges() (all []Range) {
+func (l *Log) DamagedRanges() (all []record.Range) {
 	if !l.hasDamage {
 		return nil
 	}
@@ -173,7 +172,7 @@ func (l *Log) saveDamage(t *env.Task) error {
 func (l *Log) writeDamage(t *env.Task) error {
 	text := l.encodeDamage()
 	if len(text) > 0 {
-		return ReplaceFile(t, l.path(damageFile), text)
+		return diskio.ReplaceFile(t, l.path(damageFile), text)
 	}
 	if done := t.Do(env.Disk{Kind: env.Remove, Path: l.path(damageFile)}); done.Err != nil {
 		return fmt.Errorf("remove %s: %w", damageFile, done.Err)

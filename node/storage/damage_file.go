@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // damageFile lists the damaged ranges below the recovery point, one per line. It is a hint: the
@@ -31,7 +32,7 @@ func (r *recovery) readDamage() error {
 	if !r.files[damageFile] {
 		return nil
 	}
-	b, err := ReadFile(r.t, r.l.path(damageFile))
+	b, err := diskio.ReadFile(r.t, r.l.path(damageFile))
 	if err != nil {
 		return err
 	}
@@ -53,7 +54,7 @@ func (r *recovery) readDamage() error {
 func (r *recovery) restoreDamage(base int64, d damagedRange) error {
 	for _, s := range r.l.segments {
 		fits := s.base == base && d.position >= 0 && d.position <= d.endPosition && d.endPosition <= s.size && s.base <= d.From && d.From < d.To &&
-			d.To <= r.l.recoveryPoint.offset && (!s.sealed || d.To <= s.end)
+			d.To <= r.l.recoveryPoint.Offset && (!s.sealed || d.To <= s.end)
 		if !fits {
 			continue
 		}

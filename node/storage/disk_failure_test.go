@@ -9,6 +9,8 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/epochs"
 )
 
 // errInjected is the error of the operation that failOperation lets fail.
@@ -197,7 +199,7 @@ func TestEachWriteOfAManifestMayFailOnce(t *testing.T) {
 	must(t, eachFailure(func(number int, full bool) (bool, error) {
 		w := newWorld(1)
 		l, _, _ := w.openManifest(t)
-		idle := storage.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &storage.Epochs{}}
+		idle := storage.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &epochs.Cache{}}
 		l.Add(w.now, idle.ManifestEntry("idle-0"), w.out)
 		w.runUntilIdle()
 		var failure error
@@ -226,7 +228,7 @@ func TestACheckpointIgnoresSegmentsThatAreDeletedMeanwhile(t *testing.T) {
 	for seed := range uint64(20) {
 		d := newPlainDriver(t, seed)
 		d.failWith = func(op *env.Disk) error {
-			if op.Kind == env.Write && strings.Contains(d.openFiles[op.File], storage.RecoveryPointFile) {
+			if op.Kind == env.Write && strings.Contains(d.openFiles[op.File], checkpoint.PointFile) {
 				return env.ErrNoSpace
 			}
 			return nil

@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/epochs"
 )
 
 // truncate truncates the log and waits for the end, unless the process crashes before.
@@ -56,7 +57,7 @@ func (d *driver) checkTruncated(to int64, fully bool) error {
 	if fully {
 		m.batches, m.firstOffset, m.start, m.maxStart, m.producersLost = nil, to, to, to, false
 		clear(m.everAppended)
-		if l.Start() != to || l.End() != to || l.Producers().Len() != 0 || l.Epochs().Latest() != storage.NoEpoch {
+		if l.Start() != to || l.End() != to || l.Producers().Len() != 0 || l.Epochs().Latest() != epochs.None {
 			return fmt.Errorf("restarted at %d: [%d, %d], %d producers", to, l.Start(), l.End(), l.Producers().Len())
 		}
 		return nil

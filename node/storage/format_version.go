@@ -2,7 +2,6 @@ package storage
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -10,26 +9,19 @@ import (
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
 )
-
-// ErrNewerFormat means that a file is intact, and has a format that only a later release can read. Such a file is
-// never repaired, replaced or moved aside.
-var ErrNewerFormat = errors.New("written by a newer version of Odradek")
 
 // LastLevelFile has the level of the binary that has last opened the metadata log, and lies in its directory.
 // The first release cannot write it. It deletes it instead, because the name is that of a temporary file.
-const LastLevelFile = "last-odradek-version" + tmpSuffix
+const LastLevelFile = "last-odradek-version" + diskio.TmpSuffix
 
 // versionedByName are the files of a partition without a field for a version. These names are those of version 1;
 // that of version 2 is NAME.v2. So a list of the directory shows the versions.
-var versionedByName = []string{RecoveryPointFile, cleanerFile, damageFile, lossFile}
+var versionedByName = []string{checkpoint.PointFile, cleanerFile, damageFile, lossFile}
 
-// NewerVersion returns the error for a file of a version that this binary does not know.
-func NewerVersion(file string, version int) error {
-	return fmt.Errorf("%s has format version %d, %w", file, version, ErrNewerFormat)
-}
-
-// FindNewerFormat returns an error that wraps ErrNewerFormat if a log directory has a finalized level above
+// FindNewerFormat returns an error that wraps diskio.ErrNewerFormat if a log directory has a finalized level above
 // latestLevel, or a file of a newer format. It only reads, and ignores what is missing or damaged. It looks into
 // the directories of partitions only if withPartitions is set.
 func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions bool) error {
@@ -57,15 +49,15 @@ func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions 
 
 // findNewerProperties checks the version and the level in meta.properties.
 func findNewerProperties(t *env.Task, file string, latestLevel int16) error {
-	text, _ := ReadFile(t, file)
+	text, _ := diskio.ReadFile(t, file)
 	for line := range strings.Lines(string(text)) {
 		key, value, _ := strings.Cut(line, "=")
 		n, _ := strconv.Atoi(strings.TrimSpace(value))
 		switch key = strings.TrimSpace(key); {
 		case key == "version" && n > 1:
-			return NewerVersion(file, n)
+			return diskio.NewerVersion(file, n)
 		case key == levelKey && n > int(latestLevel):
-			return fmt.Errorf("%s has the finalized level %d, %w", file, n, ErrNewerFormat)
+			return fmt.Errorf("%s has the finalized level %d, %w", file, n, diskio.ErrNewerFormat)
 		}
 	}
 	return nil
@@ -73,22 +65,22 @@ func findNewerProperties(t *env.Task, file string, latestLevel int16) error {
 
 // findNewerMagic checks a file that begins with a magic string, whose last character is the version.
 func findNewerMagic(t *env.Task, file, magic string) error {
-	head, last := string(peek(t, file, 0, len(magic))), len(magic)-1
+	head, last := string(diskio.Peek(t, file, 0, len(magic))), len(magic)-1
 	if len(head) == len(magic) && head[:last] == magic[:last] && head[last] > magic[last] && head[last] <= '9' {
-		return NewerVersion(file, int(head[last]-'0'))
+		return diskio.NewerVersion(file, int(head[last]-'0'))
 	}
 	return nil
 }
 
 // findNewerEntries checks the entries of a manifest. Those in an intact frame are not damaged.
 func findNewerEntries(t *env.Task, file string) error {
-	b, _ := ReadFile(t, file)
+	b, _ := diskio.ReadFile(t, file)
 	m, isIntact := ReadManifest(b[:min(len(b), manifestFrames)])
 	for b = b[min(len(b), manifestFrames):]; isIntact; {
 		var entries []byte
 		entries, b, isIntact = splitManifestFrame(b)
 		if isIntact && !m.applyEntries(entries) {
-			return fmt.Errorf("%s has an entry of an unknown kind, %w", file, ErrNewerFormat)
+			return fmt.Errorf("%s has an entry of an unknown kind, %w", file, diskio.ErrNewerFormat)
 		}
 	}
 	return nil
@@ -100,7 +92,7 @@ func findNewerName(dir string, entries []env.Entry) error {
 		name, suffix, _ := strings.Cut(e.Name, ".v")
 		version, _ := strconv.Atoi(suffix)
 		if version > 1 && slices.Contains(versionedByName, name) {
-			return NewerVersion(path.Join(dir, e.Name), version)
+			return diskio.NewerVersion(path.Join(dir, e.Name), version)
 		}
 	}
 	return nil

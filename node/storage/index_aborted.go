@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/diskio"
 )
 
 // The aborted transactions of a segment, by the offsets of their markers, are in its .txnindex file
@@ -73,11 +74,11 @@ func (l *Log) saveAborted(t *env.Task, s *segment) error {
 		return nil
 	}
 	s.hasAbortedFile = true
-	if err := writeAndRename(t, file, encodeAborted(all), env.Sync); err != nil {
+	if err := diskio.WriteAndRename(t, file, encodeAborted(all), env.Sync); err != nil {
 		s.abortedChanged = true
 		return err
 	}
-	return l.syncDir(t) // before any producer snapshot that no longer has the transactions
+	return diskio.SyncDir(t, l.opts.Dir) // before any producer snapshot that no longer has the transactions
 }
 
 // rebuildTransactions derives the producers at the end of the log, and the transactions that have ended.
@@ -91,10 +92,10 @@ func (r *recovery) rebuildTransactions() error {
 		return err
 	}
 	// After a crash the snapshot may be newer than the recovery point. Markers in between are not counted.
-	hasUncounted := from > l.recoveryPoint.offset && (l.producers.hasEnded() || (l.StateIncomplete() && p.hasEnded()))
+	hasUncounted := from > l.recoveryPoint.Offset && (l.producers.hasEnded() || (l.StateIncomplete() && p.hasEnded()))
 	l.setProducers(p, from)
 	if p.hasEnded() {
-		l.transactions.knownFrom, l.transactions.savedLastStable = from, l.recoveryPoint.lastStable
+		l.transactions.knownFrom, l.transactions.savedLastStable = from, l.recoveryPoint.LastStable
 	}
 	if from == 0 {
 		return nil // all batches were read
@@ -111,7 +112,7 @@ func (r *recovery) readAborted() error {
 		if s.hasAbortedFile = r.files[fileName(s.base, abortedSuffix)]; !s.hasAbortedFile {
 			continue
 		}
-		b, err := ReadFile(r.t, l.path(fileName(s.base, abortedSuffix)))
+		b, err := diskio.ReadFile(r.t, l.path(fileName(s.base, abortedSuffix)))
 		if err != nil && !errors.Is(err, env.ErrNotExist) {
 			return err
 		}
@@ -123,7 +124,7 @@ func (r *recovery) readAborted() error {
 // checkAborted derives the aborted transactions from the batches if some are missing, or may be.
 func (r *recovery) checkAborted(hasUncounted bool) error {
 	l, p := r.l, &r.l.recoveryPoint
-	isComplete := l.abortedChecksum(p.start, p.offset) == p.aborted && (r.hasPoint || !l.producers.hasEnded())
+	isComplete := l.abortedChecksum(p.Start, p.Offset) == p.Aborted && (r.hasPoint || !l.producers.hasEnded())
 	if isComplete && !hasUncounted || mutant.On("E33") { // E33: a missing file makes aborted records committed ones
 		return nil
 	}

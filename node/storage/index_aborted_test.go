@@ -8,6 +8,8 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
 )
 
 // newLogWithAborted returns a log of several segments, each with aborted transactions.
@@ -118,9 +120,9 @@ func TestTheLastStableOffsetFollowsATruncatedLog(t *testing.T) {
 func TestACrashDuringACheckpointKeepsTheAbortedTransactions(t *testing.T) {
 	d := newLogWithAborted(t)
 	d.crash()
-	points, _ := d.disk.Cached(dir + "/" + storage.RecoveryPointFile)
+	points, _ := d.disk.Cached(dir + "/" + checkpoint.PointFile)
 	must(t, d.run(func(t *env.Task) error { // only the first slot: the snapshots are newer
-		return storage.ReplaceFile(t, dir+"/"+storage.RecoveryPointFile, points[:48])
+		return diskio.ReplaceFile(t, dir+"/"+checkpoint.PointFile, points[:48])
 	}, nil))
 	_, err := d.openOnce()
 	must(t, err)

@@ -54,7 +54,7 @@ func (b *IndexCache) remove(s *segment) {
 // canEvictIndexes reports whether the files of a segment have its complete indexes, and nothing is
 // about to change the segment.
 func (l *Log) canEvictIndexes(s *segment) bool {
-	return s.removed || s.end <= l.recoveryPoint.offset && l.truncations == 0 && l.writers == 0 && !s.replacing
+	return s.removed || s.end <= l.recoveryPoint.Offset && l.truncations == 0 && l.writers == 0 && !s.replacing
 }
 
 func (s *segment) indexSize() int64 { return int64(len(s.offsetIndex.b) + len(s.timeIndex.b)) }

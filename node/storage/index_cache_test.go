@@ -1,6 +1,10 @@
 package storage
 
-import "testing"
+import (
+	"testing"
+
+	"odradek/node/storage/checkpoint"
+)
 
 // newSealedSegment returns a sealed segment below the recovery point, with a kilobyte of indexes.
 func newSealedSegment(base int64) *segment {
@@ -12,7 +16,7 @@ func newSealedSegment(base int64) *segment {
 
 func TestIndexesUsedLongestAgoAreForgotten(t *testing.T) {
 	b := NewIndexCache(3 << 10)
-	l := &Log{recovered: true, recoveryPoint: recoveryPoint{offset: 1000}}
+	l := &Log{recovered: true, recoveryPoint: checkpoint.Point{Offset: 1000}}
 	var all []*segment
 	for i := range int64(10) {
 		all = append(all, newSealedSegment(10*i))
@@ -37,7 +41,7 @@ func TestIndexesUsedLongestAgoAreForgotten(t *testing.T) {
 
 func TestIndexesThatAreNotOnDiskAreKept(t *testing.T) {
 	b := NewIndexCache(1)
-	l := &Log{recovered: true, recoveryPoint: recoveryPoint{offset: 15}}
+	l := &Log{recovered: true, recoveryPoint: checkpoint.Point{Offset: 15}}
 	saved, unsaved, active := newSealedSegment(0), newSealedSegment(10), newSealedSegment(20)
 	active.sealed = false
 	for _, s := range []*segment{saved, unsaved, active, newSealedSegment(0)} {

@@ -95,7 +95,7 @@ func (l *Log) hasTimestamp(t *env.Task, s *segment, index *OffsetIndex, timestam
 // timestamp. If the time index is wrong there, it is rebuilt.
 func (l *Log) timeSearchStart(t *env.Task, s *segment, timestamp int64) (int64, error) {
 	latest, relative := s.timeIndex.before(timestamp)
-	if s.end > l.recoveryPoint.offset || mutant.On("B14") { // the entry was made by this process and is not on disk yet
+	if s.end > l.recoveryPoint.Offset || mutant.On("B14") { // the entry was made by this process and is not on disk yet
 		return s.base + max(relative, 0), nil
 	}
 	ok, err := l.hasTimestamp(t, s, s.offsetIndex, latest, relative)

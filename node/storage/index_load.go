@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // loadIndexes makes sure that a segment's indexes are in memory. They are read from their files
@@ -66,7 +67,7 @@ func (s *segment) setIndexes(index *OffsetIndex, times *TimeIndex) {
 }
 
 func (l *Log) readIndexes(t *env.Task, s *segment) (*OffsetIndex, *TimeIndex, error) {
-	b, err := ReadFile(t, l.path(fileName(s.base, indexSuffix)))
+	b, err := diskio.ReadFile(t, l.path(fileName(s.base, indexSuffix)))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -74,7 +75,7 @@ func (l *Log) readIndexes(t *env.Task, s *segment) (*OffsetIndex, *TimeIndex, er
 	if err != nil {
 		return nil, nil, err
 	}
-	if b, err = ReadFile(t, l.path(fileName(s.base, timeSuffix))); err != nil {
+	if b, err = diskio.ReadFile(t, l.path(fileName(s.base, timeSuffix))); err != nil {
 		return nil, nil, err
 	}
 	times, err := ParseTimeIndex(b)

@@ -11,6 +11,9 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // LogSummary says how far the files of a log reach. It predicts what the next start will find.
@@ -18,7 +21,7 @@ type LogSummary struct {
 	Name          string // of the log's directory
 	TopicID       env.UUID
 	Start, End    int64
-	LastEpoch     int32 // leader epoch of the record before End, or NoEpoch
+	LastEpoch     int32 // leader epoch of the record before End, or epochs.None
 	MaxProducerID int64 // -1: no producer is known
 	HasLostSynced bool  // records that had been synced are missing, see Log.LostStorage
 }
@@ -32,7 +35,7 @@ func InspectLogs(t *env.Task, dir string, id env.UUID) (logs []LogSummary, marks
 	if list.Err != nil {
 		return nil, marks, fmt.Errorf("list %s: %w", dir, list.Err)
 	}
-	file, err := ReadFile(t, path.Join(dir, ManifestFile))
+	file, err := diskio.ReadFile(t, path.Join(dir, ManifestFile))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return nil, marks, err
 	}
@@ -81,7 +84,7 @@ type inspection struct {
 func inspectLog(t *env.Task, dir string, expected ExpectedLog, journaled []*JournaledLog) (LogSummary, error) {
 	x := inspection{recovery: recovery{t: t, l: &Log{opts: Options{Dir: dir}}}}
 	s := &x.summary
-	*s = LogSummary{Name: path.Base(dir), TopicID: expected.TopicID, LastEpoch: NoEpoch, MaxProducerID: -1}
+	*s = LogSummary{Name: path.Base(dir), TopicID: expected.TopicID, LastEpoch: epochs.None, MaxProducerID: -1}
 	list := t.Do(env.Disk{Kind: env.List, Path: dir})
 	if errors.Is(list.Err, env.ErrNotExist) {
 		s.HasLostSynced = expected.HasRecords()
@@ -105,7 +108,7 @@ func inspectLog(t *env.Task, dir string, expected ExpectedLog, journaled []*Jour
 		}
 	}
 	err := errors.Join(x.readRecords(batches), x.readProducers(), x.l.closeFiles(t))
-	s.HasLostSynced = x.files[lossFile] || s.End < max(syncedEnd, x.l.recoveryPoint.offset)
+	s.HasLostSynced = x.files[lossFile] || s.End < max(syncedEnd, x.l.recoveryPoint.Offset)
 	return *s, err
 }
 
@@ -133,14 +136,14 @@ func (x *inspection) readRecords(journaled []record.Batch) error {
 	}
 	x.addAll(journaled)
 	x.summary.End = max(x.summary.End, x.summary.Start)
-	if x.summary.LastEpoch != NoEpoch || !x.files[epochFile] {
+	if x.summary.LastEpoch != epochs.None || !x.files[epochs.File] {
 		return nil
 	}
-	text, err := ReadFile(x.t, x.l.path(epochFile)) // all records were deleted, or the point has no epoch
-	if epochs, damage := ParseEpochs(text); damage == nil && x.summary.End > 0 {
-		x.summary.LastEpoch = epochs.EpochAt(x.summary.End - 1)
-		if x.summary.LastEpoch == NoEpoch {
-			x.summary.LastEpoch = epochs.Latest()
+	text, err := diskio.ReadFile(x.t, x.l.path(epochs.File)) // all records were deleted, or the point has no epoch
+	if saved, damage := epochs.Parse(text); damage == nil && x.summary.End > 0 {
+		x.summary.LastEpoch = saved.EpochAt(x.summary.End - 1)
+		if x.summary.LastEpoch == epochs.None {
+			x.summary.LastEpoch = saved.Latest()
 		}
 	}
 	return err
@@ -149,31 +152,31 @@ func (x *inspection) readRecords(journaled []record.Batch) error {
 // beginAtRecoveryPoint sets the summary to the recovery point, and returns the segments that follow, with the
 // position in the first one. If the files do not reach the point, it begins at the start of a segment.
 func (x *inspection) beginAtRecoveryPoint() (segments []*segment, position int64, err error) {
-	if x.files[RecoveryPointFile] {
-		file, err := ReadFile(x.t, x.l.path(RecoveryPointFile))
+	if x.files[checkpoint.PointFile] {
+		file, err := diskio.ReadFile(x.t, x.l.path(checkpoint.PointFile))
 		if err != nil {
 			return nil, 0, err
 		}
-		x.l.recoveryPoint, x.hasPoint, _ = parseRecoveryPoint(file)
+		x.l.recoveryPoint, x.hasPoint, _ = checkpoint.Parse(file)
 	}
 	p, s := x.l.recoveryPoint, &x.summary
 	segments = x.l.segments
-	s.Start, s.End = p.start, p.start
+	s.Start, s.End = p.Start, p.Start
 	if len(segments) == 0 {
 		return nil, 0, nil
 	}
 	beforeRevived := x.l.segmentBeyondPoint(p)
-	for len(segments) > 1 && segments[1].base <= p.offset && segments[0] != beforeRevived {
+	for len(segments) > 1 && segments[1].base <= p.Offset && segments[0] != beforeRevived {
 		segments = segments[1:]
 	}
 	first := segments[0]
 	switch {
-	case !x.hasPoint || first.base > p.offset:
+	case !x.hasPoint || first.base > p.Offset:
 		s.End = first.base
-	case first.base == p.offset:
-		s.End, s.LastEpoch = p.offset, p.nextEpoch-1
-	case p.position > 0 && p.position <= first.size:
-		s.End, s.LastEpoch, position = p.offset, p.nextEpoch-1, p.position
+	case first.base == p.Offset:
+		s.End, s.LastEpoch = p.Offset, p.NextEpoch-1
+	case p.Position > 0 && p.Position <= first.size:
+		s.End, s.LastEpoch, position = p.Offset, p.NextEpoch-1, p.Position
 	default:
 		s.End = first.base
 	}
@@ -201,7 +204,7 @@ func (x *inspection) readProducers() error {
 	if len(x.snapshots) == 0 {
 		return nil
 	}
-	file, err := ReadFile(x.t, x.l.path(fileName(x.snapshots[len(x.snapshots)-1], snapshotSuffix)))
+	file, err := diskio.ReadFile(x.t, x.l.path(fileName(x.snapshots[len(x.snapshots)-1], snapshotSuffix)))
 	if producers, damage := DecodeProducers(file); damage == nil {
 		for _, p := range producers.Describe() {
 			x.summary.MaxProducerID = max(x.summary.MaxProducerID, p.ID)

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"odradek/node/env"
+	"odradek/node/record"
 )
 
 // Journal makes small appends to many logs of one log directory durable by a single sync. Each
@@ -83,7 +84,7 @@ const (
 // frameLog says which records of a log are in the frame in flight.
 type frameLog struct {
 	log        *Log
-	offsets    Range
+	offsets    record.Range
 	generation int
 }
 
@@ -192,7 +193,7 @@ func (j *Journal) addLog(now env.Time, l *Log) {
 	for _, b := range x.pending {
 		j.frameBuf = append(j.frameBuf, b...)
 	}
-	j.frameLogs = append(j.frameLogs, frameLog{l, Range{x.pending[0].BaseOffset(), l.end}, l.generation})
+	j.frameLogs = append(j.frameLogs, frameLog{l, record.Range{From: x.pending[0].BaseOffset(), To: l.end}, l.generation})
 	j.trackLog(l, l.end)
 	x.syncRequested = l.end
 	x.clearPending()

@@ -2,10 +2,10 @@ package storage
 
 import (
 	"bytes"
-	"hash/crc32"
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // A journal is one file, filled with zeros in advance. Its two halves are used in turn; their bounds
@@ -49,13 +49,13 @@ const truncateAll = -1
 func encodeHeader(dir env.UUID, id uint64) []byte {
 	b := append([]byte(journalMagic), dir[:]...)
 	b = be.AppendUint64(b, id)
-	b = be.AppendUint32(b, crc32.Checksum(b, castagnoli))
+	b = be.AppendUint32(b, diskio.Checksum(b))
 	return append(b, make([]byte, journalHeader-len(b))...)
 }
 
 func decodeHeader(b []byte) (dir env.UUID, id uint64, ok bool) {
 	const size = len(journalMagic) + 16 + 8
-	if len(b) < journalHeader || string(b[:len(journalMagic)]) != journalMagic || crc32.Checksum(b[:size], castagnoli) != be.Uint32(b[size:]) {
+	if len(b) < journalHeader || string(b[:len(journalMagic)]) != journalMagic || diskio.Checksum(b[:size]) != be.Uint32(b[size:]) {
 		return dir, 0, false
 	}
 	copy(dir[:], b[len(journalMagic):])
@@ -81,7 +81,7 @@ func (f frame) appendHead(b []byte) []byte {
 // sealFrame fills in the size and CRC of a complete frame.
 func sealFrame(b []byte) {
 	be.PutUint32(b[4:], uint32(len(b)))
-	be.PutUint32(b[frameCRC:], crc32.Checksum(b[frameCRC+4:], castagnoli))
+	be.PutUint32(b[frameCRC:], diskio.Checksum(b[frameCRC+4:]))
 }
 
 // decodeFrame reads an intact frame at the beginning of b, and returns its size.
@@ -90,7 +90,7 @@ func decodeFrame(b []byte) (f frame, size int, ok bool) {
 		return f, 0, false
 	}
 	size = int(be.Uint32(b[4:]))
-	if size < frameHeader || size > len(b) || crc32.Checksum(b[frameCRC+4:size], castagnoli) != be.Uint32(b[frameCRC:]) {
+	if size < frameHeader || size > len(b) || diskio.Checksum(b[frameCRC+4:size]) != be.Uint32(b[frameCRC:]) {
 		return f, 0, false
 	}
 	f = frame{be.Uint64(b[12:]), be.Uint64(b[20:]), be.Uint64(b[28:]), be.Uint64(b[36:]), b[frameHeader:size]}

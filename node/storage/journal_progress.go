@@ -18,7 +18,7 @@ type journalProgress struct {
 	pending       []record.Batch // appended batches for the next frame; emptied at DirectSyncBytes, because the segment is then synced instead
 	pendingBytes  int64          // size of pending
 	syncRequested int64          // offset below which all records are durable or being synced, in the journal or in the segment
-	durable       []Range        // ranges that are durable in the journal, ascending
+	durable       []record.Range // ranges that are durable in the journal, ascending
 	halfEnds      [2]int64       // end of the log's records in each half of the journal; 0: none
 	queued        bool           // the log is enqueued for the next frame
 
@@ -67,7 +67,7 @@ func (j *journalProgress) fitsJournal() bool {
 
 // addDurable adds a range that the journal has made durable. It usually continues the last one, so
 // that the list stays short.
-func (j *journalProgress) addDurable(r Range) {
+func (j *journalProgress) addDurable(r record.Range) {
 	if n := len(j.durable); n > 0 && j.durable[n-1].To == r.From {
 		j.durable[n-1].To = r.To
 		return
@@ -79,7 +79,7 @@ func (j *journalProgress) addDurable(r Range) {
 func (j *journalProgress) truncate(end int64) {
 	j.clearPending()
 	j.syncRequested = min(j.syncRequested, end)
-	j.durable = slices.DeleteFunc(j.durable, func(r Range) bool { return r.From >= end })
+	j.durable = slices.DeleteFunc(j.durable, func(r record.Range) bool { return r.From >= end })
 	for i := range j.durable {
 		j.durable[i].To = min(j.durable[i].To, end)
 	}
@@ -90,7 +90,7 @@ func (j *journalProgress) truncate(end int64) {
 // there would be no file to replay them into.
 func (l *Log) journaledEnd() int64 {
 	j := &l.journal
-	j.durable = slices.DeleteFunc(j.durable, func(r Range) bool { return r.To <= l.synced })
+	j.durable = slices.DeleteFunc(j.durable, func(r record.Range) bool { return r.To <= l.synced })
 	at := l.synced
 	for _, r := range j.durable {
 		if r.From > at && !mutant.On("B32") { // B32: journaled records count although earlier ones are not durable

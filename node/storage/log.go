@@ -10,6 +10,10 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/decompress"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // Owner is notified of changes of a log. The partition implements it.
@@ -32,8 +36,8 @@ type Options struct {
 	Tasks      *env.Tasks
 	Journal    *Journal // nil: records are durable only once their segment is synced
 	Rand       *rand.Rand
-	IndexCache *IndexCache // of the shard; nil: indexes stay in memory
-	Pacer      *Pacer      // of the shard; nil: each batch has its own limits
+	IndexCache *IndexCache       // of the shard; nil: indexes stay in memory
+	Pacer      *decompress.Pacer // of the shard; nil: each batch has its own limits
 
 	// OldJournalEnd returns the offset below which journals of an earlier process may still hold
 	// records of the log; 0 if none does. A truncation below it waits, because a replay would
@@ -84,7 +88,7 @@ type Log struct {
 	synced        int64      // below: survives a power cut, in the segments alone
 	highWatermark int64      // for the next recovery point; 0: unknown
 	replicated    bool       // followers read records before they are durable, see MarkReplicated
-	epochs        *Epochs
+	epochs        *epochs.Cache
 	producers     *Producers
 	recent        batchRing
 
@@ -106,8 +110,8 @@ type Log struct {
 	dirExists     bool     // the log's directory exists
 	dirCreated    env.OpID // the operation that created the directory and partition.metadata
 
-	recoveryPoint      recoveryPoint        // on disk
-	nextPoint          recoveryPoint        // on disk once the running writes have ended
+	recoveryPoint      checkpoint.Point     // on disk
+	nextPoint          checkpoint.Point     // on disk once the running writes have ended
 	pointWriter        *recoveryPointWriter // nil: no recovery point was written by this process
 	writers            int                  // running tasks that write to the directory
 	exclusive          bool                 // a checkpoint, or another job that excludes it, is running
@@ -133,7 +137,7 @@ var (
 
 // ErrBusy is returned by a checkpoint or repair that has to be tried again later, because another
 // one, a truncation or the creation of a segment is running.
-var ErrBusy = errors.New("log is busy")
+var ErrBusy = diskio.ErrBusy
 
 // OffsetError is returned for a read at an offset outside the log.
 type OffsetError struct{ Offset, Start, End int64 }
@@ -178,7 +182,7 @@ func (l *Log) AcksBeforeSync() bool { return l.opts.Config.FlushMessages > 1 }
 func (l *Log) MarkReplicated() { l.replicated = true }
 
 // Epochs returns the leader epochs of the log.
-func (l *Log) Epochs() *Epochs { return l.epochs }
+func (l *Log) Epochs() *epochs.Cache { return l.epochs }
 
 // Producers returns the state of the log's idempotent producers.
 func (l *Log) Producers() *Producers { return l.producers }
@@ -200,11 +204,11 @@ func (l *Log) BytesToRecover() int64 {
 	n := int64(0)
 	for i := len(l.segments) - 1; i >= 0; i-- {
 		s := l.segments[i]
-		if s.base < l.recoveryPoint.offset {
-			return n + max(s.size-l.recoveryPoint.position, 0)
+		if s.base < l.recoveryPoint.Offset {
+			return n + max(s.size-l.recoveryPoint.Position, 0)
 		}
 		n += s.size
-		if s.base == l.recoveryPoint.offset {
+		if s.base == l.recoveryPoint.Offset {
 			break
 		}
 	}

@@ -3,10 +3,12 @@ package storage
 import (
 	"fmt"
 	"math/bits"
+	"path"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // Append appends a validated batch as the leader: it assigns the offsets and the leader epoch, and
@@ -143,7 +145,7 @@ func (l *Log) createDir(first *segment, out *env.Outbox) {
 	dir := l.opts.Dir
 	l.dirCreated = out.Disk(env.Disk{Kind: env.Mkdir, Path: dir, OnDone: l.creationStep(first)})
 	if !mutant.On("B1") {
-		out.Disk(env.Disk{Kind: env.SyncDir, Path: parentDir(dir), After: l.dirCreated, OnDone: l.creationStep(first)})
+		out.Disk(env.Disk{Kind: env.SyncDir, Path: path.Dir(dir), After: l.dirCreated, OnDone: l.creationStep(first)})
 	}
 	l.writeMetadata(first, out)
 }
@@ -162,7 +164,7 @@ func (l *Log) writeMetadata(first *segment, out *env.Outbox) {
 	if !mutant.On("B37") { // B37: records may be durable before the id of their topic
 		l.dirCreated = synced
 	}
-	out.Disk(env.Disk{Kind: env.Close, File: file, OnDone: ignoreResult{}})
+	out.Disk(env.Disk{Kind: env.Close, File: file, OnDone: diskio.IgnoreResult{}})
 }
 
 const metadataFile = "partition.metadata"
@@ -216,7 +218,7 @@ func (c *creationOp) Completed(now env.Time, done *env.DiskDone, out *env.Outbox
 	case c.s.removed || c.l.closed:
 	case done.Err == nil && c.l.truncations == 0:
 		c.l.advance(now, out)
-	case done.Err != nil && (c.generation == c.l.generation || isDeviceError(done.Err)):
+	case done.Err != nil && (c.generation == c.l.generation || diskio.IsDeviceError(done.Err)):
 		c.l.fail(now, done.Err, out)
 	}
 }
@@ -251,9 +253,3 @@ func (w *batchWrite) Completed(now env.Time, done *env.DiskDone, out *env.Outbox
 	w.segment.written = w.end
 	w.log.advance(now, out)
 }
-
-// ignoreResult completes operations whose result does not matter.
-type ignoreResult struct{}
-
-// Completed does nothing.
-func (ignoreResult) Completed(env.Time, *env.DiskDone, *env.Outbox) {}

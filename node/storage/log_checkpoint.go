@@ -2,11 +2,13 @@ package storage
 
 import (
 	"fmt"
-	"path"
 	"slices"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // Checkpoint syncs all records appended so far, writes indexes, epochs and the producer snapshot,
@@ -73,7 +75,7 @@ func (l *Log) captureState() checkpointState {
 		c.position = s.size
 	}
 	for _, s := range l.segments {
-		if s.end > l.recoveryPoint.offset {
+		if s.end > l.recoveryPoint.Offset {
 			s.timeIndex.Append(s.maxTimestamp.Timestamp, s.maxTimestamp.Offset)
 			c.segments = append(c.segments, segmentState{s, s.end, slices.Clone(s.offsetIndex.Bytes(s.savedOffsetEntries)), slices.Clone(s.timeIndex.Bytes(s.savedTimeEntries))})
 		}
@@ -101,7 +103,7 @@ func (l *Log) checkpoint(t *env.Task) error {
 	if err := l.saveCleanerPoint(t); err != nil {
 		return err
 	}
-	if err := l.writeRecoveryPoint(t, func(p *recoveryPoint) { p.offset, p.position = c.end, c.position }); err != nil {
+	if err := l.writeRecoveryPoint(t, func(p *checkpoint.Point) { p.Offset, p.Position = c.end, c.position }); err != nil {
 		return err
 	}
 	for _, p := range c.segments {
@@ -150,10 +152,10 @@ func (l *Log) saveSegment(t *env.Task, p segmentState) error {
 // the only copy of the index.
 func (l *Log) saveIndex(t *env.Task, file string, entries []byte, at int64) error {
 	if at == 0 {
-		return writeAndRename(t, l.path(file), entries, env.Sync)
+		return diskio.WriteAndRename(t, l.path(file), entries, env.Sync)
 	}
 	id := t.Out().NewFile()
-	return runFileOps(t, file, id, []env.Disk{
+	return diskio.RunFileOps(t, file, id, []env.Disk{
 		{Kind: env.Open, File: id, Path: l.path(file), Flags: env.Create},
 		{Kind: env.Truncate, File: id, Off: at},
 		{Kind: env.Write, File: id, Off: at, Data: entries},
@@ -167,13 +169,13 @@ func (l *Log) saveState(t *env.Task, c checkpointState) error {
 	if mutant.On("B3") { // KAFKA-9892: closed without a sync
 		sync = env.Nop
 	}
-	if err := writeAndRename(t, l.path(fileName(c.end, snapshotSuffix)), c.producers, sync); err != nil {
+	if err := diskio.WriteAndRename(t, l.path(fileName(c.end, snapshotSuffix)), c.producers, sync); err != nil {
 		return err
 	}
 	if n := len(l.snapshots); n == 0 || l.snapshots[n-1] != c.end {
 		l.snapshots = append(l.snapshots, c.end)
 	}
-	if err := writeAndRename(t, l.path(epochFile), c.epochs, env.Sync); err != nil {
+	if err := diskio.WriteAndRename(t, l.path(epochs.File), c.epochs, env.Sync); err != nil {
 		return err
 	}
 	if done := t.Do(env.Disk{Kind: env.SyncDir, Path: l.opts.Dir}); done.Err != nil {
@@ -203,5 +205,3 @@ func (l *Log) checkpointAfterRoll(now env.Time, out *env.Outbox) {
 	l.checkpointedActive = s
 	l.opts.Tasks.Start(now, out, l.Checkpoint, nil)
 }
-
-func parentDir(dir string) string { return path.Dir(dir) }

@@ -6,7 +6,7 @@ import "odradek/node/env"
 
 // Synced returns the offset below which the log takes all records to be synced in their segments. A recovery point
 // says the same about the records below it, also while it is being written.
-func (l *Log) Synced() int64 { return max(l.synced, l.nextPoint.offset) }
+func (l *Log) Synced() int64 { return max(l.synced, l.nextPoint.Offset) }
 
 // SegmentFiles calls visit for each segment whose file is open. The log takes its records below synced to be synced.
 func (l *Log) SegmentFiles(visit func(file env.FileID, synced int64)) {

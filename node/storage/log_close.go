@@ -28,7 +28,7 @@ func (l *Log) checkpointAll(t *env.Task) error {
 		if err := t.Await(func() bool { return l.stopErr != nil || !l.isBusy() }); err != nil {
 			return err
 		}
-		if l.stopErr != nil || l.StateIncomplete() || l.end <= l.recoveryPoint.offset && !l.HighWatermarkUnsaved() {
+		if l.stopErr != nil || l.StateIncomplete() || l.end <= l.recoveryPoint.Offset && !l.HighWatermarkUnsaved() {
 			return l.stopErr
 		}
 		if err := l.Checkpoint(t); !errors.Is(err, ErrBusy) {
@@ -141,7 +141,7 @@ func renamedDir(dir string, id env.UUID, suffix string) string {
 	if !mutant.On("H4") { // H4: the name is not truncated and may be too long
 		at = min(at, max(maxNameLength-len(end), 0))
 	}
-	return path.Join(parentDir(dir), name[:at]+end)
+	return path.Join(path.Dir(dir), name[:at]+end)
 }
 
 // ErrNotRenamed is returned if a directory could not be renamed. It concerns one partition and
@@ -159,8 +159,8 @@ func renameDir(t *env.Task, dir, to string) error {
 	case done.Err != nil:
 		return fmt.Errorf("%w: %s to %s: %w", ErrNotRenamed, dir, dirName(to), done.Err)
 	}
-	if done = t.Do(env.Disk{Kind: env.SyncDir, Path: parentDir(dir)}); done.Err != nil {
-		return fmt.Errorf("sync %s: %w", parentDir(dir), done.Err)
+	if done = t.Do(env.Disk{Kind: env.SyncDir, Path: path.Dir(dir)}); done.Err != nil {
+		return fmt.Errorf("sync %s: %w", path.Dir(dir), done.Err)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // fail handles the first failure of a write or sync in a generation. The disk skips the operations
@@ -25,18 +26,11 @@ func (l *Log) fail(now env.Time, err error, out *env.Outbox) {
 	l.stop(now, err, out)
 }
 
-// isDeviceError reports whether the device has failed. Such a failure counts even if the log was
-// truncated meanwhile.
-func isDeviceError(err error) bool {
-	var device *env.IOError
-	return errors.As(err, &device)
-}
-
 // checkStaleSync handles the result of a sync that began before the log was truncated. Its success
 // proves nothing, but a device error stops the log: the page cache takes the lost records for clean,
 // so that no later sync stores them.
 func (l *Log) checkStaleSync(now env.Time, s *segment, err error, out *env.Outbox) {
-	if isDeviceError(err) && !s.removed && !mutant.On("I3") { // I3: a failed sync is forgotten if the log was truncated meanwhile
+	if diskio.IsDeviceError(err) && !s.removed && !mutant.On("I3") { // I3: a failed sync is forgotten if the log was truncated meanwhile
 		l.fail(now, err, out)
 	}
 }
@@ -126,7 +120,7 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 	if err := l.removeSnapshotsAfter(t, to); err != nil {
 		return err
 	}
-	if err := l.syncDir(t); err != nil {
+	if err := diskio.SyncDir(t, l.opts.Dir); err != nil {
 		return err
 	}
 	for _, s := range l.segments {
@@ -161,7 +155,7 @@ func (l *Log) keepsFirstSegment(t *env.Task) bool {
 // batch. That batch is then removed as a whole.
 func (l *Log) startsInsideBatch(offset int64) bool {
 	p := &l.recoveryPoint
-	return len(l.segments) == 1 && p.offset == offset && p.start == offset && p.position == 0
+	return len(l.segments) == 1 && p.Offset == offset && p.Start == offset && p.Position == 0
 }
 
 // removeLastSegment removes the active segment and its files.
@@ -208,7 +202,7 @@ func (l *Log) truncateSegment(t *env.Task, s *segment, to int64) error {
 			return fmt.Errorf("truncate segment %d: %w", s.base, done.Err)
 		}
 	}
-	if isDeviceError(l.stopErr) {
+	if diskio.IsDeviceError(l.stopErr) {
 		return l.stopErr // an earlier sync of the file has failed, so that this one proves nothing
 	}
 	s.offsetIndex.Truncate(position)

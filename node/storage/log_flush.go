@@ -3,6 +3,7 @@ package storage
 import (
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/diskio"
 )
 
 // NeedsSync reports whether the next Drained has something to sync.
@@ -77,7 +78,7 @@ func (y *segmentSync) Completed(now env.Time, done *env.DiskDone, out *env.Outbo
 	}
 	y.segment.syncing = false
 	if done.Err != nil && mutant.On("B9") { // "fsyncgate", 2018: a failed sync is repeated and trusted
-		out.Disk(env.Disk{Kind: env.Reset, File: y.segment.file, OnDone: ignoreResult{}})
+		out.Disk(env.Disk{Kind: env.Reset, File: y.segment.file, OnDone: diskio.IgnoreResult{}})
 		y.log.emitSync(y.segment, y.end, out)
 		y.segment.syncing = true
 		return

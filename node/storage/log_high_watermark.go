@@ -1,6 +1,9 @@
 package storage
 
-import "odradek/node/env"
+import (
+	"odradek/node/env"
+	"odradek/node/storage/checkpoint"
+)
 
 // The partition computes the high watermark. The log saves it in each recovery point, limited to what
 // is synced here. If a log ends below its saved high watermark after a restart, storage was lost.
@@ -18,7 +21,7 @@ func (l *Log) SetHighWatermark(offset int64) {
 // HighWatermarkUnsaved reports whether SaveHighWatermark or Checkpoint would save a higher value
 // than is on disk.
 func (l *Log) HighWatermarkUnsaved() bool {
-	return l.dirExists && min(l.highWatermark, l.durable) > l.recoveryPoint.highWatermark
+	return l.dirExists && min(l.highWatermark, l.durable) > l.recoveryPoint.HighWatermark
 }
 
 // SaveHighWatermark saves the high watermark alone, by one small write and a sync. Its errors are
@@ -36,6 +39,6 @@ func (l *Log) SaveHighWatermark(t *env.Task) error {
 		if err := l.syncUpTo(t, l.highWatermark); err != nil {
 			return err
 		}
-		return l.writeRecoveryPoint(t, func(*recoveryPoint) {})
+		return l.writeRecoveryPoint(t, func(*checkpoint.Point) {})
 	})
 }

@@ -2,9 +2,9 @@ package storage
 
 import (
 	"math"
-	"slices"
 
 	"odradek/node/env"
+	"odradek/node/storage/epochs"
 )
 
 // IdleLog describes a log that is neither appended to nor read. Such a log need not be open:
@@ -21,7 +21,7 @@ type IdleLog struct {
 	Size              int64 // of all segments, in bytes
 	FirstSize         int64 // of the oldest segment, in bytes
 	FirstMaxTimestamp int64 // largest timestamp of that segment, in ms, or timestampUnknown
-	Epochs            *Epochs
+	Epochs            *epochs.Cache
 	Backlog           Backlog // of a compacted log; the owner sets it
 }
 
@@ -31,7 +31,7 @@ const timestampUnknown = -2
 // Idle returns the description with which the log may be closed. It reports false if the log is
 // not fully checkpointed, or has work to do.
 func (l *Log) Idle() (IdleLog, bool) {
-	r := IdleLog{TopicID: l.opts.TopicID, Start: l.start, End: l.end, Size: l.Size(), FirstMaxTimestamp: timestampUnknown, Epochs: l.epochs.copyBelow(l.end)}
+	r := IdleLog{TopicID: l.opts.TopicID, Start: l.start, End: l.end, Size: l.Size(), FirstMaxTimestamp: timestampUnknown, Epochs: l.epochs.CopyBelow(l.end)}
 	if !l.dirExists {
 		r.TopicID = env.UUID{}
 	}
@@ -40,8 +40,8 @@ func (l *Log) Idle() (IdleLog, bool) {
 		r.FirstBase, r.FirstSize, r.FirstMaxTimestamp = s.base, s.size, s.latestTimestamp()
 	}
 	busy := l.writers > 0 || l.retaining || l.isBusy()
-	checkpointed := !l.dirExists || l.end == l.recoveryPoint.offset && l.end == l.synced && l.written == l.end && l.start >= l.nextPoint.start
-	epochsFit := len(r.Epochs.list) <= math.MaxUint16 // into a manifest entry
+	checkpointed := !l.dirExists || l.end == l.recoveryPoint.Offset && l.end == l.synced && l.written == l.end && l.start >= l.nextPoint.Start
+	epochsFit := len(r.Epochs.Entries()) <= math.MaxUint16 // into a manifest entry
 	return r, epochsFit && checkpointed && !busy && !l.hasDamage && !l.rebuildingState && !l.lostStorage && (l.stopErr == nil || l.closed) && !l.producers.hasTruncated() && len(l.producers.open) == 0
 }
 
@@ -50,7 +50,7 @@ func (l *Log) Idle() (IdleLog, bool) {
 func NewIdleLog(r IdleLog, c *Config) *Log {
 	l := &Log{
 		opts: Options{TopicID: r.TopicID, Config: c}, dirExists: !r.TopicID.IsZero(), recovered: true,
-		start: r.Start, end: r.End, written: r.End, durable: r.End, synced: r.End, highWatermark: r.End, epochs: r.Epochs.copyBelow(r.End),
+		start: r.Start, end: r.End, written: r.End, durable: r.End, synced: r.End, highWatermark: r.End, epochs: r.Epochs.CopyBelow(r.End),
 	}
 	l.cleaner.idle = r.Backlog
 	if r.Size > 0 {
@@ -62,16 +62,6 @@ func NewIdleLog(r IdleLog, c *Config) *Log {
 		l.segments = append(l.segments, &segment{base: r.End, end: r.End, size: r.Size - r.FirstSize})
 	}
 	return l
-}
-
-// copyBelow returns a copy without the epochs that begin at or after an offset.
-func (e *Epochs) copyBelow(end int64) *Epochs {
-	if e == nil {
-		return &Epochs{}
-	}
-	own := &Epochs{slices.Clone(e.list)}
-	own.TruncateFromEnd(end)
-	return own
 }
 
 // HasSegmentBytes reports whether the segments in a directory have this total size, as the log had

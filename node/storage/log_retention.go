@@ -5,6 +5,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/checkpoint"
 )
 
 // AdvanceStart deletes the records before an offset (DeleteRecords, KIP-107). The new start is
@@ -42,7 +43,7 @@ func (l *Log) writeStart(t *env.Task, to int64) error {
 		if err := l.syncUpTo(t, to); err != nil {
 			return err
 		}
-		if err := l.writeRecoveryPoint(t, func(p *recoveryPoint) { p.start = max(p.start, to) }); err != nil {
+		if err := l.writeRecoveryPoint(t, func(p *checkpoint.Point) { p.Start = max(p.Start, to) }); err != nil {
 			return err
 		}
 		l.start = max(l.start, to)
@@ -59,7 +60,7 @@ func (l *Log) writeStart(t *env.Task, to int64) error {
 // active segment, one that is being replaced, and those past the recovery point: their producers
 // are in no snapshot yet.
 func (l *Log) removeOldSegments(t *env.Task) error {
-	for len(l.segments) > 1 && l.segments[1].base <= min(l.start, l.recoveryPoint.offset) && !l.segments[0].replacing {
+	for len(l.segments) > 1 && l.segments[1].base <= min(l.start, l.recoveryPoint.Offset) && !l.segments[0].replacing {
 		s := l.segments[0]
 		l.assertDeletable(s)
 		l.segments = l.segments[1:]
@@ -75,7 +76,7 @@ func (l *Log) removeOldSegments(t *env.Task) error {
 // deletionAwaitsCheckpoint reports whether the oldest segment ends at or before the log's start, but past the
 // recovery point.
 func (l *Log) deletionAwaitsCheckpoint() bool {
-	return len(l.segments) > 1 && l.segments[1].base <= l.start && l.segments[1].base > l.recoveryPoint.offset
+	return len(l.segments) > 1 && l.segments[1].base <= l.start && l.segments[1].base > l.recoveryPoint.Offset
 }
 
 // Retain deletes the oldest segments if they are too old (retention.ms, by their largest

@@ -20,7 +20,7 @@ type scrubCursor struct {
 // It marks damaged records: batches with a wrong CRC, offset or leader epoch, and missing ones.
 // ended reports that the end of the log was reached; the next call begins a new round. An error is
 // one of the disk and says nothing about the records.
-func (l *Log) Scrub(t *env.Task, maxBytes int64) (read int64, found []Range, ended bool, err error) {
+func (l *Log) Scrub(t *env.Task, maxBytes int64) (read int64, found []record.Range, ended bool, err error) {
 	for read < maxBytes && len(found) == 0 {
 		if !l.nextScrubSegment() {
 			return read, nil, true, nil
@@ -70,7 +70,7 @@ func (l *Log) startScrubSegment(offset int64) bool {
 }
 
 // scrubBatches reads on in the cursor's segment, and marks the first damage that it finds.
-func (l *Log) scrubBatches(t *env.Task, cursor *scrubCursor, maxBytes int64) ([]Range, error) {
+func (l *Log) scrubBatches(t *env.Task, cursor *scrubCursor, maxBytes int64) ([]record.Range, error) {
 	c := *cursor
 	s, first, limit, limitReached := c.segment, c.position, min(c.segment.end, l.durable), false
 	at, err := l.eachBatch(t, s, first, s.size, func(b record.Batch, at int64) (bool, error) {
@@ -114,7 +114,7 @@ func (l *Log) isIntact(b record.Batch, offset int64) bool {
 // markCorrupt marks the records from the cursor to the next intact batch as damaged, and moves the
 // cursor behind them. It searches up to the offset limit. Without a batch after it the end of the
 // damage may be unknown; then nothing is marked.
-func (l *Log) markCorrupt(t *env.Task, cursor *scrubCursor, limit int64) ([]Range, error) {
+func (l *Log) markCorrupt(t *env.Task, cursor *scrubCursor, limit int64) ([]record.Range, error) {
 	c := *cursor
 	s := c.segment
 	next, base, found, err := l.findIntactBatch(t, s, c.position, s.size, c.offset, limit)
@@ -131,15 +131,15 @@ func (l *Log) markCorrupt(t *env.Task, cursor *scrubCursor, limit int64) ([]Rang
 	case !found:
 		next, base = s.size, limit
 	}
-	l.markDamaged(s, damagedRange{Range{c.offset, base}, c.position, next, false})
+	l.markDamaged(s, damagedRange{record.Range{From: c.offset, To: base}, c.position, next, false})
 	cursor.position, cursor.offset = next, base
 	generation := l.generation
-	return []Range{{c.offset, base}}, l.handleTaskError(t, generation, l.saveDamage(t))
+	return []record.Range{{From: c.offset, To: base}}, l.handleTaskError(t, generation, l.saveDamage(t))
 }
 
 // ScrubAt checks the batch at an offset at once, after a reader found it unusable, and marks it if
 // it is damaged.
-func (l *Log) ScrubAt(t *env.Task, offset int64) (found []Range, err error) {
+func (l *Log) ScrubAt(t *env.Task, offset int64) (found []record.Range, err error) {
 	if offset < l.start || offset >= l.durable || l.stopErr != nil {
 		return nil, nil
 	}
@@ -158,7 +158,7 @@ func (l *Log) ScrubAt(t *env.Task, offset int64) (found []Range, err error) {
 }
 
 // scrubUpTo marks the first damage of a segment that is not marked yet, if it begins at or before an offset.
-func (l *Log) scrubUpTo(t *env.Task, s *segment, offset int64) (found []Range, err error) {
+func (l *Log) scrubUpTo(t *env.Task, s *segment, offset int64) (found []record.Range, err error) {
 	c := scrubCursor{segment: s, offset: s.base, generation: l.generation, replacements: s.replacements}
 	for err == nil && len(found) == 0 && !l.scrubOutdated(&c) && c.offset <= offset && c.offset < min(s.end, l.durable) {
 		found, err = l.scrubBatches(t, &c, scanBytes(t))

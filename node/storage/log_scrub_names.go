@@ -6,6 +6,8 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // A process can still read and write an open file that another program has deleted or replaced, but the next
@@ -38,7 +40,7 @@ func (l *Log) checkName(t *env.Task, c scrubCursor) error {
 // one, and env.ErrNotExist if there is none. Records may be appended meanwhile.
 func (l *Log) compareWithNamedFile(t *env.Task, s *segment) error {
 	file := l.path(fileName(s.base, logSuffix))
-	size, err := fileSize(t, file)
+	size, err := diskio.FileSize(t, file)
 	switch {
 	case err != nil || size == s.size:
 		return err
@@ -53,7 +55,7 @@ func (l *Log) compareWithNamedFile(t *env.Task, s *segment) error {
 	if _, err := l.readBytes(t, s, s.size, 1); err != nil {
 		return err
 	}
-	later, err := fileSize(t, file)
+	later, err := diskio.FileSize(t, file)
 	if err == nil && later == size {
 		return errReplaced
 	}
@@ -74,21 +76,11 @@ func (l *Log) writeBack(t *env.Task, s *segment) error {
 		return err
 	}
 	err := l.runRepair(t, s, func(t *env.Task) error {
-		nothing := damagedRange{Range: Range{s.end, s.end}, position: s.size, endPosition: s.size}
+		nothing := damagedRange{Range: record.Range{From: s.end, To: s.end}, position: s.size, endPosition: s.size}
 		return l.replaceSegment(t, s, nothing, nil, s.end)
 	})
 	if errors.Is(err, ErrBusy) || errors.Is(err, env.ErrNoSpace) {
 		return nil
 	}
 	return err
-}
-
-// fileSize returns the size of a file in bytes, or env.ErrNotExist.
-func fileSize(t *env.Task, file string) (int64, error) {
-	id := t.Out().NewFile()
-	open := t.Do(env.Disk{Kind: env.Open, File: id, Path: file, Flags: env.ReadOnly})
-	if open.Err != nil {
-		return 0, open.Err
-	}
-	return open.Size, t.Do(env.Disk{Kind: env.Close, File: id}).Err
 }

@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/decompress"
 )
 
 // OffsetForTime returns the first record below limit whose timestamp is at or after ts, in ms
@@ -160,7 +161,7 @@ func (l *Log) maxTimestampOf(t *env.Task, b record.Batch) (int64, error) {
 func (l *Log) eachTimestamp(t *env.Task, b record.Batch, visit func(record.TimestampOffset) bool) error {
 	pacer := l.opts.Pacer
 	if pacer == nil {
-		pacer = NewPacer()
+		pacer = decompress.NewPacer()
 	}
 	isAborted := func() bool { return false } // the batch is in memory, whatever happens to the log
 	return pacer.Run(t, len(b), isAborted, func(c *record.Compressor) error { return c.EachTimestamp(b, visit) })

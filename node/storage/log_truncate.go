@@ -3,10 +3,14 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // Truncate removes the records at or after an offset, including the whole batch that contains it.
@@ -120,12 +124,12 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 func (l *Log) lowerRecoveryPoint(t *env.Task, s *segment, end int64) error {
 	l.highWatermark = min(l.highWatermark, end)
 	switch {
-	case max(l.recoveryPoint.offset, l.nextPoint.offset) > end:
+	case max(l.recoveryPoint.Offset, l.nextPoint.Offset) > end:
 		if err := l.saveProducersAt(t, end); err != nil {
 			return err
 		}
 		return l.setRecoveryPoint(t, l.recoveryPointAt(s, end))
-	case max(l.recoveryPoint.highWatermark, l.nextPoint.highWatermark) > end:
+	case max(l.recoveryPoint.HighWatermark, l.nextPoint.HighWatermark) > end:
 		return l.setRecoveryPoint(t, l.nextPoint)
 	}
 	return nil
@@ -138,7 +142,7 @@ func (l *Log) saveProducersAt(t *env.Task, end int64) error {
 	if err != nil {
 		return err
 	}
-	isReplayed := func(d Range) bool { return from < d.To && d.From < end }
+	isReplayed := func(d record.Range) bool { return from < d.To && d.From < end }
 	if l.opts.Repairable && slices.ContainsFunc(l.DamagedRanges(), isReplayed) {
 		return nil // a snapshot would lack the damaged batches even after their repair
 	}
@@ -148,11 +152,11 @@ func (l *Log) saveProducersAt(t *env.Task, end int64) error {
 
 // recoveryPointAt returns the highest safe recovery point at or below an offset: the end or the
 // base of its segment, because the index files are complete only there.
-func (l *Log) recoveryPointAt(s *segment, offset int64) recoveryPoint {
+func (l *Log) recoveryPointAt(s *segment, offset int64) checkpoint.Point {
 	if offset == s.end {
-		return recoveryPoint{offset: offset, start: l.start, position: s.size}
+		return checkpoint.Point{Offset: offset, Start: l.start, Position: s.size}
 	}
-	return recoveryPoint{offset: s.base, start: l.start}
+	return checkpoint.Point{Offset: s.base, Start: l.start}
 }
 
 // segmentBefore returns the last segment that begins before an offset, or nil.
@@ -180,9 +184,9 @@ func (l *Log) batchStart(t *env.Task, s *segment, offset int64) (base int64, err
 
 // setRecoveryPoint writes a recovery point that may be lower than the current one. Nothing else
 // may write one meanwhile.
-func (l *Log) setRecoveryPoint(t *env.Task, p recoveryPoint) error {
+func (l *Log) setRecoveryPoint(t *env.Task, p checkpoint.Point) error {
 	before := l.nextPoint
-	if err := l.writeRecoveryPoint(t, func(next *recoveryPoint) { *next = p }); err != nil {
+	if err := l.writeRecoveryPoint(t, func(next *checkpoint.Point) { *next = p }); err != nil {
 		l.nextPoint = before
 		return err
 	}
@@ -218,7 +222,7 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 	}
 	l.highWatermark = 0
 	if len(l.segments) > 0 {
-		if err := l.setRecoveryPoint(t, recoveryPoint{offset: l.segments[0].base, start: l.start}); err != nil {
+		if err := l.setRecoveryPoint(t, checkpoint.Point{Offset: l.segments[0].base, Start: l.start}); err != nil {
 			return err
 		}
 	}
@@ -226,7 +230,7 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 		return err
 	}
 	l.lowerEnd(l.start)
-	l.durable, l.synced, l.epochs, l.producers, l.transactions = l.start, l.start, &Epochs{}, producers.Before(l.start), transactions{}
+	l.durable, l.synced, l.epochs, l.producers, l.transactions = l.start, l.start, &epochs.Cache{}, producers.Before(l.start), transactions{}
 	if err := l.stopOnError(t, l.removeAll(t)); err != nil {
 		return err
 	}
@@ -236,7 +240,7 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 		err = l.writeSnapshot(t, start, producers)
 	}
 	if err == nil {
-		err = l.setRecoveryPoint(t, recoveryPoint{offset: start, start: start})
+		err = l.setRecoveryPoint(t, checkpoint.Point{Offset: start, Start: start})
 	}
 	if errors.Is(err, env.ErrNoSpace) {
 		return err // the log is empty and keeps its old start
@@ -256,13 +260,13 @@ func (l *Log) writeSnapshot(t *env.Task, start int64, producers *Producers) erro
 	if producers.Len() == 0 {
 		return nil
 	}
-	if err := writeAndRename(t, l.path(fileName(start, snapshotSuffix)), producers.Encode(nil), env.Sync); err != nil {
+	if err := diskio.WriteAndRename(t, l.path(fileName(start, snapshotSuffix)), producers.Encode(nil), env.Sync); err != nil {
 		return err
 	}
 	if at, found := slices.BinarySearch(l.snapshots, start); !found {
 		l.snapshots = slices.Insert(l.snapshots, at, start)
 	}
-	return l.syncDir(t)
+	return diskio.SyncDir(t, l.opts.Dir)
 }
 
 // ensureDir creates the directory of a log that has no records yet, so that its start can be
@@ -272,7 +276,7 @@ func (l *Log) ensureDir(t *env.Task) error {
 	if list.Err == nil {
 		return nil
 	}
-	for _, d := range []env.Disk{{Kind: env.Mkdir, Path: l.opts.Dir}, {Kind: env.SyncDir, Path: parentDir(l.opts.Dir)}} {
+	for _, d := range []env.Disk{{Kind: env.Mkdir, Path: l.opts.Dir}, {Kind: env.SyncDir, Path: path.Dir(l.opts.Dir)}} {
 		if done := t.Do(d); done.Err != nil {
 			return fmt.Errorf("create %s: %w", l.opts.Dir, done.Err)
 		}
@@ -280,7 +284,7 @@ func (l *Log) ensureDir(t *env.Task) error {
 	if l.opts.TopicID.IsZero() {
 		return nil
 	}
-	return writeAndRename(t, l.path(metadataFile), l.metadata(), env.Sync)
+	return diskio.WriteAndRename(t, l.path(metadataFile), l.metadata(), env.Sync)
 }
 
 // removeAll deletes all segments and producer snapshots.
@@ -293,16 +297,7 @@ func (l *Log) removeAll(t *env.Task) error {
 	if err := l.removeSnapshotsAfter(t, -1); err != nil {
 		return err
 	}
-	return l.syncDir(t)
-}
-
-// syncDir makes the creation, renaming and removal of the log's files durable.
-func (l *Log) syncDir(t *env.Task) error {
-	done := t.Do(env.Disk{Kind: env.SyncDir, Path: l.opts.Dir})
-	if done.Err != nil && !errors.Is(done.Err, env.ErrNotExist) { // a log without records has no directory
-		return fmt.Errorf("sync %s: %w", l.opts.Dir, done.Err)
-	}
-	return nil
+	return diskio.SyncDir(t, l.opts.Dir)
 }
 
 // removeSnapshotsAfter removes the producer snapshots above a new end: other records will have

@@ -8,7 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/epochs"
 )
 
 // truncateAndWait truncates and waits for the end.
@@ -197,7 +197,7 @@ func TestAnEmptiedLogBeginsAtTheGivenOffset(t *testing.T) {
 	}
 	must(t, d.run(d.log.Checkpoint, nil))
 	d.truncateAndWait(t, d.log.TruncateFully, 500)
-	if logs := d.logFiles(); len(logs) > 0 || d.log.Start() != 500 || d.log.End() != 500 || d.log.Epochs().Latest() != storage.NoEpoch {
+	if logs := d.logFiles(); len(logs) > 0 || d.log.Start() != 500 || d.log.End() != 500 || d.log.Epochs().Latest() != epochs.None {
 		t.Fatal(logs, d.log.Start(), d.log.End(), d.log.Epochs().Latest())
 	}
 	d.powerCut()

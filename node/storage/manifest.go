@@ -1,11 +1,12 @@
 package storage
 
 import (
-	"hash/crc32"
 	"maps"
 	"slices"
 
 	"odradek/node/env"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // ManifestFile is the name of the manifest. It lists the partitions of a log directory that have records,
@@ -123,7 +124,7 @@ func (m *Manifest) MarkChanged(name string) {
 
 // readSlot reads a slot. It reports false if the slot is damaged or older than the one known.
 func (m *Manifest) readSlot(b []byte) (flags uint64, ok bool) {
-	if len(b) < manifestSlot || string(b[:8]) != manifestMagic || crc32.Checksum(b[:slotSum], castagnoli) != be.Uint32(b[slotSum:]) {
+	if len(b) < manifestSlot || string(b[:8]) != manifestMagic || diskio.Checksum(b[:slotSum]) != be.Uint32(b[slotSum:]) {
 		return 0, false
 	}
 	if sequence := be.Uint64(b[8:]); sequence > m.sequence {
@@ -140,7 +141,7 @@ func (m *Manifest) encodeSlot(flags uint64) []byte {
 	b := be.AppendUint64([]byte(manifestMagic), m.sequence)
 	b = be.AppendUint64(b, flags)
 	b = append(append(b, m.StorageMarks[0][:]...), m.StorageMarks[1][:]...)
-	b = be.AppendUint32(b, crc32.Checksum(b, castagnoli))
+	b = be.AppendUint32(b, diskio.Checksum(b))
 	return append(b, make([]byte, manifestSlot-len(b))...)
 }
 
@@ -167,12 +168,12 @@ func splitManifestFrame(b []byte) (content, rest []byte, ok bool) {
 		return nil, nil, false
 	}
 	end := 8 + int(be.Uint32(b))
-	return b[8:end], b[end:], crc32.Checksum(b[8:end], castagnoli) == be.Uint32(b[4:])
+	return b[8:end], b[end:], diskio.Checksum(b[8:end]) == be.Uint32(b[4:])
 }
 
 func appendManifestFrame(b, content []byte) []byte {
 	b = be.AppendUint32(b, uint32(len(content)))
-	b = be.AppendUint32(b, crc32.Checksum(content, castagnoli))
+	b = be.AppendUint32(b, diskio.Checksum(content))
 	return append(b, content...)
 }
 
@@ -273,9 +274,9 @@ func (r IdleLog) appendFields(b []byte) []byte {
 	for _, x := range []int64{r.Start, r.End, r.FirstBase, r.Size, r.FirstSize, r.FirstMaxTimestamp} {
 		b = be.AppendUint64(b, uint64(x))
 	}
-	b = be.AppendUint16(b, uint16(len(r.Epochs.list)))
-	for _, x := range r.Epochs.list {
-		b = be.AppendUint64(be.AppendUint32(b, uint32(x.epoch)), uint64(x.start))
+	b = be.AppendUint16(b, uint16(len(r.Epochs.Entries())))
+	for _, x := range r.Epochs.Entries() {
+		b = be.AppendUint64(be.AppendUint32(b, uint32(x.Epoch)), uint64(x.Start))
 	}
 	return b
 }
@@ -292,9 +293,10 @@ func decodeIdleLog(b []byte) (r IdleLog, rest []byte, ok bool) {
 	if b = b[idleLogSize:]; len(b) < 12*n {
 		return r, nil, false
 	}
-	r.Epochs = &Epochs{make([]epochStart, n)}
+	entries := make([]epochs.Entry, n)
+	r.Epochs = epochs.Of(entries)
 	for i := range n {
-		r.Epochs.list[i] = epochStart{int32(be.Uint32(b[12*i:])), int64(be.Uint64(b[12*i+4:]))}
+		entries[i] = epochs.Entry{Epoch: int32(be.Uint32(b[12*i:])), Start: int64(be.Uint64(b[12*i+4:]))}
 	}
 	return r, b[12*n:], true
 }

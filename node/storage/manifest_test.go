@@ -7,6 +7,8 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // openManifest opens the manifest in a new process, and returns what the previous one left.
@@ -26,7 +28,7 @@ func TestAFullDiskDoesNotKeepAManifestFromBeingTrue(t *testing.T) {
 	if known {
 		t.Fatal("there was no manifest")
 	}
-	idle := storage.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &storage.Epochs{}}
+	idle := storage.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &epochs.Cache{}}
 	l.Add(w.now, idle.ManifestEntry("idle-0"), w.out)
 	w.runUntilIdle()
 
@@ -62,7 +64,7 @@ func marksRestoredManifest(t *testing.T) bool {
 	old, mark := slices.Clone(old), env.NewUUID(w.rng)
 	l.SetStorageMark(w.now, env.UUID{}, mark, func(bool) {}, w.out)
 	w.runUntilIdle()
-	must(t, w.run(func(t *env.Task) error { return storage.ReplaceFile(t, file, old) }, nil))
+	must(t, w.run(func(t *env.Task) error { return diskio.ReplaceFile(t, file, old) }, nil))
 	for range 2 {
 		l.Add(w.now, slices.Repeat(storage.DeletedEntry("topic-0"), 10_000), w.out)
 		w.runUntilIdle()

@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/diskio"
 )
 
 // ManifestWriter keeps the manifest of a log directory (see ManifestFile) up to date:
@@ -68,7 +69,7 @@ func (l *ManifestWriter) Open(t *env.Task, review func(m *Manifest, readable boo
 
 // read reads the manifest. readable is false if it is missing or damaged.
 func (l *ManifestWriter) read(t *env.Task) (m Manifest, readable bool, err error) {
-	b, err := ReadFile(t, l.path())
+	b, err := diskio.ReadFile(t, l.path())
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return m, false, err
 	}
@@ -184,7 +185,7 @@ func (l *ManifestWriter) writeFile(t *env.Task, m Manifest) error {
 	m.sequence = max(m.sequence, 1)
 	l.header = Manifest{StorageMarks: m.StorageMarks, sequence: m.sequence}
 	whole := m.encode()
-	if err := ReplaceFile(t, l.path(), whole); err != nil {
+	if err := diskio.ReplaceFile(t, l.path(), whole); err != nil {
 		return l.markOutdated(t, err)
 	}
 	l.closeFile(t)

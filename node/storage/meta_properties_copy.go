@@ -11,6 +11,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/diskio"
 )
 
 // MetaPropertiesCopyFile is a copy of meta.properties with a checksum in its last line. Without its
@@ -26,7 +27,7 @@ func (p MetaProperties) encodeCopy() []byte {
 
 // WriteMetaProperties durably writes meta.properties of a directory, and then its copy.
 func WriteMetaProperties(t *env.Task, dir string, p MetaProperties) error {
-	if err := ReplaceFile(t, path.Join(dir, MetaPropertiesFile), p.Encode()); err != nil {
+	if err := diskio.ReplaceFile(t, path.Join(dir, MetaPropertiesFile), p.Encode()); err != nil {
 		return err
 	}
 	return writeMetaPropertiesCopy(t, dir, p)
@@ -34,7 +35,7 @@ func WriteMetaProperties(t *env.Task, dir string, p MetaProperties) error {
 
 // writeMetaPropertiesCopy writes the copy. On a full disk it leaves that to the next start.
 func writeMetaPropertiesCopy(t *env.Task, dir string, p MetaProperties) error {
-	err := ReplaceFile(t, path.Join(dir, MetaPropertiesCopyFile), p.encodeCopy())
+	err := diskio.ReplaceFile(t, path.Join(dir, MetaPropertiesCopyFile), p.encodeCopy())
 	if errors.Is(err, env.ErrNoSpace) {
 		return nil
 	}
@@ -50,8 +51,8 @@ func parseMetaPropertiesCopy(text []byte, node int32) (MetaProperties, bool) {
 
 // PeekMetaProperties returns what LoadMetaProperties would, and writes nothing.
 func PeekMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, error) {
-	copyText, copyErr := ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
-	text, readErr := ReadFile(t, path.Join(dir, MetaPropertiesFile))
+	copyText, copyErr := diskio.ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
+	text, readErr := diskio.ReadFile(t, path.Join(dir, MetaPropertiesFile))
 	for _, err := range []error{copyErr, readErr} {
 		if err != nil && !errors.Is(err, env.ErrNotExist) {
 			return MetaProperties{}, err
@@ -70,12 +71,12 @@ func PeekMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, er
 // Otherwise the error for a missing file is env.ErrNotExist.
 func LoadMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, error) {
 	file := path.Join(dir, MetaPropertiesFile)
-	copyText, err := ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
+	copyText, err := diskio.ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return MetaProperties{}, err
 	}
 	second, hasCopy := parseMetaPropertiesCopy(copyText, node)
-	text, readErr := ReadFile(t, file)
+	text, readErr := diskio.ReadFile(t, file)
 	if readErr != nil && (!hasCopy || !errors.Is(readErr, env.ErrNotExist)) {
 		return MetaProperties{}, readErr
 	}
@@ -83,7 +84,7 @@ func LoadMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, er
 	switch {
 	case hasCopy && (err != nil || p.hasDamagedID(second)):
 		t.Out().Logf(env.Warn, "%s is missing or damaged: it is written again from %s", file, MetaPropertiesCopyFile)
-		err := ReplaceFile(t, file, second.Encode())
+		err := diskio.ReplaceFile(t, file, second.Encode())
 		if errors.Is(err, env.ErrNoSpace) {
 			return second, nil
 		}
@@ -101,7 +102,7 @@ func LoadMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, er
 // may have the only copy of the last records. A directory that was copied from another node has that
 // node's MetaPropertiesCopyFile, and gets zero.
 func DirectoryIDInJournals(t *env.Task, dir string) (env.UUID, error) {
-	text, err := ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
+	text, err := diskio.ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return env.UUID{}, err
 	}
@@ -113,7 +114,7 @@ func DirectoryIDInJournals(t *env.Task, dir string) (env.UUID, error) {
 		if e.Dir || !IsJournal(e.Name) {
 			continue
 		}
-		journal, err := ReadFile(t, path.Join(dir, e.Name))
+		journal, err := diskio.ReadFile(t, path.Join(dir, e.Name))
 		if id, _, ok := decodeHeader(journal); ok || err != nil {
 			return id, err
 		}

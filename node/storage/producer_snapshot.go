@@ -4,15 +4,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"maps"
 	"math"
 	"slices"
 
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 var be = binary.BigEndian
 
@@ -47,7 +45,7 @@ func (p *Producers) Encode(dst []byte) []byte {
 	head := dst[start:]
 	be.PutUint16(head, snapshotVersion)
 	be.PutUint32(head[snapshotBody:], count)
-	be.PutUint32(head[2:], crc32.Checksum(head[snapshotBody:], castagnoli))
+	be.PutUint32(head[2:], diskio.Checksum(head[snapshotBody:]))
 	p.assertStored(head)
 	return dst
 }
@@ -96,7 +94,7 @@ func DecodeProducers(b []byte) (*Producers, error) {
 	if len(b) < snapshotHead || be.Uint16(b) != snapshotVersion {
 		return nil, fmt.Errorf("%w: not version %d, or too short with %d bytes", errSnapshot, snapshotVersion, len(b))
 	}
-	if crc32.Checksum(b[snapshotBody:], castagnoli) != be.Uint32(b[2:]) {
+	if diskio.Checksum(b[snapshotBody:]) != be.Uint32(b[2:]) {
 		return nil, fmt.Errorf("%w: wrong checksum", errSnapshot)
 	}
 	count, rest := int64(int32(be.Uint32(b[snapshotBody:]))), b[snapshotHead:]

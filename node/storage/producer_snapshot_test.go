@@ -3,10 +3,11 @@ package storage
 import (
 	"bytes"
 	"encoding/hex"
-	"hash/crc32"
 	"math"
 	"strings"
 	"testing"
+
+	"odradek/node/storage/diskio"
 )
 
 // golden is a snapshot written by Kafka with one producer: id 9, epoch 2, last sequence 11 at offset 41,
@@ -72,7 +73,7 @@ func sealSnapshot(entries []byte) []byte {
 	b := append(make([]byte, snapshotHead), entries...)
 	be.PutUint16(b, snapshotVersion)
 	be.PutUint32(b[snapshotBody:], uint32(len(entries)/snapshotEntry))
-	be.PutUint32(b[2:], crc32.Checksum(b[snapshotBody:], castagnoli))
+	be.PutUint32(b[2:], diskio.Checksum(b[snapshotBody:]))
 	return b
 }
 

@@ -160,7 +160,7 @@ func (p *Producers) Expire(now, expiration int64) {
 }
 
 // forget removes the batches in a range of offsets, whose records are lost.
-func (p *Producers) forget(lost Range) {
+func (p *Producers) forget(lost record.Range) {
 	for _, id := range slices.Sorted(maps.Keys(p.byID)) {
 		x := p.byID[id]
 		x.window = slices.DeleteFunc(x.window, func(a producerBatch) bool { return a.lastOffset >= lost.From && a.lastOffset < lost.To })

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"odradek/node/mutant"
+	"odradek/node/storage/epochs"
 )
 
 func enableMutant(t *testing.T, id string) {
@@ -41,9 +42,9 @@ func TestMutantD5ForgetsAProducerWithItsRecords(t *testing.T) {
 }
 
 func TestMutantA21LosesEpochZero(t *testing.T) {
-	text := epochsOf(0, 0, 1, 10).Encode()
+	text := epochs.Of([]epochs.Entry{{Epoch: 0, Start: 0}, {Epoch: 1, Start: 10}}).Encode()
 	enableMutant(t, "A21")
-	if e, err := ParseEpochs(text); err != nil || e.EpochAt(5) != NoEpoch {
+	if e, err := epochs.Parse(text); err != nil || e.EpochAt(5) != epochs.None {
 		t.Fatal(err, e)
 	}
 }

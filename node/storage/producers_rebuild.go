@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // rebuildProducers derives the producer state at the end of the log.
@@ -34,7 +35,7 @@ func (l *Log) latestSnapshot(t *env.Task, end int64) (p *Producers, at int64, er
 		if at > end {
 			continue
 		}
-		b, err := ReadFile(t, l.path(fileName(at, snapshotSuffix)))
+		b, err := diskio.ReadFile(t, l.path(fileName(at, snapshotSuffix)))
 		if err != nil && !errors.Is(err, env.ErrNotExist) {
 			return nil, 0, err
 		}
@@ -49,7 +50,7 @@ func (l *Log) latestSnapshot(t *env.Task, end int64) (p *Producers, at int64, er
 // start. It skips damaged ranges, and marks those that it finds: the caller has to account for them.
 func (l *Log) replayProducers(t *env.Task, p *Producers, from, end int64) error {
 	for _, s := range slices.Clone(l.segments) {
-		err := l.replaySegment(t, s, p, Range{max(from, s.base), min(end, s.end)})
+		err := l.replaySegment(t, s, p, record.Range{From: max(from, s.base), To: min(end, s.end)})
 		isTolerated := s.removed || (isCorrupt(err) && !l.opts.Repairable)
 		if err != nil && !isTolerated {
 			return err
@@ -60,7 +61,7 @@ func (l *Log) replayProducers(t *env.Task, p *Producers, from, end int64) error 
 
 // replaySegment is replayProducers for offsets of one segment. It returns a CorruptError for damage
 // whose end is unknown.
-func (l *Log) replaySegment(t *env.Task, s *segment, p *Producers, offsets Range) error {
+func (l *Log) replaySegment(t *env.Task, s *segment, p *Producers, offsets record.Range) error {
 	for offsets.From < offsets.To {
 		next, err := l.replayIntact(t, s, p, offsets)
 		if next >= offsets.To || (err != nil && !isCorrupt(err)) {
@@ -80,7 +81,7 @@ func (l *Log) replaySegment(t *env.Task, s *segment, p *Producers, offsets Range
 
 // replayIntact applies batches up to the first damage that is not marked, and returns the offset
 // after them. It verifies checksums: one flipped bit would turn an abort into a commit.
-func (l *Log) replayIntact(t *env.Task, s *segment, p *Producers, offsets Range) (next int64, err error) {
+func (l *Log) replayIntact(t *env.Task, s *segment, p *Producers, offsets record.Range) (next int64, err error) {
 	next = s.afterDamage(offsets.From)
 	at, err := l.positionOf(t, s, next)
 	if err != nil || next >= offsets.To {

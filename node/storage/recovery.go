@@ -9,18 +9,22 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // Report says what Open found and did.
 type Report struct {
-	TruncatedBytes int64    // bytes of a torn write that were removed at the end
-	StorageLost    bool     // records that had been synced are missing
-	Rebuilt        []string // names of damaged files that were rebuilt
-	RecoveredBytes int64    // bytes past the recovery point that were read
-	ReplayedBytes  int64    // bytes that were in a journal and not in the segments
-	Damaged        []Range  // synced records that are damaged; reads fail until they are repaired
-	Skipped        Range    // missing records at the start that no other replica has
-	TopicID        env.UUID // topic that the directory was created for; zero: unknown
+	TruncatedBytes int64          // bytes of a torn write that were removed at the end
+	StorageLost    bool           // records that had been synced are missing
+	Rebuilt        []string       // names of damaged files that were rebuilt
+	RecoveredBytes int64          // bytes past the recovery point that were read
+	ReplayedBytes  int64          // bytes that were in a journal and not in the segments
+	Damaged        []record.Range // synced records that are damaged; reads fail until they are repaired
+	Skipped        record.Range   // missing records at the start that no other replica has
+	TopicID        env.UUID       // topic that the directory was created for; zero: unknown
 }
 
 // String returns one line for the operator, or "" if there is nothing to report.
@@ -66,7 +70,7 @@ var ErrOtherTopic = errors.New("log directory belongs to another topic")
 // Open opens a log and recovers the records past its recovery point. A missing directory is an
 // empty log; the first append creates it.
 func Open(t *env.Task, o Options) (*Log, Report, error) {
-	l := &Log{opts: o, epochs: &Epochs{}, producers: NewProducers(), inManifest: o.Expected.HasRecords()}
+	l := &Log{opts: o, epochs: &epochs.Cache{}, producers: NewProducers(), inManifest: o.Expected.HasRecords()}
 	r := recovery{l: l, t: t}
 	list := t.Do(env.Disk{Kind: env.List, Path: o.Dir})
 	if errors.Is(list.Err, env.ErrNotExist) && o.Expected.HasRecords() {
@@ -100,7 +104,7 @@ type recovery struct {
 	hasPoint  bool    // a recovery point was found
 	changed   bool    // there were records past the recovery point, or something was repaired
 
-	savedEpochs Epochs // below the recovery point, according to their file
+	savedEpochs epochs.Cache // below the recovery point, according to their file
 }
 
 // run carries out the steps of the recovery in order.
@@ -185,23 +189,23 @@ func parseBaseOffset(file, suffix string) (int64, bool) {
 // readRecoveryPoint sets the log's recovery point from its file. A damaged slot is reported as
 // rebuilt.
 func (r *recovery) readRecoveryPoint() error {
-	if !r.files[RecoveryPointFile] {
+	if !r.files[checkpoint.PointFile] {
 		return nil
 	}
-	b, err := ReadFile(r.t, r.l.path(RecoveryPointFile))
+	b, err := diskio.ReadFile(r.t, r.l.path(checkpoint.PointFile))
 	if err != nil {
 		return err
 	}
-	p, found, damaged := parseRecoveryPoint(b)
+	p, found, damaged := checkpoint.Parse(b)
 	if damaged {
 		if mutant.On("B23") { // KAFKA-1758: a damaged recovery point blocks the start
-			return fmt.Errorf("%s is damaged", RecoveryPointFile)
+			return fmt.Errorf("%s is damaged", checkpoint.PointFile)
 		}
-		r.report.Rebuilt = append(r.report.Rebuilt, RecoveryPointFile)
+		r.report.Rebuilt = append(r.report.Rebuilt, checkpoint.PointFile)
 		r.changed = true
 	}
-	r.l.recoveryPoint, r.l.highWatermark, r.hasPoint = p, p.highWatermark, found
-	if segments := r.l.segments; found && (len(segments) == 0 || p.start > segments[0].base) {
+	r.l.recoveryPoint, r.l.highWatermark, r.hasPoint = p, p.HighWatermark, found
+	if segments := r.l.segments; found && (len(segments) == 0 || p.Start > segments[0].base) {
 		return r.rewriteRecoveryPoint(b)
 	}
 	return nil
@@ -212,8 +216,8 @@ func (r *recovery) readRecoveryPoint() error {
 // durable yet.
 func (r *recovery) rewriteRecoveryPoint(b []byte) error {
 	id := r.t.Out().NewFile()
-	return runFileOps(r.t, RecoveryPointFile, id, []env.Disk{
-		{Kind: env.Open, File: id, Path: r.l.path(RecoveryPointFile)},
+	return diskio.RunFileOps(r.t, checkpoint.PointFile, id, []env.Disk{
+		{Kind: env.Open, File: id, Path: r.l.path(checkpoint.PointFile)},
 		{Kind: env.Write, File: id, Data: b}, // without a write the sync might do nothing (see readSegment)
 		{Kind: env.Sync, File: id},
 		{Kind: env.SyncDir, Path: r.l.opts.Dir},
@@ -237,7 +241,7 @@ func (r *recovery) readMetadataFile() error {
 	if !r.files[metadataFile] {
 		return nil
 	}
-	b, err := ReadFile(r.t, r.l.path(metadataFile))
+	b, err := diskio.ReadFile(r.t, r.l.path(metadataFile))
 	if err != nil {
 		return err
 	}
@@ -260,7 +264,7 @@ func (r *recovery) writeMissingTopicID() error {
 		return nil
 	}
 	r.changed = true
-	err := ReplaceFile(r.t, r.l.path(metadataFile), r.l.metadata())
+	err := diskio.ReplaceFile(r.t, r.l.path(metadataFile), r.l.metadata())
 	if errors.Is(err, env.ErrNoSpace) {
 		return nil // the next start tries again
 	}
@@ -280,7 +284,7 @@ func (r *recovery) setSegmentEnds() {
 		s.firstTimestamp = -1
 		s.maxTimestamp.Timestamp, s.maxTimestamp.Offset = -1, -1
 	}
-	l.start = l.recoveryPoint.start
+	l.start = l.recoveryPoint.Start
 	if len(l.segments) > 0 {
 		l.start = max(l.start, l.segments[0].base)
 	}
@@ -289,21 +293,19 @@ func (r *recovery) setSegmentEnds() {
 // readEpochs reads the checkpoint of leader epochs. It reports whether they have to be derived
 // from the records instead.
 func (r *recovery) readEpochs() (scan bool, err error) {
-	if !r.files[epochFile] {
+	if !r.files[epochs.File] {
 		return len(r.l.segments) > 0 && r.hasPoint, nil
 	}
-	b, err := ReadFile(r.t, r.l.path(epochFile))
+	b, err := diskio.ReadFile(r.t, r.l.path(epochs.File))
 	if err != nil {
 		return false, err
 	}
-	e, err := ParseEpochs(b)
-	if err != nil || r.l.recoveryPoint.contradicts(e) && !mutant.On("H16") { // H16: an older copy of the file is trusted
-		r.report.Rebuilt = append(r.report.Rebuilt, epochFile)
+	e, err := epochs.Parse(b)
+	if err != nil || r.l.recoveryPoint.Contradicts(e) && !mutant.On("H16") { // H16: an older copy of the file is trusted
+		r.report.Rebuilt = append(r.report.Rebuilt, epochs.File)
 		r.changed = true
 		return true, nil
 	}
-	r.l.epochs, r.savedEpochs = e, *e.copyBelow(r.l.recoveryPoint.offset)
+	r.l.epochs, r.savedEpochs = e, *e.CopyBelow(r.l.recoveryPoint.Offset)
 	return false, nil
 }
-
-const epochFile = "leader-epoch-checkpoint"

@@ -55,7 +55,7 @@ func (r *recovery) skipDamage(s *segment, at, size int64) (int64, error) {
 	case !found:
 		next, base = size, limit
 	}
-	r.markDamaged(s, damagedRange{Range{l.end, base}, at, next, true})
+	r.markDamaged(s, damagedRange{record.Range{From: l.end, To: base}, at, next, true})
 	return next, nil
 }
 
@@ -64,7 +64,7 @@ func (r *recovery) skipDamage(s *segment, at, size int64) (int64, error) {
 func (r *recovery) canMarkDamage() bool {
 	l := r.l
 	// B12 (NATS 7549): all records after a flipped bit are dropped.
-	return l.opts.Repairable && l.end < max(l.recoveryPoint.offset, l.highWatermark, l.opts.Expected.End, l.opts.syncedBelow) && !mutant.On("B12")
+	return l.opts.Repairable && l.end < max(l.recoveryPoint.Offset, l.highWatermark, l.opts.Expected.End, l.opts.syncedBelow) && !mutant.On("B12")
 }
 
 // markDamaged marks a range past the recovery point, and continues the log after it.
@@ -85,7 +85,7 @@ func (r *recovery) markMissing(s *segment, base int64) bool {
 	if base < r.l.end || !r.canMarkDamage() {
 		return false
 	}
-	r.markDamaged(s, damagedRange{Range{r.l.end, base}, s.size, s.size, true})
+	r.markDamaged(s, damagedRange{record.Range{From: r.l.end, To: base}, s.size, s.size, true})
 	return true
 }
 

@@ -1,6 +1,9 @@
 package storage
 
-import "odradek/node/record"
+import (
+	"odradek/node/record"
+	"odradek/node/storage/epochs"
+)
 
 // findWrongEpochs returns the positions of batches whose leader epoch is not between those of
 // their neighbours. No CRC covers the epoch, and epochs never descend in a log, so such an epoch
@@ -10,7 +13,7 @@ import "odradek/node/record"
 func (r *recovery) findWrongEpochs(s *segment, at, size int64) (positions map[int64]bool, err error) {
 	positions = map[int64]bool{}
 	before := r.l.epochs.Latest()
-	epoch, position := int32(NoEpoch), int64(-1) // of the batch whose successor is read next
+	epoch, position := int32(epochs.None), int64(-1) // of the batch whose successor is read next
 	err = r.l.eachHeader(r.t, s, at, size, func(b record.Batch, at int64) bool {
 		next := b.PartitionLeaderEpoch()
 		if position >= 0 {

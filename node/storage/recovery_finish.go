@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // finish makes the log ready for appends, with all records durable. It writes a recovery point, so
@@ -43,7 +45,7 @@ func (r *recovery) finish() error {
 	if err := r.rebuildTransactions(); err != nil {
 		return err
 	}
-	found := slices.DeleteFunc(l.DamagedRanges(), func(d Range) bool { return slices.Contains(known, d) })
+	found := slices.DeleteFunc(l.DamagedRanges(), func(d record.Range) bool { return slices.Contains(known, d) })
 	r.report.Damaged = append(r.report.Damaged, found...)
 	r.checkExpected()
 	if err := r.saveLossMark(); err != nil {
@@ -66,12 +68,12 @@ func (r *recovery) finish() error {
 // Checkpoints do not sync what lies below the point.
 func (r *recovery) lowerPointAfterLoss() {
 	l := r.l
-	if l.recoveryPoint.offset <= l.end || mutant.On("H14") { // H14: records that replace lost ones are not synced
+	if l.recoveryPoint.Offset <= l.end || mutant.On("H14") { // H14: records that replace lost ones are not synced
 		return
 	}
-	l.recoveryPoint.offset, l.recoveryPoint.position = l.end, 0
+	l.recoveryPoint.Offset, l.recoveryPoint.Position = l.end, 0
 	if s := l.active(); s != nil {
-		l.recoveryPoint.offset = s.base
+		l.recoveryPoint.Offset = s.base
 	}
 	l.nextPoint, r.changed = l.recoveryPoint, true
 }
@@ -137,7 +139,7 @@ func (r *recovery) removeStaleSnapshots() error {
 // the recovery point may be new, and its directory entry not durable.
 func (r *recovery) wasClosedCleanly() bool {
 	s := r.l.active()
-	return r.hasPoint && !r.changed && (s == nil || s.base < r.l.recoveryPoint.offset)
+	return r.hasPoint && !r.changed && (s == nil || s.base < r.l.recoveryPoint.Offset)
 }
 
 // smallRecoveryBytes is how many bytes are cheaper to read again at the next start than to
@@ -155,7 +157,7 @@ func (r *recovery) isSmall() bool {
 
 // syncDirs makes the files of the log, and its directory itself, durable.
 func (r *recovery) syncDirs() error {
-	for _, dir := range []string{r.l.opts.Dir, parentDir(r.l.opts.Dir)} {
+	for _, dir := range []string{r.l.opts.Dir, path.Dir(r.l.opts.Dir)} {
 		if done := r.t.Do(env.Disk{Kind: env.SyncDir, Path: dir}); done.Err != nil {
 			return fmt.Errorf("sync %s: %w", dir, done.Err)
 		}
@@ -178,7 +180,7 @@ func (r *recovery) removeLeftovers(entries []env.Entry) error {
 
 // isLeftover reports whether a file is temporary, or an index without a segment.
 func (r *recovery) isLeftover(file string) bool {
-	if strings.HasSuffix(file, tmpSuffix) {
+	if strings.HasSuffix(file, diskio.TmpSuffix) {
 		return file != LastLevelFile
 	}
 	for _, suffix := range []string{indexSuffix, timeSuffix, abortedSuffix} {

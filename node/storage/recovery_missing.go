@@ -9,6 +9,9 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
 )
 
 // Segments below the recovery point may have been deleted or emptied by another program:
@@ -22,7 +25,7 @@ import (
 // contents, including a repair without matching records. Other errors concern the disk.
 func IsDamage(err error) bool {
 	var unreadable *DamagedError
-	return (errors.As(err, &unreadable) || errors.Is(err, env.ErrNotExist) || errors.Is(err, ErrRepairMismatch) || isCorrupt(err)) && !isDeviceError(err)
+	return (errors.As(err, &unreadable) || errors.Is(err, env.ErrNotExist) || errors.Is(err, ErrRepairMismatch) || isCorrupt(err)) && !diskio.IsDeviceError(err)
 }
 
 // markMissingStart creates an empty segment where the oldest ones are missing, so that their
@@ -33,28 +36,28 @@ func IsDamage(err error) bool {
 // and starts at 0: any other start is recorded before there are records.
 func (r *recovery) markMissingStart() error {
 	l, h := r.l, r.l.opts.Expected
-	startKnown := r.hasPoint && l.recoveryPoint.offset > l.recoveryPoint.start
+	startKnown := r.hasPoint && l.recoveryPoint.Offset > l.recoveryPoint.Start
 	switch {
 	case r.hasPoint || len(l.segments) == 0:
 	case h.End > 0:
-		startKnown, l.recoveryPoint = true, recoveryPoint{offset: h.Start, start: h.Start}
+		startKnown, l.recoveryPoint = true, checkpoint.Point{Offset: h.Start, Start: h.Start}
 		for _, s := range l.segments {
 			if s.base <= h.Start {
-				l.recoveryPoint.offset = s.base
+				l.recoveryPoint.Offset = s.base
 			}
 		}
 	default:
-		startKnown, l.recoveryPoint = true, recoveryPoint{offset: l.segments[0].base}
+		startKnown, l.recoveryPoint = true, checkpoint.Point{Offset: l.segments[0].base}
 	}
 	// H2: the base of the first segment is taken for the start of the log.
-	if !startKnown || len(l.segments) == 0 || l.segments[0].base <= l.recoveryPoint.start || mutant.On("H2") {
+	if !startKnown || len(l.segments) == 0 || l.segments[0].base <= l.recoveryPoint.Start || mutant.On("H2") {
 		return nil
 	}
-	start, base := l.recoveryPoint.start, l.segments[0].base
+	start, base := l.recoveryPoint.Start, l.segments[0].base
 	if !l.opts.Repairable {
 		r.changed = true
-		r.report.Skipped = Range{start, base}
-		l.recoveryPoint.start = base
+		r.report.Skipped = record.Range{From: start, To: base}
+		l.recoveryPoint.Start = base
 		return nil
 	}
 	file := r.t.Out().NewFile()
@@ -88,7 +91,7 @@ func (l *Log) recreateMissingDir(t *env.Task) error {
 // lost all files.
 func (r *recovery) checkExpected() {
 	l, h := r.l, r.l.opts.Expected
-	synced := min(l.end, l.recoveryPoint.offset)
+	synced := min(l.end, l.recoveryPoint.Offset)
 	switch {
 	case h.CommitUnknown && len(l.segments) == 0 && !r.hasPoint:
 		r.reportLoss()
@@ -118,7 +121,7 @@ func (r *recovery) hasOtherEpoch(offset int64, nextEpoch int32) bool {
 // replica may have the right one. Its file may be a copy from before a truncation.
 func (r *recovery) contradictsEpochs(b record.Batch) bool {
 	known := r.l.epochs.EpochAt(b.BaseOffset())
-	isKnown := known != NoEpoch && b.BaseOffset() >= r.l.start && b.PartitionLeaderEpoch() != NoEpoch
+	isKnown := known != epochs.None && b.BaseOffset() >= r.l.start && b.PartitionLeaderEpoch() != epochs.None
 	return isKnown && b.PartitionLeaderEpoch() != known && r.l.opts.Repairable && !mutant.On("H27")
 }
 
@@ -130,7 +133,7 @@ func (l *Log) SealedSegments() (from, to, bytes int64) {
 	}
 	from, to = l.segments[0].base, l.segments[0].base
 	for _, s := range l.segments {
-		if !s.sealed || s.end > l.recoveryPoint.offset {
+		if !s.sealed || s.end > l.recoveryPoint.Offset {
 			break
 		}
 		to, bytes = s.end, bytes+s.size
@@ -146,7 +149,7 @@ func (r *recovery) checkSealedSizes() error {
 		from = 0
 	}
 	for _, s := range l.segments {
-		if s.base >= from && s.sealed && s.size > 0 && s.end <= l.recoveryPoint.offset {
+		if s.base >= from && s.sealed && s.size > 0 && s.end <= l.recoveryPoint.Offset {
 			if err := r.checkSegmentEnd(s); err != nil {
 				return err
 			}
@@ -197,8 +200,8 @@ func (r *recovery) checkSegmentEnd(s *segment) error {
 			from = 0
 			continue
 		}
-		r.l.markDamaged(s, damagedRange{Range: Range{end, s.end}, position: at, endPosition: s.size})
-		r.report.Damaged = append(r.report.Damaged, Range{end, s.end})
+		r.l.markDamaged(s, damagedRange{Range: record.Range{From: end, To: s.end}, position: at, endPosition: s.size})
+		r.report.Damaged = append(r.report.Damaged, record.Range{From: end, To: s.end})
 		return nil
 	}
 }
@@ -206,7 +209,7 @@ func (r *recovery) checkSegmentEnd(s *segment) error {
 // lastIndexedPosition returns the position of the last batch in the offset index that the segment
 // still has, or 0.
 func (r *recovery) lastIndexedPosition(s *segment) (int64, error) {
-	b, err := ReadFile(r.t, r.l.path(fileName(s.base, indexSuffix)))
+	b, err := diskio.ReadFile(r.t, r.l.path(fileName(s.base, indexSuffix)))
 	if errors.Is(err, env.ErrNotExist) {
 		return 0, nil
 	}
@@ -227,9 +230,9 @@ func (r *recovery) lastIndexedPosition(s *segment) (int64, error) {
 func (r *recovery) markEmptySegments() {
 	l := r.l
 	for _, s := range l.segments {
-		if s.sealed && s.size == 0 && s.end > s.base && s.end <= l.recoveryPoint.offset {
-			l.markDamaged(s, damagedRange{Range: Range{s.base, s.end}})
-			r.report.Damaged = append(r.report.Damaged, Range{s.base, s.end})
+		if s.sealed && s.size == 0 && s.end > s.base && s.end <= l.recoveryPoint.Offset {
+			l.markDamaged(s, damagedRange{Range: record.Range{From: s.base, To: s.end}})
+			r.report.Damaged = append(r.report.Damaged, record.Range{From: s.base, To: s.end})
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
 )
 
 // remove deletes files of a closed log, as an operator might.
@@ -155,7 +157,7 @@ func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 			p.log.AdvanceStart(p.now, start, p.out, func(env.Time, error, *env.Outbox) {})
 			p.runUntilIdle()
 			must(t, p.run(p.log.Close, nil))
-			p.remove(t, append(p.segmentFiles()[:oldest], storage.RecoveryPointFile)...)
+			p.remove(t, append(p.segmentFiles()[:oldest], checkpoint.PointFile)...)
 			p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, Start: start, End: p.model.end()}
 			report, err := p.openOnce()
 			must(t, err)
@@ -182,7 +184,7 @@ func TestRecordsInTheManifestAreCommitted(t *testing.T) {
 // is recorded before there are records.
 func TestANewLogStartsAtZero(t *testing.T) {
 	p := newSegmentedLog(t, false)
-	p.remove(t, p.segmentFiles()[0], storage.RecoveryPointFile)
+	p.remove(t, p.segmentFiles()[0], checkpoint.PointFile)
 	report, err := p.openOnce()
 	must(t, err)
 	if p.log.Start() != 0 || p.log.End() != p.model.end() || len(report.Damaged) != 1 {
@@ -287,7 +289,7 @@ func readAfterRestoredTail(t *testing.T, inManifest bool) error {
 	if x := &b.opts.Expected; inManifest {
 		x.SegmentsFrom, x.SegmentsTo, x.SegmentBytes = b.log.SealedSegments()
 	}
-	must(t, s.run(func(t *env.Task) error { return storage.ReplaceFile(t, first, old) }, nil))
+	must(t, s.run(func(t *env.Task) error { return diskio.ReplaceFile(t, first, old) }, nil))
 	s.powerCut()
 	must(t, s.start())
 	return s.checkSurvived()

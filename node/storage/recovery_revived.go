@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"odradek/node/mutant"
+	"odradek/node/storage/checkpoint"
 )
 
 // A process may end after it has deleted a segment, and before that is durable. The next one appends to
@@ -16,9 +17,9 @@ import (
 
 // segmentBeyondPoint returns the segment that has bytes after the recovery point although another one
 // begins at the point, or nil. Compaction causes that, too.
-func (l *Log) segmentBeyondPoint(p recoveryPoint) *segment {
-	i := slices.IndexFunc(l.segments, func(s *segment) bool { return s.base == p.offset })
-	if i < 1 || p.position == 0 || l.segments[i-1].size <= p.position || mutant.On("H17") { // H17: a revived segment hides records
+func (l *Log) segmentBeyondPoint(p checkpoint.Point) *segment {
+	i := slices.IndexFunc(l.segments, func(s *segment) bool { return s.base == p.Offset })
+	if i < 1 || p.Position == 0 || l.segments[i-1].size <= p.Position || mutant.On("H17") { // H17: a revived segment hides records
 		return nil
 	}
 	return l.segments[i-1]
@@ -32,8 +33,8 @@ func (r *recovery) removeRevivedSegments() error {
 	if s == nil {
 		return nil
 	}
-	b, err := l.readIntactBatch(r.t, s, p.position, s.size)
-	for err == nil && b != nil && b.BaseOffset() == p.offset && l.active() != s {
+	b, err := l.readIntactBatch(r.t, s, p.Position, s.size)
+	for err == nil && b != nil && b.BaseOffset() == p.Offset && l.active() != s {
 		r.changed, err = true, l.removeLastSegment(r.t)
 	}
 	return err

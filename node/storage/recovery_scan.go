@@ -8,6 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
 )
 
 // scan reads the records past the recovery point:
@@ -26,7 +27,7 @@ func (r *recovery) scan(scanEpochs bool) error {
 		l.markMissingFromState(0)
 	}
 	first, at := r.findRecoveryPoint()
-	l.end = l.recoveryPoint.offset
+	l.end = l.recoveryPoint.Offset
 	l.epochs.TruncateFromEnd(l.end) // the file may be newer than the recovery point
 	for i := first; i < len(l.segments); i++ {
 		s, from := l.segments[i], l.segments[i].base
@@ -34,7 +35,7 @@ func (r *recovery) scan(scanEpochs bool) error {
 			at = 0
 		}
 		if at > 0 {
-			from = l.recoveryPoint.offset
+			from = l.recoveryPoint.Offset
 		}
 		if from != l.end && !(i > first && r.markMissing(l.segments[i-1], from)) {
 			return r.truncateAt(i, 0, l.end)
@@ -53,7 +54,7 @@ func (r *recovery) scan(scanEpochs bool) error {
 			return err
 		}
 	}
-	if r.hasPoint && l.end < l.recoveryPoint.offset {
+	if r.hasPoint && l.end < l.recoveryPoint.Offset {
 		r.reportLoss()
 	}
 	return nil
@@ -64,42 +65,42 @@ func (r *recovery) scan(scanEpochs bool) error {
 func (r *recovery) findRecoveryPoint() (first int, at int64) {
 	l := r.l
 	i := len(l.segments) - 1
-	for ; i >= 0 && l.segments[i].base > l.recoveryPoint.offset; i-- {
+	for ; i >= 0 && l.segments[i].base > l.recoveryPoint.Offset; i-- {
 	}
 	switch {
 	case i < 0 && len(l.segments) > 0:
 		l.recoveryPoint = r.pointWithoutSegment(l.segments[0].base)
 		return 0, 0
-	case i < 0 && l.recoveryPoint.offset > l.recoveryPoint.start:
+	case i < 0 && l.recoveryPoint.Offset > l.recoveryPoint.Start:
 		r.reportLoss()
 		if !mutant.On("H1") { // H1: the log keeps its end although its segments are missing
-			l.recoveryPoint = recoveryPoint{offset: l.start, start: l.start}
+			l.recoveryPoint = checkpoint.Point{Offset: l.start, Start: l.start}
 		}
 		return 0, 0
-	case i < 0 || l.segments[i].base == l.recoveryPoint.offset:
+	case i < 0 || l.segments[i].base == l.recoveryPoint.Offset:
 		return max(i, 0), 0
-	case l.recoveryPoint.position == 0 && i == 0 && l.recoveryPoint.offset <= l.recoveryPoint.start: // the log starts inside its first batch
-		l.recoveryPoint.offset = l.segments[0].base
+	case l.recoveryPoint.Position == 0 && i == 0 && l.recoveryPoint.Offset <= l.recoveryPoint.Start: // the log starts inside its first batch
+		l.recoveryPoint.Offset = l.segments[0].base
 		return 0, 0
-	case l.recoveryPoint.position == 0: // the segment of the point was empty and is missing; it will be created again
+	case l.recoveryPoint.Position == 0: // the segment of the point was empty and is missing; it will be created again
 		l.segments[i].sealed = true
 		return i + 1, 0
 	}
-	return i, l.recoveryPoint.position
+	return i, l.recoveryPoint.Position
 }
 
 // pointWithoutSegment returns the recovery point to use if no segment contains it: all records
 // before the start were deleted, or there was no recovery point, or storage was lost.
-func (r *recovery) pointWithoutSegment(base int64) recoveryPoint {
+func (r *recovery) pointWithoutSegment(base int64) checkpoint.Point {
 	p := r.l.recoveryPoint
 	switch {
-	case r.hasPoint && base > max(p.offset, p.start) && p.start >= p.offset:
-		r.l.start = p.start // the segment is part of a torn write
-		return recoveryPoint{offset: p.start, start: p.start}
-	case r.hasPoint && base > max(p.offset, p.start):
+	case r.hasPoint && base > max(p.Offset, p.Start) && p.Start >= p.Offset:
+		r.l.start = p.Start // the segment is part of a torn write
+		return checkpoint.Point{Offset: p.Start, Start: p.Start}
+	case r.hasPoint && base > max(p.Offset, p.Start):
 		r.reportLoss()
 	}
-	return recoveryPoint{offset: base, start: r.l.start}
+	return checkpoint.Point{Offset: base, Start: r.l.start}
 }
 
 // readSegment verifies the batches from a position on, and writes them again in place. After a
@@ -221,7 +222,7 @@ func (r *recovery) syncSegment(s *segment) error {
 // later ones.
 func (r *recovery) truncateAt(i int, position, offset int64) error {
 	l := r.l
-	if offset < l.recoveryPoint.offset && r.hasPoint {
+	if offset < l.recoveryPoint.Offset && r.hasPoint {
 		r.reportLoss()
 	}
 	r.changed = true
@@ -267,12 +268,12 @@ func (r *recovery) truncateSegment(s *segment, position int64) error {
 func (r *recovery) rebuildEpochs() error {
 	l := r.l
 	for i, s := range l.segments {
-		if s.base >= l.recoveryPoint.offset {
+		if s.base >= l.recoveryPoint.Offset {
 			return nil
 		}
 		to := s.size
-		if last := i+1 == len(l.segments) || l.segments[i+1].base > l.recoveryPoint.offset; last && l.recoveryPoint.position > 0 {
-			to = min(to, l.recoveryPoint.position)
+		if last := i+1 == len(l.segments) || l.segments[i+1].base > l.recoveryPoint.Offset; last && l.recoveryPoint.Position > 0 {
+			to = min(to, l.recoveryPoint.Position)
 		}
 		err := l.eachHeader(r.t, s, 0, to, func(b record.Batch, _ int64) bool {
 			l.epochs.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())

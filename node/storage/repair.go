@@ -24,7 +24,7 @@ var ErrRepairMismatch = errors.New("records from the other replica do not fit th
 // read the old one. ErrBusy and env.ErrNoSpace mean that the repair can be tried again,
 // ErrRepairMismatch that the records are wrong; any other disk error stops the log. If the range
 // is no longer damaged, nothing happens.
-func (l *Log) Repair(t *env.Task, damaged Range, records []byte) error {
+func (l *Log) Repair(t *env.Task, damaged record.Range, records []byte) error {
 	s, d := l.findDamage(damaged)
 	if s == nil {
 		return nil
@@ -61,7 +61,7 @@ func (l *Log) runRepair(t *env.Task, s *segment, job func(*env.Task) error) erro
 
 // findDamage returns the segment and details of a damaged range, or nil if it is not damaged any
 // more.
-func (l *Log) findDamage(r Range) (*segment, damagedRange) {
+func (l *Log) findDamage(r record.Range) (*segment, damagedRange) {
 	for _, s := range l.segments {
 		for _, d := range s.damaged {
 			if d.Range == r {

@@ -10,8 +10,8 @@ import (
 // that followers can copy the records after it. Consumers skip the offsets. A producer whose batch
 // was lost gets no duplicate result for it any more. Only the records before the offset end are
 // replaced. Errors are those of Repair.
-func (l *Log) ReplaceLost(t *env.Task, damaged Range, end int64) error {
-	lost := Range{damaged.From, end}
+func (l *Log) ReplaceLost(t *env.Task, damaged record.Range, end int64) error {
+	lost := record.Range{From: damaged.From, To: end}
 	s, d := l.findDamage(damaged)
 	if s == nil {
 		return nil
@@ -32,10 +32,10 @@ func (l *Log) ReplaceLost(t *env.Task, damaged Range, end int64) error {
 }
 
 // emptyBatches returns batches without records that cover a range, one for each leader epoch.
-func (l *Log) emptyBatches(r Range) (records []byte, err error) {
+func (l *Log) emptyBatches(r record.Range) (records []byte, err error) {
 	for from := r.From; from < r.To && err == nil; {
 		var b record.Batch
-		next := l.epochs.nextStart(from, r.To)
+		next := l.epochs.NextStart(from, r.To)
 		b, err = record.EmptyBatch(from, next-1, l.epochs.EpochAt(from))
 		records, from = append(records, b...), next
 	}

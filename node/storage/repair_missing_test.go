@@ -70,7 +70,7 @@ func TestARangeIsRepairedInParts(t *testing.T) {
 	all := p.log.DamagedRanges()[0]
 	first := p.model.batches[slices.IndexFunc(p.model.batches, func(b record.Batch) bool { return b.BaseOffset() == all.From })]
 	must(t, p.run(func(t *env.Task) error { return p.log.Repair(t, all, first) }, nil))
-	if rest := p.log.DamagedRanges(); !slices.Equal(rest, []storage.Range{{From: first.NextOffset(), To: all.To}}) {
+	if rest := p.log.DamagedRanges(); !slices.Equal(rest, []record.Range{{From: first.NextOffset(), To: all.To}}) {
 		t.Fatalf("of %v these are damaged: %v", all, rest)
 	}
 	must(t, p.checkReadable())

@@ -9,16 +9,17 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
-const repairSuffix = ".mend" + tmpSuffix
+const repairSuffix = ".mend" + diskio.TmpSuffix
 
 // replaceSegment gives a segment a new file, with records in place of a damaged range. The range
 // remains damaged from the offset end on.
 func (l *Log) replaceSegment(t *env.Task, s *segment, d damagedRange, records []byte, end int64) error {
 	growth := int64(len(records)) - (d.endPosition - d.position)
 	if growth != 0 && s.damaged[len(s.damaged)-1].Range != d.Range { // after a crash the saved positions would be wrong
-		if err := doInOrder(t, env.Disk{Kind: env.Remove, Path: l.path(damageFile)}, env.Disk{Kind: env.SyncDir, Path: l.opts.Dir}); err != nil {
+		if err := diskio.DoInOrder(t, env.Disk{Kind: env.Remove, Path: l.path(damageFile)}, env.Disk{Kind: env.SyncDir, Path: l.opts.Dir}); err != nil {
 			return err
 		}
 	}
@@ -49,7 +50,7 @@ func (l *Log) replaceSegment(t *env.Task, s *segment, d damagedRange, records []
 		}
 	}
 	if at := d.position + int64(len(records)); end < d.To {
-		l.markDamaged(s, damagedRange{Range{end, d.To}, at, at, d.missingFromState})
+		l.markDamaged(s, damagedRange{record.Range{From: end, To: d.To}, at, at, d.missingFromState})
 	}
 	l.rebuildingState = d.missingFromState && !l.StateIncomplete()
 	l.hasDamage = slices.ContainsFunc(l.segments, func(s *segment) bool { return len(s.damaged) > 0 })
@@ -143,15 +144,15 @@ func (l *Log) rebuildState(t *env.Task) error {
 // meanwhile.
 func (l *Log) rebuildStateOnce(t *env.Task) error {
 	generation := l.generation
-	epochs := &Epochs{slices.Clone(l.epochs.list)}
-	epochs.TruncateFromEnd(l.stateCompleteBelow)
+	rebuilt := l.epochs.Clone()
+	rebuilt.TruncateFromEnd(l.stateCompleteBelow)
 	for _, s := range slices.Clone(l.segments) {
 		if s.end <= l.stateCompleteBelow {
 			continue
 		}
 		err := l.eachHeader(t, s, 0, s.size, func(b record.Batch, _ int64) bool {
 			if b.BaseOffset() >= l.stateCompleteBelow {
-				epochs.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())
+				rebuilt.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())
 			}
 			return true
 		})
@@ -161,7 +162,7 @@ func (l *Log) rebuildStateOnce(t *env.Task) error {
 	}
 	p, from, err := l.producersAt(t, l.end)
 	if err == nil && generation == l.generation {
-		l.epochs, l.rebuildingState = epochs, false
+		l.epochs, l.rebuildingState = rebuilt, false
 		l.setProducers(p, from)
 	}
 	return err

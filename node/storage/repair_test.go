@@ -132,7 +132,7 @@ func (p *damagedLog) checkReadable() error {
 	damaged := p.log.DamagedRanges()
 	return p.run(func(t *env.Task) error {
 		for _, b := range p.model.batches {
-			inside := slices.ContainsFunc(damaged, func(r storage.Range) bool { return r.From < b.NextOffset() && b.BaseOffset() < r.To })
+			inside := slices.ContainsFunc(damaged, func(r record.Range) bool { return r.From < b.NextOffset() && b.BaseOffset() < r.To })
 			slice, err := p.log.ReadSlow(t, b.BaseOffset(), len(b), p.log.End(), true)
 			var refused *storage.DamagedError
 			if inside != errors.As(err, &refused) || err != nil && !inside {

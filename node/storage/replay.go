@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/diskio"
 )
 
 // A start replays the journals before logs are opened:
@@ -29,7 +30,7 @@ type JournalContents struct {
 func LoadJournals(t *env.Task, dir string, id env.UUID, files []string) (JournalContents, error) {
 	all := JournalContents{LastFrames: map[string]JournalPosition{}}
 	for _, name := range files {
-		b, err := ReadFile(t, path.Join(dir, name))
+		b, err := diskio.ReadFile(t, path.Join(dir, name))
 		if errors.Is(err, env.ErrNotExist) {
 			continue // it was replayed and removed before
 		}
@@ -147,7 +148,7 @@ func (x *JournaledLog) appendTo(t *env.Task, l *Log, report *Report) error {
 // MarkStorageLoss marks a log's directory as having lost synced records (see Log.ClearLossMark).
 // The next Open reports it.
 func MarkStorageLoss(t *env.Task, dir string) error {
-	if err := ReplaceFile(t, dir+"/"+lossFile, nil); err != nil {
+	if err := diskio.ReplaceFile(t, dir+"/"+lossFile, nil); err != nil {
 		return fmt.Errorf("mark the storage loss of %s: %w", dir, err)
 	}
 	return nil

@@ -7,6 +7,8 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/diskio"
 )
 
 // segmentReplay writes the journaled batches of a log to the positions in its segments where they
@@ -45,29 +47,29 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 		return true, nil // nothing was acknowledged, because no segment was durable
 	}
 	r.end = segments[0].base
-	if !listing.files[RecoveryPointFile] {
+	if !listing.files[checkpoint.PointFile] {
 		return !listing.files[cleanerFile], nil // a swap may have to be completed
 	}
-	b, err := ReadFile(r.task, r.log.path(RecoveryPointFile))
+	b, err := diskio.ReadFile(r.task, r.log.path(checkpoint.PointFile))
 	if err != nil {
 		return false, err
 	}
-	p, found, _ := parseRecoveryPoint(b)
+	p, found, _ := checkpoint.Parse(b)
 	if !found {
 		return !listing.files[cleanerFile], nil
 	}
 	if r.log.segmentBeyondPoint(p) != nil {
 		return false, nil
 	}
-	r.end, r.syncedMark = p.offset, max(p.offset, p.highWatermark)
-	for r.segmentIndex+1 < len(segments) && segments[r.segmentIndex+1].base <= p.offset {
+	r.end, r.syncedMark = p.Offset, max(p.Offset, p.HighWatermark)
+	for r.segmentIndex+1 < len(segments) && segments[r.segmentIndex+1].base <= p.Offset {
 		r.segmentIndex++
 	}
 	s := segments[r.segmentIndex]
-	if s.base < p.offset {
-		r.position, r.pointPosition = p.position, p.position
+	if s.base < p.Offset {
+		r.position, r.pointPosition = p.Position, p.Position
 	}
-	return s.base == p.offset || s.base < p.offset && p.position > 0 && p.position <= s.size, nil
+	return s.base == p.Offset || s.base < p.Offset && p.Position > 0 && p.Position <= s.size, nil
 }
 
 // run replays the log. It reports false if the log has to be opened and recovered instead, as when

@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // Sizes of the reads of PeekBatches. The larger one is used for a batch that exceeds the smaller one.
@@ -45,7 +46,7 @@ func peekPosition(t *env.Task, dir string, base, offset int64) (position int64) 
 		return 0
 	}
 	const entryBytes = 8 // relative offset, position
-	index, _ := ReadFile(t, path.Join(dir, fileName(base, indexSuffix)))
+	index, _ := diskio.ReadFile(t, path.Join(dir, fileName(base, indexSuffix)))
 	for ; len(index) >= entryBytes && base+int64(be.Uint32(index)) <= offset; index = index[entryBytes:] {
 		position = max(position, int64(be.Uint32(index[4:])))
 	}
@@ -55,7 +56,7 @@ func peekPosition(t *env.Task, dir string, base, offset int64) (position int64) 
 // peekSegment yields the batches of a segment from a position on. It returns false if the iteration was stopped.
 func peekSegment(t *env.Task, file string, position int64, yield func(record.Batch) bool) bool {
 	for size := cmp.Or(t.Out().Knobs.PeekBytes, peekBytes); ; {
-		chunk, start := peek(t, file, position, size), position
+		chunk, start := diskio.Peek(t, file, position, size), position
 		for b, err := range record.Batches(chunk) {
 			if errors.Is(err, record.ErrTruncated) {
 				break
@@ -75,22 +76,4 @@ func peekSegment(t *env.Task, file string, position int64, yield func(record.Bat
 			size = maxPeekBytes
 		}
 	}
-}
-
-// peek returns up to size bytes of a file, or nil after an error.
-func peek(t *env.Task, file string, position int64, size int) []byte {
-	id := t.Out().NewFile()
-	open := t.Do(env.Disk{Kind: env.Open, File: id, Path: file, Flags: env.ReadOnly})
-	if open.Err != nil {
-		return nil
-	}
-	read := &env.DiskDone{}
-	if n := min(int64(size), open.Size-position); n > 0 {
-		read = t.Do(env.Disk{Kind: env.Read, File: id, Off: position, Len: int(n)})
-	}
-	closed := t.Do(env.Disk{Kind: env.Close, File: id})
-	if read.Err != nil || closed.Err != nil {
-		return nil
-	}
-	return read.Data
 }

@@ -165,7 +165,7 @@ func (l *Log) positionOf(t *env.Task, s *segment, offset int64) (int64, error) {
 		return position, err
 	}
 	from := int64(0)
-	if s.end <= l.recoveryPoint.offset { // the segment's indexes do not change any more
+	if s.end <= l.recoveryPoint.Offset { // the segment's indexes do not change any more
 		l.logRebuild(t, s, errIndex)
 		if err := l.rebuildIndexes(t, s); err != nil {
 			return 0, err

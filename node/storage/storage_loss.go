@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/diskio"
 )
 
 // lossFile is an empty file. It says that recovery removed records that had been synced, and that
@@ -30,7 +31,7 @@ func (r *recovery) saveLossMark() error {
 		return nil
 	}
 	r.l.lostStorage = true
-	return ReplaceFile(r.t, r.l.path(lossFile), nil)
+	return diskio.ReplaceFile(r.t, r.l.path(lossFile), nil)
 }
 
 // LostStorage reports whether the log has lost synced records, and ClearLossMark was not called

@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"odradek/node/mutant"
+	"odradek/node/record"
 )
 
 // The transactions of a log (KIP-98). A transaction begins with the first batch of its producer, and
@@ -30,7 +31,7 @@ type EndedTransaction struct {
 type transactions struct {
 	aborted   []EndedTransaction // in the order of their markers
 	undecided []EndedTransaction // whose markers may be uncommitted or unsynced, in the same order
-	uncertain []Range            // offsets for which aborted may be wrong, see transactions_damaged.go
+	uncertain []record.Range     // offsets for which aborted may be wrong, see transactions_damaged.go
 
 	// When a log is opened, transactions that ended before knownFrom are not in undecided. Until the
 	// high watermark has reached that offset, the last stable offset is savedLastStable.

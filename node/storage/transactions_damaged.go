@@ -5,6 +5,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/record"
 )
 
 // If aborted transactions are derived from records of which some are damaged, markers may be missing:
@@ -34,14 +35,14 @@ func (l *Log) CommittedLimit(from, limit int64) (int64, error) {
 
 // hasUncertainTransactions reports whether the aborted transactions may be wrong for records of the log.
 func (l *Log) hasUncertainTransactions() bool {
-	return slices.ContainsFunc(l.transactions.uncertain, func(r Range) bool { return r.To > l.start })
+	return slices.ContainsFunc(l.transactions.uncertain, func(r record.Range) bool { return r.To > l.start })
 }
 
 // markInterrupted marks the transactions as uncertain that are open at a damaged range. p was derived from the
 // batches at or after an offset.
 func (l *Log) markInterrupted(p *Producers, from int64) {
 	for _, d := range l.DamagedRanges() {
-		r := Range{p.firstOpenAt(d.From), d.To}
+		r := record.Range{From: p.firstOpenAt(d.From), To: d.To}
 		if d.To > from && r.From < d.From && !slices.Contains(l.transactions.uncertain, r) {
 			l.transactions.uncertain = append(l.transactions.uncertain, r)
 		}

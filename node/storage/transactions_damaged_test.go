@@ -10,6 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
 )
 
 // newLogWithTransactions returns a closed log of several segments. Two producers take turns, so that a transaction
@@ -130,7 +131,7 @@ func TestTransactionsAreDerivedAgainAfterARepair(t *testing.T) {
 		"flipped marker": (*damagedLog).flipMarker,
 	}
 	for name, damage := range records {
-		for _, suffix := range []string{".txnindex", ".snapshot", storage.RecoveryPointFile} {
+		for _, suffix := range []string{".txnindex", ".snapshot", checkpoint.PointFile} {
 			for _, restarts := range []bool{false, true} {
 				t.Run(fmt.Sprintf("%s, %s, restart %v", name, suffix, restarts), func(t *testing.T) {
 					p := newLogWithTransactions(t)

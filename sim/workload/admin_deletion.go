@@ -5,7 +5,7 @@ import (
 
 	"odradek/node/logdir"
 	"odradek/node/meta"
-	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
 )
 
 // newestPartition returns the newest metadata of a partition that any node has, or nil.
@@ -42,8 +42,8 @@ func (a *admin) checkDeleted(t topicPartition, node int, was *meta.Partition, lo
 		start, hasFiles := int64(0), false
 		disk.EachWritten(disk.AssignedLogDirOf(name, assigned)+"/"+name, func(file string, data []byte) {
 			hasFiles = true
-			if file == storage.RecoveryPointFile {
-				start, _ = storage.SyncedMark(data)
+			if file == checkpoint.PointFile {
+				start, _ = checkpoint.SyncedOffsets(data)
 			}
 		})
 		if hasFiles && start < lowWatermark {

@@ -8,6 +8,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
 )
 
 // injectFileDamage damages files of a node: while its process runs, or between the end of one
@@ -167,7 +168,7 @@ func matchesPartitionFile(t faults.Target, name string) bool {
 	case faults.Snapshot:
 		return strings.HasSuffix(name, ".snapshot")
 	case faults.RecoveryPoint:
-		return name == storage.RecoveryPointFile
+		return name == checkpoint.PointFile
 	case faults.Checkpoint:
 		return name == "leader-epoch-checkpoint" || name == "partition.metadata"
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
 )
 
 // truncateLog removes the end of one partition's log, from a random byte below the log's
@@ -52,11 +52,11 @@ type syncedRange struct {
 // syncedRanges returns the parts of a partition's segments that lie between the log start and
 // the recovery point.
 func syncedRanges(dir *inode) (all []syncedRange) {
-	point := dir.durableEntries[storage.RecoveryPointFile]
+	point := dir.durableEntries[checkpoint.PointFile]
 	if point == nil {
 		return nil
 	}
-	start, mark := storage.SyncedMark(point.durable)
+	start, mark := checkpoint.SyncedOffsets(point.durable)
 	for _, name := range slices.Sorted(maps.Keys(dir.durableEntries)) {
 		m := syncedRange{dir: dir, name: name}
 		if !strings.HasSuffix(name, ".log") || dir.entries[name] != dir.durableEntries[name] { // or it is being replaced

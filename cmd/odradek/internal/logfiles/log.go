@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/checkpoint"
 )
 
 // Log is the directory of a partition.
@@ -40,8 +40,8 @@ func Open(dir string) (*Log, error) {
 	if len(l.segments) == 0 {
 		return nil, fmt.Errorf("%s has no .log files", dir)
 	}
-	point, _ := os.ReadFile(filepath.Join(dir, storage.RecoveryPointFile)) // without it all records count
-	l.start, _ = storage.SyncedMark(point)
+	point, _ := os.ReadFile(filepath.Join(dir, checkpoint.PointFile)) // without it all records count
+	l.start, _ = checkpoint.SyncedOffsets(point)
 	open := transactions{}
 	for b, err := range l.batches() {
 		if err != nil {

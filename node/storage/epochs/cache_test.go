@@ -1,4 +1,4 @@
-package storage
+package epochs
 
 import (
 	"errors"
@@ -11,18 +11,18 @@ import (
 )
 
 // epochsOf returns the epochs with these pairs of epoch and start offset.
-func epochsOf(pairs ...int64) *Epochs {
-	e := &Epochs{}
+func epochsOf(pairs ...int64) *Cache {
+	e := &Cache{}
 	for i := 0; i < len(pairs); i += 2 {
 		e.Assign(int32(pairs[i]), pairs[i+1])
 	}
 	return e
 }
 
-func (e *Epochs) is(pairs ...int64) bool { return slices.Equal(e.list, epochsOf(pairs...).list) }
+func (e *Cache) is(pairs ...int64) bool { return slices.Equal(e.list, epochsOf(pairs...).list) }
 
 func TestAnEpochIsAssignedOnce(t *testing.T) {
-	e := &Epochs{}
+	e := &Cache{}
 	for _, c := range []struct {
 		epoch   int32
 		start   int64
@@ -56,15 +56,15 @@ func TestWhereAnEpochEnds(t *testing.T) {
 		requested, found int32
 		end              int64
 	}{
-		{NoEpoch, NoEpoch, NoEpoch}, {-7, -7, 10}, {0, 0, 10}, {1, 1, 10},
-		{2, 2, 20}, {3, 2, 20}, {4, 4, 30}, {5, 5, 99}, {6, NoEpoch, NoEpoch},
+		{None, None, None}, {-7, -7, 10}, {0, 0, 10}, {1, 1, 10},
+		{2, 2, 20}, {3, 2, 20}, {4, 4, 30}, {5, 5, 99}, {6, None, None},
 	} {
 		if found, end := e.EndOffset(c.requested, 99); found != c.found || end != c.end {
 			t.Errorf("epoch %d: %d to %d, want %d to %d", c.requested, found, end, c.found, c.end)
 		}
 	}
-	for _, requested := range []int32{-7, NoEpoch, 0, 3} {
-		if found, end := (&Epochs{}).EndOffset(requested, 99); found != NoEpoch || end != NoEpoch {
+	for _, requested := range []int32{-7, None, 0, 3} {
+		if found, end := (&Cache{}).EndOffset(requested, 99); found != None || end != None {
 			t.Errorf("nothing known, epoch %d: %d to %d", requested, found, end)
 		}
 	}
@@ -72,7 +72,7 @@ func TestWhereAnEpochEnds(t *testing.T) {
 
 func TestWhichEpochAnOffsetIsOf(t *testing.T) {
 	e := epochsOf(2, 10, 4, 20)
-	for offset, want := range map[int64]int32{9: NoEpoch, 10: 2, 19: 2, 20: 4, 1000: 4} {
+	for offset, want := range map[int64]int32{9: None, 10: 2, 19: 2, 20: 4, 1000: 4} {
 		if got := e.EpochAt(offset); got != want {
 			t.Errorf("offset %d: %d, want %d", offset, got, want)
 		}
@@ -81,7 +81,7 @@ func TestWhichEpochAnOffsetIsOf(t *testing.T) {
 
 func TestTruncatingEpochsFromTheEndDropsThoseWithoutRecords(t *testing.T) {
 	e := epochsOf(2, 10, 4, 20, 5, 30)
-	if e.TruncateFromEnd(31) || !e.TruncateFromEnd(20) || !e.is(2, 10) || !e.TruncateFromEnd(0) || e.Latest() != NoEpoch {
+	if e.TruncateFromEnd(31) || !e.TruncateFromEnd(20) || !e.is(2, 10) || !e.TruncateFromEnd(0) || e.Latest() != None {
 		t.Errorf("%+v", e.list)
 	}
 }
@@ -98,7 +98,7 @@ func TestTruncatingEpochsFromTheStartKeepsTheOneThatIsThere(t *testing.T) {
 
 func TestTheEpochCheckpointIsKafkasText(t *testing.T) {
 	text := "0\n2\n0 0\n7 1234567890123\n"
-	e, err := ParseEpochs([]byte(text))
+	e, err := Parse([]byte(text))
 	if err != nil || !e.is(0, 0, 7, 1234567890123) || string(e.Encode()) != text {
 		t.Fatalf("%v %+v", err, e)
 	}
@@ -110,13 +110,13 @@ func TestADamagedEpochCheckpointIsSeen(t *testing.T) {
 		"0\n1\n-1 0\n", "0\n1\n0 -1\n", "0\n2\n1 0\n1 5\n", "0\n2\n1 5\n2 5\n", "0\n2\n1 5\n2 4\n", "0\n1\n2147483648 0\n",
 		"\x00\x00\x00\x00",
 	} {
-		if e, err := ParseEpochs([]byte(text)); !errors.Is(err, errEpochs) {
+		if e, err := Parse([]byte(text)); !errors.Is(err, errEpochs) {
 			t.Errorf("%q: %v %+v", text, err, e)
 		}
 	}
 }
 
-// epochPerOffset is a simple model of Epochs: it stores the epoch of each record.
+// epochPerOffset is a simple model of Cache: it stores the epoch of each record.
 type epochPerOffset struct {
 	of    []int32 // by offset, from 0
 	start int64
@@ -124,17 +124,17 @@ type epochPerOffset struct {
 
 func (m *epochPerOffset) at(offset int64) int32 {
 	if offset < m.start {
-		return NoEpoch
+		return None
 	}
 	return m.of[offset]
 }
 
 // end returns the offset of the first record of a later epoch.
 func (m *epochPerOffset) end(epoch int32) (int32, int64) {
-	found := int32(NoEpoch)
+	found := int32(None)
 	for offset := m.start; offset < int64(len(m.of)); offset++ {
 		switch at := m.of[offset]; {
-		case at > epoch && found == NoEpoch:
+		case at > epoch && found == None:
 			return epoch, offset
 		case at > epoch:
 			return found, offset
@@ -145,12 +145,12 @@ func (m *epochPerOffset) end(epoch int32) (int32, int64) {
 	if found == epoch {
 		return found, int64(len(m.of))
 	}
-	return NoEpoch, NoEpoch
+	return None, None
 }
 
 func TestEpochsAgreeWithCountingRecords(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		m, e, epoch := &epochPerOffset{}, &Epochs{}, int32(0)
+		m, e, epoch := &epochPerOffset{}, &Cache{}, int32(0)
 		end := func() int64 { return int64(len(m.of)) }
 		t.Repeat(map[string]func(*rapid.T){
 			"append": func(t *rapid.T) {
@@ -173,7 +173,7 @@ func TestEpochsAgreeWithCountingRecords(t *testing.T) {
 			},
 			"restart": func(t *rapid.T) {
 				var err error
-				if e, err = ParseEpochs(e.Encode()); err != nil {
+				if e, err = Parse(e.Encode()); err != nil {
 					t.Fatal(err)
 				}
 			},
@@ -198,13 +198,23 @@ func FuzzParseEpochs(f *testing.F) {
 	f.Add([]byte("0\n2\n0 0\n7 12345\n"))
 	f.Add([]byte("0\n0\n"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		e, err := ParseEpochs(text)
+		e, err := Parse(text)
 		if err != nil {
 			return
 		}
-		again, err := ParseEpochs(e.Encode())
+		again, err := Parse(e.Encode())
 		if err != nil || !slices.Equal(e.list, again.list) {
 			t.Fatalf("%v: %+v, %+v", err, e.list, again)
 		}
 	})
+}
+
+func TestAnEpochGoesOnBehindOneWithoutRecords(t *testing.T) {
+	var e Cache
+	e.Assign(4, 0)
+	e.Assign(5, 42)
+	e.Assign(6, 75) // its leader appended nothing, and the next one has more of epoch 5
+	if !e.Assign(5, 75) || e.StartOf(5) != 42 || e.EpochAt(60) != 5 || e.Latest() != 5 {
+		t.Fatalf("%+v", e)
+	}
 }

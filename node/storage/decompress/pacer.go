@@ -1,4 +1,4 @@
-package storage
+package decompress
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // Pacer divides the work on compressed batches into short steps. A batch of some kilobytes may decompress to
@@ -95,7 +96,7 @@ func (p *Pacer) RunLong(t *env.Task, isAborted func() bool, work Work) error {
 	if err := t.Await(func() bool { return !p.isLongBusy }); err != nil {
 		return err
 	}
-	p.isLongBusy, p.long.Meter = true, sliceMeter(t, isAborted)
+	p.isLongBusy, p.long.Meter = true, SliceMeter(t, isAborted)
 	err := t.Yield() // otherwise all tasks that wait might do their first slice in one step
 	if err == nil {
 		err = work(p.long)
@@ -104,9 +105,9 @@ func (p *Pacer) RunLong(t *env.Task, isAborted func() bool, work Work) error {
 	return err
 }
 
-// sliceMeter returns a Meter that lets a task pause after each slice of work. It returns ErrBusy when isAborted
+// SliceMeter returns a Meter that lets a task pause after each slice of work. It returns ErrBusy when isAborted
 // reports true.
-func sliceMeter(t *env.Task, isAborted func() bool) func(work int) error {
+func SliceMeter(t *env.Task, isAborted func() bool) func(work int) error {
 	done, limit := 0, cmp.Or(t.Out().Knobs.SliceWork, sliceWork)
 	return func(work int) error {
 		done += work
@@ -117,7 +118,7 @@ func sliceMeter(t *env.Task, isAborted func() bool) func(work int) error {
 			}
 		}
 		if done == 0 && isAborted() {
-			return ErrBusy
+			return diskio.ErrBusy
 		}
 		return nil
 	}

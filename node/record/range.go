@@ -1,0 +1,4 @@
+package record
+
+// Range is the range of offsets [From, To).
+type Range struct{ From, To int64 }

@@ -1,0 +1,97 @@
+package checkpoint
+
+import (
+	"encoding/binary"
+
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
+)
+
+// Point says that everything below an offset is synced in the segments, with its indexes,
+// epochs and producer snapshot. The file recovery-point of each partition is a sequence of slots;
+// the last intact one is valid:
+//
+//	int64 offset | int64 log start | int64 high watermark | int64 last stable offset |
+//	int32 next epoch | uint32 aborted transactions | uint32 position in the segment | uint32 CRC-32C
+//
+// An intact slot is never overwritten, so a torn write leaves the one before it. Without an intact
+// slot recovery reads the whole log. Files of earlier versions lack the fields about transactions.
+type Point struct {
+	Offset        int64
+	Start         int64
+	Position      int64 // of the batch at offset, in the segment that holds it
+	HighWatermark int64 // at most the offset that was synced here
+	LastStable    int64 // last stable offset for this high watermark
+	Aborted       int64 // checksum of the aborted transactions whose markers are in [start, offset)
+	NextEpoch     int32 // leader epoch of the record before offset, plus 1; 0: unknown
+}
+
+// Contradicts reports whether leader epochs cannot be those of the records below the point, for
+// instance because their file is an older copy.
+func (p Point) Contradicts(e *epochs.Cache) bool {
+	return p.NextEpoch > 0 && p.Offset > p.Start && e.EpochAt(p.Offset-1)+1 != p.NextEpoch
+}
+
+// PointFile is the name of the file with the recovery points of a partition.
+const PointFile = "recovery-point"
+
+// SlotSize is the size of an encoded Point in bytes.
+const SlotSize = 48
+
+var be = binary.BigEndian
+
+const (
+	earlierSlotSize = 32 // without the fields about transactions
+	slotCRCSize     = 4  // the CRC covers the bytes before it
+)
+
+// Encode returns the slot of the point.
+func (p Point) Encode() []byte {
+	b := be.AppendUint64(nil, uint64(p.Offset))
+	b = be.AppendUint64(b, uint64(p.Start))
+	b = be.AppendUint64(b, uint64(p.HighWatermark))
+	b = be.AppendUint64(b, uint64(p.LastStable))
+	b = be.AppendUint32(b, uint32(p.NextEpoch))
+	b = be.AppendUint32(b, uint32(p.Aborted))
+	b = be.AppendUint32(b, uint32(p.Position))
+	return be.AppendUint32(b, diskio.Checksum(b))
+}
+
+// Parse returns the last intact slot, and whether any slot is damaged.
+func Parse(b []byte) (p Point, found, damaged bool) {
+	if p, found, damaged = parseSlots(b, SlotSize); found {
+		return p, found, damaged
+	}
+	return parseSlots(b, earlierSlotSize)
+}
+
+// parseSlots reads the slots of a file in which each has this size.
+func parseSlots(b []byte, size int) (p Point, found, damaged bool) {
+	for ; len(b) > 0; b = b[min(size, len(b)):] {
+		if slot, ok := parseSlot(b[:min(size, len(b))], size); ok {
+			p, found = slot, true
+		} else {
+			damaged = true
+		}
+	}
+	return p, found, damaged
+}
+
+// SyncedOffsets returns the log start, and the offset below which all records were synced, according
+// to the content of a PointFile. Both are 0 if it has no intact slot.
+func SyncedOffsets(file []byte) (start, synced int64) {
+	p, _, _ := Parse(file)
+	return p.Start, max(p.Offset, p.HighWatermark)
+}
+
+func parseSlot(b []byte, size int) (Point, bool) {
+	end := size - slotCRCSize
+	if len(b) < size || diskio.Checksum(b[:end]) != be.Uint32(b[end:]) {
+		return Point{}, false
+	}
+	p := Point{Offset: int64(be.Uint64(b)), Start: int64(be.Uint64(b[8:])), HighWatermark: int64(be.Uint64(b[16:])), Position: int64(be.Uint32(b[end-4:]))}
+	if size == SlotSize {
+		p.LastStable, p.NextEpoch, p.Aborted = int64(be.Uint64(b[24:])), int32(be.Uint32(b[32:])), int64(be.Uint32(b[36:]))
+	}
+	return p, p.Offset >= 0 && p.Start >= 0 && p.HighWatermark >= 0
+}
