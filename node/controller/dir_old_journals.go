@@ -15,6 +15,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/loss"
 )
 
 // oldJournals are the journals that an earlier process left in a log directory. They are read at
@@ -225,8 +226,8 @@ func (j *oldJournals) replayLog(t *env.Task, l *journalLog) error {
 		}
 		if storage.IsDamage(err) { // only this partition is affected
 			t.Out().Logf(env.Error, "%s: the journal is not replayed, files are missing or damaged: %v", dir, err)
-			report.StorageLost = true
-			err = storage.MarkStorageLoss(t, dir)
+			report.Loss = loss.JournalNotReplayed
+			err = loss.WriteFlag(t, dir, report.Loss)
 		}
 		if err != nil {
 			return fmt.Errorf("replay journal into %s: %w", dir, err)
@@ -307,7 +308,7 @@ func markPartitionsDamaged(t *env.Task, startup *logdir.Startup, d *logdir.Dir) 
 		if startup.PartitionDirs[name] != d {
 			continue
 		}
-		err := storage.MarkStorageLoss(t, path.Join(d.Path, name))
+		err := loss.WriteFlag(t, path.Join(d.Path, name), loss.JournalDamaged)
 		if err != nil && !errors.Is(err, env.ErrNotExist) { // the manifest shows the loss of a whole directory
 			return err
 		}

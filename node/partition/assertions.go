@@ -10,9 +10,9 @@ import (
 // the records.
 func (p *Partition) assertCommittable(offset int64) {
 	s := &p.state
-	if s.Leader != p.nodeID || p.lostStorage || len(s.ISR) < s.MinISR || offset > p.log.AckLimit() {
+	if s.Leader != p.nodeID || p.loss.IsPending() || len(s.ISR) < s.MinISR || offset > p.log.AckLimit() {
 		assert.Failf("%s: offset %d is committed with leader %d, ISR %v, minimum %d, durable end %d, lost storage %t",
-			p.owner.Name(), offset, s.Leader, s.ISR, s.MinISR, p.log.AckLimit(), p.lostStorage)
+			p.owner.Name(), offset, s.Leader, s.ISR, s.MinISR, p.log.AckLimit(), p.loss.IsPending())
 	}
 	for _, id := range s.ISR {
 		if id != p.nodeID {

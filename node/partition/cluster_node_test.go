@@ -54,7 +54,7 @@ func (n *node) start(epoch int64) {
 		if err != nil {
 			return err
 		}
-		if report.StorageLost {
+		if report.HasLoss() {
 			n.c.fail("node %d has lost synced records", n.id)
 		}
 		n.p.Attach(n.c.now, l)

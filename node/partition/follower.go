@@ -81,7 +81,7 @@ func (p *Partition) NextFetch() (Fetch, bool) {
 func (p *Partition) canFetch() bool {
 	s, l := &p.state, p.log
 	switch {
-	case l == nil || p.failure != nil || p.lostStorage || s.Leader < 0 || s.Leader == p.nodeID || !slices.Contains(s.Replicas, p.nodeID):
+	case l == nil || p.failure != nil || p.loss.IsPending() || s.Leader < 0 || s.Leader == p.nodeID || !slices.Contains(s.Replicas, p.nodeID):
 		return false
 	case p.following.truncating || l.CheckAppendable() != nil:
 		return false

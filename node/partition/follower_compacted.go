@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/loss"
 )
 
 // Replicas compact their logs independently. So a leader may have removed a tombstone or a marker
@@ -35,7 +36,7 @@ func (p *Partition) missesPurged(r *Response) bool {
 // copyAgain empties the log. It begins at offset 0, like that of a new replica.
 func (p *Partition) copyAgain(now env.Time, reason string, out *env.Outbox) error {
 	if slices.Contains(p.state.ISR, p.nodeID) || slices.Contains(p.state.ELR, p.nodeID) {
-		p.MarkStorageLost()
+		p.loss.Declare(loss.MissedCompaction)
 		return ErrMustLeaveISR
 	}
 	out.Logf(env.Warn, "%s: %s. This replica removes its records up to offset %d, and copies the whole log of leader %d",

@@ -34,7 +34,7 @@ func TestAFollowerThatMayBeElectedDoesNotEmptyItsLog(t *testing.T) {
 	s.ELR = []int32{1}
 	f.p.Apply(f.now, s, f.out)
 	end, err := f.respond(partition.Response{PurgeID: 7, Records: batch(t, 2, 1)})
-	if end != 2 || err != partition.ErrMustLeaveISR || !f.p.HasLostStorage() {
+	if end != 2 || err != partition.ErrMustLeaveISR || !f.p.Loss().IsPending() {
 		t.Fatalf("the log ends at %d: %v", end, err)
 	}
 }

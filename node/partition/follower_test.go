@@ -11,6 +11,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/loss"
 )
 
 // follower is replica 1, which follows replica 2.
@@ -288,7 +289,7 @@ func TestDeletionIsRepeatedAfterAFullDisk(t *testing.T) {
 func TestLostReplicasWaitUntilTheyLeaveISRAndELR(t *testing.T) {
 	f := &follower{world: newWorld(1), t: t}
 	f.p.SetOwner(f, maxLag)
-	f.p.MarkStorageLost()
+	f.p.Loss().Declare(loss.BelowManifest)
 	config := storage.DefaultConfig()
 	s := partition.State{Leader: 1, LeaderEpoch: 4, PartitionEpoch: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, MinISR: 1}
 	f.p.Apply(f.now, s, f.out)
@@ -298,13 +299,13 @@ func TestLostReplicasWaitUntilTheyLeaveISRAndELR(t *testing.T) {
 		f.p.Apply(f.now, s, f.out)
 		_, fetches := f.p.NextFetch()
 		_, err := f.p.Append(f.now, newBatch(t, -1), 1, f.out)
-		if !f.p.HasLostStorage() || f.p.Leads() || fetches || !errors.Is(err, kerr.NotLeaderForPartition) {
+		if !f.p.Loss().IsPending() || f.p.Leads() || fetches || !errors.Is(err, kerr.NotLeaderForPartition) {
 			t.Fatalf("%+v: a replica that lost its storage serves", s)
 		}
 	}
 	s.ELR = nil
 	f.p.Apply(f.now, s, f.out)
-	if f.nextFetch(); f.p.HasLostStorage() || f.fetchReady == 0 {
+	if f.nextFetch(); f.p.Loss().IsPending() || f.fetchReady == 0 {
 		t.Fatal("the replica does not follow again")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/loss"
 )
 
 // Partition is one replica of a partition.
@@ -23,7 +24,7 @@ type Partition struct {
 	highWatermark        int64
 	notifiedStart        int64           // log start offset that watchers were last notified of
 	failure              error           // why the log has stopped, or the replica was closed; nil: neither
-	lostStorage          bool            // the log has lost records that were durable: the replica may neither lead nor follow
+	loss                 loss.State      // while it is pending the replica may neither lead nor follow
 	committedTruncations int             // truncations below the high watermark
 	refusedEpoch         int32           // leader epoch in which the replica refused to truncate its log; -1: none
 	copiedPurgeID        uint64          // Response.PurgeID of all records in the log; 0: there is no such id
@@ -48,20 +49,17 @@ func New(me int32) *Partition {
 // SetOwner sets the owner, and how long a follower may lag before it leaves the ISR.
 func (p *Partition) SetOwner(o Owner, maxLag time.Duration) { p.owner, p.maxLag = o, maxLag }
 
-// MarkStorageLost says, before Attach, that the log lacks records that were durable
-// (storage.Report.StorageLost). The replica neither leads nor follows until the metadata has removed it
-// from ISR and ELR; then it follows. The owner has to request that from the controller.
-func (p *Partition) MarkStorageLost() { p.lostStorage = true }
-
-// HasLostStorage reports whether the replica is still in ISR or ELR after it lost records.
-func (p *Partition) HasLostStorage() bool { return p.lostStorage }
+// Loss returns the state of the replica's storage loss. A replica with a pending loss neither leads nor
+// follows until the metadata has removed it from ISR and ELR; then it follows. The owner has to request
+// that from the controller. A loss that opening the log has found is recorded before Attach.
+func (p *Partition) Loss() *loss.State { return &p.loss }
 
 // Attach gives the replica its opened log. The records in it are durable. If this is the only
 // replica they are committed; otherwise the high watermark is that of the last checkpoint.
 func (p *Partition) Attach(now env.Time, l *storage.Log) {
 	known := p.highWatermark // while the log was closed
 	// An older copy of the files may have records that were truncated since.
-	if known > l.End() || l.LostStorage() {
+	if known > l.End() || p.loss.IsFlagged() {
 		known = 0
 		p.following.reset(&p.state, &p.state)
 	}
@@ -71,7 +69,7 @@ func (p *Partition) Attach(now env.Time, l *storage.Log) {
 	if !mutant.On("A18") { // KAFKA-769, KAFKA-1647: the checkpoint is lost on a hard restart
 		p.highWatermark = max(p.highWatermark, min(max(l.HighWatermark(), known), l.End()))
 	}
-	p.clearStorageLoss()
+	p.releaseLoss()
 	p.startLeaderEpoch()
 	p.updateHighWatermark(now)
 	p.notifyFetchReady()
@@ -109,14 +107,14 @@ func (p *Partition) LastStable() int64 {
 // Leads reports whether this replica leads. A replica whose log has to be repaired first does not,
 // because its epochs and producers are not known.
 func (p *Partition) Leads() bool {
-	return p.state.Leader == p.nodeID && !p.lostStorage && (p.log == nil || !p.log.StateIncomplete())
+	return p.state.Leader == p.nodeID && !p.loss.IsPending() && (p.log == nil || !p.log.StateIncomplete())
 }
 
 // Follows reports whether this replica follows another one, so that consumers may read the
 // committed records from it (KIP-392).
 func (p *Partition) Follows() bool {
 	return p.state.Leader >= 0 && p.state.Leader != p.nodeID && slices.Contains(p.state.Replicas, p.nodeID) &&
-		!p.lostStorage && p.failure == nil && p.log != nil && !p.following.truncating
+		!p.loss.IsPending() && p.failure == nil && p.log != nil && !p.following.truncating
 }
 
 // LogRepaired is called when damaged records were restored. The replica may lead now.
@@ -141,7 +139,7 @@ func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch ||
 		(mutant.On("G7") && s.PartitionEpoch != old.PartitionEpoch) // KAFKA-13790: it counts as a new leader epoch
 	p.state = s
-	p.clearStorageLoss()
+	p.releaseLoss()
 	if moved {
 		p.FailWaiters(kerr.NotLeaderForPartition)
 		p.following.reset(&old, &s)
@@ -158,11 +156,11 @@ func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	p.followerWatchers.notify() // a follower that left the ISR has to fetch to join again
 }
 
-// clearStorageLoss lets a replica that lost records follow, once it is in neither ISR nor ELR.
-func (p *Partition) clearStorageLoss() {
+// releaseLoss lets a replica that lost records follow, once it is in neither ISR nor ELR.
+func (p *Partition) releaseLoss() {
 	s := &p.state
-	if p.lostStorage && s.LeaderEpoch >= 0 && s.Leader != p.nodeID && !slices.Contains(s.ISR, p.nodeID) && !slices.Contains(s.ELR, p.nodeID) {
-		p.lostStorage = false
+	if s.LeaderEpoch >= 0 && s.Leader != p.nodeID && !slices.Contains(s.ISR, p.nodeID) && !slices.Contains(s.ELR, p.nodeID) {
+		p.loss.Release()
 	}
 }
 

@@ -151,7 +151,7 @@ func (q *Quorum) openLog(t *env.Task) error {
 	if err != nil {
 		return fmt.Errorf("metadata log: %w", err)
 	}
-	if report.StorageLost {
+	if report.HasLoss() {
 		return fmt.Errorf("%w: records that had been synced are missing", ErrLost)
 	}
 	if damaged := l.DamagedRanges(); len(damaged) > 0 {

@@ -12,6 +12,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/loss"
 )
 
 // If files of one partition are missing or damaged, its log directory stays online. A new replica
@@ -45,7 +46,7 @@ func (r *Replica) handleLogFailure(reason error) {
 		s.Out.Logf(env.Error, "%s is offline: %v. Its files were recovered %d times. "+
 			"If the partition has a leader, stop the node, move the directory out of the log directory, and start the node to copy the records. "+
 			"If it has none, keep the directory: it may be the last copy", r.Path(), reason, maxRecoveries)
-		r.partition.MarkStorageLost()
+		r.partition.Loss().Declare(loss.RepeatedFailures)
 		r.reportLoss()
 		log, held := r.log, r.newManifestEntry()
 		s.Start(func(t *env.Task) error { return r.abandonLog(t, log, held) }, func(error) {})
@@ -81,7 +82,7 @@ func (r *Replica) recoverLog(reason error) {
 		s.Out.Logf(env.Error, "%s: files are missing or damaged: %v. %s", r.Path(), reason, next)
 		isMissing := errors.Is(reason, env.ErrNotExist)
 		if r.log == nil && !isMissing && len(r.partition.State().Replicas) > 1 { // opening it again would fail again
-			r.partition.MarkStorageLost()
+			r.partition.Loss().Declare(loss.CannotOpen)
 			r.reportLoss()
 			r.setAsideOnceRedundant()
 			return

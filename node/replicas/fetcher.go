@@ -188,7 +188,7 @@ func (f *fetcher) updateSession() bool {
 
 // nextFetch returns what a replica fetches next.
 func (f *fetcher) nextFetch(r *Replica) partitionFetch {
-	w := partitionFetch{replica: r, paused: f.s.Now.Mono < r.pauseUntil || r.lostStorage() || r.isOpening()}
+	w := partitionFetch{replica: r, paused: f.s.Now.Mono < r.pauseUntil || r.partition.Loss().IsFlagged() || r.isOpening()}
 	if !w.paused && !r.isCaughtUp && r.isThrottledFollower() && f.s.followerThrottle.isExceeded(f.s) {
 		w.paused = true
 		f.retryThrottled()

@@ -109,8 +109,8 @@ func (r *Replica) isUnused() bool {
 	if r.hasNoEligibleReplica() {
 		return false // the election needs its end: see LogEnds
 	}
-	return r.activeReads == 0 && len(r.loadWaiters) == 0 && r.repair == nil && !r.mustRefetch && !r.verifying && !r.clearingLossMark &&
-		!r.partition.HasLostStorage() && !r.partition.IsVerifying() && r.partition.HighWatermark() == r.log.End() && !meta.HasCoordinators(r.topic.name)
+	return r.activeReads == 0 && len(r.loadWaiters) == 0 && r.repair == nil && !r.mustRefetch && !r.verifying &&
+		!r.partition.Loss().IsPending() && !r.partition.IsVerifying() && r.partition.HighWatermark() == r.log.End() && !meta.HasCoordinators(r.topic.name)
 }
 
 // saveAndClose writes a checkpoint, and then closes the log.
@@ -142,7 +142,7 @@ func (r *Replica) idleLog() (storage.IdleLog, bool) {
 	if r.topic.log.Compact {
 		rest.Backlog = r.log.Backlog(r.s.Now.Earliest())
 	}
-	return rest, ok
+	return rest, ok && !r.partition.Loss().IsFlagged()
 }
 
 // logClosed is called when the log is closed. The manifest gets its offsets, so that the next start

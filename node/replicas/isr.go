@@ -152,8 +152,8 @@ func (s *Set) tickPartitions() {
 // from ISR and ELR.
 func (r *Replica) reportLoss() {
 	s := r.s
-	r.clearLossMark()
-	if r.removalReason != nil || !r.partition.HasLostStorage() || s.stopping {
+	r.clearLossFlag()
+	if r.removalReason != nil || !r.partition.Loss().IsPending() || s.stopping {
 		return
 	}
 	s.SendToController(&wire.ReplicaLostRequest{TopicID: r.key.Topic, Partition: r.key.Index, Leader: wire.LostReplica}, func(kmsg.Response) {

@@ -6,6 +6,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/loss"
 )
 
 // logOptions returns the options with which the log is opened.
@@ -55,13 +56,15 @@ func (r *Replica) load(t *env.Task) error {
 		return err
 	}
 	delete(r.s.manifestTopics, r.name()) // partition.metadata has the id now
-	if closed := r.partition.Log(); closed != nil && l.End() < closed.End() {
-		report.StorageLost = true // files were removed or replaced while the log was closed
+	if report.HasLoss() {
+		r.partition.Loss().SetFlagged()
+	} else if closed := r.partition.Log(); closed != nil && l.End() < closed.End() {
+		report.Loss = loss.BelowClosedLog // files were removed or replaced while the log was closed
 	}
 	r.log = l
 	r.s.repairs.found += len(report.Damaged)
-	if report.StorageLost && len(r.partition.State().Replicas) > 1 { // a sole replica keeps what it has
-		r.partition.MarkStorageLost()
+	if report.HasLoss() && len(r.partition.State().Replicas) > 1 { // a sole replica keeps what it has
+		r.partition.Loss().Declare(report.Loss)
 	}
 	if len(report.Damaged) > 0 {
 		r.reportDamage()

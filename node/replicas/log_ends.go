@@ -18,7 +18,7 @@ func (s *Set) LogEnds(keys []meta.PartitionKey) (all []meta.LogEnd) {
 			all = append(all, end)
 		case r.isClosed() && r.hasNoEligibleReplica():
 			r.reopen()
-		case r.isClosed(), r.isReady() && !r.partition.HasLostStorage():
+		case r.isClosed(), r.isReady() && !r.partition.Loss().IsPending():
 			r.lastUsed = s.Now.Mono
 			l := r.partition.Log()
 			end.Offset = l.End()

@@ -23,7 +23,7 @@ const manifestPeriod = time.Second
 // are any.
 func (r *Replica) newManifestEntry() storage.ExpectedLog {
 	l := r.partition.Log()
-	if l == nil || r.partition.HasLostStorage() {
+	if l == nil || r.partition.Loss().IsPending() {
 		return r.manifestEntry
 	}
 	end := min(r.partition.HighWatermark(), l.Durable())

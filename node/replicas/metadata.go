@@ -181,7 +181,7 @@ func (s *Set) applyState(key meta.PartitionKey) {
 		r.applyDir(p)
 		r.countISRChange(len(before.ISR))
 		r.logStateChange(before.PartitionEpoch)
-		r.clearLossMark()
+		r.clearLossFlag()
 		r.updateFetcher()
 		r.s.owner.ReplicaChanged(r)
 	}

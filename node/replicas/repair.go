@@ -15,6 +15,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/loss"
 	"odradek/node/wire"
 )
 
@@ -258,14 +259,14 @@ func (m *rangeRepair) fail(err error) {
 	// and a producer's retry must not be taken for a duplicate. H15: the leader keeps them.
 	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= r.partition.HighWatermark() && !mutant.On("H15")
 	switch {
-	case r.partition.HasLostStorage():
+	case r.partition.Loss().IsPending():
 	case r.unfitRepairs >= rounds && m.source == state.Leader && errors.Is(err, storage.ErrRepairMismatch):
 		r.handleLogFailure(fmt.Errorf("records %d to %d cannot be repaired: %w", m.damaged.From, m.damaged.To-1, err)) // the leader has all committed records
 	case isLost && isDamagedEverywhere && !isUncommitted:
 		m.replaceLost(commonEnd)
 	case leads && (r.log.StateIncomplete() && r.failedRepairs >= rounds && hasSuccessor || r.unfitRepairs >= rounds && len(state.ISR) > 1 || isUncommitted):
 		s.Out.Logf(env.Error, "%s: no other replica has the damaged records. This replica leaves the ISR and copies the log of the next leader", r.Path())
-		r.partition.MarkStorageLost()
+		r.partition.Loss().Declare(loss.CannotRepair)
 		r.s.owner.ReplicaChanged(r)
 		r.reportLoss()
 	case isLost:

@@ -59,8 +59,6 @@ type Replica struct {
 	sourceGaps    map[int32]record.Range // what other replicas lack of the range under repair, by broker id
 	unfitSince    time.Duration          // time of the first unfit repair
 
-	clearingLossMark bool // a task removes the mark that records were lost
-
 	verifying bool // ScrubAt is running, or ended less than scrubPeriod ago
 
 	fetcher       *fetcher      // fetches from the leader; nil: there is no leader, or this replica leads

@@ -55,7 +55,7 @@ func (s *Set) Inspect(x *State, look func()) {
 func (r *Replica) inspect(t *meta.Topic, x *State) {
 	*x = State{}
 	x.Topic, x.TopicName, x.Dir, x.Index = r.key.Topic, r.topic.name, r.dir.Path, r.key.Index
-	x.Leads, x.State, x.LostStorage, x.Failed, x.CommittedTruncations = r.partition.Leads(), r.partition.State(), r.partition.HasLostStorage(), r.failure, r.partition.CommittedTruncations()
+	x.Leads, x.State, x.LostStorage, x.Failed, x.CommittedTruncations = r.partition.Leads(), r.partition.State(), r.partition.Loss().IsPending(), r.failure, r.partition.CommittedTruncations()
 	if x.ReplayedEpoch = -1; t != nil {
 		x.ReplayedEpoch = t.Partition(r.key.Index).PartitionEpoch
 	}

@@ -54,7 +54,7 @@ func (c *compactedLog) must(err error) {
 func (c *compactedLog) openTask(t *env.Task) (err error) {
 	var report storage.Report
 	c.log, report, err = storage.Open(t, storage.Options{Dir: dir, Config: &c.config, Owner: c, Tasks: c.tasks, Rand: c.rng, IndexCache: storage.NewIndexCache(50)})
-	if c.cleaning = false; report.StorageLost || len(report.Damaged) > 0 || report.Skipped.To > 0 {
+	if c.cleaning = false; report.HasLoss() || len(report.Damaged) > 0 || report.Skipped.To > 0 {
 		return errors.New(report.String())
 	}
 	return err

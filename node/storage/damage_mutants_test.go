@@ -35,7 +35,7 @@ func TestMutantB30TakesALossForACleanStart(t *testing.T) {
 	whole, _ := d.disk.Cached(dir + "/" + file)
 	d.overwrite(t, file, whole[:len(whole)-1])
 	enableMutant(t, "B30")
-	if report, err := d.openOnce(); err != nil || report.StorageLost || d.log.End() == d.model.end() {
+	if report, err := d.openOnce(); err != nil || report.HasLoss() || d.log.End() == d.model.end() {
 		t.Fatalf("%+v %v", report, err)
 	}
 }

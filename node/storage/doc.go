@@ -14,7 +14,7 @@
 //	  recovery-point                   offset below which everything is synced    recoveryPoint
 //	  damaged-ranges                   records to fetch from other replicas       damageFile
 //	  cleaner-checkpoint               how far the log is compacted               cleanerFile
-//	  storage-lost                     empty; synced records are missing          lossFile
+//	  storage-lost                     empty; synced records are missing          loss.FlagFile
 //	<log dir>/odradek-journal-<shard>  recent small batches of all partitions     Journal
 //	<log dir>/odradek-manifest         which partitions have records, and their   ManifestWriter
 //	                                   ends, to notice files that disappeared

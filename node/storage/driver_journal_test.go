@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/loss"
 )
 
 // journalConfig is the configuration of the driver's journal; with 0 bytes there is none.
@@ -54,7 +55,9 @@ func (d *driver) openAll(t *env.Task) (report storage.Report, err error) {
 	} else if err == nil && d.journal != nil {
 		d.journal.Create(t.Now(), t.Out())
 	}
-	report.StorageLost = report.StorageLost || lost
+	if lost {
+		report.Loss = loss.BelowJournal
+	}
 	return report, err
 }
 
@@ -78,7 +81,7 @@ func (d *driver) replay(t *env.Task) (lost bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		lost = lost || report.StorageLost
+		lost = lost || report.HasLoss()
 	}
 	if err != nil {
 		return false, err

@@ -385,7 +385,7 @@ func (d *driver) checkOpened(report storage.Report) error {
 	if err := d.checkIdleEntry(); err != nil {
 		return err
 	}
-	if report.StorageLost {
+	if report.HasLoss() {
 		return errors.New("it says that storage was lost")
 	}
 	if id := report.TopicID; l.End() > 0 && !d.full && id != d.options.TopicID {

@@ -14,6 +14,7 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/loss"
 )
 
 // LogSummary says how far the files of a log reach. It predicts what the next start will find.
@@ -23,7 +24,7 @@ type LogSummary struct {
 	Start, End    int64
 	LastEpoch     int32 // leader epoch of the record before End, or epochs.None
 	MaxProducerID int64 // -1: no producer is known
-	HasLostSynced bool  // records that had been synced are missing, see Log.LostStorage
+	HasLostSynced bool  // records that had been synced are missing, see Report.Loss
 }
 
 // InspectLogs summarizes the logs in a log directory of a stopped node, by name. id is that of the directory.
@@ -108,7 +109,7 @@ func inspectLog(t *env.Task, dir string, expected ExpectedLog, journaled []*Jour
 		}
 	}
 	err := errors.Join(x.readRecords(batches), x.readProducers(), x.l.closeFiles(t))
-	s.HasLostSynced = x.files[lossFile] || s.End < max(syncedEnd, x.l.recoveryPoint.Offset)
+	s.HasLostSynced = x.files[loss.FlagFile] || s.End < max(syncedEnd, x.l.recoveryPoint.Offset)
 	return *s, err
 }
 

@@ -37,7 +37,7 @@ func (d *driver) inspectAndOpen(t *env.Task) (storage.Report, error) {
 	}
 	l := d.log
 	hasOtherEpoch := l.End() > l.Start() && s.LastEpoch != l.Epochs().EpochAt(l.End()-1)
-	if s.End != l.End() || hasOtherEpoch || (s.HasLostSynced && !report.StorageLost) {
+	if s.End != l.End() || hasOtherEpoch || (s.HasLostSynced && !report.HasLoss()) {
 		return report, fmt.Errorf("inspected %+v, opened [%d, %d] in epoch %d: %v",
 			s, l.Start(), l.End(), l.Epochs().Latest(), report)
 	}

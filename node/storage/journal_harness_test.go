@@ -90,7 +90,7 @@ func (s *journalHarness) replay(t *env.Task) error {
 			}
 			o := b.opts
 			o.Journal, o.Tasks = nil, s.tasks
-			if report, err := x.Replay(t, o); err != nil || report.StorageLost {
+			if report, err := x.Replay(t, o); err != nil || report.HasLoss() {
 				return fmt.Errorf("replay %s: %v, %w", x.Name, report, err)
 			}
 		}

@@ -121,7 +121,6 @@ type Log struct {
 	closed             bool                 // the files are closed, or are being closed
 	writingDamage      bool                 // damaged-ranges is being written
 	damageWritten      bool                 // damaged-ranges on disk has the current ranges
-	lostStorage        bool                 // synced records were lost, see ClearLossMark
 	stateCompleteBelow int64                // see StateIncomplete: epochs and producers are correct below
 	rebuildLogged      bool                 // the rebuild of an index was logged
 	scrub              scrubCursor

@@ -1,11 +1,13 @@
 package storage_test
 
 import (
+	"slices"
 	"testing"
 
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/loss"
 )
 
 // newLogOfTenBatches returns a driver whose log has ten batches in one segment.
@@ -35,7 +37,7 @@ func TestTheHighWatermarkSurvivesAHardRestart(t *testing.T) {
 	d.powerCut()
 	report, err := d.openOnce()
 	must(t, err)
-	if d.log.HighWatermark() != 3 || report.StorageLost {
+	if d.log.HighWatermark() != 3 || report.HasLoss() {
 		t.Fatal(d.log.HighWatermark(), report)
 	}
 	d.log.SetHighWatermark(5)
@@ -56,7 +58,7 @@ func TestRecordedHighWatermarkIsDurable(t *testing.T) {
 	d.powerCut()
 	report, err := d.openOnce()
 	must(t, err)
-	if report.StorageLost || d.log.HighWatermark() != end {
+	if report.HasLoss() || d.log.HighWatermark() != end {
 		t.Fatal(report, d.log.HighWatermark(), end)
 	}
 }
@@ -72,7 +74,7 @@ func TestALogThatEndsBelowItsHighWatermarkLostStorage(t *testing.T) {
 	d.overwrite(t, file, whole[:len(whole)-3])
 	report, err := d.openOnce()
 	must(t, err)
-	if !report.StorageLost || d.log.HighWatermark() > d.log.End() {
+	if !report.HasLoss() || d.log.HighWatermark() > d.log.End() {
 		t.Fatal(report, d.log.HighWatermark(), d.log.End())
 	}
 }
@@ -88,7 +90,7 @@ func TestATruncationTakesTheRecordedHighWatermarkBack(t *testing.T) {
 	d.powerCut()
 	report, err := d.openOnce()
 	must(t, err)
-	if report.StorageLost || d.log.End() > to || d.log.HighWatermark() != d.log.End() {
+	if report.HasLoss() || d.log.End() > to || d.log.HighWatermark() != d.log.End() {
 		t.Fatal(report, d.log.HighWatermark(), d.log.End())
 	}
 }
@@ -142,7 +144,7 @@ func TestALogMayBeginInsideItsFirstBatch(t *testing.T) {
 		d.powerCut()
 		report, err := d.openOnce()
 		must(t, err)
-		if report.StorageLost {
+		if report.HasLoss() {
 			t.Fatal(report)
 		}
 	}
@@ -156,7 +158,7 @@ func TestOfALogThatBeginsInsideABatchMoreMayBeDeleted(t *testing.T) {
 	d.runUntilIdle()
 	must(t, failure)
 	d.powerCut()
-	if report, err := d.openOnce(); err != nil || report.StorageLost || d.log.Start() != 8 || d.log.End() != 9 {
+	if report, err := d.openOnce(); err != nil || report.HasLoss() || d.log.Start() != 8 || d.log.End() != 9 {
 		t.Fatal(report, err, d.log.Start(), d.log.End())
 	}
 }
@@ -199,16 +201,16 @@ func TestALossIsReportedAtEveryStartUntilItIsForgiven(t *testing.T) {
 	for range 3 {
 		report, err := d.openOnce()
 		must(t, err)
-		if !report.StorageLost || !d.log.LostStorage() {
+		if !report.HasLoss() || !slices.Contains(d.files(), loss.FlagFile) {
 			t.Fatal(report)
 		}
 		d.powerCut()
 	}
 	_, err := d.openOnce()
 	must(t, err)
-	must(t, d.run(d.log.ClearLossMark, nil))
+	must(t, d.run(d.log.ClearLossFlag, nil))
 	d.powerCut()
-	if report, err := d.openOnce(); err != nil || report.StorageLost || d.log.LostStorage() {
+	if report, err := d.openOnce(); err != nil || report.HasLoss() || slices.Contains(d.files(), loss.FlagFile) {
 		t.Fatal(report, err)
 	}
 }

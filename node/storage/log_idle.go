@@ -42,7 +42,7 @@ func (l *Log) Idle() (IdleLog, bool) {
 	busy := l.writers > 0 || l.retaining || l.isBusy()
 	checkpointed := !l.dirExists || l.end == l.recoveryPoint.Offset && l.end == l.synced && l.written == l.end && l.start >= l.nextPoint.Start
 	epochsFit := len(r.Epochs.Entries()) <= math.MaxUint16 // into a manifest entry
-	return r, epochsFit && checkpointed && !busy && !l.hasDamage && !l.rebuildingState && !l.lostStorage && (l.stopErr == nil || l.closed) && !l.producers.hasTruncated() && len(l.producers.open) == 0
+	return r, epochsFit && checkpointed && !busy && !l.hasDamage && !l.rebuildingState && (l.stopErr == nil || l.closed) && !l.producers.hasTruncated() && len(l.producers.open) == 0
 }
 
 // NewIdleLog returns a log without open files. It reports its offsets, epochs and size, and

@@ -60,7 +60,7 @@ func TestATruncatedSuffixStaysRemovedAfterAPowerCut(t *testing.T) {
 		d.powerCut()
 		report, err := d.openOnce()
 		must(t, err)
-		if d.log.End() != 12 || report.StorageLost {
+		if d.log.End() != 12 || report.HasLoss() {
 			t.Fatalf("seed %d: the end is %d, %+v", seed, d.log.End(), report)
 		}
 		all, err := d.readAllBatches()

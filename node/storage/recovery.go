@@ -13,12 +13,13 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/loss"
 )
 
 // Report says what Open found and did.
 type Report struct {
 	TruncatedBytes int64          // bytes of a torn write that were removed at the end
-	StorageLost    bool           // records that had been synced are missing
+	Loss           loss.Reason    // why records that had been synced are missing; the log has the loss flag then
 	Rebuilt        []string       // names of damaged files that were rebuilt
 	RecoveredBytes int64          // bytes past the recovery point that were read
 	ReplayedBytes  int64          // bytes that were in a journal and not in the segments
@@ -27,11 +28,14 @@ type Report struct {
 	TopicID        env.UUID       // topic that the directory was created for; zero: unknown
 }
 
+// HasLoss reports whether records that had been synced are missing.
+func (r Report) HasLoss() bool { return r.Loss != loss.None }
+
 // String returns one line for the operator, or "" if there is nothing to report.
 func (r Report) String() string {
 	var parts []string
-	if r.StorageLost {
-		parts = append(parts, "STORAGE LOSS: records that had been synced are missing; other replicas may still have them")
+	if r.HasLoss() {
+		parts = append(parts, fmt.Sprintf("STORAGE LOSS: the log lacks records that had been synced (%v); other replicas may still have them", r.Loss))
 	}
 	if r.TruncatedBytes > 0 {
 		parts = append(parts, fmt.Sprintf("removed %d bytes of an incomplete write at the end", r.TruncatedBytes))
@@ -56,7 +60,7 @@ func (r Report) String() string {
 // the rest is normal after a crash.
 func (r Report) Log(out *env.Outbox, dir string) {
 	text, level := r.String(), env.Info
-	if r.StorageLost || len(r.Damaged) > 0 || r.Skipped.To > 0 {
+	if r.HasLoss() || len(r.Damaged) > 0 || r.Skipped.To > 0 {
 		level = env.Warn
 	}
 	if text != "" {
@@ -117,7 +121,7 @@ func (r *recovery) run(entries []env.Entry) error {
 		return err
 	}
 	r.listFiles(entries)
-	r.readLossMark()
+	r.readLossFlag()
 	if err := r.readCleanerPoint(); err != nil {
 		return err
 	}

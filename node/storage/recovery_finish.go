@@ -12,6 +12,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/loss"
 )
 
 // finish makes the log ready for appends, with all records durable. It writes a recovery point, so
@@ -22,7 +23,7 @@ func (r *recovery) finish() error {
 		return err
 	}
 	if l.highWatermark > l.end { // it was synced when it was saved
-		r.reportLoss()
+		r.reportLoss(loss.BelowHighWatermark)
 		l.highWatermark = l.end
 	}
 	l.nextPoint, l.written, l.durable, l.synced = l.recoveryPoint, l.end, l.end, l.end
@@ -48,7 +49,7 @@ func (r *recovery) finish() error {
 	found := slices.DeleteFunc(l.DamagedRanges(), func(d record.Range) bool { return slices.Contains(known, d) })
 	r.report.Damaged = append(r.report.Damaged, found...)
 	r.checkExpected()
-	if err := r.saveLossMark(); err != nil {
+	if err := r.saveLossFlag(); err != nil {
 		return err
 	}
 	r.lowerPointAfterLoss()
@@ -150,7 +151,7 @@ const smallRecoveryBytes = 16 << 10
 // were past its recovery point.
 func (r *recovery) isSmall() bool {
 	n := &r.report
-	whole := r.hasPoint && !n.StorageLost && n.TruncatedBytes == 0 && len(n.Rebuilt) == 0 && len(n.Damaged) == 0
+	whole := r.hasPoint && !n.HasLoss() && n.TruncatedBytes == 0 && len(n.Rebuilt) == 0 && len(n.Damaged) == 0
 	limit := cmp.Or(r.t.Out().Knobs.SmallRecoveryBytes, smallRecoveryBytes)
 	return whole && n.RecoveredBytes > 0 && n.RecoveredBytes <= limit
 }

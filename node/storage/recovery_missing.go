@@ -12,6 +12,7 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/loss"
 )
 
 // Segments below the recovery point may have been deleted or emptied by another program:
@@ -79,7 +80,7 @@ func (l *Log) recreateMissingDir(t *env.Task) error {
 	if err := l.ensureDir(t); err != nil {
 		return err
 	}
-	return MarkStorageLoss(t, l.opts.Dir)
+	return loss.WriteFlag(t, l.opts.Dir, loss.FilesMissing)
 }
 
 // checkExpected compares the recovered log with its entry in the manifest. An older copy of the
@@ -94,14 +95,14 @@ func (r *recovery) checkExpected() {
 	synced := min(l.end, l.recoveryPoint.Offset)
 	switch {
 	case h.CommitUnknown && len(l.segments) == 0 && !r.hasPoint:
-		r.reportLoss()
+		r.reportLoss(loss.FilesMissing)
 	case r.hasOtherEpoch(h.End, h.NextEpoch), r.hasOtherEpoch(synced, r.savedEpochs.EpochAt(synced-1)+1):
-		r.reportLoss()
+		r.reportLoss(loss.OtherEpoch)
 		l.highWatermark = 0 // the recovery point may be newer than the segments
 	case l.end >= h.End:
 		l.highWatermark = max(l.highWatermark, h.End)
 	case !mutant.On("H3"):
-		r.reportLoss()
+		r.reportLoss(loss.BelowManifest)
 	}
 }
 

@@ -25,7 +25,7 @@ func TestALogWithoutSegmentsIsEmptyAtItsRecordedStart(t *testing.T) {
 	p.remove(t, p.segmentFiles()...)
 	report, err := p.openOnce()
 	must(t, err)
-	if !report.StorageLost || p.log.Start() != 0 || p.log.End() != 0 {
+	if !report.HasLoss() || p.log.Start() != 0 || p.log.End() != 0 {
 		t.Fatalf("the log is [%d, %d], report %+v", p.log.Start(), p.log.End(), report)
 	}
 }
@@ -46,7 +46,7 @@ func TestAMissingDirectoryIsStorageLoss(t *testing.T) {
 		p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
 		report, err := p.openOnce()
 		must(t, err)
-		if !report.StorageLost || p.log.End() != 0 {
+		if !report.HasLoss() || p.log.End() != 0 {
 			t.Fatalf("the log ends at %d, report %+v", p.log.End(), report)
 		}
 		p.runUntilIdle()
@@ -66,7 +66,7 @@ func TestAMissingFirstSegmentOfANewLogIsStorageLoss(t *testing.T) {
 		}
 	}
 	d.options.Expected = storage.ExpectedLog{TopicID: d.options.TopicID, CommitUnknown: true}
-	if report, err := d.openOnce(); err != nil || !report.StorageLost {
+	if report, err := d.openOnce(); err != nil || !report.HasLoss() {
 		t.Fatalf("%+v %v", report, err)
 	}
 }
@@ -76,12 +76,12 @@ func TestAnOlderCopyOfALogIsStorageLoss(t *testing.T) {
 	p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
 	report, err := p.openOnce()
 	must(t, err)
-	if report.StorageLost {
+	if report.HasLoss() {
 		t.Fatalf("nothing is lost: %+v", report)
 	}
 	must(t, p.run(p.log.Close, nil))
 	p.options.Expected.End++
-	if report, err = p.openOnce(); err != nil || !report.StorageLost {
+	if report, err = p.openOnce(); err != nil || !report.HasLoss() {
 		t.Fatalf("%+v %v", report, err)
 	}
 }
@@ -92,7 +92,7 @@ func TestAnOlderCopyOfALogDoesNotTakeItsRecordsForCommitted(t *testing.T) {
 	p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end() + 1}
 	report, err := p.openOnce()
 	must(t, err)
-	if !report.StorageLost || p.log.HighWatermark() > 0 {
+	if !report.HasLoss() || p.log.HighWatermark() > 0 {
 		t.Fatalf("all below %d is committed, report %+v", p.log.HighWatermark(), report)
 	}
 }
@@ -120,7 +120,7 @@ func TestAnEmptiedFileIsADamagedRangeAndNoReasonToStop(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%d zeros: %v", zeros+1, err)
 			}
-			if report.StorageLost {
+			if report.HasLoss() {
 				continue // it was cut, and follows another replica
 			}
 			must(t, p.scrub())
@@ -195,15 +195,15 @@ func TestANewLogStartsAtZero(t *testing.T) {
 func TestALostLogRecoversAlthoughItsDirectoryVanishesAgain(t *testing.T) {
 	p := newSegmentedLog(t, false)
 	p.remove(t, p.segmentFiles()...)
-	if report, err := p.openOnce(); err != nil || !report.StorageLost {
+	if report, err := p.openOnce(); err != nil || !report.HasLoss() {
 		t.Fatalf("%+v %v", report, err)
 	}
 	must(t, p.disk.Do(&env.Disk{Kind: env.Remove, Path: dir}).Err)
-	must(t, p.run(p.log.ClearLossMark, nil))
+	must(t, p.run(p.log.ClearLossFlag, nil))
 	p.model = newModel()
 	p.fill(t, 3)
 	p.powerCut()
-	if report, err := p.openOnce(); err != nil || report.StorageLost || p.log.End() != p.model.end() {
+	if report, err := p.openOnce(); err != nil || report.HasLoss() || p.log.End() != p.model.end() {
 		t.Fatalf("it ends at %d: %+v %v", p.log.End(), report, err)
 	}
 }
@@ -241,7 +241,7 @@ func TestAMissingDirectoryIsStorageLossAlsoAfterAllRecordsWereDeleted(t *testing
 	d := newPlainDriver(t, 1)
 	d.crash()
 	d.options.Expected = storage.ExpectedLog{TopicID: d.options.TopicID, Start: 279, End: 279}
-	if report, err := d.openOnce(); err != nil || !report.StorageLost {
+	if report, err := d.openOnce(); err != nil || !report.HasLoss() {
 		t.Fatalf("the log ends at %d: %+v, %v", d.log.End(), report, err)
 	}
 }

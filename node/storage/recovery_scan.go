@@ -9,6 +9,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/loss"
 )
 
 // scan reads the records past the recovery point:
@@ -55,7 +56,7 @@ func (r *recovery) scan(scanEpochs bool) error {
 		}
 	}
 	if r.hasPoint && l.end < l.recoveryPoint.Offset {
-		r.reportLoss()
+		r.reportLoss(loss.BelowRecoveryPoint)
 	}
 	return nil
 }
@@ -72,7 +73,7 @@ func (r *recovery) findRecoveryPoint() (first int, at int64) {
 		l.recoveryPoint = r.pointWithoutSegment(l.segments[0].base)
 		return 0, 0
 	case i < 0 && l.recoveryPoint.Offset > l.recoveryPoint.Start:
-		r.reportLoss()
+		r.reportLoss(loss.BelowRecoveryPoint)
 		if !mutant.On("H1") { // H1: the log keeps its end although its segments are missing
 			l.recoveryPoint = checkpoint.Point{Offset: l.start, Start: l.start}
 		}
@@ -98,7 +99,7 @@ func (r *recovery) pointWithoutSegment(base int64) checkpoint.Point {
 		r.l.start = p.Start // the segment is part of a torn write
 		return checkpoint.Point{Offset: p.Start, Start: p.Start}
 	case r.hasPoint && base > max(p.Offset, p.Start):
-		r.reportLoss()
+		r.reportLoss(loss.BelowRecoveryPoint)
 	}
 	return checkpoint.Point{Offset: base, Start: r.l.start}
 }
@@ -136,7 +137,7 @@ func (r *recovery) readSegment(s *segment, at, offset int64) (position int64, er
 // missing or wrong.
 func (r *recovery) readShortSegment(s *segment) (position int64, err error) {
 	if !r.l.opts.Repairable { // otherwise a repair may bring the records back
-		r.reportLoss()
+		r.reportLoss(loss.DamagedBelowPoint)
 	}
 	r.changed = true
 	r.l.epochs.TruncateFromEnd(s.base) // the file may be an older copy, with other records
@@ -156,7 +157,7 @@ func (r *recovery) loadIndexesBelow(s *segment, at, offset int64) error {
 	if s.offsetIndex == nil { // the records below the point are damaged
 		s.offsetIndex, s.timeIndex = &OffsetIndex{}, &TimeIndex{}
 		if !r.l.opts.Repairable {
-			r.reportLoss()
+			r.reportLoss(loss.DamagedBelowPoint)
 		}
 	}
 	s.offsetIndex.Truncate(at)
@@ -223,7 +224,7 @@ func (r *recovery) syncSegment(s *segment) error {
 func (r *recovery) truncateAt(i int, position, offset int64) error {
 	l := r.l
 	if offset < l.recoveryPoint.Offset && r.hasPoint {
-		r.reportLoss()
+		r.reportLoss(loss.BelowRecoveryPoint)
 	}
 	r.changed = true
 	for len(l.segments) > i+1 {

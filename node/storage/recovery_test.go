@@ -186,7 +186,7 @@ func TestBytesMissingBelowTheRecoveryPointAreStorageLoss(t *testing.T) {
 	report, err := d.openOnce()
 	must(t, err)
 	last := d.model.batches[len(d.model.batches)-1]
-	if !report.StorageLost || d.log.End() != last.BaseOffset() {
+	if !report.HasLoss() || d.log.End() != last.BaseOffset() {
 		t.Fatalf("%+v, the end is %d", report, d.log.End())
 	}
 	found, err := d.readAllBatches()
@@ -211,7 +211,7 @@ func TestAMissingSegmentIsStorageLossAndTakesNoOtherWithIt(t *testing.T) {
 	d.disk.Do(&env.Disk{Kind: env.Remove, Path: dir + "/" + logs[len(logs)-1]})
 	report, err := d.openOnce()
 	must(t, err)
-	if left, _ := d.disk.Cached(dir + "/" + logs[len(logs)-2]); !report.StorageLost || len(left) != len(kept) {
+	if left, _ := d.disk.Cached(dir + "/" + logs[len(logs)-2]); !report.HasLoss() || len(left) != len(kept) {
 		t.Fatalf("%+v, %d bytes of %d are left", report, len(left), len(kept))
 	}
 }
@@ -299,7 +299,7 @@ func TestATornLastBatchIsCutOff(t *testing.T) {
 	report, err := d.openOnce()
 	must(t, err)
 	last := d.model.batches[len(d.model.batches)-1]
-	if report.StorageLost || report.TruncatedBytes != int64(len(last))-3 || d.log.End() != last.BaseOffset() {
+	if report.HasLoss() || report.TruncatedBytes != int64(len(last))-3 || d.log.End() != last.BaseOffset() {
 		t.Fatalf("%+v, the end is %d", report, d.log.End())
 	}
 	if left, _ := d.disk.Durable(dir + "/00000000000000000000.log"); len(left) != len(whole)-len(last) {

@@ -93,7 +93,7 @@ func (p *damagedLog) openAndScrub() error {
 		p.options.Tasks = p.tasks
 		err := p.run(func(t *env.Task) error {
 			l, report, err := storage.Open(t, p.options)
-			if err == nil && report.StorageLost {
+			if err == nil && report.HasLoss() {
 				err = errors.New("storage is said to be lost")
 			}
 			p.log = l

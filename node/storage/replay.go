@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -8,6 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/loss"
 )
 
 // A start replays the journals before logs are opened:
@@ -111,8 +113,8 @@ func (x *JournaledLog) replay(t *env.Task, l *Log, report *Report) error {
 		return fmt.Errorf("replay the journal into %s: %w", l.opts.Dir, env.ErrNoSpace)
 	}
 	if l.End() < x.DurableEnd {
-		report.StorageLost = true
-		if err := MarkStorageLoss(t, l.opts.Dir); err != nil {
+		report.Loss = cmp.Or(report.Loss, loss.BelowJournal)
+		if err := loss.WriteFlag(t, l.opts.Dir, loss.BelowJournal); err != nil {
 			return err
 		}
 	}
@@ -141,15 +143,6 @@ func (x *JournaledLog) appendTo(t *env.Task, l *Log, report *Report) error {
 			return err
 		}
 		report.ReplayedBytes += int64(len(b))
-	}
-	return nil
-}
-
-// MarkStorageLoss marks a log's directory as having lost synced records (see Log.ClearLossMark).
-// The next Open reports it.
-func MarkStorageLoss(t *env.Task, dir string) error {
-	if err := diskio.ReplaceFile(t, dir+"/"+lossFile, nil); err != nil {
-		return fmt.Errorf("mark the storage loss of %s: %w", dir, err)
 	}
 	return nil
 }
