@@ -31,7 +31,7 @@ func setLogLevels(settings *config.Broker) {
 // serveHTTP starts the server for metrics and health checks, if the configuration has an address for it. stop
 // closes it.
 func serveHTTP(settings *config.Broker, node *host.Monitor) (stop func() error, err error) {
-	addr := settings.Text("odradek.http.address")
+	addr := settings.Text(config.OdradekHTTPAddress)
 	if addr == "" {
 		return func() error { return nil }, nil
 	}

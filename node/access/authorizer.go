@@ -30,13 +30,13 @@ type Authorizer struct {
 
 // NewAuthorizer returns the authorizer of a machine, or nil if the node has none.
 func NewAuthorizer(c *config.Broker, metadata Metadata, m *machine.Machine) *Authorizer {
-	if c.Text("authorizer.class.name") == "" {
+	if c.Text(config.AuthorizerClassName) == "" {
 		return nil
 	}
 	return &Authorizer{
-		Policy:     Policy{config.SplitPrincipals(c.Text("super.users")), c.Bool("allow.everyone.if.no.acl.found")},
-		ReportOnly: c.Bool("odradek.acl.report.only"),
-		metadata:   metadata, audit: newAuditLog(m, c.Bool("odradek.acl.log.allowed")),
+		Policy:     Policy{config.SplitPrincipals(c.Text(config.SuperUsers)), c.Bool(config.AllowEveryoneIfNoACLFound)},
+		ReportOnly: c.Bool(config.OdradekACLReportOnly),
+		metadata:   metadata, audit: newAuditLog(m, c.Bool(config.OdradekACLLogAllowed)),
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/config"
 )
 
 // producerIDBlock is the rest of a shard's block of producer ids, and the block after it.
@@ -45,8 +47,7 @@ func (s *shard) initProducerID(k *call, req *kmsg.InitProducerIDRequest) {
 
 // isTransactionTimeout reports whether a client may have this timeout for its transactions, in ms.
 func (s *shard) isTransactionTimeout(ms int32) bool {
-	limit, _ := s.config.Int("transaction.max.timeout.ms")
-	return ms > 0 && int64(ms) <= limit
+	return ms > 0 && int64(ms) <= s.config.Duration(config.TransactionMaxTimeoutMs).Milliseconds()
 }
 
 // assignProducerID responds with the next producer id, when there is one.

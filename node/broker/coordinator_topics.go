@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/meta"
 )
 
@@ -62,28 +63,33 @@ func (s *shard) newTopic(name string) kmsg.CreateTopicsRequestTopic {
 	t.Topic, t.NumPartitions, t.ReplicationFactor = name, -1, -1
 	switch name {
 	case offsetsTopic:
-		s.configureCoordinatorTopic(&t, "offsets.topic.num.partitions", "offsets.topic.replication.factor", [][2]string{
-			{"cleanup.policy", "compact"}, {"compression.type", "producer"}, {"segment.bytes", s.configText("offsets.topic.segment.bytes")},
-		})
+		s.configureCoordinatorTopic(&t, config.OffsetsTopicNumPartitions, config.OffsetsTopicReplicationFactor,
+			[][2]string{
+				{"cleanup.policy", "compact"}, {"compression.type", "producer"},
+				{"segment.bytes", s.configText(config.OffsetsTopicSegmentBytes)},
+			})
 	case transactionsTopic:
-		s.configureCoordinatorTopic(&t, "transaction.state.log.num.partitions", "transaction.state.log.replication.factor", [][2]string{
-			{"cleanup.policy", "compact"}, {"compression.type", "uncompressed"}, {"segment.bytes", s.configText("transaction.state.log.segment.bytes")},
-			{"min.insync.replicas", s.configText("transaction.state.log.min.isr")}, {"unclean.leader.election.enable", "false"},
-		})
+		s.configureCoordinatorTopic(&t, config.TransactionStateLogNumPartitions, config.TransactionStateLogReplicationFactor,
+			[][2]string{
+				{"cleanup.policy", "compact"}, {"compression.type", "uncompressed"},
+				{"segment.bytes", s.configText(config.TransactionStateLogSegmentBytes)},
+				{"min.insync.replicas", s.configText(config.TransactionStateLogMinISR)},
+				{"unclean.leader.election.enable", "false"},
+			})
 	}
 	return t
 }
 
 // configText returns the value of an integer property.
-func (s *shard) configText(key string) string {
-	n, _ := s.config.Int(key)
-	return strconv.FormatInt(n, 10)
+func (s *shard) configText(key config.IntKey) string {
+	return strconv.FormatInt(s.config.Int(key), 10)
 }
 
 // configureCoordinatorTopic sets the size and the configs of a topic.
-func (s *shard) configureCoordinatorTopic(t *kmsg.CreateTopicsRequestTopic, partitionsKey, factorKey string, configs [][2]string) {
-	partitions, _ := s.config.Int(partitionsKey)
-	t.NumPartitions, t.ReplicationFactor = int32(partitions), s.coordinatorReplicationFactor(factorKey)
+func (s *shard) configureCoordinatorTopic(
+	t *kmsg.CreateTopicsRequestTopic, partitionsKey, factorKey config.IntKey, configs [][2]string,
+) {
+	t.NumPartitions, t.ReplicationFactor = int32(s.config.Int(partitionsKey)), s.coordinatorReplicationFactor(factorKey)
 	for _, kv := range configs {
 		c := kmsg.NewCreateTopicsRequestTopicConfig()
 		c.Name, c.Value = kv[0], &kv[1]
@@ -94,8 +100,8 @@ func (s *shard) configureCoordinatorTopic(t *kmsg.CreateTopicsRequestTopic, part
 // coordinatorReplicationFactor returns the replication factor that a property has. If it is not set, a
 // cluster with fewer brokers than the default gets one replica on each. In Kafka groups and transactions
 // would not work there.
-func (s *shard) coordinatorReplicationFactor(key string) int16 {
-	n, _ := s.config.Int(key)
+func (s *shard) coordinatorReplicationFactor(key config.IntKey) int16 {
+	n := s.config.Int(key)
 	if s.config.IsSet(key) {
 		return int16(n)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/coordinator"
 	"odradek/node/partition"
 	"odradek/node/replicas"
@@ -47,14 +48,14 @@ func (c transactionCluster) OffsetsPartition(group string) (int32, bool) {
 // configureTransactions updates the settings of transactions from the node's configuration.
 func (s *shard) configureTransactions() {
 	s.transactionConfig = txn.Config{
-		Expiration:      s.config.Duration("transactional.id.expiration.ms"),
-		ExpirationCheck: s.config.Duration("transaction.remove.expired.transaction.cleanup.interval.ms"),
-		RetryFor:        s.config.Duration("add.partitions.to.txn.retry.backoff.max.ms"),
+		Expiration:      s.config.Duration(config.TransactionalIDExpirationMs),
+		ExpirationCheck: s.config.Duration(config.TransactionRemoveExpiredTransactionCleanupIntervalMs),
+		RetryFor:        s.config.Duration(config.AddPartitionsToTxnRetryBackoffMaxMs),
 		RecordVersion:   min(s.image.FeatureLevel("transaction.version"), 1),
 		FirstEpoch:      s.node.config.FirstProducerEpoch,
 		Knobs:           s.Out.Knobs,
 	}
-	buffer, _ := s.config.Int("transaction.state.log.load.buffer.size")
+	buffer := s.config.Int(config.TransactionStateLogLoadBufferSize)
 	timeout := cmp.Or(s.Out.Knobs.TransactionAppend, transactionAppendTimeout)
 	s.transactionLogSettings = coordinator.Settings{LoadBuffer: int(buffer), Timeout: timeout}
 }

@@ -5,8 +5,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
-	"time"
 
+	"odradek/node/config"
 	"odradek/node/coordinator"
 	"odradek/node/env"
 	"odradek/node/group"
@@ -57,40 +57,34 @@ func (k groupTopics) Names() iter.Seq[string] {
 
 // configureGroups updates the settings of groups from the node's configuration.
 func (s *shard) configureGroups() {
-	num := func(key string) int {
-		n, _ := s.config.Int(key)
-		return int(n)
-	}
-	duration := s.config.Duration
+	c := s.config
 	g := &s.groupConfig
-	g.InitialRebalanceDelay = duration("group.initial.rebalance.delay.ms")
-	g.MinSessionTimeout = duration("group.min.session.timeout.ms")
-	g.MaxSessionTimeout = duration("group.max.session.timeout.ms")
-	g.ClassicMaxSize = num("group.max.size")
-	g.ConsumerMaxSize = num("group.consumer.max.size")
-	g.ConsumerAssignors = s.config.ConsumerAssignors()
-	g.MigrationPolicy = strings.ToLower(s.config.Text("group.consumer.migration.policy"))
-	g.ClassicOnly = !slices.Contains(s.config.List("group.coordinator.rebalance.protocols"), "consumer")
-	g.RegexRefreshInterval = duration("group.consumer.regex.refresh.interval.ms")
-	g.MaxMetadataBytes = num("offset.metadata.max.bytes")
-	g.OffsetsRetention = cmp.Or(duration("odradek.offsets.retention.ms"), duration("offsets.retention.minutes"))
-	g.OffsetsRetentionCheckInterval = duration("offsets.retention.check.interval.ms")
+	g.InitialRebalanceDelay = c.Duration(config.GroupInitialRebalanceDelayMs)
+	g.MinSessionTimeout = c.Duration(config.GroupMinSessionTimeoutMs)
+	g.MaxSessionTimeout = c.Duration(config.GroupMaxSessionTimeoutMs)
+	g.ClassicMaxSize = int(c.Int(config.GroupMaxSize))
+	g.ConsumerMaxSize = int(c.Int(config.GroupConsumerMaxSize))
+	g.ConsumerAssignors = c.ConsumerAssignors()
+	g.MigrationPolicy = strings.ToLower(c.Text(config.GroupConsumerMigrationPolicy))
+	g.ClassicOnly = !slices.Contains(c.List(config.GroupCoordinatorRebalanceProtocols), "consumer")
+	g.RegexRefreshInterval = c.Duration(config.GroupConsumerRegexRefreshIntervalMs)
+	g.MaxMetadataBytes = int(c.Int(config.OffsetMetadataMaxBytes))
+	g.OffsetsRetention = cmp.Or(c.Duration(config.OdradekOffsetsRetentionMs), c.Duration(config.OffsetsRetentionMinutes))
+	g.OffsetsRetentionCheckInterval = c.Duration(config.OffsetsRetentionCheckIntervalMs)
 	g.ConsumerTiming, g.Knobs = s.groupTimes, s.Out.Knobs
 	s.groupLogSettings = coordinator.Settings{
-		Codec: record.Codec(num("offsets.topic.compression.codec")), LoadBuffer: num("offsets.load.buffer.size"),
-		Timeout: duration("offsets.commit.timeout.ms"),
+		Codec:      record.Codec(c.Int(config.OffsetsTopicCompressionCodec)),
+		LoadBuffer: int(c.Int(config.OffsetsLoadBufferSize)),
+		Timeout:    c.Duration(config.OffsetsCommitTimeoutMs),
 	}
 }
 
 // groupTimes returns the settings of one group, from the configs of the resource GROUP.
 func (s *shard) groupTimes(id string) group.ConsumerTiming {
 	overrides := s.image.Configs(meta.ResourceGroup, id).Map()
-	millis := func(key string) time.Duration {
-		return time.Duration(s.config.GroupInt(key, overrides)) * time.Millisecond
-	}
 	return group.ConsumerTiming{
-		SessionTimeout:     millis("consumer.session.timeout.ms"),
-		HeartbeatInterval:  millis("consumer.heartbeat.interval.ms"),
-		AssignmentInterval: millis("consumer.assignment.interval.ms"),
+		SessionTimeout:     s.config.GroupDuration(config.ConsumerSessionTimeoutMs, overrides),
+		HeartbeatInterval:  s.config.GroupDuration(config.ConsumerHeartbeatIntervalMs, overrides),
+		AssignmentInterval: s.config.GroupDuration(config.ConsumerAssignmentIntervalMs, overrides),
 	}
 }

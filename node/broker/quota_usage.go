@@ -39,8 +39,8 @@ type quotaUsage struct {
 
 // newQuotaUsage returns the usage of a shard that starts. Of Kafka's windows the newest is incomplete.
 func newQuotaUsage(c *config.Broker) quotaUsage {
-	windows, _ := c.Int("quota.window.num")
-	seconds, _ := c.Int("quota.window.size.seconds")
+	windows := c.Int(config.QuotaWindowNum)
+	seconds := c.Int(config.QuotaWindowSizeSeconds)
 	return quotaUsage{usage: quota.NewUsage(windows-1, seconds)}
 }
 

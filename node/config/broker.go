@@ -8,7 +8,7 @@ import (
 )
 
 // Broker is the configuration of a node. Load creates it, WithDynamic adds the dynamic configs.
-// Keys without a field here are read with Int, Duration, Bool, Float, Text and List.
+// Keys without a field here are read with a typed key, for instance b.Int(ReplicaFetchMaxBytes).
 type Broker struct {
 	NodeID         int32
 	Roles          []string // process.roles
@@ -96,15 +96,15 @@ func (b *Broker) setDynamicFields() {
 // setStaticFields sets all fields from the properties given at the start.
 func (b *Broker) setStaticFields() {
 	b.NodeID = int32(b.intValue("node.id"))
-	b.Roles = b.List("process.roles")
-	b.ClusterID, b.Rack, b.MetadataLogDir = b.Text("cluster.id"), b.Text("broker.rack"), b.Text("metadata.log.dir")
-	if b.LogDirs = b.List("log.dirs"); b.LogDirs == nil {
-		b.LogDirs = b.List("log.dir")
+	b.Roles = b.listValue("process.roles")
+	b.ClusterID, b.Rack, b.MetadataLogDir = b.textValue("cluster.id"), b.textValue("broker.rack"), b.textValue("metadata.log.dir")
+	if b.LogDirs = b.listValue("log.dirs"); b.LogDirs == nil {
+		b.LogDirs = b.listValue("log.dir")
 	}
 	b.NumShards = int(b.intValue("num.shards"))
 	b.NumPartitions = int32(b.intValue("num.partitions"))
 	b.ReplicationFactor = int16(b.intValue("default.replication.factor"))
-	b.AutoCreateTopics, b.DeleteTopics = b.Bool("auto.create.topics.enable"), b.Bool("delete.topic.enable")
+	b.AutoCreateTopics, b.DeleteTopics = b.boolValue("auto.create.topics.enable"), b.boolValue("delete.topic.enable")
 	b.FetchMaxBytes = int32(b.intValue("fetch.max.bytes"))
 	b.FetchSessionSlots = int(b.intValue("max.incremental.fetch.session.cache.slots"))
 	b.RequestMaxBytes, b.QueuedMaxBytes = int(b.intValue("socket.request.max.bytes")), b.intValue("queued.max.request.bytes")

@@ -142,8 +142,8 @@ func (b *Broker) rawValue(name string) (string, bool) {
 }
 
 // IsSet reports whether a broker's key has a value other than its default.
-func (b *Broker) IsSet(name string) bool {
-	found := b.synonyms(name)
+func (b *Broker) IsSet(k IntKey) bool {
+	found := b.synonyms(k.name)
 	return len(found) > 0 && found[0].Source != kmsg.ConfigSourceDefaultConfig
 }
 

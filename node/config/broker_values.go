@@ -27,19 +27,20 @@ func (b *Broker) get(name string) value {
 	return v
 }
 
-// Int returns a number (INT, SHORT or LONG). ok is false if it is null. It panics if there is no
-// key of this name, as do the other methods.
-func (b *Broker) Int(name string) (n int64, ok bool) {
-	n, ok = b.get(name).(int64)
+// Int returns a number.
+func (b *Broker) Int(k IntKey) int64 { return b.intValue(k.name) }
+
+// OptionalInt returns a number. ok is false if it is null.
+func (b *Broker) OptionalInt(k OptionalIntKey) (n int64, ok bool) {
+	n, ok = b.get(k.name).(int64)
 	return n, ok
 }
 
 // maxDuration replaces longer times, so that a sum of several does not overflow. It is about 50 years.
 const maxDuration = 50 * 365 * 24 * time.Hour
 
-// Duration returns a time. The end of the name is its unit: .seconds, .minutes, or else milliseconds. A
-// negative time is 0, and a very long one is 50 years.
-func (b *Broker) Duration(name string) time.Duration { return toDuration(name, b.intValue(name)) }
+// Duration returns a time. A negative time is 0, and a very long one is 50 years.
+func (b *Broker) Duration(k DurationKey) time.Duration { return toDuration(k.name, b.intValue(k.name)) }
 
 // toDuration converts the value of a key, see Broker.Duration.
 func toDuration(name string, n int64) time.Duration {
@@ -53,28 +54,36 @@ func toDuration(name string, n int64) time.Duration {
 	return time.Duration(max(0, min(n, int64(maxDuration/unit)))) * unit
 }
 
-// Bool returns a BOOLEAN.
-func (b *Broker) Bool(name string) bool { return b.get(name).(bool) }
+// Bool returns a boolean.
+func (b *Broker) Bool(k BoolKey) bool { return b.boolValue(k.name) }
 
-// Float returns a DOUBLE.
-func (b *Broker) Float(name string) float64 { return b.get(name).(float64) }
+// Float returns a fraction.
+func (b *Broker) Float(k FloatKey) float64 { return b.get(k.name).(float64) }
 
-// Text returns a STRING, CLASS or PASSWORD, or "" if it is null.
-func (b *Broker) Text(name string) string {
+// Text returns a string, or "" if it is null.
+func (b *Broker) Text(k TextKey) string { return b.textValue(k.name) }
+
+// List returns the elements of a list, or nil if it is null.
+func (b *Broker) List(k ListKey) []string { return b.listValue(k.name) }
+
+// The methods below take a name, and panic if there is no such key. Load uses them to fill the fields
+// of Broker and to check the rules. They return the zero value for null.
+
+func (b *Broker) intValue(name string) int64 {
+	n, _ := b.get(name).(int64)
+	return n
+}
+
+func (b *Broker) boolValue(name string) bool { return b.get(name).(bool) }
+
+func (b *Broker) textValue(name string) string {
 	s, _ := b.get(name).(string)
 	return s
 }
 
-// List returns the elements of a LIST, or nil if it is null.
-func (b *Broker) List(name string) []string {
+func (b *Broker) listValue(name string) []string {
 	l, _ := b.get(name).([]string)
 	return l
-}
-
-// intValue returns a number that is never null.
-func (b *Broker) intValue(name string) int64 {
-	n, _ := b.Int(name)
-	return n
 }
 
 // MetricsLimit returns odradek.metrics.limit.

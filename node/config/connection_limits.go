@@ -35,7 +35,7 @@ func (b *Broker) connectionRate(name string) float64 {
 
 // ConnectionOverrides returns max.connections.per.ip.overrides: limits by IP address or host name.
 func (b *Broker) ConnectionOverrides() map[string]int {
-	counts, _ := parseAddressCounts(b.Text("max.connections.per.ip.overrides")) // Load has checked it
+	counts, _ := parseAddressCounts(b.textValue("max.connections.per.ip.overrides")) // Load has checked it
 	return counts
 }
 

@@ -17,8 +17,9 @@
 // broker.
 //
 // The keys are in the tables keys_*.go. Their Traits tell which of them have an effect in Odradek
-// (Supported) and which can be changed while the node runs; ignored.go reports the others. Start reading with
-// Key (key.go) and Broker (broker.go).
+// (Supported) and which can be changed while the node runs; ignored.go reports the others. Other
+// packages read a setting as a field of Broker or Topic, or with a typed key (typed_keys.go), never by its
+// name. Start reading with Key (key.go) and Broker (broker.go).
 //
 // All functions are pure, and values are not modified after they were returned, so they can be shared.
 package config

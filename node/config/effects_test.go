@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,8 +22,6 @@ var readIndirectly = []string{
 	"listener.security.protocol.map", "security.inter.broker.protocol", "broker.id", // Load
 	"group.consumer.assignors", "max.connection.creation.rate", "max.connections.per.ip.overrides",
 	"metadata.log.dir", "odradek.log.level", "odradek.loggers", "odradek.metrics.limit", "queued.max.request.bytes",
-	"sasl.oauthbearer.allow.unverified.audience", "sasl.oauthbearer.allow.unverified.issuer",
-	"ssl.keystore.location", "ssl.keystore.password", "ssl.truststore.location", "ssl.truststore.password",
 	"ssl.keystore.type", "ssl.truststore.type", // every value works, because the content decides
 }
 
@@ -34,7 +33,7 @@ var readOnlyToRefuse = []string{
 }
 
 // nodeTokens returns the string literals, and the selectors with their dot, in the code of a node outside of this
-// package.
+// package. A typed key counts as the literal of its name.
 func nodeTokens(t *testing.T) map[string]bool {
 	tokens := map[string]bool{}
 	files, _ := filepath.Glob("../../cmd/odradek/serve*.go")
@@ -64,6 +63,13 @@ func nodeTokens(t *testing.T) map[string]bool {
 			}
 			last = kind
 		}
+	}
+	declarations, err := os.ReadFile("typed_keys.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range regexp.MustCompile(`(\w+) += \w+Key\("(.*)"\)`).FindAllStringSubmatch(string(declarations), -1) {
+		tokens[m[2]] = tokens[m[2]] || tokens["."+m[1]]
 	}
 	return tokens
 }

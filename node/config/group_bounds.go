@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // boundedGroupKeys are the keys of groups whose value is limited by the broker. For
@@ -53,10 +54,15 @@ func groupRules() (all []rule) {
 	return all
 }
 
-// GroupInt returns the effective number for a group with these configs. A value outside the limits
+// GroupDuration returns the effective time for a group with these configs.
+func (b *Broker) GroupDuration(k GroupDurationKey, configs map[string]string) time.Duration {
+	return toDuration(k.name, b.groupInt(k.name, configs))
+}
+
+// groupInt returns the effective number for a group with these configs. A value outside the limits
 // is moved to the nearest one: the limits may have changed after it was set (Kafka's
 // GroupConfig.evaluate).
-func (b *Broker) GroupInt(name string, configs map[string]string) int64 {
+func (b *Broker) groupInt(name string, configs map[string]string) int64 {
 	n := b.unboundedGroupInt(name, configs)
 	if _, set := configs[name]; !set || !slices.Contains(boundedGroupKeys, name) {
 		return n

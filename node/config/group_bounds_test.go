@@ -15,11 +15,11 @@ group.consumer.max.session.timeout.ms=90000`)
 		"consumer.heartbeat.interval.ms":  300,
 		"consumer.assignment.interval.ms": 7,
 	} {
-		if got := b.GroupInt(name, given); got != want {
+		if got := b.groupInt(name, given); got != want {
 			t.Errorf("%s is %d, want %d", name, got, want)
 		}
 	}
-	if got := b.GroupInt("consumer.session.timeout.ms", nil); got != 45_000 {
+	if got := b.groupInt("consumer.session.timeout.ms", nil); got != 45_000 {
 		t.Errorf("a group without configs has a session of %d ms", got)
 	}
 }

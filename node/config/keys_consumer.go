@@ -80,7 +80,7 @@ func builtInAssignors(v value) (err error) {
 
 // ConsumerAssignors returns the names of the assignors in group.consumer.assignors.
 func (b *Broker) ConsumerAssignors() (names []string) {
-	for _, given := range b.List("group.consumer.assignors") {
+	for _, given := range b.listValue("group.consumer.assignors") {
 		names = append(names, assignorNames[given])
 	}
 	return names

@@ -9,8 +9,8 @@ import (
 
 // loadListeners sets the listeners and the advertised addresses.
 func (l *loader) loadListeners(b *Broker) {
-	controllers := upperCase(b.List("controller.listener.names"))
-	all, err := parseListeners(b.List("listeners"))
+	controllers := upperCase(b.listValue("controller.listener.names"))
+	all, err := parseListeners(b.listValue("listeners"))
 	if err == nil {
 		err = checkPorts(all)
 	}
@@ -74,7 +74,7 @@ func splitControllers(all []Listener, controllers []string) (brokers, rest []Lis
 // It returns false after an error.
 func (l *loader) setProtocols(b *Broker, all []Listener, controllers []string) bool {
 	const key = "listener.security.protocol.map"
-	protocols, err := parseProtocols(b.Text(key))
+	protocols, err := parseProtocols(b.textValue(key))
 	if err != nil {
 		l.addError(fmt.Errorf("%s: %w", key, err), key)
 		return false
@@ -112,7 +112,7 @@ func (l *loader) setProtocols(b *Broker, all []Listener, controllers []string) b
 func (l *loader) setAdvertised(b *Broker, all []Listener, controllers []string) bool {
 	const key = "advertised.listeners"
 	brokers, _ := splitControllers(all, controllers)
-	given, err := parseListeners(b.List(key))
+	given, err := parseListeners(b.listValue(key))
 	if given == nil && err == nil {
 		given = brokers
 	}
@@ -154,9 +154,9 @@ func (l *loader) setAdvertised(b *Broker, all []Listener, controllers []string) 
 // setInterBrokerListener sets the listener that brokers use among themselves.
 func (l *loader) setInterBrokerListener(b *Broker) {
 	const key, old = "inter.broker.listener.name", "security.inter.broker.protocol"
-	b.InterBrokerListener = strings.ToUpper(b.Text(key))
+	b.InterBrokerListener = strings.ToUpper(b.textValue(key))
 	if b.InterBrokerListener == "" {
-		b.InterBrokerListener = b.Text(old)
+		b.InterBrokerListener = b.textValue(old)
 	} else if _, both := l.given[old]; both {
 		l.addError(fmt.Errorf("%s and %s cannot both be set", key, old), key)
 		return
@@ -172,8 +172,8 @@ func (l *loader) setInterBrokerListener(b *Broker) {
 func (l *loader) loadVoters(b *Broker) {
 	const key, seeds = "controller.quorum.voters", "controller.quorum.bootstrap.servers"
 	var err error
-	b.BootstrapServers = b.List(seeds)
-	if b.Voters, err = parseVoters(b.List(key)); err != nil {
+	b.BootstrapServers = b.listValue(seeds)
+	if b.Voters, err = parseVoters(b.listValue(key)); err != nil {
 		l.addError(fmt.Errorf("%s: %w", key, err), key)
 		return
 	}

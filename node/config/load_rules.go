@@ -40,11 +40,11 @@ var rules = append([]rule{
 		return b.requireAtMost("socket.request.max.bytes", "queued.max.request.bytes")
 	}},
 	{[]string{"max.connections.per.ip.overrides"}, func(b *Broker) string {
-		_, err := parseAddressCounts(b.Text("max.connections.per.ip.overrides"))
+		_, err := parseAddressCounts(b.textValue("max.connections.per.ip.overrides"))
 		return messageIf(err != nil, fmt.Sprintf("max.connections.per.ip.overrides: %v", err))
 	}},
 	{[]string{"max.connections.per.ip"}, func(b *Broker) string {
-		none := b.intValue("max.connections.per.ip") == 0 && b.Text("max.connections.per.ip.overrides") == ""
+		none := b.intValue("max.connections.per.ip") == 0 && b.textValue("max.connections.per.ip.overrides") == ""
 		return messageIf(none, "max.connections.per.ip can be 0 only with max.connections.per.ip.overrides")
 	}},
 	{[]string{"connection.failed.authentication.delay.ms", "connections.max.idle.ms"}, func(b *Broker) string {
@@ -53,7 +53,7 @@ var rules = append([]rule{
 		return messageIf(late, "connection.failed.authentication.delay.ms must be less than connections.max.idle.ms")
 	}},
 	{[]string{"group.coordinator.rebalance.protocols"}, func(b *Broker) string {
-		hasClassic := slices.Contains(b.List("group.coordinator.rebalance.protocols"), "classic")
+		hasClassic := slices.Contains(b.listValue("group.coordinator.rebalance.protocols"), "classic")
 		return messageIf(!hasClassic, "group.coordinator.rebalance.protocols must contain classic")
 	}},
 	{[]string{"cordoned.log.dirs"}, checkCordonedDirs},
@@ -61,7 +61,7 @@ var rules = append([]rule{
 		return messageIf(b.intValue("broker.id") != b.intValue("node.id"), "broker.id and node.id must be equal")
 	}},
 	{[]string{"process.roles"}, func(b *Broker) string {
-		return messageIf(len(b.List("process.roles")) == 0, "process.roles is empty")
+		return messageIf(len(b.listValue("process.roles")) == 0, "process.roles is empty")
 	}},
 }, groupRules()...)
 
@@ -99,7 +99,7 @@ func (b *Broker) requireAtMost(smaller, greater string) string {
 
 // checkCordonedDirs returns a message if cordoned.log.dirs names an unknown directory.
 func checkCordonedDirs(b *Broker) string {
-	cordoned := b.List("cordoned.log.dirs")
+	cordoned := b.listValue("cordoned.log.dirs")
 	if slices.Equal(cordoned, []string{"*"}) {
 		return ""
 	}

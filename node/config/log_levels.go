@@ -11,8 +11,8 @@ import (
 // loggers that do not exist. Those are no error, because configurations for Kafka name Java classes.
 func (b *Broker) LogLevels() (levels env.LogLevels, unknown []string) {
 	levels = env.DefaultLogLevels
-	levels[env.RootLogger], _ = env.ParseLevel(strings.ToUpper(b.Text("odradek.log.level")))
-	for _, element := range b.List("odradek.loggers") {
+	levels[env.RootLogger], _ = env.ParseLevel(strings.ToUpper(b.textValue("odradek.log.level")))
+	for _, element := range b.listValue("odradek.loggers") {
 		name, level, _ := parseLoggerLevel(element)
 		if logger, ok := env.ParseLogger(name); ok {
 			levels[logger] = level

@@ -60,41 +60,47 @@ func (s Security) FullName(key string) string {
 }
 
 // Own returns the value that is set under the FullName of a key, or "".
-func (s Security) Own(key string) string { return strings.TrimSpace(s.Values[s.FullName(key)]) }
+func (s Security) Own(k TextKey) string { return strings.TrimSpace(s.Values[s.FullName(k.name)]) }
 
-// Lookup returns the value of a key without surrounding blanks, and whether it is set.
-func (s Security) Lookup(key string) (_ string, isSet bool) {
+// IsSet reports whether a key is set, with or without a prefix.
+func (s Security) IsSet(k TextKey) bool {
+	_, isSet := s.lookup(k.name)
+	return isSet
+}
+
+// lookup returns the effective value of a key without surrounding blanks, and whether it is set.
+func (s Security) lookup(key string) (_ string, isSet bool) {
 	for _, name := range []string{s.FullName(key), s.ForMechanism("").FullName(key), key} {
 		if v, ok := s.Values[name]; ok {
 			return strings.TrimSpace(v), true
 		}
 	}
-	return "", false
+	v, _ := lookupDefault(key)
+	return v, false
 }
 
-// Text returns the effective value of a key without surrounding blanks, or "".
-func (s Security) Text(key string) string {
-	v, isSet := s.Lookup(key)
-	if !isSet {
-		v, _ = lookupDefault(key)
-	}
+func (s Security) textValue(key string) string {
+	v, _ := s.lookup(key)
 	return v
 }
 
+// Text returns the effective value of a key without surrounding blanks, or "".
+func (s Security) Text(k TextKey) string { return s.textValue(k.name) }
+
 // List returns the elements of a list.
-func (s Security) List(key string) []string { return splitList(s.Text(key)) }
+func (s Security) List(k ListKey) []string { return splitList(s.textValue(k.name)) }
 
 // Bool reports whether the value of a key is true.
-func (s Security) Bool(key string) bool { return strings.EqualFold(s.Text(key), "true") }
+func (s Security) Bool(k BoolKey) bool { return strings.EqualFold(s.textValue(k.name), "true") }
 
 // Int returns a number, or 0 if there is none. Load has checked the numbers of a node.
-func (s Security) Int(key string) int64 {
-	n, _ := strconv.ParseInt(s.Text(key), 10, 64)
+func (s Security) Int(k IntKey) int64 {
+	n, _ := strconv.ParseInt(s.textValue(k.name), 10, 64)
 	return n
 }
 
 // Duration returns a time, like Broker.Duration.
-func (s Security) Duration(key string) time.Duration { return toDuration(key, s.Int(key)) }
+func (s Security) Duration(k DurationKey) time.Duration { return toDuration(k.name, s.Int(IntKey(k))) }
 
 // builtInClass matches the plugins that are part of Kafka. The package alone is no proof: third parties use it.
 var builtInClass = regexp.MustCompile(`^org\.apache\.kafka\.common\.security\.[a-z.]+\.(` +
@@ -104,7 +110,7 @@ var builtInClass = regexp.MustCompile(`^org\.apache\.kafka\.common\.security\.[a
 
 // CheckClasses returns an error if one of the keys names a Java class that is not part of Kafka. To ignore
 // such a plugin could let in clients that it refuses.
-func (s Security) CheckClasses(keys ...string) error {
+func (s Security) CheckClasses(keys ...TextKey) error {
 	for _, key := range keys {
 		if class := s.Text(key); class != "" && !builtInClass.MatchString(class) {
 			return fmt.Errorf("%s is %s, and Odradek cannot run Java classes: remove the setting, see docs/security.md", key, class)

@@ -66,25 +66,3 @@ func TestDynamicConfigsAreFollowedAndTheRestStays(t *testing.T) {
 		t.Errorf("the old one changed: %+v", b)
 	}
 }
-
-func TestKeysWithoutAFieldCanBeRead(t *testing.T) {
-	b := mustLoad(t, "group.max.size=7\nlog.cleaner.enable=false\nlog.cleaner.min.cleanable.ratio=0.25\noffsets.retention.minutes=+3")
-	if n, ok := b.Int("group.max.size"); n != 7 || !ok {
-		t.Error(n, ok)
-	}
-	if _, ok := b.Int("log.retention.minutes"); ok {
-		t.Error("a number that is null")
-	}
-	if b.Bool("log.cleaner.enable") || b.Float("log.cleaner.min.cleanable.ratio") != 0.25 || b.Text("ssl.provider") != "" {
-		t.Error("wrong values")
-	}
-	if l := b.List("group.consumer.assignors"); len(l) != 2 || b.List("log.dirs") != nil {
-		t.Error(l)
-	}
-	defer func() {
-		if recover() == nil {
-			t.Error("a key that is not there was read")
-		}
-	}()
-	b.Int("no.such.key")
-}

@@ -61,7 +61,7 @@ func (b *Broker) ValidateGroup(configs map[string]string) error {
 			return invalid(kerr.InvalidConfig, "%s must be at most %d (%s of the broker)", name, b.intValue(maxKey), maxKey)
 		}
 	}
-	if name, set := configs["streams.assignor.name"]; set && !slices.Contains(b.List("group.streams.assignors"), name) {
+	if name, set := configs["streams.assignor.name"]; set && !slices.Contains(b.listValue("group.streams.assignors"), name) {
 		return invalid(kerr.InvalidConfig, "streams.assignor.name: unknown assignor %q", name)
 	}
 	for _, kind := range []string{"consumer", "share", "streams"} {

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/quorum"
@@ -77,9 +78,9 @@ func (a *activeController) start() {
 	}
 	a.repeatEvery(sessionCheckInterval, a.expireSessions)
 	a.repeatEvery(electionAdviceCheck, a.adviseElection)
-	balancePeriod := a.c.config.Duration("leader.imbalance.check.interval.seconds")
+	balancePeriod := a.c.config.Duration(config.LeaderImbalanceCheckIntervalSeconds)
 	a.repeatEvery(balancePeriod, func() { a.proposeUntilDone(a.c.decisions.Balance) })
-	uncleanPeriod := a.c.config.Duration("unclean.leader.election.interval.ms")
+	uncleanPeriod := a.c.config.Duration(config.UncleanLeaderElectionIntervalMs)
 	a.repeatEvery(uncleanPeriod, func() { a.proposeUntilDone(a.c.decisions.ElectUnclean) })
 }
 

@@ -9,6 +9,7 @@ import (
 	"sort"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/message"
@@ -87,7 +88,7 @@ func (d *deletedDirs) removeDue(t *env.Task) error {
 // removed before records are refused, and until they are accepted again.
 func (d *deletedDirs) isFull(t *env.Task, logDir string) bool {
 	const withoutReserve = 1 << 20
-	reserve, _ := d.c.config.Int("odradek.reserve.bytes")
+	reserve := d.c.config.Int(config.OdradekReserveBytes)
 	free := t.Do(env.Disk{Kind: env.FreeSpace, Path: logDir})
 	return free.Err == nil && free.Size < cmp.Or(reserve+reserve/4, withoutReserve)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/message"
@@ -46,7 +47,7 @@ const diskSpaceInterval = time.Second
 
 // openDiskSpaces deletes the reserve file on a full disk, before the node writes anything.
 func (c *Controller) openDiskSpaces(t *env.Task) error {
-	size, _ := c.config.Int("odradek.reserve.bytes")
+	size := c.config.Int(config.OdradekReserveBytes)
 	if size == 0 {
 		return nil
 	}
@@ -168,7 +169,7 @@ func (d *diskSpace) isEmptied(t *env.Task) bool {
 
 // warnOfLargeJournals logs a warning if the journals may take up more than what is free.
 func (d *diskSpace) warnOfLargeJournals(free int64, out *env.Outbox) {
-	size, _ := d.c.config.Int("odradek.journal.bytes")
+	size := d.c.config.Int(config.OdradekJournalBytes)
 	if all := size * int64(d.c.shards); all > free && slices.Contains(d.c.config.LogDirs, d.dir) {
 		out.Logf(env.Warn, "the journals in log directory %s may grow to %d MB, and %d MB are free: set a smaller odradek.journal.bytes, which counts for each of %d shards, or free space on the disk",
 			d.dir, all>>20, free>>20, d.c.shards)

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -179,7 +180,7 @@ func (r *registration) heartbeatSucceeded(got *kmsg.BrokerHeartbeatResponse) {
 		return
 	case !got.IsFenced && r.onShutdownAllowed == nil:
 		r.startServing()
-		r.scheduleHeartbeat(r.c.config.Duration("broker.heartbeat.interval.ms"))
+		r.scheduleHeartbeat(r.c.config.Duration(config.BrokerHeartbeatIntervalMs))
 		return
 	}
 	r.scheduleHeartbeat(retryDelay)

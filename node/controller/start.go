@@ -351,7 +351,7 @@ func (c *Controller) tick() {
 	if log := c.replica(); log != nil {
 		log.Tick(c.Now, c.Out)
 	}
-	every, _ := c.config.Int("metadata.log.max.record.bytes.between.snapshots")
+	every := c.config.Int(config.MetadataLogMaxRecordBytesBetweenSnapshots)
 	log := c.replica()
 	isDue := log != nil && log.BytesSinceSnapshot() > every
 	if isDue && c.image.Version() < log.Status().HighWatermark { // the image is ahead of a log that is being copied
@@ -411,6 +411,6 @@ func (c *Controller) startShards(startup *logdir.Startup) {
 	}
 	if c.config.IsBroker() {
 		c.renewStorageMark(c.registration.register)
-		c.Every(c.config.Duration("odradek.storage.mark.ms"), func() { c.renewStorageMark(func() {}) })
+		c.Every(c.config.Duration(config.OdradekStorageMarkMs), func() { c.renewStorageMark(func() {}) })
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/mutant"
@@ -21,7 +22,7 @@ const saveLevelRetry = 10 * time.Second
 
 // firstRecords returns the records with which a new cluster begins.
 func (c *Controller) firstRecords() []meta.Record {
-	minISR, _ := c.config.Int("min.insync.replicas")
+	minISR := c.config.Int(config.MinInsyncReplicas)
 	records := meta.BootstrapRecords(minISR)
 	if level := c.firstLevel(); level > meta.LevelFirstRelease {
 		records = append(records, meta.LevelRecord(level))
@@ -38,7 +39,7 @@ func (c *Controller) firstLevel() meta.Level {
 			level = min(level, meta.Level(v.Supported))
 		}
 	}
-	if configured, _ := c.config.Int("odradek.initial.version"); configured >= 0 {
+	if configured := c.config.Int(config.OdradekInitialVersion); configured >= 0 {
 		level = min(level, meta.Level(configured))
 	}
 	if c.config.FormatLevel != nil {

@@ -1,6 +1,10 @@
 package meta
 
-import "time"
+import (
+	"time"
+
+	"odradek/node/config"
+)
 
 // brokerSession is what the controller knows about a broker from its heartbeats. It is not
 // in the log: a new controller starts new sessions.
@@ -16,7 +20,7 @@ type brokerSession struct {
 
 // sessionTimeout returns broker.session.timeout.ms.
 func (c *Controller) sessionTimeout() time.Duration {
-	return c.config.Duration("broker.session.timeout.ms")
+	return c.config.Duration(config.BrokerSessionTimeoutMs)
 }
 
 // Activate starts the sessions of all active brokers. The owner calls it when its node has

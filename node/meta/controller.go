@@ -42,8 +42,8 @@ type Controller struct {
 // NewController returns a controller for the image. settings are the static settings of its
 // node; random is used for ids and for the placement of replicas.
 func NewController(image *Image, settings *config.Broker, random *rand.Rand) *Controller {
-	windows, _ := settings.Int("controller.quota.window.num")
-	seconds, _ := settings.Int("controller.quota.window.size.seconds")
+	windows := settings.Int(config.ControllerQuotaWindowNum)
+	seconds := settings.Int(config.ControllerQuotaWindowSizeSeconds)
 	return &Controller{image: image, config: settings, random: random, sessions: map[int32]*brokerSession{}, mutations: quota.NewUsage(windows, seconds)}
 }
 

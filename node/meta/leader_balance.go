@@ -1,6 +1,10 @@
 package meta
 
-import "cmp"
+import (
+	"cmp"
+
+	"odradek/node/config"
+)
 
 // maxElectionsPerRound limits the leaders that one call of Balance or ElectUnclean changes
 // (Kafka's ReplicationControlManager.MAX_ELECTIONS_PER_IMBALANCE).
@@ -10,7 +14,7 @@ const maxElectionsPerRound = 1000
 // auto.leader.rebalance.enable is set. Call it every
 // leader.imbalance.check.interval.seconds, and again at once if more is true.
 func (c *Controller) Balance() (records []Record, more bool) {
-	if !c.config.Bool("auto.leader.rebalance.enable") {
+	if !c.config.Bool(config.AutoLeaderRebalanceEnable) {
 		return nil, false
 	}
 	return c.changeEachPartition(func(d *draft, t *Topic, p *Partition) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
 )
@@ -43,22 +44,22 @@ func (d *decision) adoptLogs() error {
 
 // newTopic returns the records of a topic whose configs are lost. It gets configs that delete no record.
 func (d *decision) newTopic(id env.UUID, t survivingTopic) []meta.Record {
-	config := func(name, value string) meta.Record {
+	setting := func(name, value string) meta.Record {
 		return &meta.ConfigRecord{ResourceType: meta.ResourceTopic, ResourceName: t.name, Name: name, Value: &value}
 	}
 	records := []meta.Record{&meta.TopicRecord{Name: t.name, TopicID: id}}
 	var partitions int64 // coordinators are found by the number of partitions, also of those without records
 	switch t.name {
 	case meta.OffsetsTopic:
-		partitions, _ = d.Config.Int("offsets.topic.num.partitions")
+		partitions = d.Config.Int(config.OffsetsTopicNumPartitions)
 	case meta.TransactionsTopic:
-		partitions, _ = d.Config.Int("transaction.state.log.num.partitions")
+		partitions = d.Config.Int(config.TransactionStateLogNumPartitions)
 	}
 	if meta.HasCoordinators(t.name) {
-		records = append(records, config("cleanup.policy", "compact"), config("compression.type", "producer"))
+		records = append(records, setting("cleanup.policy", "compact"), setting("compression.type", "producer"))
 	} else {
-		records = append(records, config("cleanup.policy", "delete"))
-		records = append(records, config("retention.ms", "-1"), config("retention.bytes", "-1"))
+		records = append(records, setting("cleanup.policy", "delete"))
+		records = append(records, setting("retention.ms", "-1"), setting("retention.bytes", "-1"))
 	}
 	return append(records, d.newPartitions(id, 0, max(t.partitions, int32(partitions)))...)
 }

@@ -229,7 +229,7 @@ func (d *decision) listVoters(chosen source) {
 func (d *decision) finalize() error {
 	var records []meta.Record
 	if d.image.Version() < 0 {
-		minISR, _ := d.Config.Int("min.insync.replicas")
+		minISR := d.Config.Int(config.MinInsyncReplicas)
 		records = meta.BootstrapRecords(minISR)
 	}
 	if !d.image.Finalized(meta.LevelRecovery) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/message"
@@ -71,7 +72,7 @@ func (s *Set) addReplica(t *meta.Topic, index int32) {
 			"Delete the topic, or restart this node: its journals then get other names", r.Path())
 	}
 	s.replicas[key], s.sorted = r, nil
-	r.partition.SetOwner(r, s.staticConfig.Duration("replica.lag.time.max.ms"))
+	r.partition.SetOwner(r, s.staticConfig.Duration(config.ReplicaLagTimeMaxMs))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	r.updateFetcher()
 	r.useDir()

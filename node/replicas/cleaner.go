@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
@@ -47,13 +48,13 @@ type cleanerStatus struct {
 
 // configure reads the settings. They may change at any time.
 func (c *cleaner) configure() {
-	config, before := c.s.config, c.backoff
-	threads, _ := config.Int("log.cleaner.threads")
-	c.enabled = config.Bool("log.cleaner.enable") && threads > 0
-	c.backoff = max(config.Duration("log.cleaner.backoff.ms"), minCleanerBackoff)
+	settings, before := c.s.config, c.backoff
+	threads := settings.Int(config.LogCleanerThreads)
+	c.enabled = settings.Bool(config.LogCleanerEnable) && threads > 0
+	c.backoff = max(settings.Duration(config.LogCleanerBackoffMs), minCleanerBackoff)
 	c.nanosPerByte, c.busyUntil = 0, 0
-	if rate := config.Float("log.cleaner.io.max.bytes.per.second"); rate > 0 {
-		c.nanosPerByte = float64(time.Second) / max(rate/float64(config.NumShards), 1)
+	if rate := settings.Float(config.LogCleanerIOMaxBytesPerSecond); rate > 0 {
+		c.nanosPerByte = float64(time.Second) / max(rate/float64(settings.NumShards), 1)
 	}
 	if c.started && c.backoff != before {
 		c.s.SetTimer(c, c.backoff)
@@ -164,12 +165,13 @@ func (c *cleaner) clean(r *Replica) {
 
 // options returns the resources for the cleaning of a replica.
 func (c *cleaner) options(r *Replica) storage.CleanOptions {
-	config := c.s.config
-	mapBytes, _ := config.Int("log.cleaner.dedupe.buffer.size")
-	bufferBytes, _ := config.Int("log.cleaner.io.buffer.size")
+	settings := c.s.config
+	mapBytes := settings.Int(config.LogCleanerDedupeBufferSize)
+	bufferBytes := settings.Int(config.LogCleanerIOBufferSize)
 	return storage.CleanOptions{
-		MapBytes: mapBytes / int64(config.NumShards), LoadFactor: config.Float("log.cleaner.io.buffer.load.factor"),
-		BufferBytes: int(bufferBytes) / config.NumShards, Levels: r.topic.config.Levels, Owner: c,
+		MapBytes:    mapBytes / int64(settings.NumShards),
+		LoadFactor:  settings.Float(config.LogCleanerIOBufferLoadFactor),
+		BufferBytes: int(bufferBytes) / settings.NumShards, Levels: r.topic.config.Levels, Owner: c,
 		Compressor: record.NewCompressor(),
 		MayRoll:    c.s.Now.Mono >= r.cleaning.rollAt,
 	}
@@ -215,7 +217,7 @@ func (c *cleaner) IsCancelled() bool {
 // KeepTombstones keeps expired tombstones and markers for replica.lag.time.max.ms. A reader that must
 // not miss any calls it before each read.
 func (r *Replica) KeepTombstones() {
-	r.cleaning.keepUntil = r.s.Now.Mono + r.s.staticConfig.Duration("replica.lag.time.max.ms")
+	r.cleaning.keepUntil = r.s.Now.Mono + r.s.staticConfig.Duration(config.ReplicaLagTimeMaxMs)
 }
 
 func (r *Replica) mayPurge() bool { return r.s.Now.Mono >= r.cleaning.keepUntil }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -202,7 +203,7 @@ func (f *fetcher) nextFetch(r *Replica) partitionFetch {
 // send sends the next request and handles its response.
 func (f *fetcher) send() {
 	req := f.request()
-	maxBytes, _ := f.s.staticConfig.Int("replica.fetch.max.bytes")
+	maxBytes := f.s.staticConfig.Int(config.ReplicaFetchMaxBytes)
 	f.session.fill(req, int32(maxBytes))
 	if req.SessionID == wire.NoFetchSession {
 		f.s.nameIncarnation(req, f.node)
@@ -241,14 +242,13 @@ const minFetchWaitMs = 10
 // request returns a Fetch request without partitions.
 func (f *fetcher) request() *kmsg.FetchRequest {
 	c := f.s.staticConfig
-	number := func(key string) int32 { n, _ := c.Int(key); return int32(n) }
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID = 17, -1
 	req.ReplicaState.ID, req.ReplicaState.Epoch = c.NodeID, f.s.brokerEpoch()
 	// With less, the leader would respond at once, and idle nodes would exchange fetches without a pause.
-	req.MaxWaitMillis = max(number("replica.fetch.wait.max.ms"), minFetchWaitMs)
-	req.MinBytes = max(number("replica.fetch.min.bytes"), 1)
-	req.MaxBytes = number("replica.fetch.response.max.bytes")
+	req.MaxWaitMillis = max(int32(c.Int(config.ReplicaFetchWaitMaxMs)), minFetchWaitMs)
+	req.MinBytes = max(int32(c.Int(config.ReplicaFetchMinBytes)), 1)
+	req.MaxBytes = int32(c.Int(config.ReplicaFetchResponseMaxBytes))
 	return req
 }
 
@@ -366,7 +366,7 @@ func (f *fetcher) pause() {
 
 // backoff returns the pause after a number of failures in a row.
 func (f *fetcher) backoff(failures int) time.Duration {
-	limit := max(f.s.staticConfig.Duration("replica.fetch.backoff.ms"), minFetchBackoff)
+	limit := max(f.s.staticConfig.Duration(config.ReplicaFetchBackoffMs), minFetchBackoff)
 	return min(minFetchBackoff<<min(failures, 10), limit)
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
@@ -24,8 +25,8 @@ const minJournalBytes = 4096
 
 // createJournals creates a journal for each directory, unless journals are turned off.
 func (s *Set) createJournals() {
-	size, _ := s.staticConfig.Int("odradek.journal.bytes")
-	large, _ := s.staticConfig.Int("odradek.journal.batch.bytes")
+	size := s.staticConfig.Int(config.OdradekJournalBytes)
+	large := s.staticConfig.Int(config.OdradekJournalBatchBytes)
 	if size < minJournalBytes {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 )
 
@@ -67,7 +68,7 @@ func (s *Set) reportLateTransactions() {
 
 // lateTransactionLimit returns for how long a transaction may be open.
 func (s *Set) lateTransactionLimit() time.Duration {
-	limit := s.staticConfig.Duration("transaction.max.timeout.ms") + lateTransactionBuffer
+	limit := s.staticConfig.Duration(config.TransactionMaxTimeoutMs) + lateTransactionBuffer
 	return cmp.Or(s.Out.Knobs.LateTransactionTime, limit)
 }
 

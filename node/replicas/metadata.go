@@ -5,6 +5,7 @@ import (
 	"maps"
 	"strconv"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
@@ -80,7 +81,7 @@ func (s *Set) Open(b *logdir.Startup) {
 	s.reloadConfig()
 	s.createJournals()
 	s.indexes = storage.NewIndexCache(cmp.Or(s.Out.Knobs.IndexCacheBytes, maxIndexBytes))
-	s.loader.openAtStartLeft, _ = s.staticConfig.Int("odradek.open.at.start")
+	s.loader.openAtStartLeft = s.staticConfig.Int(config.OdradekOpenAtStart)
 	s.closedLogs, s.manifestLogs = b.IdleLogs, b.ExpectedLogs
 	s.absentDirs, s.isOpening = b.AbsentDirs, true
 	for t := range s.image.Topics() {

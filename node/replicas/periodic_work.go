@@ -6,6 +6,7 @@ import (
 	"iter"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -34,12 +35,12 @@ func (s *Set) unsavedLimit() int64 {
 
 // startPeriodicWork starts the timers of all periodic work.
 func (s *Set) startPeriodicWork() {
-	s.Every(s.staticConfig.Duration("log.retention.check.interval.ms"), s.applyRetention)
+	s.Every(s.staticConfig.Duration(config.LogRetentionCheckIntervalMs), s.applyRetention)
 	s.Every(cmp.Or(s.Out.Knobs.CheckpointPeriod, checkpointPeriod), s.checkpoint)
 	if len(s.journals) > 0 {
 		s.Every(checkpointPeriod, s.prepareJournals)
 	}
-	s.Every(s.staticConfig.Duration("producer.id.expiration.check.interval.ms"), s.expireProducers)
+	s.Every(s.staticConfig.Duration(config.ProducerIDExpirationCheckIntervalMs), s.expireProducers)
 	s.Every(cmp.Or(s.Out.Knobs.LateTransactionTime, lateTransactionPeriod), s.reportLateTransactions)
 	if wait := s.closeAfter; wait > 0 {
 		s.Every(min(wait, closeIdlePeriod), s.closeIdle)
@@ -47,7 +48,7 @@ func (s *Set) startPeriodicWork() {
 	s.Every(flushPeriod, s.flushIdle)
 	s.Every(cmp.Or(s.Out.Knobs.ManifestPeriod, manifestPeriod), s.updateManifests)
 	s.Every(tickPeriod, s.tickPartitions)
-	high := s.staticConfig.Duration("replica.high.watermark.checkpoint.interval.ms")
+	high := s.staticConfig.Duration(config.ReplicaHighWatermarkCheckpointIntervalMs)
 	s.Every(max(high, time.Millisecond), s.saveHighWatermarks)
 	s.scrubber.nextRound = min(s.scrubber.interval(), cmp.Or(s.Out.Knobs.FirstScrubDelay, firstScrubDelay))
 	s.Every(cmp.Or(s.Out.Knobs.ScrubPeriod, scrubPeriod), s.scrubber.scrub)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/config"
 	"odradek/node/partition"
 )
 
@@ -17,7 +18,9 @@ import (
 const rackAware = "org.apache.kafka.common.replica.RackAwareReplicaSelector"
 
 // isRackAware reports whether leaders direct consumers to replicas in their racks.
-func (s *Set) isRackAware() bool { return s.staticConfig.Text("replica.selector.class") == rackAware }
+func (s *Set) isRackAware() bool {
+	return s.staticConfig.Text(config.ReplicaSelectorClass) == rackAware
+}
 
 // checkReader returns why the replica does not serve a reader, or nil.
 func checkReader(r *Replica, reader *Reader, epoch int32) error {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
@@ -29,12 +30,12 @@ type scrubber struct {
 
 // interval returns the time between the beginnings of two rounds.
 func (c *scrubber) interval() time.Duration {
-	return c.s.staticConfig.Duration("log.scrub.interval.ms")
+	return c.s.staticConfig.Duration(config.LogScrubIntervalMs)
 }
 
 // scrub reads as much as the rate allows for one period.
 func (c *scrubber) scrub() {
-	rate, _ := c.s.staticConfig.Int("log.scrub.bytes.per.second")
+	rate := c.s.staticConfig.Int(config.LogScrubBytesPerSecond)
 	if rate == 0 || c.busy || c.s.stopping {
 		return
 	}

@@ -104,10 +104,11 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		dirSpace:     map[string]logdir.Space{},
 		pacer:        decompress.NewPacer(),
 	}
-	s.closeAfter = node.Duration("odradek.rest.ms")
+	s.closeAfter = node.Duration(config.OdradekRestMs)
 	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s
 	s.dirAssignments.s = s
-	s.leaderThrottle.key, s.followerThrottle.key = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
+	s.leaderThrottle.key = config.LeaderReplicationThrottledRate
+	s.followerThrottle.key = config.FollowerReplicationThrottledRate
 	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
 	machine.AddReceiver(m, s)
 	machine.AddReceiver[message.Replicas](m, s)

@@ -3,6 +3,8 @@ package replicas
 import (
 	"slices"
 	"time"
+
+	"odradek/node/config"
 )
 
 // Replication throttles (KIP-73) limit the bandwidth of a reassignment, which copies whole logs. They
@@ -19,15 +21,15 @@ import (
 
 // throttle measures the bytes sent in one direction.
 type throttle struct {
-	key       string        // config of the rate
-	excess    float64       // bytes sent in excess of the rate
-	updatedAt time.Duration // when excess was last updated
+	key       config.OptionalIntKey // config of the rate
+	excess    float64               // bytes sent in excess of the rate
+	updatedAt time.Duration         // when excess was last updated
 }
 
 // update reduces the excess by what the rate allows for the time that has passed. It returns the
 // shard's part of the rate, in bytes per second, and whether there is a limit.
 func (t *throttle) update(s *Set) (share float64, limited bool) {
-	rate, limited := s.config.Int(t.key)
+	rate, limited := s.config.OptionalInt(t.key)
 	if !limited {
 		t.excess = 0
 		return 0, false

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"odradek/node/config"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/partition"
@@ -37,7 +38,7 @@ func (r *Replica) AwaitTransaction(x *Transaction, p partition.Producer, w parti
 	v := r.partition.AwaitVerification(p, x.Adds, w)
 	switch {
 	case v == nil:
-	case !x.Adds && !r.s.config.Bool("transaction.partition.verification.enable"):
+	case !x.Adds && !r.s.config.Bool(config.TransactionPartitionVerificationEnable):
 		r.partition.EndVerification(v, nil)
 	case !x.Adds && mutant.On("E4"): // KAFKA-14402: batches of old clients are not verified
 		r.partition.EndVerification(v, nil)

@@ -9,7 +9,7 @@ import (
 )
 
 // setting returns a period in the static configuration of the brokers.
-func (d *Driver) setting(name string) time.Duration {
+func (d *Driver) setting(key config.DurationKey) time.Duration {
 	if d.config == nil {
 		c := d.conditions.Cluster
 		loaded, _, err := config.Load(append(c.Settings(0), d.params.Settings(c)...), nil)
@@ -18,7 +18,7 @@ func (d *Driver) setting(name string) time.Duration {
 		}
 		d.config = loaded
 	}
-	return d.config.Duration(name)
+	return d.config.Duration(key)
 }
 
 // eventually runs the world until check returns "". After the timeout it reports the result of check as an error.

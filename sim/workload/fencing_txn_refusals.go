@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/record"
 	"odradek/sim/world"
 )
@@ -141,7 +142,7 @@ func (m *txnModel) sendInvalid() bool {
 	init, end := m.initRequest(txnSession{-1, -1}), m.endRequest(m.session, true)
 	switch m.w.Rand.IntN(5) {
 	case 0:
-		limit := m.setting("transaction.max.timeout.ms").Milliseconds()
+		limit := m.setting(config.TransactionMaxTimeoutMs).Milliseconds()
 		init.TransactionTimeoutMillis = world.OneOf(m.w.Rand, 0, -1, int32(limit)+1)
 		return m.send(init, kerr.InvalidTransactionTimeout.Code) != nil
 	case 1:

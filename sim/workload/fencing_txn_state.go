@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/faults"
+	"odradek/node/config"
 	"odradek/sim/world"
 )
 
@@ -37,7 +38,7 @@ func (m *txnModel) isVoid() bool {
 	return m.mayHavePassed(m.used.from, m.idExpiration())
 }
 
-func (d *Driver) idExpiration() time.Duration { return d.setting("transactional.id.expiration.ms") }
+func (d *Driver) idExpiration() time.Duration { return d.setting(config.TransactionalIDExpirationMs) }
 
 // mayHavePassed reports whether a node may find that a period has passed since a time.
 func (d *Driver) mayHavePassed(since, period time.Duration) bool {

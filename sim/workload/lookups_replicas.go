@@ -10,6 +10,7 @@ import (
 
 	"odradek/checker"
 	"odradek/faults"
+	"odradek/node/config"
 	"odradek/node/record"
 )
 
@@ -128,7 +129,7 @@ func (d *Driver) mayLoseFiles() bool {
 
 // mayHaveExpired reports whether a partition may have removed a producer whose last batch has a timestamp, in ms.
 func (d *Driver) mayHaveExpired(timestamp int64) bool {
-	limit := d.setting("producer.id.expiration.ms")
+	limit := d.setting(config.ProducerIDExpirationMs)
 	if d.params.Expiry.Producers > 0 {
 		limit = producerExpiration
 	}

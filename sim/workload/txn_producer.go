@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"odradek/checker"
+	"odradek/node/config"
 	"odradek/node/record"
 )
 
@@ -211,7 +212,7 @@ func (p *txnProducer) finish(t *transaction, outcome checker.Outcome, reason str
 // isOnlyProducer reports whether only this client can have ended the transaction: no other process uses the
 // transactional id, the id has not expired, and the transaction is younger than its timeout.
 func (p *txnProducer) isOnlyProducer(t *transaction) bool {
-	if p.w.Now()-p.usedAt >= p.setting("transactional.id.expiration.ms")-time.Millisecond {
+	if p.w.Now()-p.usedAt >= p.setting(config.TransactionalIDExpirationMs)-time.Millisecond {
 		return false
 	}
 	return p.id.processes == 1 && !p.id.mayBeRenewed && !t.mayMix && !p.txns.clockMoves && p.w.Now()-t.started < p.timeout*3/4

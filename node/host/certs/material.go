@@ -18,26 +18,26 @@ import (
 type sources struct{ keys, trust source }
 
 func readSources(s config.Security) (sources, error) {
-	if (s.Text("ssl.keystore.key") == "") != (s.Text("ssl.keystore.certificate.chain") == "") {
+	if (s.Text(config.SSLKeystoreKey) == "") != (s.Text(config.SSLKeystoreCertificateChain) == "") {
 		return sources{}, errors.New("ssl.keystore.key and ssl.keystore.certificate.chain must be set together")
 	}
-	keys, keysErr := readSource(s, "ssl.keystore", "ssl.keystore.key")
-	keys.data += s.Text("ssl.keystore.certificate.chain")
-	keys.keyPassword = s.Text("ssl.key.password")
-	trust, trustErr := readSource(s, "ssl.truststore", "ssl.truststore.certificates")
+	keys, keysErr := readSource(s, config.SSLKeystoreLocation, config.SSLKeystorePassword, config.SSLKeystoreKey)
+	keys.data += s.Text(config.SSLKeystoreCertificateChain)
+	keys.keyPassword = s.Text(config.SSLKeyPassword)
+	trust, trustErr := readSource(s,
+		config.SSLTruststoreLocation, config.SSLTruststorePassword, config.SSLTruststoreCertificates)
 	return sources{keys, trust}, errors.Join(keysErr, trustErr)
 }
 
 // readSource reads a store from its file, or from the setting inlineKey.
-func readSource(s config.Security, store, inlineKey string) (source, error) {
-	file, inline := s.Text(store+".location"), s.Text(inlineKey)
-	_, hasLocation := s.Lookup(store + ".location")
+func readSource(s config.Security, locationKey, passwordKey, inlineKey config.TextKey) (source, error) {
+	file, password, inline := s.Text(locationKey), s.Text(passwordKey), s.Text(inlineKey)
 	switch {
 	case file != "" && inline != "":
-		return source{}, fmt.Errorf("%s.location and %s are both set: remove one", store, inlineKey)
+		return source{}, fmt.Errorf("%s and %s are both set: remove one", locationKey, inlineKey)
 	case inline != "":
-		return source{name: inlineKey, data: inline}, nil
-	case file == "" && store == "ssl.truststore" && (hasLocation || s.Text(store+".password") != ""):
+		return source{name: inlineKey.String(), data: inline}, nil
+	case file == "" && locationKey == config.SSLTruststoreLocation && (s.IsSet(locationKey) || password != ""):
 		return source{}, errors.New("ssl.truststore.location is empty: set it, or remove it and " +
 			"ssl.truststore.password to trust all CAs of the system")
 	case file == "":
@@ -45,10 +45,9 @@ func readSource(s config.Security, store, inlineKey string) (source, error) {
 	}
 	data, err := secrets.ReadFile(file)
 	if err != nil {
-		return source{}, fmt.Errorf("%s.location: %w", store, err)
+		return source{}, fmt.Errorf("%s: %w", locationKey, err)
 	}
-	password := s.Text(store + ".password")
-	return source{name: store + ".location " + file, file: file, data: string(data), password: password}, nil
+	return source{name: locationKey.String() + " " + file, file: file, data: string(data), password: password}, nil
 }
 
 // material is the decoded content of sources.

@@ -18,11 +18,13 @@ var clientAuthTypes = map[string]tls.ClientAuthType{
 // ssl.enabled.protocols names it and ssl.cipher.suites has a suite for it. An empty list allows all.
 func parseOptions(s config.Security, clientAuth string) (*tls.Config, error) {
 	c := &tls.Config{ClientAuth: clientAuthTypes[clientAuth], DynamicRecordSizingDisabled: true}
-	allows := func(key, name string) bool { return s.Text(key) == "" || slices.Contains(s.List(key), name) }
+	protocols, suites := s.List(config.SSLEnabledProtocols), s.List(config.SSLCipherSuites)
+	allows := func(list []string, name string) bool { return len(list) == 0 || slices.Contains(list, name) }
 	var versions []uint16
 	for name, version := range map[string]uint16{"TLSv1.2": tls.VersionTLS12, "TLSv1.3": tls.VersionTLS13} {
 		for _, suite := range tls.CipherSuites() {
-			if allows("ssl.enabled.protocols", name) && allows("ssl.cipher.suites", suite.Name) && slices.Contains(suite.SupportedVersions, version) {
+			if allows(protocols, name) && allows(suites, suite.Name) &&
+				slices.Contains(suite.SupportedVersions, version) {
 				versions, c.CipherSuites = append(versions, version), append(c.CipherSuites, suite.ID)
 			}
 		}

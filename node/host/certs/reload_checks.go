@@ -21,11 +21,11 @@ func checkReplacement(old, next material, s config.Security) error {
 	if now := time.Now(); now.Before(after.NotBefore) || now.After(after.NotAfter) {
 		return fmt.Errorf("the new certificate is valid only from %v to %v", after.NotBefore, after.NotAfter)
 	}
-	if !strings.EqualFold(Subject(before), Subject(after)) && !s.Bool("ssl.allow.dn.changes") {
+	if !strings.EqualFold(Subject(before), Subject(after)) && !s.Bool(config.SSLAllowDNChanges) {
 		return fmt.Errorf("the subject changes from %q to %q, and ssl.allow.dn.changes is false", Subject(before), Subject(after))
 	}
 	for _, name := range alternativeNames(before) {
-		if !slices.Contains(alternativeNames(after), name) && !s.Bool("ssl.allow.san.changes") {
+		if !slices.Contains(alternativeNames(after), name) && !s.Bool(config.SSLAllowSANChanges) {
 			return fmt.Errorf("the new certificate lacks the name %s, and ssl.allow.san.changes is false", name)
 		}
 	}

@@ -43,7 +43,7 @@ func Open(settings config.Security, clientAuth string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{options: options, checksHostName: settings.Text("ssl.endpoint.identification.algorithm") != ""}
+	s := &Store{options: options, checksHostName: settings.Text(config.SSLEndpointIdentificationAlgorithm) != ""}
 	s.use(m, from)
 	return s, nil
 }

@@ -77,7 +77,7 @@ func TestEachSettingForSignedTokensIsRequired(t *testing.T) {
 
 func TestATokenIsRenewedEarlyAndOutlastsAnOutage(t *testing.T) {
 	p, _ := start(t)
-	source, err := NewTokenSource(config.Security{Values: map[string]string{tokenKey: p.URL + "/token"}}, map[string]string{"clientId": "a", "clientSecret": "a-secret"})
+	source, err := NewTokenSource(config.Security{Values: map[string]string{tokenKey.String(): p.URL + "/token"}}, map[string]string{"clientId": "a", "clientSecret": "a-secret"})
 	if err != nil {
 		t.Fatal(err)
 	}

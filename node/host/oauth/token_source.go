@@ -18,7 +18,7 @@ import (
 	"odradek/node/config"
 )
 
-const tokenKey = "sasl.oauthbearer.token.endpoint.url"
+var tokenKey = config.SASLOAuthBearerTokenEndpointURL
 
 // TokenSource gets tokens for a client: from a file, or with the grant client_credentials (RFC 6749, 4.4).
 // It may be used concurrently.
@@ -36,18 +36,19 @@ type TokenSource struct {
 func NewTokenSource(s config.Security, options map[string]string) (_ *TokenSource, err error) {
 	t := &TokenSource{
 		options: options,
-		id:      cmp.Or(s.Text("sasl.oauthbearer.client.credentials.client.id"), options["clientId"]),
-		secret:  cmp.Or(s.Text("sasl.oauthbearer.client.credentials.client.secret"), options["clientSecret"]),
-		scope:   cmp.Or(s.Text("sasl.oauthbearer.scope"), options["scope"]),
+		id:      cmp.Or(s.Text(config.SASLOAuthBearerClientCredentialsClientID), options["clientId"]),
+		secret:  cmp.Or(s.Text(config.SASLOAuthBearerClientCredentialsClientSecret), options["clientSecret"]),
+		scope:   cmp.Or(s.Text(config.SASLOAuthBearerScope), options["scope"]),
 	}
-	if s.Bool("sasl.oauthbearer.header.urlencode") {
+	if s.Bool(config.SASLOAuthBearerHeaderURLEncode) {
 		t.id, t.secret = url.QueryEscape(t.id), url.QueryEscape(t.secret)
 	}
 	if s.Text(tokenKey) == "" {
 		return t, nil
 	}
 	if t.from, err = newEndpoint(s, tokenKey, options); err == nil && !t.from.isFile() && (t.id == "" || t.secret == "") {
-		err = errors.New(tokenKey + " needs sasl.oauthbearer.client.credentials.client.id and sasl.oauthbearer.client.credentials.client.secret")
+		err = fmt.Errorf("%s needs %s and %s", tokenKey,
+			config.SASLOAuthBearerClientCredentialsClientID, config.SASLOAuthBearerClientCredentialsClientSecret)
 	}
 	return t, err
 }

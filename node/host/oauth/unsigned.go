@@ -20,19 +20,20 @@ import (
 // IsUnsigned reports whether a listener is configured for unsigned tokens. Any setting for signed tokens
 // excludes that, so that a misspelled key does not open the listener.
 func IsUnsigned(s config.Security) bool {
-	handler := s.Text("sasl.server.callback.handler.class")
-	return strings.HasSuffix(handler, ".OAuthBearerUnsecuredValidatorCallbackHandler") ||
-		cmp.Or(handler, s.Text(jwksKey), s.Text("sasl.oauthbearer.expected.issuer"), s.Text("sasl.oauthbearer.expected.audience")) == ""
+	handler := s.Text(config.SASLServerCallbackHandlerClass)
+	hasNoSettings := cmp.Or(handler, s.Text(jwksKey), s.Text(config.SASLOAuthBearerExpectedIssuer)) == "" &&
+		len(s.List(config.SASLOAuthBearerExpectedAudience)) == 0
+	return hasNoSettings || strings.HasSuffix(handler, ".OAuthBearerUnsecuredValidatorCallbackHandler")
 }
 
 func newUnsignedValidator(options map[string]string) *Validator {
 	return &Validator{
 		userClaim: cmp.Or(options["unsecuredValidatorPrincipalClaimName"], "sub"),
-		skew:      config.Security{Values: options}.Duration("unsecuredValidatorAllowableClockSkewMs"),
+		skew:      config.Security{Values: options}.Duration(config.UnsecuredValidatorClockSkewMs),
 		payload: func(token string, _ time.Time) ([]byte, error) {
 			var header struct{ Alg string }
 			if json.Unmarshal(tokenPart(token, 0), &header) != nil || header.Alg != "none" || !strings.HasSuffix(token, ".") {
-				return nil, errors.New("the token is not an unsigned JWT, and " + jwksKey + " is not set")
+				return nil, errors.New("the token is not an unsigned JWT, and " + jwksKey.String() + " is not set")
 			}
 			return tokenPart(token, 1), checkScope(tokenPart(token, 1), options)
 		},
@@ -84,7 +85,7 @@ func unsignedToken(options map[string]string, now time.Time) (string, error) {
 		}
 	}
 	if claims[cmp.Or(options["unsecuredLoginPrincipalClaimName"], "sub")] == nil {
-		return "", errors.New("OAUTHBEARER has no token: set " + tokenKey)
+		return "", errors.New("OAUTHBEARER has no token: set " + tokenKey.String())
 	}
 	payload, err := json.Marshal(claims)
 	encode := base64.RawURLEncoding.EncodeToString

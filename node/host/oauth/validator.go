@@ -15,7 +15,7 @@ import (
 	"odradek/node/mutant"
 )
 
-const jwksKey = "sasl.oauthbearer.jwks.endpoint.url"
+var jwksKey = config.SASLOAuthBearerJWKSEndpointURL
 
 // algorithms are the accepted signatures. Those with shared secrets are not: the keys are public.
 var algorithms = []jose.SignatureAlgorithm{
@@ -35,19 +35,24 @@ type Validator struct {
 // identity provider causes only a warning, so that the node serves its other clients.
 func NewValidator(s config.Security, options map[string]string, warn func(string)) (*Validator, error) {
 	if IsUnsigned(s) {
-		warn("OAUTHBEARER accepts unsigned tokens, so every client can log in as any user. Set " + jwksKey)
+		warn("OAUTHBEARER accepts unsigned tokens, so every client can log in as any user. Set " + jwksKey.String())
 		return newUnsignedValidator(options), nil
 	}
 	from, err := newEndpoint(s, jwksKey, options)
 	if err != nil {
 		return nil, err
 	}
-	for _, claim := range []string{"audience", "issuer"} {
-		if s.Text("sasl.oauthbearer.expected."+claim) == "" && !s.Bool("sasl.oauthbearer.allow.unverified."+claim) {
-			return nil, fmt.Errorf("set sasl.oauthbearer.expected.%s, or sasl.oauthbearer.allow.unverified.%[1]s=true", claim)
-		}
+	const missing = "set %s, or %s=true"
+	audiences, issuer := s.List(config.SASLOAuthBearerExpectedAudience), s.Text(config.SASLOAuthBearerExpectedIssuer)
+	if len(audiences) == 0 && !s.Bool(config.SASLOAuthBearerAllowUnverifiedAudience) {
+		return nil, fmt.Errorf(missing,
+			config.SASLOAuthBearerExpectedAudience, config.SASLOAuthBearerAllowUnverifiedAudience)
 	}
-	keys := &keySet{from: from, warn: warn, maxAge: s.Duration("sasl.oauthbearer.jwks.endpoint.refresh.ms")}
+	if issuer == "" && !s.Bool(config.SASLOAuthBearerAllowUnverifiedIssuer) {
+		return nil, fmt.Errorf(missing,
+			config.SASLOAuthBearerExpectedIssuer, config.SASLOAuthBearerAllowUnverifiedIssuer)
+	}
+	keys := &keySet{from: from, warn: warn, maxAge: s.Duration(config.SASLOAuthBearerJWKSEndpointRefreshMs)}
 	keys.current.Store(&fetchedKeys{})
 	if err := keys.fetch(time.Now()); err != nil && from.isFile() {
 		return nil, err
@@ -55,8 +60,8 @@ func NewValidator(s config.Security, options map[string]string, warn func(string
 		warn(fmt.Sprintf("%v. Tokens are refused until it can be read", err))
 	}
 	return &Validator{
-		payload: keys.verify, issuer: s.Text("sasl.oauthbearer.expected.issuer"), audiences: s.List("sasl.oauthbearer.expected.audience"),
-		userClaim: s.Text("sasl.oauthbearer.sub.claim.name"), skew: s.Duration("sasl.oauthbearer.clock.skew.seconds"),
+		payload: keys.verify, issuer: issuer, audiences: audiences,
+		userClaim: s.Text(config.SASLOAuthBearerSubClaimName), skew: s.Duration(config.SASLOAuthBearerClockSkewSeconds),
 	}, nil
 }
 
@@ -71,7 +76,7 @@ func (k *keySet) verify(token string, now time.Time) ([]byte, error) {
 			return payload, nil
 		}
 	}
-	return nil, errors.New("no key of " + jwksKey + " has signed the token")
+	return nil, errors.New("no key of " + jwksKey.String() + " has signed the token")
 }
 
 // Validate returns the user of a valid token, and the end of its session, which is after now.

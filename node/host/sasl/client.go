@@ -42,13 +42,14 @@ var ErrNoPassword = errors.New("username and password are not set")
 
 // NewClient returns the client for the mechanism in the setting mechanismKey. With ErrNoPassword it returns
 // a client, too, whose logins fail.
-func NewClient(s config.Security, mechanismKey string) (*Client, error) {
+func NewClient(s config.Security, mechanismKey config.TextKey) (*Client, error) {
 	s = s.ForMechanism(s.Text(mechanismKey))
 	if loginModules[s.Mechanism] == "" {
 		return nil, fmt.Errorf("%s is %s: set it to %s", mechanismKey, s.Mechanism, supportedNames)
 	}
 	modules, err := secrets.LoginModules(s)
-	classErr := s.CheckClasses("sasl.login.class", "sasl.login.callback.handler.class", "sasl.client.callback.handler.class", "sasl.oauthbearer.jwt.retriever.class")
+	classErr := s.CheckClasses(config.SASLLoginClass, config.SASLLoginCallbackHandlerClass,
+		config.SASLClientCallbackHandlerClass, config.SASLOAuthBearerJWTRetrieverClass)
 	if err = errors.Join(err, classErr); err != nil {
 		return nil, err
 	}

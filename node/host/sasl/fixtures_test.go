@@ -57,7 +57,7 @@ func (f *fixture) client(mechanism, user, password string) *Client {
 	c, err := NewClient(config.Security{Values: map[string]string{
 		"sasl.mechanism": mechanism, "sasl.oauthbearer.token.endpoint.url": f.provider.URL + "/token",
 		"sasl.jaas.config": fmt.Sprintf("%s required username=%q password=%q clientId=%[2]q clientSecret=%[3]q;", loginModules[mechanism], user, password),
-	}}, "sasl.mechanism")
+	}}, config.SASLMechanism)
 	f.must(err)
 	return c
 }

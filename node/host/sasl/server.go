@@ -56,11 +56,11 @@ type progress struct {
 // NewServer returns the server for a listener. warn logs a warning, now or later.
 func NewServer(s config.Security, users *Users, warn func(string)) (*Server, error) {
 	server := &Server{
-		MaxFrame:     int(s.Int("sasl.server.max.receive.size")),
-		FailureDelay: s.Duration("connection.failed.authentication.delay.ms"),
+		MaxFrame:     int(s.Int(config.SASLServerMaxReceiveSize)),
+		FailureDelay: s.Duration(config.ConnectionFailedAuthenticationDelayMs),
 		mechanisms:   map[string]mechanism{},
 	}
-	for _, name := range s.List("sasl.enabled.mechanisms") {
+	for _, name := range s.List(config.SASLEnabledMechanisms) {
 		if loginModules[name] == "" {
 			warn(fmt.Sprintf("sasl.enabled.mechanisms: %s is not supported and is left out", name))
 			continue
@@ -70,7 +70,7 @@ func NewServer(s config.Security, users *Users, warn func(string)) (*Server, err
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		server.names = append(server.names, name)
-		server.mechanisms[name] = mechanism{start, s.ForMechanism(name).Duration("connections.max.reauth.ms")}
+		server.mechanisms[name] = mechanism{start, s.ForMechanism(name).Duration(config.ConnectionsMaxReauthMs)}
 	}
 	if len(server.names) == 0 {
 		return nil, errors.New("sasl.enabled.mechanisms must contain " + supportedNames)
@@ -85,7 +85,7 @@ func (s *Server) UsesSCRAM() bool {
 
 func newMechanism(s config.Security, users *Users, warn func(string)) (start func() exchange, _ error) {
 	modules, err := secrets.LoginModules(s)
-	if err = errors.Join(err, s.CheckClasses("sasl.server.callback.handler.class", "sasl.oauthbearer.jwt.validator.class")); err != nil {
+	if err = errors.Join(err, s.CheckClasses(config.SASLServerCallbackHandlerClass, config.SASLOAuthBearerJWTValidatorClass)); err != nil {
 		return nil, err
 	}
 	options := modules.Options(loginModules[s.Mechanism])

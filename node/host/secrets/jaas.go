@@ -37,22 +37,20 @@ func (all Modules) Options(class string) map[string]string {
 	return options
 }
 
-const jaasKey = "sasl.jaas.config"
-
 // LoginModules returns the JAAS configuration for a mechanism from the first place that has one:
 //
 //	listener: listener.name.<listener>.<mechanism>.sasl.jaas.config, the sections <listener>.KafkaServer
 //	          and KafkaServer of the JAAS file, sasl.jaas.config with a shorter prefix
 //	client:   sasl.jaas.config, the section KafkaClient
 func LoginModules(s config.Security) (Modules, error) {
-	if s.Own(jaasKey) == "" {
+	if s.Own(config.SASLJAASConfig) == "" {
 		if modules, err := modulesFromFile(s.Listener); err != nil || modules != nil {
 			return modules, err
 		}
 	}
-	modules, err := parseModules(s.Text(jaasKey))
+	modules, err := parseModules(s.Text(config.SASLJAASConfig))
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", s.FullName(jaasKey), err)
+		return nil, fmt.Errorf("%s: %w", s.FullName(config.SASLJAASConfig.String()), err)
 	}
 	return modules, nil
 }

@@ -24,19 +24,19 @@ var variableForm = regexp.MustCompile(`\$\{([^}:]*):(?:([^}:]*):)?([^}]*)\}`)
 // NewProviders returns the providers that config.providers names.
 func NewProviders(values map[string]string) Providers {
 	s, all := config.Security{Values: values}, Providers{}
-	for _, name := range s.List("config.providers") {
-		prefix := "config.providers." + name
-		paths := allowedPaths(s.List(prefix + ".param.allowed.paths"))
-		switch class := s.Text(prefix + ".class"); strings.TrimPrefix(class, "org.apache.kafka.common.config.provider.") {
+	for _, name := range s.List(config.ConfigProviders) {
+		classKey, pathsKey, patternKey := config.ProviderKeys(name)
+		paths := allowedPaths(s.List(pathsKey))
+		switch class := s.Text(classKey); strings.TrimPrefix(class, "org.apache.kafka.common.config.provider.") {
 		case "FileConfigProvider":
 			all[name] = paths.readProperty
 		case "DirectoryConfigProvider":
 			all[name] = paths.readFromDirectory
 		case "EnvVarConfigProvider":
-			all[name] = environment(s.Text(prefix + ".param.allowlist.pattern"))
+			all[name] = environment(s.Text(patternKey))
 		default:
 			all[name] = func(_, _ string) (string, error) {
-				return "", fmt.Errorf("%s.class is %q: use Kafka's FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider", prefix, class)
+				return "", fmt.Errorf("%s is %q: use Kafka's FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider", classKey, class)
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func ReadClient(file string) (Client, error) {
 // NewClient returns the client for the properties of a Java client.
 func NewClient(values map[string]string) (c Client, err error) {
 	s := config.Security{Values: values}
-	to := config.Listener{Protocol: strings.ToUpper(cmp.Or(s.Text("security.protocol"), "PLAINTEXT"))}
+	to := config.Listener{Protocol: strings.ToUpper(cmp.Or(s.Text(config.SecurityProtocol), "PLAINTEXT"))}
 	if to.ProtocolID() < 0 {
 		return c, fmt.Errorf("security.protocol is %s and must be one of %v", to.Protocol, config.SecurityProtocols)
 	}
@@ -49,7 +49,7 @@ func NewClient(values map[string]string) (c Client, err error) {
 		c.TLS, err = certs.Open(s, "")
 	}
 	if to.UsesSASL() && err == nil {
-		c.SASL, err = sasl.NewClient(s, "sasl.mechanism")
+		c.SASL, err = sasl.NewClient(s, config.SASLMechanism)
 	}
 	return c, err
 }

@@ -32,22 +32,22 @@ func (n *Node) newListener(c config.Listener) (l Listener, err error) {
 		if _, hasKey := l.TLS.Expiry(); !hasKey {
 			return l, errors.New("TLS needs a key and a certificate: set ssl.keystore.location")
 		}
-		if l.rules, err = certs.ParseRules(s.Text("ssl.principal.mapping.rules")); err != nil {
+		if l.rules, err = certs.ParseRules(s.Text(config.SSLPrincipalMappingRules)); err != nil {
 			return l, fmt.Errorf("ssl.principal.mapping.rules: %w. Write rules without lookaround", err)
 		}
 	}
 	if c.UsesSASL() {
 		l.SASL, err = sasl.NewServer(s, &n.Users, warn)
 	}
-	return l, errors.Join(err, s.CheckClasses("principal.builder.class"))
+	return l, errors.Join(err, s.CheckClasses(config.PrincipalBuilderClass))
 }
 
 // clientAuth returns ssl.client.auth. With SASL only the listener's own setting counts (KIP-684).
 func clientAuth(c config.Listener, s config.Security) string {
 	if c.UsesSASL() {
-		return s.Own("ssl.client.auth")
+		return s.Own(config.SSLClientAuth)
 	}
-	return s.Text("ssl.client.auth")
+	return s.Text(config.SSLClientAuth)
 }
 
 // exposureWarning returns a warning if other machines can reach a listener that is not protected, or "".

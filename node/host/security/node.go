@@ -33,14 +33,14 @@ func New(b *config.Broker, log func(env.Level, string)) (_ *Node, err error) {
 	for _, l := range slices.Concat(b.Listeners, b.ControllerListeners) {
 		n.Listeners[l.Name], err = n.newListener(l)
 		if err == nil && l.Name == b.InterBrokerListener {
-			n.ToBrokers, err = n.newClient(l, "sasl.mechanism.inter.broker.protocol")
+			n.ToBrokers, err = n.newClient(l, config.SASLMechanismInterBrokerProtocol)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("listener %s: %w", l.Name, err)
 		}
 	}
 	controllers := config.Listener{Name: b.ControllerListenerName, Protocol: b.ControllerProtocol}
-	if n.ToControllers, err = n.newClient(controllers, "sasl.mechanism.controller.protocol"); err != nil {
+	if n.ToControllers, err = n.newClient(controllers, config.SASLMechanismControllerProtocol); err != nil {
 		return nil, fmt.Errorf("listener %s: %w", controllers.Name, err)
 	}
 	n.Users.Set(env.SetCredentials{Credentials: n.startupUsers()})
@@ -64,7 +64,7 @@ func (n *Node) settings(listener string) config.Security {
 }
 
 // newClient returns the client for connections to a listener of other nodes.
-func (n *Node) newClient(to config.Listener, mechanismKey string) (c Client, err error) {
+func (n *Node) newClient(to config.Listener, mechanismKey config.TextKey) (c Client, err error) {
 	if to.UsesTLS() {
 		if c.TLS, err = n.openStore(to); err != nil {
 			return c, err
@@ -75,7 +75,7 @@ func (n *Node) newClient(to config.Listener, mechanismKey string) (c Client, err
 		return c, nil
 	}
 	s := n.settings(to.Name)
-	if n.Listeners[to.Name].SASL != nil && !slices.Contains(s.List("sasl.enabled.mechanisms"), s.Text(mechanismKey)) {
+	if n.Listeners[to.Name].SASL != nil && !slices.Contains(s.List(config.SASLEnabledMechanisms), s.Text(mechanismKey)) {
 		return c, fmt.Errorf("%s is %s: set it to one of sasl.enabled.mechanisms", mechanismKey, s.Text(mechanismKey))
 	}
 	if c.SASL, err = sasl.NewClient(s, mechanismKey); errors.Is(err, sasl.ErrNoPassword) { // a single node needs none
@@ -90,7 +90,7 @@ func (n *Node) openStore(l config.Listener) (*certs.Store, error) {
 	if n.stores[l.Name] == nil {
 		s := n.settings(l.Name)
 		store, err := certs.Open(s, clientAuth(l, s))
-		if err = errors.Join(err, s.CheckClasses("ssl.engine.factory.class")); err != nil {
+		if err = errors.Join(err, s.CheckClasses(config.SSLEngineFactoryClass)); err != nil {
 			return nil, err
 		}
 		n.stores[l.Name] = &watchedStore{Store: store, listener: l.Name, log: n.log, checks: certs.ClientChecks}

@@ -30,10 +30,10 @@ func (c *Config) addBitnamiSASL(v variables, node *config.Broker) error {
 	}
 	c.setDefault("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512")
 	settings := config.Security{Values: c.values()}
-	for _, mechanism := range settings.List("sasl.enabled.mechanisms") {
+	for _, mechanism := range settings.List(config.SASLEnabledMechanisms) {
 		c.addUsers(mechanism, clients...)
 	}
-	c.addUsers(settings.Text("sasl.mechanism.inter.broker.protocol"), broker)
+	c.addUsers(settings.Text(config.SASLMechanismInterBrokerProtocol), broker)
 	for _, l := range node.Listeners {
 		settings.Listener = l.Name
 		own := login{}
@@ -110,7 +110,7 @@ func (c *Config) addLoginModules(listener config.Security, own login, clients []
 		users += " " + quote("user_"+l.name) + "=" + quote(l.password)
 	}
 	const modules = "org.apache.kafka.common.security."
-	for _, mechanism := range listener.List("sasl.enabled.mechanisms") {
+	for _, mechanism := range listener.List(config.SASLEnabledMechanisms) {
 		key := listener.ForMechanism(mechanism).FullName("sasl.jaas.config")
 		if mechanism == "PLAIN" {
 			c.setDefault(key, modules+"plain.PlainLoginModule required"+credentials+users+";")
