@@ -4,9 +4,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage"
+)
+
+// Acknowledgements that a producer may request.
+const (
+	AcksAll  = int16(-1)
+	AcksNone = int16(0)
 )
 
 // AppendInfo says where a batch is in the log.
@@ -25,22 +30,28 @@ func (p *Partition) Append(now env.Time, v *record.Validated, acks int16, out *e
 	var verdict storage.DuplicateResult
 	if !v.Coordinator {
 		var err error
-		if verdict, err = p.log.Producers().Check(v.Batch); err != nil {
+		verdict, err = p.local.log.Producers().Check(v.Batch)
+		if err != nil {
 			return AppendInfo{}, err
 		}
 	}
 	if verdict.Duplicate {
-		return AppendInfo{BaseOffset: verdict.BaseOffset, LastOffset: verdict.LastOffset, AppendTime: verdict.MaxTimestamp, Duplicate: true}, nil
+		return AppendInfo{
+			BaseOffset: verdict.BaseOffset,
+			LastOffset: verdict.LastOffset,
+			AppendTime: verdict.MaxTimestamp,
+			Duplicate:  true,
+		}, nil
 	}
 	if !v.Coordinator {
-		if err := p.checkTransaction(v.Batch); err != nil {
+		if err := p.verifications.check(v.Batch, p.local.log.Producers()); err != nil {
 			return AppendInfo{}, err
 		}
 	}
 	if v.Batch.IsControl() {
-		p.endVerificationAt(v.Batch)
+		p.verifications.endAtMarker(v.Batch)
 	}
-	base, err := p.log.Append(now, v, p.state.LeaderEpoch, out)
+	base, err := p.local.log.Append(now, v, p.local.state.LeaderEpoch, out)
 	if err != nil {
 		return AppendInfo{}, kerr.KafkaStorageError
 	}
@@ -50,30 +61,19 @@ func (p *Partition) Append(now env.Time, v *record.Validated, acks int16, out *e
 // CheckAppend returns why nothing can be appended now, as a *kerr.Error, or nil.
 func (p *Partition) CheckAppend(acks int16) error {
 	switch {
-	case p.failure != nil:
+	case p.local.failure != nil:
 		return kerr.KafkaStorageError
 	case !p.Leads():
 		return kerr.NotLeaderForPartition
-	case acks == AcksAll && p.isUnderMinISR():
+	case acks == AcksAll && p.leader.isUnderMinISR():
 		return kerr.NotEnoughReplicas
-	case p.log.CheckAppendable() != nil: // before the check for duplicates: it may know batches that are about to be truncated
+		// before the check for duplicates: it may know batches that are about to be truncated
+	case p.local.log.CheckAppendable() != nil:
 		return kerr.KafkaStorageError
 	}
 	return nil
 }
 
-// isUnderMinISR reports whether the committed ISR is smaller than min.insync.replicas.
-func (p *Partition) isUnderMinISR() bool {
-	missing, c := p.state.MinISR-len(p.state.ISR), p.leading.pending
-	// A32 (KAFKA-15583): a pending member counts.
-	return missing > 0 && !(mutant.On("A32") && missing == 1 && c != nil && c.joining >= 0)
-}
-
-// minISRError returns the error for a producer with acks=all whose records are committed by fewer
-// replicas than min.insync.replicas, or nil.
-func (p *Partition) minISRError() error {
-	if p.isUnderMinISR() {
-		return kerr.NotEnoughReplicasAfterAppend
-	}
-	return nil
-}
+// AwaitAcks calls w when the batch that ends at offset last is durable on this replica, or with
+// acks=all committed. It may call w at once.
+func (p *Partition) AwaitAcks(last int64, acks int16, w Waiter) { p.leader.awaitAcks(last, acks, w) }

@@ -159,7 +159,7 @@ func (c *cluster) replay() {
 func (c *cluster) tick() {
 	for _, n := range c.nodes {
 		if n.ready() {
-			n.p.Tick(c.now)
+			n.p.Leader().Tick(c.now)
 		}
 	}
 }
@@ -239,7 +239,7 @@ func (c *cluster) deleteRecords() {
 	c.logf("node %d deletes records before %d", n.id, to)
 	n.p.Log().AdvanceStart(c.now, to, n.out, func(_ env.Time, err error, _ *env.Outbox) {
 		if err == nil {
-			n.p.AwaitLogStart(to, &deletion{c, to})
+			n.p.Leader().AwaitLogStart(to, &deletion{c, to})
 		}
 	})
 }

@@ -97,7 +97,7 @@ func (c *cluster) checkNode(n *node) {
 	p, m := n.p, n.metadata()
 	hw := p.HighWatermark()
 	switch {
-	case p.CommittedTruncations() > 0:
+	case p.Follower().CommittedTruncations() > 0:
 		c.fail("node %d truncated its log below its high watermark", n.id)
 	case hw < n.seenHighWatermark:
 		c.fail("node %d: high watermark %d after %d", n.id, hw, n.seenHighWatermark)

@@ -113,7 +113,7 @@ func (n *node) metadata() metadata { return n.c.controller.log[max(n.applied, 1)
 
 // fetch sends a fetch to the leader.
 func (n *node) fetch(size int) {
-	f, ok := n.p.NextFetch()
+	f, ok := n.p.Follower().NextFetch()
 	if !ok {
 		return
 	}
@@ -130,7 +130,7 @@ func (n *node) serve(to *node, incarnation int, epoch int64, f partition.Fetch, 
 		to.handleResponse(incarnation, f, partition.Response{Err: kerr.UnknownServerError})
 		return
 	}
-	view, err := n.p.HandleFollowerFetch(n.c.now, partition.FollowerFetchRequest{
+	view, err := n.p.Leader().HandleFetch(n.c.now, partition.FollowerFetchRequest{
 		Replica: to.id, BrokerEpoch: epoch, LeaderEpoch: f.LeaderEpoch, Offset: f.Offset, LastEpoch: f.LastEpoch, LogStart: f.LogStart,
 	})
 	r := partition.Response{Err: err, HighWatermark: view.HighWatermark, LogStart: view.LogStart, Diverged: view.Diverged, Epoch: view.Epoch, End: view.End}
@@ -179,7 +179,7 @@ func (n *node) handleResponse(incarnation int, f partition.Fetch, r partition.Re
 		return
 	}
 	n.fetching = false
-	err := n.p.HandleResponse(n.c.now, f, r, n.out)
+	err := n.p.Follower().HandleResponse(n.c.now, f, r, n.out)
 	switch {
 	case err == partition.ErrStaleResponse:
 		n.c.coverage["stale response"]++

@@ -147,11 +147,11 @@ func (c *cluster) propose(n *node, p partition.Proposal) {
 		}
 		c.send(&message{text: fmt.Sprintf("answer %v to proposal %d of %d", err, p.Attempt, n.id), deliver: func() {
 			if n.incarnation == incarnation && n.ready() {
-				n.p.HandleProposalResponse(c.now, p, err)
+				n.p.Leader().HandleProposalResponse(c.now, p, err)
 			}
 		}, lost: func() {
 			if n.incarnation == incarnation && n.ready() {
-				n.p.HandleProposalResponse(c.now, p, errNoResponse)
+				n.p.Leader().HandleProposalResponse(c.now, p, errNoResponse)
 			}
 		}})
 	}

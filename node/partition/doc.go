@@ -5,9 +5,9 @@
 //	produce ---------> log end ---------> durable ----------------------------> high watermark
 //	                             acks=1 waits here    acks=all and consumers wait here
 //
-//	leader                                    follower
-//	HandleFollowerFetch  <--- Fetch --------  NextFetch: all records below its offset are durable
-//	                     --- response ----->  HandleResponse: append, sync, and only then fetch again
+//	Leader                            Follower, on another node
+//	HandleFetch  <--- Fetch --------  NextFetch: all records below its offset are durable
+//	             --- response ----->  HandleResponse: append, sync, and only then fetch again
 //
 // The maximal ISR (KIP-497) is the committed ISR, and the replica that a pending change would add.
 //
@@ -17,6 +17,14 @@
 //
 // A Partition has no clock and does no I/O. Its log does the I/O, and reports by LogAdvanced and
 // LogFailed.
+//
+// The two roles do not know each other. Each has its own state, and both work on the same log:
+//
+//	             Partition: metadata, appends, verifications of transactions
+//	              |                                |
+//	Leader: followers, ISR, waiters      Follower: next fetch, truncation
+//	              |                                |
+//	             localReplica: State, log, high watermark
 //
 // Start reading in partition.go, then leader.go, isr.go and follower.go.
 package partition

@@ -45,7 +45,7 @@ func (f *follower) setLeader(id, epoch int32) {
 // nextFetch returns the next fetch, which must exist.
 func (f *follower) nextFetch() partition.Fetch {
 	f.t.Helper()
-	x, ok := f.p.NextFetch()
+	x, ok := f.p.Follower().NextFetch()
 	if !ok {
 		f.t.Fatal("the follower cannot fetch")
 	}
@@ -66,7 +66,7 @@ func (f *follower) receive(high int64, batches ...record.Batch) {
 	for _, b := range batches {
 		r.Records = append(r.Records, b...)
 	}
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
 		f.t.Fatal(err)
 	}
 	f.sync()
@@ -75,11 +75,11 @@ func (f *follower) receive(high int64, batches ...record.Batch) {
 func TestFollowersFetchAgainAfterTheirSync(t *testing.T) {
 	f := newFollower(t)
 	r := partition.Response{HighWatermark: 2, Records: batch(t, 0, 5)}
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
-	if _, ok := f.p.NextFetch(); ok || f.p.HighWatermark() != 0 {
+	if _, ok := f.p.Follower().NextFetch(); ok || f.p.HighWatermark() != 0 {
 		t.Fatal("the follower fetches more before its records are durable")
 	}
 	before := f.fetchReady
@@ -99,7 +99,7 @@ func TestAFollowerKeepsCommittedRecordsThatItsLeaderLacks(t *testing.T) {
 func endAfterShorterLeader(t *testing.T) int64 {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 1), batch(t, 2, 1))
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 2, Diverged: true, Epoch: 1, End: 2}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 2, Diverged: true, Epoch: 1, End: 2}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
@@ -120,7 +120,7 @@ func TestAFollowerTruncatesItsLogWhereItDivergesFromTheLeaders(t *testing.T) {
 		{0, 0, 0, -1},
 	} {
 		r := partition.Response{HighWatermark: 6, Diverged: true, Epoch: c.epoch, End: c.end}
-		if err := f.p.HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
 			t.Fatal(err)
 		}
 		f.runDisk()
@@ -134,16 +134,16 @@ func TestAResponseToAnEarlierFetchIsDropped(t *testing.T) {
 	f := newFollower(t)
 	before := f.nextFetch()
 	f.setLeader(2, 6) // the same leader
-	if err := f.p.HandleResponse(f.now, before, partition.Response{HighWatermark: 2, Records: batch(t, 0, 5)}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 0 {
+	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{HighWatermark: 2, Records: batch(t, 0, 5)}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 0 {
 		t.Fatal(err)
 	}
 	f.receive(0, batch(t, 0, 5), batch(t, 2, 6))
 	before = f.nextFetch()
-	if err := f.p.HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 2}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 2}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
-	if err := f.p.HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 0}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 2 {
+	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 0}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 2 {
 		t.Fatal(err, f.p.Log().End())
 	}
 }
@@ -156,7 +156,7 @@ func TestOnlySoundRecordsAreTaken(t *testing.T) {
 	} {
 		f := newFollower(t)
 		r := partition.Response{HighWatermark: 9, Records: slices.Concat(batch(t, 0, 5), b)}
-		if err := f.p.HandleResponse(f.now, f.nextFetch(), r, f.out); err == nil || f.p.Log().End() != 2 {
+		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err == nil || f.p.Log().End() != 2 {
 			t.Errorf("%s: %v, the end is %d", name, err, f.p.Log().End())
 		}
 	}
@@ -174,11 +174,11 @@ func TestAPieceOfABatchIsLeftForTheNextFetch(t *testing.T) {
 func TestAFollowerBelowTheLeadersStartBeginsThere(t *testing.T) {
 	f := newFollower(t)
 	f.receive(2, batch(t, 0, 5))
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
-	if x := f.nextFetch(); x.Offset != 7 || x.LogStart != 7 || x.LastEpoch != -1 || f.p.HighWatermark() != 7 || f.p.CommittedTruncations() > 0 {
+	if x := f.nextFetch(); x.Offset != 7 || x.LogStart != 7 || x.LastEpoch != -1 || f.p.HighWatermark() != 7 || f.p.Follower().CommittedTruncations() > 0 {
 		t.Fatalf("%+v, high watermark %d", x, f.p.HighWatermark())
 	}
 	f.receive(8, batch(t, 6, 5)) // which holds offset 7
@@ -193,7 +193,7 @@ func TestAFollowerThatHasDeletedAllRecordsTakesABatchAcrossItsEnd(t *testing.T) 
 	f.receive(2, batch(t, 0, 4))
 	overlapping := partition.Response{HighWatermark: 3, LogStart: 2, Records: batch(t, 1, 5)}
 	for _, r := range []partition.Response{{HighWatermark: 2, LogStart: 2}, overlapping, overlapping} {
-		if err := f.p.HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
 			t.Fatal(err)
 		}
 		f.runDisk()
@@ -207,7 +207,7 @@ func TestAHighWatermarkStaysWithinALogThatAFullDiskTook(t *testing.T) {
 	for steps, going := 0, true; going; steps++ {
 		f := newFollower(t)
 		f.receive(2, batch(t, 0, 5))
-		if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
+		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
 			t.Fatal(err)
 		}
 		for range steps {
@@ -231,13 +231,13 @@ func TestCommittedRecordsAreDeletedOnlyAfterAnUncleanElection(t *testing.T) {
 			s.UncleanEpoch, end, broken = s.LeaderEpoch+1, 2, 1
 			f.p.Apply(f.now, s, f.out)
 		}
-		if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 0, End: 2}, f.out); err != nil {
+		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 0, End: 2}, f.out); err != nil {
 			t.Fatal(err)
 		}
 		logged := slices.ContainsFunc(f.out.Effects, func(e env.Effect) bool { l, ok := e.(env.Log); return ok && l.Level == env.Error })
 		f.runDisk()
-		if _, fetches := f.p.NextFetch(); fetches != unclean || !logged || f.p.CommittedTruncations() != broken || f.p.Log().End() != end || f.p.HighWatermark() != end {
-			t.Error(unclean, fetches, logged, f.p.CommittedTruncations(), f.p.Log().End(), f.p.HighWatermark())
+		if _, fetches := f.p.Follower().NextFetch(); fetches != unclean || !logged || f.p.Follower().CommittedTruncations() != broken || f.p.Log().End() != end || f.p.HighWatermark() != end {
+			t.Error(unclean, fetches, logged, f.p.Follower().CommittedTruncations(), f.p.Log().End(), f.p.HighWatermark())
 		}
 	}
 }
@@ -245,7 +245,7 @@ func TestCommittedRecordsAreDeletedOnlyAfterAnUncleanElection(t *testing.T) {
 func TestFollowersDeleteWithTheLeader(t *testing.T) {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	if f.runDisk(); f.p.Log().Start() != 3 {
@@ -257,7 +257,7 @@ func TestFollowersDeleteWithTheLeader(t *testing.T) {
 func TestFollowersDeleteOnlyDurableRecords(t *testing.T) {
 	f := newFollower(t)
 	records := slices.Concat(batch(t, 0, 5), batch(t, 2, 5))
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3, Records: records}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3, Records: records}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	if f.sync(); f.p.HighWatermark() != 4 || f.p.Log().Start() != 3 {
@@ -271,7 +271,7 @@ func TestDeletionIsRepeatedAfterAFullDisk(t *testing.T) {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
 	f.disk.SetFull(true)
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
@@ -279,7 +279,7 @@ func TestDeletionIsRepeatedAfterAFullDisk(t *testing.T) {
 		t.Fatalf("the log starts at %d; calm: %v", start, f.p.IsIdle())
 	}
 	f.disk.SetFull(false)
-	f.p.FollowLeaderStart(f.now, f.out)
+	f.p.Follower().FollowLeaderStart(f.now, f.out)
 	f.runDisk()
 	if start := f.p.Log().Start(); start != 3 || !f.p.IsIdle() {
 		t.Errorf("the log starts at %d; calm: %v", start, f.p.IsIdle())
@@ -297,7 +297,7 @@ func TestLostReplicasWaitUntilTheyLeaveISRAndELR(t *testing.T) {
 	for _, left := range []func(){func() {}, func() { s.Leader, s.ISR = 2, []int32{2, 1} }, func() { s.ISR, s.ELR = []int32{2}, []int32{1} }} {
 		left()
 		f.p.Apply(f.now, s, f.out)
-		_, fetches := f.p.NextFetch()
+		_, fetches := f.p.Follower().NextFetch()
 		_, err := f.p.Append(f.now, newBatch(t, -1), 1, f.out)
 		if !f.p.Loss().IsPending() || f.p.Leads() || fetches || !errors.Is(err, kerr.NotLeaderForPartition) {
 			t.Fatalf("%+v: a replica that lost its storage serves", s)

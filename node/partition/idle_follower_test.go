@@ -22,7 +22,7 @@ func newIdleFollower(t *testing.T) (*leader, partition.FollowerFetchRequest) {
 		}
 	}
 	x := partition.FollowerFetchRequest{Replica: 2, BrokerEpoch: 20, LeaderEpoch: 5, Offset: 2, LastEpoch: 5}
-	if !l.p.HasNothingNewFor(x) || !l.p.IsIdle() {
+	if !l.p.Leader().HasNothingNewFor(x) || !l.p.IsIdle() {
 		t.Fatal("there is something left to tell")
 	}
 	return l, x
@@ -33,11 +33,11 @@ func TestAnIdleFollowerLagsFromTheNextRecordOn(t *testing.T) {
 	l.now.Mono += 10 * maxLag // it had nothing to ask
 	l.produce()
 	l.now.Mono += maxLag
-	l.p.Tick(l.now)
+	l.p.Leader().Tick(l.now)
 	l.wantProposals(0)
 	l.produce() // which gives it no more time
 	l.now.Mono++
-	l.p.Tick(l.now)
+	l.p.Leader().Tick(l.now)
 	l.wantProposals(1, 1)
 }
 
@@ -71,14 +71,14 @@ func TestAFollowerOutsideTheISRIsNotifiedPeriodically(t *testing.T) {
 	l.apply(func(s *partition.State) { s.ISR = []int32{1} })
 	l.followerFetch(2, 2)
 	l.wantProposals(0)
-	if !l.p.HasNothingNewFor(x) || l.p.IsIdle() {
+	if !l.p.Leader().HasNothingNewFor(x) || l.p.IsIdle() {
 		t.Fatal("a leader whose follower may join does not rest, its follower does")
 	}
 	w := &watcher{}
 	l.p.WatchWritten(w)
 	l.brokers[2] = broker{epoch: 20}
 	l.now.Mono += time.Second
-	if l.p.Tick(l.now); w.calls != 1 {
+	if l.p.Leader().Tick(l.now); w.calls != 1 {
 		t.Fatal("the follower was not notified")
 	}
 	l.followerFetch(2, 2)
@@ -89,13 +89,13 @@ func TestAFollowerOutsideTheISRIsNotifiedPeriodically(t *testing.T) {
 // were cut off since, and others were committed in their place.
 func TestALogThatWasLongerWhenItWasClosedIsNotTakenForCommitted(t *testing.T) {
 	f := newFollower(t)
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{Records: batch(t, 0, 5)}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Records: batch(t, 0, 5)}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.sync()
 	copy, config := f.p.Log(), storage.DefaultConfig()
 	f.p.AttachClosed(storage.NewIdleLog(storage.IdleLog{End: 10, Epochs: &epochs.Cache{}}, &config))
-	if err := f.p.HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 10}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 10}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	if f.p.Attach(f.now, copy); copy.End() != 2 || f.p.HighWatermark() > 0 {

@@ -1,7 +1,6 @@
 package partition
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -9,48 +8,53 @@ import (
 	"odradek/node/mutant"
 )
 
-// leaderState is the state of a replica that leads. It is reset in each leader epoch.
-type leaderState struct {
-	followers    []*follower
-	pending      *isrChange // proposed change of the ISR; nil: none
-	epochStart   int64      // offset at which the leader epoch begins
-	announcedEnd int64      // end of the log that followers were last notified of
-	lastWritten  int64      // end of the written records when followers were last compared with it
+// Leader is the role of a replica that leads: it tracks the followers, proposes changes of the ISR, and decides
+// what is committed. While the replica does not lead, it has no followers and refuses their fetches.
+//
+// Invariant: each member of the maximal ISR has all records below the high watermark.
+type Leader struct {
+	local    *localReplica
+	watchers *watchers
+	maxLag   time.Duration // replica.lag.time.max.ms
 
-	holdsFollowers bool // see HoldFollowers
+	durableWaiters waitlist // for acks=1
+	commitWaiters  waitlist // for acks=all
+	startWaiters   waitlist // for the log start offsets of all replicas
+	lastAttempt    uint64   // Proposal.Attempt of the last proposal sent
+
+	// These are reset in each leader epoch.
+	followers      []*progress
+	pending        *isrChange // proposed change of the ISR; nil: none
+	epochStart     int64      // offset at which the leader epoch begins
+	announcedEnd   int64      // end of the log that followers were last notified of
+	lastWritten    int64      // end of the written records when followers were last compared with it
+	holdsFollowers bool       // see HoldFollowers
 }
 
-// follower is another replica, as known from its fetches in this leader epoch (Kafka's Replica).
-type follower struct {
-	id                int32
-	durableEnd        int64         // all records below are durable on the follower; -1: not known
-	logStart          int64         // log start offset; -1: not known
-	brokerEpoch       int64         // epoch of the broker that sent the last fetch; -1: not known
-	lastFetch         time.Duration // time of the last fetch
-	leaderEndAtFetch  int64         // end of the leader's log at the last fetch; -1: there was none
-	lastCaughtUp      time.Duration // when the follower last had all records
-	sentHighWatermark int64         // last high watermark sent to the follower
-	repeats           int           // fetches in a row of the same offset although there are records
+// reset drops what was known in the previous leader epoch.
+func (l *Leader) reset() {
+	l.followers, l.pending, l.holdsFollowers = nil, nil, false
+	l.epochStart, l.announcedEnd, l.lastWritten = 0, 0, 0
 }
-
-// neverCaughtUp is the lastCaughtUp of a follower that was not caught up in this leader epoch.
-const neverCaughtUp = time.Duration(math.MinInt64 / 2)
 
 // updateFollowers adds and removes followers as the metadata does. A new follower that is in the
 // ISR counts as caught up now.
-func (p *Partition) updateFollowers(now env.Time) {
-	l := &p.leading
-	if !p.Leads() {
+func (l *Leader) updateFollowers(now env.Time) {
+	if !l.local.leads() {
 		l.followers = nil
 		return
 	}
-	l.followers = slices.DeleteFunc(l.followers, func(f *follower) bool { return !slices.Contains(p.state.Replicas, f.id) })
-	for _, id := range p.state.Replicas {
-		if id == p.nodeID || l.follower(id) != nil {
+	l.followers = slices.DeleteFunc(l.followers, func(f *progress) bool {
+		return !slices.Contains(l.local.state.Replicas, f.id)
+	})
+	for _, id := range l.local.state.Replicas {
+		if id == l.local.nodeID || l.follower(id) != nil {
 			continue
 		}
-		f := &follower{id: id, durableEnd: -1, logStart: -1, brokerEpoch: -1, leaderEndAtFetch: -1, lastCaughtUp: neverCaughtUp}
-		if slices.Contains(p.state.ISR, id) {
+		f := &progress{
+			id: id, durableEnd: -1, logStart: -1, brokerEpoch: -1, leaderEndAtFetch: -1, lastCaughtUp: neverCaughtUp,
+		}
+		if slices.Contains(l.local.state.ISR, id) {
 			f.lastCaughtUp = now.Mono
 		}
 		l.followers = append(l.followers, f)
@@ -58,7 +62,7 @@ func (p *Partition) updateFollowers(now env.Time) {
 }
 
 // follower returns a follower by its broker id, or nil.
-func (l *leaderState) follower(id int32) *follower {
+func (l *Leader) follower(id int32) *progress {
 	for _, f := range l.followers {
 		if f.id == id {
 			return f
@@ -67,43 +71,26 @@ func (l *leaderState) follower(id int32) *follower {
 	return nil
 }
 
-// startLeaderEpoch begins the leader epoch at the end of the log, if this replica leads.
-func (p *Partition) startLeaderEpoch() {
-	if p.log == nil || !p.Leads() {
+// startEpoch begins the leader epoch at the end of the log, if this replica leads.
+func (l *Leader) startEpoch() {
+	if l.local.log == nil || !l.local.leads() {
 		return
 	}
-	p.log.Epochs().Assign(p.state.LeaderEpoch, p.log.End())
-	p.leading.epochStart = p.log.Epochs().StartOf(p.state.LeaderEpoch)
+	l.local.log.Epochs().Assign(l.local.state.LeaderEpoch, l.local.log.End())
+	l.epochStart = l.local.log.Epochs().StartOf(l.local.state.LeaderEpoch)
 }
 
 // IsLatestOffsetKnown reports whether the end of the committed records is known. After an election
 // it is not, until the high watermark has reached the start of the leader epoch: consumers get
 // OFFSET_NOT_AVAILABLE until then (KIP-207).
-func (p *Partition) IsLatestOffsetKnown() bool {
-	return p.Leads() && p.log != nil && p.highWatermark >= p.leading.epochStart
-}
-
-// updateFetchState notes a fetch, as Kafka's Replica.updateFetchState. A follower that fetches from
-// the end of the log is caught up now. One that fetches from where the log ended at its previous
-// fetch was caught up at that time.
-func (f *follower) updateFetchState(now time.Duration, x *FollowerFetchRequest, leaderEnd int64) {
-	switch {
-	case x.Offset >= leaderEnd:
-		f.lastCaughtUp = max(f.lastCaughtUp, now)
-	case f.leaderEndAtFetch >= 0 && x.Offset >= f.leaderEndAtFetch:
-		f.lastCaughtUp = max(f.lastCaughtUp, f.lastFetch)
-	}
-	if f.repeats++; x.Offset != f.durableEnd || x.Offset >= leaderEnd {
-		f.repeats = 0
-	}
-	f.durableEnd, f.logStart, f.brokerEpoch = x.Offset, x.LogStart, x.BrokerEpoch
-	f.lastFetch, f.leaderEndAtFetch = now, max(f.leaderEndAtFetch, leaderEnd)
+func (l *Leader) IsLatestOffsetKnown() bool {
+	return l.local.leads() && l.local.log != nil && l.local.highWatermark >= l.epochStart
 }
 
 // HasOnlyCopy reports whether no other replica has records from an offset on: each has fetched from
 // there, or from before, later than since.
-func (p *Partition) HasOnlyCopy(offset int64, since time.Duration) bool {
-	return p.Leads() && !slices.ContainsFunc(p.leading.followers, func(f *follower) bool {
+func (l *Leader) HasOnlyCopy(offset int64, since time.Duration) bool {
+	return l.local.leads() && !slices.ContainsFunc(l.followers, func(f *progress) bool {
 		return f.durableEnd < 0 || f.durableEnd > offset || f.lastFetch <= since
 	})
 }
@@ -111,8 +98,8 @@ func (p *Partition) HasOnlyCopy(offset int64, since time.Duration) bool {
 // startFollowerLag is called when records were written. Followers that had all records until now
 // begin to lag now, even if their last fetch is long ago: a follower that has everything does not
 // fetch (HasNothingNewFor).
-func (p *Partition) startFollowerLag(now env.Time) {
-	l, written := &p.leading, p.log.Written()
+func (l *Leader) startFollowerLag(now env.Time) {
+	written := l.local.log.Written()
 	for _, f := range l.followers {
 		if written > l.lastWritten && f.durableEnd >= l.lastWritten {
 			f.lastCaughtUp = max(f.lastCaughtUp, now.Mono)
@@ -121,84 +108,68 @@ func (p *Partition) startFollowerLag(now env.Time) {
 	l.lastWritten = written
 }
 
-// inSync reports whether the follower has all records, or had them at most maxLag ago.
-func (f *follower) inSync(now time.Duration, leaderEnd int64, maxLag time.Duration) bool {
-	return f.durableEnd >= leaderEnd || now-f.lastCaughtUp <= maxLag
-}
-
-// updateHighWatermark recomputes the high watermark. On the leader it is the smallest durable end
-// in the maximal ISR (KIP-497), and does not move while the committed ISR is smaller than
-// min.insync.replicas (KIP-966). On a follower it is that of the leader.
-func (p *Partition) updateHighWatermark(now env.Time) {
-	if p.log != nil && p.Leads() {
-		p.startWaiters.complete(p.LowWatermark(), nil)
-	}
-	switch {
-	case p.log == nil || p.following.truncating:
-		return
-	case !p.Leads():
-		p.followHighWatermark()
-		return
-	case !p.canCommit():
+// updateHighWatermark raises the high watermark to the smallest durable end in the maximal ISR (KIP-497). It
+// does not move while the committed ISR is smaller than min.insync.replicas (KIP-966).
+func (l *Leader) updateHighWatermark(now env.Time) {
+	if l.local.log == nil || !l.local.leads() {
 		return
 	}
-	reached := p.log.AckLimit() // on this replica
-	for _, f := range p.leading.followers {
-		if p.holdsHighWatermark(now, f) {
+	l.startWaiters.complete(l.LowWatermark(), nil)
+	if l.local.truncating {
+		return
+	}
+	if l.isUnderMinISR() && !mutant.On("A8") { // A8: it moves with fewer
+		return
+	}
+	reached := l.local.log.AckLimit() // on this replica
+	for _, f := range l.followers {
+		if l.holdsHighWatermark(now, f) {
 			reached = min(reached, f.durableEnd)
 		}
 	}
-	if reached > p.highWatermark {
-		p.assertCommittable(reached)
-		p.setHighWatermark(reached)
-		p.commitWaiters.complete(reached, p.minISRError())
-		p.notifyWatchers()
+	if reached > l.local.highWatermark {
+		l.assertCommittable(reached)
+		l.local.setHighWatermark(reached)
+		l.commitWaiters.complete(reached, l.minISRError())
+		l.watchers.notifyAll()
 	}
-}
-
-// setHighWatermark sets the high watermark of the replica and of its log.
-func (p *Partition) setHighWatermark(offset int64) {
-	p.highWatermark = offset
-	p.log.SetHighWatermark(offset)
 }
 
 // holdsHighWatermark reports whether the high watermark must wait for a follower. It waits for the
 // maximal ISR, and for followers that are about to join: they would never catch up if it ran ahead
 // (Kafka's shouldWaitForReplicaToJoinIsr).
-func (p *Partition) holdsHighWatermark(now env.Time, f *follower) bool {
-	if slices.Contains(p.state.ISR, f.id) || p.leading.pending.isJoining(f.id) {
+func (l *Leader) holdsHighWatermark(now env.Time, f *progress) bool {
+	if slices.Contains(l.local.state.ISR, f.id) || l.pending.isJoining(f.id) {
 		return true
 	}
-	mayJoin := f.durableEnd >= 0 && f.inSync(now.Mono, p.log.Written(), p.maxLag) && p.isEligible(f)
-	if !mayJoin || p.state.HasNoDisk == nil || mutant.On("H42") { // H42: it waits for a follower that cannot write
+	mayJoin := f.durableEnd >= 0 && f.inSync(now.Mono, l.local.log.Written(), l.maxLag) && l.isEligible(f)
+	if mutant.On("H42") { // H42: it waits for a follower that cannot write
 		return mayJoin
 	}
-	return !p.state.HasNoDisk(f.id)
+	return mayJoin && (l.local.state.HasNoDisk == nil || !l.local.state.HasNoDisk(f.id))
 }
 
-// IsIdle reports whether the replica needs no calls of Tick and FollowLeaderStart until something
-// else happens: no follower lags or could join, and there is nothing to delete.
-func (p *Partition) IsIdle() bool {
-	lags := func(f *follower) bool { return f.durableEnd < p.log.Written() || !slices.Contains(p.state.ISR, f.id) }
-	if !p.Leads() {
-		return !p.isBehindLeaderStart()
+// isIdle reports whether Tick has nothing to do: no follower lags or could join.
+func (l *Leader) isIdle() bool {
+	lags := func(f *progress) bool {
+		return f.durableEnd < l.local.log.Written() || !slices.Contains(l.local.state.ISR, f.id)
 	}
-	return p.leading.pending == nil && !slices.ContainsFunc(p.leading.followers, lags)
+	return l.pending == nil && !slices.ContainsFunc(l.followers, lags)
 }
 
 // Tick is called several times within replica.lag.time.max.ms. A leader removes followers that lag
 // from the ISR, and sends proposals without a response again.
-func (p *Partition) Tick(now env.Time) {
-	if p.log == nil || !p.Leads() {
+func (l *Leader) Tick(now env.Time) {
+	if l.local.log == nil || !l.local.leads() {
 		return
 	}
-	if c := p.leading.pending; c != nil {
-		p.sendProposal(c)
+	if c := l.pending; c != nil {
+		l.sendProposal(c)
 	} else {
-		p.shrinkISR(now)
+		l.shrinkISR(now)
 	}
-	if len(p.state.ISR) < len(p.state.Replicas) && p.leading.pending == nil {
-		p.followerWatchers.notify() // a follower may join with its next fetch
+	if len(l.local.state.ISR) < len(l.local.state.Replicas) && l.pending == nil {
+		l.watchers.followers.notify() // a follower may join with its next fetch
 	}
-	p.updateHighWatermark(now)
+	l.updateHighWatermark(now)
 }

@@ -63,7 +63,7 @@ func (l *leader) followerFetch(id int32, offset int64) (partition.FollowerFetchR
 	if offset > 0 {
 		x.LastEpoch = l.p.Log().Epochs().EpochAt(offset - 1)
 	}
-	return l.p.HandleFollowerFetch(l.now, x)
+	return l.p.Leader().HandleFetch(l.now, x)
 }
 
 // wantHighWatermark checks the high watermark.
@@ -104,10 +104,10 @@ func TestTheLatestOffsetIsUnknownUntilTheStartOfTheLeaderEpochIsCommitted(t *tes
 	l := newLeader(t, 1, 2)
 	l.produce()
 	l.apply(func(s *partition.State) { s.LeaderEpoch++ })
-	if l.p.IsLatestOffsetKnown() {
+	if l.p.Leader().IsLatestOffsetKnown() {
 		t.Fatal("known, before a follower has said anything")
 	}
-	if l.followerFetch(2, 2); !l.p.IsLatestOffsetKnown() {
+	if l.followerFetch(2, 2); !l.p.Leader().IsLatestOffsetKnown() {
 		t.Fatal("not known, and all is committed")
 	}
 }
@@ -126,7 +126,7 @@ func TestAFollowerThatHasCaughtUpJoins(t *testing.T) {
 	}
 	l.produce()
 	l.wantHighWatermark(2) // it waits for the one that is about to join
-	l.p.HandleProposalResponse(l.now, p, nil)
+	l.p.Leader().HandleProposalResponse(l.now, p, nil)
 	l.wantHighWatermark(2)
 	l.apply(func(s *partition.State) { s.ISR = []int32{1, 2} })
 	l.followerFetch(2, 4)
@@ -141,7 +141,7 @@ func TestFollowersJoinTheISRWithTheLeadersLogStart(t *testing.T) {
 	l.runDisk()
 	l.followerFetch(2, 2)
 	l.wantProposals(0)
-	if _, err := l.p.HandleFollowerFetch(l.now, partition.FollowerFetchRequest{Replica: 2, BrokerEpoch: 20, LeaderEpoch: 5, Offset: 2, LastEpoch: 5, LogStart: 1}); err != nil {
+	if _, err := l.p.Leader().HandleFetch(l.now, partition.FollowerFetchRequest{Replica: 2, BrokerEpoch: 20, LeaderEpoch: 5, Offset: 2, LastEpoch: 5, LogStart: 1}); err != nil {
 		t.Fatal(err)
 	}
 	l.wantProposals(1, 1, 2)
@@ -152,7 +152,7 @@ func TestARefusedFollowerIsNotWaitedFor(t *testing.T) {
 	l.followerFetch(2, 0)
 	l.produce()
 	l.brokers[2] = broker{epoch: 20, fenced: true}
-	l.p.HandleProposalResponse(l.now, l.wantProposals(1, 1, 2), kerr.IneligibleReplica)
+	l.p.Leader().HandleProposalResponse(l.now, l.wantProposals(1, 1, 2), kerr.IneligibleReplica)
 	l.wantHighWatermark(2)
 }
 
@@ -163,7 +163,7 @@ func TestAnIsrChangeThatMovedTheLeaderWasNotRefused(t *testing.T) {
 	l.followerFetch(2, 0)
 	l.produce()
 	l.brokers[2] = broker{epoch: 20, fenced: true}
-	l.p.HandleProposalResponse(l.now, l.wantProposals(1, 1, 2), kerr.NewLeaderElected)
+	l.p.Leader().HandleProposalResponse(l.now, l.wantProposals(1, 1, 2), kerr.NewLeaderElected)
 	l.wantHighWatermark(0)
 }
 
@@ -173,18 +173,18 @@ func TestMissingResponsesAreNoRefusals(t *testing.T) {
 		l.followerFetch(2, 0)
 		l.produce()
 		l.brokers[2] = broker{epoch: 20, fenced: true}
-		l.p.HandleProposalResponse(l.now, l.wantProposals(1, 1, 2), err)
+		l.p.Leader().HandleProposalResponse(l.now, l.wantProposals(1, 1, 2), err)
 		l.wantHighWatermark(0)
-		l.p.Tick(l.now)
+		l.p.Leader().Tick(l.now)
 		again := l.wantProposals(2, 1, 2)
-		l.p.HandleProposalResponse(l.now, l.proposals[0], kerr.IneligibleReplica) // of an attempt long given up
+		l.p.Leader().HandleProposalResponse(l.now, l.proposals[0], kerr.IneligibleReplica) // of an attempt long given up
 		l.wantHighWatermark(0)
 
 		// The first attempt may still arrive and be accepted: what is refused
 		// is only the second. A new partition epoch puts an end to it.
-		l.p.HandleProposalResponse(l.now, again, kerr.IneligibleReplica)
+		l.p.Leader().HandleProposalResponse(l.now, again, kerr.IneligibleReplica)
 		l.wantHighWatermark(0)
-		l.p.Tick(l.now)
+		l.p.Leader().Tick(l.now)
 		l.wantProposals(3, 1)
 		l.apply(func(*partition.State) {})
 		l.wantHighWatermark(2)
@@ -206,12 +206,12 @@ func TestAFollowerThatLagsTooLongLeaves(t *testing.T) {
 	l.followerFetch(2, 2)
 	l.followerFetch(3, 0)
 	l.now.Mono += maxLag
-	l.p.Tick(l.now)
+	l.p.Leader().Tick(l.now)
 	if len(l.proposals) > 0 {
 		t.Fatal(l.proposals)
 	}
 	l.now.Mono++
-	l.p.Tick(l.now)
+	l.p.Leader().Tick(l.now)
 	l.wantProposals(1, 1, 2) // 2 has all that there is
 	l.wantHighWatermark(0)   // until it is decided
 	l.apply(func(s *partition.State) { s.ISR = []int32{1, 2} })
@@ -224,7 +224,7 @@ func TestFollowersAtThePreviousEndAreCaughtUp(t *testing.T) {
 		l.produce()
 		l.followerFetch(2, 2*i) // always one batch behind
 		l.now.Mono += maxLag / 2
-		l.p.Tick(l.now)
+		l.p.Leader().Tick(l.now)
 	}
 	if len(l.proposals) > 0 {
 		t.Fatal(l.proposals)
@@ -248,7 +248,7 @@ func TestAFetchThatDoesNotCountGetsKafkasError(t *testing.T) {
 	} {
 		x := good
 		c.make(&x)
-		v, err := l.p.HandleFollowerFetch(l.now, x)
+		v, err := l.p.Leader().HandleFetch(l.now, x)
 		if err != c.want || err == kerr.OffsetOutOfRange && (v.LogStart != 0 || v.End != 2) {
 			t.Errorf("%s: %v, %+v", c.name, err, v)
 		}
@@ -256,7 +256,7 @@ func TestAFetchThatDoesNotCountGetsKafkasError(t *testing.T) {
 	}
 	x := good
 	x.LastEpoch, x.Offset = 4, 2
-	if v, err := l.p.HandleFollowerFetch(l.now, x); err != nil || !v.Diverged || v.Epoch != 4 || v.End != 0 {
+	if v, err := l.p.Leader().HandleFetch(l.now, x); err != nil || !v.Diverged || v.Epoch != 4 || v.End != 0 {
 		t.Errorf("another history: %v, %+v", err, v)
 	}
 	l.wantHighWatermark(0)
@@ -310,7 +310,7 @@ func TestDescribeShowsWhereEveryReplicaIs(t *testing.T) {
 		{ID: 2, End: 2, LagTime: time.Second, Joining: true, Eligible: true},
 		{ID: 3, End: -1, Start: -1, Lag: -1, LagTime: -1},
 	}
-	if got := l.p.DescribeReplicas(l.now); !slices.Equal(got, want) {
+	if got := l.p.Leader().DescribeReplicas(l.now); !slices.Equal(got, want) {
 		t.Fatalf("%+v", got)
 	}
 }

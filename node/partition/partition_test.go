@@ -217,11 +217,11 @@ func TestCloseEndsAllWaitsWithTheReason(t *testing.T) {
 // handleFetchResponse handles a response to the next fetch, and makes the records durable.
 func (w *world) handleFetchResponse(t *testing.T, r partition.Response) {
 	t.Helper()
-	f, ok := w.p.NextFetch()
+	f, ok := w.p.Follower().NextFetch()
 	if !ok {
 		t.Fatal("there is no next fetch")
 	}
-	if err := w.p.HandleResponse(env.Time{}, f, r, w.out); err != nil {
+	if err := w.p.Follower().HandleResponse(env.Time{}, f, r, w.out); err != nil {
 		t.Fatal(err)
 	}
 	w.runDisk()
@@ -238,7 +238,7 @@ func TestAFollowerMayBeginInsideABatch(t *testing.T) {
 	batch.SetBaseOffset(0)
 	batch.SetLeaderEpoch(3)
 	w.handleFetchResponse(t, partition.Response{HighWatermark: 2, LogStart: 1, Records: batch})
-	if l := w.p.Log(); l.Start() != 1 || l.End() != 2 || w.p.HighWatermark() != 2 || w.p.CommittedTruncations() != 0 {
-		t.Fatal(l.Start(), l.End(), w.p.HighWatermark(), w.p.CommittedTruncations())
+	if l := w.p.Log(); l.Start() != 1 || l.End() != 2 || w.p.HighWatermark() != 2 || w.p.Follower().CommittedTruncations() != 0 {
+		t.Fatal(l.Start(), l.End(), w.p.HighWatermark(), w.p.Follower().CommittedTruncations())
 	}
 }

@@ -1,5 +1,7 @@
 package partition
 
+import "slices"
+
 // State is the metadata of a partition, as last replayed.
 type State struct {
 	Leader         int32 // -1: none
@@ -19,15 +21,20 @@ type State struct {
 	HasNoDisk func(id int32) bool
 }
 
+// IsElectable reports whether a broker is in the ISR or the ELR, so that a clean election may choose it.
+func (s State) IsElectable(id int32) bool {
+	return slices.Contains(s.ISR, id) || slices.Contains(s.ELR, id)
+}
+
 // Owner connects a replica to the controller and to its leader. Its methods must not call the
 // replica before they return.
 type Owner interface {
 	// Name returns what log messages call the replica: the path of its log's directory.
 	Name() string
 	// AlterPartition sends a proposed ISR to the controller (KIP-497). Each proposal needs one call
-	// of HandleProposalResponse.
+	// of Leader.HandleProposalResponse.
 	AlterPartition(Proposal)
-	// FetchReady is called when NextFetch has something to fetch, after it had nothing.
+	// FetchReady is called when Follower.NextFetch has something to fetch, after it had nothing.
 	FetchReady()
 	// LeaderLacksRecords is called when the leader's log ends before records that are committed.
 	LeaderLacksRecords(leader, epoch int32)

@@ -31,44 +31,28 @@ func (l *watchlist) notify() {
 	}
 }
 
+// watchers are the fetches that wait for a change of a replica.
+type watchers struct {
+	consumers watchlist // notified when records are committed
+	followers watchlist // notified when records are written
+}
+
+// notifyAll notifies the watchers of consumers and followers.
+func (w *watchers) notifyAll() {
+	w.consumers.notify()
+	w.followers.notify()
+}
+
 // Watch registers the watcher of a consumer's fetch. It is notified once, when the high watermark
 // or the role of the replica changes, or the log fails.
-func (p *Partition) Watch(w Watcher) { p.watchers.add(w) }
+func (p *Partition) Watch(w Watcher) { p.watchers.consumers.add(w) }
 
 // WatchWritten registers the watcher of a follower's fetch. It is notified once, of the changes
 // that Watch lists, and when there are more records for followers.
-func (p *Partition) WatchWritten(w Watcher) { p.followerWatchers.add(w) }
+func (p *Partition) WatchWritten(w Watcher) { p.watchers.followers.add(w) }
 
 // Unwatch removes a watcher.
 func (p *Partition) Unwatch(w Watcher) {
-	p.watchers.remove(w)
-	p.followerWatchers.remove(w)
-}
-
-// notifyWatchers notifies the watchers of consumers and followers.
-func (p *Partition) notifyWatchers() {
-	p.watchers.notify()
-	p.followerWatchers.notify()
-}
-
-// notifyFollowers notifies the watchers of followers if records were written since the last call.
-func (p *Partition) notifyFollowers() {
-	if p.Leads() && !p.leading.holdsFollowers && p.log.Written() > p.leading.announcedEnd {
-		p.leading.announcedEnd = p.log.Written()
-		p.followerWatchers.notify()
-	}
-}
-
-// HoldFollowers delays the notifications of written records until ReleaseFollowers, or until the end of
-// the leader epoch. It reports false, and does nothing, if no follower waits.
-func (p *Partition) HoldFollowers() bool {
-	p.leading.holdsFollowers = p.Leads() && len(p.followerWatchers.list) > 0
-	return p.leading.holdsFollowers
-}
-
-// ReleaseFollowers notifies followers of the records that were written since HoldFollowers.
-func (p *Partition) ReleaseFollowers() {
-	if p.leading.holdsFollowers = false; p.log != nil {
-		p.notifyFollowers()
-	}
+	p.watchers.consumers.remove(w)
+	p.watchers.followers.remove(w)
 }

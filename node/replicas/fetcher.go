@@ -195,7 +195,7 @@ func (f *fetcher) nextFetch(r *Replica) partitionFetch {
 		f.retryThrottled()
 	}
 	if !w.paused {
-		w.fetch, w.canFetch = r.partition.NextFetch()
+		w.fetch, w.canFetch = r.partition.Follower().NextFetch()
 	}
 	return w
 }
@@ -270,10 +270,10 @@ func (f *fetcher) handle(resp *kmsg.FetchResponse) {
 // a closed log, the log is opened and the replica fetches again.
 func (f *fetcher) canHandle(w *partitionFetch, a *partition.Response) bool {
 	r := w.replica
-	if r.log != nil || r.isClosed() && r.partition.IsUnchangedBy(a) {
+	if r.log != nil || r.isClosed() && r.partition.Follower().IsUnchangedBy(a) {
 		return true
 	}
-	r.partition.NoteLeaderStart(w.fetch, a)
+	r.partition.Follower().NoteLeaderStart(w.fetch, a)
 	if r.isClosed() {
 		r.reopen()
 	}
@@ -306,7 +306,7 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 		return
 	}
 	r.mustRefetch = false
-	err := r.partition.HandleResponse(f.s.Now, w.fetch, response, f.s.Out)
+	err := r.partition.Follower().HandleResponse(f.s.Now, w.fetch, response, f.s.Out)
 	r.isCaughtUp = err == nil && r.partition.Log().End() >= x.HighWatermark
 	f.enqueue(r)
 	if err == partition.ErrMustLeaveISR {

@@ -14,7 +14,7 @@ func (f *fetcher) endLongPoll() {
 		if r.fetcher != f || !r.queued || f.s.Now.Mono < r.pauseUntil || r.partition.Loss().IsFlagged() || r.isThrottledFollower() {
 			continue
 		}
-		if x, ok := r.partition.NextFetch(); ok && !f.session.covers(r, x) {
+		if x, ok := r.partition.Follower().NextFetch(); ok && !f.session.covers(r, x) {
 			f.longPollEnded = true
 			f.link.Ping(fetchTimeout, func(error) {}) // a lost connection is reported to the fetch
 			return

@@ -83,7 +83,7 @@ func (a *isrChanges) send() {
 			a.inFlight--
 			errs := alterPartitionErrors(resp, len(changes))
 			for i, x := range changes {
-				x.r.partition.HandleProposalResponse(a.s.Now, x.proposal, errs[i])
+				x.r.partition.Leader().HandleProposalResponse(a.s.Now, x.proposal, errs[i])
 			}
 		})
 	}
@@ -140,10 +140,10 @@ func alterPartitionErrors(response kmsg.Response, proposals int) []error {
 func (s *Set) tickPartitions() {
 	s.measureStall()
 	for r := range s.activeWhere((*Replica).hasLogBounds) {
-		r.partition.Tick(s.Now)
+		r.partition.Leader().Tick(s.Now)
 	}
 	for r := range s.activeLogs() {
-		r.partition.FollowLeaderStart(s.Now, s.Out)
+		r.partition.Follower().FollowLeaderStart(s.Now, s.Out)
 	}
 	s.removeIdle()
 }

@@ -64,7 +64,7 @@ func (q OffsetsRequest) Serve(s *Set, _ int, reply func([]OffsetsResult)) {
 			if err == nil {
 				err = checkLeader(r, p.Epoch)
 			}
-			if err == nil && !r.partition.IsLatestOffsetKnown() && dependsOnHighWatermark(p.Timestamp) {
+			if err == nil && !r.partition.Leader().IsLatestOffsetKnown() && dependsOnHighWatermark(p.Timestamp) {
 				err = kerr.OffsetNotAvailable // KIP-207
 			}
 			if err != nil {
@@ -125,7 +125,7 @@ func (r *Replica) boundaryOffset(p *OffsetsPart, res *OffsetsResult) bool {
 
 // searchTime searches the log for a timestamp.
 func (s *Set) searchTime(p *OffsetsPart, r *Replica, res *OffsetsResult, finish func()) {
-	known := r.partition.IsLatestOffsetKnown()
+	known := r.partition.Leader().IsLatestOffsetKnown()
 	r.readLog(func(t *env.Task) error {
 		search := r.log.MaxTimestamp
 		if p.Timestamp != MaxTimestampOffset {
@@ -230,7 +230,7 @@ func (q DeleteRecordsRequest) Serve(s *Set, _ int, reply func([]DeleteResult)) {
 					return
 				}
 				s.Timers.Set(w, s.Now.Mono+timeout)
-				r.partition.AwaitLogStart(before, w)
+				r.partition.Leader().AwaitLogStart(before, w)
 			})
 		})
 }
@@ -254,7 +254,7 @@ func (w *deleteWait) Done(err error) {
 	w.done = true
 	w.s.Timers.Cancel(w)
 	if w.res.Code = ErrorCode(err); err == nil {
-		w.res.LowWatermark = max(w.r.partition.LowWatermark(), w.before) // retention may have deleted more on this replica
+		w.res.LowWatermark = max(w.r.partition.Leader().LowWatermark(), w.before) // retention may have deleted more on this replica
 	}
 	w.finish()
 }

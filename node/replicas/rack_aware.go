@@ -41,7 +41,7 @@ func (s *Set) preferredReadReplica(r *Replica, reader *Reader, offset int64) (id
 		return 0, false
 	}
 	var best partition.ReplicaStatus
-	for _, x := range r.partition.DescribeReplicas(s.Now) {
+	for _, x := range r.partition.Leader().DescribeReplicas(s.Now) {
 		near := x.ID != s.staticConfig.NodeID && s.rackOf(x.ID, reader) == reader.Rack
 		if near && x.InISR && x.End >= offset && x.Start <= offset && (!found || compareReadReplicas(&x, &best) > 0) {
 			best, found = x, true

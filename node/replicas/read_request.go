@@ -137,7 +137,7 @@ func (r *Replica) HasNothingNew(p *ReadPart, reader *Reader, high, start int64) 
 		return false
 	}
 	if reader.IsFollower() {
-		return r.partition.HasNothingNewFor(p.followerFetch(reader))
+		return r.partition.Leader().HasNothingNewFor(p.followerFetch(reader))
 	}
 	if p.LastEpoch >= 0 || checkReader(r, reader, p.LeaderEpoch) != nil || reader.Rack != "" && r.s.isRackAware() {
 		return false
@@ -231,7 +231,7 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 
 // readFollower serves a replica, whose offset counts as an acknowledgement.
 func (j *readJob) readFollower(p *ReadPart, r *Replica, res *ReadResult, finish func()) {
-	v, err := r.partition.HandleFollowerFetch(j.s.Now, p.followerFetch(&j.request.Reader))
+	v, err := r.partition.Leader().HandleFetch(j.s.Now, p.followerFetch(&j.request.Reader))
 	res.Code, res.HighWatermark, res.LastStable, res.LogStart = ErrorCode(err), v.HighWatermark, v.LastStable, v.LogStart
 	if v.Stuck {
 		r.Verify(p.Offset)
@@ -268,7 +268,7 @@ func (j *readJob) check(r *Replica, p *ReadPart) error {
 	case p.MaxBytes < 0 || j.request.MaxBytes < 0:
 		return kerr.UnknownServerError // as Kafka
 	case j.request.Reader.IsFollower():
-		return nil // HandleFollowerFetch checks it
+		return nil // HandleFetch checks it
 	}
 	return checkReader(r, &j.request.Reader, p.LeaderEpoch)
 }

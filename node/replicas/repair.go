@@ -253,7 +253,7 @@ func (m *rangeRepair) fail(err error) {
 	leads := state.Leader == s.staticConfig.NodeID
 	isNewGap := m.noteGap(err)
 	commonEnd, isDamagedEverywhere := m.commonGap()
-	isLost := (leads && isDamagedEverywhere) || (r.unfitRepairs >= rounds && r.partition.HasOnlyCopy(m.damaged.From, r.unfitSince))
+	isLost := (leads && isDamagedEverywhere) || (r.unfitRepairs >= rounds && r.partition.Leader().HasOnlyCopy(m.damaged.From, r.unfitSince))
 	hasSuccessor := len(state.ISR)+len(state.ELR) > 1
 	// What a member of the ELR lacks was never committed. The records after it must not be committed either,
 	// and a producer's retry must not be taken for a duplicate. H15: the leader keeps them.

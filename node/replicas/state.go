@@ -55,11 +55,11 @@ func (s *Set) Inspect(x *State, look func()) {
 func (r *Replica) inspect(t *meta.Topic, x *State) {
 	*x = State{}
 	x.Topic, x.TopicName, x.Dir, x.Index = r.key.Topic, r.topic.name, r.dir.Path, r.key.Index
-	x.Leads, x.State, x.LostStorage, x.Failed, x.CommittedTruncations = r.partition.Leads(), r.partition.State(), r.partition.Loss().IsPending(), r.failure, r.partition.CommittedTruncations()
+	x.Leads, x.State, x.LostStorage, x.Failed, x.CommittedTruncations = r.partition.Leads(), r.partition.State(), r.partition.Loss().IsPending(), r.failure, r.partition.Follower().CommittedTruncations()
 	if x.ReplayedEpoch = -1; t != nil {
 		x.ReplayedEpoch = t.Partition(r.key.Index).PartitionEpoch
 	}
-	x.Proposal, x.Joining, x.Proposing = r.partition.PendingISRChange()
+	x.Proposal, x.Joining, x.Proposing = r.partition.Leader().PendingISRChange()
 	if l := r.partition.Log(); l != nil {
 		x.Truncating, x.IsIncomplete = l.CheckAppendable() != nil, l.StateIncomplete()
 		x.Loaded, x.HighWatermark, x.Start, x.End, x.AckLimit = true, r.partition.HighWatermark(), l.Start(), l.End(), l.AckLimit()

@@ -20,7 +20,7 @@ func (g *writeGroup) begin(appendedTo []*Replica) {
 		return
 	}
 	for _, r := range appendedTo {
-		if r.isOpen() && r.log.Written() < r.log.End() && r.partition.HoldFollowers() {
+		if r.isOpen() && r.log.Written() < r.log.End() && r.partition.Leader().HoldFollowers() {
 			r.writeGroupEnd = r.log.End()
 			g.members = append(g.members, r)
 		}
@@ -51,7 +51,7 @@ func (g *writeGroup) Fired() { g.end() }
 func (g *writeGroup) end() {
 	for _, r := range g.members {
 		r.writeGroupEnd = 0
-		r.partition.ReleaseFollowers()
+		r.partition.Leader().ReleaseFollowers()
 	}
 	clear(g.members)
 	g.members = g.members[:0]

@@ -21,16 +21,16 @@ type ReplicaStatus struct {
 
 // DescribeReplicas returns the status of all replicas, in the order of the metadata. This replica
 // must lead, and have a log.
-func (p *Partition) DescribeReplicas(now env.Time) []ReplicaStatus {
+func (l *Leader) DescribeReplicas(now env.Time) []ReplicaStatus {
 	var all []ReplicaStatus
-	for _, id := range p.state.Replicas {
-		s := ReplicaStatus{ID: id, InISR: slices.Contains(p.state.ISR, id), Joining: p.leading.pending.isJoining(id)}
-		if f := p.leading.follower(id); f != nil {
-			s.setFollower(f, p.log.End(), now.Mono)
-			s.Eligible = p.isEligible(f)
+	for _, id := range l.local.state.Replicas {
+		s := ReplicaStatus{ID: id, InISR: slices.Contains(l.local.state.ISR, id), Joining: l.pending.isJoining(id)}
+		if f := l.follower(id); f != nil {
+			s.setFollower(f, l.local.log.End(), now.Mono)
+			s.Eligible = l.isEligible(f)
 		} else {
-			s.End, s.Start, s.Eligible = p.log.AckLimit(), p.log.Start(), true
-			s.Lag = p.log.End() - s.End
+			s.End, s.Start, s.Eligible = l.local.log.AckLimit(), l.local.log.Start(), true
+			s.Lag = l.local.log.End() - s.End
 		}
 		all = append(all, s)
 	}
@@ -38,7 +38,7 @@ func (p *Partition) DescribeReplicas(now env.Time) []ReplicaStatus {
 }
 
 // setFollower sets the offsets and the lag of a follower. end is the end of the leader's log.
-func (s *ReplicaStatus) setFollower(f *follower, end int64, now time.Duration) {
+func (s *ReplicaStatus) setFollower(f *progress, end int64, now time.Duration) {
 	s.End, s.Start, s.Lag, s.LagTime = f.durableEnd, f.logStart, -1, -1
 	if f.durableEnd >= 0 {
 		s.Lag = max(end-f.durableEnd, 0)
@@ -50,13 +50,9 @@ func (s *ReplicaStatus) setFollower(f *follower, end int64, now time.Duration) {
 
 // PendingISRChange returns the proposed change of the ISR that is not decided yet, and the replica
 // that it would add (-1: none). ok is false if there is no such change.
-func (p *Partition) PendingISRChange() (proposal Proposal, joining int32, ok bool) {
-	if p.leading.pending == nil {
+func (l *Leader) PendingISRChange() (proposal Proposal, joining int32, ok bool) {
+	if l.pending == nil {
 		return Proposal{}, -1, false
 	}
-	return p.leading.pending.proposal, p.leading.pending.joining, true
+	return l.pending.proposal, l.pending.joining, true
 }
-
-// CommittedTruncations returns how often the log was truncated below the high watermark. Only an
-// unclean election, or a log without syncs, allows that.
-func (p *Partition) CommittedTruncations() int { return p.committedTruncations }

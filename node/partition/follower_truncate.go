@@ -1,0 +1,129 @@
+package partition
+
+import (
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/env"
+	"odradek/node/mutant"
+	"odradek/node/storage"
+)
+
+// truncateToDivergence truncates the log where it diverges from the leader's (KIP-101, KIP-279): at
+// the end of the epoch that the leader names, in the log where it ends first. If this log lacks
+// that epoch, the next fetch compares the epoch before it.
+func (f *Follower) truncateToDivergence(now env.Time, r *Response, out *env.Outbox) error {
+	l := f.local.log
+	to := min(r.End, l.End())
+	if _, end := l.Epochs().EndOffset(r.Epoch, l.End()); end >= 0 {
+		to = min(to, end)
+	}
+	if mutant.On("A2") { // KIP-279: only the leader's offset counts, and the next fetch does not compare epochs
+		epoch, _ := l.Epochs().EndOffset(r.Epoch, l.End())
+		to, f.omitsLastEpoch = min(r.End, l.End()), epoch != r.Epoch
+	}
+	if to < 0 {
+		return fmt.Errorf("leader %d names a negative offset %d as the end of epoch %d: %w",
+			f.local.state.Leader, r.End, r.Epoch, kerr.InvalidRequest)
+	}
+	return f.truncateToLeader(now, to, out)
+}
+
+// handleOutOfRange truncates the log if it ends after the leader's, and begins it again if it ends
+// before the leader's start.
+func (f *Follower) handleOutOfRange(now env.Time, r *Response, out *env.Outbox) error {
+	end := f.local.log.End()
+	switch {
+	case r.End >= 0 && end > r.End:
+		return f.truncateToLeader(now, r.End, out)
+	case r.LogStart >= 0 && end < r.LogStart:
+		f.truncate(now, r.LogStart, true, r.Producers, out)
+	default:
+		return r.Err
+	}
+	return nil
+}
+
+// refusesTruncation reports whether the replica refuses to truncate its log at an offset, because
+// committed records would be deleted merely because the leader has fewer. After an unclean election
+// the operator has accepted the loss; a log without syncs makes no promise.
+func (f *Follower) refusesTruncation(to int64) bool {
+	if mutant.On("H9") { // H9: a follower deletes whatever its leader lacks
+		return false
+	}
+	l, high := f.local.log, f.local.highWatermark
+	committed := to < high && l.Epochs().EpochAt(high-1) >= f.local.state.UncleanEpoch
+	return committed && !l.AcksBeforeSync()
+}
+
+// truncate truncates the log at an offset, or with fully deletes all records and begins at that
+// offset. If committed records would be deleted, the replica keeps them and does not follow this
+// leader.
+func (f *Follower) truncate(now env.Time, to int64, fully bool, producers []byte, out *env.Outbox) {
+	s, name, high := &f.local.state, f.local.owner.Name(), f.local.highWatermark
+	if f.refusesTruncation(to) {
+		f.refusedEpoch = s.LeaderEpoch
+		out.Advisef(env.Advice{Action: env.DeleteReplica, Path: name}, env.Error,
+			"%s: the log of leader %d in epoch %d ends at offset %d, but all records below %d are committed. "+
+				"This replica keeps its records and does not follow the leader. "+
+				"It may have the last copy. If no other leader is elected, stop all other brokers of the partition, "+
+				"move its directory out of their log directories, start them, "+
+				"and run 'odradek cluster elect-leaders'. "+
+				"To accept the loss instead, stop only this broker and move the directory away here",
+			name, s.Leader, s.LeaderEpoch, to, high)
+		f.local.owner.LeaderLacksRecords(s.Leader, s.LeaderEpoch)
+		return
+	}
+	if to < high || (fully && f.local.log.End() < high) {
+		f.committedTruncations++
+		out.Logf(env.Error, "%s: the log is truncated at offset %d, below the high watermark %d, "+
+			"because leader %d of epoch %d has no more records. The committed records after it are lost",
+			name, to, high, s.Leader, s.LeaderEpoch)
+	}
+	f.startTruncation(now, to, fully, producers, out)
+}
+
+// startTruncation is truncate without regard to committed records.
+func (f *Follower) startTruncation(now env.Time, to int64, fully bool, producers []byte, out *env.Outbox) {
+	f.assertTruncatable(to)
+	f.copiedPurgeID = 0
+	f.generation++
+	f.local.truncating, f.leaderHighWatermark = true, -1
+	f.watchers.notifyAll()
+	done := func(now env.Time, err error, _ *env.Outbox) { // if it failed, the next fetch repeats it
+		f.local.truncating = false
+		if fully && !mutant.On("A19") { // KAFKA-9491: the start moves, the high watermark does not
+			// With a full disk the records may be deleted although the start has not moved.
+			f.local.setHighWatermark(min(max(f.local.highWatermark, f.local.log.Start()), f.local.log.End()))
+		}
+		f.onTruncated(now)
+	}
+	if fully {
+		f.local.log.RestartAt(now, to, f.decodeProducers(producers, out), out, done)
+		return
+	}
+	if to < f.local.highWatermark {
+		f.local.setHighWatermark(to)
+	}
+	f.local.log.Truncate(now, to, out, done)
+}
+
+// decodeProducers returns the producers of a leader's snapshot. If the snapshot cannot be read it
+// returns none: the producers are then known from their next records.
+func (f *Follower) decodeProducers(snapshot []byte, out *env.Outbox) *storage.Producers {
+	if len(snapshot) == 0 {
+		return storage.NewProducers()
+	}
+	all, err := storage.DecodeProducers(snapshot)
+	if err != nil {
+		out.Logf(env.Warn, "%s: the producer snapshot of leader %d is invalid and not used: %v",
+			f.local.owner.Name(), f.local.state.Leader, err)
+		return storage.NewProducers()
+	}
+	return all
+}
+
+// CommittedTruncations returns how often the log was truncated below the high watermark. Only an
+// unclean election, or a log without syncs, allows that.
+func (f *Follower) CommittedTruncations() int { return f.committedTruncations }

@@ -1,0 +1,74 @@
+package partition
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/mutant"
+	"odradek/node/storage"
+	"odradek/node/storage/loss"
+)
+
+// localReplica is what Leader and Follower both work on: the metadata, the log, and its high watermark.
+//
+// Invariant: log.Start() <= highWatermark <= log.AckLimit(), except while the log is being truncated.
+type localReplica struct {
+	nodeID        int32 // of this broker
+	owner         Owner
+	state         State
+	log           *storage.Log
+	highWatermark int64
+	failure       error      // why the log has stopped, or the replica was closed; nil: neither
+	loss          loss.State // while it is pending the replica may neither lead nor follow
+	truncating    bool       // the log is being truncated; that may outlast the leader epoch
+	lastReading   int64      // only for mutant E2
+}
+
+// setHighWatermark sets the high watermark of the replica and of its log.
+func (r *localReplica) setHighWatermark(offset int64) {
+	r.highWatermark = offset
+	r.log.SetHighWatermark(offset)
+}
+
+// lastStable implements Partition.LastStable.
+func (r *localReplica) lastStable() int64 {
+	if mutant.On("E2") { // KAFKA-9807: the high watermark is read twice, and moves in between
+		first := min(r.lastReading, r.highWatermark)
+		r.lastReading = r.highWatermark
+		if r.log.LastStable(first) == first {
+			return r.highWatermark
+		}
+	}
+	return r.log.LastStable(r.highWatermark)
+}
+
+// leads implements Partition.Leads.
+func (r *localReplica) leads() bool {
+	return r.state.Leader == r.nodeID && !r.loss.IsPending() && (r.log == nil || !r.log.StateIncomplete())
+}
+
+// follows implements Partition.Follows.
+func (r *localReplica) follows() bool {
+	return r.state.Leader >= 0 && r.state.Leader != r.nodeID && slices.Contains(r.state.Replicas, r.nodeID) &&
+		!r.loss.IsPending() && r.failure == nil && r.log != nil && !r.truncating
+}
+
+// checkEpoch implements Partition.CheckEpoch.
+func (r *localReplica) checkEpoch(epoch int32) error {
+	switch {
+	case epoch == -1 || epoch == r.state.LeaderEpoch:
+		return nil
+	case epoch < r.state.LeaderEpoch:
+		return kerr.FencedLeaderEpoch
+	}
+	return kerr.UnknownLeaderEpoch
+}
+
+// releaseLoss lets a replica that lost records follow, once it is in neither ISR nor ELR.
+func (r *localReplica) releaseLoss() {
+	s := &r.state
+	if s.LeaderEpoch >= 0 && s.Leader != r.nodeID && !s.IsElectable(r.nodeID) {
+		r.loss.Release()
+	}
+}
