@@ -14,8 +14,8 @@ import (
 // groupFromOverflowedRecord returns the empty group that stands for such a record.
 func (c *Coordinator) groupFromOverflowedRecord(id string, value []byte) *classicGroup {
 	g := newClassicGroup(c, id)
-	d := decoder{buf: value[2:]}
-	g.protocolType, g.hasLostMembers = string(d.take(int(d.int16()))), true
+	d := newDecoder(value[2:])
+	g.protocolType, g.hasLostMembers = d.String(), true
 	if g.protocolType == "" {
 		g.protocolType = consumerProtocolType // without a type, the offsets would count as older
 	}

@@ -1,8 +1,9 @@
 package group
 
 import (
-	"encoding/binary"
 	"slices"
+
+	"github.com/twmb/franz-go/pkg/kbin"
 
 	"odradek/node/coordinator"
 	"odradek/node/group/assign"
@@ -31,11 +32,10 @@ func consumerTombstone(kind int16, names ...string) Record {
 
 // record returns a record whose value is what was encoded. Its key is that of consumerTombstone.
 func (e *encoder) record(kind int16, names ...string) Record {
-	r := Record{Key: binary.BigEndian.AppendUint16(nil, uint16(kind)), Value: e.buf, IsUnreadable: e.isUnreadable}
+	r := Record{Key: kbin.AppendInt16(nil, kind), Value: e.buf, IsUnreadable: e.isUnreadable}
 	for _, name := range names {
 		r.IsUnreadable = r.IsUnreadable || len(name) > coordinator.MaxStringBytes
-		r.Key = binary.BigEndian.AppendUint16(r.Key, uint16(len(name)))
-		r.Key = append(r.Key, name...)
+		r.Key = kbin.AppendString(r.Key, name)
 	}
 	return r
 }
@@ -43,13 +43,13 @@ func (e *encoder) record(kind int16, names ...string) Record {
 // parseConsumerKey parses a key. name is the member id or regular expression; "" in keys of
 // the group.
 func parseConsumerKey(key []byte) (group, name string, err error) {
-	d := decoder{buf: key}
-	kind := d.int16()
-	group = string(d.take(int(d.int16())))
+	d := newDecoder(key)
+	kind := d.Int16()
+	group = d.String()
 	if kind == keyMemberMetadata || kind == keyTargetAssignment || kind == keyCurrentAssignment || kind == keyResolvedRegex {
-		name = string(d.take(int(d.int16())))
+		name = d.String()
 	}
-	return group, name, d.err
+	return group, name, d.err()
 }
 
 // groupMetadata is the value of ConsumerGroupMetadata:
@@ -78,11 +78,11 @@ func int64Field(v int64) []byte {
 }
 
 func parseGroupMetadata(value []byte) (v groupMetadata, err error) {
-	d := decoder{buf: value}
+	d := newDecoder(value)
 	d.expectVersion0()
-	v.epoch = d.int32()
-	d.taggedField(0, func(f *decoder) { v.topicsHash = f.int64() })
-	return v, d.err
+	v.epoch = d.Int32()
+	d.taggedField(0, func(f *decoder) { v.topicsHash = f.Int64() })
+	return v, d.err()
 }
 
 // targetMetadata is the value of ConsumerGroupTargetAssignmentMetadata:
@@ -101,11 +101,11 @@ func (v targetMetadata) record(group string) Record {
 }
 
 func parseTargetMetadata(value []byte) (v targetMetadata, err error) {
-	d := decoder{buf: value}
+	d := newDecoder(value)
 	d.expectVersion0()
-	v.epoch = d.int32()
-	d.taggedField(0, func(f *decoder) { v.assignedAt = f.int64() })
-	return v, d.err
+	v.epoch = d.Int32()
+	d.taggedField(0, func(f *decoder) { v.assignedAt = f.Int64() })
+	return v, d.err()
 }
 
 // targetRecord returns the ConsumerGroupTargetAssignmentMember record of a member:
@@ -128,18 +128,18 @@ func targetRecord(group, member string, target assign.Assignment) Record {
 
 // parseTargetAssignment parses the value of a ConsumerGroupTargetAssignmentMember record.
 func parseTargetAssignment(value []byte) (assign.Assignment, error) {
-	d := decoder{buf: value}
+	d := newDecoder(value)
 	d.expectVersion0()
 	var all assignedPartitions
 	for range d.arrayLength() {
-		topic := d.uuid()
+		topic := d.Uuid()
 		for range d.arrayLength() {
-			all = append(all, assignedPartition{topicIDPartition: topicIDPartition{topic, d.int32()}})
+			all = append(all, assignedPartition{topicIDPartition: topicIDPartition{topic, d.Int32()}})
 		}
 		d.skipTaggedFields()
 	}
 	d.skipTaggedFields()
-	return assignedPartitions{}.union(all).assignment(), d.err
+	return assignedPartitions{}.union(all).assignment(), d.err()
 }
 
 // resolvedRegex is the value of ConsumerGroupRegularExpression, the topics that a regular
@@ -167,15 +167,15 @@ func (v resolvedRegex) record(group, regex string) Record {
 }
 
 func parseResolvedRegex(value []byte) (v resolvedRegex, err error) {
-	d := decoder{buf: value}
+	d := newDecoder(value)
 	d.expectVersion0()
 	for range d.arrayLength() {
 		v.topics = append(v.topics, d.string())
 	}
-	d.int64()
-	v.resolvedAt = d.int64()
+	d.Int64()
+	v.resolvedAt = d.Int64()
 	d.skipTaggedFields()
 	slices.Sort(v.topics)
 	v.topics = slices.Compact(v.topics)
-	return v, d.err
+	return v, d.err()
 }

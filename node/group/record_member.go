@@ -68,28 +68,28 @@ func (v *classicMemberMetadata) encode() (e encoder) {
 }
 
 func parseMemberMetadata(value []byte) (v memberMetadata, err error) {
-	d := decoder{buf: value}
+	d := newDecoder(value)
 	d.expectVersion0()
-	v.instanceID, v.rackID = d.nullableString(), d.nullableString()
+	v.instanceID, v.rackID = d.CompactNullableString(), d.CompactNullableString()
 	v.client = Caller{ClientID: d.string(), Host: d.string()}
 	for range d.arrayLength() {
 		v.topics = append(v.topics, d.string())
 	}
-	if regex := d.nullableString(); regex != nil {
+	if regex := d.CompactNullableString(); regex != nil {
 		v.regex = *regex
 	}
-	v.rebalanceTimeoutMs = d.int32()
-	v.assignor = d.nullableString()
+	v.rebalanceTimeoutMs = d.Int32()
+	v.assignor = d.CompactNullableString()
 	d.taggedField(0, func(f *decoder) { v.classic = parseClassicMemberMetadata(f) })
 	v.topics = sortedUnique(v.topics)
-	return v, d.err
+	return v, d.err()
 }
 
 func parseClassicMemberMetadata(d *decoder) *classicMemberMetadata {
-	if d.int8() < 0 {
+	if d.Int8() < 0 {
 		return nil
 	}
-	v := &classicMemberMetadata{sessionTimeoutMs: d.int32()}
+	v := &classicMemberMetadata{sessionTimeoutMs: d.Int32()}
 	for range d.arrayLength() {
 		v.protocols = append(v.protocols, kmsg.JoinGroupRequestProtocol{Name: d.string(), Metadata: d.bytes()})
 		d.skipTaggedFields()
@@ -167,26 +167,26 @@ func (e *encoder) assignedPartitions(h assignedPartitions) {
 }
 
 func parseCurrentAssignment(value []byte) (v currentAssignment, err error) {
-	d := decoder{buf: value}
+	d := newDecoder(value)
 	d.expectVersion0()
-	v.epoch, v.previousEpoch, v.state = d.int32(), d.int32(), memberState(d.int8())
+	v.epoch, v.previousEpoch, v.state = d.Int32(), d.Int32(), memberState(d.Int8())
 	v.assigned, v.revoking = d.assignedPartitions(v.epoch), d.assignedPartitions(v.epoch)
 	d.skipTaggedFields()
-	return v, d.err
+	return v, d.err()
 }
 
 // assignedPartitions reads an array of currentAssignment. epoch is that of partitions
 // without one.
 func (d *decoder) assignedPartitions(epoch int32) (h assignedPartitions) {
 	for range d.arrayLength() {
-		topic := d.uuid()
+		topic := d.Uuid()
 		first := len(h)
 		for range d.arrayLength() {
-			h = append(h, assignedPartition{topicIDPartition{topic, d.int32()}, epoch})
+			h = append(h, assignedPartition{topicIDPartition{topic, d.Int32()}, epoch})
 		}
 		d.taggedField(0, func(f *decoder) {
 			for i := range f.arrayLength() {
-				if since := f.int32(); first+i < len(h) {
+				if since := f.Int32(); first+i < len(h) {
 					h[first+i].epoch = since
 				}
 			}

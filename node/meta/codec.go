@@ -1,22 +1,26 @@
 package meta
 
 import (
-	"encoding/binary"
 	"fmt"
-	"math"
+
+	"github.com/twmb/franz-go/pkg/kbin"
 
 	"odradek/node/env"
 )
 
 // codec encodes or decodes a record. A record type describes its fields once, in wire
 // order, by calls of the codec's methods; each call appends the field, or reads it. After
-// an error nothing more is read.
+// an error nothing more is read. The bytes of the primitive types are left to kbin.
 type codec struct {
-	buf     []byte // what was written, or what is left to read
-	version int16  // of the record
-	reading bool   // decode; otherwise encode
+	out     []byte      // what was written
+	in      kbin.Reader // what is left to read
+	version int16       // of the record
+	reading bool        // decode; otherwise encode
 	err     error
 }
+
+// newDecoder returns a codec that reads b.
+func newDecoder(b []byte) *codec { return &codec{in: kbin.Reader{Src: b}, reading: true} }
 
 // fail sets the first error.
 func (c *codec) fail(format string, args ...any) {
@@ -25,75 +29,52 @@ func (c *codec) fail(format string, args ...any) {
 	}
 }
 
-// take returns the next n bytes; nil after an error.
-func (c *codec) take(n uint64) []byte {
-	if c.err != nil {
-		return nil
+// field encodes or decodes a value of fixed size with a pair of kbin's functions.
+func field[T any](c *codec, p *T, write func([]byte, T) []byte, read func(*kbin.Reader) T) {
+	switch {
+	case !c.reading:
+		c.out = write(c.out, *p)
+	case c.err == nil:
+		*p = read(&c.in)
+		c.checkTruncation()
 	}
-	if n > uint64(len(c.buf)) {
+}
+
+func (c *codec) checkTruncation() {
+	if !c.in.Ok() {
 		c.fail("record is truncated")
-		return nil
 	}
-	b := c.buf[:n]
-	c.buf = c.buf[n:]
+}
+
+func (c *codec) bool(p *bool)       { field(c, p, kbin.AppendBool, (*kbin.Reader).Bool) }
+func (c *codec) int8(p *int8)       { field(c, p, kbin.AppendInt8, (*kbin.Reader).Int8) }
+func (c *codec) int16(p *int16)     { field(c, p, kbin.AppendInt16, (*kbin.Reader).Int16) }
+func (c *codec) uint16(p *uint16)   { field(c, p, kbin.AppendUint16, (*kbin.Reader).Uint16) }
+func (c *codec) int32(p *int32)     { field(c, p, kbin.AppendInt32, (*kbin.Reader).Int32) }
+func (c *codec) int64(p *int64)     { field(c, p, kbin.AppendInt64, (*kbin.Reader).Int64) }
+func (c *codec) float64(p *float64) { field(c, p, kbin.AppendFloat64, (*kbin.Reader).Float64) }
+func (c *codec) uuid(p *env.UUID)   { field(c, (*[16]byte)(p), kbin.AppendUuid, (*kbin.Reader).Uuid) }
+
+// take returns the next n bytes, or nil if there are fewer.
+func (c *codec) take(n uint64) []byte {
+	b := c.in.Span(int(n))
+	c.checkTruncation()
 	return b
 }
 
+// uvarint reads a number of at most 32 bits; 0 after an error.
 func (c *codec) uvarint() uint64 {
 	if c.err != nil {
 		return 0
 	}
-	v, n := binary.Uvarint(c.buf)
-	if n <= 0 || v > math.MaxUint32 {
+	v := c.in.Uvarint()
+	if !c.in.Ok() {
 		c.fail("invalid uvarint")
-		return 0
 	}
-	c.buf = c.buf[n:]
-	return v
+	return uint64(v)
 }
 
-func (c *codec) putUvarint(v uint64) { c.buf = binary.AppendUvarint(c.buf, v) }
-
-// number encodes or decodes a big-endian integer of size bytes.
-func (c *codec) number(size int, v uint64, set func(uint64)) {
-	if !c.reading {
-		for i := size - 1; i >= 0; i-- {
-			c.buf = append(c.buf, byte(v>>(8*i)))
-		}
-		return
-	}
-	b := c.take(uint64(size))
-	if b == nil {
-		return
-	}
-	v = 0
-	for _, x := range b {
-		v = v<<8 | uint64(x)
-	}
-	set(v)
-}
-
-func (c *codec) int8(p *int8)     { c.number(1, uint64(*p), func(v uint64) { *p = int8(v) }) }
-func (c *codec) int16(p *int16)   { c.number(2, uint64(*p), func(v uint64) { *p = int16(v) }) }
-func (c *codec) uint16(p *uint16) { c.number(2, uint64(*p), func(v uint64) { *p = uint16(v) }) }
-func (c *codec) int32(p *int32)   { c.number(4, uint64(*p), func(v uint64) { *p = int32(v) }) }
-func (c *codec) int64(p *int64)   { c.number(8, uint64(*p), func(v uint64) { *p = int64(v) }) }
-
-func (c *codec) bool(p *bool) {
-	var v uint64
-	if *p {
-		v = 1
-	}
-	c.number(1, v, func(v uint64) { *p = v != 0 })
-}
-
-func (c *codec) uuid(p *env.UUID) {
-	if !c.reading {
-		c.buf = append(c.buf, p[:]...)
-		return
-	}
-	copy(p[:], c.take(16))
-}
+func (c *codec) putUvarint(v uint64) { c.out = kbin.AppendUvarint(c.out, uint32(v)) }
 
 // string encodes or decodes a compact string: length plus one as a uvarint, and the bytes.
 func (c *codec) string(p *string) {
@@ -109,19 +90,11 @@ func (c *codec) string(p *string) {
 // nullableString encodes or decodes a compact string that may be null.
 func (c *codec) nullableString(p **string) {
 	if !c.reading {
-		if *p == nil {
-			c.putUvarint(0)
-			return
-		}
-		c.putUvarint(uint64(len(**p)) + 1)
-		c.buf = append(c.buf, **p...)
+		c.out = kbin.AppendCompactNullableString(c.out, *p)
 		return
 	}
 	*p = nil
 	if n := c.uvarint(); n > 0 {
-		if b := c.take(n - 1); c.err == nil {
-			s := string(b)
-			*p = &s
-		}
+		*p = new(string(c.take(n - 1)))
 	}
 }

@@ -36,8 +36,8 @@ func makeArray[T any](c *codec, nullable bool, minSize int) []T {
 		return nil
 	case n == 1 && !nullable:
 		return nil
-	case (n-1)*uint64(minSize) > uint64(len(c.buf)):
-		c.fail("array of %d elements exceeds the remaining %d bytes", n-1, len(c.buf))
+	case (n-1)*uint64(minSize) > uint64(len(c.in.Src)):
+		c.fail("array of %d elements exceeds the remaining %d bytes", n-1, len(c.in.Src))
 		return nil
 	}
 	return make([]T, n-1)

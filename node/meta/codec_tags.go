@@ -34,13 +34,13 @@ func (c *codec) taggedFields(known ...taggedField) {
 
 func (c *codec) writeTag(t taggedField) {
 	c.putUvarint(t.id)
-	before := c.buf
-	c.buf = nil
+	before := c.out
+	c.out = nil
 	t.encodeOrDecode()
-	content := c.buf
-	c.buf = before
+	content := c.out
+	c.out = before
 	c.putUvarint(uint64(len(content)))
-	c.buf = append(c.buf, content...)
+	c.out = append(c.out, content...)
 }
 
 func (c *codec) readTags(known []taggedField) {
@@ -62,12 +62,12 @@ func (c *codec) readTag(id uint64, content []byte, known []taggedField) {
 		if t.id != id || c.version < t.minVersion || c.err != nil {
 			continue
 		}
-		rest := c.buf
-		c.buf = content
+		rest := c.in.Src
+		c.in.Src = content
 		t.encodeOrDecode()
-		if len(c.buf) > 0 {
+		if len(c.in.Src) > 0 {
 			c.fail("tagged field %d is too long", id)
 		}
-		c.buf = rest
+		c.in.Src = rest
 	}
 }

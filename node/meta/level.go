@@ -62,7 +62,7 @@ func (im *Image) CheckLevels(records []Record) error {
 // that Decode does not know, or finalizes a level above LatestLevel. Otherwise it returns "", also for a malformed
 // value. It decodes the fields only of a FeatureLevelRecord.
 func NeedsNewerBinary(value []byte) string {
-	c := codec{buf: value, reading: true}
+	c := newDecoder(value)
 	frame, key, version := c.uvarint(), c.uvarint(), c.uvarint()
 	if c.err != nil || frame < frameVersion {
 		return ""

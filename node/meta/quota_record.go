@@ -2,7 +2,6 @@ package meta
 
 import (
 	"fmt"
-	"math"
 
 	"odradek/node/access/quota"
 )
@@ -24,7 +23,7 @@ func (r *ClientQuotaRecord) fields(c *codec) {
 		c.taggedFields()
 	})
 	c.string(&r.Key)
-	c.number(8, math.Float64bits(r.Value), func(v uint64) { r.Value = math.Float64frombits(v) })
+	c.float64(&r.Value)
 	c.bool(&r.Remove)
 	c.taggedFields()
 }

@@ -2,7 +2,6 @@ package meta
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -23,12 +22,12 @@ var ErrRecord = errors.New("not a metadata record")
 //	         the fields and the tagged fields
 func Encode(dst []byte, r Record) []byte {
 	k := r.recordType()
-	dst = binary.AppendUvarint(dst, frameVersion)
-	dst = binary.AppendUvarint(dst, uint64(k.key))
-	dst = binary.AppendUvarint(dst, uint64(k.version))
-	c := codec{buf: dst, version: k.version}
-	r.fields(&c)
-	return c.buf
+	c := &codec{out: dst, version: k.version}
+	c.putUvarint(frameVersion)
+	c.putUvarint(uint64(k.key))
+	c.putUvarint(uint64(k.version))
+	r.fields(c)
+	return c.out
 }
 
 // EncodeAll returns the values of records, or an error if one would not be read back as the same record. Such a record
@@ -57,7 +56,7 @@ func EncodeAll(records []Record) ([][]byte, error) {
 // knows. The record keeps no reference to b. Unknown tagged fields are skipped. All other
 // errors wrap ErrRecord.
 func Decode(b []byte) (Record, error) {
-	c := codec{buf: b, reading: true}
+	c := newDecoder(b)
 	if frame := c.uvarint(); c.err == nil && frame != frameVersion {
 		c.fail("unsupported frame version %d", frame)
 	}
@@ -73,9 +72,9 @@ func Decode(b []byte) (Record, error) {
 		return nil, fmt.Errorf("%w: %T has the unsupported version %d", ErrRecord, r, version)
 	}
 	c.version = int16(version)
-	r.fields(&c)
-	if c.err == nil && len(c.buf) > 0 {
-		c.fail("%d bytes after the last field", len(c.buf))
+	r.fields(c)
+	if c.err == nil && len(c.in.Src) > 0 {
+		c.fail("%d bytes after the last field", len(c.in.Src))
 	}
 	if c.err != nil {
 		return nil, fmt.Errorf("%T: %w", r, c.err)
