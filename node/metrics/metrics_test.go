@@ -52,12 +52,6 @@ func TestQuantilesCoverAllMachinesAndOnlyRecentDurations(t *testing.T) {
 	}
 }
 
-func TestExtremeDurationsHaveABucket(t *testing.T) {
-	if bucketOf(-time.Second) != 0 || bucketOf(math.MaxInt64) != len(histogram{})-1 {
-		t.Error("they are not in the first and the last one")
-	}
-}
-
 func TestAMeterFollowsRecentAmounts(t *testing.T) {
 	var m Meter
 	for second := range time.Duration(100) {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"odradek/node/metrics/histogram"
 )
 
 // Family is a metric: all series with one name.
@@ -39,7 +41,7 @@ type Sample struct {
 	Series
 	Value float64
 
-	histogram *histogram // of the kind Quantiles, before Merge
+	histogram *histogram.Coarse // of the kind Quantiles, before Merge
 }
 
 // Samples are the samples of a machine or a node.
@@ -113,7 +115,7 @@ func (s *Sample) merge(x Sample, count int) {
 	case MeanGauge:
 		s.Value += (x.Value - s.Value) / float64(count+1)
 	case Quantiles:
-		s.histogram.add(x.histogram)
+		s.histogram.Merge(x.histogram)
 	default:
 		s.Value += x.Value
 	}

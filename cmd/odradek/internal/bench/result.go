@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"time"
 
-	"odradek/cmd/odradek/internal/histogram"
+	"odradek/node/metrics/histogram"
 )
 
 // Result holds the figures of one measurement.
@@ -15,7 +15,7 @@ type Result struct {
 	Records  int64
 	Bytes    int64 // size of the batches on the wire
 	Errors   map[string]int64
-	Latency  histogram.Histogram // of requests (raw) or records (franz, and end to end)
+	Latency  histogram.Fine // of requests (raw) or records (franz, and end to end)
 }
 
 // meter collects the figures of one connection, and ignores what was due before start. It is not

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"odradek/cmd/odradek/internal/client"
-	"odradek/cmd/odradek/internal/histogram"
 	"odradek/cmd/odradek/internal/java"
+	"odradek/node/metrics/histogram"
 )
 
 const megabyte = 1 << 20
@@ -15,7 +15,7 @@ const megabyte = 1 << 20
 type sendStats struct {
 	start     time.Time
 	megabytes float64
-	latencies histogram.Histogram
+	latencies histogram.Fine
 }
 
 func (s *sendStats) add(size int, latency time.Duration) {
