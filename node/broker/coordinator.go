@@ -16,7 +16,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/replicas"
-	"odradek/node/storage"
+	"odradek/node/storage/segment"
 	"odradek/node/txn"
 )
 
@@ -121,7 +121,7 @@ func (c *partitionCoordinator) AppendRejected(reason error) {
 
 // LoadFailed logs the error, and has damaged records repaired.
 func (c *partitionCoordinator) LoadFailed(offset int64, err error) {
-	var corrupt *storage.CorruptError
+	var corrupt *segment.CorruptError
 	if errors.As(err, &corrupt) {
 		c.replica.Verify(offset)
 	}

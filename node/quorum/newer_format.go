@@ -9,8 +9,8 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 // RecordCheck returns an error that wraps diskio.ErrNewerFormat if the owner cannot read the value of a record.
@@ -37,7 +37,7 @@ func FindNewerFormat(t *env.Task, dir string, check RecordCheck) error {
 			return fmt.Errorf("%s has %w", path.Join(dir, last), err)
 		}
 	}
-	for b := range storage.PeekBatches(t, dir, start) {
+	for b := range segment.Peek(t, dir, start) {
 		if err := check.batches(b); err != nil {
 			return fmt.Errorf("offset %d of %s has %w", b.BaseOffset(), dir, err)
 		}

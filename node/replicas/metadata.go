@@ -9,7 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
-	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 // isRegistered reports whether the metadata has the registration of this process. Until then it
@@ -80,7 +80,7 @@ func (s *Set) Open(b *logdir.Startup) {
 	s.oldJournals = maps.Clone(b.OldJournals)
 	s.reloadConfig()
 	s.createJournals()
-	s.indexes = storage.NewIndexCache(cmp.Or(s.Out.Knobs.IndexCacheBytes, maxIndexBytes))
+	s.indexes = segment.NewIndexCache(cmp.Or(s.Out.Knobs.IndexCacheBytes, maxIndexBytes))
 	s.loader.openAtStartLeft = s.staticConfig.Int(config.OdradekOpenAtStart)
 	s.closedLogs, s.manifestLogs = b.IdleLogs, b.ExpectedLogs
 	s.absentDirs, s.isOpening = b.AbsentDirs, true

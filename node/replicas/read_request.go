@@ -9,6 +9,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 // ReadRequest reads from partitions of a shard. The response has one ReadResult for each part. With
@@ -341,7 +342,7 @@ func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResu
 		if err == nil && r.partition.State().LeaderEpoch != epoch {
 			err = kerr.NotLeaderForPartition // the log may have been truncated since
 		}
-		var corrupt *storage.CorruptError
+		var corrupt *segment.CorruptError
 		if errors.As(err, &corrupt) {
 			r.Verify(from)
 		}

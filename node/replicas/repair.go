@@ -16,6 +16,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/segment"
 	"odradek/node/wire"
 )
 
@@ -159,7 +160,7 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 	case p.ErrorCode == kerr.OffsetOutOfRange.Code:
 		return errMissingRecords
 	case p.ErrorCode == kerr.CorruptMessage.Code && p.DivergingEpoch.EndOffset > m.next:
-		return &storage.DamagedError{Range: record.Range{From: m.next, To: p.DivergingEpoch.EndOffset}}
+		return &segment.DamagedError{Range: record.Range{From: m.next, To: p.DivergingEpoch.EndOffset}}
 	case p.ErrorCode != 0:
 		return errorFromCode(p.ErrorCode)
 	case p.DivergingEpoch.EndOffset >= 0:

@@ -8,7 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 // The same records may be damaged on all replicas. Each source of a repair then says where its own
@@ -43,7 +43,7 @@ const endless = math.MaxInt64
 // was not known to lack them.
 func (m *rangeRepair) noteGap(err error) (isNew bool) {
 	r, gap := m.replica, record.Range{From: m.damaged.From, To: endless}
-	var damaged *storage.DamagedError
+	var damaged *segment.DamagedError
 	switch {
 	case errors.As(err, &damaged):
 		gap = damaged.Range

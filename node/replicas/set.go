@@ -14,6 +14,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/decompress"
+	"odradek/node/storage/segment"
 )
 
 // Set manages the replicas of a shard: it opens and closes their logs, follows leaders, and does
@@ -51,7 +52,7 @@ type Set struct {
 	absentDirs       []env.UUID                    // see logdir.Startup
 	oldJournals      map[string]logdir.JournalEnds // what journals of earlier processes have, by log directory
 	journals         []*storage.Journal            // one for each of dirs, in their order; empty if journals are off
-	indexes          *storage.IndexCache
+	indexes          *segment.IndexCache
 	foundDirs        map[string]*logdir.Dir            // log directories of the partition directories found at the start
 	manifestTopics   map[string]env.UUID               // of foundDirs, see logdir.Startup
 	closedLogs       map[string]storage.IdleLog        // during Open: logs that were closed when the node stopped

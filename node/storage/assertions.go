@@ -9,32 +9,9 @@ import (
 
 // assertOffsets is called before the owner learns of new offsets, on which it acknowledges records.
 func (l *Log) assertOffsets() {
-	if l.truncations == 0 && (l.synced > l.durable || l.durable > l.written || l.written > l.end || l.start > l.end) {
+	if l.status.Truncations == 0 && (l.synced > l.durable || l.durable > l.written || l.written > l.end || l.segments.Start > l.end) {
 		assert.Failf("%s: the offsets do not ascend: start %d, synced %d, durable %d, written %d, end %d",
-			l.opts.Dir, l.start, l.synced, l.durable, l.written, l.end)
-	}
-}
-
-// assertSegments is called when the list of segments has changed: they cover the offsets up to the end without a gap.
-func (l *Log) assertSegments() {
-	if !assert.Expensive {
-		return
-	}
-	for i, s := range l.segments {
-		next := l.end
-		if i+1 < len(l.segments) {
-			next = l.segments[i+1].base
-		}
-		if s.removed || s.base > s.end || s.end != next {
-			assert.Failf("%s: segment %d ends at %d instead of %d, or is removed (%t)", l.opts.Dir, s.base, s.end, next, s.removed)
-		}
-	}
-}
-
-// assertDeletable is called before the oldest segment is deleted: it has no record that can be read.
-func (l *Log) assertDeletable(s *segment) {
-	if s.end > l.start || s == l.active() {
-		assert.Failf("%s: segment %d with end %d is deleted, and the log has [%d, %d)", l.opts.Dir, s.base, s.end, l.start, l.end)
+			l.opts.Dir, l.segments.Start, l.synced, l.durable, l.written, l.end)
 	}
 }
 
@@ -42,15 +19,6 @@ func (l *Log) assertDeletable(s *segment) {
 func (l *Log) assertRetainable(to, highWatermark int64) {
 	if to > highWatermark {
 		assert.Failf("%s: retention deletes up to %d, above the high watermark %d", l.opts.Dir, to, highWatermark)
-	}
-}
-
-// assertReplaces is called before compaction replaces segments: the new one has exactly their offsets.
-func (l *Log) assertReplaces(s *segment, group []*segment) {
-	first, last := group[0], group[len(group)-1]
-	if s.base != first.base || s.end != last.end || last == l.active() {
-		assert.Failf("%s: the compacted segment [%d, %d) replaces [%d, %d), and the log ends at %d",
-			l.opts.Dir, s.base, s.end, first.base, last.end, l.end)
 	}
 }
 

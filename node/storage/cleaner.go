@@ -11,6 +11,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/decompress"
+	"odradek/node/storage/segment"
 )
 
 // CleanOptions are the resources of a cleaning.
@@ -83,9 +84,9 @@ type cleaning struct {
 // files of the log are changed stops the log. One cleaning of a log may run at a time.
 func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 	if damaged := l.DamagedRanges(); len(damaged) > 0 {
-		return CleanStats{}, &DamagedError{damaged[0]}
+		return CleanStats{}, &segment.DamagedError{Range: damaged[0]}
 	}
-	c := &cleaning{CleanOptions: o, l: l, t: t, generation: l.generation, horizon: never}
+	c := &cleaning{CleanOptions: o, l: l, t: t, generation: l.status.Generation, horizon: never}
 	if o.Compressor != nil {
 		o.Compressor.Meter = decompress.SliceMeter(t, c.isInterrupted)
 		defer func() { o.Compressor.Meter = nil }()
@@ -94,14 +95,14 @@ func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 	if c.isInterrupted() {
 		return CleanStats{}, ErrBusy
 	}
-	l.writers++
+	l.status.Writers++
 	err := c.run()
-	l.writers--
+	l.status.Writers--
 	if errors.Is(err, env.ErrCancelled) {
 		return c.CleanStats, err
 	}
 	l.checkpointAfterRoll(t.Now(), t.Out()) // it may have waited for a swap
-	if err != nil && (c.isInterrupted() || errors.Is(err, errSegmentRemoved)) {
+	if err != nil && (c.isInterrupted() || errors.Is(err, segment.ErrRemoved)) {
 		err = ErrBusy
 	}
 	return c.CleanStats, err
@@ -110,8 +111,8 @@ func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 // isInterrupted reports whether the cleaning has to end.
 func (c *cleaning) isInterrupted() bool {
 	l := c.l
-	return l.stopErr != nil || l.truncations > 0 || l.generation != c.generation || !l.opts.Config.Compact ||
-		l.rebuildingState || len(l.DamagedRanges()) > 0 || l.hasUncertainTransactions() || c.Owner.IsCancelled()
+	return l.status.StopErr != nil || l.status.Truncations > 0 || l.status.Generation != c.generation || !l.opts.Config.Compact ||
+		l.status.RebuildingState || len(l.DamagedRanges()) > 0 || l.hasUncertainTransactions() || c.Owner.IsCancelled()
 }
 
 // await returns when a condition holds, or with ErrBusy when the cleaning has to end.
@@ -159,23 +160,23 @@ func (c *cleaning) run() error {
 
 // selectSegments returns the segments to compact, or none if that is not due. They are below the
 // recovery point, and below the last stable offset that a restart would find.
-func (c *cleaning) selectSegments() ([]*segment, error) {
+func (c *cleaning) selectSegments() ([]*segment.Segment, error) {
 	l, config := c.l, c.l.opts.Config
 	overdue := c.t.Now().Earliest() - config.MaxCompactionLagMs
-	if s := l.active(); c.MayRoll && s != nil && s.size > 0 && s.firstTimestamp >= 0 && s.firstTimestamp < overdue {
+	if s := l.segments.Active(); c.MayRoll && s != nil && s.Size > 0 && s.FirstTimestamp() >= 0 && s.FirstTimestamp() < overdue {
 		l.roll(c.t.Out())
 	}
 	if err := l.loadTimestamps(c.t); err != nil {
 		return nil, err
 	}
-	c.start, c.now = l.start, c.t.Now().Earliest()
+	c.start, c.now = l.segments.Start, c.t.Now().Earliest()
 	backlog, segments := l.cleanable(c.now)
 	if !backlog.hasWork(c.now, config, c.Owner.MayPurge()) {
 		return nil, nil
 	}
-	c.Dirty = record.Range{From: max(l.cleaner.firstDirty, l.start), To: segments[len(segments)-1].end}
+	c.Dirty = record.Range{From: max(l.cleaner.firstDirty, l.segments.Start), To: segments[len(segments)-1].End}
 	return segments, c.exclusively(func(t *env.Task) error {
-		if l.recoveryPoint.Offset < c.Dirty.To {
+		if l.points.Saved.Offset < c.Dirty.To {
 			return l.checkpoint(t)
 		}
 		if err := l.syncUpTo(t, l.highWatermark); err != nil {
@@ -186,7 +187,7 @@ func (c *cleaning) selectSegments() ([]*segment, error) {
 }
 
 // indexKeys adds the dirty records to the map. If it gets full, Dirty ends there.
-func (c *cleaning) indexKeys(segments []*segment) error {
+func (c *cleaning) indexKeys(segments []*segment.Segment) error {
 	c.offsets = newOffsetMap(c.Dirty.To-c.Dirty.From, c.MapBytes, c.LoadFactor, env.NewUUID(c.l.opts.Rand))
 	c.offsets.pageBits = cmp.Or(c.t.Out().Knobs.CleanerPageBits, usualPageBits)
 	for c.offsets.addPage() {
@@ -195,13 +196,13 @@ func (c *cleaning) indexKeys(segments []*segment) error {
 		}
 	}
 	for _, s := range segments {
-		if s.end <= c.Dirty.From || s.base >= c.Dirty.To {
+		if s.End <= c.Dirty.From || s.Base >= c.Dirty.To {
 			continue
 		}
 		if err := c.readBatches(s, c.Dirty.From, c.indexBatch); err != nil {
 			return err
 		}
-		if c.Dirty.To < s.end && mutant.On("C14") { // Redpanda 16952: only whole segments are indexed
+		if c.Dirty.To < s.End && mutant.On("C14") { // Redpanda 16952: only whole segments are indexed
 			return ErrBusy
 		}
 	}
@@ -260,15 +261,15 @@ func (c *cleaning) selectRecords(b record.Batch, keep func(record.Keyed) bool) (
 // readBatches calls visit for the batches of a segment from the one that contains an offset on, until
 // it returns false. It verifies that they are intact and that none is missing: a new checksum or a gap
 // would hide the damage for good.
-func (c *cleaning) readBatches(s *segment, from int64, visit func(record.Batch) (bool, error)) error {
-	next, more := max(from, s.base), true
-	first, err := c.l.positionOf(c.t, s, next)
+func (c *cleaning) readBatches(s *segment.Segment, from int64, visit func(record.Batch) (bool, error)) error {
+	next, more := max(from, s.Base), true
+	first, err := s.PositionOf(c.t, next)
 	if err == nil {
-		_, err = c.l.eachBatch(c.t, s, first, s.size, func(b record.Batch, at int64) (_ bool, err error) {
-			if at == first && s.base <= b.BaseOffset() && b.BaseOffset() < next && next < b.NextOffset() {
+		_, err = s.EachBatch(c.t, first, s.Size, func(b record.Batch, at int64) (_ bool, err error) {
+			if at == first && s.Base <= b.BaseOffset() && b.BaseOffset() < next && next < b.NextOffset() {
 				next = b.BaseOffset()
 			}
-			if (!c.l.isIntact(b, next) || b.NextOffset() > s.end) && !mutant.On("C16") { // C16: damaged records get a new checksum
+			if (!c.l.isIntact(b, next) || b.NextOffset() > s.End) && !mutant.On("C16") { // C16: damaged records get a new checksum
 				return false, nil
 			}
 			next = b.NextOffset()
@@ -276,7 +277,7 @@ func (c *cleaning) readBatches(s *segment, from int64, visit func(record.Batch) 
 			return more, cmp.Or(err, c.pause(len(b)))
 		})
 	}
-	if isCorrupt(err) || err == nil && more && next != s.end {
+	if segment.IsCorrupt(err) || err == nil && more && next != s.End {
 		return &UncleanableError{max(next, from)}
 	}
 	return err

@@ -2,11 +2,10 @@ package storage
 
 import (
 	"math"
-	"slices"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
-	"odradek/node/record"
+	"odradek/node/storage/segment"
 )
 
 // never is a time that is not reached, in ms.
@@ -17,7 +16,7 @@ const never = math.MaxInt64
 //
 //	| clean | dirty | too young, not stable, or active |
 //
-// Timestamps are in ms. They may be never, or timestampUnknown, which is older than all others.
+// Timestamps are in ms. They may be never, or segment.TimestampUnknown, which is older than all others.
 type Backlog struct {
 	Known                  bool // false: the log was closed before its topic was compacted
 	CleanBytes, DirtyBytes int64
@@ -53,7 +52,7 @@ func (b Backlog) isOverdue(now int64, c *Config) bool {
 
 // Backlog returns what there is to compact at a time in ms. It does no I/O, and the log may be idle.
 func (l *Log) Backlog(now int64) Backlog {
-	if l.producers == nil && len(l.segments) > 0 {
+	if l.producers == nil && l.segments.Len() > 0 {
 		return l.cleaner.idle
 	}
 	b, _ := l.cleanable(now)
@@ -61,31 +60,31 @@ func (l *Log) Backlog(now int64) Backlog {
 }
 
 // cleanable returns the backlog, and the clean and dirty segments.
-func (l *Log) cleanable(now int64) (b Backlog, segments []*segment) {
+func (l *Log) cleanable(now int64) (b Backlog, segments []*segment.Segment) {
 	b = Backlog{Known: true, OldestDirty: never, FirstYoung: never, Horizon: never}
 	firstDirty, limit := l.cleaner.firstDirty, l.LastStable(l.highWatermark)
 	if mutant.On("C4") { // C4: records that may yet be aborted or truncated replace earlier ones
 		limit = l.end
 	}
 	if s := l.firstDirtySegment(); s != nil {
-		b.OldestDirty = s.oldestTimestamp()
+		b.OldestDirty = s.OldestTimestamp()
 	}
-	for _, s := range l.segments {
+	for s := range l.segments.All() {
 		switch lag := l.opts.Config.MinCompactionLagMs; {
-		case s.end <= l.start:
+		case s.End <= l.segments.Start:
 			continue
-		case s == l.active() || s.end > limit:
+		case s == l.segments.Active() || s.End > limit:
 			return b, segments
-		case s.end <= firstDirty:
-			b.CleanBytes += s.size
-		case lag > 0 && s.base >= firstDirty && !mutant.On("J144") && // J144: min.compaction.lag.ms is ignored
-			(s.latestTimestamp() == timestampUnknown || s.latestTimestamp() > now-lag):
-			b.FirstYoung = s.latestTimestamp()
+		case s.End <= firstDirty:
+			b.CleanBytes += s.Size
+		case lag > 0 && s.Base >= firstDirty && !mutant.On("J144") && // J144: min.compaction.lag.ms is ignored
+			(s.LatestTimestamp() == segment.TimestampUnknown || s.LatestTimestamp() > now-lag):
+			b.FirstYoung = s.LatestTimestamp()
 			return b, segments
 		default:
-			b.DirtyBytes += s.size
+			b.DirtyBytes += s.Size
 		}
-		if segments = append(segments, s); s.end >= firstDirty && firstDirty > l.start {
+		if segments = append(segments, s); s.End >= firstDirty && firstDirty > l.segments.Start {
 			b.Horizon = l.cleaner.horizon
 		}
 	}
@@ -93,50 +92,25 @@ func (l *Log) cleanable(now int64) (b Backlog, segments []*segment) {
 }
 
 // firstDirtySegment returns the first segment with records that are not clean, or nil.
-func (l *Log) firstDirtySegment() *segment {
-	if from := max(l.cleaner.firstDirty, l.start); from < l.end {
-		return l.segmentAt(from)
+func (l *Log) firstDirtySegment() *segment.Segment {
+	if from := max(l.cleaner.firstDirty, l.segments.Start); from < l.end {
+		return l.segments.At(from)
 	}
 	return nil
 }
 
-// oldestTimestamp returns the timestamp of the first batch, never or timestampUnknown.
-func (s *segment) oldestTimestamp() int64 {
-	switch {
-	case s.firstTimestamp >= 0:
-		return s.firstTimestamp
-	case s.firstTimestampRead || s.size == 0:
-		return never
-	}
-	return timestampUnknown
-}
-
-// latestTimestamp returns the largest timestamp, or timestampUnknown.
-func (s *segment) latestTimestamp() int64 {
-	if s.offsetIndex == nil && !s.maxTimestampKnown {
-		return timestampUnknown
-	}
-	if s.maxTimestamp.Timestamp < 0 && s.emptyTimestamp > 0 {
-		return s.emptyTimestamp
-	}
-	return s.maxTimestamp.Timestamp
-}
-
 // loadTimestamps reads the timestamps that the backlog depends on.
 func (l *Log) loadTimestamps(t *env.Task) error {
-	for _, s := range slices.Clone(l.segments) {
-		if l.opts.Config.MinCompactionLagMs > 0 && s.end > l.cleaner.firstDirty && s.latestTimestamp() == timestampUnknown {
-			if err := l.loadIndexes(t, s); err != nil {
+	for _, s := range l.segments.Snapshot() {
+		if l.opts.Config.MinCompactionLagMs > 0 && s.End > l.cleaner.firstDirty && s.LatestTimestamp() == segment.TimestampUnknown {
+			if err := s.LoadIndexes(t); err != nil {
 				return err
 			}
 		}
 	}
 	s := l.firstDirtySegment()
-	if s == nil || s.oldestTimestamp() != timestampUnknown || s.written == s.base {
+	if s == nil {
 		return nil
 	}
-	return l.eachHeader(t, s, 0, s.size, func(b record.Batch, _ int64) bool {
-		s.firstTimestamp, s.firstTimestampRead = b.MaxTimestamp(), true
-		return false
-	})
+	return s.LoadOldestTimestamp(t)
 }

@@ -6,6 +6,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 // failer is a *testing.T or a *rapid.T.
@@ -53,7 +54,7 @@ func (c *compactedLog) must(err error) {
 // openTask opens the log. It fails if records were lost.
 func (c *compactedLog) openTask(t *env.Task) (err error) {
 	var report storage.Report
-	c.log, report, err = storage.Open(t, storage.Options{Dir: dir, Config: &c.config, Owner: c, Tasks: c.tasks, Rand: c.rng, IndexCache: storage.NewIndexCache(50)})
+	c.log, report, err = storage.Open(t, storage.Options{Dir: dir, Config: &c.config, Owner: c, Tasks: c.tasks, Rand: c.rng, IndexCache: segment.NewIndexCache(50)})
 	if c.cleaning = false; report.HasLoss() || len(report.Damaged) > 0 || report.Skipped.To > 0 {
 		return errors.New(report.String())
 	}

@@ -11,6 +11,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 const (
@@ -23,12 +24,12 @@ var errSegmentOverflow = errors.New("a cleaned segment would be larger than 2 Gi
 
 // groupSegments divides the segments that begin before an offset into groups. Each becomes one
 // segment.
-func groupSegments(segments []*segment, end, maxBytes int64) (groups [][]*segment) {
-	for len(segments) > 0 && segments[0].base < end {
-		n, size := 1, segments[0].size
-		for ; n < len(segments) && segments[n].base < end; n++ {
-			size += segments[n].size
-			fits := fitsInt32(segments[n].end-1-segments[0].base, size) || mutant.On("B15") // KAFKA-4451: relative offsets overflow
+func groupSegments(segments []*segment.Segment, end, maxBytes int64) (groups [][]*segment.Segment) {
+	for len(segments) > 0 && segments[0].Base < end {
+		n, size := 1, segments[0].Size
+		for ; n < len(segments) && segments[n].Base < end; n++ {
+			size += segments[n].Size
+			fits := segment.FitsInt32(segments[n].End-1-segments[0].Base, size) || mutant.On("B15") // KAFKA-4451: relative offsets overflow
 			if !fits || size > min(maxBytes, maxGroupBytes) {
 				break
 			}
@@ -41,8 +42,8 @@ func groupSegments(segments []*segment, end, maxBytes int64) (groups [][]*segmen
 // cleanedSegment is the segment that is written to replace a group.
 type cleanedSegment struct {
 	*cleaning
-	group    []*segment
-	segment  *segment
+	group    []*segment.Segment
+	segment  *segment.Segment
 	buffer   []byte     // batches of segment that are not written yet
 	gap      record.Gap // removed batches after them
 	unsynced int        // bytes
@@ -51,11 +52,11 @@ type cleanedSegment struct {
 }
 
 // cleanGroup replaces a group of segments by one with the batches that stay.
-func (c *cleaning) cleanGroup(group []*segment) error {
-	w := &cleanedSegment{cleaning: c, group: group, segment: newSegment(group[0].base, c.t.Out().NewFile())}
+func (c *cleaning) cleanGroup(group []*segment.Segment) error {
+	w := &cleanedSegment{cleaning: c, group: group, segment: c.l.segments.NewSegment(group[0].Base, c.t.Out().NewFile())}
 	c.producers.beginGroup()
 	err := w.writeBatches()
-	if err == nil && (w.changed || len(group) > 1 || w.segment.size != group[0].size) {
+	if err == nil && (w.changed || len(group) > 1 || w.segment.Size != group[0].Size) {
 		if err = w.finishFiles(); err == nil {
 			err = w.swap()
 		}
@@ -63,31 +64,31 @@ func (c *cleaning) cleanGroup(group []*segment) error {
 	if !w.swapped {
 		w.discard()
 	}
-	c.WrittenBytes += w.segment.size
+	c.WrittenBytes += w.segment.Size
 	return err
 }
 
 // tmpPath returns the path of one of the segment's files until the swap.
 func (w *cleanedSegment) tmpPath(suffix string) string {
-	return w.l.path(fileName(w.segment.base, suffix+cleanedSuffix))
+	return w.segment.Path(suffix + cleanedSuffix)
 }
 
 // discard removes the new files. If that fails, the next start or cleaning does it.
 func (w *cleanedSegment) discard() {
-	w.t.Do(env.Disk{Kind: env.Close, File: w.segment.file})
-	for _, suffix := range segmentSuffixes {
+	w.t.Do(env.Disk{Kind: env.Close, File: w.segment.File})
+	for _, suffix := range segment.Suffixes {
 		w.t.Do(env.Disk{Kind: env.Remove, Path: w.tmpPath(suffix)})
 	}
 }
 
 // writeBatches writes what stays of the group.
 func (w *cleanedSegment) writeBatches() error {
-	path := w.tmpPath(logSuffix)
-	if err := diskio.DoInOrder(w.t, env.Disk{Kind: env.Remove, Path: path}, env.Disk{Kind: env.Open, File: w.segment.file, Path: path, Flags: env.Create}); err != nil {
+	path := w.tmpPath(segment.LogSuffix)
+	if err := diskio.DoInOrder(w.t, env.Disk{Kind: env.Remove, Path: path}, env.Disk{Kind: env.Open, File: w.segment.File, Path: path, Flags: env.Create}); err != nil {
 		return err
 	}
 	for _, s := range w.group {
-		w.ReadBytes += s.size
+		w.ReadBytes += s.Size
 		if err := w.readBatches(s, w.start, w.addBatch); err != nil {
 			return err
 		}
@@ -98,7 +99,7 @@ func (w *cleanedSegment) writeBatches() error {
 
 // addBatch adds what stays of the next batch.
 func (w *cleanedSegment) addBatch(b record.Batch) (more bool, err error) {
-	if end := max(w.segment.end, w.gap.To); end < b.BaseOffset() { // batches before the start of the log are not read
+	if end := max(w.segment.End, w.gap.To); end < b.BaseOffset() { // batches before the start of the log are not read
 		w.addGap(record.Gap{From: end, To: b.BaseOffset(), LeaderEpoch: b.PartitionLeaderEpoch(), MaxTimestamp: record.NoTimestamp, Horizon: record.NoTimestamp})
 		w.changed = true
 	}
@@ -140,7 +141,7 @@ func (w *cleanedSegment) closeGap() {
 
 func (w *cleanedSegment) append(b record.Batch) {
 	w.buffer = append(w.buffer, b...)
-	w.segment.applyBatch(b, batchMark(b), w.l.opts.Config.IndexInterval)
+	w.segment.ApplyBatch(b, segment.TimestampOf(b))
 	w.WrittenRecords += int64(b.Count())
 }
 
@@ -150,15 +151,15 @@ func (w *cleanedSegment) flush() error {
 	switch {
 	case n == 0:
 		return nil
-	case !fitsInt32(0, s.size):
+	case !segment.FitsInt32(0, s.Size):
 		return errSegmentOverflow
 	}
-	ops := []env.Disk{{Kind: env.Write, File: s.file, Off: s.size - int64(n), Data: w.buffer}}
+	ops := []env.Disk{{Kind: env.Write, File: s.File, Off: s.Size - int64(n), Data: w.buffer}}
 	if w.unsynced += n; w.unsynced >= cmp.Or(w.t.Out().Knobs.CleanerSyncBytes, cleanerSyncBytes) {
-		ops, w.unsynced = append(ops, env.Disk{Kind: env.Sync, File: s.file}), 0
+		ops, w.unsynced = append(ops, env.Disk{Kind: env.Sync, File: s.File}), 0
 	}
 	if err := diskio.DoInOrder(w.t, ops...); err != nil {
-		return fmt.Errorf("cleaned segment %d: %w", s.base, err)
+		return fmt.Errorf("cleaned segment %d: %w", s.Base, err)
 	}
 	w.buffer = w.buffer[:0]
 	return w.pause(n)
@@ -167,13 +168,11 @@ func (w *cleanedSegment) flush() error {
 // finishFiles writes the indexes and syncs all files, so that the swap needs no space.
 func (w *cleanedSegment) finishFiles() error {
 	s := w.segment
-	s.seal()
-	s.written, s.synced = s.end, s.end
-	s.savedOffsetEntries, s.savedTimeEntries = s.offsetIndex.Len(), s.timeIndex.Len()
-	aborted := slices.DeleteFunc(slices.Clone(w.l.abortedBetween(s.base, s.end)), w.producers.isEmptied)
-	s.hasAbortedFile = len(aborted) > 0
-	contents := map[string][]byte{indexSuffix: s.offsetIndex.Bytes(0), timeSuffix: s.timeIndex.Bytes(0), abortedSuffix: encodeAborted(aborted)}
-	for _, suffix := range s.suffixes()[1:] {
+	offsets, times := s.Finish()
+	aborted := slices.DeleteFunc(slices.Clone(w.l.abortedBetween(s.Base, s.End)), w.producers.isEmptied)
+	s.HasAbortedFile = len(aborted) > 0
+	contents := map[string][]byte{segment.IndexSuffix: offsets, segment.TimeSuffix: times, segment.AbortedSuffix: encodeAborted(aborted)}
+	for _, suffix := range s.Suffixes()[1:] {
 		if err := diskio.WriteNewFile(w.t, w.tmpPath(suffix), contents[suffix], env.Sync); err != nil {
 			return err
 		}
@@ -181,5 +180,5 @@ func (w *cleanedSegment) finishFiles() error {
 	if mutant.On("B6") { // NATS 8475: the rewritten file is not synced
 		return nil
 	}
-	return diskio.DoInOrder(w.t, env.Disk{Kind: env.Sync, File: s.file})
+	return diskio.DoInOrder(w.t, env.Disk{Kind: env.Sync, File: s.File})
 }

@@ -7,6 +7,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 // cleanerFile has the cleanerPoint of a log that is or was compacted:
@@ -88,7 +89,7 @@ func (l *Log) saveCleanerPoint(t *env.Task) error {
 		return nil
 	}
 	b := appendInt64s(nil, p.fields())
-	err := diskio.ReplaceFile(t, l.path(cleanerFile), be.AppendUint32(b, diskio.Checksum(b)))
+	err := diskio.ReplaceFile(t, l.segments.Path(cleanerFile), be.AppendUint32(b, diskio.Checksum(b)))
 	c.saved, c.isSaved, c.hasFile = p, err == nil, true
 	return err
 }
@@ -138,7 +139,7 @@ func (r *recovery) readCleanerPoint() error {
 	if c.hasFile = r.files[cleanerFile]; !c.hasFile {
 		return nil
 	}
-	b, err := diskio.ReadFile(r.t, r.l.path(cleanerFile))
+	b, err := diskio.ReadFile(r.t, r.l.segments.Path(cleanerFile))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return err
 	}
@@ -167,17 +168,17 @@ func (r *recovery) finishCleanerPoint() error {
 // before.
 func (r *recovery) deriveCleanerPoint() error {
 	l := r.l
-	for _, s := range l.segments {
-		if s.base >= l.recoveryPoint.Offset {
+	for s := range l.segments.All() {
+		if s.Base >= l.points.Saved.Offset {
 			break
 		}
 		r.changed = true
-		err := l.eachHeader(r.t, s, 0, s.size, func(b record.Batch, _ int64) bool {
+		err := s.EachHeader(r.t, 0, s.Size, func(b record.Batch, _ int64) bool {
 			l.noteCompacted(b)
 			return true
 		})
-		if c := &l.cleaner; isCorrupt(err) { // the rest of the segment is unknown
-			c.compacted, c.purged = max(c.compacted, s.end), max(c.purged, min(s.end, l.highWatermark))
+		if c := &l.cleaner; segment.IsCorrupt(err) { // the rest of the segment is unknown
+			c.compacted, c.purged = max(c.compacted, s.End), max(c.purged, min(s.End, l.highWatermark))
 		} else if err != nil {
 			return err
 		}

@@ -2,10 +2,10 @@ package storage
 
 import (
 	"fmt"
-	"slices"
 
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/segment"
 )
 
 // No checksum covers the index of aborted transactions. If it were wrong, the cleaner would remove
@@ -13,7 +13,7 @@ import (
 // batch is compared with the marker of its transaction.
 
 func wrongIndexError(offset int64) error {
-	return fmt.Errorf("the index of aborted transactions does not match the markers at offset %d (stop the node and delete the files *%s of the partition to rebuild it)", offset, abortedSuffix)
+	return fmt.Errorf("the index of aborted transactions does not match the markers at offset %d (stop the node and delete the files *%s of the partition to rebuild it)", offset, segment.AbortedSuffix)
 }
 
 // verify compares the index with the next batch.
@@ -38,8 +38,8 @@ func (p *cleanerProducers) verify(b record.Batch) error {
 // verifyRest reads on to the markers of the transactions that are open at the end of the indexed records.
 func (c *cleaning) verifyRest() error {
 	p := &c.producers
-	for _, s := range slices.Clone(c.l.segments) {
-		if s.end <= c.Dirty.To || len(p.unverified) == 0 {
+	for _, s := range c.l.segments.Snapshot() {
+		if s.End <= c.Dirty.To || len(p.unverified) == 0 {
 			continue
 		}
 		err := c.readBatches(s, c.Dirty.To, func(b record.Batch) (more bool, err error) {

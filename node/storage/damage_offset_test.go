@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 // newCorruptedLog returns a log with a batch of which one byte was changed while the log was open.
@@ -55,7 +55,7 @@ func TestBatchesWithAChangedOffsetAreNotServed(t *testing.T) {
 	for _, bit := range []byte{1 << 6, 1 << 5} {
 		p := newCorruptedLog(t, 7, bit)
 		err := p.readSlow(p.damaged.BaseOffset())
-		var corrupt *storage.CorruptError
+		var corrupt *segment.CorruptError
 		if !errors.As(err, &corrupt) {
 			t.Errorf("bit %d of %d..%d: %v", bit, p.damaged.BaseOffset(), p.damaged.LastOffset(), err)
 		}
@@ -68,7 +68,7 @@ func TestALookupByTimeDoesNotTakeABatchForAnother(t *testing.T) {
 		_, _, _, _, err := p.log.OffsetForTime(t, p.damaged.MaxTimestamp(), p.log.End())
 		return err
 	}, nil)
-	var corrupt *storage.CorruptError
+	var corrupt *segment.CorruptError
 	if !errors.As(err, &corrupt) {
 		t.Error(err)
 	}
@@ -79,7 +79,7 @@ func TestATruncationGoesByNoLengthThatChanged(t *testing.T) {
 	var failure error
 	p.log.Truncate(p.now, p.damaged.NextOffset(), p.out, func(_ env.Time, err error, _ *env.Outbox) { failure = err })
 	p.runUntilIdle()
-	var corrupt *storage.CorruptError
+	var corrupt *segment.CorruptError
 	if !errors.As(failure, &corrupt) {
 		t.Error(failure)
 	}

@@ -11,6 +11,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 const dir = "d/topic-0"
@@ -50,7 +51,7 @@ func newDriver(seed uint64) *driver {
 	d.config = c
 	d.options = storage.Options{Dir: dir, TopicID: env.NewUUID(d.rng), Config: &d.config, Owner: d, Rand: d.rng}
 	if seed%2 == 1 {
-		d.options.IndexCache = storage.NewIndexCache(40)
+		d.options.IndexCache = segment.NewIndexCache(40)
 	}
 	d.logf("segments of %d bytes, %d ms; index each %d bytes, at most %d; retention %d ms, %d bytes; sync each %d",
 		c.SegmentBytes, c.SegmentMs, c.IndexInterval, c.MaxIndexBytes, c.RetentionMs, c.RetentionBytes, c.FlushMessages)

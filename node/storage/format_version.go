@@ -12,6 +12,7 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/segment"
 )
 
 // LastLevelFile has the level of the binary that has last opened the metadata log, and lies in its directory.
@@ -20,7 +21,7 @@ const LastLevelFile = "last-odradek-version" + diskio.TmpSuffix
 
 // versionedByName are the files of a partition without a field for a version. These names are those of version 1;
 // that of version 2 is NAME.v2. So a list of the directory shows the versions.
-var versionedByName = []string{checkpoint.PointFile, cleanerFile, damageFile, loss.FlagFile}
+var versionedByName = []string{checkpoint.PointFile, cleanerFile, segment.DamageFile, loss.FlagFile}
 
 // FindNewerFormat returns an error that wraps diskio.ErrNewerFormat if a log directory has a finalized level above
 // latestLevel, or a file of a newer format. It only reads, and ignores what is missing or damaged. It looks into

@@ -9,6 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 // The aborted transactions of a segment, by the offsets of their markers, are in its .txnindex file
@@ -19,7 +20,6 @@ import (
 // Without an entry the records of its transaction would count as committed. So the recovery point
 // has a checksum of them. If some are missing or damaged, all are derived from the batches again.
 const (
-	abortedSuffix    = ".txnindex"
 	abortedEntrySize = 34
 )
 
@@ -34,14 +34,14 @@ func encodeAborted(all []EndedTransaction) (b []byte) {
 }
 
 // decodeAborted returns the entries of a file that fit the segment, in order.
-func decodeAborted(b []byte, s *segment) (all []EndedTransaction) {
-	last := s.base - 1
+func decodeAborted(b []byte, s *segment.Segment) (all []EndedTransaction) {
+	last := s.Base - 1
 	for ; len(b) >= abortedEntrySize; b = b[abortedEntrySize:] {
 		t := EndedTransaction{aborted: true}
 		for i, x := range []*int64{&t.ProducerID, &t.FirstOffset, &t.Marker, &t.LastStable} {
 			*x = int64(be.Uint64(b[2+8*i:]))
 		}
-		if be.Uint16(b) != 0 || t.ProducerID < 0 || t.FirstOffset < 0 || t.FirstOffset > t.Marker || t.Marker <= last || t.Marker >= s.end {
+		if be.Uint16(b) != 0 || t.ProducerID < 0 || t.FirstOffset < 0 || t.FirstOffset > t.Marker || t.Marker <= last || t.Marker >= s.End {
 			return all
 		}
 		all, last = append(all, t), t.Marker
@@ -60,22 +60,22 @@ func (l *Log) abortedChecksum(from, to int64) (sum int64) {
 
 // saveAborted writes the aborted transactions of a segment to its file, or removes the file if there
 // are none.
-func (l *Log) saveAborted(t *env.Task, s *segment) error {
-	if !s.abortedChanged || s.removed {
+func (l *Log) saveAborted(t *env.Task, s *segment.Segment) error {
+	if !s.AbortedChanged || s.Removed {
 		return nil
 	}
-	s.abortedChanged = false
-	file := l.path(fileName(s.base, abortedSuffix))
-	all := l.abortedBetween(s.base, s.end)
+	s.AbortedChanged = false
+	file := s.Path(segment.AbortedSuffix)
+	all := l.abortedBetween(s.Base, s.End)
 	if len(all) == 0 {
 		if done := t.Do(env.Disk{Kind: env.Remove, Path: file}); done.Err != nil {
 			return fmt.Errorf("remove %s: %w", file, done.Err)
 		}
 		return nil
 	}
-	s.hasAbortedFile = true
+	s.HasAbortedFile = true
 	if err := diskio.WriteAndRename(t, file, encodeAborted(all), env.Sync); err != nil {
-		s.abortedChanged = true
+		s.AbortedChanged = true
 		return err
 	}
 	return diskio.SyncDir(t, l.opts.Dir) // before any producer snapshot that no longer has the transactions
@@ -92,10 +92,10 @@ func (r *recovery) rebuildTransactions() error {
 		return err
 	}
 	// After a crash the snapshot may be newer than the recovery point. Markers in between are not counted.
-	hasUncounted := from > l.recoveryPoint.Offset && (l.producers.hasEnded() || (l.StateIncomplete() && p.hasEnded()))
+	hasUncounted := from > l.points.Saved.Offset && (l.producers.hasEnded() || (l.StateIncomplete() && p.hasEnded()))
 	l.setProducers(p, from)
 	if p.hasEnded() {
-		l.transactions.knownFrom, l.transactions.savedLastStable = from, l.recoveryPoint.LastStable
+		l.transactions.knownFrom, l.transactions.savedLastStable = from, l.points.Saved.LastStable
 	}
 	if from == 0 {
 		return nil // all batches were read
@@ -108,11 +108,11 @@ func (r *recovery) rebuildTransactions() error {
 func (r *recovery) readAborted() error {
 	l := r.l
 	l.transactions.aborted = nil
-	for _, s := range l.segments {
-		if s.hasAbortedFile = r.files[fileName(s.base, abortedSuffix)]; !s.hasAbortedFile {
+	for s := range l.segments.All() {
+		if s.HasAbortedFile = r.files[segment.FileName(s.Base, segment.AbortedSuffix)]; !s.HasAbortedFile {
 			continue
 		}
-		b, err := diskio.ReadFile(r.t, l.path(fileName(s.base, abortedSuffix)))
+		b, err := diskio.ReadFile(r.t, s.Path(segment.AbortedSuffix))
 		if err != nil && !errors.Is(err, env.ErrNotExist) {
 			return err
 		}
@@ -123,13 +123,13 @@ func (r *recovery) readAborted() error {
 
 // checkAborted derives the aborted transactions from the batches if some are missing, or may be.
 func (r *recovery) checkAborted(hasUncounted bool) error {
-	l, p := r.l, &r.l.recoveryPoint
+	l, p := r.l, &r.l.points.Saved
 	isComplete := l.abortedChecksum(p.Start, p.Offset) == p.Aborted && (r.hasPoint || !l.producers.hasEnded())
 	if isComplete && !hasUncounted || mutant.On("E33") { // E33: a missing file makes aborted records committed ones
 		return nil
 	}
 	r.changed = true
-	r.report.Rebuilt = append(r.report.Rebuilt, "*"+abortedSuffix)
+	r.report.Rebuilt = append(r.report.Rebuilt, "*"+segment.AbortedSuffix)
 	return l.rebuildAborted(r.t)
 }
 
@@ -145,8 +145,8 @@ func (l *Log) rebuildAborted(t *env.Task) error {
 	l.markInterrupted(all, 0)
 	aborted := slices.DeleteFunc(all.ended, func(t EndedTransaction) bool { return !t.aborted })
 	x.aborted = append(aborted, l.abortedBetween(end, math.MaxInt64)...)
-	for _, s := range slices.Clone(l.segments) {
-		s.abortedChanged = true
+	for _, s := range l.segments.Snapshot() {
+		s.AbortedChanged = true
 		if err := l.saveAborted(t, s); err != nil && !errors.Is(err, env.ErrNoSpace) {
 			return err
 		}

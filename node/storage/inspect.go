@@ -15,6 +15,7 @@ import (
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/segment"
 )
 
 // LogSummary says how far the files of a log reach. It predicts what the next start will find.
@@ -83,7 +84,7 @@ type inspection struct {
 
 // inspectLog summarizes one log. The topic id of the result is zero if the directory is not that of a partition.
 func inspectLog(t *env.Task, dir string, expected ExpectedLog, journaled []*JournaledLog) (LogSummary, error) {
-	x := inspection{recovery: recovery{t: t, l: &Log{opts: Options{Dir: dir}}}}
+	x := inspection{recovery: recovery{t: t, l: newLog(Options{Dir: dir})}}
 	s := &x.summary
 	*s = LogSummary{Name: path.Base(dir), TopicID: expected.TopicID, LastEpoch: epochs.None, MaxProducerID: -1}
 	list := t.Do(env.Disk{Kind: env.List, Path: dir})
@@ -109,7 +110,7 @@ func inspectLog(t *env.Task, dir string, expected ExpectedLog, journaled []*Jour
 		}
 	}
 	err := errors.Join(x.readRecords(batches), x.readProducers(), x.l.closeFiles(t))
-	s.HasLostSynced = x.files[loss.FlagFile] || s.End < max(syncedEnd, x.l.recoveryPoint.Offset)
+	s.HasLostSynced = x.files[loss.FlagFile] || s.End < max(syncedEnd, x.l.points.Saved.Offset)
 	return *s, err
 }
 
@@ -121,14 +122,14 @@ func (x *inspection) readRecords(journaled []record.Batch) error {
 	}
 	for _, s := range segments {
 		x.addAll(journaled) // they may fill the end of the previous segment
-		if s.base > x.summary.End {
+		if s.Base > x.summary.End {
 			break
 		}
-		_, err := x.l.eachBatch(x.t, s, position, s.size, func(b record.Batch, _ int64) (bool, error) {
+		_, err := s.EachBatch(x.t, position, s.Size, func(b record.Batch, _ int64) (bool, error) {
 			return record.Check(b) == nil && x.add(b), nil
 		})
-		if err == nil && s.file != 0 {
-			err = x.t.Do(env.Disk{Kind: env.Sync, File: s.file}).Err
+		if err == nil && s.File != 0 {
+			err = x.t.Do(env.Disk{Kind: env.Sync, File: s.File}).Err
 		}
 		if err != nil {
 			return err
@@ -140,7 +141,7 @@ func (x *inspection) readRecords(journaled []record.Batch) error {
 	if x.summary.LastEpoch != epochs.None || !x.files[epochs.File] {
 		return nil
 	}
-	text, err := diskio.ReadFile(x.t, x.l.path(epochs.File)) // all records were deleted, or the point has no epoch
+	text, err := diskio.ReadFile(x.t, x.l.segments.Path(epochs.File)) // all records were deleted, or the point has no epoch
 	if saved, damage := epochs.Parse(text); damage == nil && x.summary.End > 0 {
 		x.summary.LastEpoch = saved.EpochAt(x.summary.End - 1)
 		if x.summary.LastEpoch == epochs.None {
@@ -152,34 +153,34 @@ func (x *inspection) readRecords(journaled []record.Batch) error {
 
 // beginAtRecoveryPoint sets the summary to the recovery point, and returns the segments that follow, with the
 // position in the first one. If the files do not reach the point, it begins at the start of a segment.
-func (x *inspection) beginAtRecoveryPoint() (segments []*segment, position int64, err error) {
+func (x *inspection) beginAtRecoveryPoint() (segments []*segment.Segment, position int64, err error) {
 	if x.files[checkpoint.PointFile] {
-		file, err := diskio.ReadFile(x.t, x.l.path(checkpoint.PointFile))
+		file, err := diskio.ReadFile(x.t, x.l.segments.Path(checkpoint.PointFile))
 		if err != nil {
 			return nil, 0, err
 		}
-		x.l.recoveryPoint, x.hasPoint, _ = checkpoint.Parse(file)
+		x.l.points.Saved, x.hasPoint, _ = checkpoint.Parse(file)
 	}
-	p, s := x.l.recoveryPoint, &x.summary
-	segments = x.l.segments
+	p, s := x.l.points.Saved, &x.summary
+	segments = x.l.segments.Snapshot()
 	s.Start, s.End = p.Start, p.Start
 	if len(segments) == 0 {
 		return nil, 0, nil
 	}
 	beforeRevived := x.l.segmentBeyondPoint(p)
-	for len(segments) > 1 && segments[1].base <= p.Offset && segments[0] != beforeRevived {
+	for len(segments) > 1 && segments[1].Base <= p.Offset && segments[0] != beforeRevived {
 		segments = segments[1:]
 	}
 	first := segments[0]
 	switch {
-	case !x.hasPoint || first.base > p.Offset:
-		s.End = first.base
-	case first.base == p.Offset:
+	case !x.hasPoint || first.Base > p.Offset:
+		s.End = first.Base
+	case first.Base == p.Offset:
 		s.End, s.LastEpoch = p.Offset, p.NextEpoch-1
-	case p.Position > 0 && p.Position <= first.size:
+	case p.Position > 0 && p.Position <= first.Size:
 		s.End, s.LastEpoch, position = p.Offset, p.NextEpoch-1, p.Position
 	default:
-		s.End = first.base
+		s.End = first.Base
 	}
 	return segments, position, nil
 }
@@ -205,7 +206,7 @@ func (x *inspection) readProducers() error {
 	if len(x.snapshots) == 0 {
 		return nil
 	}
-	file, err := diskio.ReadFile(x.t, x.l.path(fileName(x.snapshots[len(x.snapshots)-1], snapshotSuffix)))
+	file, err := diskio.ReadFile(x.t, x.l.segments.Path(segment.FileName(x.snapshots[len(x.snapshots)-1], snapshotSuffix)))
 	if producers, damage := DecodeProducers(file); damage == nil {
 		for _, p := range producers.Describe() {
 			x.summary.MaxProducerID = max(x.summary.MaxProducerID, p.ID)

@@ -193,7 +193,7 @@ func (j *Journal) addLog(now env.Time, l *Log) {
 	for _, b := range x.pending {
 		j.frameBuf = append(j.frameBuf, b...)
 	}
-	j.frameLogs = append(j.frameLogs, frameLog{l, record.Range{From: x.pending[0].BaseOffset(), To: l.end}, l.generation})
+	j.frameLogs = append(j.frameLogs, frameLog{l, record.Range{From: x.pending[0].BaseOffset(), To: l.end}, l.status.Generation})
 	j.trackLog(l, l.end)
 	x.syncRequested = l.end
 	x.clearPending()
@@ -243,7 +243,7 @@ func (f *frameOp) Completed(now env.Time, done *env.DiskDone, out *env.Outbox) {
 	}
 	j.frameSynced()
 	for _, i := range j.frameLogs {
-		if i.generation == i.log.generation {
+		if i.generation == i.log.status.Generation {
 			i.log.journal.addDurable(i.offsets)
 			i.log.advance(now, out)
 		}
@@ -266,7 +266,7 @@ func (j *Journal) fail(now env.Time, err error, out *env.Outbox) {
 	j.state = journalFailed
 	err = fmt.Errorf("journal of %s: %v", j.opts.Dir, err) // also for a full disk: the file's blocks were allocated before
 	for _, i := range j.frameLogs {
-		if i.generation == i.log.generation {
+		if i.generation == i.log.status.Generation {
 			i.log.fail(now, err, out)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/segment"
 )
 
 // journalHalf is one of the two halves of a journal. Its phases:
@@ -168,17 +169,17 @@ func (j *Journal) release(t *env.Task, i int) error {
 }
 
 // canSync reports whether a sync of the segments can succeed, or the log has stopped.
-func (l *Log) canSync() bool { return !l.journal.syncBlocked || l.stopErr != nil }
+func (l *Log) canSync() bool { return !l.journal.syncBlocked || l.status.StopErr != nil }
 
 // isReleased reports whether the segments hold all of the log's records in a half.
 func (l *Log) isReleased(half int) bool {
-	return l.journal.halfEnds[half] <= l.contiguousEnd(l.synced, (*segment).durableEnd)
+	return l.journal.halfEnds[half] <= l.segments.DurableEnd(l.synced)
 }
 
 // releaseSync is a sync of a segment that is in flight to release a half.
 type releaseSync struct {
 	log        *Log
-	segment    *segment
+	segment    *segment.Segment
 	end        int64
 	generation int
 }
@@ -191,19 +192,19 @@ func syncLogs(t *env.Task, logs []*Log, half int) error {
 		if l.isReleased(half) {
 			continue
 		}
-		if l.stopErr != nil {
-			return fmt.Errorf("release half of the journal: %w", l.stopErr)
+		if l.status.StopErr != nil {
+			return fmt.Errorf("release half of the journal: %w", l.status.StopErr)
 		}
-		for _, s := range l.segments {
-			if !l.journal.syncBlocked && s.synced < s.end && s.base < l.journal.halfEnds[half] {
-				ops = append(ops, env.Disk{Kind: env.Sync, File: s.file})
-				syncs = append(syncs, releaseSync{l, s, s.end, l.generation})
+		for s := range l.segments.All() {
+			if !l.journal.syncBlocked && s.Synced < s.End && s.Base < l.journal.halfEnds[half] {
+				ops = append(ops, env.Disk{Kind: env.Sync, File: s.File})
+				syncs = append(syncs, releaseSync{l, s, s.End, l.status.Generation})
 			}
 		}
 	}
 	for i, done := range t.DoAll(ops) {
 		y := syncs[i]
-		if y.generation != y.log.generation {
+		if y.generation != y.log.status.Generation {
 			y.log.checkStaleSync(t.Now(), y.segment, done.Err, t.Out())
 			continue
 		}
@@ -211,10 +212,10 @@ func syncLogs(t *env.Task, logs []*Log, half int) error {
 			y.log.fail(t.Now(), done.Err, t.Out())
 			continue
 		}
-		y.segment.synced = max(y.segment.synced, min(y.end, y.segment.end)) // the segment may be shorter now
+		y.segment.Synced = max(y.segment.Synced, min(y.end, y.segment.End)) // the segment may be shorter now
 	}
 	for _, l := range logs {
-		if l.stopErr == nil && l.truncations == 0 {
+		if l.status.StopErr == nil && l.status.Truncations == 0 {
 			l.advance(t.Now(), t.Out())
 		}
 	}

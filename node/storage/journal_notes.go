@@ -22,7 +22,7 @@ func (l *Log) NoteSynced() {
 
 // needsNote reports whether a log has synced records of which the active half has no trace.
 func (j *Journal) needsNote(l *Log) bool {
-	return j.state == journalReady && l.stopErr == nil && l.truncations == 0 && l.synced > max(l.start, l.journal.halfEnds[j.activeHalf])
+	return j.state == journalReady && l.status.StopErr == nil && l.status.Truncations == 0 && l.synced > max(l.segments.Start, l.journal.halfEnds[j.activeHalf])
 }
 
 // addNotes adds the requested notes to the frame. They take at most half of the free space, so that they

@@ -98,10 +98,8 @@ func (l *Log) journaledEnd() int64 {
 		}
 		at = max(at, r.To)
 	}
-	for _, s := range l.segments {
-		if s.pendingCreates > 0 {
-			return min(at, max(s.base, l.synced))
-		}
+	if s := l.segments.FirstCreating(); s != nil {
+		return min(at, max(s.Base, l.synced))
 	}
 	return at
 }
@@ -109,11 +107,13 @@ func (l *Log) journaledEnd() int64 {
 // syncWithoutJournal syncs the log's segments instead of writing its records to the journal.
 func (l *Log) syncWithoutJournal(now env.Time, out *env.Outbox) {
 	l.startSync(now, out)
-	covered := func(s *segment) bool { return s.synced == s.end || s.syncing && s.syncingEnd == s.end }
-	if !slices.ContainsFunc(l.segments, func(s *segment) bool { return !covered(s) }) {
-		l.journal.syncRequested = l.end
-		l.journal.clearPending()
+	for s := range l.segments.All() {
+		if s.Synced != s.End && (!s.Syncing || s.SyncingEnd != s.End) {
+			return // no sync covers its last writes
+		}
 	}
+	l.journal.syncRequested = l.end
+	l.journal.clearPending()
 }
 
 // truncateJournals makes sure that no journal, of this or an earlier process, is replayed at or
@@ -131,35 +131,35 @@ func (l *Log) truncateJournals(t *env.Task, end int64) error {
 // syncUpTo makes sure that the segments alone hold what is durable below an offset. A recovery
 // point must not cover records that only the journal has.
 func (l *Log) syncUpTo(t *env.Task, to int64) error {
-	for l.synced < min(to, l.durable) && l.stopErr == nil {
+	for l.synced < min(to, l.durable) && l.status.StopErr == nil {
 		if err := t.Await(func() bool { return l.canSync() }); err != nil {
 			return err
 		}
-		generation := l.generation
-		if err := l.syncSegments(t); err != nil && generation == l.generation {
+		generation := l.status.Generation
+		if err := l.syncSegments(t); err != nil && generation == l.status.Generation {
 			return err
 		}
 		if err := t.Yield(); err != nil {
 			return err
 		}
 	}
-	return l.stopErr
+	return l.status.StopErr
 }
 
 // syncSegments syncs all unsynced segments, one after the other.
 func (l *Log) syncSegments(t *env.Task) error {
-	for _, s := range slices.Clone(l.segments) {
-		if s.synced == s.end || s.removed {
+	for _, s := range l.segments.Snapshot() {
+		if s.Synced == s.End || s.Removed {
 			continue
 		}
-		end, generation := s.end, l.generation
+		end, generation := s.End, l.status.Generation
 		if err := l.syncSegment(t, s); err != nil {
 			return err
 		}
-		if generation != l.generation {
+		if generation != l.status.Generation {
 			return nil
 		}
-		s.synced = max(s.synced, end)
+		s.Synced = max(s.Synced, end)
 	}
 	l.advance(t.Now(), t.Out())
 	return nil

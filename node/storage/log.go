@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -14,6 +13,7 @@ import (
 	"odradek/node/storage/decompress"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/segment"
 )
 
 // Owner is notified of changes of a log. The partition implements it.
@@ -36,8 +36,8 @@ type Options struct {
 	Tasks      *env.Tasks
 	Journal    *Journal // nil: records are durable only once their segment is synced
 	Rand       *rand.Rand
-	IndexCache *IndexCache       // of the shard; nil: indexes stay in memory
-	Pacer      *decompress.Pacer // of the shard; nil: each batch has its own limits
+	IndexCache *segment.IndexCache // of the shard; nil: indexes stay in memory
+	Pacer      *decompress.Pacer   // of the shard; nil: each batch has its own limits
 
 	// OldJournalEnd returns the offset below which journals of an earlier process may still hold
 	// records of the log; 0 if none does. A truncation below it waits, because a replay would
@@ -80,51 +80,47 @@ type Options struct {
 // records min(highWatermark, synced).
 type Log struct {
 	opts          Options
-	segments      []*segment // ascending; only the last one is appended to
-	start         int64      // first offset that can be read
-	end           int64      // of the next record
-	written       int64      // below: in the page cache
-	durable       int64      // below: survives a power cut, in the segments or the journal
-	synced        int64      // below: survives a power cut, in the segments alone
-	highWatermark int64      // for the next recovery point; 0: unknown
-	replicated    bool       // followers read records before they are durable, see MarkReplicated
+	segments      *segment.List
+	status        *segment.Status // of segments
+	points        *checkpoint.Writer
+	end           int64 // of the next record
+	written       int64 // below: in the page cache
+	durable       int64 // below: survives a power cut, in the segments or the journal
+	synced        int64 // below: survives a power cut, in the segments alone
+	highWatermark int64 // for the next recovery point; 0: unknown
+	replicated    bool  // followers read records before they are durable, see MarkReplicated
 	epochs        *epochs.Cache
 	producers     *Producers
-	recent        batchRing
 
 	// Each append uses these, too. With many partitions it pays to keep them in few cache lines.
-	generation      int           // incremented by failures and truncations: older completions are ignored
 	unsyncedRecords int64         // records appended since the last sync was started
 	lastFlush       time.Duration // when the last sync was started
-	stopErr         error         // why the log has stopped for good; nil: it has not
-	truncations     int           // running truncations and state rebuilds: no appends meanwhile
 	inManifest      bool          // the manifest lists the log, or is being updated
-	hasDamage       bool          // some segment may have damaged ranges
-	rebuildingState bool          // epochs and producers are being derived from the records again
 	journal         journalProgress
 
 	transactions transactions // that have ended
 
-	recovered     bool     // Open has finished
-	registerAfter *segment // the log is added to the manifest when this segment has been created; nil: nothing to wait for
-	dirExists     bool     // the log's directory exists
-	dirCreated    env.OpID // the operation that created the directory and partition.metadata
+	registerAfter *segment.Segment // the log is added to the manifest when this segment has been created; nil: nothing to wait for
+	dirExists     bool             // the log's directory exists
+	dirCreated    env.OpID         // the operation that created the directory and partition.metadata
 
-	recoveryPoint      checkpoint.Point     // on disk
-	nextPoint          checkpoint.Point     // on disk once the running writes have ended
-	pointWriter        *recoveryPointWriter // nil: no recovery point was written by this process
-	writers            int                  // running tasks that write to the directory
-	exclusive          bool                 // a checkpoint, or another job that excludes it, is running
-	retaining          bool                 // retention is running
-	checkpointedActive *segment             // the active segment at the last checkpoint
-	snapshots          []int64              // offsets of the producer snapshots on disk, ascending
-	closed             bool                 // the files are closed, or are being closed
-	writingDamage      bool                 // damaged-ranges is being written
-	damageWritten      bool                 // damaged-ranges on disk has the current ranges
-	stateCompleteBelow int64                // see StateIncomplete: epochs and producers are correct below
-	rebuildLogged      bool                 // the rebuild of an index was logged
+	retaining          bool             // retention is running
+	checkpointedActive *segment.Segment // the active segment at the last checkpoint
+	snapshots          []int64          // offsets of the producer snapshots on disk, ascending
 	scrub              scrubCursor
 	cleaner            cleanerState
+}
+
+// newLog returns an empty log.
+func newLog(o Options) *Log {
+	l := &Log{opts: o, points: checkpoint.NewWriter(o.Dir)}
+	files := segment.Options{Dir: o.Dir, Point: &l.points.Saved, Cache: o.IndexCache, Repairable: o.Repairable}
+	if o.Config != nil {
+		files.IndexInterval = &o.Config.IndexInterval
+	}
+	l.segments = segment.NewList(files)
+	l.status = l.segments.Status()
+	return l
 }
 
 // Errors of appending.
@@ -146,7 +142,7 @@ func (e *OffsetError) Error() string {
 }
 
 // Start returns the first offset that can be read (Kafka's log start offset).
-func (l *Log) Start() int64 { return l.start }
+func (l *Log) Start() int64 { return l.segments.Start }
 
 // End returns the offset that the next record gets (Kafka's log end offset).
 func (l *Log) End() int64 { return l.end }
@@ -187,47 +183,27 @@ func (l *Log) Epochs() *epochs.Cache { return l.epochs }
 func (l *Log) Producers() *Producers { return l.producers }
 
 // StopError returns why the log has stopped for good, or nil.
-func (l *Log) StopError() error { return l.stopErr }
+func (l *Log) StopError() error { return l.status.StopErr }
 
 // Size returns the size of all segments in bytes.
-func (l *Log) Size() int64 {
-	n := int64(0)
-	for _, s := range l.segments {
-		n += s.size
-	}
-	return n
-}
+func (l *Log) Size() int64 { return l.segments.Size() }
 
 // BytesToRecover returns how many bytes a recovery would read: those past the recovery point.
-func (l *Log) BytesToRecover() int64 {
-	n := int64(0)
-	for i := len(l.segments) - 1; i >= 0; i-- {
-		s := l.segments[i]
-		if s.base < l.recoveryPoint.Offset {
-			return n + max(s.size-l.recoveryPoint.Position, 0)
-		}
-		n += s.size
-		if s.base == l.recoveryPoint.Offset {
-			break
-		}
-	}
-	return n
-}
+func (l *Log) BytesToRecover() int64 { return l.segments.BytesToRecover() }
 
-// active returns the segment that records are appended to (Kafka's active segment), or nil.
-func (l *Log) active() *segment {
-	if len(l.segments) == 0 {
-		return nil
-	}
-	return l.segments[len(l.segments)-1]
-}
+// SealedSegments is segment.List.SealedSegments.
+func (l *Log) SealedSegments() (from, to, bytes int64) { return l.segments.SealedSegments() }
+
+// DamagedRanges is segment.List.DamagedRanges.
+func (l *Log) DamagedRanges() []record.Range { return l.segments.DamagedRanges() }
+
+// StateIncomplete is segment.List.StateIncomplete.
+func (l *Log) StateIncomplete() bool { return l.segments.StateIncomplete() }
 
 // applyBatch updates the indexes, epochs, producers and the end of the log for a batch that was
 // just appended to a segment.
-func (l *Log) applyBatch(s *segment, b record.Batch, max record.TimestampOffset, knobs *env.Knobs) {
-	position := batchPosition{s, b.BaseOffset(), b.LastOffset(), s.size, int64(len(b))}
-	l.recent.add(position, cmp.Or(knobs.RecentBatches, maxRecentBatches))
-	s.applyBatch(b, max, l.opts.Config.IndexInterval)
+func (l *Log) applyBatch(s *segment.Segment, b record.Batch, max record.TimestampOffset, knobs *env.Knobs) {
+	l.segments.ApplyBatch(s, b, max, knobs)
 	l.epochs.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())
 	l.producers.Update(b)
 	l.noteCompacted(b)

@@ -9,6 +9,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 // Append appends a validated batch as the leader: it assigns the offsets and the leader epoch, and
@@ -29,7 +30,7 @@ func (l *Log) AppendFollower(now env.Time, b record.Batch, out *env.Outbox) erro
 	if err := l.CheckAppendable(); err != nil {
 		return err
 	}
-	if len(l.segments) == 0 && b.BaseOffset() < l.end && l.end <= b.LastOffset() {
+	if l.segments.Len() == 0 && b.BaseOffset() < l.end && l.end <= b.LastOffset() {
 		l.end = b.BaseOffset() // its segment begins there
 	}
 	if b.IsGap() && b.BaseOffset() < l.end && l.end <= b.LastOffset() { // the leader has removed batches that this log has
@@ -40,19 +41,13 @@ func (l *Log) AppendFollower(now env.Time, b record.Batch, out *env.Outbox) erro
 	if b.BaseOffset() != l.end {
 		return fmt.Errorf("%w: its base offset is %d, the log ends at %d", ErrGap, b.BaseOffset(), l.end)
 	}
-	l.appendBatch(now, b, batchMark(b), out)
+	l.appendBatch(now, b, segment.TimestampOf(b), out)
 	return nil
 }
 
 // HasSegments reports whether the log has segments, even if all their records are deleted. Only a log without any
 // accepts a batch of its leader that begins before its end.
-func (l *Log) HasSegments() bool { return len(l.segments) > 0 }
-
-// batchMark returns the largest timestamp of a batch with the offset delta of its last record, as
-// Kafka's followers do.
-func batchMark(b record.Batch) record.TimestampOffset {
-	return record.TimestampOffset{Timestamp: b.MaxTimestamp(), Offset: int64(b.LastOffsetDelta())}
-}
+func (l *Log) HasSegments() bool { return l.segments.Len() > 0 }
 
 // CheckAppendable returns why the log accepts no records now, or nil. While it returns an error,
 // the producer state may contain batches that are about to be truncated.
@@ -60,9 +55,9 @@ func (l *Log) CheckAppendable() error {
 	switch {
 	case mutant.On("B10"): // KAFKA-10778: appends go on after an I/O error
 		return nil
-	case l.stopErr != nil:
-		return fmt.Errorf("%w: %w", ErrStopped, l.stopErr)
-	case l.truncations > 0:
+	case l.status.StopErr != nil:
+		return fmt.Errorf("%w: %w", ErrStopped, l.status.StopErr)
+	case l.status.Truncations > 0:
 		return ErrTruncating
 	}
 	return nil
@@ -71,46 +66,46 @@ func (l *Log) CheckAppendable() error {
 // appendBatch writes a batch that has its offsets to the active segment, after a roll if one is
 // due.
 func (l *Log) appendBatch(now env.Time, b record.Batch, latest record.TimestampOffset, out *env.Outbox) {
-	s := l.active()
+	s := l.segments.Active()
 	if s == nil || l.shouldRoll(s, b, latest) {
 		s = l.roll(out)
 	}
 	if !l.inManifest && l.opts.RegisterInManifest != nil {
 		l.inManifest, l.registerAfter = true, s
-		s.pendingCreates++
+		s.PendingCreates++
 		l.registerInManifest()
 	}
-	at := s.size
+	at := s.Size
 	l.applyBatch(s, b, latest, &out.Knobs)
 	l.unsyncedRecords += int64(b.Count())
 	if l.usesJournal() {
 		l.journal.addPending(b, l.opts.Journal.opts.DirectSyncBytes)
 	}
 	w := l.opts.Journal.newBatchWrite()
-	w.log, w.segment, w.end, w.generation = l, s, b.NextOffset(), l.generation
+	w.log, w.segment, w.end, w.generation = l, s, b.NextOffset(), l.status.Generation
 	late := l.usesJournal() || mutant.On("B36") // B36: records acknowledged without a sync are written lazily too, and lost if the process dies
-	w.op = env.Disk{Kind: env.Write, File: s.file, Off: at, Data: b, Lazy: late, OnDone: w}
+	w.op = env.Disk{Kind: env.Write, File: s.File, Off: at, Data: b, Lazy: late, OnDone: w}
 	out.DiskPtr(&w.op)
 }
 
 // shouldRoll reports whether a batch needs a new segment. It follows Kafka's
 // LogSegment.shouldRoll.
-func (l *Log) shouldRoll(s *segment, b record.Batch, latest record.TimestampOffset) bool {
+func (l *Log) shouldRoll(s *segment.Segment, b record.Batch, latest record.TimestampOffset) bool {
 	c := l.opts.Config
-	if s.sealed {
+	if s.Sealed {
 		return true
 	}
-	if s.size == 0 { // a new segment would have the same base offset
+	if s.Size == 0 { // a new segment would have the same base offset
 		return false
 	}
 	waited := int64(0)
-	if s.firstTimestamp != record.NoTimestamp && latest.Timestamp > s.firstTimestamp {
-		waited = latest.Timestamp - s.firstTimestamp
+	if s.FirstTimestamp() != record.NoTimestamp && latest.Timestamp > s.FirstTimestamp() {
+		waited = latest.Timestamp - s.FirstTimestamp()
 	}
-	return s.size+int64(len(b)) > c.SegmentBytes ||
-		waited > c.SegmentMs-jitter(s.firstTimestamp, min(c.SegmentJitterMs, c.SegmentMs)) ||
-		s.offsetIndex.Len() >= int(c.MaxIndexBytes/offsetEntrySize) || s.timeIndex.Len() >= int(c.MaxIndexBytes/timeEntrySize) ||
-		!fitsInt32(l.end+int64(b.LastOffsetDelta())-s.base, s.size+int64(len(b)))
+	return s.Size+int64(len(b)) > c.SegmentBytes ||
+		waited > c.SegmentMs-jitter(s.FirstTimestamp(), min(c.SegmentJitterMs, c.SegmentMs)) ||
+		s.HasFullIndex(c.MaxIndexBytes) ||
+		!segment.FitsInt32(l.end+int64(b.LastOffsetDelta())-s.Base, s.Size+int64(len(b)))
 }
 
 // jitter returns a number from 0 to below limit that looks random and is the same for a seed; 0 for a limit of 0.
@@ -122,25 +117,20 @@ func jitter(seed, limit int64) int64 {
 
 // roll starts a new segment at the end of the log. Records in it count as durable only once its
 // file, and the log's directory if that is new, are durable.
-func (l *Log) roll(out *env.Outbox) *segment {
-	if s := l.active(); s != nil && !s.sealed {
-		s.seal()
-	}
-	s := newSegment(l.end, out.NewFile())
+func (l *Log) roll(out *env.Outbox) *segment.Segment {
+	s := l.segments.Add(l.end, out.NewFile())
 	if !l.dirExists {
 		l.createDir(s, out)
 	}
-	open := out.Disk(env.Disk{Kind: env.Open, File: s.file, Path: l.path(fileName(s.base, logSuffix)), Flags: env.Create, After: l.dirCreated, OnDone: l.creationStep(s)})
+	open := out.Disk(env.Disk{Kind: env.Open, File: s.File, Path: s.Path(segment.LogSuffix), Flags: env.Create, After: l.dirCreated, OnDone: l.creationStep(s)})
 	if !mutant.On("B1") { // KAFKA-3968: the directory is not synced
 		out.Disk(env.Disk{Kind: env.SyncDir, Path: l.opts.Dir, After: open, OnDone: l.creationStep(s)})
 	}
-	l.segments = append(l.segments, s)
-	l.assertSegments()
 	return s
 }
 
 // createDir creates the log's directory, and partition.metadata in it, before the first segment.
-func (l *Log) createDir(first *segment, out *env.Outbox) {
+func (l *Log) createDir(first *segment.Segment, out *env.Outbox) {
 	l.dirExists = true
 	dir := l.opts.Dir
 	l.dirCreated = out.Disk(env.Disk{Kind: env.Mkdir, Path: dir, OnDone: l.creationStep(first)})
@@ -153,12 +143,12 @@ func (l *Log) createDir(first *segment, out *env.Outbox) {
 // writeMetadata writes the topic id to partition.metadata, as Kafka does. The first segment is
 // created when it is durable: otherwise a power cut could leave records without a topic id, and a
 // later topic of the same name would take them for its own.
-func (l *Log) writeMetadata(first *segment, out *env.Outbox) {
+func (l *Log) writeMetadata(first *segment.Segment, out *env.Outbox) {
 	if l.opts.TopicID.IsZero() {
 		return
 	}
 	file := out.NewFile()
-	l.dirCreated = out.Disk(env.Disk{Kind: env.Open, File: file, Path: l.path(metadataFile), Flags: env.Create, After: l.dirCreated, OnDone: l.creationStep(first)})
+	l.dirCreated = out.Disk(env.Disk{Kind: env.Open, File: file, Path: l.segments.Path(metadataFile), Flags: env.Create, After: l.dirCreated, OnDone: l.creationStep(first)})
 	out.Disk(env.Disk{Kind: env.Write, File: file, Data: l.metadata(), OnDone: l.creationStep(first)})
 	synced := out.Disk(env.Disk{Kind: env.Sync, File: file, OnDone: l.creationStep(first)})
 	if !mutant.On("B37") { // B37: records may be durable before the id of their topic
@@ -179,12 +169,12 @@ func (l *Log) metadata() []byte {
 // not taken for lost.
 func (l *Log) registerInManifest() {
 	s := l.registerAfter
-	if s == nil || s.pendingCreates > 1 || l.closed {
+	if s == nil || s.PendingCreates > 1 || l.status.Closed {
 		return
 	}
 	l.registerAfter = nil
 	l.opts.RegisterInManifest(func(now env.Time, out *env.Outbox) {
-		if s.pendingCreates--; !s.removed && !l.closed && l.truncations == 0 {
+		if s.PendingCreates--; !s.Removed && !l.status.Closed && l.status.Truncations == 0 {
 			l.advance(now, out)
 		}
 	})
@@ -192,33 +182,33 @@ func (l *Log) registerInManifest() {
 
 // creationStep returns the completer of one operation that creates a segment. No record in the
 // segment is durable until all of them have ended.
-func (l *Log) creationStep(s *segment) env.Completer {
-	s.pendingCreates++
-	return &creationOp{l, s, l.generation}
+func (l *Log) creationStep(s *segment.Segment) env.Completer {
+	s.PendingCreates++
+	return &creationOp{l, s, l.status.Generation}
 }
 
 // creationOp completes an operation that creates a segment.
 type creationOp struct {
 	l          *Log
-	s          *segment
+	s          *segment.Segment
 	generation int
 }
 
 // Completed notes the end of the operation. After a truncation an error counts only if it is one of
 // the device (env.IOError): the segment may have survived.
 func (c *creationOp) Completed(now env.Time, done *env.DiskDone, out *env.Outbox) {
-	c.s.pendingCreates--
-	c.s.creationFailed = c.s.creationFailed || done.Err != nil
+	c.s.PendingCreates--
+	c.s.CreationFailed = c.s.CreationFailed || done.Err != nil
 	if c.l.registerAfter == c.s && done.Err != nil {
-		c.s.pendingCreates--
+		c.s.PendingCreates--
 		c.l.inManifest, c.l.registerAfter = false, nil
 	}
 	c.l.registerInManifest()
 	switch {
-	case c.s.removed || c.l.closed:
-	case done.Err == nil && c.l.truncations == 0:
+	case c.s.Removed || c.l.status.Closed:
+	case done.Err == nil && c.l.status.Truncations == 0:
 		c.l.advance(now, out)
-	case done.Err != nil && (c.generation == c.l.generation || diskio.IsDeviceError(done.Err)):
+	case done.Err != nil && (c.generation == c.l.status.Generation || diskio.IsDeviceError(done.Err)):
 		c.l.fail(now, done.Err, out)
 	}
 }
@@ -226,7 +216,7 @@ func (c *creationOp) Completed(now env.Time, done *env.DiskDone, out *env.Outbox
 // batchWrite completes the write of a batch.
 type batchWrite struct {
 	log        *Log
-	segment    *segment
+	segment    *segment.Segment
 	end        int64
 	generation int
 	op         env.Disk // kept here to save an allocation
@@ -243,13 +233,13 @@ func (j *Journal) newBatchWrite() *batchWrite {
 // Completed advances Written.
 func (w *batchWrite) Completed(now env.Time, done *env.DiskDone, out *env.Outbox) {
 	w.op = env.Disk{} // release the batch: the struct's memory block may live longer
-	if w.generation != w.log.generation {
+	if w.generation != w.log.status.Generation {
 		return
 	}
 	if done.Err != nil {
 		w.log.fail(now, done.Err, out)
 		return
 	}
-	w.segment.written = w.end
+	w.segment.Written = w.end
 	w.log.advance(now, out)
 }

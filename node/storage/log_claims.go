@@ -6,13 +6,13 @@ import "odradek/node/env"
 
 // Synced returns the offset below which the log takes all records to be synced in their segments. A recovery point
 // says the same about the records below it, also while it is being written.
-func (l *Log) Synced() int64 { return max(l.synced, l.nextPoint.Offset) }
+func (l *Log) Synced() int64 { return max(l.synced, l.points.Next.Offset) }
 
 // SegmentFiles calls visit for each segment whose file is open. The log takes its records below synced to be synced.
 func (l *Log) SegmentFiles(visit func(file env.FileID, synced int64)) {
-	for _, s := range l.segments {
-		if s.file != 0 && !s.replacing {
-			visit(s.file, max(s.synced, l.Synced()))
+	for s := range l.segments.All() {
+		if s.File != 0 && !s.Replacing {
+			visit(s.File, max(s.Synced, l.Synced()))
 		}
 	}
 }

@@ -25,11 +25,11 @@ func (l *Log) CloseWithoutSaving(t *env.Task) error { return l.closeFiles(t) }
 // checkpointAll checkpoints the log as soon as no other job prevents it.
 func (l *Log) checkpointAll(t *env.Task) error {
 	for {
-		if err := t.Await(func() bool { return l.stopErr != nil || !l.isBusy() }); err != nil {
+		if err := t.Await(func() bool { return l.status.StopErr != nil || !l.isBusy() }); err != nil {
 			return err
 		}
-		if l.stopErr != nil || l.StateIncomplete() || l.end <= l.recoveryPoint.Offset && !l.HighWatermarkUnsaved() {
-			return l.stopErr
+		if l.status.StopErr != nil || l.StateIncomplete() || l.end <= l.points.Saved.Offset && !l.HighWatermarkUnsaved() {
+			return l.status.StopErr
 		}
 		if err := l.Checkpoint(t); !errors.Is(err, ErrBusy) {
 			return err
@@ -41,29 +41,18 @@ func (l *Log) checkpointAll(t *env.Task) error {
 // another log may soon use the directory.
 func (l *Log) closeFiles(t *env.Task) error {
 	l.refuseWork()
-	if err := t.Await(func() bool { return l.writers == 0 }); err != nil {
+	if err := t.Await(func() bool { return l.status.Writers == 0 }); err != nil {
 		return err
 	}
-	l.closed = true
-	l.recent.reset()
-	errs := l.pointWriter.close(t)
-	for _, s := range l.segments {
-		l.opts.IndexCache.remove(s)
-		if s.file == 0 {
-			continue
-		}
-		if done := t.Do(env.Disk{Kind: env.Close, File: s.file}); !errors.Is(done.Err, env.ErrNoFile) {
-			errs = errors.Join(errs, done.Err)
-		}
-	}
-	return errs
+	l.status.Closed = true
+	return errors.Join(l.points.Close(t), l.segments.Close(t))
 }
 
 // refuseWork stops the log for new work. Running operations become stale.
 func (l *Log) refuseWork() {
-	l.generation++
-	if l.stopErr == nil {
-		l.stopErr = errClosed
+	l.status.Generation++
+	if l.status.StopErr == nil {
+		l.status.StopErr = errClosed
 	}
 }
 
@@ -106,7 +95,7 @@ func DeleteDir(t *env.Task, dir string, id env.UUID) error {
 // replayed any more.
 func ReplaceDamagedDir(t *env.Task, o Options) error {
 	o.Reopened = true
-	l := &Log{opts: o}
+	l := newLog(o)
 	if err := l.truncateJournals(t, truncateAll); err != nil {
 		return fmt.Errorf("replace the damaged directory %s: %w", o.Dir, err)
 	}

@@ -4,6 +4,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 // NeedsSync reports whether the next Drained has something to sync.
@@ -12,7 +13,9 @@ func (l *Log) NeedsSync() bool {
 }
 
 // hasUnsynced reports whether records wait to become durable.
-func (l *Log) hasUnsynced() bool { return l.stopErr == nil && l.truncations == 0 && l.durable < l.end }
+func (l *Log) hasUnsynced() bool {
+	return l.status.StopErr == nil && l.status.Truncations == 0 && l.durable < l.end
+}
 
 // flushDue reports whether flush.ms has passed since the last sync.
 func (l *Log) flushDue(now env.Time) bool {
@@ -41,22 +44,21 @@ func (l *Log) startSync(now env.Time, out *env.Outbox) {
 
 // emitSyncs syncs each segment that has unsynced writes and no sync in flight.
 func (l *Log) emitSyncs(out *env.Outbox) {
-	for i := len(l.segments) - 1; i >= 0; i-- {
-		s := l.segments[i]
-		if s.synced == s.end && s.end <= l.synced {
+	for _, s := range l.segments.Backward() {
+		if s.Synced == s.End && s.End <= l.synced {
 			return // older ones are synced too
 		}
-		if s.synced < s.end && !s.syncing {
-			s.syncing, s.syncingEnd = true, s.end
-			l.emitSync(s, s.end, out)
+		if s.Synced < s.End && !s.Syncing {
+			s.Syncing, s.SyncingEnd = true, s.End
+			l.emitSync(s, s.End, out)
 		}
 	}
 }
 
 // emitSync syncs a segment, whose writes up to the offset end were emitted.
-func (l *Log) emitSync(s *segment, end int64, out *env.Outbox) {
-	y := &segmentSync{log: l, segment: s, end: end, generation: l.generation}
-	y.op = env.Disk{Kind: env.Sync, File: s.file, OnDone: y}
+func (l *Log) emitSync(s *segment.Segment, end int64, out *env.Outbox) {
+	y := &segmentSync{log: l, segment: s, end: end, generation: l.status.Generation}
+	y.op = env.Disk{Kind: env.Sync, File: s.File, OnDone: y}
 	out.DiskPtr(&y.op)
 }
 
@@ -65,29 +67,29 @@ func (l *Log) emitSync(s *segment, end int64, out *env.Outbox) {
 type segmentSync struct {
 	op         env.Disk
 	log        *Log
-	segment    *segment
+	segment    *segment.Segment
 	end        int64
 	generation int
 }
 
 // Completed advances Durable.
 func (y *segmentSync) Completed(now env.Time, done *env.DiskDone, out *env.Outbox) {
-	if y.generation != y.log.generation && !mutant.On("A24") { // Redpanda 16105: a sync started before a truncation counts after it
+	if y.generation != y.log.status.Generation && !mutant.On("A24") { // Redpanda 16105: a sync started before a truncation counts after it
 		y.log.checkStaleSync(now, y.segment, done.Err, out)
 		return
 	}
-	y.segment.syncing = false
+	y.segment.Syncing = false
 	if done.Err != nil && mutant.On("B9") { // "fsyncgate", 2018: a failed sync is repeated and trusted
-		out.Disk(env.Disk{Kind: env.Reset, File: y.segment.file, OnDone: diskio.IgnoreResult{}})
+		out.Disk(env.Disk{Kind: env.Reset, File: y.segment.File, OnDone: diskio.IgnoreResult{}})
 		y.log.emitSync(y.segment, y.end, out)
-		y.segment.syncing = true
+		y.segment.Syncing = true
 		return
 	}
 	if done.Err != nil {
 		y.log.fail(now, done.Err, out)
 		return
 	}
-	y.segment.synced = max(y.segment.synced, y.end)
+	y.segment.Synced = max(y.segment.Synced, y.end)
 	y.log.advance(now, out)
 	if y.log.usesJournal() && y.log.NeedsSync() {
 		y.log.opts.Journal.enqueue(y.log) // the journal may have waited for this sync
@@ -97,11 +99,11 @@ func (y *segmentSync) Completed(now env.Time, done *env.DiskDone, out *env.Outbo
 // advance recomputes Written and Durable, up to the first gap, and tells the owner if one has
 // grown.
 func (l *Log) advance(now env.Time, out *env.Outbox) {
-	if l.stopErr != nil { // results after a failure prove nothing
+	if l.status.StopErr != nil { // results after a failure prove nothing
 		return
 	}
-	w := max(l.written, l.contiguousEnd(l.written, func(s *segment) int64 { return s.written }))
-	l.synced = l.contiguousEnd(l.synced, (*segment).durableEnd)
+	w := max(l.written, l.segments.WrittenEnd(l.written))
+	l.synced = l.segments.DurableEnd(l.synced)
 	l.journal.dropSynced(l.synced)
 	d := max(l.durable, l.synced, min(l.journaledEnd(), w))
 	if w > l.written || d > l.durable {
@@ -110,19 +112,4 @@ func (l *Log) advance(now env.Time, out *env.Outbox) {
 		l.opts.Owner.LogAdvanced(now, out)
 	}
 	l.checkpointAfterRoll(now, out)
-}
-
-// contiguousEnd returns how far the segments reach from an offset without a gap, if each is
-// complete up to the offset that to returns.
-func (l *Log) contiguousEnd(from int64, to func(*segment) int64) int64 {
-	at := from
-	for _, s := range l.segments {
-		if s.end < from {
-			continue
-		}
-		if at = max(at, to(s)); to(s) < s.end {
-			break
-		}
-	}
-	return at
 }

@@ -21,15 +21,15 @@ func (l *Log) SetHighWatermark(offset int64) {
 // HighWatermarkUnsaved reports whether SaveHighWatermark or Checkpoint would save a higher value
 // than is on disk.
 func (l *Log) HighWatermarkUnsaved() bool {
-	return l.dirExists && min(l.highWatermark, l.durable) > l.recoveryPoint.HighWatermark
+	return l.dirExists && min(l.highWatermark, l.durable) > l.points.Saved.HighWatermark
 }
 
 // SaveHighWatermark saves the high watermark alone, by one small write and a sync. Its errors are
 // those of Checkpoint.
 func (l *Log) SaveHighWatermark(t *env.Task) error {
 	switch {
-	case l.stopErr != nil:
-		return l.stopErr
+	case l.status.StopErr != nil:
+		return l.status.StopErr
 	case l.isBusy() || l.StateIncomplete():
 		return ErrBusy
 	case !l.HighWatermarkUnsaved():

@@ -5,6 +5,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/segment"
 )
 
 // IdleLog describes a log that is neither appended to nor read. Such a log need not be open:
@@ -20,46 +21,40 @@ type IdleLog struct {
 	FirstBase         int64 // base offset of the oldest segment
 	Size              int64 // of all segments, in bytes
 	FirstSize         int64 // of the oldest segment, in bytes
-	FirstMaxTimestamp int64 // largest timestamp of that segment, in ms, or timestampUnknown
+	FirstMaxTimestamp int64 // largest timestamp of that segment, in ms, or segment.TimestampUnknown
 	Epochs            *epochs.Cache
 	Backlog           Backlog // of a compacted log; the owner sets it
 }
 
-// timestampUnknown says that the indexes with the largest timestamp are not loaded.
-const timestampUnknown = -2
-
 // Idle returns the description with which the log may be closed. It reports false if the log is
 // not fully checkpointed, or has work to do.
 func (l *Log) Idle() (IdleLog, bool) {
-	r := IdleLog{TopicID: l.opts.TopicID, Start: l.start, End: l.end, Size: l.Size(), FirstMaxTimestamp: timestampUnknown, Epochs: l.epochs.CopyBelow(l.end)}
+	r := IdleLog{TopicID: l.opts.TopicID, Start: l.segments.Start, End: l.end, Size: l.Size(), FirstMaxTimestamp: segment.TimestampUnknown, Epochs: l.epochs.CopyBelow(l.end)}
 	if !l.dirExists {
 		r.TopicID = env.UUID{}
 	}
-	if len(l.segments) > 0 {
-		s := l.segments[0]
-		r.FirstBase, r.FirstSize, r.FirstMaxTimestamp = s.base, s.size, s.latestTimestamp()
+	if l.segments.Len() > 0 {
+		s := l.segments.First()
+		r.FirstBase, r.FirstSize, r.FirstMaxTimestamp = s.Base, s.Size, s.LatestTimestamp()
 	}
-	busy := l.writers > 0 || l.retaining || l.isBusy()
-	checkpointed := !l.dirExists || l.end == l.recoveryPoint.Offset && l.end == l.synced && l.written == l.end && l.start >= l.nextPoint.Start
+	busy := l.status.Writers > 0 || l.retaining || l.isBusy()
+	checkpointed := !l.dirExists || l.end == l.points.Saved.Offset && l.end == l.synced && l.written == l.end && l.segments.Start >= l.points.Next.Start
 	epochsFit := len(r.Epochs.Entries()) <= math.MaxUint16 // into a manifest entry
-	return r, epochsFit && checkpointed && !busy && !l.hasDamage && !l.rebuildingState && (l.stopErr == nil || l.closed) && !l.producers.hasTruncated() && len(l.producers.open) == 0
+	return r, epochsFit && checkpointed && !busy && !l.segments.HasDamage() && !l.status.RebuildingState && (l.status.StopErr == nil || l.status.Closed) && !l.producers.hasTruncated() && len(l.producers.open) == 0
 }
 
 // NewIdleLog returns a log without open files. It reports its offsets, epochs and size, and
 // whether retention or compaction is due; it must be opened for everything else.
 func NewIdleLog(r IdleLog, c *Config) *Log {
-	l := &Log{
-		opts: Options{TopicID: r.TopicID, Config: c}, dirExists: !r.TopicID.IsZero(), recovered: true,
-		start: r.Start, end: r.End, written: r.End, durable: r.End, synced: r.End, highWatermark: r.End, epochs: r.Epochs.CopyBelow(r.End),
-	}
+	l := newLog(Options{TopicID: r.TopicID, Config: c})
+	l.dirExists, l.status.Recovered, l.epochs = !r.TopicID.IsZero(), true, r.Epochs.CopyBelow(r.End)
+	l.segments.Start, l.end, l.written, l.durable, l.synced, l.highWatermark = r.Start, r.End, r.End, r.End, r.End, r.End
 	l.cleaner.idle = r.Backlog
 	if r.Size > 0 {
-		s := &segment{base: r.Start, end: r.End, size: r.FirstSize, maxTimestampKnown: r.FirstMaxTimestamp != timestampUnknown}
-		s.maxTimestamp.Timestamp = r.FirstMaxTimestamp
-		l.segments = append(l.segments, s)
+		l.segments.AddSummary(r.Start, r.End, r.FirstSize, r.FirstMaxTimestamp)
 	}
 	if r.Size > r.FirstSize {
-		l.segments = append(l.segments, &segment{base: r.End, end: r.End, size: r.Size - r.FirstSize})
+		l.segments.AddSummary(r.End, r.End, r.Size-r.FirstSize, segment.TimestampUnknown)
 	}
 	return l
 }
@@ -70,7 +65,7 @@ func HasSegmentBytes(t *env.Task, dir string, bytes int64) bool {
 	list := t.Do(env.Disk{Kind: env.List, Path: dir})
 	size := int64(0)
 	for _, e := range list.Entries {
-		if _, is := parseBaseOffset(e.Name, logSuffix); is {
+		if _, is := segment.ParseFileName(e.Name, segment.LogSuffix); is {
 			size += e.Size
 		}
 	}

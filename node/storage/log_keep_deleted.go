@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/storage/segment"
 )
 
 // The directory of a deleted topic's partition is kept for some time. Its name says until when, in ms since the Unix
@@ -24,9 +25,9 @@ func (l *Log) DeleteLater(t *env.Task, at int64) (kept string, err error) {
 		return "", err
 	}
 	kept, err = RenameToDeleted(t, l.opts.Dir, env.NewUUID(l.opts.Rand), at)
-	for _, s := range l.segments {
-		if err == nil && s.end > l.synced { // the journal had the only durable copy
-			err = syncSegmentFile(t, path.Join(kept, fileName(s.base, logSuffix)))
+	for s := range l.segments.All() {
+		if err == nil && s.End > l.synced { // the journal had the only durable copy
+			err = syncSegmentFile(t, path.Join(kept, segment.FileName(s.Base, segment.LogSuffix)))
 		}
 	}
 	return kept, err

@@ -8,6 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/segment"
 )
 
 // Slice is a range of records in the files of a log. It begins with the batch that contains the
@@ -27,36 +28,36 @@ func (s Slice) BeginsEmpty() bool { return s.FirstBatchSize == record.HeaderSize
 // Read finds the records from an offset on and below limit, at most maxBytes of one segment. With
 // minOne the first batch is included as a whole even if it is larger. Read does no I/O and knows
 // only recent batches: if it reports false, use ReadSlow. The errors are an *OffsetError if from
-// is outside the log, and a *DamagedError if its record is known to be damaged.
+// is outside the log, and a *segment.DamagedError if its record is known to be damaged.
 func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Slice, ok bool, err error) {
-	if from < l.start || from > l.end {
-		return Slice{}, false, &OffsetError{from, l.start, l.end}
+	if from < l.segments.Start || from > l.end {
+		return Slice{}, false, &OffsetError{from, l.segments.Start, l.end}
 	}
 	limit = min(limit, l.written)
 	if from >= limit {
 		return Slice{}, true, nil
 	}
-	if limit, err = l.intactLimit(from, limit); err != nil {
+	if limit, err = l.segments.IntactLimit(from, limit); err != nil {
 		return Slice{}, false, err
 	}
-	batches, ok := l.recent.batchesFrom(from)
-	if !ok || batches[0].segment.file == 0 {
+	batches, ok := l.segments.RecentFrom(from)
+	if !ok || batches[0].Segment.File == 0 {
 		return Slice{}, false, nil
 	}
 	first := batches[0]
-	if first.last >= limit {
+	if first.Last >= limit {
 		return Slice{}, true, nil
 	}
 	n := sort.Search(len(batches), func(i int) bool {
-		return batches[i].last >= limit || batches[i].segment != first.segment
+		return batches[i].Last >= limit || batches[i].Segment != first.Segment
 	})
 	last := batches[n-1]
-	slice = newSlice(first.segment, first.position, last.position+last.size, first.size, maxBytes, minOne)
-	slice.firstBatchEnd = first.last + 1
+	slice = newSlice(first.Segment, first.Position, last.Position+last.Size, first.Size, maxBytes, minOne)
+	slice.firstBatchEnd = first.Last + 1
 	if len(l.transactions.aborted) > 0 {
-		end := first.position + int64(slice.Size)
-		exact := batches[sort.Search(n-1, func(i int) bool { return batches[i+1].position >= end })].last + 1
-		indexed, _ := first.segment.indexedFrom(end)
+		end := first.Position + int64(slice.Size)
+		exact := batches[sort.Search(n-1, func(i int) bool { return batches[i+1].Position >= end })].Last + 1
+		indexed, _ := first.Segment.IndexedFrom(end)
 		slice.endBound = max(exact, indexed) // Kafka lists the transactions up to the next entry of the index
 	}
 	return slice, true, nil
@@ -64,7 +65,7 @@ func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Sl
 
 // newSlice returns the bytes between two positions of a segment, at most maxBytes, or the whole
 // first batch with minOne.
-func newSlice(s *segment, from, to, first int64, maxBytes int, minOne bool) Slice {
+func newSlice(s *segment.Segment, from, to, first int64, maxBytes int, minOne bool) Slice {
 	size := min(to-from, int64(maxBytes))
 	if minOne {
 		size = max(size, first)
@@ -72,7 +73,7 @@ func newSlice(s *segment, from, to, first int64, maxBytes int, minOne bool) Slic
 	if size <= 0 {
 		return Slice{FirstBatchSize: int(first)}
 	}
-	return Slice{Parts: []env.Part{{File: s.file, Off: from, Len: int(size)}}, Size: int(size), FirstBatchSize: int(first)}
+	return Slice{Parts: []env.Part{{File: s.File, Off: from, Len: int(size)}}, Size: int(size), FirstBatchSize: int(first)}
 }
 
 // ReadSlow finds records as Read does, at any offset. It reads indexes and batch headers from
@@ -85,30 +86,30 @@ func (l *Log) ReadSlow(t *env.Task, from int64, maxBytes int, limit int64, minOn
 // findSlice is ReadSlow. It also returns the header of the first batch, or nil if there is none.
 func (l *Log) findSlice(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, record.Batch, error) {
 	for {
-		if from < l.start || from > l.end {
-			return Slice{}, nil, &OffsetError{from, l.start, l.end}
+		if from < l.segments.Start || from > l.end {
+			return Slice{}, nil, &OffsetError{from, l.segments.Start, l.end}
 		}
 		limit = min(limit, l.written)
-		s := l.segmentAt(from)
+		s := l.segments.At(from)
 		if from >= limit || s == nil {
 			return Slice{}, nil, nil
 		}
-		limit, err := l.intactLimit(from, limit)
+		limit, err := l.segments.IntactLimit(from, limit)
 		if err != nil {
 			return Slice{}, nil, err
 		}
-		generation, replacements := l.generation, s.replacements
+		generation, replacements := l.status.Generation, s.Replacements
 		slice, first, err := l.readSegment(t, s, from, maxBytes, limit, minOne)
-		if err != nil && (s.removed || from < l.start) || generation != l.generation || replacements != s.replacements { // the segment was deleted, truncated or repaired meanwhile
+		if err != nil && (s.Removed || from < l.segments.Start) || generation != l.status.Generation || replacements != s.Replacements { // the segment was deleted, truncated or repaired meanwhile
 			continue
 		}
 		if first != nil || err != nil {
 			return slice, first, err
 		}
-		if from < s.end && s.end <= limit {
-			return Slice{}, nil, &CorruptError{s.base, s.size, fmt.Errorf("%w: none contains offset %d", errBatchOffsets, from)}
+		if from < s.End && s.End <= limit {
+			return Slice{}, nil, s.CorruptAt(s.Size, fmt.Errorf("%w: none contains offset %d", segment.ErrBatchOffsets, from))
 		}
-		from = s.end // the segment has no record at or after it
+		from = s.End // the segment has no record at or after it
 	}
 }
 
@@ -130,84 +131,28 @@ func (l *Log) ReadSkippingEmpty(t *env.Task, from int64, maxBytes int, limit int
 	}
 }
 
-// segmentAt returns the last segment that begins at or before an offset.
-func (l *Log) segmentAt(offset int64) *segment {
-	i := sort.Search(len(l.segments), func(i int) bool { return l.segments[i].base > offset })
-	if i == 0 {
-		return l.active()
-	}
-	return l.segments[i-1]
-}
-
 // readSegment finds the records of one segment for findSlice. The header is nil if there are none
 // from the offset on.
-func (l *Log) readSegment(t *env.Task, s *segment, from int64, maxBytes int, limit int64, minOne bool) (Slice, record.Batch, error) {
-	start, err := l.positionOf(t, s, from)
+func (l *Log) readSegment(t *env.Task, s *segment.Segment, from int64, maxBytes int, limit int64, minOne bool) (Slice, record.Batch, error) {
+	start, err := s.PositionOf(t, from)
 	if err != nil {
 		return Slice{}, nil, err
 	}
 	if mutant.On("A16") { // KAFKA-9835: the log's size is used instead of the limit
 		limit = l.written
 	}
-	end, err := l.positionOf(t, s, limit)
+	end, err := s.PositionOf(t, limit)
 	if err != nil || start >= end {
 		return Slice{}, nil, err
 	}
-	first, err := l.firstHeader(t, s, start, end, from)
+	first, err := s.FirstHeader(t, start, end, from)
 	if err != nil {
 		return Slice{}, nil, err
 	}
 	slice := newSlice(s, start, end, int64(first.Length()), maxBytes, minOne)
 	slice.firstBatchEnd = first.NextOffset()
 	if len(l.transactions.aborted) > 0 {
-		slice.endBound, err = l.offsetAfter(t, s, start+int64(slice.Size), end)
+		slice.endBound, err = s.OffsetAfter(t, start+int64(slice.Size), end)
 	}
 	return slice, first, err
-}
-
-// offsetAfter returns an offset above all batches of a segment that begin before a position. It reads only below the
-// position end. No checksum covers the index, and a result that is too low would hide aborted transactions: so an
-// entry counts only if its batch confirms it.
-func (l *Log) offsetAfter(t *env.Task, s *segment, position, end int64) (int64, error) {
-	offset, at := s.indexedFrom(position)
-	if at+record.HeaderSize > end {
-		return s.end, nil
-	}
-	head, err := l.readBytes(t, s, at, record.HeaderSize)
-	b := record.Batch(head)
-	isConfirmed := len(b) == record.HeaderSize && b.Magic() == record.Magic && b.LastOffset() == offset
-	if !isConfirmed && !mutant.On("E35") { // E35: a flipped bit in the offset index makes aborted records visible
-		return s.end, err
-	}
-	return offset, err
-}
-
-// indexedFrom returns the first entry of the offset index at or after a position, or else the end of the segment.
-func (s *segment) indexedFrom(position int64) (offset, at int64) {
-	if s.offsetIndex == nil {
-		return s.end, s.size
-	}
-	relative, at, found := s.offsetIndex.firstFrom(position)
-	if !found {
-		return s.end, s.size
-	}
-	return s.base + relative, at
-}
-
-// firstHeader returns the header of the batch at a position, and checks that the batch contains
-// an offset. The check is needed because no checksum covers the base offset.
-func (l *Log) firstHeader(t *env.Task, s *segment, start, end, from int64) (record.Batch, error) {
-	head, err := l.readBytes(t, s, start, min(record.HeaderSize, end-start))
-	if err != nil {
-		return nil, err
-	}
-	size, err := record.PeekSize(head)
-	b := record.Batch(head)
-	switch {
-	case err != nil || len(head) < record.HeaderSize || start+int64(size) > end:
-		return nil, &CorruptError{s.base, start, fmt.Errorf("first batch: %w", record.ErrSize)}
-	case b.BaseOffset() > max(from, s.base) || b.LastOffset() < from:
-		return nil, &CorruptError{s.base, start, fmt.Errorf("%w: offsets %d to %d, where offset %d should be", errBatchOffsets, b.BaseOffset(), b.LastOffset(), from)}
-	}
-	return b, nil
 }

@@ -1,22 +1,21 @@
 package storage
 
 import (
-	"slices"
-
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/segment"
 )
 
 // AdvanceStart deletes the records before an offset (DeleteRecords, KIP-107). The new start is
 // durable before done is called. An offset at or below the start changes nothing.
 func (l *Log) AdvanceStart(now env.Time, to int64, out *env.Outbox, done func(env.Time, error, *env.Outbox)) {
-	if to <= l.start {
-		done(now, l.stopErr, out)
+	if to <= l.segments.Start {
+		done(now, l.status.StopErr, out)
 		return
 	}
-	if l.stopErr != nil {
-		done(now, l.stopErr, out)
+	if l.status.StopErr != nil {
+		done(now, l.status.StopErr, out)
 		return
 	}
 	l.opts.Tasks.Start(now, out, func(t *env.Task) error { return l.advanceStart(t, to) }, done)
@@ -27,29 +26,29 @@ func (l *Log) advanceStart(t *env.Task, to int64) error {
 	if err := t.Await(l.notTruncating); err != nil {
 		return err
 	}
-	l.writers++
-	defer func() { l.writers-- }()
-	generation := l.generation
+	l.status.Writers++
+	defer func() { l.status.Writers-- }()
+	generation := l.status.Generation
 	return l.handleTaskError(t, generation, l.writeStart(t, min(to, l.end)))
 }
 
 // writeStart makes the records below the new start durable, records the start, and deletes old
 // segments.
 func (l *Log) writeStart(t *env.Task, to int64) error {
-	if l.stopErr != nil {
-		return l.stopErr
+	if l.status.StopErr != nil {
+		return l.status.StopErr
 	}
-	if to > l.start {
+	if to > l.segments.Start {
 		if err := l.syncUpTo(t, to); err != nil {
 			return err
 		}
 		if err := l.writeRecoveryPoint(t, func(p *checkpoint.Point) { p.Start = max(p.Start, to) }); err != nil {
 			return err
 		}
-		l.start = max(l.start, to)
-		l.epochs.TruncateFromStart(l.start)
+		l.segments.Start = max(l.segments.Start, to)
+		l.epochs.TruncateFromStart(l.segments.Start)
 		if mutant.On("D5") { // KAFKA-7190: producers are forgotten with their records
-			l.producers.DropBefore(l.start)
+			l.producers.DropBefore(l.segments.Start)
 		}
 		l.opts.Owner.LogAdvanced(t.Now(), t.Out())
 	}
@@ -60,23 +59,11 @@ func (l *Log) writeStart(t *env.Task, to int64) error {
 // active segment, one that is being replaced, and those past the recovery point: their producers
 // are in no snapshot yet.
 func (l *Log) removeOldSegments(t *env.Task) error {
-	for len(l.segments) > 1 && l.segments[1].base <= min(l.start, l.recoveryPoint.Offset) && !l.segments[0].replacing {
-		s := l.segments[0]
-		l.assertDeletable(s)
-		l.segments = l.segments[1:]
-		l.recent.dropBefore(s.end)
-		if err := l.removeSegment(t, s); err != nil {
-			return err
-		}
+	if err := l.segments.RemoveOld(t); err != nil {
+		return err
 	}
-	l.transactions.forgetBefore(l.start)
+	l.transactions.forgetBefore(l.segments.Start)
 	return nil
-}
-
-// deletionAwaitsCheckpoint reports whether the oldest segment ends at or before the log's start, but past the
-// recovery point.
-func (l *Log) deletionAwaitsCheckpoint() bool {
-	return len(l.segments) > 1 && l.segments[1].base <= l.start && l.segments[1].base > l.recoveryPoint.Offset
 }
 
 // Retain deletes the oldest segments if they are too old (retention.ms, by their largest
@@ -84,11 +71,11 @@ func (l *Log) deletionAwaitsCheckpoint() bool {
 // high watermark, nor, by age, segments without a timestamp. It also repeats the checkpoint after a roll, if
 // that has failed and keeps a segment from being deleted.
 func (l *Log) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
-	if l.deletionAwaitsCheckpoint() && !l.isBusy() {
+	if l.segments.RemovalAwaitsCheckpoint() && !l.isBusy() {
 		l.opts.Tasks.Start(now, out, l.Checkpoint, nil)
 	}
 	c := l.opts.Config
-	if l.retaining || l.stopErr != nil || l.truncations > 0 || l.active() == nil || c.RetentionMs < 0 && c.RetentionBytes < 0 {
+	if l.retaining || l.status.StopErr != nil || l.status.Truncations > 0 || l.segments.Active() == nil || c.RetentionMs < 0 && c.RetentionBytes < 0 {
 		return
 	}
 	if !l.RetentionDue(now) && !mutant.On("B25") {
@@ -97,7 +84,7 @@ func (l *Log) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
 	l.retaining = true
 	l.opts.Tasks.Start(now, out, func(t *env.Task) error { return l.applyRetention(t, highWatermark) }, func(_ env.Time, err error, out *env.Outbox) {
 		l.retaining = false
-		if err != nil && l.stopErr == nil {
+		if err != nil && l.status.StopErr == nil {
 			out.Logf(env.Warn, "%s: retention could not delete old segments and will be tried again: %v", l.opts.Dir, err)
 		}
 	})
@@ -105,21 +92,21 @@ func (l *Log) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
 
 // RetentionDue reports whether retention may have something to delete.
 func (l *Log) RetentionDue(now env.Time) bool {
-	if len(l.segments) == 0 {
+	if l.segments.Len() == 0 {
 		return false
 	}
-	s := l.segments[0]
-	return s.offsetIndex == nil && !s.maxTimestampKnown || l.isExpired(s, now) || l.isExcess(s, l.excessBytes())
+	s := l.segments.First()
+	return s.LatestTimestamp() == segment.TimestampUnknown || l.isExpired(s, now) || l.isExcess(s, l.excessBytes())
 }
 
 // applyRetention deletes the records before retentionEnd.
 func (l *Log) applyRetention(t *env.Task, highWatermark int64) error {
-	generation := l.generation
+	generation := l.status.Generation
 	to, err := l.retentionEnd(t, highWatermark)
 	if err == nil {
 		err = t.Await(l.notTruncating)
 	}
-	if err != nil || to <= l.start || generation != l.generation {
+	if err != nil || to <= l.segments.Start || generation != l.status.Generation {
 		return err // other, newer records may have these offsets now
 	}
 	l.assertRetainable(to, highWatermark)
@@ -127,35 +114,35 @@ func (l *Log) applyRetention(t *env.Task, highWatermark int64) error {
 }
 
 // notTruncating reports whether no truncation is running, or the log has stopped.
-func (l *Log) notTruncating() bool { return l.truncations == 0 || l.stopErr != nil }
+func (l *Log) notTruncating() bool { return l.status.Truncations == 0 || l.status.StopErr != nil }
 
 // retentionEnd returns the offset before which retention deletes.
 func (l *Log) retentionEnd(t *env.Task, highWatermark int64) (int64, error) {
-	to, excess := l.start, l.excessBytes()
-	for _, s := range slices.Clone(l.segments) {
-		if s.removed {
+	to, excess := l.segments.Start, l.excessBytes()
+	for _, s := range l.segments.Snapshot() {
+		if s.Removed {
 			continue
 		}
-		if s.size == 0 && mutant.On("B25") { // KAFKA-6388: an empty segment is rolled, onto its own base
+		if s.Size == 0 && mutant.On("B25") { // KAFKA-6388: an empty segment is rolled, onto its own base
 			l.roll(t.Out())
 		}
-		if s.size == 0 || s.end > highWatermark && !mutant.On("B20") { // B20 (KAFKA-5634): the high watermark is ignored
+		if s.Size == 0 || s.End > highWatermark && !mutant.On("B20") { // B20 (KAFKA-5634): the high watermark is ignored
 			break
 		}
-		if s.offsetIndex == nil && !s.maxTimestampKnown {
-			if err := l.loadIndexes(t, s); err != nil {
+		if s.LatestTimestamp() == segment.TimestampUnknown {
+			if err := s.LoadIndexes(t); err != nil {
 				return to, err
 			}
 		}
 		expired := l.isExpired(s, t.Now())
-		if !expired && (s == l.active() || !l.isExcess(s, excess)) {
+		if !expired && (s == l.segments.Active() || !l.isExcess(s, excess)) {
 			break
 		}
 		if !mutant.On("I6") { // I6: all closed segments are deleted once the log is too large
-			excess -= s.size
+			excess -= s.Size
 		}
-		to = s.end
-		if s == l.active() && l.truncations == 0 && l.stopErr == nil {
+		to = s.End
+		if s == l.segments.Active() && l.status.Truncations == 0 && l.status.StopErr == nil {
 			l.roll(t.Out()) // otherwise its file could not be deleted
 		}
 	}
@@ -166,17 +153,17 @@ func (l *Log) retentionEnd(t *env.Task, highWatermark int64) (int64, error) {
 func (l *Log) excessBytes() int64 { return l.Size() - l.opts.Config.RetentionBytes }
 
 // isExpired reports whether a segment is older than retention.ms.
-func (l *Log) isExpired(s *segment, now env.Time) bool {
+func (l *Log) isExpired(s *segment.Segment, now env.Time) bool {
 	retention := l.opts.Config.RetentionMs
 	if mutant.On("I7") { // I7: the first record decides, not the youngest one
-		return retention >= 0 && s.firstTimestamp >= 0 && now.Earliest()-s.firstTimestamp > retention
+		return retention >= 0 && s.FirstTimestamp() >= 0 && now.Earliest()-s.FirstTimestamp() > retention
 	}
-	latest := s.latestTimestamp()
+	latest := s.LatestTimestamp()
 	return retention >= 0 && latest >= 0 && now.Earliest()-latest > retention
 }
 
 // isExcess reports whether retention.bytes lets the segment be deleted. excess is by how many bytes
 // the log exceeds that limit; it must be at least the size of the segment.
-func (l *Log) isExcess(s *segment, excess int64) bool {
-	return l.opts.Config.RetentionBytes >= 0 && excess >= s.size
+func (l *Log) isExcess(s *segment.Segment, excess int64) bool {
+	return l.opts.Config.RetentionBytes >= 0 && excess >= s.Size
 }

@@ -3,6 +3,7 @@ package storage
 import (
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/segment"
 )
 
 // scrubCursor is the position up to which the scrubber has read the log.
@@ -10,7 +11,7 @@ import (
 //	first segment ... | position: intact so far ... | Durable
 //	                    offset
 type scrubCursor struct {
-	segment          *segment // nil: the next call begins a new round
+	segment          *segment.Segment // nil: the next call begins a new round
 	position, offset int64
 	generation       int
 	replacements     int
@@ -46,11 +47,11 @@ func (l *Log) nextScrubSegment() bool {
 	c := &l.scrub
 	s := c.segment
 	switch {
-	case l.stopErr != nil || l.closed:
+	case l.status.StopErr != nil || l.status.Closed:
 		return false
 	case s == nil || l.scrubOutdated(c):
 		return l.startScrubSegment(c.offset)
-	case c.offset >= min(s.end, l.durable):
+	case c.offset >= min(s.End, l.durable):
 		return l.startScrubSegment(c.offset)
 	}
 	return true
@@ -61,20 +62,20 @@ func (l *Log) nextScrubSegment() bool {
 // durable records from the offset on.
 func (l *Log) startScrubSegment(offset int64) bool {
 	l.scrub = scrubCursor{}
-	if offset >= l.durable || len(l.segments) == 0 {
+	if offset >= l.durable || l.segments.Len() == 0 {
 		return false
 	}
-	s := l.segmentAt(max(offset, l.segments[0].base))
-	l.scrub = scrubCursor{segment: s, offset: s.base, generation: l.generation, replacements: s.replacements}
+	s := l.segments.At(max(offset, l.segments.First().Base))
+	l.scrub = scrubCursor{segment: s, offset: s.Base, generation: l.status.Generation, replacements: s.Replacements}
 	return true
 }
 
 // scrubBatches reads on in the cursor's segment, and marks the first damage that it finds.
 func (l *Log) scrubBatches(t *env.Task, cursor *scrubCursor, maxBytes int64) ([]record.Range, error) {
 	c := *cursor
-	s, first, limit, limitReached := c.segment, c.position, min(c.segment.end, l.durable), false
-	at, err := l.eachBatch(t, s, first, s.size, func(b record.Batch, at int64) (bool, error) {
-		c.offset = s.afterDamage(c.offset)
+	s, first, limit, limitReached := c.segment, c.position, min(c.segment.End, l.durable), false
+	at, err := s.EachBatch(t, first, s.Size, func(b record.Batch, at int64) (bool, error) {
+		c.offset = s.AfterDamage(c.offset)
 		if limitReached = at-first >= maxBytes || c.offset >= limit; limitReached || !l.isIntact(b, c.offset) {
 			return false, nil
 		}
@@ -87,7 +88,7 @@ func (l *Log) scrubBatches(t *env.Task, cursor *scrubCursor, maxBytes int64) ([]
 	if err != nil {
 		return nil, err
 	}
-	c.position, c.offset = at, s.afterDamage(c.offset)
+	c.position, c.offset = at, s.AfterDamage(c.offset)
 	*cursor = c
 	if limitReached || c.offset >= limit {
 		return nil, nil
@@ -98,7 +99,7 @@ func (l *Log) scrubBatches(t *env.Task, cursor *scrubCursor, maxBytes int64) ([]
 // scrubOutdated reports whether the cursor's segment was truncated, repaired or deleted since it
 // was read.
 func (l *Log) scrubOutdated(c *scrubCursor) bool {
-	return c.segment.removed || l.closed || c.generation != l.generation || c.replacements != c.segment.replacements
+	return c.segment.Removed || l.status.Closed || c.generation != l.status.Generation || c.replacements != c.segment.Replacements
 }
 
 // isIntact reports whether a batch is the one that was written at an offset. No CRC covers the
@@ -108,7 +109,7 @@ func (l *Log) isIntact(b record.Batch, offset int64) bool {
 		return false
 	}
 	epoch := b.PartitionLeaderEpoch()
-	return epoch < 0 || offset < l.start || epoch == l.epochs.EpochAt(offset) || l.StateIncomplete()
+	return epoch < 0 || offset < l.segments.Start || epoch == l.epochs.EpochAt(offset) || l.StateIncomplete()
 }
 
 // markCorrupt marks the records from the cursor to the next intact batch as damaged, and moves the
@@ -117,51 +118,51 @@ func (l *Log) isIntact(b record.Batch, offset int64) bool {
 func (l *Log) markCorrupt(t *env.Task, cursor *scrubCursor, limit int64) ([]record.Range, error) {
 	c := *cursor
 	s := c.segment
-	next, base, found, err := l.findIntactBatch(t, s, c.position, s.size, c.offset, limit)
+	next, base, found, err := s.FindIntactBatch(t, c.position, s.Size, c.offset, limit)
 	if err != nil || l.scrubOutdated(&c) {
 		return nil, err
 	}
-	if p := l.recent.batchAt(s, c.offset); p != nil {
-		next, base, found = p.position+p.size, p.last+1, true
+	if p := l.segments.RecentAt(s, c.offset); p != nil {
+		next, base, found = p.Position+p.Size, p.Last+1, true
 	}
-	cursor.position, cursor.offset = s.size, limit
+	cursor.position, cursor.offset = s.Size, limit
 	switch {
-	case !found && ((!s.sealed && l.recovered) || s.end > limit): // during the recovery nothing is being appended
+	case !found && ((!s.Sealed && l.status.Recovered) || s.End > limit): // during the recovery nothing is being appended
 		return nil, nil // the end of the damage is unknown until a batch follows it
 	case !found:
-		next, base = s.size, limit
+		next, base = s.Size, limit
 	}
-	l.markDamaged(s, damagedRange{record.Range{From: c.offset, To: base}, c.position, next, false})
+	l.segments.AddDamage(s, segment.Damage{Range: record.Range{From: c.offset, To: base}, Position: c.position, EndPosition: next})
 	cursor.position, cursor.offset = next, base
-	generation := l.generation
-	return []record.Range{{From: c.offset, To: base}}, l.handleTaskError(t, generation, l.saveDamage(t))
+	generation := l.status.Generation
+	return []record.Range{{From: c.offset, To: base}}, l.handleTaskError(t, generation, l.segments.SaveDamage(t))
 }
 
 // ScrubAt checks the batch at an offset at once, after a reader found it unusable, and marks it if
 // it is damaged.
 func (l *Log) ScrubAt(t *env.Task, offset int64) (found []record.Range, err error) {
-	if offset < l.start || offset >= l.durable || l.stopErr != nil {
+	if offset < l.segments.Start || offset >= l.durable || l.status.StopErr != nil {
 		return nil, nil
 	}
-	s := l.segmentAt(offset)
-	at, err := l.positionOf(t, s, offset)
+	s := l.segments.At(offset)
+	at, err := s.PositionOf(t, offset)
 	if err == nil {
 		var b record.Batch
-		if b, err = l.readIntactBatch(t, s, at, s.size); b != nil && l.isIntact(b, b.BaseOffset()) && b.BaseOffset() <= offset && b.LastOffset() >= offset {
+		if b, err = s.ReadIntactBatch(t, at, s.Size); b != nil && l.isIntact(b, b.BaseOffset()) && b.BaseOffset() <= offset && b.LastOffset() >= offset {
 			return nil, nil
 		}
 	}
-	if err != nil && !isCorrupt(err) {
+	if err != nil && !segment.IsCorrupt(err) {
 		return nil, err
 	}
 	return l.scrubUpTo(t, s, offset)
 }
 
 // scrubUpTo marks the first damage of a segment that is not marked yet, if it begins at or before an offset.
-func (l *Log) scrubUpTo(t *env.Task, s *segment, offset int64) (found []record.Range, err error) {
-	c := scrubCursor{segment: s, offset: s.base, generation: l.generation, replacements: s.replacements}
-	for err == nil && len(found) == 0 && !l.scrubOutdated(&c) && c.offset <= offset && c.offset < min(s.end, l.durable) {
-		found, err = l.scrubBatches(t, &c, scanBytes(t))
+func (l *Log) scrubUpTo(t *env.Task, s *segment.Segment, offset int64) (found []record.Range, err error) {
+	c := scrubCursor{segment: s, offset: s.Base, generation: l.status.Generation, replacements: s.Replacements}
+	for err == nil && len(found) == 0 && !l.scrubOutdated(&c) && c.offset <= offset && c.offset < min(s.End, l.durable) {
+		found, err = l.scrubBatches(t, &c, segment.ScanBytes(t))
 	}
 	return found, err
 }

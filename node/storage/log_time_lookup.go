@@ -2,22 +2,22 @@ package storage
 
 import (
 	"cmp"
-	"slices"
 
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage/decompress"
+	"odradek/node/storage/segment"
 )
 
 // OffsetForTime returns the first record below limit whose timestamp is at or after ts, in ms
 // (ListOffsets, KIP-79).
 func (l *Log) OffsetForTime(t *env.Task, ts, limit int64) (offset, timestamp int64, epoch int32, found bool, err error) {
-	for _, s := range slices.Clone(l.segments) {
-		if s.end <= l.start {
+	for _, s := range l.segments.Snapshot() {
+		if s.End <= l.segments.Start {
 			continue
 		}
 		offset, timestamp, found, err = l.findTime(t, s, ts, limit)
-		if s.removed { // deleted or compacted meanwhile
+		if s.Removed { // deleted or compacted meanwhile
 			return l.OffsetForTime(t, ts, limit)
 		}
 		if found || err != nil {
@@ -28,50 +28,50 @@ func (l *Log) OffsetForTime(t *env.Task, ts, limit int64) (offset, timestamp int
 }
 
 // findTime searches one segment for OffsetForTime.
-func (l *Log) findTime(t *env.Task, s *segment, ts, limit int64) (offset, timestamp int64, found bool, err error) {
-	if err := l.loadIndexes(t, s); err != nil || s.maxTimestamp.Timestamp < ts {
+func (l *Log) findTime(t *env.Task, s *segment.Segment, ts, limit int64) (offset, timestamp int64, found bool, err error) {
+	if err := s.LoadIndexes(t); err != nil || s.MaxTimestamp() < ts {
 		return 0, 0, false, err
 	}
-	next, err := l.timeSearchStart(t, s, ts)
+	next, err := s.TimeSearchStart(t, ts)
 	if err != nil {
 		return 0, 0, false, err
 	}
-	next, searchEnd := max(min(next, l.written), s.base), min(limit, l.written, s.end)
-	at, err := l.positionOf(t, s, next)
+	next, searchEnd := max(min(next, l.written), s.Base), min(limit, l.written, s.End)
+	at, err := s.PositionOf(t, next)
 	if err != nil {
 		return 0, 0, false, err
 	}
 	first, expected := at, at
-	at, err = l.eachBatch(t, s, at, s.size, func(b record.Batch, at int64) (bool, error) {
+	at, err = s.EachBatch(t, at, s.Size, func(b record.Batch, at int64) (bool, error) {
 		continues := b.BaseOffset() == next || at == first && b.BaseOffset() < next && next < b.NextOffset()
 		if at == expected && !continues { // no checksum covers the base offset
-			return false, &CorruptError{s.base, at, errBatchOffsets}
+			return false, s.CorruptAt(at, segment.ErrBatchOffsets)
 		}
 		if next, expected = b.NextOffset(), at+int64(len(b)); b.BaseOffset() >= limit {
 			return false, nil
 		}
-		if b.MaxTimestamp() < ts || b.LastOffset() < l.start {
+		if b.MaxTimestamp() < ts || b.LastOffset() < l.segments.Start {
 			return true, nil
 		}
 		if err := record.Check(b); err != nil {
-			return false, &CorruptError{s.base, at, err}
+			return false, s.CorruptAt(at, err)
 		}
 		err := l.eachTimestamp(t, b, func(r record.TimestampOffset) bool {
-			if r.Timestamp >= ts && r.Offset >= l.start && r.Offset < limit {
+			if r.Timestamp >= ts && r.Offset >= l.segments.Start && r.Offset < limit {
 				offset, timestamp, found = r.Offset, r.Timestamp, true
 			}
 			return !found
 		})
 		return !found && err == nil, err
 	})
-	if err == nil && !found && next < searchEnd && s.afterDamage(next) < searchEnd {
-		return 0, 0, false, &CorruptError{s.base, at, record.ErrSize}
+	if err == nil && !found && next < searchEnd && s.AfterDamage(next) < searchEnd {
+		return 0, 0, false, s.CorruptAt(at, record.ErrSize)
 	}
-	to := s.end
+	to := s.End
 	if found {
 		to = offset
 	}
-	if damage := s.damageBetween(max(l.start, s.base), min(to, limit)); damage != nil && err == nil {
+	if damage := s.DamageBetween(max(l.segments.Start, s.Base), min(to, limit)); damage != nil && err == nil {
 		return 0, 0, false, damage // the record may be in the damaged range
 	}
 	return offset, timestamp, found, err
@@ -80,13 +80,13 @@ func (l *Log) findTime(t *env.Task, s *segment, ts, limit int64) (offset, timest
 // MaxTimestamp returns the first record below limit that has the largest timestamp (KIP-734).
 func (l *Log) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64, epoch int32, found bool, err error) {
 	for {
-		start := l.start
+		start := l.segments.Start
 		best, latest, err := l.segmentWithMaxTimestamp(t, limit)
 		if best == nil || err != nil {
 			return -1, -1, -1, false, err
 		}
 		offset, timestamp, found, err = l.findTime(t, best, latest, limit)
-		if best.removed || l.start != start { // the record may have been deleted meanwhile: search again
+		if best.Removed || l.segments.Start != start { // the record may have been deleted meanwhile: search again
 			continue
 		}
 		return offset, timestamp, l.epochs.EpochAt(offset), found, err
@@ -95,14 +95,14 @@ func (l *Log) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64, e
 
 // segmentWithMaxTimestamp returns the first segment that has the largest timestamp, or nil if no
 // record has one.
-func (l *Log) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segment, latest int64, err error) {
+func (l *Log) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segment.Segment, latest int64, err error) {
 	latest = record.NoTimestamp
-	for _, s := range slices.Clone(l.segments) {
-		if s.end <= l.start || s.base >= limit {
+	for _, s := range l.segments.Snapshot() {
+		if s.End <= l.segments.Start || s.Base >= limit {
 			continue
 		}
 		at, err := l.maxTimestampIn(t, s, limit)
-		if s.removed {
+		if s.Removed {
 			return l.segmentWithMaxTimestamp(t, limit)
 		}
 		if err != nil {
@@ -117,23 +117,23 @@ func (l *Log) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segment, 
 
 // maxTimestampIn returns the largest timestamp of a segment's records below limit and at or above
 // the start of the log.
-func (l *Log) maxTimestampIn(t *env.Task, s *segment, limit int64) (int64, error) {
-	if err := l.loadIndexes(t, s); err != nil {
+func (l *Log) maxTimestampIn(t *env.Task, s *segment.Segment, limit int64) (int64, error) {
+	if err := s.LoadIndexes(t); err != nil {
 		return 0, err
 	}
-	if s.end <= limit && s.base >= l.start {
-		return s.maxTimestamp.Timestamp, nil
+	if s.End <= limit && s.Base >= l.segments.Start {
+		return s.MaxTimestamp(), nil
 	}
 	latest := int64(record.NoTimestamp)
-	end, err := l.positionOf(t, s, limit)
+	end, err := s.PositionOf(t, limit)
 	if err != nil {
 		return 0, err
 	}
-	begin, err := l.positionOf(t, s, l.start)
+	begin, err := s.PositionOf(t, l.segments.Start)
 	if err != nil {
 		return 0, err
 	}
-	_, err = l.eachBatch(t, s, begin, end, func(b record.Batch, _ int64) (bool, error) {
+	_, err = s.EachBatch(t, begin, end, func(b record.Batch, _ int64) (bool, error) {
 		at, err := l.maxTimestampOf(t, b)
 		latest = max(latest, at)
 		return true, err
@@ -144,12 +144,12 @@ func (l *Log) maxTimestampIn(t *env.Task, s *segment, limit int64) (int64, error
 // maxTimestampOf returns the largest timestamp of a batch's records at or above the start of the
 // log.
 func (l *Log) maxTimestampOf(t *env.Task, b record.Batch) (int64, error) {
-	if b.BaseOffset() >= l.start && b.Count() > 0 {
+	if b.BaseOffset() >= l.segments.Start && b.Count() > 0 {
 		return b.MaxTimestamp(), nil
 	}
 	latest := int64(record.NoTimestamp)
 	err := l.eachTimestamp(t, b, func(r record.TimestampOffset) bool {
-		if r.Offset >= l.start {
+		if r.Offset >= l.segments.Start {
 			latest = max(latest, r.Timestamp)
 		}
 		return true
@@ -172,7 +172,7 @@ func (l *Log) eachTimestamp(t *env.Task, b record.Batch, visit func(record.Times
 // only the headers of batches, at most maxSkippedBatches.
 func (l *Log) NextTimestamp(t *env.Task, from, limit int64) (offset, timestamp int64, err error) {
 	for range cmp.Or(t.Out().Knobs.SkippedBatches, maxSkippedBatches) {
-		from = max(from, l.start)
+		from = max(from, l.segments.Start)
 		_, first, err := l.findSlice(t, from, 0, limit, false)
 		if err != nil || first == nil {
 			return from, record.NoTimestamp, err

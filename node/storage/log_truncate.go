@@ -11,6 +11,7 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/segment"
 )
 
 // Truncate removes the records at or after an offset, including the whole batch that contains it.
@@ -29,7 +30,7 @@ func (l *Log) Truncate(now env.Time, to int64, out *env.Outbox, done func(env.Ti
 		return
 	}
 	l.startTruncation(now, out, func(t *env.Task) error {
-		if to < l.start {
+		if to < l.segments.Start {
 			return l.restartAt(t, to, NewProducers())
 		}
 		return l.truncate(t, to)
@@ -55,19 +56,19 @@ func (l *Log) startTruncation(now env.Time, out *env.Outbox, job func(*env.Task)
 		done(now, err, out)
 		return
 	}
-	l.truncations++
-	l.writers++
+	l.status.Truncations++
+	l.status.Writers++
 	l.opts.Tasks.Start(now, out, func(t *env.Task) error {
 		if err := t.Await(l.isSoleWriter); err != nil {
 			return err
 		}
-		if l.stopErr != nil {
-			return l.stopErr
+		if l.status.StopErr != nil {
+			return l.status.StopErr
 		}
-		generation := l.generation
+		generation := l.status.Generation
 		return l.handleTaskError(t, generation, job(t))
 	}, func(now env.Time, err error, out *env.Outbox) {
-		l.writers--
+		l.status.Writers--
 		l.endTruncation(now, out)
 		done(now, err, out)
 	})
@@ -76,10 +77,10 @@ func (l *Log) startTruncation(now env.Time, out *env.Outbox, job func(*env.Task)
 // endTruncation lets records be appended again. Operations that ended meanwhile, such as the
 // creation of a segment, have not advanced the offsets yet.
 func (l *Log) endTruncation(now env.Time, out *env.Outbox) {
-	if l.truncations--; l.stopErr != nil {
+	if l.status.Truncations--; l.status.StopErr != nil {
 		return
 	}
-	if l.truncations == 0 {
+	if l.status.Truncations == 0 {
 		l.advance(now, out)
 	}
 	l.opts.Owner.LogAdvanced(now, out) // the owner may have records to append or to sync
@@ -87,24 +88,24 @@ func (l *Log) endTruncation(now env.Time, out *env.Outbox) {
 
 // isSoleWriter reports whether nothing writes to the directory except the calling job.
 func (l *Log) isSoleWriter() bool {
-	return l.stopErr != nil || l.writers == 1 && l.written == l.end && !l.isCreatingSegment()
+	return l.status.StopErr != nil || l.status.Writers == 1 && l.written == l.end && !l.segments.IsCreating()
 }
 
 // truncate removes the records at or after an offset that is not below the start.
 func (l *Log) truncate(t *env.Task, to int64) error {
-	s := l.segmentBefore(to)
+	s := l.segments.Before(to)
 	switch {
 	case to >= l.end:
 		return nil // a full disk has truncated it further
 	case s == nil:
 		return l.restartAt(t, to, l.producers.Before(to))
 	}
-	end, err := l.batchStart(t, s, to)
+	end, err := s.BatchStart(t, to)
 	switch {
 	case err != nil:
 		return err
-	case end < l.start || end == l.segments[0].base: // the offset lies inside the first batch
-		return l.restartAt(t, l.start, l.producers.Before(l.start))
+	case end < l.segments.Start || end == l.segments.First().Base: // the offset lies inside the first batch
+		return l.restartAt(t, l.segments.Start, l.producers.Before(l.segments.Start))
 	}
 	if err := l.lowerFirstDirty(t, end); err != nil {
 		return err
@@ -121,16 +122,16 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 
 // lowerRecoveryPoint lowers the recovery point and the saved high watermark before the files are
 // truncated. It also considers nextPoint, which a failed write may have left on disk.
-func (l *Log) lowerRecoveryPoint(t *env.Task, s *segment, end int64) error {
+func (l *Log) lowerRecoveryPoint(t *env.Task, s *segment.Segment, end int64) error {
 	l.highWatermark = min(l.highWatermark, end)
 	switch {
-	case max(l.recoveryPoint.Offset, l.nextPoint.Offset) > end:
+	case max(l.points.Saved.Offset, l.points.Next.Offset) > end:
 		if err := l.saveProducersAt(t, end); err != nil {
 			return err
 		}
 		return l.setRecoveryPoint(t, l.recoveryPointAt(s, end))
-	case max(l.recoveryPoint.HighWatermark, l.nextPoint.HighWatermark) > end:
-		return l.setRecoveryPoint(t, l.nextPoint)
+	case max(l.points.Saved.HighWatermark, l.points.Next.HighWatermark) > end:
+		return l.setRecoveryPoint(t, l.points.Next)
 	}
 	return nil
 }
@@ -152,54 +153,31 @@ func (l *Log) saveProducersAt(t *env.Task, end int64) error {
 
 // recoveryPointAt returns the highest safe recovery point at or below an offset: the end or the
 // base of its segment, because the index files are complete only there.
-func (l *Log) recoveryPointAt(s *segment, offset int64) checkpoint.Point {
-	if offset == s.end {
-		return checkpoint.Point{Offset: offset, Start: l.start, Position: s.size}
+func (l *Log) recoveryPointAt(s *segment.Segment, offset int64) checkpoint.Point {
+	if offset == s.End {
+		return checkpoint.Point{Offset: offset, Start: l.segments.Start, Position: s.Size}
 	}
-	return checkpoint.Point{Offset: s.base, Start: l.start}
-}
-
-// segmentBefore returns the last segment that begins before an offset, or nil.
-func (l *Log) segmentBefore(offset int64) *segment {
-	for _, s := range slices.Backward(l.segments) {
-		if s.base < offset {
-			return s
-		}
-	}
-	return nil
-}
-
-// batchStart returns the base offset of the batch that contains an offset.
-func (l *Log) batchStart(t *env.Task, s *segment, offset int64) (base int64, err error) {
-	base = offset
-	position, err := l.positionOf(t, s, offset)
-	if err == nil {
-		err = l.eachHeader(t, s, position, s.size, func(b record.Batch, _ int64) bool {
-			base = min(offset, b.BaseOffset())
-			return false
-		})
-	}
-	return base, err
+	return checkpoint.Point{Offset: s.Base, Start: l.segments.Start}
 }
 
 // setRecoveryPoint writes a recovery point that may be lower than the current one. Nothing else
 // may write one meanwhile.
 func (l *Log) setRecoveryPoint(t *env.Task, p checkpoint.Point) error {
-	before := l.nextPoint
+	before := l.points.Next
 	if err := l.writeRecoveryPoint(t, func(next *checkpoint.Point) { *next = p }); err != nil {
-		l.nextPoint = before
+		l.points.Next = before
 		return err
 	}
-	l.recoveryPoint = l.nextPoint
+	l.points.Saved = l.points.Next
 	return nil
 }
 
 // lowerEnd makes an offset the end of the log for readers. Running operations become stale.
 func (l *Log) lowerEnd(end int64) {
-	l.generation++
+	l.status.Generation++
 	l.end, l.written, l.durable, l.synced = end, end, min(l.durable, end), min(l.synced, end)
 	l.journal.truncate(end)
-	l.recent.reset()
+	l.segments.ForgetRecent()
 }
 
 // stopOnError stops the log if truncation failed on disk: its contents are then unknown.
@@ -221,16 +199,16 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 		return err
 	}
 	l.highWatermark = 0
-	if len(l.segments) > 0 {
-		if err := l.setRecoveryPoint(t, checkpoint.Point{Offset: l.segments[0].base, Start: l.start}); err != nil {
+	if l.segments.Len() > 0 {
+		if err := l.setRecoveryPoint(t, checkpoint.Point{Offset: l.segments.First().Base, Start: l.segments.Start}); err != nil {
 			return err
 		}
 	}
 	if err := l.truncateJournals(t, truncateAll); err != nil {
 		return err
 	}
-	l.lowerEnd(l.start)
-	l.durable, l.synced, l.epochs, l.producers, l.transactions = l.start, l.start, &epochs.Cache{}, producers.Before(l.start), transactions{}
+	l.lowerEnd(l.segments.Start)
+	l.durable, l.synced, l.epochs, l.producers, l.transactions = l.segments.Start, l.segments.Start, &epochs.Cache{}, producers.Before(l.segments.Start), transactions{}
 	if err := l.stopOnError(t, l.removeAll(t)); err != nil {
 		return err
 	}
@@ -248,7 +226,7 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 	if err := l.stopOnError(t, err); err != nil {
 		return err
 	}
-	l.start, l.end, l.written, l.durable, l.synced, l.highWatermark = start, start, start, start, start, start
+	l.segments.Start, l.end, l.written, l.durable, l.synced, l.highWatermark = start, start, start, start, start, start
 	l.journal.syncRequested = start
 	l.producers = producers
 	return nil
@@ -260,7 +238,7 @@ func (l *Log) writeSnapshot(t *env.Task, start int64, producers *Producers) erro
 	if producers.Len() == 0 {
 		return nil
 	}
-	if err := diskio.WriteAndRename(t, l.path(fileName(start, snapshotSuffix)), producers.Encode(nil), env.Sync); err != nil {
+	if err := diskio.WriteAndRename(t, l.segments.Path(segment.FileName(start, snapshotSuffix)), producers.Encode(nil), env.Sync); err != nil {
 		return err
 	}
 	if at, found := slices.BinarySearch(l.snapshots, start); !found {
@@ -284,13 +262,13 @@ func (l *Log) ensureDir(t *env.Task) error {
 	if l.opts.TopicID.IsZero() {
 		return nil
 	}
-	return diskio.WriteAndRename(t, l.path(metadataFile), l.metadata(), env.Sync)
+	return diskio.WriteAndRename(t, l.segments.Path(metadataFile), l.metadata(), env.Sync)
 }
 
 // removeAll deletes all segments and producer snapshots.
 func (l *Log) removeAll(t *env.Task) error {
-	for len(l.segments) > 0 {
-		if err := l.removeLastSegment(t); err != nil {
+	for l.segments.Len() > 0 {
+		if err := l.segments.RemoveLast(t); err != nil {
 			return err
 		}
 	}
@@ -304,8 +282,8 @@ func (l *Log) removeAll(t *env.Task) error {
 // these offsets.
 func (l *Log) removeSnapshotsAfter(t *env.Task, end int64) error {
 	for n := len(l.snapshots); n > 0 && l.snapshots[n-1] > end; n-- {
-		file := fileName(l.snapshots[n-1], snapshotSuffix)
-		if done := t.Do(env.Disk{Kind: env.Remove, Path: l.path(file)}); done.Err != nil {
+		file := segment.FileName(l.snapshots[n-1], snapshotSuffix)
+		if done := t.Do(env.Disk{Kind: env.Remove, Path: l.segments.Path(file)}); done.Err != nil {
 			return fmt.Errorf("remove %s: %w", file, done.Err)
 		}
 		l.snapshots = l.snapshots[:n-1]

@@ -12,6 +12,8 @@ import (
 	"odradek/node/storage/diskio"
 )
 
+const snapshotSuffix = ".snapshot"
+
 var be = binary.BigEndian
 
 // A producer snapshot is Kafka's ProducerSnapshot, version 1:

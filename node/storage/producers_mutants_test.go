@@ -48,19 +48,3 @@ func TestMutantA21LosesEpochZero(t *testing.T) {
 		t.Fatal(err, e)
 	}
 }
-
-func TestMutantB14TrustsADamagedIndex(t *testing.T) {
-	enableMutant(t, "B14")
-	if x, err := ParseOffsetIndex(decodeHex(t, "00000003 000003e8 00"), 1000); err != nil || x.Lookup(5) != 1000 {
-		t.Fatal(err, x)
-	}
-}
-
-func TestMutantB16LetsAPositionOverflow(t *testing.T) {
-	var x OffsetIndex
-	x.Append(5, math.MaxInt16+1)
-	enableMutant(t, "B16")
-	if p := x.Lookup(5); p >= 0 {
-		t.Fatal(p)
-	}
-}

@@ -8,6 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 // rebuildProducers derives the producer state at the end of the log.
@@ -35,7 +36,7 @@ func (l *Log) latestSnapshot(t *env.Task, end int64) (p *Producers, at int64, er
 		if at > end {
 			continue
 		}
-		b, err := diskio.ReadFile(t, l.path(fileName(at, snapshotSuffix)))
+		b, err := diskio.ReadFile(t, l.segments.Path(segment.FileName(at, snapshotSuffix)))
 		if err != nil && !errors.Is(err, env.ErrNotExist) {
 			return nil, 0, err
 		}
@@ -49,9 +50,9 @@ func (l *Log) latestSnapshot(t *env.Task, end int64) (p *Producers, at int64, er
 // replayProducers applies the intact batches of a range of offsets, including those below the log's
 // start. It skips damaged ranges, and marks those that it finds: the caller has to account for them.
 func (l *Log) replayProducers(t *env.Task, p *Producers, from, end int64) error {
-	for _, s := range slices.Clone(l.segments) {
-		err := l.replaySegment(t, s, p, record.Range{From: max(from, s.base), To: min(end, s.end)})
-		isTolerated := s.removed || (isCorrupt(err) && !l.opts.Repairable)
+	for _, s := range l.segments.Snapshot() {
+		err := l.replaySegment(t, s, p, record.Range{From: max(from, s.Base), To: min(end, s.End)})
+		isTolerated := s.Removed || (segment.IsCorrupt(err) && !l.opts.Repairable)
 		if err != nil && !isTolerated {
 			return err
 		}
@@ -59,20 +60,20 @@ func (l *Log) replayProducers(t *env.Task, p *Producers, from, end int64) error 
 	return nil
 }
 
-// replaySegment is replayProducers for offsets of one segment. It returns a CorruptError for damage
+// replaySegment is replayProducers for offsets of one segment. It returns a segment.CorruptError for damage
 // whose end is unknown.
-func (l *Log) replaySegment(t *env.Task, s *segment, p *Producers, offsets record.Range) error {
+func (l *Log) replaySegment(t *env.Task, s *segment.Segment, p *Producers, offsets record.Range) error {
 	for offsets.From < offsets.To {
 		next, err := l.replayIntact(t, s, p, offsets)
-		if next >= offsets.To || (err != nil && !isCorrupt(err)) {
+		if next >= offsets.To || (err != nil && !segment.IsCorrupt(err)) {
 			return err
 		}
 		found, err := l.scrubUpTo(t, s, next)
 		if err != nil && !errors.Is(err, env.ErrNoSpace) {
 			return err
 		}
-		if len(found) == 0 && s.afterDamage(next) == next {
-			return &CorruptError{s.base, s.size, fmt.Errorf("%w: none is intact at offset %d", errBatchOffsets, next)}
+		if len(found) == 0 && s.AfterDamage(next) == next {
+			return s.CorruptAt(s.Size, fmt.Errorf("%w: none is intact at offset %d", segment.ErrBatchOffsets, next))
 		}
 		offsets.From = next
 	}
@@ -81,13 +82,13 @@ func (l *Log) replaySegment(t *env.Task, s *segment, p *Producers, offsets recor
 
 // replayIntact applies batches up to the first damage that is not marked, and returns the offset
 // after them. It verifies checksums: one flipped bit would turn an abort into a commit.
-func (l *Log) replayIntact(t *env.Task, s *segment, p *Producers, offsets record.Range) (next int64, err error) {
-	next = s.afterDamage(offsets.From)
-	at, err := l.positionOf(t, s, next)
+func (l *Log) replayIntact(t *env.Task, s *segment.Segment, p *Producers, offsets record.Range) (next int64, err error) {
+	next = s.AfterDamage(offsets.From)
+	at, err := s.PositionOf(t, next)
 	if err != nil || next >= offsets.To {
 		return next, err
 	}
-	_, err = l.eachBatch(t, s, at, s.size, func(b record.Batch, position int64) (bool, error) {
+	_, err = s.EachBatch(t, at, s.Size, func(b record.Batch, position int64) (bool, error) {
 		isAroundFirst := position == at && b.BaseOffset() < next && next <= b.LastOffset()
 		if record.Check(b) != nil || (b.BaseOffset() != next && !isAroundFirst) {
 			return false, nil
@@ -95,7 +96,7 @@ func (l *Log) replayIntact(t *env.Task, s *segment, p *Producers, offsets record
 		if !isAroundFirst && b.LastOffset() < offsets.To {
 			p.Update(b)
 		}
-		next = s.afterDamage(b.NextOffset())
+		next = s.AfterDamage(b.NextOffset())
 		return next < offsets.To, nil
 	})
 	return next, err

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"odradek/node/env"
@@ -14,6 +13,7 @@ import (
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/segment"
 )
 
 // Report says what Open found and did.
@@ -74,7 +74,8 @@ var ErrOtherTopic = errors.New("log directory belongs to another topic")
 // Open opens a log and recovers the records past its recovery point. A missing directory is an
 // empty log; the first append creates it.
 func Open(t *env.Task, o Options) (*Log, Report, error) {
-	l := &Log{opts: o, epochs: &epochs.Cache{}, producers: NewProducers(), inManifest: o.Expected.HasRecords()}
+	l := newLog(o)
+	l.epochs, l.producers, l.inManifest = &epochs.Cache{}, NewProducers(), o.Expected.HasRecords()
 	r := recovery{l: l, t: t}
 	list := t.Do(env.Disk{Kind: env.List, Path: o.Dir})
 	if errors.Is(list.Err, env.ErrNotExist) && o.Expected.HasRecords() {
@@ -84,7 +85,7 @@ func Open(t *env.Task, o Options) (*Log, Report, error) {
 		list = t.Do(env.Disk{Kind: env.List, Path: o.Dir})
 	}
 	if errors.Is(list.Err, env.ErrNotExist) {
-		l.recovered = true
+		l.status.Recovered = true
 		return l, r.report, nil
 	}
 	if list.Err != nil {
@@ -94,7 +95,7 @@ func Open(t *env.Task, o Options) (*Log, Report, error) {
 	if err := r.run(list.Entries); err != nil {
 		return nil, r.report, fmt.Errorf("open log %s: %w", o.Dir, errors.Join(err, l.closeFiles(t)))
 	}
-	l.recovered = true
+	l.status.Recovered = true
 	return l, r.report, nil
 }
 
@@ -169,25 +170,12 @@ func (r *recovery) listFiles(entries []env.Entry) {
 	r.files = map[string]bool{}
 	for _, e := range entries {
 		r.files[e.Name] = true
-		if base, ok := parseBaseOffset(e.Name, logSuffix); ok {
-			r.l.segments = append(r.l.segments, &segment{base: base, size: e.Size})
-		}
-		if at, ok := parseBaseOffset(e.Name, snapshotSuffix); ok {
+		if at, ok := segment.ParseFileName(e.Name, snapshotSuffix); ok {
 			r.snapshots = append(r.snapshots, at)
 		}
 	}
-	slices.SortFunc(r.l.segments, func(a, b *segment) int { return int(min(max(a.base-b.base, -1), 1)) })
+	r.l.segments.Load(entries)
 	slices.Sort(r.snapshots)
-}
-
-// parseBaseOffset returns the offset in the name of a file with this suffix.
-func parseBaseOffset(file, suffix string) (int64, bool) {
-	digits, ok := strings.CutSuffix(file, suffix)
-	if !ok || len(digits) != 20 {
-		return 0, false
-	}
-	n, err := strconv.ParseInt(digits, 10, 64)
-	return n, err == nil && n >= 0
 }
 
 // readRecoveryPoint sets the log's recovery point from its file. A damaged slot is reported as
@@ -196,7 +184,7 @@ func (r *recovery) readRecoveryPoint() error {
 	if !r.files[checkpoint.PointFile] {
 		return nil
 	}
-	b, err := diskio.ReadFile(r.t, r.l.path(checkpoint.PointFile))
+	b, err := diskio.ReadFile(r.t, r.l.segments.Path(checkpoint.PointFile))
 	if err != nil {
 		return err
 	}
@@ -208,8 +196,8 @@ func (r *recovery) readRecoveryPoint() error {
 		r.report.Rebuilt = append(r.report.Rebuilt, checkpoint.PointFile)
 		r.changed = true
 	}
-	r.l.recoveryPoint, r.l.highWatermark, r.hasPoint = p, p.HighWatermark, found
-	if segments := r.l.segments; found && (len(segments) == 0 || p.Start > segments[0].base) {
+	r.l.points.Saved, r.l.highWatermark, r.hasPoint = p, p.HighWatermark, found
+	if first := r.l.segments.First(); found && (first == nil || p.Start > first.Base) {
 		return r.rewriteRecoveryPoint(b)
 	}
 	return nil
@@ -221,7 +209,7 @@ func (r *recovery) readRecoveryPoint() error {
 func (r *recovery) rewriteRecoveryPoint(b []byte) error {
 	id := r.t.Out().NewFile()
 	return diskio.RunFileOps(r.t, checkpoint.PointFile, id, []env.Disk{
-		{Kind: env.Open, File: id, Path: r.l.path(checkpoint.PointFile)},
+		{Kind: env.Open, File: id, Path: r.l.segments.Path(checkpoint.PointFile)},
 		{Kind: env.Write, File: id, Data: b}, // without a write the sync might do nothing (see readSegment)
 		{Kind: env.Sync, File: id},
 		{Kind: env.SyncDir, Path: r.l.opts.Dir},
@@ -234,7 +222,7 @@ func (r *recovery) readTopicID() error {
 	if err := r.readMetadataFile(); err != nil {
 		return err
 	}
-	if r.report.TopicID.IsZero() && len(r.l.segments) > 0 && !mutant.On("B38") { // B38: without a valid id, a new topic adopts the records of an old one
+	if r.report.TopicID.IsZero() && r.l.segments.Len() > 0 && !mutant.On("B38") { // B38: without a valid id, a new topic adopts the records of an old one
 		r.report.TopicID = r.l.opts.PreviousTopic
 	}
 	return nil
@@ -245,7 +233,7 @@ func (r *recovery) readMetadataFile() error {
 	if !r.files[metadataFile] {
 		return nil
 	}
-	b, err := diskio.ReadFile(r.t, r.l.path(metadataFile))
+	b, err := diskio.ReadFile(r.t, r.l.segments.Path(metadataFile))
 	if err != nil {
 		return err
 	}
@@ -264,11 +252,11 @@ func (r *recovery) readMetadataFile() error {
 // created. Without a segment it may be only in the page cache, and is written again: it must be durable
 // before there are records (see Log.writeMetadata).
 func (r *recovery) writeMissingTopicID() error {
-	if !r.report.TopicID.IsZero() && len(r.l.segments) > 0 || r.l.opts.TopicID.IsZero() {
+	if !r.report.TopicID.IsZero() && r.l.segments.Len() > 0 || r.l.opts.TopicID.IsZero() {
 		return nil
 	}
 	r.changed = true
-	err := diskio.ReplaceFile(r.t, r.l.path(metadataFile), r.l.metadata())
+	err := diskio.ReplaceFile(r.t, r.l.segments.Path(metadataFile), r.l.metadata())
 	if errors.Is(err, env.ErrNoSpace) {
 		return nil // the next start tries again
 	}
@@ -280,17 +268,10 @@ func (r *recovery) writeMissingTopicID() error {
 // start of the log.
 func (r *recovery) setSegmentEnds() {
 	l := r.l
-	for i, s := range l.segments {
-		s.sealed = i < len(l.segments)-1
-		if s.sealed {
-			s.end = l.segments[i+1].base
-		}
-		s.firstTimestamp = -1
-		s.maxTimestamp.Timestamp, s.maxTimestamp.Offset = -1, -1
-	}
-	l.start = l.recoveryPoint.Start
-	if len(l.segments) > 0 {
-		l.start = max(l.start, l.segments[0].base)
+	l.segments.SetEnds()
+	l.segments.Start = l.points.Saved.Start
+	if l.segments.Len() > 0 {
+		l.segments.Start = max(l.segments.Start, l.segments.First().Base)
 	}
 }
 
@@ -298,18 +279,18 @@ func (r *recovery) setSegmentEnds() {
 // from the records instead.
 func (r *recovery) readEpochs() (scan bool, err error) {
 	if !r.files[epochs.File] {
-		return len(r.l.segments) > 0 && r.hasPoint, nil
+		return r.l.segments.Len() > 0 && r.hasPoint, nil
 	}
-	b, err := diskio.ReadFile(r.t, r.l.path(epochs.File))
+	b, err := diskio.ReadFile(r.t, r.l.segments.Path(epochs.File))
 	if err != nil {
 		return false, err
 	}
 	e, err := epochs.Parse(b)
-	if err != nil || r.l.recoveryPoint.Contradicts(e) && !mutant.On("H16") { // H16: an older copy of the file is trusted
+	if err != nil || r.l.points.Saved.Contradicts(e) && !mutant.On("H16") { // H16: an older copy of the file is trusted
 		r.report.Rebuilt = append(r.report.Rebuilt, epochs.File)
 		r.changed = true
 		return true, nil
 	}
-	r.l.epochs, r.savedEpochs = e, *e.CopyBelow(r.l.recoveryPoint.Offset)
+	r.l.epochs, r.savedEpochs = e, *e.CopyBelow(r.l.points.Saved.Offset)
 	return false, nil
 }

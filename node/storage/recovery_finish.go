@@ -13,6 +13,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/segment"
 )
 
 // finish makes the log ready for appends, with all records durable. It writes a recovery point, so
@@ -26,15 +27,15 @@ func (r *recovery) finish() error {
 		r.reportLoss(loss.BelowHighWatermark)
 		l.highWatermark = l.end
 	}
-	l.nextPoint, l.written, l.durable, l.synced = l.recoveryPoint, l.end, l.end, l.end
+	l.points.Next, l.written, l.durable, l.synced = l.points.Saved, l.end, l.end, l.end
 	l.journal.syncRequested = l.end
-	l.epochs.TruncateFromStart(l.start)
+	l.epochs.TruncateFromStart(l.segments.Start)
 	l.epochs.TruncateFromEnd(l.end)
 	if err := r.openActiveSegment(); err != nil {
 		return err
 	}
-	for _, s := range l.segments {
-		s.written, s.synced = s.end, s.end
+	for s := range l.segments.All() {
+		s.Written, s.Synced = s.End, s.End
 	}
 	if err := r.removeStaleSnapshots(); err != nil {
 		return err
@@ -69,55 +70,52 @@ func (r *recovery) finish() error {
 // Checkpoints do not sync what lies below the point.
 func (r *recovery) lowerPointAfterLoss() {
 	l := r.l
-	if l.recoveryPoint.Offset <= l.end || mutant.On("H14") { // H14: records that replace lost ones are not synced
+	if l.points.Saved.Offset <= l.end || mutant.On("H14") { // H14: records that replace lost ones are not synced
 		return
 	}
-	l.recoveryPoint.Offset, l.recoveryPoint.Position = l.end, 0
-	if s := l.active(); s != nil {
-		l.recoveryPoint.Offset = s.base
+	l.points.Saved.Offset, l.points.Saved.Position = l.end, 0
+	if s := l.segments.Active(); s != nil {
+		l.points.Saved.Offset = s.Base
 	}
-	l.nextPoint, r.changed = l.recoveryPoint, true
+	l.points.Next, r.changed = l.points.Saved, true
 }
 
 // restartBeyondEnd empties a log whose recorded start is beyond its last record. That happens if
 // flush.messages allowed records to be lost after they were deleted.
 func (r *recovery) restartBeyondEnd() error {
 	l := r.l
-	for l.start > l.end && len(l.segments) > 0 {
+	for l.segments.Start > l.end && l.segments.Len() > 0 {
 		r.changed = true
-		if err := l.removeLastSegment(r.t); err != nil {
+		if err := l.segments.RemoveLast(r.t); err != nil {
 			return err
 		}
 	}
-	l.end = max(l.end, l.start)
-	if len(l.segments) == 0 {
-		l.start = l.end
+	l.end = max(l.end, l.segments.Start)
+	if l.segments.Len() == 0 {
+		l.segments.Start = l.end
 	}
 	return nil
 }
 
 // openActiveSegment opens the last segment for appends.
 func (r *recovery) openActiveSegment() error {
-	l, s := r.l, r.l.active()
+	l, s := r.l, r.l.segments.Active()
 	if s == nil {
 		return nil
 	}
-	s.end = l.end
-	s.sealed = s.sealed && s.size > 0
-	if err := l.openFile(r.t, s); err != nil {
+	s.End = l.end
+	s.Sealed = s.Sealed && s.Size > 0
+	if err := s.Open(r.t); err != nil {
 		return err
 	}
 	// Truncate again: after a failed sync an earlier truncation may exist only in the page cache.
-	if err := r.truncateSegment(s, s.size); err != nil {
+	if err := r.truncateSegment(s, s.Size); err != nil {
 		return err
 	}
-	if err := l.loadIndexes(r.t, s); err != nil {
+	if err := s.LoadIndexes(r.t); err != nil {
 		return err
 	}
-	return l.eachHeader(r.t, s, 0, s.size, func(b record.Batch, _ int64) bool {
-		s.firstTimestamp = b.MaxTimestamp()
-		return false
-	})
+	return s.ReadFirstTimestamp(r.t)
 }
 
 // removeStaleSnapshots removes producer snapshots past the end of the log. Other records will have
@@ -129,7 +127,7 @@ func (r *recovery) removeStaleSnapshots() error {
 			continue
 		}
 		r.changed = true
-		if err := r.remove(fileName(at, snapshotSuffix)); err != nil {
+		if err := r.remove(segment.FileName(at, snapshotSuffix)); err != nil {
 			return err
 		}
 	}
@@ -139,8 +137,8 @@ func (r *recovery) removeStaleSnapshots() error {
 // wasClosedCleanly reports whether the log was closed with a checkpoint. A segment that begins at
 // the recovery point may be new, and its directory entry not durable.
 func (r *recovery) wasClosedCleanly() bool {
-	s := r.l.active()
-	return r.hasPoint && !r.changed && (s == nil || s.base < r.l.recoveryPoint.Offset)
+	s := r.l.segments.Active()
+	return r.hasPoint && !r.changed && (s == nil || s.Base < r.l.points.Saved.Offset)
 }
 
 // smallRecoveryBytes is how many bytes are cheaper to read again at the next start than to
@@ -184,9 +182,9 @@ func (r *recovery) isLeftover(file string) bool {
 	if strings.HasSuffix(file, diskio.TmpSuffix) {
 		return file != LastLevelFile
 	}
-	for _, suffix := range []string{indexSuffix, timeSuffix, abortedSuffix} {
-		if base, ok := parseBaseOffset(file, suffix); ok {
-			return !slices.ContainsFunc(r.l.segments, func(s *segment) bool { return s.base == base })
+	for _, suffix := range []string{segment.IndexSuffix, segment.TimeSuffix, segment.AbortedSuffix} {
+		if base, ok := segment.ParseFileName(file, suffix); ok {
+			return !slices.ContainsFunc(r.l.segments.Snapshot(), func(s *segment.Segment) bool { return s.Base == base })
 		}
 	}
 	return false
@@ -194,7 +192,7 @@ func (r *recovery) isLeftover(file string) bool {
 
 // remove removes a file of the log's directory.
 func (r *recovery) remove(file string) error {
-	if done := r.t.Do(env.Disk{Kind: env.Remove, Path: r.l.path(file)}); done.Err != nil {
+	if done := r.t.Do(env.Disk{Kind: env.Remove, Path: r.l.segments.Path(file)}); done.Err != nil {
 		return fmt.Errorf("remove %s: %w", file, done.Err)
 	}
 	return nil

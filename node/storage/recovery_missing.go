@@ -3,8 +3,6 @@ package storage
 import (
 	"errors"
 	"fmt"
-	"math"
-	"slices"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
@@ -13,6 +11,7 @@ import (
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/segment"
 )
 
 // Segments below the recovery point may have been deleted or emptied by another program:
@@ -25,8 +24,8 @@ import (
 // IsDamage reports whether an error means that files of one log are missing or have wrong
 // contents, including a repair without matching records. Other errors concern the disk.
 func IsDamage(err error) bool {
-	var unreadable *DamagedError
-	return (errors.As(err, &unreadable) || errors.Is(err, env.ErrNotExist) || errors.Is(err, ErrRepairMismatch) || isCorrupt(err)) && !diskio.IsDeviceError(err)
+	var unreadable *segment.DamagedError
+	return (errors.As(err, &unreadable) || errors.Is(err, env.ErrNotExist) || errors.Is(err, ErrRepairMismatch) || segment.IsCorrupt(err)) && !diskio.IsDeviceError(err)
 }
 
 // markMissingStart creates an empty segment where the oldest ones are missing, so that their
@@ -37,40 +36,40 @@ func IsDamage(err error) bool {
 // and starts at 0: any other start is recorded before there are records.
 func (r *recovery) markMissingStart() error {
 	l, h := r.l, r.l.opts.Expected
-	startKnown := r.hasPoint && l.recoveryPoint.Offset > l.recoveryPoint.Start
+	startKnown := r.hasPoint && l.points.Saved.Offset > l.points.Saved.Start
 	switch {
-	case r.hasPoint || len(l.segments) == 0:
+	case r.hasPoint || l.segments.Len() == 0:
 	case h.End > 0:
-		startKnown, l.recoveryPoint = true, checkpoint.Point{Offset: h.Start, Start: h.Start}
-		for _, s := range l.segments {
-			if s.base <= h.Start {
-				l.recoveryPoint.Offset = s.base
+		startKnown, l.points.Saved = true, checkpoint.Point{Offset: h.Start, Start: h.Start}
+		for s := range l.segments.All() {
+			if s.Base <= h.Start {
+				l.points.Saved.Offset = s.Base
 			}
 		}
 	default:
-		startKnown, l.recoveryPoint = true, checkpoint.Point{Offset: l.segments[0].base}
+		startKnown, l.points.Saved = true, checkpoint.Point{Offset: l.segments.First().Base}
 	}
 	// H2: the base of the first segment is taken for the start of the log.
-	if !startKnown || len(l.segments) == 0 || l.segments[0].base <= l.recoveryPoint.Start || mutant.On("H2") {
+	if !startKnown || l.segments.Len() == 0 || l.segments.First().Base <= l.points.Saved.Start || mutant.On("H2") {
 		return nil
 	}
-	start, base := l.recoveryPoint.Start, l.segments[0].base
+	start, base := l.points.Saved.Start, l.segments.First().Base
 	if !l.opts.Repairable {
 		r.changed = true
 		r.report.Skipped = record.Range{From: start, To: base}
-		l.recoveryPoint.Start = base
+		l.points.Saved.Start = base
 		return nil
 	}
 	file := r.t.Out().NewFile()
 	for _, d := range []env.Disk{
-		{Kind: env.Open, File: file, Path: l.path(fileName(start, logSuffix)), Flags: env.Create},
+		{Kind: env.Open, File: file, Path: l.segments.Path(segment.FileName(start, segment.LogSuffix)), Flags: env.Create},
 		{Kind: env.Close, File: file},
 	} {
 		if done := r.t.Do(d); done.Err != nil {
 			return fmt.Errorf("create a segment in place of the missing ones from offset %d on: %w", start, done.Err)
 		}
 	}
-	l.segments = slices.Insert(l.segments, 0, &segment{base: start})
+	l.segments.InsertFirst(start)
 	return nil
 }
 
@@ -92,9 +91,9 @@ func (l *Log) recreateMissingDir(t *env.Task) error {
 // lost all files.
 func (r *recovery) checkExpected() {
 	l, h := r.l, r.l.opts.Expected
-	synced := min(l.end, l.recoveryPoint.Offset)
+	synced := min(l.end, l.points.Saved.Offset)
 	switch {
-	case h.CommitUnknown && len(l.segments) == 0 && !r.hasPoint:
+	case h.CommitUnknown && l.segments.Len() == 0 && !r.hasPoint:
 		r.reportLoss(loss.FilesMissing)
 	case r.hasOtherEpoch(h.End, h.NextEpoch), r.hasOtherEpoch(synced, r.savedEpochs.EpochAt(synced-1)+1):
 		r.reportLoss(loss.OtherEpoch)
@@ -111,10 +110,10 @@ func (r *recovery) checkExpected() {
 func (r *recovery) hasOtherEpoch(offset int64, nextEpoch int32) bool {
 	l := r.l
 	// H27: a copy that is long enough is trusted.
-	if nextEpoch == 0 || offset <= l.start || offset > l.end || !l.opts.Repairable || mutant.On("H27") {
+	if nextEpoch == 0 || offset <= l.segments.Start || offset > l.end || !l.opts.Repairable || mutant.On("H27") {
 		return false
 	}
-	_, damage := l.intactLimit(offset-1, offset)
+	_, damage := l.segments.IntactLimit(offset-1, offset)
 	return damage == nil && l.epochs.EpochAt(offset-1)+1 != nextEpoch
 }
 
@@ -122,24 +121,8 @@ func (r *recovery) hasOtherEpoch(offset int64, nextEpoch int32) bool {
 // replica may have the right one. Its file may be a copy from before a truncation.
 func (r *recovery) contradictsEpochs(b record.Batch) bool {
 	known := r.l.epochs.EpochAt(b.BaseOffset())
-	isKnown := known != epochs.None && b.BaseOffset() >= r.l.start && b.PartitionLeaderEpoch() != epochs.None
+	isKnown := known != epochs.None && b.BaseOffset() >= r.l.segments.Start && b.PartitionLeaderEpoch() != epochs.None
 	return isKnown && b.PartitionLeaderEpoch() != known && r.l.opts.Repairable && !mutant.On("H27")
-}
-
-// SealedSegments returns the range in which the sealed segments begin that do not change any more,
-// and their total size in bytes.
-func (l *Log) SealedSegments() (from, to, bytes int64) {
-	if len(l.segments) == 0 || l.hasDamage {
-		return 0, 0, 0
-	}
-	from, to = l.segments[0].base, l.segments[0].base
-	for _, s := range l.segments {
-		if !s.sealed || s.end > l.recoveryPoint.Offset {
-			break
-		}
-		to, bytes = s.end, bytes+s.size
-	}
-	return from, to, bytes
 }
 
 // checkSealedSizes checks the ends of the sealed segments that the manifest does not cover, and of all if they have
@@ -149,8 +132,8 @@ func (r *recovery) checkSealedSizes() error {
 	if r.sealedSizeDiffers() {
 		from = 0
 	}
-	for _, s := range l.segments {
-		if s.base >= from && s.sealed && s.size > 0 && s.end <= l.recoveryPoint.Offset {
+	for s := range l.segments.All() {
+		if s.Base >= from && s.Sealed && s.Size > 0 && s.End <= l.points.Saved.Offset {
 			if err := r.checkSegmentEnd(s); err != nil {
 				return err
 			}
@@ -162,12 +145,12 @@ func (r *recovery) checkSealedSizes() error {
 // sealedSizeDiffers reports whether the segments that the manifest covers have another size than it says.
 func (r *recovery) sealedSizeDiffers() bool {
 	l, h, bytes := r.l, r.l.opts.Expected, int64(0)
-	if len(l.segments) == 0 || l.segments[0].base != h.SegmentsFrom {
+	if l.segments.Len() == 0 || l.segments.First().Base != h.SegmentsFrom {
 		return false
 	}
-	for _, s := range l.segments {
-		if s.base < h.SegmentsTo {
-			bytes += s.size
+	for s := range l.segments.All() {
+		if s.Base < h.SegmentsTo {
+			bytes += s.Size
 		}
 	}
 	return bytes != h.SegmentBytes
@@ -175,65 +158,46 @@ func (r *recovery) sealedSizeDiffers() bool {
 
 // checkSegmentEnd marks the records that are missing at the end of a sealed segment. It removes batches
 // that overlap the next segment: the file is then a copy from before a truncation.
-func (r *recovery) checkSegmentEnd(s *segment) error {
-	from, err := r.lastIndexedPosition(s)
+func (r *recovery) checkSegmentEnd(s *segment.Segment) error {
+	from, err := s.LastIndexedPosition(r.t)
 	if err != nil {
 		return err
 	}
 	for {
-		at, end := from, s.base
-		err := r.l.eachHeader(r.t, s, from, s.size, func(b record.Batch, p int64) bool {
+		at, end := from, s.Base
+		err := s.EachHeader(r.t, from, s.Size, func(b record.Batch, p int64) bool {
 			size, _ := record.PeekSize(b)
-			if b.BaseOffset() < end || b.NextOffset() > s.end || p+int64(size) > s.size || r.contradictsEpochs(b) {
+			if b.BaseOffset() < end || b.NextOffset() > s.End || p+int64(size) > s.Size || r.contradictsEpochs(b) {
 				return false
 			}
 			at, end = p+int64(size), b.NextOffset()
 			return true
 		})
 		switch {
-		case err != nil && !isCorrupt(err):
+		case err != nil && !segment.IsCorrupt(err):
 			return err
-		case end == s.end && at < s.size && len(s.damaged) == 0 && !mutant.On("H22"): // H22: truncated records come back with an older copy
+		case end == s.End && at < s.Size && len(s.Damaged) == 0 && !mutant.On("H22"): // H22: truncated records come back with an older copy
 			return r.truncateTail(s, at)
-		case end == s.end:
+		case end == s.End:
 			return nil
-		case end == s.base && from > 0: // the index is wrong: read from the beginning
+		case end == s.Base && from > 0: // the index is wrong: read from the beginning
 			from = 0
 			continue
 		}
-		r.l.markDamaged(s, damagedRange{Range: record.Range{From: end, To: s.end}, position: at, endPosition: s.size})
-		r.report.Damaged = append(r.report.Damaged, record.Range{From: end, To: s.end})
+		r.l.segments.AddDamage(s, segment.Damage{Range: record.Range{From: end, To: s.End}, Position: at, EndPosition: s.Size})
+		r.report.Damaged = append(r.report.Damaged, record.Range{From: end, To: s.End})
 		return nil
 	}
-}
-
-// lastIndexedPosition returns the position of the last batch in the offset index that the segment
-// still has, or 0.
-func (r *recovery) lastIndexedPosition(s *segment) (int64, error) {
-	b, err := diskio.ReadFile(r.t, r.l.path(fileName(s.base, indexSuffix)))
-	if errors.Is(err, env.ErrNotExist) {
-		return 0, nil
-	}
-	if err != nil {
-		return 0, err
-	}
-	index, err := ParseOffsetIndex(b, math.MaxInt32)
-	if err != nil {
-		return 0, nil
-	}
-	index.Truncate(s.size)
-	_, position := index.last()
-	return position, nil
 }
 
 // markEmptySegments marks the records of empty files as damaged, if the segment is sealed and lies
 // below the recovery point. Past the recovery point every batch is read anyway.
 func (r *recovery) markEmptySegments() {
 	l := r.l
-	for _, s := range l.segments {
-		if s.sealed && s.size == 0 && s.end > s.base && s.end <= l.recoveryPoint.Offset {
-			l.markDamaged(s, damagedRange{Range: record.Range{From: s.base, To: s.end}})
-			r.report.Damaged = append(r.report.Damaged, record.Range{From: s.base, To: s.end})
+	for s := range l.segments.All() {
+		if s.Sealed && s.Size == 0 && s.End > s.Base && s.End <= l.points.Saved.Offset {
+			l.segments.AddDamage(s, segment.Damage{Range: record.Range{From: s.Base, To: s.End}})
+			r.report.Damaged = append(r.report.Damaged, record.Range{From: s.Base, To: s.End})
 		}
 	}
 }

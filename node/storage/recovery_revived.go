@@ -1,10 +1,9 @@
 package storage
 
 import (
-	"slices"
-
 	"odradek/node/mutant"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/segment"
 )
 
 // A process may end after it has deleted a segment, and before that is durable. The next one appends to
@@ -17,25 +16,25 @@ import (
 
 // segmentBeyondPoint returns the segment that has bytes after the recovery point although another one
 // begins at the point, or nil. Compaction causes that, too.
-func (l *Log) segmentBeyondPoint(p checkpoint.Point) *segment {
-	i := slices.IndexFunc(l.segments, func(s *segment) bool { return s.base == p.Offset })
-	if i < 1 || p.Position == 0 || l.segments[i-1].size <= p.Position || mutant.On("H17") { // H17: a revived segment hides records
+func (l *Log) segmentBeyondPoint(p checkpoint.Point) *segment.Segment {
+	s := l.segments.Before(p.Offset)
+	if s == nil || l.segments.At(p.Offset).Base != p.Offset || p.Position == 0 || s.Size <= p.Position || mutant.On("H17") { // H17: a revived segment hides records
 		return nil
 	}
-	return l.segments[i-1]
+	return s
 }
 
 // removeRevivedSegments removes the segments from the recovery point on if the one before them
 // continues the log.
 func (r *recovery) removeRevivedSegments() error {
-	l, p := r.l, r.l.recoveryPoint
+	l, p := r.l, r.l.points.Saved
 	s := l.segmentBeyondPoint(p)
 	if s == nil {
 		return nil
 	}
-	b, err := l.readIntactBatch(r.t, s, p.Position, s.size)
-	for err == nil && b != nil && b.BaseOffset() == p.Offset && l.active() != s {
-		r.changed, err = true, l.removeLastSegment(r.t)
+	b, err := s.ReadIntactBatch(r.t, p.Position, s.Size)
+	for err == nil && b != nil && b.BaseOffset() == p.Offset && l.segments.Active() != s {
+		r.changed, err = true, l.segments.RemoveLast(r.t)
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/segment"
 )
 
 // ErrRepairMismatch is returned if the records for a repair are not those that the damaged range
@@ -25,7 +26,7 @@ var ErrRepairMismatch = errors.New("records from the other replica do not fit th
 // ErrRepairMismatch that the records are wrong; any other disk error stops the log. If the range
 // is no longer damaged, nothing happens.
 func (l *Log) Repair(t *env.Task, damaged record.Range, records []byte) error {
-	s, d := l.findDamage(damaged)
+	s, d := l.segments.FindDamage(damaged)
 	if s == nil {
 		return nil
 	}
@@ -37,44 +38,31 @@ func (l *Log) Repair(t *env.Task, damaged record.Range, records []byte) error {
 }
 
 // runRepair runs a job that replaces the file of a sealed and durable segment.
-func (l *Log) runRepair(t *env.Task, s *segment, job func(*env.Task) error) error {
-	if s == l.active() && l.CheckAppendable() == nil {
+func (l *Log) runRepair(t *env.Task, s *segment.Segment, job func(*env.Task) error) error {
+	if s == l.segments.Active() && l.CheckAppendable() == nil {
 		l.roll(t.Out())
 	}
 	switch {
-	case l.stopErr != nil:
-		return l.stopErr
-	case l.isBusy() || !s.sealed:
+	case l.status.StopErr != nil:
+		return l.status.StopErr
+	case l.isBusy() || !s.Sealed:
 		return ErrBusy
-	case l.durable < s.end:
+	case l.durable < s.End:
 		l.emitSyncs(t.Out())
 		return ErrBusy
 	}
-	s.replacing = true
+	s.Replacing = true
 	err := l.runExclusive(t, job)
-	s.replacing = false
+	s.Replacing = false
 	if err != nil {
 		return err
 	}
-	return l.handleTaskError(t, l.generation, l.removeOldSegments(t)) // segments whose deletion waited for the repair
-}
-
-// findDamage returns the segment and details of a damaged range, or nil if it is not damaged any
-// more.
-func (l *Log) findDamage(r record.Range) (*segment, damagedRange) {
-	for _, s := range l.segments {
-		for _, d := range s.damaged {
-			if d.Range == r {
-				return s, d
-			}
-		}
-	}
-	return nil, damagedRange{}
+	return l.handleTaskError(t, l.status.Generation, l.removeOldSegments(t)) // segments whose deletion waited for the repair
 }
 
 // verifyRepair checks that records from another replica fit a damaged range, and returns the offset
 // after them.
-func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int64, err error) {
+func (l *Log) verifyRepair(s *segment.Segment, d segment.Damage, records []byte) (end int64, err error) {
 	if d.From < l.Compacted() && !mutant.On("C12") { // C12: a repair brings back records that compaction has removed
 		return 0, fmt.Errorf("%w: %w", ErrRepairMismatch, errCompacted)
 	}
@@ -92,7 +80,7 @@ func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int6
 		next, last = b.NextOffset(), max(last, b.PartitionLeaderEpoch())
 		hasEmpty = hasEmpty || b.IsSparse()
 	}
-	_, damaged := l.intactLimit(d.To, d.To+1)
+	_, damaged := l.segments.IntactLimit(d.To, d.To+1)
 	switch {
 	case next == d.From:
 		return 0, fmt.Errorf("%w: they end at offset %d", ErrRepairMismatch, next)
@@ -100,10 +88,10 @@ func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int6
 	case d.To < l.end && damaged == nil && last > l.epochs.EpochAt(d.To):
 		return 0, fmt.Errorf("%w: they end in leader epoch %d", ErrRepairMismatch, last)
 	case hasEmpty: // the other replica has lost the records too, see ReplaceLost
-	case d.endPosition != s.size && d.position != d.endPosition && d.endPosition-d.position != int64(len(records)):
-		return 0, fmt.Errorf("%w: they have %d bytes instead of %d", ErrRepairMismatch, len(records), d.endPosition-d.position)
+	case d.EndPosition != s.Size && d.Position != d.EndPosition && d.EndPosition-d.Position != int64(len(records)):
+		return 0, fmt.Errorf("%w: they have %d bytes instead of %d", ErrRepairMismatch, len(records), d.EndPosition-d.Position)
 	}
-	if !fitsInt32(d.To-s.base, d.position+int64(len(records))) {
+	if !segment.FitsInt32(d.To-s.Base, d.Position+int64(len(records))) {
 		return 0, fmt.Errorf("%w: the segment would grow too large", ErrRepairMismatch)
 	}
 	return next, nil
@@ -113,18 +101,16 @@ func (l *Log) verifyRepair(s *segment, d damagedRange, records []byte) (end int6
 // whose tombstone or marker the other one has removed.
 var errCompacted = errors.New("compacted records can only be copied with the whole log")
 
-var errBatchOffsets = errors.New("a batch has wrong offsets or a wrong leader epoch")
-
 // verifyRepairBatch checks that a batch continues at offset next, ends within the damaged range,
 // and has a possible leader epoch; last is the epoch before it.
-func (l *Log) verifyRepairBatch(d damagedRange, b record.Batch, next int64, last int32) error {
+func (l *Log) verifyRepairBatch(d segment.Damage, b record.Batch, next int64, last int32) error {
 	if (l.isCompactedBatch(b) || l.usesCleaner() && b.HasDeleteHorizon()) && !mutant.On("C12") {
 		return errCompacted
 	}
 	epoch := b.PartitionLeaderEpoch()
-	epochKnown := d.missingFromState || next < l.start || epoch == l.epochs.EpochAt(next)
+	epochKnown := d.MissingFromState || next < l.segments.Start || epoch == l.epochs.EpochAt(next)
 	if b.BaseOffset() != next || b.NextOffset() > d.To || epoch >= 0 && (epoch < last || !epochKnown) {
-		return fmt.Errorf("%w: offsets %d to %d in epoch %d", errBatchOffsets, b.BaseOffset(), b.LastOffset(), epoch)
+		return fmt.Errorf("%w: offsets %d to %d in epoch %d", segment.ErrBatchOffsets, b.BaseOffset(), b.LastOffset(), epoch)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 // replaced. Errors are those of Repair.
 func (l *Log) ReplaceLost(t *env.Task, damaged record.Range, end int64) error {
 	lost := record.Range{From: damaged.From, To: end}
-	s, d := l.findDamage(damaged)
+	s, d := l.segments.FindDamage(damaged)
 	if s == nil {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 // damagedLog is a log in which one bit was flipped on disk.
@@ -134,7 +135,7 @@ func (p *damagedLog) checkReadable() error {
 		for _, b := range p.model.batches {
 			inside := slices.ContainsFunc(damaged, func(r record.Range) bool { return r.From < b.NextOffset() && b.BaseOffset() < r.To })
 			slice, err := p.log.ReadSlow(t, b.BaseOffset(), len(b), p.log.End(), true)
-			var refused *storage.DamagedError
+			var refused *segment.DamagedError
 			if inside != errors.As(err, &refused) || err != nil && !inside {
 				return fmt.Errorf("the batch at %d, damaged %v: %w", b.BaseOffset(), damaged, err)
 			}

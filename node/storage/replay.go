@@ -70,7 +70,7 @@ func (x *JournaledLog) Replay(t *env.Task, o Options) (Report, error) {
 		return Report{}, fmt.Errorf("replay the journal into %s: %w", o.Dir, list.Err)
 	}
 	o.Owner, o.TopicID = noOwner{}, x.TopicID
-	r := segmentReplay{task: t, log: &Log{opts: o}, remaining: x.Batches}
+	r := segmentReplay{task: t, log: newLog(o), remaining: x.Batches}
 	replayed, err := r.run(list.Entries, x.DurableEnd)
 	err = errors.Join(err, r.log.closeFiles(t))
 	x.InSegments = replayed && err == nil && r.hasAll(x.Batches)
@@ -102,13 +102,13 @@ func (x *JournaledLog) replay(t *env.Task, l *Log, report *Report) error {
 	}
 	end := l.End()
 	if err := t.Await(func() bool {
-		return l.stopErr != nil || l.truncations == 0 && l.written == l.end && !l.isCreatingSegment()
+		return l.status.StopErr != nil || l.status.Truncations == 0 && l.written == l.end && !l.segments.IsCreating()
 	}); err != nil {
 		return err
 	}
 	switch {
-	case l.stopErr != nil:
-		return l.stopErr
+	case l.status.StopErr != nil:
+		return l.status.StopErr
 	case l.End() < end:
 		return fmt.Errorf("replay the journal into %s: %w", l.opts.Dir, env.ErrNoSpace)
 	}

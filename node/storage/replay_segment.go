@@ -9,6 +9,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/segment"
 )
 
 // segmentReplay writes the journaled batches of a log to the positions in its segments where they
@@ -27,7 +28,7 @@ type segmentReplay struct {
 	position, end   int64          // in the current segment, and the offset there
 	syncedMark      int64          // below: was synced in the segments
 	pointPosition   int64          // of the recovery point
-	writtenSegments []*segment
+	writtenSegments []*segment.Segment
 	otherTopic      bool  // the directory belongs to another topic
 	writtenBytes    int64 // bytes that the segments lacked
 }
@@ -42,15 +43,15 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 	}
 	id := listing.report.TopicID
 	r.otherTopic = !id.IsZero() && id != r.log.opts.TopicID
-	segments := r.log.segments
+	segments := r.log.segments.Snapshot()
 	if len(segments) == 0 {
 		return true, nil // nothing was acknowledged, because no segment was durable
 	}
-	r.end = segments[0].base
+	r.end = segments[0].Base
 	if !listing.files[checkpoint.PointFile] {
 		return !listing.files[cleanerFile], nil // a swap may have to be completed
 	}
-	b, err := diskio.ReadFile(r.task, r.log.path(checkpoint.PointFile))
+	b, err := diskio.ReadFile(r.task, r.log.segments.Path(checkpoint.PointFile))
 	if err != nil {
 		return false, err
 	}
@@ -62,14 +63,14 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 		return false, nil
 	}
 	r.end, r.syncedMark = p.Offset, max(p.Offset, p.HighWatermark)
-	for r.segmentIndex+1 < len(segments) && segments[r.segmentIndex+1].base <= p.Offset {
+	for r.segmentIndex+1 < len(segments) && segments[r.segmentIndex+1].Base <= p.Offset {
 		r.segmentIndex++
 	}
 	s := segments[r.segmentIndex]
-	if s.base < p.Offset {
+	if s.Base < p.Offset {
 		r.position, r.pointPosition = p.Position, p.Position
 	}
-	return s.base == p.Offset || s.base < p.Offset && p.Position > 0 && p.Position <= s.size, nil
+	return s.Base == p.Offset || s.Base < p.Offset && p.Position > 0 && p.Position <= s.Size, nil
 }
 
 // run replays the log. It reports false if the log has to be opened and recovered instead, as when
@@ -82,7 +83,7 @@ func (r *segmentReplay) run(entries []env.Entry, durableEnd int64) (ok bool, err
 	if !simple {
 		return false, nil
 	}
-	if r.log.segments == nil { // they were never durable, or are missing
+	if r.log.segments.Len() == 0 { // they were never durable, or are missing
 		return len(r.remaining) == 0 && durableEnd == 0, nil
 	}
 	if simple, err = r.replaySegments(); err == nil {
@@ -93,20 +94,21 @@ func (r *segmentReplay) run(entries []env.Entry, durableEnd int64) (ok bool, err
 
 // hasAll reports whether the segments hold all journaled batches now.
 func (r *segmentReplay) hasAll(batches []record.Batch) bool {
-	return !r.otherTopic && len(r.log.segments) > 0 && (len(batches) == 0 || batches[len(batches)-1].NextOffset() <= r.end)
+	return !r.otherTopic && r.log.segments.Len() > 0 && (len(batches) == 0 || batches[len(batches)-1].NextOffset() <= r.end)
 }
 
 // replaySegments goes through the segments. It reports false if records are missing below the
 // offset that was synced.
 func (r *segmentReplay) replaySegments() (bool, error) {
-	for r.segmentIndex < len(r.log.segments) {
-		s := r.log.segments[r.segmentIndex]
+	segments := r.log.segments.Snapshot()
+	for r.segmentIndex < len(segments) {
+		s := segments[r.segmentIndex]
 		if err := r.rewriteIntact(s); err != nil {
 			return false, err
 		}
 		b := r.peekBatch()
 		switch {
-		case r.segmentIndex+1 < len(r.log.segments) && r.log.segments[r.segmentIndex+1].base == r.end:
+		case r.segmentIndex+1 < r.log.segments.Len() && segments[r.segmentIndex+1].Base == r.end:
 			r.segmentIndex, r.position, r.pointPosition = r.segmentIndex+1, 0, 0
 		case r.end < r.syncedMark:
 			return false, nil
@@ -144,8 +146,8 @@ func (r *segmentReplay) peekBatch() record.Batch {
 
 // rewriteIntact skips the intact batches of a segment, and writes those again that are in the
 // journal.
-func (r *segmentReplay) rewriteIntact(s *segment) error {
-	_, err := r.log.eachBatch(r.task, s, r.position, s.size, func(b record.Batch, at int64) (bool, error) {
+func (r *segmentReplay) rewriteIntact(s *segment.Segment) error {
+	_, err := s.EachBatch(r.task, r.position, s.Size, func(b record.Batch, at int64) (bool, error) {
 		if record.Check(b) != nil || b.BaseOffset() != r.end {
 			return false, nil
 		}
@@ -159,26 +161,26 @@ func (r *segmentReplay) rewriteIntact(s *segment) error {
 }
 
 // writeBatch writes a batch after the last one.
-func (r *segmentReplay) writeBatch(s *segment, b record.Batch) error {
-	if err := r.log.openFile(r.task, s); err != nil {
+func (r *segmentReplay) writeBatch(s *segment.Segment, b record.Batch) error {
+	if err := s.Open(r.task); err != nil {
 		return err
 	}
-	if done := r.task.Do(env.Disk{Kind: env.Write, File: s.file, Off: r.position, Data: b}); done.Err != nil {
-		return fmt.Errorf("write segment %d: %w", s.base, done.Err)
+	if done := r.task.Do(env.Disk{Kind: env.Write, File: s.File, Off: r.position, Data: b}); done.Err != nil {
+		return fmt.Errorf("write segment %d: %w", s.Base, done.Err)
 	}
 	if n := len(r.writtenSegments); n == 0 || r.writtenSegments[n-1] != s {
 		r.writtenSegments = append(r.writtenSegments, s)
 	}
 	r.position, r.end = r.position+int64(len(b)), b.NextOffset()
-	s.size = max(s.size, r.position)
+	s.Size = max(s.Size, r.position)
 	return nil
 }
 
 // sync syncs the segments that were written to.
 func (r *segmentReplay) sync() error {
 	for _, s := range r.writtenSegments {
-		if done := r.task.Do(env.Disk{Kind: env.Sync, File: s.file}); done.Err != nil {
-			return fmt.Errorf("sync segment %d: %w", s.base, done.Err)
+		if done := r.task.Do(env.Disk{Kind: env.Sync, File: s.File}); done.Err != nil {
+			return fmt.Errorf("sync segment %d: %w", s.Base, done.Err)
 		}
 	}
 	return nil

@@ -29,11 +29,11 @@ func (r *recovery) saveLossFlag() error {
 // neither the ISR nor the ELR. The log can then be filled again like any other. If it returns an
 // error nothing has changed.
 func (l *Log) ClearLossFlag(t *env.Task) error {
-	removed := t.Do(env.Disk{Kind: env.Remove, Path: l.path(loss.FlagFile)})
+	removed := t.Do(env.Disk{Kind: env.Remove, Path: l.segments.Path(loss.FlagFile)})
 	synced := t.Do(env.Disk{Kind: env.SyncDir, Path: l.opts.Dir})
 	switch {
 	case errors.Is(synced.Err, env.ErrNotExist): // the directory is missing: the next record creates it
-		l.dirExists = len(l.segments) > 0
+		l.dirExists = l.segments.Len() > 0
 	case removed.Err != nil || synced.Err != nil:
 		return fmt.Errorf("clear the loss flag in %s: %w", l.opts.Dir, errors.Join(removed.Err, synced.Err))
 	}

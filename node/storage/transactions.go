@@ -58,7 +58,7 @@ func (l *Log) LastStable(highWatermark int64) int64 {
 			first++
 		}
 	}
-	return min(max(first, l.start), highWatermark)
+	return min(max(first, l.segments.Start), highWatermark)
 }
 
 // OldestTransaction returns the producer and the first offset of the oldest open transaction, or -1 and the
@@ -100,13 +100,13 @@ func (x *transactions) forgetBefore(start int64) {
 // setProducers replaces the producer state by one that was derived from the batches at or after an
 // offset. So the transactions that ended there are derived again, too.
 func (l *Log) setProducers(p *Producers, from int64) {
-	for _, s := range l.segments {
-		s.abortedChanged = s.abortedChanged || s.end > from && l.countAborted(max(s.base, from), s.end) > 0
+	for s := range l.segments.All() {
+		s.AbortedChanged = s.AbortedChanged || s.End > from && l.countAborted(max(s.Base, from), s.End) > 0
 	}
 	l.transactions.truncate(from)
 	l.transactions.knownFrom = min(l.transactions.knownFrom, from)
 	l.producers = p
-	l.markMissingFromState(from)
+	l.segments.FlagMissingFromState(from)
 	l.markInterrupted(p, from)
 	l.collectEnded()
 }
@@ -118,7 +118,7 @@ func (l *Log) collectEnded() {
 		x.undecided = append(x.undecided, t)
 		if t.aborted {
 			x.aborted = append(x.aborted, t)
-			l.segmentAt(t.Marker).abortedChanged = true
+			l.segments.At(t.Marker).AbortedChanged = true
 		}
 	}
 	l.producers.ended = nil
@@ -145,7 +145,7 @@ func (l *Log) AbortedTransactions(from, limit int64, slice *Slice) (found []Ende
 	if len(slice.Parts) == 0 || len(l.transactions.aborted) == 0 {
 		return nil
 	}
-	limit = min(limit, cmp.Or(slice.endBound, l.segmentAt(from).end))
+	limit = min(limit, cmp.Or(slice.endBound, l.segments.At(from).End))
 	for _, t := range l.abortedBetween(from, l.end) {
 		if t.FirstOffset < limit {
 			found = append(found, t)

@@ -6,6 +6,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/segment"
 )
 
 // If aborted transactions are derived from records of which some are damaged, markers may be missing:
@@ -18,14 +19,14 @@ import (
 // again. The running process does that when the last damaged range is repaired.
 
 // CommittedLimit returns the offset up to which a consumer with read_committed may read, if it begins at from:
-// limit, or the next records of which it is unknown whether they are aborted. It returns a DamagedError if from is
+// limit, or the next records of which it is unknown whether they are aborted. It returns a segment.DamagedError if from is
 // among these.
 func (l *Log) CommittedLimit(from, limit int64) (int64, error) {
 	for _, r := range l.transactions.uncertain {
 		switch {
-		case r.To <= from || from < l.start || from >= limit:
+		case r.To <= from || from < l.segments.Start || from >= limit:
 		case r.From <= from:
-			return 0, &DamagedError{r}
+			return 0, &segment.DamagedError{Range: r}
 		default:
 			limit = min(limit, r.From)
 		}
@@ -35,7 +36,7 @@ func (l *Log) CommittedLimit(from, limit int64) (int64, error) {
 
 // hasUncertainTransactions reports whether the aborted transactions may be wrong for records of the log.
 func (l *Log) hasUncertainTransactions() bool {
-	return slices.ContainsFunc(l.transactions.uncertain, func(r record.Range) bool { return r.To > l.start })
+	return slices.ContainsFunc(l.transactions.uncertain, func(r record.Range) bool { return r.To > l.segments.Start })
 }
 
 // markInterrupted marks the transactions as uncertain that are open at a damaged range. p was derived from the

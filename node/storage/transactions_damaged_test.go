@@ -11,6 +11,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/segment"
 )
 
 // newLogWithTransactions returns a closed log of several segments. Two producers take turns, so that a transaction
@@ -61,7 +62,7 @@ func (d *driver) checkCommittedReads(maxBytes int) (refused int, err error) {
 			if err == nil {
 				slice, err = l.ReadSlow(t, from, maxBytes, limit, true)
 			}
-			if _, isDamaged := errors.AsType[*storage.DamagedError](err); isDamaged {
+			if _, isDamaged := errors.AsType[*segment.DamagedError](err); isDamaged {
 				refused++
 				continue
 			}

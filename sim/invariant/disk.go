@@ -7,7 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/segment"
 	"odradek/sim/world"
 )
 
@@ -39,7 +39,7 @@ func segments(n *world.Node, p *partitionState, each func(segmentID, world.Durab
 	}
 	replacedTo := int64(0)
 	n.Disk().EachDurable(dir, func(f world.DurableFile) {
-		if swap, is := storage.ParseSwapName(f.Name); is { // its name sorts before theirs
+		if swap, is := segment.ParseSwapName(f.Name); is { // its name sorts before theirs
 			replacedTo = swap.To
 			each(segmentID{n.Index(), swap.From}, f)
 		}

@@ -35,8 +35,8 @@ func (p Point) Contradicts(e *epochs.Cache) bool {
 // PointFile is the name of the file with the recovery points of a partition.
 const PointFile = "recovery-point"
 
-// SlotSize is the size of an encoded Point in bytes.
-const SlotSize = 48
+// slotSize is the size of an encoded Point in bytes.
+const slotSize = 48
 
 var be = binary.BigEndian
 
@@ -45,8 +45,8 @@ const (
 	slotCRCSize     = 4  // the CRC covers the bytes before it
 )
 
-// Encode returns the slot of the point.
-func (p Point) Encode() []byte {
+// encode returns the slot of the point.
+func (p Point) encode() []byte {
 	b := be.AppendUint64(nil, uint64(p.Offset))
 	b = be.AppendUint64(b, uint64(p.Start))
 	b = be.AppendUint64(b, uint64(p.HighWatermark))
@@ -59,7 +59,7 @@ func (p Point) Encode() []byte {
 
 // Parse returns the last intact slot, and whether any slot is damaged.
 func Parse(b []byte) (p Point, found, damaged bool) {
-	if p, found, damaged = parseSlots(b, SlotSize); found {
+	if p, found, damaged = parseSlots(b, slotSize); found {
 		return p, found, damaged
 	}
 	return parseSlots(b, earlierSlotSize)
@@ -90,7 +90,7 @@ func parseSlot(b []byte, size int) (Point, bool) {
 		return Point{}, false
 	}
 	p := Point{Offset: int64(be.Uint64(b)), Start: int64(be.Uint64(b[8:])), HighWatermark: int64(be.Uint64(b[16:])), Position: int64(be.Uint32(b[end-4:]))}
-	if size == SlotSize {
+	if size == slotSize {
 		p.LastStable, p.NextEpoch, p.Aborted = int64(be.Uint64(b[24:])), int32(be.Uint32(b[32:])), int64(be.Uint32(b[36:]))
 	}
 	return p, p.Offset >= 0 && p.Start >= 0 && p.HighWatermark >= 0

@@ -14,7 +14,7 @@ var (
 )
 
 func TestTheLastIntactRecoveryPointCounts(t *testing.T) {
-	both := slices.Concat(firstPoint.Encode(), secondPoint.Encode())
+	both := slices.Concat(firstPoint.encode(), secondPoint.encode())
 	if p, found, damaged := Parse(both); p != secondPoint || !found || damaged {
 		t.Error(p, found, damaged)
 	}
@@ -30,7 +30,7 @@ func TestTheLastIntactRecoveryPointCounts(t *testing.T) {
 }
 
 func TestAFileWithoutARecoveryPointIsNoError(t *testing.T) {
-	for _, b := range [][]byte{{1}, make([]byte, SlotSize), bytes.Repeat([]byte{0xff}, 100), Point{Offset: -1}.Encode(), Point{Start: -1}.Encode(), Point{HighWatermark: -1}.Encode()} {
+	for _, b := range [][]byte{{1}, make([]byte, slotSize), bytes.Repeat([]byte{0xff}, 100), Point{Offset: -1}.encode(), Point{Start: -1}.encode(), Point{HighWatermark: -1}.encode()} {
 		if p, found, damaged := Parse(b); found || !damaged || p != (Point{}) {
 			t.Errorf("%x: %+v %v %v", b, p, found, damaged)
 		}
@@ -47,12 +47,12 @@ func TestATornRecoveryPointLeavesTheOneBefore(t *testing.T) {
 		for range rapid.IntRange(1, 5).Draw(t, "slots") {
 			p := Point{rapid.Int64Min(0).Draw(t, "offset"), rapid.Int64Min(0).Draw(t, "start"), int64(rapid.Uint32().Draw(t, "position")), rapid.Int64Min(0).Draw(t, "high"), rapid.Int64Min(0).Draw(t, "last stable"),
 				int64(rapid.Uint32().Draw(t, "aborted")), rapid.Int32Min(0).Draw(t, "epoch")}
-			points, file = append(points, p), append(file, p.Encode()...)
+			points, file = append(points, p), append(file, p.encode()...)
 		}
 		length := rapid.IntRange(0, len(file)).Draw(t, "written")
 		p, found, damaged := Parse(file[:length])
-		whole := length / SlotSize
-		if found != (whole > 0) || damaged != (length%SlotSize != 0) {
+		whole := length / slotSize
+		if found != (whole > 0) || damaged != (length%slotSize != 0) {
 			t.Fatal(found, damaged)
 		}
 		if found && p != points[whole-1] {
@@ -62,10 +62,10 @@ func TestATornRecoveryPointLeavesTheOneBefore(t *testing.T) {
 }
 
 func FuzzParseRecoveryPoint(f *testing.F) {
-	f.Add(slices.Concat(firstPoint.Encode(), secondPoint.Encode()))
+	f.Add(slices.Concat(firstPoint.encode(), secondPoint.encode()))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		p, found, _ := Parse(b)
-		if again, _, _ := Parse(p.Encode()); found && again != p {
+		if again, _, _ := Parse(p.encode()); found && again != p {
 			t.Fatalf("%+v, %+v", p, again)
 		}
 		if p.Offset < 0 || p.Start < 0 || p.Position < 0 {

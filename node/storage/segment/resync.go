@@ -1,22 +1,22 @@
-package storage
+package segment
 
 import (
 	"odradek/node/env"
 	"odradek/node/record"
 )
 
-// findIntactBatch returns the position and base offset of the first intact batch after a damaged
+// FindIntactBatch returns the position and base offset of the first intact batch after a damaged
 // one. The damaged one begins at a position and should have an offset. Its declared size is tried
 // first. If that leads to no intact batch, every position is tried; a match counts only if another
 // intact batch or the end follows, because a record's value may contain bytes that look like a
 // batch. The batch ends at or before the position to, and its offset is below limit.
-func (l *Log) findIntactBatch(t *env.Task, s *segment, at, to, offset, limit int64) (position, base int64, found bool, err error) {
-	head, err := l.readBytes(t, s, at, min(record.HeaderSize, to-at))
+func (s *Segment) FindIntactBatch(t *env.Task, at, to, offset, limit int64) (position, base int64, found bool, err error) {
+	head, err := s.Read(t, at, min(record.HeaderSize, to-at))
 	if err != nil {
 		return 0, 0, false, err
 	}
 	if size, err := record.PeekSize(head); err == nil {
-		b, err := l.readIntactBatch(t, s, at+int64(size), to)
+		b, err := s.ReadIntactBatch(t, at+int64(size), to)
 		switch {
 		case err != nil:
 			return 0, 0, false, err
@@ -25,7 +25,7 @@ func (l *Log) findIntactBatch(t *env.Task, s *segment, at, to, offset, limit int
 		}
 	}
 	for at++; to-at >= record.HeaderSize; {
-		window, err := l.readBytes(t, s, at, min(scanBytes(t), to-at))
+		window, err := s.Read(t, at, min(ScanBytes(t), to-at))
 		if err != nil || len(window) < record.HeaderSize {
 			return 0, 0, false, err
 		}
@@ -35,7 +35,7 @@ func (l *Log) findIntactBatch(t *env.Task, s *segment, at, to, offset, limit int
 			if head.Magic() != record.Magic || head.BaseOffset() <= offset || head.BaseOffset() >= limit {
 				continue
 			}
-			follows, err := l.isFollowed(t, s, at+int64(i), to)
+			follows, err := s.isFollowed(t, at+int64(i), to)
 			if err != nil || follows {
 				return at + int64(i), head.BaseOffset(), follows, err
 			}
@@ -45,9 +45,9 @@ func (l *Log) findIntactBatch(t *env.Task, s *segment, at, to, offset, limit int
 	return 0, 0, false, nil
 }
 
-// readIntactBatch returns the batch at a position, or nil if there is no intact one.
-func (l *Log) readIntactBatch(t *env.Task, s *segment, at, to int64) (b record.Batch, err error) {
-	head, err := l.readBytes(t, s, at, min(record.Overhead, max(to-at, 0)))
+// ReadIntactBatch returns the batch at a position, or nil if there is no intact one.
+func (s *Segment) ReadIntactBatch(t *env.Task, at, to int64) (b record.Batch, err error) {
+	head, err := s.Read(t, at, min(record.Overhead, max(to-at, 0)))
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func (l *Log) readIntactBatch(t *env.Task, s *segment, at, to int64) (b record.B
 	if err != nil || int64(size) > to-at {
 		return nil, nil
 	}
-	whole, err := l.readBytes(t, s, at, int64(size))
+	whole, err := s.Read(t, at, int64(size))
 	if err != nil || record.Check(whole) != nil {
 		return nil, err
 	}
@@ -64,14 +64,14 @@ func (l *Log) readIntactBatch(t *env.Task, s *segment, at, to int64) (b record.B
 
 // isFollowed reports whether there is an intact batch at a position, followed by the next one or
 // by the end.
-func (l *Log) isFollowed(t *env.Task, s *segment, at, to int64) (bool, error) {
-	b, err := l.readIntactBatch(t, s, at, to)
+func (s *Segment) isFollowed(t *env.Task, at, to int64) (bool, error) {
+	b, err := s.ReadIntactBatch(t, at, to)
 	if b == nil || err != nil {
 		return false, err
 	}
 	if at += int64(len(b)); at == to {
 		return true, nil
 	}
-	next, err := l.readIntactBatch(t, s, at, to)
+	next, err := s.ReadIntactBatch(t, at, to)
 	return next != nil && next.BaseOffset() == b.NextOffset(), err
 }

@@ -1,4 +1,4 @@
-package storage
+package segment
 
 import (
 	"errors"
@@ -12,23 +12,23 @@ import (
 
 var errIndex = errors.New("index is damaged")
 
-// OffsetIndex is the content of a segment's .index file (Kafka's OffsetIndex):
+// offsetIndex is the content of a segment's .index file (Kafka's OffsetIndex):
 //
 //	int32 last offset of a batch, relative to the segment's base | int32 position of the batch
 //
 // Both ascend. The index is sparse: it has one entry per index.interval.bytes. The first batch has
 // none, so that no entry is all zeros.
-type OffsetIndex struct{ b []byte }
+type offsetIndex struct{ b []byte }
 
 const offsetEntrySize = 8
 
 // Len returns the number of entries.
-func (x *OffsetIndex) Len() int { return len(x.b) / offsetEntrySize }
+func (x *offsetIndex) Len() int { return len(x.b) / offsetEntrySize }
 
 // Bytes returns the file's content from an entry on. The caller must not change it.
-func (x *OffsetIndex) Bytes(from int) []byte { return x.b[from*offsetEntrySize:] }
+func (x *offsetIndex) Bytes(from int) []byte { return x.b[from*offsetEntrySize:] }
 
-func (x *OffsetIndex) at(i int) (relative, position int32) {
+func (x *offsetIndex) at(i int) (relative, position int32) {
 	e := x.b[i*offsetEntrySize:]
 	if mutant.On("B16") { // KAFKA-6292: a position overflows; here at 32 KiB, which simulated segments reach
 		return int32(be.Uint32(e)), int32(int16(be.Uint32(e[4:])))
@@ -37,15 +37,15 @@ func (x *OffsetIndex) at(i int) (relative, position int32) {
 }
 
 // Append adds an entry above all others. The relative offset and the position must fit an int32;
-// the log rolls in time (fitsInt32).
-func (x *OffsetIndex) Append(relative, position int64) {
+// the log rolls in time (FitsInt32).
+func (x *offsetIndex) Append(relative, position int64) {
 	x.b = be.AppendUint32(x.b, uint32(int32(relative)))
 	x.b = be.AppendUint32(x.b, uint32(int32(position)))
 }
 
 // Lookup returns the position of the last entry at or below a relative offset, or 0 if there is
 // none.
-func (x *OffsetIndex) Lookup(relative int64) int64 {
+func (x *offsetIndex) Lookup(relative int64) int64 {
 	i := sort.Search(x.Len(), func(i int) bool {
 		r, _ := x.at(i)
 		return int64(r) > relative
@@ -58,7 +58,7 @@ func (x *OffsetIndex) Lookup(relative int64) int64 {
 }
 
 // firstFrom returns the first entry at or after a position.
-func (x *OffsetIndex) firstFrom(position int64) (relative, at int64, found bool) {
+func (x *offsetIndex) firstFrom(position int64) (relative, at int64, found bool) {
 	i := sort.Search(x.Len(), func(i int) bool {
 		_, p := x.at(i)
 		return int64(p) >= position
@@ -71,7 +71,7 @@ func (x *OffsetIndex) firstFrom(position int64) (relative, at int64, found bool)
 }
 
 // last returns the last entry, or -1 and 0 if there is none.
-func (x *OffsetIndex) last() (relative, position int64) {
+func (x *offsetIndex) last() (relative, position int64) {
 	if x.Len() == 0 {
 		return -1, 0
 	}
@@ -80,7 +80,7 @@ func (x *OffsetIndex) last() (relative, position int64) {
 }
 
 // Truncate removes entries at or above a position.
-func (x *OffsetIndex) Truncate(position int64) {
+func (x *offsetIndex) Truncate(position int64) {
 	n := sort.Search(x.Len(), func(i int) bool {
 		_, p := x.at(i)
 		return int64(p) >= position
@@ -88,14 +88,14 @@ func (x *OffsetIndex) Truncate(position int64) {
 	x.b = x.b[:n*offsetEntrySize]
 }
 
-// ParseOffsetIndex reads the .index file of a segment that is size bytes long. It keeps b. Zeros
+// parseOffsetIndex reads the .index file of a segment that is size bytes long. It keeps b. Zeros
 // at the end are preallocated space and are ignored. If it returns an error the index is damaged
 // and has to be rebuilt.
-func ParseOffsetIndex(b []byte, size int64) (*OffsetIndex, error) {
+func parseOffsetIndex(b []byte, size int64) (*offsetIndex, error) {
 	if mutant.On("B14") { // KAFKA-2012: an index is trusted after a crash
-		return &OffsetIndex{b[:len(b)/offsetEntrySize*offsetEntrySize]}, nil
+		return &offsetIndex{b[:len(b)/offsetEntrySize*offsetEntrySize]}, nil
 	}
-	x := &OffsetIndex{trimZeros(b, offsetEntrySize, 0)}
+	x := &offsetIndex{trimZeros(b, offsetEntrySize, 0)}
 	if len(b)%offsetEntrySize != 0 {
 		return nil, fmt.Errorf("%w: its size of %d bytes is not a multiple of the entry size", errIndex, len(b))
 	}
@@ -120,7 +120,7 @@ func trimZeros(b []byte, entry, least int) []byte {
 
 func nonZero(c byte) bool { return c != 0 }
 
-// fitsInt32 reports whether a relative offset and a position can be stored in an index.
-func fitsInt32(relative, position int64) bool {
+// FitsInt32 reports whether a relative offset and a position can be stored in an index.
+func FitsInt32(relative, position int64) bool {
 	return relative <= math.MaxInt32 && position <= math.MaxInt32
 }

@@ -1,4 +1,4 @@
-package storage
+package segment
 
 import "container/list"
 
@@ -13,29 +13,35 @@ type IndexCache struct {
 
 // cachedIndexes is a segment whose indexes are in memory.
 type cachedIndexes struct {
-	log     *Log
-	segment *segment
+	segment *Segment
 	size    int64
 }
 
 // NewIndexCache returns a cache of at most maxBytes.
 func NewIndexCache(maxBytes int64) *IndexCache { return &IndexCache{maxBytes: maxBytes} }
 
-// touch marks a segment's indexes as used now, and evicts others. They stay in memory at least
-// until the calling task yields.
-func (b *IndexCache) touch(l *Log, s *segment) {
+// TouchIndexes records that the loaded indexes are used now, and evicts others. They stay in memory at least until
+// the calling task yields.
+func (s *Segment) TouchIndexes() {
+	if !s.Removed {
+		s.dir.Cache.touch(s)
+	}
+}
+
+// touch makes a segment the most recently used one.
+func (b *IndexCache) touch(s *Segment) {
 	switch {
-	case b == nil || !l.recovered || !s.sealed:
+	case b == nil || !s.dir.Recovered || !s.Sealed:
 		return
 	case s.cacheEntry == nil:
-		s.cacheEntry = b.entries.PushFront(&cachedIndexes{l, s, s.indexSize()})
+		s.cacheEntry = b.entries.PushFront(&cachedIndexes{s, s.indexSize()})
 		b.bytes += s.indexSize()
 	default:
 		b.entries.MoveToFront(s.cacheEntry)
 	}
 	for x := b.entries.Back(); b.bytes > b.maxBytes && x != nil && x != s.cacheEntry; {
 		before := x.Prev()
-		if h := x.Value.(*cachedIndexes); h.log.canEvictIndexes(h.segment) {
+		if h := x.Value.(*cachedIndexes); h.segment.canEvictIndexes() {
 			b.remove(h.segment)
 			h.segment.dropIndexes()
 		}
@@ -44,7 +50,7 @@ func (b *IndexCache) touch(l *Log, s *segment) {
 }
 
 // remove takes a segment out of the cache; its indexes stay in memory.
-func (b *IndexCache) remove(s *segment) {
+func (b *IndexCache) remove(s *Segment) {
 	if s.cacheEntry != nil {
 		b.bytes -= b.entries.Remove(s.cacheEntry).(*cachedIndexes).size
 		s.cacheEntry = nil
@@ -53,11 +59,12 @@ func (b *IndexCache) remove(s *segment) {
 
 // canEvictIndexes reports whether the files of a segment have its complete indexes, and nothing is
 // about to change the segment.
-func (l *Log) canEvictIndexes(s *segment) bool {
-	return s.removed || s.end <= l.recoveryPoint.Offset && l.truncations == 0 && l.writers == 0 && !s.replacing
+func (s *Segment) canEvictIndexes() bool {
+	d := s.dir
+	return s.Removed || (s.End <= d.Point.Offset && d.Truncations == 0 && d.Writers == 0 && !s.Replacing)
 }
 
-func (s *segment) indexSize() int64 { return int64(len(s.offsetIndex.b) + len(s.timeIndex.b)) }
+func (s *Segment) indexSize() int64 { return int64(len(s.offsetIndex.b) + len(s.timeIndex.b)) }
 
 // dropIndexes frees the indexes. It keeps the largest timestamp, which retention needs.
-func (s *segment) dropIndexes() { s.offsetIndex, s.timeIndex, s.maxTimestampKnown = nil, nil, true }
+func (s *Segment) dropIndexes() { s.offsetIndex, s.timeIndex, s.maxTimestampKnown = nil, nil, true }

@@ -1,4 +1,4 @@
-package storage
+package segment
 
 import (
 	"fmt"
@@ -7,30 +7,30 @@ import (
 	"odradek/node/record"
 )
 
-// TimeIndex is the content of a segment's .timeindex file (Kafka's TimeIndex):
+// timeIndex is the content of a segment's .timeindex file (Kafka's TimeIndex):
 //
 //	int64 timestamp, ms | int32 offset of a record that has it, relative to the segment's base
 //
 // An entry says that no record up to this offset has a larger timestamp. Both fields ascend. The
 // index is sparse.
-type TimeIndex struct{ b []byte }
+type timeIndex struct{ b []byte }
 
 const timeEntrySize = 12
 
 // Len returns the number of entries.
-func (x *TimeIndex) Len() int { return len(x.b) / timeEntrySize }
+func (x *timeIndex) Len() int { return len(x.b) / timeEntrySize }
 
 // Bytes returns the file's content from an entry on. The caller must not change it.
-func (x *TimeIndex) Bytes(from int) []byte { return x.b[from*timeEntrySize:] }
+func (x *timeIndex) Bytes(from int) []byte { return x.b[from*timeEntrySize:] }
 
-func (x *TimeIndex) at(i int) (timestamp int64, relative int32) {
+func (x *timeIndex) at(i int) (timestamp int64, relative int32) {
 	e := x.b[i*timeEntrySize:]
 	return int64(be.Uint64(e)), int32(be.Uint32(e[8:]))
 }
 
 // Last returns the largest timestamp and the relative offset of its record, or NoTimestamp and -1
 // if there is none.
-func (x *TimeIndex) Last() (timestamp, relative int64) {
+func (x *timeIndex) Last() (timestamp, relative int64) {
 	if x.Len() == 0 {
 		return record.NoTimestamp, -1
 	}
@@ -39,8 +39,8 @@ func (x *TimeIndex) Last() (timestamp, relative int64) {
 }
 
 // Append adds an entry if it is above the last one. The relative offset must fit an int32; the log
-// rolls in time (fitsInt32).
-func (x *TimeIndex) Append(timestamp, relative int64) {
+// rolls in time (FitsInt32).
+func (x *timeIndex) Append(timestamp, relative int64) {
 	t, r := x.Last()
 	if timestamp > t && relative > r {
 		x.b = be.AppendUint64(x.b, uint64(timestamp))
@@ -50,13 +50,13 @@ func (x *TimeIndex) Append(timestamp, relative int64) {
 
 // Lookup returns the relative offset from which to search for a record with at least this
 // timestamp.
-func (x *TimeIndex) Lookup(timestamp int64) int64 {
+func (x *timeIndex) Lookup(timestamp int64) int64 {
 	_, relative := x.before(timestamp)
 	return max(relative, 0)
 }
 
 // before returns the last entry with a smaller timestamp, or NoTimestamp and -1 if there is none.
-func (x *TimeIndex) before(timestamp int64) (latest, relative int64) {
+func (x *timeIndex) before(timestamp int64) (latest, relative int64) {
 	i := sort.Search(x.Len(), func(i int) bool {
 		t, _ := x.at(i)
 		return t >= timestamp
@@ -69,7 +69,7 @@ func (x *TimeIndex) before(timestamp int64) (latest, relative int64) {
 }
 
 // Truncate removes entries at or above a relative offset.
-func (x *TimeIndex) Truncate(relative int64) {
+func (x *timeIndex) Truncate(relative int64) {
 	n := sort.Search(x.Len(), func(i int) bool {
 		_, r := x.at(i)
 		return int64(r) >= relative
@@ -77,11 +77,11 @@ func (x *TimeIndex) Truncate(relative int64) {
 	x.b = x.b[:n*timeEntrySize]
 }
 
-// ParseTimeIndex reads a .timeindex file. It keeps b. Zeros at the end are ignored, except in the
+// parseTimeIndex reads a .timeindex file. It keeps b. Zeros at the end are ignored, except in the
 // first entry, which may be a record with timestamp 0. If it returns an error the index is damaged
 // and has to be rebuilt.
-func ParseTimeIndex(b []byte) (*TimeIndex, error) {
-	x := &TimeIndex{trimZeros(b, timeEntrySize, 1)}
+func parseTimeIndex(b []byte) (*timeIndex, error) {
+	x := &timeIndex{trimZeros(b, timeEntrySize, 1)}
 	if len(b)%timeEntrySize != 0 {
 		return nil, fmt.Errorf("%w: its size of %d bytes is not a multiple of the entry size", errIndex, len(b))
 	}

@@ -1,10 +1,9 @@
-package storage
+package segment
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
@@ -16,8 +15,8 @@ import (
 const maxCheckedBytes = 1 << 20
 
 // checkedBytes returns how many bytes after an entry of the offset index a check reads at most.
-func (l *Log) checkedBytes(t *env.Task) int64 {
-	return max(cmp.Or(t.Out().Knobs.CheckedIndexBytes, maxCheckedBytes), 4*l.opts.Config.IndexInterval)
+func (s *Segment) checkedBytes(t *env.Task) int64 {
+	return max(cmp.Or(t.Out().Knobs.CheckedIndexBytes, maxCheckedBytes), 4*(*s.dir.IndexInterval))
 }
 
 // checkIndexes returns errIndex for indexes that are well formed, but do not belong to the segment
@@ -25,19 +24,19 @@ func (l *Log) checkedBytes(t *env.Task) int64 {
 //
 //	| entry .... last entry | no larger timestamp, and not too much data |
 //
-// So its cost is bounded. The other entries are checked when they are used (timeSearchStart,
+// So its cost is bounded. The other entries are checked when they are used (TimeSearchStart,
 // walkToOffset).
-func (l *Log) checkIndexes(t *env.Task, s *segment, index *OffsetIndex, times *TimeIndex) error {
+func (s *Segment) checkIndexes(t *env.Task, index *offsetIndex, times *timeIndex) error {
 	if mutant.On("B14") {
 		return nil
 	}
-	times.Truncate(s.end - s.base) // recovery may have truncated the segment
+	times.Truncate(s.End - s.Base) // recovery may have truncated the segment
 	last, position := index.last()
 	latest, at := times.Last()
-	maxPosition, problem := position+l.checkedBytes(t), ""
-	err := l.eachHeader(t, s, position, s.size, func(b record.Batch, p int64) bool {
+	maxPosition, problem := position+s.checkedBytes(t), ""
+	err := s.EachHeader(t, position, s.Size, func(b record.Batch, p int64) bool {
 		switch {
-		case p == position && p > 0 && !isBatchWithin(b, s.base, s.base+last):
+		case p == position && p > 0 && !isBatchWithin(b, s.Base, s.Base+last):
 			problem = "its last entry refers to no batch"
 		case p >= maxPosition:
 			problem = "entries are missing"
@@ -48,11 +47,11 @@ func (l *Log) checkIndexes(t *env.Task, s *segment, index *OffsetIndex, times *T
 		}
 		return problem == ""
 	})
-	if err != nil && !isCorrupt(err) {
+	if err != nil && !IsCorrupt(err) {
 		return err
 	}
 	if problem == "" && !isCorruptAt(err, position) {
-		stamped, err := l.hasTimestamp(t, s, index, latest, at)
+		stamped, err := s.hasTimestamp(t, index, latest, at)
 		if stamped || err != nil {
 			return err
 		}
@@ -74,40 +73,19 @@ func isBatchWithin(b record.Batch, from, to int64) bool {
 
 // hasTimestamp reports whether the batch at a relative offset has this largest timestamp, as an
 // entry of the time index says. It also reports true if that cannot be checked.
-func (l *Log) hasTimestamp(t *env.Task, s *segment, index *OffsetIndex, timestamp, relative int64) (ok bool, err error) {
-	offset := s.base + relative
-	if relative < 0 || slices.ContainsFunc(s.damaged, func(d damagedRange) bool { return d.From <= offset && offset < d.To }) {
+func (s *Segment) hasTimestamp(t *env.Task, index *offsetIndex, timestamp, relative int64) (ok bool, err error) {
+	offset := s.Base + relative
+	if relative < 0 || s.DamageBetween(offset, offset+1) != nil {
 		return true, nil
 	}
 	from := index.Lookup(relative)
-	err = l.eachHeader(t, s, from, s.size, func(b record.Batch, p int64) bool {
+	err = s.EachHeader(t, from, s.Size, func(b record.Batch, p int64) bool {
 		found := b.LastOffset() >= offset
-		ok = p-from > l.checkedBytes(t) || found && b.BaseOffset() <= offset && b.MaxTimestamp() == timestamp
+		ok = p-from > s.checkedBytes(t) || found && b.BaseOffset() <= offset && b.MaxTimestamp() == timestamp
 		return !found && !ok
 	})
-	if isCorrupt(err) {
+	if IsCorrupt(err) {
 		return !isCorruptAt(err, from), nil
 	}
 	return ok, err
-}
-
-// timeSearchStart returns the offset from which to search for a record with at least this
-// timestamp. If the time index is wrong there, it is rebuilt.
-func (l *Log) timeSearchStart(t *env.Task, s *segment, timestamp int64) (int64, error) {
-	latest, relative := s.timeIndex.before(timestamp)
-	if s.end > l.recoveryPoint.Offset || mutant.On("B14") { // the entry was made by this process and is not on disk yet
-		return s.base + max(relative, 0), nil
-	}
-	ok, err := l.hasTimestamp(t, s, s.offsetIndex, latest, relative)
-	if ok || err != nil {
-		return s.base + max(relative, 0), err
-	}
-	l.logRebuild(t, s, fmt.Errorf("%w: the timestamp of an entry differs from that of its batch", errIndex))
-	if err := l.rebuildIndexes(t, s); err != nil {
-		if isCorrupt(err) {
-			err = nil // the whole segment is searched
-		}
-		return s.base, err
-	}
-	return s.base + s.timeIndex.Lookup(timestamp), nil
 }

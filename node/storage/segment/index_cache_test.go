@@ -1,4 +1,4 @@
-package storage
+package segment
 
 import (
 	"testing"
@@ -7,21 +7,21 @@ import (
 )
 
 // newSealedSegment returns a sealed segment below the recovery point, with a kilobyte of indexes.
-func newSealedSegment(base int64) *segment {
-	s := newSegment(base, 0)
-	s.end, s.sealed = base+10, true
+func newSealedSegment(d *directory, base int64) *Segment {
+	s := newEmptySegment(d, base, 0)
+	s.End, s.Sealed = base+10, true
 	s.offsetIndex.b, s.timeIndex.b = make([]byte, 400), make([]byte, 624)
 	return s
 }
 
 func TestIndexesUsedLongestAgoAreForgotten(t *testing.T) {
 	b := NewIndexCache(3 << 10)
-	l := &Log{recovered: true, recoveryPoint: checkpoint.Point{Offset: 1000}}
-	var all []*segment
+	d := &directory{Options: Options{Point: &checkpoint.Point{Offset: 1000}}, Status: Status{Recovered: true}}
+	var all []*Segment
 	for i := range int64(10) {
-		all = append(all, newSealedSegment(10*i))
-		b.touch(l, all[i])
-		b.touch(l, all[0])
+		all = append(all, newSealedSegment(d, 10*i))
+		b.touch(all[i])
+		b.touch(all[0])
 	}
 	for i, s := range all {
 		if kept := i == 0 || i >= 8; (s.offsetIndex != nil) != kept || !kept && !s.maxTimestampKnown {
@@ -41,17 +41,17 @@ func TestIndexesUsedLongestAgoAreForgotten(t *testing.T) {
 
 func TestIndexesThatAreNotOnDiskAreKept(t *testing.T) {
 	b := NewIndexCache(1)
-	l := &Log{recovered: true, recoveryPoint: checkpoint.Point{Offset: 15}}
-	saved, unsaved, active := newSealedSegment(0), newSealedSegment(10), newSealedSegment(20)
-	active.sealed = false
-	for _, s := range []*segment{saved, unsaved, active, newSealedSegment(0)} {
-		b.touch(l, s)
+	d := &directory{Options: Options{Point: &checkpoint.Point{Offset: 15}}, Status: Status{Recovered: true}}
+	saved, unsaved, active := newSealedSegment(d, 0), newSealedSegment(d, 10), newSealedSegment(d, 20)
+	active.Sealed = false
+	for _, s := range []*Segment{saved, unsaved, active, newSealedSegment(d, 0)} {
+		b.touch(s)
 	}
 	if saved.offsetIndex != nil || unsaved.offsetIndex == nil || active.offsetIndex == nil {
 		t.Errorf("kept: %v %v %v", saved.offsetIndex != nil, unsaved.offsetIndex != nil, active.offsetIndex != nil)
 	}
-	l.writers = 1
-	b.touch(l, newSealedSegment(0))
+	d.Writers = 1
+	b.touch(newSealedSegment(d, 0))
 	if b.entries.Len() != 3 {
 		t.Errorf("%d are kept while the log is at work", b.entries.Len())
 	}

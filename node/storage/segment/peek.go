@@ -1,4 +1,4 @@
-package storage
+package segment
 
 import (
 	"cmp"
@@ -12,19 +12,19 @@ import (
 	"odradek/node/storage/diskio"
 )
 
-// Sizes of the reads of PeekBatches. The larger one is used for a batch that exceeds the smaller one.
+// Sizes of the reads of Peek. The larger one is used for a batch that exceeds the smaller one.
 const (
 	peekBytes    = 1 << 20
 	maxPeekBytes = 64 << 20
 )
 
-// PeekBatches iterates over the batches of a log that is not open, from an offset on or somewhat before it. Unlike
-// Open it changes no file. It does not check the batches, and skips the rest of a segment that it cannot read.
-func PeekBatches(t *env.Task, dir string, from int64) iter.Seq[record.Batch] {
+// Peek iterates over the batches of a log that is not open, from an offset on or somewhat before it. It
+// changes no file. It does not check the batches, and skips the rest of a segment that it cannot read.
+func Peek(t *env.Task, dir string, from int64) iter.Seq[record.Batch] {
 	return func(yield func(record.Batch) bool) {
 		var bases []int64
 		for _, e := range t.Do(env.Disk{Kind: env.List, Path: dir}).Entries {
-			if base, ok := parseBaseOffset(e.Name, logSuffix); ok {
+			if base, ok := ParseFileName(e.Name, LogSuffix); ok {
 				bases = append(bases, base)
 			}
 		}
@@ -33,7 +33,7 @@ func PeekBatches(t *env.Task, dir string, from int64) iter.Seq[record.Batch] {
 			if i+1 < len(bases) && bases[i+1] <= from {
 				continue
 			}
-			if !peekSegment(t, path.Join(dir, fileName(base, logSuffix)), peekPosition(t, dir, base, from), yield) {
+			if !peekSegment(t, path.Join(dir, FileName(base, LogSuffix)), peekPosition(t, dir, base, from), yield) {
 				return
 			}
 		}
@@ -45,9 +45,8 @@ func peekPosition(t *env.Task, dir string, base, offset int64) (position int64) 
 	if offset <= base {
 		return 0
 	}
-	const entryBytes = 8 // relative offset, position
-	index, _ := diskio.ReadFile(t, path.Join(dir, fileName(base, indexSuffix)))
-	for ; len(index) >= entryBytes && base+int64(be.Uint32(index)) <= offset; index = index[entryBytes:] {
+	index, _ := diskio.ReadFile(t, path.Join(dir, FileName(base, IndexSuffix)))
+	for ; len(index) >= offsetEntrySize && base+int64(be.Uint32(index)) <= offset; index = index[offsetEntrySize:] {
 		position = max(position, int64(be.Uint32(index[4:])))
 	}
 	return position

@@ -1,18 +1,21 @@
-package storage
+package segment
 
 import (
 	"bytes"
+	"encoding/hex"
 	"errors"
 	"math"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	_ "odradek/internal/fixedseed"
 	"odradek/node/record"
 )
 
 func TestIndexEntriesHaveKafkasLayout(t *testing.T) {
-	var offsets OffsetIndex
+	var offsets offsetIndex
 	offsets.Append(3, 0x100)
 	offsets.Append(math.MaxInt32, math.MaxInt32)
 	if want := decodeHex(t, "00000003 00000100 7fffffff 7fffffff"); !bytes.Equal(offsets.Bytes(0), want) || offsets.Len() != 2 {
@@ -21,7 +24,7 @@ func TestIndexEntriesHaveKafkasLayout(t *testing.T) {
 	if want := decodeHex(t, "7fffffff 7fffffff"); !bytes.Equal(offsets.Bytes(1), want) {
 		t.Errorf("%x", offsets.Bytes(1))
 	}
-	var times TimeIndex
+	var times timeIndex
 	times.Append(1000, 2)
 	if want := decodeHex(t, "00000000000003e8 00000002"); !bytes.Equal(times.Bytes(0), want) || times.Len() != 1 {
 		t.Errorf("%x", times.Bytes(0))
@@ -29,7 +32,7 @@ func TestIndexEntriesHaveKafkasLayout(t *testing.T) {
 }
 
 func TestTimeIndexEntriesAscend(t *testing.T) {
-	var x TimeIndex
+	var x timeIndex
 	if at, relative := x.Last(); at != record.NoTimestamp || relative != -1 {
 		t.Error(at, relative)
 	}
@@ -46,8 +49,8 @@ func TestTimeIndexEntriesAscend(t *testing.T) {
 // indexed is a segment's indexes, and the entries that were added to them.
 type indexed struct {
 	added   []entry
-	offsets OffsetIndex
-	times   TimeIndex
+	offsets offsetIndex
+	times   timeIndex
 	size    int64
 }
 
@@ -95,11 +98,11 @@ func TestIndexLookupsEqualScans(t *testing.T) {
 func TestIndexesAreReadAsTheyWereWrittenAndCut(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		x := drawIndexed(t)
-		offsets, err := ParseOffsetIndex(bytes.Clone(x.offsets.Bytes(0)), x.size)
+		offsets, err := parseOffsetIndex(bytes.Clone(x.offsets.Bytes(0)), x.size)
 		if err != nil || !bytes.Equal(offsets.Bytes(0), x.offsets.Bytes(0)) {
 			t.Fatal(err)
 		}
-		times, err := ParseTimeIndex(bytes.Clone(x.times.Bytes(0)))
+		times, err := parseTimeIndex(bytes.Clone(x.times.Bytes(0)))
 		if err != nil || !bytes.Equal(times.Bytes(0), x.times.Bytes(0)) {
 			t.Fatal(err)
 		}
@@ -121,18 +124,18 @@ func TestIndexesAreReadAsTheyWereWrittenAndCut(t *testing.T) {
 
 func TestSpaceThatWasNeverWrittenIsLeftOutOfAnIndex(t *testing.T) {
 	zeros := make([]byte, 60)
-	offsets, err := ParseOffsetIndex(append(decodeHex(t, "00000003 00000100"), zeros[:56]...), 1000)
+	offsets, err := parseOffsetIndex(append(decodeHex(t, "00000003 00000100"), zeros[:56]...), 1000)
 	if err != nil || offsets.Len() != 1 || offsets.Lookup(9) != 0x100 {
 		t.Error(err, offsets)
 	}
-	if offsets, err = ParseOffsetIndex(zeros[:16], 1000); err != nil || offsets.Len() != 0 {
+	if offsets, err = parseOffsetIndex(zeros[:16], 1000); err != nil || offsets.Len() != 0 {
 		t.Error(err, offsets)
 	}
-	times, err := ParseTimeIndex(append(decodeHex(t, "00000000000003e8 00000002"), zeros...))
+	times, err := parseTimeIndex(append(decodeHex(t, "00000000000003e8 00000002"), zeros...))
 	if err != nil || times.Len() != 1 {
 		t.Error(err, times)
 	}
-	if times, err = ParseTimeIndex(zeros); err != nil || times.Len() != 1 {
+	if times, err = parseTimeIndex(zeros); err != nil || times.Len() != 1 {
 		t.Error(err, times)
 	}
 }
@@ -147,7 +150,7 @@ func TestADamagedIndexIsSeen(t *testing.T) {
 		"00000003 00000100 00000000 00000000 00000009 00000300", // a hole
 		"00000003 000003e8",                                     // behind the end
 	} {
-		if x, err := ParseOffsetIndex(decodeHex(t, text), 1000); !errors.Is(err, errIndex) {
+		if x, err := parseOffsetIndex(decodeHex(t, text), 1000); !errors.Is(err, errIndex) {
 			t.Errorf("%s: %v %+v", text, err, x)
 		}
 	}
@@ -158,7 +161,7 @@ func TestADamagedIndexIsSeen(t *testing.T) {
 		"00000000000003e8 00000002 00000000000003e8 00000003",
 		"00000000000003e8 00000002 00000000000003e9 00000002",
 	} {
-		if x, err := ParseTimeIndex(decodeHex(t, text)); !errors.Is(err, errIndex) {
+		if x, err := parseTimeIndex(decodeHex(t, text)); !errors.Is(err, errIndex) {
 			t.Errorf("%s: %v %+v", text, err, x)
 		}
 	}
@@ -172,7 +175,7 @@ func TestIndexRefusesTooLargePositions(t *testing.T) {
 		{0, 0, true}, {math.MaxInt32, math.MaxInt32, true},
 		{math.MaxInt32 + 1, 0, false}, {0, math.MaxInt32 + 1, false}, {1 << 32, 0, false},
 	} {
-		if got := fitsInt32(c.relative, c.position); got != c.want {
+		if got := FitsInt32(c.relative, c.position); got != c.want {
 			t.Errorf("%d at %d: %v", c.relative, c.position, got)
 		}
 	}
@@ -182,7 +185,7 @@ func FuzzParseIndexes(f *testing.F) {
 	f.Add(decodeHex(f, "00000003 00000100 00000005 00000200"), int64(1000))
 	f.Add(decodeHex(f, "00000000000003e8 00000002 00000000000003e9 00000003"), int64(10))
 	f.Fuzz(func(t *testing.T, b []byte, size int64) {
-		if x, err := ParseOffsetIndex(bytes.Clone(b), size); err == nil {
+		if x, err := parseOffsetIndex(bytes.Clone(b), size); err == nil {
 			for i := range x.Len() {
 				relative, position := x.at(i)
 				if got := x.Lookup(int64(relative)); got != int64(position) || got >= size {
@@ -190,7 +193,7 @@ func FuzzParseIndexes(f *testing.F) {
 				}
 			}
 		}
-		if x, err := ParseTimeIndex(bytes.Clone(b)); err == nil {
+		if x, err := parseTimeIndex(bytes.Clone(b)); err == nil {
 			for i := range x.Len() {
 				at, relative := x.at(i)
 				if got := x.Lookup(at + 1); at < math.MaxInt64 && got != int64(relative) {
@@ -199,4 +202,13 @@ func FuzzParseIndexes(f *testing.F) {
 			}
 		}
 	})
+}
+
+func decodeHex(t testing.TB, text string) []byte {
+	t.Helper()
+	b, err := hex.DecodeString(strings.ReplaceAll(text, " ", ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
 }
