@@ -48,6 +48,13 @@ func controlBatch(at position, records ...record.Record) record.Batch {
 	return b
 }
 
+// leaderChangeBatch returns the batch for the empty entry that each new raft leader appends first.
+// In the leader's own raft log the entry stays empty; fillEmptyEntries adds the batch before it is
+// sent.
+func leaderChangeBatch(at position, timestamp int64, leader Voter, voters []Voter) record.Batch {
+	return controlBatch(at, controlRecord(leaderChange, timestamp, encodeLeaderChange(leader, voters)))
+}
+
 // recordValues returns the values of the records of a data batch.
 func recordValues(b record.Batch) (all [][]byte, err error) {
 	for r, err := range record.Records(b, nil, maxBatchBytes) {

@@ -5,12 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"path"
+	"slices"
 	"strconv"
 	"strings"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // checkpoint is a snapshot of the metadata: the state after all records before offset. The file
@@ -60,7 +64,8 @@ func (c *checkpoint) build(timestamp int64, records iter.Seq[[]byte]) error {
 	size := 0
 	for r := range records {
 		some = append(some, record.Record{Timestamp: timestamp, Value: r})
-		if size += len(r); size >= cmp.Or(c.batchBytes, checkpointBatchBytes) {
+		size += len(r)
+		if size >= cmp.Or(c.batchBytes, checkpointBatchBytes) {
 			err = errors.Join(err, add(false, some...))
 			some, size = nil, 0
 		}
@@ -169,7 +174,8 @@ func checkpointOf(s *pb.Snapshot) (*checkpoint, error) {
 		return nil, err
 	}
 	conf := &pb.ConfState{Voters: raftIDs(c.voters)}
-	if s.Metadata.ConfState == nil || conf.Equivalent(s.Metadata.ConfState) != nil || c.index != s.GetMetadata().GetIndex() {
+	if s.Metadata.ConfState == nil || conf.Equivalent(s.Metadata.ConfState) != nil ||
+		c.index != s.GetMetadata().GetIndex() {
 		return nil, fmt.Errorf("%w: voters or index differ from those of the message", errCheckpoint)
 	}
 	return c, nil
@@ -190,4 +196,24 @@ func parseCheckpointName(name string) (offset int64, epoch int32, ok bool) {
 	offset, err1 := strconv.ParseInt(id[:20], 10, 64)
 	e, err2 := strconv.ParseInt(id[21:], 10, 32)
 	return offset, int32(e), err1 == nil && err2 == nil && offset >= 0 && e >= 0
+}
+
+// write durably creates the file in a directory.
+func (c *checkpoint) write(t *env.Task, dir string) error {
+	return diskio.ReplaceFile(t, path.Join(dir, c.name()), c.file)
+}
+
+// listCheckpoints returns the names of the checkpoint files, the latest last.
+func listCheckpoints(t *env.Task, dir string) (names []string, err error) {
+	list := t.Do(env.Disk{Kind: env.List, Path: dir})
+	if list.Err != nil {
+		return nil, fmt.Errorf("list %s: %w", dir, list.Err)
+	}
+	for _, e := range list.Entries {
+		if _, _, ok := parseCheckpointName(e.Name); ok {
+			names = append(names, e.Name)
+		}
+	}
+	slices.Sort(names) // all numbers have the same number of digits
+	return names, nil
 }

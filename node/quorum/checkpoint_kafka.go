@@ -16,7 +16,8 @@ func KafkaVoters(file []byte) (voters []Voter, ok bool) {
 			}
 		}
 	}
-	if _, _, err := decodeSnapshotHeader(values[snapshotHeader]); err == nil || values[snapshotHeader] == nil || values[snapshotFooter] == nil {
+	if _, _, err := decodeSnapshotHeader(values[snapshotHeader]); err == nil || values[snapshotHeader] == nil ||
+		values[snapshotFooter] == nil {
 		return nil, false
 	}
 	if values[kraftVoters] == nil {

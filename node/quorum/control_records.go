@@ -75,7 +75,8 @@ func decodeVoters(value []byte) (voters []Voter, err error) {
 	for n := r.CompactArrayLen(); n > 0 && r.Ok(); n-- {
 		v := Voter{ID: r.Int32(), Dir: r.Uuid()}
 		for m := r.CompactArrayLen(); m > 0 && r.Ok(); m-- {
-			v.Endpoints = append(v.Endpoints, Endpoint{Name: r.CompactString(), Host: r.CompactString(), Port: r.Uint16()})
+			v.Endpoints = append(v.Endpoints,
+				Endpoint{Name: r.CompactString(), Host: r.CompactString(), Port: r.Uint16()})
 			skipTags(&r)
 		}
 		r.Int16()

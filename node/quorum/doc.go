@@ -20,6 +20,16 @@
 //   - History is what a node knows to be committed: the Identity of the log and its epochs. It keeps
 //     the logs apart that exist after a majority of the voters has lost its storage.
 //
+// Quorum and Observer are built from the same parts, none of which knows its user:
+//
+//	Quorum (raft) --+--> applier -----> metadataLog --> taskRunner
+//	Observer -------+    what the       checkpoint and  disk tasks; the error
+//	                |    Owner has      entries         that stops the replica
+//	                +--> stateFiles: term and vote
+//
+// Only a Quorum has peers (frames), a founder (bootstrap.go), a lostVote, a leaderState and a
+// removalReport.
+//
 // Start reading with Owner (owner.go), then processReady (ready.go), which carries out what raft
 // asks for.
 //

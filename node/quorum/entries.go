@@ -23,7 +23,7 @@ import (
 type entries struct {
 	snapshot          *checkpoint              // nil: this replica has no data yet
 	list              []*entry                 // the first one has index base+1
-	saved             voterState               // content of the file quorum-state
+	initialState      voterState               // the term, vote and commit index that raft starts with
 	snapshotRequested bool                     // raft needs a snapshot that contains all current voters
 	coversVoters      func(c *checkpoint) bool // reports whether a snapshot contains all current voters
 }
@@ -49,6 +49,13 @@ func (s *entries) latestVoters() []Voter {
 	return s.snapshot.voters
 }
 
+// namesVoterAfter reports whether an entry after an index sets voters that include v.
+func (s *entries) namesVoterAfter(index uint64, v Voter) bool {
+	return slices.ContainsFunc(s.list, func(e *entry) bool {
+		return e.raft.GetIndex() > index && containsVoter(e.voters, v)
+	})
+}
+
 // newEntry returns the raft entry for a batch of the log.
 func newEntry(index uint64, batch record.Batch) (*entry, error) {
 	voters, err := votersIn(batch)
@@ -56,7 +63,9 @@ func newEntry(index uint64, batch record.Batch) (*entry, error) {
 		return nil, err
 	}
 	e := &entry{batch: batch, voters: voters}
-	e.raft = &pb.Entry{Index: &index, Term: new(uint64(batch.PartitionLeaderEpoch())), Type: pb.EntryNormal.Enum(), Data: batch}
+	e.raft = &pb.Entry{
+		Index: &index, Term: new(uint64(batch.PartitionLeaderEpoch())), Type: pb.EntryNormal.Enum(), Data: batch,
+	}
 	if voters != nil {
 		e.raft.Type, e.raft.Data = pb.EntryConfChangeV2.Enum(), changeData(batch, nil)
 	}
@@ -100,6 +109,12 @@ func (s *entries) last() uint64 {
 	return base + uint64(len(s.list))
 }
 
+// lastTerm returns the term of the last entry; 0 if there never was one.
+func (s *entries) lastTerm() uint64 {
+	term, _ := s.Term(s.last())
+	return term
+}
+
 // startOffset returns the offset of the first entry in memory.
 func (s *entries) startOffset() int64 {
 	if s.snapshot == nil {
@@ -136,6 +151,11 @@ func (s *entries) offsetAfter(index uint64) int64 {
 	return -1
 }
 
+// conflicts reports whether new entries replace some that are in the log.
+func (s *entries) conflicts(next []*pb.Entry) bool {
+	return len(next) > 0 && next[0].GetIndex() <= s.last()
+}
+
 // truncate removes the entry with this index and all later ones.
 func (s *entries) truncate(index uint64) {
 	base, _ := s.base()
@@ -163,8 +183,8 @@ func (s *entries) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	}
 	// The commit index is saved before the entries are written, so it can be beyond the last
 	// entry.
-	commit := max(base, min(s.saved.commit, s.last()))
-	return &pb.HardState{Term: new(s.saved.term), Vote: new(s.saved.vote), Commit: &commit}, conf, nil
+	commit := max(base, min(s.initialState.commit, s.last()))
+	return &pb.HardState{Term: new(s.initialState.term), Vote: new(s.initialState.vote), Commit: &commit}, conf, nil
 }
 
 // Entries returns the entries in [lo, hi): as many as fit into max bytes, but at least one.
@@ -180,7 +200,8 @@ func (s *entries) Entries(lo, hi, max uint64) ([]*pb.Entry, error) {
 	size := uint64(0)
 	for ; lo < hi; lo++ {
 		e := s.at(lo).raft
-		if size += uint64(proto.Size(e)); size > max && len(all) > 0 {
+		size += uint64(proto.Size(e))
+		if size > max && len(all) > 0 {
 			break
 		}
 		all = append(all, e)
@@ -220,4 +241,30 @@ func (s *entries) Snapshot() (*pb.Snapshot, error) {
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
 	return s.snapshot.snapshotMessage(), nil
+}
+
+// fillEmptyEntries puts the batches of empty entries (see leaderChangeBatch) into a message to
+// another voter. It returns false if the entries were replaced in the meantime because this voter
+// lost the leadership; the message must then not be sent.
+func (s *entries) fillEmptyEntries(m *pb.Message) bool {
+	for i, r := range m.Entries {
+		if len(r.Data) > 0 {
+			continue
+		}
+		e := s.at(r.GetIndex())
+		if e == nil || e.raft.GetTerm() != r.GetTerm() {
+			return false
+		}
+		m.Entries = slices.Clone(m.Entries) // the slice may be shared with raft
+		m.Entries[i] = e.raft
+	}
+	return true
+}
+
+// addCommittedTerm adds the term of the committed entry to a heartbeat, in a field that raft does not
+// use there. An outdated voter may have another entry at that index, which was truncated later.
+func (s *entries) addCommittedTerm(m *pb.Message) {
+	if term, err := s.Term(m.GetCommit()); err == nil && m.GetType() == pb.MsgHeartbeat {
+		m.LogTerm = &term
+	}
 }

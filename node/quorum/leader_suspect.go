@@ -17,25 +17,25 @@ const campaignSpacingTicks = 2
 // election soon. Each voter waits for a different time. If the leader is alive, the other voters
 // still follow it and reject raft's pre-vote, so nothing changes.
 func (q *Quorum) SuspectLeader(now env.Time, leader int32, out *env.Outbox) {
-	if q.failed != nil || q.rawNode == nil || q.reported.leader != leader || leader == q.options.Self.ID {
+	if q.tasks.failed != nil || q.rawNode == nil || q.reported.leader != leader || leader == q.options.Self.ID {
 		return
 	}
 	q.callRaft(now, out, q.rawNode.ForgetLeader)
-	q.campaignTicks = 1 + campaignSpacingTicks*q.campaignRank(leader)
+	q.campaignTicks = 1 + campaignSpacingTicks*campaignRank(q.applied.voters, q.options.Self.ID, leader)
 	q.processReady(now, out)
 }
 
-// campaignRank returns the position of this voter among those that can replace a leader, by node
+// campaignRank returns the position of a voter among those that can replace a leader, by node
 // id.
-func (q *Quorum) campaignRank(leader int32) int {
+func campaignRank(voters []Voter, self, leader int32) int {
 	var ids []int32
-	for _, v := range q.voters {
+	for _, v := range voters {
 		if v.ID != leader {
 			ids = append(ids, v.ID)
 		}
 	}
 	slices.Sort(ids)
-	return max(slices.Index(ids, q.options.Self.ID), 0)
+	return max(slices.Index(ids, self), 0)
 }
 
 // campaignIfDue starts an election when the ticks set by SuspectLeader are over and there is still
@@ -44,7 +44,8 @@ func (q *Quorum) campaignIfDue() error {
 	if q.campaignTicks == 0 {
 		return nil
 	}
-	if q.campaignTicks--; q.campaignTicks > 0 || q.rawNode.BasicStatus().Lead != raft.None {
+	q.campaignTicks--
+	if q.campaignTicks > 0 || q.rawNode.BasicStatus().Lead != raft.None {
 		return nil
 	}
 	return q.rawNode.Campaign()

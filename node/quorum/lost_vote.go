@@ -60,21 +60,12 @@ func decodeTermQuery(payload []byte) (m termQuery, err error) {
 	return m, nil
 }
 
-// checkVoteKnown finds out whether term and vote are lost: there is no file with them, or only a
-// copy that is older than the log. Otherwise it brings both files up to date. savedTerm is the term
-// that was read.
-func (q *Quorum) checkVoteKnown(t *env.Task, savedTerm uint64) error {
-	isOlder := q.hasVoted && savedTerm < q.entries.saved.term
-	switch {
-	case isOlder && q.staleStateFile != stateFile: // the node got these entries as an observer
-		return q.rewriteStateFiles(t)
-	case (q.hasVoted && !isOlder) || q.demoted || q.log.End() == 0 || mutant.On("G12"):
-		return q.repairStateFiles(t)
-	}
+// newLostVote returns the state of a voter with this log that has not sent a query yet.
+func newLostVote(self Voter, log *entries, term, nonce uint64) *lostVote {
+	l := &lostVote{nonce: nonce, term: term}
 	// A change of voters is proposed only after the one before it is committed.
-	l := &lostVote{nonce: q.options.Rand.Uint64(), term: q.entries.saved.term}
-	before, latest, latestIndex := q.entries.snapshot.voters, q.entries.snapshot.voters, uint64(0)
-	for _, e := range q.entries.list {
+	before, latest, latestIndex := log.snapshot.voters, log.snapshot.voters, uint64(0)
+	for _, e := range log.list {
 		if e.voters != nil {
 			before, l.commit = latest, latestIndex
 			latest, latestIndex = e.voters, e.raft.GetIndex()
@@ -82,10 +73,46 @@ func (q *Quorum) checkVoteKnown(t *env.Task, savedTerm uint64) error {
 	}
 	l.voters = slices.Concat(before, latest)
 	for _, v := range l.voters {
-		if v.ID != q.options.Self.ID && !containsVoter(l.missing, v) {
+		if v.ID != self.ID && !containsVoter(l.missing, v) {
 			l.missing = append(l.missing, v)
 		}
 	}
+	return l
+}
+
+// query asks the voters that have not responded yet.
+func (l *lostVote) query(p *peers, out *env.Outbox) {
+	m := termQuery{nonce: l.nonce, term: -1}
+	for _, v := range l.missing {
+		p.send(termKind, v, m.encode(), out)
+	}
+}
+
+// addResponse reports whether a response counts, and records it if so. It does not count if it names
+// a voter that this one does not know: that may have been the candidate.
+func (l *lostVote) addResponse(from Voter, m termQuery) bool {
+	known := raftIDs(l.voters)
+	namesUnknown := slices.ContainsFunc(m.voters, func(id uint64) bool { return !slices.Contains(known, id) })
+	if m.nonce != l.nonce || !containsVoter(l.missing, from) || namesUnknown {
+		return false
+	}
+	l.term = max(l.term, uint64(m.term))
+	l.missing = slices.DeleteFunc(l.missing, from.equals)
+	return true
+}
+
+// checkVoteKnown finds out whether term and vote are lost: there is no file with them, or only a
+// copy that is older than the log. Otherwise it brings both files up to date.
+func (q *Quorum) checkVoteKnown(t *env.Task) error {
+	state := q.state
+	isLogLater := state.raiseTerm(q.log.entries.lastTerm())
+	switch {
+	case state.hasVoted && isLogLater && state.stale != stateFile: // the node got these entries as an observer
+		return state.rewrite(t)
+	case (state.hasVoted && !isLogLater) || state.demoted || q.log.segments.End() == 0 || mutant.On("G12"):
+		return state.repair(t)
+	}
+	l := newLostVote(q.options.Self, &q.log.entries, state.saved.term, q.options.Rand.Uint64())
 	if containsVoter(l.voters, q.options.Self) {
 		q.lostVote = l
 	}
@@ -104,41 +131,24 @@ func (q *Quorum) AwaitedVoters() (ids []int32) {
 	return ids
 }
 
-// queryTerms asks the voters that have not responded yet.
-func (q *Quorum) queryTerms(out *env.Outbox) {
-	m := termQuery{nonce: q.lostVote.nonce, term: -1}
-	for _, v := range q.lostVote.missing {
-		q.send(termKind, v, m.encode(), out)
-	}
-}
-
-// receiveTermQuery handles a query or its response. A response does not count if it names a voter
-// that this one does not know: that may have been the candidate.
+// receiveTermQuery handles a query or its response.
 func (q *Quorum) receiveTermQuery(now env.Time, e *envelope, out *env.Outbox) {
 	m, err := decodeTermQuery(e.payload)
 	if err != nil {
-		q.droppedFrames++
+		q.peers.dropped++
 		return
 	}
 	if m.term < 0 {
-		m.term, m.voters = int64(q.entries.saved.term), raftIDs(q.entries.latestVoters())
+		m.term, m.voters = int64(q.state.saved.term), raftIDs(q.log.entries.latestVoters())
 		if q.rawNode != nil {
 			m.term = int64(q.rawNode.BasicStatus().GetTerm())
 		}
-		q.send(termKind, e.from, m.encode(), out)
+		q.peers.send(termKind, e.from, m.encode(), out)
 		return
 	}
-	l := q.lostVote
-	if l == nil || m.nonce != l.nonce || !containsVoter(l.missing, e.from) {
-		return
+	if q.lostVote != nil && q.lostVote.addResponse(e.from, m) {
+		q.restoreVote(now, out)
 	}
-	known := raftIDs(l.voters)
-	if slices.ContainsFunc(m.voters, func(id uint64) bool { return !slices.Contains(known, id) }) {
-		return
-	}
-	l.term = max(l.term, uint64(m.term))
-	l.missing = slices.DeleteFunc(l.missing, e.from.equals)
-	q.restoreVote(now, out)
 }
 
 // restoreVote saves the highest term and starts raft, if all voters have responded. The vote for this
@@ -148,12 +158,13 @@ func (q *Quorum) restoreVote(now env.Time, out *env.Outbox) {
 	if len(l.missing) > 0 {
 		return
 	}
-	q.senders[self.raftID()] = self
+	q.peers.remember(self)
 	p := voterState{term: l.term, vote: self.raftID(), commit: l.commit}
-	q.startTask(now, out, func(t *env.Task) error { return q.writeStateFiles(t, p, false) }, func(now env.Time, out *env.Outbox) {
-		out.Logf(env.Warn, "%s and %s were missing or damaged: this voter continues after epoch %d, the highest of all voters",
-			stateFile, StateCopyFile, p.term)
-		q.entries.saved, q.hasVoted, q.lostVote = p, true, nil
+	write := func(t *env.Task) error { return q.writeState(t, p, false) }
+	q.tasks.start(now, out, write, func(now env.Time, out *env.Outbox) {
+		out.Logf(env.Warn, "%s and %s were missing or damaged: "+
+			"this voter continues after epoch %d, the highest of all voters", stateFile, StateCopyFile, p.term)
+		q.state.saved, q.state.hasVoted, q.lostVote = p, true, nil
 		q.startRaft(now, out)
 	})
 }

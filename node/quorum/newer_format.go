@@ -78,29 +78,25 @@ func (check RecordCheck) batches(all []byte) error {
 	return nil
 }
 
-// stopsAtNewer stops this node if batches that it has received need a newer binary. They are not stored.
-func (q *Quorum) stopsAtNewer(now env.Time, batches []byte, out *env.Outbox) bool {
-	err := q.options.CheckRecord.batches(batches)
-	if err != nil && q.failed == nil {
-		q.failed = fmt.Errorf("the metadata log of the cluster has %w", err)
-		q.options.Owner.Failed(now, q.failed, out)
-	}
-	return err != nil
-}
-
-// stopsAtNewerMessage is stopsAtNewer for a message that decodeMessage has checked.
-func (q *Quorum) stopsAtNewerMessage(now env.Time, m *pb.Message, out *env.Outbox) bool {
+// message is batches for a message that decodeMessage has checked.
+func (check RecordCheck) message(m *pb.Message) error {
 	if m.GetType() == pb.MsgSnap {
 		c, err := checkpointOf(m.Snapshot)
-		return err == nil && q.stopsAtNewer(now, c.file, out)
+		if err != nil {
+			return err
+		}
+		return check.batches(c.file)
 	}
 	for _, e := range m.Entries {
 		b, err := batchIn(e)
-		if err == nil && q.stopsAtNewer(now, b, out) {
-			return true
+		if err == nil {
+			err = check.batches(b)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	return false
+	return nil
 }
 
 // SenderOf returns the cluster id and the node id of the voter that has sent a frame. ok is false if the frame is

@@ -3,6 +3,7 @@ package quorum
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"odradek/node/env"
 	"odradek/node/record"
@@ -13,7 +14,14 @@ import (
 // the node becomes a voter:
 //
 //	NextOffset -> pull from a voter -> Append, or Install if it sent a snapshot -> durable -> Owner
-type Observer struct{ quorum *Quorum }
+type Observer struct {
+	options    Options
+	tasks      *taskRunner
+	log        *metadataLog // has only committed entries
+	state      *stateFiles
+	applied    *applier
+	installing bool // a pulled snapshot is being installed
+}
 
 // ErrPulled means that pulled batches are damaged or do not continue this log.
 var ErrPulled = errors.New("invalid metadata received")
@@ -21,67 +29,67 @@ var ErrPulled = errors.New("invalid metadata received")
 // OpenObserver reads the log of an observer and passes all of it to the owner. Leading, Following
 // and Send of the owner are never called. ErrVoters means that the directory belongs to a voter:
 // its log may contain uncommitted entries, and other voters rely on its vote.
-func OpenObserver(t *env.Task, o Options) (*Observer, error) {
-	q := newQuorum(o)
-	q.isObserver = true
-	if err := makeDir(t, o.Dir); err != nil {
+func OpenObserver(t *env.Task, options Options) (*Observer, error) {
+	if err := makeDir(t, options.Dir); err != nil {
 		return nil, err
 	}
-	hasVoted, err := q.readStateAndCheckpoint(t)
+	state, log, err := readDirectory(t, options)
 	if err != nil {
 		return nil, err
 	}
-	if err := q.openLog(t); err != nil {
+	o := &Observer{options: options, tasks: newTaskRunner(options), log: log, state: state}
+	o.applied = &applier{owner: options.Owner, log: log, tasks: o.tasks}
+	if err := log.open(t, o.tasks, options.Rand, o.applyDurable); err != nil {
 		return nil, err
 	}
 	switch {
-	case hasVoted && q.Outdated(): // the process ended between PrepareObserving and MakeObserver
-		return nil, fmt.Errorf("%w: voter %v lacks entries that it had acknowledged", ErrLost, o.Self)
-	case hasVoted:
-		return nil, fmt.Errorf("%w: %v cannot be opened as an observer, it may have voted", ErrVoters, o.Self)
-	case q.entries.snapshot == nil && q.log.End() > 0:
-		return nil, fmt.Errorf("%w: no checkpoint for a log of %d records", ErrLost, q.log.End())
+	case state.hasVoted && state.isOutdated(): // the process ended between PrepareObserving and MakeObserver
+		return nil, fmt.Errorf("%w: voter %v lacks entries that it had acknowledged", ErrLost, options.Self)
+	case state.hasVoted:
+		return nil, fmt.Errorf("%w: %v cannot be opened as an observer, it may have voted", ErrVoters, options.Self)
 	}
-	if err := q.repairStateFiles(t); err != nil {
+	if err := log.checkHasCheckpoint(); err != nil {
 		return nil, err
 	}
-	if err := q.readLog(t); err != nil {
+	if err := state.repair(t); err != nil {
 		return nil, err
 	}
-	if err := q.checkOpened(); err != nil {
+	if err := log.readEntries(t); err != nil {
 		return nil, err
 	}
-	q.loadSnapshot(t.Now(), t.Out())
-	q.resetToCheckpoint()
-	q.applyDurable(t.Now(), t.Out())
-	return &Observer{q}, nil
+	state.raiseTerm(log.entries.lastTerm())
+	if err := log.mergeHistory(); err != nil {
+		return nil, err
+	}
+	o.applyCheckpoint(t.Now(), t.Out())
+	o.applyDurable(t.Now(), t.Out())
+	return o, nil
 }
 
 // NextOffset returns the offset from which to pull. ok is false if the observer has no checkpoint
 // yet and has to pull a snapshot first.
 func (o *Observer) NextOffset() (at int64, ok bool) {
-	return o.quorum.entries.endOffset(), o.quorum.entries.snapshot != nil
+	return o.log.entries.endOffset(), o.log.entries.snapshot != nil
 }
 
 // Append stores pulled batches. The owner gets them once they are durable. Batches that are
 // already stored, and an incomplete one at the end, are skipped. ErrPulled means that there is a
 // gap or damage; the batches before it are stored.
 func (o *Observer) Append(now env.Time, batches []byte, out *env.Outbox) error {
-	q := o.quorum
-	if q.stopsAtNewer(now, batches, out) {
-		return q.failed
+	if err := o.options.CheckRecord.batches(batches); err != nil {
+		return o.tasks.failOnNewerFormat(now, err, out)
 	}
 	for b, err := range record.Batches(batches) {
 		switch {
-		case q.failed != nil:
-			return q.failed
-		case q.busy:
+		case o.tasks.failed != nil:
+			return o.tasks.failed
+		case o.installing:
 			return fmt.Errorf("%w: a snapshot is being installed", ErrBusy)
-		case q.mustReappend:
+		case o.log.mustReappend:
 			return fmt.Errorf("%w: its disk is full", ErrBusy)
 		case errors.Is(err, record.ErrTruncated):
 			return nil
-		case err == nil && b.NextOffset() <= q.entries.endOffset():
+		case err == nil && b.NextOffset() <= o.log.entries.endOffset():
 			continue
 		}
 		if err == nil {
@@ -96,109 +104,99 @@ func (o *Observer) Append(now env.Time, batches []byte, out *env.Outbox) error {
 
 // appendBatch stores one batch that continues the log.
 func (o *Observer) appendBatch(now env.Time, b record.Batch, out *env.Outbox) error {
-	q := o.quorum
 	if err := checkBatch(b, uint64(b.PartitionLeaderEpoch())); err != nil {
 		return err
 	}
-	if q.entries.snapshot == nil || b.BaseOffset() != q.entries.endOffset() {
-		return fmt.Errorf("batch %d, expected %d", b.BaseOffset(), q.entries.endOffset())
+	if o.log.entries.snapshot == nil || b.BaseOffset() != o.log.entries.endOffset() {
+		return fmt.Errorf("batch %d, expected %d", b.BaseOffset(), o.log.entries.endOffset())
 	}
-	if err := o.checkContinues(b); err != nil {
+	if err := o.log.checkContinues(b); err != nil {
 		return err
 	}
-	e, err := newEntry(q.entries.last()+1, b)
+	e, err := newEntry(o.log.entries.last()+1, b)
 	if err != nil {
 		return err
 	}
-	if err := q.log.AppendFollower(now, b, out); err != nil {
-		return err
-	}
-	q.entries.list = append(q.entries.list, e)
-	return nil
-}
-
-// checkContinues returns ErrDivergedLog if a batch at the end offset of the log is from another log. It also
-// protects against voters of the first release, which do not compare positions.
-func (o *Observer) checkContinues(b record.Batch) error {
-	q, e := o.quorum, epochOf(b)
-	term, _ := q.entries.Term(q.entries.last())
-	last := int32(term)
-	if e.Number < last || (e.Number > last && e.Checksum == 0) {
-		return fmt.Errorf("%w: epoch %d continues at offset %d, where epoch %d ends", ErrDivergedLog, e.Number, e.Start, last)
-	}
-	return q.history.checkEpoch(e)
+	return o.log.append(now, e, out)
 }
 
 // Install replaces the log by a pulled snapshot and passes it to the owner. A snapshot that is not
 // ahead of the log is ignored.
 func (o *Observer) Install(now env.Time, end int64, epoch int32, file []byte, out *env.Outbox) error {
-	q := o.quorum
-	if q.stopsAtNewer(now, file, out) {
-		return q.failed
+	if err := o.options.CheckRecord.batches(file); err != nil {
+		return o.tasks.failOnNewerFormat(now, err, out)
 	}
 	c, err := parseCheckpoint(end, epoch, file)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w: %w", ErrPulled, err)
-	case q.failed != nil:
-		return q.failed
-	case q.busy || q.snapshotting:
+	case o.tasks.failed != nil:
+		return o.tasks.failed
+	case o.installing || o.applied.snapshotting:
 		return ErrBusy
-	case q.entries.snapshot != nil && c.offset <= q.entries.endOffset():
+	case o.log.entries.snapshot != nil && c.offset <= o.log.entries.endOffset():
 		return nil
 	}
-	if err := q.history.Compare(&c.history); err != nil {
+	if err := o.log.history.Compare(&c.history); err != nil {
 		return fmt.Errorf("%w: %w", ErrPulled, err)
 	}
-	q.busy = true
-	q.startTask(now, out, func(t *env.Task) error { return q.installCheckpoint(t, c) }, func(now env.Time, out *env.Outbox) {
-		q.busy = false
-		q.resetToCheckpoint()
-		q.loadSnapshot(now, out)
+	o.installing = true
+	install := func(t *env.Task) error { return o.log.installCheckpoint(t, c) }
+	o.tasks.start(now, out, install, func(now env.Time, out *env.Outbox) {
+		o.installing = false
+		o.applyCheckpoint(now, out)
 	})
 	return nil
 }
 
 // Voters returns the voters that the log names, as far as it was passed to the owner.
-func (o *Observer) Voters() []Voter { return o.quorum.Voters() }
+func (o *Observer) Voters() []Voter { return slices.Clone(o.applied.voters) }
 
 // HighWatermark returns the offset after the last record that was passed to the owner.
-func (o *Observer) HighWatermark() int64 { return o.quorum.highWatermark }
+func (o *Observer) HighWatermark() int64 { return o.applied.highWatermark }
 
 // BytesSinceSnapshot returns the size of the batches since the last snapshot.
-func (o *Observer) BytesSinceSnapshot() int64 { return o.quorum.bytesSinceSnapshot }
+func (o *Observer) BytesSinceSnapshot() int64 { return o.applied.bytesSinceSnapshot }
 
 // TakeSnapshot writes a snapshot of the owner's state, see Quorum.TakeSnapshot.
 func (o *Observer) TakeSnapshot(now env.Time, out *env.Outbox) error {
-	return o.quorum.TakeSnapshot(now, out)
+	return o.applied.takeSnapshot(now, out, func(env.Time, *env.Outbox) {})
 }
 
 // Tick must be called every TickInterval.
-func (o *Observer) Tick(now env.Time, out *env.Outbox) { o.quorum.retryAfterFullDisk(now, out) }
-
-// Drained syncs what was appended, see Quorum.Drained.
-func (o *Observer) Drained(now env.Time, out *env.Outbox) { o.quorum.Drained(now, out) }
-
-// Close saves and closes the log.
-func (o *Observer) Close(t *env.Task) error { return o.quorum.Close(t) }
-
-// resetToCheckpoint sets the applied position to the end of the checkpoint.
-func (q *Quorum) resetToCheckpoint() {
-	q.applied, _ = q.entries.base()
-	q.highWatermark, q.bytesSinceSnapshot = q.entries.startOffset(), 0
-	if c := q.entries.snapshot; c != nil {
-		q.voters = c.voters
-		q.clearOutdatedOnRemoval(c.index, c.voters)
-	}
+func (o *Observer) Tick(now env.Time, out *env.Outbox) {
+	o.tasks.retry(now, out)
+	o.log.reappend(now, out)
 }
 
-// applyDurable passes the durable batches of an observer to the owner. All of them are committed.
-func (q *Quorum) applyDurable(now env.Time, out *env.Outbox) {
-	for q.failed == nil && !q.busy {
-		e := q.entries.at(q.applied + 1)
-		if e == nil || e.batch.NextOffset() > q.log.Durable() {
+// Drained syncs what was appended, see Quorum.Drained.
+func (o *Observer) Drained(now env.Time, out *env.Outbox) { o.log.drained(now, out) }
+
+// Close saves and closes the log.
+func (o *Observer) Close(t *env.Task) error { return o.log.close(t) }
+
+// applyCheckpoint replaces the state of the owner by that of the checkpoint.
+func (o *Observer) applyCheckpoint(now env.Time, out *env.Outbox) {
+	o.applied.resetToCheckpoint()
+	o.clearOutdatedOnRemoval()
+	o.applied.loadSnapshot(now, out)
+}
+
+// applyDurable passes the durable batches to the owner. All of them are committed.
+func (o *Observer) applyDurable(now env.Time, out *env.Outbox) {
+	for o.tasks.failed == nil && !o.installing {
+		e := o.log.entries.at(o.applied.index + 1)
+		if e == nil || e.batch.NextOffset() > o.log.segments.Durable() {
 			return
 		}
-		q.applyEntry(now, e, out)
+		records, err := o.applied.advance(e)
+		switch {
+		case err != nil:
+			o.tasks.fail(now, err, out)
+		case e.voters != nil:
+			o.clearOutdatedOnRemoval()
+		case !e.batch.IsControl():
+			o.options.Owner.Committed(now, e.batch.BaseOffset(), records, e.batch.PartitionLeaderEpoch(), out)
+		}
 	}
 }

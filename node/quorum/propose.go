@@ -7,7 +7,6 @@ import (
 	"go.etcd.io/raft/v3"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -19,7 +18,7 @@ func (q *Quorum) Propose(now env.Time, records [][]byte, out *env.Outbox) (end i
 	if err := q.checkLeading(); err != nil {
 		return 0, err
 	}
-	batch, err := dataBatch(position{q.nextOffset, int32(q.leaderTerm)}, now.Wall, records)
+	batch, err := dataBatch(q.leader.nextPosition(), now.Wall, records)
 	if err != nil {
 		return 0, err
 	}
@@ -27,35 +26,37 @@ func (q *Quorum) Propose(now env.Time, records [][]byte, out *env.Outbox) (end i
 }
 
 // NextOffset returns the offset of the next proposal while this voter is the leader.
-func (q *Quorum) NextOffset() int64 { return q.nextOffset }
+func (q *Quorum) NextOffset() int64 { return q.leader.nextOffset }
 
 // checkLeading returns nil if this voter accepts proposals, or else the reason.
 func (q *Quorum) checkLeading() error {
-	if q.failed != nil {
-		return q.failed
+	if q.tasks.failed != nil {
+		return q.tasks.failed
 	}
-	if q.rawNode == nil || q.leaderTerm == 0 {
+	if q.rawNode == nil || q.leader.term == 0 {
 		return ErrNotLeader
 	}
-	if s := q.rawNode.BasicStatus(); s.RaftState != raft.StateLeader || s.GetTerm() != q.leaderTerm {
+	if s := q.rawNode.BasicStatus(); s.RaftState != raft.StateLeader || s.GetTerm() != q.leader.term {
 		return ErrNotLeader
 	}
 	return nil
 }
 
 // propose calls submit, which passes the batch to raft, and then lets raft continue.
-func (q *Quorum) propose(now env.Time, batch record.Batch, submit func() error, out *env.Outbox) (end int64, err error) {
+func (q *Quorum) propose(
+	now env.Time, batch record.Batch, submit func() error, out *env.Outbox,
+) (end int64, err error) {
 	q.callRaft(now, out, func() error { err = submit(); return nil })
 	switch {
-	case q.failed != nil:
-		return 0, q.failed
+	case q.tasks.failed != nil:
+		return 0, q.tasks.failed
 	case errors.Is(err, raft.ErrProposalDropped):
 		return 0, fmt.Errorf("%w: %w", ErrBusy, err)
 	case err != nil:
 		return 0, err
 	}
 	end = batch.NextOffset()
-	q.nextOffset = end
+	q.leader.nextOffset = end
 	q.processReady(now, out)
 	return end, nil
 }
@@ -78,7 +79,3 @@ func (q *Quorum) Resign(now env.Time, out *env.Outbox) {
 		q.processReady(now, out)
 	}
 }
-
-// ignoresDirectoryID reports whether the mutant A29 is on: a voter is identified by its node id
-// alone.
-func ignoresDirectoryID() bool { return mutant.On("A29") }

@@ -143,9 +143,9 @@ func TestFramesOfOtherClustersAndDirectoriesAreRefused(t *testing.T) {
 	for _, at := range []int{0, 3, 10, 27} { // kind, cluster, sender's and receiver's directory
 		bad := slices.Clone(frame)
 		bad[at] ^= 0x40
-		before := n.q.DroppedFrames()
+		before := n.q.Describe(env.Time{}).DroppedFrames
 		n.q.Receive(w.now, bad, n.out)
-		if n.q.DroppedFrames() != before+1 {
+		if n.q.Describe(env.Time{}).DroppedFrames != before+1 {
 			t.Errorf("a frame with byte %d changed was taken", at)
 		}
 	}

@@ -36,13 +36,13 @@ func (q *Quorum) callRaft(now env.Time, out *env.Outbox, do func() error) {
 		switch c := recover().(type) {
 		case nil:
 		case raftPanic:
-			q.fail(now, fmt.Errorf("raft: %s", string(c)), out)
+			q.tasks.fail(now, fmt.Errorf("raft: %s", string(c)), out)
 		default:
 			panic(c)
 		}
 	}()
 	if err := do(); err != nil {
-		q.fail(now, err, out)
+		q.tasks.fail(now, err, out)
 	}
 }
 

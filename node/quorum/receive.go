@@ -17,21 +17,21 @@ var allowedMessages = []pb.MessageType{pb.MsgApp, pb.MsgAppResp, pb.MsgVote, pb.
 	pb.MsgPreVoteResp, pb.MsgSnap, pb.MsgHeartbeat, pb.MsgHeartbeatResp, pb.MsgTimeoutNow}
 
 // Receive handles a frame of another voter. Frames for another cluster or directory, and damaged
-// ones, are dropped and counted (see DroppedFrames). The error is that of History.Check if the
+// ones, are dropped and counted (see Description). The error is that of History.Check if the
 // frame was dropped because it would replace committed records.
 func (q *Quorum) Receive(now env.Time, frame []byte, out *env.Outbox) error {
-	if q.failed != nil || q.Outdated() {
+	if q.tasks.failed != nil || q.Outdated() {
 		return nil
 	}
 	e, err := decodeEnvelope(frame)
 	if err == nil && e.cluster != q.options.ClusterID {
 		q.NoteOtherCluster(e.from.ID, e.cluster)
 	}
-	if err != nil || !q.isAddressee(&e) {
-		q.droppedFrames++
+	if err != nil || !q.peers.accepts(&e) {
+		q.peers.dropped++
 		return nil
 	}
-	q.senders[e.from.raftID()] = e.from
+	q.peers.remember(e.from)
 	if e.kind == helloKind {
 		q.receiveHello(now, &e, out)
 		return nil
@@ -42,36 +42,26 @@ func (q *Quorum) Receive(now env.Time, frame []byte, out *env.Outbox) error {
 	}
 	m, err := decodeMessage(e.payload)
 	if err != nil || m.GetFrom() != e.from.raftID() || m.GetTo() != q.options.Self.raftID() {
-		q.droppedFrames++
+		q.peers.dropped++
 		return nil
 	}
-	if err := q.checkLeader(m); err != nil {
+	if err := q.log.checkLeader(m, q.state.saved.term); err != nil {
 		return err
 	}
-	if q.stopsAtNewerMessage(now, m, out) {
+	if err := q.options.CheckRecord.message(m); err != nil {
+		q.tasks.failOnNewerFormat(now, err, out)
 		return nil
 	}
-	if q.rawNode != nil && !q.isUnfitCandidate(m) {
+	if q.rawNode != nil && !q.log.isUnfitCandidate(m) {
 		q.step(now, m, out)
 	}
 	return nil
 }
 
-// DroppedFrames returns the number of frames that were dropped.
-func (q *Quorum) DroppedFrames() int64 { return q.droppedFrames }
-
-// isAddressee reports whether a frame is meant for this voter.
-func (q *Quorum) isAddressee(e *envelope) bool {
-	to := e.to.ID == q.options.Self.ID && (e.to.Dir == q.options.Self.Dir || e.kind == helloKind && e.to.Dir.IsZero())
-	// A29: without a directory id, a voter accepts frames for its previous identity.
-	to = to || ignoresDirectoryID() && e.to.ID == q.options.Self.ID
-	return to && e.cluster == q.options.ClusterID && e.from.ID != q.options.Self.ID
-}
-
 // step passes a message to raft and carries out what raft asks for.
 func (q *Quorum) step(now env.Time, m *pb.Message, out *env.Outbox) {
 	q.detectMissingEntries(m)
-	q.setCatchUpTarget(m)
+	q.catchUpTarget.update(m, q.rawNode.BasicStatus().GetTerm())
 	q.callRaft(now, out, func() error {
 		err := q.rawNode.Step(m)
 		if errors.Is(err, raft.ErrStepPeerNotFound) || errors.Is(err, raft.ErrProposalDropped) {
@@ -79,7 +69,10 @@ func (q *Quorum) step(now env.Time, m *pb.Message, out *env.Outbox) {
 		}
 		return err
 	})
-	q.recordFetch(now, m)
+	isResponse := m.GetType() == pb.MsgAppResp || m.GetType() == pb.MsgHeartbeatResp
+	if isResponse && q.leader.term != 0 && q.tasks.failed == nil {
+		q.leader.recordFetch(now, m.GetFrom(), q.progress())
+	}
 	q.processReady(now, out)
 }
 
@@ -109,7 +102,8 @@ func decodeMessage(b []byte) (*pb.Message, error) {
 
 // checkEntry checks that an entry of a leader is complete and consistent with its batch.
 func checkEntry(e *pb.Entry, index, term uint64) error {
-	if e.GetIndex() != index || e.GetTerm() > term || e.GetType() != pb.EntryNormal && e.GetType() != pb.EntryConfChangeV2 {
+	hasKnownType := e.GetType() == pb.EntryNormal || e.GetType() == pb.EntryConfChangeV2
+	if e.GetIndex() != index || e.GetTerm() > term || !hasKnownType {
 		return fmt.Errorf("%w: entry %d of term %d", errFrame, e.GetIndex(), e.GetTerm())
 	}
 	b, err := batchIn(e)

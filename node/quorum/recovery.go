@@ -42,13 +42,12 @@ func ReadCopy(t *env.Task, dir string, replay func(first int64, values [][]byte)
 	if err != nil {
 		return Copy{}, err
 	}
-	q := newQuorum(Options{Dir: dir})
-	_, err = q.readState(t)
-	if err != nil && !errors.Is(err, ErrLost) {
+	state, err := readStateFiles(t, dir)
+	if err != nil {
 		return Copy{}, err
 	}
-	r.Term = max(r.Epoch, int32(q.entries.saved.term))
-	r.CanVote = err == nil && r.Damage == "" && !q.Outdated() && !q.demoted
+	r.Term = max(r.Epoch, int32(state.saved.term))
+	r.CanVote = r.Damage == "" && !state.isOutdated() && !state.demoted
 	return r.Copy, nil
 }
 
@@ -179,10 +178,9 @@ func (r Recovered) Write(t *env.Task, dir string, self Voter, records iter.Seq[[
 	if err := makeDir(t, dir); err != nil {
 		return err
 	}
-	if err := diskio.ReplaceFile(t, path.Join(dir, c.name()), c.file); err != nil {
+	if err := c.write(t, dir); err != nil {
 		return err
 	}
-	q := newQuorum(Options{Dir: dir})
-	q.entries.saved.term = uint64(r.Epoch)
-	return q.writeState(t, false)
+	state := stateFiles{dir: dir, saved: voterState{term: uint64(r.Epoch)}}
+	return state.writeSaved(t, false)
 }

@@ -2,7 +2,6 @@ package quorum
 
 import (
 	"errors"
-	"slices"
 
 	"odradek/node/env"
 )
@@ -30,47 +29,45 @@ func BootstrapCheckpoint(timestamp int64, voters []Voter) (name string, file []b
 // HasVote reports whether a directory belongs to a voter: its quorum-state says so, or it has none
 // and its checkpoint or log names this node. Such a log may contain uncommitted entries.
 func HasVote(t *env.Task, o Options) (bool, error) {
-	q := newQuorum(o)
 	if err := makeDir(t, o.Dir); err != nil {
 		return false, err
 	}
-	hasVoted, err := q.readStateAndCheckpoint(t)
+	state, log, err := readDirectory(t, o)
 	if err != nil {
 		return false, err
 	}
-	c := q.entries.snapshot
+	c := log.entries.snapshot
 	switch {
-	case hasVoted || q.demoted || c == nil:
-		return hasVoted, nil
+	case state.hasVoted || state.demoted || c == nil:
+		return state.hasVoted, nil
 	case containsVoter(c.voters, o.Self):
 		return true, nil
 	}
-	if err := q.openLog(t); err != nil {
+	if err := log.open(t, newTaskRunner(o), o.Rand, func(env.Time, *env.Outbox) {}); err != nil {
 		return false, err
 	}
-	err = q.readLog(t)
-	isNamed := slices.ContainsFunc(q.entries.list, func(e *entry) bool { return containsVoter(e.voters, o.Self) })
-	return isNamed, errors.Join(err, q.log.Close(t))
+	err = log.readEntries(t)
+	return log.entries.namesVoterAfter(0, o.Self), errors.Join(err, log.segments.Close(t))
 }
 
 // MakeVoter turns the directory of a closed Observer into that of a voter. From then on the log
 // may contain uncommitted entries, so OpenObserver refuses the directory.
 func MakeVoter(t *env.Task, o Options) error {
-	q := newQuorum(o)
-	if hasVoted, err := q.readStateAndCheckpoint(t); err != nil || hasVoted {
+	state, _, err := readDirectory(t, o)
+	if err != nil || state.hasVoted {
 		return err
 	}
-	q.entries.saved.missingIndex = 0 // the node was removed and added again, see MayVote
-	return q.writeState(t, false)
+	state.saved.missingIndex = 0 // the node was removed and added again, see MayVote
+	return state.writeSaved(t, false)
 }
 
 // MakeObserver turns the directory of a closed Quorum, for which ShouldObserve was true, into that
 // of an observer. The file quorum-state keeps term and vote, in case the node becomes a voter
 // again. Without this file the directory would look like that of a voter that lost it.
 func MakeObserver(t *env.Task, o Options) error {
-	q := newQuorum(o)
-	if _, err := q.readStateAndCheckpoint(t); err != nil || q.demoted {
+	state, _, err := readDirectory(t, o)
+	if err != nil || state.demoted {
 		return err
 	}
-	return q.writeState(t, true)
+	return state.writeSaved(t, true)
 }

@@ -45,8 +45,10 @@ const checksumKey = `,"checksum":`
 
 // encode returns the content of quorum-state.
 func (p storedState) encode() ([]byte, error) {
-	s := quorumState{LeaderID: -1, LeaderEpoch: int32(p.term), VotedID: -1, VotedDir: env.UUID{}.String(), Version: stateVersion,
-		CommitIndex: p.commit, Observes: p.observes, Outdated: p.missingIndex, Sequence: p.sequence}
+	s := quorumState{
+		LeaderID: -1, LeaderEpoch: int32(p.term), VotedID: -1, VotedDir: env.UUID{}.String(), Version: stateVersion,
+		CommitIndex: p.commit, Observes: p.observes, Outdated: p.missingIndex, Sequence: p.sequence,
+	}
 	if p.vote != 0 {
 		s.VotedID, s.VotedDir = p.votedFor.ID, p.votedFor.Dir.String()
 	}
@@ -88,7 +90,11 @@ func parseState(b []byte) (p storedState, err error) {
 // isNewerThan reports whether this state was written after another one. Terms only grow, and a vote
 // is not taken back within a term.
 func (p storedState) isNewerThan(o storedState) bool {
-	return cmp.Or(cmp.Compare(p.term, o.term), cmp.Compare(min(p.vote, 1), min(o.vote, 1)), cmp.Compare(p.sequence, o.sequence)) > 0
+	return cmp.Or(
+		cmp.Compare(p.term, o.term),
+		cmp.Compare(min(p.vote, 1), min(o.vote, 1)),
+		cmp.Compare(p.sequence, o.sequence),
+	) > 0
 }
 
 // voterState is what a voter must not forget: its term, the raft id that it voted for in this term

@@ -23,18 +23,28 @@ const (
 	StateCopyFile = "odradek-quorum-state"
 )
 
-// readState reads the newer one of quorum-state and its copy. hasVoted is false if neither is
-// intact, or if the node is an observer now.
-func (q *Quorum) readState(t *env.Task) (hasVoted bool, err error) {
+// stateFiles are quorum-state and its copy. If neither is intact, hasVoted and demoted are false.
+type stateFiles struct {
+	dir      string
+	saved    voterState
+	votedFor Voter  // of the state that was read
+	hasVoted bool   // the files are those of a voter
+	demoted  bool   // the files say that this node was a voter and became an observer
+	sequence uint64 // of the last write
+	stale    string // the file that was missing, damaged or older than the other when they were read
+}
+
+// readStateFiles reads the newer one of quorum-state and its copy.
+func readStateFiles(t *env.Task, dir string) (*stateFiles, error) {
 	intact := map[string]storedState{}
 	var newest storedState
 	for _, name := range []string{stateFile, StateCopyFile} {
-		b, err := diskio.ReadFile(t, path.Join(q.options.Dir, name))
+		b, err := diskio.ReadFile(t, path.Join(dir, name))
 		if errors.Is(err, env.ErrNotExist) {
 			continue
 		}
 		if err != nil {
-			return false, err
+			return nil, err
 		}
 		s, err := parseState(b)
 		if err != nil || (name == StateCopyFile && mutant.On("N1")) { // N1: term and vote are in one place only
@@ -46,66 +56,74 @@ func (q *Quorum) readState(t *env.Task) (hasVoted bool, err error) {
 		intact[name] = s
 	}
 	if len(intact) == 0 {
-		return false, nil
+		return &stateFiles{dir: dir}, nil
 	}
-	q.entries.saved, q.hasVoted, q.demoted = newest.voterState, !newest.observes, newest.observes
-	q.stateSequence, q.staleStateFile = newest.sequence, ""
-	if newest.vote != 0 {
-		q.senders[newest.vote] = newest.votedFor // its identity is needed to write the file again
+	f := &stateFiles{
+		dir: dir, saved: newest.voterState, votedFor: newest.votedFor,
+		hasVoted: !newest.observes, demoted: newest.observes, sequence: newest.sequence,
 	}
 	for _, name := range []string{stateFile, StateCopyFile} {
 		if s, ok := intact[name]; !ok || newest.isNewerThan(s) {
-			q.staleStateFile = name
+			f.stale = name
 		}
 	}
-	return q.hasVoted, nil
+	return f, nil
 }
 
-// repairStateFiles writes both files again if readState found one missing, damaged or older.
-func (q *Quorum) repairStateFiles(t *env.Task) error {
-	if q.staleStateFile == "" {
+// repair writes both files again if readStateFiles found one missing, damaged or older.
+func (f *stateFiles) repair(t *env.Task) error {
+	if f.stale == "" {
 		return nil
 	}
 	t.Out().Logf(env.Info, "%s/%s is missing or not current: it is written from the other copy of term and vote",
-		q.options.Dir, q.staleStateFile)
-	return q.rewriteStateFiles(t)
+		f.dir, f.stale)
+	return f.rewrite(t)
 }
 
-// rewriteStateFiles writes both files at a start. On a full disk it deletes a stale one instead, so
+// rewrite writes both files at a start. On a full disk it deletes a stale one instead, so
 // that it cannot count after a loss of the other.
-func (q *Quorum) rewriteStateFiles(t *env.Task) error {
-	err := q.writeState(t, q.demoted)
+func (f *stateFiles) rewrite(t *env.Task) error {
+	err := f.writeSaved(t, f.demoted)
 	if !errors.Is(err, env.ErrNoSpace) {
 		return err
 	}
-	if q.staleStateFile == "" {
+	if f.stale == "" {
 		return nil
 	}
-	file := path.Join(q.options.Dir, q.staleStateFile)
+	file := path.Join(f.dir, f.stale)
 	if done := t.Do(env.Disk{Kind: env.Remove, Path: file}); done.Err != nil {
 		return fmt.Errorf("remove %s: %w", file, done.Err)
 	}
-	return t.Do(env.Disk{Kind: env.SyncDir, Path: q.options.Dir}).Err
+	return t.Do(env.Disk{Kind: env.SyncDir, Path: f.dir}).Err
 }
 
-// writeState writes the saved state to both files.
-func (q *Quorum) writeState(t *env.Task, observes bool) error {
-	return q.writeStateFiles(t, q.entries.saved, observes)
+// writeSaved writes the state that was read to both files. It must have the same vote, or none.
+func (f *stateFiles) writeSaved(t *env.Task, observes bool) error {
+	return f.write(t, f.saved, f.votedFor, observes)
 }
 
-// writeStateFiles makes a state durable in quorum-state, and then in its copy.
-func (q *Quorum) writeStateFiles(t *env.Task, p voterState, observes bool) error {
-	votedFor, isKnown := q.voterByRaftID(p.vote)
-	if p.vote != 0 && !isKnown {
-		return fmt.Errorf("write %s: a vote for the unknown voter %x", stateFile, p.vote)
-	}
-	q.stateSequence++
-	b, err := storedState{p, votedFor, observes, q.stateSequence}.encode()
+// write makes a state durable in quorum-state, and then in its copy. It does not change saved.
+func (f *stateFiles) write(t *env.Task, p voterState, votedFor Voter, observes bool) error {
+	f.sequence++
+	b, err := storedState{p, votedFor, observes, f.sequence}.encode()
 	if err != nil {
 		return err
 	}
-	if err := diskio.ReplaceFile(t, path.Join(q.options.Dir, stateFile), b); err != nil {
+	if err := diskio.ReplaceFile(t, path.Join(f.dir, stateFile), b); err != nil {
 		return err
 	}
-	return diskio.ReplaceFile(t, path.Join(q.options.Dir, StateCopyFile), b)
+	return diskio.ReplaceFile(t, path.Join(f.dir, StateCopyFile), b)
 }
+
+// raiseTerm adopts the term of the log if it is later than the saved one, and reports whether it
+// was. An entry proves that this node accepted its term. The node has not voted in it.
+func (f *stateFiles) raiseTerm(term uint64) bool {
+	if term <= f.saved.term {
+		return false
+	}
+	f.saved.term, f.saved.vote = term, 0
+	return true
+}
+
+// isOutdated reports whether the node lacks entries that it had acknowledged, see outdated.go.
+func (f *stateFiles) isOutdated() bool { return f.saved.missingIndex != 0 }
