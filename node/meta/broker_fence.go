@@ -11,7 +11,7 @@ import (
 // available leader elect one. prepare, if not nil, may change the state of each partition
 // first.
 func (d *draft) updatePartitionsOf(ids []int32, prepare func(t *Topic, p *Partition, next *partitionState)) {
-	for t := range d.c.image.Topics() {
+	for t := range d.image.Topics() {
 		for i := range t.Partitions {
 			p := d.partition(t, &t.Partitions[i])
 			if len(intersection(p.Replicas, ids)) == 0 {

@@ -22,18 +22,22 @@ import (
 // A broker has caught up when it has replayed its own registration. It may shut down
 // (ShouldShutdown) when it is fenced, or when it leads no partition and all other active
 // brokers have replayed that. Errors: STALE_BROKER_EPOCH.
-func (c *Controller) BrokerHeartbeat(now time.Duration, req *kmsg.BrokerHeartbeatRequest) ([]Record, *kmsg.BrokerHeartbeatResponse) {
+func (c *Controller) BrokerHeartbeat(
+	now time.Duration, req *kmsg.BrokerHeartbeatRequest,
+) ([]Record, *kmsg.BrokerHeartbeatResponse) {
 	resp := req.ResponseKind().(*kmsg.BrokerHeartbeatResponse)
 	b := c.image.Broker(req.BrokerID)
 	if b == nil || b.Epoch != req.BrokerEpoch {
 		resp.ErrorCode = kerr.StaleBrokerEpoch.Code
 		return nil, resp
 	}
-	s := c.renewSession(now, b.ID, b.Epoch)
+	s := c.sessions.renew(now, b)
 	s.replayedOffset = max(s.replayedOffset, req.CurrentMetadataOffset)
 	s.noteLogEnds(req)
 	d := c.draft()
-	want := requestedState{fence: req.WantFence, shutdown: req.WantShutdown, caughtUp: req.CurrentMetadataOffset >= b.Epoch}
+	want := requestedState{
+		fence: req.WantFence, shutdown: req.WantShutdown, caughtUp: req.CurrentMetadataOffset >= b.Epoch,
+	}
 	want.fence = d.updateLogDirs(b.ID, req) || want.fence
 	d.updateFullDirs(b.ID, req)
 	d.updateStorageMark(b, req)
@@ -42,7 +46,7 @@ func (c *Controller) BrokerHeartbeat(now time.Duration, req *kmsg.BrokerHeartbea
 	resp.IsCaughtUp = want.caughtUp
 	resp.IsFenced = d.broker(b.ID).Fenced
 	if resp.ShouldShutdown {
-		delete(c.sessions, b.ID) // the next process can register at once
+		c.sessions.end(b.ID) // the next process can register at once
 	}
 	return d.records, resp
 }
@@ -50,7 +54,9 @@ func (c *Controller) BrokerHeartbeat(now time.Duration, req *kmsg.BrokerHeartbea
 // updateStorageMark records the storage mark that a heartbeat reports.
 func (d *draft) updateStorageMark(b *Broker, req *kmsg.BrokerHeartbeatRequest) {
 	if storageMark := storageMarkFrom(&req.UnknownTags); !storageMark.IsZero() && storageMark != b.StorageMark {
-		d.addBrokerRecord(&BrokerRegistrationChangeRecord{BrokerID: b.ID, BrokerEpoch: b.Epoch, StorageMark: storageMark})
+		d.addBrokerRecord(&BrokerRegistrationChangeRecord{
+			BrokerID: b.ID, BrokerEpoch: b.Epoch, StorageMark: storageMark,
+		})
 	}
 }
 
@@ -102,7 +108,7 @@ func (d *draft) changeRegistration(b *Broker, change *BrokerRegistrationChangeRe
 
 // leadsAnyPartition reports whether the broker leads a partition.
 func (d *draft) leadsAnyPartition(id int32) bool {
-	for t := range d.c.image.Topics() {
+	for t := range d.image.Topics() {
 		if slices.ContainsFunc(t.Partitions, func(p Partition) bool { return d.partition(t, &p).Leader == id }) {
 			return true
 		}
@@ -114,13 +120,13 @@ func (d *draft) leadsAnyPartition(id int32) bool {
 // partition.
 func (d *draft) othersCaughtUp(b *Broker, s *brokerSession) bool {
 	if s.shutdownOffset < 0 {
-		s.shutdownOffset = d.c.image.Version()
+		s.shutdownOffset = d.image.Version()
 	}
 	for _, other := range d.allBrokers() {
 		if !other.Active() {
 			continue
 		}
-		if of := d.c.sessions[other.ID]; of == nil || of.brokerEpoch != other.Epoch || of.replayedOffset < s.shutdownOffset {
+		if of := d.sessions.find(other.ID, other.Epoch); of == nil || of.replayedOffset < s.shutdownOffset {
 			return false
 		}
 	}

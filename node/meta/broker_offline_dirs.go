@@ -25,10 +25,12 @@ func (d *draft) updateLogDirs(id int32, req *kmsg.BrokerHeartbeatRequest) (noneO
 			change.LogDirs = append(change.LogDirs, dir)
 		}
 	}
-	if noneOnline = len(offline) > 0 && len(change.LogDirs) == 0; len(offline) == 0 || noneOnline {
+	noneOnline = len(offline) > 0 && len(change.LogDirs) == 0
+	if len(offline) == 0 || noneOnline {
 		offline, change.LogDirs = nil, nil
 	}
-	if cordoned := toUUIDs(req.CordonedLogDirs); req.CordonedLogDirs != nil && !slices.Equal(cordoned, b.CordonedLogDirs) {
+	cordoned := toUUIDs(req.CordonedLogDirs)
+	if req.CordonedLogDirs != nil && !slices.Equal(cordoned, b.CordonedLogDirs) {
 		change.CordonedLogDirs = cordoned
 	}
 	if len(offline) == 0 && change.CordonedLogDirs == nil {
@@ -38,7 +40,7 @@ func (d *draft) updateLogDirs(id int32, req *kmsg.BrokerHeartbeatRequest) (noneO
 	isAssigned := idsInTag(&req.UnknownTags, assignedDirsTag)
 	switch {
 	case len(difference(offline, isAssigned)) > 0:
-		d.updatePartitionsOf([]int32{id}, func(_ *Topic, _ *Partition, next *partitionState) { next.markDirLost(id) })
+		d.updatePartitionsOf([]int32{id}, func(_ *Topic, _ *Partition, next *partitionState) { next.recordDirLost(id) })
 	case len(offline) > 0:
 		d.updatePartitionsOf([]int32{id}, nil)
 	}
@@ -59,9 +61,9 @@ func AddOfflineDirs(req *kmsg.BrokerHeartbeatRequest, dirs []env.UUID) {
 	}
 }
 
-// markDirLost records that the broker's replica may be in an offline directory, if its
+// recordDirLost records that the broker's replica may be in an offline directory, if its
 // directory is unknown.
-func (s *partitionState) markDirLost(id int32) {
+func (s *partitionState) recordDirLost(id int32) {
 	at := slices.Index(s.replicas, id)
 	if at < len(s.dirs) && isUnknownDir(s.dirs[at]) {
 		s.dirs = slices.Clone(s.dirs)

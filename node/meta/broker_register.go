@@ -18,7 +18,7 @@ import (
 // its first heartbeat.
 //
 // Replicas in the UntrustedStorage of the request, and in a sole directory that is new, have lost their
-// storage: the same decision removes them from the ISR and ELR (see markStorageLoss). For other directories that
+// storage: the same decision removes them from the ISR and ELR (see recordStorageLoss). For other directories that
 // are missing see relocateMissingReplicas. All other replicas stay eligible, whether the shutdown was clean or not.
 //
 // A process that registers again, because the response was lost, gets the same epoch.
@@ -30,7 +30,7 @@ func (c *Controller) RegisterBroker(
 ) ([]Record, *kmsg.BrokerRegistrationResponse) {
 	old := c.image.Broker(req.BrokerID)
 	isRetry := old != nil && old.Incarnation == req.IncarnationID
-	if old != nil && !isRetry && !old.InControlledShutdown && c.hasLiveSession(now, old) {
+	if old != nil && !isRetry && !old.InControlledShutdown && c.sessions.isLive(now, old) {
 		return registrationError(req, kerr.DuplicateBrokerRegistration)
 	}
 	if err := c.checkRegistration(req); err != nil {
@@ -76,21 +76,26 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 	d.addBrokerRecord(reg)
 	restarted := old == nil || old.Epoch != reg.BrokerEpoch
 	d.updatePartitionsOf([]int32{reg.BrokerID}, func(t *Topic, p *Partition, next *partitionState) {
-		next.markStorageLoss(reg, old, untrustedDirs(t))
-		next.newLeaderEpoch = restarted && p.Leader == reg.BrokerID && !mutant.On("I2") // I2: a restarted leader continues in its old epoch
+		next.recordStorageLoss(reg, old, untrustedDirs(t))
+		// I2: a restarted leader continues in its old epoch
+		next.newLeaderEpoch = restarted && p.Leader == reg.BrokerID && !mutant.On("I2")
 	})
 	return d.records
 }
 
 // registrationResponse returns the records with a successful response.
-func registrationResponse(req *kmsg.BrokerRegistrationRequest, reg *RegisterBrokerRecord, records []Record) ([]Record, *kmsg.BrokerRegistrationResponse) {
+func registrationResponse(
+	req *kmsg.BrokerRegistrationRequest, reg *RegisterBrokerRecord, records []Record,
+) ([]Record, *kmsg.BrokerRegistrationResponse) {
 	resp := req.ResponseKind().(*kmsg.BrokerRegistrationResponse)
 	resp.BrokerEpoch = reg.BrokerEpoch
 	return records, resp
 }
 
 // registrationError returns a response with an error, and no records.
-func registrationError(req *kmsg.BrokerRegistrationRequest, err *kerr.Error) ([]Record, *kmsg.BrokerRegistrationResponse) {
+func registrationError(
+	req *kmsg.BrokerRegistrationRequest, err *kerr.Error,
+) ([]Record, *kmsg.BrokerRegistrationResponse) {
 	resp := req.ResponseKind().(*kmsg.BrokerRegistrationResponse)
 	resp.ErrorCode, resp.BrokerEpoch = err.Code, -1
 	return nil, resp
@@ -110,7 +115,8 @@ func (c *Controller) checkRegistration(req *kmsg.BrokerRegistrationRequest) *ker
 		return kerr.InvalidRegistration
 	case !c.hasValidDirs(req):
 		return kerr.InvalidRegistration
-	case !c.supportsFinalizedFeatures(req), c.image.Topic(TransactionsTopic) != nil && !registersFeature(req, TransactionsFeature):
+	case !c.supportsFinalizedFeatures(req), c.image.Topic(TransactionsTopic) != nil &&
+		!registersFeature(req, TransactionsFeature):
 		return kerr.UnsupportedVersion
 	case c.image.usesAccessControl() && !registersFeature(req, AccessControlFeature):
 		return kerr.UnsupportedVersion
@@ -154,7 +160,9 @@ func (c *Controller) supportsFinalizedFeatures(req *kmsg.BrokerRegistrationReque
 // registersFeature reports whether a broker has one of Odradek's own features. An earlier version would
 // serve the records of transactions as if they were committed, or ignore ACLs.
 func registersFeature(req *kmsg.BrokerRegistrationRequest, feature string) bool {
-	return slices.ContainsFunc(req.Features, func(f kmsg.BrokerRegistrationRequestFeature) bool { return f.Name == feature })
+	return slices.ContainsFunc(req.Features, func(f kmsg.BrokerRegistrationRequestFeature) bool {
+		return f.Name == feature
+	})
 }
 
 // newRegisterRecord returns the record for a registration request.

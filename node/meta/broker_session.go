@@ -1,10 +1,6 @@
 package meta
 
-import (
-	"time"
-
-	"odradek/node/config"
-)
+import "time"
 
 // brokerSession is what the controller knows about a broker from its heartbeats. It is not
 // in the log: a new controller starts new sessions.
@@ -18,9 +14,54 @@ type brokerSession struct {
 	cannotReport bool                    // the broker has a version that sends no log ends
 }
 
-// sessionTimeout returns broker.session.timeout.ms.
-func (c *Controller) sessionTimeout() time.Duration {
-	return c.config.Duration(config.BrokerSessionTimeoutMs)
+// brokerSessions are the latest sessions of all brokers.
+type brokerSessions struct {
+	timeout time.Duration // broker.session.timeout.ms
+	byID    map[int32]*brokerSession
+}
+
+// find returns the session of the broker's process with this epoch; nil if it has none.
+func (all *brokerSessions) find(id int32, epoch int64) *brokerSession {
+	if s := all.byID[id]; s != nil && s.brokerEpoch == epoch {
+		return s
+	}
+	return nil
+}
+
+// renew records a heartbeat, and starts a session if there is none.
+func (all *brokerSessions) renew(now time.Duration, b *Broker) *brokerSession {
+	s := all.find(b.ID, b.Epoch)
+	if s == nil {
+		s = &brokerSession{brokerEpoch: b.Epoch, replayedOffset: -1, shutdownOffset: -1}
+		all.byID[b.ID] = s
+	}
+	s.lastHeartbeat = now
+	return s
+}
+
+// shorten lets a session expire at the given time or earlier, unless a heartbeat arrives.
+func (all *brokerSessions) shorten(id int32, epoch int64, expiry time.Duration) {
+	if s := all.find(id, epoch); s != nil {
+		s.lastHeartbeat = min(s.lastHeartbeat, expiry-all.timeout)
+	}
+}
+
+// end removes the session of a broker.
+func (all *brokerSessions) end(id int32) { delete(all.byID, id) }
+
+// expiry returns when the session of the broker's process expires; ok is false if it has none.
+func (all *brokerSessions) expiry(b *Broker) (at time.Duration, ok bool) {
+	s := all.find(b.ID, b.Epoch)
+	if s == nil {
+		return 0, false
+	}
+	return s.lastHeartbeat + all.timeout, true
+}
+
+// isLive reports whether the broker's process has a session that has not expired.
+func (all *brokerSessions) isLive(now time.Duration, b *Broker) bool {
+	at, ok := all.expiry(b)
+	return ok && now < at
 }
 
 // Activate starts the sessions of all active brokers. The owner calls it when its node has
@@ -28,10 +69,10 @@ func (c *Controller) sessionTimeout() time.Duration {
 // no heartbeat within grace is fenced: a running broker finds the new controller quickly.
 // now is the time of a monotonic clock of this process, as in all methods.
 func (c *Controller) Activate(now, grace time.Duration) {
-	clear(c.sessions)
+	clear(c.sessions.byID)
 	for b := range c.image.Brokers() {
 		if !b.Fenced {
-			c.renewSession(now, b.ID, b.Epoch)
+			c.sessions.renew(now, b)
 			c.Suspect(now, b.ID, b.Epoch, grace)
 		}
 	}
@@ -41,37 +82,15 @@ func (c *Controller) Activate(now, grace time.Duration) {
 // Without a heartbeat within grace the session expires. This is only a hint: a running
 // broker connects again at once.
 func (c *Controller) Suspect(now time.Duration, id int32, epoch int64, grace time.Duration) {
-	if s := c.sessions[id]; s != nil && s.brokerEpoch == epoch {
-		s.lastHeartbeat = min(s.lastHeartbeat, now+grace-c.sessionTimeout())
-	}
-}
-
-// renewSession records a heartbeat, and starts a session if there is none.
-func (c *Controller) renewSession(now time.Duration, id int32, epoch int64) *brokerSession {
-	s := c.sessions[id]
-	if s == nil || s.brokerEpoch != epoch {
-		s = &brokerSession{brokerEpoch: epoch, replayedOffset: -1, shutdownOffset: -1}
-		c.sessions[id] = s
-	}
-	s.lastHeartbeat = now
-	return s
-}
-
-// hasLiveSession reports whether the broker's process has a session that has not expired.
-func (c *Controller) hasLiveSession(now time.Duration, b *Broker) bool {
-	s := c.sessions[b.ID]
-	return s != nil && s.brokerEpoch == b.Epoch && now < s.lastHeartbeat+c.sessionTimeout()
+	c.sessions.shorten(id, epoch, now+grace)
 }
 
 // NextExpiry returns the time at which Expire is to be called if no more heartbeats arrive;
 // ok is false if no active broker has a session.
 func (c *Controller) NextExpiry() (at time.Duration, ok bool) {
 	for b := range c.image.Brokers() {
-		s := c.sessions[b.ID]
-		if b.Fenced || s == nil || s.brokerEpoch != b.Epoch {
-			continue
-		}
-		if end := s.lastHeartbeat + c.sessionTimeout(); !ok || end < at {
+		end, hasSession := c.sessions.expiry(b)
+		if hasSession && !b.Fenced && (!ok || end < at) {
 			at, ok = end, true
 		}
 	}
@@ -82,7 +101,7 @@ func (c *Controller) NextExpiry() (at time.Duration, ok bool) {
 func (c *Controller) Expire(now time.Duration) []Record {
 	var expired []int32
 	for b := range c.image.Brokers() {
-		if s := c.sessions[b.ID]; !b.Fenced && s != nil && s.brokerEpoch == b.Epoch && !c.hasLiveSession(now, b) {
+		if end, ok := c.sessions.expiry(b); ok && !b.Fenced && now >= end {
 			expired = append(expired, b.ID)
 		}
 	}

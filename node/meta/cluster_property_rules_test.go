@@ -90,7 +90,7 @@ func (m *clusterModel) checkLeader(t *Topic, old, p *Partition, permitted permis
 	if p.LeaderEpoch == old.LeaderEpoch || clean {
 		return
 	}
-	allowed := permitted.unclean || m.c.effectiveSettings().Topic(m.image.Configs(ResourceTopic, t.Name).Map()).UncleanElection
+	allowed := permitted.unclean || m.c.settings.effective().Topic(m.image.Configs(ResourceTopic, t.Name).Map()).UncleanElection
 	if !allowed || p.LeaderRecoveryState != recovering || len(p.ISR) != 1 || len(p.ELR) > 0 {
 		m.t.Fatalf("%s: %+v was elected after %+v, holders %v", t.Name, p, old, m.completeReplicas[key])
 	}

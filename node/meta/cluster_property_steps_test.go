@@ -132,7 +132,7 @@ func (m *clusterModel) register(id int32) {
 		UntrustedStorage{Dirs: p.untrusted}.AddTo(req)
 		records, resp := m.c.RegisterBroker(m.now, req, m.image.Version()+1)
 		switch {
-		case resp.ErrorCode == kerr.DuplicateBrokerRegistration.Code && old != nil && !again && m.c.hasLiveSession(m.now, old):
+		case resp.ErrorCode == kerr.DuplicateBrokerRegistration.Code && old != nil && !again && m.c.sessions.isLive(m.now, old):
 			return nil
 		case resp.ErrorCode != 0 || again && resp.BrokerEpoch != p.epoch:
 			m.t.Fatalf("%+v", resp)

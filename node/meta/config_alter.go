@@ -11,14 +11,16 @@ import (
 // KIP-339; Kafka's ConfigAdminManager and ConfigurationControlManager). Each resource is
 // changed completely, or not at all if one of its configs is refused. Resources do not
 // affect one another.
-func (c *Controller) IncrementalAlterConfigs(req *kmsg.IncrementalAlterConfigsRequest) ([]Record, *kmsg.IncrementalAlterConfigsResponse) {
+func (c *Controller) IncrementalAlterConfigs(
+	req *kmsg.IncrementalAlterConfigsRequest,
+) ([]Record, *kmsg.IncrementalAlterConfigsResponse) {
 	resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
 	resp.Resources = []kmsg.IncrementalAlterConfigsResponseResource{}
 	var list []configAlteration
 	for _, r := range req.Resources {
 		list = append(list, configAlteration{resource: resource{int8(r.ResourceType), r.ResourceName}, ops: r.Configs})
 	}
-	records := c.alterConfigs(list, req.ValidateOnly)
+	records := c.configs.alter(list, req.ValidateOnly)
 	for i := range list {
 		r := kmsg.NewIncrementalAlterConfigsResponseResource()
 		r.ResourceType, r.ResourceName = req.Resources[i].ResourceType, req.Resources[i].ResourceName
@@ -43,7 +45,8 @@ func (c *Controller) AlterConfigs(req *kmsg.AlterConfigsRequest) ([]Record, *kms
 		named := map[string]bool{}
 		for _, cfg := range r.Configs {
 			named[cfg.Name] = true
-			x.Configs = append(x.Configs, configOp{Name: cfg.Name, Op: kmsg.IncrementalAlterConfigOpSet, Value: cfg.Value})
+			x.Configs = append(x.Configs,
+				configOp{Name: cfg.Name, Op: kmsg.IncrementalAlterConfigOpSet, Value: cfg.Value})
 		}
 		res := resource{int8(r.ResourceType), r.ResourceName}
 		if !seen[res] { // a repeated resource is refused, so its deletions are not needed
@@ -75,9 +78,15 @@ type configAlteration struct {
 // configOp is an operation on one config: set, delete, append or subtract.
 type configOp = kmsg.IncrementalAlterConfigsRequestResourceConfig
 
-// alterConfigs returns the records of all alterations, and sets the errors of those that
+// configChanger checks changes of dynamic configs, and returns their records.
+type configChanger struct {
+	image    *Image
+	settings *nodeSettings
+}
+
+// alter returns the records of all alterations, and sets the errors of those that
 // are refused.
-func (c *Controller) alterConfigs(list []configAlteration, validateOnly bool) (records []Record) {
+func (c *configChanger) alter(list []configAlteration, validateOnly bool) (records []Record) {
 	if len(list) > maxItemsPerRequest {
 		for i := range list {
 			list[i].err = errTooManyItems
@@ -91,7 +100,8 @@ func (c *Controller) alterConfigs(list []configAlteration, validateOnly bool) (r
 	broken := false
 	for i := range list {
 		a := &list[i]
-		if a.err = c.checkAlteration(a, times[a.resource] > 1); a.err == nil {
+		a.err = c.checkAlteration(a, times[a.resource] > 1)
+		if a.err == nil {
 			broken = broken || slices.ContainsFunc(a.ops, isUnknownOp)
 		}
 	}
@@ -124,7 +134,7 @@ func isUnknownOp(o configOp) bool {
 const maxConfigs = 1000
 
 // alterResource checks the new configs of one resource and returns the records.
-func (c *Controller) alterResource(a *configAlteration) ([]Record, *responseError) {
+func (c *configChanger) alterResource(a *configAlteration) ([]Record, *responseError) {
 	next, records, err := c.applyOps(a)
 	if err != nil {
 		return nil, err
@@ -144,7 +154,7 @@ func (c *Controller) alterResource(a *configAlteration) ([]Record, *responseErro
 // applyOps returns the configs that the resource will have, and the records of those that
 // change. For brokers, unchanged configs are written, too: the broker then reloads files
 // that they name (KAFKA-14136).
-func (c *Controller) applyOps(a *configAlteration) (next ConfigSet, records []Record, err *responseError) {
+func (c *configChanger) applyOps(a *configAlteration) (next ConfigSet, records []Record, err *responseError) {
 	current := c.image.Configs(a.resource.kind, a.resource.name)
 	changed := current.Map()
 	for _, o := range a.ops {
@@ -153,7 +163,8 @@ func (c *Controller) applyOps(a *configAlteration) (next ConfigSet, records []Re
 			return nil, nil, err
 		}
 		if old, ok := current.Get(o.Name); a.resource.kind == ResourceBroker || !sameValue(old, ok, value) {
-			if delete(changed, o.Name); value != nil {
+			delete(changed, o.Name)
+			if value != nil {
 				changed[o.Name] = *value
 			}
 			records = append(records, &ConfigRecord{a.resource.kind, a.resource.name, o.Name, value})

@@ -9,16 +9,17 @@ import (
 )
 
 // applyOp returns the value of a config after the operation; nil if it is deleted.
-func (c *Controller) applyOp(o configOp, kind int8, current ConfigSet) (*string, *responseError) {
+func (c *configChanger) applyOp(o configOp, kind int8, current ConfigSet) (*string, *responseError) {
 	switch o.Op {
 	case kmsg.IncrementalAlterConfigOpSet:
 		return o.Value, nil
 	case kmsg.IncrementalAlterConfigOpDelete:
 		return nil, nil
 	}
-	list, ok := c.listDefault(kind, o.Name)
+	list, ok := c.settings.listDefault(kind, o.Name)
 	if !ok {
-		return nil, errorf(kerr.InvalidConfig, "config %s is not a list, so nothing can be appended or subtracted", o.Name)
+		return nil, errorf(kerr.InvalidConfig, "config %s is not a list, so nothing can be appended or subtracted",
+			o.Name)
 	}
 	if value, set := current.Get(o.Name); set {
 		list = value

@@ -14,7 +14,7 @@ const maxConfigValueLength = 1<<15 - 1
 
 // checkAlteration checks what does not depend on the other configs of the resource. (Kafka
 // checks it in the broker that received the request.)
-func (c *Controller) checkAlteration(a *configAlteration, isDuplicate bool) *responseError {
+func (c *configChanger) checkAlteration(a *configAlteration, isDuplicate bool) *responseError {
 	if err := checkOps(a.ops, isDuplicate); err != nil {
 		return err
 	}
@@ -48,9 +48,10 @@ func checkOps(ops []configOp, isDuplicate bool) *responseError {
 }
 
 // checkBrokerAlteration checks the change of a broker's configs, including their values.
-func (c *Controller) checkBrokerAlteration(a *configAlteration) *responseError {
+func (c *configChanger) checkBrokerAlteration(a *configAlteration) *responseError {
 	// The broker that received the request has checked that the id is its own.
-	if id, err := strconv.ParseInt(a.resource.name, 10, 32); a.resource.name != "" && (err != nil || c.image.Broker(int32(id)) == nil) {
+	if id, err := strconv.ParseInt(a.resource.name, 10, 32); a.resource.name != "" &&
+		(err != nil || c.image.Broker(int32(id)) == nil) {
 		return errorf(kerr.InvalidRequest, "%q is not the id of a broker", a.resource.name)
 	}
 	for _, o := range a.ops {
@@ -62,20 +63,22 @@ func (c *Controller) checkBrokerAlteration(a *configAlteration) *responseError {
 	if err != nil {
 		return err
 	}
-	return configError(c.config.ValidateDynamic(a.resource.name != "", next.Map()))
+	return configError(c.settings.static.ValidateDynamic(a.resource.name != "", next.Map()))
 }
 
 // checkConfigRecords checks each config by itself: its length, and min.insync.replicas while eligible
 // leader replicas are enabled.
-func (c *Controller) checkConfigRecords(records []Record) *responseError {
+func (c *configChanger) checkConfigRecords(records []Record) *responseError {
 	for _, r := range records {
 		cfg := r.(*ConfigRecord)
-		if cfg.ResourceType == ResourceBroker && cfg.Name == minInsyncReplicas && c.elrEnabled() {
+		if cfg.ResourceType == ResourceBroker && cfg.Name == minInsyncReplicas && c.image.elrEnabled() {
 			if cfg.ResourceName != "" {
-				return errorf(kerr.InvalidConfig, "%s of one broker cannot be set while eligible leader replicas are enabled", cfg.Name)
+				return errorf(kerr.InvalidConfig,
+					"%s of one broker cannot be set while eligible leader replicas are enabled", cfg.Name)
 			}
 			if cfg.Value == nil {
-				return errorf(kerr.InvalidConfig, "%s of the cluster cannot be removed while eligible leader replicas are enabled", cfg.Name)
+				return errorf(kerr.InvalidConfig,
+					"%s of the cluster cannot be removed while eligible leader replicas are enabled", cfg.Name)
 			}
 		}
 		if cfg.Value != nil && len(*cfg.Value) > maxConfigValueLength {
@@ -86,7 +89,7 @@ func (c *Controller) checkConfigRecords(records []Record) *responseError {
 }
 
 // checkResource checks all configs that a resource will have, and that it exists.
-func (c *Controller) checkResource(res resource, next ConfigSet) *responseError {
+func (c *configChanger) checkResource(res resource, next ConfigSet) *responseError {
 	switch res.kind {
 	case ResourceTopic:
 		return c.checkTopicResource(res.name, next)
@@ -99,25 +102,25 @@ func (c *Controller) checkResource(res resource, next ConfigSet) *responseError 
 }
 
 // checkNamedResource checks the configs of a group or a subscription to client metrics.
-func (c *Controller) checkNamedResource(res resource, next ConfigSet) *responseError {
+func (c *configChanger) checkNamedResource(res resource, next ConfigSet) *responseError {
 	if res.name == "" {
 		return errorf(kerr.InvalidRequest, "a resource of type %d has no name", res.kind)
 	}
 	if res.kind == ResourceGroup {
-		return configError(c.config.ValidateGroup(next.Map()))
+		return configError(c.settings.static.ValidateGroup(next.Map()))
 	}
 	return configError(config.ValidateClientMetrics(next.Map()))
 }
 
 // checkTopicResource checks the name and the configs of a topic, and that it exists.
-func (c *Controller) checkTopicResource(name string, next ConfigSet) *responseError {
+func (c *configChanger) checkTopicResource(name string, next ConfigSet) *responseError {
 	if name == "" {
 		return errorf(kerr.InvalidRequest, "a topic has no name")
 	}
 	if err := CheckTopicName(name); err != nil {
 		return errorf(kerr.InvalidTopicException, "%v", err)
 	}
-	if err := c.effectiveSettings().ValidateTopic(next.Map()); err != nil {
+	if err := c.settings.effective().ValidateTopic(next.Map()); err != nil {
 		return configError(err)
 	}
 	if c.image.Topic(name) == nil {

@@ -13,17 +13,20 @@ import (
 
 // DescribeConfigs returns the configs that a request names. settings are those of the node, with its
 // dynamic configs.
-func (im *Image) DescribeConfigs(settings *config.Broker, levels env.LogLevels, req *kmsg.DescribeConfigsRequest) kmsg.Response {
+func (im *Image) DescribeConfigs(
+	settings *config.Broker, levels env.LogLevels, req *kmsg.DescribeConfigsRequest,
+) kmsg.Response {
 	resp := kmsg.NewPtrDescribeConfigsResponse()
 	for i := range req.Resources {
-		resp.Resources = append(resp.Resources, configDescriber{im, settings, levels}.describeResource(req, &req.Resources[i]))
+		resp.Resources = append(resp.Resources,
+			configDescriber{im, settings, levels}.describeResource(req, &req.Resources[i]))
 	}
 	return resp
 }
 
 // DescribeConfigs is Image.DescribeConfigs for a node that is only a controller.
 func (c *Controller) DescribeConfigs(levels env.LogLevels, req *kmsg.DescribeConfigsRequest) kmsg.Response {
-	return c.image.DescribeConfigs(c.effectiveSettings(), levels, req)
+	return c.image.DescribeConfigs(c.settings.effective(), levels, req)
 }
 
 // configDescriber describes configs as one node has them.
@@ -34,7 +37,9 @@ type configDescriber struct {
 }
 
 // describeResource returns the configs of one resource.
-func (d configDescriber) describeResource(req *kmsg.DescribeConfigsRequest, r *kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
+func (d configDescriber) describeResource(
+	req *kmsg.DescribeConfigsRequest, r *kmsg.DescribeConfigsRequestResource,
+) kmsg.DescribeConfigsResponseResource {
 	out := kmsg.NewDescribeConfigsResponseResource()
 	out.ResourceType, out.ResourceName = r.ResourceType, r.ResourceName
 	entries, code, text := d.configEntries(r)

@@ -9,35 +9,37 @@ import (
 	"odradek/node/config"
 )
 
-// effectiveConfig is a cache: the settings of the controller's node with the dynamic
-// configs of the cluster and of the node.
-type effectiveConfig struct {
-	clusterConfigs, nodeConfigs ConfigSet // the dynamic configs from which broker was computed
-	broker                      *config.Broker
+// nodeSettings are the settings of the controller's node: the static ones, and the dynamic
+// configs of the cluster and of the node, which are in the image.
+type nodeSettings struct {
+	image  *Image
+	static *config.Broker
+
+	cached                      *config.Broker // the last result of effective
+	clusterConfigs, nodeConfigs ConfigSet      // the dynamic configs from which it was computed
 }
 
-// effectiveSettings returns the settings of the controller's node, with its dynamic
-// configs.
-func (c *Controller) effectiveSettings() *config.Broker {
-	d := &c.cachedConfig
-	cluster := c.image.Configs(ResourceBroker, "")
-	own := c.image.configs[c.ownResource()]
-	if d.broker == nil || !slices.Equal(cluster, d.clusterConfigs) || !slices.Equal(own, d.nodeConfigs) {
-		*d = effectiveConfig{cluster, own, c.config.WithDynamic(cluster.Map(), own.Map())}
+// effective returns the settings with the current dynamic configs.
+func (s *nodeSettings) effective() *config.Broker {
+	cluster := s.image.Configs(ResourceBroker, "")
+	own := s.image.configs[s.ownResource()]
+	if s.cached == nil || !slices.Equal(cluster, s.clusterConfigs) || !slices.Equal(own, s.nodeConfigs) {
+		s.cached = s.static.WithDynamic(cluster.Map(), own.Map())
+		s.clusterConfigs, s.nodeConfigs = cluster, own
 	}
-	return d.broker
+	return s.cached
 }
 
 // ownResource returns the resource of the controller's own node.
-func (c *Controller) ownResource() resource {
-	return resource{ResourceBroker, strconv.Itoa(int(c.config.NodeID))}
+func (s *nodeSettings) ownResource() resource {
+	return resource{ResourceBroker, strconv.Itoa(int(s.static.NodeID))}
 }
 
 // describeNewConfigs returns all configs of a new topic for the response of CreateTopics.
 // Values in the request are returned as they were written.
-func (c *Controller) describeNewConfigs(overrides map[string]string) []kmsg.CreateTopicsResponseTopicConfig {
+func (s *nodeSettings) describeNewConfigs(overrides map[string]string) []kmsg.CreateTopicsResponseTopicConfig {
 	list := []kmsg.CreateTopicsResponseTopicConfig{}
-	for _, e := range c.effectiveSettings().DescribeTopic(overrides) {
+	for _, e := range s.effective().DescribeTopic(overrides) {
 		x := kmsg.NewCreateTopicsResponseTopicConfig()
 		x.Name, x.Value, x.ReadOnly, x.Source, x.IsSensitive = e.Name, e.Value, e.ReadOnly, int8(e.Source), e.Sensitive
 		if value, ok := overrides[e.Name]; ok {
@@ -50,14 +52,14 @@ func (c *Controller) describeNewConfigs(overrides map[string]string) []kmsg.Crea
 
 // listDefault returns the default of a config whose type is a comma-separated list; ok is
 // false for other configs.
-func (c *Controller) listDefault(kind int8, name string) (value string, ok bool) {
-	for _, e := range c.configKeys(kind) {
+func (s *nodeSettings) listDefault(kind int8, name string) (value string, ok bool) {
+	for _, e := range s.configKeys(kind) {
 		if e.Name != name || e.Type != kmsg.ConfigTypeList {
 			continue
 		}
-		for _, s := range e.Synonyms {
-			if s.Source == kmsg.ConfigSourceDefaultConfig && s.Value != nil {
-				return *s.Value, true
+		for _, synonym := range e.Synonyms {
+			if synonym.Source == kmsg.ConfigSourceDefaultConfig && synonym.Value != nil {
+				return *synonym.Value, true
 			}
 		}
 		return "", true
@@ -66,14 +68,14 @@ func (c *Controller) listDefault(kind int8, name string) (value string, ok bool)
 }
 
 // configKeys returns the configs that resources of a type can have.
-func (c *Controller) configKeys(kind int8) []config.Entry {
+func (s *nodeSettings) configKeys(kind int8) []config.Entry {
 	switch kind {
 	case ResourceTopic:
-		return c.config.DescribeTopic(nil)
+		return s.static.DescribeTopic(nil)
 	case ResourceBroker:
-		return c.config.DescribeBroker()
+		return s.static.DescribeBroker()
 	case ResourceGroup:
-		return c.config.DescribeGroup(nil)
+		return s.static.DescribeGroup(nil)
 	}
 	return config.DescribeClientMetrics(nil)
 }

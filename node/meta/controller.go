@@ -2,7 +2,6 @@ package meta
 
 import (
 	"math/rand/v2"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -33,10 +32,12 @@ type Controller struct {
 	config         *config.Broker // static settings of the controller's node
 	random         *rand.Rand
 	nextProducerID int64 // lower ids were given to brokers, whether their record is replayed or not
-	sessions       map[int32]*brokerSession
-	cachedConfig   effectiveConfig
-	mutations      quota.Usage // not in the log: another controller begins with full quotas
-	mutationQuota  mutationQuota
+
+	settings  *nodeSettings
+	configs   configChanger
+	assigner  replicaAssigner
+	sessions  brokerSessions
+	mutations mutationLimiter
 }
 
 // NewController returns a controller for the image. settings are the static settings of its
@@ -44,7 +45,13 @@ type Controller struct {
 func NewController(image *Image, settings *config.Broker, random *rand.Rand) *Controller {
 	windows := settings.Int(config.ControllerQuotaWindowNum)
 	seconds := settings.Int(config.ControllerQuotaWindowSizeSeconds)
-	return &Controller{image: image, config: settings, random: random, sessions: map[int32]*brokerSession{}, mutations: quota.NewUsage(windows, seconds)}
+	c := &Controller{image: image, config: settings, random: random}
+	c.settings = &nodeSettings{image: image, static: settings}
+	c.configs = configChanger{image, c.settings}
+	c.assigner = replicaAssigner{image, settings, random}
+	c.sessions = brokerSessions{settings.Duration(config.BrokerSessionTimeoutMs), map[int32]*brokerSession{}}
+	c.mutations.usage = quota.NewUsage(windows, seconds)
+	return c
 }
 
 // maxPartitionsPerRequest is the greatest number of partitions that one request may create.
@@ -74,46 +81,4 @@ func isUnknownDir(dir env.UUID) bool { return dir == dirMigrating || dir == dirU
 // first hundred ids.
 func isReservedDir(dir env.UUID) bool {
 	return [15]byte(dir[:15]) == [15]byte{} && dir[15] < 100
-}
-
-// newPartitionRecord returns the record of a new partition. ok is false if none of the
-// replicas' brokers is active.
-//
-// If the ISR is too small to commit records, the other replicas are in the ELR, as if they had
-// just left the ISR. Kafka begins with an empty ELR; there, the loss of the ISR's storage leaves
-// the partition offline, although no replica lacks a committed record.
-func (d *draft) newPartitionRecord(t *Topic, index int32, replicas []int32) (r *PartitionRecord, ok bool) {
-	var isr []int32
-	dirs := make([]env.UUID, len(replicas))
-	for i, id := range replicas {
-		b := d.broker(id)
-		dirs[i] = b.defaultDir()
-		if b.Active() {
-			isr = append(isr, id)
-		}
-	}
-	if len(isr) == 0 {
-		return nil, false
-	}
-	isr = d.withoutFullReplicas(t, &partitionState{replicas: replicas, dirs: dirs}, isr)
-	r = &PartitionRecord{
-		PartitionID: index, TopicID: t.ID, Replicas: replicas, ISR: isr, Leader: isr[0], Directories: dirs,
-	}
-	if d.c.elrEnabled() && len(isr) < d.minISR(t, replicas) {
-		r.ELR = difference(replicas, isr)
-		slices.Sort(r.ELR)
-	}
-	return r, true
-}
-
-// defaultDir returns the directory in which the broker puts a new replica. If it has several,
-// that is dirUnassigned; if it has registered none, dirMigrating.
-func (b *Broker) defaultDir() env.UUID {
-	switch len(b.LogDirs) {
-	case 0:
-		return dirMigrating
-	case 1:
-		return b.LogDirs[0]
-	}
-	return dirUnassigned
 }

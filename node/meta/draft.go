@@ -16,17 +16,24 @@ import (
 //	                                             v
 //	                                          records
 type draft struct {
-	c          *Controller
+	image    *Image
+	settings *nodeSettings
+	sessions *brokerSessions
+
 	records    []Record
 	brokers    map[int32]*Broker           // changed registrations; nil: unregistered
 	partitions map[PartitionKey]*Partition // changed partitions
-	settings   map[electionConfigs]config.Topic
+	topicCache map[electionConfigs]config.Topic
 	newConfigs ConfigSet // of the topic that the decision creates
 }
 
 // draft starts a decision.
 func (c *Controller) draft() *draft {
-	return &draft{c: c, brokers: map[int32]*Broker{}, partitions: map[PartitionKey]*Partition{}, settings: map[electionConfigs]config.Topic{}}
+	return &draft{
+		image: c.image, settings: c.settings, sessions: &c.sessions,
+		brokers: map[int32]*Broker{}, partitions: map[PartitionKey]*Partition{},
+		topicCache: map[electionConfigs]config.Topic{},
+	}
 }
 
 // broker returns a registration as it will be; nil if there is none.
@@ -34,12 +41,12 @@ func (d *draft) broker(id int32) *Broker {
 	if b, ok := d.brokers[id]; ok {
 		return b
 	}
-	return d.c.image.Broker(id)
+	return d.image.Broker(id)
 }
 
 // allBrokers returns all registrations as they will be, by id.
 func (d *draft) allBrokers() (all []*Broker) {
-	ids := append(slices.Sorted(maps.Keys(d.brokers)), d.c.image.brokerIDs...)
+	ids := append(slices.Sorted(maps.Keys(d.brokers)), d.image.brokerIDs...)
 	slices.Sort(ids)
 	for _, id := range slices.Compact(ids) {
 		if b := d.broker(id); b != nil {
@@ -88,17 +95,17 @@ type electionConfigs struct {
 
 // topicSettings returns the settings of a topic; only those of electionConfigs are valid.
 func (d *draft) topicSettings(name string) config.Topic {
-	set := d.c.image.Configs(ResourceTopic, name)
-	if d.c.image.Topic(name) == nil {
+	set := d.image.Configs(ResourceTopic, name)
+	if d.image.Topic(name) == nil {
 		set = d.newConfigs
 	}
 	var r electionConfigs
 	r.minISR, _ = set.Get(minInsyncReplicas)
 	r.unclean, _ = set.Get(uncleanElectionConfig)
-	s, ok := d.settings[r]
+	s, ok := d.topicCache[r]
 	if !ok {
-		s = d.c.effectiveSettings().Topic(r.overrides())
-		d.settings[r] = s
+		s = d.settings.effective().Topic(r.overrides())
+		d.topicCache[r] = s
 	}
 	return s
 }

@@ -5,15 +5,15 @@ package meta
 const minInsyncReplicas = "min.insync.replicas"
 
 // elrEnabled reports whether eligible leader replicas (KIP-966) are enabled.
-func (c *Controller) elrEnabled() bool { return c.image.FeatureLevel(elrFeature) > 0 }
+func (im *Image) elrEnabled() bool { return im.FeatureLevel(elrFeature) > 0 }
 
 // clearELRRecords returns the records that must follow changes of configs. If
 // min.insync.replicas changes, the ELR is cleared, as in Kafka. Unlike Kafka, the controller
 // restores the ELR of partitions whose ISR is still too small to commit records: their eligible
 // replicas have missed none. Otherwise such a partition would lose its last eligible replica
 // while that is offline.
-func (c *Controller) clearELRRecords(records []Record) (more []Record) {
-	if !c.elrEnabled() {
+func (c *configChanger) clearELRRecords(records []Record) (more []Record) {
+	if !c.image.elrEnabled() {
 		return nil
 	}
 	for _, r := range records {
@@ -35,9 +35,10 @@ func (c *Controller) clearELRRecords(records []Record) (more []Record) {
 
 // restoreELRRecords returns records that write the ELR again where it stays valid after the
 // configs in records.
-func (c *Controller) restoreELRRecords(records, cleared []Record) (kept []Record) {
+func (c *configChanger) restoreELRRecords(records, cleared []Record) (kept []Record) {
 	after := c.configsAfter(records)
-	broker := c.config.WithDynamic(after(resource{ResourceBroker, ""}).Map(), after(c.ownResource()).Map())
+	broker := c.settings.static.WithDynamic(after(resource{ResourceBroker, ""}).Map(),
+		after(c.settings.ownResource()).Map())
 	clearedTopics := map[string]bool{}
 	for _, r := range cleared {
 		clearedTopics[r.(*ClearELRRecord).TopicName] = true
@@ -66,7 +67,7 @@ func (c *Controller) restoreELRRecords(records, cleared []Record) (kept []Record
 
 // configsAfter returns a function that looks up the configs of a resource as they are after
 // the records.
-func (c *Controller) configsAfter(records []Record) func(resource) ConfigSet {
+func (c *configChanger) configsAfter(records []Record) func(resource) ConfigSet {
 	next := map[resource]ConfigSet{}
 	get := func(res resource) ConfigSet {
 		if set, ok := next[res]; ok {

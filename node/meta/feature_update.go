@@ -67,7 +67,8 @@ func (c *Controller) updateFeature(
 	same := func(o kmsg.UpdateFeaturesRequestFeatureUpdate) bool { return o.Feature == u.Feature }
 	current := c.image.FeatureLevel(u.Feature)
 	invalid := func(reason string) ([]Record, *responseError) {
-		return nil, errorf(kerr.InvalidUpdateVersion, "%s cannot be set to level %d: %s", u.Feature, u.MaxVersionLevel, reason)
+		return nil, errorf(kerr.InvalidUpdateVersion, "%s cannot be set to level %d: %s",
+			u.Feature, u.MaxVersionLevel, reason)
 	}
 	switch {
 	case slices.ContainsFunc(before, same):
@@ -76,7 +77,8 @@ func (c *Controller) updateFeature(
 		return invalid("the upgrade type is unknown")
 	case u.Feature == LevelFeature:
 		return c.updateLevel(Level(u.MaxVersionLevel), upgradeType)
-	case u.Feature == "kraft.version" && u.MaxVersionLevel == 1: // part of each --release-version; our voters are always in the log
+		// part of each --release-version; our voters are always in the log
+	case u.Feature == "kraft.version" && u.MaxVersionLevel == 1:
 		return nil, nil
 	case !c.allNodesSupport(u.Feature, u.MaxVersionLevel):
 		return invalid("not all nodes support it")
@@ -114,7 +116,7 @@ func (c *Controller) elrFeatureRecords(on bool) []Record {
 	}
 	cluster := resource{ResourceBroker, ""}
 	if _, set := c.image.configs[cluster].Get(minInsyncReplicas); !set {
-		minISR := c.effectiveSettings().Topic(nil).MinInsyncReplicas
+		minISR := c.settings.effective().Topic(nil).MinInsyncReplicas
 		records = append(records, configRecord(cluster, minInsyncReplicas, strconv.Itoa(minISR)))
 	}
 	return records
@@ -125,14 +127,15 @@ func (c *Controller) elrFeatureRecords(on bool) []Record {
 func (c *Controller) allNodesSupport(feature string, level int16) bool {
 	knows := func(ranges []FeatureRange) bool {
 		at := slices.IndexFunc(ranges, func(r FeatureRange) bool { return r.Name == feature })
-		return at < 0 && level == 0 || at >= 0 && ranges[at].Min <= level && level <= ranges[at].Max
+		return (at < 0 && level == 0) || (at >= 0 && ranges[at].Min <= level && level <= ranges[at].Max)
 	}
 	for b := range c.image.Brokers() {
 		if !knows(b.Features) {
 			return false
 		}
 	}
-	return knows(SupportedFeatures()) && slices.ContainsFunc(SupportedFeatures(), func(r FeatureRange) bool { return r.Name == feature })
+	return knows(SupportedFeatures()) &&
+		slices.ContainsFunc(SupportedFeatures(), func(r FeatureRange) bool { return r.Name == feature })
 }
 
 // anyPartitionNeedsELR reports whether a partition has eligible leader replicas and no ISR.

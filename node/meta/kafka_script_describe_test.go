@@ -29,12 +29,12 @@ func (s *scriptServer) describe(req *kmsg.DescribeConfigsRequest) kmsg.Response 
 
 func (s *scriptServer) entries(r *kmsg.DescribeConfigsRequestResource) []config.Entry {
 	if int8(r.ResourceType) == ResourceTopic {
-		return s.controller.effectiveSettings().DescribeTopic(s.image.Configs(ResourceTopic, r.ResourceName).Map())
+		return s.controller.settings.effective().DescribeTopic(s.image.Configs(ResourceTopic, r.ResourceName).Map())
 	}
 	if r.ResourceName == strconv.Itoa(1) {
-		return s.controller.effectiveSettings().DescribeBroker()
+		return s.controller.settings.effective().DescribeBroker()
 	}
-	return s.controller.effectiveSettings().DescribeCluster()
+	return s.controller.settings.effective().DescribeCluster()
 }
 
 func describeEntry(e config.Entry, synonyms bool) kmsg.DescribeConfigsResponseResourceConfig {

@@ -89,7 +89,7 @@ func (c *Controller) allPartitions() (all []kmsg.ElectLeadersRequestTopic) {
 
 // electRequested elects a leader on request. kind is preferredElection or uncleanElection.
 func (d *draft) electRequested(topic string, index int32, kind int8) *responseError {
-	t := d.c.image.Topic(topic)
+	t := d.image.Topic(topic)
 	if t == nil || t.Partition(index) == nil {
 		return errUnknownPartition
 	}
@@ -99,7 +99,8 @@ func (d *draft) electRequested(topic string, index int32, kind int8) *responseEr
 		return errElectionNotNeeded
 	}
 	if id := d.awaitedReplica(t, p); kind == uncleanElection && id != NoLeader {
-		return errorf(kerr.EligibleLeadersNotAvailable, "broker %d is still opening its log, which may be the longest: try again", id)
+		return errorf(kerr.EligibleLeadersNotAvailable,
+			"broker %d is still opening its log, which may be the longest: try again", id)
 	}
 	next := stateOf(p)
 	next.election = electPreferred

@@ -29,7 +29,8 @@ func (d *draft) elect(t *Topic, p *Partition, next *partitionState) {
 		next.electedUncleanly = leader != NoLeader
 	}
 	// A34 (KIP-966): the last known leader is elected again without a check of its storage.
-	if leader == NoLeader && mutant.On("A34") && len(next.isr)+len(next.elr) == 0 && len(next.lastKnownLeader) == 1 && d.isAvailable(next, next.lastKnownLeader[0]) {
+	if leader == NoLeader && mutant.On("A34") && len(next.isr)+len(next.elr) == 0 && len(next.lastKnownLeader) == 1 &&
+		d.isAvailable(next, next.lastKnownLeader[0]) {
 		leader = next.lastKnownLeader[0]
 	}
 	next.leader = leader
@@ -69,7 +70,7 @@ func (d *draft) uncleanLeader(t *Topic, p *Partition, next *partitionState) int3
 	leader, longest := int32(NoLeader), LogEnd{}
 	lastChoices := slices.Concat(next.lastKnownLeader, next.lostReplicas)
 	for _, id := range slices.Concat(difference(next.replicas, lastChoices), intersection(next.replicas, lastChoices)) {
-		end, _ := d.c.reportedEnd(id, t, p)
+		end, _ := d.sessions.reportedEnd(id, t, p)
 		isLonger := end.compare(longest) > 0 && !mutant.On("N3") // N3: an unclean election takes any replica
 		if d.isAvailable(next, id) && (leader == NoLeader || isLonger) {
 			leader, longest = id, end

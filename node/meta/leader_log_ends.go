@@ -66,14 +66,21 @@ func (p *Partition) HasNoEligibleReplica() bool {
 }
 
 // reportedEnd returns the current report of a broker. Without one it returns the least of all ends.
-func (c *Controller) reportedEnd(broker int32, t *Topic, p *Partition) (end LogEnd, ok bool) {
-	if s := c.sessions[broker]; s != nil {
+func (all *brokerSessions) reportedEnd(broker int32, t *Topic, p *Partition) (end LogEnd, ok bool) {
+	if s := all.byID[broker]; s != nil {
 		end, ok = s.logEnds[PartitionKey{t.ID, p.Index}]
 	}
 	if !ok || end.LeaderEpoch != p.LeaderEpoch {
 		return LogEnd{LastEpoch: -1, Offset: -1}, false
 	}
 	return end, true
+}
+
+// awaitsReport reports whether a broker has a session, and is still to report the end of its log.
+func (all *brokerSessions) awaitsReport(broker int32, t *Topic, p *Partition) bool {
+	s := all.byID[broker]
+	_, hasReported := all.reportedEnd(broker, t, p)
+	return !hasReported && s != nil && !s.cannotReport
 }
 
 // awaitedReplica returns an available replica of a partition whose report an unclean election should
@@ -83,9 +90,7 @@ func (d *draft) awaitedReplica(t *Topic, p *Partition) int32 {
 		return NoLeader
 	}
 	for _, id := range p.Replicas {
-		s := d.c.sessions[id]
-		_, hasReported := d.c.reportedEnd(id, t, p)
-		if !hasReported && s != nil && !s.cannotReport && d.isAvailable(stateOf(p), id) {
+		if d.sessions.awaitsReport(id, t, p) && d.isAvailable(stateOf(p), id) {
 			return id
 		}
 	}

@@ -46,7 +46,7 @@ func (d *draft) changePartition(t *Topic, p *Partition, next *partitionState) bo
 	d.updateELR(t, p, next)
 	d.elect(t, p, next)
 	d.relocateMissingReplicas(next)
-	next.updateLastKnownLeader(p, d.c.elrEnabled())
+	next.updateLastKnownLeader(p, d.image.elrEnabled())
 	next.assertSafe(t, p, inSync)
 	r := next.record(t, p)
 	if r == nil {
@@ -91,8 +91,9 @@ func (s *partitionState) setReplicas(replicas []int32) {
 func (d *draft) updateELR(t *Topic, p *Partition, next *partitionState) {
 	all := difference(slices.Concat(p.ELR, p.ISR), next.lostReplicas)
 	next.isr = difference(next.isr, next.lostReplicas)
-	if !d.c.elrEnabled() {
-		if next.elr = nil; len(next.isr) == 0 {
+	if !d.image.elrEnabled() {
+		next.elr = nil
+		if len(next.isr) == 0 {
 			next.isr = intersection(difference(p.ISR, next.lostReplicas), next.replicas)
 		}
 		return

@@ -1,11 +1,13 @@
 package meta
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/env"
 	"odradek/node/mutant"
 )
 
@@ -27,7 +29,8 @@ func (c *Controller) CreatePartitions(req *kmsg.CreatePartitionsRequest) ([]Reco
 	}
 	if c.addsTooManyPartitions(req.Topics, count) {
 		for i := range req.Topics {
-			respond(req.Topics[i].Topic, errorf(kerr.PolicyViolation, "a request cannot create more than %d partitions", maxPartitionsPerRequest))
+			respond(req.Topics[i].Topic, errorf(kerr.PolicyViolation, "a request cannot create more than %d partitions",
+				maxPartitionsPerRequest))
 		}
 		return nil, resp
 	}
@@ -75,11 +78,12 @@ func (c *Controller) addPartitions(req *kmsg.CreatePartitionsRequestTopic) ([]Re
 		return nil, errorf(kerr.InvalidPartitions, "topic %q has %d partitions already", t.Name, first)
 	}
 	if last := strconv.Itoa(int(req.Count) - 1); len(t.Name)+1+len(last) > maxDirNameLength {
-		return nil, errorf(kerr.InvalidPartitions, "the directory name of partition %s of topic %q is longer than %d bytes", last, t.Name, maxDirNameLength)
+		return nil, errorf(kerr.InvalidPartitions,
+			"the directory name of partition %s of topic %q is longer than %d bytes", last, t.Name, maxDirNameLength)
 	}
-	lists, err := c.assignAddedReplicas(req, int(req.Count)-first, int16(len(t.Partitions[0].Replicas)))
+	lists, err := c.assigner.assignAdded(req, int(req.Count)-first, int16(len(t.Partitions[0].Replicas)))
 	if err == nil {
-		err = c.countMutations(len(lists))
+		err = c.mutations.count(len(lists))
 	}
 	if err != nil {
 		return nil, err
@@ -96,21 +100,44 @@ func (c *Controller) addPartitions(req *kmsg.CreatePartitionsRequestTopic) ([]Re
 	return records, nil
 }
 
-// assignAddedReplicas chooses the replicas of n new partitions, or checks those in the
-// request. Only a null assignment lets the controller choose.
-func (c *Controller) assignAddedReplicas(req *kmsg.CreatePartitionsRequestTopic, n int, replicas int16) ([][]int32, *responseError) {
-	if req.Assignment == nil {
-		return c.placeReplicas(n, replicas)
-	}
-	if len(req.Assignment) != n {
-		return nil, errorf(kerr.InvalidReplicaAssignment, "the request adds %d partitions and assigns the replicas of %d", n, len(req.Assignment))
-	}
-	var lists [][]int32
-	for i := range req.Assignment {
-		if err := c.checkReplicas(req.Assignment[i].Replicas, int(replicas)); err != nil {
-			return nil, err
+// newPartitionRecord returns the record of a new partition. ok is false if none of the
+// replicas' brokers is active.
+//
+// If the ISR is too small to commit records, the other replicas are in the ELR, as if they had
+// just left the ISR. Kafka begins with an empty ELR; there, the loss of the ISR's storage leaves
+// the partition offline, although no replica lacks a committed record.
+func (d *draft) newPartitionRecord(t *Topic, index int32, replicas []int32) (r *PartitionRecord, ok bool) {
+	var isr []int32
+	dirs := make([]env.UUID, len(replicas))
+	for i, id := range replicas {
+		b := d.broker(id)
+		dirs[i] = b.defaultDir()
+		if b.Active() {
+			isr = append(isr, id)
 		}
-		lists = append(lists, req.Assignment[i].Replicas)
 	}
-	return lists, nil
+	if len(isr) == 0 {
+		return nil, false
+	}
+	isr = d.withoutFullReplicas(t, &partitionState{replicas: replicas, dirs: dirs}, isr)
+	r = &PartitionRecord{
+		PartitionID: index, TopicID: t.ID, Replicas: replicas, ISR: isr, Leader: isr[0], Directories: dirs,
+	}
+	if d.image.elrEnabled() && len(isr) < d.minISR(t, replicas) {
+		r.ELR = difference(replicas, isr)
+		slices.Sort(r.ELR)
+	}
+	return r, true
+}
+
+// defaultDir returns the directory in which the broker puts a new replica. If it has several,
+// that is dirUnassigned; if it has registered none, dirMigrating.
+func (b *Broker) defaultDir() env.UUID {
+	switch len(b.LogDirs) {
+	case 0:
+		return dirMigrating
+	case 1:
+		return b.LogDirs[0]
+	}
+	return dirUnassigned
 }

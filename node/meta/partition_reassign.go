@@ -44,11 +44,13 @@ func (c *Controller) AlterPartitionReassignments(
 }
 
 // reassign starts, changes or cancels the reassignment of one partition.
-func (d *draft) reassign(topic string, want *kmsg.AlterPartitionAssignmentsRequestTopicPartition, sameFactor bool) *responseError {
+func (d *draft) reassign(
+	topic string, want *kmsg.AlterPartitionAssignmentsRequestTopicPartition, sameFactor bool,
+) *responseError {
 	if len(d.records) >= maxItemsPerRequest {
 		return errTooManyItems
 	}
-	t := d.c.image.Topic(topic)
+	t := d.image.Topic(topic)
 	if t == nil || t.Partition(want.Partition) == nil {
 		return errUnknownPartition
 	}
@@ -56,11 +58,12 @@ func (d *draft) reassign(topic string, want *kmsg.AlterPartitionAssignmentsReque
 	if want.Replicas == nil {
 		return d.cancelReassignment(t, p)
 	}
-	if err := d.c.checkReplicas(want.Replicas, -1); err != nil {
+	if err := checkReplicas(d.image, want.Replicas, -1); err != nil {
 		return err
 	}
 	if now := len(difference(p.Replicas, p.Removing)); sameFactor && len(want.Replicas) != now {
-		return errorf(kerr.InvalidReplicationFactor, "the replication factor would change from %d to %d", now, len(want.Replicas))
+		return errorf(kerr.InvalidReplicationFactor, "the replication factor would change from %d to %d",
+			now, len(want.Replicas))
 	}
 	next := stateOf(p)
 	next.setTarget(want.Replicas)
@@ -99,8 +102,10 @@ func (d *draft) cancelReassignment(t *Topic, p *Partition) *responseError {
 	}
 	next := stateOf(p)
 	next.isr = difference(p.ISR, p.Adding)
-	if next.election = d.automaticElection(t); len(next.isr) == 0 && next.election != electUnclean {
-		return errorf(kerr.InvalidReplicaAssignment, "the reassignment of %s-%d cannot be cancelled: none of its original replicas is in sync", t.Name, p.Index)
+	next.election = d.automaticElection(t)
+	if len(next.isr) == 0 && next.election != electUnclean {
+		return errorf(kerr.InvalidReplicaAssignment,
+			"the reassignment of %s-%d cannot be cancelled: none of its original replicas is in sync", t.Name, p.Index)
 	}
 	next.setReplicas(difference(p.Replicas, p.Adding))
 	next.adding, next.removing = nil, nil
@@ -110,7 +115,9 @@ func (d *draft) cancelReassignment(t *Topic, p *Partition) *responseError {
 
 // ListPartitionReassignments returns the reassignments in progress (API key 46, v0;
 // KIP-455). Topics nil means all.
-func (c *Controller) ListPartitionReassignments(req *kmsg.ListPartitionReassignmentsRequest) *kmsg.ListPartitionReassignmentsResponse {
+func (c *Controller) ListPartitionReassignments(
+	req *kmsg.ListPartitionReassignmentsRequest,
+) *kmsg.ListPartitionReassignmentsResponse {
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	resp.Topics = []kmsg.ListPartitionReassignmentsResponseTopic{}
 	list := func(t *Topic, indexes []int32) {

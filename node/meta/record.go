@@ -16,7 +16,7 @@ type Record interface {
 // recordType is a record's type and the version of its fields.
 type recordType struct{ key, version int16 }
 
-// Marks of a PartitionChangeRecord's leader.
+// Special values of a PartitionChangeRecord's leader.
 const (
 	NoLeader        int32 = -1 // the partition has no leader
 	LeaderUnchanged int32 = -2

@@ -1,40 +1,53 @@
 package meta
 
 import (
+	"math/rand/v2"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/config"
 )
 
-// assignReplicas chooses the replicas of a new topic's partitions, or checks those in the
+// replicaAssigner decides which brokers hold new partitions.
+type replicaAssigner struct {
+	image  *Image
+	config *config.Broker // has the default numbers of partitions and replicas
+	random *rand.Rand
+}
+
+// assign chooses the replicas of a new topic's partitions, or checks those in the
 // request.
-func (c *Controller) assignReplicas(t *kmsg.CreateTopicsRequestTopic) ([][]int32, *responseError) {
+func (a *replicaAssigner) assign(t *kmsg.CreateTopicsRequestTopic) ([][]int32, *responseError) {
 	switch {
 	case len(t.ReplicaAssignment) > 0 && t.ReplicationFactor != -1:
 		return nil, errorf(kerr.InvalidRequest, "the replication factor must be -1 if the request assigns the replicas")
 	case len(t.ReplicaAssignment) > 0 && t.NumPartitions != -1:
-		return nil, errorf(kerr.InvalidRequest, "the number of partitions must be -1 if the request assigns the replicas")
+		return nil, errorf(kerr.InvalidRequest,
+			"the number of partitions must be -1 if the request assigns the replicas")
 	case len(t.ReplicaAssignment) > 0:
-		return c.checkManualAssignment(t.ReplicaAssignment)
+		return a.checkManualAssignment(t.ReplicaAssignment)
 	case t.ReplicationFactor < -1 || t.ReplicationFactor == 0:
-		return nil, errorf(kerr.InvalidReplicationFactor, "the replication factor must be positive or -1, not %d", t.ReplicationFactor)
+		return nil, errorf(kerr.InvalidReplicationFactor, "the replication factor must be positive or -1, not %d",
+			t.ReplicationFactor)
 	case t.NumPartitions < -1 || t.NumPartitions == 0:
-		return nil, errorf(kerr.InvalidPartitions, "the number of partitions must be positive or -1, not %d", t.NumPartitions)
+		return nil, errorf(kerr.InvalidPartitions, "the number of partitions must be positive or -1, not %d",
+			t.NumPartitions)
 	}
 	partitions, replicas := t.NumPartitions, t.ReplicationFactor
 	if partitions == -1 {
-		partitions = c.config.NumPartitions
+		partitions = a.config.NumPartitions
 	}
 	if replicas == -1 {
-		replicas = c.config.ReplicationFactor
+		replicas = a.config.ReplicationFactor
 	}
-	return c.placeReplicas(int(partitions), replicas)
+	return a.place(int(partitions), replicas)
 }
 
-// placeReplicas chooses replicas for new partitions.
-func (c *Controller) placeReplicas(partitions int, replicas int16) ([][]int32, *responseError) {
-	lists, err := placeReplicas(c.image, c.random, partitions, replicas)
+// place chooses replicas for new partitions.
+func (a *replicaAssigner) place(partitions int, replicas int16) ([][]int32, *responseError) {
+	lists, err := placeReplicas(a.image, a.random, partitions, replicas)
 	if err != nil {
 		return nil, errorf(kerr.InvalidReplicationFactor, "%v", err)
 	}
@@ -43,7 +56,9 @@ func (c *Controller) placeReplicas(partitions int, replicas int16) ([][]int32, *
 
 // checkManualAssignment returns the replicas in the request, ordered by partition.
 // Partitions must be numbered from 0 without gaps.
-func (c *Controller) checkManualAssignment(by []kmsg.CreateTopicsRequestTopicReplicaAssignment) ([][]int32, *responseError) {
+func (a *replicaAssigner) checkManualAssignment(
+	by []kmsg.CreateTopicsRequestTopicReplicaAssignment,
+) ([][]int32, *responseError) {
 	lists := make([][]int32, len(by))
 	replicas := -1 // of the first partition; all must have equally many
 	gap := false
@@ -53,11 +68,12 @@ func (c *Controller) checkManualAssignment(by []kmsg.CreateTopicsRequestTopicRep
 		if inside && lists[at] != nil {
 			return nil, errorf(kerr.InvalidReplicaAssignment, "partition %d is assigned more than once", at)
 		}
-		if err := c.checkReplicas(by[i].Replicas, replicas); err != nil {
+		if err := checkReplicas(a.image, by[i].Replicas, replicas); err != nil {
 			return nil, err
 		}
 		replicas = len(by[i].Replicas)
-		if gap = gap || !inside; inside {
+		gap = gap || !inside
+		if inside {
 			lists[at] = by[i].Replicas
 		}
 	}
@@ -68,13 +84,13 @@ func (c *Controller) checkManualAssignment(by []kmsg.CreateTopicsRequestTopicRep
 }
 
 // checkReplicas checks the replicas of one partition. want is the required number; -1: any.
-func (c *Controller) checkReplicas(list []int32, want int) *responseError {
+func checkReplicas(im *Image, list []int32, want int) *responseError {
 	if len(list) == 0 {
 		return errorf(kerr.InvalidReplicaAssignment, "a partition has no replicas")
 	}
 	sorted := slices.Sorted(slices.Values(list))
 	for i, id := range sorted {
-		if c.image.Broker(id) == nil {
+		if im.Broker(id) == nil {
 			return errorf(kerr.InvalidReplicaAssignment, "broker %d is not registered", id)
 		}
 		if i > 0 && sorted[i-1] == id {
@@ -82,7 +98,8 @@ func (c *Controller) checkReplicas(list []int32, want int) *responseError {
 		}
 	}
 	if want != -1 && len(list) != want {
-		return errorf(kerr.InvalidReplicaAssignment, "all partitions must have the same number of replicas, not %d and %d", len(list), want)
+		return errorf(kerr.InvalidReplicaAssignment,
+			"all partitions must have the same number of replicas, not %d and %d", len(list), want)
 	}
 	return nil
 }
@@ -95,4 +112,26 @@ func noActiveReplica(byHand bool, partition int) *responseError {
 		code = kerr.InvalidReplicaAssignment
 	}
 	return errorf(code, "all brokers of partition %d are fenced or shutting down", partition)
+}
+
+// assignAdded chooses the replicas of n new partitions, or checks those in the
+// request. Only a null assignment lets the controller choose.
+func (a *replicaAssigner) assignAdded(
+	req *kmsg.CreatePartitionsRequestTopic, n int, replicas int16,
+) ([][]int32, *responseError) {
+	if req.Assignment == nil {
+		return a.place(n, replicas)
+	}
+	if len(req.Assignment) != n {
+		return nil, errorf(kerr.InvalidReplicaAssignment,
+			"the request adds %d partitions and assigns the replicas of %d", n, len(req.Assignment))
+	}
+	var lists [][]int32
+	for i := range req.Assignment {
+		if err := checkReplicas(a.image, req.Assignment[i].Replicas, int(replicas)); err != nil {
+			return nil, err
+		}
+		lists = append(lists, req.Assignment[i].Replicas)
+	}
+	return lists, nil
 }

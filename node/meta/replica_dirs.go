@@ -14,7 +14,9 @@ import (
 //
 // Errors of the request: STALE_BROKER_EPOCH. Errors of a partition: UNKNOWN_TOPIC_ID,
 // UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (the broker has no replica of it).
-func (c *Controller) AssignReplicasToDirs(req *kmsg.AssignReplicasToDirsRequest) ([]Record, *kmsg.AssignReplicasToDirsResponse) {
+func (c *Controller) AssignReplicasToDirs(
+	req *kmsg.AssignReplicasToDirsRequest,
+) ([]Record, *kmsg.AssignReplicasToDirsResponse) {
 	resp := req.ResponseKind().(*kmsg.AssignReplicasToDirsResponse)
 	if b := c.image.Broker(req.BrokerID); b == nil || b.Epoch != req.BrokerEpoch {
 		resp.ErrorCode = kerr.StaleBrokerEpoch.Code
@@ -39,7 +41,7 @@ func (d *draft) assignDirs(
 ) kmsg.AssignReplicasToDirsResponseDirectoryTopic {
 	to := kmsg.NewAssignReplicasToDirsResponseDirectoryTopic()
 	to.TopicID = from.TopicID
-	t := d.c.image.TopicByID(from.TopicID)
+	t := d.image.TopicByID(from.TopicID)
 	for i := range from.Partitions {
 		p := kmsg.NewAssignReplicasToDirsResponseDirectoryTopicPartition()
 		p.Partition = from.Partitions[i].Partition

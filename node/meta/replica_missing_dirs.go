@@ -49,7 +49,7 @@ func (im *Image) DirsWithReplicas(broker int32) (dirs []env.UUID) {
 }
 
 // missingDirs returns the directories with replicas that a registration lacks. A broker whose only directory is
-// new has none: it has lost its storage, see markStorageLoss.
+// new has none: it has lost its storage, see recordStorageLoss.
 func (im *Image) missingDirs(reg *RegisterBrokerRecord, old *Broker) []env.UUID {
 	if old == nil || (len(reg.LogDirs) == 1 && !slices.Contains(old.LogDirs, reg.LogDirs[0])) {
 		return nil

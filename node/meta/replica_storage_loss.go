@@ -9,10 +9,10 @@ import (
 	"odradek/node/mutant"
 )
 
-// markStorageLoss records that a restarted broker has lost the storage of its replica, if
+// recordStorageLoss records that a restarted broker has lost the storage of its replica, if
 // it has. A committed record survives as long as one member of ISR or ELR keeps its
 // storage. A replica that may have lost it must therefore be in neither.
-func (s *partitionState) markStorageLoss(reg *RegisterBrokerRecord, old *Broker, untrustedDirs []env.UUID) {
+func (s *partitionState) recordStorageLoss(reg *RegisterBrokerRecord, old *Broker, untrustedDirs []env.UUID) {
 	if slices.Contains(reg.MissingDirs, s.dirOf(reg.BrokerID)) {
 		return // see relocateMissingReplicas
 	}
@@ -72,7 +72,9 @@ func (c *Controller) ReplicaLost(broker int32, epoch int64, topic env.UUID, part
 
 // findReplica returns the partition of which a broker reports something, after checking
 // that it has a replica.
-func (c *Controller) findReplica(broker int32, epoch int64, topic env.UUID, partition int32) (*Topic, *Partition, *kerr.Error) {
+func (c *Controller) findReplica(
+	broker int32, epoch int64, topic env.UUID, partition int32,
+) (*Topic, *Partition, *kerr.Error) {
 	b, t := c.image.Broker(broker), c.image.TopicByID(topic)
 	switch {
 	case b == nil || b.Epoch != epoch:
@@ -104,7 +106,9 @@ func (c *Controller) removeLostReplica(t *Topic, p *Partition, broker int32) []R
 // it can repair from other replicas. The replica leaves the ISR only while another
 // available one is there; otherwise the partition would have no leader although no record
 // is lost. Errors: as ReplicaLost, and ELIGIBLE_LEADERS_NOT_AVAILABLE.
-func (c *Controller) ReplicaDamaged(broker int32, epoch int64, topic env.UUID, partition int32) ([]Record, *kerr.Error) {
+func (c *Controller) ReplicaDamaged(
+	broker int32, epoch int64, topic env.UUID, partition int32,
+) ([]Record, *kerr.Error) {
 	t := c.image.TopicByID(topic)
 	if t != nil && t.Partition(partition) != nil {
 		p, d := t.Partition(partition), c.draft()
@@ -119,7 +123,9 @@ func (c *Controller) ReplicaDamaged(broker int32, epoch int64, topic env.UUID, p
 // records. A member of the ISR or ELR has all of them, so its report is trusted, and the
 // leader leaves both. Reports of other replicas are refused: their records may be those
 // that an unclean election discarded.
-func (c *Controller) LeaderLost(broker int32, epoch int64, topic env.UUID, partition, leader int32) ([]Record, *kerr.Error) {
+func (c *Controller) LeaderLost(
+	broker int32, epoch int64, topic env.UUID, partition, leader int32,
+) ([]Record, *kerr.Error) {
 	t, p, err := c.findReplica(broker, epoch, topic, partition)
 	switch {
 	case err != nil:

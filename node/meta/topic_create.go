@@ -73,25 +73,27 @@ func failedTopic(name string, err *responseError) kmsg.CreateTopicsResponseTopic
 }
 
 // createTopic returns the records and the response of one topic.
-func (c *Controller) createTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate bool) ([]Record, kmsg.CreateTopicsResponseTopic) {
+func (c *Controller) createTopic(
+	t *kmsg.CreateTopicsRequestTopic, isDuplicate bool,
+) ([]Record, kmsg.CreateTopicsResponseTopic) {
 	configs, err := c.checkNewTopic(t, isDuplicate)
 	if err != nil {
 		return nil, failedTopic(t.Topic, err)
 	}
-	assignment, err := c.assignReplicas(t)
+	assignment, err := c.assigner.assign(t)
 	if err == nil {
-		err = c.countMutations(len(assignment))
+		err = c.mutations.count(len(assignment))
 	}
 	if err != nil {
 		return nil, failedTopic(t.Topic, err)
 	}
 	id := env.NewUUID(c.random)
 	records := append([]Record{&TopicRecord{Name: t.Topic, TopicID: id}}, topicConfigRecords(t.Topic, configs)...)
-	if _, isSet := configs[minInsyncReplicas]; isSet && c.elrEnabled() {
+	if _, isSet := configs[minInsyncReplicas]; isSet && c.image.elrEnabled() {
 		records = append(records, &ClearELRRecord{TopicName: t.Topic}) // as Kafka; there is no ELR to restore
 	}
 	d := c.draft()
-	d.newConfigs = c.configsAfter(records)(resource{ResourceTopic, t.Topic})
+	d.newConfigs = c.configs.configsAfter(records)(resource{ResourceTopic, t.Topic})
 	for i, replicas := range assignment {
 		p, ok := d.newPartitionRecord(&Topic{Name: t.Topic, ID: id}, int32(i), replicas)
 		if !ok {
@@ -104,7 +106,9 @@ func (c *Controller) createTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate b
 
 // checkNewTopic checks the name and the configs of a new topic. It returns the configs by
 // name; of several values the last one counts.
-func (c *Controller) checkNewTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate bool) (map[string]string, *responseError) {
+func (c *Controller) checkNewTopic(
+	t *kmsg.CreateTopicsRequestTopic, isDuplicate bool,
+) (map[string]string, *responseError) {
 	if isDuplicate {
 		return nil, errorf(kerr.InvalidRequest, "topic %q is named more than once", t.Topic)
 	}
@@ -122,7 +126,8 @@ func (c *Controller) checkNewTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate
 			"topic name %q is reserved for files in the log directories; choose another name", t.Topic)
 	}
 	if key, ok := collisionKey(t.Topic); ok && len(c.image.collidingNames[key]) > 0 {
-		return nil, errorf(kerr.InvalidTopicException, "topic %q collides with the existing topic %q: metrics replace '.' by '_'", t.Topic, c.image.collidingNames[key][0])
+		return nil, errorf(kerr.InvalidTopicException, "topic %q collides with the existing topic %q: "+
+			"metrics replace '.' by '_'", t.Topic, c.image.collidingNames[key][0])
 	}
 	configs := map[string]string{}
 	for i := range t.Configs {
@@ -131,10 +136,10 @@ func (c *Controller) checkNewTopic(t *kmsg.CreateTopicsRequestTopic, isDuplicate
 		}
 		configs[t.Configs[i].Name] = *t.Configs[i].Value
 	}
-	if err := c.checkConfigRecords(topicConfigRecords(t.Topic, configs)); err != nil {
+	if err := c.configs.checkConfigRecords(topicConfigRecords(t.Topic, configs)); err != nil {
 		return nil, err
 	}
-	return configs, configError(c.effectiveSettings().ValidateTopic(configs))
+	return configs, configError(c.settings.effective().ValidateTopic(configs))
 }
 
 // topicConfigRecords returns the records that set a topic's configs, ordered by name.
@@ -146,11 +151,13 @@ func topicConfigRecords(topic string, configs map[string]string) (records []Reco
 }
 
 // createdTopic returns the response for a topic that is created.
-func (c *Controller) createdTopic(name string, id env.UUID, assignment [][]int32, configs map[string]string) kmsg.CreateTopicsResponseTopic {
+func (c *Controller) createdTopic(
+	name string, id env.UUID, assignment [][]int32, configs map[string]string,
+) kmsg.CreateTopicsResponseTopic {
 	t := kmsg.NewCreateTopicsResponseTopic()
 	t.Topic, t.TopicID = name, id
 	t.NumPartitions = int32(len(assignment))
 	t.ReplicationFactor = int16(len(assignment[0]))
-	t.Configs = c.describeNewConfigs(configs)
+	t.Configs = c.settings.describeNewConfigs(configs)
 	return t
 }

@@ -12,7 +12,7 @@ import (
 // one error, and is not deleted.
 func (c *Controller) DeleteTopics(req *kmsg.DeleteTopicsRequest) ([]Record, *kmsg.DeleteTopicsResponse) {
 	d := topicDeletion{
-		c: c, resp: req.ResponseKind().(*kmsg.DeleteTopicsResponse),
+		image: c.image, mutations: &c.mutations, resp: req.ResponseKind().(*kmsg.DeleteTopicsResponse),
 		duplicateIDs: map[env.UUID]bool{}, indexOf: map[*Topic]int{},
 	}
 	d.resp.Topics = []kmsg.DeleteTopicsResponseTopic{}
@@ -32,7 +32,8 @@ func (c *Controller) DeleteTopics(req *kmsg.DeleteTopicsRequest) ([]Record, *kms
 
 // topicDeletion is the processing of one DeleteTopics request.
 type topicDeletion struct {
-	c            *Controller
+	image        *Image
+	mutations    *mutationLimiter
 	resp         *kmsg.DeleteTopicsResponse
 	duplicateIDs map[env.UUID]bool // ids that the request has more than once
 	selected     []selectedTopic
@@ -57,7 +58,8 @@ func (r topicReference) key() (k struct {
 	name string
 	id   env.UUID
 }) {
-	if k.id = r.id; r.name != nil {
+	k.id = r.id
+	if r.name != nil {
 		k.name = *r.name
 	}
 	return k
@@ -96,7 +98,8 @@ func (d *topicDeletion) distinct(topics []kmsg.DeleteTopicsRequestTopic) []topic
 		case r.name != nil && !r.id.IsZero():
 			d.respond(r.name, r.id, errorf(kerr.InvalidRequest, "a topic has both name and id"))
 		default:
-			if count[r.key()]++; count[r.key()] == 1 {
+			count[r.key()]++
+			if count[r.key()] == 1 {
 				list = append(list, r)
 			}
 		}
@@ -115,9 +118,9 @@ func (d *topicDeletion) distinct(topics []kmsg.DeleteTopicsRequestTopic) []topic
 
 // resolve finds the topic of a reference and selects it, or answers with an error.
 func (d *topicDeletion) resolve(r topicReference) {
-	t := d.c.image.TopicByID(r.id)
+	t := d.image.TopicByID(r.id)
 	if r.name != nil {
-		t = d.c.image.Topic(*r.name)
+		t = d.image.Topic(*r.name)
 	}
 	switch {
 	case t == nil && r.name != nil:
@@ -148,7 +151,7 @@ func (d *topicDeletion) finish() (records []Record) {
 			d.respond(&m.topic.Name, m.topic.ID, errorf(kerr.InvalidRequest, "a topic is named both by name and by id"))
 			continue
 		}
-		err := d.c.countMutations(len(m.topic.Partitions))
+		err := d.mutations.count(len(m.topic.Partitions))
 		if err == nil {
 			records = append(records, &RemoveTopicRecord{TopicID: m.topic.ID})
 		}
