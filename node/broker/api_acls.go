@@ -24,6 +24,6 @@ func handleACLs[Q kmsg.Request](s *shard, k *call, req Q) {
 	case ok:
 		k.reply(s.authorizer.DescribeACLs(describe))
 	default:
-		s.forward(k)
+		k.forward()
 	}
 }

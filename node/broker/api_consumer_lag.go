@@ -11,7 +11,7 @@ func init() { addHandler((*shard).consumerLag) }
 
 // consumerLag handles a ConsumerLag request.
 func (s *shard) consumerLag(k *call, req *wire.ConsumerLagRequest) {
-	scatterInSlices(k, req.Positions, replicas.LagKey, newLagRequest, func(results []wire.LagResult) {
+	scatterInSlices(s.router, k, req.Positions, replicas.LagKey, newLagRequest, func(results []wire.LagResult) {
 		k.reply(&wire.ConsumerLagResponse{Results: results})
 	})
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/replicas"
 )
@@ -25,7 +24,7 @@ func (s *shard) deleteRecords(k *call, req *kmsg.DeleteRecordsRequest) {
 		t, out := &req.Topics[i], &resp.Topics[i]
 		out.Default()
 		out.Topic = t.Topic
-		id, err := s.resolveTopic(false, t.Topic, [16]byte{})
+		id, err := topicID(s.image, t.Topic)
 		last := map[int32]int{} // of duplicates the last one counts
 		for j := range t.Partitions {
 			last[t.Partitions[j].Partition] = j
@@ -38,7 +37,7 @@ func (s *shard) deleteRecords(k *call, req *kmsg.DeleteRecordsRequest) {
 			}
 			x := kmsg.NewDeleteRecordsResponseTopicPartition()
 			x.Partition, x.LowWatermark, x.ErrorCode = p.Partition, -1, replicas.ErrorCode(err)
-			if err == nil && s.isInternalPartition(id, p.Partition) {
+			if err == nil && meta.IsInternal(t.Topic) && s.image.TopicByID(id).Partition(p.Partition) != nil {
 				x.ErrorCode = kerr.InvalidTopicException.Code
 			}
 			out.Partitions = append(out.Partitions, x)
@@ -48,7 +47,7 @@ func (s *shard) deleteRecords(k *call, req *kmsg.DeleteRecordsRequest) {
 			}
 		}
 	}
-	scatterInSlices(k, parts, (*replicas.DeletePart).PartitionKey, func(some []replicas.DeletePart) replicas.DeleteRecordsRequest {
+	scatterInSlices(s.router, k, parts, (*replicas.DeletePart).PartitionKey, func(some []replicas.DeletePart) replicas.DeleteRecordsRequest {
 		return replicas.DeleteRecordsRequest{Parts: some, TimeoutMs: req.TimeoutMillis}
 	}, func(results []replicas.DeleteResult) {
 		for i, r := range results {
@@ -56,9 +55,4 @@ func (s *shard) deleteRecords(k *call, req *kmsg.DeleteRecordsRequest) {
 		}
 		k.reply(resp)
 	})
-}
-
-// isInternalPartition reports whether a partition of an internal topic exists.
-func (s *shard) isInternalPartition(topic env.UUID, index int32) bool {
-	return s.isInternalTopic(topic) && index >= 0 && int(index) < len(s.image.TopicByID(topic).Partitions)
 }

@@ -14,7 +14,7 @@ func init() { addHandler((*shard).describeConfigs) }
 
 // describeConfigs handles a DescribeConfigs request.
 func (s *shard) describeConfigs(k *call, req *kmsg.DescribeConfigsRequest) {
-	if len(req.Resources) <= s.sliceConfigs() {
+	if len(req.Resources) <= sliceConfigsOf(&s.Machine) {
 		k.reply(s.DescribeConfigs(req))
 		return
 	}
@@ -30,7 +30,8 @@ func (s *shard) describeNext() {
 	k := s.configCalls.items()[0]
 	req := k.req.Body.(*kmsg.DescribeConfigsRequest)
 	described := wire.DescribedConfigs{Version: req.Version}
-	inSlices(s, k.req.Key, req.Resources, s.sliceConfigs(), func(some []kmsg.DescribeConfigsRequestResource, next func()) {
+	size := sliceConfigsOf(&s.Machine)
+	inSlices(s.quotas, k.req.Key, req.Resources, size, func(some []kmsg.DescribeConfigsRequestResource, next func()) {
 		if !k.conn.closed {
 			part := *req
 			part.Resources = some

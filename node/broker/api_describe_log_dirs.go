@@ -18,7 +18,7 @@ func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 	var all []replicas.PartitionSize
 	left := s.node.shards
 	for i := range s.node.shards {
-		sendToReplicas(s, i+1, replicas.LogSizesRequest{Req: req}, func(some []replicas.PartitionSize) {
+		sendToReplicas(s.router, i+1, replicas.LogSizesRequest{Req: req}, func(some []replicas.PartitionSize) {
 			all = append(all, some...)
 			if left--; left == 0 {
 				resp := s.logDirsResponse(all)

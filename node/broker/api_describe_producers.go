@@ -23,7 +23,7 @@ func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 	for i := range req.Topics {
 		t, out := &req.Topics[i], &resp.Topics[i]
 		out.Topic, out.Partitions = t.Topic, make([]kmsg.DescribeProducersResponseTopicPartition, len(t.Partitions))
-		id, err := s.resolveTopic(false, t.Topic, [16]byte{})
+		id, err := topicID(s.image, t.Topic)
 		if meta.CheckTopicName(t.Topic) != nil {
 			err = kerr.InvalidTopicException
 		}
@@ -39,7 +39,7 @@ func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 	}
 	itself := func(key *meta.PartitionKey) meta.PartitionKey { return *key }
 	newRequest := func(some []meta.PartitionKey) replicas.ProducersRequest { return replicas.ProducersRequest{Keys: some} }
-	scatterInSlices(k, keys, itself, newRequest, func(results []replicas.ProducersResult) {
+	scatterInSlices(s.router, k, keys, itself, newRequest, func(results []replicas.ProducersResult) {
 		for i, r := range results {
 			into[i].ErrorCode = r.Code
 			for _, p := range r.Producers {

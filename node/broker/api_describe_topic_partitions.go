@@ -5,6 +5,7 @@ package broker
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -22,7 +23,7 @@ func init() { addHandler((*shard).describeTopicPartitions) }
 // describeTopicPartitions handles a DescribeTopicPartitions request.
 func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitionsRequest) {
 	resp := kmsg.NewPtrDescribeTopicPartitionsResponse()
-	if c := req.Cursor; c != nil && (c.Topic == "" || c.Partition < 0 || !s.isAtCursor(k, req)) {
+	if c := req.Cursor; c != nil && (c.Topic == "" || c.Partition < 0 || !isAtCursor(k, req)) {
 		k.replyTopicErrors(req, resp, kerr.InvalidRequest.Code)
 		return
 	}
@@ -31,7 +32,7 @@ func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitio
 		return
 	}
 	left := int(min(max(req.ResponsePartitionLimit, 1), cmp.Or(s.Out.Knobs.PartitionsPerPage, maxPartitionsPerPage)))
-	for name := range s.topicNamesFrom(k, req) {
+	for name := range topicNamesFrom(k, req) {
 		t := s.image.Topic(name)
 		if t == nil {
 			resp.Topics = append(resp.Topics, missingTopic(name))
@@ -46,7 +47,7 @@ func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitio
 			break
 		}
 		last := min(first+left, len(t.Partitions))
-		resp.Topics = append(resp.Topics, s.describePage(k, t, first, last))
+		resp.Topics = append(resp.Topics, k.cluster().describePage(t, first, last))
 		left -= last - first
 		if last < len(t.Partitions) {
 			resp.NextCursor = cursorAt(name, last)
@@ -68,7 +69,7 @@ func (k *call) replyTopicErrors(req *kmsg.DescribeTopicPartitionsRequest, resp *
 
 // topicNamesFrom returns the names of the requested topics, or of all that the client sees if none
 // is named: sorted, from the cursor on.
-func (s *shard) topicNamesFrom(k *call, req *kmsg.DescribeTopicPartitionsRequest) func(func(string) bool) {
+func topicNamesFrom(k *call, req *kmsg.DescribeTopicPartitionsRequest) iter.Seq[string] {
 	first := ""
 	if req.Cursor != nil {
 		first = req.Cursor.Topic
@@ -92,14 +93,14 @@ func (s *shard) topicNamesFrom(k *call, req *kmsg.DescribeTopicPartitionsRequest
 
 // isAtCursor reports whether the page begins with the cursor's topic. One that the client may not see is
 // accepted whether it exists or not.
-func (s *shard) isAtCursor(k *call, req *kmsg.DescribeTopicPartitionsRequest) bool {
-	sees := s.topicFilter(k.checkedSender())
-	return sees != nil && !sees(req.Cursor.Topic) || s.firstTopicName(k, req) == req.Cursor.Topic
+func isAtCursor(k *call, req *kmsg.DescribeTopicPartitionsRequest) bool {
+	sees := k.topicFilter()
+	return (sees != nil && !sees(req.Cursor.Topic)) || firstTopicName(k, req) == req.Cursor.Topic
 }
 
 // firstTopicName returns the name of the first topic of a page, or "". A cursor must name it.
-func (s *shard) firstTopicName(k *call, req *kmsg.DescribeTopicPartitionsRequest) string {
-	for name := range s.topicNamesFrom(k, req) {
+func firstTopicName(k *call, req *kmsg.DescribeTopicPartitionsRequest) string {
+	for name := range topicNamesFrom(k, req) {
 		return name
 	}
 	return ""
@@ -133,7 +134,7 @@ func missingTopic(name string) kmsg.DescribeTopicPartitionsResponseTopic {
 }
 
 // describePage returns the partitions of a topic from first up to last, which is not included.
-func (s *shard) describePage(k *call, t *meta.Topic, first, last int) kmsg.DescribeTopicPartitionsResponseTopic {
+func (v clusterView) describePage(t *meta.Topic, first, last int) kmsg.DescribeTopicPartitionsResponseTopic {
 	x := kmsg.NewDescribeTopicPartitionsResponseTopic()
 	name := t.Name
 	x.Topic, x.TopicID, x.IsInternal, x.AuthorizedOperations = &name, t.ID, meta.IsInternal(name), wire.TopicOperations
@@ -141,10 +142,10 @@ func (s *shard) describePage(k *call, t *meta.Topic, first, last int) kmsg.Descr
 		p := &t.Partitions[first+i]
 		y := kmsg.NewDescribeTopicPartitionsResponseTopicPartition()
 		y.Partition, y.LeaderID, y.LeaderEpoch = p.Index, p.Leader, p.LeaderEpoch
-		if s.isUnreachable(p.Leader, k.conn.listener) {
+		if v.isUnreachable(p.Leader) {
 			y.LeaderID = meta.NoLeader
 		}
-		y.Replicas, y.ISR, y.OfflineReplicas = p.Replicas, p.ISR, s.offlineReplicas(k, p)
+		y.Replicas, y.ISR, y.OfflineReplicas = p.Replicas, p.ISR, v.offlineReplicas(p)
 		y.EligibleLeaderReplicas, y.LastKnownELR = orEmpty(p.ELR), orEmpty(p.LastKnownELR)
 		x.Partitions = append(x.Partitions, y)
 	}

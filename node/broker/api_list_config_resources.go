@@ -40,7 +40,7 @@ func (s *shard) listConfigResources(k *call, req *kmsg.ListConfigResourcesReques
 		if !slices.Contains(types, t) {
 			continue
 		}
-		for _, name := range s.resourcesWithConfigs(k.conn.listener, t) {
+		for _, name := range k.cluster().resourcesWithConfigs(t) {
 			x := kmsg.NewListConfigResourcesResponseConfigResource()
 			x.Name, x.Type = name, t
 			resp.ConfigResources = append(resp.ConfigResources, x)
@@ -50,20 +50,20 @@ func (s *shard) listConfigResources(k *call, req *kmsg.ListConfigResourcesReques
 }
 
 // resourcesWithConfigs returns the names of all resources of a type that have configs.
-func (s *shard) resourcesWithConfigs(listener string, resourceType int8) (names []string) {
+func (v clusterView) resourcesWithConfigs(resourceType int8) (names []string) {
 	switch resourceType {
 	case meta.ResourceTopic:
-		for t := range s.image.Topics() {
+		for t := range v.image.Topics() {
 			names = append(names, t.Name)
 		}
 	case meta.ResourceBroker, meta.ResourceBrokerLogger:
-		for b := range s.image.Brokers() {
-			if _, ok := b.EndPoint(listener); ok && !b.Fenced {
+		for b := range v.image.Brokers() {
+			if !v.isUnreachable(b.ID) {
 				names = append(names, strconv.Itoa(int(b.ID)))
 			}
 		}
 	default:
-		return s.image.ConfiguredNames(resourceType)
+		return v.image.ConfiguredNames(resourceType)
 	}
 	return names
 }

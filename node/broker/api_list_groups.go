@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/group"
+	"odradek/node/meta"
 	"odradek/node/wire"
 )
 
@@ -20,7 +21,7 @@ func (s *shard) listGroups(k *call, req *kmsg.ListGroupsRequest) {
 		return
 	}
 	group.ShortenFilters(req)
-	s.listFromCoordinators(k, offsetsTopic, func(all []kmsg.Response) { k.reply(mergeGroupLists(all)) })
+	s.coordinators.list(k, meta.OffsetsTopic, func(all []kmsg.Response) { k.reply(mergeGroupLists(all)) })
 }
 
 // mergeGroupLists merges several responses into one, or returns the first that has an error.

@@ -34,7 +34,7 @@ func (s *shard) listOffsets(k *call, req *kmsg.ListOffsetsRequest) {
 		t, out := &req.Topics[i], &resp.Topics[i]
 		out.Default()
 		out.Topic = t.Topic
-		id, err := s.resolveTopic(false, t.Topic, [16]byte{})
+		id, err := topicID(s.image, t.Topic)
 		out.Partitions = make([]kmsg.ListOffsetsResponseTopicPartition, partitionsInResponse(len(t.Partitions), duplicates))
 		for j := range t.Partitions[:partitionsInResponse(len(t.Partitions), duplicates)] {
 			p, x := &t.Partitions[j], &out.Partitions[j]
@@ -49,7 +49,7 @@ func (s *shard) listOffsets(k *call, req *kmsg.ListOffsetsRequest) {
 		}
 	}
 	newRequest := func(some []replicas.OffsetsPart) replicas.OffsetsRequest { return replicas.OffsetsRequest{Parts: some} }
-	scatterInSlices(k, parts, (*replicas.OffsetsPart).PartitionKey, newRequest, func(results []replicas.OffsetsResult) {
+	scatterInSlices(s.router, k, parts, (*replicas.OffsetsPart).PartitionKey, newRequest, func(results []replicas.OffsetsResult) {
 		for i, r := range results {
 			into[i].ErrorCode, into[i].Offset, into[i].Timestamp, into[i].LeaderEpoch = r.Code, r.Offset, r.Timestamp, r.Epoch
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/txn"
 )
 
@@ -31,7 +32,7 @@ func (s *shard) listTransactions(k *call, req *kmsg.ListTransactionsRequest) {
 		reply(nil)
 		return
 	}
-	s.listFromCoordinators(k, transactionsTopic, reply)
+	s.coordinators.list(k, meta.TransactionsTopic, reply)
 }
 
 // mergeTransactionLists merges several responses into one, or returns the first that has an error.

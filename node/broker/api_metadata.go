@@ -25,14 +25,14 @@ func (s *shard) metadata(k *call, req *kmsg.MetadataRequest) {
 		k.closeConnection("") // the response has no error after which a client asks another node
 		return
 	}
-	if !s.awaitLeaders(k, req, func() { s.replyMetadata(k, req) }) {
+	if !s.metadataWaits.awaitLeaders(k, req, func() { s.replyMetadata(k, req) }) {
 		s.replyMetadata(k, req)
 	}
 }
 
 // replyMetadata responds with the metadata that this shard has replayed.
 func (s *shard) replyMetadata(k *call, req *kmsg.MetadataRequest) {
-	if s.replyCachedMetadata(k, req) {
+	if s.metadataCache.reply(k, req) {
 		return
 	}
 	resp := kmsg.NewPtrMetadataResponse()
@@ -42,7 +42,7 @@ func (s *shard) replyMetadata(k *call, req *kmsg.MetadataRequest) {
 		k.reply(resp)
 		return
 	}
-	s.listBrokers(k.conn, resp)
+	k.cluster().listBrokers(resp)
 	resp.ClusterID, resp.ControllerID = &s.image.ClusterID, s.node.config.NodeID
 	if req.IncludeClusterAuthorizedOperations {
 		resp.AuthorizedOperations = wire.ClusterOperations
@@ -50,13 +50,13 @@ func (s *shard) replyMetadata(k *call, req *kmsg.MetadataRequest) {
 	resp.Topics = []kmsg.MetadataResponseTopic{}
 	if req.Topics == nil || req.Version == 0 && len(req.Topics) == 0 {
 		for t := range k.visibleTopics("") {
-			resp.Topics = append(resp.Topics, s.describeTopic(k, req, t))
+			resp.Topics = append(resp.Topics, k.cluster().describeTopic(req, t))
 		}
 	} else {
 		s.listTopics(k, req, resp)
 	}
 	k.reply(resp)
-	s.cacheMetadata(k, req)
+	s.metadataCache.store(k, req)
 }
 
 // checkMetadata returns the error code for an invalid request, or 0. In versions 10 and 11 there is
@@ -90,10 +90,10 @@ func setMetadataErrors(req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse, c
 
 // listBrokers adds the brokers that are not fenced. If all are fenced it adds all: with an empty
 // list, some clients drop all connections.
-func (s *shard) listBrokers(c *conn, resp *kmsg.MetadataResponse) {
+func (v clusterView) listBrokers(resp *kmsg.MetadataResponse) {
 	var fenced []kmsg.MetadataResponseBroker
-	for b := range s.image.Brokers() {
-		e, ok := b.EndPoint(c.listener)
+	for b := range v.image.Brokers() {
+		e, ok := b.EndPoint(v.listener)
 		if !ok {
 			continue
 		}
@@ -112,7 +112,7 @@ func (s *shard) listBrokers(c *conn, resp *kmsg.MetadataResponse) {
 
 // listTopics adds the requested topics, without duplicates.
 func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
-	seen, sees := map[string]bool{}, s.topicFilter(k.checkedSender())
+	seen, sees := map[string]bool{}, k.topicFilter()
 	var missing []string
 	for i := range req.Topics {
 		t := &req.Topics[i]
@@ -131,7 +131,7 @@ func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.Metada
 			continue
 		}
 		if found != nil {
-			resp.Topics = append(resp.Topics, s.describeTopic(k, req, found))
+			resp.Topics = append(resp.Topics, k.cluster().describeTopic(req, found))
 			continue
 		}
 		code := kerr.UnknownTopicOrPartition.Code
@@ -145,7 +145,7 @@ func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.Metada
 		resp.Topics = append(resp.Topics, topicError(&name, [16]byte{}, code))
 	}
 	if len(missing) > 0 {
-		s.autoCreate(k, missing)
+		k.sendToController(s.coordinators.topics.newRequest(missing...), func(kmsg.Response) {})
 	}
 }
 
@@ -169,18 +169,8 @@ func (s *shard) canAutoCreate(req *kmsg.MetadataRequest) bool {
 	return s.node.config.AutoCreateTopics && (req.Version < 4 || req.AllowAutoTopicCreation)
 }
 
-// autoCreate sends a request to create topics with the default settings. The response is ignored.
-func (s *shard) autoCreate(k *call, names []string) {
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.Version = 7
-	for _, name := range names {
-		req.Topics = append(req.Topics, s.newTopic(name))
-	}
-	k.sendToController(req, func(kmsg.Response) {})
-}
-
 // describeTopic returns a topic and its partitions.
-func (s *shard) describeTopic(k *call, req *kmsg.MetadataRequest, t *meta.Topic) kmsg.MetadataResponseTopic {
+func (v clusterView) describeTopic(req *kmsg.MetadataRequest, t *meta.Topic) kmsg.MetadataResponseTopic {
 	x := kmsg.NewMetadataResponseTopic()
 	name := t.Name
 	x.Topic, x.TopicID, x.IsInternal, x.AuthorizedOperations = &name, t.ID, meta.IsInternal(name), wire.OperationsNotRequested
@@ -189,72 +179,33 @@ func (s *shard) describeTopic(k *call, req *kmsg.MetadataRequest, t *meta.Topic)
 	}
 	x.Partitions = make([]kmsg.MetadataResponseTopicPartition, len(t.Partitions))
 	for i := range t.Partitions {
-		s.describePartition(k, req, &t.Partitions[i], &x.Partitions[i])
+		v.describePartition(req, &t.Partitions[i], &x.Partitions[i])
 	}
 	return x
 }
 
 // describePartition sets x to a partition as the client sees it.
-func (s *shard) describePartition(k *call, req *kmsg.MetadataRequest, p *meta.Partition, x *kmsg.MetadataResponseTopicPartition) {
+func (v clusterView) describePartition(req *kmsg.MetadataRequest, p *meta.Partition, x *kmsg.MetadataResponseTopicPartition) {
 	x.Default()
 	x.Partition, x.Leader, x.LeaderEpoch = p.Index, p.Leader, p.LeaderEpoch
 	x.Replicas, x.ISR = p.Replicas, p.ISR
-	x.OfflineReplicas = s.offlineReplicas(k, p)
-	if x.ErrorCode = s.leaderError(k, req.Version, p); x.ErrorCode != 0 {
+	x.OfflineReplicas = v.offlineReplicas(p)
+	x.ErrorCode = v.leaderError(req.Version, p)
+	if x.ErrorCode != 0 {
 		x.Leader = meta.NoLeader
 	}
 	if req.Version == 0 {
-		s.removeOffline(k, x)
+		v.removeOffline(x)
 	}
 }
 
 // removeOffline removes replicas that the client cannot reach. Clients of version 0 take them for
 // errors.
-func (s *shard) removeOffline(k *call, x *kmsg.MetadataResponseTopicPartition) {
-	offline := func(id int32) bool { return s.isUnreachable(id, k.conn.listener) }
-	replicas, isr := slices.DeleteFunc(slices.Clone(x.Replicas), offline), slices.DeleteFunc(slices.Clone(x.ISR), offline)
+func (v clusterView) removeOffline(x *kmsg.MetadataResponseTopicPartition) {
+	replicas := slices.DeleteFunc(slices.Clone(x.Replicas), v.isUnreachable)
+	isr := slices.DeleteFunc(slices.Clone(x.ISR), v.isUnreachable)
 	if x.ErrorCode == 0 && len(replicas)+len(isr) < len(x.Replicas)+len(x.ISR) {
 		x.ErrorCode = kerr.ReplicaNotAvailable.Code
 	}
 	x.Replicas, x.ISR = replicas, isr
-}
-
-// leaderError returns why clients of this listener cannot use a partition, or 0.
-func (s *shard) leaderError(k *call, version int16, p *meta.Partition) int16 {
-	if p.Leader == meta.NoLeader {
-		return kerr.LeaderNotAvailable.Code
-	}
-	b := s.image.Broker(p.Leader)
-	if b == nil || b.Fenced {
-		return kerr.LeaderNotAvailable.Code
-	}
-	if _, ok := b.EndPoint(k.conn.listener); !ok {
-		if version < 6 { // as Kafka does
-			return kerr.LeaderNotAvailable.Code
-		}
-		return kerr.ListenerNotFound.Code
-	}
-	return 0
-}
-
-// offlineReplicas returns the replicas that are in an offline log directory, or whose broker is fenced
-// or has no listener with the name of the client's.
-func (s *shard) offlineReplicas(k *call, p *meta.Partition) []int32 {
-	offline := []int32{}
-	for _, id := range p.Replicas {
-		if s.isUnreachable(id, k.conn.listener) || p.IsInOfflineDir(s.image.Broker(id)) {
-			offline = append(offline, id)
-		}
-	}
-	return offline
-}
-
-// isUnreachable reports whether a broker is fenced, or does not have the client's listener.
-func (s *shard) isUnreachable(id int32, listener string) bool {
-	b := s.image.Broker(id)
-	if b == nil || b.Fenced {
-		return true
-	}
-	_, ok := b.EndPoint(listener)
-	return !ok
 }

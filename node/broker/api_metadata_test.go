@@ -18,7 +18,7 @@ func TestAllBrokersAreListedIfAllAreFenced(t *testing.T) {
 	s := newShard(&node{config: &config.Broker{}, shards: 1}, 1, rand.New(rand.NewPCG(0, 0)))
 	listed := func() int {
 		resp := kmsg.NewPtrMetadataResponse()
-		s.listBrokers(&conn{listener: "PLAINTEXT"}, resp)
+		clusterView{s.image, "PLAINTEXT"}.listBrokers(resp)
 		return len(resp.Brokers)
 	}
 	register(s, 1, true, "PLAINTEXT")
@@ -42,7 +42,8 @@ func TestReplicasInOfflineDirectoriesAreOffline(t *testing.T) {
 	register(s, 1, false, "PLAINTEXT")
 	register(s, 2, false, "PLAINTEXT")
 	p := meta.Partition{Leader: 2, Replicas: []int32{1, 2}, ISR: []int32{2}, Directories: []env.UUID{{7}, {}}}
-	if offline := s.offlineReplicas(&call{conn: &conn{listener: "PLAINTEXT"}}, &p); !slices.Equal(offline, []int32{1}) {
+	v := clusterView{s.image, "PLAINTEXT"}
+	if offline := v.offlineReplicas(&p); !slices.Equal(offline, []int32{1}) {
 		t.Errorf("these are offline: %v", offline)
 	}
 }
@@ -52,15 +53,15 @@ func TestALeaderWithoutTheClientsListenerIsNoLeaderToIt(t *testing.T) {
 	register(s, 1, false, "INSIDE")
 	register(s, 2, false, "OUTSIDE")
 	p := meta.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}}
-	k := &call{conn: &conn{listener: "OUTSIDE"}}
+	v := clusterView{s.image, "OUTSIDE"}
 	for version, want := range map[int16]*kerr.Error{0: kerr.LeaderNotAvailable, 5: kerr.LeaderNotAvailable, 6: kerr.ListenerNotFound, 13: kerr.ListenerNotFound} {
 		var x kmsg.MetadataResponseTopicPartition
-		s.describePartition(k, &kmsg.MetadataRequest{Version: version}, &p, &x)
+		v.describePartition(&kmsg.MetadataRequest{Version: version}, &p, &x)
 		if x.ErrorCode != want.Code || x.Leader != meta.NoLeader || !slices.Equal(x.OfflineReplicas, []int32{1}) {
 			t.Errorf("version %d: %+v", version, x)
 		}
 	}
-	page := s.describePage(k, &meta.Topic{Partitions: []meta.Partition{p}}, 0, 1).Partitions[0]
+	page := v.describePage(&meta.Topic{Partitions: []meta.Partition{p}}, 0, 1).Partitions[0]
 	if page.LeaderID != meta.NoLeader || !slices.Equal(page.OfflineReplicas, []int32{1}) {
 		t.Errorf("%+v", page)
 	}

@@ -21,7 +21,7 @@ func (s *shard) offsetForLeaderEpoch(k *call, req *kmsg.OffsetForLeaderEpochRequ
 		t, out := &req.Topics[i], &resp.Topics[i]
 		out.Default()
 		out.Topic = t.Topic
-		id, err := s.resolveTopic(false, t.Topic, [16]byte{})
+		id, err := topicID(s.image, t.Topic)
 		out.Partitions = make([]kmsg.OffsetForLeaderEpochResponseTopicPartition, len(t.Partitions))
 		for j := range t.Partitions {
 			p, x := &t.Partitions[j], &out.Partitions[j]
@@ -33,7 +33,7 @@ func (s *shard) offsetForLeaderEpoch(k *call, req *kmsg.OffsetForLeaderEpochRequ
 			}
 		}
 	}
-	scatterInSlices(k, parts, (*replicas.EpochsPart).PartitionKey, func(some []replicas.EpochsPart) replicas.EpochsRequest { return replicas.EpochsRequest{Parts: some} }, func(results []replicas.EpochsResult) {
+	scatterInSlices(s.router, k, parts, (*replicas.EpochsPart).PartitionKey, func(some []replicas.EpochsPart) replicas.EpochsRequest { return replicas.EpochsRequest{Parts: some} }, func(results []replicas.EpochsResult) {
 		for i, r := range results {
 			into[i].ErrorCode, into[i].LeaderEpoch, into[i].EndOffset = r.Code, r.Epoch, r.End
 		}

@@ -26,6 +26,7 @@ import (
 // the response is part of it, so that there is only one allocation.
 type produceCall struct {
 	call
+	response   *kmsg.ProduceResponse // the shard has only one, which is encoded before the next one begins
 	acks       int16
 	timeout    int32          // in milliseconds
 	parts      []producePart  // in the order of the request
@@ -66,8 +67,8 @@ func init() { addHandler((*shard).produce) }
 // produce handles a Produce request.
 func (s *shard) produce(k *call, req *kmsg.ProduceRequest) {
 	p := k.produce
-	p.acks, p.timeout = req.Acks, req.TimeoutMillis
-	p.listParts(req)
+	p.response, p.acks, p.timeout = &s.produceResponse, req.Acks, req.TimeoutMillis
+	p.listParts(s.image, req)
 	if acks := req.Acks; acks < -1 || acks > 1 {
 		p.failAll(kerr.InvalidRequiredAcks)
 		p.replyAll()
@@ -78,7 +79,7 @@ func (s *shard) produce(k *call, req *kmsg.ProduceRequest) {
 		p.replyAll()
 		return
 	}
-	p.sendAppends(s)
+	p.sendAppends(s.router)
 }
 
 // First versions of Produce whose clients know TRANSACTION_ABORTABLE, and do not add partitions to their
@@ -110,7 +111,7 @@ func (p *produceCall) setTransaction(req *kmsg.ProduceRequest) error {
 
 // listParts sets the parts from the request. Of duplicates the last one counts, as in Kafka. The
 // request is not needed after that.
-func (p *produceCall) listParts(req *kmsg.ProduceRequest) {
+func (p *produceCall) listParts(image *meta.Image, req *kmsg.ProduceRequest) {
 	count := 0
 	for i := range req.Topics {
 		count += len(req.Topics[i].Partitions)
@@ -122,9 +123,9 @@ func (p *produceCall) listParts(req *kmsg.ProduceRequest) {
 	p.parts = slices.Grow(p.single.parts[:0], count)
 	for i := range req.Topics {
 		t := &req.Topics[i]
-		id, err := p.shard.resolveTopic(req.Version >= 13, t.Topic, t.TopicID)
+		id, err := producedTopicID(image, req.Version, t)
 		known := err == nil
-		if known && p.shard.isInternalTopic(id) {
+		if known && meta.IsInternal(image.TopicByID(id).Name) { // clients must not write to it
 			err = kerr.InvalidTopicException
 		}
 		for j := range t.Partitions {
@@ -154,18 +155,18 @@ func (p *produceCall) failAll(err error) {
 
 // sendAppends sends the valid parts to their shards. If all of them belong to this shard, it
 // appends them without a message.
-func (p *produceCall) sendAppends(s *shard) {
+func (p *produceCall) sendAppends(r *router) {
 	p.validParts = slices.Grow(p.single.validParts[:0], len(p.parts))
 	for i := range p.parts {
 		if p.parts[i].result.Code == 0 {
 			p.validParts = append(p.validParts, &p.parts[i])
 		}
 	}
-	if singleShardOf(s.node, p.validParts, producePartKey) == s.Index {
-		p.job.Start(s.replicas, p.appendRequest(p.validParts), p)
+	if singleShardOf(r, p.validParts, producePartKey) == p.conns.machine.Index {
+		p.job.Start(r.replicas, p.appendRequest(p.validParts), p)
 		return
 	}
-	scatter(s, p.validParts, producePartKey, p.appendRequest, p.Appended)
+	scatter(r, p.validParts, producePartKey, p.appendRequest, p.Appended)
 }
 
 // appendRequest returns the request for the parts of one shard.
@@ -190,7 +191,7 @@ func (p *produceCall) Appended(results []replicas.AppendResult) {
 		}
 		p.validParts[i].result = r
 	}
-	p.shard.Out.For(p.cause, p.replyAll)
+	p.conns.machine.Out.For(p.cause, p.replyAll)
 }
 
 // replyAll sends the response. With acks=0 it closes the connection if there was an error.
@@ -225,7 +226,8 @@ func (p *produceCall) isFrameFree() bool {
 
 // newResponse returns the response with the results of all parts.
 func (p *produceCall) newResponse() *kmsg.ProduceResponse {
-	resp := p.shard.newProduceResponse()
+	resp := p.response
+	resetProduceResponse(resp)
 	resp.SetVersion(p.req.Version)
 	last := -1
 	for i := range p.parts {
@@ -238,7 +240,7 @@ func (p *produceCall) newResponse() *kmsg.ProduceResponse {
 		t := &resp.Topics[len(resp.Topics)-1]
 		t.Partitions = append(t.Partitions, producedPartition(&part.result, part.partition))
 	}
-	p.shard.addProduceLeaders(&p.call, resp)
+	p.cluster().addProduceLeaders(resp)
 	return resp
 }
 
@@ -246,15 +248,13 @@ func (p *produceCall) newResponse() *kmsg.ProduceResponse {
 // again.
 const maxKeptProduced = 32
 
-// newProduceResponse returns an empty response. The shard has only one, which is encoded before the
-// next one begins.
-func (s *shard) newProduceResponse() *kmsg.ProduceResponse {
-	topics := s.produceResponse.Topics[:0]
+// resetProduceResponse empties a response, and keeps the memory of its topics.
+func resetProduceResponse(resp *kmsg.ProduceResponse) {
+	topics := resp.Topics[:0]
 	if cap(topics) > maxKeptProduced {
 		topics = nil
 	}
-	s.produceResponse = kmsg.ProduceResponse{Topics: topics}
-	return &s.produceResponse
+	*resp = kmsg.ProduceResponse{Topics: topics}
 }
 
 // addProducedTopic adds an empty topic to a response, with the memory of an earlier one if
@@ -292,23 +292,13 @@ func producedPartition(r *replicas.AppendResult, index int32) kmsg.ProduceRespon
 	return p
 }
 
-// isInternalTopic reports whether a topic is internal, so that clients must not write to it.
-func (s *shard) isInternalTopic(id env.UUID) bool {
-	t := s.image.TopicByID(id)
-	return t != nil && meta.IsInternal(t.Name)
-}
-
-// resolveTopic returns the id of a topic that is requested by name, or by id.
-func (s *shard) resolveTopic(byID bool, name string, id [16]byte) (env.UUID, error) {
-	if byID {
-		if s.image.TopicByID(id) == nil {
-			return id, kerr.UnknownTopicID
-		}
-		return id, nil
+// producedTopicID returns the id of a topic of a request, or an error if there is no such topic.
+func producedTopicID(image *meta.Image, version int16, t *kmsg.ProduceRequestTopic) (env.UUID, error) {
+	switch {
+	case version < 13:
+		return topicID(image, t.Topic)
+	case image.TopicByID(t.TopicID) == nil:
+		return t.TopicID, kerr.UnknownTopicID
 	}
-	t := s.image.Topic(name)
-	if t == nil {
-		return env.UUID{}, kerr.UnknownTopicOrPartition
-	}
-	return t.ID, nil
+	return t.TopicID, nil
 }

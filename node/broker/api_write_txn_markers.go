@@ -20,18 +20,21 @@ import (
 
 // markerTarget is the marker for one partition, and where its error code goes.
 type markerTarget struct {
-	part replicas.MarkerPart
-	code *int16
+	topic string
+	part  replicas.MarkerPart
+	code  *int16
 }
 
 func init() {
-	addHandler(func(s *shard, k *call, req *kmsg.WriteTxnMarkersRequest) { s.writeTxnMarkers(req, k.reply) })
+	addHandler(func(s *shard, k *call, req *kmsg.WriteTxnMarkersRequest) {
+		s.coordinators.writeTxnMarkers(req, k.reply)
+	})
 }
 
 // writeTxnMarkers handles a WriteTxnMarkers request. done gets the response when all markers are committed.
-func (s *shard) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg.Response)) {
+func (cs *coordinators) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg.Response)) {
 	resp := wire.ErrorResponse(req, 0).(*kmsg.WriteTxnMarkersResponse)
-	targets, offsets := s.markerTargets(req, resp), s.image.Topic(offsetsTopic)
+	targets := markerTargets(cs.image, req, resp)
 	parts, codes := make([]replicas.MarkerPart, 0, len(targets)), make([]*int16, 0, len(targets))
 	left := 1
 	finish := func() {
@@ -41,18 +44,18 @@ func (s *shard) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg
 	}
 	for i := range targets {
 		t := &targets[i]
-		if offsets == nil || t.part.Key.Topic != offsets.ID {
+		if kind := cs.kindOfTopic(t.topic); kind == nil || !kind.takesMarkers {
 			parts, codes = append(parts, t.part), append(codes, t.code)
 			continue
 		}
 		left++
-		s.writeOffsetsMarker(&t.part, func(code int16) {
+		cs.sendMarker(t.topic, &t.part, func(code int16) {
 			*t.code = code
 			finish()
 		})
 	}
 	newRequest := func(some []replicas.MarkerPart) replicas.MarkerRequest { return replicas.MarkerRequest{Parts: some} }
-	scatter(s, parts, (*replicas.MarkerPart).PartitionKey, newRequest, func(results []int16) {
+	scatter(cs.router, parts, (*replicas.MarkerPart).PartitionKey, newRequest, func(results []int16) {
 		for i, code := range results {
 			*codes[i] = code
 		}
@@ -61,17 +64,22 @@ func (s *shard) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg
 }
 
 // markerTargets returns the markers for all partitions that exist. The others get an error.
-func (s *shard) markerTargets(req *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse) []markerTarget {
+func markerTargets(
+	image *meta.Image, req *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse,
+) []markerTarget {
 	all := make([]markerTarget, 0, len(req.Markers))
 	for i := range req.Markers {
 		m := &req.Markers[i]
 		marker := markerOf(m)
 		for j := range m.Topics {
-			id, err := s.resolveTopic(false, m.Topics[j].Topic, [16]byte{})
+			topic := m.Topics[j].Topic
+			id, err := topicID(image, topic)
 			for k, index := range m.Topics[j].Partitions {
 				code := &resp.Markers[i].Topics[j].Partitions[k].ErrorCode
-				if *code = replicas.ErrorCode(err); err == nil {
-					all = append(all, markerTarget{replicas.MarkerPart{Key: meta.PartitionKey{Topic: id, Index: index}, Marker: *marker}, code})
+				*code = replicas.ErrorCode(err)
+				if err == nil {
+					part := replicas.MarkerPart{Key: meta.PartitionKey{Topic: id, Index: index}, Marker: *marker}
+					all = append(all, markerTarget{topic, part, code})
 				}
 			}
 		}
@@ -88,13 +96,13 @@ func markerOf(m *kmsg.WriteTxnMarkersRequestMarker) *partition.Marker {
 	return x
 }
 
-// writeOffsetsMarker sends the marker for a partition of __consumer_offsets to its coordinator.
-func (s *shard) writeOffsetsMarker(p *replicas.MarkerPart, done func(code int16)) {
-	req := coordinator.NewMarkerRequest(offsetsTopic, p.Key.Index, kmsg.WriteTxnMarkersRequestMarker{
+// sendMarker sends the marker for a partition to its coordinator.
+func (cs *coordinators) sendMarker(topic string, p *replicas.MarkerPart, done func(code int16)) {
+	req := coordinator.NewMarkerRequest(topic, p.Key.Index, kmsg.WriteTxnMarkersRequestMarker{
 		ProducerID: p.Marker.Producer.ID, ProducerEpoch: p.Marker.Producer.Epoch, Committed: p.Marker.Type == record.Commit,
 		CoordinatorEpoch: p.Marker.CoordinatorEpoch, TransactionVersion: p.Marker.TransactionVersion,
 	})
-	s.sendOwnRequest(p.Key, req, func(resp kmsg.Response) {
+	cs.sendOwn(p.Key, req, func(resp kmsg.Response) {
 		code := wire.ErrorCode(resp)
 		switch code {
 		case kerr.NotCoordinator.Code, kerr.CoordinatorNotAvailable.Code, kerr.CoordinatorLoadInProgress.Code:

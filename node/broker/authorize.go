@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access"
 	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/wire"
@@ -15,13 +16,14 @@ const deniedWithoutAcks = "produce with acks=0 was refused: the client lacks a p
 
 // authorize applies the access rules to a call. It leaves the allowed part of the request in the call, or
 // finishes the call and returns false.
-func (s *shard) authorize(k *call) bool {
-	result := s.authorizer.Authorize(k.sender(), k.req.Body)
+func (k *call) authorize() bool {
+	result := k.conns.authorizer.Authorize(k.sender(), k.req.Body)
 	if result.Request == nil {
 		k.refuse(result.Refusal)
 		return false
 	}
-	if k.req.Body = result.Request; result.Edits != nil {
+	k.req.Body = result.Request
+	if result.Edits != nil {
 		k.edits = new(result.Edits)
 	}
 	return true
@@ -45,12 +47,12 @@ func (k *call) editResponse(resp kmsg.Response) {
 
 // permissions returns those of the call's client. The node must have an authorizer.
 func (k *call) permissions() wire.Permissions {
-	return k.shard.authorizer.Permissions(k.sender(), k.req.Key)
+	return k.conns.authorizer.Permissions(k.sender(), k.req.Key)
 }
 
 // checkedSender returns the call's client, or nil if the node has no authorizer.
 func (k *call) checkedSender() *wire.Sender {
-	if k.shard.authorizer == nil {
+	if k.conns.authorizer == nil {
 		return nil
 	}
 	return new(k.sender())
@@ -58,22 +60,28 @@ func (k *call) checkedSender() *wire.Sender {
 
 // mayAutoCreate reports whether the client's Metadata request may create a topic.
 func (k *call) mayAutoCreate(topic string) bool {
-	return k.shard.authorizer == nil || wire.MayAutoCreate(k.permissions(), topic)
+	return k.conns.authorizer == nil || wire.MayAutoCreate(k.permissions(), topic)
 }
 
 // topicFilter returns a function that reports whether a client may describe a topic, or nil for nil.
-func (s *shard) topicFilter(from *wire.Sender) func(name string) bool {
+func topicFilter(a *access.Authorizer, from *wire.Sender) func(name string) bool {
 	if from == nil {
 		return nil
 	}
 	return func(name string) bool {
-		return s.authorizer.Permissions(*from, int16(kmsg.Metadata)).Sees(wire.TopicAction(kmsg.ACLOperationDescribe, name))
+		client := a.Permissions(*from, int16(kmsg.Metadata))
+		return client.Sees(wire.TopicAction(kmsg.ACLOperationDescribe, name))
 	}
+}
+
+// topicFilter returns the filter for the call's client, or nil if the node has no authorizer.
+func (k *call) topicFilter() func(name string) bool {
+	return topicFilter(k.conns.authorizer, k.checkedSender())
 }
 
 // seesNone reports whether the client may describe no resource of a type. Its lists then need no work for each name.
 func (k *call) seesNone(of kmsg.ACLResourceType) bool {
-	return k.shard.authorizer.SeesNone(k.sender(), of)
+	return k.conns.authorizer.SeesNone(k.sender(), of)
 }
 
 // visibleTopics iterates by name over the topics that the client may describe, from a name on.
@@ -82,19 +90,11 @@ func (k *call) visibleTopics(first string) iter.Seq[*meta.Topic] {
 		if k.seesNone(kmsg.ACLResourceTypeTopic) {
 			return
 		}
-		sees := k.shard.topicFilter(k.checkedSender())
-		for t := range k.shard.image.TopicsFrom(first) {
+		sees := k.topicFilter()
+		for t := range k.conns.image.TopicsFrom(first) {
 			if (sees == nil || sees(t.Name)) && !yield(t) {
 				return
 			}
 		}
 	}
-}
-
-// aclsChanged applies new ACLs to what was authorized earlier: fetches, and the regular expressions of
-// groups.
-func (s *shard) aclsChanged() {
-	s.aclChanges++
-	s.endDeniedFetches()
-	s.notifyCoordinators()
 }

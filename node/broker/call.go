@@ -13,7 +13,7 @@ import (
 // call is one request of a client. It is finished exactly once: by a response, without one
 // (acks=0), or by closing the connection.
 type call struct {
-	shard        *shard
+	conns        *connections // of the shard
 	conn         *conn
 	req          wire.Request
 	cause        *env.Cause // nil: the request is invalid
@@ -44,21 +44,21 @@ func newCall(frame []byte) *call {
 }
 
 // startCall parses a frame and dispatches the request.
-func (s *shard) startCall(c *conn, frame []byte, received time.Duration) {
+func (cs *connections) startCall(c *conn, frame []byte, received time.Duration) {
 	k := newCall(frame)
 	c.runningKey = wire.FrameKey(frame)
-	k.shard, k.conn, k.frame = s, c, frame
-	k.received, k.started = received, s.Now.Mono
+	k.conns, k.conn, k.frame = cs, c, frame
+	k.received, k.started = received, cs.machine.Now.Mono
 	c.calls.push(k)
 	c.running++
 	var err error
-	k.req, err = s.parser.Parse(frame)
+	k.req, err = cs.parser.Parse(frame)
 	switch {
 	case err == nil:
-		s.identifyNode(k)
-		s.claimShares(k)
+		cs.identifyNode(k)
+		cs.claimShares(k)
 		k.cause = c.causeOf(&k.req.Header)
-		s.Out.For(k.cause, func() { s.dispatch(k) })
+		cs.machine.Out.For(k.cause, func() { cs.dispatch(k) })
 	case k.req.Key == wire.APIVersions && errors.Is(err, wire.ErrUnsupportedVersion):
 		k.replyUnknownVersion()
 	default:
@@ -84,12 +84,12 @@ type singleReply struct {
 
 // reply finishes the call with a response, perhaps in a later turn.
 func (k *call) reply(resp kmsg.Response) {
-	s := k.shard
-	if s.hasTooManyUnread() && mayBeLarge(k.req.Key) {
-		s.TakeTurn(k.req.Key, func() { s.Out.For(k.cause, func() { k.encodeReply(resp) }) })
+	m := k.conns.machine
+	if k.conns.hasTooManyUnread() && mayBeLarge(k.req.Key) {
+		m.TakeTurn(k.req.Key, func() { m.Out.For(k.cause, func() { k.encodeReply(resp) }) })
 		return
 	}
-	s.Out.For(k.cause, func() { k.encodeReply(resp) })
+	m.Out.For(k.cause, func() { k.encodeReply(resp) })
 }
 
 // encodeReply is reply without the cause.
@@ -137,7 +137,8 @@ func (k *call) makeReply() *env.Reply {
 	default:
 		return nil
 	}
-	if r.Conn = k.conn.id; k.frameFree {
+	r.Conn = k.conn.id
+	if k.frameFree {
 		r.Frame = k.frame
 	}
 	return r
@@ -157,17 +158,17 @@ func (k *call) finish() {
 	k.finished = true
 	k.conn.running--
 	if k.conn.closed {
-		k.shard.releaseShares(k)
+		k.conns.releaseShares(k)
 		return
 	}
-	k.shard.sendReplies(k.conn)
-	k.shard.startCalls(k.conn)
+	k.conns.sendReplies(k.conn)
+	k.conns.startCalls(k.conn)
 }
 
 // disconnected is called when the client has disconnected.
 func (k *call) disconnected() {
 	if k.finished {
-		k.shard.releaseShares(k)
+		k.conns.releaseShares(k)
 	}
 	cancel := k.onDisconnect
 	k.onDisconnect = nil

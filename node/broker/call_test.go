@@ -27,7 +27,7 @@ func TestAPanicOfAValidationClosesTheConnection(t *testing.T) {
 	s, c := newTestShard(1<<30), &conn{id: 1}
 	s.Out = env.NewOutbox(1)
 	k := newProduceCall()
-	k.shard, k.conn, k.produce.validParts = s.shard, c, []*producePart{{}}
+	k.conns, k.conn, k.produce.validParts = s.conns, c, []*producePart{{}}
 	c.calls.push(k)
 	k.produce.Appended([]replicas.AppendResult{{HasPanicked: true, Message: "bug"}})
 	if effects := s.Out.Take(); len(effects) != 1 || effects[0] != (env.CloseConn{Conn: 1, Reason: "bug"}) {

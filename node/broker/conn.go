@@ -2,12 +2,16 @@ package broker
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
 	"odradek/node/env"
+	"odradek/node/machine"
+	"odradek/node/meta"
 	"odradek/node/wire"
 )
 
@@ -20,6 +24,41 @@ const (
 	minUnreadBytes  = 64 << 10 // unread responses that a client may always have
 )
 
+// connections are the client connections of a shard. They decide when a request starts, and send the responses in
+// order. Beyond the limits of its connection, a request may wait for its client's quota (quota_throttle.go), for its
+// client's share of memory (shares.go), and for its turn (turns.go).
+//
+// Invariant: unread is the sum of conn.unread in byID.
+type connections struct {
+	machine    *machine.Machine
+	node       *node
+	image      *meta.Image
+	authorizer *access.Authorizer // nil: every client may do everything
+	quotas     *quotas
+	dispatch   func(*call) // handles a request that has started
+
+	parser       *wire.Parser
+	byID         map[env.ConnID]*conn
+	unread       int           // bytes of responses in memory that clients have not read
+	replyBytes   map[int16]int // size of the last response by API key, for connections without one
+	memory       shares        // bytes of the requests that have started
+	descriptions shares        // number of such requests; see isDescription
+	requests     requestMetrics
+}
+
+func newConnections(
+	m *machine.Machine, n *node, image *meta.Image, a *access.Authorizer, q *quotas, dispatch func(*call),
+) *connections {
+	return &connections{
+		machine: m, node: n, image: image, authorizer: a, quotas: q, dispatch: dispatch,
+		parser:       wire.NewParser(n.limits),
+		byID:         map[env.ConnID]*conn{},
+		replyBytes:   map[int16]int{},
+		memory:       newShares(max(n.runningBytes, minRunningBytes)),
+		descriptions: newShares(maxDescriptions),
+	}
+}
+
 // conn is a client's connection. Requests start in order, one at a time as in Kafka. Only
 // consecutive Produce requests run at the same time, and those of another node about transactions, which
 // would wait for one another's markers (see runsTogether):
@@ -28,7 +67,6 @@ const (
 type conn struct {
 	id        env.ConnID
 	listener  string
-	local     string
 	peer      string
 	host      string     // IP address of peer
 	principal string     // for instance "User:alice"
@@ -58,42 +96,63 @@ type conn struct {
 	throttle *throttle // nil: the cluster has no quotas
 }
 
+// handleEvent handles the start of the machine, and the events of connections.
+func (cs *connections) handleEvent(ev env.Event) {
+	switch ev := ev.(type) {
+	case env.Started:
+		cs.memory.limit = cmp.Or(cs.machine.Out.Knobs.RunningBytes, cs.memory.limit)
+		cs.descriptions.limit = cmp.Or(cs.machine.Out.Knobs.Descriptions, cs.descriptions.limit)
+	case env.ConnOpened:
+		cs.opened(ev)
+	case *env.Request:
+		cs.received(ev)
+	case env.SASLStep:
+		cs.saslStep(ev)
+	case env.Sent:
+		cs.sent(ev)
+	case env.ConnClosed:
+		cs.disconnected(ev)
+	}
+}
+
 // opened adds a connection.
-func (s *shard) opened(ev env.ConnOpened) {
-	s.conns[ev.Conn] = &conn{id: ev.Conn, listener: ev.Listener, local: ev.Local, peer: ev.Peer, host: wire.HostOf(ev.Peer), principal: cmp.Or(ev.Principal, access.Anonymous),
-		needsLogin: ev.NeedsLogin}
+func (cs *connections) opened(ev env.ConnOpened) {
+	cs.byID[ev.Conn] = &conn{
+		id: ev.Conn, listener: ev.Listener, peer: ev.Peer, host: wire.HostOf(ev.Peer),
+		principal: cmp.Or(ev.Principal, access.Anonymous), needsLogin: ev.NeedsLogin,
+	}
 }
 
 // received takes a request from a connection.
-func (s *shard) received(ev *env.Request) {
-	c := s.conns[ev.Conn]
+func (cs *connections) received(ev *env.Request) {
+	c := cs.byID[ev.Conn]
 	if c == nil || c.closed {
 		return
 	}
 	c.waiting.push(ev.Frame)
-	c.arrivals.push(cmp.Or(ev.Received, s.Now.Mono))
+	c.arrivals.push(cmp.Or(ev.Received, cs.machine.Now.Mono))
 	c.waitingBytes += len(ev.Frame)
-	s.startCalls(c)
+	cs.startCalls(c)
 }
 
 // sent is called when a response has been sent.
-func (s *shard) sent(ev env.Sent) {
-	if c := s.conns[ev.Conn]; c != nil {
+func (cs *connections) sent(ev env.Sent) {
+	if c := cs.byID[ev.Conn]; c != nil {
 		c.unsent -= ev.Size
 		c.unread -= ev.Memory
-		s.unread -= ev.Memory
-		s.startCalls(c)
+		cs.unread -= ev.Memory
+		cs.startCalls(c)
 	}
 }
 
 // disconnected removes a connection and cancels its calls.
-func (s *shard) disconnected(ev env.ConnClosed) {
-	if c := s.conns[ev.Conn]; c != nil {
+func (cs *connections) disconnected(ev env.ConnClosed) {
+	if c := cs.byID[ev.Conn]; c != nil {
 		c.closed = true
-		s.unread -= c.unread
+		cs.unread -= c.unread
 		c.waiting = queue[[]byte]{}
-		delete(s.conns, ev.Conn)
-		s.dropThrottle(c)
+		delete(cs.byID, ev.Conn)
+		c.dropThrottle()
 		for _, k := range c.calls.items() {
 			k.disconnected()
 		}
@@ -101,31 +160,31 @@ func (s *shard) disconnected(ev env.ConnClosed) {
 }
 
 // startCalls starts the requests of a connection that may start now.
-func (s *shard) startCalls(c *conn) {
+func (cs *connections) startCalls(c *conn) {
 	if c.startingCalls {
 		return
 	}
 	c.startingCalls = true
-	for !c.closed && c.waiting.len() > 0 && (s.canStart(c) || (c.endWait() && s.canStart(c))) &&
-		!s.mustWaitForQuota(c) && !s.mustWaitForShare(c) && !s.mustWaitForTurn(c) {
-		s.startNext(c)
+	for !c.closed && c.waiting.len() > 0 && (cs.canStart(c) || (c.endWait() && cs.canStart(c))) &&
+		!cs.mustWaitForQuota(c) && !cs.mustWaitForShare(c) && !cs.mustWaitForTurn(c) {
+		cs.startNext(c)
 	}
 	c.startingCalls = false
-	s.limitReading(c)
+	cs.limitReading(c)
 }
 
 // startNext starts the next request of a connection.
-func (s *shard) startNext(c *conn) {
+func (cs *connections) startNext(c *conn) {
 	frame := c.waiting.pop()
 	if frame == nil {
-		s.sendSASLResponse(c)
+		cs.sendSASLResponse(c)
 		return
 	}
 	c.waitingBytes -= len(frame)
 	if c.throttle != nil {
 		c.throttle.chargeRequest(frame)
 	}
-	s.startCall(c, frame, c.arrivals.pop())
+	cs.startCall(c, frame, c.arrivals.pop())
 }
 
 // endWait ends the wait of the first call, because other requests wait behind it. It returns false
@@ -144,41 +203,41 @@ func (c *conn) endWait() bool {
 
 // isAboveShare reports whether a client has more unread responses in memory than is left for all
 // others of the shard. It is not served until it reads them. Other nodes do not depend on what is left.
-func (s *shard) isAboveShare(c *conn) bool {
-	return c.unread > minUnreadBytes && c.budget == env.ClientBudget && c.unread > s.node.unreadBytes-s.unread
+func (cs *connections) isAboveShare(c *conn) bool {
+	return c.unread > minUnreadBytes && c.budget == env.ClientBudget && c.unread > cs.node.unreadBytes-cs.unread
 }
 
 // hasTooManyUnsent reports whether so many responses of a connection wait that no further request may start.
-func (s *shard) hasTooManyUnsent(c *conn) bool {
-	return c.unsent > cmp.Or(s.Out.Knobs.ConnUnsentBytes, maxUnsentBytes)
+func (cs *connections) hasTooManyUnsent(c *conn) bool {
+	return c.unsent > cmp.Or(cs.machine.Out.Knobs.ConnUnsentBytes, maxUnsentBytes)
 }
 
 // limitReading stops reading from a connection that exceeds its limits, and resumes it later.
-func (s *shard) limitReading(c *conn) {
+func (cs *connections) limitReading(c *conn) {
 	held := c.waitingBytes + c.runningBytes
 	if c.heldBytes != held && !c.closed {
 		c.heldBytes = held
-		s.Out.Emit(env.Holding{Conn: c.id, Bytes: c.heldBytes})
+		cs.machine.Out.Emit(env.Holding{Conn: c.id, Bytes: c.heldBytes})
 	}
-	pause := c.waitingBytes > cmp.Or(s.Out.Knobs.ConnWaitingBytes, maxWaitingBytes) || s.hasTooManyUnsent(c) ||
-		(c.waiting.len() > 0 && s.isAboveShare(c)) ||
-		(c.waiting.len() >= cmp.Or(s.Out.Knobs.ConnThrottled, maxThrottledRequests) && c.throttle.remaining() > 0)
+	pause := c.waitingBytes > cmp.Or(cs.machine.Out.Knobs.ConnWaitingBytes, maxWaitingBytes) || cs.hasTooManyUnsent(c) ||
+		(c.waiting.len() > 0 && cs.isAboveShare(c)) ||
+		(c.waiting.len() >= cmp.Or(cs.machine.Out.Knobs.ConnThrottled, maxThrottledRequests) && c.throttle.remaining() > 0)
 	if pause != c.paused && !c.closed {
 		c.paused = pause
 		if pause {
-			s.Out.Emit(env.Pause{Conn: c.id})
+			cs.machine.Out.Emit(env.Pause{Conn: c.id})
 		} else {
-			s.Out.Emit(env.Resume{Conn: c.id})
+			cs.machine.Out.Emit(env.Resume{Conn: c.id})
 		}
 	}
 }
 
 // canStart reports whether the next request of a connection may start.
-func (s *shard) canStart(c *conn) bool {
-	if s.hasTooManyUnsent(c) || s.isAboveShare(c) {
+func (cs *connections) canStart(c *conn) bool {
+	if cs.hasTooManyUnsent(c) || cs.isAboveShare(c) {
 		return false
 	}
-	hasRoom := c.running < cmp.Or(s.Out.Knobs.ConnRunning, maxRunning)
+	hasRoom := c.running < cmp.Or(cs.machine.Out.Knobs.ConnRunning, maxRunning)
 	return c.running == 0 || (hasRoom && c.nextKey() == c.runningKey && runsTogether(c.runningKey))
 }
 
@@ -187,51 +246,64 @@ func runsTogether(key int16) bool {
 	return key == wire.Produce || key == int16(kmsg.AddPartitionsToTxn) || key == int16(kmsg.WriteTxnMarkers)
 }
 
+// nextFrame returns the next request, or nil for a step of a login. There must be one.
+func (c *conn) nextFrame() []byte { return c.waiting.items()[0] }
+
 // nextKey returns the API key of the next request. There must be one.
-func (c *conn) nextKey() int16 { return wire.FrameKey(c.waiting.items()[0]) }
+func (c *conn) nextKey() int16 { return wire.FrameKey(c.nextFrame()) }
 
 // close closes a connection when the responses emitted so far are sent.
-func (s *shard) close(c *conn, reason string) {
+func (cs *connections) close(c *conn, reason string) {
 	if c.closed {
 		return
 	}
 	c.closed = true
 	c.waiting, c.waitingBytes = queue[[]byte]{}, 0
-	s.Out.Emit(env.CloseConn{Conn: c.id, Reason: reason})
+	cs.machine.Out.Emit(env.CloseConn{Conn: c.id, Reason: reason})
 }
 
+// closeAll closes all connections.
+func (cs *connections) closeAll() {
+	for _, id := range cs.sortedIDs() {
+		cs.close(cs.byID[id], "")
+	}
+}
+
+// sortedIDs returns the ids of all connections in order.
+func (cs *connections) sortedIDs() []env.ConnID { return slices.Sorted(maps.Keys(cs.byID)) }
+
 // sendReplies sends the responses that are next in order.
-func (s *shard) sendReplies(c *conn) {
+func (cs *connections) sendReplies(c *conn) {
 	for c.calls.len() > 0 && c.calls.items()[0].finished && !c.closed {
 		k := c.calls.pop()
-		s.sendReply(c, k)
-		s.releaseShares(k)
+		cs.sendReply(c, k)
+		cs.releaseShares(k)
 	}
 }
 
 // sendReply sends the response of a call, or closes the connection.
-func (s *shard) sendReply(c *conn, k *call) {
-	s.recordCall(k)
+func (cs *connections) sendReply(c *conn, k *call) {
+	cs.recordCall(k)
 	if k.closesConn {
-		s.close(c, k.closeReason)
+		cs.close(c, k.closeReason)
 		return
 	}
 	reply := k.makeReply()
 	if reply == nil {
 		return
 	}
-	s.recordReply(c, k.req.Key, s.emitReply(c, reply))
+	cs.recordReply(c, k.req.Key, cs.emitReply(c, reply))
 }
 
 // emitReply sends a response, and returns how many of its bytes are in memory.
-func (s *shard) emitReply(c *conn, reply *env.Reply) int {
+func (cs *connections) emitReply(c *conn, reply *env.Reply) int {
 	size, memory := reply.Size()
 	c.unsent += size
 	c.unread += memory
-	s.unread += memory
+	cs.unread += memory
 	if c.throttle != nil {
 		c.throttle.chargeTime(time.Duration(memory) * timePerByte)
 	}
-	s.Out.Emit(reply)
+	cs.machine.Out.Emit(reply)
 	return memory
 }

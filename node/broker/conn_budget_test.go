@@ -41,7 +41,7 @@ func TestOnlyFollowersAreServedWithoutTurnsAndWithoutTheMemoryOfClients(t *testi
 			s.mailbox = append(s.mailbox, &env.Request{Conn: 1, Frame: frame})
 		}
 		s.run()
-		if got := s.conns[1].budget; got != c.want || len(s.replies) != c.replies || s.turns != c.turns {
+		if got := s.conns.byID[1].budget; got != c.want || len(s.replies) != c.replies || s.turns != c.turns {
 			t.Errorf("%s: budget %d, %d responses, %d turns", name, got, len(s.replies), s.turns)
 		}
 	}
@@ -55,7 +55,7 @@ func TestAClientThatClaimsAReplicaIDGetsNoSessionOfAFollower(t *testing.T) {
 		req.SessionEpoch, req.Topics[0].Partitions = wire.FirstFetchEpoch, req.Topics[0].Partitions[:1]
 		s.request(1, req, 1)
 		s.run()
-		if got := s.sessions.byLastUse.Front().Value.(*session).isNode; got != (wrongEpoch == 0) {
+		if got := s.fetches.sessions.byLastUse.Front().Value.(*session).isNode; got != (wrongEpoch == 0) {
 			t.Errorf("epoch wrong by %d: the session is a follower's: %v", wrongEpoch, got)
 		}
 	}

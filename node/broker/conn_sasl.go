@@ -3,8 +3,8 @@ package broker
 import "odradek/node/env"
 
 // saslStep takes the world's response to a SASL request. A nil frame keeps its place among the requests.
-func (s *shard) saslStep(ev env.SASLStep) {
-	c := s.conns[ev.Conn]
+func (cs *connections) saslStep(ev env.SASLStep) {
+	c := cs.byID[ev.Conn]
 	if c == nil || c.closed {
 		return
 	}
@@ -13,14 +13,14 @@ func (s *shard) saslStep(ev env.SASLStep) {
 	}
 	c.saslResponses.push(ev.Response)
 	c.waiting.push(nil)
-	s.startCalls(c)
+	cs.startCalls(c)
 }
 
 // isLoggingIn reports whether the next request belongs to a login. Quotas do not apply to those: all clients
 // would share that of the anonymous user, and any of them could keep the others from logging in.
-func (c *conn) isLoggingIn() bool { return c.needsLogin || c.waiting.items()[0] == nil }
+func (c *conn) isLoggingIn() bool { return c.needsLogin || c.nextFrame() == nil }
 
 // sendSASLResponse sends the next response from saslStep. All earlier calls are finished.
-func (s *shard) sendSASLResponse(c *conn) {
-	s.emitReply(c, &env.Reply{Conn: c.id, Parts: []env.Part{{Bytes: c.saslResponses.pop()}}})
+func (cs *connections) sendSASLResponse(c *conn) {
+	cs.emitReply(c, &env.Reply{Conn: c.id, Parts: []env.Part{{Bytes: c.saslResponses.pop()}}})
 }

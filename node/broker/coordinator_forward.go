@@ -14,74 +14,59 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/group"
+	"odradek/node/coordinator"
+	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/wire"
 )
 
-// forwardToCoordinator sends a request to the coordinators of its keys, and returns the response to the
-// client. If the request needs the consumer protocol and that is turned off, the response is
-// UNSUPPORTED_VERSION.
-func (s *shard) forwardToCoordinator(k *call, api *wire.API) {
-	req := k.req.Body
-	switch key, hasOneKey := api.CoordinatorKey(req); {
-	case api.ConsumerProtocol && !s.hasConsumerProtocol():
+// forward sends a request to the coordinators of its keys, and returns the response to the client. If its API is
+// turned off, the response is UNSUPPORTED_VERSION.
+func (cs *coordinators) forward(k *call, api *wire.API) {
+	req, kind := k.req.Body, cs.kindOfKey(api.KeyType)
+	key, hasOneKey := api.CoordinatorKey(req)
+	switch {
+	case !kind.service.serves(api):
 		k.reply(wire.ErrorResponse(req, kerr.UnsupportedVersion.Code))
 	case hasOneKey:
-		s.sendToCoordinator(k, key, req, k.reply)
+		cs.send(k, kind.topic, key, req, k.reply)
 	default:
-		s.sendToEachCoordinator(k, api.CoordinatorSplit(req))
+		cs.sendToEach(k, kind.topic, api.CoordinatorSplit(req))
 	}
 }
 
-// hasConsumerProtocol reports whether the consumer protocol (KIP-848) is turned on.
-func (s *shard) hasConsumerProtocol() bool {
-	return s.image.FeatureLevel("group.version") >= 1 && !s.groupConfig.ClassicOnly
-}
-
-// sendToCoordinator sends a request to the coordinator of a key if it is on this node. Otherwise the
-// response is NOT_COORDINATOR.
-func (s *shard) sendToCoordinator(k *call, key string, req kmsg.Request, done func(kmsg.Response)) {
-	topic := offsetsTopic
-	if wire.APIForKey(req.Key()).Transactional {
-		topic = transactionsTopic
-	}
-	s.sendToCoordinatorIn(k, topic, key, req, done)
-}
-
-// sendToCoordinatorIn is sendToCoordinator for the keys that a topic stores.
-func (s *shard) sendToCoordinatorIn(k *call, topic, key string, req kmsg.Request, done func(kmsg.Response)) {
-	p, ok := s.coordinatorPartition(topic, key)
+// send sends a request to the coordinator of a key that a topic stores. If that is not on this node, the response is
+// NOT_COORDINATOR.
+func (cs *coordinators) send(k *call, topic, key string, req kmsg.Request, done func(kmsg.Response)) {
+	p, ok := cs.topics.partition(topic, key)
 	if !ok {
 		done(wire.ErrorResponse(req, kerr.NotCoordinator.Code))
 		return
 	}
-	s.lastCoordinatorRequest++
-	q := coordinatorRequest{Key: p, ID: s.lastCoordinatorRequest, Caller: k.caller(), From: k.checkedSender(), Req: req}
-	to := s.node.shardOf(p)
-	k.onDisconnect = append(k.onDisconnect, func() { s.SendMessage(to, cancelCoordinatorRequest{p, q.ID}) })
-	sendToShard(s, to, q, done)
+	id, to := cs.nextRequestID(), cs.router.shardOf(p)
+	q := coordinatorRequest{Key: p, ID: id, Caller: k.caller(), From: k.checkedSender(), Req: req}
+	k.onDisconnect = append(k.onDisconnect, func() { cs.machine.SendMessage(to, cancelCoordinatorRequest{p, id}) })
+	machine.SendPeerRequest(cs, to, cs.image.Version(), q, done)
 }
 
-// sendOwnRequest sends a request of this node to the coordinator in a partition that this node leads.
-func (s *shard) sendOwnRequest(p meta.PartitionKey, req kmsg.Request, done func(kmsg.Response)) {
-	s.lastCoordinatorRequest++
-	q := coordinatorRequest{Key: p, ID: s.lastCoordinatorRequest, Caller: group.Caller{ClientID: "odradek"}, Req: req}
-	sendToShard(s, s.node.shardOf(p), q, done)
+// sendOwn sends a request of this node to the coordinator in a partition that this node leads.
+func (cs *coordinators) sendOwn(p meta.PartitionKey, req kmsg.Request, done func(kmsg.Response)) {
+	q := coordinatorRequest{Key: p, ID: cs.nextRequestID(), Caller: coordinator.Caller{ClientID: "odradek"}, Req: req}
+	machine.SendPeerRequest(cs, cs.router.shardOf(p), cs.image.Version(), q, done)
 }
 
-// sendToEachCoordinator sends a part of the request to the coordinator of each key, and returns the merged
-// response to the client.
-func (s *shard) sendToEachCoordinator(k *call, split *wire.CoordinatorSplit) {
-	req := k.req.Body
+// sendToEach sends a part of the request to the coordinator of each key, and returns the merged response to the client.
+func (cs *coordinators) sendToEach(k *call, topic string, split *wire.CoordinatorSplit) {
+	req, size := k.req.Body, slicePartsOf(cs.machine)
 	responses := []kmsg.Response{}
-	inSlices(s, k.req.Key, split.Parts(req), s.sliceParts(), func(slice []wire.CoordinatorPart, next func()) {
+	inSlices(k.conns.quotas, k.req.Key, split.Parts(req), size, func(slice []wire.CoordinatorPart, next func()) {
 		first, left := len(responses), len(slice)
 		responses = append(responses, make([]kmsg.Response, left)...)
 		for i, part := range slice {
-			s.sendToCoordinator(k, part.Key, part.Req, func(resp kmsg.Response) {
+			cs.send(k, topic, part.Key, part.Req, func(resp kmsg.Response) {
 				responses[first+i] = resp
-				if left--; left == 0 {
+				left--
+				if left == 0 {
 					next()
 				}
 			})
@@ -89,7 +74,13 @@ func (s *shard) sendToEachCoordinator(k *call, split *wire.CoordinatorSplit) {
 	}, func() { k.reply(split.Merge(req, responses)) })
 }
 
+// nextRequestID returns the number for a request to a coordinator.
+func (cs *coordinators) nextRequestID() uint64 {
+	cs.lastRequest++
+	return cs.lastRequest
+}
+
 // caller returns the client as Kafka shows members of groups: client id, and address after a slash.
-func (k *call) caller() group.Caller {
-	return group.Caller{ClientID: k.req.ClientID, Host: "/" + wire.HostOf(k.conn.peer)}
+func (k *call) caller() coordinator.Caller {
+	return coordinator.Caller{ClientID: k.req.ClientID, Host: "/" + wire.HostOf(k.conn.peer)}
 }

@@ -5,26 +5,26 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/group"
+	"odradek/node/coordinator"
+	"odradek/node/machine"
 	"odradek/node/meta"
 )
 
-// listRequest is a request for all coordinators of a shard whose groups or transactions are stored in a
-// topic.
+// listRequest is a request for all coordinators of a shard whose logs are in a topic.
 type listRequest struct {
 	ID     uint64
-	Caller group.Caller
+	Caller coordinator.Caller
 	Topic  string
 	Req    kmsg.Request
 }
 
-// listFromCoordinators sends the client's request to all coordinators of a topic on this node, and calls done
+// list sends the client's request to all coordinators of a topic on this node, and calls done
 // with their responses.
-func (s *shard) listFromCoordinators(k *call, topic string, done func([]kmsg.Response)) {
-	responses, left := make([][]kmsg.Response, s.node.shards), s.node.shards
+func (cs *coordinators) list(k *call, topic string, done func([]kmsg.Response)) {
+	responses, left := make([][]kmsg.Response, cs.router.shards), cs.router.shards
 	for i := range responses {
-		s.lastCoordinatorRequest++
-		sendToShard(s, i+1, listRequest{s.lastCoordinatorRequest, k.caller(), topic, k.req.Body}, func(some []kmsg.Response) {
+		q := listRequest{cs.nextRequestID(), k.caller(), topic, k.req.Body}
+		machine.SendPeerRequest(cs, i+1, cs.image.Version(), q, func(some []kmsg.Response) {
 			responses[i] = some
 			if left--; left == 0 {
 				done(slices.Concat(responses...))
@@ -34,10 +34,10 @@ func (s *shard) listFromCoordinators(k *call, topic string, done func([]kmsg.Res
 }
 
 // Serve returns the responses of all coordinators of the shard.
-func (q listRequest) Serve(s *shard, from int, reply func([]kmsg.Response)) {
+func (q listRequest) Serve(cs *coordinators, from int, reply func([]kmsg.Response)) {
 	var keys []meta.PartitionKey
-	for _, r := range s.replicas.All() {
-		if r.Topic() == q.Topic && isCoordinator(r) {
+	for _, r := range cs.replicas.All() {
+		if r.Topic() == q.Topic && r.Leads() {
 			keys = append(keys, r.Key())
 		}
 	}
@@ -47,7 +47,7 @@ func (q listRequest) Serve(s *shard, from int, reply func([]kmsg.Response)) {
 	}
 	for i, key := range keys {
 		one := coordinatorRequest{Key: key, ID: q.ID, Caller: q.Caller, Req: q.Req}
-		one.Serve(s, from, func(resp kmsg.Response) {
+		one.Serve(cs, from, func(resp kmsg.Response) {
 			responses[i] = resp
 			if left--; left == 0 {
 				reply(responses)

@@ -16,7 +16,7 @@ import (
 type coordinatorRequest struct {
 	Key    meta.PartitionKey
 	ID     uint64 // number given by the sender, for cancelCoordinatorRequest
-	Caller group.Caller
+	Caller coordinator.Caller
 	From   *wire.Sender // nil: no ACLs apply
 	Req    kmsg.Request
 }
@@ -28,8 +28,8 @@ type cancelCoordinatorRequest struct {
 }
 
 // Serve passes the request to the coordinator, or responds with an error if there is none.
-func (q coordinatorRequest) Serve(s *shard, from int, reply func(kmsg.Response)) {
-	c, err := s.coordinatorFor(q.Key)
+func (q coordinatorRequest) Serve(cs *coordinators, from int, reply func(kmsg.Response)) {
+	c, err := cs.find(q.Key)
 	if err == nil {
 		err = c.checkWritable(q.Req)
 	}
@@ -69,7 +69,8 @@ func (q coordinatorRequest) handle(c *partitionCoordinator, from int, reply func
 		return
 	}
 	req := coordinator.Request{
-		Caller: q.Caller, SeesTopic: c.shard.topicFilter(q.From), Body: q.Req, Access: accessOf(q.Req),
+		Caller: q.Caller, SeesTopic: topicFilter(c.all.authorizer, q.From),
+		Body: q.Req, Access: c.kind.service.accessOf(q.Req),
 	}
 	c.Handle(coordinator.RequestID{Machine: from, Number: q.ID}, req, func(resp kmsg.Response, reason *kerr.Error) {
 		if reason != nil {
@@ -112,7 +113,7 @@ func (q coordinatorRequest) StepName() string {
 // checkWritable returns an error for a write while the log cannot be written. It comes before anything else that the
 // request causes, such as a message to the coordinator of its transaction.
 func (c *partitionCoordinator) checkWritable(req kmsg.Request) *kerr.Error {
-	if accessOf(req) == coordinator.Writes {
+	if c.kind.service.accessOf(req) == coordinator.Writes {
 		return kerr.TypedErrorForCode(replicas.ErrorCode(coordinatorLog{c.replica}.CheckAppend()))
 	}
 	return nil
@@ -120,8 +121,8 @@ func (c *partitionCoordinator) checkWritable(req kmsg.Request) *kerr.Error {
 
 // Receive ends the request. The group does not change: a member stays until its session times out,
 // as in Kafka.
-func (f cancelCoordinatorRequest) Receive(s *shard, from int) {
-	if c := s.coordinators[f.Key]; c != nil {
+func (f cancelCoordinatorRequest) Receive(cs *coordinators, from int) {
+	if c := cs.running[f.Key]; c != nil {
 		c.DropRequest(coordinator.RequestID{Machine: from, Number: f.ID})
 	}
 }

@@ -1,30 +1,56 @@
 package broker
 
 import (
-	"strconv"
 	"unicode/utf16"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/config"
 	"odradek/node/meta"
 )
 
-// The leader of each partition of these topics is the coordinator of the groups, or of the transactional
-// ids, that are stored in it.
-const (
-	offsetsTopic      = meta.OffsetsTopic
-	transactionsTopic = meta.TransactionsTopic
-)
+// coordinatorTopics finds the partitions of coordinator keys, and has their topics created when they are first needed.
+// The leader of a partition is the coordinator of the keys that are stored in it.
+type coordinatorTopics struct {
+	image            *meta.Image
+	voters           int // number of configured voters: the cluster has at least so many nodes
+	sendToController controllerSender
 
-// coordinatorPartition returns the partition of a topic that a group or transactional id belongs to. It
-// returns false if the topic does not exist yet.
-func (s *shard) coordinatorPartition(topic, id string) (meta.PartitionKey, bool) {
-	t := s.image.Topic(topic)
+	settings map[string]topicSettings // by topic
+	creating map[string]bool          // topics that are being created
+}
+
+func newCoordinatorTopics(image *meta.Image, voters int, send controllerSender) *coordinatorTopics {
+	return &coordinatorTopics{
+		image: image, voters: voters, sendToController: send,
+		settings: map[string]topicSettings{}, creating: map[string]bool{},
+	}
+}
+
+// topicSettings say how the topic of a kind of coordinator is created.
+type topicSettings struct {
+	partitions  int64
+	factor      int64 // replication factor
+	isFactorSet bool  // factor is not the default of its property
+	configs     [][2]string
+}
+
+// partition returns the partition of a topic that a key belongs to. It returns false if the topic does not exist yet.
+func (ts *coordinatorTopics) partition(topic, key string) (meta.PartitionKey, bool) {
+	t := ts.image.Topic(topic)
 	if t == nil {
 		return meta.PartitionKey{}, false
 	}
-	return meta.PartitionKey{Topic: t.ID, Index: partitionForKey(id, int32(len(t.Partitions)))}, true
+	return meta.PartitionKey{Topic: t.ID, Index: partitionForKey(key, int32(len(t.Partitions)))}, true
+}
+
+// partitionOrCreate is partition, and sends a request to create the topic if that is missing.
+func (ts *coordinatorTopics) partitionOrCreate(topic, key string) (meta.PartitionKey, bool) {
+	p, ok := ts.partition(topic, key)
+	if !ok && !ts.creating[topic] {
+		ts.creating[topic] = true
+		ts.sendToController(ts.newRequest(topic), func(kmsg.Response) { delete(ts.creating, topic) })
+	}
+	return p, ok
 }
 
 // partitionForKey returns Kafka's partition for a group or transactional id, out of n: Java's
@@ -44,70 +70,34 @@ func partitionForKey(name string, n int32) int32 {
 	return max(h, -h) % n
 }
 
-// createCoordinatorTopic sends a request to create one of the topics.
-func (s *shard) createCoordinatorTopic(topic string) {
-	if s.creatingTopics[topic] {
-		return
-	}
-	s.creatingTopics[topic] = true
+// newRequest returns the request for topics that the broker creates by itself, with default settings or those of
+// coordinators.
+func (ts *coordinatorTopics) newRequest(names ...string) *kmsg.CreateTopicsRequest {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version = 7
-	req.Topics = append(req.Topics, s.newTopic(topic))
-	s.sendToController(req, func(kmsg.Response) { delete(s.creatingTopics, topic) })
+	for _, name := range names {
+		t := kmsg.NewCreateTopicsRequestTopic()
+		t.Topic, t.NumPartitions, t.ReplicationFactor = name, -1, -1
+		if settings, ok := ts.settings[name]; ok {
+			t.NumPartitions, t.ReplicationFactor = int32(settings.partitions), ts.replicationFactor(settings)
+			for _, kv := range settings.configs {
+				t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: kv[0], Value: &kv[1]})
+			}
+		}
+		req.Topics = append(req.Topics, t)
+	}
+	return req
 }
 
-// newTopic returns the request for a topic that the broker creates by itself, with default settings
-// or those for coordinators.
-func (s *shard) newTopic(name string) kmsg.CreateTopicsRequestTopic {
-	t := kmsg.NewCreateTopicsRequestTopic()
-	t.Topic, t.NumPartitions, t.ReplicationFactor = name, -1, -1
-	switch name {
-	case offsetsTopic:
-		s.configureCoordinatorTopic(&t, config.OffsetsTopicNumPartitions, config.OffsetsTopicReplicationFactor,
-			[][2]string{
-				{"cleanup.policy", "compact"}, {"compression.type", "producer"},
-				{"segment.bytes", s.configText(config.OffsetsTopicSegmentBytes)},
-			})
-	case transactionsTopic:
-		s.configureCoordinatorTopic(&t, config.TransactionStateLogNumPartitions, config.TransactionStateLogReplicationFactor,
-			[][2]string{
-				{"cleanup.policy", "compact"}, {"compression.type", "uncompressed"},
-				{"segment.bytes", s.configText(config.TransactionStateLogSegmentBytes)},
-				{"min.insync.replicas", s.configText(config.TransactionStateLogMinISR)},
-				{"unclean.leader.election.enable", "false"},
-			})
+// replicationFactor returns the factor of a new topic. If it is not set, a cluster with fewer brokers than the default
+// gets one replica on each. In Kafka groups and transactions would not work there.
+func (ts *coordinatorTopics) replicationFactor(settings topicSettings) int16 {
+	if settings.isFactorSet {
+		return int16(settings.factor)
 	}
-	return t
-}
-
-// configText returns the value of an integer property.
-func (s *shard) configText(key config.IntKey) string {
-	return strconv.FormatInt(s.config.Int(key), 10)
-}
-
-// configureCoordinatorTopic sets the size and the configs of a topic.
-func (s *shard) configureCoordinatorTopic(
-	t *kmsg.CreateTopicsRequestTopic, partitionsKey, factorKey config.IntKey, configs [][2]string,
-) {
-	t.NumPartitions, t.ReplicationFactor = int32(s.config.Int(partitionsKey)), s.coordinatorReplicationFactor(factorKey)
-	for _, kv := range configs {
-		c := kmsg.NewCreateTopicsRequestTopicConfig()
-		c.Name, c.Value = kv[0], &kv[1]
-		t.Configs = append(t.Configs, c)
+	brokers := 0
+	for range ts.image.Brokers() {
+		brokers++
 	}
-}
-
-// coordinatorReplicationFactor returns the replication factor that a property has. If it is not set, a
-// cluster with fewer brokers than the default gets one replica on each. In Kafka groups and transactions
-// would not work there.
-func (s *shard) coordinatorReplicationFactor(key config.IntKey) int16 {
-	n := s.config.Int(key)
-	if s.config.IsSet(key) {
-		return int16(n)
-	}
-	size := int64(0)
-	for range s.image.Brokers() {
-		size++
-	}
-	return int16(min(n, max(size, int64(len(s.node.config.Voters)), 1)))
+	return int16(min(settings.factor, int64(max(brokers, ts.voters, 1))))
 }

@@ -19,11 +19,11 @@ import (
 //	          ^          | no
 //	          +- changed +- time is up -> done
 type fetch struct {
-	s            *shard
+	all          *fetches
 	id           uint64
 	cause        *env.Cause
 	spec         fetchSpec
-	done         func([]*sessionPart, []replicas.ReadResult)
+	done         fetchDone
 	plan         fetchPlan             // of the current or last read
 	sessionParts []*sessionPart        // partitions of the last read
 	results      []replicas.ReadResult // one for each of sessionParts
@@ -44,11 +44,13 @@ type fetchSpec struct {
 	reader   replicas.Reader
 }
 
-// fetch starts a fetch. done is called when its wait is over, perhaps before fetch returns.
-func (s *shard) fetch(spec fetchSpec, done func([]*sessionPart, []replicas.ReadResult)) *fetch {
-	s.lastFetch++
-	f := &fetch{s: s, id: s.lastFetch, cause: s.Cause(), spec: spec, done: done}
-	s.fetches[f.id] = f
+// fetchDone gets the partitions of the last read of a fetch, and one result for each.
+type fetchDone func([]*sessionPart, []replicas.ReadResult)
+
+// start starts a fetch. done is called when its wait is over, perhaps before start returns.
+func (fs *fetches) start(spec fetchSpec, done fetchDone) *fetch {
+	f := &fetch{all: fs, id: fs.nextID(), cause: fs.machine.Cause(), spec: spec, done: done}
+	fs.byID[f.id] = f
 	if ses := spec.context.session; ses != nil {
 		ses.idle.fetch = f
 	}
@@ -61,12 +63,12 @@ func (s *shard) fetch(spec fetchSpec, done func([]*sessionPart, []replicas.ReadR
 func (f *fetch) read(watch bool) {
 	f.woken, f.reading = false, true
 	f.watched = f.watched || watch
-	plan := f.s.planFetch(&f.spec)
+	plan := f.spec.plan(f.all.replicas)
 	f.plan = plan
 	newRequest := func(parts []replicas.ReadPart) replicas.ReadRequest {
 		return replicas.ReadRequest{Fetch: f.id, Watch: watch, MaxBytes: f.spec.maxBytes, Reader: f.spec.reader, MinOne: f.spec.minOne, Parts: parts}
 	}
-	scatter(f.s, plan.parts, (*replicas.ReadPart).PartitionKey, newRequest, func(results []replicas.ReadResult) {
+	scatter(f.all.router, plan.parts, (*replicas.ReadPart).PartitionKey, newRequest, func(results []replicas.ReadResult) {
 		f.sessionParts, f.results, f.reading = plan.sessionParts, results, false
 		if !f.ended {
 			f.handleResults(watch)
@@ -77,10 +79,10 @@ func (f *fetch) read(watch bool) {
 // handleResults ends the fetch, or reads again when a partition has changed.
 func (f *fetch) handleResults(watched bool) {
 	switch {
-	case len(f.results) == 0 && !f.spec.context.hasIdle() || f.isSatisfied() || f.timedOut || f.spec.wait <= 0:
+	case (len(f.results) == 0 && !f.spec.context.hasIdle()) || f.isSatisfied() || f.timedOut || f.spec.wait <= 0:
 		f.finish()
 	case !watched:
-		f.s.Timers.Set(f, f.s.Now.Mono+f.spec.wait)
+		f.all.machine.SetTimer(f, f.spec.wait)
 		f.read(true)
 	case f.woken:
 		f.read(true)
@@ -103,15 +105,17 @@ func (f *fetch) isSatisfied() bool {
 
 // wake is called when a watched partition has changed.
 func (f *fetch) wake() {
-	if f.woken = true; !f.reading {
-		f.s.Out.For(f.cause, func() { f.read(true) })
+	f.woken = true
+	if !f.reading {
+		f.all.machine.Out.For(f.cause, func() { f.read(true) })
 	}
 }
 
 // Fired is called when the time is up. The response has the results of the last read.
 func (f *fetch) Fired() {
-	if f.timedOut = true; !f.reading {
-		f.s.Out.For(f.cause, f.finish)
+	f.timedOut = true
+	if !f.reading {
+		f.all.machine.Out.For(f.cause, f.finish)
 	}
 }
 
@@ -127,7 +131,7 @@ func (f *fetch) finish() {
 	f.end()
 	f.distributeBytes()
 	for i := range f.results {
-		f.s.replicas.CountRead(f.sessionParts[i].key.Topic, &f.spec.reader, &f.results[i])
+		f.all.replicas.CountRead(f.sessionParts[i].key.Topic, &f.spec.reader, &f.results[i])
 	}
 	f.done(f.sessionParts, f.results)
 }
@@ -135,8 +139,8 @@ func (f *fetch) finish() {
 // end removes the fetch with its timer and watches.
 func (f *fetch) end() {
 	f.ended = true
-	delete(f.s.fetches, f.id)
-	f.s.Timers.Cancel(f)
+	delete(f.all.byID, f.id)
+	f.all.machine.Timers.Cancel(f)
 	if ses := f.spec.context.session; ses != nil && ses.idle.fetch == f {
 		ses.idle.fetch = nil // also releases its results
 	}
@@ -147,15 +151,15 @@ func (f *fetch) end() {
 
 // unwatch ends the watches in all shards.
 func (f *fetch) unwatch() {
-	byShard := make([][]meta.PartitionKey, f.s.node.shards+1)
+	byShard := make([][]meta.PartitionKey, f.all.router.shards+1)
 	for i := range f.plan.parts {
 		key := f.plan.parts[i].Key
-		to := f.s.node.shardOf(key)
+		to := f.all.router.shardOf(key)
 		byShard[to] = append(byShard[to], key)
 	}
 	for to, keys := range byShard {
 		if len(keys) > 0 {
-			f.s.SendMessage(to, replicas.StopWatching{Fetch: f.id, Keys: keys})
+			f.all.machine.SendMessage(to, replicas.StopWatching{Fetch: f.id, Keys: keys})
 		}
 	}
 }

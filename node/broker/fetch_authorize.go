@@ -46,14 +46,14 @@ func (ss *sessions) checkOwner(req *kmsg.FetchRequest, client *fetchClient) *ker
 	return nil
 }
 
-// authorizeFetch sets the error of the partitions that the client may not read, and reports whether one
+// authorize sets the error of the partitions that the client may not read, and reports whether one
 // did not have it yet. Idle partitions are checked only after a change of ACLs.
-func (s *shard) authorizeFetch(fc *fetchContext) (denied bool) {
+func (fs *fetches) authorize(fc *fetchContext) (denied bool) {
 	parts := fc.parts
-	if ses := fc.session; ses != nil && ses.aclChanges != s.aclChanges && !mutant.On("J11") { // J11: idle partitions outlive a revocation
-		parts, ses.aclChanges = slices.Concat(parts, ses.parts), s.aclChanges
+	if ses := fc.session; ses != nil && ses.aclChanges != fs.aclChanges && !mutant.On("J11") { // J11: idle partitions outlive a revocation
+		parts, ses.aclChanges = slices.Concat(parts, ses.parts), fs.aclChanges
 	}
-	client := s.authorizer.Permissions(fc.client.from, int16(kmsg.Fetch))
+	client := fs.authorizer.Permissions(fc.client.from, int16(kmsg.Fetch))
 	for _, p := range parts {
 		if p.resolveError != kerr.UnknownTopicID && !p.isDenied() && !wire.MayFetch(client, fc.client.isReplica, p.topic) {
 			p.activate()
@@ -69,15 +69,16 @@ func (s *shard) authorizeFetch(fc *fetchContext) (denied bool) {
 // isDenied reports whether the client may not read the partition.
 func (p *sessionPart) isDenied() bool { return p.resolveError == kerr.TopicAuthorizationFailed }
 
-// endDeniedFetches ends the wait of the fetches that have lost a permission. All are authorized before
+// aclsChanged ends the wait of the fetches that have lost a permission. All are authorized before
 // the first one ends, because its connection may then start a request that wakes the others.
-func (s *shard) endDeniedFetches() {
+func (fs *fetches) aclsChanged() {
+	fs.aclChanges++
 	if mutant.On("J13") { // J13: a waiting fetch outlives a revocation
 		return
 	}
 	var denied []*fetch
-	for _, id := range slices.Sorted(maps.Keys(s.fetches)) {
-		if f := s.fetches[id]; s.authorizeFetch(f.spec.context) {
+	for _, id := range slices.Sorted(maps.Keys(fs.byID)) {
+		if f := fs.byID[id]; fs.authorize(f.spec.context) {
 			denied = append(denied, f)
 		}
 	}

@@ -32,8 +32,9 @@ type fetchPlan struct {
 	sessionParts []*sessionPart // the partitions of parts, in the same order
 }
 
-// planFetch returns the partitions to be read, in the order in which they get their bytes.
-func (s *shard) planFetch(spec *fetchSpec) (p fetchPlan) {
+// plan returns the partitions to be read, in the order in which they get their bytes. local are the replicas of
+// the session's shard.
+func (spec *fetchSpec) plan(local *replicas.Set) (p fetchPlan) {
 	fc := spec.context
 	if fc.incremental {
 		fc.parts = fc.session.activeParts()
@@ -42,8 +43,8 @@ func (s *shard) planFetch(spec *fetchSpec) (p fetchPlan) {
 	for _, x := range fc.parts {
 		switch {
 		case x.resolveError != nil:
-		case fc.incremental && !fc.session.idle.ended && s.hasNothingNew(x, &spec.reader):
-			x.markIdle(spec.reader.IsFollower())
+		case fc.incremental && !fc.session.idle.ended && x.hasNothingNew(local, &spec.reader):
+			x.setIdle(spec.reader.IsFollower())
 		default:
 			x.mustRead = false
 			p.parts, p.sessionParts = append(p.parts, x.readPart()), append(p.sessionParts, x)
@@ -87,8 +88,8 @@ func (p *sessionPart) listActive() {
 	}
 }
 
-// markIdle makes the partition idle. It is watched until it changes.
-func (p *sessionPart) markIdle(follows bool) {
+// setIdle makes the partition idle. It is watched until it changes.
+func (p *sessionPart) setIdle(follows bool) {
 	p.isIdle = true
 	p.session.idle.idleCount++
 	p.replica.Watch(p, follows)
@@ -98,12 +99,12 @@ func (p *sessionPart) markIdle(follows bool) {
 func (p *sessionPart) activate() {
 	if p.isIdle {
 		p.replica.Unwatch(p)
-		p.markActive()
+		p.setActive()
 	}
 }
 
-// markActive notes that the partition is not idle any more.
-func (p *sessionPart) markActive() {
+// setActive notes that the partition is not idle any more.
+func (p *sessionPart) setActive() {
 	p.isIdle, p.mustRead = false, true
 	p.session.idle.idleCount--
 	p.listActive()
@@ -112,7 +113,7 @@ func (p *sessionPart) markActive() {
 // Changed is called by the partition when it has changed. It wakes the current fetch of the
 // session.
 func (p *sessionPart) Changed() {
-	p.markActive()
+	p.setActive()
 	p.session.idle.wakeFetch()
 }
 
@@ -120,7 +121,8 @@ func (p *sessionPart) Changed() {
 func (x *idleTracker) wakeFetch() {
 	if x.fetch != nil && !x.notified {
 		x.notified = true
-		x.fetch.s.SendMessage(x.fetch.s.Index, replicas.FetchWakeup{Fetch: x.fetch.id})
+		m := x.fetch.all.machine
+		m.SendMessage(m.Index, replicas.FetchWakeup{Fetch: x.fetch.id})
 	}
 }
 
@@ -131,9 +133,9 @@ func (fc *fetchContext) hasIdle() bool { return fc.session != nil && fc.session.
 func (p *sessionPart) isResolved() bool { return p.replica != nil && !p.replica.IsRemoved() }
 
 // hasNothingNew reports whether a read would return only what the client already has.
-func (s *shard) hasNothingNew(p *sessionPart, reader *replicas.Reader) bool {
+func (p *sessionPart) hasNothingNew(local *replicas.Set, reader *replicas.Reader) bool {
 	if p.replica == nil && p.resultError == nil {
-		p.replica = s.replicas.Get(p.key)
+		p.replica = local.Get(p.key)
 	}
 	if p.replica == nil || p.mustRead {
 		return false

@@ -55,7 +55,7 @@ func TestIdlePartitionsAreReadWhenTheyHaveChanged(t *testing.T) {
 	wantActive(0, 1, 2)
 	for _, p := range parts[:2] {
 		p.mustRead = false
-		p.markIdle(true)
+		p.setIdle(true)
 	}
 	wantActive(2)
 	s.Replay(message.Change{First: s.image.Version() + 1, Records: []meta.Record{&meta.RemoveTopicRecord{TopicID: ids[1]}}})
@@ -76,12 +76,12 @@ func TestIdlePartitionsAreReadWhenTheyHaveChanged(t *testing.T) {
 func TestAWaitingFetchIsWokenWhenItsSessionEnds(t *testing.T) {
 	s, ids := shardWithTopics(t, 1)
 	ses := &session{index: map[sessionKey]*sessionPart{}}
-	ses.useEntry = s.sessions.byLastUse.PushBack(ses)
+	ses.useEntry = s.fetches.sessions.byLastUse.PushBack(ses)
 	part := &sessionPart{replica: s.replicas.Get(meta.PartitionKey{Topic: ids[0]})}
 	ses.merge([]*sessionPart{part})
-	part.markIdle(false)
-	ses.idle.fetch = &fetch{s: s, id: 7}
-	s.sessions.end(ses)
+	part.setIdle(false)
+	ses.idle.fetch = &fetch{all: s.fetches, id: 7}
+	s.fetches.sessions.end(ses)
 	if !ses.idle.notified {
 		t.Error("the fetch is not woken")
 	}

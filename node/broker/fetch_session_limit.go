@@ -22,13 +22,13 @@ const (
 // longest, unless that is younger than minSessionAge. A follower may end the session of a consumer at any
 // age (KIP-227), so that clients cannot use up the sessions that replication needs.
 func (ss *sessions) makeRoom(forNode bool) bool {
-	minAge := cmp.Or(ss.shard.Out.Knobs.SessionAge, minSessionAge)
+	minAge := cmp.Or(ss.machine.Out.Knobs.SessionAge, minSessionAge)
 	if len(ss.byID) < ss.slots {
 		return true
 	}
 	for entry := ss.byLastUse.Front(); entry != nil; entry = entry.Next() {
 		ses := entry.Value.(*session)
-		if ss.shard.Now.Mono-ses.used >= minAge || (forNode && !ses.isNode) {
+		if ss.machine.Now.Mono-ses.used >= minAge || (forNode && !ses.isNode) {
 			ss.end(ses)
 			return true
 		}
@@ -54,7 +54,7 @@ func (fc *fetchContext) refusedBytes() (size int) {
 func (fc *fetchContext) limitRefused() *kerr.Error {
 	size := fc.refusedBytes()
 	fc.mayWait = size <= maxRefusedBytes
-	maxOfClient := cmp.Or(fc.sessions.shard.Out.Knobs.RefusedBytes, maxClientRefusedBytes)
+	maxOfClient := cmp.Or(fc.sessions.machine.Out.Knobs.RefusedBytes, maxClientRefusedBytes)
 	if size <= maxOfClient || (fc.isNode && size <= maxRefusedBytes) {
 		return nil
 	}

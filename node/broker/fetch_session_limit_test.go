@@ -12,7 +12,7 @@ import (
 // sessionShard returns a shard with a connection and room for some sessions.
 func sessionShard(slots int) *testShard {
 	s := newTestShard(1 << 40)
-	s.sessions.slots = slots
+	s.fetches.sessions.slots = slots
 	s.connect(1)
 	return s
 }
@@ -38,7 +38,7 @@ func (s *testShard) fetchSessionID(t *testing.T, req *kmsg.FetchRequest) int32 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.conns[1].unsent, s.last = 0, nil
+	s.conns.byID[1].unsent, s.last = 0, nil
 	return resp.(*kmsg.FetchResponse).SessionID
 }
 

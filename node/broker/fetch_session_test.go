@@ -39,13 +39,13 @@ func TestAReplicaInANewLeaderEpochIsSentAllValuesAgain(t *testing.T) {
 func TestAFetchOfADeletedTopicDoesNotReadTheNewOneOfItsName(t *testing.T) {
 	s, ids := shardWithTopics(t, 1)
 	p := &sessionPart{id: ids[0]}
-	if err := s.resolve(p, true); err != nil || p.key.Topic != ids[0] || p.resultError != nil {
+	if err := s.fetches.resolve(p, true); err != nil || p.key.Topic != ids[0] || p.resultError != nil {
 		t.Fatal(p.key, p.resultError, err)
 	}
 	recreated := env.UUID{99}
 	s.Replay(message.Change{First: s.image.Version() + 1, Records: []meta.Record{
 		&meta.RemoveTopicRecord{TopicID: ids[0]}, &meta.TopicRecord{Name: "t0", TopicID: recreated}, &meta.PartitionRecord{TopicID: recreated}}})
-	if err := s.resolve(p, true); err != nil || p.resultError != kerr.InconsistentTopicID {
+	if err := s.fetches.resolve(p, true); err != nil || p.resultError != kerr.InconsistentTopicID {
 		t.Fatal(p.resultError, err)
 	}
 	if p.key.Topic == recreated {
@@ -73,11 +73,11 @@ func TestAReplicaWithANewBrokerEpochIsSentAllValuesAgain(t *testing.T) {
 	s, _ := shardWithTopics(t, 0)
 	for epoch, want := range map[int64]int64{5: 7, 6: -1} {
 		ses := &session{index: map[sessionKey]*sessionPart{}, brokerEpoch: 5}
-		ses.useEntry = s.sessions.byLastUse.PushBack(ses)
+		ses.useEntry = s.fetches.sessions.byLastUse.PushBack(ses)
 		ses.merge([]*sessionPart{{sentHighWatermark: 7}})
 		req := kmsg.NewPtrFetchRequest()
 		req.ReplicaState.Epoch = epoch
-		s.sessions.update(&fetchContext{}, ses, req)
+		s.fetches.sessions.update(&fetchContext{}, ses, req)
 		if got := ses.parts[0].sentHighWatermark; got != want {
 			t.Errorf("broker epoch %d: the last high watermark sent is %d, want %d", epoch, got, want)
 		}

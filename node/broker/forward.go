@@ -12,9 +12,12 @@ import (
 	"odradek/node/wire"
 )
 
+// controllerSender sends a request of this node to the active controller. done gets nil if there was no response.
+type controllerSender func(req kmsg.Request, done func(kmsg.Response))
+
 // forward passes a request that changes metadata to the controller.
-func (s *shard) forward(k *call) {
-	req, merge := s.splitBrokerConfigs(k.req.Body)
+func (k *call) forward() {
+	req, merge := splitBrokerConfigs(k.conns.node.config.NodeID, k.req.Body)
 	k.sendToController(req, func(resp kmsg.Response) {
 		if resp == nil {
 			k.closeConnection("the controller could not write the metadata log")
@@ -25,10 +28,11 @@ func (s *shard) forward(k *call) {
 	})
 }
 
-// sendToController is shard.sendToController on behalf of the call's client.
+// sendToController sends a request to the active controller on behalf of the call's client. done gets nil if there
+// was no response: the change may or may not have been made.
 func (k *call) sendToController(req kmsg.Request, done func(kmsg.Response)) {
-	q := message.ForwardRequest{Req: req, From: new(k.sender()), Size: k.shard.node.limits.MemoryOf(len(k.frame))}
-	machine.SendRequest(&k.shard.Machine, machine.ControllerIndex, 0, q, done)
+	q := message.ForwardRequest{Req: req, From: new(k.sender()), Size: k.conns.node.limits.MemoryOf(len(k.frame))}
+	machine.SendRequest(k.conns.machine, machine.ControllerIndex, 0, q, done)
 }
 
 // sender returns the client of the call.
@@ -45,12 +49,12 @@ type refusedResource = kmsg.IncrementalAlterConfigsResponseResource
 
 // splitBrokerConfigs returns a request without the resources that name other brokers. merge inserts
 // their errors into the controller's response.
-func (s *shard) splitBrokerConfigs(req kmsg.Request) (rest kmsg.Request, merge func(kmsg.Response)) {
+func splitBrokerConfigs(self int32, req kmsg.Request) (rest kmsg.Request, merge func(kmsg.Response)) {
 	switch req := req.(type) {
 	case *kmsg.IncrementalAlterConfigsRequest:
 		forwarded := *req
 		refused := takeRefused(&forwarded.Resources, func(r *kmsg.IncrementalAlterConfigsRequestResource) *refusedResource {
-			return s.refuseOtherBroker(r.ResourceType, r.ResourceName)
+			return refuseOtherBroker(self, r.ResourceType, r.ResourceName)
 		})
 		return &forwarded, func(resp kmsg.Response) {
 			insertRefused(&resp.(*kmsg.IncrementalAlterConfigsResponse).Resources, refused)
@@ -58,7 +62,7 @@ func (s *shard) splitBrokerConfigs(req kmsg.Request) (rest kmsg.Request, merge f
 	case *kmsg.AlterConfigsRequest:
 		forwarded := *req
 		refused := takeRefused(&forwarded.Resources, func(r *kmsg.AlterConfigsRequestResource) *refusedResource {
-			return s.refuseOtherBroker(r.ResourceType, r.ResourceName)
+			return refuseOtherBroker(self, r.ResourceType, r.ResourceName)
 		})
 		return &forwarded, func(resp kmsg.Response) {
 			insertRefused(&resp.(*kmsg.AlterConfigsResponse).Resources, refused)
@@ -68,12 +72,12 @@ func (s *shard) splitBrokerConfigs(req kmsg.Request) (rest kmsg.Request, merge f
 }
 
 // refuseOtherBroker returns the error for a resource that names another broker, or nil.
-func (s *shard) refuseOtherBroker(kind kmsg.ConfigResourceType, name string) *refusedResource {
+func refuseOtherBroker(self int32, kind kmsg.ConfigResourceType, name string) *refusedResource {
 	id, err := strconv.ParseInt(name, 10, 32)
-	if kind != kmsg.ConfigResourceTypeBroker || err != nil || int32(id) == s.node.config.NodeID {
+	if kind != kmsg.ConfigResourceTypeBroker || err != nil || int32(id) == self {
 		return nil
 	}
-	text := fmt.Sprintf("this is broker %d, not broker %.100s", s.node.config.NodeID, name)
+	text := fmt.Sprintf("this is broker %d, not broker %.100s", self, name)
 	return &refusedResource{ErrorCode: kerr.InvalidRequest.Code, ErrorMessage: &text, ResourceType: kind, ResourceName: name}
 }
 

@@ -6,12 +6,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/config"
 	"odradek/node/wire"
 )
 
 func TestRefusedConfigsOfOtherBrokersKeepTheirPlacesInTheResponse(t *testing.T) {
-	s := &shard{node: &node{config: &config.Broker{NodeID: 1}}}
 	names := []string{"2", "1", "3", "", "4"}
 	replace, change := kmsg.NewPtrAlterConfigsRequest(), kmsg.NewPtrIncrementalAlterConfigsRequest()
 	for _, name := range names {
@@ -19,7 +17,7 @@ func TestRefusedConfigsOfOtherBrokersKeepTheirPlacesInTheResponse(t *testing.T) 
 		change.Resources = append(change.Resources, kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: name})
 	}
 	for _, req := range []kmsg.Request{replace, change} {
-		rest, merge := s.splitBrokerConfigs(req)
+		rest, merge := splitBrokerConfigs(1, req)
 		resp := wire.ErrorResponse(rest, 0)
 		merge(resp)
 		var got, refused []string

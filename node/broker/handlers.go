@@ -25,15 +25,15 @@ func addHandler[Q kmsg.Request](handle func(*shard, *call, Q)) {
 // the destination in its row. The active controller authorizes the requests that it handles.
 func (s *shard) dispatch(k *call) {
 	api := wire.APIForKey(k.req.Key)
-	if s.authorizer != nil && api.Destination != wire.Controller && !s.authorize(k) {
+	if s.authorizer != nil && api.Destination != wire.Controller && !k.authorize() {
 		return
 	}
 	switch handle := handlers[api.Index()]; {
 	case handle != nil:
 		handle(s, k)
 	case api.Destination == wire.Controller:
-		s.forward(k)
+		k.forward()
 	default:
-		s.forwardToCoordinator(k, api)
+		s.coordinators.forward(k, api)
 	}
 }

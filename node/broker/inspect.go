@@ -15,7 +15,7 @@ func (s *shard) Time() (now env.Time, hasStarted bool) { return s.Now, s.config 
 
 // InspectCoordinators calls look for each coordinator of groups or transactions, also while it loads its log.
 func (s *shard) InspectCoordinators(look func(partition meta.PartitionKey, leaderEpoch int32)) {
-	for _, c := range s.sortedCoordinators() {
+	for _, c := range s.coordinators.sorted() {
 		look(c.replica.Key(), c.epoch)
 	}
 }

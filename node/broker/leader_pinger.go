@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"odradek/node/machine"
+	"odradek/node/wire"
 )
 
 // leaderPinger finds out whether a node that leads partitions is alive, for Metadata requests that
 // wait for this. A wait is notified by the response to a ping that was sent after the wait began.
 // At most one ping is in flight.
 type leaderPinger struct {
-	s        *shard
+	machine  *machine.Machine
 	node     int32
 	link     *machine.Link
 	inFlight bool
@@ -24,11 +25,11 @@ const (
 )
 
 // pingLeader pings a node until it responds or w has ended, and then calls w.leaderResponded.
-func (s *shard) pingLeader(node int32, w *metadataWait) {
-	p := s.pingers[node]
+func (ws *metadataWaits) pingLeader(node int32, w *metadataWait) {
+	p := ws.pingers[node]
 	if p == nil {
-		p = &leaderPinger{s: s, node: node, link: s.NewLink(func() string { return s.replicas.BrokerAddress(node) })}
-		s.pingers[node] = p
+		p = &leaderPinger{machine: ws.machine, node: node, link: ws.links.to(node, wire.APIVersions)}
+		ws.pingers[node] = p
 	}
 	p.waiting = append(p.waiting, w)
 	p.send()
@@ -45,7 +46,7 @@ func (p *leaderPinger) send() {
 	p.link.Ping(pingTimeout, func(err error) {
 		if err != nil {
 			p.waiting = append(waits, p.waiting...)
-			p.s.After(pingRetryPause, func() {
+			p.machine.After(pingRetryPause, func() {
 				p.inFlight = false
 				p.send()
 			})

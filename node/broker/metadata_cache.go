@@ -26,9 +26,12 @@ type metadataKey struct {
 	principal, host string // empty without an authorizer
 }
 
-func (s *shard) metadataKey(k *call, req *kmsg.MetadataRequest) metadataKey {
-	key := metadataKey{s.image.Version(), req.Version, k.conn.listener, req.IncludeClusterAuthorizedOperations, req.IncludeTopicAuthorizedOperations, "", ""}
-	if s.authorizer != nil && !mutant.On("J14") { // J14: a client gets the cached topics of another one
+func metadataKeyOf(k *call, req *kmsg.MetadataRequest) metadataKey {
+	key := metadataKey{
+		image: k.conns.image.Version(), version: req.Version, listener: k.conn.listener,
+		clusterAccess: req.IncludeClusterAuthorizedOperations, topicAccess: req.IncludeTopicAuthorizedOperations,
+	}
+	if k.conns.authorizer != nil && !mutant.On("J14") { // J14: a client gets the cached topics of another one
 		key.principal, key.host = k.conn.principal, k.conn.host
 	}
 	return key
@@ -37,13 +40,12 @@ func (s *shard) metadataKey(k *call, req *kmsg.MetadataRequest) metadataKey {
 // correlationIDEnd is the end of the correlation id in a response, after the size.
 const correlationIDEnd = 8
 
-// replyCachedMetadata responds from the cache, or returns false.
-func (s *shard) replyCachedMetadata(k *call, req *kmsg.MetadataRequest) bool {
-	cached := s.metadataCache
-	if req.Topics != nil || cached.resp == nil || cached.key != s.metadataKey(k, req) {
+// reply responds from the cache, or returns false.
+func (c *metadataCache) reply(k *call, req *kmsg.MetadataRequest) bool {
+	if req.Topics != nil || c.resp == nil || c.key != metadataKeyOf(k, req) {
 		return false
 	}
-	header := append([]byte{}, cached.resp[:correlationIDEnd]...)
+	header := append([]byte{}, c.resp[:correlationIDEnd]...)
 	binary.BigEndian.PutUint32(header[correlationIDEnd-4:], uint32(k.req.CorrelationID))
 	if req.IsFlexible() {
 		header = append(header, 0) // no tagged fields
@@ -51,13 +53,13 @@ func (s *shard) replyCachedMetadata(k *call, req *kmsg.MetadataRequest) bool {
 	if req.Version >= 3 {
 		header = binary.BigEndian.AppendUint32(header, uint32(k.conn.throttle.millis()))
 	}
-	k.replyParts([]env.Part{{Bytes: header}, {Bytes: cached.resp[len(header):]}})
+	k.replyParts([]env.Part{{Bytes: header}, {Bytes: c.resp[len(header):]}})
 	return true
 }
 
-// cacheMetadata stores the response of a call if it is large.
-func (s *shard) cacheMetadata(k *call, req *kmsg.MetadataRequest) {
-	if req.Topics == nil && k.singleReply != nil && len(k.singleReply.part[0].Bytes) > s.heavyBytes() {
-		s.metadataCache = metadataCache{s.metadataKey(k, req), k.singleReply.part[0].Bytes}
+// store keeps the response of a call if it is large.
+func (c *metadataCache) store(k *call, req *kmsg.MetadataRequest) {
+	if req.Topics == nil && k.singleReply != nil && len(k.singleReply.part[0].Bytes) > heavyBytesOf(k.conns.machine) {
+		*c = metadataCache{metadataKeyOf(k, req), k.singleReply.part[0].Bytes}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/machine"
+	"odradek/node/meta"
 )
 
 // When a leader fails, clients request the metadata. Some do not repeat that for seconds, so a response
@@ -20,9 +22,23 @@ import (
 // If the connection has another request behind it, the wait ends: that client repeats the request soon.
 const maxMetadataWait = 3 * time.Second
 
+// metadataWaits are the Metadata requests of a shard that wait for leaders.
+type metadataWaits struct {
+	machine *machine.Machine
+	image   *meta.Image
+	links   *brokerLinks
+
+	waiting []*metadataWait
+	pingers map[int32]*leaderPinger // by broker id
+}
+
+func newMetadataWaits(m *machine.Machine, image *meta.Image, links *brokerLinks) *metadataWaits {
+	return &metadataWaits{machine: m, image: image, links: links, pingers: map[int32]*leaderPinger{}}
+}
+
 // metadataWait is a Metadata request that waits for leaders.
 type metadataWait struct {
-	s         *shard
+	all       *metadataWaits
 	topics    []*kmsg.MetadataRequestTopic // the requested ones, without duplicates
 	done      func()
 	pinged    []int32 // leaders that were sent a ping
@@ -32,13 +48,13 @@ type metadataWait struct {
 
 // awaitLeaders calls then when the leaders of all requested topics are known to be alive, or the
 // time is up. It returns false, without a call, if there is nothing to wait for.
-func (s *shard) awaitLeaders(k *call, req *kmsg.MetadataRequest, then func()) bool {
-	w := &metadataWait{s: s, topics: uniqueTopics(req), done: then}
+func (ws *metadataWaits) awaitLeaders(k *call, req *kmsg.MetadataRequest, then func()) bool {
+	w := &metadataWait{all: ws, topics: uniqueTopics(req), done: then}
 	if !w.pingLeaders() {
 		return false
 	}
-	s.metadataWaits = append(s.metadataWaits, w)
-	s.Timers.Set(w, s.Now.Mono+cmp.Or(s.Out.Knobs.MetadataWait, maxMetadataWait))
+	ws.waiting = append(ws.waiting, w)
+	ws.machine.SetTimer(w, cmp.Or(ws.machine.Out.Knobs.MetadataWait, maxMetadataWait))
 	k.endWait = w.Fired
 	return true
 }
@@ -67,13 +83,13 @@ func uniqueTopics(req *kmsg.MetadataRequest) (unique []*kmsg.MetadataRequestTopi
 // pingLeaders sends pings to new leaders, and reports whether any leader has not responded yet.
 func (w *metadataWait) pingLeaders() (waits bool) {
 	w.leaders(func(id int32) {
-		if id < 0 || id == w.s.node.config.NodeID || slices.Contains(w.responded, id) {
+		if id < 0 || id == w.all.links.self || slices.Contains(w.responded, id) {
 			return
 		}
 		waits = true
 		if !slices.Contains(w.pinged, id) {
 			w.pinged = append(w.pinged, id)
-			w.s.pingLeader(id, w)
+			w.all.pingLeader(id, w)
 		}
 	})
 	return waits
@@ -98,14 +114,14 @@ func (w *metadataWait) Fired() {
 		return
 	}
 	w.finished = true
-	w.s.metadataWaits = slices.DeleteFunc(w.s.metadataWaits, func(x *metadataWait) bool { return x == w })
-	w.s.Timers.Cancel(w)
+	w.all.waiting = slices.DeleteFunc(w.all.waiting, func(x *metadataWait) bool { return x == w })
+	w.all.machine.Timers.Cancel(w)
 	w.done()
 }
 
-// recheckMetadataWaits is called when metadata was replayed: leaders may have changed.
-func (s *shard) recheckMetadataWaits() {
-	for _, w := range slices.Clone(s.metadataWaits) {
+// recheck is called when metadata was replayed: leaders may have changed.
+func (ws *metadataWaits) recheck() {
+	for _, w := range slices.Clone(ws.waiting) {
 		w.recheck()
 	}
 }
@@ -113,9 +129,9 @@ func (s *shard) recheckMetadataWaits() {
 // leaders calls visit with the leaders of all partitions of the requested topics.
 func (w *metadataWait) leaders(visit func(id int32)) {
 	for _, t := range w.topics {
-		found := w.s.image.TopicByID(t.TopicID)
+		found := w.all.image.TopicByID(t.TopicID)
 		if t.Topic != nil {
-			found = w.s.image.Topic(*t.Topic)
+			found = w.all.image.Topic(*t.Topic)
 		}
 		if found == nil {
 			continue

@@ -32,10 +32,20 @@ const (
 	slicePositions = 50               // in one request: each may read from the disk, beside appends
 )
 
-// lagLookups is what a shard keeps from one scrape to the next. The zero value is ready for use.
+// lagLookups finds the lags of the groups of a shard, and keeps the results from one scrape to the next.
 type lagLookups struct {
+	machine *machine.Machine
+	image   *meta.Image
+	router  *router      // to the partitions of this node
+	links   *brokerLinks // to other leaders
+	quotas  *quotas      // see inSlices
+
 	byPosition map[wire.LagPosition]*lagLookup // of the last scrape
 	pending    map[int32]bool                  // leaders that have yet to respond; they get no other request
+}
+
+func newLagLookups(m *machine.Machine, r *router, links *brokerLinks, q *quotas) *lagLookups {
+	return &lagLookups{machine: m, image: r.image, router: r, links: links, quotas: q, pending: map[int32]bool{}}
 }
 
 // lagLookup has the last result for a position.
@@ -46,10 +56,10 @@ type lagLookup struct {
 	isCurrent     bool // the leader has responded during this scrape
 }
 
-// addLags adds the committed offsets of groups, and their lags.
-func (s *shard) addLags(out *machine.Scrape, offsets []group.Offset) {
-	lookups, byLeader := s.planLookups(out, offsets)
-	s.awaitLookups(out, byLeader)
+// addMetrics adds the committed offsets of groups, and their lags.
+func (ls *lagLookups) addMetrics(out *machine.Scrape, offsets []group.Offset) {
+	lookups, byLeader := ls.planLookups(out, offsets)
+	ls.awaitLookups(out, byLeader)
 	var unknown int64
 	for i, o := range offsets {
 		l, partition := lookups[i], strconv.Itoa(int(o.Partition))
@@ -60,7 +70,7 @@ func (s *shard) addLags(out *machine.Scrape, offsets []group.Offset) {
 			continue
 		}
 		out.Add(metrics.GroupLag, max(0, l.highWatermark-o.Offset), o.Group, o.Topic, partition)
-		if seconds, ok := l.age(s.Now.Wall); ok {
+		if seconds, ok := l.age(ls.machine.Now.Wall); ok {
 			out.AddFloat(metrics.GroupLagSeconds, seconds, o.Group, o.Topic, partition)
 		}
 	}
@@ -77,25 +87,25 @@ func (l *lagLookup) age(now int64) (seconds float64, ok bool) {
 
 // planLookups returns the lookup for each offset, or nil if its partition has no leader. Groups at the same position
 // share one.
-func (s *shard) planLookups(out *machine.Scrape, offsets []group.Offset) (lookups []*lagLookup, byLeader map[int32][]*lagLookup) {
+func (ls *lagLookups) planLookups(out *machine.Scrape, offsets []group.Offset) (lookups []*lagLookup, byLeader map[int32][]*lagLookup) {
 	lookups, byLeader = make([]*lagLookup, len(offsets)), map[int32][]*lagLookup{}
 	planned := make(map[wire.LagPosition]*lagLookup, len(offsets))
 	for i, o := range offsets {
 		out.Visited(1)
-		at, leader := s.positionOf(o)
+		at, leader := ls.positionOf(o)
 		if leader != meta.NoLeader && planned[at] == nil {
-			planned[at] = s.lags.renew(at)
+			planned[at] = ls.renew(at)
 			byLeader[leader] = append(byLeader[leader], planned[at])
 		}
 		lookups[i] = planned[at]
 	}
-	s.lags.byPosition = planned
+	ls.byPosition = planned
 	return lookups, byLeader
 }
 
 // renew returns the lookup of the last scrape for a position, or a new one.
-func (all *lagLookups) renew(at wire.LagPosition) *lagLookup {
-	l := all.byPosition[at]
+func (ls *lagLookups) renew(at wire.LagPosition) *lagLookup {
+	l := ls.byPosition[at]
 	if l == nil {
 		return &lagLookup{from: at, timestamp: record.NoTimestamp}
 	}
@@ -104,8 +114,8 @@ func (all *lagLookups) renew(at wire.LagPosition) *lagLookup {
 }
 
 // positionOf returns a committed offset as a position, and the leader of its partition.
-func (s *shard) positionOf(o group.Offset) (at wire.LagPosition, leader int32) {
-	t := s.image.Topic(o.Topic)
+func (ls *lagLookups) positionOf(o group.Offset) (at wire.LagPosition, leader int32) {
+	t := ls.image.Topic(o.Topic)
 	if t == nil || t.Partition(o.Partition) == nil {
 		return at, meta.NoLeader
 	}
@@ -113,35 +123,32 @@ func (s *shard) positionOf(o group.Offset) (at wire.LagPosition, leader int32) {
 }
 
 // awaitLookups carries out lookups, and waits for them for at most lagWait.
-func (s *shard) awaitLookups(out *machine.Scrape, byLeader map[int32][]*lagLookup) {
+func (ls *lagLookups) awaitLookups(out *machine.Scrape, byLeader map[int32][]*lagLookup) {
 	if len(byLeader) == 0 {
 		return
 	}
-	if s.lags.pending == nil {
-		s.lags.pending = map[int32]bool{}
-	}
 	for _, leader := range slices.Sorted(maps.Keys(byLeader)) {
-		if !s.lags.pending[leader] {
-			s.lags.pending[leader] = true
-			s.TakeTurn(wire.ConsumerLag, func() { s.lookUpAt(leader, byLeader[leader]) })
+		if !ls.pending[leader] {
+			ls.pending[leader] = true
+			ls.machine.TakeTurn(wire.ConsumerLag, func() { ls.lookUpAt(leader, byLeader[leader]) })
 		}
 	}
 	timedOut := false
-	s.After(lagWait, func() { timedOut = true })
-	_ = out.Task.Await(func() bool { return timedOut || len(s.lags.pending) == 0 }) // a cancelled scrape is dropped
+	ls.machine.After(lagWait, func() { timedOut = true })
+	_ = out.Task.Await(func() bool { return timedOut || len(ls.pending) == 0 }) // a cancelled scrape is dropped
 }
 
 // lookUpAt carries out lookups at one leader, in slices. It gives up if a request fails.
-func (s *shard) lookUpAt(leader int32, lookups []*lagLookup) {
-	finish := func() { delete(s.lags.pending, leader) }
-	size := cmp.Or(s.Out.Knobs.SlicePositions, slicePositions)
-	inSlices(s, wire.ConsumerLag, lookups, size, func(some []*lagLookup, next func()) {
+func (ls *lagLookups) lookUpAt(leader int32, lookups []*lagLookup) {
+	finish := func() { delete(ls.pending, leader) }
+	size := cmp.Or(ls.machine.Out.Knobs.SlicePositions, slicePositions)
+	inSlices(ls.quotas, wire.ConsumerLag, lookups, size, func(some []*lagLookup, next func()) {
 		positions := make([]wire.LagPosition, len(some))
 		for i, l := range some {
 			positions[i] = l.from
 			positions[i].HasTimestamp = l.timestamp >= 0
 		}
-		s.requestLags(leader, positions, func(results []wire.LagResult) {
+		ls.requestLags(leader, positions, func(results []wire.LagResult) {
 			if len(results) != len(some) {
 				finish()
 				return
@@ -158,18 +165,20 @@ func (l *lagLookup) update(res wire.LagResult) {
 	if res.ErrorCode != 0 {
 		return
 	}
-	if l.highWatermark, l.isCurrent = res.HighWatermark, true; l.timestamp < 0 || res.Offset != l.from.Offset {
+	l.highWatermark, l.isCurrent = res.HighWatermark, true
+	if l.timestamp < 0 || res.Offset != l.from.Offset {
 		l.from.Offset, l.timestamp = res.Offset, res.Timestamp
 	}
 }
 
 // requestLags sends positions to a leader, which may be this node. done gets nil if the request fails.
-func (s *shard) requestLags(leader int32, positions []wire.LagPosition, done func([]wire.LagResult)) {
-	if leader == s.node.config.NodeID {
-		scatter(s, positions, replicas.LagKey, newLagRequest, done)
+func (ls *lagLookups) requestLags(leader int32, positions []wire.LagPosition, done func([]wire.LagResult)) {
+	if leader == ls.links.self {
+		scatter(ls.router, positions, replicas.LagKey, newLagRequest, done)
 		return
 	}
-	s.leaders.Link(leader, wire.ConsumerLag).Request(&wire.ConsumerLagRequest{Positions: positions}, lagTimeout, func(resp kmsg.Response, err error) {
+	req := &wire.ConsumerLagRequest{Positions: positions}
+	ls.links.to(leader, wire.ConsumerLag).Request(req, lagTimeout, func(resp kmsg.Response, err error) {
 		if err != nil {
 			done(nil)
 			return

@@ -28,25 +28,25 @@ type apiMetrics struct {
 }
 
 // recordCall counts and logs a finished call. Invalid requests and those of our own APIs are left out.
-func (s *shard) recordCall(k *call) {
-	index, now := k.req.Key, s.Now.Mono
+func (cs *connections) recordCall(k *call) {
+	index, now := k.req.Key, cs.machine.Now.Mono
 	if k.req.Body == nil || index > kmsg.MaxKey {
 		return
 	}
 	if req, ok := k.req.Body.(*kmsg.FetchRequest); ok && !readerOf(req, "").IsConsumer() {
 		index = fetchFollower
 	}
-	m := s.requests[index]
+	m := cs.requests[index]
 	if m == nil {
 		m = &apiMetrics{byVersion: make([]int64, wire.APIForKey(k.req.Key).Max+1)}
-		s.requests[index] = m
+		cs.requests[index] = m
 	}
 	m.byVersion[k.req.Version]++
 	m.total.Add(now, now-k.received)
 	m.queue.Add(now, k.started-k.received)
 	m.remote.Add(now, now-k.started)
-	if s.IsDebugging(env.RequestLogger) {
-		s.Out.LogTo(env.RequestLogger, env.Debug, "%s v%d from %s, listener %s, principal %q, client id %.200q, correlation id %d: %d bytes, %v",
+	if cs.machine.IsDebugging(env.RequestLogger) {
+		cs.machine.Out.LogTo(env.RequestLogger, env.Debug, "%s v%d from %s, listener %s, principal %q, client id %.200q, correlation id %d: %d bytes, %v",
 			requestName(index), k.req.Version, k.conn.peer, k.conn.listener, k.conn.principal, k.req.ClientID, k.req.CorrelationID, len(k.frame), now-k.received)
 	}
 }

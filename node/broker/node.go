@@ -7,7 +7,6 @@ import (
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/env"
-	"odradek/node/meta"
 	"odradek/node/wire"
 )
 
@@ -42,6 +41,3 @@ func New(c *config.Broker, rng *rand.Rand) ([]env.Machine, error) {
 
 // fork returns a new generator, seeded by rng.
 func fork(rng *rand.Rand) *rand.Rand { return rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64())) }
-
-// shardOf returns the index of the machine that a partition belongs to.
-func (n *node) shardOf(k meta.PartitionKey) int { return k.Shard(n.shards) }

@@ -13,19 +13,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access/quota"
-	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
-// maxThrottledRequests is the number of waiting requests at which the node stops reading from a
-// throttled connection. Clients have five in flight, so the node still notices when they disconnect.
-const maxThrottledRequests = 8
-
 // throttle is the state of a connection in a cluster that has quotas.
 type throttle struct {
-	shard  *shard
-	conn   *conn
+	all    *quotas                        // of the shard
+	resume func()                         // starts the requests that have waited
 	quotas [quota.Request + 1]quota.Quota // of the connection's last request of each kind
 	until  time.Duration                  // no request starts before this time
 
@@ -33,54 +28,52 @@ type throttle struct {
 }
 
 // Fired starts the requests that have waited.
-func (t *throttle) Fired() { t.shard.startCalls(t.conn) }
+func (t *throttle) Fired() { t.resume() }
 
 // remaining returns how long the connection is throttled. t may be nil.
 func (t *throttle) remaining() time.Duration {
 	if t == nil {
 		return 0
 	}
-	return max(0, t.until-t.shard.Now.Mono)
+	return max(0, t.until-t.all.machine.Now.Mono)
 }
 
 // millis returns the throttle time for a response. t may be nil.
 func (t *throttle) millis() int32 { return int32(t.remaining().Milliseconds()) }
 
 // extend throttles the connection for at least a duration.
-func (t *throttle) extend(d time.Duration) { t.until = max(t.until, t.shard.Now.Mono+d) }
+func (t *throttle) extend(d time.Duration) { t.until = max(t.until, t.all.machine.Now.Mono+d) }
 
 // charge counts an amount against a quota of the current request.
 func (t *throttle) charge(k quota.Kind, amount float64) {
-	t.extend(t.shard.chargeQuota(t.quotas[k], amount))
+	t.extend(t.all.charge(t.quotas[k], amount))
 }
 
-// mustWaitForQuota finds the quotas of a connection's next request, and reports whether it has to
-// wait. Then a timer starts it.
-func (s *shard) mustWaitForQuota(c *conn) bool {
-	if s.image.Quotas().IsEmpty() || c.isLoggingIn() {
-		return false
-	}
-	if c.throttle == nil {
-		c.throttle = &throttle{shard: s, conn: c}
-	}
-	t := c.throttle
-	t.findQuotas(quota.Client{Principal: c.principal, ID: s.parser.ClientID(c.waiting.items()[0])})
+// chargeTime counts processing time against request_percentage.
+func (t *throttle) chargeTime(d time.Duration) { t.charge(quota.Request, 100*d.Seconds()) }
+
+// scheduleResume reports whether the next request has to wait. Then it sets the timer for the end of the wait.
+func (t *throttle) scheduleResume() bool {
 	if t.remaining() == 0 || mutant.On("J20") { // J20: the throttle time is reported, but not enforced
 		return false
 	}
-	s.Timers.Set(t, t.until)
+	t.all.machine.Timers.Set(t, t.until)
 	return true
 }
 
-// findQuotas sets the quotas of the next request.
-func (t *throttle) findQuotas(client quota.Client) {
-	limits := t.shard.image.Quotas()
-	if t.isBroker = t.shard.isOtherBroker(t.conn, client.ID); t.isBroker {
+// cancelResume cancels the timer of scheduleResume.
+func (t *throttle) cancelResume() { t.all.machine.Timers.Cancel(t) }
+
+// findQuotas sets the quotas of the next request, which has an API key and may come from another broker.
+func (t *throttle) findQuotas(client quota.Client, key int16, isBroker bool) {
+	limits := t.all.image.Quotas()
+	t.isBroker = isBroker
+	if isBroker {
 		t.quotas[quota.Request] = quota.Quota{}
 	} else {
 		t.join(quota.Request, limits.Find(quota.Request, client))
 	}
-	switch kmsg.Key(t.conn.nextKey()) {
+	switch kmsg.Key(key) {
 	case kmsg.Produce:
 		t.join(quota.Produce, limits.Find(quota.Produce, client))
 	case kmsg.Fetch:
@@ -92,16 +85,9 @@ func (t *throttle) findQuotas(client quota.Client) {
 // time, so that a client gains nothing by connecting again.
 func (t *throttle) join(k quota.Kind, q quota.Quota) {
 	if t.quotas[k] != q && !mutant.On("J21") { // J21: a new connection is never throttled
-		t.extend(t.shard.quotas.usage.Throttle(t.shard.Now.Mono, q))
+		t.extend(t.all.usage.Throttle(t.all.machine.Now.Mono, q))
 	}
 	t.quotas[k] = q
-}
-
-// isOtherBroker reports whether a request comes from another broker. Without ACLs any client can claim
-// that, so it never lifts the quotas of producers and consumers.
-func (s *shard) isOtherBroker(c *conn, clientID string) bool {
-	return clientID == wire.NodeClientID && c.listener == s.node.config.InterBrokerListener &&
-		s.authorizer.IsNode(wire.Sender{Principal: c.principal, Host: c.host})
 }
 
 // chargeRequest counts a request that starts.
@@ -110,7 +96,7 @@ func (t *throttle) chargeRequest(frame []byte) {
 		t.charge(quota.Produce, float64(len(frame)))
 	}
 	t.chargeTime(requestOverhead + time.Duration(len(frame))*timePerByte)
-	t.shard.quotas.measureStep(t.shard.Now.Mono, t)
+	t.all.measureStep(t)
 }
 
 // report sets the throttle time of a response. It keeps and enforces one from the controller.
@@ -128,41 +114,17 @@ func (t *throttle) limitFetch(req *kmsg.FetchRequest) (isThrottled bool) {
 	if t.isBroker && readerOf(req, "").ReplicaID != -1 {
 		t.quotas[quota.Fetch] = quota.Quota{} // a follower, or a repair
 	}
-	q, usage := t.quotas[quota.Fetch], &t.shard.quotas.usage
+	q, usage := t.quotas[quota.Fetch], &t.all.usage
 	if q.Rate == 0 {
 		return false
 	}
 	req.MaxBytes = int32(min(float64(req.MaxBytes), q.Rate*usage.Burst.Seconds()))
 	req.MinBytes = min(req.MinBytes, req.MaxBytes)
-	return usage.Throttle(t.shard.Now.Mono, q) > 0
+	return usage.Throttle(t.all.machine.Now.Mono, q) > 0
 }
 
 // chargeFetch counts the records of a response, and sets its throttle time.
 func (t *throttle) chargeFetch(resp *kmsg.FetchResponse, bytes int) {
 	t.charge(quota.Fetch, float64(bytes))
 	t.report(resp)
-}
-
-// dropThrottle ends the throttle time of a connection.
-func (s *shard) dropThrottle(c *conn) {
-	if c.throttle != nil {
-		s.Timers.Cancel(c.throttle)
-		c.throttle = nil
-	}
-}
-
-func changesQuota(r meta.Record) bool {
-	_, is := r.(*meta.ClientQuotaRecord)
-	return is
-}
-
-// quotasChanged lets each throttled connection wait only as long as its new quotas require.
-func (s *shard) quotasChanged() {
-	for _, id := range s.sortedConns() {
-		if c := s.conns[id]; c != nil && c.throttle != nil {
-			s.dropThrottle(c)
-			s.startCalls(c)
-		}
-	}
-	s.limitConnections()
 }

@@ -6,6 +6,8 @@ import (
 	"odradek/node/access/quota"
 	"odradek/node/config"
 	"odradek/node/env"
+	"odradek/node/machine"
+	"odradek/node/meta"
 	"odradek/node/metrics"
 	"odradek/node/mutant"
 )
@@ -24,11 +26,16 @@ const (
 	throttleLogInterval = time.Minute
 )
 
-// quotaUsage is what clients have used of their quotas. A quota is for the whole broker, but the
+// quotas counts what clients have used of their quotas. A quota is for the whole broker, but the
 // connections of a client may belong to several shards. So each shard counts the usage in all of them.
-type quotaUsage struct {
+type quotas struct {
+	machine *machine.Machine
+	image   *meta.Image
+	shards  int
+
 	usage     quota.Usage
-	unshared  quota.Charges // not yet sent to the other shards
+	unshared  quota.Charges            // not yet sent to the other shards
+	throttles [quota.Request + 1]int64 // times that a client was above a quota of each kind
 	nextLogAt time.Duration
 
 	stepStart time.Duration // of the step in which the shard worked for the connections in served
@@ -37,26 +44,27 @@ type quotaUsage struct {
 	limitsConnections bool // the host has limits for new connections
 }
 
-// newQuotaUsage returns the usage of a shard that starts. Of Kafka's windows the newest is incomplete.
-func newQuotaUsage(c *config.Broker) quotaUsage {
-	windows := c.Int(config.QuotaWindowNum)
-	seconds := c.Int(config.QuotaWindowSizeSeconds)
-	return quotaUsage{usage: quota.NewUsage(windows-1, seconds)}
+// newQuotas returns the quotas of a shard that starts. Of Kafka's windows the newest is incomplete.
+func newQuotas(m *machine.Machine, n *node, image *meta.Image) *quotas {
+	usage := quota.NewUsage(n.config.Int(config.QuotaWindowNum)-1, n.config.Int(config.QuotaWindowSizeSeconds))
+	return &quotas{machine: m, image: image, shards: n.shards, usage: usage}
 }
 
-// chargeQuota counts an amount and returns the throttle time.
-func (s *shard) chargeQuota(q quota.Quota, amount float64) time.Duration {
+// charge counts an amount and returns the throttle time.
+func (qs *quotas) charge(q quota.Quota, amount float64) time.Duration {
 	if q.Rate == 0 {
 		return 0
 	}
-	if s.node.shards > 1 && s.quotas.unshared.Add(q, amount) {
-		s.After(usageShareDelay, s.shareUsage)
+	if qs.shards > 1 && qs.unshared.Add(q, amount) {
+		qs.machine.After(usageShareDelay, qs.shareUsage)
 	}
-	wait := s.quotas.usage.Add(s.Now.Mono, q, amount)
-	s.throttles[q.Kind] += metrics.One(wait > 0)
-	if wait > 0 && s.Now.Mono >= s.quotas.nextLogAt {
-		s.quotas.nextLogAt = s.Now.Mono + throttleLogInterval
-		s.Out.Logf(env.Info, "%v is above its quota %v=%.12g: throttled for %v", q.Entity, q.Kind, q.Rate, wait)
+	now := qs.machine.Now.Mono
+	wait := qs.usage.Add(now, q, amount)
+	qs.throttles[q.Kind] += metrics.One(wait > 0)
+	if wait > 0 && now >= qs.nextLogAt {
+		qs.nextLogAt = now + throttleLogInterval
+		qs.machine.Out.Logf(env.Info, "%v is above its quota %v=%.12g: throttled for %v",
+			q.Entity, q.Kind, q.Rate, wait)
 	}
 	return wait
 }
@@ -64,57 +72,65 @@ func (s *shard) chargeQuota(q quota.Quota, amount float64) time.Duration {
 // sharedUsage is what clients have used in the sending shard since its last such message.
 type sharedUsage struct{ Charges []quota.Charge }
 
-func (s *shard) shareUsage() {
-	m := sharedUsage{s.quotas.unshared.Take()}
-	for to := 1; to <= s.node.shards; to++ {
-		if to != s.Index && !mutant.On("J22") { // J22: a client has its whole quota in each shard
-			s.Out.Send(to, m)
+func (qs *quotas) shareUsage() {
+	m := sharedUsage{qs.unshared.Take()}
+	for to := 1; to <= qs.shards; to++ {
+		if to != qs.machine.Index && !mutant.On("J22") { // J22: a client has its whole quota in each shard
+			qs.machine.Out.Send(to, m)
 		}
 	}
 }
 
 // Receive counts the usage.
-func (m sharedUsage) Receive(s *shard, _ int) {
+func (m sharedUsage) Receive(qs *quotas, _ int) {
 	for _, c := range m.Charges {
-		s.quotas.usage.Add(s.Now.Mono, c.Quota, c.Amount)
+		qs.usage.Add(qs.machine.Now.Mono, c.Quota, c.Amount)
 	}
 }
 
-// chargeTime counts processing time against request_percentage.
-func (t *throttle) chargeTime(d time.Duration) { t.charge(quota.Request, 100*d.Seconds()) }
-
 // measureStep notes that the current step works for connections.
-func (u *quotaUsage) measureStep(now time.Duration, served ...*throttle) {
-	u.stepStart, u.served = now, append(u.served, served...)
+func (qs *quotas) measureStep(served ...*throttle) {
+	qs.stepStart, qs.served = qs.machine.Now.Mono, append(qs.served, served...)
 }
+
+// isMeasuring reports whether the last step worked for connections with quotas.
+func (qs *quotas) isMeasuring() bool { return len(qs.served) > 0 }
 
 // chargeLastStep divides the duration of the last step among the connections that it worked for. A
 // machine reads no clock, but each step before env.Drained is followed at once by another one.
-func (u *quotaUsage) chargeLastStep(now time.Duration) {
-	for _, t := range u.served {
-		t.chargeTime((now - u.stepStart) / time.Duration(len(u.served)))
+func (qs *quotas) chargeLastStep() {
+	for _, t := range qs.served {
+		t.chargeTime((qs.machine.Now.Mono - qs.stepStart) / time.Duration(len(qs.served)))
 	}
-	u.forgetStep()
+	qs.forgetStep()
 }
 
-func (u *quotaUsage) forgetStep() {
-	clear(u.served)
-	u.served = u.served[:0]
+func (qs *quotas) forgetStep() {
+	clear(qs.served)
+	qs.served = qs.served[:0]
 }
 
 // limitConnections passes the limits for new connections to the host. The first shard does it for all.
-func (s *shard) limitConnections() {
-	if s.Index != 1 {
+func (qs *quotas) limitConnections(c *config.Broker) {
+	if qs.machine.Index != 1 {
 		return
 	}
-	l := env.LimitConnections{ByAddress: s.image.Quotas().AddressRates(), Window: s.quotas.usage.Window, Burst: s.quotas.usage.Burst}
-	l.Broker, l.ByListener = s.config.ConnectionRates()
-	if len(s.config.Listeners) > 1 {
-		l.ExemptListener = s.config.InterBrokerListener
+	l := env.LimitConnections{
+		ByAddress: qs.image.Quotas().AddressRates(), Window: qs.usage.Window, Burst: qs.usage.Burst,
+	}
+	l.Broker, l.ByListener = c.ConnectionRates()
+	if len(c.Listeners) > 1 {
+		l.ExemptListener = c.InterBrokerListener
 	}
 	hasLimits := l.Broker > 0 || len(l.ByListener)+len(l.ByAddress) > 0
-	if hasLimits || s.quotas.limitsConnections {
-		s.Out.Emit(l)
+	if hasLimits || qs.limitsConnections {
+		qs.machine.Out.Emit(l)
 	}
-	s.quotas.limitsConnections = hasLimits
+	qs.limitsConnections = hasLimits
+}
+
+func (qs *quotas) addMetrics(out *machine.Scrape) {
+	for kind, n := range qs.throttles {
+		out.Add(metrics.Throttles, n, quota.Kind(kind).String())
+	}
 }

@@ -21,7 +21,7 @@ func TestTheDurationOfAStepCountsAsRequestTime(t *testing.T) {
 	s.Step(env.Time{}, env.ConnOpened{Conn: 1}, out)
 	s.Step(env.Time{}, &env.Request{Conn: 1, Frame: wire.AppendRequest(nil, 1, "test", kmsg.NewPtrApiVersionsRequest())[4:]}, out)
 	s.Step(env.Time{Mono: 105 * time.Millisecond}, env.Wake{}, out)
-	if got := s.conns[1].throttle.remaining(); got != 500*time.Millisecond {
+	if got := s.conns.byID[1].throttle.remaining(); got != 500*time.Millisecond {
 		t.Errorf("the connection is throttled for %v", got)
 	}
 }

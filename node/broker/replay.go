@@ -1,10 +1,8 @@
 package broker
 
 import (
-	"maps"
 	"slices"
 
-	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/message"
@@ -27,15 +25,17 @@ func (s *shard) Replay(ch message.Change) {
 		s.replicas.Replay(ch.First, ch.Records, done)
 	}
 	if s.authorizer != nil && (ch.IsSnapshot || slices.ContainsFunc(ch.Records, meta.ChangesACLs)) {
-		s.aclsChanged()
+		s.fetches.aclsChanged()
+		s.coordinators.topicsChanged() // regular expressions match only topics that the client may describe
 	}
 	if ch.IsSnapshot || slices.ContainsFunc(ch.Records, changesQuota) {
-		s.quotasChanged()
+		s.conns.quotasChanged()
+		s.quotas.limitConnections(s.config)
 	}
 	s.DeliverPostponed()
-	s.recheckMetadataWaits()
+	s.metadataWaits.recheck()
 	if ch.IsSnapshot || slices.ContainsFunc(ch.Records, changesTopics) {
-		s.notifyCoordinators()
+		s.coordinators.topicsChanged()
 	}
 }
 
@@ -53,9 +53,6 @@ func (s *shard) replayed(version int64) {
 	s.versions.end(version)
 	s.Out.Send(machine.ControllerIndex, message.Replayed{Version: s.versions.completed})
 }
-
-// sortedConns returns the ids of all connections in order.
-func (s *shard) sortedConns() []env.ConnID { return slices.Sorted(maps.Keys(s.conns)) }
 
 // pendingVersions are the metadata versions whose changes are being carried out. A deletion takes
 // time while later changes go on.
@@ -76,4 +73,18 @@ func (v *pendingVersions) end(version int64) {
 	if v.completed = v.newest; len(v.pending) > 0 {
 		v.completed = v.pending[0] - 1
 	}
+}
+
+func changesQuota(r meta.Record) bool {
+	_, is := r.(*meta.ClientQuotaRecord)
+	return is
+}
+
+// changesTopics reports whether a record adds or removes topics or partitions.
+func changesTopics(r meta.Record) bool {
+	switch r.(type) {
+	case *meta.TopicRecord, *meta.PartitionRecord, *meta.RemoveTopicRecord:
+		return true
+	}
+	return false
 }

@@ -8,114 +8,89 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
-	"odradek/node/access/quota"
 	"odradek/node/config"
-	"odradek/node/coordinator"
 	"odradek/node/env"
-	"odradek/node/group"
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
+	"odradek/node/metrics"
+	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/replicas"
-	"odradek/node/txn"
-	"odradek/node/wire"
 )
 
 // shard has connections and partitions. It is a machine of the node, with index 1 or higher; the
-// controller is machine 0.
+// controller is machine 0. It passes events and metadata changes to its parts, and has the handlers of the APIs. No
+// part refers to the shard.
 type shard struct {
 	machine.Machine
 	node       *node
-	replicas   *replicas.Set
-	parser     *wire.Parser
-	rand       *rand.Rand
-	compressor *record.Compressor
-	image      *meta.Image     // replayed metadata, shared with the replicas
-	versions   pendingVersions // metadata changes that are being carried out
-	isStale    bool            // the image is outdated, see message.MetadataStale
-	config     *config.Broker  // configuration of the node with the dynamic configs of brokers
-
+	image      *meta.Image        // replayed metadata, shared with the parts
+	versions   pendingVersions    // metadata changes that are being carried out
+	isStale    bool               // the image is outdated, see message.MetadataStale
+	config     *config.Broker     // configuration of the node with the dynamic configs of brokers
 	authorizer *access.Authorizer // nil: every client may do everything
-	aclChanges uint64             // number of replayed changes of ACLs
 
-	conns           map[env.ConnID]*conn
-	replyBytes      map[int16]int // size of the last response by API key, for connections without one
-	quotas          quotaUsage
-	memory          shares // bytes of the requests that have started
-	descriptions    shares // number of such requests; see isDescription
+	replicas      *replicas.Set
+	router        *router
+	conns         *connections
+	quotas        *quotas
+	fetches       *fetches
+	coordinators  *coordinators
+	producerIDs   *producerIDs
+	metadataWaits *metadataWaits
+
 	metadataCache   metadataCache
-	configCalls     queue[*call]            // large DescribeConfigs requests; the first one is being carried out
-	unread          int                     // bytes of responses in memory that clients have not read
-	metadataWaits   []*metadataWait         // Metadata requests that wait for leaders
-	pingers         map[int32]*leaderPinger // by broker id
-	fetches         map[uint64]*fetch       // by number
-	remoteFetches   map[remoteFetch]*fetch  // of this shard's sessions, by the shard of the connection
-	sessions        sessions
-	lastFetch       uint64 // number of the last fetch
-	producerIDs     producerIDBlock
+	configCalls     queue[*call]         // large DescribeConfigs requests; the first one is being carried out
 	produceResponse kmsg.ProduceResponse // used for every Produce, to save memory
-
-	requests  requestMetrics
-	throttles [quota.Request + 1]int64 // times that a client was above a quota of each kind
-	lags      lagLookups
-	leaders   *partitionLeaders
-
-	coordinators           map[meta.PartitionKey]*partitionCoordinator
-	leaderClient           *coordinator.LeaderClient // for messages of the coordinators
-	groupConfig            group.Config
-	groupLogSettings       coordinator.Settings
-	lastCoordinatorRequest uint64 // number of the last request to a coordinator
-	transactionConfig      txn.Config
-	transactionLogSettings coordinator.Settings
-	creatingTopics         map[string]bool // topics of coordinators that are being created
 }
 
 // newShard returns a shard without replicas.
 func newShard(n *node, index int, rng *rand.Rand) *shard {
-	s := &shard{
-		node: n, parser: wire.NewParser(n.limits), rand: rng, compressor: record.NewCompressor(), image: meta.NewImage(),
-		conns:         map[env.ConnID]*conn{},
-		replyBytes:    map[int16]int{},
-		quotas:        newQuotaUsage(n.config),
-		memory:        newShares(max(n.runningBytes, minRunningBytes)),
-		descriptions:  newShares(maxDescriptions),
-		pingers:       map[int32]*leaderPinger{},
-		fetches:       map[uint64]*fetch{},
-		remoteFetches: map[remoteFetch]*fetch{},
+	image := meta.NewImage()
+	s := &shard{node: n, image: image}
+	m := &s.Machine
+	m.Index, m.MetadataVersion = index, image.Version
+	m.LogLevels, _ = n.config.LogLevels()
+	s.authorizer = access.NewAuthorizer(n.config, image, m)
+	s.replicas = replicas.New(m, n.config, s, image, record.NewCompressor(), rng)
+	s.router = &router{shards: n.shards, image: image, replicas: s.replicas}
+	s.quotas = newQuotas(m, n, image)
+	s.conns = newConnections(m, n, image, s.authorizer, s.quotas, s.dispatch)
+	s.fetches = newFetches(m, n.config, s.router, s.authorizer, rng)
+	s.producerIDs = &producerIDs{machine: m, image: image, sendToController: s.replicas.SendToController}
 
-		coordinators:   map[meta.PartitionKey]*partitionCoordinator{},
-		creatingTopics: map[string]bool{},
-	}
-	s.Index = index
-	s.LogLevels, _ = n.config.LogLevels()
-	s.authorizer = access.NewAuthorizer(n.config, s.image, &s.Machine)
-	s.replicas = replicas.New(&s.Machine, n.config, s, s.image, s.compressor, rng)
-	s.sessions = newSessions(s)
-	s.leaders = &partitionLeaders{s, map[linkKey]*machine.Link{}}
-	s.leaderClient = coordinator.NewLeaderClient(&s.Machine, s.leaders)
-	s.MetadataVersion = s.image.Version
-	machine.AddReceiver(&s.Machine, s)
-	machine.AddReceiver[message.Shard](&s.Machine, s)
+	links := newBrokerLinks(m, n.config.NodeID, s.replicas.BrokerAddress)
+	s.metadataWaits = newMetadataWaits(m, image, links)
+	topics := newCoordinatorTopics(image, len(n.config.Voters), s.replicas.SendToController)
+	kinds := newCoordinatorKinds(m, image, rng, topics, s.producerIDs, newLagLookups(m, s.router, links, s.quotas))
+	s.coordinators = newCoordinators(m, s.router, s.authorizer, links, topics, kinds)
+
+	machine.AddReceiver(m, s.fetches)
+	machine.AddReceiver(m, s.coordinators)
+	machine.AddReceiver(m, s.quotas)
+	machine.AddReceiver[message.Shard](m, s)
 	return s
 }
 
 // ReplicaChanged starts or ends the coordinator of a replica. shard implements replicas.Owner.
-func (s *shard) ReplicaChanged(r *replicas.Replica) { s.updateCoordinator(r) }
+func (s *shard) ReplicaChanged(r *replicas.Replica) { s.coordinators.update(r) }
 
 // WakeFetch lets a fetch read again.
-func (s *shard) WakeFetch(id uint64) {
-	if f := s.fetches[id]; f != nil {
-		f.wake()
-	}
+func (s *shard) WakeFetch(id uint64) { s.fetches.wake(id) }
+
+// VerifyTransaction checks with its coordinator that the partition of a replica belongs to a transaction.
+func (s *shard) VerifyTransaction(
+	r *replicas.Replica, x *replicas.Transaction, p partition.Producer, done func(error),
+) {
+	s.coordinators.verifyTransaction(r, x, p, done)
 }
 
 // ConfigChanged takes the node's configuration with the dynamic configs of brokers.
 func (s *shard) ConfigChanged(c *config.Broker) {
 	s.config = c
-	s.configureGroups()
-	s.configureTransactions()
-	s.limitConnections()
+	s.coordinators.configure(c)
+	s.quotas.limitConnections(c)
 }
 
 // maxStall is how long a log may wait for its disk before the node gives up its leaderships.
@@ -135,17 +110,15 @@ func (s *shard) SetMetadataStale(isStale bool) { s.isStale = isStale }
 
 // Stop closes the connections and logs of the shard.
 func (s *shard) Stop(reply func(message.StopReport)) {
-	for _, id := range s.sortedConns() {
-		s.close(s.conns[id], "")
-	}
+	s.conns.closeAll()
 	s.replicas.Close(reply)
 }
 
 // Step carries out one event.
 func (s *shard) Step(now env.Time, ev env.Event, out *env.Outbox) {
-	if len(s.quotas.served) > 0 {
+	if s.quotas.isMeasuring() {
 		s.Now, s.Out = now, out
-		s.quotas.chargeLastStep(now.Mono)
+		s.quotas.chargeLastStep()
 	}
 	s.Run(s, now, ev, out)
 	if _, isLast := ev.(env.Drained); isLast {
@@ -153,44 +126,24 @@ func (s *shard) Step(now env.Time, ev env.Event, out *env.Outbox) {
 	}
 }
 
-// Event handles an event of a client's connection, or the end of a batch of events.
+// Event handles a scrape, the end of a batch of events, or an event of a client's connection.
 func (s *shard) Event(ev env.Event) {
-	switch ev := ev.(type) {
-	case env.Started:
-		s.memory.limit = cmp.Or(s.Out.Knobs.RunningBytes, s.memory.limit)
-		s.descriptions.limit = cmp.Or(s.Out.Knobs.Descriptions, s.descriptions.limit)
-	case env.ConnOpened:
-		s.opened(ev)
-	case *env.Request:
-		s.received(ev)
-	case env.SASLStep:
-		s.saslStep(ev)
-	case env.Sent:
-		s.sent(ev)
-	case env.ConnClosed:
-		s.disconnected(ev)
+	switch x := ev.(type) {
 	case env.Probe:
-		s.ServeScrape(ev, s.node.config.MetricsLimit(), s.addMetrics)
+		s.ServeScrape(x, s.node.config.MetricsLimit(), s.addMetrics)
 	case env.Drained:
-		s.leaderClient.Drained() // before the replicas: they sync what it appends
+		s.coordinators.leaderClient.Drained() // before the replicas: they sync what it appends
 		s.replicas.Drained()
+	default:
+		s.conns.handleEvent(ev)
 	}
 }
 
-// sendToShard sends a request to a shard of the node. If it is this shard, done may be called
-// before sendToShard returns.
-func sendToShard[A any](s *shard, to int, q machine.Request[*shard, A], done func(A)) {
-	machine.SendPeerRequest(s, to, s.image.Version(), q, done)
-}
-
-// sendToReplicas sends a request to the replicas of a shard. If it is this shard, done may be
-// called before sendToReplicas returns.
-func sendToReplicas[A any](s *shard, to int, q machine.Request[*replicas.Set, A], done func(A)) {
-	machine.SendPeerRequest(s.replicas, to, s.image.Version(), q, done)
-}
-
-// sendToController sends a request that changes metadata to the active controller. done gets nil if
-// there was no response: the change may or may not have been made.
-func (s *shard) sendToController(req kmsg.Request, done func(kmsg.Response)) {
-	s.replicas.SendToController(req, done)
+// addMetrics adds all metrics of the shard.
+func (s *shard) addMetrics(out *machine.Scrape) {
+	s.conns.requests.addMetrics(out, s.Now.Mono)
+	out.Add(metrics.Denials, s.authorizer.Denials())
+	s.quotas.addMetrics(out)
+	s.replicas.AddMetrics(out)
+	s.coordinators.addMetrics(out)
 }

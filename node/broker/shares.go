@@ -75,32 +75,32 @@ func waitsForMembers(key int16) bool {
 }
 
 // claimShares counts a call that starts.
-func (s *shard) claimShares(k *call) {
+func (cs *connections) claimShares(k *call) {
 	c := k.conn
 	key := clientKey{c.principal, c.host, c.budget != env.ClientBudget}
-	k.memory = s.memory.claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
+	k.memory = cs.memory.claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
 	if k.memory.share != nil && waitsForMembers(k.req.Key) {
-		s.memory.release(&k.memory)
+		cs.memory.release(&k.memory)
 		k.heldBytes = callBytes + len(k.frame) + k.req.DecodedBytes
 		c.runningBytes += k.heldBytes
 	}
 	if isDescription(k.req.Key) {
-		k.description = s.descriptions.claim(key, 1)
+		k.description = cs.descriptions.claim(key, 1)
 	}
 }
 
 // releaseShares ends the counting of a finished call, and drops its request. It may be called again.
-func (s *shard) releaseShares(k *call) {
+func (cs *connections) releaseShares(k *call) {
 	k.frame = nil // the partition may refer to a Produce that has timed out
 	if k.produce != nil {
 		clear(k.produce.parts)
 	}
 	k.conn.runningBytes -= k.heldBytes
 	k.heldBytes = 0
-	s.memory.release(&k.memory)
-	s.descriptions.release(&k.description)
-	s.scheduleWaiting(&s.memory)
-	s.scheduleWaiting(&s.descriptions)
+	cs.memory.release(&k.memory)
+	cs.descriptions.release(&k.description)
+	cs.scheduleWaiting(&cs.memory)
+	cs.scheduleWaiting(&cs.descriptions)
 }
 
 // claim adds to what a client uses. While the resource is hardly used it does not look up the client.
@@ -144,26 +144,26 @@ func (all *shares) hasRoom(own *share) bool {
 
 // mustWaitForShare reports whether the next request of a connection waits for other requests of its client.
 // Followers never wait.
-func (s *shard) mustWaitForShare(c *conn) bool {
+func (cs *connections) mustWaitForShare(c *conn) bool {
 	if c.waitsForShare || c.waitsForTurn || c.budget == env.NodeBudget {
 		return c.waitsForShare
 	}
 	key := c.nextKey()
 	if isDescription(key) {
-		s.waitUnlessRoom(c, &s.descriptions)
+		cs.waitUnlessRoom(c, &cs.descriptions)
 	}
-	if !c.waitsForShare && (key == wire.Produce || len(c.waiting.items()[0]) > smallRequest) {
-		s.waitUnlessRoom(c, &s.memory)
+	if !c.waitsForShare && (key == wire.Produce || len(c.nextFrame()) > smallRequest) {
+		cs.waitUnlessRoom(c, &cs.memory)
 	}
 	return c.waitsForShare
 }
 
 // waitUnlessRoom adds a connection to those that wait, if its client has no room or an earlier request waits.
-func (s *shard) waitUnlessRoom(c *conn, all *shares) {
+func (cs *connections) waitUnlessRoom(c *conn, all *shares) {
 	if all.total <= all.limit/2 && all.blocked.len() == 0 {
 		return
 	}
-	isNode := c.budget != env.ClientBudget || s.isOtherBroker(c, s.parser.ClientID(c.waiting.items()[0]))
+	isNode := c.budget != env.ClientBudget || cs.isOtherBroker(c, cs.parser.ClientID(c.nextFrame()))
 	own := all.byClient[clientKey{c.principal, c.host, isNode}]
 	if own == nil || (own.waiting.len() == 0 && all.hasRoom(own)) {
 		return
@@ -176,23 +176,23 @@ func (s *shard) waitUnlessRoom(c *conn, all *shares) {
 }
 
 // scheduleWaiting takes a turn for the requests that wait for a resource.
-func (s *shard) scheduleWaiting(all *shares) {
+func (cs *connections) scheduleWaiting(all *shares) {
 	if all.blocked.len() == 0 || all.hasTurn {
 		return
 	}
 	all.hasTurn = true
-	s.TakeTurn(all.blocked.items()[0].waiting.items()[0].runningKey, func() {
+	cs.machine.TakeTurn(all.blocked.items()[0].waiting.items()[0].runningKey, func() {
 		all.hasTurn = false
 		c := all.popWaiting()
 		if c == nil {
 			return
 		}
 		c.waitsForShare = false
-		if !c.closed && c.waiting.len() > 0 && s.canStart(c) {
-			s.startNext(c)
+		if !c.closed && c.waiting.len() > 0 && cs.canStart(c) {
+			cs.startNext(c)
 		}
-		s.startCalls(c)
-		s.scheduleWaiting(all)
+		cs.startCalls(c)
+		cs.scheduleWaiting(all)
 	})
 }
 

@@ -79,8 +79,8 @@ func TestAClientGetsOnlyItsShareOfRunningRequests(t *testing.T) {
 			if finished := s.finishAll(held); finished != conns+1 {
 				t.Errorf("%d of %d requests have run", finished, conns+1)
 			}
-			if s.memory.total+s.descriptions.total+len(s.memory.byClient)+len(s.descriptions.byClient) != 0 {
-				t.Errorf("still counted: %+v, %+v", s.memory, s.descriptions)
+			if s.conns.memory.total+s.conns.descriptions.total+len(s.conns.memory.byClient)+len(s.conns.descriptions.byClient) != 0 {
+				t.Errorf("still counted: %+v, %+v", s.conns.memory, s.conns.descriptions)
 			}
 		})
 	}
@@ -100,8 +100,8 @@ func TestFinishedRequestsBehindAWaitingOneCountUntilTheConnectionEnds(t *testing
 	s.mailbox = append(s.mailbox, env.ConnClosed{Conn: 1})
 	s.run()
 	s.finishAll(&[]*call{first})
-	if s.memory.total != 0 || first.frame != nil {
-		t.Errorf("%d bytes are counted, %d are kept", s.memory.total, len(first.frame))
+	if s.conns.memory.total != 0 || first.frame != nil {
+		t.Errorf("%d bytes are counted, %d are kept", s.conns.memory.total, len(first.frame))
 	}
 }
 
@@ -136,8 +136,8 @@ func TestLargeResponsesTakeTurnsWhileTooManyAreUnread(t *testing.T) {
 	for _, k := range *held {
 		k.reply(&kmsg.JoinGroupResponse{Members: members})
 	}
-	if s.unread > 2<<20 {
-		t.Errorf("%d bytes were encoded in one step", s.unread)
+	if s.conns.unread > 2<<20 {
+		t.Errorf("%d bytes were encoded in one step", s.conns.unread)
 	}
 	s.mailbox = append(s.mailbox, env.Message{From: 1, Body: machine.NextTurn{}})
 	s.run()
@@ -149,9 +149,9 @@ func TestLargeResponsesTakeTurnsWhileTooManyAreUnread(t *testing.T) {
 func TestAFetchWaitsOnlyBrieflyWhileMemoryIsScarce(t *testing.T) {
 	for used, want := range map[int]int32{0: 60000, minRunningBytes / 2: maxScarceWaitMillis} {
 		s := newTestShard(1 << 30)
-		s.Out, s.memory.total = env.NewOutbox(1), used
+		s.Out, s.conns.memory.total = env.NewOutbox(1), used
 		req := &kmsg.FetchRequest{Version: 12, MaxWaitMillis: 60000}
-		s.handleFetch(&call{shard: s.shard, conn: &conn{closed: true}, req: wire.Request{Body: req}}, req)
+		s.handleFetch(&call{conns: s.conns, conn: &conn{closed: true}, req: wire.Request{Body: req}}, req)
 		if req.MaxWaitMillis != want {
 			t.Errorf("%d bytes are used: it waits for %d ms, want %d", used, req.MaxWaitMillis, want)
 		}
@@ -174,9 +174,9 @@ func TestRequestsThatWaitForOtherMembersCountAsMemoryOfTheirConnections(t *testi
 				t.Fatalf("the requests of %d of %d members have started", len(*held), conns)
 			}
 			counted := func() int {
-				bytes := s.memory.total
+				bytes := s.conns.memory.total
 				for conn := range env.ConnID(conns) {
-					bytes += s.conns[conn+1].heldBytes
+					bytes += s.conns.byID[conn+1].heldBytes
 				}
 				return bytes
 			}

@@ -121,8 +121,8 @@ func TestAClientThatDoesNotReadIsNotServedWhileOthersAre(t *testing.T) {
 	for conn := range env.ConnID(20) {
 		s.mailbox = append(s.mailbox, env.ConnClosed{Conn: conn + 1})
 	}
-	if s.run(); s.unread != 0 {
-		t.Errorf("%d bytes are counted without any connection", s.unread)
+	if s.run(); s.conns.unread != 0 {
+		t.Errorf("%d bytes are counted without any connection", s.conns.unread)
 	}
 }
 
@@ -196,7 +196,7 @@ func TestDuplicateTopicsAreLookedAtOnce(t *testing.T) {
 		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	visits := 0
-	if (&metadataWait{s: s.shard, topics: uniqueTopics(req)}).leaders(func(int32) { visits++ }); visits != 2000 {
+	if (&metadataWait{all: s.metadataWaits, topics: uniqueTopics(req)}).leaders(func(int32) { visits++ }); visits != 2000 {
 		t.Errorf("%d visits of 2,000 partitions", visits)
 	}
 }

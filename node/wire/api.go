@@ -37,8 +37,8 @@ type API struct {
 	limitItems     func(kmsg.Request) error  // see repeats.go; nil: the response to an item is small
 	messages       *messageFields            // where the response has error messages; set by init
 
-	ConsumerProtocol bool // it needs the consumer protocol (KIP-848), which can be turned off
-	Transactional    bool // its coordinator keys are transactional ids, not groups
+	ConsumerProtocol bool    // it needs the consumer protocol (KIP-848), which can be turned off
+	KeyType          KeyType // of its coordinator keys
 
 	// MutationQuotaSince is the first version whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599).
 	// 0: the API does not count against controller_mutation_rate.
@@ -84,6 +84,17 @@ const (
 func (a Destination) String() string {
 	return [...]string{"any broker", "partition leader", "coordinator", "controller"}[a]
 }
+
+// KeyType says what a coordinator key names, and so which kind of coordinator has it. The numbers are those of
+// FindCoordinator.
+type KeyType int8
+
+// Types of coordinator keys.
+const (
+	GroupKey       KeyType = iota
+	TransactionKey         // a transactional id
+	ShareKey               // a partition of a share group (KIP-932)
+)
 
 // apis are all rows, ordered by key.
 var apis = slices.SortedFunc(slices.Values(slices.Concat(

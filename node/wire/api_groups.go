@@ -62,11 +62,10 @@ var findCoordinatorAccess = rules(
 )
 
 func checkCoordinatorKey(client Permissions, req *kmsg.FindCoordinatorRequest, key *string) *kerr.Error {
-	const groupKey, transactionKey = 0, 1
-	switch req.CoordinatorType {
-	case groupKey:
+	switch KeyType(req.CoordinatorType) {
+	case GroupKey:
 		return require(client, Action{opDescribe, groupResource, *key})
-	case transactionKey:
+	case TransactionKey:
 		return require(client, Action{opDescribe, transactionResource, *key})
 	}
 	return require(client, ClusterAction(opClusterAction))

@@ -13,7 +13,7 @@ import (
 var transactionAPIs = []API{
 	{Key: kmsg.AddPartitionsToTxn, Min: 0, Max: 5, Destination: Coordinator,
 		access:         addPartitionsToTxnAccess,
-		Transactional:  true,
+		KeyType:        TransactionKey,
 		coordinatorKey: keyOf(func(r *kmsg.AddPartitionsToTxnRequest) string { return r.TransactionalID }),
 		split: splitByKey(
 			func(r *kmsg.AddPartitionsToTxnRequest) *[]kmsg.AddPartitionsToTxnRequestTransaction {
@@ -36,14 +36,14 @@ var transactionAPIs = []API{
 	},
 	{Key: kmsg.AddOffsetsToTxn, Min: 0, Max: 4, Destination: Coordinator,
 		access:         addOffsetsToTxnAccess,
-		Transactional:  true,
+		KeyType:        TransactionKey,
 		coordinatorKey: keyOf(func(r *kmsg.AddOffsetsToTxnRequest) string { return r.TransactionalID }),
 		request:        newSchema(3, text(TransactionalID), i64, i16, groupID),
 		errorFormat:    topLevelError(func(r *kmsg.AddOffsetsToTxnResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.EndTxn, Min: 0, Max: 5, Destination: Coordinator,
 		access:         rules(onNamed(opWrite, transactionResource, func(r *kmsg.EndTxnRequest) string { return r.TransactionalID })),
-		Transactional:  true,
+		KeyType:        TransactionKey,
 		coordinatorKey: keyOf(func(r *kmsg.EndTxnRequest) string { return r.TransactionalID }),
 		request:        newSchema(3, text(TransactionalID), i64, i16, i8),
 		errorFormat: customError(func(_ *kmsg.EndTxnRequest, r *kmsg.EndTxnResponse, code int16) {

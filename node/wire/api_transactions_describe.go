@@ -21,9 +21,9 @@ var describeTransactionAPIs = []API{
 		}),
 	},
 	{Key: kmsg.DescribeTransactions, Min: 0, Max: 0, Destination: Coordinator,
-		access:        describeTransactionsAccess,
-		limitItems:    repeatedNames(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }),
-		Transactional: true,
+		access:     describeTransactionsAccess,
+		limitItems: repeatedNames(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }),
+		KeyType:    TransactionKey,
 		split: splitByKey(func(r *kmsg.DescribeTransactionsRequest) *[]string { return &r.TransactionalIDs }, itself,
 			func(r *kmsg.DescribeTransactionsResponse) *[]kmsg.DescribeTransactionsResponseTransactionState {
 				return &r.TransactionStates

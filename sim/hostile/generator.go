@@ -87,8 +87,8 @@ type Generator struct {
 
 // route stands for the requests of a session that the same node handles.
 type route struct {
-	destination   wire.Destination
-	transactional bool
+	destination wire.Destination
+	keyType     wire.KeyType
 }
 
 // conversation creates valid state. Its values replace those of a new session.
@@ -178,7 +178,7 @@ func (g *Generator) Observe(resp kmsg.Response) {
 
 func routeOf(r *Request) route {
 	api := wire.APIForKey(r.Body.Key())
-	return route{api.Destination, api.Transactional}
+	return route{api.Destination, api.KeyType}
 }
 
 // beginEpisode draws a session, in which some values are odd, and a conversation.
