@@ -9,7 +9,7 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/replicas"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 func init() { addHandler((*shard).describeProducers) }
@@ -51,7 +51,7 @@ func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 }
 
 // activeProducer returns a producer for the response.
-func activeProducer(p storage.ProducerStatus) kmsg.DescribeProducersResponseTopicPartitionActiveProducer {
+func activeProducer(p producers.Status) kmsg.DescribeProducersResponseTopicPartitionActiveProducer {
 	x := kmsg.NewDescribeProducersResponseTopicPartitionActiveProducer()
 	x.ProducerID, x.ProducerEpoch, x.LastSequence, x.LastTimestamp = p.ID, int32(p.Epoch), p.LastSequence, p.LastTimestamp
 	x.CoordinatorEpoch, x.CurrentTxnStartOffset = p.CoordinatorEpoch, p.OpenFrom

@@ -14,7 +14,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/quorum"
-	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 	"odradek/node/wire"
 )
 
@@ -68,14 +68,14 @@ type Controller struct {
 	backlog        backlog
 	heartbeatConns map[int32]*peerConn // the connections of the last heartbeats, by broker id
 
-	startup          *logdir.Startup                    // what was found on disk; nil once the shards have it
-	oldJournals      []*oldJournals                     // journals of the previous process
-	manifests        map[string]*storage.ManifestWriter // by path of the log directory
-	outdatedDirs     []string                           // paths of log directories that are older copies
-	renewingMark     bool                               // the log directories are getting a new storage mark
-	shardsStarted    bool                               // the shards have what was found on disk
-	replayedVersions []int64                            // metadata version of each shard
-	stalledShards    []bool                             // shards that do not finish their step
+	startup          *logdir.Startup             // what was found on disk; nil once the shards have it
+	oldJournals      []*oldJournals              // journals of the previous process
+	manifests        map[string]*manifest.Writer // by path of the log directory
+	outdatedDirs     []string                    // paths of log directories that are older copies
+	renewingMark     bool                        // the log directories are getting a new storage mark
+	shardsStarted    bool                        // the shards have what was found on disk
+	replayedVersions []int64                     // metadata version of each shard
+	stalledShards    []bool                      // shards that do not finish their step
 	replayWaiters    []replayWaiter
 	deletionWaiters  []replayWaiter
 	wasReady         bool // see checkReady
@@ -107,7 +107,7 @@ type replayWaiter struct {
 // values.
 func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c := &Controller{config: settings, shards: shards, rand: rng, image: meta.NewImage(), offlineDirs: map[string]bool{}, leader: noNode,
-		links: map[int32]*machine.Link{}, conns: map[env.ConnID]*peerConn{}, heartbeatConns: map[int32]*peerConn{}, manifests: map[string]*storage.ManifestWriter{}, replayedVersions: make([]int64, shards), stalledShards: make([]bool, shards)}
+		links: map[int32]*machine.Link{}, conns: map[env.ConnID]*peerConn{}, heartbeatConns: map[int32]*peerConn{}, manifests: map[string]*manifest.Writer{}, replayedVersions: make([]int64, shards), stalledShards: make([]bool, shards)}
 	c.metadataDir = settings.MetadataDir()
 	c.LogLevels, _ = settings.LogLevels()
 	c.backlog.byClient = map[wire.Sender]int{}

@@ -16,6 +16,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // deletedDirs removes the directories of deleted topics after file.delete.delay.ms, or when their disk is full:
@@ -192,6 +193,6 @@ func (d *deletedDirs) rename(t *env.Task, startup *logdir.Startup, name string, 
 		name, kept, delay)
 	delete(startup.PartitionDirs, name)
 	delete(startup.ManifestTopics, name)
-	c.UpdateManifest(message.ManifestEntries{Dir: logDir, Entries: storage.DeletedEntry(name)})
+	c.UpdateManifest(message.ManifestEntries{Dir: logDir, Entries: manifest.DeletedEntry(name)})
 	c.KeepDeleted(logdir.DeletedDir{LogDir: logDir, Path: kept, Until: until})
 }

@@ -13,10 +13,11 @@ import (
 	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
-	"odradek/node/storage"
+	"odradek/node/storage/journal"
+	"odradek/node/storage/manifest"
 )
 
-// The controller writes the manifest of each log directory (storage.ManifestWriter): the manifest
+// The controller writes the manifest of each log directory (manifest.Writer): the manifest
 // is read before the shards start, and all shards share it.
 
 // readManifests reads the manifests, and then calls then. They tell which logs are idle and need
@@ -31,8 +32,8 @@ func (c *Controller) readManifests(startup *logdir.Startup, then func()) {
 			if c.offlineDirs[d.Path] {
 				continue
 			}
-			l := &storage.ManifestWriter{Dir: d.Path, Tasks: &c.Tasks, OnFailure: func(err error) { c.FailDir(message.DirFailed{Path: d.Path, Reason: err.Error()}) }}
-			err := l.Open(t, func(m *storage.Manifest, known bool) { c.reviewManifest(t, startup, d, m, known) })
+			l := &manifest.Writer{Dir: d.Path, Tasks: &c.Tasks, OnFailure: func(err error) { c.FailDir(message.DirFailed{Path: d.Path, Reason: err.Error()}) }}
+			err := l.Open(t, func(m *manifest.Manifest, known bool) { c.reviewManifest(t, startup, d, m, known) })
 			if errors.Is(err, env.ErrCancelled) {
 				return err
 			}
@@ -58,7 +59,7 @@ func (c *Controller) storageMark() env.UUID {
 // last reported storage mark is an older copy, or its manifest and perhaps other files are lost.
 // Its replicas are not trusted (see untrustedStorage). Its marks are removed, so that this also holds after
 // a restart.
-func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest, known bool) {
+func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *logdir.Dir, m *manifest.Manifest, known bool) {
 	mark, f := c.storageMark(), c.oldJournalsIn(d.Path)
 	current := known && slices.Contains(m.StorageMarks[:], mark) && c.hasJournals(t, d, m)
 	if !mark.IsZero() && !current && !mutant.On("H3") { // H3: an older copy rejoins with its old state
@@ -71,7 +72,7 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
 		isElsewhere := startup.PartitionDirs[name] != d || c.isAssignedElsewhere(name, d)
 		if mark.IsZero() || !current || (f != nil && f.contents.Damaged) || isElsewhere {
-			m.MarkChanged(name)
+			m.SetChanged(name)
 		}
 	}
 	if f != nil && !known {
@@ -81,9 +82,9 @@ func (c *Controller) reviewManifest(t *env.Task, startup *logdir.Startup, d *log
 		addTopics(startup, d, m)
 	}
 	ofDeletedTopics := c.logsOfDeletedTopics(startup, d, m)
-	maps.DeleteFunc(m.Idle, func(name string, r storage.IdleLog) bool { return !c.assigned(r.TopicID, name) })
-	maps.DeleteFunc(m.Expected, func(name string, h storage.ExpectedLog) bool { return !c.assigned(h.TopicID, name) })
-	maps.DeleteFunc(m.Expected, func(name string, _ storage.ExpectedLog) bool { return c.isInOtherManifest(name, d) })
+	maps.DeleteFunc(m.Idle, func(name string, r manifest.IdleLog) bool { return !c.assigned(r.TopicID, name) })
+	maps.DeleteFunc(m.Expected, func(name string, h manifest.ExpectedLog) bool { return !c.assigned(h.TopicID, name) })
+	maps.DeleteFunc(m.Expected, func(name string, _ manifest.ExpectedLog) bool { return c.isInOtherManifest(name, d) })
 	maps.Copy(startup.IdleLogs, m.Idle)
 	maps.Copy(startup.ExpectedLogs, m.Expected)
 	if !mutant.On("H13") { // H13: the next start does not know the topics of these directories
@@ -103,7 +104,7 @@ func (c *Controller) logOutdatedDir(d *logdir.Dir) {
 	c.Out.Logf(env.Error, "log directory %s is an older copy or incomplete: "+
 		"it was restored from a backup, or its %s or a journal is missing. "+
 		"Its replicas leave the ISR and copy missing records from other brokers. "+
-		"A partition without another in-sync replica stays offline until you run 'odradek cluster elect-leaders'", d.Path, storage.ManifestFile)
+		"A partition without another in-sync replica stays offline until you run 'odradek cluster elect-leaders'", d.Path, manifest.FileName)
 }
 
 // isAssignedElsewhere reports whether the metadata assign the replica with a directory name to another log
@@ -127,7 +128,7 @@ func (c *Controller) isInOtherManifest(name string, d *logdir.Dir) bool {
 }
 
 // addTopics adds the topics to which the partition directories belong according to their manifest.
-func addTopics(startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest) {
+func addTopics(startup *logdir.Startup, d *logdir.Dir, m *manifest.Manifest) {
 	add := func(name string, topic env.UUID) {
 		if startup.PartitionDirs[name] == d {
 			startup.ManifestTopics[name] = topic
@@ -144,12 +145,12 @@ func addTopics(startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest) {
 // logsOfDeletedTopics returns the entries of directories whose topics were deleted while this broker
 // was down. They stay in the manifest: if partition.metadata is damaged, only they keep a new topic of
 // the same name from taking the records.
-func (c *Controller) logsOfDeletedTopics(startup *logdir.Startup, d *logdir.Dir, m *storage.Manifest) map[string]storage.ExpectedLog {
+func (c *Controller) logsOfDeletedTopics(startup *logdir.Startup, d *logdir.Dir, m *manifest.Manifest) map[string]manifest.ExpectedLog {
 	logs := maps.Clone(m.Expected)
 	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
 		logs[name] = m.Idle[name].Expected()
 	}
-	maps.DeleteFunc(logs, func(name string, l storage.ExpectedLog) bool {
+	maps.DeleteFunc(logs, func(name string, l manifest.ExpectedLog) bool {
 		return startup.PartitionDirs[name] != d || c.image.TopicByID(l.TopicID) != nil
 	})
 	return logs
@@ -157,10 +158,10 @@ func (c *Controller) logsOfDeletedTopics(startup *logdir.Startup, d *logdir.Dir,
 
 // hasJournals reports whether all journals that the manifest names exist and are no older copies.
 // It removes the others from the manifest.
-func (c *Controller) hasJournals(t *env.Task, d *logdir.Dir, m *storage.Manifest) bool {
+func (c *Controller) hasJournals(t *env.Task, d *logdir.Dir, m *manifest.Manifest) bool {
 	all, old := true, c.oldJournalsIn(d.Path)
 	for _, name := range slices.Sorted(maps.Keys(m.Journals)) {
-		exists, err := storage.JournalExists(t, path.Join(d.Path, name), d.ID, m.Journals[name].Size)
+		exists, err := journal.Exists(t, path.Join(d.Path, name), d.ID, m.Journals[name].Size)
 		isOlder := old != nil && !old.contents.LastFrames[name].Reaches(m.Journals[name].Position)
 		if !exists && err == nil || isOlder {
 			all = false
@@ -196,17 +197,17 @@ func (c *Controller) partitionIn(name string) (*meta.Topic, *meta.Partition) {
 //
 // If a known manifest does not list the log, its creation was interrupted: the directory was never
 // durable, and no record was acknowledged.
-func (j *oldJournals) addMissingLogs(startup *logdir.Startup, m *storage.Manifest) {
+func (j *oldJournals) addMissingLogs(startup *logdir.Startup, m *manifest.Manifest) {
 	for _, x := range j.contents.Logs {
 		if n := len(x.Batches); n > 0 && startup.PartitionDirs[x.Name] == nil && m.Expected[x.Name].TopicID != x.TopicID {
-			m.Expected[x.Name] = storage.ExpectedLog{TopicID: x.TopicID, End: x.Batches[n-1].NextOffset()}
+			m.Expected[x.Name] = manifest.ExpectedLog{TopicID: x.TopicID, End: x.Batches[n-1].NextOffset()}
 		}
 	}
 }
 
 // skipComplete excludes idle logs from the replay. They already contain everything that a journal
 // has of them.
-func (j *oldJournals) skipComplete(idle map[string]storage.IdleLog) {
+func (j *oldJournals) skipComplete(idle map[string]manifest.IdleLog) {
 	for _, x := range j.contents.Logs {
 		if _, idle := idle[x.Name]; idle {
 			l := j.byName[x.Name]

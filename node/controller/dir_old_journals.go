@@ -15,7 +15,9 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/manifest"
 )
 
 // oldJournals are the journals that an earlier process left in a log directory. They are read at
@@ -30,7 +32,7 @@ import (
 type oldJournals struct {
 	c        *Controller
 	dir      *logdir.Dir
-	contents storage.JournalContents
+	contents journal.Contents
 	logs     []*journalLog // one for each name
 	byName   map[string]*journalLog
 	urgent   []*journalLog // logs that a shard waits for
@@ -42,12 +44,12 @@ type oldJournals struct {
 // journalLog is a log of which the journals contain records. It has several parts if topics with
 // the same name were created after one another.
 type journalLog struct {
-	parts    []*storage.JournaledLog // records by topic id
-	end      int64                   // end offset of the log in the journals
-	started  bool                    // the replay has started
-	done     bool                    // the replay has ended
-	complete bool                    // the log is idle and contains all these records already, see skipComplete
-	waiters  []func(error)           // replies to shards that want to open the log
+	parts    []*journal.Records // records by topic id
+	end      int64              // end offset of the log in the journals
+	started  bool               // the replay has started
+	done     bool               // the replay has ended
+	complete bool               // the log is idle and contains all these records already, see skipComplete
+	waiters  []func(error)      // replies to shards that want to open the log
 }
 
 // fullDiskRetryDelay is the time until the next attempt after the disk was full.
@@ -78,7 +80,7 @@ func (c *Controller) readOldJournals(startup *logdir.Startup, then func()) {
 func (c *Controller) readJournalsIn(startup *logdir.Startup, d *logdir.Dir, done func()) {
 	f := &oldJournals{c: c, dir: d, byName: map[string]*journalLog{}}
 	c.Start(func(t *env.Task) (err error) {
-		if f.contents, err = storage.LoadJournals(t, d.Path, d.ID, d.OldJournals); err == nil && f.contents.Damaged {
+		if f.contents, err = journal.Load(t, d.Path, d.ID, d.OldJournals); err == nil && f.contents.Damaged {
 			t.Out().Logf(env.Error, "a journal of %s is damaged: STORAGE LOSS. Any partition in this directory may lack records; "+
 				"its replica copies them from other brokers", d.Path)
 			err = markPartitionsDamaged(t, startup, d)
@@ -197,7 +199,7 @@ func (j *oldJournals) removeJournals() {
 			j.finish(nil)
 			return
 		}
-		c.Start(func(t *env.Task) error { return storage.RemoveJournals(t, j.dir.Path, j.dir.OldJournals) }, j.finish)
+		c.Start(func(t *env.Task) error { return journal.Remove(t, j.dir.Path, j.dir.OldJournals) }, j.finish)
 	}
 	l := c.manifests[j.dir.Path]
 	if l == nil {
@@ -206,7 +208,7 @@ func (j *oldJournals) removeJournals() {
 	}
 	var removed []byte
 	for _, name := range j.dir.OldJournals {
-		removed = append(removed, storage.DeletedEntry(name)...)
+		removed = append(removed, manifest.DeletedEntry(name)...)
 	}
 	l.ReplaceIdleEntry(c.Now, removed, remove, c.Out)
 }
@@ -220,9 +222,9 @@ func (j *oldJournals) startReplay(l *journalLog) {
 func (j *oldJournals) replayLog(t *env.Task, l *journalLog) error {
 	for _, x := range l.parts {
 		dir := path.Join(j.dir.Path, x.Name)
-		report, err := x.Replay(t, j.c.logOptions(dir, x))
+		report, err := storage.Replay(t, x, j.c.logOptions(dir, x))
 		if storage.IsDamage(err) { // files may have been deleted during the replay
-			report, err = x.Replay(t, j.c.logOptions(dir, x))
+			report, err = storage.Replay(t, x, j.c.logOptions(dir, x))
 		}
 		if storage.IsDamage(err) { // only this partition is affected
 			t.Out().Logf(env.Error, "%s: the journal is not replayed, files are missing or damaged: %v", dir, err)
@@ -284,7 +286,7 @@ func (j *oldJournals) finish(err error) {
 
 // logOptions returns the options for opening a log that is in a journal. The metadata may not
 // contain its topic yet, or no longer.
-func (c *Controller) logOptions(dir string, x *storage.JournaledLog) storage.Options {
+func (c *Controller) logOptions(dir string, x *journal.Records) storage.Options {
 	rules := storage.DefaultConfig()
 	o := storage.Options{Dir: dir, Config: &rules, Tasks: &c.Tasks, Rand: c.rand, Repairable: true}
 	t := c.image.TopicByID(x.TopicID)

@@ -7,13 +7,13 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/message"
-	"odradek/node/storage"
+	"odradek/node/storage/journal"
 )
 
 func newOldJournals(names ...string) *oldJournals {
 	f := &oldJournals{dir: &logdir.Dir{Path: "d"}, byName: map[string]*journalLog{}}
 	for _, name := range names {
-		f.contents.Logs = append(f.contents.Logs, &storage.JournaledLog{Name: name})
+		f.contents.Logs = append(f.contents.Logs, &journal.Records{Name: name})
 	}
 	f.indexLogs()
 	return f

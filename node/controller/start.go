@@ -17,11 +17,13 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
+	"odradek/node/storage/journal"
+	"odradek/node/storage/manifest"
 )
 
 // startNode reads what is on disk and joins the metadata quorum.
 func (c *Controller) startNode() {
-	startup := &logdir.Startup{PartitionDirs: map[string]*logdir.Dir{}, OldJournals: map[string]logdir.JournalEnds{}, IdleLogs: map[string]storage.IdleLog{}, ExpectedLogs: map[string]storage.ExpectedLog{}, ManifestTopics: map[string]env.UUID{}}
+	startup := &logdir.Startup{PartitionDirs: map[string]*logdir.Dir{}, OldJournals: map[string]logdir.JournalEnds{}, IdleLogs: map[string]manifest.IdleLog{}, ExpectedLogs: map[string]manifest.ExpectedLog{}, ManifestTopics: map[string]env.UUID{}}
 	c.Start(func(t *env.Task) error { return c.prepare(t, startup) }, func(err error) {
 		switch {
 		case errors.Is(err, errClusterUnknown):
@@ -317,7 +319,7 @@ func (c *Controller) listPartitions(t *env.Task, startup *logdir.Startup, d *log
 	}
 	for _, e := range done.Entries {
 		switch {
-		case !e.Dir && storage.IsJournal(e.Name):
+		case !e.Dir && journal.IsFile(e.Name):
 			d.OldJournals = append(d.OldJournals, e.Name)
 		case !e.Dir || e.Name == metadataLog || IsKeptLog(e.Name):
 		case storage.IsDeleted(e.Name):

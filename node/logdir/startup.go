@@ -3,7 +3,7 @@ package logdir
 import (
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // Startup is what the controller found at the start. The shards open their replicas with it.
@@ -19,8 +19,8 @@ type Startup struct {
 	Incarnation env.UUID               // of this process
 	OldJournals map[string]JournalEnds // what journals of an earlier process hold, by log directory path
 
-	IdleLogs     map[string]storage.IdleLog     // logs that need not be opened, by directory name
-	ExpectedLogs map[string]storage.ExpectedLog // what the other logs must contain, by directory name
+	IdleLogs     map[string]manifest.IdleLog     // logs that need not be opened, by directory name
+	ExpectedLogs map[string]manifest.ExpectedLog // what the other logs must contain, by directory name
 
 	// ManifestTopics has the topic of each partition directory according to the manifests, by
 	// directory name. See storage.Options.PreviousTopic.

@@ -5,7 +5,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // Acknowledgements that a producer may request.
@@ -27,7 +27,7 @@ func (p *Partition) Append(now env.Time, v *record.Validated, acks int16, out *e
 	if err := p.CheckAppend(acks); err != nil {
 		return AppendInfo{}, err
 	}
-	var verdict storage.DuplicateResult
+	var verdict producers.DuplicateResult
 	if !v.Coordinator {
 		var err error
 		verdict, err = p.local.log.Producers().Check(v.Batch)

@@ -5,6 +5,7 @@ import (
 
 	"odradek/node/assert"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // SilentOwner is the owner of a replica in tests that need neither a controller nor a leader.
@@ -33,7 +34,7 @@ func TestAnUnsafeStepOfALeaderFailsAnAssertion(t *testing.T) {
 		p.local.state.BrokerStatus = func(int32) (int64, bool) { return 1, true }
 		p.SetOwner(SilentOwner{}, 0)
 		p.leader.followers = []*progress{{id: 2}, {id: 3, durableEnd: -1}}
-		p.local.log = storage.NewIdleLog(storage.IdleLog{}, &storage.Config{})
+		p.local.log = storage.NewIdleLog(manifest.IdleLog{}, &storage.Config{})
 		p.leader.assertCommittable(0)
 		if assert.Catch(func() { do(p) }) == "" {
 			t.Errorf("%s: no assertion fails", name)

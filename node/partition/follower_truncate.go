@@ -7,7 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // truncateToDivergence truncates the log where it diverges from the leader's (KIP-101, KIP-279): at
@@ -60,7 +60,7 @@ func (f *Follower) refusesTruncation(to int64) bool {
 // truncate truncates the log at an offset, or with fully deletes all records and begins at that
 // offset. If committed records would be deleted, the replica keeps them and does not follow this
 // leader.
-func (f *Follower) truncate(now env.Time, to int64, fully bool, producers []byte, out *env.Outbox) {
+func (f *Follower) truncate(now env.Time, to int64, fully bool, snapshot []byte, out *env.Outbox) {
 	s, name, high := &f.local.state, f.local.owner.Name(), f.local.highWatermark
 	if f.refusesTruncation(to) {
 		f.refusedEpoch = s.LeaderEpoch
@@ -81,11 +81,11 @@ func (f *Follower) truncate(now env.Time, to int64, fully bool, producers []byte
 			"because leader %d of epoch %d has no more records. The committed records after it are lost",
 			name, to, high, s.Leader, s.LeaderEpoch)
 	}
-	f.startTruncation(now, to, fully, producers, out)
+	f.startTruncation(now, to, fully, snapshot, out)
 }
 
 // startTruncation is truncate without regard to committed records.
-func (f *Follower) startTruncation(now env.Time, to int64, fully bool, producers []byte, out *env.Outbox) {
+func (f *Follower) startTruncation(now env.Time, to int64, fully bool, snapshot []byte, out *env.Outbox) {
 	f.assertTruncatable(to)
 	f.copiedPurgeID = 0
 	f.generation++
@@ -100,7 +100,7 @@ func (f *Follower) startTruncation(now env.Time, to int64, fully bool, producers
 		f.onTruncated(now)
 	}
 	if fully {
-		f.local.log.RestartAt(now, to, f.decodeProducers(producers, out), out, done)
+		f.local.log.RestartAt(now, to, f.decodeProducers(snapshot, out), out, done)
 		return
 	}
 	if to < f.local.highWatermark {
@@ -111,15 +111,15 @@ func (f *Follower) startTruncation(now env.Time, to int64, fully bool, producers
 
 // decodeProducers returns the producers of a leader's snapshot. If the snapshot cannot be read it
 // returns none: the producers are then known from their next records.
-func (f *Follower) decodeProducers(snapshot []byte, out *env.Outbox) *storage.Producers {
+func (f *Follower) decodeProducers(snapshot []byte, out *env.Outbox) *producers.State {
 	if len(snapshot) == 0 {
-		return storage.NewProducers()
+		return producers.New()
 	}
-	all, err := storage.DecodeProducers(snapshot)
+	all, err := producers.Decode(snapshot)
 	if err != nil {
 		out.Logf(env.Warn, "%s: the producer snapshot of leader %d is invalid and not used: %v",
 			f.local.owner.Name(), f.local.state.Leader, err)
-		return storage.NewProducers()
+		return producers.New()
 	}
 	return all
 }

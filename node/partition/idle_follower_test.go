@@ -8,6 +8,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/storage"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/manifest"
 )
 
 // newIdleFollower returns a leader whose follower 2 has all records and knows the high watermark,
@@ -94,7 +95,7 @@ func TestALogThatWasLongerWhenItWasClosedIsNotTakenForCommitted(t *testing.T) {
 	}
 	f.sync()
 	copy, config := f.p.Log(), storage.DefaultConfig()
-	f.p.AttachClosed(storage.NewIdleLog(storage.IdleLog{End: 10, Epochs: &epochs.Cache{}}, &config))
+	f.p.AttachClosed(storage.NewIdleLog(manifest.IdleLog{End: 10, Epochs: &epochs.Cache{}}, &config))
 	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 10}, f.out); err != nil {
 		t.Fatal(err)
 	}

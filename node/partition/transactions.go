@@ -39,7 +39,7 @@ type Marker struct {
 }
 
 // CheckMarker returns an error if a marker must not be appended now: that of CheckAppend or
-// storage.Producers.CheckMarker.
+// producers.State.CheckMarker.
 func (p *Partition) CheckMarker(m *Marker) error {
 	if err := p.CheckAppend(AcksAll); err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 
 	"odradek/node/mutant"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // The first batch of a transaction is appended only after the transaction coordinator has confirmed that
@@ -107,7 +107,7 @@ func (s *verifications) endAll(err error) {
 }
 
 // check returns an error unless a client's batch may be appended to its transaction.
-func (s *verifications) check(b record.Batch, known *storage.Producers) error {
+func (s *verifications) check(b record.Batch, known *producers.State) error {
 	if mutant.On("E4") { // KAFKA-14402: without verification
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/partition"
-	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // Reassignments (KIP-455) bring replicas and take them away:
@@ -118,7 +118,7 @@ func (s *Set) deleteReplica(r *Replica, reason error, delay int64, done func()) 
 			done()
 		})
 	})
-	s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: storage.DeletedEntry(r.name())})
+	s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: manifest.DeletedEntry(r.name())})
 	s.detach(r, reason)
 	delete(s.foundDirs, r.name())
 	delete(s.manifestTopics, r.name())

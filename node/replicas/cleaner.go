@@ -127,7 +127,7 @@ func (c *cleaner) dueReplicas() (due []*Replica) {
 		}
 		backlog := r.partition.Log().Backlog(now.Earliest())
 		c.metrics.observe(backlog, now.Earliest()-r.topic.log.MaxCompactionLagMs)
-		if backlog.IsDue(now.Earliest(), &r.topic.log, r.mayPurge()) {
+		if backlog.IsDue(now.Earliest(), &r.topic.log.Policy, r.mayPurge()) {
 			due, ratios[r] = append(due, r), backlog.DirtyRatio()
 		} else {
 			r.cleaning.failures = 0

@@ -7,6 +7,7 @@ import (
 	"odradek/node/machine"
 	"odradek/node/metrics"
 	"odradek/node/storage"
+	"odradek/node/storage/compact"
 )
 
 // cleanerMetrics are the values of the cleaner's gauges.
@@ -22,7 +23,7 @@ func (m *cleanerMetrics) beginRound(now time.Duration) {
 }
 
 // observe counts the backlog of a log. Its records before deadline, in ms, should be compacted.
-func (m *cleanerMetrics) observe(b storage.Backlog, deadline int64) {
+func (m *cleanerMetrics) observe(b compact.Backlog, deadline int64) {
 	m.dirtyRatio = max(m.dirtyRatio, b.DirtyRatio())
 	if b.OldestDirty > 0 && b.OldestDirty < deadline {
 		m.delayMs = max(m.delayMs, deadline-b.OldestDirty)

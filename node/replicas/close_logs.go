@@ -67,7 +67,7 @@ func (c *logCloser) closeNext() {
 			c.report.Err = errors.Join(c.report.Err, err)
 			entry := r.updateManifestEntry()
 			if rest, ok := r.idleLog(); err == nil && ok && !rest.TopicID.IsZero() && r.isUnused() {
-				entry = rest.ManifestEntry(r.name())
+				entry = rest.Entry(r.name())
 			}
 			c.report.ManifestEntries[r.dir.Path] = append(c.report.ManifestEntries[r.dir.Path], entry...)
 			c.active--

@@ -13,6 +13,7 @@ import (
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/manifest"
 )
 
 // If files of one partition are missing or damaged, its log directory stays online. A new replica
@@ -29,7 +30,7 @@ const maxRecoveries = 5
 
 // predecessor is what a new replica takes over from the one whose log failed.
 type predecessor struct {
-	manifestEntry storage.ExpectedLog
+	manifestEntry manifest.ExpectedLog
 	recoveries    int // how often the replica was replaced so far
 }
 
@@ -57,13 +58,13 @@ func (r *Replica) handleLogFailure(reason error) {
 
 // abandonLog closes a log that has failed. A journal may have the only copy of its last records. It
 // keeps them until the manifest says which records the log had.
-func (r *Replica) abandonLog(t *env.Task, log *storage.Log, held storage.ExpectedLog) error {
+func (r *Replica) abandonLog(t *env.Task, log *storage.Log, held manifest.ExpectedLog) error {
 	if log == nil {
 		return nil
 	}
 	_ = log.CloseWithoutSaving(t) // its error is known
 	if !held.TopicID.IsZero() {
-		if err := r.s.awaitManifestEntry(t, message.OpenLogRequest{Dir: r.dir.Path, Entries: held.ManifestEntry(r.name())}); err != nil && !errors.Is(err, env.ErrNoSpace) {
+		if err := r.s.awaitManifestEntry(t, message.OpenLogRequest{Dir: r.dir.Path, Entries: held.Entry(r.name())}); err != nil && !errors.Is(err, env.ErrNoSpace) {
 			return err
 		}
 	}

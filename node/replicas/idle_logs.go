@@ -11,6 +11,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // The log of an idle replica is closed. Its start and end offsets are kept in memory.
@@ -57,7 +58,7 @@ func (r *Replica) attachClosed() bool {
 	case s.foundDirs[name] == nil && r.manifestEntry.HasRecords():
 		return false // its directory is missing
 	case s.foundDirs[name] == nil && !hasOldJournal:
-		rest, known = storage.IdleLog{}, false
+		rest, known = manifest.IdleLog{}, false
 	case !known || rest.TopicID != r.key.Topic:
 		return false
 	}
@@ -137,7 +138,7 @@ func (r *Replica) closeIfUnused() bool {
 }
 
 // idleLog returns the description with which the log may be closed, see storage.Log.Idle.
-func (r *Replica) idleLog() (storage.IdleLog, bool) {
+func (r *Replica) idleLog() (manifest.IdleLog, bool) {
 	rest, ok := r.log.Idle()
 	if r.topic.log.Compact {
 		rest.Backlog = r.log.Backlog(r.s.Now.Earliest())
@@ -147,7 +148,7 @@ func (r *Replica) idleLog() (storage.IdleLog, bool) {
 
 // logClosed is called when the log is closed. The manifest gets its offsets, so that the next start
 // need not open it.
-func (r *Replica) logClosed(rest storage.IdleLog, err error) {
+func (r *Replica) logClosed(rest manifest.IdleLog, err error) {
 	s := r.s
 	switch r.loading = false; {
 	case errors.Is(err, env.ErrNoSpace): // the next start has to open the log
@@ -160,7 +161,7 @@ func (r *Replica) logClosed(rest storage.IdleLog, err error) {
 	case !rest.TopicID.IsZero():
 		r.listedAsClosed = true
 		r.manifestEntry = rest.Expected()
-		s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: rest.ManifestEntry(r.name())})
+		s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: rest.Entry(r.name())})
 	}
 	if len(r.loadWaiters) > 0 {
 		s.loader.prioritize(r)

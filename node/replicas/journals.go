@@ -13,10 +13,10 @@ import (
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
-	"odradek/node/storage"
+	"odradek/node/storage/journal"
 )
 
-// Each shard has a journal in each log directory (storage.Journal), which it begins when the journals
+// Each shard has a journal in each log directory (journal.Journal), which it begins when the journals
 // of earlier processes are replayed and deleted.
 
 // minJournalBytes is the smallest size of a journal. With a smaller odradek.journal.bytes there are
@@ -32,7 +32,7 @@ func (s *Set) createJournals() {
 	}
 	s.journalsHaveSuffix = s.hasJournalTopic()
 	for _, d := range s.dirs {
-		s.journals = append(s.journals, storage.NewJournal(storage.JournalOptions{
+		s.journals = append(s.journals, journal.New(journal.Options{
 			Dir: d.Path, ID: d.ID, Shard: s.Index, MaxBytes: size, DirectSyncBytes: large, Tasks: &s.Tasks, Rand: s.rand,
 			HasSuffix: s.journalsHaveSuffix,
 			OnFailure: func(_ env.Time, err error, _ *env.Outbox) { s.reportDir(d, err) },
@@ -91,7 +91,7 @@ func (s *Set) prepareJournals() {
 }
 
 // journalIn returns the journal of a directory, or nil.
-func (s *Set) journalIn(dir string) *storage.Journal {
+func (s *Set) journalIn(dir string) *journal.Journal {
 	for i, j := range s.journals {
 		if s.dirs[i].Path == dir {
 			return j

@@ -15,6 +15,7 @@ func (r *Replica) logOptions() storage.Options {
 	return storage.Options{
 		Dir: r.Path(), TopicID: r.key.Topic, Config: &r.topic.log, Owner: r, Tasks: &s.Tasks, Rand: s.rand, Journal: s.journalIn(r.dir.Path),
 		Pacer:      s.pacer,
+		Allocator:  &s.allocator,
 		IndexCache: s.indexes, OldJournalEnd: r.oldJournalEnd, Reopened: r.reopened, Expected: r.manifestEntry, PreviousTopic: r.previousTopic(), RegisterInManifest: r.enterManifest, Repairable: len(r.partition.State().Replicas) > 1,
 	}
 }

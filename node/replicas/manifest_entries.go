@@ -10,7 +10,7 @@ import (
 	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
-	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // manifestPeriod is how often the manifest is updated with the offsets of logs that have grown. If
@@ -21,13 +21,13 @@ const manifestPeriod = time.Second
 // newManifestEntry returns what the replica certainly has: committed records that are on disk. If
 // it is not known which records are committed, as after a crash, the entry only says whether there
 // are any.
-func (r *Replica) newManifestEntry() storage.ExpectedLog {
+func (r *Replica) newManifestEntry() manifest.ExpectedLog {
 	l := r.partition.Log()
 	if l == nil || r.partition.Loss().IsPending() {
 		return r.manifestEntry
 	}
 	end := min(r.partition.HighWatermark(), l.Durable())
-	h := storage.ExpectedLog{TopicID: r.key.Topic, Start: min(l.Start(), end), End: end}
+	h := manifest.ExpectedLog{TopicID: r.key.Topic, Start: min(l.Start(), end), End: end}
 	h.CommitUnknown = h.Start == end && l.Durable() > l.Start()
 	// U2: a new kind of entry is written before the upgrade is finalized.
 	mayWriteEpoch := r.s.image.Finalized(meta.LevelRecovery) || mutant.On("U2")
@@ -45,16 +45,16 @@ func (r *Replica) newManifestEntry() storage.ExpectedLog {
 // updateManifestEntry sets the manifest entry for an open log, and returns it encoded.
 func (r *Replica) updateManifestEntry() []byte {
 	if r.manifestEntry = r.newManifestEntry(); r.manifestEntry.TopicID.IsZero() {
-		return storage.DeletedEntry(r.name())
+		return manifest.DeletedEntry(r.name())
 	}
-	return r.manifestEntry.ManifestEntry(r.name())
+	return r.manifestEntry.Entry(r.name())
 }
 
 // enterManifest notes in the manifest that the log has records, before the first one is durable.
 func (r *Replica) enterManifest(done func(env.Time, *env.Outbox)) {
 	s := r.s
-	r.manifestEntry = storage.ExpectedLog{TopicID: r.key.Topic, CommitUnknown: true}
-	req := message.OpenLogRequest{Dir: r.dir.Path, Entries: r.manifestEntry.ManifestEntry(r.name())}
+	r.manifestEntry = manifest.ExpectedLog{TopicID: r.key.Topic, CommitUnknown: true}
+	req := message.OpenLogRequest{Dir: r.dir.Path, Entries: r.manifestEntry.Entry(r.name())}
 	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, req, func(error) { done(s.Now, s.Out) })
 }
 
@@ -70,7 +70,7 @@ func (s *Set) updateManifests() {
 	for r := range s.activeLogs() {
 		if r.manifestOutdated() {
 			r.manifestEntry = r.newManifestEntry()
-			entries[r.dir.Path] = append(entries[r.dir.Path], r.manifestEntry.ManifestEntry(r.name())...)
+			entries[r.dir.Path] = append(entries[r.dir.Path], r.manifestEntry.Entry(r.name())...)
 		}
 		if r.log.Durable() > r.manifestEntry.End {
 			r.log.NoteSynced()

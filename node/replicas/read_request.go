@@ -9,6 +9,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/storage"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -71,7 +72,7 @@ type ReadResult struct {
 	LastStable           int64
 	LogStart             int64
 	Slice                storage.Slice
-	Aborted              []storage.EndedTransaction // with Reader.ReadCommitted: whose records are in Slice
+	Aborted              []producers.EndedTransaction // with Reader.ReadCommitted: whose records are in Slice
 	Diverged             bool
 	Producers            []byte // for a replica that begins again: see partition.FollowerFetchResult
 	PurgeID              uint64 // for a replica: see storage.Log.PurgeID

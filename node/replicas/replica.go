@@ -12,6 +12,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // topic is the configuration of a topic, shared by its replicas.
@@ -74,14 +75,14 @@ type Replica struct {
 	transactionAge transactionAge
 	cleaning       cleanerStatus
 
-	activeReads      int                 // tasks that read the log
-	idle             bool                // it is in Set.idle
-	reopened         bool                // the log was open before in this process
-	listedAsClosed   bool                // the manifest may list the log as closed, with its exact state
-	manifestEntry    storage.ExpectedLog // as last sent to the manifest
-	updatingManifest bool                // the manifest is being updated, before the log is opened
-	mustRefetch      bool                // the leader sent records while the log was closed, and has to send them again
-	retentionDue     bool                // retention has something to delete, but the log is closed
+	activeReads      int                  // tasks that read the log
+	idle             bool                 // it is in Set.idle
+	reopened         bool                 // the log was open before in this process
+	listedAsClosed   bool                 // the manifest may list the log as closed, with its exact state
+	manifestEntry    manifest.ExpectedLog // as last sent to the manifest
+	updatingManifest bool                 // the manifest is being updated, before the log is opened
+	mustRefetch      bool                 // the leader sent records while the log was closed, and has to send them again
+	retentionDue     bool                 // retention has something to delete, but the log is closed
 }
 
 // Key returns the partition.

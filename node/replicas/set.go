@@ -14,6 +14,8 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/decompress"
+	"odradek/node/storage/journal"
+	"odradek/node/storage/manifest"
 	"odradek/node/storage/segment"
 )
 
@@ -26,6 +28,7 @@ type Set struct {
 	rand         *rand.Rand
 	compressor   *record.Compressor // of coordinators
 	pacer        *decompress.Pacer  // of the batches of clients
+	allocator    storage.Allocator  // of the writes of all logs
 	image        *meta.Image
 
 	incarnation env.UUID       // id of this process in the broker registration
@@ -51,12 +54,12 @@ type Set struct {
 	dirs             []*logdir.Dir
 	absentDirs       []env.UUID                    // see logdir.Startup
 	oldJournals      map[string]logdir.JournalEnds // what journals of earlier processes have, by log directory
-	journals         []*storage.Journal            // one for each of dirs, in their order; empty if journals are off
+	journals         []*journal.Journal            // one for each of dirs, in their order; empty if journals are off
 	indexes          *segment.IndexCache
 	foundDirs        map[string]*logdir.Dir            // log directories of the partition directories found at the start
 	manifestTopics   map[string]env.UUID               // of foundDirs, see logdir.Startup
-	closedLogs       map[string]storage.IdleLog        // during Open: logs that were closed when the node stopped
-	manifestLogs     map[string]storage.ExpectedLog    // during Open: logs that have records according to the manifests
+	closedLogs       map[string]manifest.IdleLog       // during Open: logs that were closed when the node stopped
+	manifestLogs     map[string]manifest.ExpectedLog   // during Open: logs that have records according to the manifests
 	predecessors     map[meta.PartitionKey]predecessor // while a replica is being replaced
 	offline          map[string]bool                   // log directories that have failed, by path
 	dirSpace         map[string]logdir.Space           // whether the disk is full or nearly so, by path of the log directory
@@ -70,7 +73,7 @@ type Set struct {
 	isOpening        bool          // Open is running
 	stopping         bool
 
-	journalsHaveSuffix bool // see storage.JournalOptions.HasSuffix
+	journalsHaveSuffix bool // see journal.Options.HasSuffix
 
 	traffic                traffic // of all topics, including deleted ones
 	isrShrinks, isrExpands int64

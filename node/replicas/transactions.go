@@ -6,7 +6,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // Transaction is the transaction that batches of a request belong to. The coordinator has to know that
@@ -97,7 +97,7 @@ type ProducersRequest struct{ Keys []meta.PartitionKey }
 // ProducersResult is the result for one partition.
 type ProducersResult struct {
 	Code      int16
-	Producers []storage.ProducerStatus
+	Producers []producers.Status
 }
 
 // Serve describes the producers.

@@ -10,7 +10,6 @@ func TestAnImpossibleLogFailsAnAssertion(t *testing.T) {
 	for name, do := range map[string]func(l *Log){
 		"durable before written": func(l *Log) { l.durable = 15; l.assertOffsets() },
 		"uncommitted records":    func(l *Log) { l.assertRetainable(10, 9) },
-		"frames are skipped":     func(*Log) { (&Journal{neededSeq: 3, syncedSeq: 1, nextSeq: 3}).assertSequence() },
 	} {
 		l := newLog(Options{Config: &Config{}})
 		l.segments.Start, l.durable, l.written, l.end = 5, 10, 12, 20

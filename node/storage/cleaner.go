@@ -10,6 +10,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/compact"
 	"odradek/node/storage/decompress"
 	"odradek/node/storage/segment"
 )
@@ -53,6 +54,15 @@ func (e *UncleanableError) Error() string {
 	return fmt.Sprintf("the batch at offset %d is damaged or missing", e.Offset)
 }
 
+// Compacted returns the offset below which compaction may have changed the log, here or on the
+// replica from which it was copied. Other replicas may have other batches there.
+func (l *Log) Compacted() int64 { return l.cleaner.Compacted }
+
+// PurgeID returns 0 if no expired tombstone or marker was removed at or after an offset. Otherwise
+// the records from there on may only be added to records that were read with the same id: others may
+// need such a tombstone or marker. The id is random, and changes whenever more are removed.
+func (l *Log) PurgeID(offset int64) uint64 { return l.cleaner.PurgeID(offset, l.opts.Rand) }
+
 // cleaning is one run of the cleaner over a log.
 type cleaning struct {
 	CleanOptions
@@ -86,7 +96,7 @@ func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 	if damaged := l.DamagedRanges(); len(damaged) > 0 {
 		return CleanStats{}, &segment.DamagedError{Range: damaged[0]}
 	}
-	c := &cleaning{CleanOptions: o, l: l, t: t, generation: l.status.Generation, horizon: never}
+	c := &cleaning{CleanOptions: o, l: l, t: t, generation: l.status.Generation, horizon: compact.Never}
 	if o.Compressor != nil {
 		o.Compressor.Meter = decompress.SliceMeter(t, c.isInterrupted)
 		defer func() { o.Compressor.Meter = nil }()
@@ -112,7 +122,7 @@ func (l *Log) Clean(t *env.Task, o CleanOptions) (CleanStats, error) {
 func (c *cleaning) isInterrupted() bool {
 	l := c.l
 	return l.status.StopErr != nil || l.status.Truncations > 0 || l.status.Generation != c.generation || !l.opts.Config.Compact ||
-		l.status.RebuildingState || len(l.DamagedRanges()) > 0 || l.hasUncertainTransactions() || c.Owner.IsCancelled()
+		l.status.RebuildingState || len(l.DamagedRanges()) > 0 || l.transactions.HasUncertain(l.segments.Start) || c.Owner.IsCancelled()
 }
 
 // await returns when a condition holds, or with ErrBusy when the cleaning has to end.
@@ -153,8 +163,8 @@ func (c *cleaning) run() error {
 	}
 	c.Time = c.t.Now().Mono - began
 	return c.exclusively(func(t *env.Task) error {
-		c.l.cleaner.firstDirty, c.l.cleaner.horizon = c.Dirty.To, c.horizon
-		return c.l.saveCleanerPoint(t)
+		c.l.cleaner.FirstDirty, c.l.cleaner.Horizon = c.Dirty.To, c.horizon
+		return c.l.cleaner.Save(t)
 	})
 }
 
@@ -171,10 +181,10 @@ func (c *cleaning) selectSegments() ([]*segment.Segment, error) {
 	}
 	c.start, c.now = l.segments.Start, c.t.Now().Earliest()
 	backlog, segments := l.cleanable(c.now)
-	if !backlog.hasWork(c.now, config, c.Owner.MayPurge()) {
+	if !backlog.HasWork(c.now, &config.Policy, c.Owner.MayPurge()) {
 		return nil, nil
 	}
-	c.Dirty = record.Range{From: max(l.cleaner.firstDirty, l.segments.Start), To: segments[len(segments)-1].End}
+	c.Dirty = record.Range{From: max(l.cleaner.FirstDirty, l.segments.Start), To: segments[len(segments)-1].End}
 	return segments, c.exclusively(func(t *env.Task) error {
 		if l.points.Saved.Offset < c.Dirty.To {
 			return l.checkpoint(t)

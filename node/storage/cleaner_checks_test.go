@@ -6,7 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // check compares the log with the original. No cleaning may be running.
@@ -60,10 +60,10 @@ func (m *cleanerModel) checkReadCommitted(all []fetched) {
 // checkProducers checks that the producers can go on where they are.
 func (m *cleanerModel) checkProducers() {
 	got, want := m.log.Producers().Describe(), m.producerStates(m.log.End())
-	got = slices.DeleteFunc(got, func(a storage.ProducerStatus) bool { // the epoch of a truncated marker may stay
-		return a.LastSequence < 0 && !slices.ContainsFunc(want, func(b storage.ProducerStatus) bool { return a.ID == b.ID })
+	got = slices.DeleteFunc(got, func(a producers.Status) bool { // the epoch of a truncated marker may stay
+		return a.LastSequence < 0 && !slices.ContainsFunc(want, func(b producers.Status) bool { return a.ID == b.ID })
 	})
-	same := func(a, b storage.ProducerStatus) bool {
+	same := func(a, b producers.Status) bool {
 		return a.ID == b.ID && a.Epoch == b.Epoch && a.LastSequence == b.LastSequence && a.OpenFrom == b.OpenFrom
 	}
 	if m.log.Start() == 0 && !slices.EqualFunc(got, want, same) {

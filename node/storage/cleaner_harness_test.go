@@ -6,6 +6,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -114,7 +115,7 @@ func (c *compactedLog) clean() error {
 // cleanAll cleans until nothing is due.
 func (c *compactedLog) cleanAll() {
 	for range c.log.End() + 3 {
-		if c.must(c.clean()); !c.log.Backlog(c.now.Wall).IsDue(c.now.Wall, &c.config, true) {
+		if c.must(c.clean()); !c.log.Backlog(c.now.Wall).IsDue(c.now.Wall, &c.config.Policy, true) {
 			return
 		}
 	}
@@ -124,7 +125,7 @@ func (c *compactedLog) cleanAll() {
 // fetched is the response to a fetch.
 type fetched struct {
 	batches []record.Batch
-	aborted []storage.EndedTransaction
+	aborted []producers.EndedTransaction
 	purgeID uint64
 }
 

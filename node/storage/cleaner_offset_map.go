@@ -2,6 +2,7 @@ package storage
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
 	"math"
 	"math/bits"
 
@@ -79,7 +80,7 @@ func (m *offsetMap) hash(key []byte) [16]byte {
 
 // firstSlot returns the index at which the search for a hash begins.
 func (m *offsetMap) firstSlot(hash [16]byte) uint {
-	i, _ := bits.Mul64(be.Uint64(hash[:]), uint64(m.slots))
+	i, _ := bits.Mul64(binary.BigEndian.Uint64(hash[:]), uint64(m.slots))
 	return uint(i)
 }
 

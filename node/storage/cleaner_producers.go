@@ -1,19 +1,20 @@
 package storage
 
 import (
-	"slices"
+	"math"
 	"sort"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/producers"
 )
 
 // cleanerProducers is what a cleaning knows about producers and their transactions. A replica that
 // copies the cleaned log derives the producer state from it, so the batches for that have to stay.
 type cleanerProducers struct {
-	committed *Producers               // at the high watermark: later batches may be truncated
-	current   *Producers               // without those that have expired
+	committed *producers.State         // at the high watermark: later batches may be truncated
+	current   *producers.State         // without those that have expired
 	aborted   map[int64][]record.Range // by producer id, ascending: from the first batch to the marker
 	open      map[int64]bool           // by producer id: a transaction has begun; true: one of its batches stays
 	emptied   map[int64]bool           // offsets of the group's markers whose transactions have no batch left
@@ -24,7 +25,7 @@ type cleanerProducers struct {
 // load reads the state of a log.
 func (p *cleanerProducers) load(t *env.Task, l *Log) (err error) {
 	*p = cleanerProducers{current: l.producers, aborted: map[int64][]record.Range{}, open: map[int64]bool{}, emptied: map[int64]bool{}, unverified: map[int64]bool{}}
-	for _, x := range l.transactions.aborted {
+	for _, x := range l.transactions.AbortedBetween(0, math.MaxInt64) {
 		p.aborted[x.ProducerID] = append(p.aborted[x.ProducerID], record.Range{From: x.FirstOffset, To: x.Marker})
 	}
 	p.committed, _, err = l.producersAt(t, min(l.highWatermark, l.written))
@@ -41,28 +42,28 @@ func (p *cleanerProducers) isAborted(b record.Batch) bool {
 	return i < len(all) && all[i].From <= b.BaseOffset()
 }
 
-// active returns the producer of a batch, or nil if it has expired or has another epoch.
-func (p *cleanerProducers) active(b record.Batch) *producer {
-	x := p.committed.byID[b.ProducerID()]
-	if x == nil || p.current.byID[b.ProducerID()] == nil || x.epoch != b.ProducerEpoch() || mutant.On("C6") { // KAFKA-5490: the last batch is removed like any other
-		return nil
+// lastOffset returns the offset of the last record of a batch's producer, or -1. It reports false if the producer
+// has expired or has another epoch.
+func (p *cleanerProducers) lastOffset(b record.Batch) (offset int64, isActive bool) {
+	if !p.current.Has(b.ProducerID()) || mutant.On("C6") { // KAFKA-5490: the last batch is removed like any other
+		return -1, false
 	}
-	return x
+	return p.committed.LastOffset(b.ProducerID(), b.ProducerEpoch())
 }
 
 // needsHeader reports whether a batch is the last one of its producer, or one that it may send again.
 func (p *cleanerProducers) needsHeader(b record.Batch) bool {
-	x := p.active(b)
-	if x == nil || b.IsTransactional() { // the transaction has ended
-		return x != nil && x.lastOffset() == b.LastOffset()
+	last, isActive := p.lastOffset(b)
+	if b.IsTransactional() { // the transaction has ended
+		return isActive && last == b.LastOffset()
 	}
-	return slices.ContainsFunc(x.window, func(a producerBatch) bool { return a.lastOffset == b.LastOffset() })
+	return isActive && p.committed.Remembers(b)
 }
 
 // needsMarker reports whether no later batch has the producer epoch of a marker.
 func (p *cleanerProducers) needsMarker(b record.Batch) bool {
-	x := p.active(b)
-	return x != nil && x.lastOffset() < b.BaseOffset()
+	last, isActive := p.lastOffset(b)
+	return isActive && last < b.BaseOffset()
 }
 
 // beginGroup is called before each group of segments.
@@ -93,6 +94,6 @@ func (p *cleanerProducers) noteMarker(b record.Batch) (had, has bool) {
 
 // isEmptied reports whether an aborted transaction leaves the index. It must do so before its marker
 // is removed: consumers would skip the next transactions of the producer, too.
-func (p *cleanerProducers) isEmptied(x EndedTransaction) bool {
+func (p *cleanerProducers) isEmptied(x producers.EndedTransaction) bool {
 	return p.emptied[x.Marker] && !mutant.On("C7") // C7: the entry outlives its marker
 }

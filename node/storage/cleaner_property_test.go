@@ -12,6 +12,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/producers"
 	"odradek/sim/invariant"
 )
 
@@ -43,8 +44,8 @@ func checkCleanerModel(t testing.TB) {
 }
 
 // producerStates returns the producers after the batches below an offset.
-func (m *cleanerModel) producerStates(end int64) []storage.ProducerStatus {
-	all := storage.NewProducers()
+func (m *cleanerModel) producerStates(end int64) []producers.Status {
+	all := producers.New()
 	for _, b := range m.batches {
 		if b.BaseOffset() < end {
 			all.Update(b)
@@ -57,7 +58,7 @@ func (m *cleanerModel) producerStates(end int64) []storage.ProducerStatus {
 // transactional ones 1 and 2.
 func (m *cleanerModel) appendSome(t *rapid.T) {
 	for range rapid.IntRange(1, 12).Draw(t, "batches") {
-		p := storage.ProducerStatus{ID: m.rng.Int64N(4) - 1, LastSequence: -1, OpenFrom: -1}
+		p := producers.Status{ID: m.rng.Int64N(4) - 1, LastSequence: -1, OpenFrom: -1}
 		for _, known := range m.producerStates(m.log.End()) {
 			if known.ID == p.ID {
 				p = known
@@ -69,7 +70,7 @@ func (m *cleanerModel) appendSome(t *rapid.T) {
 	}
 }
 
-func (m *cleanerModel) randomBatch(p storage.ProducerStatus) record.Batch {
+func (m *cleanerModel) randomBatch(p producers.Status) record.Batch {
 	if p.OpenFrom >= 0 && m.rng.IntN(3) > 0 { // each marker of producer 2 begins an epoch
 		v, err := record.NewMarkerBatch(p.ID, p.Epoch+int16(p.ID-1), record.ControlType(m.rng.IntN(2)), 0, m.now.Wall)
 		m.must(err)

@@ -3,6 +3,7 @@ package storage
 import (
 	"odradek/node/mutant"
 	"odradek/node/record"
+	"odradek/node/storage/compact"
 )
 
 // cleanBatch returns what stays of a batch: the batch itself, a new one, or nil.
@@ -115,7 +116,7 @@ func (c *cleaning) newHorizon(b record.Batch) int64 {
 	if mutant.On("C1") { // KAFKA-8522: the time counts from when the tombstone was written
 		from = max(b.MaxTimestamp(), 0)
 	}
-	horizon := from + min(c.l.opts.Config.DeleteRetentionMs, never-from)
+	horizon := from + min(c.l.opts.Config.DeleteRetentionMs, compact.Never-from)
 	c.horizon = min(c.horizon, horizon)
 	return horizon
 }

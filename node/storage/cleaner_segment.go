@@ -11,6 +11,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -169,9 +170,9 @@ func (w *cleanedSegment) flush() error {
 func (w *cleanedSegment) finishFiles() error {
 	s := w.segment
 	offsets, times := s.Finish()
-	aborted := slices.DeleteFunc(slices.Clone(w.l.abortedBetween(s.Base, s.End)), w.producers.isEmptied)
+	aborted := slices.DeleteFunc(slices.Clone(w.l.transactions.AbortedBetween(s.Base, s.End)), w.producers.isEmptied)
 	s.HasAbortedFile = len(aborted) > 0
-	contents := map[string][]byte{segment.IndexSuffix: offsets, segment.TimeSuffix: times, segment.AbortedSuffix: encodeAborted(aborted)}
+	contents := map[string][]byte{segment.IndexSuffix: offsets, segment.TimeSuffix: times, segment.AbortedSuffix: producers.EncodeAborted(aborted)}
 	for _, suffix := range s.Suffixes()[1:] {
 		if err := diskio.WriteNewFile(w.t, w.tmpPath(suffix), contents[suffix], env.Sync); err != nil {
 			return err

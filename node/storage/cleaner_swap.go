@@ -2,7 +2,6 @@ package storage
 
 import (
 	"errors"
-	"slices"
 
 	"odradek/node/env"
 	"odradek/node/record"
@@ -25,7 +24,7 @@ func (w *cleanedSegment) swap() error {
 		return ErrBusy
 	}
 	if purges {
-		l.cleaner.purgeID = 0
+		l.cleaner.ChangePurgeID()
 	}
 	w.replaceInMemory()
 	return l.runExclusive(w.t, func(t *env.Task) error {
@@ -44,9 +43,9 @@ func (w *cleanedSegment) swap() error {
 // announce durably notes what the log is going to lack.
 func (w *cleanedSegment) announce(t *env.Task) error {
 	if c := &w.l.cleaner; w.changed {
-		c.compacted, c.purged = max(c.compacted, w.Dirty.To, w.segment.End), max(c.purged, w.purged)
+		c.Compacted, c.Purged = max(c.Compacted, w.Dirty.To, w.segment.End), max(c.Purged, w.purged)
 	}
-	return w.l.saveCleanerPoint(t)
+	return w.l.cleaner.Save(t)
 }
 
 // replaceInMemory makes the new segment a part of the log. Running reads of the group begin again.
@@ -54,7 +53,7 @@ func (w *cleanedSegment) replaceInMemory() {
 	l, s := w.l, w.segment
 	l.segments.Replace(w.group, s)
 	w.swapped = true
-	l.transactions.aborted = slices.DeleteFunc(l.transactions.aborted, w.producers.isEmptied)
+	l.transactions.RemoveAborted(w.producers.isEmptied)
 	for _, p := range []*checkpoint.Point{&l.points.Saved, &l.points.Next} {
 		if p.Offset == s.End && p.Position > 0 {
 			p.Position = s.Size

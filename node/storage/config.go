@@ -1,6 +1,10 @@
 package storage
 
-import "math"
+import (
+	"math"
+
+	"odradek/node/storage/compact"
+)
 
 // Config is the part of a topic's configuration that a log uses. It may be changed in place
 // between steps.
@@ -15,11 +19,7 @@ type Config struct {
 	FlushMessages   int64 // flush.messages; 1: sync before every acknowledgement
 	FlushMs         int64 // flush.ms; with a larger FlushMessages, sync at least this often
 
-	Compact            bool    // cleanup.policy contains compact
-	MinDirtyRatio      float64 // min.cleanable.dirty.ratio
-	MinCompactionLagMs int64   // min.compaction.lag.ms
-	MaxCompactionLagMs int64   // max.compaction.lag.ms
-	DeleteRetentionMs  int64   // delete.retention.ms
+	compact.Policy
 }
 
 // DefaultConfig returns Kafka's defaults, except that every record is synced before it is
@@ -35,8 +35,10 @@ func DefaultConfig() Config {
 		FlushMessages:  1,
 		FlushMs:        math.MaxInt64,
 
-		MinDirtyRatio:      0.5,
-		MaxCompactionLagMs: math.MaxInt64,
-		DeleteRetentionMs:  24 * 3600 * 1000,
+		Policy: compact.Policy{
+			MinDirtyRatio:      0.5,
+			MaxCompactionLagMs: math.MaxInt64,
+			DeleteRetentionMs:  24 * 3600 * 1000,
+		},
 	}
 }

@@ -8,9 +8,9 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
-	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/manifest"
 )
 
 // errInjected is the error of the operation that failOperation lets fail.
@@ -199,14 +199,14 @@ func TestEachWriteOfAManifestMayFailOnce(t *testing.T) {
 	must(t, eachFailure(func(number int, full bool) (bool, error) {
 		w := newWorld(1)
 		l, _, _ := w.openManifest(t)
-		idle := storage.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &epochs.Cache{}}
-		l.Add(w.now, idle.ManifestEntry("idle-0"), w.out)
+		idle := manifest.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &epochs.Cache{}}
+		l.Add(w.now, idle.Entry("idle-0"), w.out)
 		w.runUntilIdle()
 		var failure error
 		l.OnFailure = func(err error) { failure = err }
 		replaced, marked, mark := false, false, env.NewUUID(w.rng)
 		reachedYet := w.failOperation(number, full)
-		l.ReplaceIdleEntry(w.now, storage.ExpectedLog{TopicID: idle.TopicID, End: 8}.ManifestEntry("idle-0"), func() { replaced = failure == nil }, w.out)
+		l.ReplaceIdleEntry(w.now, manifest.ExpectedLog{TopicID: idle.TopicID, End: 8}.Entry("idle-0"), func() { replaced = failure == nil }, w.out)
 		l.SetStorageMark(w.now, env.UUID{}, mark, func(ok bool) { marked = ok && failure == nil }, w.out)
 		w.runUntilIdle()
 		reached := reachedYet()

@@ -13,10 +13,10 @@
 //	<log dir>/<topic>-<partition>/
 //	  recovery-point                   offset below which everything is synced    recoveryPoint
 //	  damaged-ranges                   records to fetch from other replicas       damageFile
-//	  cleaner-checkpoint               how far the log is compacted               cleanerFile
+//	  cleaner-checkpoint               how far the log is compacted               compact.FileName
 //	  storage-lost                     empty; synced records are missing          loss.FlagFile
 //	<log dir>/odradek-journal-<shard>  recent small batches of all partitions     Journal
-//	<log dir>/odradek-manifest         which partitions have records, and their   ManifestWriter
+//	<log dir>/odradek-manifest         which partitions have records, and their   manifest.Writer
 //	                                   ends, to notice files that disappeared
 //
 // # Appending
@@ -37,7 +37,7 @@
 //	recovery point ...... synced ............... Durable
 //	    checkpointed | in the segments | in the journal until the segments are synced
 //
-// At a start the journals are replayed into the segments first (LoadJournals). Then Open reads each
+// At a start the journals are replayed into the segments first (journal.Load). Then Open reads each
 // log from its recovery point on, which never covers more than the segments hold by themselves.
 //
 // Files may be missing, damaged, or older than they were. Open uses what is left, and its Report

@@ -6,15 +6,16 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 const logName = "topic-0"
 
 // manifestState is the driver's manifest.
 type manifestState struct {
-	manifest       *storage.ManifestWriter
-	manifestFailed bool             // the log directory would go offline
-	idleEntry      *storage.IdleLog // the log's entry when the process began; nil: there was none
+	manifest       *manifest.Writer
+	manifestFailed bool              // the log directory would go offline
+	idleEntry      *manifest.IdleLog // the log's entry when the process began; nil: there was none
 }
 
 // openManifest reads the manifest of the previous process.
@@ -22,11 +23,11 @@ func (d *driver) openManifest(t *env.Task) error {
 	if !d.hasManifest {
 		return nil
 	}
-	d.manifestState = manifestState{manifest: &storage.ManifestWriter{Dir: "d", Tasks: d.tasks, OnFailure: func(err error) {
+	d.manifestState = manifestState{manifest: &manifest.Writer{Dir: "d", Tasks: d.tasks, OnFailure: func(err error) {
 		d.logf("the manifest failed: %v", err)
 		d.manifestFailed = true
 	}}}
-	return d.manifest.Open(t, func(m *storage.Manifest, _ bool) {
+	return d.manifest.Open(t, func(m *manifest.Manifest, _ bool) {
 		if rest, known := m.Idle[logName]; known {
 			d.logf("at rest as the manifest has it: [%d, %d]", rest.Start, rest.End)
 			d.idleEntry = &rest
@@ -40,7 +41,7 @@ func (d *driver) deleteManifestEntry(t *env.Task) error {
 		return nil
 	}
 	deleted := false
-	d.manifest.ReplaceIdleEntry(t.Now(), storage.DeletedEntry(logName), func() { deleted = true }, t.Out())
+	d.manifest.ReplaceIdleEntry(t.Now(), manifest.DeletedEntry(logName), func() { deleted = true }, t.Out())
 	for !deleted {
 		if err := t.Yield(); err != nil {
 			return err
@@ -72,7 +73,7 @@ func (d *driver) closeIdle() error {
 		return fmt.Errorf("close at rest: %w", err)
 	}
 	if !rest.TopicID.IsZero() && err == nil {
-		d.manifest.Add(d.now, rest.ManifestEntry(logName), d.out)
+		d.manifest.Add(d.now, rest.Entry(logName), d.out)
 	}
 	for range d.rng.IntN(20) {
 		d.runOne()
@@ -83,7 +84,7 @@ func (d *driver) closeIdle() error {
 	return d.reopenIdle(rest)
 }
 
-func (d *driver) reopenIdle(rest storage.IdleLog) error {
+func (d *driver) reopenIdle(rest manifest.IdleLog) error {
 	d.failures, d.options.Reopened = 0, true
 	var report storage.Report
 	err := d.run(func(t *env.Task) (err error) {
@@ -114,7 +115,7 @@ func (d *driver) closeManifest(closed error) error {
 	}
 	var entries []byte
 	if rest, ok := d.log.Idle(); ok && closed == nil && !rest.TopicID.IsZero() {
-		entries = rest.ManifestEntry(logName)
+		entries = rest.Entry(logName)
 	}
 	err := d.run(func(t *env.Task) error { return d.manifest.Close(t, entries) }, nil)
 	if err != nil && !d.deviceErrorSeen {

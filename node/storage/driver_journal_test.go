@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
 )
 
@@ -43,7 +44,7 @@ func (d *driver) openAll(t *env.Task) (report storage.Report, err error) {
 	d.journal, d.options.Journal = nil, nil
 	d.options.OldJournalEnd = func() int64 { return d.oldJournalEnd }
 	if k := d.journalConfig; k.bytes > 0 {
-		d.journal = storage.NewJournal(storage.JournalOptions{
+		d.journal = journal.New(journal.Options{
 			Dir: "d", ID: k.dir, Shard: 1, MaxBytes: k.bytes, DirectSyncBytes: k.large, Tasks: d.tasks, Rand: d.rng,
 			OnFailure: func(_ env.Time, err error, _ *env.Outbox) { d.logf("the journal failed: %v", err) },
 		})
@@ -64,11 +65,11 @@ func (d *driver) openAll(t *env.Task) (report storage.Report, err error) {
 func (d *driver) replay(t *env.Task) (lost bool, err error) {
 	var files []string
 	for _, e := range t.Do(env.Disk{Kind: env.List, Path: "d"}).Entries {
-		if storage.IsJournal(e.Name) {
+		if journal.IsFile(e.Name) {
 			files = append(files, e.Name)
 		}
 	}
-	contents, err := storage.LoadJournals(t, "d", d.journalConfig.dir, files)
+	contents, err := journal.Load(t, "d", d.journalConfig.dir, files)
 	logs, lost := contents.Logs, contents.Damaged
 	for _, x := range logs {
 		if x.InSegments = d.idleEntry != nil; x.InSegments {
@@ -76,7 +77,7 @@ func (d *driver) replay(t *env.Task) (lost bool, err error) {
 		}
 		o := d.options
 		o.Journal = nil
-		report, err := x.Replay(t, o)
+		report, err := storage.Replay(t, x, o)
 		d.logf("replay %d batches, %d known: %v %v", len(x.Batches), x.DurableEnd, report, err)
 		if err != nil {
 			return false, err
@@ -91,7 +92,7 @@ func (d *driver) replay(t *env.Task) (lost bool, err error) {
 		d.oldJournalEnd = b[len(b)-1].NextOffset()
 		return lost, nil
 	}
-	return lost, storage.RemoveJournals(t, "d", files)
+	return lost, journal.Remove(t, "d", files)
 }
 
 // removeJournalsLater removes the journals of the previous process while the log is in use.
@@ -104,7 +105,7 @@ func (d *driver) removeJournalsLater(t *env.Task) {
 				return err
 			}
 		}
-		return storage.RemoveJournals(t, "d", []string{"odradek-journal-1"})
+		return journal.Remove(t, "d", []string{"odradek-journal-1"})
 	}, func(_ env.Time, err error, _ *env.Outbox) {
 		d.logf("the journals of before are gone: %v", err)
 		d.oldJournalEnd = 0 // or else the directory is offline

@@ -11,6 +11,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/journal"
 	"odradek/node/storage/segment"
 )
 
@@ -30,7 +31,7 @@ type driver struct {
 	trace         []string
 	codecs        *record.Compressor
 	journalConfig journalConfig
-	journal       *storage.Journal // nil: no journal
+	journal       *journal.Journal // nil: no journal
 	oldJournalEnd int64            // end of the records in the previous process's journal; 0: it is removed
 	hasManifest   bool             // the log directory has a manifest
 	isPlain       bool             // only the test sets the high watermark

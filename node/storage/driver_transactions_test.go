@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // isTransactional reports whether the driver's producer with this id writes only in transactions.
@@ -94,7 +94,7 @@ func (d *driver) checkLastStable() error {
 
 // isListedAs reports whether an entry of the index stands for an aborted transaction. An index that was rebuilt does not
 // know deleted batches, so its entry may begin later, but not after a batch that can be read.
-func (m *model) isListedAs(t modelTransaction, x storage.EndedTransaction) bool {
+func (m *model) isListedAs(t modelTransaction, x producers.EndedTransaction) bool {
 	isLeftOut := func(b record.Batch) bool {
 		return b.ProducerID() == t.producer && b.BaseOffset() >= t.first && b.BaseOffset() < x.FirstOffset && b.LastOffset() >= m.start
 	}
@@ -103,7 +103,7 @@ func (m *model) isListedAs(t modelTransaction, x storage.EndedTransaction) bool 
 
 // checkAborted checks that the list of aborted transactions contains those that have records in b, the
 // result of a read.
-func (d *driver) checkAborted(q readQuery, b []byte, listed []storage.EndedTransaction) error {
+func (d *driver) checkAborted(q readQuery, b []byte, listed []producers.EndedTransaction) error {
 	if d.model.producersLost {
 		return nil
 	}
@@ -119,7 +119,7 @@ func (d *driver) checkAborted(q readQuery, b []byte, listed []storage.EndedTrans
 		}
 		for _, t := range all {
 			isIn := t.producer == b.ProducerID() && b.IsTransactional() && t.first <= b.BaseOffset() && b.BaseOffset() < t.marker
-			if isIn && t.aborted && !slices.ContainsFunc(listed, func(x storage.EndedTransaction) bool { return x.Marker == t.marker }) {
+			if isIn && t.aborted && !slices.ContainsFunc(listed, func(x producers.EndedTransaction) bool { return x.Marker == t.marker }) {
 				return fmt.Errorf("read %+v: batch %d was aborted at %d, which is not listed in %+v", q, b.BaseOffset(), t.marker, listed)
 			}
 		}

@@ -10,8 +10,11 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/compact"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/manifest"
 	"odradek/node/storage/segment"
 )
 
@@ -21,7 +24,7 @@ const LastLevelFile = "last-odradek-version" + diskio.TmpSuffix
 
 // versionedByName are the files of a partition without a field for a version. These names are those of version 1;
 // that of version 2 is NAME.v2. So a list of the directory shows the versions.
-var versionedByName = []string{checkpoint.PointFile, cleanerFile, segment.DamageFile, loss.FlagFile}
+var versionedByName = []string{checkpoint.PointFile, compact.FileName, segment.DamageFile, loss.FlagFile}
 
 // FindNewerFormat returns an error that wraps diskio.ErrNewerFormat if a log directory has a finalized level above
 // latestLevel, or a file of a newer format. It only reads, and ignores what is missing or damaged. It looks into
@@ -37,10 +40,10 @@ func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions 
 		switch file := path.Join(dir, e.Name); {
 		case e.Dir && withPartitions:
 			err = findNewerName(file, t.Do(env.Disk{Kind: env.List, Path: file}).Entries)
-		case e.Name == ManifestFile:
-			err = cmp.Or(findNewerMagic(t, file, manifestMagic), findNewerEntries(t, file))
-		case !e.Dir && IsJournal(e.Name):
-			err = findNewerMagic(t, file, journalMagic)
+		case e.Name == manifest.FileName:
+			err = cmp.Or(findNewerMagic(t, file, manifest.Magic), findNewerEntries(t, file))
+		case !e.Dir && journal.IsFile(e.Name):
+			err = findNewerMagic(t, file, journal.Magic)
 		}
 		if err != nil {
 			return err
@@ -74,16 +77,10 @@ func findNewerMagic(t *env.Task, file, magic string) error {
 	return nil
 }
 
-// findNewerEntries checks the entries of a manifest. Those in an intact frame are not damaged.
+// findNewerEntries checks the entries of a manifest.
 func findNewerEntries(t *env.Task, file string) error {
-	b, _ := diskio.ReadFile(t, file)
-	m, isIntact := ReadManifest(b[:min(len(b), manifestFrames)])
-	for b = b[min(len(b), manifestFrames):]; isIntact; {
-		var entries []byte
-		entries, b, isIntact = splitManifestFrame(b)
-		if isIntact && !m.applyEntries(entries) {
-			return fmt.Errorf("%s has an entry of an unknown kind, %w", file, diskio.ErrNewerFormat)
-		}
+	if b, _ := diskio.ReadFile(t, file); manifest.HasUnknownEntry(b) {
+		return fmt.Errorf("%s has an entry of an unknown kind, %w", file, diskio.ErrNewerFormat)
 	}
 	return nil
 }

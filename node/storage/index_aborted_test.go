@@ -7,9 +7,9 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/producers"
 )
 
 // newLogWithAborted returns a log of several segments, each with aborted transactions.
@@ -39,7 +39,7 @@ func newLogWithAborted(t *testing.T) *driver {
 }
 
 // abortedTransactions returns the aborted transactions that a consumer of the whole log gets.
-func (d *driver) abortedTransactions(t *testing.T) (all []storage.EndedTransaction) {
+func (d *driver) abortedTransactions(t *testing.T) (all []producers.EndedTransaction) {
 	t.Helper()
 	must(t, d.run(func(t *env.Task) error {
 		for at := int64(0); at < d.log.End(); {

@@ -14,7 +14,10 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/manifest"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -37,28 +40,28 @@ func InspectLogs(t *env.Task, dir string, id env.UUID) (logs []LogSummary, marks
 	if list.Err != nil {
 		return nil, marks, fmt.Errorf("list %s: %w", dir, list.Err)
 	}
-	file, err := diskio.ReadFile(t, path.Join(dir, ManifestFile))
+	file, err := diskio.ReadFile(t, path.Join(dir, manifest.FileName))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return nil, marks, err
 	}
-	manifest, _ := ReadManifest(file)
-	expected := maps.Clone(manifest.Expected)
-	for _, name := range slices.Sorted(maps.Keys(manifest.Idle)) {
-		expected[name] = manifest.Idle[name].Expected()
+	listed, _ := manifest.Read(file)
+	expected := maps.Clone(listed.Expected)
+	for _, name := range slices.Sorted(maps.Keys(listed.Idle)) {
+		expected[name] = listed.Idle[name].Expected()
 	}
 	names, journalFiles := slices.Sorted(maps.Keys(expected)), []string(nil)
 	for _, e := range list.Entries {
-		if !e.Dir && IsJournal(e.Name) {
+		if !e.Dir && journal.IsFile(e.Name) {
 			journalFiles = append(journalFiles, e.Name)
 		} else if e.Dir && !IsDeleted(e.Name) && !strings.HasSuffix(e.Name, straySuffix) {
 			names = append(names, e.Name)
 		}
 	}
-	journals, err := LoadJournals(t, dir, id, journalFiles)
+	journals, err := journal.Load(t, dir, id, journalFiles)
 	if err != nil {
 		return nil, marks, err
 	}
-	journaled := map[string][]*JournaledLog{}
+	journaled := map[string][]*journal.Records{}
 	for _, x := range journals.Logs {
 		journaled[x.Name] = append(journaled[x.Name], x)
 	}
@@ -73,7 +76,7 @@ func InspectLogs(t *env.Task, dir string, id env.UUID) (logs []LogSummary, marks
 			logs = append(logs, s)
 		}
 	}
-	return logs, manifest.StorageMarks, nil
+	return logs, listed.StorageMarks, nil
 }
 
 // inspection is the state of reading one log. It uses the steps of a recovery that do not write.
@@ -83,7 +86,7 @@ type inspection struct {
 }
 
 // inspectLog summarizes one log. The topic id of the result is zero if the directory is not that of a partition.
-func inspectLog(t *env.Task, dir string, expected ExpectedLog, journaled []*JournaledLog) (LogSummary, error) {
+func inspectLog(t *env.Task, dir string, expected manifest.ExpectedLog, journaled []*journal.Records) (LogSummary, error) {
 	x := inspection{recovery: recovery{t: t, l: newLog(Options{Dir: dir})}}
 	s := &x.summary
 	*s = LogSummary{Name: path.Base(dir), TopicID: expected.TopicID, LastEpoch: epochs.None, MaxProducerID: -1}
@@ -206,9 +209,9 @@ func (x *inspection) readProducers() error {
 	if len(x.snapshots) == 0 {
 		return nil
 	}
-	file, err := diskio.ReadFile(x.t, x.l.segments.Path(segment.FileName(x.snapshots[len(x.snapshots)-1], snapshotSuffix)))
-	if producers, damage := DecodeProducers(file); damage == nil {
-		for _, p := range producers.Describe() {
+	file, err := diskio.ReadFile(x.t, x.l.segments.Path(producers.SnapshotName(x.snapshots[len(x.snapshots)-1])))
+	if known, damage := producers.Decode(file); damage == nil {
+		for _, p := range known.Describe() {
 			x.summary.MaxProducerID = max(x.summary.MaxProducerID, p.ID)
 		}
 	}

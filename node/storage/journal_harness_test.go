@@ -9,6 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/journal"
 )
 
 // journalHarness has several logs of one directory that share a journal.
@@ -16,8 +17,8 @@ type journalHarness struct {
 	*world
 	codecs     *record.Compressor
 	config     storage.Config
-	opts       storage.JournalOptions
-	journal    *storage.Journal
+	opts       journal.Options
+	journal    *journal.Journal
 	logs       []*harnessLog
 	journalErr error // of the journal
 }
@@ -40,7 +41,7 @@ func (b *harnessLog) LogFailed(_ env.Time, err error, _ *env.Outbox) { b.err = e
 func newJournalHarness(t testing.TB, seed uint64, logs int, size, large int64) *journalHarness {
 	t.Helper()
 	s := &journalHarness{world: newWorld(seed), codecs: record.NewCompressor(), config: storage.DefaultConfig()}
-	s.opts = storage.JournalOptions{
+	s.opts = journal.Options{
 		Dir: "d", ID: env.NewUUID(s.rng), Shard: 1, MaxBytes: size, DirectSyncBytes: large, Rand: s.rng,
 		OnFailure: func(_ env.Time, err error, _ *env.Outbox) { s.journalErr = err },
 	}
@@ -60,7 +61,7 @@ func newJournalHarness(t testing.TB, seed uint64, logs int, size, large int64) *
 func (s *journalHarness) start() error {
 	err := s.run(s.replay, nil)
 	s.opts.Tasks = s.tasks
-	s.journal = storage.NewJournal(s.opts)
+	s.journal = journal.New(s.opts)
 	for _, b := range s.logs {
 		b.opts.Tasks, b.opts.Journal, b.err = s.tasks, s.journal, nil
 		if err == nil {
@@ -78,7 +79,7 @@ func (s *journalHarness) start() error {
 const journalFile = "odradek-journal-1"
 
 func (s *journalHarness) replay(t *env.Task) error {
-	contents, err := storage.LoadJournals(t, "d", s.opts.ID, []string{journalFile})
+	contents, err := journal.Load(t, "d", s.opts.ID, []string{journalFile})
 	logs, lost := contents.Logs, contents.Damaged
 	if err != nil || lost {
 		return fmt.Errorf("the journal: lost %v, %w", lost, err)
@@ -90,12 +91,12 @@ func (s *journalHarness) replay(t *env.Task) error {
 			}
 			o := b.opts
 			o.Journal, o.Tasks = nil, s.tasks
-			if report, err := x.Replay(t, o); err != nil || report.HasLoss() {
+			if report, err := storage.Replay(t, x, o); err != nil || report.HasLoss() {
 				return fmt.Errorf("replay %s: %v, %w", x.Name, report, err)
 			}
 		}
 	}
-	return storage.RemoveJournals(t, "d", []string{journalFile})
+	return journal.Remove(t, "d", []string{journalFile})
 }
 
 // append appends a batch with one value of this size to a log.

@@ -11,6 +11,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/journal"
 )
 
 func TestSmallAppendsToManyLogsAreDurableByOneSync(t *testing.T) {
@@ -73,7 +74,7 @@ func TestCheckpointedRecordsAreNotJournaled(t *testing.T) {
 	must(t, s.append(b, 60))
 	s.drainAll()
 	file, _ := s.disk.Durable("d/" + journalFile)
-	logs, _ := storage.ReadJournal(file, s.opts.ID)
+	logs, _ := journal.Read(file, s.opts.ID)
 	if len(logs) != 1 || len(logs[0].Batches) != 1 || logs[0].Batches[0].BaseOffset() != 1 {
 		t.Errorf("the journal holds %+v", logs)
 	}
@@ -292,7 +293,7 @@ func newJournalFile(t *testing.T, frames int) (s *journalHarness, file []byte, a
 func TestADamagedLastFrameIsATornTail(t *testing.T) {
 	s, file, at := newJournalFile(t, 4)
 	file[at[3]+60] ^= 1
-	logs, lost := storage.ReadJournal(file, s.opts.ID)
+	logs, lost := journal.Read(file, s.opts.ID)
 	if lost || len(logs) != 2 || len(logs[0].Batches) != 3 {
 		t.Fatalf("lost %v, %d logs", lost, len(logs))
 	}
@@ -302,7 +303,7 @@ func TestDamageBeforeAnotherFrameIsLoss(t *testing.T) {
 	for broken := range 3 {
 		s, file, at := newJournalFile(t, 4)
 		file[at[broken]+60] ^= 1
-		if logs, lost := storage.ReadJournal(file, s.opts.ID); !lost || len(logs) != 2 || len(logs[0].Batches) != 3 {
+		if logs, lost := journal.Read(file, s.opts.ID); !lost || len(logs) != 2 || len(logs[0].Batches) != 3 {
 			t.Errorf("frame %d: lost %v, %d logs", broken, lost, len(logs))
 		}
 	}
@@ -311,17 +312,17 @@ func TestDamageBeforeAnotherFrameIsLoss(t *testing.T) {
 func TestADamagedHeaderIsLossUnlessNothingWasWritten(t *testing.T) {
 	s, file, _ := newJournalFile(t, 1)
 	file[20] ^= 1
-	if _, lost := storage.ReadJournal(file, s.opts.ID); !lost {
+	if _, lost := journal.Read(file, s.opts.ID); !lost {
 		t.Error("lost frames were not reported")
 	}
-	if _, lost := storage.ReadJournal(make([]byte, 5000), s.opts.ID); lost {
+	if _, lost := journal.Read(make([]byte, 5000), s.opts.ID); lost {
 		t.Error("a journal in the making has lost something")
 	}
 }
 
 func TestAJournalOfAnotherDirectorySaysNothing(t *testing.T) {
 	s, file, _ := newJournalFile(t, 2)
-	if logs, lost := storage.ReadJournal(file, env.NewUUID(s.rng)); lost || len(logs) > 0 {
+	if logs, lost := journal.Read(file, env.NewUUID(s.rng)); lost || len(logs) > 0 {
 		t.Errorf("lost %v, %d logs", lost, len(logs))
 	}
 }
@@ -346,7 +347,7 @@ func FuzzJournal(f *testing.F) {
 		if at >= 0 && at < len(b) {
 			b[at] ^= flip
 		}
-		logs, _ := storage.ReadJournal(b, s.opts.ID)
+		logs, _ := journal.Read(b, s.opts.ID)
 		for _, x := range logs {
 			for _, batch := range x.Batches {
 				if record.Check(batch) != nil {

@@ -4,15 +4,20 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"path"
 	"time"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/compact"
 	"odradek/node/storage/decompress"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/journal"
+	"odradek/node/storage/manifest"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -34,10 +39,11 @@ type Options struct {
 	Config     *Config
 	Owner      Owner
 	Tasks      *env.Tasks
-	Journal    *Journal // nil: records are durable only once their segment is synced
+	Journal    *journal.Journal // nil: records are durable only once their segment is synced
 	Rand       *rand.Rand
 	IndexCache *segment.IndexCache // of the shard; nil: indexes stay in memory
 	Pacer      *decompress.Pacer   // of the shard; nil: each batch has its own limits
+	Allocator  *Allocator          // of the shard; nil: each write is allocated by itself
 
 	// OldJournalEnd returns the offset below which journals of an earlier process may still hold
 	// records of the log; 0 if none does. A truncation below it waits, because a replay would
@@ -50,7 +56,7 @@ type Options struct {
 
 	// Expected is what the manifest of the log directory says about the log: committed records
 	// that must be on disk.
-	Expected ExpectedLog
+	Expected manifest.ExpectedLog
 
 	// PreviousTopic is the topic whose records the directory had according to the manifest, if that
 	// is not TopicID. It counts if partition.metadata is missing or damaged; zero: unknown.
@@ -90,15 +96,15 @@ type Log struct {
 	highWatermark int64 // for the next recovery point; 0: unknown
 	replicated    bool  // followers read records before they are durable, see MarkReplicated
 	epochs        *epochs.Cache
-	producers     *Producers
+	producers     *producers.State
 
 	// Each append uses these, too. With many partitions it pays to keep them in few cache lines.
 	unsyncedRecords int64         // records appended since the last sync was started
 	lastFlush       time.Duration // when the last sync was started
 	inManifest      bool          // the manifest lists the log, or is being updated
-	journal         journalProgress
+	journal         journal.Member
 
-	transactions transactions // that have ended
+	transactions producers.Transactions // that have ended
 
 	registerAfter *segment.Segment // the log is added to the manifest when this segment has been created; nil: nothing to wait for
 	dirExists     bool             // the log's directory exists
@@ -106,18 +112,23 @@ type Log struct {
 
 	retaining          bool             // retention is running
 	checkpointedActive *segment.Segment // the active segment at the last checkpoint
-	snapshots          []int64          // offsets of the producer snapshots on disk, ascending
+	snapshots          producers.Snapshots
 	scrub              scrubCursor
-	cleaner            cleanerState
+	cleaner            compact.State
+	idleBacklog        compact.Backlog // of a log without files, see NewIdleLog
 }
 
 // newLog returns an empty log.
 func newLog(o Options) *Log {
-	l := &Log{opts: o, points: checkpoint.NewWriter(o.Dir)}
+	l := &Log{opts: o, points: checkpoint.NewWriter(o.Dir), snapshots: producers.Snapshots{Dir: o.Dir}}
 	files := segment.Options{Dir: o.Dir, Point: &l.points.Saved, Cache: o.IndexCache, Repairable: o.Repairable}
 	if o.Config != nil {
 		files.IndexInterval = &o.Config.IndexInterval
+		l.cleaner = compact.NewState(o.Dir, &o.Config.Policy)
 	}
+	l.journal = journal.NewMember(o.Journal, journal.MemberOptions{
+		Log: journalAdapter{l}, Name: path.Base(o.Dir), TopicID: o.TopicID, Reopened: o.Reopened, OldEnd: o.OldJournalEnd,
+	})
 	l.segments = segment.NewList(files)
 	l.status = l.segments.Status()
 	return l
@@ -180,7 +191,7 @@ func (l *Log) MarkReplicated() { l.replicated = true }
 func (l *Log) Epochs() *epochs.Cache { return l.epochs }
 
 // Producers returns the state of the log's idempotent producers.
-func (l *Log) Producers() *Producers { return l.producers }
+func (l *Log) Producers() *producers.State { return l.producers }
 
 // StopError returns why the log has stopped for good, or nil.
 func (l *Log) StopError() error { return l.status.StopErr }
@@ -206,9 +217,9 @@ func (l *Log) applyBatch(s *segment.Segment, b record.Batch, max record.Timestam
 	l.segments.ApplyBatch(s, b, max, knobs)
 	l.epochs.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())
 	l.producers.Update(b)
-	l.noteCompacted(b)
+	l.cleaner.Observe(b)
 	l.end = b.NextOffset()
-	if len(l.producers.ended) > 0 {
+	if l.producers.HasUncollected() {
 		l.collectEnded()
 	}
 }

@@ -79,9 +79,9 @@ func (l *Log) appendBatch(now env.Time, b record.Batch, latest record.TimestampO
 	l.applyBatch(s, b, latest, &out.Knobs)
 	l.unsyncedRecords += int64(b.Count())
 	if l.usesJournal() {
-		l.journal.addPending(b, l.opts.Journal.opts.DirectSyncBytes)
+		l.journal.Add(b)
 	}
-	w := l.opts.Journal.newBatchWrite()
+	w := l.opts.Allocator.newBatchWrite()
 	w.log, w.segment, w.end, w.generation = l, s, b.NextOffset(), l.status.Generation
 	late := l.usesJournal() || mutant.On("B36") // B36: records acknowledged without a sync are written lazily too, and lost if the process dies
 	w.op = env.Disk{Kind: env.Write, File: s.File, Off: at, Data: b, Lazy: late, OnDone: w}
@@ -222,12 +222,15 @@ type batchWrite struct {
 	op         env.Disk // kept here to save an allocation
 }
 
-// newBatchWrite returns an empty batchWrite. The logs of a journal share one allocator.
-func (j *Journal) newBatchWrite() *batchWrite {
-	if j == nil {
+// Allocator allocates the state of writes in groups. The logs of a shard share one. The zero value is ready for use.
+type Allocator struct{ writes env.Slab[batchWrite] }
+
+// newBatchWrite returns an empty batchWrite.
+func (a *Allocator) newBatchWrite() *batchWrite {
+	if a == nil {
 		return new(batchWrite)
 	}
-	return j.batchWrites.New()
+	return a.writes.New()
 }
 
 // Completed advances Written.

@@ -83,7 +83,7 @@ func (l *Log) checkpoint(t *env.Task) error {
 	if err := l.saveState(t, c); err != nil {
 		return err
 	}
-	if err := l.saveCleanerPoint(t); err != nil {
+	if err := l.cleaner.Save(t); err != nil {
 		return err
 	}
 	if err := l.writeRecoveryPoint(t, func(p *checkpoint.Point) { p.Offset, p.Position = c.end, c.position }); err != nil {
@@ -92,7 +92,7 @@ func (l *Log) checkpoint(t *env.Task) error {
 	for _, p := range c.segments {
 		p.Segment.TouchIndexes() // its files are complete now: they can be evicted
 	}
-	if err := l.removeOldSnapshots(t); err != nil {
+	if err := l.snapshots.RemoveOld(t); err != nil {
 		return err
 	}
 	return l.removeOldSegments(t)
@@ -126,33 +126,14 @@ func (l *Log) saveSegment(t *env.Task, p segment.Unsaved) error {
 
 // saveState writes the producer snapshot and the leader epochs.
 func (l *Log) saveState(t *env.Task, c checkpointState) error {
-	sync := env.Sync
-	if mutant.On("B3") { // KAFKA-9892: closed without a sync
-		sync = env.Nop
-	}
-	if err := diskio.WriteAndRename(t, l.segments.Path(segment.FileName(c.end, snapshotSuffix)), c.producers, sync); err != nil {
+	if err := l.snapshots.Write(t, c.end, c.producers); err != nil {
 		return err
-	}
-	if n := len(l.snapshots); n == 0 || l.snapshots[n-1] != c.end {
-		l.snapshots = append(l.snapshots, c.end)
 	}
 	if err := diskio.WriteAndRename(t, l.segments.Path(epochs.File), c.epochs, env.Sync); err != nil {
 		return err
 	}
 	if done := t.Do(env.Disk{Kind: env.SyncDir, Path: l.opts.Dir}); done.Err != nil {
 		return fmt.Errorf("sync %s: %w", l.opts.Dir, done.Err)
-	}
-	return nil
-}
-
-// removeOldSnapshots removes all producer snapshots except the latest two.
-func (l *Log) removeOldSnapshots(t *env.Task) error {
-	for len(l.snapshots) > 2 {
-		file := segment.FileName(l.snapshots[0], snapshotSuffix)
-		l.snapshots = l.snapshots[1:]
-		if done := t.Do(env.Disk{Kind: env.Remove, Path: l.segments.Path(file)}); done.Err != nil {
-			return fmt.Errorf("remove %s: %w", file, done.Err)
-		}
 	}
 	return nil
 }
@@ -173,8 +154,8 @@ func (l *Log) writeRecoveryPoint(t *env.Task, change func(*checkpoint.Point)) er
 	change(&l.points.Next)
 	l.points.Next.HighWatermark = min(l.highWatermark, l.synced) // a follower may have synced less than the high watermark
 	l.points.Next.LastStable = l.LastStable(l.points.Next.HighWatermark)
-	l.points.Next.Aborted = l.abortedChecksum(l.points.Next.Start, l.points.Next.Offset)
-	if l.hasUncertainTransactions() {
+	l.points.Next.Aborted = l.transactions.AbortedChecksum(l.points.Next.Start, l.points.Next.Offset)
+	if l.transactions.HasUncertain(l.segments.Start) {
 		l.points.Next.Aborted = math.MaxUint32 // no files have this checksum
 	}
 	l.points.Next.NextEpoch = l.epochs.EpochAt(l.points.Next.Offset-1) + 1

@@ -1,6 +1,9 @@
 package storage
 
-import "odradek/node/env"
+import (
+	"odradek/node/env"
+	"odradek/node/storage/producers"
+)
 
 // The methods in this file let the simulator compare what a log assumes with its files.
 
@@ -18,9 +21,9 @@ func (l *Log) SegmentFiles(visit func(file env.FileID, synced int64)) {
 }
 
 // AbortedCount returns the number of aborted transactions that the log remembers.
-func (l *Log) AbortedCount() int { return len(l.transactions.aborted) }
+func (l *Log) AbortedCount() int { return l.transactions.AbortedCount() }
 
 // AbortedAt returns the aborted transactions that a fetch of the record at an offset lists.
-func (l *Log) AbortedAt(offset int64) []EndedTransaction {
+func (l *Log) AbortedAt(offset int64) []producers.EndedTransaction {
 	return l.AbortedTransactions(offset, l.end, &Slice{Parts: make([]env.Part, 1), endBound: offset + 1})
 }

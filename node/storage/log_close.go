@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/journal"
 )
 
 var errClosed = errors.New("log is closed")
@@ -68,7 +69,7 @@ func (l *Log) Delete(t *env.Task) error {
 // closeForDeletion closes the log. Its records in journals are not replayed any more.
 func (l *Log) closeForDeletion(t *env.Task) error {
 	l.refuseWork()
-	err := l.truncateJournals(t, truncateAll)
+	err := l.journal.Truncate(t, journal.All)
 	if err == nil {
 		err = l.closeFiles(t)
 	}
@@ -96,7 +97,7 @@ func DeleteDir(t *env.Task, dir string, id env.UUID) error {
 func ReplaceDamagedDir(t *env.Task, o Options) error {
 	o.Reopened = true
 	l := newLog(o)
-	if err := l.truncateJournals(t, truncateAll); err != nil {
+	if err := l.journal.Truncate(t, journal.All); err != nil {
 		return fmt.Errorf("replace the damaged directory %s: %w", o.Dir, err)
 	}
 	if err := RenameToStray(t, o.Dir, env.NewUUID(o.Rand)); err != nil {
@@ -124,7 +125,7 @@ func IsDeleted(name string) bool { return strings.HasSuffix(name, deleteSuffix) 
 // stray, in Kafka's form: <topic>-<partition>.<id><suffix>. The topic is truncated if the name
 // would be too long for the file system (KAFKA-4893); the id keeps it unique.
 func renamedDir(dir string, id env.UUID, suffix string) string {
-	name := dirName(dir)
+	name := path.Base(dir)
 	at := max(strings.LastIndexByte(name, '-'), 0)
 	end := name[at:] + "." + hex.EncodeToString(id[:]) + suffix
 	if !mutant.On("H4") { // H4: the name is not truncated and may be too long
@@ -146,7 +147,7 @@ func renameDir(t *env.Task, dir, to string) error {
 	case errors.Is(done.Err, env.ErrCancelled):
 		return done.Err
 	case done.Err != nil:
-		return fmt.Errorf("%w: %s to %s: %w", ErrNotRenamed, dir, dirName(to), done.Err)
+		return fmt.Errorf("%w: %s to %s: %w", ErrNotRenamed, dir, path.Base(to), done.Err)
 	}
 	if done = t.Do(env.Disk{Kind: env.SyncDir, Path: path.Dir(dir)}); done.Err != nil {
 		return fmt.Errorf("sync %s: %w", path.Dir(dir), done.Err)

@@ -18,7 +18,7 @@ func (l *Log) fail(now env.Time, err error, out *env.Outbox) {
 		return // the process ends; the disk did not fail
 	}
 	l.status.Generation++
-	l.journal.clearPending()
+	l.journal.ClearPending()
 	if errors.Is(err, env.ErrNoSpace) && l.status.StopErr == nil {
 		l.recoverFromFullDisk(now, err, out)
 		return
@@ -74,14 +74,14 @@ func (l *Log) recoverFromFullDisk(now env.Time, cause error, out *env.Outbox) {
 	}
 	l.status.Truncations++
 	l.status.Writers++
-	l.journal.syncBlocked = true
+	l.journal.SetSyncBlocked(true)
 	l.opts.Owner.LogFailed(now, fmt.Errorf("%s: %w", l.opts.Dir, cause), out)
 	l.opts.Tasks.Start(now, out, func(t *env.Task) error {
 		original := l.producers
 		err := l.truncateFiles(t, newEnd)
-		l.journal.syncBlocked = false
+		l.journal.SetSyncBlocked(false)
 		if err == nil { // only now: the journal may be waiting for the file that failed
-			err = l.truncateJournals(t, newEnd)
+			err = l.journal.Truncate(t, newEnd)
 		}
 		l.producers.RememberTruncated(original, newEnd)
 		return err
@@ -114,7 +114,7 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 			return err
 		}
 	}
-	if err := l.removeSnapshotsAfter(t, to); err != nil {
+	if err := l.snapshots.RemoveAfter(t, to); err != nil {
 		return err
 	}
 	if err := diskio.SyncDir(t, l.opts.Dir); err != nil {
@@ -124,16 +124,18 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 		s.Syncing = false // the result of a running sync will be ignored
 	}
 	l.end, l.written, l.unsyncedRecords = to, to, 0
-	l.journal.truncate(to)
+	l.journal.LowerEnd(to)
 	l.synced = l.segments.DurableEnd(min(l.synced, to))
 	l.durable = max(l.synced, l.journaledEnd())
-	l.journal.syncRequested = l.durable
+	l.journal.ResumeAt(l.durable)
 	l.segments.ForgetRecent()
 	l.epochs.TruncateFromEnd(to)
-	l.cleaner.truncate(to)
-	if err := l.rebuildProducers(t); err != nil {
+	l.cleaner.Truncate(to)
+	p, from, err := l.producersAt(t, l.end)
+	if err != nil {
 		return err
 	}
+	l.setProducers(p, from)
 	return l.resolveUncertain(t)
 }
 

@@ -30,7 +30,7 @@ func (l *Log) Drained(now env.Time, out *env.Outbox) {
 	switch {
 	case !l.NeedsSync() && !l.flushDue(now):
 	case l.usesJournal():
-		l.opts.Journal.enqueue(l)
+		l.journal.Enqueue()
 	default:
 		l.startSync(now, out)
 	}
@@ -92,7 +92,7 @@ func (y *segmentSync) Completed(now env.Time, done *env.DiskDone, out *env.Outbo
 	y.segment.Synced = max(y.segment.Synced, y.end)
 	y.log.advance(now, out)
 	if y.log.usesJournal() && y.log.NeedsSync() {
-		y.log.opts.Journal.enqueue(y.log) // the journal may have waited for this sync
+		y.log.journal.Enqueue() // the journal may have waited for this sync
 	}
 }
 
@@ -104,7 +104,7 @@ func (l *Log) advance(now env.Time, out *env.Outbox) {
 	}
 	w := max(l.written, l.segments.WrittenEnd(l.written))
 	l.synced = l.segments.DurableEnd(l.synced)
-	l.journal.dropSynced(l.synced)
+	l.journal.DropSynced(l.synced)
 	d := max(l.durable, l.synced, min(l.journaledEnd(), w))
 	if w > l.written || d > l.durable {
 		l.written, l.durable = w, d
@@ -112,4 +112,41 @@ func (l *Log) advance(now env.Time, out *env.Outbox) {
 		l.opts.Owner.LogAdvanced(now, out)
 	}
 	l.checkpointAfterRoll(now, out)
+}
+
+// syncUpTo makes sure that the segments alone hold what is durable below an offset. A recovery
+// point must not cover records that only the journal has.
+func (l *Log) syncUpTo(t *env.Task, to int64) error {
+	for l.synced < min(to, l.durable) && l.status.StopErr == nil {
+		if err := t.Await(l.journal.CanSync); err != nil {
+			return err
+		}
+		generation := l.status.Generation
+		if err := l.syncSegments(t); err != nil && generation == l.status.Generation {
+			return err
+		}
+		if err := t.Yield(); err != nil {
+			return err
+		}
+	}
+	return l.status.StopErr
+}
+
+// syncSegments syncs all unsynced segments, one after the other.
+func (l *Log) syncSegments(t *env.Task) error {
+	for _, s := range l.segments.Snapshot() {
+		if s.Synced == s.End || s.Removed {
+			continue
+		}
+		end, generation := s.End, l.status.Generation
+		if err := l.syncSegment(t, s); err != nil {
+			return err
+		}
+		if generation != l.status.Generation {
+			return nil
+		}
+		s.Synced = max(s.Synced, end)
+	}
+	l.advance(t.Now(), t.Out())
+	return nil
 }

@@ -15,7 +15,7 @@ func (l *Log) HighWatermark() int64 { return l.highWatermark }
 // SetHighWatermark sets the value that the next recovery point saves.
 func (l *Log) SetHighWatermark(offset int64) {
 	l.highWatermark = offset
-	l.forgetDecided()
+	l.transactions.ForgetDecided(l.highWatermark, l.synced)
 }
 
 // HighWatermarkUnsaved reports whether SaveHighWatermark or Checkpoint would save a higher value

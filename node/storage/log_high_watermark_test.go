@@ -8,6 +8,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/producers"
 )
 
 // newLogOfTenBatches returns a driver whose log has ten batches in one segment.
@@ -173,7 +174,7 @@ func TestARestartedLogKeepsTheGivenProducers(t *testing.T) {
 	batch, err := b.Build()
 	must(t, err)
 	record.Assign(batch, 6, 0)
-	known := storage.NewProducers()
+	known := producers.New()
 	known.Update(batch)
 	var failure error
 	d.log.RestartAt(d.now, 7, known.Before(7), d.out, func(_ env.Time, err error, _ *env.Outbox) { failure = err })

@@ -1,35 +1,21 @@
 package storage
 
 import (
-	"math"
-
 	"odradek/node/env"
-	"odradek/node/storage/epochs"
+	"odradek/node/storage/manifest"
 	"odradek/node/storage/segment"
 )
 
-// IdleLog describes a log that is neither appended to nor read. Such a log need not be open:
+// A log that is neither appended to nor read need not be open:
 //
-//	open --checkpoint, close--> IdleLog (in memory and in the manifest) --NewIdleLog--> a Log without files
-//	 ^                                                                                       |
-//	 '------------------------ Open, before anything else is done with it -------------------'
-//
-// All of its records are committed: the high watermark is its end.
-type IdleLog struct {
-	TopicID           env.UUID // zero: nothing was ever appended; there may be no directory
-	Start, End        int64
-	FirstBase         int64 // base offset of the oldest segment
-	Size              int64 // of all segments, in bytes
-	FirstSize         int64 // of the oldest segment, in bytes
-	FirstMaxTimestamp int64 // largest timestamp of that segment, in ms, or segment.TimestampUnknown
-	Epochs            *epochs.Cache
-	Backlog           Backlog // of a compacted log; the owner sets it
-}
+//	open --checkpoint, close--> manifest.IdleLog (in memory and on disk) --NewIdleLog--> a Log without files
+//	 ^                                                                                        |
+//	 '------------------------- Open, before anything else is done with it -------------------'
 
 // Idle returns the description with which the log may be closed. It reports false if the log is
 // not fully checkpointed, or has work to do.
-func (l *Log) Idle() (IdleLog, bool) {
-	r := IdleLog{TopicID: l.opts.TopicID, Start: l.segments.Start, End: l.end, Size: l.Size(), FirstMaxTimestamp: segment.TimestampUnknown, Epochs: l.epochs.CopyBelow(l.end)}
+func (l *Log) Idle() (manifest.IdleLog, bool) {
+	r := manifest.IdleLog{TopicID: l.opts.TopicID, Start: l.segments.Start, End: l.end, Size: l.Size(), FirstMaxTimestamp: segment.TimestampUnknown, Epochs: l.epochs.CopyBelow(l.end)}
 	if !l.dirExists {
 		r.TopicID = env.UUID{}
 	}
@@ -39,17 +25,17 @@ func (l *Log) Idle() (IdleLog, bool) {
 	}
 	busy := l.status.Writers > 0 || l.retaining || l.isBusy()
 	checkpointed := !l.dirExists || l.end == l.points.Saved.Offset && l.end == l.synced && l.written == l.end && l.segments.Start >= l.points.Next.Start
-	epochsFit := len(r.Epochs.Entries()) <= math.MaxUint16 // into a manifest entry
-	return r, epochsFit && checkpointed && !busy && !l.segments.HasDamage() && !l.status.RebuildingState && (l.status.StopErr == nil || l.status.Closed) && !l.producers.hasTruncated() && len(l.producers.open) == 0
+	epochsFit := len(r.Epochs.Entries()) <= manifest.MaxEpochs
+	return r, epochsFit && checkpointed && !busy && !l.segments.HasDamage() && !l.status.RebuildingState && (l.status.StopErr == nil || l.status.Closed) && !l.producers.HasTruncated() && !l.producers.HasOpen()
 }
 
 // NewIdleLog returns a log without open files. It reports its offsets, epochs and size, and
 // whether retention or compaction is due; it must be opened for everything else.
-func NewIdleLog(r IdleLog, c *Config) *Log {
+func NewIdleLog(r manifest.IdleLog, c *Config) *Log {
 	l := newLog(Options{TopicID: r.TopicID, Config: c})
 	l.dirExists, l.status.Recovered, l.epochs = !r.TopicID.IsZero(), true, r.Epochs.CopyBelow(r.End)
 	l.segments.Start, l.end, l.written, l.durable, l.synced, l.highWatermark = r.Start, r.End, r.End, r.End, r.End, r.End
-	l.cleaner.idle = r.Backlog
+	l.idleBacklog = r.Backlog
 	if r.Size > 0 {
 		l.segments.AddSummary(r.Start, r.End, r.FirstSize, r.FirstMaxTimestamp)
 	}

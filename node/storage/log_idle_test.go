@@ -5,11 +5,12 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // newIdleDriver returns a driver whose log is closed as idle, with ten batches in a journal that
 // continues, and an entry in the manifest.
-func newIdleDriver(t *testing.T, seed uint64) (*driver, storage.IdleLog) {
+func newIdleDriver(t *testing.T, seed uint64) (*driver, manifest.IdleLog) {
 	t.Helper()
 	d := newDriver(seed)
 	d.journalConfig.bytes, d.journalConfig.large, d.hasManifest, d.config = 32<<10, 1<<20, true, storage.DefaultConfig()
@@ -26,7 +27,7 @@ func newIdleDriver(t *testing.T, seed uint64) (*driver, storage.IdleLog) {
 		t.Fatalf("%+v %v", rest, ok)
 	}
 	must(t, d.run(d.log.Close, nil))
-	d.manifest.Add(d.now, rest.ManifestEntry(logName), d.out)
+	d.manifest.Add(d.now, rest.Entry(logName), d.out)
 	d.runUntilIdle()
 	return d, rest
 }
@@ -79,19 +80,19 @@ func TestAnIdleLogRespondsFromMemory(t *testing.T) {
 
 func TestADamagedManifestVouchesForNoIdleLog(t *testing.T) {
 	d, rest := newIdleDriver(t, 1)
-	file, _ := d.disk.Durable("d/" + storage.ManifestFile)
-	if m, ok := storage.ReadManifest(file); !ok || m.Idle[logName].End != rest.End {
+	file, _ := d.disk.Durable("d/" + manifest.FileName)
+	if m, ok := manifest.Read(file); !ok || m.Idle[logName].End != rest.End {
 		t.Fatalf("%+v %v", m, ok)
 	}
 	const slots = 128
 	for at := range file {
 		torn := append([]byte(nil), file[:at]...)
-		if m, _ := storage.ReadManifest(torn); len(m.Idle) > 0 {
+		if m, _ := manifest.Read(torn); len(m.Idle) > 0 {
 			t.Fatalf("%d bytes of %d say %+v", at, len(file), m)
 		}
 		rotten := append([]byte(nil), file...)
 		rotten[at] ^= 4
-		if m, ok := storage.ReadManifest(rotten); !ok || at >= slots && len(m.Idle) > 0 {
+		if m, ok := manifest.Read(rotten); !ok || at >= slots && len(m.Idle) > 0 {
 			t.Fatalf("with byte %d damaged it says %+v, %v", at, m, ok)
 		}
 	}

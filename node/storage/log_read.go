@@ -54,7 +54,7 @@ func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Sl
 	last := batches[n-1]
 	slice = newSlice(first.Segment, first.Position, last.Position+last.Size, first.Size, maxBytes, minOne)
 	slice.firstBatchEnd = first.Last + 1
-	if len(l.transactions.aborted) > 0 {
+	if l.transactions.AbortedCount() > 0 {
 		end := first.Position + int64(slice.Size)
 		exact := batches[sort.Search(n-1, func(i int) bool { return batches[i+1].Position >= end })].Last + 1
 		indexed, _ := first.Segment.IndexedFrom(end)
@@ -151,7 +151,7 @@ func (l *Log) readSegment(t *env.Task, s *segment.Segment, from int64, maxBytes 
 	}
 	slice := newSlice(s, start, end, int64(first.Length()), maxBytes, minOne)
 	slice.firstBatchEnd = first.NextOffset()
-	if len(l.transactions.aborted) > 0 {
+	if l.transactions.AbortedCount() > 0 {
 		slice.endBound, err = s.OffsetAfter(t, start+int64(slice.Size), end)
 	}
 	return slice, first, err

@@ -62,7 +62,7 @@ func (l *Log) removeOldSegments(t *env.Task) error {
 	if err := l.segments.RemoveOld(t); err != nil {
 		return err
 	}
-	l.transactions.forgetBefore(l.segments.Start)
+	l.transactions.ForgetBefore(l.segments.Start)
 	return nil
 }
 

@@ -11,6 +11,8 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/journal"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -31,7 +33,7 @@ func (l *Log) Truncate(now env.Time, to int64, out *env.Outbox, done func(env.Ti
 	}
 	l.startTruncation(now, out, func(t *env.Task) error {
 		if to < l.segments.Start {
-			return l.restartAt(t, to, NewProducers())
+			return l.restartAt(t, to, producers.New())
 		}
 		return l.truncate(t, to)
 	}, done)
@@ -40,13 +42,13 @@ func (l *Log) Truncate(now env.Time, to int64, out *env.Outbox, done func(env.Ti
 // TruncateFully removes all records, and lets the next one have the offset start. The result is
 // durable before done is called.
 func (l *Log) TruncateFully(now env.Time, start int64, out *env.Outbox, done func(env.Time, error, *env.Outbox)) {
-	l.RestartAt(now, start, NewProducers(), out, done)
+	l.RestartAt(now, start, producers.New(), out, done)
 }
 
 // RestartAt is TruncateFully for a log that already knows the producers of the records before
 // start.
-func (l *Log) RestartAt(now env.Time, start int64, producers *Producers, out *env.Outbox, done func(env.Time, error, *env.Outbox)) {
-	l.startTruncation(now, out, func(t *env.Task) error { return l.restartAt(t, start, producers) }, done)
+func (l *Log) RestartAt(now env.Time, start int64, known *producers.State, out *env.Outbox, done func(env.Time, error, *env.Outbox)) {
+	l.startTruncation(now, out, func(t *env.Task) error { return l.restartAt(t, start, known) }, done)
 }
 
 // startTruncation runs a job that lowers the end of the log below Durable. It first waits for
@@ -107,13 +109,13 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 	case end < l.segments.Start || end == l.segments.First().Base: // the offset lies inside the first batch
 		return l.restartAt(t, l.segments.Start, l.producers.Before(l.segments.Start))
 	}
-	if err := l.lowerFirstDirty(t, end); err != nil {
+	if err := l.cleaner.LowerFirstDirty(t, end); err != nil {
 		return err
 	}
 	if err := l.lowerRecoveryPoint(t, s, end); err != nil {
 		return err
 	}
-	if err := l.truncateJournals(t, end); err != nil {
+	if err := l.journal.Truncate(t, end); err != nil {
 		return err
 	}
 	l.lowerEnd(end)
@@ -139,7 +141,7 @@ func (l *Log) lowerRecoveryPoint(t *env.Task, s *segment.Segment, end int64) err
 // saveProducersAt writes a producer snapshot at the new end of the log. All other snapshots may be
 // above it, and records below it may be deleted before the next checkpoint.
 func (l *Log) saveProducersAt(t *env.Task, end int64) error {
-	producers, from, err := l.producersAt(t, end)
+	known, from, err := l.producersAt(t, end)
 	if err != nil {
 		return err
 	}
@@ -147,8 +149,8 @@ func (l *Log) saveProducersAt(t *env.Task, end int64) error {
 	if l.opts.Repairable && slices.ContainsFunc(l.DamagedRanges(), isReplayed) {
 		return nil // a snapshot would lack the damaged batches even after their repair
 	}
-	producers.addUnknown(l.producers.Before(end))
-	return l.writeSnapshot(t, end, producers)
+	known.AddUnknown(l.producers.Before(end))
+	return l.writeSnapshot(t, end, known)
 }
 
 // recoveryPointAt returns the highest safe recovery point at or below an offset: the end or the
@@ -176,7 +178,7 @@ func (l *Log) setRecoveryPoint(t *env.Task, p checkpoint.Point) error {
 func (l *Log) lowerEnd(end int64) {
 	l.status.Generation++
 	l.end, l.written, l.durable, l.synced = end, end, min(l.durable, end), min(l.synced, end)
-	l.journal.truncate(end)
+	l.journal.LowerEnd(end)
 	l.segments.ForgetRecent()
 }
 
@@ -194,8 +196,8 @@ func (l *Log) stopOnError(t *env.Task, err error) error {
 //
 // After a crash in between there is a part of the old log or nothing, but never the producers of
 // one log with the offsets of the other.
-func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
-	if err := l.lowerFirstDirty(t, 0); err != nil {
+func (l *Log) restartAt(t *env.Task, start int64, known *producers.State) error {
+	if err := l.cleaner.LowerFirstDirty(t, 0); err != nil {
 		return err
 	}
 	l.highWatermark = 0
@@ -204,18 +206,19 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 			return err
 		}
 	}
-	if err := l.truncateJournals(t, truncateAll); err != nil {
+	if err := l.journal.Truncate(t, journal.All); err != nil {
 		return err
 	}
 	l.lowerEnd(l.segments.Start)
-	l.durable, l.synced, l.epochs, l.producers, l.transactions = l.segments.Start, l.segments.Start, &epochs.Cache{}, producers.Before(l.segments.Start), transactions{}
+	l.durable, l.synced = l.segments.Start, l.segments.Start
+	l.epochs, l.producers, l.transactions = &epochs.Cache{}, known.Before(l.segments.Start), producers.Transactions{}
 	if err := l.stopOnError(t, l.removeAll(t)); err != nil {
 		return err
 	}
-	l.cleaner.truncate(0)
+	l.cleaner.Truncate(0)
 	err := l.ensureDir(t)
 	if err == nil {
-		err = l.writeSnapshot(t, start, producers)
+		err = l.writeSnapshot(t, start, known)
 	}
 	if err == nil {
 		err = l.setRecoveryPoint(t, checkpoint.Point{Offset: start, Start: start})
@@ -227,22 +230,19 @@ func (l *Log) restartAt(t *env.Task, start int64, producers *Producers) error {
 		return err
 	}
 	l.segments.Start, l.end, l.written, l.durable, l.synced, l.highWatermark = start, start, start, start, start, start
-	l.journal.syncRequested = start
-	l.producers = producers
+	l.journal.ResumeAt(start)
+	l.producers = known
 	return nil
 }
 
 // writeSnapshot writes a producer snapshot for an offset below which all records are durable or
 // deleted.
-func (l *Log) writeSnapshot(t *env.Task, start int64, producers *Producers) error {
-	if producers.Len() == 0 {
+func (l *Log) writeSnapshot(t *env.Task, start int64, known *producers.State) error {
+	if known.Len() == 0 {
 		return nil
 	}
-	if err := diskio.WriteAndRename(t, l.segments.Path(segment.FileName(start, snapshotSuffix)), producers.Encode(nil), env.Sync); err != nil {
+	if err := l.snapshots.Write(t, start, known.Encode(nil)); err != nil {
 		return err
-	}
-	if at, found := slices.BinarySearch(l.snapshots, start); !found {
-		l.snapshots = slices.Insert(l.snapshots, at, start)
 	}
 	return diskio.SyncDir(t, l.opts.Dir)
 }
@@ -272,21 +272,8 @@ func (l *Log) removeAll(t *env.Task) error {
 			return err
 		}
 	}
-	if err := l.removeSnapshotsAfter(t, -1); err != nil {
+	if err := l.snapshots.RemoveAfter(t, -1); err != nil {
 		return err
 	}
 	return diskio.SyncDir(t, l.opts.Dir)
-}
-
-// removeSnapshotsAfter removes the producer snapshots above a new end: other records will have
-// these offsets.
-func (l *Log) removeSnapshotsAfter(t *env.Task, end int64) error {
-	for n := len(l.snapshots); n > 0 && l.snapshots[n-1] > end; n-- {
-		file := segment.FileName(l.snapshots[n-1], snapshotSuffix)
-		if done := t.Do(env.Disk{Kind: env.Remove, Path: l.segments.Path(file)}); done.Err != nil {
-			return fmt.Errorf("remove %s: %w", file, done.Err)
-		}
-		l.snapshots = l.snapshots[:n-1]
-	}
-	return nil
 }

@@ -282,3 +282,15 @@ func TestASegmentMadeDuringATruncationThatFailsIsDurable(t *testing.T) {
 		t.Errorf("durable up to %d of %d; the truncation: %v", d.log.Durable(), d.log.End(), failure)
 	}
 }
+
+// idempotent returns a batch of one record by an idempotent producer, at an offset.
+func idempotent(t *testing.T, id int64, sequence int32, offset int64) record.Batch {
+	b := record.NewBuilder(nil)
+	b.ProducerID, b.ProducerEpoch, b.BaseSequence, b.BaseOffset = id, 0, sequence, offset
+	b.Append(record.Record{Timestamp: 1, Value: []byte("v")})
+	batch, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return batch
+}

@@ -6,17 +6,17 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
-	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
+	"odradek/node/storage/manifest"
 )
 
 // openManifest opens the manifest in a new process, and returns what the previous one left.
-func (w *world) openManifest(t *testing.T) (l *storage.ManifestWriter, before storage.Manifest, known bool) {
+func (w *world) openManifest(t *testing.T) (l *manifest.Writer, before manifest.Manifest, known bool) {
 	t.Helper()
-	l = &storage.ManifestWriter{Dir: "d", Tasks: w.tasks, OnFailure: func(err error) { t.Error(err) }}
+	l = &manifest.Writer{Dir: "d", Tasks: w.tasks, OnFailure: func(err error) { t.Error(err) }}
 	must(t, w.run(func(task *env.Task) error {
-		return l.Open(task, func(m *storage.Manifest, was bool) { before, known = *m, was })
+		return l.Open(task, func(m *manifest.Manifest, was bool) { before, known = *m, was })
 	}, nil))
 	w.runUntilIdle()
 	return l, before, known
@@ -28,14 +28,14 @@ func TestAFullDiskDoesNotKeepAManifestFromBeingTrue(t *testing.T) {
 	if known {
 		t.Fatal("there was no manifest")
 	}
-	idle := storage.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &epochs.Cache{}}
-	l.Add(w.now, idle.ManifestEntry("idle-0"), w.out)
+	idle := manifest.IdleLog{TopicID: env.NewUUID(w.rng), End: 7, Epochs: &epochs.Cache{}}
+	l.Add(w.now, idle.Entry("idle-0"), w.out)
 	w.runUntilIdle()
 
 	w.disk.SetFull(true)
 	opened, marked := false, false
 	old, mark := env.NewUUID(w.rng), env.NewUUID(w.rng)
-	l.ReplaceIdleEntry(w.now, storage.ExpectedLog{TopicID: idle.TopicID, End: 7}.ManifestEntry("idle-0"), func() { opened = true }, w.out)
+	l.ReplaceIdleEntry(w.now, manifest.ExpectedLog{TopicID: idle.TopicID, End: 7}.Entry("idle-0"), func() { opened = true }, w.out)
 	l.SetStorageMark(w.now, old, mark, func(ok bool) { marked = ok }, w.out)
 	w.runUntilIdle()
 	w.powerCut()
@@ -45,7 +45,7 @@ func TestAFullDiskDoesNotKeepAManifestFromBeingTrue(t *testing.T) {
 	}
 
 	w.disk.SetFull(false)
-	l.Add(w.now, idle.ManifestEntry("idle-0"), w.out)
+	l.Add(w.now, idle.Entry("idle-0"), w.out)
 	w.runUntilIdle()
 	w.powerCut()
 	if _, m, _ = w.openManifest(t); m.Idle["idle-0"].End != 7 || m.StorageMarks[1] != mark {
@@ -56,7 +56,7 @@ func TestAFullDiskDoesNotKeepAManifestFromBeingTrue(t *testing.T) {
 // marksRestoredManifest restores a manifest under its writer, which then has to rewrite it. It reports
 // whether the next start would take the directory for current.
 func marksRestoredManifest(t *testing.T) bool {
-	const file = "d/" + storage.ManifestFile
+	const file = "d/" + manifest.FileName
 	w := newWorld(1)
 	l, _, _ := w.openManifest(t)
 	l.OnFailure = func(err error) { t.Log(err) }
@@ -66,7 +66,7 @@ func marksRestoredManifest(t *testing.T) bool {
 	w.runUntilIdle()
 	must(t, w.run(func(t *env.Task) error { return diskio.ReplaceFile(t, file, old) }, nil))
 	for range 2 {
-		l.Add(w.now, slices.Repeat(storage.DeletedEntry("topic-0"), 10_000), w.out)
+		l.Add(w.now, slices.Repeat(manifest.DeletedEntry("topic-0"), 10_000), w.out)
 		w.runUntilIdle()
 	}
 	w.powerCut()

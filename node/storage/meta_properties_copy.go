@@ -12,6 +12,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/journal"
 )
 
 // MetaPropertiesCopyFile is a copy of meta.properties with a checksum in its last line. Without its
@@ -111,11 +112,11 @@ func DirectoryIDInJournals(t *env.Task, dir string) (env.UUID, error) {
 	}
 	list := t.Do(env.Disk{Kind: env.List, Path: dir})
 	for _, e := range list.Entries {
-		if e.Dir || !IsJournal(e.Name) {
+		if e.Dir || !journal.IsFile(e.Name) {
 			continue
 		}
-		journal, err := diskio.ReadFile(t, path.Join(dir, e.Name))
-		if id, _, ok := decodeHeader(journal); ok || err != nil {
+		file, err := diskio.ReadFile(t, path.Join(dir, e.Name))
+		if id, ok := journal.DirectoryID(file); ok || err != nil {
 			return id, err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // model is what a log must contain: all batches in order, including those below the start.
@@ -93,8 +94,8 @@ func (m *model) acceptRestart(found []record.Batch, start, end int64) error {
 }
 
 // producers returns the expected producer state.
-func (m *model) producers() *storage.Producers {
-	p := storage.NewProducers()
+func (m *model) producers() *producers.State {
+	p := producers.New()
 	for _, b := range m.batches {
 		p.Update(b)
 	}

@@ -13,6 +13,7 @@ import (
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -75,7 +76,7 @@ var ErrOtherTopic = errors.New("log directory belongs to another topic")
 // empty log; the first append creates it.
 func Open(t *env.Task, o Options) (*Log, Report, error) {
 	l := newLog(o)
-	l.epochs, l.producers, l.inManifest = &epochs.Cache{}, NewProducers(), o.Expected.HasRecords()
+	l.epochs, l.producers, l.inManifest = &epochs.Cache{}, producers.New(), o.Expected.HasRecords()
 	r := recovery{l: l, t: t}
 	list := t.Do(env.Disk{Kind: env.List, Path: o.Dir})
 	if errors.Is(list.Err, env.ErrNotExist) && o.Expected.HasRecords() {
@@ -170,7 +171,7 @@ func (r *recovery) listFiles(entries []env.Entry) {
 	r.files = map[string]bool{}
 	for _, e := range entries {
 		r.files[e.Name] = true
-		if at, ok := segment.ParseFileName(e.Name, snapshotSuffix); ok {
+		if at, ok := segment.ParseFileName(e.Name, producers.SnapshotSuffix); ok {
 			r.snapshots = append(r.snapshots, at)
 		}
 	}

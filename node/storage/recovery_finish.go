@@ -13,6 +13,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -28,7 +29,7 @@ func (r *recovery) finish() error {
 		l.highWatermark = l.end
 	}
 	l.points.Next, l.written, l.durable, l.synced = l.points.Saved, l.end, l.end, l.end
-	l.journal.syncRequested = l.end
+	l.journal.ResumeAt(l.end)
 	l.epochs.TruncateFromStart(l.segments.Start)
 	l.epochs.TruncateFromEnd(l.end)
 	if err := r.openActiveSegment(); err != nil {
@@ -123,11 +124,11 @@ func (r *recovery) openActiveSegment() error {
 func (r *recovery) removeStaleSnapshots() error {
 	for _, at := range r.snapshots {
 		if at <= r.l.end {
-			r.l.snapshots = append(r.l.snapshots, at)
+			r.l.snapshots.Add(at)
 			continue
 		}
 		r.changed = true
-		if err := r.remove(segment.FileName(at, snapshotSuffix)); err != nil {
+		if err := r.remove(producers.SnapshotName(at)); err != nil {
 			return err
 		}
 	}

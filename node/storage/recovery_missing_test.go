@@ -9,6 +9,7 @@ import (
 	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/manifest"
 )
 
 // remove deletes files of a closed log, as an operator might.
@@ -43,7 +44,7 @@ func TestAMissingDirectoryIsStorageLoss(t *testing.T) {
 	p := newSegmentedLog(t, false)
 	must(t, p.disk.Do(&env.Disk{Kind: env.Remove, Path: dir}).Err)
 	for range 2 { // also after a crash, until the cluster no longer counts on the log
-		p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
+		p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
 		report, err := p.openOnce()
 		must(t, err)
 		if !report.HasLoss() || p.log.End() != 0 {
@@ -51,7 +52,7 @@ func TestAMissingDirectoryIsStorageLoss(t *testing.T) {
 		}
 		p.runUntilIdle()
 		p.powerCut()
-		p.options.Expected = storage.ExpectedLog{}
+		p.options.Expected = manifest.ExpectedLog{}
 	}
 }
 
@@ -65,7 +66,7 @@ func TestAMissingFirstSegmentOfANewLogIsStorageLoss(t *testing.T) {
 			must(t, d.disk.Do(&env.Disk{Kind: env.Remove, Path: dir + "/" + file}).Err)
 		}
 	}
-	d.options.Expected = storage.ExpectedLog{TopicID: d.options.TopicID, CommitUnknown: true}
+	d.options.Expected = manifest.ExpectedLog{TopicID: d.options.TopicID, CommitUnknown: true}
 	if report, err := d.openOnce(); err != nil || !report.HasLoss() {
 		t.Fatalf("%+v %v", report, err)
 	}
@@ -73,7 +74,7 @@ func TestAMissingFirstSegmentOfANewLogIsStorageLoss(t *testing.T) {
 
 func TestAnOlderCopyOfALogIsStorageLoss(t *testing.T) {
 	p := newSegmentedLog(t, false)
-	p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
+	p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
 	report, err := p.openOnce()
 	must(t, err)
 	if report.HasLoss() {
@@ -89,7 +90,7 @@ func TestAnOlderCopyOfALogIsStorageLoss(t *testing.T) {
 // An older copy may contain records that were truncated later, and replaced by others.
 func TestAnOlderCopyOfALogDoesNotTakeItsRecordsForCommitted(t *testing.T) {
 	p := newSegmentedLog(t, false)
-	p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end() + 1}
+	p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end() + 1}
 	report, err := p.openOnce()
 	must(t, err)
 	if !report.HasLoss() || p.log.HighWatermark() > 0 {
@@ -138,7 +139,7 @@ func TestASealedSegmentThatLostItsEndIsRepaired(t *testing.T) {
 	for part := range 10 {
 		p := newSegmentedLog(t, false)
 		must(t, p.run(func(task *env.Task) (err error) { p.log, _, err = storage.Open(task, p.options); return err }, nil))
-		held := storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
+		held := manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
 		held.SegmentsFrom, held.SegmentsTo, held.SegmentBytes = p.log.SealedSegments()
 		must(t, p.run(p.log.Close, nil))
 		p.options.Expected = held
@@ -158,7 +159,7 @@ func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 			p.runUntilIdle()
 			must(t, p.run(p.log.Close, nil))
 			p.remove(t, append(p.segmentFiles()[:oldest], checkpoint.PointFile)...)
-			p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, Start: start, End: p.model.end()}
+			p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, Start: start, End: p.model.end()}
 			report, err := p.openOnce()
 			must(t, err)
 			if p.log.Start() != start || p.log.End() != p.model.end() || len(report.Damaged) != oldest {
@@ -172,7 +173,7 @@ func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 // because its leader's directory was an older copy.
 func TestRecordsInTheManifestAreCommitted(t *testing.T) {
 	p := newSegmentedLog(t, false)
-	p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end() - 1}
+	p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end() - 1}
 	_, err := p.openOnce()
 	must(t, err)
 	if p.log.HighWatermark() < p.options.Expected.End {
@@ -240,7 +241,7 @@ func unsyncedAfterRefill(t *testing.T) int {
 func TestAMissingDirectoryIsStorageLossAlsoAfterAllRecordsWereDeleted(t *testing.T) {
 	d := newPlainDriver(t, 1)
 	d.crash()
-	d.options.Expected = storage.ExpectedLog{TopicID: d.options.TopicID, Start: 279, End: 279}
+	d.options.Expected = manifest.ExpectedLog{TopicID: d.options.TopicID, Start: 279, End: 279}
 	if report, err := d.openOnce(); err != nil || !report.HasLoss() {
 		t.Fatalf("the log ends at %d: %+v, %v", d.log.End(), report, err)
 	}

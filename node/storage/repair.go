@@ -104,7 +104,7 @@ var errCompacted = errors.New("compacted records can only be copied with the who
 // verifyRepairBatch checks that a batch continues at offset next, ends within the damaged range,
 // and has a possible leader epoch; last is the epoch before it.
 func (l *Log) verifyRepairBatch(d segment.Damage, b record.Batch, next int64, last int32) error {
-	if (l.isCompactedBatch(b) || l.usesCleaner() && b.HasDeleteHorizon()) && !mutant.On("C12") {
+	if l.cleaner.HasRewritten(b) && !mutant.On("C12") {
 		return errCompacted
 	}
 	epoch := b.PartitionLeaderEpoch()

@@ -18,8 +18,8 @@ func (l *Log) ReplaceLost(t *env.Task, damaged record.Range, end int64) error {
 	}
 	return l.runRepair(t, s, func(t *env.Task) error {
 		if !mutant.On("D10") { // D10: retries of lost batches count as duplicates
-			l.producers.forget(lost)
-			if err := l.removeSnapshotsAfter(t, d.From); err != nil {
+			l.producers.Forget(lost)
+			if err := l.snapshots.RemoveAfter(t, d.From); err != nil {
 				return err
 			}
 		}

@@ -4,64 +4,25 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
-	"odradek/node/storage/diskio"
+	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
 )
 
 // A start replays the journals before logs are opened:
 //
-//	LoadJournals -> JournaledLog.Replay, for each log -> RemoveJournals
+//	journal.Load -> Replay, for each log -> journal.Remove
 //
 // This can be repeated after a crash. Afterwards the segments hold all records by themselves, and Open
 // recovers each log from its recovery point. A log that is InSegments may be opened before the others
 // are replayed. A repeated replay then has no effect, unless the log was truncated (see
 // Options.OldJournalEnd).
 
-// JournalContents is what the journals of a log directory hold.
-type JournalContents struct {
-	Logs       []*JournaledLog
-	LastFrames map[string]JournalPosition // by file name
-	Damaged    bool                       // frames that had been synced are missing; it is unknown which logs that concerns
-}
-
-// LoadJournals reads the journals of a log directory.
-func LoadJournals(t *env.Task, dir string, id env.UUID, files []string) (JournalContents, error) {
-	all := JournalContents{LastFrames: map[string]JournalPosition{}}
-	for _, name := range files {
-		b, err := diskio.ReadFile(t, path.Join(dir, name))
-		if errors.Is(err, env.ErrNotExist) {
-			continue // it was replayed and removed before
-		}
-		if err != nil {
-			return JournalContents{}, err
-		}
-		logs, last, damaged := readJournal(b, id)
-		all.Logs, all.LastFrames[name], all.Damaged = append(all.Logs, logs...), last, all.Damaged || damaged
-	}
-	return all, nil
-}
-
-// RemoveJournals durably removes journals that were replayed.
-func RemoveJournals(t *env.Task, dir string, files []string) error {
-	if mutant.On("B29") { // B29: the journal of an earlier process is replayed again
-		return nil
-	}
-	for _, name := range files {
-		if err := removeJournal(t, path.Join(dir, name)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // Replay writes the journaled records that the segments of a log lack, and syncs the segments. The
 // log must not be open. If its directory is missing or belongs to another topic, the records are
 // not needed any more. If the log has other damage, it is opened and recovered first.
-func (x *JournaledLog) Replay(t *env.Task, o Options) (Report, error) {
+func Replay(t *env.Task, x *journal.Records, o Options) (Report, error) {
 	list := t.Do(env.Disk{Kind: env.List, Path: o.Dir})
 	if errors.Is(list.Err, env.ErrNotExist) {
 		return Report{}, nil
@@ -77,11 +38,11 @@ func (x *JournaledLog) Replay(t *env.Task, o Options) (Report, error) {
 	if replayed || err != nil {
 		return Report{ReplayedBytes: r.writtenBytes}, err
 	}
-	return x.replayOpen(t, o)
+	return replayOpen(t, x, o)
 }
 
 // replayOpen recovers the log, and then appends the journaled records that it lacks.
-func (x *JournaledLog) replayOpen(t *env.Task, o Options) (Report, error) {
+func replayOpen(t *env.Task, x *journal.Records, o Options) (Report, error) {
 	o.syncedBelow = x.DurableEnd
 	if len(x.Batches) > 0 {
 		o.syncedBelow = min(x.DurableEnd, x.Batches[0].BaseOffset())
@@ -90,14 +51,14 @@ func (x *JournaledLog) replayOpen(t *env.Task, o Options) (Report, error) {
 	if err != nil {
 		return report, err
 	}
-	err = x.replay(t, l, &report)
+	err = replayInto(t, x, l, &report)
 	return report, errors.Join(err, l.closeFiles(t))
 }
 
-// replay appends the missing batches to an open log, syncs and checkpoints it, and marks a storage
+// replayInto appends the missing batches to an open log, syncs and checkpoints it, and marks a storage
 // loss if it ends below DurableEnd.
-func (x *JournaledLog) replay(t *env.Task, l *Log, report *Report) error {
-	if err := x.appendTo(t, l, report); err != nil {
+func replayInto(t *env.Task, x *journal.Records, l *Log, report *Report) error {
+	if err := appendJournaled(t, x, l, report); err != nil {
 		return err
 	}
 	end := l.End()
@@ -127,10 +88,10 @@ func (x *JournaledLog) replay(t *env.Task, l *Log, report *Report) error {
 	return nil // no checkpoint on a full disk; the segments are synced
 }
 
-// appendTo appends the batches after the log's end, up to the first gap. A gap is a large batch
+// appendJournaled appends the batches after the log's end, up to the first gap. A gap is a large batch
 // that was written only to its segment and was not synced. The caller compares the result with
 // DurableEnd.
-func (x *JournaledLog) appendTo(t *env.Task, l *Log, report *Report) error {
+func appendJournaled(t *env.Task, x *journal.Records, l *Log, report *Report) error {
 	for _, b := range x.Batches {
 		if b.NextOffset() <= l.End() {
 			continue

@@ -8,6 +8,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/compact"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/segment"
 )
@@ -49,7 +50,7 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 	}
 	r.end = segments[0].Base
 	if !listing.files[checkpoint.PointFile] {
-		return !listing.files[cleanerFile], nil // a swap may have to be completed
+		return !listing.files[compact.FileName], nil // a swap may have to be completed
 	}
 	b, err := diskio.ReadFile(r.task, r.log.segments.Path(checkpoint.PointFile))
 	if err != nil {
@@ -57,7 +58,7 @@ func (r *segmentReplay) findRecoveryPoint(entries []env.Entry) (bool, error) {
 	}
 	p, found, _ := checkpoint.Parse(b)
 	if !found {
-		return !listing.files[cleanerFile], nil
+		return !listing.files[compact.FileName], nil
 	}
 	if r.log.segmentBeyondPoint(p) != nil {
 		return false, nil

@@ -11,6 +11,8 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/manifest"
+	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
 
@@ -84,7 +86,7 @@ func (d *driver) checkCommittedReads(maxBytes int) (refused int, err error) {
 }
 
 // checkSkipped checks that a consumer skips exactly the aborted batches of a response.
-func (m *model) checkSkipped(response []byte, listed []storage.EndedTransaction) error {
+func (m *model) checkSkipped(response []byte, listed []producers.EndedTransaction) error {
 	for b, err := range record.Batches(response) {
 		if err != nil || b.IsControl() {
 			continue
@@ -93,7 +95,7 @@ func (m *model) checkSkipped(response []byte, listed []storage.EndedTransaction)
 		isAborted := slices.ContainsFunc(m.transactions(), func(t modelTransaction) bool {
 			return t.aborted && t.producer == id && t.first <= at && at < t.marker
 		})
-		isSkipped := slices.ContainsFunc(listed, func(t storage.EndedTransaction) bool {
+		isSkipped := slices.ContainsFunc(listed, func(t producers.EndedTransaction) bool {
 			return t.ProducerID == id && t.FirstOffset <= at && at < t.Marker
 		})
 		if isAborted != isSkipped {
@@ -136,7 +138,7 @@ func TestTransactionsAreDerivedAgainAfterARepair(t *testing.T) {
 			for _, restarts := range []bool{false, true} {
 				t.Run(fmt.Sprintf("%s, %s, restart %v", name, suffix, restarts), func(t *testing.T) {
 					p := newLogWithTransactions(t)
-					p.options.Expected = storage.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
+					p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
 					damage(p, t)
 					p.removeAll(t, suffix)
 					p.checkTransactionsAroundRepair(t, restarts)

@@ -11,7 +11,7 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 	"odradek/sim/cluster"
 	"odradek/sim/hostile"
 	"odradek/sim/workload"
@@ -137,8 +137,8 @@ func hasCurrentMark(n *world.Node, f faults.Fault, im *meta.Image) bool {
 	}
 	mark := im.Broker(int32(f.On) + 1).StorageMark
 	return slices.ContainsFunc(n.Disk().LogDirs(), func(dir string) bool {
-		manifest, wasCopied := n.BackupOf(dir+"/"+storage.ManifestFile, f.File.CopiedAt)
-		return !wasCopied || bytes.Contains(manifest, mark[:])
+		file, wasCopied := n.BackupOf(dir+"/"+manifest.FileName, f.File.CopiedAt)
+		return !wasCopied || bytes.Contains(file, mark[:])
 	})
 }
 

@@ -19,7 +19,7 @@ type Checker struct {
 	processes  []*processView    // by node index
 	steps      uint64
 
-	journals map[nodeDir][]journal // on disk
+	journals map[nodeDir][]journalFile // on disk
 
 	coverage map[string]int // number of occurrences
 
@@ -86,7 +86,7 @@ func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
 // otherwise all members must have them.
 func New(lossy bool) func(*world.World) world.Inspector {
 	return func(w *world.World) world.Inspector {
-		return &Checker{w: w, partitions: map[partitionKey]*partitionState{}, storageMayBeLost: lossy, coverage: map[string]int{}, journals: map[nodeDir][]journal{}, checksums: map[int64]uint32{}}
+		return &Checker{w: w, partitions: map[partitionKey]*partitionState{}, storageMayBeLost: lossy, coverage: map[string]int{}, journals: map[nodeDir][]journalFile{}, checksums: map[int64]uint32{}}
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 	"odradek/sim/world"
 )
 
@@ -60,7 +60,7 @@ func newerThanFirstRelease(name string, data []byte) string {
 		return repeatedLine(data)
 	case hasOtherMagic("ODRMNFT2"), hasOtherMagic("ODRJRNL1"):
 		return "another magic string"
-	case name == storage.ManifestFile && hasEntryWithEpoch(data):
+	case name == manifest.FileName && hasEntryWithEpoch(data):
 		return "an entry with a leader epoch"
 	case name == "quorum-state" && otherDataVersion.Match(data):
 		return "another data_version"
@@ -72,7 +72,7 @@ func newerThanFirstRelease(name string, data []byte) string {
 
 // hasEntryWithEpoch reports whether a manifest has an entry of kind 8.
 func hasEntryWithEpoch(file []byte) (found bool) {
-	m, _ := storage.ReadManifest(file)
+	m, _ := manifest.Read(file)
 	for _, name := range slices.Sorted(maps.Keys(m.Expected)) {
 		found = found || m.Expected[name].NextEpoch > 0
 	}

@@ -3,14 +3,14 @@ package invariant
 import (
 	"slices"
 
-	"odradek/node/storage"
+	"odradek/node/storage/journal"
 	"odradek/sim/world"
 )
 
-// journal is the content of a durable journal file, kept until the file changes.
-type journal struct {
+// journalFile is the content of a durable journal file, kept until the file changes.
+type journalFile struct {
 	file world.DurableFile
-	logs []*storage.JournaledLog
+	logs []*journal.Records
 }
 
 // journalEnd returns the end of a partition's log after the journals are replayed on segments
@@ -38,18 +38,18 @@ type nodeDir struct {
 }
 
 // journalsOf returns the journals in a log directory of a node. It reads only those that have changed.
-func (x *Checker) journalsOf(n *world.Node, dir string) []journal {
-	was, now := x.journals[nodeDir{n.Index(), dir}], []journal(nil)
+func (x *Checker) journalsOf(n *world.Node, dir string) []journalFile {
+	was, now := x.journals[nodeDir{n.Index(), dir}], []journalFile(nil)
 	n.Disk().EachDurable(dir, func(f world.DurableFile) {
-		if !storage.IsJournal(f.Name) {
+		if !journal.IsFile(f.Name) {
 			return
 		}
-		if at := slices.IndexFunc(was, func(j journal) bool { return f.Unchanged(j.file) }); at >= 0 {
+		if at := slices.IndexFunc(was, func(j journalFile) bool { return f.Unchanged(j.file) }); at >= 0 {
 			now = append(now, was[at])
 			return
 		}
-		logs, _ := storage.ReadJournal(f.Data, n.Disk().DirectoryID(dir, true))
-		now = append(now, journal{f, logs})
+		logs, _ := journal.Read(f.Data, n.Disk().DirectoryID(dir, true))
+		now = append(now, journalFile{f, logs})
 	})
 	x.journals[nodeDir{n.Index(), dir}] = now
 	return now

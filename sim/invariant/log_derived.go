@@ -6,6 +6,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/replicas"
 	"odradek/node/storage"
+	"odradek/node/storage/producers"
 	"odradek/sim/world"
 )
 
@@ -73,7 +74,7 @@ func (p *partitionState) checkEnded(n *world.Node, l *storage.Log, offsets []int
 	for _, offset := range offsets {
 		kind, _, _ := record.ReadMarkerBatch(marker)
 		listed := l.AbortedAt(offset)
-		isOfProducer := func(t storage.EndedTransaction) bool { return t.ProducerID == marker.ProducerID() }
+		isOfProducer := func(t producers.EndedTransaction) bool { return t.ProducerID == marker.ProducerID() }
 		if slices.ContainsFunc(listed, isOfProducer) != (kind == record.Abort) {
 			return p.violation("wrong-aborted-transactions", "the transaction of producer %d ends at %d (aborted: "+
 				"%t), but node %d lists %+v for its batch at %d; the log starts at %d",
@@ -103,8 +104,8 @@ func (x *producerBatches) add(b record.Batch) (ended []int64) {
 
 // isDescribedIn reports whether the state of a log's producers fits the batches. A producer without an open transaction
 // may have expired, and may be known again by a batch that was refused or truncated.
-func (x *producerBatches) isDescribedIn(all []storage.ProducerStatus) bool {
-	i := slices.IndexFunc(all, func(s storage.ProducerStatus) bool { return s.ID == x.last.ProducerID() })
+func (x *producerBatches) isDescribedIn(all []producers.Status) bool {
+	i := slices.IndexFunc(all, func(s producers.Status) bool { return s.ID == x.last.ProducerID() })
 	if i < 0 || all[i].Epoch == record.NoProducerEpoch {
 		return len(x.open) == 0
 	}

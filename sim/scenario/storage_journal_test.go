@@ -9,7 +9,7 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/storage/journal"
 )
 
 // newJournalCluster returns a cluster of three nodes that keep journals.
@@ -26,7 +26,7 @@ func newJournalCluster(t *testing.T) (*rackCluster, *logCounter) {
 	return c, lines
 }
 
-func isJournal(path string) bool { return storage.IsJournal(path[strings.LastIndex(path, "/")+1:]) }
+func isJournal(path string) bool { return journal.IsFile(path[strings.LastIndex(path, "/")+1:]) }
 
 // frameStart is the number of a bit in the first frame of a journal.
 const frameStart = 8 * 520

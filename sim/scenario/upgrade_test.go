@@ -18,6 +18,7 @@ import (
 	"odradek/node/quorum"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 	"odradek/sim/world"
 )
 
@@ -78,8 +79,8 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 		{"meta.properties", edit("odradek.version=1", "odradek.version=9"), "has the finalized level 9"},
 		{"meta.properties", edit("version=1", "version=2"), "has format version 2"},
 		{storage.MetaPropertiesCopyFile, edit("version=1", "version=2"), "has format version 2"},
-		{storage.ManifestFile, edit("ODRMNFT2", "ODRMNFT3"), "has format version 3"},
-		{storage.ManifestFile, func(_ *testing.T, d *world.Disk, file string) {
+		{manifest.FileName, edit("ODRMNFT2", "ODRMNFT3"), "has format version 3"},
+		{manifest.FileName, func(_ *testing.T, d *world.Disk, file string) {
 			content, _ := d.Cached(file)
 			entry := []byte{99, 0, 0}
 			sum := crc32.Checksum(entry, crc32.MakeTable(crc32.Castagnoli))

@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"odradek/faults"
-	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/journal"
+	"odradek/node/storage/manifest"
 )
 
 // injectFileDamage damages files of a node: while its process runs, or between the end of one
@@ -147,7 +148,7 @@ func matchesTarget(t faults.Target, path string, n *inode) bool {
 	case n.dir:
 		return t == faults.PartitionDir && !metadata || t == faults.MetadataDir && metadata
 	case len(names) == 2 && isLogDir(names[0]):
-		return t == faults.Journal && storage.IsJournal(name) || t == faults.Manifest && name == storage.ManifestFile ||
+		return t == faults.Journal && journal.IsFile(name) || t == faults.Manifest && name == manifest.FileName ||
 			t == faults.Properties && name == "meta.properties"
 	case metadata && t == faults.Votes:
 		return strings.HasSuffix(name, "quorum-state")

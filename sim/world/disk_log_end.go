@@ -10,6 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/journal"
 )
 
 // HasAllBelow reports whether the disk has all records of a partition from offset 0 up to end,
@@ -51,7 +52,7 @@ func (d *Disk) logEnd(topic env.UUID, dir string, enough int64, durable bool) (e
 		return end
 	}
 	d.eachFile(logDir, durable, func(name string, n *inode) {
-		if storage.IsJournal(name) {
+		if journal.IsFile(name) {
 			end = journalEnd(bytes(n), d.DirectoryID(logDir, durable), topic, dir, end)
 		}
 	})
@@ -59,8 +60,8 @@ func (d *Disk) logEnd(topic env.UUID, dir string, enough int64, durable bool) (e
 }
 
 // journalEnd returns the end of a log after the journal is replayed on a log that ends at end.
-func journalEnd(journal []byte, of, topic env.UUID, dir string, end int64) int64 {
-	logs, _ := storage.ReadJournal(journal, of)
+func journalEnd(file []byte, of, topic env.UUID, dir string, end int64) int64 {
+	logs, _ := journal.Read(file, of)
 	for _, l := range logs {
 		if l.TopicID != topic || l.Name != dir {
 			continue

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/record"
-	"odradek/node/storage"
+	"odradek/node/storage/producers"
 )
 
 // Entries of the files beside a segment. Offsets in the first two are relative to the segment's base offset.
@@ -163,7 +163,7 @@ func (d *fileDump) producerSnapshot() error {
 	if err != nil {
 		return err
 	}
-	if _, err := storage.DecodeProducers(b); err != nil {
+	if _, err := producers.Decode(b); err != nil {
 		d.notef("Snapshot is corrupt: %v", err)
 		return nil
 	}
