@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
 )
@@ -28,7 +28,7 @@ type addVoterCmd struct {
 func (c *addVoterCmd) Run() error { return c.WithClient(c.add) }
 
 func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
-	resp, err := cluster.DescribeQuorum(ctx, cl)
+	resp, err := admin.DescribeQuorum(ctx, cl)
 	if err != nil {
 		return fmt.Errorf("describe the quorum: %w", err)
 	}
@@ -51,17 +51,14 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 		if v.ReplicaID != c.Node {
 			continue
 		}
-		if err := removeVoter(ctx, cl, v.ReplicaID, v.ReplicaDirectoryID); err != nil {
-			return err
+		remove := &kmsg.RemoveRaftVoterRequest{VoterID: v.ReplicaID, VoterDirectoryID: v.ReplicaDirectoryID}
+		if err := admin.Do(ctx, cl, remove); err != nil {
+			return fmt.Errorf("remove voter %d: %s", c.Node, admin.Message(err))
 		}
 		fmt.Printf("Removed voter %d.\n", c.Node)
 	}
 	add.TimeoutMillis = int32(c.RequestTimeout.Milliseconds())
-	done, err := add.RequestWith(ctx, cl)
-	if err == nil {
-		err = kerr.ErrorForCode(done.ErrorCode)
-	}
-	if err != nil {
+	if err := admin.Do(ctx, cl, add); err != nil {
 		return fmt.Errorf("add voter %d: %w; run the command again with --listener %s", c.Node, err, console.FormatListener(add.Listeners[0]))
 	}
 	fmt.Printf("Added voter %d.\n", c.Node)
@@ -99,20 +96,4 @@ func (c *addVoterCmd) voterListeners(nodes []kmsg.DescribeQuorumResponseNode) (a
 		return nil, fmt.Errorf("node %d is not a voter now: pass the listener where other controllers reach it, --listener CONTROLLER://HOST:PORT", c.Node)
 	}
 	return all, nil
-}
-
-func removeVoter(ctx context.Context, cl *kgo.Client, id int32, dir [16]byte) error {
-	req := kmsg.NewPtrRemoveRaftVoterRequest()
-	req.VoterID, req.VoterDirectoryID = id, dir
-	resp, err := req.RequestWith(ctx, cl)
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
-	}
-	if err != nil && resp != nil && resp.ErrorMessage != nil {
-		return fmt.Errorf("remove voter %d: %s", id, *resp.ErrorMessage)
-	}
-	if err != nil {
-		return fmt.Errorf("remove voter %d: %w", id, err)
-	}
-	return nil
 }

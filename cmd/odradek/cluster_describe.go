@@ -10,10 +10,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/node/wire"
@@ -31,30 +31,37 @@ func (c *clusterDescribeCmd) Run() error {
 }
 
 func (c *clusterDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
-	req := kmsg.NewPtrDescribeClusterRequest()
-	req.EndpointType, req.IncludeFencedBrokers = 1, true
-	brokers, err := req.RequestWith(ctx, cl)
-	if err == nil {
-		err = kerr.ErrorForCode(brokers.ErrorCode)
-	}
+	brokers, err := admin.DescribeCluster(ctx, cl, admin.BrokerEndpoints, true)
 	if err != nil {
 		return fmt.Errorf("describe the cluster: %w", err)
 	}
-	topics, err := cluster.DescribeTopics(ctx, cl, nil, cluster.DefaultPageSize)
+	topics, err := admin.DescribeTopics(ctx, cl, nil, admin.DefaultPageSize)
 	if err != nil {
 		return err
 	}
 	fmt.Printf("Cluster %s\n\n", brokers.ClusterID)
-	versions, err := c.showQuorum(ctx)
+	quorum, err := c.showQuorum(ctx)
 	if err != nil {
 		return err
+	}
+	var versions []wire.NodeVersion
+	if quorum != nil {
+		versions = wire.NodeVersionsIn(quorum)
 	}
 	ofBrokers := brokerVersions(ctx, cl, brokers.Brokers)
 	printBrokers(os.Stdout, brokers.Brokers, topics)
 	printVersions(os.Stdout, versions, ofBrokers)
 	more, end := c.RequestContext() // a new timeout: unreachable brokers may have used up the first one
 	defer end()
-	return printPartitions(more, os.Stdout, cl, brokers.Brokers, topics)
+	details, err := admin.LoadTopicDetails(more, cl, topics)
+	if err != nil {
+		return err
+	}
+	ends := admin.FetchReplicaLogEnds(more, cl, topics)
+	if quorum != nil {
+		loadReassignments(more, cl, details, topics)
+	}
+	return printPartitions(os.Stdout, topics, details, ends)
 }
 
 // quorumTimeout bounds the wait for the active controller. Without a majority of the voters there
@@ -63,8 +70,8 @@ const quorumTimeout = 3 * time.Second
 
 // showQuorum prints the state of the metadata quorum. It uses its own connection: a broker
 // answers the requests of a connection in order, and finding the controller may take long. It returns
-// the versions of the nodes, if the active controller has reported them.
-func (c *clusterDescribeCmd) showQuorum(ctx context.Context) ([]wire.NodeVersion, error) {
+// nil if no active controller has answered.
+func (c *clusterDescribeCmd) showQuorum(ctx context.Context) (*kmsg.DescribeQuorumResponse, error) {
 	cl, err := c.Dial(ctx)
 	if err != nil {
 		return nil, err
@@ -72,16 +79,16 @@ func (c *clusterDescribeCmd) showQuorum(ctx context.Context) ([]wire.NodeVersion
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(ctx, quorumTimeout)
 	defer cancel()
-	resp, err := cluster.DescribeQuorum(ctx, cl)
+	resp, err := admin.DescribeQuorum(ctx, cl)
 	if err != nil {
 		fmt.Printf("Controller: unknown (%v)\n\n", err)
 		return nil, nil
 	}
 	console.PrintQuorum(os.Stdout, &resp.Topics[0].Partitions[0], resp.Nodes)
-	return wire.NodeVersionsIn(resp), nil
+	return resp, nil
 }
 
-func printBrokers(w io.Writer, brokers []kmsg.DescribeClusterResponseBroker, topics []topicInfo) {
+func printBrokers(w io.Writer, brokers []admin.Node, topics []admin.TopicInfo) {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "BROKER\tADDRESS\tSTATE\tRACK\tLEADS\tREPLICAS")
 	for _, b := range brokers {
@@ -100,11 +107,11 @@ func printBrokers(w io.Writer, brokers []kmsg.DescribeClusterResponseBroker, top
 	fmt.Fprintln(w)
 }
 
-// brokerVersions queries all brokers concurrently and gives up after cluster.BrokerTimeout.
+// brokerVersions queries all brokers concurrently and gives up after admin.BrokerTimeout.
 func brokerVersions(
-	ctx context.Context, cl *kgo.Client, brokers []kmsg.DescribeClusterResponseBroker,
+	ctx context.Context, cl *kgo.Client, brokers []admin.Node,
 ) []wire.NodeVersion {
-	ctx, cancel := context.WithTimeout(ctx, cluster.BrokerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, admin.BrokerTimeout)
 	defer cancel()
 	found := make([]wire.NodeVersion, len(brokers))
 	var all sync.WaitGroup
@@ -116,7 +123,7 @@ func brokerVersions(
 }
 
 // partitionCounts returns how many partitions a broker leads, and how many replicas it has.
-func partitionCounts(topics []topicInfo, id int32) (leads, has int) {
+func partitionCounts(topics []admin.TopicInfo, id int32) (leads, has int) {
 	for i := range topics {
 		for j := range topics[i].Partitions {
 			p := &topics[i].Partitions[j]
@@ -133,25 +140,16 @@ func partitionCounts(topics []topicInfo, id int32) (leads, has int) {
 
 // printPartitions prints the number of partitions by state, and a line for each that is offline
 // or under-replicated.
-func printPartitions(ctx context.Context, w io.Writer, cl *kgo.Client, brokers []kmsg.DescribeClusterResponseBroker, topics []topicInfo) error {
-	minISR, err := minISRByTopic(ctx, cl, topics)
-	if err != nil {
-		return err
-	}
-	var live []int32
-	for _, b := range brokers {
-		if !b.IsFenced {
-			live = append(live, b.NodeID)
-		}
-	}
-	ends := cluster.FetchReplicaLogEnds(ctx, cl, topics)
+func printPartitions(
+	w io.Writer, topics []admin.TopicInfo, details *admin.TopicDetails, ends admin.ReplicaLogEnds,
+) error {
 	total, underReplicated, offline, few := 0, 0, 0, 0
 	unhealthy := ""
 	for i := range topics {
 		name := displayName(topics[i])
 		for j := range topics[i].Partitions {
 			p := &topics[i].Partitions[j]
-			h := console.HealthOf(p, minISR[name], live)
+			h := details.Health(name, p)
 			total++
 			underReplicated += boolToInt(h.UnderReplicated)
 			offline += boolToInt(h.Unavailable)
@@ -161,7 +159,8 @@ func printPartitions(ctx context.Context, w io.Writer, cl *kgo.Client, brokers [
 			}
 		}
 	}
-	_, err = fmt.Fprintf(w, "Partitions: %d in %d topics; %d under-replicated, %d offline, %d under min.insync.replicas\n%s",
+	_, err := fmt.Fprintf(w,
+		"Partitions: %d in %d topics; %d under-replicated, %d offline, %d under min.insync.replicas\n%s",
 		total, len(topics), underReplicated, offline, few, unhealthy)
 	return err
 }

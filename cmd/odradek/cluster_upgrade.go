@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/node/meta"
@@ -31,7 +32,7 @@ type clusterUpgradeCmd struct {
 func (c *clusterUpgradeCmd) Run() error { return c.WithClient(c.upgrade) }
 
 func (c *clusterUpgradeCmd) upgrade(ctx context.Context, cl *kgo.Client) error {
-	quorum, err := cluster.DescribeQuorum(ctx, cl)
+	quorum, err := admin.DescribeQuorum(ctx, cl)
 	if err != nil {
 		return fmt.Errorf("describe the quorum: %w", err)
 	}
@@ -74,12 +75,9 @@ func updateLevel(ctx context.Context, cl *kgo.Client, level int16, validateOnly 
 	req.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{
 		{Feature: meta.LevelFeature, MaxVersionLevel: level, UpgradeType: upgradeType},
 	}
-	resp, err := req.RequestWith(ctx, cl)
-	if err == nil && resp.ErrorCode == kerr.InvalidUpdateVersion.Code && resp.ErrorMessage != nil {
-		return errors.New(*resp.ErrorMessage)
-	}
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
+	err := admin.Do(ctx, cl, req)
+	if errors.Is(err, kerr.InvalidUpdateVersion) {
+		return errors.New(admin.Message(err))
 	}
 	if err != nil {
 		return fmt.Errorf("finalize level %d of %s: %w", level, meta.LevelFeature, err)

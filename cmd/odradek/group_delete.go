@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/groups"
 )
 
 // groupDeleteCmd deletes groups, or committed offsets of groups.
@@ -25,13 +25,13 @@ func (c *groupDeleteCmd) Run() error {
 }
 
 func (c *groupDeleteCmd) delete(ctx context.Context, cl *kgo.Client) error {
-	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, c.Group...); err != nil {
+	if err := admin.AwaitCoordinators(ctx, cl, admin.GroupCoordinator, c.Group...); err != nil {
 		return err
 	}
 	adm := kadm.NewClient(cl)
 	var failed []error
 	if len(c.Topic) > 0 {
-		set, err := groups.ParsePartitions(ctx, adm, c.Topic)
+		set, err := admin.ParsePartitions(ctx, adm, c.Topic)
 		if err != nil {
 			return err
 		}

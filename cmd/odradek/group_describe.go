@@ -9,8 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/groups"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // groupDescribeCmd prints offsets, members or state of groups.
@@ -30,7 +31,7 @@ func (c *groupDescribeCmd) Run() error {
 func (c *groupDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
 	names := c.Group
 	if len(names) == 0 {
-		all, err := groups.List(ctx, cl)
+		all, err := admin.ListGroups(ctx, cl)
 		if err != nil {
 			return err
 		}
@@ -49,10 +50,10 @@ func (c *groupDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
 }
 
 func (c *groupDescribeCmd) describeGroup(ctx context.Context, cl *kgo.Client, name string) error {
-	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, name); err != nil {
+	if err := admin.AwaitCoordinators(ctx, cl, admin.GroupCoordinator, name); err != nil {
 		return err
 	}
-	g, err := groups.Describe(ctx, kadm.NewClient(cl), name)
+	g, err := admin.DescribeGroup(ctx, kadm.NewClient(cl), name)
 	if err != nil {
 		return err
 	}
@@ -61,13 +62,13 @@ func (c *groupDescribeCmd) describeGroup(ctx context.Context, cl *kgo.Client, na
 	}
 	switch {
 	case c.State:
-		return groups.PrintState(os.Stdout, g)
+		return console.PrintGroupState(os.Stdout, g)
 	case c.Members:
-		return groups.PrintMembers(os.Stdout, g, c.Verbose)
+		return console.PrintMembers(os.Stdout, g, c.Verbose)
 	}
-	all, err := groups.FetchPositions(ctx, cl, g)
+	all, err := admin.FetchPositions(ctx, cl, g)
 	if err != nil {
 		return err
 	}
-	return groups.PrintPositions(os.Stdout, g, all)
+	return console.PrintPositions(os.Stdout, g, all)
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/groups"
 )
 
 // groupListCmd prints the names of all groups, sorted.
@@ -25,7 +25,7 @@ func (c *groupListCmd) Run() error {
 }
 
 func (c *groupListCmd) list(ctx context.Context, cl *kgo.Client) error {
-	all, err := groups.List(ctx, cl)
+	all, err := admin.ListGroups(ctx, cl)
 	if err != nil {
 		return err
 	}

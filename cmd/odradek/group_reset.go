@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/groups"
 )
 
 // groupResetOffsetsCmd prints the new offsets of a group, and commits them with --execute.
@@ -38,7 +38,7 @@ func (c *groupResetOffsetsCmd) Run() error {
 }
 
 func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error {
-	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, c.Group); err != nil {
+	if err := admin.AwaitCoordinators(ctx, cl, admin.GroupCoordinator, c.Group); err != nil {
 		return err
 	}
 	adm := kadm.NewClient(cl)
@@ -47,7 +47,7 @@ func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error 
 		return err
 	}
 	if c.Execute {
-		if err := adm.CommitAllOffsets(ctx, c.Group, groups.OffsetsToCommit(plan)); err != nil {
+		if err := adm.CommitAllOffsets(ctx, c.Group, admin.OffsetsToCommit(plan)); err != nil {
 			return fmt.Errorf("group %s: %w", c.Group, err)
 		}
 	} else {
@@ -60,13 +60,13 @@ func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error 
 	return console.PrintTable(os.Stdout, []string{"GROUP", "TOPIC", "PARTITION", "NEW-OFFSET"}, rows)
 }
 
-func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]groups.PartitionReset, error) {
-	spec := groups.ResetSpec{Earliest: c.ToEarliest, Latest: c.ToLatest, Current: c.ToCurrent, Offset: c.ToOffset, Shift: c.ShiftBy, Since: c.ToDatetime}
+func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]admin.PartitionReset, error) {
+	spec := admin.ResetSpec{Earliest: c.ToEarliest, Latest: c.ToLatest, Current: c.ToCurrent, Offset: c.ToOffset, Shift: c.ShiftBy, Since: c.ToDatetime}
 	if c.ByDuration != nil {
 		at := time.Now().Add(-*c.ByDuration)
 		spec.Since = &at
 	}
-	if spec == (groups.ResetSpec{}) {
+	if spec == (admin.ResetSpec{}) {
 		return nil, errors.New("missing target: one of --to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime and --by-duration")
 	}
 	if c.AllTopics == (len(c.Topic) > 0) {
@@ -77,11 +77,11 @@ func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]grou
 	if err != nil {
 		return nil, fmt.Errorf("offsets of group %s: %w", c.Group, err)
 	}
-	set := groups.CommittedPartitions(committed)
+	set := admin.CommittedPartitions(committed)
 	if !c.AllTopics {
-		if set, err = groups.ParsePartitions(ctx, adm, c.Topic); err != nil {
+		if set, err = admin.ParsePartitions(ctx, adm, c.Topic); err != nil {
 			return nil, err
 		}
 	}
-	return groups.PlanReset(ctx, cl, spec, set, committed)
+	return admin.PlanReset(ctx, cl, spec, set, committed)
 }

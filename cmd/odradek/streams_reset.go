@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 )
 
@@ -26,7 +27,7 @@ type streamsResetCmd struct {
 func (c *streamsResetCmd) Run() error { return c.WithClient(c.reset) }
 
 func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
-	if err := cluster.AwaitCoordinators(ctx, cl, cluster.GroupCoordinator, c.App); err != nil {
+	if err := admin.AwaitCoordinators(ctx, cl, admin.GroupCoordinator, c.App); err != nil {
 		return err
 	}
 	adm, manifest := kadm.NewClient(cl), c.App+"-topology"

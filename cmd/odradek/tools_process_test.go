@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/transcript"
 	"odradek/internal/testpki"
@@ -157,7 +158,7 @@ func TestConsumerKeepsItsPositionWhenItJoinsAgain(t *testing.T) {
 	cfg := client.Config{Warn: func(string) {}, Properties: map[string]string{"bootstrap.servers": addr, "group.id": "g", "group.instance.id": "i",
 		"enable.auto.commit": "false", "auto.offset.reset": "earliest", "heartbeat.interval.ms": "10"}}
 	mustRunTool(t, addr, "first\n", "kafka-console-producer --topic a")
-	consumer, err := cfg.NewConsumer(client.Subscription{Topic: "a", OnAssigned: func([]client.Partition) { assigned <- true }})
+	consumer, err := cfg.NewConsumer(client.Subscription{Topic: "a", OnAssigned: func([]admin.Partition) { assigned <- true }})
 	admin, adminErr := cfg.DialAdmin(t.Context())
 	requireNoError(t, errors.Join(err, adminErr))
 	defer consumer.Close()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/transcript"
@@ -142,7 +143,7 @@ func (s *toolSession) awaitMetadata() {
 
 func (s *toolSession) hasMetadata(ctx context.Context) bool {
 	seeds := s.client.SeedBrokers()[:len(s.nodes)]
-	quorum, err := cluster.DescribeQuorum(ctx, seeds[0])
+	quorum, err := admin.DescribeQuorum(ctx, seeds[0])
 	return err == nil && !slices.ContainsFunc(seeds, func(b *kgo.Broker) bool {
 		resp, err := client.NewAPIVersionsRequest().RequestWith(ctx, b)
 		return err != nil || resp.FinalizedFeaturesEpoch < quorum.Topics[0].Partitions[0].HighWatermark-1

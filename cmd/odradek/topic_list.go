@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 )
 
@@ -22,13 +22,13 @@ func (c *topicListCmd) Run() error {
 }
 
 func (c *topicListCmd) list(ctx context.Context, cl *kgo.Client) error {
-	all, err := kadm.NewClient(cl).ListTopicsWithInternal(ctx)
+	all, err := admin.Topics(ctx, cl)
 	if err != nil {
 		return fmt.Errorf("list topics: %w", err)
 	}
-	for _, t := range all.Sorted() {
+	for _, t := range all {
 		if !c.ExcludeInternal || !t.IsInternal {
-			fmt.Println(t.Topic)
+			fmt.Println(*t.Topic)
 		}
 	}
 	return nil

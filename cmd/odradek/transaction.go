@@ -16,7 +16,7 @@ type transactionCmd struct {
 	Abort             transactionAbortCmd             `cmd:"" help:"Abort a hanging transaction on a partition."`
 }
 
-// printTransactionTable prints a result of package transactions, if there is one, and returns its error.
+// printTransactionTable prints a table, unless it is empty because of an error. It returns that error.
 func printTransactionTable(table [][]string, err error) error {
 	if err != nil && len(table) <= 1 {
 		return err

@@ -8,9 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/transactions"
 )
 
 // transactionAbortCmd writes the marker that aborts a hanging transaction on one partition. It does
@@ -38,7 +37,7 @@ func (c *transactionAbortCmd) abort(ctx context.Context, cl *kgo.Client) error {
 	if err != nil {
 		return err
 	}
-	if err := transactions.Abort(ctx, kadm.NewClient(cl), p); err != nil {
+	if err := admin.AbortTransaction(ctx, kadm.NewClient(cl), p); err != nil {
 		return fmt.Errorf("abort the transaction of producer %d on %s: %w", p.ProducerID, p.Partition, err)
 	}
 	fmt.Printf("Aborted the transaction of producer %d on %s.\n", p.ProducerID, p.Partition)
@@ -46,14 +45,14 @@ func (c *transactionAbortCmd) abort(ctx context.Context, cl *kgo.Client) error {
 }
 
 // producer returns the producer that the flags name.
-func (c *transactionAbortCmd) producer(ctx context.Context, cl *kgo.Client) (*transactions.Producer, error) {
-	p := &transactions.Producer{Partition: client.PartitionOf(c.Topic, c.Partition)}
+func (c *transactionAbortCmd) producer(ctx context.Context, cl *kgo.Client) (*admin.Producer, error) {
+	p := &admin.Producer{Partition: admin.PartitionOf(c.Topic, c.Partition)}
 	if c.StartOffset == nil {
 		p.ProducerID, p.ProducerEpoch, p.CoordinatorEpoch = *c.ProducerID, int32(*c.ProducerEpoch), *c.CoordinatorEpoch
 		return p, nil
 	}
-	all, err := transactions.Producers(ctx, cl, p.Partition)
-	if p = transactions.StartedAt(all, *c.StartOffset); p == nil && err == nil {
+	all, err := admin.DescribeProducers(ctx, cl, p.Partition)
+	if p = admin.StartedAt(all, *c.StartOffset); p == nil && err == nil {
 		err = fmt.Errorf("no open transaction of %s-%d begins at offset %d", c.Topic, c.Partition, *c.StartOffset)
 	}
 	return p, err

@@ -6,8 +6,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/transactions"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // transactionDescribeCmd prints the latest transactions of transactional ids.
@@ -22,8 +23,9 @@ func (c *transactionDescribeCmd) Run() error {
 }
 
 func (c *transactionDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
-	if err := cluster.AwaitCoordinators(ctx, cl, cluster.TransactionCoordinator, c.IDs...); err != nil {
+	if err := admin.AwaitCoordinators(ctx, cl, admin.TransactionCoordinator, c.IDs...); err != nil {
 		return err
 	}
-	return printTransactionTable(transactions.Describe(ctx, kadm.NewClient(cl), c.IDs...))
+	all, err := admin.DescribeTransactions(ctx, kadm.NewClient(cl), c.IDs...)
+	return printTransactionTable(console.TransactionTable(all), err)
 }

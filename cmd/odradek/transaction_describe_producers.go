@@ -5,9 +5,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/transactions"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // transactionDescribeProducersCmd prints the producers that the leader of a partition knows.
@@ -23,6 +23,6 @@ func (c *transactionDescribeProducersCmd) Run() error {
 }
 
 func (c *transactionDescribeProducersCmd) describe(ctx context.Context, cl *kgo.Client) error {
-	all, err := transactions.Producers(ctx, cl, client.PartitionOf(c.Topic, c.Partition))
-	return printTransactionTable(transactions.ProducerTable(all), err)
+	all, err := admin.DescribeProducers(ctx, cl, admin.PartitionOf(c.Topic, c.Partition))
+	return printTransactionTable(console.ProducerTable(all), err)
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/transactions"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // transactionFindHangingCmd prints transactions that are open on a partition, although their
@@ -32,27 +32,23 @@ func (c *transactionFindHangingCmd) Run() error {
 }
 
 func (c *transactionFindHangingCmd) find(ctx context.Context, cl *kgo.Client) error {
-	adm := kadm.NewClient(cl)
-	partitions, err := c.partitions(ctx, adm)
+	partitions, err := c.partitions(ctx, cl)
 	if err != nil {
 		return err
 	}
-	all, err := transactions.Producers(ctx, cl, partitions...)
+	all, err := admin.DescribeProducers(ctx, cl, partitions...)
 	if err != nil {
 		return err
 	}
-	return printTransactionTable(transactions.FindHanging(ctx, adm, all, time.Duration(c.MaxTransactionTimeout)*time.Minute))
+	hanging, err := admin.FindHanging(ctx, kadm.NewClient(cl), all, time.Duration(c.MaxTransactionTimeout)*time.Minute)
+	return printTransactionTable(console.HangingTable(hanging), err)
 }
 
 // partitions returns the partitions to search.
-func (c *transactionFindHangingCmd) partitions(ctx context.Context, adm *kadm.Client) (all []client.Partition, _ error) {
+func (c *transactionFindHangingCmd) partitions(ctx context.Context, cl *kgo.Client) ([]admin.Partition, error) {
 	if c.Partition != nil {
-		return append(all, client.PartitionOf(c.Topic[0], *c.Partition)), nil
+		return []admin.Partition{admin.PartitionOf(c.Topic[0], *c.Partition)}, nil
 	}
-	topics, err := adm.ListTopicsWithInternal(ctx, c.Topic...)
-	for _, t := range topics.Sorted() {
-		err = errors.Join(err, topicError(t.Topic, t.Err, ""))
-	}
-	topics.EachPartition(func(p kadm.PartitionDetail) { all = append(all, client.PartitionOf(p.Topic, p.Partition)) })
-	return all, err
+	all, err := admin.Partitions(ctx, cl, c.Topic...)
+	return admin.Sorted(all), err
 }

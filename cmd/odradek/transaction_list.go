@@ -5,8 +5,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/transactions"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // transactionListCmd prints all transactional ids, sorted.
@@ -22,5 +23,6 @@ func (c *transactionListCmd) Run() error {
 }
 
 func (c *transactionListCmd) list(ctx context.Context, cl *kgo.Client) error {
-	return printTransactionTable(transactions.List(ctx, cl, c.DurationFilter, c.TransactionalIDPattern))
+	all, err := admin.ListTransactions(ctx, cl, c.DurationFilter, c.TransactionalIDPattern)
+	return printTransactionTable(console.TransactionListTable(all), err)
 }

@@ -16,6 +16,8 @@ var importRules = []importRule{
 		reason: "commands are not libraries"},
 	{from: allRoots, except: []string{"cmd", "node/host", "kafkatest"}, to: []string{"node/host"},
 		reason: "only cmd and kafkatest run on the real clock, network and disk"},
+	{from: []string{"cmd/odradek/internal/admin"}, to: []string{"cmd"},
+		reason: "both command lines use it, so it knows the output and the connections of neither"},
 	{from: []string{"node/env"}, to: allRoots, tests: true,
 		reason: "the interfaces to clock, network and disk depend on nothing"},
 	{from: []string{"node"}, tests: true,

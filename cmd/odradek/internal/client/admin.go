@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/java"
 )
@@ -61,7 +61,7 @@ func (a *Admin) findActiveController() error {
 		if err != nil {
 			return err
 		}
-		if i := slices.IndexFunc(quorum.Brokers, func(n Node) bool { return n.NodeID == quorum.ControllerID }); i >= 0 {
+		if i := slices.IndexFunc(quorum.Brokers, func(n admin.Node) bool { return n.NodeID == quorum.ControllerID }); i >= 0 {
 			a.controller, err = a.dialNode(quorum.Brokers[i])
 			return err
 		}
@@ -71,7 +71,7 @@ func (a *Admin) findActiveController() error {
 	}
 }
 
-func (a *Admin) dialNode(n Node) (kmsg.Requestor, error) {
+func (a *Admin) dialNode(n admin.Node) (kmsg.Requestor, error) {
 	cl, err := a.config.newClient([]string{net.JoinHostPort(n.Host, fmt.Sprint(n.Port))})
 	if err != nil {
 		return nil, err
@@ -104,14 +104,8 @@ func (a *Admin) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, e
 
 // Do sends a request, and returns the first error at any level of the response.
 func (a *Admin) Do(req kmsg.Request) error {
-	_, err := Await(a, func(ctx context.Context) (kmsg.Response, error) {
-		resp, err := a.Request(ctx, req)
-		if err == nil {
-			err = FirstError(resp)
-		}
-		return resp, err
-	})
-	return err
+	_, err := Await(a, func(ctx context.Context) (struct{}, error) { return struct{}{}, admin.Do(ctx, a, req) })
+	return java.Convert(err)
 }
 
 // At returns a requestor that is like a, but sends to one node.
@@ -125,7 +119,7 @@ type nodeRequestor struct {
 // Request implements kmsg.Requestor.
 func (r nodeRequestor) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
 	nodes, err := r.admin.Nodes()
-	i := slices.IndexFunc(nodes, func(n Node) bool { return n.NodeID == r.id })
+	i := slices.IndexFunc(nodes, func(n admin.Node) bool { return n.NodeID == r.id })
 	if i < 0 {
 		return nil, cmp.Or(err, java.Errorf(kerr.RequestTimedOut, "Node %d is not in service.", r.id))
 	}
@@ -148,5 +142,5 @@ func send(ctx context.Context, to kmsg.Requestor, req kmsg.Request) (kmsg.Respon
 	if err != nil {
 		return nil, java.Convert(err)
 	}
-	return resp, ownError(reflect.ValueOf(resp).Elem())
+	return resp, java.Convert(admin.TopLevelError(resp))
 }

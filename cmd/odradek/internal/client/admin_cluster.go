@@ -1,32 +1,23 @@
 package client
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
-)
 
-// Node is a broker or a controller.
-type Node = kmsg.DescribeClusterResponseBroker
+	"odradek/cmd/odradek/internal/admin"
+	"odradek/cmd/odradek/internal/java"
+)
 
 // DescribeCluster returns the brokers or, with bootstrap.controllers, the controllers, sorted by id.
 func (a *Admin) DescribeCluster(includeFenced bool) (*kmsg.DescribeClusterResponse, error) {
-	const controllerEndpoints = 2 // KIP-919
-	req := kmsg.NewPtrDescribeClusterRequest()
-	req.IncludeFencedBrokers = includeFenced
+	endpoints := admin.BrokerEndpoints
 	if a.controller != nil {
-		req.EndpointType = controllerEndpoints
+		endpoints = admin.ControllerEndpoints
 	}
-	resp, err := req.RequestWith(a.Context(), a)
-	if err == nil {
-		slices.SortFunc(resp.Brokers, func(x, y Node) int { return cmp.Compare(x.NodeID, y.NodeID) })
-	}
-	return resp, err
+	return admin.DescribeCluster(a.Context(), a, endpoints, includeFenced)
 }
 
 // Nodes returns the nodes of DescribeCluster that are not fenced.
-func (a *Admin) Nodes() ([]Node, error) {
+func (a *Admin) Nodes() ([]admin.Node, error) {
 	resp, err := a.DescribeCluster(false)
 	if err != nil {
 		return nil, err
@@ -35,10 +26,18 @@ func (a *Admin) Nodes() ([]Node, error) {
 }
 
 // NodeIDs returns the ids of Nodes.
-func (a *Admin) NodeIDs() (ids []int32, _ error) {
+func (a *Admin) NodeIDs() ([]int32, error) {
 	nodes, err := a.Nodes()
-	for _, n := range nodes {
-		ids = append(ids, n.NodeID)
-	}
-	return ids, err
+	return admin.NodeIDs(nodes), err
+}
+
+// Topics is admin.Topics with the timeout of one operation.
+func (a *Admin) Topics(names ...string) ([]kmsg.MetadataResponseTopic, error) {
+	return admin.Topics(a.Context(), a, names...)
+}
+
+// Partitions is admin.Partitions with the timeout of one operation, and with an exception as its error.
+func (a *Admin) Partitions(topics ...string) (map[admin.Partition]kmsg.MetadataResponseTopicPartition, error) {
+	all, err := admin.Partitions(a.Context(), a, topics...)
+	return all, java.Convert(err)
 }

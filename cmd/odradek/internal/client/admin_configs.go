@@ -7,27 +7,15 @@ import (
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/cmd/odradek/internal/admin"
+	"odradek/cmd/odradek/internal/java"
 )
 
-// ConfigEntry is a config of a resource, with its source and synonyms.
-type ConfigEntry = kmsg.DescribeConfigsResponseResourceConfig
-
-// Configs returns the configs of resources, by name. Name only one broker at a time.
-func (a *Admin) Configs(kind kmsg.ConfigResourceType, names ...string) (map[string][]ConfigEntry, error) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	req.IncludeSynonyms = true
-	for _, name := range names {
-		req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kind, ResourceName: name})
-	}
-	resp, err := req.RequestWith(a.Context(), a.ownerOf(kind, cmp.Or(names...)))
-	if err != nil {
-		return nil, err
-	}
-	all := map[string][]ConfigEntry{}
-	for _, r := range resp.Resources {
-		all[r.ResourceName] = r.Configs
-	}
-	return all, FirstError(resp)
+// Configs returns the configs of a resource.
+func (a *Admin) Configs(kind kmsg.ConfigResourceType, name string) ([]admin.ConfigEntry, error) {
+	found, err := admin.DescribeConfigs(a.Context(), a.ownerOf(kind, name), kind, name)
+	return found[name].Entries, java.Convert(cmp.Or(err, found[name].Err))
 }
 
 // ownerOf returns the node that knows the configs of a resource.
@@ -53,9 +41,5 @@ func (a *Admin) AlterConfigs(kind kmsg.ConfigResourceType, name string, set map[
 	if a.controller != nil && kind != kmsg.ConfigResourceTypeBrokerLogger {
 		return a.Do(req)
 	}
-	resp, err := req.RequestWith(a.Context(), a.ownerOf(kind, name))
-	if err != nil {
-		return err
-	}
-	return FirstError(resp)
+	return java.Convert(admin.Do(a.Context(), a.ownerOf(kind, name), req))
 }

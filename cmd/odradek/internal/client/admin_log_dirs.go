@@ -3,6 +3,7 @@ package client
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -10,13 +11,13 @@ import (
 type LogDir struct {
 	Path     string
 	Err      error
-	Replicas map[Partition]kmsg.DescribeLogDirsResponseDirTopicPartition
+	Replicas map[admin.Partition]kmsg.DescribeLogDirsResponseDirTopicPartition
 }
 
 // LogDirs returns the log directories of a broker with these partitions, or with all.
-func (a *Admin) LogDirs(broker int32, only ...Partition) (all []LogDir, _ error) {
+func (a *Admin) LogDirs(broker int32, only ...admin.Partition) (all []LogDir, _ error) {
 	var req kmsg.DescribeLogDirsRequest
-	for topic, indexes := range ByTopic(only) {
+	for topic, indexes := range admin.ByTopic(only) {
 		req.Topics = append(req.Topics, kmsg.DescribeLogDirsRequestTopic{Topic: topic, Partitions: indexes})
 	}
 	resp, err := req.RequestWith(a.Context(), a.At(broker))
@@ -30,10 +31,10 @@ func (a *Admin) LogDirs(broker int32, only ...Partition) (all []LogDir, _ error)
 }
 
 func newLogDir(d kmsg.DescribeLogDirsResponseDir) LogDir {
-	dir := LogDir{d.Dir, java.Error(d.ErrorCode, nil), map[Partition]kmsg.DescribeLogDirsResponseDirTopicPartition{}}
+	dir := LogDir{d.Dir, java.Error(d.ErrorCode, nil), map[admin.Partition]kmsg.DescribeLogDirsResponseDirTopicPartition{}}
 	for _, t := range d.Topics {
 		for _, p := range t.Partitions {
-			dir.Replicas[Partition{t.Topic, p.Partition}] = p
+			dir.Replicas[admin.PartitionOf(t.Topic, p.Partition)] = p
 		}
 	}
 	return dir

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/java"
 )
@@ -32,15 +33,15 @@ type Consumer struct {
 	commitInterval time.Duration
 	lastCommit     time.Time
 
-	mu          sync.Mutex                    // held during a commit, so that commits stay in order
-	positions   map[Partition]kgo.EpochOffset // next offsets to handle, also of partitions that were taken away
-	uncommitted map[Partition]kgo.EpochOffset // those to commit
+	mu          sync.Mutex                          // held during a commit, so that commits stay in order
+	positions   map[admin.Partition]kgo.EpochOffset // next offsets to handle, also of partitions that were taken away
+	uncommitted map[admin.Partition]kgo.EpochOffset // those to commit
 }
 
 // NewConsumer returns a consumer that connects and joins its group in the background.
 func (c *Config) NewConsumer(s Subscription) (_ *Consumer, err error) {
 	r := &Consumer{config: c, subscription: s, maxPoll: max(int(c.number("max.poll.records", 500)), 1),
-		positions: map[Partition]kgo.EpochOffset{}, uncommitted: map[Partition]kgo.EpochOffset{},
+		positions: map[admin.Partition]kgo.EpochOffset{}, uncommitted: map[admin.Partition]kgo.EpochOffset{},
 		autoCommits: c.isEnabled("enable.auto.commit", true) && s.Partitions == nil, commitInterval: c.millis("auto.commit.interval.ms", 5000), lastCommit: time.Now()}
 	opts := c.fetchOptions(s)
 	opts.addIf(s.Partitions == nil, append(c.groupOptions(), kgo.AdjustFetchOffsetsFn(r.resolveStarts),

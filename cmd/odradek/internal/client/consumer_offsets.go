@@ -11,7 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/cmd/odradek/internal/java"
 )
 
 // advance records that the fetched records are handled.
@@ -20,7 +22,7 @@ func (r *Consumer) advance(fetched kgo.Fetches) {
 	defer r.mu.Unlock()
 	fetched.EachPartition(func(p kgo.FetchTopicPartition) {
 		if n := len(p.Records); n > 0 {
-			r.setPosition(Partition{p.Topic, p.Partition}, kgo.EpochOffset{Epoch: p.Records[n-1].LeaderEpoch, Offset: p.Records[n-1].Offset + 1})
+			r.setPosition(admin.PartitionOf(p.Topic, p.Partition), kgo.EpochOffset{Epoch: p.Records[n-1].LeaderEpoch, Offset: p.Records[n-1].Offset + 1})
 		}
 	})
 }
@@ -31,11 +33,11 @@ func (r *Consumer) skipMarkers() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, m := range markers {
-		r.setPosition(Partition{m.Topic, m.Partition}, kgo.EpochOffset{Epoch: m.LeaderEpoch, Offset: m.Offset + 1})
+		r.setPosition(admin.PartitionOf(m.Topic, m.Partition), kgo.EpochOffset{Epoch: m.LeaderEpoch, Offset: m.Offset + 1})
 	}
 }
 
-func (r *Consumer) setPosition(p Partition, at kgo.EpochOffset) {
+func (r *Consumer) setPosition(p admin.Partition, at kgo.EpochOffset) {
 	r.positions[p], r.uncommitted[p] = at, at
 }
 
@@ -62,14 +64,14 @@ func (r *Consumer) resolveStarts(ctx context.Context, starts startOffsets) (star
 // findFirstPositions looks up "earliest" and "latest", so that they are committed even if no record arrives.
 // Otherwise the group would skip what is produced until its next start. franz-go looks up those that fail here.
 func (r *Consumer) findFirstPositions(ctx context.Context, starts startOffsets) {
-	timestamp, ok := map[string]int64{"earliest": cluster.LogStart, "latest": cluster.LogEnd}[r.config.text("auto.offset.reset", "latest")]
+	timestamp, ok := map[string]int64{"earliest": admin.LogStart, "latest": admin.LogEnd}[r.config.text("auto.offset.reset", "latest")]
 	if !ok || len(starts) == 0 {
 		return
 	}
-	query := cluster.OffsetQuery{Timestamp: timestamp, ReadCommitted: strings.EqualFold(r.config.text("isolation.level", ""), "read_committed")}
+	query := admin.OffsetQuery{Timestamp: timestamp, ReadCommitted: strings.EqualFold(r.config.text("isolation.level", ""), "read_committed")}
 	found, _ := query.List(ctx, r.kafka, slices.Collect(maps.Keys(starts))...)
 	found.Each(func(o kadm.ListedOffset) {
-		p := Partition{o.Topic, o.Partition}
+		p := admin.PartitionOf(o.Topic, o.Partition)
 		if _, isKnown := r.positions[p]; !isKnown && o.Err == nil && starts[p.Topic][p.Index].EpochOffset().Offset < 0 {
 			r.positions[p] = kgo.EpochOffset{Epoch: -1, Offset: o.Offset}
 		}
@@ -77,7 +79,7 @@ func (r *Consumer) findFirstPositions(ctx context.Context, starts startOffsets) 
 }
 
 // Commit commits the positions that have changed, and returns them.
-func (r *Consumer) Commit() (map[Partition]kgo.EpochOffset, error) {
+func (r *Consumer) Commit() (map[admin.Partition]kgo.EpochOffset, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	positions := maps.Clone(r.uncommitted)
@@ -88,7 +90,7 @@ func (r *Consumer) Commit() (map[Partition]kgo.EpochOffset, error) {
 	return positions, err
 }
 
-func (r *Consumer) commit(positions map[Partition]kgo.EpochOffset) (result error) {
+func (r *Consumer) commit(positions map[admin.Partition]kgo.EpochOffset) (result error) {
 	byTopic := map[string]map[int32]kgo.EpochOffset{}
 	for p, at := range positions {
 		if byTopic[p.Topic] == nil {
@@ -100,7 +102,7 @@ func (r *Consumer) commit(positions map[Partition]kgo.EpochOffset) (result error
 	defer cancel()
 	r.kafka.CommitOffsetsSync(ctx, byTopic, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, resp *kmsg.OffsetCommitResponse, err error) {
 		if result = err; err == nil {
-			result = FirstError(resp)
+			result = java.Convert(admin.FirstError(resp))
 		}
 	})
 	return result
@@ -128,7 +130,7 @@ func (r *Consumer) onRevoked(ctx context.Context, cl *kgo.Client, topics map[str
 
 func (r *Consumer) onLost(_ context.Context, _ *kgo.Client, topics map[string][]int32) {
 	r.mu.Lock()
-	maps.DeleteFunc(r.uncommitted, func(p Partition, _ kgo.EpochOffset) bool { return slices.Contains(topics[p.Topic], p.Index) })
+	maps.DeleteFunc(r.uncommitted, func(p admin.Partition, _ kgo.EpochOffset) bool { return slices.Contains(topics[p.Topic], p.Index) })
 	r.mu.Unlock()
 	if len(topics) > 0 && r.subscription.OnRevoked != nil {
 		r.subscription.OnRevoked(flatten(topics))
@@ -136,11 +138,11 @@ func (r *Consumer) onLost(_ context.Context, _ *kgo.Client, topics map[string][]
 }
 
 // flatten returns partitions sorted, and never nil.
-func flatten(topics map[string][]int32) []Partition {
-	all := []Partition{}
+func flatten(topics map[string][]int32) []admin.Partition {
+	all := []admin.Partition{}
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
 		for _, index := range slices.Sorted(slices.Values(topics[topic])) {
-			all = append(all, Partition{topic, index})
+			all = append(all, admin.PartitionOf(topic, index))
 		}
 	}
 	return all

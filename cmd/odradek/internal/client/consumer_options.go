@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -16,7 +17,7 @@ type Subscription struct {
 	Pattern    string               // instead of Topic: a regular expression for whole names
 	Partitions map[int32]kgo.Offset // of Topic; nil: the group of group.id assigns them
 
-	OnAssigned, OnRevoked func([]Partition) // called from another goroutine; may be nil
+	OnAssigned, OnRevoked func([]admin.Partition) // called from another goroutine; may be nil
 }
 
 func (c *Config) fetchOptions(s Subscription) clientOptions {

@@ -1,51 +1,14 @@
 package client
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
-	"slices"
-
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
-// Partition names a partition of a topic.
-type Partition struct {
-	Topic string `json:"topic"`
-	Index int32  `json:"partition"`
-}
-
-// PartitionOf returns a Partition.
-func PartitionOf(topic string, index int32) Partition { return Partition{topic, index} }
-
-func (p Partition) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Index) }
-
-// Compare orders partitions by topic and index.
-func (p Partition) Compare(q Partition) int {
-	return cmp.Or(cmp.Compare(p.Topic, q.Topic), cmp.Compare(p.Index, q.Index))
-}
-
 // Hash returns the hash code of Java's TopicPartition.
-func (p Partition) Hash() int32 { return 31*(31+p.Index) + java.Hash(p.Topic) }
-
-// Sorted returns the keys of a map, sorted.
-func Sorted[V any](m map[Partition]V) []Partition {
-	return slices.SortedFunc(maps.Keys(m), Partition.Compare)
-}
+func Hash(p admin.Partition) int32 { return 31*(31+p.Index) + java.Hash(p.Topic) }
 
 // HashOrder returns the keys of a map in the order of Java's HashMap.
-func HashOrder[V any](m map[Partition]V) []Partition {
-	return java.HashOrder(Sorted(m), Partition.Hash)
+func HashOrder[V any](m map[admin.Partition]V) []admin.Partition {
+	return java.HashOrder(admin.Sorted(m), Hash)
 }
-
-// ByTopic returns the indexes of partitions by topic.
-func ByTopic(all []Partition) map[string][]int32 {
-	topics := map[string][]int32{}
-	for _, p := range all {
-		topics[p.Topic] = append(topics[p.Topic], p.Index)
-	}
-	return topics
-}
-
-// TopicsOf returns the topics of partitions, sorted.
-func TopicsOf(all []Partition) []string { return slices.Sorted(maps.Keys(ByTopic(all))) }

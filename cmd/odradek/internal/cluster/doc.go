@@ -3,7 +3,7 @@
 //
 //	Flags --Dial--> one TCP connection as a test --> *kgo.Client with short timeouts
 //	                                                   |--> FindTopic: leaders of a topic
-//	                                                   `--> FetchReplicaLogEnds: lag of each replica
+//	                                                   `--> package admin
 //
 // A client library retries for long, since an application should survive a broker's restart.
 // An interactive user should learn within milliseconds that nothing listens at an address.

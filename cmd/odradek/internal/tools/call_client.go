@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 )
 
@@ -76,8 +77,8 @@ func (c *call) checkBootstrapPorts() error {
 }
 
 // partition returns the partition of --topic and --partition.
-func (c *call) partition() client.Partition {
-	return client.PartitionOf(c.Text("topic"), c.Int("partition"))
+func (c *call) partition() admin.Partition {
+	return admin.PartitionOf(c.Text("topic"), c.Int("partition"))
 }
 
 // clientID returns an adjustment for withAdmin that sets the default of client.id.

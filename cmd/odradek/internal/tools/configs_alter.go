@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/java"
 )
@@ -44,7 +45,7 @@ func (x configChange) apply(c *call) error {
 	}
 	if x.is("broker-loggers") {
 		loggers, err := c.admin.Configs(kind, x.names[0])
-		unknown := without(x.keys(), mapped(loggers[x.names[0]], func(e client.ConfigEntry) string { return e.Name })...)
+		unknown := without(x.keys(), mapped(loggers, func(e admin.ConfigEntry) string { return e.Name })...)
 		if err != nil || len(unknown) > 0 {
 			return cmp.Or(err, failf("Invalid broker logger(s): %s", join(unknown, ",")))
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/node/meta"
 )
@@ -75,8 +75,8 @@ func printConfigs(c *call, e entity, name string) error {
 		c.printf("%s configs for %s %s are:\n", choose(c.Has("all"), "All", "Dynamic"), e.singular(), name)
 	}
 	all, err := c.admin.Configs(configResources[e.types[0]], name)
-	slices.SortFunc(all[name], func(a, b client.ConfigEntry) int { return cmp.Compare(a.Name, b.Name) })
-	for _, entry := range all[name] {
+	slices.SortFunc(all, func(a, b admin.ConfigEntry) int { return cmp.Compare(a.Name, b.Name) })
+	for _, entry := range all {
 		if c.Has("all") || name == "" || sourceName(entry.Source) == dynamicSources[e.types[0]] {
 			c.printf("  %s=%s sensitive=%t synonyms={%s}\n", entry.Name, java.OrNull(entry.Value), entry.IsSensitive, join(mapped(entry.ConfigSynonyms, formatSynonym), ", "))
 		}

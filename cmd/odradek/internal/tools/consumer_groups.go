@@ -9,9 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/groups"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -121,13 +121,13 @@ var consumerGroupStates = []string{"PreparingRebalance", "CompletingRebalance", 
 
 func listConsumerGroups(c *call) error {
 	states, types := splitList(c.Text("state")), splitList(c.Text("type"))
-	all, err := selectGroups(c, func(g groups.ListedGroup) bool {
+	all, err := selectGroups(c, func(g admin.ListedGroup) bool {
 		return isConsumerGroup(g) && (len(states) == 0 || containsFold(states, g.State)) && (len(types) == 0 || containsFold(types, g.Type))
 	})
-	if err := cmp.Or(checkListFilter(c, "type", "types", groups.TypeConsumer, groups.TypeClassic), checkListFilter(c, "state", "state", consumerGroupStates...), err); err != nil {
+	if err := cmp.Or(checkListFilter(c, "type", "types", admin.ConsumerGroup, admin.ClassicGroup), checkListFilter(c, "state", "state", consumerGroupStates...), err); err != nil {
 		return err
 	}
-	rows := mapped(all, func(g groups.ListedGroup) []string { return console.Row(g.Group, g.Type, g.State) })
+	rows := mapped(all, func(g admin.ListedGroup) []string { return console.Row(g.Group, g.Type, g.State) })
 	if c.Has("state", "type") {
 		c.println(formatColumns(rows, fixed("GROUP", max(15, longestCell(rows, 0))+10), fixed("TYPE", 20).onlyIf(c.Has("type")), fixed("STATE", 20).onlyIf(c.Has("state"))))
 	} else if len(all) > 0 {

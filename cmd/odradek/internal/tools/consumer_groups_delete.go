@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/groups"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -96,5 +96,5 @@ func parseTopicArgs(c *call, specs ...string) (kadm.TopicsSet, error) {
 			}
 		}
 	}
-	return groups.ParsePartitions(c.admin.Context(), c.admin.Kadm(), specs)
+	return admin.ParsePartitions(c.admin.Context(), c.admin.Kadm(), specs)
 }

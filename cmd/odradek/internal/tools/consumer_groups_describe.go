@@ -8,9 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/groups"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -19,7 +19,7 @@ func describeGroups(c *call) error {
 	if err != nil {
 		return err
 	}
-	return untilError(all, func(g *groups.Group) error {
+	return untilError(all, func(g *admin.Group) error {
 		noteGroupState(c, g)
 		switch {
 		case c.Has("members"):
@@ -34,7 +34,7 @@ func describeGroups(c *call) error {
 }
 
 // describedGroups returns the named groups, sorted. All must exist.
-func describedGroups(c *call) (all []*groups.Group, _ error) {
+func describedGroups(c *call) (all []*admin.Group, _ error) {
 	names, err := namedGroups(c)
 	for _, name := range distinct(names) {
 		g, err := describeGroup(c, name)
@@ -46,14 +46,14 @@ func describedGroups(c *call) (all []*groups.Group, _ error) {
 	return all, err
 }
 
-func describeGroup(c *call, name string) (*groups.Group, error) {
-	g, err := client.Await(c.admin, func(ctx context.Context) (*groups.Group, error) { return groups.Describe(ctx, c.admin.Kadm(), name) })
+func describeGroup(c *call, name string) (*admin.Group, error) {
+	g, err := client.Await(c.admin, func(ctx context.Context) (*admin.Group, error) { return admin.DescribeGroup(ctx, c.admin.Kadm(), name) })
 	err = java.Reword(err, kerr.GroupIDNotFound, "Group %s not found.", name)
 	return g, java.Reword(err, kerr.GroupAuthorizationFailed,
 		"FindCoordinator request for groupId `CoordinatorKey(idValue='%s', type=GROUP)` failed due to authorization failure", name)
 }
 
-func noteGroupState(c *call, g *groups.Group) {
+func noteGroupState(c *call, g *admin.Group) {
 	if g.State == "Empty" {
 		c.notef("\nConsumer group '%s' has no active members.", g.Name)
 	} else if g.State != "Stable" {
@@ -61,16 +61,16 @@ func noteGroupState(c *call, g *groups.Group) {
 	}
 }
 
-func epochOrDash(epoch int32) string { return groups.FormatNumber(int64(epoch)) }
+func epochOrDash(epoch int32) string { return console.FormatNumber(int64(epoch)) }
 
-func printGroupOffsets(c *call, g *groups.Group) error {
-	all, err := groups.FetchPositions(c.admin.Context(), c.admin.Brokers, g)
+func printGroupOffsets(c *call, g *admin.Group) error {
+	all, err := admin.FetchPositions(c.admin.Context(), c.admin.Brokers, g)
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	rows := mapped(sortedByOwner(all), func(p groups.Position) []string {
-		owner := cmp.Or(p.Owner, &groups.Member{ID: "-", Host: "-", Client: "-"})
-		return console.Row(g.Name, p.Topic, p.Partition, epochOrDash(p.LeaderEpoch), groups.FormatNumber(p.Committed), groups.FormatNumber(p.LogEnd),
+	rows := mapped(sortedByOwner(all), func(p admin.Position) []string {
+		owner := cmp.Or(p.Owner, &admin.Member{ID: "-", Host: "-", Client: "-"})
+		return console.Row(g.Name, p.Topic, p.Partition, epochOrDash(p.LeaderEpoch), console.FormatNumber(p.Committed), console.FormatNumber(p.LogEnd),
 			choose[any](p.Lag() < 0, "-", p.LogEnd-p.Committed), owner.ID, owner.Host, owner.Client)
 	})
 	c.println("\n" + formatColumns(rows, growing("GROUP", 15), growing("TOPIC", 15), fixed("PARTITION", 10), fixed("LEADER-EPOCH", 15).onlyIf(c.Has("verbose")),
@@ -79,24 +79,24 @@ func printGroupOffsets(c *call, g *groups.Group) error {
 }
 
 // sortedByOwner puts the members with the most partitions first, and partitions without an owner last.
-func sortedByOwner(all []groups.Position) []groups.Position {
-	owner := func(p groups.Position) string { return cmp.Or(p.Owner, &groups.Member{}).ID }
+func sortedByOwner(all []admin.Position) []admin.Position {
+	owner := func(p admin.Position) string { return cmp.Or(p.Owner, &admin.Member{}).ID }
 	counts := map[string]int{}
 	for _, p := range all {
 		counts[owner(p)]++
 	}
 	delete(counts, "")
-	return slices.SortedStableFunc(slices.Values(all), func(a, b groups.Position) int {
+	return slices.SortedStableFunc(slices.Values(all), func(a, b admin.Position) int {
 		return cmp.Or(counts[owner(b)]-counts[owner(a)], cmp.Compare(owner(a), owner(b)))
 	})
 }
 
-func printGroupMembers(c *call, g *groups.Group) {
-	rows := mapped(g.Members, func(m groups.Member) []string {
-		return console.Row(g.Name, m.ID, m.Instance, m.Host, m.Client, groups.CountPartitions(m.Assigned), "",
-			epochOrDash(m.Epoch), groups.FormatPartitions(m.Assigned), epochOrDash(g.TargetEpoch), groups.FormatPartitions(m.Target), m.IsUpgraded)
+func printGroupMembers(c *call, g *admin.Group) {
+	rows := mapped(g.Members, func(m admin.Member) []string {
+		return console.Row(g.Name, m.ID, m.Instance, m.Host, m.Client, console.CountPartitions(m.Assigned), "",
+			epochOrDash(m.Epoch), console.FormatPartitions(m.Assigned), epochOrDash(g.TargetEpoch), console.FormatPartitions(m.Target), m.IsUpgraded)
 	})
-	verbose, upgraded := c.Has("verbose"), len(filtered(g.Members, func(m groups.Member) bool { return m.IsUpgraded }))
+	verbose, upgraded := c.Has("verbose"), len(filtered(g.Members, func(m admin.Member) bool { return m.IsUpgraded }))
 	c.println("\n" + formatColumns(rows, growing("GROUP", 15), growing("CONSUMER-ID", 15), growing("GROUP-INSTANCE-ID", 17).onlyIf(longestCell(rows, 2) > 0),
 		growing("HOST", 15), growing("CLIENT-ID", 15), fixed("#PARTITIONS", 15), fixed("", 0).onlyIf(!verbose),
 		fixed("CURRENT-EPOCH", 15).onlyIf(verbose), growing("CURRENT-ASSIGNMENT", 20).onlyIf(verbose),
@@ -104,7 +104,7 @@ func printGroupMembers(c *call, g *groups.Group) {
 		fixed("UPGRADED", 0).onlyIf(verbose && upgraded > 0 && upgraded < len(rows))))
 }
 
-func printGroupState(c *call, g *groups.Group) {
+func printGroupState(c *call, g *admin.Group) {
 	coordinator := fmt.Sprintf("%s:%d  (%d)", g.Coordinator.Host, g.Coordinator.Port, g.Coordinator.NodeID)
 	row := console.Row(g.Name, coordinator, cmp.Or(g.Strategy, "-"), g.State, epochOrDash(g.Epoch), epochOrDash(g.TargetEpoch), len(g.Members))
 	c.println("\n" + formatColumns([][]string{row}, growing("GROUP", 15), growing("COORDINATOR (ID)", 25), fixed("ASSIGNMENT-STRATEGY", 20), fixed("STATE", 20),

@@ -7,9 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/groups"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -50,7 +50,7 @@ func resetOffsets(c *call) error {
 }
 
 // resetGroup returns the new offsets of a group, and commits them with --execute.
-func resetGroup(c *call, name string) ([]groups.PartitionReset, error) {
+func resetGroup(c *call, name string) ([]admin.PartitionReset, error) {
 	g, err := describeGroup(c, name)
 	if ignore(err, kerr.GroupIDNotFound) != nil {
 		return nil, err
@@ -61,12 +61,12 @@ func resetGroup(c *call, name string) ([]groups.PartitionReset, error) {
 	}
 	plan, err := planReset(c, name)
 	if err == nil && len(plan) > 0 && c.Has("execute") {
-		err = c.admin.Kadm().CommitAllOffsets(c.admin.Context(), name, groups.OffsetsToCommit(plan))
+		err = c.admin.Kadm().CommitAllOffsets(c.admin.Context(), name, admin.OffsetsToCommit(plan))
 	}
 	return plan, err
 }
 
-func planReset(c *call, group string) ([]groups.PartitionReset, error) {
+func planReset(c *call, group string) ([]admin.PartitionReset, error) {
 	spec, specErr := resetSpec(c)
 	base, set, err := resetBase(c, group)
 	if err := cmp.Or(specErr, err); err != nil || len(set) == 0 {
@@ -75,8 +75,8 @@ func planReset(c *call, group string) ([]groups.PartitionReset, error) {
 	if err := checkResetPartitions(c, set, base); err != nil {
 		return nil, err
 	}
-	plan, err := groups.PlanReset(c.admin.Context(), c.admin.Brokers, spec, set, base)
-	plan = java.HashOrder(plan, func(r groups.PartitionReset) int32 { return client.PartitionOf(r.Topic, r.Partition).Hash() })
+	plan, err := admin.PlanReset(c.admin.Context(), c.admin.Brokers, spec, set, base)
+	plan = java.HashOrder(plan, func(r admin.PartitionReset) int32 { return client.Hash(admin.PartitionOf(r.Topic, r.Partition)) })
 	for _, r := range plan {
 		warnAboutReset(c, spec, r, base[r.Topic][r.Partition].At)
 	}
@@ -87,39 +87,39 @@ func planReset(c *call, group string) ([]groups.PartitionReset, error) {
 func resetBase(c *call, group string) (kadm.OffsetResponses, kadm.TopicsSet, error) {
 	if c.Has("from-file") {
 		base, err := importOffsets(c, group)
-		return base, groups.CommittedPartitions(base), err
+		return base, admin.CommittedPartitions(base), err
 	}
 	base, err := c.admin.Kadm().FetchOffsets(c.admin.Context(), group)
 	if err != nil || c.Has("all-topics") {
-		return base, groups.CommittedPartitions(base), err
+		return base, admin.CommittedPartitions(base), err
 	}
 	set, err := parseTopicArgs(c, c.All("topic")...)
 	return base, set, err
 }
 
-func resetSpec(c *call) (groups.ResetSpec, error) {
+func resetSpec(c *call) (admin.ResetSpec, error) {
 	switch c.firstGiven(resetScenarios...) {
 	case "to-offset":
-		return groups.ResetSpec{Offset: new(c.Long("to-offset"))}, nil
+		return admin.ResetSpec{Offset: new(c.Long("to-offset"))}, nil
 	case "shift-by", "from-file": // the offsets of a file are shifted by 0
-		return groups.ResetSpec{Shift: new(c.Long("shift-by"))}, nil
+		return admin.ResetSpec{Shift: new(c.Long("shift-by"))}, nil
 	case "to-datetime":
 		t, err := java.ParseDateTime(c.Text("to-datetime"))
-		return groups.ResetSpec{Since: &t}, err
+		return admin.ResetSpec{Since: &t}, err
 	case "by-duration":
 		d, err := java.ParseDuration(c.Text("by-duration"))
-		return groups.ResetSpec{Since: new(time.Now().Add(-d))}, err
+		return admin.ResetSpec{Since: new(time.Now().Add(-d))}, err
 	}
-	return groups.ResetSpec{Earliest: c.Has("to-earliest"), Latest: c.Has("to-latest"), Current: c.Has("to-current")}, nil
+	return admin.ResetSpec{Earliest: c.Has("to-earliest"), Latest: c.Has("to-latest"), Current: c.Has("to-current")}, nil
 }
 
 func checkResetPartitions(c *call, set kadm.TopicsSet, base kadm.OffsetResponses) error {
 	known, err := c.admin.Partitions(set.Topics()...)
-	var all []client.Partition
-	set.Sorted().Each(func(topic string, index int32) { all = append(all, client.PartitionOf(topic, index)) })
-	missing := filtered(all, func(p client.Partition) bool { return known[p].Replicas == nil })
-	leaderless := filtered(all, func(p client.Partition) bool { return known[p].Leader < 0 })
-	uncommitted := filtered(all, func(p client.Partition) bool { return base[p.Topic][p.Index].Topic == "" })
+	var all []admin.Partition
+	set.Sorted().Each(func(topic string, index int32) { all = append(all, admin.PartitionOf(topic, index)) })
+	missing := filtered(all, func(p admin.Partition) bool { return known[p].Replicas == nil })
+	leaderless := filtered(all, func(p admin.Partition) bool { return known[p].Leader < 0 })
+	uncommitted := filtered(all, func(p admin.Partition) bool { return base[p.Topic][p.Index].Topic == "" })
 	return cmp.Or(err,
 		choose(len(missing) > 0, java.Errorf(kerr.UnknownTopicOrPartition, `The partitions "%s" do not exist`, join(missing, ",")), nil),
 		choose(len(leaderless) > 0, java.Errorf(kerr.LeaderNotAvailable, `The partitions "%s" have no leader`, join(leaderless, ",")), nil),
@@ -127,7 +127,7 @@ func checkResetPartitions(c *call, set kadm.TopicsSet, base kadm.OffsetResponses
 }
 
 // warnAboutReset reports a new offset that is not the requested one.
-func warnAboutReset(c *call, spec groups.ResetSpec, r groups.PartitionReset, base int64) {
+func warnAboutReset(c *call, spec admin.ResetSpec, r admin.PartitionReset, base int64) {
 	if r.IsPastEnd {
 		c.printf("\nWarn: Partition %d from topic %s is empty. Falling back to latest known offset.\n", r.Partition, r.Topic)
 	}

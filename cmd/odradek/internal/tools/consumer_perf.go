@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
@@ -92,7 +93,7 @@ func (m *consumerMeter) consume(consumer *client.Consumer) (err error) {
 	return ignore(err, context.DeadlineExceeded)
 }
 
-func (m *consumerMeter) onAssigned(partitions []client.Partition) {
+func (m *consumerMeter) onAssigned(partitions []admin.Partition) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.assigned == 0 {
@@ -101,7 +102,7 @@ func (m *consumerMeter) onAssigned(partitions []client.Partition) {
 	m.assigned, m.joinStart = m.assigned+len(partitions), time.Now()
 }
 
-func (m *consumerMeter) onRevoked(partitions []client.Partition) {
+func (m *consumerMeter) onRevoked(partitions []admin.Partition) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.assigned, m.joinStart = m.assigned-len(partitions), time.Now()

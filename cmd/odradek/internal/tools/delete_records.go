@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -21,7 +21,7 @@ var deleteRecordsTool = Tool{
 
 // newLogStart is an entry of --offset-json-file.
 type newLogStart struct {
-	client.Partition
+	admin.Partition
 	Offset int64
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/cmd/odradek/internal/client"
-	"odradek/cmd/odradek/internal/groups"
+	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -57,7 +57,7 @@ func describeFeatures(c *call) error {
 	}
 	c.printf("%s", join(distinct(mapped(resp.SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) string {
 		return fmt.Sprintf("Feature: %-40s  SupportedMinVersion: %-15s  SupportedMaxVersion: %-15s  FinalizedVersionLevel: %-15s  Epoch: %s\n", f.Name,
-			levelName(f.Name, f.MinVersion), levelName(f.Name, f.MaxVersion), levelName(f.Name, active[f.Name]), groups.FormatNumber(resp.FinalizedFeaturesEpoch))
+			levelName(f.Name, f.MinVersion), levelName(f.Name, f.MaxVersion), levelName(f.Name, active[f.Name]), console.FormatNumber(resp.FinalizedFeaturesEpoch))
 	})), ""))
 	return nil
 }

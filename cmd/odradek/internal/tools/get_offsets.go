@@ -9,8 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/cmd/odradek/internal/client"
-	"odradek/cmd/odradek/internal/cluster"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -37,7 +36,7 @@ func getOffsets(c *call) error {
 	if err := cmp.Or(timeErr, err, failIf(partitions == nil, "Could not match any topic-partitions with the specified filters")); err != nil {
 		return err
 	}
-	all, err := cluster.ListOffsets(c.admin.Context(), c.admin.Brokers, timestamp, client.TopicsOf(partitions)...)
+	all, err := admin.ListOffsets(c.admin.Context(), c.admin.Brokers, timestamp, admin.TopicsOf(partitions)...)
 	for _, p := range partitions {
 		if o, ok := all.Lookup(p.Topic, p.Index); !ok || o.Err != nil {
 			c.notef("Skip getting offsets for topic-partition %s due to error: %v", p, java.Convert(cmp.Or[error](err, o.Err, kerr.UnknownTopicOrPartition)))
@@ -58,7 +57,7 @@ func parseOffsetTime(text string) (int64, error) {
 }
 
 // matchingPartitions returns the selected partitions, sorted as text: t-10 is before t-2.
-func matchingPartitions(c *call) (found []client.Partition, _ error) {
+func matchingPartitions(c *call) (found []admin.Partition, _ error) {
 	rules, err := partitionRules(c)
 	if err != nil {
 		return nil, err
@@ -66,18 +65,18 @@ func matchingPartitions(c *call) (found []client.Partition, _ error) {
 	topics, err := c.admin.Topics()
 	for _, t := range topics {
 		for _, described := range t.Partitions {
-			p := client.PartitionOf(*t.Topic, described.Partition)
+			p := admin.PartitionOf(*t.Topic, described.Partition)
 			if !(t.IsInternal && c.Has("exclude-internal-topics")) && slices.ContainsFunc(rules, func(matches partitionRule) bool { return matches(p) }) {
 				found = append(found, p)
 			}
 		}
 	}
-	slices.SortFunc(found, func(a, b client.Partition) int { return cmp.Compare(a.String(), b.String()) })
+	slices.SortFunc(found, func(a, b admin.Partition) int { return cmp.Compare(a.String(), b.String()) })
 	return found, err
 }
 
 // partitionRule reports whether a partition is selected.
-type partitionRule func(client.Partition) bool
+type partitionRule func(admin.Partition) bool
 
 func partitionRules(c *call) (rules []partitionRule, _ error) {
 	if !c.Has("topic-partitions") {
@@ -95,7 +94,7 @@ func partitionRules(c *call) (rules []partitionRule, _ error) {
 func listRule(topics, list string) (partitionRule, error) {
 	pattern, err := compileTopicPattern(topics)
 	indexes, listErr := java.ParseInts(list, ",")
-	rule := func(p client.Partition) bool {
+	rule := func(p admin.Partition) bool {
 		return pattern.MatchString(p.Topic) && (indexes == nil || slices.Contains(indexes, p.Index))
 	}
 	return rule, cmp.Or(err, failIf(listErr != nil, "--partitions expects a comma separated list of numeric partition ids, but received: %s", list))
@@ -113,7 +112,7 @@ func rangeRule(text string) (partitionRule, error) {
 	matchesTopic, err := listRule(cmp.Or(m[1], ".*"), "")
 	from, _ := strconv.Atoi(m[2]) // 0 if it is empty
 	to, _ := strconv.Atoi(m[4])
-	return func(p client.Partition) bool {
+	return func(p admin.Partition) bool {
 		return matchesTopic(p) && int(p.Index) >= from && (m[4] == "" || int(p.Index) < to)
 	}, err
 }

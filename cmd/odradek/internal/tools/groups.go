@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
-	"odradek/cmd/odradek/internal/groups"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -36,16 +36,16 @@ func checkGroupsOptions(c *call) error {
 }
 
 // selectGroups returns the groups for which keep is true, in the order of Java's admin client.
-func selectGroups(c *call, keep func(groups.ListedGroup) bool) ([]groups.ListedGroup, error) {
-	all, err := client.Await(c.admin, func(ctx context.Context) ([]groups.ListedGroup, error) { return groups.List(ctx, c.admin.Brokers) })
-	return java.HashOrder(filtered(all, keep), func(g groups.ListedGroup) int32 { return java.Hash(g.Group) }), err
+func selectGroups(c *call, keep func(admin.ListedGroup) bool) ([]admin.ListedGroup, error) {
+	all, err := client.Await(c.admin, func(ctx context.Context) ([]admin.ListedGroup, error) { return admin.ListGroups(ctx, c.admin.Brokers) })
+	return java.HashOrder(filtered(all, keep), func(g admin.ListedGroup) int32 { return java.Hash(g.Group) }), err
 }
 
-func anyGroup(groups.ListedGroup) bool { return true }
+func anyGroup(admin.ListedGroup) bool { return true }
 
-func isConsumerGroup(g groups.ListedGroup) bool { return g.Protocol == "consumer" || g.Protocol == "" }
+func isConsumerGroup(g admin.ListedGroup) bool { return g.Protocol == "consumer" || g.Protocol == "" }
 
-func groupName(g groups.ListedGroup) string { return g.Group }
+func groupName(g admin.ListedGroup) string { return g.Group }
 
 func listAllGroups(c *call) error {
 	all, err := selectGroups(c, anyGroup)
@@ -53,7 +53,7 @@ func listAllGroups(c *call) error {
 		return err
 	}
 	kind, width := cmp.Or(c.Text("group-type"), c.firstGiven("share", "streams")), 20
-	all = filtered(all, func(g groups.ListedGroup) bool {
+	all = filtered(all, func(g admin.ListedGroup) bool {
 		return (kind == "" || strings.EqualFold(kind, g.Type)) && (!c.Has("protocol") || g.Protocol == c.Text("protocol")) && (!c.Has("consumer") || isConsumerGroup(g))
 	})
 	for _, g := range all {

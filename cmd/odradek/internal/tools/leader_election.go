@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
@@ -46,23 +46,20 @@ func electLeaders(c *call) error {
 	if err != nil || len(partitions) == 0 && !c.Has("all-topic-partitions") { // a request without topics is for all
 		return err
 	}
-	kind, req := strings.ToUpper(c.Text("election-type")), kmsg.NewPtrElectLeadersRequest()
-	req.ElectionType = int8(choose(kind == "UNCLEAN", kadm.ElectLiveReplica, kadm.ElectPreferredReplica))
-	for topic, indexes := range client.ByTopic(partitions) {
-		req.Topics = append(req.Topics, kmsg.ElectLeadersRequestTopic{Topic: topic, Partitions: indexes})
-	}
-	resp, err := req.RequestWith(c.admin.Context(), c.admin)
+	kind := strings.ToUpper(c.Text("election-type"))
+	how := choose(kind == "UNCLEAN", kadm.ElectLiveReplica, kadm.ElectPreferredReplica)
+	results, err := admin.ElectLeaders(c.admin.Context(), c.admin, how, partitions)
 	if err != nil {
 		return electionFailure(c, err)
 	}
-	return printElections(c, kind, client.PartitionErrors(resp))
+	return printElections(c, kind, results)
 }
 
-func electionPartitions(c *call) ([]client.Partition, error) {
+func electionPartitions(c *call) ([]admin.Partition, error) {
 	if !c.Has("path-to-json-file") {
-		return choose(c.Has("topic"), []client.Partition{c.partition()}, nil), nil
+		return choose(c.Has("topic"), []admin.Partition{c.partition()}, nil), nil
 	}
-	all, err := readJSONList[client.Partition](c.Text("path-to-json-file"), "partitions", "topic", "partition")
+	all, err := readJSONList[admin.Partition](c.Text("path-to-json-file"), "partitions", "topic", "partition")
 	return all, cmp.Or(err, failIf(all == nil, `Replica election data is missing "partitions" field`),
 		failIf(duplicates(all) != nil, "Replica election data contains duplicate partitions: [%s]", join(duplicates(all), ", ")))
 }
@@ -76,19 +73,16 @@ func electionFailure(c *call, err error) error {
 	return failure(message)
 }
 
-func printElections(c *call, kind string, results map[client.Partition]error) error {
-	with := func(matches func(error) bool) []client.Partition {
-		return java.HashOrder(filtered(client.Sorted(results), func(p client.Partition) bool { return matches(results[p]) }), client.Partition.Hash)
+func printElections(c *call, kind string, results admin.Elections) error {
+	list := func(all []admin.Partition) string { return join(java.HashOrder(all, client.Hash), ", ") }
+	if len(results.Elected) > 0 {
+		c.printf("Successfully completed leader election (%s) for partitions %s\n", kind, list(results.Elected))
 	}
-	if elected := with(func(err error) bool { return err == nil }); len(elected) > 0 {
-		c.printf("Successfully completed leader election (%s) for partitions %s\n", kind, join(elected, ", "))
+	if len(results.NotNeeded) > 0 {
+		c.printf("Valid replica already elected for partitions %s\n", list(results.NotNeeded))
 	}
-	if unchanged := with(func(err error) bool { return errors.Is(err, kerr.ElectionNotNeeded) }); len(unchanged) > 0 {
-		c.printf("Valid replica already elected for partitions %s\n", join(unchanged, ", "))
+	for _, p := range client.HashOrder(results.Failed) {
+		c.printf("Error completing leader election (%s) for partition: %s: %v\n", kind, p, java.Convert(results.Failed[p]))
 	}
-	failed := with(func(err error) bool { return ignore(err, kerr.ElectionNotNeeded) != nil })
-	for _, p := range failed {
-		c.printf("Error completing leader election (%s) for partition: %s: %v\n", kind, p, results[p])
-	}
-	return failIf(len(failed) > 0, "%d replica(s) could not be elected", len(failed))
+	return failIf(len(results.Failed) > 0, "%d replica(s) could not be elected", len(results.Failed))
 }

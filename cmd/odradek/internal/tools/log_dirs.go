@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
@@ -47,8 +48,8 @@ func brokersToDescribe(c *call) ([]int32, error) {
 }
 
 func logDirJSON(d client.LogDir, topics []string) java.Object {
-	selected := filtered(client.HashOrder(d.Replicas), func(p client.Partition) bool { return len(topics) == 0 || slices.Contains(topics, p.Topic) })
-	partitions := mapped(java.HashOrder(selected, client.Partition.Hash), func(p client.Partition) java.Object {
+	selected := filtered(client.HashOrder(d.Replicas), func(p admin.Partition) bool { return len(topics) == 0 || slices.Contains(topics, p.Topic) })
+	partitions := mapped(java.HashOrder(selected, client.Hash), func(p admin.Partition) java.Object {
 		r := d.Replicas[p]
 		return java.Object{"partition", p.String(), "size", r.Size, "offsetLag", r.OffsetLag, "isFuture", r.IsFuture}
 	})

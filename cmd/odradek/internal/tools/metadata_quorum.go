@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
-	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -58,7 +58,7 @@ type quorumState struct {
 
 func describeQuorum(c *call) error {
 	resp, err := client.Await(c.admin, func(ctx context.Context) (*kmsg.DescribeQuorumResponse, error) {
-		return cluster.DescribeQuorum(ctx, c.admin)
+		return admin.DescribeQuorum(ctx, c.admin)
 	})
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
 )
@@ -59,13 +59,13 @@ func checkReassignOptions(c *call) error {
 }
 
 // activeMoves are the reassignments that are in progress.
-type activeMoves = map[client.Partition]client.Reassignment
+type activeMoves = map[admin.Partition]admin.Reassignment
 
 // withPlan returns an action that gets the plan of --reassignment-json-file.
 func withPlan(action func(*call, reassignmentPlan, activeMoves) error) func(*call) error {
 	return func(c *call) error {
 		plan, planErr := readPlan(c.Text("reassignment-json-file"))
-		active, err := c.admin.Reassignments()
+		active, err := admin.Reassignments(c.admin.Context(), c.admin)
 		if err := cmp.Or(planErr, err); err != nil {
 			return err
 		}
@@ -74,7 +74,7 @@ func withPlan(action func(*call, reassignmentPlan, activeMoves) error) func(*cal
 }
 
 func listReassignments(c *call) error {
-	active, err := c.admin.Reassignments()
+	active, err := admin.Reassignments(c.admin.Context(), c.admin)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func listReassignments(c *call) error {
 	list := func(name string, ids []int32) string {
 		return choose(len(ids) == 0, "", " "+name+": "+join(ids, ",")+".")
 	}
-	for _, p := range client.Sorted(active) {
+	for _, p := range admin.Sorted(active) {
 		c.println(p.String() + ":" + list("replicas", active[p].Replicas) + list("adding", active[p].AddingReplicas) + list("removing", active[p].RemovingReplicas))
 	}
 	return nil
@@ -152,18 +152,17 @@ func cancelPlan(c *call, plan reassignmentPlan, active activeMoves) error {
 
 // alterReassignments starts moves, or cancels those without replicas. It prints errors below a heading.
 func alterReassignments(c *call, plan reassignmentPlan, heading string) error {
-	req := plan.request()
-	req.AllowReplicationFactorChange = !c.Has("disallow-replication-factor-change")
-	resp, err := req.RequestWith(c.admin.Context(), c.admin)
-	if err != nil || client.FirstError(resp) == nil {
+	replicas := map[admin.Partition][]int32{}
+	for _, a := range plan {
+		replicas[a.Partition] = a.Replicas
+	}
+	refused, err := admin.Reassign(c.admin.Context(), c.admin, replicas, !c.Has("disallow-replication-factor-change"))
+	if len(refused) == 0 {
 		return err
 	}
 	c.println(heading)
-	results := client.PartitionErrors(resp)
-	for _, a := range plan {
-		if err := results[a.Partition]; err != nil {
-			c.printf("%s: %s\n", a, java.Message(err))
-		}
+	for _, p := range admin.Sorted(refused) {
+		c.printf("%s: %s\n", p, java.Message(refused[p]))
 	}
 	return errReported
 }

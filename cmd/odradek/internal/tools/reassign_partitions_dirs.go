@@ -10,12 +10,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/java"
 )
 
 // dirMove is the move of a replica to a log directory of its broker (KIP-113).
 type dirMove struct {
-	client.Partition
+	admin.Partition
 	broker          int32
 	target          string
 	current, future string // set by locateReplicas; "" if there is no such copy
@@ -94,7 +96,7 @@ func (m dirMove) start(c *call) error {
 	resp, err := req.RequestWith(c.admin.Context(), c.admin.At(m.broker))
 	switch {
 	case err == nil:
-		return client.FirstError(resp)
+		return java.Convert(admin.FirstError(resp))
 	case !errors.Is(err, kerr.UnsupportedVersion) || m.locate(c) != nil:
 		return err
 	case m.current == "":

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -27,14 +27,14 @@ func generatePlan(c *call) error {
 }
 
 func assignmentsToMove(c *call) (reassignmentPlan, error) {
-	entries, fileErr := readJSONList[client.Partition](c.Text("topics-to-move-json-file"), "topics", "topic")
-	topics := mapped(entries, func(p client.Partition) string { return p.Topic })
+	entries, fileErr := readJSONList[admin.Partition](c.Text("topics-to-move-json-file"), "topics", "topic")
+	topics := mapped(entries, func(p admin.Partition) string { return p.Topic })
 	live, err := c.admin.NodeIDs()
 	if err := cmp.Or(fileErr, err, failIf(duplicates(topics) != nil, "List of topics to reassign contains duplicate entries: [%s]", join(duplicates(topics), ", "))); err != nil {
 		return nil, err
 	}
 	all, err := currentAssignments(c, topics, live)
-	return mapped(client.Sorted(all), func(p client.Partition) assignment { return all[p] }), err
+	return mapped(admin.Sorted(all), func(p admin.Partition) assignment { return all[p] }), err
 }
 
 // rackedBroker is a broker with its rack, which may be "".
@@ -48,7 +48,7 @@ func targetBrokers(c *call) (all []rackedBroker, _ error) {
 	ids, listErr := java.ParseInts(c.Text("broker-list"), ",")
 	nodes, err := c.admin.Nodes()
 	rackSizes, ranks := map[string]int{}, map[int32]int{}
-	for _, n := range filtered(nodes, func(n client.Node) bool { return slices.Contains(ids, n.NodeID) }) {
+	for _, n := range filtered(nodes, func(n admin.Node) bool { return slices.Contains(ids, n.NodeID) }) {
 		b := rackedBroker{n.NodeID, choose(c.Has("disable-rack-aware"), "", emptyIfNil(n.Rack))}
 		rackSizes[b.rack]++
 		all, ranks[b.id] = append(all, b), rackSizes[b.rack]

@@ -7,9 +7,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -18,12 +17,12 @@ const anyDir = "any"
 
 // assignment has the replicas of a partition.
 type assignment struct {
-	client.Partition
+	admin.Partition
 	Replicas []int32  `json:"replicas"`
 	LogDirs  []string `json:"log_dirs"` // one for each replica, or nil
 }
 
-func newAssignment(p client.Partition, replicas []int32) assignment {
+func newAssignment(p admin.Partition, replicas []int32) assignment {
 	return assignment{p, replicas, slices.Repeat([]string{anyDir}, len(replicas))}
 }
 
@@ -51,26 +50,14 @@ func (plan reassignmentPlan) String() string {
 	return java.Object{"version", 1, "partitions", plan}.String()
 }
 
-func (plan reassignmentPlan) partitions() []client.Partition {
-	return mapped(plan, func(a assignment) client.Partition { return a.Partition })
+func (plan reassignmentPlan) partitions() []admin.Partition {
+	return mapped(plan, func(a assignment) admin.Partition { return a.Partition })
 }
 
-func (plan reassignmentPlan) topics() []string { return client.TopicsOf(plan.partitions()) }
+func (plan reassignmentPlan) topics() []string { return admin.TopicsOf(plan.partitions()) }
 
 func (plan reassignmentPlan) brokers() []int32 {
 	return distinct(slices.Concat(mapped(plan, func(a assignment) []int32 { return a.Replicas })...))
-}
-
-func (plan reassignmentPlan) request() *kmsg.AlterPartitionAssignmentsRequest {
-	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
-	for i, a := range plan {
-		if i == 0 || a.Topic != plan[i-1].Topic {
-			req.Topics = append(req.Topics, kmsg.AlterPartitionAssignmentsRequestTopic{Topic: a.Topic})
-		}
-		t := &req.Topics[len(req.Topics)-1]
-		t.Partitions = append(t.Partitions, kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: a.Index, Replicas: a.Replicas})
-	}
-	return req
 }
 
 // check returns an error if the plan cannot be executed with these brokers.
@@ -101,23 +88,23 @@ func rollbackPlan(c *call, plan reassignmentPlan) (reassignmentPlan, error) {
 }
 
 // currentAssignments returns the replicas of topics, with their directories on the live brokers.
-func currentAssignments(c *call, names []string, live []int32) (map[client.Partition]assignment, error) {
+func currentAssignments(c *call, names []string, live []int32) (map[admin.Partition]assignment, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
 	found, err := c.admin.Partitions(names...)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
-		return nil, java.Errorf(kerr.UnknownTopicOrPartition, "Topic %s not found.", cmp.Or(without(names, client.TopicsOf(client.Sorted(found))...)...))
+		return nil, java.Errorf(kerr.UnknownTopicOrPartition, "Topic %s not found.", cmp.Or(without(names, admin.TopicsOf(admin.Sorted(found))...)...))
 	}
-	all := map[client.Partition]assignment{}
+	all := map[admin.Partition]assignment{}
 	for p, described := range found {
 		all[p] = newAssignment(p, described.Replicas)
 	}
 	return all, cmp.Or(err, untilError(live, func(broker int32) error { return fillLogDirs(c, all, broker) }))
 }
 
-func fillLogDirs(c *call, all map[client.Partition]assignment, broker int32) error {
-	dirs, err := c.admin.LogDirs(broker, client.Sorted(all)...)
+func fillLogDirs(c *call, all map[admin.Partition]assignment, broker int32) error {
+	dirs, err := c.admin.LogDirs(broker, admin.Sorted(all)...)
 	for _, dir := range dirs {
 		for p, replica := range dir.Replicas {
 			if i := slices.Index(all[p].Replicas, broker); i >= 0 && !replica.IsFuture {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -37,8 +37,8 @@ func setThrottles(c *call, current, plan reassignmentPlan, active activeMoves) e
 type transfer struct{ sources, targets []int32 }
 
 // transfersOf includes the active moves, so that these stay throttled. current and plan have the same partitions.
-func transfersOf(current, plan reassignmentPlan, active activeMoves) map[client.Partition]transfer {
-	all := map[client.Partition]transfer{}
+func transfersOf(current, plan reassignmentPlan, active activeMoves) map[admin.Partition]transfer {
+	all := map[admin.Partition]transfer{}
 	for p, r := range active {
 		all[p] = transfer{without(r.Replicas, r.AddingReplicas...), r.AddingReplicas}
 	}
@@ -49,12 +49,12 @@ func transfersOf(current, plan reassignmentPlan, active activeMoves) map[client.
 	return all
 }
 
-func throttleTransfers(c *call, all map[client.Partition]transfer) error {
+func throttleTransfers(c *call, all map[admin.Partition]transfer) error {
 	var brokers []int32
-	for topic, indexes := range client.ByTopic(client.Sorted(all)) {
+	for topic, indexes := range admin.ByTopic(admin.Sorted(all)) {
 		var leaders, followers []string
 		for _, index := range indexes {
-			t, replica := all[client.PartitionOf(topic, index)], func(id int32) string { return fmt.Sprintf("%d:%d", index, id) }
+			t, replica := all[admin.PartitionOf(topic, index)], func(id int32) string { return fmt.Sprintf("%d:%d", index, id) }
 			leaders, followers = append(leaders, mapped(t.sources, replica)...), append(followers, mapped(t.targets, replica)...)
 			brokers = append(append(brokers, t.sources...), t.targets...)
 		}

@@ -3,35 +3,26 @@ package tools
 import (
 	"cmp"
 	"errors"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/client"
-	"odradek/cmd/odradek/internal/cluster"
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/java"
-)
-
-type (
-	describedTopic     = kmsg.DescribeTopicPartitionsResponseTopic
-	describedPartition = kmsg.DescribeTopicPartitionsResponseTopicPartition
 )
 
 // topicDescriber is kafka-topics --describe.
 type topicDescriber struct {
 	*call
-	filter  console.Health // zero: all partitions, and a line for each topic
-	hasELR  bool           // the topics are from DescribeTopicPartitions, not from Metadata
-	topics  []describedTopic
-	configs map[string][]client.ConfigEntry
-	live    []int32
-	moving  map[client.Partition]client.Reassignment
+	filter  admin.Health // zero: all partitions, and a line for each topic
+	hasELR  bool         // the topics are from DescribeTopicPartitions, not from Metadata
+	topics  []admin.TopicInfo
+	details *admin.TopicDetails
 }
 
 func describeTopics(c *call) error {
-	d := topicDescriber{call: c, filter: console.Health{
+	d := topicDescriber{call: c, filter: admin.Health{
 		UnderReplicated: c.Has("under-replicated-partitions"), Unavailable: c.Has("unavailable-partitions"),
 		AtMinISR: c.Has("at-min-isr-partitions"), UnderMinISR: c.Has("under-min-isr-partitions"),
 	}}
@@ -51,8 +42,8 @@ func describeTopics(c *call) error {
 }
 
 // inDescribedOrder returns the order of Java's admin client, which copies the topics from one HashMap to a smaller one.
-func inDescribedOrder(all []describedTopic) []describedTopic {
-	hash := func(t describedTopic) int32 { return java.Hash(*t.Topic) }
+func inDescribedOrder(all []admin.TopicInfo) []admin.TopicInfo {
+	hash := func(t admin.TopicInfo) int32 { return java.Hash(*t.Topic) }
 	return java.HashOrderFrom(len(all), java.HashOrderFrom(len(all)*4/3+1, all, hash), hash)
 }
 
@@ -68,7 +59,7 @@ func (d *topicDescriber) loadTopics() error {
 	if err != nil || len(found) == 0 {
 		return err
 	}
-	d.topics, err = cluster.DescribeTopics(d.admin.Context(), d.admin, mapped(found, topicName), max(d.Int("partition-size-limit-per-response"), 1))
+	d.topics, err = admin.DescribeTopics(d.admin.Context(), d.admin, mapped(found, topicName), max(d.Int("partition-size-limit-per-response"), 1))
 	if d.hasELR = !errors.Is(err, kerr.UnsupportedVersion); !d.hasELR {
 		d.topics, err = mapped(found, describedFromMetadata), nil
 	}
@@ -85,68 +76,48 @@ func (d *topicDescriber) loadByID(id [16]byte) error {
 	return cmp.Or(err, failIf(d.topics == nil && !d.Has("if-exists"), "TopicId '%s' does not exist as expected", d.Text("topic-id")))
 }
 
-func describedFromMetadata(t kmsg.MetadataResponseTopic) describedTopic {
-	return describedTopic{Topic: t.Topic, TopicID: t.TopicID, Partitions: mapped(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) describedPartition {
-		return describedPartition{Partition: p.Partition, LeaderID: p.Leader, Replicas: p.Replicas, ISR: p.ISR}
+func describedFromMetadata(t kmsg.MetadataResponseTopic) admin.TopicInfo {
+	return admin.TopicInfo{Topic: t.Topic, TopicID: t.TopicID, Partitions: mapped(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) admin.PartitionInfo {
+		return admin.PartitionInfo{Partition: p.Partition, LeaderID: p.Leader, Replicas: p.Replicas, ISR: p.ISR}
 	})}
 }
 
-// loadDetails requests configs, brokers and reassignments. The last are optional.
+// loadDetails requests configs, brokers and reassignments. An error of one topic ends the tool.
 func (d *topicDescriber) loadDetails() (err error) {
-	var names []string
 	for _, t := range d.topics {
 		if t.ErrorCode != 0 || t.Topic == nil || len(t.Partitions) == 0 {
 			return java.Error(cmp.Or(t.ErrorCode, kerr.UnknownTopicOrPartition.Code), nil)
 		}
-		names = append(names, *t.Topic)
 	}
-	if d.configs, err = d.admin.Configs(kmsg.ConfigResourceTypeTopic, names...); err != nil {
+	d.details, err = admin.LoadTopicDetails(d.admin.Context(), d.admin, d.topics)
+	if err != nil {
 		return err
 	}
-	if d.live, err = d.admin.NodeIDs(); err != nil {
+	if err := untilError(d.topics, func(t admin.TopicInfo) error { return d.details.Configs[*t.Topic].Err }); err != nil {
 		return err
 	}
-	d.moving, err = d.admin.Reassignments()
-	return ignore(err, kerr.ClusterAuthorizationFailed, kerr.UnsupportedVersion)
+	return d.details.LoadReassignments(d.admin.Context(), d.admin)
 }
 
-// replicationFactor does not count replicas that a reassignment is adding.
-func (d *topicDescriber) replicationFactor(topic string, p *describedPartition) int {
-	return len(without(p.Replicas, d.moving[client.PartitionOf(topic, p.Partition)].AddingReplicas...))
-}
-
-func (d *topicDescriber) printTopic(t describedTopic) {
+func (d *topicDescriber) printTopic(t admin.TopicInfo) {
 	var overrides []string
-	for _, e := range java.HashOrder(d.configs[*t.Topic], func(e client.ConfigEntry) int32 { return java.Hash(e.Name) }) {
+	for _, e := range java.HashOrder(d.details.Configs[*t.Topic].Entries, func(e admin.ConfigEntry) int32 { return java.Hash(e.Name) }) {
 		if e.Source != kmsg.ConfigSourceDefaultConfig {
 			overrides = append(overrides, e.Name+"="+java.OrNull(e.Value))
 		}
 	}
-	if d.filter == (console.Health{}) && (overrides != nil || !d.Has("topics-with-overrides")) {
-		d.printf("%s", console.FormatTopic(t, d.replicationFactor(*t.Topic, &t.Partitions[0]), overrides))
+	if d.filter == (admin.Health{}) && (overrides != nil || !d.Has("topics-with-overrides")) {
+		d.printf("%s", console.FormatTopic(t, d.details.ReplicationFactor(*t.Topic, &t.Partitions[0]), overrides))
 	}
 }
 
-func (d *topicDescriber) printPartition(topic string, p *describedPartition) {
-	if d.Has("topics-with-overrides") || d.filter != (console.Health{}) && !d.health(topic, p).Matches(d.filter) {
+func (d *topicDescriber) printPartition(topic string, p *admin.PartitionInfo) {
+	if d.Has("topics-with-overrides") || d.filter != (admin.Health{}) && !d.details.Health(topic, p).Matches(d.filter) {
 		return
 	}
 	line := console.FormatReplicas(topic, p)
-	if r, ok := d.moving[client.PartitionOf(topic, p.Partition)]; ok {
+	if r, ok := d.details.Moving[admin.PartitionOf(topic, p.Partition)]; ok {
 		line += "\tAdding Replicas: " + join(r.AddingReplicas, ",") + "\tRemoving Replicas: " + join(r.RemovingReplicas, ",")
 	}
 	d.println(line + choose(d.hasELR, console.FormatELR(p), "\tElr: N/A\tLastKnownElr: N/A"))
-}
-
-func (d *topicDescriber) health(topic string, p *describedPartition) console.Health {
-	minISR := 0
-	for _, e := range d.configs[topic] {
-		if e.Name == "min.insync.replicas" {
-			minISR, _ = strconv.Atoi(java.OrNull(e.Value)) // 0 if the broker does not return it
-		}
-	}
-	h := console.HealthOf(p, minISR, d.live)
-	h.UnderReplicated = len(p.ISR) < d.replicationFactor(topic, p)
-	h.UnderMinISR = h.UnderMinISR || p.LeaderID < 0
-	return h
 }

@@ -8,13 +8,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
+	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
-	"odradek/cmd/odradek/internal/transactions"
 )
 
 const partitionOptions = `
@@ -66,31 +68,33 @@ func printTransactionResult(c *call, operation string, table [][]string, err err
 }
 
 func listTransactions(c *call) error {
-	table, err := client.Await(c.admin, func(ctx context.Context) ([][]string, error) {
-		return transactions.List(ctx, c.admin.Brokers, c.Long("duration-filter"), c.Text("transactional-id-pattern"))
+	all, err := client.Await(c.admin, func(ctx context.Context) ([]admin.ListedTransaction, error) {
+		return admin.ListTransactions(ctx, c.admin.Brokers, c.Long("duration-filter"), c.Text("transactional-id-pattern"))
 	})
-	return printTransactionResult(c, "list transactions", table, err)
+	return printTransactionResult(c, "list transactions", console.TransactionListTable(all), err)
 }
 
 func describeTransaction(c *call) error {
 	id := c.Text("transactional-id")
-	table, err := client.Await(c.admin, func(ctx context.Context) ([][]string, error) { return transactions.Describe(ctx, c.admin.Kadm(), id) })
+	all, err := client.Await(c.admin, func(ctx context.Context) ([]kadm.DescribedTransaction, error) {
+		return admin.DescribeTransactions(ctx, c.admin.Kadm(), id)
+	})
 	if errors.Is(err, kerr.TransactionalIDNotFound) {
 		err = failf("DescribeTransactions request for transactionalId `%s` failed because the ID could not be found", id)
 	}
-	return printTransactionResult(c, "describe transaction state of transactional-id `"+id+"`", table, err)
+	return printTransactionResult(c, "describe transaction state of transactional-id `"+id+"`", console.TransactionTable(all), err)
 }
 
 // producersOf returns the producers according to --broker-id, or to the leaders.
-func producersOf(c *call, partitions ...client.Partition) ([]transactions.Producer, error) {
+func producersOf(c *call, partitions ...admin.Partition) ([]admin.Producer, error) {
 	from := choose[kmsg.Requestor](c.Has("broker-id"), c.admin.At(c.Int("broker-id")), c.admin)
-	return transactions.Producers(c.admin.Context(), from, partitions...)
+	return admin.DescribeProducers(c.admin.Context(), from, partitions...)
 }
 
 func describeProducers(c *call) error {
 	all, err := producersOf(c, c.partition())
 	operation := fmt.Sprintf("describe producers for partition %s on %s", c.partition(), choose(c.Has("broker-id"), "broker "+c.Text("broker-id"), "leader"))
-	return printTransactionResult(c, operation, transactions.ProducerTable(all), err)
+	return printTransactionResult(c, operation, console.ProducerTable(all), err)
 }
 
 func abortTransaction(c *call) error {
@@ -99,17 +103,17 @@ func abortTransaction(c *call) error {
 		return err
 	}
 	return failedTo(fmt.Sprintf("abort transaction AbortTransactionSpec(topicPartition=%s, producerId=%d, producerEpoch=%d, coordinatorEpoch=%d)",
-		p.Partition, p.ProducerID, p.ProducerEpoch, max(p.CoordinatorEpoch, 0)), transactions.Abort(c.admin.Context(), c.admin.Kadm(), p))
+		p.Partition, p.ProducerID, p.ProducerEpoch, max(p.CoordinatorEpoch, 0)), admin.AbortTransaction(c.admin.Context(), c.admin.Kadm(), p))
 }
 
-func producerToAbort(c *call) (*transactions.Producer, error) {
+func producerToAbort(c *call) (*admin.Producer, error) {
 	if offset := c.Long("start-offset"); c.Has("start-offset") {
 		all, err := producersOf(c, c.partition())
-		p := transactions.StartedAt(all, offset)
+		p := admin.StartedAt(all, offset)
 		return p, cmp.Or(failedTo("validate producer state for partition "+c.partition().String(), err),
 			failIf(p == nil, "Could not find any open transactions starting at offset %d on partition %s", offset, c.partition()))
 	}
-	p := &transactions.Producer{Partition: c.partition()}
+	p := &admin.Producer{Partition: c.partition()}
 	p.ProducerID, p.ProducerEpoch, p.CoordinatorEpoch = c.Long("producer-id"), c.Int("producer-epoch"), c.Int("coordinator-epoch")
 	return p, cmp.Or(
 		failIf(!c.Has("producer-id"), "The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) "+
@@ -127,19 +131,19 @@ func findHangingTransactions(c *call) error {
 	if err != nil {
 		return failedTo(fmt.Sprintf("describe producers for %d partitions", len(partitions)), err)
 	}
-	table, err := transactions.FindHanging(c.admin.Context(), c.admin.Kadm(), all, time.Duration(c.Int("max-transaction-timeout"))*time.Minute)
-	return printTransactionResult(c, "list transactions", table, err)
+	hanging, err := admin.FindHanging(c.admin.Context(), c.admin.Kadm(), all, time.Duration(c.Int("max-transaction-timeout"))*time.Minute)
+	return printTransactionResult(c, "list transactions", console.HangingTable(hanging), err)
 }
 
-func partitionsToSearch(c *call) ([]client.Partition, error) {
+func partitionsToSearch(c *call) ([]admin.Partition, error) {
 	if !c.Has("topic", "broker-id") {
 		return nil, failf("The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search")
 	}
 	if c.Has("partition") {
-		return []client.Partition{c.partition()}, failIf(!c.Has("topic"), "The --partition argument requires --topic to be provided")
+		return []admin.Partition{c.partition()}, failIf(!c.Has("topic"), "The --partition argument requires --topic to be provided")
 	}
 	all, err := c.admin.Partitions(c.All("topic")...)
-	return filtered(client.Sorted(all), func(p client.Partition) bool {
+	return filtered(admin.Sorted(all), func(p admin.Partition) bool {
 		return !c.Has("broker-id") || slices.Contains(all[p].Replicas, c.Int("broker-id"))
 	}), failedTo(choose(c.Has("topic"), "describe 1 topics", "list topics"), err)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"
@@ -38,8 +39,8 @@ func consumeVerifiably(c *call, cfg *client.Config) error {
 		"session-timeout": "session.timeout.ms", "reset-policy": "auto.offset.reset"})
 	printEvent(c, "startup_complete")
 	consumer, err := cfg.NewConsumer(client.Subscription{Topic: c.Text("topic"),
-		OnAssigned: func(all []client.Partition) { printEvent(c, "partitions_assigned", "partitions", all) },
-		OnRevoked:  func(all []client.Partition) { printEvent(c, "partitions_revoked", "partitions", all) }})
+		OnAssigned: func(all []admin.Partition) { printEvent(c, "partitions_assigned", "partitions", all) },
+		OnRevoked:  func(all []admin.Partition) { printEvent(c, "partitions_revoked", "partitions", all) }})
 	if err != nil {
 		return err
 	}
@@ -76,22 +77,22 @@ func pollAndCommit(c *call, consumer *client.Consumer) (err error) {
 }
 
 func printConsumed(c *call, records []*kgo.Record) {
-	offsets := map[client.Partition][]int64{}
+	offsets := map[admin.Partition][]int64{}
 	for _, r := range records {
-		p := client.PartitionOf(r.Topic, r.Partition)
+		p := admin.PartitionOf(r.Topic, r.Partition)
 		offsets[p] = append(offsets[p], r.Offset)
 		if c.Has("verbose") {
 			printEvent(c, "record_data", "key", textOrNull(r.Key), "value", textOrNull(r.Value), "topic", r.Topic, "partition", r.Partition, "offset", r.Offset)
 		}
 	}
-	printEvent(c, "records_consumed", "count", len(records), "partitions", mapped(client.HashOrder(offsets), func(p client.Partition) java.Object {
+	printEvent(c, "records_consumed", "count", len(records), "partitions", mapped(client.HashOrder(offsets), func(p admin.Partition) java.Object {
 		return java.Object{"topic", p.Topic, "partition", p.Index, "count", len(offsets[p]), "minOffset", slices.Min(offsets[p]), "maxOffset", slices.Max(offsets[p])}
 	}))
 }
 
 func commitVerifiably(c *call, consumer *client.Consumer) {
 	positions, err := consumer.Commit()
-	fields := []any{"offsets", mapped(client.HashOrder(positions), func(p client.Partition) java.Object {
+	fields := []any{"offsets", mapped(client.HashOrder(positions), func(p admin.Partition) java.Object {
 		return java.Object{"topic", p.Topic, "partition", p.Index, "offset", positions[p].Offset}
 	})}
 	if err != nil {

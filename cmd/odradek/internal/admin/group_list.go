@@ -1,4 +1,4 @@
-package groups
+package admin
 
 import (
 	"context"
@@ -17,9 +17,9 @@ type ListedGroup struct {
 	Protocol           string // "consumer", "connect", ...; "" for a group that only stores offsets
 }
 
-// List returns all groups, sorted by name. It sends one request to each broker, which returns the
+// ListGroups returns all groups, sorted by name. It sends one request to each broker, which returns the
 // groups that it coordinates.
-func List(ctx context.Context, cl *kgo.Client) (all []ListedGroup, err error) {
+func ListGroups(ctx context.Context, cl *kgo.Client) (all []ListedGroup, err error) {
 	for _, shard := range cl.RequestSharded(ctx, kmsg.NewPtrListGroupsRequest()) {
 		if shard.Err != nil {
 			return nil, fmt.Errorf("list groups: %w", shard.Err)
@@ -40,7 +40,7 @@ func List(ctx context.Context, cl *kgo.Client) (all []ListedGroup, err error) {
 // all groups were classic.
 func groupTypeOf(groupType string) string {
 	if groupType == "" {
-		return TypeClassic
+		return ClassicGroup
 	}
 	return strings.ToUpper(groupType[:1]) + groupType[1:]
 }

@@ -1,23 +1,20 @@
-package groups
+package admin
 
 import (
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"odradek/cmd/odradek/internal/cluster"
 )
 
 // Group is the description of a group.
 type Group struct {
 	Name        string
-	Type        string // TypeConsumer or TypeClassic
+	Type        string // ConsumerGroup or ClassicGroup
 	State       string
 	Strategy    string // assignor, or protocol of a classic group
 	Epoch       int32  // group epoch; -1 for a classic group
@@ -36,13 +33,13 @@ type Member struct {
 
 // Types of groups, as Kafka's tools name them.
 const (
-	TypeConsumer = "Consumer"
-	TypeClassic  = "Classic"
+	ConsumerGroup = "Consumer"
+	ClassicGroup  = "Classic"
 )
 
-// Describe returns the description of a group. It tries the consumer protocol (KIP-848) first;
+// DescribeGroup returns the description of a group. It tries the consumer protocol (KIP-848) first;
 // for a classic group the broker answers GROUP_ID_NOT_FOUND.
-func Describe(ctx context.Context, adm *kadm.Client, name string) (*Group, error) {
+func DescribeGroup(ctx context.Context, adm *kadm.Client, name string) (*Group, error) {
 	modern, err := adm.DescribeConsumerGroups(ctx, name)
 	if err == nil {
 		err = modern[name].Err
@@ -69,19 +66,41 @@ func Describe(ctx context.Context, adm *kadm.Client, name string) (*Group, error
 }
 
 func fromConsumerGroup(d *kadm.DescribedConsumerGroup) *Group {
-	g := &Group{Name: d.Group, Type: TypeConsumer, State: d.State, Strategy: d.AssignorName,
+	g := &Group{Name: d.Group, Type: ConsumerGroup, State: d.State, Strategy: d.AssignorName,
 		Epoch: d.Epoch, TargetEpoch: d.AssignmentEpoch, Coordinator: d.Coordinator}
 	for _, m := range d.Members {
-		g.Members = append(g.Members, Member{ID: m.MemberID, Instance: stringOrEmpty(m.InstanceID), Host: m.ClientHost, Client: m.ClientID,
-			Epoch: m.MemberEpoch, Assigned: m.Assignment, Target: m.TargetAssignment, IsUpgraded: m.MemberType == 1})
+		g.Members = append(g.Members,
+			Member{ID: m.MemberID,
+				Instance:   stringOrEmpty(m.InstanceID),
+				Host:       m.ClientHost,
+				Client:     m.ClientID,
+				Epoch:      m.MemberEpoch,
+				Assigned:   m.Assignment,
+				Target:     m.TargetAssignment,
+				IsUpgraded: m.MemberType == 1})
 	}
 	return g
 }
 
 func fromClassicGroup(d *kadm.DescribedGroup) *Group {
-	g := &Group{Name: d.Group, Type: TypeClassic, State: d.State, Strategy: d.Protocol, Epoch: -1, TargetEpoch: -1, Coordinator: d.Coordinator}
+	g := &Group{
+		Name:        d.Group,
+		Type:        ClassicGroup,
+		State:       d.State,
+		Strategy:    d.Protocol,
+		Epoch:       -1,
+		TargetEpoch: -1,
+		Coordinator: d.Coordinator,
+	}
 	for _, m := range d.Members {
-		x := Member{ID: m.MemberID, Instance: stringOrEmpty(m.InstanceID), Host: m.ClientHost, Client: m.ClientID, Epoch: -1, Assigned: kadm.TopicsSet{}}
+		x := Member{
+			ID:       m.MemberID,
+			Instance: stringOrEmpty(m.InstanceID),
+			Host:     m.ClientHost,
+			Client:   m.ClientID,
+			Epoch:    -1,
+			Assigned: kadm.TopicsSet{},
+		}
 		if a, ok := m.Assigned.AsConsumer(); ok {
 			for _, t := range a.Topics {
 				x.Assigned.Add(t.Topic, t.Partitions...)
@@ -124,21 +143,23 @@ func FetchPositions(ctx context.Context, cl *kgo.Client, g *Group) ([]Position, 
 	if err != nil {
 		return nil, fmt.Errorf("offsets of group %s: %w", g.Name, err)
 	}
-	found := map[partition]*Position{}
-	at := func(p partition) *Position {
+	found := map[Partition]*Position{}
+	at := func(p Partition) *Position {
 		if found[p] == nil {
-			found[p] = &Position{Topic: p.topic, Partition: p.index, Committed: -1, LogEnd: -1, LeaderEpoch: -1}
+			found[p] = &Position{Topic: p.Topic, Partition: p.Index, Committed: -1, LogEnd: -1, LeaderEpoch: -1}
 		}
 		return found[p]
 	}
 	var failed error
 	committed.Each(func(o kadm.OffsetResponse) {
 		failed = cmp.Or(failed, o.Err)
-		p := at(partition{o.Topic, o.Partition})
+		p := at(Partition{o.Topic, o.Partition})
 		p.Committed, p.LeaderEpoch = o.At, o.LeaderEpoch
 	})
 	for i := range g.Members {
-		g.Members[i].Assigned.Each(func(topic string, index int32) { at(partition{topic, index}).Owner = &g.Members[i] })
+		g.Members[i].Assigned.Each(func(topic string, index int32) {
+			at(Partition{topic, index}).Owner = &g.Members[i]
+		})
 	}
 	if failed != nil {
 		return nil, fmt.Errorf("offsets of group %s: %w", g.Name, failed)
@@ -146,38 +167,22 @@ func FetchPositions(ctx context.Context, cl *kgo.Client, g *Group) ([]Position, 
 	return withLogEnds(ctx, cl, found)
 }
 
-// partition identifies a partition of a topic.
-type partition struct {
-	topic string
-	index int32
-}
-
-func (p partition) compare(other partition) int {
-	return cmp.Or(cmp.Compare(p.topic, other.topic), cmp.Compare(p.index, other.index))
-}
-
 // withLogEnds adds the log ends, and returns the positions sorted by partition.
-func withLogEnds(ctx context.Context, cl *kgo.Client, found map[partition]*Position) (all []Position, err error) {
-	var topics []string
-	for p := range found {
-		topics = append(topics, p.topic)
-	}
-	slices.Sort(topics)
-	topics = slices.Compact(topics)
+func withLogEnds(ctx context.Context, cl *kgo.Client, found map[Partition]*Position) (all []Position, err error) {
+	partitions := Sorted(found)
+	topics := TopicsOf(partitions)
 	ends := kadm.ListedOffsets{}
 	if len(topics) > 0 {
-		if ends, err = cluster.ListOffsets(ctx, cl, cluster.LogEnd, topics...); err != nil {
+		ends, err = ListOffsets(ctx, cl, LogEnd, topics...)
+		if err != nil {
 			return nil, fmt.Errorf("log ends: %w", err)
 		}
 	}
-	for p, x := range found {
-		if end, ok := ends.Lookup(p.topic, p.index); ok && end.Err == nil {
-			x.LogEnd = end.Offset
+	for _, p := range partitions {
+		if end, ok := ends.Lookup(p.Topic, p.Index); ok && end.Err == nil {
+			found[p].LogEnd = end.Offset
 		}
-		all = append(all, *x)
+		all = append(all, *found[p])
 	}
-	slices.SortFunc(all, func(a, b Position) int {
-		return partition{a.Topic, a.Partition}.compare(partition{b.Topic, b.Partition})
-	})
 	return all, nil
 }

@@ -1,9 +1,8 @@
-package groups
+package admin
 
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -55,12 +54,4 @@ func CommittedPartitions(offsets kadm.OffsetResponses) kadm.TopicsSet {
 		}
 	})
 	return set
-}
-
-func sortedTopics(set kadm.TopicsSet) (topics []string) {
-	for t := range set {
-		topics = append(topics, t)
-	}
-	slices.Sort(topics)
-	return topics
 }

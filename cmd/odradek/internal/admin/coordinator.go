@@ -1,4 +1,4 @@
-package cluster
+package admin
 
 import (
 	"context"
@@ -18,6 +18,9 @@ const (
 	GroupCoordinator       CoordinatorType = 0
 	TransactionCoordinator CoordinatorType = 1
 )
+
+// retryBackoff is the pause between two requests for a coordinator.
+const retryBackoff = 20 * time.Millisecond
 
 // AwaitCoordinators waits while a group or transactional id has no coordinator, as on a cluster that has not used
 // any yet; franz-go does not. It returns ctx.Err, with the reason for the wait. Other errors are left to the

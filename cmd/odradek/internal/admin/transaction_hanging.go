@@ -1,4 +1,4 @@
-package transactions
+package admin
 
 import (
 	"context"
@@ -10,43 +10,42 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/cmd/odradek/internal/console"
 	"odradek/node/meta"
 )
 
-// FindHanging returns the open transactions of these producers that no coordinator will end, if their
-// last record is older than minAge.
-func FindHanging(ctx context.Context, adm *kadm.Client, all []Producer, minAge time.Duration) ([][]string, error) {
-	table := [][]string{{"Topic", "Partition", "ProducerId", "ProducerEpoch", "CoordinatorEpoch", "StartOffset", "LastTimestamp", "Duration(min)"}}
-	open := slices.DeleteFunc(slices.Clone(all), func(p Producer) bool { return p.CurrentTxnStartOffset < 0 || p.age() < minAge })
+// FindHanging returns those of the producers with an open transaction that no coordinator will end, if
+// their last record is older than minAge.
+func FindHanging(ctx context.Context, adm *kadm.Client, all []Producer, minAge time.Duration) ([]Producer, error) {
+	open := slices.DeleteFunc(slices.Clone(all), func(p Producer) bool {
+		return p.CurrentTxnStartOffset < 0 || p.Age() < minAge
+	})
 	if len(open) == 0 {
-		return table, nil
+		return nil, nil
 	}
 	known, err := coordinatedPartitions(ctx, adm, open)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range open {
-		if !known[p.ProducerID].Lookup(p.Topic, p.Index) {
-			table = append(table, console.Row(p.Topic, p.Index, p.ProducerID, p.ProducerEpoch, p.CoordinatorEpoch, p.CurrentTxnStartOffset, p.LastTimestamp, int(p.age().Minutes())))
-		}
-	}
-	return table, nil
+	return slices.DeleteFunc(open, func(p Producer) bool { return known[p.ProducerID].Lookup(p.Topic, p.Index) }), nil
 }
 
-func (p Producer) age() time.Duration { return time.Since(time.UnixMilli(p.LastTimestamp)) }
+// Age returns the time since the timestamp of the producer's last record.
+func (p Producer) Age() time.Duration { return time.Since(time.UnixMilli(p.LastTimestamp)) }
 
 // coordinatedPartitions returns the partitions that are in the transactions of these producers,
 // according to their coordinators. It is an error if one of the coordinators cannot be asked: its
 // transactions would look as if they were hanging.
-func coordinatedPartitions(ctx context.Context, adm *kadm.Client, producers []Producer) (map[int64]kadm.TopicsSet, error) {
+func coordinatedPartitions(
+	ctx context.Context, adm *kadm.Client, producers []Producer,
+) (map[int64]kadm.TopicsSet, error) {
 	topics, err := adm.Metadata(ctx, meta.TransactionsTopic)
 	if err != nil {
 		return nil, fmt.Errorf("find transaction coordinators: %w", err)
 	}
 	for _, p := range topics.Topics[meta.TransactionsTopic].Partitions.Sorted() {
 		if p.Leader < 0 {
-			return nil, fmt.Errorf("the transactions that %s-%d stores are unknown: it has no leader", p.Topic, p.Partition)
+			return nil, fmt.Errorf("the transactions that %s-%d stores are unknown: it has no leader",
+				p.Topic, p.Partition)
 		}
 	}
 	var ids []int64

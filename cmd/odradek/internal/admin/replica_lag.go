@@ -1,4 +1,4 @@
-package cluster
+package admin
 
 import (
 	"context"
@@ -21,14 +21,14 @@ const BrokerTimeout = 2 * time.Second
 type ReplicaLogEnds map[int32]map[string]map[int32]int64
 
 // Lag returns by how many records a replica is behind the leader, or false if this is unknown.
-func (e ReplicaLogEnds) Lag(topic string, p *kmsg.DescribeTopicPartitionsResponseTopicPartition, replica int32) (int64, bool) {
+func (e ReplicaLogEnds) Lag(topic string, p *PartitionInfo, replica int32) (int64, bool) {
 	leader, known := e[p.LeaderID][topic][p.Partition]
 	end, ok := e[replica][topic][p.Partition]
 	return max(leader-end, 0), known && ok
 }
 
 // FetchReplicaLogEnds queries every broker for the log ends of its replicas.
-func FetchReplicaLogEnds(ctx context.Context, cl *kgo.Client, topics []kmsg.DescribeTopicPartitionsResponseTopic) ReplicaLogEnds {
+func FetchReplicaLogEnds(ctx context.Context, cl *kgo.Client, topics []TopicInfo) ReplicaLogEnds {
 	requested := map[int32]*kmsg.ListOffsetsRequest{}
 	for i := range topics {
 		for j := range topics[i].Partitions {

@@ -1,4 +1,4 @@
-package groups
+package console
 
 import (
 	"fmt"
@@ -9,18 +9,21 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"odradek/cmd/odradek/internal/console"
+	"odradek/cmd/odradek/internal/admin"
 )
 
 // noValue stands for a missing value in tables.
 const noValue = "-"
 
 // PrintPositions prints the offsets and lag of a group.
-func PrintPositions(w io.Writer, g *Group, all []Position) error {
+func PrintPositions(w io.Writer, g *admin.Group, all []admin.Position) error {
 	var rows [][]string
 	for i := range all {
 		p := &all[i]
-		row := []string{g.Name, p.Topic, strconv.Itoa(int(p.Partition)), FormatNumber(p.Committed), FormatNumber(p.LogEnd), FormatNumber(p.Lag())}
+		row := []string{
+			g.Name, p.Topic, strconv.Itoa(int(p.Partition)), FormatNumber(p.Committed), FormatNumber(p.LogEnd),
+			FormatNumber(p.Lag()),
+		}
 		if p.Owner == nil {
 			row = append(row, noValue, noValue, noValue)
 		} else {
@@ -28,11 +31,13 @@ func PrintPositions(w io.Writer, g *Group, all []Position) error {
 		}
 		rows = append(rows, row)
 	}
-	return console.PrintTable(w, []string{"GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID"}, rows)
+	return PrintTable(w, []string{
+		"GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID",
+	}, rows)
 }
 
 // PrintMembers prints the members of a group; with verbose, also their epochs and partitions.
-func PrintMembers(w io.Writer, g *Group, verbose bool) error {
+func PrintMembers(w io.Writer, g *admin.Group, verbose bool) error {
 	head := []string{"GROUP", "CONSUMER-ID", "GROUP-INSTANCE-ID", "HOST", "CLIENT-ID", "#PARTITIONS"}
 	if verbose {
 		head = append(head, "CURRENT-EPOCH", "CURRENT-ASSIGNMENT", "TARGET-EPOCH", "TARGET-ASSIGNMENT")
@@ -40,19 +45,25 @@ func PrintMembers(w io.Writer, g *Group, verbose bool) error {
 	var rows [][]string
 	for i := range g.Members {
 		m := &g.Members[i]
-		row := []string{g.Name, m.ID, valueOrDash(m.Instance), m.Host, m.Client, strconv.Itoa(CountPartitions(m.Assigned))}
+		row := []string{
+			g.Name, m.ID, valueOrDash(m.Instance), m.Host, m.Client, strconv.Itoa(CountPartitions(m.Assigned)),
+		}
 		if verbose {
-			row = append(row, FormatNumber(int64(m.Epoch)), FormatPartitions(m.Assigned), FormatNumber(int64(g.TargetEpoch)), FormatPartitions(m.Target))
+			row = append(row, FormatNumber(int64(m.Epoch)), FormatPartitions(m.Assigned),
+				FormatNumber(int64(g.TargetEpoch)), FormatPartitions(m.Target))
 		}
 		rows = append(rows, row)
 	}
-	return console.PrintTable(w, head, rows)
+	return PrintTable(w, head, rows)
 }
 
-// PrintState prints the state of a group.
-func PrintState(w io.Writer, g *Group) error {
+// PrintGroupState prints the state of a group.
+func PrintGroupState(w io.Writer, g *admin.Group) error {
 	c := g.Coordinator
-	return console.PrintTable(w, []string{"GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "GROUP-EPOCH", "TARGET-ASSIGNMENT-EPOCH", "#MEMBERS"},
+	return PrintTable(w, []string{
+		"GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "GROUP-EPOCH",
+		"TARGET-ASSIGNMENT-EPOCH", "#MEMBERS",
+	},
 		[][]string{{g.Name, fmt.Sprintf("%s:%d (%d)", c.Host, c.Port, c.NodeID), valueOrDash(g.Strategy), g.State,
 			FormatNumber(int64(g.Epoch)), FormatNumber(int64(g.TargetEpoch)), strconv.Itoa(len(g.Members))}})
 }

@@ -1,4 +1,4 @@
-package groups
+package admin
 
 import (
 	"context"
@@ -8,8 +8,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"odradek/cmd/odradek/internal/cluster"
 )
 
 // ResetSpec selects the new offset; exactly one field is set.
@@ -30,14 +28,17 @@ type PartitionReset struct {
 
 // PlanReset returns the new offsets, sorted by partition. Offsets outside of a log are moved to
 // its start or end, as in Kafka's tool.
-func PlanReset(ctx context.Context, cl *kgo.Client, s ResetSpec, set kadm.TopicsSet, committed kadm.OffsetResponses) ([]PartitionReset, error) {
-	starts, ends, err := logBounds(ctx, cl, sortedTopics(set))
+func PlanReset(
+	ctx context.Context, cl *kgo.Client, s ResetSpec, set kadm.TopicsSet, committed kadm.OffsetResponses,
+) ([]PartitionReset, error) {
+	starts, ends, err := logBounds(ctx, cl, set.Topics())
 	if err != nil {
 		return nil, err
 	}
 	var since kadm.ListedOffsets
 	if s.Since != nil {
-		if since, err = cluster.ListOffsets(ctx, cl, s.Since.UnixMilli(), sortedTopics(set)...); err != nil {
+		since, err = ListOffsets(ctx, cl, s.Since.UnixMilli(), set.Topics()...)
+		if err != nil {
 			return nil, fmt.Errorf("offsets by time: %w", err)
 		}
 	}
@@ -66,15 +67,16 @@ func PlanReset(ctx context.Context, cl *kgo.Client, s ResetSpec, set kadm.Topics
 		all = append(all, PartitionReset{topic, index, next, isPastEnd})
 	})
 	slices.SortFunc(all, func(a, b PartitionReset) int {
-		return partition{a.Topic, a.Partition}.compare(partition{b.Topic, b.Partition})
+		return Partition{a.Topic, a.Partition}.Compare(Partition{b.Topic, b.Partition})
 	})
 	return all, failed
 }
 
 // logBounds returns the start and the end of the log of every partition of the topics.
 func logBounds(ctx context.Context, cl *kgo.Client, topics []string) (starts, ends kadm.ListedOffsets, err error) {
-	if starts, err = cluster.ListOffsets(ctx, cl, cluster.LogStart, topics...); err == nil {
-		ends, err = cluster.ListOffsets(ctx, cl, cluster.LogEnd, topics...)
+	starts, err = ListOffsets(ctx, cl, LogStart, topics...)
+	if err == nil {
+		ends, err = ListOffsets(ctx, cl, LogEnd, topics...)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("log ends: %w", err)

@@ -1,4 +1,4 @@
-package cluster
+package admin
 
 import (
 	"cmp"
@@ -42,9 +42,13 @@ func (q OffsetQuery) List(ctx context.Context, cl *kgo.Client, topics ...string)
 		all[name] = map[int32]kadm.ListedOffset{}
 		requested := kmsg.ListOffsetsRequestTopic{Topic: name}
 		for index, p := range t.Partitions {
-			all[name][index] = kadm.ListedOffset{Topic: name, Partition: index, Offset: -1, Err: kerr.LeaderNotAvailable}
+			all[name][index] = kadm.ListedOffset{
+				Topic: name, Partition: index, Offset: -1, Err: kerr.LeaderNotAvailable,
+			}
 			if p.Leader >= 0 {
-				requested.Partitions = append(requested.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: index, CurrentLeaderEpoch: -1, Timestamp: q.Timestamp})
+				requested.Partitions = append(requested.Partitions, kmsg.ListOffsetsRequestTopicPartition{
+					Partition: index, CurrentLeaderEpoch: -1, Timestamp: q.Timestamp,
+				})
 			}
 		}
 		req.Topics = append(req.Topics, requested)
