@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
-	"strings"
 
 	"odradek/checker"
 	"odradek/checker/report"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // checkCmd checks a recorded history of client operations.
@@ -72,12 +71,12 @@ func (c *checkCmd) Run() error {
 
 // command returns the command that repeats the check.
 func (c *checkCmd) command() string {
-	text := fmt.Sprintf("%s check %s", os.Args[0], shellQuote(c.History))
+	text := fmt.Sprintf("%s check %s", os.Args[0], console.ShellQuote(c.History))
 	if c.Format != string(checker.AutoFormat) {
 		text += " --format " + c.Format
 	}
 	if c.Options != "" {
-		text += " --options " + shellQuote(c.Options)
+		text += " --options " + console.ShellQuote(c.Options)
 	}
 	if c.Porcupine {
 		text += " --porcupine"
@@ -103,12 +102,4 @@ func (c *checkCmd) readHistory() (*checker.History, checker.Options, error) {
 		o, err = checker.ParseOptions(c.Options, o)
 	}
 	return h, o, err
-}
-
-// shellQuote returns a text as one word of a shell command.
-func shellQuote(text string) string {
-	if regexp.MustCompile(`^[\w./=,:-]+$`).MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

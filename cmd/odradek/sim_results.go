@@ -2,10 +2,8 @@ package main
 
 import (
 	"encoding/json"
-	"encoding/xml"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 )
 
@@ -68,62 +66,11 @@ func (r *results) writeJSON(out io.Writer) error {
 	return encoder.Encode(r)
 }
 
-// The elements of JUnit's XML format, as Jenkins, GitLab and the actions of GitHub read it.
-type (
-	junitSuites struct {
-		XMLName xml.Name   `xml:"testsuites"`
-		Suite   junitSuite `xml:"testsuite"`
-	}
-	junitSuite struct {
-		Name      string      `xml:"name,attr"`
-		Tests     int         `xml:"tests,attr"`
-		Failures  int         `xml:"failures,attr"`
-		Errors    int         `xml:"errors,attr"`
-		Skipped   int         `xml:"skipped,attr"`
-		Time      string      `xml:"time,attr"`
-		Timestamp string      `xml:"timestamp,attr"`
-		Cases     []junitCase `xml:"testcase"`
-	}
-	junitCase struct {
-		Name    string        `xml:"name,attr"`
-		Class   string        `xml:"classname,attr"`
-		Time    string        `xml:"time,attr"`
-		Failure *junitMessage `xml:"failure"`
-		Skipped *junitMessage `xml:"skipped"`
-	}
-	junitMessage struct {
-		Message string `xml:"message,attr"`
-		Type    string `xml:"type,attr,omitempty"`
-		Text    string `xml:",chardata"`
-	}
-)
-
-// writeJUnit writes a test case for each run. One that lost more storage than the guarantees allow is skipped.
+// writeJUnit writes a test case for each seed.
 func (r *results) writeJUnit(out io.Writer) error {
-	suite := junitSuite{
-		Name: "sim." + r.Campaign, Tests: len(r.Runs), Failures: r.Failed,
-		Time: fmt.Sprintf("%.3f", r.CPUSeconds), Timestamp: r.started.UTC().Format("2006-01-02T15:04:05"),
-	}
+	suite := newJUnitSuite("sim."+r.Campaign, r.started, r.CPUSeconds)
 	for _, run := range r.Runs {
-		c := junitCase{Name: fmt.Sprintf("seed %d", run.Seed), Class: suite.Name}
-		c.Time = fmt.Sprintf("%.3f", run.CPUSeconds)
-		if run.Torture != nil { // its only run has the same name each time, and takes real time
-			c.Name, c.Class, c.Time = "run", r.Campaign, fmt.Sprintf("%.3f", run.Torture.Seconds)
-			suite.Name, suite.Time = c.Class, c.Time
-		}
-		if f := run.Failure; f != nil {
-			details := f.Reason + "\nrepeat it with: " + f.Command
-			c.Failure = &junitMessage{strings.Join(f.Names, ", "), run.Outcome, details}
-		} else if run.OverBudget != "" {
-			c.Skipped = &junitMessage{Message: run.OverBudget}
-			suite.Skipped++
-		}
-		suite.Cases = append(suite.Cases, c)
+		suite.add(fmt.Sprintf("seed %d", run.Seed), run.CPUSeconds, run)
 	}
-	text, err := xml.MarshalIndent(junitSuites{Suite: suite}, "", "  ")
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(out, "%s%s\n", xml.Header, text)
-	return err
+	return suite.write(out)
 }

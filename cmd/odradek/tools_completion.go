@@ -9,6 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/options"
 	"odradek/cmd/odradek/internal/tools"
 )
@@ -45,7 +46,7 @@ func (c *toolsCompletionCmd) Run() error {
 	for _, t := range tools.All() {
 		names += " " + t.Name + " " + t.Name + ".sh"
 	}
-	_, err = fmt.Printf(completionScripts[c.Shell], "'"+strings.ReplaceAll(self, "'", `'\''`)+"'", names)
+	_, err = fmt.Printf(completionScripts[c.Shell], console.ShellQuote(self), names)
 	return err
 }
 

@@ -9,13 +9,13 @@ import (
 	"os/exec"
 	"os/signal"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/alecthomas/kong"
 
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/cmd/odradek/internal/console"
 	"odradek/interop/torture"
 )
 
@@ -219,23 +219,15 @@ func (c *tortureCmd) faults() (f torture.Faults, err error) {
 }
 
 func (c *tortureCmd) config() (torture.Config, error) {
+	topicConfigs, err := console.ParseProperties(c.TopicConfig)
+	if err != nil {
+		return torture.Config{}, fmt.Errorf("--topic-config: %w", err)
+	}
 	config := torture.Config{
 		Workloads: c.Workloads, Rate: c.Rate, LeaderAck: c.Acks == "1",
 		Prefix: c.Prefix, Partitions: c.Partitions, ReplicationFactor: c.ReplicationFactor,
-		TopicConfigs:   map[string]string{},
+		TopicConfigs:   topicConfigs,
 		RequestTimeout: c.RequestTimeout, RecoveryTimeout: c.RecoveryTimeout, Log: logTorture,
 	}
-	return config, errors.Join(addPairs(config.TopicConfigs, "--topic-config", c.TopicConfig), config.Validate())
-}
-
-// addPairs adds the values KEY=VALUE of a flag to a map.
-func addPairs(to map[string]string, flag string, pairs []string) error {
-	for _, pair := range pairs {
-		key, value, ok := strings.Cut(pair, "=")
-		if !ok {
-			return fmt.Errorf("%s %s: write KEY=VALUE", flag, pair)
-		}
-		to[key] = value
-	}
-	return nil
+	return config, config.Validate()
 }

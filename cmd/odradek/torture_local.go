@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"slices"
@@ -14,6 +15,7 @@ import (
 
 	"odradek/checker/report"
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/cmd/odradek/internal/console"
 	"odradek/conformance"
 	"odradek/interop/local"
 	"odradek/interop/torture"
@@ -53,9 +55,11 @@ func (c *tortureCmd) localSetup(ctx context.Context, f torture.Faults) (s local.
 			s.Faults = append(s.Faults, step.Verb)
 		}
 	}
-	if err := addPairs(s.Properties, "--set", c.Set); err != nil {
-		return s, err
+	overrides, err := console.ParseProperties(c.Set)
+	if err != nil {
+		return s, fmt.Errorf("--set: %w", err)
 	}
+	maps.Copy(s.Properties, overrides)
 	if c.Report != "" {
 		c.logs = &nodeLogs{}
 		s.OnLog = c.logs.add

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"odradek/checker/report"
+	"odradek/cmd/odradek/internal/console"
 	"odradek/interop/torture"
 )
 
@@ -40,7 +41,7 @@ func (c *tortureCmd) writeFiles(r *torture.Result, incomplete error, started tim
 	if c.Seed != nil {
 		run.Seed = *c.Seed
 	}
-	all := results{Version: versionLine(), Campaign: "torture", FirstSeed: run.Seed, Failed: 1, started: started}
+	all := results{Version: versionLine(), Campaign: "torture", FirstSeed: run.Seed, Failed: 1}
 	switch {
 	case !r.Valid():
 		run.Outcome, run.Failure = "wrong", &failure{Reason: r.Verdict(), Command: command}
@@ -55,11 +56,14 @@ func (c *tortureCmd) writeFiles(r *torture.Result, incomplete error, started tim
 		all.Passed, all.Failed = 1, 0
 	}
 	all.Runs, all.CPUSeconds = []runResult{run}, run.CPUSeconds
+	// The only test case has the same name each time, and takes real time.
+	suite := newJUnitSuite("torture", started, r.End.Seconds())
+	suite.add("run", r.End.Seconds(), run)
 	return errors.Join(
 		writeFile(c.History, r.History().WriteLines),
 		writeFile(c.Report, func(out io.Writer) error { return report.Write(out, page) }),
 		writeFile(c.JSON, all.writeJSON),
-		writeFile(c.JUnit, all.writeJUnit),
+		writeFile(c.JUnit, suite.write),
 	)
 }
 
@@ -77,12 +81,9 @@ func newTortureDetails(r *torture.Result) *tortureDetails {
 
 // repeatCommand returns a command line with the same faults as this run.
 func (c *tortureCmd) repeatCommand(args []string) string {
-	words := []string{"odradek"}
-	for _, arg := range args {
-		words = append(words, shellQuote(arg))
-	}
+	words := append([]string{"odradek"}, args...)
 	if c.Seed != nil && !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--seed") }) {
 		words = append(words, "--seed", fmt.Sprint(*c.Seed))
 	}
-	return strings.Join(words, " ")
+	return console.ShellQuote(words...)
 }

@@ -8,10 +8,11 @@ import (
 	"io"
 	"os/exec"
 	"runtime"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"odradek/cmd/odradek/internal/console"
 )
 
 const (
@@ -104,7 +105,7 @@ func (c *Cluster) runNode(ctx context.Context, node int) error {
 	}
 	c.printLine(node, "EXITED: "+cmd.ProcessState.String())
 	if !c.Restart {
-		c.printLine(node, "start it again with: "+shellCommand(c.Binary, args))
+		c.printLine(node, "start it again with: "+console.ShellQuote(c.Binary)+" "+console.ShellQuote(args...))
 	}
 	return nil
 }
@@ -114,16 +115,4 @@ func (c *Cluster) printLine(node int, text string) {
 	c.outMu.Lock()
 	defer c.outMu.Unlock()
 	fmt.Fprintf(c.Out, "node %d | %s\n", node, text)
-}
-
-// shellCommand returns a command line, quoted for a shell.
-func shellCommand(binary string, args []string) string {
-	all := []string{binary}
-	for _, a := range args {
-		if strings.ContainsAny(a, " '\"$`\\*?&|;<>()#~") {
-			a = "'" + strings.ReplaceAll(a, "'", `'\''`) + "'"
-		}
-		all = append(all, a)
-	}
-	return strings.Join(all, " ")
 }
