@@ -12,12 +12,12 @@ import (
 )
 
 // runBitRot runs a seed and adds up how many damaged ranges the nodes have found and repaired.
-func runBitRot(t *testing.T, seed uint64, found, repaired, marked *int) sim.Verdict {
+func runBitRot(t *testing.T, seed uint64, found, repaired, loaded *int) sim.Verdict {
 	lines := &strings.Builder{}
 	v := sim.Run(seed, sim.RunOptions{New: production.New, Campaign: campaign.BitRot, NewInspector: invariant.ForCampaign(campaign.BitRot), LogTo: lines})
 	*found += strings.Count(lines.String(), "They are not served until they are repaired")
 	*repaired += strings.Count(lines.String(), "were repaired from node")
-	*marked += strings.Count(lines.String(), "DAMAGED")
+	*loaded += strings.Count(lines.String(), "DAMAGED")
 	if v.Outcome != sim.Passed {
 		t.Logf("%s", lines.String())
 	}
@@ -30,15 +30,15 @@ func TestDamagedRecordsAreRepairedFromAnotherReplica(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	var found, repaired, marked int
+	var found, repaired, loaded int
 	for i := range shortened(*seeds) {
-		v := runBitRot(t, *firstSeed+uint64(i), &found, &repaired, &marked)
+		v := runBitRot(t, *firstSeed+uint64(i), &found, &repaired, &loaded)
 		if v.Outcome != sim.Passed {
 			t.Errorf("seed %d: %v: %s\nparams %v\n%v", v.Seed, v.Outcome, v.Reason, v.Params, v.Plan)
 		}
 	}
-	t.Logf("%d ranges found by scrubs, %d by loading; %d repaired", found, marked, repaired)
-	if shortened(*seeds) >= 10 && (found == 0 || marked == 0 || repaired == 0) {
+	t.Logf("%d ranges found by scrubs, %d by loading; %d repaired", found, loaded, repaired)
+	if shortened(*seeds) >= 10 && (found == 0 || loaded == 0 || repaired == 0) {
 		t.Error("some of that never happened")
 	}
 }

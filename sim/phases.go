@@ -149,7 +149,7 @@ func (r *run) waitForNodes(holds func(*world.Node) bool) bool {
 }
 
 // waitStable waits until leaders, ISRs and the metadata no longer change. If files are damaged the metadata do
-// not count, because log directories then renew their marks there all the time.
+// not count, because log directories then renew their storage marks there all the time.
 func (r *run) waitStable() error {
 	if r.params.Small {
 		return nil

@@ -83,7 +83,7 @@ func (l *LossBudget) allow(f faults.Fault) bool {
 	im := l.w.NewestImage()
 	n := l.w.Nodes()[f.On]
 	isRestored := f.File.Action == faults.Restore
-	if (isRestored && hasCurrentMark(n, f, im)) || ((isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
+	if (isRestored && hasCurrentStorageMark(n, f, im)) || ((isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
 		return false
 	}
 	switch {
@@ -129,16 +129,16 @@ func removesRecords(f faults.Fault) bool {
 	return f.Kind.DamagesFiles() && slices.Contains([]faults.Target{faults.Segment, faults.Segments, faults.PartitionDir}, f.File.Target)
 }
 
-// hasCurrentMark reports whether the copy from which a fault restores has the storage mark that the
+// hasCurrentStorageMark reports whether the copy from which a fault restores has the storage mark that the
 // controller knows. The node cannot recognize such a copy of a log directory as outdated.
-func hasCurrentMark(n *world.Node, f faults.Fault, im *meta.Image) bool {
+func hasCurrentStorageMark(n *world.Node, f faults.Fault, im *meta.Image) bool {
 	if im == nil || im.Broker(int32(f.On)+1) == nil {
 		return true
 	}
-	mark := im.Broker(int32(f.On) + 1).StorageMark
+	storageMark := im.Broker(int32(f.On) + 1).StorageMark
 	return slices.ContainsFunc(n.Disk().LogDirs(), func(dir string) bool {
 		file, wasCopied := n.BackupOf(dir+"/"+manifest.FileName, f.File.CopiedAt)
-		return !wasCopied || bytes.Contains(file, mark[:])
+		return !wasCopied || bytes.Contains(file, storageMark[:])
 	})
 }
 

@@ -186,14 +186,14 @@ func (x *Checker) partition(k partitionKey, topic string) *partitionState {
 		name := fmt.Sprintf("%s-%d", topic, k.index)
 		p = &partitionState{partitionKey: k, name: name, states: map[int32]*meta.Partition{}, leaders: map[int32]processID{}, batches: map[int64]batch{}, readTo: map[segmentID]readPosition{}, comparedTo: map[segmentID]readPosition{}}
 		x.partitions[k] = p
-		x.markReusedName(p)
+		x.flagReusedName(p)
 		x.inOrder = append(x.inOrder, p)
 	}
 	return p
 }
 
-// markReusedName sets nameReused of a new partition and of all earlier ones with the same name.
-func (x *Checker) markReusedName(p *partitionState) {
+// flagReusedName sets nameReused of a new partition and of all earlier ones with the same name.
+func (x *Checker) flagReusedName(p *partitionState) {
 	for _, earlier := range x.inOrder {
 		if earlier.name == p.name {
 			earlier.nameReused, p.nameReused = true, true

@@ -37,9 +37,9 @@ func (x *Checker) countChange(old, s *meta.Partition) {
 }
 
 // count counts a situation if it was reached.
-func (x *Checker) count(mark string, reached bool) {
+func (x *Checker) count(situation string, reached bool) {
 	if reached {
-		x.coverage[mark]++
+		x.coverage[situation]++
 	}
 }
 

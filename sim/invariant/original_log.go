@@ -53,7 +53,7 @@ func (o *OriginalLog) Add(b record.Batch) {
 	}
 }
 
-// decide marks records as visible or aborted.
+// decide makes records visible or aborted.
 func (o *OriginalLog) decide(visible bool, offsets ...int64) {
 	for _, offset := range offsets {
 		r := &o.Records[offset]

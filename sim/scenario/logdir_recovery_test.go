@@ -13,7 +13,7 @@ import (
 )
 
 // A recovery of the quorum clears the storage marks. A directory that is offline at the next start must not become
-// an older copy by a new mark in the others.
+// an older copy by a new storage mark in the others.
 func TestADirectoryThatIsOfflineAfterARecoveryStaysEligible(t *testing.T) {
 	if wrong := failDirAfterRecovery(t); wrong != "" {
 		t.Error(wrong)

@@ -35,11 +35,11 @@ func (aclParams) define() definition {
 		settings: func(k Params, c cluster.Params) []config.Setting {
 			return append(aclSettings(k, c), smallCoordinatorTopics(k, c)...)
 		},
-		phases: func(d *Driver) phases {
-			r := &aclRounds{Driver: d, topicIDs: map[string]env.UUID{}, produced: map[string]int64{}}
+		phases: func(e *environment) phases {
+			r := &aclRounds{environment: e, topicIDs: map[string]env.UUID{}, produced: map[string]int64{}}
 			start := func() {
-				if d.params.ACLs.Interval > 0 {
-					d.changeACLs(0)
+				if e.params.ACLs.Interval > 0 {
+					e.changeACLs(0)
 				}
 				r.start()
 			}

@@ -29,23 +29,23 @@ var (
 
 // grant is the permissions of one principal.
 type grant struct {
-	*Driver
+	*environment
 	principal string
 	revokedAt time.Duration // when the revocation was acknowledged; 0: it was not
 }
 
 // changeACLs makes and revokes the grants from the n-th on. No request is repeated, and a grant with an
 // unknown outcome is not revoked.
-func (d *Driver) changeACLs(n int) {
-	if d.stopped {
+func (e *environment) changeACLs(n int) {
+	if e.stopped {
 		return
 	}
-	later := func(do func()) { d.w.After(d.w.RandomDuration(d.params.ACLs.Interval/2, d.params.ACLs.Interval), do) }
-	next := func() { d.changeACLs(n + 1) }
-	g := &grant{Driver: d, principal: fmt.Sprintf("User:probe-%d", n)}
+	later := func(do func()) { e.w.After(e.w.RandomDuration(e.params.ACLs.Interval/2, e.params.ACLs.Interval), do) }
+	next := func() { e.changeACLs(n + 1) }
+	g := &grant{environment: e, principal: fmt.Sprintf("User:probe-%d", n)}
 	g.startProbe(0)
 	g.startProbe(2 * aclDelay)
-	d.admin.client.send(d.admin.randomNode(), g.creation(), false, func(resp kmsg.Response, err error) {
+	e.admin.client.send(e.admin.randomNode(), g.creation(), false, func(resp kmsg.Response, err error) {
 		if err != nil || wire.ErrorCode(resp) != 0 {
 			later(next)
 			return
@@ -59,8 +59,14 @@ func (g *grant) creation() kmsg.Request {
 	req := &kmsg.CreateACLsRequest{Version: 3}
 	add := func(permission kmsg.ACLPermissionType, pattern kmsg.ACLResourcePatternType, names ...string) {
 		for _, name := range names {
-			req.Creations = append(req.Creations, kmsg.CreateACLsRequestCreation{ResourceType: kmsg.ACLResourceTypeTopic, ResourceName: name,
-				ResourcePatternType: pattern, Principal: g.principal, Host: "*", Operation: kmsg.ACLOperationAll, PermissionType: permission})
+			req.Creations = append(req.Creations,
+				kmsg.CreateACLsRequestCreation{ResourceType: kmsg.ACLResourceTypeTopic,
+					ResourceName:        name,
+					ResourcePatternType: pattern,
+					Principal:           g.principal,
+					Host:                "*",
+					Operation:           kmsg.ACLOperationAll,
+					PermissionType:      permission})
 		}
 	}
 	add(kmsg.ACLPermissionTypeAllow, kmsg.ACLResourcePatternTypeLiteral, forbiddenTopic)
@@ -73,8 +79,14 @@ func (g *grant) creation() kmsg.Request {
 }
 
 func (g *grant) revoke(next func()) {
-	req := &kmsg.DeleteACLsRequest{Version: 3, Filters: []kmsg.DeleteACLsRequestFilter{{Principal: &g.principal, ResourceType: kmsg.ACLResourceTypeAny,
-		ResourcePatternType: kmsg.ACLResourcePatternTypeAny, Operation: kmsg.ACLOperationAny, PermissionType: kmsg.ACLPermissionTypeAny}}}
+	req := &kmsg.DeleteACLsRequest{
+		Version: 3,
+		Filters: []kmsg.DeleteACLsRequestFilter{{Principal: &g.principal,
+			ResourceType:        kmsg.ACLResourceTypeAny,
+			ResourcePatternType: kmsg.ACLResourcePatternTypeAny,
+			Operation:           kmsg.ACLOperationAny,
+			PermissionType:      kmsg.ACLPermissionTypeAny}},
+	}
 	g.admin.client.send(g.admin.randomNode(), req, false, func(resp kmsg.Response, err error) {
 		if err == nil && wire.ErrorCode(resp) == 0 {
 			g.revokedAt = g.w.Now()
@@ -101,10 +113,15 @@ func (g *grant) startProbe(wait time.Duration) {
 	if !known {
 		node = g.admin.randomNode()
 	}
-	p := &aclProbe{grant: g, conn: newNodeClient(g.w, g.nodes[node], "probe"), fetch: kmsg.NewPtrFetchRequest(), partition: t,
-		until: g.w.Now() + g.params.ACLs.Interval + 2*aclDelay}
+	p := &aclProbe{
+		grant: g, conn: newNodeClient(g.w, g.nodes[node], "probe"), fetch: kmsg.NewPtrFetchRequest(), partition: t,
+		until: g.w.Now() + g.params.ACLs.Interval + 2*aclDelay,
+	}
 	p.conn.from.Principal = g.principal
-	p.fetch.Version, p.fetch.SessionEpoch, p.fetch.MinBytes, p.fetch.MaxWaitMillis = 12, wire.FirstFetchEpoch, 1<<30, int32(wait.Milliseconds())
+	p.fetch.Version = 12
+	p.fetch.SessionEpoch = wire.FirstFetchEpoch
+	p.fetch.MinBytes = 1 << 30
+	p.fetch.MaxWaitMillis = int32(wait.Milliseconds())
 	p.seek(g.knownEnds[t])
 	p.describe()
 }
@@ -112,7 +129,9 @@ func (g *grant) startProbe(wait time.Duration) {
 func (p *aclProbe) seek(offset int64) {
 	x := kmsg.NewFetchRequestTopicPartition()
 	x.Partition, x.FetchOffset, x.PartitionMaxBytes = p.partition.index, offset, 1
-	p.fetch.Topics = []kmsg.FetchRequestTopic{{Topic: p.partition.topic, Partitions: []kmsg.FetchRequestTopicPartition{x}}}
+	p.fetch.Topics = []kmsg.FetchRequestTopic{
+		{Topic: p.partition.topic, Partitions: []kmsg.FetchRequestTopicPartition{x}},
+	}
 }
 
 // send sends a request after a pause, unless the probe has seen enough.
@@ -190,7 +209,8 @@ func (p *aclProbe) observe(api string, allowed bool) {
 	switch {
 	case allowed && p.denials > 0:
 		p.reportError("%s of %s was allowed after its connection had seen the revocation", api, p.principal)
-	case allowed && p.undisturbed() && p.revokedAt > 0 && p.w.Now() > p.revokedAt+aclDelay && (!p.stopped || !p.conditions.Restarts):
+	case allowed && p.undisturbed() && p.revokedAt > 0 && p.w.Now() > p.revokedAt+aclDelay &&
+		(!p.stopped || !p.conditions.Restarts):
 		p.reportError("%s of %s was allowed %v after the revocation", api, p.principal, p.w.Now()-p.revokedAt)
 	case allowed:
 		p.wasAllowed = true

@@ -34,7 +34,7 @@ var (
 
 // aclRounds is the state of all rounds.
 type aclRounds struct {
-	*Driver
+	*environment
 	topicIDs  map[string]env.UUID // of probedTopics
 	produced  map[string]int64    // by topic: the records that probes were allowed to write
 	others    []aclResource       // groups and transactional ids of other workloads
@@ -124,7 +124,7 @@ func (all *aclRounds) findOthers(s *metadataSession, then func()) {
 // usedNames returns the names of the resources of a type that other workloads use.
 func (all *aclRounds) usedNames(kind kmsg.ACLResourceType) (names []string) {
 	if kind == topicType {
-		return all.TopicNames()
+		return all.allTopics()
 	}
 	for _, r := range all.others {
 		if r.kind == kind {

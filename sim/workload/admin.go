@@ -19,7 +19,7 @@ import (
 // admin creates and deletes topics, deletes records, lists offsets and reassigns partitions
 // until the workload stops.
 type admin struct {
-	*Driver
+	*environment
 	client     *client
 	process    int32
 	params     AdminParams
@@ -53,8 +53,8 @@ func (AdminParams) define() definition {
 		settings: func(Params, cluster.Params) []config.Setting { // directories of side topics are removed within a run
 			return []config.Setting{cluster.Millis("log.segment.delete.delay.ms", 300*time.Millisecond)}
 		},
-		phases: func(d *Driver) phases {
-			return phases{start: d.admin.start, beforeRestart: d.admin.beforeRestart, checkStable: d.admin.checkCleanup}
+		phases: func(e *environment) phases {
+			return phases{start: e.admin.start, beforeRestart: e.admin.beforeRestart, checkStable: e.admin.checkCleanup}
 		},
 		simplifications: func(Params) []func(*Params) {
 			return []func(*Params){
@@ -82,16 +82,16 @@ func DrawAdmin(rng *rand.Rand) AdminParams {
 }
 
 // newAdmin returns the admin client. Every run has one, also to create its topics.
-func (d *Driver) newAdmin() *admin {
+func (e *environment) newAdmin() *admin {
 	return &admin{
-		Driver: d, client: d.newClient("admin"), process: d.newProcess(), params: d.params.Admin,
+		environment: e, client: e.newClient("admin"), process: e.newProcess(), params: e.params.Admin,
 		knownEnd: map[topicPartition]int64{}, sideWrites: map[env.UUID]*sideWrites{},
 	}
 }
 
 func (a *admin) start() {
-	a.partitions = a.Driver.partitions
-	if a.txns != nil && !a.Driver.params.hasTransactionalGroup() {
+	a.partitions = a.environment.partitions
+	if a.txns != nil && !a.environment.params.hasTransactionalGroup() {
 		a.partitions = slices.Concat(a.partitions, a.txns.partitions)
 	}
 	if a.params.Interval > 0 {
@@ -137,7 +137,7 @@ func (a *admin) step() {
 	default:
 		specs := []int64{checker.Latest, checker.Earliest, checker.MaxTimestamp, a.wallClock() - rng.Int64N(10000)}
 		spec := specs[rng.IntN(len(specs))]
-		a.listOffset(a.client, a.process, t, spec, func(offset int64, ok bool) {
+		a.client.listOffset(a.process, t, spec, func(offset int64, ok bool) {
 			if ok && spec == checker.Latest {
 				a.knownEnd[t] = max(a.knownEnd[t], offset)
 			}
@@ -164,27 +164,21 @@ func (a *admin) deleteRecordsBefore(t topicPartition, before int64, next func())
 		next()
 		return
 	}
-	req := kmsg.NewPtrDeleteRecordsRequest()
-	req.Version, req.TimeoutMillis = a.randomVersion(req, 0), 5000
-	p := kmsg.NewDeleteRecordsRequestTopicPartition()
-	p.Partition, p.Offset = t.index, before
-	x := kmsg.NewDeleteRecordsRequestTopic()
-	x.Topic = t.topic
-	x.Partitions = append(x.Partitions, p)
-	req.Topics = append(req.Topics, x)
+	req := deleteRecordsRequest(t, before, 5000)
+	req.Version = a.randomVersion(req, 0)
 	a.w.NothingDeleted = false
 	was := a.newestPartition(t)
 	id := a.history.InvokeDeleteRecords(a.process, a.now(), t.forChecker(), before)
 	a.client.send(node, req, false, func(resp kmsg.Response, err error) {
 		defer next()
 		if err != nil {
-			a.client.markStale(t)
+			a.client.setLeaderStale(t)
 			a.history.Indeterminate(id, a.now(), err.Error())
 			return
 		}
 		got := resp.(*kmsg.DeleteRecordsResponse).Topics[0].Partitions[0]
 		if got.ErrorCode != 0 {
-			a.client.markStale(t)
+			a.client.setLeaderStale(t)
 			a.history.Indeterminate(id, a.now(), errorText(got.ErrorCode, nil))
 			return
 		}

@@ -8,20 +8,6 @@ import (
 	"odradek/node/storage/checkpoint"
 )
 
-// newestPartition returns the newest metadata of a partition that any node has, or nil.
-func (d *Driver) newestPartition(t topicPartition) *meta.Partition {
-	im := d.w.NewestImage()
-	if im == nil || im.TopicByID(t.topicID) == nil {
-		return nil
-	}
-	return im.TopicByID(t.topicID).Partition(t.index)
-}
-
-// keepsAllFiles reports whether no fault of the run removes or damages files.
-func (d *Driver) keepsAllFiles() bool {
-	return d.conditions.keepsStorage() && !d.conditions.LosesMetadata
-}
-
 // checkDeleted reports an error if a replica that can be elected has records whose deletion a node has just
 // acknowledged. They would come back with its election. was is the partition at the time of the request.
 func (a *admin) checkDeleted(t topicPartition, node int, was *meta.Partition, lowWatermark int64) {
@@ -36,11 +22,8 @@ func (a *admin) checkDeleted(t topicPartition, node int, was *meta.Partition, lo
 		if !slices.Contains(was.ISR, id) && !slices.Contains(was.ELR, id) {
 			continue
 		}
-		disk := a.nodes[nodeIndex(id, 0)].Disk()
-		assigned, _ := p.DirOf(id)
-		name := logdir.DirName(t.topic, t.index)
 		start, hasFiles := int64(0), false
-		disk.EachWritten(disk.AssignedLogDirOf(name, assigned)+"/"+name, func(file string, data []byte) {
+		a.eachReplicaFile(t, p, id, func(file string, data []byte) {
 			hasFiles = true
 			if file == checkpoint.PointFile {
 				start, _ = checkpoint.SyncedOffsets(data)
@@ -48,7 +31,8 @@ func (a *admin) checkDeleted(t topicPartition, node int, was *meta.Partition, lo
 		})
 		if hasFiles && start < lowWatermark {
 			a.reportError("deleted-records-kept: %s: the records below %d were deleted, but the log of node %d starts "+
-				"at %d; the ISR is %v, the ELR %v", name, lowWatermark, id, start, p.ISR, p.ELR)
+				"at %d; the ISR is %v, the ELR %v",
+				logdir.DirName(t.topic, t.index), lowWatermark, id, start, p.ISR, p.ELR)
 		}
 	}
 }

@@ -124,7 +124,7 @@ func randomNodeIDs(rng *rand.Rand, total, n int) []int32 {
 // eligible replica has kept its storage.
 func (d *Driver) ElectUnclean() {
 	req := kmsg.NewPtrElectLeadersRequest()
-	req.Version, req.TimeoutMillis, req.ElectionType = d.randomVersion(req, 1), 1000, 1
-	again := func(kmsg.Response, error) { d.w.After(time.Second, d.ElectUnclean) }
-	d.admin.client.send(d.randomNode(), req, false, again)
+	req.Version, req.TimeoutMillis, req.ElectionType = d.env.randomVersion(req, 1), 1000, 1
+	again := func(kmsg.Response, error) { d.env.w.After(time.Second, d.ElectUnclean) }
+	d.env.admin.client.send(d.env.randomNode(), req, false, again)
 }

@@ -7,8 +7,8 @@ type Recreator struct{ admin *admin }
 
 // NewRecreator returns a Recreator. It is called after Setup.
 func (d *Driver) NewRecreator() *Recreator {
-	a := d.newAdmin()
-	a.sideWrites = d.admin.sideWrites
+	a := d.env.newAdmin()
+	a.sideWrites = d.env.admin.sideWrites
 	return &Recreator{a}
 }
 

@@ -17,7 +17,7 @@ import (
 // If two responses differ, the one with the larger leader epoch counts. In a world with one
 // node, that node is the leader and the client never asks.
 type client struct {
-	*Driver
+	*environment
 	name           string
 	nodeClients    []*nodeClient // by node index
 	metadataClient *nodeClient   // for Metadata requests; nil: none is pending
@@ -40,10 +40,10 @@ const (
 )
 
 // newClient returns a client with the client id name.
-func (d *Driver) newClient(name string) *client {
-	c := &client{Driver: d, name: name, leaders: map[topicPartition]knownLeader{}, refreshedAt: -metadataMaxAge}
-	for _, n := range d.nodes {
-		c.nodeClients = append(c.nodeClients, newNodeClient(d.w, n, name))
+func (e *environment) newClient(name string) *client {
+	c := &client{environment: e, name: name, leaders: map[topicPartition]knownLeader{}, refreshedAt: -metadataMaxAge}
+	for _, n := range e.nodes {
+		c.nodeClients = append(c.nodeClients, newNodeClient(e.w, n, name))
 	}
 	return c
 }
@@ -56,11 +56,11 @@ func (c *client) setTimeout(timeout time.Duration) {
 }
 
 // randomNode returns the index of a random broker.
-func (d *Driver) randomNode() int {
-	if len(d.nodes) == 1 {
+func (e *environment) randomNode() int {
+	if len(e.nodes) == 1 {
 		return 0
 	}
-	return d.w.Rand.IntN(len(d.nodes))
+	return e.w.Rand.IntN(len(e.nodes))
 }
 
 // send sends a request to a node and calls done exactly once, with the response or an error.
@@ -83,9 +83,9 @@ func (c *client) leader(t topicPartition) (node int, epoch int32, ok bool) {
 	return x.node, x.epoch, known && x.node >= 0 && !x.stale
 }
 
-// markStale notes that the known leader of a partition did not answer, or answered that it is
+// setLeaderStale notes that the known leader of a partition did not answer, or answered that it is
 // not the leader.
-func (c *client) markStale(t topicPartition) {
+func (c *client) setLeaderStale(t topicPartition) {
 	if x, known := c.leaders[t]; known {
 		x.stale = true
 		c.leaders[t] = x
@@ -102,7 +102,7 @@ func (c *client) refresh() {
 	c.metadataClient.timeout = metadataTimeout
 	req := kmsg.NewPtrMetadataRequest()
 	req.Version, req.AllowAutoTopicCreation = c.randomVersion(req, 10), false
-	for _, t := range c.TopicNames() {
+	for _, t := range c.allTopics() {
 		x := kmsg.NewMetadataRequestTopic()
 		x.Topic = &t
 		req.Topics = append(req.Topics, x)
@@ -144,34 +144,28 @@ func nodeIndex(id int32, code int16) int {
 
 // listOffset looks up one offset with ListOffsets (spec: a timestamp or checker.Latest and so
 // on). ok is false if there is no answer.
-func (d *Driver) listOffset(c *client, process int32, t topicPartition, spec int64, done func(offset int64, ok bool)) {
+func (c *client) listOffset(process int32, t topicPartition, spec int64, done func(offset int64, ok bool)) {
 	node, epoch, known := c.leader(t)
 	if !known {
-		d.w.After(retryAfter, func() { done(-1, false) })
+		c.w.After(retryAfter, func() { done(-1, false) })
 		return
 	}
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.Version, req.ReplicaID = d.randomVersion(req, 7), -1
-	p := kmsg.NewListOffsetsRequestTopicPartition()
-	p.Partition, p.CurrentLeaderEpoch, p.Timestamp = t.index, epoch, spec
-	x := kmsg.NewListOffsetsRequestTopic()
-	x.Topic = t.topic
-	x.Partitions = append(x.Partitions, p)
-	req.Topics = append(req.Topics, x)
-	id := d.history.InvokeListOffsets(process, d.now(), t.forChecker(), spec)
+	req := listOffsetsRequest(t, epoch, spec)
+	req.Version = c.randomVersion(req, 7)
+	id := c.history.InvokeListOffsets(process, c.now(), t.forChecker(), spec)
 	c.send(node, req, false, func(resp kmsg.Response, err error) {
 		code, offset, at := int16(0), int64(-1), int64(-1)
 		if err == nil {
-			a := resp.(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]
+			a := firstOffsetResult(resp)
 			code, offset, at = a.ErrorCode, a.Offset, a.Timestamp
 		}
 		if err != nil || code != 0 {
-			c.markStale(t)
-			d.history.Fail(id, d.now(), errorText(code, err))
+			c.setLeaderStale(t)
+			c.history.Fail(id, c.now(), errorText(code, err))
 			done(-1, false)
 			return
 		}
-		d.history.OKListOffsets(id, d.now(), offset, at)
+		c.history.OKListOffsets(id, c.now(), offset, at)
 		done(offset, true)
 	})
 }
@@ -183,3 +177,6 @@ func errorText(code int16, err error) string {
 	}
 	return kerr.ErrorForCode(code).Error()
 }
+
+// call is like nodeClient.call, for the node with an index.
+func (c *client) call(node int, req kmsg.Request) kmsg.Response { return c.nodeClients[node].call(req) }

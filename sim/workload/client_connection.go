@@ -55,7 +55,9 @@ func newNodeClient(w *world.World, n *world.Node, name string) *nodeClient {
 func (c *nodeClient) send(req kmsg.Request, noReply bool, done func(kmsg.Response, error)) {
 	if c.conn == nil {
 		var conn *world.Conn
-		conn = c.w.DialAs(c.from, c.n, func(f []byte) { c.handleFrame(conn, f) }, func() { c.disconnected(conn, closeError(conn)) })
+		conn = c.w.DialAs(c.from, c.n, func(f []byte) { c.handleFrame(conn, f) }, func() {
+			c.disconnected(conn, closeError(conn))
+		})
 		c.conn = conn
 	}
 	c.lastID++
@@ -123,3 +125,16 @@ func (c *nodeClient) close() {
 
 // hasEnded reports whether the client had a connection, and has none now.
 func (c *nodeClient) hasEnded() bool { return c.conn == nil && c.lastID > 0 }
+
+// call sends a request, and runs the world until it has a response. It returns nil if there is none.
+func (c *nodeClient) call(req kmsg.Request) (resp kmsg.Response) {
+	isDone := false
+	c.send(req, false, func(got kmsg.Response, err error) {
+		isDone = true
+		if err == nil {
+			resp = got
+		}
+	})
+	c.w.RunUntil(phaseTimeout, func() bool { return isDone })
+	return resp
+}

@@ -29,7 +29,7 @@ var apiVersionsRequest = kmsg.ApiVersionsRequest{
 // ApiVersions reports the version that the connection's shard has replayed, which never decreases. The session ends
 // at the first failure, and does not connect again.
 type metadataSession struct {
-	*Driver
+	*environment
 	conn        *nodeClient
 	version     int64
 	incarnation int    // of the node when the session began
@@ -37,8 +37,8 @@ type metadataSession struct {
 }
 
 // newMetadataSession returns a session with a node, by default as an anonymous client of the broker.
-func (d *Driver) newMetadataSession(n *world.Node, failed func()) *metadataSession {
-	s := &metadataSession{Driver: d, conn: newNodeClient(d.w, n, "administrator"), failed: failed}
+func (e *environment) newMetadataSession(n *world.Node, failed func()) *metadataSession {
+	s := &metadataSession{environment: e, conn: newNodeClient(e.w, n, "administrator"), failed: failed}
 	s.incarnation, s.conn.timeout = n.Incarnation(), metadataSessionTimeout
 	return s
 }
@@ -96,25 +96,25 @@ func isUndecided(resp kmsg.Response) bool {
 }
 
 // committedImage returns metadata with all changes that were acknowledged; nil if no running node has them.
-func (d *Driver) committedImage() *meta.Image {
-	if im := d.w.NewestImage(); im != nil && im.Version() == d.w.MetadataVersion() {
+func (e *environment) committedImage() *meta.Image {
+	if im := e.w.NewestImage(); im != nil && im.Version() == e.w.MetadataVersion() {
 		return im
 	}
 	return nil
 }
 
 // randomController returns a node that has a listener for controllers.
-func (d *Driver) randomController() *world.Node {
-	return d.w.Nodes()[world.OneOf(d.w.Rand, d.conditions.Cluster.Voters()...)]
+func (e *environment) randomController() *world.Node {
+	return e.w.Nodes()[world.OneOf(e.w.Rand, e.conditions.Cluster.Voters()...)]
 }
 
 // onEachBroker runs visit in a session with each broker that has the newest metadata, and repeats it after a failure.
 // It runs the world until all have called done, and returns false if that takes too long.
-func (d *Driver) onEachBroker(visit func(s *metadataSession, done func())) bool {
-	left := len(d.nodes)
+func (e *environment) onEachBroker(visit func(s *metadataSession, done func())) bool {
+	left := len(e.nodes)
 	var attempt func(n *world.Node)
 	attempt = func(n *world.Node) {
-		s := d.newMetadataSession(n, func() { attempt(n) })
+		s := e.newMetadataSession(n, func() { attempt(n) })
 		s.conn.timeout = setupTimeout
 		s.catchUp(func() {
 			visit(s, func() {
@@ -123,8 +123,8 @@ func (d *Driver) onEachBroker(visit func(s *metadataSession, done func())) bool 
 			})
 		})
 	}
-	for _, n := range d.nodes {
+	for _, n := range e.nodes {
 		attempt(n)
 	}
-	return d.w.RunUntil(inSyncTimeout, func() bool { return left == 0 })
+	return e.w.RunUntil(inSyncTimeout, func() bool { return left == 0 })
 }

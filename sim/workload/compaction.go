@@ -16,7 +16,6 @@ const CompactedTopic = "compacted"
 // keyTable is what the writers know about the compacted topic.
 type keyTable struct {
 	topicPartition
-	writers     []*keyWriter
 	possible    map[string][]string // by key: the values that it may have now; "": none
 	uncommitted map[string]bool     // values of transactions for which no commit was sent
 	compressor  *record.Compressor
@@ -38,7 +37,8 @@ func (x *keyTable) apply(records []*keyRecord, certain bool) {
 	for _, r := range records {
 		key, value := string(r.Key), valueOf(r.Record)
 		r.isCommitted = certain
-		switch delete(x.uncommitted, value); {
+		delete(x.uncommitted, value)
+		switch {
 		case certain:
 			x.possible[key] = []string{value}
 		case x.possible[key] == nil:
@@ -49,54 +49,69 @@ func (x *keyTable) apply(records []*keyRecord, certain bool) {
 	}
 }
 
-func (d *Driver) createCompactedTopic() error {
-	configs := d.params.compactedTopicConfigs(d.conditions.Cluster)
-	d.createTopicWith(CompactedTopic, 1, configs, func(all []topicPartition) {
-		d.table = &keyTable{topicPartition: all[0], possible: map[string][]string{}, uncommitted: map[string]bool{}, compressor: record.NewCompressor()}
-		d.table.written, d.table.latest = map[int64]*keyRecord{}, map[string]*keyRecord{}
+// compactionWorkload writes and reads the compacted topic, and compares it with the keyTable.
+type compactionWorkload struct {
+	env     *environment
+	writers []*keyWriter
+}
+
+func (cw *compactionWorkload) createTopic() error {
+	configs := cw.env.params.compactedTopicConfigs(cw.env.conditions.Cluster)
+	cw.env.createTopicWith(CompactedTopic, 1, configs, func(all []topicPartition) {
+		cw.env.table = &keyTable{
+			topicPartition: all[0],
+			possible:       map[string][]string{},
+			uncommitted:    map[string]bool{},
+			compressor:     record.NewCompressor(),
+		}
+		cw.env.table.written, cw.env.table.latest = map[int64]*keyRecord{}, map[string]*keyRecord{}
 	})
-	created := d.w.RunUntil(setupTimeout, func() bool { return d.table != nil })
+	created := cw.env.w.RunUntil(setupTimeout, func() bool { return cw.env.table != nil })
 	return errorUnless(created, "the compacted topic could not be created")
 }
 
-// startKeyClients starts the writers of the compacted topic, and a reader.
-func (d *Driver) startKeyClients() {
-	for i, k := range d.params.Compaction.Writers {
-		p := &keyWriter{Driver: d, client: d.newClient(fmt.Sprintf("keys-%d", i)), params: k, coordinator: -1}
-		if p.client.setTimeout(time.Second); k.Transactional && d.txns != nil {
+// start starts the writers of the compacted topic, and a reader.
+func (cw *compactionWorkload) start() {
+	for i, k := range cw.env.params.Compaction.Writers {
+		p := &keyWriter{
+			environment: cw.env, client: cw.env.newClient(fmt.Sprintf("keys-%d", i)), params: k, coordinator: -1,
+			isFirst: i == 0,
+		}
+		p.client.setTimeout(time.Second)
+		if k.Transactional && cw.env.txns != nil {
 			p.txnID = &p.client.name
 		}
-		d.table.writers = append(d.table.writers, p)
+		cw.writers = append(cw.writers, p)
 		p.start()
 	}
-	(&keyReader{Driver: d, client: d.newClient("key-reader"), pause: retryAfter}).readUntilStopped()
+	(&keyReader{environment: cw.env, client: cw.env.newClient("key-reader"), pause: retryAfter}).readUntilStopped()
 }
 
-// resumeKeyWriters lets the writers continue, each in a new session.
-func (d *Driver) resumeKeyWriters() {
-	for _, p := range d.table.writers {
+// resume lets the writers continue, each in a new session.
+func (cw *compactionWorkload) resume() {
+	for _, p := range cw.writers {
 		p.isIdle = false
 		p.start()
 	}
 }
 
-// keyWritersIdle reports whether all writes to the compacted topic have a result.
-func (d *Driver) keyWritersIdle() bool {
-	return !slices.ContainsFunc(d.table.writers, func(p *keyWriter) bool { return !p.isIdle })
+// isIdle reports whether all writes to the compacted topic have a result.
+func (cw *compactionWorkload) isIdle() bool {
+	return !slices.ContainsFunc(cw.writers, func(p *keyWriter) bool { return !p.isIdle })
 }
 
-// checkKeys compares the compacted topic with what the writers know. It returns an error if the topic
+// check compares the compacted topic with what the writers know. It returns an error if the topic
 // cannot be read to its end, or is not compacted in time.
 //
 // A reader that takes longer than delete.retention.ms may miss a tombstone. So the topic is read until
 // two reads agree.
-func (d *Driver) checkKeys() error {
-	c := &keyReader{Driver: d, client: d.newClient("final-keys"), pause: time.Millisecond}
+func (cw *compactionWorkload) check() error {
+	c := &keyReader{environment: cw.env, client: cw.env.newClient("final-keys"), pause: time.Millisecond}
 	left := ""
-	for limit, before := d.w.Now()+inSyncTimeout, -1; d.w.Now() < limit; before = c.records {
+	for limit, before := cw.env.w.Now()+inSyncTimeout, -1; cw.env.w.Now() < limit; before = c.records {
 		ended := false
 		c.read(func() { ended = true })
-		if !d.w.RunUntil(limit-d.w.Now(), func() bool { return ended }) {
+		if !cw.env.w.RunUntil(limit-cw.env.w.Now(), func() bool { return ended }) {
 			break
 		}
 		if c.records != before {
@@ -104,19 +119,20 @@ func (d *Driver) checkKeys() error {
 		}
 		left = c.overdue()
 		if left == "" {
-			d.compareKeys(c.values)
+			cw.compare(c.values)
 			return nil
 		}
-		d.w.RunFor(time.Second / 2)
+		cw.env.w.RunFor(time.Second / 2)
 		c.records = -1
 	}
 	return fmt.Errorf("the compacted topic could not be read to its end, or was not compacted: %s", left)
 }
 
-func (d *Driver) compareKeys(values map[string]string) {
-	for _, key := range slices.Sorted(maps.Keys(d.table.possible)) {
-		if want := d.table.possible[key]; !slices.Contains(want, values[key]) {
-			d.reportError("key %s of the compacted topic has the value %q, but should have one of %q", key, values[key], want)
+func (cw *compactionWorkload) compare(values map[string]string) {
+	for _, key := range slices.Sorted(maps.Keys(cw.env.table.possible)) {
+		if want := cw.env.table.possible[key]; !slices.Contains(want, values[key]) {
+			cw.env.reportError("key %s of the compacted topic has the value %q, but should have one of %q",
+				key, values[key], want)
 			return
 		}
 	}

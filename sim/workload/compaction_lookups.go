@@ -22,11 +22,10 @@ func (c *keyReader) lookUpTime() {
 	if len(c.nodes) == 1 { // a deposed leader may lack acknowledged records
 		end = c.knownEnds[at]
 	}
-	req := &kmsg.ListOffsetsRequest{Version: 7, ReplicaID: -1}
-	addOffsetsPartition(req, at, -1, timestamp)
+	req := listOffsetsRequest(at, -1, timestamp)
 	c.client.send(node, req, false, func(resp kmsg.Response, err error) {
 		if err == nil && isSuccess(resp) {
-			c.checkTimeLookup(timestamp, end, resp.(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0])
+			c.checkTimeLookup(timestamp, end, firstOffsetResult(resp))
 		}
 	})
 }

@@ -41,12 +41,13 @@ func (compactionParams) define() definition {
 		conflict: onlyWithinGuarantees,
 		draw:     drawCompaction,
 		settings: compactionSettings,
-		phases: func(d *Driver) phases {
+		phases: func(e *environment) phases {
+			cw := &compactionWorkload{env: e}
 			return phases{
-				setup: d.createCompactedTopic, start: d.startKeyClients, isIdle: d.keyWritersIdle,
+				setup: cw.createTopic, start: cw.start, isIdle: cw.isIdle,
 				pending: func() string { return "a write to the compacted topic has no result" },
-				resume:  d.resumeKeyWriters,
-				check:   d.checkKeys,
+				resume:  cw.resume,
+				check:   cw.check,
 			}
 		},
 	}
@@ -69,8 +70,12 @@ func drawCompaction(k *Params, seed uint64, _ Conditions, always bool) {
 	k.Compaction.MaxLag = max(k.Compaction.MaxLag, k.Compaction.MinLag)
 	for i := range 2 + rng.IntN(2) {
 		k.Compaction.Writers = append(k.Compaction.Writers, keyWriterParams{
-			Transactional: i > 0, Keys: world.OneOf(rng, 2, 8, 30), Records: 1 + rng.IntN(5),
-			Codec: drawCodec(rng), Interval: world.OneOf(rng, 20*ms, 50*ms, 300*ms), MaxAge: world.OneOf(rng, 0, 20*ms, 5000*ms),
+			Transactional: i > 0,
+			Keys:          world.OneOf(rng, 2, 8, 30),
+			Records:       1 + rng.IntN(5),
+			Codec:         drawCodec(rng),
+			Interval:      world.OneOf(rng, 20*ms, 50*ms, 300*ms),
+			MaxAge:        world.OneOf(rng, 0, 20*ms, 5000*ms),
 		})
 	}
 }

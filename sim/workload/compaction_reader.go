@@ -11,7 +11,7 @@ import (
 
 // keyReader reads the compacted topic with read_committed, from its start to its end.
 type keyReader struct {
-	*Driver
+	*environment
 	client  *client
 	pause   time.Duration // between two fetches
 	offset  int64
@@ -52,12 +52,13 @@ func (c *keyReader) fetch() {
 	c.client.send(node, req, false, func(resp kmsg.Response, err error) {
 		got, _ := resp.(*kmsg.FetchResponse)
 		if err != nil || len(got.Topics) == 0 || got.Topics[0].Partitions[0].ErrorCode != 0 {
-			c.client.markStale(at)
+			c.client.setLeaderStale(at)
 			c.w.After(3*retryAfter, c.fetch)
 			return
 		}
 		x := &got.Topics[0].Partitions[0]
-		if c.apply(x); c.offset >= max(x.HighWatermark, c.knownEnds[at]) {
+		c.apply(x)
+		if c.offset >= max(x.HighWatermark, c.knownEnds[at]) {
 			c.done()
 			return
 		}
@@ -99,7 +100,8 @@ func (c *keyReader) applyRecords(all []record.Record) {
 	for _, r := range all {
 		value := valueOf(r)
 		if c.table.uncommitted[value] {
-			c.reportError("%s got %q at offset %d with read_committed, which was not committed", c.client.name, value, r.Offset)
+			c.reportError("%s got %q at offset %d with read_committed, which was not committed",
+				c.client.name, value, r.Offset)
 		}
 		c.values[string(r.Key)] = value
 		c.records++

@@ -13,7 +13,7 @@ import (
 // flight, and repeats it until there is a result. So it knows the last value of each key. Old keys go out
 // of use, so that no later write hides a lost value or tombstone.
 type keyWriter struct {
-	*Driver
+	*environment
 	client      *client
 	params      keyWriterParams
 	txnID       *string // nil: it uses no transactions
@@ -23,6 +23,7 @@ type keyWriter struct {
 	written     int          // records so far
 	open        []*keyRecord // acknowledged records of the open transaction
 	isIdle      bool
+	isFirst     bool // of all writers
 }
 
 func (p *keyWriter) retry(do func()) { p.w.After(p.w.RandomDuration(retryAfter, 3*retryAfter), do) }
@@ -66,7 +67,9 @@ func (p *keyWriter) findCoordinator(next func()) {
 func (p *keyWriter) start() {
 	req := kmsg.NewPtrInitProducerIDRequest()
 	req.Version, req.TransactionalID, req.TransactionTimeoutMillis = 4, p.txnID, 3000
-	p.sendToCoordinator(req, func(r kmsg.Response) int16 { return r.(*kmsg.InitProducerIDResponse).ErrorCode }, func(r kmsg.Response) {
+	p.sendToCoordinator(req, func(r kmsg.Response) int16 {
+		return r.(*kmsg.InitProducerIDResponse).ErrorCode
+	}, func(r kmsg.Response) {
 		got := r.(*kmsg.InitProducerIDResponse)
 		p.beginEpoch(got.ErrorCode, txnSession{got.ProducerID, got.ProducerEpoch})
 	})
@@ -74,7 +77,8 @@ func (p *keyWriter) start() {
 
 // beginEpoch goes on with the result of a request that gives the producer a new epoch.
 func (p *keyWriter) beginEpoch(code int16, s txnSession) {
-	if p.session, p.sequence, p.open = s, 0, nil; code != 0 {
+	p.session, p.sequence, p.open = s, 0, nil
+	if code != 0 {
 		p.retry(p.start)
 		return
 	}
@@ -101,7 +105,7 @@ func (p *keyWriter) newRecords() (all []*keyRecord) {
 		r := &keyRecord{sentAt: p.wallClock()}
 		r.Timestamp = r.sentAt - rng.Int64N(p.params.MaxAge.Milliseconds()+1)
 		r.Key = fmt.Appendf(nil, "%s-%d", p.client.name, p.written/6+rng.IntN(p.params.Keys))
-		if p == p.table.writers[0] && rng.IntN(10) == 0 {
+		if p.isFirst && rng.IntN(10) == 0 {
 			r.Key = []byte{}
 		}
 		r.Headers = randomHeaders(rng)
@@ -132,13 +136,14 @@ func (p *keyWriter) produce(records []*keyRecord) {
 	p.client.send(node, p.produceRequest(records), false, func(resp kmsg.Response, err error) {
 		code, base := kerr.RequestTimedOut.Code, int64(-1)
 		if err == nil {
-			code, base = partitionResult(resp.(*kmsg.ProduceResponse), &partitionQueue{topicPartition: p.table.topicPartition})
+			code, base = partitionResult(resp.(*kmsg.ProduceResponse),
+				&partitionQueue{topicPartition: p.table.topicPartition})
 		}
 		switch _, retriable := classifyError(code); {
 		case code == 0:
 			p.acknowledged(records, base, resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].LogAppendTime)
 		case retriable || isBusy(code):
-			p.client.markStale(p.table.topicPartition)
+			p.client.setLeaderStale(p.table.topicPartition)
 			p.retry(again)
 		case p.txnID == nil:
 			p.reportError("%s got %s for sequence number %d", p.client.name, errorText(code, nil), p.sequence)
@@ -159,14 +164,16 @@ func (p *keyWriter) produceRequest(records []*keyRecord) *kmsg.ProduceRequest {
 	raw := buildBatch(build, nil)
 	req := kmsg.NewPtrProduceRequest()
 	req.Version, req.Acks, req.TimeoutMillis, req.TransactionID = 12, -1, 1000, p.txnID
-	req.Topics = []kmsg.ProduceRequestTopic{{Topic: CompactedTopic, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: raw}}}}
+	req.Topics = []kmsg.ProduceRequestTopic{
+		{Topic: CompactedTopic, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: raw}}},
+	}
 	return req
 }
 
 func (p *keyWriter) acknowledged(records []*keyRecord, base, appendTime int64) {
 	for i, r := range records {
 		p.table.written[base+int64(i)] = r
-		if p.Driver.params.Formats.AppendTime {
+		if p.environment.params.Formats.AppendTime {
 			r.Timestamp = appendTime
 		}
 	}
@@ -182,11 +189,17 @@ func (p *keyWriter) acknowledged(records []*keyRecord, base, appendTime int64) {
 
 func (p *keyWriter) endTransaction(commit bool) {
 	req := kmsg.NewPtrEndTxnRequest()
-	req.Version, req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = 5, *p.txnID, p.session.producerID, p.session.epoch, commit
+	req.Version = 5
+	req.TransactionalID = *p.txnID
+	req.ProducerID = p.session.producerID
+	req.ProducerEpoch = p.session.epoch
+	req.Commit = commit
 	if commit {
 		p.table.apply(p.open, false)
 	}
-	p.sendToCoordinator(req, func(r kmsg.Response) int16 { return r.(*kmsg.EndTxnResponse).ErrorCode }, func(r kmsg.Response) {
+	p.sendToCoordinator(req, func(r kmsg.Response) int16 {
+		return r.(*kmsg.EndTxnResponse).ErrorCode
+	}, func(r kmsg.Response) {
 		got := r.(*kmsg.EndTxnResponse)
 		if commit && got.ErrorCode == 0 {
 			p.table.apply(p.open, true)

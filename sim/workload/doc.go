@@ -7,7 +7,8 @@
 //	                         -> resume -> finish -> check -> checkStable
 //
 // Clients speak Kafka's protocol through a world.Conn. They record their operations in a checker.History, and
-// report with Driver.reportError what a history cannot show. The files of a workload begin with its subject:
+// report with environment.reportError what a history cannot show. Workloads and clients see only the environment
+// (environment.go), not the Driver. The files of a workload begin with its subject:
 //
 //	admin       deletes records, changes topics, reassigns partitions
 //	log         producers and consumers

@@ -13,29 +13,31 @@ import (
 func (d *Driver) Check() *checker.Result {
 	o := d.checkerOptions()
 	text := o.String()
-	if d.txns != nil {
-		text += " markers=" + strings.Join(d.txns.topics, ",")
+	if d.env.txns != nil {
+		text += " markers=" + strings.Join(d.env.txns.topics, ",")
 	}
-	d.history.Mark(d.now(), checker.OptionsMark, text)
-	return checker.CheckWithPorcupine(d.history, o)
+	d.env.history.Mark(d.env.now(), checker.OptionsMark, text)
+	return checker.CheckWithPorcupine(d.env.history, o)
 }
 
 // checkerOptions returns which anomalies are allowed in the history of this run. In a cluster leaders change, and
 // therefore: records acknowledged with acks=1 may be lost, a new leader may report an older high watermark, a
 // deposed leader may still answer, and a node that is cut off may have old metadata.
 func (d *Driver) checkerOptions() checker.Options {
-	k := d.params
-	o := checker.Options{Retention: k.Retention > 0, RetentionBytes: k.Expiry.LogBytes, OffsetsExpire: k.Expiry.Offsets > 0}
-	o.OffsetsExpire = o.OffsetsExpire || k.lastsFor(defaultRetention) || (k.IsLong() && !d.hasExactClocks())
-	if len(d.nodes) > 1 {
+	k := d.env.params
+	o := checker.Options{
+		Retention: k.Retention > 0, RetentionBytes: k.Expiry.LogBytes, OffsetsExpire: k.Expiry.Offsets > 0,
+	}
+	o.OffsetsExpire = o.OffsetsExpire || k.lastsFor(defaultRetention) || (k.IsLong() && !d.env.hasExactClocks())
+	if len(d.env.nodes) > 1 {
 		o.CoordinatorMayBeDeposed = true
 		o.AcksOneMayBeLost, o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, true, math.MaxInt64/2
 	}
-	o.HeartbeatsMayBeBlind = !d.undisturbed() || d.conditions.Restarts
-	if d.outvotesWrongClocks() {
+	o.HeartbeatsMayBeBlind = !d.env.undisturbed() || d.env.conditions.Restarts
+	if d.env.outvotesWrongClocks() {
 		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
 	}
-	if d.txns != nil {
+	if d.env.txns != nil {
 		o.HasTxnMarkers, o.Allow = IsTxnTopic, checker.AllowedByKafka()
 	}
 	return o

@@ -44,27 +44,28 @@ func (d *Driver) CheckProgress(o Outage) error {
 	if o.Dir == 0 {
 		return nil
 	}
-	if len(d.nodes) == 1 { // no earlier phase may have waited, and the history must not get the records of this one
-		d.w.RunFor(lastFetches)
+	if len(d.env.nodes) == 1 { // no earlier phase may have waited, and the history must not get the records of this one
+		d.env.w.RunFor(lastFetches)
 	}
 	acked := map[topicPartition]time.Duration{} // when the last acknowledged record was sent
 	waitsFor := func(all []topicPartition, since time.Duration) []topicPartition {
 		return slices.DeleteFunc(slices.Clone(all), func(t topicPartition) bool { return acked[t] >= since })
 	}
-	begin := d.w.Now()
-	for _, t := range d.partitions {
-		d.keepWriting(d.newClient("progress"), t, acked)
+	begin := d.env.w.Now()
+	for _, t := range d.env.partitions {
+		d.env.newClient("progress").keepWriting(t, acked)
 	}
-	if !d.w.RunUntil(setupTimeout, func() bool { return len(waitsFor(d.partitions, begin)) == 0 }) {
-		return fmt.Errorf("before the outage, no record was acknowledged in %v", waitsFor(d.partitions, begin))
+	if !d.env.w.RunUntil(setupTimeout, func() bool { return len(waitsFor(d.env.partitions, begin)) == 0 }) {
+		return fmt.Errorf("before the outage, no record was acknowledged in %v", waitsFor(d.env.partitions, begin))
 	}
-	o.Node %= len(d.nodes)
+	o.Node %= len(d.env.nodes)
 	plan := o.plan()
-	expected, since := d.writableDuring(o), d.w.Now()+outageNoticed
-	d.w.ScheduleFaults(d.w.FromNow(plan))
-	if !d.w.RunUntil(progressTimeout, func() bool { return len(waitsFor(expected, since)) == 0 }) {
+	expected, since := d.writableDuring(o), d.env.w.Now()+outageNoticed
+	d.env.w.ScheduleFaults(d.env.w.FromNow(plan))
+	if !d.env.w.RunUntil(progressTimeout, func() bool { return len(waitsFor(expected, since)) == 0 }) {
 		t := waitsFor(expected, since)[0]
-		d.reportError("no-progress: %s-%d has enough healthy in-sync replicas, but took no record for %v during %q: %s",
+		d.env.reportError(
+			"no-progress: %s-%d has enough healthy in-sync replicas, but took no record for %v during %q: %s",
 			t.topic, t.index, progressTimeout, plan.OneLine(), d.leaderAndISR(t))
 	}
 	return nil
@@ -72,7 +73,7 @@ func (d *Driver) CheckProgress(o Outage) error {
 
 // leaderAndISR describes a partition according to the newest metadata.
 func (d *Driver) leaderAndISR(t topicPartition) string {
-	im := d.w.NewestImage()
+	im := d.env.w.NewestImage()
 	if im == nil {
 		return "no node runs"
 	}
@@ -93,19 +94,19 @@ func (o Outage) plan() faults.Plan {
 }
 
 // keepWriting sends records to a partition until the run ends, and notes the time of acknowledged ones.
-func (d *Driver) keepWriting(c *client, t topicPartition, acked map[topicPartition]time.Duration) {
-	again := func() { d.w.After(progressPause, func() { d.keepWriting(c, t, acked) }) }
+func (c *client) keepWriting(t topicPartition, acked map[topicPartition]time.Duration) {
+	again := func() { c.w.After(progressPause, func() { c.keepWriting(t, acked) }) }
 	node, _, isKnown := c.leader(t)
 	if !isKnown {
 		again()
 		return
 	}
-	sent := d.w.Now()
-	c.send(node, d.admin.recordFor(t.topicID, t.index), false, func(resp kmsg.Response, err error) {
+	sent := c.w.Now()
+	c.send(node, c.admin.recordFor(t.topicID, t.index), false, func(resp kmsg.Response, err error) {
 		if err == nil && resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode == 0 {
 			acked[t] = sent
 		} else {
-			c.markStale(t)
+			c.setLeaderStale(t)
 		}
 		again()
 	})
@@ -113,13 +114,13 @@ func (d *Driver) keepWriting(c *client, t topicPartition, acked map[topicPartiti
 
 // writableDuring returns the partitions that must take records during an outage.
 func (d *Driver) writableDuring(o Outage) []topicPartition {
-	im, k, disk := d.w.NewestImage(), d.conditions.Cluster, d.nodes[o.Node].Disk()
+	im, k, disk := d.env.w.NewestImage(), d.env.conditions.Cluster, d.env.nodes[o.Node].Disk()
 	dir := disk.LogDirs()[(o.Dir-1)%len(disk.LogDirs())]
 	losesVoter := !o.IsFull && dir == disk.LogDirs()[0] && k.Controllers == 0
 	if im == nil || (losesVoter && k.Brokers < 3) {
 		return nil // the quorum has no majority
 	}
-	return slices.DeleteFunc(slices.Clone(d.partitions), func(t topicPartition) bool {
+	return slices.DeleteFunc(slices.Clone(d.env.partitions), func(t topicPartition) bool {
 		p := im.Partition(meta.PartitionKey{Topic: t.topicID, Index: t.index})
 		assigned, _ := p.DirOf(int32(o.Node) + 1)
 		healthy := len(p.ISR)

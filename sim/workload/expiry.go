@@ -36,16 +36,22 @@ func (expiryParams) define() definition {
 	}
 }
 
-func expiryPhases(d *Driver) phases {
-	var producer *expiringProducer
+// expiryWorkload runs a producer and a member that pause until their state may have expired.
+type expiryWorkload struct {
+	env      *environment
+	producer *expiringProducer
+}
+
+func expiryPhases(e *environment) phases {
+	ew := &expiryWorkload{env: e}
 	return phases{
 		start: func() {
-			producer = d.startExpiringProducer()
-			d.startExpiringMember()
+			ew.producer = e.startExpiringProducer()
+			ew.startMember()
 		},
-		isIdle:      func() bool { return producer.isIdle() },
+		isIdle:      func() bool { return ew.producer.isIdle() },
 		pending:     func() string { return "a producer id did not expire" },
-		checkStable: func() error { return errorUnless(d.waitForExpiry(), "an empty group did not expire") },
+		checkStable: func() error { return errorUnless(ew.waitForGroup(), "an empty group did not expire") },
 	}
 }
 

@@ -21,10 +21,10 @@ type expiringMember struct {
 	keptUntil time.Duration // the offset must exist until this time; 0: it need not exist
 }
 
-// startExpiringMember starts an expiringMember if offsets expire during the run.
-func (d *Driver) startExpiringMember() {
-	if d.expiresOffsets() {
-		m := &expiringMember{committer: d.newCommitter(expiringGroup)}
+// startMember starts an expiringMember if offsets expire during the run.
+func (ew *expiryWorkload) startMember() {
+	if ew.expiresOffsets() {
+		m := &expiringMember{committer: ew.env.newCommitter(expiringGroup)}
 		m.client.setTimeout(time.Second)
 		m.join()
 	}
@@ -32,7 +32,9 @@ func (d *Driver) startExpiringMember() {
 
 const expiringGroup = "expiring"
 
-func (d *Driver) expiresOffsets() bool { return d.params.Expiry.Offsets > 0 && d.params.HasGroups() }
+func (ew *expiryWorkload) expiresOffsets() bool {
+	return ew.env.params.Expiry.Offsets > 0 && ew.env.params.HasGroups()
+}
 
 // call sends a request to the coordinator. handle returns the error code of the response; after an
 // error the member joins again.
@@ -100,7 +102,7 @@ func (m *expiringMember) extendRetention() {
 
 // checkOffset fetches the offset, and commits it again if it may have expired.
 func (m *expiringMember) checkOffset(generation int32) {
-	d, t := m.Driver, m.partitions[0]
+	d, t := m.environment, m.partitions[0]
 	req := kmsg.NewPtrOffsetFetchRequest()
 	req.Version, req.Group = 7, expiringGroup
 	req.Topics = []kmsg.OffsetFetchRequestTopic{{Topic: t.topic, Partitions: []int32{t.index}}}
@@ -111,7 +113,8 @@ func (m *expiringMember) checkOffset(generation int32) {
 		case d.w.Now() >= m.keptUntil:
 			m.commit(t, generation)
 		case got.Topics[0].Partitions[0].Offset < 0 && d.outvotesWrongClocks():
-			d.reportError("at %v the group %s has lost its offset, but it was never empty for %v", d.w.Now(), expiringGroup, d.params.Expiry.Offsets)
+			d.reportError("at %v the group %s has lost its offset, but it was never empty for %v",
+				d.w.Now(), expiringGroup, d.params.Expiry.Offsets)
 		default:
 			m.pause()
 		}
@@ -124,7 +127,9 @@ func (m *expiringMember) commit(t topicPartition, generation int32) {
 	p.Partition = t.index
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version, req.Group, req.MemberID, req.Generation = 8, expiringGroup, m.id, generation
-	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: t.topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}}}
+	req.Topics = []kmsg.OffsetCommitRequestTopic{
+		{Topic: t.topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}},
+	}
 	m.call(req, func(resp kmsg.Response) int16 {
 		code := resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
 		if code == 0 {
@@ -151,12 +156,12 @@ func (m *expiringMember) pause() {
 	m.client.send(m.node, req, false, func(kmsg.Response, error) { wait() })
 }
 
-// waitForExpiry waits until the group of the expiringMember is deleted. It returns false after a timeout.
-func (d *Driver) waitForExpiry() bool {
-	if !d.expiresOffsets() || !d.hasExactClocks() {
+// waitForGroup waits until the group of the expiringMember is deleted. It returns false after a timeout.
+func (ew *expiryWorkload) waitForGroup() bool {
+	if !ew.expiresOffsets() || !ew.env.hasExactClocks() {
 		return true
 	}
-	c, isDeleted := d.newCommitter(expiringGroup), false
+	c, isDeleted := ew.env.newCommitter(expiringGroup), false
 	req := kmsg.NewPtrDescribeGroupsRequest()
 	req.Version, req.Groups = 5, []string{expiringGroup}
 	var describe func()
@@ -166,12 +171,13 @@ func (d *Driver) waitForExpiry() bool {
 			return
 		}
 		c.client.send(c.node, req, false, func(resp kmsg.Response, err error) {
-			if isDeleted = err == nil && resp.(*kmsg.DescribeGroupsResponse).Groups[0].State == "Dead"; !isDeleted {
+			isDeleted = err == nil && resp.(*kmsg.DescribeGroupsResponse).Groups[0].State == "Dead"
+			if !isDeleted {
 				c.node = -1
-				d.w.After(expiryCheckInterval, describe)
+				ew.env.w.After(expiryCheckInterval, describe)
 			}
 		})
 	}
 	describe()
-	return d.w.RunUntil(setupTimeout, func() bool { return isDeleted })
+	return ew.env.w.RunUntil(setupTimeout, func() bool { return isDeleted })
 }

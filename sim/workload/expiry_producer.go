@@ -24,7 +24,7 @@ const producerExpiration = time.Hour
 //
 // The history has the batch as one without idempotence, which may be in the log several times.
 type expiringProducer struct {
-	*Driver
+	*environment
 	client    *client
 	partition topicPartition
 	request   *kmsg.ProduceRequest // nil: no batch is in use
@@ -34,11 +34,11 @@ type expiringProducer struct {
 }
 
 // startExpiringProducer starts an expiringProducer. It returns nil if the parameters ask for none.
-func (d *Driver) startExpiringProducer() *expiringProducer {
-	if d.params.Expiry.Producers == 0 {
+func (e *environment) startExpiringProducer() *expiringProducer {
+	if e.params.Expiry.Producers == 0 {
 		return nil
 	}
-	p := &expiringProducer{Driver: d, client: d.newClient("expiring-producer")}
+	p := &expiringProducer{environment: e, client: e.newClient("expiring-producer")}
 	p.client.setTimeout(time.Second)
 	p.setLimit()
 	return p
@@ -59,7 +59,9 @@ func (p *expiringProducer) setLimit() {
 	}
 	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker,
-		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "producer.id.expiration.ms", Value: new(strconv.FormatInt(producerExpiration.Milliseconds(), 10))}}}}
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
+			{Name: "producer.id.expiration.ms", Value: new(strconv.FormatInt(producerExpiration.Milliseconds(), 10))},
+		}}}
 	p.client.send(p.randomNode(), req, false, func(resp kmsg.Response, err error) {
 		if err != nil || resp.(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode != 0 {
 			p.later(p.setLimit)
@@ -97,7 +99,12 @@ func (p *expiringProducer) createBatch(producerID int64, epoch int16) {
 	p.request = p.admin.recordFor(t.topicID, t.index)
 	p.request.Topics[0].Partitions[0].Records = buildBatch(build, records)
 	p.id = p.history.InvokeProduce(p.newProcess(), p.now(), t.forChecker(),
-		checker.Produce{Producer: checker.Unknown, Acks: -1, Resends: true, Records: []checker.Record{checkerRecord(*r, checker.Unknown)}})
+		checker.Produce{
+			Producer: checker.Unknown,
+			Acks:     -1,
+			Resends:  true,
+			Records:  []checker.Record{checkerRecord(*r, checker.Unknown)},
+		})
 }
 
 // send sends the batch, and repeats it after an error.
@@ -110,7 +117,7 @@ func (p *expiringProducer) send() {
 	p.history.AddAttempt(p.id, len(p.request.Topics[0].Partitions[0].Records))
 	p.client.send(node, p.request, false, func(resp kmsg.Response, err error) {
 		if err != nil || resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode != 0 {
-			p.client.markStale(p.partition)
+			p.client.setLeaderStale(p.partition)
 			p.later(p.send)
 			return
 		}
@@ -124,10 +131,12 @@ func (p *expiringProducer) handleOffset(offset int64) {
 	p.noteEnd(p.partition, offset+1)
 	hasExpired := p.offset >= 0 && offset != p.offset
 	if hasExpired && p.w.Now() < p.expiresAt && p.outvotesWrongClocks() {
-		p.reportError("at %v a batch is at the offsets %d and %d of %v, but its producer expires at %v", p.w.Now(), p.offset, offset, p.partition.forChecker(), p.expiresAt)
+		p.reportError("at %v a batch is at the offsets %d and %d of %v, but its producer expires at %v",
+			p.w.Now(), p.offset, offset, p.partition.forChecker(), p.expiresAt)
 	}
 	mustExpire := p.hasExactClocks() && p.conditions.Cluster.IdleTimeout == 0
-	if p.offset = offset; hasExpired || p.stopped && !mustExpire {
+	p.offset = offset
+	if hasExpired || (p.stopped && !mustExpire) {
 		p.history.OKProduce(p.id, p.now(), offset)
 		p.initProducerID()
 		return

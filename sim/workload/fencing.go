@@ -40,8 +40,8 @@ func (fencingParams) define() definition {
 		help:     "producers that repeat or skip sequence numbers, use old epochs, and send invalid batches",
 		conflict: onlyWithinGuarantees,
 		draw:     drawFencing,
-		phases: func(d *Driver) phases {
-			x := &fencing{Driver: d, bySentData: map[string]*fencingOutcome{}, sessions: map[txnSession]bool{}}
+		phases: func(e *environment) phases {
+			x := &fencing{environment: e, bySentData: map[string]*fencingOutcome{}, sessions: map[txnSession]bool{}}
 			return phases{
 				setup: x.createTopics, start: x.start, resume: x.start, check: x.check, checkStable: x.changeConfigs,
 				isIdle:  func() bool { return !slices.ContainsFunc(x.clients, (*fencingClient).isBusy) },
@@ -61,7 +61,7 @@ func drawFencing(k *Params, seed uint64, _ Conditions, always bool) {
 
 // fencing is the state of the workload.
 type fencing struct {
-	*Driver
+	*environment
 	partitions    []topicPartition
 	racePartition topicPartition // see fencing_txn_races.go
 	clients       []*fencingClient
@@ -247,7 +247,7 @@ func (c *fencingClient) produce(t topicPartition, b record.Batch, version int16,
 	}
 	_, isRetriable := classifyError(got.ErrorCode)
 	if isRetriable || got.ErrorCode == kerr.OutOfOrderSequenceNumber.Code {
-		c.client.markStale(t)
+		c.client.setLeaderStale(t)
 	}
 	return got
 }
@@ -264,7 +264,7 @@ func (c *fencingClient) expectProducer(
 	return c.expect(isVoid, func() (string, bool) {
 		resp, err := c.callLeader(t, req)
 		if err != nil || resp.(*kmsg.DescribeProducersResponse).Topics[0].Partitions[0].ErrorCode != 0 {
-			c.client.markStale(t)
+			c.client.setLeaderStale(t)
 			return "DescribeProducers fails", false
 		}
 		found := activeProducer{ProducerID: -1}
@@ -279,7 +279,7 @@ func (c *fencingClient) expectProducer(
 		if found.ProducerID == id && isRight(found) {
 			return "", true
 		}
-		c.client.markStale(t)
+		c.client.setLeaderStale(t)
 		return fmt.Sprintf("%v describes producer %d as %+v", t.forChecker(), id, found), true
 	})
 }

@@ -33,15 +33,13 @@ func (x *fencing) changePolicy() error {
 }
 
 func (c *fencingClient) expectNoDeletion(t topicPartition) bool {
-	req := &kmsg.DeleteRecordsRequest{TimeoutMillis: 1000, Topics: []kmsg.DeleteRecordsRequestTopic{
-		{Topic: t.topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: t.index, Offset: -1}}},
-	}}
+	req := deleteRecordsRequest(t, -1, 1000)
 	return c.expect(never, func() (string, bool) {
 		resp, err := c.callLeader(t, req)
 		if err == nil && wire.ErrorCode(resp) == kerr.PolicyViolation.Code {
 			return "", true
 		}
-		c.client.markStale(t)
+		c.client.setLeaderStale(t)
 		return fmt.Sprintf("DeleteRecords for a compacted topic gets %+v", resp), err == nil && isSuccess(resp)
 	})
 }

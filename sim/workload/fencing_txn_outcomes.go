@@ -66,7 +66,7 @@ func (c *fencingClient) readCommitted(t topicPartition, isVisible map[fencingRec
 		}
 		if offset == before {
 			c.problem = fmt.Sprintf("read_committed stops at offset %d of %v, before %d", offset, t.forChecker(), end)
-			c.client.markStale(t)
+			c.client.setLeaderStale(t)
 			c.backOff()
 		}
 	}
@@ -100,15 +100,14 @@ func (c *fencingClient) readBatches(
 
 // findOffset returns the start or the end of a partition.
 func (c *fencingClient) findOffset(t topicPartition, timestamp int64) (offset int64) {
-	req := &kmsg.ListOffsetsRequest{Version: 7, ReplicaID: -1}
-	addOffsetsPartition(req, t, -1, timestamp)
+	req := listOffsetsRequest(t, -1, timestamp)
 	c.expect(never, func() (string, bool) {
 		resp, err := c.callLeader(t, req)
 		if err != nil || !isSuccess(resp) {
-			c.client.markStale(t)
+			c.client.setLeaderStale(t)
 			return "ListOffsets fails", false
 		}
-		offset = resp.(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0].Offset
+		offset = firstOffsetResult(resp).Offset
 		return "", true
 	})
 	return offset

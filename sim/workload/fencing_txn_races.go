@@ -93,13 +93,13 @@ func (m *txnModel) raceBatch(sequence int32) record.Batch {
 }
 
 // leaderEpochs returns the sum of the leader epochs of a partition and of all transaction coordinators, or -1.
-func (d *Driver) leaderEpochs(t topicPartition) int32 {
-	p := d.newestPartition(t)
-	if p == nil || d.w.NewestImage().Topic(meta.TransactionsTopic) == nil {
+func (e *environment) leaderEpochs(t topicPartition) int32 {
+	p := e.newestPartition(t)
+	if p == nil || e.w.NewestImage().Topic(meta.TransactionsTopic) == nil {
 		return -1
 	}
 	sum := p.LeaderEpoch
-	for _, states := range d.w.NewestImage().Topic(meta.TransactionsTopic).Partitions {
+	for _, states := range e.w.NewestImage().Topic(meta.TransactionsTopic).Partitions {
 		sum += states.LeaderEpoch
 	}
 	return sum
@@ -130,11 +130,10 @@ func (m *txnModel) checkNothingOpen(t topicPartition, epochs int32) {
 
 // deleteRecordsBefore tries once to move the start of a log.
 func (c *fencingClient) deleteRecordsBefore(t topicPartition, offset int64) {
-	req := &kmsg.DeleteRecordsRequest{Version: 2, TimeoutMillis: 100, Topics: []kmsg.DeleteRecordsRequestTopic{{
-		Topic: t.topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: t.index, Offset: offset}},
-	}}}
+	req := deleteRecordsRequest(t, offset, 100)
+	req.Version = 2
 	c.w.NothingDeleted = false
 	if _, err := c.callLeader(t, req); err != nil {
-		c.client.markStale(t)
+		c.client.setLeaderStale(t)
 	}
 }

@@ -38,14 +38,16 @@ func (m *txnModel) isVoid() bool {
 	return m.mayHavePassed(m.used.from, m.idExpiration())
 }
 
-func (d *Driver) idExpiration() time.Duration { return d.setting(config.TransactionalIDExpirationMs) }
+func (e *environment) idExpiration() time.Duration {
+	return e.setting(config.TransactionalIDExpirationMs)
+}
 
 // mayHavePassed reports whether a node may find that a period has passed since a time.
-func (d *Driver) mayHavePassed(since, period time.Duration) bool {
-	if slices.ContainsFunc(d.plan, func(f faults.Fault) bool { return f.Kind == faults.Drift }) {
+func (e *environment) mayHavePassed(since, period time.Duration) bool {
+	if slices.ContainsFunc(e.plan, func(f faults.Fault) bool { return f.Kind == faults.Drift }) {
 		period /= 2
 	}
-	return !d.hasExactClocks() || d.w.Now()-since >= period-2*time.Millisecond
+	return !e.hasExactClocks() || e.w.Now()-since >= period-2*time.Millisecond
 }
 
 // fetchState returns what the coordinator has. The state is "" if it does not respond, or markers are being written.

@@ -26,7 +26,7 @@ func (formatParams) define() definition {
 	return definition{
 		help:   "records with headers, null keys and values, other timestamps, or recompression",
 		draw:   drawFormats,
-		phases: func(*Driver) phases { return phases{} },
+		phases: func(*environment) phases { return phases{} },
 		simplifications: func(Params) []func(*Params) {
 			return []func(*Params){
 				func(k *Params) { k.Formats.Timestamps = false },
@@ -79,9 +79,9 @@ func (k formatParams) topicConfigs() (all []string) {
 
 // flushConfigs returns names and values in turn. Records that are acknowledged before they are synced must survive a
 // stop. After a crash of all nodes, none would be known to have them.
-func (d *Driver) flushConfigs() []string {
-	n := d.params.Formats.FlushMessages
-	if n == 0 || len(d.plan) > 0 || d.conditions.EndsUncleanly || d.conditions.LosesQuorum || d.params.IsLong() {
+func (e *environment) flushConfigs() []string {
+	n := e.params.Formats.FlushMessages
+	if n == 0 || len(e.plan) > 0 || e.conditions.EndsUncleanly || e.conditions.LosesQuorum || e.params.IsLong() {
 		return nil
 	}
 	return []string{"flush.messages", strconv.Itoa(n), "flush.ms", "300"}
@@ -136,26 +136,26 @@ func randomHeaders(rng *rand.Rand) (all []record.Header) {
 
 // checkRecord compares a record that a consumer has read with the one that was sent. The history shows those that
 // were never sent.
-func (d *Driver) checkRecord(at topicPartition, b record.Batch, r record.Record) {
-	n, k := uint64(numberOf(r)), d.params.Formats
+func (e *environment) checkRecord(at topicPartition, b record.Batch, r record.Record) {
+	n, k := uint64(numberOf(r)), e.params.Formats
 	hasFormat := strings.HasPrefix(at.topic, TopicPrefix) || IsTxnTopic(at.topic)
-	if n == 0 || n > uint64(len(d.values.sent)) || !hasFormat {
+	if n == 0 || n > uint64(len(e.values.sent)) || !hasFormat {
 		return
 	}
-	sent := d.values.sent[n-1]
+	sent := e.values.sent[n-1]
 	want := *sent.Record
 	if k.AppendTime {
 		want.Timestamp = r.Timestamp
 	}
 	switch {
 	case !isSameRecord(r, want):
-		d.reportError("%v has the record %+v, but %+v was sent", at.forChecker(), r, want)
+		e.reportError("%v has the record %+v, but %+v was sent", at.forChecker(), r, want)
 	case k.AppendTime != (b.TimestampType() == record.LogAppendTime):
-		d.reportError("offset %d of %v has the timestamp type %v", r.Offset, at.forChecker(), b.TimestampType())
-	case k.AppendTime && (r.Timestamp < sent.createdAt || r.Timestamp > d.wallClock()) && d.hasExactClocks():
-		d.reportError("offset %d of %v has the append time %d, but was sent at %d and read at %d",
-			r.Offset, at.forChecker(), r.Timestamp, sent.createdAt, d.wallClock())
+		e.reportError("offset %d of %v has the timestamp type %v", r.Offset, at.forChecker(), b.TimestampType())
+	case k.AppendTime && (r.Timestamp < sent.createdAt || r.Timestamp > e.wallClock()) && e.hasExactClocks():
+		e.reportError("offset %d of %v has the append time %d, but was sent at %d and read at %d",
+			r.Offset, at.forChecker(), r.Timestamp, sent.createdAt, e.wallClock())
 	case k.Codec != "" && k.Codec != compressionTypes[b.Codec()]:
-		d.reportError("offset %d of %v has the codec %v instead of %s", r.Offset, at.forChecker(), b.Codec(), k.Codec)
+		e.reportError("offset %d of %v has the codec %v instead of %s", r.Offset, at.forChecker(), b.Codec(), k.Codec)
 	}
 }

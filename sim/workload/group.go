@@ -12,7 +12,7 @@ import (
 
 // group is a consumer group whose members read all partitions of the run.
 type group struct {
-	*Driver
+	*environment
 	params             groupParams
 	name               string
 	allPartitions      []topicPartition
@@ -35,43 +35,58 @@ type staticInstance struct {
 	mayBeTaken bool
 }
 
-func groupPhases(d *Driver) phases {
-	var offsetClients []*offsetClient
-	p := phases{
-		start: func() {
-			d.startGroups()
-			for i := range d.params.Groups.OffsetClients {
-				offsetClients = append(offsetClients, d.newOffsetClient("alone-"+strconv.Itoa(i)))
-			}
-		},
-		beforeRestart: func() error {
-			for _, g := range d.groups {
-				g.coordinatorReloads = d.conditions.Restarts
-			}
-			return nil
-		},
-		finish: func() error {
-			for _, c := range offsetClients {
-				c.fetchAllOffsets()
-			}
-			if !d.waitForGroups() {
-				return fmt.Errorf("groups did not read and commit everything: %s", d.incompleteGroups())
-			}
-			return nil
-		},
-	}
-	if c := d.newModelClient(); c != nil {
+// groupWorkload runs consumer groups, and clients that commit offsets without being members.
+type groupWorkload struct {
+	env           *environment
+	offsetClients []*offsetClient
+}
+
+func groupPhases(e *environment) phases {
+	gw := &groupWorkload{env: e}
+	p := phases{start: gw.start, beforeRestart: gw.beforeRestart, finish: gw.finish}
+	if c := e.newModelClient(); c != nil {
 		return c.addTo(p)
 	}
 	return p
 }
 
-func (d *Driver) startGroups() {
-	undisturbed := d.undisturbed()
-	for i, k := range d.params.Groups.Groups {
-		g := &group{Driver: d, params: k, name: "group-" + strconv.Itoa(i), allPartitions: d.partitions, partitionsPerTopic: d.params.Partitions,
-			undisturbed: undisturbed, instances: map[string]*staticInstance{}}
-		d.groups = append(d.groups, g)
+func (gw *groupWorkload) start() {
+	gw.startGroups()
+	for i := range gw.env.params.Groups.OffsetClients {
+		gw.offsetClients = append(gw.offsetClients, gw.env.newOffsetClient("alone-"+strconv.Itoa(i)))
+	}
+}
+
+func (gw *groupWorkload) beforeRestart() error {
+	for _, g := range gw.env.groups {
+		g.coordinatorReloads = gw.env.conditions.Restarts
+	}
+	return nil
+}
+
+func (gw *groupWorkload) finish() error {
+	for _, c := range gw.offsetClients {
+		c.fetchAllOffsets()
+	}
+	if !gw.waitForGroups() {
+		return fmt.Errorf("groups did not read and commit everything: %s", gw.incompleteGroups())
+	}
+	return nil
+}
+
+func (gw *groupWorkload) startGroups() {
+	undisturbed := gw.env.undisturbed()
+	for i, k := range gw.env.params.Groups.Groups {
+		g := &group{
+			environment:        gw.env,
+			params:             k,
+			name:               "group-" + strconv.Itoa(i),
+			allPartitions:      gw.env.partitions,
+			partitionsPerTopic: gw.env.params.Partitions,
+			undisturbed:        undisturbed,
+			instances:          map[string]*staticInstance{},
+		}
+		gw.env.groups = append(gw.env.groups, g)
 		for j, k := range k.Members {
 			name := ""
 			if k.Static {
@@ -117,7 +132,7 @@ func (g *group) isComplete() bool {
 		if m.ended {
 			continue
 		}
-		if !m.isComplete() || generation >= 0 && m.membership.Generation != generation && !g.hasMemberEpochs() {
+		if !m.isComplete() || (generation >= 0 && m.membership.Generation != generation && !g.hasMemberEpochs()) {
 			return false
 		}
 		for _, x := range m.owned {
@@ -133,36 +148,40 @@ func (g *group) isComplete() bool {
 
 // waitForGroups waits until all groups have read and committed everything, and then until all
 // members have left. It returns false after a timeout.
-func (d *Driver) waitForGroups() bool {
-	all := func() bool { return !slices.ContainsFunc(d.groups, func(g *group) bool { return !g.isComplete() }) }
-	for _, g := range d.groups {
-		g.idleSince = d.w.Now()
+func (gw *groupWorkload) waitForGroups() bool {
+	all := func() bool {
+		return !slices.ContainsFunc(gw.env.groups, func(g *group) bool { return !g.isComplete() })
 	}
-	if !d.w.RunUntil(phaseTimeout, all) {
+	for _, g := range gw.env.groups {
+		g.idleSince = gw.env.w.Now()
+	}
+	if !gw.env.w.RunUntil(phaseTimeout, all) {
 		return false
 	}
-	d.history.Mark(d.now(), checker.GroupsCaughtUp, "")
-	for _, g := range d.groups {
+	gw.env.history.Mark(gw.env.now(), checker.GroupsCaughtUp, "")
+	for _, g := range gw.env.groups {
 		g.leaving = true
 	}
-	return d.w.RunUntil(phaseTimeout, func() bool {
-		return !slices.ContainsFunc(d.groups, func(g *group) bool {
+	return gw.env.w.RunUntil(phaseTimeout, func() bool {
+		return !slices.ContainsFunc(gw.env.groups, func(g *group) bool {
 			return slices.ContainsFunc(g.members, func(m *member) bool { return !m.ended })
 		})
 	})
 }
 
 // incompleteGroups describes the state of each member, for a run that got stuck.
-func (d *Driver) incompleteGroups() string {
+func (gw *groupWorkload) incompleteGroups() string {
 	var b strings.Builder
-	for _, g := range d.groups {
+	for _, g := range gw.env.groups {
 		for _, m := range g.members {
 			if m.ended {
 				continue
 			}
-			fmt.Fprintf(&b, "\n  %s joined %v generation %d coordinator %d:", m.client.name, m.joined, m.membership.Generation, m.node)
+			fmt.Fprintf(&b, "\n  %s joined %v generation %d coordinator %d:",
+				m.client.name, m.joined, m.membership.Generation, m.node)
 			for _, x := range m.owned {
-				fmt.Fprintf(&b, " %v at %d of %d committed %d;", x.forChecker(), x.position, x.highWatermark, m.committedOffsets[x.topicPartition])
+				fmt.Fprintf(&b, " %v at %d of %d committed %d;",
+					x.forChecker(), x.position, x.highWatermark, m.committedOffsets[x.topicPartition])
 			}
 		}
 	}

@@ -12,21 +12,29 @@ import (
 
 // committer commits offsets at a group's coordinator and fetches committed offsets.
 type committer struct {
-	*Driver
+	*environment
 	client     *client
 	process    int32
 	membership checker.Membership // sent with each commit; its group is the one whose offsets are fetched
 	node       int                // index of the coordinator; -1: unknown
 	commits    *int               // so far; the number makes the metadata of each commit unique
 
-	stableOffsets bool // wait for the transactions that commit offsets, instead of reading the offsets before (require_stable)
+	// wait for the transactions that commit offsets, instead of reading the offsets before (require_stable)
+	stableOffsets bool
 }
 
 // newCommitter returns a committer for a group, without a member id.
-func (d *Driver) newCommitter(group string) committer {
-	process := d.newProcess()
+func (e *environment) newCommitter(group string) committer {
+	process := e.newProcess()
 	by := checker.Membership{Group: group, Generation: int32(checker.Unknown)}
-	return committer{Driver: d, client: d.newClient(fmt.Sprintf("%s-%d", group, process)), process: process, membership: by, node: -1, commits: new(int)}
+	return committer{
+		environment: e,
+		client:      e.newClient(fmt.Sprintf("%s-%d", group, process)),
+		process:     process,
+		membership:  by,
+		node:        -1,
+		commits:     new(int),
+	}
 }
 
 // findCoordinator asks a random node for the coordinator and then calls next, later if the
@@ -62,9 +70,11 @@ func (m *committer) fetchOffset(t topicPartition, done func(offset int64, code i
 		code, offset, metadata := int16(0), checker.Unknown, ""
 		if err == nil {
 			got := resp.(*kmsg.OffsetFetchResponse).Groups[0]
-			if code = got.ErrorCode; code == 0 && len(got.Topics) > 0 {
+			code = got.ErrorCode
+			if code == 0 && len(got.Topics) > 0 {
 				p := got.Topics[0].Partitions[0]
-				if code, offset = p.ErrorCode, p.Offset; p.Metadata != nil {
+				code, offset = p.ErrorCode, p.Offset
+				if p.Metadata != nil {
 					metadata = *p.Metadata
 				}
 			}
@@ -79,11 +89,16 @@ func (m *committer) fetchOffset(t topicPartition, done func(offset int64, code i
 }
 
 // commitOffset commits an offset for a partition, as the member that membership describes.
-func (m *committer) commitOffset(membership checker.Membership, partition topicPartition, offset int64, done func(code int16, err error)) {
+func (m *committer) commitOffset(
+	membership checker.Membership, partition topicPartition, offset int64, done func(code int16, err error),
+) {
 	*m.commits++
 	metadata := fmt.Sprintf("%d-%d", m.process, *m.commits)
 	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Version, req.Group, req.MemberID, req.Generation = 9, membership.Group, membership.MemberID, membership.Generation
+	req.Version = 9
+	req.Group = membership.Group
+	req.MemberID = membership.MemberID
+	req.Generation = membership.Generation
 	if membership.InstanceID != "" {
 		req.InstanceID = &membership.InstanceID
 	}
@@ -93,8 +108,9 @@ func (m *committer) commitOffset(membership checker.Membership, partition topicP
 	p.Partition, p.Offset, p.Metadata = partition.index, offset, &metadata
 	t.Partitions = append(t.Partitions, p)
 	req.Topics = append(req.Topics, t)
-	l := m.Driver
-	id := l.history.InvokeOffsetCommit(m.process, l.now(), partition.forChecker(), checker.Commit{Membership: membership, Node: int64(m.node), Offset: offset, Metadata: metadata})
+	l := m.environment
+	id := l.history.InvokeOffsetCommit(m.process, l.now(), partition.forChecker(),
+		checker.Commit{Membership: membership, Node: int64(m.node), Offset: offset, Metadata: metadata})
 	m.client.send(m.node, req, false, func(resp kmsg.Response, err error) {
 		code := int16(0)
 		if err == nil {
@@ -116,6 +132,7 @@ func (m *committer) commitOffset(membership checker.Membership, partition topicP
 // it was not answered with success.
 func mayHaveTakenEffect(code int16, err error) bool {
 	kafkaErr := kerr.ErrorForCode(code)
-	return err != nil && !errors.Is(err, errRefused) || errors.Is(kafkaErr, kerr.RequestTimedOut) ||
-		errors.Is(kafkaErr, kerr.NotCoordinator) || errors.Is(kafkaErr, kerr.CoordinatorNotAvailable) || errors.Is(kafkaErr, kerr.UnknownServerError)
+	return (err != nil && !errors.Is(err, errRefused)) || errors.Is(kafkaErr, kerr.RequestTimedOut) ||
+		errors.Is(kafkaErr, kerr.NotCoordinator) || errors.Is(kafkaErr, kerr.CoordinatorNotAvailable) ||
+		errors.Is(kafkaErr, kerr.UnknownServerError)
 }

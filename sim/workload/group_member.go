@@ -45,10 +45,16 @@ type member struct {
 
 // newMember returns a member that has not joined yet.
 func (g *group) newMember(k memberParams, instance string) *member {
-	l := g.Driver
+	l := g.environment
 	m := &member{group: g, params: k, instance: instance, committer: g.newCommitter(g.name)}
 	m.client.setTimeout(3 * time.Second)
-	m.reader = &consumer{Driver: l, client: m.client, process: m.process, params: ConsumerParams{Version: 12}, compressor: record.NewCompressor()}
+	m.reader = &consumer{
+		environment: l,
+		client:      m.client,
+		process:     m.process,
+		params:      ConsumerParams{Version: 12},
+		compressor:  record.NewCompressor(),
+	}
 	m.releaseAll()
 	m.resetIdentity()
 	if x := g.params.Transactions; x != nil {
@@ -61,7 +67,12 @@ func (g *group) newMember(k memberParams, instance string) *member {
 
 // resetIdentity makes the member forget its member id and generation.
 func (m *member) resetIdentity() {
-	m.membership = checker.Membership{Group: m.group.name, Generation: int32(checker.Unknown), PerMember: m.group.hasMemberEpochs(), InstanceID: m.instance}
+	m.membership = checker.Membership{
+		Group:      m.group.name,
+		Generation: int32(checker.Unknown),
+		PerMember:  m.group.hasMemberEpochs(),
+		InstanceID: m.instance,
+	}
 	m.joined, m.wasAssigned, m.lastAccepted = false, false, 0
 	if m.params.ConsumerProtocol {
 		m.group.lastMemberID++
@@ -172,7 +183,8 @@ func (m *member) fetch(x *cursor) {
 	req.Version, req.MaxBytes, req.MinBytes, req.MaxWaitMillis, req.SessionEpoch = 12, 1<<20, 1, 5, -1
 	addFetchPartition(req, x, epoch, 1<<16)
 	began := m.w.Now()
-	x.fetchID = m.history.InvokeFetch(m.process, m.now(), x.forChecker(), checker.Fetch{From: x.position, Seek: x.seeked, Membership: m.membership})
+	x.fetchID = m.history.InvokeFetch(m.process, m.now(), x.forChecker(),
+		checker.Fetch{From: x.position, Seek: x.seeked, Membership: m.membership})
 	x.fetchSeeked, x.seeked, x.fetchEpoch = x.seeked, false, epoch
 	m.client.send(node, req, false, func(resp kmsg.Response, err error) {
 		m.schedule(m.w.RandomDuration(time.Millisecond, m.group.params.Interval))
@@ -180,10 +192,11 @@ func (m *member) fetch(x *cursor) {
 		if err != nil || !ok || got.ErrorCode != 0 || len(got.Topics) == 0 {
 			m.history.Fail(x.fetchID, m.now(), "refused")
 			x.seeked = x.seeked || x.fetchSeeked
-			m.client.markStale(x.topicPartition)
+			m.client.setLeaderStale(x.topicPartition)
 			return
 		}
-		if m.reader.handlePartition(x, &got.Topics[0].Partitions[0]) && x.position >= got.Topics[0].Partitions[0].HighWatermark {
+		if m.reader.handlePartition(x, &got.Topics[0].Partitions[0]) &&
+			x.position >= got.Topics[0].Partitions[0].HighWatermark {
 			m.endReachedAt[x.topicPartition] = began
 		}
 	})
@@ -194,7 +207,8 @@ func (m *member) fetch(x *cursor) {
 func (m *member) isComplete() bool {
 	for _, x := range m.owned {
 		committed, known := m.committedOffsets[x.topicPartition]
-		if !known || x.position > 0 && committed < x.position || m.endReachedAt[x.topicPartition] <= m.group.idleSince || x.position < m.knownEnds[x.topicPartition] {
+		if !known || (x.position > 0 && committed < x.position) ||
+			m.endReachedAt[x.topicPartition] <= m.group.idleSince || x.position < m.knownEnds[x.topicPartition] {
 			return false
 		}
 	}
@@ -218,7 +232,8 @@ func (m *member) handleError(code int16, err error) {
 		m.handleFenced()
 	case errors.Is(kafkaErr, kerr.UnreleasedInstanceID):
 		m.handleUnreleased()
-	case errors.Is(kafkaErr, kerr.UnknownMemberID), errors.Is(kafkaErr, kerr.IllegalGeneration), errors.Is(kafkaErr, kerr.FencedMemberEpoch),
+	case errors.Is(kafkaErr, kerr.UnknownMemberID), errors.Is(kafkaErr, kerr.IllegalGeneration),
+		errors.Is(kafkaErr, kerr.FencedMemberEpoch),
 		errors.Is(kafkaErr, kerr.GroupIDNotFound): // all members were removed and the group was deleted
 		m.handleUnknownMember(kafkaErr)
 	}
@@ -231,12 +246,14 @@ func (m *member) handleError(code int16, err error) {
 // predecessor; a group that is converted to another protocol removes members; and a coordinator
 // that has just loaded the group accepts heartbeats without checking them.
 func (m *member) handleUnknownMember(reason error) {
-	undisturbed := m.group.undisturbed && !m.group.coordinatorReloads && m.instance == "" && !m.group.params.hasBothProtocols()
+	undisturbed := m.group.undisturbed && !m.group.coordinatorReloads && m.instance == "" &&
+		!m.group.params.hasBothProtocols()
 	session := m.group.params.SessionTimeout
 	if m.params.ConsumerProtocol {
-		session = m.Driver.params.Groups.Groups[0].SessionTimeout // a setting of the brokers
+		session = m.environment.params.Groups.Groups[0].SessionTimeout // a setting of the brokers
 	}
-	if since := m.w.Now() - m.lastAccepted; undisturbed && m.lastAccepted > 0 && since < min(session, rebalanceTimeout)*3/4 {
+	since := m.w.Now() - m.lastAccepted
+	if undisturbed && m.lastAccepted > 0 && since < min(session, rebalanceTimeout)*3/4 {
 		m.reportError("%s got %v, but its session was valid %v before", m.client.name, reason, since)
 	}
 	m.rejoinAsNew(reason.Error())

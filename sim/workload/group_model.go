@@ -21,22 +21,25 @@ import (
 //	join, leave, subscribe -------> members --+--> fetch, describe, list       _members.go, _describe.go
 //	create, enlarge, delete ------> topics ---+                                _topics.go
 //
+// Its parts are a coordinatorLink (_link.go), a modelAdmin (_topics.go) and a modelProducer (_producer.go). A
+// modelGroup makes the comparisons that need no further requests.
+//
 // Between two changes the state is in the log, and so the comparisons hold after any fault and reload. If a fault
 // leaves the state of a group unknown, the client abandons it and takes another. The history has none of these
 // operations.
 type modelClient struct {
-	*Driver
-	*script // the one that runs, or that ran last
-	model   modelParams
-	link    coordinatorLink
-	topics  modelTopics
-	groups  []*modelGroup
-	unused  []string // names for further groups
-	txn     modelProducer
+	*environment
+	model    modelParams
+	reporter *modelReporter
+	link     *coordinatorLink
+	metadata modelAdmin
+	txn      modelProducer
 
-	serial       int             // makes offsets and names unique
-	memberIDs    map[string]bool // all that the coordinator has given out
-	hasRestarted bool            // the nodes may have been restarted at the end of the workload
+	topics    *modelTopics
+	groups    []*modelGroup
+	unused    []string        // names for further groups
+	serial    int             // makes offsets and names unique
+	memberIDs map[string]bool // all that the coordinator has given out
 }
 
 // modelParams are drawn for the modelClient of a run.
@@ -108,6 +111,7 @@ func modelSettings(all Params) (settings []config.Setting) {
 
 // modelGroup is what the coordinator must have of a group.
 type modelGroup struct {
+	reporter    *modelReporter
 	name        string
 	isAbandoned bool // its state is unknown
 	isAbsent    bool // it certainly does not exist
@@ -128,18 +132,24 @@ type modelGroup struct {
 }
 
 // newModelClient returns the client, or nil if the run has none.
-func (d *Driver) newModelClient() *modelClient {
-	k := d.params.Groups.Model
+func (e *environment) newModelClient() *modelClient {
+	k := e.params.Groups.Model
 	if k == (modelParams{}) {
 		return nil
 	}
-	c := &modelClient{Driver: d, model: k, memberIDs: map[string]bool{}}
+	c := &modelClient{environment: e, model: k, memberIDs: map[string]bool{}}
 	prefix := "gm-"
 	if k.SmallBatches {
 		prefix += strings.Repeat("x", 600)
 	}
-	names := namesInOnePartition(prefix, 14, d.params.Groups.OffsetsPartitions)
-	c.link = coordinatorLink{client: d.newClient("gm"), node: -1, barrierGroup: names[0]}
+	names := namesInOnePartition(prefix, 14, e.params.Groups.OffsetsPartitions)
+	c.reporter, c.topics = &modelReporter{env: e}, &modelTopics{}
+	c.link = &coordinatorLink{
+		env: e, reporter: c.reporter, topics: c.topics, client: e.newClient("gm"),
+		barrierGroup: names[0], hasSmallBatches: k.SmallBatches, node: -1,
+	}
+	c.metadata = modelAdmin{env: e, link: c.link, topics: c.topics}
+	c.txn = modelProducer{env: e, link: c.link}
 	c.unused = names[1:]
 	return c
 }
@@ -152,10 +162,10 @@ func (c *modelClient) addTo(p phases) phases {
 		start()
 		c.run(c.work)
 	}
-	p.isIdle = func() bool { return c.isDone }
+	p.isIdle = func() bool { return c.link.script.isDone }
 	p.pending = func() string { return "the client with a model of its groups waits for " + c.link.lastRequest }
 	p.beforeRestart = func() error {
-		c.hasRestarted = true
+		c.reporter.hasRestarted = true
 		return beforeRestart()
 	}
 	p.resume = func() { c.run(c.resumeWork) }
@@ -172,7 +182,7 @@ func (c *modelClient) addTo(p phases) phases {
 // run starts a part of the client's work.
 func (c *modelClient) run(part func()) {
 	c.startScript(func(s *script) {
-		c.script = s
+		c.link.script = s
 		part()
 	})
 }
@@ -180,7 +190,7 @@ func (c *modelClient) run(part func()) {
 // await runs the world until a part of the client's work is done.
 func (c *modelClient) await(goal string, part func()) error {
 	c.run(part)
-	if c.w.RunUntil(phaseTimeout+c.expiryDelay(), func() bool { return c.isDone }) {
+	if c.w.RunUntil(phaseTimeout+c.expiryDelay(), func() bool { return c.link.script.isDone }) {
 		return nil
 	}
 	return fmt.Errorf("the client with a model of its groups could not %s: it waits for %s", goal, c.link.lastRequest)
@@ -204,7 +214,7 @@ func (c *modelClient) work() {
 		default:
 			c.useOffsets(g)
 		}
-		c.sleep(c.model.Interval)
+		c.link.sleep(c.model.Interval)
 	}
 }
 
@@ -213,7 +223,7 @@ func (c *modelClient) pickGroup() *modelGroup {
 	c.groups = slices.DeleteFunc(c.groups, func(g *modelGroup) bool { return g.isAbandoned })
 	if len(c.unused) > 1 && (len(c.groups) == 0 || (len(c.groups) == 1 && c.oneIn(10))) {
 		c.groups = append(c.groups, &modelGroup{
-			name: c.unused[0], isAbsent: true,
+			reporter: c.reporter, name: c.unused[0], isAbsent: true,
 			offsets: map[checker.TP][]modelOffset{}, pending: map[checker.TP]modelOffset{},
 		})
 		c.unused = c.unused[1:]
@@ -244,7 +254,7 @@ func (c *modelClient) verify(g *modelGroup) {
 func (c *modelClient) checkAtEnd() {
 	for _, g := range c.groups {
 		for c.patternDelay() <= time.Second && g.hasPatterns() && c.w.Now() < g.patternsDue {
-			c.sleep(c.patternDelay() / 4)
+			c.link.sleep(c.patternDelay() / 4)
 		}
 		c.keepGroup(g)
 		c.verify(g)
@@ -253,20 +263,32 @@ func (c *modelClient) checkAtEnd() {
 }
 
 // fail reports a response that no fault explains, and abandons the group.
-func (c *modelClient) fail(g *modelGroup, format string, args ...any) {
+func (g *modelGroup) fail(format string, args ...any) {
 	if !g.isAbandoned {
 		name := strings.ReplaceAll(g.name, "x", "")
-		c.reportError("at %v, group %s: %s", c.w.Now(), name, fmt.Sprintf(format, args...))
+		g.reporter.report("group %s: %s", name, fmt.Sprintf(format, args...))
 	}
 	g.isAbandoned = true
 }
 
 // failUnlessDisturbed is fail for a response that a reload during a change may explain.
-func (c *modelClient) failUnlessDisturbed(g *modelGroup, format string, args ...any) {
-	if c.isUndisturbed() {
-		c.fail(g, format, args...)
+func (g *modelGroup) failUnlessDisturbed(format string, args ...any) {
+	if g.reporter.isUndisturbed() {
+		g.fail(format, args...)
 	}
 	g.isAbandoned = true
 }
 
-func (c *modelClient) isUndisturbed() bool { return c.undisturbed() && !c.hasRestarted }
+// modelReporter reports the errors that a modelClient and its parts find.
+type modelReporter struct {
+	env          *environment
+	hasRestarted bool // the nodes may have been restarted at the end of the workload
+}
+
+// report reports a wrong response, with the time.
+func (r *modelReporter) report(format string, args ...any) {
+	r.env.reportError("at %v, %s", r.env.w.Now(), fmt.Sprintf(format, args...))
+}
+
+// isUndisturbed reports whether no coordinator can have loaded its groups again.
+func (r *modelReporter) isUndisturbed() bool { return r.env.undisturbed() && !r.hasRestarted }

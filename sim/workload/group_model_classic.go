@@ -16,7 +16,7 @@ func (c *modelClient) pollClassic(g *modelGroup, m *modelMember) {
 	if !m.mustJoin {
 		req := &kmsg.HeartbeatRequest{Group: g.name, MemberID: m.id, InstanceID: m.instance, Generation: m.epoch}
 		req.Version = c.randomVersion(req, 0)
-		c.callClassic(c.script, g, m, req)
+		c.callClassic(c.link.script, g, m, req)
 	}
 	if m.mustJoin {
 		m.mustJoin, m.isJoining, m.owned = false, true, nil
@@ -40,7 +40,7 @@ func (c *modelClient) callClassic(s *script, g *modelGroup, m *modelMember, req 
 		c.setID(g, m, resp.(*kmsg.JoinGroupResponse).MemberID)
 	case kerr.RebalanceInProgress.Code, kerr.IllegalGeneration.Code:
 	default:
-		c.failMember(g, m, req, code)
+		g.failMember(m, req, code)
 	}
 	m.mustJoin = true
 	return nil
@@ -89,20 +89,20 @@ func (c *modelClient) joinClassic(s *script, g *modelGroup, m *modelMember) {
 	}
 	synced, _ := c.callClassic(s, g, m, req).(*kmsg.SyncGroupResponse)
 	if synced != nil {
-		c.assign(g, m, joined.Generation, c.parseAssignment(g, synced.MemberAssignment))
+		g.assign(m, joined.Generation, g.parseAssignment(c.topics, synced.MemberAssignment))
 	}
 }
 
 // parseAssignment returns the partitions of an assignment in the format of the classic protocol.
-func (c *modelClient) parseAssignment(g *modelGroup, encoded []byte) (all []topicPartition) {
+func (g *modelGroup) parseAssignment(topics *modelTopics, encoded []byte) (all []topicPartition) {
 	var assignment kmsg.ConsumerMemberAssignment
 	if err := assignment.ReadFrom(encoded); err != nil {
-		c.fail(g, "an assignment is invalid: %v", err)
+		g.fail("an assignment is invalid: %v", err)
 	}
 	for _, t := range assignment.Topics {
 		p := topicPartition{topic: t.Topic}
-		if at := c.topics.named(t.Topic); at >= 0 {
-			p.topicID = c.topics.existing[at].id
+		if at := topics.named(t.Topic); at >= 0 {
+			p.topicID = topics.existing[at].id
 		}
 		for _, p.index = range t.Partitions {
 			all = append(all, p)
@@ -121,7 +121,7 @@ func (c *modelClient) assignAsLeader(
 			return slices.Equal(row.ProtocolMetadata, m.subscription(*joined.Protocol))
 		})
 		if at < 0 || len(joined.Members) != len(g.members) {
-			c.failUnlessDisturbed(g, "it has %d members, but the leader got %.100v", len(g.members), joined.Members)
+			g.failUnlessDisturbed("it has %d members, but the leader got %.100v", len(g.members), joined.Members)
 			return nil
 		}
 		rows[i].MemberID = joined.Members[at].MemberID
@@ -130,7 +130,7 @@ func (c *modelClient) assignAsLeader(
 		}
 	}
 	if 2*votes < len(g.members) {
-		c.failUnlessDisturbed(g, "only %d of its %d members prefer %s", votes, len(g.members), *joined.Protocol)
+		g.failUnlessDisturbed("only %d of its %d members prefer %s", votes, len(g.members), *joined.Protocol)
 	}
 	partitions := make([][]topicPartition, len(g.members))
 	for _, p := range c.topics.partitions() {

@@ -50,10 +50,10 @@ func (c *modelClient) pollConsumer(g *modelGroup, m *modelMember) {
 		return
 	}
 	if resp.Assignment == nil && m.mustSendAll {
-		c.fail(g, "%s has sent all fields, and got no assignment", m.client.name)
+		g.fail("%s has sent all fields, and got no assignment", m.client.name)
 	}
 	hasChanged := !isPermutation(m.assigned, partitions)
-	c.assign(g, m, resp.MemberEpoch, partitions)
+	g.assign(m, resp.MemberEpoch, partitions)
 	m.mustSendAll, m.isRestarted = false, false
 	m.mustSendOwning = hasChanged || len(m.owned) != len(m.assigned)
 }
@@ -63,15 +63,15 @@ func (c *modelClient) sendHeartbeat(
 	g *modelGroup, m *modelMember,
 ) (resp *kmsg.ConsumerGroupHeartbeatResponse, partitions []topicPartition) {
 	req := m.heartbeat(g)
-	resp, _ = c.callAs(c.script, g, m, req).(*kmsg.ConsumerGroupHeartbeatResponse)
+	resp, _ = c.callAs(c.link.script, g, m, req).(*kmsg.ConsumerGroupHeartbeatResponse)
 	switch {
 	case resp == nil:
 		return nil, nil
 	case resp.ErrorCode != 0 || resp.MemberID == nil:
-		c.failMember(g, m, req, resp.ErrorCode)
+		g.failMember(m, req, resp.ErrorCode)
 		return nil, nil
 	case int64(resp.HeartbeatIntervalMillis) != modelHeartbeat.Milliseconds():
-		c.fail(g, "its heartbeat interval is %v, but %s got %d ms", modelHeartbeat, m.id, resp.HeartbeatIntervalMillis)
+		g.fail("its heartbeat interval is %v, but %s got %d ms", modelHeartbeat, m.id, resp.HeartbeatIntervalMillis)
 	}
 	c.setID(g, m, *resp.MemberID)
 	if resp.Assignment == nil {

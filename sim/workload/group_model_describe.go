@@ -38,7 +38,7 @@ func (c *modelClient) describe(g *modelGroup) {
 	}
 	problem := c.compareMembers(g, false)
 	if problem != "" && !g.hasPatterns() {
-		c.fail(g, "it was stable, but now %s", problem)
+		g.fail("it was stable, but now %s", problem)
 	}
 }
 
@@ -87,12 +87,11 @@ func checksumOf(data []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumI
 func textOf(s *string) string { return *cmp.Or(s, new(string)) }
 
 // compareDescriptions reports differences between the members and their descriptions.
-func (c *modelClient) compareDescriptions(
-	g *modelGroup, got []memberDescription, subscriptionOf func(*modelMember) string,
+func (g *modelGroup) compareDescriptions(got []memberDescription, subscriptionOf func(*modelMember) string,
 ) {
-	report := c.fail
+	report := g.fail
 	if g.isChanging && !g.isConsumer {
-		report = c.failUnlessDisturbed
+		report = g.failUnlessDisturbed
 	}
 	for _, m := range g.members {
 		want := memberDescription{m.id, textOf(m.instance), m.client.name, subscriptionOf(m), m.assigned}
@@ -101,7 +100,7 @@ func (c *modelClient) compareDescriptions(
 				(d.clientID == want.clientID || m.instance != nil) && isPermutation(want.assigned, d.assigned)
 		}
 		if len(got) != len(g.members) || !slices.ContainsFunc(got, isEqual) {
-			report(g, "one of its %d members is %+v, but it is described with %+v", len(g.members), want, got)
+			report("one of its %d members is %+v, but it is described with %+v", len(g.members), want, got)
 		}
 	}
 }
@@ -109,7 +108,7 @@ func (c *modelClient) compareDescriptions(
 func (c *modelClient) compareClassicGroup(g *modelGroup) (problem string) {
 	req := &kmsg.DescribeGroupsRequest{Groups: []string{g.name}, IncludeAuthorizedOperations: c.oneIn(2)}
 	req.Version = c.randomVersion(req, 4)
-	got := c.read(req).(*kmsg.DescribeGroupsResponse).Groups[0]
+	got := c.link.read(req).(*kmsg.DescribeGroupsResponse).Groups[0]
 	if got.State == "Dead" && c.model.SmallBatches { // the records of a downgrade may not fit into a batch
 		g.isAbandoned = true
 	}
@@ -119,18 +118,18 @@ func (c *modelClient) compareClassicGroup(g *modelGroup) (problem string) {
 	var members []memberDescription
 	for _, m := range got.Members {
 		members = append(members, memberDescription{m.MemberID, textOf(m.InstanceID), m.ClientID,
-			checksumOf(m.ProtocolMetadata), c.parseAssignment(g, m.MemberAssignment)})
+			checksumOf(m.ProtocolMetadata), g.parseAssignment(c.topics, m.MemberAssignment)})
 	}
-	c.compareDescriptions(g, members, func(m *modelMember) string { return checksumOf(m.subscription(got.Protocol)) })
+	g.compareDescriptions(members, func(m *modelMember) string { return checksumOf(m.subscription(got.Protocol)) })
 	return ""
 }
 
 func (c *modelClient) compareConsumerGroup(g *modelGroup) (problem string) {
 	req := &kmsg.ConsumerGroupDescribeRequest{Version: 1, Groups: []string{g.name}}
 	req.IncludeAuthorizedOperations = c.oneIn(2)
-	got := c.read(req).(*kmsg.ConsumerGroupDescribeResponse).Groups[0]
+	got := c.link.read(req).(*kmsg.ConsumerGroupDescribeResponse).Groups[0]
 	if got.ErrorCode != 0 {
-		c.fail(g, "ConsumerGroupDescribe got %s", codeName(got.ErrorCode))
+		g.fail("ConsumerGroupDescribe got %s", codeName(got.ErrorCode))
 	}
 	if got.State != "Stable" {
 		return "it is " + got.State
@@ -148,13 +147,13 @@ func (c *modelClient) compareConsumerGroup(g *modelGroup) (problem string) {
 			return fmt.Sprintf("the member %s with a pattern lacks its target assignment", m.MemberID)
 		}
 		if m.MemberEpoch != got.Epoch || !hasTarget {
-			c.fail(g, "it is stable in epoch %d, but has the member %+v", got.Epoch, m)
+			g.fail("it is stable in epoch %d, but has the member %+v", got.Epoch, m)
 		}
 	}
-	c.compareDescriptions(g, members, func(m *modelMember) string {
+	g.compareDescriptions(members, func(m *modelMember) string {
 		return fmt.Sprintf(format, m.topics, m.patternText(), textOf(m.rack), m.isClassic, m.epoch)
 	})
-	c.checkAssignor(g, got.AssignorName)
+	g.checkAssignor(got.AssignorName)
 	return ""
 }
 
@@ -169,18 +168,18 @@ func describedPartitions(a kmsg.Assignment) (all []topicPartition) {
 
 // checkAssignor checks that the coordinator uses the assignor which most members prefer, and that it shares evenly:
 // range each topic among its subscribers, uniform all partitions if the subscriptions are equal.
-func (c *modelClient) checkAssignor(g *modelGroup, name string) {
+func (g *modelGroup) checkAssignor(name string) {
 	votes := map[string]int{}
 	for _, m := range g.members {
 		votes[textOf(m.assignor)]++
 	}
 	if (name == "range") != (votes["range"] > votes["uniform"]) {
-		c.fail(g, "its assignor is %s, but the votes are %v", name, votes)
+		g.fail("its assignor is %s, but the votes are %v", name, votes)
 	}
 	for _, a := range g.members {
 		for _, b := range g.members {
 			if !g.hasPatterns() && !isBalanced(name, a, b) {
-				c.fail(g, "with the assignor %s, %s has %v and %s has %v",
+				g.fail("with the assignor %s, %s has %v and %s has %v",
 					name, a.client.name, a.assigned, b.client.name, b.assigned)
 			}
 		}
@@ -204,8 +203,8 @@ func isBalanced(assignor string, a, b *modelMember) bool {
 
 // exists reports whether the coordinator has a group of either type.
 func (c *modelClient) exists(g *modelGroup) bool {
-	return firstErrorCode(c.read(&kmsg.DescribeGroupsRequest{Version: 6, Groups: []string{g.name}})) == 0 ||
-		firstErrorCode(c.read(&kmsg.ConsumerGroupDescribeRequest{Groups: []string{g.name}})) == 0
+	return firstErrorCode(c.link.read(&kmsg.DescribeGroupsRequest{Version: 6, Groups: []string{g.name}})) == 0 ||
+		firstErrorCode(c.link.read(&kmsg.ConsumerGroupDescribeRequest{Groups: []string{g.name}})) == 0
 }
 
 // listed returns the rows of a group in ListGroups. A node that has just lost the partition has none, and no error
@@ -214,13 +213,13 @@ func (c *modelClient) listed(
 	g *modelGroup, req *kmsg.ListGroupsRequest, isExpected bool,
 ) (rows []kmsg.ListGroupsResponseGroup) {
 	for range 5 {
-		rows = c.read(req).(*kmsg.ListGroupsResponse).Groups
+		rows = c.link.read(req).(*kmsg.ListGroupsResponse).Groups
 		rows = slices.DeleteFunc(rows, func(row kmsg.ListGroupsResponseGroup) bool { return row.Group != g.name })
 		c.noteExpiry(g)
 		if len(rows) > 0 || !isExpected || !g.mustExist() {
 			break
 		}
-		c.reconnect()
+		c.link.reconnect()
 	}
 	return rows
 }
@@ -254,14 +253,14 @@ func (c *modelClient) list(g *modelGroup) {
 		isRight = cmp.Or(state, got.GroupState) == got.GroupState && cmp.Or(kind, got.GroupType) == got.GroupType
 	}
 	if !isRight {
-		c.fail(g, "it has %d members and %d offsets, but ListGroups with the filters %v and %v has %+v",
+		g.fail("it has %d members and %d offsets, but ListGroups with the filters %v and %v has %+v",
 			len(g.members), len(g.offsets), req.StatesFilter, req.TypesFilter, rows)
 	}
 }
 
 // checkMetrics compares the series that the coordinator has for the groups with their models.
 func (c *modelClient) checkMetrics() {
-	if !c.isConnected() || !c.oneIn(3) {
+	if !c.link.isConnected() || !c.oneIn(3) {
 		return
 	}
 	for _, x := range c.nodes[c.link.node].Metrics() {
@@ -274,7 +273,7 @@ func (c *modelClient) checkMetrics() {
 		offsets := g.offsets[checker.TP{Topic: x.Values[1], Partition: int32(partition)}]
 		if (x.Family == metrics.GroupMembers && int(x.Value) != len(g.members)) ||
 			(x.Family == metrics.GroupOffset && (offsets == nil || int64(x.Value) != offsets[0].offset)) {
-			c.fail(g, "the metric %s%q is %v", x.Name, x.Values, x.Value)
+			g.fail("the metric %s%q is %v", x.Name, x.Values, x.Value)
 		}
 	}
 }
@@ -294,11 +293,11 @@ func (c *modelClient) probeMembership(g *modelGroup) {
 	wrongEpoch := []*kerr.Error{kerr.FencedMemberEpoch, kerr.IllegalGeneration, kerr.StaleMemberEpoch}
 	switch n := c.w.Rand.IntN(5); {
 	case n == 0 && g.removed != nil:
-		c.expectRefusal(g, "of a removed member", c.requestOf(g, g.removed),
+		c.expectRefusal(g, "of a removed member", g.requestOf(g.removed),
 			kerr.UnknownMemberID, kerr.FencedInstanceID, kerr.GroupIDNotFound, kerr.GroupMaxSizeReached)
 	case n <= 1:
 		m.epoch++
-		c.expectRefusal(g, "in a future epoch", c.requestOf(g, &m), wrongEpoch...)
+		c.expectRefusal(g, "in a future epoch", g.requestOf(&m), wrongEpoch...)
 	case n == 2 && g.isConsumer:
 		req := newOffsetFetch([]*modelGroup{g}, nil, 9)
 		req.Groups[0].MemberID, req.Groups[0].MemberEpoch = &m.id, m.epoch-1
@@ -320,7 +319,7 @@ func (c *modelClient) probeMembership(g *modelGroup) {
 }
 
 // requestOf returns a request that needs the member and its epoch. Heartbeat is none while the log is being loaded.
-func (c *modelClient) requestOf(g *modelGroup, m *modelMember) kmsg.Request {
+func (g *modelGroup) requestOf(m *modelMember) kmsg.Request {
 	if m.isClassic {
 		return &kmsg.SyncGroupRequest{
 			Version: 3, Group: g.name, MemberID: m.id, InstanceID: m.instance, Generation: m.epoch,

@@ -16,7 +16,7 @@ func (c *modelClient) retentionOf(o modelOffset) time.Duration {
 	return cmp.Or(o.retention, c.params.Expiry.Offsets, defaultRetention)
 }
 
-// noteExpiry marks the offsets that may have expired by now. It is called before the model changes or is compared.
+// noteExpiry flags the offsets that may have expired by now. It is called before the model changes or is compared.
 func (c *modelClient) noteExpiry(g *modelGroup) {
 	const rounding = 2 * time.Millisecond
 	trustsClocks := c.outvotesWrongClocks()
@@ -99,10 +99,10 @@ func (c *modelClient) awaitOffsetsOfDeletedTopic(g *modelGroup) {
 			return
 		}
 		if attempt == 20 {
-			c.fail(g, "it keeps the offset of %v, although the topic was deleted", at)
+			g.fail("it keeps the offset of %v, although the topic was deleted", at)
 		}
-		c.reconnect()
-		c.sleep(5 * time.Millisecond)
+		c.link.reconnect()
+		c.link.sleep(5 * time.Millisecond)
 		c.fetch([]*modelGroup{g}, nil, 9)
 	}
 }
@@ -132,7 +132,7 @@ func (c *modelClient) awaitExpiry() {
 			isKept := g.keepsOffsetsOf(at.Topic) || g.hasSubscriber(at.Topic)
 			return !isKept && max(o.confirmedAt, g.changedAt)+c.retentionOf(o) < deadline
 		}
-		for began := c.w.Now(); !g.isAbandoned; c.sleep(100 * time.Millisecond) {
+		for began := c.w.Now(); !g.isAbandoned; c.link.sleep(100 * time.Millisecond) {
 			c.fetchAll(g)
 			at, found := g.findOffset(isDue)
 			isUnused := checksOften && len(g.members) == 0 && len(g.offsets) == 0
@@ -143,9 +143,9 @@ func (c *modelClient) awaitExpiry() {
 			switch {
 			case c.w.Now() < began+setupTimeout+c.expiryDelay():
 			case found:
-				c.fail(g, "the offset of %v does not expire: %+v", at, g.offsets[at])
+				g.fail("the offset of %v does not expire: %+v", at, g.offsets[at])
 			default:
-				c.fail(g, "it has neither members nor offsets, but is not deleted")
+				g.fail("it has neither members nor offsets, but is not deleted")
 			}
 		}
 	}

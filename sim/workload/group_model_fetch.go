@@ -30,11 +30,11 @@ func (c *modelClient) fetch(groups []*modelGroup, partitions []topicPartition, v
 			req.Groups[i].MemberID, req.Groups[i].MemberEpoch = &g.members[0].id, g.members[0].epoch
 		}
 	}
-	rows := fetchedGroups(req, c.read(req).(*kmsg.OffsetFetchResponse))
+	rows := fetchedGroups(req, c.link.read(req).(*kmsg.OffsetFetchResponse))
 	for _, g := range groups {
 		i := slices.IndexFunc(rows, func(row kmsg.OffsetFetchResponseGroup) bool { return row.Group == g.name })
 		if i < 0 || len(rows) != len(groups) || rows[i].ErrorCode != 0 {
-			c.fail(g, "OffsetFetch v%d has no offsets for it: %.200v", version, rows)
+			g.fail("OffsetFetch v%d has no offsets for it: %.200v", version, rows)
 			continue
 		}
 		c.checkFetched(g, req, partitions, rows[i])
@@ -84,7 +84,7 @@ func (c *modelClient) checkFetched(
 	}
 	for _, p := range partitions {
 		if _, found := all[p.forChecker()]; !found {
-			c.fail(g, "OffsetFetch v%d has no result for %v", req.Version, p.forChecker())
+			g.fail("OffsetFetch v%d has no result for %v", req.Version, p.forChecker())
 		}
 	}
 	for _, at := range sortedPartitions(all) {
@@ -94,20 +94,20 @@ func (c *modelClient) checkFetched(
 			want = kerr.UnstableOffsetCommit.Code
 		}
 		if all[at].ErrorCode != want {
-			c.fail(g, "OffsetFetch got %s for %v, not %s", codeName(all[at].ErrorCode), at, codeName(want))
+			g.fail("OffsetFetch got %s for %v, not %s", codeName(all[at].ErrorCode), at, codeName(want))
 		} else if want == 0 {
-			c.checkOffset(g, at, all[at], req.Version)
+			g.checkOffset(at, all[at], req.Version)
 		}
 	}
 	for _, at := range sortedPartitions(g.offsets) {
 		if _, found := all[at]; !found && partitions == nil {
-			c.checkOffset(g, at, fetchedOffset{Offset: -1, LeaderEpoch: -1}, req.Version)
+			g.checkOffset(at, fetchedOffset{Offset: -1, LeaderEpoch: -1}, req.Version)
 		}
 	}
 }
 
 // checkOffset compares an offset with the values that it may have, and keeps the one that it has.
-func (c *modelClient) checkOffset(g *modelGroup, at checker.TP, got fetchedOffset, version int16) {
+func (g *modelGroup) checkOffset(at checker.TP, got fetchedOffset, version int16) {
 	values := g.offsets[at]
 	if got.Offset == -1 && (values == nil || slices.ContainsFunc(values, modelOffset.isRemovable)) {
 		delete(g.offsets, at)
@@ -120,7 +120,7 @@ func (c *modelClient) checkOffset(g *modelGroup, at checker.TP, got fetchedOffse
 			return
 		}
 	}
-	c.fail(g, "OffsetFetch v%d got offset %d, leader epoch %d and metadata %q for %v, and not one of %+v",
+	g.fail("OffsetFetch v%d got offset %d, leader epoch %d and metadata %q for %v, and not one of %+v",
 		version, got.Offset, got.LeaderEpoch, metadata, at, values)
 }
 

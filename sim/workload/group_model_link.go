@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -16,13 +17,30 @@ import (
 // barrier: a commit for another group of the same partition, which names all topics. The process then has all writes
 // and topics of the client, and every write that it has refused with an error is either committed or lost.
 type coordinatorLink struct {
-	client       *client
-	barrierGroup string
-	node         int // index; -1: a barrier is needed
-	incarnation  int // of the node
-	barriers     int // so far
-	lastRequest  string
+	env             *environment
+	reporter        *modelReporter
+	topics          *modelTopics // which a barrier names
+	client          *client
+	barrierGroup    string
+	hasSmallBatches bool
+
+	script      *script // the one that runs, or that ran last
+	node        int     // index; -1: a barrier is needed
+	incarnation int     // of the node
+	barriers    int     // so far
+	lastRequest string
 }
+
+// call sends a request to the node with an index, and lets the script wait for the response or an error.
+func (l *coordinatorLink) call(node int, req kmsg.Request) (kmsg.Response, error) {
+	return l.script.call(l.client, node, req)
+}
+
+// sleep lets the script wait for a random time of at most longest.
+func (l *coordinatorLink) sleep(longest time.Duration) { l.script.sleep(longest) }
+
+// disconnect makes the next request wait for another barrier.
+func (l *coordinatorLink) disconnect() { l.node = -1 }
 
 // namesInOnePartition returns group ids that Kafka stores in the same partition of __consumer_offsets.
 func namesInOnePartition(prefix string, count int, partitions int32) (names []string) {
@@ -68,12 +86,12 @@ func isUnavailable(code int16) bool {
 }
 
 // lookUpCoordinator waits until a broker names the coordinator of a key, and returns its index.
-func (c *modelClient) lookUpCoordinator(key string, keyType int8) int {
+func (l *coordinatorLink) lookUpCoordinator(key string, keyType int8) int {
 	for {
 		req := kmsg.NewPtrFindCoordinatorRequest()
-		req.Version = c.randomVersion(req, int16(keyType))
+		req.Version = l.env.randomVersion(req, int16(keyType))
 		req.CoordinatorType, req.CoordinatorKey, req.CoordinatorKeys = keyType, key, []string{key}
-		resp, err := c.call(c.link.client, c.randomNode(), req)
+		resp, err := l.call(l.env.randomNode(), req)
 		if err == nil && firstErrorCode(resp) == 0 {
 			got := resp.(*kmsg.FindCoordinatorResponse)
 			if req.Version >= 4 {
@@ -81,88 +99,88 @@ func (c *modelClient) lookUpCoordinator(key string, keyType int8) int {
 			}
 			return int(got.NodeID) - 1
 		}
-		c.sleep(2 * retryAfter)
+		l.sleep(2 * retryAfter)
 	}
 }
 
-func (c *modelClient) isConnected() bool {
-	return c.link.node >= 0 && c.nodes[c.link.node].Incarnation() == c.link.incarnation
+func (l *coordinatorLink) isConnected() bool {
+	return l.node >= 0 && l.env.nodes[l.node].Incarnation() == l.incarnation
 }
 
 // connect waits until a process has acknowledged a barrier, unless the present one has.
-func (c *modelClient) connect() {
-	for !c.isConnected() {
-		c.link.lastRequest = "a commit for all its topics"
-		node := c.lookUpCoordinator(c.link.barrierGroup, 0)
-		c.link.incarnation = c.nodes[node].Incarnation()
-		req, wantCodes := c.barrier()
-		resp, err := c.call(c.link.client, node, req)
-		c.link.node = -1
-		c.link.barriers++
+func (l *coordinatorLink) connect() {
+	for !l.isConnected() {
+		l.lastRequest = "a commit for all its topics"
+		node := l.lookUpCoordinator(l.barrierGroup, 0)
+		l.incarnation = l.env.nodes[node].Incarnation()
+		req, wantCodes := l.barrier()
+		resp, err := l.call(node, req)
+		l.disconnect()
+		l.barriers++
 		if err == nil && slices.Equal(errorCodes(resp), wantCodes) {
-			c.link.node = node
+			l.node = node
 			continue
 		}
-		c.sleep(2 * retryAfter)
+		l.sleep(2 * retryAfter)
 	}
 }
 
 // reconnect waits for another barrier.
-func (c *modelClient) reconnect() {
-	c.link.node = -1
-	c.connect()
+func (l *coordinatorLink) reconnect() {
+	l.disconnect()
+	l.connect()
 }
 
 // barrier returns a commit for the last partition of each topic, and the errors for those that were deleted.
-func (c *modelClient) barrier() (req *kmsg.OffsetCommitRequest, wantCodes []int16) {
+func (l *coordinatorLink) barrier() (req *kmsg.OffsetCommitRequest, wantCodes []int16) {
 	req = kmsg.NewPtrOffsetCommitRequest()
-	req.Version, req.Group = 10, c.link.barrierGroup
-	for _, t := range slices.Concat(c.topics.existing, c.topics.deleted) {
+	req.Version, req.Group = 10, l.barrierGroup
+	for _, t := range slices.Concat(l.topics.existing, l.topics.deleted) {
 		req.Topics = append(req.Topics, kmsg.OffsetCommitRequestTopic{
 			TopicID: t.id, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Partition: t.partitions - 1}},
 		})
 	}
-	return req, slices.Repeat([]int16{kerr.UnknownTopicID.Code}, len(c.topics.deleted))
+	return req, slices.Repeat([]int16{kerr.UnknownTopicID.Code}, len(l.topics.deleted))
 }
 
 // exchange sends a request to the coordinator once. The response is nil if the outcome is unknown. mayBeLate says
 // that the request may even take effect after a barrier.
-func (c *modelClient) exchange(req kmsg.Request) (resp kmsg.Response, mayBeLate bool) {
-	c.connect()
-	c.link.lastRequest = kmsg.NameForKey(req.Key())
-	resp, err := c.call(c.link.client, c.link.node, req)
-	if err == nil && c.isConnected() && !slices.ContainsFunc(errorCodes(resp), isUnavailable) {
+func (l *coordinatorLink) exchange(req kmsg.Request) (resp kmsg.Response, mayBeLate bool) {
+	l.connect()
+	l.lastRequest = kmsg.NameForKey(req.Key())
+	resp, err := l.call(l.node, req)
+	if err == nil && l.isConnected() && !slices.ContainsFunc(errorCodes(resp), isUnavailable) {
 		return resp, false
 	}
-	c.checkServerError(req, resp, err)
-	mayBeLate = err != nil && !errors.Is(err, errRefused) && !c.nodes[c.link.node].Down()
-	c.link.node = -1
+	l.checkServerError(req, resp, err)
+	mayBeLate = err != nil && !errors.Is(err, errRefused) && !l.env.nodes[l.node].Down()
+	l.disconnect()
 	return nil, mayBeLate
 }
 
 // checkServerError reports UNKNOWN_SERVER_ERROR, unless faults or the size of a batch may explain it.
-func (c *modelClient) checkServerError(req kmsg.Request, resp kmsg.Response, err error) {
-	isExplained := err != nil || c.model.SmallBatches || !c.isUndisturbed()
+func (l *coordinatorLink) checkServerError(req kmsg.Request, resp kmsg.Response, err error) {
+	isExplained := err != nil || l.hasSmallBatches || !l.reporter.isUndisturbed()
 	if !isExplained && slices.Contains(errorCodes(resp), kerr.UnknownServerError.Code) {
-		c.reportError("at %v, %s got UNKNOWN_SERVER_ERROR without a fault", c.w.Now(), kmsg.NameForKey(req.Key()))
+		l.reporter.report("%s got UNKNOWN_SERVER_ERROR without a fault", kmsg.NameForKey(req.Key()))
 	}
 }
 
 // read repeats a request that changes nothing until the coordinator has handled it.
-func (c *modelClient) read(req kmsg.Request) kmsg.Response {
+func (l *coordinatorLink) read(req kmsg.Request) kmsg.Response {
 	for {
-		resp, _ := c.exchange(req)
+		resp, _ := l.exchange(req)
 		if resp != nil {
 			return resp
 		}
-		c.sleep(retryAfter)
+		l.sleep(retryAfter)
 	}
 }
 
 // write sends a request that changes a group. It returns nil if the outcome is unknown. Then the next read shows
 // the outcome, or the group is abandoned.
 func (c *modelClient) write(g *modelGroup, req kmsg.Request) kmsg.Response {
-	resp, mayBeLate := c.exchange(req)
+	resp, mayBeLate := c.link.exchange(req)
 	if mayBeLate || (resp == nil && len(g.pending) > 0) {
 		g.isAbandoned = true
 	}
@@ -172,20 +190,20 @@ func (c *modelClient) write(g *modelGroup, req kmsg.Request) kmsg.Response {
 
 // expectRefusal sends a request that must have no effect, and checks its error code.
 func (c *modelClient) expectRefusal(g *modelGroup, description string, req kmsg.Request, want ...*kerr.Error) {
-	code := firstErrorCode(c.read(req))
+	code := firstErrorCode(c.link.read(req))
 	if !slices.Contains(want, kerr.TypedErrorForCode(code)) {
-		c.fail(g, "%s %s got %s, not %s", kmsg.NameForKey(req.Key()), description, codeName(code), want[0].Message)
+		g.fail("%s %s got %s, not %s", kmsg.NameForKey(req.Key()), description, codeName(code), want[0].Message)
 	}
 }
 
 // probeOtherBroker checks that a broker which is not the coordinator does not act as such.
 func (c *modelClient) probeOtherBroker(g *modelGroup) {
-	c.connect()
+	c.link.connect()
 	node := c.randomNode()
-	if node == c.link.node || !c.isUndisturbed() {
+	if node == c.link.node || !c.reporter.isUndisturbed() {
 		return
 	}
-	barrier, _ := c.barrier()
+	barrier, _ := c.link.barrier()
 	all := []kmsg.Request{
 		barrier,
 		&kmsg.OffsetFetchRequest{Version: 7, Group: g.name},
@@ -193,8 +211,8 @@ func (c *modelClient) probeOtherBroker(g *modelGroup) {
 		&kmsg.HeartbeatRequest{Version: 4, Group: g.name, MemberID: "unknown"},
 	}
 	req := all[c.w.Rand.IntN(len(all))]
-	resp, err := c.call(c.link.client, node, req)
+	resp, err := c.link.call(node, req)
 	if err == nil && !slices.Contains(errorCodes(resp), kerr.NotCoordinator.Code) {
-		c.fail(g, "node %d is not the coordinator, but has handled %s", node+1, kmsg.NameForKey(req.Key()))
+		g.fail("node %d is not the coordinator, but has handled %s", node+1, kmsg.NameForKey(req.Key()))
 	}
 }

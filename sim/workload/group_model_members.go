@@ -104,7 +104,7 @@ func (c *modelClient) changeGroup(g *modelGroup, change func()) {
 	if g.isAbandoned {
 		return
 	}
-	c.connect()
+	c.link.connect()
 	g.isChanging = true
 	before, began := *g, c.w.Now()
 	before.members = nil
@@ -112,7 +112,7 @@ func (c *modelClient) changeGroup(g *modelGroup, change func()) {
 		before.members = append(before.members, &modelMember{topics: m.topics})
 	}
 	change()
-	c.updateType(g, len(before.members) > 0, began)
+	g.updateType(c.model, len(before.members) > 0, began)
 	c.rebalance(g)
 	c.noteExpiry(&before) // it shares the offsets
 	c.noteExpiry(g)
@@ -121,7 +121,7 @@ func (c *modelClient) changeGroup(g *modelGroup, change func()) {
 		g.epoch = 0
 	}
 	hasGrown := len(g.members) > len(before.members)
-	c.checkEpochs(g, hasGrown && (!g.isConsumer || len(g.members[len(g.members)-1].topics) > 0))
+	g.checkEpochs(hasGrown && (!g.isConsumer || len(g.members[len(g.members)-1].topics) > 0))
 }
 
 // keepGroup lets all members send heartbeats. Only a regular expression that finds new topics may cause a rebalance.
@@ -130,31 +130,31 @@ func (c *modelClient) keepGroup(g *modelGroup) {
 	c.changeGroup(g, func() {})
 	g.changedAt = changedAt
 	if len(g.members) > 0 && !g.hasPatterns() && g.epoch != epoch {
-		c.fail(g, "it has moved from epoch %d to %d without a change", epoch, g.epoch)
+		g.fail("it has moved from epoch %d to %d without a change", epoch, g.epoch)
 	}
 }
 
 // updateType sets the type of a group whose members have changed.
-func (c *modelClient) updateType(g *modelGroup, hadMembers bool, since time.Duration) {
+func (g *modelGroup) updateType(k modelParams, hadMembers bool, since time.Duration) {
 	switch {
 	case len(g.members) > 0:
 		hasConsumer := slices.ContainsFunc(g.members, func(m *modelMember) bool { return !m.isClassic })
-		g.isConsumer = hasConsumer || (hadMembers && g.isConsumer && !c.allowsMigration("downgrade"))
+		g.isConsumer = hasConsumer || (hadMembers && g.isConsumer && !k.allowsMigration("downgrade"))
 		g.isAbsent, g.emptySince = false, 0
 	case hadMembers && !g.isConsumer:
 		g.emptySince = since
 	}
 }
 
-func (c *modelClient) allowsMigration(direction string) bool {
-	return c.model.MigrationPolicy == direction || c.model.MigrationPolicy == "bidirectional"
+func (k modelParams) allowsMigration(direction string) bool {
+	return k.MigrationPolicy == direction || k.MigrationPolicy == "bidirectional"
 }
 
 // checkEpochs checks that all members have the same epoch, and that it has not gone back.
-func (c *modelClient) checkEpochs(g *modelGroup, mustBeNew bool) {
+func (g *modelGroup) checkEpochs(mustBeNew bool) {
 	for _, m := range g.members {
 		if m.epoch != g.members[0].epoch || m.epoch < g.epoch || (mustBeNew && m.epoch == g.epoch) {
-			c.fail(g, "%s is in epoch %d and %s in %d, after the group was in %d",
+			g.fail("%s is in epoch %d and %s in %d, after the group was in %d",
 				m.client.name, m.epoch, g.members[0].client.name, g.members[0].epoch, g.epoch)
 		}
 	}
@@ -184,15 +184,15 @@ func (c *modelClient) rebalance(g *modelGroup) {
 			return
 		}
 		if c.w.Now() > began+rebalanceLimit {
-			c.fail(g, "%v after a change, %s", c.w.Now()-began, problem)
+			g.fail("%v after a change, %s", c.w.Now()-began, problem)
 		}
-		c.sleep(pause)
+		c.link.sleep(pause)
 	}
 }
 
 // callAs sends a member's request. If the coordinator does not handle it, the group is abandoned and the result is nil.
 func (c *modelClient) callAs(s *script, g *modelGroup, m *modelMember, req kmsg.Request) kmsg.Response {
-	if g.isAbandoned || !c.isConnected() {
+	if g.isAbandoned || !c.link.isConnected() {
 		g.isAbandoned = true
 		return nil
 	}
@@ -200,22 +200,23 @@ func (c *modelClient) callAs(s *script, g *modelGroup, m *modelMember, req kmsg.
 	switch {
 	case g.isAbandoned:
 	case err != nil:
-		c.failUnlessDisturbed(g, "%s of %s: %v", kmsg.NameForKey(req.Key()), m.client.name, err)
+		g.failUnlessDisturbed("%s of %s: %v", kmsg.NameForKey(req.Key()), m.client.name, err)
 	case !slices.ContainsFunc(errorCodes(resp), isUnavailable):
 		return resp
 	}
-	c.checkServerError(req, resp, err)
-	g.isAbandoned, c.link.node = true, -1
+	c.link.checkServerError(req, resp, err)
+	g.isAbandoned = true
+	c.link.disconnect()
 	return nil
 }
 
 // failMember reports an error code that a member must not get. Only a classic rebalance is lost in a reload.
-func (c *modelClient) failMember(g *modelGroup, m *modelMember, req kmsg.Request, code int16) {
-	report := c.fail
+func (g *modelGroup) failMember(m *modelMember, req kmsg.Request, code int16) {
+	report := g.fail
 	if m.isClassic && req.Key() != kmsg.Heartbeat.Int16() {
-		report = c.failUnlessDisturbed
+		report = g.failUnlessDisturbed
 	}
-	report(g, "%s v%d of %s got %s", kmsg.NameForKey(req.Key()), req.GetVersion(), m.client.name, codeName(code))
+	report("%s v%d of %s got %s", kmsg.NameForKey(req.Key()), req.GetVersion(), m.client.name, codeName(code))
 }
 
 // newMember returns a member without a subscription.
@@ -276,7 +277,7 @@ func (c *modelClient) addMember(g *modelGroup) {
 	if c.oneIn(2) {
 		m.rack = new("rack-" + strconv.Itoa(c.w.Rand.IntN(2)))
 	}
-	if refusal := c.refusalOf(g, m); refusal != nil {
+	if refusal := g.refusalOf(c.model, m); refusal != nil {
 		m.topics = modelTopicNames
 		req := kmsg.Request(m.heartbeat(g))
 		if m.isClassic {
@@ -298,14 +299,14 @@ func (c *modelClient) addMember(g *modelGroup) {
 }
 
 // refusalOf returns the errors of which a new member must get one, or nil if it may join.
-func (c *modelClient) refusalOf(g *modelGroup, m *modelMember) (all []*kerr.Error) {
+func (g *modelGroup) refusalOf(k modelParams, m *modelMember) (all []*kerr.Error) {
 	if len(g.members) == 0 {
 		return nil
 	}
-	if !m.isClassic && !g.isConsumer && (!c.allowsMigration("upgrade") || g.protocolType != consumerProtocolType) {
+	if !m.isClassic && !g.isConsumer && (!k.allowsMigration("upgrade") || g.protocolType != consumerProtocolType) {
 		all = append(all, kerr.GroupIDNotFound)
 	}
-	if m.isClassic && g.isConsumer && c.model.MigrationPolicy == "disabled" {
+	if m.isClassic && g.isConsumer && k.MigrationPolicy == "disabled" {
 		all = append(all, kerr.InconsistentGroupProtocol)
 	}
 	if len(g.members) == modelMaxMembers {
@@ -328,16 +329,16 @@ func (c *modelClient) removeMember(g *modelGroup, m *modelMember) {
 	c.changeGroup(g, func() {
 		c.sendLeave(g, m, req)
 		g.members = slices.DeleteFunc(g.members, func(other *modelMember) bool { return other == m })
-		if len(g.members) == 0 && !c.isConnected() {
+		if len(g.members) == 0 && !c.link.isConnected() {
 			g.isAbandoned = true
 		}
 	})
 }
 
 func (c *modelClient) sendLeave(g *modelGroup, m *modelMember, req kmsg.Request) {
-	resp := c.callAs(c.script, g, m, req)
+	resp := c.callAs(c.link.script, g, m, req)
 	if resp != nil && firstErrorCode(resp) != 0 {
-		c.failMember(g, m, req, firstErrorCode(resp))
+		g.failMember(m, req, firstErrorCode(resp))
 	}
 	g.removed = m
 }
@@ -366,7 +367,7 @@ func (c *modelClient) restartMember(g *modelGroup, old *modelMember) {
 		g.members[slices.Index(g.members, old)], g.removed = m, old
 	})
 	if !migrates && !g.hasPatterns() && (m.epoch != old.epoch || !isPermutation(old.assigned, m.assigned)) {
-		c.failUnlessDisturbed(g, "the static member %s had %v in epoch %d, and has %v in %d after its restart",
+		g.failUnlessDisturbed("the static member %s had %v in epoch %d, and has %v in %d after its restart",
 			m.client.name, old.assigned, old.epoch, m.assigned, m.epoch)
 	}
 }
@@ -374,26 +375,26 @@ func (c *modelClient) restartMember(g *modelGroup, old *modelMember) {
 // setID takes the id from a response. A new one must not have been given out before.
 func (c *modelClient) setID(g *modelGroup, m *modelMember, id string) {
 	if id != m.id && (m.id != "" || id == "" || c.memberIDs[id]) {
-		c.fail(g, "%s with the id %q got the id %q, which is not new", m.client.name, m.id, id)
+		g.fail("%s with the id %q got the id %q, which is not new", m.client.name, m.id, id)
 	}
 	m.id, c.memberIDs[id] = id, true
 }
 
 // assign takes an assignment. The member must be subscribed to its new partitions, and no other may own them.
-func (c *modelClient) assign(g *modelGroup, m *modelMember, epoch int32, partitions []topicPartition) {
+func (g *modelGroup) assign(m *modelMember, epoch int32, partitions []topicPartition) {
 	if epoch < m.epoch {
-		c.fail(g, "%s was in epoch %d, and is now in %d", m.client.name, m.epoch, epoch)
+		g.fail("%s was in epoch %d, and is now in %d", m.client.name, m.epoch, epoch)
 	}
 	for _, p := range partitions {
 		if slices.Contains(m.owned, p) {
 			continue
 		}
 		if !m.isSubscribedTo(p.topic) {
-			c.fail(g, "%s got %v, but is not subscribed to it", m.client.name, p.forChecker())
+			g.fail("%s got %v, but is not subscribed to it", m.client.name, p.forChecker())
 		}
 		for _, other := range g.members {
 			if slices.Contains(other.owned, p) {
-				c.fail(g, "%s got %v, which %s owns", m.client.name, p.forChecker(), other.client.name)
+				g.fail("%s got %v, which %s owns", m.client.name, p.forChecker(), other.client.name)
 			}
 		}
 		m.owned = append(m.owned, p)

@@ -54,7 +54,7 @@ func (c *modelClient) useOffsets(g *modelGroup) {
 		c.fetch(c.groups, c.somePartitions(), c.randomVersion(new(kmsg.OffsetFetchRequest), 1))
 		return
 	}
-	if c.oneIn(3) || !c.isConnected() {
+	if c.oneIn(3) || !c.link.isConnected() {
 		c.fetchAll(g)
 	}
 }
@@ -168,7 +168,7 @@ func (c *modelClient) commit(g *modelGroup, partitions []topicPartition, retenti
 	}
 	x := c.newCommit(req, partitions, resultFor)
 	resp, _ := c.write(g, req).(*kmsg.OffsetCommitResponse)
-	accepted := c.accepted(g, x, resp)
+	accepted := x.accepted(g, c.topics, resp)
 	for _, at := range accepted {
 		o := x.offsets[at]
 		o.confirmedAt, g.isAbsent = c.w.Now(), false
@@ -199,24 +199,24 @@ func (c *modelClient) checkAtomicity(g *modelGroup, x modelCommit, accepted []ch
 		})
 	}
 	if has(true) && has(false) {
-		c.fail(g, "a commit of %v has replaced only some offsets", accepted)
+		g.fail("a commit of %v has replaced only some offsets", accepted)
 	}
 }
 
 // accepted checks the results of a commit, and returns the partitions without an error. If resp is nil, it returns
 // those that may have none.
-func (c *modelClient) accepted(g *modelGroup, x modelCommit, resp *kmsg.OffsetCommitResponse) (all []checker.TP) {
+func (x modelCommit) accepted(g *modelGroup, topics *modelTopics, resp *kmsg.OffsetCommitResponse) (all []checker.TP) {
 	got := map[checker.TP][]int16{}
 	for _, t := range cmp.Or(resp, new(kmsg.OffsetCommitResponse)).Topics {
 		for _, p := range t.Partitions {
-			at := checker.TP{Topic: cmp.Or(t.Topic, c.topics.nameOf(t.TopicID)), Partition: p.Partition}
+			at := checker.TP{Topic: cmp.Or(t.Topic, topics.nameOf(t.TopicID)), Partition: p.Partition}
 			got[at] = append(got[at], p.ErrorCode)
 		}
 	}
 	for _, at := range sortedPartitions(x.codes) {
 		codes := x.codes[at]
 		if resp != nil && (len(got[at]) != 1 || !slices.Contains(codes, got[at][0])) {
-			c.fail(g, "a commit of %q in epoch %d got the error codes %v for %v, and not one of %v",
+			g.fail("a commit of %q in epoch %d got the error codes %v for %v, and not one of %v",
 				x.req.MemberID, x.req.Generation, got[at], at, codes)
 		}
 		if resp != nil {
@@ -296,33 +296,33 @@ func (c *modelClient) deleteOffsets(g *modelGroup) {
 		return
 	}
 	isInUse := len(g.members) > 0 && g.protocolType != consumerProtocolType
-	if !c.checkDeletion(g, "OffsetDelete", resp.ErrorCode, isInUse) {
+	if !g.checkDeletion("OffsetDelete", resp.ErrorCode, isInUse) {
 		return
 	}
 	results := 0
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			results++
-			c.checkDeletedOffset(g, checker.TP{Topic: t.Topic, Partition: p.Partition}, p.ErrorCode)
+			g.checkDeletedOffset(checker.TP{Topic: t.Topic, Partition: p.Partition}, p.ErrorCode)
 		}
 	}
 	if results != len(partitions) {
-		c.fail(g, "OffsetDelete has %d results for %d partitions", results, len(partitions))
+		g.fail("OffsetDelete has %d results for %d partitions", results, len(partitions))
 	}
 }
 
-func (c *modelClient) checkDeletedOffset(g *modelGroup, at checker.TP, code int16) {
+func (g *modelGroup) checkDeletedOffset(at checker.TP, code int16) {
 	switch {
 	case code == 0 && !g.keepsOffsetsOf(at.Topic):
 		delete(g.offsets, at)
 		delete(g.pending, at)
 	case code != kerr.GroupSubscribedToTopic.Code || !g.hasSubscriber(at.Topic):
-		c.fail(g, "OffsetDelete got %s for %v; subscribed: %v", codeName(code), at, g.hasSubscriber(at.Topic))
+		g.fail("OffsetDelete got %s for %v; subscribed: %v", codeName(code), at, g.hasSubscriber(at.Topic))
 	}
 }
 
 // checkDeletion checks the error code of a request that deletes, and reports whether it is 0.
-func (c *modelClient) checkDeletion(g *modelGroup, request string, code int16, isInUse bool) bool {
+func (g *modelGroup) checkDeletion(request string, code int16, isInUse bool) bool {
 	isRight := false
 	switch code {
 	case 0:
@@ -333,7 +333,7 @@ func (c *modelClient) checkDeletion(g *modelGroup, request string, code int16, i
 		isRight = !g.mustExist()
 	}
 	if !isRight {
-		c.fail(g, "%s got %s; the group has %d members and %d offsets",
+		g.fail("%s got %s; the group has %d members and %d offsets",
 			request, codeName(code), len(g.members), len(g.offsets))
 	}
 	return code == 0
@@ -352,10 +352,10 @@ func (c *modelClient) deleteGroup(g *modelGroup) {
 	}
 	i := slices.IndexFunc(resp.Groups, func(row kmsg.DeleteGroupsResponseGroup) bool { return row.Group == g.name })
 	if i < 0 || len(resp.Groups) != 2 || resp.Groups[1-i].ErrorCode != kerr.GroupIDNotFound.Code {
-		c.fail(g, "DeleteGroups for it and an unknown group got the error codes %v", errorCodes(resp))
+		g.fail("DeleteGroups for it and an unknown group got the error codes %v", errorCodes(resp))
 		return
 	}
-	if c.checkDeletion(g, "DeleteGroups", resp.Groups[i].ErrorCode, len(g.members) > 0) {
+	if g.checkDeletion("DeleteGroups", resp.Groups[i].ErrorCode, len(g.members) > 0) {
 		clear(g.offsets)
 		clear(g.pending)
 		g.isAbsent, g.emptySince, g.epoch = true, 0, 0

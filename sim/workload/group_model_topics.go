@@ -22,8 +22,6 @@ func isPermanent(topic string) bool { return strings.HasPrefix(topic, "gm-p") }
 type modelTopics struct {
 	existing []modelTopic
 	deleted  []modelTopic // the last one
-	version  int64        // of the newest metadata that the client has seen
-	isFrozen bool         // a change may arrive a second time, and so there are no further ones
 }
 
 type modelTopic struct {
@@ -57,10 +55,86 @@ func (all *modelTopics) nameOf(id env.UUID) string {
 	return ""
 }
 
+// modelAdmin changes the topics and configs of a modelClient.
+type modelAdmin struct {
+	env      *environment
+	link     *coordinatorLink
+	topics   *modelTopics
+	version  int64 // of the newest metadata that the client has seen
+	isFrozen bool  // a change may arrive a second time, and so there are no further ones
+}
+
+// setConfigs sets the same configs for several resources. configs holds names and values in turn.
+func (a *modelAdmin) setConfigs(kind kmsg.ConfigResourceType, names []string, configs ...string) {
+	req := &kmsg.IncrementalAlterConfigsRequest{Version: 1}
+	for _, name := range names {
+		resource := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kind, ResourceName: name}
+		for pair := range slices.Chunk(configs, 2) {
+			resource.Configs = append(resource.Configs,
+				kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: pair[0], Value: &pair[1]})
+		}
+		req.Resources = append(req.Resources, resource)
+	}
+	a.link.lastRequest = "IncrementalAlterConfigs"
+	for {
+		resp, err := a.link.call(a.env.randomNode(), req)
+		if err == nil && firstErrorCode(resp) == 0 {
+			return
+		}
+		a.link.sleep(retryAfter)
+	}
+}
+
+// changeMetadata repeats a request until a topic is as hasChanged requires, and returns the topic or nil.
+func (a *modelAdmin) changeMetadata(req kmsg.Request, name string, hasChanged func(*meta.Topic) bool) *meta.Topic {
+	a.link.lastRequest = kmsg.NameForKey(req.Key())
+	for {
+		resp, err := a.link.call(a.env.randomNode(), req)
+		a.isFrozen = a.isFrozen || err != nil || firstErrorCode(resp) != 0
+		for range 10 {
+			im := a.env.w.NewestImage()
+			if im != nil && im.Version() >= a.version && hasChanged(im.Topic(name)) {
+				a.version = im.Version()
+				a.link.disconnect()
+				return im.Topic(name)
+			}
+			a.link.sleep(retryAfter)
+		}
+		a.isFrozen = true
+	}
+}
+
+func (a *modelAdmin) addTopic(name string, partitions int32) {
+	minISR := strconv.Itoa(max(a.env.conditions.Cluster.MinISR, 1))
+	req := &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 5000, Topics: []kmsg.CreateTopicsRequestTopic{{
+		Topic: name, NumPartitions: partitions, ReplicationFactor: a.env.conditions.Cluster.Replicas,
+		Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: &minISR}},
+	}}}
+	t := a.changeMetadata(req, name, func(t *meta.Topic) bool { return t != nil })
+	a.topics.existing = append(a.topics.existing, modelTopic{name, t.ID, partitions})
+}
+
+func (a *modelAdmin) enlargeTopic(t *modelTopic) {
+	count := t.partitions + 1 + a.env.w.Rand.Int32N(2)
+	req := &kmsg.CreatePartitionsRequest{Version: 3, TimeoutMillis: 5000,
+		Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: t.name, Count: count}}}
+	a.changeMetadata(req, t.name, func(t *meta.Topic) bool { return t != nil && len(t.Partitions) == int(count) })
+	t.partitions = count
+}
+
+func (a *modelAdmin) removeTopic(at int) {
+	t := a.topics.existing[at]
+	req := &kmsg.DeleteTopicsRequest{Version: 6, TimeoutMillis: 5000,
+		Topics: []kmsg.DeleteTopicsRequestTopic{{TopicID: t.id}}}
+	a.changeMetadata(req, t.name, func(t *meta.Topic) bool { return t == nil })
+	a.topics.existing = slices.Delete(a.topics.existing, at, at+1)
+	a.topics.deleted = []modelTopic{t}
+}
+
 // setUp configures the groups, and creates the permanent topics. A barrier then proves that the coordinator has both.
 func (c *modelClient) setUp() {
 	ms := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
-	c.setConfigs(kmsg.ConfigResourceTypeGroupConfig, c.unused,
+	c.metadata.setConfigs(kmsg.ConfigResourceTypeGroupConfig, c.unused,
 		"consumer.session.timeout.ms", ms(modelTimeout), "consumer.heartbeat.interval.ms", ms(modelHeartbeat),
 		"consumer.assignment.interval.ms", ms(c.model.AssignmentInterval))
 	var configs []string
@@ -71,97 +145,31 @@ func (c *modelClient) setUp() {
 		configs = append(configs, "segment.ms", "300", "min.cleanable.dirty.ratio", "0.1", "delete.retention.ms", "200")
 	}
 	if configs != nil {
-		c.lookUpCoordinator(c.link.barrierGroup, 0) // creates the topic
-		c.setConfigs(kmsg.ConfigResourceTypeTopic, []string{meta.OffsetsTopic}, configs...)
+		c.link.lookUpCoordinator(c.link.barrierGroup, 0) // creates the topic
+		c.metadata.setConfigs(kmsg.ConfigResourceTypeTopic, []string{meta.OffsetsTopic}, configs...)
 	}
-	c.addTopic(modelTopicNames[0], c.model.Partitions)
-	c.addTopic(modelTopicNames[1], 1+c.w.Rand.Int32N(3))
-}
-
-// setConfigs sets the same configs for several resources. configs holds names and values in turn.
-func (c *modelClient) setConfigs(kind kmsg.ConfigResourceType, names []string, configs ...string) {
-	req := &kmsg.IncrementalAlterConfigsRequest{Version: 1}
-	for _, name := range names {
-		resource := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kind, ResourceName: name}
-		for pair := range slices.Chunk(configs, 2) {
-			resource.Configs = append(resource.Configs,
-				kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: pair[0], Value: &pair[1]})
-		}
-		req.Resources = append(req.Resources, resource)
-	}
-	c.link.lastRequest = "IncrementalAlterConfigs"
-	for {
-		resp, err := c.call(c.link.client, c.randomNode(), req)
-		if err == nil && firstErrorCode(resp) == 0 {
-			return
-		}
-		c.sleep(retryAfter)
-	}
-}
-
-// changeMetadata repeats a request until a topic is as hasChanged requires, and returns the topic or nil.
-func (c *modelClient) changeMetadata(req kmsg.Request, name string, hasChanged func(*meta.Topic) bool) *meta.Topic {
-	c.link.lastRequest = kmsg.NameForKey(req.Key())
-	for {
-		resp, err := c.call(c.link.client, c.randomNode(), req)
-		c.topics.isFrozen = c.topics.isFrozen || err != nil || firstErrorCode(resp) != 0
-		for range 10 {
-			im := c.w.NewestImage()
-			if im != nil && im.Version() >= c.topics.version && hasChanged(im.Topic(name)) {
-				c.topics.version, c.link.node = im.Version(), -1
-				return im.Topic(name)
-			}
-			c.sleep(retryAfter)
-		}
-		c.topics.isFrozen = true
-	}
-}
-
-func (c *modelClient) addTopic(name string, partitions int32) {
-	minISR := strconv.Itoa(max(c.conditions.Cluster.MinISR, 1))
-	req := &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 5000, Topics: []kmsg.CreateTopicsRequestTopic{{
-		Topic: name, NumPartitions: partitions, ReplicationFactor: c.conditions.Cluster.Replicas,
-		Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: &minISR}},
-	}}}
-	t := c.changeMetadata(req, name, func(t *meta.Topic) bool { return t != nil })
-	c.topics.existing = append(c.topics.existing, modelTopic{name, t.ID, partitions})
-}
-
-func (c *modelClient) enlargeTopic(t *modelTopic) {
-	count := t.partitions + 1 + c.w.Rand.Int32N(2)
-	req := &kmsg.CreatePartitionsRequest{Version: 3, TimeoutMillis: 5000,
-		Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: t.name, Count: count}}}
-	c.changeMetadata(req, t.name, func(t *meta.Topic) bool { return t != nil && len(t.Partitions) == int(count) })
-	t.partitions = count
-}
-
-func (c *modelClient) removeTopic(at int) {
-	t := c.topics.existing[at]
-	req := &kmsg.DeleteTopicsRequest{Version: 6, TimeoutMillis: 5000,
-		Topics: []kmsg.DeleteTopicsRequestTopic{{TopicID: t.id}}}
-	c.changeMetadata(req, t.name, func(t *meta.Topic) bool { return t == nil })
-	c.topics.existing = slices.Delete(c.topics.existing, at, at+1)
-	c.topics.deleted = []modelTopic{t}
-	for _, g := range c.groups {
-		g.noteDeletedTopic(t.name)
-	}
+	c.metadata.addTopic(modelTopicNames[0], c.model.Partitions)
+	c.metadata.addTopic(modelTopicNames[1], 1+c.w.Rand.Int32N(3))
 }
 
 // changeTopic creates, enlarges or deletes a topic, or replaces it by another of the same name. All groups follow.
 func (c *modelClient) changeTopic() {
-	if c.topics.isFrozen || c.conditions.LosesQuorum {
+	if c.metadata.isFrozen || c.conditions.LosesQuorum {
 		return
 	}
 	name := world.OneOf(c.w.Rand, modelTopicNames[1:]...)
 	switch at := c.topics.named(name); {
 	case at < 0:
-		c.addTopic(name, world.OneOf(c.w.Rand, 1, 2, 3, c.model.Partitions))
+		c.metadata.addTopic(name, world.OneOf(c.w.Rand, 1, 2, 3, c.model.Partitions))
 	case isPermanent(name) || c.oneIn(3):
-		c.enlargeTopic(&c.topics.existing[at])
+		c.metadata.enlargeTopic(&c.topics.existing[at])
 	default:
-		c.removeTopic(at)
-		if c.oneIn(2) && !c.topics.isFrozen {
-			c.addTopic(name, 1+c.w.Rand.Int32N(3))
+		c.metadata.removeTopic(at)
+		for _, g := range c.groups {
+			g.noteDeletedTopic(name)
+		}
+		if c.oneIn(2) && !c.metadata.isFrozen {
+			c.metadata.addTopic(name, 1+c.w.Rand.Int32N(3))
 		}
 	}
 	for _, g := range c.groups {

@@ -3,25 +3,12 @@ package workload
 import (
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
 )
-
-// modelProducer commits offsets of a modelClient in transactions. It writes no records.
-type modelProducer struct {
-	transactionalID string // "": a new one is needed
-	session         txnSession
-	isV1            bool // it uses transaction.version 1 or 0
-	node            int  // index of its coordinator; -1: unknown
-	mayBeLate       bool // a request may arrive again, and end a later transaction
-}
-
-// modelTxnTimeout is longer than all faults of a run.
-const modelTxnTimeout = 10 * time.Minute
 
 // usesTransactions reports whether the brokers have settings for transactions, and will not abort one early.
 func (c *modelClient) usesTransactions() bool {
@@ -32,17 +19,17 @@ func (c *modelClient) usesTransactions() bool {
 func (c *modelClient) transact(g *modelGroup) {
 	p := &c.txn
 	if !c.beginTransaction(g) {
-		c.discardProducer()
+		p.discard()
 		return
 	}
 	isIntact := c.commitInTransaction(g)
 	for n := c.w.Rand.IntN(6); n > 0 && isIntact && !g.isAbandoned; n-- {
-		c.sleep(c.model.Interval)
+		c.link.sleep(c.model.Interval)
 		switch {
 		case c.oneIn(4):
 			isIntact = c.commitInTransaction(g)
 		case c.oneIn(15) && !c.stopped:
-			c.sleep(2 * c.params.Expiry.Offsets)
+			c.link.sleep(2 * c.params.Expiry.Offsets)
 		case c.oneIn(2 * c.model.TopicEvery):
 			c.changeTopic()
 		default:
@@ -53,9 +40,9 @@ func (c *modelClient) transact(g *modelGroup) {
 	pending, ended := g.pending, *p
 	g.pending = map[checker.TP]modelOffset{}
 	commits := isIntact && !c.oneIn(3)
-	hasEnded := isIntact && (commits || !c.oneIn(4)) && c.endTransaction(commits)
+	hasEnded := isIntact && (commits || !c.oneIn(4)) && p.end(commits)
 	if !hasEnded || p.mayBeLate {
-		c.discardProducer()
+		p.discard()
 	}
 	g.isAbandoned = g.isAbandoned || (commits && !hasEnded)
 	for _, at := range sortedPartitions(pending) {
@@ -71,63 +58,15 @@ func (c *modelClient) transact(g *modelGroup) {
 	g.changedAt = c.w.Now()
 }
 
-// callTxnCoordinator repeats a request until the coordinator of the transactional id has handled it.
-func (c *modelClient) callTxnCoordinator(req kmsg.Request) kmsg.Response {
-	for p := &c.txn; ; c.sleep(retryAfter) {
-		c.link.lastRequest = kmsg.NameForKey(req.Key())
-		if p.node < 0 {
-			p.node = c.lookUpCoordinator(p.transactionalID, transactionKey)
-		}
-		resp, err := c.call(c.link.client, p.node, req)
-		code := int16(0)
-		if err == nil {
-			code = firstErrorCode(resp)
-		}
-		if mayHaveTakenEffect(code, err) || err != nil {
-			p.node, p.mayBeLate = -1, true
-		} else if !isBusy(code) {
-			return resp
-		}
-	}
-}
-
-// initProducer gets a new epoch, which aborts an open transaction. It reports whether it has succeeded.
-func (c *modelClient) initProducer() bool {
-	req := kmsg.NewPtrInitProducerIDRequest()
-	req.Version, req.TransactionalID = c.randomVersion(req, 0), &c.txn.transactionalID
-	req.TransactionTimeoutMillis = int32(modelTxnTimeout.Milliseconds())
-	resp := c.callTxnCoordinator(req).(*kmsg.InitProducerIDResponse)
-	c.txn.session = txnSession{resp.ProducerID, resp.ProducerEpoch}
-	return resp.ErrorCode == 0
-}
-
-// discardProducer aborts what is open, and stops using the transactional id.
-func (c *modelClient) discardProducer() {
-	for !c.initProducer() {
-		c.sleep(retryAfter)
-	}
-	c.txn = modelProducer{}
-}
-
 // beginTransaction reports whether the producer can commit offsets for a group.
 func (c *modelClient) beginTransaction(g *modelGroup) bool {
-	p := &c.txn
-	if p.transactionalID == "" {
+	if c.txn.transactionalID == "" {
 		c.serial++
-		*p = modelProducer{transactionalID: "gm-" + strconv.Itoa(c.serial), node: -1, isV1: c.oneIn(2)}
-		if !c.initProducer() {
+		if !c.txn.start("gm-" + strconv.Itoa(c.serial)) {
 			return false
 		}
 	}
-	if !p.isV1 {
-		return !p.mayBeLate
-	}
-	req := &kmsg.AddOffsetsToTxnRequest{
-		TransactionalID: p.transactionalID, ProducerID: p.session.producerID, ProducerEpoch: p.session.epoch,
-		Group: g.name,
-	}
-	req.Version = c.randomVersion(req, 0)
-	return firstErrorCode(c.callTxnCoordinator(req)) == 0 && !p.mayBeLate
+	return c.txn.addGroup(g.name)
 }
 
 // commitInTransaction adds offsets to the transaction. It returns false if the transaction must be aborted.
@@ -136,10 +75,10 @@ func (c *modelClient) commitInTransaction(g *modelGroup) bool {
 	plain.Version, plain.Group = 9, g.name
 	x := c.newCommit(plain, c.somePartitions(), c.chooseCommitter(g, plain, true))
 	x.shareRefusal()
-	req := c.toTxnOffsetCommit(plain, c.txn)
+	req := c.txn.commitRequest(plain)
 	resp := c.write(g, req)
 	for resp != nil && slices.Contains(errorCodes(resp), kerr.ConcurrentTransactions.Code) {
-		c.sleep(retryAfter)
+		c.link.sleep(retryAfter)
 		resp = c.write(g, req)
 	}
 	g.isAbsent = false
@@ -154,7 +93,7 @@ func (c *modelClient) commitInTransaction(g *modelGroup) bool {
 		}
 		results.Topics = append(results.Topics, row)
 	}
-	for _, at := range c.accepted(g, x, results) {
+	for _, at := range x.accepted(g, c.topics, results) {
 		o := x.offsets[at]
 		o.confirmedAt = c.w.Now()
 		if req.Version < 2 {
@@ -181,12 +120,12 @@ func (c *modelClient) commitAfterEnd(g *modelGroup, ended modelProducer) {
 	plain := kmsg.NewPtrOffsetCommitRequest()
 	plain.Version, plain.Group = 9, g.name
 	c.newCommit(plain, c.somePartitions(), func(topicPartition) []int16 { return nil })
-	resp := c.write(g, c.toTxnOffsetCommit(plain, ended))
+	resp := c.write(g, ended.commitRequest(plain))
 	switch {
 	case resp == nil:
-		c.txn = modelProducer{} // the request may arrive in its next transaction
+		c.txn.transactionalID = "" // the request may arrive in its next transaction
 	case firstErrorCode(resp) == 0:
-		c.fail(g, "%s has committed offsets after the end of its transaction", ended.transactionalID)
+		g.fail("%s has committed offsets after the end of its transaction", ended.transactionalID)
 	}
 }
 
@@ -195,53 +134,11 @@ func isProducerError(code int16) bool {
 	return isFenced(code) || code == kerr.InvalidTxnState.Code || code == kerr.TransactionAbortable.Code
 }
 
-// toTxnOffsetCommit returns a request with the same sender and offsets. Its first versions do not name the member.
-func (c *modelClient) toTxnOffsetCommit(plain *kmsg.OffsetCommitRequest, p modelProducer) *kmsg.TxnOffsetCommitRequest {
-	req := &kmsg.TxnOffsetCommitRequest{
-		TransactionalID: p.transactionalID, ProducerID: p.session.producerID, ProducerEpoch: p.session.epoch,
-		Group: plain.Group, MemberID: plain.MemberID, InstanceID: plain.InstanceID, Generation: plain.Generation,
-	}
-	switch {
-	case !p.isV1:
-		req.Version = c.randomVersion(req, 5)
-	case req.MemberID == "":
-		req.Version = int16(c.w.Rand.IntN(5))
-	default:
-		req.Version = int16(3 + c.w.Rand.IntN(2))
-	}
-	for _, t := range plain.Topics {
-		row := kmsg.TxnOffsetCommitRequestTopic{Topic: t.Topic, TopicID: t.TopicID}
-		for _, p := range t.Partitions {
-			row.Partitions = append(row.Partitions, kmsg.TxnOffsetCommitRequestTopicPartition{
-				Partition: p.Partition, Offset: p.Offset, LeaderEpoch: p.LeaderEpoch, Metadata: p.Metadata})
-		}
-		req.Topics = append(req.Topics, row)
-	}
-	return req
-}
-
-// endTransaction commits or aborts the transaction, and reports whether that was acknowledged.
-func (c *modelClient) endTransaction(commits bool) bool {
-	p := &c.txn
-	req := &kmsg.EndTxnRequest{
-		TransactionalID: p.transactionalID, ProducerID: p.session.producerID, ProducerEpoch: p.session.epoch,
-		Version: 5, Commit: commits,
-	}
-	if p.isV1 {
-		req.Version = int16(c.w.Rand.IntN(5))
-	}
-	resp := c.callTxnCoordinator(req).(*kmsg.EndTxnResponse)
-	if !p.isV1 {
-		p.session = txnSession{resp.ProducerID, resp.ProducerEpoch}
-	}
-	return resp.ErrorCode == 0
-}
-
 // awaitMarker waits until no offset of the group is pending.
 func (c *modelClient) awaitMarker(g *modelGroup) {
 	req := newOffsetFetch([]*modelGroup{g}, c.topics.partitions(), 8)
 	req.RequireStable = true
-	for !g.isAbandoned && slices.Contains(errorCodes(c.read(req)), kerr.UnstableOffsetCommit.Code) {
-		c.sleep(retryAfter)
+	for !g.isAbandoned && slices.Contains(errorCodes(c.link.read(req)), kerr.UnstableOffsetCommit.Code) {
+		c.link.sleep(retryAfter)
 	}
 }

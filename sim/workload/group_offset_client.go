@@ -13,8 +13,8 @@ type offsetClient struct {
 }
 
 // newOffsetClient starts a client that commits offsets without being a group member.
-func (d *Driver) newOffsetClient(name string) *offsetClient {
-	l := &offsetClient{committer: d.newCommitter(name)}
+func (e *environment) newOffsetClient(name string) *offsetClient {
+	l := &offsetClient{committer: e.newCommitter(name)}
 	l.client.setTimeout(time.Second)
 	l.schedule()
 	return l
@@ -38,7 +38,8 @@ func (l *offsetClient) step() {
 	switch n := w.Rand.IntN(20); {
 	case n == 0:
 		l.deleteOffset(t)
-	case n == 1 && l.groups[0].params.Transactions == nil: // an empty group accepts the commit, and would process records twice
+		// an empty group accepts the commit, and would process records twice
+	case n == 1 && l.groups[0].params.Transactions == nil:
 		l.commitForeignGroup(t)
 	case n < 10:
 		l.fetchOffset(t, func(_ int64, code int16, err error) { l.handleResult(code, err) })
@@ -85,7 +86,8 @@ func (l *offsetClient) deleteOffset(t topicPartition) {
 	l.client.send(l.node, req, false, func(resp kmsg.Response, err error) {
 		code := int16(0)
 		if err == nil {
-			if code = resp.(*kmsg.OffsetDeleteResponse).ErrorCode; code == 0 {
+			code = resp.(*kmsg.OffsetDeleteResponse).ErrorCode
+			if code == 0 {
 				code = resp.(*kmsg.OffsetDeleteResponse).Topics[0].Partitions[0].ErrorCode
 			}
 		}

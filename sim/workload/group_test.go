@@ -10,7 +10,7 @@ import (
 func TestGroupsAreStableWhenEachPartitionHasOneOwner(t *testing.T) {
 	first, second := topicPartition{topic: "t"}, topicPartition{topic: "t", index: 1}
 	owner := func(g *group, x topicPartition) *member {
-		return &member{committer: committer{Driver: &Driver{}}, group: g, joined: true,
+		return &member{committer: committer{environment: &environment{}}, group: g, joined: true,
 			owned:            []*cursor{{topicPartition: x}},
 			committedOffsets: map[topicPartition]int64{x: 0}, endReachedAt: map[topicPartition]time.Duration{x: 1}}
 	}

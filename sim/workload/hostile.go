@@ -29,7 +29,7 @@ func (hostileParams) define() definition {
 		conflict: func(c Conditions) string { return cmp.Or(onlyWithinGuarantees(c), onlyWithAllMetadata(c)) },
 		draw:     drawHostile,
 		settings: aclSettings,
-		phases:   func(d *Driver) phases { return phases{start: d.startHostileClient} },
+		phases:   func(e *environment) phases { return phases{start: e.startHostileClient} },
 	}
 }
 
@@ -43,15 +43,15 @@ func drawHostile(k *Params, seed uint64, _ Conditions, always bool) {
 
 // hostileClient sends each request over a new connection.
 type hostileClient struct {
-	*Driver
+	*environment
 	generator *hostile.Generator
 }
 
-func (d *Driver) startHostileClient() {
-	c := hostileClient{d, hostile.NewGenerator(d.w.Rand, hostile.GeneratorOptions{
-		Nodes: len(d.nodes), MaxBytes: 1 << 10, Reserved: d.TopicNames(), VictimID: d.partitions[0].topicID,
+func (e *environment) startHostileClient() {
+	c := hostileClient{e, hostile.NewGenerator(e.w.Rand, hostile.GeneratorOptions{
+		Nodes: len(e.nodes), MaxBytes: 1 << 10, Reserved: e.allTopics(), VictimID: e.partitions[0].topicID,
 	})}
-	d.admin.client.send(d.admin.randomNode(), hostile.Tenant.ACLs(), false, func(kmsg.Response, error) { c.sendNext() })
+	e.admin.client.send(e.admin.randomNode(), hostile.Tenant.ACLs(), false, func(kmsg.Response, error) { c.sendNext() })
 }
 
 // sendNext sends a request, and schedules the next one when it has ended.

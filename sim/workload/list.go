@@ -37,7 +37,7 @@ type List struct {
 // definer is implemented by the fields of List.
 type definer interface{ define() definition }
 
-// definition is what the simulator needs to know about a workload. Only phases is required.
+// definition is what the simulator needs to know about a workload. Only phases or drive is required.
 type definition struct {
 	// help says what a run with this workload has, for the flag that forces it. "": every run has it.
 	help string
@@ -49,7 +49,9 @@ type definition struct {
 	// settings returns the settings of the brokers that the workload needs.
 	settings func(Params, cluster.Params) []config.Setting
 	// phases returns what the clients do in one run. It is called only if the run has the workload.
-	phases func(*Driver) phases
+	phases func(*environment) phases
+	// drive replaces phases for a workload that takes all others through phases of its own.
+	drive func(*Driver) phases
 
 	// remove removes what other workloads have of this one, when shrinking sets its parameters to zero.
 	remove func(*Params)

@@ -20,10 +20,11 @@ type LogParams struct {
 
 func (LogParams) define() definition {
 	return definition{
-		phases: func(d *Driver) phases {
+		phases: func(e *environment) phases {
+			lw := &logWorkload{e}
 			return phases{
-				start: d.startLogClients, isIdle: d.producersIdle, pending: d.pendingProducers,
-				resume: d.resumeProducers, check: d.finalRead, checkStable: d.checkRetention,
+				start: lw.start, isIdle: e.producers.isIdle, pending: e.producers.pending,
+				resume: e.producers.resume, check: lw.finalRead, checkStable: lw.checkRetention,
 			}
 		},
 		simplifications: logSimplifications,
@@ -53,8 +54,10 @@ func drawProducer(rng *rand.Rand) ProducerParams {
 		Codec:           record.Codec(rng.IntN(5)),
 		Interval:        time.Duration(1+rng.IntN(20)) * time.Millisecond,
 		DeliveryTimeout: []time.Duration{300 * time.Millisecond, 3 * time.Second, 30 * time.Second}[rng.IntN(3)],
-		RetryBackoff:    []time.Duration{40 * time.Millisecond, 100 * time.Millisecond, 500 * time.Millisecond}[rng.IntN(3)],
-		RequestTimeout:  []time.Duration{150 * time.Millisecond, time.Second, 10 * time.Second}[rng.IntN(3)],
+		RetryBackoff: []time.Duration{
+			40 * time.Millisecond, 100 * time.Millisecond, 500 * time.Millisecond,
+		}[rng.IntN(3)],
+		RequestTimeout: []time.Duration{150 * time.Millisecond, time.Second, 10 * time.Second}[rng.IntN(3)],
 	}
 	if k.Idempotent {
 		k.Acks = -1
@@ -64,7 +67,7 @@ func drawProducer(rng *rand.Rand) ProducerParams {
 	}
 	k.SetsOffsets = !k.Idempotent && rng.IntN(4) == 0
 	k.IdleTime = []time.Duration{0, 300 * time.Millisecond, 900 * time.Millisecond, 2 * time.Second}[rng.IntN(4)]
-	k.Retries = k.Idempotent || k.Acks != 0 && rng.IntN(2) == 0
+	k.Retries = k.Idempotent || (k.Acks != 0 && rng.IntN(2) == 0)
 	if k.Version < 7 && k.Codec == record.Zstd {
 		k.Codec = record.LZ4
 	}
@@ -84,49 +87,61 @@ func drawConsumer(rng *rand.Rand) ConsumerParams {
 	return k
 }
 
-func (d *Driver) startLogClients() {
-	for i, k := range d.params.Log.Producers {
-		d.startProducer(fmt.Sprintf("producer-%d", i), k, d.randomPartitions())
+// logWorkload writes and reads the shared topics.
+type logWorkload struct{ env *environment }
+
+func (lw *logWorkload) start() {
+	for i, k := range lw.env.params.Log.Producers {
+		lw.env.startProducer(fmt.Sprintf("producer-%d", i), k, lw.env.randomPartitions())
 	}
-	for i, k := range d.params.Log.Consumers {
-		d.newConsumer(consumerName(i), k, d.randomPartitions()).start()
+	for i, k := range lw.env.params.Log.Consumers {
+		lw.env.newConsumer(consumerName(i), k, lw.env.randomPartitions()).start()
 	}
 }
 
 // startProducer starts a producer that writes to some partitions.
-func (d *Driver) startProducer(name string, k ProducerParams, parts []topicPartition) {
+func (e *environment) startProducer(name string, k ProducerParams, parts []topicPartition) {
 	p := &producer{
-		Driver: d, client: d.newClient(name), process: d.newProcess(), params: k,
-		producerID: -1, compressor: record.NewCompressor(), inFlightByNode: make([]int, len(d.nodes)),
+		environment: e, client: e.newClient(name), process: e.newProcess(), params: k,
+		producerID: -1, compressor: record.NewCompressor(), inFlightByNode: make([]int, len(e.nodes)),
 	}
 	p.client.setTimeout(k.RequestTimeout)
 	for _, t := range parts {
 		p.partitions = append(p.partitions, &partitionQueue{topicPartition: t})
 	}
-	d.producers = append(d.producers, p)
+	e.producers.all = append(e.producers.all, p)
 	p.start()
 }
 
 func consumerName(i int) string { return fmt.Sprintf("consumer-%d", i) }
 
 // newConsumer returns a consumer of some partitions.
-func (d *Driver) newConsumer(name string, k ConsumerParams, parts []topicPartition) *consumer {
-	c := &consumer{Driver: d, client: d.newClient(name), process: d.newProcess(), params: k, compressor: record.NewCompressor()}
+func (e *environment) newConsumer(name string, k ConsumerParams, parts []topicPartition) *consumer {
+	c := &consumer{
+		environment: e,
+		client:      e.newClient(name),
+		process:     e.newProcess(),
+		params:      k,
+		compressor:  record.NewCompressor(),
+	}
 	for _, t := range parts {
 		c.cursors = append(c.cursors, &cursor{topicPartition: t, seeked: true})
 	}
 	return c
 }
 
-// producersIdle reports whether all batches of all producers have an outcome.
-func (d *Driver) producersIdle() bool {
-	return !slices.ContainsFunc(d.producers, func(p *producer) bool { return !p.isIdle() })
+// producerSet has the producers without transactions, of all workloads.
+type producerSet struct{ all []*producer }
+
+// isIdle reports whether all batches of all producers have an outcome.
+func (s *producerSet) isIdle() bool {
+	return !slices.ContainsFunc(s.all, func(p *producer) bool { return !p.isIdle() })
 }
 
-// pendingProducers lists the producers that wait for responses.
-func (d *Driver) pendingProducers() string {
+// pending lists the producers that wait for responses.
+func (s *producerSet) pending() string {
 	var all []string
-	for _, p := range d.producers {
+	for _, p := range s.all {
 		if !p.isIdle() {
 			all = append(all, fmt.Sprintf("%s has %d requests in flight", p.client.name, p.inFlight))
 		}
@@ -134,8 +149,8 @@ func (d *Driver) pendingProducers() string {
 	return strings.Join(all, "; ")
 }
 
-func (d *Driver) resumeProducers() {
-	for _, p := range d.producers {
+func (s *producerSet) resume() {
+	for _, p := range s.all {
 		for _, f := range p.partitions {
 			f.idleUntil, f.resumed = 0, true
 			f.acked = f.acked && !p.mayHaveExpired(f)
@@ -145,26 +160,33 @@ func (d *Driver) resumeProducers() {
 }
 
 // finalRead reads every partition from its start to its end.
-func (d *Driver) finalRead() error {
-	d.history.Mark(d.now(), checker.FinalRead, "")
-	all := []*consumer{d.finalConsumer("final", d.partitions, false)}
-	if d.txns != nil {
-		all[0].onRecord = d.checkProcessed
-		all = append(all, d.finalConsumer("final-committed", d.txns.partitions, true))
+func (lw *logWorkload) finalRead() error {
+	lw.env.history.Mark(lw.env.now(), checker.FinalRead, "")
+	all := []*consumer{lw.env.finalConsumer("final", lw.env.partitions, false)}
+	if lw.env.txns != nil {
+		all[0].onRecord = lw.checkProcessed
+		all = append(all, lw.env.finalConsumer("final-committed", lw.env.txns.partitions, true))
 	}
-	return errorUnless(d.readToEnd(all...), "the final read did not reach the end of all partitions")
+	return errorUnless(lw.env.readToEnd(all...), "the final read did not reach the end of all partitions")
 }
 
 // finalConsumer returns a consumer that reads partitions from their start to their end.
-func (d *Driver) finalConsumer(name string, parts []topicPartition, committed bool) *consumer {
-	c := d.newConsumer(name, ConsumerParams{Version: 12, MaxBytes: 1 << 20, MaxPartitionBytes: 1 << 16, Interval: time.Millisecond, MaxWait: time.Millisecond, ReadCommitted: committed}, parts)
+func (e *environment) finalConsumer(name string, parts []topicPartition, committed bool) *consumer {
+	c := e.newConsumer(name, ConsumerParams{
+		Version:           12,
+		MaxBytes:          1 << 20,
+		MaxPartitionBytes: 1 << 16,
+		Interval:          time.Millisecond,
+		MaxWait:           time.Millisecond,
+		ReadCommitted:     committed,
+	}, parts)
 	c.stopsAtEnd = true
 	return c
 }
 
 // readToEnd runs consumers until they have reached the end of all their partitions. It returns false if that
 // takes too long.
-func (d *Driver) readToEnd(all ...*consumer) bool {
+func (e *environment) readToEnd(all ...*consumer) bool {
 	left := len(all)
 	for _, c := range all {
 		ended := false
@@ -179,5 +201,15 @@ func (d *Driver) readToEnd(all ...*consumer) bool {
 		}
 		c.start()
 	}
-	return d.w.RunUntil(phaseTimeout, func() bool { return left == 0 })
+	return e.w.RunUntil(phaseTimeout, func() bool { return left == 0 })
+}
+
+// checkProcessed reports an error unless all transactional groups have processed a record.
+func (lw *logWorkload) checkProcessed(at topicPartition, x record.Record) {
+	for _, g := range lw.env.groups {
+		if g.params.Transactions != nil && lw.env.txns.lacksOutput(txnSource{g.name, at, x.Offset}) {
+			lw.env.reportError("%s has committed an offset beyond offset %d of %s-%d, "+
+				"but not the output for that record", g.name, x.Offset, at.topic, at.index)
+		}
+	}
 }

@@ -15,7 +15,7 @@ import (
 // consumer reads its partitions until the workload stops. It has one fetcher for each node,
 // which reads the partitions that this node leads.
 type consumer struct {
-	*Driver
+	*environment
 	client     *client
 	process    int32
 	params     ConsumerParams
@@ -23,9 +23,11 @@ type consumer struct {
 	stopsAtEnd bool // it stops at the high watermarks (final read)
 	done       func()
 	compressor *record.Compressor
-	onRecord   func(topicPartition, record.Record)                    // gets all records that the application gets; nil: not needed
-	onSkip     func(at topicPartition, from, to int64)                // gets the offsets that were deleted before they were read; nil: not needed
-	onBatch    func(topicPartition, record.Batch, *record.Compressor) // gets all batches, also markers; nil: not needed
+	// gets all records that the application gets; nil: not needed
+	onRecord func(topicPartition, record.Record)
+	// gets the offsets that were deleted before they were read; nil: not needed
+	onSkip  func(at topicPartition, from, to int64)
+	onBatch func(topicPartition, record.Batch, *record.Compressor) // gets all batches, also markers; nil: not needed
 }
 
 // ConsumerParams are drawn for each consumer.
@@ -58,7 +60,12 @@ type cursor struct {
 // start starts a fetcher for each node.
 func (c *consumer) start() {
 	for node := range c.nodes {
-		p := &fetcher{consumer: c, node: node, sessionOffsets: make([]int64, len(c.cursors)), sessionEpochs: make([]int32, len(c.cursors))}
+		p := &fetcher{
+			consumer:       c,
+			node:           node,
+			sessionOffsets: make([]int64, len(c.cursors)),
+			sessionEpochs:  make([]int32, len(c.cursors)),
+		}
 		p.resetSession()
 		p.step()
 	}
@@ -86,12 +93,13 @@ func (c *consumer) seekSometimes(p *cursor) {
 func (c *consumer) handlePartition(p *cursor, x *kmsg.FetchResponseTopicPartition) bool {
 	switch {
 	case x.ErrorCode == kerr.OffsetOutOfRange.Code:
-		c.history.OKFetch(p.fetchID, c.now(), checker.FetchResult{HighWatermark: checker.Unknown, LogStart: checker.Unknown, OutOfRange: true})
+		c.history.OKFetch(p.fetchID, c.now(),
+			checker.FetchResult{HighWatermark: checker.Unknown, LogStart: checker.Unknown, OutOfRange: true})
 		c.resetOffset(p)
 	case x.ErrorCode != 0:
 		c.history.Fail(p.fetchID, c.now(), kerr.ErrorForCode(x.ErrorCode).Error())
 		p.seeked = p.seeked || p.fetchSeeked
-		c.client.markStale(p.topicPartition)
+		c.client.setLeaderStale(p.topicPartition)
 	default:
 		c.readRecords(p, x)
 		return true
@@ -105,7 +113,7 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 	if c.params.Version >= 5 {
 		f.LogStart = x.LogStartOffset
 	}
-	if c.conditions.FlipsRecords && c.Driver.params.HasGroups() && !keepIntactBatches(x, p.position) {
+	if c.conditions.FlipsRecords && c.environment.params.HasGroups() && !keepIntactBatches(x, p.position) {
 		c.history.Corrupt(p.fetchID, c.now(), "the first batch is damaged")
 		p.seeked = true
 		return
@@ -124,11 +132,14 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 			p.position, p.seeked = b.NextOffset(), true
 			return
 		}
-		if epoch := b.PartitionLeaderEpoch(); c.params.Version >= 9 && p.fetchEpoch >= 0 && epoch > p.fetchEpoch && !c.conditions.FlipsRecords {
-			c.reportError("%s fetched from %s-%d in leader epoch %d, and got a record of epoch %d instead of FENCED_LEADER_EPOCH", c.client.name, p.topic, p.index, p.fetchEpoch, epoch)
+		epoch := b.PartitionLeaderEpoch()
+		if c.params.Version >= 9 && p.fetchEpoch >= 0 && epoch > p.fetchEpoch && !c.conditions.FlipsRecords {
+			c.reportError("%s fetched from %s-%d in leader epoch %d, and got a record of epoch %d instead of "+
+				"FENCED_LEADER_EPOCH", c.client.name, p.topic, p.index, p.fetchEpoch, epoch)
 		}
 		if b.NextOffset() <= next { // the checksum does not cover the base offset
-			c.history.Corrupt(p.fetchID, c.now(), fmt.Sprintf("fetched records %d to %d instead of %d", b.BaseOffset(), b.LastOffset(), next))
+			c.history.Corrupt(p.fetchID, c.now(),
+				fmt.Sprintf("fetched records %d to %d instead of %d", b.BaseOffset(), b.LastOffset(), next))
 			p.position, p.seeked = next+int64(b.Count()), true
 			return
 		}
@@ -156,7 +167,8 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 					c.onRecord(p.topicPartition, r)
 				}
 				if c.params.ReadCommitted {
-					c.txns.checkVisible(c.Driver, c.client.name, p.topicPartition, r.Offset, checkerRecord(r, r.Offset).Value)
+					c.txns.checkVisible(c.environment, c.client.name, p.topicPartition, r.Offset,
+						checkerRecord(r, r.Offset).Value)
 				}
 				next = r.Offset + 1
 			}
@@ -189,7 +201,7 @@ func keepIntactBatches(x *kmsg.FetchResponseTopicPartition, from int64) bool {
 // resetOffset moves the cursor to the start of the log after OFFSET_OUT_OF_RANGE.
 func (c *consumer) resetOffset(p *cursor) {
 	p.resetting = true
-	c.listOffset(c.client, c.process, p.topicPartition, checker.Earliest, func(offset int64, ok bool) {
+	c.client.listOffset(c.process, p.topicPartition, checker.Earliest, func(offset int64, ok bool) {
 		if ok && offset > p.position {
 			if c.onSkip != nil {
 				c.onSkip(p.topicPartition, p.position, offset)
@@ -205,12 +217,12 @@ func (c *consumer) resetOffset(p *cursor) {
 func (c *consumer) findRange(p *cursor) {
 	again := func() { c.w.After(retryAfter, func() { c.findRange(p) }) }
 	p.resetting = true
-	c.listOffset(c.client, c.process, p.topicPartition, checker.Earliest, func(first int64, ok bool) {
+	c.client.listOffset(c.process, p.topicPartition, checker.Earliest, func(first int64, ok bool) {
 		if !ok {
 			again()
 			return
 		}
-		c.listOffset(c.client, c.process, p.topicPartition, checker.Latest, func(end int64, ok bool) {
+		c.client.listOffset(c.process, p.topicPartition, checker.Latest, func(end int64, ok bool) {
 			if !ok {
 				again()
 				return

@@ -87,7 +87,8 @@ func (p *fetcher) request() *kmsg.FetchRequest {
 func (p *fetcher) addPartition(req *kmsg.FetchRequest, i int, epoch int32) {
 	x := p.cursors[i]
 	p.seekSometimes(x)
-	x.fetchID = p.history.InvokeFetch(p.process, p.now(), x.forChecker(), checker.Fetch{From: x.position, Seek: x.seeked, ReadCommitted: p.params.ReadCommitted})
+	x.fetchID = p.history.InvokeFetch(p.process, p.now(), x.forChecker(),
+		checker.Fetch{From: x.position, Seek: x.seeked, ReadCommitted: p.params.ReadCommitted})
 	x.fetchSeeked, x.seeked, x.fetching = x.seeked, false, true
 	p.requested = append(p.requested, x)
 	if p.params.FetchSessions && p.epoch > 0 && p.sessionOffsets[i] == x.position {
@@ -104,7 +105,10 @@ func (p *fetcher) addPartition(req *kmsg.FetchRequest, i int, epoch int32) {
 // addFetchPartition adds a partition to a Fetch request.
 func addFetchPartition(req *kmsg.FetchRequest, x *cursor, epoch int32, maxBytes int32) {
 	part := kmsg.NewFetchRequestTopicPartition()
-	part.Partition, part.FetchOffset, part.PartitionMaxBytes, part.CurrentLeaderEpoch = x.index, x.position, maxBytes, epoch
+	part.Partition = x.index
+	part.FetchOffset = x.position
+	part.PartitionMaxBytes = maxBytes
+	part.CurrentLeaderEpoch = epoch
 	for i := range req.Topics {
 		if req.Topics[i].Topic == x.topic {
 			req.Topics[i].Partitions = append(req.Topics[i].Partitions, part)
@@ -137,7 +141,8 @@ func (p *fetcher) handleResponse(resp kmsg.Response, err error) {
 	}
 	if p.params.FetchSessions {
 		p.session = got.SessionID
-		if p.epoch++; p.session == 0 {
+		p.epoch++
+		if p.session == 0 {
 			p.resetSession()
 		}
 	}
@@ -154,7 +159,8 @@ func (p *fetcher) handleResponse(resp kmsg.Response, err error) {
 	}
 	for _, x := range p.requested {
 		if !seen[x] {
-			p.history.OKFetch(x.fetchID, p.now(), checker.FetchResult{HighWatermark: checker.Unknown, LogStart: checker.Unknown})
+			p.history.OKFetch(x.fetchID, p.now(),
+				checker.FetchResult{HighWatermark: checker.Unknown, LogStart: checker.Unknown})
 		}
 	}
 	p.schedule(p.w.RandomDuration(0, p.params.Interval))
@@ -171,7 +177,7 @@ func (p *fetcher) handleFailure(resp *kmsg.FetchResponse, err error) {
 	for _, x := range p.requested {
 		p.history.Fail(x.fetchID, p.now(), reason)
 		x.seeked = x.seeked || x.fetchSeeked
-		p.client.markStale(x.topicPartition)
+		p.client.setLeaderStale(x.topicPartition)
 	}
 	p.resetSession()
 	p.schedule(p.w.RandomDuration(retryAfter, 2*retryAfter))
@@ -180,7 +186,8 @@ func (p *fetcher) handleFailure(resp *kmsg.FetchResponse, err error) {
 // cursorFor returns the cursor of a partition in a response; nil if it was not requested.
 func (p *fetcher) cursorFor(t *kmsg.FetchResponseTopic, index int32, version int16) *cursor {
 	for _, x := range p.requested {
-		if x.index == index && (version < 13 && x.topic == t.Topic || version >= 13 && x.topicPartition.topicID == t.TopicID) {
+		if x.index == index &&
+			((version < 13 && x.topic == t.Topic) || (version >= 13 && x.topicPartition.topicID == t.TopicID)) {
 			return x
 		}
 	}

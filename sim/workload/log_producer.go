@@ -16,7 +16,7 @@ import (
 // client: batches of a partition stay in order, several requests may be in flight, and if
 // Retries is set a failed batch is sent again until its delivery timeout.
 type producer struct {
-	*Driver
+	*environment
 	client         *client
 	process        int32
 	params         ProducerParams
@@ -153,7 +153,7 @@ func (p *producer) sendTo(node int) {
 // session is acknowledged: a new leader that does not know the session would accept the second
 // batch as the first.
 func (p *producer) mustWait(f *partitionQueue, node int) bool {
-	return f.inFlight > 0 && (f.retrying || f.node != node || p.params.Idempotent && !f.acked && len(p.nodes) > 1)
+	return f.inFlight > 0 && (f.retrying || f.node != node || (p.params.Idempotent && !f.acked && len(p.nodes) > 1))
 }
 
 // nextBatch returns the batch of a partition to send now: the oldest one that is not in flight,
@@ -175,13 +175,16 @@ func (p *producer) nextBatch(f *partitionQueue, node int) *batch {
 	}
 	for _, b := range f.batches {
 		if !b.inFlight {
-			return p.markSent(f, b)
+			return p.recordSent(f, b)
 		}
 	}
-	if p.stopped || p.params.MaxBatches > 0 && f.created >= p.params.MaxBatches || len(f.batches) >= p.params.InFlight || p.w.Rand.IntN(3) == 0 {
+	if p.stopped || (p.params.MaxBatches > 0 && f.created >= p.params.MaxBatches) ||
+		len(f.batches) >= p.params.InFlight || p.w.Rand.IntN(3) == 0 {
 		return nil
 	}
-	b := &batch{records: p.values.newRecords(p.w.Rand, 1+p.w.Rand.IntN(p.params.Records), p.wallClock(), p.params.Padding)}
+	b := &batch{
+		records: p.values.newRecords(p.w.Rand, 1+p.w.Rand.IntN(p.params.Records), p.wallClock(), p.params.Padding),
+	}
 	if !p.params.Idempotent { // its state would expire by these timestamps
 		p.values.format.varyTimestamps(p.w.Rand, b.records)
 	}
@@ -189,16 +192,18 @@ func (p *producer) nextBatch(f *partitionQueue, node int) *batch {
 	f.nextSequence = sequenceAfter(f.nextSequence, len(b.records))
 	f.batches = append(f.batches, b)
 	f.created++
-	return p.markSent(f, b)
+	return p.recordSent(f, b)
 }
 
-// markSent marks a batch as in flight. The first time it also records the batch in the history.
-func (p *producer) markSent(f *partitionQueue, b *batch) *batch {
+// recordSent notes that a batch is in flight. The first time it also records the batch in the history.
+func (p *producer) recordSent(f *partitionQueue, b *batch) *batch {
 	b.inFlight = true
 	f.inFlight++
 	if !b.recorded {
 		b.recorded, b.created = true, p.w.Now()
-		x := checker.Produce{Producer: checker.Unknown, Sequence: b.sequence, Acks: int8(p.params.Acks), Resends: p.params.Retries}
+		x := checker.Produce{
+			Producer: checker.Unknown, Sequence: b.sequence, Acks: int8(p.params.Acks), Resends: p.params.Retries,
+		}
 		if p.params.Idempotent {
 			x.Producer, x.Epoch = p.producerID, p.epoch
 		}
@@ -253,7 +258,7 @@ func (p *producer) handleResponse(sent []*partitionQueue, batches []*batch, resp
 	}
 	for i, f := range sent {
 		if err != nil {
-			p.client.markStale(f.topicPartition)
+			p.client.setLeaderStale(f.topicPartition)
 		}
 		p.handleOutcome(f, batches[i], resp, err)
 	}
@@ -262,7 +267,8 @@ func (p *producer) handleResponse(sent []*partitionQueue, batches []*batch, resp
 // backOff prevents new requests for a random part of the retry backoff.
 func (p *producer) backOff() {
 	if !p.params.Idempotent {
-		p.process = p.newProcess() // the next connection promises no order relative to this one, so it counts as another process
+		// the next connection promises no order relative to this one, so it counts as another process
+		p.process = p.newProcess()
 	}
 	if p.backingOff {
 		return
@@ -290,7 +296,7 @@ func (p *producer) handleOutcome(f *partitionQueue, b *batch, resp kmsg.Response
 	failed, again := classifyError(code)
 	b.possiblyAppended = b.possiblyAppended || !failed
 	if again {
-		p.client.markStale(f.topicPartition)
+		p.client.setLeaderStale(f.topicPartition)
 	}
 	switch kafkaErr := kerr.ErrorForCode(code); {
 	case code == 0:
@@ -302,7 +308,8 @@ func (p *producer) handleOutcome(f *partitionQueue, b *batch, resp kmsg.Response
 	case errors.Is(kafkaErr, kerr.DuplicateSequenceNumber) && p.params.Idempotent:
 		p.complete(f, b, func() { p.history.OKProduce(b.id, p.now(), checker.Unknown) })
 	case errors.Is(kafkaErr, kerr.OutOfOrderSequenceNumber) && p.params.Idempotent && len(p.nodes) > 1:
-		p.client.markStale(f.topicPartition) // a deposed leader that does not know of its successor lacks the batches since
+		// a deposed leader that does not know of its successor lacks the batches since
+		p.client.setLeaderStale(f.topicPartition)
 		p.backOff()
 		p.retry(f, b, kafkaErr.Error())
 	case errors.Is(kafkaErr, kerr.OutOfOrderSequenceNumber) && p.params.Idempotent:
@@ -364,7 +371,8 @@ func (p *producer) handleOutOfOrder(f *partitionQueue, b *batch) {
 		return
 	}
 	if p.producerID >= 0 && p.epoch == p.firstEpoch {
-		p.reportError("%s sent its batches to %s-%d in order, but got OUT_OF_ORDER_SEQUENCE_NUMBER for sequence %d", p.client.name, f.topic, f.index, b.sequence)
+		p.reportError("%s sent its batches to %s-%d in order, but got OUT_OF_ORDER_SEQUENCE_NUMBER for sequence %d",
+			p.client.name, f.topic, f.index, b.sequence)
 	}
 	p.epoch++ // the epoch is common to all partitions
 	for _, x := range p.partitions {

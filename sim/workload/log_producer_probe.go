@@ -25,19 +25,23 @@ func (p *producer) createProbe(f *partitionQueue) *batch {
 	if !p.params.Idempotent || !f.acked || p.stopped || p.w.Rand.IntN(often) > 0 {
 		return nil
 	}
-	b := &batch{records: p.values.newRecords(p.w.Rand, 1, p.wallClock(), 0), isProbe: true, sequence: sequenceAfter(f.nextSequence, probeGap)}
+	b := &batch{
+		records:  p.values.newRecords(p.w.Rand, 1, p.wallClock(), 0),
+		isProbe:  true,
+		sequence: sequenceAfter(f.nextSequence, probeGap),
+	}
 	f.batches = append(f.batches, b)
-	return p.markSent(f, b)
+	return p.recordSent(f, b)
 }
 
 // mayHaveExpired reports whether the broker may have deleted the state of the producer for a partition, during the
 // gaps of a long run.
 func (p *producer) mayHaveExpired(f *partitionQueue) bool {
 	limit := defaultProducerExpiration
-	if p.Driver.params.Expiry.Producers > 0 {
+	if p.environment.params.Expiry.Producers > 0 {
 		limit = producerExpiration
 	}
-	return p.Driver.params.IsLong() && (p.w.Now()-f.ackedAt > limit-10*time.Minute || !p.hasExactClocks())
+	return p.environment.params.IsLong() && (p.w.Now()-f.ackedAt > limit-10*time.Minute || !p.hasExactClocks())
 }
 
 // isIdling reports whether the producer currently leaves a partition idle, and sometimes starts
@@ -61,7 +65,8 @@ func (p *producer) finishProbe(f *partitionQueue, b *batch, resp kmsg.Response, 
 	}
 	code, base := partitionResult(resp.(*kmsg.ProduceResponse), f)
 	if code == 0 {
-		p.reportError("%s-%d accepted sequence %d of %s, which leaves a gap", f.topic, f.index, b.sequence, p.client.name)
+		p.reportError("%s-%d accepted sequence %d of %s, which leaves a gap",
+			f.topic, f.index, b.sequence, p.client.name)
 		p.complete(f, b, func() { p.history.OKProduce(b.id, p.now(), base) })
 		p.resetProducerID()
 		return

@@ -16,24 +16,24 @@ type segmentSummary struct {
 
 // checkRetention reports an error unless every replica deletes the files that retention.ms and retention.bytes no
 // longer cover. The history shows if records were deleted too early.
-func (d *Driver) checkRetention() error {
-	retention := d.params.Retention
-	if retention == 0 || d.w.NewestImage() == nil {
+func (lw *logWorkload) checkRetention() error {
+	retention := lw.env.params.Retention
+	if retention == 0 || lw.env.w.NewestImage() == nil {
 		return nil
 	}
-	if len(d.nodes) == 1 && retention < 2*time.Second { // a cluster has waited for stable leaders
-		d.w.RunFor(retention)
+	if len(lw.env.nodes) == 1 && retention < 2*time.Second { // a cluster has waited for stable leaders
+		lw.env.w.RunFor(retention)
 	}
-	oldest := d.wallClock() - retention.Milliseconds()
-	if d.params.IsLong() {
+	oldest := lw.env.wallClock() - retention.Milliseconds()
+	if lw.env.params.IsLong() {
 		oldest -= longOverdue.Milliseconds()
 	}
-	if !d.hasExactClocks() {
+	if !lw.env.hasExactClocks() {
 		oldest = 0
 	}
-	d.eventually(10*time.Second, func() string {
-		for _, t := range d.partitions {
-			if problem := d.overdueSegment(t, oldest); problem != "" {
+	lw.env.eventually(10*time.Second, func() string {
+		for _, t := range lw.env.partitions {
+			if problem := lw.overdueSegment(t, oldest); problem != "" {
 				return problem
 			}
 		}
@@ -44,15 +44,13 @@ func (d *Driver) checkRetention() error {
 
 // overdueSegment describes a replica's first segment that is older than oldest, in ms, or that retention.bytes does
 // not need. It returns "" if there is none.
-func (d *Driver) overdueSegment(t topicPartition, oldest int64) string {
-	p, limit := d.w.NewestImage().TopicByID(t.topicID).Partition(t.index), d.params.Expiry.LogBytes
+func (lw *logWorkload) overdueSegment(t topicPartition, oldest int64) string {
+	p, limit := lw.env.newestPartition(t), lw.env.params.Expiry.LogBytes
 	name := fmt.Sprintf("%s-%d", t.topic, t.index)
 	for _, id := range p.ISR {
-		disk := d.nodes[nodeIndex(id, 0)].Disk()
-		assigned, _ := p.DirOf(id)
 		var first segmentSummary
 		var rest int64
-		disk.EachWritten(disk.AssignedLogDirOf(name, assigned)+"/"+name, func(file string, data []byte) {
+		lw.env.eachReplicaFile(t, p, id, func(file string, data []byte) {
 			switch {
 			case !strings.HasSuffix(file, ".log"):
 			case first.file == "":

@@ -55,7 +55,7 @@ func (longParams) define() definition {
 		conflict:        onlyWithinGuarantees,
 		draw:            drawLong,
 		settings:        longSettings,
-		phases:          func(d *Driver) phases { return phases{finish: d.playRounds} },
+		drive:           func(d *Driver) phases { return phases{finish: d.playRounds} },
 		simplifications: longSimplifications,
 		reductions:      []Reduction{dropRound},
 	}
@@ -162,7 +162,7 @@ func (k Params) lastsFor(limit time.Duration) bool {
 // playRounds plays all rounds, and the last gaps.
 func (d *Driver) playRounds() error {
 	last := slices.Repeat([]roundParams{{Gap: lastGap, Quiet: 500 * time.Millisecond}}, lastGaps)
-	for _, r := range slices.Concat(d.params.Long.Rounds, last) {
+	for _, r := range slices.Concat(d.env.params.Long.Rounds, last) {
 		if err := d.playRound(r); err != nil {
 			return fmt.Errorf("after a gap of %v, %w", r.Gap, err)
 		}
@@ -175,19 +175,19 @@ func (d *Driver) playRound(r roundParams) error {
 	if err != nil {
 		return err
 	}
-	d.history.Mark(d.now(), checker.Fault, fmt.Sprintf("all nodes and clients are suspended for %v", r.Gap))
-	d.w.Suspend(r.Gap)
-	d.w.RunFor(r.Quiet)
-	d.w.ScheduleFaults(d.w.FromNow(plan))
+	d.env.history.Mark(d.env.now(), checker.Fault, fmt.Sprintf("all nodes and clients are suspended for %v", r.Gap))
+	d.env.w.Suspend(r.Gap)
+	d.env.w.RunFor(r.Quiet)
+	d.env.w.ScheduleFaults(d.env.w.FromNow(plan))
 	if r.Traffic > 0 {
 		d.writeFor(r.Traffic)
 	}
-	d.history.Mark(d.now(), checker.Heal, "")
-	d.w.Heal()
+	d.env.history.Mark(d.env.now(), checker.Heal, "")
+	d.env.w.Heal()
 	if err := d.WaitIdle(); err != nil {
 		return err
 	}
-	if !d.w.RunUntil(setupTimeout, d.w.AllUp) {
+	if !d.env.w.RunUntil(setupTimeout, d.env.w.AllUp) {
 		return errors.New("not all nodes started again")
 	}
 	return d.WaitInSync()

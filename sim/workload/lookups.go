@@ -23,9 +23,9 @@ func (lookupParams) define() definition {
 		help:     "lookups of offsets, leader epochs and producers, and fetches from followers",
 		conflict: lookupConflict,
 		draw:     drawLookups,
-		phases: func(d *Driver) phases {
-			x := &lookups{Driver: d, client: d.newClient("lookups"), starts: map[topicPartition]epochOffset{}}
-			d.knownLogs = knownLogs{}
+		phases: func(e *environment) phases {
+			x := &lookups{environment: e, client: e.newClient("lookups"), starts: map[topicPartition]epochOffset{}}
+			e.knownLogs = knownLogs{}
 			return phases{start: x.start, resume: x.resume, checkStable: x.check}
 		},
 		settings: func(k Params, _ cluster.Params) []config.Setting {
@@ -78,7 +78,7 @@ func (k lookupParams) RackSettings(node int) []config.Setting {
 
 // lookups is the state of the workload.
 type lookups struct {
-	*Driver
+	*environment
 	client     *client
 	partitions []topicPartition
 	starts     map[topicPartition]epochOffset // the last log start that a leader has reported
@@ -93,7 +93,7 @@ type epochOffset struct {
 }
 
 func (x *lookups) start() {
-	x.partitions = x.Driver.partitions
+	x.partitions = x.environment.partitions
 	if x.txns != nil {
 		x.partitions = slices.Concat(x.partitions, x.txns.partitions)
 	}

@@ -44,7 +44,7 @@ func (f *replicaFetcher) restart(node int) {
 		req.SessionID = f.request.SessionID // ends it
 	}
 	if f.reader.compressor == nil {
-		f.reader = consumer{Driver: f.Driver, client: f.client, compressor: record.NewCompressor()}
+		f.reader = consumer{environment: f.environment, client: f.client, compressor: record.NewCompressor()}
 	}
 	f.node, f.request, f.parts = node, req, nil
 	f.later(f.fetch)

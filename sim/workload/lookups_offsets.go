@@ -80,7 +80,7 @@ func (r *lookupRound) send(req kmsg.Request, handle func(kmsg.Response) []*looku
 		}
 		for _, p := range r.parts {
 			if !slices.Contains(left, p) {
-				r.client.markStale(p.topicPartition)
+				r.client.setLeaderStale(p.topicPartition)
 			}
 		}
 		r.parts = left
@@ -125,17 +125,6 @@ func (r *lookupRound) listOffsets(
 		}
 		return left
 	}, next)
-}
-
-// addOffsetsPartition adds a partition to a ListOffsets request.
-func addOffsetsPartition(req *kmsg.ListOffsetsRequest, t topicPartition, epoch int32, timestamp int64) {
-	i := slices.IndexFunc(req.Topics, func(x kmsg.ListOffsetsRequestTopic) bool { return x.Topic == t.topic })
-	if i < 0 {
-		i = len(req.Topics)
-		req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: t.topic})
-	}
-	p := kmsg.ListOffsetsRequestTopicPartition{Partition: t.index, CurrentLeaderEpoch: epoch, Timestamp: timestamp}
-	req.Topics[i].Partitions = append(req.Topics[i].Partitions, p)
 }
 
 // searchTime looks up a timestamp in each partition.

@@ -40,9 +40,8 @@ func (x *lookups) checkReplicas() string {
 
 // offsetOn returns a node's result of ListOffsets.
 func (x *lookups) offsetOn(node int, t topicPartition, timestamp int64) offsetResult {
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.Version, req.ReplicaID = x.randomVersion(req, 1), -1
-	addOffsetsPartition(req, t, -1, timestamp)
+	req := listOffsetsRequest(t, -1, timestamp)
+	req.Version = x.randomVersion(req, 1)
 	if resp, ok := x.client.call(node, req).(*kmsg.ListOffsetsResponse); ok {
 		return resp.Topics[0].Partitions[0]
 	}
@@ -122,16 +121,16 @@ func describesBatch(p activeProducer, b record.Batch) bool {
 }
 
 // mayLoseFiles reports whether a replica may lose files, or be replaced by an empty one.
-func (d *Driver) mayLoseFiles() bool {
-	damages := slices.ContainsFunc(d.plan, func(f faults.Fault) bool { return f.Kind.DamagesFiles() })
-	return damages || d.conditions.LosesStorage || d.conditions.LosesQuorum
+func (e *environment) mayLoseFiles() bool {
+	damages := slices.ContainsFunc(e.plan, func(f faults.Fault) bool { return f.Kind.DamagesFiles() })
+	return damages || e.conditions.LosesStorage || e.conditions.LosesQuorum
 }
 
 // mayHaveExpired reports whether a partition may have removed a producer whose last batch has a timestamp, in ms.
-func (d *Driver) mayHaveExpired(timestamp int64) bool {
-	limit := d.setting(config.ProducerIDExpirationMs)
-	if d.params.Expiry.Producers > 0 {
+func (e *environment) mayHaveExpired(timestamp int64) bool {
+	limit := e.setting(config.ProducerIDExpirationMs)
+	if e.params.Expiry.Producers > 0 {
 		limit = producerExpiration
 	}
-	return !d.outvotesWrongClocks() || d.wallClock()-timestamp >= limit.Milliseconds()
+	return !e.outvotesWrongClocks() || e.wallClock()-timestamp >= limit.Milliseconds()
 }

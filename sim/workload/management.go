@@ -47,8 +47,8 @@ func (managementParams) define() definition {
 		settings: func(Params, cluster.Params) []config.Setting { // only a secured node passes credentials on
 			return []config.Setting{{Key: "listener.security.protocol.map", Value: securedListeners}}
 		},
-		phases: func(d *Driver) phases {
-			m := &management{Driver: d, current: map[string]*managed{}}
+		phases: func(e *environment) phases {
+			m := &management{environment: e, current: map[string]*managed{}}
 			return phases{start: m.step, beforeRestart: m.restoreVoters, check: m.check, checkStable: m.checkMonitoring}
 		},
 		simplifications: func(Params) []func(*Params) {
@@ -83,7 +83,7 @@ func (c Conditions) keepsStorage() bool {
 
 // management is the administrator.
 type management struct {
-	*Driver
+	*environment
 	objects   []*managed
 	current   map[string]*managed // by the prefix of the name
 	touched   []*managed          // by the last change

@@ -74,18 +74,13 @@ func (m *management) requestForRole(t *meta.Topic) (req kmsg.Request, partition 
 // requestForLeader returns a request that only the leader of a partition serves. From version 11 on followers
 // serve fetches, too (KIP-392).
 func (m *management) requestForLeader(t *meta.Topic, partition int32) kmsg.Request {
-	fetch := waitingFetch(topicPartition{t.Name, t.ID, partition}, 0)
+	at := topicPartition{t.Name, t.ID, partition}
+	deletion := deleteRecordsRequest(at, 0, probeTimeout)
+	deletion.Version = 2
+	fetch := waitingFetch(at, 0)
 	fetch.Version, fetch.MaxWaitMillis = int16(6+m.w.Rand.IntN(5)), 0
 	all := []kmsg.Request{
-		fetch,
-		&kmsg.ListOffsetsRequest{Version: 7, ReplicaID: -1, Topics: []kmsg.ListOffsetsRequestTopic{{
-			Topic: t.Name, Partitions: []kmsg.ListOffsetsRequestTopicPartition{
-				{Partition: partition, CurrentLeaderEpoch: -1, Timestamp: world.OneOf[int64](m.w.Rand, -1, -2, 0)},
-			},
-		}}},
-		&kmsg.DeleteRecordsRequest{Version: 2, TimeoutMillis: probeTimeout, Topics: []kmsg.DeleteRecordsRequestTopic{{
-			Topic: t.Name, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: partition}},
-		}}},
+		fetch, listOffsetsRequest(at, -1, world.OneOf[int64](m.w.Rand, -1, -2, 0)), deletion,
 		&kmsg.OffsetForLeaderEpochRequest{Version: 4, ReplicaID: -1, Topics: []kmsg.OffsetForLeaderEpochRequestTopic{{
 			Topic: t.Name, Partitions: []kmsg.OffsetForLeaderEpochRequestTopicPartition{
 				{Partition: partition, CurrentLeaderEpoch: -1},

@@ -16,10 +16,10 @@ const (
 
 // phases are what the clients of one workload do in a run, in this order. Each may be nil. Those that return an
 // error run the world until they are done; the error says what did not finish in time. Wrong responses go to the
-// history, or to Driver.reportError.
+// history, or to environment.reportError.
 type phases struct {
 	setup   func() error  // creates topics
-	start   func()        // starts the clients, which work until Driver.stopped is set
+	start   func()        // starts the clients, which work until environment.stopped is set
 	isIdle  func() bool   // reports whether all writes have an outcome; it is called after every event
 	pending func() string // describes the writes that have none; required with isIdle
 
@@ -52,11 +52,15 @@ func errorUnless(ok bool, text string) error {
 
 // Setup waits for the nodes and creates the topics.
 func (d *Driver) Setup() error {
-	if !d.w.RunUntil(setupTimeout, d.w.AllUp) || !d.createTopics() {
+	if !d.env.w.RunUntil(setupTimeout, d.env.w.AllUp) || !d.createTopics() {
 		return errors.New("the topics could not be created")
 	}
-	for _, e := range d.params.used() {
-		d.workloads = append(d.workloads, e.phases(d))
+	for _, e := range d.env.params.used() {
+		if e.drive != nil {
+			d.workloads = append(d.workloads, e.drive(d))
+		} else {
+			d.workloads = append(d.workloads, e.phases(d.env))
+		}
 	}
 	return d.eachPhase(func(p phases) func() error { return p.setup })
 }
@@ -68,17 +72,17 @@ func (d *Driver) Work() error {
 			p.start()
 		}
 	}
-	d.startedAt = d.w.Now()
-	d.w.RunFor(d.params.Length)
-	d.stopped = true
-	isOver := d.w.Now() >= d.startedAt+d.params.Length
+	d.startedAt = d.env.w.Now()
+	d.env.w.RunFor(d.env.params.Length)
+	d.env.stopped = true
+	isOver := d.env.w.Now() >= d.startedAt+d.env.params.Length
 	return errorUnless(isOver, "the workload did not finish within the limit of events")
 }
 
 // WaitIdle waits until all writes have an outcome.
 func (d *Driver) WaitIdle() error {
 	isBusy := func(p phases) bool { return p.isIdle != nil && !p.isIdle() }
-	if d.w.RunUntil(phaseTimeout, func() bool { return !slices.ContainsFunc(d.workloads, isBusy) }) {
+	if d.env.w.RunUntil(phaseTimeout, func() bool { return !slices.ContainsFunc(d.workloads, isBusy) }) {
 		return nil
 	}
 	var pending []string
@@ -106,14 +110,14 @@ func (d *Driver) Resume() error {
 
 // writeFor lets the clients that have stopped send new requests for a time.
 func (d *Driver) writeFor(length time.Duration) {
-	d.stopped = false
+	d.env.stopped = false
 	for _, p := range d.workloads {
 		if p.resume != nil {
 			p.resume()
 		}
 	}
-	d.w.RunFor(length)
-	d.stopped = true
+	d.env.w.RunFor(length)
+	d.env.stopped = true
 }
 
 // Finish lets all clients end, and reads everything that they have written.

@@ -47,8 +47,8 @@ func (quotaParams) define() definition {
 		settings: func(k Params, _ cluster.Params) []config.Setting {
 			return []config.Setting{{Key: "quota.window.num", Value: strconv.Itoa(k.Quotas.Windows)}}
 		},
-		phases: func(d *Driver) phases {
-			c := &quotaChanges{Driver: d}
+		phases: func(e *environment) phases {
+			c := &quotaChanges{environment: e}
 			return phases{start: func() { c.changeQuotas(0) }, check: c.finish}
 		},
 	}
@@ -64,7 +64,7 @@ func drawQuotas(k *Params, seed uint64, _ Conditions, always bool) {
 
 // quotaChanges runs the rounds.
 type quotaChanges struct {
-	*Driver
+	*environment
 	hasEnded bool // the model has set default quotas, which apply to the last probe too
 }
 
@@ -121,7 +121,7 @@ func (q *quotaRound) change(remove bool) kmsg.Request {
 	user := component{Type: "user", Name: &q.user}
 	add("producer_byte_rate", hiddenRate, user)
 	add("producer_byte_rate", probeRate, user, component{Type: "client-id"})
-	for _, p := range q.producers { // a throttle time stays below the shortest request timeout
+	for _, p := range q.producers.all { // a throttle time stays below the shortest request timeout
 		add("producer_byte_rate", 200_000<<q.w.Rand.IntN(3), component{Type: "client-id", Name: &p.client.name})
 	}
 	for i := range q.params.Log.Consumers {
@@ -144,7 +144,7 @@ func (q *quotaRound) probe(earliest time.Duration) {
 		throttle := time.Duration(resp.(*kmsg.ProduceResponse).ThrottleMillis) * time.Millisecond
 		q.check(earliest, throttle)
 		q.w.After(q.w.RandomDuration(time.Microsecond, 10*time.Millisecond), func() {
-			if q.conn.conn == nil || q.w.Now() > q.until || q.removedAt > 0 && throttle == 0 {
+			if q.conn.conn == nil || q.w.Now() > q.until || (q.removedAt > 0 && throttle == 0) {
 				q.conn.close()
 				return
 			}
@@ -159,8 +159,10 @@ func (q *quotaRound) check(earliest, throttle time.Duration) {
 	case q.w.Now() < earliest && !q.removalSent:
 		q.reportError("user %s got a response during its throttle time", q.user)
 	case throttle > maxProbeThrottle:
-		q.reportError("user %s was throttled for %v after %d bytes, but has a quota of %d per second or none", q.user, throttle, probeBytes, probeRate)
-	case throttle > 0 && q.undisturbed() && (!q.stopped || !q.conditions.Restarts) && q.removedAt > 0 && q.w.Now() > q.removedAt+quotaDelay:
+		q.reportError("user %s was throttled for %v after %d bytes, but has a quota of %d per second or none",
+			q.user, throttle, probeBytes, probeRate)
+	case throttle > 0 && q.undisturbed() && (!q.stopped || !q.conditions.Restarts) && q.removedAt > 0 &&
+		q.w.Now() > q.removedAt+quotaDelay:
 		q.reportError("user %s was throttled %v after the removal of its quota", q.user, q.w.Now()-q.removedAt)
 	}
 }

@@ -54,7 +54,7 @@ type quotaChange struct {
 
 // quotaModel is the acknowledged quotas, and what the probes have used.
 type quotaModel struct {
-	*Driver
+	*environment
 	node      *world.Node
 	partition topicPartition // that node leads, if possible
 	rates     map[quotaKey]float64
@@ -81,7 +81,8 @@ func (e quotaEntity) levels() []quotaEntity {
 // find returns the rate of a client, or 0, and its account.
 func (m *quotaModel) find(client quotaEntity, key string) (rate float64, account quotaKey) {
 	for _, e := range client.levels() {
-		if rate = m.rates[quotaKey{e, key}]; rate > 0 {
+		rate = m.rates[quotaKey{e, key}]
+		if rate > 0 {
 			if e.user == "" {
 				client.user = ""
 			}
@@ -95,8 +96,8 @@ func (m *quotaModel) find(client quotaEntity, key string) (rate float64, account
 }
 
 // checkQuotaModel runs all rounds, and removes their quotas.
-func (d *Driver) checkQuotaModel() {
-	m := &quotaModel{Driver: d, rates: map[quotaKey]float64{}, accounts: map[quotaKey]*quotaAccount{}}
+func (e *environment) checkQuotaModel() {
+	m := &quotaModel{environment: e, rates: map[quotaKey]float64{}, accounts: map[quotaKey]*quotaAccount{}}
 	m.chooseNode()
 	m.probeInvalid()
 	var exemptions []quotaChange
@@ -114,7 +115,7 @@ func (d *Driver) checkQuotaModel() {
 		if m.alter(removals) {
 			return
 		}
-		d.w.RunFor(time.Second)
+		e.w.RunFor(time.Second)
 	}
 }
 

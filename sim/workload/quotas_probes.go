@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/checker"
 	"odradek/node/access/quota"
 	"odradek/node/wire"
 	"odradek/sim/world"
@@ -144,10 +145,8 @@ func (m *quotaModel) produce(conn *nodeClient, _ bool) (quotaUse, bool) {
 
 // fetch reads the beginning of the partition.
 func (m *quotaModel) fetch(conn *nodeClient, _ bool) (quotaUse, bool) {
-	list := &kmsg.ListOffsetsRequest{Version: 2, ReplicaID: -1, Topics: []kmsg.ListOffsetsRequestTopic{{
-		Topic:      m.partition.topic,
-		Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Partition: m.partition.index, Timestamp: -2}},
-	}}}
+	list := listOffsetsRequest(m.partition, -1, checker.Earliest)
+	list.Version = 2
 	start, ok := m.call(conn, list).(*kmsg.ListOffsetsResponse)
 	if !ok || start.Topics[0].Partitions[0].ErrorCode != 0 {
 		return quotaUse{}, false

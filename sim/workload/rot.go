@@ -48,8 +48,8 @@ func (rotParams) define() definition {
 		settings: func(Params, cluster.Params) []config.Setting {
 			return []config.Setting{cluster.Millis("log.scrub.interval.ms", 300*time.Millisecond)}
 		},
-		phases: func(d *Driver) phases {
-			return phases{checkStable: (&rot{Driver: d, client: d.newClient(rotTopic)}).run}
+		phases: func(e *environment) phases {
+			return phases{checkStable: (&rot{environment: e, client: e.newClient(rotTopic)}).run}
 		},
 	}
 }
@@ -70,7 +70,7 @@ func drawRot(k *Params, seed uint64, c Conditions, always bool) {
 
 // rot is the state of the workload.
 type rot struct {
-	*Driver
+	*environment
 	client    *client
 	partition topicPartition
 	offsets   []int64 // of the acknowledged records

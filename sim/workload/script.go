@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/sim/world"
 )
 
 // script is a client that is written as straight-line code. It is a coroutine: it runs only inside an event of the
 // world, until it waits for a response or for some time.
 type script struct {
-	driver *Driver
+	w      *world.World
 	yield  func(struct{}) bool
 	next   func() (struct{}, bool)
 	stop   func()
@@ -22,8 +24,8 @@ type script struct {
 type scriptStopped struct{}
 
 // startScript runs body until it first waits.
-func (d *Driver) startScript(body func(*script)) *script {
-	s := &script{driver: d}
+func (e *environment) startScript(body func(*script)) *script {
+	s := &script{w: e.w}
 	s.next, s.stop = iter.Pull(func(yield func(struct{}) bool) {
 		defer func() {
 			if value := recover(); value != nil && value != (scriptStopped{}) {
@@ -34,16 +36,9 @@ func (d *Driver) startScript(body func(*script)) *script {
 		body(s)
 		s.isDone = true
 	})
-	d.scripts = append(slices.DeleteFunc(d.scripts, func(old *script) bool { return old.isDone }), s)
+	e.scripts = append(slices.DeleteFunc(e.scripts, func(old *script) bool { return old.isDone }), s)
 	s.resume()
 	return s
-}
-
-// Close ends the clients that wait. It is called at the end of a run.
-func (d *Driver) Close() {
-	for _, s := range d.scripts {
-		s.stop()
-	}
 }
 
 func (s *script) resume() { s.next() }
@@ -56,7 +51,7 @@ func (s *script) suspend() {
 
 // sleep waits for a random time of at most longest.
 func (s *script) sleep(longest time.Duration) {
-	s.driver.w.After(s.driver.w.RandomDuration(longest/2, longest), s.resume)
+	s.w.After(s.w.RandomDuration(longest/2, longest), s.resume)
 	s.suspend()
 }
 

@@ -4,10 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"odradek/checker"
-	"odradek/faults"
 	"odradek/node/record"
 )
 
@@ -20,90 +18,87 @@ const (
 // IsTxnTopic reports whether the transactions of the history write to a topic.
 func IsTxnTopic(name string) bool { return name == TxnTopic || name == secondTxnTopic }
 
-// createTxnTopics creates the topics for transactions.
-func (d *Driver) createTxnTopics() error {
-	k := d.params.Transactions
-	d.txns = &transactions{bySentData: map[checker.Value]*transaction{}, owners: map[txnSession]*txnProducer{}, timeout: k.Timeout,
-		sources: map[checker.Value]txnSource{}, outputs: map[txnSource]int{}, mixed: map[txnSource]bool{}, skipped: map[txnSource]bool{},
-		clockMoves: slices.ContainsFunc(d.plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })}
-	if !k.TwoTopics {
-		return d.createTxnTopic(TxnTopic, k.Partitions)
-	}
-	if err := d.createTxnTopic(TxnTopic, max(k.Partitions/2, 1)); err != nil {
-		return err
-	}
-	return d.createTxnTopic(secondTxnTopic, (k.Partitions+1)/2)
+// txnWorkload runs transactional producers and their readers, and checks the logs that they have written.
+type txnWorkload struct {
+	env  *environment
+	txns *transactions // shared with other workloads from the setup on
 }
 
-func (d *Driver) createTxnTopic(name string, partitions int32) error {
-	d.createTopic(name, partitions, func(all []topicPartition) {
-		d.txns.topics, d.txns.partitions = append(d.txns.topics, name), append(d.txns.partitions, all...)
+func txnPhases(e *environment) phases {
+	txns := &transactions{
+		bySentData: map[checker.Value]*transaction{}, owners: map[txnSession]*txnProducer{},
+		sources: map[checker.Value]txnSource{}, outputs: map[txnSource]int{},
+		mixed: map[txnSource]bool{}, skipped: map[txnSource]bool{},
+		timeout: e.params.Transactions.Timeout, clockMoves: !e.hasExactClocks(),
+	}
+	tw := &txnWorkload{e, txns}
+	return phases{
+		setup: tw.createTopics, start: tw.start, isIdle: txns.isIdle, pending: txns.pending, resume: txns.resume,
+		finish: tw.read,
+	}
+}
+
+// createTopics creates the topics for transactions.
+func (tw *txnWorkload) createTopics() error {
+	k := tw.env.params.Transactions
+	tw.env.txns = tw.txns
+	if !k.TwoTopics {
+		return tw.createTopic(TxnTopic, k.Partitions)
+	}
+	if err := tw.createTopic(TxnTopic, max(k.Partitions/2, 1)); err != nil {
+		return err
+	}
+	return tw.createTopic(secondTxnTopic, (k.Partitions+1)/2)
+}
+
+func (tw *txnWorkload) createTopic(name string, partitions int32) error {
+	tw.env.createTopic(name, partitions, func(all []topicPartition) {
+		tw.txns.topics, tw.txns.partitions = append(tw.txns.topics, name), append(tw.txns.partitions, all...)
 	})
-	created := d.w.RunUntil(setupTimeout, func() bool { return slices.Contains(d.txns.topics, name) })
+	created := tw.env.w.RunUntil(setupTimeout, func() bool { return slices.Contains(tw.txns.topics, name) })
 	return errorUnless(created, "the topic for transactions could not be created")
 }
 
-// startTransactions starts the transactional producers, and the consumers that read what they write.
-func (d *Driver) startTransactions() {
-	k := d.params.Transactions
+// start starts the transactional producers, and the consumers that read what they write.
+func (tw *txnWorkload) start() {
+	k := tw.env.params.Transactions
 	for i, x := range k.Producers {
 		id := &transactionalID{name: fmt.Sprintf("txn-%d", i), processes: x.Processes}
 		for j := range x.Processes {
-			p := d.newTxnProducer(x, id, fmt.Sprintf("%s-%d", id.name, j))
-			d.txns.producers = append(d.txns.producers, p)
+			p := tw.env.newTxnProducer(x, id, fmt.Sprintf("%s-%d", id.name, j))
+			tw.txns.producers = append(tw.txns.producers, p)
 			p.start()
 		}
 	}
 	if k.Plain != nil {
-		d.startProducer("txn-plain", *k.Plain, d.txns.partitions)
+		tw.env.startProducer("txn-plain", *k.Plain, tw.txns.partitions)
 	}
-	d.txns.lookups = &txnLookups{Driver: d, client: d.newClient("txn-lookups"), results: map[topicPartition][]txnLookup{}}
-	d.txns.lookups.step()
+	tw.txns.lookups = &txnLookups{
+		environment: tw.env, client: tw.env.newClient("txn-lookups"), results: map[topicPartition][]txnLookup{},
+	}
+	tw.txns.lookups.step()
 	for i := range k.Readers {
-		x := drawConsumer(d.w.Rand)
-		x.ReadCommitted = i == 0 || d.w.Rand.IntN(2) == 0
-		c := d.newConsumer(fmt.Sprintf("txn-reader-%d", i), x, d.txns.partitions)
+		x := drawConsumer(tw.env.w.Rand)
+		x.ReadCommitted = i == 0 || tw.env.w.Rand.IntN(2) == 0
+		c := tw.env.newConsumer(fmt.Sprintf("txn-reader-%d", i), x, tw.txns.partitions)
 		c.repeatMarkers(k.RepeatMarkerEvery)
 		c.start()
 	}
 }
 
-// transactionsIdle reports whether all transactional producers have ended their last transaction.
-func (d *Driver) transactionsIdle() bool {
-	return !slices.ContainsFunc(d.txns.producers, func(p *txnProducer) bool { return !p.isIdle })
-}
-
-// pendingTransactions lists the transactional producers that have not stopped.
-func (d *Driver) pendingTransactions() string {
-	var all []string
-	for _, p := range d.txns.producers {
-		if !p.isIdle {
-			all = append(all, fmt.Sprintf("%s (coordinator %d, producer %d, epoch %d) has not ended its transaction",
-				p.client.name, p.node, p.producerID, p.epoch))
-		}
-	}
-	return strings.Join(all, "; ")
-}
-
-func (d *Driver) resumeTransactions() {
-	for _, p := range d.txns.producers {
-		p.start()
-	}
-}
-
-// readTransactions reads the log to which the transactions wrote: first with read_committed, which waits
+// read reads the log to which the transactions wrote: first with read_committed, which waits
 // until all transactions have ended, and then with all records and markers.
-func (d *Driver) readTransactions() error {
+func (tw *txnWorkload) read() error {
 	const stuck = "a transaction did not end: read_committed consumers did not reach the end of all partitions"
-	stable := d.finalConsumer("txn-end", d.txns.partitions, true)
-	stable.onRecord = d.countOutput
-	if !d.readToEnd(stable) {
+	stable := tw.env.finalConsumer("txn-end", tw.txns.partitions, true)
+	stable.onRecord = tw.countOutput
+	if !tw.env.readToEnd(stable) {
 		return errors.New(stuck)
 	}
-	c := txnLogChecker{Driver: d, open: map[txnLogKey][]*transaction{}}
-	reader := d.finalConsumer("txn-log", d.txns.partitions, false)
+	c := txnLogChecker{environment: tw.env, open: map[txnLogKey][]*transaction{}}
+	reader := tw.env.finalConsumer("txn-log", tw.txns.partitions, false)
 	reader.onBatch = c.addBatch
-	return errorUnless(d.readToEnd(reader), stuck)
+	return errorUnless(tw.env.readToEnd(reader), stuck)
 }
 
 // txnLogChecker compares the transactions in the logs with those of the clients:
@@ -111,7 +106,7 @@ func (d *Driver) readTransactions() error {
 //	a1 a2 b1 [commit a] b2 [abort b]      all records before a producer's marker belong to one transaction
 //	a3       [commit a]                   and its markers in all partitions are of the same type
 type txnLogChecker struct {
-	*Driver
+	*environment
 	open map[txnLogKey][]*transaction // the transactions of the records since the last marker
 }
 
@@ -147,33 +142,30 @@ func (c *txnLogChecker) endTransaction(at topicPartition, offset int64, all []*t
 	t := all[0]
 	switch {
 	case len(all) > 1:
-		c.reportError("the marker at offset %d of %s-%d ends records of the transactions %d and %d", offset, at.topic, at.index, t.number, all[1].number)
+		c.reportError("the marker at offset %d of %s-%d ends records of the transactions %d and %d",
+			offset, at.topic, at.index, t.number, all[1].number)
 	case committed && !t.commitSent:
-		c.reportError("the marker at offset %d of %s-%d commits transaction %d, but its client did not", offset, at.topic, at.index, t.number)
+		c.reportError("the marker at offset %d of %s-%d commits transaction %d, but its client did not",
+			offset, at.topic, at.index, t.number)
 	case !committed && t.committed:
-		c.reportError("the marker at offset %d of %s-%d aborts transaction %d, but its commit was acknowledged", offset, at.topic, at.index, t.number)
-	case t.marked && t.markedCommitted != committed:
-		c.reportError("the marker at offset %d of %s-%d ends transaction %d with another result than in other partitions", offset, at.topic, at.index, t.number)
+		c.reportError("the marker at offset %d of %s-%d aborts transaction %d, but its commit was acknowledged",
+			offset, at.topic, at.index, t.number)
+	case t.hasMarker && t.markerCommits != committed:
+		c.reportError("the marker at offset %d of %s-%d ends transaction %d with another result than in other "+
+			"partitions", offset, at.topic, at.index, t.number)
 	}
-	t.marked, t.markedCommitted = true, committed
+	t.hasMarker, t.markerCommits = true, committed
 }
 
 // countOutput counts a committed record that a transactional group has written.
-func (d *Driver) countOutput(_ topicPartition, x record.Record) {
-	source, ok := d.txns.sources[checkerRecord(x, 0).Value]
+func (tw *txnWorkload) countOutput(_ topicPartition, x record.Record) {
+	source, ok := tw.txns.sources[checkerRecord(x, 0).Value]
 	if !ok {
 		return
 	}
-	if d.txns.outputs[source]++; d.txns.outputs[source] == 2 && !d.txns.mixed[source] {
-		d.reportError("%s has processed offset %d of %s-%d twice", source.group, source.offset, source.at.topic, source.at.index)
-	}
-}
-
-// checkProcessed reports an error unless all transactional groups have processed a record.
-func (d *Driver) checkProcessed(at topicPartition, x record.Record) {
-	for _, g := range d.groups {
-		if source := (txnSource{g.name, at, x.Offset}); g.params.Transactions != nil && d.txns.outputs[source] == 0 && !d.txns.mixed[source] && !d.txns.skipped[source] {
-			d.reportError("%s has committed an offset beyond offset %d of %s-%d, but not the output for that record", g.name, x.Offset, at.topic, at.index)
-		}
+	tw.txns.outputs[source]++
+	if tw.txns.outputs[source] == 2 && !tw.txns.mixed[source] {
+		tw.env.reportError("%s has processed offset %d of %s-%d twice",
+			source.group, source.offset, source.at.topic, source.at.index)
 	}
 }

@@ -37,11 +37,11 @@ func (p *txnProducer) connectionTo(node int) (send sendFunc, delayed bool) {
 }
 
 // sendDelayed sends requests over a new connection, and ignores the responses.
-func (d *Driver) sendDelayed(node int, all ...kmsg.Request) {
-	if d.stopped {
+func (e *environment) sendDelayed(node int, all ...kmsg.Request) {
+	if e.stopped {
 		return
 	}
-	c := newNodeClient(d.w, d.nodes[node], "delayed")
+	c := newNodeClient(e.w, e.nodes[node], "delayed")
 	for _, req := range all {
 		c.send(req, false, func(kmsg.Response, error) {
 			if len(c.pending) == 0 {
@@ -57,7 +57,8 @@ func (p *txnProducer) probeEpoch() {
 	req.ProducerEpoch = lastClientEpoch + 1
 	p.client.send(p.node, req, false, func(resp kmsg.Response, err error) {
 		if err == nil && resp.(*kmsg.EndTxnResponse).ErrorCode == 0 {
-			p.reportError("%s has ended a transaction with epoch %d, which it never got", p.client.name, req.ProducerEpoch)
+			p.reportError("%s has ended a transaction with epoch %d, which it never got",
+				p.client.name, req.ProducerEpoch)
 		}
 		p.step()
 	})
@@ -77,8 +78,14 @@ func (c *consumer) repeatMarkers(every int) {
 			return
 		}
 		req := &kmsg.WriteTxnMarkersRequest{Version: 2, Markers: []kmsg.WriteTxnMarkersRequestMarker{{
-			ProducerID: b.ProducerID(), ProducerEpoch: b.ProducerEpoch(), Committed: kind == record.Commit, CoordinatorEpoch: coordinatorEpoch, TransactionVersion: 2,
-			Topics: []kmsg.WriteTxnMarkersRequestMarkerTopic{{Topic: at.topic, Partitions: []int32{at.index}}}}}}
+			ProducerID:         b.ProducerID(),
+			ProducerEpoch:      b.ProducerEpoch(),
+			Committed:          kind == record.Commit,
+			CoordinatorEpoch:   coordinatorEpoch,
+			TransactionVersion: 2,
+			Topics: []kmsg.WriteTxnMarkersRequestMarkerTopic{
+				{Topic: at.topic, Partitions: []int32{at.index}},
+			}}}}
 		c.w.After(c.w.RandomDuration(0, 30*time.Millisecond), func() { c.sendDelayed(node, req) })
 	}
 }

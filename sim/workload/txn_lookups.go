@@ -11,7 +11,7 @@ import (
 // txnLookups looks up offsets by timestamp with read_committed. The result must not be a record of an open
 // transaction. That is checked at the end of the run, when the record at each offset is known.
 type txnLookups struct {
-	*Driver
+	*environment
 	client  *client
 	results map[topicPartition][]txnLookup
 }
@@ -33,18 +33,14 @@ func (x *txnLookups) step() {
 	if !known {
 		return
 	}
-	p := kmsg.NewListOffsetsRequestTopicPartition()
-	p.Partition, p.CurrentLeaderEpoch, p.Timestamp = t.index, epoch, x.wallClock()-x.w.Rand.Int64N(5000)
-	topic := kmsg.NewListOffsetsRequestTopic()
-	topic.Topic, topic.Partitions = t.topic, append(topic.Partitions, p)
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.Version, req.ReplicaID, req.IsolationLevel, req.Topics = x.randomVersion(req, 4), -1, 1, append(req.Topics, topic)
+	req := listOffsetsRequest(t, epoch, x.wallClock()-x.w.Rand.Int64N(5000))
+	req.Version, req.IsolationLevel = x.randomVersion(req, 4), 1
 	x.client.send(node, req, false, func(resp kmsg.Response, err error) {
 		if err != nil {
-			x.client.markStale(t)
+			x.client.setLeaderStale(t)
 			return
 		}
-		if got := resp.(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]; got.ErrorCode == 0 && got.Offset >= 0 {
+		if got := firstOffsetResult(resp); got.ErrorCode == 0 && got.Offset >= 0 {
 			x.results[t] = append(x.results[t], txnLookup{got.Offset, x.w.Now()})
 		}
 	})
@@ -58,7 +54,8 @@ func (x *txnLookups) check(at topicPartition, r record.Record) {
 	}
 	for _, l := range x.results[at] {
 		if l.offset == r.Offset && l.returnedAt < t.openUntil {
-			x.reportError("a lookup with read_committed returned offset %d of %s-%d at %v, but its transaction %d was open until %v", l.offset, at.topic, at.index, l.returnedAt, t.number, t.openUntil)
+			x.reportError("a lookup with read_committed returned offset %d of %s-%d at %v, but its transaction "+
+				"%d was open until %v", l.offset, at.topic, at.index, l.returnedAt, t.number, t.openUntil)
 		}
 	}
 }

@@ -15,13 +15,14 @@ import (
 
 // txnParams are drawn for the transactions of a run. Without producers there are none.
 type txnParams struct {
-	Producers         []txnProducerParams `json:",omitempty"`
-	Readers           int                 // consumers with read_committed
-	Partitions        int32               // of the topic to which the transactions write
-	StatePartitions   int32               // transaction.state.log.num.partitions
-	Timeout           time.Duration       // transaction.timeout.ms
-	FirstEpoch        int16               // of each producer id; near lastClientEpoch, the epochs are exhausted again and again
-	RepeatMarkerEvery int                 // one marker in this many arrives a second time; 0: none
+	Producers       []txnProducerParams `json:",omitempty"`
+	Readers         int                 // consumers with read_committed
+	Partitions      int32               // of the topic to which the transactions write
+	StatePartitions int32               // transaction.state.log.num.partitions
+	Timeout         time.Duration       // transaction.timeout.ms
+	// of each producer id; near lastClientEpoch, the epochs are exhausted again and again
+	FirstEpoch        int16
+	RepeatMarkerEvery int // one marker in this many arrives a second time; 0: none
 
 	TwoTopics    bool            `json:",omitzero"` // the partitions are those of two topics
 	Plain        *ProducerParams `json:",omitzero"` // a producer that writes to them without transactions
@@ -34,12 +35,7 @@ func (txnParams) define() definition {
 		conflict: onlyWithinGuarantees,
 		draw:     drawTransactions,
 		settings: transactionSettings,
-		phases: func(d *Driver) phases {
-			return phases{
-				setup: d.createTxnTopics, start: d.startTransactions, isIdle: d.transactionsIdle,
-				pending: d.pendingTransactions, resume: d.resumeTransactions, finish: d.readTransactions,
-			}
-		},
+		phases:   txnPhases,
 		remove: func(k *Params) {
 			for i := range k.Groups.Groups {
 				k.Groups.Groups[i].Transactions = nil

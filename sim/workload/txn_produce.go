@@ -34,7 +34,7 @@ func (p *txnProducer) produce(t *transaction) {
 			continue
 		}
 		send, delayed := p.connectionTo(node)
-		t.failed = t.failed || delayed && p.oneIn(2) // the client gives up
+		t.failed = t.failed || (delayed && p.oneIn(2)) // the client gives up
 		for len(pending) > 0 {
 			var next []*txnBatch
 			next, pending = oneForEachPartition(pending)
@@ -75,7 +75,8 @@ func (p *txnProducer) sendBatches(t *transaction, send sendFunc, batches []*txnB
 		for _, b := range batches {
 			code, base := int16(0), int64(-1)
 			if err == nil {
-				code, base = partitionResult(resp.(*kmsg.ProduceResponse), &partitionQueue{topicPartition: b.topicPartition})
+				code, base = partitionResult(resp.(*kmsg.ProduceResponse),
+					&partitionQueue{topicPartition: b.topicPartition})
 			}
 			p.handleOutcome(t, b, code, base, err)
 		}
@@ -96,7 +97,10 @@ func (p *txnProducer) produceVersion() int16 {
 // encode returns the bytes of a batch.
 func (p *txnProducer) encode(b *txnBatch) []byte {
 	build := record.NewBuilder(p.compressor)
-	build.ProducerID, build.ProducerEpoch, build.BaseSequence, build.Transactional = p.producerID, p.epoch, b.sequence, true
+	build.ProducerID = p.producerID
+	build.ProducerEpoch = p.epoch
+	build.BaseSequence = b.sequence
+	build.Transactional = true
 	build.Codec = p.params.Codec
 	return buildBatch(build, b.records)
 }
@@ -126,7 +130,7 @@ func (p *txnProducer) handleOutcome(t *transaction, b *txnBatch, code int16, bas
 	if err != nil {
 		b.possiblyAppended = b.possiblyAppended || !errors.Is(err, errRefused)
 		p.mayBeRepeated = p.mayBeRepeated || b.possiblyAppended
-		p.client.markStale(b.topicPartition)
+		p.client.setLeaderStale(b.topicPartition)
 		return
 	}
 	kafkaErr := kerr.ErrorForCode(code)
@@ -140,7 +144,7 @@ func (p *txnProducer) handleOutcome(t *transaction, b *txnBatch, code int16, bas
 		b.done = true
 		p.history.OKProduce(b.id, p.now(), base)
 	case again:
-		p.client.markStale(b.topicPartition)
+		p.client.setLeaderStale(b.topicPartition)
 	case isBusy(code), errors.Is(kafkaErr, kerr.OutOfOrderSequenceNumber): // an earlier batch has to be sent again, too
 	case isFenced(code):
 		p.checkFenced(t, code)

@@ -17,7 +17,7 @@ import (
 //
 // Only clients of V1 send AddPartitionsToTxn. Clients of V2 get a new epoch from each EndTxn.
 type txnProducer struct {
-	*Driver
+	*environment
 	client        *client
 	process       int32
 	params        txnProducerParams
@@ -38,9 +38,9 @@ type txnProducer struct {
 }
 
 // newTxnProducer returns a process that uses a transactional id.
-func (d *Driver) newTxnProducer(k txnProducerParams, id *transactionalID, name string) *txnProducer {
-	p := &txnProducer{Driver: d, client: d.newClient(name), process: d.newProcess(), params: k, id: id,
-		timeout: d.txns.timeout, node: -1, compressor: record.NewCompressor()}
+func (e *environment) newTxnProducer(k txnProducerParams, id *transactionalID, name string) *txnProducer {
+	p := &txnProducer{environment: e, client: e.newClient(name), process: e.newProcess(), params: k, id: id,
+		timeout: e.txns.timeout, node: -1, compressor: record.NewCompressor()}
 	p.client.setTimeout(k.RequestTimeout)
 	p.forgetProducer()
 	return p
@@ -66,10 +66,12 @@ func (p *txnProducer) useSession(s txnSession) {
 		return
 	}
 	if s.epoch < 0 || s.epoch > lastClientEpoch {
-		p.reportError("%s got producer id %d with epoch %d, which no marker can fence", p.client.name, s.producerID, s.epoch)
+		p.reportError("%s got producer id %d with epoch %d, which no marker can fence",
+			p.client.name, s.producerID, s.epoch)
 	}
 	if owner := p.txns.owners[s]; owner != nil && owner != p {
-		p.reportError("%s got producer id %d with epoch %d, which %s has already", p.client.name, s.producerID, s.epoch, owner.client.name)
+		p.reportError("%s got producer id %d with epoch %d, which %s has already",
+			p.client.name, s.producerID, s.epoch, owner.client.name)
 	}
 	p.noteProducerID(s.producerID, p.id.name)
 	p.txns.owners[s] = p
@@ -85,7 +87,7 @@ func (p *txnProducer) step() {
 		p.isIdle = true
 	case p.node < 0:
 		p.findCoordinator()
-	case p.producerID < 0 || p.bumpsEpoch && t == nil:
+	case p.producerID < 0 || (p.bumpsEpoch && t == nil):
 		p.initProducerID()
 	case t == nil && p.isDriven:
 		p.isIdle = true
@@ -124,8 +126,16 @@ func (p *txnProducer) begin() {
 // newTransaction begins a transaction without batches.
 func (p *txnProducer) newTransaction() *transaction {
 	p.txns.numbers++
-	p.current = &transaction{number: p.txns.numbers, started: p.w.Now(), commit: !p.oneIn(p.params.AbortEvery), allowed: 1,
-		stalls: p.oneIn(p.params.StallEvery), crashes: p.oneIn(p.params.CrashEvery), reads: p.oneIn(p.params.ReadEvery), mayMix: p.params.V1 && p.mayBeRepeated}
+	p.current = &transaction{
+		number:  p.txns.numbers,
+		started: p.w.Now(),
+		commit:  !p.oneIn(p.params.AbortEvery),
+		allowed: 1,
+		stalls:  p.oneIn(p.params.StallEvery),
+		crashes: p.oneIn(p.params.CrashEvery),
+		reads:   p.oneIn(p.params.ReadEvery),
+		mayMix:  p.params.V1 && p.mayBeRepeated,
+	}
 	p.current.op = p.history.InvokeTxn(p.process, p.now(), p.current.number)
 	return p.current
 }
@@ -204,7 +214,8 @@ func (p *txnProducer) finish(t *transaction, outcome checker.Outcome, reason str
 	default:
 		p.history.Indeterminate(t.op, p.now(), reason)
 	}
-	if p.finishOffset(t.offset, outcome, reason); t.onEnd != nil {
+	p.finishOffset(t.offset, outcome, reason)
+	if t.onEnd != nil {
 		t.onEnd(outcome)
 	}
 }
@@ -215,12 +226,14 @@ func (p *txnProducer) isOnlyProducer(t *transaction) bool {
 	if p.w.Now()-p.usedAt >= p.setting(config.TransactionalIDExpirationMs)-time.Millisecond {
 		return false
 	}
-	return p.id.processes == 1 && !p.id.mayBeRenewed && !t.mayMix && !p.txns.clockMoves && p.w.Now()-t.started < p.timeout*3/4
+	return p.id.processes == 1 && !p.id.mayBeRenewed && !t.mayMix && !p.txns.clockMoves &&
+		p.w.Now()-t.started < p.timeout*3/4
 }
 
 // checkFenced reports an error if the producer was replaced without a reason.
 func (p *txnProducer) checkFenced(t *transaction, code int16) {
 	if p.isOnlyProducer(t) {
-		p.reportError("%s got %v in transaction %d, but no other producer has its transactional id", p.client.name, errorText(code, nil), t.number)
+		p.reportError("%s got %v in transaction %d, but no other producer has its transactional id",
+			p.client.name, errorText(code, nil), t.number)
 	}
 }

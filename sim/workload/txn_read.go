@@ -20,13 +20,20 @@ func (p *txnProducer) read(t *transaction) {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.MaxBytes, req.IsolationLevel, req.SessionEpoch = 12, 1<<20, 1, -1
 	addFetchPartition(req, x, epoch, 1<<14)
-	x.fetchID = p.history.InvokeFetch(p.process, p.now(), x.forChecker(), checker.Fetch{From: x.position, Seek: true, ReadCommitted: true})
+	x.fetchID = p.history.InvokeFetch(p.process, p.now(), x.forChecker(),
+		checker.Fetch{From: x.position, Seek: true, ReadCommitted: true})
 	p.history.SetTxn(x.fetchID, t.number)
 	p.client.send(node, req, false, func(resp kmsg.Response, err error) {
-		if got, ok := resp.(*kmsg.FetchResponse); err != nil || !ok || len(got.Topics) == 0 || got.Topics[0].Partitions[0].ErrorCode != 0 {
+		got, ok := resp.(*kmsg.FetchResponse)
+		if err != nil || !ok || len(got.Topics) == 0 || got.Topics[0].Partitions[0].ErrorCode != 0 {
 			p.history.Fail(x.fetchID, p.now(), "refused")
 		} else {
-			reader := consumer{Driver: p.Driver, client: p.client, params: ConsumerParams{Version: req.Version, ReadCommitted: true}, compressor: p.compressor}
+			reader := consumer{
+				environment: p.environment,
+				client:      p.client,
+				params:      ConsumerParams{Version: req.Version, ReadCommitted: true},
+				compressor:  p.compressor,
+			}
 			reader.readRecords(x, &got.Topics[0].Partitions[0])
 		}
 		p.step()

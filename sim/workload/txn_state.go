@@ -2,7 +2,9 @@ package workload
 
 import (
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -25,7 +27,8 @@ type transactions struct {
 	sources map[checker.Value]txnSource // of the output records of transactional groups
 	outputs map[txnSource]int           // number of committed output records, when the run ends
 	skipped map[txnSource]bool          // it was deleted when a member wanted to read it
-	mixed   map[txnSource]bool          // it was in a transaction with mayMix, so that more or less than one output is possible
+	// it was in a transaction with mayMix, so that more or less than one output is possible
+	mixed map[txnSource]bool
 }
 
 // txnSession is a producer id and an epoch. Two processes never get the same one.
@@ -68,9 +71,9 @@ type transaction struct {
 	offset *txnOffset            // that the transaction commits for a group; nil: none
 	onEnd  func(checker.Outcome) // called when the outcome is known, or certain to stay unknown; may be nil
 
-	committed       bool // EndTxn has acknowledged the commit
-	marked          bool // a marker of the transaction is in a log
-	markedCommitted bool // the marker commits it
+	committed     bool // EndTxn has acknowledged the commit
+	hasMarker     bool // a marker of the transaction is in a log
+	markerCommits bool // the marker commits it
 }
 
 // txnBatch is a batch of a transaction.
@@ -91,22 +94,25 @@ func (t *transaction) isEmpty(v1 bool) bool {
 	if v1 {
 		return t.added == 0 && (t.offset == nil || !t.offset.added)
 	}
-	return t.failed && !slices.ContainsFunc(t.batches, func(b *txnBatch) bool { return b.recorded }) && (t.offset == nil || !t.offset.recorded)
+	return t.failed && !slices.ContainsFunc(t.batches, func(b *txnBatch) bool { return b.recorded }) &&
+		(t.offset == nil || !t.offset.recorded)
 }
 
 // checkVisible reports an error if a consumer with read_committed gets the record of a transaction that
 // its client has not committed. The records of a transaction that is aborted although the client has sent
 // a commit are checked at the end of the run.
-func (x *transactions) checkVisible(l *Driver, reader string, p topicPartition, offset int64, v checker.Value) {
+func (x *transactions) checkVisible(l *environment, reader string, p topicPartition, offset int64, v checker.Value) {
 	if t := x.bySentData[v]; t != nil && !t.commitSent && !t.mayMix {
-		l.reportError("%s got offset %d of %s-%d with read_committed, but its transaction %d was not committed", reader, offset, p.topic, p.index, t.number)
+		l.reportError("%s got offset %d of %s-%d with read_committed, but its transaction %d was not committed",
+			reader, offset, p.topic, p.index, t.number)
 	}
 }
 
 // isFenced reports whether an error says that the producer has been replaced by a newer one.
 func isFenced(code int16) bool {
 	err := kerr.ErrorForCode(code)
-	return errors.Is(err, kerr.ProducerFenced) || errors.Is(err, kerr.InvalidProducerEpoch) || errors.Is(err, kerr.InvalidProducerIDMapping)
+	return errors.Is(err, kerr.ProducerFenced) || errors.Is(err, kerr.InvalidProducerEpoch) ||
+		errors.Is(err, kerr.InvalidProducerIDMapping)
 }
 
 // isCoordinatorMoved reports whether the client has to look for the coordinator again.
@@ -119,4 +125,32 @@ func isCoordinatorMoved(code int16, err error) bool {
 func isBusy(code int16) bool {
 	err := kerr.ErrorForCode(code)
 	return errors.Is(err, kerr.ConcurrentTransactions) || errors.Is(err, kerr.CoordinatorLoadInProgress)
+}
+
+// isIdle reports whether all transactional producers have ended their last transaction.
+func (x *transactions) isIdle() bool {
+	return !slices.ContainsFunc(x.producers, func(p *txnProducer) bool { return !p.isIdle })
+}
+
+// pending lists the transactional producers that have not stopped.
+func (x *transactions) pending() string {
+	var all []string
+	for _, p := range x.producers {
+		if !p.isIdle {
+			all = append(all, fmt.Sprintf("%s (coordinator %d, producer %d, epoch %d) has not ended its transaction",
+				p.client.name, p.node, p.producerID, p.epoch))
+		}
+	}
+	return strings.Join(all, "; ")
+}
+
+func (x *transactions) resume() {
+	for _, p := range x.producers {
+		p.start()
+	}
+}
+
+// lacksOutput reports whether a record must have a committed output, and has none.
+func (x *transactions) lacksOutput(source txnSource) bool {
+	return x.outputs[source] == 0 && !x.mixed[source] && !x.skipped[source]
 }

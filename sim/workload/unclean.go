@@ -50,31 +50,31 @@ func (uncleanParams) define() definition {
 		draw: func(k *Params, seed uint64, _ Conditions, always bool) {
 			k.Unclean.IsUsed = env.RandStream(seed, 0, "unclean").IntN(10) == 0 || always
 		},
-		phases: func(d *Driver) phases { return phases{beforeRestart: d.runUncleanElection} },
+		phases: func(e *environment) phases { return phases{beforeRestart: e.runUncleanElection} },
 	}
 }
 
 // uncleanElection is the state of the workload. After an error its steps do nothing.
 type uncleanElection struct {
-	*Driver
+	*environment
 	client *client
 	keys   int
 	err    error
 }
 
-func (d *Driver) runUncleanElection() error {
-	if len(d.plan) == 0 { // the other clients expect no node to stop
+func (e *environment) runUncleanElection() error {
+	if len(e.plan) == 0 { // the other clients expect no node to stop
 		return nil
 	}
-	x := &uncleanElection{Driver: d, client: d.newClient("unclean")}
-	order := d.w.Rand.Perm(len(d.nodes))
+	x := &uncleanElection{environment: e, client: e.newClient("unclean")}
+	order := e.w.Rand.Perm(len(e.nodes))
 	oldLeader, newLeader := order[0], order[1]
-	d.w.NothingDeleted = false
+	e.w.NothingDeleted = false
 	x.createTopic(oldLeader, newLeader)
 	x.stopDuringDeletion(newLeader)
 	oldEnds := x.writeAlone(oldLeader)
 	x.stop(oldLeader)
-	d.nodes[newLeader].Start()
+	e.nodes[newLeader].Start()
 	var compareFrom [uncleanPartitions]int64
 	x.elect(newLeader)
 	x.write(newLeader, plainPartition, 4, 25)
@@ -83,7 +83,7 @@ func (d *Driver) runUncleanElection() error {
 	compareFrom[overlapPartition] = oldEnds[overlapPartition]
 	compareFrom[emptiedPartition] = x.write(newLeader, emptiedPartition, 1, 25)
 	compareFrom[handoverPartition] = x.write(newLeader, handoverPartition, 1, 25)
-	d.nodes[oldLeader].Start()
+	e.nodes[oldLeader].Start()
 	x.awaitISR(2)
 	for p, from := range compareFrom {
 		x.compare(int32(p), from, oldLeader, newLeader)
@@ -93,7 +93,7 @@ func (d *Driver) runUncleanElection() error {
 	if x.err != nil {
 		return x.err
 	}
-	return d.WaitInSync()
+	return e.newHealthCheck().waitInSync()
 }
 
 // await repeats an attempt until it succeeds.
@@ -176,7 +176,8 @@ func (x *uncleanElection) stop(node int) {
 // stopDuringDeletion stops a node while it deletes one record after the other.
 func (x *uncleanElection) stopDuringDeletion(node int) {
 	for before := range int64(20) {
-		x.client.send(node, deletionInUncleanTopic(handoverPartition, before+1, 0), false, func(kmsg.Response, error) {})
+		x.client.send(node, deletionInUncleanTopic(handoverPartition, before+1, 0),
+			false, func(kmsg.Response, error) {})
 	}
 	x.w.RunFor(x.w.RandomDuration(0, 5*time.Millisecond))
 	x.stop(node)
@@ -238,9 +239,7 @@ func (x *uncleanElection) deleteRecords(node int, p int32, before int64) {
 }
 
 func deletionInUncleanTopic(p int32, before int64, timeoutMillis int32) kmsg.Request {
-	return &kmsg.DeleteRecordsRequest{TimeoutMillis: timeoutMillis, Topics: []kmsg.DeleteRecordsRequestTopic{
-		{Topic: uncleanTopic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: p, Offset: before}}},
-	}}
+	return deleteRecordsRequest(topicPartition{topic: uncleanTopic, index: p}, before, timeoutMillis)
 }
 
 // compare writes another batch, and checks that two replicas have the same records from an offset on.

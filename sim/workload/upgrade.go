@@ -31,8 +31,8 @@ func (upgradeParams) define() definition {
 		settings: func(Params, cluster.Params) []config.Setting {
 			return []config.Setting{cluster.Number("odradek.initial.version", int64(meta.LevelFirstRelease))}
 		},
-		phases: func(d *Driver) phases {
-			u := &upgrade{Driver: d}
+		phases: func(e *environment) phases {
+			u := &upgrade{environment: e}
 			return phases{start: u.start, beforeRestart: u.await, check: u.check}
 		},
 	}
@@ -48,7 +48,7 @@ func drawUpgrade(k *Params, seed uint64, _ Conditions, always bool) {
 
 // upgrade finalizes the latest level.
 type upgrade struct {
-	*Driver
+	*environment
 	isFinalized bool
 }
 

@@ -21,10 +21,10 @@ func (n *Node) injectFileDamage(f faults.Fault) {
 		// has come to need this voter's log while the process was stopping.
 		if n.w.healings == healings && (!f.DamagesQuorum() || n.w.allowsLoss(f)) {
 			n.disk.damage(f, n.backups[f.File.CopiedAt])
-			n.markDamaged()
+			n.recordDamage()
 		}
 	}
-	n.markDamaged()
+	n.recordDamage()
 	switch {
 	case f.Kind == faults.StopDamage && n.process != nil:
 		n.stopAndRestart(f.Delay, damage)
@@ -37,9 +37,9 @@ func (n *Node) injectFileDamage(f faults.Fault) {
 	}
 }
 
-// markDamaged notes that the running process, if any, has not seen the current state of its
+// recordDamage notes that the running process, if any, has not seen the current state of its
 // files.
-func (n *Node) markDamaged() {
+func (n *Node) recordDamage() {
 	n.wasDamaged, n.afterDamage = true, n.incarnation
 	if n.process != nil {
 		n.afterDamage++

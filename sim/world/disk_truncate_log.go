@@ -56,14 +56,14 @@ func syncedRanges(dir *inode) (all []syncedRange) {
 	if point == nil {
 		return nil
 	}
-	start, mark := checkpoint.SyncedOffsets(point.durable)
+	start, syncedEnd := checkpoint.SyncedOffsets(point.durable)
 	for _, name := range slices.Sorted(maps.Keys(dir.durableEntries)) {
 		m := syncedRange{dir: dir, name: name}
 		if !strings.HasSuffix(name, ".log") || dir.entries[name] != dir.durableEntries[name] { // or it is being replaced
 			continue
 		}
 		for b, err := range record.Batches(dir.durableEntries[name].durable) {
-			if err != nil || b.NextOffset() > mark {
+			if err != nil || b.NextOffset() > syncedEnd {
 				break
 			}
 			if b.NextOffset() <= start {
