@@ -31,7 +31,7 @@ type checkRun struct {
 	txns           txnTable
 	baseOffset     []int64 // of each produce, by ID; unknownBase if no response shows it
 	finalRead      int64   // start of the final read; never: there was none
-	groupsCaughtUp int64   // time of the mark GroupsCaughtUp; never: there is none
+	groupsCaughtUp int64   // time of the annotation GroupsCaughtUp; never: there is none
 	logs           []*partitionLog
 }
 
@@ -62,7 +62,7 @@ type partitionLog struct {
 	hasConflict  bool  // two records or batches share an offset
 }
 
-// newCheckRun prepares a check: it finds the marks, indexes the sent records and the
+// newCheckRun prepares a check: it finds the annotations, indexes the sent records and the
 // transactions, and groups the operations by partition.
 func newCheckRun(h *History, o Options) *checkRun {
 	o.KeepPerName = cmp.Or(o.KeepPerName, 20)
@@ -72,7 +72,7 @@ func newCheckRun(h *History, o Options) *checkRun {
 		history: h, opts: o, result: &Result{history: h, opts: o}, sent: h.indexSentRecords(),
 		finalRead: never, groupsCaughtUp: never,
 	}
-	for _, m := range h.marks {
+	for _, m := range h.annotations {
 		if m.Kind == FinalRead {
 			c.finalRead = m.At
 		}

@@ -32,7 +32,7 @@ func TestAllowedBehaviorIsNoAnomaly(t *testing.T) {
 			t.produce(1, 0, 1, 3, 10)
 			t.fetch(2, 2, 3, 0, 4)
 			t.fetchWith(2, 4, 5, Fetch{From: 2}, FetchResult{Records: recordsAt(3, 10), HighWatermark: 5})
-			t.Mark(5, FinalRead, "")
+			t.Annotate(5, FinalRead, "")
 		}},
 		{"retention that moves the start unasked", Options{Retention: true}, func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
@@ -40,7 +40,7 @@ func TestAllowedBehaviorIsNoAnomaly(t *testing.T) {
 			t.fetchOutOfRange(2, 4, 5, 0)
 			t.listOffsets(2, 6, 7, Earliest, 1, Unknown)
 			t.listOffsets(2, 6, 7, 1000, 1, 1011)
-			t.Mark(8, FinalRead, "")
+			t.Annotate(8, FinalRead, "")
 			t.fetchWith(2, 9, 10, Fetch{From: 1, Seek: true}, FetchResult{Records: recordsAt(1, 11), HighWatermark: 2, LogStart: 1})
 		}},
 		{"corrupt bytes where bits were flipped", Options{CorruptAllowed: true}, func(t testHistory) {
@@ -91,7 +91,7 @@ func TestAllowedBehaviorIsNoAnomaly(t *testing.T) {
 			t.transaction(1, 0, 3, Fail)
 			t.produceInTxn(0, tp, 4, 5, 2, 11)
 			t.pollUncommitted(0, tp, 6, 7, recordAt(0, 10), recordAt(2, 11))
-			t.Mark(8, FinalRead, "")
+			t.Annotate(8, FinalRead, "")
 			t.fetchWith(3, 9, 10, Fetch{From: 0, ReadCommitted: true}, FetchResult{Records: []Record{recordAt(2, 11)}, HighWatermark: 3})
 		}},
 		{"transactions that read one another's uncommitted records, and their own", withTxnMarkers, func(t testHistory) {
@@ -139,7 +139,7 @@ func TestAllowedBehaviorIsNoAnomaly(t *testing.T) {
 func fetchDeletedRecords(t testHistory, final int64) {
 	t.produce(1, 0, 1, 0, 10, 11)
 	t.deleteRecords(1, 2, 3, 2, 2)
-	t.Mark(final, FinalRead, "")
+	t.Annotate(final, FinalRead, "")
 	t.fetchWith(2, 5, 6, Fetch{From: 0}, FetchResult{Records: []Record{{0, Unknown, 10}, {1, Unknown, 11}}, HighWatermark: 2, LogStart: 0})
 }
 
@@ -183,15 +183,15 @@ func TestHistoriesOfSeveralThreadsAreJoined(t *testing.T) {
 	a, b := testHistory{NewHistory()}, testHistory{NewHistory()}
 	va, vb := a.Text("a"), b.Text("b")
 	a.produce(1, 0, 1, 0, va)
-	a.Mark(9, Heal, "")
+	a.Annotate(9, Heal, "")
 	b.produce(2, 2, 3, 1, vb)
-	b.Mark(4, Crash, "")
+	b.Annotate(4, Crash, "")
 	b.fetchWith(2, 4, 5, Fetch{From: 1}, FetchResult{Records: []Record{{1, Unknown, vb}}, HighWatermark: 2})
 	h := Merge(b.History, a.History)
 	if r := CheckWithPorcupine(h, Options{}); !r.Valid() || r.Stats.Acked != 2 {
 		t.Fatal(r)
 	}
-	if h.Op(0).Process != 1 || h.Marks()[0].Kind != Crash || h.valueText(h.Op(1).Records[0].Value) != `"b"` {
-		t.Fatalf("joined in a wrong order: %v\n%s", h.Marks(), dump(h))
+	if h.Op(0).Process != 1 || h.Annotations()[0].Kind != Crash || h.valueText(h.Op(1).Records[0].Value) != `"b"` {
+		t.Fatalf("joined in a wrong order: %v\n%s", h.Annotations(), dump(h))
 	}
 }

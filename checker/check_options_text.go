@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// OptionsMark is the kind of a mark whose text says with which Options to check a history, in
+// OptionsAnnotation is the kind of an annotation whose text says with which Options to check a history, in
 // the form of Options.String. With it, a history in a file is checked again as it was the first
 // time.
-const OptionsMark MarkKind = "given"
+const OptionsAnnotation AnnotationKind = "given"
 
 // boolOptions returns the options that are on or off, with their names in Options.String.
 func (o *Options) boolOptions() []boolOption {
@@ -126,15 +126,15 @@ func parseAnomalyNames(list string) ([]string, error) {
 	return names, nil
 }
 
-// MarkedOptions adds the options in the history's own OptionsMark to o.
-func (h *History) MarkedOptions(o Options) (Options, error) {
-	for _, m := range h.marks {
-		if m.Kind != OptionsMark {
+// AnnotatedOptions adds the options in the history's own OptionsAnnotation to o.
+func (h *History) AnnotatedOptions(o Options) (Options, error) {
+	for _, m := range h.annotations {
+		if m.Kind != OptionsAnnotation {
 			continue
 		}
 		var err error
 		if o, err = ParseOptions(m.Text, o); err != nil {
-			return o, fmt.Errorf("the mark %q: %w", OptionsMark, err)
+			return o, fmt.Errorf("the mark %q: %w", OptionsAnnotation, err)
 		}
 	}
 	return o, nil

@@ -74,14 +74,14 @@ func commitCases() []anomalyCase {
 		invalid: func(t testHistory) {
 			t.commitTo(1, 0, 1, nonMember, 5, "a")
 			t.commitTo(2, 2, 3, nonMember, 7, "b")
-			t.Mark(4, GroupsCaughtUp, "")
+			t.Annotate(4, GroupsCaughtUp, "")
 			t.fetchOffsetFrom(1, 5, 6, 5, "a")
 		},
 		valid: func(t testHistory) {
 			t.commitTo(1, 0, 1, nonMember, 5, "a")
 			t.commitTo(2, 2, 3, nonMember, 7, "b")
 			t.fetchOffsetFrom(1, 3, 6, 5, "a")
-			t.Mark(4, GroupsCaughtUp, "")
+			t.Annotate(4, GroupsCaughtUp, "")
 		},
 	}, {
 		name: "committed-went-back",
@@ -148,14 +148,14 @@ func commitCases() []anomalyCase {
 		invalid: func(t testHistory) {
 			t.produce(3, 0, 1, 0, 10)
 			t.commit(2, 3, classicMember("m1", 1), 2, "a")
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 			t.fetch(4, 4, 5, 0, 1, 10)
 		},
 		valid: func(t testHistory) {
 			t.produce(3, 0, 1, 0, 10)
 			t.produce(3, 1, 2, 1, 11)
 			t.commit(2, 3, classicMember("m1", 1), 2, "a")
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 			t.fetch(4, 4, 5, 0, 1, 10)
 			t.fetch(4, 6, 7, 1, 2, 11)
 		},
@@ -481,40 +481,40 @@ func groupEndCases() []anomalyCase {
 		invalid: func(t testHistory) {
 			t.assign(0, 1, classicMember("m1", 1), tp, TP{"t", 1})
 			t.assign(2, 3, classicMember("m2", 2), tp)
-			t.Mark(4, GroupsCaughtUp, "")
+			t.Annotate(4, GroupsCaughtUp, "")
 		},
 		valid: func(t testHistory) {
 			t.assign(0, 1, classicMember("m1", 1), tp, TP{"t", 1})
 			t.assign(2, 3, classicMember("m1", 2), TP{"t", 1})
 			t.assign(2, 3, classicMember("m2", 2), tp)
-			t.Mark(4, GroupsCaughtUp, "")
+			t.Annotate(4, GroupsCaughtUp, "")
 		},
 	}, {
 		name:    "unprocessed-records",
-		invalid: func(t testHistory) { one(t); t.Mark(4, GroupsCaughtUp, "") },
+		invalid: func(t testHistory) { one(t); t.Annotate(4, GroupsCaughtUp, "") },
 		valid: func(t testHistory) {
 			one(t)
 			t.fetchAsMember(4, 5, classicMember("m1", 1), 2, 12)
-			t.Mark(6, GroupsCaughtUp, "")
+			t.Annotate(6, GroupsCaughtUp, "")
 		},
 	}, {
 		name:    "unprocessed-records", // deleted records need not be processed
-		invalid: func(t testHistory) { one(t); t.deleteRecords(5, 4, 5, 2, 2); t.Mark(6, GroupsCaughtUp, "") },
-		valid:   func(t testHistory) { one(t); t.deleteRecords(5, 4, 5, 3, 3); t.Mark(6, GroupsCaughtUp, "") },
+		invalid: func(t testHistory) { one(t); t.deleteRecords(5, 4, 5, 2, 2); t.Annotate(6, GroupsCaughtUp, "") },
+		valid:   func(t testHistory) { one(t); t.deleteRecords(5, 4, 5, 3, 3); t.Annotate(6, GroupsCaughtUp, "") },
 	}, {
 		name: "uncommitted-records",
 		invalid: func(t testHistory) {
 			one(t)
 			t.commit(4, 5, classicMember("m1", 1), 2, "a")
 			t.fetchAsMember(6, 7, classicMember("m1", 1), 2, 12)
-			t.Mark(8, GroupsCaughtUp, "")
+			t.Annotate(8, GroupsCaughtUp, "")
 			t.fetchOffset(9, 10, 2, "a")
 		},
 		valid: func(t testHistory) {
 			one(t)
 			t.fetchAsMember(4, 5, classicMember("m1", 1), 2, 12)
 			t.commit(6, 7, classicMember("m1", 1), 3, "a")
-			t.Mark(8, GroupsCaughtUp, "")
+			t.Annotate(8, GroupsCaughtUp, "")
 			t.fetchOffset(9, 10, 3, "a")
 		},
 	}}

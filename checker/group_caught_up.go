@@ -2,7 +2,7 @@ package checker
 
 import "slices"
 
-// checkCaughtUp checks the group at the mark GroupsCaughtUp, when it has had enough time without
+// checkCaughtUp checks the group at the annotation GroupsCaughtUp, when it has had enough time without
 // faults: every partition has an owner, and the members have reached the end.
 func (g *group) checkCaughtUp() {
 	if g.groupsCaughtUp == never {

@@ -23,7 +23,7 @@ func TestAnyHistoryOfAGroupIsJudged(t *testing.T) {
 			corruptMemberOp(rng, &op)
 			out.Add(op)
 		}
-		out.Mark(extremeNumber(rng), GroupsCaughtUp, "")
+		out.Annotate(extremeNumber(rng), GroupsCaughtUp, "")
 		r := CheckWithPorcupine(out, Options{WindowSeconds: 1, CoordinatorMayBeDeposed: rapid.Bool().Draw(t, "deposed")})
 		if r.Count("checkers-disagree") > 0 {
 			t.Fatal(r)

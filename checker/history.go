@@ -8,7 +8,7 @@ import "slices"
 type History struct {
 	rows        []row
 	records     []Record
-	marks       []Mark
+	annotations []Annotation
 	tps         interner[TP]
 	texts       interner[string] // reasons, metadata, and values that are strings
 	memberships interner[Membership]
@@ -97,10 +97,10 @@ func NewHistory() *History {
 // Len returns the number of operations.
 func (h *History) Len() int { return len(h.rows) }
 
-// Marks returns the events in the order in which they were added.
-func (h *History) Marks() []Mark { return h.marks }
+// Annotations returns the events in the order in which they were added.
+func (h *History) Annotations() []Annotation { return h.annotations }
 
-// textBit marks a Value that stands for a string.
+// textBit is set in a Value that stands for a string.
 const textBit = Value(1) << 63
 
 // Text returns the Value that stands for a string. Values made otherwise must stay below 1<<63.
@@ -172,12 +172,12 @@ func Merge(parts ...*History) *History {
 		for id := range p.rows {
 			all = append(all, source{p, ID(id)})
 		}
-		out.marks = append(out.marks, p.marks...)
+		out.annotations = append(out.annotations, p.annotations...)
 	}
 	slices.SortStableFunc(all, func(a, b source) int {
 		return compare(a.part.rows[a.id].invoke, b.part.rows[b.id].invoke)
 	})
-	slices.SortStableFunc(out.marks, func(a, b Mark) int { return compare(a.At, b.At) })
+	slices.SortStableFunc(out.annotations, func(a, b Annotation) int { return compare(a.At, b.At) })
 	for _, s := range all {
 		out.addFrom(s.part, s.id)
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// A history in a file consists of JSON objects, one operation or mark on each line. Operations are in
+// A history in a file consists of JSON objects, one operation or annotation on each line. Operations are in
 // the order of their IDs. "op" comes first, and fields with the value Unknown, zero or empty are left
 // out. A record is [offset, timestamp, value]; a value made by History.Text is a string.
 //
@@ -51,7 +51,7 @@ var flagNames = []struct {
 	name string
 }{{Resends, "resends"}, {Seek, "seek"}, {ReadCommitted, "read_committed"}, {OutOfRange, "out_of_range"}, {Exists, "exists"}}
 
-// WriteLines writes the operations, and after them the marks, one on each line.
+// WriteLines writes the operations, and after them the annotations, one on each line.
 func (h *History) WriteLines(w io.Writer) error {
 	out := bufio.NewWriterSize(w, 1<<16)
 	var line []byte
@@ -61,15 +61,15 @@ func (h *History) WriteLines(w io.Writer) error {
 			return err
 		}
 	}
-	for _, m := range h.marks {
-		if _, err := out.Write(appendMark(line[:0], m)); err != nil {
+	for _, m := range h.annotations {
+		if _, err := out.Write(appendAnnotation(line[:0], m)); err != nil {
 			return err
 		}
 	}
 	return out.Flush()
 }
 
-func appendMark(b []byte, m Mark) []byte {
+func appendAnnotation(b []byte, m Annotation) []byte {
 	b = appendText(append(b, `{"mark":`...), string(m.Kind))
 	b = appendInt(append(b, `,"at":`...), m.At)
 	if m.Text != "" {

@@ -35,7 +35,7 @@ func ReadLines(r io.Reader) (*History, error) {
 	return l.h, nil
 }
 
-// lineParser parses lines into operations and marks.
+// lineParser parses lines into operations and annotations.
 type lineParser struct {
 	scanner
 	h               *History
@@ -62,7 +62,7 @@ func (l *lineParser) parseLine() {
 		l.parseOp()
 	case "mark":
 		l.expect(':')
-		l.parseMark()
+		l.parseAnnotation()
 	default:
 		l.fail("a line must begin with op or mark, not %q", first)
 	}
@@ -71,8 +71,8 @@ func (l *lineParser) parseLine() {
 	}
 }
 
-func (l *lineParser) parseMark() {
-	m := Mark{Kind: MarkKind(l.readName())}
+func (l *lineParser) parseAnnotation() {
+	m := Annotation{Kind: AnnotationKind(l.readName())}
 	for first := false; l.nextElement(&first, '}'); {
 		key := string(l.readString())
 		l.expect(':')
@@ -86,7 +86,7 @@ func (l *lineParser) parseMark() {
 		}
 	}
 	if l.err == nil {
-		l.h.marks = append(l.h.marks, m)
+		l.h.annotations = append(l.h.annotations, m)
 	}
 }
 

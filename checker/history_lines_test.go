@@ -34,7 +34,7 @@ func diffHistories(a, b *History) string {
 			return d
 		}
 	}
-	return cmp.Diff(a.marks, b.marks)
+	return cmp.Diff(a.annotations, b.annotations)
 }
 
 func TestLinesHoldAWholeHistory(t *testing.T) {
@@ -63,8 +63,8 @@ func TestLinesHoldAWholeHistory(t *testing.T) {
 	h.OK(h.InvokeTxn(8, 14, 77), 16)
 	h.SetTxn(h.produceIndeterminate(8, 14, 15, 12), 77)
 	h.SetTxn(h.InvokeFetch(8, 14, tp, Fetch{From: 3}), 77)
-	h.Mark(15, PowerCut, "all")
-	h.Mark(16, FinalRead, "")
+	h.Annotate(15, PowerCut, "all")
+	h.Annotate(16, FinalRead, "")
 	if d := diffHistories(h.History, writeAndRead(t, h.History)); d != "" {
 		t.Fatal(d)
 	}
@@ -87,7 +87,7 @@ func TestHistoryLinesMatchTheDocumentation(t *testing.T) {
 	m := Membership{Group: "g", MemberID: "m", Generation: 1}
 	h.OKAssign(h.InvokeAssign(3, 13, Membership{Group: "g", Generation: -1}, 1), 14, Assignment{"m", 1, []TP{tp}})
 	h.OK(h.InvokeOffsetCommit(3, 15, tp, Commit{Membership: m, Node: 1, Offset: 1, Metadata: "c7"}), 16)
-	h.Mark(17, Crash, "node 2")
+	h.Annotate(17, Crash, "node 2")
 	var lines strings.Builder
 	if err := h.WriteLines(&lines); err != nil {
 		t.Fatal(err)
@@ -135,7 +135,7 @@ func TestInvalidHistoriesNameTheLine(t *testing.T) {
 
 func FuzzReadLines(f *testing.F) {
 	h := benchmarkHistory(24)
-	h.Mark(5, Crash, "x")
+	h.Annotate(5, Crash, "x")
 	var lines bytes.Buffer
 	if err := h.WriteLines(&lines); err != nil {
 		f.Fatal(err)

@@ -127,31 +127,31 @@ type FetchResult struct {
 	OutOfRange    bool
 }
 
-// MarkKind is the kind of an event that is not an operation.
-type MarkKind string
+// AnnotationKind is the kind of an event that is not an operation.
+type AnnotationKind string
 
 // FinalRead says that from this time on every partition is read from its log start to its end.
 // All records that were acknowledged or read before must be in that read.
 const (
-	Crash     MarkKind = "crash"
-	PowerCut  MarkKind = "power-cut"
-	Fault     MarkKind = "fault"
-	Heal      MarkKind = "heal"
-	FinalRead MarkKind = "final-read"
+	Crash     AnnotationKind = "crash"
+	PowerCut  AnnotationKind = "power-cut"
+	Fault     AnnotationKind = "fault"
+	Heal      AnnotationKind = "heal"
+	FinalRead AnnotationKind = "final-read"
 
 	// GroupsCaughtUp says that from this time on every group has all its partitions assigned,
 	// read to the end, and committed.
-	GroupsCaughtUp MarkKind = "groups-settled"
+	GroupsCaughtUp AnnotationKind = "groups-settled"
 
 	// WrongResponse says that a client got a response which is wrong in a way that operations do not show.
-	WrongResponse MarkKind = "wrong-response"
+	WrongResponse AnnotationKind = "wrong-response"
 )
 
-// Mark is an event that is not an operation, such as a crash. Reports show it beside the
+// Annotation is an event that is not an operation, such as a crash. Reports show it beside the
 // operations.
-type Mark struct {
+type Annotation struct {
 	At   int64
-	Kind MarkKind
+	Kind AnnotationKind
 	Text string
 }
 

@@ -22,7 +22,7 @@ const (
 const maxLeadingSpace = 1 << 16
 
 // Read reads a history, and returns it with the options to check it with: those of the format,
-// and those of the history's OptionsMark. Errors contain the line number.
+// and those of the history's OptionsAnnotation. Errors contain the line number.
 func Read(in io.Reader, f Format) (*History, Options, error) {
 	r := bufio.NewReaderSize(in, maxLeadingSpace)
 	if f == AutoFormat {
@@ -43,7 +43,7 @@ func Read(in io.Reader, f Format) (*History, Options, error) {
 	if err != nil {
 		return nil, o, err
 	}
-	o, err = h.MarkedOptions(o)
+	o, err = h.AnnotatedOptions(o)
 	return h, o, err
 }
 

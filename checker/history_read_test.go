@@ -20,7 +20,7 @@ func TestAHistoryIsRecognizedByItsBeginning(t *testing.T) {
 		h, o, err := Read(strings.NewReader(text), AutoFormat)
 		if got := o.HasTxnMarkers != nil; err != nil || got != (want == JepsenFormat) {
 			t.Errorf("%q: %v, of Jepsen's: %v, want %v", text, err, got, want)
-		} else if strings.Contains(text, "{") && h.Len()+len(h.Marks()) != 1 && want == LinesFormat {
+		} else if strings.Contains(text, "{") && h.Len()+len(h.Annotations()) != 1 && want == LinesFormat {
 			t.Errorf("%q: %d operations", text, h.Len())
 		}
 	}
@@ -55,7 +55,7 @@ func TestAHistoryThatWasWrittenAndReadHasTheSameVerdict(t *testing.T) {
 			h = Merge(h, newClassicGroupHistory(rngOf(t), 3, 12, ""))
 		}
 		o := randomOptions(t)
-		h.Mark(0, OptionsMark, o.String())
+		h.Annotate(0, OptionsAnnotation, o.String())
 		var file bytes.Buffer
 		if err := h.WriteLines(&file); err != nil {
 			t.Fatal(err)
@@ -112,8 +112,8 @@ func TestOptionsAreParsed(t *testing.T) {
 		}
 	}
 	h := NewHistory()
-	h.Mark(0, OptionsMark, "soon")
-	if _, err := h.MarkedOptions(Options{}); err == nil {
+	h.Annotate(0, OptionsAnnotation, "soon")
+	if _, err := h.AnnotatedOptions(Options{}); err == nil {
 		t.Error("a mark that says nothing was taken")
 	}
 }

@@ -143,9 +143,9 @@ func (h *History) Corrupt(id ID, at int64, reason string) {
 	h.complete(id, at, Corrupt).reason = h.texts.intern(reason)
 }
 
-// Mark adds an event.
-func (h *History) Mark(at int64, kind MarkKind, text string) {
-	h.marks = append(h.marks, Mark{at, kind, text})
+// Annotate adds an event.
+func (h *History) Annotate(at int64, kind AnnotationKind, text string) {
+	h.annotations = append(h.annotations, Annotation{at, kind, text})
 }
 
 // flagIf returns f if on is true, and 0 otherwise.

@@ -18,7 +18,7 @@ package checker
 // coordinator is deposed while the request waits. A commit is Fail only if no attempt can have had an
 // effect.
 //
-// The mark GroupsCaughtUp says that from then on the members have all partitions, have read them to the
+// The annotation GroupsCaughtUp says that from then on the members have all partitions, have read them to the
 // end, and have committed that.
 
 // InvokeOffsetCommit records the start of an OffsetCommit for one partition. OK records its

@@ -21,13 +21,13 @@ import (
 //     unique only within their key.
 //   - An operation with several sends and polls is a transaction. All records that it polls from
 //     one key are one fetch.
-//   - Operations whose process is not a number (the nemesis) become marks. Others are ignored if they neither
+//   - Operations whose process is not a number (the nemesis) become annotations. Others are ignored if they neither
 //     send nor poll, such as :crash and :debug-topic-partitions.
 //   - After :assign and :subscribe a consumer keeps its position in the keys that it had before.
 //     While it is subscribed, and where a rebalance was logged, it may continue anywhere.
 //
 // If any process seeks to the beginning, as in the last phase of the workload, the history gets
-// a mark FinalRead at its start. As in Jepsen, each acknowledged record must then be polled at
+// an annotation FinalRead at its start. As in Jepsen, each acknowledged record must then be polled at
 // some time.
 func ReadJepsen(in io.Reader) (*History, error) {
 	j := jepsenReader{history: NewHistory(), processes: map[int32]*jepsenProcess{}}
@@ -108,7 +108,7 @@ func (j *jepsenReader) addForm(form edn.Value) error {
 		return err
 	}
 	if !j.op.isClient {
-		j.history.Mark(j.op.time, Fault, j.op.action)
+		j.history.Annotate(j.op.time, Fault, j.op.action)
 		return nil
 	}
 	if !j.hasOps {
@@ -219,7 +219,7 @@ func (j *jepsenReader) changeAssignment(p *jepsenProcess) error {
 	return nil
 }
 
-// finish adds the operations that never got a response, and the final mark.
+// finish adds the operations that never got a response, and the final annotation.
 func (j *jepsenReader) finish() {
 	for _, process := range sortedProcesses(j.processes) {
 		if p := j.processes[process]; p.hasPending {
@@ -228,6 +228,6 @@ func (j *jepsenReader) finish() {
 		}
 	}
 	if j.hasFinalRead {
-		j.history.Mark(j.firstTime, FinalRead, "each acknowledged record must have been polled")
+		j.history.Annotate(j.firstTime, FinalRead, "each acknowledged record must have been polled")
 	}
 }

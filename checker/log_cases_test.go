@@ -28,14 +28,14 @@ func endCases() []anomalyCase {
 		invalid: func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
 			t.produce(1, 2, 3, 1, 11)
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 			t.fetch(2, 5, 6, 0, 1, 10)
 		},
 		valid: func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
 			t.produce(1, 2, 3, 1, 11)
 			t.fetch(3, 4, 5, 0, 1, 10)
-			t.Mark(5, FinalRead, "")
+			t.Annotate(5, FinalRead, "")
 			t.fetch(2, 6, 7, 0, 2, 10, 11)
 		},
 	}, {
@@ -231,32 +231,32 @@ func recordCases() []anomalyCase {
 		invalid: func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
 			t.produce(1, 0, 1, 1, 11)
-			t.Mark(2, FinalRead, "")
+			t.Annotate(2, FinalRead, "")
 			t.fetch(2, 3, 4, 0, 2, 10)
 		},
 		valid: func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
 			t.produce(1, 0, 1, 1, 11)
-			t.Mark(2, FinalRead, "")
+			t.Annotate(2, FinalRead, "")
 			t.fetch(2, 3, 4, 0, 2, 10, 11)
 		},
 	}, {
 		name:    "unseen", // without any read
-		invalid: func(t testHistory) { t.produce(1, 0, 1, Unknown, 10); t.Mark(2, FinalRead, "") },
-		valid:   func(t testHistory) { t.produceIndeterminate(1, 0, 1, 10); t.Mark(2, FinalRead, "") },
+		invalid: func(t testHistory) { t.produce(1, 0, 1, Unknown, 10); t.Annotate(2, FinalRead, "") },
+		valid:   func(t testHistory) { t.produceIndeterminate(1, 0, 1, 10); t.Annotate(2, FinalRead, "") },
 	}, {
 		name: "unseen", // records that a DeleteRecords may have removed can be missing
 		invalid: func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
 			t.produce(1, 0, 1, 1, 11)
 			t.deleteRecords(1, 2, 3, 1, 1)
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 		},
 		valid: func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
 			t.produce(1, 0, 1, 1, 11)
 			t.deleteRecords(1, 2, 3, 2, 2)
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 		},
 	}, {
 		name: "too-many-maybes",

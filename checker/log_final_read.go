@@ -1,7 +1,7 @@
 package checker
 
 // checkFinalRead checks that every record that was known before is in the final read. From the
-// mark FinalRead on, every partition is read from its start to its end.
+// annotation FinalRead on, every partition is read from its start to its end.
 func (p *partitionLog) checkFinalRead() {
 	if p.finalRead == never || p.gapsAllowed() && !p.opts.hasOnlyTxnGaps(p.tp.Topic) {
 		return

@@ -183,13 +183,13 @@ func startCases() []anomalyCase {
 		opts: Options{LeaderMayBeDeposed: true, EndMayLag: true},
 		invalid: func(t testHistory) {
 			three(t)
-			t.Mark(2, FinalRead, "")
+			t.Annotate(2, FinalRead, "")
 			t.fetchOutOfRange(2, 2, 3, 3)
 			t.fetchWith(3, 2, 3, Fetch{}, all)
 		},
 		valid: func(t testHistory) {
 			three(t)
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 			t.fetchOutOfRange(2, 2, 3, 3)
 			t.fetchWith(3, 4, 5, Fetch{}, all)
 		},

@@ -151,7 +151,7 @@ func corruptHistory(rng *rand.Rand, h *History) *History {
 		}
 		out.Add(op)
 	}
-	out.marks = h.marks
+	out.annotations = h.annotations
 	return out
 }
 

@@ -175,7 +175,7 @@ func (w *logSim) run() *History {
 			h.Add(s.Op)
 		}
 	}
-	h.Mark(last+1, FinalRead, "")
+	h.Annotate(last+1, FinalRead, "")
 	for at, done := w.start, false; !done; done = at >= w.end() {
 		op := Op{Kind: FetchOp, Outcome: OK, Process: 99, TP: simTP, Invoke: last + 2, Return: last + 3, Offset: at, Aux1: w.end(),
 			Aux2: w.start, Producer: Unknown, Flags: flagIf(at == w.start, Seek)}

@@ -49,7 +49,7 @@ func (c *checkRun) collectTxns() {
 	}
 	for i := range c.history.rows {
 		if r := &c.history.rows[i]; r.kind == FetchOp && fetchSucceeded(r) && r.has(ReadCommitted) {
-			c.markReadTxns(r)
+			c.flagReadTxns(r)
 		}
 	}
 }
@@ -63,8 +63,8 @@ func (t *txnTable) getOrAdd(r *row) *txn {
 	return &t.list[*i-1]
 }
 
-// markReadTxns marks the transactions that a fetch shows to be committed.
-func (c *checkRun) markReadTxns(r *row) {
+// flagReadTxns flags the transactions that a fetch shows to be committed.
+func (c *checkRun) flagReadTxns(r *row) {
 	for _, rec := range c.history.recordsOf(r) {
 		if from, ok := c.sent.unique(rec.Value); ok {
 			if s := c.row(from.produce); s.txn != 0 && s.txn != r.txn && s.tp == r.tp {

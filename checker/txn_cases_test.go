@@ -98,24 +98,24 @@ func markerCases() []anomalyCase {
 		name: "lost-write", opts: withTxnMarkers, // never read, although later records were
 		invalid: func(t testHistory) {
 			sent(t)
-			t.Mark(2, FinalRead, "")
+			t.Annotate(2, FinalRead, "")
 			t.pollInTxn(0, tp, 3, 4, recordAt(2, 11), recordAt(5, 12))
 		},
 		valid: func(t testHistory) {
 			sent(t)
-			t.Mark(2, FinalRead, "")
+			t.Annotate(2, FinalRead, "")
 			t.pollInTxn(0, tp, 3, 4, recordAt(0, 10), recordAt(2, 11), recordAt(5, 12))
 		},
 	}, {
 		name: "unseen", opts: withTxnMarkers, // never read, and neither were later records
 		invalid: func(t testHistory) {
 			sent(t)
-			t.Mark(2, FinalRead, "")
+			t.Annotate(2, FinalRead, "")
 			t.pollInTxn(0, tp, 3, 4, recordAt(0, 10), recordAt(2, 11))
 		},
 		valid: func(t testHistory) {
 			sent(t)
-			t.Mark(2, FinalRead, "")
+			t.Annotate(2, FinalRead, "")
 			t.pollInTxn(0, tp, 3, 4, recordAt(0, 10), recordAt(2, 11), recordAt(5, 12))
 		},
 	}}
@@ -183,7 +183,7 @@ func txnCases() []anomalyCase {
 			t.produceInTxn(1, tp2, 1, 2, 0, 11)
 			t.transaction(1, 0, 3, Indeterminate)
 			t.produceInTxn(0, tp2, 1, 2, 1, 12)
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 			t.pollInTxn(0, tp, 5, 6, recordAt(0, 10))
 			t.pollInTxn(0, tp2, 7, 8, recordAt(1, 12))
 		},
@@ -192,7 +192,7 @@ func txnCases() []anomalyCase {
 			t.produceInTxn(1, tp2, 1, 2, 0, 11)
 			t.transaction(1, 0, 3, Indeterminate)
 			t.produceInTxn(0, tp2, 1, 2, 1, 12)
-			t.Mark(4, FinalRead, "")
+			t.Annotate(4, FinalRead, "")
 			t.pollInTxn(0, tp2, 7, 8, recordAt(1, 12))
 		},
 	}, {

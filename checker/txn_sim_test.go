@@ -89,7 +89,7 @@ func (w *txnSim) run(steps int) *History {
 		}
 	}
 	w.writeMarkers(1)
-	w.history.Mark(w.tick()+1, FinalRead, "")
+	w.history.Annotate(w.tick()+1, FinalRead, "")
 	w.now += 2
 	last := &txnClient{process: 99, positions: make([]int64, len(w.logs)), hasPosition: make([]bool, len(w.logs))}
 	for log := range w.logs {

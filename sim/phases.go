@@ -43,7 +43,7 @@ func (r *run) play() error {
 	if err := r.clients.Work(); err != nil {
 		return err
 	}
-	r.mark(checker.Heal, "")
+	r.annotate(checker.Heal, "")
 	r.w.Heal()
 	if r.params.Campaign.ExceedsGuarantees() {
 		r.clients.ElectUnclean()
@@ -74,9 +74,9 @@ func inOrder(phases ...func() error) error {
 	return nil
 }
 
-// mark adds a mark to the history.
-func (r *run) mark(kind checker.MarkKind, text string) {
-	r.clients.History().Mark(int64(r.w.Now()), kind, text)
+// annotate adds an annotation to the history.
+func (r *run) annotate(kind checker.AnnotationKind, text string) {
+	r.clients.History().Annotate(int64(r.w.Now()), kind, text)
 }
 
 // reportSituations passes the situations that occur during the workload to report, which may be nil.
@@ -97,10 +97,10 @@ func (r *run) reportSituations(report func(Sighting)) {
 func (r *run) restartNodes(nodes []*world.Node) bool {
 	switch r.params.Ending {
 	case campaign.EndByPowerCut:
-		r.mark(checker.PowerCut, "restart before the final read")
+		r.annotate(checker.PowerCut, "restart before the final read")
 		forEachNode(nodes, (*world.Node).PowerCut)
 	case campaign.EndByCrash:
-		r.mark(checker.Crash, "restart before the final read")
+		r.annotate(checker.Crash, "restart before the final read")
 		forEachNode(nodes, (*world.Node).Kill)
 	case campaign.EndByStop:
 		if !r.stopNodes(nodes) {
@@ -110,7 +110,7 @@ func (r *run) restartNodes(nodes []*world.Node) bool {
 		if !r.waitForNodes(cluster.HasReserve) {
 			return false
 		}
-		r.mark(checker.Crash, "restart on full disks before the final read")
+		r.annotate(checker.Crash, "restart on full disks before the final read")
 		forEachNode(nodes, func(n *world.Node) {
 			n.Disk().SetFull(true)
 			n.Kill()

@@ -57,7 +57,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 		if name := campaign.FaultName(f); !slices.Contains(v.FaultNames, name) {
 			v.FaultNames = append(v.FaultNames, name)
 		}
-		r.mark(markOf(f.Kind), f.String())
+		r.annotate(annotationKindOf(f.Kind), f.String())
 	}
 	r.reportSituations(o.OnSituation)
 	stuck := r.play()
@@ -122,8 +122,8 @@ func (o RunOptions) newWorld(seed uint64, k campaign.Params) *world.World {
 	return w
 }
 
-// markOf returns how the history marks a fault of kind k.
-func markOf(k faults.Kind) checker.MarkKind {
+// annotationKindOf returns how the history shows a fault of kind k.
+func annotationKindOf(k faults.Kind) checker.AnnotationKind {
 	switch k {
 	case faults.PowerCut:
 		return checker.PowerCut

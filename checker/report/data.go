@@ -20,14 +20,14 @@ type data struct {
 	Findings []finding
 	Views    []view
 
-	Nodes      []Node
-	Marks      []checker.Mark // other than faults
-	Faults     []Fault
-	Downtimes  []Downtime
-	Partitions []partitionRow
-	Replicas   []replicaRow
-	Messages   []Message
-	Logs       []LogLine
+	Nodes       []Node
+	Annotations []checker.Annotation // other than faults
+	Faults      []Fault
+	Downtimes   []Downtime
+	Partitions  []partitionRow
+	Replicas    []replicaRow
+	Messages    []Message
+	Logs        []LogLine
 
 	indexes map[checker.TP]int // of Names
 	omitted []string           // what the page has no room for
@@ -75,9 +75,9 @@ const (
 
 func newData(run *Run) (*data, error) {
 	d := &data{Origin: originOf(run.Result.History()), Nodes: run.Nodes, indexes: map[checker.TP]int{}}
-	for _, m := range run.addMarked() {
+	for _, m := range run.addAnnotated() {
 		m.At -= d.Origin
-		d.Marks = append(d.Marks, m)
+		d.Annotations = append(d.Annotations, m)
 	}
 	d.addOperations(run.Result)
 	d.addStates(run)

@@ -1,8 +1,8 @@
 // Package report writes the HTML page about a checked history, for runs that pass as for runs that fail. The page
 // is one file and loads nothing.
 //
-//	marks of the history
-//	 | marks.go, faults.go
+//	annotations of the history
+//	 | annotations.go, faults.go
 //	Run --+-- verdict.go --------------> text in page/page.html, readable without scripts
 //	      +-- data.go, operations.go --> JSON, gzip, base64 --> the scripts in page/
 //

@@ -9,11 +9,11 @@ import (
 	"odradek/faults"
 )
 
-// markedFaults returns the faults that a history has as marks, which must be sorted by time. A mark Heal ends the
-// faults before it.
-func markedFaults(marks []checker.Mark) (all []Fault) {
+// annotatedFaults returns the faults that a history has as annotations, which must be sorted by time. An annotation
+// Heal ends the faults before it.
+func annotatedFaults(annotations []checker.Annotation) (all []Fault) {
 	healed := 0 // the faults below this index have ended
-	for _, m := range marks {
+	for _, m := range annotations {
 		if isFault(m) {
 			all = append(all, faultOf(m))
 		}
@@ -24,12 +24,12 @@ func markedFaults(marks []checker.Mark) (all []Fault) {
 	return all
 }
 
-func isFault(m checker.Mark) bool {
+func isFault(m checker.Annotation) bool {
 	return m.Kind == checker.Fault || m.Kind == checker.Crash || m.Kind == checker.PowerCut
 }
 
-// faultOf returns the fault of a mark. Only a text in the form of package faults gives it nodes and a duration.
-func faultOf(m checker.Mark) Fault {
+// faultOf returns the fault of an annotation. Only a text in the form of package faults gives it nodes and a duration.
+func faultOf(m checker.Annotation) Fault {
 	f, err := faults.ParseFault(m.Text)
 	if err != nil {
 		name := m.Text

@@ -87,15 +87,15 @@ func TestAPageLoadsNothing(t *testing.T) {
 	}
 }
 
-func TestMarksOfFaultsBecomeBandsThatEndWhenHealed(t *testing.T) {
+func TestAnnotationsOfFaultsBecomeBandsThatEndWhenHealed(t *testing.T) {
 	r := check(t, produceLine)
 	h := r.History()
-	h.Mark(10, checker.Crash, "at op 3 node 0 crash 5ns")
-	h.Mark(20, checker.Fault, "from 20ns to 1s link 1>clients block")
-	h.Mark(30, checker.Fault, "from 30ns to 35ns net partition 0,1|2")
-	h.Mark(40, checker.Heal, "")
-	h.Mark(50, checker.Fault, "at 50ns node 2 clock 1h")
-	h.Mark(60, checker.Fault, "kill the leader")
+	h.Annotate(10, checker.Crash, "at op 3 node 0 crash 5ns")
+	h.Annotate(20, checker.Fault, "from 20ns to 1s link 1>clients block")
+	h.Annotate(30, checker.Fault, "from 30ns to 35ns net partition 0,1|2")
+	h.Annotate(40, checker.Heal, "")
+	h.Annotate(50, checker.Fault, "at 50ns node 2 clock 1h")
+	h.Annotate(60, checker.Fault, "kill the leader")
 	_, d := write(t, Run{Result: r})
 	wantEqual(t, []Fault{
 		{Nodes: []int32{1}, From: 10, To: 15, Name: "crash"},
@@ -104,7 +104,7 @@ func TestMarksOfFaultsBecomeBandsThatEndWhenHealed(t *testing.T) {
 		{Nodes: []int32{3}, From: 50, To: 50, Name: "clock"},
 		{From: 60, To: 60, Name: "kill the leader"},
 	}, d.Faults)
-	wantEqual(t, []checker.Mark{{At: 40, Kind: checker.Heal}}, d.Marks)
+	wantEqual(t, []checker.Annotation{{At: 40, Kind: checker.Heal}}, d.Annotations)
 }
 
 func TestTheNemesisOfJepsenIsShown(t *testing.T) {
@@ -119,7 +119,7 @@ func TestLeadersAndLogLinesSurviveInAFile(t *testing.T) {
 		{At: 1, TP: tp, Leader: 1, ISR: []int32{2, 1}},
 		{At: 2, TP: tp, Leader: 1, ISR: []int32{1, 2}},
 	}}
-	run.MarkHistory()
+	run.AnnotateHistory()
 	var file strings.Builder
 	if err := run.Result.History().WriteLines(&file); err != nil {
 		t.Fatal(err)
@@ -127,7 +127,7 @@ func TestLeadersAndLogLinesSurviveInAFile(t *testing.T) {
 	_, d := write(t, Run{Result: check(t, file.String())})
 	wantEqual(t, run.Logs, d.Logs)
 	wantEqual(t, []partitionRow{{1, 0, 1, 0, []int32{1, 2}, nil}, {3, 0, 2, 1, []int32{2}, nil}}, d.Partitions)
-	wantEqual(t, []checker.Mark(nil), d.Marks)
+	wantEqual(t, []checker.Annotation(nil), d.Annotations)
 }
 
 func TestTimesOfTheUnixClockCountFromTheFirstOperation(t *testing.T) {

@@ -18,8 +18,8 @@ type Run struct {
 	Expected string
 
 	Nodes []Node // nodes that only the other lists mention get a lane, too
-	// Faults replace the history's marks of faults. If there are none, those marks are shown: on the lanes of their
-	// nodes if they have the text form of package faults.
+	// Faults replace the history's annotations of faults. If there are none, those annotations are shown: on the lanes
+	// of their nodes if they have the text form of package faults.
 	Faults     []Fault
 	Downtimes  []Downtime
 	Partitions []PartitionState

@@ -28,7 +28,7 @@ func writeRun(v sim.Verdict, spec runSpec, historyFile, reportFile string) error
 		{Label: "cluster", Text: describeCluster(again.Params)},
 		{Label: "trace hash", Text: fmt.Sprintf("%016x", v.Hash)},
 	}
-	run.MarkHistory()
+	run.AnnotateHistory()
 	if err := writeFile(historyFile, again.History.WriteLines); err != nil {
 		return err
 	}

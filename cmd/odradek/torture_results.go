@@ -36,7 +36,7 @@ func (c *tortureCmd) writeFiles(r *torture.Result, incomplete error, started tim
 	command := c.repeatCommand(os.Args[1:])
 	page := r.Page()
 	page.Command, page.Logs = command, c.logs.during(r.Started, r.End)
-	page.MarkHistory()
+	page.AnnotateHistory()
 	run := runResult{Outcome: "ok", CPUSeconds: cpuTime().Seconds(), Torture: newTortureDetails(r)}
 	if c.Seed != nil {
 		run.Seed = *c.Seed

@@ -25,7 +25,7 @@ var seed71 = sync.OnceValue(func() report.Run {
 	var recorder diagram.Recorder
 	run := recorder.Run(sim.Run(71, sim.RunOptions{New: production.New, NewInspector: recorder.WrapInspector(nil)}))
 	run.Command = "odradek sim --seed 71"
-	run.MarkHistory()
+	run.AnnotateHistory()
 	return run
 })
 
@@ -115,7 +115,7 @@ func steadyHistory(rounds, operations int, pause time.Duration) *checker.History
 			at += int64(pause)
 		}
 		if i%(operations/4) == operations/8 {
-			h.Mark(at, checker.Crash, fmt.Sprintf("at 1s node %d crash 100ms", i/7%3))
+			h.Annotate(at, checker.Crash, fmt.Sprintf("at 1s node %d crash 100ms", i/7%3))
 		}
 		p, done := i/2%4, at+int64(100_000+i*7919%800_000)
 		tp, end := checker.TP{Topic: "t", Partition: int32(p)}, int64(len(logs[p]))

@@ -5,7 +5,7 @@
 //	topics,       each workload         a plan of faults,  heal, stop, read     delete topics
 //	clients       has succeeded         by a Nemesis       everything, judge    and groups
 //	   |                                   |                  ^
-//	   '---> operations ---> History <--- marks               '--- package checker, Porcupine
+//	   '---> operations ---> History <--- annotations         '--- package checker, Porcupine
 //
 // Run does all of it. Each workload has a topic of its own:
 //

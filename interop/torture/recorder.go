@@ -52,10 +52,10 @@ func (r *Recorder) complete(op checker.Op, err error, failure checker.Outcome) {
 	r.Add(op)
 }
 
-func (r *Recorder) mark(at int64, kind checker.MarkKind, text string) {
+func (r *Recorder) annotate(at int64, kind checker.AnnotationKind, text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.history.Mark(at, kind, text)
+	r.history.Annotate(at, kind, text)
 }
 
 func (r *Recorder) knownEnd(tp checker.TP) int64 {

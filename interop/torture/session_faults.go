@@ -96,7 +96,7 @@ func (s *Session) inject(nemesis Nemesis, step Step) error {
 	defer cancel()
 	s.log("%v", step)
 	now := s.history.now()
-	s.history.mark(now, checker.Fault, step.String())
+	s.history.annotate(now, checker.Fault, step.String())
 	s.faults = append(s.faults, Fault{Step: step, From: time.Duration(now), affected: slices.Clone(step.Nodes)})
 	return nemesis.Inject(ctx, step.Verb, step.Nodes)
 }
@@ -126,7 +126,7 @@ func (s *Session) healNode(nemesis Nemesis, f *Fault, id int32) error {
 	}
 	f.affected = slices.DeleteFunc(f.affected, func(other int32) bool { return other == id })
 	if !s.hasFault() {
-		s.history.mark(int64(f.To), checker.Heal, step.String())
+		s.history.annotate(int64(f.To), checker.Heal, step.String())
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ func (s *Session) checkActivity() {
 	}
 }
 
-// readEverything is the final read. The history gets its mark only if it is complete: otherwise the checker would
+// readEverything is the final read. The history gets its annotation only if it is complete: otherwise the checker would
 // report records as lost that may only be unavailable.
 func (s *Session) readEverything(ctx context.Context) {
 	s.log("reading everything")
@@ -80,7 +80,7 @@ func (s *Session) readEverything(ctx context.Context) {
 		}
 		return
 	}
-	s.history.mark(start, checker.FinalRead, "")
+	s.history.annotate(start, checker.FinalRead, "")
 	for _, w := range s.workloads {
 		if w.table == nil {
 			continue
@@ -135,7 +135,7 @@ func (s *Session) checkerOptions() string {
 // check gives the history to the checker and to Porcupine.
 func (s *Session) check() *Result {
 	text := s.checkerOptions()
-	s.history.mark(0, checker.OptionsMark, text)
+	s.history.annotate(0, checker.OptionsAnnotation, text)
 	// The text is valid: brokers accept no topic with a space or a comma in its name.
 	options, _ := checker.ParseOptions(text, checker.Options{KeepPerName: 3, WindowSeconds: 120})
 	r := &Result{Brokers: s.brokers, Faults: s.faults, Notes: s.notes}

@@ -31,7 +31,7 @@ func RunListAppend(o Options) (*Outcome, error) {
 		err = r.runWorkers(func(node string) func() error { return r.newListWorker(node).step })
 	}
 	if err == nil {
-		r.marks = append(r.marks, checker.Mark{At: r.now(), Kind: checker.FinalRead})
+		r.annotations = append(r.annotations, checker.Annotation{At: r.now(), Kind: checker.FinalRead})
 		err = r.readListsToEnd()
 	}
 	return r.checkHistory(errors.Join(err, r.cluster.stopAll()), checker.AllowedByKafka()), nil

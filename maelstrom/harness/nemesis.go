@@ -12,9 +12,11 @@ import (
 )
 
 // nemesis alternately partitions and heals the network until ctx is done, then heals it. It
-// returns marks for the history.
-func nemesis(ctx context.Context, n *Net, names []string, every time.Duration, rng *rand.Rand, clock func() int64) []checker.Mark {
-	var marks []checker.Mark
+// returns annotations for the history.
+func nemesis(
+	ctx context.Context, n *Net, names []string, every time.Duration, rng *rand.Rand, clock func() int64,
+) []checker.Annotation {
+	var annotations []checker.Annotation
 	cut := false
 	for {
 		wait := time.NewTimer(every/2 + time.Duration(rng.Int64N(int64(every))))
@@ -23,17 +25,17 @@ func nemesis(ctx context.Context, n *Net, names []string, every time.Duration, r
 		case <-ctx.Done():
 			wait.Stop()
 			n.Block(nil)
-			return append(marks, checker.Mark{At: clock(), Kind: checker.Heal, Text: "end of the run"})
+			return append(annotations, checker.Annotation{At: clock(), Kind: checker.Heal, Text: "end of the run"})
 		}
 		cut = !cut
-		mark := checker.Mark{At: clock(), Kind: checker.Heal}
+		annotation := checker.Annotation{At: clock(), Kind: checker.Heal}
 		var links []link
 		if cut {
-			mark.Kind = checker.Fault
-			links, mark.Text = drawPartition(names, rng)
+			annotation.Kind = checker.Fault
+			links, annotation.Text = drawPartition(names, rng)
 		}
 		n.Block(links)
-		marks = append(marks, mark)
+		annotations = append(annotations, annotation)
 	}
 }
 
@@ -48,7 +50,8 @@ func drawPartition(names []string, rng *rand.Rand) (links []link, text string) {
 	case 1:
 		return linksBetween(half, names[len(half):], true), strings.Join(half, " ") + " apart"
 	case 2: // one node can talk to both sides
-		return linksBetween(half, names[len(half)+1:], true), fmt.Sprintf("%s between %s and the others", names[len(half)], strings.Join(half, " "))
+		return linksBetween(half, names[len(half)+1:], true), fmt.Sprintf("%s between %s and the others",
+			names[len(half)], strings.Join(half, " "))
 	}
 	return linksBetween(names[:1], names[1:], false), names[0] + " is not heard"
 }

@@ -80,17 +80,19 @@ func startRun(o Options) (*testRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &testRun{Options: o, net: net, cluster: c, runState: &runState{start: time.Now(), keyCount: func() int { return 1 }}}, nil
+	return &testRun{
+		Options: o, net: net, cluster: c, runState: &runState{start: time.Now(), keyCount: func() int { return 1 }},
+	}, nil
 }
 
 // testRun is the state of a run.
 type testRun struct {
 	Options
 	*runState
-	net     *Net
-	cluster *cluster
-	workers []*worker
-	marks   []checker.Mark
+	net         *Net
+	cluster     *cluster
+	workers     []*worker
+	annotations []checker.Annotation
 }
 
 // newRand returns the random source for one purpose, derived from the seed.
@@ -103,8 +105,10 @@ func newRand(seed uint64, purpose string) *rand.Rand {
 // newWorker creates a worker that uses the given node.
 func (r *testRun) newWorker(node string) *worker {
 	w := &worker{
-		runState: r.runState, history: checker.NewHistory(), rng: newRand(r.Seed, fmt.Sprintf("worker %d", len(r.workers))),
-		call: r.net.newCaller(node),
+		runState: r.runState,
+		history:  checker.NewHistory(),
+		rng:      newRand(r.Seed, fmt.Sprintf("worker %d", len(r.workers))),
+		call:     r.net.newCaller(node),
 	}
 	if r.Intercept != nil {
 		w.call = r.Intercept(w.call)
@@ -127,7 +131,8 @@ func (r *testRun) awaitNodes() error {
 		for acked := false; !acked; {
 			w.crash()
 			var err error
-			if acked, err = w.send(); err != nil {
+			acked, err = w.send()
+			if err != nil {
 				return err
 			}
 			if time.Now().After(until) {
@@ -153,7 +158,8 @@ func (r *testRun) runWorkers(newStep func(node string) (step func() error)) erro
 	var nemesisDone sync.WaitGroup
 	if r.PartitionInterval > 0 && r.Nodes > 1 {
 		nemesisDone.Go(func() {
-			r.marks = nemesis(ctx, r.net, r.cluster.nodeNames, r.PartitionInterval, newRand(r.Seed, "nemesis"), r.now)
+			r.annotations = nemesis(ctx, r.net, r.cluster.nodeNames, r.PartitionInterval,
+				newRand(r.Seed, "nemesis"), r.now)
 		})
 	}
 	var all error
@@ -173,11 +179,12 @@ func (r *testRun) checkHistory(err error, allow []string) *Outcome {
 		parts = append(parts, w.history)
 	}
 	h := checker.Merge(parts...)
-	for _, m := range r.marks {
-		h.Mark(m.At, m.Kind, m.Text)
+	for _, m := range r.annotations {
+		h.Annotate(m.At, m.Kind, m.Text)
 	}
 	out := &Outcome{History: h, Err: err}
-	out.Result = checker.Check(h, checker.Options{Allow: allow, EndMayLag: true, LeaderMayBeDeposed: true, CoordinatorMayBeDeposed: true})
+	out.Result = checker.Check(h,
+		checker.Options{Allow: allow, EndMayLag: true, LeaderMayBeDeposed: true, CoordinatorMayBeDeposed: true})
 	out.Messages, out.LostMessages = r.net.messageCounts()
 	return out
 }

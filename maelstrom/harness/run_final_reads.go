@@ -16,7 +16,7 @@ func (r *testRun) readToEnd() error {
 	ends := r.knownEnds()
 	w := r.newWorker(r.cluster.nodeNames[0])
 	w.crash()
-	r.marks = append(r.marks, checker.Mark{At: r.now(), Kind: checker.FinalRead})
+	r.annotations = append(r.annotations, checker.Annotation{At: r.now(), Kind: checker.FinalRead})
 	for key := range ends {
 		w.positions[key], w.seek[key] = 0, true
 	}

@@ -72,7 +72,7 @@ func (r *Recorder) RecordMessage(m world.Message) {
 	r.run.Messages = append(r.run.Messages, x)
 }
 
-// RecordFault does nothing: the history has a mark for each fault.
+// RecordFault does nothing: the history has an annotation for each fault.
 func (r *Recorder) RecordFault(faults.Fault) {}
 
 // Run returns the recorded run, whose verdict is v.
@@ -108,10 +108,10 @@ func failureOf(v sim.Verdict) (reason string, at int64) {
 	if v.Outcome == sim.Passed || v.Reason == v.Result.String() {
 		return "", 0
 	}
-	marks := v.History.Marks()
-	first := slices.IndexFunc(marks, func(m checker.Mark) bool { return m.Kind == checker.WrongResponse })
+	annotations := v.History.Annotations()
+	first := slices.IndexFunc(annotations, func(m checker.Annotation) bool { return m.Kind == checker.WrongResponse })
 	if first >= 0 && v.Outcome == sim.Violation && !v.FoundInside {
-		return v.Reason, marks[first].At
+		return v.Reason, annotations[first].At
 	}
 	return leadingTime.ReplaceAllString(v.Reason, ""), int64(v.VirtualTime)
 }

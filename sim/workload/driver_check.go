@@ -16,7 +16,7 @@ func (d *Driver) Check() *checker.Result {
 	if d.env.txns != nil {
 		text += " markers=" + strings.Join(d.env.txns.topics, ",")
 	}
-	d.env.history.Mark(d.env.now(), checker.OptionsMark, text)
+	d.env.history.Annotate(d.env.now(), checker.OptionsAnnotation, text)
 	return checker.CheckWithPorcupine(d.env.history, o)
 }
 

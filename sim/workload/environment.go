@@ -71,7 +71,7 @@ func (e *environment) noteProducerID(id int64, owner string) {
 func (e *environment) reportError(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	e.clientErrors = append(e.clientErrors, text)
-	e.history.Mark(e.now(), checker.WrongResponse, text)
+	e.history.Annotate(e.now(), checker.WrongResponse, text)
 }
 
 // now returns the virtual time for the history, in nanoseconds.

@@ -158,7 +158,7 @@ func (gw *groupWorkload) waitForGroups() bool {
 	if !gw.env.w.RunUntil(phaseTimeout, all) {
 		return false
 	}
-	gw.env.history.Mark(gw.env.now(), checker.GroupsCaughtUp, "")
+	gw.env.history.Annotate(gw.env.now(), checker.GroupsCaughtUp, "")
 	for _, g := range gw.env.groups {
 		g.leaving = true
 	}

@@ -161,7 +161,7 @@ func (s *producerSet) resume() {
 
 // finalRead reads every partition from its start to its end.
 func (lw *logWorkload) finalRead() error {
-	lw.env.history.Mark(lw.env.now(), checker.FinalRead, "")
+	lw.env.history.Annotate(lw.env.now(), checker.FinalRead, "")
 	all := []*consumer{lw.env.finalConsumer("final", lw.env.partitions, false)}
 	if lw.env.txns != nil {
 		all[0].onRecord = lw.checkProcessed

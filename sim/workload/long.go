@@ -175,14 +175,14 @@ func (d *Driver) playRound(r roundParams) error {
 	if err != nil {
 		return err
 	}
-	d.env.history.Mark(d.env.now(), checker.Fault, fmt.Sprintf("all nodes and clients are suspended for %v", r.Gap))
+	d.env.history.Annotate(d.env.now(), checker.Fault, fmt.Sprintf("all nodes and clients are suspended for %v", r.Gap))
 	d.env.w.Suspend(r.Gap)
 	d.env.w.RunFor(r.Quiet)
 	d.env.w.ScheduleFaults(d.env.w.FromNow(plan))
 	if r.Traffic > 0 {
 		d.writeFor(r.Traffic)
 	}
-	d.env.history.Mark(d.env.now(), checker.Heal, "")
+	d.env.history.Annotate(d.env.now(), checker.Heal, "")
 	d.env.w.Heal()
 	if err := d.WaitIdle(); err != nil {
 		return err

@@ -30,11 +30,12 @@ function findingLanes(p, state) {
   }));
 }
 
-// eventLanes returns a lane with the marks and the faults that belong to no node, if there are any.
+// eventLanes returns a lane with the annotations and the faults that belong to no node, if there are any.
 function eventLanes(p, {model}) {
   const names = {'heal': 'faults end', 'final-read': 'final read', 'groups-settled': 'groups caught up'};
-  const marks = model.marks.map(m => ({...m, From: m.At, To: m.At, Name: names[m.Kind] ?? m.Kind, isMark: true}));
-  const events = [...marks, ...model.faults.filter(f => !f.Nodes?.length)].sort((a, b) => a.start - b.start);
+  const annotations = model.annotations.map(
+    m => ({...m, From: m.At, To: m.At, Name: names[m.Kind] ?? m.Kind, isAnnotation: true}));
+  const events = [...annotations, ...model.faults.filter(f => !f.Nodes?.length)].sort((a, b) => a.start - b.start);
   const rows = faultRows(p, events);
   return events.length ? [{name: 'run', height: rows.height + 2, draw: top => rows.draw(top + 1)}] : [];
 }
@@ -48,7 +49,7 @@ function faultRows(p, faults) {
   const drawRow = (items, y) => items.forEach((item, i) => {
     const {fault} = item, [x, width] = p.extent(item, 3);
     const next = i + 1 < items.length ? p.x(items[i + 1].start) : p.right;
-    const color = fault.isMark ? COLORS.gray : COLORS.faultMark;
+    const color = fault.isAnnotation ? COLORS.gray : COLORS.faultMark;
     const labels = [fault.Name, fault.Nodes && fault.Name.split(' ')[0]];
     p.rect(x, y + 1, width, ROW - 2, COLORS.fault);
     p.rect(x, y + 1, fault.To > fault.From ? 1 : 3, ROW - 2, color);

@@ -45,7 +45,7 @@ class State {
   // read was lost at some time before that read, so the view then includes it.
   showFinding() {
     const {finding, timeline} = this;
-    const reads = this.model.marks.filter(m => m.Kind === 'final-read' && finding.Detail.includes('final read'));
+    const reads = this.model.annotations.filter(m => m.Kind === 'final-read' && finding.Detail.includes('final read'));
     if (finding.ops.length) timeline.showItems([...finding.ops, ...reads]);
     else if (finding.At >= 0) timeline.show(Math.max(0, finding.start - 5 * SECOND), finding.start + 200 * MS);
     else timeline.showAll();

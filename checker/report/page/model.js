@@ -50,7 +50,7 @@ class Model {
     groupBy(this.findings, f => f.Name).forEach(alike => alike.forEach((f, i) => f.rank = Math.min(i, 1)));
     this.findings.sort((a, b) => a.rank - b.rank); // one of each name comes first
     this.views = data.Views;
-    this.marks = data.Marks;
+    this.annotations = data.Annotations;
     this.faults = data.Faults;
     this.downtimes = data.Downtimes;
     this.messages = data.Messages;
@@ -82,7 +82,7 @@ class Model {
       [this.ops, op => [op.invoke, op.invoke + op.duration]],
       [this.messages, m => [m.Sent, Math.max(m.Sent, m.Arrived)]],
       [this.faults, f => [f.From, f.From]], [this.downtimes, x => [x.From, x.To]],
-      [this.marks, instant], [this.logs, instant], [data.Partitions, instant], [data.Replicas, instant],
+      [this.annotations, instant], [this.logs, instant], [data.Partitions, instant], [data.Replicas, instant],
       [this.findings.filter(f => f.At >= 0), instant],
     ];
     const times = [];
