@@ -43,24 +43,17 @@ type consumerGroup struct {
 	members                    map[string]*consumerMember
 	staticMembers              map[string]string           // member id by instance id
 	owners                     map[topicIDPartition]string // member id by partition
-	regexes                    map[string]resolvedRegex    // by the members' regular expressions
-	removedSinceTarget         map[string]bool             // members removed since the last target was computed
-	hasPartitionMetadataRecord bool                        // the log has a record of Kafka before 4.1, to be deleted
-
-	subscriptions    subscriptions
-	subscribedTopics []string // cache of topicNames; nil: to be computed
+	subscriptions              subscriptions
+	removedSinceTarget         map[string]bool // members removed since the last target was computed
+	hasPartitionMetadataRecord bool            // the log has a record of Kafka before 4.1, to be deleted
 
 	// These fields exist in memory only.
-	hasLoadedTarget    bool                     // the target is from the log, where compaction hides which members were removed since
-	topicsChanged      bool                     // the hash of the topics has to be computed again
-	regexesOutdated    bool                     // new topics may match the regular expressions
-	regexLookupPending bool                     // the group is in Coordinator.regexLookups
-	regexSeesTopic     func(name string) bool   // SeesTopic of the request that started the lookup
-	lastRegexLookup    int64                    // ms; 0: none
-	matchers           map[string]*topicMatcher // by regular expression
-	waitsForTarget     bool                     // the group is in Coordinator.targetQueue
-	isTargetTooLarge   bool                     // the target fits into no batch: heartbeats get the error
-	rejoinRequested    map[string]bool          // classic members that have to join again
+	hasLoadedTarget  bool // the target is from the log, where compaction hides which members were removed since
+	topicsChanged    bool // the hash of the topics has to be computed again
+	lookup           regexLookup
+	waitsForTarget   bool            // the group is in Coordinator.targetQueue
+	isTargetTooLarge bool            // the target fits into no batch: heartbeats get the error
+	rejoinRequested  map[string]bool // classic members that have to join again
 }
 
 // consumerMember is a member of a consumer group. It is immutable; a change replaces it by
@@ -72,10 +65,20 @@ type consumerMember struct {
 }
 
 func newConsumerGroup(c *Coordinator, id string) *consumerGroup {
-	return &consumerGroup{c: c, id: id, metadata: groupMetadata{epoch: initialGroupEpoch}, target: targetMetadata{epoch: initialGroupEpoch},
-		targetAssignments: map[string]assign.Assignment{}, members: map[string]*consumerMember{}, staticMembers: map[string]string{},
-		owners: map[topicIDPartition]string{}, removedSinceTarget: map[string]bool{}, regexes: map[string]resolvedRegex{}, matchers: map[string]*topicMatcher{}, subscriptions: newSubscriptions(), topicsChanged: true, regexesOutdated: true,
-		rejoinRequested: map[string]bool{}}
+	return &consumerGroup{
+		c: c, id: id,
+		metadata:           groupMetadata{epoch: initialGroupEpoch},
+		target:             targetMetadata{epoch: initialGroupEpoch},
+		targetAssignments:  map[string]assign.Assignment{},
+		members:            map[string]*consumerMember{},
+		staticMembers:      map[string]string{},
+		owners:             map[topicIDPartition]string{},
+		subscriptions:      newSubscriptions(&c.topics),
+		removedSinceTarget: map[string]bool{},
+		topicsChanged:      true,
+		lookup:             regexLookup{isOutdated: true, matchers: map[string]*topicMatcher{}},
+		rejoinRequested:    map[string]bool{},
+	}
 }
 
 func newConsumerMember(id string) *consumerMember {
@@ -130,7 +133,7 @@ func (g *consumerGroup) targetAssignment(m *consumerMember) assign.Assignment {
 
 // putMember adds a member, or replaces the one with its id.
 func (g *consumerGroup) putMember(m *consumerMember) {
-	g.countMember(m, 1)
+	g.subscriptions.countMember(m, 1)
 	if old := g.members[m.id]; old != nil {
 		g.dropMember(old)
 	}
@@ -145,7 +148,7 @@ func (g *consumerGroup) putMember(m *consumerMember) {
 
 // dropMember removes a member and its ownership of partitions.
 func (g *consumerGroup) dropMember(m *consumerMember) {
-	g.countMember(m, -1)
+	g.subscriptions.countMember(m, -1)
 	delete(g.members, m.id)
 	if i := m.metadata.instanceID; i != nil && g.staticMembers[*i] == m.id {
 		delete(g.staticMembers, *i)
@@ -172,7 +175,7 @@ func (g *consumerGroup) validateDelete() *kerr.Error {
 func (g *consumerGroup) isAutoDeletable() bool { return len(g.members) == 0 }
 
 // onTopicsChanged lets the next heartbeat check whether a new assignment is needed.
-func (g *consumerGroup) onTopicsChanged() { g.topicsChanged, g.regexesOutdated = true, true }
+func (g *consumerGroup) onTopicsChanged() { g.topicsChanged, g.lookup.isOutdated = true, true }
 
 // onLoaded starts the session of each member, and the timeout of those that have to revoke
 // partitions.

@@ -70,7 +70,7 @@ func (consumer *testConsumer) onClassicSynced(resp *kmsg.SyncGroupResponse) {
 		consumer.reset()
 		return
 	}
-	owned, err := consumer.harness.c.parseClassicAssignment(resp.MemberAssignment)
+	owned, err := consumer.harness.c.topics.parseClassicAssignment(resp.MemberAssignment)
 	if err != nil {
 		consumer.harness.t.Fatal(err)
 	}

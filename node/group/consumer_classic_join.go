@@ -46,7 +46,7 @@ func (g *consumerGroup) processJoin(from requester, req *kmsg.JoinGroupRequest) 
 // validateJoin returns the member's subscription, or an error if the member cannot join
 // this group.
 func (g *consumerGroup) validateJoin(id string, req *kmsg.JoinGroupRequest) (subscription kmsg.ConsumerMemberMetadata, err *responseError) {
-	if g.c.migrationPolicyIs("disabled") {
+	if g.c.config.migrationPolicyIs("disabled") {
 		return subscription, errorf(kerr.InconsistentGroupProtocol, "group.consumer.migration.policy is disabled")
 	}
 	if err := g.checkCapacity(id, req.InstanceID); err != nil {
@@ -106,7 +106,7 @@ func (u *memberUpdate) findOrCreateClassicMember(id string, req *kmsg.JoinGroupR
 	old := u.g.staticMember(req.InstanceID)
 	switch {
 	case req.InstanceID != nil && req.MemberID != "":
-		if err := u.g.validateInstance(old, id, *req.InstanceID); err != nil {
+		if err := validateInstance(old, id, *req.InstanceID); err != nil {
 			return err
 		}
 		u.setMember(old)
@@ -128,7 +128,7 @@ func (u *memberUpdate) joinClassicMember(from requester, req *kmsg.JoinGroupRequ
 	if err != nil {
 		return err
 	}
-	if err := u.reconcile(u.updateTarget(epoch), changed, u.g.c.ownedInSubscription(&subscription)); err != nil {
+	if err := u.reconcile(u.updateTarget(epoch), changed, u.g.c.topics.ownedInSubscription(&subscription)); err != nil {
 		return err
 	}
 	if err := u.write(); err != nil {

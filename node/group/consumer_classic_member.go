@@ -77,7 +77,7 @@ func (g *consumerGroup) heartbeat(from requester, req *kmsg.HeartbeatRequest) {
 // members do not check this: if only classic members are left and the policy forbids a
 // downgrade, the target is never updated.)
 func (g *consumerGroup) needsNewTarget() bool {
-	if g.topicsChanged && g.topicsHash() == g.metadata.topicsHash {
+	if g.topicsChanged && g.subscriptions.topicsHash() == g.metadata.topicsHash {
 		g.topicsChanged = false
 	}
 	return (g.topicsChanged || g.metadata.epoch > g.target.epoch) && g.assignmentIntervalPassed()
@@ -108,7 +108,7 @@ func (g *consumerGroup) sync(from requester, req *kmsg.SyncGroupRequest) {
 	g.renewSession(m)
 	resp := kmsg.NewPtrSyncGroupResponse()
 	resp.Version, resp.ProtocolType, resp.Protocol = req.Version, req.ProtocolType, req.Protocol
-	resp.MemberAssignment = g.c.encodeClassicAssignment(m.metadata.classic.protocols, m.current.assigned.assignment())
+	resp.MemberAssignment = g.c.topics.encodeClassicAssignment(m.metadata.classic.protocols, m.current.assigned.assignment())
 	g.c.out.reply(from.token, resp)
 }
 

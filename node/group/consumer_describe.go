@@ -3,8 +3,6 @@ package group
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"odradek/node/group/assign"
 )
 
 // describeConsumerGroups answers ConsumerGroupDescribe v0 and v1, in the order of the
@@ -39,7 +37,7 @@ func (c *Coordinator) describeConsumerGroup(id string) kmsg.ConsumerGroupDescrib
 		return row
 	}
 	row.State, row.Epoch, row.AssignmentEpoch = g.stateName(), g.metadata.epoch, g.target.epoch
-	row.AssignorName = g.preferredAssignor()
+	row.AssignorName = g.assignorName()
 	for _, m := range g.sortedMembers() {
 		row.Members = append(row.Members, g.describeMember(m))
 	}
@@ -53,24 +51,11 @@ func (g *consumerGroup) describeMember(m *consumerMember) kmsg.ConsumerGroupDesc
 	row.MemberID, row.InstanceID, row.RackID, row.MemberEpoch = m.id, m.metadata.instanceID, m.metadata.rackID, m.current.epoch
 	row.ClientID, row.ClientHost = m.metadata.client.ClientID, m.metadata.client.Host
 	row.SubscribedTopics, row.SubscribedTopicRegex = m.metadata.topics, &m.metadata.regex
-	row.Assignment = g.describeAssignment(m.current.assigned.union(m.current.revoking).assignment())
-	row.TargetAssignment = g.describeAssignment(g.targetAssignments[m.id])
+	row.Assignment = g.c.topics.describeAssignment(m.current.assigned.union(m.current.revoking).assignment())
+	row.TargetAssignment = g.c.topics.describeAssignment(g.targetAssignments[m.id])
 	row.MemberType = 1
 	if m.metadata.classic != nil {
 		row.MemberType = 0
 	}
 	return row
-}
-
-// describeAssignment returns an assignment with the names of the topics. Deleted topics are
-// left out.
-func (g *consumerGroup) describeAssignment(a assign.Assignment) (all kmsg.Assignment) {
-	for _, t := range a {
-		if name, ok := g.c.topics.Name(t.ID); ok {
-			row := kmsg.NewAssignmentTopicPartition()
-			row.TopicID, row.Topic, row.Partitions = t.ID, name, t.Partitions
-			all.TopicPartitions = append(all.TopicPartitions, row)
-		}
-	}
-	return all
 }

@@ -30,7 +30,7 @@ func (c *Coordinator) leaveConsumerGroup(req *kmsg.ConsumerGroupHeartbeatRequest
 func (g *consumerGroup) findMember(id string, instance *string) (*consumerMember, *responseError) {
 	if instance != nil {
 		m := g.staticMember(instance)
-		return m, g.validateInstance(m, id, *instance)
+		return m, validateInstance(m, id, *instance)
 	}
 	if m := g.members[id]; m != nil {
 		return m, nil
@@ -92,11 +92,11 @@ func (g *consumerGroup) removeMembers(ids []string) *responseError {
 	var records []Record
 	removed := g.existingMembers(ids)
 	for _, m := range removed {
-		records = append(records, g.memberTombstones(m.id)...)
+		records = append(records, memberTombstones(g.id, m.id)...)
 	}
-	topicsDiffer, undo := g.previewSubscriptions(nil, removed)
-	for _, regex := range sortedRegexes(g.regexes) {
-		if g.subscriptions.regexes[regex] == 0 {
+	topicsDiffer, undo := g.subscriptions.preview(nil, removed)
+	for _, regex := range g.subscriptions.resolvedRegexes() {
+		if g.subscriptions.counts.regexes[regex] == 0 {
 			records = append(records, consumerTombstone(keyResolvedRegex, g.id, regex))
 		}
 	}

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
@@ -81,6 +83,12 @@ func (g *consumerGroup) validateFetch(member *string, epoch int32) *kerr.Error {
 		return m.staleEpochError()
 	}
 	return nil
+}
+
+// isSubscribedTo reports whether a member is subscribed to the topic.
+func (g *consumerGroup) isSubscribedTo(topic string) bool {
+	_, found := slices.BinarySearch(g.subscriptions.topicNames(), topic)
+	return found
 }
 
 // offsetExpiryStart returns the time of the commit. The caller excludes subscribed topics.

@@ -235,12 +235,12 @@ func (g *consumerGroup) checkConsistency() error {
 			}
 		}
 	}
-	counted := newSubscriptions()
+	counted := newMemberCounts()
 	for _, m := range g.sortedMembers() {
 		counted.add(&m.metadata, 1)
 	}
-	if !reflect.DeepEqual(counted, g.subscriptions) {
-		return fmt.Errorf("subscriptions are %v, known as %v", counted, g.subscriptions)
+	if !reflect.DeepEqual(counted, g.subscriptions.counts) {
+		return fmt.Errorf("subscriptions are %v, known as %v", counted, g.subscriptions.counts)
 	}
 	if !maps.Equal(owners, g.owners) {
 		return fmt.Errorf("owners are %v, known as %v", owners, g.owners)
@@ -250,7 +250,7 @@ func (g *consumerGroup) checkConsistency() error {
 
 // durableState returns the state that a coordinator must get from the log.
 func (g *consumerGroup) durableState() any {
-	return []any{g.id, g.metadata, g.target, g.targetAssignments, g.members, g.staticMembers, g.owners, g.regexes, g.hasPartitionMetadataRecord}
+	return []any{g.id, g.metadata, g.target, g.targetAssignments, g.members, g.staticMembers, g.owners, g.subscriptions.resolved, g.hasPartitionMetadataRecord}
 }
 
 // stabilize lets all clients run for more than two session timeouts. The group must then be
@@ -270,16 +270,16 @@ func (h *consumerHarness) stabilize() {
 	if len(g.members) > 0 && g.stateName() != "Stable" {
 		h.t.Fatalf("the group is %s", g.stateName())
 	}
-	for _, regex := range g.regexesInUse() {
-		if want := h.matchingTopics(regex); !slices.Equal(want, g.regexes[regex].topics) {
-			h.t.Fatalf("%s matches %v, known as %v", regex, want, g.regexes[regex].topics)
+	for _, regex := range g.subscriptions.regexesInUse() {
+		if want := h.matchingTopics(regex); !slices.Equal(want, g.subscriptions.resolved[regex].topics) {
+			h.t.Fatalf("%s matches %v, known as %v", regex, want, g.subscriptions.resolved[regex].topics)
 		}
 	}
 	var members []assign.Member
 	for _, m := range g.sortedMembers() {
-		members = append(members, assign.Member{ID: m.id, InstanceID: deref(m.metadata.instanceID), Topics: g.subscribedIDs(m), Current: g.targetAssignments[m.id]})
+		members = append(members, assign.Member{ID: m.id, InstanceID: deref(m.metadata.instanceID), Topics: g.subscriptions.subscribedIDs(m), Current: g.targetAssignments[m.id]})
 	}
-	assignor, _ := assign.ByName(g.preferredAssignor())
+	assignor, _ := assign.ByName(g.assignorName())
 	for i, want := range assignor(members, h.topics.Partitions) {
 		m := g.members[members[i].ID]
 		if !reflect.DeepEqual(partitionsOf(want), partitionsOf(m.current.assigned.assignment())) {

@@ -61,7 +61,7 @@ func (r *reconciliation) ownsAny(revoking assignedPartitions) bool {
 // isSubscribed returns a function that reports whether the member is subscribed to a
 // partition's topic.
 func (r *reconciliation) isSubscribed() func(p topicIDPartition) bool {
-	return func(p topicIDPartition) bool { return r.g.isSubscribed(r.member, p.topicID) }
+	return func(p topicIDPartition) bool { return r.g.subscriptions.isSubscribed(r.member, p.topicID) }
 }
 
 // revokeUnsubscribed revokes the partitions of topics to which the member is no longer

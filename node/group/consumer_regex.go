@@ -4,25 +4,15 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/coordinator"
 )
 
-// minRegexLookupInterval is the least time between two lookups of a group's regular
-// expressions (a constant in Kafka, too).
-const minRegexLookupInterval = 10 * time.Second
-
 // regexLookupTimer continues the lookups of all groups: it finds the topics that their
 // regular expressions match. It fires right after the step that requests the first lookup.
 type regexLookupTimer struct{}
-
-// sortedRegexes returns the regular expressions, sorted.
-func sortedRegexes(regexes map[string]resolvedRegex) []string {
-	return slices.Sorted(maps.Keys(regexes))
-}
 
 // updateRegex processes a change of the member's regular expression. resolved reports
 // whether the matching topics are known already. An expression that no other member uses
@@ -32,43 +22,31 @@ func (u *memberUpdate) updateRegex() (changed, resolved bool, err *responseError
 	if old == next {
 		return false, false, nil
 	}
-	if _, found := u.g.regexes[old]; found && u.g.subscriptions.regexes[old] == 1 {
+	if _, found := u.g.subscriptions.resolved[old]; found && u.g.subscriptions.counts.regexes[old] == 1 {
 		u.records = append(u.records, consumerTombstone(keyResolvedRegex, u.g.id, old))
 	}
 	if next == "" {
 		return true, true, nil
 	}
-	if u.g.subscriptions.regexes[next] == 0 {
+	if u.g.subscriptions.counts.regexes[next] == 0 {
 		if _, err := coordinator.ParseRegex(next); err != nil {
 			return false, false, errorf(kerr.InvalidRegularExpression, "%v", err)
 		}
 	}
-	_, resolved = u.g.regexes[next]
+	_, resolved = u.g.subscriptions.resolved[next]
 	return true, resolved, nil
 }
 
-// scheduleRegexLookup requests a lookup if an expression is new, if topics were created, or
-// if the refresh interval has passed. Two lookups are at least minRegexLookupInterval
-// apart.
+// scheduleRegexLookup requests a lookup if one is due.
 func (g *consumerGroup) scheduleRegexLookup() {
-	inUse := len(g.subscriptions.regexes)
-	if inUse == 0 || g.regexLookupPending {
+	c := g.c
+	if !g.lookup.isDue(&g.subscriptions, c.config, c.now.Wall) {
 		return
 	}
-	due := inUse != len(g.regexes) || g.regexesOutdated
-	if g.lastRegexLookup != 0 {
-		since := g.c.now.Wall - g.lastRegexLookup
-		if since >= 0 && since <= cmp.Or(g.c.config.Knobs.RegexInterval, minRegexLookupInterval).Milliseconds() {
-			return
-		}
-		due = due || since > g.c.config.RegexRefreshInterval.Milliseconds()
-	}
-	if due {
-		g.regexLookupPending, g.regexSeesTopic = true, g.c.SeesTopic
-		g.c.regexLookups = append(g.c.regexLookups, g.id)
-		if len(g.c.regexLookups) == 1 {
-			g.c.timers.Set(regexLookupTimer{}, g.c.now.Mono)
-		}
+	g.lookup.isPending, g.lookup.seesTopic = true, c.SeesTopic
+	c.regexLookups = append(c.regexLookups, g.id)
+	if len(c.regexLookups) == 1 {
+		c.timers.Set(regexLookupTimer{}, c.now.Mono)
 	}
 }
 
@@ -92,7 +70,7 @@ func (t regexLookupTimer) fire(c *Coordinator) {
 			continue
 		}
 		pause := slicePause + 1 // after the other coordinators
-		done := g.matchRegexes(&work)
+		done := g.lookup.run(&g.subscriptions, &work)
 		if work <= 0 {
 			c.config.pauseEnd = c.now.Mono + slicePause
 		}
@@ -108,38 +86,15 @@ func (t regexLookupTimer) fire(c *Coordinator) {
 	}
 }
 
-// matchRegexes matches the group's regular expressions until the work is used up, and
-// reports whether all topics are checked.
-func (g *consumerGroup) matchRegexes(work *int) (done bool) {
-	for _, regex := range g.regexesInUse() {
-		if g.matchers[regex] == nil {
-			g.matchers[regex] = &topicMatcher{regex: regex}
-		}
-		if !g.matchers[regex].run(g.c.allTopics(), g.c.topicsVersion, work) {
-			return false
-		}
-	}
-	maps.DeleteFunc(g.matchers, func(regex string, _ *topicMatcher) bool { return g.subscriptions.regexes[regex] == 0 })
-	return true
-}
-
-// allTopics returns the names of all topics, sorted.
-func (c *Coordinator) allTopics() []string {
-	if c.topicNames == nil {
-		c.topicNames = slices.Collect(c.topics.Names())
-	}
-	return c.topicNames
-}
-
 // finishRegexLookup writes the result of a lookup. It returns false if the records do not
 // fit into the present batch. If they fit into none, the group tries again after
 // minRegexLookupInterval.
 func (g *consumerGroup) finishRegexLookup() bool {
-	g.lastRegexLookup = g.c.now.Wall
+	g.lookup.lastAt = g.c.now.Wall
 	if err := g.resolveRegexes(); err != nil && g.c.mayFitLater() {
 		return false
 	}
-	g.regexLookupPending, g.regexesOutdated = false, false
+	g.lookup.isPending, g.lookup.isOutdated = false, false
 	return true
 }
 
@@ -147,11 +102,11 @@ func (g *consumerGroup) finishRegexLookup() bool {
 // changed, the group epoch increases.
 func (g *consumerGroup) resolveRegexes() *responseError {
 	var records []Record
-	before := g.regexes
+	before := g.subscriptions.resolved
 	after := maps.Clone(before)
 	epochChanges, room := false, g.c.room
-	for _, regex := range g.regexesInUse() {
-		match := resolvedRegex{visibleTopics(g.matchers[regex].current.matching, g.regexSeesTopic), g.c.now.Wall}
+	for _, regex := range g.subscriptions.regexesInUse() {
+		match := resolvedRegex{g.lookup.matching(regex), g.c.now.Wall}
 		epochChanges = epochChanges || !slices.Equal(match.topics, before[regex].topics)
 		after[regex] = match
 		records = append(records, match.record(g.id, regex))
@@ -162,9 +117,7 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 	epochChanges = epochChanges || (len(after) > len(before) && g.hasUnsubscribedTarget())
 	hash := g.metadata.topicsHash
 	if epochChanges || g.topicsChanged {
-		g.regexes, g.subscribedTopics = after, nil
-		hash = g.topicsHash()
-		g.regexes, g.subscribedTopics = before, nil
+		hash = g.subscriptions.topicsHashWith(after)
 	}
 	if epochChanges || hash != g.metadata.topicsHash {
 		records = append(records, groupMetadata{g.metadata.epoch + 1, hash}.record(g.id))
@@ -181,7 +134,7 @@ func (g *consumerGroup) hasUnsubscribedTarget() bool {
 	}
 	for _, id := range g.memberIDs() {
 		for _, p := range partitionsOf(g.targetAssignments[id]) {
-			if !g.isSubscribed(g.members[id], p.topicID) {
+			if !g.subscriptions.isSubscribed(g.members[id], p.topicID) {
 				return true
 			}
 		}

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,6 +15,56 @@ const (
 	regexSliceWork = coordinator.RegexSliceWork
 	slicePause     = 20 * time.Millisecond
 )
+
+// minRegexLookupInterval is the least time between two lookups of a group's regular
+// expressions (a constant in Kafka, too).
+const minRegexLookupInterval = 10 * time.Second
+
+// regexLookup finds the topics that the regular expressions of one group match. It exists in memory only.
+type regexLookup struct {
+	isOutdated bool                     // new topics may match the regular expressions
+	isPending  bool                     // the group is in Coordinator.regexLookups
+	seesTopic  func(name string) bool   // SeesTopic of the request that started the lookup
+	lastAt     int64                    // time of the last lookup in ms; 0: none
+	matchers   map[string]*topicMatcher // by regular expression
+}
+
+// isDue reports whether a lookup should start at a time in ms: if an expression is new, if topics were created, or if
+// the refresh interval has passed. Two lookups are at least minRegexLookupInterval apart.
+func (l *regexLookup) isDue(s *subscriptions, config *Config, now int64) bool {
+	inUse := len(s.counts.regexes)
+	if inUse == 0 || l.isPending {
+		return false
+	}
+	hasChanged := inUse != len(s.resolved) || l.isOutdated
+	if l.lastAt == 0 {
+		return hasChanged
+	}
+	since := now - l.lastAt
+	if since >= 0 && since <= cmp.Or(config.Knobs.RegexInterval, minRegexLookupInterval).Milliseconds() {
+		return false
+	}
+	return hasChanged || since > config.RegexRefreshInterval.Milliseconds()
+}
+
+// run matches the regular expressions in use until the work is used up, and reports whether all topics are checked.
+func (l *regexLookup) run(s *subscriptions, work *int) (done bool) {
+	for _, regex := range s.regexesInUse() {
+		if l.matchers[regex] == nil {
+			l.matchers[regex] = &topicMatcher{regex: regex}
+		}
+		if !l.matchers[regex].run(s.catalog.sortedNames(), s.catalog.version, work) {
+			return false
+		}
+	}
+	maps.DeleteFunc(l.matchers, func(regex string, _ *topicMatcher) bool { return s.counts.regexes[regex] == 0 })
+	return true
+}
+
+// matching returns the topics that a complete lookup has found for an expression, and that its client may describe.
+func (l *regexLookup) matching(regex string) []string {
+	return visibleTopics(l.matchers[regex].current.matching, l.seesTopic)
+}
 
 // topicMatcher finds the topics that a regular expression matches as a whole. It remembers
 // the result for each name: when topics are created, only their names are matched.

@@ -75,13 +75,13 @@ func matchInSlices(h *harness) {
 	regex := "(a?){490}.*"
 	epoch := h.subscribeRegex("m", regex).MemberEpoch
 	g := h.c.groups[testGroup].(*consumerGroup)
-	for steps := 1; g.regexLookupPending; steps++ {
+	for steps := 1; g.lookup.isPending; steps++ {
 		before := 0
-		if m := g.matchers[regex]; m != nil {
+		if m := g.lookup.matchers[regex]; m != nil {
 			before = len(m.current.checked)
 		}
 		h.step(func(outcome *Outcome) { h.c.Fire(h.now, outcome) })
-		if n := len(g.matchers[regex].current.checked) - before; n > 2 || steps > topics {
+		if n := len(g.lookup.matchers[regex].current.checked) - before; n > 2 || steps > topics {
 			h.t.Fatalf("%d topics were matched in step %d", n, steps)
 		}
 		got := h.consumerHeartbeat("m", epoch, nil)
@@ -90,7 +90,7 @@ func matchInSlices(h *harness) {
 		}
 		h.setClock(h.now.Mono + 2*slicePause)
 	}
-	if n := len(g.regexes[regex].topics); n != topics {
+	if n := len(g.subscriptions.resolved[regex].topics); n != topics {
 		h.t.Fatalf("%d topics match", n)
 	}
 }
@@ -101,12 +101,11 @@ func TestCoordinatorsOfAShardMatchRegularExpressionsInTurn(t *testing.T) {
 	a, b := newHarness(t), newHarness(t)
 	for _, h := range []*harness{a, b} {
 		h.c.config = &a.config
-		h.c.topics = newCountingTopics(1000, 1)
-		h.c.topicNames = nil
+		h.c.topics = topicCatalog{Topics: newCountingTopics(1000, 1)}
 		h.subscribeRegex("m", "(a?){490}.*")
 	}
 	checked := func(h *harness) int {
-		if m := h.c.groups[testGroup].(*consumerGroup).matchers["(a?){490}.*"]; m != nil {
+		if m := h.c.groups[testGroup].(*consumerGroup).lookup.matchers["(a?){490}.*"]; m != nil {
 			return len(m.current.checked)
 		}
 		return 0

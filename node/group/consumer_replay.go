@@ -56,7 +56,8 @@ func parseConsumerValue(kind int16, name string, value []byte) (set func(g *cons
 	case keyResolvedRegex:
 		v, err := parseResolvedRegex(value)
 		return func(g *consumerGroup) {
-			g.regexes[name], g.lastRegexLookup, g.subscribedTopics = v, v.resolvedAt, nil
+			g.subscriptions.resolve(name, v)
+			g.lookup.lastAt = v.resolvedAt
 		}, err
 	}
 	return func(g *consumerGroup) { g.hasPartitionMetadataRecord = true }, nil
@@ -108,10 +109,9 @@ func (g *consumerGroup) replayTombstone(kind int16, name string) {
 			})
 		}
 	case keyResolvedRegex:
-		delete(g.regexes, name)
-		g.subscribedTopics = nil
-		if len(g.regexes) == 0 {
-			g.lastRegexLookup = 0
+		g.subscriptions.unresolve(name)
+		if len(g.subscriptions.resolved) == 0 {
+			g.lookup.lastAt = 0
 		}
 	}
 }
@@ -119,9 +119,9 @@ func (g *consumerGroup) replayTombstone(kind int16, name string) {
 // tombstones returns the tombstones of all the group's records, those of the members first.
 func (g *consumerGroup) tombstones() (all []Record) {
 	for _, id := range g.memberIDs() {
-		all = append(all, g.memberTombstones(id)...)
+		all = append(all, memberTombstones(g.id, id)...)
 	}
-	for _, regex := range sortedRegexes(g.regexes) {
+	for _, regex := range g.subscriptions.resolvedRegexes() {
 		all = append(all, consumerTombstone(keyResolvedRegex, g.id, regex))
 	}
 	return append(all, consumerTombstone(keyTargetMetadata, g.id),
@@ -129,7 +129,7 @@ func (g *consumerGroup) tombstones() (all []Record) {
 }
 
 // memberTombstones returns the tombstones of a member's records.
-func (g *consumerGroup) memberTombstones(id string) []Record {
-	return []Record{consumerTombstone(keyCurrentAssignment, g.id, id),
-		consumerTombstone(keyTargetAssignment, g.id, id), consumerTombstone(keyMemberMetadata, g.id, id)}
+func memberTombstones(group, id string) []Record {
+	return []Record{consumerTombstone(keyCurrentAssignment, group, id),
+		consumerTombstone(keyTargetAssignment, group, id), consumerTombstone(keyMemberMetadata, group, id)}
 }

@@ -44,7 +44,7 @@ func (t *countingTopics) Names() iter.Seq[string]   { return slices.Values(t.nam
 // joinAll lets members join, ten each second, while all send heartbeats. It returns the
 // largest number of lookups of topics in a step, and the duration of the longest step.
 func joinAll(h *harness, topics *countingTopics, members int, pattern func(i int) string) (lookups int, longest time.Duration) {
-	h.c.topics = topics
+	h.c.topics.Topics = topics
 	epochs := make([]int32, 0, members)
 	measure := func(do func()) {
 		before, start := topics.lookups, time.Now()

@@ -337,7 +337,7 @@ func (h *harness) stableClassicGroup(assigned ...[]byte) *classicGroup {
 func TestPartitionsThatALeaderGaveTwiceHaveOneOwnerAfterTheUpgrade(t *testing.T) {
 	h := newHarness(t)
 	id := h.createTopic("t", 2)
-	both := h.c.encodeClassicAssignment(nil, assign.Assignment{{ID: id, Partitions: []int32{0, 1}}})
+	both := h.c.topics.encodeClassicAssignment(nil, assign.Assignment{{ID: id, Partitions: []int32{0, 1}}})
 	h.stableClassicGroup(both, both)
 	if got := h.consumerHeartbeat("z", 0, nil); got.ErrorCode != 0 || got.MemberEpoch != 4 {
 		t.Fatal(got)
@@ -388,7 +388,7 @@ func TestAGroupWithAnAssignorOfItsOwnStaysClassic(t *testing.T) {
 func TestAStaticMemberThatComesBackClassicEndsTheConsumerGroup(t *testing.T) {
 	h := newHarness(t)
 	id := h.createTopic("t", 2)
-	h.stableClassicGroup(h.c.encodeClassicAssignment(nil, assign.Assignment{{ID: id, Partitions: []int32{0, 1}}}))
+	h.stableClassicGroup(h.c.topics.encodeClassicAssignment(nil, assign.Assignment{{ID: id, Partitions: []int32{0, 1}}}))
 	i := "i"
 	h.consumerHeartbeat("s", 0, func(req *kmsg.ConsumerGroupHeartbeatRequest) { req.InstanceID = &i })
 	subscription := kmsg.NewConsumerMemberMetadata()

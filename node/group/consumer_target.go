@@ -1,8 +1,6 @@
 package group
 
 import (
-	"cmp"
-	"encoding/binary"
 	"slices"
 
 	"odradek/node/group/assign"
@@ -17,52 +15,18 @@ func (g *consumerGroup) sortedMembers() (all []*consumerMember) {
 	return all
 }
 
-// topicsHash returns a hash of the topics to which the members are subscribed: names, ids
-// and numbers of partitions. 0 means that none exists. Kafka computes another hash, which
-// includes racks; when a Kafka broker takes over the group, it therefore increases the
-// group epoch.
-func (g *consumerGroup) topicsHash() int64 {
-	sum := uint64(0)
-	for _, name := range g.topicNames() {
-		id, ok := g.c.topics.ID(name)
-		if !ok {
-			continue
-		}
-		b := append([]byte(name), id[:]...)
-		sum = fnv1a(sum, binary.BigEndian.AppendUint32(b, uint32(g.c.topics.Partitions(id))))
-	}
-	return int64(sum)
-}
-
-// topicsHashAfter returns the hash during previewSubscriptions. If the subscribed topics have
+// topicsHashAfter returns the hash during subscriptions.preview. If the subscribed topics have
 // not changed, it is the known one.
 func (g *consumerGroup) topicsHashAfter(changed bool) int64 {
 	if !changed && !g.topicsChanged {
 		return g.metadata.topicsHash
 	}
-	return g.topicsHash()
+	return g.subscriptions.topicsHash()
 }
 
-// fnv1a continues an FNV-1a hash; sum 0 starts a new one.
-func fnv1a(sum uint64, b []byte) uint64 {
-	sum = cmp.Or(sum, 14695981039346656037)
-	for _, x := range b {
-		sum = (sum ^ uint64(x)) * 1099511628211
-	}
-	return sum
-}
-
-// preferredAssignor returns the assignor that most members ask for. Without a majority it
-// is the first of group.consumer.assignors.
-func (g *consumerGroup) preferredAssignor() string {
-	votes := g.subscriptions.assignors
-	best := g.c.config.ConsumerAssignors[0]
-	for _, name := range g.c.config.ConsumerAssignors {
-		if votes[name] > votes[best] {
-			best = name
-		}
-	}
-	return best
+// assignorName returns the assignor for the present subscriptions.
+func (g *consumerGroup) assignorName() string {
+	return g.subscriptions.preferredAssignor(g.c.config.ConsumerAssignors)
 }
 
 // memberTarget is the target assignment of one member, and the target epoch.
@@ -79,7 +43,7 @@ func (u *memberUpdate) updateTarget(epoch int32) memberTarget {
 	}
 	groupMembers := u.membersAfter()
 	_, undo := u.previewSubscriptions()
-	assignor, _ := assign.ByName(u.g.preferredAssignor())
+	assignor, _ := assign.ByName(u.g.assignorName())
 	undo()
 	targets, records := u.g.newTarget(groupMembers, assignor, epoch)
 	u.records = append(u.records, records...)
@@ -90,7 +54,7 @@ func (u *memberUpdate) updateTarget(epoch int32) memberTarget {
 // them. The members may be those after an update.
 func (g *consumerGroup) newTarget(groupMembers []*consumerMember, assignor assign.Assignor, epoch int32) (targets []assign.Assignment, records []Record) {
 	members := make([]assign.Member, len(groupMembers))
-	topics := g.idsByMember(groupMembers)
+	topics := g.subscriptions.idsByMember(groupMembers)
 	for i, m := range groupMembers {
 		members[i] = assign.Member{ID: m.id, InstanceID: deref(m.metadata.instanceID), Topics: topics[i], Current: g.targetAssignment(m)}
 	}

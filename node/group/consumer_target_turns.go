@@ -41,7 +41,7 @@ func (g *consumerGroup) mustWaitForTarget() bool {
 // isLarge reports whether the group has at least largeTarget members and partitions.
 func (g *consumerGroup) isLarge() bool {
 	n, large := len(g.members), cmp.Or(g.c.config.Knobs.LargeTarget, largeTarget)
-	for _, name := range g.topicNames() {
+	for _, name := range g.subscriptions.topicNames() {
 		if n >= large {
 			break
 		}
@@ -73,7 +73,7 @@ func (t targetTimer) fire(c *Coordinator) {
 func (g *consumerGroup) renewTarget() bool {
 	if g.target.epoch < g.metadata.epoch && len(g.members) > 0 {
 		g.c.config.pauseEnd = g.c.now.Mono + slicePause
-		assignor, _ := assign.ByName(g.preferredAssignor())
+		assignor, _ := assign.ByName(g.assignorName())
 		_, records := g.newTarget(g.sortedMembers(), assignor, g.metadata.epoch)
 		err := g.writeAll(records)
 		if err != nil && g.c.mayFitLater() {

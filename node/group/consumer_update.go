@@ -75,7 +75,7 @@ func (u *memberUpdate) findOrCreateMember(id string, instance *string, epoch int
 		u.replaceStaticMember(old, id)
 		return nil
 	}
-	if err := u.g.validateInstance(old, id, *instance); err != nil {
+	if err := validateInstance(old, id, *instance); err != nil {
 		return err
 	}
 	return u.continueMember(old, epoch, owned)
@@ -83,7 +83,7 @@ func (u *memberUpdate) findOrCreateMember(id string, instance *string, epoch int
 
 // validateInstance returns an error unless m, the member with the instance id, has this
 // member id.
-func (g *consumerGroup) validateInstance(m *consumerMember, id, instance string) *responseError {
+func validateInstance(m *consumerMember, id, instance string) *responseError {
 	switch {
 	case m == nil:
 		return errorf(kerr.UnknownMemberID, "no member has the instance id %q", instance)
@@ -119,7 +119,7 @@ func (u *memberUpdate) replaceStaticMember(old *consumerMember, id string) {
 	next := *old
 	next.id, next.current.epoch, next.current.previousEpoch = id, joinEpoch, joinEpoch
 	u.replacedMemberID = old.id
-	u.records = append(u.records, u.g.memberTombstones(old.id)...)
+	u.records = append(u.records, memberTombstones(u.g.id, old.id)...)
 	u.records = append(u.records, next.metadata.record(u.g.id, id), targetRecord(u.g.id, id, u.g.targetAssignments[old.id]), next.current.record(u.g.id, id))
 	u.setMember(&next)
 }
@@ -143,7 +143,7 @@ func (u *memberUpdate) previewSubscriptions() (changed bool, undo func()) {
 			removed = append(removed, m)
 		}
 	}
-	return u.g.previewSubscriptions([]*consumerMember{u.after}, removed)
+	return u.g.subscriptions.preview([]*consumerMember{u.after}, removed)
 }
 
 // updateSubscription writes the member's metadata and returns the group epoch, which
@@ -164,10 +164,10 @@ func (u *memberUpdate) updateSubscription() (changed bool, epoch int32, err *res
 	} else if !u.g.topicsChanged {
 		return false, u.g.metadata.epoch, nil
 	}
-	assignor := u.g.preferredAssignor()
+	assignor := u.g.assignorName()
 	topicsDiffer, undo := u.previewSubscriptions()
 	defer undo()
-	epochChanges := topics || resolved || u.replacedGroup != nil || assignor != u.g.preferredAssignor()
+	epochChanges := topics || resolved || u.replacedGroup != nil || assignor != u.g.assignorName()
 	return topics || regex, u.updateGroupEpoch(epochChanges, topicsDiffer), nil
 }
 
@@ -219,7 +219,7 @@ func (u *memberUpdate) write() *responseError {
 	if u.topicsChecked {
 		g.topicsChanged = false
 	}
-	if u.after.metadata.regex != "" || len(g.regexes) > 0 {
+	if u.after.metadata.regex != "" || len(g.subscriptions.resolved) > 0 {
 		g.scheduleRegexLookup()
 	}
 	u.g = g

@@ -21,7 +21,7 @@ type Coordinator struct {
 	SeesTopic func(name string) bool
 
 	config *Config
-	topics Topics
+	topics topicCatalog
 	rand   *rand.Rand
 	timers env.Timers[timer]
 
@@ -29,10 +29,8 @@ type Coordinator struct {
 	offsets  offsetStore
 	isLoaded bool // the log is loaded: records replayed from now on are the coordinator's own
 
-	topicNames    []string // of all topics, sorted; nil: to be read from topics
-	topicsVersion uint64   // increases with each change of topics
-	regexLookups  []string // ids of the groups whose regular expressions are being matched
-	targetQueue   []string // ids of the large groups that wait for target assignments
+	regexLookups []string // ids of the groups whose regular expressions are being matched
+	targetQueue  []string // ids of the large groups that wait for target assignments
 
 	now  env.Time         // of the current step
 	out  *Outcome         // of the current step
@@ -46,14 +44,15 @@ type timer interface{ fire(c *Coordinator) }
 // New returns an empty coordinator. Replay the partition's log, then call Loaded. The
 // config is read at each use, so its owner may change it between steps.
 func New(config *Config, topics Topics, random *rand.Rand) *Coordinator {
-	return &Coordinator{config: config, topics: topics, rand: random, groups: map[string]group{}, offsets: newOffsetStore()}
+	return &Coordinator{config: config, topics: topicCatalog{Topics: topics}, rand: random, groups: map[string]group{}, offsets: newOffsetStore()}
 }
 
 // Loaded ends the loading of the log and starts the timers: sessions of the members, expiry
 // of offsets. The coordinator takes requests from now on.
 func (c *Coordinator) Loaded(now env.Time, outcome *Outcome) {
 	c.beginStep(now, outcome)
-	c.isLoaded, c.topicNames = true, nil
+	c.isLoaded = true
+	c.topics.names = nil // TopicsChanged is not called while the log is loading
 	for _, id := range c.groupIDs() {
 		c.groups[id].onLoaded()
 	}
@@ -114,8 +113,7 @@ func (c *Coordinator) Handle(now env.Time, token Token, client Caller, req kmsg.
 func (c *Coordinator) TopicsChanged(now env.Time, outcome *Outcome) {
 	c.beginStep(now, outcome)
 	c.timers.Set(deletedTopicTimer{}, now.Mono)
-	c.topicNames = nil
-	c.topicsVersion++
+	c.topics.changed()
 	for _, id := range c.groupIDs() {
 		c.groups[id].onTopicsChanged()
 	}

@@ -25,6 +25,9 @@
 //     classic_rebalance.go: a rebalance from the first JoinGroup to the assignment
 //   - consumer.go: consumerGroup; consumer_heartbeat.go: a heartbeat from the subscription
 //     to the new assignment
+//   - consumer_subscriptions.go: the topics that its members want; consumer_regex_match.go: the
+//     lookup of their regular expressions
+//   - topic_catalog.go: names and ids of the topics that exist
 //   - offset_store.go, offset_commit.go, offset_fetch.go, offset_expiry.go: committed offsets
 //   - offset_txn.go, offset_pending.go: offsets in transactions
 //   - migrate.go: how a group changes its type while it works

@@ -10,7 +10,7 @@ import (
 // and all members speak the classic protocol, not counting those that leave. joining is the
 // number of classic members that join at the same time.
 func (g *consumerGroup) canDowngrade(removed []string, joining int) bool {
-	left, classic := len(g.members), g.subscriptions.classic
+	left, classic := len(g.members), g.subscriptions.counts.classic
 	for _, m := range g.existingMembers(removed) {
 		left--
 		if m.metadata.classic != nil {
@@ -21,7 +21,7 @@ func (g *consumerGroup) canDowngrade(removed []string, joining int) bool {
 		return false
 	}
 	left += joining
-	return left > 0 && left <= g.c.config.ClassicMaxSize && g.c.downgradeAllowed()
+	return left > 0 && left <= g.c.config.ClassicMaxSize && g.c.config.downgradeAllowed()
 }
 
 // downgrade converts the group to a classic group without the removed members, and starts a
@@ -95,7 +95,7 @@ func (g *consumerGroup) toClassicGroup(removed []string) *classicGroup {
 		metadata := m.metadata.classic
 		classic.addMember(&classicMember{id: m.id, instanceID: m.metadata.instanceID, client: m.metadata.client, protocolType: consumerProtocolType,
 			rebalanceTimeoutMs: m.metadata.rebalanceTimeoutMs, sessionTimeoutMs: metadata.sessionTimeoutMs, protocols: metadata.protocols,
-			assignment: g.c.encodeClassicAssignment(metadata.protocols, g.targetAssignments[m.id])})
+			assignment: g.c.topics.encodeClassicAssignment(metadata.protocols, g.targetAssignments[m.id])})
 	}
 	chosen := classic.selectProtocol()
 	classic.protocol = &chosen

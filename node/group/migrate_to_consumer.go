@@ -14,7 +14,7 @@ import (
 func (c *Coordinator) upgrade(old *classicGroup) (*memberUpdate, *responseError) {
 	reason := ""
 	switch {
-	case !c.upgradeAllowed():
+	case !c.config.upgradeAllowed():
 		reason = "group.consumer.migration.policy does not allow it"
 	case old.protocolType != consumerProtocolType:
 		reason = "its members are not consumers"
@@ -54,7 +54,7 @@ func (g *classicGroup) toConsumerGroup() (*consumerGroup, error) {
 			return nil, err
 		}
 	}
-	n.metadata.topicsHash = n.topicsHash()
+	n.metadata.topicsHash = n.subscriptions.topicsHash()
 	return n, nil
 }
 
@@ -84,7 +84,7 @@ func (g *consumerGroup) keepOwned(old *classicGroup, protocol *string) error {
 		if err != nil {
 			return err
 		}
-		claims = append(claims, claim{g.members[id], subscription.Generation, g.c.ownedInSubscription(&subscription)})
+		claims = append(claims, claim{g.members[id], subscription.Generation, g.c.topics.ownedInSubscription(&subscription)})
 	}
 	slices.SortStableFunc(claims, func(a, b claim) int { return cmp.Compare(b.since, a.since) })
 	for _, x := range claims {
@@ -100,7 +100,7 @@ func (m *classicMember) toConsumerMember(old *classicGroup, protocol *string) (*
 	if err != nil {
 		return nil, err
 	}
-	assigned, err := old.c.parseClassicAssignment(m.assignment)
+	assigned, err := old.c.topics.parseClassicAssignment(m.assignment)
 	if err != nil {
 		return nil, err
 	}

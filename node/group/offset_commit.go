@@ -5,8 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"odradek/node/env"
 )
 
 // commitOffsets answers OffsetCommit v2 to v10 (v10 names topics by id). Each partition
@@ -20,7 +18,7 @@ func (c *Coordinator) commitOffsets(from requester, req *kmsg.OffsetCommitReques
 
 // commitTopics commits the offsets of a request, and returns the rows of the response.
 func (c *Coordinator) commitTopics(req *kmsg.OffsetCommitRequest, by committer) []kmsg.OffsetCommitResponseTopic {
-	refused, known := c.splitKnownPartitions(req)
+	refused, known := c.topics.splitKnownPartitions(req)
 	if len(known) == 0 {
 		return refused
 	}
@@ -42,43 +40,6 @@ type partitionCommit struct {
 type topicCommits struct {
 	topicKey
 	partitions []partitionCommit
-}
-
-// splitKnownPartitions returns the commits for existing partitions, and the error responses
-// for the others.
-func (c *Coordinator) splitKnownPartitions(req *kmsg.OffsetCommitRequest) (refused []kmsg.OffsetCommitResponseTopic, known []topicCommits) {
-	for _, t := range req.Topics {
-		topic, missingErr := c.findTopic(req.Version >= 10, t.Topic, t.TopicID)
-		unknown := kmsg.OffsetCommitResponseTopic{Topic: topic.name, TopicID: topic.id}
-		for _, p := range t.Partitions {
-			if p.Partition < 0 || p.Partition >= c.topics.Partitions(topic.id) {
-				unknown.Partitions = append(unknown.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: missingErr.Code})
-				continue
-			}
-			topic.partitions = append(topic.partitions, partitionCommit{topic.topicKey, p, 0})
-		}
-		if len(unknown.Partitions) > 0 {
-			refused = append(refused, unknown)
-		}
-		if len(topic.partitions) > 0 {
-			known = append(known, topic)
-		}
-	}
-	return refused, known
-}
-
-// findTopic returns the topic of a request by name or id, and the error for partitions of
-// it that do not exist.
-func (c *Coordinator) findTopic(byID bool, name string, id env.UUID) (found topicCommits, missingErr *kerr.Error) {
-	if !byID {
-		id, _ = c.topics.ID(name)
-		return topicCommits{topicKey: topicKey{name, id}}, kerr.UnknownTopicOrPartition
-	}
-	name, ok := c.topics.Name(id)
-	if !ok {
-		return topicCommits{topicKey: topicKey{id: id}}, kerr.UnknownTopicID
-	}
-	return topicCommits{topicKey: topicKey{name, id}}, kerr.UnknownTopicOrPartition
 }
 
 // commitPartitions checks each commit and returns the records of those that are allowed.

@@ -11,7 +11,7 @@ import (
 // subscribed.
 func (c *Coordinator) deleteOffsets(from requester, req *kmsg.OffsetDeleteRequest) {
 	resp := req.ResponseKind().(*kmsg.OffsetDeleteResponse)
-	known, refused := c.splitDeletable(req)
+	known, refused := c.topics.splitDeletable(req)
 	resp.Topics = refused
 	if len(known) == 0 {
 		c.out.reply(from.token, resp)
@@ -46,30 +46,6 @@ func validateDeletion(id string, g group) *kerr.Error {
 		return kerr.GroupIDNotFound
 	}
 	return g.canDeleteOffsets()
-}
-
-// splitDeletable returns the existing partitions of the request, and the error responses
-// for the others.
-func (c *Coordinator) splitDeletable(req *kmsg.OffsetDeleteRequest) (known []kmsg.OffsetDeleteRequestTopic, refused []kmsg.OffsetDeleteResponseTopic) {
-	for _, t := range req.Topics {
-		id, _ := c.topics.ID(t.Topic)
-		there, unknown := kmsg.OffsetDeleteRequestTopic{Topic: t.Topic}, kmsg.OffsetDeleteResponseTopic{Topic: t.Topic}
-		for _, p := range t.Partitions {
-			if p.Partition >= 0 && p.Partition < c.topics.Partitions(id) {
-				there.Partitions = append(there.Partitions, p)
-				continue
-			}
-			unknown.Partitions = append(unknown.Partitions, kmsg.OffsetDeleteResponseTopicPartition{
-				Partition: p.Partition, ErrorCode: kerr.UnknownTopicOrPartition.Code})
-		}
-		if len(there.Partitions) > 0 {
-			known = append(known, there)
-		}
-		if len(unknown.Partitions) > 0 {
-			refused = append(refused, unknown)
-		}
-	}
-	return known, refused
 }
 
 // deletePartitions returns the rows of the response and the tombstones of the offsets. A

@@ -59,7 +59,7 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 		}
 		g := h.c.groups["g"].(*consumerGroup)
 		m := g.members["m"]
-		got := []any{g.metadata, g.target, m.metadata, m.current, g.regexes["r"], g.targetAssignments["m"]}
+		got := []any{g.metadata, g.target, m.metadata, m.current, g.subscriptions.resolved["r"], g.targetAssignments["m"]}
 		if want := []any{epoch, target, says, next, match, wanted}; !reflect.DeepEqual(got, want) {
 			t.Fatalf("%+v became %+v", want, got)
 		}
