@@ -48,7 +48,7 @@ type Machine interface {
 //	|                0 |         0 |                    |  accepted
 type ConnID uint64
 
-// dialed is the bit that marks the id of a dialed connection.
+// dialed is the bit that is set in the id of a dialed connection.
 const dialed ConnID = 1 << 47
 
 // Dialed reports whether a machine of this node has dialed the connection.

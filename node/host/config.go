@@ -18,11 +18,11 @@ type Listener struct {
 	Addr string // host:port
 	// Advertised is the host:port that clients get in metadata, for advertisedWatch; "": none.
 	Advertised string
-	// Controller marks the listeners named in controller.listener.names. Their connections go to
+	// Controller is set for the listeners named in controller.listener.names. Their connections go to
 	// machine 0. They are accepted from the start, because the node may need other controllers to
 	// become ready. They have limits for memory and connections of their own.
 	Controller bool
-	// InterBroker marks the listener that other brokers connect to. See conn_evict.go.
+	// InterBroker is set for the listener that other brokers connect to. See conn_evict.go.
 	InterBroker bool
 }
 

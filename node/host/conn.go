@@ -88,12 +88,12 @@ func newConn(h *host, socket net.Conn, mailbox *mailbox) (*conn, error) {
 	c.gate.changed.L = &c.gate.mu
 	c.gate.isAboveShare = c.isAboveShare
 	c.openHalves.Store(2)
-	c.markActive()
+	c.recordActivity()
 	return c, nil
 }
 
-// markActive resets the idle time.
-func (c *conn) markActive() { c.lastActive.Store(int64(c.host.uptime())) }
+// recordActivity resets the idle time.
+func (c *conn) recordActivity() { c.lastActive.Store(int64(c.host.uptime())) }
 
 // send queues a reply.
 func (c *conn) send(o queuedReply) {

@@ -111,7 +111,7 @@ func (c *conn) readSome(space []byte) (int, error) {
 	for {
 		n, err := c.stream.Read(space)
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
-			c.markActive()
+			c.recordActivity()
 			c.lastRead = time.Duration(c.lastActive.Load())
 			return n, err
 		}

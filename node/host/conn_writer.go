@@ -132,7 +132,7 @@ func (c *conn) flush() (err error) {
 
 // reportSent sends the event Sent to the machine.
 func (c *conn) reportSent(replies []queuedReply) {
-	c.markActive()
+	c.recordActivity()
 	size, memory := 0, 0
 	for i := range replies {
 		replies[i].unpin()

@@ -71,7 +71,7 @@ func (h *cachedFile) use(changes bool, f func(File) error) error {
 	if err != nil {
 		return err
 	}
-	h.cache.markUsed(h)
+	h.cache.recordUse(h)
 	err = f(file)
 	h.mu.Lock()
 	h.users--
@@ -93,8 +93,8 @@ func (h *cachedFile) acquire(changes bool) (File, error) {
 	return h.file, nil
 }
 
-// markUsed protects the file from eviction until the clock hand has passed it.
-func (a *fileCache) markUsed(h *cachedFile) {
+// recordUse protects the file from eviction until the clock hand has passed it.
+func (a *fileCache) recordUse(h *cachedFile) {
 	a.mu.Lock()
 	h.used = true
 	a.mu.Unlock()

@@ -40,10 +40,10 @@ func TestBuiltBatchesAreValidAndReadBack(t *testing.T) {
 		sent := rapid.SliceOfN(rapid.Custom(drawRecord), 1, 12).Draw(t, "records")
 		b := record.NewBuilder(c)
 		b.Codec = rapid.SampledFrom(codecs).Draw(t, "codec")
-		mark := record.NoTimestampOffset()
+		latest := record.NoTimestampOffset()
 		for i := range sent {
 			sent[i].Offset = int64(i)
-			mark.Observe(sent[i].Timestamp, int64(i))
+			latest.Observe(sent[i].Timestamp, int64(i))
 			b.Append(sent[i])
 		}
 		batch, err := b.Build()
@@ -57,8 +57,8 @@ func TestBuiltBatchesAreValidAndReadBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if v.Max != mark || int(v.Count) != len(sent) {
-			t.Fatalf("found %+v and %d records, want %+v and %d", v.Max, v.Count, mark, len(sent))
+		if v.Max != latest || int(v.Count) != len(sent) {
+			t.Fatalf("found %+v and %d records, want %+v and %d", v.Max, v.Count, latest, len(sent))
 		}
 		target, _ := want.Target(b.Codec)
 		if v.Batch.Codec() != target || v.Recompressed != (target != b.Codec) {

@@ -18,11 +18,11 @@ func (t *transaction) assertTransition() {
 	case statePrepareCommit:
 		isValid = t.written == stateOngoing
 	case stateCompleteCommit, stateCompleteAbort:
-		isValid = wasEnding && t.state == completeState(t.written) && len(t.unmarked) == 0
+		isValid = wasEnding && t.state == completeState(t.written) && len(t.pendingMarkers) == 0
 	}
 	if !isValid {
 		assert.Failf("transactional id %.200q changes from %v to %v, with %d markers to write",
-			t.id, t.written, t.state, len(t.unmarked))
+			t.id, t.written, t.state, len(t.pendingMarkers))
 	}
 }
 
@@ -49,7 +49,7 @@ func (t *transaction) assertStored(r coordinator.Record) {
 
 // stored returns a copy without the fields that a record of a version does not have.
 func (t transaction) stored(version int16) transaction {
-	t.requestedEpoch, t.unmarked, t.waiting, t.element = 0, nil, nil, nil
+	t.requestedEpoch, t.pendingMarkers, t.waiting, t.element = 0, nil, nil, nil
 	if version == 0 {
 		t.previousID, t.nextID, t.clientVersion = 0, 0, 0
 	}

@@ -13,7 +13,7 @@ func TestAnImpossibleStateIsNotWritten(t *testing.T) {
 		"nothing to commit":      {written: stateCompleteAbort, state: statePrepareCommit},
 		"completed as the other": {written: statePrepareAbort, state: stateCompleteCommit},
 		"marker missing": {
-			written: statePrepareCommit, state: stateCompleteCommit, unmarked: map[partition]bool{{}: true},
+			written: statePrepareCommit, state: stateCompleteCommit, pendingMarkers: map[partition]bool{{}: true},
 		},
 	} {
 		if assert.Catch(func() { New(&Config{}, nil, 0).write(x, x.producer) }) == "" {

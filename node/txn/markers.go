@@ -22,18 +22,18 @@ type marker struct {
 
 // isMissing reports whether the transaction still waits for the marker.
 func (m marker) isMissing() bool {
-	return m.t.isEnding() && m.producer == m.t.producer && m.t.unmarked[m.at]
+	return m.t.isEnding() && m.producer == m.t.producer && m.t.pendingMarkers[m.at]
 }
 
 // writeMarkers sends the marker of an ending transaction to all its partitions.
 func (c *Coordinator) writeMarkers(t *transaction) {
-	t.unmarked = make(map[partition]bool, len(t.partitions))
+	t.pendingMarkers = make(map[partition]bool, len(t.partitions))
 	c.out.Messages = slices.Grow(c.out.Messages, len(t.partitions))
 	for _, p := range t.partitions {
-		t.unmarked[p] = true
+		t.pendingMarkers[p] = true
 		c.writeMarker(t, p)
 	}
-	if len(t.unmarked) == 0 {
+	if len(t.pendingMarkers) == 0 {
 		c.complete(t)
 	}
 }
@@ -43,7 +43,7 @@ func (c *Coordinator) writeMarker(t *transaction, p partition) {
 	t.assertDecided()
 	to, exists := c.cluster.Partition(p.topic, p.index)
 	if !exists {
-		delete(t.unmarked, p)
+		delete(t.pendingMarkers, p)
 		return
 	}
 	req := coordinator.NewMarkerRequest(p.topic, p.index, kmsg.WriteTxnMarkersRequestMarker{
@@ -98,7 +98,7 @@ func markerError(resp *kmsg.WriteTxnMarkersResponse) error {
 
 // markerWritten notes that a partition needs the marker no more.
 func (c *Coordinator) markerWritten(m marker) {
-	if delete(m.t.unmarked, m.at); len(m.t.unmarked) == 0 {
+	if delete(m.t.pendingMarkers, m.at); len(m.t.pendingMarkers) == 0 {
 		c.complete(m.t)
 	}
 }
@@ -110,7 +110,7 @@ func (x markerTimer) fire(c *Coordinator) {
 	if !marker(x).isMissing() {
 		return
 	}
-	if c.writeMarker(x.t, x.at); len(x.t.unmarked) == 0 {
+	if c.writeMarker(x.t, x.at); len(x.t.pendingMarkers) == 0 {
 		c.complete(x.t)
 	}
 }

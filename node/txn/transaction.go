@@ -57,9 +57,9 @@ type transaction struct {
 	started       int64 // when the first partition was added, in ms; -1: never
 	updated       int64 // when the last record was written, in ms
 
-	unmarked map[partition]bool // partitions whose markers are not written yet
-	waiting  []heldRequest      // requests that wait for the markers
-	element  *list.Element      // in Coordinator.byUpdate
+	pendingMarkers map[partition]bool // partitions whose markers are not written yet
+	waiting        []heldRequest      // requests that wait for the markers
+	element        *list.Element      // in Coordinator.byUpdate
 }
 
 // partition identifies a partition by its topic's name, as the log does.

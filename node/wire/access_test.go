@@ -29,10 +29,10 @@ func authorize(client allowIf, req kmsg.Request) (a Authorization) {
 	return a
 }
 
-// markedRequest returns a request as a node parses it, with the mark in its n-th string or UUID, and the
+// requestWithSentinel returns a request as a node parses it, with the sentinel in its n-th string or UUID, and the
 // path of that field. The path is "" if there are fewer.
-func markedRequest(t testing.TB, key, version int16, n int) (kmsg.Request, string) {
-	full, req, w := NewRequest(key), NewRequest(key), markWriter{left: n}
+func requestWithSentinel(t testing.TB, key, version int16, n int) (kmsg.Request, string) {
+	full, req, w := NewRequest(key), NewRequest(key), sentinelWriter{left: n}
 	w.value(reflect.ValueOf(full).Elem(), "")
 	full.SetVersion(version)
 	req.SetVersion(version)
@@ -65,7 +65,7 @@ func TestAClientWithoutPermissionsReachesOnlyTheseHandlers(t *testing.T) {
 		kmsg.Fetch, // see MayFetch
 	}
 	everyVersion(func(key, version int16) {
-		req, _ := markedRequest(t, key, version, 0)
+		req, _ := requestWithSentinel(t, key, version, 0)
 		a := authorize(func(Action) bool { return false }, req)
 		if dispatched := a.Request != nil; dispatched != slices.Contains(open, kmsg.Key(key)) {
 			t.Errorf("%s v%d: dispatched is %v", KeyName(key), version, dispatched)
@@ -97,18 +97,18 @@ func TestNoDeniedNameReachesAHandler(t *testing.T) { checkDeniedNames(t) }
 
 // checkDeniedNames names a denied resource in each field whose Entity has access control, in turn.
 func checkDeniedNames(t testing.TB) {
-	client := func(a Action) bool { return a.Name != string(mark[:]) && a.Type != clusterResource }
+	client := func(a Action) bool { return a.Name != string(sentinel[:]) && a.Type != clusterResource }
 	everyVersion(func(key, version int16) {
 		for n := 0; ; n++ {
-			req, path := markedRequest(t, key, version, n)
+			req, path := requestWithSentinel(t, key, version, n)
 			if path == "" {
 				return
 			}
-			if !slices.ContainsFunc(findMarked(req, req.AppendTo(nil)), Entity.HasAccessControl) {
+			if !slices.ContainsFunc(findSentinel(req, req.AppendTo(nil)), Entity.HasAccessControl) {
 				continue
 			}
 			rest := authorize(client, req).Request
-			reaches := rest != nil && bytes.Contains(rest.AppendTo(nil), mark[:])
+			reaches := rest != nil && bytes.Contains(rest.AppendTo(nil), sentinel[:])
 			if path = KeyName(key) + "." + path; reaches != (fieldsCheckedLater[path] != "") {
 				t.Errorf("%s in v%d reaches the handler: %v", path, version, reaches)
 			}

@@ -15,7 +15,7 @@ func TestAllAPIsHaveErrorResponses(t *testing.T) {
 		}
 		req := NewRequest(key)
 		req.SetVersion(version)
-		new(markWriter).value(reflect.ValueOf(req).Elem(), "") // with one element in each array
+		new(sentinelWriter).value(reflect.ValueOf(req).Elem(), "") // with one element in each array
 		for _, code := range []int16{kerr.InvalidRequest.Code, kerr.NotController.Code} {
 			resp := req.ResponseKind()
 			resp.SetVersion(version)

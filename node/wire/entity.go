@@ -1,6 +1,6 @@
 package wire
 
-// Entity says what a string or UUID in a request names. Kafka's message schemas mark only some of
+// Entity says what a string or UUID in a request names. Kafka's message schemas classify only some of
 // them ("entityType"). A test fails for a field without an Entity, so that access control, quotas
 // and tenants cannot miss one.
 //
@@ -9,7 +9,7 @@ type Entity uint8
 
 // Entities to which access can be granted.
 const (
-	unmarked Entity = iota
+	unclassified Entity = iota
 	TopicName
 	TopicID
 	TopicPattern // regular expression for topic names
@@ -68,4 +68,4 @@ func (e Entity) String() string {
 }
 
 // HasAccessControl reports whether access can be granted to an entity.
-func (e Entity) HasAccessControl() bool { return e > unmarked && e < MemberID }
+func (e Entity) HasAccessControl() bool { return e > unclassified && e < MemberID }

@@ -9,20 +9,20 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Kafka's schemas mark only some names and ids. The test finds all strings and UUIDs in kmsg's types. It
-// writes a mark into each of them in turn, and looks for the field of our schema that has it.
-func TestNameAndIDFieldsAreMarked(t *testing.T) {
-	marked := 0
+// Kafka's schemas classify only some names and ids. The test finds all strings and UUIDs in kmsg's types. It
+// writes a sentinel into each of them in turn, and looks for the field of our schema that has it.
+func TestNameAndIDFieldsAreClassified(t *testing.T) {
+	classified := 0
 	for i := range apis {
 		everyEntity(&apis[i], func(path string, version int16, found []Entity) {
 			if len(found) != 1 || found[0].String() == "none: " {
 				t.Errorf("%s v%d: %s has no Entity: %v", KeyName(int16(apis[i].Key)), version, path, found)
 			}
-			marked++
+			classified++
 		})
 	}
-	if marked < 400 {
-		t.Errorf("only %d fields were found", marked)
+	if classified < 400 {
+		t.Errorf("only %d fields were found", classified)
 	}
 }
 
@@ -33,27 +33,27 @@ func everyEntity(a *API, visit func(path string, version int16, found []Entity))
 		for n := 0; ; n++ {
 			req := NewRequest(int16(a.Key))
 			req.SetVersion(version)
-			w := markWriter{left: n}
+			w := sentinelWriter{left: n}
 			if w.value(reflect.ValueOf(req).Elem(), ""); w.path == "" {
 				break
 			}
-			if body := req.AppendTo(nil); bytes.Contains(body, mark[:]) {
-				visit(w.path, version, findMarked(req, body))
+			if body := req.AppendTo(nil); bytes.Contains(body, sentinel[:]) {
+				visit(w.path, version, findSentinel(req, body))
 			}
 		}
 	}
 }
 
-var mark = [16]byte([]byte("mark of 16 bytes"))
+var sentinel = [16]byte([]byte("sentinel 16 byte"))
 
-// markWriter fills a message: every array gets one element, and the string or UUID with the index
-// left gets the mark.
-type markWriter struct {
+// sentinelWriter fills a message: every array gets one element, and the string or UUID with the index
+// left gets the sentinel.
+type sentinelWriter struct {
 	left int
 	path string // of the field that was written
 }
 
-func (w *markWriter) value(v reflect.Value, path string) {
+func (w *sentinelWriter) value(v reflect.Value, path string) {
 	if _, ok := v.Addr().Interface().(*kmsg.Tags); ok {
 		return
 	}
@@ -76,22 +76,22 @@ func (w *markWriter) value(v reflect.Value, path string) {
 		if w.left--; w.left == -1 {
 			w.path = path[1:]
 			if v.Kind() == reflect.String {
-				v.SetString(string(mark[:]))
+				v.SetString(string(sentinel[:]))
 			} else {
-				v.Set(reflect.ValueOf(mark))
+				v.Set(reflect.ValueOf(sentinel))
 			}
 		}
 	}
 }
 
-// finder reads a body by its schema, and collects the entities of the fields that have the mark.
+// finder reads a body by its schema, and collects the entities of the fields that have the sentinel.
 type finder struct {
 	walker
 	found []Entity
 }
 
-// findMarked returns the entities of the fields whose value is mark.
-func findMarked(req kmsg.Request, body []byte) []Entity {
+// findSentinel returns the entities of the fields whose value is sentinel.
+func findSentinel(req kmsg.Request, body []byte) []Entity {
 	s := &APIForKey(req.Key()).request
 	f := finder{walker: walker{Reader: kbin.Reader{Src: body}, version: req.GetVersion(), flexible: req.GetVersion() >= s.flexible}}
 	f.readStruct(&s.fields)
@@ -116,9 +116,9 @@ func (f *finder) readFields(s *fields) {
 func (f *finder) readField(d *field) {
 	switch d.kind {
 	case kindFixed:
-		f.checkMark(d, d.size)
+		f.checkSentinel(d, d.size)
 	case kindString:
-		f.checkMark(d, f.readLength(2))
+		f.checkSentinel(d, f.readLength(2))
 	case kindBytes:
 		f.Span(max(f.readLength(4), 0))
 	case kindOptionalStruct:
@@ -138,8 +138,8 @@ func (f *finder) readField(d *field) {
 	}
 }
 
-func (f *finder) checkMark(d *field, size int) {
-	if bytes.Equal(f.Span(max(size, 0)), mark[:]) {
+func (f *finder) checkSentinel(d *field, size int) {
+	if bytes.Equal(f.Span(max(size, 0)), sentinel[:]) {
 		f.found = append(f.found, d.entity)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"odradek/node/env"
 )
 
-// noOwner marks a partition without an owner.
+// noOwner is the owner of a partition that has none.
 const noOwner = -1
 
 // builder is an assignment under construction. Members are numbers: indexes of the sorted

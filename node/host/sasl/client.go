@@ -23,7 +23,7 @@ import (
 	"odradek/node/wire"
 )
 
-// ClientID and the correlation id ReloginID mark the login requests of a node. When it logs in again, their
+// ClientID and the correlation id ReloginID identify the login requests of a node. When it logs in again, their
 // responses overtake others. An earlier request may wait for a commit of the metadata quorum, and that for a
 // message which the node can send only after the login.
 const (

@@ -55,8 +55,8 @@ func TestOnlyTheReloginOfANodeOvertakesOtherResponses(t *testing.T) {
 	f, req := newFixture(t), &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: plainName}
 	node, _ := f.session(plainName)
 	client, _ := f.session(plainName)
-	marked := wire.AppendRequest(nil, ReloginID, ClientID, req)[4:]
-	if !node.Handle(marked, f.now).Unordered || client.Handle(frameOf(req), f.now).Unordered || f.server.NewSession().Handle(marked, f.now).Unordered {
+	relogin := wire.AppendRequest(nil, ReloginID, ClientID, req)[4:]
+	if !node.Handle(relogin, f.now).Unordered || client.Handle(frameOf(req), f.now).Unordered || f.server.NewSession().Handle(relogin, f.now).Unordered {
 		t.Error("want only the first response unordered")
 	}
 }
