@@ -18,7 +18,7 @@ import (
 	"odradek/node/wire"
 )
 
-// markerTarget is the marker for one partition, and where its error code goes.
+// markerTarget is the marker for one partition of a topic, and where its error code goes.
 type markerTarget struct {
 	topic string
 	part  replicas.MarkerPart

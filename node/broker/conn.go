@@ -25,7 +25,7 @@ const (
 )
 
 // connections are the client connections of a shard. They decide when a request starts, and send the responses in
-// order. Beyond the limits of its connection, a request may wait for its client's quota (quota_throttle.go), for its
+// order. Beyond the limits of its connection, a request may wait for its client's quota (conn_quota.go), for its
 // client's share of memory (shares.go), and for its turn (turns.go).
 //
 // Invariant: unread is the sum of conn.unread in byID.

@@ -15,8 +15,8 @@ import (
 	"odradek/node/wire"
 )
 
-// coordinatorKind is one kind of coordinator. It has all in which the kinds differ, so that no other code depends on
-// which kinds there are.
+// coordinatorKind is one kind of coordinator. It has everything in which the kinds differ, so that the code that runs
+// coordinators and routes requests to them does not depend on which kinds there are.
 type coordinatorKind struct {
 	keyType      wire.KeyType // of the requests that go to it
 	topic        string       // has its logs; meta.HasCoordinators must know it
