@@ -42,17 +42,19 @@ func (s *shard) deleteRecords(k *call, req *kmsg.DeleteRecordsRequest) {
 			}
 			out.Partitions = append(out.Partitions, x)
 			if x.ErrorCode == 0 {
-				parts = append(parts, replicas.DeletePart{Key: meta.PartitionKey{Topic: id, Index: p.Partition}, Before: p.Offset})
+				parts = append(parts,
+					replicas.DeletePart{Key: meta.PartitionKey{Topic: id, Index: p.Partition}, Before: p.Offset})
 				into = append(into, &out.Partitions[len(out.Partitions)-1])
 			}
 		}
 	}
-	scatterInSlices(s.router, k, parts, (*replicas.DeletePart).PartitionKey, func(some []replicas.DeletePart) replicas.DeleteRecordsRequest {
-		return replicas.DeleteRecordsRequest{Parts: some, TimeoutMs: req.TimeoutMillis}
-	}, func(results []replicas.DeleteResult) {
-		for i, r := range results {
-			into[i].ErrorCode, into[i].LowWatermark = r.Code, r.LowWatermark
-		}
-		k.reply(resp)
-	})
+	scatterInSlices(s.router, k, parts, (*replicas.DeletePart).PartitionKey,
+		func(some []replicas.DeletePart) replicas.DeleteRecordsRequest {
+			return replicas.DeleteRecordsRequest{Parts: some, TimeoutMs: req.TimeoutMillis}
+		}, func(results []replicas.DeleteResult) {
+			for i, r := range results {
+				into[i].ErrorCode, into[i].LowWatermark = r.Code, r.LowWatermark
+			}
+			k.reply(resp)
+		})
 }

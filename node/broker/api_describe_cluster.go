@@ -16,7 +16,9 @@ func init() { addHandler((*shard).describeCluster) }
 // describeCluster handles a DescribeCluster request.
 func (s *shard) describeCluster(k *call, req *kmsg.DescribeClusterRequest) {
 	resp := kmsg.NewPtrDescribeClusterResponse()
-	resp.EndpointType, resp.ControllerID, resp.ClusterAuthorizedOperations = wire.BrokerEndpoints, -1, wire.OperationsNotRequested
+	resp.EndpointType = wire.BrokerEndpoints
+	resp.ControllerID = -1
+	resp.ClusterAuthorizedOperations = wire.OperationsNotRequested
 	if req.Version >= 1 && req.EndpointType != wire.BrokerEndpoints {
 		code, text := kerr.UnsupportedEndpointType, fmt.Sprintf("endpoint type %d is not supported", req.EndpointType)
 		if req.EndpointType == 2 {
@@ -34,7 +36,7 @@ func (s *shard) describeCluster(k *call, req *kmsg.DescribeClusterRequest) {
 		x := kmsg.NewDescribeClusterResponseBroker()
 		x.NodeID, x.Rack, x.IsFenced = b.ID, b.Rack, b.Fenced
 		e, ok := b.EndPoint(k.conn.listener)
-		if !ok || b.Fenced && !req.IncludeFencedBrokers {
+		if !ok || (b.Fenced && !req.IncludeFencedBrokers) {
 			continue
 		}
 		x.Host, x.Port = e.Host, int32(e.Port)

@@ -40,7 +40,8 @@ func (s *shard) describeNext() {
 		next()
 	}, func() {
 		denied := kmsg.NewPtrDescribeConfigsResponse()
-		if k.editResponse(denied); len(denied.Resources) > 0 {
+		k.editResponse(denied)
+		if len(denied.Resources) > 0 {
 			described.Add(denied.Resources)
 		}
 		described.ThrottleMillis = k.conn.throttle.millis()
@@ -51,7 +52,8 @@ func (s *shard) describeNext() {
 			}
 		}
 		k.replyParts(parts)
-		if s.configCalls.pop(); s.configCalls.len() > 0 {
+		s.configCalls.pop()
+		if s.configCalls.len() > 0 {
 			s.TakeTurn(k.req.Key, s.describeNext)
 		}
 	})

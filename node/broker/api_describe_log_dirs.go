@@ -20,7 +20,8 @@ func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 	for i := range s.node.shards {
 		sendToReplicas(s.router, i+1, replicas.LogSizesRequest{Req: req}, func(some []replicas.PartitionSize) {
 			all = append(all, some...)
-			if left--; left == 0 {
+			left--
+			if left == 0 {
 				resp := s.logDirsResponse(all)
 				s.Start(func(t *env.Task) error { return addDiskSizes(t, resp) }, func(error) { k.reply(resp) })
 			}

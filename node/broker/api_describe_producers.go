@@ -30,7 +30,8 @@ func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 		for j, index := range t.Partitions {
 			p := &out.Partitions[j]
 			p.Default()
-			if p.Partition, p.ErrorCode = index, replicas.ErrorCode(err); err != nil {
+			p.Partition, p.ErrorCode = index, replicas.ErrorCode(err)
+			if err != nil {
 				p.ErrorMessage = new(err.Error())
 			} else {
 				keys, into = append(keys, meta.PartitionKey{Topic: id, Index: index}), append(into, p)
@@ -38,7 +39,9 @@ func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 		}
 	}
 	itself := func(key *meta.PartitionKey) meta.PartitionKey { return *key }
-	newRequest := func(some []meta.PartitionKey) replicas.ProducersRequest { return replicas.ProducersRequest{Keys: some} }
+	newRequest := func(some []meta.PartitionKey) replicas.ProducersRequest {
+		return replicas.ProducersRequest{Keys: some}
+	}
 	scatterInSlices(s.router, k, keys, itself, newRequest, func(results []replicas.ProducersResult) {
 		for i, r := range results {
 			into[i].ErrorCode = r.Code
@@ -53,7 +56,10 @@ func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 // activeProducer returns a producer for the response.
 func activeProducer(p producers.Status) kmsg.DescribeProducersResponseTopicPartitionActiveProducer {
 	x := kmsg.NewDescribeProducersResponseTopicPartitionActiveProducer()
-	x.ProducerID, x.ProducerEpoch, x.LastSequence, x.LastTimestamp = p.ID, int32(p.Epoch), p.LastSequence, p.LastTimestamp
+	x.ProducerID = p.ID
+	x.ProducerEpoch = int32(p.Epoch)
+	x.LastSequence = p.LastSequence
+	x.LastTimestamp = p.LastTimestamp
 	x.CoordinatorEpoch, x.CurrentTxnStartOffset = p.CoordinatorEpoch, p.OpenFrom
 	return x
 }

@@ -58,7 +58,9 @@ func (s *shard) describeTopicPartitions(k *call, req *kmsg.DescribeTopicPartitio
 }
 
 // replyTopicErrors responds with an error for each topic of the request.
-func (k *call) replyTopicErrors(req *kmsg.DescribeTopicPartitionsRequest, resp *kmsg.DescribeTopicPartitionsResponse, code int16) {
+func (k *call) replyTopicErrors(
+	req *kmsg.DescribeTopicPartitionsRequest, resp *kmsg.DescribeTopicPartitionsResponse, code int16,
+) {
 	for i := range req.Topics {
 		t := missingTopic(req.Topics[i].Topic)
 		t.ErrorCode, t.AuthorizedOperations = code, wire.OperationsNotRequested

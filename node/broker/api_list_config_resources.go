@@ -16,7 +16,9 @@ import (
 )
 
 // configResources are the types that can be listed, in Kafka's order.
-var configResources = []int8{meta.ResourceGroup, meta.ResourceClientMetrics, meta.ResourceBrokerLogger, meta.ResourceBroker, meta.ResourceTopic}
+var configResources = []int8{
+	meta.ResourceGroup, meta.ResourceClientMetrics, meta.ResourceBrokerLogger, meta.ResourceBroker, meta.ResourceTopic,
+}
 
 func init() { addHandler((*shard).listConfigResources) }
 

@@ -18,8 +18,10 @@ const debuggingReplica = -2
 
 // specialTimestampVersions are the first versions in which negative timestamps have a special
 // meaning.
-var specialTimestampVersions = [...]int16{-replicas.LatestOffset: 0, -replicas.EarliestOffset: 0, -replicas.MaxTimestampOffset: 7,
-	-replicas.EarliestLocalOffset: 8, -replicas.LatestTieredOffset: 9, -replicas.EarliestPendingUploadOffset: 11}
+var specialTimestampVersions = [...]int16{
+	-replicas.LatestOffset: 0, -replicas.EarliestOffset: 0, -replicas.MaxTimestampOffset: 7,
+	-replicas.EarliestLocalOffset: 8, -replicas.LatestTieredOffset: 9, -replicas.EarliestPendingUploadOffset: 11,
+}
 
 func init() { addHandler((*shard).listOffsets) }
 
@@ -35,30 +37,44 @@ func (s *shard) listOffsets(k *call, req *kmsg.ListOffsetsRequest) {
 		out.Default()
 		out.Topic = t.Topic
 		id, err := topicID(s.image, t.Topic)
-		out.Partitions = make([]kmsg.ListOffsetsResponseTopicPartition, partitionsInResponse(len(t.Partitions), duplicates))
-		for j := range t.Partitions[:partitionsInResponse(len(t.Partitions), duplicates)] {
+		count := partitionsInResponse(len(t.Partitions), duplicates)
+		out.Partitions = make([]kmsg.ListOffsetsResponseTopicPartition, count)
+		for j := range count {
 			p, x := &t.Partitions[j], &out.Partitions[j]
 			x.Default()
 			x.Partition, x.Offset, x.Timestamp, x.LeaderEpoch = p.Partition, -1, -1, -1
 			x.ErrorCode = checkListOffsets(req, p, duplicates, err)
 			if x.ErrorCode == 0 {
-				parts = append(parts, replicas.OffsetsPart{Key: meta.PartitionKey{Topic: id, Index: p.Partition}, Timestamp: p.Timestamp,
-					Epoch: p.CurrentLeaderEpoch, LogEnd: req.ReplicaID == debuggingReplica && p.Timestamp == replicas.LatestOffset, Committed: req.IsolationLevel == 1})
+				parts = append(parts, replicas.OffsetsPart{
+					Key:       meta.PartitionKey{Topic: id, Index: p.Partition},
+					Timestamp: p.Timestamp,
+					Epoch:     p.CurrentLeaderEpoch,
+					LogEnd:    req.ReplicaID == debuggingReplica && p.Timestamp == replicas.LatestOffset,
+					Committed: req.IsolationLevel == 1,
+				})
 				into = append(into, x)
 			}
 		}
 	}
-	newRequest := func(some []replicas.OffsetsPart) replicas.OffsetsRequest { return replicas.OffsetsRequest{Parts: some} }
-	scatterInSlices(s.router, k, parts, (*replicas.OffsetsPart).PartitionKey, newRequest, func(results []replicas.OffsetsResult) {
-		for i, r := range results {
-			into[i].ErrorCode, into[i].Offset, into[i].Timestamp, into[i].LeaderEpoch = r.Code, r.Offset, r.Timestamp, r.Epoch
-		}
-		k.reply(resp)
-	})
+	newRequest := func(some []replicas.OffsetsPart) replicas.OffsetsRequest {
+		return replicas.OffsetsRequest{Parts: some}
+	}
+	scatterInSlices(s.router, k, parts, (*replicas.OffsetsPart).PartitionKey, newRequest,
+		func(results []replicas.OffsetsResult) {
+			for i, r := range results {
+				into[i].ErrorCode = r.Code
+				into[i].Offset = r.Offset
+				into[i].Timestamp = r.Timestamp
+				into[i].LeaderEpoch = r.Epoch
+			}
+			k.reply(resp)
+		})
 }
 
 // checkListOffsets returns the error code for a partition of the request, or 0.
-func checkListOffsets(req *kmsg.ListOffsetsRequest, p *kmsg.ListOffsetsRequestTopicPartition, duplicates bool, err error) int16 {
+func checkListOffsets(
+	req *kmsg.ListOffsetsRequest, p *kmsg.ListOffsetsRequestTopicPartition, duplicates bool, err error,
+) int16 {
 	switch {
 	case duplicates:
 		return kerr.InvalidRequest.Code

@@ -48,7 +48,7 @@ func (s *shard) replyMetadata(k *call, req *kmsg.MetadataRequest) {
 		resp.AuthorizedOperations = wire.ClusterOperations
 	}
 	resp.Topics = []kmsg.MetadataResponseTopic{}
-	if req.Topics == nil || req.Version == 0 && len(req.Topics) == 0 {
+	if req.Topics == nil || (req.Version == 0 && len(req.Topics) == 0) {
 		for t := range k.visibleTopics("") {
 			resp.Topics = append(resp.Topics, k.cluster().describeTopic(req, t))
 		}
@@ -81,7 +81,8 @@ func setMetadataErrors(req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse, c
 	for i := range req.Topics {
 		t := kmsg.NewMetadataResponseTopic()
 		t.ErrorCode, t.TopicID, t.AuthorizedOperations = code, req.Topics[i].TopicID, wire.OperationsNotRequested
-		if t.Topic = req.Topics[i].Topic; t.Topic == nil {
+		t.Topic = req.Topics[i].Topic
+		if t.Topic == nil {
 			t.Topic = new(string)
 		}
 		resp.Topics = append(resp.Topics, t)
@@ -126,7 +127,8 @@ func (s *shard) listTopics(k *call, req *kmsg.MetadataRequest, resp *kmsg.Metada
 		}
 		seen[name] = true
 		found := s.image.Topic(name)
-		if found != nil && sees != nil && !sees(name) { // its partitions must cost nothing; the access rule hides the rest
+		// its partitions must cost nothing; the access rule hides the rest
+		if found != nil && sees != nil && !sees(name) {
 			resp.Topics = append(resp.Topics, topicError(&name, found.ID, kerr.TopicAuthorizationFailed.Code))
 			continue
 		}
@@ -173,7 +175,10 @@ func (s *shard) canAutoCreate(req *kmsg.MetadataRequest) bool {
 func (v clusterView) describeTopic(req *kmsg.MetadataRequest, t *meta.Topic) kmsg.MetadataResponseTopic {
 	x := kmsg.NewMetadataResponseTopic()
 	name := t.Name
-	x.Topic, x.TopicID, x.IsInternal, x.AuthorizedOperations = &name, t.ID, meta.IsInternal(name), wire.OperationsNotRequested
+	x.Topic = &name
+	x.TopicID = t.ID
+	x.IsInternal = meta.IsInternal(name)
+	x.AuthorizedOperations = wire.OperationsNotRequested
 	if req.IncludeTopicAuthorizedOperations {
 		x.AuthorizedOperations = wire.TopicOperations
 	}
@@ -185,7 +190,9 @@ func (v clusterView) describeTopic(req *kmsg.MetadataRequest, t *meta.Topic) kms
 }
 
 // describePartition sets x to a partition as the client sees it.
-func (v clusterView) describePartition(req *kmsg.MetadataRequest, p *meta.Partition, x *kmsg.MetadataResponseTopicPartition) {
+func (v clusterView) describePartition(
+	req *kmsg.MetadataRequest, p *meta.Partition, x *kmsg.MetadataResponseTopicPartition,
+) {
 	x.Default()
 	x.Partition, x.Leader, x.LeaderEpoch = p.Index, p.Leader, p.LeaderEpoch
 	x.Replicas, x.ISR = p.Replicas, p.ISR

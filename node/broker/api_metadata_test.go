@@ -33,8 +33,9 @@ func TestAllBrokersAreListedIfAllAreFenced(t *testing.T) {
 }
 
 func register(s *shard, id int32, fenced bool, listener string) {
-	s.image.MustReplay(s.image.Version()+1, &meta.RegisterBrokerRecord{BrokerID: id, BrokerEpoch: int64(id), Fenced: fenced,
-		EndPoints: []meta.EndPoint{{Name: listener, Host: "here", Port: 9092}}})
+	s.image.MustReplay(s.image.Version()+1,
+		&meta.RegisterBrokerRecord{BrokerID: id, BrokerEpoch: int64(id), Fenced: fenced,
+			EndPoints: []meta.EndPoint{{Name: listener, Host: "here", Port: 9092}}})
 }
 
 func TestReplicasInOfflineDirectoriesAreOffline(t *testing.T) {
@@ -54,7 +55,9 @@ func TestALeaderWithoutTheClientsListenerIsNoLeaderToIt(t *testing.T) {
 	register(s, 2, false, "OUTSIDE")
 	p := meta.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}}
 	v := clusterView{s.image, "OUTSIDE"}
-	for version, want := range map[int16]*kerr.Error{0: kerr.LeaderNotAvailable, 5: kerr.LeaderNotAvailable, 6: kerr.ListenerNotFound, 13: kerr.ListenerNotFound} {
+	for version, want := range map[int16]*kerr.Error{
+		0: kerr.LeaderNotAvailable, 5: kerr.LeaderNotAvailable, 6: kerr.ListenerNotFound, 13: kerr.ListenerNotFound,
+	} {
 		var x kmsg.MetadataResponseTopicPartition
 		v.describePartition(&kmsg.MetadataRequest{Version: version}, &p, &x)
 		if x.ErrorCode != want.Code || x.Leader != meta.NoLeader || !slices.Equal(x.OfflineReplicas, []int32{1}) {

@@ -28,15 +28,22 @@ func (s *shard) offsetForLeaderEpoch(k *call, req *kmsg.OffsetForLeaderEpochRequ
 			x.Default()
 			x.Partition, x.LeaderEpoch, x.EndOffset, x.ErrorCode = p.Partition, -1, -1, replicas.ErrorCode(err)
 			if err == nil {
-				parts = append(parts, replicas.EpochsPart{Key: meta.PartitionKey{Topic: id, Index: p.Partition}, Epoch: p.LeaderEpoch, LeaderEpoch: p.CurrentLeaderEpoch})
+				parts = append(parts, replicas.EpochsPart{
+					Key:         meta.PartitionKey{Topic: id, Index: p.Partition},
+					Epoch:       p.LeaderEpoch,
+					LeaderEpoch: p.CurrentLeaderEpoch,
+				})
 				into = append(into, x)
 			}
 		}
 	}
-	scatterInSlices(s.router, k, parts, (*replicas.EpochsPart).PartitionKey, func(some []replicas.EpochsPart) replicas.EpochsRequest { return replicas.EpochsRequest{Parts: some} }, func(results []replicas.EpochsResult) {
-		for i, r := range results {
-			into[i].ErrorCode, into[i].LeaderEpoch, into[i].EndOffset = r.Code, r.Epoch, r.End
-		}
-		k.reply(resp)
-	})
+	scatterInSlices(s.router, k, parts, (*replicas.EpochsPart).PartitionKey,
+		func(some []replicas.EpochsPart) replicas.EpochsRequest {
+			return replicas.EpochsRequest{Parts: some}
+		}, func(results []replicas.EpochsResult) {
+			for i, r := range results {
+				into[i].ErrorCode, into[i].LeaderEpoch, into[i].EndOffset = r.Code, r.Epoch, r.End
+			}
+			k.reply(resp)
+		})
 }

@@ -101,9 +101,16 @@ func (p *produceCall) setTransaction(req *kmsg.ProduceRequest) error {
 			return kerr.TransactionalIDAuthorizationFailed
 		case first == nil:
 			first = b
-			p.transaction = &replicas.Transaction{ID: *req.TransactionID, Adds: req.Version >= addsPartitionsSince, Abortable: req.Version >= abortableVersion}
+			p.transaction = &replicas.Transaction{
+				ID:        *req.TransactionID,
+				Adds:      req.Version >= addsPartitionsSince,
+				Abortable: req.Version >= abortableVersion,
+			}
 		case b.ProducerID() != first.ProducerID() || b.ProducerEpoch() != first.ProducerEpoch():
-			return &replicas.TransactionError{Code: kerr.InvalidProducerIDMapping, Message: "the transactional batches of a request must have the same producer id and epoch"}
+			return &replicas.TransactionError{
+				Code:    kerr.InvalidProducerIDMapping,
+				Message: "the transactional batches of a request must have the same producer id and epoch",
+			}
 		}
 	}
 	return nil
@@ -130,7 +137,9 @@ func (p *produceCall) listParts(image *meta.Image, req *kmsg.ProduceRequest) {
 		}
 		for j := range t.Partitions {
 			part := producePart{topicIndex: i, topicName: t.Topic, partition: t.Partitions[j].Partition}
-			part.appendPart = replicas.AppendPart{Key: meta.PartitionKey{Topic: id, Index: part.partition}, Records: t.Partitions[j].Records}
+			part.appendPart = replicas.AppendPart{
+				Key: meta.PartitionKey{Topic: id, Index: part.partition}, Records: t.Partitions[j].Records,
+			}
 			part.result = replicas.NothingAppended
 			part.result.SetError(err)
 			if at, twice := seen[part.appendPart.Key]; twice && known {
@@ -171,7 +180,9 @@ func (p *produceCall) sendAppends(r *router) {
 
 // appendRequest returns the request for the parts of one shard.
 func (p *produceCall) appendRequest(some []*producePart) replicas.AppendRequest {
-	q := replicas.AppendRequest{Acks: p.acks, TimeoutMs: p.timeout, NoZstd: p.req.Version < 7, Transaction: p.transaction}
+	q := replicas.AppendRequest{
+		Acks: p.acks, TimeoutMs: p.timeout, NoZstd: p.req.Version < 7, Transaction: p.transaction,
+	}
 	if len(p.validParts) == 1 {
 		q.Parts = p.single.appends[:0]
 	}

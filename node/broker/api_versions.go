@@ -21,7 +21,8 @@ func (s *shard) apiVersions(k *call, req *kmsg.ApiVersionsRequest) {
 	}
 	resp := kmsg.NewPtrApiVersionsResponse()
 	resp.FinalizedFeaturesEpoch = -1
-	if resp.ErrorCode = wire.CheckClient(req, s.image.ClusterID, s.node.config.NodeID); resp.ErrorCode == 0 {
+	resp.ErrorCode = wire.CheckClient(req, s.image.ClusterID, s.node.config.NodeID)
+	if resp.ErrorCode == 0 {
 		wire.ListVersions(resp, wire.ListedAPIs(wire.OnBroker))
 		s.image.ListFeatures(resp, req.Version)
 	}

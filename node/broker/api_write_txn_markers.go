@@ -38,7 +38,8 @@ func (cs *coordinators) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done f
 	parts, codes := make([]replicas.MarkerPart, 0, len(targets)), make([]*int16, 0, len(targets))
 	left := 1
 	finish := func() {
-		if left--; left == 0 {
+		left--
+		if left == 0 {
 			done(resp)
 		}
 	}
@@ -89,7 +90,11 @@ func markerTargets(
 
 // markerOf returns a marker of a request.
 func markerOf(m *kmsg.WriteTxnMarkersRequestMarker) *partition.Marker {
-	x := &partition.Marker{Producer: partition.Producer{ID: m.ProducerID, Epoch: m.ProducerEpoch}, CoordinatorEpoch: m.CoordinatorEpoch, TransactionVersion: m.TransactionVersion}
+	x := &partition.Marker{
+		Producer:           partition.Producer{ID: m.ProducerID, Epoch: m.ProducerEpoch},
+		CoordinatorEpoch:   m.CoordinatorEpoch,
+		TransactionVersion: m.TransactionVersion,
+	}
 	if m.Committed {
 		x.Type = record.Commit
 	}
@@ -99,8 +104,11 @@ func markerOf(m *kmsg.WriteTxnMarkersRequestMarker) *partition.Marker {
 // sendMarker sends the marker for a partition to its coordinator.
 func (cs *coordinators) sendMarker(topic string, p *replicas.MarkerPart, done func(code int16)) {
 	req := coordinator.NewMarkerRequest(topic, p.Key.Index, kmsg.WriteTxnMarkersRequestMarker{
-		ProducerID: p.Marker.Producer.ID, ProducerEpoch: p.Marker.Producer.Epoch, Committed: p.Marker.Type == record.Commit,
-		CoordinatorEpoch: p.Marker.CoordinatorEpoch, TransactionVersion: p.Marker.TransactionVersion,
+		ProducerID:         p.Marker.Producer.ID,
+		ProducerEpoch:      p.Marker.Producer.Epoch,
+		Committed:          p.Marker.Type == record.Commit,
+		CoordinatorEpoch:   p.Marker.CoordinatorEpoch,
+		TransactionVersion: p.Marker.TransactionVersion,
 	})
 	cs.sendOwn(p.Key, req, func(resp kmsg.Response) {
 		code := wire.ErrorCode(resp)

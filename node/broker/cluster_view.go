@@ -72,7 +72,8 @@ func (v clusterView) leaderOf(t *meta.Topic, index int32) (p *meta.Partition, b 
 	if t == nil {
 		return nil, nil, at
 	}
-	if p = t.Partition(index); p == nil {
+	p = t.Partition(index)
+	if p == nil {
 		return nil, nil, at
 	}
 	b = v.image.Broker(p.Leader)

@@ -219,9 +219,10 @@ func (cs *connections) limitReading(c *conn) {
 		c.heldBytes = held
 		cs.machine.Out.Emit(env.Holding{Conn: c.id, Bytes: c.heldBytes})
 	}
-	pause := c.waitingBytes > cmp.Or(cs.machine.Out.Knobs.ConnWaitingBytes, maxWaitingBytes) || cs.hasTooManyUnsent(c) ||
-		(c.waiting.len() > 0 && cs.isAboveShare(c)) ||
-		(c.waiting.len() >= cmp.Or(cs.machine.Out.Knobs.ConnThrottled, maxThrottledRequests) && c.throttle.remaining() > 0)
+	knobs := &cs.machine.Out.Knobs
+	isFull := c.waitingBytes > cmp.Or(knobs.ConnWaitingBytes, maxWaitingBytes) || cs.hasTooManyUnsent(c)
+	isThrottled := c.waiting.len() >= cmp.Or(knobs.ConnThrottled, maxThrottledRequests) && c.throttle.remaining() > 0
+	pause := isFull || isThrottled || (c.waiting.len() > 0 && cs.isAboveShare(c))
 	if pause != c.paused && !c.closed {
 		c.paused = pause
 		if pause {

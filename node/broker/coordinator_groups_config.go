@@ -67,7 +67,10 @@ func (g *groupService) configure(c *config.Broker) (coordinator.Settings, topicS
 	g.config.ClassicOnly = !slices.Contains(c.List(config.GroupCoordinatorRebalanceProtocols), "consumer")
 	g.config.RegexRefreshInterval = c.Duration(config.GroupConsumerRegexRefreshIntervalMs)
 	g.config.MaxMetadataBytes = int(c.Int(config.OffsetMetadataMaxBytes))
-	g.config.OffsetsRetention = cmp.Or(c.Duration(config.OdradekOffsetsRetentionMs), c.Duration(config.OffsetsRetentionMinutes))
+	g.config.OffsetsRetention = cmp.Or(
+		c.Duration(config.OdradekOffsetsRetentionMs),
+		c.Duration(config.OffsetsRetentionMinutes),
+	)
 	g.config.OffsetsRetentionCheckInterval = c.Duration(config.OffsetsRetentionCheckIntervalMs)
 	g.config.ConsumerTiming = func(id string) group.ConsumerTiming { return groupTiming(c, g.image, id) }
 	g.config.Knobs = g.machine.Out.Knobs

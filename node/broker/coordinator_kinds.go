@@ -28,7 +28,8 @@ type coordinatorKind struct {
 
 // newCoordinatorKinds returns the kinds of coordinator of a shard.
 func newCoordinatorKinds(
-	m *machine.Machine, image *meta.Image, rng *rand.Rand, topics *coordinatorTopics, ids *producerIDs, lags *lagLookups,
+	m *machine.Machine, image *meta.Image, rng *rand.Rand, topics *coordinatorTopics, ids *producerIDs,
+	lags *lagLookups,
 ) []*coordinatorKind {
 	return []*coordinatorKind{{
 		keyType: wire.GroupKey, topic: meta.OffsetsTopic, takesMarkers: true,

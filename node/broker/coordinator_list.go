@@ -26,7 +26,8 @@ func (cs *coordinators) list(k *call, topic string, done func([]kmsg.Response)) 
 		q := listRequest{cs.nextRequestID(), k.caller(), topic, k.req.Body}
 		machine.SendPeerRequest(cs, i+1, cs.image.Version(), q, func(some []kmsg.Response) {
 			responses[i] = some
-			if left--; left == 0 {
+			left--
+			if left == 0 {
 				done(slices.Concat(responses...))
 			}
 		})
@@ -49,7 +50,8 @@ func (q listRequest) Serve(cs *coordinators, from int, reply func([]kmsg.Respons
 		one := coordinatorRequest{Key: key, ID: q.ID, Caller: q.Caller, Req: q.Req}
 		one.Serve(cs, from, func(resp kmsg.Response) {
 			responses[i] = resp
-			if left--; left == 0 {
+			left--
+			if left == 0 {
 				reply(responses)
 			}
 		})

@@ -95,7 +95,11 @@ func (c *partitionCoordinator) awaitTransaction(req *kmsg.TxnOffsetCommitRequest
 		done(nil)
 		return
 	}
-	x := &replicas.Transaction{ID: req.TransactionalID, Adds: req.Version >= addsOffsetsSince, Abortable: req.Version >= abortableOffsetsVersion}
+	x := &replicas.Transaction{
+		ID:        req.TransactionalID,
+		Adds:      req.Version >= addsOffsetsSince,
+		Abortable: req.Version >= abortableOffsetsVersion,
+	}
 	c.replica.AwaitTransaction(x, producer, done)
 }
 

@@ -46,8 +46,13 @@ func addedPartitionError(resp *kmsg.AddPartitionsToTxnResponse) int16 {
 
 // Errors of Produce that have a message, as in Kafka.
 var (
-	errUnverified = &replicas.TransactionError{Code: kerr.NotEnoughReplicas, Message: "cannot verify that the partition is in the transaction: the transaction coordinator is not available"}
-	errNotAdded   = &replicas.TransactionError{Code: kerr.InvalidTxnState, Message: "the partition was not added to the transaction"}
+	errUnverified = &replicas.TransactionError{
+		Code:    kerr.NotEnoughReplicas,
+		Message: "cannot verify that the partition is in the transaction: the transaction coordinator is not available",
+	}
+	errNotAdded = &replicas.TransactionError{
+		Code: kerr.InvalidTxnState, Message: "the partition was not added to the transaction",
+	}
 )
 
 // verificationError returns the error for the client if a verification has failed, or nil, as Kafka's

@@ -66,14 +66,22 @@ func (f *fetch) read(watch bool) {
 	plan := f.spec.plan(f.all.replicas)
 	f.plan = plan
 	newRequest := func(parts []replicas.ReadPart) replicas.ReadRequest {
-		return replicas.ReadRequest{Fetch: f.id, Watch: watch, MaxBytes: f.spec.maxBytes, Reader: f.spec.reader, MinOne: f.spec.minOne, Parts: parts}
-	}
-	scatter(f.all.router, plan.parts, (*replicas.ReadPart).PartitionKey, newRequest, func(results []replicas.ReadResult) {
-		f.sessionParts, f.results, f.reading = plan.sessionParts, results, false
-		if !f.ended {
-			f.handleResults(watch)
+		return replicas.ReadRequest{
+			Fetch:    f.id,
+			Watch:    watch,
+			MaxBytes: f.spec.maxBytes,
+			Reader:   f.spec.reader,
+			MinOne:   f.spec.minOne,
+			Parts:    parts,
 		}
-	})
+	}
+	scatter(f.all.router, plan.parts, (*replicas.ReadPart).PartitionKey, newRequest,
+		func(results []replicas.ReadResult) {
+			f.sessionParts, f.results, f.reading = plan.sessionParts, results, false
+			if !f.ended {
+				f.handleResults(watch)
+			}
+		})
 }
 
 // handleResults ends the fetch, or reads again when a partition has changed.

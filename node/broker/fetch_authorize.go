@@ -50,14 +50,17 @@ func (ss *sessions) checkOwner(req *kmsg.FetchRequest, client *fetchClient) *ker
 // did not have it yet. Idle partitions are checked only after a change of ACLs.
 func (fs *fetches) authorize(fc *fetchContext) (denied bool) {
 	parts := fc.parts
-	if ses := fc.session; ses != nil && ses.aclChanges != fs.aclChanges && !mutant.On("J11") { // J11: idle partitions outlive a revocation
+	// J11: idle partitions outlive a revocation
+	if ses := fc.session; ses != nil && ses.aclChanges != fs.aclChanges && !mutant.On("J11") {
 		parts, ses.aclChanges = slices.Concat(parts, ses.parts), fs.aclChanges
 	}
 	client := fs.authorizer.Permissions(fc.client.from, int16(kmsg.Fetch))
 	for _, p := range parts {
-		if p.resolveError != kerr.UnknownTopicID && !p.isDenied() && !wire.MayFetch(client, fc.client.isReplica, p.topic) {
+		if p.resolveError != kerr.UnknownTopicID && !p.isDenied() &&
+			!wire.MayFetch(client, fc.client.isReplica, p.topic) {
 			p.activate()
-			p.replica, p.resolveError, denied = nil, kerr.TopicAuthorizationFailed, true // the next request resolves it again
+			// the next request resolves it again
+			p.replica, p.resolveError, denied = nil, kerr.TopicAuthorizationFailed, true
 		}
 	}
 	if denied && fc.session != nil {

@@ -12,7 +12,9 @@ import (
 )
 
 // response returns the response of a fetch. results are those of parts, in the same order.
-func (fc *fetchContext) response(req *kmsg.FetchRequest, parts []*sessionPart, results []replicas.ReadResult) fetchResponse {
+func (fc *fetchContext) response(
+	req *kmsg.FetchRequest, parts []*sessionPart, results []replicas.ReadResult,
+) fetchResponse {
 	b := fetchBuilder{byID: fc.byID, committed: req.IsolationLevel == 1, resp: kmsg.NewPtrFetchResponse()}
 	b.resp.SetVersion(req.Version)
 	b.resp.SessionID = fc.sessionID()
@@ -49,9 +51,12 @@ func (fc *fetchContext) add(b *fetchBuilder, p *sessionPart, r *replicas.ReadRes
 		return false
 	}
 	if p.resultError != nil {
-		*r = replicas.ReadResult{Code: replicas.ErrorCode(p.resultError), HighWatermark: -1, LastStable: -1, LogStart: -1}
+		*r = replicas.ReadResult{
+			Code: replicas.ErrorCode(p.resultError), HighWatermark: -1, LastStable: -1, LogStart: -1,
+		}
 	}
-	news := r.Code != 0 || r.Diverged || r.HasPreferred || r.Slice.Size > 0 || r.HighWatermark != p.sentHighWatermark || r.LogStart != p.sentLogStart
+	news := r.Code != 0 || r.Diverged || r.HasPreferred || r.Slice.Size > 0 || r.HighWatermark != p.sentHighWatermark ||
+		r.LogStart != p.sentLogStart
 	p.sentHighWatermark, p.sentLogStart = r.HighWatermark, r.LogStart
 	if r.Code != 0 {
 		p.sentHighWatermark = -1
@@ -75,7 +80,7 @@ type fetchBuilder struct {
 func (b *fetchBuilder) topic(p *sessionPart) *kmsg.FetchResponseTopic {
 	n := len(b.resp.Topics)
 	if n > 0 {
-		if t := &b.resp.Topics[n-1]; b.byID && t.TopicID == p.id || !b.byID && t.Topic == p.topic {
+		if t := &b.resp.Topics[n-1]; (b.byID && t.TopicID == p.id) || (!b.byID && t.Topic == p.topic) {
 			return t
 		}
 	}

@@ -145,13 +145,15 @@ func (ss *sessions) update(fc *fetchContext, ses *session, req *kmsg.FetchReques
 	if epoch := req.ReplicaState.Epoch; epoch != ses.brokerEpoch { // the leaders have to know the new epoch
 		ses.brokerEpoch = epoch
 		ses.activateAll()
-		for _, p := range ses.parts { // a broker that was unregistered has stopped following, and needs all values again
+		// a broker that was unregistered has stopped following, and needs all values again
+		for _, p := range ses.parts {
 			p.sentHighWatermark = -1
 		}
 	}
 	fc.session, fc.incremental = ses, true
 	fc.parts = ses.activeParts()
-	if ses.epoch++; ses.epoch < 0 {
+	ses.epoch++
+	if ses.epoch < 0 {
 		ses.epoch = 1
 	}
 	ss.touch(ses)
@@ -183,7 +185,8 @@ func requested(req *kmsg.FetchRequest) []*sessionPart {
 		for j := range t.Partitions {
 			x := &t.Partitions[j]
 			p := &sessionPart{topic: t.Topic, id: t.TopicID, index: x.Partition, offset: x.FetchOffset,
-				maxBytes: x.PartitionMaxBytes, leaderEpoch: x.CurrentLeaderEpoch, lastEpoch: x.LastFetchedEpoch, logStart: x.LogStartOffset, sentHighWatermark: -1, sentLogStart: -1}
+				maxBytes: x.PartitionMaxBytes, leaderEpoch: x.CurrentLeaderEpoch, lastEpoch: x.LastFetchedEpoch,
+				logStart: x.LogStartOffset, sentHighWatermark: -1, sentLogStart: -1}
 			if at, twice := index[p.sessionKey(req.Version >= 13)]; twice {
 				parts[at] = p
 				continue
@@ -212,10 +215,17 @@ func (ses *session) merge(parts []*sessionPart) {
 			continue
 		}
 		old.activate()
-		if old.replica = nil; p.logStart >= 0 && (p.leaderEpoch != old.leaderEpoch || p.offset < old.offset) { // a replica in a new leader epoch, or with a truncated log, needs all values again
+		old.replica = nil
+		// a replica in a new leader epoch, or with a truncated log, needs all values again
+		if p.logStart >= 0 && (p.leaderEpoch != old.leaderEpoch || p.offset < old.offset) {
 			old.sentHighWatermark = -1
 		}
-		old.offset, old.maxBytes, old.leaderEpoch, old.lastEpoch, old.logStart, old.mustRead = p.offset, p.maxBytes, p.leaderEpoch, p.lastEpoch, p.logStart, true
+		old.offset = p.offset
+		old.maxBytes = p.maxBytes
+		old.leaderEpoch = p.leaderEpoch
+		old.lastEpoch = p.lastEpoch
+		old.logStart = p.logStart
+		old.mustRead = true
 	}
 }
 
@@ -268,7 +278,14 @@ func (ss *sessions) add(fc *fetchContext) int32 {
 	if !ss.makeRoom(fc.isNode) {
 		return wire.NoFetchSession
 	}
-	ses := &session{id: ss.newID(), epoch: 1, client: fc.client, byID: fc.byID, brokerEpoch: fc.brokerEpoch, index: map[sessionKey]*sessionPart{}}
+	ses := &session{
+		id:          ss.newID(),
+		epoch:       1,
+		client:      fc.client,
+		byID:        fc.byID,
+		brokerEpoch: fc.brokerEpoch,
+		index:       map[sessionKey]*sessionPart{},
+	}
 	for _, p := range refusedFirst(fc.parts) {
 		ses.addPart(p)
 	}
@@ -318,5 +335,12 @@ func (p *sessionPart) readPart() replicas.ReadPart {
 	if p.session != nil && mutant.On("I8") { // I8: leader epochs are checked only in the request that names them
 		epoch = -1
 	}
-	return replicas.ReadPart{Key: p.key, Offset: p.offset, MaxBytes: int(p.maxBytes), LeaderEpoch: epoch, LastEpoch: p.lastEpoch, LogStart: p.logStart}
+	return replicas.ReadPart{
+		Key:         p.key,
+		Offset:      p.offset,
+		MaxBytes:    int(p.maxBytes),
+		LeaderEpoch: epoch,
+		LastEpoch:   p.lastEpoch,
+		LogStart:    p.logStart,
+	}
 }

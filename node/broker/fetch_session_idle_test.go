@@ -27,7 +27,9 @@ func shardWithTopics(t *testing.T, topics int) (s *shard, ids []env.UUID) {
 		id := env.UUID{byte(i + 1)}
 		ids = append(ids, id)
 		b.Records = append(b.Records, &meta.TopicRecord{Name: fmt.Sprint("t", i), TopicID: id},
-			&meta.PartitionRecord{TopicID: id, Replicas: []int32{settings.NodeID}, ISR: []int32{settings.NodeID}, Leader: settings.NodeID})
+			&meta.PartitionRecord{
+				TopicID: id, Replicas: []int32{settings.NodeID}, ISR: []int32{settings.NodeID}, Leader: settings.NodeID,
+			})
 	}
 	b.Version = int64(len(b.Records))
 	s.startUp(b)
@@ -58,8 +60,11 @@ func TestIdlePartitionsAreReadWhenTheyHaveChanged(t *testing.T) {
 		p.setIdle(true)
 	}
 	wantActive(2)
-	s.Replay(message.Change{First: s.image.Version() + 1, Records: []meta.Record{&meta.RemoveTopicRecord{TopicID: ids[1]}}})
-	if wantActive(1, 2); !parts[1].mustRead || parts[0].mustRead {
+	s.Replay(message.Change{
+		First: s.image.Version() + 1, Records: []meta.Record{&meta.RemoveTopicRecord{TopicID: ids[1]}},
+	})
+	wantActive(1, 2)
+	if !parts[1].mustRead || parts[0].mustRead {
 		t.Fatal("a partition that has changed must be read before it is idle again")
 	}
 	ses.moveToEnd(parts[1])
@@ -67,7 +72,8 @@ func TestIdlePartitionsAreReadWhenTheyHaveChanged(t *testing.T) {
 	ses.remove(parts[2])
 	wantActive(1)
 	ses.activateAll()
-	if wantActive(0, 1); ses.idle.idleCount != 0 {
+	wantActive(0, 1)
+	if ses.idle.idleCount != 0 {
 		t.Fatal(ses.idle.idleCount, "partitions are still idle")
 	}
 }

@@ -85,7 +85,8 @@ func TestAFollowerTakesTheSessionOfAConsumer(t *testing.T) {
 		req         *kmsg.FetchRequest
 		getsSession bool
 	}{
-		{follower, true}, {fetchUnknown(0, 0, 1), true}, {fetchUnknown(0, 0, 1), false}, {follower, true}, {follower, false},
+		{follower, true}, {fetchUnknown(0, 0, 1), true}, {fetchUnknown(0, 0, 1), false}, {follower, true},
+		{follower, false},
 	} {
 		if id := s.fetchSessionID(t, step.req); (id != wire.NoFetchSession) != step.getsSession {
 			t.Errorf("request %d got session %d", i, id)

@@ -30,7 +30,8 @@ func TestAReplicaInANewLeaderEpochIsSentAllValuesAgain(t *testing.T) {
 		ses := &session{index: map[sessionKey]*sessionPart{}}
 		ses.merge(fetched(3, 5, 0))
 		ses.parts[0].sentHighWatermark = 7
-		if ses.merge(c.next); ses.parts[0].sentHighWatermark != c.want {
+		ses.merge(c.next)
+		if ses.parts[0].sentHighWatermark != c.want {
 			t.Errorf("%+v: %d", *c.next[0], ses.parts[0].sentHighWatermark)
 		}
 	}
@@ -44,7 +45,8 @@ func TestAFetchOfADeletedTopicDoesNotReadTheNewOneOfItsName(t *testing.T) {
 	}
 	recreated := env.UUID{99}
 	s.Replay(message.Change{First: s.image.Version() + 1, Records: []meta.Record{
-		&meta.RemoveTopicRecord{TopicID: ids[0]}, &meta.TopicRecord{Name: "t0", TopicID: recreated}, &meta.PartitionRecord{TopicID: recreated}}})
+		&meta.RemoveTopicRecord{TopicID: ids[0]}, &meta.TopicRecord{Name: "t0", TopicID: recreated},
+		&meta.PartitionRecord{TopicID: recreated}}})
 	if err := s.fetches.resolve(p, true); err != nil || p.resultError != kerr.InconsistentTopicID {
 		t.Fatal(p.resultError, err)
 	}

@@ -53,9 +53,10 @@ func splitBrokerConfigs(self int32, req kmsg.Request) (rest kmsg.Request, merge 
 	switch req := req.(type) {
 	case *kmsg.IncrementalAlterConfigsRequest:
 		forwarded := *req
-		refused := takeRefused(&forwarded.Resources, func(r *kmsg.IncrementalAlterConfigsRequestResource) *refusedResource {
-			return refuseOtherBroker(self, r.ResourceType, r.ResourceName)
-		})
+		refused := takeRefused(&forwarded.Resources,
+			func(r *kmsg.IncrementalAlterConfigsRequestResource) *refusedResource {
+				return refuseOtherBroker(self, r.ResourceType, r.ResourceName)
+			})
 		return &forwarded, func(resp kmsg.Response) {
 			insertRefused(&resp.(*kmsg.IncrementalAlterConfigsResponse).Resources, refused)
 		}
@@ -78,7 +79,9 @@ func refuseOtherBroker(self int32, kind kmsg.ConfigResourceType, name string) *r
 		return nil
 	}
 	text := fmt.Sprintf("this is broker %d, not broker %.100s", self, name)
-	return &refusedResource{ErrorCode: kerr.InvalidRequest.Code, ErrorMessage: &text, ResourceType: kind, ResourceName: name}
+	return &refusedResource{
+		ErrorCode: kerr.InvalidRequest.Code, ErrorMessage: &text, ResourceType: kind, ResourceName: name,
+	}
 }
 
 // takeRefused removes the refused resources from a request. It returns a slice with the errors at
@@ -86,7 +89,8 @@ func refuseOtherBroker(self int32, kind kmsg.ConfigResourceType, name string) *r
 func takeRefused[Q any](resources *[]Q, refuse func(*Q) *refusedResource) []*refusedResource {
 	refused, rest := make([]*refusedResource, len(*resources)), []Q(nil)
 	for i := range *resources {
-		if refused[i] = refuse(&(*resources)[i]); refused[i] == nil {
+		refused[i] = refuse(&(*resources)[i])
+		if refused[i] == nil {
 			rest = append(rest, (*resources)[i])
 		}
 	}
@@ -95,7 +99,9 @@ func takeRefused[Q any](resources *[]Q, refuse func(*Q) *refusedResource) []*ref
 }
 
 // insertRefused inserts the errors from takeRefused into the resources of the response.
-func insertRefused[R kmsg.IncrementalAlterConfigsResponseResource | kmsg.AlterConfigsResponseResource](decided *[]R, refused []*refusedResource) {
+func insertRefused[R kmsg.IncrementalAlterConfigsResponseResource | kmsg.AlterConfigsResponseResource](
+	decided *[]R, refused []*refusedResource,
+) {
 	all, rest := make([]R, 0, len(refused)), *decided
 	for _, r := range refused {
 		if r != nil {

@@ -13,8 +13,11 @@ func TestRefusedConfigsOfOtherBrokersKeepTheirPlacesInTheResponse(t *testing.T) 
 	names := []string{"2", "1", "3", "", "4"}
 	replace, change := kmsg.NewPtrAlterConfigsRequest(), kmsg.NewPtrIncrementalAlterConfigsRequest()
 	for _, name := range names {
-		replace.Resources = append(replace.Resources, kmsg.AlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: name})
-		change.Resources = append(change.Resources, kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: name})
+		replace.Resources = append(replace.Resources,
+			kmsg.AlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: name})
+		change.Resources = append(change.Resources, kmsg.IncrementalAlterConfigsRequestResource{
+			ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: name,
+		})
 	}
 	for _, req := range []kmsg.Request{replace, change} {
 		rest, merge := splitBrokerConfigs(1, req)
@@ -22,7 +25,8 @@ func TestRefusedConfigsOfOtherBrokersKeepTheirPlacesInTheResponse(t *testing.T) 
 		merge(resp)
 		var got, refused []string
 		note := func(name string, code int16) {
-			if got = append(got, name); code != 0 {
+			got = append(got, name)
+			if code != 0 {
 				refused = append(refused, name)
 			}
 		}

@@ -87,7 +87,9 @@ func (l *lagLookup) age(now int64) (seconds float64, ok bool) {
 
 // planLookups returns the lookup for each offset, or nil if its partition has no leader. Groups at the same position
 // share one.
-func (ls *lagLookups) planLookups(out *machine.Scrape, offsets []group.Offset) (lookups []*lagLookup, byLeader map[int32][]*lagLookup) {
+func (ls *lagLookups) planLookups(
+	out *machine.Scrape, offsets []group.Offset,
+) (lookups []*lagLookup, byLeader map[int32][]*lagLookup) {
 	lookups, byLeader = make([]*lagLookup, len(offsets)), map[int32][]*lagLookup{}
 	planned := make(map[wire.LagPosition]*lagLookup, len(offsets))
 	for i, o := range offsets {

@@ -46,8 +46,10 @@ func (cs *connections) recordCall(k *call) {
 	m.queue.Add(now, k.started-k.received)
 	m.remote.Add(now, now-k.started)
 	if cs.machine.IsDebugging(env.RequestLogger) {
-		cs.machine.Out.LogTo(env.RequestLogger, env.Debug, "%s v%d from %s, listener %s, principal %q, client id %.200q, correlation id %d: %d bytes, %v",
-			requestName(index), k.req.Version, k.conn.peer, k.conn.listener, k.conn.principal, k.req.ClientID, k.req.CorrelationID, len(k.frame), now-k.received)
+		cs.machine.Out.LogTo(env.RequestLogger, env.Debug,
+			"%s v%d from %s, listener %s, principal %q, client id %.200q, correlation id %d: %d bytes, %v",
+			requestName(index), k.req.Version, k.conn.peer, k.conn.listener, k.conn.principal, k.req.ClientID,
+			k.req.CorrelationID, len(k.frame), now-k.received)
 	}
 }
 
@@ -76,7 +78,8 @@ func (m *apiMetrics) addMetrics(out *machine.Scrape, now time.Duration, name str
 }
 
 // kafkaSpelling converts kmsg's names of APIs to Kafka's.
-var kafkaSpelling = strings.NewReplacer("ID", "Id", "ACL", "Acl", "SASL", "Sasl", "SCRAM", "Scram", "PartitionAssignments", "PartitionReassignments")
+var kafkaSpelling = strings.NewReplacer("ID", "Id", "ACL", "Acl", "SASL", "Sasl", "SCRAM", "Scram",
+	"PartitionAssignments", "PartitionReassignments")
 
 // requestName returns Kafka's label for an index of requestMetrics.
 func requestName(index int16) string {

@@ -22,7 +22,8 @@ func (q *queue[T]) pop() T {
 	var none T
 	x := q.list[q.head]
 	q.list[q.head] = none
-	if q.head++; 2*q.head >= len(q.list) {
+	q.head++
+	if 2*q.head >= len(q.list) {
 		n := copy(q.list, q.list[q.head:])
 		clear(q.list[n:])
 		q.list, q.head = q.list[:n], 0

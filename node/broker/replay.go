@@ -70,7 +70,8 @@ func (v *pendingVersions) begin(version int64) {
 // end notes that the changes of a version are carried out.
 func (v *pendingVersions) end(version int64) {
 	v.pending = slices.DeleteFunc(v.pending, func(x int64) bool { return x == version })
-	if v.completed = v.newest; len(v.pending) > 0 {
+	v.completed = v.newest
+	if len(v.pending) > 0 {
 		v.completed = v.pending[0] - 1
 	}
 }

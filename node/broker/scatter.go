@@ -53,7 +53,8 @@ func scatter[P, R any, Q machine.Request[*replicas.Set, []R]](
 			for j, result := range selected {
 				results[indexes[j]] = result
 			}
-			if left--; left == 0 {
+			left--
+			if left == 0 {
 				done(results)
 			}
 		})

@@ -79,7 +79,8 @@ func TestAClientGetsOnlyItsShareOfRunningRequests(t *testing.T) {
 			if finished := s.finishAll(held); finished != conns+1 {
 				t.Errorf("%d of %d requests have run", finished, conns+1)
 			}
-			if s.conns.memory.total+s.conns.descriptions.total+len(s.conns.memory.byClient)+len(s.conns.descriptions.byClient) != 0 {
+			if s.conns.memory.total+s.conns.descriptions.total+len(s.conns.memory.byClient)+
+				len(s.conns.descriptions.byClient) != 0 {
 				t.Errorf("still counted: %+v, %+v", s.conns.memory, s.conns.descriptions)
 			}
 		})

@@ -16,7 +16,9 @@ func TestAShardWithoutMetadataStops(t *testing.T) {
 	var sender machine.Machine
 	sender.Out = env.NewOutbox(0)
 	ended := false
-	machine.SendRequest(&sender, 1, machine.NoVersion, message.StopRequest{}, func(r message.StopReport) { ended = r.Err == nil })
+	machine.SendRequest(&sender, 1, machine.NoVersion, message.StopRequest{}, func(r message.StopReport) {
+		ended = r.Err == nil
+	})
 	out := env.NewOutbox(1)
 	s.Step(env.Time{}, env.Message{Body: sender.Out.Take()[0].(env.Send).Body}, out)
 	for _, e := range out.Take() {

@@ -28,14 +28,16 @@ type testShard struct {
 // newTestShard returns a shard with a topic whose description is heavy.
 func newTestShard(unreadBytes int) *testShard {
 	s := &testShard{
-		shard: newShard(&node{config: &config.Broker{}, shards: 1, limits: wire.DefaultLimits, unreadBytes: unreadBytes}, 1, rand.New(rand.NewPCG(0, 0))),
+		shard: newShard(&node{config: &config.Broker{}, shards: 1, limits: wire.DefaultLimits,
+			unreadBytes: unreadBytes}, 1, rand.New(rand.NewPCG(0, 0))),
 		bytes: map[env.ConnID]int{},
 	}
 	register(s.shard, 1, false, "PLAINTEXT")
 	id := env.UUID{1}
 	s.image.MustReplay(s.image.Version()+1, &meta.TopicRecord{Name: "large", TopicID: id})
 	for i := range int32(2000) {
-		s.image.MustReplay(s.image.Version()+1, &meta.PartitionRecord{TopicID: id, PartitionID: i, Replicas: []int32{1}, ISR: []int32{1}, Leader: 1})
+		s.image.MustReplay(s.image.Version()+1,
+			&meta.PartitionRecord{TopicID: id, PartitionID: i, Replicas: []int32{1}, ISR: []int32{1}, Leader: 1})
 	}
 	return s
 }
@@ -107,21 +109,25 @@ func TestAClientThatDoesNotReadIsNotServedWhileOthersAre(t *testing.T) {
 	if all > limit {
 		t.Errorf("%d bytes are unread, and the limit is %d", all, limit)
 	}
-	if s.request(20, describeAll(), 1); s.bytes[20] > 0 {
+	s.request(20, describeAll(), 1)
+	if s.bytes[20] > 0 {
 		t.Fatal("it is too early")
 	}
-	if s.run(); s.bytes[20] == 0 {
+	s.run()
+	if s.bytes[20] == 0 {
 		t.Error("another client gets no response")
 	}
 	first := s.bytes[1]
 	s.mailbox = append(s.mailbox, env.Sent{Conn: 1, Size: first, Memory: first})
-	if s.run(); s.bytes[1] == first {
+	s.run()
+	if s.bytes[1] == first {
 		t.Error("a client that has read its responses gets no more")
 	}
 	for conn := range env.ConnID(20) {
 		s.mailbox = append(s.mailbox, env.ConnClosed{Conn: conn + 1})
 	}
-	if s.run(); s.conns.unread != 0 {
+	s.run()
+	if s.conns.unread != 0 {
 		t.Errorf("%d bytes are counted without any connection", s.conns.unread)
 	}
 }
@@ -152,7 +158,8 @@ func TestLargeRequestsAreCarriedOutInSlices(t *testing.T) {
 	offsets.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: "large"}}
 	for i := range slices * sliceParts {
 		groups.Groups = append(groups.Groups, fmt.Sprint(i))
-		offsets.Topics[0].Partitions = append(offsets.Topics[0].Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: int32(i), Timestamp: -1})
+		offsets.Topics[0].Partitions = append(offsets.Topics[0].Partitions,
+			kmsg.ListOffsetsRequestTopicPartition{Partition: int32(i), Timestamp: -1})
 	}
 	configs := kmsg.NewPtrDescribeConfigsRequest()
 	configs.Resources = make([]kmsg.DescribeConfigsRequestResource, slices*sliceConfigs)
@@ -164,7 +171,8 @@ func TestLargeRequestsAreCarriedOutInSlices(t *testing.T) {
 		s.connect(1)
 		req.SetVersion(4)
 		s.request(1, req, 1)
-		if s.run(); s.turns < slices-1 || len(s.replies) != 1 {
+		s.run()
+		if s.turns < slices-1 || len(s.replies) != 1 {
 			t.Errorf("%T: %d turns, %d responses", req, s.turns, len(s.replies))
 		}
 	}
@@ -178,12 +186,14 @@ func TestACachedMetadataResponseIsTheSame(t *testing.T) {
 	first := s.last
 	s.mailbox = append(s.mailbox, &env.Request{Conn: 1, Frame: wire.AppendRequest(nil, 7, "test", describeAll())[4:]})
 	s.run()
-	if s.metadataCache.resp == nil || len(s.last) != len(first) || s.last[7] != 7 || !bytes.Equal(s.last[8:], first[8:]) {
+	if s.metadataCache.resp == nil || len(s.last) != len(first) || s.last[7] != 7 ||
+		!bytes.Equal(s.last[8:], first[8:]) {
 		t.Error("the responses differ")
 	}
 	register(s.shard, 2, false, "PLAINTEXT")
 	s.request(1, describeAll(), 1)
-	if s.run(); len(s.last) <= len(first) {
+	s.run()
+	if len(s.last) <= len(first) {
 		t.Error("the response lacks the new broker")
 	}
 }
@@ -196,7 +206,8 @@ func TestDuplicateTopicsAreLookedAtOnce(t *testing.T) {
 		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	visits := 0
-	if (&metadataWait{all: s.metadataWaits, topics: uniqueTopics(req)}).leaders(func(int32) { visits++ }); visits != 2000 {
+	(&metadataWait{all: s.metadataWaits, topics: uniqueTopics(req)}).leaders(func(int32) { visits++ })
+	if visits != 2000 {
 		t.Errorf("%d visits of 2,000 partitions", visits)
 	}
 }

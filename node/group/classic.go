@@ -77,8 +77,10 @@ func (p classicState) String() string {
 }
 
 func newClassicGroup(c *Coordinator, id string) *classicGroup {
-	return &classicGroup{c: c, id: id, stateSince: noTimestamp, members: map[string]*classicMember{}, staticMembers: map[string]string{},
-		protocolSupport: map[string]int{}, pendingJoinMembers: map[string]bool{}, pendingSyncMembers: map[string]bool{}}
+	return &classicGroup{
+		c: c, id: id, stateSince: noTimestamp, members: map[string]*classicMember{}, staticMembers: map[string]string{},
+		protocolSupport: map[string]int{}, pendingJoinMembers: map[string]bool{}, pendingSyncMembers: map[string]bool{},
+	}
 }
 
 func (g *classicGroup) groupType() string        { return classicGroupType }

@@ -72,7 +72,9 @@ func (h *classicHarness) join(client *classicClient, version int16, news bool) {
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Version, req.Group, req.MemberID, req.ProtocolType = version, testGroup, client.id, "consumer"
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.InstanceID = 10_000, 20_000, client.instanceID()
-	req.Protocols = []kmsg.JoinGroupRequestProtocol{joinProtocol("range", subscriptionTo("t", fmt.Sprint(client.name, client.subscriptionVersion))...)}
+	req.Protocols = []kmsg.JoinGroupRequestProtocol{
+		joinProtocol("range", subscriptionTo("t", fmt.Sprint(client.name, client.subscriptionVersion))...),
+	}
 	h.request(client, req, func(resp kmsg.Response) { h.onJoined(client, resp.(*kmsg.JoinGroupResponse)) })
 }
 
@@ -85,9 +87,15 @@ func (h *classicHarness) onJoined(client *classicClient, resp *kmsg.JoinGroupRes
 		}
 		return
 	}
-	h.must(h.model.CheckJoin(models.JoinResponse{Member: client.name, Leader: h.nameByMemberID[resp.LeaderID], Protocol: *resp.Protocol,
-		Generation: resp.Generation, Members: len(resp.Members)}))
-	client.id, client.generation, client.protocol, client.synced, client.assignees = resp.MemberID, resp.Generation, resp.Protocol, false, nil
+	h.must(h.model.CheckJoin(models.JoinResponse{
+		Member: client.name, Leader: h.nameByMemberID[resp.LeaderID], Protocol: *resp.Protocol,
+		Generation: resp.Generation, Members: len(resp.Members),
+	}))
+	client.id = resp.MemberID
+	client.generation = resp.Generation
+	client.protocol = resp.Protocol
+	client.synced = false
+	client.assignees = nil
 	for _, m := range resp.Members {
 		if !resp.SkipAssignment {
 			client.assignees = append(client.assignees, m.MemberID)
@@ -111,7 +119,9 @@ func (h *classicHarness) sync(client *classicClient) {
 		offer[h.nameByMemberID[id]] = work
 	}
 	h.model.AddAssignment(client.name, client.generation, offer)
-	h.request(client, req, func(resp kmsg.Response) { h.onSynced(client, req.Generation, resp.(*kmsg.SyncGroupResponse)) })
+	h.request(client, req, func(resp kmsg.Response) {
+		h.onSynced(client, req.Generation, resp.(*kmsg.SyncGroupResponse))
+	})
 }
 
 func (h *classicHarness) onSynced(client *classicClient, generation int32, resp *kmsg.SyncGroupResponse) {
@@ -161,8 +171,12 @@ func (h *classicHarness) describeTestGroup() kmsg.DescribeGroupsResponseGroup {
 // a member.
 func (h *classicHarness) commit(t *rapid.T) {
 	client := h.anyClient(t)
-	commit := models.Commit{Member: client.name, Generation: client.generation - int32(rapid.IntRange(0, 1).Draw(t, "age")),
-		Partition: models.Partition{Topic: "t", Index: int32(rapid.IntRange(0, 1).Draw(t, "partition"))}, Offset: rapid.Int64Range(1, 100).Draw(t, "offset")}
+	commit := models.Commit{
+		Member:     client.name,
+		Generation: client.generation - int32(rapid.IntRange(0, 1).Draw(t, "age")),
+		Partition:  models.Partition{Topic: "t", Index: int32(rapid.IntRange(0, 1).Draw(t, "partition"))},
+		Offset:     rapid.Int64Range(1, 100).Draw(t, "offset"),
+	}
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version, req.Group, req.MemberID, req.InstanceID = 9, testGroup, client.id, client.instanceID()
 	if rapid.IntRange(0, 4).Draw(t, "no member") == 0 || client.generation < 0 {
@@ -185,6 +199,8 @@ func (h *classicHarness) leave(client *classicClient) {
 	}
 	req := kmsg.NewPtrLeaveGroupRequest()
 	req.Version, req.Group = 5, testGroup
-	req.Members = []kmsg.LeaveGroupRequestMember{{MemberID: client.id, InstanceID: client.instanceID(), Reason: &client.name}}
+	req.Members = []kmsg.LeaveGroupRequestMember{
+		{MemberID: client.id, InstanceID: client.instanceID(), Reason: &client.name},
+	}
 	h.request(client, req, func(kmsg.Response) { client.reset() })
 }

@@ -114,7 +114,7 @@ func (g *classicGroup) hasRoomFor(id string) bool {
 	case empty:
 		return true
 	case preparingRebalance:
-		return m != nil && m.pendingJoin != nil || g.awaitingJoin < g.c.config.ClassicMaxSize
+		return (m != nil && m.pendingJoin != nil) || g.awaitingJoin < g.c.config.ClassicMaxSize
 	}
 	return m != nil || len(g.members) < g.c.config.ClassicMaxSize
 }
@@ -160,7 +160,9 @@ func (g *classicGroup) joinStaticMember(from requester, req *kmsg.JoinGroupReque
 // joinNewMember adds a member and starts a rebalance. The response is sent when the next
 // generation starts.
 func (g *classicGroup) joinNewMember(from requester, req *kmsg.JoinGroupRequest, id string) {
-	m := &classicMember{id: id, instanceID: req.InstanceID, client: from.client, protocolType: req.ProtocolType, isNew: true}
+	m := &classicMember{
+		id: id, instanceID: req.InstanceID, client: from.client, protocolType: req.ProtocolType, isNew: true,
+	}
 	m.updateFrom(req)
 	if g.state == preparingRebalance && g.initialRebalance {
 		g.newMemberAdded = true
@@ -176,7 +178,8 @@ func (g *classicGroup) joinNewMember(from requester, req *kmsg.JoinGroupRequest,
 func (m *classicMember) updateFrom(req *kmsg.JoinGroupRequest) {
 	m.protocols, m.sessionTimeoutMs, m.rebalanceTimeoutMs = nil, req.SessionTimeoutMillis, req.RebalanceTimeoutMillis
 	for _, p := range req.Protocols {
-		m.protocols = append(m.protocols, kmsg.JoinGroupRequestProtocol{Name: p.Name, Metadata: bytes.Clone(p.Metadata)})
+		m.protocols = append(m.protocols,
+			kmsg.JoinGroupRequestProtocol{Name: p.Name, Metadata: bytes.Clone(p.Metadata)})
 	}
 	if req.Version == 0 {
 		m.rebalanceTimeoutMs = req.SessionTimeoutMillis
@@ -305,10 +308,16 @@ func (g *classicGroup) revertReplacement(m *classicMember, before classicMember)
 	m.pendingJoin, g.awaitingJoin = nil, g.awaitingJoin-1
 	g.changeMemberID(m, before.id)
 	resp := joinError(pending.version, "", kerr.UnknownServerError)
-	resp.Generation, resp.ProtocolType, resp.Protocol, resp.LeaderID = g.generation, &g.protocolType, g.protocol, g.leader
+	resp.Generation = g.generation
+	resp.ProtocolType = &g.protocolType
+	resp.Protocol = g.protocol
+	resp.LeaderID = g.leader
 	g.c.out.reply(pending.token, resp)
 	g.countProtocols(m, -1)
-	m.protocols, m.sessionTimeoutMs, m.rebalanceTimeoutMs, m.isNew = before.protocols, before.sessionTimeoutMs, before.rebalanceTimeoutMs, before.isNew
+	m.protocols = before.protocols
+	m.sessionTimeoutMs = before.sessionTimeoutMs
+	m.rebalanceTimeoutMs = before.rebalanceTimeoutMs
+	m.isNew = before.isNew
 	g.countProtocols(m, 1)
 	g.renewSession(m)
 }

@@ -35,7 +35,8 @@ func (g *classicGroup) heartbeat(from requester, req *kmsg.HeartbeatRequest) {
 	err := g.validateMember(req.MemberID, req.InstanceID)
 	if err == nil && req.Generation != g.generation {
 		err = kerr.IllegalGeneration
-		if mutant.On("F9") && g.state == completingRebalance { // KAFKA-8104: a heartbeat of an old generation removes the member
+		// KAFKA-8104: a heartbeat of an old generation removes the member
+		if mutant.On("F9") && g.state == completingRebalance {
 			g.expireMember(g.members[req.MemberID])
 		}
 	}

@@ -100,7 +100,7 @@ func (g *classicGroup) isSubscribedTo(topic string) bool {
 // subscribe.
 func (g *classicGroup) updateSubscribedTopics() {
 	g.subscribedTopics = nil
-	if g.protocolType != consumerProtocolType || g.protocol == nil && len(g.members) > 0 {
+	if g.protocolType != consumerProtocolType || (g.protocol == nil && len(g.members) > 0) {
 		return
 	}
 	topics, room := map[string]bool{}, g.c.config.MaxBatchBytes

@@ -43,7 +43,9 @@ const testGroup = "g"
 func TestClassicGroupMatchesItsSpecification(t *testing.T) { rapid.Check(t, checkClassicGroup) }
 
 func checkClassicGroup(t *rapid.T) {
-	h := &classicHarness{harness: newHarness(t), rapidT: t, model: models.NewGroup(), nameByMemberID: map[string]string{}}
+	h := &classicHarness{
+		harness: newHarness(t), rapidT: t, model: models.NewGroup(), nameByMemberID: map[string]string{},
+	}
 	h.config.ClassicMaxSize = rapid.IntRange(2, 5).Draw(t, "max size")
 	h.config.InitialRebalanceDelay = time.Duration(rapid.IntRange(0, 1).Draw(t, "delay")) * 3 * time.Second
 	h.config.OffsetsRetentionCheckInterval = time.Minute
@@ -55,8 +57,10 @@ func checkClassicGroup(t *rapid.T) {
 		h.clients = append(h.clients, newClassicClient(string(rune('a'+i)), i%2 == 1))
 	}
 	t.Repeat(map[string]func(*rapid.T){
-		"act":       func(t *rapid.T) { h.takeTurn(h.anyClient(t), h.anyVersion(t)) },
-		"join":      func(t *rapid.T) { h.join(h.anyClient(t), h.anyVersion(t), rapid.IntRange(0, 3).Draw(t, "news") == 0) },
+		"act": func(t *rapid.T) { h.takeTurn(h.anyClient(t), h.anyVersion(t)) },
+		"join": func(t *rapid.T) {
+			h.join(h.anyClient(t), h.anyVersion(t), rapid.IntRange(0, 3).Draw(t, "news") == 0)
+		},
 		"sync":      func(t *rapid.T) { h.sync(h.anyClient(t)) },
 		"heartbeat": func(t *rapid.T) { h.heartbeat(h.anyClient(t), int32(rapid.IntRange(0, 1).Draw(t, "age"))) },
 		"commit":    h.commit,
@@ -225,7 +229,7 @@ func (h *harness) checkReplay() error {
 			if x, y := durableClassicState(a), durableClassicState(b); !reflect.DeepEqual(x, y) {
 				return fmt.Errorf("%+v becomes %+v", x, y)
 			}
-		case b.generation > a.generation || b.state != empty && b.state != stable:
+		case b.generation > a.generation || (b.state != empty && b.state != stable):
 			return fmt.Errorf("generation %d becomes %d", a.generation, b.generation)
 		}
 	}
@@ -261,7 +265,7 @@ func (h *classicHarness) stabilize(half bool) {
 		return
 	}
 	g, ok := h.c.groups[testGroup].(*classicGroup)
-	if !ok || g.state != stable && !half {
+	if !ok || (g.state != stable && !half) {
 		h.rapidT.Fatalf("the group is not stable: %+v", g)
 	}
 	for i, client := range h.clients {

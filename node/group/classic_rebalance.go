@@ -141,7 +141,7 @@ func (g *classicGroup) startGeneration() {
 // fire removes the members that have not sent a SyncGroup, and starts a rebalance.
 func (t syncTimer) fire(c *Coordinator) {
 	g, ok := c.groups[t.groupID].(*classicGroup)
-	if !ok || len(g.pendingSyncMembers) == 0 || g.state != completingRebalance && g.state != stable {
+	if !ok || len(g.pendingSyncMembers) == 0 || (g.state != completingRebalance && g.state != stable) {
 		return
 	}
 	for _, id := range g.memberIDs() {

@@ -12,8 +12,10 @@ import (
 
 // record returns the group's GroupMetadata record: its last complete generation.
 func (g *classicGroup) record() Record {
-	v := kmsg.GroupMetadataValue{Version: classicMetadataVersion, ProtocolType: g.protocolType, Generation: g.generation,
-		Protocol: g.protocol, CurrentStateTimestamp: g.stateSince}
+	v := kmsg.GroupMetadataValue{
+		Version: classicMetadataVersion, ProtocolType: g.protocolType, Generation: g.generation,
+		Protocol: g.protocol, CurrentStateTimestamp: g.stateSince,
+	}
 	if g.leader != "" {
 		v.Leader = &g.leader
 	}
@@ -71,9 +73,15 @@ func (c *Coordinator) classicGroupFromRecord(id string, v *kmsg.GroupMetadataVal
 		g.leader = *v.Leader
 	}
 	for _, one := range v.Members {
-		m := &classicMember{id: one.MemberID, instanceID: one.InstanceID, client: Caller{ClientID: one.ClientID, Host: one.ClientHost},
-			protocolType: v.ProtocolType, rebalanceTimeoutMs: one.RebalanceTimeoutMillis, sessionTimeoutMs: one.SessionTimeoutMillis,
-			assignment: bytes.Clone(one.Assignment)}
+		m := &classicMember{
+			id:                 one.MemberID,
+			instanceID:         one.InstanceID,
+			client:             Caller{ClientID: one.ClientID, Host: one.ClientHost},
+			protocolType:       v.ProtocolType,
+			rebalanceTimeoutMs: one.RebalanceTimeoutMillis,
+			sessionTimeoutMs:   one.SessionTimeoutMillis,
+			assignment:         bytes.Clone(one.Assignment),
+		}
 		if v.Version < 1 || m.rebalanceTimeoutMs == -1 {
 			m.rebalanceTimeoutMs = m.sessionTimeoutMs
 		}
@@ -132,8 +140,14 @@ func (g *classicGroup) describe() kmsg.DescribeGroupsResponseGroup {
 	}
 	for _, id := range g.memberIDs() {
 		m := g.members[id]
-		one := kmsg.DescribeGroupsResponseGroupMember{MemberID: id, InstanceID: m.instanceID,
-			ClientID: m.client.ClientID, ClientHost: m.client.Host, ProtocolMetadata: []byte{}, MemberAssignment: m.assignment}
+		one := kmsg.DescribeGroupsResponseGroupMember{
+			MemberID:         id,
+			InstanceID:       m.instanceID,
+			ClientID:         m.client.ClientID,
+			ClientHost:       m.client.Host,
+			ProtocolMetadata: []byte{},
+			MemberAssignment: m.assignment,
+		}
 		if g.state == stable {
 			one.ProtocolMetadata = m.metadata(g.protocol)
 		}

@@ -52,7 +52,9 @@ func (h *harness) sendHeartbeat(group string, generation int32, id string) *kerr
 }
 
 // commitOffset commits an offset without being a member, unless change says otherwise.
-func (h *harness) commitOffset(group, topic string, partition int32, at int64, change ...func(*kmsg.OffsetCommitRequest)) *kerr.Error {
+func (h *harness) commitOffset(
+	group, topic string, partition int32, at int64, change ...func(*kmsg.OffsetCommitRequest),
+) *kerr.Error {
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version, req.Group, req.Generation = 9, group, -1
 	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{
@@ -118,11 +120,13 @@ func memberNeverSyncs(h *harness) {
 		h.advance(time.Second)
 		h.sendHeartbeat("g", leader.Generation, leader.MemberID)
 	}
-	if resp, ok := h.responses[waits].(*kmsg.SyncGroupResponse); !ok || resp.ErrorCode != kerr.RebalanceInProgress.Code {
+	resp, ok := h.responses[waits].(*kmsg.SyncGroupResponse)
+	if !ok || resp.ErrorCode != kerr.RebalanceInProgress.Code {
 		h.t.Fatalf("the other one is still waiting: %v", resp)
 	}
 	again := roundTrip[*kmsg.JoinGroupResponse](h, joinRequest("g", other.MemberID, 3, nil))
-	if again.LeaderID != other.MemberID || len(again.Members) != 1 || h.sendHeartbeat("g", leader.Generation, leader.MemberID) == nil {
+	if again.LeaderID != other.MemberID || len(again.Members) != 1 ||
+		h.sendHeartbeat("g", leader.Generation, leader.MemberID) == nil {
 		h.t.Fatalf("the silent leader is still there: %+v", again)
 	}
 }
@@ -221,7 +225,10 @@ func TestOffsetsOfAGroupExpireAfterItsLastMemberLeft(t *testing.T) {
 func TestACommitMaySayHowLongItIsKept(t *testing.T) {
 	h := newHarness(t)
 	h.createTopic("t", 1)
-	h.commitOffset("g", "t", 0, 1, func(req *kmsg.OffsetCommitRequest) { req.Version, req.RetentionTimeMillis = 4, 3_600_000 })
+	h.commitOffset("g", "t", 0, 1, func(req *kmsg.OffsetCommitRequest) {
+		req.Version = 4
+		req.RetentionTimeMillis = 3_600_000
+	})
 	h.loadCoordinator()
 	h.advance(50 * time.Minute)
 	if h.offsetOf("g", "t", 0) != 1 {
@@ -306,7 +313,8 @@ func TestALoadedGroupThatIsTooLargeLosesTheLastThatCome(t *testing.T) {
 		t.Errorf("the third is answered %v", kerr.ErrorForCode(third.ErrorCode))
 	}
 	h.advance(21 * time.Second)
-	if responseTo[*kmsg.JoinGroupResponse](h, first).ErrorCode != 0 || responseTo[*kmsg.JoinGroupResponse](h, second).ErrorCode != 0 {
+	if responseTo[*kmsg.JoinGroupResponse](h, first).ErrorCode != 0 ||
+		responseTo[*kmsg.JoinGroupResponse](h, second).ErrorCode != 0 {
 		t.Error("the others are not in")
 	}
 }
@@ -390,8 +398,11 @@ func TestARebalanceCannotOutgrowTheLog(t *testing.T) {
 	one.Members[0].MemberID = one.MemberID
 	req := kmsg.NewPtrSyncGroupRequest()
 	req.Version, req.Group, req.Generation, req.MemberID = 3, "g", 1, one.MemberID
-	req.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: one.MemberID, MemberAssignment: []byte(strings.Repeat("x", 500))}}
-	if resp := roundTrip[*kmsg.SyncGroupResponse](h, req); resp.ErrorCode != kerr.UnknownServerError.Code || h.groupState("g") != "PreparingRebalance" {
+	req.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{
+		{MemberID: one.MemberID, MemberAssignment: []byte(strings.Repeat("x", 500))},
+	}
+	resp := roundTrip[*kmsg.SyncGroupResponse](h, req)
+	if resp.ErrorCode != kerr.UnknownServerError.Code || h.groupState("g") != "PreparingRebalance" {
 		t.Errorf("it is answered %v, the group is %s", kerr.ErrorForCode(resp.ErrorCode), h.groupState("g"))
 	}
 	if again := roundTrip[*kmsg.JoinGroupResponse](h, joinRequest("g", one.MemberID, 3, nil)); again.Generation != 2 {

@@ -115,7 +115,10 @@ func (g *classicGroup) applyAssignment(rows []kmsg.SyncGroupRequestGroupAssignme
 // syncResponse returns the response with the member's assignment.
 func (g *classicGroup) syncResponse(m *classicMember, version int16) *kmsg.SyncGroupResponse {
 	resp := kmsg.NewPtrSyncGroupResponse()
-	resp.Version, resp.ProtocolType, resp.Protocol, resp.MemberAssignment = version, &g.protocolType, g.protocol, m.assignment
+	resp.Version = version
+	resp.ProtocolType = &g.protocolType
+	resp.Protocol = g.protocol
+	resp.MemberAssignment = m.assignment
 	return resp
 }
 

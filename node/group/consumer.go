@@ -82,7 +82,11 @@ func newConsumerGroup(c *Coordinator, id string) *consumerGroup {
 }
 
 func newConsumerMember(id string) *consumerMember {
-	return &consumerMember{id: id, metadata: memberMetadata{rebalanceTimeoutMs: -1}, current: currentAssignment{previousEpoch: noPreviousEpoch}}
+	return &consumerMember{
+		id:       id,
+		metadata: memberMetadata{rebalanceTimeoutMs: -1},
+		current:  currentAssignment{previousEpoch: noPreviousEpoch},
+	}
 }
 
 // isReconciledTo reports whether the member has its complete target assignment of the
@@ -183,7 +187,8 @@ func (g *consumerGroup) onLoaded() {
 	for _, id := range g.memberIDs() {
 		m := g.members[id]
 		g.renewSession(m)
-		if m.current.state == unrevokedPartitions && !mutant.On("I11") { // I11: after a change of the coordinator, members may keep revoked partitions
+		// I11: after a change of the coordinator, members may keep revoked partitions
+		if m.current.state == unrevokedPartitions && !mutant.On("I11") {
 			g.startRevocationTimer(m)
 		}
 	}

@@ -15,10 +15,16 @@ func (consumer *testConsumer) joinClassic() {
 	subscription := kmsg.NewConsumerMemberMetadata()
 	subscription.Version, subscription.Topics = 1, slices.Clone(consumer.topics)
 	req := kmsg.NewPtrJoinGroupRequest()
-	req.Version, req.Group, req.MemberID, req.InstanceID, req.ProtocolType = 9, testGroup, consumer.id, consumer.instanceID, consumerProtocolType
+	req.Version = 9
+	req.Group = testGroup
+	req.MemberID = consumer.id
+	req.InstanceID = consumer.instanceID
+	req.ProtocolType = consumerProtocolType
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = 20_000, 10_000
 	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
-	consumer.harness.request(consumer, req, func(resp kmsg.Response) { consumer.onClassicJoined(resp.(*kmsg.JoinGroupResponse)) })
+	consumer.harness.request(consumer, req, func(resp kmsg.Response) {
+		consumer.onClassicJoined(resp.(*kmsg.JoinGroupResponse))
+	})
 }
 
 func (consumer *testConsumer) onClassicJoined(resp *kmsg.JoinGroupResponse) {
@@ -44,7 +50,11 @@ func (consumer *testConsumer) onClassicJoined(resp *kmsg.JoinGroupResponse) {
 func (consumer *testConsumer) syncClassic() {
 	protocolType, protocol := consumerProtocolType, "range"
 	req := kmsg.NewPtrSyncGroupRequest()
-	req.Version, req.Group, req.MemberID, req.InstanceID, req.Generation = 5, testGroup, consumer.id, consumer.instanceID, consumer.epoch
+	req.Version = 5
+	req.Group = testGroup
+	req.MemberID = consumer.id
+	req.InstanceID = consumer.instanceID
+	req.Generation = consumer.epoch
 	req.ProtocolType, req.Protocol = &protocolType, &protocol
 	if n := len(consumer.assignees); n > 0 {
 		v := kmsg.ConsumerMemberAssignment{Version: 1}
@@ -55,9 +65,13 @@ func (consumer *testConsumer) syncClassic() {
 			}
 			v.Topics = append(v.Topics, t)
 		}
-		req.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: consumer.assignees[n-1], MemberAssignment: v.AppendTo(nil)}}
+		req.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{
+			{MemberID: consumer.assignees[n-1], MemberAssignment: v.AppendTo(nil)},
+		}
 	}
-	consumer.harness.request(consumer, req, func(resp kmsg.Response) { consumer.onClassicSynced(resp.(*kmsg.SyncGroupResponse)) })
+	consumer.harness.request(consumer, req, func(resp kmsg.Response) {
+		consumer.onClassicSynced(resp.(*kmsg.SyncGroupResponse))
+	})
 }
 
 func (consumer *testConsumer) onClassicSynced(resp *kmsg.SyncGroupResponse) {
@@ -83,7 +97,11 @@ func (consumer *testConsumer) heartbeatClassic() {
 		return
 	}
 	req := kmsg.NewPtrHeartbeatRequest()
-	req.Version, req.Group, req.MemberID, req.InstanceID, req.Generation = 4, testGroup, consumer.id, consumer.instanceID, consumer.epoch
+	req.Version = 4
+	req.Group = testGroup
+	req.MemberID = consumer.id
+	req.InstanceID = consumer.instanceID
+	req.Generation = consumer.epoch
 	consumer.harness.request(consumer, req, func(resp kmsg.Response) {
 		switch resp.(*kmsg.HeartbeatResponse).ErrorCode {
 		case 0:

@@ -45,7 +45,9 @@ func (g *consumerGroup) processJoin(from requester, req *kmsg.JoinGroupRequest) 
 
 // validateJoin returns the member's subscription, or an error if the member cannot join
 // this group.
-func (g *consumerGroup) validateJoin(id string, req *kmsg.JoinGroupRequest) (subscription kmsg.ConsumerMemberMetadata, err *responseError) {
+func (g *consumerGroup) validateJoin(
+	id string, req *kmsg.JoinGroupRequest,
+) (subscription kmsg.ConsumerMemberMetadata, err *responseError) {
 	if g.c.config.migrationPolicyIs("disabled") {
 		return subscription, errorf(kerr.InconsistentGroupProtocol, "group.consumer.migration.policy is disabled")
 	}
@@ -65,7 +67,9 @@ func (g *consumerGroup) validateJoin(id string, req *kmsg.JoinGroupRequest) (sub
 // allowedSubscription returns the subscription of the requesting classic member, without the topics that
 // it may not describe. These are no error: a classic client expects that from Metadata, and may go on
 // with its other topics.
-func (c *Coordinator) allowedSubscription(protocols []kmsg.JoinGroupRequestProtocol) (kmsg.ConsumerMemberMetadata, error) {
+func (c *Coordinator) allowedSubscription(
+	protocols []kmsg.JoinGroupRequestProtocol,
+) (kmsg.ConsumerMemberMetadata, error) {
 	subscription, err := c.parseSubscription(protocols[0].Metadata)
 	subscription.Topics = visibleTopics(subscription.Topics, c.SeesTopic)
 	return subscription, err
@@ -122,7 +126,9 @@ func (u *memberUpdate) findOrCreateClassicMember(id string, req *kmsg.JoinGroupR
 
 // joinClassicMember processes the JoinGroup like a heartbeat of the consumer protocol, and
 // replies. The epoch of the member is its generation.
-func (u *memberUpdate) joinClassicMember(from requester, req *kmsg.JoinGroupRequest, subscription kmsg.ConsumerMemberMetadata) *responseError {
+func (u *memberUpdate) joinClassicMember(
+	from requester, req *kmsg.JoinGroupRequest, subscription kmsg.ConsumerMemberMetadata,
+) *responseError {
 	u.after.metadata.updateFromJoin(from.client, req, subscription)
 	changed, epoch, err := u.updateSubscription()
 	if err != nil {
@@ -139,13 +145,18 @@ func (u *memberUpdate) joinClassicMember(from requester, req *kmsg.JoinGroupRequ
 	u.g.expectClassicRequest(u.after, expectSync)
 	resp := req.ResponseKind().(*kmsg.JoinGroupResponse)
 	protocolType := consumerProtocolType
-	resp.MemberID, resp.Generation, resp.ProtocolType, resp.Protocol = u.after.id, u.after.current.epoch, &protocolType, &req.Protocols[0].Name
+	resp.MemberID = u.after.id
+	resp.Generation = u.after.current.epoch
+	resp.ProtocolType = &protocolType
+	resp.Protocol = &req.Protocols[0].Name
 	u.g.c.out.reply(from.token, resp)
 	return nil
 }
 
 // updateFromJoin sets the metadata from a JoinGroup and the subscription in it.
-func (v *memberMetadata) updateFromJoin(client Caller, req *kmsg.JoinGroupRequest, subscription kmsg.ConsumerMemberMetadata) {
+func (v *memberMetadata) updateFromJoin(
+	client Caller, req *kmsg.JoinGroupRequest, subscription kmsg.ConsumerMemberMetadata,
+) {
 	v.client, v.regex, v.topics = client, "", sortedUnique(subscription.Topics)
 	v.classic = &classicMemberMetadata{req.SessionTimeoutMillis, req.Protocols}
 	if req.InstanceID != nil {

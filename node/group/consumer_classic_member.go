@@ -43,7 +43,9 @@ func (g *consumerGroup) cancelExpected(member string, request classicRequest) {
 
 // findClassicMember returns the member that sent a request of the classic protocol, after
 // checking its generation.
-func (g *consumerGroup) findClassicMember(id string, instance *string, generation int32) (*consumerMember, *kerr.Error) {
+func (g *consumerGroup) findClassicMember(
+	id string, instance *string, generation int32,
+) (*consumerMember, *kerr.Error) {
 	m, err := g.findMember(id, instance)
 	switch {
 	case err != nil:
@@ -64,7 +66,7 @@ func (g *consumerGroup) heartbeat(from requester, req *kmsg.HeartbeatRequest) {
 	if err == nil {
 		g.renewSession(m)
 		if m.current.epoch < g.target.epoch || g.needsNewTarget() || g.c.hasOtherPermissions(m) ||
-			m.current.state == unrevokedPartitions || m.current.state == unreleasedPartitions && !g.awaitsRelease(m) {
+			m.current.state == unrevokedPartitions || (m.current.state == unreleasedPartitions && !g.awaitsRelease(m)) {
 			err = kerr.RebalanceInProgress
 			g.expectClassicRequest(m, expectJoin)
 		}
@@ -108,7 +110,8 @@ func (g *consumerGroup) sync(from requester, req *kmsg.SyncGroupRequest) {
 	g.renewSession(m)
 	resp := kmsg.NewPtrSyncGroupResponse()
 	resp.Version, resp.ProtocolType, resp.Protocol = req.Version, req.ProtocolType, req.Protocol
-	resp.MemberAssignment = g.c.topics.encodeClassicAssignment(m.metadata.classic.protocols, m.current.assigned.assignment())
+	resp.MemberAssignment = g.c.topics.encodeClassicAssignment(m.metadata.classic.protocols,
+		m.current.assigned.assignment())
 	g.c.out.reply(from.token, resp)
 }
 

@@ -32,7 +32,12 @@ type testConsumer struct {
 
 // reset gives up all partitions, as a fenced client does; it joins again.
 func (consumer *testConsumer) reset() {
-	consumer.epoch, consumer.owned, consumer.synced, consumer.assignees, consumer.assigned, consumer.neverRevokes = -1, nil, false, nil, nil, false
+	consumer.epoch = -1
+	consumer.owned = nil
+	consumer.synced = false
+	consumer.assignees = nil
+	consumer.assigned = nil
+	consumer.neverRevokes = false
 	if consumer.isClassic {
 		consumer.id = ""
 	}
@@ -60,14 +65,17 @@ func (consumer *testConsumer) heartbeat() {
 	if consumer.revoke() || consumer.epoch <= 0 || consumer.subscriptionChanged {
 		req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
 		for _, row := range (assignedPartitions{}).union(assignedInEpoch(consumer.owned, 0)).byTopic() {
-			req.Topics = append(req.Topics, kmsg.ConsumerGroupHeartbeatRequestTopic{TopicID: row[0].topicID, Partitions: row.partitions()})
+			req.Topics = append(req.Topics,
+				kmsg.ConsumerGroupHeartbeatRequestTopic{TopicID: row[0].topicID, Partitions: row.partitions()})
 		}
 	}
 	if consumer.epoch <= 0 || consumer.subscriptionChanged {
 		req.SubscribedTopicNames, req.SubscribedTopicRegex = slices.Clone(consumer.topics), &consumer.regex
 		consumer.subscriptionChanged = false
 	}
-	consumer.harness.request(consumer, req, func(resp kmsg.Response) { consumer.onHeartbeatResponse(resp.(*kmsg.ConsumerGroupHeartbeatResponse)) })
+	consumer.harness.request(consumer, req, func(resp kmsg.Response) {
+		consumer.onHeartbeatResponse(resp.(*kmsg.ConsumerGroupHeartbeatResponse))
+	})
 }
 
 func (consumer *testConsumer) onHeartbeatResponse(resp *kmsg.ConsumerGroupHeartbeatResponse) {
@@ -93,7 +101,9 @@ func (consumer *testConsumer) onHeartbeatResponse(resp *kmsg.ConsumerGroupHeartb
 // revoke takes over the new assignment, unless the client is slow to revoke. It returns
 // true when that is done.
 func (consumer *testConsumer) revoke() bool {
-	loses := slices.ContainsFunc(consumer.owned, func(p topicIDPartition) bool { return !slices.Contains(consumer.assigned, p) })
+	loses := slices.ContainsFunc(consumer.owned, func(p topicIDPartition) bool {
+		return !slices.Contains(consumer.assigned, p)
+	})
 	if consumer.assigned != nil && loses && (consumer.revokesLate || consumer.neverRevokes) {
 		consumer.revokesLate = false
 		return false
@@ -105,7 +115,9 @@ func (consumer *testConsumer) revoke() bool {
 }
 
 func (consumer *testConsumer) changeSubscription(t *rapid.T) {
-	consumer.topics = rapid.SliceOfDistinct(rapid.SampledFrom([]string{"t0", "t1", "u"}), func(s string) string { return s }).Draw(t, "topics")
+	consumer.topics = rapid.SliceOfDistinct(rapid.SampledFrom([]string{"t0", "t1", "u"}), func(s string) string {
+		return s
+	}).Draw(t, "topics")
 	consumer.regex = rapid.SampledFrom([]string{"", "", "t.", "u|t1"}).Draw(t, "regex")
 	consumer.subscriptionChanged = true
 }
@@ -138,7 +150,11 @@ func (consumer *testConsumer) sendLeave(forAWhile bool) {
 		consumer.harness.request(consumer, req, func(kmsg.Response) {})
 	} else {
 		req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-		req.Version, req.Group, req.MemberID, req.InstanceID, req.MemberEpoch = 1, testGroup, consumer.id, consumer.instanceID, leaveEpoch
+		req.Version = 1
+		req.Group = testGroup
+		req.MemberID = consumer.id
+		req.InstanceID = consumer.instanceID
+		req.MemberEpoch = leaveEpoch
 		if forAWhile && consumer.instanceID != nil {
 			req.MemberEpoch = staticLeaveEpoch
 		}
@@ -157,7 +173,8 @@ func (consumer *testConsumer) checkCommit(t *rapid.T) {
 	if consumer.harness.topics[name].partitions == 0 {
 		return
 	}
-	code := roundTrip[*kmsg.OffsetCommitResponse](consumer.harness.harness, consumer.commitRequest(name)).Topics[0].Partitions[0].ErrorCode
+	code := roundTrip[*kmsg.OffsetCommitResponse](consumer.harness.harness,
+		consumer.commitRequest(name)).Topics[0].Partitions[0].ErrorCode
 	m := g.members[consumer.id]
 	switch {
 	case code != 0 && m != nil && m.current.epoch == consumer.epoch:
@@ -171,15 +188,22 @@ func (consumer *testConsumer) checkCommit(t *rapid.T) {
 
 func (consumer *testConsumer) commitRequest(topic string) *kmsg.OffsetCommitRequest {
 	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 9, testGroup, consumer.id, consumer.epoch, consumer.instanceID
-	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1}}}}
+	req.Version = 9
+	req.Group = testGroup
+	req.MemberID = consumer.id
+	req.Generation = consumer.epoch
+	req.InstanceID = consumer.instanceID
+	req.Topics = []kmsg.OffsetCommitRequestTopic{
+		{Topic: topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1}}},
+	}
 	return req
 }
 
 // sendLateCommit sends a commit that arrives in a later step.
 func (consumer *testConsumer) sendLateCommit() {
 	if g := consumer.harness.group(); g != nil && consumer.epoch >= 0 && g.members[consumer.id] != nil {
-		consumer.harness.lateCommits = append(consumer.harness.lateCommits, &lateCommit{OffsetCommitRequest: consumer.commitRequest("t0")})
+		consumer.harness.lateCommits = append(consumer.harness.lateCommits,
+			&lateCommit{OffsetCommitRequest: consumer.commitRequest("t0")})
 	}
 }
 

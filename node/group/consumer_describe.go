@@ -48,7 +48,10 @@ func (c *Coordinator) describeConsumerGroup(id string) kmsg.ConsumerGroupDescrib
 // that it still has to revoke.
 func (g *consumerGroup) describeMember(m *consumerMember) kmsg.ConsumerGroupDescribeResponseGroupMember {
 	row := kmsg.NewConsumerGroupDescribeResponseGroupMember()
-	row.MemberID, row.InstanceID, row.RackID, row.MemberEpoch = m.id, m.metadata.instanceID, m.metadata.rackID, m.current.epoch
+	row.MemberID = m.id
+	row.InstanceID = m.metadata.instanceID
+	row.RackID = m.metadata.rackID
+	row.MemberEpoch = m.current.epoch
 	row.ClientID, row.ClientHost = m.metadata.client.ClientID, m.metadata.client.Host
 	row.SubscribedTopics, row.SubscribedTopicRegex = m.metadata.topics, &m.metadata.regex
 	row.Assignment = g.c.topics.describeAssignment(m.current.assigned.union(m.current.revoking).assignment())

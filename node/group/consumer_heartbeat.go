@@ -41,7 +41,9 @@ func (c *Coordinator) consumerGroupHeartbeat(from requester, req *kmsg.ConsumerG
 // handleConsumerHeartbeat processes a heartbeat and fills the response. The response
 // contains the assignment if it has changed, if the member joins, or if the request was
 // complete (a client sends all fields after a lost response).
-func (c *Coordinator) handleConsumerHeartbeat(client Caller, req *kmsg.ConsumerGroupHeartbeatRequest, resp *kmsg.ConsumerGroupHeartbeatResponse) *responseError {
+func (c *Coordinator) handleConsumerHeartbeat(
+	client Caller, req *kmsg.ConsumerGroupHeartbeatRequest, resp *kmsg.ConsumerGroupHeartbeatResponse,
+) *responseError {
 	if c.config.ClassicOnly {
 		return &responseError{code: kerr.UnsupportedVersion}
 	}
@@ -60,8 +62,10 @@ func (c *Coordinator) handleConsumerHeartbeat(client Caller, req *kmsg.ConsumerG
 	}
 	resp.MemberID, resp.MemberEpoch = &u.after.id, u.after.current.epoch
 	resp.HeartbeatIntervalMillis = int32(c.config.ConsumerTiming(req.Group).HeartbeatInterval.Milliseconds())
-	full := req.RebalanceTimeoutMillis != -1 && req.Topics != nil && (req.SubscribedTopicNames != nil || req.SubscribedTopicRegex != nil)
-	if full || req.MemberEpoch == joinEpoch || !slices.EqualFunc(u.before.current.assigned, u.after.current.assigned, samePartition) {
+	full := req.RebalanceTimeoutMillis != -1 && req.Topics != nil &&
+		(req.SubscribedTopicNames != nil || req.SubscribedTopicRegex != nil)
+	if full || req.MemberEpoch == joinEpoch ||
+		!slices.EqualFunc(u.before.current.assigned, u.after.current.assigned, samePartition) {
 		resp.Assignment = responseAssignment(u.after.current.assigned)
 	}
 	return nil
@@ -95,7 +99,8 @@ func (c *Coordinator) validateHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest)
 	case isBlank(req.RackID):
 		return errorf(kerr.InvalidRequest, "the rack id is empty")
 	case max(len(req.Group), len(req.MemberID), len(deref(req.SubscribedTopicRegex))) > math.MaxInt16:
-		return errorf(kerr.InvalidRequest, "group id, member id and regular expression must not be longer than %d bytes", math.MaxInt16)
+		return errorf(kerr.InvalidRequest,
+			"group id, member id and regular expression must not be longer than %d bytes", math.MaxInt16)
 	case req.MemberEpoch == staticLeaveEpoch && req.InstanceID == nil:
 		return errorf(kerr.InvalidRequest, "the instance id is missing: only static members can leave temporarily")
 	case req.MemberEpoch < staticLeaveEpoch:
@@ -163,7 +168,8 @@ func (u *memberUpdate) heartbeat(client Caller, req *kmsg.ConsumerGroupHeartbeat
 		return err
 	}
 	u.g.renewSession(u.after)
-	if mutant.On("I12") && u.after.current.state == unrevokedPartitions { // I12: each heartbeat gives the member more time to revoke
+	// I12: each heartbeat gives the member more time to revoke
+	if mutant.On("I12") && u.after.current.state == unrevokedPartitions {
 		u.g.startRevocationTimer(u.after)
 	}
 	return nil

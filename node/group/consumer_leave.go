@@ -9,7 +9,9 @@ import (
 
 // leaveConsumerGroup processes a heartbeat with which a member leaves. With
 // staticLeaveEpoch a static member keeps its partitions until its session times out.
-func (c *Coordinator) leaveConsumerGroup(req *kmsg.ConsumerGroupHeartbeatRequest, resp *kmsg.ConsumerGroupHeartbeatResponse) *responseError {
+func (c *Coordinator) leaveConsumerGroup(
+	req *kmsg.ConsumerGroupHeartbeatRequest, resp *kmsg.ConsumerGroupHeartbeatResponse,
+) *responseError {
 	g, ok := c.groups[req.Group].(*consumerGroup)
 	if !ok {
 		return errorf(kerr.GroupIDNotFound, "consumer group %q does not exist", req.Group)

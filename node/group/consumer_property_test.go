@@ -44,9 +44,12 @@ func TestNoPartitionOfAConsumerGroupHasTwoOwners(t *testing.T) { rapid.Check(t, 
 
 func checkConsumerGroup(t *rapid.T) {
 	h := &consumerHarness{harness: newHarness(t)}
-	h.timing.AssignmentInterval = rapid.SampledFrom([]time.Duration{0, time.Second, 5 * time.Second}).Draw(t, "assignment interval")
+	h.timing.AssignmentInterval = rapid.SampledFrom([]time.Duration{0, time.Second, 5 * time.Second}).Draw(t,
+		"assignment interval")
 	h.config.InitialRebalanceDelay = 0
-	h.config.MigrationPolicy = rapid.SampledFrom([]string{"bidirectional", "bidirectional", "upgrade", "downgrade", "disabled"}).Draw(t, "policy")
+	h.config.MigrationPolicy = rapid.SampledFrom([]string{
+		"bidirectional", "bidirectional", "upgrade", "downgrade", "disabled",
+	}).Draw(t, "policy")
 	h.config.ConsumerAssignors = rapid.Permutation([]string{"uniform", "range"}).Draw(t, "assignors")
 	h.createTopic("t0", 3)
 	t.Repeat(map[string]func(*rapid.T){
@@ -84,7 +87,9 @@ func (h *consumerHarness) anyConsumer(t *rapid.T) *testConsumer {
 // addConsumer adds a client. A static one may replace another with the same instance id.
 func (h *consumerHarness) addConsumer(t *rapid.T) {
 	h.created++
-	consumer := &testConsumer{harness: h, id: fmt.Sprint("m", h.created), topics: []string{"t0"}, isClassic: rapid.Bool().Draw(t, "classic")}
+	consumer := &testConsumer{
+		harness: h, id: fmt.Sprint("m", h.created), topics: []string{"t0"}, isClassic: rapid.Bool().Draw(t, "classic"),
+	}
 	if rapid.Bool().Draw(t, "static") {
 		name := rapid.SampledFrom([]string{"i", "j"}).Draw(t, "instance")
 		consumer.instanceID = &name
@@ -146,7 +151,8 @@ func (h *consumerHarness) request(consumer *testConsumer, req kmsg.Request, take
 		consumer.busy = false
 		switch {
 		case losesResponse:
-			consumer.subscriptionChanged = true // after a lost response, clients send all fields, to get the whole assignment
+			// after a lost response, clients send all fields, to get the whole assignment
+			consumer.subscriptionChanged = true
 		case !consumer.dead:
 			take(resp)
 		}
@@ -203,11 +209,13 @@ func (h *consumerHarness) checkInvariants() {
 func (h *consumerHarness) checkOwners(g *consumerGroup) {
 	for _, consumer := range h.consumers {
 		m := g.members[consumer.id]
-		if m == nil || consumer.epoch < 0 || m.current.epoch == staticLeaveEpoch || consumer.isClassic && consumer.epoch != m.current.epoch {
+		if m == nil || consumer.epoch < 0 || m.current.epoch == staticLeaveEpoch ||
+			(consumer.isClassic && consumer.epoch != m.current.epoch) {
 			continue
 		}
 		for _, p := range consumer.owned {
-			if _, exists := h.topics.Name(p.topicID); exists && !m.current.assigned.contains(p) && !m.current.revoking.contains(p) {
+			_, exists := h.topics.Name(p.topicID)
+			if exists && !m.current.assigned.contains(p) && !m.current.revoking.contains(p) {
 				h.t.Fatalf("%s reads %v in epoch %d, and has %+v", consumer.id, p, consumer.epoch, m.current)
 			}
 		}
@@ -231,7 +239,8 @@ func (g *consumerGroup) checkConsistency() error {
 			}
 			owners[p.topicIDPartition] = id
 			if p.epoch > m.current.epoch && m.current.epoch != staticLeaveEpoch && m.current.epoch != joinEpoch {
-				return fmt.Errorf("%s has %v since %d, and is of epoch %d", id, p.topicIDPartition, p.epoch, m.current.epoch)
+				return fmt.Errorf("%s has %v since %d, and is of epoch %d",
+					id, p.topicIDPartition, p.epoch, m.current.epoch)
 			}
 		}
 	}
@@ -250,7 +259,10 @@ func (g *consumerGroup) checkConsistency() error {
 
 // durableState returns the state that a coordinator must get from the log.
 func (g *consumerGroup) durableState() any {
-	return []any{g.id, g.metadata, g.target, g.targetAssignments, g.members, g.staticMembers, g.owners, g.subscriptions.resolved, g.hasPartitionMetadataRecord}
+	return []any{
+		g.id, g.metadata, g.target, g.targetAssignments, g.members, g.staticMembers, g.owners, g.subscriptions.resolved,
+		g.hasPartitionMetadataRecord,
+	}
 }
 
 // stabilize lets all clients run for more than two session timeouts. The group must then be
@@ -277,7 +289,12 @@ func (h *consumerHarness) stabilize() {
 	}
 	var members []assign.Member
 	for _, m := range g.sortedMembers() {
-		members = append(members, assign.Member{ID: m.id, InstanceID: deref(m.metadata.instanceID), Topics: g.subscriptions.subscribedIDs(m), Current: g.targetAssignments[m.id]})
+		members = append(members, assign.Member{
+			ID:         m.id,
+			InstanceID: deref(m.metadata.instanceID),
+			Topics:     g.subscriptions.subscribedIDs(m),
+			Current:    g.targetAssignments[m.id],
+		})
 	}
 	assignor, _ := assign.ByName(g.assignorName())
 	for i, want := range assignor(members, h.topics.Partitions) {
@@ -285,7 +302,8 @@ func (h *consumerHarness) stabilize() {
 		if !reflect.DeepEqual(partitionsOf(want), partitionsOf(m.current.assigned.assignment())) {
 			h.t.Fatalf("%s shall have %v, and has %v", m.id, want, m.current.assigned)
 		}
-		if consumer := h.consumerByID(m.id); consumer != nil && !reflect.DeepEqual(partitionsOf(want), sortedPartitions(consumer.owned)) {
+		consumer := h.consumerByID(m.id)
+		if consumer != nil && !reflect.DeepEqual(partitionsOf(want), sortedPartitions(consumer.owned)) {
 			h.t.Fatalf("%s shall have %v, and reads %v", m.id, want, consumer.owned)
 		}
 	}

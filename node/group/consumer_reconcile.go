@@ -39,7 +39,8 @@ type reconciliation struct {
 func (r *reconciliation) next(changed bool) (currentAssignment, *responseError) {
 	next := r.member.current
 	switch {
-	case next.state == reconciled && next.epoch == r.epoch, next.state == unrevokedPartitions && r.ownsAny(next.revoking):
+	case next.state == reconciled && next.epoch == r.epoch,
+		next.state == unrevokedPartitions && r.ownsAny(next.revoking):
 		if changed {
 			return r.revokeUnsubscribed(), nil
 		}
@@ -47,7 +48,8 @@ func (r *reconciliation) next(changed bool) (currentAssignment, *responseError) 
 	case next.state == reconciled, next.state == unrevokedPartitions, next.state == unreleasedPartitions:
 		return r.advance(), nil
 	case r.reported == nil || len(r.reported) > 0:
-		return next, errorf(kerr.FencedMemberEpoch, "the state of the member is unknown: it must revoke all partitions and join again")
+		return next, errorf(kerr.FencedMemberEpoch,
+			"the state of the member is unknown: it must revoke all partitions and join again")
 	}
 	return r.advance(), nil
 }
@@ -55,7 +57,7 @@ func (r *reconciliation) next(changed bool) (currentAssignment, *responseError) 
 // ownsAny reports whether the member still owns one of the partitions that it has to
 // revoke. A member that reports nothing still owns them all.
 func (r *reconciliation) ownsAny(revoking assignedPartitions) bool {
-	return len(revoking) > 0 && r.reported == nil || slices.ContainsFunc(r.reported, revoking.contains)
+	return (len(revoking) > 0 && r.reported == nil) || slices.ContainsFunc(r.reported, revoking.contains)
 }
 
 // isSubscribed returns a function that reports whether the member is subscribed to a

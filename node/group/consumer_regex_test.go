@@ -85,7 +85,8 @@ func matchInSlices(h *harness) {
 			h.t.Fatalf("%d topics were matched in step %d", n, steps)
 		}
 		got := h.consumerHeartbeat("m", epoch, nil)
-		if epoch = got.MemberEpoch; got.ErrorCode != 0 {
+		epoch = got.MemberEpoch
+		if got.ErrorCode != 0 {
 			h.t.Fatalf("between the slices: %+v", got)
 		}
 		h.setClock(h.now.Mono + 2*slicePause)
@@ -133,7 +134,8 @@ func TestOnlyNewTopicsAreMatchedAgain(t *testing.T) {
 	if used := regexSliceWork - work; used != 3 || len(m.current.matching) != 2 {
 		t.Fatalf("%d units of work, matching %v", used, m.current.matching)
 	}
-	if m.run([]string{"b", "c", "d"}, 3, &work); strings.Join(m.current.matching, "") != "cd" {
+	m.run([]string{"b", "c", "d"}, 3, &work)
+	if strings.Join(m.current.matching, "") != "cd" {
 		t.Fatal(m.current.matching)
 	}
 }

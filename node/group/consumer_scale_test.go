@@ -43,7 +43,9 @@ func (t *countingTopics) Names() iter.Seq[string]   { return slices.Values(t.nam
 
 // joinAll lets members join, ten each second, while all send heartbeats. It returns the
 // largest number of lookups of topics in a step, and the duration of the longest step.
-func joinAll(h *harness, topics *countingTopics, members int, pattern func(i int) string) (lookups int, longest time.Duration) {
+func joinAll(
+	h *harness, topics *countingTopics, members int, pattern func(i int) string,
+) (lookups int, longest time.Duration) {
 	h.c.topics.Topics = topics
 	epochs := make([]int32, 0, members)
 	measure := func(do func()) {
@@ -56,9 +58,10 @@ func joinAll(h *harness, topics *countingTopics, members int, pattern func(i int
 		measure(func() { h.advance(25 * time.Millisecond) })
 		for n := i % 200; n < i; n += 200 {
 			measure(func() {
-				got := h.consumerHeartbeat(fmt.Sprint("member-", n), epochs[n], func(req *kmsg.ConsumerGroupHeartbeatRequest) {
-					req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{} // it gives up all that it has to
-				})
+				got := h.consumerHeartbeat(fmt.Sprint("member-", n), epochs[n],
+					func(req *kmsg.ConsumerGroupHeartbeatRequest) {
+						req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{} // it gives up all that it has to
+					})
 				if got.ErrorCode != 0 {
 					h.t.Fatalf("a heartbeat got %+v", got)
 				}
@@ -73,7 +76,9 @@ func BenchmarkJoin(b *testing.B) {
 	for _, patterns := range []int{1, 2} {
 		b.Run(fmt.Sprintf("patterns=%d", patterns), func(b *testing.B) {
 			for b.Loop() {
-				_, longest := joinAll(newHarness(b), newCountingTopics(1000, 10), 2000, func(i int) string { return []string{".*", "topic-00[0-4].*"}[i%patterns] })
+				_, longest := joinAll(newHarness(b), newCountingTopics(1000, 10), 2000, func(i int) string {
+					return []string{".*", "topic-00[0-4].*"}[i%patterns]
+				})
 				b.ReportMetric(float64(longest.Milliseconds()), "ms/longest-step")
 			}
 		})
@@ -122,7 +127,8 @@ func TestTheTargetsOfLargeGroupsAreComputedInTurn(t *testing.T) {
 		h.advance(slicePause)
 	}
 	for i := range groups {
-		if got := heartbeat(i, "b", epochs[i]); got.ErrorCode != 0 || got.MemberEpoch != h.c.groups[fmt.Sprint("group-", i)].(*consumerGroup).target.epoch {
+		got := heartbeat(i, "b", epochs[i])
+		if got.ErrorCode != 0 || got.MemberEpoch != h.c.groups[fmt.Sprint("group-", i)].(*consumerGroup).target.epoch {
 			t.Errorf("group %d: %+v", i, got)
 		}
 	}

@@ -14,12 +14,16 @@ import (
 )
 
 // consumerHeartbeat sends a heartbeat; with epoch 0 the member joins.
-func (h *harness) consumerHeartbeat(member string, epoch int32, modify func(req *kmsg.ConsumerGroupHeartbeatRequest)) *kmsg.ConsumerGroupHeartbeatResponse {
+func (h *harness) consumerHeartbeat(
+	member string, epoch int32, modify func(req *kmsg.ConsumerGroupHeartbeatRequest),
+) *kmsg.ConsumerGroupHeartbeatResponse {
 	h.t.Helper()
 	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 	req.Version, req.Group, req.MemberID, req.MemberEpoch = 1, testGroup, member, epoch
 	if epoch == joinEpoch {
-		req.RebalanceTimeoutMillis, req.SubscribedTopicNames, req.Topics = 10_000, []string{"t"}, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
+		req.RebalanceTimeoutMillis = 10_000
+		req.SubscribedTopicNames = []string{"t"}
+		req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
 	}
 	if modify != nil {
 		modify(req)
@@ -86,7 +90,8 @@ func keepRevokedPartition(h *harness) {
 	id := h.createTopic("t", 2)
 	h.consumerHeartbeat("a", 0, nil)
 	h.consumerHeartbeat("b", 0, nil)
-	if got := h.consumerHeartbeat("a", 2, reportOwned(id, 0, 1)); got.Assignment == nil || len(got.Assignment.Topics[0].Partitions) != 1 {
+	if got := h.consumerHeartbeat("a", 2, reportOwned(id, 0, 1)); got.Assignment == nil ||
+		len(got.Assignment.Topics[0].Partitions) != 1 {
 		h.t.Fatalf("the member need not revoke: %+v", got)
 	}
 	h.advance(5 * time.Second)
@@ -145,7 +150,9 @@ func TestStaticMembersMayRepeatAJoin(t *testing.T) {
 	h.createTopic("t", 2)
 	instance := "i"
 	join := func(member string) *kmsg.ConsumerGroupHeartbeatResponse {
-		return h.consumerHeartbeat(member, joinEpoch, func(req *kmsg.ConsumerGroupHeartbeatRequest) { req.InstanceID = &instance })
+		return h.consumerHeartbeat(member, joinEpoch, func(req *kmsg.ConsumerGroupHeartbeatRequest) {
+			req.InstanceID = &instance
+		})
 	}
 	lost := join("a")
 	if again := join("a"); again.ErrorCode != 0 || !reflect.DeepEqual(again, lost) {
@@ -154,7 +161,9 @@ func TestStaticMembersMayRepeatAJoin(t *testing.T) {
 	if other := join("b"); other.ErrorCode != kerr.UnreleasedInstanceID.Code {
 		t.Fatalf("another member gets %+v", other)
 	}
-	h.consumerHeartbeat("a", staticLeaveEpoch, func(req *kmsg.ConsumerGroupHeartbeatRequest) { req.InstanceID = &instance })
+	h.consumerHeartbeat("a", staticLeaveEpoch, func(req *kmsg.ConsumerGroupHeartbeatRequest) {
+		req.InstanceID = &instance
+	})
 	lost = join("b")
 	if again := join("b"); again.ErrorCode != 0 || !reflect.DeepEqual(again, lost) {
 		t.Fatalf("the response to the successor was %+v, and is %+v", lost, again)
@@ -240,7 +249,9 @@ func TestAGroupMayHaveTimesOfItsOwn(t *testing.T) {
 		if group != testGroup {
 			return h.timing
 		}
-		return ConsumerTiming{SessionTimeout: 10 * time.Second, HeartbeatInterval: time.Second, AssignmentInterval: 4 * time.Second}
+		return ConsumerTiming{
+			SessionTimeout: 10 * time.Second, HeartbeatInterval: time.Second, AssignmentInterval: 4 * time.Second,
+		}
 	}
 	if got := h.consumerHeartbeat("a", 0, nil); got.HeartbeatIntervalMillis != 1000 {
 		t.Fatal(got.HeartbeatIntervalMillis)
@@ -269,7 +280,8 @@ func TestOversizedChangesHaveNoEffect(t *testing.T) {
 	got := h.consumerHeartbeat("b", 0, func(req *kmsg.ConsumerGroupHeartbeatRequest) {
 		req.SubscribedTopicNames = []string{strings.Repeat("x", 500)}
 	})
-	if got.ErrorCode != kerr.UnknownServerError.Code || len(h.log) != before || h.c.groups[testGroup].memberCount() != 1 {
+	if got.ErrorCode != kerr.UnknownServerError.Code || len(h.log) != before ||
+		h.c.groups[testGroup].memberCount() != 1 {
 		t.Fatal(got, len(h.log), before)
 	}
 }
@@ -283,7 +295,8 @@ func TestARecordOfBeforeKafka41IsBuried(t *testing.T) {
 	h.loadCoordinator()
 	h.consumerHeartbeat("a", 2, nil)
 	isTombstone := func(r Record) bool { return string(r.Key) == string(old.Key) && r.Value == nil }
-	if !slices.ContainsFunc(h.log, func(b Batch) bool { return slices.ContainsFunc(b.Records, isTombstone) }) || h.c.groups[testGroup].(*consumerGroup).hasPartitionMetadataRecord {
+	if !slices.ContainsFunc(h.log, func(b Batch) bool { return slices.ContainsFunc(b.Records, isTombstone) }) ||
+		h.c.groups[testGroup].(*consumerGroup).hasPartitionMetadataRecord {
 		t.Fatal("it is still there")
 	}
 }
@@ -297,7 +310,8 @@ func TestAMemberOfAStateThatIsNotKnownBeginsAnew(t *testing.T) {
 	if got := h.consumerHeartbeat("a", 2, reportOwned(id, 0)); got.ErrorCode != kerr.FencedMemberEpoch.Code {
 		t.Fatal(got)
 	}
-	if got := h.consumerHeartbeat("a", 0, nil); got.ErrorCode != 0 || got.MemberEpoch != 2 || len(got.Assignment.Topics) != 1 {
+	if got := h.consumerHeartbeat("a", 0, nil); got.ErrorCode != 0 || got.MemberEpoch != 2 ||
+		len(got.Assignment.Topics) != 1 {
 		t.Fatal(got)
 	}
 }
@@ -324,8 +338,14 @@ func (h *harness) stableClassicGroup(assigned ...[]byte) *classicGroup {
 	subscription := kmsg.NewConsumerMemberMetadata()
 	subscription.Version, subscription.Topics = 1, []string{"t"}
 	for i, a := range assigned {
-		g.addMember(&classicMember{id: string(rune('a' + i)), protocolType: consumerProtocolType, sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000, assignment: a,
-			protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}})
+		g.addMember(&classicMember{
+			id:                 string(rune('a' + i)),
+			protocolType:       consumerProtocolType,
+			sessionTimeoutMs:   30_000,
+			rebalanceTimeoutMs: 30_000,
+			assignment:         a,
+			protocols:          []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}},
+		})
 	}
 	protocol := "range"
 	g.state, g.generation, g.protocol = stable, 3, &protocol
@@ -358,10 +378,12 @@ func upgradeDuringCooperativeRebalance(h *harness) {
 	g.members["a"].protocols[0].Metadata = subscription.AppendTo(nil)
 	h.appendToLog(g.record())
 	h.loadCoordinator()
-	if got := h.consumerHeartbeat("z", 0, nil); got.MemberEpoch != 4 || got.Assignment == nil || len(got.Assignment.Topics) > 0 {
+	got := h.consumerHeartbeat("z", 0, nil)
+	if got.MemberEpoch != 4 || got.Assignment == nil || len(got.Assignment.Topics) > 0 {
 		h.t.Fatalf("%+v", got)
 	}
-	if has := h.c.groups[testGroup].(*consumerGroup).members["a"].current.assigned; !has.contains(topicIDPartition{id, 0}) || !has.contains(topicIDPartition{id, 1}) {
+	has := h.c.groups[testGroup].(*consumerGroup).members["a"].current.assigned
+	if !has.contains(topicIDPartition{id, 0}) || !has.contains(topicIDPartition{id, 1}) {
 		h.t.Fatal(has)
 	}
 }
@@ -388,7 +410,8 @@ func TestAGroupWithAnAssignorOfItsOwnStaysClassic(t *testing.T) {
 func TestAStaticMemberThatComesBackClassicEndsTheConsumerGroup(t *testing.T) {
 	h := newHarness(t)
 	id := h.createTopic("t", 2)
-	h.stableClassicGroup(h.c.topics.encodeClassicAssignment(nil, assign.Assignment{{ID: id, Partitions: []int32{0, 1}}}))
+	h.stableClassicGroup(h.c.topics.encodeClassicAssignment(nil,
+		assign.Assignment{{ID: id, Partitions: []int32{0, 1}}}))
 	i := "i"
 	h.consumerHeartbeat("s", 0, func(req *kmsg.ConsumerGroupHeartbeatRequest) { req.InstanceID = &i })
 	subscription := kmsg.NewConsumerMemberMetadata()

@@ -52,16 +52,21 @@ func (u *memberUpdate) updateTarget(epoch int32) memberTarget {
 
 // newTarget computes the target assignments of members for an epoch, and the records that change
 // them. The members may be those after an update.
-func (g *consumerGroup) newTarget(groupMembers []*consumerMember, assignor assign.Assignor, epoch int32) (targets []assign.Assignment, records []Record) {
+func (g *consumerGroup) newTarget(
+	groupMembers []*consumerMember, assignor assign.Assignor, epoch int32,
+) (targets []assign.Assignment, records []Record) {
 	members := make([]assign.Member, len(groupMembers))
 	topics := g.subscriptions.idsByMember(groupMembers)
 	for i, m := range groupMembers {
-		members[i] = assign.Member{ID: m.id, InstanceID: deref(m.metadata.instanceID), Topics: topics[i], Current: g.targetAssignment(m)}
+		members[i] = assign.Member{
+			ID: m.id, InstanceID: deref(m.metadata.instanceID), Topics: topics[i], Current: g.targetAssignment(m),
+		}
 	}
 	targets = assignor(members, g.c.topics.Partitions)
 	for i, target := range targets {
 		m := groupMembers[i]
-		if before, found := g.targetAssignments[m.id]; !found || !slices.Equal(partitionsOf(before), partitionsOf(target)) {
+		before, found := g.targetAssignments[m.id]
+		if !found || !slices.Equal(partitionsOf(before), partitionsOf(target)) {
 			records = append(records, targetRecord(g.id, m.id, target))
 		}
 	}
@@ -78,10 +83,12 @@ func (g *consumerGroup) newTarget(groupMembers []*consumerMember, assignor assig
 // 4.4 accepts it.) groupEpoch is the one after the update.
 func (u *memberUpdate) currentTargetEpoch(groupEpoch int32) int32 {
 	last := u.g.target
-	if u.g.members[u.after.id] != nil || !u.g.mayHaveHadTarget(u.after.id) || last.epoch >= u.g.metadata.epoch || mutant.On("F11") {
+	if u.g.members[u.after.id] != nil || !u.g.mayHaveHadTarget(u.after.id) || last.epoch >= u.g.metadata.epoch ||
+		mutant.On("F11") {
 		return last.epoch // F11: a member that joins again gets its old epoch, and its old commits are accepted
 	}
-	if last.epoch = u.g.metadata.epoch; last.epoch == groupEpoch { // a new target must remain due
+	last.epoch = u.g.metadata.epoch
+	if last.epoch == groupEpoch { // a new target must remain due
 		u.records = append(u.records, groupMetadata{groupEpoch + 1, u.g.metadata.topicsHash}.record(u.g.id))
 	}
 	u.records = append(u.records, last.record(u.g.id))
@@ -93,5 +100,6 @@ func (u *memberUpdate) currentTargetEpoch(groupEpoch int32) int32 {
 // counts as passed.
 func (g *consumerGroup) assignmentIntervalPassed() bool {
 	passed := g.c.now.Wall - g.target.assignedAt
-	return g.target.assignedAt == 0 || passed < 0 || passed >= g.c.config.ConsumerTiming(g.id).AssignmentInterval.Milliseconds()
+	return g.target.assignedAt == 0 || passed < 0 ||
+		passed >= g.c.config.ConsumerTiming(g.id).AssignmentInterval.Milliseconds()
 }

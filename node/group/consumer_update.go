@@ -45,7 +45,8 @@ func (g *consumerGroup) checkCapacity(id string, instance *string) *responseErro
 	if g.staticMember(instance) != nil || g.members[id] != nil || len(g.members) < g.c.config.ConsumerMaxSize {
 		return nil
 	}
-	return errorf(kerr.GroupMaxSizeReached, "the group is full: group.consumer.max.size is %d", g.c.config.ConsumerMaxSize)
+	return errorf(kerr.GroupMaxSizeReached, "the group is full: group.consumer.max.size is %d",
+		g.c.config.ConsumerMaxSize)
 }
 
 // findOrCreateMember sets the member that sent the heartbeat and checks its epoch. A static
@@ -54,7 +55,9 @@ func (g *consumerGroup) checkCapacity(id string, instance *string) *responseErro
 //
 // A static member that joins again with its member id repeats a join whose response was lost.
 // (Kafka 4.4 answers UNRELEASED_INSTANCE_ID, which ends the client.)
-func (u *memberUpdate) findOrCreateMember(id string, instance *string, epoch int32, owned []topicIDPartition) *responseError {
+func (u *memberUpdate) findOrCreateMember(
+	id string, instance *string, epoch int32, owned []topicIDPartition,
+) *responseError {
 	joins := epoch == joinEpoch
 	old := u.g.staticMember(instance)
 	switch {
@@ -105,11 +108,14 @@ func (u *memberUpdate) setMember(m *consumerMember) {
 // if the member reports no partitions beyond those assigned to it.
 func (u *memberUpdate) continueMember(m *consumerMember, epoch int32, owned []topicIDPartition) *responseError {
 	u.setMember(m)
-	subset := owned != nil && !slices.ContainsFunc(owned, func(p topicIDPartition) bool { return !m.current.assigned.contains(p) })
-	if epoch == joinEpoch || epoch == m.current.epoch || epoch < m.current.epoch && epoch == m.current.previousEpoch && subset {
+	subset := owned != nil &&
+		!slices.ContainsFunc(owned, func(p topicIDPartition) bool { return !m.current.assigned.contains(p) })
+	if epoch == joinEpoch || epoch == m.current.epoch ||
+		(epoch < m.current.epoch && epoch == m.current.previousEpoch && subset) {
 		return nil
 	}
-	return errorf(kerr.FencedMemberEpoch, "the member has epoch %[2]d, not %[1]d: it must revoke all partitions and join again",
+	return errorf(kerr.FencedMemberEpoch,
+		"the member has epoch %[2]d, not %[1]d: it must revoke all partitions and join again",
 		epoch, m.current.epoch)
 }
 
@@ -120,7 +126,8 @@ func (u *memberUpdate) replaceStaticMember(old *consumerMember, id string) {
 	next.id, next.current.epoch, next.current.previousEpoch = id, joinEpoch, joinEpoch
 	u.replacedMemberID = old.id
 	u.records = append(u.records, memberTombstones(u.g.id, old.id)...)
-	u.records = append(u.records, next.metadata.record(u.g.id, id), targetRecord(u.g.id, id, u.g.targetAssignments[old.id]), next.current.record(u.g.id, id))
+	u.records = append(u.records, next.metadata.record(u.g.id, id),
+		targetRecord(u.g.id, id, u.g.targetAssignments[old.id]), next.current.record(u.g.id, id))
 	u.setMember(&next)
 }
 
@@ -131,7 +138,9 @@ func (u *memberUpdate) membersAfter() (all []*consumerMember) {
 			all = append(all, u.g.members[id])
 		}
 	}
-	at, _ := slices.BinarySearchFunc(all, u.after.id, func(m *consumerMember, id string) int { return strings.Compare(m.id, id) })
+	at, _ := slices.BinarySearchFunc(all, u.after.id, func(m *consumerMember, id string) int {
+		return strings.Compare(m.id, id)
+	})
 	return slices.Insert(all, at, u.after)
 }
 

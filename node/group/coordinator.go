@@ -44,7 +44,13 @@ type timer interface{ fire(c *Coordinator) }
 // New returns an empty coordinator. Replay the partition's log, then call Loaded. The
 // config is read at each use, so its owner may change it between steps.
 func New(config *Config, topics Topics, random *rand.Rand) *Coordinator {
-	return &Coordinator{config: config, topics: topicCatalog{Topics: topics}, rand: random, groups: map[string]group{}, offsets: newOffsetStore()}
+	return &Coordinator{
+		config:  config,
+		topics:  topicCatalog{Topics: topics},
+		rand:    random,
+		groups:  map[string]group{},
+		offsets: newOffsetStore(),
+	}
 }
 
 // Loaded ends the loading of the log and starts the timers: sessions of the members, expiry
@@ -104,7 +110,8 @@ func (c *Coordinator) Handle(now env.Time, token Token, client Caller, req kmsg.
 	case *kmsg.DeleteGroupsRequest:
 		c.deleteGroups(from, req)
 	default:
-		c.out.reply(token, wire.ErrorResponse(req, kerr.UnsupportedVersion.Code)) // share and streams groups are not implemented
+		// share and streams groups are not implemented
+		c.out.reply(token, wire.ErrorResponse(req, kerr.UnsupportedVersion.Code))
 	}
 }
 

@@ -100,7 +100,8 @@ func (c *Coordinator) deleteGroups(from requester, req *kmsg.DeleteGroupsRequest
 }
 
 // deleteGroup writes the tombstones of an empty group and of its offsets in one batch. As in
-// Kafka, offsets of open transactions are deleted, too. If the tombstones do not fit, the group stays and the error is UNKNOWN_SERVER_ERROR.
+// Kafka, offsets of open transactions are deleted, too. If the tombstones do not fit, the group stays and the error is
+// UNKNOWN_SERVER_ERROR.
 func (c *Coordinator) deleteGroup(id string) *kerr.Error {
 	g := c.groups[id]
 	if g == nil {

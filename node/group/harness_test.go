@@ -39,8 +39,12 @@ type harness struct {
 }
 
 func newHarness(t testingT) *harness {
-	h := &harness{t: t, topics: testTopics{}, now: env.Time{Mono: time.Second, Wall: 1_700_000_000_000},
-		config: defaultConfig(), timing: ConsumerTiming{45 * time.Second, 5 * time.Second, time.Second}, responses: map[Token]kmsg.Response{}}
+	h := &harness{t: t,
+		topics:    testTopics{},
+		now:       env.Time{Mono: time.Second, Wall: 1_700_000_000_000},
+		config:    defaultConfig(),
+		timing:    ConsumerTiming{45 * time.Second, 5 * time.Second, time.Second},
+		responses: map[Token]kmsg.Response{}}
 	h.config.ConsumerTiming = func(string) ConsumerTiming { return h.timing }
 	h.loadCoordinator()
 	return h
@@ -53,8 +57,9 @@ func defaultConfig() Config {
 		ConsumerMaxSize:   1 << 30,
 		ConsumerAssignors: []string{"uniform", "range"}, MigrationPolicy: "bidirectional",
 		RegexRefreshInterval: 10 * time.Minute,
-		MaxMetadataBytes:     4096, OffsetsRetention: 7 * 24 * time.Hour, OffsetsRetentionCheckInterval: 10 * time.Minute,
-		MaxBatchBytes: 1 << 20,
+		MaxMetadataBytes:     4096, OffsetsRetention: 7 * 24 * time.Hour,
+		OffsetsRetentionCheckInterval: 10 * time.Minute,
+		MaxBatchBytes:                 1 << 20,
 	}
 }
 
@@ -126,7 +131,8 @@ func (h *harness) send(req kmsg.Request) Token {
 	}
 	h.lastToken++
 	h.step(func(outcome *Outcome) {
-		h.c.Handle(h.now, h.lastToken, Caller{ClientID: cmp.Or(h.clientID, "tester"), Host: "/127.0.0.1"}, came, outcome)
+		h.c.Handle(h.now, h.lastToken, Caller{ClientID: cmp.Or(h.clientID, "tester"), Host: "/127.0.0.1"},
+			came, outcome)
 	})
 	clear(frame)
 	return h.lastToken

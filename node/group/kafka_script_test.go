@@ -94,7 +94,9 @@ func (s scriptServer) handle(req kmsg.Request, client string) Token {
 		resp = req.ResponseKind()
 	case *kmsg.EndTxnRequest:
 		s.endTxn(req.ProducerID, req.Commit)
-		resp = &kmsg.EndTxnResponse{Version: req.Version, ProducerID: req.ProducerID, ProducerEpoch: req.ProducerEpoch + 1}
+		resp = &kmsg.EndTxnResponse{
+			Version: req.Version, ProducerID: req.ProducerID, ProducerEpoch: req.ProducerEpoch + 1,
+		}
 	}
 	s.lastToken++
 	if resp != nil {
@@ -131,7 +133,8 @@ func (s scriptServer) createTopics(req *kmsg.CreateTopicsRequest) kmsg.Response 
 func (s scriptServer) deleteTopics(req *kmsg.DeleteTopicsRequest) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
 	for _, t := range req.Topics {
-		resp.Topics = append(resp.Topics, kmsg.DeleteTopicsResponseTopic{Topic: t.Topic, TopicID: s.topics[*t.Topic].id})
+		resp.Topics = append(resp.Topics,
+			kmsg.DeleteTopicsResponseTopic{Topic: t.Topic, TopicID: s.topics[*t.Topic].id})
 		delete(s.topics, *t.Topic)
 	}
 	s.notifyTopicsChanged()
@@ -201,9 +204,12 @@ func (h *harness) applyProperties(props map[string]string) {
 }
 
 func TestResponsesAreThoseOfKafka(t *testing.T) {
-	for _, pattern := range []string{"joingroup/*", "syncgroup/*", "heartbeat/*", "leavegroup/*", "offsetcommit/*", "offsetfetch/*",
-		"offsetdelete/*", "listgroups/*", "describegroups/*", "deletegroups/*", "consumergroupheartbeat/*", "consumergroupdescribe/*",
-		"transactions/offsets_delete", "transactions/offsets_members"} {
+	for _, pattern := range []string{
+		"joingroup/*", "syncgroup/*", "heartbeat/*", "leavegroup/*", "offsetcommit/*", "offsetfetch/*",
+		"offsetdelete/*", "listgroups/*", "describegroups/*", "deletegroups/*", "consumergroupheartbeat/*",
+		"consumergroupdescribe/*",
+		"transactions/offsets_delete", "transactions/offsets_members",
+	} {
 		paths, err := filepath.Glob(filepath.Join("../../conformance/testdata", pattern+".txt"))
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("%d scripts %s: %v", len(paths), pattern, err)

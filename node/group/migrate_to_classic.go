@@ -37,7 +37,9 @@ func (g *consumerGroup) downgrade(removed []string) *responseError {
 // downgradeForStaticMember handles a static member that returns with the classic protocol,
 // when it was the last member of the consumer protocol: the group becomes a classic group.
 // There is no rebalance if the target assignment is up to date.
-func (g *consumerGroup) downgradeForStaticMember(from requester, req *kmsg.JoinGroupRequest, old *consumerMember) *responseError {
+func (g *consumerGroup) downgradeForStaticMember(
+	from requester, req *kmsg.JoinGroupRequest, old *consumerMember,
+) *responseError {
 	behind := g.metadata.epoch > g.target.epoch
 	next := *old
 	next.metadata.classic = &classicMemberMetadata{req.SessionTimeoutMillis, req.Protocols}
@@ -93,9 +95,16 @@ func (g *consumerGroup) toClassicGroup(removed []string) *classicGroup {
 			continue
 		}
 		metadata := m.metadata.classic
-		classic.addMember(&classicMember{id: m.id, instanceID: m.metadata.instanceID, client: m.metadata.client, protocolType: consumerProtocolType,
-			rebalanceTimeoutMs: m.metadata.rebalanceTimeoutMs, sessionTimeoutMs: metadata.sessionTimeoutMs, protocols: metadata.protocols,
-			assignment: g.c.topics.encodeClassicAssignment(metadata.protocols, g.targetAssignments[m.id])})
+		classic.addMember(&classicMember{
+			id:                 m.id,
+			instanceID:         m.metadata.instanceID,
+			client:             m.metadata.client,
+			protocolType:       consumerProtocolType,
+			rebalanceTimeoutMs: m.metadata.rebalanceTimeoutMs,
+			sessionTimeoutMs:   metadata.sessionTimeoutMs,
+			protocols:          metadata.protocols,
+			assignment:         g.c.topics.encodeClassicAssignment(metadata.protocols, g.targetAssignments[m.id]),
+		})
 	}
 	chosen := classic.selectProtocol()
 	classic.protocol = &chosen

@@ -49,7 +49,8 @@ func (g *classicGroup) toConsumerGroup() (*consumerGroup, error) {
 		m.current.assigned = nil
 		n.assignFreePartitions(m, assigned)
 	}
-	if !mutant.On("F12") { // Kafka 4.4: a partition that a classic member owns without an assignment is given to others at once
+	// Kafka 4.4: a partition that a classic member owns without an assignment is given to others at once
+	if !mutant.On("F12") {
 		if err := n.keepOwned(g, protocol); err != nil {
 			return nil, err
 		}
@@ -84,7 +85,8 @@ func (g *consumerGroup) keepOwned(old *classicGroup, protocol *string) error {
 		if err != nil {
 			return err
 		}
-		claims = append(claims, claim{g.members[id], subscription.Generation, g.c.topics.ownedInSubscription(&subscription)})
+		claims = append(claims,
+			claim{g.members[id], subscription.Generation, g.c.topics.ownedInSubscription(&subscription)})
 	}
 	slices.SortStableFunc(claims, func(a, b claim) int { return cmp.Compare(b.since, a.since) })
 	for _, x := range claims {
@@ -105,12 +107,21 @@ func (m *classicMember) toConsumerMember(old *classicGroup, protocol *string) (*
 		return nil, err
 	}
 	n := newConsumerMember(m.id)
-	n.metadata = memberMetadata{instanceID: m.instanceID, client: m.client, topics: sortedUnique(subscription.Topics), rebalanceTimeoutMs: m.rebalanceTimeoutMs,
-		classic: &classicMemberMetadata{m.sessionTimeoutMs, m.protocols}}
+	n.metadata = memberMetadata{
+		instanceID:         m.instanceID,
+		client:             m.client,
+		topics:             sortedUnique(subscription.Topics),
+		rebalanceTimeoutMs: m.rebalanceTimeoutMs,
+		classic:            &classicMemberMetadata{m.sessionTimeoutMs, m.protocols},
+	}
 	if rack := subscription.Rack; deref(rack) != "" {
 		n.metadata.rackID = rack
 	}
-	n.current = currentAssignment{epoch: old.generation, previousEpoch: old.generation, assigned: assignedPartitions{}.union(assignedInEpoch(assigned, old.generation))}
+	n.current = currentAssignment{
+		epoch:         old.generation,
+		previousEpoch: old.generation,
+		assigned:      assignedPartitions{}.union(assignedInEpoch(assigned, old.generation)),
+	}
 	return n, nil
 }
 

@@ -19,10 +19,13 @@ func scenario(run func(*harness)) func(testing.TB) {
 func TestEveryMutantOfGroupsIsNoticedByItsStory(t *testing.T) {
 	for name, test := range map[string]func(testing.TB){
 		"F1 of consumer groups": scenario(commitByEarlierOwner),
-		"F1":                    scenario(commitOfOldGeneration), "F2": scenario(staticMemberReturns), "F3": scenario(offsetsSurviveReload),
-		"F5": scenario(memberNeverSyncs), "F9": scenario(heartbeatOfOldGeneration), "F10": scenario(offsetsSurviveReload),
+		"F1":                    scenario(commitOfOldGeneration), "F2": scenario(staticMemberReturns),
+		"F3": scenario(offsetsSurviveReload),
+		"F5": scenario(memberNeverSyncs), "F9": scenario(heartbeatOfOldGeneration),
+		"F10": scenario(offsetsSurviveReload),
 		"F11": scenario(rejoinBetweenAssignments), "F12": scenario(upgradeDuringCooperativeRebalance),
-		"E18": scenario(commitWithTransaction), "E19": scenario(commitWithTransaction), "E30": scenario(commitWithTransaction),
+		"E18": scenario(commitWithTransaction), "E19": scenario(commitWithTransaction),
+		"E30":                         scenario(commitWithTransaction),
 		"E30 of the next transaction": scenario(abortBeforeNextTransaction), "E31": scenario(longTransaction),
 		"H7": scenario(matchInSlices), "I11": scenario(keepRevokedPartition), "I12": scenario(keepRevokedPartition),
 	} {

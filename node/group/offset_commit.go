@@ -12,7 +12,8 @@ import (
 // not at all.
 func (c *Coordinator) commitOffsets(from requester, req *kmsg.OffsetCommitRequest) {
 	resp := req.ResponseKind().(*kmsg.OffsetCommitResponse)
-	resp.Topics = c.commitTopics(req, committer{memberID: req.MemberID, instanceID: req.InstanceID, generation: req.Generation, version: req.Version})
+	resp.Topics = c.commitTopics(req,
+		committer{memberID: req.MemberID, instanceID: req.InstanceID, generation: req.Generation, version: req.Version})
 	c.out.reply(from.token, resp)
 }
 
@@ -44,7 +45,9 @@ type topicCommits struct {
 
 // commitPartitions checks each commit and returns the records of those that are allowed.
 // The others get an error code.
-func (c *Coordinator) commitPartitions(req *kmsg.OffsetCommitRequest, by committer, topics []topicCommits) ([]topicCommits, []Record) {
+func (c *Coordinator) commitPartitions(
+	req *kmsg.OffsetCommitRequest, by committer, topics []topicCommits,
+) ([]topicCommits, []Record) {
 	check, err := c.validateCommit(req.Group, by)
 	if err != nil {
 		return failPartitions(topics, err), nil
@@ -108,7 +111,13 @@ func (c *Coordinator) validatePartition(r *partitionCommit, check partitionCheck
 
 // newOffset returns the offset to be stored. OffsetCommit v2 to v4 may set its expiry time.
 func (c *Coordinator) newOffset(r *partitionCommit, req *kmsg.OffsetCommitRequest) committedOffset {
-	o := committedOffset{offset: r.request.Offset, leaderEpoch: noLeaderEpoch, committedAt: c.now.Wall, expiresAt: noExpiry, topicID: r.id}
+	o := committedOffset{
+		offset:      r.request.Offset,
+		leaderEpoch: noLeaderEpoch,
+		committedAt: c.now.Wall,
+		expiresAt:   noExpiry,
+		topicID:     r.id,
+	}
 	if r.request.Metadata != nil {
 		o.metadata = *r.request.Metadata
 	}
@@ -133,7 +142,9 @@ func failPartitions(topics []topicCommits, err *kerr.Error) []topicCommits {
 
 // mergeCommitTopics returns the rows of the response in Kafka's order: errors of unknown
 // partitions first, and one row for each topic.
-func mergeCommitTopics(refused []kmsg.OffsetCommitResponseTopic, topics []topicCommits) []kmsg.OffsetCommitResponseTopic {
+func mergeCommitTopics(
+	refused []kmsg.OffsetCommitResponseTopic, topics []topicCommits,
+) []kmsg.OffsetCommitResponseTopic {
 	rowOf := map[topicKey]int{}
 	for i, t := range refused {
 		rowOf[topicKey{t.Topic, t.TopicID}] = i

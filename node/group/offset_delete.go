@@ -51,7 +51,9 @@ func validateDeletion(id string, g group) *kerr.Error {
 // deletePartitions returns the rows of the response and the tombstones of the offsets. A
 // partition without an offset is answered like a deleted one. The tombstones end with the first
 // that does not fit into the batch.
-func (c *Coordinator) deletePartitions(id string, g group, topics []kmsg.OffsetDeleteRequestTopic) (rows []kmsg.OffsetDeleteResponseTopic, records []Record) {
+func (c *Coordinator) deletePartitions(
+	id string, g group, topics []kmsg.OffsetDeleteRequestTopic,
+) (rows []kmsg.OffsetDeleteResponseTopic, records []Record) {
 	room, fits := c.room, true
 	for _, t := range topics {
 		row := kmsg.OffsetDeleteResponseTopic{Topic: t.Topic}

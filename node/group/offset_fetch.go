@@ -51,16 +51,21 @@ func legacyFetchTopic(t kmsg.OffsetFetchResponseGroupTopic) kmsg.OffsetFetchResp
 
 // fetchStableOffsets returns the offsets of one group, and errors instead of those that are not
 // stable if the request says so.
-func (c *Coordinator) fetchStableOffsets(g kmsg.OffsetFetchRequestGroup, req *kmsg.OffsetFetchRequest) kmsg.OffsetFetchResponseGroup {
+func (c *Coordinator) fetchStableOffsets(
+	g kmsg.OffsetFetchRequestGroup, req *kmsg.OffsetFetchRequest,
+) kmsg.OffsetFetchResponseGroup {
 	resp := c.fetchGroupOffsets(g, req.Version >= 10)
-	if !req.RequireStable || mutant.On("E19") { // Redpanda 9571: a consumer reads the previous offset while a transaction that commits a new one is open
+	// Redpanda 9571: a consumer reads the previous offset while a transaction that commits a new one is open
+	if !req.RequireStable || mutant.On("E19") {
 		return resp
 	}
 	for _, t := range resp.Topics {
 		for i, p := range t.Partitions {
 			if c.offsets.isPending(g.Group, topicPartition{t.Topic, p.Partition}) {
-				t.Partitions[i] = kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p.Partition, Offset: -1, LeaderEpoch: noLeaderEpoch,
-					Metadata: new(string), ErrorCode: kerr.UnstableOffsetCommit.Code}
+				t.Partitions[i] = kmsg.OffsetFetchResponseGroupTopicPartition{
+					Partition: p.Partition, Offset: -1, LeaderEpoch: noLeaderEpoch,
+					Metadata: new(string), ErrorCode: kerr.UnstableOffsetCommit.Code,
+				}
 			}
 		}
 	}
@@ -113,13 +118,17 @@ func (c *Coordinator) validateFetch(g kmsg.OffsetFetchRequestGroup) *kerr.Error 
 
 // fetchPartition returns the offset of one partition. An offset of a deleted topic with the
 // same name does not count.
-func (c *Coordinator) fetchPartition(group, topic string, id env.UUID, partition int32) kmsg.OffsetFetchResponseGroupTopicPartition {
+func (c *Coordinator) fetchPartition(
+	group, topic string, id env.UUID, partition int32,
+) kmsg.OffsetFetchResponseGroupTopicPartition {
 	o, ok := c.offsets.get(group, topicPartition{topic, partition})
-	if !ok || !id.IsZero() && !o.topicID.IsZero() && o.topicID != id {
+	if !ok || (!id.IsZero() && !o.topicID.IsZero() && o.topicID != id) {
 		o = committedOffset{offset: -1, leaderEpoch: noLeaderEpoch}
 	}
-	return kmsg.OffsetFetchResponseGroupTopicPartition{Partition: partition, Offset: o.offset, LeaderEpoch: o.leaderEpoch,
-		Metadata: &o.metadata}
+	return kmsg.OffsetFetchResponseGroupTopicPartition{
+		Partition: partition, Offset: o.offset, LeaderEpoch: o.leaderEpoch,
+		Metadata: &o.metadata,
+	}
 }
 
 // fetchAllTopics returns all offsets of a group. If topics are named by id, deleted ones

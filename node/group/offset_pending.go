@@ -50,7 +50,8 @@ func (o *offsetStore) putPending(producer int64, at groupPartition, to committed
 		o.pending.producers[at.group] = map[topicPartition][]int64{}
 	}
 	o.pending.offsets[producer][at] = to
-	o.pending.producers[at.group][at.topicPartition] = append(o.pending.producers[at.group][at.topicPartition], producer)
+	o.pending.producers[at.group][at.topicPartition] = append(o.pending.producers[at.group][at.topicPartition],
+		producer)
 	o.countByTopic[topicKey{at.topic, to.topicID}]++
 }
 
@@ -66,7 +67,9 @@ func (o *offsetStore) removePendingOf(producer int64, at groupPartition) {
 		delete(o.pending.offsets, producer)
 	}
 	partitions := o.pending.producers[at.group]
-	partitions[at.topicPartition] = slices.DeleteFunc(partitions[at.topicPartition], func(id int64) bool { return id == producer })
+	partitions[at.topicPartition] = slices.DeleteFunc(partitions[at.topicPartition], func(id int64) bool {
+		return id == producer
+	})
 	if len(partitions[at.topicPartition]) == 0 {
 		delete(partitions, at.topicPartition)
 	}

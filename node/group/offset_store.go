@@ -27,9 +27,10 @@ type committedOffset struct {
 // durably as OffsetCommit records in the log of a partition of __consumer_offsets (see
 // record_keys.go). When the coordinator loads this log, replayOffset fills the offsetStore.
 type offsetStore struct {
-	byGroup      map[string]map[string]map[int32]committedOffset // by group, topic, partition; the inner maps are never empty
-	pending      pendingOffsets                                  // of open transactions
-	countByTopic map[topicKey]int                                // number of offsets, with pending ones
+	// by group, topic, partition; the inner maps are never empty
+	byGroup      map[string]map[string]map[int32]committedOffset
+	pending      pendingOffsets   // of open transactions
+	countByTopic map[topicKey]int // number of offsets, with pending ones
 	lastPosition int
 }
 
@@ -47,7 +48,11 @@ type topicPartition struct {
 }
 
 func newOffsetStore() offsetStore {
-	return offsetStore{byGroup: map[string]map[string]map[int32]committedOffset{}, pending: newPendingOffsets(), countByTopic: map[topicKey]int{}}
+	return offsetStore{
+		byGroup:      map[string]map[string]map[int32]committedOffset{},
+		pending:      newPendingOffsets(),
+		countByTopic: map[topicKey]int{},
+	}
 }
 
 // get returns the committed offset of a group for a partition.
@@ -95,7 +100,8 @@ func (o *offsetStore) countOf(group string) (n int) {
 
 // uncount notes that an offset of a topic was removed.
 func (o *offsetStore) uncount(t topicKey) {
-	if o.countByTopic[t]--; o.countByTopic[t] == 0 {
+	o.countByTopic[t]--
+	if o.countByTopic[t] == 0 {
 		delete(o.countByTopic, t)
 	}
 }
@@ -173,15 +179,18 @@ func parseOffset(value []byte) (committedOffset, error) {
 	if err := v.ReadFrom(value); err != nil {
 		return committedOffset{}, err
 	}
-	o := committedOffset{offset: v.Offset, leaderEpoch: noLeaderEpoch, metadata: v.Metadata, committedAt: v.CommitTimestamp,
-		expiresAt: noExpiry, topicID: v.TopicID}
+	o := committedOffset{
+		offset: v.Offset, leaderEpoch: noLeaderEpoch, metadata: v.Metadata, committedAt: v.CommitTimestamp,
+		expiresAt: noExpiry, topicID: v.TopicID,
+	}
 	if v.Version >= 3 {
 		o.leaderEpoch = v.LeaderEpoch
 	}
 	if v.Version == offsetExpiryVersion {
 		o.expiresAt = v.ExpireTimestamp
 	}
-	if mutant.On("F3") && v.Version != offsetExpiryVersion { // KAFKA-8069: the default is taken for an expiry time in the past
+	// KAFKA-8069: the default is taken for an expiry time in the past
+	if mutant.On("F3") && v.Version != offsetExpiryVersion {
 		o.expiresAt = 0
 	}
 	return o, nil

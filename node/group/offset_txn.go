@@ -26,7 +26,8 @@ func (c *Coordinator) commitTxnOffsets(from requester, req *kmsg.TxnOffsetCommit
 	for _, t := range c.commitTopics(commit, by) {
 		row := kmsg.TxnOffsetCommitResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
 		for _, p := range t.Partitions {
-			row.Partitions = append(row.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: p.ErrorCode})
+			row.Partitions = append(row.Partitions,
+				kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: p.ErrorCode})
 		}
 		resp.Topics = append(resp.Topics, row)
 	}
@@ -60,7 +61,11 @@ func (c *Coordinator) writeMarker(from requester, req *kmsg.WriteTxnMarkersReque
 		panic(fmt.Sprintf("group: a request for %d markers instead of one", len(req.Markers)))
 	}
 	m := req.Markers[0]
-	marker := Marker{Producer: Producer{ID: m.ProducerID, Epoch: m.ProducerEpoch}, Type: record.Abort, CoordinatorEpoch: m.CoordinatorEpoch}
+	marker := Marker{
+		Producer:         Producer{ID: m.ProducerID, Epoch: m.ProducerEpoch},
+		Type:             record.Abort,
+		CoordinatorEpoch: m.CoordinatorEpoch,
+	}
 	if m.Committed {
 		marker.Type = record.Commit
 	}
@@ -86,7 +91,8 @@ func markerResponse(req *kmsg.WriteTxnMarkersRequest) *kmsg.WriteTxnMarkersRespo
 		for _, t := range m.Topics {
 			topic := kmsg.WriteTxnMarkersResponseMarkerTopic{Topic: t.Topic}
 			for _, p := range t.Partitions {
-				topic.Partitions = append(topic.Partitions, kmsg.WriteTxnMarkersResponseMarkerTopicPartition{Partition: p})
+				topic.Partitions = append(topic.Partitions,
+					kmsg.WriteTxnMarkersResponseMarkerTopicPartition{Partition: p})
 			}
 			row.Topics = append(row.Topics, topic)
 		}

@@ -94,10 +94,12 @@ func TestOneStalePartitionFailsTheWholeTxnOffsetCommit(t *testing.T) {
 	req := txnCommitRequest(testGroup, 7, 0, 5)
 	req.Version, req.MemberID, req.Generation = 6, "a", 2
 	req.Topics[0].TopicID = id
-	req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.TxnOffsetCommitRequestTopicPartition{Partition: 1, Offset: 6}, kmsg.TxnOffsetCommitRequestTopicPartition{Partition: 9})
+	req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.TxnOffsetCommitRequestTopicPartition{Partition: 1,
+		Offset: 6}, kmsg.TxnOffsetCommitRequestTopicPartition{Partition: 9})
 	rows := roundTrip[*kmsg.TxnOffsetCommitResponse](h, req).Topics[0].Partitions
 	stale := kerr.StaleMemberEpoch.Code
-	if rows[0].ErrorCode != kerr.UnknownTopicOrPartition.Code || rows[1].ErrorCode != stale || rows[2].ErrorCode != stale {
+	if rows[0].ErrorCode != kerr.UnknownTopicOrPartition.Code || rows[1].ErrorCode != stale ||
+		rows[2].ErrorCode != stale {
 		t.Fatal(rows)
 	}
 	if h.c.offsets.hasPending(testGroup) {
@@ -109,12 +111,15 @@ func TestEachPartitionOfATxnOffsetCommitHasItsError(t *testing.T) {
 	h := newHarness(t)
 	h.createTopic("t", 2)
 	req, long := txnCommitRequest("g", 7, 0, 5), strings.Repeat("x", 5000)
-	req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.TxnOffsetCommitRequestTopicPartition{Partition: 1, Metadata: &long})
-	if rows := roundTrip[*kmsg.TxnOffsetCommitResponse](h, req).Topics[0].Partitions; rows[0].ErrorCode != 0 || rows[1].ErrorCode != kerr.OffsetMetadataTooLarge.Code {
+	req.Topics[0].Partitions = append(req.Topics[0].Partitions,
+		kmsg.TxnOffsetCommitRequestTopicPartition{Partition: 1, Metadata: &long})
+	if rows := roundTrip[*kmsg.TxnOffsetCommitResponse](h, req).Topics[0].Partitions; rows[0].ErrorCode != 0 ||
+		rows[1].ErrorCode != kerr.OffsetMetadataTooLarge.Code {
 		t.Fatal(rows)
 	}
 	req.Version, req.Topics[0].TopicID = 6, [16]byte{9}
-	if rows := roundTrip[*kmsg.TxnOffsetCommitResponse](h, req).Topics[0].Partitions; rows[0].ErrorCode != kerr.UnknownTopicID.Code {
+	if rows := roundTrip[*kmsg.TxnOffsetCommitResponse](h, req).Topics[0].Partitions; rows[0].ErrorCode !=
+		kerr.UnknownTopicID.Code {
 		t.Fatal(rows)
 	}
 }

@@ -79,7 +79,11 @@ func checkTxnOffsets(t *rapid.T) {
 	h := &txnHarness{harness: newHarness(t), model: txnModel{}}
 	h.createTopic("t", 2)
 	anyPartition := func(t *rapid.T) groupPartition {
-		return groupPartition{rapid.SampledFrom([]string{"g", "h"}).Draw(t, "group"), topicPartition{"t", rapid.Int32Range(0, 1).Draw(t, "partition")}}
+		return groupPartition{
+			rapid.SampledFrom([]string{"g", "h"}).Draw(t, "group"), topicPartition{
+				"t", rapid.Int32Range(0, 1).Draw(t, "partition"),
+			},
+		}
 	}
 	anyProducer := func(t *rapid.T) int64 { return rapid.Int64Range(1, 3).Draw(t, "producer") }
 	t.Repeat(map[string]func(*rapid.T){
@@ -121,7 +125,10 @@ func (h *txnHarness) commit(at groupPartition, producer int64) {
 
 func (h *txnHarness) deleteOffset(at groupPartition) {
 	req := kmsg.NewPtrOffsetDeleteRequest()
-	req.Group, req.Topics = at.group, []kmsg.OffsetDeleteRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{Partition: at.partition}}}}
+	req.Group = at.group
+	req.Topics = []kmsg.OffsetDeleteRequestTopic{
+		{Topic: "t", Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{Partition: at.partition}}},
+	}
 	roundTrip[*kmsg.OffsetDeleteResponse](h.harness, req)
 	delete(h.model, at)
 }
@@ -146,7 +153,8 @@ func (h *txnHarness) check(t *rapid.T) {
 	if err := h.checkReplay(); err != nil {
 		t.Fatal(err)
 	}
-	if len(h.c.offsets.byGroup)+len(h.c.offsets.pending.offsets) == 0 && !reflect.DeepEqual(h.c.offsets.countByTopic, map[topicKey]int{}) {
+	if len(h.c.offsets.byGroup)+len(h.c.offsets.pending.offsets) == 0 &&
+		!reflect.DeepEqual(h.c.offsets.countByTopic, map[topicKey]int{}) {
 		t.Fatalf("there are no offsets, but %v", h.c.offsets.countByTopic)
 	}
 }

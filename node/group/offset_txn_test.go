@@ -15,8 +15,10 @@ import (
 func txnCommitRequest(group string, producer int64, partition int32, offset int64) *kmsg.TxnOffsetCommitRequest {
 	req := kmsg.NewPtrTxnOffsetCommitRequest()
 	req.Version, req.Group, req.ProducerID = 5, group, producer
-	req.Topics = []kmsg.TxnOffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{
-		Partition: partition, Offset: offset, LeaderEpoch: -1}}}}
+	req.Topics = []kmsg.TxnOffsetCommitRequestTopic{
+		{Topic: "t", Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{
+			Partition: partition, Offset: offset, LeaderEpoch: -1}}},
+	}
 	return req
 }
 
@@ -39,10 +41,15 @@ func (h *harness) endTxn(producer int64, commit bool) {
 	h.t.Helper()
 	req := kmsg.NewPtrWriteTxnMarkersRequest()
 	req.Version = 1
-	req.Markers = []kmsg.WriteTxnMarkersRequestMarker{{ProducerID: producer, ProducerEpoch: 1, Committed: commit, CoordinatorEpoch: 3,
-		Topics: []kmsg.WriteTxnMarkersRequestMarkerTopic{{Topic: "__consumer_offsets", Partitions: []int32{4}}}}}
-	want := []kmsg.WriteTxnMarkersResponseMarker{{ProducerID: producer, Topics: []kmsg.WriteTxnMarkersResponseMarkerTopic{{
-		Topic: "__consumer_offsets", Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{{Partition: 4}}}}}}
+	req.Markers = []kmsg.WriteTxnMarkersRequestMarker{
+		{ProducerID: producer, ProducerEpoch: 1, Committed: commit, CoordinatorEpoch: 3,
+			Topics: []kmsg.WriteTxnMarkersRequestMarkerTopic{{Topic: "__consumer_offsets", Partitions: []int32{4}}}},
+	}
+	want := []kmsg.WriteTxnMarkersResponseMarker{
+		{ProducerID: producer, Topics: []kmsg.WriteTxnMarkersResponseMarkerTopic{{
+			Topic:      "__consumer_offsets",
+			Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{{Partition: 4}}}}},
+	}
 	if got := roundTrip[*kmsg.WriteTxnMarkersResponse](h, req).Markers; !reflect.DeepEqual(got, want) {
 		h.t.Fatalf("%+v", got)
 	}
@@ -156,7 +163,10 @@ func TestPendingOffsetsAreDeletedLikeOthers(t *testing.T) {
 	for name, remove := range map[string]func(h *harness){
 		"OffsetDelete": func(h *harness) {
 			req := kmsg.NewPtrOffsetDeleteRequest()
-			req.Group, req.Topics = "g", []kmsg.OffsetDeleteRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{Partition: 0}}}}
+			req.Group = "g"
+			req.Topics = []kmsg.OffsetDeleteRequestTopic{
+				{Topic: "t", Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{Partition: 0}}},
+			}
 			roundTrip[*kmsg.OffsetDeleteResponse](h, req)
 		},
 		"DeleteGroups": func(h *harness) {
@@ -187,8 +197,11 @@ func TestPendingOffsetsAreDeletedLikeOthers(t *testing.T) {
 func TestTransactionsInALogOfKafkaAreReplayed(t *testing.T) {
 	h := newHarness(t)
 	topic := h.createTopic("t", 1)
-	offset := committedOffset{offset: 5, leaderEpoch: noLeaderEpoch, expiresAt: noExpiry, topicID: topic, committedAt: h.now.Wall}
-	h.log = append(h.log, Batch{Records: []Record{offset.record("g", topicPartition{"t", 0})}, Producer: &Producer{ID: 7, Epoch: 2}})
+	offset := committedOffset{
+		offset: 5, leaderEpoch: noLeaderEpoch, expiresAt: noExpiry, topicID: topic, committedAt: h.now.Wall,
+	}
+	h.log = append(h.log,
+		Batch{Records: []Record{offset.record("g", topicPartition{"t", 0})}, Producer: &Producer{ID: 7, Epoch: 2}})
 	h.loadCoordinator()
 	h.requireUnstable(-1)
 	h.log = append(h.log, Batch{Marker: &Marker{Producer: Producer{ID: 7, Epoch: 3}, Type: record.Commit}})

@@ -22,7 +22,8 @@ func (c *Coordinator) Replay(r Record, from Origin) error {
 		err = c.replayOffset(r, from.Producer)
 	case keyClassicMetadata:
 		err = c.replayClassic(r)
-	case keyConsumerMetadata, keyConsumerPartitionMetadata, keyMemberMetadata, keyTargetMetadata, keyTargetAssignment, keyCurrentAssignment, keyResolvedRegex:
+	case keyConsumerMetadata, keyConsumerPartitionMetadata, keyMemberMetadata, keyTargetMetadata, keyTargetAssignment,
+		keyCurrentAssignment, keyResolvedRegex:
 		err = c.replayConsumer(kind, r)
 	}
 	if err != nil {

@@ -50,13 +50,16 @@ func (c *topicCatalog) findTopic(byID bool, name string, id env.UUID) (found top
 
 // splitKnownPartitions returns the commits for existing partitions, and the error responses
 // for the others.
-func (c *topicCatalog) splitKnownPartitions(req *kmsg.OffsetCommitRequest) (refused []kmsg.OffsetCommitResponseTopic, known []topicCommits) {
+func (c *topicCatalog) splitKnownPartitions(
+	req *kmsg.OffsetCommitRequest,
+) (refused []kmsg.OffsetCommitResponseTopic, known []topicCommits) {
 	for _, t := range req.Topics {
 		topic, missingErr := c.findTopic(req.Version >= 10, t.Topic, t.TopicID)
 		unknown := kmsg.OffsetCommitResponseTopic{Topic: topic.name, TopicID: topic.id}
 		for _, p := range t.Partitions {
 			if p.Partition < 0 || p.Partition >= c.Partitions(topic.id) {
-				unknown.Partitions = append(unknown.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: missingErr.Code})
+				unknown.Partitions = append(unknown.Partitions,
+					kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: missingErr.Code})
 				continue
 			}
 			topic.partitions = append(topic.partitions, partitionCommit{topic.topicKey, p, 0})
@@ -73,7 +76,9 @@ func (c *topicCatalog) splitKnownPartitions(req *kmsg.OffsetCommitRequest) (refu
 
 // splitDeletable returns the existing partitions of the request, and the error responses
 // for the others.
-func (c *topicCatalog) splitDeletable(req *kmsg.OffsetDeleteRequest) (known []kmsg.OffsetDeleteRequestTopic, refused []kmsg.OffsetDeleteResponseTopic) {
+func (c *topicCatalog) splitDeletable(
+	req *kmsg.OffsetDeleteRequest,
+) (known []kmsg.OffsetDeleteRequestTopic, refused []kmsg.OffsetDeleteResponseTopic) {
 	for _, t := range req.Topics {
 		id, _ := c.ID(t.Topic)
 		there, unknown := kmsg.OffsetDeleteRequestTopic{Topic: t.Topic}, kmsg.OffsetDeleteResponseTopic{Topic: t.Topic}
@@ -157,6 +162,8 @@ func (c *topicCatalog) encodeClassicAssignment(protocols []kmsg.JoinGroupRequest
 			v.Topics = append(v.Topics, kmsg.ConsumerMemberAssignmentTopic{Topic: name, Partitions: t.Partitions})
 		}
 	}
-	slices.SortFunc(v.Topics, func(a, b kmsg.ConsumerMemberAssignmentTopic) int { return strings.Compare(a.Topic, b.Topic) })
+	slices.SortFunc(v.Topics, func(a, b kmsg.ConsumerMemberAssignmentTopic) int {
+		return strings.Compare(a.Topic, b.Topic)
+	})
 	return v.AppendTo(nil)
 }
