@@ -10,12 +10,11 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/quorum"
-	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 )
 
 // Before an upgrade is finalized, a node may write new files that the previous binary ignores. After a rollback that
-// binary does not keep them up to date. So every start records the level of its binary in storage.LastLevelFile,
+// binary does not keep them up to date. So every start records the level of its binary in diskio.LastLevelFile,
 // and the next start sets aside the files that this level does not know.
 
 // levelFile is a file that is written before its level is finalized.
@@ -32,9 +31,9 @@ var filesOfLevels = []levelFile{
 // staleSuffix ends the name of a file that was set aside after a rollback.
 const staleSuffix = ".stale"
 
-// lastLevelPath returns the path of storage.LastLevelFile.
+// lastLevelPath returns the path of diskio.LastLevelFile.
 func (c *Controller) lastLevelPath() string {
-	return path.Join(c.metadataDir, metadataLog, storage.LastLevelFile)
+	return path.Join(c.metadataDir, metadataLog, diskio.LastLevelFile)
 }
 
 // readLastLevel returns the level of the binary that has last opened the metadata log. Without a valid file that is

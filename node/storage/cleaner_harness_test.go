@@ -7,6 +7,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/producers"
+	"odradek/node/storage/recovery"
 	"odradek/node/storage/segment"
 )
 
@@ -54,7 +55,7 @@ func (c *compactedLog) must(err error) {
 
 // openTask opens the log. It fails if records were lost.
 func (c *compactedLog) openTask(t *env.Task) (err error) {
-	var report storage.Report
+	var report recovery.Report
 	c.log, report, err = storage.Open(t, storage.Options{Dir: dir, Config: &c.config, Owner: c, Tasks: c.tasks, Rand: c.rng, IndexCache: segment.NewIndexCache(50)})
 	if c.cleaning = false; report.HasLoss() || len(report.Damaged) > 0 || report.Skipped.To > 0 {
 		return errors.New(report.String())

@@ -88,21 +88,3 @@ func (w *cleanedSegment) closeGroup() (err error) {
 	}
 	return err
 }
-
-// completeSwap completes a swap that a crash has interrupted, and returns the files after that.
-func (r *recovery) completeSwap(entries []env.Entry) ([]env.Entry, error) {
-	for _, e := range entries {
-		offsets, isSwap := segment.ParseSwapName(e.Name)
-		if !isSwap {
-			continue
-		}
-		r.changed = true
-		ops := append(segment.SwapOps(r.l.opts.Dir, offsets, segment.FilesIn(entries, offsets)), env.Disk{Kind: env.SyncDir, Path: r.l.opts.Dir})
-		if err := diskio.DoInOrder(r.t, ops...); err != nil {
-			return nil, err
-		}
-		list := r.t.Do(env.Disk{Kind: env.List, Path: r.l.opts.Dir})
-		return list.Entries, list.Err
-	}
-	return entries, nil
-}

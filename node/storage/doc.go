@@ -56,6 +56,6 @@
 // # Where to start reading
 //
 // Log and its invariants (log.go), appending (log_append.go, log_flush.go), Journal (journal.go),
-// Open (recovery.go, recovery_scan.go). Files named log_* have the other operations of a log.
+// Open (log_open.go, package recovery). Files named log_* have the other operations of a log.
 // docs/design.md describes all files on disk.
 package storage

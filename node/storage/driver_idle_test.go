@@ -7,6 +7,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/storage"
 	"odradek/node/storage/manifest"
+	"odradek/node/storage/recovery"
 )
 
 const logName = "topic-0"
@@ -86,7 +87,7 @@ func (d *driver) closeIdle() error {
 
 func (d *driver) reopenIdle(rest manifest.IdleLog) error {
 	d.failures, d.options.Reopened = 0, true
-	var report storage.Report
+	var report recovery.Report
 	err := d.run(func(t *env.Task) (err error) {
 		if err := d.deleteManifestEntry(t); err != nil || d.manifestFailed {
 			return errors.Join(err, errDied)

@@ -9,6 +9,7 @@ import (
 	"odradek/node/storage"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/recovery"
 )
 
 // journalConfig is the configuration of the driver's journal; with 0 bytes there is none.
@@ -24,7 +25,7 @@ func randomJournalConfig(seed uint64) journalConfig {
 
 // openAll does what a start of the broker does: it replays and removes the journals, opens the log
 // and creates a new journal. Sometimes the log is opened before the journals are removed.
-func (d *driver) openAll(t *env.Task) (report storage.Report, err error) {
+func (d *driver) openAll(t *env.Task) (report recovery.Report, err error) {
 	if err := d.openManifest(t); err != nil {
 		return report, err
 	}

@@ -12,6 +12,7 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/journal"
+	"odradek/node/storage/recovery"
 	"odradek/node/storage/segment"
 )
 
@@ -347,7 +348,7 @@ func (d *driver) reopen(sheltered bool) error {
 		}
 		d.failures, d.deviceErrorSeen = 0, false
 		d.options.Tasks = d.tasks
-		var report storage.Report
+		var report recovery.Report
 		err := d.run(func(t *env.Task) (err error) {
 			report, err = d.inspectAndOpen(t)
 			return err
@@ -381,7 +382,7 @@ func (d *driver) isExpectedOpenError(err error) bool {
 }
 
 // checkOpened compares the log with the model after a restart.
-func (d *driver) checkOpened(report storage.Report) error {
+func (d *driver) checkOpened(report recovery.Report) error {
 	l, m := d.log, d.model
 	d.logf("opened: [%d, %d], cut %d, recovered %d, %v", l.Start(), l.End(), report.TruncatedBytes, report.RecoveredBytes, report)
 	if err := d.checkIdleEntry(); err != nil {
@@ -390,7 +391,7 @@ func (d *driver) checkOpened(report storage.Report) error {
 	if report.HasLoss() {
 		return errors.New("it says that storage was lost")
 	}
-	if id := report.TopicID; l.End() > 0 && !d.full && id != d.options.TopicID {
+	if id := report.FoundTopic; l.End() > 0 && !d.full && id != d.options.TopicID {
 		return fmt.Errorf("the topic's id is %v, and not %v", id, d.options.TopicID)
 	}
 	if l.End() < m.mustSurviveCrash || l.Durable() != l.End() || l.Written() != l.End() {

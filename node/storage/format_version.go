@@ -4,27 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 
 	"odradek/node/env"
-	"odradek/node/storage/checkpoint"
-	"odradek/node/storage/compact"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/journal"
-	"odradek/node/storage/loss"
 	"odradek/node/storage/manifest"
-	"odradek/node/storage/segment"
+	"odradek/node/storage/recovery"
 )
-
-// LastLevelFile has the level of the binary that has last opened the metadata log, and lies in its directory.
-// The first release cannot write it. It deletes it instead, because the name is that of a temporary file.
-const LastLevelFile = "last-odradek-version" + diskio.TmpSuffix
-
-// versionedByName are the files of a partition without a field for a version. These names are those of version 1;
-// that of version 2 is NAME.v2. So a list of the directory shows the versions.
-var versionedByName = []string{checkpoint.PointFile, compact.FileName, segment.DamageFile, loss.FlagFile}
 
 // FindNewerFormat returns an error that wraps diskio.ErrNewerFormat if a log directory has a finalized level above
 // latestLevel, or a file of a newer format. It only reads, and ignores what is missing or damaged. It looks into
@@ -39,7 +27,7 @@ func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions 
 		var err error
 		switch file := path.Join(dir, e.Name); {
 		case e.Dir && withPartitions:
-			err = findNewerName(file, t.Do(env.Disk{Kind: env.List, Path: file}).Entries)
+			err = recovery.CheckVersions(file, t.Do(env.Disk{Kind: env.List, Path: file}).Entries)
 		case e.Name == manifest.FileName:
 			err = cmp.Or(findNewerMagic(t, file, manifest.Magic), findNewerEntries(t, file))
 		case !e.Dir && journal.IsFile(e.Name):
@@ -81,18 +69,6 @@ func findNewerMagic(t *env.Task, file, magic string) error {
 func findNewerEntries(t *env.Task, file string) error {
 	if b, _ := diskio.ReadFile(t, file); manifest.HasUnknownEntry(b) {
 		return fmt.Errorf("%s has an entry of an unknown kind, %w", file, diskio.ErrNewerFormat)
-	}
-	return nil
-}
-
-// findNewerName checks the names of the files of a partition.
-func findNewerName(dir string, entries []env.Entry) error {
-	for _, e := range entries {
-		name, suffix, _ := strings.Cut(e.Name, ".v")
-		version, _ := strconv.Atoi(suffix)
-		if version > 1 && slices.Contains(versionedByName, name) {
-			return diskio.NewerVersion(path.Join(dir, e.Name), version)
-		}
 	}
 	return nil
 }

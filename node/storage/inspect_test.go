@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/recovery"
 )
 
 func TestAnInspectionPredictsTheLogAfterAnyCrash(t *testing.T) {
@@ -19,13 +20,13 @@ func TestAnInspectionPredictsTheLogAfterAnyCrash(t *testing.T) {
 }
 
 // inspectAndOpen is openAll. If the driver inspects, the log must be as storage.InspectLogs has found it.
-func (d *driver) inspectAndOpen(t *env.Task) (storage.Report, error) {
+func (d *driver) inspectAndOpen(t *env.Task) (recovery.Report, error) {
 	if !d.inspects {
 		return d.openAll(t)
 	}
 	found, _, err := storage.InspectLogs(t, "d", d.journalConfig.dir)
 	if err != nil {
-		return storage.Report{}, err
+		return recovery.Report{}, err
 	}
 	report, err := d.openAll(t)
 	if err != nil {

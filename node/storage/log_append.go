@@ -9,6 +9,7 @@ import (
 	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/recovery"
 	"odradek/node/storage/segment"
 )
 
@@ -148,20 +149,13 @@ func (l *Log) writeMetadata(first *segment.Segment, out *env.Outbox) {
 		return
 	}
 	file := out.NewFile()
-	l.dirCreated = out.Disk(env.Disk{Kind: env.Open, File: file, Path: l.segments.Path(metadataFile), Flags: env.Create, After: l.dirCreated, OnDone: l.creationStep(first)})
-	out.Disk(env.Disk{Kind: env.Write, File: file, Data: l.metadata(), OnDone: l.creationStep(first)})
+	l.dirCreated = out.Disk(env.Disk{Kind: env.Open, File: file, Path: l.segments.Path(recovery.MetadataFile), Flags: env.Create, After: l.dirCreated, OnDone: l.creationStep(first)})
+	out.Disk(env.Disk{Kind: env.Write, File: file, Data: recovery.EncodeMetadata(l.opts.TopicID), OnDone: l.creationStep(first)})
 	synced := out.Disk(env.Disk{Kind: env.Sync, File: file, OnDone: l.creationStep(first)})
 	if !mutant.On("B37") { // B37: records may be durable before the id of their topic
 		l.dirCreated = synced
 	}
 	out.Disk(env.Disk{Kind: env.Close, File: file, OnDone: diskio.IgnoreResult{}})
-}
-
-const metadataFile = "partition.metadata"
-
-// metadata returns the content of partition.metadata.
-func (l *Log) metadata() []byte {
-	return fmt.Appendf(nil, "version: 0\ntopic_id: %s", l.opts.TopicID)
 }
 
 // registerInManifest adds the log to the manifest, after its directory is durable and before any

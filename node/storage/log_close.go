@@ -10,6 +10,8 @@ import (
 	"odradek/node/env"
 	"odradek/node/mutant"
 	"odradek/node/storage/journal"
+	"odradek/node/storage/loss"
+	"odradek/node/storage/recovery"
 )
 
 var errClosed = errors.New("log is closed")
@@ -103,7 +105,7 @@ func ReplaceDamagedDir(t *env.Task, o Options) error {
 	if err := RenameToStray(t, o.Dir, env.NewUUID(o.Rand)); err != nil {
 		return err
 	}
-	return l.recreateMissingDir(t)
+	return recovery.RecreateDir(t, o.Dir, o.TopicID, loss.CannotOpen)
 }
 
 // RenameToStray renames the directory of a partition that the node does not host (Kafka's suffix

@@ -156,3 +156,10 @@ func (l *Log) startsInsideBatch(offset int64) bool {
 	p := &l.points.Saved
 	return l.segments.Len() == 1 && p.Offset == offset && p.Start == offset && p.Position == 0
 }
+
+// IsDamage reports whether an error means that files of one log are missing or have wrong
+// contents, including a repair without matching records. Other errors concern the disk.
+func IsDamage(err error) bool {
+	var unreadable *segment.DamagedError
+	return (errors.As(err, &unreadable) || errors.Is(err, env.ErrNotExist) || errors.Is(err, ErrRepairMismatch) || segment.IsCorrupt(err)) && !diskio.IsDeviceError(err)
+}

@@ -112,8 +112,8 @@ func TestADeletedLogLeavesItsSuccessorAlone(t *testing.T) {
 		d.model = newModel()
 		report, err := d.openOnce()
 		must(t, err)
-		if d.log.End() != 0 || !report.TopicID.IsZero() {
-			t.Fatalf("seed %d: the successor has %d records of topic %v", seed, d.log.End(), report.TopicID)
+		if d.log.End() != 0 || !report.FoundTopic.IsZero() {
+			t.Fatalf("seed %d: the successor has %d records of topic %v", seed, d.log.End(), report.FoundTopic)
 		}
 		must(t, d.append())
 		d.runUntilIdle()

@@ -2,8 +2,6 @@ package storage
 
 import (
 	"errors"
-	"fmt"
-	"path"
 	"slices"
 
 	"odradek/node/env"
@@ -13,6 +11,7 @@ import (
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/producers"
+	"odradek/node/storage/recovery"
 	"odradek/node/storage/segment"
 )
 
@@ -216,7 +215,7 @@ func (l *Log) restartAt(t *env.Task, start int64, known *producers.State) error 
 		return err
 	}
 	l.cleaner.Truncate(0)
-	err := l.ensureDir(t)
+	err := recovery.EnsureDir(t, l.opts.Dir, l.opts.TopicID)
 	if err == nil {
 		err = l.writeSnapshot(t, start, known)
 	}
@@ -245,24 +244,6 @@ func (l *Log) writeSnapshot(t *env.Task, start int64, known *producers.State) er
 		return err
 	}
 	return diskio.SyncDir(t, l.opts.Dir)
-}
-
-// ensureDir creates the directory of a log that has no records yet, so that its start can be
-// recorded.
-func (l *Log) ensureDir(t *env.Task) error {
-	list := t.Do(env.Disk{Kind: env.List, Path: l.opts.Dir})
-	if list.Err == nil {
-		return nil
-	}
-	for _, d := range []env.Disk{{Kind: env.Mkdir, Path: l.opts.Dir}, {Kind: env.SyncDir, Path: path.Dir(l.opts.Dir)}} {
-		if done := t.Do(d); done.Err != nil {
-			return fmt.Errorf("create %s: %w", l.opts.Dir, done.Err)
-		}
-	}
-	if l.opts.TopicID.IsZero() {
-		return nil
-	}
-	return diskio.WriteAndRename(t, l.segments.Path(metadataFile), l.metadata(), env.Sync)
 }
 
 // removeAll deletes all segments and producer snapshots.

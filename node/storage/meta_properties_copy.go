@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"path"
-	"strings"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
@@ -125,21 +124,5 @@ func DirectoryIDInJournals(t *env.Task, dir string) (env.UUID, error) {
 
 // hasDamagedID reports whether the cluster id or the directory id is a damaged form of that in the copy.
 func (p MetaProperties) hasDamagedID(second MetaProperties) bool {
-	return isDamagedID(p.ClusterID, second.ClusterID) || isDamagedID(p.DirectoryID.String(), second.DirectoryID.String())
-}
-
-// isDamagedID reports whether the text of a UUID differs from the original in one or two characters. Two
-// random ids never do. An id with many zero bits in a row is not random.
-func isDamagedID(id, original string) bool {
-	const length = 22
-	if len(id) != length || len(original) != length || strings.Contains(original, "AAAA") {
-		return false
-	}
-	differences := 0
-	for i := range length {
-		if id[i] != original[i] {
-			differences++
-		}
-	}
-	return differences == 1 || differences == 2
+	return diskio.IsDamagedID(p.ClusterID, second.ClusterID) || diskio.IsDamagedID(p.DirectoryID.String(), second.DirectoryID.String())
 }

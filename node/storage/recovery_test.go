@@ -10,6 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/recovery"
 )
 
 // newPlainDriver returns a driver with segments of a few batches, no journal, and otherwise the
@@ -67,7 +68,7 @@ func (d *driver) overwrite(t *testing.T, file string, text []byte) {
 }
 
 // openOnce opens the log once, and returns any error.
-func (d *driver) openOnce() (report storage.Report, err error) {
+func (d *driver) openOnce() (report recovery.Report, err error) {
 	d.options.Tasks = d.tasks
 	err = d.run(func(t *env.Task) (err error) {
 		d.log, report, err = storage.Open(t, d.options)
@@ -222,7 +223,7 @@ func TestADirectoryOfAnotherTopicIsRefused(t *testing.T) {
 	must(t, d.closeCleanly())
 	d.crash()
 	d.options.TopicID = env.NewUUID(d.rng)
-	if _, err := d.openOnce(); !errors.Is(err, storage.ErrOtherTopic) {
+	if _, err := d.openOnce(); !errors.Is(err, recovery.ErrOtherTopic) {
 		t.Fatal(err)
 	}
 	if d.runUntilIdle(); len(d.openFiles) > 0 {
@@ -245,7 +246,7 @@ func openAsOtherTopic(t *testing.T) error {
 }
 
 func TestTheManifestHasTheTopicOfADamagedDirectory(t *testing.T) {
-	if err := openAsOtherTopic(t); !errors.Is(err, storage.ErrOtherTopic) {
+	if err := openAsOtherTopic(t); !errors.Is(err, recovery.ErrOtherTopic) {
 		t.Fatal(err)
 	}
 }
@@ -276,7 +277,7 @@ func adoptedRecords(t *testing.T) (records int64) {
 		d.options.TopicID = env.NewUUID(d.rng)
 		if _, err := d.openOnce(); err == nil {
 			records += d.log.End()
-		} else if !errors.Is(err, storage.ErrOtherTopic) {
+		} else if !errors.Is(err, recovery.ErrOtherTopic) {
 			t.Fatal(err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/recovery"
 	"odradek/node/storage/segment"
 )
 
@@ -218,7 +219,7 @@ func (p *damagedLog) checkRepair() error {
 		return err
 	}
 	p.model.mustSurviveCut, p.model.mustSurviveCrash = p.model.end(), p.model.end()
-	if err := p.checkOpened(storage.Report{TopicID: p.options.TopicID}); err != nil {
+	if err := p.checkOpened(recovery.Report{FoundTopic: p.options.TopicID}); err != nil {
 		return err
 	}
 	if p.rng.IntN(2) == 0 {

@@ -8,6 +8,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/recovery"
 )
 
 // A start replays the journals before logs are opened:
@@ -22,27 +23,17 @@ import (
 // Replay writes the journaled records that the segments of a log lack, and syncs the segments. The
 // log must not be open. If its directory is missing or belongs to another topic, the records are
 // not needed any more. If the log has other damage, it is opened and recovered first.
-func Replay(t *env.Task, x *journal.Records, o Options) (Report, error) {
-	list := t.Do(env.Disk{Kind: env.List, Path: o.Dir})
-	if errors.Is(list.Err, env.ErrNotExist) {
-		return Report{}, nil
-	}
-	if list.Err != nil {
-		return Report{}, fmt.Errorf("replay the journal into %s: %w", o.Dir, list.Err)
-	}
+func Replay(t *env.Task, x *journal.Records, o Options) (recovery.Report, error) {
 	o.Owner, o.TopicID = noOwner{}, x.TopicID
-	r := segmentReplay{task: t, log: newLog(o), remaining: x.Batches}
-	replayed, err := r.run(list.Entries, x.DurableEnd)
-	err = errors.Join(err, r.log.closeFiles(t))
-	x.InSegments = replayed && err == nil && r.hasAll(x.Batches)
-	if replayed || err != nil {
-		return Report{ReplayedBytes: r.writtenBytes}, err
+	report, isDone, err := recovery.Replay(t, o.forRecovery(), x)
+	if isDone || err != nil {
+		return report, err
 	}
 	return replayOpen(t, x, o)
 }
 
 // replayOpen recovers the log, and then appends the journaled records that it lacks.
-func replayOpen(t *env.Task, x *journal.Records, o Options) (Report, error) {
+func replayOpen(t *env.Task, x *journal.Records, o Options) (recovery.Report, error) {
 	o.syncedBelow = x.DurableEnd
 	if len(x.Batches) > 0 {
 		o.syncedBelow = min(x.DurableEnd, x.Batches[0].BaseOffset())
@@ -55,15 +46,15 @@ func replayOpen(t *env.Task, x *journal.Records, o Options) (Report, error) {
 	return report, errors.Join(err, l.closeFiles(t))
 }
 
-// replayInto appends the missing batches to an open log, syncs and checkpoints it, and marks a storage
-// loss if it ends below DurableEnd.
-func replayInto(t *env.Task, x *journal.Records, l *Log, report *Report) error {
+// replayInto appends the missing batches to an open log, syncs and checkpoints it, and sets the loss
+// flag if it ends below DurableEnd.
+func replayInto(t *env.Task, x *journal.Records, l *Log, report *recovery.Report) error {
 	if err := appendJournaled(t, x, l, report); err != nil {
 		return err
 	}
 	end := l.End()
 	if err := t.Await(func() bool {
-		return l.status.StopErr != nil || l.status.Truncations == 0 && l.written == l.end && !l.segments.IsCreating()
+		return l.status.StopErr != nil || (l.status.Truncations == 0 && l.written == l.end && !l.segments.IsCreating())
 	}); err != nil {
 		return err
 	}
@@ -91,7 +82,7 @@ func replayInto(t *env.Task, x *journal.Records, l *Log, report *Report) error {
 // appendJournaled appends the batches after the log's end, up to the first gap. A gap is a large batch
 // that was written only to its segment and was not synced. The caller compares the result with
 // DurableEnd.
-func appendJournaled(t *env.Task, x *journal.Records, l *Log, report *Report) error {
+func appendJournaled(t *env.Task, x *journal.Records, l *Log, report *recovery.Report) error {
 	for _, b := range x.Batches {
 		if b.NextOffset() <= l.End() {
 			continue

@@ -18,6 +18,7 @@ import (
 	"odradek/node/quorum"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 	"odradek/node/storage/manifest"
 	"odradek/sim/world"
 )
@@ -91,7 +92,7 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 		}, "has format version 2"},
 		{"t-0/recovery-point.v2", func(_ *testing.T, d *world.Disk, file string) {
 			d.WriteFile(file, nil)
-			d.WriteFile(path.Join(metadataLogDir, storage.LastLevelFile), []byte("9\n"))
+			d.WriteFile(path.Join(metadataLogDir, diskio.LastLevelFile), []byte("9\n"))
 		}, "has format version 2"},
 		{"__cluster_metadata-0/quorum-state", edit(`"data_version":1`, `"data_version":2`), "has format version 2"},
 		{"__cluster_metadata-0/" + quorum.StateCopyFile, edit(`"data_version":1`, `"data_version":2`),
@@ -137,7 +138,7 @@ func TestANewerFileOfAPartitionIsFoundWhenItIsOpened(t *testing.T) {
 	})
 }
 
-// The first release deletes storage.LastLevelFile at its start, and does not update the copy of the vote.
+// The first release deletes diskio.LastLevelFile at its start, and does not update the copy of the vote.
 func TestFilesThatAnOlderBinaryHasIgnoredAreSetAside(t *testing.T) {
 	for name, k := range map[string]struct {
 		settings     []config.Setting
@@ -154,7 +155,7 @@ func TestFilesThatAnOlderBinaryHasIgnoredAreSetAside(t *testing.T) {
 		for restart := range 2 {
 			c.stopNode(n)
 			if k.olderHasRun && restart == 1 {
-				n.Disk().RemoveAll(path.Join(metadataLogDir, storage.LastLevelFile))
+				n.Disk().RemoveAll(path.Join(metadataLogDir, diskio.LastLevelFile))
 			}
 			n.Start()
 			eventually(t, c.w, time.Minute, 10*time.Millisecond, name+": the node starts", n.Up)

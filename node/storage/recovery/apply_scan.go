@@ -1,0 +1,144 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+
+	"odradek/node/env"
+	"odradek/node/mutant"
+	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/segment"
+)
+
+// beginScan sets the cursor. If the scan does not begin at the recovery point, that moves to where it does.
+func (a applier) beginScan(from action, f finding) {
+	p, first := a.Point, a.Segments.First()
+	a.scan = cursor{segment: first}
+	switch from {
+	case scanFromStart:
+		if first != nil || !mutant.On("H1") { // H1: the log keeps its end although its segments are missing
+			a.Segments.Start = p.Start
+			*p = checkpoint.Point{Offset: p.Start, Start: p.Start}
+		}
+	case scanFromFirst:
+		*p = checkpoint.Point{Offset: first.Base, Start: a.Segments.Start}
+	case scanFromSegment: // the log starts inside its first batch
+		p.Offset = first.Base
+	case scanFromNext: // the segment of the point was empty and is missing; it will be created again
+		f.segment.Sealed = true
+		a.scan.segment = a.Segments.Next(f.segment)
+	default:
+		a.scan = cursor{segment: f.segment, position: f.position}
+	}
+	a.End = p.Offset
+	a.Epochs.TruncateFromEnd(a.End) // their file may be newer than the recovery point
+}
+
+// beginSegment lets the segment of the cursor end where its scan begins. The scan extends it again.
+func (a applier) beginSegment() {
+	a.scan.isReading, a.scan.fileSize = true, a.scan.segment.Size
+	a.rewind(a.scan.position, a.End)
+}
+
+// rewind moves the cursor to a position in its segment, where a batch with this offset begins.
+func (a applier) rewind(position, offset int64) {
+	s := a.scan.segment
+	a.scan.position, a.End = position, offset
+	s.Size, s.End = position, offset
+	s.Damaged = slices.DeleteFunc(s.Damaged, func(d segment.Damage) bool { return d.EndPosition > position })
+}
+
+// scanWholeSegment moves the cursor to the beginning of its segment.
+func (a applier) scanWholeSegment() error {
+	s := a.scan.segment
+	a.changed = true
+	a.Epochs.TruncateFromEnd(s.Base) // the segment may be an older copy, with other records
+	a.rewind(0, s.Base)
+	_, err := s.LoadIndexesBelow(a.t, 0, s.Base) // empties them
+	return err
+}
+
+// rewriteBatch adds a batch to the log, and writes it again in place. After a failed sync the page cache may
+// hold data that the disk does not, and a later sync would not write it ("fsyncgate", 2018).
+func (a applier) rewriteBatch(f finding) error {
+	s, b := f.segment, record.Batch(f.data)
+	a.changed = true
+	if err := writeAt(a.t, s, f.position, b); err != nil {
+		return err
+	}
+	a.Append(s, b)
+	a.End = b.NextOffset()
+	return nil
+}
+
+// writeAt writes a batch to a position in the file of a segment.
+func writeAt(t *env.Task, s *segment.Segment, position int64, b record.Batch) error {
+	if err := s.Open(t); err != nil {
+		return err
+	}
+	if done := t.Do(env.Disk{Kind: env.Write, File: s.File, Off: position, Data: b}); done.Err != nil {
+		return fmt.Errorf("write segment %d: %w", s.Base, done.Err)
+	}
+	return nil
+}
+
+// skipDamage records a damaged range at the end of the log, and continues the log after it.
+func (a applier) skipDamage(s *segment.Segment, d segment.Damage) {
+	if !a.Segments.StateIncomplete() {
+		a.Segments.StateCompleteBelow = d.From
+	}
+	d.MissingFromState = true
+	a.recordDamage(s, d)
+	s.ContinueAfter(d)
+	a.End, a.changed = d.To, true
+}
+
+// endSegment moves the cursor to the next segment. It syncs the current one if anything was written again.
+func (a applier) endSegment() error {
+	s := a.scan.segment
+	a.RecoveredBytes += s.Size - a.scan.position
+	s.Size = a.scan.fileSize
+	a.scan = cursor{segment: a.Segments.Next(s), previous: s}
+	if !a.changed {
+		return nil
+	}
+	if err := s.Open(a.t); err != nil {
+		return err
+	}
+	return s.Sync(a.t)
+}
+
+// trimTail removes the bytes after the last batch of the scanned segment. They were truncated before, but
+// that was not durable.
+func (a applier) trimTail(f finding) error {
+	if err := a.endSegment(); err != nil {
+		return err
+	}
+	return a.trim(f.segment, f.position)
+}
+
+// truncateLog ends the scan, and removes the rest of the cursor's segment and all later ones.
+func (a applier) truncateLog(f finding) error {
+	s := a.scan.segment
+	if a.scan.isReading {
+		if err := a.endSegment(); err != nil {
+			return err
+		}
+	}
+	a.scan = cursor{}
+	last := s
+	if f.position == 0 && s.Base != a.End {
+		last = a.Segments.Before(s.Base)
+	}
+	size := a.Segments.Size()
+	if err := a.removeAfter(last); err != nil {
+		return err
+	}
+	a.TruncatedBytes += size - a.Segments.Size()
+	if last != s {
+		return nil
+	}
+	s.Sealed = false
+	return a.trim(s, f.position)
+}
