@@ -60,11 +60,11 @@ func TestManyClusters(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
-	for _, mark := range []string{
+	for _, situation := range []string{
 		"acknowledged", "expanded", "shrunk", "no response to a proposal", "stale response", "truncated", "began anew", "elected of the ELR",
 	} {
-		if reached[mark] == 0 {
-			t.Errorf("never %s: %v", mark, reached)
+		if reached[situation] == 0 {
+			t.Errorf("never %s: %v", situation, reached)
 		}
 	}
 }

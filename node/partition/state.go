@@ -26,6 +26,9 @@ func (s State) IsElectable(id int32) bool {
 	return slices.Contains(s.ISR, id) || slices.Contains(s.ELR, id)
 }
 
+// NumElectable returns the number of replicas in ISR and ELR. If it is 0, only an unclean election is possible.
+func (s State) NumElectable() int { return len(s.ISR) + len(s.ELR) }
+
 // Owner connects a replica to the controller and to its leader. Its methods must not call the
 // replica before they return.
 type Owner interface {

@@ -14,80 +14,51 @@ type activeReplicas struct {
 	sorted bool
 }
 
-// markActive includes the replica in periodic work until it is idle.
-func (r *Replica) markActive() {
-	r.lastUsed = r.s.Now.Mono
-	if a := &r.s.active; !r.active {
-		r.active = true
+// add includes a replica, unless it is active already.
+func (a *activeReplicas) add(r *Replica) {
+	if !r.jobs.has(jobPeriodic) {
+		r.jobs.add(jobPeriodic)
 		a.list, a.sorted = append(a.list, r), false
 	}
 }
 
-// activeLogs returns the active replicas with an open log, in the order of their keys.
-func (s *Set) activeLogs() iter.Seq[*Replica] { return s.activeWhere((*Replica).isOpen) }
-
-// activeWhere returns the active replicas that match, in the order of their keys.
-func (s *Set) activeWhere(match func(*Replica) bool) iter.Seq[*Replica] {
-	a := &s.active
+// all returns the active replicas in the order of their keys.
+func (a *activeReplicas) all() []*Replica {
 	if !a.sorted {
 		slices.SortFunc(a.list, func(x, y *Replica) int { return x.key.Compare(y.key) })
 		a.sorted = true
 	}
-	return func(yield func(*Replica) bool) {
-		for _, r := range a.list {
-			if match(r) && !yield(r) {
-				return
-			}
-		}
-	}
+	return a.list
 }
 
-// removeIdle removes the idle replicas from the active ones.
-func (s *Set) removeIdle() {
-	s.active.list = slices.DeleteFunc(s.active.list, func(r *Replica) bool {
+// openLogs returns the active replicas whose logs are open and work, in the order of their keys.
+func (a *activeReplicas) openLogs() iter.Seq[*Replica] { return withOpenLogs(a.all()) }
+
+// removeIdle removes the replicas that are idle, and calls removed for each.
+func (a *activeReplicas) removeIdle(removed func(*Replica)) {
+	a.list = slices.DeleteFunc(a.list, func(r *Replica) bool {
 		if !r.isIdle() {
 			return false
 		}
-		r.updateUnsaved()
-		r.active = false
-		r.markIdle()
+		r.jobs.remove(jobPeriodic)
+		removed(r)
 		return true
 	})
 }
 
-// isOpen reports whether the log is open and works.
-func (r *Replica) isOpen() bool { return r.log != nil && r.failure == nil }
-
 // isIdle reports whether periodic work has nothing to do until something happens to the replica.
 func (r *Replica) isIdle() bool {
+	p, l := r.partition, r.log
+	isAlone := len(p.State().Replicas) == 1
 	switch {
-	case r.removalReason != nil || r.failure != nil:
+	case !r.state.isInService():
 		return true
-	case r.log == nil:
-		return !r.loading && (r.partition.Log() == nil || len(r.partition.State().Replicas) == 1 || r.partition.IsIdle())
+	case r.state != stateOpen:
+		return !r.jobs.has(jobOpen|jobClose) && (r.state == stateUnopened || isAlone || p.IsIdle())
 	}
-	saved := !r.manifestOutdated() && r.lastAckLimit == r.log.End() && r.log.Durable() == r.log.End() && len(r.log.DamagedRanges()) == 0
-	return saved && (len(r.partition.State().Replicas) == 1 || r.partition.IsIdle() && !r.log.HighWatermarkUnsaved())
-}
-
-// updateUnsaved updates the number of bytes past the recovery point, for the replica and in total.
-func (r *Replica) updateUnsaved() {
-	now := int64(0)
-	if r.isOpen() && r.removalReason == nil {
-		now = r.log.BytesToRecover()
+	isDurable := r.stall.ackLimit == l.End() && l.Durable() == l.End()
+	if !isDurable || len(l.DamagedRanges()) > 0 || r.files.isManifestOutdated(p, l) {
+		return false
 	}
-	r.s.unsaved += now - r.unsaved
-	r.unsaved = now
-}
-
-// mostUnsaved returns the replica with the most bytes past its recovery point, or nil if there is
-// none that a checkpoint can save.
-func (s *Set) mostUnsaved() (most *Replica) {
-	for r := range s.openLogs() {
-		r.updateUnsaved()
-		if r.unsaved > 0 && (most == nil || r.unsaved > most.unsaved) && !r.log.StateIncomplete() {
-			most = r
-		}
-	}
-	return most
+	return isAlone || (p.IsIdle() && !l.HighWatermarkUnsaved())
 }

@@ -1,26 +1,19 @@
 package replicas
 
-import (
-	"testing"
-
-	"odradek/node/env"
-	"odradek/node/machine"
-	"odradek/node/meta"
-	"odradek/node/partition"
-)
+import "testing"
 
 func TestAReplicaIsListedOnceHoweverOftenItBecomesActive(t *testing.T) {
-	s := &Set{Machine: &machine.Machine{}}
+	s := newSet(t)
 	var all []*Replica
 	for _, index := range []int32{3, 1, 2} {
-		all = append(all, &Replica{s: s, key: meta.PartitionKey{Index: index}, partition: partition.New(1)})
+		all = append(all, newReplica(s, index))
 	}
 	for range 2 {
 		for _, r := range all {
-			r.markActive()
+			r.setActive()
 		}
 	}
-	for range s.activeLogs() {
+	for range s.active.openLogs() {
 		t.Fatal("a replica without a log is open")
 	}
 	for i, r := range s.active.list {
@@ -28,20 +21,20 @@ func TestAReplicaIsListedOnceHoweverOftenItBecomesActive(t *testing.T) {
 			t.Fatalf("place %d has partition %d", i, r.key.Index)
 		}
 	}
-	s.removeIdle()
+	s.tickPartitions()
 	if len(s.active.list) > 0 {
 		t.Fatalf("%d are active", len(s.active.list))
 	}
 }
 
 func TestUnsavedBytesOfARemovedReplicaDoNotCount(t *testing.T) {
-	s := &Set{Machine: &machine.Machine{}}
-	r := &Replica{s: s, unsaved: 500}
-	s.unsaved = 700
-	r.markActive()
-	r.removalReason = env.ErrNoFile
-	s.removeIdle()
-	if s.unsaved != 200 {
-		t.Fatalf("%d bytes are left", s.unsaved)
+	s := newSet(t)
+	r := newReplica(s, 0)
+	r.unsaved, s.checkpointer.unsaved = 500, 700
+	r.setActive()
+	r.transition(eventRemoved)
+	s.tickPartitions()
+	if s.checkpointer.unsaved != 200 {
+		t.Fatalf("%d bytes are left", s.checkpointer.unsaved)
 	}
 }

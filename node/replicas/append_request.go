@@ -60,7 +60,8 @@ var NothingAppended = AppendResult{BaseOffset: -1, AppendTime: -1, LogStart: -1}
 // SetError sets the error code, and the message and invalid records where Kafka returns them. A nil
 // error changes nothing.
 func (r *AppendResult) SetError(err error) {
-	if r.Code = ErrorCode(err); r.Code == 0 {
+	r.Code = ErrorCode(err)
+	if r.Code == 0 {
 		return
 	}
 	if errors.Is(err, errValidationPanic) {
@@ -74,7 +75,7 @@ func (r *AppendResult) SetError(err error) {
 	if !errors.As(err, &refusal) {
 		return
 	}
-	if len(refusal.Records) > 0 || refusal.NotOneBatch && r.Code == kerr.CorruptMessage.Code {
+	if len(refusal.Records) > 0 || (refusal.NotOneBatch && r.Code == kerr.CorruptMessage.Code) {
 		r.Message, r.Records = refusal.Message, refusal.Records // Kafka returns no message with other errors
 	}
 	if refusal.NotOneBatch {
@@ -115,7 +116,7 @@ type appendWait struct {
 	finished bool
 	batch    record.Validated // until it is appended
 	invalid  error            // why there is no batch
-	r        *Replica         // replica that has appended the part
+	r        *Replica         // replica that validates the part, or has appended it
 	last     int64            // offset of its last record
 }
 
@@ -131,11 +132,11 @@ func (j *AppendJob) Start(s *Set, q AppendRequest, from appendCaller) {
 	j.allocateResults(len(q.Parts))
 	for i := range q.Parts {
 		j.waits[i], j.results[i] = appendWait{j: j, i: i}, NothingAppended
-		if r := s.replicas[q.Parts[i].Key]; r != nil && r.isReady() {
+		if r := s.Get(q.Parts[i].Key); r != nil && r.isReady() {
 			j.validatePart(i, r, nil)
 			continue
 		}
-		s.withReplica(q.Parts[i].Key, func(r *Replica, err error) { j.validatePart(i, r, err) })
+		s.loader.withReplica(q.Parts[i].Key, func(r *Replica, err error) { j.validatePart(i, r, err) })
 	}
 	if j.left > 0 {
 		wait := max(time.Duration(q.TimeoutMs)*time.Millisecond, minProduceTimeout)
@@ -215,7 +216,8 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 		w.batch = record.Validated{}
 	}
 	res := &j.results[i]
-	if res.LogStart = r.log.Start(); err == nil {
+	res.LogStart = r.log.Start()
+	if err == nil {
 		res.BaseOffset, res.AppendTime = a.BaseOffset, a.AppendTime
 	}
 	return a, err
@@ -233,7 +235,8 @@ func (j *AppendJob) finishPart(i int, err error) {
 	if isExpected(j.results[i].Code) {
 		j.results[i].LogStart = -1
 	}
-	if j.left--; j.left == 0 {
+	j.left--
+	if j.left == 0 {
 		j.s.Timers.Remove(j.timeout)
 		j.caller.Appended(j.results)
 	}

@@ -15,6 +15,11 @@ import (
 // Most produced batches are validated at once. If that would make the step long (see decompress.Pacer), a task
 // validates the batch. Later batches of the partition wait behind it, so that their order stays the same.
 
+// validationQueue holds the parts for one replica that wait for their validation, in their order.
+//
+// Invariant: a task runs validateAll while the queue is not empty.
+type validationQueue struct{ waiting []validation }
+
 // validation is a part of a request that a task has to validate.
 type validation struct {
 	w      *appendWait
@@ -29,7 +34,7 @@ func (j *AppendJob) validatePart(i int, r *Replica, err error) {
 		return
 	}
 	w.invalid = decompress.ErrPostponed
-	if len(r.validations) == 0 {
+	if len(r.validations.waiting) == 0 {
 		w.invalid = w.validate(r, j.s.pacer.Quick(len(w.records()), &j.s.Out.Knobs))
 	}
 	isLong := errors.Is(w.invalid, decompress.ErrLongWork)
@@ -37,9 +42,10 @@ func (j *AppendJob) validatePart(i int, r *Replica, err error) {
 		j.appendPart(i, r, nil)
 		return
 	}
-	r.validations = append(r.validations, validation{w, isLong})
-	if len(r.validations) == 1 {
-		r.readLog(r.validateAll, func(error) {})
+	w.r = r
+	r.validations.waiting = append(r.validations.waiting, validation{w, isLong})
+	if len(r.validations.waiting) == 1 {
+		r.readLog(func(t *env.Task) error { return r.validations.validateAll(t, j.s.pacer) }, func(error) {})
 	}
 }
 
@@ -65,30 +71,32 @@ func (w *appendWait) validate(r *Replica, c *record.Compressor) (err error) {
 	return err
 }
 
+// isAborted reports whether the part cannot be appended any more.
+func (w *appendWait) isAborted() bool {
+	return w.finished || w.r.state != stateOpen || w.j.s.shard.stopping
+}
+
 // validateAll validates and appends the parts that wait, until there are none.
-func (r *Replica) validateAll(t *env.Task) error {
-	for len(r.validations) > 0 {
-		w := r.validations[0].w
-		isAborted := func() bool {
-			return w.finished || r.log == nil || r.Failed() || r.IsRemoved() || r.s.stopping
-		}
-		work := func(c *record.Compressor) error { return w.validate(r, c) }
-		if r.validations[0].isLong {
-			w.invalid = r.s.pacer.RunLong(t, isAborted, work)
+func (q *validationQueue) validateAll(t *env.Task, pacer *decompress.Pacer) error {
+	for len(q.waiting) > 0 {
+		w := q.waiting[0].w
+		work := func(c *record.Compressor) error { return w.validate(w.r, c) }
+		if q.waiting[0].isLong {
+			w.invalid = pacer.RunLong(t, w.isAborted, work)
 		} else {
-			w.invalid = r.s.pacer.Run(t, len(w.records()), isAborted, work)
+			w.invalid = pacer.Run(t, len(w.records()), w.isAborted, work)
 		}
 		switch {
 		case errors.Is(w.invalid, env.ErrCancelled):
 			return w.invalid
-		case isAborted() || errors.Is(w.invalid, storage.ErrBusy):
+		case w.isAborted() || errors.Is(w.invalid, storage.ErrBusy):
 			w.j.finishPart(w.i, kerr.NotLeaderForPartition) // unless it has timed out
 		default:
-			w.j.appendPart(w.i, r, nil)
+			w.j.appendPart(w.i, w.r, nil)
 		}
-		r.validations[0] = validation{}
-		r.validations = r.validations[1:]
+		q.waiting[0] = validation{}
+		q.waiting = q.waiting[1:]
 	}
-	r.validations = nil
+	q.waiting = nil
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/manifest"
 )
 
 // appendOrder is a Set whose replicas refuse each valid batch at once. It notes in which order that happens.
@@ -24,8 +25,10 @@ func newAppendOrder(partitions int32) *appendOrder {
 	s := New(&machine.Machine{Out: env.NewOutbox(1)}, &config.Broker{}, noOwner{}, meta.NewImage(), nil, nil)
 	for i := range partitions {
 		r := &Replica{s: s, key: meta.PartitionKey{Index: i}, topic: &topic{name: "t"}, partition: partition.New(1)}
-		r.log, r.dir, r.topic.config.MaxMessageBytes = new(storage.Log), &logdir.Dir{}, 1<<20
-		s.replicas[r.key] = r
+		r.files.dir, r.topic.config.MaxMessageBytes = &logdir.Dir{}, 1<<20
+		r.log = storage.NewIdleLog(manifest.IdleLog{}, &r.topic.log)
+		r.transition(eventOpened)
+		s.replicas.add(r)
 	}
 	return &appendOrder{Set: s}
 }

@@ -4,16 +4,16 @@ import (
 	"testing"
 
 	"odradek/node/assert"
-	"odradek/node/config"
 	"odradek/node/meta"
 )
 
 func TestAReplicaThatIsNeededIsNotDeleted(t *testing.T) {
-	r := &Replica{topic: &topic{}}
-	s := &Set{staticConfig: &config.Broker{NodeID: 1}, replicas: map[meta.PartitionKey]*Replica{r.key: {}}}
+	s := newSet(t)
+	r, here := newReplica(s, 0), []int32{s.shard.nodeID()}
+	s.replicas.add(newReplica(s, 0))
 	for name, do := range map[string]func(){
-		"in the ISR":    func() { s.assertNotNeeded(r, &meta.Partition{ISR: []int32{1}}) },
-		"in the ELR":    func() { s.assertNotNeeded(r, &meta.Partition{ELR: []int32{1}}) },
+		"in the ISR":    func() { s.assertNotNeeded(r, &meta.Partition{Leader: -1, ISR: here}) },
+		"in the ELR":    func() { s.assertNotNeeded(r, &meta.Partition{Leader: -1, ELR: here}) },
 		"has come back": func() { s.assertNoSuccessor(r) },
 	} {
 		if assert.Catch(do) == "" {

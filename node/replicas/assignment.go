@@ -1,15 +1,13 @@
 package replicas
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/config"
 	"odradek/node/env"
-	"odradek/node/machine"
-	"odradek/node/message"
+	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/partition"
@@ -19,21 +17,21 @@ import (
 // Reassignments (KIP-455) bring replicas and take them away:
 //
 //	change record -> assigned here, no replica    -> addReplica: empty, it follows
-//	              -> a replica, not assigned here -> remove: its directory is deleted
+//	              -> a replica, not assigned here -> deleteReplica: its directory is deleted
 //
-// One that comes back while its directory is being deleted waits for that, or it
-// would find the log of before and lose it under its hands.
+// A replica that is assigned again while its directory is being deleted waits for that. Otherwise it would open the
+// old log, whose files are then deleted.
 
 // applyAssignment adds the replica of a partition if the metadata assigns it to this node, and
 // otherwise deletes it as one of several deletions.
 func (s *Set) applyAssignment(key meta.PartitionKey, deletions *deletions) {
-	t := s.image.TopicByID(key.Topic)
-	if t == nil || key.Shard(s.staticConfig.NumShards) != s.Index {
+	t := s.shard.image.TopicByID(key.Topic)
+	if t == nil || key.Shard(s.shard.staticConfig.NumShards) != s.Index {
 		return
 	}
-	r := s.replicas[key]
-	if slices.Contains(t.Partition(key.Index).Replicas, s.staticConfig.NodeID) {
-		s.addReplica(t, key.Index)
+	r := s.Get(key)
+	if slices.Contains(t.Partition(key.Index).Replicas, s.shard.nodeID()) {
+		s.addReplica(t, key.Index, predecessor{})
 		return
 	}
 	if r == nil {
@@ -44,37 +42,42 @@ func (s *Set) applyAssignment(key meta.PartitionKey, deletions *deletions) {
 	s.deleting[key] = true
 	s.deleteReplica(r, kerr.NotLeaderForPartition, 0, func() {
 		delete(s.deleting, key)
-		if t := s.image.TopicByID(key.Topic); t != nil && !s.stopping {
-			s.addReplica(t, key.Index)
+		if t := s.shard.image.TopicByID(key.Topic); t != nil && !s.shard.stopping {
+			s.addReplica(t, key.Index, predecessor{})
 		}
 		done()
 	})
 }
 
-// addReplica adds the replica of a partition if it belongs to this shard and does not exist yet.
-func (s *Set) addReplica(t *meta.Topic, index int32) {
-	key := meta.PartitionKey{Topic: t.ID, Index: index}
-	p := t.Partition(index)
-	if key.Shard(s.staticConfig.NumShards) != s.Index || !slices.Contains(p.Replicas, s.staticConfig.NodeID) || s.replicas[key] != nil || s.deleting[key] {
+// addReplica adds the replica of a partition if it belongs to this shard and does not exist yet. before is zero
+// unless it replaces a replica whose log has failed.
+func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
+	key, p, node := meta.PartitionKey{Topic: t.ID, Index: index}, t.Partition(index), s.shard.nodeID()
+	belongsHere := key.Shard(s.shard.staticConfig.NumShards) == s.Index && slices.Contains(p.Replicas, node)
+	if !belongsHere || s.Get(key) != nil || s.deleting[key] {
 		return
 	}
-	r := &Replica{s: s, key: key, topic: s.topics[t.ID], partition: partition.New(s.staticConfig.NodeID)}
-	r.dir = s.dirFor(r, p, s.isOpening)
-	if held := s.manifestLogs[r.name()]; held.TopicID == key.Topic {
-		r.manifestEntry = held
+	r := &Replica{s: s, key: key, topic: s.topics[t.ID], partition: partition.New(node), recoveries: before.recoveries}
+	name := logdir.DirName(t.Name, index)
+	r.files = logFiles{shard: s.shard, name: name, topicID: t.ID, dir: s.dirs.choose(key, name, p, s.startup.isRunning)}
+	if held := s.startup.expected[name]; held.TopicID == t.ID {
+		r.files.manifestEntry = held
 	}
-	if before, replaced := s.predecessors[key]; replaced {
-		r.predecessor, r.manifestEntry, r.reopened = before, before.manifestEntry, true
+	if before.recoveries > 0 {
+		r.files.manifestEntry, r.files.wasOpen = before.manifestEntry, true
 	}
-	r.waitsForName = s.deletedNames[t.Name] > 0 && !mutant.On("H10") // H10: the deletion removes the directory of the new topic
-	if t.Name == meta.JournalTopic && s.needsRestartForJournalTopic() {
+	// H10: the deletion removes the directory of the new topic.
+	if s.deletedNames[t.Name] > 0 && !mutant.On("H10") {
+		r.jobs.add(jobAwaitName)
+	}
+	if t.Name == meta.JournalTopic && s.journals.haveUsualNames() {
 		s.Out.Logf(env.Error, "%s is not opened, because journals have such names. "+
 			"Delete the topic, or restart this node: its journals then get other names", r.Path())
 	}
-	s.replicas[key], s.sorted = r, nil
-	r.partition.SetOwner(r, s.staticConfig.Duration(config.ReplicaLagTimeMaxMs))
+	s.replicas.add(r)
+	r.partition.SetOwner(r, s.shard.staticConfig.Duration(config.ReplicaLagTimeMaxMs))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
-	r.updateFetcher()
+	s.fetchers.update(r)
 	r.useDir()
 	s.dirAssignments.add(r)
 }
@@ -82,14 +85,20 @@ func (s *Set) addReplica(t *meta.Topic, index int32) {
 // useDir opens the log of a replica that has got its log directory, or leaves it closed.
 func (r *Replica) useDir() {
 	s := r.s
-	if r.isAbsent() || s.offline[r.dir.Path] {
-		r.failure = errOffline
+	if s.dirs.isUnusable(r.files.dir) {
+		r.fail(errOffline)
 		return
 	}
-	r.waitsForName = r.waitsForName || r.collidesWithJournal()
-	r.waitsForAssignment = !r.isAssigned()
-	if !r.attachClosed() {
-		s.loader.add(r)
+	if s.journals.collideWith(r.topic.name, &r.files) {
+		r.jobs.add(jobAwaitName)
+	}
+	if !s.dirs.isAssigned(r.key, r.files.dir) {
+		r.jobs.add(jobAwaitAssignment)
+	}
+	exists := s.dirs.found[r.files.name] != nil
+	r.attachClosed(exists)
+	if r.state == stateUnopened {
+		s.loader.add(r, exists)
 		s.loader.run()
 	}
 }
@@ -97,51 +106,41 @@ func (r *Replica) useDir() {
 // deleteReplica deletes a replica with its files, once its log is loaded or has failed to load.
 // Requests that wait for it get the reason as their error. The files stay for delay, in ms.
 func (s *Set) deleteReplica(r *Replica, reason error, delay int64, done func()) {
-	if r.waitsForName { // it has no files
-		r.waitsForName = false
+	if r.jobs.has(jobAwaitName) { // it has no files
+		r.jobs.remove(jobAwaitName)
 		s.detach(r, reason)
 		r.runLoadWaiters()
 		done()
 		return
 	}
-	r.waitsForAssignment = false
-	s.withReplica(r.key, func(*Replica, error) {
+	r.jobs.remove(jobAwaitAssignment)
+	s.loader.withReplica(r.key, func(*Replica, error) {
 		s.assertNoSuccessor(r)
-		if r.log == nil || r.failure != nil {
+		if !r.state.isOpen() {
 			done()
 			return
 		}
-		s.Start(func(t *env.Task) error { return r.deleteLog(t, delay) }, func(err error) {
+		s.Start(func(t *env.Task) error { return r.files.delete(t, r.log, delay) }, func(err error) {
 			if err != nil {
-				s.Out.Logf(env.Error, "%s: the directory of this deleted partition cannot be removed: %v. Remove it by hand to free its space", r.Path(), err)
+				s.Out.Logf(env.Error, "%s: the directory of this deleted partition cannot be removed: %v. "+
+					"Remove it by hand to free its space", r.Path(), err)
 			}
 			done()
 		})
 	})
-	s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: manifest.DeletedEntry(r.name())})
+	s.shard.sendManifestEntries(r.files.dir.Path, manifest.DeletedEntry(r.files.name))
 	s.detach(r, reason)
-	delete(s.foundDirs, r.name())
-	delete(s.manifestTopics, r.name())
+	delete(s.dirs.found, r.files.name)
+	delete(s.dirs.manifestTopics, r.files.name)
 }
 
 // detach removes a replica from the set. The caller closes or deletes its log.
 func (s *Set) detach(r *Replica, reason error) {
 	r.removalReason = reason
-	r.markActive()
-	r.s.owner.ReplicaChanged(r)
+	r.transition(eventRemoved)
+	r.setActive()
+	r.notifyOwner()
 	r.partition.Close(reason)
-	r.updateFetcher()
-	delete(s.replicas, r.key)
-	s.sorted = nil
-}
-
-// All returns all replicas in the order of their keys. The caller must not change the slice.
-func (s *Set) All() []*Replica {
-	if s.sorted != nil {
-		return s.sorted
-	}
-	for _, key := range slices.SortedFunc(maps.Keys(s.replicas), meta.PartitionKey.Compare) {
-		s.sorted = append(s.sorted, s.replicas[key])
-	}
-	return s.sorted
+	s.fetchers.update(r)
+	s.replicas.remove(r)
 }

@@ -26,7 +26,9 @@ const (
 // Each log has one turn in a round, so that one that is always dirty does not starve the others. The
 // shards of a node have equal shares of the memory and of the rate limit.
 type cleaner struct {
-	s            *Set
+	shard        *shard
+	replicas     *replicaTable
+	loader       *loader
 	queue        []*Replica    // left in this round
 	current      *Replica      // nil: none is being compacted
 	progressed   bool          // a log was compacted in this round
@@ -46,9 +48,12 @@ type cleanerStatus struct {
 	keepUntil time.Duration // no tombstone or marker is removed before this time
 }
 
+// mayPurge reports whether expired tombstones and markers may be removed.
+func (s *cleanerStatus) mayPurge(now time.Duration) bool { return now >= s.keepUntil }
+
 // configure reads the settings. They may change at any time.
 func (c *cleaner) configure() {
-	settings, before := c.s.config, c.backoff
+	settings, before := c.shard.config, c.backoff
 	threads := settings.Int(config.LogCleanerThreads)
 	c.enabled = settings.Bool(config.LogCleanerEnable) && threads > 0
 	c.backoff = max(settings.Duration(config.LogCleanerBackoffMs), minCleanerBackoff)
@@ -57,7 +62,7 @@ func (c *cleaner) configure() {
 		c.nanosPerByte = float64(time.Second) / max(rate/float64(settings.NumShards), 1)
 	}
 	if c.started && c.backoff != before {
-		c.s.SetTimer(c, c.backoff)
+		c.shard.SetTimer(c, c.backoff)
 	}
 }
 
@@ -65,13 +70,13 @@ func (c *cleaner) configure() {
 func (c *cleaner) start() {
 	if !c.started {
 		c.started = true
-		c.s.SetTimer(c, c.backoff)
+		c.shard.SetTimer(c, c.backoff)
 	}
 }
 
 // Fired compacts the next log, or begins a round.
 func (c *cleaner) Fired() {
-	if c.current != nil || c.s.stopping {
+	if c.current != nil || c.shard.stopping {
 		return
 	}
 	if len(c.queue) == 0 {
@@ -87,8 +92,8 @@ func (c *cleaner) Fired() {
 	case r.isReady():
 		c.clean(r)
 	case r.isClosed(): // the others do not wait for it: on a full disk it may not open
-		c.s.withReplica(r.key, c.opened)
-		c.s.SetTimer(c, c.backoff)
+		c.loader.withReplica(r.key, c.opened)
+		c.shard.SetTimer(c, c.backoff)
 	default:
 		c.scheduleNext()
 	}
@@ -98,7 +103,7 @@ func (c *cleaner) Fired() {
 func (c *cleaner) opened(r *Replica, err error) {
 	if err == nil {
 		c.queue = slices.Insert(c.queue, 0, r)
-		c.s.SetTimer(c, 0)
+		c.shard.SetTimer(c, 0)
 	}
 }
 
@@ -106,11 +111,11 @@ func (c *cleaner) opened(r *Replica, err error) {
 func (c *cleaner) scheduleNext() {
 	switch {
 	case len(c.queue) > 0:
-		c.s.SetTimer(c, time.Millisecond)
+		c.shard.SetTimer(c, time.Millisecond)
 	case c.progressed:
-		c.s.SetTimer(c, minCleanerBackoff)
+		c.shard.SetTimer(c, minCleanerBackoff)
 	default:
-		c.s.SetTimer(c, c.backoff)
+		c.shard.SetTimer(c, c.backoff)
 	}
 }
 
@@ -119,15 +124,15 @@ func (c *cleaner) dueReplicas() (due []*Replica) {
 	if !c.enabled {
 		return nil
 	}
-	now, ratios := c.s.Now, map[*Replica]float64{}
+	now, ratios := c.shard.Now, map[*Replica]float64{}
 	c.metrics.beginRound(now.Mono)
-	for _, r := range c.s.All() {
+	for _, r := range c.replicas.all() {
 		if !r.topic.log.Compact || !r.hasLogBounds() || now.Mono < r.cleaning.retryAt {
 			continue
 		}
 		backlog := r.partition.Log().Backlog(now.Earliest())
 		c.metrics.observe(backlog, now.Earliest()-r.topic.log.MaxCompactionLagMs)
-		if backlog.IsDue(now.Earliest(), &r.topic.log.Policy, r.mayPurge()) {
+		if backlog.IsDue(now.Earliest(), &r.topic.log.Policy, r.cleaning.mayPurge(now.Mono)) {
 			due, ratios[r] = append(due, r), backlog.DirtyRatio()
 		} else {
 			r.cleaning.failures = 0
@@ -141,15 +146,16 @@ func (c *cleaner) dueReplicas() (due []*Replica) {
 func (c *cleaner) clean(r *Replica) {
 	var stats storage.CleanStats
 	options := c.options(r)
-	if c.current = r; options.MayRoll {
-		r.cleaning.rollAt = c.s.Now.Mono + c.backoff
+	c.current = r
+	if options.MayRoll {
+		r.cleaning.rollAt = c.shard.Now.Mono + c.backoff
 	}
 	r.readLog(func(t *env.Task) (err error) {
 		stats, err = r.log.Clean(t, options)
 		return err
 	}, func(err error) {
 		if stats.ReadBytes > 0 {
-			r.markActive() // the manifest has the sizes of the segments
+			r.setActive() // the manifest has the sizes of the segments
 		}
 		switch {
 		case err == nil && stats.ReadBytes > 0:
@@ -165,7 +171,7 @@ func (c *cleaner) clean(r *Replica) {
 
 // options returns the resources for the cleaning of a replica.
 func (c *cleaner) options(r *Replica) storage.CleanOptions {
-	settings := c.s.config
+	settings := c.shard.config
 	mapBytes := settings.Int(config.LogCleanerDedupeBufferSize)
 	bufferBytes := settings.Int(config.LogCleanerIOBufferSize)
 	return storage.CleanOptions{
@@ -173,7 +179,7 @@ func (c *cleaner) options(r *Replica) storage.CleanOptions {
 		LoadFactor:  settings.Float(config.LogCleanerIOBufferLoadFactor),
 		BufferBytes: int(bufferBytes) / settings.NumShards, Levels: r.topic.config.Levels, Owner: c,
 		Compressor: record.NewCompressor(),
-		MayRoll:    c.s.Now.Mono >= r.cleaning.rollAt,
+		MayRoll:    c.shard.Now.Mono >= r.cleaning.rollAt,
 	}
 }
 
@@ -181,8 +187,9 @@ func (c *cleaner) options(r *Replica) storage.CleanOptions {
 func (c *cleaner) setAside(r *Replica, err error) {
 	wait := min(min(c.backoff, maxCleanerRetry)<<min(r.cleaning.failures, 16), maxCleanerRetry)
 	r.cleaning.failures++
-	r.cleaning.retryAt = c.s.Now.Mono + wait
-	c.s.Out.Logf(env.Warn, "%s: compaction failed: %v. The partition is marked as uncleanable, and is tried again in %v", r.Path(), err, wait)
+	r.cleaning.retryAt = c.shard.Now.Mono + wait
+	c.shard.Out.Logf(env.Warn, "%s: compaction failed: %v. The partition is uncleanable, and is tried again in %v",
+		r.Path(), err, wait)
 	var damage *storage.UncleanableError
 	switch {
 	case errors.As(err, &damage):
@@ -194,7 +201,7 @@ func (c *cleaner) setAside(r *Replica, err error) {
 
 // Throttle applies log.cleaner.io.max.bytes.per.second. cleaner implements storage.CleanOwner.
 func (c *cleaner) Throttle(bytes int) bool {
-	now := c.s.Now.Mono
+	now := c.shard.Now.Mono
 	if bytes == 0 {
 		return now < c.busyUntil
 	}
@@ -202,22 +209,20 @@ func (c *cleaner) Throttle(bytes int) bool {
 	if c.busyUntil < now+minCleanerPause {
 		return false
 	}
-	c.s.After(c.busyUntil-now, func() {}) // the machine takes a step then
+	c.shard.After(c.busyUntil-now, func() {}) // the machine takes a step then
 	return true
 }
 
 // MayPurge reports whether the current log may lose expired tombstones and markers.
-func (c *cleaner) MayPurge() bool { return c.current.mayPurge() }
+func (c *cleaner) MayPurge() bool { return c.current.cleaning.mayPurge(c.shard.Now.Mono) }
 
 // IsCancelled reports whether the current cleaning has to end.
 func (c *cleaner) IsCancelled() bool {
-	return !c.enabled || c.s.stopping || c.current.failure != nil || c.current.removalReason != nil
+	return !c.enabled || c.shard.stopping || !c.current.state.isInService()
 }
 
 // KeepTombstones keeps expired tombstones and markers for replica.lag.time.max.ms. A reader that must
 // not miss any calls it before each read.
 func (r *Replica) KeepTombstones() {
-	r.cleaning.keepUntil = r.s.Now.Mono + r.s.staticConfig.Duration(config.ReplicaLagTimeMaxMs)
+	r.cleaning.keepUntil = r.s.Now.Mono + r.s.shard.staticConfig.Duration(config.ReplicaLagTimeMaxMs)
 }
-
-func (r *Replica) mayPurge() bool { return r.s.Now.Mono >= r.cleaning.keepUntil }

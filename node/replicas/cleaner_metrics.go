@@ -46,27 +46,22 @@ func (c *cleaner) sinceLastRound() int64 {
 	if c.metrics.lastRound == 0 {
 		return 0
 	}
-	return (c.s.Now.Mono - c.metrics.lastRound).Milliseconds()
-}
-
-func (r *Replica) isUncleanable() bool { return r.cleaning.failures > 0 && r.topic.log.Compact }
-
-// uncleanableBytes returns the dirty bytes of a log that was set aside, and 0 for others.
-func (r *Replica) uncleanableBytes() int64 {
-	if !r.isUncleanable() || !r.hasLogBounds() {
-		return 0
-	}
-	return r.partition.Log().Backlog(r.s.Now.Earliest()).DirtyBytes
+	return (c.shard.Now.Mono - c.metrics.lastRound).Milliseconds()
 }
 
 // report logs a cleaning, with the figures that Kafka logs.
 func (c *cleaner) report(r *Replica, x storage.CleanStats) {
 	c.metrics.last = x
-	c.s.Out.Logf(env.Info, "%s: cleaned log (dirty section = [%d, %d]): %.1f MB processed in %.3f seconds (%.1f MB/sec), indexed %.1f MB/sec, cleaned %.1f MB/sec, "+
-		"buffer utilization %.1f%%, start size %d bytes (%d messages), end size %d bytes (%d messages), %.1f%% size reduction",
-		r.Path(), x.Dirty.From, x.Dirty.To, megabytes(x.ReadBytes), x.Time.Seconds(), megabytesPerSecond(x.ReadBytes, x.Time),
+	c.shard.Out.Logf(env.Info, "%s: cleaned log (dirty section = [%d, %d]): "+
+		"%.1f MB processed in %.3f seconds (%.1f MB/sec), "+
+		"indexed %.1f MB/sec, cleaned %.1f MB/sec, "+
+		"buffer utilization %.1f%%, start size %d bytes (%d messages), "+
+		"end size %d bytes (%d messages), %.1f%% size reduction",
+		r.Path(), x.Dirty.From, x.Dirty.To,
+		megabytes(x.ReadBytes), x.Time.Seconds(), megabytesPerSecond(x.ReadBytes, x.Time),
 		megabytesPerSecond(x.IndexedBytes, x.IndexTime), megabytesPerSecond(x.ReadBytes, x.Time-x.IndexTime),
-		100*x.BufferUtilization, x.ReadBytes, x.ReadRecords, x.WrittenBytes, x.WrittenRecords, percent(x.ReadBytes-x.WrittenBytes, x.ReadBytes))
+		100*x.BufferUtilization, x.ReadBytes, x.ReadRecords,
+		x.WrittenBytes, x.WrittenRecords, percent(x.ReadBytes-x.WrittenBytes, x.ReadBytes))
 }
 
 func percent(part, whole int64) float64 { return 100 * float64(part) / float64(max(whole, 1)) }

@@ -15,18 +15,26 @@ import (
 // Close closes all logs and then the journals, and calls done. Logs with the most records that are
 // not durable come first.
 func (s *Set) Close(done func(message.StopReport)) {
-	s.stopping = true
-	c := &logCloser{s: s, left: slices.Collect(s.openLogs()), deadline: s.Now.Mono + message.MaxSaveTime, report: message.StopReport{ManifestEntries: message.EntriesByDir{}}}
-	slices.SortStableFunc(c.left, func(a, b *Replica) int { return cmp.Compare(b.undurableRecords(), a.undurableRecords()) })
+	s.shard.stopping = true
+	c := &logCloser{
+		shard:    s.shard,
+		left:     slices.Collect(s.replicas.openLogs()),
+		deadline: s.Now.Mono + message.MaxSaveTime,
+		report:   message.StopReport{ManifestEntries: message.EntriesByDir{}},
+	}
+	slices.SortStableFunc(c.left, func(a, b *Replica) int {
+		return cmp.Compare(b.log.End()-b.log.Durable(), a.log.End()-a.log.Durable())
+	})
 	for _, r := range c.left {
-		r.s.owner.ReplicaChanged(r)
+		r.notifyOwner()
 		r.partition.Close(kerr.NotLeaderForPartition)
 	}
 	c.done = func() {
 		if c.report.UnsavedLogs > 0 {
-			s.Out.Logf(env.Warn, "%d logs could not be saved within the time limit of a shutdown. The next start reads their last segments again", c.report.UnsavedLogs)
+			s.Out.Logf(env.Warn, "%d logs could not be saved within the time limit of a shutdown. "+
+				"The next start reads their last segments again", c.report.UnsavedLogs)
 		}
-		s.closeJournals(func(err error) {
+		s.journals.close(func(err error) {
 			c.report.Err = errors.Join(c.report.Err, err)
 			done(c.report)
 		})
@@ -34,12 +42,9 @@ func (s *Set) Close(done func(message.StopReport)) {
 	c.closeNext()
 }
 
-// undurableRecords returns the number of records that are lost if the log is not saved.
-func (r *Replica) undurableRecords() int64 { return r.log.End() - r.log.Durable() }
-
 // logCloser closes the logs of a shard, a few at a time.
 type logCloser struct {
-	s           *Set
+	shard       *shard
 	left        []*Replica
 	deadline    time.Duration // logs with unsaved records are abandoned after it
 	active      int           // logs that are being closed
@@ -54,27 +59,28 @@ func (c *logCloser) closeNext() {
 		return // called by a log that was closed at once
 	}
 	c.closingNext = true
-	for c.active < cmp.Or(c.s.Out.Knobs.ParallelCloses, maxParallelCloses) && len(c.left) > 0 {
+	for c.active < cmp.Or(c.shard.Out.Knobs.ParallelCloses, maxParallelCloses) && len(c.left) > 0 {
 		r := c.left[0]
 		c.left = c.left[1:]
 		c.active++
 		close := r.log.Close
-		if r.log.BytesToRecover() > 0 && c.s.Now.Mono > c.deadline {
+		if r.log.BytesToRecover() > 0 && c.shard.Now.Mono > c.deadline {
 			c.report.UnsavedLogs++
 			close = r.log.CloseWithoutSaving
 		}
-		c.s.Start(close, func(err error) {
+		c.shard.Start(close, func(err error) {
 			c.report.Err = errors.Join(c.report.Err, err)
-			entry := r.updateManifestEntry()
-			if rest, ok := r.idleLog(); err == nil && ok && !rest.TopicID.IsZero() && r.isUnused() {
-				entry = rest.Entry(r.name())
+			entry := r.files.updateManifestEntry(r.partition, r.log)
+			if idle, ok := r.idleLog(); err == nil && ok && !idle.TopicID.IsZero() && r.isUnused() {
+				entry = idle.Entry(r.files.name)
 			}
-			c.report.ManifestEntries[r.dir.Path] = append(c.report.ManifestEntries[r.dir.Path], entry...)
+			c.report.ManifestEntries[r.files.dir.Path] = append(c.report.ManifestEntries[r.files.dir.Path], entry...)
 			c.active--
 			c.closeNext()
 		})
 	}
-	if c.closingNext = false; c.active == 0 {
+	c.closingNext = false
+	if c.active == 0 {
 		c.done()
 	}
 }

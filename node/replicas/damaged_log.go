@@ -3,12 +3,10 @@ package replicas
 import (
 	"errors"
 	"path"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/message"
 	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
@@ -39,37 +37,22 @@ type predecessor struct {
 // offline.
 func (r *Replica) handleLogFailure(reason error) {
 	s := r.s
-	r.failure = reason
+	r.fail(reason)
 	switch {
 	case !storage.IsDamage(reason) || mutant.On("H5"): // H5: one damaged partition takes the directory offline
-		s.reportDir(r.dir, reason)
-	case r.predecessor.recoveries == maxRecoveries:
+		s.shard.reportDir(r.files.dir, reason)
+	case r.recoveries == maxRecoveries:
 		s.Out.Logf(env.Error, "%s is offline: %v. Its files were recovered %d times. "+
-			"If the partition has a leader, stop the node, move the directory out of the log directory, and start the node to copy the records. "+
+			"If the partition has a leader, stop the node, move the directory out of the log directory, "+
+			"and start the node to copy the records. "+
 			"If it has none, keep the directory: it may be the last copy", r.Path(), reason, maxRecoveries)
 		r.partition.Loss().Declare(loss.RepeatedFailures)
 		r.reportLoss()
-		log, held := r.log, r.newManifestEntry()
-		s.Start(func(t *env.Task) error { return r.abandonLog(t, log, held) }, func(error) {})
+		log, held := r.log, r.files.newManifestEntry(r.partition, r.log)
+		s.Start(func(t *env.Task) error { return r.files.abandon(t, log, held) }, func(error) {})
 	default:
 		s.After(0, func() { r.recoverLog(reason) })
 	}
-}
-
-// abandonLog closes a log that has failed. A journal may have the only copy of its last records. It
-// keeps them until the manifest says which records the log had.
-func (r *Replica) abandonLog(t *env.Task, log *storage.Log, held manifest.ExpectedLog) error {
-	if log == nil {
-		return nil
-	}
-	_ = log.CloseWithoutSaving(t) // its error is known
-	if !held.TopicID.IsZero() {
-		if err := r.s.awaitManifestEntry(t, message.OpenLogRequest{Dir: r.dir.Path, Entries: held.Entry(r.name())}); err != nil && !errors.Is(err, env.ErrNoSpace) {
-			return err
-		}
-	}
-	log.DiscardJournaled(t.Now(), t.Out())
-	return nil
 }
 
 // recoverLog replaces the replica, unless the whole log directory is missing.
@@ -95,7 +78,7 @@ func (r *Replica) recoverLog(reason error) {
 // setAsideOnceRedundant replaces the replica by one without files, as soon as others have taken over.
 func (r *Replica) setAsideOnceRedundant() {
 	switch {
-	case r.removalReason != nil || r.s.stopping:
+	case r.state.isRemoved() || r.s.shard.stopping:
 	case r.isRedundant():
 		r.s.replaceReplica(r, false)
 	default:
@@ -108,7 +91,7 @@ func (r *Replica) setAsideOnceRedundant() {
 // hit all replicas, and their intact part may be the last copy.
 func (r *Replica) isRedundant() bool {
 	state := r.partition.State()
-	return state.Leader >= 0 && !slices.Contains(slices.Concat(state.ISR, state.ELR), r.s.staticConfig.NodeID)
+	return state.Leader >= 0 && !state.IsElectable(r.s.shard.nodeID())
 }
 
 // checkDir calls then if the log directory of the replica exists. Otherwise the directory goes
@@ -116,13 +99,13 @@ func (r *Replica) isRedundant() bool {
 func (r *Replica) checkDir(then func()) {
 	s := r.s
 	s.Start(func(t *env.Task) error {
-		_, err := diskio.ReadFile(t, path.Join(r.dir.Path, storage.MetaPropertiesFile))
+		_, err := diskio.ReadFile(t, path.Join(r.files.dir.Path, storage.MetaPropertiesFile))
 		return err
 	}, func(err error) {
 		switch {
-		case r.removalReason != nil || s.stopping || s.offline[r.dir.Path]:
+		case r.state.isRemoved() || s.shard.stopping || s.dirs.offline[r.files.dir.Path]:
 		case err != nil:
-			s.reportDir(r.dir, err)
+			s.shard.reportDir(r.files.dir, err)
 		default:
 			then()
 		}
@@ -131,11 +114,11 @@ func (r *Replica) checkDir(then func()) {
 
 // replaceReplica replaces a replica by a new one, which keeps the files or starts without any.
 func (s *Set) replaceReplica(r *Replica, keepFiles bool) {
-	next, log := predecessor{r.newManifestEntry(), r.predecessor.recoveries + 1}, r.log
+	next, log := predecessor{r.files.newManifestEntry(r.partition, r.log), r.recoveries + 1}, r.log
 	s.deleting[r.key] = true
 	s.detach(r, kerr.NotLeaderForPartition)
 	s.Start(func(t *env.Task) error {
-		if err := r.abandonLog(t, log, next.manifestEntry); err != nil {
+		if err := r.files.abandon(t, log, next.manifestEntry); err != nil {
 			return err
 		}
 		if keepFiles {
@@ -145,12 +128,10 @@ func (s *Set) replaceReplica(r *Replica, keepFiles bool) {
 	}, func(err error) {
 		delete(s.deleting, r.key)
 		if err != nil && !storage.IsDamage(err) { // the new replica finds out which files are missing
-			s.reportDir(r.dir, err)
+			s.shard.reportDir(r.files.dir, err)
 		}
-		if t := s.image.TopicByID(r.key.Topic); t != nil && !s.stopping {
-			s.predecessors[r.key] = next
-			s.addReplica(t, r.key.Index)
-			delete(s.predecessors, r.key)
+		if t := s.shard.image.TopicByID(r.key.Topic); t != nil && !s.shard.stopping {
+			s.addReplica(t, r.key.Index, next)
 		}
 	})
 }

@@ -1,14 +1,23 @@
 package replicas
 
-// measureStall measures, every tickPeriod, for how long logs have been waiting for their disks.
-func (s *Set) measureStall() {
-	s.diskStall = 0
-	for r := range s.activeLogs() {
-		if acked := r.log.AckLimit(); !r.hasUnsynced() || acked != r.lastAckLimit {
-			r.lastAckLimit, r.diskStall = acked, 0
-			continue
-		}
-		r.diskStall += tickPeriod
-		s.diskStall = max(s.diskStall, r.diskStall)
+import (
+	"time"
+
+	"odradek/node/storage"
+)
+
+// diskStall measures for how long a log has been waiting for its disk.
+type diskStall struct {
+	ackLimit int64 // of the log at the last tick
+	duration time.Duration
+}
+
+// measure is called every tickPeriod. It returns for how long the log has had unsynced records without progress.
+func (d *diskStall) measure(l *storage.Log) time.Duration {
+	if acked := l.AckLimit(); acked >= l.End() || acked != d.ackLimit {
+		d.ackLimit, d.duration = acked, 0
+	} else {
+		d.duration += tickPeriod
 	}
+	return d.duration
 }

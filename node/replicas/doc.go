@@ -13,11 +13,19 @@
 // A Set runs within the steps of its shard's machine. Each partition belongs to one shard of the
 // node; other shards send it requests. Only that shard calls the methods of a Replica.
 //
-// The main types are Set (set.go) and Replica (replica.go). metadata.go and assignment.go create and
-// delete replicas, dir_assignment.go chooses their log directories, loader.go opens their logs,
-// fetcher.go follows leaders, and append_request.go and read_request.go serve clients.
-// cleaner.go decides when logs are compacted.
+// Set (set.go) creates and deletes replicas (metadata.go, assignment.go) and serves clients
+// (append_request.go, read_request.go). The rest is done by its parts. None of them knows the Set:
+// they share the machine, the configuration and the metadata (shard.go).
 //
-// A replica with missing or damaged records is repaired (repair.go) or replaced (damaged_log.go);
-// docs/design.md says when.
+//	replicaTable     all replicas               activeReplicas  those that periodic work looks at
+//	logDirs          log directories            idleLogs        closes logs that are not used
+//	dirAssignments   reports them               checkpointer    bounds what a restart reads
+//	journals         one for each of them       scrubber        finds damaged records
+//	loader           opens logs                 repairer        fetches them from other replicas
+//	fetchers         follow leaders             cleaner         compacts logs
+//	isrChanges       sends proposed ISRs        writeGroup      notifies followers together
+//
+// A Replica (replica.go) is in one state of its lifecycle (lifecycle.go), and has a set of
+// background jobs (jobs.go). A replica with missing or damaged records is repaired (repair.go) or
+// replaced (damaged_log.go); docs/design.md says when.
 package replicas

@@ -25,7 +25,9 @@ import (
 // acknowledges them. The cost of a fetch depends on the partitions that changed, not on all that
 // are followed: the leader knows the others from the fetch session.
 type fetcher struct {
-	s             *Set
+	shard         *shard
+	loader        *loader
+	throttle      *throttle
 	node          int32 // broker id of the leader
 	link          *machine.Link
 	replicas      []*Replica // that follow the node
@@ -54,39 +56,10 @@ const ProducersTag = 20000
 // PurgeTag is another such field: the storage.Log.PurgeID of the records, in 8 bytes, unless it is 0.
 const PurgeTag = 20001
 
-// fetcherFor returns the fetcher for a node.
-func (s *Set) fetcherFor(node int32) *fetcher {
-	f := s.fetchers[node]
-	if f == nil {
-		f = &fetcher{s: s, node: node}
-		f.link = s.NewLink(func() string { return s.BrokerAddress(node) })
-		s.fetchers[node] = f
-	}
-	return f
-}
-
-// updateFetcher moves the replica to the fetcher of its leader, or to none.
-func (r *Replica) updateFetcher() {
-	leader := r.partition.State().Leader
-	if r.removalReason != nil || leader < 0 || leader == r.s.staticConfig.NodeID {
-		leader = meta.NoLeader
-	}
-	if f := r.fetcher; f != nil {
-		if f.node == leader {
-			f.schedule(r)
-			return
-		}
-		f.remove(r)
-	}
-	if leader != meta.NoLeader {
-		r.pauseUntil, r.failedFetches = 0, 0 // the timer that ends the pause belongs to the old fetcher
-		r.s.fetcherFor(leader).add(r)
-	}
-}
-
 // add starts to fetch for a replica.
 func (f *fetcher) add(r *Replica) {
-	r.fetcher, r.fetcherIndex = f, len(f.replicas)
+	r.fetching.fetcher, r.fetching.index = f, len(f.replicas)
+	r.fetching.pauseUntil, r.fetching.failures = 0, 0 // the timer that ends a pause belongs to the old fetcher
 	f.replicas = append(f.replicas, r)
 	f.schedule(r)
 }
@@ -94,19 +67,19 @@ func (f *fetcher) add(r *Replica) {
 // remove stops fetching for a replica.
 func (f *fetcher) remove(r *Replica) {
 	last := len(f.replicas) - 1
-	f.replicas[r.fetcherIndex] = f.replicas[last]
-	f.replicas[r.fetcherIndex].fetcherIndex = r.fetcherIndex
+	f.replicas[r.fetching.index] = f.replicas[last]
+	f.replicas[r.fetching.index].fetching.index = r.fetching.index
 	f.replicas[last] = nil
 	f.replicas = f.replicas[:last]
 	f.session.remove(r.key)
-	r.fetcher, r.queued, r.mustRefetch = nil, false, false
+	r.fetching.fetcher, r.fetching.queued, r.fetching.mustRefetch = nil, false, false
 	f.scheduleWake() // the next fetch may have waited for the sync of this replica
 }
 
 // enqueue includes a replica in the queue for the next request.
 func (f *fetcher) enqueue(r *Replica) {
-	if r.fetcher == f && !r.queued {
-		r.queued = true
+	if r.fetching.fetcher == f && !r.fetching.queued {
+		r.fetching.queued = true
 		f.queue = append(f.queue, r)
 	}
 }
@@ -121,13 +94,13 @@ func (f *fetcher) schedule(r *Replica) {
 type wakeFetcher struct{ f *fetcher }
 
 // Receive calls wake.
-func (m wakeFetcher) Receive(*Set, int) { m.f.wake() }
+func (m wakeFetcher) Receive(*machine.Machine, int) { m.f.wake() }
 
 // scheduleWake calls wake at the end of the step.
 func (f *fetcher) scheduleWake() {
 	if !f.scheduled {
 		f.scheduled = true
-		f.s.SendMessage(f.s.Index, wakeFetcher{f})
+		f.shard.SendMessage(f.shard.Index, wakeFetcher{f})
 	}
 }
 
@@ -137,13 +110,14 @@ func (f *fetcher) wake() {
 	if f.inFlight && !f.longPollEnded {
 		f.endLongPoll()
 	}
-	if f.inFlight || f.backingOff || f.s.stopping {
+	if f.inFlight || f.backingOff || f.shard.stopping {
 		return
 	}
 	if f.session.id == wire.NoFetchSession {
 		f.enqueueAll()
 	}
-	if f.updateSession() && len(f.session.parts) > 0 {
+	isSynced := f.updateSession()
+	if isSynced && len(f.session.parts) > 0 {
 		f.send()
 	}
 }
@@ -154,7 +128,7 @@ func (f *fetcher) enqueueAll() {
 	f.queue = f.queue[:0]
 	for i := range f.replicas {
 		r := f.replicas[(f.firstReplica+i)%len(f.replicas)]
-		r.queued = true
+		r.fetching.queued = true
 		f.queue = append(f.queue, r)
 	}
 	f.firstReplica++
@@ -165,7 +139,7 @@ func (f *fetcher) enqueueAll() {
 func (f *fetcher) updateSession() bool {
 	fetches := make([]partitionFetch, 0, len(f.queue))
 	for i, r := range f.queue {
-		if r.fetcher != f || !r.queued {
+		if r.fetching.fetcher != f || !r.fetching.queued {
 			continue
 		}
 		w := f.nextFetch(r)
@@ -178,9 +152,9 @@ func (f *fetcher) updateSession() bool {
 	f.queue = f.queue[:0]
 	for i := range fetches {
 		r := fetches[i].replica
-		r.queued = false
+		r.fetching.queued = false
 		f.session.update(&fetches[i])
-		if r.isThrottledFollower() { // the throttle may end at any time
+		if f.isThrottled(r) { // the throttle may end at any time
 			f.enqueue(r)
 		}
 	}
@@ -189,27 +163,34 @@ func (f *fetcher) updateSession() bool {
 
 // nextFetch returns what a replica fetches next.
 func (f *fetcher) nextFetch(r *Replica) partitionFetch {
-	w := partitionFetch{replica: r, paused: f.s.Now.Mono < r.pauseUntil || r.partition.Loss().IsFlagged() || r.isOpening()}
-	if !w.paused && !r.isCaughtUp && r.isThrottledFollower() && f.s.followerThrottle.isExceeded(f.s) {
-		w.paused = true
+	w := partitionFetch{replica: r, paused: true}
+	isOpening := r.log == nil && len(r.loadWaiters) > 0
+	switch {
+	case f.isPaused(r) || isOpening:
+	case !r.fetching.isCaughtUp && f.isThrottled(r) && f.throttle.isExceeded():
 		f.retryThrottled()
-	}
-	if !w.paused {
+	default:
+		w.paused = false
 		w.fetch, w.canFetch = r.partition.Follower().NextFetch()
 	}
 	return w
 }
 
+// isPaused reports whether a replica waits after an error, for space on its disk, or for the removal of its loss flag.
+func (f *fetcher) isPaused(r *Replica) bool {
+	return f.shard.Now.Mono < r.fetching.pauseUntil || r.partition.Loss().IsFlagged()
+}
+
 // send sends the next request and handles its response.
 func (f *fetcher) send() {
 	req := f.request()
-	maxBytes := f.s.staticConfig.Int(config.ReplicaFetchMaxBytes)
+	maxBytes := f.shard.staticConfig.Int(config.ReplicaFetchMaxBytes)
 	f.session.fill(req, int32(maxBytes))
 	if req.SessionID == wire.NoFetchSession {
-		f.s.nameIncarnation(req, f.node)
+		f.shard.nameIncarnation(req, f.node)
 	}
 	f.inFlight, f.longPollEnded = true, false
-	f.link.Request(req, cmp.Or(f.s.Out.Knobs.FetchTimeout, fetchTimeout), func(resp kmsg.Response, err error) {
+	f.link.Request(req, cmp.Or(f.shard.Out.Knobs.FetchTimeout, fetchTimeout), func(resp kmsg.Response, err error) {
 		f.inFlight = false
 		if err != nil {
 			f.session.reset()
@@ -231,20 +212,16 @@ func (f *fetcher) send() {
 	})
 }
 
-// hasUnsynced reports whether the log has records that are not acknowledged as durable.
-func (r *Replica) hasUnsynced() bool {
-	return r.log != nil && r.failure == nil && r.log.AckLimit() < r.log.End()
-}
-
 // minFetchWaitMs replaces lower values of replica.fetch.wait.max.ms.
 const minFetchWaitMs = 10
 
 // request returns a Fetch request without partitions.
 func (f *fetcher) request() *kmsg.FetchRequest {
-	c := f.s.staticConfig
+	c := f.shard.staticConfig
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID = 17, -1
-	req.ReplicaState.ID, req.ReplicaState.Epoch = c.NodeID, f.s.brokerEpoch()
+	req.ReplicaState.ID = c.NodeID
+	req.ReplicaState.Epoch, _ = f.shard.brokerStatus(c.NodeID)
 	// With less, the leader would respond at once, and idle nodes would exchange fetches without a pause.
 	req.MaxWaitMillis = max(int32(c.Int(config.ReplicaFetchWaitMaxMs)), minFetchWaitMs)
 	req.MinBytes = max(int32(c.Int(config.ReplicaFetchMinBytes)), 1)
@@ -259,7 +236,7 @@ func (f *fetcher) handle(resp *kmsg.FetchResponse) {
 		for j := range t.Partitions {
 			x := &t.Partitions[j]
 			key := meta.PartitionKey{Topic: t.TopicID, Index: x.Partition}
-			if w := f.session.parts[key]; w != nil && f.s.replicas[key] == w.replica {
+			if w := f.session.parts[key]; w != nil && !w.replica.state.isRemoved() {
 				f.handlePartition(w, x)
 			}
 		}
@@ -270,23 +247,25 @@ func (f *fetcher) handle(resp *kmsg.FetchResponse) {
 // a closed log, the log is opened and the replica fetches again.
 func (f *fetcher) canHandle(w *partitionFetch, a *partition.Response) bool {
 	r := w.replica
-	if r.log != nil || r.isClosed() && r.partition.Follower().IsUnchangedBy(a) {
+	if r.log != nil || (r.isClosed() && r.partition.Follower().IsUnchangedBy(a)) {
 		return true
 	}
 	r.partition.Follower().NoteLeaderStart(w.fetch, a)
 	if r.isClosed() {
-		r.reopen()
+		f.loader.reopen(r)
 	}
 	f.session.remove(r.key)
-	r.mustRefetch = true
+	r.fetching.mustRefetch = true
 	return false
 }
 
 // handlePartition passes a response to a replica, and pauses the replica after an error.
 func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicPartition) {
 	r := w.replica
-	response := partition.Response{Err: errorFromCode(x.ErrorCode), HighWatermark: x.HighWatermark, LogStart: x.LogStartOffset,
-		Epoch: x.DivergingEpoch.Epoch, End: x.DivergingEpoch.EndOffset, Records: x.RecordBatches}
+	response := partition.Response{
+		Err: errorFromCode(x.ErrorCode), HighWatermark: x.HighWatermark, LogStart: x.LogStartOffset,
+		Epoch: x.DivergingEpoch.Epoch, End: x.DivergingEpoch.EndOffset, Records: x.RecordBatches,
+	}
 	x.UnknownTags.Each(func(key uint32, value []byte) {
 		switch {
 		case key == ProducersTag:
@@ -295,8 +274,8 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 			response.PurgeID = binary.BigEndian.Uint64(value)
 		}
 	})
-	if r.isThrottledFollower() {
-		f.s.followerThrottle.count(f.s, len(x.RecordBatches))
+	if f.isThrottled(r) {
+		f.throttle.count(len(x.RecordBatches))
 	}
 	response.Diverged = x.ErrorCode == 0 && x.DivergingEpoch.EndOffset >= 0
 	if r.IsFull() {
@@ -305,28 +284,28 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	if !f.canHandle(w, &response) {
 		return
 	}
-	r.mustRefetch = false
-	err := r.partition.Follower().HandleResponse(f.s.Now, w.fetch, response, f.s.Out)
-	r.isCaughtUp = err == nil && r.partition.Log().End() >= x.HighWatermark
+	r.fetching.mustRefetch = false
+	err := r.partition.Follower().HandleResponse(f.shard.Now, w.fetch, response, f.shard.Out)
+	r.fetching.isCaughtUp = err == nil && r.partition.Log().End() >= x.HighWatermark
 	f.enqueue(r)
 	if err == partition.ErrMustLeaveISR {
 		r.reportLoss()
 	}
 	if r.log != nil && r.log.NeedsSync() {
-		r.markDirty()
+		r.scheduleSync()
 	}
 	switch {
 	case err == nil:
-		r.failedFetches = 0
+		r.fetching.failures = 0
 		return
 	case err == partition.ErrStaleResponse:
 		return
-	case !isTemporary(err) && r.failedFetches%fetchLogInterval == 0:
-		f.s.Out.Logf(env.Warn, "%s: a fetch from leader %d failed: %v. It is repeated", r.name(), f.node, err)
+	case !isTemporary(err) && r.fetching.failures%fetchLogInterval == 0:
+		f.shard.Out.Logf(env.Warn, "%s: a fetch from leader %d failed: %v. It is repeated", r.files.name, f.node, err)
 	}
-	r.pauseUntil = f.s.Now.Mono + f.backoff(r.failedFetches)
-	r.failedFetches++
-	f.s.After(f.backoff(r.failedFetches), func() { f.schedule(r) })
+	r.fetching.pauseUntil = f.shard.Now.Mono + f.backoff(r.fetching.failures)
+	r.fetching.failures++
+	f.shard.After(f.backoff(r.fetching.failures), func() { f.schedule(r) })
 }
 
 // fullDiskPause is the time between the fetches of a replica that has no room for the leader's records.
@@ -339,10 +318,10 @@ func (f *fetcher) skipRecords(w *partitionFetch, a *partition.Response) {
 		return
 	}
 	r := w.replica
-	pause := cmp.Or(f.s.Out.Knobs.FullDiskPause, fullDiskPause)
-	a.Records, r.pauseUntil = nil, f.s.Now.Mono+pause
+	pause := cmp.Or(f.shard.Out.Knobs.FullDiskPause, fullDiskPause)
+	a.Records, r.fetching.pauseUntil = nil, f.shard.Now.Mono+pause
 	f.enqueue(r)
-	f.s.After(pause, func() { f.schedule(r) })
+	f.shard.After(pause, func() { f.schedule(r) })
 }
 
 // fetchLogInterval is how many failed fetches of a partition in a row are logged as one.
@@ -357,7 +336,7 @@ func isTemporary(err error) bool {
 // pause waits before the next fetch, because the last one failed.
 func (f *fetcher) pause() {
 	f.backingOff = true
-	f.s.After(f.backoff(f.failures), func() {
+	f.shard.After(f.backoff(f.failures), func() {
 		f.backingOff = false
 		f.wake()
 	})
@@ -366,14 +345,6 @@ func (f *fetcher) pause() {
 
 // backoff returns the pause after a number of failures in a row.
 func (f *fetcher) backoff(failures int) time.Duration {
-	limit := max(f.s.staticConfig.Duration(config.ReplicaFetchBackoffMs), minFetchBackoff)
+	limit := max(f.shard.staticConfig.Duration(config.ReplicaFetchBackoffMs), minFetchBackoff)
 	return min(minFetchBackoff<<min(failures, 10), limit)
-}
-
-// brokerEpoch returns the epoch of this broker, as replayed, or -1 if it is not registered.
-func (s *Set) brokerEpoch() int64 {
-	if b := s.image.Broker(s.staticConfig.NodeID); b != nil {
-		return b.Epoch
-	}
-	return -1
 }

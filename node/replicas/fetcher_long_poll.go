@@ -11,7 +11,7 @@ package replicas
 // endLongPoll ends the wait of the fetch in flight if the next one would request more.
 func (f *fetcher) endLongPoll() {
 	for _, r := range f.queue {
-		if r.fetcher != f || !r.queued || f.s.Now.Mono < r.pauseUntil || r.partition.Loss().IsFlagged() || r.isThrottledFollower() {
+		if r.fetching.fetcher != f || !r.fetching.queued || f.isPaused(r) || f.isThrottled(r) {
 			continue
 		}
 		if x, ok := r.partition.Follower().NextFetch(); ok && !f.session.covers(r, x) {

@@ -47,7 +47,8 @@ func (f *fetchSession) update(w *partitionFetch) {
 		return
 	}
 	old := f.parts[key]
-	if w.inNextRequest = old == nil || old.inNextRequest || old.replica != w.replica || !old.fetch.Equal(w.fetch); w.inNextRequest {
+	w.inNextRequest = old == nil || old.inNextRequest || old.replica != w.replica || !old.fetch.Equal(w.fetch)
+	if w.inNextRequest {
 		f.changed = append(f.changed, w)
 	}
 	f.parts[key] = w
@@ -71,7 +72,8 @@ func (f *fetchSession) remove(key meta.PartitionKey) {
 func (f *fetchSession) fill(req *kmsg.FetchRequest, maxBytes int32) {
 	req.SessionID, req.SessionEpoch = f.id, f.epoch
 	for _, w := range f.changed {
-		if w.inNextRequest = false; f.parts[w.replica.key] == w { // not changed again since
+		w.inNextRequest = false
+		if f.parts[w.replica.key] == w { // not changed again since
 			addPartition(req, w, maxBytes)
 		}
 	}
@@ -123,12 +125,13 @@ func (f *fetchSession) handle(resp *kmsg.FetchResponse) bool {
 		f.reset()
 		return false
 	}
-	if resp.SessionID == wire.NoFetchSession { // the leader has no room for a session: each request names all partitions
+	if resp.SessionID == wire.NoFetchSession { // the leader has no room for one: each request names all partitions
 		*f = fetchSession{parts: f.parts} // needed to handle this response
 		return true
 	}
 	f.id = resp.SessionID
-	if f.epoch++; f.epoch < 0 {
+	f.epoch++
+	if f.epoch < 0 {
 		f.epoch = 1
 	}
 	return true

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"odradek/node/env"
-	"odradek/node/machine"
-	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/mutant"
 	"odradek/node/storage"
@@ -28,55 +26,11 @@ const (
 	closedPerRound  = 100 // logs that are closed, or saved before that, in one round
 )
 
-// isClosed reports whether the log is closed and its start and end offsets are known.
-func (r *Replica) isClosed() bool {
-	return r.log == nil && r.partition.Log() != nil && r.failure == nil && r.removalReason == nil && len(r.loadWaiters) == 0
-}
-
-// canServeNow reports whether a request can be served at once. Some requests need only the start
-// and end offsets of the log, others the open log.
-func (r *Replica) canServeNow(offsetsOnly bool) bool {
-	if !offsetsOnly {
-		r.lastUsed = r.s.Now.Mono
-	}
-	return offsetsOnly || r.log != nil
-}
-
-// hasLogBounds reports whether the start and end offsets of the log are known, open or closed.
-func (r *Replica) hasLogBounds() bool { return r.failure == nil && r.partition.Log() != nil }
-
-// attachClosed leaves the log of a new replica closed if it was closed properly, or does not exist
-// yet. It reports whether it did.
-func (r *Replica) attachClosed() bool {
-	s, name := r.s, r.name()
-	rest, known := s.closedLogs[name]
-	_, hasOldJournal := s.oldJournals[r.dir.Path][name]
-	r.listedAsClosed = known // even if the entry cannot be used here: it has to be replaced
-	switch {
-	case meta.HasCoordinators(r.topic.name):
-		return false // clients need its groups or transactions at once
-	case s.foundDirs[name] == nil && r.manifestEntry.HasRecords():
-		return false // its directory is missing
-	case s.foundDirs[name] == nil && !hasOldJournal:
-		rest, known = manifest.IdleLog{}, false
-	case !known || rest.TopicID != r.key.Topic:
-		return false
-	}
-	r.partition.Attach(s.Now, storage.NewIdleLog(rest, &r.topic.log))
-	r.markActive()
-	if known {
-		s.loader.background = append(s.loader.background, r)
-		s.loader.scheduleBackground()
-	}
-	return true
-}
-
-// markIdle notes that the replica is idle since now, so that its log can be closed later.
-func (r *Replica) markIdle() {
-	if r.isOpen() && !r.idle && r.s.closeAfter > 0 {
-		r.idle = true
-		r.s.idle = append(r.s.idle, idleReplica{r, r.s.Now.Mono})
-	}
+// idleLogs closes the logs of replicas that have been idle for some time.
+type idleLogs struct {
+	shard      *shard
+	closeAfter time.Duration // 0: never
+	queue      []idleReplica // those idle longest first
 }
 
 // idleReplica is a replica that has been idle since a time.
@@ -85,112 +39,125 @@ type idleReplica struct {
 	since time.Duration
 }
 
-// closeIdle closes logs that were not used for odradek.rest.ms.
-func (s *Set) closeIdle() {
-	due := s.Now.Mono - s.closeAfter
-	limit := cmp.Or(s.Out.Knobs.IdleCloses, closedPerRound)
-	for left := limit; left > 0 && len(s.idle) > 0 && s.idle[0].since <= due && !s.stopping; {
-		r := s.idle[0].r
-		s.idle[0].r = nil
-		s.idle = s.idle[1:]
-		if r.idle = false; r.active || r.removalReason != nil {
-			continue // it is marked again when it becomes idle, or it was removed
-		}
-		if r.isOpen() && r.lastUsed <= due {
-			if left--; !r.closeIfUnused() {
-				r.saveAndClose()
-			}
-		}
-		r.markIdle()
+// add records that a replica is idle since now.
+func (l *idleLogs) add(r *Replica) {
+	if r.state.isOpen() && !r.jobs.has(jobIdleCheck) && l.closeAfter > 0 {
+		r.jobs.add(jobIdleCheck)
+		l.queue = append(l.queue, idleReplica{r, l.shard.Now.Mono})
 	}
 }
 
-// isUnused reports whether no task uses the log and no request waits for it.
-func (r *Replica) isUnused() bool {
-	if r.hasNoEligibleReplica() {
-		return false // the election needs its end: see LogEnds
+// closeDue closes logs that were not used for closeAfter.
+func (l *idleLogs) closeDue() {
+	due := l.shard.Now.Mono - l.closeAfter
+	left := cmp.Or(l.shard.Out.Knobs.IdleCloses, closedPerRound)
+	for left > 0 && len(l.queue) > 0 && l.queue[0].since <= due && !l.shard.stopping {
+		r := l.queue[0].r
+		l.queue[0].r = nil
+		l.queue = l.queue[1:]
+		r.jobs.remove(jobIdleCheck)
+		if r.jobs.has(jobPeriodic) || r.state != stateOpen {
+			continue // it is added again when it becomes idle
+		}
+		if r.lastUsed <= due {
+			left--
+			l.close(r)
+		}
+		l.add(r)
 	}
-	return r.activeReads == 0 && len(r.loadWaiters) == 0 && r.repair == nil && !r.mustRefetch && !r.verifying &&
-		!r.partition.Loss().IsPending() && !r.partition.IsVerifying() && r.partition.HighWatermark() == r.log.End() && !meta.HasCoordinators(r.topic.name)
 }
 
-// saveAndClose writes a checkpoint, and then closes the log.
-func (r *Replica) saveAndClose() {
-	r.s.Start(r.log.Checkpoint, func(err error) { // LogFailed handles errors
-		if err == nil && r.isOpen() && r.removalReason == nil && !r.active {
+// close closes a log unless it is in use, after a checkpoint if it needs one.
+func (l *idleLogs) close(r *Replica) {
+	if _, isSaved := r.idleLog(); isSaved {
+		r.closeIfUnused()
+		return
+	}
+	l.shard.Start(r.log.Checkpoint, func(err error) { // LogFailed handles errors
+		if err == nil && r.state == stateOpen && !r.jobs.has(jobPeriodic) {
 			r.closeIfUnused()
 		}
 	})
 }
 
-// closeIfUnused closes the log unless it is in use. It returns false if the log needs a checkpoint
-// first.
-func (r *Replica) closeIfUnused() bool {
-	rest, ok := r.idleLog()
-	if !ok || !r.isUnused() || r.s.stopping {
-		return ok
+// attachClosed leaves the log of a new replica closed if it was closed properly, or does not exist
+// yet. Otherwise the replica stays unopened. exists says that its directory was found at the start.
+func (r *Replica) attachClosed(exists bool) {
+	s := r.s
+	idle, known := s.startup.closed[r.files.name]
+	r.files.listedAsClosed = known // even if the entry cannot be used here: it has to be replaced
+	switch {
+	case meta.HasCoordinators(r.topic.name):
+		return // clients need its groups or transactions at once
+	case !exists && r.files.manifestEntry.HasRecords():
+		return // its directory is missing
+	case !exists && !s.journals.oldHave(&r.files):
+		idle, known = manifest.IdleLog{}, false
+	case !known || idle.TopicID != r.key.Topic:
+		return
+	}
+	r.partition.Attach(s.Now, storage.NewIdleLog(idle, &r.topic.log))
+	r.transition(eventClosed)
+	r.setActive()
+	if known {
+		s.loader.background = append(s.loader.background, r)
+		s.loader.scheduleBackground()
+	}
+}
+
+// isUnused reports whether no task uses the open log and no request waits for it.
+func (r *Replica) isUnused() bool {
+	p := r.partition
+	switch {
+	case p.State().NumElectable() == 0:
+		return false // the election needs its end: see LogEnds
+	case r.activeReads > 0 || r.jobs.has(jobRepair|jobVerify):
+		return false
+	case len(r.loadWaiters) > 0 || r.fetching.mustRefetch || p.IsVerifying():
+		return false
+	}
+	return !p.Loss().IsPending() && p.HighWatermark() == r.log.End() && !meta.HasCoordinators(r.topic.name)
+}
+
+// closeIfUnused closes the log, unless it is in use or needs a checkpoint.
+func (r *Replica) closeIfUnused() {
+	idle, isSaved := r.idleLog()
+	if !isSaved || !r.isUnused() || r.s.shard.stopping {
+		return
 	}
 	log := r.log
-	r.log, r.loading, r.reopened = nil, true, true
-	r.partition.AttachClosed(storage.NewIdleLog(rest, &r.topic.log))
-	r.s.Start(log.Close, func(err error) { r.logClosed(rest, err) })
-	return true
+	r.log, r.files.wasOpen = nil, true
+	r.transition(eventClosed)
+	r.jobs.add(jobClose)
+	r.partition.AttachClosed(storage.NewIdleLog(idle, &r.topic.log))
+	r.s.Start(log.Close, func(err error) { r.logClosed(idle, err) })
 }
 
 // idleLog returns the description with which the log may be closed, see storage.Log.Idle.
 func (r *Replica) idleLog() (manifest.IdleLog, bool) {
-	rest, ok := r.log.Idle()
+	idle, ok := r.log.Idle()
 	if r.topic.log.Compact {
-		rest.Backlog = r.log.Backlog(r.s.Now.Earliest())
+		idle.Backlog = r.log.Backlog(r.s.Now.Earliest())
 	}
-	return rest, ok && !r.partition.Loss().IsFlagged()
+	return idle, ok && !r.partition.Loss().IsFlagged()
 }
 
-// logClosed is called when the log is closed. The manifest gets its offsets, so that the next start
-// need not open it.
-func (r *Replica) logClosed(rest manifest.IdleLog, err error) {
+// logClosed is called when the log is closed.
+func (r *Replica) logClosed(idle manifest.IdleLog, err error) {
 	s := r.s
-	switch r.loading = false; {
+	r.jobs.remove(jobClose)
+	switch {
 	case errors.Is(err, env.ErrNoSpace): // the next start has to open the log
 	case err != nil && mutant.On("H28"): // H28: a partition that vanishes while it is closed counts as a failed disk
-		s.reportDir(r.dir, err)
+		s.shard.reportDir(r.files.dir, err)
 	case err != nil:
 		r.handleLogFailure(err)
 		r.runLoadWaiters()
-		s.owner.ReplicaChanged(r)
-	case !rest.TopicID.IsZero():
-		r.listedAsClosed = true
-		r.manifestEntry = rest.Expected()
-		s.Out.Send(machine.ControllerIndex, message.ManifestEntries{Dir: r.dir.Path, Entries: rest.Entry(r.name())})
+		r.notifyOwner()
+	case !idle.TopicID.IsZero():
+		r.files.listAsClosed(idle)
 	}
 	if len(r.loadWaiters) > 0 {
 		s.loader.prioritize(r)
 	}
 }
-
-// checkFiles opens a closed log if some of its files are missing, to find out what is lost.
-func (r *Replica) checkFiles() {
-	dir, bytes := r.Path(), r.partition.Log().Size()
-	r.s.Start(func(t *env.Task) error {
-		if !storage.HasSegmentBytes(t, dir, bytes) && r.isClosed() {
-			r.reopen()
-		}
-		return nil
-	}, func(error) {})
-}
-
-// isOpening reports whether a request waits for the log to be opened.
-func (r *Replica) isOpening() bool { return r.log == nil && len(r.loadWaiters) > 0 }
-
-// readLog runs a task that reads the log. The log stays open until it ends.
-func (r *Replica) readLog(run func(*env.Task) error, done func(error)) {
-	r.activeReads++
-	r.s.Start(run, func(err error) {
-		r.activeReads--
-		r.lastUsed = r.s.Now.Mono
-		done(err)
-	})
-}
-
-// reopen opens a closed log in the background.
-func (r *Replica) reopen() { r.s.withReplica(r.key, func(*Replica, error) {}) }

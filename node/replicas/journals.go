@@ -1,7 +1,6 @@
 package replicas
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -10,115 +9,126 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
-	"odradek/node/machine"
-	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/storage/journal"
 )
-
-// Each shard has a journal in each log directory (journal.Journal), which it begins when the journals
-// of earlier processes are replayed and deleted.
 
 // minJournalBytes is the smallest size of a journal. With a smaller odradek.journal.bytes there are
 // no journals.
 const minJournalBytes = 4096
 
-// createJournals creates a journal for each directory, unless journals are turned off.
-func (s *Set) createJournals() {
+// journals are the journals of a shard, one in each log directory. Each is begun when the journals of earlier
+// processes in its directory are replayed and deleted.
+type journals struct {
+	shard     *shard
+	dirs      *logDirs
+	all       []*journal.Journal            // in the order of dirs.all; empty if journals are off
+	old       map[string]logdir.JournalEnds // what journals of earlier processes have, by log directory
+	hasSuffix bool                          // see journal.Options.HasSuffix
+}
+
+// create creates a journal for each directory, unless journals are turned off.
+func (j *journals) create() {
+	s := j.shard
 	size := s.staticConfig.Int(config.OdradekJournalBytes)
-	large := s.staticConfig.Int(config.OdradekJournalBatchBytes)
 	if size < minJournalBytes {
 		return
 	}
-	s.journalsHaveSuffix = s.hasJournalTopic()
-	for _, d := range s.dirs {
-		s.journals = append(s.journals, journal.New(journal.Options{
-			Dir: d.Path, ID: d.ID, Shard: s.Index, MaxBytes: size, DirectSyncBytes: large, Tasks: &s.Tasks, Rand: s.rand,
-			HasSuffix: s.journalsHaveSuffix,
-			OnFailure: func(_ env.Time, err error, _ *env.Outbox) { s.reportDir(d, err) },
-			UpdateManifest: func(t *env.Task, entry []byte) error {
-				return s.awaitManifestEntry(t, message.OpenLogRequest{Dir: d.Path, Entries: entry})
-			},
+	j.hasSuffix = j.hasJournalTopic()
+	for _, d := range j.dirs.all {
+		j.all = append(j.all, journal.New(journal.Options{
+			Dir: d.Path, ID: d.ID, Shard: s.Index, Tasks: &s.Tasks, Rand: j.shard.rand,
+			MaxBytes:        size,
+			DirectSyncBytes: s.staticConfig.Int(config.OdradekJournalBatchBytes),
+			HasSuffix:       j.hasSuffix,
+			OnFailure:       func(_ env.Time, err error, _ *env.Outbox) { j.shard.reportDir(d, err) },
+			UpdateManifest:  func(t *env.Task, entry []byte) error { return s.awaitManifestEntry(t, d.Path, entry) },
 		}))
 	}
-	s.prepareJournals()
+	j.prepare()
 }
 
 // hasJournalTopic reports whether meta.JournalTopic exists, or has left directories.
-func (s *Set) hasJournalTopic() bool {
-	return s.image.Topic(meta.JournalTopic) != nil || slices.ContainsFunc(slices.Sorted(maps.Keys(s.foundDirs)),
-		func(dir string) bool { return dir[:max(strings.LastIndexByte(dir, '-'), 0)] == meta.JournalTopic })
+func (j *journals) hasJournalTopic() bool {
+	isOfTopic := func(dir string) bool { return dir[:max(strings.LastIndexByte(dir, '-'), 0)] == meta.JournalTopic }
+	names := slices.Sorted(maps.Keys(j.dirs.found))
+	return j.shard.image.Topic(meta.JournalTopic) != nil || slices.ContainsFunc(names, isOfTopic)
 }
 
-// collidesWithJournal reports whether a journal may have the name of the replica's directory. That ends when
-// the journals of earlier processes are deleted, unless the topic was created after this node has started.
-func (r *Replica) collidesWithJournal() bool {
-	s := r.s
-	if r.topic.name != meta.JournalTopic || s.foundDirs[r.name()] != nil {
+// collideWith reports whether a journal may have the name of a log's directory. That ends when the journals of
+// earlier processes are deleted, unless the topic was created after this node has started.
+func (j *journals) collideWith(topic string, f *logFiles) bool {
+	if topic != meta.JournalTopic || j.dirs.found[f.name] != nil {
 		return false
 	}
-	return s.oldJournals[r.dir.Path] != nil || s.needsRestartForJournalTopic()
+	return j.old[f.dir.Path] != nil || j.haveUsualNames()
 }
 
-// needsRestartForJournalTopic reports whether the journals of this process have their usual names.
-func (s *Set) needsRestartForJournalTopic() bool { return len(s.journals) > 0 && !s.journalsHaveSuffix }
+// haveUsualNames reports whether the journals of this process are named like partitions of meta.JournalTopic.
+func (j *journals) haveUsualNames() bool { return len(j.all) > 0 && !j.hasSuffix }
 
-// awaitManifestEntry waits until an entry of a manifest is durable. It returns env.ErrNoSpace if the disk
-// is full.
-func (s *Set) awaitManifestEntry(t *env.Task, req message.OpenLogRequest) error {
-	var failure error
-	responded := false
-	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, req, func(err error) { responded, failure = true, err })
-	return cmp.Or(t.Await(func() bool { return responded }), failure)
-}
-
-// StartJournals begins the journals of this process in a directory when those of earlier ones are
-// deleted, and opens the logs that waited for that.
-func (s *Set) StartJournals(dir string) {
-	delete(s.oldJournals, dir)
-	s.prepareJournals()
-	s.releaseName(meta.JournalTopic)
-	s.loader.resumeWaiting()
-}
-
-// prepareJournals creates the files of journals where that is possible.
-func (s *Set) prepareJournals() {
-	for i, j := range s.journals {
-		if d := s.dirs[i].Path; !s.offline[d] && !s.stopping && s.oldJournals[d] == nil {
-			j.Create(s.Now, s.Out)
+// prepare creates the files of journals where that is possible.
+func (j *journals) prepare() {
+	for i, x := range j.all {
+		if d := j.dirs.all[i].Path; !j.dirs.offline[d] && !j.shard.stopping && j.old[d] == nil {
+			x.Create(j.shard.Now, j.shard.Out)
 		}
 	}
 }
 
-// journalIn returns the journal of a directory, or nil.
-func (s *Set) journalIn(dir string) *journal.Journal {
-	for i, j := range s.journals {
-		if s.dirs[i].Path == dir {
-			return j
+// in returns the journal of a log directory, or nil.
+func (j *journals) in(dir string) *journal.Journal {
+	for i, x := range j.all {
+		if j.dirs.all[i].Path == dir {
+			return x
 		}
 	}
 	return nil
 }
 
-// closeJournals closes the journals; the logs are closed before them.
-func (s *Set) closeJournals(done func(error)) {
-	if len(s.journals) == 0 {
+// addManifestEntries adds the entries of journals that have changed to those of their log directories.
+func (j *journals) addManifestEntries(byDir map[string][]byte) {
+	for i, x := range j.all {
+		if entry := x.ManifestUpdate(); entry != nil {
+			dir := j.dirs.all[i].Path
+			byDir[dir] = append(byDir[dir], entry...)
+		}
+	}
+}
+
+// close closes the journals; the logs are closed before them.
+func (j *journals) close(done func(error)) {
+	if len(j.all) == 0 {
 		done(nil)
 		return
 	}
-	s.Start(func(t *env.Task) (err error) {
-		for _, j := range s.journals {
-			err = errors.Join(err, j.Close(t))
+	j.shard.Start(func(t *env.Task) (err error) {
+		for _, x := range j.all {
+			err = errors.Join(err, x.Close(t))
 		}
 		return err
 	}, done)
 }
 
-// oldJournalEnd returns the offset below which journals of earlier processes have records of the
-// log, or 0.
-func (r *Replica) oldJournalEnd() int64 { return r.s.oldJournals[r.dir.Path][r.name()] }
+// oldEnd returns the offset below which journals of earlier processes have records of a log, or 0.
+func (j *journals) oldEnd(f *logFiles) int64 { return j.old[f.dir.Path][f.name] }
 
-// awaitOldJournals waits until the journals of earlier processes are deleted from a directory.
-func (s *Set) awaitOldJournals(t *env.Task, d *logdir.Dir) error {
-	return t.Await(func() bool { return s.oldJournals[d.Path] == nil })
+// oldHave reports whether journals of earlier processes have records of a log.
+func (j *journals) oldHave(f *logFiles) bool {
+	_, found := j.old[f.dir.Path][f.name]
+	return found
+}
+
+// awaitOld waits until the journals of earlier processes are deleted from a log directory.
+func (j *journals) awaitOld(t *env.Task, dir string) error {
+	return t.Await(func() bool { return j.old[dir] == nil })
+}
+
+// StartJournals begins the journal of this process in a log directory when those of earlier ones are
+// deleted, and opens the logs that waited for that.
+func (s *Set) StartJournals(dir string) {
+	delete(s.journals.old, dir)
+	s.journals.prepare()
+	s.releaseName(meta.JournalTopic)
+	s.loader.resumeWaiting()
 }

@@ -1,13 +1,10 @@
 package replicas
 
 import (
-	"math/rand/v2"
 	"testing"
 
-	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
-	"odradek/node/machine"
 	"odradek/node/meta"
 )
 
@@ -16,17 +13,12 @@ var journalTopicKey = meta.PartitionKey{Topic: env.UUID{1}, Index: 1}
 
 // newSetWithJournalTopic returns a Set that is not open, and the records that create meta.JournalTopic.
 func newSetWithJournalTopic(t *testing.T) (*Set, []meta.Record) {
-	settings, _, err := config.Load(nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := &machine.Machine{Index: 1, Out: env.NewOutbox(1)}
-	s := New(m, settings, noOwner{}, meta.NewImage(), nil, rand.New(rand.NewPCG(0, 0)))
+	s := newSet(t)
 	records := []meta.Record{&meta.TopicRecord{Name: meta.JournalTopic, TopicID: journalTopicKey.Topic}}
 	for i := range int32(2) {
-		nodes := []int32{settings.NodeID}
+		nodes := []int32{s.shard.nodeID()}
 		records = append(records, &meta.PartitionRecord{TopicID: journalTopicKey.Topic, PartitionID: i,
-			Replicas: nodes, ISR: nodes, Leader: settings.NodeID})
+			Replicas: nodes, ISR: nodes, Leader: s.shard.nodeID()})
 	}
 	return s, records
 }
@@ -35,11 +27,11 @@ func TestJournalsGetOtherNamesIfATopicHasTheirs(t *testing.T) {
 	s, records := newSetWithJournalTopic(t)
 	s.Open(&logdir.Startup{Dirs: []*logdir.Dir{{Path: "d"}}, Records: records, Version: 2,
 		OldJournals: map[string]logdir.JournalEnds{"d": {}}})
-	if !s.Get(journalTopicKey).waitsForName {
+	if !s.Get(journalTopicKey).jobs.has(jobAwaitName) {
 		t.Error("the log may be opened while an old journal has its name")
 	}
 	s.StartJournals("d")
-	if s.Get(journalTopicKey).waitsForName {
+	if s.Get(journalTopicKey).jobs.has(jobAwaitName) {
 		t.Error("the log is not opened after the old journals are deleted")
 	}
 	for _, e := range s.Out.Take() {
@@ -55,7 +47,7 @@ func TestNewTopicWithTheNameOfTheJournalsIsNotOpened(t *testing.T) {
 	s.Open(&logdir.Startup{Dirs: []*logdir.Dir{{Path: "d"}}, Version: -1})
 	s.Replay(0, records, func() {})
 	s.StartJournals("d")
-	if !s.Get(journalTopicKey).waitsForName {
+	if !s.Get(journalTopicKey).jobs.has(jobAwaitName) {
 		t.Error("the log may be opened, or deleted, although the journal has its name")
 	}
 }

@@ -22,7 +22,7 @@ func (q LagRequest) Serve(s *Set, _ int, reply func([]wire.LagResult)) {
 
 func needsNoRead(p *wire.LagPosition, r *Replica) bool {
 	start := r.partition.Log().Start()
-	return p.HasTimestamp && p.Offset >= start || max(p.Offset, start) >= r.partition.HighWatermark()
+	return (p.HasTimestamp && p.Offset >= start) || max(p.Offset, start) >= r.partition.HighWatermark()
 }
 
 // findLag sets the result for one position.
@@ -38,7 +38,11 @@ func findLag(p *wire.LagPosition, r *Replica, err error, res *wire.LagResult, fi
 		done(err)
 		return
 	}
-	*res = wire.LagResult{HighWatermark: r.partition.HighWatermark(), Offset: max(p.Offset, r.partition.Log().Start()), Timestamp: record.NoTimestamp}
+	*res = wire.LagResult{
+		HighWatermark: r.partition.HighWatermark(),
+		Offset:        max(p.Offset, r.partition.Log().Start()),
+		Timestamp:     record.NoTimestamp,
+	}
 	if needsNoRead(p, r) {
 		done(nil)
 		return

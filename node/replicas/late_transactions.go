@@ -55,28 +55,31 @@ func (a *transactionAge) shouldReport(now time.Duration, first int64) bool {
 
 // reportLateTransactions logs which partitions have a late transaction, and how to end it.
 func (s *Set) reportLateTransactions() {
-	for r := range s.openLogs() {
+	for r := range s.replicas.openLogs() {
 		producer, first := r.log.OldestTransaction()
 		r.transactionAge.update(s.Now.Mono, first, r.log.End())
 		if r.hasLateTransaction() && r.transactionAge.shouldReport(s.Now.Mono, first) {
-			s.Out.Logf(env.Warn, "%s: the transaction of producer %d has been open for more than %v. Consumers with read_committed wait at offset %d. "+
-				"If \"odradek transaction find-hanging %s\" lists the transaction, abort it: odradek transaction abort %s --partition %d --start-offset %d",
-				r.Path(), producer, s.lateTransactionLimit(), first, r.topic.name, r.topic.name, r.key.Index, first)
+			s.Out.Logf(env.Warn, "%s: the transaction of producer %d has been open for more than %v. "+
+				"Consumers with read_committed wait at offset %d. "+
+				"If \"odradek transaction find-hanging %s\" lists the transaction, abort it: "+
+				"odradek transaction abort %s --partition %d --start-offset %d",
+				r.Path(), producer, s.shard.lateTransactionLimit(), first, r.topic.name, r.topic.name,
+				r.key.Index, first)
 		}
 	}
 }
 
 // lateTransactionLimit returns for how long a transaction may be open.
-func (s *Set) lateTransactionLimit() time.Duration {
+func (s *shard) lateTransactionLimit() time.Duration {
 	limit := s.staticConfig.Duration(config.TransactionMaxTimeoutMs) + lateTransactionBuffer
 	return cmp.Or(s.Out.Knobs.LateTransactionTime, limit)
 }
 
 // hasLateTransaction reports whether the replica leads, and its oldest open transaction is late.
 func (r *Replica) hasLateTransaction() bool {
-	if !r.isOpen() || !r.Leads() {
+	if !r.state.isOpen() || !r.Leads() {
 		return false
 	}
 	_, first := r.log.OldestTransaction()
-	return r.transactionAge.isLate(r.s.Now.Mono, first, r.s.lateTransactionLimit())
+	return r.transactionAge.isLate(r.s.Now.Mono, first, r.s.shard.lateTransactionLimit())
 }

@@ -17,7 +17,7 @@ import (
 const incarnationTag = 20011
 
 // nameIncarnation adds the registered incarnation of a broker to a request for it.
-func (s *Set) nameIncarnation(req *kmsg.FetchRequest, node int32) {
+func (s *shard) nameIncarnation(req *kmsg.FetchRequest, node int32) {
 	if b := s.image.Broker(node); b != nil {
 		req.UnknownTags.Set(incarnationTag, bytes.Clone(b.Incarnation[:]))
 	}
@@ -29,5 +29,5 @@ func (s *Set) IsForOtherProcess(req *kmsg.FetchRequest) bool {
 		return false
 	}
 	named, found := wire.TaggedField(&req.UnknownTags, incarnationTag)
-	return found && !bytes.Equal(named, s.incarnation[:])
+	return found && !bytes.Equal(named, s.shard.incarnation[:])
 }

@@ -5,9 +5,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/mutant"
+	"odradek/node/partition"
 )
 
 // Values that ListOffsets allows in place of a timestamp.
@@ -45,7 +47,7 @@ func (p *OffsetsPart) PartitionKey() meta.PartitionKey { return p.Key }
 
 // isBoundary reports whether the offset is known without a search in the log.
 func (p *OffsetsPart) isBoundary(*Replica) bool {
-	return p.LogEnd || p.Timestamp < 0 && p.Timestamp != MaxTimestampOffset
+	return p.LogEnd || (p.Timestamp < 0 && p.Timestamp != MaxTimestampOffset)
 }
 
 // Serve looks up the offsets.
@@ -72,7 +74,7 @@ func (q OffsetsRequest) Serve(s *Set, _ int, reply func([]OffsetsResult)) {
 				finish()
 				return
 			}
-			if r.boundaryOffset(p, res) {
+			if p.findBoundary(r.partition, res) {
 				finish()
 				return
 			}
@@ -98,23 +100,23 @@ func checkLeader(r *Replica, epoch int32) error {
 }
 
 // limit returns the offset below which the client may read.
-func (p *OffsetsPart) limit(r *Replica) int64 {
+func (p *OffsetsPart) limit(leader *partition.Partition) int64 {
 	if p.Committed {
-		return r.partition.LastStable()
+		return leader.LastStable()
 	}
-	return r.partition.HighWatermark()
+	return leader.HighWatermark()
 }
 
-// boundaryOffset sets the result for a special timestamp that needs no search. It returns false if
+// findBoundary sets the result for a special timestamp that needs no search. It returns false if
 // there has to be a search.
-func (r *Replica) boundaryOffset(p *OffsetsPart, res *OffsetsResult) bool {
+func (p *OffsetsPart) findBoundary(leader *partition.Partition, res *OffsetsResult) bool {
 	switch p.Timestamp {
 	case LatestOffset:
-		res.Offset = p.limit(r)
-		res.Epoch = r.partition.State().LeaderEpoch
+		res.Offset = p.limit(leader)
+		res.Epoch = leader.State().LeaderEpoch
 	case EarliestOffset, EarliestLocalOffset:
-		res.Offset = r.partition.Log().Start()
-		res.Epoch = r.partition.Log().Epochs().EpochAt(res.Offset)
+		res.Offset = leader.Log().Start()
+		res.Epoch = leader.Log().Epochs().EpochAt(res.Offset)
 	case LatestTieredOffset, EarliestPendingUploadOffset:
 		// nothing is tiered: there is no such offset
 	default:
@@ -133,7 +135,7 @@ func (s *Set) searchTime(p *OffsetsPart, r *Replica, res *OffsetsResult, finish 
 				return r.log.OffsetForTime(t, p.Timestamp, limit)
 			}
 		}
-		limit := p.limit(r)
+		limit := p.limit(r.partition)
 		if mutant.On("E3") { // KAFKA-5522: the search finds records of open transactions
 			limit = r.partition.HighWatermark()
 		}
@@ -216,7 +218,7 @@ func (q DeleteRecordsRequest) Serve(s *Set, _ int, reply func([]DeleteResult)) {
 			res.LowWatermark = -1
 			before := p.Before
 			if err == nil {
-				before, err = r.deleteLimit(p.Before)
+				before, err = p.limit(r.partition, r.Config())
 			}
 			if err != nil {
 				res.Code = ErrorCode(err)
@@ -253,8 +255,10 @@ func (w *deleteWait) Done(err error) {
 	}
 	w.done = true
 	w.s.Timers.Cancel(w)
-	if w.res.Code = ErrorCode(err); err == nil {
-		w.res.LowWatermark = max(w.r.partition.Leader().LowWatermark(), w.before) // retention may have deleted more on this replica
+	w.res.Code = ErrorCode(err)
+	if err == nil {
+		// Retention may have deleted more on this replica.
+		w.res.LowWatermark = max(w.r.partition.Leader().LowWatermark(), w.before)
 	}
 	w.finish()
 }
@@ -262,15 +266,14 @@ func (w *deleteWait) Done(err error) {
 // Fired is called when the request has timed out.
 func (w *deleteWait) Fired() { w.Done(kerr.RequestTimedOut) }
 
-// deleteLimit returns the offset before which records may be deleted. before is -1 for the high
-// watermark.
-func (r *Replica) deleteLimit(before int64) (int64, error) {
-	high := r.partition.HighWatermark()
+// limit returns the offset before which records are deleted, or why none may be.
+func (p *DeletePart) limit(replica *partition.Partition, c *config.Topic) (int64, error) {
+	before, high := p.Before, replica.HighWatermark()
 	if before == -1 {
 		before = high
 	}
-	switch c := &r.topic.config; {
-	case !r.partition.Leads():
+	switch {
+	case !replica.Leads():
 		return 0, kerr.NotLeaderForPartition
 	case c.Compact && !c.Delete:
 		return 0, kerr.PolicyViolation

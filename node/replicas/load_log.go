@@ -11,31 +11,18 @@ import (
 
 // logOptions returns the options with which the log is opened.
 func (r *Replica) logOptions() storage.Options {
-	s := r.s
+	s, files := r.s, &r.files
 	return storage.Options{
-		Dir: r.Path(), TopicID: r.key.Topic, Config: &r.topic.log, Owner: r, Tasks: &s.Tasks, Rand: s.rand, Journal: s.journalIn(r.dir.Path),
-		Pacer:      s.pacer,
-		Allocator:  &s.allocator,
-		IndexCache: s.indexes, OldJournalEnd: r.oldJournalEnd, Reopened: r.reopened, Expected: r.manifestEntry, PreviousTopic: r.previousTopic(), RegisterInManifest: r.enterManifest, Repairable: len(r.partition.State().Replicas) > 1,
+		Dir: r.Path(), TopicID: r.key.Topic, Config: &r.topic.log, Owner: r,
+		Tasks: &s.Tasks, Rand: s.shard.rand, Pacer: s.pacer, Allocator: &s.allocator, IndexCache: s.indexes,
+		Journal:            s.journals.in(files.dir.Path),
+		OldJournalEnd:      func() int64 { return s.journals.oldEnd(files) },
+		Reopened:           files.wasOpen,
+		Expected:           files.manifestEntry,
+		PreviousTopic:      s.dirs.previousTopic(files, r.partition.Log()),
+		RegisterInManifest: files.enterManifest,
+		Repairable:         len(r.partition.State().Replicas) > 1,
 	}
-}
-
-// unknownTopic is the id of no topic.
-var unknownTopic = env.UUID{15: 2}
-
-// previousTopic returns the topic of the log's directory if the manifest names another topic than the
-// replica's; else zero. Records that have appeared since the start, and that this process has not
-// written, are of an unknown topic: someone has restored them.
-func (r *Replica) previousTopic() env.UUID {
-	closed := r.partition.Log()
-	isNew := r.s.foundDirs[r.name()] == nil && !r.manifestEntry.HasRecords() && (closed == nil || closed.End() == 0)
-	if isNew && !mutant.On("H21") { // H21: a new topic adopts restored segments
-		return unknownTopic
-	}
-	if id := r.s.manifestTopics[r.name()]; id != r.key.Topic {
-		return id
-	}
-	return env.UUID{}
 }
 
 // load opens the log. If its directory belongs to a deleted topic of the same name, the directory
@@ -45,10 +32,10 @@ func (r *Replica) load(t *env.Task) error {
 	l, report, err := storage.Open(t, o)
 	if errors.Is(err, storage.ErrOtherTopic) {
 		t.Out().Logf(env.Warn, "%s: %v. The directory is renamed and not used", dir, err)
-		if err = r.s.awaitOldJournals(t, r.dir); err != nil {
+		if err = r.s.journals.awaitOld(t, r.files.dir.Path); err != nil {
 			return err
 		}
-		if err = storage.RenameToStray(t, dir, env.NewUUID(r.s.rand)); err == nil {
+		if err = storage.RenameToStray(t, dir, env.NewUUID(r.s.shard.rand)); err == nil {
 			o.PreviousTopic = env.UUID{}
 			l, report, err = storage.Open(t, o)
 		}
@@ -56,14 +43,15 @@ func (r *Replica) load(t *env.Task) error {
 	if err != nil {
 		return err
 	}
-	delete(r.s.manifestTopics, r.name()) // partition.metadata has the id now
+	delete(r.s.dirs.manifestTopics, r.files.name) // partition.metadata has the id now
 	if report.HasLoss() {
 		r.partition.Loss().SetFlagged()
 	} else if closed := r.partition.Log(); closed != nil && l.End() < closed.End() {
 		report.Loss = loss.BelowClosedLog // files were removed or replaced while the log was closed
 	}
 	r.log = l
-	r.s.repairs.found += len(report.Damaged)
+	r.transition(eventOpened)
+	r.s.repairer.found += len(report.Damaged)
 	if report.HasLoss() && len(r.partition.State().Replicas) > 1 { // a sole replica keeps what it has
 		r.partition.Loss().Declare(report.Loss)
 	}
@@ -73,4 +61,52 @@ func (r *Replica) load(t *env.Task) error {
 	r.partition.Attach(t.Now(), l)
 	report.Log(t.Out(), dir)
 	return nil
+}
+
+// isRenameFailure reports whether a log could not be opened because a directory of another topic is
+// in its place and cannot be renamed. That affects only this partition.
+func isRenameFailure(err error) bool {
+	return errors.Is(err, storage.ErrNotRenamed) && !mutant.On("H4") // H4: it counts as a failed disk
+}
+
+// logLoaded is called when the log was opened, or could not be.
+func (r *Replica) logLoaded(err error) {
+	r.jobs.remove(jobOpen)
+	r.setActive()
+	isMissing := errors.Is(err, env.ErrNotExist)
+	switch {
+	case errors.Is(err, env.ErrNoSpace), (isMissing || isRenameFailure(err)) && !r.state.isRemoved():
+		r.s.loader.retry(r, err)
+		if isMissing {
+			r.checkDir(func() {})
+		}
+		return
+	case err != nil:
+		r.s.Out.Logf(env.Error, "%s cannot be opened: %v", r.Path(), err)
+		r.fail(err)
+		if !isRenameFailure(err) {
+			r.handleLogFailure(err)
+		}
+	}
+	r.jobs.remove(jobRetryOpen)
+	r.reportLoss()
+	r.runLoadWaiters()
+	r.notifyOwner()
+	if r.state.isOpen() {
+		r.partition.LogAdvanced(r.s.Now, r.s.Out) // the leader may have deleted records
+	}
+	if r.jobs.has(jobRetention) && r.state.isOpen() {
+		r.log.Retain(r.s.Now, r.partition.HighWatermark(), r.s.Out)
+	}
+	r.jobs.remove(jobRetention)
+	r.FetchReady() // responses that arrived while the log was being opened were dropped
+}
+
+// runLoadWaiters calls the functions that wait for the log.
+func (r *Replica) runLoadWaiters() {
+	for len(r.loadWaiters) > 0 {
+		f := r.loadWaiters[0]
+		r.loadWaiters = r.loadWaiters[1:]
+		f()
+	}
 }

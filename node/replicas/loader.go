@@ -2,14 +2,14 @@ package replicas
 
 import (
 	"cmp"
-	"errors"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -37,7 +37,10 @@ const maxIndexBytes = 128 << 20
 // Replicas with followers or a leader are opened at once, because others fetch from them or they
 // have to fetch. So the time of a start depends on the active partitions, not on all.
 type loader struct {
-	s                 *Set
+	shard    *shard
+	replicas *replicaTable
+	journals *journals
+
 	urgent            []*Replica
 	queue             []*Replica
 	background        []*Replica
@@ -47,18 +50,39 @@ type loader struct {
 	loading           int        // logs that are being opened
 }
 
-// add opens the log of a new replica, at once or in the background.
-func (l *loader) add(r *Replica) {
+// withReplica calls f with the replica of a partition when its log is open, at once or later, or
+// with the error why there is none. Calls for one replica keep their order.
+func (l *loader) withReplica(key meta.PartitionKey, f func(*Replica, error)) {
+	switch r := l.replicas.byKey[key]; {
+	case r == nil && l.shard.image.Partition(key) != nil:
+		f(nil, kerr.NotLeaderForPartition)
+	case r == nil:
+		f(nil, kerr.UnknownTopicOrPartition)
+	case r.state.needsLoad() || len(r.loadWaiters) > 0:
+		r.loadWaiters = append(r.loadWaiters, func() { r.callWith(f) })
+		l.prioritize(r)
+	default:
+		r.callWith(f)
+	}
+}
+
+// reopen opens a closed log, and does not wait for that.
+func (l *loader) reopen(r *Replica) { l.withReplica(r.key, func(*Replica, error) {}) }
+
+// add opens the log of a new replica, at once or in the background. exists says that its directory was found at the
+// start.
+func (l *loader) add(r *Replica, exists bool) {
 	if meta.HasCoordinators(r.topic.name) {
 		l.urgent = append(l.urgent, r)
 		return
 	}
 	alone := len(r.partition.State().Replicas) == 1
-	if !alone || l.s.foundDirs[r.name()] == nil {
+	if !alone || !exists {
 		l.queue = append(l.queue, r)
 		return
 	}
-	if l.openAtStartLeft--; l.openAtStartLeft >= 0 {
+	l.openAtStartLeft--
+	if l.openAtStartLeft >= 0 {
 		l.queue = append(l.queue, r)
 		return
 	}
@@ -68,15 +92,15 @@ func (l *loader) add(r *Replica) {
 
 // scheduleBackground opens the logs of the background queue, a few after each pause.
 func (l *loader) scheduleBackground() {
-	if l.scheduled || len(l.background) == 0 || l.s.stopping {
+	if l.scheduled || len(l.background) == 0 || l.shard.stopping {
 		return
 	}
 	l.scheduled = true
-	l.s.After(backgroundOpenInterval, func() {
-		n := min(cmp.Or(l.s.Out.Knobs.BackgroundOpens, backgroundOpensPerInterval), len(l.background))
+	l.shard.After(backgroundOpenInterval, func() {
+		n := min(cmp.Or(l.shard.Out.Knobs.BackgroundOpens, backgroundOpensPerInterval), len(l.background))
 		for _, r := range l.background[:n] {
-			if r.isClosed() && !r.retentionDue {
-				r.checkFiles()
+			if r.isClosed() && !r.jobs.has(jobRetention) {
+				l.checkFiles(r)
 				continue
 			}
 			l.queue = append(l.queue, r)
@@ -88,12 +112,23 @@ func (l *loader) scheduleBackground() {
 	})
 }
 
+// checkFiles opens a closed log if some of its files are missing, to find out what is lost.
+func (l *loader) checkFiles(r *Replica) {
+	dir, bytes := r.Path(), r.partition.Log().Size()
+	l.shard.Start(func(t *env.Task) error {
+		if !storage.HasSegmentBytes(t, dir, bytes) && r.isClosed() {
+			l.reopen(r)
+		}
+		return nil
+	}, func(error) {})
+}
+
 // prioritize opens the log of a replica before those that no request waits for. If it has failed, the
 // requests get the error.
 func (l *loader) prioritize(r *Replica) {
 	switch {
-	case r.loading:
-	case r.failure != nil:
+	case r.jobs.has(jobOpen | jobClose):
+	case r.state.isFailed():
 		r.runLoadWaiters()
 	default:
 		l.urgent = append(l.urgent, r)
@@ -108,7 +143,13 @@ func (l *loader) next() *Replica {
 			r := (*from)[0]
 			(*from)[0] = nil
 			*from = (*from)[1:]
-			if r.canLoad() && !l.waitsForJournal(r) && !l.waitsForManifest(r) {
+			switch {
+			case !r.canLoad():
+			case l.journals.oldHave(&r.files) && !r.files.journalReplayed:
+				l.awaitJournal(r)
+			case r.files.listedAsClosed:
+				l.updateManifest(r)
+			default:
 				return r
 			}
 		}
@@ -116,48 +157,46 @@ func (l *loader) next() *Replica {
 	return nil
 }
 
-// canLoad reports whether the log is closed, is still needed, and waits for no change of the metadata.
+// canLoad reports whether the log has to be opened, is still needed, and no job is in the way.
 func (r *Replica) canLoad() bool {
-	isNeeded := r.removalReason == nil || len(r.loadWaiters) > 0
-	return r.log == nil && r.failure == nil && isNeeded && !r.loading && !r.waitsForName && !r.waitsForAssignment
+	isNeeded := !r.state.isRemoved() || len(r.loadWaiters) > 0
+	return r.state.needsLoad() && isNeeded && !r.jobs.has(jobOpen|jobClose|jobAwaitName|jobAwaitAssignment)
 }
 
-// waitsForJournal reports whether journals of earlier processes have records of the log that must
-// be replayed first. If a request waits for the log, or it has coordinators, they are replayed next.
-func (l *loader) waitsForJournal(r *Replica) bool {
-	if _, held := l.s.oldJournals[r.dir.Path][r.name()]; !held || r.journalReplayed {
-		return false
-	}
-	if len(r.loadWaiters) == 0 && !meta.HasCoordinators(r.topic.name) {
+// awaitJournal opens a log when the journals of earlier processes are replayed. If a request waits for the log, or
+// it has coordinators, its records are replayed next.
+func (l *loader) awaitJournal(r *Replica) {
+	switch {
+	case len(r.loadWaiters) == 0 && !meta.HasCoordinators(r.topic.name):
 		l.waitingForJournal = append(l.waitingForJournal, r)
-		return true
-	}
-	if !r.replayRequested {
-		r.replayRequested = true
-		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, message.ReplayJournalRequest{Dir: r.dir.Path, Name: r.name()}, func(error) {
-			r.journalReplayed = true
+	case !r.jobs.has(jobReplayJournal):
+		r.jobs.add(jobReplayJournal)
+		req := message.ReplayJournalRequest{Dir: r.files.dir.Path, Name: r.files.name}
+		machine.SendRequest(l.shard.Machine, machine.ControllerIndex, 0, req, func(error) {
+			r.jobs.remove(jobReplayJournal)
+			r.files.journalReplayed = true
 			l.prioritize(r)
 		})
 	}
-	return true
 }
 
-// waitsForManifest reports whether the manifest still says that the log is closed. The entry is
-// changed before the log is opened.
-func (l *loader) waitsForManifest(r *Replica) bool {
-	if r.listedAsClosed && !r.updatingManifest {
-		r.updatingManifest = true
-		machine.SendRequest(l.s.Machine, machine.ControllerIndex, 0, message.OpenLogRequest{Dir: r.dir.Path, Entries: r.updateManifestEntry()}, func(error) {
-			r.listedAsClosed, r.updatingManifest = false, false
-			if len(r.loadWaiters) > 0 {
-				l.prioritize(r)
-				return
-			}
-			l.queue = append(l.queue, r)
-			l.run()
-		})
+// updateManifest replaces the entry that lists a log as closed, and then opens the log.
+func (l *loader) updateManifest(r *Replica) {
+	if r.jobs.has(jobUpdateManifest) {
+		return
 	}
-	return r.listedAsClosed
+	r.jobs.add(jobUpdateManifest)
+	req := message.OpenLogRequest{Dir: r.files.dir.Path, Entries: r.files.updateManifestEntry(r.partition, r.log)}
+	machine.SendRequest(l.shard.Machine, machine.ControllerIndex, 0, req, func(error) {
+		r.jobs.remove(jobUpdateManifest)
+		r.files.listedAsClosed = false
+		if len(r.loadWaiters) > 0 {
+			l.prioritize(r)
+			return
+		}
+		l.queue = append(l.queue, r)
+		l.run()
+	})
 }
 
 // resumeWaiting opens the logs that waited for journals.
@@ -169,14 +208,14 @@ func (l *loader) resumeWaiting() {
 
 // run opens logs until maxParallelLoads are being opened.
 func (l *loader) run() {
-	for l.loading < cmp.Or(l.s.Out.Knobs.ParallelLoads, maxParallelLoads) && !l.s.stopping {
+	for l.loading < cmp.Or(l.shard.Out.Knobs.ParallelLoads, maxParallelLoads) && !l.shard.stopping {
 		r := l.next()
 		if r == nil {
 			return
 		}
 		l.loading++
-		r.loading = true
-		r.loadTask = l.s.Start(r.load, func(err error) {
+		r.jobs.add(jobOpen)
+		l.shard.Start(r.load, func(err error) {
 			l.loading--
 			r.logLoaded(err)
 			l.run()
@@ -186,66 +225,23 @@ func (l *loader) run() {
 
 // loadRetry is the timer that opens a log again, after the disk was full, the directory name was
 // taken, or files were removed in the meantime.
-type loadRetry struct{ r *Replica }
+type loadRetry struct {
+	loader  *loader
+	replica *Replica
+}
 
 // loadRetryInterval is the pause before a log is opened again.
 const loadRetryInterval = time.Second
 
 // Fired opens the log again.
-func (x *loadRetry) Fired() { x.r.s.loader.prioritize(x.r) }
+func (x *loadRetry) Fired() { x.loader.prioritize(x.replica) }
 
-// retryLoad opens the log again after a pause, and logs the reason once.
-func (r *Replica) retryLoad(err error) {
-	if !r.loadRetried {
-		r.loadRetried = true
-		r.s.Out.Logf(env.Warn, "%s cannot be opened: %v. The node tries again every %v", r.Path(), err, loadRetryInterval)
+// retry opens a log again after a pause, and logs the reason once.
+func (l *loader) retry(r *Replica, err error) {
+	if !r.jobs.has(jobRetryOpen) {
+		r.jobs.add(jobRetryOpen)
+		l.shard.Out.Logf(env.Warn, "%s cannot be opened: %v. The node tries again every %v",
+			r.Path(), err, loadRetryInterval)
 	}
-	r.s.Timers.Set(&loadRetry{r}, r.s.Now.Mono+loadRetryInterval)
-}
-
-// isRenameFailure reports whether a log could not be opened because a directory of another topic is
-// in its place and cannot be renamed. That affects only this partition.
-func isRenameFailure(err error) bool {
-	return errors.Is(err, storage.ErrNotRenamed) && !mutant.On("H4") // H4: it counts as a failed disk
-}
-
-// logLoaded is called when the log was opened, or could not be.
-func (r *Replica) logLoaded(err error) {
-	r.loading, r.loadTask = false, nil
-	r.markActive()
-	switch {
-	case errors.Is(err, env.ErrNoSpace), (isRenameFailure(err) || errors.Is(err, env.ErrNotExist)) && r.removalReason == nil:
-		if r.retryLoad(err); errors.Is(err, env.ErrNotExist) {
-			r.checkDir(func() {})
-		}
-		return
-	case err != nil:
-		r.s.Out.Logf(env.Error, "%s cannot be opened: %v", r.Path(), err)
-		if r.failure = err; !isRenameFailure(err) {
-			r.handleLogFailure(err)
-		}
-	}
-	r.loadRetried = false
-	r.reportLoss()
-	r.runLoadWaiters()
-	r.s.owner.ReplicaChanged(r)
-	if r.isOpen() {
-		r.partition.LogAdvanced(r.s.Now, r.s.Out) // the leader may have deleted records
-	}
-	if r.retentionDue && r.isOpen() {
-		r.log.Retain(r.s.Now, r.partition.HighWatermark(), r.s.Out)
-	}
-	r.retentionDue = false
-	if r.fetcher != nil {
-		r.fetcher.schedule(r) // responses that arrived while the log was being opened were dropped
-	}
-}
-
-// runLoadWaiters calls the functions that wait for the log.
-func (r *Replica) runLoadWaiters() {
-	for len(r.loadWaiters) > 0 {
-		f := r.loadWaiters[0]
-		r.loadWaiters = r.loadWaiters[1:]
-		f()
-	}
+	l.shard.SetTimer(&loadRetry{l, r}, loadRetryInterval)
 }

@@ -7,17 +7,17 @@ import "odradek/node/meta"
 // shows which records it has.
 func (s *Set) LogEnds(keys []meta.PartitionKey) (all []meta.LogEnd) {
 	for _, key := range keys {
-		r := s.replicas[key]
+		r := s.Get(key)
 		if r == nil {
 			continue
 		}
 		state := r.partition.State()
 		end := meta.LogEnd{Key: key, LeaderEpoch: state.LeaderEpoch, LastEpoch: -1, Offset: -1}
 		switch {
-		case r.failure != nil:
+		case r.state.isFailed():
 			all = append(all, end)
-		case r.isClosed() && r.hasNoEligibleReplica():
-			r.reopen()
+		case r.isClosed() && state.NumElectable() == 0:
+			s.loader.reopen(r)
 		case r.isClosed(), r.isReady() && !r.partition.Loss().IsPending():
 			r.lastUsed = s.Now.Mono
 			l := r.partition.Log()
@@ -29,10 +29,4 @@ func (s *Set) LogEnds(keys []meta.PartitionKey) (all []meta.LogEnd) {
 		}
 	}
 	return all
-}
-
-// hasNoEligibleReplica reports whether only an unclean election can give the partition a leader.
-func (r *Replica) hasNoEligibleReplica() bool {
-	state := r.partition.State()
-	return len(state.ISR)+len(state.ELR) == 0
 }

@@ -19,12 +19,13 @@ func (q LogSizesRequest) Serve(s *Set, _ int, reply func([]PartitionSize)) {
 	var all []PartitionSize
 	left := 1
 	finish := func() {
-		if left--; left == 0 {
+		left--
+		if left == 0 {
 			reply(all)
 		}
 	}
 	for _, r := range s.All() {
-		e := PartitionSize{Dir: r.dir.Path, Topic: r.topic.name, Index: r.key.Index}
+		e := PartitionSize{Dir: r.files.dir.Path, Topic: r.topic.name, Index: r.key.Index}
 		if !wanted(e) {
 			continue
 		}
@@ -34,7 +35,7 @@ func (q LogSizesRequest) Serve(s *Set, _ int, reply func([]PartitionSize)) {
 			continue
 		}
 		left++
-		s.withReplica(r.key, func(*Replica, error) {
+		s.loader.withReplica(r.key, func(*Replica, error) {
 			if r.log != nil {
 				e.Size = r.log.Size()
 			}

@@ -9,25 +9,11 @@ import (
 	"odradek/node/metrics"
 )
 
-// replicaCounts are the metrics that count replicas.
-var replicaCounts = [...]struct {
-	family  *metrics.Family
-	matches func(*Replica) bool
-}{
-	{metrics.Leaders, (*Replica).Leads},
-	{metrics.UnderReplicated, (*Replica).isUnderReplicated},
-	{metrics.AtMinISR, (*Replica).isAtMinISR},
-	{metrics.UnderMinISR, (*Replica).isUnderMinISR},
-	{metrics.OfflineReplicas, (*Replica).Failed},
-	{metrics.LateTransactions, (*Replica).hasLateTransaction},
-	{metrics.UncleanablePartitions, (*Replica).isUncleanable},
-}
-
 // AddMetrics adds the metrics of the shard's replicas.
 func (s *Set) AddMetrics(out *machine.Scrape) {
-	out.Add(metrics.Replicas, int64(len(s.replicas)))
-	out.Add(metrics.ISRShrinks, s.isrShrinks)
-	out.Add(metrics.ISRExpands, s.isrExpands)
+	out.Add(metrics.Replicas, int64(len(s.replicas.byKey)))
+	out.Add(metrics.ISRShrinks, s.isrChanges.shrinks)
+	out.Add(metrics.ISRExpands, s.isrChanges.expands)
 	s.cleaner.addMetrics(out)
 	s.addTraffic(out)
 	s.addCounts(out)
@@ -40,21 +26,33 @@ func (s *Set) AddMetrics(out *machine.Scrape) {
 
 // addCounts adds the sums over all replicas, whatever the limit for series is.
 func (s *Set) addCounts(out *machine.Scrape) {
-	var counts [len(replicaCounts)]int64
-	var uncleanable int64
+	var leaders, underReplicated, atMinISR, underMinISR, offline, late, uncleanable, uncleanableBytes int64
 	for _, r := range s.All() {
-		if out.Visited(1); r.IsRemoved() {
+		out.Visited(1)
+		if r.IsRemoved() {
 			continue
 		}
-		for i, c := range replicaCounts {
-			counts[i] += metrics.One(c.matches(r))
+		h := healthOf(r.topic, r.ledPartition())
+		leaders += metrics.One(r.Leads())
+		underReplicated += metrics.One(h.underReplicated)
+		atMinISR += metrics.One(h.atMinISR)
+		underMinISR += metrics.One(h.underMinISR)
+		offline += metrics.One(r.Failed())
+		late += metrics.One(r.hasLateTransaction())
+		isUncleanable := r.cleaning.failures > 0 && r.topic.log.Compact
+		uncleanable += metrics.One(isUncleanable)
+		if isUncleanable && r.hasLogBounds() {
+			uncleanableBytes += r.partition.Log().Backlog(s.Now.Earliest()).DirtyBytes
 		}
-		uncleanable += r.uncleanableBytes()
 	}
-	for i, c := range replicaCounts {
-		out.Add(c.family, counts[i])
-	}
-	out.Add(metrics.UncleanableBytes, uncleanable)
+	out.Add(metrics.Leaders, leaders)
+	out.Add(metrics.UnderReplicated, underReplicated)
+	out.Add(metrics.AtMinISR, atMinISR)
+	out.Add(metrics.UnderMinISR, underMinISR)
+	out.Add(metrics.OfflineReplicas, offline)
+	out.Add(metrics.LateTransactions, late)
+	out.Add(metrics.UncleanablePartitions, uncleanable)
+	out.Add(metrics.UncleanableBytes, uncleanableBytes)
 }
 
 // selectForMetrics returns the replicas that get series of their own: first the leaders of under-replicated
@@ -64,7 +62,7 @@ func (s *Set) selectForMetrics(out *machine.Scrape) []*Replica {
 	all := s.All()
 	for _, r := range all {
 		list := &idle
-		if r.isUnderReplicated() {
+		if healthOf(r.topic, r.ledPartition()).underReplicated {
 			list = &unhealthy
 		} else if r.log != nil {
 			list = &open
@@ -84,10 +82,11 @@ func (r *Replica) addMetrics(out *machine.Scrape) {
 		return
 	}
 	index, p := strconv.Itoa(int(r.key.Index)), r.ledPartition()
+	h := healthOf(r.topic, p)
 	add := func(f *metrics.Family, value int64) { out.Add(f, value, r.topic.name, index) }
 	add(metrics.LogSize, r.partition.Log().Size())
-	add(metrics.PartitionAtMinISR, metrics.One(r.isAtMinISR()))
-	add(metrics.PartitionUnderMinISR, metrics.One(r.isUnderMinISR()))
+	add(metrics.PartitionAtMinISR, metrics.One(h.atMinISR))
+	add(metrics.PartitionUnderMinISR, metrics.One(h.underMinISR))
 	if p == nil {
 		add(metrics.PartitionReplicas, 0)
 		return
@@ -95,7 +94,7 @@ func (r *Replica) addMetrics(out *machine.Scrape) {
 	add(metrics.PartitionReplicas, int64(len(p.Replicas)))
 	add(metrics.AssignedReplicas, int64(len(p.Replicas)))
 	add(metrics.InSyncReplicas, int64(len(p.ISR)))
-	add(metrics.IsUnderReplicated, metrics.One(r.isUnderReplicated()))
+	add(metrics.IsUnderReplicated, metrics.One(h.underReplicated))
 	add(metrics.IsPreferredLeader, metrics.One(p.Leader == p.Replicas[0]))
 	add(metrics.OldestOffset, r.partition.Log().Start())
 	add(metrics.CurrentOffset, r.partition.HighWatermark())
@@ -107,30 +106,22 @@ func (r *Replica) ledPartition() *meta.Partition {
 	if !r.Leads() {
 		return nil
 	}
-	return r.s.image.Partition(r.key)
+	return r.s.shard.image.Partition(r.key)
 }
 
-// isUnderReplicated reports whether the replica leads and other replicas are not in the ISR.
-// Replicas that a reassignment is adding do not count.
-func (r *Replica) isUnderReplicated() bool {
-	p := r.ledPartition()
-	return p != nil && len(p.ISR) < len(p.Replicas)-len(p.Adding)
+// isrHealth compares the size of an ISR with the number of replicas and with min.insync.replicas.
+type isrHealth struct {
+	underReplicated       bool // replicas that a reassignment is adding do not count
+	atMinISR, underMinISR bool
 }
 
-func (r *Replica) isAtMinISR() bool {
-	p := r.ledPartition()
-	return p != nil && len(p.ISR) == minISR(r.topic, p)
-}
-
-func (r *Replica) isUnderMinISR() bool {
-	p := r.ledPartition()
-	return p != nil && len(p.ISR) < minISR(r.topic, p)
-}
-
-// countISRChange counts the change from an ISR with a number of replicas to the current one.
-func (r *Replica) countISRChange(before int) {
-	if now := len(r.partition.State().ISR); before > 0 && r.partition.Leads() {
-		r.s.isrShrinks += metrics.One(now < before)
-		r.s.isrExpands += metrics.One(now > before)
+// healthOf returns the health of a partition, or the zero value if p is nil: only the leader reports it.
+func healthOf(t *topic, p *meta.Partition) isrHealth {
+	if p == nil {
+		return isrHealth{}
+	}
+	size, least := len(p.ISR), minISR(t, p)
+	return isrHealth{
+		underReplicated: size < len(p.Replicas)-len(p.Adding), atMinISR: size == least, underMinISR: size < least,
 	}
 }

@@ -67,8 +67,9 @@ func (s *Set) addTraffic(out *machine.Scrape) {
 	s.traffic.addMetrics(out, "")
 	out.Add(metrics.ReplicationBytesOut, s.traffic.replicationBytesOut)
 	left := out.Limit
-	for t := range s.image.ScanTopics() {
-		if left--; left < 0 {
+	for t := range s.shard.image.ScanTopics() {
+		left--
+		if left < 0 {
 			return
 		}
 		if x := s.topics[t.ID]; x != nil && x.traffic != (traffic{}) {

@@ -2,67 +2,84 @@ package replicas
 
 import (
 	"cmp"
-	"errors"
-	"iter"
+	"maps"
+	"slices"
 	"time"
 
 	"odradek/node/config"
-	"odradek/node/env"
 	"odradek/node/mutant"
-	"odradek/node/storage"
 )
 
 const (
+	tickPeriod             = 500 * time.Millisecond // how often leaders check for followers that lag
 	checkpointPeriod       = time.Second
 	flushPeriod            = time.Second
 	highWatermarksPerRound = 100 // saved in one round, per shard
 )
 
-// Bounds of the bytes past the recovery points, per shard: a restart has to read them again. A
-// checkpoint of a log takes about six syncs. So if many logs are written to, each may have
-// unsavedPerLog: opening a log takes longer than reading so much.
-const (
-	minUnsavedLimit = 64 << 20
-	maxUnsavedLimit = 1 << 30
-	unsavedPerLog   = 1 << 20
-)
-
-// unsavedLimit returns how many bytes may be past the recovery points before logs are checkpointed.
-func (s *Set) unsavedLimit() int64 {
-	limit := max(minUnsavedLimit, int64(len(s.active.list))*unsavedPerLog)
-	return min(limit, cmp.Or(s.Out.Knobs.UnsavedBytes, maxUnsavedLimit))
-}
+// manifestPeriod is how often the manifest is updated with the offsets of logs that have grown. If
+// a file disappears, records that were committed after the last update and are in no journal are
+// not missed.
+const manifestPeriod = time.Second
 
 // startPeriodicWork starts the timers of all periodic work.
 func (s *Set) startPeriodicWork() {
-	s.Every(s.staticConfig.Duration(config.LogRetentionCheckIntervalMs), s.applyRetention)
-	s.Every(cmp.Or(s.Out.Knobs.CheckpointPeriod, checkpointPeriod), s.checkpoint)
-	if len(s.journals) > 0 {
-		s.Every(checkpointPeriod, s.prepareJournals)
+	s.Every(s.shard.staticConfig.Duration(config.LogRetentionCheckIntervalMs), s.applyRetention)
+	s.Every(cmp.Or(s.Out.Knobs.CheckpointPeriod, checkpointPeriod), s.checkpointer.run)
+	if len(s.journals.all) > 0 {
+		s.Every(checkpointPeriod, s.journals.prepare)
 	}
-	s.Every(s.staticConfig.Duration(config.ProducerIDExpirationCheckIntervalMs), s.expireProducers)
+	s.Every(s.shard.staticConfig.Duration(config.ProducerIDExpirationCheckIntervalMs), s.expireProducers)
 	s.Every(cmp.Or(s.Out.Knobs.LateTransactionTime, lateTransactionPeriod), s.reportLateTransactions)
-	if wait := s.closeAfter; wait > 0 {
-		s.Every(min(wait, closeIdlePeriod), s.closeIdle)
+	if wait := s.idleLogs.closeAfter; wait > 0 {
+		s.Every(min(wait, closeIdlePeriod), s.idleLogs.closeDue)
 	}
 	s.Every(flushPeriod, s.flushIdle)
 	s.Every(cmp.Or(s.Out.Knobs.ManifestPeriod, manifestPeriod), s.updateManifests)
 	s.Every(tickPeriod, s.tickPartitions)
-	high := s.staticConfig.Duration(config.ReplicaHighWatermarkCheckpointIntervalMs)
+	high := s.shard.staticConfig.Duration(config.ReplicaHighWatermarkCheckpointIntervalMs)
 	s.Every(max(high, time.Millisecond), s.saveHighWatermarks)
 	s.scrubber.nextRound = min(s.scrubber.interval(), cmp.Or(s.Out.Knobs.FirstScrubDelay, firstScrubDelay))
 	s.Every(cmp.Or(s.Out.Knobs.ScrubPeriod, scrubPeriod), s.scrubber.scrub)
-	s.Every(cmp.Or(s.Out.Knobs.RepairPeriod, repairPeriod), s.repairs.repair)
+	s.Every(cmp.Or(s.Out.Knobs.RepairPeriod, repairPeriod), s.repairer.repair)
 }
 
-// openLogs returns the replicas whose logs are open and work, in the order of their keys.
-func (s *Set) openLogs() iter.Seq[*Replica] {
-	return func(yield func(*Replica) bool) {
-		for _, r := range s.All() {
-			if r.isOpen() && !yield(r) {
-				return
-			}
+// tickPartitions lets active replicas check their followers, and delete what their leaders have
+// deleted.
+func (s *Set) tickPartitions() {
+	s.diskStall = 0
+	for r := range s.active.openLogs() {
+		s.diskStall = max(s.diskStall, r.stall.measure(r.log))
+	}
+	for _, r := range s.active.all() {
+		if r.hasLogBounds() {
+			r.partition.Leader().Tick(s.Now)
 		}
+	}
+	for r := range s.active.openLogs() {
+		r.partition.Follower().FollowLeaderStart(s.Now, s.Out)
+	}
+	s.active.removeIdle(func(r *Replica) {
+		s.checkpointer.count(r)
+		s.idleLogs.add(r)
+	})
+}
+
+// updateManifests writes the entries of logs and journals that have changed to the manifests.
+func (s *Set) updateManifests() {
+	entries := map[string][]byte{}
+	for r := range s.active.openLogs() {
+		f := &r.files
+		if f.isManifestOutdated(r.partition, r.log) {
+			entries[f.dir.Path] = append(entries[f.dir.Path], f.updateManifestEntry(r.partition, r.log)...)
+		}
+		if r.log.Durable() > f.manifestEntry.End {
+			r.log.NoteSynced()
+		}
+	}
+	s.journals.addManifestEntries(entries)
+	for _, dir := range slices.Sorted(maps.Keys(entries)) {
+		s.shard.sendManifestEntries(dir, entries[dir])
 	}
 }
 
@@ -71,10 +88,10 @@ func (s *Set) openLogs() iter.Seq[*Replica] {
 func (s *Set) applyRetention() {
 	for _, r := range s.All() {
 		switch {
-		case r.isOpen() && !mutant.On("J146"): // J146: retention is not applied to open logs
+		case r.state.isOpen() && !mutant.On("J146"): // J146: retention is not applied to open logs
 			r.log.Retain(s.Now, r.partition.HighWatermark(), s.Out)
-		case r.isClosed() && !r.retentionDue && r.partition.Log().RetentionDue(s.Now):
-			r.retentionDue = true
+		case r.isClosed() && !r.jobs.has(jobRetention) && r.partition.Log().RetentionDue(s.Now):
+			r.jobs.add(jobRetention)
 			s.loader.background = append(s.loader.background, r)
 		}
 	}
@@ -83,7 +100,7 @@ func (s *Set) applyRetention() {
 
 // flushIdle syncs logs that acknowledge records before the sync (flush.messages, flush.ms).
 func (s *Set) flushIdle() {
-	for r := range s.activeLogs() {
+	for r := range s.active.openLogs() {
 		if r.topic.log.FlushMessages > 1 {
 			r.log.Drained(s.Now, s.Out)
 		}
@@ -93,46 +110,20 @@ func (s *Set) flushIdle() {
 // expireProducers removes the state of producers that have not written for
 // producer.id.expiration.ms.
 func (s *Set) expireProducers() {
-	c := s.config
+	c := s.shard.config
 	if mutant.On("I14") { // I14: a limit that was changed at runtime is ignored
-		c = s.staticConfig
+		c = s.shard.staticConfig
 	}
-	for r := range s.openLogs() {
+	for r := range s.replicas.openLogs() {
 		r.log.Producers().Expire(s.Now.Earliest(), c.ProducerExpirationMs)
 	}
-}
-
-// checkpoint writes checkpoints of the logs with the most bytes past their recovery points, until
-// unsavedLimit holds again.
-func (s *Set) checkpoint() {
-	for r := range s.activeLogs() {
-		r.updateUnsaved()
-	}
-	if s.unsaved <= s.unsavedLimit() || s.checkpointing || s.stopping {
-		return
-	}
-	most := s.mostUnsaved()
-	if most == nil {
-		return
-	}
-	s.checkpointing = true
-	s.Start(most.log.Checkpoint, func(err error) {
-		s.checkpointing = false
-		if err != nil {
-			if !errors.Is(err, storage.ErrBusy) {
-				s.Out.Logf(env.Warn, "%s: the checkpoint failed: %v. It is repeated", most.Path(), err)
-			}
-			return // the next round repeats it
-		}
-		s.checkpoint()
-	})
 }
 
 // saveHighWatermarks saves high watermarks that have changed. After a restart a leader then knows
 // which records are committed without waiting for its followers.
 func (s *Set) saveHighWatermarks() {
 	left := cmp.Or(s.Out.Knobs.SavedHighWatermarks, highWatermarksPerRound)
-	for r := range s.activeLogs() {
+	for r := range s.active.openLogs() {
 		if len(r.partition.State().Replicas) > 1 && r.log.HighWatermarkUnsaved() && left > 0 {
 			left--
 			s.Start(r.log.SaveHighWatermark, func(error) {}) // LogFailed handles errors; the next round comes

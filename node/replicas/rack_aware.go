@@ -18,7 +18,7 @@ import (
 const rackAware = "org.apache.kafka.common.replica.RackAwareReplicaSelector"
 
 // isRackAware reports whether leaders direct consumers to replicas in their racks.
-func (s *Set) isRackAware() bool {
+func (s *shard) isRackAware() bool {
 	return s.staticConfig.Text(config.ReplicaSelectorClass) == rackAware
 }
 
@@ -33,17 +33,18 @@ func checkReader(r *Replica, reader *Reader, epoch int32) error {
 	return r.partition.CheckEpoch(epoch)
 }
 
-// preferredReadReplica returns the replica that a consumer should read from instead of this leader,
+// preferredReadReplica returns the replica that a consumer should read from instead of the leader p,
 // as Kafka's ReplicaManager.findPreferredReadReplica: one in the ISR, in the consumer's rack, and
 // with the requested offset. If there are several, it is the one with the most records.
-func (s *Set) preferredReadReplica(r *Replica, reader *Reader, offset int64) (id int32, found bool) {
-	if reader.Rack == "" || !s.isRackAware() || !r.partition.Leads() || s.rackOf(s.staticConfig.NodeID, reader) == reader.Rack {
+func (s *shard) preferredReadReplica(p *partition.Partition, reader *Reader, offset int64) (id int32, found bool) {
+	if reader.Rack == "" || !s.isRackAware() || !p.Leads() || s.rackOf(s.nodeID(), reader) == reader.Rack {
 		return 0, false
 	}
 	var best partition.ReplicaStatus
-	for _, x := range r.partition.Leader().DescribeReplicas(s.Now) {
-		near := x.ID != s.staticConfig.NodeID && s.rackOf(x.ID, reader) == reader.Rack
-		if near && x.InISR && x.End >= offset && x.Start <= offset && (!found || compareReadReplicas(&x, &best) > 0) {
+	for _, x := range p.Leader().DescribeReplicas(s.Now) {
+		isNear := x.ID != s.nodeID() && s.rackOf(x.ID, reader) == reader.Rack
+		hasOffset := x.Start <= offset && offset <= x.End
+		if isNear && x.InISR && hasOffset && (!found || compareReadReplicas(&x, &best) > 0) {
 			best, found = x, true
 		}
 	}
@@ -65,7 +66,7 @@ func lagTime(x *partition.ReplicaStatus) time.Duration {
 }
 
 // rackOf returns the rack of a broker, or "" if the client cannot reach the broker.
-func (s *Set) rackOf(id int32, reader *Reader) string {
+func (s *shard) rackOf(id int32, reader *Reader) string {
 	b := s.image.Broker(id)
 	if b == nil || b.Fenced || b.Rack == nil {
 		return ""

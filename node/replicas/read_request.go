@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/storage"
@@ -56,7 +57,10 @@ func (p *ReadPart) PartitionKey() meta.PartitionKey { return p.Key }
 // atEnd reports whether the reader has all records of the log, and the logs do not diverge.
 func (p *ReadPart) atEnd(r *Replica) bool {
 	l := r.partition.Log()
-	return p.Offset == l.End() && (p.LastEpoch < 0 || p.Offset > l.Start() && p.LastEpoch == l.Epochs().EpochAt(p.Offset-1))
+	if p.Offset != l.End() {
+		return false
+	}
+	return p.LastEpoch < 0 || (p.Offset > l.Start() && p.LastEpoch == l.Epochs().EpochAt(p.Offset-1))
 }
 
 // followerFetch returns the part as the fetch of a follower.
@@ -99,17 +103,17 @@ func (m FetchWakeup) Receive(s *Set, _ int) { s.owner.WakeFetch(m.Fetch) }
 
 // watch watches partitions of a shard for one fetch, of this or another shard.
 type watch struct {
-	s     *Set
-	from  int // index of the machine to notify
-	fetch uint64
-	fired bool // it was notified, or the watch has ended
+	machine *machine.Machine
+	from    int // index of the machine to notify
+	fetch   uint64
+	fired   bool // it was notified, or the watch has ended
 }
 
 // Changed is called by a partition that has changed.
 func (w *watch) Changed() {
 	if !w.fired {
 		w.fired = true
-		w.s.SendMessage(w.from, FetchWakeup{w.fetch})
+		w.machine.SendMessage(w.from, FetchWakeup{w.fetch})
 	}
 }
 
@@ -135,13 +139,15 @@ func (r *Replica) Unwatch(w partition.Watcher) { r.partition.Unwatch(w) }
 // HasNothingNew reports whether a read would return no records, and the high watermark and log
 // start offset that the reader already has.
 func (r *Replica) HasNothingNew(p *ReadPart, reader *Reader, high, start int64) bool {
-	if !r.isReady() && !r.isClosed() || p.MaxBytes < 0 || r.partition.Log().Start() != start || r.partition.HighWatermark() != high {
+	hasBounds := r.isReady() || r.isClosed()
+	if !hasBounds || p.MaxBytes < 0 || r.partition.Log().Start() != start || r.partition.HighWatermark() != high {
 		return false
 	}
 	if reader.IsFollower() {
 		return r.partition.Leader().HasNothingNewFor(p.followerFetch(reader))
 	}
-	if p.LastEpoch >= 0 || checkReader(r, reader, p.LeaderEpoch) != nil || reader.Rack != "" && r.s.isRackAware() {
+	mayRedirect := reader.Rack != "" && r.s.shard.isRackAware()
+	if p.LastEpoch >= 0 || mayRedirect || checkReader(r, reader, p.LeaderEpoch) != nil {
 		return false
 	}
 	if reader.ReadCommitted && r.partition.LastStable() != high {
@@ -171,7 +177,7 @@ func (s *Set) watchFor(from int, q ReadRequest) *watch {
 	key := watchKey{from, q.Fetch}
 	w := s.watches[key]
 	if w == nil {
-		w = &watch{s: s, from: from, fetch: q.Fetch}
+		w = &watch{machine: s.Machine, from: from, fetch: q.Fetch}
 		s.watches[key] = w
 	}
 	w.fired = false
@@ -188,7 +194,7 @@ func (u StopWatching) Receive(s *Set, from int) {
 	delete(s.watches, key)
 	w.fired = true
 	for _, k := range u.Keys {
-		if r := s.replicas[k]; r != nil {
+		if r := s.Get(k); r != nil {
 			r.partition.Unwatch(w)
 		}
 	}
@@ -212,12 +218,15 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 		finish()
 		return
 	}
-	res.HighWatermark, res.LastStable, res.LogStart = r.partition.HighWatermark(), r.partition.LastStable(), r.partition.Log().Start()
+	res.HighWatermark = r.partition.HighWatermark()
+	res.LastStable = r.partition.LastStable()
+	res.LogStart = r.partition.Log().Start()
 	if j.request.Reader.ReplicaID == repairReplicaID && res.describeDamage(r, p.Offset) {
 		finish()
 		return
 	}
-	if res.PreferredReplica, res.HasPreferred = j.s.preferredReadReplica(r, &j.request.Reader, p.Offset); res.HasPreferred || res.setDivergence(r, p) {
+	res.PreferredReplica, res.HasPreferred = j.s.shard.preferredReadReplica(r.partition, &j.request.Reader, p.Offset)
+	if res.HasPreferred || res.setDivergence(r, p) {
 		finish()
 		return
 	}
@@ -234,11 +243,13 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 // readFollower serves a replica, whose offset counts as an acknowledgement.
 func (j *readJob) readFollower(p *ReadPart, r *Replica, res *ReadResult, finish func()) {
 	v, err := r.partition.Leader().HandleFetch(j.s.Now, p.followerFetch(&j.request.Reader))
-	res.Code, res.HighWatermark, res.LastStable, res.LogStart = ErrorCode(err), v.HighWatermark, v.LastStable, v.LogStart
+	res.Code = ErrorCode(err)
+	res.HighWatermark, res.LastStable, res.LogStart = v.HighWatermark, v.LastStable, v.LogStart
 	if v.Stuck {
 		r.Verify(p.Offset)
 	}
-	res.HighWatermarkChanged = v.HighWatermarkChanged && j.s.isRackAware() // consumers read from followers, and wait for the high watermark there
+	// With racks, consumers read from followers, and wait for the high watermark there.
+	res.HighWatermarkChanged = v.HighWatermarkChanged && j.s.shard.isRackAware()
 	res.Producers = v.Producers
 	if v.Diverged || err == kerr.OffsetOutOfRange {
 		res.Diverged, res.Epoch, res.End = true, v.Epoch, v.End
@@ -250,16 +261,16 @@ func (j *readJob) readFollower(p *ReadPart, r *Replica, res *ReadResult, finish 
 	if p.Offset < r.partition.Log().Compacted() {
 		r.KeepTombstones() // otherwise the follower would have to begin again
 	}
-	if !r.isThrottledLeader(j.request.Reader.ReplicaID) {
+	if !r.isThrottled(r.topic.config.LeaderThrottled, j.request.Reader.ReplicaID) {
 		j.read(p, r, v.Limit, res, finish)
 		return
 	}
-	if j.s.leaderThrottle.isExceeded(j.s) {
+	if j.s.leaderThrottle.isExceeded() {
 		finish()
 		return
 	}
 	j.read(p, r, v.Limit, res, func() {
-		j.s.leaderThrottle.count(j.s, res.Slice.Size)
+		j.s.leaderThrottle.count(res.Slice.Size)
 		finish()
 	})
 }
@@ -305,11 +316,12 @@ func (j *readJob) read(p *ReadPart, r *Replica, end int64, res *ReadResult, fini
 		end = limit
 	}
 	slice, ok, err := r.partition.Log().Read(p.Offset, min(p.MaxBytes, j.request.MaxBytes), end, j.request.MinOne)
-	if !ok && err == nil || slice.BeginsEmpty() && j.request.Reader.IsConsumer() {
+	if (!ok && err == nil) || (slice.BeginsEmpty() && j.request.Reader.IsConsumer()) {
 		j.readFromDisk(p, r, end, res, finish)
 		return
 	}
-	if res.setSlice(slice, err); err == nil {
+	res.setSlice(slice, err)
+	if err == nil {
 		j.describeSlice(p.Offset, r, end, res)
 	}
 	finish()
@@ -347,7 +359,8 @@ func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResu
 		if errors.As(err, &corrupt) {
 			r.Verify(from)
 		}
-		if res.setSlice(slice, err); err == nil {
+		res.setSlice(slice, err)
+		if err == nil {
 			j.describeSlice(from, r, end, res)
 		}
 		finish()

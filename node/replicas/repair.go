@@ -13,6 +13,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/mutant"
+	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
@@ -42,16 +43,25 @@ const (
 // The first source is the leader, then come the other replicas in the ISR. If no replica has the
 // records any more, the leader replaces them by empty batches.
 type repairer struct {
-	s               *Set
+	shard           *shard
+	active          *activeReplicas
 	links           map[int32]*machine.Link
 	found, repaired int
+}
+
+// repairStatus is what the repairer knows about a replica since its last successful repair.
+type repairStatus struct {
+	failures   int
+	unfit      int                    // those of the failures for which the source had no records that fit
+	unfitSince time.Duration          // time of the first of those
+	sourceGaps map[int32]record.Range // what other replicas lack of the range under repair, by broker id
 }
 
 // repair starts the repair of one range for each replica that has damaged ones. It is called
 // periodically.
 func (x *repairer) repair() {
-	for r := range x.s.activeLogs() {
-		if damaged := r.log.DamagedRanges(); len(damaged) > 0 && r.repair == nil && !x.s.stopping {
+	for r := range x.active.openLogs() {
+		if damaged := r.log.DamagedRanges(); len(damaged) > 0 && !r.jobs.has(jobRepair) && !x.shard.stopping {
 			x.startRepair(r, damaged[0])
 		}
 	}
@@ -71,18 +81,24 @@ type rangeRepair struct {
 
 // startRepair starts the repair of a range from the replica whose turn it is.
 func (x *repairer) startRepair(r *Replica, where record.Range) {
-	sources := r.repairSources()
+	sources := x.sources(r.partition.State())
 	if len(sources) == 0 {
 		return
 	}
-	m := &rangeRepair{repairer: x, replica: r, damaged: where, next: where.From, lostFrom: -1, source: sources[r.failedRepairs%len(sources)]}
-	r.repair = m
+	m := &rangeRepair{
+		repairer: x,
+		replica:  r,
+		damaged:  where,
+		next:     where.From,
+		lostFrom: -1,
+		source:   sources[r.repairing.failures%len(sources)],
+	}
+	r.jobs.add(jobRepair)
 	m.fetch()
 }
 
-// repairSources returns the other replicas of the partition, in the order in which they are tried.
-func (r *Replica) repairSources() []int32 {
-	s := r.partition.State()
+// sources returns the other replicas of a partition, in the order in which they are tried.
+func (x *repairer) sources(s partition.State) []int32 {
 	rank := func(id int32) int {
 		switch {
 		case id == s.Leader:
@@ -92,7 +108,7 @@ func (r *Replica) repairSources() []int32 {
 		}
 		return 2
 	}
-	others := slices.DeleteFunc(slices.Clone(s.Replicas), func(id int32) bool { return id == r.s.staticConfig.NodeID })
+	others := slices.DeleteFunc(slices.Clone(s.Replicas), func(id int32) bool { return id == x.shard.nodeID() })
 	slices.SortStableFunc(others, func(a, b int32) int { return rank(a) - rank(b) })
 	return others
 }
@@ -101,7 +117,7 @@ func (r *Replica) repairSources() []int32 {
 func (x *repairer) link(node int32) *machine.Link {
 	l := x.links[node]
 	if l == nil {
-		l = x.s.NewLink(func() string { return x.s.BrokerAddress(node) })
+		l = x.shard.newBrokerLink(node)
 		x.links[node] = l
 	}
 	return l
@@ -113,7 +129,7 @@ func (m *rangeRepair) fetch() {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID = 17, repairReplicaID
 	req.ReplicaState.ID, req.ReplicaState.Epoch = repairReplicaID, -1
-	knobs := &m.repairer.s.Out.Knobs
+	knobs := &m.repairer.shard.Out.Knobs
 	req.MaxBytes, req.SessionEpoch = cmp.Or(knobs.RepairFetchBytes, repairFetchBytes), wire.FinalFetchEpoch
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.FetchOffset, p.PartitionMaxBytes = m.replica.key.Index, m.next, req.MaxBytes
@@ -196,15 +212,15 @@ func (m *rangeRepair) write(t *env.Task) error {
 // store calls write, until the log is not busy.
 func (m *rangeRepair) store(attempts int) {
 	r := m.replica
-	if r.removalReason != nil || r.failure != nil {
-		r.repair = nil
+	if !r.state.isInService() {
+		r.jobs.remove(jobRepair)
 		return
 	}
-	m.repairer.s.Start(m.write, func(err error) {
+	m.repairer.shard.Start(m.write, func(err error) {
 		busy := errors.Is(err, storage.ErrBusy) || errors.Is(err, env.ErrNoSpace)
 		switch {
 		case busy && attempts > 0:
-			m.repairer.s.After(repairPeriod/10, func() { m.store(attempts - 1) })
+			m.repairer.shard.After(repairPeriod/10, func() { m.store(attempts - 1) })
 		case err != nil:
 			m.fail(err)
 		default:
@@ -215,8 +231,9 @@ func (m *rangeRepair) store(attempts int) {
 
 // finish ends the repair of a range and starts the next one.
 func (m *rangeRepair) finish() {
-	r, s := m.replica, m.repairer.s
-	r.repair, r.failedRepairs, r.unfitRepairs, r.sourceGaps = nil, 0, 0, nil
+	r, s := m.replica, m.repairer.shard
+	r.jobs.remove(jobRepair)
+	r.repairing = repairStatus{}
 	if m.lostTo > 0 {
 		r.partition.FailWaiters(kerr.KafkaStorageError) // the lost records may be theirs
 		if m.lostFrom >= 0 && m.replaceLastLost() {
@@ -228,47 +245,62 @@ func (m *rangeRepair) finish() {
 			r.Path(), m.damaged.From, m.next-1, m.source, m.repairer.found, m.repairer.repaired)
 	}
 	r.partition.LogRepaired(s.Now)
-	r.s.owner.ReplicaChanged(r)
-	if more := r.log.DamagedRanges(); len(more) > 0 && r.removalReason == nil && !s.stopping { // without waiting for the next period: there may be thousands
-		m.repairer.startRepair(r, more[0])
+	r.notifyOwner()
+	if more := r.log.DamagedRanges(); len(more) > 0 && !r.state.isRemoved() && !m.repairer.shard.stopping {
+		m.repairer.startRepair(r, more[0]) // without waiting for the next period: there may be thousands
 	}
 }
 
-// fail ends the attempt. The next round tries the next source. If no source has records that fit, a
-// follower copies the whole log of its leader, and a leader leaves the ISR and then does the same.
+// fail ends the attempt. The next round tries the next source.
 func (m *rangeRepair) fail(err error) {
-	r, s := m.replica, m.repairer.s
-	r.repair = nil
-	if r.removalReason != nil || r.failure != nil {
+	r, status := m.replica, &m.replica.repairing
+	r.jobs.remove(jobRepair)
+	if !r.state.isInService() {
 		return
 	}
-	if r.failedRepairs++; r.failedRepairs%repairLogInterval == 1 {
-		s.Out.Logf(env.Warn, "%s: records %d to %d could not be repaired from node %d: %v. The next replica is tried", r.Path(), m.damaged.From, m.damaged.To-1, m.source, err)
+	status.failures++
+	if status.failures%repairLogInterval == 1 {
+		m.repairer.shard.Out.Logf(env.Warn,
+			"%s: records %d to %d could not be repaired from node %d: %v. The next replica is tried",
+			r.Path(), m.damaged.From, m.damaged.To-1, m.source, err)
 	}
 	if errors.Is(err, storage.ErrRepairMismatch) {
-		if r.unfitRepairs++; r.unfitRepairs == 1 {
-			r.unfitSince = s.Now.Mono
+		status.unfit++
+		if status.unfit == 1 {
+			status.unfitSince = m.repairer.shard.Now.Mono
 		}
 	}
-	state, rounds := r.partition.State(), maxRepairRounds*len(r.repairSources())
-	leads := state.Leader == s.staticConfig.NodeID
+	m.escalate(err)
+}
+
+// escalate decides whether to do more after a failure than to wait for the next round. If no source has records
+// that fit, a follower copies the whole log of its leader, and a leader leaves the ISR and then does the same.
+func (m *rangeRepair) escalate(err error) {
+	r, p, status := m.replica, m.replica.partition, &m.replica.repairing
+	state := p.State()
+	leads := state.Leader == m.repairer.shard.nodeID()
+	attempts := maxRepairRounds * len(m.repairer.sources(state))
+	noSourceFits := status.unfit >= attempts
 	isNewGap := m.noteGap(err)
 	commonEnd, isDamagedEverywhere := m.commonGap()
-	isLost := (leads && isDamagedEverywhere) || (r.unfitRepairs >= rounds && r.partition.Leader().HasOnlyCopy(m.damaged.From, r.unfitSince))
-	hasSuccessor := len(state.ISR)+len(state.ELR) > 1
+	hasOnlyCopy := noSourceFits && p.Leader().HasOnlyCopy(m.damaged.From, status.unfitSince)
+	isLost := (leads && isDamagedEverywhere) || hasOnlyCopy
 	// What a member of the ELR lacks was never committed. The records after it must not be committed either,
 	// and a producer's retry must not be taken for a duplicate. H15: the leader keeps them.
-	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= r.partition.HighWatermark() && !mutant.On("H15")
+	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= p.HighWatermark() && !mutant.On("H15")
+	cannotLead := r.log.StateIncomplete() && status.failures >= attempts && state.NumElectable() > 1
 	switch {
-	case r.partition.Loss().IsPending():
-	case r.unfitRepairs >= rounds && m.source == state.Leader && errors.Is(err, storage.ErrRepairMismatch):
-		r.handleLogFailure(fmt.Errorf("records %d to %d cannot be repaired: %w", m.damaged.From, m.damaged.To-1, err)) // the leader has all committed records
+	case p.Loss().IsPending():
+	case noSourceFits && m.source == state.Leader && errors.Is(err, storage.ErrRepairMismatch):
+		// The leader has all committed records.
+		r.handleLogFailure(fmt.Errorf("records %d to %d cannot be repaired: %w", m.damaged.From, m.damaged.To-1, err))
 	case isLost && isDamagedEverywhere && !isUncommitted:
 		m.replaceLost(commonEnd)
-	case leads && (r.log.StateIncomplete() && r.failedRepairs >= rounds && hasSuccessor || r.unfitRepairs >= rounds && len(state.ISR) > 1 || isUncommitted):
-		s.Out.Logf(env.Error, "%s: no other replica has the damaged records. This replica leaves the ISR and copies the log of the next leader", r.Path())
-		r.partition.Loss().Declare(loss.CannotRepair)
-		r.s.owner.ReplicaChanged(r)
+	case leads && (cannotLead || (noSourceFits && len(state.ISR) > 1) || isUncommitted):
+		m.repairer.shard.Out.Logf(env.Error, "%s: no other replica has the damaged records. "+
+			"This replica leaves the ISR and copies the log of the next leader", r.Path())
+		p.Loss().Declare(loss.CannotRepair)
+		r.notifyOwner()
 		r.reportLoss()
 	case isLost:
 		m.lostFrom = m.damaged.From
@@ -276,15 +308,4 @@ func (m *rangeRepair) fail(err error) {
 	case leads && isNewGap:
 		m.repairer.startRepair(r, m.damaged) // from the next source, without waiting for the next period
 	}
-}
-
-// BrokerAddress returns the address of a broker's listener for other brokers, or "" if it is not
-// known.
-func (s *Set) BrokerAddress(node int32) string {
-	if b := s.image.Broker(node); b != nil {
-		if e, ok := b.EndPoint(s.staticConfig.InterBrokerListener); ok {
-			return fmt.Sprintf("%s:%d", e.Host, e.Port)
-		}
-	}
-	return ""
 }

@@ -50,11 +50,11 @@ func (m *rangeRepair) noteGap(err error) (isNew bool) {
 	case err != errMissingRecords:
 		return false
 	}
-	if r.sourceGaps == nil {
-		r.sourceGaps = map[int32]record.Range{}
+	if r.repairing.sourceGaps == nil {
+		r.repairing.sourceGaps = map[int32]record.Range{}
 	}
-	isNew = r.sourceGaps[m.source] != gap
-	r.sourceGaps[m.source] = gap
+	isNew = r.repairing.sourceGaps[m.source] != gap
+	r.repairing.sourceGaps[m.source] = gap
 	return isNew
 }
 
@@ -64,15 +64,15 @@ func (m *rangeRepair) noteGap(err error) (isNew bool) {
 // replica can take over.
 func (m *rangeRepair) commonGap() (end int64, ok bool) {
 	end = endless
-	for _, source := range m.replica.repairSources() {
-		gap, isKnown := m.replica.sourceGaps[source]
+	state := m.replica.partition.State()
+	for _, source := range m.repairer.sources(state) {
+		gap, isKnown := m.replica.repairing.sourceGaps[source]
 		if !isKnown || gap.From != m.damaged.From {
 			return 0, false
 		}
 		end = min(end, gap.To)
 	}
-	state := m.replica.partition.State()
-	isStuck := m.replica.log.StateIncomplete() && len(state.ISR)+len(state.ELR) == 1
+	isStuck := m.replica.log.StateIncomplete() && state.NumElectable() == 1
 	return min(end, m.damaged.To), end != endless || isStuck
 }
 
@@ -90,8 +90,10 @@ func (m *rangeRepair) replaceLastLost() bool {
 // replaceLost replaces the records of the range before an offset by empty batches.
 func (m *rangeRepair) replaceLost(end int64) {
 	r := m.replica
-	m.lostTo, r.repair = end, m
-	r.s.Out.Logf(env.Error, "%s: records %d to %d are lost: they are damaged, and no other replica has them. Consumers skip these offsets",
+	m.lostTo = end
+	r.jobs.add(jobRepair)
+	m.repairer.shard.Out.Logf(env.Error,
+		"%s: records %d to %d are lost: they are damaged, and no other replica has them. Consumers skip these offsets",
 		r.Path(), m.damaged.From, end-1)
 	m.store(maxStoreAttempts)
 }

@@ -7,12 +7,10 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
-	"odradek/node/storage/manifest"
 )
 
 // topic is the configuration of a topic, shared by its replicas.
@@ -24,65 +22,38 @@ type topic struct {
 	traffic traffic
 }
 
-// Replica is the replica of a partition on this shard, from its assignment to its deletion.
+// Replica is the replica of a partition on this shard, from its assignment to its deletion. It joins a log and its
+// replication. lifecycle.go has its states, jobs.go the work that runs for it in the background.
+//
+// Invariant: log is set if state.isOpen(), and nil if state.needsLoad(). A log that has failed stays set.
+// failure is set exactly if state.isFailed(), and removalReason exactly if state.isRemoved().
 type Replica struct {
 	// Each append uses these. With many partitions it pays to keep them in few cache lines.
 	s             *Set
 	topic         *topic
-	dir           *logdir.Dir
 	partition     *partition.Partition
-	log           *storage.Log  // nil unless open
-	failure       error         // why the log could not be opened, or its directory is offline
-	removalReason error         // nil: the replica was not deleted
+	log           *storage.Log
+	state         lifecycle
+	jobs          jobs
 	loadWaiters   []func()      // called when the log is opened or has failed
 	lastUsed      time.Duration // when a request last needed the open log
-	writeGroupEnd int64         // the offset up to which Set.writeGroup waits for writes; 0: it does not wait
-	dirty         bool          // it is in Set.dirty
-	active        bool          // it is in Set.active
+	writeGroupEnd int64         // the offset up to which the writeGroup waits for writes; 0: it does not wait
+	validations   validationQueue
+	files         logFiles
 
-	key             meta.PartitionKey
-	loading         bool         // the log is being opened or closed
-	replayRequested bool         // the controller was asked to replay journals for this log next
-	journalReplayed bool         // the controller has replayed the journals for this log
-	waitsForName    bool         // a deleted topic of the same name may still have files here
-	predecessor     predecessor  // zero, unless the replica replaced another one
-	validations     []validation // produced batches that wait for validateAll, in their order
-	loadTask        *env.Task    // that opens the log
+	key           meta.PartitionKey
+	failure       error // why the log has stopped or could not be opened, or its directory is offline
+	removalReason error // for the requests that still wait
+	recoveries    int   // how often this process has replaced the replica of the partition, see damaged_log.go
+	activeReads   int   // tasks that read the log
 
-	waitsForAssignment bool // the log is not opened until the metadata have its log directory
-	isBeingAssigned    bool // the log directory is being reported to the controller
-
-	loadRetried bool // opening the log failed, and is tried again
-
-	repair        *rangeRepair           // of a damaged range; nil: none
-	failedRepairs int                    // in a row
-	unfitRepairs  int                    // those of failedRepairs for which no other replica had records that fit
-	sourceGaps    map[int32]record.Range // what other replicas lack of the range under repair, by broker id
-	unfitSince    time.Duration          // time of the first unfit repair
-
-	verifying bool // ScrubAt is running, or ended less than scrubPeriod ago
-
-	fetcher       *fetcher      // fetches from the leader; nil: there is no leader, or this replica leads
-	fetcherIndex  int           // index in fetcher.replicas
-	queued        bool          // it is in fetcher.queue
-	isCaughtUp    bool          // after the last response it had the leader's high watermark
-	pauseUntil    time.Duration // no fetch before this time
-	failedFetches int           // in a row
-	lastAckLimit  int64         // the log's AckLimit at the last tick
-	unsaved       int64         // bytes past the recovery point, as last counted
-	diskStall     time.Duration // for how long the log has waited for its disk
-
-	transactionAge transactionAge
+	// Each of these belongs to one part of the Set.
+	fetching       fetchStatus
+	repairing      repairStatus
 	cleaning       cleanerStatus
-
-	activeReads      int                  // tasks that read the log
-	idle             bool                 // it is in Set.idle
-	reopened         bool                 // the log was open before in this process
-	listedAsClosed   bool                 // the manifest may list the log as closed, with its exact state
-	manifestEntry    manifest.ExpectedLog // as last sent to the manifest
-	updatingManifest bool                 // the manifest is being updated, before the log is opened
-	mustRefetch      bool                 // the leader sent records while the log was closed, and has to send them again
-	retentionDue     bool                 // retention has something to delete, but the log is closed
+	stall          diskStall
+	transactionAge transactionAge
+	unsaved        int64 // bytes past the recovery point, as the checkpointer has last counted them
 }
 
 // Key returns the partition.
@@ -101,20 +72,17 @@ func (r *Replica) Partition() *partition.Partition { return r.partition }
 func (r *Replica) Log() *storage.Log { return r.log }
 
 // Failed reports whether the log could not be opened, or its directory is offline.
-func (r *Replica) Failed() bool { return r.failure != nil }
+func (r *Replica) Failed() bool { return r.state.isFailed() }
 
 // Path returns the directory of the log.
-func (r *Replica) Path() string { return r.dir.Path + "/" + r.name() }
-
-// name returns the name of the log's directory, within its log directory.
-func (r *Replica) name() string { return logdir.DirName(r.topic.name, r.key.Index) }
+func (r *Replica) Path() string { return r.files.path() }
 
 // IsRemoved reports whether the replica was deleted, or replaced by another one.
-func (r *Replica) IsRemoved() bool { return r.removalReason != nil }
+func (r *Replica) IsRemoved() bool { return r.state.isRemoved() }
 
 // Leads reports whether the replica leads its partition, and its log can be used.
 func (r *Replica) Leads() bool {
-	return r.removalReason == nil && r.failure == nil && !r.s.stopping && r.partition.Failure() == nil && r.partition.Leads()
+	return r.state.isInService() && !r.s.shard.stopping && r.partition.Failure() == nil && r.partition.Leads()
 }
 
 // Rules returns the rules for batches that clients append to the topic.
@@ -146,19 +114,28 @@ func (r *Replica) append(v *record.Validated, acks int16) (partition.AppendInfo,
 	}
 	a, err := r.partition.Append(r.s.Now, v, acks, r.s.Out)
 	if err == nil {
-		r.markDirty()
+		r.scheduleSync()
 	}
 	return a, err
 }
 
-// markDirty notes that the log has records to sync at the end of the batch of events.
-func (r *Replica) markDirty() {
-	r.markActive()
-	if !r.dirty {
-		r.dirty = true
-		r.s.dirty = append(r.s.dirty, r)
+// scheduleSync lets the log be synced at the end of the batch of events.
+func (r *Replica) scheduleSync() {
+	r.setActive()
+	if !r.jobs.has(jobSync) {
+		r.jobs.add(jobSync)
+		r.s.unsynced = append(r.s.unsynced, r)
 	}
 }
+
+// setActive records that the replica is in use, and includes it in periodic work until it is idle.
+func (r *Replica) setActive() {
+	r.lastUsed = r.s.Now.Mono
+	r.s.active.add(r)
+}
+
+// notifyOwner calls Owner.ReplicaChanged.
+func (r *Replica) notifyOwner() { r.s.owner.ReplicaChanged(r) }
 
 // LogAdvanced is called by the log when records were written or synced. Replica implements
 // storage.Owner.
@@ -166,9 +143,9 @@ func (r *Replica) LogAdvanced(now env.Time, out *env.Outbox) {
 	if r.log == nil {
 		return
 	}
-	r.markActive()
+	r.setActive()
 	if r.log.NeedsSync() {
-		r.markDirty()
+		r.scheduleSync()
 	}
 	r.s.writeGroup.logAdvanced(r)
 	r.partition.LogAdvanced(now, out)
@@ -180,50 +157,52 @@ func (r *Replica) LogFailed(now env.Time, err error, out *env.Outbox) {
 	if r.log == nil {
 		return
 	}
-	r.markActive()
+	r.setActive()
 	r.partition.LogFailed(now, err, out)
 	if r.log.StopError() != nil {
 		r.handleLogFailure(err)
-		r.s.owner.ReplicaChanged(r)
+		r.notifyOwner()
 	}
-}
-
-// withReplica calls f with the replica of a partition when its log is open, at once or later, or
-// with the error why there is none. Calls for one replica keep their order.
-func (s *Set) withReplica(key meta.PartitionKey, f func(*Replica, error)) {
-	r := s.replicas[key]
-	switch {
-	case r == nil:
-		f(nil, s.missingError(key))
-	case r.log == nil && r.failure == nil, len(r.loadWaiters) > 0:
-		r.loadWaiters = append(r.loadWaiters, func() { r.callWith(f) })
-		s.loader.prioritize(r)
-	default:
-		r.callWith(f)
-	}
-}
-
-// missingError returns the error for a partition that has no replica here: another node has it, or
-// it does not exist.
-func (s *Set) missingError(key meta.PartitionKey) error {
-	if s.image.Partition(key) != nil {
-		return kerr.NotLeaderForPartition
-	}
-	return kerr.UnknownTopicOrPartition
 }
 
 // isReady reports whether the log is open and no earlier call waits for it.
-func (r *Replica) isReady() bool {
-	return r.log != nil && r.failure == nil && r.removalReason == nil && len(r.loadWaiters) == 0
+func (r *Replica) isReady() bool { return r.state == stateOpen && len(r.loadWaiters) == 0 }
+
+// isClosed reports whether the log is closed, its start and end offsets are known, and no call waits for it.
+func (r *Replica) isClosed() bool { return r.state == stateClosed && len(r.loadWaiters) == 0 }
+
+// hasLogBounds reports whether the start and end offsets of the log are known, open or closed.
+func (r *Replica) hasLogBounds() bool { return !r.state.isFailed() && r.partition.Log() != nil }
+
+// canServeNow reports whether a request can be served at once. Some requests need only the start
+// and end offsets of the log, others the open log.
+func (r *Replica) canServeNow(offsetsOnly bool) bool {
+	if !offsetsOnly {
+		r.lastUsed = r.s.Now.Mono
+	}
+	return offsetsOnly || r.log != nil
 }
+
+// readLog runs a task that reads the log. The log stays open until it ends.
+func (r *Replica) readLog(run func(*env.Task) error, done func(error)) {
+	r.activeReads++
+	r.s.Start(run, func(err error) {
+		r.activeReads--
+		r.lastUsed = r.s.Now.Mono
+		done(err)
+	})
+}
+
+// hasUnsynced reports whether the log has records that are not acknowledged as durable.
+func (r *Replica) hasUnsynced() bool { return r.state.isOpen() && r.log.AckLimit() < r.log.End() }
 
 // callWith calls f with the replica, or with the error why it cannot be used.
 func (r *Replica) callWith(f func(*Replica, error)) {
 	r.lastUsed = r.s.Now.Mono
 	switch {
-	case r.removalReason != nil:
+	case r.state.isRemoved():
 		f(nil, r.removalReason)
-	case r.failure != nil:
+	case r.state.isFailed():
 		f(r, kerr.KafkaStorageError)
 	default:
 		f(r, nil)
@@ -234,12 +213,31 @@ func (r *Replica) callWith(f func(*Replica, error)) {
 // is registered there is no leader.
 func (r *Replica) partitionState(p *meta.Partition) partition.State {
 	leader := p.Leader
-	if !r.s.isRegistered() {
+	if !r.s.shard.isRegistered() {
 		leader = meta.NoLeader
 	}
 	return partition.State{
 		Leader: leader, LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch,
-		Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR, MinISR: minISR(r.topic, p), BrokerStatus: r.s.brokerStatus, UncleanEpoch: p.UncleanEpoch,
-		HasNoDisk: r.hasNoDisk,
+		Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR, MinISR: minISR(r.topic, p), UncleanEpoch: p.UncleanEpoch,
+		BrokerStatus: r.s.shard.brokerStatus, HasNoDisk: r.hasNoDisk,
 	}
+}
+
+// minISR returns the effective min.insync.replicas of a partition: never more than it has replicas.
+func minISR(t *topic, p *meta.Partition) int { return min(t.config.MinInsyncReplicas, len(p.Replicas)) }
+
+// Name returns the path of the log's directory, by which log messages name the replica. Replica implements
+// partition.Owner.
+func (r *Replica) Name() string { return r.Path() }
+
+// FetchReady schedules the next fetch.
+func (r *Replica) FetchReady() {
+	if f := r.fetching.fetcher; f != nil {
+		f.schedule(r)
+	}
+}
+
+// AlterPartition sends a proposed ISR to the controller.
+func (r *Replica) AlterPartition(p partition.Proposal) {
+	r.s.isrChanges.add(isrChange{r.key, r.partition.Leader(), p})
 }

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
@@ -14,69 +16,51 @@ import (
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/decompress"
-	"odradek/node/storage/journal"
-	"odradek/node/storage/manifest"
 	"odradek/node/storage/segment"
 )
 
-// Set manages the replicas of a shard: it opens and closes their logs, follows leaders, and does
-// periodic work. It runs within the steps of the shard's machine.
+// Set manages the replicas of a shard. It creates and deletes them as the metadata say, serves the requests for
+// them, and starts the periodic work of its parts. It runs within the steps of the shard's machine.
 type Set struct {
 	*machine.Machine
-	staticConfig *config.Broker // configuration of the node, without dynamic configs
-	owner        Owner
-	rand         *rand.Rand
-	compressor   *record.Compressor // of coordinators
-	pacer        *decompress.Pacer  // of the batches of clients
-	allocator    storage.Allocator  // of the writes of all logs
-	image        *meta.Image
+	shard      *shard
+	owner      Owner
+	compressor *record.Compressor // of coordinators
+	pacer      *decompress.Pacer  // of the batches of clients
+	allocator  storage.Allocator  // of the writes of all logs
+	indexes    *segment.IndexCache
 
-	incarnation env.UUID       // id of this process in the broker registration
-	config      *config.Broker // configuration of the node with the dynamic configs of brokers
+	topics       map[env.UUID]*topic
+	replicas     replicaTable
+	deleting     map[meta.PartitionKey]bool // partitions whose directories are being deleted
+	deletedNames map[string]int             // number of deleted topics whose directories may still exist, by name
+	startup      startupLogs
 
-	topics         map[env.UUID]*topic
-	replicas       map[meta.PartitionKey]*Replica
-	sorted         []*Replica                 // all replicas in the order of their keys; nil: to be sorted again
-	deleting       map[meta.PartitionKey]bool // partitions whose directories are being deleted
-	deletedNames   map[string]int             // names of deleted topics whose directories may still exist, with the number of deletions
-	fetchers       map[int32]*fetcher         // by the leader's broker id
-	isrChanges     isrChanges
-	dirAssignments dirAssignments
-	loader         loader
+	// Requests.
+	unsynced       []*Replica // logs with records to sync at the end of the batch of events
 	writeGroup     writeGroup
-	dirty          []*Replica     // logs with records to sync
-	active         activeReplicas // replicas that periodic work looks at
-	idle           []idleReplica  // replicas whose logs may be closed, those idle longest first
-	closeAfter     time.Duration  // logs that were idle for this time are closed (odradek.rest.ms)
-	unsaved        int64          // bytes past the recovery points of all logs, as last counted
 	watches        map[watchKey]*watch
+	leaderThrottle throttle // for records sent to followers
+	traffic        traffic  // of all topics, including deleted ones
 
-	dirs             []*logdir.Dir
-	absentDirs       []env.UUID                    // see logdir.Startup
-	oldJournals      map[string]logdir.JournalEnds // what journals of earlier processes have, by log directory
-	journals         []*journal.Journal            // one for each of dirs, in their order; empty if journals are off
-	indexes          *segment.IndexCache
-	foundDirs        map[string]*logdir.Dir            // log directories of the partition directories found at the start
-	manifestTopics   map[string]env.UUID               // of foundDirs, see logdir.Startup
-	closedLogs       map[string]manifest.IdleLog       // during Open: logs that were closed when the node stopped
-	manifestLogs     map[string]manifest.ExpectedLog   // during Open: logs that have records according to the manifests
-	predecessors     map[meta.PartitionKey]predecessor // while a replica is being replaced
-	offline          map[string]bool                   // log directories that have failed, by path
-	dirSpace         map[string]logdir.Space           // whether the disk is full or nearly so, by path of the log directory
-	scrubber         scrubber
-	cleaner          cleaner
-	repairs          repairer
-	leaderThrottle   throttle      // for records sent to followers
-	followerThrottle throttle      // for records fetched from leaders
-	checkpointing    bool          // a periodic checkpoint is running
-	diskStall        time.Duration // for how long a log has waited for its disk
-	isOpening        bool          // Open is running
-	stopping         bool
+	// Files.
+	dirs           logDirs
+	dirAssignments dirAssignments
+	journals       journals
+	loader         loader
 
-	journalsHaveSuffix bool // see journal.Options.HasSuffix
+	// Replication.
+	fetchers   fetchers
+	isrChanges isrChanges
 
-	traffic                traffic // of all topics, including deleted ones
-	isrShrinks, isrExpands int64
+	// Periodic work.
+	active       activeReplicas
+	idleLogs     idleLogs
+	checkpointer checkpointer
+	scrubber     scrubber
+	repairer     repairer
+	cleaner      cleaner
+	diskStall    time.Duration // the longest time for which a log has been waiting for its disk
 }
 
 // Owner is the shard that a Set belongs to.
@@ -94,57 +78,74 @@ type Owner interface {
 }
 
 // New returns a Set without replicas; Open creates them.
-func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image, codecs *record.Compressor, rng *rand.Rand) *Set {
+func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image, codecs *record.Compressor,
+	rng *rand.Rand) *Set {
+	sh := &shard{Machine: m, staticConfig: node, image: image, rand: rng}
 	s := &Set{
-		Machine: m, staticConfig: node, owner: owner, rand: rng, compressor: codecs, image: image,
-		topics:       map[env.UUID]*topic{},
-		replicas:     map[meta.PartitionKey]*Replica{},
-		deleting:     map[meta.PartitionKey]bool{},
-		deletedNames: map[string]int{},
-		fetchers:     map[int32]*fetcher{},
-		watches:      map[watchKey]*watch{},
-		offline:      map[string]bool{},
-		predecessors: map[meta.PartitionKey]predecessor{},
-		dirSpace:     map[string]logdir.Space{},
-		pacer:        decompress.NewPacer(),
+		Machine: m, shard: sh, owner: owner, compressor: codecs, pacer: decompress.NewPacer(),
+		topics:         map[env.UUID]*topic{},
+		replicas:       replicaTable{byKey: map[meta.PartitionKey]*Replica{}},
+		deleting:       map[meta.PartitionKey]bool{},
+		deletedNames:   map[string]int{},
+		writeGroup:     writeGroup{machine: m},
+		watches:        map[watchKey]*watch{},
+		leaderThrottle: throttle{shard: sh, key: config.LeaderReplicationThrottledRate},
+		dirs:           logDirs{shard: sh, offline: map[string]bool{}, space: map[string]logdir.Space{}},
+		isrChanges:     isrChanges{shard: sh},
+		idleLogs:       idleLogs{shard: sh, closeAfter: node.Duration(config.OdradekRestMs)},
 	}
-	s.closeAfter = node.Duration(config.OdradekRestMs)
-	s.loader.s, s.isrChanges.s, s.scrubber.s, s.cleaner.s, s.writeGroup.s = s, s, s, s, s
-	s.dirAssignments.s = s
-	s.leaderThrottle.key = config.LeaderReplicationThrottledRate
-	s.followerThrottle.key = config.FollowerReplicationThrottledRate
-	s.repairs = repairer{s: s, links: map[int32]*machine.Link{}}
+	s.dirAssignments = dirAssignments{shard: sh, dirs: &s.dirs}
+	s.journals = journals{shard: sh, dirs: &s.dirs}
+	s.loader = loader{shard: sh, replicas: &s.replicas, journals: &s.journals}
+	s.fetchers = newFetchers(sh, &s.loader)
+	s.checkpointer = checkpointer{shard: sh, replicas: &s.replicas, active: &s.active}
+	s.scrubber = scrubber{shard: sh, replicas: &s.replicas, loader: &s.loader}
+	s.repairer = repairer{shard: sh, active: &s.active, links: map[int32]*machine.Link{}}
+	s.cleaner = cleaner{shard: sh, replicas: &s.replicas, loader: &s.loader}
 	machine.AddReceiver(m, s)
 	machine.AddReceiver[message.Replicas](m, s)
 	return s
 }
 
 // Dirs returns the log directories of the node.
-func (s *Set) Dirs() []*logdir.Dir { return s.dirs }
+func (s *Set) Dirs() []*logdir.Dir { return s.dirs.all }
 
 // IsOffline reports whether a log directory has failed.
-func (s *Set) IsOffline(dir string) bool { return s.offline[dir] }
+func (s *Set) IsOffline(dir string) bool { return s.dirs.offline[dir] }
 
 // DiskStall returns for how long a log has been waiting for its disk.
 func (s *Set) DiskStall() time.Duration { return s.diskStall }
 
 // Get returns the replica of a partition, or nil.
-func (s *Set) Get(key meta.PartitionKey) *Replica { return s.replicas[key] }
+func (s *Set) Get(key meta.PartitionKey) *Replica { return s.replicas.byKey[key] }
+
+// All returns all replicas in the order of their keys. The caller must not change the slice.
+func (s *Set) All() []*Replica { return s.replicas.all() }
+
+// BrokerAddress returns the address of a broker's listener for other brokers, or "" if it is not
+// known.
+func (s *Set) BrokerAddress(node int32) string { return s.shard.brokerAddress(node) }
+
+// SendToController sends a request that changes metadata to the active controller. done gets nil if
+// there is no response.
+func (s *Set) SendToController(req kmsg.Request, done func(kmsg.Response)) {
+	s.shard.sendToController(req, done)
+}
 
 // Drained is called at the end of a batch of events. It syncs all logs that were written to, so
 // that one sync covers the whole batch.
 func (s *Set) Drained() {
 	s.pacer.Drained()
-	logs := s.dirty
-	s.dirty = s.dirty[:0]
+	logs := s.unsynced
+	s.unsynced = s.unsynced[:0]
 	s.writeGroup.begin(logs)
 	for _, r := range logs {
-		r.dirty = false
+		r.jobs.remove(jobSync)
 		if r.log != nil {
 			r.log.Drained(s.Now, s.Out)
 		}
 	}
-	for _, j := range s.journals {
+	for _, j := range s.journals.all {
 		j.Drained(s.Now, s.Out)
 	}
 }

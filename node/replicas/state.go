@@ -44,7 +44,7 @@ func (s *Set) Inspect(x *State, look func()) {
 	var t *meta.Topic
 	for _, r := range s.All() {
 		if t == nil || t.ID != r.key.Topic {
-			t = s.image.TopicByID(r.key.Topic)
+			t = s.shard.image.TopicByID(r.key.Topic)
 		}
 		r.inspect(t, x)
 		look()
@@ -53,17 +53,19 @@ func (s *Set) Inspect(x *State, look func()) {
 
 // inspect sets x to the state of the replica. t is nil if the topic was deleted.
 func (r *Replica) inspect(t *meta.Topic, x *State) {
+	p := r.partition
 	*x = State{}
-	x.Topic, x.TopicName, x.Dir, x.Index = r.key.Topic, r.topic.name, r.dir.Path, r.key.Index
-	x.Leads, x.State, x.LostStorage, x.Failed, x.CommittedTruncations = r.partition.Leads(), r.partition.State(), r.partition.Loss().IsPending(), r.failure, r.partition.Follower().CommittedTruncations()
-	if x.ReplayedEpoch = -1; t != nil {
+	x.Topic, x.TopicName, x.Dir, x.Index = r.key.Topic, r.topic.name, r.files.dir.Path, r.key.Index
+	x.Leads, x.State, x.LostStorage, x.Failed = p.Leads(), p.State(), p.Loss().IsPending(), r.failure
+	x.CommittedTruncations, x.ReplayedEpoch = p.Follower().CommittedTruncations(), -1
+	if t != nil {
 		x.ReplayedEpoch = t.Partition(r.key.Index).PartitionEpoch
 	}
-	x.Proposal, x.Joining, x.Proposing = r.partition.Leader().PendingISRChange()
-	if l := r.partition.Log(); l != nil {
+	x.Proposal, x.Joining, x.Proposing = p.Leader().PendingISRChange()
+	if l := p.Log(); l != nil {
+		x.Loaded, x.Log, x.LogClosed = true, r.log, r.log == nil
 		x.Truncating, x.IsIncomplete = l.CheckAppendable() != nil, l.StateIncomplete()
-		x.Loaded, x.HighWatermark, x.Start, x.End, x.AckLimit = true, r.partition.HighWatermark(), l.Start(), l.End(), l.AckLimit()
-		x.Written, x.LogClosed, x.LastStable = l.Written(), r.log == nil, r.partition.LastStable()
-		x.Log = r.log
+		x.Start, x.End, x.Written, x.AckLimit = l.Start(), l.End(), l.Written(), l.AckLimit()
+		x.HighWatermark, x.LastStable = p.HighWatermark(), p.LastStable()
 	}
 }

@@ -21,6 +21,7 @@ import (
 
 // throttle measures the bytes sent in one direction.
 type throttle struct {
+	shard     *shard
 	key       config.OptionalIntKey // config of the rate
 	excess    float64               // bytes sent in excess of the rate
 	updatedAt time.Duration         // when excess was last updated
@@ -28,44 +29,41 @@ type throttle struct {
 
 // update reduces the excess by what the rate allows for the time that has passed. It returns the
 // shard's part of the rate, in bytes per second, and whether there is a limit.
-func (t *throttle) update(s *Set) (share float64, limited bool) {
-	rate, limited := s.config.OptionalInt(t.key)
+func (t *throttle) update() (share float64, limited bool) {
+	rate, limited := t.shard.config.OptionalInt(t.key)
 	if !limited {
 		t.excess = 0
 		return 0, false
 	}
-	share = float64(rate) / float64(s.staticConfig.NumShards)
-	t.excess = max(t.excess-share*(s.Now.Mono-t.updatedAt).Seconds(), 0)
-	t.updatedAt = s.Now.Mono
+	share = float64(rate) / float64(t.shard.staticConfig.NumShards)
+	t.excess = max(t.excess-share*(t.shard.Now.Mono-t.updatedAt).Seconds(), 0)
+	t.updatedAt = t.shard.Now.Mono
 	return share, true
 }
 
 // isExceeded reports whether the limit is exceeded.
-func (t *throttle) isExceeded(s *Set) bool {
-	share, limited := t.update(s)
+func (t *throttle) isExceeded() bool {
+	share, limited := t.update()
 	return limited && t.excess > share
 }
 
 // count adds bytes that were sent.
-func (t *throttle) count(s *Set, bytes int) {
-	if _, limited := t.update(s); limited {
+func (t *throttle) count(bytes int) {
+	if _, limited := t.update(); limited {
 		t.excess += float64(bytes)
 	}
 }
 
-// isThrottledLeader reports whether the records sent to a follower count for the leader's throttle.
-func (r *Replica) isThrottledLeader(follower int32) bool {
-	return r.topic.config.LeaderThrottled.Has(r.key.Index, r.s.staticConfig.NodeID) && !r.inISR(follower)
+// isThrottled reports whether the records that a replica sends to a follower, or fetches as this follower, count
+// for a throttle. named are the replicas in the topic's config for that direction.
+func (r *Replica) isThrottled(named config.Throttled, follower int32) bool {
+	return named.Has(r.key.Index, r.s.shard.nodeID()) && !slices.Contains(r.partition.State().ISR, follower)
 }
 
-// isThrottledFollower reports whether the records that this replica fetches count for the
-// follower's throttle.
-func (r *Replica) isThrottledFollower() bool {
-	return r.topic.config.FollowerThrottled.Has(r.key.Index, r.s.staticConfig.NodeID) && !r.inISR(r.s.staticConfig.NodeID)
+// isThrottled reports whether the records that a replica fetches count for the follower's throttle.
+func (f *fetcher) isThrottled(r *Replica) bool {
+	return r.isThrottled(r.topic.config.FollowerThrottled, f.shard.nodeID())
 }
-
-// inISR reports whether a broker is in the ISR.
-func (r *Replica) inISR(id int32) bool { return slices.Contains(r.partition.State().ISR, id) }
 
 // throttleRetryInterval is how often a throttled follower checks whether it may fetch again.
 const throttleRetryInterval = 100 * time.Millisecond
@@ -74,7 +72,7 @@ const throttleRetryInterval = 100 * time.Millisecond
 func (f *fetcher) retryThrottled() {
 	if !f.throttleRetry {
 		f.throttleRetry = true
-		f.s.After(throttleRetryInterval, func() {
+		f.shard.After(throttleRetryInterval, func() {
 			f.throttleRetry = false
 			f.wake()
 		})

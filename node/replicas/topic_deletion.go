@@ -3,8 +3,6 @@ package replicas
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/node/env"
-	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
@@ -24,41 +22,25 @@ import (
 func (s *Set) deleteTopic(t *meta.Topic, deletions *deletions) {
 	s.reserveName(t.Name)
 	for i := range t.Partitions {
-		if r := s.replicas[meta.PartitionKey{Topic: t.ID, Index: t.Partitions[i].Index}]; r != nil {
+		if r := s.Get(meta.PartitionKey{Topic: t.ID, Index: t.Partitions[i].Index}); r != nil {
 			s.deleteReplica(r, kerr.UnknownTopicOrPartition, r.topic.config.FileDeleteDelayMs, deletions.begin())
 		}
 	}
 	delete(s.topics, t.ID)
 }
 
-// deleteLog deletes the log. With a delay, in ms, it only renames the directory, and the controller removes it later.
-func (r *Replica) deleteLog(t *env.Task, delay int64) error {
-	if delay == 0 {
-		return r.log.Delete(t)
-	}
-	until := logdir.RemovalTime(t.Now(), delay)
-	kept, err := r.log.DeleteLater(t, until)
-	if kept == "" {
-		return err
-	}
-	t.Out().Send(machine.ControllerIndex, message.DeletedDir{LogDir: r.dir.Path, Path: kept, Until: until})
-	if err == nil {
-		t.Out().Logf(env.Info, "partition %s is deleted. Its files stay in %s for %d ms (file.delete.delay.ms)",
-			r.name(), kept, delay)
-	}
-	return err
-}
-
 // reserveName lets new topics of this name wait until all shards have carried out the metadata that
 // deletes the old one.
 func (s *Set) reserveName(name string) {
 	s.deletedNames[name]++
-	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, message.ReplayedRequest{}, func(error) { s.nameFreed(name) })
+	done := func(error) { s.nameFreed(name) }
+	machine.SendRequest(s.Machine, machine.ControllerIndex, machine.NoVersion, message.ReplayedRequest{}, done)
 }
 
 // nameFreed is called for each deleted topic when no shard has files of it under its name any more.
 func (s *Set) nameFreed(name string) {
-	if s.deletedNames[name]--; s.deletedNames[name] == 0 {
+	s.deletedNames[name]--
+	if s.deletedNames[name] == 0 {
 		delete(s.deletedNames, name)
 		s.releaseName(name)
 	}
@@ -66,16 +48,20 @@ func (s *Set) nameFreed(name string) {
 
 // releaseName lets the logs of the topic that has the name now be opened.
 func (s *Set) releaseName(name string) {
-	t := s.image.Topic(name)
+	t := s.shard.image.Topic(name)
 	if t == nil || s.deletedNames[name] > 0 {
 		return
 	}
 	for i := range t.Partitions {
-		if r := s.replicas[meta.PartitionKey{Topic: t.ID, Index: t.Partitions[i].Index}]; r != nil && r.waitsForName {
-			r.waitsForName = r.collidesWithJournal()
-			if !r.isClosed() { // a request needs the log
-				s.loader.prioritize(r)
-			}
+		r := s.Get(meta.PartitionKey{Topic: t.ID, Index: t.Partitions[i].Index})
+		if r == nil || !r.jobs.has(jobAwaitName) {
+			continue
+		}
+		if !s.journals.collideWith(name, &r.files) {
+			r.jobs.remove(jobAwaitName)
+		}
+		if !r.isClosed() { // a request needs the log
+			s.loader.prioritize(r)
 		}
 	}
 }
@@ -98,7 +84,8 @@ func (d *deletions) begin() func() {
 
 // finish is called when a deletion is done, and when no more will begin.
 func (d *deletions) finish() {
-	if d.pending--; d.pending == 0 {
+	d.pending--
+	if d.pending == 0 {
 		d.done()
 	}
 }

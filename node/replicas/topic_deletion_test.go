@@ -1,31 +1,25 @@
 package replicas
 
 import (
-	"math/rand/v2"
 	"testing"
 
-	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
-	"odradek/node/machine"
 	"odradek/node/meta"
 )
 
 func TestANewTopicWaitsUntilTheOldOneOfItsNameIsDeleted(t *testing.T) {
-	settings, _, err := config.Load(nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := New(&machine.Machine{Index: 1}, settings, noOwner{}, meta.NewImage(), nil, rand.New(rand.NewPCG(0, 0)))
-	s.Out, s.stopping = env.NewOutbox(1), true // so that no log is opened
+	s := newSet(t)
+	node := s.shard.nodeID()
+	s.shard.stopping = true // so that no log is opened
 	topic := func(id byte) []meta.Record {
 		return []meta.Record{&meta.TopicRecord{Name: "t", TopicID: env.UUID{id}},
-			&meta.PartitionRecord{TopicID: env.UUID{id}, Replicas: []int32{settings.NodeID}, ISR: []int32{settings.NodeID}, Leader: settings.NodeID}}
+			&meta.PartitionRecord{TopicID: env.UUID{id}, Replicas: []int32{node}, ISR: []int32{node}, Leader: node}}
 	}
 	s.Open(&logdir.Startup{Dirs: []*logdir.Dir{{Path: "d"}}, Records: topic(1), Version: 1})
 	s.Replay(2, append([]meta.Record{&meta.RemoveTopicRecord{TopicID: env.UUID{1}}}, topic(2)...), func() {})
 	recreated := s.Get(meta.PartitionKey{Topic: env.UUID{2}})
-	s.withReplica(recreated.key, func(*Replica, error) {})
+	s.loader.withReplica(recreated.key, func(*Replica, error) {})
 	for r := s.loader.next(); r != nil; r = s.loader.next() {
 		if r == recreated {
 			t.Fatal("the directory of the deleted topic may still exist")
@@ -37,16 +31,16 @@ func TestANewTopicWaitsUntilTheOldOneOfItsNameIsDeleted(t *testing.T) {
 }
 
 func TestATopicThatIsDeletedWhileItWaitsForItsNameHasNoFiles(t *testing.T) {
-	s := &Set{Machine: &machine.Machine{}, owner: noOwner{}, image: meta.NewImage(), replicas: map[meta.PartitionKey]*Replica{}, stopping: true}
-	s.Out = env.NewOutbox(1)
-	s.loader.s = s
+	s := newSet(t)
+	s.shard.stopping = true // so that no log is opened
 	r := newReplica(s, 0, 1)
-	r.dir, r.waitsForName, s.replicas[r.key] = &logdir.Dir{Path: "d"}, true, r
+	r.jobs.add(jobAwaitName)
+	s.replicas.add(r)
 	var waiting error
-	s.withReplica(r.key, func(_ *Replica, err error) { waiting = err })
+	s.loader.withReplica(r.key, func(_ *Replica, err error) { waiting = err })
 	done := false
 	s.deleteReplica(r, env.ErrNotExist, 0, func() { done = true })
-	if !done || waiting != env.ErrNotExist || len(s.replicas) != 0 {
-		t.Errorf("done %v, the waiting request got %v, %d replicas are left", done, waiting, len(s.replicas))
+	if !done || waiting != env.ErrNotExist || len(s.All()) != 0 {
+		t.Errorf("done %v, the waiting request got %v, %d replicas are left", done, waiting, len(s.All()))
 	}
 }

@@ -38,7 +38,7 @@ func (r *Replica) AwaitTransaction(x *Transaction, p partition.Producer, w parti
 	v := r.partition.AwaitVerification(p, x.Adds, w)
 	switch {
 	case v == nil:
-	case !x.Adds && !r.s.config.Bool(config.TransactionPartitionVerificationEnable):
+	case !x.Adds && !r.s.shard.config.Bool(config.TransactionPartitionVerificationEnable):
 		r.partition.EndVerification(v, nil)
 	case !x.Adds && mutant.On("E4"): // KAFKA-14402: batches of old clients are not verified
 		r.partition.EndVerification(v, nil)
@@ -73,7 +73,7 @@ func (q MarkerRequest) Serve(s *Set, _ int, reply func([]int16)) {
 				w.Done(err)
 				return
 			}
-			r.markDirty()
+			r.scheduleSync()
 			r.partition.AwaitAcks(a.LastOffset, partition.AcksAll, w)
 		})
 }
@@ -105,7 +105,8 @@ func (q ProducersRequest) Serve(s *Set, _ int, reply func([]ProducersResult)) {
 	itself := func(k *meta.PartitionKey) meta.PartitionKey { return *k }
 	forEach(s, q.Keys, itself, func(*meta.PartitionKey, *Replica) bool { return false }, reply,
 		func(_ *meta.PartitionKey, r *Replica, err error, res *ProducersResult, finish func()) {
-			if res.Code = ErrorCode(err); err == nil {
+			res.Code = ErrorCode(err)
+			if err == nil {
 				res.Producers = r.log.Producers().Describe()
 			}
 			finish()

@@ -1,6 +1,10 @@
 package replicas
 
-import "time"
+import (
+	"time"
+
+	"odradek/node/machine"
+)
 
 // maxWriteGroupWait is how long followers wait for the slowest write of a group.
 const maxWriteGroupWait = time.Millisecond
@@ -9,7 +13,7 @@ const maxWriteGroupWait = time.Millisecond
 // batch of events. A follower syncs between two fetches. If the first completed write ended its wait,
 // the records of the other partitions would need a second sync.
 type writeGroup struct {
-	s         *Set
+	machine   *machine.Machine
 	members   []*Replica // whose followers are not notified; empty: there is no group
 	unwritten int        // members with a write in flight
 }
@@ -20,13 +24,14 @@ func (g *writeGroup) begin(appendedTo []*Replica) {
 		return
 	}
 	for _, r := range appendedTo {
-		if r.isOpen() && r.log.Written() < r.log.End() && r.partition.Leader().HoldFollowers() {
+		if r.state.isOpen() && r.log.Written() < r.log.End() && r.partition.Leader().HoldFollowers() {
 			r.writeGroupEnd = r.log.End()
 			g.members = append(g.members, r)
 		}
 	}
-	if g.unwritten = len(g.members); g.unwritten > 1 {
-		g.s.Timers.Set(g, g.s.Now.Mono+maxWriteGroupWait)
+	g.unwritten = len(g.members)
+	if g.unwritten > 1 {
+		g.machine.SetTimer(g, maxWriteGroupWait)
 	} else {
 		g.end()
 	}
@@ -38,8 +43,9 @@ func (g *writeGroup) logAdvanced(r *Replica) {
 		return
 	}
 	r.writeGroupEnd = 0
-	if g.unwritten--; g.unwritten == 0 {
-		g.s.Timers.Cancel(g)
+	g.unwritten--
+	if g.unwritten == 0 {
+		g.machine.Timers.Cancel(g)
 		g.end()
 	}
 }

@@ -1,0 +1,77 @@
+package replicas
+
+import (
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/wire"
+)
+
+// sendLossReport reports to the controller that the replica of a partition lacks records. subject is
+// wire.LostReplica, wire.DamagedReplica, or the id of the leader. The response is not used: the metadata show the
+// result.
+func (s *shard) sendLossReport(key meta.PartitionKey, subject int32, done func()) {
+	req := &wire.ReplicaLostRequest{TopicID: key.Topic, Partition: key.Index, Leader: subject}
+	s.sendToController(req, func(kmsg.Response) { done() })
+}
+
+// reportLoss reports lost records to the controller, until the metadata has removed the replica
+// from ISR and ELR.
+func (r *Replica) reportLoss() {
+	r.clearLossFlag()
+	if r.state.isRemoved() || r.s.shard.stopping || !r.partition.Loss().IsPending() {
+		return
+	}
+	r.s.shard.sendLossReport(r.key, wire.LostReplica, func() { r.s.After(tickPeriod, r.reportLoss) })
+}
+
+// reportDamage asks the controller to remove the replica from the ISR until its damaged records are
+// repaired. The controller does so only while other replicas are in the ISR.
+func (r *Replica) reportDamage() {
+	isDamaged := r.log != nil && len(r.log.DamagedRanges()) > 0
+	if r.state.isRemoved() || r.s.shard.stopping || !isDamaged || len(r.partition.State().Replicas) == 1 {
+		return
+	}
+	r.s.shard.sendLossReport(r.key, wire.DamagedReplica, func() {
+		if slices.Contains(r.partition.State().ISR, r.s.shard.nodeID()) {
+			r.s.After(tickPeriod, r.reportDamage)
+		}
+	})
+}
+
+// LeaderLacksRecords reports to the controller that the leader lacks committed records, which this
+// replica has.
+func (r *Replica) LeaderLacksRecords(leader, epoch int32) {
+	state := r.partition.State()
+	if r.state.isRemoved() || r.s.shard.stopping || state.Leader != leader || state.LeaderEpoch != epoch {
+		return
+	}
+	r.s.shard.sendLossReport(r.key, leader, func() {
+		r.s.After(time.Second, func() { r.LeaderLacksRecords(leader, epoch) })
+	})
+}
+
+// clearLossFlag removes the loss flag of the log, once the replica is in neither ISR nor ELR. The
+// replica does not fetch before that, see loss.State.
+func (r *Replica) clearLossFlag() {
+	if r.state.isRemoved() || r.s.shard.stopping {
+		return
+	}
+	state := r.partition.Loss()
+	if !state.StartClearing() {
+		return
+	}
+	r.s.Start(r.log.ClearLossFlag, func(err error) {
+		state.EndClearing(err)
+		if err != nil {
+			r.s.Out.Logf(env.Warn, "%v", err)
+			r.s.After(tickPeriod, r.clearLossFlag)
+			return
+		}
+		r.FetchReady()
+	})
+}
