@@ -10,6 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/compact"
 )
 
 const (
@@ -144,7 +145,7 @@ func (c *cleaner) dueReplicas() (due []*Replica) {
 
 // clean compacts an open log.
 func (c *cleaner) clean(r *Replica) {
-	var stats storage.CleanStats
+	var stats compact.Stats
 	options := c.options(r)
 	c.current = r
 	if options.MayRoll {
@@ -170,11 +171,11 @@ func (c *cleaner) clean(r *Replica) {
 }
 
 // options returns the resources for the cleaning of a replica.
-func (c *cleaner) options(r *Replica) storage.CleanOptions {
+func (c *cleaner) options(r *Replica) compact.Options {
 	settings := c.shard.config
 	mapBytes := settings.Int(config.LogCleanerDedupeBufferSize)
 	bufferBytes := settings.Int(config.LogCleanerIOBufferSize)
-	return storage.CleanOptions{
+	return compact.Options{
 		MapBytes:    mapBytes / int64(settings.NumShards),
 		LoadFactor:  settings.Float(config.LogCleanerIOBufferLoadFactor),
 		BufferBytes: int(bufferBytes) / settings.NumShards, Levels: r.topic.config.Levels, Owner: c,
@@ -190,7 +191,7 @@ func (c *cleaner) setAside(r *Replica, err error) {
 	r.cleaning.retryAt = c.shard.Now.Mono + wait
 	c.shard.Out.Logf(env.Warn, "%s: compaction failed: %v. The partition is uncleanable, and is tried again in %v",
 		r.Path(), err, wait)
-	var damage *storage.UncleanableError
+	var damage *compact.UncleanableError
 	switch {
 	case errors.As(err, &damage):
 		r.Verify(damage.Offset)
@@ -199,7 +200,7 @@ func (c *cleaner) setAside(r *Replica, err error) {
 	}
 }
 
-// Throttle applies log.cleaner.io.max.bytes.per.second. cleaner implements storage.CleanOwner.
+// Throttle applies log.cleaner.io.max.bytes.per.second. cleaner implements compact.Owner.
 func (c *cleaner) Throttle(bytes int) bool {
 	now := c.shard.Now.Mono
 	if bytes == 0 {

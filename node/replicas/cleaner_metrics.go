@@ -6,16 +6,15 @@ import (
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/metrics"
-	"odradek/node/storage"
 	"odradek/node/storage/compact"
 )
 
 // cleanerMetrics are the values of the cleaner's gauges.
 type cleanerMetrics struct {
-	lastRound  time.Duration      // when it began
-	dirtyRatio float64            // the highest one in that round
-	delayMs    int64              // the longest time by which max.compaction.lag.ms was exceeded
-	last       storage.CleanStats // of the last cleaning
+	lastRound  time.Duration // when it began
+	dirtyRatio float64       // the highest one in that round
+	delayMs    int64         // the longest time by which max.compaction.lag.ms was exceeded
+	last       compact.Stats // of the last cleaning
 }
 
 func (m *cleanerMetrics) beginRound(now time.Duration) {
@@ -50,7 +49,7 @@ func (c *cleaner) sinceLastRound() int64 {
 }
 
 // report logs a cleaning, with the figures that Kafka logs.
-func (c *cleaner) report(r *Replica, x storage.CleanStats) {
+func (c *cleaner) report(r *Replica, x compact.Stats) {
 	c.metrics.last = x
 	c.shard.Out.Logf(env.Info, "%s: cleaned log (dirty section = [%d, %d]): "+
 		"%.1f MB processed in %.3f seconds (%.1f MB/sec), "+

@@ -6,6 +6,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/compact"
 	"odradek/node/storage/producers"
 	"odradek/node/storage/recovery"
 	"odradek/node/storage/segment"
@@ -27,7 +28,7 @@ type compactedLog struct {
 	mapKeys  int64 // that fit into the cleaner's map
 	cleaning bool
 	cleanErr error
-	stats    storage.CleanStats
+	stats    compact.Stats
 }
 
 // sharedCompressor saves the tests from creating the codecs again and again.
@@ -98,7 +99,7 @@ func (c *compactedLog) startCleaning() {
 	}
 	c.cleaning = true
 	c.tasks.Start(c.now, c.out, func(t *env.Task) (err error) {
-		c.stats, err = c.log.Clean(t, storage.CleanOptions{MapBytes: 48 * c.mapKeys, LoadFactor: 0.5, BufferBytes: 200, MayRoll: true, Compressor: sharedCompressor, Owner: c})
+		c.stats, err = c.log.Clean(t, compact.Options{MapBytes: 48 * c.mapKeys, LoadFactor: 0.5, BufferBytes: 200, MayRoll: true, Compressor: sharedCompressor, Owner: c})
 		return err
 	}, func(_ env.Time, err error, _ *env.Outbox) { c.cleaning, c.cleanErr = false, err })
 }

@@ -10,6 +10,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/compact"
 )
 
 // In these tests each batch has a segment of its own, unless they set SegmentBytes.
@@ -156,7 +157,7 @@ func cleanDamagedLog(t testing.TB) {
 	c.put("a", "1", "a", "2")
 	c.put("b", "1")
 	c.damageFirstSegment()
-	if err := c.clean(); !errors.As(err, new(*storage.UncleanableError)) || c.log.StopError() != nil {
+	if err := c.clean(); !errors.As(err, new(*compact.UncleanableError)) || c.log.StopError() != nil {
 		t.Fatalf("the cleaning returned %v, the log has the error %v", err, c.log.StopError())
 	}
 	c.damageFirstSegment() // flips the bit back

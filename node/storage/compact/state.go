@@ -131,9 +131,6 @@ func (s *State) PurgeID(offset int64, random *rand.Rand) uint64 {
 	return s.purgeID
 }
 
-// ChangePurgeID is called when expired tombstones or markers are removed.
-func (s *State) ChangePurgeID() { s.purgeID = 0 }
-
 // LowerFirstDirty durably makes the log dirty from an offset on, before other records get these offsets.
 func (s *State) LowerFirstDirty(t *env.Task, offset int64) error {
 	before := s.FirstDirty

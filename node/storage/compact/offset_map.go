@@ -1,8 +1,7 @@
-package storage
+package compact
 
 import (
 	"crypto/sha256"
-	"encoding/binary"
 	"math"
 	"math/bits"
 
@@ -80,7 +79,7 @@ func (m *offsetMap) hash(key []byte) [16]byte {
 
 // firstSlot returns the index at which the search for a hash begins.
 func (m *offsetMap) firstSlot(hash [16]byte) uint {
-	i, _ := bits.Mul64(binary.BigEndian.Uint64(hash[:]), uint64(m.slots))
+	i, _ := bits.Mul64(be.Uint64(hash[:]), uint64(m.slots))
 	return uint(i)
 }
 
@@ -90,7 +89,8 @@ func (m *offsetMap) find(hash [16]byte) *keySlot {
 		if s := m.slot(i); s.offset == 0 || s.hash == hash {
 			return s
 		}
-		if i++; i == m.slots {
+		i++
+		if i == m.slots {
 			i = 0
 		}
 	}
