@@ -125,7 +125,7 @@ var excludedMutants = []struct{ id, reason string }{
 	{"H17", "found at seed 8536: a process must end while it deletes a segment, and the next one lose power; a test of node/storage finds it"},
 	{"H18", "found at seed 4805 of the campaign damage-files: a segment must be cut short just after old records were committed; a test of node/storage finds it"},
 	{"H19", "found at seed 4971 of the campaign damage-files: the next leader must get an old journal; a scripted test of sim/scenario finds it"},
-	{"H20", "found at seed 5004 of the campaign damage-files: the manifest must be rewritten after a restore; a test of node/storage finds it"},
+	{"H20", "found at seed 5004 of the campaign damage-files: the manifest must be rewritten after a restore; a test of node/storage/manifest finds it"},
 	{"H21", "found at seed 1842 of the campaign damage-files: segments of a deleted topic must be restored before its name is used again; a scripted test of sim/scenario finds it"},
 	{"H22", "found at seed 3310 of the campaign damage-files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
 	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; a scripted test of sim/scenario finds it"},

@@ -37,6 +37,8 @@ var importRules = []importRule{
 		to: []string{"node/storage", "node/partition", "node/quorum", "node/meta", "node/group", "node/txn",
 			"node/logdir", "node/message", "node/replicas", "node/coordinator", "node/controller", "node/broker"},
 		reason: "the event loop does not know which machine it runs"},
+	{from: []string{"node/storage/producers", "node/storage/journal"}, to: []string{"node/storage/segment"},
+		reason: "the log passes batches to them; they do not read its segments"},
 	{from: []string{"node/controller"},
 		to:     []string{"node/partition", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/broker"},
 		reason: "the controller reaches shards by messages alone"},

@@ -68,13 +68,6 @@ func TestMutantH18ForgetsReleasedRecords(t *testing.T) {
 	}
 }
 
-func TestMutantH20MarksARestoredManifest(t *testing.T) {
-	enableMutant(t, "H20")
-	if !marksRestoredManifest(t) {
-		t.Fatal("the manifest has its old mark")
-	}
-}
-
 func TestMutantH22KeepsTruncatedRecords(t *testing.T) {
 	enableMutant(t, "H22")
 	if readAfterRestoredTail(t, true) == nil || readAfterRestoredTail(t, false) == nil {

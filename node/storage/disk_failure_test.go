@@ -194,6 +194,17 @@ func failRepairs(t *testing.T) error {
 	})
 }
 
+// openManifest opens the manifest in a new process, and returns what the previous one left.
+func (w *world) openManifest(t *testing.T) (l *manifest.Writer, before manifest.Manifest, known bool) {
+	t.Helper()
+	l = &manifest.Writer{Dir: "d", Tasks: w.tasks, OnFailure: func(err error) { t.Error(err) }}
+	must(t, w.run(func(task *env.Task) error {
+		return l.Open(task, func(m *manifest.Manifest, was bool) { before, known = *m, was })
+	}, nil))
+	w.runUntilIdle()
+	return l, before, known
+}
+
 // TestEachWriteOfAManifestMayFailOnce checks that an entry is durable once the manifest says so.
 func TestEachWriteOfAManifestMayFailOnce(t *testing.T) {
 	must(t, eachFailure(func(number int, full bool) (bool, error) {

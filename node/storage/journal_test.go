@@ -268,65 +268,6 @@ func TestAJournalIsNotReplayedIntoAnotherTopicWithoutSegments(t *testing.T) {
 	must(t, s.run(s.replay, nil))
 }
 
-// newJournalFile returns a journal file with this many frames, and their positions.
-func newJournalFile(t *testing.T, frames int) (s *journalHarness, file []byte, at []int) {
-	t.Helper()
-	s = newJournalHarness(t, 8, 2, 1<<14, 1000)
-	for range frames {
-		for _, b := range s.logs {
-			must(t, s.append(b, 50))
-		}
-		s.drainAll()
-	}
-	file, _ = s.disk.Durable("d/" + journalFile)
-	for i := 0; i+4 <= len(file); i++ {
-		if string(file[i:i+4]) == "OJFR" {
-			at = append(at, i)
-		}
-	}
-	if len(at) != frames {
-		t.Fatalf("%d frames, not %d", len(at), frames)
-	}
-	return s, file, at
-}
-
-func TestADamagedLastFrameIsATornTail(t *testing.T) {
-	s, file, at := newJournalFile(t, 4)
-	file[at[3]+60] ^= 1
-	logs, lost := journal.Read(file, s.opts.ID)
-	if lost || len(logs) != 2 || len(logs[0].Batches) != 3 {
-		t.Fatalf("lost %v, %d logs", lost, len(logs))
-	}
-}
-
-func TestDamageBeforeAnotherFrameIsLoss(t *testing.T) {
-	for broken := range 3 {
-		s, file, at := newJournalFile(t, 4)
-		file[at[broken]+60] ^= 1
-		if logs, lost := journal.Read(file, s.opts.ID); !lost || len(logs) != 2 || len(logs[0].Batches) != 3 {
-			t.Errorf("frame %d: lost %v, %d logs", broken, lost, len(logs))
-		}
-	}
-}
-
-func TestADamagedHeaderIsLossUnlessNothingWasWritten(t *testing.T) {
-	s, file, _ := newJournalFile(t, 1)
-	file[20] ^= 1
-	if _, lost := journal.Read(file, s.opts.ID); !lost {
-		t.Error("lost frames were not reported")
-	}
-	if _, lost := journal.Read(make([]byte, 5000), s.opts.ID); lost {
-		t.Error("a journal in the making has lost something")
-	}
-}
-
-func TestAJournalOfAnotherDirectorySaysNothing(t *testing.T) {
-	s, file, _ := newJournalFile(t, 2)
-	if logs, lost := journal.Read(file, env.NewUUID(s.rng)); lost || len(logs) > 0 {
-		t.Errorf("lost %v, %d logs", lost, len(logs))
-	}
-}
-
 // FuzzJournal checks that ReadJournal accepts any bytes.
 func FuzzJournal(f *testing.F) {
 	s := newJournalHarness(f, 9, 2, 1<<13, 1000)

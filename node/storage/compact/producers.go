@@ -29,7 +29,9 @@ func newProducerInfo(transactions *producers.Transactions) producerInfo {
 	for _, x := range transactions.AbortedBetween(0, math.MaxInt64) {
 		aborted[x.ProducerID] = append(aborted[x.ProducerID], record.Range{From: x.FirstOffset, To: x.Marker})
 	}
-	return producerInfo{aborted: aborted, open: map[int64]bool{}, emptied: map[int64]bool{}, unverified: map[int64]bool{}}
+	return producerInfo{
+		aborted: aborted, open: map[int64]bool{}, emptied: map[int64]bool{}, unverified: map[int64]bool{},
+	}
 }
 
 // isAborted reports whether a batch has records of an aborted transaction.

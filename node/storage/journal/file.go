@@ -61,7 +61,13 @@ func (j *Journal) createFile(t *env.Task) error {
 	j.end = initialEnd(j.opts.MaxBytes)
 	middle := fileHeader + (j.end-fileHeader)/2
 	j.halves = [2]half{
-		{area: area{fileHeader, middle}, nextFrame: fileHeader, firstSeq: 1, activeSince: t.Now().Mono, phase: phaseActive},
+		{
+			area:        area{fileHeader, middle},
+			nextFrame:   fileHeader,
+			firstSeq:    1,
+			activeSince: t.Now().Mono,
+			phase:       phaseActive,
+		},
 		{area: area{middle, j.end}},
 	}
 	j.activeHalf, j.nextSeq, j.syncedSeq, j.neededSeq, j.durableNeededSeq = 0, 1, 0, 1, 1

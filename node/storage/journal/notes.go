@@ -35,7 +35,9 @@ func (j *Journal) addNotes() {
 	for _, m := range j.unnoted {
 		log := m.log.State()
 		if j.needsNote(m, log) && int64(len(j.frameBuf)+entryHeader+len(m.name)) <= j.freeBytes()/2 {
-			note := entry{kind: entryBatches, name: m.name, topicID: m.topicID, durable: log.Synced, offset: math.MaxInt64}
+			note := entry{
+				kind: entryBatches, name: m.name, topicID: m.topicID, durable: log.Synced, offset: math.MaxInt64,
+			}
 			j.frameBuf = note.appendHead(j.frameBuf, 0)
 			j.trackLog(m, log.Synced)
 		}

@@ -43,7 +43,8 @@ func (j *Journal) writeEntry(t *env.Task, e entry) error {
 		j.tasks--
 	}()
 	size := int64(entryHeader + len(e.name))
-	if err := t.Await(func() bool { return j.state != stateReady || (!j.writing && j.ensureRoom(t, size)) }); err != nil {
+	err := t.Await(func() bool { return j.state != stateReady || (!j.writing && j.ensureRoom(t, size)) })
+	if err != nil {
 		return err
 	}
 	if j.state != stateReady {

@@ -68,7 +68,8 @@ func (p *producer) checkSequence(b record.Batch) error {
 	case p.truncated.set && epoch == p.truncated.epoch:
 		if first != p.truncated.firstSeq {
 			return newProduceError(kerr.OutOfOrderSequenceNumber,
-				"out of order sequence number for producer %d: %d (incoming), %d has to be sent again first", id, first, p.truncated.firstSeq)
+				"out of order sequence number for producer %d: %d (incoming), %d has to be sent again first",
+				id, first, p.truncated.firstSeq)
 		}
 	case epoch < p.epoch:
 		return newProduceError(kerr.InvalidProducerEpoch,

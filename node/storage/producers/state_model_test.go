@@ -129,7 +129,8 @@ func (m *producerModel) recover(t *rapid.T) {
 	for i, s := range m.accepted {
 		if i == at {
 			var err error
-			if p, err = Decode(p.Encode(nil)); err != nil {
+			p, err = Decode(p.Encode(nil))
+			if err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -47,7 +47,9 @@ func (s sent) batch(t tester) record.Batch {
 func appends(t tester, p *State, id int64, epoch int16, firsts ...int32) {
 	t.Helper()
 	for i, first := range firsts {
-		p.Update(sent{id: id, epoch: epoch, first: first, count: 2, offset: int64(2 * i), time: int64(1000 + i)}.batch(t))
+		p.Update(sent{
+			id: id, epoch: epoch, first: first, count: 2, offset: int64(2 * i), time: int64(1000 + i),
+		}.batch(t))
 	}
 }
 
@@ -95,7 +97,9 @@ func TestAnyOfTheLastFiveBatchesIsADuplicateAtItsOldOffset(t *testing.T) {
 func TestAPartOfABatchAndMoreThanOneAreNoDuplicates(t *testing.T) {
 	p := New()
 	appends(t, p, 7, 0, 8, 10)
-	for _, s := range []sent{{first: 10, count: 1}, {first: 11, count: 1}, {first: 10, count: 3}, {first: 8, count: 4}} {
+	for _, s := range []sent{
+		{first: 10, count: 1}, {first: 11, count: 1}, {first: 10, count: 3}, {first: 8, count: 4},
+	} {
 		s.id = 7
 		expect(t, p, s, outOfOrder)
 	}

@@ -74,7 +74,8 @@ func (x *Transactions) Resume(knownFrom, lastStable int64) {
 // most the high watermark. That is the last stable offset, unless the log starts later.
 func (x *Transactions) FirstUnstable(p *State, highWatermark int64) int64 {
 	first := highWatermark
-	if highWatermark < x.knownFrom && !mutant.On("E28") { // E28 (Redpanda 7458): a restart forgets undecided transactions
+	// E28 (Redpanda 7458): a restart forgets undecided transactions
+	if highWatermark < x.knownFrom && !mutant.On("E28") {
 		first = min(first, x.savedLastStable)
 	}
 	for _, t := range endingFrom(x.undecided, highWatermark) {
