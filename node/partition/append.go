@@ -27,19 +27,19 @@ func (p *Partition) Append(now env.Time, v *record.Validated, acks int16, out *e
 	if err := p.CheckAppend(acks); err != nil {
 		return AppendInfo{}, err
 	}
-	var verdict producers.DuplicateResult
+	var original producers.DuplicateResult
 	if !v.Coordinator {
 		var err error
-		verdict, err = p.local.log.Producers().Check(v.Batch)
+		original, err = p.local.log.Producers().Check(v.Batch)
 		if err != nil {
 			return AppendInfo{}, err
 		}
 	}
-	if verdict.Duplicate {
+	if original.Duplicate {
 		return AppendInfo{
-			BaseOffset: verdict.BaseOffset,
-			LastOffset: verdict.LastOffset,
-			AppendTime: verdict.MaxTimestamp,
+			BaseOffset: original.BaseOffset,
+			LastOffset: original.LastOffset,
+			AppendTime: original.MaxTimestamp,
 			Duplicate:  true,
 		}, nil
 	}
