@@ -41,18 +41,6 @@ func AppendFetch(dst []Part, corrID int32, resp *kmsg.FetchResponse, sizes []int
 	return e.parts(dst)
 }
 
-// FetchSize returns the number of bytes of a response, with its size prefix and records. sizes are
-// those given to AppendFetch.
-func FetchSize(parts []Part, sizes []int) int {
-	n := 0
-	for _, p := range parts {
-		if n += len(p.Bytes); p.Range >= 0 {
-			n += sizes[p.Range]
-		}
-	}
-	return n
-}
-
 // Estimates of encoded sizes, in bytes. The buffer grows if they are too small.
 const (
 	fetchHeaderSize    = 128

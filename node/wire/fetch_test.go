@@ -52,9 +52,6 @@ func TestFetchAroundRangesEqualsTheWholeEncoding(t *testing.T) {
 		if !bytes.Equal(got, want) {
 			t.Fatalf("v%d:\n% x\n% x", version, got, want)
 		}
-		if n := FetchSize(parts, sizes); n != len(want) {
-			t.Fatalf("size %d, want %d", n, len(want))
-		}
 	})
 }
 

@@ -59,6 +59,3 @@ func (p Properties) ApplyLikeKafka(known map[string]any) {
 
 // unescape makes it possible to type a tab and a line feed.
 var unescape = strings.NewReplacer(`\t`, "\t", `\n`, "\n", `\\`, `\`)
-
-// Unescape replaces \t, \n and \\ by the characters that they denote.
-func Unescape(s string) string { return unescape.Replace(s) }
