@@ -6,6 +6,10 @@ import "odradek/node/env"
 var odradekKeys = []Key{
 	{"cluster.id", text, nil, nil, Supported, "The id for a new cluster. Default: a random id."},
 	{
+		"log.max.idle.ms", long, new("300000"), atLeast(0), Supported,
+		"Time without use after which a log is closed. It is opened again when it is used. 0 for never.",
+	},
+	{
 		"log.scrub.bytes.per.second", long, new("1048576"), atLeast(0), Supported,
 		"Bytes per second that each shard reads from its logs to find damaged records. They are replaced from other replicas. 0 disables this.",
 	},
@@ -43,13 +47,24 @@ var odradekKeys = []Key{
 		"odradek.reserve.bytes", long, new("16777216"), between(0, 1<<30), Supported,
 		"Size of a reserve file in each log directory. It is deleted when the disk is full, so that the node can start, serve reads and delete records. 0 disables it.",
 	},
-	{
-		"odradek.rest.ms", long, new("300000"), atLeast(0), Supported,
-		"Time without use after which a log is closed. It is opened again when it is used. 0 for never.",
-	},
+	{"odradek.rest.ms", long, new("300000"), atLeast(0), Supported, "Old name of log.max.idle.ms."},
 	{
 		"odradek.storage.mark.ms", long, new("60000"), atLeast(100), Supported,
 		"How often a new mark is written into the log directories and stored by the controller. It reveals a directory that was restored from an older copy.",
 	},
 	{"num.shards", integer, new("1"), between(1, 1024), Supported, "Number of shards of the node. Each one runs on its own core and serves a part of the partitions."},
+}
+
+// renamedKeys are old names that remain valid. Load takes a setting of the old name for one of the current
+// name. Both have a row in the table, so that DescribeConfigs returns the value under either.
+var renamedKeys = []struct{ old, current string }{{"odradek.rest.ms", "log.max.idle.ms"}}
+
+// currentName returns the name that has replaced this one, or the same name.
+func currentName(name string) string {
+	for _, k := range renamedKeys {
+		if k.old == name {
+			return k.current
+		}
+	}
+	return name
 }

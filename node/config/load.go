@@ -54,13 +54,13 @@ func SettingsFrom(properties map[string]string) []Setting {
 func Load(settings, overrides []Setting) (*Broker, []Warning, error) {
 	l := loader{given: map[string]Setting{}}
 	for _, s := range settings {
-		if old, twice := l.given[s.Key]; twice {
+		if old, twice := l.given[currentName(s.Key)]; twice {
 			l.addWarning(old, "%s is ignored: it is set again on line %d", old.Key, s.Line)
 		}
-		l.given[s.Key] = s
+		l.given[currentName(s.Key)] = s
 	}
 	for _, s := range overrides {
-		l.given[s.Key] = s
+		l.given[currentName(s.Key)] = s
 	}
 	l.checkEach()
 	b := &Broker{Static: l.withImpliedDefaults()}
@@ -84,7 +84,7 @@ func Load(settings, overrides []Setting) (*Broker, []Warning, error) {
 
 // loader collects warnings and errors during Load.
 type loader struct {
-	given    map[string]Setting // by key
+	given    map[string]Setting // by the current name of the key
 	warnings []Warning
 	errs     []*SettingError
 }
@@ -122,7 +122,8 @@ const maxUnknownWord = 24
 // checkEach checks each setting by itself.
 func (l *loader) checkEach() {
 	for _, name := range slices.Sorted(maps.Keys(l.given)) {
-		s, k := l.given[name], brokerKey(name)
+		s := l.given[name]
+		k := brokerKey(s.Key)
 		switch {
 		case strings.HasPrefix(name, "config.providers."):
 			continue
@@ -162,6 +163,11 @@ func (l *loader) withImpliedDefaults() map[string]string {
 	}
 	if _, ok := p["broker.id"]; !ok {
 		p["broker.id"] = p["node.id"]
+	}
+	for _, k := range renamedKeys {
+		if value, ok := p[k.current]; ok {
+			p[k.old] = value
+		}
 	}
 	return p
 }

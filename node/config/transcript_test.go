@@ -183,7 +183,8 @@ func (tr *transcript) describe(s transcriptStep, kind, name, only string) {
 	got := map[string]string{}
 	for _, e := range tr.entries(kind, name) {
 		isListed := only == "" || slices.Contains(strings.Split(only, ","), e.Name)
-		if isListed && e.Name != "cluster.id" && e.Name != "num.shards" && !strings.HasPrefix(e.Name, "log.scrub.") && !strings.HasPrefix(e.Name, "odradek.") { // Kafka does not have these
+		isInKafka := findKey(sortedKeys(odradekKeys), e.Name) == nil && !strings.HasPrefix(e.Name, "odradek.")
+		if isListed && isInKafka {
 			got[e.Name] = strings.TrimSpace(formatEntry(e))
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 // The log of an idle replica is closed. Its start and end offsets are kept in memory.
 //
-//	open --not used for odradek.rest.ms--> closed, then entered in the manifest
+//	open --not used for log.max.idle.ms--> closed, then entered in the manifest
 //	  ^                                                                    |
 //	  '-- the entry is removed from the manifest <-- a read, or an append --'
 //

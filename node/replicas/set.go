@@ -92,7 +92,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		leaderThrottle: throttle{shard: sh, key: config.LeaderReplicationThrottledRate},
 		dirs:           logDirs{shard: sh, offline: map[string]bool{}, space: map[string]logdir.Space{}},
 		isrChanges:     isrChanges{shard: sh},
-		idleLogs:       idleLogs{shard: sh, closeAfter: node.Duration(config.OdradekRestMs)},
+		idleLogs:       idleLogs{shard: sh, closeAfter: node.Duration(config.LogMaxIdleMs)},
 	}
 	s.dirAssignments = dirAssignments{shard: sh, dirs: &s.dirs}
 	s.journals = journals{shard: sh, dirs: &s.dirs}

@@ -99,6 +99,7 @@ var undrawnSettings = map[string]string{
 	`\.(hours|minutes)$|expir|regex.refresh`:                    "long runs reach the defaults",
 	`^(offsets.topic|transaction.state.log)\.segment`:           "at least 1 MiB; log.roll.ms ends these segments",
 	`window.size.seconds$|fetch.min.bytes$`:                     "the default is the smallest value",
+	`^odradek.rest.ms$`:                                         "the old name of log.max.idle.ms",
 	`^log\.flush\.`:                                             "by default each record is synced at once",
 }
 

@@ -38,7 +38,7 @@ type Params struct {
 	SnapshotBytes       int64 // metadata.log.max.record.bytes.between.snapshots; 0: the default
 	Journal             Journal
 	OpenAtStart         int64         // odradek.open.at.start plus one; 0: the default
-	IdleTimeout         time.Duration // odradek.rest.ms; 0: the default, which only long runs reach
+	IdleTimeout         time.Duration // log.max.idle.ms; 0: the default, which only long runs reach
 	LogDirs             int           `json:",omitzero"` // of each broker, up to three; 0: one
 	SeparateMetadataDir bool          // the metadata log is in MetadataDir, and survives the loss of the log directory
 }
@@ -100,7 +100,7 @@ func (k Params) Settings(node int) []config.Setting {
 		all = append(all, Number("odradek.open.at.start", k.OpenAtStart-1))
 	}
 	if k.IdleTimeout > 0 {
-		all = append(all, Millis("odradek.rest.ms", k.IdleTimeout))
+		all = append(all, Millis("log.max.idle.ms", k.IdleTimeout))
 	}
 	all = append(all, Number("odradek.journal.bytes", k.Journal.Bytes))
 	if k.Journal.Bytes > 0 {

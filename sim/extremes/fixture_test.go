@@ -28,7 +28,7 @@ const (
 var baseSettings = config.SettingsFrom(map[string]string{
 	"num.partitions": "2", "default.replication.factor": "3", "log.cleanup.policy": "compact,delete",
 	"log.roll.ms": "200", "log.retention.check.interval.ms": "500", "log.cleaner.backoff.ms": "500",
-	"log.cleaner.dedupe.buffer.size": "4000000", "odradek.journal.bytes": "65536", "odradek.rest.ms": "1500",
+	"log.cleaner.dedupe.buffer.size": "4000000", "odradek.journal.bytes": "65536", "log.max.idle.ms": "1500",
 	"offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1",
 	"group.initial.rebalance.delay.ms": "0", "offsets.retention.check.interval.ms": "500",
 	"offsets.load.buffer.size": "65536", "transaction.state.log.load.buffer.size": "65536",

@@ -27,7 +27,7 @@ func TestTheLongestLogIsElected(t *testing.T) {
 
 // From the default seeds 443 and 844: each log was closed again before the heartbeat that should report its end.
 func TestTheLongestLogIsElectedIfIdleLogsAreClosedAtOnce(t *testing.T) {
-	c := newAccidentCluster(t, 1, config.Setting{Key: "odradek.rest.ms", Value: "20"})
+	c := newAccidentCluster(t, 1, config.Setting{Key: "log.max.idle.ms", Value: "20"})
 	empty := kmsg.CreateTopicsRequestTopic{Topic: "without-records", NumPartitions: 1, ReplicationFactor: 3}
 	c.send(0, &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 10_000, Topics: []kmsg.CreateTopicsRequestTopic{empty}})
 	c.runFor(time.Second)

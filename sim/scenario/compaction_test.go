@@ -33,7 +33,7 @@ func TestRunsCompactLogsAndRemoveTombstones(t *testing.T) {
 // newCompactingCluster returns a cluster whose topic t has the values 1 and 2 of one key. Records are
 // compacted after 30 seconds.
 func newCompactingCluster(t *testing.T) *rackCluster {
-	c := newRackCluster(t, []config.Setting{{Key: "log.cleanup.policy", Value: "compact"}, {Key: "odradek.rest.ms", Value: "100"},
+	c := newRackCluster(t, []config.Setting{{Key: "log.cleanup.policy", Value: "compact"}, {Key: "log.max.idle.ms", Value: "100"},
 		{Key: "log.cleaner.backoff.ms", Value: "500"}, {Key: "log.cleaner.max.compaction.lag.ms", Value: "30000"},
 		{Key: "log.cleaner.delete.retention.ms", Value: "4000"}, {Key: "log.scrub.bytes.per.second", Value: "0"}}...)
 	c.create([]int32{1, 2, 3})

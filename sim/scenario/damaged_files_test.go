@@ -83,7 +83,7 @@ func TestAPartitionThatVanishesBeforeItIsClosedDoesNotStopTheNode(t *testing.T) 
 }
 
 func removeIdlePartition(t *testing.T) (wrong string) {
-	c := newRackCluster(t, config.Setting{Key: "odradek.rest.ms", Value: "40000"},
+	c := newRackCluster(t, config.Setting{Key: "log.max.idle.ms", Value: "40000"},
 		config.Setting{Key: "log.scrub.bytes.per.second", Value: "0"})
 	c.create([]int32{1})
 	c.produce("lost")

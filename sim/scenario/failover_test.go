@@ -175,7 +175,7 @@ func TestTheFollowersOfANewLeaderAreThereAtOnce(t *testing.T) {
 // A log directory that was removed under a running node cannot be opened again. Campaign damage-files,
 // seed 1899: the node retried every second and did nothing else.
 func TestARemovedLogDirectoryGoesOffline(t *testing.T) {
-	c := newRackCluster(t, config.Setting{Key: "odradek.rest.ms", Value: "1000"})
+	c := newRackCluster(t, config.Setting{Key: "log.max.idle.ms", Value: "1000"})
 	c.create([]int32{1, 2, 3})
 	c.produce("a record")
 	c.runFor(2 * time.Minute) // the logs are closed by now

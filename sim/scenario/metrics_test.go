@@ -94,7 +94,7 @@ func (c *rackCluster) commitOffset(group string, partitions int32, offset int64)
 var fewCoordinators = []config.Setting{{Key: "offsets.topic.num.partitions", Value: "3"}, {Key: "transaction.state.log.num.partitions", Value: "3"}}
 
 func TestLagInSecondsIsTheAgeOfTheNextRecord(t *testing.T) {
-	c := newRackCluster(t, append(fewCoordinators, config.Setting{Key: "odradek.rest.ms", Value: "2000"})...)
+	c := newRackCluster(t, append(fewCoordinators, config.Setting{Key: "log.max.idle.ms", Value: "2000"})...)
 	c.create()
 	c.put([]byte("consumed"))
 	c.runFor(10 * time.Second)

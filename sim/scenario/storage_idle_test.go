@@ -38,7 +38,7 @@ func TestALogAtRestIsInSyncAfterAStartThatDoesNotOpenIt(t *testing.T) {
 	for name, end := range map[string]func(*world.Node){
 		"a power cut": (*world.Node).PowerCut, "kill -9": (*world.Node).Kill, "a stop": (*world.Node).Stop,
 	} {
-		c := newRackCluster(t, config.Setting{Key: "odradek.rest.ms", Value: "100"})
+		c := newRackCluster(t, config.Setting{Key: "log.max.idle.ms", Value: "100"})
 		seen := &openLogs{everOpen: map[int]bool{}, openNow: map[int]bool{}}
 		c.w.Inspector = seen
 		c.create()

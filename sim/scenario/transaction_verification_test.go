@@ -35,7 +35,7 @@ func (c *rackCluster) newRemoteProducer() (id string, coordinator int, p *kmsg.I
 
 // While a batch waits for its transaction coordinator nothing is written, but the log is in use.
 func TestALogStaysOpenWhileATransactionIsVerified(t *testing.T) {
-	c := newRackCluster(t, config.Setting{Key: "odradek.rest.ms", Value: "100"})
+	c := newRackCluster(t, config.Setting{Key: "log.max.idle.ms", Value: "100"})
 	c.create()
 	id, coordinator, p := c.newRemoteProducer()
 	req, code := c.transactionalProduce(id, p, 1), int16(-1)
