@@ -42,7 +42,13 @@ func TestEveryKnobIsSmallInAFairShareOfTheSeeds(t *testing.T) {
 }
 
 func TestEveryKnobHasAnEffect(t *testing.T) {
-	files, err := filepath.Glob("../../node/*/*.go")
+	var files []string
+	err := filepath.WalkDir("../../node", func(path string, _ os.DirEntry, err error) error {
+		if filepath.Ext(path) == ".go" {
+			files = append(files, path)
+		}
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
