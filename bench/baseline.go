@@ -115,7 +115,8 @@ func (b *baselineLog) enqueue(c net.Conn, batch, response []byte) {
 func (b *baselineLog) syncLoop() {
 	d := &syncGroup{responses: map[net.Conn][]byte{}}
 	for at := 0; ; at += len(d.batches) {
-		if d = b.nextGroup(d); d == nil {
+		d = b.nextGroup(d)
+		if d == nil {
 			return
 		}
 		if at+len(d.batches) > baselineFileSize {

@@ -22,7 +22,8 @@ func (b *baselineLog) serve(c net.Conn) {
 	in, parser := bufio.NewReaderSize(c, 64<<10), wire.NewParser(wire.DefaultLimits)
 	for frame := []byte(nil); ; {
 		var err error
-		if frame, err = readFrame(in, frame); err != nil {
+		frame, err = readFrame(in, frame)
+		if err != nil {
 			return
 		}
 		req, err := parser.Parse(frame)
@@ -68,7 +69,8 @@ func (b *baselineLog) respond(req kmsg.Request) kmsg.Response {
 	switch resp := req.ResponseKind().(type) {
 	case *kmsg.ApiVersionsResponse:
 		for _, v := range wire.ListedAPIs(wire.OnBroker) {
-			resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(v.Key), MinVersion: v.Min, MaxVersion: v.Max})
+			resp.ApiKeys = append(resp.ApiKeys,
+				kmsg.ApiVersionsResponseApiKey{ApiKey: int16(v.Key), MinVersion: v.Min, MaxVersion: v.Max})
 		}
 		return resp
 	case *kmsg.CreateTopicsResponse:

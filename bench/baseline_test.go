@@ -18,7 +18,8 @@ func TestBaselineAcknowledgesWrittenBatches(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(b.Addr().String()), kgo.DisableIdempotentWrite(), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	cl, err := kgo.NewClient(kgo.SeedBrokers(b.Addr().String()), kgo.DisableIdempotentWrite(),
+		kgo.ProducerBatchCompression(kgo.NoCompression()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -74,7 +74,8 @@ func (o *options) startOtherBuild(ctx context.Context, binary, dir string, nodes
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	return startLocal(ctx, filepath.Base(binary), local.Setup{Binary: binary, Dir: dir, Nodes: nodes, Properties: o.ownProperties(nodes)}, secureListeners{})
+	return startLocal(ctx, filepath.Base(binary),
+		local.Setup{Binary: binary, Dir: dir, Nodes: nodes, Properties: o.ownProperties(nodes)}, secureListeners{})
 }
 
 // kafkaFsync is the name of Apache Kafka with an fsync before each acknowledgement.
@@ -102,7 +103,8 @@ func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (
 	case kafkaFsync:
 		props["log.flush.interval.messages"] = "1"
 	default:
-		return nil, errors.New("unknown peer: must be kafka, " + kafkaFsync + ", odradek-tmpfs, or the path of an odradek binary")
+		return nil, errors.New("unknown peer: must be kafka, " + kafkaFsync +
+			", odradek-tmpfs, or the path of an odradek binary")
 	}
 	s := conformance.Setup{Dir: dir, Overrides: props, JVM: []string{"-Xmx1g", "-Xms1g", "-XX:+UseG1GC"}}
 	secure, err := newSecureListeners(dir, nodes, props)
@@ -114,7 +116,8 @@ func (o *options) startKafka(ctx context.Context, name, dir string, nodes int) (
 	var running []*conformance.Kafka
 	b.start = func(ctx context.Context) (err error) {
 		running, err = startNodes(ctx, s, nodes)
-		if b.addr, b.pids = "", nil; err != nil {
+		b.addr, b.pids = "", nil
+		if err != nil {
 			return err
 		}
 		var addrs []string

@@ -27,7 +27,8 @@ type addFigure func(detail, figure string, lowerIsBetter bool, value float64)
 
 var compactionPlan = []compactionMeasurement{
 	{"compaction speed", 1, nil, (*options).measureCleaner},
-	{"compaction at 50 MB/s", 1, map[string]string{"log.cleaner.io.max.bytes.per.second": "50000000"}, (*options).measureLatencyWhileCleaning},
+	{"compaction at 50 MB/s", 1, map[string]string{"log.cleaner.io.max.bytes.per.second": "50000000"},
+		(*options).measureLatencyWhileCleaning},
 	{"compaction of offsets", 3, offsetsProperties, (*options).measureCoordinatorLoad},
 }
 
@@ -124,7 +125,12 @@ func (o *options) measureLatencyWhileCleaning(ctx context.Context, b *broker, ad
 	return dirtyLog{"dirty", o.dirtyRecords / 5, false, record.None}.withLog(ctx, b, func(l *writtenLog) error {
 		err := errors.Join(o.makeTopic(ctx, b, steadyLoad.topic, steadyLoad.partitions), o.warmUp(ctx, steadyLoad, b))
 		unix.Sync()
-		err = errors.Join(err, round(normal), round(normal), setTopicConfig(ctx, l.client, l.topic, "cleanup.policy", "compact"))
+		err = errors.Join(
+			err,
+			round(normal),
+			round(normal),
+			setTopicConfig(ctx, l.client, l.topic, "cleanup.policy", "compact"),
+		)
 		for start := time.Now(); err == nil && l.checkCleaned(ctx) != nil && time.Since(start) < workTimeout; {
 			err = round("1,000 requests/s during a cleaning")
 		}

@@ -52,7 +52,8 @@ func (d dirtyLog) withLog(ctx context.Context, b *broker, use func(*writtenLog) 
 	}
 	defer client.Close()
 	admin := kadm.NewClient(client)
-	configs := map[string]*string{"segment.ms": new("1800000"), "flush.messages": new("1000000")} // few syncs: writing is not measured
+	// few syncs: writing is not measured
+	configs := map[string]*string{"segment.ms": new("1800000"), "flush.messages": new("1000000")}
 	created, err := admin.CreateTopic(ctx, 1, 1, configs, d.topic)
 	if err != nil {
 		return err
@@ -96,7 +97,8 @@ func (l *writtenLog) writeShare(ctx context.Context, seed uint64) error {
 	if l.skewed {
 		nextKey = rand.NewZipf(rng, 1.01, 1, keys).Uint64
 	}
-	b, r := record.NewBuilder(record.NewCompressor()), record.Record{Timestamp: time.Now().UnixMilli(), Value: make([]byte, 90)}
+	b := record.NewBuilder(record.NewCompressor())
+	r := record.Record{Timestamp: time.Now().UnixMilli(), Value: make([]byte, 90)}
 	b.Codec = l.codec
 	for range l.records / dirtyWriters / dirtyBatchRecords {
 		for b.Reset(); b.Count() < dirtyBatchRecords; b.Append(r) {
@@ -116,7 +118,9 @@ func (l *writtenLog) produce(ctx context.Context, b *record.Builder) error {
 		return err
 	}
 	req := kmsg.NewPtrProduceRequest()
-	req.Topics = []kmsg.ProduceRequestTopic{{TopicID: l.id, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}}}
+	req.Topics = []kmsg.ProduceRequestTopic{
+		{TopicID: l.id, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}},
+	}
 	req.Acks = -1
 	resp, err := req.RequestWith(ctx, l.client.SeedBrokers()[0])
 	if err != nil {
@@ -143,7 +147,8 @@ func (l *writtenLog) checkCleaned(ctx context.Context) error {
 }
 
 func setTopicConfig(ctx context.Context, client *kgo.Client, topic, name, value string) error {
-	results, err := kadm.NewClient(client).AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: name, Value: &value}}, topic)
+	results, err := kadm.NewClient(client).AlterTopicConfigs(ctx,
+		[]kadm.AlterConfig{{Name: name, Value: &value}}, topic)
 	if err != nil {
 		return err
 	}

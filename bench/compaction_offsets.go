@@ -23,8 +23,11 @@ const (
 
 // offsetsProperties put all groups into one partition, which is not cleaned at first.
 var offsetsProperties = map[string]string{
-	"offsets.topic.num.partitions": "1", "offsets.topic.replication.factor": "3", "offsets.topic.segment.bytes": "4194304",
-	"log.cleaner.min.compaction.lag.ms": "86400000", "auto.leader.rebalance.enable": "false",
+	"offsets.topic.num.partitions":      "1",
+	"offsets.topic.replication.factor":  "3",
+	"offsets.topic.segment.bytes":       "4194304",
+	"log.cleaner.min.compaction.lag.ms": "86400000",
+	"auto.leader.rebalance.enable":      "false",
 }
 
 // offsetsLog is the only partition of the offsets topic in a cluster of three.
@@ -100,7 +103,8 @@ func (l *offsetsLog) fill(ctx context.Context, b *broker, groups int) error {
 func (l *offsetsLog) commit(ctx context.Context, client *kgo.Client, group int, offset int64) error {
 	req, topic := kmsg.NewPtrOffsetCommitRequest(), kmsg.OffsetCommitRequestTopic{Topic: "consumed", TopicID: l.topic}
 	for p := range int32(commitPartitions) {
-		topic.Partitions = append(topic.Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: p, Offset: offset, LeaderEpoch: -1})
+		topic.Partitions = append(topic.Partitions,
+			kmsg.OffsetCommitRequestTopicPartition{Partition: p, Offset: offset, LeaderEpoch: -1})
 	}
 	req.Group, req.Topics = fmt.Sprint("group-", group), append(req.Topics, topic)
 	resp, err := req.RequestWith(ctx, client.Broker(int(l.leader)))
@@ -138,7 +142,8 @@ func (l *offsetsLog) measureElections(ctx context.Context, state string, add add
 	for range 3 {
 		l.leader = nextNode(l.leader)
 		order := []int32{l.leader, nextNode(l.leader), nextNode(nextNode(l.leader))}
-		moved, err := l.admin.AlterPartitionAssignments(ctx, kadm.AlterPartitionAssignmentsReq{offsetsTopic: {0: order}})
+		moved, err := l.admin.AlterPartitionAssignments(ctx,
+			kadm.AlterPartitionAssignmentsReq{offsetsTopic: {0: order}})
 		if err = cmp.Or(err, moved.Error()); err != nil {
 			return fmt.Errorf("prefer node %d: %w", l.leader, err)
 		}

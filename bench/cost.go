@@ -30,7 +30,9 @@ type costRow struct {
 
 func (c *costRow) add(at int, before, after usage, units float64) {
 	c.Values[at] = append(c.Values[at], usage{
-		CPU: (after.CPU - before.CPU) / units, Stolen: (after.Stolen - before.Stolen) / units, Calls: (after.Calls - before.Calls) / units,
+		CPU:         (after.CPU - before.CPU) / units,
+		Stolen:      (after.Stolen - before.Stolen) / units,
+		Calls:       (after.Calls - before.Calls) / units,
 		Switches:    (after.Switches - before.Switches) / units,
 		Allocations: (after.Allocations - before.Allocations) / units,
 		Allocated:   (after.Allocated - before.Allocated) / units,

@@ -31,7 +31,8 @@ func measureSpread(dir string, files int, length time.Duration) (mbPerSecond flo
 	defer func() { _ = os.RemoveAll(dir) }()
 	all := make([]lockedFile, files)
 	for i := range all {
-		if all[i].File, err = os.Create(filepath.Join(dir, fmt.Sprint(i))); err != nil {
+		all[i].File, err = os.Create(filepath.Join(dir, fmt.Sprint(i)))
+		if err != nil {
 			return 0, fmt.Errorf("disk: %w", err)
 		}
 		defer all[i].Close()

@@ -96,7 +96,9 @@ func floodRequests() ([]func() kmsg.Request, error) {
 	return []func() kmsg.Request{
 		func() kmsg.Request {
 			return &kmsg.ProduceRequest{Version: 9, Acks: 1, TimeoutMillis: 5000,
-				Topics: []kmsg.ProduceRequestTopic{{Topic: floodClient, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}}}}
+				Topics: []kmsg.ProduceRequestTopic{
+					{Topic: floodClient, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}},
+				}}
 		},
 		func() kmsg.Request { return &kmsg.ApiVersionsRequest{Version: 2} },
 		func() kmsg.Request { return &kmsg.MetadataRequest{Version: 12} },

@@ -52,7 +52,9 @@ func (o *options) measureGrowth(ctx context.Context, brokers []*broker) (rows []
 // compareWithEmptyLog alternates between the large log and new, empty ones. The ratio removes
 // effects that are unrelated to the log's size, such as a machine that became slower or a larger
 // page cache.
-func (o *options) compareWithEmptyLog(ctx context.Context, old measurement, size string, brokers []*broker) ([]*row, []*costRow, error) {
+func (o *options) compareWithEmptyLog(
+	ctx context.Context, old measurement, size string, brokers []*broker,
+) ([]*row, []*costRow, error) {
 	young := old
 	young.name = "100 B records to an empty log, with " + size + " GB in another"
 	rows, youngRows := old.rows(len(brokers)), young.rows(len(brokers))

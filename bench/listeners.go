@@ -44,9 +44,12 @@ func newSecureListeners(dir string, nodes int, properties map[string]string) (se
 	properties["ssl.keystore.type"], properties["ssl.cipher.suites"] = "PEM", "TLS_AES_128_GCM_SHA256"
 	properties["ssl.keystore.location"] = testpki.WriteFile(dir, "keys.pem", ca.Issue("broker").PEM())
 	properties["sasl.enabled.mechanisms"] = "PLAIN"
-	properties["listener.name.sasl_plaintext.plain.sasl.jaas.config"] = fmt.Sprintf("%s user_%s=%[2]q user_%[3]s=%[3]q;", plainModule, floodUser, measuredUser)
-	tlsClient := "security.protocol=SSL\nssl.truststore.location=" + testpki.WriteFile(dir, "ca.pem", ca.CertificatePEM())
-	saslClient := fmt.Sprintf("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=%s username=%[2]q password=%[2]q;", plainModule, measuredUser)
+	properties["listener.name.sasl_plaintext.plain.sasl.jaas.config"] = fmt.Sprintf(
+		"%s user_%s=%[2]q user_%[3]s=%[3]q;", plainModule, floodUser, measuredUser)
+	tlsClient := "security.protocol=SSL\nssl.truststore.location=" +
+		testpki.WriteFile(dir, "ca.pem", ca.CertificatePEM())
+	saslClient := fmt.Sprintf("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"+
+		"sasl.jaas.config=%s username=%[2]q password=%[2]q;", plainModule, measuredUser)
 	return secureListeners{
 		listeners: "SSL://" + addrs[0] + ",SASL_PLAINTEXT://" + addrs[1], saslAddr: addrs[1],
 		tlsFlags:  []string{"-b", addrs[0], "--command-config", testpki.WriteFile(dir, "tls.properties", tlsClient)},

@@ -82,7 +82,9 @@ func main() {
 	o := options{properties: map[string]string{}, started: time.Now()}
 	flag.StringVar(&o.odradek, "odradek", "bin/odradek", "odradek binary, used as broker and as load generator")
 	flag.StringVar(&o.address, "broker", "", "measure the broker at this address instead of starting one")
-	flag.StringVar(&o.peer, "peer", "", "brokers to compare with, separated by commas: kafka (Apache Kafka 4.4.0), kafka-fsync (the same with log.flush.interval.messages=1), odradek-tmpfs (our own broker with its data in /dev/shm), the path of another odradek binary")
+	flag.StringVar(&o.peer, "peer", "", "brokers to compare with, separated by commas: kafka (Apache Kafka 4.4.0), "+
+		"kafka-fsync (the same with log.flush.interval.messages=1), "+
+		"odradek-tmpfs (our own broker with its data in /dev/shm), the path of another odradek binary")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "directory for the brokers' data")
 	flag.IntVar(&o.rounds, "rounds", 1, "number of rounds of each measurement")
 	flag.DurationVar(&o.duration, "length", 2*time.Second, "duration of each round")
@@ -90,10 +92,13 @@ func main() {
 	flag.StringVar(&o.json, "json", "", "write all figures to this file as JSON")
 	flag.StringVar(&o.page, "page", "", "write a Markdown page to this file (FILE.md), and a plot next to it")
 	flag.StringVar(&o.profiles, "profiles", "", "write CPU and allocation profiles of our own broker to this directory")
-	flag.IntVar(&o.idleCount, "idle", 1000, "number of partitions to create when measuring the memory of an idle one; 0: skip")
+	flag.IntVar(&o.idleCount, "idle", 1000,
+		"number of partitions to create when measuring the memory of an idle one; 0: skip")
 	flag.StringVar(&o.nodes, "nodes", "1,3", "cluster sizes to measure, separated by commas: 1 and 3")
-	flag.StringVar(&o.logSizes, "grow", "0,1", "log sizes in gigabytes at which to measure the cost per record; empty: skip")
-	flag.IntVar(&o.dirtyRecords, "compact", 1_000_000, "number of records in a log that is compacted, at least 1,000,000; a tenth as many offsets are committed; 0: skip")
+	flag.StringVar(&o.logSizes, "grow", "0,1",
+		"log sizes in gigabytes at which to measure the cost per record; empty: skip")
+	flag.IntVar(&o.dirtyRecords, "compact", 1_000_000, "number of records in a log that is compacted, "+
+		"at least 1,000,000; a tenth as many offsets are committed; 0: skip")
 	flag.Func("only", "run only measurements whose name matches this regular expression", o.setFilter)
 	flag.Func("set", "property of our own broker, key=value; repeatable", o.property)
 	flag.Parse()

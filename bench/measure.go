@@ -85,7 +85,8 @@ func (o *options) warmUpTransactions(ctx context.Context, m measurement, b *brok
 func (o *options) warmUp(ctx context.Context, m measurement, b *broker) (err error) {
 	for start := time.Now(); time.Since(start) < warmUpTimeout; {
 		var out []byte
-		if out, err = o.runLoad(ctx, m, b, warmUpDuration); err == nil {
+		out, err = o.runLoad(ctx, m, b, warmUpDuration)
+		if err == nil {
 			_, err = parseResult(out)
 		}
 		if err == nil || ctx.Err() != nil {

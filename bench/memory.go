@@ -37,7 +37,10 @@ func (o *options) measureIdlePartitions(ctx context.Context, brokers []*broker) 
 	if o.idleCount == 0 || len(brokers[0].pids) == 0 {
 		return nil, nil
 	}
-	r := &row{fmt.Sprintf("memory for each of %d idle partitions", o.idleCount), "bytes", true, make([][]float64, len(brokers))}
+	r := &row{
+		fmt.Sprintf("memory for each of %d idle partitions",
+			o.idleCount), "bytes", true, make([][]float64, len(brokers)),
+	}
 	for i, b := range brokers {
 		before := b.residentBytes()
 		if err := o.makeTopic(ctx, b, "idle", strconv.Itoa(o.idleCount)); err != nil {
@@ -52,7 +55,8 @@ func (o *options) measureIdlePartitions(ctx context.Context, brokers []*broker) 
 func (o *options) makeTopic(ctx context.Context, b *broker, name, partitions string) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	create := exec.CommandContext(ctx, o.odradek, "topic", "create", name, "-b", b.addr, "--partitions", partitions, "--if-not-exists")
+	create := exec.CommandContext(ctx, o.odradek, "topic", "create", name, "-b", b.addr, "--partitions", partitions,
+		"--if-not-exists")
 	if out, err := create.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}

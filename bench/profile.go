@@ -20,7 +20,8 @@ func (o *options) startProfile(ctx context.Context, m measurement, b *broker) (d
 	base := filepath.Join(o.profiles, profileFileName(m.name))
 	exited := make(chan error, 1)
 	go func() {
-		exited <- download(ctx, fmt.Sprintf("http://%s/debug/pprof/profile?seconds=%d", b.debug[0], max(1, int(o.duration.Seconds()))), base+".cpu")
+		exited <- download(ctx, fmt.Sprintf("http://%s/debug/pprof/profile?seconds=%d",
+			b.debug[0], max(1, int(o.duration.Seconds()))), base+".cpu")
 	}()
 	return func() error {
 		return errors.Join(<-exited, download(ctx, "http://"+b.debug[0]+"/debug/pprof/allocs", base+".allocs"))
@@ -30,7 +31,7 @@ func (o *options) startProfile(ctx context.Context, m measurement, b *broker) (d
 // profileFileName returns the measurement's name with only letters, digits and dashes.
 func profileFileName(name string) string {
 	return strings.Join(strings.FieldsFunc(name, func(r rune) bool {
-		return !('a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9')
+		return !(('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') || ('0' <= r && r <= '9'))
 	}), "-")
 }
 

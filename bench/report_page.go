@@ -24,7 +24,8 @@ func describeMachine() string {
 		_ = f.Close() // opened for reading only
 	}
 	memory := readFields("/proc/meminfo")["MemTotal:"] / 1e6
-	return fmt.Sprintf("%d cores of %s, %.0f GB of memory, %s %s, %s", runtime.NumCPU(), model, memory, runtime.GOOS, runtime.GOARCH, runtime.Version())
+	return fmt.Sprintf("%d cores of %s, %.0f GB of memory, %s %s, %s",
+		runtime.NumCPU(), model, memory, runtime.GOOS, runtime.GOARCH, runtime.Version())
 }
 
 // loadAverage returns the load averages of 1, 5 and 15 minutes, or "" if they are unknown.

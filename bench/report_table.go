@@ -72,7 +72,10 @@ func formatRatio(x float64) string {
 
 // costTable returns the lines of a table with the resources used per request or record.
 func (r *report) costTable() [][]string {
-	lines := [][]string{{"cost of", "broker", "CPU us", "steal us", "read and write calls", "switches", "allocations", "bytes allocated"}}
+	lines := [][]string{
+		{"cost of", "broker", "CPU us", "steal us", "read and write calls", "switches", "allocations",
+			"bytes allocated"},
+	}
 	for _, c := range r.Costs {
 		for i, rounds := range c.Values {
 			if len(rounds) == 0 {
@@ -80,7 +83,8 @@ func (r *report) costTable() [][]string {
 			}
 			line := []string{"one " + c.Unit + ": " + c.Measurement, r.Brokers[i]}
 			for _, of := range []func(usage) float64{
-				func(s usage) float64 { return s.CPU }, func(s usage) float64 { return s.Stolen }, func(s usage) float64 { return s.Calls },
+				func(s usage) float64 { return s.CPU }, func(s usage) float64 { return s.Stolen },
+				func(s usage) float64 { return s.Calls },
 				func(s usage) float64 { return s.Switches }, func(s usage) float64 { return s.Allocations },
 				func(s usage) float64 { return s.Allocated },
 			} {
@@ -103,7 +107,8 @@ func formatRange(v []float64) string {
 	case 1:
 		return formatNumber(v[0])
 	}
-	return fmt.Sprintf("%s (%s to %s)", formatNumber(median(v)), formatNumber(slices.Min(v)), formatNumber(slices.Max(v)))
+	return fmt.Sprintf("%s (%s to %s)",
+		formatNumber(median(v)), formatNumber(slices.Min(v)), formatNumber(slices.Max(v)))
 }
 
 func formatNumber(x float64) string {

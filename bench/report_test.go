@@ -42,13 +42,15 @@ func TestTheMedianIsShownWithItsSpan(t *testing.T) {
 	if got := lines[1][2]; got != "200 (100 to 300)" {
 		t.Fatalf("the first figure reads %q", got)
 	}
-	if page := sampleReport().page("x.svg"); !strings.Contains(page, "| 200 (100 to 300) | 100 | 2.00 |") || !strings.Contains(page, "![Ratios](x.svg)") {
+	page := sampleReport().page("x.svg")
+	if !strings.Contains(page, "| 200 (100 to 300) | 100 | 2.00 |") || !strings.Contains(page, "![Ratios](x.svg)") {
 		t.Fatalf("the page lacks it:\n%s", page)
 	}
 }
 
 func TestBarsGoToTheRightOfOneIfTheyAreBetter(t *testing.T) {
-	if !(xPosition(0.5) < xPosition(1) && xPosition(1) < xPosition(2) && xPosition(2)-xPosition(1) == xPosition(1)-xPosition(0.5)) {
+	if !(xPosition(0.5) < xPosition(1) && xPosition(1) < xPosition(2) &&
+		xPosition(2)-xPosition(1) == xPosition(1)-xPosition(0.5)) {
 		t.Fatalf("0.5, 1 and 2 lie at %d, %d and %d", xPosition(0.5), xPosition(1), xPosition(2))
 	}
 	if xPosition(1000) != xPosition(plotMaxRatio) || xPosition(0) != xPosition(1/plotMaxRatio) {
@@ -61,7 +63,8 @@ func TestOfSeveralResultsTheLastCountsAndErrorsAreSaid(t *testing.T) {
 	if err != nil || r.Requests != 2 {
 		t.Fatalf("%v requests, %v", r.Requests, err)
 	}
-	if _, err := parseResult([]byte(`{"errors":{"NOT_LEADER":3}}`)); err == nil || !strings.Contains(err.Error(), "NOT_LEADER") {
+	if _, err := parseResult([]byte(`{"errors":{"NOT_LEADER":3}}`)); err == nil ||
+		!strings.Contains(err.Error(), "NOT_LEADER") {
 		t.Fatalf("errors are not said: %v", err)
 	}
 }

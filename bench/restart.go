@@ -75,7 +75,8 @@ func awaitAcknowledgement(ctx context.Context, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.AllowAutoTopicCreation(), kgo.MetadataMinAge(metadataMinAge),
-		kgo.RetryBackoffFn(func(int) time.Duration { return retryInterval }), kgo.UnknownTopicRetries(-1), kgo.RecordRetries(1<<20), kgo.RequestRetries(1<<20))
+		kgo.RetryBackoffFn(func(int) time.Duration { return retryInterval }), kgo.UnknownTopicRetries(-1),
+		kgo.RecordRetries(1<<20), kgo.RequestRetries(1<<20))
 	if err != nil {
 		return err
 	}

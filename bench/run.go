@@ -133,7 +133,8 @@ func (o *options) measureUsed(ctx context.Context, brokers []*broker, r *report)
 		return nil
 	}
 	rows, costs, err := o.measureGrowth(ctx, brokers)
-	if r.Rows, r.Costs = append(r.Rows, rows...), append(r.Costs, costs...); err != nil || o.filter != nil {
+	r.Rows, r.Costs = append(r.Rows, rows...), append(r.Costs, costs...)
+	if err != nil || o.filter != nil {
 		return err
 	}
 	r.Rows = append(r.Rows, residentRows("after all measurements", brokers)...)
@@ -146,10 +147,11 @@ func (o *options) measureUsed(ctx context.Context, brokers []*broker, r *report)
 // machine affects all of them.
 func (o *options) runMeasurements(ctx context.Context, nodes int, brokers []*broker, r *report) error {
 	for _, m := range plan {
-		if m.nodes != nodes && o.address == "" || !o.selects(m.name) {
+		if (m.nodes != nodes && o.address == "") || !o.selects(m.name) {
 			continue
 		}
-		if (m.usesTLS() || m.usesSASL()) && slices.ContainsFunc(brokers, func(b *broker) bool { return b.secure.listeners == "" }) {
+		if (m.usesTLS() || m.usesSASL()) &&
+			slices.ContainsFunc(brokers, func(b *broker) bool { return b.secure.listeners == "" }) {
 			continue // an external broker, or another build
 		}
 		for _, b := range brokers {

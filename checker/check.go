@@ -47,14 +47,15 @@ type partitionLog struct {
 	fetches   []ID
 	offsetOps []ID // ListOffsets and DeleteRecords
 
-	known           *denseMap[knownRecord] // the record at each offset, as far as a response shows it
-	copies          []placement            // further places of batches that are in the log more than once
-	guesses         []placement            // single records that one of several produces sent
-	claims          []endClaim             // what the operations say about the end of the log, sorted by offset
-	visibleOffsets  []int64                // with Options.HasTxnMarkers: offsets of the records that every reader must get
-	gaps            []gap                  // offset ranges of which no record is known
-	reportedEnds    *runningMax            // the largest log end reported by any time
-	requestedStarts *runningMax            // the largest log start that a DeleteRecords may have set by any time
+	known   *denseMap[knownRecord] // the record at each offset, as far as a response shows it
+	copies  []placement            // further places of batches that are in the log more than once
+	guesses []placement            // single records that one of several produces sent
+	claims  []endClaim             // what the operations say about the end of the log, sorted by offset
+	// with Options.HasTxnMarkers: offsets of the records that every reader must get
+	visibleOffsets  []int64
+	gaps            []gap       // offset ranges of which no record is known
+	reportedEnds    *runningMax // the largest log end reported by any time
+	requestedStarts *runningMax // the largest log start that a DeleteRecords may have set by any time
 
 	lastRelease  int64 // the latest invocation among all batches of known place
 	illegal      bool  // the log has no linearization
@@ -94,7 +95,8 @@ func (c *checkRun) groupByPartition() {
 	byTP := make([]*partitionLog, len(c.history.tps.values))
 	for i := range c.history.rows {
 		row := &c.history.rows[i]
-		if row.kind == CreateTopicOp || row.kind == DeleteTopicOp || row.kind == MetadataOp || row.kind > DeleteRecordsOp {
+		if row.kind == CreateTopicOp || row.kind == DeleteTopicOp || row.kind == MetadataOp ||
+			row.kind > DeleteRecordsOp {
 			continue
 		}
 		p := byTP[row.tp]
@@ -152,8 +154,11 @@ func (c *checkRun) finish() {
 	c.checkTopics()
 	c.checkCycles()
 	c.collectStats()
-	if share := c.result.Stats.IndeterminateShare(); c.opts.MaxIndeterminateShare > 0 && share > c.opts.MaxIndeterminateShare {
-		c.result.Add(Anomaly{Name: "too-many-maybes", Detail: fmt.Sprintf("%.1f %% of %d produces", 100*share, c.result.Stats.Produces)})
+	share := c.result.Stats.IndeterminateShare()
+	if c.opts.MaxIndeterminateShare > 0 && share > c.opts.MaxIndeterminateShare {
+		c.result.Add(Anomaly{
+			Name: "too-many-maybes", Detail: fmt.Sprintf("%.1f %% of %d produces", 100*share, c.result.Stats.Produces),
+		})
 	}
 }
 

@@ -41,7 +41,8 @@ func (t testHistory) produceFailed(process int32, from, to int64, values ...Valu
 // fetch adds a fetch that returned values from the requested offset on. high is the high
 // watermark.
 func (t testHistory) fetch(process int32, from, to, offset, high int64, values ...Value) ID {
-	return t.fetchWith(process, from, to, Fetch{From: offset}, FetchResult{Records: recordsAt(offset, values...), HighWatermark: high})
+	return t.fetchWith(process, from, to, Fetch{From: offset},
+		FetchResult{Records: recordsAt(offset, values...), HighWatermark: high})
 }
 
 func recordsAt(offset int64, values ...Value) []Record {
@@ -67,7 +68,8 @@ func (t testHistory) deleteRecords(process int32, from, to, before, start int64)
 }
 
 func (t testHistory) fetchOutOfRange(process int32, from, to, offset int64) {
-	t.fetchWith(process, from, to, Fetch{From: offset}, FetchResult{HighWatermark: Unknown, LogStart: Unknown, OutOfRange: true})
+	t.fetchWith(process, from, to, Fetch{From: offset},
+		FetchResult{HighWatermark: Unknown, LogStart: Unknown, OutOfRange: true})
 }
 
 // anomalyCase has a history that shows an anomaly, and a similar one that does not.
@@ -82,7 +84,8 @@ func TestEveryAnomalyIsFoundWhereItIsAndOnlyThere(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			wrong := testHistory{NewHistory()}
 			c.invalid(wrong)
-			if r := CheckWithPorcupine(wrong.History, c.opts); r.Count(c.name) == 0 || r.Count("checkers-disagree") > 0 {
+			if r := CheckWithPorcupine(wrong.History, c.opts); r.Count(c.name) == 0 ||
+				r.Count("checkers-disagree") > 0 {
 				t.Errorf("the wrong history: %v\n%s", r, dump(wrong.History))
 			}
 			fine := testHistory{NewHistory()}
@@ -116,7 +119,8 @@ func TestEveryNameHasACase(t *testing.T) {
 }
 
 func anomalyCases() []anomalyCase {
-	return concatCases(endCases(), recordCases(), readingCases(), startCases(), timeCases(), topicCases(), commitCases(), memberCases(), groupEndCases(),
+	return concatCases(endCases(), recordCases(), readingCases(), startCases(), timeCases(), topicCases(),
+		commitCases(), memberCases(), groupEndCases(),
 		markerCases(), txnCases(), txnCycleCases())
 }
 

@@ -26,7 +26,8 @@ func benchmarkHistory(n int) *History {
 				sent = append(sent, Record{Unknown, at, value})
 				log[k] = append(log[k], Record{l.end + j, at, value})
 			}
-			id := h.InvokeProduce(int32(k), at, tp, Produce{Producer: int64(k), Sequence: int32(l.sequence), Acks: -1, Records: sent})
+			id := h.InvokeProduce(int32(k), at, tp,
+				Produce{Producer: int64(k), Sequence: int32(l.sequence), Acks: -1, Records: sent})
 			h.OKProduce(id, at+90, l.end)
 			l.end += 4
 		case 1:

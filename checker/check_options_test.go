@@ -41,7 +41,8 @@ func TestAllowedBehaviorIsNoAnomaly(t *testing.T) {
 			t.listOffsets(2, 6, 7, Earliest, 1, Unknown)
 			t.listOffsets(2, 6, 7, 1000, 1, 1011)
 			t.Annotate(8, FinalRead, "")
-			t.fetchWith(2, 9, 10, Fetch{From: 1, Seek: true}, FetchResult{Records: recordsAt(1, 11), HighWatermark: 2, LogStart: 1})
+			t.fetchWith(2, 9, 10, Fetch{From: 1, Seek: true},
+				FetchResult{Records: recordsAt(1, 11), HighWatermark: 2, LogStart: 1})
 		}},
 		{"corrupt bytes where bits were flipped", Options{CorruptAllowed: true}, func(t testHistory) {
 			t.produce(1, 0, 1, 0, 10)
@@ -92,17 +93,19 @@ func TestAllowedBehaviorIsNoAnomaly(t *testing.T) {
 			t.produceInTxn(0, tp, 4, 5, 2, 11)
 			t.pollUncommitted(0, tp, 6, 7, recordAt(0, 10), recordAt(2, 11))
 			t.Annotate(8, FinalRead, "")
-			t.fetchWith(3, 9, 10, Fetch{From: 0, ReadCommitted: true}, FetchResult{Records: []Record{recordAt(2, 11)}, HighWatermark: 3})
+			t.fetchWith(3, 9, 10, Fetch{From: 0, ReadCommitted: true},
+				FetchResult{Records: []Record{recordAt(2, 11)}, HighWatermark: 3})
 		}},
-		{"transactions that read one another's uncommitted records, and their own", withTxnMarkers, func(t testHistory) {
-			t.produceInTxn(1, tp, 1, 8, 0, 10)
-			t.produceInTxn(2, tp2, 1, 8, 0, 20)
-			t.pollUncommitted(1, tp2, 1, 8, recordAt(0, 20))
-			t.pollUncommitted(2, tp, 1, 8, recordAt(0, 10))
-			t.pollUncommitted(1, tp, 1, 8, recordAt(0, 10))
-			t.transaction(1, 0, 9, OK)
-			t.transaction(2, 0, 9, OK)
-		}},
+		{"transactions that read one another's uncommitted records, and their own", withTxnMarkers,
+			func(t testHistory) {
+				t.produceInTxn(1, tp, 1, 8, 0, 10)
+				t.produceInTxn(2, tp2, 1, 8, 0, 20)
+				t.pollUncommitted(1, tp2, 1, 8, recordAt(0, 20))
+				t.pollUncommitted(2, tp, 1, 8, recordAt(0, 10))
+				t.pollUncommitted(1, tp, 1, 8, recordAt(0, 10))
+				t.transaction(1, 0, 9, OK)
+				t.transaction(2, 0, 9, OK)
+			}},
 		{"orders of sends that only an aborted transaction contradicts", withTxnMarkers, func(t testHistory) {
 			t.produceInTxn(1, tp, 1, 7, 0, 10)
 			t.produceInTxn(2, tp, 1, 7, 1, 20)
@@ -113,13 +116,17 @@ func TestAllowedBehaviorIsNoAnomaly(t *testing.T) {
 			t.pollUncommitted(0, tp, 8, 9, recordAt(0, 10), recordAt(1, 20))
 			t.pollUncommitted(0, tp2, 8, 9, recordAt(0, 21), recordAt(1, 11))
 		}},
-		{"a transaction of unknown end that ended after all", withTxnMarkers, func(t testHistory) { realtimeCycle(t, 11, Indeterminate) }},
-		{"a deposed leader with its old start", Options{LeaderMayBeDeposed: true, EndMayLag: true}, func(t testHistory) { fetchDeletedRecords(t, 9) }},
-		{"an older end, told no lower than a start inside a batch", Options{LeaderMayBeDeposed: true, EndMayLag: true}, func(t testHistory) {
-			t.produce(1, 0, 1, 0, 10, 11)
-			t.deleteRecords(1, 2, 3, 1, 1)
-			t.fetchWith(2, 4, 5, Fetch{From: 2}, FetchResult{HighWatermark: 1, LogStart: 1})
+		{"a transaction of unknown end that ended after all", withTxnMarkers, func(t testHistory) {
+			realtimeCycle(t, 11, Indeterminate)
 		}},
+		{"a deposed leader with its old start", Options{LeaderMayBeDeposed: true, EndMayLag: true},
+			func(t testHistory) { fetchDeletedRecords(t, 9) }},
+		{"an older end, told no lower than a start inside a batch", Options{LeaderMayBeDeposed: true, EndMayLag: true},
+			func(t testHistory) {
+				t.produce(1, 0, 1, 0, 10, 11)
+				t.deleteRecords(1, 2, 3, 1, 1)
+				t.fetchWith(2, 4, 5, Fetch{From: 2}, FetchResult{HighWatermark: 1, LogStart: 1})
+			}},
 		{"a batch of no records", Options{}, func(t testHistory) {
 			t.produce(1, 0, 1, 0)
 			t.produce(1, 2, 3, 0, 10)
@@ -140,7 +147,8 @@ func fetchDeletedRecords(t testHistory, final int64) {
 	t.produce(1, 0, 1, 0, 10, 11)
 	t.deleteRecords(1, 2, 3, 2, 2)
 	t.Annotate(final, FinalRead, "")
-	t.fetchWith(2, 5, 6, Fetch{From: 0}, FetchResult{Records: []Record{{0, Unknown, 10}, {1, Unknown, 11}}, HighWatermark: 2, LogStart: 0})
+	t.fetchWith(2, 5, 6, Fetch{From: 0},
+		FetchResult{Records: []Record{{0, Unknown, 10}, {1, Unknown, 11}}, HighWatermark: 2, LogStart: 0})
 }
 
 func TestNoLeaderIsBehindWithItsStartAtTheFinalRead(t *testing.T) {

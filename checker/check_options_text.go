@@ -19,7 +19,8 @@ func (o *Options) boolOptions() []boolOption {
 		{"retention", &o.Retention}, {"acks-one-may-be-lost", &o.AcksOneMayBeLost}, {"end-may-lag", &o.EndMayLag},
 		{"leader-may-be-deposed", &o.LeaderMayBeDeposed}, {"coordinator-may-be-deposed", &o.CoordinatorMayBeDeposed},
 		{"heartbeats-may-be-blind", &o.HeartbeatsMayBeBlind},
-		{"offsets-expire", &o.OffsetsExpire}, {"groups-may-skip", &o.GroupsMaySkip}, {"corrupt-allowed", &o.CorruptAllowed},
+		{"offsets-expire", &o.OffsetsExpire}, {"groups-may-skip", &o.GroupsMaySkip}, {"corrupt-allowed",
+			&o.CorruptAllowed},
 	}
 }
 
@@ -133,7 +134,8 @@ func (h *History) AnnotatedOptions(o Options) (Options, error) {
 			continue
 		}
 		var err error
-		if o, err = ParseOptions(m.Text, o); err != nil {
+		o, err = ParseOptions(m.Text, o)
+		if err != nil {
 			return o, fmt.Errorf("the mark %q: %w", OptionsAnnotation, err)
 		}
 	}

@@ -71,7 +71,8 @@ func (p *partitionLog) checkWindow(w *windowBuilder) porcupine.CheckResult {
 	verdict := porcupine.CheckOperationsTimeout(w.model, w.ops, limit)
 	switch verdict {
 	case porcupine.Illegal:
-		p.report("porcupine-illegal", w.ids, "no order of these %d operations is possible after a log of %d records", len(w.ops), w.lengthBefore)
+		p.report("porcupine-illegal", w.ids, "no order of these %d operations is possible after a log of %d records",
+			len(w.ops), w.lengthBefore)
 	case porcupine.Unknown:
 		p.report("porcupine-unknown", w.ids, "no verdict within %v", limit)
 	}

@@ -61,7 +61,8 @@ func TestPorcupineViewsBeginWithTheWindowOfTheAnomaly(t *testing.T) {
 		if v.Verdict != porcupine.Illegal || !slices.Contains(v.Ops, 40) || !strings.Contains(v.HTML, "39:99") {
 			t.Errorf("%s: %v, operations %v", name, v.Verdict, v.Ops)
 		}
-		if v.Processes[0] != -3 || strings.Contains(v.HTML, `"ClientId":700`) || strings.Contains(v.HTML, `"ClientId":-3`) {
+		if v.Processes[0] != -3 || strings.Contains(v.HTML, `"ClientId":700`) ||
+			strings.Contains(v.HTML, `"ClientId":-3`) {
 			t.Errorf("%s: the rows are not numbered from 0: %v", name, v.Processes)
 		}
 	}
@@ -96,11 +97,13 @@ func TestTheVerdictIsOneLineWhenAllIsWell(t *testing.T) {
 	h.produce(1, 0, 1, 0, 10)
 	h.produceIndeterminate(1, 2, 3, 11)
 	got := Check(h.History, Options{}).String()
-	if want := "valid: 2 operations on 1 partitions, 1 of 2 produces acknowledged (50.0 % unknown), 0 records read"; got != want {
+	want := "valid: 2 operations on 1 partitions, 1 of 2 produces acknowledged (50.0 % unknown), 0 records read"
+	if got != want {
 		t.Fatalf("got  %s\nwant %s", got, want)
 	}
 	h.produce(1, 4, 5, 0, 12)
-	if got := Check(h.History, Options{}).String(); !strings.HasPrefix(got, "INVALID: ") || !strings.Contains(got, "inconsistent-offsets x1") {
+	if got := Check(h.History, Options{}).String(); !strings.HasPrefix(got, "INVALID: ") ||
+		!strings.Contains(got, "inconsistent-offsets x1") {
 		t.Fatal(got)
 	}
 }

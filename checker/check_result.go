@@ -65,7 +65,7 @@ type Options struct {
 // mayHaveGaps reports whether the log of a topic may have offsets without records, for whatever
 // reason.
 func (o Options) mayHaveGaps(topic string) bool {
-	return o.HasGaps != nil && o.HasGaps(topic) || o.HasTxnMarkers != nil && o.HasTxnMarkers(topic)
+	return (o.HasGaps != nil && o.HasGaps(topic)) || (o.HasTxnMarkers != nil && o.HasTxnMarkers(topic))
 }
 
 // hasOnlyTxnGaps reports whether only transactions cause offsets without records in a topic.

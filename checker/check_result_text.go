@@ -21,7 +21,8 @@ func (r *Result) String() string {
 
 func (r *Result) headline() string {
 	s := r.Stats
-	text := fmt.Sprintf("%d operations on %d partitions, %d of %d produces acknowledged (%.1f %% unknown), %d records read: ",
+	text := fmt.Sprintf(
+		"%d operations on %d partitions, %d of %d produces acknowledged (%.1f %% unknown), %d records read: ",
 		s.Ops, s.Partitions, s.Acked, s.Produces, 100*s.IndeterminateShare(), s.Records)
 	if s.Windows > 0 {
 		text = strings.TrimSuffix(text, ": ") + fmt.Sprintf(", %d windows by Porcupine: ", s.Windows)

@@ -22,7 +22,12 @@ func (c *checkRun) collectStats() {
 func (c *checkRun) countCorrupt(id ID, r *row) {
 	c.result.Stats.Corrupt++
 	if !c.opts.CorruptAllowed {
-		c.result.Add(Anomaly{Name: "corrupt-read", TP: c.history.tps.values[r.tp], Ops: []ID{id}, Detail: c.history.texts.values[r.reason]})
+		c.result.Add(Anomaly{
+			Name:   "corrupt-read",
+			TP:     c.history.tps.values[r.tp],
+			Ops:    []ID{id},
+			Detail: c.history.texts.values[r.reason],
+		})
 	}
 }
 

@@ -49,7 +49,14 @@ func (c *checkRun) collectGroups() []*group {
 		}
 		g := byName[name]
 		if g == nil {
-			g = &group{checkRun: c, name: name, byTP: map[int32]*groupPartition{}, ownerEpochsOf: map[TP]*windowMax{}, firstAssignments: map[string]int64{}, classicMembers: map[string]bool{}}
+			g = &group{
+				checkRun:         c,
+				name:             name,
+				byTP:             map[int32]*groupPartition{},
+				ownerEpochsOf:    map[TP]*windowMax{},
+				firstAssignments: map[string]int64{},
+				classicMembers:   map[string]bool{},
+			}
 			byName[name] = g
 			all = append(all, g)
 		}

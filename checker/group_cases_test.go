@@ -441,9 +441,15 @@ func memberCases() []anomalyCase {
 			t.assign(3, 4, classicMember("m2", 1))
 		},
 	}, {
-		name:    "generation-went-back", // epochs of different members are independent
-		invalid: func(t testHistory) { t.assign(0, 1, consumerMember("m1", 2)); t.assign(2, 3, consumerMember("m1", 1)) },
-		valid:   func(t testHistory) { t.assign(0, 1, consumerMember("m1", 2)); t.assign(2, 3, consumerMember("m2", 1)) },
+		name: "generation-went-back", // epochs of different members are independent
+		invalid: func(t testHistory) {
+			t.assign(0, 1, consumerMember("m1", 2))
+			t.assign(2, 3, consumerMember("m1", 1))
+		},
+		valid: func(t testHistory) {
+			t.assign(0, 1, consumerMember("m1", 2))
+			t.assign(2, 3, consumerMember("m2", 1))
+		},
 	}}
 }
 

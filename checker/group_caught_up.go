@@ -42,13 +42,14 @@ func (g *group) ownedAt(at int64) (owned []TP) {
 		}
 	}
 	for _, id := range g.leaves {
-		if assignment, ok := last[g.membership(id).MemberID]; ok && g.row(assignment).invoke < g.row(id).invoke && g.row(id).invoke <= at {
+		assignment, ok := last[g.membership(id).MemberID]
+		if ok && g.row(assignment).invoke < g.row(id).invoke && g.row(id).invoke <= at {
 			delete(last, g.membership(id).MemberID)
 		}
 	}
 	for _, id := range g.assignments {
 		by := g.membership(id)
-		if last[by.MemberID] != id || g.row(id).ret > at || by.hasGroupGeneration() && by.Generation < newest {
+		if last[by.MemberID] != id || g.row(id).ret > at || (by.hasGroupGeneration() && by.Generation < newest) {
 			continue
 		}
 		for _, tp := range g.history.ownedOf(g.row(id)) {
@@ -64,7 +65,8 @@ func (g *group) ownedAt(at int64) (owned []TP) {
 func (g *group) hasRevoked(assignment ID, tp TP, at int64) bool {
 	for _, id := range g.revocations {
 		r := g.row(id)
-		if g.membership(id).MemberID == g.membership(assignment).MemberID && r.invoke >= g.row(assignment).ret && r.invoke <= at && (r.count == 0 || g.isAssigned(id, tp)) {
+		if g.membership(id).MemberID == g.membership(assignment).MemberID && r.invoke >= g.row(assignment).ret &&
+			r.invoke <= at && (r.count == 0 || g.isAssigned(id, tp)) {
 			return true
 		}
 	}
@@ -87,11 +89,13 @@ func (p *groupPartition) checkAtEnd() {
 		}
 	}
 	if by >= 0 && len(p.fetches) > 0 && reached < end && part.maxStartAt(p.groupsCaughtUp) < end {
-		p.report("unprocessed-records", p.tp, []ID{last, by}, "the log ended at %d, but the group reached only %d", end, reached)
+		p.report("unprocessed-records", p.tp, []ID{last, by}, "the log ended at %d, but the group reached only %d",
+			end, reached)
 	}
 	for _, id := range p.offsetFetches {
 		if r := p.row(id); r.invoke > p.groupsCaughtUp && by >= 0 && r.offset < end && end > 0 {
-			p.report("uncommitted-records", p.tp, []ID{by, id}, "the log ended at %d, but %s is committed", end, numberText(r.offset))
+			p.report("uncommitted-records", p.tp, []ID{by, id}, "the log ended at %d, but %s is committed",
+				end, numberText(r.offset))
 			return
 		}
 	}

@@ -51,7 +51,12 @@ type classicClient struct {
 var simPartitions = []TP{{"t", 0}, {"t", 1}, {"t", 2}}
 
 func newClassicGroupHistory(rng *rand.Rand, clients, steps int, fault string) *History {
-	w := &classicGroupSim{History: NewHistory(), rng: rng, coordinator: &classicGroupState{node: 1, members: map[string][]TP{}, offset: Unknown}, fault: fault}
+	w := &classicGroupSim{
+		History:     NewHistory(),
+		rng:         rng,
+		coordinator: &classicGroupState{node: 1, members: map[string][]TP{}, offset: Unknown},
+		fault:       fault,
+	}
 	w.written = w.coordinator.copy(0)
 	for i := range clients {
 		w.clients = append(w.clients, &classicClient{process: int32(i), membership: nonMember})
@@ -138,7 +143,7 @@ func (w *classicGroupSim) rebalance() {
 
 func (w *classicGroupSim) isMember(v *classicGroupState, c *classicClient) bool {
 	_, there := v.members[c.membership.MemberID]
-	return there && v.generation == c.membership.Generation || w.fault == "fenced-commit"
+	return (there && v.generation == c.membership.Generation) || w.fault == "fenced-commit"
 }
 
 func (w *classicGroupSim) commit(c *classicClient) {
@@ -146,14 +151,16 @@ func (w *classicGroupSim) commit(c *classicClient) {
 		return
 	}
 	from, to := w.operationTimes(c)
-	id := w.InvokeOffsetCommit(c.process, from, tp, Commit{c.membership, w.coordinator.node, w.now, fmt.Sprint("c", w.Len())})
+	id := w.InvokeOffsetCommit(c.process, from, tp,
+		Commit{c.membership, w.coordinator.node, w.now, fmt.Sprint("c", w.Len())})
 	w.finishCommit(id, to, w.isMember(w.coordinator, c))
 }
 
 // finishCommit accepts or refuses a commit. Sometimes the client gets no response.
 func (w *classicGroupSim) finishCommit(id ID, to int64, accepted bool) {
 	op := w.Op(id)
-	if accepted && (w.fault != "lost-commit" || w.rng.IntN(10) > 0) || !accepted && w.fault == "refused-commit-read" {
+	if (accepted && (w.fault != "lost-commit" || w.rng.IntN(10) > 0)) ||
+		(!accepted && w.fault == "refused-commit-read") {
 		for _, v := range []*classicGroupState{w.coordinator, w.written} {
 			v.offset, v.metadata = op.Offset, op.Metadata
 		}
@@ -217,7 +224,8 @@ func (w *classicGroupSim) rejoin(c *classicClient) {
 		return
 	}
 	from, to := w.operationTimes(c)
-	w.OKAssign(w.InvokeAssign(c.process, from, c.membership, v.node), to, Assignment{c.membership.MemberID, c.membership.Generation, v.members[c.membership.MemberID]})
+	w.OKAssign(w.InvokeAssign(c.process, from, c.membership, v.node), to,
+		Assignment{c.membership.MemberID, c.membership.Generation, v.members[c.membership.MemberID]})
 }
 
 func (w *classicGroupSim) fetchOffset(c *classicClient) {
@@ -233,7 +241,8 @@ func (w *classicGroupSim) commitAsNonMember() {
 
 func TestHistoriesOfClassicMembersAreValid(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		h := newClassicGroupHistory(rngOf(t), rapid.IntRange(1, 5).Draw(t, "clients"), rapid.IntRange(1, 150).Draw(t, "steps"), "")
+		h := newClassicGroupHistory(rngOf(t), rapid.IntRange(1, 5).Draw(t, "clients"),
+			rapid.IntRange(1, 150).Draw(t, "steps"), "")
 		if r := CheckWithPorcupine(h, Options{CoordinatorMayBeDeposed: true}); !r.Valid() {
 			t.Fatalf("%v\n%s", r, dump(h))
 		}
@@ -241,7 +250,10 @@ func TestHistoriesOfClassicMembersAreValid(t *testing.T) {
 }
 
 func TestGroupAnomaliesAreFound(t *testing.T) {
-	for _, name := range []string{"committed-vanished", "phantom-commit", "lost-commit", "refused-commit-read", "two-owners", "fenced-commit", "outsider-commit"} {
+	for _, name := range []string{
+		"committed-vanished", "phantom-commit", "lost-commit", "refused-commit-read", "two-owners", "fenced-commit",
+		"outsider-commit",
+	} {
 		found := 0
 		for seed := range uint64(100) {
 			h := newClassicGroupHistory(rand.New(rand.NewPCG(seed, 1)), 4, 150, name)

@@ -78,12 +78,18 @@ func (p *groupPartition) mayBeStale(id ID) bool {
 }
 
 func newValueSpan(commitInvoke int64) valueSpan {
-	return valueSpan{firstReturn: math.MaxInt64, lastInvoke: math.MinInt64, firstReturnID: -1, lastInvokeID: -1, commitInvoke: commitInvoke}
+	return valueSpan{
+		firstReturn:   math.MaxInt64,
+		lastInvoke:    math.MinInt64,
+		firstReturnID: -1,
+		lastInvokeID:  -1,
+		commitInvoke:  commitInvoke,
+	}
 }
 
 // addReturn extends the span: the value was current before the operation id returned.
 func (s *valueSpan) addReturn(at int64, id ID) {
-	if at < s.firstReturn || s.firstReturnID < 0 && !s.isInitial {
+	if at < s.firstReturn || (s.firstReturnID < 0 && !s.isInitial) {
 		s.firstReturn, s.firstReturnID = at, id
 	}
 }
@@ -156,7 +162,9 @@ func (r *offsetRegister) addSpan(at committedValue, k *valueOps) {
 func (r *offsetRegister) unreadSpans(writes []ID) (all []valueSpan) {
 	for _, id := range writes {
 		if w := r.row(id); w.outcome == OK {
-			all = append(all, valueSpan{firstReturn: w.ret, lastInvoke: w.invoke, firstReturnID: id, lastInvokeID: id, commitInvoke: w.invoke})
+			all = append(all, valueSpan{
+				firstReturn: w.ret, lastInvoke: w.invoke, firstReturnID: id, lastInvokeID: id, commitInvoke: w.invoke,
+			})
 		}
 	}
 	return all
@@ -167,7 +175,8 @@ func (r *offsetRegister) unreadSpans(writes []ID) (all []valueSpan) {
 func (r *offsetRegister) checkReadBeforeCommit(k *valueOps) {
 	for _, id := range k.reads {
 		if r.row(id).ret < r.row(k.writes[0]).invoke {
-			r.reportIllegal("phantom-commit", []ID{k.writes[0], id}, "returned %d, which was committed later", r.row(id).offset)
+			r.reportIllegal("phantom-commit", []ID{k.writes[0], id}, "returned %d, which was committed later",
+				r.row(id).offset)
 		}
 	}
 }
@@ -181,7 +190,8 @@ func (r *offsetRegister) reportNeverCommitted(at committedValue, read ID) {
 			return
 		}
 	}
-	r.reportIllegal("phantom-commit", []ID{read}, "returned %d %q, which no client committed", at.offset, r.history.texts.values[at.metadata])
+	r.reportIllegal("phantom-commit", []ID{read}, "returned %d %q, which no client committed",
+		at.offset, r.history.texts.values[at.metadata])
 }
 
 // reportIllegal adds an anomaly that leaves the committed offsets without a linearization.
@@ -194,7 +204,8 @@ func (r *offsetRegister) reportIllegal(name string, ops []ID, format string, arg
 // among all that begin before it ends, the one that ends last.
 func (r *offsetRegister) findConflicts() {
 	slices.SortStableFunc(r.spans, func(a, b valueSpan) int { return compare(a.firstReturn, b.firstReturn) })
-	first, second := make([]int, len(r.spans)), make([]int, len(r.spans)) // the spans that end last, and second to last, among [0, i]
+	// the spans that end last, and second to last, among [0, i]
+	first, second := make([]int, len(r.spans)), make([]int, len(r.spans))
 	last, secondLast := -1, -1
 	for i := range r.spans {
 		switch {
@@ -208,7 +219,9 @@ func (r *offsetRegister) findConflicts() {
 	reported := map[ID]bool{}
 	for i := range r.spans {
 		current := &r.spans[i]
-		n, _ := slices.BinarySearchFunc(r.spans, current.lastInvoke, func(s valueSpan, at int64) int { return compare(s.firstReturn, at) })
+		n, _ := slices.BinarySearchFunc(r.spans, current.lastInvoke, func(s valueSpan, at int64) int {
+			return compare(s.firstReturn, at)
+		})
 		if n == 0 {
 			continue
 		}
@@ -225,7 +238,7 @@ func (r *offsetRegister) findConflicts() {
 // reportConflict reports two spans that contradict each other: the older value was returned
 // while the newer one was current.
 func (r *offsetRegister) reportConflict(older, newer *valueSpan, reported map[ID]bool) {
-	if newer.isInitial || !older.isInitial && newer.commitInvoke < older.commitInvoke {
+	if newer.isInitial || (!older.isInitial && newer.commitInvoke < older.commitInvoke) {
 		older, newer = newer, older
 	}
 	if reported[older.lastInvokeID] {
@@ -239,7 +252,8 @@ func (r *offsetRegister) reportConflict(older, newer *valueSpan, reported map[ID
 	case newer.firstReturnID >= 0 && r.row(newer.firstReturnID).kind == OffsetCommitOp:
 		name = "lost-commit"
 	}
-	r.reportIllegal(name, []ID{newer.firstReturnID, older.lastInvokeID}, "returned %s after %s had been the committed offset", r.offsetOf(older.lastInvokeID), r.offsetOf(newer.firstReturnID))
+	r.reportIllegal(name, []ID{newer.firstReturnID, older.lastInvokeID}, "returned %s after %s had been the "+
+		"committed offset", r.offsetOf(older.lastInvokeID), r.offsetOf(newer.firstReturnID))
 }
 
 // offsetOf returns the offset that an operation wrote or read, for messages.
@@ -268,9 +282,11 @@ func (r *offsetRegister) checkPerNode() {
 		switch {
 		case !ok || commit.value <= span.firstReturn:
 		case span.isInitial:
-			r.report("committed-vanished", r.tp, []ID{commit.id, id}, "a node returned none, but it must have known the commit of %d", r.row(commit.id).offset)
+			r.report("committed-vanished", r.tp, []ID{commit.id, id},
+				"a node returned none, but it must have known the commit of %d", r.row(commit.id).offset)
 		default:
-			r.report("lost-commit", r.tp, []ID{commit.id, id}, "a node returned %d, but it must have known the commit of %d", row.offset, r.row(commit.id).offset)
+			r.report("lost-commit", r.tp, []ID{commit.id, id},
+				"a node returned %d, but it must have known the commit of %d", row.offset, r.row(commit.id).offset)
 		}
 	}
 }

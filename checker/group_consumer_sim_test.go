@@ -42,7 +42,13 @@ type consumerClient struct {
 }
 
 func newConsumerGroupHistory(rng *rand.Rand, clients, steps int, assignsEarly bool) *History {
-	w := &consumerGroupSim{History: NewHistory(), rng: rng, groupMembers: map[string]*groupMemberState{}, target: make([]string, len(simPartitions)), assignsEarly: assignsEarly}
+	w := &consumerGroupSim{
+		History:      NewHistory(),
+		rng:          rng,
+		groupMembers: map[string]*groupMemberState{},
+		target:       make([]string, len(simPartitions)),
+		assignsEarly: assignsEarly,
+	}
 	for i := range clients {
 		w.clients = append(w.clients, &consumerClient{process: int32(i)})
 	}
@@ -157,7 +163,7 @@ func (w *consumerGroupSim) reconcile(id string, m *groupMemberState) string {
 
 func (w *consumerGroupSim) isFree(tp TP) bool {
 	for _, m := range w.groupMembers {
-		if slices.Contains(m.assigned, tp) || slices.Contains(m.revoking, tp) && !w.assignsEarly {
+		if slices.Contains(m.assigned, tp) || (slices.Contains(m.revoking, tp) && !w.assignsEarly) {
 			return false
 		}
 	}
@@ -191,7 +197,8 @@ func (w *consumerGroupSim) commit(c *consumerClient) {
 	from, to := w.operationTimes(c)
 	id := w.InvokeOffsetCommit(c.process, from, tp, Commit{c.membership, 1, w.now, fmt.Sprint("c", w.Len())})
 	m := w.groupMembers[c.membership.MemberID]
-	if m != nil && (m.epoch == c.membership.Generation || slices.Contains(m.assigned, tp) && slices.Contains(c.owned, tp)) {
+	if m != nil &&
+		(m.epoch == c.membership.Generation || (slices.Contains(m.assigned, tp) && slices.Contains(c.owned, tp))) {
 		w.OK(id, to)
 	} else {
 		w.Fail(id, to, "STALE_MEMBER_EPOCH")
@@ -212,7 +219,8 @@ func (w *consumerGroupSim) leave(c *consumerClient) {
 
 func TestHistoriesOfConsumerProtocolMembersAreValid(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		h := newConsumerGroupHistory(rngOf(t), rapid.IntRange(1, 5).Draw(t, "clients"), rapid.IntRange(1, 150).Draw(t, "steps"), false)
+		h := newConsumerGroupHistory(rngOf(t), rapid.IntRange(1, 5).Draw(t, "clients"),
+			rapid.IntRange(1, 150).Draw(t, "steps"), false)
 		if r := CheckWithPorcupine(h, Options{}); !r.Valid() {
 			t.Fatalf("%v\n%s", r, dump(h))
 		}

@@ -24,7 +24,8 @@ func TestAnyHistoryOfAGroupIsJudged(t *testing.T) {
 			out.Add(op)
 		}
 		out.Annotate(extremeNumber(rng), GroupsCaughtUp, "")
-		r := CheckWithPorcupine(out, Options{WindowSeconds: 1, CoordinatorMayBeDeposed: rapid.Bool().Draw(t, "deposed")})
+		r := CheckWithPorcupine(out,
+			Options{WindowSeconds: 1, CoordinatorMayBeDeposed: rapid.Bool().Draw(t, "deposed")})
 		if r.Count("checkers-disagree") > 0 {
 			t.Fatal(r)
 		}
@@ -52,7 +53,8 @@ func corruptMemberOp(rng *rand.Rand, op *Op) {
 	case 4:
 		op.Aux1 = extremeNumber(rng)
 	case 5:
-		op.Invoke = max(extremeNumber(rng), math.MinInt64+1) // the smallest value stands for the beginning of the history
+		// the smallest value stands for the beginning of the history
+		op.Invoke = max(extremeNumber(rng), math.MinInt64+1)
 	case 6:
 		op.Return = extremeNumber(rng)
 	case 7:

@@ -13,7 +13,9 @@ import "slices"
 // removed. (A member that gave up a partition may still commit for it in the epoch that it had
 // then. The group does not check that.)
 func (g *group) checkFencing() {
-	f := &fencingChecker{group: g, generations: &windowMax{}, byMember: map[string][]ID{}, byInstance: map[string][]ID{}}
+	f := &fencingChecker{
+		group: g, generations: &windowMax{}, byMember: map[string][]ID{}, byInstance: map[string][]ID{},
+	}
 	f.collectAssignments()
 	for _, p := range g.partitions {
 		for _, id := range p.commits {
@@ -58,7 +60,9 @@ func (f *fencingChecker) collectAssignments() {
 // laterOwner returns the first time before until at which another member got the partition in a
 // later epoch than by, while by was a member; false if there is none.
 func (g *group) laterOwner(tp TP, by *Membership, until int64) (timedValue, bool) {
-	return g.firstLater(g.ownerEpochs(tp), g.memberSince(by, until), until, by, func(other *Membership) bool { return other.owner() != by.owner() })
+	return g.firstLater(g.ownerEpochs(tp), g.memberSince(by, until), until, by, func(other *Membership) bool {
+		return other.owner() != by.owner()
+	})
 }
 
 // memberSince returns since when, as seen at a time, a client has certainly been a member of
@@ -89,10 +93,12 @@ func (g *group) memberSince(by *Membership, at int64) int64 {
 // firstLater returns the first assignment of a later generation than by in the time range
 // [since, until), if fits accepts its member. The request must have been sent after since as
 // well: an earlier one may belong to a previous life of the group.
-func (g *group) firstLater(generations *windowMax, since, until int64, by *Membership, fits func(*Membership) bool) (timedValue, bool) {
+func (g *group) firstLater(
+	generations *windowMax, since, until int64, by *Membership, fits func(*Membership) bool,
+) (timedValue, bool) {
 	for from := since; ; {
 		s, ok := generations.firstAbove(from, until, int64(by.Generation))
-		if !ok || g.row(s.id).isAfter(since) && fits(g.membership(s.id)) {
+		if !ok || (g.row(s.id).isAfter(since) && fits(g.membership(s.id))) {
 			return s, ok
 		}
 		from = s.at + 1
@@ -161,7 +167,8 @@ func (f *fencingChecker) checkCommit(p *groupPartition, id ID) {
 		return
 	}
 	if newOwner, ok := f.laterOwner(p.tp, by, r.invoke); ok {
-		f.report("fenced-commit", p.tp, []ID{newOwner.id, id}, "accepted from %s in epoch %d, but %s owned the partition in %d", by.MemberID, by.Generation, f.membership(newOwner.id).MemberID, newOwner.value)
+		f.report("fenced-commit", p.tp, []ID{newOwner.id, id}, "accepted from %s in epoch %d, but %s owned the "+
+			"partition in %d", by.MemberID, by.Generation, f.membership(newOwner.id).MemberID, newOwner.value)
 	}
 }
 
@@ -173,7 +180,8 @@ func (f *fencingChecker) checkRevokedPartition(tp TP, id ID) bool {
 	if last < 0 || f.membership(last).Generation <= by.Generation || f.isAssigned(last, tp) {
 		return false
 	}
-	f.report("fenced-commit", tp, []ID{last, id}, "accepted from %s in epoch %d, but it does not own the partition since %d", by.MemberID, by.Generation, f.membership(last).Generation)
+	f.report("fenced-commit", tp, []ID{last, id}, "accepted from %s in epoch %d, "+
+		"but it does not own the partition since %d", by.MemberID, by.Generation, f.membership(last).Generation)
 	return true
 }
 
@@ -200,10 +208,11 @@ func (f *fencingChecker) ownsAt(member string, tp TP, at int64) bool {
 func (f *fencingChecker) checkGeneration(name string, tp TP, id ID, readOnly bool) bool {
 	by, r := f.membership(id), f.row(id)
 	newer, ok := f.firstLater(f.generations, f.firstAssignedAt(by.MemberID), r.invoke, by, anyMember)
-	if !ok || readOnly && !f.mustKnow(id, newer.id) {
+	if !ok || (readOnly && !f.mustKnow(id, newer.id)) {
 		return false
 	}
-	f.report(name, tp, []ID{newer.id, id}, "accepted from %s in generation %d after %d had been assigned", by.MemberID, by.Generation, newer.value)
+	f.report(name, tp, []ID{newer.id, id}, "accepted from %s in generation %d after %d had been assigned",
+		by.MemberID, by.Generation, newer.value)
 	return true
 }
 
@@ -212,7 +221,7 @@ func (f *fencingChecker) checkGeneration(name string, tp TP, id ID, readOnly boo
 // the same node gave both.
 func (g *group) mustKnow(id, before ID) bool {
 	a, b := g.row(id), g.row(before)
-	return !g.opts.CoordinatorMayBeDeposed || a.node() != Unknown && a.node() == b.node()
+	return !g.opts.CoordinatorMayBeDeposed || (a.node() != Unknown && a.node() == b.node())
 }
 
 // checkReplacedMember looks for a commit of a static member that has been replaced: another
@@ -226,7 +235,8 @@ func (f *fencingChecker) checkReplacedMember(tp TP, id ID) bool {
 		case f.membership(other).MemberID == by.MemberID:
 			ownAssignment = l.ret
 		case ownAssignment < l.invoke && l.ret < r.invoke:
-			f.report("fenced-commit", tp, []ID{other, id}, "accepted from %s, but %s had replaced it as %s", by.MemberID, f.membership(other).MemberID, by.InstanceID)
+			f.report("fenced-commit", tp, []ID{other, id}, "accepted from %s, but %s had replaced it as %s",
+				by.MemberID, f.membership(other).MemberID, by.InstanceID)
 			return true
 		}
 	}
@@ -255,7 +265,8 @@ func (f *fencingChecker) checkNonMembers() {
 			r := f.row(id)
 			member, ok := in.before(r.invoke)
 			if r.outcome == OK && f.membership(id).MemberID == "" && ok && member.value > r.ret {
-				f.report("outsider-commit", p.tp, []ID{member.id, id}, "accepted from a client that is not a member, although %s was one", f.membership(member.id).MemberID)
+				f.report("outsider-commit", p.tp, []ID{member.id, id}, "accepted from a client that is not a member, "+
+					"although %s was one", f.membership(member.id).MemberID)
 			}
 		}
 	}

@@ -49,7 +49,8 @@ func (t testHistory) commitIndeterminate(from, to int64, by Membership, offset i
 }
 
 func (t testHistory) commitFailed(from, to int64, by Membership, offset int64, metadata string) {
-	t.Fail(t.InvokeOffsetCommit(processOfMember(by), from, tp, Commit{by, 1, offset, metadata}), to, "ILLEGAL_GENERATION")
+	t.Fail(t.InvokeOffsetCommit(processOfMember(by), from, tp, Commit{by, 1, offset, metadata}),
+		to, "ILLEGAL_GENERATION")
 }
 
 func (t testHistory) fetchOffset(from, to, offset int64, metadata string) {
@@ -77,5 +78,6 @@ func (t testHistory) rejoinInTheSameEpoch(failure string) {
 
 // fetchAsMember adds a fetch that returned values from an offset on.
 func (t testHistory) fetchAsMember(from, to int64, by Membership, offset int64, values ...Value) {
-	t.fetchWith(processOfMember(by), from, to, Fetch{From: offset, Seek: true, Membership: by}, FetchResult{Records: recordsAt(offset, values...), HighWatermark: Unknown, LogStart: Unknown})
+	t.fetchWith(processOfMember(by), from, to, Fetch{From: offset, Seek: true, Membership: by},
+		FetchResult{Records: recordsAt(offset, values...), HighWatermark: Unknown, LogStart: Unknown})
 }

@@ -54,7 +54,17 @@ func newOffsetHistory(rng *rand.Rand, clients, ops int, equalMetadata bool) *His
 
 func (w *offsetSim) newStep(process int32, at int64, equalMetadata bool) *offsetStep {
 	s := &offsetStep{effectTime: at + w.rng.Int64N(30)}
-	s.Op = Op{Kind: OffsetFetchOp, Outcome: OK, Process: process, TP: tp, Invoke: at, Membership: nonMember, Aux2: 1, Aux1: Unknown, Producer: Unknown}
+	s.Op = Op{
+		Kind:       OffsetFetchOp,
+		Outcome:    OK,
+		Process:    process,
+		TP:         tp,
+		Invoke:     at,
+		Membership: nonMember,
+		Aux2:       1,
+		Aux1:       Unknown,
+		Producer:   Unknown,
+	}
 	s.Return = s.effectTime + w.rng.Int64N(30)
 	switch k := w.rng.IntN(20); {
 	case k < 10:
@@ -93,8 +103,12 @@ func (w *offsetSim) apply(s *offsetStep) {
 
 func TestCommittedOffsetsOfACorrectGroupAreValid(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		h := newOffsetHistory(rngOf(t), rapid.IntRange(1, 6).Draw(t, "clients"), rapid.IntRange(6, 300).Draw(t, "ops"), rapid.Bool().Draw(t, "alike"))
-		o := Options{CoordinatorMayBeDeposed: rapid.Bool().Draw(t, "deposed"), WindowSize: rapid.IntRange(4, 64).Draw(t, "window")}
+		h := newOffsetHistory(rngOf(t), rapid.IntRange(1, 6).Draw(t, "clients"), rapid.IntRange(6, 300).Draw(t, "ops"),
+			rapid.Bool().Draw(t, "alike"))
+		o := Options{
+			CoordinatorMayBeDeposed: rapid.Bool().Draw(t, "deposed"),
+			WindowSize:              rapid.IntRange(4, 64).Draw(t, "window"),
+		}
 		if r := CheckWithPorcupine(h, o); !r.Valid() {
 			t.Fatalf("%v\n%s", r, dump(h))
 		}
@@ -130,7 +144,8 @@ func TestSweepAndPorcupineAgreeOnCommits(t *testing.T) {
 	wrong, right := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		rng := rngOf(t)
-		h := newOffsetHistory(rng, rapid.IntRange(1, 4).Draw(t, "clients"), rapid.IntRange(8, 20).Draw(t, "ops"), rapid.IntRange(0, 3).Draw(t, "alike") == 3)
+		h := newOffsetHistory(rng, rapid.IntRange(1, 4).Draw(t, "clients"), rapid.IntRange(8, 20).Draw(t, "ops"),
+			rapid.IntRange(0, 3).Draw(t, "alike") == 3)
 		if rapid.IntRange(0, 3).Draw(t, "garbled") > 0 {
 			h = corruptCommits(rng, h)
 		}
@@ -151,7 +166,8 @@ func TestSweepAndPorcupineAgreeOnCommits(t *testing.T) {
 		}
 		for _, window := range []int{4, 64} {
 			r := CheckWithPorcupine(h, Options{WindowSize: window})
-			if r.Count("checkers-disagree") > 0 || r.Count("porcupine-illegal") > 0 && len(r.Counts) == 1 && porcupineCommitVerdict(h) == porcupine.Ok {
+			if r.Count("checkers-disagree") > 0 ||
+				(r.Count("porcupine-illegal") > 0 && len(r.Counts) == 1 && porcupineCommitVerdict(h) == porcupine.Ok) {
 				t.Fatalf("window %d: %v\n%s", window, r, dump(h))
 			}
 		}

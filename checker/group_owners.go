@@ -32,8 +32,10 @@ func (g *group) checkOneOwner(persistentSince int64) {
 			if !ok || g.membership(other).owner() == by.owner() {
 				continue
 			}
-			if by.hasGroupGeneration() && g.row(other).isAfter(persistentSince) && g.row(id).isAfter(persistentSince) || g.remainsMember(other, id) || g.remainsMember(id, other) {
-				g.report("two-owners", tp, []ID{other, id}, "%s and %s both own it in generation %d", g.membership(other).MemberID, by.MemberID, by.Generation)
+			if (by.hasGroupGeneration() && g.row(other).isAfter(persistentSince) &&
+				g.row(id).isAfter(persistentSince)) || g.remainsMember(other, id) || g.remainsMember(id, other) {
+				g.report("two-owners", tp, []ID{other, id}, "%s and %s both own it in generation %d",
+					g.membership(other).MemberID, by.MemberID, by.Generation)
 				last[key] = other
 			}
 		}
@@ -56,7 +58,9 @@ func (g *group) lastAcceptedAt(assigned ID) int64 {
 	until := int64(never)
 	for _, ids := range [][]ID{g.revocations, g.assignments} {
 		for _, id := range ids {
-			if r := g.row(id); (g.isClassicJoin(id) || r.kind == RevokeOp && r.count == 0) && r.invoke >= from && g.membership(id).MemberID == member {
+			r := g.row(id)
+			if (g.isClassicJoin(id) || (r.kind == RevokeOp && r.count == 0)) && r.invoke >= from &&
+				g.membership(id).MemberID == member {
 				until = min(until, r.invoke)
 			}
 		}
@@ -64,7 +68,8 @@ func (g *group) lastAcceptedAt(assigned ID) int64 {
 	last := g.row(assigned).invoke
 	for _, ids := range [][]ID{g.assignments, g.accepted} {
 		for _, id := range ids {
-			if at := g.row(id).invoke; g.membership(id).MemberID == member && !g.isClassicJoin(id) && at >= from && at <= until {
+			at := g.row(id).invoke
+			if g.membership(id).MemberID == member && !g.isClassicJoin(id) && at >= from && at <= until {
 				last = max(last, at)
 			}
 		}
@@ -90,7 +95,8 @@ func (g *group) checkHeldPartitions() {
 			next = next[1:]
 		}
 		assignment, ok := current[by.MemberID]
-		if !ok || r.kind != HeartbeatOp || g.row(assignment).ret > r.invoke || g.membership(assignment).Generation != by.Generation {
+		if !ok || r.kind != HeartbeatOp || g.row(assignment).ret > r.invoke ||
+			g.membership(assignment).Generation != by.Generation {
 			continue
 		}
 		for _, tp := range g.history.ownedOf(g.row(assignment)) {
@@ -104,7 +110,8 @@ func (g *group) checkHeldPartition(assignment, heartbeat ID, tp TP) {
 	by := g.membership(heartbeat)
 	newOwner, ok := g.laterOwner(tp, by, g.row(heartbeat).invoke)
 	if ok && g.mustKnow(heartbeat, newOwner.id) && !g.hasRevoked(assignment, tp, g.row(heartbeat).ret) {
-		g.report("two-owners", tp, []ID{newOwner.id, heartbeat}, "%s still owns it in generation %d, but %s got it in %d", by.MemberID, by.Generation, g.membership(newOwner.id).MemberID, newOwner.value)
+		g.report("two-owners", tp, []ID{newOwner.id, heartbeat}, "%s still owns it in generation %d, "+
+			"but %s got it in %d", by.MemberID, by.Generation, g.membership(newOwner.id).MemberID, newOwner.value)
 	}
 }
 
@@ -127,8 +134,10 @@ func (g *group) checkEarlyReassignment() {
 			if assignment < 0 {
 				continue
 			}
-			if newOwner, ok := g.laterOwner(tp, g.membership(assignment), g.row(id).invoke); ok && g.mustKnow(nextOp, newOwner.id) {
-				g.report("two-owners", tp, []ID{assignment, newOwner.id, id, nextOp}, "%s gave it up after %s had got it", g.membership(id).MemberID, g.membership(newOwner.id).MemberID)
+			newOwner, ok := g.laterOwner(tp, g.membership(assignment), g.row(id).invoke)
+			if ok && g.mustKnow(nextOp, newOwner.id) {
+				g.report("two-owners", tp, []ID{assignment, newOwner.id, id, nextOp},
+					"%s gave it up after %s had got it", g.membership(id).MemberID, g.membership(newOwner.id).MemberID)
 			}
 		}
 	}
@@ -143,13 +152,17 @@ func (g *group) nextAccepted(revocation ID) ID {
 	next := ID(-1)
 	for _, ids := range [][]ID{g.assignments, g.accepted} {
 		for _, id := range ids {
-			if r := g.row(id); !g.isClassicJoin(id) && r.kind != OffsetCommitOp && r.invoke >= at && g.membership(id).MemberID == member && (next < 0 || r.invoke < g.row(next).invoke) {
+			r := g.row(id)
+			if !g.isClassicJoin(id) && r.kind != OffsetCommitOp && r.invoke >= at &&
+				g.membership(id).MemberID == member && (next < 0 || r.invoke < g.row(next).invoke) {
 				next = id
 			}
 		}
 	}
 	for _, id := range g.revocations {
-		if r := g.row(id); next >= 0 && r.count == 0 && g.membership(id).MemberID == member && r.invoke >= at && r.invoke <= g.row(next).ret {
+		r := g.row(id)
+		if next >= 0 && r.count == 0 && g.membership(id).MemberID == member && r.invoke >= at &&
+			r.invoke <= g.row(next).ret {
 			return -1
 		}
 	}
@@ -161,7 +174,9 @@ func (g *group) nextAccepted(revocation ID) ID {
 func (g *group) lastAssignmentWith(revocation ID, tp TP) ID {
 	last := ID(-1)
 	for _, id := range g.assignments {
-		if r := g.row(id); r.ret <= g.row(revocation).invoke && g.membership(id).MemberID == g.membership(revocation).MemberID && g.isAssigned(id, tp) {
+		r := g.row(id)
+		if r.ret <= g.row(revocation).invoke && g.membership(id).MemberID == g.membership(revocation).MemberID &&
+			g.isAssigned(id, tp) {
 			last = id
 		}
 	}
@@ -199,7 +214,8 @@ func (g *group) checkGenerationOrder(persistentSince int64) {
 		}
 		before, ok := g.firstLater(generationsOf(by), since, g.row(id).invoke, by, anyMember)
 		if ok && g.mustKnow(id, before.id) {
-			g.report("generation-went-back", noPartition, []ID{before.id, id}, "%s got generation %d after %d had been assigned", by.MemberID, by.Generation, before.value)
+			g.report("generation-went-back", noPartition, []ID{before.id, id},
+				"%s got generation %d after %d had been assigned", by.MemberID, by.Generation, before.value)
 		}
 	}
 }

@@ -48,7 +48,8 @@ func (w *groupProgress) fetch(id ID) {
 	case w.nextOffset == math.MinInt64:
 		w.nextOffset = from
 	case from > w.nextOffset && from > w.maxLogStart(r):
-		w.report("skipped-records", w.tp, []ID{w.lastFetch, id}, "%s begins at %d, but no member has read the records from %d on", w.membership(id).MemberID, from, w.nextOffset)
+		w.report("skipped-records", w.tp, []ID{w.lastFetch, id}, "%s begins at %d, "+
+			"but no member has read the records from %d on", w.membership(id).MemberID, from, w.nextOffset)
 	}
 	if next := addOffset(records[len(records)-1].Offset, 1); next > w.nextOffset {
 		w.nextOffset, w.lastFetch = next, id
@@ -58,7 +59,8 @@ func (w *groupProgress) fetch(id ID) {
 func (w *groupProgress) commit(id ID) {
 	r := w.row(id)
 	if w.nextOffset != math.MinInt64 && r.offset > w.nextOffset && r.offset > w.maxLogStart(r) {
-		w.report("skipped-records", w.tp, []ID{w.lastFetch, id}, "%s commits %d, but no member has read the records from %d on", w.membership(id).MemberID, r.offset, w.nextOffset)
+		w.report("skipped-records", w.tp, []ID{w.lastFetch, id}, "%s commits %d, "+
+			"but no member has read the records from %d on", w.membership(id).MemberID, r.offset, w.nextOffset)
 		w.nextOffset = r.offset
 	}
 }
@@ -94,7 +96,8 @@ func (p *groupPartition) checkNonOwners() {
 	for _, id := range p.fetches {
 		by, r := p.membership(id), p.row(id)
 		if ret, ok := assignedAt[*by]; by.MemberID != "" && (!ok || ret > r.invoke) {
-			p.report("consumed-by-stranger", p.tp, []ID{id}, "%s does not own it in generation %d", by.MemberID, by.Generation)
+			p.report("consumed-by-stranger", p.tp, []ID{id}, "%s does not own it in generation %d",
+				by.MemberID, by.Generation)
 		}
 	}
 }
@@ -137,7 +140,8 @@ func (p *groupPartition) reportedEnd(r *row) int64 {
 	switch {
 	case r.kind == FetchOp && fetchSucceeded(r) && (!p.opts.EndMayLag || r.invoke >= p.finalRead):
 		return r.highWatermark()
-	case r.kind == ListOffsetsOp && r.outcome == OK && r.requestedTimestamp() == Latest && (!p.opts.EndMayLag && !p.opts.LeaderMayBeDeposed || r.invoke >= p.finalRead):
+	case r.kind == ListOffsetsOp && r.outcome == OK && r.requestedTimestamp() == Latest &&
+		((!p.opts.EndMayLag && !p.opts.LeaderMayBeDeposed) || r.invoke >= p.finalRead):
 		return r.offset
 	}
 	return Unknown
@@ -147,6 +151,7 @@ func (p *groupPartition) reportedEnd(r *row) int64 {
 // committed before.
 func (p *groupPartition) checkWithinEnd(committed *runningMax, id ID, end int64) {
 	if at, ok := committed.before(p.row(id).invoke); ok && end != Unknown && at.value > end {
-		p.report("committed-beyond-end", p.tp, []ID{at.id, id}, "%d is committed, but the log ends at %d", at.value, end)
+		p.report("committed-beyond-end", p.tp, []ID{at.id, id}, "%d is committed, but the log ends at %d",
+			at.value, end)
 	}
 }

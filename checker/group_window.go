@@ -66,7 +66,13 @@ func (p *groupPartition) window(ops []ID, from, to int64) (w porcupineWindow) {
 	for _, id := range ops {
 		r := p.row(id)
 		if r.kind == OffsetFetchOp && r.invoke >= from && r.ret <= to && !p.mayBeStale(id) {
-			w.ops = append(w.ops, porcupine.Operation{ClientId: int(r.process), Input: p.fetchInput(r), Output: p.positionOf(r), Call: r.invoke, Return: r.ret})
+			w.ops = append(w.ops, porcupine.Operation{
+				ClientId: int(r.process),
+				Input:    p.fetchInput(r),
+				Output:   p.positionOf(r),
+				Call:     r.invoke,
+				Return:   r.ret,
+			})
 			w.ids = append(w.ids, id)
 			returned[p.positionOf(r)] = true
 		}
@@ -75,14 +81,20 @@ func (p *groupPartition) window(ops []ID, from, to int64) (w porcupineWindow) {
 	for _, id := range ops {
 		r := p.row(id)
 		isCertain := r.outcome == OK && r.invoke >= from
-		if r.kind == OffsetFetchOp || r.invoke > to || r.outcome == OK && r.ret < from || !isCertain && !returned[p.positionOf(r)] {
+		if r.kind == OffsetFetchOp || r.invoke > to || (r.outcome == OK && r.ret < from) ||
+			(!isCertain && !returned[p.positionOf(r)]) {
 			continue
 		}
 		ret := r.ret
 		if r.outcome != OK {
 			ret = addOffset(last, 1)
 		}
-		w.ops = append(w.ops, porcupine.Operation{ClientId: int(r.process), Input: models.CommitOffset{Position: p.positionOf(r), Optional: !isCertain}, Call: r.invoke, Return: ret})
+		w.ops = append(w.ops, porcupine.Operation{
+			ClientId: int(r.process),
+			Input:    models.CommitOffset{Position: p.positionOf(r), Optional: !isCertain},
+			Call:     r.invoke,
+			Return:   ret,
+		})
 		w.ids = append(w.ids, id)
 	}
 	return w
@@ -115,7 +127,8 @@ func (p *groupPartition) checkWindow(w porcupineWindow) porcupine.CheckResult {
 	verdict := porcupine.CheckOperationsTimeout(w.model, w.ops, limit)
 	switch verdict {
 	case porcupine.Illegal:
-		p.report("porcupine-illegal", p.tp, w.ids, "no order of these %d operations is possible for a committed offset", len(w.ops))
+		p.report("porcupine-illegal", p.tp, w.ids, "no order of these %d operations is possible for a committed offset",
+			len(w.ops))
 	case porcupine.Unknown:
 		p.report("porcupine-unknown", p.tp, w.ids, "no verdict within %v", limit)
 	}

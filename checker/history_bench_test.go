@@ -15,7 +15,8 @@ func benchmarkJepsenHistory(n int) []byte {
 	for i := range n {
 		p, k := i%20, i/20%8
 		line := func(kind, f, value string, time int) {
-			fmt.Fprintf(&b, "{:type :%s, :f :%s, :value %s, :time %d, :process %d, :index %d}\n", kind, f, value, time, p, 2*i)
+			fmt.Fprintf(&b, "{:type :%s, :f :%s, :value %s, :time %d, :process %d, :index %d}\n",
+				kind, f, value, time, p, 2*i)
 		}
 		poll := func() string {
 			records := ""

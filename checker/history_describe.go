@@ -71,7 +71,8 @@ func (h *History) responseText(op *Op) string {
 	case op.Kind == FetchOp && op.Flags&OutOfRange != 0:
 		return "out of range"
 	case op.Kind == FetchOp:
-		return fmt.Sprintf("%s, high watermark %s, start %s", h.recordsText(op.Records), numberText(op.Aux1), numberText(op.Aux2))
+		return fmt.Sprintf("%s, high watermark %s, start %s",
+			h.recordsText(op.Records), numberText(op.Aux1), numberText(op.Aux2))
 	case op.Kind == ListOffsetsOp:
 		return fmt.Sprintf("offset %s, timestamp %s", numberText(op.Offset), numberText(op.Aux2))
 	case op.Kind == DeleteRecordsOp:

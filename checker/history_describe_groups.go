@@ -25,7 +25,8 @@ func membershipText(op *Op) string {
 	}
 	text := ", group " + op.Membership.Group
 	if op.Membership.MemberID != "" {
-		text += " member " + op.Membership.MemberID + textIf(op.Membership.InstanceID != "", " ("+op.Membership.InstanceID+")")
+		text += " member " + op.Membership.MemberID +
+			textIf(op.Membership.InstanceID != "", " ("+op.Membership.InstanceID+")")
 	}
 	if op.Membership.Generation >= 0 && op.Kind != AssignOp {
 		text += fmt.Sprintf(" generation %d", op.Membership.Generation)

@@ -49,7 +49,10 @@ var fieldNames = [...][3]string{
 var flagNames = []struct {
 	flag Flags
 	name string
-}{{Resends, "resends"}, {Seek, "seek"}, {ReadCommitted, "read_committed"}, {OutOfRange, "out_of_range"}, {Exists, "exists"}}
+}{
+	{Resends, "resends"}, {Seek, "seek"}, {ReadCommitted, "read_committed"}, {OutOfRange, "out_of_range"},
+	{Exists, "exists"},
+}
 
 // WriteLines writes the operations, and after them the annotations, one on each line.
 func (h *History) WriteLines(w io.Writer) error {
@@ -107,7 +110,7 @@ func (h *History) appendOp(b []byte, r *row) []byte {
 
 // defaultNumber returns the value of a field that a line leaves out.
 func defaultNumber(kind Kind, field int) int64 {
-	if fieldNames[kind][field] == "" || kind == CreateTopicOp || kind == ProduceOp && field > 0 {
+	if fieldNames[kind][field] == "" || kind == CreateTopicOp || (kind == ProduceOp && field > 0) {
 		return 0
 	}
 	return Unknown
@@ -139,7 +142,9 @@ func (h *History) appendFields(b []byte, r *row) []byte {
 }
 
 func appendMembership(b []byte, m Membership) []byte {
-	for _, f := range [...]struct{ name, text string }{{"group", m.Group}, {"member", m.MemberID}, {"instance", m.InstanceID}} {
+	for _, f := range [...]struct{ name, text string }{
+		{"group", m.Group}, {"member", m.MemberID}, {"instance", m.InstanceID},
+	} {
 		if f.text != "" {
 			b = appendText(append(append(append(b, `,"`...), f.name...), `":`...), f.text)
 		}

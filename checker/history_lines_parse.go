@@ -25,7 +25,8 @@ func ReadLines(r io.Reader) (*History, error) {
 		if l.peek() == 0 {
 			continue
 		}
-		if l.parseLine(); l.err != nil {
+		l.parseLine()
+		if l.err != nil {
 			return nil, fmt.Errorf("line %d: %w", n, l.err)
 		}
 	}

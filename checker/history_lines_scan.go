@@ -102,7 +102,8 @@ func (s *scanner) readUint() uint64 {
 
 func (s *scanner) readBool() bool {
 	for _, word := range []string{"true", "false"} {
-		if s.peek(); s.pos+len(word) <= len(s.line) && string(s.line[s.pos:s.pos+len(word)]) == word {
+		s.peek()
+		if s.pos+len(word) <= len(s.line) && string(s.line[s.pos:s.pos+len(word)]) == word {
 			s.pos += len(word)
 			return word == "true"
 		}

@@ -29,7 +29,8 @@ func diffHistories(a, b *History) string {
 	}
 	for id := range a.rows {
 		x, y := a.Op(ID(id)), b.Op(ID(id))
-		x.Records, y.Records = nil, nil // values that stand for strings may have other numbers; dump compares the strings
+		// values that stand for strings may have other numbers; dump compares the strings
+		x.Records, y.Records = nil, nil
 		if d := cmp.Diff(x, y); d != "" {
 			return d
 		}
@@ -39,8 +40,10 @@ func diffHistories(a, b *History) string {
 
 func TestLinesHoldAWholeHistory(t *testing.T) {
 	h := testHistory{NewHistory()}
-	h.OKProduce(h.InvokeProduce(1, -5, tp, Produce{Producer: 7, Epoch: 2, Sequence: 9, Acks: -1, Resends: true, Records: newRecords(10)}), 1, 0)
-	h.fetchWith(2, 2, 3, Fetch{From: Unknown, Seek: true, ReadCommitted: true}, FetchResult{Records: []Record{{0, 5, h.Text("ä\"\\\n<x>")}, {1, 5, h.Text("")}}, HighWatermark: 1})
+	h.OKProduce(h.InvokeProduce(1, -5, tp,
+		Produce{Producer: 7, Epoch: 2, Sequence: 9, Acks: -1, Resends: true, Records: newRecords(10)}), 1, 0)
+	h.fetchWith(2, 2, 3, Fetch{From: Unknown, Seek: true, ReadCommitted: true},
+		FetchResult{Records: []Record{{0, 5, h.Text("ä\"\\\n<x>")}, {1, 5, h.Text("")}}, HighWatermark: 1})
 	h.fetchOutOfRange(2, 4, 5, 77)
 	h.listOffsets(3, 6, 7, MaxTimestamp, 0, 1010)
 	h.OK(h.InvokeCreateTopic(4, 8, "other", 3), 9)
@@ -50,7 +53,8 @@ func TestLinesHoldAWholeHistory(t *testing.T) {
 	h.produceIndeterminate(6, 12, 13, 11)
 	h.InvokeFetch(6, 14, tp, Fetch{From: 3})
 	m := Membership{Group: "g", MemberID: "m-1", InstanceID: "i", Generation: 3, PerMember: true}
-	h.OKAssign(h.InvokeAssign(7, 14, Membership{Group: "g", Generation: -1}, 2), 15, Assignment{"m-1", 3, []TP{tp, {"ä", 7}}})
+	h.OKAssign(h.InvokeAssign(7, 14, Membership{Group: "g", Generation: -1}, 2), 15,
+		Assignment{"m-1", 3, []TP{tp, {"ä", 7}}})
 	h.InvokeFetch(7, 14, tp, Fetch{From: 3, Membership: m})
 	h.OKOffsetFetch(h.InvokeOffsetFetch(7, 14, tp, m, 2), 15, 4, "c1")
 	h.OKOffsetFetch(h.InvokeOffsetFetch(7, 14, tp, m, Unknown), 15, Unknown, "")
@@ -72,7 +76,15 @@ func TestLinesHoldAWholeHistory(t *testing.T) {
 
 func TestLinesHoldAnyHistory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		size := simOptions{clients: rapid.IntRange(1, 5).Draw(t, "clients"), ops: rapid.IntRange(1, 60).Draw(t, "ops"), batch: 3, indeterminate: true, trims: true, pipelines: true, resends: true}
+		size := simOptions{
+			clients:       rapid.IntRange(1, 5).Draw(t, "clients"),
+			ops:           rapid.IntRange(1, 60).Draw(t, "ops"),
+			batch:         3,
+			indeterminate: true,
+			trims:         true,
+			pipelines:     true,
+			resends:       true,
+		}
 		h := newLogSim(rngOf(t), size, noFault).run()
 		if d := diffHistories(h, writeAndRead(t, h)); d != "" {
 			t.Fatal(d)
@@ -82,7 +94,8 @@ func TestLinesHoldAnyHistory(t *testing.T) {
 
 func TestHistoryLinesMatchTheDocumentation(t *testing.T) {
 	h := testHistory{NewHistory()}
-	h.OKProduce(h.InvokeProduce(1, 5, tp, Produce{Producer: Unknown, Acks: -1, Records: []Record{{Unknown, 70, 1}}}), 9, 0)
+	h.OKProduce(h.InvokeProduce(1, 5, tp, Produce{Producer: Unknown, Acks: -1, Records: []Record{{Unknown, 70, 1}}}),
+		9, 0)
 	h.fetchWith(2, 11, 12, Fetch{From: 0}, FetchResult{Records: []Record{{0, 70, 1}}, HighWatermark: 1})
 	m := Membership{Group: "g", MemberID: "m", Generation: 1}
 	h.OKAssign(h.InvokeAssign(3, 13, Membership{Group: "g", Generation: -1}, 1), 14, Assignment{"m", 1, []TP{tp}})
@@ -143,7 +156,8 @@ func FuzzReadLines(f *testing.F) {
 	f.Add(lines.Bytes())
 	f.Add([]byte(`{"op":"fetch","is":"ok","from":-9223372036854775808,"high":9223372036854775807,"records":[[9223372036854775807,1,"a"],[-5,0,1]]}`))
 	f.Add([]byte(`{"op":"produce","is":"ok","base":9223372036854775806,"acks":1,"records":[[-1,1,1],[-1,1,1],[-1,1,3]]}` + "\n" +
-		`{"op":"list","is":"ok","asked":7,"offset":3,"timestamp":4}` + "\n" + `{"op":"trim","is":"maybe"}` + "\n" + `{"mark":"final-read","at":-3}`))
+		`{"op":"list","is":"ok","asked":7,"offset":3,"timestamp":4}` + "\n" + `{"op":"trim","is":"maybe"}` + "\n" +
+		`{"mark":"final-read","at":-3}`))
 	var groups bytes.Buffer
 	if err := newClassicGroupHistory(rand.New(rand.NewPCG(1, 1)), 3, 12, "").WriteLines(&groups); err != nil {
 		f.Fatal(err)

@@ -58,7 +58,7 @@ var kindNames = []string{"produce", "fetch", "list", "create", "delete", "metada
 	"commit", "committed", "forget", "assign", "heartbeat", "leave", "release", "txn"}
 
 // isGroupOp reports whether a member of a group can send an operation of this kind.
-func (k Kind) isGroupOp() bool { return k == FetchOp || OffsetCommitOp <= k && k <= RevokeOp }
+func (k Kind) isGroupOp() bool { return k == FetchOp || (OffsetCommitOp <= k && k <= RevokeOp) }
 
 func (k Kind) String() string { return nameAt(kindNames, int(k)) }
 

@@ -52,7 +52,8 @@ func Read(in io.Reader, f Format) (*History, Options, error) {
 func detectFormat(r *bufio.Reader) Format {
 	start, _ := r.Peek(maxLeadingSpace) // a short file is not an error, and a read error will occur again
 	text := bytes.TrimLeft(start, " \t\r\n")
-	if len(text) == 0 || bytes.HasPrefix(text, []byte("{")) && bytes.HasPrefix(bytes.TrimLeft(text[1:], " \t"), []byte(`"`)) {
+	if len(text) == 0 ||
+		(bytes.HasPrefix(text, []byte("{")) && bytes.HasPrefix(bytes.TrimLeft(text[1:], " \t"), []byte(`"`))) {
 		return LinesFormat
 	}
 	return JepsenFormat

@@ -12,10 +12,13 @@ import (
 
 func TestAHistoryIsRecognizedByItsBeginning(t *testing.T) {
 	lines := `{"op":"fetch","is":"ok","process":1,"topic":"t","partition":0,"from":0,"high":0}` + "\n"
-	jepsen := "{:process 0, :type :invoke, :f :poll, :value [[:poll]]}\n{:process 0, :type :ok, :f :poll, :value [[:poll {1 []}]]}"
+	jepsen := "{:process 0, :type :invoke, :f :poll, :value [[:poll]]}\n{:process 0, :type :ok, :f :poll, " +
+		":value [[:poll {1 []}]]}"
 	for text, want := range map[string]Format{
-		"": LinesFormat, "\n \n": LinesFormat, lines: LinesFormat, "\n\n { " + lines[1:]: LinesFormat, `{"mark":"crash"}`: LinesFormat,
-		jepsen: JepsenFormat, "[" + jepsen + "]": JepsenFormat, "; it was " + jepsen: JepsenFormat, "#jepsen.history.Op" + jepsen: JepsenFormat, "\n(" + jepsen + ")": JepsenFormat,
+		"": LinesFormat, "\n \n": LinesFormat, lines: LinesFormat, "\n\n { " + lines[1:]: LinesFormat,
+		`{"mark":"crash"}`: LinesFormat,
+		jepsen:             JepsenFormat, "[" + jepsen + "]": JepsenFormat, "; it was " + jepsen: JepsenFormat,
+		"#jepsen.history.Op" + jepsen: JepsenFormat, "\n(" + jepsen + ")": JepsenFormat,
 	} {
 		h, o, err := Read(strings.NewReader(text), AutoFormat)
 		if got := o.HasTxnMarkers != nil; err != nil || got != (want == JepsenFormat) {
@@ -24,10 +27,12 @@ func TestAHistoryIsRecognizedByItsBeginning(t *testing.T) {
 			t.Errorf("%q: %d operations", text, h.Len())
 		}
 	}
-	if _, _, err := Read(strings.NewReader(jepsen), LinesFormat); err == nil || !strings.HasPrefix(err.Error(), "line 1: ") {
+	if _, _, err := Read(strings.NewReader(jepsen), LinesFormat); err == nil ||
+		!strings.HasPrefix(err.Error(), "line 1: ") {
 		t.Error(err)
 	}
-	if _, _, err := Read(strings.NewReader(lines), JepsenFormat); err == nil || !strings.HasPrefix(err.Error(), "line 1: ") {
+	if _, _, err := Read(strings.NewReader(lines), JepsenFormat); err == nil ||
+		!strings.HasPrefix(err.Error(), "line 1: ") {
 		t.Error(err)
 	}
 	if _, _, err := Read(strings.NewReader(lines), "xml"); err == nil {
@@ -49,7 +54,15 @@ func randomOptions(t *rapid.T) (o Options) {
 func TestAHistoryThatWasWrittenAndReadHasTheSameVerdict(t *testing.T) {
 	invalidCount := 0
 	rapid.Check(t, func(t *rapid.T) {
-		size := simOptions{clients: rapid.IntRange(1, 5).Draw(t, "clients"), ops: rapid.IntRange(1, 60).Draw(t, "ops"), batch: 3, indeterminate: true, trims: true, pipelines: true, resends: true}
+		size := simOptions{
+			clients:       rapid.IntRange(1, 5).Draw(t, "clients"),
+			ops:           rapid.IntRange(1, 60).Draw(t, "ops"),
+			batch:         3,
+			indeterminate: true,
+			trims:         true,
+			pipelines:     true,
+			resends:       true,
+		}
 		h := newLogSim(rngOf(t), size, logFault(rapid.IntRange(0, int(faultCount)-1).Draw(t, "wrong"))).run()
 		if rapid.Bool().Draw(t, "groups") {
 			h = Merge(h, newClassicGroupHistory(rngOf(t), 3, 12, ""))
@@ -96,17 +109,22 @@ func TestAHistoryOfJepsensHasTheSameVerdictAsLines(t *testing.T) {
 }
 
 func TestOptionsAreParsed(t *testing.T) {
-	o, err := ParseOptions("end-may-lag gaps=a,b markers=* metadata-lag=7 retention-ms=8 wall-clock=9 max-maybe=0.5 allow=G0,G2", Options{Retention: true, Allow: []string{"G1c"}})
-	if err != nil || !o.EndMayLag || !o.Retention || o.LeaderMayBeDeposed || o.MetadataLag != 7 || o.RetentionMs != 8 || o.WallClock != 9 || o.MaxIndeterminateShare != 0.5 || len(o.Allow) != 2 {
+	o, err := ParseOptions("end-may-lag gaps=a,b markers=* metadata-lag=7 retention-ms=8 wall-clock=9 max-maybe=0.5 "+
+		"allow=G0,G2", Options{Retention: true, Allow: []string{"G1c"}})
+	if err != nil || !o.EndMayLag || !o.Retention || o.LeaderMayBeDeposed || o.MetadataLag != 7 || o.RetentionMs != 8 ||
+		o.WallClock != 9 || o.MaxIndeterminateShare != 0.5 || len(o.Allow) != 2 {
 		t.Errorf("%+v, %v", o, err)
 	}
 	if !o.HasGaps("a") || !o.HasGaps("b") || o.HasGaps("c") || !o.HasTxnMarkers("c") {
 		t.Error("the topics are others")
 	}
-	if o, _ = ParseOptions("allow=none", o); len(o.Allow) > 0 {
+	o, _ = ParseOptions("allow=none", o)
+	if len(o.Allow) > 0 {
 		t.Error(o.Allow)
 	}
-	for _, text := range []string{"end-may-lagg", "retention=yes", "metadata-lag=soon", "max-maybe=", "allow=G9", "metadata-lag"} {
+	for _, text := range []string{
+		"end-may-lagg", "retention=yes", "metadata-lag=soon", "max-maybe=", "allow=G9", "metadata-lag",
+	} {
 		if _, err := ParseOptions("retention "+text, Options{}); err == nil || !strings.Contains(err.Error(), text) {
 			t.Errorf("%s: %v", text, err)
 		}

@@ -25,7 +25,10 @@ package checker
 // success.
 func (h *History) InvokeOffsetCommit(process int32, at int64, tp TP, c Commit) ID {
 	r := h.addInvocation(OffsetCommitOp, process, at, tp)
-	r.membership, r.offset, r.aux2, r.metadata = h.memberships.intern(c.Membership), c.Offset, c.Node, h.texts.intern(c.Metadata)
+	r.membership = h.memberships.intern(c.Membership)
+	r.offset = c.Offset
+	r.aux2 = c.Node
+	r.metadata = h.texts.intern(c.Metadata)
 	return h.lastID()
 }
 
@@ -47,7 +50,8 @@ func (h *History) OKOffsetFetch(id ID, at int64, offset int64, metadata string) 
 // InvokeOffsetDelete records the start of the deletion of a committed offset, by OffsetDelete or
 // DeleteGroups (one operation for each partition). OK records its success.
 func (h *History) InvokeOffsetDelete(process int32, at int64, tp TP, group string) ID {
-	h.addInvocation(OffsetDeleteOp, process, at, tp).membership = h.memberships.intern(Membership{Group: group, Generation: int32(Unknown)})
+	h.addInvocation(OffsetDeleteOp, process,
+		at, tp).membership = h.memberships.intern(Membership{Group: group, Generation: int32(Unknown)})
 	return h.lastID()
 }
 

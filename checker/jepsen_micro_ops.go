@@ -123,7 +123,8 @@ func (j *jepsenReader) parseSend(key, record edn.Value) error {
 	}
 	s := jepsenSend{tp: tp, offset: Unknown}
 	if record.Kind() == edn.Vector {
-		if s.offset, s.value, err = j.parseRecord(key, record); err != nil {
+		s.offset, s.value, err = j.parseRecord(key, record)
+		if err != nil {
 			return err
 		}
 	} else if s.value, err = j.valueOf(key, record); err != nil {
@@ -183,7 +184,8 @@ func (j *jepsenReader) parseRecord(key, v edn.Value) (offset int64, value Value,
 		case n == 0 && part.Kind() != edn.Nil:
 			return 0, 0, fmt.Errorf("%q is not an offset", part.Text())
 		case n == 1:
-			if value, err = j.valueOf(key, part); err != nil {
+			value, err = j.valueOf(key, part)
+			if err != nil {
 				return 0, 0, err
 			}
 		}
@@ -241,12 +243,28 @@ var jepsenOutcomes = map[string]Outcome{"ok": OK, "fail": Fail, "info": Indeterm
 // record adds the parsed sends and polls to the history.
 func (j *jepsenReader) record(p *jepsenProcess) {
 	m, outcome := &j.microOps, jepsenOutcomes[j.op.kind]
-	op := Op{Process: j.op.process, Invoke: p.invoked, Return: max(j.op.time, p.invoked), Outcome: outcome, Reason: j.op.reason,
-		Producer: Unknown}
-	if m.count > 1 || outcome != OK && m.hasOffsets() {
+	op := Op{
+		Process:  j.op.process,
+		Invoke:   p.invoked,
+		Return:   max(j.op.time, p.invoked),
+		Outcome:  outcome,
+		Reason:   j.op.reason,
+		Producer: Unknown,
+	}
+	if m.count > 1 || (outcome != OK && m.hasOffsets()) {
 		j.txnCount++
 		op.Txn = j.txnCount
-		j.history.Add(Op{Kind: TxnOp, TP: TP{"", -1}, Process: op.Process, Invoke: op.Invoke, Return: op.Return, Outcome: outcome, Reason: op.Reason, Producer: Unknown, Txn: op.Txn})
+		j.history.Add(Op{
+			Kind:     TxnOp,
+			TP:       TP{"", -1},
+			Process:  op.Process,
+			Invoke:   op.Invoke,
+			Return:   op.Return,
+			Outcome:  outcome,
+			Reason:   op.Reason,
+			Producer: Unknown,
+			Txn:      op.Txn,
+		})
 	}
 	j.recordSends(op)
 	j.recordPolls(op, p)

@@ -32,7 +32,8 @@ func jepsenScript(lines string) string {
 	var b strings.Builder
 	for _, line := range strings.Split(strings.TrimSpace(lines), "\n") {
 		words := strings.SplitN(strings.TrimSpace(line), " ", 4)
-		b.WriteString("{:process " + words[0] + ", :type :" + words[1] + ", :f :" + words[2] + ", :value " + words[3] + "}\n")
+		b.WriteString("{:process " + words[0] + ", :type :" + words[1] + ", :f :" + words[2] + ", :value " +
+			words[3] + "}\n")
 	}
 	return b.String()
 }
@@ -128,15 +129,17 @@ var jepsenCases = []jepsenCase{{
 }, {
 	name:    "unseen",
 	invalid: threeSends + seekToBeginning + "\n2 invoke poll [[:poll]]\n2 ok poll [[:poll {:x [[0 :a] [1 :b]]}]]",
-	valid:   threeSends + seekToBeginning + "\n2 invoke poll [[:poll]]\n2 ok poll [[:poll {:x [[0 :a] [1 :b] [3 :c]]}]]",
+	valid: threeSends + seekToBeginning +
+		"\n2 invoke poll [[:poll]]\n2 ok poll [[:poll {:x [[0 :a] [1 :b] [3 :c]]}]]",
 }, {
 	name:    "poll-skip",
 	invalid: threeSends + pollScript("[0 :a]", "[3 :c]"),
 	valid:   threeSends + pollScript("[1 :b]", "[3 :c]"),
 }, {
-	name:    "poll-skip", // valid after an assignment without the key
-	invalid: threeSends + pollScript("[0 :a]") + "\n2 invoke assign [:x :y]\n2 ok assign [:x :y]" + pollScript("[3 :c]"),
-	valid:   threeSends + pollScript("[0 :a]") + "\n2 invoke assign [:y]\n2 ok assign [:y]" + pollScript("[3 :c]"),
+	name: "poll-skip", // valid after an assignment without the key
+	invalid: threeSends + pollScript("[0 :a]") + "\n2 invoke assign [:x :y]\n2 ok assign [:x :y]" +
+		pollScript("[3 :c]"),
+	valid: threeSends + pollScript("[0 :a]") + "\n2 invoke assign [:y]\n2 ok assign [:y]" + pollScript("[3 :c]"),
 }, {
 	name:    "poll-skip", // valid while the consumer is subscribed
 	invalid: threeSends + "\n2 invoke assign [:x]\n2 ok assign [:x]" + pollScript("[0 :a]", "[3 :c]"),
@@ -148,7 +151,8 @@ var jepsenCases = []jepsenCase{{
 }, {
 	name:    "poll-skip", // valid after a logged rebalance, but not after a failed assignment
 	invalid: threeSends + pollScript("[0 :a]") + "\n2 invoke assign [:y]\n2 fail assign [:y]" + pollScript("[3 :c]"),
-	valid:   threeSends + pollScript("[0 :a]") + "\n2 invoke poll [[:poll]]\n2 ok poll [[:poll {:x [[3 :c]]}]] :rebalance-log [{:keys [:x]}]",
+	valid: threeSends + pollScript("[0 :a]") +
+		"\n2 invoke poll [[:poll]]\n2 ok poll [[:poll {:x [[3 :c]]}]] :rebalance-log [{:keys [:x]}]",
 }, {
 	name:    "nonmonotonic-poll",
 	invalid: threeSends + pollScript("[1 :b]", "[1 :b] [3 :c]"),
@@ -160,7 +164,8 @@ var jepsenCases = []jepsenCase{{
 }, {
 	name:    "int-poll-skip", // valid if a rebalance was logged
 	invalid: threeSends + pollScript("[0 :a] [3 :c]"),
-	valid:   threeSends + "\n2 invoke poll [[:poll]]\n2 ok poll [[:poll {:x [[0 :a] [3 :c]]}]] :rebalance-log [{:keys [:x]}]",
+	valid: threeSends +
+		"\n2 invoke poll [[:poll]]\n2 ok poll [[:poll {:x [[0 :a] [3 :c]]}]] :rebalance-log [{:keys [:x]}]",
 }, {
 	name:    "int-nonmonotonic-poll",
 	invalid: threeSends + pollScript("[1 :b] [0 :a]"),
@@ -315,8 +320,9 @@ func failedPollScript(records string) string {
 func TestSentMessagesCountWithoutAResponse(t *testing.T) {
 	read := "\n1 invoke poll [[:poll]]\n1 ok poll [[:poll {7 [[0 5]]}]]"
 	for name, lines := range map[string]string{
-		"never answered":             "0 invoke send [[:send 7 5]]",
-		"the process went on":        "0 invoke send [[:send 7 5]]\n0 invoke send [[:send 7 6]]\n0 ok send [[:send 7 [1 6]]]",
+		"never answered": "0 invoke send [[:send 7 5]]",
+		"the process went on": "0 invoke send [[:send 7 5]]\n0 invoke send [[:send 7 6]]\n" +
+			"0 ok send [[:send 7 [1 6]]]",
 		"answered without its value": "0 invoke send [[:send 7 5]]\n0 info send nil",
 	} {
 		if r := Check(readJepsen(t, jepsenScript(lines+read)), JepsenOptions()); !r.Valid() {
@@ -341,7 +347,8 @@ func TestASampleOfJepsensIsRead(t *testing.T) {
 		t.Errorf("%+v\n%s", s, dump(h))
 	}
 	corrupted := readJepsen(t, strings.ReplaceAll(string(text), "[4 13]", "[4 14]"))
-	if r := CheckWithPorcupine(corrupted, JepsenOptions()); r.Count("inconsistent-offsets") == 0 && r.Count("phantom") == 0 {
+	if r := CheckWithPorcupine(corrupted, JepsenOptions()); r.Count("inconsistent-offsets") == 0 &&
+		r.Count("phantom") == 0 {
 		t.Error(r)
 	}
 }
@@ -351,11 +358,15 @@ func TestInvalidJepsenHistoriesNameTheLine(t *testing.T) {
 		"[:a]\n:b": "line 1: an operation must be a map",
 		"{:type :invoke, :f :send, :value [[:send 1 2]], :process 0}\n{:type :good, :process 0}": "line 2: :type must be",
 		"{:type :ok, :f :send, :value [[:sing 1 2]], :process 0}":                                "line 1: expected [:send",
-		"{:type :ok, :f :send, :value [[:send 1 [2]]], :process 0}":                              "line 1: a record must be [offset value]",
-		"{:type :ok, :f :send, :value [[:send 1 [:a 2]]], :process 0}":                           `line 1: "a" is not an offset`,
-		"{:type :ok, :f :send, :value [[:send [] 2]], :process 0}":                               "line 1: a vector cannot be a key",
-		"{:type :ok, :f :send, :value [[:send 1 {}]], :process 0}":                               "line 1: a map cannot be a value",
-		"{:type :ok, :f :poll, :value [[:poll {1 [[nil 2]]}]], :process 0}":                      "line 1: 2@1 was polled without",
+		"{:type :ok, :f :send, :value [[:send 1 [2]]], :process 0}": "line 1: a record " +
+			"must be [offset value]",
+		"{:type :ok, :f :send, :value [[:send 1 [:a 2]]], :process 0}": `line 1: "a" is not an offset`,
+		"{:type :ok, :f :send, :value [[:send [] 2]], :process 0}": "line 1: a vector " +
+			"cannot be a key",
+		"{:type :ok, :f :send, :value [[:send 1 {}]], :process 0}": "line 1: a map " +
+			"cannot be a value",
+		"{:type :ok, :f :poll, :value [[:poll {1 [[nil 2]]}]], :process 0}": "line 1: 2@1 " +
+			"was polled without",
 		"{:type :ok, :f :crash}":                       "line 1: the operation has no :process",
 		"{:type :ok, :f :crash, :process 99999999999}": "line 1: process 99999999999",
 		"\n{:type :ok, :f :poll, :value [[:poll {1":    "line 2: unexpected end of the text",

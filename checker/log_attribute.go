@@ -53,9 +53,11 @@ func (g *attributor) checkWasSent(id ID, r *row, rec Record, sends ...sentRecord
 		}
 	}
 	if failed >= 0 {
-		g.reportIllegal("failed-read", []ID{failed, id}, "value %s at offset %d was read, but its produce or transaction had failed", g.history.valueText(rec.Value), rec.Offset)
+		g.reportIllegal("failed-read", []ID{failed, id}, "value %s at offset %d was read, "+
+			"but its produce or transaction had failed", g.history.valueText(rec.Value), rec.Offset)
 	} else {
-		g.reportIllegal("phantom", []ID{id}, "value %s at offset %d had not been sent to this partition", g.history.valueText(rec.Value), rec.Offset)
+		g.reportIllegal("phantom", []ID{id}, "value %s at offset %d had not been sent to this partition",
+			g.history.valueText(rec.Value), rec.Offset)
 	}
 	return false
 }
@@ -64,7 +66,8 @@ func (g *attributor) checkWasSent(id ID, r *row, rec Record, sends ...sentRecord
 // transaction ends, no reader of committed records may get it.
 func (g *attributor) checkPrecommitted(id ID, r *row, rec Record, from sentRecord) {
 	if r.txn != 0 && r.txn == g.row(from.produce).txn && r.has(ReadCommitted) {
-		g.report("precommitted-read", []ID{from.produce, id}, "value %s at offset %d was read in the transaction that sent it", g.history.valueText(rec.Value), rec.Offset)
+		g.report("precommitted-read", []ID{from.produce, id}, "value %s at offset %d was read in the transaction "+
+			"that sent it", g.history.valueText(rec.Value), rec.Offset)
 	}
 }
 
@@ -93,7 +96,8 @@ func (g *attributor) attribute(id ID, rec Record, from sentRecord, isFirst bool)
 func (g *attributor) compareSentTimestamp(id ID, rec Record, from sentRecord) {
 	sent := g.history.recordsOf(g.row(from.produce))[from.index].Timestamp
 	if sent != Unknown && rec.Timestamp != Unknown && sent != rec.Timestamp {
-		g.report("inconsistent-timestamp", []ID{from.produce, id}, "offset %d was sent with the timestamp %d and read with %d", rec.Offset, sent, rec.Timestamp)
+		g.report("inconsistent-timestamp", []ID{from.produce, id},
+			"offset %d was sent with the timestamp %d and read with %d", rec.Offset, sent, rec.Timestamp)
 	}
 }
 
@@ -112,10 +116,12 @@ func (g *attributor) addCopy(s placement) {
 func (g *attributor) reportMisplaced(id ID, rec Record, from sentRecord, base int64) {
 	expected := addOffset(base, int(from.index))
 	if c := g.known.get(uint64(expected)); c != nil && c.set && c.value == rec.Value {
-		g.reportIllegal("duplicate", []ID{c.source, id}, "value %s is at the offsets %d and %d", g.history.valueText(rec.Value), expected, rec.Offset)
+		g.reportIllegal("duplicate", []ID{c.source, id}, "value %s is at the offsets %d and %d",
+			g.history.valueText(rec.Value), expected, rec.Offset)
 		return
 	}
-	g.reportIllegal("split-batch", []ID{from.produce, id}, "record %d of the batch at %d is at offset %d", from.index, base, rec.Offset)
+	g.reportIllegal("split-batch", []ID{from.produce, id}, "record %d of the batch at %d is at offset %d",
+		from.index, base, rec.Offset)
 }
 
 // resolveAmbiguous attributes the values that were sent several times. It first resolves those
@@ -132,7 +138,8 @@ func (g *attributor) resolveAmbiguous() {
 		switch rest := g.unexplained(v); {
 		case len(rest) == 0:
 		case len(rest) > len(unplaced) && !mayRepeat:
-			g.reportIllegal("duplicate", []ID{g.sent.repeated[v][0].produce, rest[len(rest)-1].fetch}, "value %s was sent %d times, and is at %d offsets too many",
+			g.reportIllegal("duplicate", []ID{g.sent.repeated[v][0].produce, rest[len(rest)-1].fetch},
+				"value %s was sent %d times, and is at %d offsets too many",
 				g.history.valueText(v), len(g.sent.repeated[v]), len(rest)-len(unplaced))
 		default:
 			g.guessPlacements(v, rest)
@@ -154,7 +161,9 @@ func (g *attributor) resolveUnique(v Value) bool {
 
 // unexplained returns the observations of a value that no batch of known place explains.
 func (g *attributor) unexplained(v Value) []readObservation {
-	g.ambiguous[v] = slices.DeleteFunc(g.ambiguous[v], func(s readObservation) bool { return g.isExplained(v, s.offset) })
+	g.ambiguous[v] = slices.DeleteFunc(g.ambiguous[v], func(s readObservation) bool {
+		return g.isExplained(v, s.offset)
+	})
 	return g.ambiguous[v]
 }
 

@@ -3,9 +3,17 @@ package checker
 // endCases are about the end of the log.
 func endCases() []anomalyCase {
 	return []anomalyCase{{
-		name:    "lost-write",
-		invalid: func(t testHistory) { t.produce(1, 0, 1, 0, 10); t.produce(1, 2, 3, 1, 11); t.fetch(2, 4, 5, 0, 1, 10) },
-		valid:   func(t testHistory) { t.produce(1, 0, 1, 0, 10); t.produce(1, 2, 4, 1, 11); t.fetch(2, 4, 5, 0, 1, 10) },
+		name: "lost-write",
+		invalid: func(t testHistory) {
+			t.produce(1, 0, 1, 0, 10)
+			t.produce(1, 2, 3, 1, 11)
+			t.fetch(2, 4, 5, 0, 1, 10)
+		},
+		valid: func(t testHistory) {
+			t.produce(1, 0, 1, 0, 10)
+			t.produce(1, 2, 4, 1, 11)
+			t.fetch(2, 4, 5, 0, 1, 10)
+		},
 	}, {
 		name:    "lost-write", // acknowledged without an offset, and the log has no room for it
 		invalid: func(t testHistory) { t.produce(1, 0, 1, Unknown, 10); t.produce(1, 2, 3, 0, 11) },
@@ -82,7 +90,11 @@ func endCases() []anomalyCase {
 	}, {
 		name:    "torn-batch",
 		invalid: func(t testHistory) { t.produce(1, 0, 5, 0, 10, 11); t.fetch(2, 2, 3, 0, 1, 10) },
-		valid:   func(t testHistory) { t.produce(1, 0, 5, 0, 10); t.produce(1, 0, 5, 1, 11); t.fetch(2, 2, 3, 0, 1, 10) },
+		valid: func(t testHistory) {
+			t.produce(1, 0, 5, 0, 10)
+			t.produce(1, 0, 5, 1, 11)
+			t.fetch(2, 2, 3, 0, 1, 10)
+		},
 	}, {
 		name:    "hole",
 		invalid: func(t testHistory) { t.produceIndeterminate(1, 0, 1, 10, 11); t.produce(1, 2, 3, 1, 12) },

@@ -60,7 +60,8 @@ func boolToInt(b bool) int {
 // collectClaims derives the claims from all operations of the partition, and sorts them.
 func (p *partitionLog) collectClaims() {
 	p.claims = make([]endClaim, 0, 1+len(p.produces)+len(p.fetches)+len(p.offsetOps))
-	p.claims = append(p.claims, endClaim{invoke: math.MinInt64, ret: math.MinInt64, id: -1, kind: exactEnd}) // every log is empty at the beginning
+	// every log is empty at the beginning
+	p.claims = append(p.claims, endClaim{invoke: math.MinInt64, ret: math.MinInt64, id: -1, kind: exactEnd})
 	p.addAppendClaims()
 	for _, id := range p.fetches {
 		if r := p.row(id); fetchSucceeded(r) {
@@ -99,7 +100,8 @@ func (p *partitionLog) appendDeadline(r *row) int64 {
 }
 
 func (p *partitionLog) addAppendClaim(s placement, ret int64) {
-	p.claims = append(p.claims, endClaim{s.base, addOffset(s.base, s.count), p.row(s.op).invoke, ret, s.op, appendedBatch})
+	p.claims = append(p.claims,
+		endClaim{s.base, addOffset(s.base, s.count), p.row(s.op).invoke, ret, s.op, appendedBatch})
 }
 
 func (p *partitionLog) addClaim(kind claimKind, at int64, id ID, r *row) {
@@ -117,7 +119,7 @@ func (p *partitionLog) addFetchClaims(id ID, r *row) {
 			p.addClaim(staleEnd, r.highWatermark(), id, r)
 		}
 	}
-	if end := p.endAfterRecords(r); end > r.highWatermark() || p.opts.EndMayLag && end > 0 {
+	if end := p.endAfterRecords(r); end > r.highWatermark() || (p.opts.EndMayLag && end > 0) {
 		p.addClaim(minimumEnd, end, id, r)
 	}
 }
@@ -130,7 +132,8 @@ func (p *partitionLog) endAfterRecords(r *row) int64 {
 		return 0
 	}
 	last := records[len(records)-1]
-	if from, ok := p.sent.unique(last.Value); ok && p.baseOffset[from.produce] != subtractOffset(last.Offset, from.index) {
+	from, ok := p.sent.unique(last.Value)
+	if ok && p.baseOffset[from.produce] != subtractOffset(last.Offset, from.index) {
 		return 0 // reported already
 	}
 	if s := p.sent.mapFor(last.Value).get(uint64(last.Value)); s == nil || !s.set {
@@ -174,7 +177,8 @@ func (p *partitionLog) collectReportedEnds() *runningMax {
 // needsReportedEnds reports whether any operation has to be compared with the reported ends.
 func (p *partitionLog) needsReportedEnds() bool {
 	for _, id := range p.offsetOps {
-		if r := p.row(id); r.kind == ListOffsetsOp && r.requestedTimestamp() != Latest && r.requestedTimestamp() != Earliest {
+		r := p.row(id)
+		if r.kind == ListOffsetsOp && r.requestedTimestamp() != Latest && r.requestedTimestamp() != Earliest {
 			return true
 		}
 	}

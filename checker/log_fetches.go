@@ -48,7 +48,8 @@ func (p *partitionLog) checkHighWatermark(id ID, r *row) {
 	}
 	for _, rec := range p.history.recordsOf(r) {
 		if rec.Offset >= r.highWatermark() {
-			p.reportIllegal("past-high-watermark", []ID{id}, "returned offset %d, but the high watermark is %d", rec.Offset, r.highWatermark())
+			p.reportIllegal("past-high-watermark", []ID{id}, "returned offset %d, but the high watermark is %d",
+				rec.Offset, r.highWatermark())
 			return
 		}
 	}

@@ -3,10 +3,12 @@ package checker
 // checkFinalRead checks that every record that was known before is in the final read. From the
 // annotation FinalRead on, every partition is read from its start to its end.
 func (p *partitionLog) checkFinalRead() {
-	if p.finalRead == never || p.gapsAllowed() && !p.opts.hasOnlyTxnGaps(p.tp.Topic) {
+	if p.finalRead == never || (p.gapsAllowed() && !p.opts.hasOnlyTxnGaps(p.tp.Topic)) {
 		return
 	}
-	f := finalReadChecker{partitionLog: p, start: p.maxKnownStart(), end: p.finalReadEnd(), lastOffset: p.finalReadLastOffset()}
+	f := finalReadChecker{
+		partitionLog: p, start: p.maxKnownStart(), end: p.finalReadEnd(), lastOffset: p.finalReadLastOffset(),
+	}
 	for i := range p.claims {
 		if s := &p.claims[i]; s.kind == appendedBatch && p.isCommitted(p.row(s.id)) {
 			f.checkBatch(s)
@@ -17,7 +19,8 @@ func (p *partitionLog) checkFinalRead() {
 	}
 	for _, id := range p.produces {
 		if r := p.row(id); p.baseOffset[id] == unknownBase && p.mustPersist(r) && r.count > 0 {
-			p.report("unseen", []ID{id}, "the batch was acknowledged without an offset, and none of its records was ever read")
+			p.report("unseen", []ID{id},
+				"the batch was acknowledged without an offset, and none of its records was ever read")
 		}
 	}
 }
@@ -38,7 +41,8 @@ func (p *partitionLog) maxKnownStart() int64 {
 		for _, id := range ids {
 			r := p.row(id)
 			start = max(start, reportedStart(r))
-			if p.opts.Retention && r.kind == FetchOp && r.invoke >= p.finalRead && (r.has(Seek) || r.offset == Unknown) {
+			if p.opts.Retention && r.kind == FetchOp && r.invoke >= p.finalRead &&
+				(r.has(Seek) || r.offset == Unknown) {
 				start = max(start, firstOffset(p.history, r))
 			}
 		}
@@ -78,18 +82,21 @@ func (p *partitionLog) finalReadLastOffset() int64 {
 func (f *finalReadChecker) checkBatch(s *endClaim) {
 	for o := max(s.start, f.start); o < s.end; o++ {
 		c := f.known.get(uint64(o))
-		if c == nil || !c.set || c.wasRead && c.lastRead >= f.finalRead {
+		if c == nil || !c.set || (c.wasRead && c.lastRead >= f.finalRead) {
 			continue
 		}
 		switch isBeyondEnd := f.end != Unknown && o >= f.end; {
 		case c.reportedLost: // reported already
 		case isBeyondEnd && f.opts.EndMayLag:
-			f.report("lost-write", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read, which ends at %d", f.history.valueText(c.value), o, f.end)
+			f.report("lost-write", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read, "+
+				"which ends at %d", f.history.valueText(c.value), o, f.end)
 		case isBeyondEnd: // reported already by checkOrder
 		case o < f.lastOffset:
-			f.report("lost-write", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read, which reached %d", f.history.valueText(c.value), o, f.lastOffset)
+			f.report("lost-write", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read, "+
+				"which reached %d", f.history.valueText(c.value), o, f.lastOffset)
 		default:
-			f.report("unseen", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read", f.history.valueText(c.value), o)
+			f.report("unseen", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read",
+				f.history.valueText(c.value), o)
 		}
 		return
 	}

@@ -50,7 +50,13 @@ func (p *partitionLog) checkGaps() {
 	if p.illegal || p.inconclusive || len(p.gaps)+len(batches) == 0 {
 		return
 	}
-	search := gapSearch{gaps: p.gaps, batches: batches, used: make([]bool, len(batches)), stepsLeft: maxGapSearchSteps, release: p.lastRelease}
+	search := gapSearch{
+		gaps:      p.gaps,
+		batches:   batches,
+		used:      make([]bool, len(batches)),
+		stepsLeft: maxGapSearchSteps,
+		release:   p.lastRelease,
+	}
 	switch {
 	case search.fillFrom(0, math.MinInt64):
 	case search.stepsLeft <= 0:
@@ -58,7 +64,8 @@ func (p *partitionLog) checkGaps() {
 	case search.deepest < len(p.gaps):
 		p.reportHole(&p.gaps[search.deepest])
 	default:
-		p.reportIllegal("lost-write", []ID{search.unplaceable}, "the batch was acknowledged, but the log has no room for it")
+		p.reportIllegal("lost-write", []ID{search.unplaceable},
+			"the batch was acknowledged, but the log has no room for it")
 	}
 }
 
@@ -88,7 +95,8 @@ func (g *gap) canBeFilled(batches []unplacedBatch) bool {
 		if !g.admits(f) {
 			continue
 		}
-		if sum += f.count; sum >= g.size() || f.mayDuplicate {
+		sum += f.count
+		if sum >= g.size() || f.mayDuplicate {
 			return true
 		}
 	}

@@ -75,8 +75,16 @@ func (p *partitionLog) offsetRange() valueRange {
 // the first response to show that offset.
 func (p *partitionLog) noteRecord(id ID, r *row, rec Record) (isFirst bool) {
 	c := p.known.getOrAdd(uint64(rec.Offset))
-	if isFirst = !c.set; isFirst {
-		*c = knownRecord{value: rec.Value, timestamp: rec.Timestamp, firstKnown: r.ret, lastRead: math.MinInt64, source: id, set: true}
+	isFirst = !c.set
+	if isFirst {
+		*c = knownRecord{
+			value:      rec.Value,
+			timestamp:  rec.Timestamp,
+			firstKnown: r.ret,
+			lastRead:   math.MinInt64,
+			source:     id,
+			set:        true,
+		}
 	}
 	if c.value != rec.Value {
 		p.reportConflict(c, id, r, rec)
@@ -95,7 +103,8 @@ func (p *partitionLog) noteRecord(id ID, r *row, rec Record) (isFirst bool) {
 // reportConflict reports that an offset holds two different values.
 func (p *partitionLog) reportConflict(c *knownRecord, id ID, r *row, rec Record) {
 	p.hasConflict = true
-	p.reportIllegal("inconsistent-offsets", []ID{c.source, id}, "offset %d holds %s and %s", rec.Offset, p.history.valueText(c.value), p.history.valueText(rec.Value))
+	p.reportIllegal("inconsistent-offsets", []ID{c.source, id}, "offset %d holds %s and %s",
+		rec.Offset, p.history.valueText(c.value), p.history.valueText(rec.Value))
 	if r.kind == FetchOp {
 		p.reportLostWrite(rec.Offset, rec.Offset+1, id)
 	}
@@ -107,6 +116,7 @@ func (p *partitionLog) compareTimestamps(c *knownRecord, id ID, rec Record) {
 	case c.timestamp == Unknown:
 		c.timestamp = rec.Timestamp
 	case rec.Timestamp != Unknown:
-		p.report("inconsistent-timestamp", []ID{c.source, id}, "offset %d was returned with the timestamps %d and %d", rec.Offset, c.timestamp, rec.Timestamp)
+		p.report("inconsistent-timestamp", []ID{c.source, id}, "offset %d was returned with the timestamps %d and %d",
+			rec.Offset, c.timestamp, rec.Timestamp)
 	}
 }

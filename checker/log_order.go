@@ -58,14 +58,17 @@ func (p *partitionLog) addOpenGap(lowerBounds []endClaim, cover *endClaim, relea
 	p.inconclusive = true
 	last := lowerBounds[len(lowerBounds)-1]
 	i := slices.IndexFunc(p.claims, func(s endClaim) bool { return s.start == last.start && s.isLowerBound() })
-	p.gaps = append(p.gaps, gap{from: cover.end, to: last.start, nextClaim: i, evidence: last.id, release: release, open: true})
+	p.gaps = append(p.gaps,
+		gap{from: cover.end, to: last.start, nextClaim: i, evidence: last.id, release: release, open: true})
 }
 
 // alignLowerBound moves a lower bound of the end to a batch boundary: up if it is inside a
 // batch, because batches are appended whole, and down if it is in a gap.
 func (p *partitionLog) alignLowerBound(s, cover *endClaim) {
-	if s.end = cover.end; s.kind == staleEnd && s.start < cover.end && cover.start < s.start {
-		p.report("torn-batch", []ID{cover.id, s.id}, "reported the end %d inside the batch [%d, %d)", s.start, cover.start, cover.end)
+	s.end = cover.end
+	if s.kind == staleEnd && s.start < cover.end && cover.start < s.start {
+		p.report("torn-batch", []ID{cover.id, s.id}, "reported the end %d inside the batch [%d, %d)",
+			s.start, cover.start, cover.end)
 	}
 }
 
@@ -73,10 +76,12 @@ func (p *partitionLog) alignLowerBound(s, cover *endClaim) {
 func (p *partitionLog) reportOverlap(s, cover *endClaim) {
 	switch {
 	case s.kind == exactEnd:
-		p.reportIllegal("torn-batch", []ID{cover.id, s.id}, "reported the end %d inside the batch [%d, %d)", s.start, cover.start, cover.end)
+		p.reportIllegal("torn-batch", []ID{cover.id, s.id}, "reported the end %d inside the batch [%d, %d)",
+			s.start, cover.start, cover.end)
 	case !p.hasConflict:
 		p.hasConflict = true
-		p.reportIllegal("inconsistent-offsets", []ID{cover.id, s.id}, "the batches [%d, %d) and [%d, %d) overlap", cover.start, cover.end, s.start, s.end)
+		p.reportIllegal("inconsistent-offsets", []ID{cover.id, s.id}, "the batches [%d, %d) and [%d, %d) overlap",
+			cover.start, cover.end, s.start, s.end)
 	default:
 		p.illegal = true
 	}
@@ -117,11 +122,13 @@ func (p *partitionLog) reportOutOfOrder(late, early *endClaim) {
 	ops := []ID{early.id, late.id}
 	switch {
 	case late.kind == appendedBatch && early.kind == appendedBatch:
-		p.reportIllegal("nonmonotonic-append", ops, "appended at %d, below the earlier batch at %d", late.start, early.start)
+		p.reportIllegal("nonmonotonic-append", ops, "appended at %d, below the earlier batch at %d",
+			late.start, early.start)
 	case late.kind == appendedBatch && p.fetchReturned(early.id, late):
 		p.illegal = true // read before it was sent: reported as a phantom
 	case late.kind == appendedBatch:
-		p.reportIllegal("append-below-end", ops, "appended at %d, below the end %d reported before", late.start, early.start)
+		p.reportIllegal("append-below-end", ops, "appended at %d, below the end %d reported before",
+			late.start, early.start)
 	default:
 		p.reportOldEnd(late, early)
 	}
@@ -129,9 +136,10 @@ func (p *partitionLog) reportOutOfOrder(late, early *endClaim) {
 
 // fetchReturned reports whether a fetch returned a record of the batch.
 func (p *partitionLog) fetchReturned(id ID, batch *endClaim) bool {
-	return id >= 0 && p.row(id).kind == FetchOp && slices.ContainsFunc(p.history.recordsOf(p.row(id)), func(rec Record) bool {
-		return batch.start <= rec.Offset && rec.Offset < batch.end
-	})
+	return id >= 0 && p.row(id).kind == FetchOp &&
+		slices.ContainsFunc(p.history.recordsOf(p.row(id)), func(rec Record) bool {
+			return batch.start <= rec.Offset && rec.Offset < batch.end
+		})
 }
 
 // reportOldEnd reports that late states an end of the log that was out of date when it was
@@ -145,7 +153,8 @@ func (p *partitionLog) reportOldEnd(late, early *endClaim) {
 	if early.kind == appendedBatch {
 		name = "stale-read"
 	}
-	p.reportIllegal(name, []ID{early.id, late.id}, "reported the end %d when it was at least %d", late.start, early.minEnd())
+	p.reportIllegal(name, []ID{early.id, late.id}, "reported the end %d when it was at least %d",
+		late.start, early.minEnd())
 }
 
 // maxLostWriteScan limits how many offsets are searched for one lost record.
@@ -160,7 +169,8 @@ func (p *partitionLog) reportLostWrite(from, to int64, reader ID) bool {
 		c := p.known.get(uint64(o))
 		if c != nil && c.set && c.firstKnown < r.invoke && c.lastRead < r.invoke {
 			c.reportedLost = true
-			p.report("lost-write", []ID{c.source, reader}, "value %s at offset %d was known before, and is missing", p.history.valueText(c.value), o)
+			p.report("lost-write", []ID{c.source, reader}, "value %s at offset %d was known before, and is missing",
+				p.history.valueText(c.value), o)
 			return true
 		}
 	}

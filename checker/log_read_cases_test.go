@@ -14,7 +14,8 @@ func readingCases() []anomalyCase {
 		name: "int-poll-skip",
 		invalid: func(t testHistory) {
 			three(t)
-			t.fetchWith(2, 2, 3, seek, FetchResult{Records: slices.Delete(recordsAt(0, 10, 11, 12), 1, 2), HighWatermark: 3})
+			t.fetchWith(2, 2, 3,
+				seek, FetchResult{Records: slices.Delete(recordsAt(0, 10, 11, 12), 1, 2), HighWatermark: 3})
 		},
 		valid: func(t testHistory) {
 			three(t)
@@ -24,11 +25,13 @@ func readingCases() []anomalyCase {
 		name: "int-nonmonotonic-poll",
 		invalid: func(t testHistory) {
 			three(t)
-			t.fetchWith(2, 2, 3, seek, FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(1, 11)...), HighWatermark: 3})
+			t.fetchWith(2, 2, 3,
+				seek, FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(1, 11)...), HighWatermark: 3})
 		},
 		valid: func(t testHistory) {
 			three(t)
-			t.fetchWith(2, 2, 3, seek, FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(2, 12)...), HighWatermark: 3})
+			t.fetchWith(2, 2, 3,
+				seek, FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(2, 12)...), HighWatermark: 3})
 		},
 	}, {
 		name: "poll-skip", // in one fetch
@@ -163,12 +166,14 @@ func startCases() []anomalyCase {
 		invalid: func(t testHistory) {
 			three(t)
 			t.deleteRecords(1, 2, 3, 2, 2)
-			t.fetchWith(2, 4, 5, Fetch{From: 1}, FetchResult{Records: recordsAt(1, 11, 12), HighWatermark: 3, LogStart: 2})
+			t.fetchWith(2, 4, 5, Fetch{From: 1},
+				FetchResult{Records: recordsAt(1, 11, 12), HighWatermark: 3, LogStart: 2})
 		},
 		valid: func(t testHistory) {
 			three(t)
 			t.deleteRecords(1, 2, 4, 2, 2)
-			t.fetchWith(2, 4, 5, Fetch{From: 1}, FetchResult{Records: recordsAt(1, 11, 12), HighWatermark: 3, LogStart: 2})
+			t.fetchWith(2, 4, 5, Fetch{From: 1},
+				FetchResult{Records: recordsAt(1, 11, 12), HighWatermark: 3, LogStart: 2})
 		},
 	}, {
 		name:    "false-out-of-range",
@@ -222,7 +227,11 @@ func timeCases() []anomalyCase {
 	}, {
 		name:    "timestamp-lookup-missed",
 		invalid: func(t testHistory) { three(t); t.listOffsets(2, 2, 3, 1011, 2, 1011) },
-		valid:   func(t testHistory) { three(t); t.deleteRecords(1, 1, 2, 2, 2); t.listOffsets(2, 2, 3, 1011, 2, 1011) },
+		valid: func(t testHistory) {
+			three(t)
+			t.deleteRecords(1, 1, 2, 2, 2)
+			t.listOffsets(2, 2, 3, 1011, 2, 1011)
+		},
 	}, {
 		name:    "timestamp-lookup-missed", // the response has no record
 		invalid: func(t testHistory) { three(t); t.listOffsets(2, 2, 3, 1012, Unknown, Unknown) },
@@ -270,8 +279,12 @@ func topicCases() []anomalyCase {
 		invalid: func(t testHistory) { create(t, 0, 1); lookUp(t, 7, 8, false) },
 		valid:   func(t testHistory) { create(t, 0, 1); lookUp(t, 6, 8, false) },
 	}, {
-		name:    "deleted-topic-returned",
-		invalid: func(t testHistory) { create(t, 0, 1); t.OK(t.InvokeDeleteTopic(1, 2, "t"), 3); lookUp(t, 4, 5, true) },
+		name: "deleted-topic-returned",
+		invalid: func(t testHistory) {
+			create(t, 0, 1)
+			t.OK(t.InvokeDeleteTopic(1, 2, "t"), 3)
+			lookUp(t, 4, 5, true)
+		},
 		valid: func(t testHistory) {
 			create(t, 0, 1)
 			t.OK(t.InvokeDeleteTopic(1, 2, "t"), 3)

@@ -15,11 +15,13 @@ func (s *startChecker) checkRetention(id ID, r *row, start int64) {
 	switch {
 	case !ok:
 	case s.opts.RetentionBytes == 0:
-		s.report("deleted-too-early", []ID{id}, "reported the start %d, but offset %d had the timestamp %d, and %d was old enough", start, o, t, oldest-1)
+		s.report("deleted-too-early", []ID{id},
+			"reported the start %d, but offset %d had the timestamp %d, and %d was old enough", start, o, t, oldest-1)
 	case !s.gapsAllowed():
 		o = s.lastYoungOffset(o, start, oldest)
 		if size := s.maxBytesAfter(o, r.ret); size < s.opts.RetentionBytes {
-			s.report("deleted-too-much", []ID{id}, "reported the start %d, but at most %d bytes followed offset %d, and %d must be kept", start, size, o, s.opts.RetentionBytes)
+			s.report("deleted-too-much", []ID{id}, "reported the start %d, but at most %d bytes followed offset %d, "+
+				"and %d must be kept", start, size, o, s.opts.RetentionBytes)
 		}
 	}
 }
@@ -27,7 +29,9 @@ func (s *startChecker) checkRetention(id ID, r *row, start int64) {
 // lastYoungOffset returns the last offset in [from, to) whose timestamp is at least oldest. The offset
 // from must be such a one.
 func (s *startChecker) lastYoungOffset(from, to, oldest int64) int64 {
-	return from - 1 + int64(sort.Search(int(to-from), func(i int) bool { return s.timestamps.firstIndex(from+int64(i), to, oldest) < 0 }))
+	return from - 1 + int64(sort.Search(int(to-from), func(i int) bool {
+		return s.timestamps.firstIndex(from+int64(i), to, oldest) < 0
+	}))
 }
 
 // maxBytesAfter returns how many bytes any replica can have had after an offset at a time, but

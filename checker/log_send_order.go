@@ -35,11 +35,13 @@ func (p *partitionLog) checkSendOrder() {
 		before, ok := furthest[session]
 		switch {
 		case ok && base < before.base && r.txn != 0 && r.txn == p.row(before.id).txn:
-			p.report("int-nonmonotonic-send", []ID{before.id, id}, "sent after the batch at %d, but is at %d", before.base, base)
+			p.report("int-nonmonotonic-send", []ID{before.id, id}, "sent after the batch at %d, but is at %d",
+				before.base, base)
 		case ok && base < before.base:
-			p.report("nonmonotonic-send", []ID{before.id, id}, "sent after the batch at %d, but is at %d", before.base, base)
+			p.report("nonmonotonic-send", []ID{before.id, id}, "sent after the batch at %d, but is at %d",
+				before.base, base)
 		}
-		ordersLater := r.producer != Unknown || r.outcome == OK && r.acks != 0
+		ordersLater := r.producer != Unknown || (r.outcome == OK && r.acks != 0)
 		if ordersLater && (!ok || base > before.base) {
 			furthest[session] = last{base, id}
 		}

@@ -16,14 +16,20 @@ func rngOf(t *rapid.T) *rand.Rand { return rand.New(rand.NewPCG(rapid.Uint64().D
 
 func TestHistoriesOfACorrectLogAreValid(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		size := simOptions{clients: rapid.IntRange(1, 8).Draw(t, "clients"), ops: rapid.IntRange(1, 400).Draw(t, "ops"),
-			batch: rapid.IntRange(1, 5).Draw(t, "batch"), indeterminate: rapid.Bool().Draw(t, "maybes"), trims: rapid.Bool().Draw(t, "trims"),
-			pipelines: rapid.Bool().Draw(t, "pipes"), resends: rapid.Bool().Draw(t, "resends"), staleEnds: rapid.Bool().Draw(t, "lags")}
+		size := simOptions{clients: rapid.IntRange(1, 8).Draw(t, "clients"),
+			ops:           rapid.IntRange(1, 400).Draw(t, "ops"),
+			batch:         rapid.IntRange(1, 5).Draw(t, "batch"),
+			indeterminate: rapid.Bool().Draw(t, "maybes"),
+			trims:         rapid.Bool().Draw(t, "trims"),
+			pipelines:     rapid.Bool().Draw(t, "pipes"),
+			resends:       rapid.Bool().Draw(t, "resends"),
+			staleEnds:     rapid.Bool().Draw(t, "lags")}
 		h := newLogSim(rngOf(t), size, noFault).run()
 		if r := Check(h, Options{EndMayLag: size.staleEnds}); !r.Valid() {
 			t.Fatal(r)
 		}
-		if r := CheckWithPorcupine(h, Options{EndMayLag: size.staleEnds, WindowSize: rapid.IntRange(2, 64).Draw(t, "window")}); !r.Valid() {
+		if r := CheckWithPorcupine(h,
+			Options{EndMayLag: size.staleEnds, WindowSize: rapid.IntRange(2, 64).Draw(t, "window")}); !r.Valid() {
 			t.Fatal(r)
 		}
 	})
@@ -34,8 +40,10 @@ func TestOneThingWrongIsFound(t *testing.T) {
 		t.Run(faultNames[p], func(t *testing.T) {
 			corrupted := 0
 			rapid.Check(t, func(t *rapid.T) {
-				size := simOptions{clients: rapid.IntRange(1, 4).Draw(t, "clients"), ops: rapid.IntRange(5, 60).Draw(t, "ops"),
-					batch: rapid.IntRange(1, 4).Draw(t, "batch"), pipelines: rapid.Bool().Draw(t, "pipes")}
+				size := simOptions{
+					clients: rapid.IntRange(1, 4).Draw(t, "clients"), ops: rapid.IntRange(5, 60).Draw(t, "ops"),
+					batch: rapid.IntRange(1, 4).Draw(t, "batch"), pipelines: rapid.Bool().Draw(t, "pipes"),
+				}
 				w := newLogSim(rngOf(t), size, p)
 				h := w.run()
 				if !w.faultDone {
@@ -69,7 +77,8 @@ func porcupineVerdict(h *History) porcupine.CheckResult {
 			if a, is := in.(models.Append); is && a.Optional {
 				ret = 1 << 40
 			}
-			ops = append(ops, porcupine.Operation{ClientId: int(op.Process), Input: in, Output: out, Call: op.Invoke, Return: ret})
+			ops = append(ops,
+				porcupine.Operation{ClientId: int(op.Process), Input: in, Output: out, Call: op.Invoke, Return: ret})
 		}
 	}
 	return porcupine.CheckOperationsTimeout(models.Log(models.EmptyLog()), ops, time.Second)
@@ -92,7 +101,9 @@ func modelOperation(op Op) (in, out any, ok bool) {
 	case op.Kind == ListOffsetsOp && op.Aux1 == Latest && op.Outcome == OK:
 		return models.Read{From: models.UnknownOffset}, models.ReadResult{End: op.Offset}, true
 	case op.Kind == DeleteRecordsOp && op.Outcome == OK:
-		return models.Read{From: models.UnknownOffset, Lagging: true}, models.ReadResult{End: max(op.Offset, op.Aux1)}, true
+		return models.Read{From: models.UnknownOffset, Lagging: true}, models.ReadResult{
+			End: max(op.Offset, op.Aux1),
+		}, true
 	case op.Kind == ListOffsetsOp && op.Offset != Unknown && op.Outcome == OK:
 		end := op.Offset
 		if op.Aux1 != Earliest {
@@ -122,7 +133,8 @@ func TestSweepAndPorcupineAgree(t *testing.T) {
 				continue
 			}
 			if part.illegal != (verdict == porcupine.Illegal) {
-				t.Fatalf("%s: the sweep says illegal = %v, and Porcupine %v\n%v\n%s", faultNames[p], part.illegal, verdict, c.result, dump(h))
+				t.Fatalf("%s: the sweep says illegal = %v, and Porcupine %v\n%v\n%s",
+					faultNames[p], part.illegal, verdict, c.result, dump(h))
 			}
 			if part.illegal {
 				wrong++
@@ -131,7 +143,8 @@ func TestSweepAndPorcupineAgree(t *testing.T) {
 			}
 		}
 		for _, window := range []int{4, 64} {
-			if r := CheckWithPorcupine(h, Options{WindowSize: window}); r.Count("checkers-disagree") > 0 || r.Count("porcupine-unknown") > 0 && len(r.Counts) == 1 {
+			r := CheckWithPorcupine(h, Options{WindowSize: window})
+			if r.Count("checkers-disagree") > 0 || (r.Count("porcupine-unknown") > 0 && len(r.Counts) == 1) {
 				t.Fatalf("window %d: %v\n%s", window, r, dump(h))
 			}
 		}

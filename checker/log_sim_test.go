@@ -45,8 +45,11 @@ const (
 	faultCount
 )
 
-var faultNames = [...]string{"nothing", "drop an acknowledged batch", "append twice", "swap two records read", "shift an offset",
-	"resurrect a failed batch", "read past the high watermark", "return an old end", "cut the tail", "skip a record", "a record without a producer", "an end inside a batch"}
+var faultNames = [...]string{
+	"nothing", "drop an acknowledged batch", "append twice", "swap two records read", "shift an offset",
+	"resurrect a failed batch", "read past the high watermark", "return an old end", "cut the tail", "skip a record",
+	"a record without a producer", "an end inside a batch",
+}
 
 type simStep struct {
 	Op
@@ -81,7 +84,8 @@ func newLogSim(rng *rand.Rand, size simOptions, wrong logFault) *logSim {
 	w := &logSim{rng: rng, fault: wrong, staleEnds: size.staleEnds, faultCountdown: rng.IntN(max(1, size.ops/3))}
 	for i := range size.clients {
 		c := &simClient{process: int32(i), seek: true, producer: Unknown}
-		if c.pipelined = size.pipelines && i%2 == 0; c.pipelined && i%4 == 0 {
+		c.pipelined = size.pipelines && i%2 == 0
+		if c.pipelined && i%4 == 0 {
 			c.producer = int64(i)
 		}
 		w.addSteps(c, size)
@@ -101,7 +105,8 @@ func (w *logSim) addSteps(c *simClient, size simOptions) {
 			again.effectTime, again.isResend = s.effectTime+w.rng.Int64N(200), true
 			w.steps = append(w.steps, &again)
 		}
-		if at = s.Return + w.rng.Int64N(20); c.pipelined {
+		at = s.Return + w.rng.Int64N(20)
+		if c.pipelined {
 			at = s.Invoke + w.rng.Int64N(10)
 		}
 	}
@@ -177,8 +182,11 @@ func (w *logSim) run() *History {
 	}
 	h.Annotate(last+1, FinalRead, "")
 	for at, done := w.start, false; !done; done = at >= w.end() {
-		op := Op{Kind: FetchOp, Outcome: OK, Process: 99, TP: simTP, Invoke: last + 2, Return: last + 3, Offset: at, Aux1: w.end(),
-			Aux2: w.start, Producer: Unknown, Flags: flagIf(at == w.start, Seek)}
+		op := Op{
+			Kind: FetchOp, Outcome: OK, Process: 99, TP: simTP, Invoke: last + 2, Return: last + 3, Offset: at,
+			Aux1: w.end(),
+			Aux2: w.start, Producer: Unknown, Flags: flagIf(at == w.start, Seek),
+		}
 		for ; at < w.end() && len(op.Records) < 7; at++ {
 			op.Records = append(op.Records, w.record(at))
 		}
@@ -199,7 +207,8 @@ func (w *logSim) injectFault(f logFault, possible bool) bool {
 	if w.fault != f || w.faultDone || !possible {
 		return false
 	}
-	if w.faultCountdown--; w.faultCountdown > 0 {
+	w.faultCountdown--
+	if w.faultCountdown > 0 {
 		return false
 	}
 	w.faultDone = true
@@ -234,7 +243,8 @@ func (w *logSim) appendBatch(s *simStep) {
 	if w.injectFault(shiftOffset, acknowledged) {
 		s.Offset += int64(1 + w.rng.IntN(2))
 	}
-	times := boolToInt(s.takesEffect) + boolToInt(w.injectFault(appendTwice, s.takesEffect)) + boolToInt(w.injectFault(appendFailed, s.Outcome == Fail))
+	times := boolToInt(s.takesEffect) + boolToInt(w.injectFault(appendTwice, s.takesEffect)) +
+		boolToInt(w.injectFault(appendFailed, s.Outcome == Fail))
 	for range times {
 		for _, r := range s.Records {
 			w.log = append(w.log, simRecord{r.Value, r.Timestamp})
@@ -267,7 +277,8 @@ func (w *logSim) read(s *simStep) {
 func (w *logSim) outdatedEnd(s *simStep) int64 {
 	known := int64(0)
 	for _, other := range w.steps {
-		if other.Kind == ProduceOp && other.Outcome == OK && other.Acks != 0 && other.effectTime <= s.effectTime && other.Return < s.Invoke {
+		if other.Kind == ProduceOp && other.Outcome == OK && other.Acks != 0 && other.effectTime <= s.effectTime &&
+			other.Return < s.Invoke {
 			known = max(known, other.Offset)
 		}
 	}

@@ -114,7 +114,7 @@ func (p *partitionLog) maxStartAt(at int64) int64 {
 // requested.
 func (s *startChecker) checkReportedStart(id ID, r *row) {
 	start := reportedStart(r)
-	if start == Unknown || r.kind == DeleteRecordsOp && s.opts.EndMayLag {
+	if start == Unknown || (r.kind == DeleteRecordsOp && s.opts.EndMayLag) {
 		return
 	}
 	if before, ok := s.startKnownTo(r); ok && start < before.value {
@@ -122,7 +122,8 @@ func (s *startChecker) checkReportedStart(id ID, r *row) {
 	}
 	s.checkRetention(id, r, start)
 	if largest := s.maxStart(r); start > largest {
-		s.report("log-start-too-high", []ID{id}, "reported the start %d, but no DeleteRecords had requested more than %d", start, largest)
+		s.report("log-start-too-high", []ID{id},
+			"reported the start %d, but no DeleteRecords had requested more than %d", start, largest)
 	}
 }
 
@@ -146,13 +147,15 @@ func (s *startChecker) mayBeDeposed(r *row) bool {
 func (s *startChecker) checkFetch(id ID, r *row) {
 	records := s.history.recordsOf(r)
 	if before, ok := s.startKnownTo(r); ok && len(records) > 0 && records[0].Offset < before.value {
-		s.report("read-below-log-start", []ID{before.id, id}, "read offset %d, but the log started at %d", records[0].Offset, before.value)
+		s.report("read-below-log-start", []ID{before.id, id}, "read offset %d, but the log started at %d",
+			records[0].Offset, before.value)
 	}
 	if !r.has(OutOfRange) || r.offset == Unknown || s.mayBeDeposed(r) {
 		return
 	}
 	end, ok := s.reportedEnds.before(r.invoke)
 	if ok && s.maxStart(r) <= r.offset && r.offset <= end.value {
-		s.report("false-out-of-range", []ID{end.id, id}, "offset %d was inside [%d, %d]", r.offset, s.maxStart(r), end.value)
+		s.report("false-out-of-range", []ID{end.id, id}, "offset %d was inside [%d, %d]",
+			r.offset, s.maxStart(r), end.value)
 	}
 }

@@ -9,7 +9,8 @@ func (p *partitionLog) checkTimestampLookups() {
 	var k *maxTree
 	for _, id := range p.offsetOps {
 		r := p.row(id)
-		if r.kind != ListOffsetsOp || r.outcome != OK || r.requestedTimestamp() < 0 && r.requestedTimestamp() != MaxTimestamp {
+		if r.kind != ListOffsetsOp || r.outcome != OK ||
+			(r.requestedTimestamp() < 0 && r.requestedTimestamp() != MaxTimestamp) {
 			continue
 		}
 		if k == nil {
@@ -34,12 +35,14 @@ func (p *partitionLog) checkNamedRecord(id ID, r *row) {
 		return
 	}
 	if r.requestedTimestamp() >= 0 && r.returnedTimestamp() < r.requestedTimestamp() {
-		p.report("wrong-timestamp", []ID{id}, "requested the timestamp %d or later, got %d at offset %d", r.requestedTimestamp(), r.returnedTimestamp(), r.offset)
+		p.report("wrong-timestamp", []ID{id}, "requested the timestamp %d or later, got %d at offset %d",
+			r.requestedTimestamp(), r.returnedTimestamp(), r.offset)
 		return
 	}
 	c := p.known.get(uint64(r.offset))
 	if c != nil && c.set && c.timestamp != Unknown && c.timestamp != r.returnedTimestamp() {
-		p.report("wrong-timestamp", []ID{c.source, id}, "got the timestamp %d at offset %d, but the record there has %d", r.returnedTimestamp(), r.offset, c.timestamp)
+		p.report("wrong-timestamp", []ID{c.source, id}, "got the timestamp %d at offset %d, "+
+			"but the record there has %d", r.returnedTimestamp(), r.offset, c.timestamp)
 	}
 }
 
@@ -51,7 +54,8 @@ func (p *partitionLog) checkFirstAtTime(id ID, r *row, k *maxTree) {
 		to = min(to, r.offset)
 	}
 	if o, t, ok := k.first(p.maxStart(r), to, r.requestedTimestamp()); ok {
-		p.report("timestamp-lookup-missed", []ID{id}, "requested the timestamp %d, got offset %d, but offset %d has %d", r.requestedTimestamp(), r.offset, o, t)
+		p.report("timestamp-lookup-missed", []ID{id}, "requested the timestamp %d, got offset %d, but offset %d has %d",
+			r.requestedTimestamp(), r.offset, o, t)
 	}
 }
 
@@ -64,7 +68,8 @@ func (p *partitionLog) checkMaxTimestamp(id ID, r *row, k *maxTree) {
 	}
 	known, _ := p.reportedEnds.before(r.invoke)
 	if o, t, ok := k.first(p.maxStart(r), known.value, r.returnedTimestamp()+1); ok {
-		p.report("max-timestamp-wrong", []ID{id}, "got the largest timestamp %d at offset %d, but offset %d has %d", r.returnedTimestamp(), r.offset, o, t)
+		p.report("max-timestamp-wrong", []ID{id}, "got the largest timestamp %d at offset %d, but offset %d has %d",
+			r.returnedTimestamp(), r.offset, o, t)
 	}
 }
 
@@ -79,7 +84,7 @@ func (p *partitionLog) timestampIndex() *maxTree {
 		}
 		for j, rec := range p.history.recordsOf(p.row(s.id)) {
 			o := addOffset(s.start, j)
-			if o >= s.end || len(k.keys) > 0 && o <= k.keys[len(k.keys)-1] {
+			if o >= s.end || (len(k.keys) > 0 && o <= k.keys[len(k.keys)-1]) {
 				continue
 			}
 			k.keys = append(k.keys, o)

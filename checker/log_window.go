@@ -44,7 +44,8 @@ const maxOptionalAppends = 4
 func newWindowBuilder(p *partitionLog) *windowBuilder {
 	w := &windowBuilder{partitionLog: p, begin: math.MinInt64}
 	w.cuts, w.isComplete = p.windowCuts()
-	w.isComplete = w.isComplete && (len(w.cuts) == 1 || len(p.gaps) == 0 && !p.inconclusive && !p.hasConflict && !p.hasUnplacedAppend())
+	w.isComplete = w.isComplete &&
+		(len(w.cuts) == 1 || (len(p.gaps) == 0 && !p.inconclusive && !p.hasConflict && !p.hasUnplacedAppend()))
 	for _, s := range p.claims {
 		if s.ret != never {
 			w.endsByTime.add(s.ret, s.end, s.id)
@@ -56,7 +57,7 @@ func newWindowBuilder(p *partitionLog) *windowBuilder {
 	w.endsByTime.build()
 	w.reads = p.endObservations()
 	w.upcoming = p.possibleAppends()
-	if p.hasUnboundedDuplicates() || len(p.guesses) > 0 && len(w.cuts) > 1 {
+	if p.hasUnboundedDuplicates() || (len(p.guesses) > 0 && len(w.cuts) > 1) {
 		w.isComplete, w.notInWindows, w.cuts = false, len(w.reads)+len(w.upcoming), nil
 	}
 	return w
@@ -65,7 +66,8 @@ func newWindowBuilder(p *partitionLog) *windowBuilder {
 // hasUnboundedDuplicates reports whether a batch may be in the log any number of times, at
 // offsets that no response shows.
 func (p *partitionLog) hasUnboundedDuplicates() bool {
-	return len(p.gaps)+len(p.guesses) > 0 && slices.ContainsFunc(p.produces, func(id ID) bool { return mayDuplicate(p.row(id)) })
+	return len(p.gaps)+len(p.guesses) > 0 &&
+		slices.ContainsFunc(p.produces, func(id ID) bool { return mayDuplicate(p.row(id)) })
 }
 
 // hasUnplacedAppend reports whether an append certainly happened at an unknown offset.
@@ -101,7 +103,8 @@ func (p *partitionLog) possibleAppends() []placement {
 	room := len(p.gaps) > 0 || p.inconclusive
 	for _, id := range p.produces {
 		r := p.row(id)
-		if r.count > 0 && r.outcome != Fail && (p.baseOffset[id] != unknownBase || room || p.appendDeadline(r) != never) {
+		if r.count > 0 && r.outcome != Fail &&
+			(p.baseOffset[id] != unknownBase || room || p.appendDeadline(r) != never) {
 			all = append(all, placement{id, p.baseOffset[id], int(r.count)})
 		}
 	}
@@ -167,7 +170,8 @@ func (w *windowBuilder) readOperation(s endClaim) (models.Read, models.ReadResul
 
 func (w *windowBuilder) add(id ID, in, out any, ret int64) {
 	r := w.row(id)
-	w.ops = append(w.ops, porcupine.Operation{ClientId: int(r.process), Input: in, Output: out, Call: r.invoke, Return: ret})
+	w.ops = append(w.ops,
+		porcupine.Operation{ClientId: int(r.process), Input: in, Output: out, Call: r.invoke, Return: ret})
 	w.ids = append(w.ids, id)
 }
 
@@ -233,7 +237,8 @@ func (w *windowBuilder) appendedBy(s placement, r *row) int64 {
 // hasRoom reports whether a batch without a known offset may be in the part of the log that the
 // window covers.
 func (w *windowBuilder) hasRoom() bool {
-	return w.inconclusive || slices.ContainsFunc(w.gaps, func(g gap) bool { return g.from < w.lengthAfter && g.to > w.lengthBefore })
+	return w.inconclusive ||
+		slices.ContainsFunc(w.gaps, func(g gap) bool { return g.from < w.lengthAfter && g.to > w.lengthBefore })
 }
 
 // addAppend adds an append. If response is nil, the append is optional.

@@ -29,7 +29,8 @@ func (p *partitionLog) windowCuts() (at []int64, isClean bool) {
 		inProgress--
 		done++
 		last := i+1 == len(events)
-		if 2*done >= p.opts.WindowSize && (last || events[i+1].at > events[i].at) && (best < 0 || inProgress <= fewest) {
+		if 2*done >= p.opts.WindowSize && (last || events[i+1].at > events[i].at) &&
+			(best < 0 || inProgress <= fewest) {
 			best, fewest = i, inProgress
 		}
 		if best >= 0 && (fewest == 0 || done >= 2*p.opts.WindowSize) && !last {

@@ -85,5 +85,10 @@ func (t *topicHistory) checkLookup(id ID, r *row) {
 	default:
 		return
 	}
-	t.result.Add(Anomaly{Name: name, TP: TP{t.name, -1}, Ops: []ID{t.lastChange, id}, Detail: "looked up after the change was acknowledged"})
+	t.result.Add(Anomaly{
+		Name:   name,
+		TP:     TP{t.name, -1},
+		Ops:    []ID{t.lastChange, id},
+		Detail: "looked up after the change was acknowledged",
+	})
 }

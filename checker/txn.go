@@ -78,11 +78,11 @@ func (c *checkRun) flagReadTxns(r *row) {
 // of its transaction.
 func (c *checkRun) isCommitted(r *row) bool {
 	t := c.txns.of(r)
-	return t.outcome == OK || t.outcome != Fail && t.wasRead
+	return t.outcome == OK || (t.outcome != Fail && t.wasRead)
 }
 
 // mustNotRead reports whether a fetch must not return the records of a produce: the produce
 // failed, or its transaction was aborted and the reader asked for committed records.
 func (c *checkRun) mustNotRead(from, fetch *row) bool {
-	return from.outcome == Fail || fetch.has(ReadCommitted) && c.txns.of(from).outcome == Fail
+	return from.outcome == Fail || (fetch.has(ReadCommitted) && c.txns.of(from).outcome == Fail)
 }

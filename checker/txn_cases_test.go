@@ -177,7 +177,8 @@ func txnCases() []anomalyCase {
 			t.transaction(2, 0, 4, Fail)
 		},
 	}, {
-		name: "lost-write", opts: withTxnMarkers, // of a transaction with unknown outcome, another record of which was read
+		// of a transaction with unknown outcome, another record of which was read
+		name: "lost-write", opts: withTxnMarkers,
 		invalid: func(t testHistory) {
 			t.produceInTxn(1, tp, 1, 2, 0, 10)
 			t.produceInTxn(1, tp2, 1, 2, 0, 11)
@@ -196,7 +197,8 @@ func txnCases() []anomalyCase {
 			t.pollInTxn(0, tp2, 7, 8, recordAt(1, 12))
 		},
 	}, {
-		name: "inconsistent-offsets", opts: withTxnMarkers, // the same transaction; without that read its offsets do not count
+		// the same transaction; without that read its offsets do not count
+		name: "inconsistent-offsets", opts: withTxnMarkers,
 		invalid: func(t testHistory) {
 			t.produceInTxn(1, tp, 1, 4, 0, 10)
 			t.produceInTxn(1, tp2, 1, 4, 0, 11)
@@ -211,7 +213,8 @@ func txnCases() []anomalyCase {
 			t.produceInTxn(0, tp, 1, 4, 0, 12)
 		},
 	}, {
-		name: "poll-skip", opts: withTxnMarkers, // after an aborted transaction the consumer returns to its old position
+		// after an aborted transaction the consumer returns to its old position
+		name: "poll-skip", opts: withTxnMarkers,
 		invalid: func(t testHistory) { pollAfterAbort(t, recordAt(2, 12)) },
 		valid:   func(t testHistory) { pollAfterAbort(t, recordAt(1, 11)) },
 	}}

@@ -58,7 +58,8 @@ func (u *txnGraph) findCycles(k cycleKind, component []int32, done map[int32]boo
 	for i := range u.edges {
 		e := &u.edges[i]
 		number := component[e.from]
-		if e.kind&k.through == 0 || number != component[e.to] || excluded != nil && excluded[e.from] == excluded[e.to] || done[number] {
+		if e.kind&k.through == 0 || number != component[e.to] ||
+			(excluded != nil && excluded[e.from] == excluded[e.to]) || done[number] {
 			continue
 		}
 		known := best[number]
@@ -114,5 +115,6 @@ func (u *txnGraph) edgeText(e *edge) string {
 		return " ended before "
 	}
 	tp := u.history.tps.values[u.row(e.ops[0]).tp]
-	return map[edgeKind]string{ww: " wrote before ", wr: " was read by ", rw: " did not see "}[e.kind] + fmt.Sprintf("(%s-%d) ", tp.Topic, tp.Partition)
+	return map[edgeKind]string{ww: " wrote before ", wr: " was read by ", rw: " did not see "}[e.kind] +
+		fmt.Sprintf("(%s-%d) ", tp.Topic, tp.Partition)
 }

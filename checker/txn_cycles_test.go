@@ -56,7 +56,8 @@ func TestAllowedCyclesAreOnlyCounted(t *testing.T) {
 	o := withTxnMarkers
 	o.Allow = AllowedByKafka()
 	r := Check(h.History, o)
-	if !r.Valid() || len(r.Anomalies) > 0 || len(r.Allowed) != 1 || r.Allowed[0] != (AnomalyCount{"G-single", 1}) || !strings.Contains(r.String(), "allowed G-single x1") {
+	if !r.Valid() || len(r.Anomalies) > 0 || len(r.Allowed) != 1 || r.Allowed[0] != (AnomalyCount{"G-single", 1}) ||
+		!strings.Contains(r.String(), "allowed G-single x1") {
 		t.Error(r)
 	}
 }
@@ -74,7 +75,8 @@ func TestALongCycleIsOne(t *testing.T) {
 	}
 	o := withTxnMarkers
 	o.Allow = AllowedByKafka()
-	if text := onlyDetail(t, Check(h.History, o), "G1c"); len(text) > 2000 || !strings.Contains(text, "(100000 edges in all)") {
+	text := onlyDetail(t, Check(h.History, o), "G1c")
+	if len(text) > 2000 || !strings.Contains(text, "(100000 edges in all)") {
 		t.Errorf("the text is too long: %d bytes", len(text))
 	}
 }

@@ -64,7 +64,9 @@ type tarjan struct {
 // components returns the number of the strongly connected component of each node, from 1.
 func (g *digraph) components() []int32 {
 	n := len(g.first) - 2
-	t := tarjan{digraph: g, component: make([]int32, n), order: make([]int32, n), low: make([]int32, n), next: make([]int32, n)}
+	t := tarjan{
+		digraph: g, component: make([]int32, n), order: make([]int32, n), low: make([]int32, n), next: make([]int32, n),
+	}
 	for v := range int32(n) {
 		if t.order[v] == 0 {
 			t.search(v)

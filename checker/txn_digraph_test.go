@@ -71,7 +71,7 @@ func TestAWayIsAShortestOne(t *testing.T) {
 			if component[from] != component[to] || want > most {
 				want = -1
 			}
-			if path == nil && want >= 0 || path != nil && len(path) != want {
+			if (path == nil && want >= 0) || (path != nil && len(path) != want) {
 				t.Fatalf("from %d to %d: %v, want %d", from, to, path, want)
 			}
 			for _, i := range path {

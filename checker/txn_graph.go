@@ -70,14 +70,17 @@ func (u *txnGraph) rowOrEmpty(id ID) *row {
 func (u *txnGraph) addFetchEdges(id ID, r *row, log []endClaim) {
 	reader := u.nodeOf(id)
 	for _, rec := range u.history.recordsOf(r) {
-		if from, ok := u.sent.unique(rec.Value); ok && u.row(from.produce).tp == r.tp && u.isCommitted(u.row(from.produce)) {
+		from, ok := u.sent.unique(rec.Value)
+		if ok && u.row(from.produce).tp == r.tp && u.isCommitted(u.row(from.produce)) {
 			u.addEdge(u.nodeOf(from.produce), reader, wr, from.produce, id)
 		}
 	}
 	if r.highWatermark() == Unknown {
 		return
 	}
-	i, _ := slices.BinarySearchFunc(log, r.highWatermark(), func(s endClaim, end int64) int { return compare(s.start, end) })
+	i, _ := slices.BinarySearchFunc(log, r.highWatermark(), func(s endClaim, end int64) int {
+		return compare(s.start, end)
+	})
 	if i < len(log) {
 		u.addEdge(reader, u.nodeOf(log[i].id), rw, id, log[i].id)
 	}
@@ -85,7 +88,8 @@ func (u *txnGraph) addFetchEdges(id ID, r *row, log []endClaim) {
 
 // addEdge adds an edge, unless it is the same as the last one. The operations a and b show it.
 func (u *txnGraph) addEdge(from, to int32, kind edgeKind, a, b ID) {
-	if n := len(u.edges); from == to || n > 0 && u.edges[n-1].from == from && u.edges[n-1].to == to && u.edges[n-1].kind == kind {
+	n := len(u.edges)
+	if from == to || (n > 0 && u.edges[n-1].from == from && u.edges[n-1].to == to && u.edges[n-1].kind == kind) {
 		return
 	}
 	u.edges = append(u.edges, edge{from, to, kind, [2]ID{a, b}})
@@ -102,7 +106,8 @@ func (u *txnGraph) nodeOf(id ID) int32 {
 		return internNode(u, u.byTxn, r.txn, txnNode{txn: r.txn, op: id, invoke: math.MinInt64}, false)
 	}
 	end := u.row(t.id)
-	return internNode(u, u.byTxn, r.txn, txnNode{txn: r.txn, op: t.id, invoke: end.invoke, ret: end.ret}, end.outcome == OK)
+	return internNode(u, u.byTxn, r.txn, txnNode{txn: r.txn, op: t.id, invoke: end.invoke, ret: end.ret},
+		end.outcome == OK)
 }
 
 // internNode returns the node with the key k, which it adds if it is new. If hasEnded is false,
@@ -143,7 +148,9 @@ func (u *txnGraph) addRealtimeEdges() {
 	}
 	u.nodeCount = len(u.nodes) + len(ends)
 	for n := range u.nodes {
-		i, _ := slices.BinarySearchFunc(ends, u.nodes[n].invoke, func(e int32, at int64) int { return compare(u.nodes[e].ret, at) })
+		i, _ := slices.BinarySearchFunc(ends, u.nodes[n].invoke, func(e int32, at int64) int {
+			return compare(u.nodes[e].ret, at)
+		})
 		if i > 0 {
 			u.edges = append(u.edges, edge{int32(len(u.nodes) + i - 1), int32(n), realtime, [2]ID{-1, u.nodes[n].op}})
 		}

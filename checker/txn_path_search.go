@@ -16,7 +16,9 @@ type pathSearch struct {
 
 func newPathSearch(g *digraph, component []int32, steps int) *pathSearch {
 	n := len(component)
-	return &pathSearch{digraph: g, component: component, enteredBy: make([]int32, n), visitedIn: make([]int32, n), stepsLeft: steps}
+	return &pathSearch{
+		digraph: g, component: component, enteredBy: make([]int32, n), visitedIn: make([]int32, n), stepsLeft: steps,
+	}
 }
 
 // shortestPath returns the edges of a shortest path between two nodes, or nil if there is none

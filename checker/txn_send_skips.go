@@ -25,7 +25,8 @@ func (p *partitionLog) checkTxnSendSkip(a, b ID) {
 	i, _ := slices.BinarySearchFunc(p.claims, from, func(s endClaim, at int64) int { return compare(s.start, at) })
 	for ; i < len(p.claims) && p.claims[i].start < to; i++ {
 		if s := &p.claims[i]; s.kind == appendedBatch && p.row(s.id).txn != p.row(a).txn {
-			p.report("int-send-skip", []ID{a, s.id, b}, "between %d and %d is a record of another client, at %d", from-1, to, s.start)
+			p.report("int-send-skip", []ID{a, s.id, b}, "between %d and %d is a record of another client, at %d",
+				from-1, to, s.start)
 			return
 		}
 	}

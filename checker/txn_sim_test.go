@@ -66,9 +66,17 @@ type txnClient struct {
 }
 
 func newTxnSim(rng *rand.Rand, fault txnFault) *txnSim {
-	w := &txnSim{rng: rng, history: NewHistory(), logs: make([][]txnEntry, 1+rng.IntN(3)), state: map[int64]txnState{0: txnCommitted}, fault: fault}
+	w := &txnSim{
+		rng:     rng,
+		history: NewHistory(),
+		logs:    make([][]txnEntry, 1+rng.IntN(3)),
+		state:   map[int64]txnState{0: txnCommitted},
+		fault:   fault,
+	}
 	for i := range 2 + rng.IntN(3) {
-		w.clients = append(w.clients, &txnClient{process: int32(i), positions: make([]int64, len(w.logs)), hasPosition: make([]bool, len(w.logs))})
+		w.clients = append(w.clients, &txnClient{
+			process: int32(i), positions: make([]int64, len(w.logs)), hasPosition: make([]bool, len(w.logs)),
+		})
 	}
 	return w
 }
@@ -219,7 +227,8 @@ func (w *txnSim) isAborted(txn int64) bool {
 // isAcknowledged reports whether the sender of a record knows that it is in the log.
 func (w *txnSim) isAcknowledged(rec Record) bool {
 	return slices.ContainsFunc(w.history.rows, func(r row) bool {
-		return r.kind == ProduceOp && w.history.recordsOf(&r)[0].Value == rec.Value && r.outcome == OK && (r.txn == 0 || w.outcomeOf(r.txn) == OK)
+		return r.kind == ProduceOp && w.history.recordsOf(&r)[0].Value == rec.Value && r.outcome == OK &&
+			(r.txn == 0 || w.outcomeOf(r.txn) == OK)
 	})
 }
 

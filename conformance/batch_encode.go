@@ -115,7 +115,8 @@ func (s batchSpec) encode() ([]byte, error) {
 		return nil, err
 	}
 	raw := s.recordBytes()
-	if raw, err = compress(bits, raw); err != nil {
+	raw, err = compress(bits, raw)
+	if err != nil {
 		return nil, err
 	}
 	b := kmsg.RecordBatch{

@@ -26,9 +26,11 @@ func encodeSpec(t *testing.T, spec string) []byte {
 
 func TestABatchIsShownAsItWasWritten(t *testing.T) {
 	for i, codec := range codecs {
-		b := encodeSpec(t, fmt.Sprintf(`{"$batch": {"codec": %q, "Timestamp": 5, "ProducerID": 9, "Epoch": 1, "Sequence": 4,
+		b := encodeSpec(t,
+			fmt.Sprintf(`{"$batch": {"codec": %q, "Timestamp": 5, "ProducerID": 9, "Epoch": 1, "Sequence": 4,
 			"records": [{"k": "a", "v": "hex:00ff", "t": 2}, {"v": {"repeat": ["x", 100]}, "h": [["h", null], ["i", "j"]]}]}}`, codec))
-		want := `[{"baseOffset": 0, "lastOffsetDelta": 1, "leaderEpoch": -1, "codec": "` + codec + `", "ProducerID": 9, "epoch": 1, ` +
+		want := `[{"baseOffset": 0, "lastOffsetDelta": 1, "leaderEpoch": -1, "codec": "` + codec +
+			`", "ProducerID": 9, "epoch": 1, ` +
 			`"sequence": 4, "timestamp": 5, "maxTimestamp": 7, "records": [{"o": 0, "t": 7, "k": "a", "v": "hex:00ff"}, ` +
 			`{"o": 1, "t": 5, "k": null, "v": "100 times \"x\"", "h": [["h", null], ["i", "j"]]}]}]`
 		if got := compact(showBatches(b)); got != want {
@@ -40,8 +42,9 @@ func TestABatchIsShownAsItWasWritten(t *testing.T) {
 func TestEachFieldOfABatchCanBeWrong(t *testing.T) {
 	plain := encodeSpec(t, `{"$batch": {"records": [{"k": "a"}]}}`)
 	for field, last := range map[string]int{ // its last byte in the batch
-		"BaseOffset": 7, "Length": 11, "LeaderEpoch": 15, "Magic": 16, "CRC": 20, "Attributes": 22, "LastOffsetDelta": 26,
-		"Timestamp": 34, "MaxTimestamp": 42, "ProducerID": 50, "Epoch": 52, "Sequence": 56, "Count": 60,
+		"BaseOffset": 7, "Length": 11, "LeaderEpoch": 15, "Magic": 16, "CRC": 20, "Attributes": 22,
+		"LastOffsetDelta": 26,
+		"Timestamp":       34, "MaxTimestamp": 42, "ProducerID": 50, "Epoch": 52, "Sequence": 56, "Count": 60,
 	} {
 		b := encodeSpec(t, `{"$batch": {"records": [{"k": "a"}], "`+field+`": 77}}`)
 		if len(b) != len(plain) || b[last] != 77 {
@@ -66,10 +69,12 @@ func TestDamageOfABatchIsShown(t *testing.T) {
 	if got := compact(showBatches(append(b, b[:40]...))); !strings.HasSuffix(got, `, {"partial": 40}]`) {
 		t.Error(got)
 	}
-	if got := compact(showBatches(encodeSpec(t, `{"$batch": {"records": [{"k": "a"}], "Count": 2}}`))); !strings.Contains(got, `{"partial": 0}`) {
+	if got := compact(showBatches(encodeSpec(t,
+		`{"$batch": {"records": [{"k": "a"}], "Count": 2}}`))); !strings.Contains(got, `{"partial": 0}`) {
 		t.Error(got)
 	}
-	if got := compact(showBatches(encodeSpec(t, `{"$batch": {"codec": "gzip", "Payload": "a", "Attributes": -1}}`))); !strings.Contains(got, "codec 7") {
+	if got := compact(showBatches(encodeSpec(t,
+		`{"$batch": {"codec": "gzip", "Payload": "a", "Attributes": -1}}`))); !strings.Contains(got, "codec 7") {
 		t.Error(got)
 	}
 }

@@ -167,7 +167,7 @@ func (c Coverage) Contradictions() (out []string) {
 	for _, api := range slices.Sorted(maps.Keys(c.covered)) {
 		for _, item := range slices.Sorted(maps.Keys(c.covered[api])) {
 			i := c.index(api, item)
-			if i < 0 && item[0] != 'v' || i >= 0 && c.targets[i].reason != "" {
+			if (i < 0 && item[0] != 'v') || (i >= 0 && c.targets[i].reason != "") {
 				out = append(out, api+" "+item)
 			}
 		}

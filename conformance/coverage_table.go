@@ -15,7 +15,8 @@ func (c Coverage) String() string {
 		c.writeAPI(&b, kmsg.NameForKey(key))
 	}
 	for _, line := range c.Contradictions() {
-		fmt.Fprintf(&b, "\n%s is in a script, but errors.txt does not list it, or gives a reason why no script has it", line)
+		fmt.Fprintf(&b, "\n%s is in a script, but errors.txt does not list it, or gives a reason why no script has it",
+			line)
 	}
 	fmt.Fprintf(&b, "\n%d versions and errors, %d neither covered nor explained\n", len(c.targets), len(c.Missing()))
 	return b.String()

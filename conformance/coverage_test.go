@@ -29,8 +29,9 @@ func coverageOf(t *testing.T, text, targets string) (Coverage, error) {
 }
 
 func TestAnAimWithoutScriptOrReasonIsMissing(t *testing.T) {
-	c, err := coverageOf(t, createScript, "# a comment\n\nCreateTopics v4..5\nCreateTopics NONE INVALID_CONFIG NOT_CONTROLLER: it is one\n"+
-		"CreateTopics NONE INVALID_CONFIG\n")
+	c, err := coverageOf(t, createScript,
+		"# a comment\n\nCreateTopics v4..5\nCreateTopics NONE INVALID_CONFIG NOT_CONTROLLER: it is one\n"+
+			"CreateTopics NONE INVALID_CONFIG\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +53,8 @@ CreateTopics
 }
 
 func TestUncoveredFieldsHaveAReason(t *testing.T) {
-	c, err := coverageOf(t, createScript, "CreateTopics v4\nCreateTopics NONE\nCreateTopics NOT_CONTROLLER: there is one\n")
+	c, err := coverageOf(t, createScript,
+		"CreateTopics v4\nCreateTopics NONE\nCreateTopics NOT_CONTROLLER: there is one\n")
 	if err != nil || len(c.Missing())+len(c.Contradictions()) > 0 {
 		t.Errorf("%v: missing %q, wrong %q", err, c.Missing(), c.Contradictions())
 	}
@@ -67,7 +69,8 @@ func TestRequestsWithoutAResponseFromKafkaCoverNothing(t *testing.T) {
 }
 
 func TestDifferentResponsesCoverNothing(t *testing.T) {
-	c, err := coverageOf(t, createScript+"! why\n<o "+topicExistsResponse+"\n", "CreateTopics NONE TOPIC_ALREADY_EXISTS\n")
+	c, err := coverageOf(t, createScript+"! why\n<o "+topicExistsResponse+"\n",
+		"CreateTopics NONE TOPIC_ALREADY_EXISTS\n")
 	if err != nil || !slices.Equal(c.Missing(), []string{"CreateTopics TOPIC_ALREADY_EXISTS"}) {
 		t.Errorf("%v: missing %q", err, c.Missing())
 	}

@@ -20,7 +20,7 @@ func diffLines(want, got []string) string {
 		case i < len(want) && j < len(got) && want[i] == got[j]:
 			fmt.Fprintf(&b, "    %s\n", want[i])
 			i, j = i+1, j+1
-		case j == len(got) || i < len(want) && common[i+1][j] >= common[i][j+1]:
+		case j == len(got) || (i < len(want) && common[i+1][j] >= common[i][j+1]):
 			fmt.Fprintf(&b, "  - %s\n", want[i])
 			i++
 		default:

@@ -75,7 +75,9 @@ func Start(ctx context.Context, setup Setup) (*Kafka, error) {
 
 // run formats the directory of a node and starts its process. quorum are the properties that
 // name the controllers, and flags are those of Kafka's storage tool.
-func (s Setup) run(ctx context.Context, jars, addr, controller string, quorum map[string]string, flags ...string) (*Kafka, error) {
+func (s Setup) run(
+	ctx context.Context, jars, addr, controller string, quorum map[string]string, flags ...string,
+) (*Kafka, error) {
 	config, err := writeConfig(s, addr, controller, quorum)
 	if err != nil {
 		return nil, err
@@ -92,7 +94,8 @@ func writeConfig(setup Setup, addr, controller string, quorum map[string]string)
 		return "", fmt.Errorf("create directory for Kafka: %w", err)
 	}
 	props := Properties()
-	props["listeners"] = strings.Join(append([]string{"PLAINTEXT://" + addr, "CONTROLLER://" + controller}, setup.Listeners...), ",")
+	props["listeners"] = strings.Join(append([]string{"PLAINTEXT://" + addr, "CONTROLLER://" + controller},
+		setup.Listeners...), ",")
 	props["controller.listener.names"] = "CONTROLLER"
 	maps.Copy(props, quorum)
 	props["log.dirs"] = filepath.Join(setup.Dir, "logs")

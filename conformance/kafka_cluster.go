@@ -38,7 +38,8 @@ func StartCluster(ctx context.Context, setup Setup, n int) ([]*Kafka, error) {
 				one.Overrides = map[string]string{}
 			}
 			one.Overrides["node.id"] = fmt.Sprint(i + 1)
-			nodes[i], failed[i] = one.run(ctx, jars, fmt.Sprintf("127.0.0.1:%d", ports[i]), fmt.Sprintf("127.0.0.1:%d", ports[n+i]), quorum)
+			nodes[i], failed[i] = one.run(ctx, jars, fmt.Sprintf("127.0.0.1:%d", ports[i]),
+				fmt.Sprintf("127.0.0.1:%d", ports[n+i]), quorum)
 			if failed[i] == nil {
 				failed[i] = nodes[i].waitReady(ctx)
 			}

@@ -22,7 +22,8 @@ type KafkaNodes struct {
 // values of ClusterProperties. The processes end with KillAll, or when ctx is done.
 func StartNodes(ctx context.Context, dir string, n int, overrides map[string]string) (*KafkaNodes, error) {
 	all := ClusterProperties()
-	all["log.initial.task.delay.ms"] = "86400000" // otherwise retention starts after 30 s regardless of its interval: see Properties
+	// otherwise retention starts after 30 s regardless of its interval: see Properties
+	all["log.initial.task.delay.ms"] = "86400000"
 	maps.Copy(all, overrides)
 	setup := Setup{Dir: dir, Overrides: all}
 	nodes, err := StartCluster(ctx, setup, n)

@@ -80,7 +80,14 @@ type player struct {
 }
 
 func newPlayer(s *Script, t Transport) *player {
-	return &player{script: s, transport: t, normalizer: newNormalizer(s.Nodes > 0), saved: map[string]any{}, conns: map[connName]Conn{}, pending: map[string]pendingRequest{}}
+	return &player{
+		script:     s,
+		transport:  t,
+		normalizer: newNormalizer(s.Nodes > 0),
+		saved:      map[string]any{},
+		conns:      map[connName]Conn{},
+		pending:    map[string]pendingRequest{},
+	}
 }
 
 func (p *player) run() error {
@@ -244,7 +251,8 @@ func changesMetadata(req kmsg.Request) bool {
 	case *kmsg.AlterUserSCRAMCredentialsRequest,
 		*kmsg.CreateTopicsRequest, *kmsg.DeleteTopicsRequest, *kmsg.CreatePartitionsRequest,
 		*kmsg.AlterConfigsRequest, *kmsg.IncrementalAlterConfigsRequest, *kmsg.ElectLeadersRequest,
-		*kmsg.AlterPartitionAssignmentsRequest, *kmsg.UnregisterBrokerRequest, *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
+		*kmsg.AlterPartitionAssignmentsRequest, *kmsg.UnregisterBrokerRequest, *kmsg.CreateACLsRequest,
+		*kmsg.DeleteACLsRequest:
 		return true
 	}
 	return false

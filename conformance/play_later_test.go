@@ -23,7 +23,8 @@ const twoConnections = `@conn b
 `
 
 func TestARequestMayBeInFlightWhileAnotherConnectionGoesOn(t *testing.T) {
-	diff, f := playScript(t, twoConnections, initProducerIDResponse(5, 0), initProducerIDResponse(0x1122334455667788, 0), "closed")
+	diff, f := playScript(t, twoConnections, initProducerIDResponse(5, 0),
+		initProducerIDResponse(0x1122334455667788, 0), "closed")
 	if diff != "" || !slices.Equal(f.connNumbers, []int{1, 2, 2}) {
 		t.Errorf("over connections %v\n%s", f.connNumbers, diff)
 	}
@@ -33,7 +34,8 @@ func TestARequestMayBeInFlightWhileAnotherConnectionGoesOn(t *testing.T) {
 }
 
 func TestDifferencesOfAwaitedResponsesNameTheLine(t *testing.T) {
-	diff, _ := playScript(t, twoConnections, initProducerIDResponse(5, 0), initProducerIDResponse(6, topicAlreadyExists), "closed")
+	diff, _ := playScript(t, twoConnections, initProducerIDResponse(5, 0),
+		initProducerIDResponse(6, topicAlreadyExists), "closed")
 	if !strings.Contains(diff, "here:7: @await b-asks\n") || !strings.Contains(diff, "TOPIC_ALREADY_EXISTS") {
 		t.Error(diff)
 	}
@@ -48,7 +50,9 @@ func TestAwaitedResponsesAreRecordedBelowTheirLine(t *testing.T) {
 		}
 	}
 	s := mustParse(t, strings.Join(lines, ""))
-	if err := Record(s, &fakeBroker{t: t, responses: []any{initProducerIDResponse(5, 0), initProducerIDResponse(6, 0), "closed"}}); err != nil || s.String() != twoConnections {
+	err := Record(s,
+		&fakeBroker{t: t, responses: []any{initProducerIDResponse(5, 0), initProducerIDResponse(6, 0), "closed"}})
+	if err != nil || s.String() != twoConnections {
 		t.Errorf("%v\n%s", err, s)
 	}
 }
@@ -66,7 +70,8 @@ func TestAwaitedResponsesCoverTheirRequest(t *testing.T) {
 func TestAwaitNeedsARequestInFlight(t *testing.T) {
 	for _, text := range []string{"@await b\n", twoConnections + "@await b-asks\n"} {
 		f := &fakeBroker{t: t, responses: []any{initProducerIDResponse(5, 0), initProducerIDResponse(6, 0), "closed"}}
-		if _, err := Play(mustParse(t, text), f); err == nil || !strings.Contains(err.Error(), "no request is pending as") {
+		_, err := Play(mustParse(t, text), f)
+		if err == nil || !strings.Contains(err.Error(), "no request is pending as") {
 			t.Errorf("%s: %v", text, err)
 		}
 	}

@@ -85,7 +85,8 @@ func fetchLog(conn Conn, topic string) (all []any, err error) {
 }
 
 func logStart(conn Conn, topic string) (int64, error) {
-	resp, err := sendLine(conn, `ListOffsets v7 {"ReplicaID": -1, "Topics": [{"Topic": %q, "Partitions": [{"Timestamp": -2}]}]}`, topic)
+	resp, err := sendLine(conn,
+		`ListOffsets v7 {"ReplicaID": -1, "Topics": [{"Topic": %q, "Partitions": [{"Timestamp": -2}]}]}`, topic)
 	if err != nil {
 		return 0, err
 	}

@@ -48,7 +48,8 @@ func (c *fakeCluster) record(action string, node int) error {
 	return nil
 }
 
-const requestProducer = "> InitProducerID v0 {}\n< {\"ThrottleMillis\": 0, \"ErrorCode\": \"NONE\", \"ProducerID\": \"<producer 1>\", \"ProducerEpoch\": 0}\n"
+const requestProducer = "> InitProducerID v0 {}\n< {\"ThrottleMillis\": 0, \"ErrorCode\": \"NONE\", \"ProducerID\": " +
+	"\"<producer 1>\", \"ProducerEpoch\": 0}\n"
 
 func TestRequestsGoToTheNodeThatIsNamed(t *testing.T) {
 	c := newFakeCluster(t, []any{initProducerIDResponse(5, 0)}, []any{initProducerIDResponse(5, 0)})
@@ -68,7 +69,8 @@ func TestNodesAreActedUponAndTheirConnectionsForgotten(t *testing.T) {
 }
 
 func TestAllConditionsHaveToHoldTogether(t *testing.T) {
-	c := newFakeCluster(t, []any{initProducerIDResponse(5, 1), initProducerIDResponse(6, 0), initProducerIDResponse(5, 0)})
+	c := newFakeCluster(t,
+		[]any{initProducerIDResponse(5, 1), initProducerIDResponse(6, 0), initProducerIDResponse(5, 0)})
 	diff, err := Play(mustParse(t, "@nodes 1\n@until ErrorCode = NONE\n@until ProducerID = 5\n"+requestProducer), c)
 	if diff != "" || err != nil || c.paused != 2 {
 		t.Errorf("%v, paused %d times\n%s", err, c.paused, diff)
@@ -84,11 +86,13 @@ func TestAScriptForAClusterNeedsOneThatIsWhole(t *testing.T) {
 		c.nodes[1].responses = append(c.nodes[1].responses, metadataResponse(1))
 	}
 	c.nodes[1].responses = c.nodes[1].responses[1:]
-	if _, err := Play(mustParse(t, "@nodes 2\n"), c); err == nil || !strings.Contains(err.Error(), "node 2 did not list 2 brokers in time") {
+	if _, err := Play(mustParse(t, "@nodes 2\n"), c); err == nil ||
+		!strings.Contains(err.Error(), "node 2 did not list 2 brokers in time") {
 		t.Error(err)
 	}
 	for _, text := range []string{"@nodes 2\n@at 3\n", "@nodes 2\n@stop x\n", "@stop 1\n"} {
-		if _, err := Play(mustParse(t, text), newFakeCluster(t, nil, nil)); err == nil || !strings.Contains(err.Error(), "not a node of a cluster") {
+		_, err := Play(mustParse(t, text), newFakeCluster(t, nil, nil))
+		if err == nil || !strings.Contains(err.Error(), "not a node of a cluster") {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -101,10 +105,12 @@ func TestTheOrderOfASetSaysNothing(t *testing.T) {
 	p.Replicas, p.ISR = []int32{3, 1, 2}, []int32{3, 10, 2}
 	topic.Partitions = append(topic.Partitions, p)
 	resp.Topics = append(resp.Topics, topic)
-	if !holds(resp, "Topics[0].Partitions[0].ISR = [2 3 10]") || !holds(resp, "Topics[0].Partitions[0].Replicas = [3 1 2]") {
+	if !holds(resp, "Topics[0].Partitions[0].ISR = [2 3 10]") ||
+		!holds(resp, "Topics[0].Partitions[0].Replicas = [3 1 2]") {
 		t.Error("a set or a list is not as it should be")
 	}
-	text := strings.Join(printLines(newNormalizer(true).normalize("DescribeTopicPartitions", responseFields(resp))), "\n")
+	text := strings.Join(printLines(newNormalizer(true).normalize("DescribeTopicPartitions", responseFields(resp))),
+		"\n")
 	if !strings.Contains(text, `"ISR": [2, 3, 10]`) || !strings.Contains(text, `"Replicas": [3, 1, 2]`) {
 		t.Error(text)
 	}

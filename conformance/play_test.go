@@ -40,7 +40,8 @@ func TestEqualResponsesHaveNoDifference(t *testing.T) {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.SetVersion(4)
 	header := len(requestFrame(req)) - len(req.AppendTo(nil))
-	if err := req.ReadFrom(f.frames[0][header:]); err != nil || req.Topics[0].Topic != "a" || req.TimeoutMillis != 60000 {
+	err := req.ReadFrom(f.frames[0][header:])
+	if err != nil || req.Topics[0].Topic != "a" || req.TimeoutMillis != 60000 {
 		t.Errorf("%v: sent %+v", err, req)
 	}
 }
@@ -75,10 +76,14 @@ func TestADifferenceThatIsMeantIsHonoured(t *testing.T) {
 func TestRecordingReplacesOnlyKafkasResponse(t *testing.T) {
 	documented := createScript + "! topics are like that here\n<o closed\n"
 	s := mustParse(t, documented)
-	if err := Record(s, &fakeBroker{t: t, responses: []any{createTopicsResponse("a", topicAlreadyExists)}}); err != nil {
+	err := Record(s, &fakeBroker{t: t, responses: []any{createTopicsResponse("a", topicAlreadyExists)}})
+	if err != nil {
 		t.Fatal(err)
 	}
-	if want := strings.Replace(documented, `< {"ThrottleMillis": 0, "Topics": [{"Topic": "a", "ErrorCode": "NONE", "ErrorMessage": null}]}`, "< "+topicExistsResponse, 1); s.String() != want {
+	want := strings.Replace(documented,
+		`< {"ThrottleMillis": 0, "Topics": [{"Topic": "a", "ErrorCode": "NONE", "ErrorMessage": null}]}`,
+		"< "+topicExistsResponse, 1)
+	if s.String() != want {
 		t.Errorf("%s\nwant\n%s", s, want)
 	}
 }
@@ -91,11 +96,13 @@ func TestWritingDownDifferencesKeepsReasonsAndDropsThoseOfNone(t *testing.T) {
 	}{
 		{createScript, 0, createScript},
 		{createScript, topicAlreadyExists, createScript + "! so\n<o " + topicExistsResponse + "\n"},
-		{createScript + "! as ever\n<o closed\n", topicAlreadyExists, createScript + "! as ever\n<o " + topicExistsResponse + "\n"},
+		{createScript + "! as ever\n<o closed\n", topicAlreadyExists,
+			createScript + "! as ever\n<o " + topicExistsResponse + "\n"},
 		{createScript + "! as ever\n<o closed\n", 0, createScript},
 	} {
 		s := mustParse(t, c.before)
-		if err := RecordDifferences(s, &fakeBroker{t: t, responses: []any{createTopicsResponse("a", c.code)}}, "so"); err != nil || s.String() != c.want {
+		err := RecordDifferences(s, &fakeBroker{t: t, responses: []any{createTopicsResponse("a", c.code)}}, "so")
+		if err != nil || s.String() != c.want {
 			t.Errorf("%v\n%s\nwant\n%s", err, s, c.want)
 		}
 	}
@@ -115,19 +122,24 @@ func TestSavedValuesAreUsedInLaterRequests(t *testing.T) {
 func TestEqualIDsHaveEqualPlaceholders(t *testing.T) {
 	text := ""
 	for _, n := range []string{"1", "2", "1"} {
-		text += "> InitProducerID v0 {}\n" + `< {"ThrottleMillis": 0, "ErrorCode": "NONE", "ProducerID": "<producer ` + n + `>", "ProducerEpoch": 0}` + "\n"
+		text += "> InitProducerID v0 {}\n" + `< {"ThrottleMillis": 0, "ErrorCode": "NONE", "ProducerID": "<producer ` +
+			n + `>", "ProducerEpoch": 0}` + "\n"
 	}
-	if diff, _ := playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0), initProducerIDResponse(500, 0)); diff != "" {
+	if diff, _ := playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0),
+		initProducerIDResponse(500, 0)); diff != "" {
 		t.Error(diff)
 	}
-	if diff, _ := playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0), initProducerIDResponse(7, 0)); !strings.Contains(diff, "here:5") {
+	if diff, _ := playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0),
+		initProducerIDResponse(7, 0)); !strings.Contains(diff, "here:5") {
 		t.Errorf("another id passes for the first:\n%s", diff)
 	}
 }
 
 func TestARequestIsRepeatedUntilItsConditionHolds(t *testing.T) {
-	text := "@until Topics[0].ErrorCode = TOPIC_ALREADY_EXISTS\n" + strings.Replace(createScript, `"NONE"`, `"TOPIC_ALREADY_EXISTS"`, 1)
-	diff, f := playScript(t, text, createTopicsResponse("a", 0), createTopicsResponse("a", 0), createTopicsResponse("a", topicAlreadyExists))
+	text := "@until Topics[0].ErrorCode = TOPIC_ALREADY_EXISTS\n" +
+		strings.Replace(createScript, `"NONE"`, `"TOPIC_ALREADY_EXISTS"`, 1)
+	diff, f := playScript(t, text, createTopicsResponse("a", 0), createTopicsResponse("a", 0),
+		createTopicsResponse("a", topicAlreadyExists))
 	if diff != "" || len(f.frames) != 3 {
 		t.Errorf("%d requests\n%s", len(f.frames), diff)
 	}
@@ -178,7 +190,8 @@ func TestProduceWithoutAcksAwaitsNoResponse(t *testing.T) {
 func TestAKeyAndItsBodyAreSentBehindAHeader(t *testing.T) {
 	_, f := playScript(t, "> key 999 v2 aa bb\n< closed", "closed")
 	frame := f.frames[0]
-	if key := binary.BigEndian.Uint16(frame); key != 999 || frame[3] != 2 || !strings.HasSuffix(string(frame), "oracle\xaa\xbb") {
+	key := binary.BigEndian.Uint16(frame)
+	if key != 999 || frame[3] != 2 || !strings.HasSuffix(string(frame), "oracle\xaa\xbb") {
 		t.Errorf("%x", frame)
 	}
 }
@@ -203,12 +216,14 @@ func TestInvalidStepsNameTheLine(t *testing.T) {
 		{"> CreateTopics v4 {} {}", nil, "here:1: text after the fields"},
 		{`> CreateTopics v4 {"Topic": 1}`, nil, "here:1: CreateTopicsRequest has no field Topic"},
 		{`> CreateTopics v4 {"Topics": [{"Topic": 1}]}`, nil, "here:1: Topics: [0]: Topic: expected a string, got 1"},
-		{`> CreateTopics v4 {"TimeoutMillis": 9999999999}`, nil, "here:1: TimeoutMillis: 9999999999 does not fit int32"},
+		{`> CreateTopics v4 {"TimeoutMillis": 9999999999}`, nil,
+			"here:1: TimeoutMillis: 9999999999 does not fit int32"},
 		{`> Fetch v13 {"Topics": [{"TopicID": "$id"}]}`, nil, "here:1: no value is saved as $id"},
 		{"> raw 0", nil, "here:1: hexadecimal: encoding/hex: odd length hex string"},
 		{"> key 1", nil, `here:1: key and version are needed: "1"`},
 		{"@save a = Topics", nil, "here:1: Topics: there is no response"},
-		{createScript + "@save a = Topics[1].Topic", createTopicsResponse("a", 0), "here:4: Topics[1].Topic: no element [1] of 1"},
+		{createScript + "@save a = Topics[1].Topic", createTopicsResponse("a", 0),
+			"here:4: Topics[1].Topic: no element [1] of 1"},
 		{createScript, errFake, "here:2: the fake fails"},
 		{createScript, []byte{0}, "here:2: response of 1 bytes has no correlation id"},
 		{createScript, wrongID, "here:2: correlation id is 8, want 7"},
@@ -220,7 +235,8 @@ func TestInvalidStepsNameTheLine(t *testing.T) {
 			t.Errorf("%s: %v, want %s", c.text, err, c.want)
 		}
 	}
-	if _, err := Play(mustParse(t, createScript), &fakeBroker{t: t, responses: []any{errFake}}); !errors.Is(err, errFake) {
+	if _, err := Play(mustParse(t, createScript),
+		&fakeBroker{t: t, responses: []any{errFake}}); !errors.Is(err, errFake) {
 		t.Error(err)
 	}
 }

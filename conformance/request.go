@@ -108,7 +108,8 @@ func fillRequest(req kmsg.Request, fields string, saved map[string]any) error {
 	if err != nil {
 		return err
 	}
-	if v, err = substitute(v, saved); err != nil {
+	v, err = substitute(v, saved)
+	if err != nil {
 		return err
 	}
 	return fill(reflect.ValueOf(req).Elem(), v)

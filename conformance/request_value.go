@@ -97,7 +97,8 @@ func substitute(v any, saved map[string]any) (any, error) {
 		return known, nil
 	case []any:
 		for i := range v {
-			if v[i], err = substitute(v[i], saved); err != nil {
+			v[i], err = substitute(v[i], saved)
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -146,7 +146,7 @@ func hideClockTime(_ *normalizer, v any) any {
 // equal ids get equal numbers. Values that mean "none" (0, -1 or the zero UUID) remain.
 func numberAs(name string) rule {
 	return func(n *normalizer, v any) any {
-		if v == [16]byte{} || v == int64(0) && name == "session" || v == int64(-1) || v == nil {
+		if v == [16]byte{} || (v == int64(0) && name == "session") || v == int64(-1) || v == nil {
 			return v
 		}
 		known := n.seen[name]
@@ -165,7 +165,8 @@ func numberAs(name string) rule {
 
 // generatedMemberID matches member ids that a broker has generated: a UUID after the client id
 // or the instance id, or a UUID in Kafka's own notation.
-var generatedMemberID = regexp.MustCompile(`^(.*-)?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$|^()([A-Za-z0-9_-]{22})$`)
+var generatedMemberID = regexp.MustCompile(
+	`^(.*-)?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$|^()([A-Za-z0-9_-]{22})$`)
 
 // numberMemberID replaces the random part of a generated member id by a number.
 func numberMemberID(n *normalizer, v any) any {

@@ -67,7 +67,8 @@ func TestOnlyArraysWithoutAnOrderAreSorted(t *testing.T) {
 	if got := compact(n.normalize("Metadata.Topics", topics("b", "a"))); got != `[{"Topic": "a"}, {"Topic": "b"}]` {
 		t.Error(got)
 	}
-	if got := compact(n.normalize("DescribeTopicPartitions.Topics", topics("b", "a"))); got != `[{"Topic": "b"}, {"Topic": "a"}]` {
+	if got := compact(n.normalize("DescribeTopicPartitions.Topics", topics("b", "a"))); got !=
+		`[{"Topic": "b"}, {"Topic": "a"}]` {
 		t.Error(got)
 	}
 	numbers := []any{object{{"NodeID", int64(10)}}, object{{"NodeID", int64(9)}}}
@@ -75,19 +76,22 @@ func TestOnlyArraysWithoutAnOrderAreSorted(t *testing.T) {
 		t.Error(got)
 	}
 	partitions := []any{object{{"Partition", int64(7)}}, object{{"Partition", int64(0)}}}
-	if got := compact(n.normalize("WriteTxnMarkers.Markers.Topics.Partitions", partitions)); got != `[{"Partition": 0}, {"Partition": 7}]` {
+	if got := compact(n.normalize("WriteTxnMarkers.Markers.Topics.Partitions", partitions)); got !=
+		`[{"Partition": 0}, {"Partition": 7}]` {
 		t.Error(got)
 	}
 }
 
 func TestMembersStandInTheOrderInWhichTheyWereMet(t *testing.T) {
-	const first, second, third = "c-ffffffff-0000-4000-8000-000000000000", "c-eeeeeeee-0000-4000-8000-000000000000", "c-dddddddd-0000-4000-8000-000000000000"
+	const first, second, third = "c-ffffffff-0000-4000-8000-000000000000", "c-eeeeeeee-0000-4000-8000-000000000000",
+		"c-dddddddd-0000-4000-8000-000000000000"
 	n := newNormalizer(false)
 	for _, id := range []string{first, second} {
 		n.normalize("JoinGroup", object{{"MemberID", id}})
 	}
 	of := func(id, metadata string) any { return object{{"MemberID", id}, {"Metadata", metadata}} }
-	got := n.normalize("JoinGroup.Members", []any{of(third, "z"), of("c-00000000-0000-4000-8000-000000000000", "y"), of(second, "x"), of(first, "w")})
+	got := n.normalize("JoinGroup.Members",
+		[]any{of(third, "z"), of("c-00000000-0000-4000-8000-000000000000", "y"), of(second, "x"), of(first, "w")})
 	want := `[{"MemberID": "c-<member 1>", "Metadata": "w"}, {"MemberID": "c-<member 2>", "Metadata": "x"}, ` +
 		`{"MemberID": "c-<member 3>", "Metadata": "y"}, {"MemberID": "c-<member 4>", "Metadata": "z"}]`
 	if compact(got) != want {
@@ -96,7 +100,9 @@ func TestMembersStandInTheOrderInWhichTheyWereMet(t *testing.T) {
 }
 
 func TestSetsOfNumbersAndOfNamesAreSorted(t *testing.T) {
-	for want, in := range map[string][]any{`[2, 9, 10]`: {int64(10), int64(9), int64(2)}, `["a", "b"]`: {"b", "a"}, `[]`: {}} {
+	for want, in := range map[string][]any{
+		`[2, 9, 10]`: {int64(10), int64(9), int64(2)}, `["a", "b"]`: {"b", "a"}, `[]`: {},
+	} {
 		if got := compact(sortValues(in)); got != want {
 			t.Errorf("%s, want %s", got, want)
 		}

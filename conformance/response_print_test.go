@@ -26,7 +26,8 @@ func TestAValueStandsOnAsFewLinesAsFit(t *testing.T) {
 
 func TestBytesAreTextOrHexadecimalAndNeverAmbiguous(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		b := rapid.OneOf(rapid.SliceOf(rapid.Byte()), rapid.Map(rapid.String(), func(s string) []byte { return []byte(s) }),
+		b := rapid.OneOf(rapid.SliceOf(rapid.Byte()),
+			rapid.Map(rapid.String(), func(s string) []byte { return []byte(s) }),
 			rapid.Just([]byte("hex:00"))).Draw(t, "bytes")
 		back, err := parseBytes(bytesText(b))
 		if err != nil || string(back) != string(b) {
@@ -62,7 +63,8 @@ func randomValue(t *rapid.T, depth int) any {
 		return list
 	}
 	o := object{}
-	for _, key := range rapid.SliceOfNDistinct(rapid.StringMatching("[A-Z][a-z]{0,30}"), 0, 5, rapid.ID).Draw(t, "keys") {
+	for _, key := range rapid.SliceOfNDistinct(rapid.StringMatching("[A-Z][a-z]{0,30}"), 0,
+		5, rapid.ID).Draw(t, "keys") {
 		o = append(o, member{key, randomValue(t, depth-1)})
 	}
 	return o

@@ -96,7 +96,8 @@ func (p schemaProber) newResponse() kmsg.Response {
 // it adds missing elements.
 func fieldAt(v reflect.Value, path []string, create bool) reflect.Value {
 	for _, name := range path {
-		if v = firstElement(v, create); !v.IsValid() {
+		v = firstElement(v, create)
+		if !v.IsValid() {
 			return v
 		}
 		v = v.FieldByName(name)

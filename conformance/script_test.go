@@ -107,7 +107,11 @@ func TestAScriptIsReadLineByLine(t *testing.T) {
 	for _, e := range s.entries {
 		kinds = append(kinds, e.kind)
 	}
-	if want := []entryKind{commentEntry, commentEntry, commentEntry, commentEntry, connEntry, untilEntry, requestEntry, saveEntry, requestEntry}; !slices.Equal(kinds, want) {
+	want := []entryKind{
+		commentEntry, commentEntry, commentEntry, commentEntry, connEntry, untilEntry, requestEntry, saveEntry,
+		requestEntry,
+	}
+	if !slices.Equal(kinds, want) {
 		t.Fatalf("%v, want %v", kinds, want)
 	}
 	e := s.entries[6]
@@ -140,7 +144,9 @@ func TestInvalidScriptsNameTheLine(t *testing.T) {
 }
 
 func TestALineOrderThatIsOffIsSetRight(t *testing.T) {
-	lines := rapid.SampledFrom([]string{"# a", "", "@conn b", "> raw 00", "  00", "@later a", "@await a", "< nothing", "! why", "<o closed", "@fresh"})
+	lines := rapid.SampledFrom([]string{
+		"# a", "", "@conn b", "> raw 00", "  00", "@later a", "@await a", "< nothing", "! why", "<o closed", "@fresh",
+	})
 	rapid.Check(t, func(t *rapid.T) {
 		s, err := Parse("x", strings.Join(rapid.SliceOf(lines).Draw(t, "lines"), "\n"))
 		if err != nil {

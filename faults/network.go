@@ -94,7 +94,8 @@ func (w *lineParser) groups() Groups {
 	}
 	slices.Sort(all)
 	if w.err == nil && (len(groups) < 2 || len(slices.Compact(all)) < count(groups)) {
-		w.err = fmt.Errorf("%q: expected at least two groups, such as 0,1|2, with each node in one of them", GroupsOf(groups))
+		w.err = fmt.Errorf("%q: expected at least two groups, such as 0,1|2, with each node in one of them",
+			GroupsOf(groups))
 	}
 	return GroupsOf(groups)
 }

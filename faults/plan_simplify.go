@@ -43,7 +43,7 @@ func (f Fault) withoutNode(node int) (Fault, bool) {
 	case f.Kind == Partition:
 		f.Groups = f.Groups.without(node)
 		return f, strings.Contains(string(f.Groups), "|")
-	case f.On == node || f.Kind.OnLink() && f.To == node:
+	case f.On == node || (f.Kind.OnLink() && f.To == node):
 		return f, false
 	}
 	f.On = renumbered(f.On, node)

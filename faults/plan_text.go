@@ -67,7 +67,8 @@ func Parse(text string) (Plan, error) {
 			continue
 		}
 		for part := range strings.SplitSeq(line, ";") {
-			if part = strings.TrimSpace(part); part == "" {
+			part = strings.TrimSpace(part)
+			if part == "" {
 				continue
 			}
 			f, err := ParseFault(part)
@@ -120,7 +121,7 @@ func (f Fault) check(noun string) error {
 		return fmt.Errorf("%v: a fault that lasts needs 'from ... to ...', any other 'at ...'", f.Kind)
 	case f.Until != 0 && f.Until <= f.At:
 		return fmt.Errorf("the fault ends before it begins")
-	case f.At < 0 || f.Delay < 0 && f.Kind != Clock && f.Kind != Drift:
+	case f.At < 0 || (f.Delay < 0 && f.Kind != Clock && f.Kind != Drift):
 		return fmt.Errorf("negative time")
 	case f.Kind == Drift && f.Delay.Abs() >= time.Second:
 		return fmt.Errorf("the drift must be less than a second per second")

@@ -27,9 +27,12 @@ const adminLogin = `org.apache.kafka.common.security.plain.PlainLoginModule requ
 // aclProperties let nodes and clients log in with PLAIN. The nodes are the super user admin.
 var aclProperties = []string{
 	"authorizer.class.name=" + config.StandardAuthorizer, "super.users=User:admin",
-	"listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT", "inter.broker.listener.name=PLAINTEXT",
-	"sasl.enabled.mechanisms=PLAIN", "sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.mechanism.controller.protocol=PLAIN",
-	"listener.name.plaintext.plain.sasl.jaas.config=" + adminLogin + ` user_admin="admin-secret" user_alice="alice-secret";`,
+	"listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+	"inter.broker.listener.name=PLAINTEXT",
+	"sasl.enabled.mechanisms=PLAIN", "sasl.mechanism.inter.broker.protocol=PLAIN",
+	"sasl.mechanism.controller.protocol=PLAIN",
+	"listener.name.plaintext.plain.sasl.jaas.config=" + adminLogin +
+		` user_admin="admin-secret" user_alice="alice-secret";`,
 	"listener.name.controller.plain.sasl.jaas.config=" + adminLogin + ` user_admin="admin-secret";`,
 	"group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
 }
@@ -37,7 +40,8 @@ var aclProperties = []string{
 // adminProperties returns the path of a file with the login of admin, and more properties.
 func adminProperties(t *testing.T, more string) string {
 	path := filepath.Join(t.TempDir(), "admin.properties")
-	must(t, os.WriteFile(path, []byte("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config="+adminLogin+";\n"+more), 0o600))
+	must(t, os.WriteFile(path, []byte("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config="+
+		adminLogin+";\n"+more), 0o600))
 	return path
 }
 
@@ -51,7 +55,8 @@ func (s *server) createOrders(replicas int16) {
 }
 
 func (s *server) kafkaACLs(args string) string {
-	return tool(s.t, "", "AclCommand", append(strings.Fields(args), "--bootstrap-server", s.addr, "--command-config", adminProperties(s.t, ""))...)
+	return tool(s.t, "", "AclCommand",
+		append(strings.Fields(args), "--bootstrap-server", s.addr, "--command-config", adminProperties(s.t, ""))...)
 }
 
 func produceOrder(t *testing.T, cl *kgo.Client, topic string) error {
@@ -59,7 +64,8 @@ func produceOrder(t *testing.T, cl *kgo.Client, topic string) error {
 }
 
 func requireError(t *testing.T, got, want error) {
-	if t.Helper(); !errors.Is(got, want) {
+	t.Helper()
+	if !errors.Is(got, want) {
 		t.Fatalf("got %v, want %v", got, want)
 	}
 }
@@ -70,27 +76,32 @@ func TestKafkasACLToolGrantsAndRevokes(t *testing.T) {
 	s.createOrders(3)
 	requireError(t, produceOrder(t, s.plainClient("alice"), "orders"), kerr.TopicAuthorizationFailed)
 
-	const grant = " --allow-principal User:alice --allow-host 127.0.0.0/8 --producer --consumer --topic ord --group billing --transactional-id shop --resource-pattern-type prefixed"
+	const grant = " --allow-principal User:alice --allow-host 127.0.0.0/8 --producer --consumer --topic ord " +
+		"--group billing --transactional-id shop --resource-pattern-type prefixed"
 	nodes[1].kafkaACLs("--add" + grant)
 	checkOutput(t, nodes[2].kafkaACLs("--list --topic orders --resource-pattern-type match"),
-		"name=ord, patternType=PREFIXED", "principal=User:alice, host=127.0.0.0/8, operation=WRITE, permissionType=ALLOW")
+		"name=ord, patternType=PREFIXED",
+		"principal=User:alice, host=127.0.0.0/8, operation=WRITE, permissionType=ALLOW")
 	producer := s.plainClient("alice", kgo.TransactionalID("shop-1"))
 	must(t, producer.BeginTransaction())
 	must(t, produceOrder(t, producer, "orders"))
 	must(t, producer.EndTransaction(testContext(t), kgo.TryCommit))
-	member := s.plainClient("alice", kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("billing"), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	member := s.plainClient("alice", kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("billing"),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	must(t, member.PollFetches(testContext(t)).Err())
 	must(t, member.CommitUncommittedOffsets(testContext(t)))
 
 	waiting := s.plainClient("alice", kgo.ConsumeTopics("orders"), kgo.FetchMaxWait(time.Hour))
 	must(t, waiting.PollFetches(testContext(t)).Err())
 	s.kafkaACLs("--remove --force" + grant)
-	for fetches := waiting.PollFetches(testContext(t)); !errors.Is(fetches.Err(), kerr.TopicAuthorizationFailed); fetches = waiting.PollFetches(testContext(t)) {
+	for fetches := waiting.PollFetches(testContext(t)); !errors.Is(fetches.Err(),
+		kerr.TopicAuthorizationFailed); fetches = waiting.PollFetches(testContext(t)) {
 		must(t, fetches.Err())
 	}
 
 	s.stop()
-	checkOutput(t, dump(t, "--cluster-metadata-decoder", "--files", strings.Join(files(t, s, "__cluster_metadata-0", "*.log"), ",")),
+	checkOutput(t, dump(t, "--cluster-metadata-decoder",
+		"--files", strings.Join(files(t, s, "__cluster_metadata-0", "*.log"), ",")),
 		`"resourceType":2,"resourceName":"ord","patternType":4,"principal":"User:alice","host":"127.0.0.0/8","operation":4,"permissionType":3`,
 		`"type":"REMOVE_ACCESS_CONTROL_ENTRY_RECORD"`)
 }
@@ -129,12 +140,14 @@ func TestMirrorMakerCopiesRecordsAndACLs(t *testing.T) {
 	classes := requireInstalled(t, "MirrorMaker 2", mirrorClasses)
 	source, target := serveWith(t, aclProperties...), serveWith(t, aclProperties...)
 	source.createOrders(1)
-	acl := kadm.NewACLs().Topics("orders").ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpAll).Allow("User:alice").AllowHosts("*")
+	acl := kadm.NewACLs().Topics("orders").ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpAll).
+		Allow("User:alice").AllowHosts("*")
 	_, err := kadm.NewClient(source.plainClient("admin")).CreateACLs(testContext(t), acl)
 	must(t, err)
 	must(t, produceOrder(t, source.plainClient("alice"), "orders"))
 
-	mirror := startBackground(t, smallJava(t, classes, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "org.apache.kafka.connect.mirror.MirrorMaker",
+	mirror := startBackground(t, smallJava(t, classes, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+		"org.apache.kafka.connect.mirror.MirrorMaker",
 		adminProperties(t, fmt.Sprintf(mirrorProperties, source.addr, target.addr)))...)
 	alice := target.plainClient("alice", kgo.ConsumeTopics("a.orders"), kgo.DisableIdempotentWrite())
 	awaitSuccess(t, 4*awaitTimeout, func() error {

@@ -37,7 +37,8 @@ func (a *attacker) sendArrays() {
 				}
 			}
 			if d := time.Since(start); d > time.Second {
-				a.t.Logf("%s with arrays of %v: %v for three requests of %d bytes", kmsg.NameForKey(k.ApiKey), lengths, d.Round(time.Millisecond), len(frame))
+				a.t.Logf("%s with arrays of %v: %v for three requests of %d bytes",
+					kmsg.NameForKey(k.ApiKey), lengths, d.Round(time.Millisecond), len(frame))
 			}
 		}
 	}
@@ -74,7 +75,8 @@ func (f *filler) fill(v reflect.Value, name string, depth int) {
 			}
 		}
 	case reflect.Slice:
-		if v.Type().Elem().Kind() == reflect.Uint8 || name == "ConfigNames" { // without names, all configs are described
+		// without names, all configs are described
+		if v.Type().Elem().Kind() == reflect.Uint8 || name == "ConfigNames" {
 			return
 		}
 		f.arrays = max(f.arrays, depth+1)

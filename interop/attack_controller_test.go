@@ -105,7 +105,8 @@ func TestUnreadResponsesOfTheControllerHaveALimit(t *testing.T) {
 	before := s.peakMemory()
 	floodWithoutReading(t, controller)
 	growth := s.peakMemory() - before
-	if t.Logf("%d MiB more", growth); growth > 150 {
+	t.Logf("%d MiB more", growth)
+	if growth > 150 {
 		t.Error("that is too much")
 	}
 	s.create("afterwards", 1)

@@ -59,7 +59,8 @@ func TestClientsDoNotDelayOthers(t *testing.T) {
 		a.run(x)
 		got, usual := p99(attacked.take()), p99(undisturbed.take())
 		x.close()
-		t.Logf("%s, for %v: p99 is %v, and %v without the attack", a.name, time.Since(start).Round(time.Second), got, usual)
+		t.Logf("%s, for %v: p99 is %v, and %v without the attack",
+			a.name, time.Since(start).Round(time.Second), got, usual)
 		if got > max(maxLatency, 3*usual) {
 			t.Errorf("the latency is too high during the attack: %s", a.name)
 		}
@@ -264,7 +265,8 @@ func (a *attacker) joinMembers() {
 	for i := range 4 {
 		cl := a.s.client()
 		all.Go(func() {
-			for start, n := time.Now(), 0; time.Since(start) < 8*time.Second && n < 500 && a.join(cl, "large", 1000*i+n, ".*"); n++ {
+			for start, n := time.Now(), 0; time.Since(start) < 8*time.Second && n < 500 &&
+				a.join(cl, "large", 1000*i+n, ".*"); n++ {
 				joined.Add(1)
 			}
 		})

@@ -50,7 +50,9 @@ func startShiftableCluster(t *testing.T, binaries []string, more ...string) *shi
 		addrs, controllers = append(addrs, freeAddr(t)), append(controllers, freeAddr(t))
 	}
 	otherBinary := func(i int) []string {
-		return []string{"env", "ODRADEK_CLOCK_SHIFT=" + c.shiftFile(i), "sh", "-c", `shift; exec "$0" "$@"`, binaries[i]}
+		return []string{
+			"env", "ODRADEK_CLOCK_SHIFT=" + c.shiftFile(i), "sh", "-c", `shift; exec "$0" "$@"`, binaries[i],
+		}
 	}
 	c.cluster = startClusterAt(t, addrs, controllers, otherBinary, append(more,
 		"log.retention.check.interval.ms=200", "offsets.retention.check.interval.ms=200",

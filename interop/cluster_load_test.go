@@ -41,7 +41,8 @@ func (c *cluster) startLoadWith(config torture.Config) *clusterLoad {
 	c.t.Cleanup(func() { must(c.t, session.Close()) })
 	l := &clusterLoad{t: c.t, c: c, session: session, topic: config.LogTopic}
 	awaitSuccess(c.t, awaitTimeout, func() error {
-		if l.parts = len(c.partitions(l.topic)); l.parts == 0 {
+		l.parts = len(c.partitions(l.topic))
+		if l.parts == 0 {
 			return errors.New("no metadata")
 		}
 		return nil
@@ -101,7 +102,8 @@ func (l *clusterLoad) finish() *torture.Result {
 		l.t.Error("the history is not that of a correct cluster")
 	}
 	for id := range checker.ID(r.History().Len()) {
-		if op := r.History().Op(id); op.Kind == checker.ProduceOp && op.TP.Topic == l.topic && op.Outcome != checker.OK {
+		op := r.History().Op(id)
+		if op.Kind == checker.ProduceOp && op.TP.Topic == l.topic && op.Outcome != checker.OK {
 			l.t.Fatalf("a producer gave up: %s", r.History().Describe(id))
 		}
 	}

@@ -41,7 +41,9 @@ func startCluster(t *testing.T, n int, properties ...string) *cluster {
 
 // startClusterAt is like startCluster with given addresses. wrapper returns a command that runs
 // the binary of a node; it may be nil.
-func startClusterAt(t *testing.T, addrs, controllers []string, wrapper func(i int) []string, properties []string) *cluster {
+func startClusterAt(
+	t *testing.T, addrs, controllers []string, wrapper func(i int) []string, properties []string,
+) *cluster {
 	t.Helper()
 	c := &cluster{t: t}
 	var voters []string
@@ -84,7 +86,8 @@ func (c *cluster) client(opts ...kgo.Opt) *kgo.Client {
 	c.t.Helper()
 	opts = slices.Concat(c.options, opts)
 	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.addrs()...), kgo.MetadataMinAge(100 * time.Millisecond),
-		kgo.DialTimeout(time.Second), kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond })}, opts...)...)
+		kgo.DialTimeout(time.Second), kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond })},
+		opts...)...)
 	must(c.t, err)
 	c.t.Cleanup(cl.Close)
 	return cl
@@ -136,7 +139,8 @@ func (c *cluster) awaitPartitions(condition string, holds func([]kadm.PartitionD
 	c.t.Helper()
 	var last []kadm.PartitionDetail
 	for start := time.Now(); time.Since(start) < awaitTimeout; time.Sleep(50 * time.Millisecond) {
-		if last = c.partitions(topic); len(last) > 0 && holds(last) {
+		last = c.partitions(topic)
+		if len(last) > 0 && holds(last) {
 			return
 		}
 	}

@@ -22,13 +22,15 @@ func TestKafkasToolsDescribeTheQuorum(t *testing.T) {
 	for _, at := range [][]string{{"--bootstrap-server", c.nodes[1].addr}, {"--bootstrap-controller", controller}} {
 		checkOutput(t, tool(t, "", "MetadataQuorumCommand", append(at, "describe", "--status")...),
 			"LeaderId:", "MaxFollowerLag:         0", `"id": 3`, "CurrentObservers:       []")
-		checkOutput(t, tool(t, "", "MetadataQuorumCommand", append(at, "describe", "--replication")...), "Leader", "Follower", "LastCaughtUpTimestamp")
+		checkOutput(t, tool(t, "", "MetadataQuorumCommand", append(at, "describe", "--replication")...), "Leader",
+			"Follower", "LastCaughtUpTimestamp")
 	}
 	at := []string{"--bootstrap-controller", controller}
 	checkOutput(t, tool(t, "", "ClusterTool", append([]string{"cluster-id"}, at...)...), "Cluster ID: ")
 	checkOutput(t, tool(t, "", "ClusterTool", append([]string{"list-endpoints"}, at...)...), "controller")
 	checkOutput(t, tool(t, "", "FeatureCommand", append(at, "describe")...), "metadata.version")
-	checkOutput(t, tool(t, "", "ConfigCommand", append(at, "--entity-type", "brokers", "--entity-name", "3", "--describe", "--all")...), "node.id=3")
+	checkOutput(t, tool(t, "", "ConfigCommand",
+		append(at, "--entity-type", "brokers", "--entity-name", "3", "--describe", "--all")...), "node.id=3")
 }
 
 // controllerOf returns the address of a node's CONTROLLER listener.
@@ -46,7 +48,9 @@ func TestEveryToolShowsTheSameLeadersThroughAFailover(t *testing.T) {
 	c.create("seen", 1, 1, 1, 2, 3)
 	c.sameEverywhere(t, 1, 1, 2, 3)
 	c.nodes[0].kill9()
-	c.awaitPartitions("other leader", func(all []kadm.PartitionDetail) bool { return all[0].Leader > 1 && len(all[0].ISR) == 2 }, "seen")
+	c.awaitPartitions("other leader", func(all []kadm.PartitionDetail) bool {
+		return all[0].Leader > 1 && len(all[0].ISR) == 2
+	}, "seen")
 	c.sameEverywhere(t, c.leader("seen", 0).id, 2, 3)
 	c.nodes[0].startAndWait()
 	c.awaitPartitions("full ISR", func(all []kadm.PartitionDetail) bool { return len(all[0].ISR) == 3 }, "seen")
@@ -57,10 +61,13 @@ func (c *cluster) sameEverywhere(t *testing.T, leader int32, isr ...int32) {
 	t.Helper()
 	want := fmt.Sprintf("leader %d, isr %v", leader, isr)
 	addr := c.nodes[isr[len(isr)-1]-1].addr
-	for name, show := range map[string]func(*testing.T, string) string{"kcat -L": kcatSees, "kafka-topics": topicToolSees} {
+	for name, show := range map[string]func(*testing.T, string) string{
+		"kcat -L": kcatSees, "kafka-topics": topicToolSees,
+	} {
 		var got string
 		for start := time.Now(); time.Since(start) < 5*time.Second; { // metadata reaches the brokers with some delay
-			if got = show(t, addr); got == want {
+			got = show(t, addr)
+			if got == want {
 				break
 			}
 		}

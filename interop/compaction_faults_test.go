@@ -28,7 +28,7 @@ func (s *server) killAtFile(pattern string) bool {
 func TestCompactionSurvivesKillsWhileItReplacesSegments(t *testing.T) {
 	x := startTable(t, 1)
 	s, hits := x.nodes[0], map[string]int{}
-	for round := 0; round < 12 || len(hits) < 3 && round < 100; round++ {
+	for round := 0; round < 12 || (len(hits) < 3 && round < 100); round++ {
 		x.write(30)
 		if pattern := []string{"*.swap", "*.log.cleaned.tmp", "*.index.cleaned.tmp"}[round%3]; s.killAtFile(pattern) {
 			hits[pattern]++
@@ -36,7 +36,8 @@ func TestCompactionSurvivesKillsWhileItReplacesSegments(t *testing.T) {
 		s.startAndWait()
 		s.awaitLog("table", x.compare)
 	}
-	if t.Logf("files left by the kills: %v", hits); len(hits) < 3 {
+	t.Logf("files left by the kills: %v", hits)
+	if len(hits) < 3 {
 		t.Error("some steps of a cleaning were never interrupted")
 	}
 	x.awaitCleaned(s)
@@ -107,7 +108,9 @@ func TestAReplicaThatMissedTombstonesDoesNotKeepTheirKeys(t *testing.T) {
 	for i, s := range x.nodes {
 		x.write(30)
 		s.kill9()
-		x.awaitPartitions("new coordinator", func(all []kadm.PartitionDetail) bool { return !slices.Contains(all[0].ISR, s.id) }, "__transaction_state")
+		x.awaitPartitions("new coordinator", func(all []kadm.PartitionDetail) bool {
+			return !slices.Contains(all[0].ISR, s.id)
+		}, "__transaction_state")
 		x.connect() // franz-go fails a transaction if it cannot dial the coordinator that it knows
 		x.write(30)
 		x.awaitCleaned(slices.Delete(slices.Clone(x.nodes), i, i+1)...)
@@ -119,7 +122,9 @@ func TestAReplicaThatMissedTombstonesDoesNotKeepTheirKeys(t *testing.T) {
 
 func (x *table) awaitFullISR() {
 	x.t.Helper()
-	x.awaitPartitions("full ISR", func(all []kadm.PartitionDetail) bool { return len(all[0].ISR) == len(x.nodes) }, "table")
+	x.awaitPartitions("full ISR", func(all []kadm.PartitionDetail) bool {
+		return len(all[0].ISR) == len(x.nodes)
+	}, "table")
 }
 
 func TestADamagedCleanedReplicaIsCopiedAgain(t *testing.T) {
@@ -192,7 +197,8 @@ func TestCompactionContinuesAfterAWrongRateLimitIsCorrected(t *testing.T) {
 		}
 		return x.compare(records)
 	})
-	_, err := x.admin.AlterBrokerConfigs(testContext(t), []kadm.AlterConfig{{Name: "log.cleaner.io.max.bytes.per.second", Value: new("1e9")}})
+	_, err := x.admin.AlterBrokerConfigs(testContext(t),
+		[]kadm.AlterConfig{{Name: "log.cleaner.io.max.bytes.per.second", Value: new("1e9")}})
 	must(t, err)
 	x.awaitCleaned(x.nodes...)
 }

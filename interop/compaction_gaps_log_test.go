@@ -86,7 +86,9 @@ func (l *handmadeLog) dataBatch(count int64, transactional bool) (record.Batch, 
 	b := record.NewBuilder(nil)
 	var offsets []int64
 	for offset := l.end; offset < l.end+count; offset++ {
-		b.Append(record.Record{Timestamp: time.Now().UnixMilli(), Key: fmt.Append(nil, offset), Value: valueText(uint64(offset))})
+		b.Append(record.Record{
+			Timestamp: time.Now().UnixMilli(), Key: fmt.Append(nil, offset), Value: valueText(uint64(offset)),
+		})
 		offsets = append(offsets, offset)
 	}
 	l.visible[readUncommitted] = append(l.visible[readUncommitted], offsets...)

@@ -26,7 +26,8 @@ var gapLayouts = []struct{ name, layout string }{
 	{"as whole segments", "gap:100 roll gap:100 roll gap:100 roll gap:5 records:3"},
 	{"of billions of offsets", "records:8 gap:2000000000 roll gap:2000000000 records:3"},
 	{"of all kinds", "records:8 purged:9 emptied:3 records:1 emptied:3 roll purged:9 records:1 purged:9"},
-	{"in transactions", "gap:6 txn:2 gap:9 abort gap:9 txn:2 gap:9 roll gap:9 commit gap:9 txn:1 gap:9 roll abort gap:9 records:1"},
+	{"in transactions",
+		"gap:6 txn:2 gap:9 abort gap:9 txn:2 gap:9 roll gap:9 commit gap:9 txn:1 gap:9 roll abort gap:9 records:1"},
 }
 
 // followOptions say how a client reads all partitions of the topic "gaps".
@@ -47,19 +48,24 @@ var gapClients = []struct {
 		return o.start(t, s, smallJava(t, requireInstalled(t, "the Java client", javaClient), "Client", "follow")...)
 	}},
 	{"librdkafka", func(t *testing.T, s *server, o followOptions) func() string {
-		return o.start(t, s, requireInstalled(t, "PyPI's confluent-kafka", python), filepath.Join("python", "client.py"), "follow")
+		return o.start(t, s, requireInstalled(t, "PyPI's confluent-kafka", python),
+			filepath.Join("python", "client.py"), "follow")
 	}},
 	{"kafka-python", func(t *testing.T, s *server, o followOptions) func() string {
-		return o.start(t, s, requireInstalled(t, "PyPI's kafka-python", python), filepath.Join("python", "kafka_python.py"), "follow")
+		return o.start(t, s, requireInstalled(t, "PyPI's kafka-python", python),
+			filepath.Join("python", "kafka_python.py"), "follow")
 	}},
 	{"kafkajs", func(t *testing.T, s *server, o followOptions) func() string {
-		return o.start(t, s, "env", "NODE_PATH="+requireInstalled(t, "npm's kafkajs", nodeModules), "node", filepath.Join("kafkajs", "follow.js"))
+		return o.start(t, s, "env", "NODE_PATH="+requireInstalled(t, "npm's kafkajs", nodeModules),
+			"node", filepath.Join("kafkajs", "follow.js"))
 	}},
 }
 
 func TestClientsReadAcrossEmptyBatches(t *testing.T) {
 	for _, c := range gapClients {
-		for _, o := range []followOptions{{0, 1 << 20, readCommitted}, {5, 1, readCommitted}, {5, 150, readUncommitted}} {
+		for _, o := range []followOptions{
+			{0, 1 << 20, readCommitted}, {5, 1, readCommitted}, {5, 150, readUncommitted},
+		} {
 			t.Run(fmt.Sprintf("%s/%d bytes", c.name, o.fetchBytes), func(t *testing.T) {
 				s, want := serveGaps(t, o)
 				output := c.start(t, s, o)
@@ -84,7 +90,8 @@ func serveGaps(t *testing.T, o followOptions) (s *server, want [][]int64) {
 	for p, g := range gapLayouts {
 		l := buildLog(t, g.layout)
 		l.install(t, s, fmt.Sprint("gaps-", p))
-		want = append(want, slices.DeleteFunc(l.visible[o.isolation], func(offset int64) bool { return offset < o.offset }))
+		want = append(want,
+			slices.DeleteFunc(l.visible[o.isolation], func(offset int64) bool { return offset < o.offset }))
 	}
 	s.startAndWait()
 	return s, want
@@ -121,7 +128,8 @@ func compareOffsets(output string, want [][]int64) (err error) {
 
 // start starts a client program with the arguments of the command "follow".
 func (o followOptions) start(t *testing.T, s *server, command ...string) (output func() string) {
-	p := startBackground(t, append(command, s.addr, "gaps", fmt.Sprint(o.offset), fmt.Sprint(o.fetchBytes), o.isolation)...)
+	p := startBackground(t,
+		append(command, s.addr, "gaps", fmt.Sprint(o.offset), fmt.Sprint(o.fetchBytes), o.isolation)...)
 	return func() string {
 		p.checkRunning()
 		return string(p.output("stdout"))
@@ -129,8 +137,11 @@ func (o followOptions) start(t *testing.T, s *server, command ...string) (output
 }
 
 func followWithFranz(t *testing.T, s *server, o followOptions) (output func() string) {
-	isolation := map[string]kgo.IsolationLevel{readCommitted: kgo.ReadCommitted(), readUncommitted: kgo.ReadUncommitted()}
-	c := s.client(kgo.ConsumeTopics("gaps"), kgo.ConsumeStartOffset(kgo.NewOffset().At(o.offset)), kgo.FetchMaxWait(50*time.Millisecond),
+	isolation := map[string]kgo.IsolationLevel{
+		readCommitted: kgo.ReadCommitted(), readUncommitted: kgo.ReadUncommitted(),
+	}
+	c := s.client(kgo.ConsumeTopics("gaps"), kgo.ConsumeStartOffset(kgo.NewOffset().At(o.offset)),
+		kgo.FetchMaxWait(50*time.Millisecond),
 		kgo.FetchMaxPartitionBytes(o.fetchBytes), kgo.FetchIsolationLevel(isolation[o.isolation]))
 	var lines strings.Builder
 	return func() string {

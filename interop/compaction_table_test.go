@@ -56,7 +56,8 @@ func (x *table) connect() {
 
 func (x *table) configure(name, value string) {
 	x.t.Helper()
-	results, err := x.admin.AlterTopicConfigs(testContext(x.t), []kadm.AlterConfig{{Name: name, Value: &value}}, "table")
+	results, err := x.admin.AlterTopicConfigs(testContext(x.t),
+		[]kadm.AlterConfig{{Name: name, Value: &value}}, "table")
 	must(x.t, err)
 	must(x.t, results[0].Err)
 }
@@ -124,7 +125,8 @@ func (x *table) compare(records []*kgo.Record) error {
 	applyRecords(have, records)
 	for _, key := range slices.AppendSeq(slices.Sorted(maps.Keys(have)), maps.Keys(x.values)) {
 		if have[key] != x.values[key] {
-			return fmt.Errorf("key %s has the value %q, want %q (%d keys, want %d)", key, have[key], x.values[key], len(have), len(x.values))
+			return fmt.Errorf("key %s has the value %q, want %q (%d keys, want %d)",
+				key, have[key], x.values[key], len(have), len(x.values))
 		}
 	}
 	return nil
@@ -133,7 +135,8 @@ func (x *table) compare(records []*kgo.Record) error {
 // checkCleaned returns an error if there are replaced records or tombstones, or no records.
 func checkCleaned(records []*kgo.Record) error {
 	values := map[string]string{}
-	if applyRecords(values, records); len(values) < len(records) || len(records) == 0 {
+	applyRecords(values, records)
+	if len(values) < len(records) || len(records) == 0 {
 		return fmt.Errorf("%d records for %d keys", len(records), len(values))
 	}
 	return nil
@@ -166,7 +169,9 @@ func readReplica(ctx context.Context, c *kgo.Client, topic string) (all []*kgo.R
 	req, part := kmsg.NewPtrFetchRequest(), kmsg.NewFetchRequestTopicPartition()
 	req.IsolationLevel, part.PartitionMaxBytes = 1, 1<<20
 	for {
-		req.Topics = []kmsg.FetchRequestTopic{{TopicID: metadata.Topics[topic].ID, Partitions: []kmsg.FetchRequestTopicPartition{part}}}
+		req.Topics = []kmsg.FetchRequestTopic{
+			{TopicID: metadata.Topics[topic].ID, Partitions: []kmsg.FetchRequestTopicPartition{part}},
+		}
 		resp, err := req.RequestWith(ctx, c.SeedBrokers()[0])
 		if err == nil {
 			err = kerr.ErrorForCode(resp.ErrorCode)
@@ -176,7 +181,8 @@ func readReplica(ctx context.Context, c *kgo.Client, topic string) (all []*kgo.R
 		}
 		opts := kgo.ProcessFetchPartitionOpts{Offset: part.FetchOffset, IsolationLevel: kgo.ReadCommitted()}
 		fetched, next := kgo.ProcessFetchPartition(opts, &resp.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
-		if all = append(all, fetched.Records...); fetched.Err != nil || next >= fetched.HighWatermark {
+		all = append(all, fetched.Records...)
+		if fetched.Err != nil || next >= fetched.HighWatermark {
 			return all, fetched.Err
 		}
 		if next == part.FetchOffset {

@@ -27,7 +27,8 @@ func TestKafkasDumpToolReadsACleanedLog(t *testing.T) {
 	logs := files(t, s, "table-0", "*.log")
 	java, args := toolCommand(t, "DumpLogSegments", []string{"--deep-iteration", "--files", strings.Join(logs, ",")})
 	out, errs := executeBoth(t, nil, java, args...)
-	if problems := offsetGaps.ReplaceAll(errs, nil); len(problems) > 0 || strings.Contains(string(out), "isvalid: false") {
+	problems := offsetGaps.ReplaceAll(errs, nil)
+	if len(problems) > 0 || strings.Contains(string(out), "isvalid: false") {
 		t.Errorf("Kafka's dump tool complains:\n%s%s", tail(out), tail(problems))
 	}
 	checkOutput(t, string(out), "count: 0 ", "deleteHorizonMs: OptionalLong[", "endTxnMarker: COMMIT")
@@ -62,7 +63,9 @@ func TestKafkaConnectRecoversFromCleanedTopics(t *testing.T) {
 	for i := range 3 {
 		copied.copyLine(fmt.Sprint("line ", i))
 		for _, name := range []string{"changed", "deleted"} {
-			w.configure(name, map[string]string{"connector.class": "FileStreamSink", "file": "/dev/null", "topics": "lines", "round": fmt.Sprint(i)})
+			w.configure(name, map[string]string{
+				"connector.class": "FileStreamSink", "file": "/dev/null", "topics": "lines", "round": fmt.Sprint(i),
+			})
 		}
 	}
 	w.call(http.MethodDelete, "/connectors/deleted", nil)
@@ -88,7 +91,8 @@ func TestKafkaStreamsRestoresAStoreFromACleanedChangelog(t *testing.T) {
 	s.create("counts", 1)
 	counts, want, c := single.readCounts(), map[string]int{}, s.client(kgo.DefaultProduceTopic("lines"))
 	for range 2 {
-		app := startBackground(t, smallJava(t, classes, "WordCount", s.addr, "lines", "counts", t.TempDir())...) // without local state
+		// without local state
+		app := startBackground(t, smallJava(t, classes, "WordCount", s.addr, "lines", "counts", t.TempDir())...)
 		for i := range 10 * countedWords {
 			word := fmt.Sprint("word-", i%countedWords)
 			want[word]++
@@ -99,7 +103,10 @@ func TestKafkaStreamsRestoresAStoreFromACleanedChangelog(t *testing.T) {
 		}
 		counts.await(t, want)
 		app.end(syscall.SIGKILL)
-		for _, topic := range []string{"word-count-KSTREAM-AGGREGATE-STATE-STORE-0000000003-changelog", "__consumer_offsets", "__transaction_state"} {
+		for _, topic := range []string{
+			"word-count-KSTREAM-AGGREGATE-STATE-STORE-0000000003-changelog", "__consumer_offsets",
+			"__transaction_state",
+		} {
 			s.awaitLog(topic, checkCleaned)
 		}
 		s.kill9()

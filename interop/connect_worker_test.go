@@ -58,7 +58,8 @@ func startConnectWorker(t *testing.T, brokers string, properties ...string) *con
 	classes := requireInstalled(t, "Kafka Connect", connectClasses)
 	w := &connectWorker{url: "http://" + freeAddr(t)}
 	config := filepath.Join(t.TempDir(), "worker.properties")
-	text := fmt.Appendf(nil, "%sbootstrap.servers=%s\nlisteners=%s\n%s\n", workerProperties, brokers, w.url, strings.Join(properties, "\n"))
+	text := fmt.Appendf(nil, "%sbootstrap.servers=%s\nlisteners=%s\n%s\n",
+		workerProperties, brokers, w.url, strings.Join(properties, "\n"))
 	must(t, os.WriteFile(config, text, 0o600))
 	w.program = startBackground(t, smallJava(t, classes, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
 		"org.apache.kafka.connect.cli.ConnectDistributed", config)...)

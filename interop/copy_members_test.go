@@ -43,16 +43,23 @@ func copierTypes(t *testing.T) (all []memberType) {
 			t.Logf("SKIP: copies of %s: %v", name, err)
 			return
 		}
-		all = append(all, memberType{name, func(t *testing.T, g *testGroup) member { return startProgram(t, g, args(tool, g)) }})
+		all = append(all,
+			memberType{name, func(t *testing.T, g *testGroup) member { return startProgram(t, g, args(tool, g)) }})
 	}
 	add("librdkafka", python, func(tool string, g *testGroup) []string {
-		return []string{tool, filepath.Join("python", "client.py"), "copy", g.addrs, g.topic, g.name, g.name + copySuffix, g.nextTransactionalID()}
+		return []string{
+			tool, filepath.Join("python", "client.py"), "copy", g.addrs, g.topic, g.name, g.name + copySuffix,
+			g.nextTransactionalID(),
+		}
 	})
 	add("java", javaClient, func(classes string, g *testGroup) []string {
 		return []string{"java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes,
-			"org.apache.kafka.tools.TransactionalMessageCopier", "--broker-list", g.addrs, "--input-topic", g.topic, "--input-partition", "0",
-			"--output-topic", g.name + copySuffix, "--consumer-group", g.name, "--group-mode", "--use-group-metadata", "--enable-random-aborts",
-			"--transaction-size", "200", "--transaction-timeout", fmt.Sprint(transactionTimeout.Milliseconds()), "--transactional-id", g.nextTransactionalID()}
+			"org.apache.kafka.tools.TransactionalMessageCopier", "--broker-list", g.addrs, "--input-topic", g.topic,
+			"--input-partition", "0",
+			"--output-topic", g.name + copySuffix, "--consumer-group", g.name, "--group-mode", "--use-group-metadata",
+			"--enable-random-aborts",
+			"--transaction-size", "200", "--transaction-timeout", fmt.Sprint(transactionTimeout.Milliseconds()),
+			"--transactional-id", g.nextTransactionalID()}
 	})
 	return all
 }
@@ -89,10 +96,13 @@ func startFranzCopier(opts ...kgo.Opt) func(*testing.T, *testGroup) member {
 
 // copyUntilError copies with one client.
 func (g *testGroup) copyUntilError(ctx context.Context, opts []kgo.Opt) error {
-	s, err := kgo.NewGroupTransactSession(append(opts[:len(opts):len(opts)], kgo.SeedBrokers(g.c.addrs()...), kgo.ConsumerGroup(g.name), kgo.ConsumeTopics(g.topic),
-		kgo.TransactionalID(g.nextTransactionalID()), kgo.TransactionTimeout(transactionTimeout), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+	s, err := kgo.NewGroupTransactSession(append(opts[:len(opts):len(opts)], kgo.SeedBrokers(g.c.addrs()...),
+		kgo.ConsumerGroup(g.name), kgo.ConsumeTopics(g.topic),
+		kgo.TransactionalID(g.nextTransactionalID()), kgo.TransactionTimeout(transactionTimeout),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
-		kgo.MetadataMinAge(100*time.Millisecond), kgo.DialTimeout(time.Second), kgo.SessionTimeout(6*time.Second), kgo.HeartbeatInterval(500*time.Millisecond))...)
+		kgo.MetadataMinAge(100*time.Millisecond), kgo.DialTimeout(time.Second), kgo.SessionTimeout(6*time.Second),
+		kgo.HeartbeatInterval(500*time.Millisecond))...)
 	if err != nil {
 		return err
 	}
@@ -107,7 +117,8 @@ func (g *testGroup) copyUntilError(ctx context.Context, opts []kgo.Opt) error {
 		}
 		produced := kgo.AbortingFirstErrPromise(s.Client())
 		fetched.EachRecord(func(r *kgo.Record) {
-			s.Produce(ctx, &kgo.Record{Topic: g.name + copySuffix, Partition: r.Partition, Value: r.Value}, produced.Promise())
+			s.Produce(ctx, &kgo.Record{Topic: g.name + copySuffix, Partition: r.Partition, Value: r.Value},
+				produced.Promise())
 		})
 		if err := s.Client().Flush(ctx); err != nil {
 			return err

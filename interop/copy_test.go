@@ -126,7 +126,8 @@ func (c *cluster) readCommitted(groups []*testGroup) *committedReader {
 		topics = append(topics, g.name+copySuffix)
 		r.values[g.name+copySuffix] = make([][]string, sharedParts)
 	}
-	cl := c.client(kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	cl := c.client(kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	ctx, cancel := context.WithCancel(context.Background())
 	c.t.Cleanup(cancel)
 	go func() {
@@ -165,7 +166,8 @@ func (r *committedReader) check(t *testing.T, topic string, original []*kgo.Reco
 	defer r.mu.Unlock()
 	for p, got := range r.values[topic] {
 		if !slices.Equal(got, want[p]) {
-			t.Errorf("%s-%d has %d records, %d were to be copied; %s", topic, p, len(got), len(want[p]), firstDifference(got, want[p]))
+			t.Errorf("%s-%d has %d records, %d were to be copied; %s",
+				topic, p, len(got), len(want[p]), firstDifference(got, want[p]))
 		}
 	}
 }

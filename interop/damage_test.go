@@ -39,14 +39,22 @@ func envNumber(t *testing.T, name string, defaultValue uint64) uint64 {
 // rounds, ODRADEK_DAMAGE_SEED selects other damage, and ODRADEK_DAMAGE_FIRST starts with a later
 // round.
 func TestDamagedFilesLoseNothing(t *testing.T) {
-	seed, first, rounds := envNumber(t, "ODRADEK_DAMAGE_SEED", 1), envNumber(t, "ODRADEK_DAMAGE_FIRST", 0), envNumber(t, "ODRADEK_DAMAGE_ROUNDS", 5)
+	seed := envNumber(t, "ODRADEK_DAMAGE_SEED", 1)
+	first := envNumber(t, "ODRADEK_DAMAGE_FIRST", 0)
+	rounds := envNumber(t, "ODRADEK_DAMAGE_ROUNDS", 5)
 	c := startCluster(t, 3, damageProperties...)
 	c.create("idle", 2, 2, 1, 2, 3)
 	idle := c.startLoad("idle")
 	idle.awaitAckedRecords(500)
 	idle.finish()
 	c.create("kept", 3, 2, 1, 2, 3)
-	d := &damager{c: c, cl: c.client(), loads: []*clusterLoad{idle, c.startLoad("kept")}, backups: make([]string, 3), votersAdded: map[int32]int{}}
+	d := &damager{
+		c:           c,
+		cl:          c.client(),
+		loads:       []*clusterLoad{idle, c.startLoad("kept")},
+		backups:     make([]string, 3),
+		votersAdded: map[int32]int{},
+	}
 	for n := first; n < first+rounds; n++ {
 		d.description = fmt.Sprintf("ODRADEK_DAMAGE_SEED=%d ODRADEK_DAMAGE_FIRST=%d:", seed, n)
 		d.loads[1].awaitAckedRecords(100)
@@ -135,7 +143,8 @@ func (d *damager) interruptNode(rng *rand.Rand, i int) {
 		case <-s.Exited():
 			return
 		case <-time.After(startTimeout):
-			s.t.Errorf("%s\nnode %d did not end within %v of SIGTERM:\n%s", d.description, s.id, startTimeout, s.LogTail())
+			s.t.Errorf("%s\nnode %d did not end within %v of SIGTERM:\n%s",
+				d.description, s.id, startTimeout, s.LogTail())
 		}
 	}
 	s.kill9()
@@ -173,7 +182,8 @@ func (d *damager) awaitRecovery() {
 			wrong = err.Error()
 			continue
 		}
-		if wrong = d.firstProblem(); wrong == "" {
+		wrong = d.firstProblem()
+		if wrong == "" {
 			return
 		}
 	}

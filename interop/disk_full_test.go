@@ -67,7 +67,8 @@ func TestANodeOnAFullDiskStartsReadsAndIsFreedByADeletion(t *testing.T) {
 			t.Fatal("records are taken though the disk is full")
 		}
 	}
-	if text, err := os.ReadFile(s.Log); err != nil || !bytes.Contains(text, []byte("is full: records for its partitions are refused")) {
+	if text, err := os.ReadFile(s.Log); err != nil ||
+		!bytes.Contains(text, []byte("is full: records for its partitions are refused")) {
 		t.Errorf("its log does not say that the disk is full: %v", err)
 	}
 	_, err = kadm.NewClient(s.client()).DeleteTopic(testContext(t), "filling")

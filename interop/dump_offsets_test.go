@@ -38,7 +38,8 @@ func TestKafkasDumpToolReadsTheOffsetsTopic(t *testing.T) {
 		`key: {"type":"16","data":{"groupId":"regex-group","regularExpression":"re.*"}} payload: {"version":"0","data":{"topics":["read"],"version":`,
 		`key: {"type":"16","data":{"groupId":"regex-group","regularExpression":"re.*"}} payload: <DELETE>`)
 	for _, key := range []string{"5", "7", "8"} { // the member that left
-		tombstone := regexp.MustCompile(`"type":"` + key + `","data":{"groupId":"new-group","memberId":"[^"]+"}} payload: <DELETE>`)
+		tombstone := regexp.MustCompile(`"type":"` + key +
+			`","data":{"groupId":"new-group","memberId":"[^"]+"}} payload: <DELETE>`)
 		if !tombstone.MatchString(out) {
 			t.Errorf("no tombstone of type %s:\n%s", key, tail([]byte(out)))
 		}

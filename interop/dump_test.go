@@ -82,7 +82,8 @@ func checkDumpedIndexes(t *testing.T, s *server, codec string, segments int) {
 	offsets := files(t, s, codec+"-0", "*.index")
 	times := files(t, s, codec+"-0", "*.timeindex")
 	snapshots := files(t, s, codec+"-0", "*.snapshot")
-	t.Logf("%d segments, %d offset indexes, %d time indexes, %d snapshots", segments, len(offsets), len(times), len(snapshots))
+	t.Logf("%d segments, %d offset indexes, %d time indexes, %d snapshots",
+		segments, len(offsets), len(times), len(snapshots))
 	if len(offsets) < segments-1 || len(times) < segments-1 || len(snapshots) == 0 {
 		t.Errorf("too few indexes or snapshots for %d segments", segments)
 	}
@@ -99,6 +100,7 @@ func TestKafkasDumpToolReadsTheMetadataLog(t *testing.T) {
 	s.stop()
 	logs := files(t, s, "__cluster_metadata-0", "*.log")
 	out := dump(t, "--cluster-metadata-decoder", "--files", strings.Join(logs, ","))
-	checkOutput(t, out, `"type":"FEATURE_LEVEL_RECORD"`, `"type":"REGISTER_BROKER_RECORD"`, `"type":"TOPIC_RECORD"`, `"name":"told"`,
+	checkOutput(t, out, `"type":"FEATURE_LEVEL_RECORD"`, `"type":"REGISTER_BROKER_RECORD"`, `"type":"TOPIC_RECORD"`,
+		`"name":"told"`,
 		`"type":"PARTITION_RECORD"`, `"name":"retention.ms","value":"1234567"`)
 }

@@ -26,7 +26,8 @@ func newDynamicNodes(t *testing.T, n, controllers int) (nodes []*server, control
 	}
 	for i := range n {
 		s := newServer(t, int32(i+1), freeAddr(t), controllerAddrs[min(i, controllers-1)], "")
-		text := votersLine.ReplaceAllString(readConfig(t, s), "controller.quorum.bootstrap.servers="+strings.Join(controllerAddrs, ","))
+		text := votersLine.ReplaceAllString(readConfig(t, s),
+			"controller.quorum.bootstrap.servers="+strings.Join(controllerAddrs, ","))
 		if i >= controllers {
 			text = strings.Replace(text, "process.roles=broker,controller", "process.roles=broker", 1)
 			text = strings.Replace(text, ",CONTROLLER://"+controllerAddrs[controllers-1], "", 1)
@@ -70,10 +71,12 @@ func TestAQuorumFoundedByFormatGrowsAndShrinksByKafkasTool(t *testing.T) {
 	at := []string{"--bootstrap-server", nodes[3].addr}
 	checkOutput(t, quorumTool(t, append(at, "describe", "--replication")...), "Leader", "Observer")
 	for _, s := range nodes[1:3] {
-		checkOutput(t, quorumTool(t, append([]string{"--command-config", s.Config}, append(at, "add-controller")...)...),
+		checkOutput(t,
+			quorumTool(t, append([]string{"--command-config", s.Config}, append(at, "add-controller")...)...),
 			fmt.Sprintf("Added controller %d with directory id ", s.id))
 	}
-	checkOutput(t, quorumTool(t, "--bootstrap-controller", controllerAddrs[0], "describe", "--status"), `CONTROLLER://`+controllerAddrs[1], `CONTROLLER://`+controllerAddrs[2])
+	checkOutput(t, quorumTool(t, "--bootstrap-controller", controllerAddrs[0], "describe", "--status"),
+		`CONTROLLER://`+controllerAddrs[1], `CONTROLLER://`+controllerAddrs[2])
 	nodes[0].kill9() // the founder is not needed any more
 	c := &cluster{t: t, nodes: nodes[1:]}
 	c.admin = kadm.NewClient(c.client())
@@ -115,8 +118,10 @@ func TestABrokerLearnsTheClusterOfALoneCombinedVoter(t *testing.T) {
 	s := serve(t)
 	b := newServer(t, 2, freeAddr(t), "", "")
 	controllerAddr := regexp.MustCompile(`CONTROLLER://(\S+)`).FindStringSubmatch(readConfig(t, s))[1]
-	must(t, os.WriteFile(b.Config, fmt.Appendf(nil, "node.id=2\nprocess.roles=broker\ncontroller.listener.names=CONTROLLER\n"+
-		"controller.quorum.voters=1@%s\nlog.dirs=%s\nlisteners=PLAINTEXT://%s\n", controllerAddr, b.data, b.addr), 0o644))
+	must(t, os.WriteFile(b.Config,
+		fmt.Appendf(nil, "node.id=2\nprocess.roles=broker\ncontroller.listener.names=CONTROLLER\n"+
+			"controller.quorum.voters=1@%s\nlog.dirs=%s\nlisteners=PLAINTEXT://%s\n", controllerAddr, b.data, b.addr),
+		0o644))
 	b.startAndWait()
 	if x, y := clusterID(t, s), clusterID(t, b); x != y {
 		t.Fatalf("clusters %s and %s", x, y)

@@ -45,23 +45,35 @@ func memberTypes(t *testing.T) (all []memberType) {
 			t.Logf("SKIP: groups of %s: %v", name, err)
 			return
 		}
-		all = append(all, memberType{name, func(t *testing.T, g *testGroup) member { return startProgram(t, g, args(tool, g)) }})
+		all = append(all,
+			memberType{name, func(t *testing.T, g *testGroup) member { return startProgram(t, g, args(tool, g)) }})
 	}
-	lookPath := func(name string) func() (string, error) { return func() (string, error) { return exec.LookPath(name) } }
+	lookPath := func(name string) func() (string, error) {
+		return func() (string, error) { return exec.LookPath(name) }
+	}
 	add("kcat", lookPath("kcat"), func(tool string, g *testGroup) []string {
-		return []string{tool, "-b", g.addrs, "-G", g.name, g.topic, "-q", "-u", "-f", `%p\t%o\n`, "-X", "auto.offset.reset=earliest",
-			"-X", "session.timeout.ms=6000", "-X", "heartbeat.interval.ms=500", "-X", "log_level=2", "-X", "auto.commit.interval.ms=200"}
+		return []string{
+			tool, "-b", g.addrs, "-G", g.name, g.topic, "-q", "-u", "-f", `%p\t%o\n`, "-X",
+			"auto.offset.reset=earliest",
+			"-X", "session.timeout.ms=6000", "-X", "heartbeat.interval.ms=500", "-X", "log_level=2", "-X",
+			"auto.commit.interval.ms=200",
+		}
 	})
 	for _, protocol := range []string{"classic", "consumer"} {
 		add("librdkafka-"+protocol, python, func(tool string, g *testGroup) []string {
 			return []string{tool, filepath.Join("python", "client.py"), "member", g.addrs, g.topic, g.name, protocol}
 		})
 		add("java-"+protocol, javaClient, func(classes string, g *testGroup) []string {
-			return []string{"java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes, "Client", "member", g.addrs, g.topic, g.name, protocol}
+			return []string{
+				"java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes, "Client", "member",
+				g.addrs, g.topic, g.name, protocol,
+			}
 		})
 	}
 	add("kafkajs", nodeModules, func(modules string, g *testGroup) []string {
-		return []string{"env", "NODE_PATH=" + modules, "node", filepath.Join("kafkajs", "member.js"), g.addrs, g.topic, g.name}
+		return []string{
+			"env", "NODE_PATH=" + modules, "node", filepath.Join("kafkajs", "member.js"), g.addrs, g.topic, g.name,
+		}
 	})
 	return all
 }

@@ -51,14 +51,18 @@ const (
 )
 
 func TestGroupsOfEveryClientProcessEachRecordThroughKillsAndRestarts(t *testing.T) {
-	c := startCluster(t, 3, append(fastFailureDetection, "offsets.topic.replication.factor=3", "offsets.topic.num.partitions=8",
-		"group.initial.rebalance.delay.ms=500", "group.consumer.min.session.timeout.ms=6000", "group.consumer.session.timeout.ms=6000",
-		"group.consumer.min.heartbeat.interval.ms=500", "group.consumer.heartbeat.interval.ms=500")...)
+	c := startCluster(t,
+		3, append(fastFailureDetection, "offsets.topic.replication.factor=3", "offsets.topic.num.partitions=8",
+			"group.initial.rebalance.delay.ms=500", "group.consumer.min.session.timeout.ms=6000",
+			"group.consumer.session.timeout.ms=6000",
+			"group.consumer.min.heartbeat.interval.ms=500", "group.consumer.heartbeat.interval.ms=500")...)
 	c.create(sharedTopic, sharedParts, 2, 1, 2, 3)
 	var groups []*testGroup
 	for _, k := range memberTypes(t) {
-		g := &testGroup{c: c, name: "of-" + k.name, topic: sharedTopic, addrs: strings.Join(c.addrs(), ","), memberType: k,
-			processed: map[int32]map[int64]int{}, events: map[string]int{}}
+		g := &testGroup{
+			c: c, name: "of-" + k.name, topic: sharedTopic, addrs: strings.Join(c.addrs(), ","), memberType: k,
+			processed: map[int32]map[int64]int{}, events: map[string]int{},
+		}
 		for range membersPerGroup {
 			g.members = append(g.members, k.start(t, g))
 		}
@@ -88,7 +92,8 @@ func TestGroupsOfEveryClientProcessEachRecordThroughKillsAndRestarts(t *testing.
 // startProducing produces records until stop is called, which returns the end offset of each
 // partition.
 func startProducing(t *testing.T, c *cluster) (stop func() map[int32]int64) {
-	cl := c.client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.GzipCompression())) // the only codec that kafkajs supports
+	// the only codec that kafkajs supports
+	cl := c.client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.GzipCompression()))
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(cancel)
 	ends := map[int32]int64{}
@@ -243,8 +248,9 @@ func (w *commitWatcher) readCommitted(ctx context.Context, adm *kadm.Client, gro
 			now = o.At
 		}
 		if previous := w.committed[group][p]; now < previous {
-			w.violations = append(w.violations, fmt.Sprintf("%v %s: what is committed of partition %d went from %d back to %d",
-				time.Now().Format(time.TimeOnly), group, p, previous, now))
+			w.violations = append(w.violations,
+				fmt.Sprintf("%v %s: what is committed of partition %d went from %d back to %d",
+					time.Now().Format(time.TimeOnly), group, p, previous, now))
 		}
 		w.committed[group][p] = max(now, w.committed[group][p])
 	}
@@ -259,7 +265,8 @@ func (w *commitWatcher) awaitCommitted(t *testing.T, ends map[int32]int64) {
 		for _, g := range w.groups {
 			for p, end := range ends {
 				if w.committed[g.name][p] < end {
-					missing = append(missing, fmt.Sprintf("%s: partition %d is at %d of %d", g.name, p, w.committed[g.name][p], end))
+					missing = append(missing,
+						fmt.Sprintf("%s: partition %d is at %d of %d", g.name, p, w.committed[g.name][p], end))
 				}
 			}
 		}

@@ -67,7 +67,9 @@ func (l *testNetwork) startCluster(nodes int) *cluster {
 		host := fmt.Sprintf("10.211.%d.%d", os.Getpid()%250, i+1)
 		addrs, controllers = append(addrs, host+":9092"), append(controllers, host+":9093")
 	}
-	return startClusterAt(l.t, addrs, controllers, func(i int) []string { return []string{"ip", "netns", "exec", l.space(i)} }, fastFailureDetection)
+	return startClusterAt(l.t, addrs, controllers, func(i int) []string {
+		return []string{"ip", "netns", "exec", l.space(i)}
+	}, fastFailureDetection)
 }
 
 // The faults of a testNetwork. Unlike those of a proxy, they drop packets.

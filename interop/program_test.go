@@ -76,7 +76,9 @@ func (p *program) checkRunning() {
 // smallJava returns the command for a Java class in a JVM that starts quickly.
 func smallJava(t *testing.T, classes string, args ...string) []string {
 	t.Helper()
-	return append([]string{requireProgram(t, "java"), "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes}, args...)
+	return append([]string{
+		requireProgram(t, "java"), "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes,
+	}, args...)
 }
 
 // awaitSuccess calls check until it returns nil. After the timeout it fails the test with the last

@@ -21,13 +21,17 @@ func TestAQuotaOfKafkasConfigToolThrottlesClients(t *testing.T) {
 	s := serve(t)
 	s.create("limited", 1)
 	configs := func(args ...string) string {
-		return tool(t, "", "ConfigCommand", append([]string{"--bootstrap-server", s.addr, "--entity-type", "clients", "--entity-name", "app"}, args...)...)
+		return tool(t, "", "ConfigCommand", append([]string{
+			"--bootstrap-server", s.addr, "--entity-type", "clients", "--entity-name", "app",
+		}, args...)...)
 	}
-	checkOutput(t, configs("--alter", "--add-config", "producer_byte_rate=100000,consumer_byte_rate=100000"), "Completed updating config for client app.")
+	checkOutput(t, configs("--alter", "--add-config", "producer_byte_rate=100000,consumer_byte_rate=100000"),
+		"Completed updating config for client app.")
 	checkOutput(t, configs("--describe"), "consumer_byte_rate=100000.0", "producer_byte_rate=100000.0")
 
 	var throttled throttleCounter
-	c := s.client(kgo.ClientID("app"), kgo.WithHooks(&throttled), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.FetchMaxBytes(size))
+	c := s.client(kgo.ClientID("app"), kgo.WithHooks(&throttled), kgo.ProducerBatchCompression(kgo.NoCompression()),
+		kgo.FetchMaxBytes(size))
 	ctx, start := testContext(t), time.Now()
 	checkRate := func(action string) {
 		if took := time.Since(start); took < (records*size/rate-11)*time.Second || throttled.Swap(0) == 0 {

@@ -85,13 +85,15 @@ func (r *rawClient) fetch(ctx context.Context, partition int32, from int64) (f f
 
 func (f *fetchResult) parse(response *kmsg.FetchResponseTopicPartition, from int64) error {
 	f.highWater, f.logStart = response.HighWatermark, response.LogStartOffset
-	if f.outOfRange = response.ErrorCode == kerr.OffsetOutOfRange.Code; f.outOfRange {
+	f.outOfRange = response.ErrorCode == kerr.OffsetOutOfRange.Code
+	if f.outOfRange {
 		return nil
 	}
 	if err := kerr.ErrorForCode(response.ErrorCode); err != nil {
 		return err
 	}
-	part, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: from}, response, kgo.DefaultDecompressor(), nil)
+	part, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: from}, response,
+		kgo.DefaultDecompressor(), nil)
 	f.records, f.corruptBatch = part.Records, part.Err
 	return nil
 }

@@ -47,7 +47,8 @@ func TestARollingRestartLosesNothingAndKeepsLeaders(t *testing.T) {
 // awaitReadyz polls /readyz at an address until it succeeds.
 func (s *server) awaitReadyz(addr string) {
 	for tick, start := time.Tick(10*time.Millisecond), time.Now(); time.Since(start) < awaitTimeout; <-tick {
-		if resp, err := http.Get("http://" + addr + "/readyz"); err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK {
+		resp, err := http.Get("http://" + addr + "/readyz")
+		if err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK {
 			return
 		}
 	}
@@ -65,7 +66,8 @@ func (c *cluster) watchLeader(ctx context.Context, tp checker.TP) {
 			longest = max(longest, began.Sub(lastSeen))
 		}
 	}
-	if c.t.Logf("%v: the longest time without a leader was %v", tp, longest); longest > time.Second {
+	c.t.Logf("%v: the longest time without a leader was %v", tp, longest)
+	if longest > time.Second {
 		c.t.Fail()
 	}
 }
@@ -74,14 +76,17 @@ func (c *cluster) watchLeader(ctx context.Context, tp checker.TP) {
 func (c *cluster) leaderCheck(tp checker.TP) func() bool {
 	nodes := c.client().SeedBrokers()
 	return func() bool {
-		ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond) // a node that starts does not respond
+		// a node that starts does not respond
+		ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
 		defer cancel()
 		leads := make(chan bool, len(nodes))
 		for _, node := range nodes {
 			go func() {
 				req := kmsg.NewPtrListOffsetsRequest()
 				req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: tp.Topic,
-					Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Partition: tp.Partition, CurrentLeaderEpoch: -1, Timestamp: -2}}}}
+					Partitions: []kmsg.ListOffsetsRequestTopicPartition{
+						{Partition: tp.Partition, CurrentLeaderEpoch: -1, Timestamp: -2},
+					}}}
 				resp, err := req.RequestWith(ctx, node)
 				leads <- err == nil && resp.Topics[0].Partitions[0].ErrorCode == 0
 			}()

@@ -83,7 +83,8 @@ func logLatency(t *testing.T, phase string, cl *kgo.Client, more func(sent int) 
 		all = append(all, time.Since(start))
 	}
 	slices.Sort(all)
-	t.Logf("%s: %d requests in %v, p50 %v, p99 %v, p99.9 %v", phase, len(all), time.Since(began), all[len(all)/2], all[len(all)*99/100], all[len(all)*999/1000])
+	t.Logf("%s: %d requests in %v, p50 %v, p99 %v, p99.9 %v",
+		phase, len(all), time.Since(began), all[len(all)/2], all[len(all)*99/100], all[len(all)*999/1000])
 }
 
 // The latencies are logged and not checked: they mean something only on a quiet machine.

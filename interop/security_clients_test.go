@@ -40,13 +40,15 @@ var loginPrograms = map[string]func(t *testing.T, s secureServer, args []string)
 
 func pythonLogins(library string) func(*testing.T, secureServer, []string) []byte {
 	return func(t *testing.T, _ secureServer, args []string) []byte {
-		return execute(t, nil, requireInstalled(t, library, python), append([]string{"python/logins.py", library}, args...)...)
+		return execute(t, nil, requireInstalled(t, library, python),
+			append([]string{"python/logins.py", library}, args...)...)
 	}
 }
 
 func franzLogin(t *testing.T, s secureServer, arg string) string {
 	mechanism, addr, _ := strings.Cut(arg, "@")
-	cl := s.client(append(s.franzOptions(mechanism, "alice"), kgo.SeedBrokers(addr), kgo.AllowAutoTopicCreation(), kgo.ProducerLinger(100*time.Millisecond))...)
+	cl := s.client(append(s.franzOptions(mechanism, "alice"), kgo.SeedBrokers(addr), kgo.AllowAutoTopicCreation(),
+		kgo.ProducerLinger(100*time.Millisecond))...)
 	defer cl.Close()
 	err := cl.Ping(testContext(t))
 	for start := time.Now(); err == nil; {
@@ -69,7 +71,8 @@ func TestClientsLogInWithEachMechanismAndVerifyHostNames(t *testing.T) {
 			}
 			out := string(program(t, s, append(args, "SSL@"+s.wrongHostAddr)))
 			refusal, ok := strings.CutPrefix(out, strings.Repeat("ok\n", len(loginMechanisms)))
-			if t.Log(out); !ok || !strings.Contains(refusal, "IP") && !strings.Contains(refusal, "certificate verify failed") {
+			t.Log(out)
+			if !ok || (!strings.Contains(refusal, "IP") && !strings.Contains(refusal, "certificate verify failed")) {
 				t.Error("want ok for each mechanism, then an error about the certificate")
 			}
 			s.checkNotLogged("failed on listener LOGIN")
@@ -81,14 +84,16 @@ func TestKafkaConfigsManagesSCRAMUsers(t *testing.T) {
 	s := serveSecurely(t)
 	configs := func(args ...string) string {
 		return tool(t, "", "ConfigCommand", append(args, "--bootstrap-server", s.addr,
-			"--command-config", s.write("client.properties", s.javaProperties("SCRAM-SHA-512")...), "--entity-type", "users")...)
+			"--command-config", s.write("client.properties", s.javaProperties("SCRAM-SHA-512")...), "--entity-type",
+			"users")...)
 	}
 	logIn := func(user string) error {
 		return s.client(s.franzOptions("SCRAM-SHA-256", user)...).Ping(testContext(t))
 	}
 	configs("--alter", "--entity-name", "bob", "--add-config", "SCRAM-SHA-256=[iterations=8192,password=bob-secret]")
 	configs("--alter", "--entity-name", "alice", "--delete-config", "SCRAM-SHA-256")
-	checkOutput(t, configs("--describe"), "'bob' are SCRAM-SHA-256=iterations=8192", "'alice' are SCRAM-SHA-512=iterations=4096")
+	checkOutput(t, configs("--describe"), "'bob' are SCRAM-SHA-256=iterations=8192",
+		"'alice' are SCRAM-SHA-512=iterations=4096")
 	for range 2 { // the user file does not bring back a deleted credential
 		if added, deleted := logIn("bob"), logIn("alice"); added != nil || deleted == nil {
 			t.Errorf("added user: %v, deleted user: %v", added, deleted)

@@ -39,11 +39,13 @@ func TestNodesAuthenticateWithEachMechanism(t *testing.T) {
 					withLogin = append(withLogin, "BROKER")
 				}
 				files.secure(s, withLogin...)
-				listeners := strings.NewReplacer("broker", "BROKER://"+s.addr, "controller", "CONTROLLER://"+controllers[i%2]).Replace(roles)
+				listeners := strings.NewReplacer("broker", "BROKER://"+s.addr,
+					"controller", "CONTROLLER://"+controllers[i%2]).Replace(roles)
 				s.addProperties("process.roles="+roles, "listeners="+listeners, "inter.broker.listener.name=BROKER",
 					"listener.security.protocol.map=BROKER:"+protocol+",CONTROLLER:"+protocol,
 					"sasl.mechanism.inter.broker.protocol="+mechanism, "sasl.mechanism.controller.protocol="+mechanism)
-				s.addProperties("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:node;User:alice")
+				s.addProperties("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+					"super.users=User:node;User:alice")
 				c.nodes = append(c.nodes, s)
 			}
 			c.each((*server).start, (*server).awaitReady)
@@ -81,7 +83,8 @@ type migration struct {
 func TestAClusterIsSecuredUnderLoad(t *testing.T) {
 	m := &migration{files: newCredentials(t), nextCA: testpki.NewCA("next")}
 	plainControllers := []string{freeAddr(t), freeAddr(t), freeAddr(t)}
-	m.cluster = startClusterAt(t, []string{freeAddr(t), freeAddr(t), freeAddr(t)}, plainControllers, nil, []string{shortSessions})
+	m.cluster = startClusterAt(t, []string{freeAddr(t), freeAddr(t), freeAddr(t)}, plainControllers, nil,
+		[]string{shortSessions})
 	m.startClients("plain")
 	m.moveToSASLSSL(plainControllers)
 	m.replaceCA()
@@ -94,9 +97,13 @@ func TestAClusterIsSecuredUnderLoad(t *testing.T) {
 
 func TestADynamicQuorumOfKafkaStorageIsSecuredUnderLoad(t *testing.T) {
 	nodes, controllers := newDynamicNodes(t, 3, 3)
-	m := &migration{cluster: &cluster{t: t, nodes: nodes}, files: newCredentials(t), nextCA: testpki.NewCA("next"), isDynamic: true}
-	java := smallJava(t, requireInstalled(t, "Kafka's jars", kafkaClasses), "kafka.tools.StorageTool", "format", "--standalone", "-t", "b2RyYWRlay1vcmFjbGUtMQ",
-		"-c", nodes[0].Config, "--add-scram", scramUser("SCRAM-SHA-512", "node"), "--add-scram", scramUser("SCRAM-SHA-256", "alice"))
+	m := &migration{
+		cluster: &cluster{t: t, nodes: nodes}, files: newCredentials(t), nextCA: testpki.NewCA("next"), isDynamic: true,
+	}
+	java := smallJava(t, requireInstalled(t, "Kafka's jars", kafkaClasses), "kafka.tools.StorageTool", "format",
+		"--standalone", "-t", "b2RyYWRlay1vcmFjbGUtMQ",
+		"-c", nodes[0].Config, "--add-scram", scramUser("SCRAM-SHA-512", "node"),
+		"--add-scram", scramUser("SCRAM-SHA-256", "alice"))
 	execute(t, nil, java[0], java[1:]...)
 	m.each((*server).start, (*server).awaitReady)
 	for i, s := range nodes[1:] {
@@ -112,7 +119,8 @@ func TestADynamicQuorumOfKafkaStorageIsSecuredUnderLoad(t *testing.T) {
 func (s *server) setVoterListeners(listeners string) {
 	path, err := buildBinary()
 	must(s.t, err)
-	execute(s.t, nil, path, "cluster", "add-voter", fmt.Sprint(s.id), "-b", s.addr, "--listener", listeners, "--request-timeout", "30s")
+	execute(s.t, nil, path, "cluster", "add-voter", fmt.Sprint(s.id), "-b", s.addr, "--listener", listeners,
+		"--request-timeout", "30s")
 }
 
 func (m *migration) startClients(topic string) {
@@ -142,7 +150,8 @@ func (m *migration) moveToSASLSSL(plainControllers []string) {
 		controllers = append(controllers, controller)
 		listeners = append(listeners, "listeners=SECURE://"+addr+",QUORUM://"+controller)
 		m.files.secure(s, "SECURE", "QUORUM")
-		s.addProperties(listeners[s.id-1]+",PLAINTEXT://"+s.addr+",CONTROLLER://"+plainControllers[s.id-1], "controller.listener.names=CONTROLLER,QUORUM",
+		s.addProperties(listeners[s.id-1]+",PLAINTEXT://"+s.addr+",CONTROLLER://"+plainControllers[s.id-1],
+			"controller.listener.names=CONTROLLER,QUORUM",
 			"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SECURE:SASL_SSL,QUORUM:SASL_SSL")
 	})
 	quorum := "controller.quorum.voters=" + strings.Join(voters, ",")
@@ -156,7 +165,8 @@ func (m *migration) moveToSASLSSL(plainControllers []string) {
 		s.addProperties("inter.broker.listener.name=SECURE", "controller.listener.names=QUORUM,CONTROLLER", quorum)
 	})
 	m.load.finish()
-	m.options = append(m.files.franzOptions("SCRAM-SHA-256", "alice"), kgo.SeedBrokers(addrs...), kgo.DialTLSConfig(m.files.tlsConfig(m.nextCA)))
+	m.options = append(m.files.franzOptions("SCRAM-SHA-256", "alice"), kgo.SeedBrokers(addrs...),
+		kgo.DialTLSConfig(m.files.tlsConfig(m.nextCA)))
 	m.startClients("secure")
 	m.roll(func(s *server) { s.addProperties(listeners[s.id-1], "controller.listener.names=QUORUM") })
 }
@@ -170,7 +180,9 @@ func (m *migration) replaceCA() {
 	} {
 		m.files.write(file[0], file[1:]...)
 		awaitSuccess(m.t, awaitTimeout, func() error {
-			if slices.ContainsFunc(m.nodes, func(s *server) bool { return s.countLogged("reloaded the certificates") < 2*(step+1) }) {
+			if slices.ContainsFunc(m.nodes, func(s *server) bool {
+				return s.countLogged("reloaded the certificates") < 2*(step+1)
+			}) {
 				return errors.New("not all listeners have reloaded " + file[0])
 			}
 			return nil

@@ -62,18 +62,24 @@ func (c *credentials) write(name string, lines ...string) string {
 
 // loginModule returns the JAAS configuration of a user, without the final semicolon.
 func loginModule(mechanism, user, password string) string {
-	class := map[string]string{"PLAIN": "plain.Plain", "SCRAM": "scram.Scram", "OAUTH": "oauthbearer.OAuthBearer"}[mechanism[:5]]
-	return fmt.Sprintf(`org.apache.kafka.common.security.%sLoginModule required username=%q password=%q clientId=%[2]q clientSecret=%[3]q`, class, user, password)
+	class := map[string]string{
+		"PLAIN": "plain.Plain", "SCRAM": "scram.Scram", "OAUTH": "oauthbearer.OAuthBearer",
+	}[mechanism[:5]]
+	return fmt.Sprintf(
+		`org.apache.kafka.common.security.%sLoginModule required username=%q password=%q clientId=%[2]q clientSecret=%[3]q`, class, user, password)
 }
 
 // secure gives a node the settings for all mechanisms on some listeners. It does not set their protocols.
 func (c *credentials) secure(s *server, listeners ...string) {
 	s.Args = []string{"--user-file", c.path("users")}
-	s.addProperties("ssl.keystore.location="+c.path("node.pem"), "ssl.truststore.location="+c.path("ca.pem"), "ssl.client.auth=required",
-		"ssl.principal.mapping.rules=RULE:CN=(.*)/$1/", "sasl.enabled.mechanisms="+strings.Join(loginMechanisms[1:], ","),
+	s.addProperties("ssl.keystore.location="+c.path("node.pem"), "ssl.truststore.location="+c.path("ca.pem"),
+		"ssl.client.auth=required",
+		"ssl.principal.mapping.rules=RULE:CN=(.*)/$1/", "sasl.enabled.mechanisms="+
+			strings.Join(loginMechanisms[1:], ","),
 		"sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512", "sasl.mechanism.controller.protocol=SCRAM-SHA-512",
 		"sasl.oauthbearer.token.endpoint.url="+c.provider.URL+"/token",
-		"config.providers=dir", "config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider")
+		"config.providers=dir",
+		"config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider")
 	for key, value := range c.provider.Properties() {
 		s.addProperties(key + "=" + value)
 	}
@@ -145,12 +151,14 @@ func (c *credentials) javaProperties(mechanism string) []string {
 	all := []string{"ssl.truststore.type=PEM", "ssl.truststore.location=" + c.path("ca.pem")}
 	switch mechanism {
 	case mutualTLS:
-		return append(all, "security.protocol=SSL", "ssl.keystore.type=PEM", "ssl.keystore.location="+c.path("alice.pem"))
+		return append(all, "security.protocol=SSL",
+			"ssl.keystore.type=PEM", "ssl.keystore.location="+c.path("alice.pem"))
 	case "OAUTHBEARER":
 		all = append(all, "sasl.oauthbearer.token.endpoint.url="+c.provider.URL+"/token",
 			"sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler")
 	}
-	return append(all, "security.protocol=SASL_SSL", "sasl.mechanism="+mechanism, "sasl.jaas.config="+loginModule(mechanism, "alice", "alice-secret")+";")
+	return append(all, "security.protocol=SASL_SSL", "sasl.mechanism="+mechanism,
+		"sasl.jaas.config="+loginModule(mechanism, "alice", "alice-secret")+";")
 }
 
 // secureServer is a node whose addr has SASL_SSL.
@@ -163,11 +171,16 @@ type secureServer struct {
 
 func serveSecurely(t *testing.T, properties ...string) secureServer {
 	addr, controller := freeAddr(t), freeAddr(t)
-	s := secureServer{newServer(t, 1, addr, controller, "1@"+controller, properties...), newCredentials(t), freeAddr(t), freeAddr(t)}
+	s := secureServer{
+		newServer(t, 1, addr, controller, "1@"+controller, properties...), newCredentials(t), freeAddr(t), freeAddr(t),
+	}
 	s.secure(s.server, "LOGIN")
-	s.addProperties(fmt.Sprintf("listeners=LOGIN://%s,MUTUAL://%s,WRONG://%s,CONTROLLER://%s", addr, s.mutualAddr, s.wrongHostAddr, controller),
-		"listener.security.protocol.map=LOGIN:SASL_SSL,MUTUAL:SSL,WRONG:SSL,CONTROLLER:SSL", "inter.broker.listener.name=LOGIN",
-		"listener.name.wrong.ssl.keystore.location="+s.write("wrong.pem", s.ca.Issue("node", testpki.ForOtherHost).PEM()),
+	s.addProperties(fmt.Sprintf("listeners=LOGIN://%s,MUTUAL://%s,WRONG://%s,CONTROLLER://%s",
+		addr, s.mutualAddr, s.wrongHostAddr, controller),
+		"listener.security.protocol.map=LOGIN:SASL_SSL,MUTUAL:SSL,WRONG:SSL,CONTROLLER:SSL",
+		"inter.broker.listener.name=LOGIN",
+		"listener.name.wrong.ssl.keystore.location="+
+			s.write("wrong.pem", s.ca.Issue("node", testpki.ForOtherHost).PEM()),
 		"offsets.topic.replication.factor=1", "group.initial.rebalance.delay.ms=0")
 	s.startAndWait()
 	return s

@@ -26,7 +26,8 @@ func TestTheSmokeTestOfKafkaStreamsPasses(t *testing.T) {
 		t.Run(guarantee, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 			defer cancel()
-			command := smallJava(t, filepath.Join(jars, "*"), filepath.Join("java", "Smoke.java"), serve(t).addr, guarantee, t.TempDir())
+			command := smallJava(t, filepath.Join(jars, "*"), filepath.Join("java", "Smoke.java"), serve(t).addr,
+				guarantee, t.TempDir())
 			out, err := exec.CommandContext(ctx, command[0], command[1:]...).CombinedOutput()
 			t.Logf("%s", tail(out))
 			must(t, err)

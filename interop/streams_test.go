@@ -34,7 +34,8 @@ var streamsClasses = sync.OnceValues(func() (string, error) {
 		return "", err
 	}
 	jars = filepath.Join(jars, "*")
-	return dir + string(os.PathListSeparator) + jars, run("javac", "-cp", jars, "-d", dir, filepath.Join("java", "WordCount.java"))
+	return dir + string(os.PathListSeparator) + jars,
+		run("javac", "-cp", jars, "-d", dir, filepath.Join("java", "WordCount.java"))
 })
 
 const (
@@ -47,7 +48,8 @@ func TestKafkaStreamsCountsEachWordOnceThroughRestarts(t *testing.T) {
 }
 
 func TestKafkaStreamsCountsEachWordOnceThroughRollingRestarts(t *testing.T) {
-	countWords(t, startCluster(t, 3, append([]string{"default.replication.factor=3", "min.insync.replicas=2"}, copyProperties...)...), 1, 2, 3)
+	countWords(t, startCluster(t,
+		3, append([]string{"default.replication.factor=3", "min.insync.replicas=2"}, copyProperties...)...), 1, 2, 3)
 }
 
 // countWords runs a Kafka Streams application while one node after the other is stopped or killed.
@@ -57,7 +59,8 @@ func countWords(t *testing.T, c *cluster, nodes ...int32) {
 	classes := requireInstalled(t, "Kafka Streams", streamsClasses)
 	c.create("lines", 4, min(len(nodes), 2), nodes...)
 	c.create("counts", 2, min(len(nodes), 2), nodes...)
-	app := exec.Command(java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes, "WordCount", strings.Join(c.addrs(), ","), "lines", "counts", t.TempDir())
+	app := exec.Command(java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes,
+		"WordCount", strings.Join(c.addrs(), ","), "lines", "counts", t.TempDir())
 	app.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	var errs strings.Builder
 	app.Stderr = &errs
@@ -71,7 +74,8 @@ func countWords(t *testing.T, c *cluster, nodes ...int32) {
 	})
 	counts := c.readCounts()
 	want := map[string]int{}
-	cl := c.client(kgo.DefaultProduceTopic("lines"), kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond }))
+	cl := c.client(kgo.DefaultProduceTopic("lines"),
+		kgo.RetryBackoffFn(func(int) time.Duration { return 20 * time.Millisecond }))
 	produce := func(lines int) {
 		for range lines {
 			var line []string
@@ -125,7 +129,8 @@ type wordCounts struct {
 
 func (c *cluster) readCounts() *wordCounts {
 	w := &wordCounts{latest: map[string]int{}}
-	cl := c.client(kgo.ConsumeTopics("counts"), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	cl := c.client(kgo.ConsumeTopics("counts"), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	ctx, cancel := context.WithCancel(context.Background())
 	c.t.Cleanup(cancel)
 	go func() {
@@ -140,8 +145,10 @@ func (w *wordCounts) add(r *kgo.Record) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	word := string(r.Key)
-	if w.latest[word]++; string(r.Value) != fmt.Sprint(w.latest[word]) {
-		w.errs = append(w.errs, fmt.Sprintf("%s: count %s at %d/%d, not %d", word, r.Value, r.Partition, r.Offset, w.latest[word]))
+	w.latest[word]++
+	if string(r.Value) != fmt.Sprint(w.latest[word]) {
+		w.errs = append(w.errs,
+			fmt.Sprintf("%s: count %s at %d/%d, not %d", word, r.Value, r.Partition, r.Offset, w.latest[word]))
 	}
 }
 

@@ -142,7 +142,9 @@ func (o *syncChecker) schedule(c systemCall) {
 		o.at(c.end, func() { o.sync(path, c.begin) })
 	default:
 		if o.reply.MatchString(c.args) {
-			o.at(c.begin, func() { o.replies = append(o.replies, tracedReply{c.begin + 1, bytesOf(c.args), o.durable}) })
+			o.at(c.begin, func() {
+				o.replies = append(o.replies, tracedReply{c.begin + 1, bytesOf(c.args), o.durable})
+			})
 		}
 	}
 }

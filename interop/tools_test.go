@@ -47,7 +47,8 @@ func TestKafkasTopicToolCreatesAltersAndDeletes(t *testing.T) {
 	checkOutput(t, topics("--create", "--topic", "made", "--partitions", "3", "--replication-factor", "1",
 		"--config", "retention.ms=1000000"), "Created topic made.")
 	checkOutput(t, topics("--list"), "made\n")
-	checkOutput(t, topics("--describe", "--topic", "made"), "PartitionCount: 3", "ReplicationFactor: 1", "retention.ms=1000000",
+	checkOutput(t, topics("--describe", "--topic", "made"), "PartitionCount: 3", "ReplicationFactor: 1",
+		"retention.ms=1000000",
 		"Partition: 2\tLeader: 1\tReplicas: 1\tIsr: 1")
 	topics("--alter", "--topic", "made", "--partitions", "5")
 	checkOutput(t, topics("--describe", "--topic", "made"), "PartitionCount: 5", "Partition: 4\tLeader: 1")
@@ -67,13 +68,15 @@ func TestKafkasConfigToolAltersATopic(t *testing.T) {
 	checkOutput(t, configs("--alter", "--add-config", "max.message.bytes=2000000,cleanup.policy=[compact,delete]"),
 		"Completed updating config for topic kept.")
 	checkOutput(t, configs("--describe"), "max.message.bytes=2000000", "cleanup.policy=compact,delete")
-	checkOutput(t, configs("--alter", "--delete-config", "max.message.bytes"), "Completed updating config for topic kept.")
+	checkOutput(t, configs("--alter", "--delete-config", "max.message.bytes"),
+		"Completed updating config for topic kept.")
 	if out := configs("--describe"); strings.Contains(out, "2000000") {
 		t.Errorf("the setting is still there:\n%s", out)
 	}
 	checkOutput(t, configs("--describe", "--all"), "min.insync.replicas=1", "segment.bytes=1073741824")
-	checkOutput(t, tool(t, "", "ConfigCommand", "--bootstrap-server", s.addr, "--entity-type", "brokers", "--entity-name", "1",
-		"--describe", "--all"), "node.id=1", "log.dirs="+s.data)
+	checkOutput(t,
+		tool(t, "", "ConfigCommand", "--bootstrap-server", s.addr, "--entity-type", "brokers", "--entity-name", "1",
+			"--describe", "--all"), "node.id=1", "log.dirs="+s.data)
 }
 
 func TestKafkasConsoleToolsWriteAndReadAndCount(t *testing.T) {
@@ -82,16 +85,19 @@ func TestKafkasConsoleToolsWriteAndReadAndCount(t *testing.T) {
 	at := []string{"--bootstrap-server", s.addr, "--topic", "lines"}
 	tool(t, "one\ntwo\nthree\n", "ConsoleProducer", at...)
 	checkOutput(t, tool(t, "", "GetOffsetShell", at...), "lines:0:3\n")
-	out := tool(t, "", "consumer.ConsoleConsumer", append(at, "--partition", "0", "--offset", "earliest", "--max-messages", "3")...)
+	out := tool(t, "",
+		"consumer.ConsoleConsumer", append(at, "--partition", "0", "--offset", "earliest", "--max-messages", "3")...)
 	if out != "one\ntwo\nthree\n" {
 		t.Errorf("read %q", out)
 	}
 	cut := filepath.Join(t.TempDir(), "cut.json")
 	must(t, os.WriteFile(cut, []byte(`{"version":1,"partitions":[{"topic":"lines","partition":0,"offset":2}]}`), 0o644))
-	checkOutput(t, tool(t, "", "DeleteRecordsCommand", "--bootstrap-server", s.addr, "--offset-json-file", cut), "low_watermark: 2")
+	checkOutput(t, tool(t, "", "DeleteRecordsCommand", "--bootstrap-server", s.addr, "--offset-json-file", cut),
+		"low_watermark: 2")
 	checkOutput(t, tool(t, "", "GetOffsetShell", append(at, "--time", "earliest")...), "lines:0:2\n")
-	checkOutput(t, tool(t, "", "ProducerPerformance", "--bootstrap-server", s.addr, "--topic", "lines", "--num-records", "10000",
-		"--record-size", "100", "--throughput", "-1"), "10000 records sent")
+	checkOutput(t,
+		tool(t, "", "ProducerPerformance", "--bootstrap-server", s.addr, "--topic", "lines", "--num-records", "10000",
+			"--record-size", "100", "--throughput", "-1"), "10000 records sent")
 	checkOutput(t, tool(t, "", "GetOffsetShell", at...), "lines:0:10003\n")
 }
 
@@ -100,8 +106,10 @@ func TestKafkasToolsDescribeTheCluster(t *testing.T) {
 	s.create("seen", 1)
 	at := []string{"--bootstrap-server", s.addr}
 	checkOutput(t, tool(t, "", "ClusterTool", append([]string{"cluster-id"}, at...)...), "Cluster ID: ")
-	checkOutput(t, tool(t, "", "BrokerApiVersionsCommand", at...), s.addr+" (id: 1 rack: null", "Produce(0): ", "Fetch(1): ")
-	checkOutput(t, tool(t, "", "LogDirsCommand", append(at, "--describe")...), `"logDir":"`+s.data+`"`, `"partition":"seen-0"`)
+	checkOutput(t, tool(t, "", "BrokerApiVersionsCommand", at...), s.addr+" (id: 1 rack: null", "Produce(0): ",
+		"Fetch(1): ")
+	checkOutput(t, tool(t, "", "LogDirsCommand", append(at, "--describe")...), `"logDir":"`+s.data+`"`,
+		`"partition":"seen-0"`)
 	checkOutput(t, tool(t, "", "FeatureCommand", append(at, "describe")...), "metadata.version")
 }
 
@@ -119,7 +127,8 @@ func TestKafkasTransactionToolDescribesAndAborts(t *testing.T) {
 	}
 	checkOutput(t, transactions("list"), "payments", "Ongoing")
 	checkOutput(t, transactions("describe", "--transactional-id", "payments"), "Ongoing", "orders-0")
-	if out := transactions("find-hanging", "--broker-id", "1", "--max-transaction-timeout", "0"); strings.Count(out, "\n") != 1 {
+	out := transactions("find-hanging", "--broker-id", "1", "--max-transaction-timeout", "0")
+	if strings.Count(out, "\n") != 1 {
 		t.Errorf("the coordinator knows the transaction:\n%s", out)
 	}
 	transactions("abort", "--topic", "orders", "--partition", "0", "--start-offset", "0")

@@ -19,7 +19,8 @@ import (
 	"odradek/node/record"
 )
 
-var pastTransactions = flag.Int("past-transactions", 100_000, "number of transactions in the logs of the coordinators that fail over; at most 32 million")
+var pastTransactions = flag.Int("past-transactions", 100_000,
+	"number of transactions in the logs of the coordinators that fail over; at most 32 million")
 
 // loadTimeout bounds the recovery or the load of gigabytes on a busy machine.
 const loadTimeout = 10 * time.Minute
@@ -28,8 +29,10 @@ const pastIDs = 1000 // transactional ids
 
 // The test logs how long the failover takes. The logs are not compacted, which is the worst case.
 func TestCoordinatorsFailOverWithManyPastTransactions(t *testing.T) {
-	c := startCluster(t, 3, "log.cleaner.enable=false", "odradek.journal.bytes=0") // a journal would restore the end of a log
-	cl := c.client(kgo.RetryBackoffFn(func(int) time.Duration { return 50 * time.Millisecond }), kgo.RequestRetries(10_000))
+	// a journal would restore the end of a log
+	c := startCluster(t, 3, "log.cleaner.enable=false", "odradek.journal.bytes=0")
+	cl := c.client(kgo.RetryBackoffFn(func(int) time.Duration { return 50 * time.Millisecond }),
+		kgo.RequestRetries(10_000))
 	var ids []string
 	for i := range pastIDs {
 		ids = append(ids, fmt.Sprint("id-", i))
@@ -55,7 +58,8 @@ func TestCoordinatorsFailOverWithManyPastTransactions(t *testing.T) {
 	start := time.Now()
 	victim.kill9()
 	c.awaitEpochs(others, ids, epochs)
-	t.Logf("%d past transactions, %d of 50 partitions moved: all ids are served %v after kill -9", *pastTransactions, moved, time.Since(start).Round(time.Millisecond))
+	t.Logf("%d past transactions, %d of 50 partitions moved: all ids are served %v after kill -9",
+		*pastTransactions, moved, time.Since(start).Round(time.Millisecond))
 }
 
 // restartWithPastTransactions appends some transactions of each id to the files of all replicas.
@@ -147,10 +151,12 @@ func (c *cluster) awaitEpochs(nodes []*server, ids []string, epoch int16) {
 		brokers = append(brokers, s.client().SeedBrokers()[0])
 	}
 	for i, start := 0, time.Now(); len(ids) > 0; i++ {
-		if time.Sleep(20*time.Millisecond + min(time.Since(start)/50, time.Second)); time.Since(start) > loadTimeout {
+		time.Sleep(20*time.Millisecond + min(time.Since(start)/50, time.Second))
+		if time.Since(start) > loadTimeout {
 			c.t.Fatalf("%d ids have no coordinator", len(ids))
 		}
-		resp, err := (&kmsg.DescribeTransactionsRequest{TransactionalIDs: ids}).RequestWith(testContext(c.t), brokers[i%len(brokers)])
+		resp, err := (&kmsg.DescribeTransactionsRequest{TransactionalIDs: ids}).RequestWith(testContext(c.t),
+			brokers[i%len(brokers)])
 		must(c.t, err)
 		ids = nil
 		for _, x := range resp.TransactionStates {

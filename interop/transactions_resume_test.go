@@ -15,7 +15,10 @@ func TestAnotherProcessCommitsATransactionByIDAndEpoch(t *testing.T) {
 	c := startCluster(t, 3, copyProperties...)
 	c.create("t", 1, 2, 1, 2, 3)
 	process := func(command string, args ...string) []string {
-		first := []string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes, "Resume", command, strings.Join(c.addrs(), ","), "sink"}
+		first := []string{
+			"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes, "Resume", command,
+			strings.Join(c.addrs(), ","), "sink",
+		}
 		lines := strings.Split(strings.TrimSpace(string(execute(t, nil, java, append(first, args...)...))), "\n")
 		return strings.Fields(lines[len(lines)-1])
 	}

@@ -26,7 +26,8 @@ func readCommittedValues(t *testing.T, c *cluster, topic string) (values []strin
 	ctx := testContext(t)
 	last := &kgo.Record{Topic: topic, Value: []byte(lastValue)}
 	must(t, c.client().ProduceSync(ctx, last).FirstErr())
-	cl := c.client(kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: {0: kgo.NewOffset().At(0)}}))
+	cl := c.client(kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: {0: kgo.NewOffset().At(0)}}))
 	for ctx.Err() == nil {
 		for _, r := range pollRecords(t, ctx, cl) {
 			switch {
@@ -43,7 +44,8 @@ func readCommittedValues(t *testing.T, c *cluster, topic string) (values []strin
 
 // transactionalProducer returns a producer to partition 0 with this timeout of its transactions.
 func (c *cluster) transactionalProducer(topic, id string, timeout time.Duration) *kgo.Client {
-	return c.client(kgo.DefaultProduceTopic(topic), kgo.TransactionalID(id), kgo.TransactionTimeout(timeout), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	return c.client(kgo.DefaultProduceTopic(topic), kgo.TransactionalID(id), kgo.TransactionTimeout(timeout),
+		kgo.ProducerBatchCompression(kgo.NoCompression()))
 }
 
 // runTransaction produces values in a transaction and ends it.

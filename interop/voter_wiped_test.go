@@ -75,7 +75,8 @@ func TestAVoterThatLostItsDiskFollowsUntilItIsAddedAgain(t *testing.T) {
 	add.VoterID, add.VoterDirectoryID, add.TimeoutMillis = 3, fresh, 10_000
 	l := kmsg.NewAddRaftVoterRequestListener()
 	l.Name, l.Host = "CONTROLLER", "127.0.0.1"
-	port, err := strconv.Atoi(regexp.MustCompile(`CONTROLLER://127\.0\.0\.1:(\d+)`).FindStringSubmatch(readConfig(t, lost))[1])
+	port, err := strconv.Atoi(
+		regexp.MustCompile(`CONTROLLER://127\.0\.0\.1:(\d+)`).FindStringSubmatch(readConfig(t, lost))[1])
 	must(t, err)
 	l.Port = uint16(port)
 	add.Listeners = append(add.Listeners, l)
@@ -89,7 +90,8 @@ func TestAVoterThatLostItsDiskFollowsUntilItIsAddedAgain(t *testing.T) {
 	c.nodes[0].kill9()
 	start := time.Now()
 	for {
-		if _, err := c.admin.CreateTopic(testContext(t), 1, 1, nil, fmt.Sprintf("after-%d", time.Since(start))); err == nil {
+		_, err := c.admin.CreateTopic(testContext(t), 1, 1, nil, fmt.Sprintf("after-%d", time.Since(start)))
+		if err == nil {
 			break
 		} else if time.Since(start) > awaitTimeout {
 			t.Fatal(err)

@@ -25,14 +25,17 @@ func TestAGroupReadsTheRecordsOfATransaction(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	fetches := broker.Client(kgo.ConsumerGroup("readers"), kgo.ConsumeTopics("orders"), kgo.FetchIsolationLevel(kgo.ReadCommitted())).PollFetches(ctx)
+	fetches := broker.Client(kgo.ConsumerGroup("readers"), kgo.ConsumeTopics("orders"),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted())).PollFetches(ctx)
 	if records := fetches.Records(); len(records) != 1 || string(records[0].Value) != "tea" {
 		t.Fatal(records, fetches.Err())
 	}
 }
 
 func TestBrokersHaveTheirOwnTopicsAndProperties(t *testing.T) {
-	for want, broker := range map[int32]*kafkatest.Cluster{1: kafkatest.Start(t), 4: kafkatest.Start(t, "num.partitions=4")} {
+	for want, broker := range map[int32]*kafkatest.Cluster{
+		1: kafkatest.Start(t), 4: kafkatest.Start(t, "num.partitions=4"),
+	} {
 		created, err := kadm.NewClient(broker.Client()).CreateTopic(t.Context(), -1, -1, nil, "orders")
 		if err != nil || created.NumPartitions != want {
 			t.Errorf("%d partitions, want %d: %v", created.NumPartitions, want, err)

@@ -25,7 +25,8 @@ func appendStatusOf(err error) appendStatus {
 		return appended
 	case isAnyOf(err, kerr.UnknownTopicOrPartition, kerr.LeaderNotAvailable, kerr.NotEnoughReplicas):
 		return notAppended
-	case isAnyOf(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID): // returned by a leader that lacks the producer's earlier records
+		// returned by a leader that lacks the producer's earlier records
+	case isAnyOf(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID):
 		return notAppended
 	case isAnyOf(err, kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.CorruptMessage, kerr.InvalidRecord,
 		kerr.InvalidTopicException, kerr.InvalidRequest, kerr.InvalidTimestamp, kerr.UnsupportedVersion):

@@ -12,8 +12,9 @@ func TestAnErrorThatMayComeAfterTheAppendLeavesItsFateOpen(t *testing.T) {
 		kerr.NotEnoughReplicas: notAppended, kerr.NotEnoughReplicasAfterAppend: uncertain,
 		kerr.NotLeaderForPartition: uncertain, kerr.RequestTimedOut: uncertain, kerr.KafkaStorageError: uncertain,
 		kerr.UnknownTopicOrPartition: notAppended, kerr.LeaderNotAvailable: notAppended,
-		kerr.OutOfOrderSequenceNumber: notAppended, kerr.DuplicateSequenceNumber: uncertain, kerr.UnknownServerError: uncertain,
-		kerr.MessageTooLarge: rejected, kerr.InvalidRecord: rejected,
+		kerr.OutOfOrderSequenceNumber: notAppended, kerr.DuplicateSequenceNumber: uncertain,
+		kerr.UnknownServerError: uncertain,
+		kerr.MessageTooLarge:    rejected, kerr.InvalidRecord: rejected,
 	} {
 		if got := appendStatusOf(err); got != want {
 			t.Errorf("%v: %d", err, got)

@@ -29,7 +29,8 @@ const nodeNotFound = 1
 // codes are not definite.
 func (c Code) Definite() bool {
 	switch c {
-	case nodeNotFound, NotSupported, TemporarilyUnavailable, MalformedRequest, Abort, KeyDoesNotExist, jepsen.KeyAlreadyExists, PreconditionFailed, jepsen.TxnConflict:
+	case nodeNotFound, NotSupported, TemporarilyUnavailable, MalformedRequest, Abort, KeyDoesNotExist,
+		jepsen.KeyAlreadyExists, PreconditionFailed, jepsen.TxnConflict:
 		return true
 	}
 	return false

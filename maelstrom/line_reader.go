@@ -23,7 +23,8 @@ func newLineReader(r io.Reader) lineReader { return lineReader{bufio.NewReaderSi
 func (l lineReader) next() ([]byte, error) {
 	for {
 		line, err := l.readLine()
-		if line = bytes.TrimSpace(line); len(line) > 0 && (err == nil || err == io.EOF) {
+		line = bytes.TrimSpace(line)
+		if len(line) > 0 && (err == nil || err == io.EOF) {
 			return line, nil
 		}
 		if err != nil {

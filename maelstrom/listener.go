@@ -28,7 +28,9 @@ func (n *Network) Listen(_ context.Context, addr string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &listener{net: n, addr: address(addr), port: port, pending: make(chan *stream, backlog), closed: make(chan struct{})}
+	d := &listener{
+		net: n, addr: address(addr), port: port, pending: make(chan *stream, backlog), closed: make(chan struct{}),
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if node != n.self || n.listeners[port] != nil {

@@ -15,7 +15,9 @@ func TestRepliesKeepTheirFieldsAndMessageID(t *testing.T) {
 }
 
 func TestInvalidLinesAndBodiesHaveDifferentErrors(t *testing.T) {
-	for _, line := range []string{``, `{`, `7`, `[]`, `{"src":"c1","dest":"n1"}`, `{"src":"c1","dest":"n1","body":[]}`, `{"dest":"n1","body":{}}`} {
+	for _, line := range []string{
+		``, `{`, `7`, `[]`, `{"src":"c1","dest":"n1"}`, `{"src":"c1","dest":"n1","body":[]}`, `{"dest":"n1","body":{}}`,
+	} {
 		if _, _, err := decode([]byte(line)); !errors.Is(err, errNotMessage) {
 			t.Errorf("%s: %v", line, err)
 		}

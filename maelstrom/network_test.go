@@ -90,10 +90,12 @@ func connect(t *testing.T, from, to *Network) (dialed, accepted net.Conn) {
 		t.Fatal(err)
 	}
 	defer d.Close()
-	if dialed, err = from.Dial(context.Background(), to.self+":9092"); err != nil {
+	dialed, err = from.Dial(context.Background(), to.self+":9092")
+	if err != nil {
 		t.Fatal(err)
 	}
-	if accepted, err = d.Accept(); err != nil {
+	accepted, err = d.Accept()
+	if err != nil {
 		t.Fatal(err)
 	}
 	return dialed, accepted

@@ -47,7 +47,13 @@ const maxConcurrentRequests = 4096
 // requests get an error reply. log must be safe for concurrent use. Join returns io.EOF if the
 // input ends before init.
 func Join(in io.Reader, out io.Writer, timeout time.Duration, log func(string)) (*Node, error) {
-	n := &Node{in: newLineReader(in), outbox: newOutbox(out), log: log, writerResult: make(chan error, 1), requestSlots: make(chan struct{}, maxConcurrentRequests)}
+	n := &Node{
+		in:           newLineReader(in),
+		outbox:       newOutbox(out),
+		log:          log,
+		writerResult: make(chan error, 1),
+		requestSlots: make(chan struct{}, maxConcurrentRequests),
+	}
 	go func() { n.writerResult <- n.outbox.writeMessages() }()
 	for n.Network == nil {
 		m, h, err := n.nextMessage()

@@ -36,13 +36,14 @@ func newTestNode(t *testing.T) *testNode {
 	go func() {
 		n, err := Join(inR, outW, DefaultAckTimeout, func(string) {})
 		if err == nil {
-			err = n.Serve(context.Background(), map[string]Handler{"echo": echo, "hang": func(ctx context.Context, _ json.RawMessage) (any, error) {
-				<-ctx.Done()
-				return nil, errors.New("the end")
-			}, "ready": func(context.Context, json.RawMessage) (any, error) {
-				n.Ready()
-				return nil, nil
-			}})
+			err = n.Serve(context.Background(),
+				map[string]Handler{"echo": echo, "hang": func(ctx context.Context, _ json.RawMessage) (any, error) {
+					<-ctx.Done()
+					return nil, errors.New("the end")
+				}, "ready": func(context.Context, json.RawMessage) (any, error) {
+					n.Ready()
+					return nil, nil
+				}})
 		}
 		_ = outW.Close()
 		s.done <- err
@@ -145,9 +146,13 @@ func TestInitIsNotAcknowledgedTooLate(t *testing.T) {
 func TestInvalidMessagesGetAnError(t *testing.T) {
 	s := startTestNode(t)
 	s.join()
-	for _, line := range []string{"", "garbage", "{}", "[1,2", `{"src":"c1","dest":"n1"}`, `{"src":"c1","dest":"n1","body":7}`, "\xff\x00",
-		`{"src":"n2","dest":"n1","body":{"type":"stream","id":"seven"}}`, `{"src":"c7","dest":"n1","body":{"type":"stream","id":7,"seq":1,"open":"9092","dialer":true}}`,
-		`{"src":"c1","dest":"n1","body":{"type":"no_answer_is_wanted"}}`, `{"src":"c1","dest":"n1","body":{"type":"error","in_reply_to":3,"msg_id":4}}`} {
+	for _, line := range []string{
+		"", "garbage", "{}", "[1,2", `{"src":"c1","dest":"n1"}`, `{"src":"c1","dest":"n1","body":7}`, "\xff\x00",
+		`{"src":"n2","dest":"n1","body":{"type":"stream","id":"seven"}}`,
+		`{"src":"c7","dest":"n1","body":{"type":"stream","id":7,"seq":1,"open":"9092","dialer":true}}`,
+		`{"src":"c1","dest":"n1","body":{"type":"no_answer_is_wanted"}}`,
+		`{"src":"c1","dest":"n1","body":{"type":"error","in_reply_to":3,"msg_id":4}}`,
+	} {
 		s.send(line)
 	}
 	s.send(`{"src":"c1","dest":"n1","body":{"type":"generate","msg_id":5}}`)
@@ -185,7 +190,7 @@ func TestAClosedInputEndsRequestsThatAreUnderWay(t *testing.T) {
 
 func TestOnlyDefiniteErrorsAreReportedAsDefinite(t *testing.T) {
 	for code := range Code(40) {
-		want := code == 1 || code >= 10 && code <= 12 || code == 14 || code >= 20 && code <= 22 || code == 30
+		want := code == 1 || (code >= 10 && code <= 12) || code == 14 || (code >= 20 && code <= 22) || code == 30
 		if code.Definite() != want {
 			t.Errorf("error %d: definite is %v", code, code.Definite())
 		}

@@ -24,7 +24,9 @@ func NewService(n *Node, port int) *Service {
 		replicas:    int16(ReplicationFactor(len(n.Nodes))),
 	}
 	s := &producerPool{topicClient: t, free: map[string][]*producer{}}
-	return &Service{producerPool: s, offsetStore: &offsetStore{t}, linKVStore: newLinKVStore(s, n.ID), lists: newListStore(t, n.ID)}
+	return &Service{
+		producerPool: s, offsetStore: &offsetStore{t}, linKVStore: newLinKVStore(s, n.ID), lists: newListStore(t, n.ID),
+	}
 }
 
 // ReplicationFactor returns the replication factor of topics in a cluster of this size.

@@ -87,7 +87,8 @@ func (s *stream) Read(p []byte) (int, error) {
 
 func (s *stream) consume(p []byte) int {
 	n := copy(p, s.readBuffer)
-	if s.readBuffer = s.readBuffer[n:]; len(s.readBuffer) == 0 {
+	s.readBuffer = s.readBuffer[n:]
+	if len(s.readBuffer) == 0 {
 		s.readBuffer = nil
 	}
 	s.consumed += uint64(n)

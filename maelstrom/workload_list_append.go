@@ -53,7 +53,7 @@ func (s *listStore) transact(ctx context.Context, body json.RawMessage) (any, er
 		return nil, err
 	}
 	for _, op := range b.Txn {
-		if op[2] == nil || !op.isRead() && string(op[0]) != `"append"` {
+		if op[2] == nil || (!op.isRead() && string(op[0]) != `"append"`) {
 			return nil, newError(MalformedRequest, `an operation must be ["r", key, null] or ["append", key, element]`)
 		}
 	}
@@ -96,7 +96,8 @@ func (s *listStore) runWith(ctx context.Context, p *listProducer, ops []microOp)
 // connect gives a producer a client, unless it has one.
 func (s *listStore) connect(p *listProducer) (err error) {
 	if p.client == nil {
-		p.client, err = kgo.NewClient(kgo.SeedBrokers(s.localBroker), kgo.TransactionalID(p.id), kgo.TransactionTimeout(requestTimeout),
+		p.client, err = kgo.NewClient(kgo.SeedBrokers(s.localBroker), kgo.TransactionalID(p.id),
+			kgo.TransactionTimeout(requestTimeout),
 			kgo.ProducerLinger(0), kgo.MetadataMinAge(retryBackoff), kgo.DisableClientMetrics(),
 			kgo.Dialer(func(ctx context.Context, _, addr string) (net.Conn, error) { return s.net.Dial(ctx, addr) }))
 	}

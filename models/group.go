@@ -70,7 +70,8 @@ func (g *Group) CheckJoin(j JoinResponse) error {
 	case j.Generation < now.number:
 		return fmt.Errorf("%s got generation %d after %d", j.Member, j.Generation, now.number)
 	case j.Leader != now.leader || j.Protocol != now.protocol:
-		return fmt.Errorf("generation %d has leader %s and protocol %s, but also leader %s and protocol %s", now.number, now.leader, now.protocol, j.Leader, j.Protocol)
+		return fmt.Errorf("generation %d has leader %s and protocol %s, but also leader %s and protocol %s",
+			now.number, now.leader, now.protocol, j.Leader, j.Protocol)
 	case now.ended:
 		return fmt.Errorf("%s got generation %d, which has ended", j.Member, now.number)
 	case j.Members > 0 && j.Member != j.Leader:
@@ -102,9 +103,12 @@ func (g *Group) CheckSync(member string, number int32, assignment string) error 
 	if now == nil || now.number != number || !now.members[member] {
 		return fmt.Errorf("%s got an assignment in generation %d, which it has not joined", member, number)
 	}
-	now.assignments = slices.DeleteFunc(now.assignments, func(to map[string]string) bool { return to[member] != assignment })
+	now.assignments = slices.DeleteFunc(now.assignments, func(to map[string]string) bool {
+		return to[member] != assignment
+	})
 	if len(now.assignments) == 0 {
-		return fmt.Errorf("%s got assignment %q in generation %d, which the leader has not sent", member, assignment, number)
+		return fmt.Errorf("%s got assignment %q in generation %d, which the leader has not sent",
+			member, assignment, number)
 	}
 	now.assigned, g.assigned = true, now
 	return nil

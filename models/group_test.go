@@ -6,7 +6,11 @@ import "testing"
 // its assignment.
 func testGroup(t *testing.T) *Group {
 	g := NewGroup()
-	for _, j := range []JoinResponse{{Member: "a", Leader: "a", Protocol: "p", Generation: 1, Members: 2}, {Member: "b", Leader: "a", Protocol: "p", Generation: 1}} {
+	for _, j := range []JoinResponse{
+		{Member: "a", Leader: "a", Protocol: "p", Generation: 1, Members: 2}, {
+			Member: "b", Leader: "a", Protocol: "p", Generation: 1,
+		},
+	} {
 		mustAllow(t, g.CheckJoin(j))
 	}
 	g.AddAssignment("a", 1, map[string]string{"a": "x", "b": "y"})

@@ -28,20 +28,42 @@ func TestLogModelAcceptsOnlyPossibleResponses(t *testing.T) {
 		ops  []porcupine.Operation
 		want bool
 	}{
-		{"an append then a read of it", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(2, 0, 10, 11))}, true},
-		{"a read that misses an earlier append", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(0, 0))}, false},
-		{"a read beside an append may miss it", []porcupine.Operation{op(1, 5, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(0, 0))}, true},
+		{"an append then a read of it",
+			[]porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(2, 0, 10, 11))}, true},
+		{"a read that misses an earlier append",
+			[]porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(0, 0))}, false},
+		{"a read beside an append may miss it",
+			[]porcupine.Operation{op(1, 5, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(0, 0))}, true},
 		{"an append at a wrong offset", []porcupine.Operation{op(1, 2, ab, AppendResult{1})}, false},
-		{"an append whose offset was not told", []porcupine.Operation{op(1, 2, ab, AppendResult{UnknownOffset}), op(3, 4, Read{From: UnknownOffset}, seen(2, 1, 11))}, true},
-		{"an unknown append may happen", []porcupine.Operation{op(1, 9, optional, AppendResult{UnknownOffset}), op(3, 4, Read{From: 0}, seen(1, 0, 12))}, true},
-		{"an unknown append may not happen", []porcupine.Operation{op(1, 9, optional, AppendResult{UnknownOffset}), op(3, 4, Read{From: 0}, seen(0, 0))}, true},
-		{"an unknown append does not unhappen", []porcupine.Operation{op(1, 9, optional, AppendResult{UnknownOffset}), op(3, 4, Read{From: 0}, seen(1, 0, 12)), op(5, 6, Read{From: 0}, seen(0, 0))}, false},
-		{"a wrong value", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(2, 0, 10, 12))}, false},
-		{"a read with a hole", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(2, 1, 11))}, false},
-		{"records past the end it states", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0, Lagging: true}, seen(1, 0, 10, 11))}, false},
-		{"a lagging reader gets an old end", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0, Lagging: true}, seen(0, 0))}, true},
-		{"no reader gets a future end", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0, Lagging: true}, seen(3, 0))}, false},
-		{"an end inside a batch", []porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(1, 4, Read{From: UnknownOffset}, seen(1, 0))}, false},
+		{"an append whose offset was not told", []porcupine.Operation{
+			op(1, 2, ab, AppendResult{UnknownOffset}), op(3, 4, Read{From: UnknownOffset}, seen(2, 1, 11)),
+		}, true},
+		{"an unknown append may happen", []porcupine.Operation{
+			op(1, 9, optional, AppendResult{UnknownOffset}), op(3, 4, Read{From: 0}, seen(1, 0, 12)),
+		}, true},
+		{"an unknown append may not happen", []porcupine.Operation{
+			op(1, 9, optional, AppendResult{UnknownOffset}), op(3, 4, Read{From: 0}, seen(0, 0)),
+		}, true},
+		{"an unknown append does not unhappen", []porcupine.Operation{
+			op(1, 9, optional, AppendResult{UnknownOffset}), op(3, 4, Read{From: 0}, seen(1, 0, 12)),
+			op(5, 6, Read{From: 0}, seen(0, 0)),
+		}, false},
+		{"a wrong value",
+			[]porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(2, 0, 10, 12))}, false},
+		{"a read with a hole",
+			[]porcupine.Operation{op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0}, seen(2, 1, 11))}, false},
+		{"records past the end it states", []porcupine.Operation{
+			op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0, Lagging: true}, seen(1, 0, 10, 11)),
+		}, false},
+		{"a lagging reader gets an old end", []porcupine.Operation{
+			op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0, Lagging: true}, seen(0, 0)),
+		}, true},
+		{"no reader gets a future end", []porcupine.Operation{
+			op(1, 2, ab, AppendResult{0}), op(3, 4, Read{From: 0, Lagging: true}, seen(3, 0)),
+		}, false},
+		{"an end inside a batch", []porcupine.Operation{
+			op(1, 2, ab, AppendResult{0}), op(1, 4, Read{From: UnknownOffset}, seen(1, 0)),
+		}, false},
 	}
 	for _, c := range cases {
 		if got := porcupine.CheckOperations(Log(EmptyLog()), c.ops); got != c.want {

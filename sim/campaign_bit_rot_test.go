@@ -14,7 +14,12 @@ import (
 // runBitRot runs a seed and adds up how many damaged ranges the nodes have found and repaired.
 func runBitRot(t *testing.T, seed uint64, found, repaired, loaded *int) sim.Verdict {
 	lines := &strings.Builder{}
-	v := sim.Run(seed, sim.RunOptions{New: production.New, Campaign: campaign.BitRot, NewInspector: invariant.ForCampaign(campaign.BitRot), LogTo: lines})
+	v := sim.Run(seed, sim.RunOptions{
+		New:          production.New,
+		Campaign:     campaign.BitRot,
+		NewInspector: invariant.ForCampaign(campaign.BitRot),
+		LogTo:        lines,
+	})
 	*found += strings.Count(lines.String(), "They are not served until they are repaired")
 	*repaired += strings.Count(lines.String(), "were repaired from node")
 	*loaded += strings.Count(lines.String(), "DAMAGED")

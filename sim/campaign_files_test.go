@@ -58,16 +58,23 @@ func (x healthyNodeInspector) Stepped(n *world.Node, m env.Machine) error {
 // form the ISR.
 func TestARunIsBeyondItsBudgetOnceTheLastHealthyReplicaIsNoMember(t *testing.T) {
 	k := campaign.LoseAllButOne.DrawBase(3)
-	k.Campaign, k.Losses.DamagedFiles, k.Cluster.MinISR, k.Workload.Admin.ReassignEvery, k.Workload.Admin.ChangeTopicsEvery = campaign.DamageFiles, true, 1, 0, 0
+	k.Campaign = campaign.DamageFiles
+	k.Losses.DamagedFiles = true
+	k.Cluster.MinISR = 1
+	k.Workload.Admin.ReassignEvery = 0
+	k.Workload.Admin.ChangeTopicsEvery = 0
 	plan := faults.Plan{{Kind: faults.Crash, On: k.Losses.HealthyNode - 1, At: 2 * time.Second, Delay: time.Minute}}
 	for node := range k.Cluster.Brokers {
 		if node != k.Losses.HealthyNode-1 {
-			plan = append(plan, faults.Fault{Kind: faults.FileDamage, On: node, At: time.Second, File: faults.Damage{Target: faults.Properties}})
+			plan = append(plan, faults.Fault{
+				Kind: faults.FileDamage, On: node, At: time.Second, File: faults.Damage{Target: faults.Properties},
+			})
 		}
 	}
-	v := sim.Run(3, sim.RunOptions{New: production.New, Params: &k, Plan: plan, NewInspector: func(w *world.World) world.Inspector {
-		return healthyNodeInspector{invariant.New(true)(w), int32(k.Losses.HealthyNode)}
-	}})
+	v := sim.Run(3,
+		sim.RunOptions{New: production.New, Params: &k, Plan: plan, NewInspector: func(w *world.World) world.Inspector {
+			return healthyNodeInspector{invariant.New(true)(w), int32(k.Losses.HealthyNode)}
+		}})
 	if !v.FoundInside || v.StorageLosses == 0 || v.OverBudget == "" {
 		t.Errorf("%v after %d losses, beyond: %q: %s", v.Outcome, v.StorageLosses, v.OverBudget, v.Reason)
 	}
@@ -84,7 +91,12 @@ at 1.95s node 1 crash 3.7s`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := sim.Run(263, sim.RunOptions{New: production.New, Campaign: campaign.DamageFiles, Plan: plan, NewInspector: invariant.ForCampaign(campaign.DamageFiles)})
+	v := sim.Run(263, sim.RunOptions{
+		New:          production.New,
+		Campaign:     campaign.DamageFiles,
+		Plan:         plan,
+		NewInspector: invariant.ForCampaign(campaign.DamageFiles),
+	})
 	if v.Outcome != sim.Passed || v.Params.Cluster.Brokers != 3 || v.Params.Cluster.Controllers != 0 {
 		t.Errorf("%v: %s\nparams %v", v.Outcome, v.Reason, v.Params)
 	}

@@ -21,7 +21,8 @@ func runForced(t *testing.T, seed uint64, a campaign.Forced) sim.Verdict {
 func TestForcedParametersApplyToAllSeeds(t *testing.T) {
 	lacked := 0
 	for seed := range uint64(6) {
-		plain, full := runForced(t, seed, campaign.Forced{}), runForced(t, seed, campaign.Forced{Workloads: []string{"groups"}, Journal: true})
+		plain := runForced(t, seed, campaign.Forced{})
+		full := runForced(t, seed, campaign.Forced{Workloads: []string{"groups"}, Journal: true})
 		if !full.Params.Workload.HasGroups() || full.Params.Cluster.Journal.Bytes == 0 {
 			t.Errorf("seed %d: %v", seed, full.Params)
 		}
@@ -31,7 +32,8 @@ func TestForcedParametersApplyToAllSeeds(t *testing.T) {
 		}
 		full.Params.Cluster.Journal = plain.Params.Cluster.Journal
 		if full.Params.String() != plain.Params.String() || !slices.Equal(full.Plan, plain.Plan) {
-			t.Errorf("seed %d: its other draws are\n%v\n%v and not\n%v\n%v", seed, full.Params, full.Plan, plain.Params, plain.Plan)
+			t.Errorf("seed %d: its other draws are\n%v\n%v and not\n%v\n%v",
+				seed, full.Params, full.Plan, plain.Params, plain.Plan)
 		}
 	}
 	if lacked == 0 {

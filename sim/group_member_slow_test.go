@@ -20,9 +20,12 @@ func TestARestartOfTheCoordinatorGivesASlowMemberMoreTime(t *testing.T) {
 	for at := 400 * time.Millisecond; at < 2500*time.Millisecond; at += 400 * time.Millisecond {
 		plan = append(plan, faults.Fault{Kind: faults.Crash, At: at, Delay: 5 * time.Millisecond})
 	}
-	params := sim.Run(106, sim.RunOptions{New: production.New, Forced: campaign.Forced{Workloads: []string{"groups"}, Journal: true}}).Params
+	params := sim.Run(106, sim.RunOptions{
+		New: production.New, Forced: campaign.Forced{Workloads: []string{"groups"}, Journal: true},
+	}).Params
 	for _, seed := range []uint64{11, 15, 17} {
-		if v := sim.Run(seed, sim.RunOptions{New: production.New, Params: &params, Plan: plan}); v.Outcome != sim.Passed {
+		v := sim.Run(seed, sim.RunOptions{New: production.New, Params: &params, Plan: plan})
+		if v.Outcome != sim.Passed {
 			t.Errorf("seed %d: %s", seed, v.Reason)
 		}
 	}

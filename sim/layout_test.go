@@ -19,7 +19,8 @@ func runLayout(t *testing.T, brokers, controllers int) (sim.Verdict, *diagram.Re
 	k.Cluster.Brokers, k.Cluster.Controllers, k.Cluster.Shards = brokers, controllers, k.Cluster.Shards[:brokers]
 	k.Cluster.Replicas, k.Ending = int16(brokers), campaign.EndByPowerCut
 	var rec diagram.Recorder
-	v := sim.Run(1, sim.RunOptions{New: production.New, Params: &k, NewInspector: rec.WrapInspector(invariant.New(false))})
+	v := sim.Run(1,
+		sim.RunOptions{New: production.New, Params: &k, NewInspector: rec.WrapInspector(invariant.New(false))})
 	if v.Outcome != sim.Passed || v.Result.Stats.Acked == 0 {
 		t.Fatalf("%d brokers, %d controllers: %v: %s", brokers, controllers, v.Outcome, v.Reason)
 	}

@@ -47,7 +47,8 @@ func firstViolation(t *testing.T) (uint64, sim.Verdict) {
 
 func TestBrokerModelThatRepliesFirstFailsUnderPowerCuts(t *testing.T) {
 	seed, v := firstViolation(t)
-	if v.Result.Count("lost-write") == 0 && v.Result.Count("inconsistent-offsets") == 0 && v.Result.Count("append-below-end") == 0 {
+	if v.Result.Count("lost-write") == 0 && v.Result.Count("inconsistent-offsets") == 0 &&
+		v.Result.Count("append-below-end") == 0 {
 		t.Errorf("seed %d: %s", seed, v.Reason)
 	}
 	withoutFaults := modelbroker.Options(seed, true)
@@ -70,7 +71,9 @@ func TestAPanicIsAVerdictWithItsSeed(t *testing.T) {
 	o.New = func(campaign.Params, world.Boot) []env.Machine {
 		return []env.Machine{stepFunc(func(env.Time, env.Event, *env.Outbox) { panic("ouch") })}
 	}
-	if v := sim.Run(1, o); v.Outcome != sim.Crashed || v.Seed != 1 || !strings.Contains(v.Reason, "ouch") || !strings.Contains(v.Reason, "goroutine") {
+	v := sim.Run(1, o)
+	if v.Outcome != sim.Crashed || v.Seed != 1 || !strings.Contains(v.Reason, "ouch") ||
+		!strings.Contains(v.Reason, "goroutine") {
 		t.Fatal(v.Outcome, v.Reason)
 	}
 }

@@ -38,10 +38,11 @@ func runSmallPlan(t *testing.T, text string) (sim.Verdict, *faultLog) {
 	}
 	k.Workload.Admin.ReassignEvery, k.Workload.SlowReaders, k.Cluster.PreferredLeaders, k.Ending = 0, 0, false, ""
 	log := &faultLog{}
-	v := sim.Run(1, sim.RunOptions{New: production.New, Params: &k, Plan: plan, NewInspector: func(w *world.World) world.Inspector {
-		w.Recorder = log
-		return invariant.New(false)(w)
-	}})
+	v := sim.Run(1,
+		sim.RunOptions{New: production.New, Params: &k, Plan: plan, NewInspector: func(w *world.World) world.Inspector {
+			w.Recorder = log
+			return invariant.New(false)(w)
+		}})
 	if v.Outcome != sim.Passed {
 		t.Fatalf("%v: %s", v.Outcome, v.Reason)
 	}

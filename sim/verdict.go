@@ -83,7 +83,8 @@ var digits = regexp.MustCompile(`[0-9]+`)
 // least one name in common. If other stayed within the loss budget of its campaign, v must do
 // so, too.
 func (v Verdict) SameFailure(other Verdict) bool {
-	if v.Outcome != other.Outcome || v.FoundInside != other.FoundInside || other.OverBudget == "" && v.OverBudget != "" {
+	if v.Outcome != other.Outcome || v.FoundInside != other.FoundInside ||
+		(other.OverBudget == "" && v.OverBudget != "") {
 		return false
 	}
 	names := other.FailureNames()

@@ -76,7 +76,8 @@ func defaultCodec[T any]() Codec[T] {
 // hiddenField returns the name of an unexported field that JSON ignores, or "".
 func hiddenField(t reflect.Type, seen map[reflect.Type]bool) string {
 	p := reflect.PointerTo(t)
-	if seen[t] || p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
+	if seen[t] || p.Implements(reflect.TypeFor[json.Marshaler]()) ||
+		p.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
 		return ""
 	}
 	seen[t] = true
@@ -111,7 +112,8 @@ func (c Codec[T]) orDefault() Codec[T] { return c.or(defaultCodec[T]()) }
 
 // checked returns the codec for an operator that encodes.
 func (c Codec[T]) checked(a *App, op *core.Operator) Codec[T] {
-	if c = c.orDefault(); c.Append == nil || c.Decode == nil {
+	c = c.orDefault()
+	if c.Append == nil || c.Decode == nil {
 		a.mistake(op, "codec %q needs both Append and Decode", c.Format)
 	} else if c.problem != "" {
 		a.mistake(op, "%s", c.problem)

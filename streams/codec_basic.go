@@ -58,8 +58,9 @@ func numberCodec[T any, Bits uint8 | uint16 | uint32 | uint64 | int | uint](form
 			return dst, nil
 		},
 		Decode: func(data []byte) (v T, err error) {
-			if len(data) != size || isBool && data[0] > 1 {
-				return v, fmt.Errorf("%.20q is not a binary %s of %d bytes; streams.JSON reads text", data, format, size)
+			if len(data) != size || (isBool && data[0] > 1) {
+				return v, fmt.Errorf("%.20q is not a binary %s of %d bytes; streams.JSON reads text",
+					data, format, size)
 			}
 			var bits uint64
 			for _, b := range data {

@@ -67,7 +67,8 @@ func TestALateRecordIsLoggedWithItsOffset(t *testing.T) {
 	}))
 	d.Send(in, "k", "new", time.UnixMilli(100))
 	d.Send(in, "k", "late", time.UnixMilli(1))
-	if text := log.text.String(); !strings.Contains(text, `"late record dropped" error="topic in, partition 0, offset 1: Fold at errors_test.go`) {
+	text := log.text.String()
+	if !strings.Contains(text, `"late record dropped" error="topic in, partition 0, offset 1: Fold at errors_test.go`) {
 		t.Error(text)
 	}
 }
@@ -77,33 +78,43 @@ func TestADeadLetterIsTheSourceRecordWithKafkasHeaders(t *testing.T) {
 	app.DeadLetters("out")
 	app.Stream(streams.NewTopic[string, int]("in"))
 	d := streams.Test(t, app)
-	d.SendRecords(in, record{Key: "k", Value: "12", Time: at(1), Headers: []streams.Header{{Key: "trace", Value: []byte("7")}}})
+	d.SendRecords(in,
+		record{Key: "k", Value: "12", Time: at(1), Headers: []streams.Header{{Key: "trace", Value: []byte("7")}}})
 	letter := d.Read(out)[0]
 	text := letter.Key + " " + letter.Value
 	for _, h := range letter.Headers {
 		text += "|" + strings.Replace(h.Key, "__streams.errors.", "#", 1) + "=" + string(h.Value)
 	}
-	failsWith(t, errors.New(text), `^k 12\|trace=7\|#exception=.+\|#message=decode the value as int64.+\|#stacktrace=Stream at .+\|#topic=in\|#partition=0\|#offset=0$`)
+	failsWith(t, errors.New(text),
+		`^k 12\|trace=7\|#exception=.+\|#message=decode the value as int64.+\|#stacktrace=Stream at .+\|#topic=in\|#partition=0\|#offset=0$`)
 }
 
 func TestMistakesAreReportedWithTheirLine(t *testing.T) {
 	type hidden struct{ n int }
 	for want, add := range map[string]func(*streams.App, stream){
-		"store `s` exists already":      func(_ *streams.App, s stream) { s.ToTable(store("s")).Changes().Fold(store("s"), plus) },
-		`"a b" is not a valid name`:     func(_ *streams.App, s stream) { s.Repartition("a b") },
-		"the size of the window is 5ns": func(_ *streams.App, s stream) { s.Window(streams.Tumbling(5)).Fold(store("s"), plus) },
+		"store `s` exists already": func(_ *streams.App, s stream) {
+			s.ToTable(store("s")).Changes().Fold(store("s"), plus)
+		},
+		`"a b" is not a valid name`: func(_ *streams.App, s stream) { s.Repartition("a b") },
+		"the size of the window is 5ns": func(_ *streams.App, s stream) {
+			s.Window(streams.Tumbling(5)).Fold(store("s"), plus)
+		},
 		"JSON would lose the field streams_test.hidden.n": func(_ *streams.App, s stream) {
 			s.Map(func(string) hidden { return hidden{n: 1} }).Repartition("r")
 		},
 		"Final at .* may change the keys: call Repartition first": func(_ *streams.App, s stream) {
-			s.Window(streams.Tumbling(time.Hour)).Fold(store("w"), plus).Final(windowRow).Map(mark).Fold(store("s"), plus)
+			s.Window(streams.Tumbling(time.Hour)).Fold(store("w"),
+				plus).Final(windowRow).Map(mark).Fold(store("s"), plus)
 		},
 		"in is partitioned by Murmur2 of string keys, other by CRC32": func(app *streams.App, s stream) {
 			s.Join(app.Table(other.PartitionedBy(streams.CRC32), store("s")), pair)
 		},
-		"the inputs belong to different applications": func(_ *streams.App, s stream) { s.Merge(streams.New("b").Stream(other)) },
+		"the inputs belong to different applications": func(_ *streams.App, s stream) {
+			s.Merge(streams.New("b").Stream(other))
+		},
 	} {
-		failsWith(t, build(add).Run(t.Context(), streams.Options{Dir: t.TempDir()}), `^\w+ at errors_test.go:\d+: `+want)
+		failsWith(t, build(add).Run(t.Context(), streams.Options{Dir: t.TempDir()}),
+			`^\w+ at errors_test.go:\d+: `+want)
 	}
 }
 

@@ -14,18 +14,24 @@ type Grace time.Duration
 // A result has the later time of the two. name is that of the join's store.
 //
 // A record is late, and dropped, if the watermark is past its time plus within plus the grace period.
-func (s Stream[K, V]) JoinWithin[R, V2 any](name string, other Stream[K, R], within time.Duration, f func(V, R) V2, grace ...Grace) Stream[K, V2] {
+func (s Stream[K, V]) JoinWithin[R, V2 any](
+	name string, other Stream[K, R], within time.Duration, f func(V, R) V2, grace ...Grace,
+) Stream[K, V2] {
 	return joinStreams(name, s.node, other.node, innerJoiner(f), interval{"Within", within, within}, grace)
 }
 
 // LeftJoinWithin is JoinWithin, and also calls f with nil for each record of this stream that has
 // no partner. That happens when the watermark passes its time plus within plus the grace period.
-func (s Stream[K, V]) LeftJoinWithin[R, V2 any](name string, other Stream[K, R], within time.Duration, f func(V, *R) V2, grace ...Grace) Stream[K, V2] {
+func (s Stream[K, V]) LeftJoinWithin[R, V2 any](
+	name string, other Stream[K, R], within time.Duration, f func(V, *R) V2, grace ...Grace,
+) Stream[K, V2] {
 	return joinStreams(name, s.node, other.node, leftJoiner(f), interval{"Within", within, within}, grace)
 }
 
 // OuterJoinWithin is LeftJoinWithin for the records of both streams.
-func (s Stream[K, V]) OuterJoinWithin[R, V2 any](name string, other Stream[K, R], within time.Duration, f func(*V, *R) V2, grace ...Grace) Stream[K, V2] {
+func (s Stream[K, V]) OuterJoinWithin[R, V2 any](
+	name string, other Stream[K, R], within time.Duration, f func(*V, *R) V2, grace ...Grace,
+) Stream[K, V2] {
 	return joinStreams(name, s.node, other.node, outerJoiner(f), interval{"Within", within, within}, grace)
 }
 

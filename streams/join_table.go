@@ -14,16 +14,22 @@ func innerJoiner[L, R, V any](f func(L, R) V) joiner[L, R, V] {
 }
 
 func leftJoiner[L, R, V any](f func(L, *R) V) joiner[L, R, V] {
-	return joiner[L, R, V]{"LeftJoin", true, false, func(l optional[L], r optional[R]) V { return f(l.value, r.pointer()) }}
+	return joiner[L, R, V]{"LeftJoin", true, false, func(l optional[L], r optional[R]) V {
+		return f(l.value, r.pointer())
+	}}
 }
 
 func outerJoiner[L, R, V any](f func(*L, *R) V) joiner[L, R, V] {
-	return joiner[L, R, V]{"OuterJoin", true, true, func(l optional[L], r optional[R]) V { return f(l.pointer(), r.pointer()) }}
+	return joiner[L, R, V]{"OuterJoin", true, true, func(l optional[L], r optional[R]) V {
+		return f(l.pointer(), r.pointer())
+	}}
 }
 
 // swapped returns the same join with the sides exchanged.
 func (j joiner[L, R, V]) swapped() joiner[R, L, V] {
-	return joiner[R, L, V]{j.name, j.keepsRight, j.keepsLeft, func(r optional[R], l optional[L]) V { return j.join(l, r) }}
+	return joiner[R, L, V]{j.name, j.keepsRight, j.keepsLeft, func(r optional[R], l optional[L]) V {
+		return j.join(l, r)
+	}}
 }
 
 func (j joiner[L, R, V]) result(l optional[L], r optional[R]) (v optional[V]) {
@@ -138,7 +144,9 @@ func (r row[V]) latest(time int64) int64 {
 }
 
 // joinChanges joins the changes of the left table with the rows of the right one.
-func joinChanges[K, L, R, V any](left Table[K, L], right Table[K, R], j joiner[L, R, V], out *node[K, change[V]], sendsOld *bool) {
+func joinChanges[K, L, R, V any](
+	left Table[K, L], right Table[K, R], j joiner[L, R, V], out *node[K, change[V]], sendsOld *bool,
+) {
 	if j.keepsLeft {
 		left.requireOld()
 	}

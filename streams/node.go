@@ -101,7 +101,11 @@ func repartition[K, V any](in *node[K, V], name, kind string) *node[K, V] {
 	out := topic.read(a, a.newOperator("Stream"))
 	out.sources[0].Upstream, out.lag = in.sources, in.lag
 	out.sources[0].Schema = core.Schema{
-		Name: "repartitioning `" + name + "`", Kind: kind, Keys: topic.keys.Format, Values: topic.values.Format, Partitioner: Murmur2.Name,
+		Name:        "repartitioning `" + name + "`",
+		Kind:        kind,
+		Keys:        topic.keys.Format,
+		Values:      topic.values.Format,
+		Partitioner: Murmur2.Name,
 	}
 	return out
 }

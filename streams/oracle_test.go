@@ -42,7 +42,8 @@ func playGolden(t *testing.T, lines []string, restarts float64) {
 	for i, line := range lines[1:] {
 		input, _, _ := strings.Cut(line, " | ")
 		f := strings.Fields(input)
-		d.SendRecords(topic(f[0]), record{Key: f[1], NoKey: f[1] == "null", Value: f[2], Deleted: f[2] == "null", Time: at(number(f[3]))})
+		d.SendRecords(topic(f[0]),
+			record{Key: f[1], NoKey: f[1] == "null", Value: f[2], Deleted: f[2] == "null", Time: at(number(f[3]))})
 		got, want := describe(d.Read(out)), strings.Split(line, " | ")[1:]
 		if unevenOuterJoin.MatchString(lines[0]) {
 			slices.Sort(got)

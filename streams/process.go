@@ -13,7 +13,9 @@ import (
 // input a bad record.
 //
 // The keys may be new, so call Repartition before an operator with state.
-func (s Stream[K, V]) Process[K2, V2 any](f func(ctx context.Context, r Record[K, V], emit func(K2, V2)) error) Stream[K2, V2] {
+func (s Stream[K, V]) Process[K2, V2 any](
+	f func(ctx context.Context, r Record[K, V], emit func(K2, V2)) error,
+) Stream[K2, V2] {
 	out := withNewKeys[K2, V2](s.node, "Process")
 	s.node.subscribe(out.op, func(t *core.Task, e event[K, V]) {
 		if err := f(t.Context(), e.record(), out.emitter(t, e.attributes)); err != nil {

@@ -75,7 +75,8 @@ func findStore[K, V any](a *App, store Store[K, V], windowed bool) (*binding[K, 
 		return nil, fmt.Errorf("application %s has no store `%s` with these types", a.topology().Name, store.name)
 	}
 	if schema := b.spec.Schema; (windowed && b.windows == nil) || (!windowed && schema.Kind != tableKind) {
-		return nil, fmt.Errorf("%s is %s: query tables with Get and Range, and windows with Windows", schema.Name, schema.Kind)
+		return nil, fmt.Errorf("%s is %s: query tables with Get and Range, and windows with Windows",
+			schema.Name, schema.Kind)
 	}
 	return b, nil
 }

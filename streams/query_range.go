@@ -83,7 +83,8 @@ type rangeCursor struct {
 func (c *rangeCursor) hasRow() bool {
 	if len(c.page) == 0 && !c.done {
 		c.err = c.view.read(c.store, c.partition, func(s core.Store) error { return s.Scan(c.from, c.to, c.addRow) })
-		if c.done = c.err != nil || len(c.page) < rangePage; !c.done {
+		c.done = c.err != nil || len(c.page) < rangePage
+		if !c.done {
 			c.from = slices.Concat(c.page[rangePage-1].Key, []byte{0})
 		}
 	}

@@ -54,7 +54,8 @@ var errRunning = errors.New("this App is running already: build one for each ins
 func (a *App) Main(o Options) {
 	o.AddFlags(flag.CommandLine)
 	mermaid := flag.Bool("mermaid", false, "print the topology as a Mermaid diagram")
-	if flag.Parse(); *mermaid {
+	flag.Parse()
+	if *mermaid {
 		fmt.Print(a.Mermaid())
 		return
 	}
@@ -109,8 +110,15 @@ func (i *instance) session(ctx context.Context) error {
 	defer cancel()
 	seeds := kgo.SeedBrokers(strings.Fields(strings.ReplaceAll(i.Brokers, ",", " "))...)
 	client, err := kafka.Connect(work, kafka.Config{
-		Topology: i.app.topology(), InstanceID: i.disk.ID, Address: i.Address, Options: append([]kgo.Opt{seeds}, i.Client...),
-		ExactlyOnce: i.ExactlyOnce, Standbys: i.Standbys, Replicas: i.Replicas, Timeout: i.Timeout, Log: i.Logger,
+		Topology:    i.app.topology(),
+		InstanceID:  i.disk.ID,
+		Address:     i.Address,
+		Options:     append([]kgo.Opt{seeds}, i.Client...),
+		ExactlyOnce: i.ExactlyOnce,
+		Standbys:    i.Standbys,
+		Replicas:    i.Replicas,
+		Timeout:     i.Timeout,
+		Log:         i.Logger,
 	})
 	if err != nil {
 		return err

@@ -42,7 +42,13 @@ func bind[K, S, V any](store Store[K, S], n *node[K, V], kind string) *binding[K
 	b := &binding[K, S]{Store: store, placement: n.placement, spec: &core.StoreSpec{
 		Index: len(t.Stores), Changelog: a.internalTopic(n.op, store.name, "changelog"),
 		Source: n.sources[0], Operators: []*core.Operator{n.op},
-		Schema: core.Schema{Name: "store `" + store.name + "`", Kind: kind, Keys: store.keys.Format, Values: store.values.Format, Partitioner: n.hashing()},
+		Schema: core.Schema{
+			Name:        "store `" + store.name + "`",
+			Kind:        kind,
+			Keys:        store.keys.Format,
+			Values:      store.values.Format,
+			Partitioner: n.hashing(),
+		},
 	}}
 	b.placement.keys = n.keys.orDefault()
 	t.Stores = append(t.Stores, b.spec)
@@ -73,7 +79,8 @@ func (b *binding[K, V]) parseRow(data []byte) (r row[V], err error) {
 	} else if len(data) < timeLength {
 		return r, storedError(b.spec, errTruncated)
 	}
-	if r.value, err = b.values.Decode(data[timeLength:]); err != nil {
+	r.value, err = b.values.Decode(data[timeLength:])
+	if err != nil {
 		return r, storedError(b.spec, err)
 	}
 	r.ok, r.time = true, readTime(data)
@@ -81,7 +88,8 @@ func (b *binding[K, V]) parseRow(data []byte) (r row[V], err error) {
 }
 
 func storedError(store *core.StoreSpec, err error) error {
-	return fmt.Errorf("an entry of %s cannot be decoded: %w; if its type has changed, rename the store or reset the application", store.Schema.Name, err)
+	return fmt.Errorf("an entry of %s cannot be decoded: %w; if its type has changed, "+
+		"rename the store or reset the application", store.Schema.Name, err)
 }
 
 // decodeStored decodes a part of an entry. An error stops the application: it is not the fault of

@@ -17,7 +17,9 @@ type Stream[K, V any] struct{ node *node[K, V] }
 func (s Stream[K, V]) To(topic Topic[K, V]) { topic.write(s.node, s.node.app.newOperator("To")) }
 
 // eachValue adds an operator that keeps keys, and passes deletions on.
-func eachValue[K, V, V2 any](in *node[K, V], name string, do func(*core.Task, event[K, V], *node[K, V2])) Stream[K, V2] {
+func eachValue[K, V, V2 any](
+	in *node[K, V], name string, do func(*core.Task, event[K, V], *node[K, V2]),
+) Stream[K, V2] {
 	out := withSameKeys[V2](in, name)
 	in.subscribe(out.op, func(t *core.Task, e event[K, V]) {
 		if e.deleted {

@@ -67,7 +67,9 @@ func (s Stream[K, V]) ToTable(store Store[K, V]) Table[K, V] {
 	stored := newStoredTable(s.node, "ToTable", store)
 	s.node.subscribe(stored.out.op, func(t *core.Task, e event[K, V]) {
 		if !dropNull(t, e.noKey) {
-			stored.update(t, e.key, e.attributes, func([]byte) row[V] { return row[V]{optional[V]{e.value, !e.deleted}, e.time} })
+			stored.update(t, e.key, e.attributes, func([]byte) row[V] {
+				return row[V]{optional[V]{e.value, !e.deleted}, e.time}
+			})
 		}
 	})
 	return stored.table()

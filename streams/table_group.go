@@ -47,13 +47,15 @@ func changeCodec[V any](values Codec[V]) Codec[change[V]] {
 	return Codec[change[V]]{
 		Format: values.Format,
 		Append: func(dst []byte, c change[V]) (_ []byte, err error) {
-			if dst, err = c.old.appendTo(dst, &values); err != nil {
+			dst, err = c.old.appendTo(dst, &values)
+			if err != nil {
 				return nil, err
 			}
 			return c.new.appendTo(dst, &values)
 		},
 		Decode: func(data []byte) (c change[V], err error) {
-			if data, err = c.old.readFrom(data, &values); err == nil {
+			data, err = c.old.readFrom(data, &values)
+			if err == nil {
 				_, err = c.new.readFrom(data, &values)
 			}
 			return c, err

@@ -88,7 +88,8 @@ func (t *Topic[K, V]) source(a *App, op *core.Operator) *core.Source {
 			continue
 		}
 		if s.Partitioner.Name != t.partitioner.Name || s.Time != nil || t.eventTime != nil {
-			a.mistake(op, "a topic has one partitioner and one event time: reuse the result of %v", s.Readers[0].Operator)
+			a.mistake(op, "a topic has one partitioner and one event time: reuse the result of %v",
+				s.Readers[0].Operator)
 		}
 		return s
 	}

@@ -133,12 +133,15 @@ func (f *sessionFold[K, V, A]) mergeAll(sessions []windowed[A], time int64) wind
 
 // retract removes the ends of sessions that were merged, and sends their deletions. As in Kafka
 // Streams, there is none if all records of the session have the same time.
-func (f *sessionFold[K, V, A]) retract(t *core.Task, e event[K, V], key []byte, sessions []storedWindow, merged windowed[A]) {
+func (f *sessionFold[K, V, A]) retract(
+	t *core.Task, e event[K, V], key []byte, sessions []storedWindow, merged windowed[A],
+) {
 	for _, s := range sessions {
 		t.State(f.spec).Put(sessionEndKey(t, s.start, s.end, key), nil)
 		if merged.start != merged.end && len(f.changes.subscribers) > 0 {
 			old := windowed[A]{s.start, s.end, f.decodeRow(t, s.aggregate).value}
-			f.changes.send(t, event[K, windowed[A]]{e.key, old, attributes{time: s.end, headers: e.headers, deleted: true}})
+			f.changes.send(t,
+				event[K, windowed[A]]{e.key, old, attributes{time: s.end, headers: e.headers, deleted: true}})
 		}
 	}
 }

@@ -140,13 +140,14 @@ func (f *timeFold[K, V, A]) preview(windows []windowed[A], time int64, value V, 
 func (f *timeFold[K, V, A]) stored(s core.View, key []byte) (windows []storedWindow, err error) {
 	for start := int64(0); ; start++ {
 		found := false
-		err := s.Scan(core.AppendTimedKey(nil, windowSpace, start, nil), []byte{windowSpace + 1}, func(k, _ []byte) bool {
-			found = len(k) >= core.TimedKeyPrefix
-			if found {
-				start = core.TimeOfKey(k)
-			}
-			return false
-		})
+		err := s.Scan(core.AppendTimedKey(nil, windowSpace, start, nil), []byte{windowSpace + 1},
+			func(k, _ []byte) bool {
+				found = len(k) >= core.TimedKeyPrefix
+				if found {
+					start = core.TimeOfKey(k)
+				}
+				return false
+			})
 		if err != nil || !found {
 			return windows, err
 		}

@@ -59,7 +59,7 @@ func (r *run) checkAll(ctx context.Context) error {
 		return err
 	}
 	for _, c := range configs {
-		if !strings.Contains(c.File, r.only) || c.Slow != "" && !r.full {
+		if !strings.Contains(c.File, r.only) || (c.Slow != "" && !r.full) {
 			continue
 		}
 		if err := r.checkModel(ctx, c); err != nil {

@@ -90,8 +90,10 @@ func receiverPrefix(fn *ast.FuncDecl) string {
 var (
 	stepDefinition = regexp.MustCompile(`(?ms)^(?:M?Step|Alone) ==\n(.*?)\n\n`)
 	actionName     = regexp.MustCompile(`\b[A-Z]\w*[a-z]\w*\b`)
-	conditionNames = []string{"Alone", "BrokerEpochs", "Leading", "Len", "Losses", "MayFetch", "MaxCrashes", "MaxLosses", "MaxRecords", "Nil",
-		"Replicas", "Retries", "Staying", "View"}
+	conditionNames = []string{
+		"Alone", "BrokerEpochs", "Leading", "Len", "Losses", "MayFetch", "MaxCrashes", "MaxLosses", "MaxRecords", "Nil",
+		"Replicas", "Retries", "Staying", "View",
+	}
 )
 
 func TestEveryActionIsInTheTable(t *testing.T) {
@@ -118,8 +120,10 @@ func TestInvariantsAreNamedAsInTheSimulator(t *testing.T) {
 		words.WriteString(readFile(t, filepath.Join("..", "sim", "invariant", file)))
 	}
 	ours := []string{"NeverCommittedLost"} // in the simulator, T1 to T3 are checked by the clients' history
-	for _, m := range regexp.MustCompile(`(?m)^(Never\w+) ==`).FindAllStringSubmatch(readFile(t, "IsrReplication.tla"), -1) {
-		if name := invariantName(m[1]); !slices.Contains(ours, m[1]) && !strings.Contains(words.String(), `"`+name+`"`) {
+	for _, m := range regexp.MustCompile(`(?m)^(Never\w+) ==`).FindAllStringSubmatch(readFile(t, "IsrReplication.tla"),
+		-1) {
+		name := invariantName(m[1])
+		if !slices.Contains(ours, m[1]) && !strings.Contains(words.String(), `"`+name+`"`) {
 			t.Errorf("%s: the simulator knows no %s", m[1], name)
 		}
 	}

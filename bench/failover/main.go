@@ -49,10 +49,13 @@ func main() {
 	flag.StringVar(&o.odradek, "odradek", "bin/odradek", "odradek binary")
 	flag.IntVar(&o.rounds, "rounds", 20, "number of failures of each kind")
 	flag.IntVar(&o.clients, "producers", 1, "number of producers, each with its own client")
-	flag.StringVar(&o.failures, "how", "kill,term,stop", "kinds of failure: kill (SIGKILL), term (SIGTERM), stop (SIGSTOP), hole (all packets are dropped; needs root)")
-	flag.StringVar(&o.victims, "victim", "leader,controller", "node that fails: a leader that is not the active controller, or one that is")
+	flag.StringVar(&o.failures, "how", "kill,term,stop",
+		"kinds of failure: kill (SIGKILL), term (SIGTERM), stop (SIGSTOP), hole (all packets are dropped; needs root)")
+	flag.StringVar(&o.victims, "victim", "leader,controller",
+		"node that fails: a leader that is not the active controller, or one that is")
 	flag.DurationVar(&o.metadataMinAge, "metadata-min-age", 0, "franz-go's MetadataMinAge; 0: its default")
-	flag.DurationVar(&o.explain, "explain", 0, "print the client's log for rounds with a longer outage than this; 0: never")
+	flag.DurationVar(&o.explain, "explain",
+		0, "print the client's log for rounds with a longer outage than this; 0: never")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "directory for the nodes' data")
 	flag.Func("set", "property of the nodes, KEY=VALUE; repeatable", func(text string) error {
 		key, value, ok := strings.Cut(text, "=")
@@ -97,7 +100,8 @@ func (o *options) runExperiment(ctx context.Context, how string, controller bool
 	setup := local.Setup{Binary: o.odradek, Dir: dir, Nodes: 3, Properties: o.properties}
 	var net *network
 	if how == blackHole {
-		if net, err = newNetwork(setup.Nodes); err != nil {
+		net, err = newNetwork(setup.Nodes)
+		if err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, net.close()) }()

@@ -48,7 +48,8 @@ func startProbe(o *options, seeds []string, partition int) (*producerProbe, erro
 	p.client, p.stop = cl, cancel
 	p.done.Go(func() {
 		for tick := time.NewTicker(sendInterval); ctx.Err() == nil; <-tick.C {
-			cl.Produce(context.Background(), &kgo.Record{Topic: topic, Partition: int32(partition), Value: make([]byte, 100)}, p.acked)
+			cl.Produce(context.Background(),
+				&kgo.Record{Topic: topic, Partition: int32(partition), Value: make([]byte, 100)}, p.acked)
 		}
 	})
 	return p, nil

@@ -43,7 +43,8 @@ type experiment struct {
 }
 
 func newExperiment(ctx context.Context, o *options, c *local.Cluster, net *network) (*experiment, error) {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...), kgo.MetadataMinAge(pollInterval), kgo.DialTimeout(time.Second))
+	cl, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...), kgo.MetadataMinAge(pollInterval),
+		kgo.DialTimeout(time.Second))
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +120,8 @@ func (s *experiment) round(ctx context.Context, how string, controller bool) (o 
 		if err != nil {
 			return o, err
 		}
-		if o.gaps = append(o.gaps, gap); p.log != nil && gap > s.options.explain {
+		o.gaps = append(o.gaps, gap)
+		if p.log != nil && gap > s.options.explain {
 			fmt.Printf("%s of node %d: outage %v, %v of it without a leader\n", how, victim.ID, gap, o.leaderChange)
 			p.log.print(os.Stdout, start, end)
 		}

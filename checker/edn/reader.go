@@ -133,7 +133,8 @@ func (r *Reader) readForm(depth int) error {
 
 // push adds a node whose text begins at index from of Reader.text.
 func (r *Reader) push(k Kind, from int, number int64) {
-	r.tape = append(r.tape, node{kind: k, end: int32(len(r.tape) + 1), from: int32(from), to: int32(len(r.text)), number: number})
+	r.tape = append(r.tape,
+		node{kind: k, end: int32(len(r.tape) + 1), from: int32(from), to: int32(len(r.text)), number: number})
 }
 
 func (r *Reader) readList(k Kind, closer byte, depth int) error {
@@ -289,7 +290,8 @@ func (r *Reader) readString() error {
 	r.next()
 	from := len(r.text)
 	for {
-		if r.text = r.appendUntil(inString, r.text); len(r.text) > maxTextBytes {
+		r.text = r.appendUntil(inString, r.text)
+		if len(r.text) > maxTextBytes {
 			return errTooLarge
 		}
 		switch c, ok := r.next(); {
@@ -323,7 +325,8 @@ func (r *Reader) readEscape() error {
 	}
 	var hex [4]byte
 	for i := range hex {
-		if hex[i], ok = r.next(); !ok {
+		hex[i], ok = r.next()
+		if !ok {
 			return r.endError()
 		}
 	}

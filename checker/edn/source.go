@@ -24,7 +24,8 @@ func (s *byteSource) peek() (c byte, ok bool) {
 
 // next returns the next byte and moves behind it.
 func (s *byteSource) next() (c byte, ok bool) {
-	if c, ok = s.peek(); ok {
+	c, ok = s.peek()
+	if ok {
 		s.pos++
 		if c == '\n' {
 			s.line++
@@ -37,7 +38,8 @@ func (s *byteSource) next() (c byte, ok bool) {
 func (s *byteSource) fill() bool {
 	for tries := 0; s.err == nil && tries < 100; tries++ {
 		s.pos = 0
-		if s.end, s.err = s.in.Read(s.buf); s.end > 0 {
+		s.end, s.err = s.in.Read(s.buf)
+		if s.end > 0 {
 			return true
 		}
 	}
@@ -58,7 +60,8 @@ func (s *byteSource) appendUntil(stops *[256]bool, text []byte) []byte {
 		}
 		text = append(text, s.buf[s.pos:i]...)
 		s.line += bytes.Count(s.buf[s.pos:i], newline)
-		if s.pos = i; i < s.end || len(text) > maxTextBytes || !s.fill() {
+		s.pos = i
+		if i < s.end || len(text) > maxTextBytes || !s.fill() {
 			return text
 		}
 	}
@@ -87,7 +90,8 @@ var (
 // skipBlanks moves to the next byte that is neither blank nor part of a comment, and returns it.
 func (s *byteSource) skipBlanks() (c byte, ok bool) {
 	for {
-		switch c, ok = s.peek(); {
+		c, ok = s.peek()
+		switch {
 		case !ok:
 			return 0, false
 		case isBlank[c]:

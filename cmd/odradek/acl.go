@@ -82,7 +82,10 @@ func (c *aclExplainCmd) action() (wire.Action, error) {
 
 // explain prints the deciding rule and the ACLs of the resource, and reports whether the action is allowed.
 func (c *aclExplainCmd) explain(action wire.Action, acls *access.Set, settings map[string]string) bool {
-	policy := access.Policy{SuperUsers: config.SplitPrincipals(settings["super.users"]), AllowIfNoACL: settings["allow.everyone.if.no.acl.found"] == "true"}
+	policy := access.Policy{
+		SuperUsers:   config.SplitPrincipals(settings["super.users"]),
+		AllowIfNoACL: settings["allow.everyone.if.no.acl.found"] == "true",
+	}
 	from := wire.Sender{Principal: c.Principal}
 	if c.Host.IsValid() {
 		from.Host = wire.HostOf(c.Host.String())
@@ -107,8 +110,11 @@ func (c *aclExplainCmd) explain(action wire.Action, acls *access.Set, settings m
 
 // fetchACLs returns the ACLs whose patterns match the resource of an action.
 func fetchACLs(ctx context.Context, cl *kgo.Client, action wire.Action) (*access.Set, error) {
-	req := kmsg.DescribeACLsRequest{ResourceType: action.Type, ResourceName: &action.Name,
-		ResourcePatternType: kmsg.ACLResourcePatternTypeMatch, Operation: kmsg.ACLOperationAny, PermissionType: kmsg.ACLPermissionTypeAny}
+	req := kmsg.DescribeACLsRequest{ResourceType: action.Type,
+		ResourceName:        &action.Name,
+		ResourcePatternType: kmsg.ACLResourcePatternTypeMatch,
+		Operation:           kmsg.ACLOperationAny,
+		PermissionType:      kmsg.ACLPermissionTypeAny}
 	resp, err := req.RequestWith(ctx, cl)
 	if err != nil {
 		return nil, err

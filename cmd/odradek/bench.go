@@ -61,10 +61,12 @@ func (b *benchFlags) runBenchmark(load bench.Load, measure func(benchRun) ([]*be
 	}
 	defer cl.Close()
 	load.Connections, load.Timeout = b.Connections, b.RequestTimeout
-	if load.Security, err = b.Security(); err != nil {
+	load.Security, err = b.Security()
+	if err != nil {
 		return err
 	}
-	if load.Topic, err = b.ensureTopic(ctx, cl); err != nil {
+	load.Topic, err = b.ensureTopic(ctx, cl)
+	if err != nil {
 		return err
 	}
 	if err := load.Check(); err != nil {

@@ -18,7 +18,14 @@ type benchFetchCmd struct {
 // Run fills the topic if asked, then reads it to its end.
 func (c *benchFetchCmd) Run() error {
 	const inFlight = 5
-	load := bench.Load{InFlight: inFlight, Acks: 1, BatchSize: c.BatchSize, RecordSize: c.RecordSize, Bytes: max(1, c.FillMB*1e6), Verify: c.Verify}
+	load := bench.Load{
+		InFlight:   inFlight,
+		Acks:       1,
+		BatchSize:  c.BatchSize,
+		RecordSize: c.RecordSize,
+		Bytes:      max(1, c.FillMB*1e6),
+		Verify:     c.Verify,
+	}
 	return c.runBenchmark(load, func(s benchRun) ([]*bench.Result, error) {
 		if c.FillMB > 0 {
 			if _, err := bench.Produce(s.ctx, s.load); err != nil {

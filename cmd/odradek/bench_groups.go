@@ -42,8 +42,10 @@ func (c *benchGroupsCmd) Run() error {
 	}
 	var results []*bench.Result
 	for _, protocol := range c.Protocol {
-		group := &bench.ConsumerGroup{Dial: c.Dial, Group: fmt.Sprintf("bench-%s-%d", protocol, time.Now().UnixMilli()), Topic: topic.Name,
-			Partitions: len(topic.Leaders), Members: c.Members, ConsumerProtocol: protocol == "consumer"}
+		group := &bench.ConsumerGroup{
+			Dial: c.Dial, Group: fmt.Sprintf("bench-%s-%d", protocol, time.Now().UnixMilli()), Topic: topic.Name,
+			Partitions: len(topic.Leaders), Members: c.Members, ConsumerProtocol: protocol == "consumer",
+		}
 		timeoutCtx, cancel := context.WithTimeout(ctx, c.Timeout)
 		all, last, err := group.MeasureRebalance(timeoutCtx)
 		cancel()

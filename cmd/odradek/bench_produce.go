@@ -18,7 +18,8 @@ type produceFlags struct {
 // applyTo returns l with the settings of these flags.
 func (s produceFlags) applyTo(l bench.Load) (bench.Load, error) {
 	var ok bool
-	if l.Acks, ok = map[string]int16{"all": -1, "-1": -1, "1": 1, "0": 0}[s.Acks]; !ok {
+	l.Acks, ok = map[string]int16{"all": -1, "-1": -1, "1": 1, "0": 0}[s.Acks]
+	if !ok {
 		return l, fmt.Errorf("invalid acks %q: must be all, -1, 1 or 0", s.Acks)
 	}
 	var err error

@@ -27,7 +27,8 @@ func (c *benchTransactionsCmd) Run() error {
 		return err
 	}
 	return c.runBenchmark(load, func(s benchRun) ([]*bench.Result, error) {
-		r, err := bench.ProduceTransactions(s.ctx, s.load, bench.TransactionSize{Records: c.Records, Interval: c.Interval}, c.Client == "raw", s.dial)
+		r, err := bench.ProduceTransactions(s.ctx, s.load,
+			bench.TransactionSize{Records: c.Records, Interval: c.Interval}, c.Client == "raw", s.dial)
 		return []*bench.Result{r}, err
 	})
 }

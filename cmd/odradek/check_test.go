@@ -70,7 +70,8 @@ func TestARecordedHistoryIsJudged(t *testing.T) {
 			t.Errorf("%q: the page is %q", c.text, page)
 		}
 	}
-	if out, code, _ := runCheck(t, "", "nonsense"); code == 0 || code == exitInvalidHistory && strings.Contains(out, "invalid") {
+	if out, code, _ := runCheck(t, "", "nonsense"); code == 0 ||
+		(code == exitInvalidHistory && strings.Contains(out, "invalid")) {
 		t.Errorf("code %d for a command that is none: %s", code, out)
 	}
 }

@@ -34,7 +34,8 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 	}
 	add := kmsg.NewPtrAddRaftVoterRequest()
 	add.VoterID = c.Node
-	if add.Listeners, err = c.voterListeners(resp.Nodes); err != nil {
+	add.Listeners, err = c.voterListeners(resp.Nodes)
+	if err != nil {
 		return err
 	}
 	p := &resp.Topics[0].Partitions[0]
@@ -59,7 +60,8 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 	}
 	add.TimeoutMillis = int32(c.RequestTimeout.Milliseconds())
 	if err := admin.Do(ctx, cl, add); err != nil {
-		return fmt.Errorf("add voter %d: %w; run the command again with --listener %s", c.Node, err, console.FormatListener(add.Listeners[0]))
+		return fmt.Errorf("add voter %d: %w; run the command again with --listener %s",
+			c.Node, err, console.FormatListener(add.Listeners[0]))
 	}
 	fmt.Printf("Added voter %d.\n", c.Node)
 	return nil
@@ -67,7 +69,9 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 
 // voterListeners returns the listeners given by flag, or those that the quorum knows for the
 // controller.
-func (c *addVoterCmd) voterListeners(nodes []kmsg.DescribeQuorumResponseNode) (all []kmsg.AddRaftVoterRequestListener, err error) {
+func (c *addVoterCmd) voterListeners(
+	nodes []kmsg.DescribeQuorumResponseNode,
+) (all []kmsg.AddRaftVoterRequestListener, err error) {
 	l := kmsg.NewAddRaftVoterRequestListener()
 	for _, text := range c.Listener {
 		name, address, _ := strings.Cut(text, "://")
@@ -87,13 +91,15 @@ func (c *addVoterCmd) voterListeners(nodes []kmsg.DescribeQuorumResponseNode) (a
 	}
 	for _, n := range nodes {
 		for _, x := range n.Listeners {
-			if l.Name, l.Host, l.Port = x.Name, x.Host, x.Port; n.NodeID == c.Node {
+			l.Name, l.Host, l.Port = x.Name, x.Host, x.Port
+			if n.NodeID == c.Node {
 				all = append(all, l)
 			}
 		}
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("node %d is not a voter now: pass the listener where other controllers reach it, --listener CONTROLLER://HOST:PORT", c.Node)
+		return nil, fmt.Errorf("node %d is not a voter now: pass the listener where other controllers reach it, "+
+			"--listener CONTROLLER://HOST:PORT", c.Node)
 	}
 	return all, nil
 }

@@ -128,7 +128,14 @@ func (c *consumeCmd) newPartitionConsumer(ctx context.Context, cl *kgo.Client) (
 	if err != nil {
 		return nil, err
 	}
-	return &console.PartitionConsumer{Client: cl, Topic: c.Topic, Ranges: ranges, MaxRecords: c.MaxMessages, StopAtEnd: c.ExitAtEnd, IdleTimeout: c.idleTimeout()}, nil
+	return &console.PartitionConsumer{
+		Client:      cl,
+		Topic:       c.Topic,
+		Ranges:      ranges,
+		MaxRecords:  c.MaxMessages,
+		StopAtEnd:   c.ExitAtEnd,
+		IdleTimeout: c.idleTimeout(),
+	}, nil
 }
 
 // idleTimeout returns how long to wait for the next record; 0 for no limit. With --exit-at-end
@@ -145,7 +152,8 @@ func (c *consumeCmd) idleTimeout() time.Duration {
 func selectPartitions(topic *cluster.Topic, requested []int32) ([]int32, error) {
 	for _, p := range requested {
 		if p < 0 || int(p) >= len(topic.Leaders) {
-			return nil, fmt.Errorf("topic %s has %d partitions: partition %d does not exist", topic.Name, len(topic.Leaders), p)
+			return nil, fmt.Errorf("topic %s has %d partitions: partition %d does not exist",
+				topic.Name, len(topic.Leaders), p)
 		}
 	}
 	if len(requested) > 0 {

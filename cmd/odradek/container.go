@@ -47,7 +47,8 @@ func (c *containerCmd) run() error {
 		return err
 	}
 	if err != nil {
-		logLine(env.Warn, fmt.Sprintf("%s does not show the configuration of this node, which runs without the file: %v", container.FinalFile, err))
+		logLine(env.Warn, fmt.Sprintf("%s does not show the configuration of this node, "+
+			"which runs without the file: %v", container.FinalFile, err))
 	}
 	if err := errors.Join(checkVolume(settings), addLogins(given, settings)); err != nil {
 		return err
@@ -89,11 +90,13 @@ func checkVolume(b *config.Broker) error {
 	dir := b.MetadataDir()
 	if err := errors.Join(os.MkdirAll(dir, 0o755), unix.Access(dir, unix.W_OK)); errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("user %d may not write to the log directory %s: "+
-			"run \"chown -R %[1]d\" on the directory that is mounted there. In Kubernetes set fsGroup", os.Getuid(), dir)
+			"run \"chown -R %[1]d\" on the directory that is mounted there. In Kubernetes set fsGroup",
+			os.Getuid(), dir)
 	}
 	err := statMetaProperties(dir)
 	if b.IsController() && b.HasDynamicQuorum() && errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is not formatted: set KAFKA_CONTROLLER_QUORUM_VOTERS, or run \"odradek format\" once, see docs/deploy.md", dir)
+		return fmt.Errorf("%s is not formatted: set KAFKA_CONTROLLER_QUORUM_VOTERS, or run \"odradek format\" once, "+
+			"see docs/deploy.md", dir)
 	}
 	return nil
 }

@@ -39,7 +39,8 @@ func freePorts(t *testing.T, nodes int) int {
 		for i := range nodes {
 			for _, p := range []int{port + i, port + i + 100, port + i + 312} {
 				l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(p)))
-				if free = free && err == nil; err == nil {
+				free = free && err == nil
+				if err == nil {
 					l.Close()
 				}
 			}
@@ -71,12 +72,15 @@ func TestDevelopmentClusterReportsExitsAndStopsTogether(t *testing.T) {
 	at := odradekCLI("127.0.0.1:" + strconv.Itoa(port))
 	at.mustRun(t, "", "topic", "create", "kept")
 	shown := at.mustRun(t, "", "cluster", "describe")
-	for _, want := range []string{"Controller: node ", "follower", "in service", "1 in 1 topics; 0 under-replicated, 0 offline"} {
+	for _, want := range []string{
+		"Controller: node ", "follower", "in service", "1 in 1 topics; 0 under-replicated, 0 offline",
+	} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("the description lacks %q:\n%s", want, shown)
 		}
 	}
-	if got := at.mustRun(t, "", "topic", "describe", "kept", "--lag"); !strings.Contains(got, ":0,") || !strings.Contains(got, "LeaderEpoch: 0") {
+	if got := at.mustRun(t, "", "topic", "describe", "kept", "--lag"); !strings.Contains(got, ":0,") ||
+		!strings.Contains(got, "LeaderEpoch: 0") {
 		t.Errorf("described as %s", got)
 	}
 	if got := at.mustRun(t, "", "topic", "describe", "--under-replicated-partitions"); got != "" {

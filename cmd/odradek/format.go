@@ -33,7 +33,12 @@ func (c *formatCmd) Run() error {
 	if err != nil {
 		return err
 	}
-	f := controller.FormatOptions{ClusterID: c.ClusterID, Standalone: c.Standalone, InitialControllers: c.InitialControllers, NoInitialControllers: c.NoInitial}
+	f := controller.FormatOptions{
+		ClusterID:            c.ClusterID,
+		Standalone:           c.Standalone,
+		InitialControllers:   c.InitialControllers,
+		NoInitialControllers: c.NoInitial,
+	}
 	if f.ClusterID == "" {
 		f.ClusterID = settings.ClusterID
 	}
@@ -43,10 +48,12 @@ func (c *formatCmd) Run() error {
 	if f.ClusterID == "" {
 		return errors.New("format: --cluster-id is missing: all nodes of the cluster need the same one")
 	}
-	if f.AlreadyFormatted, err = c.formattedDirs(settings); err != nil {
+	f.AlreadyFormatted, err = c.formattedDirs(settings)
+	if err != nil {
 		return err
 	}
-	if f.Users, err = c.users(); err != nil {
+	f.Users, err = c.users()
+	if err != nil {
 		return err
 	}
 	files, err := formatDirs(settings, f)

@@ -21,7 +21,9 @@ func convertKafkaFormat(b *config.Broker) error {
 	dir := controller.MetadataLogDir(b)
 	file := filepath.Join(dir, firstCheckpoint)
 	entries, dirErr := os.ReadDir(dir)
-	isUsed := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return !strings.HasPrefix(e.Name(), firstCheckpoint) })
+	isUsed := slices.ContainsFunc(entries, func(e os.DirEntry) bool {
+		return !strings.HasPrefix(e.Name(), firstCheckpoint)
+	})
 	data, err := os.ReadFile(file)
 	voters, isKafkas := quorum.KafkaVoters(data)
 	if dirErr != nil || err != nil || isUsed || !isKafkas {
@@ -33,7 +35,8 @@ func convertKafkaFormat(b *config.Broker) error {
 	if len(voters) == 0 {
 		return os.Remove(file) // durable with the first file that the node creates in this directory
 	}
-	if _, data, err = quorum.BootstrapCheckpoint(time.Now().UnixMilli(), voters); err != nil {
+	_, data, err = quorum.BootstrapCheckpoint(time.Now().UnixMilli(), voters)
+	if err != nil {
 		return err
 	}
 	return writeFileAtomically(controller.File{Path: file, Data: data})

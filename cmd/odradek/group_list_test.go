@@ -14,7 +14,8 @@ func TestGroupsOfBothTypesAreListed(t *testing.T) {
 		at.mustRun(t, "", "topic", "create", "-t", "listed")
 		at.mustRun(t, "a\n", "produce", "-t", "listed")
 		at.mustRun(t, "", "consume", "-t", "listed", "--from-beginning", "-c", "1", "--group", "old")
-		cl, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.ConsumerGroup("new"), kgo.ServerSideBalancer(), kgo.ConsumeTopics("listed"),
+		cl, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.ConsumerGroup("new"), kgo.ServerSideBalancer(),
+			kgo.ConsumeTopics("listed"),
 			kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 		if err != nil {
 			t.Fatal(err)
@@ -28,7 +29,8 @@ func TestGroupsOfBothTypesAreListed(t *testing.T) {
 		if got := at.mustRun(t, "", "group", "list"); got != "new\nold\n" {
 			t.Errorf("listed: %q", got)
 		}
-		if got := at.mustRun(t, "", "group", "list", "--state", "--type"); got != "GROUP  TYPE      STATE\nnew    Consumer  Stable\nold    Classic   Empty\n" {
+		if got := at.mustRun(t, "", "group", "list", "--state",
+			"--type"); got != "GROUP  TYPE      STATE\nnew    Consumer  Stable\nold    Classic   Empty\n" {
 			t.Errorf("listed: %q", got)
 		}
 	})

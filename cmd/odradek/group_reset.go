@@ -61,13 +61,21 @@ func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error 
 }
 
 func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]admin.PartitionReset, error) {
-	spec := admin.ResetSpec{Earliest: c.ToEarliest, Latest: c.ToLatest, Current: c.ToCurrent, Offset: c.ToOffset, Shift: c.ShiftBy, Since: c.ToDatetime}
+	spec := admin.ResetSpec{
+		Earliest: c.ToEarliest,
+		Latest:   c.ToLatest,
+		Current:  c.ToCurrent,
+		Offset:   c.ToOffset,
+		Shift:    c.ShiftBy,
+		Since:    c.ToDatetime,
+	}
 	if c.ByDuration != nil {
 		at := time.Now().Add(-*c.ByDuration)
 		spec.Since = &at
 	}
 	if spec == (admin.ResetSpec{}) {
-		return nil, errors.New("missing target: one of --to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime and --by-duration")
+		return nil, errors.New("missing target: one of --to-earliest, --to-latest, --to-current, --to-offset, " +
+			"--shift-by, --to-datetime and --by-duration")
 	}
 	if c.AllTopics == (len(c.Topic) > 0) {
 		return nil, errors.New("missing partitions: either --topic or --all-topics")
@@ -79,7 +87,8 @@ func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]admi
 	}
 	set := admin.CommittedPartitions(committed)
 	if !c.AllTopics {
-		if set, err = admin.ParsePartitions(ctx, adm, c.Topic); err != nil {
+		set, err = admin.ParsePartitions(ctx, adm, c.Topic)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -124,7 +124,10 @@ func (c *maelstromCmd) brokerConfig(n *maelstrom.Node) (*config.Broker, error) {
 		{Key: "process.roles", Value: "broker,controller"},
 		{Key: "controller.quorum.voters", Value: strings.Join(voters, ",")},
 		{Key: "controller.listener.names", Value: "CONTROLLER"},
-		{Key: "listeners", Value: fmt.Sprintf("PLAINTEXT://%s:%d,CONTROLLER://%s:%d", n.ID, brokerPort, n.ID, controllerPort)},
+		{
+			Key:   "listeners",
+			Value: fmt.Sprintf("PLAINTEXT://%s:%d,CONTROLLER://%s:%d", n.ID, brokerPort, n.ID, controllerPort),
+		},
 		{Key: "log.dirs", Value: filepath.Join(c.Data, n.ID)},
 		{Key: "num.shards", Value: fmt.Sprint(c.Shards)},
 		{Key: "min.insync.replicas", Value: fmt.Sprint(replicas/2 + 1)},

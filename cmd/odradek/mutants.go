@@ -52,8 +52,11 @@ var campaignMutants = []struct {
 	id string
 	in campaign.Campaign
 }{{"R2", campaign.RestoreQuorum}, {"R1", campaign.RestoreQuorum},
-	{"A2", campaign.Crashes}, {"A9", campaign.LoseDisks}, {"A29", campaign.LoseVoter}, {"B30", campaign.TruncateTail}, {"B12", campaign.BitRot}, {"B23", campaign.DamageFiles}, {"B24", campaign.BitRot}, {"J124", campaign.BitRot},
-	{"H1", campaign.DamageFiles}, {"H2", campaign.DamageFiles}, {"H3", campaign.DamageFiles}, {"H4", campaign.DamageFiles}, {"H5", campaign.DamageFiles}, {"H8", campaign.DamageFiles}, {"I1", campaign.DamageFiles}, {"I5", campaign.DamageFiles}}
+	{"A2", campaign.Crashes}, {"A9", campaign.LoseDisks}, {"A29", campaign.LoseVoter}, {"B30", campaign.TruncateTail},
+	{"B12", campaign.BitRot}, {"B23", campaign.DamageFiles}, {"B24", campaign.BitRot}, {"J124", campaign.BitRot},
+	{"H1", campaign.DamageFiles}, {"H2", campaign.DamageFiles}, {"H3", campaign.DamageFiles},
+	{"H4", campaign.DamageFiles}, {"H5", campaign.DamageFiles}, {"H8", campaign.DamageFiles},
+	{"I1", campaign.DamageFiles}, {"I5", campaign.DamageFiles}}
 
 const twoLogsReason = "two metadata logs must run at the same time; a scripted test of sim/scenario finds it"
 
@@ -67,85 +70,125 @@ var excludedMutants = []struct{ id, reason string }{
 	{"A3", "a replica replays every epoch; it can miss one only through a snapshot"},
 	{"A4", "a fetch request carries the epoch of its last record, which detects diverging logs"},
 	{"A6", "as A4"},
-	{"A10", "not found in 60 seeds each of lose-disks and lose-all-but-one: a replica must join the ISR while its broker restarts with empty storage"},
-	{"A33", "not found in 60 seeds each of lose-disks and lose-all-but-one: a fetch must arrive after its sender registered again with empty storage"},
-	{"A34", "needs the loss of all members of ISR and ELR, which only exceed-two-disks allows; T2 and T3 never lose that many"},
+	{"A10", "not found in 60 seeds each of lose-disks and lose-all-but-one: " +
+		"a replica must join the ISR while its broker restarts with empty storage"},
+	{"A33", "not found in 60 seeds each of lose-disks and lose-all-but-one: " +
+		"a fetch must arrive after its sender registered again with empty storage"},
+	{"A34", "needs the loss of all members of ISR and ELR, which only exceed-two-disks allows; " +
+		"T2 and T3 never lose that many"},
 	{"A13", joiningFollowerReason}, {"A30", joiningFollowerReason},
-	{"A16", "the fetched slice is bounded by one reading of the high watermark; a property test of node/partition finds it"},
+	{"A16", "the fetched slice is bounded by one reading of the high watermark; " +
+		"a property test of node/partition finds it"},
 	{"A24", "a truncation and a sync of the same file must overlap; a property test of node/storage finds it"},
-	{"A28", "not expressible: without unclean elections no consumed record is truncated, and the consumer is franz-go's"},
-	{"B13", "not expressible: a partition directory is deleted only by a metadata record, and a damaged snapshot stops the voter"},
+	{"A28",
+		"not expressible: without unclean elections no consumed record is truncated, and the consumer is franz-go's"},
+	{"B13", "not expressible: a partition directory is deleted only by a metadata record, " +
+		"and a damaged snapshot stops the voter"},
 	{"A18", "logs are truncated by leader epochs: a stale high watermark of a follower loses nothing"},
 	{"A21", "epochs are read from the records only if the checkpoint file was damaged"},
-	{"A31", "a response must overtake the metadata records that it refers to, with a change of min.insync.replicas in between"},
-	{"A36", "found at seed 1048 of the campaign damage-files: a follower must miss the deletion and the creation of a topic; a scripted test of sim/scenario finds it"},
+	{"A31", "a response must overtake the metadata records that it refers to, " +
+		"with a change of min.insync.replicas in between"},
+	{"A36", "found at seed 1048 of the campaign damage-files: a follower must miss the deletion and the creation " +
+		"of a topic; a scripted test of sim/scenario finds it"},
 	{"A23", "not found in 200 seeds"},
 	{"A25", "not found in 200 seeds"},
-	{"B33", "not found in 200 seeds: a leader must announce a new log start before the records that delete the old ones are durable; a property test of node/partition finds it"},
-	{"B34", "a log must be truncated while journals of the previous run are replayed; a property test of node/storage finds it"},
+	{"B33", "not found in 200 seeds: a leader must announce a new log start before the records that delete the " +
+		"old ones are durable; a property test of node/partition finds it"},
+	{"B34", "a log must be truncated while journals of the previous run are replayed; " +
+		"a property test of node/storage finds it"},
 	{"B36", "no campaign sets flush.messages; a property test of node/storage finds it"},
-	{"B37", "a topic must be recreated while a broker that was cut off in the creation of its log is down; a test of node/storage finds it"},
-	{"B38", "a topic must be recreated while a broker is down whose partition.metadata is damaged; a test of node/storage finds it"},
+	{"B37", "a topic must be recreated while a broker that was cut off in the creation of its log is down; " +
+		"a test of node/storage finds it"},
+	{"B38", "a topic must be recreated while a broker is down whose partition.metadata is damaged; " +
+		"a test of node/storage finds it"},
 	{"B15", "needs more than 2^31 offsets; a test of node/storage finds it"},
 	{"C1", "the simulator does not check how long tombstones stay; a property test of node/storage finds it"},
 	{"C3", "no simulated key is that of a marker; a property test of node/storage finds it"},
 	{"C17", "no fault flips bits in a .txnindex; a test of node/storage finds it"},
 	{"C5", cleanerReason}, {"C6", cleanerReason}, {"C7", cleanerReason}, {"C9", cleanerReason},
-	{"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason}, {"C16", cleanerReason},
+	{"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason}, {"C16",
+		cleanerReason},
 	{"D10", "every replica must lose the same records, which no campaign allows; a test of node/storage finds it"},
-	{"E22", "found only after 165 seeds with transactions: the coordinator must move during the markers of a last epoch; a test of node/txn finds it"},
-	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; a test of node/coordinator finds it"},
+	{"E22", "found only after 165 seeds with transactions: the coordinator must move during the markers of a " +
+		"last epoch; a test of node/txn finds it"},
+	{"E27", "not found in 30 seeds: a read must fail during the load of a coordinator; " +
+		"a test of node/coordinator finds it"},
 	{"E33", "a .txnindex must be lost on a replica that later leads; a test of node/storage finds it"},
-	{"E34", "found at seed 1880 with transactions: the coordinator must lack a new topic for a whole transaction; a test of node/txn finds it"},
-	{"E35", "found at seed 7912 with transactions: the flipped bit must be in the entry at which a short read ends; a test of node/storage finds it"},
+	{"E34", "found at seed 1880 with transactions: the coordinator must lack a new topic for a whole transaction; " +
+		"a test of node/txn finds it"},
+	{"E35", "found at seed 7912 with transactions: the flipped bit must be in the entry at which a short read ends; " +
+		"a test of node/storage finds it"},
 	{"E36", "a repaired replica must lead or serve a consumer; a scripted test of sim/scenario finds it"},
 	{"H26", "a run ends with a restart, which finds the loss; a scripted test of sim/scenario finds it"},
-	{"J121", "not found in 33 seeds with transactions; found in 3 of 41 small ones whose plan stalls ack:WriteTxnMarkers and sync:log"},
+	{"J121", "not found in 33 seeds with transactions; found in 3 of 41 small ones whose plan stalls " +
+		"ack:WriteTxnMarkers and sync:log"},
 	{"J122", "a log directory must fail just after a recovery of the quorum; a scripted test of sim/scenario finds it"},
-	{"J123", "the manifest must fail just after a replay, in the last copy of a partition; a scripted test of sim/scenario finds it"},
+	{"J123", "the manifest must fail just after a replay, in the last copy of a partition; " +
+		"a scripted test of sim/scenario finds it"},
 	{"H27", "a copy must have records that are truncated later; a scripted test of sim/scenario finds it"},
 	{"H28", "a partition must vanish just before its log is closed; a scripted test of sim/scenario finds it"},
 	{"E31", "simulated runs are shorter than offsets.retention.minutes; a test of node/group finds it"},
-	{"F7", "a log directory must fail while a coordinator loads its partition; a scripted test of sim/scenario finds it"},
+	{"F7",
+		"a log directory must fail while a coordinator loads its partition; a scripted test of sim/scenario finds it"},
 	{"F11", "simulated members get a new member id after they were fenced; a property test of node/group finds it"},
-	{"F12", "not found in 10,000 seeds: a group must be converted during a cooperative rebalance; a scripted test of node/group finds it"},
+	{"F12", "not found in 10,000 seeds: a group must be converted during a cooperative rebalance; " +
+		"a scripted test of node/group finds it"},
 	{"H7", "a step takes no simulated time, however long it is; a scripted test of node/group counts its work"},
 	{"J14", "no simulated cluster has enough topics for the cache; a scripted test of sim/scenario finds it"},
-	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason}, {"J6", hostReason},
+	{"J1", hostReason}, {"J2", hostReason}, {"J3", hostReason}, {"J4", hostReason}, {"J5", hostReason},
+	{"J6", hostReason},
 	{"G3", "needs a voter whose committed records differ"},
 	{"G4", "costs only time: decisions of a deposed controller are never committed"},
 	{"G9", "not found in 200 seeds"},
-	{"H9", "not found in 200 seeds of the campaign damage-files: a replica must lead before it has noticed its loss; a test of node/partition finds it"},
-	{"H10", "not found in 200 seeds of the campaign damage-files: a topic must be created during a slow deletion; a scripted test of sim/scenario finds it"},
-	{"H11", "not found in 200 seeds of the campaign damage-files: the missing segment must not be open; a scripted test of sim/scenario finds it"},
-	{"H12", "found at seed 359 of the campaign damage-files: a broker must crash twice after its journal was deleted; a scripted test of sim/scenario finds it"},
-	{"H14", "found at seed 1800 of the campaign damage-files: the log must roll while it copies lost records; a test of node/storage finds it"},
-	{"H15", "found at seed 3756 of the campaign damage-files: the last member of the ISR must lose uncommitted records; a scripted test of sim/scenario finds it"},
-	{"H16", "found at seed 3785 of the campaign damage-files: the last member of the ISR must get old leader epochs; a test of node/storage finds it"},
-	{"H17", "found at seed 8536: a process must end while it deletes a segment, and the next one lose power; a test of node/storage finds it"},
-	{"H18", "found at seed 4805 of the campaign damage-files: a segment must be cut short just after old records were committed; a test of node/storage finds it"},
-	{"H19", "found at seed 4971 of the campaign damage-files: the next leader must get an old journal; a scripted test of sim/scenario finds it"},
-	{"H20", "found at seed 5004 of the campaign damage-files: the manifest must be rewritten after a restore; a test of node/storage/manifest finds it"},
-	{"H21", "found at seed 1842 of the campaign damage-files: segments of a deleted topic must be restored before its name is used again; a scripted test of sim/scenario finds it"},
-	{"H22", "found at seed 3310 of the campaign damage-files: a segment must be copied before its truncation, and restored after a roll; a test of node/storage finds it"},
-	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; a scripted test of sim/scenario finds it"},
-	{"H24", "the campaign damage-files notices it only in runs that end on full disks; a scripted test of sim/scenario finds it"},
+	{"H9", "not found in 200 seeds of the campaign damage-files: a replica must lead before it has noticed its loss; " +
+		"a test of node/partition finds it"},
+	{"H10", "not found in 200 seeds of the campaign damage-files: a topic must be created during a slow deletion; " +
+		"a scripted test of sim/scenario finds it"},
+	{"H11", "not found in 200 seeds of the campaign damage-files: the missing segment must not be open; " +
+		"a scripted test of sim/scenario finds it"},
+	{"H12", "found at seed 359 of the campaign damage-files: a broker must crash twice after its journal was " +
+		"deleted; a scripted test of sim/scenario finds it"},
+	{"H14", "found at seed 1800 of the campaign damage-files: the log must roll while it copies lost records; " +
+		"a test of node/storage finds it"},
+	{"H15", "found at seed 3756 of the campaign damage-files: the last member of the ISR must lose uncommitted " +
+		"records; a scripted test of sim/scenario finds it"},
+	{"H16", "found at seed 3785 of the campaign damage-files: the last member of the ISR must get old leader epochs; " +
+		"a test of node/storage finds it"},
+	{"H17", "found at seed 8536: a process must end while it deletes a segment, and the next one lose power; " +
+		"a test of node/storage finds it"},
+	{"H18", "found at seed 4805 of the campaign damage-files: a segment must be cut short just after old records " +
+		"were committed; a test of node/storage finds it"},
+	{"H19", "found at seed 4971 of the campaign damage-files: the next leader must get an old journal; " +
+		"a scripted test of sim/scenario finds it"},
+	{"H20", "found at seed 5004 of the campaign damage-files: the manifest must be rewritten after a restore; " +
+		"a test of node/storage/manifest finds it"},
+	{"H21", "found at seed 1842 of the campaign damage-files: segments of a deleted topic must be restored before " +
+		"its name is used again; a scripted test of sim/scenario finds it"},
+	{"H22", "found at seed 3310 of the campaign damage-files: a segment must be copied before its truncation, " +
+		"and restored after a roll; a test of node/storage finds it"},
+	{"H23", "found at seed 3233 with transactions: the first write of a log must fail just before a crash; " +
+		"a scripted test of sim/scenario finds it"},
+	{"H24", "the campaign damage-files notices it only in runs that end on full disks; " +
+		"a scripted test of sim/scenario finds it"},
 	{"N1", "the voters restore their votes from each other; a test of node/quorum finds it"},
 	{"N2", "needs a damaged metadata log on all voters; a scripted test of sim/scenario finds it"},
 	{"L1", twoLogsReason}, {"L2", twoLogsReason}, {"L3", twoLogsReason}, {"L4", twoLogsReason},
 	{"H25", "not found in 40 small seeds that stall messages to a shard; a scripted test of sim/scenario finds it"},
-	{"H41", "the last copy of a partition must be in a directory that is offline during a start; a scripted test of sim/scenario finds it"},
+	{"H41", "the last copy of a partition must be in a directory that is offline during a start; " +
+		"a scripted test of sim/scenario finds it"},
 	{"H13", "as B38, with one more restart in between; a scripted test of sim/scenario finds it"},
 	{"J21", quotaReason}, {"J22", quotaReason}, {"J23", quotaReason},
 	{"H6", "it is in node/host, which the simulator replaces; a test of that package finds it"},
-	{"G12", "not found in 200 seeds: a voter must vote and restart within one election; a scripted test of node/quorum finds it"},
+	{"G12", "not found in 200 seeds: a voter must vote and restart within one election; " +
+		"a scripted test of node/quorum finds it"},
 }
 
 const quotaReason = "the probe of a quota has one connection; the scripted tests of quotas in sim/scenario find it"
 
 const cleanerReason = "needs a rare event in the fifth of the seeds that compact; a test of node/storage finds it"
 
-const joiningFollowerReason = "a follower that is about to join the ISR is waited for anyway, until it lags for replica.lag.time.max.ms"
+const joiningFollowerReason = "a follower that is about to join the ISR is waited for anyway, " +
+	"until it lags for replica.lag.time.max.ms"
 
 // Run runs the mutants and prints a line for each. It fails if one is not found.
 func (c *mutantsCmd) Run() error {
@@ -208,7 +251,8 @@ func (c *mutantsCmd) findMutant(id string) (found bool, err error) {
 			return true, nil
 		}
 	}
-	fmt.Printf("%-7s %6s %8.1f  NOT FOUND in %d seeds%s\n", id, "-", time.Since(start).Seconds(), c.Seeds, campaignSuffix(in))
+	fmt.Printf("%-7s %6s %8.1f  NOT FOUND in %d seeds%s\n",
+		id, "-", time.Since(start).Seconds(), c.Seeds, campaignSuffix(in))
 	return false, nil
 }
 

@@ -54,7 +54,8 @@ func (c *produceCmd) Run() error {
 		return err
 	}
 	if int(c.Partition) >= len(topic.Leaders) {
-		return fmt.Errorf("topic %s has %d partitions: partition %d does not exist", c.Topic, len(topic.Leaders), c.Partition)
+		return fmt.Errorf("topic %s has %d partitions: partition %d does not exist",
+			c.Topic, len(topic.Leaders), c.Partition)
 	}
 	if c.TransactionalID != "" {
 		return produceInTransaction(ctx, cl, next)

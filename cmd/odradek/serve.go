@@ -85,10 +85,12 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 			announceLikeKafka(settings)
 		}
 	}
-	if cfg.ConnectionsByIP, err = resolveConnectionOverrides(ctx, settings); err != nil {
+	cfg.ConnectionsByIP, err = resolveConnectionOverrides(ctx, settings)
+	if err != nil {
 		return err
 	}
-	if cfg.Security, err = security.New(settings, logLine); err != nil {
+	cfg.Security, err = security.New(settings, logLine)
+	if err != nil {
 		return err
 	}
 	machines, err := broker.New(settings, newRand())
@@ -154,7 +156,8 @@ func (c *serveCmd) loadConfig() (*config.Broker, error) {
 		if err != nil {
 			return nil, fmt.Errorf("configuration: %w", err)
 		}
-		if settings, err = config.Parse(string(text)); err != nil {
+		settings, err = config.Parse(string(text))
+		if err != nil {
 			return nil, fmt.Errorf("%s: %w", c.Config, err)
 		}
 		if c.Data != "" {

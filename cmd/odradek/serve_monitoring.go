@@ -24,7 +24,8 @@ func setLogLevels(settings *config.Broker) {
 	levels, unknown := settings.LogLevels()
 	nodeLog.SetLevels(levels)
 	if len(unknown) > 0 {
-		logLine(env.Warn, fmt.Sprintf("odradek.loggers: ignored %s. The loggers are %s", strings.Join(unknown, ", "), strings.Join(env.LoggerNames, ", ")))
+		logLine(env.Warn, fmt.Sprintf("odradek.loggers: ignored %s. The loggers are %s",
+			strings.Join(unknown, ", "), strings.Join(env.LoggerNames, ", ")))
 	}
 }
 

@@ -32,17 +32,21 @@ func TestMetricsAndHealthAreServedBesideIdleConnections(t *testing.T) {
 		}
 		defer c.Close()
 		fmt.Fprint(c, "GET /metrics HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\n")
-		if resp, err := http.ReadResponse(bufio.NewReader(c), nil); err != nil || resp.StatusCode != http.StatusBadRequest {
+		if resp, err := http.ReadResponse(bufio.NewReader(c), nil); err != nil ||
+			resp.StatusCode != http.StatusBadRequest {
 			t.Fatalf("a request with a body: %v, %v", resp, err)
 		}
 	}
-	for path, want := range map[string]string{"/healthz": "ok\n", "/readyz": "ok\n", "/metrics": "\nkafka_topic_partitions{topic=\"t\"} 3\n"} {
+	for path, want := range map[string]string{
+		"/healthz": "ok\n", "/readyz": "ok\n", "/metrics": "\nkafka_topic_partitions{topic=\"t\"} 3\n",
+	} {
 		resp, err := http.Get("http://" + addr + path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer resp.Body.Close()
-		if body, err := io.ReadAll(resp.Body); err != nil || resp.StatusCode != http.StatusOK || !strings.Contains(string(body), want) {
+		if body, err := io.ReadAll(resp.Body); err != nil || resp.StatusCode != http.StatusOK ||
+			!strings.Contains(string(body), want) {
 			t.Errorf("%s: %s, %v\n%s", path, resp.Status, err, body)
 		}
 	}
@@ -59,8 +63,10 @@ func expectJSONLines(t *testing.T, log string) {
 }
 
 func TestAFailedStartIsLoggedInJSON(t *testing.T) {
-	out, err := command("serve", "--data", t.TempDir(), "--log-format", "json", "--override", "no.such=1", "--override", "odradek.http.address=9404").CombinedOutput()
-	if expectJSONLines(t, string(out)); err == nil || !strings.Contains(string(out), "odradek.http.address must be") {
+	out, err := command("serve", "--data", t.TempDir(), "--log-format", "json", "--override", "no.such=1", "--override",
+		"odradek.http.address=9404").CombinedOutput()
+	expectJSONLines(t, string(out))
+	if err == nil || !strings.Contains(string(out), "odradek.http.address must be") {
 		t.Errorf("%v: %s", err, out)
 	}
 }
@@ -72,10 +78,13 @@ func TestTheLogOfRequestsIsTurnedOnAtRunTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	if _, err := client.Request(t.Context(), &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
-		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "1",
-		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "kafka.request.logger", Value: new("DEBUG")}},
-	}}}); err != nil {
+	if _, err := client.Request(t.Context(),
+		&kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+			ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "1",
+			Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
+				{Name: "kafka.request.logger", Value: new("DEBUG")},
+			},
+		}}}); err != nil {
 		t.Fatal(err)
 	}
 	if err := node.Stop(); err != nil { // so that its log is complete
@@ -87,7 +96,8 @@ func TestTheLogOfRequestsIsTurnedOnAtRunTime(t *testing.T) {
 	if !strings.Contains(seen, want) {
 		t.Errorf("the request is not in the log (%v):\n%s", err, seen)
 	}
-	if expectJSONLines(t, seen); strings.Contains(seen, "active controller") || strings.Contains(seen, "ApiVersions") {
+	expectJSONLines(t, seen)
+	if strings.Contains(seen, "active controller") || strings.Contains(seen, "ApiVersions") {
 		t.Errorf("the log has messages below their level:\n%s", seen)
 	}
 }

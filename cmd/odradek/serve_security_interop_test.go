@@ -14,7 +14,9 @@ var rewriteLogins = flag.Bool("rewrite", false, "write Kafka's responses into te
 
 func TestLoginScriptHasTheResponsesOfKafka(t *testing.T) {
 	s, addr := loginScript(t), freeAddr(t)
-	k, err := conformance.Start(t.Context(), conformance.Setup{Dir: t.TempDir(), Listeners: []string{"SASL_PLAINTEXT://" + addr}, Overrides: withProtocols(s.Config)})
+	k, err := conformance.Start(t.Context(), conformance.Setup{
+		Dir: t.TempDir(), Listeners: []string{"SASL_PLAINTEXT://" + addr}, Overrides: withProtocols(s.Config),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,7 +45,8 @@ func TestLoginsMatchKafka(t *testing.T) {
 }
 
 func TestQuotasDoNotDelayLogins(t *testing.T) {
-	addr := startNode(t, append(secureListener("SASL_PLAINTEXT", "PLAIN"), "sasl.jaas.config=PlainLoginModule required user_a=b;")...)
+	addr := startNode(t,
+		append(secureListener("SASL_PLAINTEXT", "PLAIN"), "sasl.jaas.config=PlainLoginModule required user_a=b;")...)
 	admin, err := kadm.NewOptClient(kgo.SeedBrokers(addr), kgo.SASL(plain.Auth{User: "a", Pass: "b"}.AsMechanism()))
 	conn, dialErr := net.Dial("tcp", addr)
 	if err := errors.Join(err, dialErr); err != nil {
@@ -53,8 +54,12 @@ func TestQuotasDoNotDelayLogins(t *testing.T) {
 	}
 	defer admin.Close()
 	defer conn.Close()
-	quota := kadm.AlterClientQuotaEntry{Entity: kadm.ClientQuotaEntity{{Type: "user"}}, Ops: []kadm.AlterClientQuotaOp{{Key: "request_percentage", Value: 1e-6}}}
-	if results, err := admin.AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{quota}); err != nil || results[0].Err != nil {
+	quota := kadm.AlterClientQuotaEntry{
+		Entity: kadm.ClientQuotaEntity{{Type: "user"}},
+		Ops:    []kadm.AlterClientQuotaOp{{Key: "request_percentage", Value: 1e-6}},
+	}
+	if results, err := admin.AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{quota}); err != nil ||
+		results[0].Err != nil {
 		t.Fatal(results, err)
 	}
 	req := &kmsg.ApiVersionsRequest{Version: 2}
@@ -67,19 +72,25 @@ func TestQuotasDoNotDelayLogins(t *testing.T) {
 
 // formats create a data directory with the user alice.
 var formats = map[string]func(t *testing.T, data string) error{
-	"kafka-storage": func(_ *testing.T, data string) error { return os.CopyFS(data, os.DirFS("testdata/kafka_storage")) },
+	"kafka-storage": func(_ *testing.T, data string) error {
+		return os.CopyFS(data, os.DirFS("testdata/kafka_storage"))
+	},
 	"odradek": func(t *testing.T, data string) error {
 		file := testpki.WriteFile(t.TempDir(), "server.properties", "log.dirs="+data)
-		return command("format", "-c", file, "-t", "b2RyYWRlay1vcmFjbGUtMQ", "--add-scram", "SCRAM-SHA-256=[name=alice,password=secret]").Run()
+		return command("format", "-c", file, "-t", "b2RyYWRlay1vcmFjbGUtMQ", "--add-scram",
+			"SCRAM-SHA-256=[name=alice,password=secret]").Run()
 	},
 }
 
 func TestCommandsLogInAsTheUserOfAddScram(t *testing.T) {
 	ca, dir := testpki.NewCA("ca"), t.TempDir()
-	keys, trust := testpki.WriteFile(dir, "keys", ca.Issue("node").PEM()), testpki.WriteFile(dir, "ca", ca.CertificatePEM())
+	keys := testpki.WriteFile(dir, "keys", ca.Issue("node").PEM())
+	trust := testpki.WriteFile(dir, "ca", ca.CertificatePEM())
 	with := func(password string) string {
-		return "--command-config=" + testpki.WriteFile(dir, "client", fmt.Sprintf("security.protocol=SASL_SSL\nssl.truststore.location=%s\n"+
-			"sasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=ScramLoginModule required username=alice password=%q;", trust, password))
+		return "--command-config=" +
+			testpki.WriteFile(dir, "client", fmt.Sprintf("security.protocol=SASL_SSL\nssl.truststore.location=%s\n"+
+				"sasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=ScramLoginModule required username=alice password=%q;",
+				trust, password))
 	}
 	for name, format := range formats {
 		t.Run(name, func(t *testing.T) {
@@ -87,13 +98,16 @@ func TestCommandsLogInAsTheUserOfAddScram(t *testing.T) {
 			if err := format(t, data); err != nil {
 				t.Fatal(err)
 			}
-			cli := odradekCLI(startNodeInDir(t, data, append(secureListener("SASL_SSL", "SCRAM-SHA-256"), "ssl.keystore.location="+keys)...))
+			cli := odradekCLI(startNodeInDir(t, data,
+				append(secureListener("SASL_SSL", "SCRAM-SHA-256"), "ssl.keystore.location="+keys)...))
 			cli.mustRun(t, "", "topic", "create", "a", with("secret"))
 			cli.mustRun(t, lines, "produce", "a", with("secret"))
-			if got := cli.mustRun(t, "", "consume", "a", "--from-beginning", "--exit-at-end", with("secret")); got != lines {
+			got := cli.mustRun(t, "", "consume", "a", "--from-beginning", "--exit-at-end", with("secret"))
+			if got != lines {
 				t.Errorf("consumed %d bytes that differ from the %d produced", len(got), len(lines))
 			}
-			if _, errs := cli.mustFail(t, 1, "", "topic", "list", with("wrong")); !strings.Contains(errs, "SASL_AUTHENTICATION_FAILED") {
+			_, errs := cli.mustFail(t, 1, "", "topic", "list", with("wrong"))
+			if !strings.Contains(errs, "SASL_AUTHENTICATION_FAILED") {
 				t.Error(errs)
 			}
 		})

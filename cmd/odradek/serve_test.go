@@ -15,7 +15,9 @@ func TestListenersGivenAloneAreTakenWithoutOneForControllers(t *testing.T) {
 	if len(b.Listeners) != 1 || b.Listeners[0].Port != 19092 || len(b.ControllerListeners) > 0 || len(b.Voters) > 0 {
 		t.Fatalf("%+v %+v %+v", b.Listeners, b.ControllerListeners, b.Voters)
 	}
-	b, err = (&serveCmd{Override: []string{"listeners=PLAINTEXT://127.0.0.1:19092,CONTROLLER://127.0.0.1:9093"}}).loadConfig()
+	b, err = (&serveCmd{
+		Override: []string{"listeners=PLAINTEXT://127.0.0.1:19092,CONTROLLER://127.0.0.1:9093"},
+	}).loadConfig()
 	if err != nil || len(b.ControllerListeners) != 1 || len(b.Voters) != 1 {
 		t.Fatalf("%+v, %v", b, err)
 	}
@@ -43,7 +45,8 @@ func TestANodeKeepsServingWhenTheDirectoryOfAPartitionIsRemoved(t *testing.T) {
 	}
 	at.mustRun(t, "b\n", "produce", "-t", "removed") // rolls a new segment in the missing directory
 	at.mustRun(t, "b\n", "produce", "-t", "kept")
-	if got := at.mustRun(t, "", "consume", "-t", "kept", "--from-beginning", "-e"); strings.Join(strings.Fields(got), " ") != "a b" {
+	got := at.mustRun(t, "", "consume", "-t", "kept", "--from-beginning", "-e")
+	if strings.Join(strings.Fields(got), " ") != "a b" {
 		t.Errorf("it has %q", got)
 	}
 }

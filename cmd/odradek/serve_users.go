@@ -24,7 +24,8 @@ func loadFormatUsers(b *config.Broker) error {
 		err = controller.LoadBootstrapFile(b, data)
 	}
 	if err != nil && !errors.Is(err, os.ErrNotExist) && !isUnreadable(b.MetadataDir()) {
-		return fmt.Errorf("%s: %w. The file is needed only for the first start of a cluster", controller.BootstrapFile(b), err)
+		return fmt.Errorf("%s: %w. The file is needed only for the first start of a cluster",
+			controller.BootstrapFile(b), err)
 	}
 	return nil
 }
@@ -45,7 +46,8 @@ func readUserFile(name string) (users []env.Credential, _ error) {
 		return nil, fmt.Errorf("--user-file: %w", err)
 	}
 	for i, line := range strings.Split(string(text), "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		c, err := sasl.ParseCredential(line)

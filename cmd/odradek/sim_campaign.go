@@ -22,7 +22,8 @@ func (t *lossTally) add(v sim.Verdict) {
 		t.runsWithLoss++
 	}
 	if v.OverBudget != "" {
-		if t.runsBeyondBudget++; t.firstBeyond == "" {
+		t.runsBeyondBudget++
+		if t.firstBeyond == "" {
 			t.firstBeyond = fmt.Sprintf("seed %d: %s", v.Seed, v.OverBudget)
 		}
 	}
@@ -42,7 +43,8 @@ func (t *lossTally) check(c campaign.Campaign) error {
 	if !c.LosesStorage() {
 		return nil
 	}
-	fmt.Fprintf(os.Stderr, "%d of %d runs lost storage, %d times in total; %d exceeded the loss budget\n", t.runsWithLoss, t.runs, t.losses, t.runsBeyondBudget)
+	fmt.Fprintf(os.Stderr, "%d of %d runs lost storage, %d times in total; %d exceeded the loss budget\n",
+		t.runsWithLoss, t.runs, t.losses, t.runsBeyondBudget)
 	if t.firstBeyond != "" {
 		fmt.Fprintln(os.Stderr, t.firstBeyond)
 	}

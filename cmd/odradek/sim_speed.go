@@ -53,7 +53,8 @@ func (c *simCmd) measureSpeed(o sim.RunOptions) error {
 		}
 		for _, withInvariants := range []bool{false, true} {
 			run, invariants := o, "on"
-			if run.Params, run.Plan = &load.k, (faults.Plan{}); !withInvariants {
+			run.Params, run.Plan = &load.k, (faults.Plan{})
+			if !withInvariants {
 				run.NewInspector, invariants = nil, "off"
 			}
 			start := cpuTime()
@@ -62,7 +63,8 @@ func (c *simCmd) measureSpeed(o sim.RunOptions) error {
 				return fmt.Errorf("%s load: %v: %s", load.name, v.Outcome, v.Reason)
 			}
 			spent := (cpuTime() - start).Seconds()
-			fmt.Printf("%-8s %-10s %12.1f %12.2f %12.0f %12.0f\n", load.name, invariants, v.VirtualTime.Seconds(), spent, v.VirtualTime.Seconds()/spent, float64(v.Events)/spent)
+			fmt.Printf("%-8s %-10s %12.1f %12.2f %12.0f %12.0f\n", load.name, invariants, v.VirtualTime.Seconds(),
+				spent, v.VirtualTime.Seconds()/spent, float64(v.Events)/spent)
 		}
 	}
 	return nil

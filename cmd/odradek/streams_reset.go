@@ -34,7 +34,8 @@ func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
 	topics, err := c.internalTopics(ctx, adm, manifest)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return errors.Join(c.printUnlisted(ctx, adm, nil), fmt.Errorf(
-			"there is no topic %s: it was deleted, or application %s has not run since its last reset, or does not use the Go library", manifest, c.App))
+			"there is no topic %s: it was deleted, or application %s has not run since its last reset, "+
+				"or does not use the Go library", manifest, c.App))
 	} else if err != nil {
 		return fmt.Errorf("read topic %s: %w", manifest, err)
 	}
@@ -43,7 +44,8 @@ func (c *streamsResetCmd) reset(ctx context.Context, cl *kgo.Client) error {
 		return err
 	})
 	if errors.Is(err, kerr.NonEmptyGroup) {
-		return fmt.Errorf("application %s is running: stop all instances; one that was killed counts until its timeout, by default 10 s", c.App)
+		return fmt.Errorf("application %s is running: stop all instances; "+
+			"one that was killed counts until its timeout, by default 10 s", c.App)
 	}
 	if err == nil {
 		err = c.printUnlisted(ctx, adm, topics)
@@ -68,7 +70,8 @@ func (c *streamsResetCmd) printUnlisted(ctx context.Context, adm *kadm.Client, l
 			return ok && len(app) > len(c.App) && isInternalTopic(app, topic)
 		}
 		if isInternalTopic(c.App, topic) && !slices.Contains(listed, topic) && !slices.ContainsFunc(names, isOwner) {
-			fmt.Printf("Kept topic %s, which %s-topology does not list. If it belongs to %[2]s: odradek topic delete %[1]s\n", topic, c.App)
+			fmt.Printf("Kept topic %s, which %s-topology does not list. If it belongs to %[2]s: "+
+				"odradek topic delete %[1]s\n", topic, c.App)
 		}
 	}
 	return err
@@ -95,7 +98,9 @@ func (c *streamsResetCmd) delete(name string, do func() error) error {
 }
 
 // internalTopics returns the keys of the manifest in order.
-func (c *streamsResetCmd) internalTopics(ctx context.Context, adm *kadm.Client, manifest string) (topics []string, err error) {
+func (c *streamsResetCmd) internalTopics(
+	ctx context.Context, adm *kadm.Client, manifest string,
+) (topics []string, err error) {
 	ends, err := adm.ListEndOffsets(ctx, manifest)
 	if err = errors.Join(err, ends.Error()); err != nil {
 		return nil, err

@@ -12,28 +12,35 @@ import (
 func TestAResetDeletesOnlyTheTopicsOfAStoppedApplication(t *testing.T) {
 	broker := kafkatest.Start(t)
 	at := odradekCLI(broker.Addr)
-	broker.CreateTopics(1, "shop-topology", "shop-stock-changelog", "shop-v2-stock-changelog", "shop-v2-topology", "net-topology")
+	broker.CreateTopics(1, "shop-topology", "shop-stock-changelog", "shop-v2-stock-changelog", "shop-v2-topology",
+		"net-topology")
 	member := broker.Client(kgo.ConsumerGroup("shop"), kgo.ConsumeTopics("shop-topology"))
 	key := []byte("shop-stock-changelog")
-	if err := member.ProduceSync(t.Context(), &kgo.Record{Topic: "shop-topology", Key: key}, &kgo.Record{Topic: "net-topology", Key: key}).FirstErr(); err != nil {
+	if err := member.ProduceSync(t.Context(), &kgo.Record{Topic: "shop-topology", Key: key},
+		&kgo.Record{Topic: "net-topology", Key: key}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
 	member.PollFetches(t.Context())
-	for app, want := range map[string]string{"shop": "is running", "net": "nothing was deleted", "typo": "there is no topic typo-topology"} {
+	for app, want := range map[string]string{
+		"shop": "is running", "net": "nothing was deleted", "typo": "there is no topic typo-topology",
+	} {
 		if _, errs := at.mustFail(t, 1, "", "streams", "reset", app); !strings.Contains(errs, want) {
 			t.Errorf("%s: %s", app, errs)
 		}
 	}
 	member.LeaveGroup()
 	at.mustRun(t, "", "streams", "reset", "shop", "--dry-run")
-	if out := at.mustRun(t, "", "streams", "reset", "shop"); out != "Deleted group shop.\nDeleted topic shop-stock-changelog.\nDeleted topic shop-topology.\n" {
+	if out := at.mustRun(t, "", "streams", "reset",
+		"shop"); out != "Deleted group shop.\nDeleted topic shop-stock-changelog.\nDeleted topic shop-topology.\n" {
 		t.Error(out)
 	}
-	if out := at.mustRun(t, "", "topic", "list"); !strings.HasSuffix(out, "net-topology\nshop-v2-stock-changelog\nshop-v2-topology\n") {
+	if out := at.mustRun(t, "", "topic", "list"); !strings.HasSuffix(out,
+		"net-topology\nshop-v2-stock-changelog\nshop-v2-topology\n") {
 		t.Error(out)
 	}
 	at.mustRun(t, "", "topic", "delete", "shop-v2-topology")
-	if out, _ := at.mustFail(t, 1, "", "streams", "reset", "shop-v2"); !strings.Contains(out, "odradek topic delete shop-v2-stock-changelog") {
+	if out, _ := at.mustFail(t, 1, "", "streams", "reset", "shop-v2"); !strings.Contains(out,
+		"odradek topic delete shop-v2-stock-changelog") {
 		t.Errorf("without its list of topics: %s", out)
 	}
 }

@@ -66,7 +66,8 @@ type toolsInstallCmd struct {
 // Run creates the links.
 func (c *toolsInstallCmd) Run() (err error) {
 	if c.Target == "" {
-		if c.Target, err = os.Executable(); err != nil {
+		c.Target, err = os.Executable()
+		if err != nil {
 			return fmt.Errorf("%w: name this binary with --target", err)
 		}
 	}

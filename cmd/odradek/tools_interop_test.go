@@ -49,11 +49,13 @@ func TestKcatAndTheToolsReadEachOthersRecords(t *testing.T) {
 			kcat(t, "k1:v1\n", "-P", "-b", addr, "-t", topic, "-K", ":", "-H", "h=x", "-z", codec)
 			at.mustRun(t, "k2:v2\n", "produce", "-t", topic, "-K", ":", "-H", "h=y", "-z", codec)
 			want := "0 h=x k1 v1\n1 h=y k2 v2\n"
-			if got := kcat(t, "", "-C", "-b", addr, "-t", topic, "-o", "beginning", "-e", "-f", "%o %h %k %s\n"); got != want {
+			if got := kcat(t, "", "-C", "-b", addr, "-t", topic, "-o", "beginning", "-e", "-f",
+				"%o %h %k %s\n"); got != want {
 				t.Errorf("%s: kcat reads %q", codec, got)
 			}
 			got := at.mustRun(t, "", "consume", "-t", topic, "--from-beginning", "-e",
-				"--property", "print.offset=true", "--property", "print.headers=true", "--property", "print.key=true", "--property", "key.separator= ")
+				"--property", "print.offset=true", "--property", "print.headers=true", "--property", "print.key=true",
+				"--property", "key.separator= ")
 			if got != "Offset:0 h:x k1 v1\nOffset:1 h:y k2 v2\n" {
 				t.Errorf("%s: the tool reads %q", codec, got)
 			}

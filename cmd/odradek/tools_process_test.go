@@ -77,9 +77,11 @@ func TestInstallReplacesOnlyItsOwnLinks(t *testing.T) {
 }
 
 func TestToolWaitsForDaemonThatIsStoppedByItsID(t *testing.T) {
-	bin, addr, id := installTools(t), freeAddr(t), fmt.Sprint(1<<30+os.Getpid()) // no other node on this machine has this id
+	// no other node on this machine has this id
+	bin, addr, id := installTools(t), freeAddr(t), fmt.Sprint(1<<30+os.Getpid())
 	file := testpki.WriteFile(t.TempDir(), "server.properties", "listeners=PLAINTEXT://"+addr+"\nlog.dirs="+t.TempDir())
-	finish := startUntil(t, bin.command(t, "kafka-topics.sh --create --topic a --bootstrap-server "+addr), "could not be established")
+	finish := startUntil(t, bin.command(t, "kafka-topics.sh --create --topic a --bootstrap-server "+addr),
+		"could not be established")
 	lifetime, inherited, err := os.Pipe() // ends with the daemon
 	start := bin.command(t, "kafka-server-start.sh -daemon "+file+" --override node.id="+id)
 	start.ExtraFiles = []*os.File{inherited}
@@ -90,7 +92,8 @@ func TestToolWaitsForDaemonThatIsStoppedByItsID(t *testing.T) {
 	requireNoError(t, bin.command(t, "kafka-server-stop --node-id="+id).Run())
 	_, err = io.ReadAll(lifetime)
 	requireNoError(t, errors.Join(err, lifetime.Close()))
-	if log, err := os.ReadFile(filepath.Join(string(bin), "../logs/kafkaServer.out")); !bytes.Contains(log, []byte(addr)) {
+	if log, err := os.ReadFile(filepath.Join(string(bin), "../logs/kafkaServer.out")); !bytes.Contains(log,
+		[]byte(addr)) {
 		t.Errorf("log of the daemon: %s%v", log, err)
 	}
 }
@@ -107,23 +110,28 @@ func mustRunTool(t *testing.T, addr, stdin, line string) string {
 func TestConsoleConsumerCommitsAfterSignal(t *testing.T) {
 	addr := startNode(t, "group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1")
 	mustRunTool(t, addr, "first\n", "kafka-console-producer --topic a")
-	consumer := installTools(t).command(t, "kafka-console-consumer --topic a --group g --from-beginning --bootstrap-server "+addr)
+	consumer := installTools(t).command(t,
+		"kafka-console-consumer --topic a --group g --from-beginning --bootstrap-server "+addr)
 	finish := startUntil(t, consumer, "first")
 	requireNoError(t, consumer.Process.Signal(syscall.SIGTERM))
 	if out, code := finish(); code != 143 || out != "Processed a total of 1 messages\n" {
 		t.Errorf("exit %d: %s", code, out)
 	}
 	mustRunTool(t, addr, "second\n", "kafka-console-producer --topic a")
-	if got := mustRunTool(t, addr, "", "kafka-console-consumer --topic a --group g --from-beginning --max-messages 1"); got != "second\n" {
+	got := mustRunTool(t, addr, "", "kafka-console-consumer --topic a --group g --from-beginning --max-messages 1")
+	if got != "second\n" {
 		t.Errorf("the group continues with %q", got)
 	}
 }
 
 func TestConsoleProducerKeepsBatchSizeAndOrder(t *testing.T) {
 	addr := startNode(t, "message.max.bytes=30000")
-	lines := strings.Repeat(strings.Repeat("a short line\n", 2999)+strings.Repeat("x", 20_000)+"\n", 2) + strings.Repeat(strings.Repeat("y", 20_000)+"\n", 3)
+	lines := strings.Repeat(strings.Repeat("a short line\n", 2999)+strings.Repeat("x", 20_000)+"\n", 2) +
+		strings.Repeat(strings.Repeat("y", 20_000)+"\n", 3)
 	mustRunTool(t, addr, lines, "kafka-console-producer --topic a")
-	if got := mustRunTool(t, addr, "", "kafka-console-consumer --topic a --partition 0 --from-beginning --max-messages 6003"); got != lines {
+	got := mustRunTool(t, addr,
+		"", "kafka-console-consumer --topic a --partition 0 --from-beginning --max-messages 6003")
+	if got != lines {
 		t.Error("the consumed lines are not the produced ones")
 	}
 }
@@ -132,7 +140,8 @@ func TestACLsAreRemovedOnlyAfterConfirmation(t *testing.T) {
 	addr := startNode(t, "authorizer.class.name="+config.StandardAuthorizer, "super.users=User:ANONYMOUS")
 	mustRunTool(t, addr, "", "kafka-acls --add --allow-principal User:u --topic a --topic b")
 	mustRunTool(t, addr, "n\ny\n", "kafka-acls --remove --topic a --topic b")
-	if got := mustRunTool(t, addr, "", "kafka-acls --list"); !strings.Contains(got, "name=a") || strings.Contains(got, "name=b") {
+	got := mustRunTool(t, addr, "", "kafka-acls --list")
+	if !strings.Contains(got, "name=a") || strings.Contains(got, "name=b") {
 		t.Error(got)
 	}
 }
@@ -155,10 +164,15 @@ func TestCompletionKnowsToolsAndCommands(t *testing.T) {
 func TestConsumerKeepsItsPositionWhenItJoinsAgain(t *testing.T) {
 	addr := startNode(t, "group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1")
 	assigned := make(chan bool, 10)
-	cfg := client.Config{Warn: func(string) {}, Properties: map[string]string{"bootstrap.servers": addr, "group.id": "g", "group.instance.id": "i",
-		"enable.auto.commit": "false", "auto.offset.reset": "earliest", "heartbeat.interval.ms": "10"}}
+	cfg := client.Config{
+		Warn: func(string) {},
+		Properties: map[string]string{"bootstrap.servers": addr, "group.id": "g", "group.instance.id": "i",
+			"enable.auto.commit": "false", "auto.offset.reset": "earliest", "heartbeat.interval.ms": "10"},
+	}
 	mustRunTool(t, addr, "first\n", "kafka-console-producer --topic a")
-	consumer, err := cfg.NewConsumer(client.Subscription{Topic: "a", OnAssigned: func([]admin.Partition) { assigned <- true }})
+	consumer, err := cfg.NewConsumer(client.Subscription{Topic: "a", OnAssigned: func([]admin.Partition) {
+		assigned <- true
+	}})
 	admin, adminErr := cfg.DialAdmin(t.Context())
 	requireNoError(t, errors.Join(err, adminErr))
 	defer consumer.Close()
@@ -171,7 +185,8 @@ func TestConsumerKeepsItsPositionWhenItJoinsAgain(t *testing.T) {
 		})
 	}
 	requireNoError(t, poll())
-	requireNoError(t, admin.Do(&kmsg.LeaveGroupRequest{Group: "g", Members: []kmsg.LeaveGroupRequestMember{{InstanceID: new("i")}}}))
+	requireNoError(t,
+		admin.Do(&kmsg.LeaveGroupRequest{Group: "g", Members: []kmsg.LeaveGroupRequestMember{{InstanceID: new("i")}}}))
 	polled := make(chan error, 1)
 	go func() { polled <- poll() }()
 	_, _ = <-assigned, <-assigned

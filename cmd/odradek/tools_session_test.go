@@ -53,7 +53,8 @@ func newToolSession(t *testing.T, count int, start nodeStarter, run toolRunner) 
 	variables := map[string]string{"DIR": s.dir}
 	if count > 0 {
 		s.nodes = start(t, count, s.nodeSetup(count, variables))
-		variables["B"], variables["CONTROLLER"] = "--bootstrap-server "+s.nodes[0].addr, cmp.Or(s.nodes[0].controller, "unknown controller")
+		variables["B"] = "--bootstrap-server " + s.nodes[0].addr
+		variables["CONTROLLER"] = cmp.Or(s.nodes[0].controller, "unknown controller")
 		var addrs []string
 		for i, n := range s.nodes {
 			variables[fmt.Sprint("NODE", i+1)], addrs = n.addr, append(addrs, n.addr)
@@ -68,7 +69,9 @@ func newToolSession(t *testing.T, count int, start nodeStarter, run toolRunner) 
 // nodeSetup gives a single node ACLs, and a second listener with TLS and SCRAM.
 func (s *toolSession) nodeSetup(count int, variables map[string]string) conformance.Setup {
 	setup := conformance.Setup{Dir: s.dir, Overrides: map[string]string{"group.initial.rebalance.delay.ms": "0",
-		"offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1", "auto.leader.rebalance.enable": "false"}}
+		"offsets.topic.num.partitions":         "1",
+		"transaction.state.log.num.partitions": "1",
+		"auto.leader.rebalance.enable":         "false"}}
 	if count > 1 {
 		setup.Overrides["offsets.topic.replication.factor"] = "3"
 		return setup
@@ -79,8 +82,11 @@ func (s *toolSession) nodeSetup(count int, variables map[string]string) conforma
 	setup.Listeners = []string{"SASL_SSL://" + variables["SECURE"]}
 	maps.Copy(setup.Overrides, map[string]string{
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL",
-		"ssl.keystore.type":              "PEM", "ssl.keystore.location": testpki.WriteFile(s.dir, "node.pem", ca.Issue("node").PEM()),
-		"sasl.enabled.mechanisms": "SCRAM-SHA-256", "authorizer.class.name": config.StandardAuthorizer, "super.users": "User:ANONYMOUS",
+		"ssl.keystore.type":              "PEM",
+		"ssl.keystore.location":          testpki.WriteFile(s.dir, "node.pem", ca.Issue("node").PEM()),
+		"sasl.enabled.mechanisms":        "SCRAM-SHA-256",
+		"authorizer.class.name":          config.StandardAuthorizer,
+		"super.users":                    "User:ANONYMOUS",
 		"listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config": "org.apache.kafka.common.security.scram.ScramLoginModule required;",
 	})
 	return setup
@@ -110,7 +116,8 @@ func (s *toolSession) execute(words []string, stdin string) (r transcript.Result
 	case "open-transaction": // ID TOPIC
 		cl := s.connect(kgo.TransactionalID(words[1]), kgo.TransactionTimeout(10*time.Minute))
 		requireNoError(s.t, cl.BeginTransaction())
-		requireNoError(s.t, cl.ProduceSync(ctx, &kgo.Record{Topic: words[2], Value: []byte("open"), Timestamp: time.UnixMilli(1000)}).FirstErr())
+		requireNoError(s.t, cl.ProduceSync(ctx,
+			&kgo.Record{Topic: words[2], Value: []byte("open"), Timestamp: time.UnixMilli(1000)}).FirstErr())
 	default:
 		r = s.run(ctx, words, stdin)
 	}
@@ -160,20 +167,28 @@ func startOdradekNodes(t *testing.T, count int, setup conformance.Setup) []toolN
 	for i, n := range nodes {
 		dir, quorum, mode := setup.Dir, "bootstrap.servers="+n.controller, "--standalone"
 		if count > 1 {
-			dir, quorum, mode = filepath.Join(dir, fmt.Sprint(i+1)), "voters="+strings.Join(voters, ","), "--no-initial-controllers"
+			dir = filepath.Join(dir, fmt.Sprint(i+1))
+			quorum = "voters=" + strings.Join(voters, ",")
+			mode = "--no-initial-controllers"
 		}
 		properties := conformance.Properties()
 		maps.Copy(properties, setup.Overrides)
-		maps.Copy(properties, map[string]string{"node.id": fmt.Sprint(i + 1), "log.dirs": dir + "/logs", "controller.listener.names": "CONTROLLER",
-			"listeners": strings.Join(append([]string{"PLAINTEXT://" + n.addr, "CONTROLLER://" + n.controller}, setup.Listeners...), ",")})
+		maps.Copy(properties, map[string]string{
+			"node.id": fmt.Sprint(i + 1), "log.dirs": dir + "/logs", "controller.listener.names": "CONTROLLER",
+			"listeners": strings.Join(append([]string{"PLAINTEXT://" + n.addr, "CONTROLLER://" + n.controller},
+				setup.Listeners...), ","),
+		})
 		requireNoError(t, os.MkdirAll(dir, 0o755))
-		nodes[i].stop = formatAndStart(t, testpki.WriteFile(dir, "server.properties", strings.Join(sortedPairs(properties), "\n")+"\ncontroller.quorum."+quorum), mode)
+		nodes[i].stop = formatAndStart(t, testpki.WriteFile(dir,
+			"server.properties", strings.Join(sortedPairs(properties), "\n")+"\ncontroller.quorum."+quorum), mode)
 	}
 	return nodes
 }
 
 func formatAndStart(t *testing.T, file, mode string) (stop func() error) {
-	if r := runOurTool(t.Context(), []string{"kafka-storage", "format", "-t", "b2RyYWRlay1vcmFjbGUtMQ", "-c", file, mode}, ""); r.Code != 0 {
+	r := runOurTool(t.Context(),
+		[]string{"kafka-storage", "format", "-t", "b2RyYWRlay1vcmFjbGUtMQ", "-c", file, mode}, "")
+	if r.Code != 0 {
 		t.Fatal(r)
 	}
 	server := command("tools", "kafka-server-start", file)

@@ -13,22 +13,26 @@ import (
 func TestTopicsAreCreatedListedDescribedAndDeleted(t *testing.T) {
 	forEachBroker(t, func(t *testing.T, addr string) {
 		at := odradekCLI(addr)
-		at.mustRun(t, "", "topic", "create", "-t", "life", "--partitions", "2", "--config", "retention.ms=100000", "--config", "cleanup.policy=compact,delete")
+		at.mustRun(t, "", "topic", "create", "-t", "life", "--partitions", "2", "--config", "retention.ms=100000",
+			"--config", "cleanup.policy=compact,delete")
 		at.mustRun(t, "", "topic", "create", "-t", "life", "--if-not-exists")
-		if _, errs := at.mustFail(t, 1, "", "topic", "create", "-t", "life"); !strings.Contains(errs, "TOPIC_ALREADY_EXISTS") {
+		if _, errs := at.mustFail(t, 1, "", "topic", "create", "-t", "life"); !strings.Contains(errs,
+			"TOPIC_ALREADY_EXISTS") {
 			t.Errorf("created twice: %s", errs)
 		}
 		if list := at.mustRun(t, "", "topic", "list"); !slices.Contains(strings.Fields(list), "life") {
 			t.Errorf("the list is %q", list)
 		}
 		shown := strings.Split(at.mustRun(t, "", "topic", "describe", "-t", "life"), "\n")
-		if len(shown) != 4 || !strings.HasSuffix(shown[0], "\tPartitionCount: 2\tReplicationFactor: 1\tConfigs: cleanup.policy=compact,delete,retention.ms=100000") ||
+		if len(shown) != 4 || !strings.HasSuffix(shown[0],
+			"\tPartitionCount: 2\tReplicationFactor: 1\tConfigs: cleanup.policy=compact,delete,retention.ms=100000") ||
 			shown[2] != "\tTopic: life\tPartition: 1\tLeader: 1\tReplicas: 1\tIsr: 1\tElr: \tLastKnownElr: " {
 			t.Errorf("it is described as %q", shown)
 		}
 		at.mustRun(t, "", "topic", "delete", "-t", "life")
 		at.mustRun(t, "", "topic", "delete", "-t", "life", "--if-exists")
-		if _, errs := at.mustFail(t, 1, "", "topic", "describe", "-t", "life"); !strings.Contains(errs, "UNKNOWN_TOPIC_OR_PARTITION") {
+		if _, errs := at.mustFail(t, 1, "", "topic", "describe", "-t", "life"); !strings.Contains(errs,
+			"UNKNOWN_TOPIC_OR_PARTITION") {
 			t.Errorf("described though deleted: %s", errs)
 		}
 	})
@@ -48,7 +52,8 @@ func TestATopicWithALongNameIsDeletedAndCreatedAgain(t *testing.T) {
 			}
 			at.mustRun(t, "", "topic", "create", "-t", long)
 			at.mustRun(t, "b\n", "produce", "-t", long)
-			if got := at.mustRun(t, "", "consume", "-t", long, "--from-beginning", "-e"); strings.TrimSpace(got) != "b" {
+			got := at.mustRun(t, "", "consume", "-t", long, "--from-beginning", "-e")
+			if strings.TrimSpace(got) != "b" {
 				t.Errorf("it has %q", got)
 			}
 			at.mustRun(t, "", "topic", "delete", "-t", long)
@@ -69,10 +74,15 @@ func TestProducedRecordsAreConsumed(t *testing.T) {
 	forEachBroker(t, func(t *testing.T, addr string) {
 		at := odradekCLI(addr)
 		at.mustRun(t, "", "topic", "create", "-t", "trip")
-		for _, how := range [][]string{{}, {"-z", "gzip"}, {"-z", "snappy"}, {"-z", "lz4"}, {"-z", "zstd"}, {"--acks", "1"}, {"--acks", "0"}, {"--no-idempotent"}} {
-			at.mustRun(t, "k1=v1\nk2=\n", append([]string{"produce", "-t", "trip", "-K", "=", "-H", "from=test"}, how...)...)
+		for _, how := range [][]string{
+			{}, {"-z", "gzip"}, {"-z", "snappy"}, {"-z", "lz4"}, {"-z", "zstd"}, {"--acks", "1"}, {"--acks", "0"},
+			{"--no-idempotent"},
+		} {
+			at.mustRun(t,
+				"k1=v1\nk2=\n", append([]string{"produce", "-t", "trip", "-K", "=", "-H", "from=test"}, how...)...)
 		}
-		lines := strings.Fields(at.mustRun(t, "", "consume", "-t", "trip", "--from-beginning", "-c", "16", "--timeout-ms", "10000", "-J"))
+		lines := strings.Fields(at.mustRun(t, "", "consume", "-t", "trip", "--from-beginning", "-c", "16",
+			"--timeout-ms", "10000", "-J"))
 		if len(lines) != 16 {
 			t.Fatalf("%d lines", len(lines))
 		}
@@ -85,7 +95,8 @@ func TestProducedRecordsAreConsumed(t *testing.T) {
 			if err := json.Unmarshal([]byte(line), &r); err != nil {
 				t.Fatal(err)
 			}
-			if want := []string{"k1v1", "k2"}[i%2]; r.Offset != i || r.Key+r.Payload != want || !slices.Equal(r.Headers, []string{"from", "test"}) {
+			want := []string{"k1v1", "k2"}[i%2]
+			if r.Offset != i || r.Key+r.Payload != want || !slices.Equal(r.Headers, []string{"from", "test"}) {
 				t.Errorf("record %d is %s", i, line)
 			}
 		}
@@ -114,7 +125,8 @@ func TestConsumeRespectsItsRange(t *testing.T) {
 				t.Errorf("%s: %q", args, got)
 			}
 		}
-		if _, errs := at.mustFail(t, 1, "", "consume", "-t", "ends", "-o", "9"); !strings.Contains(errs, "ends-0 at offset 9: OFFSET_OUT_OF_RANGE") {
+		_, errs := at.mustFail(t, 1, "", "consume", "-t", "ends", "-o", "9")
+		if !strings.Contains(errs, "ends-0 at offset 9: OFFSET_OUT_OF_RANGE") {
 			t.Errorf("beyond the end: %s", errs)
 		}
 	})
@@ -173,10 +185,12 @@ func TestALineThatIsNoRecordDoesNotLoseThoseBeforeIt(t *testing.T) {
 	forEachBroker(t, func(t *testing.T, addr string) {
 		at := odradekCLI(addr)
 		at.mustRun(t, "", "topic", "create", "-t", "lines")
-		if _, errs := at.mustFail(t, 1, "a:1\nb:2\nbad\nc:3\n", "produce", "-t", "lines", "-K", ":"); !strings.Contains(errs, "line 3") {
+		_, errs := at.mustFail(t, 1, "a:1\nb:2\nbad\nc:3\n", "produce", "-t", "lines", "-K", ":")
+		if !strings.Contains(errs, "line 3") {
 			t.Errorf("it says %s", errs)
 		}
-		if got := at.mustRun(t, "", "consume", "-t", "lines", "--from-beginning", "-e", "-K", "="); got != "a=1\nb=2\n" {
+		got := at.mustRun(t, "", "consume", "-t", "lines", "--from-beginning", "-e", "-K", "=")
+		if got != "a=1\nb=2\n" {
 			t.Errorf("there is %q", got)
 		}
 	})
@@ -206,7 +220,8 @@ func TestBenchMeasuresWithBothClients(t *testing.T) {
 				"fetch -t b2 --connections 2 --fill-mb 1",
 				"latency -t b3 --rate 200 --warmup 100ms --duration 300ms",
 			} {
-				checkResults(t, at.mustRun(t, "", strings.Fields("bench "+args+" --json - --client "+client)...), client+" "+args)
+				checkResults(t, at.mustRun(t, "", strings.Fields("bench "+args+" --json - --client "+client)...),
+					client+" "+args)
 			}
 		}
 	})
@@ -215,17 +230,20 @@ func TestBenchMeasuresWithBothClients(t *testing.T) {
 func TestBenchCommitsTheTransactionsThatItCounts(t *testing.T) {
 	at := odradekCLI(startNode(t))
 	for _, client := range []string{"raw", "franz"} {
-		args := "bench transactions --partitions 3 --connections 2 --records 7 --warmup 0s --duration 300ms --json - -t " + client + " --client " + client
+		args := "bench transactions --partitions 3 --connections 2 --records 7 --warmup 0s --duration 300ms " +
+			"--json - -t " + client + " --client " + client
 		var counted struct{ Records int }
 		if err := json.Unmarshal([]byte(at.mustRun(t, "", strings.Fields(args)...)), &counted); err != nil {
 			t.Fatal(err)
 		}
 		read := strings.Count(at.mustRun(t, "", "consume", "-t", client, "--from-beginning", "-e"), "\n")
-		if uncounted := read - counted.Records; counted.Records == 0 || uncounted != 2*7 { // the first transaction of each producer
+		// the first transaction of each producer
+		if uncounted := read - counted.Records; counted.Records == 0 || uncounted != 2*7 {
 			t.Errorf("%s: %d records were counted, and %d read", client, counted.Records, read)
 		}
 		// The markers of the last transactions may be missing yet, so the number is not compared.
-		if at.mustRun(t, "", "consume", "-t", client, "--from-beginning", "-e", "--isolation-level", "read_committed") == "" {
+		if at.mustRun(t, "", "consume", "-t", client, "--from-beginning", "-e", "--isolation-level",
+			"read_committed") == "" {
 			t.Errorf("%s: no record is committed", client)
 		}
 	}
@@ -233,7 +251,8 @@ func TestBenchCommitsTheTransactionsThatItCounts(t *testing.T) {
 
 func TestBenchReportsAFailureBeforeTheFirstResult(t *testing.T) {
 	args := "bench transactions -t tiny --config max.message.bytes=100 --record-size 200"
-	if _, errs := odradekCLI(startNode(t)).mustFail(t, 1, "", strings.Fields(args)...); !strings.Contains(errs, "MESSAGE_TOO_LARGE") {
+	_, errs := odradekCLI(startNode(t)).mustFail(t, 1, "", strings.Fields(args)...)
+	if !strings.Contains(errs, "MESSAGE_TOO_LARGE") {
 		t.Errorf("%s: %s", args, errs)
 	}
 }
@@ -261,7 +280,8 @@ func checkResults(t *testing.T, text, tool string) {
 func TestResultsGoToATableAndAFile(t *testing.T) {
 	addr := startNode(t)
 	file := t.TempDir() + "/results.json"
-	table := odradekCLI(addr).mustRun(t, "", "bench", "produce", "--warmup", "0s", "--duration", "100ms", "--json", file)
+	table := odradekCLI(addr).mustRun(t, "", "bench", "produce", "--warmup", "0s", "--duration", "100ms",
+		"--json", file)
 	if !strings.Contains(table, "requests/s") || !strings.Contains(table, "produce raw") {
 		t.Errorf("the table is %q", table)
 	}

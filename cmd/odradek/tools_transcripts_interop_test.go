@@ -24,10 +24,14 @@ func TestTranscriptsHaveTheResultsOfKafkasTools(t *testing.T) {
 	run := startKafkasTools(t)
 	for suite := range toolSuites {
 		t.Run("kafka/"+suite, func(t *testing.T) {
-			playSuite(t, suite, startKafkaNodes, run, func(s *transcript.Step, got string) { compareOrRecord(t, s, &s.WithKafka, got) })
+			playSuite(t, suite, startKafkaNodes, run, func(s *transcript.Step, got string) {
+				compareOrRecord(t, s, &s.WithKafka, got)
+			})
 		})
 		t.Run("odradek/"+suite, func(t *testing.T) {
-			playSuite(t, suite, startOdradekNodes, run, func(s *transcript.Step, got string) { compareOrRecord(t, s, &s.WithOdradek, got) })
+			playSuite(t, suite, startOdradekNodes, run, func(s *transcript.Step, got string) {
+				compareOrRecord(t, s, &s.WithOdradek, got)
+			})
 		})
 	}
 }
@@ -42,7 +46,9 @@ func compareOrRecord(t *testing.T, s *transcript.Step, want *string, got string)
 func TestToolsWorkWithKafka(t *testing.T) {
 	for suite := range toolSuites {
 		t.Run(suite, func(t *testing.T) {
-			playSuite(t, suite, startKafkaNodes, runOurTool, func(s *transcript.Step, got string) { compareResult(t, s, s.WithKafka, got) })
+			playSuite(t, suite, startKafkaNodes, runOurTool, func(s *transcript.Step, got string) {
+				compareResult(t, s, s.WithKafka, got)
+			})
 		})
 	}
 }
@@ -65,12 +71,19 @@ func startKafkaNodes(t *testing.T, count int, setup conformance.Setup) (nodes []
 
 // toolClasses are the main classes of Kafka's tools, in org.apache.kafka.tools.
 var toolClasses = map[string]string{
-	"acls": "AclCommand", "broker-api-versions": "BrokerApiVersionsCommand", "cluster": "ClusterTool", "configs": "ConfigCommand",
-	"console-consumer": "consumer.ConsoleConsumer", "console-producer": "ConsoleProducer", "consumer-groups": "consumer.group.ConsumerGroupCommand",
-	"consumer-perf-test": "ConsumerPerformance", "delete-records": "DeleteRecordsCommand", "dump-log": "DumpLogSegments", "features": "FeatureCommand",
-	"get-offsets": "GetOffsetShell", "groups": "GroupsCommand", "leader-election": "LeaderElectionCommand", "log-dirs": "LogDirsCommand",
-	"metadata-quorum": "MetadataQuorumCommand", "producer-perf-test": "ProducerPerformance", "reassign-partitions": "reassign.ReassignPartitionsCommand",
-	"topics": "TopicCommand", "transactions": "TransactionsCommand", "verifiable-consumer": "VerifiableConsumer", "verifiable-producer": "VerifiableProducer",
+	"acls": "AclCommand", "broker-api-versions": "BrokerApiVersionsCommand", "cluster": "ClusterTool",
+	"configs":          "ConfigCommand",
+	"console-consumer": "consumer.ConsoleConsumer", "console-producer": "ConsoleProducer",
+	"consumer-groups":    "consumer.group.ConsumerGroupCommand",
+	"consumer-perf-test": "ConsumerPerformance", "delete-records": "DeleteRecordsCommand",
+	"dump-log": "DumpLogSegments", "features": "FeatureCommand",
+	"get-offsets": "GetOffsetShell", "groups": "GroupsCommand", "leader-election": "LeaderElectionCommand",
+	"log-dirs":        "LogDirsCommand",
+	"metadata-quorum": "MetadataQuorumCommand", "producer-perf-test": "ProducerPerformance",
+	"reassign-partitions": "reassign.ReassignPartitionsCommand",
+	"topics":              "TopicCommand", "transactions": "TransactionsCommand",
+	"verifiable-consumer": "VerifiableConsumer",
+	"verifiable-producer": "VerifiableProducer",
 }
 
 func toolClass(name string) string {
@@ -84,11 +97,14 @@ func toolClass(name string) string {
 func startKafkasTools(t *testing.T) toolRunner {
 	jars, err := conformance.FetchKafka(t.Context())
 	requireNoError(t, err)
-	flags := slices.Concat(conformance.SmallJVM, []string{"-Dorg.apache.logging.log4j.level=OFF", "-Dfile.encoding=UTF-8", "-Duser.language=en", "-cp", filepath.Join(jars, "*")})
+	flags := slices.Concat(conformance.SmallJVM, []string{
+		"-Dorg.apache.logging.log4j.level=OFF", "-Dfile.encoding=UTF-8", "-Duser.language=en", "-cp",
+		filepath.Join(jars, "*"),
+	})
 	shared := startToolRunner(t, flags)
 	return func(ctx context.Context, words []string, stdin string) transcript.Result {
 		line := append([]string{toolClass(words[0])}, words[1:]...)
-		if strings.HasPrefix(words[0], "kafka-verifiable") || words[0] == "kafka-cluster" && len(words) <= 2 {
+		if strings.HasPrefix(words[0], "kafka-verifiable") || (words[0] == "kafka-cluster" && len(words) <= 2) {
 			return runProcess(exec.CommandContext(ctx, "java", slices.Concat(flags, line)...))
 		}
 		return shared(ctx, line, stdin)

@@ -22,7 +22,9 @@ func TestToolsMatchTheTranscripts(t *testing.T) {
 			if testing.Short() && suite == "cluster" {
 				t.Skip("waits for elections and throttled moves")
 			}
-			playSuite(t, suite, startOdradekNodes, runOurTool, func(s *transcript.Step, got string) { compareResult(t, s, s.OursWithOdradek(), got) })
+			playSuite(t, suite, startOdradekNodes, runOurTool, func(s *transcript.Step, got string) {
+				compareResult(t, s, s.OursWithOdradek(), got)
+			})
 		})
 	}
 }
@@ -43,7 +45,9 @@ func runOurTool(ctx context.Context, words []string, stdin string) transcript.Re
 }
 
 // playSuite calls visit with the result of each step. It writes a file if visit has changed its steps.
-func playSuite(t *testing.T, suite string, start nodeStarter, run toolRunner, visit func(s *transcript.Step, got string)) {
+func playSuite(
+	t *testing.T, suite string, start nodeStarter, run toolRunner, visit func(s *transcript.Step, got string),
+) {
 	player := newToolSession(t, toolSuites[suite], start, run)
 	files, err := filepath.Glob(filepath.Join("testdata", "tools", suite, "*.txt"))
 	if err != nil || len(files) == 0 {

@@ -43,7 +43,8 @@ func (c *topicRestoreCmd) Run() error {
 	}
 	logs := make([]*logfiles.Log, len(c.Dirs))
 	for i, dir := range c.Dirs {
-		if logs[i], err = logfiles.Open(dir); err != nil {
+		logs[i], err = logfiles.Open(dir)
+		if err != nil {
 			return err
 		}
 	}

@@ -205,7 +205,8 @@ func (c *tortureCmd) faults() (f torture.Faults, err error) {
 	}
 	if c.Plan != "" {
 		f.Kinds = nil
-		if f.Plan, err = torture.ParsePlan(c.Plan); err != nil {
+		f.Plan, err = torture.ParsePlan(c.Plan)
+		if err != nil {
 			return f, fmt.Errorf("--plan: %w", err)
 		}
 	}

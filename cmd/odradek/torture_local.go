@@ -27,7 +27,8 @@ func (c *tortureCmd) runLocal(ctx context.Context, config torture.Config, f tort
 	if err != nil {
 		return nil, err
 	}
-	if setup.Dir, err = os.MkdirTemp("", "odradek-torture-"); err != nil {
+	setup.Dir, err = os.MkdirTemp("", "odradek-torture-")
+	if err != nil {
 		return nil, err
 	}
 	logTorture(fmt.Sprintf("starting %d nodes of %s in %s", c.Nodes, c.Local, setup.Dir))
@@ -73,7 +74,8 @@ func (c *tortureCmd) localSetup(ctx context.Context, f torture.Faults) (s local.
 	}
 	s.Kafka = &local.Kafka{Jars: c.KafkaLibs, JVM: conformance.SmallJVM, Features: c.Feature}
 	if c.KafkaLibs == "" {
-		if s.Kafka.Jars, err = conformance.FetchKafka(ctx); err != nil {
+		s.Kafka.Jars, err = conformance.FetchKafka(ctx)
+		if err != nil {
 			return s, fmt.Errorf("cannot download Kafka; install Maven, or name its jars with --kafka-libs: %w", err)
 		}
 	}

@@ -27,7 +27,8 @@ type transactionAbortCmd struct {
 // Run aborts the transaction.
 func (c *transactionAbortCmd) Run() error {
 	if c.StartOffset == nil && (c.ProducerID == nil || c.ProducerEpoch == nil) {
-		return errors.New("missing transaction: either --start-offset, or --producer-id, --producer-epoch and --coordinator-epoch")
+		return errors.New(
+			"missing transaction: either --start-offset, or --producer-id, --producer-epoch and --coordinator-epoch")
 	}
 	return c.WithClient(c.abort)
 }
@@ -52,7 +53,8 @@ func (c *transactionAbortCmd) producer(ctx context.Context, cl *kgo.Client) (*ad
 		return p, nil
 	}
 	all, err := admin.DescribeProducers(ctx, cl, p.Partition)
-	if p = admin.StartedAt(all, *c.StartOffset); p == nil && err == nil {
+	p = admin.StartedAt(all, *c.StartOffset)
+	if p == nil && err == nil {
 		err = fmt.Errorf("no open transaction of %s-%d begins at offset %d", c.Topic, c.Partition, *c.StartOffset)
 	}
 	return p, err

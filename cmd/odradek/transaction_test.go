@@ -29,7 +29,8 @@ func (at odradekCLI) table(t *testing.T, args ...string) string {
 
 // openTransaction begins a transaction with one record in a topic, and returns its producer.
 func openTransaction(ctx context.Context, t *testing.T, addr, topic string) *kgo.Client {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.TransactionalID("payments"), kgo.TransactionTimeout(time.Minute), kgo.DefaultProduceTopic(topic))
+	cl, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.TransactionalID("payments"),
+		kgo.TransactionTimeout(time.Minute), kgo.DefaultProduceTopic(topic))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,25 +54,31 @@ func TestTransactionsAreListedDescribedAndAborted(t *testing.T) {
 		const listed = "TransactionalId Coordinator ProducerId TransactionState"
 		for args, want := range map[string]string{
 			"transaction list": listed + "\npayments 1 0 Ongoing",
-			"transaction list --transactional-id-pattern pay.*":    listed + "\npayments 1 0 Ongoing",
-			"transaction list --transactional-id-pattern pay":      listed,
-			"transaction list --duration-filter 600000":            listed,
-			"transaction find-hanging --max-transaction-timeout 0": "Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)",
-			"transaction describe-producers orders -p 0":           "ProducerId ProducerEpoch LatestCoordinatorEpoch LastSequence LastTimestamp CurrentTransactionStartOffset\n0 0 -1 0 N 0",
+			"transaction list --transactional-id-pattern pay.*": listed + "\npayments 1 0 Ongoing",
+			"transaction list --transactional-id-pattern pay":   listed,
+			"transaction list --duration-filter 600000":         listed,
+			"transaction find-hanging --max-transaction-timeout 0": "Topic Partition ProducerId ProducerEpoch " +
+				"CoordinatorEpoch StartOffset LastTimestamp Duration(min)",
+			"transaction describe-producers orders -p 0": "ProducerId ProducerEpoch LatestCoordinatorEpoch " +
+				"LastSequence LastTimestamp CurrentTransactionStartOffset\n0 0 -1 0 N 0",
 		} {
 			if got := at.table(t, strings.Fields(args)...); got != want {
 				t.Errorf("%s:\n%s\nwant\n%s", args, got, want)
 			}
 		}
-		if got := at.table(t, "transaction", "describe", "payments"); !strings.HasPrefix(got, "CoordinatorId TransactionalId ProducerId ProducerEpoch TransactionState "+
-			"TransactionTimeoutMs CurrentTransactionStartTimeMs TransactionDurationMs TopicPartitions\n1 payments 0 0 Ongoing N N ") || !strings.HasSuffix(got, " orders-0") {
+		if got := at.table(t, "transaction", "describe", "payments"); !strings.HasPrefix(got,
+			"CoordinatorId TransactionalId ProducerId ProducerEpoch TransactionState "+
+				"TransactionTimeoutMs CurrentTransactionStartTimeMs TransactionDurationMs TopicPartitions\n"+
+				"1 payments 0 0 Ongoing N N ") || !strings.HasSuffix(got, " orders-0") {
 			t.Errorf("described as\n%s", got)
 		}
-		if _, errs := at.mustFail(t, 1, "", "transaction", "describe", "unknown"); !strings.Contains(errs, "TRANSACTIONAL_ID_NOT_FOUND") {
+		_, errs := at.mustFail(t, 1, "", "transaction", "describe", "unknown")
+		if !strings.Contains(errs, "TRANSACTIONAL_ID_NOT_FOUND") {
 			t.Errorf("an unknown id: %s", errs)
 		}
 		at.mustRun(t, "", "transaction", "abort", "orders", "-p", "0", "--start-offset", "0")
-		if got := at.table(t, "transaction", "describe-producers", "orders", "-p", "0"); !strings.HasSuffix(got, " None") {
+		if got := at.table(t, "transaction", "describe-producers", "orders", "-p",
+			"0"); !strings.HasSuffix(got, " None") {
 			t.Errorf("after the abort:\n%s", got)
 		}
 		if err := producer.EndTransaction(ctx, kgo.TryAbort); err != nil {
@@ -91,7 +98,8 @@ func TestLinesOfATransactionAreCommittedTogether(t *testing.T) {
 		}
 		at.mustRun(t, "k:4\n", produce...)
 		for level, want := range map[string]string{"read_committed": "1 2 4", "read_uncommitted": "1 2 3 4"} {
-			got := strings.Fields(at.mustRun(t, "", "consume", "orders", "--from-beginning", "-e", "--isolation-level", level))
+			got := strings.Fields(at.mustRun(t, "", "consume", "orders", "--from-beginning",
+				"-e", "--isolation-level", level))
 			if strings.Join(got, " ") != want {
 				t.Errorf("%s: %q", level, got)
 			}
@@ -110,7 +118,8 @@ func TestWrongTransactionsAreNotAborted(t *testing.T) {
 		"abort orders -p 0 --start-offset 0":  "no open transaction of orders-0 begins at offset 0",
 		"abort orders -p 0 --start-offset=-1": "no open transaction",
 	} {
-		if _, errs := at.mustFail(t, 1, "", append([]string{"transaction"}, strings.Fields(args)...)...); !strings.Contains(errs, want) {
+		_, errs := at.mustFail(t, 1, "", append([]string{"transaction"}, strings.Fields(args)...)...)
+		if !strings.Contains(errs, want) {
 			t.Errorf("%s: %s", args, errs)
 		}
 	}
@@ -133,7 +142,9 @@ func produceHanging(ctx context.Context, t *testing.T, addr, topic string, seque
 	defer cl.Close()
 	req := kmsg.NewPtrProduceRequest()
 	req.TransactionID, req.Acks, req.TimeoutMillis = new("forgotten"), -1, 10000
-	req.Topics = []kmsg.ProduceRequestTopic{{Topic: topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}}}
+	req.Topics = []kmsg.ProduceRequestTopic{
+		{Topic: topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}},
+	}
 	resp, err := cl.Broker(1).Request(ctx, req)
 	if err != nil {
 		t.Fatal(err)
@@ -152,7 +163,8 @@ func TestAHangingTransactionIsFoundAndAborted(t *testing.T) {
 	for i, args := range []string{"--start-offset 0", "--producer-id 7000 --producer-epoch 3 --coordinator-epoch=-1"} {
 		produceHanging(ctx, t, addr, "orders", int32(i))
 		at.mustRun(t, "committed\n", "produce", "orders")
-		if got := at.table(t, "transaction", "find-hanging"); !strings.Contains(got, "\norders 0 N 3 ") || !strings.HasSuffix(got, " N 60") {
+		if got := at.table(t, "transaction", "find-hanging"); !strings.Contains(got, "\norders 0 N 3 ") ||
+			!strings.HasSuffix(got, " N 60") {
 			t.Errorf("found:\n%s", got)
 		}
 		read := []string{"consume", "orders", "--from-beginning", "-e", "--isolation-level", "read_committed"}

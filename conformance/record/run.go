@@ -67,7 +67,9 @@ func (r *recorder) playGroup(ctx context.Context, scripts []*conformance.Script)
 }
 
 // playOnCluster starts one cluster and plays the scripts that can share it.
-func (r *recorder) playOnCluster(ctx context.Context, dir string, nodes int, scripts []*conformance.Script) (err error) {
+func (r *recorder) playOnCluster(
+	ctx context.Context, dir string, nodes int, scripts []*conformance.Script,
+) (err error) {
 	k, err := conformance.StartNodes(ctx, dir, nodes, scripts[0].Config)
 	if err != nil {
 		return err

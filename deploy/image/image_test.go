@@ -37,7 +37,8 @@ func TestKafkasToolsAndHealthChecksWorkInTheContainer(t *testing.T) {
 	c := engine.Run(t, engine.Spec{Command: []string{"/etc/kafka/docker/run", "KAFKA_NUM_PARTITIONS=4"}})
 	c.WaitForLog(engine.BrokerReady)
 	expect(t, c.Exec("id -un"), "appuser")
-	expect(t, c.Exec("/opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9092 --create --topic a"), "Created topic a.")
+	expect(t, c.Exec("/opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9092 --create --topic a"),
+		"Created topic a.")
 	expect(t, c.Exec("kafka-topics --bootstrap-server localhost:9092 --describe"), "PartitionCount: 4")
 	expect(t, c.Exec("kafka-storage.sh info -c /opt/kafka/config/server.properties"), "5L6g3nShT-eMCtK--X86sw")
 	c.Exec("wget -qO- localhost:9404/healthz")
@@ -53,8 +54,11 @@ func TestTheStartProcedureOfTestcontainersWorks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := engine.Run(t, engine.Spec{
 				Names: []string{"0123abcd"}, Ports: []string{"31234:9092"},
-				Command: []string{"sh", "-c", "echo waiting; until [ -x /tmp/start.sh ]; do sleep 0.1; done; /tmp/start.sh"},
-				Env: strings.Fields(`CLUSTER_ID=4L6g3nShT-eMCtK--X86sw KAFKA_NODE_ID=1 KAFKA_PROCESS_ROLES=broker,controller
+				Command: []string{
+					"sh", "-c", "echo waiting; until [ -x /tmp/start.sh ]; do sleep 0.1; done; /tmp/start.sh",
+				},
+				Env: strings.Fields(
+					`CLUSTER_ID=4L6g3nShT-eMCtK--X86sw KAFKA_NODE_ID=1 KAFKA_PROCESS_ROLES=broker,controller
 					KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9092,BROKER://0.0.0.0:9093,CONTROLLER://0.0.0.0:9094
 					KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
 					KAFKA_INTER_BROKER_LISTENER_NAME=BROKER KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER
@@ -63,7 +67,8 @@ func TestTheStartProcedureOfTestcontainersWorks(t *testing.T) {
 					KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS=0 KAFKA_LOG4J_ROOT_LOGLEVEL=ERROR`),
 			})
 			c.WaitForLog("waiting")
-			script := "#!/bin/bash\nexport KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:31234,BROKER://0123abcd:9093\n" + start
+			script := "#!/bin/bash\n" +
+				"export KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:31234,BROKER://0123abcd:9093\n" + start
 			c.Exec("echo '" + script + "' >/tmp/start.sh; chmod +x /tmp/start.sh")
 			c.WaitForLog("Transitioning from RECOVERY to RUNNING")
 			c.WaitForLog("Kafka Server started")
@@ -76,12 +81,17 @@ func TestAMountedFileAndSecretsConfigureTLS(t *testing.T) {
 	ca, dir := testpki.NewCA("CA"), engine.NewVolume(t, "/etc/kafka/secrets")
 	trusted := writeFile(t, dir+"/ca.pem", ca.CertificatePEM())
 	writeFile(t, dir+"/node.pem", ca.Issue("node").PEM())
-	writeFile(t, dir+"/server.properties", "ssl.keystore.type=PEM\ngroup.initial.rebalance.delay.ms=0\nlisteners=REPLACED://:1")
+	writeFile(t, dir+"/server.properties",
+		"ssl.keystore.type=PEM\ngroup.initial.rebalance.delay.ms=0\nlisteners=REPLACED://:1")
 	engine.Run(t, engine.Spec{
 		Ports: defaultPort, Mounts: map[string]string{"/etc/kafka/secrets": dir, "/mnt/shared/config": dir},
-		Env: []string{"KAFKA_ADVERTISED_LISTENERS=SSL://127.0.0.1:9092,PLAINTEXT://localhost:19092", "KAFKA_SSL_KEYSTORE_FILENAME=node.pem"},
+		Env: []string{
+			"KAFKA_ADVERTISED_LISTENERS=SSL://127.0.0.1:9092,PLAINTEXT://localhost:19092",
+			"KAFKA_SSL_KEYSTORE_FILENAME=node.pem",
+		},
 	}).WaitForLog(engine.BrokerReady)
-	client := writeFile(t, dir+"/client", "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location="+trusted)
+	client := writeFile(t, dir+"/client",
+		"security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location="+trusted)
 	checkRoundTrip(t, 1, "--bootstrap-server", "127.0.0.1:9092", "--command-config", client)
 }
 
@@ -98,7 +108,10 @@ func TestAVolumeCanBeFormattedForADynamicQuorum(t *testing.T) {
 	expect(t, log, "odradek format")
 
 	format := spec
-	format.Command = []string{"sh", "-c", "odradek container --configure-only && odradek format -c /opt/kafka/config/server.properties --standalone"}
+	format.Command = []string{
+		"sh", "-c",
+		"odradek container --configure-only && odradek format -c /opt/kafka/config/server.properties --standalone",
+	}
 	engine.Run(t, format).Wait()
 	engine.Run(t, spec).WaitForLog(engine.BrokerReady)
 }
@@ -113,7 +126,9 @@ func TestMistakesStopTheContainerWithAnExplanation(t *testing.T) {
 		"chown -R 1000": {Mounts: map[string]string{dataVolume: engine.NewVolume(t, "/mnt")}},
 		"node.id":       {Env: []string{"KAFKA_NODE_ID=one"}},
 		"NAME=value":    {Command: []string{"/etc/kafka/docker/run", "server.properties"}},
-		"needs a key":   {Env: []string{"KAFKA_ADVERTISED_LISTENERS=SSL://a:1234", "KAFKA_INTER_BROKER_LISTENER_NAME=SSL"}},
+		"needs a key": {
+			Env: []string{"KAFKA_ADVERTISED_LISTENERS=SSL://a:1234", "KAFKA_INTER_BROKER_LISTENER_NAME=SSL"},
+		},
 	} {
 		code, log := engine.Run(t, spec).Wait()
 		if code != 1 || !strings.Contains(log, want) {

@@ -46,7 +46,8 @@ func decode(t *testing.T, file string, version schema.GroupVersion, into runtime
 	if err := errors.Join(append(fieldErrs, readErr, yamlErr, jsonErr)...); err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	if got, want := into.GetObjectKind().GroupVersionKind(), version.WithKind(reflect.TypeOf(into).Elem().Name()); got != want {
+	got, want := into.GetObjectKind().GroupVersionKind(), version.WithKind(reflect.TypeOf(into).Elem().Name())
+	if got != want {
 		t.Fatalf("%s is a %v, want %v", file, got, want)
 	}
 }
@@ -65,7 +66,10 @@ func (m manifests) port(t *testing.T, name intstr.IntOrString) int32 {
 
 func TestAllObjectsReferToThePods(t *testing.T) {
 	m := readManifests(t)
-	for _, selector := range []map[string]string{m.set.Spec.Selector.MatchLabels, m.bootstrap.Spec.Selector, m.nodes.Spec.Selector, m.budget.Spec.Selector.MatchLabels} {
+	for _, selector := range []map[string]string{
+		m.set.Spec.Selector.MatchLabels, m.bootstrap.Spec.Selector, m.nodes.Spec.Selector,
+		m.budget.Spec.Selector.MatchLabels,
+	} {
 		if !maps.Equal(selector, m.set.Spec.Template.Labels) {
 			t.Errorf("%v does not select the pods", selector)
 		}
@@ -79,7 +83,8 @@ func TestAllObjectsReferToThePods(t *testing.T) {
 
 func TestPodsFindEachOtherBeforeTheyAreReady(t *testing.T) {
 	m := readManifests(t)
-	if m.set.Spec.ServiceName != m.nodes.Name || m.nodes.Spec.ClusterIP != core.ClusterIPNone || !m.nodes.Spec.PublishNotReadyAddresses {
+	if m.set.Spec.ServiceName != m.nodes.Name || m.nodes.Spec.ClusterIP != core.ClusterIPNone ||
+		!m.nodes.Spec.PublishNotReadyAddresses {
 		t.Error("pods that are not ready have no names")
 	}
 	if m.set.Spec.PodManagementPolicy != apps.ParallelPodManagement {

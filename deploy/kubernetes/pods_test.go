@@ -48,9 +48,11 @@ func TestARollingUpdateOfThePodsKeepsAllRecords(t *testing.T) {
 func (m manifests) pod(t *testing.T, index int) engine.Spec {
 	name, user := fmt.Sprintf("%s-%d", m.set.Name, index), m.set.Spec.Template.Spec.SecurityContext
 	spec := engine.Spec{
-		Names: []string{name, name + "." + m.nodes.Name + "." + namespace + ".svc"},
-		Env:   environment(m.container().Env, index), Mounts: map[string]string{},
-		User: fmt.Sprintf("%d:%d", *user.RunAsUser, *user.RunAsGroup), ReadOnly: *m.container().SecurityContext.ReadOnlyRootFilesystem,
+		Names:    []string{name, name + "." + m.nodes.Name + "." + namespace + ".svc"},
+		Env:      environment(m.container().Env, index),
+		Mounts:   map[string]string{},
+		User:     fmt.Sprintf("%d:%d", *user.RunAsUser, *user.RunAsGroup),
+		ReadOnly: *m.container().SecurityContext.ReadOnlyRootFilesystem,
 	}
 	for _, mount := range m.container().VolumeMounts {
 		dir := engine.NewVolume(t, "/var/lib/kafka/data")
@@ -64,7 +66,9 @@ func (m manifests) pod(t *testing.T, index int) engine.Spec {
 
 // environment returns the variables of a pod. $(NAME) refers to an earlier one.
 func environment(variables []core.EnvVar, index int) (all []string) {
-	fields := map[string]string{"metadata.namespace": namespace, "metadata.labels['apps.kubernetes.io/pod-index']": strconv.Itoa(index)}
+	fields := map[string]string{
+		"metadata.namespace": namespace, "metadata.labels['apps.kubernetes.io/pod-index']": strconv.Itoa(index),
+	}
 	var references []string
 	for _, v := range variables {
 		value := strings.NewReplacer(references...).Replace(v.Value)
@@ -79,8 +83,11 @@ func environment(variables []core.EnvVar, index int) (all []string) {
 // waitForProbes polls the probes of a pod until they succeed, as the kubelet does.
 func (m manifests) waitForProbes(t *testing.T, pod *engine.Container) {
 	pod.WaitForLog("Odradek")
-	for _, probe := range []*core.HTTPGetAction{m.container().LivenessProbe.HTTPGet, m.container().ReadinessProbe.HTTPGet} {
-		pod.Exec(fmt.Sprintf("until wget -qO- %s:%d%s; do sleep 0.2; done", pod.Address, m.port(t, probe.Port), probe.Path))
+	for _, probe := range []*core.HTTPGetAction{
+		m.container().LivenessProbe.HTTPGet, m.container().ReadinessProbe.HTTPGet,
+	} {
+		pod.Exec(fmt.Sprintf("until wget -qO- %s:%d%s; do sleep 0.2; done",
+			pod.Address, m.port(t, probe.Port), probe.Path))
 	}
 }
 

@@ -64,7 +64,8 @@ func TestEachAlertIsExplained(t *testing.T) {
 func TestEachAlertFiresOnlyForABadValueOfAnExportedMetric(t *testing.T) {
 	for name, expr := range readAlerts(t) {
 		metric := regexp.MustCompile(`(\w+)\{`).FindStringSubmatch(expr)[1]
-		if metric != "up" && !slices.ContainsFunc(metrics.Families, func(f *metrics.Family) bool { return f.Name == metric }) {
+		if metric != "up" &&
+			!slices.ContainsFunc(metrics.Families, func(f *metrics.Family) bool { return f.Name == metric }) {
 			t.Errorf("%s: nodes do not export %s", name, metric)
 		}
 		d, v := newDatabase(), alertValues[name]
@@ -91,8 +92,10 @@ func checkAlerts(t *testing.T, d *database) {
 func checkStrimziAlerts(t *testing.T, d *database) {
 	leftSide := regexp.MustCompile(`(?m)expr: (.*\bkafka_.*) (>|!=|==) \d+$`)
 	for _, name := range []string{"prometheus-kafka-rules.yaml", "prometheus-kafka-exporter-topic-rules-group.yaml"} {
-		rules := leftSide.FindAllSubmatch(readFile(t, filepath.Join(strimziExamples(t), "prometheus-install/prometheus-rules", name)), -1)
-		if t.Logf("%s: %d alerts about brokers", name, len(rules)); len(rules) == 0 {
+		rules := leftSide.FindAllSubmatch(readFile(t,
+			filepath.Join(strimziExamples(t), "prometheus-install/prometheus-rules", name)), -1)
+		t.Logf("%s: %d alerts about brokers", name, len(rules))
+		if len(rules) == 0 {
 			t.Fail()
 		}
 		for _, rule := range rules {

@@ -60,7 +60,8 @@ func emptyQueries(t *testing.T, d *database, path string) (empty []query) {
 			empty = append(empty, q)
 		}
 	}
-	if t.Logf("%s: %d of %d queries have data", filepath.Base(path), len(all)-len(empty), len(all)); len(all) == 0 {
+	t.Logf("%s: %d of %d queries have data", filepath.Base(path), len(all)-len(empty), len(all))
+	if len(all) == 0 {
 		t.Fail()
 	}
 	return empty

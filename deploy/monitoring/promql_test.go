@@ -70,7 +70,9 @@ func (d *database) query(t *testing.T, expr string) promql.Vector {
 func (d *database) Querier(_, _ int64) (storage.Querier, error) { return d, nil }
 func (d *database) Close() error                                { return nil }
 
-func (d *database) Select(_ context.Context, _ bool, _ *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
+func (d *database) Select(
+	_ context.Context, _ bool, _ *storage.SelectHints, matchers ...*labels.Matcher,
+) storage.SeriesSet {
 	var selected seriesSet
 	for _, s := range d.series {
 		if !slices.ContainsFunc(matchers, func(m *labels.Matcher) bool { return !m.Matches(s.Metric.Get(m.Name)) }) {

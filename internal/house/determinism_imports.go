@@ -23,7 +23,8 @@ func importsNothingNondeterministic(f *File, report reporter) {
 	}
 	for _, spec := range f.AST.Imports {
 		at := importPath(spec)
-		if below(at, nondeterministicPackages...) && !slices.Contains(deterministicSubpackages, at) && replacements[f.Path] != at {
+		if below(at, nondeterministicPackages...) && !slices.Contains(deterministicSubpackages, at) &&
+			replacements[f.Path] != at {
 			report(spec.Pos(), "%s imports %q: clock, network and disk are arguments (node/env)", f.dir(), at)
 		}
 	}

@@ -29,7 +29,8 @@ func withoutMapOrder(f *File, report reporter) {
 		switch n := n.(type) {
 		case *ast.RangeStmt:
 			if f.isMap(n.X) {
-				report(n.Pos(), "range over a map: its order differs from run to run; slices.Sorted(maps.Keys(m)) has one")
+				report(n.Pos(),
+					"range over a map: its order differs from run to run; slices.Sorted(maps.Keys(m)) has one")
 			}
 		case *ast.CallExpr:
 			f.markSorted(n, sorted)

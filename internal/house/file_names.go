@@ -22,7 +22,8 @@ func (t *Tree) joinedFileNames() (found []Finding) {
 		name := strings.TrimSuffix(path.Base(f.Path), ".go")
 		for _, part := range strings.Split(name, "_") {
 			if first, second := joined(part, words); first != "" {
-				found = append(found, Finding{f.Path, 1, "file name", part + " is two words: write " + first + "_" + second})
+				found = append(found,
+					Finding{f.Path, 1, "file name", part + " is two words: write " + first + "_" + second})
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func (f *File) functionNameWithoutTypes(e *ast.SelectorExpr) string {
 	}
 	for _, spec := range f.AST.Imports {
 		at := importPath(spec)
-		if spec.Name != nil && spec.Name.Name == pkg.Name || spec.Name == nil && path.Base(at) == pkg.Name {
+		if (spec.Name != nil && spec.Name.Name == pkg.Name) || (spec.Name == nil && path.Base(at) == pkg.Name) {
 			return at + "." + e.Sel.Name
 		}
 	}

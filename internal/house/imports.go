@@ -21,7 +21,10 @@ var importRules = []importRule{
 	{from: []string{"node/env"}, to: allRoots, tests: true,
 		reason: "the interfaces to clock, network and disk depend on nothing"},
 	{from: []string{"node"}, tests: true,
-		to:     []string{"sim", "checker", "models", "faults", "kafkatest", "interop", "maelstrom", "streams", "bench", "conformance"},
+		to: []string{
+			"sim", "checker", "models", "faults", "kafkatest", "interop", "maelstrom", "streams", "bench",
+			"conformance",
+		},
 		reason: "a node does not depend on what runs or checks it"},
 	{from: []string{"models"}, to: []string{"node"},
 		reason: "a model that uses the code repeats its bugs"},
@@ -40,7 +43,9 @@ var importRules = []importRule{
 	{from: []string{"node/storage/producers", "node/storage/journal"}, to: []string{"node/storage/segment"},
 		reason: "the log passes batches to them; they do not read its segments"},
 	{from: []string{"node/controller"},
-		to:     []string{"node/partition", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/broker"},
+		to: []string{
+			"node/partition", "node/replicas", "node/coordinator", "node/group", "node/txn", "node/broker",
+		},
 		reason: "the controller reaches shards by messages alone"},
 	{from: []string{"node/logdir"}, to: []string{"node/message"},
 		reason: "a log directory reports to its owner, which sends the messages"},
@@ -55,14 +60,18 @@ var importRules = []importRule{
 	{from: []string{"node/meta"}, to: []string{"node/group", "node/txn", "node/partition"}, reason: separateReason},
 	{from: []string{"node/coordinator"}, to: []string{"node/group", "node/txn", "node/broker"},
 		reason: "it runs any state machine, on any log"},
-	{from: []string{"node/quorum"}, to: []string{"node/meta", "node/group", "node/txn", "node/partition", "node/broker"},
-		reason: "records are opaque bytes to the quorum"},
+	{
+		from:   []string{"node/quorum"},
+		to:     []string{"node/meta", "node/group", "node/txn", "node/partition", "node/broker"},
+		reason: "records are opaque bytes to the quorum",
+	},
 }
 
 const separateReason = "group, txn, meta and partition meet in the broker only"
 
 var allRoots = []string{
-	"cmd", "node", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
+	"cmd", "node", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams",
+	"tla", "deploy",
 	"bench", "conformance", "internal",
 }
 

@@ -21,7 +21,8 @@ func (t *Tree) unlistedMutants() (found []Finding) {
 	for _, f := range t.Files {
 		ast.Inspect(f.AST, func(n ast.Node) bool {
 			if id, ok := f.mutantID(n); ok && !listed[id] {
-				found = append(found, Finding{f.Path, t.fset.Position(n.Pos()).Line, "mutant", id + " is not listed in " + mutantLists})
+				found = append(found,
+					Finding{f.Path, t.fset.Position(n.Pos()).Line, "mutant", id + " is not listed in " + mutantLists})
 			}
 			return true
 		})

@@ -30,7 +30,7 @@ func (f *File) mayHavePackageDoc() bool {
 func (t *Tree) undocumentedPackages() (found []Finding) {
 	documented := map[string]bool{}
 	for _, f := range t.Files {
-		documented[f.dir()] = documented[f.dir()] || f.AST.Doc != nil && !f.Test
+		documented[f.dir()] = documented[f.dir()] || (f.AST.Doc != nil && !f.Test)
 	}
 	for _, f := range t.Files {
 		if !documented[f.dir()] && !strings.HasSuffix(f.AST.Name.Name, "_test") {

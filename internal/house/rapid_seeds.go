@@ -21,7 +21,8 @@ func (t *Tree) packagesWithoutFixedSeeds() (found []Finding) {
 		}
 		done[f.dir()] = true // one finding for each package
 		found = append(found, Finding{f.Path, line, "seed",
-			"rapid draws new cases in every run unless a test file of the package imports " + f.module + "/" + fixedSeed})
+			"rapid draws new cases in every run unless a test file of the package imports " + f.module +
+				"/" + fixedSeed})
 	}
 	return found
 }

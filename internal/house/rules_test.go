@@ -36,7 +36,9 @@ func TestEveryRuleIsBrokenSomewhere(t *testing.T) {
 	for _, f := range loadBroken(t).Check() {
 		broken[f.Rule]++
 	}
-	for _, rule := range []string{"package", "import", "determinism", "package doc", "seed", "term", "doc comment", "file name", "link", "mutant"} {
+	for _, rule := range []string{
+		"package", "import", "determinism", "package doc", "seed", "term", "doc comment", "file name", "link", "mutant",
+	} {
 		if broken[rule] == 0 {
 			t.Errorf("nothing breaks rule %q", rule)
 		}

@@ -55,7 +55,8 @@ var unclear = []struct {
 }{
 	{regexp.MustCompile(`\btells? whether\b`), "reports whether"},
 	{regexp.MustCompile(`(?i)\b(is|are|was|were) told\b`), "gets, or is notified"},
-	{regexp.MustCompile(`(?i)\b(nobody|anybody|somebody|everybody|whoever)\b`), "the noun: which client, node or function"},
+	{regexp.MustCompile(`(?i)\b(nobody|anybody|somebody|everybody|whoever)\b`),
+		"the noun: which client, node or function"},
 	{regexp.MustCompile(`(?i)\b(lest|surely|hence|thereby|befalls?|in vain)\b`), "plain words"},
 	{regexp.MustCompile(`(?i)\b(bereft|astir|rouse[ds]?|drowsy|forgiven?|obeys?|confess(es)?)\b`), "a standard term"},
 }
@@ -105,7 +106,8 @@ func usesStandardTerms(f *File, report reporter) {
 		}
 	}
 	ast.Inspect(f.AST, func(n ast.Node) bool {
-		if text, is := n.(*ast.BasicLit); is && text.Kind == token.STRING && text.Value[0] == '"' { // raw strings are patterns and tables
+		// raw strings are patterns and tables
+		if text, is := n.(*ast.BasicLit); is && text.Kind == token.STRING && text.Value[0] == '"' {
 			check(text.Pos(), "text", text.Value)
 		}
 		return true

@@ -53,7 +53,9 @@ func LoadNested(dir, folder string) (*Tree, error) {
 		return nil, fmt.Errorf("house: %w", err)
 	}
 	t := &Tree{fset: token.NewFileSet(), root: root, folder: folder, added: map[string]bool{}}
-	pkgs, err := packages.Load(&packages.Config{Mode: need, Dir: filepath.Join(root, folder), Fset: t.fset, Tests: true}, "./...")
+	pkgs, err := packages.Load(&packages.Config{
+		Mode: need, Dir: filepath.Join(root, folder), Fset: t.fset, Tests: true,
+	}, "./...")
 	if err != nil {
 		return nil, fmt.Errorf("house: load %s: %w", root, err)
 	}
@@ -62,7 +64,8 @@ func LoadNested(dir, folder string) (*Tree, error) {
 			return nil, err
 		}
 	}
-	if t.documents, err = readDocuments(root); err != nil {
+	t.documents, err = readDocuments(root)
+	if err != nil {
 		return nil, err
 	}
 	slices.SortFunc(t.Files, func(a, b *File) int { return cmp.Compare(a.Path, b.Path) })

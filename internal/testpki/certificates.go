@@ -30,8 +30,12 @@ func NewCA(name string) Identity {
 func (id Identity) Issue(name string, changes ...func(*x509.Certificate)) Identity {
 	key := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	c := &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, BasicConstraintsValid: true,
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().AddDate(1, 0, 0), KeyUsage: x509.KeyUsageDigitalSignature,
+		Subject:               pkix.Name{CommonName: name},
+		IPAddresses:           []net.IP{net.IPv4(127, 0, 0, 1)},
+		BasicConstraintsValid: true,
+		NotBefore:             time.Now().Add(-time.Hour),
+		NotAfter:              time.Now().AddDate(1, 0, 0),
+		KeyUsage:              x509.KeyUsageDigitalSignature,
 	}
 	for _, change := range changes {
 		change(c)
@@ -39,7 +43,10 @@ func (id Identity) Issue(name string, changes ...func(*x509.Certificate)) Identi
 	if id.Key == nil {
 		id = Identity{key, c}
 	}
-	return Identity{key, must(x509.ParseCertificate(must(x509.CreateCertificate(rand.Reader, c, id.Certificate, key.Public(), id.Key))))}
+	return Identity{
+		key, must(x509.ParseCertificate(
+			must(x509.CreateCertificate(rand.Reader, c, id.Certificate, key.Public(), id.Key)))),
+	}
 }
 
 // ForOtherHost is a change for Issue: the certificate is not valid for this machine.

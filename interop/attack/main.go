@@ -25,10 +25,11 @@ var (
 	isSimulated = flag.Bool("simulated", false, "attack simulated nodes: a seed then always has the same result")
 	duration    = flag.Duration("for", time.Minute, "begin new seeds for this long; 0: run one seed")
 	firstSeed   = flag.Uint64("seed", 0, "the first seed")
-	role        = flag.String("role", "", fmt.Sprintf("permissions of the client, one of %v; default: each in turn", hostile.Roles))
-	episodes    = flag.Int("episodes", 40, "episodes of each seed, of about 25 requests each")
-	maxBytes    = flag.Int("max-bytes", 0, "about the size of the largest request; default: it depends on the seed")
-	isVerbose   = flag.Bool("v", false, "print each request, and the logs of simulated nodes")
+	role        = flag.String("role",
+		"", fmt.Sprintf("permissions of the client, one of %v; default: each in turn", hostile.Roles))
+	episodes  = flag.Int("episodes", 40, "episodes of each seed, of about 25 requests each")
+	maxBytes  = flag.Int("max-bytes", 0, "about the size of the largest request; default: it depends on the seed")
+	isVerbose = flag.Bool("v", false, "print each request, and the logs of simulated nodes")
 )
 
 func main() {
@@ -56,7 +57,9 @@ func main() {
 
 // optionsFor returns the options for a seed.
 func optionsFor(seed uint64) hostile.Options {
-	o := hostile.Options{Seed: seed, Role: hostile.Role(*role), Episodes: *episodes, MaxBytes: *maxBytes, Timeout: 2 * time.Second}
+	o := hostile.Options{
+		Seed: seed, Role: hostile.Role(*role), Episodes: *episodes, MaxBytes: *maxBytes, Timeout: 2 * time.Second,
+	}
 	if o.Role == "" {
 		o.Role = hostile.Roles[seed%uint64(len(hostile.Roles))]
 	}

@@ -158,7 +158,8 @@ func TestAHundredThousandOperationsCanBeExplored(t *testing.T) {
 	for range 3 {
 		b.drag(middle, 30, chromedp.ModifierShift)
 	}
-	if from, to = b.view(); to-from > 5*time.Millisecond {
+	from, to = b.view()
+	if to-from > 5*time.Millisecond {
 		t.Errorf("after three ranges the view is from %v to %v", from, to)
 	}
 	b.do(chromedp.SendKeys(chromedp.CSS("#search"), "value:4242"))

@@ -24,7 +24,8 @@ type Setup struct {
 	Listener   string            // further listeners of a single node, NAME://host:port,...; "": none
 	Debug      bool              // serve profiles and runtime metrics at Node.Debug
 
-	Addrs   []string              // client addresses of all nodes, then controller addresses, then debug addresses; nil for loopback
+	// client addresses of all nodes, then controller addresses, then debug addresses; nil for loopback
+	Addrs   []string
 	Wrapper func(id int) []string // returns a command that runs a node's binary; may be nil
 
 	Kafka        *Kafka                    // not nil: run Apache Kafka instead of Binary
@@ -70,14 +71,16 @@ func (c *Cluster) prepare(ctx context.Context, s Setup) (err error) {
 	}
 	addrs := s.Addrs
 	if addrs == nil {
-		if addrs, err = FreeAddrs(3 * s.Nodes); err != nil {
+		addrs, err = FreeAddrs(3 * s.Nodes)
+		if err != nil {
 			return err
 		}
 	}
 	advertised := addrs
 	if slices.ContainsFunc(s.Faults, isNetworkFault) {
 		c.network = newNetwork()
-		if advertised, err = c.network.proxy(addrs[:2*s.Nodes], s.Nodes); err != nil {
+		advertised, err = c.network.proxy(addrs[:2*s.Nodes], s.Nodes)
+		if err != nil {
 			return err
 		}
 	}

@@ -35,7 +35,9 @@ func (w *leaderWatch) poll(ctx context.Context, cl *kgo.Client) {
 	for _, t := range metadata.Topics {
 		for _, p := range t.Partitions {
 			tp := checker.TP{Topic: *t.Topic, Partition: p.Partition}
-			w.add(report.PartitionState{At: w.history.now(), TP: tp, Leader: p.Leader, Epoch: p.LeaderEpoch, ISR: p.ISR})
+			w.add(report.PartitionState{
+				At: w.history.now(), TP: tp, Leader: p.Leader, Epoch: p.LeaderEpoch, ISR: p.ISR,
+			})
 		}
 	}
 }

@@ -54,7 +54,8 @@ func Start(ctx context.Context, c Config) (_ *Session, err error) {
 		return nil, err
 	}
 	s := &Session{clients: clients{config: c.withDefaults(), history: newRecorder()}}
-	if s.admin, err = s.config.newClient(); err != nil {
+	s.admin, err = s.config.newClient()
+	if err != nil {
 		return nil, err
 	}
 	s.running, s.stop = context.WithCancel(context.Background())

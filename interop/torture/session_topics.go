@@ -35,7 +35,8 @@ func (s *Session) prepare(ctx context.Context) error {
 		w := &workload{clients: &s.clients, kind: kind, topic: name + "-" + kind.name}
 		obstacle := s.findObstacle(ctx, w, offered)
 		if obstacle == "" {
-			if obstacle, err = s.prepareTopic(ctx, w); err != nil {
+			obstacle, err = s.prepareTopic(ctx, w)
+			if err != nil {
 				return fmt.Errorf("cannot create the topic %s: %w", w.topic, err)
 			}
 		}
@@ -165,7 +166,8 @@ func (s *Session) createTopic(ctx context.Context, topic, policy string, default
 	factor := cmp.Or(s.config.ReplicationFactor, int16(min(3, len(s.brokers))))
 	var refusal error
 	err := s.await(ctx, func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), adminTimeout) // it must not overtake the deletion
+		// it must not overtake the deletion
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), adminTimeout)
 		defer cancel()
 		response, err := kadm.NewClient(s.admin).CreateTopic(ctx, s.config.Partitions, factor, configs, topic)
 		code, hasCode := errors.AsType[*kerr.Error](err)

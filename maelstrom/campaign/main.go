@@ -109,8 +109,15 @@ const progressEvery = 10
 func (c *campaign) runOne(seed uint64, nodes int) {
 	dir := filepath.Join(c.outputDir, fmt.Sprintf("%d-%d", seed, nodes))
 	o := harness.Options{
-		Command: []string{c.bin, "maelstrom"}, Nodes: nodes, Seed: seed, Latency: latencies[seed%uint64(len(latencies))],
-		PartitionInterval: 4 * time.Second, Duration: c.duration, Workers: 4 * nodes, Rate: 100, LogDir: dir,
+		Command:           []string{c.bin, "maelstrom"},
+		Nodes:             nodes,
+		Seed:              seed,
+		Latency:           latencies[seed%uint64(len(latencies))],
+		PartitionInterval: 4 * time.Second,
+		Duration:          c.duration,
+		Workers:           4 * nodes,
+		Rate:              100,
+		LogDir:            dir,
 	}
 	err := os.MkdirAll(dir, 0o755)
 	valid, text := false, ""

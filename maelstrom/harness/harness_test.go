@@ -19,7 +19,8 @@ func TestMain(m *testing.M) {
 			defer os.RemoveAll(dir)
 			odradekBinary = filepath.Join(dir, "odradek")
 			var output []byte
-			if output, err = exec.Command("go", "build", "-o", odradekBinary, "odradek/cmd/odradek").CombinedOutput(); err != nil {
+			output, err = exec.Command("go", "build", "-o", odradekBinary, "odradek/cmd/odradek").CombinedOutput()
+			if err != nil {
 				err = fmt.Errorf("%w\n%s", err, output)
 			}
 		}
@@ -39,8 +40,10 @@ func shortOptions(t *testing.T, nodes int, seed uint64) Options {
 		t.Skip("runs real processes for seconds")
 	}
 	return Options{
-		Command: []string{odradekBinary, "maelstrom", "--ack-timeout", "1s", "--override", "broker.session.timeout.ms=1500"},
-		Nodes:   nodes, Seed: seed, Duration: 8 * time.Second, Workers: 2 * nodes, Rate: 100, LogDir: t.TempDir(),
+		Command: []string{
+			odradekBinary, "maelstrom", "--ack-timeout", "1s", "--override", "broker.session.timeout.ms=1500",
+		},
+		Nodes: nodes, Seed: seed, Duration: 8 * time.Second, Workers: 2 * nodes, Rate: 100, LogDir: t.TempDir(),
 	}
 }
 
@@ -57,7 +60,7 @@ func TestAHistoryUnderPartitionsIsValid(t *testing.T) {
 			}
 			t.Log(out)
 			s := out.Result.Stats
-			if !out.Valid() || s.Acked < 20 || s.Records < 20 || nodes > 1 && out.LostMessages == 0 {
+			if !out.Valid() || s.Acked < 20 || s.Records < 20 || (nodes > 1 && out.LostMessages == 0) {
 				t.Fatal("not valid, or nothing has happened")
 			}
 		})
@@ -79,7 +82,8 @@ func TestANodeEndsCleanlyWhenItsInputDoes(t *testing.T) {
 		hang := time.AfterFunc(20*time.Second, func() { _ = cmd.Process.Kill() })
 		fmt.Fprintln(in, "this is no message")
 		if all != "" {
-			fmt.Fprintf(in, `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":[%s]}}`+"\n", all)
+			fmt.Fprintf(in,
+				`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":[%s]}}`+"\n", all)
 		}
 		fmt.Fprintln(in, `{"src":"c0","dest":"n1","body":{"type":"send","msg_id":2,"key":"k","msg":1}}`)
 		_ = in.Close()

@@ -54,7 +54,8 @@ type LinKVResult struct {
 func (r *LinKVResult) Valid() bool { return r.Err == nil && r.Verdict == porcupine.Ok }
 
 func (r *LinKVResult) String() string {
-	text := fmt.Sprintf("linearizable: %v, %d operations, %d with unknown outcome, %d messages between nodes, %d of them lost",
+	text := fmt.Sprintf(
+		"linearizable: %v, %d operations, %d with unknown outcome, %d messages between nodes, %d of them lost",
 		r.Verdict, r.Completed, r.Uncertain, r.Messages, r.LostMessages)
 	if r.Err != nil {
 		text += "; FAILED: " + r.Err.Error()
@@ -90,7 +91,12 @@ type linKVWorker struct {
 }
 
 func (p *linKVWorker) step() error {
-	in := linKVInput{key: p.rng.IntN(4), kind: []string{"read", "write", "cas"}[p.rng.IntN(3)], from: p.rng.IntN(5), to: p.rng.IntN(5)}
+	in := linKVInput{
+		key:  p.rng.IntN(4),
+		kind: []string{"read", "write", "cas"}[p.rng.IntN(3)],
+		from: p.rng.IntN(5),
+		to:   p.rng.IntN(5),
+	}
 	fields := map[string]any{"key": in.key}
 	switch in.kind {
 	case "write":

@@ -68,7 +68,8 @@ func (r *testRun) newListWorker(node string) listWorker { return listWorker{r.ne
 func (w listWorker) step() error {
 	ops := make([]listOp, 1+w.rng.IntN(4))
 	for i := range ops {
-		if ops[i].key = w.rng.IntN(listCount); w.rng.IntN(2) == 0 {
+		ops[i].key = w.rng.IntN(listCount)
+		if w.rng.IntN(2) == 0 {
 			ops[i].element = w.lastValue.Add(1)
 		}
 	}
@@ -80,7 +81,8 @@ func (w listWorker) step() error {
 func (w listWorker) transact(ops []listOp) (committed bool, err error) {
 	process, start := w.lastProcess.Add(1), w.now()
 	var failure *maelstrom.Error
-	if err := w.call("txn", map[string]any{"txn": ops}, &struct{ Txn []listOp }{ops}); err != nil && !errors.As(err, &failure) {
+	if err := w.call("txn", map[string]any{"txn": ops}, &struct{ Txn []listOp }{ops}); err != nil &&
+		!errors.As(err, &failure) {
 		return false, err
 	}
 	end := w.now()
@@ -89,7 +91,8 @@ func (w listWorker) transact(ops []listOp) (committed bool, err error) {
 		ids = append(ids, op.invoke(w.history, process, start))
 	}
 	for i, id := range ids {
-		switch w.history.SetTxn(id, int64(process)); {
+		w.history.SetTxn(id, int64(process))
+		switch {
 		case failure != nil && failure.Code.Definite():
 			w.history.Fail(id, end, failure.Text)
 		case failure != nil && (i == 0 || ops[i-1].element == 0): // appends count if their transaction does
@@ -109,7 +112,9 @@ func (op listOp) invoke(h *checker.History, process int32, at int64) checker.ID 
 	if op.element == 0 {
 		return h.InvokeFetch(process, at, tp, checker.Fetch{Seek: true, ReadCommitted: true})
 	}
-	return h.InvokeProduce(process, at, tp, checker.Produce{Producer: checker.Unknown, Acks: -1, Records: []checker.Record{listRecord(checker.Unknown, op.element)}})
+	return h.InvokeProduce(process, at, tp, checker.Produce{
+		Producer: checker.Unknown, Acks: -1, Records: []checker.Record{listRecord(checker.Unknown, op.element)},
+	})
 }
 
 // complete records the success of the operation.
@@ -134,7 +139,8 @@ func listRecord(index int64, element uint64) checker.Record {
 func (r *testRun) readListsToEnd() error {
 	w := r.newListWorker(r.cluster.nodeNames[0])
 	for key := range listCount {
-		if err := w.readListToEnd(key, time.Now().Add(cmp.Or(r.FinalReadTimeout, 2*defaultFinalReadTimeout))); err != nil {
+		err := w.readListToEnd(key, time.Now().Add(cmp.Or(r.FinalReadTimeout, 2*defaultFinalReadTimeout)))
+		if err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,8 @@ func TestListsHaveTheCommittedAppendsUnderPartitions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if t.Log(out); !out.Valid() || out.Result.Stats.Acked <= 2*listCount || out.LostMessages == 0 {
+	t.Log(out)
+	if !out.Valid() || out.Result.Stats.Acked <= 2*listCount || out.LostMessages == 0 {
 		t.Fatal("invalid, or nothing has happened")
 	}
 }

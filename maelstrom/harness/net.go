@@ -27,7 +27,9 @@ type Net struct {
 type link struct{ from, to string }
 
 func newNet(latency Latency, rng *rand.Rand) *Net {
-	return &Net{latency: latency, rng: rng, blocked: map[link]bool{}, nodes: map[string]*inbox{}, clients: map[string]*Client{}}
+	return &Net{
+		latency: latency, rng: rng, blocked: map[link]bool{}, nodes: map[string]*inbox{}, clients: map[string]*Client{},
+	}
 }
 
 // Send passes a line to the node or client that it is addressed to. It returns an error if the

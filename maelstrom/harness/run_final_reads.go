@@ -31,7 +31,8 @@ func (r *testRun) readToEnd() error {
 			return nil
 		}
 		if time.Now().After(until) {
-			return fmt.Errorf("%v after the network was healed, key %s is read only up to %d of %d", r.FinalReadTimeout, behind, w.positions[behind], ends[behind])
+			return fmt.Errorf("%v after the network was healed, key %s is read only up to %d of %d",
+				r.FinalReadTimeout, behind, w.positions[behind], ends[behind])
 		}
 		if len(last) == 0 {
 			time.Sleep(100 * time.Millisecond)

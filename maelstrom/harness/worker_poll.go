@@ -19,7 +19,8 @@ func (w *worker) poll() error {
 	}
 	ids := map[string]checker.ID{}
 	for key, offset := range last {
-		ids[key] = w.history.InvokeOffsetCommit(w.process, w.now(), topicPartition(key), checker.Commit{Membership: group, Node: checker.Unknown, Offset: offset + 1})
+		ids[key] = w.history.InvokeOffsetCommit(w.process, w.now(), topicPartition(key),
+			checker.Commit{Membership: group, Node: checker.Unknown, Offset: offset + 1})
 	}
 	err = w.call("commit_offsets", map[string]any{"offsets": last}, nil)
 	for _, id := range ids {
@@ -39,7 +40,8 @@ func (w *worker) poll() error {
 func (w *worker) pollOnce() (map[string]int64, error) {
 	ids := map[string]checker.ID{}
 	for key, from := range w.positions {
-		ids[key] = w.history.InvokeFetch(w.process, w.now(), topicPartition(key), checker.Fetch{From: from, Seek: w.seek[key]})
+		ids[key] = w.history.InvokeFetch(w.process, w.now(), topicPartition(key),
+			checker.Fetch{From: from, Seek: w.seek[key]})
 	}
 	var r pollReply
 	err := w.call("poll", map[string]any{"offsets": maps.Clone(w.positions)}, &r)
@@ -53,7 +55,8 @@ func (w *worker) pollOnce() (map[string]int64, error) {
 		}
 		got := checker.FetchResult{HighWatermark: checker.Unknown, LogStart: checker.Unknown}
 		for _, pair := range r.Msgs[key] {
-			got.Records = append(got.Records, checker.Record{Offset: pair[0], Timestamp: checker.Unknown, Value: checker.Value(pair[1])})
+			got.Records = append(got.Records,
+				checker.Record{Offset: pair[0], Timestamp: checker.Unknown, Value: checker.Value(pair[1])})
 			last[key] = max(last[key], pair[0])
 		}
 		w.history.OKFetch(id, w.now(), got)

@@ -37,7 +37,8 @@ const (
 )
 
 func (a ACL) String() string {
-	return fmt.Sprintf("%v %q from %q to %v on %v %v %q", a.Permission, a.Principal, a.Host, a.Operation, a.Pattern, a.Type, a.Name)
+	return fmt.Sprintf("%v %q from %q to %v on %v %v %q",
+		a.Permission, a.Principal, a.Host, a.Operation, a.Pattern, a.Type, a.Name)
 }
 
 // Check returns an error if the ACL cannot be created.

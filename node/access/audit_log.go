@@ -48,7 +48,8 @@ type auditEvent struct {
 
 func (e auditEvent) String() string {
 	return fmt.Sprintf("audit: %s: principal %q, host %q, %v on %v %q, request %s: %s",
-		e.result, e.principal, e.host, e.action.Operation, e.action.Type, e.action.Name, wire.KeyName(e.key), e.decision.Rule())
+		e.result, e.principal, e.host, e.action.Operation, e.action.Type, e.action.Name, wire.KeyName(e.key),
+		e.decision.Rule())
 }
 
 func newAuditLog(m *machine.Machine, logsAllowed bool) *auditLog {
@@ -63,7 +64,8 @@ func (l *auditLog) record(c *client, action wire.Action, d Decision) {
 	result := "allowed"
 	if !d.Allowed {
 		l.denials++
-		if result = "denied"; !c.enforced {
+		result = "denied"
+		if !c.enforced {
 			result = "would be denied"
 		}
 	}
@@ -104,7 +106,8 @@ func (l *auditLog) endWindow() {
 		}
 	}
 	for _, principal := range slices.Sorted(maps.Keys(l.omitted)) {
-		l.m.Out.LogTo(env.AuthorizerLogger, env.Warn, "audit: %d decisions for principal %q were not logged: it had more than %d different ones in the last minute",
+		l.m.Out.LogTo(env.AuthorizerLogger, env.Warn, "audit: %d decisions for principal %q were not logged: "+
+			"it had more than %d different ones in the last minute",
 			l.omitted[principal], principal, maxAuditEvents)
 	}
 	l.events, l.repeats, l.written, l.omitted = nil, nil, nil, nil

@@ -61,7 +61,8 @@ func (a *Authorizer) Permissions(from wire.Sender, key int16) wire.Permissions {
 
 // IsNode reports whether a sender may act as a node of the cluster. The authorizer may be nil.
 func (a *Authorizer) IsNode(from wire.Sender) bool {
-	return a == nil || a.ReportOnly || a.Decide(a.metadata.ACLs(), &from, wire.ClusterAction(kmsg.ACLOperationClusterAction)).Allowed
+	return a == nil || a.ReportOnly ||
+		a.Decide(a.metadata.ACLs(), &from, wire.ClusterAction(kmsg.ACLOperationClusterAction)).Allowed
 }
 
 // SeesNone reports whether every list of a type of resource is empty for a sender. The authorizer may be nil.
@@ -114,10 +115,14 @@ func (a *Authorizer) DescribeACLs(req *kmsg.DescribeACLsRequest) kmsg.Response {
 		Principal: req.Principal, Host: req.Host, Operation: req.Operation, PermissionType: req.PermissionType,
 	}) {
 		if r == nil || r.ResourceType != e.Type || r.ResourceName != e.Name || r.ResourcePatternType != e.Pattern {
-			resp.Resources = append(resp.Resources, kmsg.DescribeACLsResponseResource{ResourceType: e.Type, ResourceName: e.Name, ResourcePatternType: e.Pattern})
+			resp.Resources = append(resp.Resources, kmsg.DescribeACLsResponseResource{
+				ResourceType: e.Type, ResourceName: e.Name, ResourcePatternType: e.Pattern,
+			})
 			r = &resp.Resources[len(resp.Resources)-1]
 		}
-		r.ACLs = append(r.ACLs, kmsg.DescribeACLsResponseResourceACL{Principal: e.Principal, Host: e.Host, Operation: e.Operation, PermissionType: e.Permission})
+		r.ACLs = append(r.ACLs, kmsg.DescribeACLsResponseResourceACL{
+			Principal: e.Principal, Host: e.Host, Operation: e.Operation, PermissionType: e.Permission,
+		})
 	}
 	return resp
 }

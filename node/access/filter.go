@@ -67,7 +67,7 @@ func (f *Filter) matchesPattern(e *Entry) bool {
 	sameName := f.ResourceName == nil || *f.ResourceName == e.Name
 	if f.ResourcePatternType == kmsg.ACLResourcePatternTypeMatch {
 		prefix, isPrefix := e.place()
-		return sameName || isPrefix && strings.HasPrefix(*f.ResourceName, prefix)
+		return sameName || (isPrefix && strings.HasPrefix(*f.ResourceName, prefix))
 	}
 	return sameName && (f.ResourcePatternType == kmsg.ACLResourcePatternTypeAny || f.ResourcePatternType == e.Pattern)
 }
@@ -80,6 +80,7 @@ func (f *Filter) matchesPermission(e *Entry) bool {
 
 // HasUnknownValue reports whether a type or the operation does not exist.
 func (f *Filter) HasUnknownValue() bool {
-	return f.ResourceType <= 0 || f.ResourceType > lastResourceType || f.ResourcePatternType <= 0 || f.ResourcePatternType > prefixed ||
+	return f.ResourceType <= 0 || f.ResourceType > lastResourceType || f.ResourcePatternType <= 0 ||
+		f.ResourcePatternType > prefixed ||
 		f.Operation <= 0 || f.Operation > lastOperation || f.PermissionType <= 0 || f.PermissionType > allow
 }

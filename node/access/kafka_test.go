@@ -20,7 +20,8 @@ import (
 	"odradek/node/wire"
 )
 
-var runKafka = flag.Bool("kafka", false, "run Kafka's StandardAuthorizer, and record the hash of its results (needs Java and Maven)")
+var runKafka = flag.Bool("kafka", false,
+	"run Kafka's StandardAuthorizer, and record the hash of its results (needs Java and Maven)")
 
 const kafkaHashFile = "testdata/decisions.sha256"
 
@@ -34,7 +35,8 @@ func TestAMillionDecisionsAreThoseOfKafka(t *testing.T) {
 func compareWithRecorded(t testing.TB) {
 	want, err := os.ReadFile(kafkaHashFile)
 	if got := hashLine(playRandom(io.Discard)); err != nil || !bytes.Equal(got, want) {
-		t.Fatalf("the results are not Kafka's (%v); to see the first difference: go test ./node/access -run Million -kafka", err)
+		t.Fatalf("the results are not Kafka's (%v); to see the first difference: "+
+			"go test ./node/access -run Million -kafka", err)
 	}
 }
 
@@ -58,7 +60,8 @@ func recordKafka(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Logf("Kafka allowed %d and denied %d", bytes.Count(kafkas, []byte("true")), bytes.Count(kafkas, []byte("false")))
-	reportDifference(t, strings.Split(commands.String(), "\n"), strings.Split(ours, "\n"), strings.Split(string(kafkas), "\n"))
+	reportDifference(t, strings.Split(commands.String(), "\n"), strings.Split(ours, "\n"),
+		strings.Split(string(kafkas), "\n"))
 }
 
 func reportDifference(t *testing.T, commands, ours, kafkas []string) {
@@ -90,7 +93,8 @@ type player struct {
 func playRandom(commands io.Writer) []byte {
 	p := player{Rand: rand.New(rand.NewPCG(1, 1)), commands: commands}
 	for range 1000 {
-		p.policy, p.acls = Policy{[]string{p.oneOf("User:b", "User:*", "User:root", "User:root")}, p.IntN(2) == 0}, NewSet()
+		p.policy = Policy{[]string{p.oneOf("User:b", "User:*", "User:root", "User:root")}, p.IntN(2) == 0}
+		p.acls = NewSet()
 		p.hot = p.oneOf("", "", "a", "*")
 		p.note(0, "new %s %t", p.policy.SuperUsers[0], p.policy.AllowIfNoACL)
 		for id := range byte(50) {
@@ -105,7 +109,8 @@ func playRandom(commands io.Writer) []byte {
 }
 
 func (p *player) note(result any, format string, args ...any) {
-	if p.results = fmt.Appendln(p.results, result); p.commands != io.Discard {
+	p.results = fmt.Appendln(p.results, result)
+	if p.commands != io.Discard {
 		fmt.Fprintf(p.commands, format+"\n", args...)
 	}
 }
@@ -132,9 +137,13 @@ func (p *player) operation() kmsg.ACLOperation {
 }
 
 func (p *player) acl() ACL {
-	a := ACL{p.resourceType(), p.name(1), literal + kmsg.ACLResourcePatternType(p.IntN(2)), p.principal(), "*", p.operation(), allow}
+	a := ACL{
+		p.resourceType(), p.name(1), literal + kmsg.ACLResourcePatternType(p.IntN(2)), p.principal(),
+		"*", p.operation(), allow,
+	}
 	if p.IntN(2) == 0 {
-		a.Host = p.oneOf("10.0.0.1", "10.0.0.0/24", "10.0.0.7/31", "10.0.1.0/32", "0.0.0.0/0", "::1", "0:0:0:0:0:0:0:1", "::/0", "2001:db8::/32", "2001:db8::a/128", "name")
+		a.Host = p.oneOf("10.0.0.1", "10.0.0.0/24", "10.0.0.7/31", "10.0.1.0/32", "0.0.0.0/0", "::1", "0:0:0:0:0:0:0:1",
+			"::/0", "2001:db8::/32", "2001:db8::a/128", "name")
 	}
 	if p.hot != "" && p.IntN(3) > 0 {
 		a.Name = p.hot
@@ -152,13 +161,16 @@ func (p *player) change(id byte) {
 	if old := byte(p.IntN(100)); p.acls.Remove(env.UUID{old}) {
 		p.note(p.acls.Len(), "remove %d", old)
 	} else if a := p.acl(); p.acls.Add(env.UUID{id}, a) {
-		p.note(p.acls.Len(), "add %d %s %d %s %s %d %d %d", a.Type, a.Name, a.Pattern, a.Principal, a.Host, a.Operation, a.Permission, id)
+		p.note(p.acls.Len(), "add %d %s %d %s %s %d %d %d",
+			a.Type, a.Name, a.Pattern, a.Principal, a.Host, a.Operation, a.Permission, id)
 	}
 }
 
 func (p *player) decide(byType bool) {
-	ip := p.oneOf("10.0.0.0", "10.0.0.1", "10.0.0.6", "10.0.0.255", "10.0.1.0", "200.1.1.1", "::1", "2001:db8::a", "2001:db9::", "::ffff:10.0.0.1")
-	from, a := &wire.Sender{Principal: p.principal(), Host: wire.HostOf(ip)}, wire.Action{Operation: p.operation(), Type: p.resourceType(), Name: p.name(p.IntN(2))}
+	ip := p.oneOf("10.0.0.0", "10.0.0.1", "10.0.0.6", "10.0.0.255", "10.0.1.0", "200.1.1.1", "::1", "2001:db8::a",
+		"2001:db9::", "::ffff:10.0.0.1")
+	from := &wire.Sender{Principal: p.principal(), Host: wire.HostOf(ip)}
+	a := wire.Action{Operation: p.operation(), Type: p.resourceType(), Name: p.name(p.IntN(2))}
 	if from.Principal == wildcardPrincipal {
 		from.Principal = "User:c" // Kafka throws an exception for a user named *
 	}
@@ -166,17 +178,27 @@ func (p *player) decide(byType bool) {
 		a.Name = strings.TrimLeft(a.Name, "*") // see TestTheWildcardMatchesANameThatBeginsWithIt
 	}
 	if byType {
-		p.note(p.policy.AllowsAny(p.acls, from, a.Operation, a.Type), "any %s %s %d %d", from.Principal, ip, a.Operation, a.Type)
+		p.note(p.policy.AllowsAny(p.acls, from, a.Operation, a.Type), "any %s %s %d %d",
+			from.Principal, ip, a.Operation, a.Type)
 		return
 	}
-	p.note(p.policy.Decide(p.acls, from, a).Allowed, "decide %s %s %d %d %s", from.Principal, ip, a.Operation, a.Type, a.Name)
+	p.note(p.policy.Decide(p.acls, from, a).Allowed, "decide %s %s %d %d %s",
+		from.Principal, ip, a.Operation, a.Type, a.Name)
 }
 
 func (p *player) find() {
 	a := p.acl()
-	f := Filter{ResourceType: orAny(p, a.Type), ResourceName: p.orNull(&a.Name), ResourcePatternType: kmsg.ACLResourcePatternType(1 + p.IntN(4)),
-		Principal: p.orNull(&a.Principal), Host: p.orNull(&a.Host), Operation: orAny(p, a.Operation), PermissionType: orAny(p, a.Permission)}
-	p.note(len(p.acls.Find(f)), "find %d %s %d %s %s %d %d", f.ResourceType, a.Name, f.ResourcePatternType, a.Principal, a.Host, f.Operation, f.PermissionType)
+	f := Filter{
+		ResourceType:        orAny(p, a.Type),
+		ResourceName:        p.orNull(&a.Name),
+		ResourcePatternType: kmsg.ACLResourcePatternType(1 + p.IntN(4)),
+		Principal:           p.orNull(&a.Principal),
+		Host:                p.orNull(&a.Host),
+		Operation:           orAny(p, a.Operation),
+		PermissionType:      orAny(p, a.Permission),
+	}
+	p.note(len(p.acls.Find(f)), "find %d %s %d %s %s %d %d",
+		f.ResourceType, a.Name, f.ResourcePatternType, a.Principal, a.Host, f.Operation, f.PermissionType)
 }
 
 func orAny[T ~int8](p *player, value T) T { return []T{value, 1, 1}[p.IntN(3)] }
@@ -198,7 +220,8 @@ func TestASetWithoutACLsKeepsNoMemory(t *testing.T) {
 	for _, e := range p.acls.All() {
 		p.acls.Remove(e.ID)
 	}
-	if tree := p.acls.trees[kmsg.ACLResourceTypeTopic]; len(tree.children)+len(tree.prefixes.all)+len(p.acls.byPrincipal) > 0 {
+	tree := p.acls.trees[kmsg.ACLResourceTypeTopic]
+	if len(tree.children)+len(tree.prefixes.all)+len(p.acls.byPrincipal) > 0 {
 		t.Errorf("%+v", p.acls)
 	}
 }
@@ -207,7 +230,8 @@ func TestASetWithoutACLsKeepsNoMemory(t *testing.T) {
 func TestTheWildcardMatchesANameThatBeginsWithIt(t *testing.T) {
 	acls, policy := NewSet(), Policy{AllowIfNoACL: true}
 	acls.Add(env.UUID{}, ACL{kmsg.ACLResourceTypeGroup, "*", literal, "User:*", "*", kmsg.ACLOperationAll, deny})
-	if policy.Decide(acls, &wire.Sender{Principal: "User:a"}, wire.Action{Operation: kmsg.ACLOperationRead, Type: kmsg.ACLResourceTypeGroup, Name: "*a"}).Allowed {
+	if policy.Decide(acls, &wire.Sender{Principal: "User:a"},
+		wire.Action{Operation: kmsg.ACLOperationRead, Type: kmsg.ACLResourceTypeGroup, Name: "*a"}).Allowed {
 		t.Error("it is allowed")
 	}
 }

@@ -28,7 +28,8 @@ func (e *Entry) clientKey() clientKey {
 }
 
 func (p *patternEntries) add(e *Entry) {
-	if p.all = append(p.all, e); p.index != nil {
+	p.all = append(p.all, e)
+	if p.index != nil {
 		p.index.add(e)
 	} else if len(p.all) > maxUnindexed {
 		p.index = &clientIndex{lists: entryLists[clientKey]{}}
@@ -39,7 +40,8 @@ func (p *patternEntries) add(e *Entry) {
 }
 
 func (p *patternEntries) remove(e *Entry) {
-	if p.all = without(p.all, e); len(p.all) == 0 {
+	p.all = without(p.all, e)
+	if len(p.all) == 0 {
 		p.index = nil
 	} else if p.index != nil {
 		p.index.lists.remove(e.clientKey(), e)
@@ -78,7 +80,8 @@ type entryLists[K comparable] map[K][]*Entry
 func (l entryLists[K]) add(key K, e *Entry) { l[key] = append(l[key], e) }
 
 func (l entryLists[K]) remove(key K, e *Entry) {
-	if l[key] = without(l[key], e); len(l[key]) == 0 {
+	l[key] = without(l[key], e)
+	if len(l[key]) == 0 {
 		delete(l, key)
 	}
 }

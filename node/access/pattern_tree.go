@@ -55,7 +55,9 @@ func (t *patternTree) ensureChild(rest string) *patternTree {
 	}
 	if common < len(child.label) {
 		child.label = newLabel(child.label[common:])
-		t.children[at] = patternTree{label: newLabel(rest[:common]), firstBytes: []byte{child.label[0]}, children: []patternTree{child}}
+		t.children[at] = patternTree{
+			label: newLabel(rest[:common]), firstBytes: []byte{child.label[0]}, children: []patternTree{child},
+		}
 	}
 	return &t.children[at]
 }
@@ -76,7 +78,8 @@ func (t *patternTree) removeAt(rest string, isPrefix bool, e *Entry) {
 	}
 	at := slices.Index(t.firstBytes, rest[0])
 	child := &t.children[at]
-	if child.removeAt(rest[len(child.label):], isPrefix, e); len(child.children)+len(child.literals.all)+len(child.prefixes.all) == 0 {
+	child.removeAt(rest[len(child.label):], isPrefix, e)
+	if len(child.children)+len(child.literals.all)+len(child.prefixes.all) == 0 {
 		t.firstBytes, t.children = slices.Delete(t.firstBytes, at, at+1), slices.Delete(t.children, at, at+1)
 	}
 }

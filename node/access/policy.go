@@ -48,7 +48,7 @@ func (p *Policy) Decide(acls *Set, from *wire.Sender, action wire.Action) Decisi
 		return Decision{Allowed: true, isSuperUser: true}
 	}
 	d := acls.decide(from, action, true)
-	d.Allowed = d.Allowed || !d.hasACLs && p.AllowIfNoACL
+	d.Allowed = d.Allowed || (!d.hasACLs && p.AllowIfNoACL)
 	return d
 }
 
@@ -72,7 +72,8 @@ func (d *Decision) consider(entries []*Entry, from *wire.Sender, op kmsg.ACLOper
 
 // canBeChangedBy reports whether an ACL that matches would take precedence.
 func (d *Decision) canBeChangedBy(e *Entry) bool {
-	return d.entry == nil || d.Allowed && e.Permission == deny || mutant.On("J12") // J12: a narrower ACL overrules one that denies
+	// J12: a narrower ACL overrules one that denies
+	return d.entry == nil || (d.Allowed && e.Permission == deny) || mutant.On("J12")
 }
 
 // probeName is the resource with which Kafka's authorizeByResourceType tries super users and the default.
@@ -87,9 +88,11 @@ func (p *Policy) AllowsAny(acls *Set, from *wire.Sender, op kmsg.ACLOperation, o
 	allows := func(e *Entry) bool {
 		name, isPrefix := e.place()
 		return e.Type == of && e.Permission == allow && (e.Operation == op || e.Operation == kmsg.ACLOperationAll) &&
-			e.matchesClient(from) && acls.decide(from, wire.Action{Operation: op, Type: of, Name: name}, !isPrefix).Allowed
+			e.matchesClient(from) &&
+			acls.decide(from, wire.Action{Operation: op, Type: of, Name: name}, !isPrefix).Allowed
 	}
-	return slices.ContainsFunc(acls.byPrincipal[from.Principal], allows) || slices.ContainsFunc(acls.byPrincipal[wildcardPrincipal], allows)
+	return slices.ContainsFunc(acls.byPrincipal[from.Principal], allows) ||
+		slices.ContainsFunc(acls.byPrincipal[wildcardPrincipal], allows)
 }
 
 // AllowsNone reports whether an operation is denied on every possible resource of a type. Unlike AllowsAny, which

@@ -104,7 +104,7 @@ func (b *Broker) synonyms(name string) (found []Synonym) {
 	for _, l := range b.layers() {
 		for _, synonym := range synonymNames(name) {
 			v, ok := l.get(synonym)
-			if !ok || len(found) == 0 && synonym != name {
+			if !ok || (len(found) == 0 && synonym != name) {
 				continue
 			}
 			found = append(found, Synonym{synonym, unlessSecret(v, isSecret), l.source})

@@ -39,16 +39,21 @@ func groupRules() (all []rule) {
 	for _, name := range boundedGroupKeys {
 		defaultKey, minKey, maxKey := boundsOf(name)
 		if minKey != "" {
-			all = append(all, rule{[]string{defaultKey, minKey}, func(b *Broker) string { return b.requireAtMost(minKey, defaultKey) }})
+			all = append(all, rule{[]string{defaultKey, minKey}, func(b *Broker) string {
+				return b.requireAtMost(minKey, defaultKey)
+			}})
 		}
 		if maxKey != "" {
-			all = append(all, rule{[]string{defaultKey, maxKey}, func(b *Broker) string { return b.requireAtMost(defaultKey, maxKey) }})
+			all = append(all, rule{[]string{defaultKey, maxKey}, func(b *Broker) string {
+				return b.requireAtMost(defaultKey, maxKey)
+			}})
 		}
 	}
 	for _, kind := range []string{"consumer", "share", "streams"} {
 		heartbeat, session := "group."+kind+".heartbeat.interval.ms", "group."+kind+".session.timeout.ms"
 		all = append(all, rule{[]string{heartbeat, session}, func(b *Broker) string {
-			return messageIf(b.intValue(heartbeat) >= b.intValue(session), fmt.Sprintf("%s must be less than %s", heartbeat, session))
+			return messageIf(b.intValue(heartbeat) >= b.intValue(session),
+				fmt.Sprintf("%s must be less than %s", heartbeat, session))
 		}})
 	}
 	return all

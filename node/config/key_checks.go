@@ -149,7 +149,8 @@ func shareOffsetReset(v value) error {
 	if s == "latest" || s == "earliest" {
 		return nil
 	}
-	if d, ok := strings.CutPrefix(s, "by_duration:"); ok && isoDurationForm.MatchString(d) && strings.ContainsAny(d, "0123456789") {
+	d, ok := strings.CutPrefix(s, "by_duration:")
+	if ok && isoDurationForm.MatchString(d) && strings.ContainsAny(d, "0123456789") {
 		return nil
 	}
 	return errors.New("must be latest, earliest or by_duration:PnDTnHnMn.nS")

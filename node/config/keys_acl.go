@@ -10,10 +10,14 @@ const StandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthori
 
 // aclKeys configure the authorizer.
 var aclKeys = []Key{
-	{"allow.everyone.if.no.acl.found", boolean, new("false"), nil, Supported | Unlisted, "Whether every client may use a resource that no ACL is about."},
-	{"odradek.acl.log.allowed", boolean, new("false"), nil, Supported | Unlisted, "Whether the audit log has allowed actions, too."},
-	{"odradek.acl.report.only", boolean, new("false"), nil, Supported | Unlisted, "Whether denied actions are only logged, and still carried out."},
-	{"super.users", text, new(""), principalList, Supported | Unlisted, "Principals that may do everything, separated by semicolons. The nodes must be among them."},
+	{"allow.everyone.if.no.acl.found", boolean, new("false"), nil, Supported | Unlisted,
+		"Whether every client may use a resource that no ACL is about."},
+	{"odradek.acl.log.allowed", boolean, new("false"), nil, Supported | Unlisted,
+		"Whether the audit log has allowed actions, too."},
+	{"odradek.acl.report.only", boolean, new("false"), nil, Supported | Unlisted,
+		"Whether denied actions are only logged, and still carried out."},
+	{"super.users", text, new(""), principalList, Supported | Unlisted,
+		"Principals that may do everything, separated by semicolons. The nodes must be among them."},
 }
 
 // authorizerClass accepts StandardAuthorizer or none. To ignore another class would allow everything.
@@ -37,7 +41,8 @@ func principalList(v value) error {
 // SplitPrincipals returns the principals in the value of super.users.
 func SplitPrincipals(list string) (principals []string) {
 	for p := range strings.SplitSeq(list, ";") {
-		if p = strings.TrimSpace(p); p != "" {
+		p = strings.TrimSpace(p)
+		if p != "" {
 			principals = append(principals, p)
 		}
 	}

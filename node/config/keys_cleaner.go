@@ -2,7 +2,8 @@ package config
 
 // cleanerKeys configure compaction.
 var cleanerKeys = []Key{
-	{"log.cleaner.backoff.ms", long, new("15000"), atLeast(0), Supported | ClusterWide, "Pause when there is nothing to compact."},
+	{"log.cleaner.backoff.ms", long, new("15000"), atLeast(0), Supported | ClusterWide,
+		"Pause when there is nothing to compact."},
 	{
 		"log.cleaner.dedupe.buffer.size", long, new("134217728"), nil, Supported | ClusterWide,
 		"Bytes for the table of keys, of all shards together.",
@@ -12,7 +13,8 @@ var cleanerKeys = []Key{
 		"How long a compacted log keeps tombstones.",
 	},
 	{"log.cleaner.enable", boolean, new("true"), nil, Supported, "Whether logs are compacted."},
-	{"log.cleaner.io.buffer.load.factor", double, new("0.9"), nil, Supported | ClusterWide, "How full the table of keys may get."},
+	{"log.cleaner.io.buffer.load.factor", double, new("0.9"), nil, Supported | ClusterWide,
+		"How full the table of keys may get."},
 	{
 		"log.cleaner.io.buffer.size", integer, new("524288"), atLeast(0), Supported | ClusterWide,
 		"Bytes that compaction writes at a time, of all shards together.",
@@ -33,5 +35,6 @@ var cleanerKeys = []Key{
 		"log.cleaner.min.compaction.lag.ms", long, new("0"), atLeast(0), Supported | ClusterWide,
 		"Minimum age of records that are compacted.",
 	},
-	{"log.cleaner.threads", integer, new("1"), atLeast(0), Supported | ClusterWide, "0 turns compaction off; otherwise each shard compacts its logs."},
+	{"log.cleaner.threads", integer, new("1"), atLeast(0), Supported | ClusterWide,
+		"0 turns compaction off; otherwise each shard compacts its logs."},
 }

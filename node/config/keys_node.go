@@ -5,14 +5,16 @@ import "errors"
 // nodeKeys configure the identity and the roles of a node, and its threads.
 var nodeKeys = []Key{
 	{"alter.config.policy.class.name", class, nil, noPolicy, 0, "Java class that can reject changes of configs."},
-	{"auto.create.topics.enable", boolean, new("true"), nil, Supported, "Whether a missing topic is created when a client requests it."},
+	{"auto.create.topics.enable", boolean, new("true"), nil, Supported,
+		"Whether a missing topic is created when a client requests it."},
 	{
 		"auto.leader.rebalance.enable", boolean, new("true"), nil, Supported,
 		"Whether partitions are moved back to their preferred leaders automatically.",
 	},
 	{"background.threads", integer, new("10"), atLeast(1), ClusterWide, "Threads for background work."},
 	{"broker.id", integer, new("-1"), nil, Supported, "Old name of node.id. If both are set, they must be equal."},
-	{"broker.rack", text, nil, nil, Supported, "The rack or availability zone of the node. Replicas are distributed over racks."},
+	{"broker.rack", text, nil, nil, Supported,
+		"The rack or availability zone of the node. Replicas are distributed over racks."},
 	{
 		"config.providers", list, new(""), noEmptyElements, Supported | ClusterWide | StaticOnly,
 		"Names of config providers for values of other keys.",
@@ -53,7 +55,8 @@ var nodeKeys = []Key{
 	},
 	{"node.id", integer, nil, atLeast(0), Supported, "The id of this node, unique in its cluster."},
 	{"num.io.threads", integer, new("8"), atLeast(1), ClusterWide, "Threads that serve requests."},
-	{"num.partitions", integer, new("1"), atLeast(1), Supported, "Number of partitions of new topics, if the request contains none."},
+	{"num.partitions", integer, new("1"), atLeast(1), Supported,
+		"Number of partitions of new topics, if the request contains none."},
 	{
 		"num.recovery.threads.per.data.dir", integer, new("2"), atLeast(1), ClusterWide,
 		"Threads that recover logs at the start, for each log directory.",

@@ -15,7 +15,8 @@ var oauthKeys = []Key{
 		"Algorithm that signs an assertion.",
 	},
 	{"sasl.oauthbearer.assertion.claim.aud", text, nil, nil, 0, "Audience of an assertion."},
-	{"sasl.oauthbearer.assertion.claim.exp.seconds", integer, new("300"), between(0, 86400), 0, "Life of an assertion."},
+	{"sasl.oauthbearer.assertion.claim.exp.seconds", integer, new("300"), between(0, 86400),
+		0, "Life of an assertion."},
 	{"sasl.oauthbearer.assertion.claim.iss", text, nil, nil, 0, "Issuer of an assertion."},
 	{"sasl.oauthbearer.assertion.claim.jti.include", boolean, new("false"), nil, 0, "Whether an assertion has an id."},
 	{
@@ -33,7 +34,8 @@ var oauthKeys = []Key{
 	{"sasl.oauthbearer.client.credentials.client.id", text, nil, nil, Supported, "Id of the client."},
 	{"sasl.oauthbearer.client.credentials.client.secret", password, nil, nil, Supported, "Secret of the client."},
 	{"sasl.oauthbearer.clock.skew.seconds", integer, new("30"), nil, Supported, "How far clocks may differ."},
-	{"sasl.oauthbearer.expected.audience", list, new(""), noEmptyElements, Supported, "Audiences that a token may have."},
+	{"sasl.oauthbearer.expected.audience", list, new(""), noEmptyElements, Supported,
+		"Audiences that a token may have."},
 	{"sasl.oauthbearer.expected.issuer", text, nil, nil, Supported, "Issuer that a token must have."},
 	{
 		"sasl.oauthbearer.jwks.endpoint.refresh.ms", long, new("3600000"), nil, Supported,
@@ -49,11 +51,13 @@ var oauthKeys = []Key{
 	},
 	{"sasl.oauthbearer.jwks.endpoint.url", text, nil, nil, Supported, "Where the keys of the issuer are."},
 	{
-		"sasl.oauthbearer.jwt.retriever.class", class, new("org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever"), nil, 0,
+		"sasl.oauthbearer.jwt.retriever.class", class,
+		new("org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever"), nil, 0,
 		"A Java class that gets tokens.",
 	},
 	{
-		"sasl.oauthbearer.jwt.validator.class", class, new("org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator"), nil, 0,
+		"sasl.oauthbearer.jwt.validator.class", class,
+		new("org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator"), nil, 0,
 		"A Java class that checks tokens.",
 	},
 	{"sasl.oauthbearer.scope", text, nil, nil, Supported, "Scope that is asked for."},

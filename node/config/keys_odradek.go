@@ -11,10 +11,13 @@ var odradekKeys = []Key{
 	},
 	{
 		"log.scrub.bytes.per.second", long, new("1048576"), atLeast(0), Supported,
-		"Bytes per second that each shard reads from its logs to find damaged records. They are replaced from other replicas. 0 disables this.",
+		"Bytes per second that each shard reads from its logs to find damaged records. " +
+			"They are replaced from other replicas. 0 disables this.",
 	},
-	{"log.scrub.interval.ms", long, new("86400000"), atLeast(1), Supported, "How often all logs are checked for damaged records."},
-	{"odradek.http.address", text, nil, nil, Supported, "HOST:PORT or :PORT at which /metrics, /healthz and /readyz are served over HTTP. Default: none."},
+	{"log.scrub.interval.ms", long, new("86400000"), atLeast(1), Supported,
+		"How often all logs are checked for damaged records."},
+	{"odradek.http.address", text, nil, nil, Supported,
+		"HOST:PORT or :PORT at which /metrics, /healthz and /readyz are served over HTTP. Default: none."},
 	{
 		"odradek.initial.version", integer, new("-1"), between(-1, 32767), Supported,
 		"Level of odradek.version with which a new cluster starts, so that older binaries can join it. " +
@@ -26,14 +29,18 @@ var odradekKeys = []Key{
 	},
 	{
 		"odradek.journal.bytes", long, new("134217728"), between(0, 4<<30), Supported,
-		"Largest size of the journal that each shard keeps in each log directory, with which one sync makes small appends to all partitions durable; less than 4096 is none, and each file is synced by itself.",
+		"Largest size of the journal that each shard keeps in each log directory, with which one sync makes " +
+			"small appends to all partitions durable; less than 4096 is none, and each file is synced by itself.",
 	},
 	{"odradek.log.format", text, new("text"), oneOf("text", "json"), Supported, "Format of the node's log."},
-	{"odradek.log.level", text, new("INFO"), oneOfFold(env.LevelNames...), Supported, "Level of the root logger at the start."},
-	{"odradek.loggers", list, new(""), loggerLevels, Supported, "Levels of other loggers at the start, as a list of logger=LEVEL."},
+	{"odradek.log.level", text, new("INFO"), oneOfFold(env.LevelNames...), Supported,
+		"Level of the root logger at the start."},
+	{"odradek.loggers", list, new(""), loggerLevels, Supported,
+		"Levels of other loggers at the start, as a list of logger=LEVEL."},
 	{
 		"odradek.metrics.limit", integer, new("4000"), atLeast(0), Supported,
-		"Number of topics, of partitions, of groups and of committed offsets for which each shard exports series of their own.",
+		"Number of topics, of partitions, of groups and of committed offsets for which each shard exports series " +
+			"of their own.",
 	},
 	{
 		"odradek.offsets.retention.ms", long, new("0"), atLeast(0), Supported | Unlisted,
@@ -41,18 +48,22 @@ var odradekKeys = []Key{
 	},
 	{
 		"odradek.open.at.start", long, new("1000"), atLeast(0), Supported,
-		"Number of logs without other replicas that each shard opens at its start. The others are opened when they are used, or later in the background.",
+		"Number of logs without other replicas that each shard opens at its start. " +
+			"The others are opened when they are used, or later in the background.",
 	},
 	{
 		"odradek.reserve.bytes", long, new("16777216"), between(0, 1<<30), Supported,
-		"Size of a reserve file in each log directory. It is deleted when the disk is full, so that the node can start, serve reads and delete records. 0 disables it.",
+		"Size of a reserve file in each log directory. It is deleted when the disk is full, " +
+			"so that the node can start, serve reads and delete records. 0 disables it.",
 	},
 	{"odradek.rest.ms", long, new("300000"), atLeast(0), Supported, "Old name of log.max.idle.ms."},
 	{
 		"odradek.storage.mark.ms", long, new("60000"), atLeast(100), Supported,
-		"How often a new mark is written into the log directories and stored by the controller. It reveals a directory that was restored from an older copy.",
+		"How often a new mark is written into the log directories and stored by the controller. " +
+			"It reveals a directory that was restored from an older copy.",
 	},
-	{"num.shards", integer, new("1"), between(1, 1024), Supported, "Number of shards of the node. Each one runs on its own core and serves a part of the partitions."},
+	{"num.shards", integer, new("1"), between(1, 1024), Supported,
+		"Number of shards of the node. Each one runs on its own core and serves a part of the partitions."},
 }
 
 // renamedKeys are old names that remain valid. Load takes a setting of the old name for one of the current

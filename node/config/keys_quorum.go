@@ -10,12 +10,14 @@ var quorumKeys = []Key{
 		"broker.session.timeout.ms", integer, new("9000"), atLeast(20), Supported,
 		"Time without a heartbeat after which a broker is fenced.",
 	},
-	{"controller.listener.names", list, nil, notEmpty, Supported, "Names of the listeners for controllers, separated by commas."},
+	{"controller.listener.names", list, nil, notEmpty, Supported,
+		"Names of the listeners for controllers, separated by commas."},
 	{
 		"controller.quorum.append.linger.ms", integer, new("25"), atLeast(0), 0,
 		"How long metadata records wait for more to be written together.",
 	},
-	{"controller.quorum.auto.join.enable", boolean, new("false"), nil, 0, "Whether a controller becomes a voter automatically."},
+	{"controller.quorum.auto.join.enable", boolean, new("false"), nil, 0,
+		"Whether a controller becomes a voter automatically."},
 	{
 		"controller.quorum.bootstrap.servers", list, new(""), noEmptyElements, Supported,
 		"Addresses of controllers, each as host:port. For a quorum whose voters are stored in the metadata log.",
@@ -57,7 +59,8 @@ var quorumKeys = []Key{
 		"initial.broker.registration.timeout.ms", integer, new("60000"), nil, 0,
 		"How long a broker tries to register with the active controller.",
 	},
-	{"metadata.log.dir", text, nil, nil, Supported, "Directory of the metadata log; the first log directory if not given."},
+	{"metadata.log.dir", text, nil, nil, Supported,
+		"Directory of the metadata log; the first log directory if not given."},
 	{
 		"metadata.log.max.record.bytes.between.snapshots", long, new("20971520"), atLeast(1), Supported,
 		"Bytes of metadata after which a snapshot is made.",

@@ -66,7 +66,8 @@ var remoteKeys = []Key{
 		"remote.log.manager.task.retry.backoff.max.ms", long, new("30000"), atLeast(1), Unlisted,
 		"Longest pause after a failure.",
 	},
-	{"remote.log.manager.task.retry.backoff.ms", long, new("500"), atLeast(1), Unlisted, "First pause after a failure."},
+	{"remote.log.manager.task.retry.backoff.ms", long, new("500"), atLeast(1), Unlisted,
+		"First pause after a failure."},
 	{
 		"remote.log.manager.task.retry.jitter", double, new("0.2"), between(0, 0.5), Unlisted,
 		"Share of chance in the pauses after failures.",

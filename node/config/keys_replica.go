@@ -8,8 +8,10 @@ var replicaKeys = []Key{
 		"Longest pause after a failed fetch; 20 at least.",
 	},
 	{"replica.fetch.max.bytes", integer, new("1048576"), atLeast(0), Supported, "Bytes to fetch of each partition."},
-	{"replica.fetch.min.bytes", integer, new("1"), nil, Supported, "Minimum size of a fetch response; the leader waits until it is reached."},
-	{"replica.fetch.response.max.bytes", integer, new("10485760"), atLeast(0), Supported, "Bytes of one fetch of a follower."},
+	{"replica.fetch.min.bytes", integer, new("1"), nil, Supported,
+		"Minimum size of a fetch response; the leader waits until it is reached."},
+	{"replica.fetch.response.max.bytes", integer, new("10485760"), atLeast(0), Supported,
+		"Bytes of one fetch of a follower."},
 	{
 		"replica.fetch.wait.max.ms", integer, new("500"), nil, Supported,
 		"How long the leader waits until there is enough to fetch; 10 at least.",
@@ -24,7 +26,8 @@ var replicaKeys = []Key{
 	},
 	{
 		"replica.selector.class", text, nil, nil, Supported,
-		"Which replica a consumer reads: org.apache.kafka.common.replica.RackAwareReplicaSelector is one of its rack, anything else the leader.",
+		"Which replica a consumer reads: org.apache.kafka.common.replica.RackAwareReplicaSelector is one of " +
+			"its rack, anything else the leader.",
 	},
 	{
 		"replica.socket.receive.buffer.bytes", integer, new("65536"), nil, 0,

@@ -3,7 +3,8 @@ package config
 // saslKeys configure SASL.
 var saslKeys = []Key{
 	{"sasl.client.callback.handler.class", class, nil, nil, 0, "A Java class that answers for a client."},
-	{"sasl.enabled.mechanisms", list, new("GSSAPI"), noEmptyElements, Supported | PerBroker, "Mechanisms that clients may use."},
+	{"sasl.enabled.mechanisms", list, new("GSSAPI"), noEmptyElements, Supported | PerBroker,
+		"Mechanisms that clients may use."},
 	{"sasl.jaas.config", password, nil, nil, Supported | PerBroker, "Login settings of a listener and mechanism."},
 	{"sasl.kerberos.kinit.cmd", text, new("/usr/bin/kinit"), nil, PerBroker, "Path of kinit."},
 	{"sasl.kerberos.min.time.before.relogin", long, new("60000"), nil, PerBroker, "Shortest time between two logins."},
@@ -40,7 +41,8 @@ var saslKeys = []Key{
 	{"sasl.login.retry.backoff.max.ms", long, new("10000"), nil, 0, "Longest pause between attempts to log in."},
 	{"sasl.login.retry.backoff.ms", long, new("100"), nil, 0, "First pause between attempts to log in."},
 	{"sasl.mechanism.controller.protocol", text, new("GSSAPI"), nil, Supported, "Mechanism towards controllers."},
-	{"sasl.mechanism.inter.broker.protocol", text, new("GSSAPI"), nil, Supported | PerBroker, "Mechanism between brokers."},
+	{"sasl.mechanism.inter.broker.protocol", text, new("GSSAPI"), nil, Supported | PerBroker,
+		"Mechanism between brokers."},
 	{"sasl.server.callback.handler.class", class, nil, nil, Supported, "A Java class that answers for a server."},
 	{
 		"sasl.server.max.receive.size", integer, new("524288"), atLeast(1), Supported,

@@ -2,7 +2,8 @@ package config
 
 // securityKeys configure authentication and authorization.
 var securityKeys = []Key{
-	{"authorizer.class.name", text, new(""), authorizerClass, Supported, "Enables ACLs: " + StandardAuthorizer + ". Empty: every client may do everything."},
+	{"authorizer.class.name", text, new(""), authorizerClass, Supported,
+		"Enables ACLs: " + StandardAuthorizer + ". Empty: every client may do everything."},
 	{"connections.max.reauth.ms", long, new("0"), nil, Supported, "How long an authentication holds; 0 for ever."},
 	{
 		"delegation.token.expiry.check.interval.ms", long, new("3600000"), atLeast(1), 0,
@@ -18,7 +19,8 @@ var securityKeys = []Key{
 	},
 	{"delegation.token.secret.key", password, nil, nil, 0, "Secret with which delegation tokens are made."},
 	{
-		"principal.builder.class", class, new("org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder"), nil, PerBroker,
+		"principal.builder.class", class,
+		new("org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder"), nil, PerBroker,
 		"A Java class that names the principal of a connection.",
 	},
 	{"security.providers", text, nil, nil, 0, "Java classes of security providers."},

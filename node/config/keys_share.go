@@ -24,7 +24,8 @@ var shareKeys = []Key{
 		"How often a record is delivered at most.",
 	},
 	{
-		"group.share.dlq.manager.class.name", text, new("org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager"), nil, Unlisted,
+		"group.share.dlq.manager.class.name", text,
+		new("org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager"), nil, Unlisted,
 		"A Java class that writes dead letters.",
 	},
 	{"group.share.heartbeat.interval.ms", integer, new("5000"), atLeast(1), 0, "Time between heartbeats of a member."},
@@ -87,7 +88,8 @@ var shareKeys = []Key{
 		"Records of a partition that may be locked at one time.",
 	},
 	{
-		"group.share.persister.class.name", text, new("org.apache.kafka.server.share.persister.DefaultStatePersister"), nil, Unlisted,
+		"group.share.persister.class.name", text, new("org.apache.kafka.server.share.persister.DefaultStatePersister"),
+		nil, Unlisted,
 		"A Java class that keeps the state of share groups.",
 	},
 	{

@@ -23,7 +23,8 @@ var tierKeys = []Key{
 		"Most bytes that a plugin may attach to a segment.",
 	},
 	{
-		"remote.log.metadata.manager.class.name", text, new("org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager"), notEmpty, 0,
+		"remote.log.metadata.manager.class.name", text,
+		new("org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager"), notEmpty, 0,
 		"A Java class that keeps the metadata of remote segments.",
 	},
 	{"remote.log.metadata.manager.class.path", text, nil, nil, 0, "Where the class that keeps remote metadata lies."},

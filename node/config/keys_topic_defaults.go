@@ -5,7 +5,8 @@ var topicDefaultKeys = []Key{
 	{"compression.gzip.level", integer, new("-1"), gzipLevel, Supported | ClusterWide, "Level of gzip."},
 	{"compression.lz4.level", integer, new("9"), between(1, 17), Supported | ClusterWide, "Level of lz4."},
 	{
-		"compression.type", text, new("producer"), oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"), Supported | ClusterWide,
+		"compression.type", text, new("producer"), oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
+		Supported | ClusterWide,
 		"How logs are compressed; producer keeps what the producer chose.",
 	},
 	{"compression.zstd.level", integer, new("3"), between(-131072, 22), Supported | ClusterWide, "Level of zstd."},
@@ -38,10 +39,12 @@ var topicDefaultKeys = []Key{
 		"How far a record's timestamp may lie in the past.",
 	},
 	{
-		"log.message.timestamp.type", text, new("CreateTime"), oneOf("CreateTime", "LogAppendTime"), Supported | ClusterWide,
+		"log.message.timestamp.type", text, new("CreateTime"), oneOf("CreateTime", "LogAppendTime"),
+		Supported | ClusterWide,
 		"Whether records keep the timestamp of their producer or get that of their arrival.",
 	},
-	{"log.preallocate", boolean, new("false"), nil, ClusterWide, "Whether the disk space of a segment is allocated when it is created."},
+	{"log.preallocate", boolean, new("false"), nil, ClusterWide,
+		"Whether the disk space of a segment is allocated when it is created."},
 	{
 		"log.retention.bytes", long, new("-1"), nil, Supported | ClusterWide,
 		"Size of a partition beyond which old segments are removed; -1 for no limit.",
@@ -64,8 +67,10 @@ var topicDefaultKeys = []Key{
 		"log.roll.jitter.ms", long, nil, nil, Supported | ClusterWide,
 		"Maximum random time by which a segment ends earlier; takes precedence over log.roll.jitter.hours.",
 	},
-	{"log.roll.ms", long, nil, nil, Supported | ClusterWide, "Age at which a segment ends; goes before log.roll.hours."},
-	{"log.segment.bytes", integer, new("1073741824"), atLeast(1048576), Supported | ClusterWide, "Size at which a segment ends."},
+	{"log.roll.ms", long, nil, nil, Supported | ClusterWide,
+		"Age at which a segment ends; goes before log.roll.hours."},
+	{"log.segment.bytes", integer, new("1073741824"), atLeast(1048576), Supported | ClusterWide,
+		"Size at which a segment ends."},
 	{
 		"log.segment.delete.delay.ms", long, new("60000"), atLeast(0), Supported | ClusterWide,
 		"How long the files of a deleted topic are kept, unless the disk is full.",
@@ -74,7 +79,8 @@ var topicDefaultKeys = []Key{
 		"max.decompressed.message.bytes", integer, new("2147483639"), between(1, 2147483639), Supported | ClusterWide,
 		"Maximum size of each record in a compressed batch, after decompression, in bytes.",
 	},
-	{"message.max.bytes", integer, new("1048588"), atLeast(0), Supported | ClusterWide, "Maximum size of a batch in bytes."},
+	{"message.max.bytes", integer, new("1048588"), atLeast(0), Supported | ClusterWide,
+		"Maximum size of a batch in bytes."},
 	{
 		"min.insync.replicas", integer, new("1"), atLeast(1), Supported | ClusterWide,
 		"Minimum number of in-sync replicas for writes with acks=all.",

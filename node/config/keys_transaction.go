@@ -38,7 +38,8 @@ var transactionKeys = []Key{
 		"transaction.state.log.num.partitions", integer, new("50"), between(1, 10000), Supported,
 		"Partitions of the transaction topic.",
 	},
-	{"transaction.state.log.replication.factor", short, new("3"), atLeast(1), Supported, "Replicas of the transaction topic."},
+	{"transaction.state.log.replication.factor", short, new("3"), atLeast(1), Supported,
+		"Replicas of the transaction topic."},
 	{
 		"transaction.state.log.segment.bytes", integer, new("104857600"), atLeast(1048576), Supported,
 		"Segment size of the transaction topic.",

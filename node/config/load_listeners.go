@@ -27,22 +27,26 @@ func (l *loader) loadListeners(b *Broker) {
 	}
 	for _, name := range controllers {
 		if b.IsController() && !hasListener(all, name) {
-			l.addError(fmt.Errorf("controller.listener.names: there is no listener %s in listeners", name), "controller.listener.names")
+			l.addError(fmt.Errorf("controller.listener.names: there is no listener %s in listeners", name),
+				"controller.listener.names")
 		}
 	}
 	if !b.IsBroker() {
 		if len(b.Listeners) > 0 {
-			l.addError(fmt.Errorf("listeners: %s is not in controller.listener.names, but process.roles makes this node a controller only", b.Listeners[0].Name), "listeners")
+			l.addError(fmt.Errorf("listeners: %s is not in controller.listener.names, "+
+				"but process.roles makes this node a controller only", b.Listeners[0].Name), "listeners")
 		}
 		l.loadVoters(b)
 		l.setAdvertised(b, all, controllers)
 		return
 	}
 	if !b.IsController() && len(b.ControllerListeners) > 0 {
-		l.addError(fmt.Errorf("listeners: %s is in controller.listener.names, but process.roles makes this node a broker only", b.ControllerListeners[0].Name), "listeners")
+		l.addError(fmt.Errorf("listeners: %s is in controller.listener.names, "+
+			"but process.roles makes this node a broker only", b.ControllerListeners[0].Name), "listeners")
 	}
 	if len(b.Listeners) == 0 {
-		l.addError(fmt.Errorf("listeners: a broker needs a listener that is not in controller.listener.names"), "listeners")
+		l.addError(fmt.Errorf("listeners: a broker needs a listener that is not in controller.listener.names"),
+			"listeners")
 	}
 	if l.setAdvertised(b, all, controllers) {
 		l.setInterBrokerListener(b)
@@ -173,17 +177,20 @@ func (l *loader) loadVoters(b *Broker) {
 	const key, seeds = "controller.quorum.voters", "controller.quorum.bootstrap.servers"
 	var err error
 	b.BootstrapServers = b.listValue(seeds)
-	if b.Voters, err = parseVoters(b.listValue(key)); err != nil {
+	b.Voters, err = parseVoters(b.listValue(key))
+	if err != nil {
 		l.addError(fmt.Errorf("%s: %w", key, err), key)
 		return
 	}
 	named := slices.ContainsFunc(b.Voters, func(v Voter) bool { return v.ID == b.NodeID })
 	switch {
 	case b.IsController() && len(b.Voters) > 0 && !named:
-		const form = "%s: node %d is missing, but process.roles makes it a controller: check node.id, or add this node to the list"
+		const form = "%s: node %d is missing, but process.roles makes it a controller: check node.id, " +
+			"or add this node to the list"
 		l.addError(fmt.Errorf(form, key, b.NodeID), key, "node.id", "process.roles")
 	case !b.IsController() && named:
-		l.addError(fmt.Errorf("%s: node %d is a voter, but process.roles does not make it a controller", key, b.NodeID), key, "node.id", "process.roles")
+		l.addError(fmt.Errorf("%s: node %d is a voter, but process.roles does not make it a controller", key, b.NodeID),
+			key, "node.id", "process.roles")
 	case !b.IsController() && len(b.Voters) == 0 && len(b.BootstrapServers) == 0:
 		l.addError(fmt.Errorf("%s or %s must be set on a node that is a broker only", key, seeds), key)
 	case b.IsController() && b.HasDynamicQuorum() && len(b.ControllerListeners) == 0:
@@ -210,7 +217,8 @@ func (l *loader) checkOwnVoter(b *Broker) {
 	for _, v := range b.Voters {
 		hasPort := slices.ContainsFunc(own, func(x Listener) bool { return x.Port == v.Port })
 		if v.ID == b.NodeID && len(own) > 0 && !hasPort {
-			l.addWarning(l.given[key], "%s: port %d of node %d is not that of its controller listener, which is %d. Other controllers cannot reach this node unless the port is forwarded",
+			l.addWarning(l.given[key], "%s: port %d of node %d is not that of its controller listener, which is %d. "+
+				"Other controllers cannot reach this node unless the port is forwarded",
 				key, v.Port, v.ID, own[0].Port)
 		}
 	}

@@ -21,11 +21,13 @@ var rules = append([]rule{
 		return messageIf(b.topicDefaultInt("segment.jitter.ms") < 0, "log.roll.jitter.ms must not be negative")
 	}},
 	{synonymFamilies[0], func(b *Broker) string {
-		return messageIf(b.topicDefaultInt("retention.ms") == 0, "log.retention.ms, log.retention.minutes and log.retention.hours must be -1 or at least 1")
+		return messageIf(b.topicDefaultInt("retention.ms") == 0,
+			"log.retention.ms, log.retention.minutes and log.retention.hours must be -1 or at least 1")
 	}},
 	{[]string{"log.cleaner.dedupe.buffer.size", "log.cleaner.threads"}, func(b *Broker) string {
 		size := b.intValue("log.cleaner.dedupe.buffer.size") / max(b.intValue("log.cleaner.threads"), 1)
-		return messageIf(size <= 1<<20, "log.cleaner.dedupe.buffer.size must be more than 1 MiB for each of log.cleaner.threads")
+		return messageIf(size <= 1<<20,
+			"log.cleaner.dedupe.buffer.size must be more than 1 MiB for each of log.cleaner.threads")
 	}},
 	{[]string{"replica.fetch.wait.max.ms", "replica.socket.timeout.ms"}, func(b *Broker) string {
 		return b.requireAtMost("replica.fetch.wait.max.ms", "replica.socket.timeout.ms")

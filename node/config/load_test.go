@@ -49,7 +49,8 @@ func TestKafkasServerPropertiesWork(t *testing.T) {
 	if diff := cmp.Diff([]Listener{{"CONTROLLER", "", 9093, "PLAINTEXT"}}, b.ControllerListeners); diff != "" {
 		t.Errorf("controllers (-want +got)\n%s", diff)
 	}
-	if b.NodeID != 1 || b.MetadataDir() != "/tmp/kraft-combined-logs" || b.InterBrokerListener != "PLAINTEXT" || b.RequestMaxBytes != 104857600 {
+	if b.NodeID != 1 || b.MetadataDir() != "/tmp/kraft-combined-logs" || b.InterBrokerListener != "PLAINTEXT" ||
+		b.RequestMaxBytes != 104857600 {
 		t.Errorf("%+v", b)
 	}
 	var ineffective []string
@@ -70,8 +71,9 @@ func TestNothingGivenIsASingleNode(t *testing.T) {
 		NodeID: 1, Roles: []string{"broker", "controller"}, LogDirs: []string{"/tmp/kafka-logs"}, NumShards: 1,
 		Listeners:           []Listener{{"PLAINTEXT", "", 9092, "PLAINTEXT"}},
 		Advertised:          []Listener{{"PLAINTEXT", "", 9092, "PLAINTEXT"}},
-		InterBrokerListener: "PLAINTEXT", BootstrapServers: []string{}, NumPartitions: 1, ReplicationFactor: 1, AutoCreateTopics: true,
-		DeleteTopics: true, FetchMaxBytes: 57671680, FetchSessionSlots: 1000,
+		InterBrokerListener: "PLAINTEXT", BootstrapServers: []string{}, NumPartitions: 1, ReplicationFactor: 1,
+		AutoCreateTopics: true,
+		DeleteTopics:     true, FetchMaxBytes: 57671680, FetchSessionSlots: 1000,
 		RequestMaxBytes: 104857600, QueuedMaxBytes: -1, ConnectionIdleMs: 600000, SendBufferBytes: 102400,
 		ReceiveBufferBytes: 102400, ProducerExpirationMs: 86400000, MaxConnections: math.MaxInt32,
 		MaxConnectionsPerIP: math.MaxInt32,
@@ -83,7 +85,8 @@ func TestNothingGivenIsASingleNode(t *testing.T) {
 }
 
 func TestOverridesGoBeforeTheFile(t *testing.T) {
-	b := mustLoad(t, "num.partitions=3\nnode.id=7", Setting{Key: "num.partitions", Value: "5"}, Setting{Key: "broker.rack", Value: "r"})
+	b := mustLoad(t, "num.partitions=3\nnode.id=7", Setting{Key: "num.partitions", Value: "5"},
+		Setting{Key: "broker.rack", Value: "r"})
 	if b.NumPartitions != 5 || b.NodeID != 7 || b.Rack != "r" {
 		t.Errorf("%+v", b)
 	}
@@ -162,7 +165,8 @@ func TestASecretIsNotInItsError(t *testing.T) {
 }
 
 func TestSettingsWithoutEffectAreWarnedOf(t *testing.T) {
-	_, warnings, err := parseAndLoad(t, "background.threads=1\nmy.key=1\nlistener.name.plaintext.max.connections=1\nnode.id=1\nnode.id=2")
+	_, warnings, err := parseAndLoad(t,
+		"background.threads=1\nmy.key=1\nlistener.name.plaintext.max.connections=1\nnode.id=1\nnode.id=2")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -173,7 +177,8 @@ func TestSettingsWithoutEffectAreWarnedOf(t *testing.T) {
 	want := []string{
 		"line 1: background.threads has no effect in Odradek",
 		"line 2: unknown property my.key is ignored",
-		"line 3: listener.name.plaintext.max.connections is ignored: Odradek does not support this setting for a single listener",
+		"line 3: listener.name.plaintext.max.connections is ignored: " +
+			"Odradek does not support this setting for a single listener",
 		"line 4: node.id is ignored: it is set again on line 5",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -204,7 +209,8 @@ func TestAVoterAddressWithAnotherPortThanTheListenerIsAWarning(t *testing.T) {
 		"controller.quorum.voters=1@a:3\nadvertised.listeners=PLAINTEXT://a:1,CONTROLLER://a:3": "",
 	} {
 		_, warnings, err := parseAndLoad(t, node+text)
-		if err != nil || len(warnings) != min(len(want), 1) || want != "" && !strings.HasPrefix(warnings[0].String(), want) {
+		if err != nil || len(warnings) != min(len(want), 1) ||
+			(want != "" && !strings.HasPrefix(warnings[0].String(), want)) {
 			t.Errorf("%q: %v, %v", text, warnings, err)
 		}
 	}

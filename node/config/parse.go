@@ -137,7 +137,8 @@ func controlCharacter(c byte) byte {
 // unicodeEscape parses the digits after \u. Two escapes can form one character, as in
 // \ud83d\ude00.
 func unicodeEscape(s string) (r rune, size int, err error) {
-	if r, err = fourDigits(s); err != nil || !utf16.IsSurrogate(r) {
+	r, err = fourDigits(s)
+	if err != nil || !utf16.IsSurrogate(r) {
 		return r, 4, err
 	}
 	if strings.HasPrefix(s[4:], `\u`) {

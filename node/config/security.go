@@ -30,7 +30,9 @@ func (b *Broker) IsSecured() bool {
 // isSecurityKey reports whether a key is read through Security, and so can be set for one listener.
 func isSecurityKey(name string) bool {
 	return strings.HasPrefix(name, "ssl.") || strings.HasPrefix(name, "sasl.") ||
-		slices.Contains([]string{"connections.max.reauth.ms", "connection.failed.authentication.delay.ms", "principal.builder.class"}, name)
+		slices.Contains([]string{
+			"connections.max.reauth.ms", "connection.failed.authentication.delay.ms", "principal.builder.class",
+		}, name)
 }
 
 // Security has the TLS and SASL settings of a listener or a client. The first of these is effective:
@@ -113,7 +115,8 @@ var builtInClass = regexp.MustCompile(`^org\.apache\.kafka\.common\.security\.[a
 func (s Security) CheckClasses(keys ...TextKey) error {
 	for _, key := range keys {
 		if class := s.Text(key); class != "" && !builtInClass.MatchString(class) {
-			return fmt.Errorf("%s is %s, and Odradek cannot run Java classes: remove the setting, see docs/security.md", key, class)
+			return fmt.Errorf("%s is %s, and Odradek cannot run Java classes: remove the setting, see docs/security.md",
+				key, class)
 		}
 	}
 	return nil

@@ -23,7 +23,8 @@ func TestATopicKnowsItsThrottledReplicas(t *testing.T) {
 	if !topic.LeaderThrottled.Has(7, 7) || !topic.FollowerThrottled.Has(1, 2) || topic.FollowerThrottled.Has(1, 1) {
 		t.Errorf("leader %v, follower %v", topic.LeaderThrottled, topic.FollowerThrottled)
 	}
-	if topic = b.Topic(nil); topic.LeaderThrottled.Has(0, 1) || topic.FollowerThrottled.Has(0, 1) {
+	topic = b.Topic(nil)
+	if topic.LeaderThrottled.Has(0, 1) || topic.FollowerThrottled.Has(0, 1) {
 		t.Error("replicas are throttled that the list does not contain")
 	}
 }

@@ -46,12 +46,13 @@ var topicDefaults = map[string][]brokerDefault{
 	"remote.copy.lag.bytes":           {{"log.remote.copy.lag.bytes", 1}},
 	"remote.copy.lag.ms":              {{"log.remote.copy.lag.ms", 1}},
 	"retention.bytes":                 {{"log.retention.bytes", 1}},
-	"retention.ms":                    {{"log.retention.ms", 1}, {"log.retention.minutes", minute}, {"log.retention.hours", hour}},
-	"segment.bytes":                   {{"log.segment.bytes", 1}},
-	"segment.index.bytes":             {{"log.index.size.max.bytes", 1}},
-	"segment.jitter.ms":               {{"log.roll.jitter.ms", 1}, {"log.roll.jitter.hours", hour}},
-	"segment.ms":                      {{"log.roll.ms", 1}, {"log.roll.hours", hour}},
-	"unclean.leader.election.enable":  {{"unclean.leader.election.enable", 1}},
+	"retention.ms": {{"log.retention.ms", 1}, {"log.retention.minutes", minute},
+		{"log.retention.hours", hour}},
+	"segment.bytes":                  {{"log.segment.bytes", 1}},
+	"segment.index.bytes":            {{"log.index.size.max.bytes", 1}},
+	"segment.jitter.ms":              {{"log.roll.jitter.ms", 1}, {"log.roll.jitter.hours", hour}},
+	"segment.ms":                     {{"log.roll.ms", 1}, {"log.roll.hours", hour}},
+	"unclean.leader.election.enable": {{"unclean.leader.election.enable", 1}},
 }
 
 // topicDefault returns the value of a topic's key without an override.

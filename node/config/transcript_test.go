@@ -78,7 +78,8 @@ func (tr *transcript) read(path string) (steps []transcriptStep) {
 			steps[len(steps)-1].lines = append(steps[len(steps)-1].lines, line[2:])
 		}
 	}
-	if tr.broker, _, err = Load(SettingsFrom(static), nil); err != nil {
+	tr.broker, _, err = Load(SettingsFrom(static), nil)
+	if err != nil {
 		tr.t.Fatal(err)
 	}
 	tr.sets["broker -"] = cluster
@@ -95,7 +96,7 @@ func (tr *transcript) run(s transcriptStep) {
 	}
 	next := changed(tr.sets[kind+" "+name], change)
 	err := tr.validate(kind, name, next)
-	if err == nil && name != "-" || err == nil && kind == "broker" {
+	if (err == nil && name != "-") || (err == nil && kind == "broker") {
 		tr.sets[kind+" "+name] = next
 	}
 	if got := codeOf(err); got != s.lines[0] {
@@ -233,7 +234,8 @@ func formatEntry(e Entry) string {
 	for _, s := range e.Synonyms {
 		from = append(from, fmt.Sprintf("%s=%s@%d", s.Name, orNull(s.Value), s.Source))
 	}
-	return fmt.Sprintf("%s | %s source %d type %d | %s", orNull(e.Value), flags, e.Source, e.Type, strings.Join(from, " "))
+	return fmt.Sprintf("%s | %s source %d type %d | %s",
+		orNull(e.Value), flags, e.Source, e.Type, strings.Join(from, " "))
 }
 
 func orNull(s *string) string {

@@ -76,9 +76,10 @@ var (
 	SASLOAuthBearerClockSkewSeconds                      = durationKey("sasl.oauthbearer.clock.skew.seconds")
 	SASLOAuthBearerJWKSEndpointRefreshMs                 = durationKey("sasl.oauthbearer.jwks.endpoint.refresh.ms")
 	TransactionMaxTimeoutMs                              = durationKey("transaction.max.timeout.ms")
-	TransactionRemoveExpiredTransactionCleanupIntervalMs = durationKey("transaction.remove.expired.transaction.cleanup.interval.ms")
-	TransactionalIDExpirationMs                          = durationKey("transactional.id.expiration.ms")
-	UncleanLeaderElectionIntervalMs                      = durationKey("unclean.leader.election.interval.ms")
+	TransactionRemoveExpiredTransactionCleanupIntervalMs = durationKey(
+		"transaction.remove.expired.transaction.cleanup.interval.ms")
+	TransactionalIDExpirationMs     = durationKey("transactional.id.expiration.ms")
+	UncleanLeaderElectionIntervalMs = durationKey("unclean.leader.election.interval.ms")
 )
 
 // Keys of brokers that are fractions.

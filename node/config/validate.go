@@ -17,7 +17,8 @@ func (b *Broker) ValidateTopic(overrides map[string]string) error {
 	}
 	v := topicView{b, overrides}
 	if low, high := v.intValue("min.compaction.lag.ms"), v.intValue("max.compaction.lag.ms"); low > high {
-		return invalid(kerr.InvalidConfig, "min.compaction.lag.ms (%d) must not be greater than max.compaction.lag.ms (%d)", low, high)
+		return invalid(kerr.InvalidConfig,
+			"min.compaction.lag.ms (%d) must not be greater than max.compaction.lag.ms (%d)", low, high)
 	}
 	if v.boolValue("remote.storage.enable") {
 		return invalid(kerr.InvalidConfig, "remote.storage.enable: tiered storage is not supported")
@@ -55,13 +56,16 @@ func (b *Broker) ValidateGroup(configs map[string]string) error {
 		n := b.unboundedGroupInt(name, configs)
 		_, minKey, maxKey := boundsOf(name)
 		if minKey != "" && n < b.intValue(minKey) {
-			return invalid(kerr.InvalidConfig, "%s must be at least %d (%s of the broker)", name, b.intValue(minKey), minKey)
+			return invalid(kerr.InvalidConfig, "%s must be at least %d (%s of the broker)",
+				name, b.intValue(minKey), minKey)
 		}
 		if maxKey != "" && n > b.intValue(maxKey) {
-			return invalid(kerr.InvalidConfig, "%s must be at most %d (%s of the broker)", name, b.intValue(maxKey), maxKey)
+			return invalid(kerr.InvalidConfig, "%s must be at most %d (%s of the broker)",
+				name, b.intValue(maxKey), maxKey)
 		}
 	}
-	if name, set := configs["streams.assignor.name"]; set && !slices.Contains(b.listValue("group.streams.assignors"), name) {
+	if name, set := configs["streams.assignor.name"]; set &&
+		!slices.Contains(b.listValue("group.streams.assignors"), name) {
 		return invalid(kerr.InvalidConfig, "streams.assignor.name: unknown assignor %q", name)
 	}
 	for _, kind := range []string{"consumer", "share", "streams"} {
@@ -83,7 +87,8 @@ func ValidateClientMetrics(configs map[string]string) error {
 	if raw, ok := configs["interval.ms"]; ok {
 		n, _ := parseInt(strings.TrimSpace(raw), 32, "INT")
 		if n := n.(int64); n < minPushIntervalMs || n > maxPushIntervalMs {
-			return invalid(kerr.InvalidRequest, "interval.ms must be from %d to %d", minPushIntervalMs, maxPushIntervalMs)
+			return invalid(kerr.InvalidRequest, "interval.ms must be from %d to %d",
+				minPushIntervalMs, maxPushIntervalMs)
 		}
 	}
 	if bad := invalidMatch(splitList(strings.TrimSpace(configs["match"]))); bad != "" {

@@ -74,7 +74,8 @@ func splitList(s string) []string {
 		return elements
 	}
 	for part := range strings.SplitSeq(s, ",") {
-		if part = strings.TrimSpace(part); !slices.Contains(elements, part) {
+		part = strings.TrimSpace(part)
+		if !slices.Contains(elements, part) {
 			elements = append(elements, part)
 		}
 	}
@@ -106,7 +107,7 @@ func formatDouble(d float64) string {
 		return "Infinity"
 	case math.IsInf(d, -1):
 		return "-Infinity"
-	case d == 0 || size >= 1e-3 && size < 1e7:
+	case d == 0 || (size >= 1e-3 && size < 1e7):
 		return withFraction(strconv.FormatFloat(d, 'f', -1, 64))
 	}
 	digits, exponent, _ := strings.Cut(strconv.FormatFloat(d, 'E', -1, 64), "E")

@@ -189,7 +189,8 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 	if resp != nil {
 		err = nil // the response has the error code
 	}
-	if l.results = append(l.results, result{s.done, resp, err, s.cause}); len(l.results) == 1 {
+	l.results = append(l.results, result{s.done, resp, err, s.cause})
+	if len(l.results) == 1 {
 		l.m.SetTimer(l, 0)
 	}
 }

@@ -59,7 +59,9 @@ func NewMarkerRequest(topic string, index int32, m kmsg.WriteTxnMarkersRequestMa
 
 // NewAddPartitionRequest returns the request that adds one partition to a transaction, or verifies it. It
 // takes one allocation.
-func NewAddPartitionRequest(topic string, index int32, t kmsg.AddPartitionsToTxnRequestTransaction) *kmsg.AddPartitionsToTxnRequest {
+func NewAddPartitionRequest(
+	topic string, index int32, t kmsg.AddPartitionsToTxnRequestTransaction,
+) *kmsg.AddPartitionsToTxnRequest {
 	x := new(struct {
 		req          kmsg.AddPartitionsToTxnRequest
 		transactions [1]kmsg.AddPartitionsToTxnRequestTransaction
@@ -111,7 +113,8 @@ func combineTransactions(reqs []kmsg.Request) (kmsg.Request, splitFunc) {
 	rows, positions := map[transactionKey]int{}, make([]topicPosition, len(reqs))
 	for i, r := range reqs {
 		x := r.(*kmsg.AddPartitionsToTxnRequest).Transactions[0]
-		key, topic := transactionKey{x.TransactionalID, Producer{x.ProducerID, x.ProducerEpoch}, x.VerifyOnly}, x.Topics[0]
+		key := transactionKey{x.TransactionalID, Producer{x.ProducerID, x.ProducerEpoch}, x.VerifyOnly}
+		topic := x.Topics[0]
 		row, known := rows[key]
 		if !known {
 			row, x.Topics = len(all.Transactions), nil

@@ -13,8 +13,13 @@ import (
 func TestVerificationsOfOneTransactionalIDGetTheirOwnResults(t *testing.T) {
 	reqs := make([]kmsg.Request, 100_000)
 	for i := range reqs {
-		reqs[i] = &kmsg.AddPartitionsToTxnRequest{Version: 5, Transactions: []kmsg.AddPartitionsToTxnRequestTransaction{{TransactionalID: "a", ProducerID: int64(i % 2),
-			Topics: []kmsg.AddPartitionsToTxnRequestTransactionTopic{{Topic: "t", Partitions: []int32{int32(i / 2)}}}}}}
+		reqs[i] = &kmsg.AddPartitionsToTxnRequest{
+			Version: 5,
+			Transactions: []kmsg.AddPartitionsToTxnRequestTransaction{{TransactionalID: "a", ProducerID: int64(i % 2),
+				Topics: []kmsg.AddPartitionsToTxnRequestTransactionTopic{
+					{Topic: "t", Partitions: []int32{int32(i / 2)}},
+				}}},
+		}
 	}
 	req, split := combineTransactions(reqs)
 	resp := wire.ErrorResponse(req, 0).(*kmsg.AddPartitionsToTxnResponse)

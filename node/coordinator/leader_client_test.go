@@ -30,7 +30,12 @@ type call struct {
 }
 
 func newNodes(leaders ...int32) *nodes {
-	n := &nodes{leaders: leaders, sent: map[int32][]call{}, responses: map[int32]*kmsg.WriteTxnMarkersResponse{}, failed: map[int32]error{}}
+	n := &nodes{
+		leaders:   leaders,
+		sent:      map[int32][]call{},
+		responses: map[int32]*kmsg.WriteTxnMarkersResponse{},
+		failed:    map[int32]error{},
+	}
 	n.m.Now, n.m.Out = env.Time{Mono: time.Hour}, env.NewOutbox(1)
 	n.LeaderClient = coordinator.NewLeaderClient(&n.m, n)
 	return n
@@ -62,7 +67,8 @@ func (n *nodes) sendMarker(partition int32, producer int64) {
 	req.Markers = []kmsg.WriteTxnMarkersRequestMarker{{ProducerID: producer,
 		Topics: []kmsg.WriteTxnMarkersRequestMarkerTopic{{Topic: "t", Partitions: []int32{partition}}}}}
 	n.Send(coordinator.Partition{Index: partition}, req, func(resp kmsg.Response, err error) {
-		if n.failed[partition] = err; err == nil {
+		n.failed[partition] = err
+		if err == nil {
 			n.responses[partition] = resp.(*kmsg.WriteTxnMarkersResponse)
 		}
 	})
@@ -74,7 +80,9 @@ func markersResponse(req kmsg.Request, code int16) kmsg.Response {
 	for _, m := range req.(*kmsg.WriteTxnMarkersRequest).Markers {
 		p := kmsg.WriteTxnMarkersResponseMarkerTopicPartition{Partition: m.Topics[0].Partitions[0], ErrorCode: code}
 		resp.Markers = append(resp.Markers, kmsg.WriteTxnMarkersResponseMarker{ProducerID: m.ProducerID,
-			Topics: []kmsg.WriteTxnMarkersResponseMarkerTopic{{Topic: "t", Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{p}}}})
+			Topics: []kmsg.WriteTxnMarkersResponseMarkerTopic{
+				{Topic: "t", Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{p}},
+			}})
 	}
 	return resp
 }
@@ -112,7 +120,8 @@ func TestRequestsToOneNodeGoAsOne(t *testing.T) {
 	n.advanceClock(0)
 	for p, code := range map[int32]int16{1: 0, 2: kerr.InvalidProducerEpoch.Code} {
 		got := n.responses[p]
-		if got == nil || len(got.Markers) != 1 || got.Markers[0].ProducerID != int64(10+p) || got.Markers[0].Topics[0].Partitions[0].ErrorCode != code {
+		if got == nil || len(got.Markers) != 1 || got.Markers[0].ProducerID != int64(10+p) ||
+			got.Markers[0].Topics[0].Partitions[0].ErrorCode != code {
 			t.Errorf("partition %d: %+v", p, got)
 		}
 	}
@@ -129,7 +138,8 @@ func TestARequestFollowsTheLeader(t *testing.T) {
 	n.advanceClock(time.Second)
 	n.sent[3][0].done(nil, machine.ErrDisconnected)
 	n.leaders[0] = 1
-	if n.advanceClock(time.Second); n.served != 1 || n.responses[0] == nil {
+	n.advanceClock(time.Second)
+	if n.served != 1 || n.responses[0] == nil {
 		t.Fatalf("%+v", n)
 	}
 }
@@ -138,10 +148,12 @@ func TestAPermanentErrorIsReturnedAfterTheTimeout(t *testing.T) {
 	n := newNodes(-1)
 	n.sendMarker(0, 7)
 	n.Drained()
-	if n.advanceClock(5 * time.Second); len(n.failed) > 0 {
+	n.advanceClock(5 * time.Second)
+	if len(n.failed) > 0 {
 		t.Fatal("too early")
 	}
-	if n.advanceClock(6 * time.Second); n.failed[0] != kerr.LeaderNotAvailable {
+	n.advanceClock(6 * time.Second)
+	if n.failed[0] != kerr.LeaderNotAvailable {
 		t.Fatal(n.failed)
 	}
 }
@@ -156,7 +168,8 @@ func TestMarkersOfOneProducerGetTheirOwnResults(t *testing.T) {
 	resp := markersResponse(c.req, kerr.NotEnoughReplicas.Code).(*kmsg.WriteTxnMarkersResponse)
 	resp.Markers[0].Topics[0].Partitions[0].ErrorCode = kerr.TransactionCoordinatorFenced.Code
 	c.done(resp, nil)
-	if n.advanceClock(time.Second); len(n.sent[2]) != 2 {
+	n.advanceClock(time.Second)
+	if len(n.sent[2]) != 2 {
 		t.Fatal("the marker that was not written is not sent again")
 	}
 }
@@ -167,7 +180,8 @@ func TestAnIncompleteResponseIsAnError(t *testing.T) {
 	n.sendMarker(1, 7)
 	n.Drained()
 	n.sent[2][0].done(kmsg.NewPtrWriteTxnMarkersResponse(), nil)
-	if n.advanceClock(0); n.failed[0] == nil || n.failed[1] == nil {
+	n.advanceClock(0)
+	if n.failed[0] == nil || n.failed[1] == nil {
 		t.Fatal(n.failed)
 	}
 }

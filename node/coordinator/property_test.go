@@ -28,7 +28,8 @@ func TestNothingLeavesBeforeItIsCommittedAndTheLogHoldsTheState(t *testing.T) {
 		live := *w.tally
 		w.changeLeader(w.log.end())
 		w.finishAll()
-		if got := w.tally; got.sum != live.sum || got.entries != live.entries || !reflect.DeepEqual(got.staged, live.staged) {
+		got := w.tally
+		if got.sum != live.sum || got.entries != live.entries || !reflect.DeepEqual(got.staged, live.staged) {
 			t.Fatalf("the log holds %+v, the state was %+v", got, live)
 		}
 	})
@@ -74,7 +75,11 @@ func (w *world) randomRequest(draw func(int, string) int64) {
 	case 2:
 		w.request(&stage{producer: producer, by: 10})
 	case 3:
-		w.request(&end{Marker: coordinator.Marker{Producer: producer, Type: record.ControlType(draw(2, "commit")), CoordinatorEpoch: 4}})
+		w.request(&end{
+			Marker: coordinator.Marker{
+				Producer: producer, Type: record.ControlType(draw(2, "commit")), CoordinatorEpoch: 4,
+			},
+		})
 	case 4:
 		w.request(&order{by: 100})
 	case 5:

@@ -136,7 +136,7 @@ func (r *replayer) replayBatch(b record.Batch) error {
 // replayControl replays a transaction marker. Other control records are ignored.
 func (r *replayer) replayControl(x record.Record, producer *Producer) error {
 	kind, err := record.ParseControl(x.Key)
-	if err != nil || producer == nil || kind != record.Commit && kind != record.Abort {
+	if err != nil || producer == nil || (kind != record.Commit && kind != record.Abort) {
 		return err
 	}
 	epoch, err := record.ParseMarker(x.Value)

@@ -77,7 +77,8 @@ func (r *Runtime) setTimer() {
 // newStep returns an empty step. Many steps have no outcome, so their memory is used again.
 func (r *Runtime) newStep() *step {
 	s := r.spareStep
-	if r.spareStep = nil; s == nil {
+	r.spareStep = nil
+	if s == nil {
 		s = new(step)
 	}
 	*s = step{r: r, cause: r.m.Cause()}
@@ -120,7 +121,8 @@ func (r *Runtime) enqueue(s *step) {
 
 // dequeue removes the first step. The queue usually has one, and keeps its memory then.
 func (r *Runtime) dequeue() {
-	if r.queue[0] = nil; len(r.queue) == 1 {
+	r.queue[0] = nil
+	if len(r.queue) == 1 {
 		r.queue = r.queue[:0]
 		return
 	}
@@ -154,7 +156,8 @@ func (r *Runtime) appendAll(s *step) error {
 			return err
 		}
 		v.Coordinator = true
-		if r.lastOffset, err = r.log.Append(&v); err != nil {
+		r.lastOffset, err = r.log.Append(&v)
+		if err != nil {
 			return err
 		}
 	}

@@ -33,10 +33,12 @@ func TestResponsesAndMessagesLeaveWhenTheBatchesBeforeThemAreCommitted(t *testin
 	if len(w.responses) > 0 {
 		t.Fatal("a response was sent when half of the batches were committed")
 	}
-	if w.log.commit(2); w.sumOf(first) != 3 || len(w.responses) != 1 || len(w.sent) > 0 {
+	w.log.commit(2)
+	if w.sumOf(first) != 3 || len(w.responses) != 1 || len(w.sent) > 0 {
 		t.Fatalf("%v, %d messages", w.responses, len(w.sent))
 	}
-	if w.log.commit(3); w.sumOf(second) != 6 || len(w.sent) != 1 {
+	w.log.commit(3)
+	if w.sumOf(second) != 6 || len(w.sent) != 1 {
 		t.Fatalf("%v, %d messages", w.responses, len(w.sent))
 	}
 }
@@ -48,7 +50,8 @@ func TestReadsWaitForTheStateTheyReturn(t *testing.T) {
 	if len(w.responses) > 0 {
 		t.Fatal("the response was sent before the batch was committed")
 	}
-	if w.log.commit(1); w.sumOf(id) != 1 {
+	w.log.commit(1)
+	if w.sumOf(id) != 1 {
 		t.Fatal(w.responses)
 	}
 }
@@ -62,7 +65,8 @@ func TestALongWorkLetsOtherRequestsIn(t *testing.T) {
 	if w.sumOf(short) != 1 || w.sumOf(long) != -1 {
 		t.Fatal(w.responses)
 	}
-	if w.finishAll(); w.sumOf(long) != 10 {
+	w.finishAll()
+	if w.sumOf(long) != 10 {
 		t.Fatal(w.responses)
 	}
 }
@@ -76,7 +80,8 @@ func TestALongWorkPausesWhileTheLogTakesNothing(t *testing.T) {
 	if w.tally.sum != 1 {
 		t.Fatalf("%d batches wait", w.tally.sum)
 	}
-	if w.finishAll(); w.tally.sum != 10 {
+	w.finishAll()
+	if w.tally.sum != 10 {
 		t.Fatal(w.tally.sum)
 	}
 }
@@ -108,7 +113,9 @@ func TestAMessageIsSentAgainByTheNextLeader(t *testing.T) {
 
 func TestMarkersAndTheirProducersAreReplayed(t *testing.T) {
 	w := newLoadedWorld(t)
-	a, b, c := coordinator.Producer{ID: 0, Epoch: 0}, coordinator.Producer{ID: 0, Epoch: 1}, coordinator.Producer{ID: 1, Epoch: 0}
+	a := coordinator.Producer{ID: 0, Epoch: 0}
+	b := coordinator.Producer{ID: 0, Epoch: 1}
+	c := coordinator.Producer{ID: 1, Epoch: 0}
 	for i, p := range []coordinator.Producer{a, b, c} {
 		w.request(&stage{producer: p, by: int64(1 + i)})
 		w.request(&stage{producer: p, by: int64(10 + 10*i)}) // the same sequence numbers

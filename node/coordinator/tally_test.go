@@ -28,7 +28,11 @@ type tally struct {
 }
 
 func newTally() *tally {
-	return &tally{staged: map[coordinator.Producer]int64{}, orders: map[int64]int64{}, timers: map[time.Duration]coordinator.Token{}}
+	return &tally{
+		staged: map[coordinator.Producer]int64{},
+		orders: map[int64]int64{},
+		timers: map[time.Duration]coordinator.Token{},
+	}
 }
 
 // Requests of a tally.
@@ -88,7 +92,10 @@ const (
 
 // entry returns a record: kind and number are the key, by is the value.
 func entry(kind byte, number, by int64) coordinator.Record {
-	return coordinator.Record{Key: binary.BigEndian.AppendUint64([]byte{kind}, uint64(number)), Value: binary.BigEndian.AppendUint64(nil, uint64(by))}
+	return coordinator.Record{
+		Key:   binary.BigEndian.AppendUint64([]byte{kind}, uint64(number)),
+		Value: binary.BigEndian.AppendUint64(nil, uint64(by)),
+	}
 }
 
 func (t *tally) Replay(r coordinator.Record, from coordinator.Origin) error {
@@ -139,7 +146,8 @@ func (t *tally) writeEntry(kind byte, number, by int64) coordinator.Batch {
 }
 
 func (t *tally) reply(to coordinator.Token, out *coordinator.Outcome) {
-	out.Responses = append(out.Responses, coordinator.Response{To: to, Response: &result{seenState: seenState{t.entries}, sum: t.sum}})
+	out.Responses = append(out.Responses,
+		coordinator.Response{To: to, Response: &result{seenState: seenState{t.entries}, sum: t.sum}})
 }
 
 func (t *tally) Loaded(_ env.Time, out *coordinator.Outcome) {
@@ -152,7 +160,9 @@ var otherPartition = coordinator.Partition{Index: 7}
 
 // sendConfirm sends an order to the other partition, which confirms it.
 func (t *tally) sendConfirm(number int64, out *coordinator.Outcome) {
-	out.Messages = append(out.Messages, coordinator.Message{To: otherPartition, Body: &confirm{number: number, seenState: seenState{t.entries}}, Tag: number})
+	out.Messages = append(out.Messages, coordinator.Message{
+		To: otherPartition, Body: &confirm{number: number, seenState: seenState{t.entries}}, Tag: number,
+	})
 }
 
 func (t *tally) Handle(_ env.Time, req *coordinator.Request, out *coordinator.Outcome) {
@@ -207,7 +217,8 @@ func (t *tally) HandleTimer(now env.Time, out *coordinator.Outcome) {
 		return
 	}
 	out.Batches = append(out.Batches, t.writeEntry(plainKey, 0, 1))
-	if t.remaining--; t.remaining == 0 {
+	t.remaining--
+	if t.remaining == 0 {
 		t.reply(t.countRequest, out)
 	}
 	out.HasMore = t.remaining > 0

@@ -99,7 +99,8 @@ func (w *world) Send(m coordinator.Message, done func(kmsg.Response, error)) {
 func (w *world) checkCommitted(s seenState) {
 	w.t.Helper()
 	if s.entries > w.log.highWatermark {
-		w.t.Fatalf("a response or message depends on %d records, but only %d are committed", s.entries, w.log.highWatermark)
+		w.t.Fatalf("a response or message depends on %d records, but only %d are committed",
+			s.entries, w.log.highWatermark)
 	}
 }
 
@@ -166,7 +167,9 @@ func (w *world) finishAll() {
 		for _, m := range w.sent {
 			m.done(&result{}, nil)
 		}
-		if w.sent = nil; !w.completeDiskOp() && w.log.highWatermark == w.log.end() && w.tally.remaining == 0 && len(w.tally.orders) == 0 {
+		w.sent = nil
+		if !w.completeDiskOp() && w.log.highWatermark == w.log.end() && w.tally.remaining == 0 &&
+			len(w.tally.orders) == 0 {
 			return
 		}
 	}
@@ -254,7 +257,9 @@ func (l *fakeLog) commit(to int64) {
 
 // truncate removes the uncommitted batches from an offset on.
 func (l *fakeLog) truncate(from int64) {
-	l.batches = slices.DeleteFunc(l.batches, func(b record.Batch) bool { return b.BaseOffset() >= max(from, l.highWatermark) })
+	l.batches = slices.DeleteFunc(l.batches, func(b record.Batch) bool {
+		return b.BaseOffset() >= max(from, l.highWatermark)
+	})
 	l.release(kerr.NotLeaderForPartition)
 }
 

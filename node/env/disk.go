@@ -48,7 +48,8 @@ type Disk struct {
 	Off   int64
 	Len   int
 	Flags int
-	Data  []byte // Write: must not be modified until the operation is complete. Read: empty; the result may use its capacity
+	// Write: must not be modified until the operation is complete. Read: empty; the result may use its capacity
+	Data []byte
 	// Lazy (for Write): the write may be delayed after it was reported as complete. It is lost if
 	// the process dies before the next operation on the file. If it fails, the next write or sync
 	// of the file fails. A read of delayed bytes only does not count as such an operation.

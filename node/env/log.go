@@ -47,7 +47,10 @@ const (
 )
 
 // LoggerNames are the names of Kafka's loggers for the same subjects, by Logger.
-var LoggerNames = []string{"root", "org.apache.kafka.controller", "kafka.server", "kafka.authorizer.logger", "kafka.request.logger", "state.change.logger"}
+var LoggerNames = []string{
+	"root", "org.apache.kafka.controller", "kafka.server", "kafka.authorizer.logger", "kafka.request.logger",
+	"state.change.logger",
+}
 
 // ParseLogger returns the logger with a name.
 func ParseLogger(name string) (l Logger, ok bool) {

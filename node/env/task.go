@@ -111,7 +111,7 @@ func (t *Task) advance(now Time, out *Outbox) {
 	t.now, t.out = now, out
 	s, more := t.next()
 	t.out = nil
-	if t.cancelled || more && s.park {
+	if t.cancelled || (more && s.park) {
 		return
 	}
 	if more {
@@ -225,7 +225,8 @@ func (g *opGroup) Completed(now Time, done *DiskDone, out *Outbox) {
 		return
 	}
 	g.results[g.index[done.Op]] = done
-	if g.pending--; g.pending == 0 {
+	g.pending--
+	if g.pending == 0 {
 		g.task.resume(now, out)
 	}
 }

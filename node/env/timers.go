@@ -78,7 +78,8 @@ func (t *Timers[K]) alloc() *timer[K] {
 
 // release returns a timer for reuse.
 func (t *Timers[K]) release(n *timer[K]) {
-	if *n = (timer[K]{}); len(t.free) < maxFreeTimers {
+	*n = (timer[K]{})
+	if len(t.free) < maxFreeTimers {
 		t.free = append(t.free, n)
 	}
 }
@@ -98,7 +99,8 @@ func (t *Timers[K]) Pop(now time.Duration) (key K, due bool) {
 		return key, false
 	}
 	first := heap.Pop(&t.heap).(*timer[K])
-	if key = first.key; first.isSet {
+	key = first.key
+	if first.isSet {
 		delete(t.byKey, key)
 	}
 	t.release(first)

@@ -48,7 +48,7 @@ func TestTimersWithKeysAndHandlesMatchAList(t *testing.T) {
 			"pop": func(t *rapid.T) {
 				slices.SortStableFunc(list, func(a, b entry) int { return cmp.Compare(a.at, b.at) })
 				key, due := timers.Pop(time.Hour)
-				if due != (len(list) > 0) || due && key != list[0].key {
+				if due != (len(list) > 0) || (due && key != list[0].key) {
 					t.Fatalf("got %d, %v from %v", key, due, list)
 				}
 				list = list[min(1, len(list)):]

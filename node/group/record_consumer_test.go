@@ -16,7 +16,9 @@ func drawAssignedPartitions(t *rapid.T) assignedPartitions {
 	return rapid.Custom(func(t *rapid.T) assignedPartitions {
 		var h assignedPartitions
 		for range rapid.IntRange(0, 6).Draw(t, "partitions") {
-			at := topicIDPartition{env.UUID{15: rapid.Byte().Draw(t, "topic")}, rapid.Int32Range(0, 3).Draw(t, "partition")}
+			at := topicIDPartition{
+				env.UUID{15: rapid.Byte().Draw(t, "topic")}, rapid.Int32Range(0, 3).Draw(t, "partition"),
+			}
 			h = h.union(assignedPartitions{{at, rapid.Int32().Draw(t, "since")}})
 		}
 		return h
@@ -28,9 +30,15 @@ func drawOptionalString(t *rapid.T) *string {
 }
 
 func drawMemberMetadata(t *rapid.T) memberMetadata {
-	v := memberMetadata{instanceID: drawOptionalString(t), rackID: drawOptionalString(t), assignor: drawOptionalString(t),
-		client: Caller{ClientID: rapid.String().Draw(t, "client"), Host: rapid.String().Draw(t, "host")}, regex: rapid.String().Draw(t, "regex"),
-		rebalanceTimeoutMs: rapid.Int32().Draw(t, "ms"), topics: sortedUnique(rapid.SliceOf(rapid.String()).Draw(t, "topics"))}
+	v := memberMetadata{
+		instanceID:         drawOptionalString(t),
+		rackID:             drawOptionalString(t),
+		assignor:           drawOptionalString(t),
+		client:             Caller{ClientID: rapid.String().Draw(t, "client"), Host: rapid.String().Draw(t, "host")},
+		regex:              rapid.String().Draw(t, "regex"),
+		rebalanceTimeoutMs: rapid.Int32().Draw(t, "ms"),
+		topics:             sortedUnique(rapid.SliceOf(rapid.String()).Draw(t, "topics")),
+	}
 	if rapid.Bool().Draw(t, "classic") {
 		v.classic = &classicMemberMetadata{sessionTimeoutMs: rapid.Int32().Draw(t, "ms")}
 		for range rapid.IntRange(0, 2).Draw(t, "protocols") {
@@ -46,9 +54,14 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 		epoch := groupMetadata{rapid.Int32().Draw(t, "epoch"), rapid.Int64().Draw(t, "hash")}
 		target := targetMetadata{rapid.Int32().Draw(t, "epoch"), rapid.Int64().Draw(t, "made")}
 		says := drawMemberMetadata(t)
-		next := currentAssignment{rapid.Int32().Draw(t, "epoch"), rapid.Int32().Draw(t, "epoch"), memberState(rapid.Int8Range(0, 3).Draw(t, "phase")),
-			drawAssignedPartitions(t), drawAssignedPartitions(t)}
-		match := resolvedRegex{sortedUnique(rapid.SliceOf(rapid.String()).Draw(t, "topics")), rapid.Int64().Draw(t, "at")}
+		next := currentAssignment{
+			rapid.Int32().Draw(t, "epoch"), rapid.Int32().Draw(t, "epoch"),
+			memberState(rapid.Int8Range(0, 3).Draw(t, "phase")),
+			drawAssignedPartitions(t), drawAssignedPartitions(t),
+		}
+		match := resolvedRegex{
+			sortedUnique(rapid.SliceOf(rapid.String()).Draw(t, "topics")), rapid.Int64().Draw(t, "at"),
+		}
 		wanted := drawAssignedPartitions(t).assignment()
 		h := newHarness(t)
 		for _, r := range []Record{epoch.record("g"), target.record("g"), says.record("g", "m"), next.record("g", "m"),
@@ -59,7 +72,9 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 		}
 		g := h.c.groups["g"].(*consumerGroup)
 		m := g.members["m"]
-		got := []any{g.metadata, g.target, m.metadata, m.current, g.subscriptions.resolved["r"], g.targetAssignments["m"]}
+		got := []any{
+			g.metadata, g.target, m.metadata, m.current, g.subscriptions.resolved["r"], g.targetAssignments["m"],
+		}
 		if want := []any{epoch, target, says, next, match, wanted}; !reflect.DeepEqual(got, want) {
 			t.Fatalf("%+v became %+v", want, got)
 		}
@@ -69,15 +84,31 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 func TestRecordsAreThoseOfKafka(t *testing.T) {
 	text := func(s string) *string { return &s }
 	topic := env.UUID{0: 1, 15: 2}
-	says := memberMetadata{instanceID: text("i"), client: Caller{ClientID: "c", Host: "/h"}, topics: []string{"a", "b"}, regex: "r.*", rebalanceTimeoutMs: 5, assignor: text("range"),
-		classic: &classicMemberMetadata{sessionTimeoutMs: 7, protocols: []kmsg.JoinGroupRequestProtocol{{Name: "p", Metadata: []byte{1, 2}}}}}
-	next := currentAssignment{3, 2, unrevokedPartitions, assignedPartitions{{topicIDPartition{topic, 0}, 1}, {topicIDPartition{topic, 4}, 3}}, assignedPartitions{{topicIDPartition{topic, 1}, 2}}}
+	says := memberMetadata{
+		instanceID:         text("i"),
+		client:             Caller{ClientID: "c", Host: "/h"},
+		topics:             []string{"a", "b"},
+		regex:              "r.*",
+		rebalanceTimeoutMs: 5,
+		assignor:           text("range"),
+		classic: &classicMemberMetadata{
+			sessionTimeoutMs: 7, protocols: []kmsg.JoinGroupRequestProtocol{{Name: "p", Metadata: []byte{1, 2}}},
+		},
+	}
+	next := currentAssignment{
+		3, 2, unrevokedPartitions, assignedPartitions{{topicIDPartition{topic, 0}, 1}, {topicIDPartition{topic, 4}, 3}},
+		assignedPartitions{{topicIDPartition{topic, 1}, 2}},
+	}
 	for name, r := range map[string]Record{
-		"epoch": groupMetadata{3, 9}.record("g"), "target": targetMetadata{3, 9}.record("g"), "member": says.record("g", "m"),
-		"current": next.record("g", "m"), "regex": resolvedRegex{[]string{"a"}, 9}.record("g", "r"),
+		"epoch":              groupMetadata{3, 9}.record("g"),
+		"target":             targetMetadata{3, 9}.record("g"),
+		"member":             says.record("g", "m"),
+		"current":            next.record("g", "m"),
+		"regex":              resolvedRegex{[]string{"a"}, 9}.record("g", "r"),
 		"target of a member": targetRecord("g", "m", assign.Assignment{{ID: topic, Partitions: []int32{0, 4}}}),
 	} {
-		if want := kafkaRecords[name]; !bytes.Equal(r.Key, mustDecodeHex(want[0])) || !bytes.Equal(r.Value, mustDecodeHex(want[1])) {
+		want := kafkaRecords[name]
+		if !bytes.Equal(r.Key, mustDecodeHex(want[0])) || !bytes.Equal(r.Value, mustDecodeHex(want[1])) {
 			t.Errorf("%s is {\"%x\", \"%x\"}, and Kafka's is %q", name, r.Key, r.Value, want)
 		}
 	}

@@ -14,20 +14,37 @@ func TestRecordsAreBytesOfKafka(t *testing.T) {
 	id, instance, protocol := "id-1", "i", "range"
 	g := newClassicGroup(c, "g")
 	g.protocolType, g.generation, g.protocol, g.leader, g.stateSince = "consumer", 1, &protocol, id, 1_700_000_000_000
-	m := &classicMember{id: id, instanceID: &instance, client: Caller{ClientID: "c", Host: "/127.0.0.1"}, protocolType: "consumer", rebalanceTimeoutMs: 20_000, sessionTimeoutMs: 10_000,
-		assignment: []byte{2, 3}}
+	m := &classicMember{
+		id:                 id,
+		instanceID:         &instance,
+		client:             Caller{ClientID: "c", Host: "/127.0.0.1"},
+		protocolType:       "consumer",
+		rebalanceTimeoutMs: 20_000,
+		sessionTimeoutMs:   10_000,
+		assignment:         []byte{2, 3},
+	}
 	m.protocols = append(m.protocols, joinProtocol(protocol, 1))
 	g.addMember(m)
 	g.state = stable
 	g.updateSubscribedTopics()
-	o := committedOffset{offset: 5, leaderEpoch: 2, metadata: "m", committedAt: 1_700_000_000_000, expiresAt: noExpiry, topicID: env.UUID{15: 0x66}}
-	old := committedOffset{offset: 5, leaderEpoch: -1, metadata: "m", committedAt: 1_700_000_000_000, expiresAt: 1_700_000_100_000}
+	o := committedOffset{
+		offset:      5,
+		leaderEpoch: 2,
+		metadata:    "m",
+		committedAt: 1_700_000_000_000,
+		expiresAt:   noExpiry,
+		topicID:     env.UUID{15: 0x66},
+	}
+	old := committedOffset{
+		offset: 5, leaderEpoch: -1, metadata: "m", committedAt: 1_700_000_000_000, expiresAt: 1_700_000_100_000,
+	}
 	for _, one := range []struct {
 		name, key, value string
 		is               Record
 	}{
 		{"an offset", "000100016700017400000003",
-			"0004000000000000000500000002026d0000018bcfe5680001001000000000000000000000000000000066", o.record("g", topicPartition{"t", 3})},
+			"0004000000000000000500000002026d0000018bcfe5680001001000000000000000000000000000000066",
+			o.record("g", topicPartition{"t", 3})},
 		{"an offset with an expiry", "000100016700017400000003",
 			"0001000000000000000500016d0000018bcfe568000000018bcfe6eea0", old.record("g", topicPartition{"t", 3})},
 		{"a classic group", "0002000167",
@@ -43,7 +60,8 @@ func TestRecordsAreBytesOfKafka(t *testing.T) {
 			t.Errorf("%+v is read as %+v, %v", want, got, err)
 		}
 	}
-	if err := c.Replay(g.record(), Origin{}); err != nil || !reflect.DeepEqual(durableClassicState(g), durableClassicState(c.groups["g"].(*classicGroup))) {
+	if err := c.Replay(g.record(), Origin{}); err != nil ||
+		!reflect.DeepEqual(durableClassicState(g), durableClassicState(c.groups["g"].(*classicGroup))) {
 		t.Errorf("the group is read as %+v, %v", c.groups["g"], err)
 	}
 }

@@ -68,13 +68,14 @@ func needsWatch(advertised, local, peer string) bool {
 	to, _ := netip.ParseAddrPort(local)
 	from, _ := netip.ParseAddrPort(peer)
 	isLoopback := to.Addr().IsLoopback()
-	isConnected := advertised == local || isLoopback && advertised == fmt.Sprint("localhost:", to.Port())
+	isConnected := advertised == local || (isLoopback && advertised == fmt.Sprint("localhost:", to.Port()))
 	return advertised != "" && !(isConnected && (isLoopback || from.Addr() == to.Addr()))
 }
 
 // opened looks at a new connection, and reports whether its requests matter.
 func (w *advertisedWatch) opened(listener, advertised, local, peer string) (watch bool) {
-	if watch = needsWatch(advertised, local, peer); !watch && advertised != "" {
+	watch = needsWatch(advertised, local, peer)
+	if !watch && advertised != "" {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.forget(clientHost{listener, thisMachine})
@@ -104,11 +105,13 @@ func (w *advertisedWatch) observe(c *conn, frame []byte) (watchMore bool) {
 		w.forget(from)
 		delete(w.clients, from) // this client does its work at the bootstrap address; the next one may fail
 		return false
-	case key != kmsg.Metadata || b != nil && b.isSecondConn(c, clientID):
+	case key != kmsg.Metadata || (b != nil && b.isSecondConn(c, clientID)):
 		w.forget(from)
 		return false
 	case b == nil:
-		w.clients[from] = &bootstrap{clientID: clientID, conn: c, timer: time.AfterFunc(w.delay, func() { w.report(from) })}
+		w.clients[from] = &bootstrap{
+			clientID: clientID, conn: c, timer: time.AfterFunc(w.delay, func() { w.report(from) }),
+		}
 	case b.clientID == clientID:
 		b.conn, b.retries = c, b.retries+1
 	}
@@ -147,8 +150,9 @@ func (w *advertisedWatch) report(from clientHost) {
 	if b.retries >= retriesForWarning {
 		level = env.Warn
 	}
-	w.log.printf(level, "client %.100q at %v got metadata through %v, but has not used the advertised address %s since. "+
-		"If it cannot connect, set %s in advertised.listeners to an address that it can reach",
+	w.log.printf(level,
+		"client %.100q at %v got metadata through %v, but has not used the advertised address %s since. "+
+			"If it cannot connect, set %s in advertised.listeners to an address that it can reach",
 		b.clientID, b.conn.ip(), b.conn.socket.LocalAddr(), b.conn.advertised, from.listener)
 }
 

@@ -60,11 +60,13 @@ func TestAToolThatStaysAtTheBootstrapAddressDoesNotPreventALaterHint(t *testing.
 	n, tool := startBootstrap(t, Config{ConnectHintDelay: time.Hour, Monitor: m})
 	w := &m.host.Load().advertised
 	tool.request("app", &kmsg.DescribeQuorumRequest{})
-	if w.report(clientHost{"A", thisMachine}); n.logged("advertised.listeners") {
+	w.report(clientHost{"A", thisMachine})
+	if n.logged("advertised.listeners") {
 		t.Error("the tool was logged")
 	}
 	n.dial(t).request("consumer", &kmsg.MetadataRequest{})
-	if w.report(clientHost{"A", thisMachine}); !n.logged(`client "consumer"`) {
+	w.report(clientHost{"A", thisMachine})
+	if !n.logged(`client "consumer"`) {
 		t.Error("the consumer was not logged")
 	}
 }
@@ -97,7 +99,8 @@ func TestAConnectionToTheAdvertisedAddressPreventsTheHint(t *testing.T) {
 	n, _ := startBootstrap(t, Config{ConnectHintDelay: time.Hour, Monitor: m})
 	w := &m.host.Load().advertised
 	w.opened("A", "10.0.0.1:9092", "10.0.0.1:9092", "10.0.0.1:5")
-	if w.report(clientHost{"A", thisMachine}); n.logged("advertised.listeners") {
+	w.report(clientHost{"A", thisMachine})
+	if n.logged("advertised.listeners") {
 		t.Error("the client was logged")
 	}
 }

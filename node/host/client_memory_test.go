@@ -28,12 +28,13 @@ func TestUnreadResponsesOfAllClientsHaveALimit(t *testing.T) {
 	const limit, size = 16 << 20, 3 << 20
 	closed := make(chan env.ConnID, 100)
 	much := sendLarge(size)
-	n := startNode(t, smallBuffers(Config{ClientMemory: limit}), lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
-		if ev, ok := ev.(env.ConnClosed); ok {
-			closed <- ev.Conn
-		}
-		much(now, ev, out)
-	}))
+	n := startNode(t, smallBuffers(Config{ClientMemory: limit}),
+		lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
+			if ev, ok := ev.(env.ConnClosed); ok {
+				closed <- ev.Conn
+			}
+			much(now, ev, out)
+		}))
 	other := n.dial(t)
 	const clients = 20
 	for i := range clients {
@@ -52,15 +53,16 @@ func TestNoMoreIsReadFromAClientAboveItsShare(t *testing.T) {
 	const size = 3 << 20
 	received := 0
 	much := sendLarge(size)
-	n := startNode(t, smallBuffers(Config{ClientMemory: 4 << 20}), lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
-		if conn, text, ok := parseRequest(ev); ok && text == "count" {
-			sendText(out, conn, "%d", received)
-			return
-		} else if ok {
-			received++
-		}
-		much(now, ev, out)
-	}))
+	n := startNode(t, smallBuffers(Config{ClientMemory: 4 << 20}),
+		lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
+			if conn, text, ok := parseRequest(ev); ok && text == "count" {
+				sendText(out, conn, "%d", received)
+				return
+			} else if ok {
+				received++
+			}
+			much(now, ev, out)
+		}))
 	c, other := n.dialWithSmallBuffer(t), n.dial(t)
 	c.send("much")
 	if _, err := io.ReadFull(c, make([]byte, 1)); err != nil {
@@ -110,7 +112,8 @@ func TestAllMemoryIsReleased(t *testing.T) {
 	if !c.releaseMemory() || c.releaseMemory() || h.memory.clients.used.Load() != 0 {
 		t.Fatal(h.memory.clients.used.Load())
 	}
-	if c.addMemory(5, 0); h.memory.clients.used.Load() != 0 {
+	c.addMemory(5, 0)
+	if h.memory.clients.used.Load() != 0 {
 		t.Fatal("it counts after the end")
 	}
 }

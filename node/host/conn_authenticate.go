@@ -81,7 +81,8 @@ func (c *conn) checkSession(frame []byte) (pass bool, err error) {
 		err = errRefused
 	}
 	if result.Unordered {
-		c.send(queuedReply{parts: []env.Part{{Bytes: result.Response}}}) // without a size: the machine has not counted it
+		// without a size: the machine has not counted it
+		c.send(queuedReply{parts: []env.Part{{Bytes: result.Response}}})
 	} else if result.Response != nil {
 		c.mailbox.put(env.SASLStep{Conn: c.id, Response: result.Response, Principal: c.session.Principal()})
 	}
@@ -90,13 +91,15 @@ func (c *conn) checkSession(frame []byte) (pass bool, err error) {
 
 // logRefusal logs why a client was not authenticated. Health checks connect and disconnect; that is not logged.
 func (c *conn) logRefusal(err error) {
-	if err == errRefused || err == errGateClosed || errors.Is(err, io.EOF) || isDisconnect(err) || !c.gate.unlessClosed(func() {}) {
+	if err == errRefused || err == errGateClosed || errors.Is(err, io.EOF) || isDisconnect(err) ||
+		!c.gate.unlessClosed(func() {}) {
 		return
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = errors.New("the client did not complete the handshake in time")
 	}
-	c.host.loginLog.printf(env.Warn, "%v: closed: authentication failed on listener %s: %v", c.socket.RemoteAddr(), c.listener, err)
+	c.host.loginLog.printf(env.Warn, "%v: closed: authentication failed on listener %s: %v",
+		c.socket.RemoteAddr(), c.listener, err)
 }
 
 // closeControllerConns closes the connections that the listeners of controllers have accepted.

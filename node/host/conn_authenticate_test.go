@@ -41,7 +41,8 @@ var testCA = testpki.NewCA("ca")
 // secureSettings are for a node and for a client.
 func secureSettings(protocol string, id testpki.Identity) map[string]string {
 	values := map[string]string{
-		"listeners": "A://127.0.0.1:0", "inter.broker.listener.name": "A", "listener.security.protocol.map": "A:" + protocol, "security.protocol": protocol,
+		"listeners": "A://127.0.0.1:0", "inter.broker.listener.name": "A", "listener.security.protocol.map": "A:" +
+			protocol, "security.protocol": protocol,
 		"ssl.truststore.certificates": testCA.CertificatePEM(), "ssl.principal.mapping.rules": "RULE:CN=([a-z]+)/$1/",
 		"sasl.enabled.mechanisms": "PLAIN", "sasl.mechanism.inter.broker.protocol": "PLAIN", "sasl.mechanism": "PLAIN",
 		"sasl.jaas.config": "PlainLoginModule required username=bob password=b user_bob=b;",
@@ -152,9 +153,12 @@ func startupSessionsAreClosed(t testing.TB) {
 		}
 	}
 	b, _, err := config.Load(config.SettingsFrom(map[string]string{
-		"process.roles": "controller", "listeners": "SASL_PLAINTEXT://127.0.0.1:0", "controller.listener.names": "SASL_PLAINTEXT",
-		"sasl.enabled.mechanisms": "SCRAM-SHA-256", "sasl.mechanism.controller.protocol": "SCRAM-SHA-256",
-		"sasl.jaas.config": "ScramLoginModule required username=a password=old;",
+		"process.roles":                      "controller",
+		"listeners":                          "SASL_PLAINTEXT://127.0.0.1:0",
+		"controller.listener.names":          "SASL_PLAINTEXT",
+		"sasl.enabled.mechanisms":            "SCRAM-SHA-256",
+		"sasl.mechanism.controller.protocol": "SCRAM-SHA-256",
+		"sasl.jaas.config":                   "ScramLoginModule required username=a password=old;",
 	}), nil)
 	must(err)
 	cfg := Config{Listeners: []Listener{{Name: "SASL_PLAINTEXT", Addr: "127.0.0.1:0", Controller: true}}}

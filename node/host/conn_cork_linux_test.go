@@ -22,7 +22,9 @@ func TestCorkedRangesAreSentWithTheirHeaders(t *testing.T) {
 
 func TestEncryptedRangesAreSentWithTheirHeaders(t *testing.T) {
 	l, layer := newFileServer(t, 40<<10)
-	cfg := Config{FileSystem: layer, Security: newSecurity(t, "SSL"), Listeners: []Listener{{Name: "A", Addr: "127.0.0.1:0"}}}
+	cfg := Config{
+		FileSystem: layer, Security: newSecurity(t, "SSL"), Listeners: []Listener{{Name: "A", Addr: "127.0.0.1:0"}},
+	}
 	c := startNode(t, cfg, lifecycle(l.step)).dial(t)
 	encrypted := tls.Client(c, &tls.Config{InsecureSkipVerify: true})
 	if err := encrypted.Handshake(); err != nil {

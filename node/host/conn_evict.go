@@ -29,7 +29,8 @@ func (h *host) makeRoom(l Listener, socket net.Conn) bool {
 	if victim == nil {
 		return false
 	}
-	h.refuseLog.printf(env.Warn, "listener %s: too many connections: closed that of %v, so that other nodes can connect",
+	h.refuseLog.printf(env.Warn,
+		"listener %s: too many connections: closed that of %v, so that other nodes can connect",
 		l.Name, victim.socket.RemoteAddr())
 	victim.drop()
 	return true

@@ -63,7 +63,8 @@ func TestOnASharedListenerOnlyAConnectionWithoutALoginMakesRoom(t *testing.T) {
 	if all.evictFor(l, netip.Addr{}, 2*loginGrace) != last || all.evictFor(l, netip.Addr{}, 2*loginGrace) != nil {
 		t.Error("the wrong connections are closed")
 	}
-	if all.remove(last); all.clients != 1 || !all.hasNoSlot() {
+	all.remove(last)
+	if all.clients != 1 || !all.hasNoSlot() {
 		t.Errorf("%d clients, %d slots", all.clients, len(all.slots))
 	}
 }

@@ -24,7 +24,7 @@ type gate struct {
 
 // isBlocked reports whether the reader has to wait.
 func (g *gate) isBlocked() bool {
-	return g.isAboveShare != nil && g.isAboveShare() || g.isFull()
+	return (g.isAboveShare != nil && g.isAboveShare()) || g.isFull()
 }
 
 // isFull reports whether the machine has to process requests before more are read.

@@ -38,7 +38,8 @@ func (c *conn) secure(ctx context.Context, client security.Client, addr string) 
 		c.login.schedule(lifetime)
 	}
 	if err != nil && ctx.Err() == nil && !isDisconnect(err) {
-		c.host.dialLog.printf(env.Warn, "cannot connect to %s: %v. The node tries again. Check the ssl.* and sasl.* settings here, and the log there", addr, err)
+		c.host.dialLog.printf(env.Warn, "cannot connect to %s: %v. The node tries again. "+
+			"Check the ssl.* and sasl.* settings here, and the log there", addr, err)
 	}
 	return err
 }

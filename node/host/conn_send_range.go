@@ -44,7 +44,8 @@ func (c *conn) sendRange(f *openFile, p env.Part) error {
 		rest, err = c.sendfile(fd, p)
 		return err
 	})
-	if errors.Is(err, unix.EINVAL) || errors.Is(err, unix.ENOSYS) || errors.Is(err, unix.ENOTSUP) || errors.Is(err, errNoDescriptor) {
+	if errors.Is(err, unix.EINVAL) || errors.Is(err, unix.ENOSYS) || errors.Is(err, unix.ENOTSUP) ||
+		errors.Is(err, errNoDescriptor) {
 		return c.copyRange(f, rest) // not supported by the file system
 	}
 	return err
@@ -52,7 +53,8 @@ func (c *conn) sendRange(f *openFile, p env.Part) error {
 
 // copyRangeToBuffer reads a short range into memory, to be sent with the surrounding bytes.
 func (c *conn) copyRangeToBuffer(f *openFile, p env.Part) error {
-	if c.rangeBytes += p.Len; c.rangeBytes > flushBytes {
+	c.rangeBytes += p.Len
+	if c.rangeBytes > flushBytes {
 		if err := c.flush(); err != nil {
 			return err
 		}
@@ -89,7 +91,8 @@ func (c *conn) sendfile(file int, p env.Part) (rest env.Part, err error) {
 			case err == nil && n == 0:
 				err = errFileTooShort
 			}
-			if fault = err; fault != nil {
+			fault = err
+			if fault != nil {
 				return true
 			}
 		}

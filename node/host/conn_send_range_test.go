@@ -183,12 +183,13 @@ func TestAClientThatGivesUpInTheMiddleOfARangeFreesItsFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l, layer := newFileServer(t, 64<<20)
 			step, closed := recordConnEvents()
-			n := startNode(t, Config{FileSystem: layer, WriteTimeout: time.Second}, lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
-				l.step(now, ev, out)
-				if _, ok := ev.(*env.Request); !ok {
-					step(now, ev, out)
-				}
-			}))
+			n := startNode(t, Config{FileSystem: layer, WriteTimeout: time.Second},
+				lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
+					l.step(now, ev, out)
+					if _, ok := ev.(*env.Request); !ok {
+						step(now, ev, out)
+					}
+				}))
 			c := n.dial(t)
 			c.send("range", "vanish")
 			_, _ = io.ReadFull(c, make([]byte, 1))

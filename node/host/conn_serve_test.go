@@ -149,13 +149,14 @@ func TestASlowReaderHoldsBackOnlyItself(t *testing.T) {
 func TestAClientThatDoesNotTakeItsReplyIsClosed(t *testing.T) {
 	step, closed := recordConnEvents()
 	much := sendLarge(64 << 20)
-	n := startNode(t, Config{WriteTimeout: 50 * time.Millisecond}, lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
-		if _, ok := ev.(*env.Request); ok {
-			much(now, ev, out)
-			return
-		}
-		step(now, ev, out)
-	}))
+	n := startNode(t, Config{WriteTimeout: 50 * time.Millisecond},
+		lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
+			if _, ok := ev.(*env.Request); ok {
+				much(now, ev, out)
+				return
+			}
+			step(now, ev, out)
+		}))
 	c := n.dial(t)
 	c.send("much")
 	if got := fmt.Sprint(receive(t, closed)); got != "[ConnOpened ConnClosed]" {
@@ -205,7 +206,8 @@ func TestAPausedConnectionIsNotReadUntilItResumes(t *testing.T) {
 			sendText(out, conn, "after %d", received)
 			out.Emit(env.Resume{Conn: paused})
 		default:
-			if received++; text == "last" {
+			received++
+			if text == "last" {
 				sendText(out, conn, "last")
 			}
 		}
@@ -218,7 +220,8 @@ func TestAPausedConnectionIsNotReadUntilItResumes(t *testing.T) {
 	for err == nil {
 		_ = c.SetWriteDeadline(time.Now().Add(200 * time.Millisecond))
 		var sent int
-		if sent, err = c.Write(load); err != nil {
+		sent, err = c.Write(load)
+		if err != nil {
 			load = load[sent:]
 		}
 	}

@@ -119,7 +119,9 @@ func (c *conn) useTLS(conn *tls.Conn, transport *tlsTransport) {
 
 // acceptTLS carries out the handshake of an accepted connection. It does not wait for those of other listeners.
 func (c *conn) acceptTLS(config *tls.Config) (tls.ConnectionState, error) {
-	transport := &tlsTransport{Conn: c.socket, pool: &c.host.buffers, closed: c.host.closed, slots: c.host.handshakeSlots[c.listener]}
+	transport := &tlsTransport{
+		Conn: c.socket, pool: &c.host.buffers, closed: c.host.closed, slots: c.host.handshakeSlots[c.listener],
+	}
 	conn := tls.Server(transport, config)
 	err := conn.Handshake()
 	transport.releaseSlot()

@@ -128,7 +128,8 @@ func (c *connections) count(conn *conn, n int) {
 	case conn.limited:
 		ip := conn.ip()
 		c.clients += n
-		if c.byIP[ip] += n; c.byIP[ip] == 0 {
+		c.byIP[ip] += n
+		if c.byIP[ip] == 0 {
 			delete(c.byIP, ip)
 		}
 	case n < 0:

@@ -69,7 +69,8 @@ func (r retryingFileSystem) retry(path string, call func() error) error {
 		if !isDescriptorShortage(err) || time.Now().After(end) {
 			return err
 		}
-		r.cache.log.printf(env.Warn, "%s: %v. The node closes other files and tries again. Raise the limit of open files (ulimit -n)", path, err)
+		r.cache.log.printf(env.Warn,
+			"%s: %v. The node closes other files and tries again. Raise the limit of open files (ulimit -n)", path, err)
 		if !r.cache.closeUnused() {
 			time.Sleep(descriptorRetryDelay)
 		}

@@ -51,7 +51,8 @@ func TestAnOperationWithoutADescriptorIsRepeated(t *testing.T) {
 	m := newMemoryFileSystem("d")
 	attempts := 0
 	m.onCall = func(call, _ string) error {
-		if attempts++; attempts < 4 {
+		attempts++
+		if attempts < 4 {
 			return syscall.EMFILE
 		}
 		return nil
@@ -84,7 +85,8 @@ func TestConnectionsLeaveDescriptorsForFilesAndOtherAddresses(t *testing.T) {
 		for served < share && n.isServed(t, address) {
 			served++
 		}
-		if total += served; served == 0 || total >= share {
+		total += served
+		if served == 0 || total >= share {
 			t.Fatalf("%s got %d connections, all %d of %d", address, served, total, share)
 		}
 	}
@@ -103,7 +105,8 @@ func TestControllersHaveTheirOwnShareOfDescriptors(t *testing.T) {
 	if n.isServed(t, "127.0.0.1") {
 		t.Error("controllers get more than their share")
 	}
-	if n.addrs[0] = n.addrs[1]; !n.isServed(t, "127.0.0.1") {
+	n.addrs[0] = n.addrs[1]
+	if !n.isServed(t, "127.0.0.1") {
 		t.Error("a client is refused")
 	}
 }

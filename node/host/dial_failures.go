@@ -25,8 +25,10 @@ func (d *dialFailures) failed(address string, err error) {
 	if !d.isDue(address, time.Now()) {
 		return
 	}
-	d.log(env.Warn, fmt.Sprintf("cannot connect to %s: %v. The node tries again. Check that the other node is running, and its address: "+
-		"in controller.quorum.voters or controller.quorum.bootstrap.servers here, or in advertised.listeners there", address, err))
+	d.log(env.Warn, fmt.Sprintf(
+		"cannot connect to %s: %v. The node tries again. Check that the other node is running, and its address: "+
+			"in controller.quorum.voters or controller.quorum.bootstrap.servers here, or in advertised.listeners there",
+		address, err))
 }
 
 // isDue notes a failure. It returns true once, when the address has been unreachable for the delay.

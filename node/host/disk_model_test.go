@@ -20,7 +20,9 @@ func TestEachFileIsAQueue(t *testing.T) {
 		m.maxWrite = rapid.IntRange(0, 3).Draw(t, "short")
 		m.canReserve = rapid.Bool().Draw(t, "roomy")
 		box := newMailbox()
-		b := &diskFixture{disk: newDisk(m, box, rapid.IntRange(1, 4).Draw(t, "workers")), box: box, out: env.NewOutbox(0)}
+		b := &diskFixture{
+			disk: newDisk(m, box, rapid.IntRange(1, 4).Draw(t, "workers")), box: box, out: env.NewOutbox(0),
+		}
 		defer b.disk.stop(testTimeout)
 		model := newModel(m)
 		ops := rapid.SliceOfN(rapid.Custom(model.draw), 1, 60).Draw(t, "ops")
@@ -71,7 +73,9 @@ func newModel(m *memoryFileSystem) *diskModel {
 	return d
 }
 
-var modelKinds = []env.DiskKind{env.Open, env.Write, env.Write, env.Write, env.Sync, env.Read, env.Truncate, env.Reset, env.Close}
+var modelKinds = []env.DiskKind{
+	env.Open, env.Write, env.Write, env.Write, env.Sync, env.Read, env.Truncate, env.Reset, env.Close,
+}
 
 func (d *diskModel) draw(t *rapid.T) env.Disk {
 	op := env.Disk{
@@ -83,7 +87,8 @@ func (d *diskModel) draw(t *rapid.T) env.Disk {
 	op.Path, op.Flags = fmt.Sprint("d/", op.File), env.Create
 	if op.Kind == env.Write {
 		op.Lazy = rapid.Bool().Draw(t, "lazy")
-		op.Data = bytes.Repeat([]byte{byte(rapid.IntRange('a', 'z').Draw(t, "byte"))}, rapid.IntRange(0, 9).Draw(t, "bytes"))
+		op.Data = bytes.Repeat([]byte{byte(rapid.IntRange('a', 'z').Draw(t, "byte"))},
+			rapid.IntRange(0, 9).Draw(t, "bytes"))
 	}
 	if rapid.IntRange(0, 3).Draw(t, "depends") == 0 {
 		op.After = env.OpID(rapid.IntRange(0, 60).Draw(t, "after"))
@@ -105,7 +110,7 @@ func (f *modelFile) do(op env.Disk, dependsOnFailure bool) (err string, n int, d
 	change := op.Kind == env.Write || op.Kind == env.Sync || op.Kind == env.Truncate
 	switch {
 	case dependsOnFailure:
-		f.broken = f.broken || change && f.open
+		f.broken = f.broken || (change && f.open)
 		return "skipped", 0, nil
 	case op.Kind == env.Open && f.open:
 		return "io", 0, nil

@@ -205,7 +205,7 @@ func (r *opBatch) write() {
 		n -= done.N
 		if r.queue.broken {
 			done.Err = env.ErrSkipped
-		} else if done.N < len(j.op.Data) || err != nil && i == len(r.jobs)-1 {
+		} else if done.N < len(j.op.Data) || (err != nil && i == len(r.jobs)-1) {
 			done.Err, r.queue.broken = err, true
 		}
 	}

@@ -178,7 +178,8 @@ func TestAFullDiskEndsAWriteInTheMiddleAndThoseBehindItAreSkipped(t *testing.T) 
 	calls := 0
 	m.onCall = func(call, _ string) error {
 		if strings.HasPrefix(call, "write") {
-			if calls++; calls > 1 {
+			calls++
+			if calls > 1 {
 				return syscall.ENOSPC
 			}
 		}
@@ -295,7 +296,8 @@ func TestDependentOperationsAreSkippedAfterAFailure(t *testing.T) {
 	after := func(d env.Disk) env.Disk { d.After = failed; return d }
 	got := b.run(
 		after(env.Disk{Kind: env.Remove, Path: "d/f"}), after(env.Disk{Kind: env.Nop}),
-		after(read(g)), write(g, 0, "ok"), after(write(g, 2, "no")), write(g, 4, "hole"), read(g), reset(g), write(g, 2, "!"),
+		after(read(g)), write(g, 0, "ok"), after(write(g, 2, "no")), write(g, 4, "hole"), read(g), reset(g),
+		write(g, 2, "!"),
 		after(env.Disk{Kind: env.Open, File: b.out.NewFile(), Path: "d/f"}))
 	expect(t, outcomes(got), "skipped skipped skipped ok skipped skipped ok ok ok skipped")
 	expect(t, string(got[6].Data), "ok")

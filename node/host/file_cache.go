@@ -75,7 +75,8 @@ func (a *fileCache) setPath(h *cachedFile, name string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.removeFromDir(h)
-	if h.path = name; name != "" {
+	h.path = name
+	if name != "" {
 		a.addToDir(h)
 	}
 }
@@ -84,7 +85,8 @@ func (a *fileCache) setPath(h *cachedFile, name string) {
 func (a *fileCache) removeFromDir(h *cachedFile) {
 	dir := path.Dir(h.path)
 	left := slices.DeleteFunc(a.byDir[dir], func(x *cachedFile) bool { return x == h })
-	if a.byDir[dir] = left; len(left) == 0 {
+	a.byDir[dir] = left
+	if len(left) == 0 {
 		delete(a.byDir, dir)
 	}
 }

@@ -23,7 +23,9 @@ func TestCachedHandlesBehaveLikeOpenFiles(t *testing.T) {
 		few, all := newMemoryFileSystem("d"), newMemoryFileSystem("d")
 		fail := failingSync(rapid.IntRange(0, 20).Draw(t, "failing sync"))
 		all.onCall, few.onCall = fail.onCall(), fail.onCall()
-		pair := &cacheComparison{cached: newFileCache(few, rapid.IntRange(1, 2).Draw(t, "most")), plain: all, failing: fail}
+		pair := &cacheComparison{
+			cached: newFileCache(few, rapid.IntRange(1, 2).Draw(t, "most")), plain: all, failing: fail,
+		}
 		t.Repeat(map[string]func(*rapid.T){
 			"open": pair.open, "write": pair.write, "sync": pair.sync, "truncate": pair.truncate, "read": pair.read,
 			"close": pair.close, "rename": pair.rename, "remove": pair.remove,
@@ -32,7 +34,8 @@ func TestCachedHandlesBehaveLikeOpenFiles(t *testing.T) {
 			pair.closeFile(f)
 		}
 		if len(pair.cached.open) > 0 || len(pair.cached.byDir) > 0 {
-			t.Fatalf("%d files are left open, %d directories in the list", len(pair.cached.open), len(pair.cached.byDir))
+			t.Fatalf("%d files are left open, %d directories in the list",
+				len(pair.cached.open), len(pair.cached.byDir))
 		}
 	})
 }
@@ -70,7 +73,8 @@ func drawName(t *rapid.T) string { return fmt.Sprint("d/", rapid.IntRange(1, 5).
 
 func (p *cacheComparison) open(t *rapid.T) {
 	name := drawName(t)
-	flags := rapid.SampledFrom([]int{env.Existing, env.Create, env.Create | env.Exclusive, env.ReadOnly}).Draw(t, "flags")
+	flags := rapid.SampledFrom([]int{env.Existing, env.Create, env.Create | env.Exclusive, env.ReadOnly}).Draw(t,
+		"flags")
 	f, size, err := p.cached.Open(name, flags)
 	g, want, wantErr := p.plain.Open(name, flags)
 	if size != want || !errors.Is(err, wantErr) {

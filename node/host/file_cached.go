@@ -32,7 +32,8 @@ var errNoDescriptor = errors.New("the file has no descriptor")
 // open opens the file. The caller holds h.mu.
 func (h *cachedFile) open(flags int) (size int64, err error) {
 	h.cache.makeRoom(h)
-	if h.file, size, err = h.cache.FileSystem.Open(h.path, flags); err != nil {
+	h.file, size, err = h.cache.FileSystem.Open(h.path, flags)
+	if err != nil {
 		h.file = nil
 		h.noteClosed()
 	}

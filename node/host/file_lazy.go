@@ -61,7 +61,8 @@ func (f *lazyFile) bufferWrite(data []byte, off int64) bool {
 		return false
 	}
 	defer f.mu.Unlock()
-	if !f.delayed || off+int64(len(data)) > f.reservedEnd || f.buffered+len(data) > lazyBufferBytes || f.buffered > 0 && off != f.bufferStart+int64(f.buffered) {
+	if !f.delayed || off+int64(len(data)) > f.reservedEnd || f.buffered+len(data) > lazyBufferBytes ||
+		(f.buffered > 0 && off != f.bufferStart+int64(f.buffered)) {
 		return false
 	}
 	if f.buffered == 0 {
@@ -85,7 +86,8 @@ func (f *lazyFile) writeBuffer() error {
 	}
 	f.single[0] = f.buffer[:f.buffered]
 	if _, err := writeAll(f.File, f.single[:], f.bufferStart); err != nil {
-		f.failed, f.delayed = fmt.Errorf("a write that was reported as complete has failed: %v", err), false // not wrapped: ErrNoSpace would be handled as a write that can be retried
+		// not wrapped: ErrNoSpace would be handled as a write that can be retried
+		f.failed, f.delayed = fmt.Errorf("a write that was reported as complete has failed: %v", err), false
 	}
 	f.owner.buffers.Put(f.buffer)
 	f.buffer, f.buffered, f.single[0] = nil, 0, nil

@@ -73,7 +73,8 @@ func TestLazyWritesAreOneCallWhenTheirFileIsUsed(t *testing.T) {
 				t.Fatal(got)
 			}
 			expect(t, writes(m)[1], "write*1 d/f")
-			if got := string(m.files["d/f"].cached); !strings.HasPrefix("abcdefgh", got[:min(len(got), 8)]) || len(got) < 4 {
+			if got := string(m.files["d/f"].cached); !strings.HasPrefix("abcdefgh", got[:min(len(got), 8)]) ||
+				len(got) < 4 {
 				t.Fatalf("%q", got)
 			}
 		})
@@ -134,7 +135,8 @@ func TestBufferedWritesAreReadFromMemory(t *testing.T) {
 	}{{2, "", 1}, {3, "de", 1}, {2, "cdef", 1}, {1, "bc", 2}, {2, "", 2}, {4, "ef", 2}} {
 		got := b.run(env.Disk{Kind: env.Read, File: f, Off: want.off, Len: len(want.text)})[0]
 		if string(got.Data) != want.text || len(writes(m)) != want.writes {
-			t.Errorf("%q at %d after %d writes, want %q after %d", got.Data, want.off, len(writes(m)), want.text, want.writes)
+			t.Errorf("%q at %d after %d writes, want %q after %d",
+				got.Data, want.off, len(writes(m)), want.text, want.writes)
 		}
 	}
 }

@@ -23,7 +23,8 @@ func TestRealFilesAreWrittenSyncedCutAndRead(t *testing.T) {
 		t.Fatalf("%d bytes behind the end", got[5].N)
 	}
 	again := b.out.NewFile()
-	done := b.run(env.Disk{Kind: env.Open, File: again, Path: dir + "/f", Flags: env.ReadOnly}, syncOf(again), write(again, 0, "x"))
+	done := b.run(env.Disk{Kind: env.Open, File: again, Path: dir + "/f", Flags: env.ReadOnly}, syncOf(again),
+		write(again, 0, "x"))
 	expect(t, outcomes(done), "ok ok io")
 	if done[0].Size != 5 {
 		t.Fatalf("its size is %d", done[0].Size)
@@ -36,8 +37,11 @@ func TestRealFilesAreOpenedByTheirFlags(t *testing.T) {
 	open := func(path string, flags int) env.Disk {
 		return env.Disk{Kind: env.Open, File: b.out.NewFile(), Path: dir + path, Flags: flags}
 	}
-	ops := []env.Disk{open("/f", env.Existing), open("/f", env.Create|env.Exclusive), open("/f", env.Create|env.Exclusive),
-		open("/f", env.Create), open("/f", env.ReadOnly), open("", env.ReadOnly), open("/f/below", env.Create), open("/no/f", env.Create)}
+	ops := []env.Disk{
+		open("/f", env.Existing), open("/f", env.Create|env.Exclusive), open("/f", env.Create|env.Exclusive),
+		open("/f", env.Create), open("/f", env.ReadOnly), open("", env.ReadOnly), open("/f/below", env.Create),
+		open("/no/f", env.Create),
+	}
 	var all string
 	for _, op := range ops {
 		all += errorName(b.run(op)[0].Err) + " "

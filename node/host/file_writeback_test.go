@@ -28,7 +28,8 @@ func TestWritebackStartsOncePerPage(t *testing.T) {
 			if size > 0 && (off != requested || size < minWritebackBytes || (off+size)%pageBytes != 0) {
 				t.Fatalf("asked for %d bytes from %d on, after %d", size, off, requested)
 			}
-			if requested += size; at-requested >= minWritebackBytes+pageBytes || requested > at {
+			requested += size
+			if at-requested >= minWritebackBytes+pageBytes || requested > at {
 				t.Fatalf("asked up to %d of %d", requested, at)
 			}
 		}

@@ -25,7 +25,8 @@ type loginReader struct {
 func (r *loginReader) Read(p []byte) (int, error) {
 	n, err := r.from.Read(p)
 	before := r.excess()
-	if r.bytes += n; r.excess() > 0 && r.shared.Add(r.excess()-before) > sharedLoginBytes {
+	r.bytes += n
+	if r.excess() > 0 && r.shared.Add(r.excess()-before) > sharedLoginBytes {
 		return n, errLoginMemory
 	}
 	return n, err

@@ -28,7 +28,8 @@ func (m *Monitor) Healthy() error {
 	}
 	for _, r := range h.runners {
 		if r.isStalled.Load() {
-			return fmt.Errorf("machine %d has not finished a step for %v; its stack is in the log", r.index, h.cfg.StallTimeout)
+			return fmt.Errorf("machine %d has not finished a step for %v; its stack is in the log",
+				r.index, h.cfg.StallTimeout)
 		}
 	}
 	return nil

@@ -53,13 +53,14 @@ func TestAStalledStepIsUnhealthyAndNotIdle(t *testing.T) {
 	}
 	const stall = 40 * time.Millisecond
 	began := time.Now()
-	n := startNode(t, Config{Monitor: m, StallTimeout: stall}, lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
-		if _, _, ok := parseRequest(ev); ok {
-			release <- struct{}{}
-			<-release
-		}
-		respondToProbe(ev, out)
-	}))
+	n := startNode(t, Config{Monitor: m, StallTimeout: stall},
+		lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
+			if _, _, ok := parseRequest(ev); ok {
+				release <- struct{}{}
+				<-release
+			}
+			respondToProbe(ev, out)
+		}))
 	n.dial(t).send("stall")
 	receive(t, release)
 	entered := time.Now()
@@ -79,7 +80,8 @@ func TestAStalledStepIsUnhealthyAndNotIdle(t *testing.T) {
 func TestConnectionsAreCounted(t *testing.T) {
 	m := &Monitor{}
 	c := startNode(t, Config{Monitor: m}, identityMachine(t)).dial(t)
-	if c.roundTrip("request"); readMetric(t, m, metrics.Connections) != 1 {
+	c.roundTrip("request")
+	if readMetric(t, m, metrics.Connections) != 1 {
 		t.Error("the connection does not count")
 	}
 	c.Close()
@@ -104,8 +106,10 @@ func TestDiskBytesComeFromTheProcFileSystem(t *testing.T) {
 	if os.Mkdir(filepath.Join(dir, "7"), 0o755) != nil || os.Symlink("7", filepath.Join(dir, "self")) != nil {
 		t.Fatal("cannot create the files")
 	}
-	testpki.WriteFile(dir, "7/io", "rchar: 1\nwchar: 2\nsyscr: 3\nsyscw: 4\nread_bytes: 5\nwrite_bytes: 6\ncancelled_write_bytes: 7\n")
-	if addDiskBytes(&all, dir); len(all) != 2 || all[0].Family != metrics.DiskReadBytes || all[0].Value != 5 || all[1].Value != 6 {
+	testpki.WriteFile(dir, "7/io",
+		"rchar: 1\nwchar: 2\nsyscr: 3\nsyscw: 4\nread_bytes: 5\nwrite_bytes: 6\ncancelled_write_bytes: 7\n")
+	addDiskBytes(&all, dir)
+	if len(all) != 2 || all[0].Family != metrics.DiskReadBytes || all[0].Value != 5 || all[1].Value != 6 {
 		t.Errorf("%+v", all)
 	}
 }

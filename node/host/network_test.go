@@ -33,7 +33,8 @@ func (l hiddenTCPListener) Accept() (net.Conn, error) {
 
 func TestRangesAreCopiedOverANetworkThatCannotSendFiles(t *testing.T) {
 	l, layer := newFileServer(t, 1<<20)
-	n := startNode(t, Config{FileSystem: layer, Network: hiddenTCP{tcpNetwork{}}, MaxConnectionsPerIP: 9}, lifecycle(l.step))
+	n := startNode(t, Config{FileSystem: layer, Network: hiddenTCP{tcpNetwork{}}, MaxConnectionsPerIP: 9},
+		lifecycle(l.step))
 	c := n.dial(t)
 	c.send("hello", "range", "hello")
 	expect(t, c.receive(), "hello")

@@ -96,8 +96,10 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 		closeLog:       rareLog{log: cfg.Log, burst: 100},
 		handshakeSlots: map[string]chan struct{}{},
 		memory:         newMemoryPools(int64(cfg.ClientMemory)),
-		advertised:     advertisedWatch{delay: cfg.ConnectHintDelay, log: rareLog{log: cfg.Log, burst: 2}, clients: map[clientHost]*bootstrap{}},
-		dialFailures:   dialFailures{log: cfg.Log, delay: unreachableDelay, since: map[string]time.Time{}},
+		advertised: advertisedWatch{
+			delay: cfg.ConnectHintDelay, log: rareLog{log: cfg.Log, burst: 2}, clients: map[clientHost]*bootstrap{},
+		},
+		dialFailures: dialFailures{log: cfg.Log, delay: unreachableDelay, since: map[string]time.Time{}},
 	}
 	for _, l := range listeners {
 		h.handshakeSlots[l.Name] = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))

@@ -110,13 +110,14 @@ func TestADiskThatHangsHoldsUpNoEvent(t *testing.T) {
 	m := newMemoryFileSystem("d")
 	started, release := blockSyncs(m)
 	j := &appendMachine{path: "d/log"}
-	n := startNode(t, Config{FileSystem: m, DiskWorkers: 1}, lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
-		if conn, text, _ := parseRequest(ev); text == "hello" {
-			sendText(out, conn, "hello")
-			return
-		}
-		j.step(now, ev, out)
-	}))
+	n := startNode(t, Config{FileSystem: m, DiskWorkers: 1},
+		lifecycle(func(now env.Time, ev env.Event, out *env.Outbox) {
+			if conn, text, _ := parseRequest(ev); text == "hello" {
+				sendText(out, conn, "hello")
+				return
+			}
+			j.step(now, ev, out)
+		}))
 	waiting, other := n.dial(t), n.dial(t)
 	waiting.send("write this")
 	receive(t, started)
@@ -128,7 +129,8 @@ func TestADiskThatHangsHoldsUpNoEvent(t *testing.T) {
 func TestADiskCallThatDoesNotReturnDoesNotKeepTheNodeFromEnding(t *testing.T) {
 	m := newMemoryFileSystem("d")
 	started, release := blockSyncs(m)
-	n := startNode(t, Config{FileSystem: m, ShutdownTimeout: 50 * time.Millisecond}, lifecycle((&appendMachine{path: "d/log"}).step))
+	n := startNode(t, Config{FileSystem: m, ShutdownTimeout: 50 * time.Millisecond},
+		lifecycle((&appendMachine{path: "d/log"}).step))
 	n.dial(t).send("write this")
 	receive(t, started)
 	if err := n.stop(); err == nil {
@@ -170,7 +172,8 @@ func TestTheLastRepliesLeaveBeforeTheNodeEnds(t *testing.T) {
 	n.cancel()
 	for left := size; left > 0; {
 		got, err := c.Read(make([]byte, 1<<20))
-		if left -= got; err != nil && left > 0 {
+		left -= got
+		if err != nil && left > 0 {
 			t.Fatalf("%d bytes are missing: %v", left, err)
 		}
 	}
@@ -235,7 +238,8 @@ func TestAMachineIsWokenAtItsLastWakeAt(t *testing.T) {
 			out.WakeAt(time.Hour)
 			out.WakeAt(at)
 		case env.Wake:
-			if step++; step == 1 {
+			step++
+			if step == 1 {
 				out.WakeAt(at) // in the past: wakes at once
 				return
 			}
@@ -316,19 +320,21 @@ func TestAMachineThatDoesNotFinishItsStepIsReported(t *testing.T) {
 	}
 	_ = n.stop()
 	all := strings.Join(n.lines, "\n")
-	if strings.Count(all, "machine 2 has not finished a step") != 1 || !strings.Contains(all, "host.blockInTask") || strings.Count(all, " @ ") != 2 {
+	if strings.Count(all, "machine 2 has not finished a step") != 1 || !strings.Contains(all, "host.blockInTask") ||
+		strings.Count(all, " @ ") != 2 {
 		t.Error(all)
 	}
 }
 
 func TestAStepThatDoesNotReturnDoesNotKeepTheNodeFromEnding(t *testing.T) {
 	started, release := make(chan struct{}), make(chan struct{})
-	n := startNode(t, Config{ShutdownTimeout: 50 * time.Millisecond}, lifecycle(echo), &funcMachine{step: func(_ env.Time, ev env.Event, _ *env.Outbox) {
-		if _, ok := ev.(env.Started); ok {
-			close(started)
-			<-release
-		}
-	}})
+	n := startNode(t, Config{ShutdownTimeout: 50 * time.Millisecond}, lifecycle(echo),
+		&funcMachine{step: func(_ env.Time, ev env.Event, _ *env.Outbox) {
+			if _, ok := ev.(env.Started); ok {
+				close(started)
+				<-release
+			}
+		}})
 	receive(t, started)
 	if err := n.stop(); err == nil {
 		t.Error("it ended as if all machines had ended")

@@ -72,7 +72,8 @@ func (r *runner) run() {
 	var events []env.Event
 	for open := true; ; {
 		r.progress.wait()
-		if events, open = r.mailbox.take(events); !open {
+		events, open = r.mailbox.take(events)
+		if !open {
 			return
 		}
 		for rest := events; len(rest) > 0; {

@@ -45,7 +45,8 @@ func (r *runner) perform(e env.Effect) {
 	case env.SetCredentials:
 		r.host.cfg.Security.Users.Set(e)
 	case env.SetDynamicConfigs:
-		if r.host.cfg.Security.SetDynamicConfigs(e.Values) && !mutant.On("J6") { // J6: a session with an old password outlasts the start
+		// J6: a session with an old password outlasts the start
+		if r.host.cfg.Security.SetDynamicConfigs(e.Values) && !mutant.On("J6") {
 			r.host.closeControllerConns()
 		}
 	case env.Ready:

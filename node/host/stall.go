@@ -71,9 +71,11 @@ func (h *host) watchSteps() (stop func()) {
 func (w *stallWatch) check() {
 	now := w.progress.current.Load()
 	if now != 0 && now == w.last {
-		if w.unchanged++; w.unchanged == stallChecks {
-			w.host.cfg.Log(env.Error, "machine "+w.label()+" has not finished a step for "+w.host.cfg.StallTimeout.String()+
-				"; if other brokers are available, they take over. Its stack:")
+		w.unchanged++
+		if w.unchanged == stallChecks {
+			w.host.cfg.Log(env.Error,
+				"machine "+w.label()+" has not finished a step for "+w.host.cfg.StallTimeout.String()+
+					"; if other brokers are available, they take over. Its stack:")
 			for line := range strings.SplitSeq(w.stack(), "\n") {
 				w.host.cfg.Log(env.Error, line)
 			}
@@ -127,5 +129,6 @@ func (r *runner) stack() string {
 func isStepping(frames string) bool {
 	_, first, _ := strings.Cut(frames, "\n")
 	first, _, _ = strings.Cut(first, "\n")
-	return strings.Contains(frames, "host.(*runner).run") || strings.Contains(frames, "iter.Pull") && !strings.Contains(first, "iter.Pull")
+	return strings.Contains(frames, "host.(*runner).run") ||
+		(strings.Contains(frames, "iter.Pull") && !strings.Contains(first, "iter.Pull"))
 }

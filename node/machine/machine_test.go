@@ -101,7 +101,8 @@ func TestARequestWaitsForItsMetadata(t *testing.T) {
 	exchange(a, b, a.Out)
 	b.Out = env.NewOutbox(2)
 	for _, want := range []int{105, 125, 1125, 1125} {
-		if b.DeliverPostponed(); b.sum != want {
+		b.DeliverPostponed()
+		if b.sum != want {
 			t.Errorf("at version %d the sum is %d, not %d", replayed, b.sum, want)
 		}
 		replayed++

@@ -95,7 +95,8 @@ type response[A any] struct {
 func (r response[A]) Receive(m *Machine, from int) {
 	done, sent := m.pending[r.ID].(func(A))
 	if !sent {
-		panic(fmt.Sprintf("machine %d got a response from machine %d to request %d, which it did not send", m.Index, from, r.ID))
+		panic(fmt.Sprintf("machine %d got a response from machine %d to request %d, which it did not send",
+			m.Index, from, r.ID))
 	}
 	delete(m.pending, r.ID)
 	m.Out.For(r.Cause, func() { done(r.Body) })

@@ -36,7 +36,8 @@ type Scan struct {
 
 // Visited counts items. It may suspend the task, so any state may have changed when it returns.
 func (s *Scan) Visited(items int) {
-	if s.items += items; s.items >= cmp.Or(s.Task.Out().Knobs.ScanItems, itemsPerStep) {
+	s.items += items
+	if s.items >= cmp.Or(s.Task.Out().Knobs.ScanItems, itemsPerStep) {
 		s.items = 0
 		_ = s.Task.Yield() // a cancelled scan runs to its end, and its result is dropped
 	}

@@ -70,8 +70,14 @@ func (c *Controller) DeleteACLs(req *kmsg.DeleteACLsRequest) (records []Record, 
 		found, err := c.findDeletedACLs(access.Filter(f), &left)
 		err.fill(&r.ErrorCode, &r.ErrorMessage)
 		for _, e := range found {
-			r.MatchingACLs = append(r.MatchingACLs, kmsg.DeleteACLsResponseResultMatchingACL{ResourceType: e.Type, ResourceName: e.Name,
-				ResourcePatternType: e.Pattern, Principal: e.Principal, Host: e.Host, Operation: e.Operation, PermissionType: e.Permission})
+			r.MatchingACLs = append(r.MatchingACLs,
+				kmsg.DeleteACLsResponseResultMatchingACL{ResourceType: e.Type,
+					ResourceName:        e.Name,
+					ResourcePatternType: e.Pattern,
+					Principal:           e.Principal,
+					Host:                e.Host,
+					Operation:           e.Operation,
+					PermissionType:      e.Permission})
 			if !deleted[e.ID] {
 				deleted[e.ID] = true
 				records = append(records, &RemoveAccessControlEntryRecord{e.ID})
@@ -89,8 +95,10 @@ func (c *Controller) findDeletedACLs(f access.Filter, left *int) (found []*acces
 	if *left >= 0 {
 		found = c.image.acls.Find(f)
 	}
-	if *left -= len(found); *left < 0 {
-		return nil, errorf(kerr.InvalidRequest, "a request cannot delete more than %d ACLs: use narrower filters", maxACLsPerRequest)
+	*left -= len(found)
+	if *left < 0 {
+		return nil, errorf(kerr.InvalidRequest, "a request cannot delete more than %d ACLs: use narrower filters",
+			maxACLsPerRequest)
 	}
 	return found, nil
 }

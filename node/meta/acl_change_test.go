@@ -13,8 +13,15 @@ import (
 func createACLs(c *Controller, n int) error {
 	req := kmsg.NewPtrCreateACLsRequest()
 	for i := range n {
-		req.Creations = append(req.Creations, kmsg.CreateACLsRequestCreation{ResourceType: kmsg.ACLResourceTypeTopic, ResourceName: strconv.Itoa(i), Principal: "User:a",
-			ResourcePatternType: kmsg.ACLResourcePatternTypeLiteral, Host: "*", Operation: kmsg.ACLOperationRead, PermissionType: kmsg.ACLPermissionTypeAllow})
+		req.Creations = append(req.Creations, kmsg.CreateACLsRequestCreation{
+			ResourceType:        kmsg.ACLResourceTypeTopic,
+			ResourceName:        strconv.Itoa(i),
+			Principal:           "User:a",
+			ResourcePatternType: kmsg.ACLResourcePatternTypeLiteral,
+			Host:                "*",
+			Operation:           kmsg.ACLOperationRead,
+			PermissionType:      kmsg.ACLPermissionTypeAllow,
+		})
 	}
 	records, resp := c.CreateACLs(req)
 	c.image.MustReplay(c.image.Version()+1, records...)
@@ -27,10 +34,13 @@ func TestARequestForTooManyACLsChangesNone(t *testing.T) {
 		t.Fatalf("%d were created: %v", c.image.acls.Len(), err)
 	}
 	all := &kmsg.DeleteACLsRequest{Filters: []kmsg.DeleteACLsRequestFilter{{ResourceType: kmsg.ACLResourceTypeAny,
-		ResourcePatternType: kmsg.ACLResourcePatternTypeAny, Operation: kmsg.ACLOperationAny, PermissionType: kmsg.ACLPermissionTypeAny}}}
+		ResourcePatternType: kmsg.ACLResourcePatternTypeAny,
+		Operation:           kmsg.ACLOperationAny,
+		PermissionType:      kmsg.ACLPermissionTypeAny}}}
 	for more, want := range []int{maxACLsPerRequest, 0} {
 		err := createACLs(c, maxACLsPerRequest+more)
-		if records, resp := c.DeleteACLs(all); err != nil || len(records) != want || (resp.Results[0].ErrorCode == 0) != (want > 0) {
+		records, resp := c.DeleteACLs(all)
+		if err != nil || len(records) != want || (resp.Results[0].ErrorCode == 0) != (want > 0) {
 			t.Errorf("%d of %d would be deleted: %v", len(records), c.image.acls.Len(), err)
 		}
 	}

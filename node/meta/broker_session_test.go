@@ -62,7 +62,8 @@ func TestABrokerIsFencedWithOneRecordForEachOfItsPartitions(t *testing.T) {
 		t.Fatal(at, ok)
 	}
 	records := c.Expire(9 * time.Second)
-	if replay(t, im, records...); len(records) != 3001 || !im.Broker(1).Fenced {
+	replay(t, im, records...)
+	if len(records) != 3001 || !im.Broker(1).Fenced {
 		t.Fatalf("%d records", len(records))
 	}
 	if at, ok := c.NextExpiry(); !ok || at != 18*time.Second-1 {
@@ -77,7 +78,8 @@ func TestOneRoundMovesAThousandLeadersAndSaysThatThereAreMore(t *testing.T) {
 	}
 	for _, want := range []int{1000, 500, 0} {
 		records, more := c.Balance()
-		if replay(t, im, records...); len(records) != want || more != (want == 1000) {
+		replay(t, im, records...)
+		if len(records) != want || more != (want == 1000) {
 			t.Fatalf("%d leaders moved, want %d; more: %v", len(records), want, more)
 		}
 	}
@@ -104,7 +106,8 @@ func TestALostReplicaIsReportedByItsBrokerAlone(t *testing.T) {
 		{"no topic", 2, epoch, testTopicID(7), 0, kerr.UnknownTopicID},
 		{"no partition", 2, epoch, testTopicID(0), 1, kerr.UnknownTopicOrPartition},
 	} {
-		if records, err := c.ReplicaLost(bad.broker, bad.epoch, bad.topic, bad.partition); err != bad.want || records != nil {
+		records, err := c.ReplicaLost(bad.broker, bad.epoch, bad.topic, bad.partition)
+		if err != bad.want || records != nil {
 			t.Errorf("%s: %v, %v", bad.name, records, err)
 		}
 	}

@@ -43,7 +43,8 @@ func (m *clusterModel) checkEpochs(t *Topic, old, p *Partition, records []Record
 			if r.TopicID != t.ID || r.PartitionID != p.Index {
 				continue
 			}
-			if parts++; r.Leader != LeaderUnchanged {
+			parts++
+			if r.Leader != LeaderUnchanged {
 				leaders++
 			}
 		case *ClearELRRecord:
@@ -52,14 +53,16 @@ func (m *clusterModel) checkEpochs(t *Topic, old, p *Partition, records []Record
 			}
 		}
 	}
-	if p.PartitionEpoch != parts || p.LeaderEpoch != leaders || p.Leader != old.Leader && p.LeaderEpoch == old.LeaderEpoch {
+	if p.PartitionEpoch != parts || p.LeaderEpoch != leaders ||
+		(p.Leader != old.Leader && p.LeaderEpoch == old.LeaderEpoch) {
 		m.t.Fatalf("%s: epochs of %+v after %+v", t.Name, p, old)
 	}
 }
 
 func (m *clusterModel) checkMembers(t *Topic, p *Partition) {
 	all := slices.Concat(p.ISR, p.ELR)
-	if len(toSet(all)) != len(all) || len(difference(all, p.Replicas)) > 0 || len(toSet(p.Replicas)) != len(p.Replicas) {
+	if len(toSet(all)) != len(all) || len(difference(all, p.Replicas)) > 0 ||
+		len(toSet(p.Replicas)) != len(p.Replicas) {
 		m.t.Fatalf("%s: ISR, ELR or replicas overlap: %+v", t.Name, p)
 	}
 	d := m.c.draft()
@@ -90,11 +93,13 @@ func (m *clusterModel) checkLeader(t *Topic, old, p *Partition, permitted permis
 	if p.LeaderEpoch == old.LeaderEpoch || clean {
 		return
 	}
-	allowed := permitted.unclean || m.c.settings.effective().Topic(m.image.Configs(ResourceTopic, t.Name).Map()).UncleanElection
+	allowed := permitted.unclean ||
+		m.c.settings.effective().Topic(m.image.Configs(ResourceTopic, t.Name).Map()).UncleanElection
 	if !allowed || p.LeaderRecoveryState != recovering || len(p.ISR) != 1 || len(p.ELR) > 0 {
 		m.t.Fatalf("%s: %+v was elected after %+v, holders %v", t.Name, p, old, m.completeReplicas[key])
 	}
-	m.completeReplicas[key], m.uncleanEpochs[key] = toSet(p.ISR), p.LeaderEpoch // what it has counts as committed from now on
+	// what it has counts as committed from now on
+	m.completeReplicas[key], m.uncleanEpochs[key] = toSet(p.ISR), p.LeaderEpoch
 }
 
 // checkEligibleCount checks that ISR and ELR do not become smaller than the number of

@@ -83,9 +83,13 @@ func (m *clusterModel) heartbeat(id int32, fence, shutdown, offline bool) {
 		return
 	}
 	req := kmsg.NewPtrBrokerHeartbeatRequest()
-	req.Version, req.BrokerID, req.BrokerEpoch, req.CurrentMetadataOffset = 1, id, p.epoch, m.versions[p.replayed].offset
+	req.Version = 1
+	req.BrokerID = id
+	req.BrokerEpoch = p.epoch
+	req.CurrentMetadataOffset = m.versions[p.replayed].offset
 	req.WantFence, req.WantShutdown = fence, shutdown
-	if online := slices.DeleteFunc(slices.Clone(p.dirs), func(d env.UUID) bool { return slices.Contains(p.offline, d) }); offline && len(online) > 1 {
+	online := slices.DeleteFunc(slices.Clone(p.dirs), func(d env.UUID) bool { return slices.Contains(p.offline, d) })
+	if offline && len(online) > 1 {
 		p.offline = append(p.offline, online[0])
 	}
 	for _, dir := range p.offline {
@@ -94,7 +98,7 @@ func (m *clusterModel) heartbeat(id int32, fence, shutdown, offline bool) {
 	known := m.isRegistered(id)
 	m.decide(permission{}, func() []Record {
 		records, resp := m.c.BrokerHeartbeat(m.now, req)
-		if (resp.ErrorCode == 0) != known || !known && resp.ErrorCode != kerr.StaleBrokerEpoch.Code {
+		if (resp.ErrorCode == 0) != known || (!known && resp.ErrorCode != kerr.StaleBrokerEpoch.Code) {
 			m.t.Fatalf("%+v", resp)
 		}
 		return records
@@ -132,16 +136,18 @@ func (m *clusterModel) register(id int32) {
 		UntrustedStorage{Dirs: p.untrusted}.AddTo(req)
 		records, resp := m.c.RegisterBroker(m.now, req, m.image.Version()+1)
 		switch {
-		case resp.ErrorCode == kerr.DuplicateBrokerRegistration.Code && old != nil && !again && m.c.sessions.isLive(m.now, old):
+		case resp.ErrorCode == kerr.DuplicateBrokerRegistration.Code && old != nil && !again &&
+			m.c.sessions.isLive(m.now, old):
 			return nil
-		case resp.ErrorCode != 0 || again && resp.BrokerEpoch != p.epoch:
+		case resp.ErrorCode != 0 || (again && resp.BrokerEpoch != p.epoch):
 			m.t.Fatalf("%+v", resp)
 		case again:
 			return records
 		}
 		p.epoch = resp.BrokerEpoch
 		m.loseStorage(id, func(key PartitionKey, dir env.UUID) bool {
-			return slices.Contains(p.lost, dir) || slices.Contains(p.untrusted, dir) && len(m.partitionStates()[key].Replicas) > 1
+			return slices.Contains(p.lost, dir) ||
+				(slices.Contains(p.untrusted, dir) && len(m.partitionStates()[key].Replicas) > 1)
 		})
 		p.lost, p.untrusted = nil, nil
 		return records
@@ -262,7 +268,8 @@ func (m *clusterModel) alterISR() {
 
 func (m *clusterModel) alterISRUnless(t *Topic, p *Partition, but func(label string) bool) {
 	key, leader := PartitionKey{t.ID, p.Index}, p.Leader
-	if leader == NoLeader || !m.isRegistered(leader) || m.partitionSeenBy(leader, key).PartitionEpoch != p.PartitionEpoch {
+	if leader == NoLeader || !m.isRegistered(leader) ||
+		m.partitionSeenBy(leader, key).PartitionEpoch != p.PartitionEpoch {
 		return
 	}
 	isr := []isrMember{{leader, m.image.Broker(leader).Epoch}}
@@ -275,7 +282,7 @@ func (m *clusterModel) alterISRUnless(t *Topic, p *Partition, but func(label str
 		if but("earlier process") {
 			member.epoch--
 		}
-		if m.isRegistered(id) && m.isFetching(key, id, leader, p.LeaderEpoch) || member.epoch != b.Epoch {
+		if (m.isRegistered(id) && m.isFetching(key, id, leader, p.LeaderEpoch)) || member.epoch != b.Epoch {
 			isr = append(isr, member)
 		}
 	}
@@ -284,7 +291,8 @@ func (m *clusterModel) alterISRUnless(t *Topic, p *Partition, but func(label str
 		if code := resp.Topics[0].Partitions[0].ErrorCode; code != 0 && code != kerr.NewLeaderElected.Code {
 			return records
 		}
-		m.processes[leader].isrRequests = append(m.processes[leader].isrRequests, isrRequest{key, brokerIDs(isr), len(m.versions)})
+		m.processes[leader].isrRequests = append(m.processes[leader].isrRequests,
+			isrRequest{key, brokerIDs(isr), len(m.versions)})
 		for _, member := range isr {
 			if member.epoch == m.image.Broker(member.id).Epoch {
 				m.completeReplicas[key][member.id] = true
@@ -359,8 +367,10 @@ func (m *clusterModel) reassign() {
 	t, p := m.anyPartition()
 	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	want := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
-	if want.Partition = p.Index; !m.oneIn(3, "take back") {
-		want.Replicas = rapid.Permutation([]int32{1, 2, 3, 4, 5}).Draw(m.t, "target")[:rapid.IntRange(1, 4).Draw(m.t, "size")]
+	want.Partition = p.Index
+	if !m.oneIn(3, "take back") {
+		want.Replicas = rapid.Permutation([]int32{1, 2, 3, 4, 5}).Draw(m.t, "target")[:rapid.IntRange(1,
+			4).Draw(m.t, "size")]
 	}
 	topic := kmsg.NewAlterPartitionAssignmentsRequestTopic()
 	topic.Topic, topic.Partitions = t.Name, append(topic.Partitions, want)
@@ -382,19 +392,22 @@ func (m *clusterModel) addPartition() {
 
 func (m *clusterModel) configure() {
 	t, _ := m.anyPartition()
-	req := setConfigRequest(ResourceTopic, t.Name, minInsyncReplicas, strconv.Itoa(rapid.IntRange(1, 4).Draw(m.t, "least")))
+	req := setConfigRequest(ResourceTopic, t.Name, minInsyncReplicas,
+		strconv.Itoa(rapid.IntRange(1, 4).Draw(m.t, "least")))
 	switch rapid.IntRange(0, 3).Draw(m.t, "config") {
 	case 0:
 		req = alterConfigRequest(ResourceTopic, t.Name, minInsyncReplicas, kmsg.IncrementalAlterConfigOpDelete, nil)
 	case 1:
-		req = setConfigRequest(ResourceBroker, "", minInsyncReplicas, strconv.Itoa(rapid.IntRange(1, 3).Draw(m.t, "least")))
+		req = setConfigRequest(ResourceBroker, "", minInsyncReplicas,
+			strconv.Itoa(rapid.IntRange(1, 3).Draw(m.t, "least")))
 	}
 	m.decide(permission{}, func() []Record { records, _ := m.c.IncrementalAlterConfigs(req); return records })
 }
 
 func (m *clusterModel) unregister() {
 	req := kmsg.NewPtrUnregisterBrokerRequest()
-	if req.BrokerID = m.anyBroker(); !m.oneIn(3, "really") {
+	req.BrokerID = m.anyBroker()
+	if !m.oneIn(3, "really") {
 		return
 	}
 	m.decide(permission{}, func() []Record { records, _ := m.c.UnregisterBroker(req); return records })

@@ -75,8 +75,13 @@ var clusterSettings = func() *config.Broker {
 
 func newClusterModel(t *rapid.T) *clusterModel {
 	m := &clusterModel{
-		t: t, image: NewImage(), settings: clusterSettings(), processes: map[int32]*brokerProcess{},
-		dirOfReplica: map[replicaID]env.UUID{}, completeReplicas: map[PartitionKey]map[int32]bool{}, uncleanEpochs: map[PartitionKey]int32{},
+		t:                t,
+		image:            NewImage(),
+		settings:         clusterSettings(),
+		processes:        map[int32]*brokerProcess{},
+		dirOfReplica:     map[replicaID]env.UUID{},
+		completeReplicas: map[PartitionKey]map[int32]bool{},
+		uncleanEpochs:    map[PartitionKey]int32{},
 	}
 	m.replaceController(t)
 	m.commit(BootstrapRecords(1))
@@ -137,7 +142,8 @@ func (m *clusterModel) commit(records []Record) {
 // replayTo lets a process replay all versions, or some of them.
 func (m *clusterModel) replayTo(p *brokerProcess, part bool) {
 	last := len(m.versions) - 1
-	if p.replayed = min(p.replayed, last); part {
+	p.replayed = min(p.replayed, last)
+	if part {
 		last = rapid.IntRange(p.replayed, last).Draw(m.t, "replayed")
 	}
 	p.replayed = last

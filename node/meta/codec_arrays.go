@@ -29,7 +29,7 @@ func nullableArray[T any](c *codec, p *[]T, nullable bool, minSize int, element 
 func makeArray[T any](c *codec, nullable bool, minSize int) []T {
 	n := c.uvarint()
 	switch {
-	case c.err != nil || n == 0 && nullable:
+	case c.err != nil || (n == 0 && nullable):
 		return nil
 	case n == 0:
 		c.fail("required array is null")

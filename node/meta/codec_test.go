@@ -42,13 +42,14 @@ func TestACutRecordIsRefused(t *testing.T) {
 
 func TestDamagedRecordsAreRefused(t *testing.T) {
 	damaged := map[string][]byte{
-		"frame version 2":               {2, 20, 0, 0},
-		"unknown type":                  {1, 99, 0, 0},
-		"type beyond int16":             {1, 0x94, 0x80, 4, 0, 0},
-		"unknown version":               {1, 20, 1, 0},
-		"null name":                     {1, 28, 0, 0, 0},
-		"null array":                    append(append([]byte{1, 3, 0}, make([]byte, 20)...), 0),
-		"array longer than the record":  append(append([]byte{1, 3, 0}, make([]byte, 20)...), 0xff, 0xff, 0xff, 0xff, 0x0f),
+		"frame version 2":   {2, 20, 0, 0},
+		"unknown type":      {1, 99, 0, 0},
+		"type beyond int16": {1, 0x94, 0x80, 4, 0, 0},
+		"unknown version":   {1, 20, 1, 0},
+		"null name":         {1, 28, 0, 0, 0},
+		"null array":        append(append([]byte{1, 3, 0}, make([]byte, 20)...), 0),
+		"array longer than the record": append(append([]byte{1, 3, 0}, make([]byte, 20)...), 0xff, 0xff, 0xff,
+			0xff, 0x0f),
 		"string longer than the record": {1, 28, 0, 0xff, 0xff, 0xff, 0xff, 0x0f},
 		"endless number":                {1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff},
 		"tags in the wrong order":       {1, 20, 0, 2, 7, 0, 6, 0},
@@ -108,7 +109,8 @@ func drawRecord(t *rapid.T) Record {
 			FullDirs: drawFullDirs(t), MissingDirs: nilIfEmpty(drawUUIDs(t)),
 		}
 		for range rapid.IntRange(0, 2).Draw(t, "endpoints") {
-			r.EndPoints = append(r.EndPoints, EndPoint{word("name"), word("host"), rapid.Uint16().Draw(t, "port"), short("protocol")})
+			r.EndPoints = append(r.EndPoints,
+				EndPoint{word("name"), word("host"), rapid.Uint16().Draw(t, "port"), short("protocol")})
 			r.Features = append(r.Features, FeatureRange{word("feature"), short("min"), short("max")})
 		}
 		return r
@@ -118,16 +120,21 @@ func drawRecord(t *rapid.T) Record {
 		return &TopicRecord{word("name"), drawUUID(t)}
 	case 3:
 		return &PartitionRecord{
-			PartitionID: id("partition"), TopicID: drawUUID(t), Replicas: nilIfEmpty(drawIDs(t)), ISR: nilIfEmpty(drawIDs(t)),
-			Removing: nilIfEmpty(drawIDs(t)), Adding: nilIfEmpty(drawIDs(t)), Leader: id("leader"), LeaderRecoveryState: tiny("state"),
-			LeaderEpoch: id("leader epoch"), PartitionEpoch: id("epoch"), Directories: nilIfEmpty(drawUUIDs(t)),
+			PartitionID: id("partition"), TopicID: drawUUID(t), Replicas: nilIfEmpty(drawIDs(t)),
+			ISR:      nilIfEmpty(drawIDs(t)),
+			Removing: nilIfEmpty(drawIDs(t)), Adding: nilIfEmpty(drawIDs(t)), Leader: id("leader"),
+			LeaderRecoveryState: tiny("state"),
+			LeaderEpoch:         id("leader epoch"), PartitionEpoch: id("epoch"), Directories: nilIfEmpty(drawUUIDs(t)),
 			ELR: drawIDs(t), LastKnownELR: drawIDs(t),
 		}
 	case 4:
-		return &ConfigRecord{tiny("kind"), word("resource"), word("name"), rapid.Ptr(rapid.String(), true).Draw(t, "value")}
+		return &ConfigRecord{
+			tiny("kind"), word("resource"), word("name"), rapid.Ptr(rapid.String(), true).Draw(t, "value"),
+		}
 	case 5:
 		return &PartitionChangeRecord{
-			PartitionID: id("partition"), TopicID: drawUUID(t), ISR: drawIDs(t), Leader: id("leader"), Replicas: drawIDs(t),
+			PartitionID: id("partition"), TopicID: drawUUID(t), ISR: drawIDs(t), Leader: id("leader"),
+			Replicas: drawIDs(t),
 			Removing: drawIDs(t), Adding: drawIDs(t), LeaderRecoveryState: tiny("state"), ELR: drawIDs(t),
 			LastKnownELR: drawIDs(t), Directories: drawUUIDs(t),
 		}

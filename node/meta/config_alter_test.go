@@ -13,7 +13,9 @@ import (
 )
 
 // alterConfigRequest returns a request with one operation on one config.
-func alterConfigRequest(kind int8, resource, name string, op kmsg.IncrementalAlterConfigOp, value *string) *kmsg.IncrementalAlterConfigsRequest {
+func alterConfigRequest(
+	kind int8, resource, name string, op kmsg.IncrementalAlterConfigOp, value *string,
+) *kmsg.IncrementalAlterConfigsRequest {
 	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	r := kmsg.NewIncrementalAlterConfigsRequestResource()
 	r.ResourceType, r.ResourceName = kmsg.ConfigResourceType(kind), resource
@@ -42,7 +44,7 @@ func TestConfigsReflectAcceptedChanges(t *testing.T) {
 			}
 			records, resp := c.IncrementalAlterConfigs(req)
 			replay(t, im, records...)
-			good := deleted || value != "soon" && name != "no.such.config"
+			good := deleted || (value != "soon" && name != "no.such.config")
 			if (resp.Resources[0].ErrorCode == 0) != good {
 				t.Fatalf("%s = %s: %+v", name, value, resp.Resources[0])
 			}
@@ -70,18 +72,24 @@ func TestWhileELRIsOnMinInsyncReplicasHasRulesOfItsOwn(t *testing.T) {
 	records, _ := c.CreateTopics(createRequest(newTopic("a", 1, 1)))
 	replay(t, im, records...)
 	replay(t, im, &PartitionChangeRecord{
-		TopicID: im.Topic("a").ID, Leader: LeaderUnchanged, LeaderRecoveryState: -1, ELR: []int32{1}, LastKnownELR: []int32{1},
+		TopicID:             im.Topic("a").ID,
+		Leader:              LeaderUnchanged,
+		LeaderRecoveryState: -1,
+		ELR:                 []int32{1},
+		LastKnownELR:        []int32{1},
 	})
 	for _, bad := range []*kmsg.IncrementalAlterConfigsRequest{
 		setConfigRequest(ResourceBroker, "1", minInsyncReplicas, "2"),
 		alterConfigRequest(ResourceBroker, "", minInsyncReplicas, kmsg.IncrementalAlterConfigOpDelete, nil),
 	} {
-		if records, resp := c.IncrementalAlterConfigs(bad); resp.Resources[0].ErrorCode != kerr.InvalidConfig.Code || records != nil {
+		records, resp := c.IncrementalAlterConfigs(bad)
+		if resp.Resources[0].ErrorCode != kerr.InvalidConfig.Code || records != nil {
 			t.Errorf("%+v: %+v", bad.Resources[0], resp.Resources[0])
 		}
 	}
 	records, resp := c.IncrementalAlterConfigs(setConfigRequest(ResourceTopic, "a", minInsyncReplicas, "2"))
-	if replay(t, im, records...); resp.Resources[0].ErrorCode != 0 {
+	replay(t, im, records...)
+	if resp.Resources[0].ErrorCode != 0 {
 		t.Fatalf("%+v", resp.Resources[0])
 	}
 	if p := im.Topic("a").Partition(0); len(p.ELR)+len(p.LastKnownELR) != 0 || p.PartitionEpoch != 2 {
@@ -102,14 +110,16 @@ func TestAnAlterationIsRefused(t *testing.T) {
 		req  *kmsg.IncrementalAlterConfigsRequest
 		want *kerr.Error
 	}{
-		{"a value too long for a record", setConfigRequest(ResourceBroker, "", "x", strings.Repeat("1", maxConfigValueLength+1)), kerr.InvalidConfig},
+		{"a value too long for a record",
+			setConfigRequest(ResourceBroker, "", "x", strings.Repeat("1", maxConfigValueLength+1)), kerr.InvalidConfig},
 		{"too many configs", many, kerr.InvalidRequest},
 		{"a broker's logger", setConfigRequest(ResourceBrokerLogger, "1", "root", "DEBUG"), kerr.InvalidRequest},
 		{"a group without a name", setConfigRequest(ResourceGroup, "", "x", "1"), kerr.InvalidRequest},
 		{"metrics without a name", setConfigRequest(ResourceClientMetrics, "", "x", "1"), kerr.InvalidRequest},
 		{"an unknown operation", alterConfigRequest(ResourceBroker, "1", "x", 9, new(string)), kerr.InvalidRequest},
 	} {
-		if records, resp := c.IncrementalAlterConfigs(bad.req); resp.Resources[0].ErrorCode != bad.want.Code || records != nil {
+		records, resp := c.IncrementalAlterConfigs(bad.req)
+		if resp.Resources[0].ErrorCode != bad.want.Code || records != nil {
 			t.Errorf("%s: %+v", bad.name, resp.Resources[0])
 		}
 	}

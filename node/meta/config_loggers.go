@@ -21,7 +21,11 @@ func (d configDescriber) loggerEntries(node string) (all []config.Entry, code in
 		return nil, kerr.InvalidRequest.Code, otherLoggers(d.config.NodeID)
 	}
 	for i, name := range env.LoggerNames {
-		all = append(all, config.Entry{Name: name, Value: new(d.levels.Of(env.Logger(i)).Name()), Source: kmsg.ConfigSourceDynamicBrokerLoggerConfig})
+		all = append(all, config.Entry{
+			Name:   name,
+			Value:  new(d.levels.Of(env.Logger(i)).Name()),
+			Source: kmsg.ConfigSourceDynamicBrokerLoggerConfig,
+		})
 	}
 	slices.SortFunc(all, func(a, b config.Entry) int { return strings.Compare(a.Name, b.Name) })
 	return all, 0, ""
@@ -39,7 +43,9 @@ func otherLoggers(node int32) string {
 
 // AlterLoggers decides a request that has only resources of the type BROKER_LOGGER, and returns the node's new
 // levels. Each resource is changed completely, or not at all.
-func AlterLoggers(node int32, levels env.LogLevels, req *kmsg.IncrementalAlterConfigsRequest) (env.LogLevels, kmsg.Response) {
+func AlterLoggers(
+	node int32, levels env.LogLevels, req *kmsg.IncrementalAlterConfigsRequest,
+) (env.LogLevels, kmsg.Response) {
 	resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
 	times := map[string]int{}
 	for _, r := range req.Resources {
@@ -56,7 +62,9 @@ func AlterLoggers(node int32, levels env.LogLevels, req *kmsg.IncrementalAlterCo
 		if err == nil && !req.ValidateOnly {
 			levels = next
 		}
-		result := kmsg.IncrementalAlterConfigsResponseResource{ResourceType: r.ResourceType, ResourceName: r.ResourceName}
+		result := kmsg.IncrementalAlterConfigsResponseResource{
+			ResourceType: r.ResourceType, ResourceName: r.ResourceName,
+		}
 		err.fill(&result.ErrorCode, &result.ErrorMessage)
 		resp.Resources = append(resp.Resources, result)
 	}
@@ -71,7 +79,8 @@ func alterLogger(levels *env.LogLevels, o configOp) *responseError {
 	case !deletes && o.Op != kmsg.IncrementalAlterConfigOpSet:
 		return errorf(kerr.InvalidRequest, "the level of a logger can only be set or deleted")
 	case !exists:
-		return errorf(kerr.InvalidConfig, "logger %.100q does not exist: use one of %s", o.Name, strings.Join(env.LoggerNames, ", "))
+		return errorf(kerr.InvalidConfig, "logger %.100q does not exist: use one of %s",
+			o.Name, strings.Join(env.LoggerNames, ", "))
 	case deletes && logger == env.RootLogger:
 		return errorf(kerr.InvalidRequest, "the level of the root logger cannot be deleted: set it to INFO")
 	case deletes:
@@ -80,7 +89,8 @@ func alterLogger(levels *env.LogLevels, o configOp) *responseError {
 	}
 	level, ok := env.ParseLevel(*o.Value)
 	if !ok || level == env.Off { // as Kafka
-		return errorf(kerr.InvalidConfig, "%.100q is not a log level: use one of %s", *o.Value, strings.Join(env.LevelNames[:env.Off-env.Trace], ", "))
+		return errorf(kerr.InvalidConfig, "%.100q is not a log level: use one of %s",
+			*o.Value, strings.Join(env.LevelNames[:env.Off-env.Trace], ", "))
 	}
 	levels[logger] = level
 	return nil

@@ -57,7 +57,8 @@ func makeRandomDecision(t *rapid.T, im *Image, c *Controller) (check func()) {
 	case 0:
 		req := createRequest()
 		for range rapid.IntRange(1, 3).Draw(t, "topics") {
-			req.Topics = append(req.Topics, newTopic(name(), rapid.Int32Range(-2, 5).Draw(t, "partitions"), rapid.Int16Range(-2, 5).Draw(t, "replicas")))
+			req.Topics = append(req.Topics, newTopic(name(), rapid.Int32Range(-2, 5).Draw(t, "partitions"),
+				rapid.Int16Range(-2, 5).Draw(t, "replicas")))
 		}
 		req.ValidateOnly = validate
 		records, resp := c.CreateTopics(req)
@@ -90,7 +91,8 @@ func checkCreated(t *rapid.T, im *Image, req *kmsg.CreateTopicsRequest, resp *km
 		if topic == nil {
 			continue
 		}
-		if len(topic.Partitions) != int(row.NumPartitions) || len(topic.Partitions[0].Replicas) != int(row.ReplicationFactor) {
+		if len(topic.Partitions) != int(row.NumPartitions) ||
+			len(topic.Partitions[0].Replicas) != int(row.ReplicationFactor) {
 			t.Fatalf("%+v, but the topic is %+v", row, topic)
 		}
 	}
@@ -145,7 +147,8 @@ func TestReplicasChosenByHandMustIncludeAnActiveBroker(t *testing.T) {
 func TestOneRequestMakesAtMostTenThousandPartitions(t *testing.T) {
 	im, c := newTestController(t, "")
 	_, resp := c.CreateTopics(createRequest(newTopic("a", 6000, 1), newTopic("b", 4001, 1)))
-	if len(resp.Topics) != 2 || resp.Topics[0].ErrorCode != kerr.PolicyViolation.Code || resp.Topics[1].ErrorCode != kerr.PolicyViolation.Code {
+	if len(resp.Topics) != 2 || resp.Topics[0].ErrorCode != kerr.PolicyViolation.Code ||
+		resp.Topics[1].ErrorCode != kerr.PolicyViolation.Code {
 		t.Fatalf("%+v", resp.Topics)
 	}
 	records, resp := c.CreateTopics(createRequest(newTopic("a", 6000, 1), newTopic("b", 4000, 1)))
@@ -207,7 +210,8 @@ func TestProducerIdsAreGivenOnceEvenIfARecordIsLost(t *testing.T) {
 				t.Fatalf("%+v", resp)
 			}
 			given[resp.ProducerIDStart] = true
-			switch waiting = append(waiting, records...); rapid.IntRange(0, 2).Draw(t, "fate") {
+			waiting = append(waiting, records...)
+			switch rapid.IntRange(0, 2).Draw(t, "fate") {
 			case 0: // the records are committed
 				replay(t, im, waiting...)
 				waiting = nil
@@ -255,7 +259,9 @@ func TestUnchangedISRProposalsGetANewPartitionEpoch(t *testing.T) {
 	p := kmsg.NewAlterPartitionRequestTopicPartition()
 	p.LeaderEpoch, p.PartitionEpoch = was.LeaderEpoch, was.PartitionEpoch
 	p.NewEpochISR = []kmsg.AlterPartitionRequestTopicPartitionNewEpochISR{{BrokerID: 1, BrokerEpoch: req.BrokerEpoch}}
-	req.Topics = []kmsg.AlterPartitionRequestTopic{{TopicID: im.Topic("a").ID, Partitions: []kmsg.AlterPartitionRequestTopicPartition{p}}}
+	req.Topics = []kmsg.AlterPartitionRequestTopic{
+		{TopicID: im.Topic("a").ID, Partitions: []kmsg.AlterPartitionRequestTopicPartition{p}},
+	}
 	records, resp := c.AlterPartition(req)
 	replay(t, im, records...)
 	is := im.Topic("a").Partitions[0]

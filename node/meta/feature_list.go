@@ -6,7 +6,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 // features whose range begins at 0, because its clients cannot parse them (KIP-1022).
 func (im *Image) ListFeatures(resp *kmsg.ApiVersionsResponse, version int16) {
 	for _, f := range SupportedFeatures() {
-		if !isImplemented(f.Name) || version < 4 && f.Min == 0 {
+		if !isImplemented(f.Name) || (version < 4 && f.Min == 0) {
 			continue
 		}
 		x := kmsg.NewApiVersionsResponseSupportedFeature()

@@ -11,10 +11,14 @@ import (
 
 // commands are the commands of golden scripts.
 var commands = map[string]func(*goldenCluster, arguments) []Record{
-	"register": (*goldenCluster).doRegister, "beat": (*goldenCluster).doHeartbeat, "pass": (*goldenCluster).doAdvanceTime, "expire": (*goldenCluster).doExpire,
-	"topic": (*goldenCluster).doTopic, "alter": (*goldenCluster).doAlter, "elect": (*goldenCluster).doElect, "reassign": (*goldenCluster).doReassign,
-	"list": (*goldenCluster).doList, "lost": (*goldenCluster).doReplicaLost, "unregister": (*goldenCluster).doUnregister, "config": (*goldenCluster).doConfig,
-	"feature": (*goldenCluster).doFeature, "balance": (*goldenCluster).doBalance, "take-over": (*goldenCluster).doReplaceController, "assign": (*goldenCluster).doAssign,
+	"register": (*goldenCluster).doRegister, "beat": (*goldenCluster).doHeartbeat,
+	"pass": (*goldenCluster).doAdvanceTime, "expire": (*goldenCluster).doExpire,
+	"topic": (*goldenCluster).doTopic, "alter": (*goldenCluster).doAlter, "elect": (*goldenCluster).doElect,
+	"reassign": (*goldenCluster).doReassign,
+	"list":     (*goldenCluster).doList, "lost": (*goldenCluster).doReplicaLost,
+	"unregister": (*goldenCluster).doUnregister, "config": (*goldenCluster).doConfig,
+	"feature": (*goldenCluster).doFeature, "balance": (*goldenCluster).doBalance,
+	"take-over": (*goldenCluster).doReplaceController, "assign": (*goldenCluster).doAssign,
 }
 
 // testDir returns the id of the n-th directory of a broker.
@@ -25,7 +29,8 @@ func (s *goldenCluster) doRegister(a arguments) []Record {
 	id := a.brokerID(0)
 	named := func(name, otherwise string) (dirs []env.UUID) {
 		list, ok := a.get(name)
-		if list += otherwise; ok {
+		list += otherwise
+		if ok {
 			list, _ = a.get(name)
 		}
 		for _, n := range parseIDs("0," + list)[1:] {
@@ -44,7 +49,8 @@ func (s *goldenCluster) doRegister(a arguments) []Record {
 	}
 	UntrustedStorage{Dirs: untrustedDirs}.AddTo(req)
 	records, resp := s.c.RegisterBroker(s.now, req, s.image.Version()+1)
-	if s.setResponse(resp.ErrorCode); resp.ErrorCode == 0 {
+	s.setResponse(resp.ErrorCode)
+	if resp.ErrorCode == 0 {
 		s.response = fmt.Sprint("ok, epoch ", resp.BrokerEpoch)
 	}
 	return records
@@ -70,7 +76,10 @@ func (s *goldenCluster) doHeartbeat(a arguments) []Record {
 	for _, flag := range []struct {
 		on   bool
 		name string
-	}{{resp.ErrorCode == 0 && !resp.IsCaughtUp, ", behind"}, {resp.IsFenced && resp.ErrorCode == 0, ", fenced"}, {resp.ShouldShutdown, ", may shut down"}} {
+	}{
+		{resp.ErrorCode == 0 && !resp.IsCaughtUp, ", behind"}, {resp.IsFenced && resp.ErrorCode == 0, ", fenced"},
+		{resp.ShouldShutdown, ", may shut down"},
+	} {
 		if flag.on {
 			s.response += flag.name
 		}
@@ -133,7 +142,8 @@ func (s *goldenCluster) doAlter(a arguments) []Record {
 	want.PartitionEpoch = int32(a.number("partition-epoch", int64(want.PartitionEpoch)))
 	want.LeaderRecoveryState = int8(a.number("recovery", 0))
 	records, resp := s.c.AlterPartition(req)
-	if s.setResponse(resp.ErrorCode); resp.ErrorCode == 0 {
+	s.setResponse(resp.ErrorCode)
+	if resp.ErrorCode == 0 {
 		s.setResponse(resp.Topics[0].Partitions[0].ErrorCode)
 	}
 	return records
@@ -142,7 +152,8 @@ func (s *goldenCluster) doAlter(a arguments) []Record {
 // elect preferred|unclean [a-0]
 func (s *goldenCluster) doElect(a arguments) []Record {
 	req := kmsg.NewPtrElectLeadersRequest()
-	if req.Version, req.ElectionType = 2, preferredElection; a[0] == "unclean" {
+	req.Version, req.ElectionType = 2, preferredElection
+	if a[0] == "unclean" {
 		req.ElectionType = uncleanElection
 	}
 	for _, name := range a[1:] {
@@ -169,7 +180,8 @@ func (s *goldenCluster) doReassign(a arguments) []Record {
 	t, p := s.partitionNamed(a[0])
 	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	want := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
-	if want.Partition = p.Index; a[1] != "none" {
+	want.Partition = p.Index
+	if a[1] != "none" {
 		want.Replicas = parseIDs(a[1])
 	}
 	topic := kmsg.NewAlterPartitionAssignmentsRequestTopic()
@@ -184,10 +196,12 @@ func (s *goldenCluster) doList(arguments) []Record {
 	var lines []string
 	for _, t := range s.c.ListPartitionReassignments(kmsg.NewPtrListPartitionReassignmentsRequest()).Topics {
 		for _, p := range t.Partitions {
-			lines = append(lines, fmt.Sprintf("%s-%d %v adding %v removing %v", t.Topic, p.Partition, p.Replicas, p.AddingReplicas, p.RemovingReplicas))
+			lines = append(lines, fmt.Sprintf("%s-%d %v adding %v removing %v",
+				t.Topic, p.Partition, p.Replicas, p.AddingReplicas, p.RemovingReplicas))
 		}
 	}
-	if s.response = strings.Join(lines, ", "); lines == nil {
+	s.response = strings.Join(lines, ", ")
+	if lines == nil {
 		s.response = "nothing"
 	}
 	return nil
@@ -196,8 +210,10 @@ func (s *goldenCluster) doList(arguments) []Record {
 // lost 1 a-0 [epoch=7]
 func (s *goldenCluster) doReplicaLost(a arguments) []Record {
 	t, p := s.partitionNamed(a[1])
-	records, err := s.c.ReplicaLost(a.brokerID(0), a.number("epoch", s.image.Broker(a.brokerID(0)).Epoch), t.ID, p.Index)
-	if s.response = "ok"; err != nil {
+	records, err := s.c.ReplicaLost(a.brokerID(0), a.number("epoch", s.image.Broker(a.brokerID(0)).Epoch),
+		t.ID, p.Index)
+	s.response = "ok"
+	if err != nil {
 		s.response = err.Message
 	}
 	return records
@@ -255,9 +271,11 @@ func (s *goldenCluster) doAssign(a arguments) []Record {
 	part.Partition, topic.TopicID, dir.ID = p.Index, t.ID, testDir(a.brokerID(0), int64(a.brokerID(2)))
 	topic.Partitions = append(topic.Partitions, part)
 	dir.Topics = append(dir.Topics, topic)
-	req.BrokerID, req.BrokerEpoch, req.Directories = a.brokerID(0), s.image.Broker(a.brokerID(0)).Epoch, append(req.Directories, dir)
+	req.BrokerID, req.BrokerEpoch, req.Directories =
+		a.brokerID(0), s.image.Broker(a.brokerID(0)).Epoch, append(req.Directories, dir)
 	records, resp := s.c.AssignReplicasToDirs(req)
-	if s.setResponse(resp.ErrorCode); resp.ErrorCode == 0 {
+	s.setResponse(resp.ErrorCode)
+	if resp.ErrorCode == 0 {
 		s.setResponse(resp.Directories[0].Topics[0].Partitions[0].ErrorCode)
 	}
 	return records

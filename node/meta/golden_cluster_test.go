@@ -138,7 +138,8 @@ func (s *goldenCluster) describeRecord(r Record) []string {
 
 // describePartition returns a partition in one line, without empty fields.
 func describePartition(t *Topic, p *Partition) string {
-	line := fmt.Sprintf("%s-%d leader %d epoch %d.%d isr %v", t.Name, p.Index, p.Leader, p.LeaderEpoch, p.PartitionEpoch, p.ISR)
+	line := fmt.Sprintf("%s-%d leader %d epoch %d.%d isr %v",
+		t.Name, p.Index, p.Leader, p.LeaderEpoch, p.PartitionEpoch, p.ISR)
 	add := func(name string, list []int32) {
 		if len(list) > 0 {
 			line += fmt.Sprint(" ", name, " ", list)
@@ -209,7 +210,8 @@ func (s *goldenCluster) partitionNamed(name string) (*Topic, *Partition) {
 }
 
 func (s *goldenCluster) setResponse(code int16) {
-	if s.response = "ok"; code != 0 {
+	s.response = "ok"
+	if code != 0 {
 		s.response = kerr.ErrorForCode(code).(*kerr.Error).Message
 	}
 }

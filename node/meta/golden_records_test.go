@@ -25,9 +25,15 @@ func stringPtr(s string) *string { return &s }
 func golden() map[string]Record {
 	return map[string]Record{
 		"RegisterBroker": &RegisterBrokerRecord{
-			BrokerID: 3, IncarnationID: goldenTopic, BrokerEpoch: 11, EndPoints: []EndPoint{{"PLAINTEXT", "h", 50000, 2}},
-			Features: []FeatureRange{{"f", 1, 7}}, Rack: stringPtr("r"), InControlledShutdown: true,
-			LogDirs: []env.UUID{dirA, dirB}, CordonedLogDirs: []env.UUID{},
+			BrokerID:             3,
+			IncarnationID:        goldenTopic,
+			BrokerEpoch:          11,
+			EndPoints:            []EndPoint{{"PLAINTEXT", "h", 50000, 2}},
+			Features:             []FeatureRange{{"f", 1, 7}},
+			Rack:                 stringPtr("r"),
+			InControlledShutdown: true,
+			LogDirs:              []env.UUID{dirA, dirB},
+			CordonedLogDirs:      []env.UUID{},
 		},
 		"RegisterBrokerBare": &RegisterBrokerRecord{BrokerID: 3, Rack: stringPtr(""), Fenced: true},
 		"UnregisterBroker":   &UnregisterBrokerRecord{3, 11},
@@ -43,8 +49,9 @@ func golden() map[string]Record {
 			PartitionID: 4, TopicID: goldenTopic, Leader: LeaderUnchanged, LeaderRecoveryState: -1,
 		},
 		"PartitionChange": &PartitionChangeRecord{
-			PartitionID: 4, TopicID: goldenTopic, ISR: []int32{}, Leader: NoLeader, Replicas: []int32{1}, Removing: []int32{},
-			Adding: []int32{2}, ELR: []int32{3, 4}, LastKnownELR: []int32{5}, Directories: []env.UUID{dirA},
+			PartitionID: 4, TopicID: goldenTopic, ISR: []int32{}, Leader: NoLeader, Replicas: []int32{1},
+			Removing: []int32{},
+			Adding:   []int32{2}, ELR: []int32{3, 4}, LastKnownELR: []int32{5}, Directories: []env.UUID{dirA},
 		},
 		"RemoveTopic":  &RemoveTopicRecord{goldenTopic},
 		"FeatureLevel": &FeatureLevelRecord{"metadata.version", 33},

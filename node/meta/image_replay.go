@@ -105,7 +105,8 @@ func (im *Image) removeTopic(r *RemoveTopicRecord) error {
 	im.topicNames.compact(func(name string) bool { return im.byName[name] != nil })
 	if key, ok := collisionKey(t.Name); ok {
 		rest := slices.DeleteFunc(im.collidingNames[key], func(name string) bool { return name == t.Name })
-		if im.collidingNames[key] = rest; len(rest) == 0 {
+		im.collidingNames[key] = rest
+		if len(rest) == 0 {
 			delete(im.collidingNames, key)
 		}
 	}
@@ -137,7 +138,9 @@ func (t *Topic) find(index int32) (int, bool) {
 	if n := len(t.Partitions); n > 0 && t.Partitions[n-1].Index < index {
 		return n, false // partitions are replayed in ascending order
 	}
-	return slices.BinarySearchFunc(t.Partitions, index, func(p Partition, i int32) int { return cmp.Compare(p.Index, i) })
+	return slices.BinarySearchFunc(t.Partitions, index, func(p Partition, i int32) int {
+		return cmp.Compare(p.Index, i)
+	})
 }
 
 // putPartition creates a partition, or replaces it.
@@ -207,7 +210,8 @@ func setIfPresent[T any](field *[]T, with []T) {
 	if with == nil {
 		return
 	}
-	if *field = with; len(with) == 0 {
+	*field = with
+	if len(with) == 0 {
 		*field = nil
 	}
 }

@@ -77,13 +77,15 @@ func (b *Broker) merge(r *BrokerRegistrationChangeRecord) {
 func (im *Image) setConfig(r *ConfigRecord) {
 	res := resource{r.ResourceType, r.ResourceName}
 	set := im.configs[res].with(r.Name, r.Value)
-	if im.configs[res] = set; len(set) == 0 {
+	im.configs[res] = set
+	if len(set) == 0 {
 		delete(im.configs, res)
 	}
 }
 
 func (im *Image) setFeature(r *FeatureLevelRecord) {
-	if im.features[r.Name] = r.Level; r.Level == 0 {
+	im.features[r.Name] = r.Level
+	if r.Level == 0 {
 		delete(im.features, r.Name)
 	}
 }

@@ -35,10 +35,12 @@ func TestEachKindOfRecordCountsUntilItIsRemoved(t *testing.T) {
 		{&TopicRecord{name, id}, &RemoveTopicRecord{id}},
 	} {
 		im := NewImage()
-		if replay(t, im, c[0]); im.size < len(Encode(nil, c[0])) {
+		replay(t, im, c[0])
+		if im.size < len(Encode(nil, c[0])) {
 			t.Errorf("%T counts as %d bytes", c[0], im.size)
 		}
-		if replay(t, im, c[1]); im.size != 0 {
+		replay(t, im, c[1])
+		if im.size != 0 {
 			t.Errorf("%d bytes are left after %T", im.size, c[1])
 		}
 	}

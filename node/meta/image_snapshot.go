@@ -27,7 +27,8 @@ func ImageFromSnapshot(clusterID string, end int64, records []Record) *Image {
 func (im *Image) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		_ = im.featureRecords(yield) && im.brokerRecords(yield) && im.topicRecords(yield) &&
-			im.configRecords(yield) && im.quotaRecords(yield) && im.producerRecords(yield) && im.credentialRecords(yield) && im.aclRecords(yield)
+			im.configRecords(yield) && im.quotaRecords(yield) && im.producerRecords(yield) &&
+			im.credentialRecords(yield) && im.aclRecords(yield)
 	}
 }
 

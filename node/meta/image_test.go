@@ -50,9 +50,14 @@ func drawChange(t *rapid.T, im *Image) Record {
 		}
 		return &TopicRecord{name, testTopicID(n)}
 	case 2:
-		return &RegisterBrokerRecord{BrokerID: rapid.Int32Range(1, 4).Draw(t, "broker"), BrokerEpoch: im.Version() + 1, Fenced: true}
+		return &RegisterBrokerRecord{
+			BrokerID: rapid.Int32Range(1, 4).Draw(t, "broker"), BrokerEpoch: im.Version() + 1, Fenced: true,
+		}
 	case 3:
-		return &FeatureLevelRecord{rapid.SampledFrom([]string{"f", metadataVersion}).Draw(t, "feature"), rapid.Int16Range(0, 3).Draw(t, "level")}
+		return &FeatureLevelRecord{
+			rapid.SampledFrom([]string{"f", metadataVersion}).Draw(t, "feature"),
+			rapid.Int16Range(0, 3).Draw(t, "level"),
+		}
 	case 4:
 		return &ProducerIdsRecord{1, 1, im.NextProducerID() + rapid.Int64Range(1, 5).Draw(t, "ids")}
 	case 5:
@@ -73,8 +78,13 @@ func drawChange(t *rapid.T, im *Image) Record {
 		return &ClearELRRecord{topic.Name}
 	}
 	return &PartitionChangeRecord{
-		PartitionID: rapid.SampledFrom(topic.Partitions).Draw(t, "partition").Index, TopicID: topic.ID, ISR: drawIDs(t),
-		Leader: rapid.Int32Range(-2, 3).Draw(t, "leader"), ELR: drawIDs(t), LastKnownELR: drawIDs(t), LeaderRecoveryState: -1,
+		PartitionID:         rapid.SampledFrom(topic.Partitions).Draw(t, "partition").Index,
+		TopicID:             topic.ID,
+		ISR:                 drawIDs(t),
+		Leader:              rapid.Int32Range(-2, 3).Draw(t, "leader"),
+		ELR:                 drawIDs(t),
+		LastKnownELR:        drawIDs(t),
+		LeaderRecoveryState: -1,
 	}
 }
 
@@ -84,7 +94,10 @@ func drawBrokerChange(t *rapid.T, im *Image) Record {
 			return &UnregisterBrokerRecord{b.ID, b.Epoch}
 		}
 		return &BrokerRegistrationChangeRecord{
-			BrokerID: b.ID, BrokerEpoch: b.Epoch, Fenced: rapid.Int8Range(-1, 1).Draw(t, "fenced"), CordonedLogDirs: drawUUIDs(t),
+			BrokerID:        b.ID,
+			BrokerEpoch:     b.Epoch,
+			Fenced:          rapid.Int8Range(-1, 1).Draw(t, "fenced"),
+			CordonedLogDirs: drawUUIDs(t),
 		}
 	}
 	return &ClearELRRecord{}
@@ -157,7 +170,8 @@ func TestTopicsAreListedByNameWhateverCameAndWent(t *testing.T) {
 
 func TestARecordThatDoesNotFitIsRefusedAndChangesNothing(t *testing.T) {
 	im := NewImage()
-	replay(t, im, &TopicRecord{"a", testTopicID(1)}, &RegisterBrokerRecord{BrokerID: 1, BrokerEpoch: 5}, &ProducerIdsRecord{1, 5, 1000})
+	replay(t, im, &TopicRecord{"a", testTopicID(1)}, &RegisterBrokerRecord{BrokerID: 1, BrokerEpoch: 5},
+		&ProducerIdsRecord{1, 5, 1000})
 	before, version := allRecords(im), im.Version()
 	for _, r := range []Record{
 		&TopicRecord{"a", testTopicID(2)},
@@ -186,7 +200,8 @@ func TestARecordThatDoesNotFitIsRefusedAndChangesNothing(t *testing.T) {
 
 func TestOnlyALeaderCountsTheLeaderEpochUp(t *testing.T) {
 	im := NewImage()
-	replay(t, im, &TopicRecord{"a", testTopicID(1)}, &PartitionRecord{TopicID: testTopicID(1), Leader: 1, ISR: []int32{1, 2}})
+	replay(t, im, &TopicRecord{"a", testTopicID(1)},
+		&PartitionRecord{TopicID: testTopicID(1), Leader: 1, ISR: []int32{1, 2}})
 	epochs := func() [2]int32 {
 		p := im.Topic("a").Partition(0)
 		return [2]int32{p.LeaderEpoch, p.PartitionEpoch}
@@ -195,7 +210,9 @@ func TestOnlyALeaderCountsTheLeaderEpochUp(t *testing.T) {
 		leader int32
 		want   [2]int32
 	}{{LeaderUnchanged, [2]int32{0, 1}}, {2, [2]int32{1, 2}}, {2, [2]int32{2, 3}}, {NoLeader, [2]int32{3, 4}}} {
-		replay(t, im, &PartitionChangeRecord{TopicID: testTopicID(1), Leader: step.leader, LeaderRecoveryState: -1, ISR: []int32{2}})
+		replay(t, im, &PartitionChangeRecord{
+			TopicID: testTopicID(1), Leader: step.leader, LeaderRecoveryState: -1, ISR: []int32{2},
+		})
 		if epochs() != step.want {
 			t.Fatalf("leader %d: epochs %v, want %v", step.leader, epochs(), step.want)
 		}

@@ -39,7 +39,12 @@ func (s *scriptServer) entries(r *kmsg.DescribeConfigsRequestResource) []config.
 
 func describeEntry(e config.Entry, synonyms bool) kmsg.DescribeConfigsResponseResourceConfig {
 	x := kmsg.NewDescribeConfigsResponseResourceConfig()
-	x.Name, x.Value, x.ReadOnly, x.Source, x.IsSensitive, x.ConfigType = e.Name, e.Value, e.ReadOnly, e.Source, e.Sensitive, e.Type
+	x.Name = e.Name
+	x.Value = e.Value
+	x.ReadOnly = e.ReadOnly
+	x.Source = e.Source
+	x.IsSensitive = e.Sensitive
+	x.ConfigType = e.Type
 	x.ConfigSynonyms = []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym{}
 	for _, s := range e.Synonyms {
 		if synonyms {

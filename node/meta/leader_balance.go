@@ -19,7 +19,8 @@ func (c *Controller) Balance() (records []Record, more bool) {
 	}
 	return c.changeEachPartition(func(d *draft, t *Topic, p *Partition) {
 		next := stateOf(p)
-		if next.election = electPreferred; len(p.Replicas) > 0 && p.Leader != p.Replicas[0] {
+		next.election = electPreferred
+		if len(p.Replicas) > 0 && p.Leader != p.Replicas[0] {
 			d.changePartition(t, p, next)
 		}
 	})

@@ -46,7 +46,9 @@ func (c *Controller) AlterPartition(req *kmsg.AlterPartitionRequest) ([]Record, 
 
 // alterPartition changes the ISR of one partition as the leader requests, and returns its
 // row of the response.
-func (d *draft) alterPartition(t *Topic, leader int32, want *kmsg.AlterPartitionRequestTopicPartition) kmsg.AlterPartitionResponseTopicPartition {
+func (d *draft) alterPartition(
+	t *Topic, leader int32, want *kmsg.AlterPartitionRequestTopicPartition,
+) kmsg.AlterPartitionResponseTopicPartition {
 	to := kmsg.NewAlterPartitionResponseTopicPartition()
 	to.Partition, to.LeaderID, to.LeaderEpoch, to.PartitionEpoch = want.Partition, 0, 0, 0
 	isr := requestedISR(want)
@@ -61,10 +63,15 @@ func (d *draft) alterPartition(t *Topic, leader int32, want *kmsg.AlterPartition
 		// An unchanged ISR still gets a new partition epoch. It fences earlier
 		// requests of the leader that got no response.
 		d.addPartitionChange(t, p, &PartitionChangeRecord{
-			PartitionID: p.Index, TopicID: t.ID, Leader: LeaderUnchanged, LeaderRecoveryState: -1, ISR: slices.Clone(p.ISR),
+			PartitionID:         p.Index,
+			TopicID:             t.ID,
+			Leader:              LeaderUnchanged,
+			LeaderRecoveryState: -1,
+			ISR:                 slices.Clone(p.ISR),
 		})
 	}
-	if p = d.partition(t, p); p.Leader != leader {
+	p = d.partition(t, p)
+	if p.Leader != leader {
 		to.ErrorCode = kerr.NewLeaderElected.Code
 		return to
 	}
@@ -169,7 +176,7 @@ func (d *draft) isEligibleForISR(p *Partition, m isrMember) bool {
 		return false
 	}
 	// A10 (KIP-903): the broker's epoch is not checked.
-	return mutant.On("A10") || m.epoch == b.Epoch || m.epoch == -1 && slices.Contains(p.ISR, m.id)
+	return mutant.On("A10") || m.epoch == b.Epoch || (m.epoch == -1 && slices.Contains(p.ISR, m.id))
 }
 
 // defaultDirOf returns the defaultDir of a broker; dirMigrating if the broker is unknown.

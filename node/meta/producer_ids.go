@@ -16,7 +16,9 @@ const producerIDBlockSize = 1000
 // AllocateProducerIDs gives a broker the next block of producer ids (API key 67, v0). No
 // block is given twice, even if the next request comes before the record is replayed, or if
 // the record is lost. The ids of a lost record are not used.
-func (c *Controller) AllocateProducerIDs(req *kmsg.AllocateProducerIDsRequest) ([]Record, *kmsg.AllocateProducerIDsResponse) {
+func (c *Controller) AllocateProducerIDs(
+	req *kmsg.AllocateProducerIDsRequest,
+) ([]Record, *kmsg.AllocateProducerIDsResponse) {
 	resp := req.ResponseKind().(*kmsg.AllocateProducerIDsResponse)
 	if b := c.image.Broker(req.BrokerID); b == nil || b.Epoch != req.BrokerEpoch {
 		resp.ErrorCode = kerr.StaleBrokerEpoch.Code

@@ -13,7 +13,9 @@ import (
 // AlterClientQuotas decides on changes of quotas (API key 49, v0 to v1; KIP-546, Kafka's
 // ClientQuotaControlManager). The changes of an entity are made all or not at all. An entity that is
 // named twice is refused with one error.
-func (c *Controller) AlterClientQuotas(req *kmsg.AlterClientQuotasRequest) (records []Record, resp *kmsg.AlterClientQuotasResponse) {
+func (c *Controller) AlterClientQuotas(
+	req *kmsg.AlterClientQuotasRequest,
+) (records []Record, resp *kmsg.AlterClientQuotasResponse) {
 	resp = req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 	count := map[quota.Entity]int{}
 	for _, entry := range req.Entries {
@@ -53,7 +55,9 @@ func quotaEntity(entry kmsg.AlterClientQuotasRequestEntry) (quota.Entity, error)
 }
 
 // quotaChanges returns the records for the operations that change a quota of an entity.
-func (c *Controller) quotaChanges(e quota.Entity, ops []kmsg.AlterClientQuotasRequestEntryOp) (records []Record, err error) {
+func (c *Controller) quotaChanges(
+	e quota.Entity, ops []kmsg.AlterClientQuotasRequestEntryOp,
+) (records []Record, err error) {
 	current, seen := c.image.quotas.Rates(e), map[string]bool{}
 	for _, op := range ops {
 		if seen[op.Key] {

@@ -51,7 +51,8 @@ func (im *Image) setQuota(r *ClientQuotaRecord) error {
 func (im *Image) quotaRecords(yield func(Record) bool) bool {
 	for _, e := range im.quotas.Entities() {
 		for kind, rate := range im.quotas.Rates(e) {
-			if rate > 0 && !yield(&ClientQuotaRecord{Entity: e.Components(), Key: quota.Kind(kind).String(), Value: rate}) {
+			if rate > 0 &&
+				!yield(&ClientQuotaRecord{Entity: e.Components(), Key: quota.Kind(kind).String(), Value: rate}) {
 				return false
 			}
 		}

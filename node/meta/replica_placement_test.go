@@ -45,7 +45,8 @@ func TestPlacementSpreadsOverRacksAndLeadsFromUnfencedBrokers(t *testing.T) {
 			distinct[rackOf(b.ID)] = true
 		}
 		rf := rapid.IntRange(1, len(racks)).Draw(t, "rf")
-		lists, err := placeReplicas(im, env.RandStream(rapid.Uint64().Draw(t, "seed"), 1, "place"), rapid.IntRange(1, 40).Draw(t, "partitions"), int16(rf))
+		lists, err := placeReplicas(im, env.RandStream(rapid.Uint64().Draw(t, "seed"), 1, "place"),
+			rapid.IntRange(1, 40).Draw(t, "partitions"), int16(rf))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -100,7 +101,8 @@ func TestThereIsNoPlacementWithoutEnoughBrokers(t *testing.T) {
 	leaving := imageWithBrokers(t, "", "")
 	replay(t, leaving, &BrokerRegistrationChangeRecord{BrokerID: 2, BrokerEpoch: 1, InControlledShutdown: 1})
 	cordoned := NewImage()
-	replay(t, cordoned, &RegisterBrokerRecord{BrokerID: 1, LogDirs: []env.UUID{dirA}, CordonedLogDirs: []env.UUID{dirA}})
+	replay(t, cordoned,
+		&RegisterBrokerRecord{BrokerID: 1, LogDirs: []env.UUID{dirA}, CordonedLogDirs: []env.UUID{dirA}})
 	for _, c := range []struct {
 		name string
 		im   *Image

@@ -93,7 +93,8 @@ func TestAnUnregisteredBrokerIsEligibleOnlyWithItsDirectory(t *testing.T) {
 		{"with its directory", testDirOf(1), []env.UUID{testDirOf(1)}, nil, "1 [1] []"},
 		{"with its directory and a new one", testDirOf(1), []env.UUID{other, testDirOf(1)}, nil, "1 [1] []"},
 		{"with an empty directory", testDirOf(1), []env.UUID{other}, nil, "-1 [] []"},
-		{"with a directory that may lack records, as the sole replica", testDirOf(1), []env.UUID{testDirOf(1)}, []env.UUID{testDirOf(1)}, "1 [1] []"},
+		{"with a directory that may lack records, as the sole replica", testDirOf(1), []env.UUID{testDirOf(1)},
+			[]env.UUID{testDirOf(1)}, "1 [1] []"},
 		{"the record names no directory", env.UUID{}, []env.UUID{testDirOf(1)}, nil, "-1 [] []"},
 		{"the record names a directory that was offline", dirLost, []env.UUID{testDirOf(1)}, nil, "-1 [] []"},
 	} {

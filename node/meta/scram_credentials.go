@@ -72,7 +72,9 @@ func (r *RemoveCredentialRecord) fields(c *codec) {
 
 // credentialsOf returns the credentials of a user without that of one mechanism, in a new slice.
 func (im *Image) credentialsOf(user string, except int8) []env.Credential {
-	return slices.DeleteFunc(slices.Clone(im.credentials[user]), func(c env.Credential) bool { return c.Mechanism == except })
+	return slices.DeleteFunc(slices.Clone(im.credentials[user]), func(c env.Credential) bool {
+		return c.Mechanism == except
+	})
 }
 
 func (im *Image) setCredential(c env.Credential) {
@@ -82,7 +84,8 @@ func (im *Image) setCredential(c env.Credential) {
 }
 
 func (im *Image) removeCredential(r *RemoveCredentialRecord) {
-	if im.credentials[r.User] = im.credentialsOf(r.User, r.Mechanism); len(im.credentials[r.User]) == 0 {
+	im.credentials[r.User] = im.credentialsOf(r.User, r.Mechanism)
+	if len(im.credentials[r.User]) == 0 {
 		delete(im.credentials, r.User)
 	}
 }

@@ -21,7 +21,9 @@ type credentialChange struct {
 
 // AlterCredentials handles AlterUserScramCredentials (API key 51, v0). As in Kafka, one request can change a
 // user only once, even with different mechanisms.
-func (c *Controller) AlterCredentials(req *kmsg.AlterUserSCRAMCredentialsRequest) (records []Record, _ *kmsg.AlterUserSCRAMCredentialsResponse) {
+func (c *Controller) AlterCredentials(
+	req *kmsg.AlterUserSCRAMCredentialsRequest,
+) (records []Record, _ *kmsg.AlterUserSCRAMCredentialsResponse) {
 	changes, isSupported := map[string]credentialChange{}, c.image.SupportsAccessControl()
 	add := func(user string, change credentialChange) {
 		if !isSupported {
@@ -30,7 +32,9 @@ func (c *Controller) AlterCredentials(req *kmsg.AlterUserSCRAMCredentialsRequest
 		if previous, exists := changes[user]; !exists {
 			changes[user] = change
 		} else if previous.err == nil {
-			changes[user] = credentialChange{err: errorf(kerr.DuplicateResource, "a request can change only one credential of a user")}
+			changes[user] = credentialChange{
+				err: errorf(kerr.DuplicateResource, "a request can change only one credential of a user"),
+			}
 		}
 	}
 	for _, d := range req.Deletions {
@@ -43,7 +47,8 @@ func (c *Controller) AlterCredentials(req *kmsg.AlterUserSCRAMCredentialsRequest
 	for _, user := range slices.Sorted(maps.Keys(changes)) {
 		result := kmsg.AlterUserSCRAMCredentialsResponseResult{User: user}
 		changes[user].err.fill(&result.ErrorCode, &result.ErrorMessage)
-		if resp.Results = append(resp.Results, result); result.ErrorCode == 0 {
+		resp.Results = append(resp.Results, result)
+		if result.ErrorCode == 0 {
 			records = append(records, changes[user].record)
 		}
 	}
@@ -62,7 +67,9 @@ func checkCredentialKey(user string, mechanism int8) *responseError {
 
 func (c *Controller) deleteCredential(user string, mechanism int8) credentialChange {
 	err := checkCredentialKey(user, mechanism)
-	if err == nil && !slices.ContainsFunc(c.image.credentials[user], func(c env.Credential) bool { return c.Mechanism == mechanism }) {
+	if err == nil && !slices.ContainsFunc(c.image.credentials[user], func(c env.Credential) bool {
+		return c.Mechanism == mechanism
+	}) {
 		err = errorf(kerr.ResourceNotFound, "the user has no credential for this mechanism")
 	}
 	return credentialChange{&RemoveCredentialRecord{user, mechanism}, err}
@@ -79,13 +86,17 @@ func upsertCredential(u kmsg.AlterUserSCRAMCredentialsRequestUpsertion) credenti
 	case len(u.SaltedPassword) == 0:
 		err = errorf(kerr.UnacceptableCredential, "the salted password is empty")
 	default:
-		return credentialChange{record: &CredentialRecord{NewCredential(u.Name, u.Mechanism, u.Iterations, u.Salt, u.SaltedPassword)}}
+		return credentialChange{
+			record: &CredentialRecord{NewCredential(u.Name, u.Mechanism, u.Iterations, u.Salt, u.SaltedPassword)},
+		}
 	}
 	return credentialChange{err: err}
 }
 
 // DescribeCredentials handles DescribeUserScramCredentials (API key 50, v0). A request without users is for all.
-func (im *Image) DescribeCredentials(req *kmsg.DescribeUserSCRAMCredentialsRequest) *kmsg.DescribeUserSCRAMCredentialsResponse {
+func (im *Image) DescribeCredentials(
+	req *kmsg.DescribeUserSCRAMCredentialsRequest,
+) *kmsg.DescribeUserSCRAMCredentialsResponse {
 	counts := map[string]int{}
 	for _, u := range req.Users {
 		counts[u.Name]++
@@ -110,7 +121,9 @@ func (im *Image) describeUser(user string, isDuplicate bool) kmsg.DescribeUserSC
 		errorf(kerr.ResourceNotFound, "the user has no SCRAM credential").fill(&r.ErrorCode, &r.ErrorMessage)
 	default:
 		for _, c := range im.credentials[user] {
-			r.CredentialInfos = append(r.CredentialInfos, kmsg.DescribeUserSCRAMCredentialsResponseResultCredentialInfo{Mechanism: c.Mechanism, Iterations: c.Iterations})
+			r.CredentialInfos = append(r.CredentialInfos, kmsg.DescribeUserSCRAMCredentialsResponseResultCredentialInfo{
+				Mechanism: c.Mechanism, Iterations: c.Iterations,
+			})
 		}
 	}
 	return r

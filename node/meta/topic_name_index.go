@@ -40,7 +40,7 @@ func merge(a, b []string) []string {
 	all := make([]string, 0, len(a)+len(b))
 	for len(a) > 0 || len(b) > 0 {
 		next := &a
-		if len(a) == 0 || len(b) > 0 && b[0] < a[0] {
+		if len(a) == 0 || (len(b) > 0 && b[0] < a[0]) {
 			next = &b
 		}
 		if name := (*next)[0]; len(all) == 0 || all[len(all)-1] != name {

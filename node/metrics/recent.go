@@ -20,7 +20,8 @@ func (r *recent[T]) advance(now time.Duration) {
 
 func (r *recent[T]) beginPeriod(now time.Duration) {
 	var zero T
-	if r.previous = r.current; now >= r.end+period {
+	r.previous = r.current
+	if now >= r.end+period {
 		r.previous = zero
 	}
 	r.current, r.end = zero, now.Truncate(period)+period

@@ -82,14 +82,22 @@ func (n *node) produce(more int) {
 	b := record.NewBuilder(nil)
 	b.ProducerID, b.ProducerEpoch, b.BaseSequence = c.pid, 0, c.seq
 	for i := range 1 + more {
-		b.Append(record.Record{Timestamp: c.now.Wall, Value: []byte{byte(c.pid), byte(c.seq), byte(i), byte(len(c.events)), byte(len(c.events) >> 8)}})
+		b.Append(record.Record{
+			Timestamp: c.now.Wall,
+			Value:     []byte{byte(c.pid), byte(c.seq), byte(i), byte(len(c.events)), byte(len(c.events) >> 8)},
+		})
 	}
 	batch, err := b.Build()
 	if err != nil {
 		c.fail("%v", err)
 	}
 	m := n.metadata()
-	v := &record.Validated{Batch: batch, Count: int32(1 + more), Max: record.TimestampOffset{Timestamp: c.now.Wall}, AppendTime: record.NoTimestamp}
+	v := &record.Validated{
+		Batch:      batch,
+		Count:      int32(1 + more),
+		Max:        record.TimestampOffset{Timestamp: c.now.Wall},
+		AppendTime: record.NoTimestamp,
+	}
 	a, err := n.p.Append(c.now, v, partition.AcksAll, n.out)
 	if err != nil {
 		c.pid, c.seq = c.pid+1, 0
@@ -149,7 +157,8 @@ func (c *cluster) replay() {
 	n := c.anyNode()
 	if behind := len(c.controller.log) - max(n.applied, int(n.epoch)+1); n.running && behind >= 0 {
 		if n.applied == 0 {
-			n.replay(int(n.epoch) + 1 + c.draw(behind+1, "entries")) // a broker begins to serve with its own registration
+			// a broker begins to serve with its own registration
+			n.replay(int(n.epoch) + 1 + c.draw(behind+1, "entries"))
 		} else if behind > 0 {
 			n.replay(min(n.applied+1+c.draw(2*behind, "entries"), len(c.controller.log)))
 		}
@@ -167,7 +176,8 @@ func (c *cluster) tick() {
 // unfence unfences a broker that has caught up with the metadata, as its heartbeat does.
 func (c *cluster) unfence() {
 	n := c.anyNode()
-	if b := c.controller.current().brokers[n.id]; n.ready() && n.applied > int(n.epoch) && b.epoch == n.epoch && !b.active() {
+	b := c.controller.current().brokers[n.id]
+	if n.ready() && n.applied > int(n.epoch) && b.epoch == n.epoch && !b.active() {
 		c.controller.unfence(n.id)
 	}
 }
@@ -296,7 +306,8 @@ func (c *cluster) heal() {
 			return
 		}
 	}
-	c.fail("the cluster does not recover: ISR %v, records committed up to %d", c.controller.current().ISR, c.committed.end)
+	c.fail("the cluster does not recover: ISR %v, records committed up to %d",
+		c.controller.current().ISR, c.committed.end)
 }
 
 // healNode starts a node if necessary, and lets it catch up.
@@ -310,7 +321,8 @@ func (c *cluster) healNode(n *node) {
 		c.controller.unfence(n.id)
 		n.replay(len(c.controller.log))
 	}
-	if n.fetching = false; n.ready() {
+	n.fetching = false
+	if n.ready() {
 		n.fetch(1000)
 	}
 	c.runAllDisks()
@@ -333,12 +345,15 @@ func (c *cluster) runAllDisks() {
 // isHealthy reports whether all replicas are in the ISR, and all records are committed everywhere.
 func (c *cluster) isHealthy() bool {
 	m := c.controller.current()
-	if len(m.ISR) < len(c.nodes) || len(c.network) > 0 || slices.ContainsFunc(c.nodes, func(n *node) bool { return !n.ready() }) {
+	if len(m.ISR) < len(c.nodes) || len(c.network) > 0 ||
+		slices.ContainsFunc(c.nodes, func(n *node) bool { return !n.ready() }) {
 		return false
 	}
 	end := c.node(m.Leader).p.Log().End()
 	for _, n := range c.nodes {
-		if l := n.p.Log(); n.applied < len(c.controller.log) || l.End() != end || n.p.HighWatermark() != end || c.committed.firstDifference(n.onDisk(true), end) >= 0 {
+		l := n.p.Log()
+		if n.applied < len(c.controller.log) || l.End() != end || n.p.HighWatermark() != end ||
+			c.committed.firstDifference(n.onDisk(true), end) >= 0 {
 			return false
 		}
 	}

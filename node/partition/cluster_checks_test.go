@@ -31,7 +31,8 @@ func (n *node) onDisk(durable bool) (all []record.Batch) {
 		}
 		file, _ := read(path)
 		for b, err := range record.Batches(file) {
-			if err != nil || record.Check(b) != nil || len(all) > 0 && b.BaseOffset() != all[len(all)-1].NextOffset() {
+			if err != nil || record.Check(b) != nil ||
+				(len(all) > 0 && b.BaseOffset() != all[len(all)-1].NextOffset()) {
 				return all
 			}
 			all = append(all, b)
@@ -85,10 +86,12 @@ func (c *cluster) check() {
 	for _, id := range m.ISR {
 		n := c.node(id)
 		if at := c.committed.firstDifference(n.onDisk(true), c.committed.end); at >= 0 {
-			c.fail("offset %d is committed (all below %d are), but node %d of the ISR does not have it on disk", at, c.committed.end, id)
+			c.fail("offset %d is committed (all below %d are), but node %d of the ISR does not have it on disk",
+				at, c.committed.end, id)
 		}
 		if n.ready() && n.p.Log().Start() < c.committed.deletedEverywhere {
-			c.fail("records before %d were deleted, and node %d of the ISR begins at %d", c.committed.deletedEverywhere, id, n.p.Log().Start())
+			c.fail("records before %d were deleted, and node %d of the ISR begins at %d",
+				c.committed.deletedEverywhere, id, n.p.Log().Start())
 		}
 	}
 }
@@ -135,7 +138,8 @@ func (c *cluster) checkLeader(n *node, m metadata, hw int64) {
 	}
 	for _, id := range m.ISR {
 		if f := c.node(id); f.lostAt < n.applied && c.committed.firstDifference(f.onDisk(true), hw) >= 0 {
-			c.fail("node %d moves the high watermark to %d, but node %d of its ISR %v lacks records below it", n.id, hw, id, m.ISR)
+			c.fail("node %d moves the high watermark to %d, but node %d of its ISR %v lacks records below it",
+				n.id, hw, id, m.ISR)
 		}
 	}
 }
@@ -147,7 +151,8 @@ func (c *cluster) checkFetch(n *node, from int32, epoch int64, leaderEpoch int32
 	case leaderEpoch != m.LeaderEpoch:
 		c.fail("node %d counts a fetch of leader epoch %d, its own is %d", n.id, leaderEpoch, m.LeaderEpoch)
 	case epoch < m.brokers[from].epoch:
-		c.fail("node %d counts a fetch of node %d in epoch %d, it is registered with %d", n.id, from, epoch, m.brokers[from].epoch)
+		c.fail("node %d counts a fetch of node %d in epoch %d, it is registered with %d",
+			n.id, from, epoch, m.brokers[from].epoch)
 	}
 }
 
@@ -156,7 +161,8 @@ func (c *cluster) checkFetch(n *node, from int32, epoch int64, leaderEpoch int32
 func (c *cluster) checkProposal(n *node, p partition.Proposal) {
 	m, before := n.metadata(), n.proposed
 	n.proposed = p
-	if c.skipMessageChecks || slices.Equal(p.ISR, before.ISR) && p.PartitionEpoch == before.PartitionEpoch { // a repeated proposal may name a broker that was fenced since
+	// a repeated proposal may name a broker that was fenced since
+	if c.skipMessageChecks || (slices.Equal(p.ISR, before.ISR) && p.PartitionEpoch == before.PartitionEpoch) {
 		return
 	}
 	for _, x := range p.ISR {

@@ -56,7 +56,9 @@ func (k *controller) current() metadata {
 func (k *controller) commit(m metadata) {
 	old := k.log[len(k.log)-1]
 	k.elect(&m)
-	m.ELR = slices.DeleteFunc(m.ELR, func(id int32) bool { return slices.Contains(m.ISR, id) || len(m.ISR) >= m.MinISR })
+	m.ELR = slices.DeleteFunc(m.ELR, func(id int32) bool {
+		return slices.Contains(m.ISR, id) || len(m.ISR) >= m.MinISR
+	})
 	if m.Leader != old.Leader {
 		m.LeaderEpoch = max(m.LeaderEpoch, old.LeaderEpoch+1)
 	}
@@ -64,7 +66,8 @@ func (k *controller) commit(m metadata) {
 		m.PartitionEpoch = max(m.PartitionEpoch, old.PartitionEpoch+1)
 	}
 	k.log = append(k.log, m)
-	k.c.logf("metadata %d: leader %d/%d, partition epoch %d, ISR %v, ELR %v, min %d, brokers %v", len(k.log)-1, m.Leader, m.LeaderEpoch, m.PartitionEpoch, m.ISR, m.ELR, m.MinISR, m.brokers)
+	k.c.logf("metadata %d: leader %d/%d, partition epoch %d, ISR %v, ELR %v, min %d, brokers %v",
+		len(k.log)-1, m.Leader, m.LeaderEpoch, m.PartitionEpoch, m.ISR, m.ELR, m.MinISR, m.brokers)
 }
 
 // elect elects a leader from the ISR, or else from the ELR, if the partition has none.
@@ -119,7 +122,7 @@ func (k *controller) register(id int32, diskLost bool) int64 {
 // canLoseDisk reports whether a node may lose its disk without losing committed records.
 func (k *controller) canLoseDisk(id int32) bool {
 	m := k.current()
-	return !slices.Contains(m.ISR, id) && len(m.ISR) > 0 || len(m.ISR) > 1
+	return (!slices.Contains(m.ISR, id) && len(m.ISR) > 0) || len(m.ISR) > 1
 }
 
 // changeBroker changes the registration of a broker.
@@ -172,7 +175,7 @@ func (k *controller) alterPartition(from int32, epoch int64, p partition.Proposa
 		return kerr.InvalidUpdateVersion
 	}
 	for _, x := range p.ISR {
-		if b := m.brokers[x.ID]; !b.active() || x.Epoch >= 0 && x.Epoch != b.epoch {
+		if b := m.brokers[x.ID]; !b.active() || (x.Epoch >= 0 && x.Epoch != b.epoch) {
 			return kerr.IneligibleReplica
 		}
 	}

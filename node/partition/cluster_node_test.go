@@ -44,7 +44,13 @@ func (n *node) ready() bool { return n.running && n.p != nil && n.p.Log() != nil
 // start starts a process, which opens the log.
 func (n *node) start(epoch int64) {
 	n.incarnation++
-	n.running, n.epoch, n.fetching, n.saving, n.seenHighWatermark, n.applied, n.proposed = true, epoch, false, false, -1, 0, partition.Proposal{}
+	n.running = true
+	n.epoch = epoch
+	n.fetching = false
+	n.saving = false
+	n.seenHighWatermark = -1
+	n.applied = 0
+	n.proposed = partition.Proposal{}
 	n.out, n.tasks, n.pending, n.failed = env.NewOutbox(0), env.Tasks{}, nil, map[env.OpID]bool{}
 	n.p = partition.New(n.id)
 	n.p.SetOwner(n, maxLag)
@@ -131,15 +137,32 @@ func (n *node) serve(to *node, incarnation int, epoch int64, f partition.Fetch, 
 		return
 	}
 	view, err := n.p.Leader().HandleFetch(n.c.now, partition.FollowerFetchRequest{
-		Replica: to.id, BrokerEpoch: epoch, LeaderEpoch: f.LeaderEpoch, Offset: f.Offset, LastEpoch: f.LastEpoch, LogStart: f.LogStart,
+		Replica:     to.id,
+		BrokerEpoch: epoch,
+		LeaderEpoch: f.LeaderEpoch,
+		Offset:      f.Offset,
+		LastEpoch:   f.LastEpoch,
+		LogStart:    f.LogStart,
 	})
-	r := partition.Response{Err: err, HighWatermark: view.HighWatermark, LogStart: view.LogStart, Diverged: view.Diverged, Epoch: view.Epoch, End: view.End}
+	r := partition.Response{
+		Err:           err,
+		HighWatermark: view.HighWatermark,
+		LogStart:      view.LogStart,
+		Diverged:      view.Diverged,
+		Epoch:         view.Epoch,
+		End:           view.End,
+	}
 	if err == nil && !view.Diverged {
 		n.c.checkFetch(n, to.id, epoch, f.LeaderEpoch)
 	}
 	reply := func() {
-		n.c.send(&message{text: fmt.Sprintf("response of %d to %d (%d of epoch %d): error %v, high %d, diverged %v %d %d, %d bytes", n.id, to.id, f.Offset, f.LeaderEpoch, r.Err, r.HighWatermark, r.Diverged, r.Epoch, r.End, len(r.Records)),
-			deliver: func() { to.handleResponse(incarnation, f, r) }, lost: func() { to.handleResponse(incarnation, f, partition.Response{Err: kerr.UnknownServerError}) }})
+		n.c.send(&message{
+			text: fmt.Sprintf("response of %d to %d (%d of epoch %d): error %v, high %d, diverged %v %d "+
+				"%d, %d bytes", n.id, to.id, f.Offset, f.LeaderEpoch, r.Err, r.HighWatermark, r.Diverged, r.Epoch,
+				r.End, len(r.Records)),
+			deliver: func() { to.handleResponse(incarnation, f, r) },
+			lost:    func() { to.handleResponse(incarnation, f, partition.Response{Err: kerr.UnknownServerError}) },
+		})
 	}
 	if err != nil || view.Diverged {
 		reply()
@@ -151,7 +174,7 @@ func (n *node) serve(to *node, incarnation int, epoch int64, f partition.Fetch, 
 // read reads the log as a fetch does.
 func (n *node) read(from int64, size int, limit int64, done func([]byte, error)) {
 	slice, ok, err := n.p.Log().Read(from, size, limit, true)
-	if ok && n.c.draw(3, "slow") > 0 || err != nil {
+	if (ok && n.c.draw(3, "slow") > 0) || err != nil {
 		b, err2 := n.bytes(slice)
 		done(b, errors.Join(err, err2))
 		return
@@ -188,7 +211,8 @@ func (n *node) handleResponse(incarnation int, f partition.Fetch, r partition.Re
 	case r.Err == kerr.OffsetOutOfRange:
 		n.c.coverage["began anew"]++
 	}
-	if m := n.metadata(); f.LeaderEpoch != m.LeaderEpoch && !n.c.skipMessageChecks && err != partition.ErrStaleResponse {
+	m := n.metadata()
+	if f.LeaderEpoch != m.LeaderEpoch && !n.c.skipMessageChecks && err != partition.ErrStaleResponse {
 		n.c.fail("node %d takes a response for leader epoch %d, it is in %d", n.id, f.LeaderEpoch, m.LeaderEpoch)
 	}
 	if err != nil {

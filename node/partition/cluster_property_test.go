@@ -47,7 +47,8 @@ func seededDraw(seed uint64) func(int, string) int {
 func TestCommittedRecordsAreDurableInTheISR(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		draw := func(n int, name string) int { return rapid.IntRange(0, n-1).Draw(t, name) }
-		if err := runCluster(rapid.IntRange(0, 200).Draw(t, "steps"), rapid.Uint64().Draw(t, "seed"), draw, map[string]int{}); err != nil {
+		if err := runCluster(rapid.IntRange(0, 200).Draw(t, "steps"), rapid.Uint64().Draw(t, "seed"),
+			draw, map[string]int{}); err != nil {
 			t.Fatal(err)
 		}
 	})
@@ -61,7 +62,8 @@ func TestManyClusters(t *testing.T) {
 		}
 	}
 	for _, situation := range []string{
-		"acknowledged", "expanded", "shrunk", "no response to a proposal", "stale response", "truncated", "began anew", "elected of the ELR",
+		"acknowledged", "expanded", "shrunk", "no response to a proposal", "stale response", "truncated", "began anew",
+		"elected of the ELR",
 	} {
 		if reached[situation] == 0 {
 			t.Errorf("never %s: %v", situation, reached)

@@ -60,7 +60,9 @@ func (c *cluster) logf(format string, args ...any) {
 
 // newCluster returns a cluster of n running nodes.
 func newCluster(n, minISR int, seed uint64, draw func(int, string) int) *cluster {
-	c := &cluster{draw: draw, leaders: map[int32]int32{}, coverage: map[string]int{}, pid: 1, now: env.Time{Mono: time.Hour}}
+	c := &cluster{
+		draw: draw, leaders: map[int32]int32{}, coverage: map[string]int{}, pid: 1, now: env.Time{Mono: time.Hour},
+	}
 	c.controller = newController(c, n, minISR)
 	for id := range int32(n) {
 		c.nodes = append(c.nodes, newNode(c, id+1, seed))
@@ -155,7 +157,9 @@ func (c *cluster) propose(n *node, p partition.Proposal) {
 			}
 		}})
 	}
-	request := &message{text: fmt.Sprintf("proposal %d of %d: %+v", p.Attempt, n.id, p), lost: func() { respond(errNoResponse) }}
+	request := &message{text: fmt.Sprintf("proposal %d of %d: %+v", p.Attempt, n.id, p), lost: func() {
+		respond(errNoResponse)
+	}}
 	request.deliver = func() {
 		if !c.healing && !responded && c.draw(4, "given up") == 0 {
 			respond(errNoResponse)

@@ -20,7 +20,9 @@ func TestAFollowerCopiesAPurgedLogInOnePiece(t *testing.T) {
 		purgeID uint64
 		end     int64
 	}{{7, 2}, {7, 4}, {8, 0}, {8, 2}, {0, 4}, {8, 0}} {
-		end, err := f.respond(partition.Response{HighWatermark: 100, PurgeID: step.purgeID, Records: batch(t, f.p.Log().End(), 1)})
+		end, err := f.respond(partition.Response{
+			HighWatermark: 100, PurgeID: step.purgeID, Records: batch(t, f.p.Log().End(), 1),
+		})
 		if err != nil || end != step.end {
 			t.Fatalf("after response %d the log ends at %d, want %d: %v", i, end, step.end, err)
 		}

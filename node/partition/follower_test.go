@@ -38,7 +38,9 @@ func newFollower(t *testing.T) *follower {
 
 // setLeader applies metadata with another leader.
 func (f *follower) setLeader(id, epoch int32) {
-	s := partition.State{Leader: id, LeaderEpoch: epoch, PartitionEpoch: epoch, Replicas: []int32{1, 2, 3}, ISR: []int32{2}, MinISR: 1}
+	s := partition.State{
+		Leader: id, LeaderEpoch: epoch, PartitionEpoch: epoch, Replicas: []int32{1, 2, 3}, ISR: []int32{2}, MinISR: 1,
+	}
 	f.p.Apply(f.now, s, f.out)
 }
 
@@ -84,7 +86,9 @@ func TestFollowersFetchAgainAfterTheirSync(t *testing.T) {
 	}
 	before := f.fetchReady
 	f.sync()
-	if x := f.nextFetch(); f.fetchReady != before+1 || x.Offset != 2 || x.LastEpoch != 5 || x.LeaderEpoch != 5 || x.Leader != 2 || f.p.HighWatermark() != 2 {
+	x := f.nextFetch()
+	if f.fetchReady != before+1 || x.Offset != 2 || x.LastEpoch != 5 || x.LeaderEpoch != 5 || x.Leader != 2 ||
+		f.p.HighWatermark() != 2 {
 		t.Fatalf("%+v, FetchReady was called %d times", x, f.fetchReady-before)
 	}
 }
@@ -99,7 +103,8 @@ func TestAFollowerKeepsCommittedRecordsThatItsLeaderLacks(t *testing.T) {
 func endAfterShorterLeader(t *testing.T) int64 {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 1), batch(t, 2, 1))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 2, Diverged: true, Epoch: 1, End: 2}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
+		partition.Response{HighWatermark: 2, Diverged: true, Epoch: 1, End: 2}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
@@ -134,16 +139,19 @@ func TestAResponseToAnEarlierFetchIsDropped(t *testing.T) {
 	f := newFollower(t)
 	before := f.nextFetch()
 	f.setLeader(2, 6) // the same leader
-	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{HighWatermark: 2, Records: batch(t, 0, 5)}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 0 {
+	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{HighWatermark: 2,
+		Records: batch(t, 0, 5)}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 0 {
 		t.Fatal(err)
 	}
 	f.receive(0, batch(t, 0, 5), batch(t, 2, 6))
 	before = f.nextFetch()
-	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 2}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 2},
+		f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
-	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 0}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 2 {
+	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 0},
+		f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 2 {
 		t.Fatal(err, f.p.Log().End())
 	}
 }
@@ -152,7 +160,11 @@ func TestOnlySoundRecordsAreTaken(t *testing.T) {
 	rotten := batch(t, 2, 5)
 	rotten[len(rotten)-1] ^= 1
 	for name, b := range map[string]record.Batch{
-		"a flipped bit": rotten, "a gap": batch(t, 3, 5), "an overlap": batch(t, 1, 5), "an epoch to come": batch(t, 2, 6), "an epoch gone by": batch(t, 2, 4),
+		"a flipped bit":    rotten,
+		"a gap":            batch(t, 3, 5),
+		"an overlap":       batch(t, 1, 5),
+		"an epoch to come": batch(t, 2, 6),
+		"an epoch gone by": batch(t, 2, 4),
 	} {
 		f := newFollower(t)
 		r := partition.Response{HighWatermark: 9, Records: slices.Concat(batch(t, 0, 5), b)}
@@ -174,11 +186,14 @@ func TestAPieceOfABatchIsLeftForTheNextFetch(t *testing.T) {
 func TestAFollowerBelowTheLeadersStartBeginsThere(t *testing.T) {
 	f := newFollower(t)
 	f.receive(2, batch(t, 0, 5))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
+		partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
-	if x := f.nextFetch(); x.Offset != 7 || x.LogStart != 7 || x.LastEpoch != -1 || f.p.HighWatermark() != 7 || f.p.Follower().CommittedTruncations() > 0 {
+	x := f.nextFetch()
+	if x.Offset != 7 || x.LogStart != 7 || x.LastEpoch != -1 || f.p.HighWatermark() != 7 ||
+		f.p.Follower().CommittedTruncations() > 0 {
 		t.Fatalf("%+v, high watermark %d", x, f.p.HighWatermark())
 	}
 	f.receive(8, batch(t, 6, 5)) // which holds offset 7
@@ -207,7 +222,8 @@ func TestAHighWatermarkStaysWithinALogThatAFullDiskTook(t *testing.T) {
 	for steps, going := 0, true; going; steps++ {
 		f := newFollower(t)
 		f.receive(2, batch(t, 0, 5))
-		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
+		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
+			partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
 			t.Fatal(err)
 		}
 		for range steps {
@@ -216,7 +232,8 @@ func TestAHighWatermarkStaysWithinALogThatAFullDiskTook(t *testing.T) {
 		f.disk.SetFull(true)
 		f.runDisk()
 		if l := f.p.Log(); f.p.HighWatermark() < l.Start() || f.p.HighWatermark() > l.End() {
-			t.Errorf("full after %d steps: high watermark %d of [%d, %d]", steps, f.p.HighWatermark(), l.Start(), l.End())
+			t.Errorf("full after %d steps: high watermark %d of [%d, %d]",
+				steps, f.p.HighWatermark(), l.Start(), l.End())
 		}
 	}
 }
@@ -231,13 +248,20 @@ func TestCommittedRecordsAreDeletedOnlyAfterAnUncleanElection(t *testing.T) {
 			s.UncleanEpoch, end, broken = s.LeaderEpoch+1, 2, 1
 			f.p.Apply(f.now, s, f.out)
 		}
-		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 0, End: 2}, f.out); err != nil {
+		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
+			partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 0, End: 2}, f.out); err != nil {
 			t.Fatal(err)
 		}
-		logged := slices.ContainsFunc(f.out.Effects, func(e env.Effect) bool { l, ok := e.(env.Log); return ok && l.Level == env.Error })
+		logged := slices.ContainsFunc(f.out.Effects, func(e env.Effect) bool {
+			l, ok := e.(env.Log)
+			return ok && l.Level == env.Error
+		})
 		f.runDisk()
-		if _, fetches := f.p.Follower().NextFetch(); fetches != unclean || !logged || f.p.Follower().CommittedTruncations() != broken || f.p.Log().End() != end || f.p.HighWatermark() != end {
-			t.Error(unclean, fetches, logged, f.p.Follower().CommittedTruncations(), f.p.Log().End(), f.p.HighWatermark())
+		_, fetches := f.p.Follower().NextFetch()
+		if fetches != unclean || !logged || f.p.Follower().CommittedTruncations() != broken || f.p.Log().End() != end ||
+			f.p.HighWatermark() != end {
+			t.Error(unclean, fetches, logged, f.p.Follower().CommittedTruncations(), f.p.Log().End(),
+				f.p.HighWatermark())
 		}
 	}
 }
@@ -245,10 +269,12 @@ func TestCommittedRecordsAreDeletedOnlyAfterAnUncleanElection(t *testing.T) {
 func TestFollowersDeleteWithTheLeader(t *testing.T) {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out); err != nil {
+	err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out)
+	if err != nil {
 		t.Fatal(err)
 	}
-	if f.runDisk(); f.p.Log().Start() != 3 {
+	f.runDisk()
+	if f.p.Log().Start() != 3 {
 		t.Fatal(f.p.Log().Start())
 	}
 }
@@ -257,10 +283,12 @@ func TestFollowersDeleteWithTheLeader(t *testing.T) {
 func TestFollowersDeleteOnlyDurableRecords(t *testing.T) {
 	f := newFollower(t)
 	records := slices.Concat(batch(t, 0, 5), batch(t, 2, 5))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3, Records: records}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
+		partition.Response{HighWatermark: 4, LogStart: 3, Records: records}, f.out); err != nil {
 		t.Fatal(err)
 	}
-	if f.sync(); f.p.HighWatermark() != 4 || f.p.Log().Start() != 3 {
+	f.sync()
+	if f.p.HighWatermark() != 4 || f.p.Log().Start() != 3 {
 		t.Fatal(f.p.HighWatermark(), f.p.Log().Start())
 	}
 }
@@ -271,7 +299,8 @@ func TestDeletionIsRepeatedAfterAFullDisk(t *testing.T) {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
 	f.disk.SetFull(true)
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out); err != nil {
+	err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out)
+	if err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
@@ -291,10 +320,15 @@ func TestLostReplicasWaitUntilTheyLeaveISRAndELR(t *testing.T) {
 	f.p.SetOwner(f, maxLag)
 	f.p.Loss().Declare(loss.BelowManifest)
 	config := storage.DefaultConfig()
-	s := partition.State{Leader: 1, LeaderEpoch: 4, PartitionEpoch: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, MinISR: 1}
+	s := partition.State{
+		Leader: 1, LeaderEpoch: 4, PartitionEpoch: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, MinISR: 1,
+	}
 	f.p.Apply(f.now, s, f.out)
 	f.open(&config)
-	for _, left := range []func(){func() {}, func() { s.Leader, s.ISR = 2, []int32{2, 1} }, func() { s.ISR, s.ELR = []int32{2}, []int32{1} }} {
+	for _, left := range []func(){func() {}, func() {
+		s.Leader = 2
+		s.ISR = []int32{2, 1}
+	}, func() { s.ISR, s.ELR = []int32{2}, []int32{1} }} {
 		left()
 		f.p.Apply(f.now, s, f.out)
 		_, fetches := f.p.Follower().NextFetch()
@@ -305,7 +339,8 @@ func TestLostReplicasWaitUntilTheyLeaveISRAndELR(t *testing.T) {
 	}
 	s.ELR = nil
 	f.p.Apply(f.now, s, f.out)
-	if f.nextFetch(); f.p.Loss().IsPending() || f.fetchReady == 0 {
+	f.nextFetch()
+	if f.p.Loss().IsPending() || f.fetchReady == 0 {
 		t.Fatal("the replica does not follow again")
 	}
 }

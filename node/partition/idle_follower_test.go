@@ -51,15 +51,21 @@ func TestAnIdleFollowerIsNotifiedOfEveryChange(t *testing.T) {
 			l.runDisk()
 		},
 		"another leader epoch": func(l *leader) { l.apply(func(s *partition.State) { s.LeaderEpoch++ }) },
-		"another leader":       func(l *leader) { l.apply(func(s *partition.State) { s.Leader, s.LeaderEpoch = 2, 6 }) },
-		"it left the ISR":      func(l *leader) { l.apply(func(s *partition.State) { s.ISR = []int32{1} }) },
-		"the end":              func(l *leader) { l.p.Close(errNoResponse) },
+		"another leader": func(l *leader) {
+			l.apply(func(s *partition.State) {
+				s.Leader = 2
+				s.LeaderEpoch = 6
+			})
+		},
+		"it left the ISR": func(l *leader) { l.apply(func(s *partition.State) { s.ISR = []int32{1} }) },
+		"the end":         func(l *leader) { l.p.Close(errNoResponse) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			l, _ := newIdleFollower(t)
 			w := &watcher{}
 			l.p.WatchWritten(w)
-			if change(l); w.calls != 1 {
+			change(l)
+			if w.calls != 1 {
 				t.Fatalf("notified %d times", w.calls)
 			}
 		})
@@ -79,7 +85,8 @@ func TestAFollowerOutsideTheISRIsNotifiedPeriodically(t *testing.T) {
 	l.p.WatchWritten(w)
 	l.brokers[2] = broker{epoch: 20}
 	l.now.Mono += time.Second
-	if l.p.Leader().Tick(l.now); w.calls != 1 {
+	l.p.Leader().Tick(l.now)
+	if w.calls != 1 {
 		t.Fatal("the follower was not notified")
 	}
 	l.followerFetch(2, 2)
@@ -90,16 +97,19 @@ func TestAFollowerOutsideTheISRIsNotifiedPeriodically(t *testing.T) {
 // were cut off since, and others were committed in their place.
 func TestALogThatWasLongerWhenItWasClosedIsNotTakenForCommitted(t *testing.T) {
 	f := newFollower(t)
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Records: batch(t, 0, 5)}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Records: batch(t, 0, 5)},
+		f.out); err != nil {
 		t.Fatal(err)
 	}
 	f.sync()
 	copy, config := f.p.Log(), storage.DefaultConfig()
 	f.p.AttachClosed(storage.NewIdleLog(manifest.IdleLog{End: 10, Epochs: &epochs.Cache{}}, &config))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 10}, f.out); err != nil {
+	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 10},
+		f.out); err != nil {
 		t.Fatal(err)
 	}
-	if f.p.Attach(f.now, copy); copy.End() != 2 || f.p.HighWatermark() > 0 {
+	f.p.Attach(f.now, copy)
+	if copy.End() != 2 || f.p.HighWatermark() > 0 {
 		t.Fatalf("the log ends at %d, and all below %d is committed", copy.End(), f.p.HighWatermark())
 	}
 }

@@ -59,7 +59,9 @@ func (l *leader) produce() {
 
 // followerFetch sends the fetch of a follower that has all records before offset.
 func (l *leader) followerFetch(id int32, offset int64) (partition.FollowerFetchResult, error) {
-	x := partition.FollowerFetchRequest{Replica: id, BrokerEpoch: int64(id) * 10, LeaderEpoch: l.p.State().LeaderEpoch, Offset: offset, LastEpoch: -1}
+	x := partition.FollowerFetchRequest{
+		Replica: id, BrokerEpoch: int64(id) * 10, LeaderEpoch: l.p.State().LeaderEpoch, Offset: offset, LastEpoch: -1,
+	}
 	if offset > 0 {
 		x.LastEpoch = l.p.Log().Epochs().EpochAt(offset - 1)
 	}
@@ -107,7 +109,8 @@ func TestTheLatestOffsetIsUnknownUntilTheStartOfTheLeaderEpochIsCommitted(t *tes
 	if l.p.Leader().IsLatestOffsetKnown() {
 		t.Fatal("known, before a follower has said anything")
 	}
-	if l.followerFetch(2, 2); !l.p.Leader().IsLatestOffsetKnown() {
+	l.followerFetch(2, 2)
+	if !l.p.Leader().IsLatestOffsetKnown() {
 		t.Fatal("not known, and all is committed")
 	}
 }
@@ -141,7 +144,9 @@ func TestFollowersJoinTheISRWithTheLeadersLogStart(t *testing.T) {
 	l.runDisk()
 	l.followerFetch(2, 2)
 	l.wantProposals(0)
-	if _, err := l.p.Leader().HandleFetch(l.now, partition.FollowerFetchRequest{Replica: 2, BrokerEpoch: 20, LeaderEpoch: 5, Offset: 2, LastEpoch: 5, LogStart: 1}); err != nil {
+	if _, err := l.p.Leader().HandleFetch(l.now, partition.FollowerFetchRequest{
+		Replica: 2, BrokerEpoch: 20, LeaderEpoch: 5, Offset: 2, LastEpoch: 5, LogStart: 1,
+	}); err != nil {
 		t.Fatal(err)
 	}
 	l.wantProposals(1, 1, 2)
@@ -177,7 +182,8 @@ func TestMissingResponsesAreNoRefusals(t *testing.T) {
 		l.wantHighWatermark(0)
 		l.p.Leader().Tick(l.now)
 		again := l.wantProposals(2, 1, 2)
-		l.p.Leader().HandleProposalResponse(l.now, l.proposals[0], kerr.IneligibleReplica) // of an attempt long given up
+		// of an attempt long given up
+		l.p.Leader().HandleProposalResponse(l.now, l.proposals[0], kerr.IneligibleReplica)
 		l.wantHighWatermark(0)
 
 		// The first attempt may still arrive and be accepted: what is refused
@@ -243,13 +249,17 @@ func TestAFetchThatDoesNotCountGetsKafkasError(t *testing.T) {
 		{"no replica", func(x *partition.FollowerFetchRequest) { x.Replica = 9 }, kerr.NotLeaderForPartition},
 		{"old leader epoch", func(x *partition.FollowerFetchRequest) { x.LeaderEpoch = 4 }, kerr.FencedLeaderEpoch},
 		{"new leader epoch", func(x *partition.FollowerFetchRequest) { x.LeaderEpoch = 6 }, kerr.UnknownLeaderEpoch},
-		{"old broker epoch", func(x *partition.FollowerFetchRequest) { x.BrokerEpoch = 19 }, kerr.NotLeaderForPartition},
-		{"beyond the end", func(x *partition.FollowerFetchRequest) { x.Offset, x.LastEpoch = 3, -1 }, kerr.OffsetOutOfRange},
+		{"old broker epoch", func(x *partition.FollowerFetchRequest) { x.BrokerEpoch = 19 },
+			kerr.NotLeaderForPartition},
+		{"beyond the end", func(x *partition.FollowerFetchRequest) {
+			x.Offset = 3
+			x.LastEpoch = -1
+		}, kerr.OffsetOutOfRange},
 	} {
 		x := good
 		c.make(&x)
 		v, err := l.p.Leader().HandleFetch(l.now, x)
-		if err != c.want || err == kerr.OffsetOutOfRange && (v.LogStart != 0 || v.End != 2) {
+		if err != c.want || (err == kerr.OffsetOutOfRange && (v.LogStart != 0 || v.End != 2)) {
 			t.Errorf("%s: %v, %+v", c.name, err, v)
 		}
 		l.wantHighWatermark(0)
@@ -270,12 +280,14 @@ func TestTooFewInSyncHoldTheHighWatermark(t *testing.T) {
 	x := &ackWaiter{}
 	l.p.AwaitAcks(1, partition.AcksAll, x)
 	l.apply(func(s *partition.State) { s.MinISR = 1 })
-	if l.wantHighWatermark(2); x.calls != 1 || x.err != nil {
+	l.wantHighWatermark(2)
+	if x.calls != 1 || x.err != nil {
 		t.Fatal(x)
 	}
 	l.apply(func(s *partition.State) { s.MinISR = 2 })
 	late := &ackWaiter{}
-	if l.p.AwaitAcks(1, partition.AcksAll, late); late.err != kerr.NotEnoughReplicasAfterAppend {
+	l.p.AwaitAcks(1, partition.AcksAll, late)
+	if late.err != kerr.NotEnoughReplicasAfterAppend {
 		t.Fatal(late)
 	}
 }
@@ -295,7 +307,8 @@ func TestFullDiskKeepsRecordsThatFollowersMayHave(t *testing.T) {
 	if _, err := l.p.Append(l.now, newBatch(t, -1), 1, l.out); err != nil {
 		t.Fatal(err)
 	}
-	if l.runDisk(); l.p.Log().End() != 4 || l.p.Log().CheckAppendable() != nil {
+	l.runDisk()
+	if l.p.Log().End() != 4 || l.p.Log().CheckAppendable() != nil {
 		t.Fatal(l.p.Log().End(), l.p.Log().CheckAppendable())
 	}
 }

@@ -45,7 +45,9 @@ func newBatch(t interface{ Fatal(...any) }, sequence int32) *record.Validated {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &record.Validated{Batch: batch, Count: 2, Max: record.TimestampOffset{Timestamp: 6, Offset: 1}, AppendTime: record.NoTimestamp}
+	return &record.Validated{
+		Batch: batch, Count: 2, Max: record.TimestampOffset{Timestamp: 6, Offset: 1}, AppendTime: record.NoTimestamp,
+	}
 }
 
 // newSoleLeader returns the leader and only replica of a new partition.
@@ -62,7 +64,8 @@ func TestBatchesOfACoordinatorAreNoDuplicatesOfEachOther(t *testing.T) {
 	for want := int64(0); want < 6; want += 2 {
 		v := newBatch(t, 0)
 		v.Coordinator = true
-		if a, err := w.p.Append(env.Time{}, v, partition.AcksAll, w.out); err != nil || a.Duplicate || a.BaseOffset != want {
+		a, err := w.p.Append(env.Time{}, v, partition.AcksAll, w.out)
+		if err != nil || a.Duplicate || a.BaseOffset != want {
 			t.Fatalf("%+v, %v", a, err)
 		}
 	}
@@ -105,7 +108,8 @@ func TestAnAcknowledgementWaitsForTheSync(t *testing.T) {
 func TestARepeatedBatchIsTheOneInTheLogAndWaitsForIt(t *testing.T) {
 	w := newSoleLeader(t)
 	first, again := w.append(t, 0), w.append(t, 0)
-	if !again.Duplicate || again.BaseOffset != first.BaseOffset || again.LastOffset != first.LastOffset || w.p.Log().End() != 2 {
+	if !again.Duplicate || again.BaseOffset != first.BaseOffset || again.LastOffset != first.LastOffset ||
+		w.p.Log().End() != 2 {
 		t.Fatal(first, again)
 	}
 	x := &ackWaiter{}
@@ -113,7 +117,8 @@ func TestARepeatedBatchIsTheOneInTheLogAndWaitsForIt(t *testing.T) {
 	if x.calls != 0 {
 		t.Fatal("a duplicate was acknowledged before its original")
 	}
-	if w.sync(); x.calls != 1 || x.err != nil {
+	w.sync()
+	if x.calls != 1 || x.err != nil {
 		t.Fatal(x)
 	}
 }
@@ -126,7 +131,8 @@ func TestOnlyALeaderWithEnoughReplicasAppends(t *testing.T) {
 		want  error
 	}{
 		{partition.State{Leader: 2, LeaderEpoch: 4, ISR: []int32{2}, MinISR: 1}, 1, kerr.NotLeaderForPartition},
-		{partition.State{Leader: 1, LeaderEpoch: 5, ISR: []int32{1}, MinISR: 2}, partition.AcksAll, kerr.NotEnoughReplicas},
+		{partition.State{Leader: 1, LeaderEpoch: 5, ISR: []int32{1}, MinISR: 2}, partition.AcksAll,
+			kerr.NotEnoughReplicas},
 		{partition.State{Leader: 1, LeaderEpoch: 5, ISR: []int32{1}, MinISR: 2}, 1, nil},
 	} {
 		w.p.Apply(env.Time{}, c.state, w.out)
@@ -167,7 +173,8 @@ func TestAFullDiskEndsWaitsWithAnErrorAndTheNextAppendSucceeds(t *testing.T) {
 	if again := w.append(t, 2); again.Duplicate || again.BaseOffset != 2 {
 		t.Fatal(again)
 	}
-	if w.sync(); w.p.HighWatermark() != 4 || w.p.Log().Epochs().Latest() != 3 {
+	w.sync()
+	if w.p.HighWatermark() != 4 || w.p.Log().Epochs().Latest() != 3 {
 		t.Fatal(w.p.HighWatermark())
 	}
 }
@@ -233,12 +240,14 @@ func TestAFollowerMayBeginInsideABatch(t *testing.T) {
 	s := soleLeaderState(4)
 	s.Leader, s.Replicas, s.ISR = 2, []int32{1, 2}, []int32{2}
 	w.p.Apply(env.Time{}, s, w.out)
-	w.handleFetchResponse(t, partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 1, End: 9}) // the leader's first record but one
+	// the leader's first record but one
+	w.handleFetchResponse(t, partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 1, End: 9})
 	batch := newBatch(t, 0).Batch
 	batch.SetBaseOffset(0)
 	batch.SetLeaderEpoch(3)
 	w.handleFetchResponse(t, partition.Response{HighWatermark: 2, LogStart: 1, Records: batch})
-	if l := w.p.Log(); l.Start() != 1 || l.End() != 2 || w.p.HighWatermark() != 2 || w.p.Follower().CommittedTruncations() != 0 {
+	l := w.p.Log()
+	if l.Start() != 1 || l.End() != 2 || w.p.HighWatermark() != 2 || w.p.Follower().CommittedTruncations() != 0 {
 		t.Fatal(l.Start(), l.End(), w.p.HighWatermark(), w.p.Follower().CommittedTruncations())
 	}
 }

@@ -21,7 +21,9 @@ func transactionalBatch(t *testing.T, sequence int32) *record.Validated {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &record.Validated{Batch: batch, Count: 1, Max: record.TimestampOffset{Timestamp: 5}, AppendTime: record.NoTimestamp}
+	return &record.Validated{
+		Batch: batch, Count: 1, Max: record.TimestampOffset{Timestamp: 5}, AppendTime: record.NoTimestamp,
+	}
 }
 
 // appender appends a batch when its transaction is verified, and notes the result.
@@ -33,7 +35,8 @@ type appender struct {
 }
 
 func (a *appender) Done(err error) {
-	if a.done = true; err == nil {
+	a.done = true
+	if err == nil {
 		_, err = a.w.p.Append(a.w.now, a.batch, partition.AcksAll, a.w.out)
 	}
 	a.err = err
@@ -41,7 +44,9 @@ func (a *appender) Done(err error) {
 
 // endOfTransaction returns the marker that aborts the transaction of producerNine.
 func endOfTransaction(epoch int16) *partition.Marker {
-	return &partition.Marker{Producer: partition.Producer{ID: producerNine.ID, Epoch: epoch}, Type: record.Abort, TransactionVersion: 2}
+	return &partition.Marker{
+		Producer: partition.Producer{ID: producerNine.ID, Epoch: epoch}, Type: record.Abort, TransactionVersion: 2,
+	}
 }
 
 // unverifiedAppend returns the result of an append without verification.
@@ -129,7 +134,8 @@ func TestOnlyTheMarkerOfTheOpenTransactionEndsIt(t *testing.T) {
 	for _, x := range []struct {
 		epoch int16
 		want  error
-	}{{1, kerr.InvalidProducerEpoch}, {2, nil}, {2, nil}, {1, kerr.InvalidProducerEpoch}} { // late, expected, repeated, late
+	}{{1, kerr.InvalidProducerEpoch}, {2, nil}, {2, nil}, {1, kerr.InvalidProducerEpoch}} {
+		// late, expected, repeated, late
 		if err := w.p.CheckMarker(endOfTransaction(x.epoch)); err != x.want {
 			t.Errorf("marker of epoch %d: %v, want %v", x.epoch, err, x.want)
 		}
@@ -160,7 +166,8 @@ func TestReadersStopBeforeAnOpenTransaction(t *testing.T) {
 	if w.p.LastStable() != 0 {
 		t.Error("the marker counts before it is committed")
 	}
-	if w.sync(); w.p.LastStable() != 2 {
+	w.sync()
+	if w.p.LastStable() != 2 {
 		t.Errorf("last stable offset %d after the marker", w.p.LastStable())
 	}
 }

@@ -48,7 +48,8 @@ func (l *waitersModel) append(t *rapid.T) {
 	a, err := l.p.Append(env.Time{}, newBatch(t, -1), acks, l.out)
 	switch {
 	case err == nil:
-	case err == kerr.NotLeaderForPartition && !l.p.Leads(), err == kerr.KafkaStorageError && l.p.Log().CheckAppendable() != nil:
+	case err == kerr.NotLeaderForPartition && !l.p.Leads(), err == kerr.KafkaStorageError &&
+		l.p.Log().CheckAppendable() != nil:
 		return
 	case err == kerr.NotEnoughReplicas && len(l.state.ISR) < l.state.MinISR:
 		return
@@ -87,7 +88,8 @@ func (l *waitersModel) changeRole(t *rapid.T) {
 // check compares the replica with its log.
 func (l *waitersModel) check(t *rapid.T) {
 	high, acked, short := l.p.HighWatermark(), l.p.Log().AckLimit(), len(l.state.ISR) < l.state.MinISR
-	if high < l.highWatermark || high > acked || l.p.Leads() && !short && high != acked || short && high != l.highWatermark {
+	if high < l.highWatermark || high > acked || (l.p.Leads() && !short && high != acked) ||
+		(short && high != l.highWatermark) {
 		t.Fatalf("high watermark %d after %d, acknowledged %d", high, l.highWatermark, acked)
 	}
 	if l.p.Leads() && l.p.Log().CheckAppendable() == nil && l.p.Log().Epochs().Latest() != l.state.LeaderEpoch {
@@ -106,7 +108,8 @@ func (l *waitersModel) checkWatchers(t *rapid.T, high int64) {
 		if w.calls > 1 {
 			t.Fatal("a watcher was notified twice")
 		}
-		if notified += w.calls; w.calls == 0 {
+		notified += w.calls
+		if w.calls == 0 {
 			left = append(left, w)
 		}
 	}

@@ -21,7 +21,12 @@ type world struct {
 }
 
 func newWorld(seed uint64) *world {
-	w := &world{disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 0)), "d"), out: env.NewOutbox(0), failed: map[env.OpID]bool{}, p: partition.New(1)}
+	w := &world{
+		disk:   simworld.NewDisk(rand.New(rand.NewPCG(seed, 0)), "d"),
+		out:    env.NewOutbox(0),
+		failed: map[env.OpID]bool{},
+		p:      partition.New(1),
+	}
 	w.p.SetOwner(partition.SilentOwner{}, 0)
 	return w
 }

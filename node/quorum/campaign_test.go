@@ -78,7 +78,8 @@ func (w *world) injectFault(p *faultPlan) {
 		w.partitionNodes()
 	}
 	if chance(p.snapshots) && n.ready && n.failure == nil {
-		if err := n.q.TakeSnapshot(w.now, n.out); err != nil && !errors.Is(err, quorum.ErrBusy) && !errors.Is(err, quorum.ErrFailed) {
+		err := n.q.TakeSnapshot(w.now, n.out)
+		if err != nil && !errors.Is(err, quorum.ErrBusy) && !errors.Is(err, quorum.ErrFailed) {
 			w.reportViolation("snapshot: %v", err)
 		}
 	}
@@ -105,7 +106,9 @@ func (w *world) mayWipe(candidate *node) bool {
 // countVoters returns the number of nodes that are voters with their current directory id.
 func (w *world) countVoters(l *node) (count int) {
 	for _, n := range w.nodes {
-		if slices.ContainsFunc(l.q.Voters(), func(v quorum.Voter) bool { return v.ID == n.self.ID && v.Dir == n.self.Dir }) {
+		if slices.ContainsFunc(l.q.Voters(), func(v quorum.Voter) bool {
+			return v.ID == n.self.ID && v.Dir == n.self.Dir
+		}) {
 			count++
 		}
 	}
@@ -143,7 +146,8 @@ func (w *world) addWipedVoters(l *node) {
 			err = l.q.RemoveVoter(w.now, l.q.Voters()[i], l.out)
 		}
 		l.drained()
-		if err != nil && !errors.Is(err, quorum.ErrBusy) && !errors.Is(err, quorum.ErrNotLeader) && !errors.Is(err, quorum.ErrFailed) {
+		if err != nil && !errors.Is(err, quorum.ErrBusy) && !errors.Is(err, quorum.ErrNotLeader) &&
+			!errors.Is(err, quorum.ErrFailed) {
 			w.reportViolation("change of voters: %v", err)
 		}
 	}
@@ -159,7 +163,7 @@ func (w *world) partitionNodes() {
 	side, lines := w.rng.IntN(1<<len(w.nodes)), w.rng.IntN(2) == 0
 	for a := range w.nodes {
 		for b := a + 1; b < len(w.nodes); b++ {
-			if lines && w.rng.IntN(2) == 0 || !lines && side>>a&1 != side>>b&1 {
+			if (lines && w.rng.IntN(2) == 0) || (!lines && side>>a&1 != side>>b&1) {
 				w.partitioned[[2]int32{int32(a + 1), int32(b + 1)}] = true
 			}
 		}
@@ -181,7 +185,10 @@ func (w *world) heal() error {
 			return w.isHealthy()
 		})
 		if !ok {
-			return errors.Join(w.err, fmt.Errorf("not healed: %d acknowledged of %d, %s", len(w.acked), goal, w.report()))
+			return errors.Join(
+				w.err,
+				fmt.Errorf("not healed: %d acknowledged of %d, %s", len(w.acked), goal, w.report()),
+			)
 		}
 		for _, n := range w.nodes {
 			n.kill(true)
@@ -210,7 +217,8 @@ func (w *world) isHealthy() bool {
 // report describes the state of all nodes, for a failed test.
 func (w *world) report() (text string) {
 	for _, n := range w.nodes {
-		text += fmt.Sprintf("\nnode %v up %v ready %v died %v, %d of %d records", n.self, n.up, n.ready, n.failure, len(n.state), len(w.committed))
+		text += fmt.Sprintf("\nnode %v up %v ready %v died %v, %d of %d records",
+			n.self, n.up, n.ready, n.failure, len(n.state), len(w.committed))
 		if n.ready {
 			text += fmt.Sprintf(" %+v", n.q.Describe(w.now))
 		}
@@ -221,9 +229,15 @@ func (w *world) report() (text string) {
 func drawPlan(t *rapid.T) faultPlan {
 	often := func(name string) int { return rapid.SampledFrom([]int{0, 0, 2, 6, 15}).Draw(t, name) }
 	return faultPlan{
-		seed: rapid.Uint64().Draw(t, "seed"), n: rapid.SampledFrom([]int{1, 3, 3, 5}).Draw(t, "voters"),
-		ticks: rapid.IntRange(1, 250).Draw(t, "ticks"), crashes: often("kills"), powerCuts: often("power cuts"),
-		wipes: often("wipes"), partitions: often("partitions"), diskErrors: often("device errors"), snapshots: often("snapshots"),
+		seed:       rapid.Uint64().Draw(t, "seed"),
+		n:          rapid.SampledFrom([]int{1, 3, 3, 5}).Draw(t, "voters"),
+		ticks:      rapid.IntRange(1, 250).Draw(t, "ticks"),
+		crashes:    often("kills"),
+		powerCuts:  often("power cuts"),
+		wipes:      often("wipes"),
+		partitions: often("partitions"),
+		diskErrors: often("device errors"),
+		snapshots:  often("snapshots"),
 	}
 }
 
@@ -237,7 +251,9 @@ func TestCommittedEntriesSurviveAndAHealedQuorumContinues(t *testing.T) {
 }
 
 func TestASeedGivesTheSameRunTwice(t *testing.T) {
-	p := faultPlan{seed: 5, n: 3, ticks: 200, crashes: 6, powerCuts: 6, wipes: 6, partitions: 15, diskErrors: 2, snapshots: 6}
+	p := faultPlan{
+		seed: 5, n: 3, ticks: 200, crashes: 6, powerCuts: 6, wipes: 6, partitions: 15, diskErrors: 2, snapshots: 6,
+	}
 	var before string
 	for range 2 {
 		w := newWorld(p.seed, p.n)
@@ -260,7 +276,9 @@ func TestCampaignReachesItsStates(t *testing.T) {
 	reached := map[string]int{}
 	for seed := range uint64(60) {
 		w := newWorld(seed, 3)
-		p := faultPlan{n: 3, ticks: 200, crashes: 4, powerCuts: 4, wipes: 6, partitions: 10, diskErrors: 2, snapshots: 6}
+		p := faultPlan{
+			n: 3, ticks: 200, crashes: 4, powerCuts: 4, wipes: 6, partitions: 10, diskErrors: 2, snapshots: 6,
+		}
 		if err := p.runIn(w); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

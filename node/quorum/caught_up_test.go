@@ -10,7 +10,9 @@ import (
 // A voter whose metadata log was deleted has nothing to replay, but it is not caught up: its node
 // would act on empty metadata.
 func TestVotersWithoutALogCatchUpWithAllCommittedEntries(t *testing.T) {
-	for name, remembers := range map[string]bool{"leader that counts on it": true, "leader that does not know it": false} {
+	for name, remembers := range map[string]bool{
+		"leader that counts on it": true, "leader that does not know it": false,
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(3, 3)
 			w.startAll()

@@ -122,7 +122,9 @@ func testMessage(t testing.TB) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := proto.Marshal(&pb.Message{Type: pb.MsgApp.Enum(), Term: new(uint64(3)), Index: new(uint64(7)), Entries: []*pb.Entry{e.raft}})
+	b, err := proto.Marshal(&pb.Message{
+		Type: pb.MsgApp.Enum(), Term: new(uint64(3)), Index: new(uint64(7)), Entries: []*pb.Entry{e.raft},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -115,7 +115,9 @@ func TestAnObserverBecomesAVoterInItsDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	isVoter := func() bool {
-		return slices.ContainsFunc(x.observer.Voters(), func(v quorum.Voter) bool { return v.ID == x.self.ID && v.Dir == x.self.Dir })
+		return slices.ContainsFunc(x.observer.Voters(), func(v quorum.Voter) bool {
+			return v.ID == x.self.ID && v.Dir == x.self.Dir
+		})
 	}
 	x.up = false // it gets no raft messages
 	for range 20 {

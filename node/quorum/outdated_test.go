@@ -45,7 +45,10 @@ func outdated(t *testing.T, voters int) (*world, *node) {
 	old := w.nodes[voters-1]
 	commit := func(more int) {
 		want := len(w.acked) + more
-		if !w.tickUntil(400, func() bool { w.propose(); return w.leader() != nil && w.leader() != old && len(w.acked) >= want }) {
+		if !w.tickUntil(400, func() bool {
+			w.propose()
+			return w.leader() != nil && w.leader() != old && len(w.acked) >= want
+		}) {
 			t.Fatal(w.report())
 		}
 	}
@@ -94,7 +97,8 @@ func TestAVoterWithAnOlderLogVotesOnceItWasRemovedAndAdded(t *testing.T) {
 			_ = x.pull(w.leader(), 1000)
 			x.step(1000)
 		}
-		if x.observer.ResolveOutdated(); x.observer.MayVote() != may {
+		x.observer.ResolveOutdated()
+		if x.observer.MayVote() != may {
 			t.Fatalf("it may vote: %v", !may)
 		}
 	}
@@ -247,7 +251,8 @@ func TestAVoterWithEntriesThatWereTruncatedIsOutdated(t *testing.T) {
 	old.kill(false)
 	restore(t, old, files)
 	old.start()
-	if !w.tickUntil(100, func() bool { return old.ready && old.q.Outdated() && old.q.ShouldObserve() }) || w.err != nil {
+	if !w.tickUntil(100, func() bool { return old.ready && old.q.Outdated() && old.q.ShouldObserve() }) ||
+		w.err != nil {
 		t.Fatalf("it does not notice: %v, %v, stopped by %v", w.err, w.report(), old.failure)
 	}
 }

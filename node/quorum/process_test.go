@@ -119,7 +119,8 @@ func (m *process) execute(i int) {
 
 // perform carries out an operation. It fails if its number is failAt.
 func (m *process) perform(op *env.Disk) *env.DiskDone {
-	if m.executed++; m.executed != m.failAt {
+	m.executed++
+	if m.executed != m.failAt {
 		return m.disk.Do(op)
 	}
 	switch op.Kind {
@@ -130,7 +131,13 @@ func (m *process) perform(op *env.Disk) *env.DiskDone {
 	case env.Read:
 		m.disk.FailNext(faults.EIORead)
 	case env.Open, env.Rename, env.Remove, env.List:
-		return &env.DiskDone{Op: op.Op, Kind: op.Kind, File: op.File, OnDone: op.OnDone, Err: &env.IOError{Kind: op.Kind, Path: op.Path, Err: errInjected}}
+		return &env.DiskDone{
+			Op:     op.Op,
+			Kind:   op.Kind,
+			File:   op.File,
+			OnDone: op.OnDone,
+			Err:    &env.IOError{Kind: op.Kind, Path: op.Path, Err: errInjected},
+		}
 	}
 	return m.disk.Do(op)
 }

@@ -28,7 +28,9 @@ func writeOldLog(t *testing.T, n *node, batches int) {
 	var l *storage.Log
 	config := storage.DefaultConfig()
 	n.tasks.Start(n.w.now, n.out, func(task *env.Task) (err error) {
-		l, _, err = storage.Open(task, storage.Options{Dir: "d/__cluster_metadata-0", Config: &config, Owner: ignoreLogEvents{}, Tasks: n.tasks, Rand: n.rng})
+		l, _, err = storage.Open(task, storage.Options{
+			Dir: "d/__cluster_metadata-0", Config: &config, Owner: ignoreLogEvents{}, Tasks: n.tasks, Rand: n.rng,
+		})
 		return err
 	}, nil)
 	n.runDisk()
@@ -157,7 +159,8 @@ func TestAVoterStopsForGoodWhenItsDiskFails(t *testing.T) {
 	n.disk.FailNext(faults.EIOSync)
 	w.propose()
 	w.tickUntil(50, func() bool { w.propose(); return n.failure != nil })
-	if _, err := n.q.Propose(w.now, [][]byte{{1}}, n.out); !errors.Is(err, quorum.ErrFailed) || !errors.Is(n.failure, quorum.ErrFailed) {
+	_, err := n.q.Propose(w.now, [][]byte{{1}}, n.out)
+	if !errors.Is(err, quorum.ErrFailed) || !errors.Is(n.failure, quorum.ErrFailed) {
 		t.Fatalf("%v, %v", err, n.failure)
 	}
 }

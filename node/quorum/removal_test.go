@@ -128,7 +128,8 @@ func TestAVoterThatIsOnlyBehindIsNotTakenForOneThatWasRemoved(t *testing.T) {
 		n.kill(true)
 		n.start()
 		for range 100 {
-			if w.tickWith(1); n.ready && n.q.ShouldObserve() {
+			w.tickWith(1)
+			if n.ready && n.q.ShouldObserve() {
 				t.Fatalf("%v observes", n.self)
 			}
 		}

@@ -56,13 +56,22 @@ func voteRequest(t *testing.T, w *world, candidate, leader *node) []byte {
 		if !w.processEvent() {
 			w.tickWith(0)
 		}
-		i := slices.IndexFunc(w.inFlight, func(m message) bool { return m.from == candidate.self.ID && m.to == leader.self.ID })
+		i := slices.IndexFunc(w.inFlight, func(m message) bool {
+			return m.from == candidate.self.ID && m.to == leader.self.ID
+		})
 		if i < 0 {
 			continue
 		}
 		frame := w.inFlight[i].frame
 		m := raftMessage(t, frame)
-		payload, err := proto.Marshal(&pb.Message{Type: pb.MsgVote.Enum(), From: m.From, To: m.To, Term: new(uint64(100)), LogTerm: new(uint64(99)), Index: new(uint64(1000))})
+		payload, err := proto.Marshal(&pb.Message{
+			Type:    pb.MsgVote.Enum(),
+			From:    m.From,
+			To:      m.To,
+			Term:    new(uint64(100)),
+			LogTerm: new(uint64(99)),
+			Index:   new(uint64(1000)),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

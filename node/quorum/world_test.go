@@ -63,7 +63,10 @@ type proposal struct {
 
 func newWorld(seed uint64, n int) *world {
 	w := &world{rng: rand.New(rand.NewPCG(seed, 7)), now: env.Time{Wall: 1_700_000_000_000}, counts: map[string]int{}}
-	w.partitioned, w.committed, w.leaders, w.acked = map[[2]int32]bool{}, map[int64]string{}, map[int32]int32{}, map[string]int64{}
+	w.partitioned = map[[2]int32]bool{}
+	w.committed = map[int64]string{}
+	w.leaders = map[int32]int32{}
+	w.acked = map[string]int64{}
 	cryptorand.Reader = rand.NewChaCha8([32]byte{byte(seed), byte(seed >> 8), byte(n)})
 	for i := range n {
 		x := &node{w: w, process: newProcess(rand.New(rand.NewPCG(seed, uint64(i)+100)))}
@@ -82,7 +85,9 @@ func (w *world) reportViolation(format string, args ...any) {
 // configured returns the voters as controller.quorum.voters names them: without directory ids.
 func (w *world) configured() (all []quorum.Voter) {
 	for _, n := range w.nodes {
-		all = append(all, quorum.Voter{ID: n.self.ID, Endpoints: []quorum.Endpoint{{Name: "CONTROLLER", Host: "h", Port: uint16(n.self.ID)}}})
+		all = append(all, quorum.Voter{
+			ID: n.self.ID, Endpoints: []quorum.Endpoint{{Name: "CONTROLLER", Host: "h", Port: uint16(n.self.ID)}},
+		})
 	}
 	return all
 }
@@ -169,7 +174,8 @@ func (n *node) Leading(_ env.Time, epoch int32, _ *env.Outbox) {
 		n.w.reportViolation("nodes %d and %d both lead epoch %d", other, n.self.ID, epoch)
 	}
 	if len(n.state) != len(n.w.committed) {
-		n.w.reportViolation("node %d leads epoch %d with %d of %d records", n.self.ID, epoch, len(n.state), len(n.w.committed))
+		n.w.reportViolation("node %d leads epoch %d with %d of %d records",
+			n.self.ID, epoch, len(n.state), len(n.w.committed))
 	}
 	n.w.leaders[epoch] = n.self.ID
 	n.epoch, n.leaderID, n.proposals = epoch, n.self.ID, nil
@@ -255,7 +261,7 @@ func (w *world) deliver() {
 		w.inFlight = slices.Delete(w.inFlight, i, i+1)
 	}
 	to := w.nodes[l.to-1]
-	lost := w.faulty && w.rng.IntN(10) == 0 || w.partitioned[[2]int32{min(l.from, l.to), max(l.from, l.to)}]
+	lost := (w.faulty && w.rng.IntN(10) == 0) || w.partitioned[[2]int32{min(l.from, l.to), max(l.from, l.to)}]
 	if lost || !to.up || !to.ready {
 		return
 	}
@@ -308,7 +314,8 @@ func (w *world) propose() {
 		switch {
 		case err == nil:
 			n.proposals = append(n.proposals, proposal{end, value})
-		case !errors.Is(err, quorum.ErrNotLeader) && !errors.Is(err, quorum.ErrFailed) && !errors.Is(err, quorum.ErrBusy):
+		case !errors.Is(err, quorum.ErrNotLeader) && !errors.Is(err, quorum.ErrFailed) &&
+			!errors.Is(err, quorum.ErrBusy):
 			w.reportViolation("propose: %v", err)
 		}
 		n.drained()

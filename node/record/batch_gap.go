@@ -49,7 +49,8 @@ func (g Gap) Batch() Batch {
 	builder, b := NewBuilder(nil), make(Batch, HeaderSize)
 	builder.BaseOffset, builder.LeaderEpoch = g.From, g.LeaderEpoch
 	builder.lastDelta, builder.maxTime = int32(g.To-1-g.From), g.MaxTimestamp
-	if builder.header(b); g.Horizon != NoTimestamp {
+	builder.header(b)
+	if g.Horizon != NoTimestamp {
 		b.setDeleteHorizon(g.Horizon)
 	}
 	return sealBatch(b, None)

@@ -69,7 +69,8 @@ func (b *Builder) AppendAt(delta int32, r Record) {
 		b.baseTime = r.Timestamp
 	}
 	timeDelta := r.Timestamp - b.baseTime
-	size := 1 + kbin.VarlongLen(timeDelta) + kbin.VarlongLen(int64(delta)) + fieldLen(r.Key) + fieldLen(r.Value) + kbin.VarlongLen(int64(len(r.Headers)))
+	size := 1 + kbin.VarlongLen(timeDelta) + kbin.VarlongLen(int64(delta)) + fieldLen(r.Key) + fieldLen(r.Value) +
+		kbin.VarlongLen(int64(len(r.Headers)))
 	for _, h := range r.Headers {
 		size += kbin.VarlongLen(int64(len(h.Key))) + len(h.Key) + fieldLen(h.Value)
 	}
@@ -110,7 +111,8 @@ func (b *Builder) Build() (Batch, error) {
 			return nil, errNoCompressor
 		}
 		var err error
-		if out, err = b.c.Compress(out, b.body, b.Codec, b.Levels); err != nil {
+		out, err = b.c.Compress(out, b.body, b.Codec, b.Levels)
+		if err != nil {
 			return nil, err
 		}
 	} else {

@@ -40,7 +40,9 @@ func TestABombIsRefusedByEveryCodec(t *testing.T) {
 func TestEveryLevelReadsBack(t *testing.T) {
 	c := record.NewCompressor()
 	data := bytes.Repeat([]byte("odradek lives in the stairwell; "), 5000)
-	for _, l := range []record.Levels{{}, {Gzip: 1, LZ4: 1, Zstd: 1}, {Gzip: 9, LZ4: 17, Zstd: 22}, {Gzip: -1, LZ4: 9, Zstd: -7}, {LZ4: 8}} {
+	for _, l := range []record.Levels{
+		{}, {Gzip: 1, LZ4: 1, Zstd: 1}, {Gzip: 9, LZ4: 17, Zstd: 22}, {Gzip: -1, LZ4: 9, Zstd: -7}, {LZ4: 8},
+	} {
 		for _, codec := range codecs {
 			b := record.NewBuilder(c)
 			b.Codec, b.Levels = codec, l
@@ -79,7 +81,8 @@ func TestSnappyWithoutXerialFramingIsRead(t *testing.T) {
 	}
 	n := 0
 	for _, err := range record.Records(b, nil, 0) {
-		if n++; err != nil {
+		n++
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

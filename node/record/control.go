@@ -40,12 +40,16 @@ func ParseMarker(value []byte) (coordinatorEpoch int32, err error) {
 }
 
 // NewMarkerBatch returns a batch with the record that ends a producer's transaction. now is in ms.
-func NewMarkerBatch(producerID int64, epoch int16, t ControlType, coordinatorEpoch int32, now int64) (Validated, error) {
+func NewMarkerBatch(
+	producerID int64, epoch int16, t ControlType, coordinatorEpoch int32, now int64,
+) (Validated, error) {
 	b := NewBuilder(nil)
 	b.ProducerID, b.ProducerEpoch, b.Transactional, b.Control = producerID, epoch, true, true
 	b.Append(Marker(t, coordinatorEpoch, now))
 	built, err := b.Build()
-	return Validated{Batch: built, Count: 1, Max: TimestampOffset{Timestamp: now}, AppendTime: NoTimestamp, Coordinator: true}, err
+	return Validated{
+		Batch: built, Count: 1, Max: TimestampOffset{Timestamp: now}, AppendTime: NoTimestamp, Coordinator: true,
+	}, err
 }
 
 // ReadMarkerBatch returns how a batch ends a transaction. It reports false for other batches, and for
@@ -59,7 +63,7 @@ func ReadMarkerBatch(b Batch) (t ControlType, coordinatorEpoch int32, ok bool) {
 	if err == nil {
 		t, err = ParseControl(r.Key)
 	}
-	if err != nil || t != Commit && t != Abort {
+	if err != nil || (t != Commit && t != Abort) {
 		return 0, 0, false
 	}
 	coordinatorEpoch, err = ParseMarker(r.Value)

@@ -41,9 +41,11 @@ func shortVarint(buf []byte, at int) (n, next int) {
 	if at+1 >= len(buf) {
 		return 0, len(buf)
 	}
-	if n = int(buf[at]); n >= 0x80 {
+	n = int(buf[at])
+	if n >= 0x80 {
 		at++
-		if n += int(buf[at])<<7 - 0x80; n >= 1<<14 {
+		n += int(buf[at])<<7 - 0x80
+		if n >= 1<<14 {
 			return 0, len(buf)
 		}
 	}
@@ -63,17 +65,21 @@ func (c *cursor) walkAnyRecord() (s recordLayout, err error) {
 	if _, err = c.byte(); err != nil { // record attributes: none are defined
 		return s, err
 	}
-	if s.timeDelta, err = c.varlong(); err != nil {
+	s.timeDelta, err = c.varlong()
+	if err != nil {
 		return s, err
 	}
-	if s.offsetDelta, err = c.varint(); err != nil {
+	s.offsetDelta, err = c.varint()
+	if err != nil {
 		return s, err
 	}
-	if s.keyLength, err = c.skipField(); err != nil {
+	s.keyLength, err = c.skipField()
+	if err != nil {
 		return s, err
 	}
 	s.keyEnd = c.pos
-	if s.valueLength, err = c.skipField(); err != nil {
+	s.valueLength, err = c.skipField()
+	if err != nil {
 		return s, err
 	}
 	return s, c.skipHeaders(end)
@@ -81,7 +87,8 @@ func (c *cursor) walkAnyRecord() (s recordLayout, err error) {
 
 // skipField skips a length and that many bytes, and returns the length.
 func (c *cursor) skipField() (length int32, err error) {
-	if length, err = c.varint(); err != nil {
+	length, err = c.varint()
+	if err != nil {
 		return 0, err
 	}
 	return length, c.skip(int64(length))

@@ -34,7 +34,8 @@ func (f *Filter) Select(b Batch, keep func(Keyed) bool) (count int32, err error)
 	cur := cursor{buf: b[HeaderSize:], isValidated: true}
 	isCompressed := b.Codec() != None && len(cur.buf) > 0
 	if isCompressed {
-		if f.plain, err = f.Compressor.decompressTo(f.plain[:0], b, 0); err != nil {
+		f.plain, err = f.Compressor.decompressTo(f.plain[:0], b, 0)
+		if err != nil {
 			return 0, err
 		}
 		cur.buf = f.plain
@@ -56,7 +57,8 @@ func (f *Filter) Select(b Batch, keep func(Keyed) bool) (count int32, err error)
 		if r.Offset <= previous || r.Offset > last {
 			return 0, errDelta
 		}
-		if previous = r.Offset; keep(r) {
+		previous = r.Offset
+		if keep(r) {
 			f.kept, f.count = append(f.kept, cur.buf[begin:cur.pos]...), f.count+1
 			f.maxTimestamp = max(f.maxTimestamp, b.BaseTimestamp()+layout.timeDelta)
 		}
@@ -88,7 +90,8 @@ func (f *Filter) Build(horizon int64) (b Batch, err error) {
 		be.PutUint64(b[atMaxTime:], uint64(f.maxTimestamp))
 	}
 	be.PutUint32(b[atCount:], uint32(f.count))
-	if f.out, err = f.Compressor.Compress(b, records, b.Codec(), f.Levels); err != nil {
+	f.out, err = f.Compressor.Compress(b, records, b.Codec(), f.Levels)
+	if err != nil {
 		return nil, err
 	}
 	if len(f.out) > math.MaxInt32 {

@@ -37,10 +37,12 @@ func FuzzFilter(f *testing.F) {
 		}
 		for _, horizon := range []int64{record.NoTimestamp, 0, 1<<63 - 1} {
 			out, err := filter.Build(horizon)
-			if err != nil || record.Check(out) != nil || out.Codec() != b.Codec() || out.LastOffset() != b.LastOffset() {
+			if err != nil || record.Check(out) != nil || out.Codec() != b.Codec() ||
+				out.LastOffset() != b.LastOffset() {
 				t.Fatalf("built %x: %v", out, err)
 			}
-			if want := evenRecords(t, b, c); len(want) != int(out.Count()) || !reflect.DeepEqual(evenRecords(t, out, c), want) {
+			want := evenRecords(t, b, c)
+			if len(want) != int(out.Count()) || !reflect.DeepEqual(evenRecords(t, out, c), want) {
 				t.Fatalf("with the horizon %d the records differ", horizon)
 			}
 		}

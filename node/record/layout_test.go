@@ -27,7 +27,12 @@ func encodeWithKmsg(records []kmsg.Record, b kmsg.RecordBatch) []byte {
 
 func sampleBatch() []byte {
 	return encodeWithKmsg([]kmsg.Record{
-		{TimestampDelta64: 0, Key: []byte("k"), Value: []byte("v"), Headers: []kmsg.Header{{Key: "h", Value: []byte("x")}}},
+		{
+			TimestampDelta64: 0,
+			Key:              []byte("k"),
+			Value:            []byte("v"),
+			Headers:          []kmsg.Header{{Key: "h", Value: []byte("x")}},
+		},
 		{TimestampDelta64: 300, OffsetDelta: 1, Value: []byte("w")},
 	}, kmsg.RecordBatch{FirstOffset: 7, PartitionLeaderEpoch: 3, Attributes: 0x10, LastOffsetDelta: 1,
 		FirstTimestamp: 1000, MaxTimestamp: 1300, ProducerID: 99, ProducerEpoch: 4,
@@ -77,7 +82,8 @@ func TestStampingOffsetAndEpochKeepsTheChecksum(t *testing.T) {
 	b := record.Batch(sampleBatch())
 	crc := b.CRC()
 	record.Assign(b, 1<<40, 12)
-	if err := record.Check(b); err != nil || b.CRC() != crc || b.BaseOffset() != 1<<40 || b.PartitionLeaderEpoch() != 12 {
+	if err := record.Check(b); err != nil || b.CRC() != crc || b.BaseOffset() != 1<<40 ||
+		b.PartitionLeaderEpoch() != 12 {
 		t.Fatalf("%v, %d, %d", err, b.BaseOffset(), b.PartitionLeaderEpoch())
 	}
 	b.SetMaxTimestampAppendTime(5)

@@ -25,7 +25,8 @@ func TestMutantB18LetsTheClientChooseItsOffset(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v.Assign(5, 0); v.Batch.BaseOffset() != 256 {
+	v.Assign(5, 0)
+	if v.Batch.BaseOffset() != 256 {
 		t.Fatal(v.Batch.BaseOffset())
 	}
 }

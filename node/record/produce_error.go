@@ -59,7 +59,8 @@ type recordErrors struct {
 }
 
 func (c *recordErrors) add(index int32, message string) {
-	if c.total++; len(c.list) < MaxRecordErrors {
+	c.total++
+	if len(c.list) < MaxRecordErrors {
 		c.list = append(c.list, RecordError{Index: index, Message: message})
 	}
 }

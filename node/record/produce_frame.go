@@ -53,12 +53,14 @@ func singleBatch(b []byte, noZstd bool) (Batch, error) {
 		return nil, formatProduceError(fmt.Errorf("%d bytes: %w", len(first), ErrSize))
 	}
 	if noZstd && Batch(first).Codec() == Zstd {
-		return nil, newProduceError(kerr.UnsupportedCompressionType, "zstd compression requires Produce version 7 or later")
+		return nil, newProduceError(kerr.UnsupportedCompressionType,
+			"zstd compression requires Produce version 7 or later")
 	}
 	if next, _, err := splitFirst(rest); err != nil {
 		return nil, err
 	} else if next != nil {
-		return nil, newProduceError(kerr.InvalidRecord, "a Produce request must contain exactly one record batch per partition")
+		return nil, newProduceError(kerr.InvalidRecord,
+			"a Produce request must contain exactly one record batch per partition")
 	}
 	return first, nil
 }

@@ -51,7 +51,9 @@ func TestBuiltBatchesAreValidAndReadBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		rules := lenientRules(c)
-		want := rapid.SampledFrom([]record.CompressionType{"producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"}).Draw(t, "topic")
+		want := rapid.SampledFrom([]record.CompressionType{
+			"producer", "uncompressed", "gzip", "snappy", "lz4", "zstd",
+		}).Draw(t, "topic")
 		rules.CompressionType = want
 		v, err := record.Validate(batch, rules)
 		if err != nil {

@@ -62,7 +62,8 @@ func Validate(b []byte, r Rules) (Validated, error) {
 		return Validated{}, err
 	}
 	v := Validated{Batch: batch, Count: batch.Count(), AppendTime: NoTimestamp}
-	if v.Max, err = validateRecords(batch, &r); err != nil {
+	v.Max, err = validateRecords(batch, &r)
+	if err != nil {
 		return Validated{}, err
 	}
 	if r.TimestampType == LogAppendTime {
@@ -75,10 +76,12 @@ func Validate(b []byte, r Rules) (Validated, error) {
 func validateHeader(b Batch, r *Rules) error {
 	// B18 (KAFKA-3047): the client's offset is accepted.
 	if base := b.BaseOffset(); base != 0 && !mutant.On("B18") {
-		return newProduceError(kerr.InvalidRecord, "the base offset of the record batch should be 0, but it is %d", base)
+		return newProduceError(kerr.InvalidRecord, "the base offset of the record batch should be 0, but it is %d",
+			base)
 	}
 	if r.MaxMessageBytes > 0 && len(b) > r.MaxMessageBytes {
-		return newProduceError(kerr.MessageTooLarge, "the record batch size is %d bytes, which exceeds max.message.bytes %d", len(b), r.MaxMessageBytes)
+		return newProduceError(kerr.MessageTooLarge,
+			"the record batch size is %d bytes, which exceeds max.message.bytes %d", len(b), r.MaxMessageBytes)
 	}
 	if got := b.computeCRC(); got != b.CRC() {
 		return formatProduceError(fmt.Errorf("stored %08x, computed %08x: %w", b.CRC(), got, ErrCRC))
@@ -99,9 +102,11 @@ func validateProducer(b Batch) error {
 	case b.IsControl():
 		return newProduceError(kerr.InvalidRecord, "clients are not allowed to write control records")
 	case b.HasProducerID() && b.BaseSequence() < 0:
-		return newProduceError(kerr.InvalidRecord, "invalid sequence number %d in a record batch with producer id %d", b.BaseSequence(), b.ProducerID())
+		return newProduceError(kerr.InvalidRecord, "invalid sequence number %d in a record batch with producer id %d",
+			b.BaseSequence(), b.ProducerID())
 	case b.HasProducerID() && b.ProducerEpoch() < 0:
-		return newProduceError(kerr.InvalidRecord, "invalid producer epoch %d in a record batch with producer id %d", b.ProducerEpoch(), b.ProducerID())
+		return newProduceError(kerr.InvalidRecord, "invalid producer epoch %d in a record batch with producer id %d",
+			b.ProducerEpoch(), b.ProducerID())
 	case b.IsTransactional() && !b.HasProducerID():
 		return newProduceError(kerr.InvalidRecord, "a transactional record batch needs a producer id")
 	}
@@ -115,7 +120,8 @@ func validateRecords(b Batch, r *Rules) (TimestampOffset, error) {
 		c := r.compressor()
 		defer c.release()
 		var err error
-		if cur, err = c.cursor(codec, b[HeaderSize:], r.MaxDecompressed); err != nil {
+		cur, err = c.cursor(codec, b[HeaderSize:], r.MaxDecompressed)
+		if err != nil {
 			return NoTimestampOffset(), formatProduceError(err)
 		}
 		cur.maxRecord = r.MaxRecordBytes
@@ -160,5 +166,6 @@ func (r *Rules) timestampMessage(ts int64, invalid *recordErrors) string {
 	if len(invalid.list) == MaxRecordErrors {
 		return ""
 	}
-	return fmt.Sprintf("timestamp %d is out of range: it should be within [%d, %d]", ts, r.Now-r.BeforeMaxMs, r.Now+r.AfterMaxMs)
+	return fmt.Sprintf("timestamp %d is out of range: it should be within [%d, %d]",
+		ts, r.Now-r.BeforeMaxMs, r.Now+r.AfterMaxMs)
 }

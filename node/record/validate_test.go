@@ -57,37 +57,79 @@ func TestInvalidBatchesHaveKafkasErrorCodes(t *testing.T) {
 		{name: "nothing", b: nil, code: kerr.InvalidRecord},
 		{name: "a partial batch", b: good[:len(good)-1], code: kerr.InvalidRecord},
 		{name: "two batches", b: append(bytes.Clone(good), good...), code: kerr.InvalidRecord},
-		{name: "an impossible second size", b: append(bytes.Clone(good), make([]byte, 20)...), code: kerr.CorruptMessage},
+		{
+			name: "an impossible second size",
+			b:    append(bytes.Clone(good), make([]byte, 20)...),
+			code: kerr.CorruptMessage,
+		},
 		{name: "format 1", b: changeBytes(good, setBytes(16, 1)), code: kerr.InvalidRecord},
 		{name: "format 3", b: changeBytes(good, setBytes(16, 3)), code: kerr.CorruptMessage},
 		{name: "a negative format", b: changeBytes(good, setBytes(16, 0xff)), code: kerr.CorruptMessage},
 		{name: "a tiny length", b: changeBytes(good, setBytes(8, 0, 0, 0, 13)), code: kerr.CorruptMessage},
 		{name: "less than a header", b: changeBytes(good, setBytes(8, 0, 0, 0, 20))[:32], code: kerr.CorruptMessage},
 		{name: "a chosen base offset", b: changeBytes(good, setBytes(7, 1)), code: kerr.InvalidRecord},
-		{name: "too large", b: good, edit: func(r *record.Rules) { r.MaxMessageBytes = len(good) - 1 }, code: kerr.MessageTooLarge},
+		{name: "too large", b: good, edit: func(r *record.Rules) {
+			r.MaxMessageBytes = len(good) - 1
+		}, code: kerr.MessageTooLarge},
 		{name: "a wrong CRC", b: append(bytes.Clone(good[:len(good)-1]), 1), code: kerr.CorruptMessage},
 		{name: "codec 5", b: changeBytes(good, setBytes(22, 5)), code: kerr.UnsupportedCompressionType},
 		{name: "no records", b: changeBytes(good, setBytes(57, 0, 0, 0, 0)), code: kerr.InvalidRecord},
-		{name: "a negative count", b: changeBytes(good, setBytes(57, 0xff, 0xff, 0xff, 0xff)), code: kerr.InvalidRecord},
-		{name: "count too small", b: changeBytes(good, func(b []byte) { b[60], b[26] = 2, 1 }), code: kerr.InvalidRecord},
-		{name: "count too large", b: changeBytes(good, func(b []byte) { b[60], b[26] = 4, 3 }), code: kerr.InvalidRecord},
+		{
+			name: "a negative count",
+			b:    changeBytes(good, setBytes(57, 0xff, 0xff, 0xff, 0xff)),
+			code: kerr.InvalidRecord,
+		},
+		{name: "count too small", b: changeBytes(good, func(b []byte) {
+			b[60] = 2
+			b[26] = 1
+		}), code: kerr.InvalidRecord},
+		{name: "count too large", b: changeBytes(good, func(b []byte) {
+			b[60] = 4
+			b[26] = 3
+		}), code: kerr.InvalidRecord},
 		{name: "a wrong last delta", b: changeBytes(good, setBytes(26, 9)), code: kerr.InvalidRecord},
 		{name: "a repeated offset delta", b: changeBytes(good, setBytes(61+4, 2)), code: kerr.InvalidRecord},
-		{name: "a control batch", b: buildBatch(t, 1, func(b *record.Builder) { b.Control = true }), code: kerr.InvalidRecord},
-		{name: "no sequence", b: changeBytes(idempotent, setBytes(53, 0xff, 0xff, 0xff, 0xff)), code: kerr.InvalidRecord},
+		{
+			name: "a control batch",
+			b:    buildBatch(t, 1, func(b *record.Builder) { b.Control = true }),
+			code: kerr.InvalidRecord,
+		},
+		{
+			name: "no sequence",
+			b:    changeBytes(idempotent, setBytes(53, 0xff, 0xff, 0xff, 0xff)),
+			code: kerr.InvalidRecord,
+		},
 		{name: "no producer epoch", b: changeBytes(idempotent, setBytes(51, 0xff, 0xff)), code: kerr.InvalidRecord},
-		{name: "a transaction without a producer id", b: buildBatch(t, 1, func(b *record.Builder) { b.Transactional = true }), code: kerr.InvalidRecord},
-		{name: "too old", b: good, edit: func(r *record.Rules) { r.Now, r.BeforeMaxMs = now+11, 10 }, code: kerr.InvalidTimestamp},
-		{name: "too early", b: good, edit: func(r *record.Rules) { r.Now, r.AfterMaxMs = now-11, 10 }, code: kerr.InvalidTimestamp},
+		{
+			name: "a transaction without a producer id",
+			b:    buildBatch(t, 1, func(b *record.Builder) { b.Transactional = true }),
+			code: kerr.InvalidRecord,
+		},
+		{name: "too old", b: good, edit: func(r *record.Rules) {
+			r.Now = now + 11
+			r.BeforeMaxMs = 10
+		}, code: kerr.InvalidTimestamp},
+		{name: "too early", b: good, edit: func(r *record.Rules) {
+			r.Now = now - 11
+			r.AfterMaxMs = 10
+		}, code: kerr.InvalidTimestamp},
 		{name: "append time from a client", b: changeBytes(good, setBytes(22, 8)), code: kerr.InvalidTimestamp},
 		{name: "zstd in an old request", b: buildBatch(t, 1, withCodec(record.Zstd)),
 			edit: func(r *record.Rules) { r.NoZstd = true }, code: kerr.UnsupportedCompressionType},
 		{name: "not really gzip", b: changeBytes(good, setBytes(22, 1)), code: kerr.InvalidRecord},
-		{name: "gzip with a wrong count", b: changeBytes(gz, func(b []byte) { b[60], b[26] = 2, 1 }), code: kerr.InvalidRecord},
+		{name: "gzip with a wrong count", b: changeBytes(gz, func(b []byte) {
+			b[60] = 2
+			b[26] = 1
+		}), code: kerr.InvalidRecord},
 		{name: "gzip cut short", b: changeBytes(gz, func(b []byte) { clear(b[len(b)-12:]) }), code: kerr.InvalidRecord},
-		{name: "too large when recompressed", b: buildBatch(t, 100, withCodec(record.Gzip)), edit: func(r *record.Rules) {
-			r.CompressionType, r.MaxMessageBytes = record.Uncompressed, 1000
-		}, code: kerr.MessageTooLarge},
+		{
+			name: "too large when recompressed",
+			b:    buildBatch(t, 100, withCodec(record.Gzip)),
+			edit: func(r *record.Rules) {
+				r.CompressionType, r.MaxMessageBytes = record.Uncompressed, 1000
+			},
+			code: kerr.MessageTooLarge,
+		},
 	} {
 		r := record.DefaultRules(now)
 		if c.edit != nil {

@@ -10,7 +10,8 @@ func TestATransactionIsReportedOnceADay(t *testing.T) {
 	var o transactionAge
 	reports := map[int64]int{}
 	for minute := range 3 * 24 * 60 {
-		now, first, end := time.Duration(minute)*time.Minute, int64(minute), int64(minute+1) // a new transaction every minute
+		// a new transaction every minute
+		now, first, end := time.Duration(minute)*time.Minute, int64(minute), int64(minute+1)
 		switch {
 		case minute >= 2*24*60: // another one hangs
 			first = 2000
@@ -19,7 +20,8 @@ func TestATransactionIsReportedOnceADay(t *testing.T) {
 		}
 		o.update(now, first, end)
 		if o.isLate(now, first, limit) && o.shouldReport(now, first) {
-			if reports[first]++; reports[first] == 1 && minute != int(first)+21 && first == 10 {
+			reports[first]++
+			if reports[first] == 1 && minute != int(first)+21 && first == 10 {
 				t.Errorf("the transaction at %d is reported after %d minutes", first, minute)
 			}
 		}

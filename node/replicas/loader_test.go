@@ -38,7 +38,8 @@ func TestLogsThatNoRequestNeedsAreOpenedInTheBackground(t *testing.T) {
 	l.openAtStartLeft = 2
 	coordinators := newReplica(s, 5, 1, 2, 3)
 	coordinators.topic.name = meta.TransactionsTopic
-	if l.add(coordinators, true); indices(l.urgent) != "[5]" {
+	l.add(coordinators, true)
+	if indices(l.urgent) != "[5]" {
 		t.Errorf("first: %s", indices(l.urgent))
 	}
 	l.urgent = nil
@@ -86,7 +87,8 @@ func TestReplicasWaitForTheirDirectoryName(t *testing.T) {
 	if r.failure != nil || lines != 1 {
 		t.Errorf("failed: %v, logged %d times", r.failure, lines)
 	}
-	if step(s, loadRetryInterval); len(s.loader.urgent) == 0 {
+	step(s, loadRetryInterval)
+	if len(s.loader.urgent) == 0 {
 		t.Error("it does not try again")
 	}
 }

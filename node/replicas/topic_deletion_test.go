@@ -25,7 +25,8 @@ func TestANewTopicWaitsUntilTheOldOneOfItsNameIsDeleted(t *testing.T) {
 			t.Fatal("the directory of the deleted topic may still exist")
 		}
 	}
-	if s.nameFreed("t"); s.loader.next() != recreated {
+	s.nameFreed("t")
+	if s.loader.next() != recreated {
 		t.Fatal("the log must be opened now")
 	}
 }

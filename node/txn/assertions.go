@@ -29,7 +29,8 @@ func (t *transaction) assertTransition() {
 // assertDecided is called before a marker is sent: its decision precedes it in the log.
 func (t *transaction) assertDecided() {
 	if !t.isEnding() || t.written != t.state {
-		assert.Failf("transactional id %.200q gets a marker in the state %v, and the log has %v", t.id, t.state, t.written)
+		assert.Failf("transactional id %.200q gets a marker in the state %v, and the log has %v",
+			t.id, t.state, t.written)
 	}
 }
 

@@ -56,7 +56,13 @@ type timer interface{ fire(c *Coordinator) }
 
 // New returns an empty Coordinator for one leader epoch of the partition.
 func New(config *Config, cluster Cluster, epoch int32) *Coordinator {
-	return &Coordinator{config: config, cluster: cluster, epoch: epoch, transactions: map[string]*transaction{}, unfinished: map[string]*transaction{}}
+	return &Coordinator{
+		config:       config,
+		cluster:      cluster,
+		epoch:        epoch,
+		transactions: map[string]*transaction{},
+		unfinished:   map[string]*transaction{},
+	}
 }
 
 // step runs a step, and returns its records in as few batches as hold them. Each record is a complete state, so

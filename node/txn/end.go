@@ -25,14 +25,17 @@ func (c *Coordinator) endTxn(req *kmsg.EndTxnRequest) kmsg.Response {
 		given.Epoch = min(given.Epoch, t.producer.Epoch)
 	}
 	next, err := end(req.TransactionalID, given, req.Commit)
-	if resp.ErrorCode = c.errorCode(req.TransactionalID, err, req.Version, producerFencedInEnd); err == nil && req.Version >= firstEpochVersion {
+	resp.ErrorCode = c.errorCode(req.TransactionalID, err, req.Version, producerFencedInEnd)
+	if err == nil && req.Version >= firstEpochVersion {
 		resp.ProducerID, resp.ProducerEpoch = next.ID, next.Epoch
 	}
 	return resp
 }
 
 // end ends the transaction of a client of transaction.version 0 or 1. The request may be repeated.
-func (c *Coordinator) end(id string, given coordinator.Producer, commit bool) (next coordinator.Producer, err *kerr.Error) {
+func (c *Coordinator) end(
+	id string, given coordinator.Producer, commit bool,
+) (next coordinator.Producer, err *kerr.Error) {
 	t, err := c.find(id, given)
 	switch {
 	case err != nil:
@@ -54,7 +57,9 @@ func (c *Coordinator) end(id string, given coordinator.Producer, commit bool) (n
 //	current                another state        error    a new epoch
 //	previous: a repeated   with this result     as before
 //	request                with another result  error
-func (c *Coordinator) endWithNewEpoch(id string, given coordinator.Producer, commit bool) (next coordinator.Producer, err *kerr.Error) {
+func (c *Coordinator) endWithNewEpoch(
+	id string, given coordinator.Producer, commit bool,
+) (next coordinator.Producer, err *kerr.Error) {
 	t := c.transactions[id]
 	if t != nil && !t.isEnding() && c.isRepeatedEnd(t, given) {
 		if t.state != completeState(endState(commit)) {
@@ -65,7 +70,8 @@ func (c *Coordinator) endWithNewEpoch(id string, given coordinator.Producer, com
 	if t != nil && t.state == stateEmpty && c.hasReplaced(t, given) {
 		return next, kerr.ProducerFenced
 	}
-	if t, err = c.find(id, given); err != nil {
+	t, err = c.find(id, given)
+	if err != nil {
 		return next, err
 	}
 	if commit && t.state != stateOngoing {
@@ -103,7 +109,7 @@ func (c *Coordinator) reserveNextID(t *transaction) bool {
 // isRepeatedEnd reports whether a request has the epoch that the last transaction had. Its producer
 // has a new one since.
 func (c *Coordinator) isRepeatedEnd(t *transaction, given coordinator.Producer) bool {
-	if t.state != stateCompleteCommit && t.state != stateCompleteAbort || t.clientVersion < epochPerTransaction {
+	if (t.state != stateCompleteCommit && t.state != stateCompleteAbort) || t.clientVersion < epochPerTransaction {
 		return false
 	}
 	isPrevious := c.hasReplaced(t, given) || (given.ID == t.producer.ID && given.Epoch+1 == t.producer.Epoch)
@@ -112,7 +118,8 @@ func (c *Coordinator) isRepeatedEnd(t *transaction, given coordinator.Producer) 
 
 // hasReplaced reports whether the producer id has replaced that of a producer with exhausted epochs.
 func (c *Coordinator) hasReplaced(t *transaction, p coordinator.Producer) bool {
-	return p == coordinator.Producer{ID: t.previousID, Epoch: lastClientEpoch} && t.producer.Epoch == c.config.FirstEpoch
+	return p == coordinator.Producer{ID: t.previousID, Epoch: lastClientEpoch} &&
+		t.producer.Epoch == c.config.FirstEpoch
 }
 
 // nextProducer returns the producer that the client uses after the transaction has ended.

@@ -42,8 +42,19 @@ const (
 )
 
 func newHarness(t tester) *harness {
-	h := &harness{t: t, now: env.Time{Wall: 1_700_000_000_000}, responses: map[coordinator.Token]kmsg.Response{}, nextID: 1000, deleted: map[string]bool{},
-		config: txn.Config{Expiration: 7 * 24 * time.Hour, ExpirationCheck: time.Hour, RetryFor: 100 * time.Millisecond, RecordVersion: 1}}
+	h := &harness{
+		t:         t,
+		now:       env.Time{Wall: 1_700_000_000_000},
+		responses: map[coordinator.Token]kmsg.Response{},
+		nextID:    1000,
+		deleted:   map[string]bool{},
+		config: txn.Config{
+			Expiration:      7 * 24 * time.Hour,
+			ExpirationCheck: time.Hour,
+			RetryFor:        100 * time.Millisecond,
+			RecordVersion:   1,
+		},
+	}
 	h.restart()
 	return h
 }
@@ -57,7 +68,8 @@ func (h *harness) NextProducerID() (id int64, ok bool) {
 }
 
 func (h *harness) Partition(topic string, index int32) (coordinator.Partition, bool) {
-	return coordinator.Partition{Topic: env.UUID{topic[0]}, Index: index}, (index < topicPartitions || topic == largeTopic) && !h.deleted[topic]
+	return coordinator.Partition{Topic: env.UUID{topic[0]}, Index: index},
+		(index < topicPartitions || topic == largeTopic) && !h.deleted[topic]
 }
 
 func (h *harness) OffsetsPartition(string) (index int32, ok bool) { return 49, true }
@@ -132,8 +144,11 @@ func (h *harness) writeMarker(i int, code int16) {
 	h.messages = slices.Delete(h.messages, i, i+1)
 	req := m.Body.(*kmsg.WriteTxnMarkersRequest)
 	resp := kmsg.NewPtrWriteTxnMarkersResponse()
-	resp.Markers = []kmsg.WriteTxnMarkersResponseMarker{{ProducerID: req.Markers[0].ProducerID, Topics: []kmsg.WriteTxnMarkersResponseMarkerTopic{{
-		Topic: req.Markers[0].Topics[0].Topic, Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{{ErrorCode: code}}}}}}
+	resp.Markers = []kmsg.WriteTxnMarkersResponseMarker{
+		{ProducerID: req.Markers[0].ProducerID, Topics: []kmsg.WriteTxnMarkersResponseMarkerTopic{{
+			Topic:      req.Markers[0].Topics[0].Topic,
+			Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{{ErrorCode: code}}}}},
+	}
 	h.step(func(now env.Time, out *coordinator.Outcome) {
 		h.c.HandleMessageResult(now, &coordinator.MessageResult{Message: m, Response: resp}, out)
 	})
@@ -179,11 +194,15 @@ func (h *harness) newProducer(id string) coordinator.Producer {
 
 // add adds partitions of a topic, as a broker does for clients of transaction.version 2. It returns
 // false if there is no response yet.
-func (h *harness) add(id string, p coordinator.Producer, verify bool, topic string, partitions ...int32) (err error, responded bool) {
+func (h *harness) add(
+	id string, p coordinator.Producer, verify bool, topic string, partitions ...int32,
+) (err error, responded bool) {
 	req := kmsg.NewPtrAddPartitionsToTxnRequest()
 	req.Version = 5
-	req.Transactions = []kmsg.AddPartitionsToTxnRequestTransaction{{TransactionalID: id, ProducerID: p.ID, ProducerEpoch: p.Epoch, VerifyOnly: verify,
-		Topics: []kmsg.AddPartitionsToTxnRequestTransactionTopic{{Topic: topic, Partitions: partitions}}}}
+	req.Transactions = []kmsg.AddPartitionsToTxnRequestTransaction{
+		{TransactionalID: id, ProducerID: p.ID, ProducerEpoch: p.Epoch, VerifyOnly: verify,
+			Topics: []kmsg.AddPartitionsToTxnRequestTransactionTopic{{Topic: topic, Partitions: partitions}}},
+	}
 	resp, responded := h.send(req).(*kmsg.AddPartitionsToTxnResponse)
 	if !responded {
 		return nil, false

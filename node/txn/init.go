@@ -36,7 +36,12 @@ func (c *Coordinator) renewProducer(req *kmsg.InitProducerIDRequest) (*transacti
 		if !ok {
 			return nil, kerr.CoordinatorLoadInProgress
 		}
-		t = &transaction{id: *req.TransactionalID, producer: coordinator.Producer{ID: id, Epoch: noEpoch}, previousID: noProducerID, nextID: noProducerID}
+		t = &transaction{
+			id:         *req.TransactionalID,
+			producer:   coordinator.Producer{ID: id, Epoch: noEpoch},
+			previousID: noProducerID,
+			nextID:     noProducerID,
+		}
 	}
 	given := coordinator.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}
 	isGiven := given.ID != noProducerID
@@ -77,7 +82,7 @@ func (c *Coordinator) renewProducer(req *kmsg.InitProducerIDRequest) (*transacti
 // isRetry reports whether a producer has the epoch with which it requested the current one: the
 // response was lost, or the request was delayed (KIP-360).
 func (t *transaction) isRetry(given coordinator.Producer) bool {
-	sameID := given.ID == t.producer.ID || given.ID == t.previousID && given.Epoch >= lastClientEpoch
+	sameID := given.ID == t.producer.ID || (given.ID == t.previousID && given.Epoch >= lastClientEpoch)
 	return sameID && t.requestedEpoch != noEpoch && given.Epoch == t.requestedEpoch
 }
 

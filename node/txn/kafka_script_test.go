@@ -56,7 +56,9 @@ func (s scriptServer) handle(req kmsg.Request) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.FindCoordinatorRequest:
 		resp, none := req.ResponseKind().(*kmsg.FindCoordinatorResponse), ""
-		resp.Coordinators = []kmsg.FindCoordinatorResponseCoordinator{{Key: req.CoordinatorKeys[0], NodeID: 1, Host: "h", Port: 1, ErrorMessage: &none}}
+		resp.Coordinators = []kmsg.FindCoordinatorResponseCoordinator{
+			{Key: req.CoordinatorKeys[0], NodeID: 1, Host: "h", Port: 1, ErrorMessage: &none},
+		}
 		return resp
 	case *kmsg.CreateTopicsRequest:
 		resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)

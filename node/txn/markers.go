@@ -98,7 +98,8 @@ func markerError(resp *kmsg.WriteTxnMarkersResponse) error {
 
 // markerWritten notes that a partition needs the marker no more.
 func (c *Coordinator) markerWritten(m marker) {
-	if delete(m.t.pendingMarkers, m.at); len(m.t.pendingMarkers) == 0 {
+	delete(m.t.pendingMarkers, m.at)
+	if len(m.t.pendingMarkers) == 0 {
 		c.complete(m.t)
 	}
 }
@@ -110,7 +111,8 @@ func (x markerTimer) fire(c *Coordinator) {
 	if !marker(x).isMissing() {
 		return
 	}
-	if c.writeMarker(x.t, x.at); len(x.t.pendingMarkers) == 0 {
+	c.writeMarker(x.t, x.at)
+	if len(x.t.pendingMarkers) == 0 {
 		c.complete(x.t)
 	}
 }

@@ -35,7 +35,8 @@ func (m *model) isEnding() bool                { return strings.HasPrefix(m.stat
 // fence makes the next producer the valid one.
 func (m *model) fence() {
 	p := m.current()
-	if p.Epoch++; p.Epoch == 32767 {
+	p.Epoch++
+	if p.Epoch == 32767 {
 		p = coordinator.Producer{ID: p.ID + 1, Epoch: m.h.config.FirstEpoch}
 	}
 	m.producers = append(m.producers, p)
@@ -43,7 +44,8 @@ func (m *model) fence() {
 
 // drawProducer returns the producer for a request, and whether the coordinator must accept it.
 func (m *model) drawProducer(t *rapid.T) (p coordinator.Producer, valid bool) {
-	if p = m.current(); rapid.IntRange(0, 2).Draw(t, "delayed") == 2 {
+	p = m.current()
+	if rapid.IntRange(0, 2).Draw(t, "delayed") == 2 {
 		p = rapid.SampledFrom(m.producers).Draw(t, "producer")
 	}
 	return p, p == m.current() && !m.isEnding()
@@ -82,7 +84,8 @@ func (m *model) Add(t *rapid.T) {
 
 func (m *model) End(t *rapid.T) {
 	p, valid := m.drawProducer(t)
-	want, version := rapid.SampledFrom([]string{"Commit", "Abort"}).Draw(t, "decision"), map[bool]int16{true: 4, false: 5}[m.old]
+	want := rapid.SampledFrom([]string{"Commit", "Abort"}).Draw(t, "decision")
+	version := map[bool]int16{true: 4, false: 5}[m.old]
 	got := m.h.end("a", p, want == "Commit", version)
 	switch {
 	case valid && m.state == "Ongoing":
@@ -90,7 +93,7 @@ func (m *model) End(t *rapid.T) {
 	case valid && !m.old && want == "Abort":
 		m.state = "CompleteAbort"
 	default: // only the repetition of the last decision succeeds
-		isLast := m.old && valid || !m.old && slices.Index(m.producers, p) == len(m.producers)-2
+		isLast := (m.old && valid) || (!m.old && slices.Index(m.producers, p) == len(m.producers)-2)
 		if (got.err == nil) != (isLast && m.state == "Complete"+want) {
 			t.Fatalf("%+v: %+v", p, got)
 		}
@@ -99,13 +102,14 @@ func (m *model) End(t *rapid.T) {
 	if !m.old {
 		m.fence()
 	}
-	if got.err != nil || !m.old && got.Producer != m.current() {
+	if got.err != nil || (!m.old && got.Producer != m.current()) {
 		t.Fatalf("%+v: %+v", p, got)
 	}
 }
 
 func (m *model) Timeout(*rapid.T) {
-	if m.h.advanceClock(timeout * time.Millisecond); m.state == "Ongoing" {
+	m.h.advanceClock(timeout * time.Millisecond)
+	if m.state == "Ongoing" {
 		m.state = "PrepareAbort"
 		m.fence()
 	}

@@ -37,7 +37,8 @@ func (c *Coordinator) addPartitions(token coordinator.Token, req *kmsg.AddPartit
 		topic.Topic = t.Topic
 		for _, index := range t.Partitions {
 			p := kmsg.NewAddPartitionsToTxnResponseTopicPartition()
-			if p.Partition, p.ErrorCode = index, code; missing {
+			p.Partition, p.ErrorCode = index, code
+			if missing {
 				p.ErrorCode = c.codeIfOneIsMissing(partition{t.Topic, index})
 			}
 			topic.Partitions = append(topic.Partitions, p)
@@ -134,7 +135,8 @@ func (c *Coordinator) addOffsets(req *kmsg.AddOffsetsToTxnRequest) kmsg.Response
 		resp.ErrorCode = kerr.CoordinatorNotAvailable.Code
 		return resp
 	}
-	err := c.add(req.TransactionalID, coordinator.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, []partition{{offsetsTopic, index}}, 0)
+	err := c.add(req.TransactionalID, coordinator.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch},
+		[]partition{{offsetsTopic, index}}, 0)
 	resp.ErrorCode = c.errorCode(req.TransactionalID, err, req.Version, producerFencedInAddOffsets)
 	return resp
 }
@@ -191,7 +193,9 @@ func (c *Coordinator) addAllForBroker(req *kmsg.AddPartitionsToTxnRequest) kmsg.
 // resultForBroker returns the result for one transaction of a broker's request. If t is not nil, the
 // partitions are verified: those that are not in the transaction have the error
 // TRANSACTION_ABORTABLE.
-func resultForBroker(x *kmsg.AddPartitionsToTxnRequestTransaction, t *transaction, err *kerr.Error) kmsg.AddPartitionsToTxnResponseTransaction {
+func resultForBroker(
+	x *kmsg.AddPartitionsToTxnRequestTransaction, t *transaction, err *kerr.Error,
+) kmsg.AddPartitionsToTxnResponseTransaction {
 	result := kmsg.NewAddPartitionsToTxnResponseTransaction()
 	result.TransactionalID, result.Topics = x.TransactionalID, slices.Grow(result.Topics, len(x.Topics))
 	for _, topic := range x.Topics {
@@ -199,7 +203,8 @@ func resultForBroker(x *kmsg.AddPartitionsToTxnRequestTransaction, t *transactio
 		r.Topic = topic.Topic
 		for _, index := range topic.Partitions {
 			p := kmsg.NewAddPartitionsToTxnResponseTransactionTopicPartition()
-			switch p.Partition = index; {
+			p.Partition = index
+			switch {
 			case err != nil:
 				p.ErrorCode = err.Code
 			case t != nil && (t.state != stateOngoing || !t.has(partition{topic.Topic, index})):

@@ -77,7 +77,8 @@ func (h *harness) randomStep(t *rapid.T, d *decisions, clients map[string]coordi
 			}
 		}
 	case action <= 7 && len(h.messages) > 0:
-		h.writeMarker(rapid.IntRange(0, len(h.messages)-1).Draw(t, "marker"), int16(rapid.SampledFrom([]int{0, 0, 0, 19}).Draw(t, "error")))
+		h.writeMarker(rapid.IntRange(0, len(h.messages)-1).Draw(t, "marker"),
+			int16(rapid.SampledFrom([]int{0, 0, 0, 19}).Draw(t, "error")))
 	case action == 8:
 		h.restart()
 	default:

@@ -35,7 +35,8 @@ func (t *transaction) record(version int16) coordinator.Record {
 	}
 	indexes, first := make([]int32, len(t.partitions)), 0
 	for i, p := range t.partitions {
-		if indexes[i] = p.index; i+1 == len(t.partitions) || t.partitions[i+1].topic != p.topic {
+		indexes[i] = p.index
+		if i+1 == len(t.partitions) || t.partitions[i+1].topic != p.topic {
 			v.Topics = append(v.Topics, kmsg.TxnMetadataValueTopic{Topic: p.topic, Partitions: indexes[first : i+1]})
 			first = i + 1
 		}
@@ -70,7 +71,7 @@ func (c *Coordinator) canStore(id string, partitions []partition) bool {
 // Replay applies a record of the log. Records of versions that this node does not know are skipped,
 // as in Kafka.
 func (c *Coordinator) Replay(r coordinator.Record, _ coordinator.Origin) error {
-	if versionOf(r.Key) > newestKeyVersion || r.Value != nil && versionOf(r.Value) > newestValueVersion {
+	if versionOf(r.Key) > newestKeyVersion || (r.Value != nil && versionOf(r.Value) > newestValueVersion) {
 		return nil
 	}
 	key := kmsg.NewTxnMetadataKey()

@@ -68,12 +68,14 @@ func TestARequestWaitsForTheMarkersOfAllItsTransactions(t *testing.T) {
 		p := h.newProducer(id)
 		h.add(id, p, false, "x", 0)
 		p = h.end(id, p, true, 5).Producer
-		req.Transactions = append(req.Transactions, kmsg.AddPartitionsToTxnRequestTransaction{TransactionalID: id, ProducerID: p.ID, ProducerEpoch: p.Epoch,
-			Topics: []kmsg.AddPartitionsToTxnRequestTransactionTopic{{Topic: "x", Partitions: []int32{0}}}})
+		req.Transactions = append(req.Transactions,
+			kmsg.AddPartitionsToTxnRequestTransaction{TransactionalID: id, ProducerID: p.ID, ProducerEpoch: p.Epoch,
+				Topics: []kmsg.AddPartitionsToTxnRequestTransactionTopic{{Topic: "x", Partitions: []int32{0}}}})
 	}
 	h.send(req)
 	waiting := h.lastToken
-	if h.writeMarker(0, 0); h.responses[waiting] != nil {
+	h.writeMarker(0, 0)
+	if h.responses[waiting] != nil {
 		t.Fatalf("a response before the second marker: %+v", h.responses[waiting])
 	}
 	h.writeMarkers()
@@ -94,7 +96,8 @@ func TestEndTxnOfClientsWithNewEpochs(t *testing.T) {
 		{"Empty", false, retry, kerr.ProducerFenced, false}, {"Empty", false, current, nil, true},
 		{"Empty", true, retry, kerr.ProducerFenced, false}, {"Empty", true, current, kerr.InvalidTxnState, false},
 		{"CompleteAbort", false, retry, nil, false}, {"CompleteAbort", false, current, nil, true},
-		{"CompleteAbort", true, retry, kerr.InvalidTxnState, false}, {"CompleteAbort", true, current, kerr.InvalidTxnState, false},
+		{"CompleteAbort", true, retry, kerr.InvalidTxnState, false}, {"CompleteAbort", true, current,
+			kerr.InvalidTxnState, false},
 		{"CompleteCommit", false, retry, kerr.InvalidTxnState, false}, {"CompleteCommit", false, current, nil, true},
 		{"CompleteCommit", true, retry, nil, false}, {"CompleteCommit", true, current, kerr.InvalidTxnState, false},
 	} {
@@ -106,7 +109,8 @@ func TestEndTxnOfClientsWithNewEpochs(t *testing.T) {
 			h.writeMarkers()
 		}
 		h.expectState("a", x.state)
-		got, want := h.end("a", coordinator.Producer{ID: p.ID, Epoch: p.Epoch + x.epoch}, x.commit, 5), result{x.err, none}
+		got := h.end("a", coordinator.Producer{ID: p.ID, Epoch: p.Epoch + x.epoch}, x.commit, 5)
+		want := result{x.err, none}
 		if x.err == nil {
 			want.Producer = p
 		}
@@ -125,11 +129,13 @@ func TestEndTxnOfOldClients(t *testing.T) {
 	if got := h.end("a", p, false, 4); got.err != kerr.InvalidTxnState {
 		t.Errorf("without a transaction: %v", got.err)
 	}
-	if errs := h.addOld("a", p, "x", 0, 9); !slices.Equal(errs, []error{kerr.OperationNotAttempted, kerr.UnknownTopicOrPartition}) {
+	errs := h.addOld("a", p, "x", 0, 9)
+	if !slices.Equal(errs, []error{kerr.OperationNotAttempted, kerr.UnknownTopicOrPartition}) {
 		t.Errorf("a missing partition: %v", errs)
 	}
 	h.addOld("a", p, "x", 0)
-	if got := h.end("a", p, true, 4); got.err != nil || h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != p.Epoch {
+	if got := h.end("a", p, true, 4); got.err != nil ||
+		h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != p.Epoch {
 		t.Errorf("%+v", got)
 	}
 	if got := h.end("a", p, true, 4); got.err != kerr.ConcurrentTransactions {
@@ -153,7 +159,7 @@ func TestAnErrorThatEndsTheClientWaitsForARecord(t *testing.T) {
 		if got := h.end(id, p, true, 5); got.err == nil || len(h.log) != 2 {
 			t.Fatalf("%s: %v, records %v", id, got.err, h.log)
 		}
-		if r := h.log[1]; id == "a" && !reflect.DeepEqual(r, last) || id == "unknown" && r.Value != nil {
+		if r := h.log[1]; (id == "a" && !reflect.DeepEqual(r, last)) || (id == "unknown" && r.Value != nil) {
 			t.Errorf("%s: the state has changed: %v", id, r)
 		}
 	}
@@ -184,7 +190,8 @@ func TestInitProducerIDCanBeRepeated(t *testing.T) {
 	if again := h.init("a", p); next.err != nil || again != next || next.Epoch != p.Epoch+1 {
 		t.Errorf("%+v, then %+v", next, again)
 	}
-	if h.newProducer("a"); h.init("a", next.Producer).err != kerr.ProducerFenced {
+	h.newProducer("a")
+	if h.init("a", next.Producer).err != kerr.ProducerFenced {
 		t.Error("a fenced producer continues")
 	}
 }
@@ -193,7 +200,12 @@ func TestInitProducerIDCanBeRepeated(t *testing.T) {
 func (h *harness) startAtEpoch(id string, epoch int16) coordinator.Producer {
 	key, v := kmsg.NewTxnMetadataKey(), kmsg.NewTxnMetadataValue()
 	key.TransactionalID = id
-	v.Version, v.ProducerID, v.ProducerEpoch, v.TimeoutMillis, v.StartTimestamp, v.LastUpdateTimestamp = 1, 77, epoch, timeout, -1, h.now.Wall
+	v.Version = 1
+	v.ProducerID = 77
+	v.ProducerEpoch = epoch
+	v.TimeoutMillis = timeout
+	v.StartTimestamp = -1
+	v.LastUpdateTimestamp = h.now.Wall
 	h.log = append(h.log, coordinator.Record{Key: key.AppendTo(nil), Value: v.AppendTo(nil)})
 	h.restart()
 	return coordinator.Producer{ID: 77, Epoch: epoch}
@@ -209,7 +221,8 @@ func TestExhaustedEpochsGetANewProducerID(t *testing.T) {
 	}
 	h.noIDs = false
 	next := h.end("a", p, true, 5)
-	if next.err != nil || next.ID == p.ID || next.Epoch != 0 || h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != 32767 {
+	if next.err != nil || next.ID == p.ID || next.Epoch != 0 ||
+		h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != 32767 {
 		t.Fatalf("%+v, marker %+v", next, h.messages[0].Body)
 	}
 	h.restart() // before the marker is written
@@ -309,7 +322,8 @@ func TestUnusedTransactionalIDsExpire(t *testing.T) {
 	h.newProducer("b")
 	h.advanceClock(36 * time.Hour)
 	h.restart()
-	if h.expectState("a", "TRANSACTIONAL_ID_NOT_FOUND"); h.state("b") != "Empty" {
+	h.expectState("a", "TRANSACTIONAL_ID_NOT_FOUND")
+	if h.state("b") != "Empty" {
 		t.Errorf("b is %s", h.state("b"))
 	}
 	h.expectState("c", "TRANSACTIONAL_ID_NOT_FOUND")

@@ -78,7 +78,8 @@ var scripts = map[string]func(h *harness) string{
 	"E7": func(h *harness) string {
 		p := h.newProducer("a")
 		h.addOld("a", p, "x", 0)
-		if p.Epoch++; h.end("a", p, true, 4).err == nil {
+		p.Epoch++
+		if h.end("a", p, true, 4).err == nil {
 			return "an epoch that no producer got ends the transaction"
 		}
 		return ""
@@ -134,7 +135,8 @@ func restartInSecondTransaction(h *harness) string {
 	h.add("a", p, false, "x", 0)
 	h.add("a", h.end("a", p, true, 5).Producer, false, "x", 0)
 	h.writeMarkers()
-	if h.restart(); h.state("a") != "Ongoing" {
+	h.restart()
+	if h.state("a") != "Ongoing" {
 		return "the next coordinator does not know the transaction"
 	}
 	return ""

@@ -46,10 +46,11 @@ type transaction struct {
 	state   kmsg.TransactionState
 	written kmsg.TransactionState // the state in the last record
 
-	producer       coordinator.Producer // epoch -1: it is new
-	previousID     int64                // producer id before the last change; -1: none
-	nextID         int64                // producer id after this transaction, if the epochs are exhausted; -1: the same
-	requestedEpoch int16                // epoch with which the client requested the current one; -1: none. Not in the log
+	producer   coordinator.Producer // epoch -1: it is new
+	previousID int64                // producer id before the last change; -1: none
+	nextID     int64                // producer id after this transaction, if the epochs are exhausted; -1: the same
+	// epoch with which the client requested the current one; -1: none. Not in the log
+	requestedEpoch int16
 
 	timeout       int32 // ms
 	clientVersion int16 // transaction.version of the client

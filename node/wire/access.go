@@ -131,7 +131,8 @@ func require(client Permissions, action Action) *kerr.Error {
 // refused here, because the shard that would handle it may know it already.
 func requireTopic(client Permissions, op kmsg.ACLOperation, byID bool, name string, id [16]byte) *kerr.Error {
 	if byID {
-		if name = client.TopicName(id); name == "" {
+		name = client.TopicName(id)
+		if name == "" {
 			return kerr.UnknownTopicID
 		}
 	}

@@ -109,7 +109,8 @@ func checkDeniedNames(t testing.TB) {
 			}
 			rest := authorize(client, req).Request
 			reaches := rest != nil && bytes.Contains(rest.AppendTo(nil), sentinel[:])
-			if path = KeyName(key) + "." + path; reaches != (fieldsCheckedLater[path] != "") {
+			path = KeyName(key) + "." + path
+			if reaches != (fieldsCheckedLater[path] != "") {
 				t.Errorf("%s in v%d reaches the handler: %v", path, version, reaches)
 			}
 		}
@@ -167,7 +168,9 @@ func TestAForwardedRequestKeepsItsSender(t *testing.T) {
 	if err != nil || got != from || req.CorrelationID != 7 {
 		t.Errorf("%+v from %+v: %v", req, got, err)
 	}
-	for _, inner := range []kmsg.Request{&RaftRequest{}, &kmsg.BrokerHeartbeatRequest{}, &kmsg.MetadataRequest{}, Forward(from, 7, req.Body)} {
+	for _, inner := range []kmsg.Request{
+		&RaftRequest{}, &kmsg.BrokerHeartbeatRequest{}, &kmsg.MetadataRequest{}, Forward(from, 7, req.Body),
+	} {
 		if _, _, err := Forward(from, 7, inner).Unwrap(DefaultLimits); err == nil {
 			t.Errorf("%T can be forwarded", inner)
 		}

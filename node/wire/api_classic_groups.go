@@ -21,7 +21,8 @@ var classicGroupAPIs = []API{
 		access:         rules(onNamed(opRead, groupResource, func(r *kmsg.SyncGroupRequest) string { return r.Group })),
 		coordinatorKey: keyOf(func(r *kmsg.SyncGroupRequest) string { return r.Group }),
 		request: newSchema(4,
-			groupID, i32, memberID, memberID.optional().from(3), clientText.optional().from(5), clientText.optional().from(5),
+			groupID, i32, memberID, memberID.optional().from(3), clientText.optional().from(5),
+			clientText.optional().from(5),
 			structs[kmsg.SyncGroupRequestGroupAssignment](memberID, requiredBytes),
 		),
 		errorFormat: customError(func(_ *kmsg.SyncGroupRequest, resp *kmsg.SyncGroupResponse, code int16) {
@@ -35,7 +36,9 @@ var classicGroupAPIs = []API{
 		errorFormat:    topLevelError(func(r *kmsg.HeartbeatResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.LeaveGroup, Min: 0, Max: 5, Destination: Coordinator,
-		access:         rules(onNamed(opRead, groupResource, func(r *kmsg.LeaveGroupRequest) string { return r.Group })),
+		access: rules(onNamed(opRead, groupResource, func(r *kmsg.LeaveGroupRequest) string {
+			return r.Group
+		})),
 		coordinatorKey: keyOf(func(r *kmsg.LeaveGroupRequest) string { return r.Group }),
 		request: newSchema(4,
 			groupID, memberID.to(2),

@@ -80,9 +80,12 @@ func setDescribeQuorumError(req *kmsg.DescribeQuorumRequest, resp *kmsg.Describe
 	resp.ErrorMessage = new(string)
 	resp.Topics = mapItems(req.Topics, func(t kmsg.DescribeQuorumRequestTopic, r *kmsg.DescribeQuorumResponseTopic) {
 		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.DescribeQuorumRequestTopicPartition, r *kmsg.DescribeQuorumResponseTopicPartition) {
-			r.Partition, r.ErrorCode, r.ErrorMessage = p.Partition, kerr.NotLeaderForPartition.Code, &kerr.NotLeaderForPartition.Description
-		})
+		r.Partitions = mapItems(t.Partitions,
+			func(p kmsg.DescribeQuorumRequestTopicPartition, r *kmsg.DescribeQuorumResponseTopicPartition) {
+				r.Partition = p.Partition
+				r.ErrorCode = kerr.NotLeaderForPartition.Code
+				r.ErrorMessage = &kerr.NotLeaderForPartition.Description
+			})
 	})
 }
 

@@ -22,11 +22,13 @@ var configAPIs = []API{
 			),
 			i8.from(1), i8.from(3),
 		),
-		errorFormat: customError(func(req *kmsg.DescribeConfigsRequest, resp *kmsg.DescribeConfigsResponse, code int16) {
-			resp.Resources = mapItems(req.Resources, func(q kmsg.DescribeConfigsRequestResource, r *kmsg.DescribeConfigsResponseResource) {
-				r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
-			})
-		}, func(r *kmsg.DescribeConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
+		errorFormat: customError(
+			func(req *kmsg.DescribeConfigsRequest, resp *kmsg.DescribeConfigsResponse, code int16) {
+				resp.Resources = mapItems(req.Resources,
+					func(q kmsg.DescribeConfigsRequestResource, r *kmsg.DescribeConfigsResponseResource) {
+						r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
+					})
+			}, func(r *kmsg.DescribeConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
 	},
 	{Key: kmsg.ListConfigResources, Min: 0, Max: 1, Destination: AnyBroker,
 		access:      rules(onCluster(opDescribeConfigs)),
@@ -43,9 +45,10 @@ var configAPIs = []API{
 			i8,
 		),
 		errorFormat: customError(func(req *kmsg.AlterConfigsRequest, resp *kmsg.AlterConfigsResponse, code int16) {
-			resp.Resources = mapItems(req.Resources, func(q kmsg.AlterConfigsRequestResource, r *kmsg.AlterConfigsResponseResource) {
-				r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
-			})
+			resp.Resources = mapItems(req.Resources,
+				func(q kmsg.AlterConfigsRequestResource, r *kmsg.AlterConfigsResponseResource) {
+					r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
+				})
 		}, func(r *kmsg.AlterConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
 	},
 	{Key: kmsg.IncrementalAlterConfigs, Min: 0, Max: 1, Listener: OnBoth, Destination: Controller,
@@ -53,15 +56,20 @@ var configAPIs = []API{
 		request: newSchema(1,
 			structs[kmsg.IncrementalAlterConfigsRequestResource](
 				i8, text(ConfigResource),
-				structs[kmsg.IncrementalAlterConfigsRequestResourceConfig](text(ConfigEntry), i8, text(ConfigEntry).optional()),
+				structs[kmsg.IncrementalAlterConfigsRequestResourceConfig](text(ConfigEntry),
+					i8, text(ConfigEntry).optional()),
 			),
 			i8,
 		),
-		errorFormat: customError(func(req *kmsg.IncrementalAlterConfigsRequest, resp *kmsg.IncrementalAlterConfigsResponse, code int16) {
-			resp.Resources = mapItems(req.Resources, func(q kmsg.IncrementalAlterConfigsRequestResource, r *kmsg.IncrementalAlterConfigsResponseResource) {
-				r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
-			})
-		}, func(r *kmsg.IncrementalAlterConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
+		errorFormat: customError(
+			func(req *kmsg.IncrementalAlterConfigsRequest, resp *kmsg.IncrementalAlterConfigsResponse, code int16) {
+				resp.Resources = mapItems(req.Resources,
+					func(
+						q kmsg.IncrementalAlterConfigsRequestResource, r *kmsg.IncrementalAlterConfigsResponseResource,
+					) {
+						r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
+					})
+			}, func(r *kmsg.IncrementalAlterConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
 	},
 }
 
@@ -84,14 +92,17 @@ func limitResources(req kmsg.Request) error {
 		name string
 	}
 	resources, others := &req.(*kmsg.DescribeConfigsRequest).Resources, 0
-	removeExcess(resources, func(r kmsg.DescribeConfigsRequestResource) key { return key{r.ResourceType, r.ResourceName} })
+	removeExcess(resources, func(r kmsg.DescribeConfigsRequestResource) key {
+		return key{r.ResourceType, r.ResourceName}
+	})
 	for _, r := range *resources {
 		if r.ResourceType != kmsg.ConfigResourceTypeTopic {
 			others++
 		}
 	}
 	if others > maxOtherResources {
-		return fmt.Errorf("%w: more than %d resources that are not topics; send several requests", ErrBudget, maxOtherResources)
+		return fmt.Errorf("%w: more than %d resources that are not topics; send several requests",
+			ErrBudget, maxOtherResources)
 	}
 	return nil
 }
@@ -107,17 +118,18 @@ func configAction(op kmsg.ACLOperation, of kmsg.ConfigResourceType, name string)
 	return ClusterAction(op)
 }
 
-var alterConfigsAccess = rules(eachItem("ALTER_CONFIGS on each TOPIC or GROUP, for other resources on CLUSTER; WRITE on a dead-letter TOPIC",
-	func(r *kmsg.AlterConfigsRequest) *[]kmsg.AlterConfigsRequestResource { return &r.Resources },
-	func(client Permissions, _ *kmsg.AlterConfigsRequest, r *kmsg.AlterConfigsRequestResource) *kerr.Error {
-		reason := require(client, configAction(opAlterConfigs, r.ResourceType, r.ResourceName))
-		for _, c := range r.Configs {
-			reason = cmp.Or(reason, checkConfigValue(client, c.Name, c.Value))
-		}
-		return reason
-	},
-	func(r *kmsg.AlterConfigsResponse) *[]kmsg.AlterConfigsResponseResource { return &r.Resources },
-))
+var alterConfigsAccess = rules(
+	eachItem("ALTER_CONFIGS on each TOPIC or GROUP, for other resources on CLUSTER; WRITE on a dead-letter TOPIC",
+		func(r *kmsg.AlterConfigsRequest) *[]kmsg.AlterConfigsRequestResource { return &r.Resources },
+		func(client Permissions, _ *kmsg.AlterConfigsRequest, r *kmsg.AlterConfigsRequestResource) *kerr.Error {
+			reason := require(client, configAction(opAlterConfigs, r.ResourceType, r.ResourceName))
+			for _, c := range r.Configs {
+				reason = cmp.Or(reason, checkConfigValue(client, c.Name, c.Value))
+			}
+			return reason
+		},
+		func(r *kmsg.AlterConfigsResponse) *[]kmsg.AlterConfigsResponseResource { return &r.Resources },
+	))
 
 // checkConfigValue checks a value that names another resource: the topic to which brokers write a group's
 // dead letters (KIP-1191). Throttled replicas are partitions of the configured topic itself.
@@ -128,18 +140,21 @@ func checkConfigValue(client Permissions, name string, value *string) *kerr.Erro
 	return require(client, TopicAction(opWrite, strings.TrimSpace(*value)))
 }
 
-var incrementalAlterConfigsAccess = rules(eachItem("ALTER_CONFIGS on each TOPIC or GROUP, for other resources on CLUSTER; WRITE on a dead-letter TOPIC",
-	func(r *kmsg.IncrementalAlterConfigsRequest) *[]kmsg.IncrementalAlterConfigsRequestResource {
-		return &r.Resources
-	},
-	func(client Permissions, _ *kmsg.IncrementalAlterConfigsRequest, r *kmsg.IncrementalAlterConfigsRequestResource) *kerr.Error {
-		reason := require(client, configAction(opAlterConfigs, r.ResourceType, r.ResourceName))
-		for _, c := range r.Configs {
-			reason = cmp.Or(reason, checkConfigValue(client, c.Name, c.Value))
-		}
-		return reason
-	},
-	func(r *kmsg.IncrementalAlterConfigsResponse) *[]kmsg.IncrementalAlterConfigsResponseResource {
-		return &r.Resources
-	},
-))
+var incrementalAlterConfigsAccess = rules(
+	eachItem("ALTER_CONFIGS on each TOPIC or GROUP, for other resources on CLUSTER; WRITE on a dead-letter TOPIC",
+		func(r *kmsg.IncrementalAlterConfigsRequest) *[]kmsg.IncrementalAlterConfigsRequestResource {
+			return &r.Resources
+		},
+		func(
+			client Permissions, _ *kmsg.IncrementalAlterConfigsRequest, r *kmsg.IncrementalAlterConfigsRequestResource,
+		) *kerr.Error {
+			reason := require(client, configAction(opAlterConfigs, r.ResourceType, r.ResourceName))
+			for _, c := range r.Configs {
+				reason = cmp.Or(reason, checkConfigValue(client, c.Name, c.Value))
+			}
+			return reason
+		},
+		func(r *kmsg.IncrementalAlterConfigsResponse) *[]kmsg.IncrementalAlterConfigsResponseResource {
+			return &r.Resources
+		},
+	))

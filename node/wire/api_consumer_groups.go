@@ -35,9 +35,13 @@ var consumerGroupAPIs = []API{
 				return &r.Groups
 			}),
 		request: newSchema(0, values[string](groupID), i8),
-		errorFormat: customError(func(req *kmsg.ConsumerGroupDescribeRequest, resp *kmsg.ConsumerGroupDescribeResponse, code int16) {
-			resp.Groups = mapItems(req.Groups, func(id string, r *kmsg.ConsumerGroupDescribeResponseGroup) { r.Group, r.ErrorCode = id, code })
-		}, func(r *kmsg.ConsumerGroupDescribeResponse) int16 { return firstOrZero(r.Groups).ErrorCode }),
+		errorFormat: customError(
+			func(req *kmsg.ConsumerGroupDescribeRequest, resp *kmsg.ConsumerGroupDescribeResponse, code int16) {
+				resp.Groups = mapItems(req.Groups, func(id string, r *kmsg.ConsumerGroupDescribeResponseGroup) {
+					r.Group = id
+					r.ErrorCode = code
+				})
+			}, func(r *kmsg.ConsumerGroupDescribeResponse) int16 { return firstOrZero(r.Groups).ErrorCode }),
 	},
 }
 

@@ -33,7 +33,10 @@ var groupAPIs = []API{
 			func(r *kmsg.DescribeGroupsResponse) *[]kmsg.DescribeGroupsResponseGroup { return &r.Groups }),
 		request: newSchema(5, values[string](groupID), i8.from(3)),
 		errorFormat: customError(func(req *kmsg.DescribeGroupsRequest, resp *kmsg.DescribeGroupsResponse, code int16) {
-			resp.Groups = mapItems(req.Groups, func(id string, r *kmsg.DescribeGroupsResponseGroup) { r.Group, r.ErrorCode = id, code })
+			resp.Groups = mapItems(req.Groups, func(id string, r *kmsg.DescribeGroupsResponseGroup) {
+				r.Group = id
+				r.ErrorCode = code
+			})
 		}, func(r *kmsg.DescribeGroupsResponse) int16 { return firstOrZero(r.Groups).ErrorCode }),
 	},
 	{Key: kmsg.DeleteGroups, Min: 0, Max: 3, Destination: Coordinator,
@@ -43,15 +46,19 @@ var groupAPIs = []API{
 			func(r *kmsg.DeleteGroupsResponse) *[]kmsg.DeleteGroupsResponseGroup { return &r.Groups }).unique(),
 		request: newSchema(2, values[string](groupID)),
 		errorFormat: customError(func(req *kmsg.DeleteGroupsRequest, resp *kmsg.DeleteGroupsResponse, code int16) {
-			resp.Groups = mapItems(req.Groups, func(id string, r *kmsg.DeleteGroupsResponseGroup) { r.Group, r.ErrorCode = id, code })
+			resp.Groups = mapItems(req.Groups, func(id string, r *kmsg.DeleteGroupsResponseGroup) {
+				r.Group = id
+				r.ErrorCode = code
+			})
 		}, func(r *kmsg.DeleteGroupsResponse) int16 { return firstOrZero(r.Groups).ErrorCode }),
 	},
 }
 
 var findCoordinatorAccess = rules(
-	wholeRequest("DESCRIBE on each GROUP or TRANSACTIONAL_ID", func(client Permissions, r *kmsg.FindCoordinatorRequest) *kerr.Error {
-		return checkCoordinatorKey(client, r, &r.CoordinatorKey)
-	}).inVersions(0, findCoordinatorKeysVersion-1),
+	wholeRequest("DESCRIBE on each GROUP or TRANSACTIONAL_ID",
+		func(client Permissions, r *kmsg.FindCoordinatorRequest) *kerr.Error {
+			return checkCoordinatorKey(client, r, &r.CoordinatorKey)
+		}).inVersions(0, findCoordinatorKeysVersion-1),
 	eachItem("DESCRIBE on each GROUP or TRANSACTIONAL_ID",
 		func(r *kmsg.FindCoordinatorRequest) *[]string { return &r.CoordinatorKeys },
 		checkCoordinatorKey,
@@ -88,7 +95,9 @@ func setFindCoordinatorError(req *kmsg.FindCoordinatorRequest, resp *kmsg.FindCo
 var listGroupsAccess = rules(onResponse("DESCRIBE on a GROUP to see it", hideGroups).unlessCluster(opDescribe))
 
 func hideGroups(client Permissions, resp *kmsg.ListGroupsResponse) {
-	keepDescribable(client, groupResource, &resp.Groups, func(g *kmsg.ListGroupsResponseGroup) string { return g.Group })
+	keepDescribable(client, groupResource, &resp.Groups, func(g *kmsg.ListGroupsResponseGroup) string {
+		return g.Group
+	})
 }
 
 var describeGroupsAccess = rules(

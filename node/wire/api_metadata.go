@@ -31,11 +31,13 @@ var metadataAPIs = []API{
 			i32,
 			optionalStruct[kmsg.DescribeTopicPartitionsRequestCursor](topicName, i32),
 		),
-		errorFormat: customError(func(req *kmsg.DescribeTopicPartitionsRequest, resp *kmsg.DescribeTopicPartitionsResponse, code int16) {
-			resp.Topics = mapItems(req.Topics, func(t kmsg.DescribeTopicPartitionsRequestTopic, r *kmsg.DescribeTopicPartitionsResponseTopic) {
-				r.Topic, r.ErrorCode = &t.Topic, code
-			})
-		}, func(r *kmsg.DescribeTopicPartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
+		errorFormat: customError(
+			func(req *kmsg.DescribeTopicPartitionsRequest, resp *kmsg.DescribeTopicPartitionsResponse, code int16) {
+				resp.Topics = mapItems(req.Topics,
+					func(t kmsg.DescribeTopicPartitionsRequestTopic, r *kmsg.DescribeTopicPartitionsResponseTopic) {
+						r.Topic, r.ErrorCode = &t.Topic, code
+					})
+			}, func(r *kmsg.DescribeTopicPartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.ElectLeaders, Min: 0, Max: 2, Listener: OnBoth, Destination: Controller, checksTimeout: true,
 		access: rules(onCluster(opAlter)),
@@ -48,8 +50,14 @@ var metadataAPIs = []API{
 			return cmp.Or(r.ErrorCode, firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode)
 		}),
 	},
-	{Key: kmsg.AlterPartitionAssignments, Min: 0, Max: 1, Listener: OnBoth, Destination: Controller, checksTimeout: true,
-		access: rules(onCluster(opAlter)),
+	{
+		Key:           kmsg.AlterPartitionAssignments,
+		Min:           0,
+		Max:           1,
+		Listener:      OnBoth,
+		Destination:   Controller,
+		checksTimeout: true,
+		access:        rules(onCluster(opAlter)),
 		request: newSchema(0,
 			i32, i8.from(1),
 			structs[kmsg.AlterPartitionAssignmentsRequestTopic](
@@ -57,7 +65,9 @@ var metadataAPIs = []API{
 				structs[kmsg.AlterPartitionAssignmentsRequestTopicPartition](i32, values[int32](i32).nullableFrom(0)),
 			),
 		),
-		errorFormat: customError(setReassignmentsError, func(r *kmsg.AlterPartitionAssignmentsResponse) int16 { return r.ErrorCode }),
+		errorFormat: customError(setReassignmentsError, func(r *kmsg.AlterPartitionAssignmentsResponse) int16 {
+			return r.ErrorCode
+		}),
 	},
 	{Key: kmsg.ListPartitionReassignments, Min: 0, Max: 0, Listener: OnBoth, Destination: Controller,
 		access: rules(onCluster(opDescribe)),
@@ -77,7 +87,9 @@ func authorizeMetadata(a *Authorization, req *kmsg.MetadataRequest) {
 	addEdit(a, func(client Permissions, resp *kmsg.MetadataResponse) {
 		limitClusterOperations(client, &resp.AuthorizedOperations)
 		if len(req.Topics) == 0 {
-			keepDescribable(client, topicResource, &resp.Topics, func(t *kmsg.MetadataResponseTopic) string { return *t.Topic })
+			keepDescribable(client, topicResource, &resp.Topics, func(t *kmsg.MetadataResponseTopic) string {
+				return *t.Topic
+			})
 		} else {
 			hideDeniedTopics(client, req, resp)
 		}
@@ -148,12 +160,19 @@ func setElectLeadersError(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeaders
 }
 
 // setReassignmentsError sets an error in the response and for each partition of the request.
-func setReassignmentsError(req *kmsg.AlterPartitionAssignmentsRequest, resp *kmsg.AlterPartitionAssignmentsResponse, code int16) {
+func setReassignmentsError(
+	req *kmsg.AlterPartitionAssignmentsRequest, resp *kmsg.AlterPartitionAssignmentsResponse, code int16,
+) {
 	resp.ErrorCode = code
-	resp.Topics = mapItems(req.Topics, func(t kmsg.AlterPartitionAssignmentsRequestTopic, r *kmsg.AlterPartitionAssignmentsResponseTopic) {
-		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.AlterPartitionAssignmentsRequestTopicPartition, r *kmsg.AlterPartitionAssignmentsResponseTopicPartition) {
-			r.Partition, r.ErrorCode = p.Partition, code
+	resp.Topics = mapItems(req.Topics,
+		func(t kmsg.AlterPartitionAssignmentsRequestTopic, r *kmsg.AlterPartitionAssignmentsResponseTopic) {
+			r.Topic = t.Topic
+			r.Partitions = mapItems(t.Partitions,
+				func(
+					p kmsg.AlterPartitionAssignmentsRequestTopicPartition,
+					r *kmsg.AlterPartitionAssignmentsResponseTopicPartition,
+				) {
+					r.Partition, r.ErrorCode = p.Partition, code
+				})
 		})
-	})
 }

@@ -62,9 +62,10 @@ var offsetCommitAccess = rules(
 func setOffsetCommitError(req *kmsg.OffsetCommitRequest, resp *kmsg.OffsetCommitResponse, code int16) {
 	resp.Topics = mapItems(req.Topics, func(t kmsg.OffsetCommitRequestTopic, r *kmsg.OffsetCommitResponseTopic) {
 		r.Topic, r.TopicID = t.Topic, t.TopicID
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.OffsetCommitRequestTopicPartition, r *kmsg.OffsetCommitResponseTopicPartition) {
-			r.Partition, r.ErrorCode = p.Partition, code
-		})
+		r.Partitions = mapItems(t.Partitions,
+			func(p kmsg.OffsetCommitRequestTopicPartition, r *kmsg.OffsetCommitResponseTopicPartition) {
+				r.Partition, r.ErrorCode = p.Partition, code
+			})
 	})
 }
 
@@ -84,9 +85,10 @@ var txnOffsetCommitAccess = rules(
 func setTxnOffsetCommitError(req *kmsg.TxnOffsetCommitRequest, resp *kmsg.TxnOffsetCommitResponse, code int16) {
 	resp.Topics = mapItems(req.Topics, func(t kmsg.TxnOffsetCommitRequestTopic, r *kmsg.TxnOffsetCommitResponseTopic) {
 		r.Topic, r.TopicID = t.Topic, t.TopicID
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.TxnOffsetCommitRequestTopicPartition, r *kmsg.TxnOffsetCommitResponseTopicPartition) {
-			r.Partition, r.ErrorCode = p.Partition, code
-		})
+		r.Partitions = mapItems(t.Partitions,
+			func(p kmsg.TxnOffsetCommitRequestTopicPartition, r *kmsg.TxnOffsetCommitResponseTopicPartition) {
+				r.Partition, r.ErrorCode = p.Partition, code
+			})
 	})
 }
 
@@ -101,9 +103,10 @@ func authorizeDeletedOffsets(a *Authorization, req *kmsg.OffsetDeleteRequest) {
 	allowed.Topics = withoutDenied(req.Topics, func(t *kmsg.OffsetDeleteRequestTopic) bool {
 		reason := require(a.client, TopicAction(opRead, t.Topic))
 		if reason != nil {
-			partitions := mapItems(t.Partitions, func(p kmsg.OffsetDeleteRequestTopicPartition, r *kmsg.OffsetDeleteResponseTopicPartition) {
-				r.Partition, r.ErrorCode = p.Partition, reason.Code
-			})
+			partitions := mapItems(t.Partitions,
+				func(p kmsg.OffsetDeleteRequestTopicPartition, r *kmsg.OffsetDeleteResponseTopicPartition) {
+					r.Partition, r.ErrorCode = p.Partition, reason.Code
+				})
 			denied = append(denied, kmsg.OffsetDeleteResponseTopic{Topic: t.Topic, Partitions: partitions})
 		}
 		return reason != nil

@@ -25,12 +25,17 @@ var offsetFetchAPIs = []API{
 			structs[kmsg.OffsetFetchRequestTopic](topicName, values[int32](i32)).to(7).nullableFrom(2),
 			structs[kmsg.OffsetFetchRequestGroup](
 				groupID, memberID.optional().from(9), i32.from(9),
-				structs[kmsg.OffsetFetchRequestGroupTopic](topicName.to(9), topicID.from(10), values[int32](i32)).nullableFrom(8),
+				structs[kmsg.OffsetFetchRequestGroupTopic](topicName.to(9), topicID.from(10),
+					values[int32](i32)).nullableFrom(8),
 			).from(8),
 			i8.from(7),
 		),
 		errorFormat: customError(setOffsetFetchError, func(r *kmsg.OffsetFetchResponse) int16 {
-			return cmp.Or(r.ErrorCode, firstOrZero(r.Groups).ErrorCode, firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode)
+			return cmp.Or(
+				r.ErrorCode,
+				firstOrZero(r.Groups).ErrorCode,
+				firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode,
+			)
 		}),
 	},
 }
@@ -79,7 +84,9 @@ func authorizeOffsetFetch(a *Authorization, req *kmsg.OffsetFetchRequest) {
 	}
 	addEdit(a, func(client Permissions, resp *kmsg.OffsetFetchResponse) {
 		if len(req.Topics) == 0 {
-			keepDescribable(client, topicResource, &resp.Topics, func(t *kmsg.OffsetFetchResponseTopic) string { return t.Topic })
+			keepDescribable(client, topicResource, &resp.Topics, func(t *kmsg.OffsetFetchResponseTopic) string {
+				return t.Topic
+			})
 		}
 		for _, t := range resp.Topics {
 			hideOffsets(t.Partitions, require(client, TopicAction(opDescribe, t.Topic)))
@@ -88,7 +95,9 @@ func authorizeOffsetFetch(a *Authorization, req *kmsg.OffsetFetchRequest) {
 }
 
 // hideOffsets replaces offsets by an error, unless that is nil.
-func hideOffsets[P kmsg.OffsetFetchResponseTopicPartition | kmsg.OffsetFetchResponseGroupTopicPartition](partitions []P, reason *kerr.Error) {
+func hideOffsets[P kmsg.OffsetFetchResponseTopicPartition | kmsg.OffsetFetchResponseGroupTopicPartition](
+	partitions []P, reason *kerr.Error,
+) {
 	if reason == nil {
 		return
 	}

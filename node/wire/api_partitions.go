@@ -57,9 +57,10 @@ var listOffsetsAccess = rules(onEach(opDescribe, topicResource,
 func setListOffsetsError(req *kmsg.ListOffsetsRequest, resp *kmsg.ListOffsetsResponse, code int16) {
 	resp.Topics = mapItems(req.Topics, func(t kmsg.ListOffsetsRequestTopic, r *kmsg.ListOffsetsResponseTopic) {
 		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.ListOffsetsRequestTopicPartition, r *kmsg.ListOffsetsResponseTopicPartition) {
-			r.Partition, r.ErrorCode = p.Partition, code
-		})
+		r.Partitions = mapItems(t.Partitions,
+			func(p kmsg.ListOffsetsRequestTopicPartition, r *kmsg.ListOffsetsResponseTopicPartition) {
+				r.Partition, r.ErrorCode = p.Partition, code
+			})
 	})
 }
 
@@ -73,9 +74,10 @@ var deleteRecordsAccess = rules(onEach(opDelete, topicResource,
 func setDeleteRecordsError(req *kmsg.DeleteRecordsRequest, resp *kmsg.DeleteRecordsResponse, code int16) {
 	resp.Topics = mapItems(req.Topics, func(t kmsg.DeleteRecordsRequestTopic, r *kmsg.DeleteRecordsResponseTopic) {
 		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.DeleteRecordsRequestTopicPartition, r *kmsg.DeleteRecordsResponseTopicPartition) {
-			r.Partition, r.ErrorCode, r.LowWatermark = p.Partition, code, -1
-		})
+		r.Partitions = mapItems(t.Partitions,
+			func(p kmsg.DeleteRecordsRequestTopicPartition, r *kmsg.DeleteRecordsResponseTopicPartition) {
+				r.Partition, r.ErrorCode, r.LowWatermark = p.Partition, code, -1
+			})
 	})
 }
 
@@ -87,10 +89,15 @@ var offsetForLeaderEpochAccess = rules(onEach(opDescribe, topicResource,
 
 // setLeaderEpochError sets an error for each partition of the request.
 func setLeaderEpochError(req *kmsg.OffsetForLeaderEpochRequest, resp *kmsg.OffsetForLeaderEpochResponse, code int16) {
-	resp.Topics = mapItems(req.Topics, func(t kmsg.OffsetForLeaderEpochRequestTopic, r *kmsg.OffsetForLeaderEpochResponseTopic) {
-		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.OffsetForLeaderEpochRequestTopicPartition, r *kmsg.OffsetForLeaderEpochResponseTopicPartition) {
-			r.Partition, r.ErrorCode, r.LeaderEpoch, r.EndOffset = p.Partition, code, -1, -1
+	resp.Topics = mapItems(req.Topics,
+		func(t kmsg.OffsetForLeaderEpochRequestTopic, r *kmsg.OffsetForLeaderEpochResponseTopic) {
+			r.Topic = t.Topic
+			r.Partitions = mapItems(t.Partitions,
+				func(
+					p kmsg.OffsetForLeaderEpochRequestTopicPartition,
+					r *kmsg.OffsetForLeaderEpochResponseTopicPartition,
+				) {
+					r.Partition, r.ErrorCode, r.LeaderEpoch, r.EndOffset = p.Partition, code, -1, -1
+				})
 		})
-	})
 }

@@ -25,7 +25,9 @@ var produceFetchAPIs = []API{
 				structs[kmsg.ProduceRequestTopicPartition](i32, records),
 			),
 		),
-		errorFormat: customError(setProduceError, func(r *kmsg.ProduceResponse) int16 { return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode }),
+		errorFormat: customError(setProduceError, func(r *kmsg.ProduceResponse) int16 {
+			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
+		}),
 	},
 	// Tag 0 of a partition is the replica's directory (KIP-853), tag 1 its high watermark
 	// (KIP-1166). Tag 0 of the request is the cluster id, tag 1 the replica's id and epoch
@@ -92,26 +94,31 @@ func hasTransactionalBatch(t kmsg.ProduceRequestTopic) bool {
 func setProduceError(req *kmsg.ProduceRequest, resp *kmsg.ProduceResponse, code int16) {
 	resp.Topics = mapItems(req.Topics, func(t kmsg.ProduceRequestTopic, r *kmsg.ProduceResponseTopic) {
 		r.Topic, r.TopicID = t.Topic, t.TopicID
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.ProduceRequestTopicPartition, r *kmsg.ProduceResponseTopicPartition) {
-			r.Partition, r.ErrorCode, r.BaseOffset = p.Partition, code, -1
-		})
+		r.Partitions = mapItems(t.Partitions,
+			func(p kmsg.ProduceRequestTopicPartition, r *kmsg.ProduceResponseTopicPartition) {
+				r.Partition, r.ErrorCode, r.BaseOffset = p.Partition, code, -1
+			})
 	})
 }
 
 // A request in a fetch session does not name the partitions that it reads. The broker calls MayFetch for
 // them.
-var fetchAccess = rules(accessRule{"READ on each TOPIC of the session; replicas CLUSTER_ACTION on CLUSTER", func(*Authorization) {}})
+var fetchAccess = rules(accessRule{
+	"READ on each TOPIC of the session; replicas CLUSTER_ACTION on CLUSTER", func(*Authorization) {},
+})
 
 // setFetchError sets an error in the response, and up to version 12 for each partition, too.
 func setFetchError(req *kmsg.FetchRequest, resp *kmsg.FetchResponse, code int16) {
-	if resp.ErrorCode, resp.SessionID = code, req.SessionID; req.Version >= fetchTopLevelErrorVersion {
+	resp.ErrorCode, resp.SessionID = code, req.SessionID
+	if req.Version >= fetchTopLevelErrorVersion {
 		return
 	}
 	resp.Topics = mapItems(req.Topics, func(t kmsg.FetchRequestTopic, r *kmsg.FetchResponseTopic) {
 		r.Topic = t.Topic
-		r.Partitions = mapItems(t.Partitions, func(p kmsg.FetchRequestTopicPartition, r *kmsg.FetchResponseTopicPartition) {
-			r.Partition, r.ErrorCode, r.HighWatermark = p.Partition, code, -1
-		})
+		r.Partitions = mapItems(t.Partitions,
+			func(p kmsg.FetchRequestTopicPartition, r *kmsg.FetchResponseTopicPartition) {
+				r.Partition, r.ErrorCode, r.HighWatermark = p.Partition, code, -1
+			})
 	})
 }
 
@@ -127,7 +134,8 @@ func MayFetch(client Permissions, isReplica bool, topic string) bool {
 	return client.Require(TopicAction(opRead, topic))
 }
 
-var initProducerIDAccess = rules(wholeRequest("WRITE on TRANSACTIONAL_ID; without one WRITE on any TOPIC, or IDEMPOTENT_WRITE on CLUSTER", checkProducer))
+var initProducerIDAccess = rules(wholeRequest(
+	"WRITE on TRANSACTIONAL_ID; without one WRITE on any TOPIC, or IDEMPOTENT_WRITE on CLUSTER", checkProducer))
 
 func checkProducer(client Permissions, req *kmsg.InitProducerIDRequest) *kerr.Error {
 	switch {

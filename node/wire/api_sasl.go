@@ -23,19 +23,29 @@ var saslAPIs = []API{
 	{Key: kmsg.DescribeUserSCRAMCredentials, Min: 0, Max: 0, Listener: OnBoth, Destination: AnyBroker,
 		deniesSilently: true,
 		access:         rules(onCluster(opDescribe)),
-		request:        newSchema(0, structs[kmsg.DescribeUserSCRAMCredentialsRequestUser](text(Principal)).nullableFrom(0)),
-		errorFormat: customError(func(req *kmsg.DescribeUserSCRAMCredentialsRequest, resp *kmsg.DescribeUserSCRAMCredentialsResponse, code int16) {
-			resp.ErrorCode = code
-			resp.Results = mapItems(req.Users, func(_ kmsg.DescribeUserSCRAMCredentialsRequestUser, r *kmsg.DescribeUserSCRAMCredentialsResponseResult) {
-				r.ErrorCode = code
-			})
-		}, func(r *kmsg.DescribeUserSCRAMCredentialsResponse) int16 { return r.ErrorCode }),
+		request: newSchema(0,
+			structs[kmsg.DescribeUserSCRAMCredentialsRequestUser](text(Principal)).nullableFrom(0)),
+		errorFormat: customError(
+			func(
+				req *kmsg.DescribeUserSCRAMCredentialsRequest,
+				resp *kmsg.DescribeUserSCRAMCredentialsResponse, code int16,
+			) {
+				resp.ErrorCode = code
+				resp.Results = mapItems(req.Users,
+					func(
+						_ kmsg.DescribeUserSCRAMCredentialsRequestUser,
+						r *kmsg.DescribeUserSCRAMCredentialsResponseResult,
+					) {
+						r.ErrorCode = code
+					})
+			}, func(r *kmsg.DescribeUserSCRAMCredentialsResponse) int16 { return r.ErrorCode }),
 	},
 	{Key: kmsg.AlterUserSCRAMCredentials, Min: 0, Max: 0, Listener: OnBoth, Destination: Controller,
 		access: rules(onCluster(opAlter)),
 		request: newSchema(0,
 			structs[kmsg.AlterUserSCRAMCredentialsRequestDeletion](text(Principal), i8),
-			structs[kmsg.AlterUserSCRAMCredentialsRequestUpsertion](text(Principal), i8, i32, requiredBytes, requiredBytes),
+			structs[kmsg.AlterUserSCRAMCredentialsRequestUpsertion](text(Principal), i8, i32, requiredBytes,
+				requiredBytes),
 		),
 		errorFormat: customError(setAlterCredentialsError,
 			func(r *kmsg.AlterUserSCRAMCredentialsResponse) int16 { return firstOrZero(r.Results).ErrorCode }),
@@ -43,7 +53,9 @@ var saslAPIs = []API{
 }
 
 // setAlterCredentialsError sets the error once for each user.
-func setAlterCredentialsError(req *kmsg.AlterUserSCRAMCredentialsRequest, resp *kmsg.AlterUserSCRAMCredentialsResponse, code int16) {
+func setAlterCredentialsError(
+	req *kmsg.AlterUserSCRAMCredentialsRequest, resp *kmsg.AlterUserSCRAMCredentialsResponse, code int16,
+) {
 	var users []string
 	for _, d := range req.Deletions {
 		users = append(users, d.Name)

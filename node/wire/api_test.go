@@ -10,7 +10,7 @@ import (
 
 func TestAllAPIsHaveErrorResponses(t *testing.T) {
 	everyVersion(func(key, version int16) {
-		if key == Raft || key == Forwarded || key == int16(kmsg.DescribeLogDirs) && version < 3 {
+		if key == Raft || key == Forwarded || (key == int16(kmsg.DescribeLogDirs) && version < 3) {
 			return // there is no response, or it has no error code
 		}
 		req := NewRequest(key)

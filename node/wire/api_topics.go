@@ -20,10 +20,11 @@ var topicAPIs = []API{
 			i32, i8.from(1),
 		),
 		errorFormat: customError(func(req *kmsg.CreateTopicsRequest, resp *kmsg.CreateTopicsResponse, code int16) {
-			resp.Topics = mapItems(req.Topics, func(t kmsg.CreateTopicsRequestTopic, r *kmsg.CreateTopicsResponseTopic) {
-				r.Topic, r.ErrorCode = t.Topic, code
-				r.NumPartitions, r.ReplicationFactor, r.Configs = -1, -1, []kmsg.CreateTopicsResponseTopicConfig{}
-			})
+			resp.Topics = mapItems(req.Topics,
+				func(t kmsg.CreateTopicsRequestTopic, r *kmsg.CreateTopicsResponseTopic) {
+					r.Topic, r.ErrorCode = t.Topic, code
+					r.NumPartitions, r.ReplicationFactor, r.Configs = -1, -1, []kmsg.CreateTopicsResponseTopicConfig{}
+				})
 		}, func(r *kmsg.CreateTopicsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 	{Key: kmsg.DeleteTopics, Min: 1, Max: 6, Listener: OnBoth, Destination: Controller, checksTimeout: true,
@@ -53,11 +54,13 @@ var topicAPIs = []API{
 			),
 			i32, i8,
 		),
-		errorFormat: customError(func(req *kmsg.CreatePartitionsRequest, resp *kmsg.CreatePartitionsResponse, code int16) {
-			resp.Topics = mapItems(req.Topics, func(t kmsg.CreatePartitionsRequestTopic, r *kmsg.CreatePartitionsResponseTopic) {
-				r.Topic, r.ErrorCode = t.Topic, code
-			})
-		}, func(r *kmsg.CreatePartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
+		errorFormat: customError(
+			func(req *kmsg.CreatePartitionsRequest, resp *kmsg.CreatePartitionsResponse, code int16) {
+				resp.Topics = mapItems(req.Topics,
+					func(t kmsg.CreatePartitionsRequestTopic, r *kmsg.CreatePartitionsResponseTopic) {
+						r.Topic, r.ErrorCode = t.Topic, code
+					})
+			}, func(r *kmsg.CreatePartitionsResponse) int16 { return firstOrZero(r.Topics).ErrorCode }),
 	},
 }
 
@@ -96,7 +99,9 @@ var deleteTopicsAccess = rules(
 // nameUndeletedTopics adds the name to a denied id, if the client may describe the topic.
 func nameUndeletedTopics(client Permissions, resp *kmsg.DeleteTopicsResponse) {
 	for i, t := range resp.Topics {
-		if name := client.TopicName(t.TopicID); t.ErrorCode == kerr.TopicAuthorizationFailed.Code && name != "" && client.Sees(TopicAction(opDescribe, name)) {
+		name := client.TopicName(t.TopicID)
+		if t.ErrorCode == kerr.TopicAuthorizationFailed.Code && name != "" &&
+			client.Sees(TopicAction(opDescribe, name)) {
 			resp.Topics[i].Topic = &name
 		}
 	}
@@ -114,7 +119,9 @@ func checkDeletedName(client Permissions, _ *kmsg.DeleteTopicsRequest, name *str
 	return reason
 }
 
-func checkDeletedTopic(client Permissions, req *kmsg.DeleteTopicsRequest, t *kmsg.DeleteTopicsRequestTopic) *kerr.Error {
+func checkDeletedTopic(
+	client Permissions, req *kmsg.DeleteTopicsRequest, t *kmsg.DeleteTopicsRequestTopic,
+) *kerr.Error {
 	switch hasID := t.TopicID != [16]byte{}; {
 	case hasID == (t.Topic != nil):
 		return kerr.InvalidRequest

@@ -42,7 +42,9 @@ var transactionAPIs = []API{
 		errorFormat:    topLevelError(func(r *kmsg.AddOffsetsToTxnResponse) *int16 { return &r.ErrorCode }),
 	},
 	{Key: kmsg.EndTxn, Min: 0, Max: 5, Destination: Coordinator,
-		access:         rules(onNamed(opWrite, transactionResource, func(r *kmsg.EndTxnRequest) string { return r.TransactionalID })),
+		access: rules(onNamed(opWrite, transactionResource, func(r *kmsg.EndTxnRequest) string {
+			return r.TransactionalID
+		})),
 		KeyType:        TransactionKey,
 		coordinatorKey: keyOf(func(r *kmsg.EndTxnRequest) string { return r.TransactionalID }),
 		request:        newSchema(3, text(TransactionalID), i64, i16, i8),
@@ -66,11 +68,14 @@ var transactionAPIs = []API{
 }
 
 var addPartitionsToTxnAccess = rules(
-	onNamed(opWrite, transactionResource, func(r *kmsg.AddPartitionsToTxnRequest) string { return r.TransactionalID }).inVersions(0, addPartitionsBrokerVersion-1),
+	onNamed(opWrite, transactionResource, func(r *kmsg.AddPartitionsToTxnRequest) string {
+		return r.TransactionalID
+	}).inVersions(0, addPartitionsBrokerVersion-1),
 	customRule("WRITE on all TOPICs", authorizeAddedPartitions).inVersions(0, addPartitionsBrokerVersion-1),
-	wholeRequest("from version 4 on only CLUSTER_ACTION on CLUSTER", func(client Permissions, _ kmsg.Request) *kerr.Error {
-		return require(client, ClusterAction(opClusterAction))
-	}).inVersions(addPartitionsBrokerVersion, always),
+	wholeRequest("from version 4 on only CLUSTER_ACTION on CLUSTER",
+		func(client Permissions, _ kmsg.Request) *kerr.Error {
+			return require(client, ClusterAction(opClusterAction))
+		}).inVersions(addPartitionsBrokerVersion, always),
 )
 
 // addPartitionsBrokerVersion is the first version of AddPartitionsToTxn with several transactions, which
@@ -96,23 +101,31 @@ func authorizeAddedPartitions(a *Authorization, req *kmsg.AddPartitionsToTxnRequ
 // setAddPartitionsError sets an error for each partition of the request.
 func setAddPartitionsError(req *kmsg.AddPartitionsToTxnRequest, resp *kmsg.AddPartitionsToTxnResponse, code int16) {
 	if req.Version < addPartitionsBrokerVersion {
-		resp.Topics = mapItems(req.Topics, func(t kmsg.AddPartitionsToTxnRequestTopic, r *kmsg.AddPartitionsToTxnResponseTopic) {
-			r.Topic = t.Topic
-			r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.AddPartitionsToTxnResponseTopicPartition) {
-				r.Partition, r.ErrorCode = index, code
+		resp.Topics = mapItems(req.Topics,
+			func(t kmsg.AddPartitionsToTxnRequestTopic, r *kmsg.AddPartitionsToTxnResponseTopic) {
+				r.Topic = t.Topic
+				r.Partitions = mapItems(t.Partitions,
+					func(index int32, r *kmsg.AddPartitionsToTxnResponseTopicPartition) {
+						r.Partition, r.ErrorCode = index, code
+					})
 			})
-		})
 		return
 	}
-	resp.Transactions = mapItems(req.Transactions, func(x kmsg.AddPartitionsToTxnRequestTransaction, r *kmsg.AddPartitionsToTxnResponseTransaction) {
-		r.TransactionalID = x.TransactionalID
-		r.Topics = mapItems(x.Topics, func(t kmsg.AddPartitionsToTxnRequestTransactionTopic, r *kmsg.AddPartitionsToTxnResponseTransactionTopic) {
-			r.Topic = t.Topic
-			r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.AddPartitionsToTxnResponseTransactionTopicPartition) {
-				r.Partition, r.ErrorCode = index, code
-			})
+	resp.Transactions = mapItems(req.Transactions,
+		func(x kmsg.AddPartitionsToTxnRequestTransaction, r *kmsg.AddPartitionsToTxnResponseTransaction) {
+			r.TransactionalID = x.TransactionalID
+			r.Topics = mapItems(x.Topics,
+				func(
+					t kmsg.AddPartitionsToTxnRequestTransactionTopic,
+					r *kmsg.AddPartitionsToTxnResponseTransactionTopic,
+				) {
+					r.Topic = t.Topic
+					r.Partitions = mapItems(t.Partitions,
+						func(index int32, r *kmsg.AddPartitionsToTxnResponseTransactionTopicPartition) {
+							r.Partition, r.ErrorCode = index, code
+						})
+				})
 		})
-	})
 }
 
 // addPartitionsError returns the error code of an AddPartitionsToTxn response.
@@ -128,13 +141,16 @@ var addOffsetsToTxnAccess = rules(
 
 // setMarkersError sets an error for each partition of each marker.
 func setMarkersError(req *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse, code int16) {
-	resp.Markers = mapItems(req.Markers, func(m kmsg.WriteTxnMarkersRequestMarker, r *kmsg.WriteTxnMarkersResponseMarker) {
-		r.ProducerID = m.ProducerID
-		r.Topics = mapItems(m.Topics, func(t kmsg.WriteTxnMarkersRequestMarkerTopic, r *kmsg.WriteTxnMarkersResponseMarkerTopic) {
-			r.Topic = t.Topic
-			r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.WriteTxnMarkersResponseMarkerTopicPartition) {
-				r.Partition, r.ErrorCode = index, code
-			})
+	resp.Markers = mapItems(req.Markers,
+		func(m kmsg.WriteTxnMarkersRequestMarker, r *kmsg.WriteTxnMarkersResponseMarker) {
+			r.ProducerID = m.ProducerID
+			r.Topics = mapItems(m.Topics,
+				func(t kmsg.WriteTxnMarkersRequestMarkerTopic, r *kmsg.WriteTxnMarkersResponseMarkerTopic) {
+					r.Topic = t.Topic
+					r.Partitions = mapItems(t.Partitions,
+						func(index int32, r *kmsg.WriteTxnMarkersResponseMarkerTopicPartition) {
+							r.Partition, r.ErrorCode = index, code
+						})
+				})
 		})
-	})
 }

@@ -9,16 +9,19 @@ var describeTransactionAPIs = []API{
 		access:     describeProducersAccess,
 		limitItems: limitRepeatedProducers,
 		request:    newSchema(0, structs[kmsg.DescribeProducersRequestTopic](topicName, values[int32](i32))),
-		errorFormat: customError(func(req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse, code int16) {
-			resp.Topics = mapItems(req.Topics, func(t kmsg.DescribeProducersRequestTopic, r *kmsg.DescribeProducersResponseTopic) {
-				r.Topic = t.Topic
-				r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.DescribeProducersResponseTopicPartition) {
-					r.Partition, r.ErrorCode = index, code
-				})
-			})
-		}, func(r *kmsg.DescribeProducersResponse) int16 {
-			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
-		}),
+		errorFormat: customError(
+			func(req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse, code int16) {
+				resp.Topics = mapItems(req.Topics,
+					func(t kmsg.DescribeProducersRequestTopic, r *kmsg.DescribeProducersResponseTopic) {
+						r.Topic = t.Topic
+						r.Partitions = mapItems(t.Partitions,
+							func(index int32, r *kmsg.DescribeProducersResponseTopicPartition) {
+								r.Partition, r.ErrorCode = index, code
+							})
+					})
+			}, func(r *kmsg.DescribeProducersResponse) int16 {
+				return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
+			}),
 	},
 	{Key: kmsg.DescribeTransactions, Min: 0, Max: 0, Destination: Coordinator,
 		access:     describeTransactionsAccess,
@@ -29,16 +32,19 @@ var describeTransactionAPIs = []API{
 				return &r.TransactionStates
 			}),
 		request: newSchema(0, values[string](text(TransactionalID))),
-		errorFormat: customError(func(req *kmsg.DescribeTransactionsRequest, resp *kmsg.DescribeTransactionsResponse, code int16) {
-			resp.TransactionStates = mapItems(req.TransactionalIDs, func(id string, r *kmsg.DescribeTransactionsResponseTransactionState) {
-				r.TransactionalID, r.ErrorCode = id, code
-			})
-		}, func(r *kmsg.DescribeTransactionsResponse) int16 { return firstOrZero(r.TransactionStates).ErrorCode }),
+		errorFormat: customError(
+			func(req *kmsg.DescribeTransactionsRequest, resp *kmsg.DescribeTransactionsResponse, code int16) {
+				resp.TransactionStates = mapItems(req.TransactionalIDs,
+					func(id string, r *kmsg.DescribeTransactionsResponseTransactionState) {
+						r.TransactionalID, r.ErrorCode = id, code
+					})
+			}, func(r *kmsg.DescribeTransactionsResponse) int16 { return firstOrZero(r.TransactionStates).ErrorCode }),
 	},
 	// Lists the transactions of all coordinators on the broker that gets the request.
 	{Key: kmsg.ListTransactions, Min: 0, Max: 2, Destination: Coordinator,
-		access:      listTransactionsAccess,
-		request:     newSchema(0, values[string](text(Filter)), values[int64](i64), i64.from(1), text(Filter).optional().from(2)),
+		access: listTransactionsAccess,
+		request: newSchema(0, values[string](text(Filter)), values[int64](i64), i64.from(1),
+			text(Filter).optional().from(2)),
 		errorFormat: topLevelError(func(r *kmsg.ListTransactionsResponse) *int16 { return &r.ErrorCode }),
 	},
 }

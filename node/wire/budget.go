@@ -81,7 +81,8 @@ func (w *walker) canContinue() bool { return w.err == nil && w.Ok() }
 
 // charge takes bytes from the budget.
 func (w *walker) charge(n int64) {
-	if w.budget -= n; w.budget < 0 && w.err == nil {
+	w.budget -= n
+	if w.budget < 0 && w.err == nil {
 		w.err = ErrBudget
 	}
 }

@@ -40,7 +40,9 @@ type shape struct {
 	tags  int // unknown tagged fields of each struct
 }
 
-var shapes = []shape{{0, 0, 0}, {1, 0, 0}, {2, 1, 0}, {17, 2, 0}, {0, 0, 1}, {0, 0, 9}, {0, 1, 0}, {1, 9, 2}, {0, 0, 20_000}}
+var shapes = []shape{
+	{0, 0, 0}, {1, 0, 0}, {2, 1, 0}, {17, 2, 0}, {0, 0, 1}, {0, 0, 9}, {0, 1, 0}, {1, 9, 2}, {0, 0, 20_000},
+}
 
 // hostileWriter writes request bodies in which one array, the target, has as many elements as fit into room bytes.
 type hostileWriter struct {
@@ -147,7 +149,8 @@ func hostileBodies(room int, visit func(key, version int16, body []byte)) {
 			targets := append(arraysIn(&s.fields), nil)
 			for _, target := range targets {
 				for _, sh := range shapes {
-					if n++; testing.Short() && n%13 != 0 {
+					n++
+					if testing.Short() && n%13 != 0 {
 						continue
 					}
 					h := hostileWriter{shape: sh, version: v, flexible: v >= s.flexible, target: target, room: room}
@@ -209,7 +212,8 @@ func TestAFrameOfAMebibyteNeverTakesMoreThanItsBudget(t *testing.T) {
 		if err != nil && !errors.Is(err, ErrBudget) {
 			t.Fatalf("%s v%d: %v", KeyName(key), version, err)
 		}
-		if worst = max(worst, took); err != nil {
+		worst = max(worst, took)
+		if err != nil {
 			refused++
 		}
 	})
@@ -223,7 +227,8 @@ func TestACountWithoutElementsTakesNothing(t *testing.T) {
 	body := append([]byte{0x7f, 0xff, 0xff, 0xff}, make([]byte, 1<<20)...)
 	frame := append([]byte{0, 3, 0, 4, 0, 0, 0, 1, 0, 0}, body...)
 	var err error
-	if took := allocatedBytes(func() { _, err = ParseRequest(frame, DefaultLimits) }); took > measurementError || !errors.Is(err, ErrMalformed) {
+	took := allocatedBytes(func() { _, err = ParseRequest(frame, DefaultLimits) })
+	if took > measurementError || !errors.Is(err, ErrMalformed) {
 		t.Fatalf("%d bytes, %v", took, err)
 	}
 }

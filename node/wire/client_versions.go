@@ -24,7 +24,7 @@ func CheckClient(req *kmsg.ApiVersionsRequest, clusterID string, nodeID int32) i
 	if req.Version >= 3 && !(isSoftwareName(req.ClientSoftwareName) && isSoftwareName(req.ClientSoftwareVersion)) {
 		return kerr.InvalidRequest.Code
 	}
-	if req.Version < 5 || req.ClusterID == nil && req.NodeID < 0 {
+	if req.Version < 5 || (req.ClusterID == nil && req.NodeID < 0) {
 		return 0
 	}
 	switch {

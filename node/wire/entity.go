@@ -53,11 +53,12 @@ var uncheckedReasons = map[Entity]string{
 	ConfigEntry:  "a config belongs to the resource that the request names",
 	ClusterID:    "it is only compared with the cluster's own id",
 	NodeProperty: "address, rack or log directory of a node: the whole request is for those who may act on the cluster",
-	Principal:    "a principal or host that an ACL or a credential is about: the whole request is for those who may act on the cluster",
-	FeatureName:  "features belong to the cluster",
-	QuotaEntity:  "a user, client id or address with a quota, or its key: quotas belong to the cluster",
-	Filter:       "a state or type that limits a list",
-	ClientText:   "what a client says of itself: software, rack, protocol, reason, metadata",
+	Principal: "a principal or host that an ACL or a credential is about: " +
+		"the whole request is for those who may act on the cluster",
+	FeatureName: "features belong to the cluster",
+	QuotaEntity: "a user, client id or address with a quota, or its key: quotas belong to the cluster",
+	Filter:      "a state or type that limits a list",
+	ClientText:  "what a client says of itself: software, rack, protocol, reason, metadata",
 }
 
 func (e Entity) String() string {

@@ -34,7 +34,8 @@ func everyEntity(a *API, visit func(path string, version int16, found []Entity))
 			req := NewRequest(int16(a.Key))
 			req.SetVersion(version)
 			w := sentinelWriter{left: n}
-			if w.value(reflect.ValueOf(req).Elem(), ""); w.path == "" {
+			w.value(reflect.ValueOf(req).Elem(), "")
+			if w.path == "" {
 				break
 			}
 			if body := req.AppendTo(nil); bytes.Contains(body, sentinel[:]) {
@@ -73,7 +74,8 @@ func (w *sentinelWriter) value(v reflect.Value, path string) {
 		v.Set(reflect.New(v.Type().Elem()))
 		w.value(v.Elem(), path)
 	case reflect.String, reflect.Array:
-		if w.left--; w.left == -1 {
+		w.left--
+		if w.left == -1 {
 			w.path = path[1:]
 			if v.Kind() == reflect.String {
 				v.SetString(string(sentinel[:]))
@@ -93,7 +95,11 @@ type finder struct {
 // findSentinel returns the entities of the fields whose value is sentinel.
 func findSentinel(req kmsg.Request, body []byte) []Entity {
 	s := &APIForKey(req.Key()).request
-	f := finder{walker: walker{Reader: kbin.Reader{Src: body}, version: req.GetVersion(), flexible: req.GetVersion() >= s.flexible}}
+	f := finder{
+		walker: walker{
+			Reader: kbin.Reader{Src: body}, version: req.GetVersion(), flexible: req.GetVersion() >= s.flexible,
+		},
+	}
 	f.readStruct(&s.fields)
 	return f.found
 }

@@ -64,7 +64,9 @@ func TestNoStringIsLongerThanInKafka(t *testing.T) {
 
 func TestTheNumberOfItemsIsLimited(t *testing.T) {
 	for partitions, want := range map[int]error{maxItems - 1: nil, maxItems: ErrBudget} {
-		req := &kmsg.ElectLeadersRequest{Topics: []kmsg.ElectLeadersRequestTopic{{Partitions: make([]int32, partitions)}}}
+		req := &kmsg.ElectLeadersRequest{
+			Topics: []kmsg.ElectLeadersRequestTopic{{Partitions: make([]int32, partitions)}},
+		}
 		if _, err := reparse(req); !errors.Is(err, want) {
 			t.Errorf("%d partitions: got %v, want %v", partitions, err, want)
 		}
@@ -82,7 +84,10 @@ func TestALongNameCountsForEachOfItsItems(t *testing.T) {
 		{1, MaxStringBytes, 200, ErrBudget},
 	} {
 		req := &kmsg.OffsetDeleteRequest{Group: strings.Repeat("g", c.group), Topics: []kmsg.OffsetDeleteRequestTopic{
-			{Topic: strings.Repeat("t", c.topic), Partitions: make([]kmsg.OffsetDeleteRequestTopicPartition, c.partitions)},
+			{
+				Topic:      strings.Repeat("t", c.topic),
+				Partitions: make([]kmsg.OffsetDeleteRequestTopicPartition, c.partitions),
+			},
 		}}
 		if _, err := reparse(req); !errors.Is(err, c.want) {
 			t.Errorf("%+v: %v", c, err)
@@ -114,7 +119,9 @@ func TestExcessRepeatsAreRemoved(t *testing.T) {
 			return &kmsg.DescribeTransactionsRequest{TransactionalIDs: slices.Repeat([]string{"a"}, n)}
 		},
 		func(n int) kmsg.Request {
-			return &kmsg.DescribeConfigsRequest{Version: 1, Resources: slices.Repeat([]resource{{}, {ResourceType: 2}}, n)}
+			return &kmsg.DescribeConfigsRequest{
+				Version: 1, Resources: slices.Repeat([]resource{{}, {ResourceType: 2}}, n),
+			}
 		},
 		func(n int) kmsg.Request {
 			return &kmsg.DescribeProducersRequest{Topics: []producerTopic{
@@ -123,7 +130,9 @@ func TestExcessRepeatsAreRemoved(t *testing.T) {
 			}}
 		},
 		func(n int) kmsg.Request {
-			return &kmsg.OffsetFetchRequest{Version: 7, Topics: []kmsg.OffsetFetchRequestTopic{{Partitions: make([]int32, n)}}}
+			return &kmsg.OffsetFetchRequest{
+				Version: 7, Topics: []kmsg.OffsetFetchRequestTopic{{Partitions: make([]int32, n)}},
+			}
 		},
 		func(n int) kmsg.Request {
 			return &kmsg.OffsetFetchRequest{Version: 9, Groups: append(slices.Repeat([]group{{Group: "all"}}, n),
@@ -150,7 +159,8 @@ func TestTheConfigsOfAnyNumberOfTopicsButNotOfGroupsCanBeDescribed(t *testing.T)
 	} {
 		req := &kmsg.DescribeConfigsRequest{Version: 4}
 		for i := range maxOtherResources + 1 {
-			req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kind, ResourceName: strconv.Itoa(i)})
+			req.Resources = append(req.Resources,
+				kmsg.DescribeConfigsRequestResource{ResourceType: kind, ResourceName: strconv.Itoa(i)})
 		}
 		if _, err := reparse(req); !errors.Is(err, want) {
 			t.Errorf("%v: got %v, want %v", kind, err, want)

@@ -23,8 +23,10 @@ func TestBothListenersListByAscendingKey(t *testing.T) {
 // As in the "listeners" and "validVersions" of Kafka 4.4.0's message definitions.
 func TestControllerListenerAdvertisesKafkasAPIs(t *testing.T) {
 	want := [][3]int16{
-		{17, 0, 1}, {18, 0, 5}, {19, 2, 7}, {20, 1, 6}, {29, 1, 3}, {30, 1, 3}, {31, 1, 3}, {32, 1, 4}, {33, 0, 2}, {36, 0, 2}, {37, 0, 3}, {43, 0, 2}, {44, 0, 1}, {45, 0, 1}, {46, 0, 0},
-		{49, 0, 1}, {50, 0, 0}, {51, 0, 0}, {55, 0, 2}, {56, 2, 3}, {57, 0, 2}, {60, 0, 2}, {62, 0, 4}, {63, 0, 2}, {64, 0, 0}, {67, 0, 0}, {73, 0, 0}, {80, 0, 1}, {81, 0, 0},
+		{17, 0, 1}, {18, 0, 5}, {19, 2, 7}, {20, 1, 6}, {29, 1, 3}, {30, 1, 3}, {31, 1, 3}, {32, 1, 4}, {33, 0, 2},
+		{36, 0, 2}, {37, 0, 3}, {43, 0, 2}, {44, 0, 1}, {45, 0, 1}, {46, 0, 0},
+		{49, 0, 1}, {50, 0, 0}, {51, 0, 0}, {55, 0, 2}, {56, 2, 3}, {57, 0, 2}, {60, 0, 2}, {62, 0, 4}, {63, 0, 2},
+		{64, 0, 0}, {67, 0, 0}, {73, 0, 0}, {80, 0, 1}, {81, 0, 0},
 	}
 	var have [][3]int16
 	for _, a := range ListedAPIs(OnController) {
@@ -49,7 +51,8 @@ func TestListenersRefuseAPIsOfOtherListeners(t *testing.T) {
 		{ParseControllerRequest, &kmsg.MetadataRequest{Version: 9}},
 	} {
 		frame := AppendRequest(nil, 9, "me", c.req)[sizePrefixLen:]
-		if req, err := c.parse(frame, DefaultLimits); !errors.Is(err, ErrUnknownKey) || req.CorrelationID != 9 || req.Body != nil {
+		req, err := c.parse(frame, DefaultLimits)
+		if !errors.Is(err, ErrUnknownKey) || req.CorrelationID != 9 || req.Body != nil {
 			t.Errorf("%s: %+v %v", KeyName(c.req.Key()), req, err)
 		}
 	}
@@ -61,7 +64,8 @@ func TestVersionsThatAControllerNoLongerTakesAreRefused(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	frame[3] = 0
-	if _, err := ParseControllerRequest(append([]byte{0x4e, 0x20, 0, 1}, frame[4:]...), DefaultLimits); !errors.Is(err, ErrUnsupportedVersion) {
+	if _, err := ParseControllerRequest(append([]byte{0x4e, 0x20, 0, 1}, frame[4:]...), DefaultLimits); !errors.Is(err,
+		ErrUnsupportedVersion) {
 		t.Errorf("Raft v1: %v", err)
 	}
 }
@@ -74,7 +78,8 @@ func TestCommonAPIsAreParsedAlikeOnBothListeners(t *testing.T) {
 		frame := AppendRequest(nil, 1, "c", randomRequest(7, int16(r.Key), r.Max))[sizePrefixLen:]
 		a, errA := ParseRequest(frame, DefaultLimits)
 		b, errB := ParseControllerRequest(frame, DefaultLimits)
-		if errA != nil || errB != nil || a.Header != b.Header || string(a.Body.AppendTo(nil)) != string(b.Body.AppendTo(nil)) {
+		if errA != nil || errB != nil || a.Header != b.Header ||
+			string(a.Body.AppendTo(nil)) != string(b.Body.AppendTo(nil)) {
 			t.Errorf("%s: %v %v", r.Key.Name(), errA, errB)
 		}
 	}

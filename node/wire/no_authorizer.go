@@ -31,7 +31,9 @@ func NoAuthorizerResponse(req kmsg.Request) kmsg.Response {
 
 // ValidACLs reports whether no type or operation in a request is UNKNOWN.
 func ValidACLs(req kmsg.Request) bool {
-	valid := func(t kmsg.ACLResourceType, p kmsg.ACLResourcePatternType, o kmsg.ACLOperation, a kmsg.ACLPermissionType) bool {
+	valid := func(
+		t kmsg.ACLResourceType, p kmsg.ACLResourcePatternType, o kmsg.ACLOperation, a kmsg.ACLPermissionType,
+	) bool {
 		return t != 0 && p != 0 && o != 0 && a != 0
 	}
 	switch req := req.(type) {

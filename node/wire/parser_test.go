@@ -16,10 +16,12 @@ func TestReusedParsersEqualParseRequest(t *testing.T) {
 			return
 		}
 		for seed := range uint64(30) {
-			frame := AppendRequest(nil, 77, fmt.Sprint("me ", seed%3), randomRequest(seed, key, version))[sizePrefixLen:]
+			frame := AppendRequest(nil, 77, fmt.Sprint("me ", seed%3),
+				randomRequest(seed, key, version))[sizePrefixLen:]
 			want, _ := ParseRequest(frame, DefaultLimits)
 			got, err := p.Parse(frame)
-			if err != nil || got.Header != want.Header || !bytes.Equal(got.Body.AppendTo(nil), want.Body.AppendTo(nil)) {
+			if err != nil || got.Header != want.Header ||
+				!bytes.Equal(got.Body.AppendTo(nil), want.Body.AppendTo(nil)) {
 				t.Fatalf("%s v%d, seed %d: %+v, %v", KeyName(key), version, seed, got, err)
 			}
 		}
@@ -40,7 +42,8 @@ func TestNamesOfAProduceOutliveItsFrame(t *testing.T) {
 		}
 		clear(frame)
 		body := got.Body.(*kmsg.ProduceRequest)
-		if said := fmt.Sprint(got.ClientID, " ", *body.TransactionID, " ", body.Topics[0].Topic); said != "client transaction topic" {
+		said := fmt.Sprint(got.ClientID, " ", *body.TransactionID, " ", body.Topics[0].Topic)
+		if said != "client transaction topic" {
 			t.Errorf("%s: %q", name, said)
 		}
 	}

@@ -22,7 +22,13 @@ const (
 )
 
 // peerNames are the names of our own APIs.
-var peerNames = map[int16]string{Raft: "Raft", MetadataPull: "MetadataPull", ReplicaLost: "ReplicaLost", Forwarded: "Forwarded", ConsumerLag: "ConsumerLag"}
+var peerNames = map[int16]string{
+	Raft:         "Raft",
+	MetadataPull: "MetadataPull",
+	ReplicaLost:  "ReplicaLost",
+	Forwarded:    "Forwarded",
+	ConsumerLag:  "ConsumerLag",
+}
 
 // peerMessage is embedded in all our own messages. They have only version 0.
 type peerMessage struct {

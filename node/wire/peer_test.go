@@ -11,9 +11,20 @@ import (
 )
 
 var (
-	someID        = [16]byte{0xa0, 15: 0xaf}
-	pullRequest   = &MetadataPullRequest{ClusterID: "c1", NodeID: 3, DirectoryID: someID, FromOffset: 258, MaxBytes: 1 << 20, WaitMillis: 500}
-	pullResponse  = &MetadataPullResponse{ErrorCode: 6, LeaderID: 2, LeaderEpoch: 7, HighWatermark: 260, Snapshot: true, SnapshotEnd: 256, SnapshotEpoch: 5, Payload: []byte{1, 2, 3}}
+	someID      = [16]byte{0xa0, 15: 0xaf}
+	pullRequest = &MetadataPullRequest{
+		ClusterID: "c1", NodeID: 3, DirectoryID: someID, FromOffset: 258, MaxBytes: 1 << 20, WaitMillis: 500,
+	}
+	pullResponse = &MetadataPullResponse{
+		ErrorCode:     6,
+		LeaderID:      2,
+		LeaderEpoch:   7,
+		HighWatermark: 260,
+		Snapshot:      true,
+		SnapshotEnd:   256,
+		SnapshotEpoch: 5,
+		Payload:       []byte{1, 2, 3},
+	}
 	lostRequest   = &ReplicaLostRequest{BrokerID: 3, BrokerEpoch: 99, TopicID: someID, Partition: 4, Leader: 5}
 	raftRequest   = &RaftRequest{Frame: []byte{1, 0, 9}}
 	peerEncodings = []struct {
@@ -25,8 +36,10 @@ var (
 		{pullResponse, "0006 00000002 00000007 0000000000000104 01 0000000000000100 00000005 00000003 010203"},
 		{lostRequest, "00000003 0000000000000063 a00000000000000000000000000000af 00000004 00000005"},
 		{&ReplicaLostResponse{ErrorCode: 77}, "004d"},
-		{&ConsumerLagRequest{Positions: []LagPosition{{someID, 4, 258, true}}}, "00000001 a00000000000000000000000000000af 00000004 0000000000000102 01"},
-		{&ConsumerLagResponse{Results: []LagResult{{6, 3, 2, 1}}}, "0000 00000001 0006 0000000000000003 0000000000000002 0000000000000001"},
+		{&ConsumerLagRequest{Positions: []LagPosition{{someID, 4, 258, true}}},
+			"00000001 a00000000000000000000000000000af 00000004 0000000000000102 01"},
+		{&ConsumerLagResponse{Results: []LagResult{{6, 3, 2, 1}}},
+			"0000 00000001 0006 0000000000000003 0000000000000002 0000000000000001"},
 	}
 )
 
@@ -65,7 +78,9 @@ func TestOurOwnRequestsComeThroughAControllersListener(t *testing.T) {
 }
 
 func TestOurOwnResponsesComeBack(t *testing.T) {
-	for req, want := range map[kmsg.Request]kmsg.Response{pullRequest: pullResponse, lostRequest: &ReplicaLostResponse{ErrorCode: 77}} {
+	for req, want := range map[kmsg.Request]kmsg.Response{
+		pullRequest: pullResponse, lostRequest: &ReplicaLostResponse{ErrorCode: 77},
+	} {
 		frame := AppendResponse(nil, 5, want)[sizePrefixLen:]
 		got, corr, err := ParseResponse(frame, req)
 		if err != nil || corr != 5 || !reflect.DeepEqual(got, want) {
@@ -119,7 +134,10 @@ func TestOnlyTheQuorumsFramesMayBeLargeAtAController(t *testing.T) {
 		key    int16
 		limits FrameLimits
 		ok     bool
-	}{{Raft, ControllerFrameLimits, true}, {MetadataPull, ControllerFrameLimits, false}, {Produce, ControllerFrameLimits, false}, {Raft, DefaultFrameLimits, false}} {
+	}{
+		{Raft, ControllerFrameLimits, true}, {MetadataPull, ControllerFrameLimits, false}, {Produce,
+			ControllerFrameLimits, false}, {Raft, DefaultFrameLimits, false},
+	} {
 		err := NewSplitter(c.limits).Feed(frameOf(c.key, size), func([]byte) { one++ })
 		if (err == nil) != c.ok {
 			t.Errorf("key %d: %v", c.key, err)
@@ -138,8 +156,11 @@ func FuzzPeerMessages(f *testing.F) {
 		for _, m := range []interface {
 			AppendTo([]byte) []byte
 			ReadFrom([]byte) error
-		}{new(RaftRequest), new(MetadataPullRequest), new(MetadataPullResponse), new(ReplicaLostRequest), new(ReplicaLostResponse),
-			new(ConsumerLagRequest), new(ConsumerLagResponse)} {
+		}{
+			new(RaftRequest), new(MetadataPullRequest), new(MetadataPullResponse), new(ReplicaLostRequest),
+			new(ReplicaLostResponse),
+			new(ConsumerLagRequest), new(ConsumerLagResponse),
+		} {
 			if m.ReadFrom(body) != nil {
 				continue
 			}

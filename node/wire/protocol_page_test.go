@@ -22,12 +22,14 @@ func TestTheProtocolPageListsTheseAPIs(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := replaceTable(t, string(old), "broker", ListedAPIs(OnBroker))
-	page = replaceTable(t, page, "controller", slices.DeleteFunc(ListedAPIs(OnController), func(a *API) bool { return a.availableOn(OnBroker) }))
+	page = replaceTable(t, page,
+		"controller", slices.DeleteFunc(ListedAPIs(OnController), func(a *API) bool { return a.availableOn(OnBroker) }))
 	if page == string(old) {
 		return
 	}
 	if !*writePage {
-		t.Fatal("docs/protocol.md differs from the APIs of this package; write it: go test ./node/wire -run ProtocolPage -write")
+		t.Fatal("docs/protocol.md differs from the APIs of this package; write it: " +
+			"go test ./node/wire -run ProtocolPage -write")
 	}
 	if err := os.WriteFile(protocolPage, []byte(page), 0o644); err != nil {
 		t.Fatal(err)
@@ -42,7 +44,8 @@ func replaceTable(t *testing.T, page, name string, rows []*API) string {
 	}
 	table := "| API | key | versions | handled by | names and ids |\n|---|---|---|---|---|\n"
 	for _, a := range rows {
-		table += fmt.Sprintf("| %s | %d | %d to %d | %v | %s |\n", kafkaName(a.Key), a.Key, a.Min, a.Max, a.Destination, strings.Join(accessEntities(a), ", "))
+		table += fmt.Sprintf("| %s | %d | %d to %d | %v | %s |\n",
+			kafkaName(a.Key), a.Key, a.Min, a.Max, a.Destination, strings.Join(accessEntities(a), ", "))
 	}
 	return before + "<!-- " + name + " -->\n" + table + "<!-- end -->" + after
 }

@@ -48,7 +48,8 @@ func TestUnknownAPIKeysAreNamed(t *testing.T) {
 
 func TestUnsupportedVersionsReturnTheHeader(t *testing.T) {
 	for _, c := range []struct{ key, version int16 }{
-		{APIVersions, 99}, {APIVersions, -1}, {Produce, 0}, {Produce, 2}, {Produce, 14}, {int16(kmsg.Fetch), 3}, {int16(kmsg.CreateTopics), 1},
+		{APIVersions, 99}, {APIVersions, -1}, {Produce, 0}, {Produce, 2}, {Produce, 14}, {int16(kmsg.Fetch), 3},
+		{int16(kmsg.CreateTopics), 1},
 	} {
 		frame := []byte{0, byte(c.key), byte(c.version >> 8), byte(c.version), 0, 0, 0, 9, 0, 1, 'a', 0}
 		req, err := ParseRequest(frame, DefaultLimits)
@@ -116,7 +117,8 @@ func TestEveryAPIHasASchemaOfAllItsVersions(t *testing.T) {
 			t.Errorf("%d: kmsg has versions up to %d, the table lists %d", r.Key, req.MaxVersion(), r.Max)
 		}
 		for v := r.Min; v <= r.Max; v++ {
-			if req.SetVersion(v); req.IsFlexible() != (v >= r.request.flexible) {
+			req.SetVersion(v)
+			if req.IsFlexible() != (v >= r.request.flexible) {
 				t.Errorf("%d v%d: flexible %v", r.Key, v, req.IsFlexible())
 			}
 		}

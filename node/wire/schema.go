@@ -85,7 +85,9 @@ func (f field) optional() field { f.isPointer, f.nullable = true, 0; return f }
 // structs is an array of structs that kmsg decodes to []T.
 func structs[T any](sub ...field) field {
 	var t T
-	return field{kind: kindArray, max: always, nullable: never, size: int(unsafe.Sizeof(t)), element: &fields{list: sub}}
+	return field{
+		kind: kindArray, max: always, nullable: never, size: int(unsafe.Sizeof(t)), element: &fields{list: sub},
+	}
 }
 
 // values is an array of strings or numbers that kmsg decodes to []T.

@@ -24,7 +24,8 @@ func HostOf(peer string) string {
 	if at, err := netip.ParseAddrPort(peer); err == nil {
 		addr = at.Addr()
 	}
-	switch addr = addr.Unmap(); {
+	addr = addr.Unmap()
+	switch {
 	case !addr.IsValid():
 		name, _, _ := strings.Cut(peer, ":")
 		return name

@@ -74,7 +74,9 @@ const MaxResponse = 128 << 20
 
 // NewResponseSplitter returns a Splitter for the responses of another node.
 func NewResponseSplitter() *Splitter {
-	return &Splitter{limits: FrameLimits{Produce: MaxResponse, Other: MaxResponse}, minSize: minResponse, allocate: newBuffer}
+	return &Splitter{
+		limits: FrameLimits{Produce: MaxResponse, Other: MaxResponse}, minSize: minResponse, allocate: newBuffer,
+	}
 }
 
 // Buffer returns the buffer for the next read. It is empty only if Frame has complete frames to
@@ -156,7 +158,8 @@ func (s *Splitter) readPrefix() error {
 		return nil
 	}
 	size := int32(binary.BigEndian.Uint32(have))
-	if most := max(s.limits.Produce, s.limits.Raft, s.limits.Forwarded, s.limits.Other); int(size) < s.minSize || int(size) > most {
+	most := max(s.limits.Produce, s.limits.Raft, s.limits.Forwarded, s.limits.Other)
+	if int(size) < s.minSize || int(size) > most {
 		return &FrameError{Size: size, Min: s.minSize, Key: -1, Limit: most}
 	}
 	if len(have) < sizePrefixLen+keyLen {

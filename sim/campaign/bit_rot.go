@@ -15,7 +15,9 @@ import (
 // after a power cut, or by the final read, depending on the seed.
 func (k *Params) setBitRot(rng *rand.Rand) {
 	k.Faults, k.Workload.Log.Consumers = true, nil
-	k.Cluster.ScrubInterval, k.Cluster.CheckpointInterval, k.Cluster.MaxReplicaLag = 100*time.Millisecond, 100*time.Millisecond, 30*time.Second
+	k.Cluster.ScrubInterval = 100 * time.Millisecond
+	k.Cluster.CheckpointInterval = 100 * time.Millisecond
+	k.Cluster.MaxReplicaLag = 30 * time.Second
 	k.Workload.Length = max(k.Workload.Length, 3*time.Second)
 	switch rng.IntN(3) {
 	case 0:
@@ -31,14 +33,22 @@ func (k *Params) setBitRot(rng *rand.Rand) {
 func bitRotPlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 	node := rng.IntN(k.Cluster.Brokers)
 	for range 1 + rng.IntN(4) {
-		plan = append(plan, faults.Fault{Kind: faults.FlipRecord, On: node, At: world.RandomBelow(rng, k.Workload.Length/2), Bit: rng.Uint64()})
+		plan = append(plan, faults.Fault{
+			Kind: faults.FlipRecord, On: node, At: world.RandomBelow(rng, k.Workload.Length/2), Bit: rng.Uint64(),
+		})
 	}
 	if k.Cluster.ScrubInterval == 0 { // nothing repairs the records before the power cut at the end
 		return plan
 	}
 	for range 3 {
 		at := world.RandomBelow(rng, k.Workload.Length)
-		plan = append(plan, faults.Fault{Kind: faults.DiskSlow, On: rng.IntN(k.Cluster.Brokers), At: at, Until: at + 500*time.Millisecond, Delay: 20 * time.Millisecond})
+		plan = append(plan, faults.Fault{
+			Kind:  faults.DiskSlow,
+			On:    rng.IntN(k.Cluster.Brokers),
+			At:    at,
+			Until: at + 500*time.Millisecond,
+			Delay: 20 * time.Millisecond,
+		})
 		plan = append(plan, faults.Fault{Kind: faults.Reset, On: rng.IntN(30), At: at})
 	}
 	for _, kind := range []faults.Kind{faults.Crash, faults.PowerCut} { // repaired records must survive both
@@ -46,7 +56,12 @@ func bitRotPlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 		plan = append(plan, faults.Fault{Kind: kind, On: node, At: at, Delay: world.RandomBelow(rng, time.Second)})
 		if k.Cluster.MinISR > 1 && k.Cluster.Replicas > 2 {
 			other := (node + 1) % k.Cluster.Brokers
-			plan = append(plan, faults.Fault{Kind: faults.PowerCut, On: other, At: at + 100*time.Millisecond, Delay: world.RandomBelow(rng, time.Second)})
+			plan = append(plan, faults.Fault{
+				Kind:  faults.PowerCut,
+				On:    other,
+				At:    at + 100*time.Millisecond,
+				Delay: world.RandomBelow(rng, time.Second),
+			})
 		}
 	}
 	return plan
@@ -57,7 +72,9 @@ func bitRotPlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 // checksum does not cover the base offset of a batch: if that is damaged, the records appear
 // beyond the high watermark and are missing at their own offsets.
 func onlyBitRotReads(r *checker.Result) bool {
-	beyond := slices.ContainsFunc(r.Counts, func(n checker.AnomalyCount) bool { return n.Name == "past-high-watermark" })
+	beyond := slices.ContainsFunc(r.Counts, func(n checker.AnomalyCount) bool {
+		return n.Name == "past-high-watermark"
+	})
 	rot := beyond
 	for _, n := range r.Counts {
 		rot = rot || n.Name == "corrupt-read"

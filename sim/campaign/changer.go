@@ -21,7 +21,9 @@ type Changer struct {
 
 // NewChanger returns the Changer of a run whose topics exist.
 func NewChanger(w *world.World, k Params, clients *workload.Driver) *Changer {
-	return &Changer{Recreator: clients.NewRecreator(), w: w, voters: k.Cluster.Voters(), sendToAny: clients.NewSender("changer")}
+	return &Changer{
+		Recreator: clients.NewRecreator(), w: w, voters: k.Cluster.Voters(), sendToAny: clients.NewSender("changer"),
+	}
 }
 
 // Fence sends heartbeats in the name of a broker: one that asks for a fence, and after d one that does not. The
@@ -47,7 +49,11 @@ func (c *Changer) Fence(n *world.Node, d time.Duration) {
 // sendHeartbeat sends a heartbeat to all voters. The responses are ignored.
 func (c *Changer) sendHeartbeat(b meta.Broker, wantFence bool) {
 	req := kmsg.NewPtrBrokerHeartbeatRequest()
-	req.Version, req.BrokerID, req.BrokerEpoch, req.CurrentMetadataOffset, req.WantFence = 1, b.ID, b.Epoch, b.Epoch, wantFence
+	req.Version = 1
+	req.BrokerID = b.ID
+	req.BrokerEpoch = b.Epoch
+	req.CurrentMetadataOffset = b.Epoch
+	req.WantFence = wantFence
 	b.FullDirs.AddTo(req)
 	meta.AddLogEnds(req, nil)
 	for _, index := range c.voters {

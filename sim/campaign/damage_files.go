@@ -24,9 +24,11 @@ func (k *Params) drawFileDamage(rng *rand.Rand) {
 // setFileDamage sets the parameters for damaged files, with the loss budget of T2.
 func (k *Params) setFileDamage(rng *rand.Rand) {
 	k.Cluster.MinISR = 2 + rng.IntN(int(k.Cluster.Replicas)-1)
-	k.Cluster.SessionTimeout = min(k.Cluster.SessionTimeout, 2*time.Second)  // a restarted node can register again soon
-	k.Cluster.ScrubInterval = 500 * time.Millisecond                         // only a scrub detects damage under a running process
-	k.Cluster.Journal = cluster.Journal{Bytes: 1 << 20, BatchBytes: 1 << 16} // only the journal shows that records of the last second are missing
+	k.Cluster.SessionTimeout = min(k.Cluster.SessionTimeout, 2*time.Second) // a restarted node can register again soon
+	// only a scrub detects damage under a running process
+	k.Cluster.ScrubInterval = 500 * time.Millisecond
+	// only the journal shows that records of the last second are missing
+	k.Cluster.Journal = cluster.Journal{Bytes: 1 << 20, BatchBytes: 1 << 16}
 	k.Losses = LossLimits{MaxNodes: k.Cluster.MinISR - 1, DamagedFiles: true}
 	k.Cluster.SeparateMetadataDir = true
 	if rng.IntN(4) == 0 {
@@ -46,7 +48,12 @@ func (k *Params) drawHealthyNode(rng *rand.Rand) {
 // fileDamagePlan draws which files are damaged, how and when. Damage that can lose records is
 // delayed during the run until the loss budget allows it.
 func fileDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
-	b := faults.Budget{Nodes: k.Cluster.Brokers, Horizon: k.Workload.Length * 3 / 4, MaxDowntime: 500 * time.Millisecond, Targets: faults.PartitionFiles}
+	b := faults.Budget{
+		Nodes:       k.Cluster.Brokers,
+		Horizon:     k.Workload.Length * 3 / 4,
+		MaxDowntime: 500 * time.Millisecond,
+		Targets:     faults.PartitionFiles,
+	}
 	for range 1 + rng.IntN(6) {
 		first := drawDamage(rng, b)
 		nodes := 1
@@ -59,8 +66,10 @@ func fileDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 			}
 			f := first
 			f.On, f.Bit = node, rng.Uint64()
-			if f.File.Target == faults.Properties && (f.File.Action == faults.Truncate || f.File.Action == faults.Empty) {
-				f.File.Action = faults.Delete // a node refuses to start with a damaged meta.properties until an operator deletes it
+			if f.File.Target == faults.Properties &&
+				(f.File.Action == faults.Truncate || f.File.Action == faults.Empty) {
+				// a node refuses to start with a damaged meta.properties until an operator deletes it
+				f.File.Action = faults.Delete
 			}
 			plan = append(plan, f)
 			nodes--
@@ -76,7 +85,10 @@ func drawDamage(rng *rand.Rand, b faults.Budget) faults.Fault {
 		return b.DrawKind(rng, damageKind(rng))
 	}
 	f := b.DrawKind(rng, faults.FileDamage)
-	f.File = faults.Damage{Action: world.OneOf(rng, faults.Delete, faults.Empty), Target: world.OneOf(rng, faults.Segment, faults.Segments, faults.PartitionDir)}
+	f.File = faults.Damage{
+		Action: world.OneOf(rng, faults.Delete, faults.Empty),
+		Target: world.OneOf(rng, faults.Segment, faults.Segments, faults.PartitionDir),
+	}
 	return f
 }
 
@@ -94,5 +106,7 @@ func damagesOpenFiles(p faults.Plan) bool {
 // records. This is allowed if a file was changed while a process had it open: consumers detect
 // the damage by the checksum.
 func onlyCorruptReads(r *checker.Result) bool {
-	return !slices.ContainsFunc(r.Counts, func(n checker.AnomalyCount) bool { return n.Name != "corrupt-read" && n.Name != "unseen" })
+	return !slices.ContainsFunc(r.Counts, func(n checker.AnomalyCount) bool {
+		return n.Name != "corrupt-read" && n.Name != "unseen"
+	})
 }

@@ -21,7 +21,12 @@ func quorumPlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 		return nil
 	}
 	victim := voters[rng.IntN(len(voters))]
-	b := faults.Budget{Nodes: k.Cluster.Nodes(), Horizon: k.Workload.Length * 3 / 4, MaxDowntime: 500 * time.Millisecond, Targets: faults.QuorumFiles}
+	b := faults.Budget{
+		Nodes:       k.Cluster.Nodes(),
+		Horizon:     k.Workload.Length * 3 / 4,
+		MaxDowntime: 500 * time.Millisecond,
+		Targets:     faults.QuorumFiles,
+	}
 	for range 1 + rng.IntN(3) {
 		f := b.DrawKind(rng, damageKind(rng))
 		f.On = victim
@@ -51,13 +56,14 @@ func quorumKeepsAll(w *world.World, voters []int, f faults.Fault) bool {
 			continue
 		}
 		end, _ := metadataLogEnd(w.Nodes()[place])
-		if end.epoch == 0 || common.epoch > 0 && end != common {
+		if end.epoch == 0 || (common.epoch > 0 && end != common) {
 			return false
 		}
 		common = end
 	}
 	end, term := metadataLogEnd(n)
-	return term <= common.epoch && (end.epoch < common.epoch || end.epoch == common.epoch && end.offset <= common.offset)
+	return term <= common.epoch &&
+		(end.epoch < common.epoch || (end.epoch == common.epoch && end.offset <= common.offset))
 }
 
 // logEnd is the end of a metadata log. Logs with the same end have the same entries.

@@ -30,7 +30,8 @@ func worldWithVoters(t *testing.T, term int, entries ...int) *world.World {
 			log = append(log, batch...)
 		}
 		n.Disk().WriteFile(world.DataDir+"/__cluster_metadata-0/0.log", log)
-		n.Disk().WriteFile(world.DataDir+"/__cluster_metadata-0/quorum-state", fmt.Appendf(nil, `{"leaderEpoch":%d}`, term))
+		n.Disk().WriteFile(world.DataDir+"/__cluster_metadata-0/quorum-state",
+			fmt.Appendf(nil, `{"leaderEpoch":%d}`, term))
 	}
 	w.RunFor(time.Second)
 	return w

@@ -29,12 +29,13 @@ import (
 // if it does not, the run has exceeded the budget. If the limits name an OutsideISR node, the
 // losses wait until this node is outside every ISR.
 type LossBudget struct {
-	w                   *world.World
-	params              Params
-	clients             *workload.Driver
-	limits              LossLimits
-	lostNodes           map[int]bool     // indexes of nodes that lost storage since all replicas were last in sync
-	truncatedNodes      map[int]bool     // nodes whose metadata do not show whether they have recovered the lost records
+	w         *world.World
+	params    Params
+	clients   *workload.Driver
+	limits    LossLimits
+	lostNodes map[int]bool // indexes of nodes that lost storage since all replicas were last in sync
+	// nodes whose metadata do not show whether they have recovered the lost records
+	truncatedNodes      map[int]bool
 	incarnations        map[int]env.UUID // by node index: the process that was registered when the node lost storage
 	lossTime            time.Duration
 	count               int
@@ -83,11 +84,12 @@ func (l *LossBudget) allow(f faults.Fault) bool {
 	im := l.w.NewestImage()
 	n := l.w.Nodes()[f.On]
 	isRestored := f.File.Action == faults.Restore
-	if (isRestored && hasCurrentStorageMark(n, f, im)) || ((isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
+	if (isRestored && hasCurrentStorageMark(n, f, im)) ||
+		((isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
 		return false
 	}
 	switch {
-	case l.limits == LossLimits{} || l.count > 0 && l.lossTime == now && l.limits.HealthyNode+l.limits.OutsideISR > 0:
+	case l.limits == LossLimits{} || (l.count > 0 && l.lossTime == now && l.limits.HealthyNode+l.limits.OutsideISR > 0):
 	case im == nil:
 		return false
 	case l.limits.OutsideISR > 0:
@@ -111,7 +113,8 @@ func (l *LossBudget) allow(f faults.Fault) bool {
 	if f.Kind == faults.Chop {
 		l.truncatedNodes[f.On] = true
 	}
-	if l.count++; l.limits.HealthyNode > 0 {
+	l.count++
+	if l.limits.HealthyNode > 0 {
 		l.healthyNodeRequired = true
 		l.monitorHealthyNode()
 	}
@@ -126,7 +129,8 @@ func hasCurrentManifest(n *world.Node) bool {
 
 // removesRecords reports whether a fault damages files that have records.
 func removesRecords(f faults.Fault) bool {
-	return f.Kind.DamagesFiles() && slices.Contains([]faults.Target{faults.Segment, faults.Segments, faults.PartitionDir}, f.File.Target)
+	return f.Kind.DamagesFiles() &&
+		slices.Contains([]faults.Target{faults.Segment, faults.Segments, faults.PartitionDir}, f.File.Target)
 }
 
 // hasCurrentStorageMark reports whether the copy from which a fault restores has the storage mark that the
@@ -146,7 +150,8 @@ const monitorInterval = 5 * time.Millisecond
 
 // monitorHealthyNode calls checkHealthyNode regularly until all replicas are in sync again.
 func (l *LossBudget) monitorHealthyNode() {
-	if l.checkHealthyNode(); l.healthyNodeRequired {
+	l.checkHealthyNode()
+	if l.healthyNodeRequired {
 		l.w.After(monitorInterval, l.monitorHealthyNode)
 	}
 }
@@ -165,7 +170,8 @@ func (l *LossBudget) checkHealthyNode() {
 	}
 	l.eachPartition(im, func(name string, p *meta.Partition) {
 		if id := int32(l.limits.HealthyNode); !slices.Contains(p.ISR, id) && !slices.Contains(p.ELR, id) {
-			l.violation = fmt.Sprintf("at %v the node with the last healthy replica left the ISR and ELR of %s-%d", l.w.Now(), name, p.Index)
+			l.violation = fmt.Sprintf("at %v the node with the last healthy replica left the ISR and ELR of %s-%d",
+				l.w.Now(), name, p.Index)
 		}
 	})
 }
@@ -176,7 +182,8 @@ func (l *LossBudget) isFullyReplicated(im *meta.Image) bool {
 	if l.limits.DamagedFiles && l.incompleteAt > 0 && l.w.Now() < l.incompleteAt+recheckInterval {
 		return false // reading the disks is slow
 	}
-	if l.incompleteAt = 0; !l.allReplicasComplete(im) {
+	l.incompleteAt = 0
+	if !l.allReplicasComplete(im) {
 		l.incompleteAt = l.w.Now()
 		return false
 	}
@@ -191,7 +198,9 @@ const recheckInterval = 25 * time.Millisecond
 // from their losses.
 func (l *LossBudget) allReplicasComplete(im *meta.Image) bool {
 	full := true
-	l.eachPartition(im, func(_ string, p *meta.Partition) { full = full && p.Leader >= 0 && len(p.ISR) == len(p.Replicas) })
+	l.eachPartition(im, func(_ string, p *meta.Partition) {
+		full = full && p.Leader >= 0 && len(p.ISR) == len(p.Replicas)
+	})
 	for place := range l.params.Cluster.Brokers {
 		if l.lostNodes[place] && !l.truncatedNodes[place] && !(l.isReregistered(im, place) && l.isRepaired(im, place)) {
 			return false

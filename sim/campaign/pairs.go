@@ -37,7 +37,9 @@ func features() (all []feature) {
 		feature{"knobs", func(k Params) bool { return len(k.KnobSimplifications()) > 0 }, never},
 		feature{"idle-logs", func(k Params) bool { return k.Cluster.IdleTimeout > 0 }, never},
 		feature{"log-dirs", func(k Params) bool { return k.Cluster.LogDirs > 1 }, logDirsConflict},
-		feature{"reassignments", func(k Params) bool { return k.Workload.Admin.ReassignEvery > 0 }, reassignmentConflict},
+		feature{
+			"reassignments", func(k Params) bool { return k.Workload.Admin.ReassignEvery > 0 }, reassignmentConflict,
+		},
 		feature{"deletion", deletesRecords, deletionConflict})
 }
 

@@ -17,7 +17,8 @@ func TestEachFeatureMeetsEachFaultOrHasAReason(t *testing.T) {
 			for _, x := range features() {
 				pair := Pair{x.name, fault}
 				if isDrawn, reason := possible.Drawn[pair] > 0, possible.Reason[pair]; isDrawn == (reason != "") {
-					t.Errorf("%v: %v is drawn %d times; reason against it: %q", c.Campaign, pair, possible.Drawn[pair], reason)
+					t.Errorf("%v: %v is drawn %d times; reason against it: %q",
+						c.Campaign, pair, possible.Drawn[pair], reason)
 				}
 			}
 		}
@@ -33,7 +34,9 @@ func TestTheTableOfPairsHasCountsAndReasons(t *testing.T) {
 		row := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, " "+fault+" ") })
 		return strings.Fields(lines[row])[slices.Index(strings.Fields(lines[0]), feature)-1]
 	}
-	got := []string{cell("groups", "wipe-logs"), cell("groups", "crash"), cell("groups", "pause"), cell("deletion", "crash")}
+	got := []string{
+		cell("groups", "wipe-logs"), cell("groups", "crash"), cell("groups", "pause"), cell("deletion", "crash"),
+	}
 	isReason := func(line string) bool { return strings.HasPrefix(line, got[3]+" impossible: the checks distinguish") }
 	if !slices.Equal(got[:3], []string{"2", "1", "0"}) || !slices.ContainsFunc(lines, isReason) {
 		t.Errorf("cells %v of\n%s", got, strings.Join(lines, "\n"))

@@ -47,7 +47,8 @@ func delayedMessagesPlan(rng *rand.Rand, k Params, f faults.Fault) faults.Plan {
 	late.At, late.Until = f.At-200*time.Millisecond, f.At+time.Millisecond
 	late.Delay = 300*time.Millisecond + world.RandomBelow(rng, 600*time.Millisecond)
 	again := f
-	again.At, again.Delay = f.At+f.Delay+world.RandomBelow(rng, time.Second), time.Millisecond+world.RandomBelow(rng, 20*time.Millisecond)
+	again.At = f.At + f.Delay + world.RandomBelow(rng, time.Second)
+	again.Delay = time.Millisecond + world.RandomBelow(rng, 20*time.Millisecond)
 	return faults.Plan{late, again}
 }
 
@@ -113,8 +114,9 @@ func clusterBudget(k Params) faults.Budget {
 		MaxDowntime: time.Second, MaxDuration: k.Workload.Length / 2,
 		Max: map[faults.Kind]int{
 			faults.PowerCut: 2 * n, faults.Crash: 2 * n, faults.Stop: n, faults.Pause: n,
-			faults.EIOSync: 1, faults.EIOWrite: 1, faults.EIORead: 1, faults.FlipIndex: 40, faults.DiskFull: 2, faults.DiskSlow: 2,
-			faults.Clock: 1, faults.Drift: 2, faults.Reset: 6,
+			faults.EIOSync: 1, faults.EIOWrite: 1, faults.EIORead: 1, faults.FlipIndex: 40, faults.DiskFull: 2,
+			faults.DiskSlow: 2,
+			faults.Clock:    1, faults.Drift: 2, faults.Reset: 6,
 			faults.Partition: 3, faults.Block: 3, faults.DelayLink: 2, faults.ClogLink: 2,
 		},
 	}

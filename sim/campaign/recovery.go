@@ -148,7 +148,9 @@ func (r *Recovery) rebuild(others []*world.Node) {
 			return err
 		}
 		t.Out().Logf(env.Info, "%v", plan)
-		if slices.ContainsFunc(plan.Partitions, func(p recovery.Partition) bool { return p.Outcome == recovery.Offline }) {
+		if slices.ContainsFunc(plan.Partitions, func(p recovery.Partition) bool {
+			return p.Outcome == recovery.Offline
+		}) {
 			r.Operator.mustElect = true
 		}
 		_, err = recovery.Apply(t, b, plan, w.Rand)

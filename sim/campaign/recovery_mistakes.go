@@ -26,7 +26,9 @@ func checkRefusals(correct recovery.Request) error {
 		make    func(*recovery.Request)
 	}{
 		{"the file of the node itself", true, func(q *recovery.Request) { q.Others = append(q.Others, q.Own) }},
-		{"the file of another cluster", hasClusterID, func(q *recovery.Request) { q.Others = append(q.Others, &other) }},
+		{"the file of another cluster", hasClusterID, func(q *recovery.Request) {
+			q.Others = append(q.Others, &other)
+		}},
 		{"the metadata of an unknown node", true, func(q *recovery.Request) { q.MetadataOf = &other.NodeID }},
 		{"an empty node without any file", correct.Own.IsEmpty(), func(q *recovery.Request) { q.Others = nil }},
 	} {
@@ -56,7 +58,8 @@ func checkTruncatedFile(file []byte) error {
 func (r *Recovery) checkAdvice(req recovery.Request, plan *recovery.Plan) error {
 	for _, i := range r.Params.Cluster.Voters() {
 		address := world.Addr(i, world.Controller)
-		if i != r.chosen.Index() && !(slices.Contains(req.ControllerAddresses(), address) && strings.Contains(plan.NextSteps(), address)) {
+		if i != r.chosen.Index() &&
+			!(slices.Contains(req.ControllerAddresses(), address) && strings.Contains(plan.NextSteps(), address)) {
 			return fmt.Errorf("%w a plan without the voter at %s", errAccepted, address)
 		}
 	}

@@ -19,7 +19,8 @@ var sameDamageTargets = []faults.Target{
 }
 
 // drawSameDamage selects the same damage on all nodes in a third of the default runs that have faults,
-// one log directory and no other loss of storage. Records are not deleted: they may come back with a lost recovery point.
+// one log directory and no other loss of storage. Records are not deleted: they may come back with a lost recovery
+// point.
 func (k *Params) drawSameDamage(rng *rand.Rand) {
 	if k.Campaign != Default || !k.Faults || k.Losses.AllowLoss() || k.Cluster.LogDirs > 1 || rng.IntN(3) > 0 {
 		return
@@ -67,7 +68,8 @@ func (o *Operator) electLongestLogs() {
 	for t := range im.Topics() {
 		for _, p := range t.Partitions {
 			if p.HasNoEligibleReplica() && !slices.ContainsFunc(p.Replicas, isOffline) {
-				req.Topics = append(req.Topics, kmsg.ElectLeadersRequestTopic{Topic: t.Name, Partitions: []int32{p.Index}})
+				req.Topics = append(req.Topics,
+					kmsg.ElectLeadersRequestTopic{Topic: t.Name, Partitions: []int32{p.Index}})
 			}
 		}
 	}

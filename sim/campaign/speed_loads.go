@@ -16,7 +16,16 @@ import (
 func LightLoad(length time.Duration) Params {
 	k := loadParams(length, 1, 3)
 	k.Workload.Log.Producers[0].Interval, k.Workload.Log.Producers[0].Padding = 200*time.Millisecond, 100
-	k.Workload.Log.Consumers = []workload.ConsumerParams{{Version: 12, MaxBytes: 1 << 20, MaxPartitionBytes: 1 << 20, MaxWait: 500 * time.Millisecond, Interval: 200 * time.Millisecond, FetchSessions: true}}
+	k.Workload.Log.Consumers = []workload.ConsumerParams{
+		{
+			Version:           12,
+			MaxBytes:          1 << 20,
+			MaxPartitionBytes: 1 << 20,
+			MaxWait:           500 * time.Millisecond,
+			Interval:          200 * time.Millisecond,
+			FetchSessions:     true,
+		},
+	}
 	return k
 }
 
@@ -26,7 +35,14 @@ func HeavyLoad(length time.Duration) Params {
 	p := k.Workload.Log.Producers[0]
 	p.InFlight, p.Records, p.Padding, p.Interval, p.Idempotent, p.Retries = 5, 8, 900, time.Millisecond, true, true
 	k.Workload.Log.Producers = []workload.ProducerParams{p, p, p}
-	c := workload.ConsumerParams{Version: 12, MaxBytes: 1 << 20, MaxPartitionBytes: 1 << 20, MaxWait: 100 * time.Millisecond, Interval: time.Millisecond, FetchSessions: true}
+	c := workload.ConsumerParams{
+		Version:           12,
+		MaxBytes:          1 << 20,
+		MaxPartitionBytes: 1 << 20,
+		MaxWait:           100 * time.Millisecond,
+		Interval:          time.Millisecond,
+		FetchSessions:     true,
+	}
 	k.Workload.Log.Consumers = []workload.ConsumerParams{c, c}
 	return k
 }
@@ -38,7 +54,9 @@ func loadParams(length time.Duration, shards int, partitions int32) Params {
 			Brokers: 3, Shards: []int{shards, shards, shards}, Replicas: 3, MinISR: 2, SessionTimeout: 9 * time.Second,
 			MaxReplicaLag: 30 * time.Second, MaxFetchWait: 500 * time.Millisecond, FetchBackoff: time.Second,
 		},
-		Workload: workload.Params{Topics: 1, Partitions: partitions, SegmentBytes: 1 << 20, IndexInterval: 4096, Length: length},
+		Workload: workload.Params{
+			Topics: 1, Partitions: partitions, SegmentBytes: 1 << 20, IndexInterval: 4096, Length: length,
+		},
 	}
 	k.Workload.Log.Producers = []workload.ProducerParams{{
 		Version: 12, Acks: -1, InFlight: 1, Records: 1, Codec: record.None,

@@ -45,7 +45,9 @@ func drawTriggeredFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	if k.Workload.SegmentBytes <= 4<<10 {
 		for range 1 + rng.IntN(3) { // a full disk truncates a log while one of its syncs hangs
 			node, at := rng.IntN(k.Cluster.Brokers), world.RandomBelow(rng, k.Workload.Length*3/4)
-			plan = append(plan, faults.Fault{Kind: faults.EIOLate, On: node, At: at, Trigger: "sync:log", Delay: 150 * time.Millisecond},
+			plan = append(plan, faults.Fault{
+				Kind: faults.EIOLate, On: node, At: at, Trigger: "sync:log", Delay: 150 * time.Millisecond,
+			},
 				faults.Fault{Kind: faults.NoSpace, On: node, At: at, Trigger: world.RollTrigger})
 		}
 	}
@@ -53,7 +55,13 @@ func drawTriggeredFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 		add("", faults.FileLimit, faults.SpaceLimit)
 	}
 	for node := range k.Cluster.Brokers {
-		plan = append(plan, faults.Fault{Kind: faults.Crash, On: node, Trigger: world.RevokeTrigger, At: world.RandomBelow(rng, k.Workload.Length/4), Delay: 20 * time.Millisecond})
+		plan = append(plan, faults.Fault{
+			Kind:    faults.Crash,
+			On:      node,
+			Trigger: world.RevokeTrigger,
+			At:      world.RandomBelow(rng, k.Workload.Length/4),
+			Delay:   20 * time.Millisecond,
+		})
 	}
 	return plan
 }
@@ -75,7 +83,8 @@ func drawCleanerFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 	for range 2 * len(k.Workload.Compaction.Writers) {
 		kind := world.OneOf(rng, faults.EIO, faults.NoSpace, faults.Crash, faults.PowerCut, faults.PowerCut)
 		f := b.DrawKind(rng, kind)
-		f.Trigger = world.OneOf(rng, "write:cleaned", "sync:cleaned", "rename:cleaned", "remove:log", "rename:swap", "write:cleaner-checkpoint", "rename:cleaner-checkpoint")
+		f.Trigger = world.OneOf(rng, "write:cleaned", "sync:cleaned", "rename:cleaned", "remove:log", "rename:swap",
+			"write:cleaner-checkpoint", "rename:cleaner-checkpoint")
 		plan = append(plan, f)
 	}
 	return plan

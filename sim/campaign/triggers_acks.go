@@ -21,13 +21,18 @@ var acknowledgements = []struct {
 	{world.AckTrigger, "Produce", faults.Lag, 3, false},
 	{world.AckTrigger, "Fetch ListOffsets", faults.Lag, 12, false},
 	{world.AckTrigger, "DeleteRecords OffsetCommit TxnOffsetCommit EndTxn", faults.Lag, 4, false},
-	{world.AckTrigger, "AddPartitionsToTxn AddOffsetsToTxn WriteTxnMarkers DeleteGroups OffsetDelete", faults.Lag, 6, false},
+	{world.AckTrigger, "AddPartitionsToTxn AddOffsetsToTxn WriteTxnMarkers DeleteGroups OffsetDelete",
+		faults.Lag, 6, false},
 	{world.AckTrigger, "OffsetFetch Heartbeat LeaveGroup", faults.Lag, 12, false},
 	{world.AckTrigger, "InitProducerID JoinGroup SyncGroup ConsumerGroupHeartbeat", faults.Lag, 8, true},
-	{world.AckTrigger, "CreateTopics DeleteTopics CreatePartitions AlterPartitionAssignments ElectLeaders", faults.LagMetadata, 12, false},
-	{world.AckTrigger, "AlterConfigs IncrementalAlterConfigs CreateACLs DeleteACLs AlterClientQuotas", faults.LagMetadata, 8, false},
-	{world.AckTrigger, "AlterUserSCRAMCredentials UpdateFeatures UnregisterBroker AddRaftVoter RemoveRaftVoter", faults.LagMetadata, 6, false},
-	{world.AckTrigger, "AlterPartition BrokerRegistration AssignReplicasToDirs ReplicaLost", faults.LagMetadata, 8, false},
+	{world.AckTrigger, "CreateTopics DeleteTopics CreatePartitions AlterPartitionAssignments ElectLeaders",
+		faults.LagMetadata, 12, false},
+	{world.AckTrigger, "AlterConfigs IncrementalAlterConfigs CreateACLs DeleteACLs AlterClientQuotas",
+		faults.LagMetadata, 8, false},
+	{world.AckTrigger, "AlterUserSCRAMCredentials UpdateFeatures UnregisterBroker AddRaftVoter RemoveRaftVoter",
+		faults.LagMetadata, 6, false},
+	{world.AckTrigger, "AlterPartition BrokerRegistration AssignReplicasToDirs ReplicaLost",
+		faults.LagMetadata, 8, false},
 	{world.AckTrigger, "BrokerHeartbeat MetadataPull", faults.LagMetadata, 16, false},
 	{world.AckTrigger, "AllocateProducerIDs", faults.LagMetadata, 8, true},
 	{world.SendTrigger, world.ReplicaFetch, faults.Lag, 12, false},
@@ -49,7 +54,8 @@ func drawAckFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 			if x.isEarly && rng.IntN(2) == 0 {
 				at = 0
 			}
-			delay, failure := k.drawDelay(rng, x.lag), k.drawFailure(rng, x.lag == faults.Lag && x.trigger == world.AckTrigger)
+			delay := k.drawDelay(rng, x.lag)
+			failure := k.drawFailure(rng, x.lag == faults.Lag && x.trigger == world.AckTrigger)
 			delay.Trigger, failure.Trigger = world.RequestTrigger+name, x.trigger+name
 			if x.trigger == world.SendTrigger {
 				delay.Trigger = failure.Trigger // and the failure follows the next one
@@ -62,14 +68,23 @@ func drawAckFaults(rng *rand.Rand, k Params) (plan faults.Plan) {
 
 // mayHaveRequest reports false for requests between nodes in a run with one node. This only keeps plans short.
 func (k Params) mayHaveRequest(name string) bool {
-	betweenNodes := []string{"AlterPartition", "BrokerRegistration", "BrokerHeartbeat", "AssignReplicasToDirs", "AllocateProducerIDs", "MetadataPull", "UnregisterBroker"}
-	isBetweenNodes := strings.Contains(name, "Raft") || strings.HasPrefix(name, "Replica") || slices.Contains(betweenNodes, name)
+	betweenNodes := []string{
+		"AlterPartition", "BrokerRegistration", "BrokerHeartbeat", "AssignReplicasToDirs", "AllocateProducerIDs",
+		"MetadataPull", "UnregisterBroker",
+	}
+	isBetweenNodes := strings.Contains(name, "Raft") || strings.HasPrefix(name, "Replica") ||
+		slices.Contains(betweenNodes, name)
 	return k.Cluster.Brokers > 1 || !isBetweenNodes
 }
 
 // drawDelay draws a fault that lets one follower or all lag, or makes a disk slow.
 func (k Params) drawDelay(rng *rand.Rand, lag faults.Kind) faults.Fault {
-	f := faults.Fault{Kind: lag, On: faults.AllNodes, Until: 300 * time.Millisecond, Delay: 10*time.Millisecond + world.RandomBelow(rng, 30*time.Millisecond)}
+	f := faults.Fault{
+		Kind:  lag,
+		On:    faults.AllNodes,
+		Until: 300 * time.Millisecond,
+		Delay: 10*time.Millisecond + world.RandomBelow(rng, 30*time.Millisecond),
+	}
 	switch {
 	case k.Cluster.Brokers == 1 || rng.IntN(6) == 0:
 		f.Kind, f.On, f.Delay = faults.DiskSlow, k.drawVictim(rng), f.Delay/8
@@ -86,7 +101,11 @@ func (k Params) drawDelay(rng *rand.Rand, lag faults.Kind) faults.Fault {
 // drawFailure draws what happens to a node after its acknowledgement. isLeader means that it leads the partition
 // whose records it has acknowledged.
 func (k Params) drawFailure(rng *rand.Rand, isLeader bool) faults.Fault {
-	f := faults.Fault{Kind: faults.PowerCut, On: k.drawVictim(rng), Delay: time.Millisecond + world.RandomBelow(rng, 200*time.Millisecond)}
+	f := faults.Fault{
+		Kind:  faults.PowerCut,
+		On:    k.drawVictim(rng),
+		Delay: time.Millisecond + world.RandomBelow(rng, 200*time.Millisecond),
+	}
 	switch choice := rng.IntN(8); {
 	case k.Cluster.Brokers == 1 || k.Losses.HealthyNode > 0:
 	case choice == 0:

@@ -14,14 +14,19 @@ import (
 const (
 	logOperations = "write:log sync:log sync:log read:log read:log open:log truncate:log remove:log yield " +
 		"write:odradek-journal sync:odradek-journal rename:leader-epoch-checkpoint rename:snapshot sync:recovery-point"
-	topicOperations = "mkdir:directory list:directory syncdir:directory open:log open:log write:log sync:log close:log " +
+	topicOperations = "mkdir:directory list:directory syncdir:directory open:log open:log write:log sync:log " +
+		"close:log " +
 		"open:metadata sync:metadata open:recovery-point rename:leader-epoch-checkpoint"
-	coordinatorOperations = "read:coordinator-log read:coordinator-log read:coordinator-log write:coordinator-log sync:coordinator-log"
-	cleanerOperations     = "open:cleaned write:cleaned sync:cleaned rename:cleaned rename:swap rename:cleaner-checkpoint"
-	replicaRequests       = "ack:ReplicaFetch ack:ReplicaFetch send:ReplicaFetch send:AlterPartition ack:AlterPartition " +
+	coordinatorOperations = "read:coordinator-log read:coordinator-log read:coordinator-log write:coordinator-log " +
+		"sync:coordinator-log"
+	cleanerOperations = "open:cleaned write:cleaned sync:cleaned rename:cleaned rename:swap " +
+		"rename:cleaner-checkpoint"
+	replicaRequests = "ack:ReplicaFetch ack:ReplicaFetch send:ReplicaFetch send:AlterPartition " +
+		"ack:AlterPartition " +
 		"ack:MetadataPull send:AssignReplicasToDirs ack:AllocateProducerIDs"
-	transactionRequests = "send:WriteTxnMarkers ack:WriteTxnMarkers send:AddPartitionsToTxn ack:AddPartitionsToTxn marker"
-	quorumOperations    = "write:metadata-log sync:metadata-log sync:quorum-state rename:checkpoint sync:checkpoint " +
+	transactionRequests = "send:WriteTxnMarkers ack:WriteTxnMarkers send:AddPartitionsToTxn " +
+		"ack:AddPartitionsToTxn marker"
+	quorumOperations = "write:metadata-log sync:metadata-log sync:quorum-state rename:checkpoint sync:checkpoint " +
 		"send:RaftAppend send:RaftAppended send:RaftVote send:RaftSnapshot ack:MetadataPull send:AlterPartition " +
 		"ack:BrokerHeartbeat ack:BrokerRegistration ack:AllocateProducerIDs"
 )
@@ -33,7 +38,12 @@ const messageTypes = 14
 func drawStalls(rng *rand.Rand, k Params) (plan faults.Plan) {
 	mayFence := k.Campaign.AllowsMoreFaults() && k.Losses.HealthyNode == 0
 	add := func(change faults.Change, triggers string) faults.Fault {
-		f := faults.Fault{Kind: faults.Stall, On: k.drawVictim(rng), Change: change, Trigger: world.OneOf(rng, strings.Fields(triggers)...)}
+		f := faults.Fault{
+			Kind:    faults.Stall,
+			On:      k.drawVictim(rng),
+			Change:  change,
+			Trigger: world.OneOf(rng, strings.Fields(triggers)...),
+		}
 		f.Until = 20*time.Millisecond + world.RandomBelow(rng, time.Second>>rng.IntN(4))
 		switch {
 		case change != faults.ChangeTopic && !mayFence:
@@ -58,7 +68,13 @@ func drawStalls(rng *rand.Rand, k Params) (plan faults.Plan) {
 	add(faults.ChangeLeaders, transactionRequests)
 	at := add(faults.ChangeLeaders, coordinatorOperations).At
 	if mayFence { // so that coordinators load their logs
-		plan = append(plan, faults.Fault{Kind: faults.Fence, On: faults.AnyNode, At: at, Trigger: "write:coordinator-log", Delay: 10 * time.Millisecond})
+		plan = append(plan, faults.Fault{
+			Kind:    faults.Fence,
+			On:      faults.AnyNode,
+			At:      at,
+			Trigger: "write:coordinator-log",
+			Delay:   10 * time.Millisecond,
+		})
 	}
 	if len(k.Workload.Compaction.Writers) > 0 {
 		add(faults.ChangeLeaders, cleanerOperations)

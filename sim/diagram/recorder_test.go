@@ -22,7 +22,8 @@ func cluster(t *testing.T) (uint64, sim.RunOptions) {
 		if k.Cluster.Brokers < 3 || k.Cluster.Controllers > 0 {
 			continue
 		}
-		plan, err := faults.Parse("at 500ms node 1 crash 300ms; from 300ms to 600ms node 2 pause; from 200ms to 900ms link 0>2 block; at 100ms conn 3 reset")
+		plan, err := faults.Parse("at 500ms node 1 crash 300ms; from 300ms to 600ms node 2 pause; " +
+			"from 200ms to 900ms link 0>2 block; at 100ms conn 3 reset")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -37,7 +38,8 @@ func TestARecordedRunIsTheSameRun(t *testing.T) {
 		v := sim.Run(seed, o)
 		var rec diagram.Recorder
 		o.NewInspector = rec.WrapInspector(watch)
-		if again := sim.Run(seed, o); again.Hash != v.Hash || again.Outcome != v.Outcome || again.VirtualTime != v.VirtualTime {
+		again := sim.Run(seed, o)
+		if again.Hash != v.Hash || again.Outcome != v.Outcome || again.VirtualTime != v.VirtualTime {
 			t.Errorf("%x, recorded %x", v.Hash, again.Hash)
 		}
 	}

@@ -19,7 +19,9 @@ const (
 )
 
 // headerFields are the offsets and sizes of the numbers in the header of a batch, except for length and CRC.
-var headerFields = [][2]int{{0, 8}, {12, 4}, {16, 1}, {21, 2}, {23, 4}, {27, 8}, {35, 8}, {43, 8}, {51, 2}, {53, 4}, {57, 4}}
+var headerFields = [][2]int{
+	{0, 8}, {12, 4}, {16, 1}, {21, 2}, {23, 4}, {27, 8}, {35, 8}, {43, 8}, {51, 2}, {53, 4}, {57, 4},
+}
 
 // newBuilder returns a builder for the next batch of a session's producer.
 func (s session) newBuilder(compressor *record.Compressor) *record.Builder {

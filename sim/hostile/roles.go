@@ -13,9 +13,10 @@ type Role string
 const (
 	NoLogin       Role = "no-login" // in the simulator, which has no logins, it is NoPermissions
 	NoPermissions Role = "no-permissions"
-	Tenant        Role = "tenant"     // all operations on the names that begin with OwnPrefix
-	AnyName       Role = "any-name"   // the same on all names but the victim's and internal ones; it may describe the cluster
-	SuperUser     Role = "super-user" // it may change all data, and act as a node; nodes must only keep running
+	Tenant        Role = "tenant" // all operations on the names that begin with OwnPrefix
+	// the same on all names but the victim's and internal ones; it may describe the cluster
+	AnyName   Role = "any-name"
+	SuperUser Role = "super-user" // it may change all data, and act as a node; nodes must only keep running
 )
 
 // Roles are all roles.
@@ -48,7 +49,10 @@ func (r Role) ACLs() *kmsg.CreateACLsRequest {
 		allow, deny       = kmsg.ACLPermissionTypeAllow, kmsg.ACLPermissionTypeDeny
 	)
 	req := &kmsg.CreateACLsRequest{Version: 3}
-	add := func(p kmsg.ACLPermissionType, op kmsg.ACLOperation, of kmsg.ACLResourceType, match kmsg.ACLResourcePatternType, name string) {
+	add := func(
+		p kmsg.ACLPermissionType, op kmsg.ACLOperation, of kmsg.ACLResourceType, match kmsg.ACLResourcePatternType,
+		name string,
+	) {
 		req.Creations = append(req.Creations, kmsg.CreateACLsRequestCreation{
 			Principal: "User:" + Attacker, Host: "*", PermissionType: p, Operation: op,
 			ResourceType: of, ResourcePatternType: match, ResourceName: name,

@@ -90,7 +90,8 @@ func (a *attack) prepare() (g *Generator, err error) {
 	if _, err = a.client.call(a.Role.ACLs(), a.client.allNodes()...); err != nil {
 		return nil, err
 	}
-	if a.victim, err = newVictim(a.client); err != nil {
+	a.victim, err = newVictim(a.client)
+	if err != nil {
 		return nil, err
 	}
 	a.client.cluster.Pause() // all nodes replay the changes

@@ -86,7 +86,14 @@ func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
 // otherwise all members must have them.
 func New(lossy bool) func(*world.World) world.Inspector {
 	return func(w *world.World) world.Inspector {
-		return &Checker{w: w, partitions: map[partitionKey]*partitionState{}, storageMayBeLost: lossy, coverage: map[string]int{}, journals: map[nodeDir][]journalFile{}, checksums: map[int64]uint32{}}
+		return &Checker{
+			w:                w,
+			partitions:       map[partitionKey]*partitionState{},
+			storageMayBeLost: lossy,
+			coverage:         map[string]int{},
+			journals:         map[nodeDir][]journalFile{},
+			checksums:        map[int64]uint32{},
+		}
 	}
 }
 
@@ -104,8 +111,10 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 	case interface{ Image() *meta.Image }:
 		if im := m.Image(); im.Version() != s.version {
 			was := s.version
-			if s.version = im.Version(); s.version < was {
-				return fmt.Errorf("metadata-version-fell: the process of node %d had replayed version %d, and is now at %d", id(n), was, s.version)
+			s.version = im.Version()
+			if s.version < was {
+				return fmt.Errorf("metadata-version-fell: the process of node %d had replayed version %d, "+
+					"and is now at %d", id(n), was, s.version)
 			}
 			err = cmp.Or(x.lineage.Stepped(n, m.(env.Machine)), x.checkImage(n, im))
 		}
@@ -115,7 +124,8 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 	case replicaShard:
 		err = cmp.Or(x.checkTime(n, m), x.checkShard(n, s, m), x.checkCoordinators(n, s, m))
 	}
-	if x.steps++; err == nil && x.steps%compareInterval == 0 {
+	x.steps++
+	if err == nil && x.steps%compareInterval == 0 {
 		err = x.compareLogs()
 	}
 	return err
@@ -157,12 +167,13 @@ type processID struct {
 // partitionState is what the Checker knows about a partition.
 type partitionState struct {
 	partitionKey
-	name             string                    // of the partition's directories
-	nameReused       bool                      // other topics had the same name; at most one of them still exists
-	states           map[int32]*meta.Partition // the metadata, by partition epoch
-	current          *meta.Partition
-	leaders          map[int32]processID        // by leader epoch
-	start            int64                      // the highest log start offset of any replica; records below it are deleted
+	name       string                    // of the partition's directories
+	nameReused bool                      // other topics had the same name; at most one of them still exists
+	states     map[int32]*meta.Partition // the metadata, by partition epoch
+	current    *meta.Partition
+	leaders    map[int32]processID // by leader epoch
+	// the highest log start offset of any replica; records below it are deleted
+	start            int64
 	highestWatermark int64                      // the highest high watermark that any replica has had
 	batches          map[int64]batch            // below highestWatermark, by base offset
 	readTo           map[segmentID]readPosition // up to where the batches of each segment were followed
@@ -184,7 +195,15 @@ func (x *Checker) partition(k partitionKey, topic string) *partitionState {
 	p := x.partitions[k]
 	if p == nil {
 		name := fmt.Sprintf("%s-%d", topic, k.index)
-		p = &partitionState{partitionKey: k, name: name, states: map[int32]*meta.Partition{}, leaders: map[int32]processID{}, batches: map[int64]batch{}, readTo: map[segmentID]readPosition{}, comparedTo: map[segmentID]readPosition{}}
+		p = &partitionState{
+			partitionKey: k,
+			name:         name,
+			states:       map[int32]*meta.Partition{},
+			leaders:      map[int32]processID{},
+			batches:      map[int64]batch{},
+			readTo:       map[segmentID]readPosition{},
+			comparedTo:   map[segmentID]readPosition{},
+		}
 		x.partitions[k] = p
 		x.flagReusedName(p)
 		x.inOrder = append(x.inOrder, p)

@@ -36,7 +36,8 @@ func (x *Checker) compareCompacted(n *world.Node, p *partitionState) (err error)
 	c, end := p.original.NewCopy(p.start), int64(0)
 	segments(n, p, func(_ segmentID, f world.DurableFile) {
 		for b, bad := range record.Batches(f.Data) {
-			if bad != nil || err != nil || b.BaseOffset() != end || b.NextOffset() > p.highestWatermark || record.Check(b) != nil {
+			if bad != nil || err != nil || b.BaseOffset() != end || b.NextOffset() > p.highestWatermark ||
+				record.Check(b) != nil {
 				return
 			}
 			end, err = b.NextOffset(), c.Check(b)

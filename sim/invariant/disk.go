@@ -170,7 +170,7 @@ func (x *Checker) mayLackRecords(n *world.Node) bool {
 	if x.w.IsDamaged == nil {
 		return false
 	}
-	return n.RunsOnDamagedFiles() || !x.healed && x.w.IsDamaged(n)
+	return n.RunsOnDamagedFiles() || (!x.healed && x.w.IsDamaged(n))
 }
 
 // checkCommitted checks that the nodes that can become leader have all committed records. If
@@ -185,15 +185,16 @@ func (x *Checker) checkCommitted(p *partitionState) error {
 	for _, n := range x.members(p) {
 		if at := x.durableEnd(n, p); at < p.highestWatermark {
 			lacking, end = id(n), at
-			healthy = healthy || x.w.IsDamaged != nil && !x.mayLackRecords(n)
+			healthy = healthy || (x.w.IsDamaged != nil && !x.mayLackRecords(n))
 		} else {
 			holding++
 		}
 	}
-	if lacking == 0 || x.mayLoseRecords() && holding > 0 && !healthy {
+	if lacking == 0 || (x.mayLoseRecords() && holding > 0 && !healthy) {
 		return nil
 	}
-	return p.violation("committed-not-durable", "the partition is committed up to %d, but node %d has only the records up to %d: %s", p.highestWatermark, lacking, end, formatState(p.current))
+	return p.violation("committed-not-durable", "the partition is committed up to %d, "+
+		"but node %d has only the records up to %d: %s", p.highestWatermark, lacking, end, formatState(p.current))
 }
 
 // compareLogs checks that the logs of the nodes that can become leader are the same below the
@@ -229,7 +230,8 @@ func (x *Checker) compareLog(n *world.Node, p *partitionState) error {
 		}
 		t.file = f
 		for b, bad := range record.Batches(f.Data[t.read:]) {
-			if bad != nil || err != nil || b.NextOffset() > p.highestWatermark || b.NextOffset() > p.start && !p.checkBatch(b, n, &err) {
+			if bad != nil || err != nil || b.NextOffset() > p.highestWatermark ||
+				(b.NextOffset() > p.start && !p.checkBatch(b, n, &err)) {
 				break
 			}
 			t.read += len(b)
@@ -256,7 +258,8 @@ func (p *partitionState) checkBatch(b record.Batch, n *world.Node, err *error) b
 		p.wasCleaned = true
 		return false
 	case known:
-		*err = p.violation("logs-differ", "node %d has another batch at offset %d than other replicas", id(n), b.BaseOffset())
+		*err = p.violation("logs-differ", "node %d has another batch at offset %d than other replicas",
+			id(n), b.BaseOffset())
 		return false
 	}
 	p.batches[b.BaseOffset()] = is
@@ -269,7 +272,8 @@ func (p *partitionState) checkFailedSyncs(n *world.Node, r replicaView) error {
 	for _, file := range n.FailedSyncs() {
 		name, inLog := strings.CutPrefix(file, p.dirOn(n)+"/")
 		if base, isSegment := baseOf(name); inLog && isSegment && base >= r.start {
-			return p.violation("failed-sync-ignored", "node %d appends records although a sync of %s has failed", id(n), name)
+			return p.violation("failed-sync-ignored", "node %d appends records although a sync of %s has failed",
+				id(n), name)
 		}
 	}
 	return nil

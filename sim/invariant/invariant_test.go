@@ -23,7 +23,13 @@ func newTestChecker(lossy bool) (*Checker, []*world.Node) {
 
 // partitionLedBy1 returns a partition with node 1 as leader and both nodes in the ISR.
 func partitionLedBy1(leaderEpoch, partitionEpoch int32) *meta.Partition {
-	return &meta.Partition{Replicas: []int32{1, 2}, ISR: []int32{1, 2}, Leader: 1, LeaderEpoch: leaderEpoch, PartitionEpoch: partitionEpoch}
+	return &meta.Partition{
+		Replicas:       []int32{1, 2},
+		ISR:            []int32{1, 2},
+		Leader:         1,
+		LeaderEpoch:    leaderEpoch,
+		PartitionEpoch: partitionEpoch,
+	}
 }
 
 // replayStates lets a node replay states of one partition and returns the first violation.
@@ -61,7 +67,10 @@ func TestWrongMetadataIsFound(t *testing.T) {
 	both.ELR = []int32{2}
 	outside.ISR = []int32{2}
 	for name, s := range map[string]*meta.Partition{
-		"leader-epoch-fell": partitionLedBy1(0, 1), "leader-without-epoch": other, "in-isr-and-elr": both, "leader-outside-isr": outside,
+		"leader-epoch-fell":    partitionLedBy1(0, 1),
+		"leader-without-epoch": other,
+		"in-isr-and-elr":       both,
+		"leader-outside-isr":   outside,
 	} {
 		x, nodes := newTestChecker(false)
 		first := partitionLedBy1(s.LeaderEpoch, 0)
@@ -83,7 +92,8 @@ func TestAFencedBrokerMustNotJoin(t *testing.T) {
 	x, nodes := newTestChecker(false)
 	alone := partitionLedBy1(0, 0)
 	alone.ISR = []int32{1}
-	wantViolation(t, replayStates(x, nodes[0], alone, partitionLedBy1(0, 1)), "fenced-joined-isr") // the broker is not registered
+	// the broker is not registered
+	wantViolation(t, replayStates(x, nodes[0], alone, partitionLedBy1(0, 1)), "fenced-joined-isr")
 }
 
 // fakeController is machine 0 of a node.
@@ -112,7 +122,9 @@ func TestTheMetadataVersionMustNotDecreaseWithinAProcess(t *testing.T) {
 
 // testReplica returns the state of a replica with a high watermark and an end offset.
 func testReplica(leads bool, epoch int32, high, end int64) replicaView {
-	return replicaView{name: "a", replayedEpoch: -1, loaded: true, isLeader: leads, leaderEpoch: epoch, highWatermark: high, end: end}
+	return replicaView{
+		name: "a", replayedEpoch: -1, loaded: true, isLeader: leads, leaderEpoch: epoch, highWatermark: high, end: end,
+	}
 }
 
 func TestWrongReplicasAreFound(t *testing.T) {

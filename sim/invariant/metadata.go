@@ -47,7 +47,8 @@ func (x *Checker) compareImages(n *world.Node, im *meta.Image) error {
 		sum = crc32.Update(sum, crc32.IEEETable, meta.Encode(nil, r))
 	}
 	if was, known := x.checksums[im.Version()]; known && was != sum {
-		return fmt.Errorf("metadata-differs: node %d has another image at version %d than other nodes", id(n), im.Version())
+		return fmt.Errorf("metadata-differs: node %d has another image at version %d than other nodes",
+			id(n), im.Version())
 	}
 	x.checksums[im.Version()] = sum
 	return nil
@@ -57,7 +58,8 @@ func (x *Checker) compareImages(n *world.Node, im *meta.Image) error {
 func (x *Checker) checkState(n *world.Node, im *meta.Image, p *partitionState, s *meta.Partition) error {
 	if was := p.states[s.PartitionEpoch]; was != nil {
 		if !sameState(was, s) {
-			return p.violation("metadata-differs", "node %d has replayed %s, another node %s", id(n), formatState(s), formatState(was))
+			return p.violation("metadata-differs", "node %d has replayed %s, another node %s",
+				id(n), formatState(s), formatState(was))
 		}
 		return nil
 	}
@@ -74,7 +76,8 @@ func (x *Checker) checkState(n *world.Node, im *meta.Image, p *partitionState, s
 		return p.violation("leader-epoch-fell", "%s after %s", formatState(s), formatState(old))
 	case old != nil && s.LeaderEpoch == old.LeaderEpoch && s.Leader != old.Leader:
 		return p.violation("leader-without-epoch", "%s after %s", formatState(s), formatState(old))
-	case old != nil && s.LeaderEpoch > old.LeaderEpoch && s.PartitionEpoch == old.PartitionEpoch+1 && isOnlyExpansion(old, s):
+	case old != nil && s.LeaderEpoch > old.LeaderEpoch && s.PartitionEpoch == old.PartitionEpoch+1 &&
+		isOnlyExpansion(old, s):
 		return p.violation("leader-epoch-without-election", "%s after %s", formatState(s), formatState(old))
 	case s.Leader >= 0 && !slices.Contains(s.ISR, s.Leader):
 		return p.violation("leader-outside-isr", "%s", formatState(s))
@@ -100,7 +103,8 @@ func removesReplicaEarly(old, s *meta.Partition) bool {
 // epoch must stay the same, because otherwise pending requests at the leader fail
 // (KAFKA-13790).
 func isOnlyExpansion(old, s *meta.Partition) bool {
-	return s.Leader == old.Leader && s.Leader >= 0 && len(s.ISR) > len(old.ISR) && slices.Equal(s.Replicas, old.Replicas)
+	return s.Leader == old.Leader && s.Leader >= 0 && len(s.ISR) > len(old.ISR) &&
+		slices.Equal(s.Replicas, old.Replicas)
 }
 
 // addsFencedBroker reports whether a broker has joined the ISR that is fenced or in controlled
@@ -118,5 +122,6 @@ func sameState(a, b *meta.Partition) bool {
 }
 
 func formatState(s *meta.Partition) string {
-	return fmt.Sprintf("[leader %d, leader epoch %d, partition epoch %d, ISR %v, ELR %v]", s.Leader, s.LeaderEpoch, s.PartitionEpoch, s.ISR, s.ELR)
+	return fmt.Sprintf("[leader %d, leader epoch %d, partition epoch %d, ISR %v, ELR %v]",
+		s.Leader, s.LeaderEpoch, s.PartitionEpoch, s.ISR, s.ELR)
 }

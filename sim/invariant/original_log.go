@@ -35,12 +35,16 @@ func (o *OriginalLog) End() int64 { return int64(len(o.Records)) }
 // Add adds the next batch, which must be intact and not compacted.
 func (o *OriginalLog) Add(b record.Batch) {
 	if o.latest == nil {
-		o.checksums, o.latest, o.open, o.compressor = map[int64]uint32{}, map[string]int64{}, map[int64][]int64{}, record.NewCompressor()
+		o.checksums = map[int64]uint32{}
+		o.latest = map[string]int64{}
+		o.open = map[int64][]int64{}
+		o.compressor = record.NewCompressor()
 	}
 	id := b.ProducerID()
 	o.checksums[b.BaseOffset()] = b.CRC()
 	for r := range record.Records(slices.Clone(b), o.compressor, 0) {
-		o.Records = append(o.Records, OriginalRecord{Record: r, LeaderEpoch: b.PartitionLeaderEpoch(), ProducerID: id, IsMarker: b.IsControl()})
+		o.Records = append(o.Records,
+			OriginalRecord{Record: r, LeaderEpoch: b.PartitionLeaderEpoch(), ProducerID: id, IsMarker: b.IsControl()})
 		switch kind, _, isMarker := record.ReadMarkerBatch(b); {
 		case isMarker:
 			o.decide(kind == record.Commit, o.open[id]...)
@@ -57,7 +61,8 @@ func (o *OriginalLog) Add(b record.Batch) {
 func (o *OriginalLog) decide(visible bool, offsets ...int64) {
 	for _, offset := range offsets {
 		r := &o.Records[offset]
-		if r.IsVisible, r.IsAborted = visible, !visible; visible {
+		r.IsVisible, r.IsAborted = visible, !visible
+		if visible {
 			o.latest[string(r.Key)] = max(o.latest[string(r.Key)], offset)
 		}
 	}
@@ -96,7 +101,8 @@ func (c *CompactedCopy) Check(b record.Batch) error {
 	isSame, present := c.original.checksums[b.BaseOffset()] == b.CRC(), []int64(nil)
 	if !isSame {
 		var err error
-		if present, err = c.compareRecords(b); err != nil {
+		present, err = c.compareRecords(b)
+		if err != nil {
 			return err
 		}
 	}
@@ -104,7 +110,8 @@ func (c *CompactedCopy) Check(b record.Batch) error {
 		r := &c.original.Records[offset]
 		switch _, has := slices.BinarySearch(present, offset); {
 		case r.LeaderEpoch != b.PartitionLeaderEpoch():
-			return fmt.Errorf("offset %d has leader epoch %d instead of %d", offset, b.PartitionLeaderEpoch(), r.LeaderEpoch)
+			return fmt.Errorf("offset %d has leader epoch %d instead of %d",
+				offset, b.PartitionLeaderEpoch(), r.LeaderEpoch)
 		case !has && !isSame:
 			if err := c.checkMissing(r); err != nil {
 				return err
@@ -125,7 +132,8 @@ func (c *CompactedCopy) compareRecords(b record.Batch) (offsets []int64, err err
 		if err != nil {
 			return nil, err
 		}
-		if want := c.original.Records[r.Offset]; !reflect.DeepEqual(r, want.Record) || b.ProducerID() != want.ProducerID {
+		want := c.original.Records[r.Offset]
+		if !reflect.DeepEqual(r, want.Record) || b.ProducerID() != want.ProducerID {
 			return nil, fmt.Errorf("offset %d has %+v instead of %+v", r.Offset, r, want)
 		}
 		offsets = append(offsets, r.Offset)

@@ -27,7 +27,16 @@ func (s *fakeShard) Inspect(x *replicas.State, look func()) {
 func TestAReplicaIsJudgedWheneverItHasChanged(t *testing.T) {
 	x, nodes := newTestChecker(false)
 	state := func(index int32, high int64) replicas.State {
-		return replicas.State{TopicName: "a", Index: index, ReplayedEpoch: -1, Loaded: true, Leads: true, State: partition.State{LeaderEpoch: 3}, HighWatermark: high, End: 4}
+		return replicas.State{
+			TopicName:     "a",
+			Index:         index,
+			ReplayedEpoch: -1,
+			Loaded:        true,
+			Leads:         true,
+			State:         partition.State{LeaderEpoch: 3},
+			HighWatermark: high,
+			End:           4,
+		}
 	}
 	s := &fakeShard{[]replicas.State{state(0, 2), state(1, 2)}}
 	for range 2 {
@@ -60,7 +69,8 @@ func TestLogsAreComparedAgainWhereTheyHaveChanged(t *testing.T) {
 	p := x.partition(partitionKey{}, "a")
 	p.current, p.highestWatermark = partitionLedBy1(0, 0), 2
 	do := func(n *world.Node, op env.Disk) {
-		if op.File = 1; n.Disk().Do(&op).Err != nil {
+		op.File = 1
+		if n.Disk().Do(&op).Err != nil {
 			t.Fatal(op)
 		}
 	}
@@ -74,7 +84,8 @@ func TestLogsAreComparedAgainWhereTheyHaveChanged(t *testing.T) {
 			b := batchOf(t, offset, "same")
 			do(n, env.Disk{Kind: env.Write, Off: int64(at), Data: b})
 			do(n, env.Disk{Kind: env.Sync})
-			if at += len(b); x.compareLogs() != nil {
+			at += len(b)
+			if x.compareLogs() != nil {
 				t.Fatal("the logs are the same")
 			}
 		}

@@ -28,11 +28,13 @@ type replicaView struct {
 // viewOf returns the checked part of a replica's state.
 func viewOf(r *replicas.State) replicaView {
 	v := replicaView{
-		partitionKey: partitionKey{r.Topic, r.Index}, name: r.TopicName, loaded: r.Loaded, isLeader: r.Leads, truncating: r.Truncating, closed: r.LogClosed,
+		partitionKey: partitionKey{r.Topic, r.Index}, name: r.TopicName, loaded: r.Loaded, isLeader: r.Leads,
+		truncating: r.Truncating, closed: r.LogClosed,
 		proposing: r.Proposing, expanding: r.Proposing && r.Joining >= 0,
 		replayedEpoch: r.ReplayedEpoch, partitionEpoch: r.State.PartitionEpoch, leaderEpoch: r.State.LeaderEpoch,
 		isIncomplete:  r.IsIncomplete,
-		highWatermark: r.HighWatermark, lastStable: r.LastStable, start: r.Start, end: r.End, cutsBelowWatermark: r.CommittedTruncations,
+		highWatermark: r.HighWatermark, lastStable: r.LastStable, start: r.Start, end: r.End,
+		cutsBelowWatermark: r.CommittedTruncations,
 	}
 	if r.Log != nil {
 		v.synced, v.aborted = r.Log.Synced(), r.Log.AbortedCount()
@@ -95,7 +97,8 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 	}
 	p := x.partition(r.partitionKey, r.name)
 	if r.replayedEpoch >= 0 && r.replayedEpoch != r.partitionEpoch {
-		return p.violation("replica-behind-metadata", "node %d has replayed partition epoch %d, but its replica uses %d", id(n), r.replayedEpoch, r.partitionEpoch)
+		return p.violation("replica-behind-metadata", "node %d has replayed partition epoch %d, "+
+			"but its replica uses %d", id(n), r.replayedEpoch, r.partitionEpoch)
 	}
 	if was, known := s.ends[p.partitionKey]; known && r.end > was {
 		if err := p.checkFailedSyncs(n, r); err != nil {
@@ -107,14 +110,17 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 	x.count(IdleLogs, r.closed && r.end > r.start)
 	if r.closed && !x.mayLoseRecords() && !p.mayLoseCommitted && r.end > r.start {
 		if end := x.durableEnd(n, p); end != r.end {
-			return p.violation("changed-at-rest", "node %d has closed its log and takes it to end at %d, but it ends at %d", id(n), r.end, end)
+			return p.violation("changed-at-rest",
+				"node %d has closed its log and takes it to end at %d, but it ends at %d", id(n), r.end, end)
 		}
 	}
 	if r.cutsBelowWatermark > 0 && !p.mayLoseCommitted {
-		return p.violation("cut-below-high-watermark", "node %d has truncated committed records; its log ends at %d", id(n), r.end)
+		return p.violation("cut-below-high-watermark", "node %d has truncated committed records; its log ends at %d",
+			id(n), r.end)
 	}
 	if !r.truncating && (r.highWatermark < r.start || r.highWatermark > r.end) {
-		return p.violation("high-watermark-outside-log", "node %d has high watermark %d, but its log is [%d, %d]", id(n), r.highWatermark, r.start, r.end)
+		return p.violation("high-watermark-outside-log", "node %d has high watermark %d, but its log is [%d, %d]",
+			id(n), r.highWatermark, r.start, r.end)
 	}
 	if r.isLeader {
 		if err := p.checkLeader(n, s, r); err != nil {
@@ -124,8 +130,9 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 	switch {
 	case !x.w.NothingDeleted || p.mayLoseCommitted:
 		p.start = max(p.start, r.start)
-	case r.start > 0 && (r.isLeader || p.current != nil && slices.Contains(p.current.ISR, id(n))):
-		return p.violation("log-start-moved", "the log of node %d, which is in sync, begins at %d, but no records were deleted", id(n), r.start)
+	case r.start > 0 && (r.isLeader || (p.current != nil && slices.Contains(p.current.ISR, id(n)))):
+		return p.violation("log-start-moved",
+			"the log of node %d, which is in sync, begins at %d, but no records were deleted", id(n), r.start)
 	}
 	p.readOriginal(n, r.highWatermark)
 	if r.highWatermark > p.highestWatermark {
@@ -155,7 +162,8 @@ func (p *partitionState) checkLeader(n *world.Node, s *processView, r replicaVie
 	// A sole replica that has lost files goes on with what is left: see docs/design.md.
 	mayFall := p.mayLoseCommitted && p.current != nil && len(p.current.Replicas) == 1
 	if known && was.epoch == epoch && r.highWatermark < was.offset && !mayFall {
-		return p.violation("high-watermark-fell", "from %d to %d on node %d, in leader epoch %d", was.offset, r.highWatermark, id(n), epoch)
+		return p.violation("high-watermark-fell", "from %d to %d on node %d, in leader epoch %d",
+			was.offset, r.highWatermark, id(n), epoch)
 	}
 	return nil
 }

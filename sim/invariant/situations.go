@@ -31,14 +31,16 @@ func (d *divergence) update(n *world.Node, was, now replicaView) (isFirstAppend 
 		}
 	}
 	isFirstAppend = !elected && now.isLeader && now.end > was.end && !d.appended
-	d.appended = d.appended && !elected || isFirstAppend
+	d.appended = (d.appended && !elected) || isFirstAppend
 	return isFirstAppend
 }
 
 // describe says whether a replica diverges, and whether it can be elected.
 func (d *divergence) describe(s *meta.Partition) string {
 	switch {
-	case slices.ContainsFunc(d.nodes, func(node int32) bool { return slices.Contains(s.ISR, node) || slices.Contains(s.ELR, node) }):
+	case slices.ContainsFunc(d.nodes, func(node int32) bool {
+		return slices.Contains(s.ISR, node) || slices.Contains(s.ELR, node)
+	}):
 		return " while an eligible replica diverges"
 	case len(d.nodes) > 0:
 		return " while a replica diverges"

@@ -29,15 +29,18 @@ func (p *partitionState) checkLastStable(n *world.Node, r replicaView) error {
 		return nil
 	}
 	if r.lastStable > r.highWatermark {
-		return p.violation("last-stable-above-high-watermark", "on node %d it is %d, but the high watermark is %d", id(n), r.lastStable, r.highWatermark)
+		return p.violation("last-stable-above-high-watermark", "on node %d it is %d, but the high watermark is %d",
+			id(n), r.lastStable, r.highWatermark)
 	}
 	x := &p.transactions
-	if x.read(n, p, r.highWatermark); x.end < r.highWatermark {
+	x.read(n, p, r.highWatermark)
+	if x.end < r.highWatermark {
 		return nil // a part of the log is not in the page cache yet
 	}
 	for _, t := range x.all {
 		if t.first < r.lastStable && t.first >= r.start && (t.marker < 0 || t.marker >= r.highWatermark) {
-			return p.violation("last-stable-too-high", "on node %d it is %d, but the transaction of producer %d, which begins at %d, has no marker below the high watermark %d",
+			return p.violation("last-stable-too-high", "on node %d it is %d, but the transaction of producer %d, "+
+				"which begins at %d, has no marker below the high watermark %d",
 				id(n), r.lastStable, t.producerID, t.first, r.highWatermark)
 		}
 	}
@@ -57,7 +60,7 @@ func (x *committedTransactions) read(n *world.Node, p *partitionState, highWater
 		}
 		for b, err := range record.Batches(data) {
 			deleted := err == nil && b.BaseOffset() > x.end && b.BaseOffset() <= p.start
-			if err != nil || b.BaseOffset() > x.end && !deleted || b.NextOffset() > highWatermark {
+			if err != nil || (b.BaseOffset() > x.end && !deleted) || b.NextOffset() > highWatermark {
 				return
 			}
 			if b.BaseOffset() == x.end || deleted {

@@ -33,9 +33,12 @@ func newACLCluster(t testing.TB, brokers, controllers int, more ...config.Settin
 	c.w.LogTo(&c.log)
 	k := cluster.Params{Brokers: brokers, Controllers: controllers}
 	k.Shards = []int{1, 1, 1}
-	more = append(more, config.Setting{Key: "authorizer.class.name", Value: config.StandardAuthorizer}, config.Setting{Key: "super.users", Value: wire.Anonymous})
+	more = append(more, config.Setting{Key: "authorizer.class.name", Value: config.StandardAuthorizer},
+		config.Setting{Key: "super.users", Value: wire.Anonymous})
 	for range brokers + controllers {
-		c.nodes = append(c.nodes, c.w.AddNode(func(b world.Boot) []env.Machine { return production.With(k.IdentitySettings(b.Node), more, b) }, world.DataDir))
+		c.nodes = append(c.nodes, c.w.AddNode(func(b world.Boot) []env.Machine {
+			return production.With(k.IdentitySettings(b.Node), more, b)
+		}, world.DataDir))
 	}
 	c.change(topicCreation("t"))
 	return c
@@ -44,16 +47,25 @@ func newACLCluster(t testing.TB, brokers, controllers int, more ...config.Settin
 func topicCreation(names ...string) kmsg.Request {
 	req := &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 5000}
 	for _, name := range names {
-		req.Topics = append(req.Topics, kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: -1, ReplicationFactor: -1,
-			ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: []int32{1}}}})
+		req.Topics = append(req.Topics,
+			kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: -1, ReplicationFactor: -1,
+				ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: []int32{1}}}})
 	}
 	return req
 }
 
 // aliceACL returns the request for an ACL of alice at her host, for the topics with a prefix.
 func aliceACL(permission kmsg.ACLPermissionType, prefix string) kmsg.Request {
-	return &kmsg.CreateACLsRequest{Version: 3, Creations: []kmsg.CreateACLsRequestCreation{{ResourceType: kmsg.ACLResourceTypeTopic, ResourceName: prefix,
-		ResourcePatternType: kmsg.ACLResourcePatternTypePrefixed, Principal: alice.Principal, Host: alice.Host, Operation: kmsg.ACLOperationAll, PermissionType: permission}}}
+	return &kmsg.CreateACLsRequest{
+		Version: 3,
+		Creations: []kmsg.CreateACLsRequestCreation{{ResourceType: kmsg.ACLResourceTypeTopic,
+			ResourceName:        prefix,
+			ResourcePatternType: kmsg.ACLResourcePatternTypePrefixed,
+			Principal:           alice.Principal,
+			Host:                alice.Host,
+			Operation:           kmsg.ACLOperationAll,
+			PermissionType:      permission}},
+	}
 }
 
 var (
@@ -86,7 +98,8 @@ func (c *aclCluster) send(from world.Origin, node int, req kmsg.Request) func() 
 	return func() kmsg.Response {
 		defer conn.Close()
 		frame, closed, err := conn.(conformance.Receiver).Receive()
-		if c.must(err); closed {
+		c.must(err)
+		if closed {
 			return nil
 		}
 		resp, _, err := wire.ParseResponse(frame, req)
@@ -113,7 +126,8 @@ func (c *aclCluster) expectLog(times int, text string) {
 }
 
 func (c *aclCluster) must(err error) {
-	if c.t.Helper(); err != nil {
+	c.t.Helper()
+	if err != nil {
 		c.t.Fatal(err)
 	}
 }
@@ -122,7 +136,9 @@ func (c *aclCluster) must(err error) {
 func fetchOfT() *kmsg.FetchRequest {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.SessionEpoch, req.MinBytes = 12, 0, 1
-	req.Topics = []kmsg.FetchRequestTopic{{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{kmsg.NewFetchRequestTopicPartition()}}}
+	req.Topics = []kmsg.FetchRequestTopic{
+		{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{kmsg.NewFetchRequestTopicPartition()}},
+	}
 	return req
 }
 

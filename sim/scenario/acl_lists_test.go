@@ -44,7 +44,9 @@ func TestListsCostAClientWithoutPermissionsNothingForEachName(t *testing.T) {
 	const names = 500
 	for i := range names {
 		name := fmt.Sprint("name-", i)
-		topics := []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{}}}}
+		topics := []kmsg.OffsetCommitRequestTopic{
+			{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{}}},
+		}
 		c.expect(superUser, 0, &kmsg.OffsetCommitRequest{Version: 8, Group: name, Generation: -1, Topics: topics}, nil)
 		c.expect(superUser, 0, &kmsg.InitProducerIDRequest{TransactionalID: &name, TransactionTimeoutMillis: 1000}, nil)
 	}

@@ -35,7 +35,8 @@ func revokeWaitingFetch(t testing.TB) {
 	start := c.w.Now()
 	c.denyAlice("t")
 	for _, receive := range waiting {
-		if resp := receive(); wire.ErrorCode(resp) != kerr.TopicAuthorizationFailed.Code || c.w.Now()-start > time.Second {
+		resp := receive()
+		if wire.ErrorCode(resp) != kerr.TopicAuthorizationFailed.Code || c.w.Now()-start > time.Second {
 			t.Fatalf("%v after the revocation: %+v", c.w.Now()-start, resp)
 		}
 	}
@@ -61,7 +62,8 @@ func listTopicsInTurn(t testing.TB) {
 	c.change(topicCreation(names...))
 	c.allowAlice("t")
 	for _, from := range []world.Origin{alice, bob, aliceElsewhere, alice} {
-		if n := len(c.expect(from, 0, &kmsg.MetadataRequest{Version: 9}, nil).(*kmsg.MetadataResponse).Topics); (n > 0) != (from == alice) {
+		n := len(c.expect(from, 0, &kmsg.MetadataRequest{Version: 9}, nil).(*kmsg.MetadataResponse).Topics)
+		if (n > 0) != (from == alice) {
 			t.Fatalf("%v sees %d topics", from, n)
 		}
 	}
@@ -88,10 +90,14 @@ func TestTheControllerDecidesByTheClientOfAForwardedRequest(t *testing.T) {
 func TestAClientCannotActAsANode(t *testing.T) {
 	c, from := newACLCluster(t, 2, 1), bob
 	from.Listener = world.Controller
-	for _, req := range []kmsg.Request{&wire.MetadataPullRequest{}, &wire.ReplicaLostRequest{}, &kmsg.BrokerHeartbeatRequest{BrokerID: 1}} {
+	for _, req := range []kmsg.Request{
+		&wire.MetadataPullRequest{}, &wire.ReplicaLostRequest{}, &kmsg.BrokerHeartbeatRequest{BrokerID: 1},
+	} {
 		c.expect(from, 2, req, kerr.ClusterAuthorizationFailed)
 	}
-	for _, req := range []kmsg.Request{&wire.RaftRequest{}, wire.Forward(wire.Sender{Principal: wire.Anonymous}, 1, topicCreation("new"))} {
+	for _, req := range []kmsg.Request{
+		&wire.RaftRequest{}, wire.Forward(wire.Sender{Principal: wire.Anonymous}, 1, topicCreation("new")),
+	} {
 		if resp := c.send(from, 2, req)(); resp != nil {
 			t.Errorf("%T: %+v", req, resp)
 		}
@@ -102,7 +108,12 @@ func TestAClientCannotActAsANode(t *testing.T) {
 func TestANodeThatIsOnlyAControllerDescribesConfigs(t *testing.T) {
 	c, from := newACLCluster(t, 2, 1), superUser
 	from.Listener = world.Controller
-	c.expect(from, 2, &kmsg.DescribeConfigsRequest{Version: 4, Resources: []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "t"}}}, nil)
+	c.expect(from, 2, &kmsg.DescribeConfigsRequest{
+		Version: 4,
+		Resources: []kmsg.DescribeConfigsRequestResource{
+			{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "t"},
+		},
+	}, nil)
 }
 
 func TestACLsSurviveSnapshotsAndPowerCuts(t *testing.T) {
@@ -119,7 +130,9 @@ func TestALargeDescribeConfigsHasItsDeniedResources(t *testing.T) {
 	c, req := newACLCluster(t, 1, 0), &kmsg.DescribeConfigsRequest{Version: 4}
 	c.allowAlice("t")
 	for i := range 2000 {
-		req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: fmt.Sprintf("%c%d", 't'+i%2, i)})
+		req.Resources = append(req.Resources, kmsg.DescribeConfigsRequestResource{
+			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: fmt.Sprintf("%c%d", 't'+i%2, i),
+		})
 	}
 	got := c.send(alice, 0, req)().(*kmsg.DescribeConfigsResponse).Resources
 	if len(got) != 2000 || got[1999].ErrorCode != kerr.TopicAuthorizationFailed.Code {
@@ -133,7 +146,8 @@ func TestReportOnlyModeLogsAndAllowsAllButChangesOfACLs(t *testing.T) {
 	c.expect(alice, 0, topicCreation("new"), nil)
 	c.expect(alice, 0, aliceACL(kmsg.ACLPermissionTypeAllow, "t"), kerr.ClusterAuthorizationFailed)
 	c.expectLog(1, "ACLs are not enforced")
-	c.expectLog(1, `would be denied: principal "User:alice", host "10.0.0.1", READ on TOPIC "t", request Fetch: the resource has no ACLs`)
+	c.expectLog(1,
+		`would be denied: principal "User:alice", host "10.0.0.1", READ on TOPIC "t", request Fetch: the resource has no ACLs`)
 	c.expectLog(1, `would be denied: principal "User:alice", host "10.0.0.1", CREATE on TOPIC "new"`)
 }
 

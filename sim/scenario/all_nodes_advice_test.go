@@ -29,7 +29,8 @@ func TestTheLongestLogIsElected(t *testing.T) {
 func TestTheLongestLogIsElectedIfIdleLogsAreClosedAtOnce(t *testing.T) {
 	c := newAccidentCluster(t, 1, config.Setting{Key: "log.max.idle.ms", Value: "20"})
 	empty := kmsg.CreateTopicsRequestTopic{Topic: "without-records", NumPartitions: 1, ReplicationFactor: 3}
-	c.send(0, &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 10_000, Topics: []kmsg.CreateTopicsRequestTopic{empty}})
+	c.send(0,
+		&kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 10_000, Topics: []kmsg.CreateTopicsRequestTopic{empty}})
 	c.runFor(time.Second)
 	if wrong := c.restartWithoutManifests(); wrong != "" {
 		t.Error(wrong)

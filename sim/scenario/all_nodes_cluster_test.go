@@ -30,8 +30,12 @@ type accidentCluster struct {
 
 func newAccidentCluster(t *testing.T, seed uint64, more ...config.Setting) *accidentCluster {
 	c := &accidentCluster{rackCluster: newSeededRackCluster(t, seed, append(more,
-		config.Setting{Key: "min.insync.replicas", Value: "2"}, config.Setting{Key: "odradek.journal.bytes", Value: "65536"},
-		config.Setting{Key: "odradek.reserve.bytes", Value: "65536"}, config.Setting{Key: "log.retention.ms", Value: "-1"},
+		config.Setting{Key: "min.insync.replicas", Value: "2"}, config.Setting{
+			Key: "odradek.journal.bytes", Value: "65536",
+		},
+		config.Setting{Key: "odradek.reserve.bytes", Value: "65536"}, config.Setting{
+			Key: "log.retention.ms", Value: "-1",
+		},
 		config.Setting{Key: "log.scrub.interval.ms", Value: "20000"})...)}
 	c.w.OnAdvice = func(_ *world.Node, a env.Advice) {
 		if a.Action == env.ElectLongestLogs || a.Action == env.RecoverCluster {
@@ -48,7 +52,8 @@ func newAccidentCluster(t *testing.T, seed uint64, more ...config.Setting) *acci
 	topic := kmsg.CreateTopicsRequestTopic{Topic: "t", NumPartitions: -1, ReplicationFactor: -1}
 	topic.ReplicaAssignment = []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: []int32{1, 2, 3}}}
 	topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "internal.segment.bytes", Value: new("1000")}}
-	c.send(0, &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 10_000, Topics: []kmsg.CreateTopicsRequestTopic{topic}})
+	c.send(0,
+		&kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 10_000, Topics: []kmsg.CreateTopicsRequestTopic{topic}})
 	c.runFor(time.Second)
 	c.write(30)
 	c.stop(c.w.Nodes()[0])
@@ -219,12 +224,15 @@ func (c *accidentCluster) restartAndCheck(expected []string, allowed remedy) (wr
 		isWhole = isReadable && len(c.partition().ISR) == 3
 	}
 	if !isWhole {
-		return fmt.Sprintf("the partition does not come back: %+v, advice %d, last error %q", c.partition(), c.advice, c.lastError)
+		return fmt.Sprintf("the partition does not come back: %+v, advice %d, last error %q",
+			c.partition(), c.advice, c.lastError)
 	}
 	before := len(c.acknowledged)
 	c.write(1)
 	values, _ := c.read()
-	missing := slices.DeleteFunc(slices.Concat(expected, c.acknowledged[restart:]), func(v string) bool { return slices.Contains(values, v) })
+	missing := slices.DeleteFunc(slices.Concat(expected, c.acknowledged[restart:]), func(v string) bool {
+		return slices.Contains(values, v)
+	})
 	slices.Sort(missing)
 	if len(missing) > 0 || len(c.acknowledged) == before {
 		return fmt.Sprintf("takes records: %v; lost: %q", len(c.acknowledged) > before, slices.Compact(missing))

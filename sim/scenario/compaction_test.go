@@ -19,7 +19,11 @@ import (
 
 func TestRunsCompactLogsAndRemoveTombstones(t *testing.T) {
 	for seed := range uint64(5) {
-		v := sim.Run(seed, sim.RunOptions{New: production.New, Forced: campaign.Forced{Workloads: []string{"compaction"}}, NewInspector: invariant.ForCampaign("")})
+		v := sim.Run(seed, sim.RunOptions{
+			New:          production.New,
+			Forced:       campaign.Forced{Workloads: []string{"compaction"}},
+			NewInspector: invariant.ForCampaign(""),
+		})
 		if v.Outcome != sim.Passed {
 			t.Fatalf("seed %d: %v: %s", seed, v.Outcome, v.Reason)
 		}
@@ -33,9 +37,11 @@ func TestRunsCompactLogsAndRemoveTombstones(t *testing.T) {
 // newCompactingCluster returns a cluster whose topic t has the values 1 and 2 of one key. Records are
 // compacted after 30 seconds.
 func newCompactingCluster(t *testing.T) *rackCluster {
-	c := newRackCluster(t, []config.Setting{{Key: "log.cleanup.policy", Value: "compact"}, {Key: "log.max.idle.ms", Value: "100"},
-		{Key: "log.cleaner.backoff.ms", Value: "500"}, {Key: "log.cleaner.max.compaction.lag.ms", Value: "30000"},
-		{Key: "log.cleaner.delete.retention.ms", Value: "4000"}, {Key: "log.scrub.bytes.per.second", Value: "0"}}...)
+	c := newRackCluster(t,
+		[]config.Setting{{Key: "log.cleanup.policy", Value: "compact"}, {Key: "log.max.idle.ms", Value: "100"},
+			{Key: "log.cleaner.backoff.ms", Value: "500"}, {Key: "log.cleaner.max.compaction.lag.ms", Value: "30000"},
+			{Key: "log.cleaner.delete.retention.ms", Value: "4000"},
+			{Key: "log.scrub.bytes.per.second", Value: "0"}}...)
 	c.create([]int32{1, 2, 3})
 	c.put([]byte("1"))
 	c.put([]byte("2"))
@@ -77,13 +83,15 @@ func TestAnIdleLogIsOpenedOnlyWhenItsCompactionIsDue(t *testing.T) {
 	c.w.Inspector = seen
 	c.w.Nodes()[2].PowerCut()
 	c.w.Nodes()[2].Start()
-	if c.runFor(18 * time.Second); seen.everOpen[2] {
+	c.runFor(18 * time.Second)
+	if seen.everOpen[2] {
 		t.Fatal("the log was opened early")
 	}
 	c.runFor(10 * time.Second)
 	c.expectOnDisk(2, "2")
 	clear(seen.everOpen)
-	if c.runFor(10 * time.Second); seen.everOpen[2] {
+	c.runFor(10 * time.Second)
+	if seen.everOpen[2] {
 		t.Fatal("the clean log is open")
 	}
 }

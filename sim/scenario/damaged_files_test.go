@@ -43,7 +43,9 @@ func TestARepairedReplicaKnowsItsAbortedTransactions(t *testing.T) {
 
 func repairAbortedTransaction(t *testing.T) (wrong string) {
 	c := newRackCluster(t, config.Setting{Key: "transaction.partition.verification.enable", Value: "false"},
-		config.Setting{Key: "log.segment.bytes", Value: "1048576"}, config.Setting{Key: "log.retention.ms", Value: "-1"},
+		config.Setting{Key: "log.segment.bytes", Value: "1048576"}, config.Setting{
+			Key: "log.retention.ms", Value: "-1",
+		},
 		config.Setting{Key: "log.roll.ms", Value: "9000000000000"}) // the timestamps of the records are years apart
 	c.create([]int32{1, 2})
 	c.hang()

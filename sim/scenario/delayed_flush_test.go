@@ -25,7 +25,9 @@ func TestADelayedFlushCostsOnlyItsOwnTopicTheLeader(t *testing.T) {
 			n.Start()
 		}
 		c.runFor(30 * time.Second)
-		req := &kmsg.MetadataRequest{Version: 9, Topics: []kmsg.MetadataRequestTopic{{Topic: new("default")}, {Topic: new("delayed")}}}
+		req := &kmsg.MetadataRequest{
+			Version: 9, Topics: []kmsg.MetadataRequestTopic{{Topic: new("default")}, {Topic: new("delayed")}},
+		}
 		for i, topic := range c.expect(superUser, 0, req, nil).(*kmsg.MetadataResponse).Topics {
 			if hasLeader := topic.Partitions[0].Leader >= 0; hasLeader != want[i] {
 				t.Errorf("with a default of %s, topic %s has a leader: %v", byDefault, *topic.Topic, hasLeader)

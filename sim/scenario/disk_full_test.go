@@ -101,7 +101,9 @@ func TestAnInvalidBatchAddsNoProducerWhileTheDiskIsFull(t *testing.T) {
 	}
 	b[len(b)-2]++ // the checksum no longer matches
 	produce := &kmsg.ProduceRequest{Version: 9, Acks: -1, TimeoutMillis: 1000}
-	produce.Topics = []kmsg.ProduceRequestTopic{{Topic: "t", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: b}}}}
+	produce.Topics = []kmsg.ProduceRequestTopic{
+		{Topic: "t", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: b}}},
+	}
 	code := c.request(c.leader, produce).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode
 	if code != kerr.KafkaStorageError.Code {
 		t.Fatalf("a batch on a full disk: %v", kerr.ErrorForCode(code))

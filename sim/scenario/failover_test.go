@@ -20,7 +20,8 @@ import (
 func (c *rackCluster) controller(node int) int {
 	req := kmsg.NewPtrDescribeQuorumRequest()
 	t := kmsg.NewDescribeQuorumRequestTopic()
-	t.Topic, t.Partitions = "__cluster_metadata", []kmsg.DescribeQuorumRequestTopicPartition{kmsg.NewDescribeQuorumRequestTopicPartition()}
+	t.Topic = "__cluster_metadata"
+	t.Partitions = []kmsg.DescribeQuorumRequestTopicPartition{kmsg.NewDescribeQuorumRequestTopicPartition()}
 	req.Topics = append(req.Topics, t)
 	return int(c.request(node, req).(*kmsg.DescribeQuorumResponse).Topics[0].Partitions[0].LeaderID) - 1
 }
@@ -82,10 +83,21 @@ func TestWhenTheControllerFreezesTheOthersStayInService(t *testing.T) {
 func TestWhenADedicatedControllerLosesPowerAllBrokersStayInService(t *testing.T) {
 	for seed := range uint64(4) {
 		c := &rackCluster{t: t, w: world.NewWorld(seed)}
-		k := cluster.Params{Brokers: 3, Controllers: 3, Shards: []int{1, 1, 1, 1, 1, 1}, Replicas: 3, MinISR: 1, SessionTimeout: 9 * time.Second,
-			MaxReplicaLag: 30 * time.Second, MaxFetchWait: 10 * time.Second, FetchBackoff: 50 * time.Millisecond}
+		k := cluster.Params{
+			Brokers:        3,
+			Controllers:    3,
+			Shards:         []int{1, 1, 1, 1, 1, 1},
+			Replicas:       3,
+			MinISR:         1,
+			SessionTimeout: 9 * time.Second,
+			MaxReplicaLag:  30 * time.Second,
+			MaxFetchWait:   10 * time.Second,
+			FetchBackoff:   50 * time.Millisecond,
+		}
 		for range 6 {
-			c.w.AddNode(func(b world.Boot) []env.Machine { return production.With(k.Settings(b.Node), nil, b) }, "/data")
+			c.w.AddNode(func(b world.Boot) []env.Machine {
+				return production.With(k.Settings(b.Node), nil, b)
+			}, "/data")
 		}
 		c.connect(3)
 		c.runFor(10 * time.Second)
@@ -95,7 +107,8 @@ func TestWhenADedicatedControllerLosesPowerAllBrokersStayInService(t *testing.T)
 			c.runFor(20 * time.Millisecond)
 			for place := range 3 {
 				if n := c.activeBrokers(place); n != 3 {
-					t.Fatalf("seed %d: %v after the power cut broker %d knows %d brokers in service", seed, c.w.Now()-now, place+1, n)
+					t.Fatalf("seed %d: %v after the power cut broker %d knows %d brokers in service",
+						seed, c.w.Now()-now, place+1, n)
 				}
 			}
 		}
@@ -123,7 +136,8 @@ func TestLeaderLookupReturnsTheNextLeader(t *testing.T) {
 	c := newRackCluster(t)
 	c.create()
 	c.w.Nodes()[c.leader].Kill()
-	if got := c.request((c.leader+1)%3, leaders()).(*kmsg.MetadataResponse).Topics[0].Partitions[0]; got.ErrorCode != 0 || int(got.Leader) == c.leader+1 {
+	got := c.request((c.leader+1)%3, leaders()).(*kmsg.MetadataResponse).Topics[0].Partitions[0]
+	if got.ErrorCode != 0 || int(got.Leader) == c.leader+1 {
 		t.Errorf("it gets leader %d, error %d, and node %d was killed", got.Leader, got.ErrorCode, c.leader+1)
 	}
 }
@@ -180,7 +194,14 @@ func TestARemovedLogDirectoryGoesOffline(t *testing.T) {
 	c.produce("a record")
 	c.runFor(2 * time.Minute) // the logs are closed by now
 	for place := 1; place < 3; place++ {
-		c.w.ScheduleFaults(faults.Plan{{Kind: faults.FileDamage, On: place, At: c.w.Now(), File: faults.Damage{Action: faults.Rename, Target: faults.LogDir}}})
+		c.w.ScheduleFaults(faults.Plan{
+			{
+				Kind: faults.FileDamage,
+				On:   place,
+				At:   c.w.Now(),
+				File: faults.Damage{Action: faults.Rename, Target: faults.LogDir},
+			},
+		})
 	}
 	c.tryProduce("another one")
 	c.runFor(10 * time.Second)

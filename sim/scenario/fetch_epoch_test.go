@@ -11,9 +11,14 @@ import (
 )
 
 // continueSession returns the next request of the fetch session that a response belongs to.
-func continueSession(first *kmsg.FetchRequest, resp *kmsg.FetchResponse, epoch int32, wait time.Duration) *kmsg.FetchRequest {
+func continueSession(
+	first *kmsg.FetchRequest, resp *kmsg.FetchResponse, epoch int32, wait time.Duration,
+) *kmsg.FetchRequest {
 	req := *first
-	req.SessionID, req.SessionEpoch, req.Topics, req.MaxWaitMillis = resp.SessionID, epoch, nil, int32(wait.Milliseconds())
+	req.SessionID = resp.SessionID
+	req.SessionEpoch = epoch
+	req.Topics = nil
+	req.MaxWaitMillis = int32(wait.Milliseconds())
 	return &req
 }
 
@@ -74,7 +79,8 @@ func TestOldLeaderEpochsAreFencedInEachKindOfFetch(t *testing.T) {
 		if a, b := longPolls[node][0](), longPolls[node][1](); a != fenced || b != fenced {
 			t.Errorf("node %d: long polls got %d in a session, and %d without one", node+1, a, b)
 		}
-		if got := c.request(node, sessions[node]).(*kmsg.FetchResponse); len(got.Topics) != 1 || got.Topics[0].Partitions[0].ErrorCode != fenced {
+		got := c.request(node, sessions[node]).(*kmsg.FetchResponse)
+		if len(got.Topics) != 1 || got.Topics[0].Partitions[0].ErrorCode != fenced {
 			t.Errorf("node %d: the session got %+v", node+1, got)
 		}
 		if p := c.fetch(node, node, 13, 1, 0, 0); p.ErrorCode != fenced {

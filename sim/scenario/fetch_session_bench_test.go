@@ -17,8 +17,16 @@ import (
 )
 
 // singleNodeParams are the parameters of one node with one shard.
-var singleNodeParams = cluster.Params{Brokers: 1, Shards: []int{1}, Replicas: 1, MinISR: 1, SessionTimeout: 9 * time.Second, MaxReplicaLag: 30 * time.Second,
-	MaxFetchWait: 10 * time.Second, FetchBackoff: 50 * time.Millisecond}
+var singleNodeParams = cluster.Params{
+	Brokers:        1,
+	Shards:         []int{1},
+	Replicas:       1,
+	MinISR:         1,
+	SessionTimeout: 9 * time.Second,
+	MaxReplicaLag:  30 * time.Second,
+	MaxFetchWait:   10 * time.Second,
+	FetchBackoff:   50 * time.Millisecond,
+}
 
 // wideTopic is a node with one topic of many partitions, and one connection to it.
 type wideTopic struct {
@@ -48,7 +56,8 @@ func newWideTopic(b testing.TB, partitions int32) *wideTopic {
 	w := &wideTopic{b: b, world: sim, conn: conn}
 	batch := record.NewBuilder(record.NewCompressor())
 	batch.Append(record.Record{Timestamp: 1_700_000_000_000, Value: make([]byte, 100)})
-	if w.batch, err = batch.Build(); err != nil {
+	w.batch, err = batch.Build()
+	if err != nil {
 		b.Fatal(err)
 	}
 	req := kmsg.NewPtrCreateTopicsRequest()

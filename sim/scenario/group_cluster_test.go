@@ -26,8 +26,10 @@ type groupCluster struct {
 
 func newGroupCluster(t *testing.T, nodes int, settings ...config.Setting) *groupCluster {
 	g := &groupCluster{t: t, w: world.NewWorld(5), conns: map[int]conformance.Conn{}}
-	k := cluster.Params{Brokers: nodes, Shards: []int{2, 1, 3}, Replicas: int16(nodes), MinISR: 1, SessionTimeout: 2 * time.Second,
-		MaxReplicaLag: 30 * time.Second, MaxFetchWait: 50 * time.Millisecond, FetchBackoff: 50 * time.Millisecond}
+	k := cluster.Params{
+		Brokers: nodes, Shards: []int{2, 1, 3}, Replicas: int16(nodes), MinISR: 1, SessionTimeout: 2 * time.Second,
+		MaxReplicaLag: 30 * time.Second, MaxFetchWait: 50 * time.Millisecond, FetchBackoff: 50 * time.Millisecond,
+	}
 	for range nodes {
 		g.w.AddNode(func(b world.Boot) []env.Machine {
 			given := append(k.Settings(b.Node), config.Setting{Key: "group.initial.rebalance.delay.ms", Value: "0"},
@@ -156,7 +158,8 @@ func (g *groupCluster) committed(group string) (offset int64) {
 		if !ok || resp.Groups[0].ErrorCode != 0 {
 			return false
 		}
-		if offset = -1; len(resp.Groups[0].Topics) > 0 {
+		offset = -1
+		if len(resp.Groups[0].Topics) > 0 {
 			offset = resp.Groups[0].Topics[0].Partitions[0].Offset
 		}
 		return true

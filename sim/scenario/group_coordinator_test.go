@@ -178,7 +178,8 @@ func TestGroupsAreCoordinatedWhereTheirPartitionMoves(t *testing.T) {
 	p.Replicas = []int32{int32(to + 1)}
 	x.Partitions = append(x.Partitions, p)
 	req.Topics = append(req.Topics, x)
-	if resp := g.request(from, req).(*kmsg.AlterPartitionAssignmentsResponse); resp.ErrorCode != 0 || resp.Topics[0].Partitions[0].ErrorCode != 0 {
+	if resp := g.request(from, req).(*kmsg.AlterPartitionAssignmentsResponse); resp.ErrorCode != 0 ||
+		resp.Topics[0].Partitions[0].ErrorCode != 0 {
 		t.Fatalf("%+v", resp)
 	}
 	g.eventually("the partition moves", func() bool { return g.coordinator("g") == to })
@@ -255,7 +256,10 @@ func TestJoiningMembersGetAnErrorWhenTheCoordinatorResigns(t *testing.T) {
 		t.Fatal("it did not wait for the others")
 	}
 	heartbeat := kmsg.NewPtrHeartbeatRequest()
-	heartbeat.Version, heartbeat.Group, heartbeat.Generation, heartbeat.MemberID = 3, "g", first.Generation, first.MemberID
+	heartbeat.Version = 3
+	heartbeat.Group = "g"
+	heartbeat.Generation = first.Generation
+	heartbeat.MemberID = first.MemberID
 	if resp := g.request(at, heartbeat).(*kmsg.HeartbeatResponse); resp.ErrorCode != kerr.RebalanceInProgress.Code {
 		t.Fatalf("the first one gets error %d", resp.ErrorCode)
 	}

@@ -36,7 +36,8 @@ func checkOffsetsNeverRegress(t *testing.T, seed uint64) {
 			if ok && resp.Topics[0].Partitions[0].ErrorCode == 0 {
 				acked = tried
 			}
-		} else if resp, ok := g.request(at, fetchOffsetsRequest("g")).(*kmsg.OffsetFetchResponse); ok && resp.Groups[0].ErrorCode == 0 {
+		} else if resp, ok := g.request(at, fetchOffsetsRequest("g")).(*kmsg.OffsetFetchResponse); ok &&
+			resp.Groups[0].ErrorCode == 0 {
 			responses++
 			if len(resp.Groups[0].Topics) == 0 {
 				t.Fatalf("node %d at %v: nothing is committed, but %d was", at, g.w.Now(), acked)
@@ -65,7 +66,8 @@ func randomPlan(rng *rand.Rand, from, length time.Duration) (plan faults.Plan) {
 		at := from + time.Duration(rng.Int64N(int64(length)))
 		f := faults.Fault{Kind: kinds[rng.IntN(len(kinds))], On: rng.IntN(3), To: rng.IntN(3), At: at}
 		f.Until = at + time.Duration(rng.Int64N(int64(4*time.Second)))
-		if f.Delay = 5 * time.Millisecond; f.Kind == faults.PowerCut || f.Kind == faults.Crash {
+		f.Delay = 5 * time.Millisecond
+		if f.Kind == faults.PowerCut || f.Kind == faults.Crash {
 			f.Delay = time.Duration(rng.Int64N(int64(3 * time.Second)))
 		}
 		plan = append(plan, f)

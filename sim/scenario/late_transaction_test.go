@@ -37,7 +37,8 @@ func (c *rackCluster) lateTransactions(node int) int64 {
 }
 
 func TestTheLeaderReportsAHangingTransaction(t *testing.T) {
-	c := newRackCluster(t, config.Setting{Key: "transaction.partition.verification.enable", Value: "false"}, config.Setting{Key: "transaction.max.timeout.ms", Value: "60000"})
+	c := newRackCluster(t, config.Setting{Key: "transaction.partition.verification.enable", Value: "false"},
+		config.Setting{Key: "transaction.max.timeout.ms", Value: "60000"})
 	var reports []string
 	c.w.OnLog = func(n *world.Node, text string) {
 		if strings.Contains(text, "read_committed") {
@@ -52,7 +53,8 @@ func TestTheLeaderReportsAHangingTransaction(t *testing.T) {
 		t.Fatalf("reported too early: %q", reports)
 	}
 	c.runFor(3 * time.Minute)
-	if len(reports) != 1 || !strings.HasSuffix(reports[0], ": odradek transaction abort t --partition 0 --start-offset 1") {
+	if len(reports) != 1 ||
+		!strings.HasSuffix(reports[0], ": odradek transaction abort t --partition 0 --start-offset 1") {
 		t.Errorf("reports: %q", reports)
 	}
 	for node := range 3 {

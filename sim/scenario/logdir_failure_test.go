@@ -102,7 +102,8 @@ func TestADirectoryMayFailBeforeTheControllerKnowsItsReplicas(t *testing.T) {
 	c.runFor(20 * time.Second)
 	var failed []int
 	for p := range dirPartitions {
-		if c.mustWrite(p); c.partition(p).LeaderEpoch > 0 {
+		c.mustWrite(p)
+		if c.partition(p).LeaderEpoch > 0 {
 			failed = append(failed, p)
 		}
 	}
@@ -226,7 +227,8 @@ func TestANodeStopsWithoutALogDirectoryOrItsOnlyMetadataLog(t *testing.T) {
 		for dir := range uint64(failed) {
 			w.ScheduleFaults(faults.Plan{{Kind: faults.DirFail, Bit: dir, Until: time.Hour}})
 		}
-		if w.RunFor(time.Second); !strings.Contains(fmt.Sprint(reason), want) {
+		w.RunFor(time.Second)
+		if !strings.Contains(fmt.Sprint(reason), want) {
 			t.Errorf("it stopped with %v, not with %q", reason, want)
 		}
 	}

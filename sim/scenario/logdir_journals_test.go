@@ -25,7 +25,9 @@ func failManifestAfterReplay(t *testing.T) (wrong string) {
 	c.w.OnLog = func(n *world.Node, line string) {
 		if strings.Contains(line, "from the journal") {
 			c.w.OnLog = nil
-			c.w.ScheduleFaults(faults.Plan{{Kind: faults.EIO, On: n.Index(), At: c.w.Now(), Trigger: "write:odradek-manifest"}})
+			c.w.ScheduleFaults(faults.Plan{
+				{Kind: faults.EIO, On: n.Index(), At: c.w.Now(), Trigger: "write:odradek-manifest"},
+			})
 		}
 	}
 	for p := range dirPartitions {

@@ -39,7 +39,8 @@ func restartTwiceWithoutJournal(t *testing.T) (wrong string) {
 	for range 2 { // after its registration the directory is trusted again
 		n.Kill()
 		n.Start()
-		if c.runFor(15 * time.Second); !n.Up() || reports != 2 {
+		c.runFor(15 * time.Second)
+		if !n.Up() || reports != 2 {
 			return "the loss must be reported at each start until the broker has registered, and not later"
 		}
 	}
@@ -67,7 +68,8 @@ func restartWithOldJournal(t *testing.T) (wrong string) {
 	n.Kill()
 	restoreFile(t, n, journal, old)
 	n.Start()
-	if c.runFor(15 * time.Second); !n.Up() || reports != 1 {
+	c.runFor(15 * time.Second)
+	if !n.Up() || reports != 1 {
 		return "the node must report the copy, and come into service"
 	}
 	return ""

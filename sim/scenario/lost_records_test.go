@@ -62,7 +62,8 @@ func TestALeaderThatLostUncommittedRecordsHandsOverToTheELR(t *testing.T) {
 }
 
 func retryDamagedBatch(t *testing.T) (wrong string) {
-	c := newRackCluster(t, config.Setting{Key: "log.scrub.interval.ms", Value: "500"}, config.Setting{Key: "min.insync.replicas", Value: "2"})
+	c := newRackCluster(t, config.Setting{Key: "log.scrub.interval.ms", Value: "500"},
+		config.Setting{Key: "min.insync.replicas", Value: "2"})
 	c.create([]int32{1, 2})
 	c.produce("committed")
 	leader, follower := c.w.Nodes()[0], c.w.Nodes()[1]
@@ -144,7 +145,8 @@ func renameLogDir(t *testing.T) (wrong string) {
 	if done := n.Disk().Do(&env.Disk{Kind: env.Rename, Path: "/data", To: "/data.bak"}); done.Err != nil {
 		t.Fatal(done.Err)
 	}
-	if c.runFor(3 * time.Second); stopped == nil || !strings.Contains(stopped.Error(), "deleted, renamed or unmounted") {
+	c.runFor(3 * time.Second)
+	if stopped == nil || !strings.Contains(stopped.Error(), "deleted, renamed or unmounted") {
 		return fmt.Sprint("the node continues with its open files: ", stopped)
 	}
 	return ""
@@ -158,7 +160,8 @@ func TestASegmentThatVanishesIsCopiedAgain(t *testing.T) {
 }
 
 func removeUnreadSegment(t *testing.T) (wrong string) {
-	c := newRackCluster(t, config.Setting{Key: "log.segment.bytes", Value: "1048576"}, config.Setting{Key: "log.scrub.interval.ms", Value: "20000"})
+	c := newRackCluster(t, config.Setting{Key: "log.segment.bytes", Value: "1048576"},
+		config.Setting{Key: "log.scrub.interval.ms", Value: "20000"})
 	c.create([]int32{1, 2, 3})
 	for _, value := range []string{"a", "b", "c"} {
 		c.produce(strings.Repeat(value, 600_000)) // a segment for each
@@ -177,7 +180,8 @@ func removeUnreadSegment(t *testing.T) (wrong string) {
 	if segmentBytes(follower) == had {
 		t.Fatal("no segment was removed")
 	}
-	if c.runFor(time.Minute); segmentBytes(follower) != had {
+	c.runFor(time.Minute)
+	if segmentBytes(follower) != had {
 		return fmt.Sprintf("the follower had %d bytes, and has %d", had, segmentBytes(follower))
 	}
 	return ""
@@ -198,12 +202,17 @@ func damageBatch(d *world.Disk, path string, number int) {
 	data, _ := d.Cached(path)
 	at := 0
 	for b := range record.Batches(data) {
-		if at += len(b); number == 0 {
+		at += len(b)
+		if number == 0 {
 			break
 		}
 		number--
 	}
-	for _, op := range []env.Disk{{Kind: env.Open, Path: path}, {Kind: env.Write, Off: int64(at - 1), Data: []byte{^data[at-1]}}, {Kind: env.Sync}, {Kind: env.Close}} {
+	for _, op := range []env.Disk{
+		{Kind: env.Open, Path: path}, {Kind: env.Write, Off: int64(at - 1), Data: []byte{^data[at-1]}}, {
+			Kind: env.Sync,
+		}, {Kind: env.Close},
+	} {
 		op.File = file
 		d.Do(&op)
 	}

@@ -46,7 +46,8 @@ func (t metricTest) expect(w *world.World, action func(), changes readings) {
 func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	test := metricTest{t, map[*metrics.Family]bool{}}
 	for _, actions := range []func(metricTest){
-		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions, cleanerActions, diskActions, accessActions,
+		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions,
+		cleanerActions, diskActions, accessActions,
 		clockActions,
 		versionActions, conflictActions,
 	} {
@@ -71,8 +72,10 @@ func topicActions(t metricTest) {
 	c.runFor(time.Minute + time.Second) // the records of the start are not recent any more
 	t.expect(c.w, func() { c.create([]int32{1, 2, 3}, []int32{2, 3, 1}) }, readings{
 		metrics.Topics: 1, metrics.Partitions: 2, metrics.TopicPartitions: 2, metrics.Replicas: 6, metrics.Leaders: 2,
-		metrics.PartitionReplicas: 6, metrics.AssignedReplicas: 6, metrics.InSyncReplicas: 6, metrics.IsPreferredLeader: 2, metrics.ISRExpands: 0,
-		metrics.QuorumHighWatermark: up, metrics.QuorumLogEnd: up, metrics.QuorumAppendRate: up, metrics.QuorumFetchRate: up, metrics.QuorumCommitLatency: differs,
+		metrics.PartitionReplicas: 6, metrics.AssignedReplicas: 6, metrics.InSyncReplicas: 6,
+		metrics.IsPreferredLeader: 2, metrics.ISRExpands: 0,
+		metrics.QuorumHighWatermark: up, metrics.QuorumLogEnd: up, metrics.QuorumAppendRate: up,
+		metrics.QuorumFetchRate: up, metrics.QuorumCommitLatency: differs,
 		metrics.QuorumSent: up, metrics.QuorumReceived: up, metrics.QuorumBytesIn: up, metrics.QuorumBytesOut: up,
 	})
 	c.produce("value")
@@ -89,22 +92,33 @@ func trafficActions(t metricTest) {
 	size := float64(len(batch))
 	t.expect(c.w, func() { c.produceBatch(batch) }, readings{
 		metrics.Produces: 1, metrics.MessagesIn: 3, metrics.BytesIn: size, metrics.BytesOut: 0,
-		metrics.LogSize: 3 * size, metrics.CurrentOffset: 3, metrics.Requests: 1, metrics.TotalTimeCount: 1, metrics.TotalTime: up, metrics.RemoteTime: up,
+		metrics.LogSize: 3 * size, metrics.CurrentOffset: 3, metrics.Requests: 1, metrics.TotalTimeCount: 1,
+		metrics.TotalTime: up, metrics.RemoteTime: up,
 	})
-	t.expect(c.w, func() { c.produceBatch(batch) }, readings{metrics.MessagesIn: 3, metrics.CurrentOffset: 0})  // a duplicate counts, as in Kafka
-	t.expect(c.w, func() { c.produceBatch(corrupt) }, readings{metrics.Produces: 1, metrics.FailedProduces: 0}) // as in Kafka
-	t.expect(c.w, func() { c.produceBatch(idempotentBatch(t.T, 9, 1)) }, readings{metrics.FailedProduces: 1, metrics.BytesIn: 0})
+	// a duplicate counts, as in Kafka
+	t.expect(c.w, func() { c.produceBatch(batch) }, readings{metrics.MessagesIn: 3, metrics.CurrentOffset: 0})
+	// as in Kafka
+	t.expect(c.w, func() { c.produceBatch(corrupt) }, readings{metrics.Produces: 1, metrics.FailedProduces: 0})
+	t.expect(c.w, func() { c.produceBatch(idempotentBatch(t.T, 9, 1)) },
+		readings{metrics.FailedProduces: 1, metrics.BytesIn: 0})
 	fetch := c.fetchRequest(c.leader, 11, 0, -1, 0)
-	t.expect(c.w, func() { c.request(c.leader, fetch) }, readings{metrics.Fetches: 1, metrics.BytesOut: size, metrics.FailedFetches: 0})
+	t.expect(c.w, func() { c.request(c.leader, fetch) },
+		readings{metrics.Fetches: 1, metrics.BytesOut: size, metrics.FailedFetches: 0})
 	fetch.Topics[0].Partitions[0].PartitionMaxBytes = -1
 	t.expect(c.w, func() { c.request(c.leader, fetch) }, readings{metrics.FailedFetches: 1})
 	t.expect(c.w, func() {
-		c.request(c.leader, &kmsg.DeleteRecordsRequest{Topics: []kmsg.DeleteRecordsRequestTopic{{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}}}})
+		c.request(c.leader, &kmsg.DeleteRecordsRequest{
+			Topics: []kmsg.DeleteRecordsRequestTopic{
+				{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 2}}},
+			},
+		})
 	}, readings{metrics.OldestOffset: 2})
 	// Not with the first batch: a follower fetches it again when it has opened its log.
-	t.expect(c.w, func() { c.produceBatch(idempotentBatch(t.T, 3, 3)) }, readings{metrics.ReplicationBytesOut: 2 * size})
+	t.expect(c.w, func() { c.produceBatch(idempotentBatch(t.T, 3, 3)) },
+		readings{metrics.ReplicationBytesOut: 2 * size})
 	c.setDefaultQuota("producer_byte_rate", 50)
-	t.expect(c.w, func() { c.produce("first"); c.produce("second") }, readings{metrics.Throttles: 2, metrics.QueueTime: up})
+	t.expect(c.w, func() { c.produce("first"); c.produce("second") },
+		readings{metrics.Throttles: 2, metrics.QueueTime: up})
 }
 
 // thenWait returns an action after which the cluster has time to react.
@@ -121,12 +135,14 @@ func replicationActions(t metricTest) {
 	c.setConfig(kmsg.ConfigResourceTypeTopic, "t", "min.insync.replicas", "2")
 	t.expect(c.w, c.thenWait(c.w.Nodes()[1].Kill), readings{
 		metrics.UnderReplicated: 1, metrics.IsUnderReplicated: 1, metrics.InSyncReplicas: -1, metrics.ISRShrinks: 1,
-		metrics.AtMinISR: 1, metrics.PartitionAtMinISR: 1, metrics.UnderMinISR: 0, metrics.IsPreferredLeader: -1, metrics.ImbalancedPartitions: 1,
-		metrics.ActiveBrokers: -1, metrics.FencedBrokers: 1, metrics.BrokerInfo: -1, metrics.UncleanElections: 0,
+		metrics.AtMinISR: 1, metrics.PartitionAtMinISR: 1, metrics.UnderMinISR: 0, metrics.IsPreferredLeader: -1,
+		metrics.ImbalancedPartitions: 1,
+		metrics.ActiveBrokers:        -1, metrics.FencedBrokers: 1, metrics.BrokerInfo: -1, metrics.UncleanElections: 0,
 	})
 	t.expect(c.w, c.thenWait(func() { c.setConfig(kmsg.ConfigResourceTypeTopic, "t", "min.insync.replicas", "3") }),
 		readings{metrics.AtMinISR: -1, metrics.UnderMinISR: 1, metrics.PartitionUnderMinISR: 1})
-	t.expect(c.w, c.thenWait(c.w.Nodes()[1].Start), readings{metrics.UnderReplicated: -1, metrics.UnderMinISR: -1, metrics.ISRExpands: 1})
+	t.expect(c.w, c.thenWait(c.w.Nodes()[1].Start),
+		readings{metrics.UnderReplicated: -1, metrics.UnderMinISR: -1, metrics.ISRExpands: 1})
 }
 
 func electionActions(t metricTest) {
@@ -134,8 +150,14 @@ func electionActions(t metricTest) {
 	c.create([]int32{2, 3})
 	nodes := c.w.Nodes()
 	c.thenWait(nodes[2].Kill)()
-	t.expect(c.w, c.thenWait(nodes[1].Kill), readings{metrics.ActiveControllers: -1, metrics.QuorumState: -1, metrics.QuorumLeader: down})
-	t.expect(c.w, c.thenWait(c.thenWait(nodes[2].Start)), readings{metrics.ActiveControllers: 1, metrics.OfflinePartitions: 1, metrics.QuorumVote: differs, metrics.QuorumEpoch: up})
+	t.expect(c.w, c.thenWait(nodes[1].Kill),
+		readings{metrics.ActiveControllers: -1, metrics.QuorumState: -1, metrics.QuorumLeader: down})
+	t.expect(c.w, c.thenWait(c.thenWait(nodes[2].Start)), readings{
+		metrics.ActiveControllers: 1,
+		metrics.OfflinePartitions: 1,
+		metrics.QuorumVote:        differs,
+		metrics.QuorumEpoch:       up,
+	})
 	leader := float64(c.controller(0) + 1)
 	c.expectMetrics(readings{metrics.QuorumLeader: 2 * leader, metrics.QuorumVote: 2 * leader})
 	t.expect(c.w, func() { c.request(0, &kmsg.ElectLeadersRequest{Version: 1, ElectionType: 1, TimeoutMillis: 5000}) },
@@ -146,23 +168,30 @@ func groupActions(t metricTest) {
 	c := newRackCluster(t.T, fewCoordinators...)
 	c.create([]int32{3})
 	c.commitOffset("g", 1, 0)
-	t.expect(c.w, c.thenWait(func() { c.put(nil); c.put(nil) }), readings{metrics.GroupLag: 2, metrics.GroupLagSeconds: up})
-	t.expect(c.w, func() { c.commitOffset("g", 1, 2) }, readings{metrics.GroupOffset: 2, metrics.GroupLag: -2, metrics.GroupLagSeconds: down})
+	t.expect(c.w, c.thenWait(func() { c.put(nil); c.put(nil) }),
+		readings{metrics.GroupLag: 2, metrics.GroupLagSeconds: up})
+	t.expect(c.w, func() { c.commitOffset("g", 1, 2) },
+		readings{metrics.GroupOffset: 2, metrics.GroupLag: -2, metrics.GroupLagSeconds: down})
 	t.expect(c.w, func() { c.commitOffset("\xff", 1, 2) }, readings{metrics.Omitted: 2})
 	t.expect(c.w, func() {
-		c.requestCoordinator(&kmsg.JoinGroupRequest{Version: 2, Group: "g", SessionTimeoutMillis: 30_000, RebalanceTimeoutMillis: 30_000,
-			ProtocolType: "other", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "any"}}})
+		c.requestCoordinator(&kmsg.JoinGroupRequest{
+			Version: 2, Group: "g", SessionTimeoutMillis: 30_000, RebalanceTimeoutMillis: 30_000,
+			ProtocolType: "other", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "any"}},
+		})
 	}, readings{metrics.GroupMembers: 1})
 	t.expect(c.w, c.thenWait(c.w.Nodes()[2].Kill), readings{metrics.UnknownLags: 1, metrics.GroupOffset: 0})
 }
 
 func transactionActions(t metricTest) {
-	c := newRackCluster(t.T, append(fewCoordinators, config.Setting{Key: "transaction.partition.verification.enable", Value: "false"},
-		config.Setting{Key: "transaction.max.timeout.ms", Value: "60000"})...)
+	c := newRackCluster(t.T,
+		append(fewCoordinators, config.Setting{Key: "transaction.partition.verification.enable", Value: "false"},
+			config.Setting{Key: "transaction.max.timeout.ms", Value: "60000"})...)
 	c.create()
 	id, _, p := c.newRemoteProducer()
-	t.expect(c.w, func() { c.request(c.leader, c.transactionalProduce(id, p, 1)) }, readings{metrics.OpenTransactions: 1, metrics.StableOffsetLag: 1})
-	t.expect(c.w, func() { c.hang(); c.runFor(8 * time.Minute) }, readings{metrics.OpenTransactions: -1, metrics.LateTransactions: 1})
+	t.expect(c.w, func() { c.request(c.leader, c.transactionalProduce(id, p, 1)) },
+		readings{metrics.OpenTransactions: 1, metrics.StableOffsetLag: 1})
+	t.expect(c.w, func() { c.hang(); c.runFor(8 * time.Minute) },
+		readings{metrics.OpenTransactions: -1, metrics.LateTransactions: 1})
 }
 
 func cleanerActions(t metricTest) {
@@ -170,7 +199,8 @@ func cleanerActions(t metricTest) {
 	const wait = 10*time.Second + 7*time.Millisecond // not a multiple of the cleaner's period
 	t.expect(c.w, func() { c.runFor(wait) }, readings{metrics.TimeSinceCleanerRun: differs})
 	damageBatch(c.w.Nodes()[2].Disk(), "/data/t-0/00000000000000000000.log", 1)
-	t.expect(c.w, func() { c.awaitMetric(2, metrics.UncleanablePartitions) }, readings{metrics.UncleanablePartitions: 1, metrics.UncleanableBytes: up})
+	t.expect(c.w, func() { c.awaitMetric(2, metrics.UncleanablePartitions) },
+		readings{metrics.UncleanablePartitions: 1, metrics.UncleanableBytes: up})
 	c = newCompactingCluster(t.T)
 	c.setClusterConfig("log.cleaner.io.max.bytes.per.second", "1")
 	t.expect(c.w, func() { c.runFor(40 * time.Second) }, readings{metrics.MaxCompactionDelay: up})
@@ -184,7 +214,8 @@ func cleanerActions(t metricTest) {
 }
 
 func diskActions(t metricTest) {
-	c := newRackCluster(t.T, config.Setting{Key: "log.dirs", Value: "/data/a,/data/b"}, config.Setting{Key: "metadata.log.dir", Value: "/data/m"},
+	c := newRackCluster(t.T, config.Setting{Key: "log.dirs", Value: "/data/a,/data/b"},
+		config.Setting{Key: "metadata.log.dir", Value: "/data/m"},
 		config.Setting{Key: "odradek.reserve.bytes", Value: "4096"})
 	c.create([]int32{1, 2, 3})
 	c.produce("first")
@@ -199,7 +230,9 @@ func diskActions(t metricTest) {
 
 func accessActions(t metricTest) {
 	c := newACLCluster(t.T, 1, 1)
-	t.expect(c.w, func() { c.expect(bob, 0, &wire.ConsumerLagRequest{}, kerr.ClusterAuthorizationFailed) }, readings{metrics.Denials: 1})
+	t.expect(c.w, func() {
+		c.expect(bob, 0, &wire.ConsumerLagRequest{}, kerr.ClusterAuthorizationFailed)
+	}, readings{metrics.Denials: 1})
 }
 
 func clockActions(t metricTest) {

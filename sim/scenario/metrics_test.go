@@ -20,7 +20,9 @@ import (
 type readings map[*metrics.Family]float64
 
 // selectedLabels are the values that series must have for these labels to count in readings.
-var selectedLabels = map[string]string{"topic": "t", "request": "Produce", "quantile": "0.99", "current_state": "follower"}
+var selectedLabels = map[string]string{
+	"topic": "t", "request": "Produce", "quantile": "0.99", "current_state": "follower",
+}
 
 // sumMetrics returns the sum of the selected series of each metric.
 func sumMetrics(nodes ...*world.Node) readings {
@@ -85,13 +87,18 @@ func (c *rackCluster) requestCoordinator(req kmsg.Request) int {
 func (c *rackCluster) commitOffset(group string, partitions int32, offset int64) int {
 	topic := kmsg.OffsetCommitRequestTopic{Topic: "t"}
 	for p := range partitions {
-		topic.Partitions = append(topic.Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: p, Offset: offset})
+		topic.Partitions = append(topic.Partitions,
+			kmsg.OffsetCommitRequestTopicPartition{Partition: p, Offset: offset})
 	}
-	return c.requestCoordinator(&kmsg.OffsetCommitRequest{Version: 5, Group: group, Generation: -1, Topics: []kmsg.OffsetCommitRequestTopic{topic}})
+	return c.requestCoordinator(&kmsg.OffsetCommitRequest{
+		Version: 5, Group: group, Generation: -1, Topics: []kmsg.OffsetCommitRequestTopic{topic},
+	})
 }
 
 // fewCoordinators gives each node one coordinator of each kind.
-var fewCoordinators = []config.Setting{{Key: "offsets.topic.num.partitions", Value: "3"}, {Key: "transaction.state.log.num.partitions", Value: "3"}}
+var fewCoordinators = []config.Setting{
+	{Key: "offsets.topic.num.partitions", Value: "3"}, {Key: "transaction.state.log.num.partitions", Value: "3"},
+}
 
 func TestLagInSecondsIsTheAgeOfTheNextRecord(t *testing.T) {
 	c := newRackCluster(t, append(fewCoordinators, config.Setting{Key: "log.max.idle.ms", Value: "2000"})...)
@@ -110,7 +117,8 @@ func TestLagInSecondsIsTheAgeOfTheNextRecord(t *testing.T) {
 	for i := range 30 {
 		c.runFor(500 * time.Millisecond)
 		got, age := c.readMetrics(i%3), (c.w.Now() - written).Seconds()
-		if seconds := got[metrics.GroupLagSeconds]; got[metrics.GroupLag] != 2 || seconds < age-0.5 || seconds > age+0.5 {
+		seconds := got[metrics.GroupLagSeconds]
+		if got[metrics.GroupLag] != 2 || seconds < age-0.5 || seconds > age+0.5 {
 			t.Fatalf("node %d: lag of %v records and %v s, want 2 and %v", i%3, got[metrics.GroupLag], seconds, age)
 		}
 		c.w.Inspector = seen
@@ -176,12 +184,14 @@ func TestTheLimitOfSeriesKeepsSumsAndUnhealthyPartitions(t *testing.T) {
 	series, omitted := map[*metrics.Family]int{}, map[string]float64{}
 	for _, n := range c.w.Nodes() {
 		for _, x := range n.Metrics() {
-			if series[x.Family]++; x.Family == metrics.Omitted {
+			series[x.Family]++
+			if x.Family == metrics.Omitted {
 				omitted[x.Values[0]] += x.Value
 			}
 		}
 	}
-	if series[metrics.GroupLag] != 120 || series[metrics.LogSize] != 3*120+4 || omitted["offsets"] != 482 || omitted["groups"] != 2 || omitted["partitions"] != 603+602-3*120 {
+	if series[metrics.GroupLag] != 120 || series[metrics.LogSize] != 3*120+4 || omitted["offsets"] != 482 ||
+		omitted["groups"] != 2 || omitted["partitions"] != 603+602-3*120 {
 		t.Errorf("%d lags, %d sizes, omitted: %v", series[metrics.GroupLag], series[metrics.LogSize], omitted)
 	}
 	c.w.Nodes()[2].Kill()
@@ -194,7 +204,9 @@ func TestClientsMayNeitherRequestLagsNorChangeLoggers(t *testing.T) {
 	c.expect(alice, 0, &wire.ConsumerLagRequest{}, kerr.ClusterAuthorizationFailed)
 	alter := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
 		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "1",
-		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "kafka.authorizer.logger", Value: new("FATAL")}},
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
+			{Name: "kafka.authorizer.logger", Value: new("FATAL")},
+		},
 	}}}
 	c.expect(alice, 0, alter, kerr.ClusterAuthorizationFailed)
 	c.expectLog(0, "sets the logger")

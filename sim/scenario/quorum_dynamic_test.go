@@ -46,7 +46,10 @@ func (f *dynamicQuorum) machines(b world.Boot) []env.Machine {
 	}
 	c, _, err := config.Load([]config.Setting{
 		{Key: "node.id", Value: fmt.Sprint(b.Node + 1)}, {Key: "log.dirs", Value: world.DataDir},
-		{Key: "listeners", Value: "PLAINTEXT://" + n.Addr(world.Plaintext) + ",CONTROLLER://" + n.Addr(world.Controller)},
+		{
+			Key:   "listeners",
+			Value: "PLAINTEXT://" + n.Addr(world.Plaintext) + ",CONTROLLER://" + n.Addr(world.Controller),
+		},
 		{Key: "controller.listener.names", Value: world.Controller},
 		{Key: "controller.quorum.bootstrap.servers", Value: strings.Join(addresses, ",")},
 		{Key: "metadata.log.max.record.bytes.between.snapshots", Value: fmt.Sprint(200 + f.rng.IntN(2000))},
@@ -225,7 +228,9 @@ func TestADynamicQuorumLosesNothingWhileVotersComeAndGo(t *testing.T) {
 				f.createTopic()
 			}
 			for node := range 3 {
-				f.eventually(fmt.Sprintf("node %d knows all topics", node+1), func() bool { return f.knowsAllTopics(node) })
+				f.eventually(fmt.Sprintf("node %d knows all topics", node+1), func() bool {
+					return f.knowsAllTopics(node)
+				})
 			}
 			if f.w.Crash() != nil {
 				t.Fatal(f.w.Crash())
@@ -256,7 +261,8 @@ func TestADynamicQuorumSurvivesTheLossOfItsVotesOnAllNodes(t *testing.T) {
 		f.createTopic()
 		for node, n := range f.w.Nodes() {
 			f.eventually("all topics are known", func() bool { return f.knowsAllTopics(node) })
-			if aside := (accidentRow{patterns: "odradek-damaged-*"}).paths(n); len(aside) > 0 || len(f.voters()) != voters {
+			aside := (accidentRow{patterns: "odradek-damaged-*"}).paths(n)
+			if len(aside) > 0 || len(f.voters()) != voters {
 				t.Errorf("without %s: voters %v, set aside: %v", files, f.voters(), aside)
 			}
 		}

@@ -20,7 +20,8 @@ func (c *twoLogs) runTool(n *world.Node, task func(*env.Task) error) {
 		err = task(t)
 		return nil
 	}))
-	if c.run(time.Second); err != nil || !n.Down() {
+	c.run(time.Second)
+	if err != nil || !n.Down() {
 		c.t.Fatalf("the command on node %d: %v", n.Index()+1, err)
 	}
 }

@@ -61,7 +61,8 @@ func TestBrokersReportControllersThatWereFormattedWithAnotherClusterID(t *testin
 	c.expectConflict(c.brokers, "is not of the cluster c,")
 	c.expectTopics(c.brokers, "first")
 	for _, n := range c.voters {
-		if log := c.logs[n]; !strings.Contains(log, "is not of the cluster other,") || !strings.Contains(log, recoverCommand) {
+		log := c.logs[n]
+		if !strings.Contains(log, "is not of the cluster other,") || !strings.Contains(log, recoverCommand) {
 			t.Errorf("node %d does not report the brokers:\n%s", n.Index()+1, log)
 		}
 	}

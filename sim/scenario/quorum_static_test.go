@@ -46,8 +46,11 @@ func (c *growingCluster) add(remaining int) *world.Node {
 
 // voters returns the voters and observers.
 func (c *growingCluster) quorum() (p kmsg.DescribeQuorumResponseTopicPartition) {
-	topic := kmsg.DescribeQuorumRequestTopic{Topic: "__cluster_metadata", Partitions: make([]kmsg.DescribeQuorumRequestTopicPartition, 1)}
-	resp, _ := c.send(0, &kmsg.DescribeQuorumRequest{Version: 2, Topics: []kmsg.DescribeQuorumRequestTopic{topic}}).(*kmsg.DescribeQuorumResponse)
+	topic := kmsg.DescribeQuorumRequestTopic{
+		Topic: "__cluster_metadata", Partitions: make([]kmsg.DescribeQuorumRequestTopicPartition, 1),
+	}
+	resp, _ := c.send(0, &kmsg.DescribeQuorumRequest{Version: 2,
+		Topics: []kmsg.DescribeQuorumRequestTopic{topic}}).(*kmsg.DescribeQuorumResponse)
 	if resp == nil || len(resp.Topics) == 0 {
 		return p
 	}
@@ -57,13 +60,16 @@ func (c *growingCluster) quorum() (p kmsg.DescribeQuorumResponseTopicPartition) 
 // followAddVoter runs the command that a new controller has logged.
 func (c *growingCluster) followAddVoter(id int) {
 	c.t.Helper()
-	advice := regexp.MustCompile(fmt.Sprintf(`add-voter %d --listener (\w+)://(\S+):(\d+)`, id)).FindStringSubmatch(c.log.text.String())
+	advice := regexp.MustCompile(fmt.Sprintf(`add-voter %d --listener (\w+)://(\S+):(\d+)`, id)).
+		FindStringSubmatch(c.log.text.String())
 	observers := c.quorum().Observers
 	if advice == nil || len(observers) != 1 || c.log.count("has not answered") > 0 {
 		c.t.Fatalf("observers %v\n%s", observers, &c.log.text)
 	}
 	port, _ := strconv.Atoi(advice[3])
-	req := &kmsg.AddRaftVoterRequest{VoterID: int32(id), VoterDirectoryID: observers[0].ReplicaDirectoryID, TimeoutMillis: 10_000}
+	req := &kmsg.AddRaftVoterRequest{
+		VoterID: int32(id), VoterDirectoryID: observers[0].ReplicaDirectoryID, TimeoutMillis: 10_000,
+	}
 	req.Listeners = []kmsg.AddRaftVoterRequestListener{{Name: advice[1], Host: advice[2], Port: uint16(port)}}
 	if code := c.send(0, req).(*kmsg.AddRaftVoterResponse).ErrorCode; code != 0 {
 		c.t.Fatalf("error %d", code)

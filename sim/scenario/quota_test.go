@@ -82,7 +82,8 @@ func (c *rackCluster) compareRates(want float64, floods ...*flood) (wrong string
 	c.runFor(10 * time.Second)
 	for _, f := range floods {
 		if got := float64(f.used) / 10; got < 0.9*want || got > 1.1*want || f.throttled == 0 {
-			return fmt.Sprintf("client %s has %v per second instead of %v, and %d throttle times", f.id, got, want, f.throttled)
+			return fmt.Sprintf("client %s has %v per second instead of %v, and %d throttle times",
+				f.id, got, want, f.throttled)
 		}
 	}
 	return ""
@@ -133,7 +134,9 @@ func TestConsumersThatIgnoreThrottleTimesKeepToTheirQuota(t *testing.T) {
 func TestSmallRequestsCountAsRequestTime(t *testing.T) {
 	c := newQuotaCluster(t)
 	c.setDefaultQuota("request_percentage", 0.04) // 20 requests of 20 µs
-	floods := c.startFloods(func() kmsg.Request { return &kmsg.MetadataRequest{Version: 12} }, func(kmsg.Response) int { return 1 })
+	floods := c.startFloods(func() kmsg.Request { return &kmsg.MetadataRequest{Version: 12} }, func(kmsg.Response) int {
+		return 1
+	})
 	if wrong := c.compareRates(20, floods...); wrong != "" {
 		t.Fatal(wrong)
 	}
@@ -145,7 +148,9 @@ func TestOldAndNewClientsKeepToTheirMutationQuota(t *testing.T) {
 		c.setDefaultQuota("controller_mutation_rate", 10)
 		req := &kmsg.CreateTopicsRequest{Version: version, TimeoutMillis: 5000, ValidateOnly: true,
 			Topics: []kmsg.CreateTopicsRequestTopic{{Topic: "new", NumPartitions: 2, ReplicationFactor: 1}}}
-		floods := c.startFloods(func() kmsg.Request { return req }, func(r kmsg.Response) int { return map[int16]int{0: 2}[wire.ErrorCode(r)] })
+		floods := c.startFloods(func() kmsg.Request { return req }, func(r kmsg.Response) int {
+			return map[int16]int{0: 2}[wire.ErrorCode(r)]
+		})
 		if wrong := c.compareRates(10, floods...); wrong != "" {
 			t.Errorf("version %d: %s", version, wrong)
 		}
@@ -187,10 +192,18 @@ func TestTheClientIDOfBrokersLiftsNoQuotaOfBytes(t *testing.T) {
 	c := newQuotaCluster(t)
 	c.setDefaultQuota("producer_byte_rate", 1000)
 	c.setDefaultQuota("consumer_byte_rate", 1000)
-	for _, req := range []kmsg.Request{produceRequest(idempotentBatch(t, 0, 70)), c.fetchRequest(c.leader, 12, 0, -1, 0)} {
-		f := flood{id: wire.NodeClientID, conns: 1, request: func() kmsg.Request { return req }, amount: func(kmsg.Response) int { return 1 }}
+	for _, req := range []kmsg.Request{
+		produceRequest(idempotentBatch(t, 0, 70)), c.fetchRequest(c.leader, 12, 0, -1, 0),
+	} {
+		f := flood{
+			id:      wire.NodeClientID,
+			conns:   1,
+			request: func() kmsg.Request { return req },
+			amount:  func(kmsg.Response) int { return 1 },
+		}
 		f.start(c)
-		if c.runFor(2 * time.Second); f.used == 0 || f.used > 5 {
+		c.runFor(2 * time.Second)
+		if f.used == 0 || f.used > 5 {
 			t.Errorf("%T: %d responses in 2 s", req, f.used)
 		}
 	}

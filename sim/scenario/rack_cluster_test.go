@@ -41,8 +41,11 @@ func newSeededRackCluster(t *testing.T, seed uint64, more ...config.Setting) *ra
 		MaxReplicaLag: 30 * time.Second, MaxFetchWait: 10 * time.Second, FetchBackoff: 50 * time.Millisecond}
 	for range k.Brokers {
 		c.w.AddNode(func(b world.Boot) []env.Machine {
-			settings := append(k.Settings(b.Node), config.Setting{Key: "broker.rack", Value: fmt.Sprintf("rack-%d", b.Node)},
-				config.Setting{Key: "replica.selector.class", Value: "org.apache.kafka.common.replica.RackAwareReplicaSelector"})
+			settings := append(k.Settings(b.Node),
+				config.Setting{Key: "broker.rack", Value: fmt.Sprintf("rack-%d", b.Node)},
+				config.Setting{
+					Key: "replica.selector.class", Value: "org.apache.kafka.common.replica.RackAwareReplicaSelector",
+				})
 			c.machines[b.Node] = production.With(append(settings, more...), nil, b)
 			return c.machines[b.Node]
 		}, "/data")
@@ -96,7 +99,8 @@ func (c *rackCluster) create(replicas ...[]int32) {
 	req.Topics = append(req.Topics, t)
 	for range 20 {
 		resp := c.request(0, req).(*kmsg.CreateTopicsResponse)
-		if c.topic = resp.Topics[0].TopicID; resp.Topics[0].ErrorCode == 0 {
+		c.topic = resp.Topics[0].TopicID
+		if resp.Topics[0].ErrorCode == 0 {
 			break
 		}
 		c.runFor(time.Second)
@@ -148,12 +152,17 @@ func produceRequest(batch []byte) *kmsg.ProduceRequest {
 }
 
 // fetch sends a Fetch request to a node as a consumer in the rack of another node.
-func (c *rackCluster) fetch(node, rack int, version int16, offset int64, epoch int32, wait time.Duration) kmsg.FetchResponseTopicPartition {
+func (c *rackCluster) fetch(
+	node, rack int, version int16, offset int64, epoch int32, wait time.Duration,
+) kmsg.FetchResponseTopicPartition {
 	c.t.Helper()
-	return c.request(node, c.fetchRequest(rack, version, offset, epoch, wait)).(*kmsg.FetchResponse).Topics[0].Partitions[0]
+	return c.request(node,
+		c.fetchRequest(rack, version, offset, epoch, wait)).(*kmsg.FetchResponse).Topics[0].Partitions[0]
 }
 
-func (c *rackCluster) fetchRequest(rack int, version int16, offset int64, epoch int32, wait time.Duration) *kmsg.FetchRequest {
+func (c *rackCluster) fetchRequest(
+	rack int, version int16, offset int64, epoch int32, wait time.Duration,
+) *kmsg.FetchRequest {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID, req.MinBytes, req.MaxBytes = version, -1, 1, 1<<20
 	req.SessionEpoch, req.Rack, req.MaxWaitMillis = -1, fmt.Sprintf("rack-%d", rack), int32(wait/time.Millisecond)
@@ -172,8 +181,10 @@ func TestAConsumerReadsFromTheFollowerOfItsRack(t *testing.T) {
 	c.produce("first")
 	c.runFor(time.Second)
 	near := (c.leader + 1) % 3
-	if p := c.fetch(c.leader, near, 11, 0, -1, 0); p.ErrorCode != 0 || p.PreferredReadReplica != int32(near+1) || len(p.RecordBatches) != 0 {
-		t.Errorf("the leader sends it to %d with %d bytes, error %d", p.PreferredReadReplica, len(p.RecordBatches), p.ErrorCode)
+	if p := c.fetch(c.leader, near, 11, 0, -1, 0); p.ErrorCode != 0 || p.PreferredReadReplica != int32(near+1) ||
+		len(p.RecordBatches) != 0 {
+		t.Errorf("the leader sends it to %d with %d bytes, error %d",
+			p.PreferredReadReplica, len(p.RecordBatches), p.ErrorCode)
 	}
 	if p := c.fetch(c.leader, c.leader, 11, 0, -1, 0); p.PreferredReadReplica != -1 || len(p.RecordBatches) == 0 {
 		t.Errorf("in the leader's rack: %+v", p)

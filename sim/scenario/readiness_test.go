@@ -63,7 +63,8 @@ func TestANodeWaitsTenMinutesForItsReplicas(t *testing.T) {
 	c.expectReadiness(2, "1 of its replicas are not in the ISR, such as t-0")
 	c.runFor(70 * time.Second)
 	c.expectReadiness(2, ready)
-	if c.expectReadiness(2, ready); warnings != 1 {
+	c.expectReadiness(2, ready)
+	if warnings != 1 {
 		t.Errorf("%d warnings", warnings)
 	}
 }

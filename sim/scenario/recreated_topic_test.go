@@ -67,7 +67,8 @@ func recreateWithoutID(t *testing.T, afterDeletion func(c *rackCluster, down *wo
 	c.produce("new-record")
 	down.Start()
 	c.runFor(time.Minute)
-	if b, _ := down.Disk().Cached(log); bytes.Contains(b, []byte("old-record")) || !bytes.Contains(b, []byte("new-record")) {
+	if b, _ := down.Disk().Cached(log); bytes.Contains(b, []byte("old-record")) ||
+		!bytes.Contains(b, []byte("new-record")) {
 		return fmt.Sprintf("the replica of the new topic has %q", b)
 	}
 	return ""
@@ -124,11 +125,13 @@ func fetchDeletedTopic(t *testing.T) (wrong string) {
 	if code := c.request(0, req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode; code != 0 {
 		t.Fatal(code)
 	}
-	if resp := c.request(0, continueSession(first, session, 1, 0)).(*kmsg.FetchResponse); session.SessionID == 0 || len(resp.Topics) == 0 && resp.ErrorCode == 0 {
+	resp := c.request(0, continueSession(first, session, 1, 0)).(*kmsg.FetchResponse)
+	if session.SessionID == 0 || (len(resp.Topics) == 0 && resp.ErrorCode == 0) {
 		t.Fatalf("the session did not reach the topic: %+v", resp)
 	}
 	if p := c.fetch(0, 0, 13, 0, -1, 0); p.ErrorCode != 0 || p.HighWatermark != 0 {
-		return fmt.Sprintf("the new topic is committed up to %d without its follower (error %d)", p.HighWatermark, p.ErrorCode)
+		return fmt.Sprintf("the new topic is committed up to %d without its follower (error %d)",
+			p.HighWatermark, p.ErrorCode)
 	}
 	return ""
 }
@@ -151,7 +154,8 @@ func recreateBeforeDeletion(t *testing.T) (wrong string) {
 		c.deleteTopic()
 		c.create([]int32{3})
 		for range 3 { // one of the connections belongs to the stalled shard
-			c.w.Dial(n, func([]byte) {}, func() {}).Send(wire.AppendRequest(nil, 1, "test", produceRequest(idempotentBatch(t, 0, 1))))
+			c.w.Dial(n, func([]byte) {},
+				func() {}).Send(wire.AppendRequest(nil, 1, "test", produceRequest(idempotentBatch(t, 0, 1))))
 		}
 		c.runFor(time.Second)
 		n.EndStall(shard)

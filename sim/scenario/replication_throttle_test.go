@@ -67,7 +67,8 @@ func TestAReassignmentKeepsToItsThrottle(t *testing.T) {
 		"follower": 4 * time.Second,
 	} {
 		t.Run(side, func(t *testing.T) {
-			c := newRackCluster(t, config.Setting{Key: "replica.fetch.max.bytes", Value: "12000"}, config.Setting{Key: "replica.fetch.wait.max.ms", Value: "200"})
+			c := newRackCluster(t, config.Setting{Key: "replica.fetch.max.bytes", Value: "12000"},
+				config.Setting{Key: "replica.fetch.wait.max.ms", Value: "200"})
 			c.create()
 			c.assign(int32(c.leader + 1))
 			c.waitForISR(1)
@@ -76,7 +77,8 @@ func TestAReassignmentKeepsToItsThrottle(t *testing.T) {
 			}
 			to := (c.leader+1)%3 + 1
 			if side != "" {
-				node := map[string]int{"leader": c.leader + 1, "follower": to}[side] // the rate of a node is divided among its shards
+				// the rate of a node is divided among its shards
+				node := map[string]int{"leader": c.leader + 1, "follower": to}[side]
 				rate := map[int]string{1: "50000", 2: "100000", 3: "150000"}[node]
 				c.setConfig(kmsg.ConfigResourceTypeBroker, "", side+".replication.throttled.rate", rate)
 				c.setConfig(kmsg.ConfigResourceTypeTopic, "t", side+".replication.throttled.replicas", "*")

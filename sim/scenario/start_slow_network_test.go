@@ -16,8 +16,10 @@ import (
 // link.
 func slowCluster(t *testing.T, seed uint64) *world.World {
 	w := world.NewWorld(seed)
-	k := cluster.Params{Brokers: 5, Shards: []int{1, 1, 1, 1, 1}, Replicas: 3, MinISR: 2, SessionTimeout: 3 * time.Second,
-		MaxReplicaLag: 3 * time.Second, MaxFetchWait: 500 * time.Millisecond, FetchBackoff: 50 * time.Millisecond}
+	k := cluster.Params{
+		Brokers: 5, Shards: []int{1, 1, 1, 1, 1}, Replicas: 3, MinISR: 2, SessionTimeout: 3 * time.Second,
+		MaxReplicaLag: 3 * time.Second, MaxFetchWait: 500 * time.Millisecond, FetchBackoff: 50 * time.Millisecond,
+	}
 	for range k.Brokers {
 		w.AddNode(func(b world.Boot) []env.Machine { return production.With(k.Settings(b.Node), nil, b) }, "/data")
 	}

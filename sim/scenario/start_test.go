@@ -31,7 +31,8 @@ func TestALogDirectoryIsDurableBeforeTheNodeServes(t *testing.T) {
 	k := cluster.Params{Brokers: 1, Shards: []int{1}, Replicas: 1, MinISR: 1, SessionTimeout: 9 * time.Second}
 	w := world.NewWorld(1)
 	defer w.Close()
-	n := w.AddNode(func(b world.Boot) []env.Machine { return production.With(k.Settings(b.Node), nil, b) }) // the log directory does not exist yet
+	// the log directory does not exist yet
+	n := w.AddNode(func(b world.Boot) []env.Machine { return production.With(k.Settings(b.Node), nil, b) })
 	n.Disk().FailNext(faults.EIOSync)
 	if !w.Run(10*time.Second, 1<<20, n.Up) {
 		t.Fatal("the node does not start")
@@ -47,7 +48,9 @@ func TestADirectoryOfApacheKafkaIsRefusedAndLeftAsItIs(t *testing.T) {
 	defer w.Close()
 	var lines strings.Builder
 	w.LogTo(&lines)
-	n := w.AddNode(func(b world.Boot) []env.Machine { return production.With(k.Settings(b.Node), nil, b) }, world.DataDir)
+	n := w.AddNode(func(b world.Boot) []env.Machine {
+		return production.With(k.Settings(b.Node), nil, b)
+	}, world.DataDir)
 	for _, op := range []env.Disk{
 		{Kind: env.Open, File: 1 << 40, Path: world.DataDir + "/recovery-point-offset-checkpoint", Flags: env.Create},
 		{Kind: env.Close, File: 1 << 40},

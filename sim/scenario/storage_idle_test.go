@@ -52,13 +52,15 @@ func TestALogAtRestIsInSyncAfterAStartThatDoesNotOpenIt(t *testing.T) {
 		n := c.w.Nodes()[place]
 		end(n)
 		for range 100 {
-			if c.runFor(100 * time.Millisecond); n.Down() {
+			c.runFor(100 * time.Millisecond)
+			if n.Down() {
 				break
 			}
 		}
 		n.Start()
 		c.runFor(time.Second)
-		if c.waitForISR(3); seen.everOpen[place] || seen.everOpen[c.leader] {
+		c.waitForISR(3)
+		if seen.everOpen[place] || seen.everOpen[c.leader] {
 			t.Errorf("after %s these were opened: %v", name, seen.everOpen)
 		}
 		c.produce("another value")

@@ -12,7 +12,9 @@ import (
 )
 
 // transactionalProduce returns a request with the first batch of a transaction, for partitions of the topic "t".
-func (c *rackCluster) transactionalProduce(id string, p *kmsg.InitProducerIDResponse, partitions int32) *kmsg.ProduceRequest {
+func (c *rackCluster) transactionalProduce(
+	id string, p *kmsg.InitProducerIDResponse, partitions int32,
+) *kmsg.ProduceRequest {
 	b := record.NewBuilder(nil)
 	b.ProducerID, b.ProducerEpoch, b.BaseSequence, b.Transactional = p.ProducerID, p.ProducerEpoch, 0, true
 	b.Append(record.Record{Timestamp: 1, Value: []byte("value")})
@@ -23,21 +25,26 @@ func (c *rackCluster) transactionalProduce(id string, p *kmsg.InitProducerIDResp
 	req := produceRequest(batch)
 	req.Version, req.TransactionID = 12, &id
 	for i := int32(1); i < partitions; i++ {
-		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.ProduceRequestTopicPartition{Partition: i, Records: batch})
+		req.Topics[0].Partitions = append(req.Topics[0].Partitions,
+			kmsg.ProduceRequestTopicPartition{Partition: i, Records: batch})
 	}
 	return req
 }
 
 // commitTransaction writes to partitions in a transaction, and updates the epoch of the producer.
 func (c *rackCluster) commitTransaction(id string, coordinator int, p *kmsg.InitProducerIDResponse, partitions int32) {
-	for _, x := range c.request(c.leader, c.transactionalProduce(id, p, partitions)).(*kmsg.ProduceResponse).Topics[0].Partitions {
+	for _, x := range c.request(c.leader,
+		c.transactionalProduce(id, p, partitions)).(*kmsg.ProduceResponse).Topics[0].Partitions {
 		if x.ErrorCode != 0 {
 			c.t.Fatalf("Produce: %+v", x)
 		}
 	}
-	end := &kmsg.EndTxnRequest{Version: 5, TransactionalID: id, ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch, Commit: true}
+	end := &kmsg.EndTxnRequest{
+		Version: 5, TransactionalID: id, ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch, Commit: true,
+	}
 	resp := c.request(coordinator, end).(*kmsg.EndTxnResponse)
-	if p.ProducerEpoch = resp.ProducerEpoch; resp.ErrorCode != 0 {
+	p.ProducerEpoch = resp.ProducerEpoch
+	if resp.ErrorCode != 0 {
 		c.t.Fatalf("EndTxn: %+v", resp)
 	}
 }
@@ -71,10 +78,13 @@ func TestATransactionNeedsFourSequentialSyncs(t *testing.T) {
 		{10, []int32{1}, 5},
 		{10, []int32{1, 2, 3}, 5}, // needs the write groups of package replicas
 	} {
-		c := newRackCluster(t, config.Setting{Key: "transaction.state.log.num.partitions", Value: "3"}, config.Setting{Key: "odradek.journal.bytes", Value: "134217728"}) // the default
+		// the default
+		c := newRackCluster(t, config.Setting{Key: "transaction.state.log.num.partitions", Value: "3"},
+			config.Setting{Key: "odradek.journal.bytes", Value: "134217728"})
 		c.create(slices.Repeat([][]int32{x.replicas}, int(x.partitions))...)
 		syncs := c.syncsPerTransaction(x.partitions)
-		if t.Logf("%+v: %.2f syncs", x, syncs); syncs < 4 || syncs > x.limit {
+		t.Logf("%+v: %.2f syncs", x, syncs)
+		if syncs < 4 || syncs > x.limit {
 			t.Errorf("want 4 to %v", x.limit)
 		}
 	}

@@ -24,8 +24,13 @@ func (c *rackCluster) newRemoteProducer() (id string, coordinator int, p *kmsg.I
 			continue
 		}
 		init := kmsg.NewPtrInitProducerIDRequest()
-		init.Version, init.TransactionalID, init.TransactionTimeoutMillis, init.ProducerID, init.ProducerEpoch = 5, &id, 60_000, -1, -1
-		if p = c.request(int(at.NodeID)-1, init).(*kmsg.InitProducerIDResponse); p.ErrorCode == 0 {
+		init.Version = 5
+		init.TransactionalID = &id
+		init.TransactionTimeoutMillis = 60_000
+		init.ProducerID = -1
+		init.ProducerEpoch = -1
+		p = c.request(int(at.NodeID)-1, init).(*kmsg.InitProducerIDResponse)
+		if p.ErrorCode == 0 {
 			return id, int(at.NodeID) - 1, p
 		}
 	}

@@ -97,7 +97,8 @@ func (s *Guided) chooseSituation() (chosen *situation) {
 		if strings.HasPrefix(x.Name, world.LogSituation) {
 			weight = 1 + weight/16 // there are many kinds, and most mean little
 		}
-		if total += weight; s.rng.IntN(total) < weight {
+		total += weight
+		if s.rng.IntN(total) < weight {
 			chosen = x
 		}
 	}

@@ -12,7 +12,12 @@ import (
 )
 
 func smallRuns() sim.RunOptions {
-	return sim.RunOptions{New: production.New, Campaign: campaign.Crashes, Forced: campaign.Forced{Small: true}, NewInspector: invariant.ForCampaign(campaign.Crashes)}
+	return sim.RunOptions{
+		New:          production.New,
+		Campaign:     campaign.Crashes,
+		Forced:       campaign.Forced{Small: true},
+		NewInspector: invariant.ForCampaign(campaign.Crashes),
+	}
 }
 
 func TestASearchAndEachOfItsRunsAreRepeatable(t *testing.T) {
@@ -34,8 +39,10 @@ func TestASearchAndEachOfItsRunsAreRepeatable(t *testing.T) {
 
 // Runs that pass prove little unless some of them reach these situations.
 func TestSmallRunsReachTheSituationsOfReplication(t *testing.T) {
-	missing := []string{"truncates", "expands the ISR", "shrinks the ISR", "deletes records", "acts in an old leader epoch",
-		"appends first while a replica diverges", "begins to lead while an eligible replica diverges"}
+	missing := []string{
+		"truncates", "expands the ISR", "shrinks the ISR", "deletes records", "acts in an old leader epoch",
+		"appends first while a replica diverges", "begins to lead while an eligible replica diverges",
+	}
 	o := smallRuns()
 	o.OnSituation = func(s sim.Sighting) {
 		missing = slices.DeleteFunc(missing, func(name string) bool { return name == s.Name })

@@ -11,8 +11,9 @@ import (
 
 // ShrinkOptions limit the search for a smaller failing run.
 type ShrinkOptions struct {
-	MaxRuns  int                               // 0: 1,000
-	Seeds    int                               // how many seeds are tried with each smaller input, because it draws other numbers; 0: 4
+	MaxRuns int // 0: 1,000
+	// how many seeds are tried with each smaller input, because it draws other numbers; 0: 4
+	Seeds    int
 	Progress func(runs int, least sim.Verdict) // called for each smaller run that fails; may be nil
 }
 
@@ -78,7 +79,8 @@ func (s *shrinker) removeChunks(length func() int, take func(from, to int) bool)
 				from = to
 				continue
 			}
-			if taken = true; length() == had {
+			taken = true
+			if length() == had {
 				from = to
 			}
 		}
@@ -105,7 +107,9 @@ func (s *shrinker) weakenFaults() (any bool) {
 				any = true
 			}
 		}
-		for _, unit := range []time.Duration{time.Second, 100 * time.Millisecond, 10 * time.Millisecond, time.Millisecond} {
+		for _, unit := range []time.Duration{
+			time.Second, 100 * time.Millisecond, 10 * time.Millisecond, time.Millisecond,
+		} {
 			f, ok := s.smallest.Plan[i].Rounded(unit)
 			if ok && s.try(s.smallest.Params, s.smallest.Plan.Replace(i, f)) {
 				any = true

@@ -30,12 +30,14 @@ func TestShrinkingKeepsTheCause(t *testing.T) {
 	v, o := violationUnderFaults(t)
 	runs := 0
 	small := search.Shrink(v, o, search.ShrinkOptions{Progress: func(n int, least sim.Verdict) {
-		if runs = n; !least.SameFailure(v) {
+		runs = n
+		if !least.SameFailure(v) {
 			t.Errorf("%v is another failure than %v", least.FailureNames(), v.FailureNames())
 		}
 	}})
 	k := small.Params
-	if !small.SameFailure(v) || len(small.Plan) != 1 || len(k.Workload.Log.Producers)+len(k.Workload.Log.Consumers) > 2 || k.Workload.Length >= v.Params.Workload.Length/2 || k.Workload.Admin.Interval > 0 {
+	if !small.SameFailure(v) || len(small.Plan) != 1 || len(k.Workload.Log.Producers)+len(k.Workload.Log.Consumers) >
+		2 || k.Workload.Length >= v.Params.Workload.Length/2 || k.Workload.Admin.Interval > 0 {
 		t.Errorf("%v with\n%v%v\nis left of\n%v%v", small.FailureNames(), small.Plan, k, v.Plan, v.Params)
 	}
 	if runs > 400 {
@@ -59,7 +61,8 @@ func TestShrinkingGivesTheSameEachTimeWithinItsBound(t *testing.T) {
 	}
 	limits := search.ShrinkOptions{MaxRuns: 60}
 	one, other := search.Shrink(v, o, limits), search.Shrink(v, o, limits)
-	if one.Hash != other.Hash || one.Params.String() != other.Params.String() || one.Plan.String() != other.Plan.String() {
+	if one.Hash != other.Hash || one.Params.String() != other.Params.String() ||
+		one.Plan.String() != other.Plan.String() {
 		t.Errorf("seed %d %v%v and\nseed %d %v%v", one.Seed, one.Params, one.Plan, other.Seed, other.Params, other.Plan)
 	}
 	if runs > 120 {

@@ -50,7 +50,9 @@ func (p *partitionTrace) addDecision(r *Recorder, m *meta.Partition, was map[int
 	p.addRegistrations(r, l, was)
 	p.addFencing(r, l, was)
 	switch next := p.entry(m); {
-	case slices.ContainsFunc(p.registeredDead, func(at int) bool { return p.lostStorageOf(at, r.decidedImage.Broker(p.brokers[at-1])) }):
+	case slices.ContainsFunc(p.registeredDead, func(at int) bool {
+		return p.lostStorageOf(at, r.decidedImage.Broker(p.brokers[at-1]))
+	}):
 		p.endReason = "a process was registered that has lost its storage"
 		return
 	case m.PartitionEpoch > p.epoch+1:
@@ -92,7 +94,8 @@ func (p *partitionTrace) finishDecision(l *line) {
 		case "Register":
 			x.up, x.reportsLoss, x.storageLost = true, false, false
 			x.registeredAt, x.applied = p.epoch, p.epoch
-			l.after = append(l.after, change{name: "applied", replica: a.replica, n: int64(p.metalogIndex[x.applied])}, p.upChange())
+			l.after = append(l.after, change{name: "applied", replica: a.replica, n: int64(p.metalogIndex[x.applied])},
+				p.upChange())
 		case "ReportLoss":
 			x.reportsLoss = false
 			x.registeredAt, x.applied = p.epoch, p.epoch
@@ -115,7 +118,8 @@ func (p *partitionTrace) addRegistrations(r *Recorder, l *line, was map[int32]br
 		}
 		p.epochsSeen[at] = append(p.epochsSeen[at], b.Epoch)
 		l.acts = append(l.acts, act{name: "Register", replica: at + 1})
-		l.after = append(l.after, change{name: "brokerEpoch", replica: at + 1, n: int64(len(p.epochsSeen[at]))}, p.activeChange(r))
+		l.after = append(l.after, change{name: "brokerEpoch", replica: at + 1, n: int64(len(p.epochsSeen[at]))},
+			p.activeChange(r))
 		if !r.isRunning(b) {
 			p.registeredDead = append(p.registeredDead, at+1)
 		}
@@ -154,7 +158,8 @@ func (p *partitionTrace) addFencing(r *Recorder, l *line, was map[int32]brokerSt
 // registered, fenced or unfenced.
 func (p *partitionTrace) actionOf(next Entry) act {
 	for at, x := range p.replicas {
-		if x.reportsLoss && next.LeaderEpoch > p.lastEntry.LeaderEpoch && !slices.Contains(next.ISR, at+1) && !slices.Contains(next.ELR, at+1) {
+		if x.reportsLoss && next.LeaderEpoch > p.lastEntry.LeaderEpoch && !slices.Contains(next.ISR, at+1) &&
+			!slices.Contains(next.ELR, at+1) {
 			return act{name: "ReportLoss", replica: at + 1}
 		}
 	}

@@ -102,7 +102,8 @@ func (p *partitionTrace) readBatches(n *world.Node, x *replica, from, to int64) 
 			if err != nil || len(b) < record.HeaderSize || end >= to || b.BaseOffset() > end {
 				return
 			}
-			if at += len(b); b.BaseOffset() < end {
+			at += len(b)
+			if b.BaseOffset() < end {
 				continue
 			}
 			found = append(found, batch{batchID{b.CRC(), b.BaseOffset(), b.NextOffset()}, b.PartitionLeaderEpoch()})

@@ -8,10 +8,11 @@ import (
 // finisher converts the recorded lines into a Trace. It goes through them once more and keeps
 // the logs as they were at each line.
 type finisher struct {
-	p             *partitionTrace
-	logs          [][]batch         // by replica
-	byEpoch       map[int32][]batch // by leader epoch: the log to which its leader has written
-	values        map[batch]int     // a number for each batch; a client may write the same batch again to another leader
+	p       *partitionTrace
+	logs    [][]batch         // by replica
+	byEpoch map[int32][]batch // by leader epoch: the log to which its leader has written
+	// a number for each batch; a client may write the same batch again to another leader
+	values        map[batch]int
 	lastValue     int
 	unknownValues int
 }
@@ -21,7 +22,16 @@ const unknownValue = 1_000_000
 
 // finish returns the Trace of the partition.
 func (p *partitionTrace) finish(seed uint64, least int) Trace {
-	t := Trace{Seed: seed, Partition: p.name, Brokers: p.brokers, MinISR: least, Up: p.firstUp, Active: p.active, First: p.first, EndReason: p.endReason}
+	t := Trace{
+		Seed:      seed,
+		Partition: p.name,
+		Brokers:   p.brokers,
+		MinISR:    least,
+		Up:        p.firstUp,
+		Active:    p.active,
+		First:     p.first,
+		EndReason: p.endReason,
+	}
 	f := &finisher{p: p, logs: make([][]batch, len(p.brokers)), byEpoch: map[int32][]batch{}, values: map[batch]int{}}
 	for _, l := range p.lines {
 		if out := f.line(l); len(out.Actions) > 0 {

@@ -24,16 +24,23 @@ func twoReplicaTrace(lines ...*line) Trace {
 // writeLine returns a line in which the leader of epoch 3 writes batches.
 func writeLine(replica int, batches ...batch) *line {
 	sp := &span{epoch: 3, leader: replica, batches: batches}
-	return &line{acts: []act{{name: "Write", replica: replica, span: sp}}, after: []change{{name: "log", replica: replica, span: sp}}}
+	return &line{
+		acts:  []act{{name: "Write", replica: replica, span: sp}},
+		after: []change{{name: "log", replica: replica, span: sp}},
+	}
 }
 
 func fetchLine(replica int, batches ...batch) *line {
 	sp := &span{epoch: 3, leader: 1, batches: batches}
-	return &line{acts: []act{{name: "Fetch", replica: replica, span: sp}}, after: []change{{name: "log", replica: replica, span: sp}}}
+	return &line{
+		acts:  []act{{name: "Fetch", replica: replica, span: sp}},
+		after: []change{{name: "log", replica: replica, span: sp}},
+	}
 }
 
 func TestBatchesHaveTheSameValueAtAllOffsets(t *testing.T) {
-	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3)), fetchLine(2, batchAt(7, 0, 3), batchAt(8, 1, 3)))
+	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3)),
+		fetchLine(2, batchAt(7, 0, 3), batchAt(8, 1, 3)))
 	want := []Batch{{3, 1}, {3, 2}}
 	for i, l := range got.Lines {
 		if !reflect.DeepEqual(l.After[0].Batches, want) {
@@ -76,7 +83,8 @@ func crashLine(replica int, acked int64, found ...batch) *line {
 }
 
 func TestCrashLeavesTheStateOfTheNextProcess(t *testing.T) {
-	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3), batchAt(9, 2, 3)), crashLine(1, 1, batchAt(7, 0, 3), batchAt(8, 1, 3)))
+	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3), batchAt(9, 2, 3)),
+		crashLine(1, 1, batchAt(7, 0, 3), batchAt(8, 1, 3)))
 	l := got.Lines[1]
 	if len(l.Actions) != 1 || l.Actions[0].Args[0] != 2 || l.After[0].N != 2 || l.After[1].N != 2 {
 		t.Errorf("%+v", l)
@@ -84,9 +92,11 @@ func TestCrashLeavesTheStateOfTheNextProcess(t *testing.T) {
 }
 
 func TestACrashThatLeavesLessThanWasDurableIsALoss(t *testing.T) {
-	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3), batchAt(9, 2, 3)), crashLine(1, 2, batchAt(7, 0, 3)))
+	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3), batchAt(9, 2, 3)),
+		crashLine(1, 2, batchAt(7, 0, 3)))
 	l := got.Lines[1]
-	if len(l.Actions) != 2 || l.Actions[0].Args[0] != 2 || l.Actions[1].Name != "LoseStorage" || l.Actions[1].Args[0] != 1 {
+	if len(l.Actions) != 2 || l.Actions[0].Args[0] != 2 || l.Actions[1].Name != "LoseStorage" ||
+		l.Actions[1].Args[0] != 1 {
 		t.Errorf("%+v", l.Actions)
 	}
 }
@@ -108,7 +118,8 @@ func TestAProcessThatOpenedNoLogLeavesItAsTheOneBefore(t *testing.T) {
 func TestUnwrittenRecordsAreTakenFromTheJournal(t *testing.T) {
 	s := &span{batches: []batch{batchAt(7, 0, 3), {batchID{0, 1, 4}, -1}}}
 	s.fillFrom(&span{batches: []batch{batchAt(7, 0, 3), batchAt(8, 1, 3), batchAt(9, 2, 3)}})
-	if want := []batch{batchAt(7, 0, 3), batchAt(8, 1, 3), batchAt(9, 2, 3), {batchID{0, 3, 4}, -1}}; !reflect.DeepEqual(s.batches, want) {
+	want := []batch{batchAt(7, 0, 3), batchAt(8, 1, 3), batchAt(9, 2, 3), {batchID{0, 3, 4}, -1}}
+	if !reflect.DeepEqual(s.batches, want) {
 		t.Errorf("%v", s.batches)
 	}
 }
@@ -120,7 +131,8 @@ func TestLostStorageIsReportedOnce(t *testing.T) {
 	if len(p.lines) != 1 {
 		t.Errorf("%d lines", len(p.lines))
 	}
-	if !p.lostStorageOf(1, &meta.Broker{Incarnation: env.UUID{1}}) || p.lostStorageOf(1, &meta.Broker{Incarnation: env.UUID{2}}) {
+	if !p.lostStorageOf(1, &meta.Broker{Incarnation: env.UUID{1}}) ||
+		p.lostStorageOf(1, &meta.Broker{Incarnation: env.UUID{2}}) {
 		t.Errorf("the first process had it, the second not")
 	}
 }
@@ -136,14 +148,17 @@ func TestAProcessMaySayItselfThatStorageWasLost(t *testing.T) {
 
 func TestAppendsAfterATruncationLeaveOtherReplicasUnchanged(t *testing.T) {
 	cut := &line{acts: []act{{name: "Truncate", replica: 1, n: 1}}, after: []change{{name: "log", replica: 1}}}
-	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3)), cut, writeLine(1, batchAt(9, 1, 4)), fetchLine(2, batchAt(7, 0, 3), batchAt(8, 1, 3)))
+	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3)), cut, writeLine(1, batchAt(9, 1, 4)),
+		fetchLine(2, batchAt(7, 0, 3), batchAt(8, 1, 3)))
 	if b := got.Lines[3].After[0].Batches; !reflect.DeepEqual(b, []Batch{{3, 1}, {3, 2}}) {
 		t.Errorf("%v", b)
 	}
 }
 
 func TestAPlainRunHasNoFaultsOfDisksThatFail(t *testing.T) {
-	plan := faults.Plan{{Kind: faults.EIOSync}, {Kind: faults.PowerCut}, {Kind: faults.DiskFull}, {Kind: faults.FlipIndex}}
+	plan := faults.Plan{
+		{Kind: faults.EIOSync}, {Kind: faults.PowerCut}, {Kind: faults.DiskFull}, {Kind: faults.FlipIndex},
+	}
 	if got := SimplifyPlan(plan); len(got) != 1 || got[0].Kind != faults.PowerCut {
 		t.Errorf("%v", got)
 	}
@@ -161,7 +176,9 @@ func TestAPlainRunHasNoFaultsOfDisksThatFail(t *testing.T) {
 // A closed log reports the end that the manifest has. It notices a loss only when it is opened.
 // Seed 1 of the campaign truncate-tail.
 func TestALossThatIsNoticedLateIsNoTruncation(t *testing.T) {
-	noticed := &line{acts: []act{{name: "Truncate", replica: 1, n: 1}}, after: []change{{name: "log", replica: 1, n: 1}}}
+	noticed := &line{
+		acts: []act{{name: "Truncate", replica: 1, n: 1}}, after: []change{{name: "log", replica: 1, n: 1}},
+	}
 	got := twoReplicaTrace(writeLine(1, batchAt(7, 0, 3), batchAt(8, 1, 3)), crashLine(1, 2, batchAt(7, 0, 3)), noticed)
 	if len(got.Lines) != 2 {
 		t.Errorf("the last line is %+v", got.Lines[len(got.Lines)-1])

@@ -44,7 +44,8 @@ type Batch struct{ Epoch, Value int }
 type Change struct {
 	Var     string // log durable hw applied pending up active brokerEpoch metalog view
 	Replica int
-	N       int     // the new value. log: number of batches that stay. pending: the joining replica, 0: none, -1: no change is pending
+	// the new value. log: number of batches that stay. pending: the joining replica, 0: none, -1: no change is pending
+	N       int
 	Batches []Batch // log: the batches that were appended
 	Set     []int   // for up and active
 	Entry   Entry   // metalog: the new last entry; view: the metadata that the replica uses

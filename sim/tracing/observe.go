@@ -17,7 +17,7 @@ func nameOf(topic string, index int32) string { return fmt.Sprintf("%s-%d", topi
 // syncs, ISR changes, high watermark.
 func (p *partitionTrace) observe(now time.Duration, n *world.Node, s *replicas.State) {
 	at := p.place(int32(n.Index()) + 1)
-	if at == 0 || !s.Loaded && p.replica(at).loaded || s.Truncating && p.replica(at).loaded {
+	if at == 0 || (!s.Loaded && p.replica(at).loaded) || (s.Truncating && p.replica(at).loaded) {
 		return
 	}
 	x, l := p.replica(at), &line{at: now}
@@ -61,7 +61,11 @@ func (p *partitionTrace) logOpened(n *world.Node, x *replica, s *replicas.State)
 		if s.Leads { // the leader may have advanced it in the same step
 			high = min(high, o.highWatermark)
 		}
-		o.reportsLoss, o.end, o.highWatermark, o.span, x.highWatermark = s.LostStorage, s.End, high, p.readLog(n, x, s.End), high
+		o.reportsLoss = s.LostStorage
+		o.end = s.End
+		o.highWatermark = high
+		o.span = p.readLog(n, x, s.End)
+		x.highWatermark = high
 		for _, sp := range o.unwrittenSpans {
 			sp.fillFrom(o.span)
 		}
@@ -85,7 +89,8 @@ func (x *replica) addApplied(p *partitionTrace, l *line, at int, s *replicas.Sta
 	} else if x.proposing {
 		l.acts = append(l.acts, act{name: "Drop", replica: at})
 	}
-	if x.applied = epoch; x.proposing {
+	x.applied = epoch
+	if x.proposing {
 		x.proposing = false
 		l.after = append(l.after, change{name: "pending", replica: at, n: -1})
 	}

@@ -135,7 +135,9 @@ func (p *partitionTrace) crashed(now time.Duration, at int) {
 	l.acts = append(l.acts, act{name: "Crash", replica: at, reopened: x.reopened})
 	l.after = append(l.after, p.upChange(), change{name: "applied", replica: at},
 		change{name: "pending", replica: at, n: -1},
-		change{name: "log", replica: at, reopened: x.reopened}, change{name: "durable", replica: at, reopened: x.reopened},
+		change{name: "log", replica: at, reopened: x.reopened}, change{
+			name: "durable", replica: at, reopened: x.reopened,
+		},
 		change{name: "hw", replica: at, reopened: x.reopened})
 }
 

@@ -40,7 +40,12 @@ type node struct {
 // NewRecorder returns a Recorder for the run of a seed. The parameters must come from
 // SimplifyParams.
 func NewRecorder(seed uint64, k campaign.Params) *Recorder {
-	return &Recorder{seed: seed, minISR: k.Cluster.MinISR, partitions: map[partitionKey]*partitionTrace{}, decidedImage: meta.NewImage()}
+	return &Recorder{
+		seed:         seed,
+		minISR:       k.Cluster.MinISR,
+		partitions:   map[partitionKey]*partitionTrace{},
+		decidedImage: meta.NewImage(),
+	}
 }
 
 // WrapInspector returns the value of sim.RunOptions.NewInspector for the run. inner is the

@@ -19,7 +19,10 @@ func SimplifyParams(k campaign.Params) campaign.Params {
 // SimplifyPlan removes faults that the specification does not contain: disk errors, full disks
 // and flipped bits.
 func SimplifyPlan(p faults.Plan) faults.Plan {
-	unknown := []faults.Kind{faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.DiskFull, faults.Flip, faults.FlipIndex, faults.FlipRecord}
+	unknown := []faults.Kind{
+		faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.DiskFull, faults.Flip, faults.FlipIndex,
+		faults.FlipRecord,
+	}
 	kept := slices.DeleteFunc(slices.Clone(p), func(f faults.Fault) bool { return slices.Contains(unknown, f.Kind) })
 	return append(faults.Plan{}, kept...)
 }

@@ -51,7 +51,8 @@ func (a *admin) changeTopics(next func()) {
 // partition has only records that were sent to this topic, not to an earlier one of the same name,
 // and all that were acknowledged.
 func (a *admin) writeSideRecord(name string, next func()) {
-	if a.conditions.LosesStorage && a.w.IsDamaged == nil { // min.insync.replicas is 1 here, so that losing one disk may lose records
+	// min.insync.replicas is 1 here, so that losing one disk may lose records
+	if a.conditions.LosesStorage && a.w.IsDamaged == nil {
 		next()
 		return
 	}
@@ -78,8 +79,9 @@ func (a *admin) writeSideRecord(name string, next func()) {
 				return
 			}
 			writes.acknowledged++
-			if p.BaseOffset >= writes.sent || p.BaseOffset < acknowledged && !a.conditions.LosesStorage {
-				a.reportError("a record in the new topic %s (%v) got offset %d, after %d were acknowledged and %d sent", name, env.UUID(t.TopicID), p.BaseOffset, acknowledged, writes.sent)
+			if p.BaseOffset >= writes.sent || (p.BaseOffset < acknowledged && !a.conditions.LosesStorage) {
+				a.reportError("a record in the new topic %s (%v) got offset %d, after %d were acknowledged and %d sent",
+					name, env.UUID(t.TopicID), p.BaseOffset, acknowledged, writes.sent)
 			}
 		})
 	})
@@ -107,7 +109,8 @@ func (a *admin) recordFor(topic [16]byte, partition int32) *kmsg.ProduceRequest 
 func (a *admin) recreateTopic(next func()) {
 	const prefix = "side-"
 	name := prefix + strings.Repeat("l", a.params.TopicNameLength-len(prefix))
-	if a.created++; a.created%2 == 0 {
+	a.created++
+	if a.created%2 == 0 {
 		a.deleteTopic(name, next)
 		return
 	}

@@ -30,8 +30,10 @@ const (
 var malformations = []malformation{
 	{want: kerr.InvalidRecord, records: withoutLastByte},
 	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(b, 0) }},
-	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(withoutLastByte(b), 1) }},      // -1 headers
-	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(withoutLastByte(b), 2) }},      // 1 header
+	// -1 headers
+	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(withoutLastByte(b), 1) }},
+	// 1 header
+	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(withoutLastByte(b), 2) }},
 	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append([]byte{b[0] ^ 2}, b[1:]...) }}, // length
 	{want: kerr.InvalidRecord, records: repeatFirstRecord},
 

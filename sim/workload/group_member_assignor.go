@@ -26,7 +26,9 @@ func (m *member) subscription() []byte {
 	if m.params.Cooperative {
 		meta.Version, meta.Generation = 2, m.membership.Generation
 		for _, x := range m.owned {
-			i := slices.IndexFunc(meta.OwnedPartitions, func(o kmsg.ConsumerMemberMetadataOwnedPartition) bool { return o.Topic == x.topic })
+			i := slices.IndexFunc(meta.OwnedPartitions, func(o kmsg.ConsumerMemberMetadataOwnedPartition) bool {
+				return o.Topic == x.topic
+			})
 			if i < 0 {
 				o := kmsg.NewConsumerMemberMetadataOwnedPartition()
 				o.Topic, i = x.topic, len(meta.OwnedPartitions)
@@ -79,7 +81,8 @@ func (g *group) assign(members []kmsg.JoinGroupResponseMember) (all []kmsg.SyncG
 			for _, p := range g.allPartitions {
 				from, to := i*int(g.partitionsPerTopic)/n, (i+1)*int(g.partitionsPerTopic)/n
 				c, claimed := claims[p]
-				if p.topic == name && int(p.index) >= from && int(p.index) < to && (!claimed || c.member == x.MemberID) {
+				if p.topic == name && int(p.index) >= from && int(p.index) < to &&
+					(!claimed || c.member == x.MemberID) {
 					t.Partitions = append(t.Partitions, p.index)
 				}
 			}

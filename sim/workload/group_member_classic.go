@@ -43,7 +43,8 @@ func (m *member) takeAssignment(generation int32, all []topicPartition) (given [
 		m.owned = append(m.owned, &cursor{topicPartition: t})
 	}
 	m.membership.Generation, m.joined, m.wasAssigned, m.assigning = generation, true, true, false
-	m.history.OKAssign(m.assignmentID, m.now(), checker.Assignment{MemberID: m.membership.MemberID, Generation: generation, Owned: owned})
+	m.history.OKAssign(m.assignmentID, m.now(),
+		checker.Assignment{MemberID: m.membership.MemberID, Generation: generation, Owned: owned})
 	return given
 }
 
@@ -51,9 +52,13 @@ func (m *member) takeAssignment(generation int32, all []topicPartition) (given [
 func (m *member) join() {
 	m.startAssignment()
 	req := kmsg.NewPtrJoinGroupRequest()
-	req.Version, req.Group, req.MemberID, req.ProtocolType = m.randomVersion(req, 5), m.group.name, m.membership.MemberID, "consumer"
+	req.Version = m.randomVersion(req, 5)
+	req.Group = m.group.name
+	req.MemberID = m.membership.MemberID
+	req.ProtocolType = "consumer"
 	req.InstanceID = m.instanceID()
-	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(m.group.params.SessionTimeout/time.Millisecond), int32(rebalanceTimeout/time.Millisecond)
+	req.SessionTimeoutMillis = int32(m.group.params.SessionTimeout / time.Millisecond)
+	req.RebalanceTimeoutMillis = int32(rebalanceTimeout / time.Millisecond)
 	p := kmsg.NewJoinGroupRequestProtocol()
 	p.Name, p.Metadata = m.assignor(), m.subscription()
 	req.Protocols = append(req.Protocols, p)
@@ -86,10 +91,10 @@ func (m *member) join() {
 func (m *member) handleJoin(got *kmsg.JoinGroupResponse) {
 	strays := m.sendStrayHeartbeat()
 	switch n := m.w.Rand.IntN(20); {
-	case !m.stopped && (n == 0 || n < 5 && m.group.undisturbed):
+	case !m.stopped && (n == 0 || (n < 5 && m.group.undisturbed)):
 		m.membership.Generation, m.lastAccepted = got.Generation, 0
 		m.delaySync(m.w.Now(), isAssignor(got) && got.Generation > m.syncedGeneration)
-	case strays || n < 10 && !m.stopped:
+	case strays || (n < 10 && !m.stopped):
 		m.w.After(m.w.RandomDuration(0, 50*time.Millisecond), func() { m.sync(got) })
 	default:
 		m.sync(got)
@@ -106,7 +111,10 @@ const rebalanceTimeout = 400 * time.Millisecond
 // resulting assignment.
 func (m *member) sync(j *kmsg.JoinGroupResponse) {
 	req := kmsg.NewPtrSyncGroupRequest()
-	req.Version, req.Group, req.Generation, req.MemberID = m.randomVersion(req, 3), m.group.name, j.Generation, m.membership.MemberID
+	req.Version = m.randomVersion(req, 3)
+	req.Group = m.group.name
+	req.Generation = j.Generation
+	req.MemberID = m.membership.MemberID
 	kind, name := "consumer", m.assignor()
 	req.ProtocolType, req.Protocol, req.InstanceID = &kind, &name, m.instanceID()
 	m.syncedGeneration = max(m.syncedGeneration, j.Generation)
@@ -134,9 +142,11 @@ func (m *member) sync(j *kmsg.JoinGroupResponse) {
 		}
 		var all []topicPartition
 		for _, t := range a.Topics {
-			all = append(all, m.group.partitionsOf(t.Partitions, func(x topicPartition) bool { return x.topic == t.Topic })...)
+			all = append(all,
+				m.group.partitionsOf(t.Partitions, func(x topicPartition) bool { return x.topic == t.Topic })...)
 		}
-		m.heartbeatSent = m.w.Now() // the session restarts with the response to SyncGroup even if that came late, as in Kafka 4
+		// the session restarts with the response to SyncGroup even if that came late, as in Kafka 4
+		m.heartbeatSent = m.w.Now()
 		back := m.isFirstAssignment()
 		if given := m.takeAssignment(j.Generation, all); m.params.Cooperative && (back || len(given) > 0) {
 			m.rejoin() // so that others can get the partitions that it gave up
@@ -178,7 +188,10 @@ func (m *member) heartbeat() {
 // classicHeartbeat returns a Heartbeat request of the classic protocol.
 func (m *member) classicHeartbeat() *kmsg.HeartbeatRequest {
 	req := kmsg.NewPtrHeartbeatRequest()
-	req.Version, req.Group, req.Generation, req.MemberID = m.randomVersion(req, 3), m.group.name, m.membership.Generation, m.membership.MemberID
+	req.Version = m.randomVersion(req, 3)
+	req.Group = m.group.name
+	req.Generation = m.membership.Generation
+	req.MemberID = m.membership.MemberID
 	req.InstanceID = m.instanceID()
 	return req
 }
@@ -217,7 +230,8 @@ func (m *member) sendLeave(req kmsg.Request) {
 		code := int16(0)
 		switch got := resp.(type) {
 		case *kmsg.LeaveGroupResponse:
-			if code = got.ErrorCode; code == 0 && len(got.Members) > 0 {
+			code = got.ErrorCode
+			if code == 0 && len(got.Members) > 0 {
 				code = got.Members[0].ErrorCode
 			}
 		case *kmsg.ConsumerGroupHeartbeatResponse:

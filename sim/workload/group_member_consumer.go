@@ -27,7 +27,7 @@ func (m *member) consumerHeartbeat() {
 			m.handleError(code, err)
 			return
 		}
-		if m.mustRevoke(got) && (m.node >= 0 && m.nodes[m.node].Trigger(world.RevokeTrigger) || m.isSlow()) {
+		if m.mustRevoke(got) && ((m.node >= 0 && m.nodes[m.node].Trigger(world.RevokeTrigger)) || m.isSlow()) {
 			m.lastAccepted = 0
 			m.keepPartitions(m.w.Now())
 			return
@@ -56,7 +56,8 @@ func (m *member) assignedPartitions(got *kmsg.ConsumerGroupHeartbeatResponse) (a
 		return all
 	}
 	for _, t := range got.Assignment.Topics {
-		all = append(all, m.group.partitionsOf(t.Partitions, func(x topicPartition) bool { return x.topicID == t.TopicID })...)
+		all = append(all,
+			m.group.partitionsOf(t.Partitions, func(x topicPartition) bool { return x.topicID == t.TopicID })...)
 	}
 	return all
 }
@@ -70,11 +71,18 @@ func (m *member) mustRevoke(got *kmsg.ConsumerGroupHeartbeatResponse) bool {
 // heartbeatRequest returns a ConsumerGroupHeartbeat with the owned partitions.
 func (m *member) heartbeatRequest() *kmsg.ConsumerGroupHeartbeatRequest {
 	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-	req.Version, req.Group, req.MemberID, req.MemberEpoch = 1, m.group.name, m.membership.MemberID, m.membership.Generation
-	req.InstanceID, req.RebalanceTimeoutMillis, req.SubscribedTopicNames = m.instanceID(), int32(consumerRebalanceTimeout.Milliseconds()), m.topicNames
+	req.Version = 1
+	req.Group = m.group.name
+	req.MemberID = m.membership.MemberID
+	req.MemberEpoch = m.membership.Generation
+	req.InstanceID = m.instanceID()
+	req.RebalanceTimeoutMillis = int32(consumerRebalanceTimeout.Milliseconds())
+	req.SubscribedTopicNames = m.topicNames
 	req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
 	for _, x := range m.owned {
-		i := slices.IndexFunc(req.Topics, func(t kmsg.ConsumerGroupHeartbeatRequestTopic) bool { return t.TopicID == x.topicPartition.topicID })
+		i := slices.IndexFunc(req.Topics, func(t kmsg.ConsumerGroupHeartbeatRequestTopic) bool {
+			return t.TopicID == x.topicPartition.topicID
+		})
 		if i < 0 {
 			t := kmsg.NewConsumerGroupHeartbeatRequestTopic()
 			t.TopicID, i = x.topicPartition.topicID, len(req.Topics)
@@ -88,6 +96,10 @@ func (m *member) heartbeatRequest() *kmsg.ConsumerGroupHeartbeatRequest {
 // leaveConsumerGroup leaves a group with the KIP-848 protocol (member epoch -1).
 func (m *member) leaveConsumerGroup() {
 	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-	req.Version, req.Group, req.MemberID, req.MemberEpoch, req.InstanceID = 1, m.group.name, m.membership.MemberID, -1, m.instanceID()
+	req.Version = 1
+	req.Group = m.group.name
+	req.MemberID = m.membership.MemberID
+	req.MemberEpoch = -1
+	req.InstanceID = m.instanceID()
 	m.sendLeave(req)
 }

@@ -101,7 +101,8 @@ func (m *member) commitLate() {
 // sendStrayHeartbeat sends a heartbeat with the old generation, which arrives while the group
 // waits for the leader's assignment. It returns false if it sends none.
 func (m *member) sendStrayHeartbeat() bool {
-	if m.membership.Generation < 0 || m.membership.MemberID == "" || m.stopped || !m.group.undisturbed && m.w.Rand.IntN(3) > 0 {
+	if m.membership.Generation < 0 || m.membership.MemberID == "" || m.stopped ||
+		(!m.group.undisturbed && m.w.Rand.IntN(3) > 0) {
 		return false
 	}
 	req, c := m.classicHeartbeat(), m.newClient(m.client.name+"-stray")
@@ -131,7 +132,8 @@ func (m *member) delaySync(since time.Duration, blocksGroup bool) {
 			return
 		}
 		if blocksGroup && waited > 4*rebalanceTimeout {
-			m.reportError("%s is still the leader of its group, %v after it should have sent the assignments", m.client.name, waited)
+			m.reportError("%s is still the leader of its group, %v after it should have sent the assignments",
+				m.client.name, waited)
 		}
 		m.w.After(m.group.params.SessionTimeout/8, func() { m.delaySync(since, blocksGroup) })
 	})
@@ -148,7 +150,9 @@ func (m *member) heartbeatWhileWaiting(generation int32, waits *bool) {
 		}
 		req := m.classicHeartbeat()
 		req.Generation = generation
-		m.heartbeatClient.send(m.node, req, false, func(kmsg.Response, error) { m.heartbeatWhileWaiting(generation, waits) })
+		m.heartbeatClient.send(m.node, req, false, func(kmsg.Response, error) {
+			m.heartbeatWhileWaiting(generation, waits)
+		})
 	})
 }
 
@@ -156,6 +160,7 @@ func (m *member) heartbeatWhileWaiting(generation int32, waits *bool) {
 // than the rebalance timeout to assign the partitions.
 func (m *member) checkRebalanceTime(since time.Duration) {
 	if m.group.undisturbed && m.w.Now()-since > 3*rebalanceTimeout {
-		m.reportError("%s waited %v for its assignment, much longer than the rebalance timeout", m.client.name, m.w.Now()-since)
+		m.reportError("%s waited %v for its assignment, much longer than the rebalance timeout",
+			m.client.name, m.w.Now()-since)
 	}
 }

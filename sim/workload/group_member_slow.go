@@ -49,7 +49,8 @@ func (m *member) keepPartitions(since time.Duration) {
 			code = resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode
 		}
 		switch kafkaErr := kerr.ErrorForCode(code); {
-		case err != nil, errors.Is(kafkaErr, kerr.NotCoordinator), errors.Is(kafkaErr, kerr.CoordinatorNotAvailable), errors.Is(kafkaErr, kerr.CoordinatorLoadInProgress):
+		case err != nil, errors.Is(kafkaErr, kerr.NotCoordinator), errors.Is(kafkaErr, kerr.CoordinatorNotAvailable),
+			errors.Is(kafkaErr, kerr.CoordinatorLoadInProgress):
 			m.node = -1 // the next coordinator has to remove the member
 			m.w.After(m.w.RandomDuration(retryAfter/2, retryAfter), func() { m.keepPartitions(m.w.Now()) })
 		default:
@@ -66,10 +67,12 @@ func (m *member) ignoreRebalance(since time.Duration) {
 		return
 	}
 	if m.w.Now()-since > 3*rebalanceTimeout && m.group.undisturbed {
-		m.reportError("%s has not joined the next generation for %v, and is still in the group", m.client.name, m.w.Now()-since)
+		m.reportError("%s has not joined the next generation for %v, and is still in the group",
+			m.client.name, m.w.Now()-since)
 	}
 	m.client.send(m.node, m.classicHeartbeat(), false, func(resp kmsg.Response, err error) {
-		if err == nil && errors.Is(kerr.ErrorForCode(resp.(*kmsg.HeartbeatResponse).ErrorCode), kerr.RebalanceInProgress) {
+		if err == nil &&
+			errors.Is(kerr.ErrorForCode(resp.(*kmsg.HeartbeatResponse).ErrorCode), kerr.RebalanceInProgress) {
 			m.w.After(m.group.params.SessionTimeout/8, func() { m.ignoreRebalance(since) })
 			return
 		}

@@ -76,7 +76,12 @@ func (m *member) commitInTransaction(x *cursor) {
 	}
 	*m.commits++
 	t.allowed = len(t.batches)
-	t.offset = &txnOffset{committer: m.committer, partition: x.topicPartition, offset: x.position, metadata: fmt.Sprintf("%d-%d", m.process, *m.commits)}
+	t.offset = &txnOffset{
+		committer: m.committer,
+		partition: x.topicPartition,
+		offset:    x.position,
+		metadata:  fmt.Sprintf("%d-%d", m.process, *m.commits),
+	}
 	t.onEnd = func(outcome checker.Outcome) { m.handleEnd(x, t, outcome) }
 	p.isIdle = false
 	p.step()
@@ -89,7 +94,8 @@ func (m *member) handleEnd(x *cursor, t *transaction, outcome checker.Outcome) {
 	if outcome == checker.OK && !t.mayMix {
 		m.committedOffsets[x.topicPartition] = t.offset.offset
 		delete(m.inputs, x.topicPartition)
-		if !m.ended && m.node >= 0 && m.producer.oneIn(5) { // as the next owner of the partition would, perhaps before the markers are written
+		// as the next owner of the partition would, perhaps before the markers are written
+		if !m.ended && m.node >= 0 && m.producer.oneIn(5) {
 			delete(m.committedOffsets, x.topicPartition)
 			m.lookUpCommit(x)
 			return
@@ -114,7 +120,8 @@ func (p *txnProducer) commitOffset(t *transaction) {
 	}
 	if !o.recorded {
 		o.recorded = true
-		o.id = p.history.InvokeOffsetCommit(o.process, p.now(), o.partition.forChecker(), checker.Commit{Membership: o.membership, Node: int64(o.node), Offset: o.offset, Metadata: o.metadata})
+		o.id = p.history.InvokeOffsetCommit(o.process, p.now(), o.partition.forChecker(),
+			checker.Commit{Membership: o.membership, Node: int64(o.node), Offset: o.offset, Metadata: o.metadata})
 	}
 	o.client.send(o.node, p.offsetRequest(o), false, func(resp kmsg.Response, err error) {
 		code := int16(0)
@@ -143,7 +150,8 @@ func (p *txnProducer) commitOffset(t *transaction) {
 // offsetRequest returns the TxnOffsetCommit for an offset. Its first versions do not name the member.
 func (p *txnProducer) offsetRequest(o *txnOffset) *kmsg.TxnOffsetCommitRequest {
 	req := kmsg.NewPtrTxnOffsetCommitRequest()
-	if req.Version = 5; p.params.V1 {
+	req.Version = 5
+	if p.params.V1 {
 		req.Version = 3 + int16(p.w.Rand.IntN(2))
 	}
 	req.TransactionalID, req.ProducerID, req.ProducerEpoch = p.id.name, p.producerID, p.epoch
@@ -163,7 +171,11 @@ func (p *txnProducer) offsetRequest(o *txnOffset) *kmsg.TxnOffsetCommitRequest {
 // addOffsets adds the group's offsets to the transaction, as clients of V1 do.
 func (p *txnProducer) addOffsets(t *transaction) {
 	req := kmsg.NewPtrAddOffsetsToTxnRequest()
-	req.Version, req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Group = p.randomVersion(req, 0), p.id.name, p.producerID, p.epoch, t.offset.membership.Group
+	req.Version = p.randomVersion(req, 0)
+	req.TransactionalID = p.id.name
+	req.ProducerID = p.producerID
+	req.ProducerEpoch = p.epoch
+	req.Group = t.offset.membership.Group
 	p.client.send(p.node, req, false, func(resp kmsg.Response, err error) {
 		code := int16(0)
 		if err == nil {

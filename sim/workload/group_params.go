@@ -83,7 +83,8 @@ type groupParams struct {
 	SessionTimeout time.Duration
 	Interval       time.Duration
 
-	Transactions *txnProducerParams `json:",omitempty"` // the members commit offsets in transactions; nil: plain commits
+	// the members commit offsets in transactions; nil: plain commits
+	Transactions *txnProducerParams `json:",omitempty"`
 }
 
 // memberParams are drawn for each group member.
@@ -102,7 +103,10 @@ func drawGroup(rng *rand.Rand) groupParams {
 	}
 	epochs, cooperative, static := rng.IntN(4), rng.IntN(2) == 0, rng.IntN(3)
 	for range 1 + rng.IntN(3) {
-		m := memberParams{ConsumerProtocol: epochs == 0 || epochs == 1 && rng.IntN(2) == 0, Static: static == 0 || static == 1 && rng.IntN(2) == 0}
+		m := memberParams{
+			ConsumerProtocol: epochs == 0 || (epochs == 1 && rng.IntN(2) == 0),
+			Static:           static == 0 || (static == 1 && rng.IntN(2) == 0),
+		}
 		m.Cooperative = cooperative && !m.ConsumerProtocol
 		k.Members = append(k.Members, m)
 	}

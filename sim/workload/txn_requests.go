@@ -33,7 +33,9 @@ func (p *txnProducer) findCoordinator() {
 // present one, and is refused if there is another producer since (KIP-360).
 func (p *txnProducer) initProducerID() {
 	req := kmsg.NewPtrInitProducerIDRequest()
-	req.Version, req.TransactionalID, req.TransactionTimeoutMillis = p.randomVersion(req, 0), &p.id.name, int32(p.timeout.Milliseconds())
+	req.Version = p.randomVersion(req, 0)
+	req.TransactionalID = &p.id.name
+	req.TransactionTimeoutMillis = int32(p.timeout.Milliseconds())
 	req.ProducerID, req.ProducerEpoch = -1, -1
 	if p.bumpsEpoch {
 		req.Version = max(req.Version, 3)
@@ -113,7 +115,8 @@ func addTxnPartition(req *kmsg.AddPartitionsToTxnRequest, t topicPartition) {
 // endRequest returns an EndTxn request of the client's generation.
 func (p *txnProducer) endRequest(commit bool) *kmsg.EndTxnRequest {
 	req := kmsg.NewPtrEndTxnRequest()
-	if req.Version = 5; p.params.V1 {
+	req.Version = 5
+	if p.params.V1 {
 		req.Version = int16(p.w.Rand.IntN(5))
 	}
 	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.id.name, p.producerID, p.epoch, commit
@@ -155,7 +158,8 @@ func (p *txnProducer) ended(t *transaction, resp *kmsg.EndTxnResponse) {
 	if !t.mayMix {
 		p.usedAt = t.started
 	}
-	if t.committed = t.commit; t.committed {
+	t.committed = t.commit
+	if t.committed {
 		p.finish(t, checker.OK, "")
 	} else {
 		p.finish(t, checker.Fail, "aborted")

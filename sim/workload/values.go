@@ -97,12 +97,14 @@ func buildBatch(build *record.Builder, records []record.Record) record.Batch {
 func classifyError(code int16) (failed, again bool) {
 	err := kerr.ErrorForCode(code)
 	switch {
-	case errors.Is(err, kerr.RequestTimedOut), errors.Is(err, kerr.KafkaStorageError), errors.Is(err, kerr.NotEnoughReplicasAfterAppend),
+	case errors.Is(err, kerr.RequestTimedOut), errors.Is(err, kerr.KafkaStorageError),
+		errors.Is(err, kerr.NotEnoughReplicasAfterAppend),
 		errors.Is(err, kerr.NotLeaderForPartition):
 		return false, true // the batch may have been appended all the same
 	case errors.Is(err, kerr.UnknownServerError):
 		return false, false
-	case errors.Is(err, kerr.UnknownTopicOrPartition), errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.NotEnoughReplicas),
+	case errors.Is(err, kerr.UnknownTopicOrPartition), errors.Is(err, kerr.UnknownTopicID),
+		errors.Is(err, kerr.NotEnoughReplicas),
 		errors.Is(err, kerr.LeaderNotAvailable):
 		return true, true
 	}

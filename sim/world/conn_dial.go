@@ -48,7 +48,9 @@ func (p *process) accept(from Origin, port int) *endpoint {
 		e.mailbox = p.mailboxes[1+p.nextShard%shards]
 		p.nextShard++
 	}
-	e.mailbox.post(env.ConnOpened{Conn: e.id, Listener: listener, Local: p.node.Addr(listener), Peer: caller, Principal: from.Principal})
+	e.mailbox.post(env.ConnOpened{
+		Conn: e.id, Listener: listener, Local: p.node.Addr(listener), Peer: caller, Principal: from.Principal,
+	})
 	return e
 }
 
@@ -73,7 +75,9 @@ func (p *process) dial(b *mailbox, d env.Dial) {
 		w.fail("machine %d dials with connection id %d, which is not new", b.index, d.Conn)
 		return
 	}
-	e := &endpoint{process: p, id: d.Conn, mailbox: b, splitter: wire.NewResponseSplitter(), isPeer: true, dialing: true}
+	e := &endpoint{
+		process: p, id: d.Conn, mailbox: b, splitter: wire.NewResponseSplitter(), isPeer: true, dialing: true,
+	}
 	p.conns[e.id] = e
 	c := &dialAttempt{caller: e, number: w.countDial(), to: w.addrs[d.Addr], until: w.now + dialTimeout}
 	wait := w.linkDelay()

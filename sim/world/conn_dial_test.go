@@ -72,10 +72,12 @@ func TestTheEndOfANodeEndsTheConnectionsOfItsPeers(t *testing.T) {
 			} else {
 				late++
 			}
-			if w.RunFor(31 * time.Second); b.ended == 0 {
+			w.RunFor(31 * time.Second)
+			if b.ended == 0 {
 				t.Fatalf("%s, seed %d: the peer never knew", name, seed)
 			}
-			if nodes[0].Start(); !echoesContinue(w, b, 20*time.Second) {
+			nodes[0].Start()
+			if !echoesContinue(w, b, 20*time.Second) {
 				t.Fatalf("%s, seed %d: they do not talk again", name, seed)
 			}
 		}
@@ -96,7 +98,8 @@ func TestConnectionsToARestartedNodeFailOnTheNextSend(t *testing.T) {
 				e.mailbox.reply(&env.Reply{Conn: e.id, Parts: []env.Part{{Bytes: prefixed("eightbyt")}}})
 			}
 		}
-		if nodes[0].Start(); !echoesContinue(w, b, 5*time.Second) {
+		nodes[0].Start()
+		if !echoesContinue(w, b, 5*time.Second) {
 			t.Fatalf("seed %d: %+v", seed, *b)
 		}
 	}
@@ -140,10 +143,12 @@ func TestAPeerThatDoesNotReadIsNotSentWithoutEnd(t *testing.T) {
 			got++
 		}
 	}), "/d")
-	if w.RunFor(900 * time.Millisecond); got > 0 || sent > 12 {
+	w.RunFor(900 * time.Millisecond)
+	if got > 0 || sent > 12 {
 		t.Errorf("%d sent, %d arrived in spite of the pause", sent, got)
 	}
-	if w.RunFor(time.Second); got != 100 || sent != 100 {
+	w.RunFor(time.Second)
+	if got != 100 || sent != 100 {
 		t.Errorf("%d sent, %d arrived", sent, got)
 	}
 }
@@ -192,7 +197,8 @@ func TestAMachineThatUsesAConnectionOfAnotherEndsTheWorld(t *testing.T) {
 		}
 	}))
 	dial(w, n)
-	if w.RunFor(time.Second); w.Crash() == nil {
+	w.RunFor(time.Second)
+	if w.Crash() == nil {
 		t.Fatal("no peer noticed")
 	}
 }
@@ -214,7 +220,9 @@ func TestAPeerThatSpeaksFirstIsHeardAfterTheConnectionStands(t *testing.T) {
 		w := NewWorld(seed)
 		w.AddNode(machinesOf(func(_ env.Time, ev env.Event, out *env.Outbox) {
 			if o, ok := ev.(env.ConnOpened); ok {
-				out.Emit(&env.Reply{Conn: o.Conn, Parts: []env.Part{{Bytes: prefixed("4444")}, {Bytes: prefixed("5byte")}}})
+				out.Emit(&env.Reply{
+					Conn: o.Conn, Parts: []env.Part{{Bytes: prefixed("4444")}, {Bytes: prefixed("5byte")}},
+				})
 			}
 		}), "/d")
 		w.AddNode(machinesOf(func(now env.Time, ev env.Event, out *env.Outbox) {
@@ -225,7 +233,8 @@ func TestAPeerThatSpeaksFirstIsHeardAfterTheConnectionStands(t *testing.T) {
 				events = append(events, fmt.Sprintf("%T", ev))
 			}
 		}), "/d")
-		if w.RunFor(time.Second); len(events) < 2 || events[0] != "env.Dialed" {
+		w.RunFor(time.Second)
+		if len(events) < 2 || events[0] != "env.Dialed" {
 			t.Fatalf("seed %d: %v", seed, events)
 		}
 	}

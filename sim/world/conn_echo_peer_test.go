@@ -78,7 +78,8 @@ func (x *echoPeer) closed(now env.Time, ev env.ConnClosed, out *env.Outbox) {
 	if ev.Conn != x.conn {
 		x.t.Errorf("connection %d ended, and %d was dialed", ev.Conn, x.conn)
 	}
-	if x.stats.ended++; !x.connected {
+	x.stats.ended++
+	if !x.connected {
 		x.stats.refused++
 	}
 	x.conn, x.connected, x.nextEcho = 0, false, x.next

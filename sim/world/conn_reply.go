@@ -141,7 +141,8 @@ func (o *outgoingReply) next(w *World) (piece []byte, whole bool) {
 		} else {
 			piece = append(piece, p.Bytes[o.offset:o.offset+n]...)
 		}
-		if o.offset += n; o.offset == p.Size() {
+		o.offset += n
+		if o.offset == p.Size() {
 			if p.Len == 0 && checksum(p.Bytes) != o.checksums[o.part] {
 				w.fail("a machine changed the bytes of a reply before they were sent")
 			}

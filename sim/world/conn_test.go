@@ -89,7 +89,9 @@ func TestARangeIsReadAsLateAsItLeavesAndOutlivesItsName(t *testing.T) {
 				out.Disk(env.Disk{Kind: env.Write, File: file, Data: []byte("early")})
 				out.Emit(env.Ready{})
 			case *env.Request:
-				out.Emit(&env.Reply{Conn: ev.Conn, Parts: []env.Part{{Bytes: prefixed("early")[:4]}, {File: file, Len: 5}}})
+				out.Emit(&env.Reply{
+					Conn: ev.Conn, Parts: []env.Part{{Bytes: prefixed("early")[:4]}, {File: file, Len: 5}},
+				})
 				out.Disk(env.Disk{Kind: env.Write, File: file, Data: []byte("later")})
 				out.Disk(env.Disk{Kind: env.Close, File: file})
 				out.Disk(env.Disk{Kind: env.Remove, Path: "/d/f"})
@@ -120,7 +122,8 @@ func TestARangeBeyondTheEndCutsTheConnection(t *testing.T) {
 	}))
 	p := dial(w, n)
 	p.Send(prefixed("eightbyt"))
-	if w.RunFor(time.Second); !p.closed || len(p.got) != 0 {
+	w.RunFor(time.Second)
+	if !p.closed || len(p.got) != 0 {
 		t.Fatal(p.closed, p.got)
 	}
 }
@@ -228,7 +231,7 @@ func TestTheEndIsTheLastEventOfAConnection(t *testing.T) {
 				}
 				return
 			}
-			if len(ended) != 1 || name != "the client" && !p.closed {
+			if len(ended) != 1 || (name != "the client" && !p.closed) {
 				t.Errorf("the node knows of %d ends, the client %v", len(ended), p.closed)
 			}
 		})

@@ -146,14 +146,15 @@ func matchesTarget(t faults.Target, path string, n *inode) bool {
 	case len(names) == 1:
 		return t == faults.LogDir && isLogDir(name)
 	case n.dir:
-		return t == faults.PartitionDir && !metadata || t == faults.MetadataDir && metadata
+		return (t == faults.PartitionDir && !metadata) || (t == faults.MetadataDir && metadata)
 	case len(names) == 2 && isLogDir(names[0]):
-		return t == faults.Journal && journal.IsFile(name) || t == faults.Manifest && name == manifest.FileName ||
-			t == faults.Properties && name == "meta.properties"
+		return (t == faults.Journal && journal.IsFile(name)) || (t == faults.Manifest && name == manifest.FileName) ||
+			(t == faults.Properties && name == "meta.properties")
 	case metadata && t == faults.Votes:
 		return strings.HasSuffix(name, "quorum-state")
 	case metadata:
-		return t == faults.QuorumState && name == "quorum-state" || t == faults.MetadataLog && name != "quorum-state"
+		return (t == faults.QuorumState && name == "quorum-state") ||
+			(t == faults.MetadataLog && name != "quorum-state")
 	}
 	return len(names) > 2 && matchesPartitionFile(t, name)
 }

@@ -17,11 +17,17 @@ func diskWithPartition(t *testing.T) *Disk {
 	d := NewDisk(rand.New(rand.NewPCG(1, 1)), DataDir)
 	for i, path := range []string{"/data/meta.properties", "/data/odradek-journal-1", "/data/odradek-manifest",
 		"/data/a-0/0.log", "/data/a-0/0.index", "/data/a-0/7.log", "/data/a-0/7.snapshot",
-		"/data/a-0/leader-epoch-checkpoint", "/data/a-0/recovery-point", "/data/__cluster_metadata-0/0.log", "/data/__cluster_metadata-0/quorum-state"} {
+		"/data/a-0/leader-epoch-checkpoint", "/data/a-0/recovery-point", "/data/__cluster_metadata-0/0.log",
+		"/data/__cluster_metadata-0/quorum-state"} {
 		d.tree.mkdir(parentDir(path))
 		id := env.FileID(i + 1)
-		for _, op := range []env.Disk{{Kind: env.Open, Path: path, Flags: env.Create}, {Kind: env.Write, Data: []byte("content")}, {Kind: env.Sync}} {
-			if op.File = id; d.Do(&op).Err != nil {
+		for _, op := range []env.Disk{
+			{Kind: env.Open, Path: path, Flags: env.Create}, {Kind: env.Write, Data: []byte("content")}, {
+				Kind: env.Sync,
+			},
+		} {
+			op.File = id
+			if d.Do(&op).Err != nil {
 				t.Fatal(path, op.Kind)
 			}
 		}
@@ -53,12 +59,17 @@ func TestEachActionDamagesTheFileThatItsNumberMeans(t *testing.T) {
 		damage, path string
 		size         int
 	}{
-		{"delete segment 1", "/data/a-0/7.log", -1}, {"truncate segment 3", "/data/a-0/0.log", 3}, {"empty segment 4", "/data/a-0/0.log", 0},
-		{"rename index 0", "/data/a-0/0.index.bak", 7}, {"restore segment 1 1s", "/data/a-0/7.log", 7}, {"delete segments 1", "/data/a-0/7.log", -1},
-		{"delete journal 5", "/data/odradek-journal-1", -1}, {"empty manifest 0", "/data/odradek-manifest", 0}, {"empty quorum-state 0", "/data/__cluster_metadata-0/quorum-state", 0},
-		{"restore partition 0 1s", "/data/a-0/0.log", 7}, {"delete log-dir 0", "/data/meta.properties", -1}, {"restore log-dir 0 1s", "/data/a-0/7.snapshot", 7},
+		{"delete segment 1", "/data/a-0/7.log", -1}, {"truncate segment 3", "/data/a-0/0.log", 3}, {"empty segment 4",
+			"/data/a-0/0.log", 0},
+		{"rename index 0", "/data/a-0/0.index.bak", 7}, {"restore segment 1 1s", "/data/a-0/7.log", 7},
+		{"delete segments 1", "/data/a-0/7.log", -1},
+		{"delete journal 5", "/data/odradek-journal-1", -1}, {"empty manifest 0", "/data/odradek-manifest", 0},
+		{"empty quorum-state 0", "/data/__cluster_metadata-0/quorum-state", 0},
+		{"restore partition 0 1s", "/data/a-0/0.log", 7}, {"delete log-dir 0", "/data/meta.properties", -1},
+		{"restore log-dir 0 1s", "/data/a-0/7.snapshot", 7},
 	} {
-		if applyDamage(t, d, copy, step.damage); sizes(step.path) != step.size {
+		applyDamage(t, d, copy, step.damage)
+		if sizes(step.path) != step.size {
 			t.Errorf("%s: %s has %d bytes, not %d", step.damage, step.path, sizes(step.path), step.size)
 		}
 	}
@@ -86,7 +97,8 @@ func TestADiskHasTheLimitsOfARealOne(t *testing.T) {
 	if err := open(2, strings.Repeat("n", 256)); !errors.Is(err, errNameTooLong) {
 		t.Error(err)
 	}
-	if err := d.Do(&env.Disk{Kind: env.Rename, Path: "/data/x", To: strings.Repeat("/name", 820)}).Err; !errors.Is(err, errNameTooLong) {
+	if err := d.Do(&env.Disk{Kind: env.Rename, Path: "/data/x", To: strings.Repeat("/name", 820)}).Err; !errors.Is(err,
+		errNameTooLong) {
 		t.Error(err)
 	}
 	d.SetLimits(Limits{Open: 2, Space: 10})

@@ -70,7 +70,9 @@ func (b *mailbox) noteFailedSync(ev env.Event) {
 		return
 	}
 	if h := p.node.disk.files[done.File]; h != nil {
-		p.failedSyncs = append(p.failedSyncs, failedSync{path: h.path, file: h.node, mailbox: b, others: slices.Sorted(maps.Keys(p.diskQueue.incomplete))})
+		p.failedSyncs = append(p.failedSyncs, failedSync{
+			path: h.path, file: h.node, mailbox: b, others: slices.Sorted(maps.Keys(p.diskQueue.incomplete)),
+		})
 	}
 }
 

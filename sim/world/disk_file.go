@@ -92,7 +92,8 @@ func (d *Disk) write(h *handle, op *env.Disk, done *env.DiskDone) error {
 		return &env.IOError{Kind: op.Kind, Path: h.path, Err: errors.New("negative offset")}
 	case d.takeFailure(faults.EIOWrite):
 		err = h.ioError(op)
-	case !d.fits(h.node, op.Off+int64(len(op.Data))), !d.allocate(max(0, op.Off+int64(len(op.Data))-int64(len(h.node.cached)))):
+	case !d.fits(h.node, op.Off+int64(len(op.Data))),
+		!d.allocate(max(0, op.Off+int64(len(op.Data))-int64(len(h.node.cached)))):
 		err = env.ErrNoSpace
 	}
 	if err != nil {

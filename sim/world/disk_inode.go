@@ -63,7 +63,8 @@ func resize(image []byte, size int) []byte {
 // write writes to the page cache.
 func (n *inode) write(off int64, data []byte) {
 	n.lazyWrites = 0
-	if n.prepareChange(off); !n.diverged {
+	n.prepareChange(off)
+	if !n.diverged {
 		n.cached = append(resize(growCapacity(n.cached, len(data)), int(off)), data...)
 		n.dirty = append(n.dirty, change{off, n.cached[off:]})
 		return

@@ -40,7 +40,7 @@ func (d *Disk) tooLong(op *env.Disk) error {
 	for _, path := range []string{op.Path, op.To} {
 		long := d.limits.Path > 0 && len(path) >= d.limits.Path // the limit includes the terminating zero
 		for _, name := range splitPath(path) {
-			long = long || d.limits.Name > 0 && len(name) > d.limits.Name
+			long = long || (d.limits.Name > 0 && len(name) > d.limits.Name)
 		}
 		if long {
 			return &env.IOError{Kind: op.Kind, Path: path, Err: errNameTooLong}

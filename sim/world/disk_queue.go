@@ -40,7 +40,14 @@ type diskOp struct {
 // newDiskQueue returns a queue with a random number of parallel operations.
 func newDiskQueue(p *process) *diskQueue {
 	width := []int{1, 2, 4, 16, 64}[p.node.w.Rand.IntN(5)]
-	return &diskQueue{process: p, maxRunning: width, files: map[fileKey][]*diskOp{}, waiting: map[env.OpID][]*diskOp{}, incomplete: map[env.OpID]bool{}, failed: map[env.OpID]bool{}}
+	return &diskQueue{
+		process:    p,
+		maxRunning: width,
+		files:      map[fileKey][]*diskOp{},
+		waiting:    map[env.OpID][]*diskOp{},
+		incomplete: map[env.OpID]bool{},
+		failed:     map[env.OpID]bool{},
+	}
 }
 
 // usesFile reports whether an operation belongs into the queue of a file.
@@ -70,7 +77,7 @@ func (l *diskQueue) add(b *mailbox, op *env.Disk) {
 
 // start makes an operation ready if it does not wait for another one.
 func (l *diskQueue) start(d *diskOp) {
-	if d.started || d.op.After != 0 && l.incomplete[d.op.After] {
+	if d.started || (d.op.After != 0 && l.incomplete[d.op.After]) {
 		return
 	}
 	if usesFile(d.op.Kind) && l.files[d.key()][0] != d {
@@ -126,7 +133,8 @@ func (l *diskQueue) finish(d *diskOp) {
 	due := n.faultsAtOp[n.diskOps]
 	delete(n.faultsAtOp, n.diskOps)
 	for _, fault := range due {
-		if fault(); l.process.dead {
+		fault()
+		if l.process.dead {
 			return
 		}
 	}

@@ -93,7 +93,9 @@ func TestOperationsCompleteInALaterStep(t *testing.T) {
 		inside = inside || stepping
 		stepping = true
 		if _, ok := ev.(env.Started); ok {
-			out.Disk(env.Disk{Kind: env.Nop, OnDone: completionFunc(func(*env.DiskDone, *env.Outbox) { inside = true })})
+			out.Disk(env.Disk{
+				Kind: env.Nop, OnDone: completionFunc(func(*env.DiskDone, *env.Outbox) { inside = true }),
+			})
 		}
 		stepping = false
 	}))
@@ -131,7 +133,9 @@ func TestASlowDiskIsSlowUntilItsTimeIsOver(t *testing.T) {
 			out.Disk(env.Disk{Kind: env.List, Path: "/d"})
 		}
 	}), "/d")
-	w.ScheduleFaults(faults.Plan{{Kind: faults.DiskSlow, At: 0, Until: 100 * time.Millisecond, Delay: 10 * time.Millisecond}})
+	w.ScheduleFaults(faults.Plan{
+		{Kind: faults.DiskSlow, At: 0, Until: 100 * time.Millisecond, Delay: 10 * time.Millisecond},
+	})
 	w.RunFor(200 * time.Millisecond)
 	slow := 0
 	for _, d := range took {

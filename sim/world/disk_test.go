@@ -226,7 +226,7 @@ func TestARenameIsKeptOrLostAsAWhole(t *testing.T) {
 		b.mustDo(env.Disk{Kind: env.Rename, Path: "/d/tmp", To: "/d/f"})
 		b.PowerCut()
 		got, ok := b.Cached("/d/f")
-		if !ok || string(got) != "old" && string(got) != "new" {
+		if !ok || (string(got) != "old" && string(got) != "new") {
 			t.Fatalf("seed %d left %q (%v)", seed, got, ok)
 		}
 	}

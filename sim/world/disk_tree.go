@@ -46,7 +46,8 @@ func (t *tree) find(path string, durable bool) *inode {
 		if durable {
 			entries = at.durableEntries
 		}
-		if at = entries[name]; at == nil {
+		at = entries[name]
+		if at == nil {
 			return nil
 		}
 	}
@@ -90,7 +91,8 @@ func (t *tree) mkdir(path string) bool {
 			child = newDir()
 			t.link(at, name, child)
 		}
-		if at = child; !at.dir {
+		at = child
+		if !at.dir {
 			return false
 		}
 	}

@@ -59,7 +59,8 @@ func syncedRanges(dir *inode) (all []syncedRange) {
 	start, syncedEnd := checkpoint.SyncedOffsets(point.durable)
 	for _, name := range slices.Sorted(maps.Keys(dir.durableEntries)) {
 		m := syncedRange{dir: dir, name: name}
-		if !strings.HasSuffix(name, ".log") || dir.entries[name] != dir.durableEntries[name] { // or it is being replaced
+		// or it is being replaced
+		if !strings.HasSuffix(name, ".log") || dir.entries[name] != dir.durableEntries[name] {
 			continue
 		}
 		for b, err := range record.Batches(dir.durableEntries[name].durable) {

@@ -17,7 +17,7 @@ type item struct {
 	do  func()
 }
 
-func (x *item) before(y *item) bool { return x.at < y.at || x.at == y.at && x.seq < y.seq }
+func (x *item) before(y *item) bool { return x.at < y.at || (x.at == y.at && x.seq < y.seq) }
 
 // push schedules a call.
 func (q *queue) push(at time.Duration, do func()) {
@@ -41,7 +41,8 @@ func (q *queue) pop(until time.Duration) (item, bool) {
 	first, last := q.items[0], len(q.items)-1
 	x := q.items[last]
 	q.items[last] = item{}
-	if q.items = q.items[:last]; last > 0 {
+	q.items = q.items[:last]
+	if last > 0 {
 		q.sink(x)
 	}
 	return first, true

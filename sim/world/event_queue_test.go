@@ -20,7 +20,8 @@ func TestEventsAreOrderedByTimeThenInsertion(t *testing.T) {
 				continue
 			}
 			got, ok := q.pop(5)
-			if due := len(want) > 0 && want[0].at <= 5; ok != due || ok && (got.at != want[0].at || got.seq != want[0].seq) {
+			due := len(want) > 0 && want[0].at <= 5
+			if ok != due || (ok && (got.at != want[0].at || got.seq != want[0].seq)) {
 				t.Fatalf("got %v %v, of %v", got, ok, want)
 			}
 			if ok {

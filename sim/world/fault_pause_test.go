@@ -21,7 +21,8 @@ func TestPausedNodesCatchUp(t *testing.T) {
 	if !isSilent(w, b, 900*time.Millisecond) || w.Steps() != steps {
 		t.Fatalf("%d steps were made", w.Steps()-steps)
 	}
-	if w.RunFor(500 * time.Millisecond); w.Steps() == steps || len(nodes[0].process.mailboxes[1].events) == 0 {
+	w.RunFor(500 * time.Millisecond)
+	if w.Steps() == steps || len(nodes[0].process.mailboxes[1].events) == 0 {
 		t.Fatal("the second one does not go on, or what it sends is not kept")
 	}
 	if !echoesContinue(w, b, time.Second) || b.ended > 0 {
@@ -63,7 +64,9 @@ func TestAWipedNodeStartsWithAnEmptyDisk(t *testing.T) {
 	written := n.Disk().Summary()
 	n.newMachines = machinesOf(echo)
 	w.ScheduleFaults(faults.Plan{{Kind: faults.Wipe, At: w.now, Delay: time.Millisecond}})
-	if w.RunFor(time.Second); n.Disk().Summary() == written || n.Disk().Summary() != NewDisk(rand.New(rand.NewPCG(1, 1)), "/d").Summary() || !n.Up() {
+	w.RunFor(time.Second)
+	if n.Disk().Summary() == written ||
+		n.Disk().Summary() != NewDisk(rand.New(rand.NewPCG(1, 1)), "/d").Summary() || !n.Up() {
 		t.Fatalf("%q", n.Disk().Summary())
 	}
 }

@@ -159,7 +159,8 @@ type messageType = reflect.Type
 // triggerAtMessage injects a fault that waits for a message.
 func (n *Node) triggerAtMessage(pair machinePair, body any) {
 	for _, f := range n.w.armed {
-		if !strings.HasPrefix(f.Trigger, MessageTrigger) || !f.waitsAt(n) || slices.Contains(f.messageTypes, reflect.TypeOf(body)) {
+		if !strings.HasPrefix(f.Trigger, MessageTrigger) || !f.waitsAt(n) ||
+			slices.Contains(f.messageTypes, reflect.TypeOf(body)) {
 			continue
 		}
 		f.messageTypes = append(f.messageTypes, reflect.TypeOf(body))

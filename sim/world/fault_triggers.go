@@ -116,8 +116,10 @@ func (l *diskQueue) triggerAt(d *diskOp) {
 		file = "directory"
 	}
 	x := operation{disk: d, topic: topicOf(name)}
-	isRoll := (op.Kind == env.Write || op.Flags&env.Create != 0) && file == "log" && l.isSyncingSegment(path.Dir(op.Path))
-	isMarker := op.Kind == env.Write && file == "log" && len(op.Data) >= record.HeaderSize && record.Batch(op.Data).IsControl()
+	isRoll := (op.Kind == env.Write || op.Flags&env.Create != 0) && file == "log" &&
+		l.isSyncingSegment(path.Dir(op.Path))
+	isMarker := op.Kind == env.Write && file == "log" && len(op.Data) >= record.HeaderSize &&
+		record.Batch(op.Data).IsControl()
 	switch {
 	case op.Kind == env.Nop:
 		n.trigger(YieldTrigger, "", x)

@@ -44,7 +44,14 @@ func (l *pipe) recordArrival(frame []byte, request bool, back *pipe) {
 	if l.w.Recorder == nil || len(l.sentFrames.sendTimes) == 0 || len(frame) < 8 {
 		return
 	}
-	m := Message{From: l.from, To: l.to, Sent: l.sentFrames.sendTimes[0], Arrived: l.w.now, Frame: slices.Clone(frame), RequestKey: -1}
+	m := Message{
+		From:       l.from,
+		To:         l.to,
+		Sent:       l.sentFrames.sendTimes[0],
+		Arrived:    l.w.now,
+		Frame:      slices.Clone(frame),
+		RequestKey: -1,
+	}
 	l.sentFrames.sendTimes = l.sentFrames.sendTimes[1:]
 	if request {
 		l.sentFrames.addRequest(int32(binary.BigEndian.Uint32(frame[4:])), int16(binary.BigEndian.Uint16(frame)))

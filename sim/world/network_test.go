@@ -29,7 +29,8 @@ func TestABlockInEitherDirectionStallsAndTheConnectionGoesOnOrIsResetAtBothEnds(
 			if !echoesContinue(w, b, 5*time.Second) {
 				t.Fatalf("%v, seed %d: it does not go on: %+v", blocked, seed, *b)
 			}
-			if w.RunFor(2 * time.Second); b.ended > 0 {
+			w.RunFor(2 * time.Second)
+			if b.ended > 0 {
 				resets++
 			} else {
 				survivals++
@@ -53,7 +54,8 @@ func TestAPartitionLeavesThoseInOneGroupAndThoseInNoneAlone(t *testing.T) {
 	w.ScheduleFaults(faultFor(w, 3*time.Second, faults.Fault{Kind: faults.Partition, Groups: "0,1,clients|2"}))
 	w.RunFor(100 * time.Millisecond)
 	client.Send(prefixed("eightbyt"))
-	if !echoesContinue(w, same, time.Second) || !echoesContinue(w, bridge, time.Second) || !echoesContinue(w, far, time.Second) || len(client.got) != 1 {
+	if !echoesContinue(w, same, time.Second) || !echoesContinue(w, bridge, time.Second) ||
+		!echoesContinue(w, far, time.Second) || len(client.got) != 1 {
 		t.Error("the partition reaches too far")
 	}
 	if !isSilent(w, other, time.Second) {
@@ -72,7 +74,8 @@ func TestBlockedDialsTimeOutOrSucceedAfterTheBlock(t *testing.T) {
 			if b.ended > 0 {
 				t.Fatalf("the dial ended too early: %+v", *b)
 			}
-			if w.RunFor(2 * time.Second); b.refused != 1 || b.dialed != 0 {
+			w.RunFor(2 * time.Second)
+			if b.refused != 1 || b.dialed != 0 {
 				t.Fatalf("the dial did not end: %+v", *b)
 			}
 		} else if b.dialed != 1 || b.ended > 0 || b.echoes == 0 {
@@ -94,7 +97,7 @@ func TestClientsSufferFromTheNetworkToo(t *testing.T) {
 		t.Fatal("there is no block")
 	}
 	w.RunFor(20 * time.Second)
-	if len(before.got) != 1 && !before.closed || !during.closed || during.WasAccepted() {
+	if (len(before.got) != 1 && !before.closed) || !during.closed || during.WasAccepted() {
 		t.Fatal(before.got, before.closed, during.closed)
 	}
 }
@@ -126,7 +129,7 @@ func TestMessagesKeepTheirOrderAfterABlock(t *testing.T) {
 			want = append(want, fmt.Sprintf("%08d", i))
 			p.Send(prefixed(want[i]))
 			w.RunFor(10 * time.Millisecond)
-			waited = waited || w.now > 2*time.Second && len(p.got) == 0 && !p.closed
+			waited = waited || (w.now > 2*time.Second && len(p.got) == 0 && !p.closed)
 		}
 		w.RunFor(time.Second)
 		if !p.closed && !slices.Equal(p.got, want) {

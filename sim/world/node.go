@@ -84,7 +84,14 @@ type process struct {
 // AddNode adds a node whose disk has these directories, and starts it. Nodes are numbered from
 // 0. Other nodes reach it at Addr.
 func (w *World) AddNode(make MachineFactory, dirs ...string) *Node {
-	n := &Node{w: w, index: len(w.nodes), newMachines: make, dirs: dirs, faultsAtOp: map[uint64][]func(){}, backups: map[time.Duration]*inode{}}
+	n := &Node{
+		w:           w,
+		index:       len(w.nodes),
+		newMachines: make,
+		dirs:        dirs,
+		faultsAtOp:  map[uint64][]func(){},
+		backups:     map[time.Duration]*inode{},
+	}
 	n.replaceDisk()
 	w.nodes = append(w.nodes, n)
 	for _, listener := range []string{Plaintext, Controller} {
@@ -281,7 +288,8 @@ func (p *process) stoppedItself(err error) {
 	p.terminate(false)
 	n.disk.Crash()
 	if err != nil && !p.stopRequested && n.w.IsDamaged != nil && !n.mayStop && n.w.violation == nil {
-		n.w.violation = fmt.Errorf("stopped-by-one-partition: node %d has a working disk and log directory, but stopped: %w", n.index, err)
+		n.w.violation = fmt.Errorf(
+			"stopped-by-one-partition: node %d has a working disk and log directory, but stopped: %w", n.index, err)
 	}
 	if n.OnStopped != nil {
 		n.OnStopped(err)
@@ -368,7 +376,9 @@ func (p *process) deliverMessage(pair machinePair, body any) {
 		takes = w.RandomDuration(0, 2*time.Millisecond)
 	}
 	p.lastDelivery[pair] = max(p.lastDelivery[pair], w.runningTime()+takes)
-	w.After(p.lastDelivery[pair]-w.runningTime(), func() { p.mailboxes[pair.to].post(env.Message{From: pair.from, Body: body}) })
+	w.After(p.lastDelivery[pair]-w.runningTime(), func() {
+		p.mailboxes[pair.to].post(env.Message{From: pair.from, Body: body})
+	})
 }
 
 // AllUp reports whether all nodes accept clients.

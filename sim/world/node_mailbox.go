@@ -40,7 +40,8 @@ func (b *mailbox) drain() {
 	if b.process.dead || b.stalled {
 		return
 	}
-	if b.paused = b.process.pauses > 0; b.paused {
+	b.paused = b.process.pauses > 0
+	if b.paused {
 		return
 	}
 	w := b.process.node.w

@@ -116,6 +116,8 @@ const LogSituation = "logs "
 
 // kindOfLine returns the first words of a log line, without numbers and paths.
 func kindOfLine(text string) string {
-	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool { return strings.ContainsAny(word, "0123456789/-_") })
+	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
+		return strings.ContainsAny(word, "0123456789/-_")
+	})
 	return LogSituation + strings.Join(words[:min(len(words), 5)], " ")
 }

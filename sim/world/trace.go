@@ -72,7 +72,8 @@ func (t *trace) record(at time.Duration, node, machine int, item any) {
 	t.mix(uint64(at), uint64(node)<<32|uint64(machine))
 	t.event(item)
 	if t.out != nil {
-		fmt.Fprintf(t.out, "%v %d/%d %s %016x %016x\n", at, node, machine, formatEvent(item), uint64(t.digest), uint64(t.messages))
+		fmt.Fprintf(t.out, "%v %d/%d %s %016x %016x\n",
+			at, node, machine, formatEvent(item), uint64(t.digest), uint64(t.messages))
 	}
 }
 
@@ -147,7 +148,8 @@ func boolNumber(b bool) uint64 {
 func (t *trace) effect(item any) {
 	switch x := item.(type) {
 	case *env.Disk:
-		t.mix(11, uint64(x.Op), uint64(x.Kind), uint64(x.File), uint64(x.Off), uint64(x.Len), uint64(x.Flags), uint64(x.After), boolNumber(x.Lazy))
+		t.mix(11, uint64(x.Op), uint64(x.Kind), uint64(x.File), uint64(x.Off), uint64(x.Len), uint64(x.Flags),
+			uint64(x.After), boolNumber(x.Lazy))
 		t.text(x.Path)
 		t.text(x.To)
 		t.bytes(x.Data)

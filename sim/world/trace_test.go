@@ -40,7 +40,10 @@ func TestHashesOfMessagesKeepNamesAndTextsOut(t *testing.T) {
 	}
 	id := env.UUID{1, 2, 3}
 	was := old{7, []part{{id, []byte("abc")}}, map[string]int{"a": 1, "b": 2, "c": 3}, errors.New("one text")}
-	is := renamed{&grouped{7}, []*piece{{key{id}, []byte("abc")}}, map[string]uint8{"c": 3, "a": 1, "b": 2}, fmt.Errorf("another: %w", errors.New("text"))}
+	is := renamed{
+		&grouped{7}, []*piece{{key{id}, []byte("abc")}}, map[string]uint8{"c": 3, "a": 1, "b": 2},
+		fmt.Errorf("another: %w", errors.New("text")),
+	}
 	if hashOf(was) != hashOf(is) {
 		t.Error("names, texts or grouping change the hash")
 	}
@@ -52,7 +55,8 @@ func TestHashesOfMessagesKeepNamesAndTextsOut(t *testing.T) {
 		"one more element": func() { is.Pieces = append(is.Pieces, nil) },
 	} {
 		before := hashOf(is)
-		if change(); hashOf(is) == before {
+		change()
+		if hashOf(is) == before {
 			t.Errorf("%s does not change the hash", name)
 		}
 	}
@@ -73,11 +77,13 @@ func TestTraceHashesKeepTextsOutAndNothingElse(t *testing.T) {
 		a, b []any
 	}{
 		{"another text of a log line", true, []any{log}, []any{env.Log{Level: env.Info, Text: "b"}}},
-		{"another text of an error", true, []any{&env.DiskDone{Err: errors.New("a")}}, []any{&env.DiskDone{Err: errors.New("b")}}},
+		{"another text of an error", true, []any{&env.DiskDone{Err: errors.New("a")}},
+			[]any{&env.DiskDone{Err: errors.New("b")}}},
 		{"another reason", true, []any{env.CloseConn{Reason: "a"}}, []any{env.CloseConn{Reason: "b"}}},
 		{"another message", true, []any{env.Send{Body: 1}}, []any{env.Send{Body: "x"}}},
 		{"another level of a log line", false, []any{log}, []any{env.Log{Level: env.Warn, Text: "a"}}},
-		{"another class of error", false, []any{&env.DiskDone{Err: env.ErrExist}}, []any{&env.DiskDone{Err: env.ErrNoSpace}}},
+		{"another class of error", false, []any{&env.DiskDone{Err: env.ErrExist}},
+			[]any{&env.DiskDone{Err: env.ErrNoSpace}}},
 		{"another order", false, []any{wake, log}, []any{log, wake}},
 		{"another byte", false, []any{&env.Disk{Data: []byte{1}}}, []any{&env.Disk{Data: []byte{2}}}},
 		{"another time", false, []any{wake}, []any{env.WakeAt{At: 6}}},

@@ -78,9 +78,10 @@ type World struct {
 type Inspector interface {
 	Stepped(*Node, env.Machine) error // a machine has handled an event and its effects were carried out
 	ProcessEnded(*Node)               // the node's process has ended
-	CheckHealed() error               // called when all faults have ended, all replicas are in sync and clients are idle
-	MetadataVersion() int64           // the newest metadata version that any node has replayed
-	Coverage() map[string]int         // how often each situation occurred that tests should reach
+	// called when all faults have ended, all replicas are in sync and clients are idle
+	CheckHealed() error
+	MetadataVersion() int64   // the newest metadata version that any node has replayed
+	Coverage() map[string]int // how often each situation occurred that tests should reach
 }
 
 // WallStart is the wall clock at virtual time 0, in milliseconds.

@@ -50,7 +50,7 @@ func TestMessagesOfOneMachineToAnotherKeepTheirOrder(t *testing.T) {
 		if len(got) != 100 || !slices.IsSorted(of(100)) || !slices.IsSorted(of(200)) {
 			t.Fatalf("seed %d: %v", seed, got)
 		}
-		mixed = mixed || !slices.IsSorted(got) && got[0] < 200 && got[99] < 200
+		mixed = mixed || (!slices.IsSorted(got) && got[0] < 200 && got[99] < 200)
 	}
 	if !mixed {
 		t.Error("the messages of two machines were never mixed")
@@ -75,7 +75,9 @@ func TestAWakeUpReplacesTheEarlierOne(t *testing.T) {
 
 func TestAPanicIsACrashWithItsStack(t *testing.T) {
 	w, _ := singleNodeWorld(1, machinesOf(func(env.Time, env.Event, *env.Outbox) { panic("a broken invariant") }))
-	if err := w.Crash(); err == nil || !strings.Contains(err.Error(), "a broken invariant") || !strings.Contains(err.Error(), "world_test.go") {
+	err := w.Crash()
+	if err == nil || !strings.Contains(err.Error(), "a broken invariant") ||
+		!strings.Contains(err.Error(), "world_test.go") {
 		t.Fatal(err)
 	}
 }
@@ -184,10 +186,12 @@ func TestACrashedProcessIsDiscardedAndHearsNothingMore(t *testing.T) {
 		{Kind: faults.PowerCut, ByOp: true, Op: 4, Delay: time.Millisecond},
 	})
 	w.RunFor(time.Second)
-	if len(boots) != 3 || n.Incarnation() != 2 || boots[0].discarded != 1 || boots[1].discarded != 1 || boots[2].discarded != 0 {
+	if len(boots) != 3 || n.Incarnation() != 2 || boots[0].discarded != 1 || boots[1].discarded != 1 ||
+		boots[2].discarded != 0 {
 		t.Fatalf("%d boots, %d ended", len(boots), n.Incarnation())
 	}
-	if w.Close(); boots[2].discarded != 1 {
+	w.Close()
+	if boots[2].discarded != 1 {
 		t.Error("the end of the world left a machine alone")
 	}
 }
@@ -218,12 +222,14 @@ func TestStoppedNodesAreRestartedOrReported(t *testing.T) {
 			out.Emit(env.Stopped{Err: errDevice})
 		}
 	}))
-	if w.RunFor(5 * time.Second); n.Incarnation() < 3 {
+	w.RunFor(5 * time.Second)
+	if n.Incarnation() < 3 {
 		t.Fatalf("it was started %d times", n.Incarnation())
 	}
 	var stopError error
 	n.OnStopped = func(err error) { stopError = err }
-	if w.RunFor(5 * time.Second); !errors.Is(stopError, errDevice) {
+	w.RunFor(5 * time.Second)
+	if !errors.Is(stopError, errDevice) {
 		t.Fatal(stopError)
 	}
 }

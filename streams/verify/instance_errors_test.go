@@ -65,7 +65,8 @@ func TestKeysOfAnotherPartitionerStopAJoinUntilTheyAreRepartitioned(t *testing.T
 	var left, right []*kgo.Record
 	for key := range strings.FieldsSeq(manyWords(60)) {
 		left = append(left, &kgo.Record{Topic: "left", Key: []byte(key), Value: []byte("l")})
-		right, want[key] = append(right, &kgo.Record{Topic: "right", Key: []byte(key), Value: []byte("r")}), []string{"lr"}
+		right = append(right, &kgo.Record{Topic: "right", Key: []byte(key), Value: []byte("r")})
+		want[key] = []string{"lr"}
 	}
 	must(t, c.client.ProduceSync(t.Context(), left...).FirstErr())
 	must(t, librdkafka.ProduceSync(t.Context(), right...).FirstErr())
@@ -73,7 +74,9 @@ func TestKeysOfAnotherPartitionerStopAJoinUntilTheyAreRepartitioned(t *testing.T
 
 	app := streams.New("app")
 	app.Stream(textTopic("left")).
-		JoinWithin("join", app.Stream(textTopic("right")).Repartition("right"), time.Hour, func(l, r string) string { return l + r }).
+		JoinWithin("join", app.Stream(textTopic("right")).Repartition("right"), time.Hour, func(l, r string) string {
+			return l + r
+		}).
 		To(textTopic("pairs"))
 	c.start(app, streams.Options{})
 	await(t, func() error { return compare("pairs", c.read().results("pairs"), want) })
@@ -86,13 +89,18 @@ func TestAResultThatItsTopicWouldRefuseMakesTheRecordBad(t *testing.T) {
 	newApp := func() *streams.App {
 		app := streams.New("app")
 		app.Stream(textTopic("lines").EventTime(eventTime)).
-			Map(func(v string) string { return strings.Replace(v, "large", strings.Repeat("x", 1<<20), 1) }).To(textTopic("pairs"))
+			Map(func(v string) string {
+				return strings.Replace(v, "large", strings.Repeat("x", 1<<20), 1)
+			}).To(textTopic("pairs"))
 		return app
 	}
-	for value, reason := range map[string]string{"large": "ProducerBatchMaxBytes", "future": "after.max.ms=3600000", "past": "before.max.ms=60000"} {
+	for value, reason := range map[string]string{
+		"large": "ProducerBatchMaxBytes", "future": "after.max.ms=3600000", "past": "before.max.ms=60000",
+	} {
 		t.Run(value, func(t *testing.T) {
 			c := startCluster(t)
-			c.check(c.admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "message.timestamp.before.max.ms", Value: new("60000")}}, "pairs"))
+			c.check(c.admin.AlterTopicConfigs(t.Context(),
+				[]kadm.AlterConfig{{Name: "message.timestamp.before.max.ms", Value: new("60000")}}, "pairs"))
 			c.produce("lines", value, "tea")
 			c.refuses(newApp(), "topic lines, partition 1, offset 0: To at ")
 			c.refuses(newApp(), reason)
@@ -108,7 +116,8 @@ func TestAResultThatItsTopicWouldRefuseMakesTheRecordBad(t *testing.T) {
 }
 
 func TestRunFailsWithoutABroker(t *testing.T) {
-	failsWith(t, newWordCount().Run(t.Context(), streams.Options{Brokers: "127.0.0.1:1", Dir: t.TempDir()}), "cannot connect to a broker at 127.0.0.1:1")
+	failsWith(t, newWordCount().Run(t.Context(), streams.Options{Brokers: "127.0.0.1:1", Dir: t.TempDir()}),
+		"cannot connect to a broker at 127.0.0.1:1")
 }
 
 func TestFunctionsOfOnePartitionDoNotOverlap(t *testing.T) {
@@ -121,7 +130,9 @@ func TestFunctionsOfOnePartitionDoNotOverlap(t *testing.T) {
 		}
 		defer busy[p].Unlock()
 		return "tea", nil
-	}).MapConcurrent(8, func(_ context.Context, r streams.Record[string, string]) (string, error) { return r.Value, nil }).
+	}).MapConcurrent(8, func(_ context.Context, r streams.Record[string, string]) (string, error) {
+		return r.Value, nil
+	}).
 		KeyBy("words", strings.ToLower).Fold(wordCounts, streams.Count)
 	must(t, c.client.ProduceSync(t.Context(), inputRecords(1e12, 1000)...).FirstErr())
 	c.start(app, streams.Options{}).awaitCount("tea", 1000)

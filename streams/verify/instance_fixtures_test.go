@@ -37,7 +37,8 @@ func useCluster(t *testing.T, addr string) *cluster {
 	c.admin = kadm.NewClient(c.newClient())
 	created, err := c.admin.CreateTopics(t.Context(), partitions, -1, nil, topics...)
 	must(t, errors.Join(err, created.Error()))
-	c.client = c.newClient(kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(200*time.Millisecond))
+	c.client = c.newClient(kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.FetchMaxWait(200*time.Millisecond))
 	return c
 }
 
@@ -50,7 +51,8 @@ func (c *cluster) newClient(opts ...kgo.Opt) *kgo.Client {
 
 func (c *cluster) produce(topic string, values ...string) {
 	for _, value := range values {
-		must(c.t, c.client.ProduceSync(c.t.Context(), &kgo.Record{Topic: topic, Key: []byte("key"), Value: []byte(value)}).FirstErr())
+		must(c.t, c.client.ProduceSync(c.t.Context(),
+			&kgo.Record{Topic: topic, Key: []byte("key"), Value: []byte(value)}).FirstErr())
 	}
 }
 
@@ -59,7 +61,8 @@ func inputRecords(start int64, n int) (records []*kgo.Record) {
 	random := rand.New(rand.NewPCG(uint64(start), 0))
 	for i := range int64(n) {
 		for _, o := range drawInput(random, start+50*i, 20) {
-			records = append(records, &kgo.Record{Topic: o.To.Topic, Key: o.Key, Value: o.Value, Timestamp: time.UnixMilli(o.Time)})
+			records = append(records,
+				&kgo.Record{Topic: o.To.Topic, Key: o.Key, Value: o.Value, Timestamp: time.UnixMilli(o.Time)})
 		}
 	}
 	return records

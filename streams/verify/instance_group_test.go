@@ -22,7 +22,9 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func TestInstancesJoinAndLeaveWithoutChangingTheOutput(t *testing.T) {
 	t.Parallel()
 	for _, exactlyOnce := range []bool{true, false} {
-		t.Run(fmt.Sprint("ExactlyOnce=", exactlyOnce), func(t *testing.T) { joinAndLeave(startCluster(t), exactlyOnce) })
+		t.Run(fmt.Sprint("ExactlyOnce=", exactlyOnce), func(t *testing.T) {
+			joinAndLeave(startCluster(t), exactlyOnce)
+		})
 	}
 }
 
@@ -34,7 +36,8 @@ func joinAndLeave(c *cluster, exactlyOnce bool) {
 	}
 	start := func(address string) *instance {
 		write()
-		return c.start(addWindows(newWordCount(), time.Hour), streams.Options{Address: address, ExactlyOnce: exactlyOnce, CacheBytes: 4096})
+		return c.start(addWindows(newWordCount(), time.Hour),
+			streams.Options{Address: address, ExactlyOnce: exactlyOnce, CacheBytes: 4096})
 	}
 	first := start("first")
 	c.awaitCorrectOutput(written)
@@ -108,7 +111,8 @@ func TestLargeStateMovesAfterAWarmUpAndProcessedRecordsArePurged(t *testing.T) {
 	await(t, func() error {
 		starts, err := c.admin.ListStartOffsets(t.Context(), "app-words-repartition")
 		var purged int64
-		if starts.Each(func(o kadm.ListedOffset) { purged += o.Offset }); purged < 36_000 {
+		starts.Each(func(o kadm.ListedOffset) { purged += o.Offset })
+		if purged < 36_000 {
 			return fmt.Errorf("%d records are purged: %v", purged, err)
 		}
 		return nil
@@ -131,7 +135,8 @@ func TestARestartRestoresOnlyMissingChanges(t *testing.T) {
 	c, dir := startCluster(t), t.TempDir()
 	for round, dir := range []string{dir, dir, t.TempDir(), dir} {
 		var reads changelogReads
-		i := c.start(newWordCount(), streams.Options{Dir: dir, ExactlyOnce: true, Client: []kgo.Opt{kgo.WithHooks(&reads)}})
+		i := c.start(newWordCount(),
+			streams.Options{Dir: dir, ExactlyOnce: true, Client: []kgo.Opt{kgo.WithHooks(&reads)}})
 		c.produce("lines", "tea")
 		i.awaitCount("tea", round+1)
 		i.stop()
@@ -157,7 +162,8 @@ func TestAnInstanceThatWasRemovedFromTheGroupCommitsNothingAndReturns(t *testing
 func (c *cluster) removeMembers() {
 	groups, err := c.admin.DescribeGroups(c.t.Context(), "app")
 	for _, m := range groups["app"].Members {
-		_, err = c.client.Request(c.t.Context(), &kmsg.LeaveGroupRequest{Group: "app", Members: []kmsg.LeaveGroupRequestMember{{MemberID: m.MemberID}}})
+		_, err = c.client.Request(c.t.Context(),
+			&kmsg.LeaveGroupRequest{Group: "app", Members: []kmsg.LeaveGroupRequestMember{{MemberID: m.MemberID}}})
 	}
 	if err != nil {
 		c.t.Error(err)

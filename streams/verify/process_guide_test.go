@@ -39,7 +39,10 @@ func runScript(t *testing.T, dir, script string) string {
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-exc", script)
-	cmd.Dir, cmd.Stderr, cmd.SysProcAttr, cmd.WaitDelay = dir, t.Output(), &syscall.SysProcAttr{Setpgid: true}, time.Second
+	cmd.Dir = dir
+	cmd.Stderr = t.Output()
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.WaitDelay = time.Second
 	out, err := cmd.Output()
 	if cmd.Process != nil {
 		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // its jobs, if any are left

@@ -22,7 +22,8 @@ import (
 
 var (
 	chaos    = flag.Duration("chaos", time.Minute, "how long instances are killed")
-	external = flag.String("external", "", "address of an empty cluster to use instead of Odradek, such as Apache Kafka")
+	external = flag.String("external", "",
+		"address of an empty cluster to use instead of Odradek, such as Apache Kafka")
 )
 
 const (
@@ -53,10 +54,11 @@ func startBrokers(t *testing.T, n int) *local.Cluster {
 	for id := 1; id <= n; id++ {
 		printLogOnFailure(t, filepath.Join(dir, fmt.Sprint(id)))
 	}
-	brokers, err := local.Start(t.Context(), local.Setup{Binary: brokerBinary, Dir: dir, Nodes: n, Properties: map[string]string{
-		"default.replication.factor": fmt.Sprint(n), "min.insync.replicas": fmt.Sprint(n/2 + 1),
-		"offsets.topic.num.partitions": "3", "transaction.state.log.num.partitions": "3",
-	}})
+	brokers, err := local.Start(t.Context(),
+		local.Setup{Binary: brokerBinary, Dir: dir, Nodes: n, Properties: map[string]string{
+			"default.replication.factor": fmt.Sprint(n), "min.insync.replicas": fmt.Sprint(n/2 + 1),
+			"offsets.topic.num.partitions": "3", "transaction.state.log.num.partitions": "3",
+		}})
 	must(t, err)
 	t.Cleanup(func() { must(t, brokers.Stop()) })
 	return brokers
@@ -104,7 +106,8 @@ func (f *faultyRun) tick() {
 		if time.Now().Before(p.resumeAt) {
 			continue
 		}
-		if p.resume(); rand.IntN(50) == 0 {
+		p.resume()
+		if rand.IntN(50) == 0 {
 			f.faults[p.disturb()]++
 		}
 	}

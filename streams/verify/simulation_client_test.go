@@ -37,7 +37,9 @@ type simClient struct {
 func (p *process) newClient(name string) (*simClient, error) {
 	c := &simClient{process: p, name: name, sequences: map[core.Partition]int32{}, ends: core.Offsets{}, mustJoin: true}
 	c.Requests = kafka.Requests{Context: context.Background(), To: p, Plan: p.plan}
-	req := kmsg.InitProducerIDRequest{TransactionalID: &name, TransactionTimeoutMillis: p.transactionTimeoutMs, ProducerID: -1, ProducerEpoch: -1}
+	req := kmsg.InitProducerIDRequest{
+		TransactionalID: &name, TransactionTimeoutMillis: p.transactionTimeoutMs, ProducerID: -1, ProducerEpoch: -1,
+	}
 	resp, err := req.RequestWith(c.Context, p)
 	if err != nil {
 		return nil, err
@@ -51,8 +53,11 @@ func (c *simClient) Poll(wait time.Duration) (batches []core.Batch, err error) {
 	req.IsolationLevel, req.MaxWaitMillis, req.MinBytes = 1, int32(wait.Milliseconds())+1, 1
 	for _, cursor := range c.Unpaused() {
 		p := kmsg.NewFetchRequestTopicPartition()
-		p.Partition, p.FetchOffset, p.PartitionMaxBytes = cursor.Partition.Index, cursor.Offset, 256<<c.world.Rand.IntN(6)
-		req.Topics = append(req.Topics, kmsg.FetchRequestTopic{Topic: cursor.Partition.Topic, Partitions: []kmsg.FetchRequestTopicPartition{p}})
+		p.Partition = cursor.Partition.Index
+		p.FetchOffset = cursor.Offset
+		p.PartitionMaxBytes = 256 << c.world.Rand.IntN(6)
+		req.Topics = append(req.Topics,
+			kmsg.FetchRequestTopic{Topic: cursor.Partition.Topic, Partitions: []kmsg.FetchRequestTopicPartition{p}})
 	}
 	if len(req.Topics) == 0 {
 		c.sleep(wait)
@@ -73,7 +78,11 @@ var decompressor = kgo.DefaultDecompressor()
 func (c *simClient) decode(topic string, p *kmsg.FetchResponseTopicPartition) (core.Batch, error) {
 	cursor := c.Cursor(core.Partition{Topic: topic, Index: p.Partition})
 	options := kgo.ProcessFetchPartitionOpts{
-		KeepControlRecords: true, Offset: cursor.Offset, IsolationLevel: kgo.ReadCommitted(), Topic: topic, Partition: p.Partition,
+		KeepControlRecords: true,
+		Offset:             cursor.Offset,
+		IsolationLevel:     kgo.ReadCommitted(),
+		Topic:              topic,
+		Partition:          p.Partition,
 	}
 	fetched, next := kgo.ProcessFetchPartition(options, p, decompressor, nil)
 	b := kafka.ToBatch(kgo.FetchTopicPartition{Topic: topic, FetchPartition: fetched})
@@ -117,9 +126,14 @@ func (c *simClient) afterMarkers(attempt func() error) error {
 }
 
 func (c *simClient) produce(p core.Partition, records []core.Record) error {
-	req := kmsg.ProduceRequest{TransactionID: &c.name, Acks: -1, TimeoutMillis: 10_000, Topics: []kmsg.ProduceRequestTopic{{
-		Topic: p.Topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: p.Index, Records: c.encode(records, c.sequences[p])}},
-	}}}
+	req := kmsg.ProduceRequest{
+		TransactionID: &c.name, Acks: -1, TimeoutMillis: 10_000, Topics: []kmsg.ProduceRequestTopic{{
+			Topic: p.Topic,
+			Partitions: []kmsg.ProduceRequestTopicPartition{
+				{Partition: p.Index, Records: c.encode(records, c.sequences[p])},
+			},
+		}},
+	}
 	resp, err := req.RequestWith(c.Context, c)
 	if err != nil {
 		return err
@@ -139,7 +153,9 @@ func (c *simClient) encode(records []core.Record, sequence int32) []byte {
 		NumRecords: int32(len(records)), LastOffsetDelta: int32(len(records) - 1), FirstTimestamp: records[0].Time,
 	}
 	for i, r := range records {
-		record := kmsg.Record{TimestampDelta64: r.Time - batch.FirstTimestamp, OffsetDelta: int32(i), Key: r.Key, Value: r.Value}
+		record := kmsg.Record{
+			TimestampDelta64: r.Time - batch.FirstTimestamp, OffsetDelta: int32(i), Key: r.Key, Value: r.Value,
+		}
 		for _, h := range r.Headers {
 			record.Headers = append(record.Headers, kmsg.Header(h))
 		}
@@ -158,7 +174,8 @@ func (c *simClient) Commit(offsets core.Commits) error {
 	if len(c.sequences) == 0 {
 		return c.Committer.Commit(offsets)
 	}
-	if err := c.afterMarkers(func() error { return c.CommitInTransaction(offsets, c.name, c.producerID, c.epoch) }); err != nil {
+	err := c.afterMarkers(func() error { return c.CommitInTransaction(offsets, c.name, c.producerID, c.epoch) })
+	if err != nil {
 		return err
 	}
 	return c.endTransaction(true)

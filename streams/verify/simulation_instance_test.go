@@ -32,7 +32,8 @@ func (i *simInstance) run() {
 		case errors.Is(err, errCrashed):
 			i.damageDisk()
 			i.sleep(i.upTo(3 * time.Second))
-		case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.ProducerFenced), errors.Is(err, kerr.InvalidProducerEpoch):
+		case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.ProducerFenced),
+			errors.Is(err, kerr.InvalidProducerEpoch):
 			i.seen["fenced zombie"]++
 		case !errors.Is(err, errDisconnected) && !errors.As(err, new(*kerr.Error)) && !i.ended:
 			i.finish(err)
@@ -74,9 +75,12 @@ func (i *simInstance) session() error {
 		return err
 	}
 	w, err := core.NewWorker(core.Config{
-		Plan: i.plan, Client: c, Disk: i.disk, Host: memory.Host(func() time.Time { return time.UnixMilli(i.world.WallClock()) }),
+		Plan: i.plan, Client: c, Disk: i.disk, Host: memory.Host(func() time.Time {
+			return time.UnixMilli(i.world.WallClock())
+		}),
 		Context: c.Context, Log: slog.New(slog.DiscardHandler), ExactlyOnce: true, IdleTimeout: i.plan.IdleTimeout,
-		CommitInterval: 100*time.Millisecond + i.upTo(300*time.Millisecond), CacheBytes: 1 << (9 + i.world.Rand.IntN(10)),
+		CommitInterval: 100*time.Millisecond + i.upTo(300*time.Millisecond),
+		CacheBytes:     1 << (9 + i.world.Rand.IntN(10)),
 	})
 	if err != nil {
 		return err
@@ -96,7 +100,7 @@ func (i *simInstance) session() error {
 
 // takePartInGroup sends a heartbeat, and joins if the group rebalances.
 func (c *simClient) takePartInGroup(b *kafka.Balancer, w *core.Worker) (err error) {
-	for isFirst := true; isFirst || c.mustJoin && err == nil; isFirst = false {
+	for isFirst := true; isFirst || (c.mustJoin && err == nil); isFirst = false {
 		if c.mustJoin {
 			err = c.join(b, w)
 		} else {
@@ -108,7 +112,8 @@ func (c *simClient) takePartInGroup(b *kafka.Balancer, w *core.Worker) (err erro
 
 // groupError returns nil for a code that only requires a join.
 func (c *simClient) groupError(code int16) error {
-	if c.mustJoin = code == kerr.RebalanceInProgress.Code || code == kerr.MemberIDRequired.Code; c.mustJoin {
+	c.mustJoin = code == kerr.RebalanceInProgress.Code || code == kerr.MemberIDRequired.Code
+	if c.mustJoin {
 		return nil
 	}
 	return kerr.ErrorForCode(code)
@@ -125,14 +130,21 @@ func (c *simClient) heartbeat() error {
 
 func (c *simClient) join(b *kafka.Balancer, w *core.Worker) error {
 	req := kmsg.JoinGroupRequest{
-		Group: c.plan.Name, MemberID: c.MemberID, ProtocolType: "consumer", SessionTimeoutMillis: sessionTimeoutMs, RebalanceTimeoutMillis: 2 * sessionTimeoutMs,
-		Protocols: []kmsg.JoinGroupRequestProtocol{{Name: b.ProtocolName(), Metadata: b.JoinGroupMetadata(nil, nil, c.Generation)}},
+		Group:                  c.plan.Name,
+		MemberID:               c.MemberID,
+		ProtocolType:           "consumer",
+		SessionTimeoutMillis:   sessionTimeoutMs,
+		RebalanceTimeoutMillis: 2 * sessionTimeoutMs,
+		Protocols: []kmsg.JoinGroupRequestProtocol{
+			{Name: b.ProtocolName(), Metadata: b.JoinGroupMetadata(nil, nil, c.Generation)},
+		},
 	}
 	resp, err := req.RequestWith(c.Context, c)
 	if err != nil {
 		return err
 	}
-	if c.MemberID = cmp.Or(c.MemberID, resp.MemberID); resp.ErrorCode != 0 {
+	c.MemberID = cmp.Or(c.MemberID, resp.MemberID)
+	if resp.ErrorCode != 0 {
 		return c.groupError(resp.ErrorCode)
 	}
 	c.Generation = resp.Generation
@@ -159,6 +171,8 @@ func (c *simClient) sync(b *kafka.Balancer, w *core.Worker, members []kmsg.JoinG
 	if _, err := b.ParseSyncAssignment(resp.MemberAssignment); err != nil {
 		return err
 	}
-	c.mustJoin = slices.ContainsFunc(before, func(task core.TaskID) bool { return !slices.Contains(b.Latest.Active, task) })
+	c.mustJoin = slices.ContainsFunc(before, func(task core.TaskID) bool {
+		return !slices.Contains(b.Latest.Active, task)
+	})
 	return w.Assign(b.Latest)
 }

@@ -11,7 +11,9 @@ import (
 
 func TestTheSimulationFindsEachMutant(t *testing.T) {
 	defer func() { mutant.Active = "" }()
-	for _, mutant.Active = range []string{mutant.EarlyOffsets, mutant.ShortRestore, mutant.WallClock, mutant.OneSidedJoin, mutant.EarlyApply} {
+	for _, mutant.Active = range []string{
+		mutant.EarlyOffsets, mutant.ShortRestore, mutant.WallClock, mutant.OneSidedJoin, mutant.EarlyApply,
+	} {
 		t.Run(mutant.Active, func(t *testing.T) { findWrongOutput(t, simulate) })
 	}
 	ofWatermarks := []string{mutant.EarlyWatermark, mutant.AbortedWatermark, mutant.FastestInput, mutant.DeadIsIdle}

@@ -18,8 +18,10 @@ var (
 
 // versions are those of the simulated client. They use the transactions of KIP-890.
 var versions = map[kmsg.Key]int16{
-	kmsg.Produce: 12, kmsg.Fetch: 12, kmsg.ListOffsets: 7, kmsg.OffsetCommit: 8, kmsg.OffsetFetch: 8, kmsg.FindCoordinator: 3,
-	kmsg.JoinGroup: 7, kmsg.Heartbeat: 4, kmsg.LeaveGroup: 4, kmsg.SyncGroup: 4, kmsg.CreateTopics: 7, kmsg.DeleteRecords: 2,
+	kmsg.Produce: 12, kmsg.Fetch: 12, kmsg.ListOffsets: 7, kmsg.OffsetCommit: 8, kmsg.OffsetFetch: 8,
+	kmsg.FindCoordinator: 3,
+	kmsg.JoinGroup:       7, kmsg.Heartbeat: 4, kmsg.LeaveGroup: 4, kmsg.SyncGroup: 4, kmsg.CreateTopics: 7,
+	kmsg.DeleteRecords:  2,
 	kmsg.InitProducerID: 4, kmsg.AddOffsetsToTxn: 3, kmsg.EndTxn: 5, kmsg.TxnOffsetCommit: 5,
 }
 
@@ -71,7 +73,8 @@ func (p *process) Request(_ context.Context, req kmsg.Request) (kmsg.Response, e
 		return nil, err
 	}
 	req.SetVersion(versions[key])
-	if err := p.roundTrip(kmsg.NewRequestFormatter(kmsg.FormatterClientID("streams")).AppendRequest(nil, req, 1)); err != nil {
+	if err := p.roundTrip(kmsg.NewRequestFormatter(kmsg.FormatterClientID("streams")).AppendRequest(nil,
+		req, 1)); err != nil {
 		return nil, err
 	}
 	resp := req.ResponseKind()
@@ -93,7 +96,8 @@ func (p *process) roundTrip(request []byte) error {
 	}
 	p.frame = nil
 	p.conn.Send(request)
-	if p.await(func() bool { return p.frame != nil || p.conn == nil }); p.frame == nil {
+	p.await(func() bool { return p.frame != nil || p.conn == nil })
+	if p.frame == nil {
 		return errDisconnected
 	}
 	return nil

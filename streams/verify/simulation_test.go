@@ -140,14 +140,18 @@ func (p *process) createTopics() error {
 	for _, topic := range slices.Sorted(maps.Keys(p.plan.Partitions)) {
 		t := kmsg.CreateTopicsRequestTopic{Topic: topic, NumPartitions: p.plan.Partitions[topic], ReplicationFactor: 1}
 		if strings.HasSuffix(topic, "-changelog") {
-			t.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "cleanup.policy", Value: new("compact")}, {Name: "segment.ms", Value: new("5000")}}
+			t.Configs = []kmsg.CreateTopicsRequestTopicConfig{
+				{Name: "cleanup.policy", Value: new("compact")}, {Name: "segment.ms", Value: new("5000")},
+			}
 		}
 		req.Topics = append(req.Topics, t)
 	}
 	_, err := p.Request(context.Background(), req)
 	for kind := int8(0); kind < 2 && err == nil; kind++ { // creates the topics of groups and transactions
 		var resp *kmsg.FindCoordinatorResponse
-		if resp, err = (&kmsg.FindCoordinatorRequest{CoordinatorKey: "app", CoordinatorType: kind}).RequestWith(context.Background(), p); err == nil {
+		resp, err = (&kmsg.FindCoordinatorRequest{CoordinatorKey: "app", CoordinatorType: kind}).RequestWith(
+			context.Background(), p)
+		if err == nil {
 			err = kerr.ErrorForCode(resp.ErrorCode)
 		}
 	}

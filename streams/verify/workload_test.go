@@ -38,7 +38,9 @@ func addWordCount(app *streams.App) *streams.App {
 // addWindows adds a join and a windowed count.
 func addWindows(app *streams.App, joinGrace time.Duration) *streams.App {
 	left, right := app.Stream(textTopic("left")), app.Stream(textTopic("right"))
-	left.JoinWithin("join", right, joinWithin*time.Millisecond, func(l, r string) string { return l + "&" + r }, streams.Grace(joinGrace)).
+	left.JoinWithin("join", right, joinWithin*time.Millisecond, func(l, r string) string {
+		return l + "&" + r
+	}, streams.Grace(joinGrace)).
 		To(textTopic("pairs"))
 	left.Window(streams.Tumbling(windowSize*time.Millisecond).Grace(windowGrace*time.Millisecond)).
 		Fold(streams.NewStore[string, int]("windows"), streams.Count).
@@ -119,7 +121,8 @@ func compare(topic string, got, want results) error {
 			g, w = g[1:], w[1:]
 		}
 		if len(g)+len(w) > 0 {
-			return fmt.Errorf("%w: %s of %s continue with %q, not %q", errWrongOutput, topic, key, g[:min(2, len(g))], w[:min(2, len(w))])
+			return fmt.Errorf("%w: %s of %s continue with %q, not %q",
+				errWrongOutput, topic, key, g[:min(2, len(g))], w[:min(2, len(w))])
 		}
 	}
 	if len(got) != len(want) || len(want) == 0 {

@@ -34,7 +34,8 @@ func Parse(out string) (Result, error) {
 		r.Depth = firstMatch(depth, out)
 		return r, nil
 	}
-	if r.Violated = firstMatch(violated, out); r.Violated == "" && temporal.MatchString(out) {
+	r.Violated = firstMatch(violated, out)
+	if r.Violated == "" && temporal.MatchString(out) {
 		r.Violated = Temporal
 	}
 	if r.Violated == "" {

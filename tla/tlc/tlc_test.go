@@ -35,7 +35,8 @@ func TestACompleteSearchIsRead(t *testing.T) {
 }
 
 func TestUnexpectedOutputIsAnError(t *testing.T) {
-	if _, err := Parse("Error: Parsing or semantic analysis failed."); err == nil || !strings.Contains(err.Error(), "semantic") {
+	_, err := Parse("Error: Parsing or semantic analysis failed.")
+	if err == nil || !strings.Contains(err.Error(), "semantic") {
 		t.Error(err)
 	}
 }
@@ -74,7 +75,9 @@ func TestConfigurationsStateTheExpectedResult(t *testing.T) {
 	if want := (Config{File: "B_good.cfg", Module: "C", Expect: Holds}); all[0] != want {
 		t.Errorf("%+v", all[0])
 	}
-	if want := (Config{File: "A_bad.cfg", Description: "Why it is there.", Module: "A", Expect: "X", Slow: "20 minutes"}); all[1] != want {
+	if want := (Config{
+		File: "A_bad.cfg", Description: "Why it is there.", Module: "A", Expect: "X", Slow: "20 minutes",
+	}); all[1] != want {
 		t.Errorf("%+v", all[1])
 	}
 }

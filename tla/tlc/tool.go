@@ -25,7 +25,8 @@ type Tool struct {
 func Find(ctx context.Context) (Tool, error) {
 	t := Tool{Workers: 1, Memory: "2g", Jar: os.Getenv("TLA2TOOLS_JAR")}
 	var err error
-	if t.Java, err = exec.LookPath("java"); err != nil {
+	t.Java, err = exec.LookPath("java")
+	if err != nil {
 		return t, fmt.Errorf("no Java runtime found: %w", err)
 	}
 	if t.Jar != "" {

@@ -49,7 +49,8 @@ func actionsOf(t *testing.T) []string {
 
 func TestTracesKnowTheActionsOfTheSpecification(t *testing.T) {
 	known := map[string]bool{}
-	for _, m := range regexp.MustCompile(`a\[1\] = "(\w+)"`).FindAllStringSubmatch(specSection(t, "IsrTraces.tla", "Do(a) ==", "----"), -1) {
+	for _, m := range regexp.MustCompile(`a\[1\] = "(\w+)"`).
+		FindAllStringSubmatch(specSection(t, "IsrTraces.tla", "Do(a) ==", "----"), -1) {
 		known[m[1]] = true
 	}
 	if have, want := slices.Sorted(maps.Keys(known)), actionsOf(t); !slices.Equal(have, want) {
@@ -92,7 +93,8 @@ func TestEachActionOccursInFreshTraces(t *testing.T) {
 		}
 		previous := len(missing)
 		missing = slices.DeleteFunc(missing, func(name string) bool { return count[name] > 0 })
-		if t.Logf("%s %d: %d actions more", r.campaign, r.seed, previous-len(missing)); len(missing) == 0 {
+		t.Logf("%s %d: %d actions more", r.campaign, r.seed, previous-len(missing))
+		if len(missing) == 0 {
 			return
 		}
 	}

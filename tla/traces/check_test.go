@@ -56,7 +56,8 @@ func TestATraceThatIsWrongAtOneLineIsRefusedThere(t *testing.T) {
 }
 
 func TestTLCOutputIsParsed(t *testing.T) {
-	out := []byte("Progress\n<<\"at\", 2, 0, 1, 0>>\n<<\"at\", 1, 3, 7, 0>>\n<<\"accepted\", 2, 0, 5, 0>>\n<<\"at\", 1, 3, 7, 1>>\n<<\"at\", 1, 3, 6, 2>>\n")
+	out := []byte("Progress\n<<\"at\", 2, 0, 1, 0>>\n<<\"at\", 1, 3, 7, 0>>\n<<\"accepted\", 2, 0, 5, 0>>\n<<\"at\", " +
+		"1, 3, 7, 1>>\n<<\"at\", 1, 3, 6, 2>>\n")
 	want := []verdict{{trace: 0, variant: 2, line: 6, act: 1}, {trace: 1, variant: -1, accepted: true, line: 4}}
 	if all := verdicts(out); !slices.Equal(all, want) {
 		t.Errorf("%+v", all)
@@ -66,7 +67,10 @@ func TestTLCOutputIsParsed(t *testing.T) {
 func TestEachKindOfVariantSaysSomethingElse(t *testing.T) {
 	entry := tracing.Entry{Leader: 1, LeaderEpoch: 2, ISR: []int{1}}
 	tr := tracing.Trace{Brokers: []int32{1, 2}, Lines: []tracing.Line{
-		{Actions: []tracing.Action{{Name: "AdvanceHW", Replica: 1, Args: []int{3}}}, After: []tracing.Change{{Var: "hw", Replica: 1, N: 3}}},
+		{
+			Actions: []tracing.Action{{Name: "AdvanceHW", Replica: 1, Args: []int{3}}},
+			After:   []tracing.Change{{Var: "hw", Replica: 1, N: 3}},
+		},
 		{Actions: []tracing.Action{{Name: "Commit"}}, After: []tracing.Change{{Var: "metalog", Entry: entry}}},
 	}}
 	for line, kinds := range map[int][]kind{0: {highWatermarkRaised}, 1: {epochChanged, memberAdded}} {

@@ -27,7 +27,8 @@ func main() {
 		return err
 	})
 	flag.StringVar(&o.mutant, "mutant", "", "enable a mutant (needs a build with -tags mutants)")
-	flag.StringVar(&o.mutantTable, "mutants", "", "for each of these mutants, or all, print how many traces are rejected (needs a build with -tags mutants)")
+	flag.StringVar(&o.mutantTable, "mutants",
+		"", "for each of these mutants, or all, print how many traces are rejected (needs a build with -tags mutants)")
 	flag.IntVar(&o.variants, "variants", 0, "number of variants of each kind, with an error in one line")
 	flag.IntVar(&o.maxPartitions, "most", 0, "maximum number of partitions per run; 0: all")
 	flag.IntVar(&o.lines, "lines", 0, "maximum number of lines per trace; 0: all")
@@ -63,8 +64,12 @@ func (o *options) run(ctx context.Context) error {
 		return tlc.Skip("traces", err)
 	}
 	newSession := func() *session {
-		return &session{o: o, check: traceChecker{tool: tool, specs: o.specs, steps: o.steps}, start: time.Now(), first: first, last: last,
-			rng: rand.New(rand.NewPCG(first, last)), groups: map[traceGroup][]tracing.Trace{}, actions: map[string]int{}, variantsMade: map[kind]int{}, variantsAccepted: map[kind]int{}}
+		return &session{
+			o: o, check: traceChecker{tool: tool, specs: o.specs, steps: o.steps}, start: time.Now(),
+			first: first, last: last,
+			rng: rand.New(rand.NewPCG(first, last)), groups: map[traceGroup][]tracing.Trace{},
+			actions: map[string]int{}, variantsMade: map[kind]int{}, variantsAccepted: map[kind]int{},
+		}
 	}
 	if o.mutantTable == "all" {
 		o.mutantTable = replicationMutants

@@ -28,7 +28,8 @@ func showMutants(ctx context.Context, ids string, newSession func() *session) er
 		if s.rejected > 0 {
 			text = "rejected, first at " + s.firstRefused
 		}
-		fmt.Printf("%-4s %d of %d traces rejected, %v: %s\n", id, s.rejected, s.rejected+s.accepted, time.Since(s.start).Round(time.Second), text)
+		fmt.Printf("%-4s %d of %d traces rejected, %v: %s\n",
+			id, s.rejected, s.rejected+s.accepted, time.Since(s.start).Round(time.Second), text)
 	}
 	return nil
 }

@@ -89,7 +89,8 @@ func (s *session) checkBatch(ctx context.Context, traces []tracing.Trace) error 
 	dir := s.o.moduleDir
 	if dir == "" {
 		var err error
-		if dir, err = os.MkdirTemp("", "traces-"); err != nil {
+		dir, err = os.MkdirTemp("", "traces-")
+		if err != nil {
 			return err
 		}
 		defer os.RemoveAll(dir)
@@ -115,7 +116,8 @@ func (s *session) checkBatch(ctx context.Context, traces []tracing.Trace) error 
 	if made > 0 {
 		fmt.Printf("%d of %d variants rejected; ", made-passed, made)
 	}
-	fmt.Printf("%d of %d seeds, %d traces of %d lines accepted, %d rejected, %v\n", s.seeds, s.last-s.first, s.accepted, s.lines, s.rejected, time.Since(s.start).Round(time.Second))
+	fmt.Printf("%d of %d seeds, %d traces of %d lines accepted, %d rejected, %v\n",
+		s.seeds, s.last-s.first, s.accepted, s.lines, s.rejected, time.Since(s.start).Round(time.Second))
 	return nil
 }
 
@@ -129,7 +131,8 @@ func (s *session) countVerdict(v verdict, traces []tracing.Trace, variants []var
 		s.variantsMade[x.kind]++
 		if v.accepted {
 			s.variantsAccepted[x.kind]++
-			fmt.Printf("wrongly accepted: %s at line %d of seed %d, %s: %s\n", x.kind, x.line, t.Seed, t.Partition, formatLine(x.instead))
+			fmt.Printf("wrongly accepted: %s at line %d of seed %d, %s: %s\n",
+				x.kind, x.line, t.Seed, t.Partition, formatLine(x.instead))
 		}
 	case v.accepted:
 		s.accepted++
@@ -137,18 +140,21 @@ func (s *session) countVerdict(v verdict, traces []tracing.Trace, variants []var
 		t.Actions(s.actions)
 	default:
 		l := t.Lines[v.line]
-		if s.rejected++; s.rejected == 1 {
+		s.rejected++
+		if s.rejected == 1 {
 			s.firstRefused = l.Actions[v.act].Name
 		}
 		if s.quiet {
 			return
 		}
-		fmt.Printf("rejected: seed %d, %s, line %d of %d, at %v, action %d of %s\n", t.Seed, t.Partition, v.line, len(t.Lines), l.At, v.act, formatLine(l))
+		fmt.Printf("rejected: seed %d, %s, line %d of %d, at %v, action %d of %s\n",
+			t.Seed, t.Partition, v.line, len(t.Lines), l.At, v.act, formatLine(l))
 	}
 }
 
 func (s *session) report() {
-	fmt.Printf("%d traces accepted, %d rejected, %d of them truncated, %d lines\n", s.accepted, s.rejected, s.truncated, s.lines)
+	fmt.Printf("%d traces accepted, %d rejected, %d of them truncated, %d lines\n",
+		s.accepted, s.rejected, s.truncated, s.lines)
 	for _, name := range slices.Sorted(maps.Keys(s.actions)) {
 		fmt.Printf("%8d  %s\n", s.actions[name], name)
 	}

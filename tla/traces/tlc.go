@@ -58,7 +58,8 @@ func (c traceChecker) check(ctx context.Context, traces []tracing.Trace, variant
 		return all, fmt.Errorf("tlc: %w\n%s", err, tail(out))
 	}
 	if len(all) != len(traces)+len(variants) {
-		return all, fmt.Errorf("TLC returned results for %d of %d traces\n%s", len(all), len(traces)+len(variants), tail(out))
+		return all, fmt.Errorf("TLC returned results for %d of %d traces\n%s",
+			len(all), len(traces)+len(variants), tail(out))
 	}
 	return all, nil
 }
@@ -83,7 +84,9 @@ func verdicts(out []byte) (all []verdict) {
 			x, _ := strconv.Atoi(string(m[i]))
 			return x
 		}
-		v := verdict{trace: n(2) - 1, variant: n(3) - 1, accepted: string(m[1]) == "accepted", line: n(4) - 1, act: n(5)}
+		v := verdict{
+			trace: n(2) - 1, variant: n(3) - 1, accepted: string(m[1]) == "accepted", line: n(4) - 1, act: n(5),
+		}
 		if previous, ok := last[v.key()]; !ok || v.isAfter(previous) {
 			last[v.key()] = v
 		}
@@ -101,7 +104,7 @@ func (v verdict) key() [2]int { return [2]int{v.trace, v.variant} }
 
 // isAfter reports whether v is a later state of the same trace than previous.
 func (v verdict) isAfter(previous verdict) bool {
-	return v.line > previous.line || v.line == previous.line && v.act > previous.act
+	return v.line > previous.line || (v.line == previous.line && v.act > previous.act)
 }
 
 // tail returns the end of TLC's output.

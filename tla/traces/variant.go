@@ -104,7 +104,8 @@ func raiseHighWatermark(l *tracing.Line) bool {
 		}
 		c.N++
 		for j := range l.Actions {
-			if a := &l.Actions[j]; a.Replica == c.Replica && (a.Name == "AdvanceHW" || a.Name == "LearnHW") && a.Args[0] == c.N-1 {
+			a := &l.Actions[j]
+			if a.Replica == c.Replica && (a.Name == "AdvanceHW" || a.Name == "LearnHW") && a.Args[0] == c.N-1 {
 				a.Args[0]++
 			}
 		}

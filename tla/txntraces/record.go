@@ -157,7 +157,8 @@ func (r *recorder) traces() (map[int64]*trace, error) {
 	for _, at := range r.commits {
 		switch b := at.log.batches[at.offset]; {
 		case at.offset >= at.log.read:
-			return nil, fmt.Errorf("offset %d of %s-%d is committed, but in no file", at.offset, at.log.topic, at.log.index)
+			return nil, fmt.Errorf("offset %d of %s-%d is committed, but in no file",
+				at.offset, at.log.topic, at.log.index)
 		case b == nil: // within a batch
 		case at.log.topic == workload.TxnTopic:
 			of(b.ProducerID()).addBatch(at.log.index, b)

@@ -69,7 +69,8 @@ func writeModules(dir, specs string, traces []*trace) (err error) {
 		longest = max(longest, len(t.numbers))
 	}
 	write("TransactionTraces.cfg", fmt.Appendf(nil, configuration, longest+1))
-	write("TransactionTraceData.tla", fmt.Appendf(nil, "---- MODULE TransactionTraceData ----\nTraces == %s\n====\n", tuple(traces)))
+	write("TransactionTraceData.tla",
+		fmt.Appendf(nil, "---- MODULE TransactionTraceData ----\nTraces == %s\n====\n", tuple(traces)))
 	return err
 }
 

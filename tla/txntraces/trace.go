@@ -64,7 +64,8 @@ func (t *trace) addBatch(p int32, b record.Batch) {
 		t.add("Append", "%d, %d, %d", p, t.numbers[b.ProducerEpoch()], b.ProducerEpoch())
 		return
 	}
-	if t.noteCoordinator(coordinatorEpoch); t.unmarked[p] && b.ProducerEpoch() == t.epoch {
+	t.noteCoordinator(coordinatorEpoch)
+	if t.unmarked[p] && b.ProducerEpoch() == t.epoch {
 		delete(t.unmarked, p)
 		t.add("SendMarker", "%d", p)
 	}
@@ -102,7 +103,8 @@ func (t *trace) addState(v kmsg.TxnMetadataValue, coordinatorEpoch int32) {
 		t.add("Complete", "")
 	}
 	t.state, t.epoch, t.added = state, v.ProducerEpoch, added
-	t.add("State", "%q, %d, %s", state, t.epoch, strings.NewReplacer("[", "{", "]", "}", " ", ", ").Replace(fmt.Sprint(added)))
+	t.add("State", "%q, %d, %s",
+		state, t.epoch, strings.NewReplacer("[", "{", "]", "}", " ", ", ").Replace(fmt.Sprint(added)))
 }
 
 // verify adds the partitions that are new in the transaction.

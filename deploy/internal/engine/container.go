@@ -49,7 +49,14 @@ func RunAll(t *testing.T, specs []Spec) (all []*Container) {
 	skipIfUnavailable(t)
 	for _, spec := range specs {
 		spec = spec.withDefaults(t)
-		all = append(all, &Container{Spec: spec, Address: attach(t, spec.Names), t: t, stdout: newLog(), stderr: newLog(), exited: make(chan struct{})})
+		all = append(all, &Container{
+			Spec:    spec,
+			Address: attach(t, spec.Names),
+			t:       t,
+			stdout:  newLog(),
+			stderr:  newLog(),
+			exited:  make(chan struct{}),
+		})
 	}
 	for _, c := range all {
 		c.start()
@@ -76,7 +83,8 @@ func (s Spec) withDefaults(t *testing.T) Spec {
 
 // startScript returns the script that prepares the namespaces, and runs its arguments below root.
 func (s Spec) startScript(root string) string {
-	script := fmt.Sprintf("busybox hostname %q; mount --bind %q %[2]q; mount -t proc none %[2]q/proc\n", s.Names[0], root)
+	script := fmt.Sprintf("busybox hostname %q; mount --bind %q %[2]q; mount -t proc none %[2]q/proc\n",
+		s.Names[0], root)
 	for _, path := range slices.Sorted(maps.Keys(s.Mounts)) {
 		script += fmt.Sprintf("mount --bind %q %q\n", s.Mounts[path], root+path)
 	}
@@ -87,7 +95,10 @@ func (s Spec) startScript(root string) string {
 }
 
 func (c *Container) start() {
-	args := []string{"--net=/run/netns/" + c.Address, "unshare", "--uts", "--mount", "--pid", "--fork", "sh", "-euc", c.startScript(NewVolume(c.t, "/")), "sh"}
+	args := []string{
+		"--net=/run/netns/" + c.Address, "unshare", "--uts", "--mount", "--pid", "--fork", "sh", "-euc",
+		c.startScript(NewVolume(c.t, "/")), "sh",
+	}
 	c.cmd = exec.Command("nsenter", slices.Concat(args, c.Env, c.Command)...)
 	c.cmd.Stdout, c.cmd.Stderr, c.cmd.SysProcAttr = c.stdout, c.stderr, &syscall.SysProcAttr{Setpgid: true}
 	var ports []io.Closer
@@ -132,7 +143,10 @@ func (c *Container) pid() int {
 func (c *Container) Exec(script string) string {
 	c.t.Helper()
 	uid, gid, _ := strings.Cut(c.User, ":")
-	args := []string{"--target", strconv.Itoa(c.pid()), "--net", "--uts", "--mount", "--pid", "--root", "--wd", "--setuid", uid, "--setgid", gid, "/usr/bin/env", "-i"}
+	args := []string{
+		"--target", strconv.Itoa(c.pid()), "--net", "--uts", "--mount", "--pid", "--root", "--wd", "--setuid", uid,
+		"--setgid", gid, "/usr/bin/env", "-i",
+	}
 	return output(c.t, "", "nsenter", slices.Concat(args, c.Env, []string{"bash", "-ec", script})...)
 }
 

@@ -65,7 +65,8 @@ func runInNamespaces() error {
 	}
 	defer os.RemoveAll(dir)
 	path := filepath.Join(dir, "odradek")
-	if err := shell(`CGO_ENABLED=0 go build -C "$1" -trimpath -o "$2" ./cmd/odradek; chmod 755 "$2"`, repository, path); err != nil {
+	if err := shell(`CGO_ENABLED=0 go build -C "$1" -trimpath -o "$2" ./cmd/odradek; chmod 755 "$2"`, repository,
+		path); err != nil {
 		return err
 	}
 	cmd := exec.Command("unshare", append([]string{"--net", "--pid", "--mount-proc", "--kill-child"}, os.Args...)...)

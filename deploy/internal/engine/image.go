@@ -50,7 +50,8 @@ func (c *imageConfig) apply(instruction, args string) error {
 	case "COPY":
 		return copyIntoImage(strings.Fields(args))
 	case "RUN":
-		return shell(`unshare --mount-proc="$1/proc" chroot "$1" /bin/env -i PATH=/usr/bin:/bin sh -c "$2"`, imageRoot, args)
+		return shell(`unshare --mount-proc="$1/proc" chroot "$1" /bin/env -i PATH=/usr/bin:/bin sh -c "$2"`,
+			imageRoot, args)
 	case "ENV":
 		c.env = append(c.env, strings.Fields(args)...)
 	case "USER":

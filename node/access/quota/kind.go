@@ -20,7 +20,8 @@ const (
 )
 
 var keys = [kindCount]string{
-	"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate", "connection_creation_rate",
+	"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate",
+	"connection_creation_rate",
 }
 
 // String returns Kafka's key for the quota.
@@ -39,13 +40,13 @@ func Check(e Entity, key string, value float64) error {
 	switch {
 	case e.IP.IsSet && k != Connection:
 		return fmt.Errorf("%.100q is not a quota of IP addresses: they have only %v", key, Connection)
-	case !ok || !e.IP.IsSet && k == Connection:
+	case !ok || (!e.IP.IsSet && k == Connection):
 		return fmt.Errorf("%.100q is not a quota of users and client ids: they have %v", key, keys[:Connection])
 	case value <= 0 || math.IsNaN(value):
 		return fmt.Errorf("%s is %v and must be greater than 0", key, value)
 	case k == Request || k == Mutation:
 		return nil
-	case value > math.MaxInt64 || k == Connection && value > math.MaxInt32:
+	case value > math.MaxInt64 || (k == Connection && value > math.MaxInt32):
 		return fmt.Errorf("%s is too large: %v", key, value)
 	case isFraction:
 		return fmt.Errorf("%s is %v and must be a whole number", key, value)

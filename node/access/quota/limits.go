@@ -26,10 +26,12 @@ func (l *Limits) Set(e Entity, k Kind, rate float64) {
 	if rates[k] > 0 {
 		l.counts[k]--
 	}
-	if rates[k] = rate; rate > 0 {
+	rates[k] = rate
+	if rate > 0 {
 		l.counts[k]++
 	}
-	if l.rates[e] = rates; rates == (Rates{}) {
+	l.rates[e] = rates
+	if rates == (Rates{}) {
 		delete(l.rates, e)
 	}
 }

@@ -22,7 +22,8 @@ func TestTheMostSpecificEntityDecides(t *testing.T) {
 	both, user, id := Entity{User: alice, ClientID: app}, Entity{User: alice}, Entity{ClientID: app}
 	order := []struct{ entity, account Entity }{
 		{both, both}, {Entity{User: alice, ClientID: fallback}, both}, {user, user},
-		{Entity{User: fallback, ClientID: app}, both}, {Entity{User: fallback, ClientID: fallback}, both}, {Entity{User: fallback}, user},
+		{Entity{User: fallback, ClientID: app}, both}, {Entity{User: fallback, ClientID: fallback}, both},
+		{Entity{User: fallback}, user},
 		{id, id}, {Entity{ClientID: fallback}, id},
 	}
 	var l Limits
@@ -36,7 +37,8 @@ func TestTheMostSpecificEntityDecides(t *testing.T) {
 		}
 		l.Set(x.entity, Produce, 0)
 	}
-	if l.Set(both, Fetch, 0); !l.IsEmpty() || l.Find(Produce, client).Rate != 0 {
+	l.Set(both, Fetch, 0)
+	if !l.IsEmpty() || l.Find(Produce, client).Rate != 0 {
 		t.Errorf("%+v is left", l)
 	}
 }
@@ -47,7 +49,10 @@ func TestTheThrottleTimeOfABurstIsKafkas(t *testing.T) {
 		kind   Kind
 		amount float64
 		want   time.Duration
-	}{{Produce, 1000, 0}, {Produce, 1500, 5 * time.Second}, {Request, 1050, 500 * time.Millisecond}, {Request, 1500, time.Second}, {Fetch, 1e300, MaxThrottle}} {
+	}{
+		{Produce, 1000, 0}, {Produce, 1500, 5 * time.Second}, {Request, 1050, 500 * time.Millisecond}, {Request,
+			1500, time.Second}, {Fetch, 1e300, MaxThrottle},
+	} {
 		u := NewUsage(10, 1)
 		if got := u.Add(time.Hour, Quota{Account{Kind: x.kind}, 100}, x.amount); got != x.want {
 			t.Errorf("%+v: got %v", x, got)
@@ -58,7 +63,8 @@ func TestTheThrottleTimeOfABurstIsKafkas(t *testing.T) {
 // The throttle time is the shortest one after which the amounts of every interval are within the quota.
 func TestThrottleTimesKeepEveryIntervalWithinTheQuota(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		u, q := NewUsage(rapid.Int64Range(0, 10).Draw(t, "windows"), 1), Quota{Rate: rapid.Float64Range(1, 1000).Draw(t, "rate")}
+		u := NewUsage(rapid.Int64Range(0, 10).Draw(t, "windows"), 1)
+		q := Quota{Rate: rapid.Float64Range(1, 1000).Draw(t, "rate")}
 		now, usedSince := time.Duration(0), map[time.Duration]float64{}
 		for range 30 {
 			now += time.Duration(rapid.IntRange(1, 9000).Draw(t, "pause")) * time.Millisecond
@@ -79,7 +85,8 @@ func TestOnlyIdleAccountsAreRemoved(t *testing.T) {
 	u, busy := NewUsage(10, 1), Quota{Rate: 1}
 	u.Add(0, busy, 100)
 	for i := range 10_000 {
-		u.Add(time.Duration(i)*time.Millisecond, Quota{Account{Entity: Entity{ClientID: Name{true, strconv.Itoa(i)}}}, 1000}, 10)
+		u.Add(time.Duration(i)*time.Millisecond,
+			Quota{Account{Entity: Entity{ClientID: Name{true, strconv.Itoa(i)}}}, 1000}, 10)
 	}
 	if wait := u.Throttle(10*time.Second, busy); len(u.buckets) > minSweep || wait != 80*time.Second {
 		t.Errorf("%d accounts; the busy one waits %v", len(u.buckets), wait)

@@ -230,7 +230,8 @@ func TestRangeIsContiguousAndAlikeForTopicsThatAreAlike(t *testing.T) {
 					}
 				}
 				for _, other := range a[:n] {
-					if g.partitionCounts[other.ID] == g.partitionCounts[topic.ID] && !slices.Equal(other.Partitions, topic.Partitions) {
+					if g.partitionCounts[other.ID] == g.partitionCounts[topic.ID] &&
+						!slices.Equal(other.Partitions, topic.Partitions) {
 						t.Fatalf("%s has %v and %v", g.members[i].ID, other, topic)
 					}
 				}
@@ -242,8 +243,10 @@ func TestRangeIsContiguousAndAlikeForTopicsThatAreAlike(t *testing.T) {
 func TestRangeKnowsAStaticMemberByItsInstance(t *testing.T) {
 	sizes := func(env.UUID) int32 { return 3 }
 	topics := []env.UUID{topicID(1)}
-	before := Range([]Member{{ID: "a", InstanceID: "i", Topics: topics}, {ID: "b", InstanceID: "j", Topics: topics}}, sizes)
-	after := Range([]Member{{ID: "z", InstanceID: "i", Topics: topics}, {ID: "b", InstanceID: "j", Topics: topics}}, sizes)
+	before := Range([]Member{{ID: "a", InstanceID: "i", Topics: topics}, {ID: "b", InstanceID: "j", Topics: topics}},
+		sizes)
+	after := Range([]Member{{ID: "z", InstanceID: "i", Topics: topics}, {ID: "b", InstanceID: "j", Topics: topics}},
+		sizes)
 	if !reflect.DeepEqual(before, after) {
 		t.Fatalf("%v became %v", before, after)
 	}

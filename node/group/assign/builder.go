@@ -97,7 +97,9 @@ func compareIDs(a, b env.UUID) int { return bytes.Compare(a[:], b[:]) }
 func (b *builder) keepCurrent() {
 	for m, member := range b.members {
 		for _, has := range member.Current {
-			at, found := slices.BinarySearchFunc(b.topics, has.ID, func(t topic, id env.UUID) int { return compareIDs(t.id, id) })
+			at, found := slices.BinarySearchFunc(b.topics, has.ID, func(t topic, id env.UUID) int {
+				return compareIDs(t.id, id)
+			})
 			if !found || !b.topics[at].isSubscribed(m) {
 				continue
 			}

@@ -32,7 +32,7 @@ func settings(pairs ...string) config.Security {
 // wantError requires an error that contains a text, or none for "".
 func wantError(t testing.TB, name string, err error, text string) {
 	t.Helper()
-	if (err == nil) != (text == "") || err != nil && !strings.Contains(err.Error(), text) {
+	if (err == nil) != (text == "") || (err != nil && !strings.Contains(err.Error(), text)) {
 		t.Errorf("%s: error %v, want %q", name, err, text)
 	}
 }
@@ -89,7 +89,8 @@ func TestAWrongPasswordIsNamedAndNotShown(t *testing.T) {
 		s := fixture(t, name)
 		s.password, s.keyPassword = "hunter2", "hunter2"
 		err := new(material).addKeyStore(s)
-		if name != "pkcs1.pem" && (err == nil || !strings.Contains(err.Error(), "password") || strings.Contains(err.Error(), "hunter2")) {
+		if name != "pkcs1.pem" &&
+			(err == nil || !strings.Contains(err.Error(), "password") || strings.Contains(err.Error(), "hunter2")) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -102,7 +103,8 @@ func TestAJKSTrustStoreNeedsNoPassword(t *testing.T) {
 
 func TestInlinePEMNeedsNoLineBreaks(t *testing.T) {
 	id, join := testpki.NewCA("ca"), strings.NewReplacer("\n", " ").Replace
-	_, err := Open(settings("ssl.keystore.key", join(id.KeyPEM()), "ssl.keystore.certificate.chain", join(id.CertificatePEM())), "")
+	_, err := Open(settings("ssl.keystore.key", join(id.KeyPEM()),
+		"ssl.keystore.certificate.chain", join(id.CertificatePEM())), "")
 	wantError(t, "open", err, "")
 }
 

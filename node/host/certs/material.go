@@ -162,7 +162,8 @@ func chainOf(leaf *x509.Certificate, all []*x509.Certificate) []*x509.Certificat
 }
 
 func isIssuer(issuer, c *x509.Certificate) bool {
-	return bytes.Equal(issuer.RawSubject, c.RawIssuer) && issuer.CheckSignature(c.SignatureAlgorithm, c.RawTBSCertificate, c.Signature) == nil
+	return bytes.Equal(issuer.RawSubject, c.RawIssuer) &&
+		issuer.CheckSignature(c.SignatureAlgorithm, c.RawTBSCertificate, c.Signature) == nil
 }
 
 // addTrustStore takes the trusted certificates and, as Java does, the certificate of each key. To leave out
@@ -216,6 +217,8 @@ func (m material) certificates() []tls.Certificate {
 
 // verify returns an error unless the trust store accepts a chain, which is not empty.
 func (m material) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage) error {
-	_, err := chain[0].Verify(x509.VerifyOptions{Roots: m.roots, Intermediates: poolOf(chain[1:]), KeyUsages: []x509.ExtKeyUsage{usage}})
+	_, err := chain[0].Verify(x509.VerifyOptions{
+		Roots: m.roots, Intermediates: poolOf(chain[1:]), KeyUsages: []x509.ExtKeyUsage{usage},
+	})
 	return err
 }

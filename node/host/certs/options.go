@@ -30,7 +30,8 @@ func parseOptions(s config.Security, clientAuth string) (*tls.Config, error) {
 		}
 	}
 	if len(versions) == 0 {
-		return nil, errors.New("ssl.enabled.protocols and ssl.cipher.suites allow no connection: enable TLSv1.3, or TLSv1.2 with an ECDHE suite")
+		return nil, errors.New("ssl.enabled.protocols and ssl.cipher.suites allow no connection: enable TLSv1.3, " +
+			"or TLSv1.2 with an ECDHE suite")
 	}
 	c.MinVersion, c.MaxVersion = slices.Min(versions), slices.Max(versions)
 	return c, nil

@@ -22,7 +22,8 @@ func checkReplacement(old, next material, s config.Security) error {
 		return fmt.Errorf("the new certificate is valid only from %v to %v", after.NotBefore, after.NotAfter)
 	}
 	if !strings.EqualFold(Subject(before), Subject(after)) && !s.Bool(config.SSLAllowDNChanges) {
-		return fmt.Errorf("the subject changes from %q to %q, and ssl.allow.dn.changes is false", Subject(before), Subject(after))
+		return fmt.Errorf("the subject changes from %q to %q, and ssl.allow.dn.changes is false",
+			Subject(before), Subject(after))
 	}
 	for _, name := range alternativeNames(before) {
 		if !slices.Contains(alternativeNames(after), name) && !s.Bool(config.SSLAllowSANChanges) {
@@ -55,10 +56,12 @@ func checkMutualTrust(old, next material, checksClients bool) error {
 			continue
 		}
 		if next.verify(old.chain, usage) != nil {
-			return errors.New("the new trust store does not accept the current certificate: remove a CA only after all nodes have new certificates")
+			return errors.New("the new trust store does not accept the current certificate: " +
+				"remove a CA only after all nodes have new certificates")
 		}
 		if next.verify(next.chain, usage) != nil {
-			return errors.New("the trust store does not accept the new certificate: add its CA on all nodes first, and check its extended key usage")
+			return errors.New("the trust store does not accept the new certificate: add its CA on all nodes first, " +
+				"and check its extended key usage")
 		}
 	}
 	return nil

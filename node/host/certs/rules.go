@@ -34,10 +34,12 @@ func ParseRules(text string) (rules Rules, err error) {
 		}
 		r := rule{letterCase: m[3]}
 		if strings.HasPrefix(text, "RULE") {
-			if r.pattern, err = regexp.Compile(m[1]); err != nil {
+			r.pattern, err = regexp.Compile(m[1])
+			if err != nil {
 				return nil, err
 			}
-			if r.whole, err = regexp.Compile("^(?:" + m[1] + ")$"); err != nil {
+			r.whole, err = regexp.Compile("^(?:" + m[1] + ")$")
+			if err != nil {
 				return nil, err
 			}
 			r.template = replacementPart.ReplaceAllStringFunc(m[2], r.convertPart)

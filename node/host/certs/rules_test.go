@@ -21,7 +21,9 @@ func TestRulesMapSubjectsToUsers(t *testing.T) {
 }
 
 func TestMalformedRulesAreRefused(t *testing.T) {
-	for _, text := range []string{"default", "RULE:a/b", "RULE:(/b/", "RULE:a/b/X", "RULE:(?!a)/b/", "DEFAULT DEFAULT"} {
+	for _, text := range []string{
+		"default", "RULE:a/b", "RULE:(/b/", "RULE:a/b/X", "RULE:(?!a)/b/", "DEFAULT DEFAULT",
+	} {
 		if _, err := ParseRules(text); err == nil {
 			t.Errorf("%s is accepted", text)
 		}

@@ -84,7 +84,7 @@ func (s *Store) replace(from sources, settings config.Security, checks Checks) e
 		return nil
 	}
 	next, err := from.parse()
-	if err == nil && (old.key != nil && next.key == nil || old.roots != nil && next.roots == nil) {
+	if err == nil && ((old.key != nil && next.key == nil) || (old.roots != nil && next.roots == nil)) {
 		err = errors.New("a key store or trust store can be removed only in the configuration file")
 	}
 	if err == nil && checks >= ClientChecks {

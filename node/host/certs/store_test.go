@@ -16,15 +16,17 @@ func clientsVerifyServers(t testing.TB) {
 		server                testpki.Identity
 		host, algorithm, want string
 	}{
-		"address":                      {ca.Issue("a"), "127.0.0.1", "https", ""},
-		"common name":                  {ca.Issue("a.example"), "a.example", "https", ""},
-		"other common name":            {ca.Issue("a.example"), "b.example", "https", "not b.example"},
-		"common name beside DNS names": {ca.Issue("a.example", testpki.ForOtherHost), "a.example", "https", "not a.example"},
-		"unchecked name":               {ca.Issue("a"), "b.example", "", ""},
-		"unchecked name, other CA":     {testpki.NewCA("ca").Issue("a"), "a", "", "unknown authority"},
-		"expired":                      {ca.Issue("a", testpki.Expired), "a", "https", "expired"},
+		"address":           {ca.Issue("a"), "127.0.0.1", "https", ""},
+		"common name":       {ca.Issue("a.example"), "a.example", "https", ""},
+		"other common name": {ca.Issue("a.example"), "b.example", "https", "not b.example"},
+		"common name beside DNS names": {ca.Issue("a.example", testpki.ForOtherHost), "a.example", "https",
+			"not a.example"},
+		"unchecked name":           {ca.Issue("a"), "b.example", "", ""},
+		"unchecked name, other CA": {testpki.NewCA("ca").Issue("a"), "a", "", "unknown authority"},
+		"expired":                  {ca.Issue("a", testpki.Expired), "a", "https", "expired"},
 	} {
-		s, err := Open(settings("ssl.truststore.certificates", ca.CertificatePEM(), "ssl.endpoint.identification.algorithm", c.algorithm), "")
+		s, err := Open(settings("ssl.truststore.certificates", ca.CertificatePEM(),
+			"ssl.endpoint.identification.algorithm", c.algorithm), "")
 		wantError(t, name, err, "")
 		state := tls.ConnectionState{PeerCertificates: []*x509.Certificate{c.server.Certificate}}
 		wantError(t, name, s.Client(c.host).VerifyConnection(state), c.want)
@@ -57,7 +59,8 @@ func TestReloadKeepsTheOldStoresUnlessTheNewOnesPassTheChecks(t *testing.T) {
 		testpki.WriteFile(dir, "trust", c.trust)
 		changed, err := s.Reload(files, NodeChecks)
 		wantError(t, name, err, c.want)
-		if again, _ := s.Reload(files, NodeChecks); again || changed != (c.want == "") || changed == (s.Server() == before) {
+		again, _ := s.Reload(files, NodeChecks)
+		if again || changed != (c.want == "") || changed == (s.Server() == before) {
 			t.Errorf("%s: changed %v, then %v", name, changed, again)
 		}
 	}
@@ -66,11 +69,14 @@ func TestReloadKeepsTheOldStoresUnlessTheNewOnesPassTheChecks(t *testing.T) {
 func TestACAIsRemovedWhileTheKeyStoreIsBroken(t *testing.T) {
 	ca, removed := testpki.NewCA("ca"), testpki.NewCA("removed")
 	keys := testpki.WriteFile(t.TempDir(), "keys", ca.Issue("a").PEM())
-	s, err := Open(settings("ssl.keystore.location", keys, "ssl.truststore.certificates", ca.CertificatePEM()+removed.CertificatePEM()), "")
+	s, err := Open(settings("ssl.keystore.location", keys,
+		"ssl.truststore.certificates", ca.CertificatePEM()+removed.CertificatePEM()), "")
 	wantError(t, "open", err, "")
-	_, err = s.Reload(settings("ssl.keystore.location", "/dev/null", "ssl.truststore.certificates", ca.CertificatePEM()), NodeChecks)
+	_, err = s.Reload(settings("ssl.keystore.location", "/dev/null",
+		"ssl.truststore.certificates", ca.CertificatePEM()), NodeChecks)
 	wantError(t, "reload", err, "not a regular file")
-	wantError(t, "client", s.current.Load().verify([]*x509.Certificate{removed.Issue("b").Certificate}, x509.ExtKeyUsageClientAuth), "unknown authority")
+	wantError(t, "client", s.current.Load().verify([]*x509.Certificate{removed.Issue("b").Certificate},
+		x509.ExtKeyUsageClientAuth), "unknown authority")
 }
 
 func TestProtocolsAndSuitesLimitTheVersions(t *testing.T) {
@@ -82,7 +88,8 @@ func TestProtocolsAndSuitesLimitTheVersions(t *testing.T) {
 		{"ssl.cipher.suites", "TLS_AES_256_GCM_SHA384", tls.VersionTLS13},
 		{"ssl.cipher.suites", "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", tls.VersionTLS12},
 	} {
-		if o, err := parseOptions(settings(c.key, c.value), ""); err != nil || o.MinVersion != c.version || o.MaxVersion != c.version {
+		o, err := parseOptions(settings(c.key, c.value), "")
+		if err != nil || o.MinVersion != c.version || o.MaxVersion != c.version {
 			t.Errorf("%v: %v", c, err)
 		}
 	}

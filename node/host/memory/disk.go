@@ -44,7 +44,7 @@ func (d *Disk) Open(name string, flags int) (host.File, int64, error) {
 
 func (d *Disk) isDir(name string) bool {
 	f := d.files[name]
-	return name == "." || name == "/" || f != nil && f.dir
+	return name == "." || name == "/" || (f != nil && f.dir)
 }
 
 // SyncDir does nothing.

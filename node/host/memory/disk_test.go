@@ -50,7 +50,8 @@ func TestListIsNotRecursive(t *testing.T) {
 	f, _, _ := d.Open("a/f", env.Create)
 	_, _ = f.Writev([][]byte{[]byte("123")}, 0)
 	entries, err := d.List("a")
-	if err != nil || len(entries) != 2 || entries[0] != (env.Entry{Name: "f", Size: 3}) || entries[1] != (env.Entry{Name: "z", Dir: true}) {
+	if err != nil || len(entries) != 2 || entries[0] != (env.Entry{Name: "f", Size: 3}) ||
+		entries[1] != (env.Entry{Name: "z", Dir: true}) {
 		t.Fatalf("%+v, %v", entries, err)
 	}
 	_ = d.Remove("a/z")

@@ -29,7 +29,7 @@ type endpoint struct {
 // newEndpoint returns the endpoint in a setting. Its ssl.* settings are options of the JAAS module.
 func newEndpoint(s config.Security, key config.TextKey, options map[string]string) (*endpoint, error) {
 	u, err := url.Parse(s.Text(key))
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" && u.Scheme != "file" {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https" && u.Scheme != "file") {
 		return nil, fmt.Errorf("%s must be an https, http or file URL", key)
 	}
 	store, err := certs.Open(config.Security{Values: options}, "")

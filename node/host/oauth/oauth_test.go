@@ -26,16 +26,24 @@ func onlyValidTokensAreAccepted(t testing.TB) {
 	other, _ := start(t)
 	now := time.Now()
 	with := func(claim string, value any) string { return p.Token("alice", map[string]any{claim: value}) }
-	for _, token := range []string{with("aud", []string{"a", "kafka"}), with("exp", now.Unix()-20), with("nbf", now.Unix()+20)} {
+	for _, token := range []string{
+		with("aud", []string{"a", "kafka"}), with("exp", now.Unix()-20), with("nbf", now.Unix()+20),
+	} {
 		if user, expiry, err := v.Validate(token, now); err != nil || user != "alice" || !expiry.After(now) {
 			t.Errorf("%s: %q until %v, %v", tokenPart(token, 1), user, expiry, err)
 		}
 	}
 	alice, bob := strings.Split(p.Token("alice", nil), "."), strings.Split(p.Token("bob", nil), ".")
 	for name, token := range map[string]string{
-		"expired": with("exp", now.Unix()-31), "no expiry": with("exp", nil), "early": with("nbf", now.Unix()+60),
-		"issuer": with("iss", "a"), "audience": with("aud", "a"), "no user": with("sub", ""), "other key": other.Token("alice", nil),
-		"changed": alice[0] + "." + bob[1] + "." + alice[2], "unsigned": "eyJhbGciOiJub25lIn0." + alice[1] + ".",
+		"expired":   with("exp", now.Unix()-31),
+		"no expiry": with("exp", nil),
+		"early":     with("nbf", now.Unix()+60),
+		"issuer":    with("iss", "a"),
+		"audience":  with("aud", "a"),
+		"no user":   with("sub", ""),
+		"other key": other.Token("alice", nil),
+		"changed":   alice[0] + "." + bob[1] + "." + alice[2],
+		"unsigned":  "eyJhbGciOiJub25lIn0." + alice[1] + ".",
 	} {
 		if _, _, err := v.Validate(token, now); err == nil {
 			t.Errorf("%s: the token is accepted", name)
@@ -69,7 +77,8 @@ func TestEachSettingForSignedTokensIsRequired(t *testing.T) {
 	for key := range p.Properties() {
 		values := p.Properties()
 		delete(values, key)
-		if _, err := NewValidator(config.Security{Values: values}, nil, func(string) {}); err == nil || !strings.Contains(err.Error(), key) {
+		_, err := NewValidator(config.Security{Values: values}, nil, func(string) {})
+		if err == nil || !strings.Contains(err.Error(), key) {
 			t.Errorf("without %s: %v", key, err)
 		}
 	}
@@ -77,7 +86,8 @@ func TestEachSettingForSignedTokensIsRequired(t *testing.T) {
 
 func TestATokenIsRenewedEarlyAndOutlastsAnOutage(t *testing.T) {
 	p, _ := start(t)
-	source, err := NewTokenSource(config.Security{Values: map[string]string{tokenKey.String(): p.URL + "/token"}}, map[string]string{"clientId": "a", "clientSecret": "a-secret"})
+	source, err := NewTokenSource(config.Security{Values: map[string]string{tokenKey.String(): p.URL + "/token"}},
+		map[string]string{"clientId": "a", "clientSecret": "a-secret"})
 	if err != nil {
 		t.Fatal(err)
 	}

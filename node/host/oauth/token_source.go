@@ -46,7 +46,8 @@ func NewTokenSource(s config.Security, options map[string]string) (_ *TokenSourc
 	if s.Text(tokenKey) == "" {
 		return t, nil
 	}
-	if t.from, err = newEndpoint(s, tokenKey, options); err == nil && !t.from.isFile() && (t.id == "" || t.secret == "") {
+	t.from, err = newEndpoint(s, tokenKey, options)
+	if err == nil && !t.from.isFile() && (t.id == "" || t.secret == "") {
 		err = fmt.Errorf("%s needs %s and %s", tokenKey,
 			config.SASLOAuthBearerClientCredentialsClientID, config.SASLOAuthBearerClientCredentialsClientSecret)
 	}

@@ -32,7 +32,8 @@ func newUnsignedValidator(options map[string]string) *Validator {
 		skew:      config.Security{Values: options}.Duration(config.UnsecuredValidatorClockSkewMs),
 		payload: func(token string, _ time.Time) ([]byte, error) {
 			var header struct{ Alg string }
-			if json.Unmarshal(tokenPart(token, 0), &header) != nil || header.Alg != "none" || !strings.HasSuffix(token, ".") {
+			if json.Unmarshal(tokenPart(token, 0), &header) != nil || header.Alg != "none" ||
+				!strings.HasSuffix(token, ".") {
 				return nil, errors.New("the token is not an unsigned JWT, and " + jwksKey.String() + " is not set")
 			}
 			return tokenPart(token, 1), checkScope(tokenPart(token, 1), options)

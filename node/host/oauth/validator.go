@@ -19,7 +19,8 @@ var jwksKey = config.SASLOAuthBearerJWKSEndpointURL
 
 // algorithms are the accepted signatures. Those with shared secrets are not: the keys are public.
 var algorithms = []jose.SignatureAlgorithm{
-	jose.RS256, jose.RS384, jose.RS512, jose.PS256, jose.PS384, jose.PS512, jose.ES256, jose.ES384, jose.ES512, jose.EdDSA,
+	jose.RS256, jose.RS384, jose.RS512, jose.PS256, jose.PS384, jose.PS512, jose.ES256, jose.ES384,
+	jose.ES512, jose.EdDSA,
 }
 
 // Validator checks the tokens of clients. It may be used concurrently.
@@ -90,10 +91,12 @@ func (v *Validator) Validate(token string, now time.Time) (user string, expiry t
 	if json.Unmarshal(payload, &claims) != nil || json.Unmarshal(payload, &all) != nil {
 		return "", expiry, errors.New("the claims of the token are malformed")
 	}
-	if user, _ = all[v.userClaim].(string); strings.TrimSpace(user) == "" {
+	user, _ = all[v.userClaim].(string)
+	if strings.TrimSpace(user) == "" {
 		return "", expiry, fmt.Errorf("the token has no claim %q", v.userClaim)
 	}
-	if expiry = claims.Expiry.Time(); !expiry.After(now) {
+	expiry = claims.Expiry.Time()
+	if !expiry.After(now) {
 		expiry = expiry.Add(v.skew)
 	}
 	return user, expiry, v.checkClaims(claims, now)

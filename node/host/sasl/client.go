@@ -127,7 +127,8 @@ func (c *Client) LogIn(ctx context.Context, send RoundTrip) (time.Duration, erro
 			return 0, err
 		}
 		result, done := resp.(*kmsg.SASLAuthenticateResponse), false
-		if done, message, err = session.Challenge(result.SASLAuthBytes); done || err != nil {
+		done, message, err = session.Challenge(result.SASLAuthBytes)
+		if done || err != nil {
 			return time.Duration(min(result.SessionLifetimeMillis, maxLifetime.Milliseconds())) * time.Millisecond, err
 		}
 	}

@@ -31,7 +31,8 @@ func newFixture(t testing.TB) *fixture {
 	f := &fixture{t: t, provider: testpki.NewProvider(), now: time.Now()}
 	t.Cleanup(f.provider.Close)
 	values := f.provider.Properties()
-	values["sasl.enabled.mechanisms"], values["connections.max.reauth.ms"] = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER", "7200000"
+	values["sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER"
+	values["connections.max.reauth.ms"] = "7200000"
 	values["listener.name.a.plain.sasl.jaas.config"] = `PlainLoginModule required user_alice="alice-secret" user_bob="bob-secret";`
 	var err error
 	f.server, err = NewServer(config.Security{Values: values, Listener: "A"}, &f.users, func(string) {})
@@ -56,7 +57,8 @@ func (f *fixture) must(err error) {
 func (f *fixture) client(mechanism, user, password string) *Client {
 	c, err := NewClient(config.Security{Values: map[string]string{
 		"sasl.mechanism": mechanism, "sasl.oauthbearer.token.endpoint.url": f.provider.URL + "/token",
-		"sasl.jaas.config": fmt.Sprintf("%s required username=%q password=%q clientId=%[2]q clientSecret=%[3]q;", loginModules[mechanism], user, password),
+		"sasl.jaas.config": fmt.Sprintf("%s required username=%q password=%q clientId=%[2]q clientSecret=%[3]q;",
+			loginModules[mechanism], user, password),
 	}}, config.SASLMechanism)
 	f.must(err)
 	return c

@@ -7,7 +7,8 @@ import (
 )
 
 // ErrFrameSize usually means that the two sides do not use the same security protocol.
-var ErrFrameSize = errors.New("a message is larger than sasl.server.max.receive.size: check that both sides use the same security protocol")
+var ErrFrameSize = errors.New(
+	"a message is larger than sasl.server.max.receive.size: check that both sides use the same security protocol")
 
 // ReadFrame reads one frame of at most limit bytes during a login, and nothing after it. Its memory grows
 // with the bytes that arrive.

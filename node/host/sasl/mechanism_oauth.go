@@ -30,7 +30,8 @@ func startOAuth(validator *oauth.Validator) exchange {
 			return progress{}, errMalformed
 		}
 		user, expiry, err := validator.Validate(token, now)
-		if refusal = err; err != nil {
+		refusal = err
+		if err != nil {
 			return progress{challenge: invalidToken, refusal: err}, nil
 		}
 		if id != "" && id != user {

@@ -10,7 +10,12 @@ func TestTheProofMustCoverTheNonceAndTheHeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := scramExchange{mechanism: c.Mechanism, credential: c, clientFirst: "n,,n=user,r=" + own, serverFirst: "r=" + nonce + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096"}
+	e := scramExchange{
+		mechanism:   c.Mechanism,
+		credential:  c,
+		clientFirst: "n,,n=user,r=" + own,
+		serverFirst: "r=" + nonce + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096",
+	}
 	for message, want := range map[string]bool{
 		"c=biws,r=" + nonce + ",p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=":       true,
 		"c=biws,r=" + own + nonce + ",p=1Y75+q7XaCGJj/r6vyQWwoNxSzV5ksS8xhp5Lqyriec=": true, // librdkafka before 2.6.1

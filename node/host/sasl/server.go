@@ -24,7 +24,10 @@ const (
 
 // loginModules are the classes of the JAAS modules, by mechanism.
 var loginModules = map[string]string{
-	plainName: "PlainLoginModule", scram256Name: "ScramLoginModule", scram512Name: "ScramLoginModule", oauthName: "OAuthBearerLoginModule",
+	plainName:    "PlainLoginModule",
+	scram256Name: "ScramLoginModule",
+	scram512Name: "ScramLoginModule",
+	oauthName:    "OAuthBearerLoginModule",
 }
 
 // Server has the SASL settings of a listener. It does not change.
@@ -85,7 +88,10 @@ func (s *Server) UsesSCRAM() bool {
 
 func newMechanism(s config.Security, users *Users, warn func(string)) (start func() exchange, _ error) {
 	modules, err := secrets.LoginModules(s)
-	if err = errors.Join(err, s.CheckClasses(config.SASLServerCallbackHandlerClass, config.SASLOAuthBearerJWTValidatorClass)); err != nil {
+	if err = errors.Join(
+		err,
+		s.CheckClasses(config.SASLServerCallbackHandlerClass, config.SASLOAuthBearerJWTValidatorClass),
+	); err != nil {
 		return nil, err
 	}
 	options := modules.Options(loginModules[s.Mechanism])
@@ -93,7 +99,8 @@ func newMechanism(s config.Security, users *Users, warn func(string)) (start fun
 	case plainName:
 		passwords := plainPasswords(options)
 		if len(passwords) == 0 {
-			warn(`PLAIN has no users: add options user_NAME="password" to a PlainLoginModule in ` + s.FullName("sasl.jaas.config"))
+			warn(`PLAIN has no users: add options user_NAME="password" to a PlainLoginModule in ` +
+				s.FullName("sasl.jaas.config"))
 		}
 		return func() exchange { return passwords.check }, nil
 	case oauthName:

@@ -77,7 +77,9 @@ func (s *Session) Handle(frame []byte, now time.Time) (result Result) {
 	case s.principal == "":
 		return Result{Err: fmt.Errorf("%s before the login: check security.protocol of the client", wire.KeyName(key))}
 	case !s.expiry.IsZero() && now.After(s.expiry) && !mutant.On("J1"): // J1: an expired credential stays valid
-		return Result{Err: fmt.Errorf("the session of %q has expired, and the client did not log in again", s.principal)}
+		return Result{
+			Err: fmt.Errorf("the session of %q has expired, and the client did not log in again", s.principal),
+		}
 	}
 	return Result{Pass: true}
 }
@@ -92,7 +94,7 @@ func panicError(reason any) error {
 
 // mayLogIn reports whether a login may begin. As in Kafka, only a session that expires can be renewed.
 func (s *Session) mayLogIn(now time.Time) bool {
-	return s.principal == "" || !s.expiry.IsZero() && now.Sub(s.lastRelogin) >= MinReloginInterval
+	return s.principal == "" || (!s.expiry.IsZero() && now.Sub(s.lastRelogin) >= MinReloginInterval)
 }
 
 // handshake begins a login.
@@ -137,7 +139,8 @@ func (s *Session) continueLogin(frame []byte, now time.Time) Result {
 		resp, err := s.authenticate(body, now)
 		return s.respond(req, resp, err)
 	}
-	return s.respond(req, wire.ErrorResponse(req.Body, kerr.IllegalSaslState.Code), fmt.Errorf("%s during the login", wire.KeyName(req.Key)))
+	return s.respond(req, wire.ErrorResponse(req.Body, kerr.IllegalSaslState.Code),
+		fmt.Errorf("%s during the login", wire.KeyName(req.Key)))
 }
 
 func (s *Session) authenticate(req *kmsg.SASLAuthenticateRequest, now time.Time) (kmsg.Response, error) {
@@ -159,7 +162,8 @@ func (s *Session) authenticate(req *kmsg.SASLAuthenticateRequest, now time.Time)
 // step passes a message to the mechanism. After the last one the session begins.
 func (s *Session) step(message []byte, now time.Time) (challenge string, _ error) {
 	p, err := s.exchange(string(message), now)
-	if s.refusal = p.refusal; err != nil {
+	s.refusal = p.refusal
+	if err != nil {
 		return "", fmt.Errorf("%s: %w", s.mechanism, err)
 	}
 	if p.user == "" {
@@ -170,7 +174,8 @@ func (s *Session) step(message []byte, now time.Time) (challenge string, _ error
 		return "", fmt.Errorf("the principal changes from %q to %q", s.principal, principal)
 	}
 	s.principal, s.expiry, s.exchange = principal, p.expiry, nil
-	if limit := s.server.mechanisms[s.mechanism].maxLifetime; limit > 0 && (p.expiry.IsZero() || p.expiry.Sub(now) > limit) {
+	limit := s.server.mechanisms[s.mechanism].maxLifetime
+	if limit > 0 && (p.expiry.IsZero() || p.expiry.Sub(now) > limit) {
 		s.expiry = now.Add(limit)
 	}
 	return p.challenge, nil

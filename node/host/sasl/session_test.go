@@ -56,7 +56,8 @@ func TestOnlyTheReloginOfANodeOvertakesOtherResponses(t *testing.T) {
 	node, _ := f.session(plainName)
 	client, _ := f.session(plainName)
 	relogin := wire.AppendRequest(nil, ReloginID, ClientID, req)[4:]
-	if !node.Handle(relogin, f.now).Unordered || client.Handle(frameOf(req), f.now).Unordered || f.server.NewSession().Handle(relogin, f.now).Unordered {
+	if !node.Handle(relogin, f.now).Unordered || client.Handle(frameOf(req), f.now).Unordered ||
+		f.server.NewSession().Handle(relogin, f.now).Unordered {
 		t.Error("want only the first response unordered")
 	}
 }
@@ -79,12 +80,13 @@ func deletedUsersAreRefused(t testing.TB) {
 	for _, lastMessage := range []string{"n=alice", ",p="} {
 		f := newFixture(t)
 		send := f.roundTrip(f.server.NewSession())
-		_, err := f.client(scram256Name, "alice", "alice-secret").LogIn(context.Background(), func(request []byte) ([]byte, error) {
-			if bytes.Contains(request, []byte(lastMessage)) {
-				f.users.Set(env.SetCredentials{Credentials: []env.Credential{{User: "alice", Mechanism: 1}}})
-			}
-			return send(request)
-		})
+		_, err := f.client(scram256Name, "alice", "alice-secret").LogIn(context.Background(),
+			func(request []byte) ([]byte, error) {
+				if bytes.Contains(request, []byte(lastMessage)) {
+					f.users.Set(env.SetCredentials{Credentials: []env.Credential{{User: "alice", Mechanism: 1}}})
+				}
+				return send(request)
+			})
 		if err == nil {
 			t.Errorf("a user logs in that was deleted before the message with %q", lastMessage)
 		}
@@ -107,7 +109,8 @@ func TestTheErrorAfterARefusedTokenRepeatsTheChallenge(t *testing.T) {
 func TestOnlyApiVersionsIsServedBeforeTheLogin(t *testing.T) {
 	f := newFixture(t)
 	for key := range 1 << 16 {
-		if r := f.server.NewSession().Handle([]byte{byte(key >> 8), byte(key), 0, 0}, f.now); r.Pass != (int16(key) == wire.APIVersions) {
+		r := f.server.NewSession().Handle([]byte{byte(key >> 8), byte(key), 0, 0}, f.now)
+		if r.Pass != (int16(key) == wire.APIVersions) {
 			t.Fatalf("key %d: %+v", key, r)
 		}
 	}
@@ -120,22 +123,27 @@ func FuzzSession(f *testing.F) {
 	expired := x.provider.Token("alice", map[string]any{"exp": 1})
 	last := []byte("c=biws,r=NONCE,p=" + strings.Repeat("A", 43) + "=")
 	wrap := func(b []byte) []byte { return frameOf(&kmsg.SASLAuthenticateRequest{Version: 2, SASLAuthBytes: b}) }
-	for i, first := range []string{"\x00alice\x00a", "n,,n=alice,r=a", "n,a=bob,n=bob,r=a", "n,,\x01auth=Bearer " + expired + "\x01\x01"} {
+	for i, first := range []string{
+		"\x00alice\x00a", "n,,n=alice,r=a", "n,a=bob,n=bob,r=a", "n,,\x01auth=Bearer " + expired + "\x01\x01",
+	} {
 		f.Add(frameOf(&kmsg.SASLHandshakeRequest{Mechanism: allMechanisms[i]}), []byte(first), last)
-		f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: allMechanisms[i]}), wrap([]byte(first)), wrap(last))
+		f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: allMechanisms[i]}),
+			wrap([]byte(first)), wrap(last))
 	}
 	for _, api := range wire.ListedAPIs(wire.OnBroker) {
 		req := api.Key.Request()
 		req.SetVersion(api.Max)
 		f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: plainName}), frameOf(req), last)
 	}
-	f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: plainName}), []byte("\x00\x24\x00\x02abcd\x00\x00\xff\xff\xff\xff\x0f"), last) // 2^32-1 tags
+	// 2^32-1 tags
+	f.Add(frameOf(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: plainName}),
+		[]byte("\x00\x24\x00\x02abcd\x00\x00\xff\xff\xff\xff\x0f"), last)
 	f.Fuzz(func(t *testing.T, a, b, c []byte) {
 		s, nonce := x.server.NewSession(), []byte(nil)
 		for _, frame := range [][]byte{a, b, c, frameOf(&kmsg.MetadataRequest{})} {
 			frame = bytes.Replace(frame, []byte("NONCE"), nonce, 1)
 			r := s.Handle(frame, x.now)
-			if s.Principal() != "" || r.Pass && wire.FrameKey(frame) != wire.APIVersions {
+			if s.Principal() != "" || (r.Pass && wire.FrameKey(frame) != wire.APIVersions) {
 				t.Fatalf("principal %q, result %+v", s.Principal(), r)
 			}
 			if r.Err != nil {

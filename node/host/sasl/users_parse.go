@@ -17,9 +17,11 @@ import (
 
 var (
 	credentialForm  = regexp.MustCompile(`^(SCRAM-SHA-256|SCRAM-SHA-512)=\[(.*)\]$`)
-	credentialField = regexp.MustCompile(`^\s*(name|password|salt|saltedpassword|iterations)=(?:"(.*?)"|([^,]*))(?:,|$)`)
+	credentialField = regexp.MustCompile(
+		`^\s*(name|password|salt|saltedpassword|iterations)=(?:"(.*?)"|([^,]*))(?:,|$)`)
 
-	errCredentialForm = errors.New("expected SCRAM-SHA-256=[name=NAME,password=PASSWORD] or the same with SCRAM-SHA-512")
+	errCredentialForm = errors.New(
+		"expected SCRAM-SHA-256=[name=NAME,password=PASSWORD] or the same with SCRAM-SHA-512")
 )
 
 // ParseCredential parses the argument of Kafka's --add-scram (KIP-900). Errors do not quote it.
@@ -58,7 +60,7 @@ func newCredential(mechanism int8, fields map[string]string) (c env.Credential, 
 	}
 	salt, saltErr := base64.StdEncoding.DecodeString(fields["salt"])
 	salted, err := base64.StdEncoding.DecodeString(fields["saltedpassword"])
-	if saltErr != nil || err != nil || len(salted) > 0 && len(salt) == 0 {
+	if saltErr != nil || err != nil || (len(salted) > 0 && len(salt) == 0) {
 		return c, errors.New("saltedpassword needs a salt, and both must be in base64")
 	}
 	if len(salt) == 0 {

@@ -125,7 +125,8 @@ func unescape(escape string) string {
 func (p *jaasParser) fail(expected string) {
 	if p.err == nil {
 		read := p.text[:len(p.text)-len(p.rest)]
-		p.err = fmt.Errorf("line %d, column %d: expected %s", 1+strings.Count(read, "\n"), len(read)-strings.LastIndex(read, "\n"), expected)
+		p.err = fmt.Errorf("line %d, column %d: expected %s",
+			1+strings.Count(read, "\n"), len(read)-strings.LastIndex(read, "\n"), expected)
 	}
 	p.rest = ""
 }

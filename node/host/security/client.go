@@ -32,7 +32,8 @@ func ReadClient(file string) (Client, error) {
 	if err != nil {
 		return Client{}, err
 	}
-	if settings, err = secrets.NewProviders(config.Values(settings)).Resolve(settings); err != nil {
+	settings, err = secrets.NewProviders(config.Values(settings)).Resolve(settings)
+	if err != nil {
 		return Client{}, err
 	}
 	return NewClient(config.Values(settings))
@@ -56,7 +57,9 @@ func NewClient(values map[string]string) (c Client, err error) {
 
 // Secure carries out the TLS handshake and the login on a new connection to "host:port". It returns the
 // connection to use, and the lifetime of its session; 0: unlimited. After an error the caller closes socket.
-func (c Client) Secure(ctx context.Context, socket net.Conn, addr string) (conn net.Conn, lifetime time.Duration, err error) {
+func (c Client) Secure(
+	ctx context.Context, socket net.Conn, addr string,
+) (conn net.Conn, lifetime time.Duration, err error) {
 	defer context.AfterFunc(ctx, func() { _ = socket.Close() })()
 	conn = socket
 	if c.TLS != nil {
@@ -68,7 +71,8 @@ func (c Client) Secure(ctx context.Context, socket net.Conn, addr string) (conn 
 		conn = encrypted
 	}
 	if c.SASL != nil {
-		if lifetime, err = c.SASL.LogIn(ctx, sasl.Over(conn)); err != nil {
+		lifetime, err = c.SASL.LogIn(ctx, sasl.Over(conn))
+		if err != nil {
 			return nil, 0, fmt.Errorf("login with %s: %w", c.SASL.Mechanism.Name(), cmp.Or(ctx.Err(), err))
 		}
 	}

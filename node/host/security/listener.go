@@ -26,13 +26,15 @@ func (n *Node) newListener(c config.Listener) (l Listener, err error) {
 		warn(text)
 	}
 	if c.UsesTLS() {
-		if l.TLS, err = n.openStore(c); err != nil {
+		l.TLS, err = n.openStore(c)
+		if err != nil {
 			return l, err
 		}
 		if _, hasKey := l.TLS.Expiry(); !hasKey {
 			return l, errors.New("TLS needs a key and a certificate: set ssl.keystore.location")
 		}
-		if l.rules, err = certs.ParseRules(s.Text(config.SSLPrincipalMappingRules)); err != nil {
+		l.rules, err = certs.ParseRules(s.Text(config.SSLPrincipalMappingRules))
+		if err != nil {
 			return l, fmt.Errorf("ssl.principal.mapping.rules: %w. Write rules without lookaround", err)
 		}
 	}
@@ -56,12 +58,14 @@ func exposureWarning(c config.Listener, s config.Security) string {
 	case c.Host == "localhost" || net.ParseIP(c.Host).IsLoopback():
 		return ""
 	case c.UsesSASL() && !c.UsesTLS():
-		return "it is not on a loopback address and has no encryption: logins and records can be read on the network. Use SASL_SSL, see docs/security.md"
-	case c.UsesSASL() || c.UsesTLS() && clientAuth(c, s) == "required":
+		return "it is not on a loopback address and has no encryption: " +
+			"logins and records can be read on the network. Use SASL_SSL, see docs/security.md"
+	case c.UsesSASL() || (c.UsesTLS() && clientAuth(c, s) == "required"):
 		return ""
 	}
-	return fmt.Sprintf("it is not on a loopback address and has no authentication: every client that reaches port %d is accepted. "+
-		"Use SASL_SSL, or SSL with ssl.client.auth=required, see docs/security.md", c.Port)
+	return fmt.Sprintf(
+		"it is not on a loopback address and has no authentication: every client that reaches port %d is accepted. "+
+			"Use SASL_SSL, or SSL with ssl.client.auth=required, see docs/security.md", c.Port)
 }
 
 // Principal returns the principal after the TLS handshake. It is "" if the client has no certificate, or has

@@ -29,7 +29,13 @@ type Node struct {
 
 // New reads the keys, certificates and passwords that a configuration names.
 func New(b *config.Broker, log func(env.Level, string)) (_ *Node, err error) {
-	n := &Node{Listeners: map[string]Listener{}, config: b, log: log, stores: map[string]*watchedStore{}, changed: make(chan struct{}, 1)}
+	n := &Node{
+		Listeners: map[string]Listener{},
+		config:    b,
+		log:       log,
+		stores:    map[string]*watchedStore{},
+		changed:   make(chan struct{}, 1),
+	}
 	for _, l := range slices.Concat(b.Listeners, b.ControllerListeners) {
 		n.Listeners[l.Name], err = n.newListener(l)
 		if err == nil && l.Name == b.InterBrokerListener {
@@ -40,7 +46,8 @@ func New(b *config.Broker, log func(env.Level, string)) (_ *Node, err error) {
 		}
 	}
 	controllers := config.Listener{Name: b.ControllerListenerName, Protocol: b.ControllerProtocol}
-	if n.ToControllers, err = n.newClient(controllers, config.SASLMechanismControllerProtocol); err != nil {
+	n.ToControllers, err = n.newClient(controllers, config.SASLMechanismControllerProtocol)
+	if err != nil {
 		return nil, fmt.Errorf("listener %s: %w", controllers.Name, err)
 	}
 	n.Users.Set(env.SetCredentials{Credentials: n.startupUsers()})
@@ -66,7 +73,8 @@ func (n *Node) settings(listener string) config.Security {
 // newClient returns the client for connections to a listener of other nodes.
 func (n *Node) newClient(to config.Listener, mechanismKey config.TextKey) (c Client, err error) {
 	if to.UsesTLS() {
-		if c.TLS, err = n.openStore(to); err != nil {
+		c.TLS, err = n.openStore(to)
+		if err != nil {
 			return c, err
 		}
 		n.stores[to.Name].checks = certs.NodeChecks
@@ -75,10 +83,12 @@ func (n *Node) newClient(to config.Listener, mechanismKey config.TextKey) (c Cli
 		return c, nil
 	}
 	s := n.settings(to.Name)
-	if n.Listeners[to.Name].SASL != nil && !slices.Contains(s.List(config.SASLEnabledMechanisms), s.Text(mechanismKey)) {
+	if n.Listeners[to.Name].SASL != nil &&
+		!slices.Contains(s.List(config.SASLEnabledMechanisms), s.Text(mechanismKey)) {
 		return c, fmt.Errorf("%s is %s: set it to one of sasl.enabled.mechanisms", mechanismKey, s.Text(mechanismKey))
 	}
-	if c.SASL, err = sasl.NewClient(s, mechanismKey); errors.Is(err, sasl.ErrNoPassword) { // a single node needs none
+	c.SASL, err = sasl.NewClient(s, mechanismKey)
+	if errors.Is(err, sasl.ErrNoPassword) { // a single node needs none
 		n.log(env.Warn, fmt.Sprintf("listener %s: this node cannot connect to other nodes: %v", to.Name, err))
 		return c, nil
 	}

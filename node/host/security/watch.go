@@ -65,7 +65,9 @@ func (n *Node) finishStart(values map[string]string) (mustReconnect bool) {
 // hasOwnSettings reports whether there are TLS settings with the prefix of a listener.
 func hasOwnSettings(values map[string]string, listener string) bool {
 	prefix := config.Security{Listener: listener}.FullName("ssl.")
-	return slices.ContainsFunc(config.SettingsFrom(values), func(s config.Setting) bool { return strings.HasPrefix(s.Key, prefix) })
+	return slices.ContainsFunc(config.SettingsFrom(values), func(s config.Setting) bool {
+		return strings.HasPrefix(s.Key, prefix)
+	})
 }
 
 // Watch reloads changed key stores and trust stores, and warns before certificates expire, until ctx is done.
@@ -111,9 +113,11 @@ func (n *Node) currentValues() (_ map[string]string, redact *strings.Replacer, _
 	maps.DeleteFunc(values, func(key, _ string) bool { return !strings.Contains("."+key, ".ssl.") })
 	resolved, err := secrets.NewProviders(n.config.Static).Resolve(config.SettingsFrom(values))
 	var pairs []string
-	slices.SortFunc(resolved, func(a, b config.Setting) int { return len(b.Value) - len(a.Value) }) // the longest match wins
+	// the longest match wins
+	slices.SortFunc(resolved, func(a, b config.Setting) int { return len(b.Value) - len(a.Value) })
 	for _, s := range resolved {
-		if file := strings.TrimSpace(s.Value); file != "" && s.Value != values[s.Key] && strings.HasSuffix(s.Key, ".location") {
+		file := strings.TrimSpace(s.Value)
+		if file != "" && s.Value != values[s.Key] && strings.HasSuffix(s.Key, ".location") {
 			pairs = append(pairs, file, values[s.Key])
 		}
 	}
@@ -132,7 +136,8 @@ func (s *watchedStore) reload(values map[string]string) (changed bool, err error
 
 func (s *watchedStore) logReload(changed bool, err error) {
 	if err != nil && err.Error() != s.lastError {
-		s.log(env.Error, fmt.Sprintf("listener %s: cannot reload the certificates, the previous ones stay in use: %v", s.listener, err))
+		s.log(env.Error, fmt.Sprintf("listener %s: cannot reload the certificates, the previous ones stay in use: %v",
+			s.listener, err))
 	}
 	s.lastError = fmt.Sprint(err)
 	if changed {
@@ -164,6 +169,7 @@ func (s *watchedStore) warnOfExpiry(now time.Time) {
 	} else if e.NotAfter.Before(s.nextWarning) {
 		s.nextWarning = e.NotAfter
 	}
-	s.log(level, fmt.Sprintf("listener %s: the certificate %q %s at %s. Replace the key store; the node reloads it without a restart",
+	s.log(level, fmt.Sprintf(
+		"listener %s: the certificate %q %s at %s. Replace the key store; the node reloads it without a restart",
 		s.listener, e.Subject, verb, e.NotAfter.Format(time.RFC3339)))
 }

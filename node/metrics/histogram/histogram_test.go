@@ -69,7 +69,8 @@ func TestMergedHistogramsAreAsOne(t *testing.T) {
 	}
 	a.Merge(&b)
 	if a != both {
-		t.Errorf("%d, mean %v, max %v; wanted %d, mean %v, max %v", a.Count(), a.Mean(), a.Max(), both.Count(), both.Mean(), both.Max())
+		t.Errorf("%d, mean %v, max %v; wanted %d, mean %v, max %v",
+			a.Count(), a.Mean(), a.Max(), both.Count(), both.Mean(), both.Max())
 	}
 }
 

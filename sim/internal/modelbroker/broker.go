@@ -179,7 +179,8 @@ func (k *modelBroker) fetch(req *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
 		p.ErrorCode = kerr.OffsetOutOfRange.Code
 	}
 	for b := range record.Batches(k.visible()) {
-		if b.LastOffset() >= requested.FetchOffset && (p.RecordBatches == nil || len(p.RecordBatches) < int(requested.PartitionMaxBytes)) {
+		if b.LastOffset() >= requested.FetchOffset &&
+			(p.RecordBatches == nil || len(p.RecordBatches) < int(requested.PartitionMaxBytes)) {
 			p.RecordBatches = append(p.RecordBatches, bytes.Clone(b)...)
 		}
 	}

@@ -34,7 +34,8 @@ type (
 func debit(_ context.Context, r order, state accounts, emit func(string, Transfer)) error {
 	t := r.Value
 	balance, _ := state.Get(t.From)
-	if t.Declined = t.Cents <= 0 || t.Cents > balance && t.From != bank; !t.Declined {
+	t.Declined = t.Cents <= 0 || (t.Cents > balance && t.From != bank)
+	if !t.Declined {
 		state.Put(t.From, balance-t.Cents)
 	}
 	emit(t.To, t)

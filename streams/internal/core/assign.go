@@ -151,7 +151,8 @@ func (a *assignor) addActive(task TaskID) int {
 	owner, next := a.owner[task], a.target[task]
 	if a.lag(task, next) > acceptableLag {
 		a.result[next].WarmUp = append(a.result[next].WarmUp, task)
-		if next = owner; next == none {
+		next = owner
+		if next == none {
 			next = a.leastLoadedWarm(task)
 		}
 	}

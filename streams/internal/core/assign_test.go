@@ -18,7 +18,8 @@ func newPlan(t *testing.T, stages int, partitions func(string) int32) *core.Plan
 	for i := range stages {
 		source := &core.Source{Topic: fmt.Sprint("in", i)}
 		topology.Sources = append(topology.Sources, source)
-		topology.Stores = append(topology.Stores, &core.StoreSpec{Index: i, Changelog: fmt.Sprint("log", i), Source: source})
+		topology.Stores = append(topology.Stores,
+			&core.StoreSpec{Index: i, Changelog: fmt.Sprint("log", i), Source: source})
 	}
 	plan, err := core.NewPlan(topology, partitions)
 	must(t, err)
@@ -28,7 +29,8 @@ func newPlan(t *testing.T, stages int, partitions func(string) int32) *core.Plan
 func TestRebalancesAreCooperativeAndEndInAnEvenAssignment(t *testing.T) {
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		plan, standbys := newPlan(t, 1+random.IntN(3), func(string) int32 { return 1 + random.Int32N(8) }), random.IntN(3)
+		plan := newPlan(t, 1+random.IntN(3), func(string) int32 { return 1 + random.Int32N(8) })
+		standbys := random.IntN(3)
 		var members []core.Member
 		for range 5 {
 			members = slices.DeleteFunc(members, func(core.Member) bool { return random.IntN(3) == 0 })
@@ -73,7 +75,8 @@ func checkMoves(members []core.Member, next []core.Assignment) error {
 	for m, a := range next {
 		for _, task := range a.Active {
 			for o, other := range members {
-				if o != m && (other.Tasks[task].Active || slices.Contains(next[o].Active, task) || other.Tasks[task].Position > members[m].Tasks[task].Position) {
+				if o != m && (other.Tasks[task].Active || slices.Contains(next[o].Active, task) ||
+					other.Tasks[task].Position > members[m].Tasks[task].Position) {
 					return fmt.Errorf("member %d gets task %d, but member %d runs it or has its state", m, task, o)
 				}
 			}

@@ -16,8 +16,10 @@ type Partitioner struct {
 // The default partitioners of common clients.
 var (
 	Murmur2 = Partitioner{"Murmur2", func(key []byte, n int32) int32 { return int32(murmur2(key)&0x7fffffff) % n }}
-	CRC32   = Partitioner{"CRC32", func(key []byte, n int32) int32 { return int32(crc32.ChecksumIEEE(key) % uint32(n)) }}
-	FNV1a   = Partitioner{"FNV1a", func(key []byte, n int32) int32 {
+	CRC32   = Partitioner{"CRC32", func(key []byte, n int32) int32 {
+		return int32(crc32.ChecksumIEEE(key) % uint32(n))
+	}}
+	FNV1a = Partitioner{"FNV1a", func(key []byte, n int32) int32 {
 		h := fnv.New32a()
 		h.Write(key)
 		rest := int32(h.Sum32()) % n
@@ -72,7 +74,8 @@ func partitionerAdvice(b Batch, partitions int32) string {
 	clients := []string{"Java and franz-go", "librdkafka", "sarama"}
 	for i, p := range []Partitioner{Murmur2, CRC32, FNV1a} {
 		if p.misplaced(b, partitions) == nil {
-			return fmt.Sprintf("The keys fit the default of %s. %s, or declare the topic with PartitionedBy(streams.%s)",
+			return fmt.Sprintf(
+				"The keys fit the default of %s. %s, or declare the topic with PartitionedBy(streams.%s)",
 				clients[i], repartition, p.Name)
 		}
 	}

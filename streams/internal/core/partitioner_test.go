@@ -17,10 +17,14 @@ func TestPartitionersEqualThoseOfFranzGo(t *testing.T) {
 		return h.Sum32()
 	}
 	for p, hasher := range map[*core.Partitioner]kgo.PartitionerHasher{
-		&core.Murmur2: nil, &core.CRC32: kgo.SaramaHasher(crc32.ChecksumIEEE), &core.FNV1a: kgo.SaramaCompatHasher(fnv1a),
+		&core.Murmur2: nil,
+		&core.CRC32:   kgo.SaramaHasher(crc32.ChecksumIEEE),
+		&core.FNV1a:   kgo.SaramaCompatHasher(fnv1a),
 	} {
 		for key := []byte{}; len(key) < 100; key = append(key, byte(37*len(key))) {
-			if got, want := p.Partition(key, 97), kgo.StickyKeyPartitioner(hasher).ForTopic("").Partition(&kgo.Record{Key: key}, 97); int(got) != want {
+			got := p.Partition(key, 97)
+			want := kgo.StickyKeyPartitioner(hasher).ForTopic("").Partition(&kgo.Record{Key: key}, 97)
+			if int(got) != want {
 				t.Fatalf("%s of %x is %d, want %d", p.Name, key, got, want)
 			}
 		}

@@ -112,7 +112,9 @@ func (p *Plan) mergeStages(left, right *Source) error {
 	}
 	a.Partitions = max(a.Partitions, b.Partitions)
 	a.Sources = append(a.Sources, b.Sources...)
-	slices.SortFunc(a.Sources, func(x, y *Source) int { return slices.Index(p.Sources, x) - slices.Index(p.Sources, y) })
+	slices.SortFunc(a.Sources, func(x, y *Source) int {
+		return slices.Index(p.Sources, x) - slices.Index(p.Sources, y)
+	})
 	p.Stages = slices.DeleteFunc(p.Stages, func(s *Stage) bool { return s == b })
 	return nil
 }

@@ -88,7 +88,8 @@ func (s *State) touch(e *entry) {
 func (s *State) set(e *entry, value []byte) {
 	s.touch(e)
 	s.size += len(value) - len(e.value)
-	if e.value = append(e.value[:0], value...); len(value) == 0 {
+	e.value = append(e.value[:0], value...)
+	if len(value) == 0 {
 		e.value = nil
 	}
 	if !e.dirty {
@@ -163,7 +164,8 @@ func (s *State) evictOlder(percent int) {
 		q.unload()
 	}
 	for key, e := range s.cache {
-		if e.queued = false; e.used <= s.evictedTo || e.value == nil {
+		e.queued = false
+		if e.used <= s.evictedTo || e.value == nil {
 			delete(s.cache, key)
 			s.size -= entryOverhead + len(key) + len(e.value)
 		}

@@ -39,11 +39,12 @@ func (s *State) GetInBucket(key []byte) []byte {
 
 func (s *State) scanBucket(space byte, time int64, firstBlocks int) *keyFilter {
 	filter, n := &keyFilter{firstBlocks: firstBlocks}, 0
-	s.check(s.disk.Scan(AppendTimedKey(nil, space, time, nil), AppendTimedKey(nil, space, time+1, nil), func(key, _ []byte) bool {
-		filter.add(key)
-		n++
-		return n <= maxBucketScan
-	}))
+	s.check(s.disk.Scan(AppendTimedKey(nil, space, time, nil), AppendTimedKey(nil, space, time+1, nil),
+		func(key, _ []byte) bool {
+			filter.add(key)
+			n++
+			return n <= maxBucketScan
+		}))
 	if n > maxBucketScan {
 		return nil
 	}

@@ -55,7 +55,8 @@ func (s *State) takeDropped(visit func(key []byte) error) (ranges []keyRange, er
 		if err = cmp.Or(err, s.diskError(scanErr)); err != nil {
 			return nil, err
 		}
-		if *d = (dropper{next: r.to, committedLimit: q.buckets.expired}); found > 0 {
+		*d = (dropper{next: r.to, committedLimit: q.buckets.expired})
+		if found > 0 {
 			ranges = append(ranges, r)
 		}
 	}

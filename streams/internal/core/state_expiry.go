@@ -125,7 +125,8 @@ func (s *State) loadPage(q *expiryQueue, space byte) {
 	from, to, n := []byte(q.unread), []byte{space + 1}, 0
 	q.unread = string(to)
 	s.check(s.disk.Scan(from, to, func(key, value []byte) bool {
-		if n++; n > expiryPage {
+		n++
+		if n > expiryPage {
 			q.unread = string(key)
 			return false
 		}

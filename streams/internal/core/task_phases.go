@@ -91,13 +91,15 @@ func (s *State) checkContinuity(start int64) error {
 	w, position := s.task.worker, s.checkpoint.Position
 	isBehind := position > 0 && position+1 < s.end // by more than a transaction marker
 	if position > s.end || (isBehind && s.age() > TombstoneRetention) {
-		w.Log.Warn("local state is too old for its changelog, or ahead of it: restoring all of it", "changelog", s.changelog)
+		w.Log.Warn("local state is too old for its changelog, or ahead of it: restoring all of it",
+			"changelog", s.changelog)
 		if err := s.clearDisk(); err != nil {
 			return err
 		}
 	}
 	if s.checkpoint.Position < start {
-		return w.Plan.Incompatible("records at the start of " + s.changelog.String() + " were deleted, so its store cannot be restored")
+		return w.Plan.Incompatible("records at the start of " + s.changelog.String() +
+			" were deleted, so its store cannot be restored")
 	}
 	return nil
 }
@@ -139,7 +141,8 @@ func (t *Task) position() (n int64) {
 }
 
 func (t *Task) logProgress() {
-	t.worker.Log.Info("task is "+string(t.phase), "task", t.inputs[0].partition, "restored", t.position(), "remaining", t.remaining())
+	t.worker.Log.Info("task is "+string(t.phase), "task", t.inputs[0].partition, "restored", t.position(),
+		"remaining", t.remaining())
 }
 
 func (t *Task) startRunning() error {
@@ -153,7 +156,8 @@ func (t *Task) startRunning() error {
 	for _, in := range t.inputs {
 		if start := starts[in.partition]; in.committed < start || in.committed > ends[in.partition] {
 			if in.committed > 0 {
-				w.Log.Warn("the committed offset is not in the log: continuing at its start", "partition", in.partition, "offset", in.committed, "start", start)
+				w.Log.Warn("the committed offset is not in the log: continuing at its start", "partition", in.partition,
+					"offset", in.committed, "start", start)
 			}
 			t.resume(in, Commit{Offset: start})
 		}
@@ -175,7 +179,8 @@ func (t *Task) inspectStates() {
 			return false
 		}))
 		if !s.complete && !hasOffsets {
-			t.worker.Log.Warn("a store has state, but its input is read from the start: if the offsets expired or were deleted, reset the application",
+			t.worker.Log.Warn("a store has state, but its input is read from the start: "+
+				"if the offsets expired or were deleted, reset the application",
 				"changelog", s.changelog)
 		}
 	}

@@ -64,7 +64,9 @@ func NewWorker(c Config) (*Worker, error) {
 	}
 	ranks := c.Plan.ranks()
 	for id, spec := range c.Plan.Tasks {
-		t := &Task{worker: w, spec: spec, phase: Unassigned, since: c.Host.Now(), byStore: make([]*State, len(c.Plan.Stores))}
+		t := &Task{
+			worker: w, spec: spec, phase: Unassigned, since: c.Host.Now(), byStore: make([]*State, len(c.Plan.Stores)),
+		}
 		for i, p := range spec.Inputs() {
 			t.inputs = append(t.inputs,
 				&input{source: spec.Stage.Sources[i], partition: p, rank: ranks[spec.Stage.Sources[i]]})
@@ -86,7 +88,8 @@ func (t *Task) openState(store *StoreSpec) (err error) {
 	}
 	s.disk = t.worker.Disk.Store(s.changelog)
 	t.states, t.byStore[store.Index] = append(t.states, s), s
-	if s.checkpoint, err = s.disk.Checkpoint(); err != nil {
+	s.checkpoint, err = s.disk.Checkpoint()
+	if err != nil {
 		return s.diskError(err)
 	}
 	if s.checkpoint.Position > 0 && s.checkpoint.TopicID != t.worker.Plan.TopicIDs[store.Changelog] {

@@ -92,7 +92,8 @@ func (s *State) writeChangelog() (err error) {
 	t, now := s.task, s.task.Host().Now().UnixMilli()
 	write := func(key, value []byte) error { // key is in the task's buffer
 		r := Record{Key: t.Keep(key), Value: value, Time: now}
-		if t.outputs = append(t.outputs, Output{s.changelog, r}); len(t.outputs) < turnOutputs {
+		t.outputs = append(t.outputs, Output{s.changelog, r})
+		if len(t.outputs) < turnOutputs {
 			return nil
 		}
 		return t.produce()

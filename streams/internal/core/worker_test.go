@@ -46,15 +46,19 @@ func newHarness(t *testing.T) *harness {
 }
 
 func (h *harness) restart() {
-	w, err := core.NewWorker(core.Config{Plan: h.plan, Client: h.cluster.NewClient(), Disk: h.disk, Context: h.t.Context(),
-		Host: memory.Host(func() time.Time { return h.now }), Log: slog.New(slog.DiscardHandler), CacheBytes: 50_000})
+	w, err := core.NewWorker(core.Config{
+		Plan: h.plan, Client: h.cluster.NewClient(), Disk: h.disk, Context: h.t.Context(),
+		Host: memory.Host(func() time.Time { return h.now }), Log: slog.New(slog.DiscardHandler), CacheBytes: 50_000,
+	})
 	must(h.t, err)
 	must(h.t, w.Assign(core.Assignment{Active: []core.TaskID{0}}))
 	h.worker = w
 }
 
 func (h *harness) commit(do func(*core.State)) {
-	h.plan.Sources[0].Readers = []core.Reader{{Operator: &core.Operator{}, Read: func(t *core.Task, _ *core.Record) { do(t.State(h.plan.Stores[0])) }}}
+	h.plan.Sources[0].Readers = []core.Reader{
+		{Operator: &core.Operator{}, Read: func(t *core.Task, _ *core.Record) { do(t.State(h.plan.Stores[0])) }},
+	}
 	in := core.Partition{Topic: "in0"}
 	for h.cluster.Append(in, core.Record{}); h.cluster.Commits[in].Offset < h.cluster.End(in); {
 		must(h.t, h.worker.Step())
@@ -66,7 +70,8 @@ func TestStateEqualsAMapThroughEvictionsAndRestarts(t *testing.T) {
 	for range 200 {
 		h.commit(func(s *core.State) {
 			for range m.random.IntN(400) {
-				if m.change(s); m.random.IntN(300) == 0 {
+				m.change(s)
+				if m.random.IntN(300) == 0 {
 					m.expire(s)
 				}
 			}
@@ -88,7 +93,8 @@ func TestDroppedBucketsLeaveTheDiskAndTheChangelog(t *testing.T) {
 			s.DropBuckets(1, int64(oldest))
 			for i := range keys {
 				s.GetInBucket(keyAt(round, i))
-				if s.InsertInBucket(keyAt(round, i), []byte("v")); s.GetInBucket(keyAt(oldest, i)) == nil {
+				s.InsertInBucket(keyAt(round, i), []byte("v"))
+				if s.GetInBucket(keyAt(oldest, i)) == nil {
 					t.Errorf("round %d: key %d of bucket %d is missing", round, i, oldest)
 				}
 			}
@@ -99,7 +105,8 @@ func TestDroppedBucketsLeaveTheDiskAndTheChangelog(t *testing.T) {
 	}
 	logged, stored := map[string]bool{}, map[string]bool{}
 	for _, r := range h.cluster.Logs[changelog] {
-		if logged[string(r.Key)] = true; r.Value == nil {
+		logged[string(r.Key)] = true
+		if r.Value == nil {
 			delete(logged, string(r.Key))
 		}
 	}
@@ -125,7 +132,8 @@ func (m *stateModel) change(s *core.State) {
 	if got := s.GetInBucket(key); string(got) != want {
 		m.t.Fatalf("%x is %q, want %q", key, got, want)
 	}
-	switch m.values[string(key)] = value; {
+	m.values[string(key)] = value
+	switch {
 	case want == "":
 		s.Insert(key, []byte(value))
 	case m.random.IntN(2) == 0:

@@ -105,7 +105,8 @@ func (l logger) Errorf(format string, args ...any) { l.log.Error(fmt.Sprintf(for
 
 // Fatalf must not return. Pebble calls it when it cannot write its log.
 func (l logger) Fatalf(format string, args ...any) {
-	l.log.Error("the state directory cannot be written, so the process ends: check its disk", "error", fmt.Sprintf(format, args...))
+	l.log.Error("the state directory cannot be written, so the process ends: check its disk",
+		"error", fmt.Sprintf(format, args...))
 	os.Exit(1)
 }
 

@@ -63,7 +63,8 @@ func (f *filler) checkKeys() {
 		return true
 	}))
 	c, err := f.store().Checkpoint()
-	if must(f.t, err); found != f.keys || c.Position != int64(f.keys) {
+	must(f.t, err)
+	if found != f.keys || c.Position != int64(f.keys) {
 		f.t.Fatalf("there are %d keys and the position is %d, want %d", found, c.Position, f.keys)
 	}
 }

@@ -95,7 +95,8 @@ func (s *store) fill(batch *pebble.Batch, changes []core.Change, c core.Checkpoi
 	}
 	key := s.key(valueTag, nil)
 	for i := 0; i < len(changes) && err == nil; i++ {
-		if key = append(key[:prefixLength+1], changes[i].Key...); changes[i].Value == nil {
+		key = append(key[:prefixLength+1], changes[i].Key...)
+		if changes[i].Value == nil {
 			err = batch.Delete(key, nil)
 		} else {
 			err = batch.Set(key, changes[i].Value, nil)

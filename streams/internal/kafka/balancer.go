@@ -54,7 +54,9 @@ func (b *Balancer) ParseSyncAssignment(data []byte) (map[string][]int32, error) 
 }
 
 // MemberBalancer computes the assignments on the leader.
-func (b *Balancer) MemberBalancer(joined []kmsg.JoinGroupResponseMember) (kgo.GroupMemberBalancer, map[string]struct{}, error) {
+func (b *Balancer) MemberBalancer(
+	joined []kmsg.JoinGroupResponseMember,
+) (kgo.GroupMemberBalancer, map[string]struct{}, error) {
 	members := make([]core.Member, len(joined))
 	for i, m := range joined {
 		var metadata kmsg.ConsumerMemberMetadata
@@ -68,7 +70,8 @@ func (b *Balancer) MemberBalancer(joined []kmsg.JoinGroupResponseMember) (kgo.Gr
 	}
 	result := balance{plan: b.Plan}
 	for i, a := range core.Assign(b.Plan, members, b.Standbys) {
-		result.assignments = append(result.assignments, kmsg.SyncGroupRequestGroupAssignment{MemberID: joined[i].MemberID, MemberAssignment: b.encode(a)})
+		result.assignments = append(result.assignments,
+			kmsg.SyncGroupRequestGroupAssignment{MemberID: joined[i].MemberID, MemberAssignment: b.encode(a)})
 	}
 	topics := map[string]struct{}{}
 	for _, s := range b.Plan.Sources {

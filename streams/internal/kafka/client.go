@@ -57,13 +57,16 @@ func Connect(ctx context.Context, cfg Config) (c *Client, err error) {
 	}
 	required := []kgo.Opt{
 		kgo.ProducerBatchMaxBytesFn(c.batchBytes),
-		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(), kgo.ConsumeResetOffset(kgo.NoResetOffset()),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(),
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()),
+		kgo.StopProducerOnDataLossDetected(),
 	}
 	if cfg.ExactlyOnce {
 		required = append(required, kgo.TransactionalID(c.name()), kgo.TransactionTimeout(cfg.Timeout))
 	}
-	if c.data, err = c.newClient(required...); err != nil {
+	c.data, err = c.newClient(required...)
+	if err != nil {
 		return nil, err
 	}
 	c.admin, c.ends = kadm.NewClient(c.data), core.Offsets{}
@@ -112,7 +115,8 @@ func (e TransientError) Unwrap() error { return e.error }
 var permanentErrors = []error{
 	kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed,
 	kerr.TransactionalIDAuthorizationFailed, kerr.SaslAuthenticationFailed, kerr.UnsupportedSaslMechanism,
-	kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord, kerr.InvalidTimestamp, kerr.InvalidTopicException,
+	kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord, kerr.InvalidTimestamp,
+	kerr.InvalidTopicException,
 	kerr.InvalidSessionTimeout, kerr.InvalidTransactionTimeout, kerr.InvalidReplicationFactor, kerr.InvalidConfig,
 	kerr.PolicyViolation, kerr.UnsupportedVersion,
 }
@@ -139,7 +143,7 @@ func isAny(err error, targets ...error) bool {
 func (c *Client) retry(attempt func() error, also ...error) error {
 	for start := time.Now(); ; {
 		err := attempt()
-		if !kerr.IsRetriable(err) && !isAny(err, also...) || time.Since(start) > c.Timeout {
+		if (!kerr.IsRetriable(err) && !isAny(err, also...)) || time.Since(start) > c.Timeout {
 			return err
 		}
 		select {

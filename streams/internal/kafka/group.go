@@ -42,7 +42,8 @@ func (c *Client) Join(status func() *core.Status) (err error) {
 	c.assigned, c.applied, c.stopGroup = make(chan core.Assignment), make(chan struct{}, 1), stop
 	c.group, err = c.newClient(kgo.WithContext(ctx), kgo.ClientID(c.name()), kgo.WithHooks(groupHook{c}),
 		kgo.ConsumerGroup(c.plan.Name), kgo.ConsumeTopics(topics...), kgo.Balancers(balancer), kgo.DisableAutoCommit(),
-		kgo.SessionTimeout(c.Timeout), kgo.HeartbeatInterval(min(c.Timeout/10, time.Second)), kgo.RebalanceTimeout(3*c.Timeout),
+		kgo.SessionTimeout(c.Timeout), kgo.HeartbeatInterval(min(c.Timeout/10, time.Second)),
+		kgo.RebalanceTimeout(3*c.Timeout),
 		kgo.OnPartitionsAssigned(func(_ context.Context, group *kgo.Client, _ map[string][]int32) {
 			group.PauseFetchTopics(topics...)
 			c.handOver(balancer.Latest)
@@ -59,7 +60,9 @@ func (c *Client) removePreviousMember() error {
 	for _, m := range groups[c.plan.Name].Members {
 		if m.ClientID == c.name() {
 			c.Log.Info("replacing the member that used this state directory before", "host", m.ClientHost)
-			req := kmsg.LeaveGroupRequest{Group: c.plan.Name, Members: []kmsg.LeaveGroupRequestMember{{MemberID: m.MemberID}}}
+			req := kmsg.LeaveGroupRequest{
+				Group: c.plan.Name, Members: []kmsg.LeaveGroupRequestMember{{MemberID: m.MemberID}},
+			}
 			_, err = req.RequestWith(c.ctx, c.data)
 		}
 	}

@@ -32,9 +32,12 @@ func (c *Client) openManifest() (*manifest, error) {
 	if _, err := c.ensure(topic, 1); err != nil {
 		return nil, err
 	}
-	client, err := c.newClient(kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: {0: kgo.NewOffset().AtStart()}}),
+	client, err := c.newClient(
+		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: {0: kgo.NewOffset().AtStart()}}),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	return &manifest{owner: c, client: client, partition: core.Partition{Topic: topic}, entries: map[string]manifestEntry{}}, err
+	return &manifest{
+		owner: c, client: client, partition: core.Partition{Topic: topic}, entries: map[string]manifestEntry{},
+	}, err
 }
 
 // refresh reads the topic to its end, and checks that the topology is compatible with it.
@@ -60,7 +63,8 @@ func (m *manifest) read() error {
 	for r := range fetches.RecordsAll() {
 		var e manifestEntry
 		if err := json.Unmarshal(r.Value, &e); err != nil || e.TopicID == "" {
-			return fmt.Errorf("offset %d of topic %s was not written by this library: give the application another name", r.Offset, r.Topic)
+			return fmt.Errorf("offset %d of topic %s was not written by this library: "+
+				"give the application another name", r.Offset, r.Topic)
 		}
 		m.entries[string(r.Key)], m.position = e, r.Offset+1
 	}
@@ -73,7 +77,8 @@ func (m *manifest) register(topic string, e manifestEntry) error {
 		return m.add(topic, e)
 	}
 	if m.entries[topic].TopicID != e.TopicID {
-		return m.owner.plan.Incompatible(fmt.Sprintf("%s has lost its records, because topic %s was deleted", e.Name, topic))
+		return m.owner.plan.Incompatible(fmt.Sprintf("%s has lost its records, because topic %s was deleted",
+			e.Name, topic))
 	}
 	return nil
 }
@@ -94,7 +99,8 @@ func (m *manifest) add(topic string, e manifestEntry) error {
 		return err
 	}
 	if slices.Max(slices.Collect(maps.Values(ends))) > 0 {
-		return fmt.Errorf("topic %s has records of another application, or %s was deleted: rename %s, or delete the topic",
+		return fmt.Errorf(
+			"topic %s has records of another application, or %s was deleted: rename %s, or delete the topic",
 			topic, m.partition.Topic, e.Name)
 	}
 	record := &kgo.Record{Topic: m.partition.Topic, Key: []byte(topic), Value: toJSON(e)}

@@ -62,7 +62,9 @@ func newDelivery(outputs []core.Output) *delivery {
 	d.records, d.pending = slices.Grow(d.records[:0], len(outputs)), len(outputs)
 	for i := range outputs {
 		o := &outputs[i]
-		d.records = append(d.records, kgo.Record{Topic: o.To.Topic, Partition: o.To.Index, Key: o.Key, Value: o.Value, Timestamp: time.UnixMilli(o.Time)})
+		d.records = append(d.records, kgo.Record{
+			Topic: o.To.Topic, Partition: o.To.Index, Key: o.Key, Value: o.Value, Timestamp: time.UnixMilli(o.Time),
+		})
 		first := len(d.headers)
 		for _, h := range o.Headers {
 			d.headers = append(d.headers, kgo.RecordHeader(h))
@@ -77,7 +79,8 @@ func (c *Client) acknowledged(d *delivery, r *kgo.Record, err error) {
 		c.cancel(fmt.Errorf("write key %.100q to %s-%d: %w", r.Key, r.Topic, r.Partition, err))
 		return
 	}
-	if d.pending--; d.pending > 0 {
+	d.pending--
+	if d.pending > 0 {
 		return
 	}
 	last := &d.records[len(d.records)-1]

@@ -25,7 +25,9 @@ type Requests struct {
 // ByTopic groups partitions by their topic, in order.
 func ByTopic(partitions iter.Seq[core.Partition]) iter.Seq2[string, []core.Partition] {
 	groups := map[string][]core.Partition{}
-	for _, p := range slices.SortedFunc(partitions, func(a, b core.Partition) int { return cmp.Compare(a.Index, b.Index) }) {
+	for _, p := range slices.SortedFunc(partitions, func(a, b core.Partition) int {
+		return cmp.Compare(a.Index, b.Index)
+	}) {
 		groups[p.Topic] = append(groups[p.Topic], p)
 	}
 	return func(yield func(string, []core.Partition) bool) {
@@ -59,7 +61,9 @@ var errIncomplete = errors.New("the response lacks a partition")
 func (r Requests) committed(p core.Partition) (c core.Commit, err error) {
 	req := kmsg.OffsetFetchRequest{RequireStable: true, Groups: []kmsg.OffsetFetchRequestGroup{{
 		Group: r.Plan.Name, MemberEpoch: -1,
-		Topics: []kmsg.OffsetFetchRequestGroupTopic{{Topic: p.Topic, TopicID: r.Plan.TopicIDs[p.Topic], Partitions: []int32{p.Index}}},
+		Topics: []kmsg.OffsetFetchRequestGroupTopic{
+			{Topic: p.Topic, TopicID: r.Plan.TopicIDs[p.Topic], Partitions: []int32{p.Index}},
+		},
 	}}}
 	resp, err := req.RequestWith(r.Context, r.To)
 	if err != nil || len(resp.Groups) != 1 {
@@ -87,7 +91,8 @@ func (r Requests) Ends(partitions []core.Partition) (core.Offsets, error) {
 
 // Bounds returns log start offsets and high watermarks.
 func (r Requests) Bounds(partitions []core.Partition) (starts, ends core.Offsets, err error) {
-	if starts, err = r.listOffsets(partitions, earliest); err == nil {
+	starts, err = r.listOffsets(partitions, earliest)
+	if err == nil {
 		ends, err = r.listOffsets(partitions, latest)
 	}
 	return starts, ends, err
@@ -98,7 +103,8 @@ func (r Requests) listOffsets(partitions []core.Partition, timestamp int64) (cor
 	for topic, group := range ByTopic(slices.Values(partitions)) {
 		t := kmsg.ListOffsetsRequestTopic{Topic: topic}
 		for _, p := range group {
-			t.Partitions = append(t.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: p.Index, CurrentLeaderEpoch: -1, Timestamp: timestamp})
+			t.Partitions = append(t.Partitions,
+				kmsg.ListOffsetsRequestTopicPartition{Partition: p.Index, CurrentLeaderEpoch: -1, Timestamp: timestamp})
 		}
 		req.Topics = append(req.Topics, t)
 	}
@@ -125,7 +131,8 @@ func (r Requests) DeleteRecords(offsets core.Offsets) error {
 	for topic, group := range ByTopic(maps.Keys(offsets)) {
 		t := kmsg.DeleteRecordsRequestTopic{Topic: topic}
 		for _, p := range group {
-			t.Partitions = append(t.Partitions, kmsg.DeleteRecordsRequestTopicPartition{Partition: p.Index, Offset: offsets[p]})
+			t.Partitions = append(t.Partitions,
+				kmsg.DeleteRecordsRequestTopicPartition{Partition: p.Index, Offset: offsets[p]})
 		}
 		req.Topics = append(req.Topics, t)
 	}

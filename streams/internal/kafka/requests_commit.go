@@ -20,7 +20,9 @@ type Committer struct {
 
 // Commit commits offsets outside of a transaction.
 func (c Committer) Commit(offsets core.Commits) error {
-	req := kmsg.OffsetCommitRequest{Group: c.Plan.Name, MemberID: c.MemberID, Generation: c.Generation, RetentionTimeMillis: -1}
+	req := kmsg.OffsetCommitRequest{
+		Group: c.Plan.Name, MemberID: c.MemberID, Generation: c.Generation, RetentionTimeMillis: -1,
+	}
 	for topic, group := range ByTopic(maps.Keys(offsets)) {
 		t := kmsg.OffsetCommitRequestTopic{Topic: topic, TopicID: c.Plan.TopicIDs[topic]}
 		for _, p := range group {
@@ -43,7 +45,9 @@ func (c Committer) Commit(offsets core.Commits) error {
 func (c Committer) CommitInTransaction(
 	offsets core.Commits, transactionalID string, producerID int64, epoch int16,
 ) error {
-	add := kmsg.AddOffsetsToTxnRequest{TransactionalID: transactionalID, ProducerID: producerID, ProducerEpoch: epoch, Group: c.Plan.Name}
+	add := kmsg.AddOffsetsToTxnRequest{
+		TransactionalID: transactionalID, ProducerID: producerID, ProducerEpoch: epoch, Group: c.Plan.Name,
+	}
 	if added, err := add.RequestWith(c.Context, c.To); err != nil {
 		return err
 	} else if added.ErrorCode != 0 {

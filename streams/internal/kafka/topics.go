@@ -23,8 +23,12 @@ var (
 	progressConfig = map[string]*string{"cleanup.policy": new("compact"), "segment.bytes": new("1048576")}
 	// Repartitioned records keep their event time, and stay until they are processed.
 	repartitionConfig = map[string]*string{
-		"cleanup.policy": new("delete"), "segment.bytes": new("67108864"), "retention.ms": new("-1"), "retention.bytes": new("-1"),
-		"message.timestamp.type": new("CreateTime"), "message.timestamp.after.max.ms": new(fmt.Sprint(int64(math.MaxInt64))),
+		"cleanup.policy":                 new("delete"),
+		"segment.bytes":                  new("67108864"),
+		"retention.ms":                   new("-1"),
+		"retention.bytes":                new("-1"),
+		"message.timestamp.type":         new("CreateTime"),
+		"message.timestamp.after.max.ms": new(fmt.Sprint(int64(math.MaxInt64))),
 	}
 )
 
@@ -35,13 +39,15 @@ func (c *Client) Ping() error { return c.data.Ping(c.ctx) }
 func (c *Client) Prepare() (plan *core.Plan, err error) {
 	external := map[string]kmsg.MetadataResponseTopic{}
 	for _, topic := range c.Topology.ExternalTopics() {
-		if external[topic], err = c.describe(topic); errors.Is(err, kerr.UnknownTopicOrPartition) {
+		external[topic], err = c.describe(topic)
+		if errors.Is(err, kerr.UnknownTopicOrPartition) {
 			return nil, fmt.Errorf("topic %s does not exist: create it (odradek topic create %[1]s)", topic)
 		} else if err != nil {
 			return nil, c.failure("topic "+topic, err)
 		}
 	}
-	if c.plan, err = core.NewPlan(c.Topology, func(topic string) int32 { return int32(len(external[topic].Partitions)) }); err != nil {
+	c.plan, err = core.NewPlan(c.Topology, func(topic string) int32 { return int32(len(external[topic].Partitions)) })
+	if err != nil {
 		return nil, err
 	}
 	for topic, t := range external {
@@ -86,7 +92,8 @@ func (c *Client) ensure(topic string, partitions int32) (kmsg.MetadataResponseTo
 	} else if topic == c.plan.ProgressPartition().Topic {
 		config = progressConfig
 	}
-	if _, err := c.admin.CreateTopic(c.ctx, partitions, c.Replicas, config, topic); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
+	if _, err := c.admin.CreateTopic(c.ctx, partitions, c.Replicas, config, topic); err != nil &&
+		!errors.Is(err, kerr.TopicAlreadyExists) {
 		return t, c.failure("create topic "+topic, err)
 	}
 	return c.await(topic)
@@ -122,7 +129,8 @@ func (c *Client) prepareInternalTopic(m *manifest, topic string, schema core.Sch
 		return err
 	}
 	if len(t.Partitions) != int(want) {
-		return c.plan.Incompatible(fmt.Sprintf("%s has %d partitions, but its input now has %d", schema.Name, len(t.Partitions), want))
+		return c.plan.Incompatible(fmt.Sprintf("%s has %d partitions, but its input now has %d",
+			schema.Name, len(t.Partitions), want))
 	}
 	c.plan.TopicIDs[topic] = t.TopicID
 	return m.register(topic, manifestEntry{schema, fmt.Sprintf("%x", t.TopicID)})

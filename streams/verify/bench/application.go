@@ -50,7 +50,8 @@ func runApplication(args []string) error {
 }
 
 func isRunning(tasks []streams.TaskStatus) bool {
-	return len(tasks) > 0 && !slices.ContainsFunc(tasks, func(t streams.TaskStatus) bool { return t.Phase != streams.Running })
+	return len(tasks) > 0 &&
+		!slices.ContainsFunc(tasks, func(t streams.TaskStatus) bool { return t.Phase != streams.Running })
 }
 
 func newApplication(name, kind string, count func(string) bool) *streams.App {
@@ -65,9 +66,12 @@ func newApplication(name, kind string, count func(string) bool) *streams.App {
 			}).To(streams.NewTopic[string, int]("out"))
 	case "wordcount", "keys":
 		left.FlatMap(strings.Fields).KeyBy("words", func(w string) string { return w }).Filter(count).
-			Fold(streams.NewStore[string, int]("counts"), streams.Count).Changes().To(streams.NewTopic[string, int]("out"))
+			Fold(streams.NewStore[string, int]("counts"),
+				streams.Count).Changes().To(streams.NewTopic[string, int]("out"))
 	case "join":
-		left.JoinWithin("join", app.Stream(topic("right")), time.Minute, func(l, r string) string { return l + r }).Filter(count).To(topic("out"))
+		left.JoinWithin("join", app.Stream(topic("right")), time.Minute, func(l, r string) string {
+			return l + r
+		}).Filter(count).To(topic("out"))
 	default:
 		left.Filter(count).ToTable(streams.NewStore[string, string]("table"))
 	}

@@ -33,7 +33,8 @@ func keyIn(partition int) []byte {
 // writeInput creates the topics, and returns the number of results that the input causes.
 func (t trial) writeInput() (results int, err error) {
 	ctx := context.Background()
-	client, err := kgo.NewClient(kgo.SeedBrokers(t.addr), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerBatchMaxBytes(64<<10))
+	client, err := kgo.NewClient(kgo.SeedBrokers(t.addr), kgo.ProducerBatchCompression(kgo.NoCompression()),
+		kgo.ProducerBatchMaxBytes(64<<10))
 	if err != nil {
 		return 0, err
 	}
@@ -44,7 +45,9 @@ func (t trial) writeInput() (results int, err error) {
 	}
 	first, start := kgo.AbortingFirstErrPromise(client), time.Now().Add(-2*time.Hour)
 	results, err = generate(t.name, func(topic string, key, value []byte, ms int) {
-		client.Produce(ctx, &kgo.Record{Topic: topic, Key: key, Value: value, Timestamp: start.Add(time.Duration(ms) * time.Millisecond)}, first.Promise())
+		client.Produce(ctx, &kgo.Record{
+			Topic: topic, Key: key, Value: value, Timestamp: start.Add(time.Duration(ms) * time.Millisecond),
+		}, first.Promise())
 	})
 	return results, errors.Join(err, first.Err())
 }

@@ -31,12 +31,14 @@ var (
 		"input records, or a tenth for backlog3; the state to restore has 100 bytes for each")
 	cases = flag.String("cases", "wordcount,keys,join,restore,backlog3,backlog30",
 		"what to measure; the backlogs only with go")
-	libraries = flag.String("libraries", "go,java", "go, java, java-cached (with the record cache, which drops intermediate counts)")
+	libraries = flag.String("libraries", "go,java",
+		"go, java, java-cached (with the record cache, which drops intermediate counts)")
 )
 
 func main() {
 	var err error
-	if flag.Parse(); flag.NArg() > 0 {
+	flag.Parse()
+	if flag.NArg() > 0 {
 		err = runApplication(flag.Args())
 	} else {
 		for name := range strings.SplitSeq(*cases, ",") {
@@ -57,9 +59,10 @@ func measureCase(name string) (err error) {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	cluster, err := local.Start(context.Background(), local.Setup{Binary: *binary, Dir: dir, Nodes: 1, Properties: map[string]string{
-		"group.initial.rebalance.delay.ms": "0", "log.cleaner.enable": "false",
-	}})
+	cluster, err := local.Start(context.Background(),
+		local.Setup{Binary: *binary, Dir: dir, Nodes: 1, Properties: map[string]string{
+			"group.initial.rebalance.delay.ms": "0", "log.cleaner.enable": "false",
+		}})
 	if err != nil {
 		return err
 	}
@@ -88,7 +91,8 @@ func (t trial) measure(library string, results int) error {
 	}
 	state := filepath.Join(t.dir, "state")
 	cmd := exec.Command(command[0], append(command[1:], library, t.name, t.addr, state, fmt.Sprint(results))...)
-	cmd.Env, cmd.SysProcAttr = append(os.Environ(), "GOMAXPROCS=2", "GOGC=100"), &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.Env = append(os.Environ(), "GOMAXPROCS=2", "GOGC=100")
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	start := time.Now()
 	out, err := cmd.CombinedOutput()
 	wall, peak := time.Since(start), peakMemory.FindSubmatch(out)

@@ -24,7 +24,8 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	java := exec.Command("java", "-XX:TieredStopAtLevel=1", "-cp", filepath.Join(jars, "*"), filepath.Join(*dir, "Oracle.java"), *dir, *records)
+	java := exec.Command("java", "-XX:TieredStopAtLevel=1", "-cp", filepath.Join(jars, "*"),
+		filepath.Join(*dir, "Oracle.java"), *dir, *records)
 	java.Stdout, java.Stderr = os.Stdout, os.Stderr
 	if err := java.Run(); err != nil {
 		log.Fatal(err)

@@ -35,7 +35,12 @@ func dial(ctx context.Context, addr string, load *Load) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &conn{Conn: c, in: bufio.NewReaderSize(c, readBuffer), out: bufio.NewWriterSize(c, writeBuffer), timeout: load.Timeout}, nil
+	return &conn{
+		Conn:    c,
+		in:      bufio.NewReaderSize(c, readBuffer),
+		out:     bufio.NewWriterSize(c, writeBuffer),
+		timeout: load.Timeout,
+	}, nil
 }
 
 // readFrame returns the next response without its size prefix. It is valid until the next call.

@@ -30,7 +30,9 @@ func Fetch(ctx context.Context, l *Load, ranges map[int32]Range) (*Result, error
 	err := parallel(ctx, len(plans), func(ctx context.Context, i int) error {
 		meters[i] = &meter{start: start}
 		f := newFetcher(plans[i], l, ranges)
-		f.onResponse = func(due time.Time, records, bytes int, _ []record.Batch) { meters[i].countRequest(due, records, bytes) }
+		f.onResponse = func(due time.Time, records, bytes int, _ []record.Batch) {
+			meters[i].countRequest(due, records, bytes)
+		}
 		return f.run(ctx)
 	})
 	return mergeMeters("fetch raw", time.Since(start), meters), err

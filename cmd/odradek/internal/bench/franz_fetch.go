@@ -31,7 +31,9 @@ type franzFetcher struct {
 	onValue func(value []byte, now time.Time) // called for each record
 }
 
-func newFranzFetcher(on connPlan, l *Load, ranges map[int32]Range, m *meter, value func([]byte, time.Time)) *franzFetcher {
+func newFranzFetcher(
+	on connPlan, l *Load, ranges map[int32]Range, m *meter, value func([]byte, time.Time),
+) *franzFetcher {
 	f := &franzFetcher{load: l, meter: m, ranges: map[int32]Range{}, onValue: value}
 	f.counter.start = m.start
 	for _, p := range on.partitions {

@@ -81,7 +81,8 @@ func (f *franzProducer) options() []kgo.Opt {
 		kgo.RecordDeliveryTimeout(f.load.Timeout),
 	}
 	if size := f.load.BatchSize; size > 0 {
-		opts = append(opts, kgo.ProducerBatchMaxBytes(int32(size)), kgo.MaxBufferedBytes(size*(f.load.InFlight+1)*len(f.load.Topic.Leaders)))
+		opts = append(opts, kgo.ProducerBatchMaxBytes(int32(size)),
+			kgo.MaxBufferedBytes(size*(f.load.InFlight+1)*len(f.load.Topic.Leaders)))
 	}
 	if f.load.Acks != -1 {
 		opts = append(opts, kgo.DisableIdempotentWrite(), kgo.MaxProduceRequestsInflightPerBroker(f.load.InFlight))

@@ -83,7 +83,8 @@ func (c *ConsumerGroup) awaitBalance(ctx context.Context) error {
 		select {
 		case <-time.After(2 * time.Millisecond):
 		case <-ctx.Done():
-			return fmt.Errorf("%d of %d partitions are assigned, %d to %d per member: %w", sum, c.Partitions, minimum, maximum, ctx.Err())
+			return fmt.Errorf("%d of %d partitions are assigned, %d to %d per member: %w",
+				sum, c.Partitions, minimum, maximum, ctx.Err())
 		}
 	}
 }

@@ -67,7 +67,8 @@ func (w *tailConsumer) run(ctx context.Context, tailRanges map[int32]Range, dial
 	}
 	return parallel(ctx, len(plans), func(ctx context.Context, i int) error {
 		if dial != nil {
-			return newFranzFetcher(plans[i], w.load, tailRanges, w.meters[i], w.valueHandler(w.meters[i])).run(ctx, dial)
+			return newFranzFetcher(plans[i], w.load, tailRanges, w.meters[i],
+				w.valueHandler(w.meters[i])).run(ctx, dial)
 		}
 		f := newFetcher(plans[i], w.load, tailRanges)
 		f.onResponse = w.responseHandler(w.meters[i])
@@ -108,7 +109,8 @@ func (w *tailConsumer) awaitRecords(ctx context.Context, acked int64) error {
 	const step = 5 * time.Millisecond
 	for waited := time.Duration(0); w.consumed.Load() < acked; waited += step {
 		if waited > w.load.Timeout {
-			return fmt.Errorf("%d records were acknowledged, but the consumer received only %d", acked, w.consumed.Load())
+			return fmt.Errorf("%d records were acknowledged, but the consumer received only %d",
+				acked, w.consumed.Load())
 		}
 		select {
 		case <-time.After(step):

@@ -18,8 +18,10 @@ func TestWarmUpIsNotMeasured(t *testing.T) {
 	m.countRequest(from, 1, 10)
 	m.countError(from, errors.New("late"))
 	r := mergeMeters("s", time.Second, []*meter{m, {}})
-	if r.Requests != 2 || r.Records != 3 || r.Bytes != 30 || r.Latency.Count() != 2 || len(r.Errors) != 1 || r.Errors["late"] != 1 {
-		t.Errorf("%d requests, %d records, %d bytes, %d latencies, errors %v", r.Requests, r.Records, r.Bytes, r.Latency.Count(), r.Errors)
+	if r.Requests != 2 || r.Records != 3 || r.Bytes != 30 || r.Latency.Count() != 2 || len(r.Errors) != 1 ||
+		r.Errors["late"] != 1 {
+		t.Errorf("%d requests, %d records, %d bytes, %d latencies, errors %v",
+			r.Requests, r.Records, r.Bytes, r.Latency.Count(), r.Errors)
 	}
 }
 
@@ -29,7 +31,8 @@ func TestRateLimiterSpreadsLanes(t *testing.T) {
 		p := (&Load{Rate: 100}).newPacer(now, now, i, 4)
 		for n := range 3 {
 			due, ok := p.wait(t.Context())
-			if want := now.Add(time.Duration(i)*10*time.Millisecond + time.Duration(n)*40*time.Millisecond); !ok || !due.Equal(want) {
+			want := now.Add(time.Duration(i)*10*time.Millisecond + time.Duration(n)*40*time.Millisecond)
+			if !ok || !due.Equal(want) {
 				t.Errorf("lane %d, step %d is due %v after the beginning", i, n, due.Sub(now))
 			}
 		}
@@ -104,7 +107,9 @@ func TestTheFirstFailureEndsAllLanes(t *testing.T) {
 }
 
 func sampleResults() []*Result {
-	a := &Result{Name: "a", Elapsed: 2 * time.Second, Requests: 10, Records: 1000, Bytes: 4e6, Errors: map[string]int64{"X": 3}}
+	a := &Result{
+		Name: "a", Elapsed: 2 * time.Second, Requests: 10, Records: 1000, Bytes: 4e6, Errors: map[string]int64{"X": 3},
+	}
 	for i := range 100 {
 		a.Latency.Add(time.Duration(i+1) * time.Millisecond)
 	}
@@ -137,7 +142,8 @@ func TestJSONHasAnObjectForEachResult(t *testing.T) {
 	if err := json.NewDecoder(strings.NewReader(out.String())).Decode(&got); err != nil {
 		t.Fatal(err)
 	}
-	if got.RecordsPerSec != 500 || got.MBPerSec != 2 || got.LatencyMs["max"] != 100 || got.LatencyMs["p50"] < 50 || got.LatencyMs["p50"] > 51 || got.Errors["X"] != 3 {
+	if got.RecordsPerSec != 500 || got.MBPerSec != 2 || got.LatencyMs["max"] != 100 || got.LatencyMs["p50"] < 50 ||
+		got.LatencyMs["p50"] > 51 || got.Errors["X"] != 3 {
 		t.Errorf("%+v", got)
 	}
 	if n := strings.Count(out.String(), "\n"); n != 2 {

@@ -14,7 +14,8 @@ func parallel(ctx context.Context, n int, do func(ctx context.Context, i int) er
 	var all sync.WaitGroup
 	for i := range n {
 		all.Go(func() {
-			if failed[i] = do(ctx, i); failed[i] != nil {
+			failed[i] = do(ctx, i)
+			if failed[i] != nil {
 				cancel()
 			}
 		})

@@ -28,8 +28,17 @@ func (l *Load) produce(ctx context.Context, name string, fresh bool) (*Result, e
 	meters := make([]*meter, len(plans))
 	err := parallel(ctx, len(plans), func(ctx context.Context, i int) error {
 		meters[i] = &meter{start: start}
-		p := &producer{connPlan: plans[i], load: l, builder: newRequestBuilder(l), stampEach: fresh, bytesLeft: &left, meter: meters[i],
-			pacer: l.newPacer(time.Now(), start, i, len(plans)), inFlight: make(chan struct{}, l.InFlight), pending: make(chan pendingRequest, l.InFlight)}
+		p := &producer{
+			connPlan:  plans[i],
+			load:      l,
+			builder:   newRequestBuilder(l),
+			stampEach: fresh,
+			bytesLeft: &left,
+			meter:     meters[i],
+			pacer:     l.newPacer(time.Now(), start, i, len(plans)),
+			inFlight:  make(chan struct{}, l.InFlight),
+			pending:   make(chan pendingRequest, l.InFlight),
+		}
 		return p.run(ctx)
 	})
 	return mergeMeters(name, time.Since(start), meters), err
@@ -60,7 +69,8 @@ type pendingRequest struct {
 }
 
 func (p *producer) run(ctx context.Context) (err error) {
-	if p.conn, err = dial(ctx, p.addr, p.load); err != nil {
+	p.conn, err = dial(ctx, p.addr, p.load)
+	if err != nil {
 		return err
 	}
 	defer p.conn.Close()

@@ -21,7 +21,8 @@ func Table(w io.Writer, results []*Result) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprint(t, "\tseconds\trecords/s\tMB/s\trequests/s\tp50\tp90\tp99\tp99.9\tmax\tms\t\n")
 	for _, r := range results {
-		fmt.Fprintf(t, "%s\t%.1f\t%.0f\t%.1f\t%.0f\t", r.Name, r.Elapsed.Seconds(), r.perSecond(r.Records), r.perSecond(r.Bytes)/1e6, r.perSecond(r.Requests))
+		fmt.Fprintf(t, "%s\t%.1f\t%.0f\t%.1f\t%.0f\t",
+			r.Name, r.Elapsed.Seconds(), r.perSecond(r.Records), r.perSecond(r.Bytes)/1e6, r.perSecond(r.Requests))
 		for _, q := range quantiles {
 			fmt.Fprintf(t, "%s\t", r.formatMs(r.Latency.Quantile(q.part)))
 		}
@@ -71,9 +72,12 @@ type jsonResult struct {
 func JSON(w io.Writer, results []*Result) error {
 	e := json.NewEncoder(w)
 	for _, r := range results {
-		l := jsonResult{Name: r.Name, Seconds: r.Elapsed.Seconds(), Requests: r.Requests, Records: r.Records, Bytes: r.Bytes,
-			RequestsPerSec: r.perSecond(r.Requests), RecordsPerSec: r.perSecond(r.Records), MBPerSec: r.perSecond(r.Bytes) / 1e6,
-			LatencyMs: r.latenciesMs(), Errors: r.Errors}
+		l := jsonResult{
+			Name: r.Name, Seconds: r.Elapsed.Seconds(), Requests: r.Requests, Records: r.Records, Bytes: r.Bytes,
+			RequestsPerSec: r.perSecond(r.Requests), RecordsPerSec: r.perSecond(r.Records),
+			MBPerSec:  r.perSecond(r.Bytes) / 1e6,
+			LatencyMs: r.latenciesMs(), Errors: r.Errors,
+		}
 		if err := e.Encode(l); err != nil {
 			return fmt.Errorf("result: %w", err)
 		}

@@ -31,7 +31,9 @@ type requestBuilder struct {
 }
 
 func newRequestBuilder(l *Load) *requestBuilder {
-	s := &requestBuilder{load: l, builder: record.NewBuilder(record.NewCompressor()), value: compressibleText(l.RecordSize)}
+	s := &requestBuilder{
+		load: l, builder: record.NewBuilder(record.NewCompressor()), value: compressibleText(l.RecordSize),
+	}
 	s.builder.Codec = l.Codec
 	return s
 }

@@ -23,7 +23,7 @@ func TestBatchesHaveTheRequestedSize(t *testing.T) {
 			if err := record.Check(b); err != nil || b.Count() < 1 {
 				t.Errorf("%v, %d bytes: %d records, %v", codec, size, b.Count(), err)
 			}
-			if maximum := max(size, 200); len(b) > maximum || codec == record.None && len(b) < maximum-200 {
+			if maximum := max(size, 200); len(b) > maximum || (codec == record.None && len(b) < maximum-200) {
 				t.Errorf("%v: %d bytes instead of %d", codec, len(b), size)
 			}
 			if codec != record.None && size > 1000 && len(b) > size*3/4 {
@@ -51,7 +51,9 @@ func TestAValueBearsItsTime(t *testing.T) {
 }
 
 func TestAShotIsAProduceRequestWithItsNumber(t *testing.T) {
-	s := newRequestBuilder(&Load{Topic: &cluster.Topic{Name: "t"}, BatchSize: 1, RecordSize: 10, Acks: -1, Timeout: time.Second})
+	s := newRequestBuilder(&Load{
+		Topic: &cluster.Topic{Name: "t"}, BatchSize: 1, RecordSize: 10, Acks: -1, Timeout: time.Second,
+	})
 	encoded, err := s.encode(3, time.Now())
 	if err != nil {
 		t.Fatal(err)

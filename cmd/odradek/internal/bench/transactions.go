@@ -26,7 +26,9 @@ type transactor interface {
 // ProduceTransactions commits transactions with one producer per connection: with franz-go, or raw. Their records
 // go to the partitions of the topic in turn. The result counts transactions as requests; their latency begins after
 // the interval, and ends when the commit is acknowledged. The first transaction of each producer is not measured.
-func ProduceTransactions(ctx context.Context, l *Load, size TransactionSize, raw bool, dial NewClient) (*Result, error) {
+func ProduceTransactions(
+	ctx context.Context, l *Load, size TransactionSize, raw bool, dial NewClient,
+) (*Result, error) {
 	producers := make([]transactor, l.Connections)
 	defer func() {
 		for _, p := range producers {
@@ -36,7 +38,8 @@ func ProduceTransactions(ctx context.Context, l *Load, size TransactionSize, raw
 		}
 	}()
 	err := parallel(ctx, l.Connections, func(ctx context.Context, i int) (err error) {
-		if producers[i], err = l.newTransactor(ctx, size, fmt.Sprintf("bench-%d", i), raw, dial); err == nil {
+		producers[i], err = l.newTransactor(ctx, size, fmt.Sprintf("bench-%d", i), raw, dial)
+		if err == nil {
 			_, err = producers[i].commit(ctx, i)
 		}
 		return err
@@ -67,10 +70,13 @@ func ProduceTransactions(ctx context.Context, l *Load, size TransactionSize, raw
 // CONCURRENT_TRANSACTIONS costs seconds.
 const transactionBackoff = 100 * time.Millisecond
 
-func (l *Load) newTransactor(ctx context.Context, size TransactionSize, id string, raw bool, dial NewClient) (transactor, error) {
+func (l *Load) newTransactor(
+	ctx context.Context, size TransactionSize, id string, raw bool, dial NewClient,
+) (transactor, error) {
 	cl, err := dial(ctx, kgo.TransactionalID(id), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerLinger(5*time.Millisecond), kgo.ProducerBatchCompression(franzCodec(l.Codec)),
-		kgo.MetadataMinAge(transactionBackoff), kgo.RetryBackoffFn(func(int) time.Duration { return transactionBackoff }))
+		kgo.MetadataMinAge(transactionBackoff),
+		kgo.RetryBackoffFn(func(int) time.Duration { return transactionBackoff }))
 	switch {
 	case err != nil:
 		return nil, err
@@ -96,7 +102,9 @@ func (t *franzTransactor) commit(ctx context.Context, turn int) (records int, er
 	}
 	promise := kgo.AbortingFirstErrPromise(cl)
 	for start := time.Now(); records < t.size.Records || time.Since(start) < t.size.Interval; records++ {
-		cl.Produce(ctx, &kgo.Record{Topic: topic.Name, Partition: int32((turn + records) % len(topic.Leaders)), Value: t.value}, promise.Promise())
+		cl.Produce(ctx, &kgo.Record{
+			Topic: topic.Name, Partition: int32((turn + records) % len(topic.Leaders)), Value: t.value,
+		}, promise.Promise())
 	}
 	if err := errors.Join(cl.Flush(ctx), promise.Err()); err != nil {
 		return 0, fmt.Errorf("produce in a transaction: %w", err)

@@ -42,12 +42,21 @@ type rawTransactor struct {
 }
 
 // newRawTransactor finds the coordinator and gets a producer id with a client, which it then closes.
-func newRawTransactor(ctx context.Context, l *Load, size TransactionSize, id string, cl *kgo.Client) (transactor, error) {
+func newRawTransactor(
+	ctx context.Context, l *Load, size TransactionSize, id string, cl *kgo.Client,
+) (transactor, error) {
 	defer cl.Close()
-	t := &rawTransactor{requestBuilder: newRequestBuilder(l), size: size, id: id, conns: map[string]*conn{}, sequences: make([]int32, len(l.Topic.Leaders))}
+	t := &rawTransactor{
+		requestBuilder: newRequestBuilder(l),
+		size:           size,
+		id:             id,
+		conns:          map[string]*conn{},
+		sequences:      make([]int32, len(l.Topic.Leaders)),
+	}
 	var err error
 	t.builder.Transactional = true
-	if t.builder.ProducerID, t.builder.ProducerEpoch, err = cl.ProducerID(ctx); err != nil {
+	t.builder.ProducerID, t.builder.ProducerEpoch, err = cl.ProducerID(ctx)
+	if err != nil {
 		return nil, err
 	}
 	if err := t.buildBatches(); err != nil {
@@ -110,7 +119,8 @@ func (t *rawTransactor) produceRequests(turn int) map[string]kmsg.Request {
 		leader := t.load.Topic.Leaders[partition]
 		if req, ok := requests[leader].(*kmsg.ProduceRequest); ok {
 			topic := &req.Topics[0]
-			topic.Partitions = append(topic.Partitions, kmsg.ProduceRequestTopicPartition{Partition: partition, Records: batch})
+			topic.Partitions = append(topic.Partitions,
+				kmsg.ProduceRequestTopicPartition{Partition: partition, Records: batch})
 			continue
 		}
 		req := t.produceRequest(partition, batch)
@@ -122,7 +132,9 @@ func (t *rawTransactor) produceRequests(turn int) map[string]kmsg.Request {
 
 // exchange sends requests to their addresses, and returns one of the responses. It repeats those that
 // arrived before the previous transaction had ended.
-func (t *rawTransactor) exchange(ctx context.Context, requests map[string]kmsg.Request) (resp kmsg.Response, err error) {
+func (t *rawTransactor) exchange(
+	ctx context.Context, requests map[string]kmsg.Request,
+) (resp kmsg.Response, err error) {
 	for start := time.Now(); ; time.Sleep(concurrentBackoff) {
 		for addr, req := range requests {
 			if err := t.send(ctx, addr, req); err != nil {
@@ -130,7 +142,8 @@ func (t *rawTransactor) exchange(ctx context.Context, requests map[string]kmsg.R
 			}
 		}
 		for addr, req := range requests {
-			if resp, err = t.conns[addr].readResponse(0, req); err == nil {
+			resp, err = t.conns[addr].readResponse(0, req)
+			if err == nil {
 				err = firstError(resp)
 			}
 			if err == nil {

@@ -61,7 +61,8 @@ func (a *Admin) findActiveController() error {
 		if err != nil {
 			return err
 		}
-		if i := slices.IndexFunc(quorum.Brokers, func(n admin.Node) bool { return n.NodeID == quorum.ControllerID }); i >= 0 {
+		i := slices.IndexFunc(quorum.Brokers, func(n admin.Node) bool { return n.NodeID == quorum.ControllerID })
+		if i >= 0 {
 			a.controller, err = a.dialNode(quorum.Brokers[i])
 			return err
 		}

@@ -28,13 +28,18 @@ func (a *Admin) ownerOf(kind kmsg.ConfigResourceType, name string) kmsg.Requesto
 }
 
 // AlterConfigs sets and deletes configs of a resource.
-func (a *Admin) AlterConfigs(kind kmsg.ConfigResourceType, name string, set map[string]string, deleted ...string) error {
+func (a *Admin) AlterConfigs(
+	kind kmsg.ConfigResourceType, name string, set map[string]string, deleted ...string,
+) error {
 	r := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kind, ResourceName: name}
 	for _, key := range deleted {
-		r.Configs = append(r.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: key, Op: kmsg.IncrementalAlterConfigOpDelete, Value: new("")})
+		r.Configs = append(r.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{
+			Name: key, Op: kmsg.IncrementalAlterConfigOpDelete, Value: new(""),
+		})
 	}
 	for _, key := range slices.Sorted(maps.Keys(set)) {
-		r.Configs = append(r.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: key, Value: new(set[key])})
+		r.Configs = append(r.Configs,
+			kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: key, Value: new(set[key])})
 	}
 	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	req.Resources = append(req.Resources, r)

@@ -31,7 +31,9 @@ func (a *Admin) LogDirs(broker int32, only ...admin.Partition) (all []LogDir, _ 
 }
 
 func newLogDir(d kmsg.DescribeLogDirsResponseDir) LogDir {
-	dir := LogDir{d.Dir, java.Error(d.ErrorCode, nil), map[admin.Partition]kmsg.DescribeLogDirsResponseDirTopicPartition{}}
+	dir := LogDir{
+		d.Dir, java.Error(d.ErrorCode, nil), map[admin.Partition]kmsg.DescribeLogDirsResponseDirTopicPartition{},
+	}
 	for _, t := range d.Topics {
 		for _, p := range t.Partitions {
 			dir.Replicas[admin.PartitionOf(t.Topic, p.Partition)] = p

@@ -63,7 +63,8 @@ func (c *Config) text(key, fallback string) string {
 
 // reject records an invalid property. The next dial fails with it.
 func (c *Config) reject(key, reason string) {
-	c.invalid = cmp.Or[error](c.invalid, java.InputError(fmt.Sprintf("Invalid value %s for configuration %s: %s", c.Properties[key], key, reason)))
+	c.invalid = cmp.Or[error](c.invalid,
+		java.InputError(fmt.Sprintf("Invalid value %s for configuration %s: %s", c.Properties[key], key, reason)))
 }
 
 // number returns a property that is not negative. Values beyond 32 bits are cut.

@@ -40,12 +40,18 @@ type Consumer struct {
 
 // NewConsumer returns a consumer that connects and joins its group in the background.
 func (c *Config) NewConsumer(s Subscription) (_ *Consumer, err error) {
-	r := &Consumer{config: c, subscription: s, maxPoll: max(int(c.number("max.poll.records", 500)), 1),
-		positions: map[admin.Partition]kgo.EpochOffset{}, uncommitted: map[admin.Partition]kgo.EpochOffset{},
-		autoCommits: c.isEnabled("enable.auto.commit", true) && s.Partitions == nil, commitInterval: c.millis("auto.commit.interval.ms", 5000), lastCommit: time.Now()}
+	r := &Consumer{config: c,
+		subscription:   s,
+		maxPoll:        max(int(c.number("max.poll.records", 500)), 1),
+		positions:      map[admin.Partition]kgo.EpochOffset{},
+		uncommitted:    map[admin.Partition]kgo.EpochOffset{},
+		autoCommits:    c.isEnabled("enable.auto.commit", true) && s.Partitions == nil,
+		commitInterval: c.millis("auto.commit.interval.ms", 5000),
+		lastCommit:     time.Now()}
 	opts := c.fetchOptions(s)
 	opts.addIf(s.Partitions == nil, append(c.groupOptions(), kgo.AdjustFetchOffsetsFn(r.resolveStarts),
-		kgo.OnPartitionsAssigned(r.onAssigned), kgo.OnPartitionsRevoked(r.onRevoked), kgo.OnPartitionsLost(r.onLost))...)
+		kgo.OnPartitionsAssigned(r.onAssigned), kgo.OnPartitionsRevoked(r.onRevoked),
+		kgo.OnPartitionsLost(r.onLost))...)
 	r.mu.Lock() // callbacks wait until kafka is set
 	defer r.mu.Unlock()
 	r.kafka, err = c.newBootstrapClient(opts...)
@@ -82,8 +88,10 @@ func (r *Consumer) connect(ctx context.Context) (err error) {
 		return nil
 	}
 	_, err = r.config.awaitBootstrap(ctx, r.kafka)
-	if r.isConnected = err == nil; r.isConnected && r.subscription.Topic != "" {
-		if _, err := cluster.FindTopic(ctx, r.kafka, r.subscription.Topic, false); errors.Is(err, kerr.UnknownTopicOrPartition) {
+	r.isConnected = err == nil
+	if r.isConnected && r.subscription.Topic != "" {
+		_, err := cluster.FindTopic(ctx, r.kafka, r.subscription.Topic, false)
+		if errors.Is(err, kerr.UnknownTopicOrPartition) {
 			r.config.warnOfMissing(r.subscription.Topic)
 		}
 	}
@@ -126,10 +134,14 @@ func (r *Consumer) fatalError(fetched kgo.Fetches) error {
 
 func isRecoverable(err error) bool {
 	if code, ok := errors.AsType[*kerr.Error](err); ok {
-		rejoins := []*kerr.Error{kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.RebalanceInProgress, kerr.FencedMemberEpoch, kerr.StaleMemberEpoch}
-		return code.Retriable && code != kerr.CorruptMessage || slices.Contains(rejoins, code)
+		rejoins := []*kerr.Error{
+			kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.RebalanceInProgress, kerr.FencedMemberEpoch,
+			kerr.StaleMemberEpoch,
+		}
+		return (code.Retriable && code != kerr.CorruptMessage) || slices.Contains(rejoins, code)
 	}
-	return errors.As(err, new(*kgo.ErrGroupSession)) || errors.As(err, new(*kgo.ErrDataLoss)) || errors.As(err, new(net.Error)) || errors.Is(err, io.EOF)
+	return errors.As(err, new(*kgo.ErrGroupSession)) || errors.As(err, new(*kgo.ErrDataLoss)) ||
+		errors.As(err, new(net.Error)) || errors.Is(err, io.EOF)
 }
 
 // closeTimeout bounds each commit, and leaving the group.
@@ -144,7 +156,8 @@ func (r *Consumer) Close() {
 	r.kafka.AllowRebalance()
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
-	if r.kafka.LeaveGroupContext(ctx) == nil || ctx.Err() == nil { // otherwise Close would go on waiting for the coordinator
+	// otherwise Close would go on waiting for the coordinator
+	if r.kafka.LeaveGroupContext(ctx) == nil || ctx.Err() == nil {
 		r.kafka.Close()
 	}
 }

@@ -22,7 +22,8 @@ func (r *Consumer) advance(fetched kgo.Fetches) {
 	defer r.mu.Unlock()
 	fetched.EachPartition(func(p kgo.FetchTopicPartition) {
 		if n := len(p.Records); n > 0 {
-			r.setPosition(admin.PartitionOf(p.Topic, p.Partition), kgo.EpochOffset{Epoch: p.Records[n-1].LeaderEpoch, Offset: p.Records[n-1].Offset + 1})
+			r.setPosition(admin.PartitionOf(p.Topic, p.Partition),
+				kgo.EpochOffset{Epoch: p.Records[n-1].LeaderEpoch, Offset: p.Records[n-1].Offset + 1})
 		}
 	})
 }
@@ -33,7 +34,8 @@ func (r *Consumer) skipMarkers() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, m := range markers {
-		r.setPosition(admin.PartitionOf(m.Topic, m.Partition), kgo.EpochOffset{Epoch: m.LeaderEpoch, Offset: m.Offset + 1})
+		r.setPosition(admin.PartitionOf(m.Topic, m.Partition),
+			kgo.EpochOffset{Epoch: m.LeaderEpoch, Offset: m.Offset + 1})
 	}
 }
 
@@ -64,11 +66,14 @@ func (r *Consumer) resolveStarts(ctx context.Context, starts startOffsets) (star
 // findFirstPositions looks up "earliest" and "latest", so that they are committed even if no record arrives.
 // Otherwise the group would skip what is produced until its next start. franz-go looks up those that fail here.
 func (r *Consumer) findFirstPositions(ctx context.Context, starts startOffsets) {
-	timestamp, ok := map[string]int64{"earliest": admin.LogStart, "latest": admin.LogEnd}[r.config.text("auto.offset.reset", "latest")]
+	timestamp, ok := map[string]int64{"earliest": admin.LogStart,
+		"latest": admin.LogEnd}[r.config.text("auto.offset.reset", "latest")]
 	if !ok || len(starts) == 0 {
 		return
 	}
-	query := admin.OffsetQuery{Timestamp: timestamp, ReadCommitted: strings.EqualFold(r.config.text("isolation.level", ""), "read_committed")}
+	query := admin.OffsetQuery{
+		Timestamp: timestamp, ReadCommitted: strings.EqualFold(r.config.text("isolation.level", ""), "read_committed"),
+	}
 	found, _ := query.List(ctx, r.kafka, slices.Collect(maps.Keys(starts))...)
 	found.Each(func(o kadm.ListedOffset) {
 		p := admin.PartitionOf(o.Topic, o.Partition)
@@ -100,11 +105,13 @@ func (r *Consumer) commit(positions map[admin.Partition]kgo.EpochOffset) (result
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
-	r.kafka.CommitOffsetsSync(ctx, byTopic, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, resp *kmsg.OffsetCommitResponse, err error) {
-		if result = err; err == nil {
-			result = java.Convert(admin.FirstError(resp))
-		}
-	})
+	r.kafka.CommitOffsetsSync(ctx, byTopic,
+		func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, resp *kmsg.OffsetCommitResponse, err error) {
+			result = err
+			if err == nil {
+				result = java.Convert(admin.FirstError(resp))
+			}
+		})
 	return result
 }
 
@@ -130,7 +137,9 @@ func (r *Consumer) onRevoked(ctx context.Context, cl *kgo.Client, topics map[str
 
 func (r *Consumer) onLost(_ context.Context, _ *kgo.Client, topics map[string][]int32) {
 	r.mu.Lock()
-	maps.DeleteFunc(r.uncommitted, func(p admin.Partition, _ kgo.EpochOffset) bool { return slices.Contains(topics[p.Topic], p.Index) })
+	maps.DeleteFunc(r.uncommitted, func(p admin.Partition, _ kgo.EpochOffset) bool {
+		return slices.Contains(topics[p.Topic], p.Index)
+	})
 	r.mu.Unlock()
 	if len(topics) > 0 && r.subscription.OnRevoked != nil {
 		r.subscription.OnRevoked(flatten(topics))

@@ -22,11 +22,18 @@ type Subscription struct {
 
 func (c *Config) fetchOptions(s Subscription) clientOptions {
 	reset := c.resetOffset()
-	opts := clientOptions{kgo.KeepControlRecords(), kgo.ConsumeStartOffset(reset), kgo.ConsumeResetOffset(reset), kgo.Rack(c.text("client.rack", "")),
-		kgo.FetchMaxWait(max(c.millis("fetch.max.wait.ms", 500), 10*time.Millisecond)), kgo.FetchMinBytes(c.number("fetch.min.bytes", 1)),
-		kgo.FetchMaxBytes(c.number("fetch.max.bytes", 50<<20)), kgo.FetchMaxPartitionBytes(c.number("max.partition.fetch.bytes", 1<<20)), kgo.BrokerMaxReadBytes(1 << 30),
+	opts := clientOptions{
+		kgo.KeepControlRecords(), kgo.ConsumeStartOffset(reset), kgo.ConsumeResetOffset(reset),
+		kgo.Rack(c.text("client.rack", "")),
+		kgo.FetchMaxWait(max(c.millis("fetch.max.wait.ms", 500), 10*time.Millisecond)),
+		kgo.FetchMinBytes(c.number("fetch.min.bytes", 1)),
+		kgo.FetchMaxBytes(c.number("fetch.max.bytes", 50<<20)),
+		kgo.FetchMaxPartitionBytes(c.number("max.partition.fetch.bytes", 1<<20)), kgo.BrokerMaxReadBytes(1 << 30),
 		kgo.FetchIsolationLevel(choice(c, "isolation.level", "read_uncommitted",
-			map[string]kgo.IsolationLevel{"read_uncommitted": kgo.ReadUncommitted(), "read_committed": kgo.ReadCommitted()}))}
+			map[string]kgo.IsolationLevel{
+				"read_uncommitted": kgo.ReadUncommitted(), "read_committed": kgo.ReadCommitted(),
+			})),
+	}
 	opts.addIf(c.isEnabled("allow.auto.create.topics", true) && s.Pattern == "", kgo.AllowAutoTopicCreation())
 	switch {
 	case s.Partitions != nil:
@@ -42,13 +49,18 @@ func (c *Config) resetOffset() kgo.Offset {
 	if age, err := java.ParseDuration(strings.TrimPrefix(c.text(key, ""), "by_duration:")); err == nil {
 		return kgo.LookbackOffset(age)
 	}
-	return choice(c, key, "latest", map[string]kgo.Offset{"earliest": kgo.NewOffset().AtStart(), "latest": kgo.NewOffset().AtEnd(), "none": kgo.NewOffset().AtCommitted()})
+	return choice(c, key, "latest", map[string]kgo.Offset{
+		"earliest": kgo.NewOffset().AtStart(), "latest": kgo.NewOffset().AtEnd(), "none": kgo.NewOffset().AtCommitted(),
+	})
 }
 
 func (c *Config) groupOptions() clientOptions {
-	opts := clientOptions{kgo.ConsumerGroup(c.text("group.id", "")), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
-		kgo.SessionTimeout(c.millis("session.timeout.ms", 45_000)), kgo.HeartbeatInterval(c.millis("heartbeat.interval.ms", 3000)),
-		kgo.RebalanceTimeout(c.millis("max.poll.interval.ms", 300_000))}
+	opts := clientOptions{
+		kgo.ConsumerGroup(c.text("group.id", "")), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
+		kgo.SessionTimeout(c.millis("session.timeout.ms", 45_000)),
+		kgo.HeartbeatInterval(c.millis("heartbeat.interval.ms", 3000)),
+		kgo.RebalanceTimeout(c.millis("max.poll.interval.ms", 300_000)),
+	}
 	opts.addIf(c.text("group.instance.id", "") != "", kgo.InstanceID(c.text("group.instance.id", "")))
 	if choice(c, "group.protocol", "classic", map[string]bool{"classic": true, "consumer": false}) {
 		return append(opts, kgo.Balancers(c.classicBalancers()...))
@@ -59,8 +71,10 @@ func (c *Config) groupOptions() clientOptions {
 
 func (c *Config) classicBalancers() (all []kgo.GroupBalancer) {
 	const key = "partition.assignment.strategy"
-	known := map[string]kgo.GroupBalancer{"RangeAssignor": kgo.RangeBalancer(), "RoundRobinAssignor": kgo.RoundRobinBalancer(),
-		"StickyAssignor": kgo.StickyBalancer(), "CooperativeStickyAssignor": kgo.CooperativeStickyBalancer()}
+	known := map[string]kgo.GroupBalancer{
+		"RangeAssignor": kgo.RangeBalancer(), "RoundRobinAssignor": kgo.RoundRobinBalancer(),
+		"StickyAssignor": kgo.StickyBalancer(), "CooperativeStickyAssignor": kgo.CooperativeStickyBalancer(),
+	}
 	for class := range strings.SplitSeq(c.text(key, "RangeAssignor,CooperativeStickyAssignor"), ",") {
 		all = append(all, known[strings.TrimPrefix(strings.TrimSpace(class), "org.apache.kafka.clients.consumer.")])
 	}

@@ -43,7 +43,8 @@ func (c *Config) apiTimeout() time.Duration { return c.millis("default.api.timeo
 
 // bootstrapAddrs returns bootstrap.controllers or bootstrap.servers, without prefixes like PLAINTEXT://.
 func (c *Config) bootstrapAddrs() (addrs []string, _ error) {
-	for addr := range strings.SplitSeq(strings.Trim(c.text("bootstrap.controllers", c.text("bootstrap.servers", "")), ","), ",") {
+	for addr := range strings.SplitSeq(strings.Trim(c.text("bootstrap.controllers", c.text("bootstrap.servers", "")),
+		","), ",") {
 		host, port, err := net.SplitHostPort(strings.TrimSpace(addr[strings.LastIndex(addr, "/")+1:]))
 		if _, badPort := strconv.ParseUint(port, 10, 16); err != nil || badPort != nil {
 			return nil, java.InputError("Invalid url in bootstrap.servers: " + addr)
@@ -88,8 +89,11 @@ func authenticationError(err error) error {
 	if _, ok := errors.AsType[*kerr.Error](err); ok {
 		return java.Convert(err)
 	}
-	if strings.Contains(err.Error(), "tls: ") || strings.Contains(err.Error(), "x509: ") { // most of these errors have no type
-		return &java.Exception{Class: java.ErrorsPackage + "SslAuthenticationException", Message: "SSL handshake failed"}
+	// most of these errors have no type
+	if strings.Contains(err.Error(), "tls: ") || strings.Contains(err.Error(), "x509: ") {
+		return &java.Exception{
+			Class: java.ErrorsPackage + "SslAuthenticationException", Message: "SSL handshake failed",
+		}
 	}
 	return nil
 }
@@ -116,10 +120,14 @@ func Retry(ctx context.Context, transient error, attempt func() error) error {
 // Await repeats an operation while its coordinator or controller is starting or moving, for at
 // most default.api.timeout.ms.
 func Await[T any](a *Admin, operation func(context.Context) (T, error)) (T, error) {
-	transient := []error{kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress, kerr.NotCoordinator, kerr.NotLeaderForPartition, kerr.ConcurrentTransactions}
+	transient := []error{
+		kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress, kerr.NotCoordinator, kerr.NotLeaderForPartition,
+		kerr.ConcurrentTransactions,
+	}
 	for ctx := a.Context(); ; {
 		result, err := operation(ctx)
-		if !slices.ContainsFunc(transient, func(code error) bool { return errors.Is(err, code) }) || cluster.Sleep(ctx, retryInterval) != nil {
+		if !slices.ContainsFunc(transient, func(code error) bool { return errors.Is(err, code) }) ||
+			cluster.Sleep(ctx, retryInterval) != nil {
 			return result, err
 		}
 	}
@@ -140,7 +148,8 @@ func (w *connectionWarner) OnBrokerConnect(to kgo.BrokerMetadata, _ time.Duratio
 	if _, isRepeated := w.reported.LoadOrStore(fmt.Sprintf("%s %T", text, err), true); isRepeated {
 		return
 	}
-	if text += ": " + err.Error(); to.NodeID >= 0 {
+	text += ": " + err.Error()
+	if to.NodeID >= 0 {
 		text += ". The address is from the node's advertised.listeners"
 	}
 	w.warn(text)

@@ -39,7 +39,8 @@ type Producer struct {
 // batch.size is raised for records of recordBytes, up to max.request.size.
 func (c *Config) NewProducer(topic string, recordBytes int) (_ *Producer, err error) {
 	p := &Producer{config: c, topic: topic, maxBlock: c.millis("max.block.ms", 60_000)}
-	p.batchBytes = min(max(int(c.number("batch.size", 16<<10)), recordBytes+batchOverhead), int(c.number("max.request.size", 1<<20)))
+	p.batchBytes = min(max(int(c.number("batch.size", 16<<10)), recordBytes+batchOverhead),
+		int(c.number("max.request.size", 1<<20)))
 	p.Client, err = c.newBootstrapClient(append(c.deliveryOptions(),
 		kgo.DefaultProduceTopic(topic), kgo.ProducerBatchMaxBytes(int32(p.batchBytes)), kgo.BrokerMaxWriteBytes(1<<30),
 		kgo.ProducerBatchCompression(choice(c, "compression.type", "none", Codecs)),
@@ -51,7 +52,8 @@ func (c *Config) NewProducer(topic string, recordBytes int) (_ *Producer, err er
 
 func (c *Config) partitioner() kgo.Partitioner {
 	return choice(c, "partitioner.class", "default", map[string]kgo.Partitioner{
-		"default": kgo.UniformBytesPartitioner(int(c.number("batch.size", 16<<10)), true, !c.isEnabled("partitioner.ignore.keys", false), nil),
+		"default": kgo.UniformBytesPartitioner(int(c.number("batch.size", 16<<10)),
+			true, !c.isEnabled("partitioner.ignore.keys", false), nil),
 		"org.apache.kafka.clients.producer.roundrobinpartitioner": kgo.RoundRobinPartitioner(),
 	})
 }
@@ -64,7 +66,8 @@ func (c *Config) deliveryOptions() clientOptions {
 		kgo.ProduceRequestTimeout(max(c.millis("request.timeout.ms", 30_000), time.Second))}
 	opts.addIf(!hasRetries, kgo.RecordRetries(0))
 	opts.addIf(!c.isEnabled("enable.idempotence", acks == kgo.AllISRAcks() && hasRetries),
-		kgo.DisableIdempotentWrite(), kgo.MaxProduceRequestsInflightPerBroker(int(c.number("max.in.flight.requests.per.connection", 5))))
+		kgo.DisableIdempotentWrite(),
+		kgo.MaxProduceRequestsInflightPerBroker(int(c.number("max.in.flight.requests.per.connection", 5))))
 	opts.addIf(id != "", kgo.TransactionalID(id), kgo.TransactionTimeout(c.millis("transaction.timeout.ms", 60_000)))
 	opts.addIf(id == "", kgo.AllowIdempotentProduceCancellation())
 	return opts
@@ -100,7 +103,8 @@ func (p *Producer) awaitTopic(ctx context.Context) error {
 		err = Retry(ctx, kerr.UnknownTopicOrPartition, func() error { return p.findTopic(ctx) })
 	}
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return java.Errorf(kerr.RequestTimedOut, "Topic %s not present in metadata after %d ms.", p.topic, p.maxBlock.Milliseconds())
+		return java.Errorf(kerr.RequestTimedOut, "Topic %s not present in metadata after %d ms.",
+			p.topic, p.maxBlock.Milliseconds())
 	}
 	return err
 }

@@ -30,7 +30,8 @@ func TestOneBrokerThatListensIsEnough(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	addrs, err := Flags{BootstrapServer: []string{freeAddr(t), l.Addr().String()}}.bootstrapAddrs(t.Context(), security.Client{})
+	addrs, err := Flags{BootstrapServer: []string{freeAddr(t), l.Addr().String()}}.bootstrapAddrs(t.Context(),
+		security.Client{})
 	if err != nil || len(addrs) != 2 {
 		t.Errorf("%v, %v", addrs, err)
 	}
@@ -64,7 +65,8 @@ func TestAPartitionWithoutLeaderIsNotPlaced(t *testing.T) {
 		t.Errorf("%v, %v", got, err)
 	}
 	response.Topics[0].Partitions[1].Leader = -1
-	if _, err := topicFromMetadata("t", response); err == nil || !strings.Contains(err.Error(), "LEADER_NOT_AVAILABLE") {
+	if _, err := topicFromMetadata("t", response); err == nil ||
+		!strings.Contains(err.Error(), "LEADER_NOT_AVAILABLE") {
 		t.Errorf("the error is %v", err)
 	}
 }

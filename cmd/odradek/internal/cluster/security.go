@@ -15,7 +15,8 @@ func (f Flags) Security() (c security.Client, err error) {
 	if f.CommandConfig == "" {
 		return c, nil
 	}
-	if c, err = security.ReadClient(f.CommandConfig); err != nil {
+	c, err = security.ReadClient(f.CommandConfig)
+	if err != nil {
 		return c, fmt.Errorf("--command-config %s: %w", f.CommandConfig, err)
 	}
 	return c, nil

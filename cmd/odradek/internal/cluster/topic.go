@@ -27,7 +27,7 @@ const createTimeout = 2 * time.Second
 func FindTopic(ctx context.Context, cl *kgo.Client, name string, create bool) (*Topic, error) {
 	for start := time.Now(); ; {
 		t, err := requestTopic(ctx, cl, name, create)
-		retriable := errors.Is(err, kerr.LeaderNotAvailable) || create && errors.Is(err, kerr.UnknownTopicOrPartition)
+		retriable := errors.Is(err, kerr.LeaderNotAvailable) || (create && errors.Is(err, kerr.UnknownTopicOrPartition))
 		if !retriable || time.Since(start) > createTimeout {
 			return t, err
 		}

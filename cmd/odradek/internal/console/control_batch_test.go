@@ -24,6 +24,7 @@ func controlBatch() []byte {
 
 func decode(batch []byte) []*kgo.Record {
 	opts := kgo.ProcessFetchPartitionOpts{KeepControlRecords: true}
-	p, _ := kgo.ProcessFetchPartition(opts, &kmsg.FetchResponseTopicPartition{RecordBatches: batch}, kgo.DefaultDecompressor(), nil)
+	p, _ := kgo.ProcessFetchPartition(opts, &kmsg.FetchResponseTopicPartition{RecordBatches: batch},
+		kgo.DefaultDecompressor(), nil)
 	return p.Records
 }

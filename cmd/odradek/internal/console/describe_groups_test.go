@@ -13,8 +13,10 @@ import (
 func TestAGroupIsShownAsKafkaShowsIt(t *testing.T) {
 	m := admin.Member{ID: "m-1", Host: "/127.0.0.1", Client: "c", Epoch: 3,
 		Assigned: kadm.TopicsSet{"t": {1: {}, 0: {}}, "s": {2: {}}}, Target: kadm.TopicsSet{}}
-	g := &admin.Group{Name: "g", State: "Stable", Strategy: "uniform", Epoch: 4, TargetEpoch: 4, Members: []admin.Member{m},
-		Coordinator: kadm.BrokerDetail{NodeID: 2, Host: "h", Port: 9092}}
+	g := &admin.Group{
+		Name: "g", State: "Stable", Strategy: "uniform", Epoch: 4, TargetEpoch: 4, Members: []admin.Member{m},
+		Coordinator: kadm.BrokerDetail{NodeID: 2, Host: "h", Port: 9092},
+	}
 	all := []admin.Position{
 		{Topic: "t", Committed: 3, LogEnd: 10, Owner: &g.Members[0]},
 		{Topic: "t", Partition: 1, Committed: -1, LogEnd: 5},

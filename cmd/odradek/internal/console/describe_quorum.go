@@ -13,7 +13,8 @@ import (
 
 // PrintQuorum prints the active controller, and the log end and lag of each voter and observer.
 func PrintQuorum(w io.Writer, p *kmsg.DescribeQuorumResponseTopicPartition, nodes []kmsg.DescribeQuorumResponseNode) {
-	fmt.Fprintf(w, "Controller: node %s, epoch %d; metadata is committed up to offset %d\n\n", formatLeader(p.LeaderID), p.LeaderEpoch, p.HighWatermark)
+	fmt.Fprintf(w, "Controller: node %s, epoch %d; metadata is committed up to offset %d\n\n",
+		formatLeader(p.LeaderID), p.LeaderEpoch, p.HighWatermark)
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "VOTER\tADDRESS\tROLE\tLOG END\tLAG")
 	end := p.HighWatermark
@@ -36,7 +37,10 @@ func PrintQuorum(w io.Writer, p *kmsg.DescribeQuorumResponseTopicPartition, node
 	fmt.Fprintln(w)
 }
 
-func printQuorumReplica(w io.Writer, r kmsg.DescribeQuorumResponseTopicPartitionReplicaState, role string, end int64, nodes []kmsg.DescribeQuorumResponseNode) {
+func printQuorumReplica(
+	w io.Writer, r kmsg.DescribeQuorumResponseTopicPartitionReplicaState, role string, end int64,
+	nodes []kmsg.DescribeQuorumResponseNode,
+) {
 	logEnd, lag := "?", "?"
 	if r.LogEndOffset >= 0 {
 		logEnd, lag = fmt.Sprint(r.LogEndOffset), fmt.Sprint(max(end-r.LogEndOffset, 0))

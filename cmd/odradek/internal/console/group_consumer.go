@@ -29,8 +29,10 @@ func GroupConsumerOptions(group, topic string, earliest bool) []kgo.Opt {
 	if earliest {
 		reset = kgo.NewOffset().AtStart()
 	}
-	return []kgo.Opt{kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(reset), kgo.AutoCommitMarks(),
-		kgo.BlockRebalanceOnPoll(), kgo.KeepControlRecords(), kgo.FetchMaxWait(500 * time.Millisecond)}
+	return []kgo.Opt{
+		kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(reset), kgo.AutoCommitMarks(),
+		kgo.BlockRebalanceOnPoll(), kgo.KeepControlRecords(), kgo.FetchMaxWait(500 * time.Millisecond),
+	}
 }
 
 // Run prints records to w until a limit is reached or ctx is done, and returns their number.

@@ -89,7 +89,8 @@ func (l *LineReader) parseRecord(rest []byte) (*kgo.Record, error) {
 		if err != nil {
 			return nil, err
 		}
-		if rest = after; part != nil {
+		rest = after
+		if part != nil {
 			r.Key = l.valueOrNull(part)
 		}
 	}

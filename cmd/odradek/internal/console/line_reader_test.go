@@ -43,16 +43,24 @@ func TestLinesBecomeRecords(t *testing.T) {
 		props []string
 		want  []*kgo.Record
 	}{
-		"nothing":                {"", nil, nil},
-		"values":                 {"a\n\nb\r\nlast", nil, []*kgo.Record{valueRecord("a"), valueRecord(""), valueRecord("b"), valueRecord("last")}},
-		"keys":                   {"k\tv\tw\n\tx", []string{"parse.key=true"}, []*kgo.Record{keyedRecord("k", "v\tw"), keyedRecord("", "x")}},
-		"another separator":      {"k::v", []string{"parse.key=true", "key.separator=::"}, []*kgo.Record{keyedRecord("k", "v")}},
-		"a missing one, ignored": {"v", []string{"parse.key=true", "ignore.error=true"}, []*kgo.Record{valueRecord("v")}},
+		"nothing": {"", nil, nil},
+		"values": {"a\n\nb\r\nlast",
+			nil, []*kgo.Record{valueRecord("a"), valueRecord(""), valueRecord("b"), valueRecord("last")}},
+		"keys": {"k\tv\tw\n\tx", []string{"parse.key=true"},
+			[]*kgo.Record{keyedRecord("k", "v\tw"), keyedRecord("", "x")}},
+		"another separator": {"k::v", []string{"parse.key=true", "key.separator=::"},
+			[]*kgo.Record{keyedRecord("k", "v")}},
+		"a missing one, ignored": {"v", []string{"parse.key=true", "ignore.error=true"},
+			[]*kgo.Record{valueRecord("v")}},
 		"a null key and a tombstone": {"NULL\tv\nk\tNULL", []string{"parse.key=true", "null.marker=NULL"},
 			[]*kgo.Record{valueRecord("v"), {Key: []byte("k")}}},
 		"headers": {"a:1,b:\tv\n\tw", []string{"parse.headers=true"},
-			[]*kgo.Record{{Headers: []kgo.RecordHeader{header("a", "1"), header("b", "")}, Value: []byte("v")}, valueRecord("w")}},
-		"headers and a key": {"a=1|k|v", []string{"parse.headers=true", "parse.key=true", "headers.delimiter=|", "key.separator=|", "headers.key.separator=="},
+			[]*kgo.Record{
+				{Headers: []kgo.RecordHeader{header("a", "1"), header("b", "")}, Value: []byte("v")}, valueRecord("w"),
+			}},
+		"headers and a key": {"a=1|k|v", []string{
+			"parse.headers=true", "parse.key=true", "headers.delimiter=|", "key.separator=|", "headers.key.separator==",
+		},
 			[]*kgo.Record{{Headers: []kgo.RecordHeader{header("a", "1")}, Key: []byte("k"), Value: []byte("v")}}},
 	} {
 		got, err := readRecords(t, c.text, c.props...)
@@ -70,7 +78,9 @@ func sameRecord(a, b *kgo.Record) bool {
 }
 
 func TestALineWithoutSeparatorIsNamedByItsNumber(t *testing.T) {
-	for text, prop := range map[string]string{"k\tv\nbad\n": "parse.key=true", "a:1\tv\nbad\tv\n": "parse.headers=true"} {
+	for text, prop := range map[string]string{
+		"k\tv\nbad\n": "parse.key=true", "a:1\tv\nbad\tv\n": "parse.headers=true",
+	} {
 		got, err := readRecords(t, text, prop)
 		if len(got) != 1 || err == nil || !strings.HasPrefix(err.Error(), "line 2: ") {
 			t.Errorf("%q: %d records, %v", text, len(got), err)

@@ -21,7 +21,9 @@ type StartPosition string
 
 // ResolveRanges returns the offsets to consume of each partition, from the start position to the
 // current end. With committed, the end is the last stable offset.
-func ResolveRanges(ctx context.Context, cl *kgo.Client, topic string, partitions []int32, from StartPosition, committed bool) (map[int32]OffsetRange, error) {
+func ResolveRanges(
+	ctx context.Context, cl *kgo.Client, topic string, partitions []int32, from StartPosition, committed bool,
+) (map[int32]OffsetRange, error) {
 	adm := kadm.NewClient(cl)
 	starts, err := adm.ListStartOffsets(ctx, topic)
 	if err != nil {
@@ -60,7 +62,9 @@ func firstError(errs ...error) error {
 }
 
 // resolve returns a function that determines the first offset from a partition's start and end.
-func (w StartPosition) resolve(ctx context.Context, adm *kadm.Client, topic string) (func(p int32, start, end int64) int64, error) {
+func (w StartPosition) resolve(
+	ctx context.Context, adm *kadm.Client, topic string,
+) (func(p int32, start, end int64) int64, error) {
 	switch {
 	case w == "earliest" || w == "beginning":
 		return func(_ int32, start, _ int64) int64 { return start }, nil
@@ -81,7 +85,9 @@ func (w StartPosition) resolve(ctx context.Context, adm *kadm.Client, topic stri
 
 // resolveTime is resolve for "@milliseconds". Its function returns the end of a partition without a
 // record at or after that time.
-func (w StartPosition) resolveTime(ctx context.Context, adm *kadm.Client, topic string) (func(int32, int64, int64) int64, error) {
+func (w StartPosition) resolveTime(
+	ctx context.Context, adm *kadm.Client, topic string,
+) (func(int32, int64, int64) int64, error) {
 	ms, err := strconv.ParseInt(string(w[1:]), 10, 64)
 	if err != nil {
 		return nil, fmt.Errorf("invalid time %q: must be @milliseconds", w)

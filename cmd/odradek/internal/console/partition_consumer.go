@@ -53,7 +53,9 @@ var ErrIdleTimeout = errors.New("no records received")
 // PartitionConsumerOptions returns the client options that a PartitionConsumer needs. It needs
 // control records to advance its position, and an error for an offset outside of the log.
 func PartitionConsumerOptions() []kgo.Opt {
-	return []kgo.Opt{kgo.KeepControlRecords(), kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchMaxWait(500 * time.Millisecond)}
+	return []kgo.Opt{
+		kgo.KeepControlRecords(), kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchMaxWait(500 * time.Millisecond),
+	}
 }
 
 // Run prints records to w until a limit is reached or ctx is done, and returns their number.
@@ -120,7 +122,8 @@ func (t *PartitionConsumer) idleError() error {
 	var positions []string
 	for _, p := range slices.Sorted(maps.Keys(t.Ranges)) {
 		if t.StopAtEnd && t.positions[p] < t.Ranges[p].End {
-			positions = append(positions, fmt.Sprintf("%s-%d is at offset %d of %d", t.Topic, p, t.positions[p], t.Ranges[p].End))
+			positions = append(positions,
+				fmt.Sprintf("%s-%d is at offset %d of %d", t.Topic, p, t.positions[p], t.Ranges[p].End))
 		}
 	}
 	return fmt.Errorf("%w for %v: %s", ErrIdleTimeout, t.IdleTimeout, strings.Join(positions, ", "))
@@ -130,7 +133,7 @@ func (t *PartitionConsumer) idleError() error {
 // position.
 func (t *PartitionConsumer) printPartition(p kgo.FetchTopicPartition, w io.Writer) error {
 	for _, r := range p.Records {
-		if t.done() || t.StopAtEnd && r.Offset >= t.Ranges[r.Partition].End {
+		if t.done() || (t.StopAtEnd && r.Offset >= t.Ranges[r.Partition].End) {
 			return nil
 		}
 		t.positions[r.Partition] = r.Offset + 1

@@ -20,7 +20,9 @@ func fetchedPartition(err error, first int64, values ...string) kgo.FetchTopicPa
 
 func newTestConsumer(end int64) *PartitionConsumer {
 	text, _ := NewTextPrinter(nil)
-	return &PartitionConsumer{Topic: "t", Ranges: map[int32]OffsetRange{0: {0, end}}, Printer: text, positions: map[int32]int64{}}
+	return &PartitionConsumer{
+		Topic: "t", Ranges: map[int32]OffsetRange{0: {0, end}}, Printer: text, positions: map[int32]int64{},
+	}
 }
 
 func TestACorruptRecordIsReportedWithItsOffsetBehindThoseBeforeIt(t *testing.T) {
@@ -37,7 +39,8 @@ func TestACorruptRecordIsReportedWithItsOffsetBehindThoseBeforeIt(t *testing.T) 
 
 func TestCorruptMessageErrorsAreReported(t *testing.T) {
 	var corrupt *CorruptError
-	if err := newTestConsumer(9).printPartition(fetchedPartition(kerr.CorruptMessage, 0), nil); !errors.As(err, &corrupt) {
+	err := newTestConsumer(9).printPartition(fetchedPartition(kerr.CorruptMessage, 0), nil)
+	if !errors.As(err, &corrupt) {
 		t.Errorf("the error is %v", err)
 	}
 }
@@ -54,13 +57,15 @@ func TestNothingIsPrintedBeyondTheEndOrTheMost(t *testing.T) {
 	var out strings.Builder
 	end := newTestConsumer(2)
 	end.StopAtEnd = true
-	if err := end.printPartition(fetchedPartition(nil, 0, "a", "b", "c"), &out); err != nil || out.String() != "a\nb\n" || !end.done() {
+	if err := end.printPartition(fetchedPartition(nil, 0, "a", "b", "c"), &out); err != nil ||
+		out.String() != "a\nb\n" || !end.done() {
 		t.Errorf("printed %q, done %v, %v", out.String(), end.done(), err)
 	}
 	out.Reset()
 	limited := newTestConsumer(9)
 	limited.MaxRecords = 1
-	if err := limited.printPartition(fetchedPartition(errors.New("beyond"), 0, "a", "b"), &out); err != nil || out.String() != "a\n" || !limited.done() {
+	if err := limited.printPartition(fetchedPartition(errors.New("beyond"), 0, "a", "b"), &out); err != nil ||
+		out.String() != "a\n" || !limited.done() {
 		t.Errorf("printed %q, done %v, %v", out.String(), limited.done(), err)
 	}
 }
@@ -87,7 +92,8 @@ func controlAttrs() kgo.RecordAttrs {
 func TestAWaitInVainSaysWhereItIsStuck(t *testing.T) {
 	c := newTestConsumer(9)
 	c.StopAtEnd, c.positions = true, map[int32]int64{0: 4}
-	if err := c.idleError(); !errors.Is(err, ErrIdleTimeout) || !strings.Contains(err.Error(), "t-0 is at offset 4 of 9") {
+	err := c.idleError()
+	if !errors.Is(err, ErrIdleTimeout) || !strings.Contains(err.Error(), "t-0 is at offset 4 of 9") {
 		t.Errorf("the error is %v", err)
 	}
 }

@@ -33,7 +33,9 @@ type jsonRecord struct {
 
 // Print writes one record.
 func (JSONPrinter) Print(w io.Writer, r *kgo.Record) error {
-	out := jsonRecord{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, TSType: timestampType(r), TS: r.Timestamp.UnixMilli()}
+	out := jsonRecord{
+		Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, TSType: timestampType(r), TS: r.Timestamp.UnixMilli(),
+	}
 	out.Key, out.Key64 = textOrBase64(r.Key)
 	out.Payload, out.Payload64 = textOrBase64(r.Value)
 	for _, h := range r.Headers {

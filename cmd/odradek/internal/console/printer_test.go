@@ -34,9 +34,10 @@ func TestTextHasTheShapeOfKafkasConsoleConsumer(t *testing.T) {
 		"print.value=false print.key=true":                "k\n",
 		"print.offset=true key.separator=\\t\\t":          "Offset:7\t\tv\n",
 		all:                                               "CreateTime:1700000000123\tPartition:3\tOffset:7\ta:1,b:null\tk\tv\n",
-		all + "headers.separator=;":                       "CreateTime:1700000000123\tPartition:3\tOffset:7\ta:1;b:null\tk\tv\n",
-		"print.value=false":                               "",
-		"null.literal=- print.key=true":                   "k\tv\n",
+		all +
+			"headers.separator=;": "CreateTime:1700000000123\tPartition:3\tOffset:7\ta:1;b:null\tk\tv\n",
+		"print.value=false":             "",
+		"null.literal=- print.key=true": "k\tv\n",
 	} {
 		p, err := ParseProperties(strings.Fields(props))
 		if err != nil {
@@ -87,7 +88,8 @@ func TestJSONDistinguishesNullEmptyAndBinary(t *testing.T) {
 		"<&>":  `"key":null,"payload":"<&>"}`,
 		"\xff": `"key":null,"payload":null,"payload_base64":"/w=="}`,
 	} {
-		if got := printToString(t, JSONPrinter{}, &kgo.Record{Value: []byte(value)}); !strings.HasSuffix(got, want+"\n") {
+		got := printToString(t, JSONPrinter{}, &kgo.Record{Value: []byte(value)})
+		if !strings.HasSuffix(got, want+"\n") {
 			t.Errorf("%q: %s", value, got)
 		}
 	}

@@ -25,7 +25,8 @@ func ProduceAll(ctx context.Context, cl *kgo.Client, next func() (*kgo.Record, e
 	var readErr error
 	for ctx.Err() == nil && readErr == nil {
 		var r *kgo.Record
-		if r, readErr = next(); readErr == nil {
+		r, readErr = next()
+		if readErr == nil {
 			cl.Produce(ctx, r, done)
 		}
 	}

@@ -38,7 +38,8 @@ func (p Properties) apply(known map[string]any) error {
 		case *string:
 			*to = unescape.Replace(p[k])
 		default:
-			return fmt.Errorf("unknown property %s; known are %s", k, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+			return fmt.Errorf("unknown property %s; known are %s",
+				k, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
 		}
 	}
 	return nil

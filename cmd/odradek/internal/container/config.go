@@ -42,7 +42,8 @@ func Configure(environment []string, read ReadFile) (*Config, error) {
 	if err := errors.Join(err, v.completeListeners(), v.resolveSecrets(read)); err != nil {
 		return nil, err
 	}
-	if c.Overrides, err = v.properties(); err != nil {
+	c.Overrides, err = v.properties()
+	if err != nil {
 		return nil, err
 	}
 	if err := c.readFile(read); err != nil {
@@ -66,11 +67,13 @@ func (c *Config) readFile(read ReadFile) error {
 	}
 	if strings.TrimSpace(string(text)) == "" && len(c.Overrides) == 0 {
 		path = DefaultFile
-		if text, err = read(path); err != nil {
+		text, err = read(path)
+		if err != nil {
 			return fmt.Errorf("%w. Outside of the image, use \"odradek serve\"", err)
 		}
 	}
-	if c.File, err = config.Parse(string(text)); err != nil {
+	c.File, err = config.Parse(string(text))
+	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	return nil
@@ -81,7 +84,9 @@ func (c *Config) values() map[string]string { return config.Values(slices.Concat
 
 // hasAny reports whether one of the properties is set.
 func (c *Config) hasAny(keys ...string) bool {
-	return slices.ContainsFunc(slices.Concat(c.File, c.Overrides), func(s config.Setting) bool { return slices.Contains(keys, s.Key) })
+	return slices.ContainsFunc(slices.Concat(c.File, c.Overrides), func(s config.Setting) bool {
+		return slices.Contains(keys, s.Key)
+	})
 }
 
 var (

@@ -18,7 +18,9 @@ func (f files) read(path string) ([]byte, error) {
 	return []byte(text), nil
 }
 
-var exampleFiles = files{DefaultFile: "process.roles=broker", secretsDir + "/store": "", secretsDir + "/password": "s3cret\n"}
+var exampleFiles = files{
+	DefaultFile: "process.roles=broker", secretsDir + "/store": "", secretsDir + "/password": "s3cret\n",
+}
 
 const withTLS = "KAFKA_ADVERTISED_LISTENERS=SASL_SSL://a:1 "
 
@@ -33,7 +35,8 @@ func TestVariablesSetProperties(t *testing.T) {
 
 		{"KAFKA_NUM_PARTITIONS=3", "advertised.listeners", "PLAINTEXT://localhost:9092"},
 		{"KAFKA_LISTENERS=A://:1", "advertised.listeners", ""},
-		{"KAFKA_ADVERTISED_LISTENERS=A://a:1,B://[::1]:2,C://:3", "listeners", "A://0.0.0.0:1,B://0.0.0.0:2,C://0.0.0.0:3"},
+		{"KAFKA_ADVERTISED_LISTENERS=A://a:1,B://[::1]:2,C://:3", "listeners",
+			"A://0.0.0.0:1,B://0.0.0.0:2,C://0.0.0.0:3"},
 
 		{"", "odradek.http.address", ":9404"},
 		{"KAFKA_ODRADEK_HTTP_ADDRESS=", "odradek.http.address", ""},
@@ -52,8 +55,10 @@ func TestVariablesSetProperties(t *testing.T) {
 		{withTLS + "KAFKA_SSL_KEYSTORE_CREDENTIALS=password", "ssl.keystore.password", "s3cret"},
 		{withTLS + "KAFKA_SSL_KEY_CREDENTIALS=password", "ssl.key.password", "s3cret"},
 		{withTLS + "KAFKA_SSL_TRUSTSTORE_FILENAME=store", "ssl.truststore.location", ""},
-		{withTLS + "KAFKA_SSL_TRUSTSTORE_FILENAME=store KAFKA_SSL_CLIENT_AUTH=required", "ssl.truststore.location", "/etc/kafka/secrets/store"},
-		{withTLS + "KAFKA_SSL_TRUSTSTORE_CREDENTIALS=password KAFKA_SSL_CLIENT_AUTH=requested", "ssl.truststore.password", "s3cret"},
+		{withTLS + "KAFKA_SSL_TRUSTSTORE_FILENAME=store KAFKA_SSL_CLIENT_AUTH=required", "ssl.truststore.location",
+			"/etc/kafka/secrets/store"},
+		{withTLS + "KAFKA_SSL_TRUSTSTORE_CREDENTIALS=password KAFKA_SSL_CLIENT_AUTH=requested",
+			"ssl.truststore.password", "s3cret"},
 		{"KAFKA_SSL_KEYSTORE_FILENAME=missing", "ssl.keystore.location", ""},
 	} {
 		c, err := Configure(strings.Fields(x.environment), exampleFiles.read)

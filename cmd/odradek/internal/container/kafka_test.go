@@ -38,7 +38,9 @@ func TestPropertiesMatchThoseOfKafkasWrapper(t *testing.T) {
 			c, err := Configure(environment, given.read)
 			must(t, err)
 			want, got := parse(t, string(final.Data)), parse(t, c.Text())
-			for _, own := range []string{"cluster.id", "log.dirs", "odradek.http.address", "odradek.log.level", "odradek.loggers"} {
+			for _, own := range []string{
+				"cluster.id", "log.dirs", "odradek.http.address", "odradek.log.level", "odradek.loggers",
+			} {
 				if _, inKafka := want[own]; !inKafka {
 					delete(got, own)
 				}
@@ -52,7 +54,8 @@ func TestPropertiesMatchThoseOfKafkasWrapper(t *testing.T) {
 
 func inputsOf(golden *txtar.Archive) (environment []string, given files) {
 	for line := range strings.Lines(string(golden.Comment)) {
-		if line = strings.TrimSuffix(line, "\n"); strings.HasPrefix(line, " ") {
+		line = strings.TrimSuffix(line, "\n")
+		if strings.HasPrefix(line, " ") {
 			environment[len(environment)-1] += "\n" + line
 		} else {
 			environment = append(environment, line)

@@ -28,7 +28,8 @@ func (c *Config) addLogLevels(v variables) {
 func (c *Config) checkLevel(variable, level string) bool {
 	valid := slices.Contains(env.LevelNames, strings.ToUpper(strings.TrimSpace(level)))
 	if !valid {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("%s: the level %q is ignored. Use one of %s", variable, level, strings.Join(env.LevelNames, ", ")))
+		c.Warnings = append(c.Warnings, fmt.Sprintf("%s: the level %q is ignored. Use one of %s",
+			variable, level, strings.Join(env.LevelNames, ", ")))
 	}
 	return valid
 }

@@ -42,7 +42,8 @@ func (v variables) completeListeners() error {
 	isOnlyController := v["KAFKA_PROCESS_ROLES"] == "controller"
 	switch {
 	case isOnlyController && advertised != "":
-		return errors.New("KAFKA_ADVERTISED_LISTENERS is set on a node that is only a controller: remove it, or add broker to KAFKA_PROCESS_ROLES")
+		return errors.New("KAFKA_ADVERTISED_LISTENERS is set on a node that is only a controller: remove it, " +
+			"or add broker to KAFKA_PROCESS_ROLES")
 	case isOnlyController:
 		delete(v, "KAFKA_ADVERTISED_LISTENERS")
 	case advertised != "" && v["KAFKA_LISTENERS"] == "":
@@ -64,7 +65,8 @@ func (v variables) properties() (all []config.Setting, _ error) {
 		}
 		settings, err := config.Parse(underscores.Replace(strings.ToLower(rest)) + "=" + v[name])
 		if err != nil {
-			return nil, fmt.Errorf(`%s: \u needs four hexadecimal digits. Write \\ for a backslash`, name) // err may show a password
+			// err may show a password
+			return nil, fmt.Errorf(`%s: \u needs four hexadecimal digits. Write \\ for a backslash`, name)
 		}
 		for _, s := range settings {
 			all = append(all, config.Setting{Key: s.Key, Value: s.Value})

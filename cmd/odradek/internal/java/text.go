@@ -35,14 +35,16 @@ func ParseInts(list, separator string) (all []int32, _ error) {
 func ParseUUID(text string) (id [16]byte, _ error) {
 	const longest = 24
 	if len(text) > longest {
-		return id, InputError("Input string with prefix `" + text[:longest] + "` is too long to be decoded as a base64 UUID")
+		return id, InputError("Input string with prefix `" + text[:longest] +
+			"` is too long to be decoded as a base64 UUID")
 	}
 	b, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))
 	if err != nil {
 		return id, InputError("Input string `" + text + "` is not a base64-encoded UUID")
 	}
 	if len(b) != len(id) {
-		return id, InputError(fmt.Sprintf("Input string `%s` decoded as %d bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID", text, len(b)))
+		return id, InputError(fmt.Sprintf("Input string `%s` decoded as %d bytes, "+
+			"which is not equal to the expected 16 bytes of a base64-encoded UUID", text, len(b)))
 	}
 	return [16]byte(b), nil
 }
@@ -53,7 +55,7 @@ func FormatFloat(x float64, bits int) string {
 	switch {
 	case math.IsNaN(x) || math.IsInf(x, 0):
 		return strings.NewReplacer("+", "", "Inf", "Infinity").Replace(fmt.Sprint(x))
-	case size == 0 || size >= 1e-3 && size < 1e7:
+	case size == 0 || (size >= 1e-3 && size < 1e7):
 		return withFraction(strconv.FormatFloat(x, 'f', -1, bits))
 	}
 	digits, exponent, _ := strings.Cut(strconv.FormatFloat(x, 'e', -1, bits), "e")

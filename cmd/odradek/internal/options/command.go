@@ -44,7 +44,8 @@ var builtIn = map[Syntax]string{
 
 func (c *Command) options(s Syntax) (all []option) {
 	for row := range strings.Lines(c.Table + "\n" + builtIn[s]) {
-		if row = strings.TrimSpace(row); row != "" {
+		row = strings.TrimSpace(row)
+		if row != "" {
 			all = append(all, parseRow(row))
 		}
 	}
@@ -64,7 +65,9 @@ func parseRow(row string) option {
 		case word[0] == '-':
 			o.short = word[1:]
 		default:
-			o.kind, o.hasOptionalValue, o.hasManyValues = strings.Trim(word, "[<>]."), word[0] == '[', strings.HasSuffix(word, "...")
+			o.kind = strings.Trim(word, "[<>].")
+			o.hasOptionalValue = word[0] == '['
+			o.hasManyValues = strings.HasSuffix(word, "...")
 		}
 	}
 	return o

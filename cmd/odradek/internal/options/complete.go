@@ -14,7 +14,8 @@ func (c *Command) Complete(s Syntax, before []string, prefix string) []string {
 			return sub.Complete(s, before[i+1:], prefix)
 		}
 		if o, _ := find(own, strings.TrimLeft(before[i], "-")); o.kind != "" && !o.hasOptionalValue {
-			if i++; i == len(before) {
+			i++
+			if i == len(before) {
 				return withPrefix(prefix, o.choices())
 			}
 		}
@@ -31,5 +32,7 @@ func longNames(all []option) (names []string) {
 
 // withPrefix returns the names that begin with prefix, sorted.
 func withPrefix(prefix string, names []string) []string {
-	return slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return !strings.HasPrefix(name, prefix) })
+	return slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool {
+		return !strings.HasPrefix(name, prefix)
+	})
 }

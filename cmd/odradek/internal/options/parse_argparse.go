@@ -11,7 +11,8 @@ func (v *Values) parseArgparse(c *Command, args []string) (err error) {
 	own := c.options(Argparse)
 	v.Command, v.known = c, append(v.known, own...)
 	for len(args) > 0 && !startsWithValue(args) {
-		if args, err = v.takeArgparse(own, args[0], args[1:]); err != nil || v.Has("help", "version") {
+		args, err = v.takeArgparse(own, args[0], args[1:])
+		if err != nil || v.Has("help", "version") {
 			return err
 		}
 	}

@@ -53,7 +53,9 @@ func number(text string) int {
 
 func parseLayouts(text string) map[string]*layout {
 	all := map[string]*layout{}
-	lines := slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	lines := slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool {
+		return line == "" || line[0] == '#'
+	})
 	for len(lines) > 0 {
 		words := strings.Fields(lines[0])
 		l := &layout{name: words[1], versions: parseVersions(words[2]), flexible: parseVersions(words[3])}
@@ -67,7 +69,13 @@ func parseLayouts(text string) map[string]*layout {
 func parseFields(lines []string, indentation string) (all []field, rest []string) {
 	for len(lines) > 0 && strings.HasPrefix(lines[0], indentation) {
 		words := strings.Fields(lines[0])
-		f := field{name: words[0], kind: words[1], versions: parseVersions(words[2]), tag: -1, isNullable: slices.Contains(words, "nullable")}
+		f := field{
+			name:       words[0],
+			kind:       words[1],
+			versions:   parseVersions(words[2]),
+			tag:        -1,
+			isNullable: slices.Contains(words, "nullable"),
+		}
 		if len(words) > 3 {
 			f.tag = number(strings.TrimPrefix(words[3], "tag="))
 		}

@@ -29,7 +29,8 @@ func (m Message) decode(id string, r kbin.Reader) (Message, error) {
 		return m, fmt.Errorf("%s has no version %d", l.name, m.Version)
 	}
 	d := decoder{r, m.Version, l.flexible.contains(m.Version)}
-	if m.Name, m.Data = l.name, d.object(l.fields); !d.Ok() {
+	m.Name, m.Data = l.name, d.object(l.fields)
+	if !d.Ok() {
 		return m, fmt.Errorf("%s is cut off", l.name)
 	}
 	return m, nil
@@ -55,7 +56,8 @@ const (
 func (l Log) Decode(key, value []byte) (k, v Message, err error) {
 	r := kbin.Reader{Src: key}
 	k.Type = r.Int16()
-	if k, err = k.decode(fmt.Sprintf("%s/key/%d", l, k.Type), r); err == nil && value != nil {
+	k, err = k.decode(fmt.Sprintf("%s/key/%d", l, k.Type), r)
+	if err == nil && value != nil {
 		v, err = decodeVersioned(fmt.Sprintf("%s/value/%d", l, k.Type), value)
 	}
 	return k, v, err
@@ -80,7 +82,10 @@ func Control(controlType int16, value []byte) (Message, error) {
 // Expand makes a value of a coordinator easier to read: it names the state of a transaction, and decodes
 // subscriptions and assignments of a classic consumer group.
 func (m Message) Expand() {
-	states := []string{"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead", "PrepareEpochFence"}
+	states := []string{
+		"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead",
+		"PrepareEpochFence",
+	}
 	if state, ok := (*m.Data.Field("transactionStatus")).(int8); ok && uint(state) < uint(len(states)) {
 		*m.Data.Field("transactionStatus") = states[state]
 	}

@@ -12,7 +12,8 @@ import (
 )
 
 var aclsTool = Tool{
-	Command: options.Command{Name: "kafka-acls", Summary: "Manage access control lists.", Table: connectionOptions + controllerOption + `
+	Command: options.Command{
+		Name: "kafka-acls", Summary: "Manage access control lists.", Table: connectionOptions + controllerOption + `
 	--list                                    Print ACLs.
 	--add                                     Create ACLs.
 	--remove                                  Delete ACLs.
@@ -32,7 +33,8 @@ var aclsTool = Tool{
 	--principal [<User:name>] repeatable      List only the ACLs of this principal.
 	--producer                                The operations that a producer needs.
 	--idempotent                              With --producer: also IdempotentWrite on the cluster.
-	--consumer                                The operations that a consumer needs.`},
+	--consumer                                The operations that a consumer needs.`,
+	},
 	check: checkACLsOptions,
 	run:   withAdmin(actions{"list": listACLs, "add": addACLs, "remove": removeACLs}.byOption),
 	report: func(c *call, err error) int {
@@ -43,25 +45,33 @@ var aclsTool = Tool{
 
 func checkACLsOptions(c *call) error {
 	return cmp.Or(
-		usageIf(c.Count("bootstrap-server", "bootstrap-controller") == 2, "Only one of --bootstrap-server or --bootstrap-controller must be specified"),
-		usageIf(!c.Has("bootstrap-server", "bootstrap-controller"), "One of --bootstrap-server or --bootstrap-controller must be specified"),
-		usageIf(c.Count("list", "add", "remove") != 1, "Command must include exactly one action: --list, --add, --remove. "),
+		usageIf(c.Count("bootstrap-server", "bootstrap-controller") == 2,
+			"Only one of --bootstrap-server or --bootstrap-controller must be specified"),
+		usageIf(!c.Has("bootstrap-server", "bootstrap-controller"),
+			"One of --bootstrap-server or --bootstrap-controller must be specified"),
+		usageIf(c.Count("list", "add", "remove") != 1,
+			"Command must include exactly one action: --list, --add, --remove. "),
 		c.Exclude("list", "producer", "consumer", "allow-host", "allow-principal", "deny-host", "deny-principal"),
 		c.Exclude("producer", "operation", "deny-principal", "deny-host"),
 		c.Exclude("consumer", "operation", "deny-principal", "deny-host"),
 		usageIf(c.Has("principal") && !c.Has("list"), "The --principal option is only available if --list is set"),
 		usageIf(c.Has("producer") && !c.Has("topic"), "With --producer you must specify a --topic"),
-		usageIf(c.Has("idempotent") && !c.Has("producer"), "The --idempotent option is only available if --producer is set"),
-		usageIf(c.Has("consumer") && (c.Count("topic", "group") < 2 || !c.Has("producer") && c.Has("cluster", "transactional-id")),
-			"With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified."))
+		usageIf(c.Has("idempotent") && !c.Has("producer"),
+			"The --idempotent option is only available if --producer is set"),
+		usageIf(c.Has("consumer") &&
+			(c.Count("topic", "group") < 2 || (!c.Has("producer") && c.Has("cluster", "transactional-id"))),
+			"With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id "+
+				"option should be specified."))
 }
 
 // fetchACLs returns the ACLs of the resources that match one of the filters.
 func fetchACLs(c *call, filters ...aclResource) (aclSet, error) {
 	all := aclSet{}
 	return all, untilError(filters, func(f aclResource) error {
-		req := kmsg.DescribeACLsRequest{ResourceType: f.kind, ResourceName: choose(f.kind == kmsg.ACLResourceTypeAny, nil, &f.name),
-			ResourcePatternType: f.pattern, Operation: kmsg.ACLOperationAny, PermissionType: kmsg.ACLPermissionTypeAny}
+		req := kmsg.DescribeACLsRequest{
+			ResourceType: f.kind, ResourceName: choose(f.kind == kmsg.ACLResourceTypeAny, nil, &f.name),
+			ResourcePatternType: f.pattern, Operation: kmsg.ACLOperationAny, PermissionType: kmsg.ACLPermissionTypeAny,
+		}
 		resp, err := req.RequestWith(c.admin.Context(), c.admin)
 		if err == nil {
 			all.addResponse(resp)
@@ -92,7 +102,8 @@ func listACLs(c *call) error {
 // printACLs prints the ACLs of one principal, or of all for "".
 func printACLs(c *call, all aclSet, principal string) {
 	for _, r := range all.resources() {
-		if entries := filtered(all[r], func(e aclEntry) bool { return principal == "" || e.principal == principal }); len(entries) > 0 {
+		entries := filtered(all[r], func(e aclEntry) bool { return principal == "" || e.principal == principal })
+		if len(entries) > 0 {
 			c.printf("Current ACLs for resource `%s`:\n%s\n", r, formatEntries(entries))
 		}
 	}
@@ -102,8 +113,10 @@ func addACLs(c *call) error {
 	all, err := requestedACLs(c)
 	pattern := patternType(c)
 	if err := cmp.Or(
-		usageIf(pattern == kmsg.ACLResourcePatternTypeAny || pattern == kmsg.ACLResourcePatternTypeMatch, "A '--resource-pattern-type' value of '%s' is not valid when adding acls.", pattern),
-		err, usageIf(!c.Has("allow-principal", "deny-principal"), "You must specify one of: --allow-principal, --deny-principal when trying to add ACLs."),
+		usageIf(pattern == kmsg.ACLResourcePatternTypeAny || pattern == kmsg.ACLResourcePatternTypeMatch,
+			"A '--resource-pattern-type' value of '%s' is not valid when adding acls.", pattern),
+		err, usageIf(!c.Has("allow-principal", "deny-principal"),
+			"You must specify one of: --allow-principal, --deny-principal when trying to add ACLs."),
 	); err != nil {
 		return err
 	}
@@ -121,8 +134,10 @@ func addEntries(c *call, r aclResource, entries []aclEntry) error {
 	}
 	c.printf("Adding ACLs for resource `%s`: \n %s\n", r, formatEntries(added))
 	return c.admin.Do(&kmsg.CreateACLsRequest{Creations: mapped(added, func(e aclEntry) kmsg.CreateACLsRequestCreation {
-		return kmsg.CreateACLsRequestCreation{ResourceType: r.kind, ResourceName: r.name, ResourcePatternType: r.pattern,
-			Principal: e.principal, Host: e.host, Operation: e.operation, PermissionType: e.permission}
+		return kmsg.CreateACLsRequestCreation{
+			ResourceType: r.kind, ResourceName: r.name, ResourcePatternType: r.pattern,
+			Principal: e.principal, Host: e.host, Operation: e.operation, PermissionType: e.permission,
+		}
 	})})
 }
 
@@ -147,7 +162,8 @@ func removalPrompt(r aclResource, entries []aclEntry) string {
 	if len(entries) == 0 {
 		return fmt.Sprintf("Are you sure you want to delete all ACLs for resource filter `%s`? (y/n)", r)
 	}
-	return fmt.Sprintf("Are you sure you want to remove ACLs: \n %s from resource filter `%s`? (y/n)", formatEntries(entries), r)
+	return fmt.Sprintf("Are you sure you want to remove ACLs: \n %s from resource filter `%s`? (y/n)",
+		formatEntries(entries), r)
 }
 
 // removeEntries deletes all ACLs of the resource if no entries are given.

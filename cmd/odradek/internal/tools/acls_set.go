@@ -44,7 +44,8 @@ func parseOperation(name string) kmsg.ACLOperation {
 }
 
 func (e aclEntry) String() string {
-	return fmt.Sprintf("(principal=%s, host=%s, operation=%s, permissionType=%s)", e.principal, e.host, operationName(e.operation), e.permission)
+	return fmt.Sprintf("(principal=%s, host=%s, operation=%s, permissionType=%s)",
+		e.principal, e.host, operationName(e.operation), e.permission)
 }
 
 // formatEntries returns sorted lines. The order of Kafka's tool changes from one run to the next.
@@ -72,10 +73,16 @@ func (s aclSet) addResponse(resp *kmsg.DescribeACLsResponse) {
 
 // aclResourceTypes has the option of each type, and its operations: all, and those of --producer and --consumer.
 var aclResourceTypes = map[kmsg.ACLResourceType]struct{ option, supported, producer, consumer string }{
-	kmsg.ACLResourceTypeTopic:           {"topic", "READ, WRITE, CREATE, DESCRIBE, DELETE, ALTER, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL", "WRITE, DESCRIBE, CREATE", "READ, DESCRIBE"},
-	kmsg.ACLResourceTypeGroup:           {"group", "READ, DESCRIBE, DELETE, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL", "", "READ"},
-	kmsg.ACLResourceTypeCluster:         {"cluster", "CREATE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, ALTER, DESCRIBE, ALL", "", ""},
-	kmsg.ACLResourceTypeTransactionalId: {"transactional-id", "DESCRIBE, WRITE, TWO_PHASE_COMMIT, ALL", "WRITE, DESCRIBE", ""},
+	kmsg.ACLResourceTypeTopic: {
+		"topic", "READ, WRITE, CREATE, DESCRIBE, DELETE, ALTER, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL",
+		"WRITE, DESCRIBE, CREATE", "READ, DESCRIBE",
+	},
+	kmsg.ACLResourceTypeGroup: {"group", "READ, DESCRIBE, DELETE, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL",
+		"", "READ"},
+	kmsg.ACLResourceTypeCluster: {"cluster",
+		"CREATE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, ALTER, DESCRIBE, ALL", "", ""},
+	kmsg.ACLResourceTypeTransactionalId: {"transactional-id", "DESCRIBE, WRITE, TWO_PHASE_COMMIT, ALL",
+		"WRITE, DESCRIBE", ""},
 	kmsg.ACLResourceTypeDelegationToken: {"delegation-token", "DESCRIBE, ALL", "", ""},
 	kmsg.ACLResourceTypeUser:            {"user-principal", "CREATE_TOKENS, DESCRIBE_TOKENS, ALL", "", ""},
 }
@@ -96,7 +103,7 @@ func namedResources(c *call) (all []aclResource) {
 			all = append(all, aclResource{kind, name, patternType(c)})
 		}
 	}
-	if c.Has("idempotent") || c.Has("cluster") && patternType(c) == kmsg.ACLResourcePatternTypeLiteral {
+	if c.Has("idempotent") || (c.Has("cluster") && patternType(c) == kmsg.ACLResourcePatternTypeLiteral) {
 		all = append(all, aclResource{kmsg.ACLResourceTypeCluster, "kafka-cluster", kmsg.ACLResourcePatternTypeLiteral})
 	}
 	return all
@@ -108,14 +115,16 @@ func requestedACLs(c *call) (aclSet, error) {
 	for _, r := range namedResources(c) {
 		supported := aclResourceTypes[r.kind].supported
 		for _, op := range distinct(mapped(requestedOperations(c, r.kind), parseOperation)) {
-			all[r] = slices.Concat(all[r], requestedEntries(c, op, kmsg.ACLPermissionTypeAllow), requestedEntries(c, op, kmsg.ACLPermissionTypeDeny))
+			all[r] = slices.Concat(all[r], requestedEntries(c, op, kmsg.ACLPermissionTypeAllow),
+				requestedEntries(c, op, kmsg.ACLPermissionTypeDeny))
 			if len(all[r]) > 0 && !slices.Contains(splitList(supported), operationName(op)) {
 				return nil, options.Usagef("ResourceType %s only supports operations [%s]", r.kind, supported)
 			}
 		}
 	}
 	return all, cmp.Or(checkPrincipals(c),
-		usageIf(len(all) == 0, "You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>"))
+		usageIf(len(all) == 0, "You must provide at least one resource: "+
+			"--topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>"))
 }
 
 func requestedOperations(c *call, kind kmsg.ACLResourceType) []string {
@@ -139,7 +148,9 @@ func requestedEntries(c *call, op kmsg.ACLOperation, permission kmsg.ACLPermissi
 }
 
 func checkPrincipals(c *call) error {
-	return untilError(slices.Concat(c.All("principal"), c.All("allow-principal"), c.All("deny-principal")), func(principal string) error {
-		return failIf(!strings.Contains(principal, ":"), "expected a string in format principalType:principalName but got %s", principal)
-	})
+	return untilError(slices.Concat(c.All("principal"), c.All("allow-principal"), c.All("deny-principal")),
+		func(principal string) error {
+			return failIf(!strings.Contains(principal, ":"),
+				"expected a string in format principalType:principalName but got %s", principal)
+		})
 }

@@ -14,14 +14,20 @@ import (
 )
 
 var brokerAPIVersionsTool = Tool{
-	Command: options.Command{Name: "kafka-broker-api-versions", Summary: "Print the versions of the protocol that each broker supports.", Table: connectionOptions},
-	check:   func(c *call) error { return c.Require("bootstrap-server") },
+	Command: options.Command{
+		Name:    "kafka-broker-api-versions",
+		Summary: "Print the versions of the protocol that each broker supports.",
+		Table:   connectionOptions,
+	},
+	check: func(c *call) error { return c.Require("bootstrap-server") },
 	run: withAdmin(printAPIVersions, func(_ *call, cfg *client.Config) { // health checks expect a quick failure
-		cfg.NoWait, cfg.Properties["default.api.timeout.ms"] = true, cmp.Or(cfg.Properties["request.timeout.ms"], "5000")
+		cfg.NoWait, cfg.Properties["default.api.timeout.ms"] =
+			true, cmp.Or(cfg.Properties["request.timeout.ms"], "5000")
 	}),
 	report: func(c *call, err error) int {
 		if isType[*net.OpError](err) {
-			err = failf("Request METADATA failed on brokers [%s (id: -1 rack: null isFenced: false)]", c.Text("bootstrap-server"))
+			err = failf("Request METADATA failed on brokers [%s (id: -1 rack: null isFenced: false)]",
+				c.Text("bootstrap-server"))
 		}
 		return c.fail(err)
 	},
@@ -61,5 +67,7 @@ func formatAPIs(supported []kmsg.ApiVersionsResponseApiKey) []string {
 			versions[api.ApiKey] += fmt.Sprintf(" [usable: %d]", min(api.MaxVersion, req.MaxVersion()))
 		}
 	}
-	return mapped(sortedKeys(versions), func(key int16) string { return fmt.Sprintf("%s(%d): %s", java.APIName(key), key, versions[key]) })
+	return mapped(sortedKeys(versions), func(key int16) string {
+		return fmt.Sprintf("%s(%d): %s", java.APIName(key), key, versions[key])
+	})
 }

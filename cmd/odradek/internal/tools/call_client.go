@@ -45,7 +45,8 @@ func (c *call) clientConfig() (*client.Config, error) {
 		return nil, err
 	}
 	if c.Has("bootstrap-server", "bootstrap-controller") {
-		all["bootstrap.servers"], all["bootstrap.controllers"] = c.Text("bootstrap-server"), c.Text("bootstrap-controller")
+		all["bootstrap.servers"] = c.Text("bootstrap-server")
+		all["bootstrap.controllers"] = c.Text("bootstrap-controller")
 	}
 	cfg := &client.Config{Properties: all, Warn: func(text string) { c.logf("WARN", "%s", text) }}
 	return cfg, cfg.ResolveSecrets()
@@ -61,7 +62,8 @@ func withAdmin(action func(*call) error, adjustments ...func(*call, *client.Conf
 		for _, adjust := range adjustments {
 			adjust(c, cfg)
 		}
-		if c.admin, err = cfg.DialAdmin(c.ctx); err != nil {
+		c.admin, err = cfg.DialAdmin(c.ctx)
+		if err != nil {
 			return err
 		}
 		defer c.admin.Close()
@@ -73,7 +75,8 @@ func withAdmin(action func(*call) error, adjustments ...func(*call, *client.Conf
 func (c *call) checkBootstrapPorts() error {
 	servers := c.Text("bootstrap-server")
 	return cmp.Or(usageIf(servers == "", "Error while validating the bootstrap address\n"),
-		usageIf(!regexp.MustCompile(`^([^,]*:\d+(,|$))+$`).MatchString(servers), "Please provide valid host:port like host1:9091,host2:9092\n"))
+		usageIf(!regexp.MustCompile(`^([^,]*:\d+(,|$))+$`).MatchString(servers),
+			"Please provide valid host:port like host1:9091,host2:9092\n"))
 }
 
 // partition returns the partition of --topic and --partition.
@@ -111,7 +114,9 @@ func withConfig(id string, action func(*call, *client.Config) error) func(*call)
 }
 
 // pollWithin is Consumer.Poll with a timeout. A negative one is unlimited.
-func (c *call) pollWithin(consumer *client.Consumer, timeout time.Duration, limit int, handle func([]*kgo.Record) error) error {
+func (c *call) pollWithin(
+	consumer *client.Consumer, timeout time.Duration, limit int, handle func([]*kgo.Record) error,
+) error {
 	ctx, cancel := context.WithTimeout(c.ctx, choose(timeout < 0, math.MaxInt64, timeout))
 	defer cancel()
 	return consumer.Poll(ctx, limit, handle)

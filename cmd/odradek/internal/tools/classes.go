@@ -15,7 +15,8 @@ func builtInClass[T any](class string, table map[string]T) (T, error) {
 	name := class[strings.LastIndexAny(class, ".$")+1:]
 	found, ok := table[name]
 	isKafkas := name == class || strings.HasPrefix(strings.TrimPrefix(class, "org.apache."), "kafka.")
-	return found, failIf(!ok || !isKafkas, "The Java class %s is not available. Use one of Kafka's: %s", class, join(sortedKeys(table), ", "))
+	return found, failIf(!ok || !isKafkas, "The Java class %s is not available. Use one of Kafka's: %s",
+		class, join(sortedKeys(table), ", "))
 }
 
 // deserializer returns the text for a key, value or header that is not null.
@@ -36,7 +37,10 @@ var deserializers = map[string]deserializer{
 
 // decoders are those of kafka-dump-log.
 var decoders = map[string]deserializer{
-	"DefaultDecoder": keepBytes, "StringDecoder": decodeString, "IntegerDecoder": decodeNumber[int32], "LongDecoder": decodeNumber[int64],
+	"DefaultDecoder": keepBytes,
+	"StringDecoder":  decodeString,
+	"IntegerDecoder": decodeNumber[int32],
+	"LongDecoder":    decodeNumber[int64],
 }
 
 // apply keeps null.

@@ -14,17 +14,26 @@ import (
 )
 
 var clusterTool = Tool{
-	Command: options.Command{Name: "kafka-cluster", Summary: "Print the id and the nodes of a cluster, and unregister nodes.", Subcommands: []*options.Command{
-		clusterSubcommand("cluster-id", "Print the id of the cluster.", ""),
-		clusterSubcommand("unregister", "Remove a broker that has stopped for good.", "--id -i <int> required  The broker."),
-		clusterSubcommand("unregister-controller", "Remove a controller that has stopped for good.", "--id -i <int> required  The controller."),
-		clusterSubcommand("list-endpoints", "Print the addresses of brokers or controllers.", "--include-fenced-brokers  Also print brokers that are not in service."),
-		clusterSubcommand("api-versions", "Print the versions of the protocol that each node supports.", ""),
-	}},
+	Command: options.Command{
+		Name:    "kafka-cluster",
+		Summary: "Print the id and the nodes of a cluster, and unregister nodes.",
+		Subcommands: []*options.Command{
+			clusterSubcommand("cluster-id", "Print the id of the cluster.", ""),
+			clusterSubcommand("unregister", "Remove a broker that has stopped for good.",
+				"--id -i <int> required  The broker."),
+			clusterSubcommand("unregister-controller", "Remove a controller that has stopped for good.",
+				"--id -i <int> required  The controller."),
+			clusterSubcommand("list-endpoints", "Print the addresses of brokers or controllers.",
+				"--include-fenced-brokers  Also print brokers that are not in service."),
+			clusterSubcommand("api-versions", "Print the versions of the protocol that each node supports.", ""),
+		},
+	},
 	Syntax: options.Argparse,
 	check:  checkClusterOptions,
-	run: withAdmin(actions{"cluster-id": printClusterID, "unregister": unregisterBroker, "unregister-controller": unregisterController,
-		"list-endpoints": listEndpoints, "api-versions": printAPIVersions}.bySubcommand),
+	run: withAdmin(actions{
+		"cluster-id": printClusterID, "unregister": unregisterBroker, "unregister-controller": unregisterController,
+		"list-endpoints": listEndpoints, "api-versions": printAPIVersions,
+	}.bySubcommand),
 }
 
 var bootstrapChoice = []string{"bootstrap-server", "bootstrap-controller"}
@@ -42,7 +51,8 @@ func checkClusterOptions(c *call) error {
 		return failf("--config and --command-config cannot be specified together.")
 	}
 	c.replaceDeprecated(hasBeenDeprecated, "config", "command-config")
-	return failIf(c.Count("include-fenced-brokers", "bootstrap-controller") == 2, "The option --include-fenced-brokers is only supported with --bootstrap-server option")
+	return failIf(c.Count("include-fenced-brokers", "bootstrap-controller") == 2,
+		"The option --include-fenced-brokers is only supported with --bootstrap-server option")
 }
 
 func printClusterID(c *call) error {
@@ -80,9 +90,11 @@ func listEndpoints(c *call) error {
 	var rows [][]string
 	for _, n := range resp.Brokers {
 		rackWidth = max(rackWidth, len(emptyIfNil(n.Rack)))
-		rows = append(rows, console.Row(n.NodeID, n.Host, n.Port, java.OrNull(n.Rack), choose(n.IsFenced, "fenced", "unfenced"), choose(areBrokers, "broker", "controller")))
+		rows = append(rows, console.Row(n.NodeID, n.Host, n.Port, java.OrNull(n.Rack),
+			choose(n.IsFenced, "fenced", "unfenced"), choose(areBrokers, "broker", "controller")))
 	}
-	c.println(formatColumns(rows, fixed("ID", 10), growing("HOST", 0), fixed("PORT", 10), fixed("RACK", cmp.Or(rackWidth, 10)),
+	c.println(formatColumns(rows, fixed("ID", 10), growing("HOST", 0), fixed("PORT", 10),
+		fixed("RACK", cmp.Or(rackWidth, 10)),
 		fixed("STATE", 10).onlyIf(areBrokers), fixed("ENDPOINT_TYPE", 15)))
 	return nil
 }

@@ -14,8 +14,11 @@ import (
 
 // configResources are the entity types that DescribeConfigs knows. The others have quotas.
 var configResources = map[string]kmsg.ConfigResourceType{
-	"topics": kmsg.ConfigResourceTypeTopic, "brokers": kmsg.ConfigResourceTypeBroker, "broker-loggers": kmsg.ConfigResourceTypeBrokerLogger,
-	"client-metrics": kmsg.ConfigResourceTypeClientMetrics, "groups": kmsg.ConfigResourceTypeGroupConfig,
+	"topics":         kmsg.ConfigResourceTypeTopic,
+	"brokers":        kmsg.ConfigResourceTypeBroker,
+	"broker-loggers": kmsg.ConfigResourceTypeBrokerLogger,
+	"client-metrics": kmsg.ConfigResourceTypeClientMetrics,
+	"groups":         kmsg.ConfigResourceTypeGroupConfig,
 }
 
 func describeConfigs(c *call) error {
@@ -53,7 +56,8 @@ func existingEntities(c *call, e entity) ([]string, error) {
 		all, err := selectGroups(c, anyGroup)
 		names := mapped(all, groupName)
 		configured, listErr := configuredEntities(c, e)
-		return append(names, without(configured, names...)...), cmp.Or(err, ignore(listErr, kerr.UnsupportedVersion, kerr.ClusterAuthorizationFailed))
+		return append(names, without(configured, names...)...),
+			cmp.Or(err, ignore(listErr, kerr.UnsupportedVersion, kerr.ClusterAuthorizationFailed))
 	}
 	ids, err := c.admin.NodeIDs()
 	return append(texts(ids), ""), err
@@ -65,7 +69,9 @@ func configuredEntities(c *call, e entity) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mapped(resp.ConfigResources, func(r kmsg.ListConfigResourcesResponseConfigResource) string { return r.Name }), nil
+	return mapped(resp.ConfigResources, func(r kmsg.ListConfigResourcesResponseConfigResource) string {
+		return r.Name
+	}), nil
 }
 
 func printConfigs(c *call, e entity, name string) error {
@@ -78,20 +84,25 @@ func printConfigs(c *call, e entity, name string) error {
 	slices.SortFunc(all, func(a, b admin.ConfigEntry) int { return cmp.Compare(a.Name, b.Name) })
 	for _, entry := range all {
 		if c.Has("all") || name == "" || sourceName(entry.Source) == dynamicSources[e.types[0]] {
-			c.printf("  %s=%s sensitive=%t synonyms={%s}\n", entry.Name, java.OrNull(entry.Value), entry.IsSensitive, join(mapped(entry.ConfigSynonyms, formatSynonym), ", "))
+			c.printf("  %s=%s sensitive=%t synonyms={%s}\n", entry.Name, java.OrNull(entry.Value), entry.IsSensitive,
+				join(mapped(entry.ConfigSynonyms, formatSynonym), ", "))
 		}
 	}
 	return err
 }
 
 var dynamicSources = map[string]string{
-	"topics": "DYNAMIC_TOPIC_CONFIG", "brokers": "DYNAMIC_BROKER_CONFIG", "broker-loggers": "DYNAMIC_BROKER_LOGGER_CONFIG",
-	"client-metrics": "DYNAMIC_CLIENT_METRICS_CONFIG", "groups": "DYNAMIC_GROUP_CONFIG",
+	"topics":         "DYNAMIC_TOPIC_CONFIG",
+	"brokers":        "DYNAMIC_BROKER_CONFIG",
+	"broker-loggers": "DYNAMIC_BROKER_LOGGER_CONFIG",
+	"client-metrics": "DYNAMIC_CLIENT_METRICS_CONFIG",
+	"groups":         "DYNAMIC_GROUP_CONFIG",
 }
 
 // sourceName returns the name in Java's ConfigSource.
 func sourceName(s kmsg.ConfigSource) string {
-	return choose(s == kmsg.ConfigSourceClientMetricsConfig || s == kmsg.ConfigSourceGroupConfig, "DYNAMIC_", "") + s.String()
+	return choose(s == kmsg.ConfigSourceClientMetricsConfig || s == kmsg.ConfigSourceGroupConfig, "DYNAMIC_", "") +
+		s.String()
 }
 
 func formatSynonym(s kmsg.DescribeConfigsResponseResourceConfigConfigSynonym) string {

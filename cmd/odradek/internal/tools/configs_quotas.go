@@ -12,7 +12,9 @@ import (
 
 var (
 	quotaEntityTypes = map[string]string{"users": "user", "clients": "client-id", "ips": "ip"}
-	clientQuotaKeys  = []string{"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"}
+	clientQuotaKeys  = []string{
+		"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate",
+	}
 )
 
 type (
@@ -23,9 +25,12 @@ type (
 func describeQuotasAndUsers(c *call, e entity) error {
 	entries, err := quotasOf(c, e)
 	for _, entry := range java.HashOrderFrom(len(entries), entries, hashQuotaEntity) {
-		values := java.HashOrderFrom(len(entry.Values), entry.Values, func(v quotaValue) int32 { return java.Hash(v.Key) })
+		values := java.HashOrderFrom(len(entry.Values), entry.Values, func(v quotaValue) int32 {
+			return java.Hash(v.Key)
+		})
 		c.printf("Quota configs for %s are %s\n", formatQuotaEntity(entry),
-			join(mapped(values, func(v quotaValue) string { return v.Key + "=" + java.FormatFloat(v.Value, 64) }), ", "))
+			join(mapped(values, func(v quotaValue) string { return v.Key + "=" + java.FormatFloat(v.Value, 64) }),
+				", "))
 	}
 	if err != nil || e.is("clients", "ips") || slices.Contains(e.names, "") {
 		return err
@@ -40,9 +45,12 @@ func quotasOf(c *call, e entity) ([]quotaEntry, error) {
 	}
 	req := kmsg.DescribeClientQuotasRequest{Strict: true}
 	for i, kind := range e.types {
-		part := kmsg.DescribeClientQuotasRequestComponent{EntityType: quotaEntityTypes[kind], MatchType: kmsg.QuotasMatchTypeAny}
+		part := kmsg.DescribeClientQuotasRequestComponent{
+			EntityType: quotaEntityTypes[kind], MatchType: kmsg.QuotasMatchTypeAny,
+		}
 		if i < len(e.names) {
-			part.Match, part.MatchType = nilIfEmpty(e.names[i]), choose(e.names[i] == "", kmsg.QuotasMatchTypeDefault, kmsg.QuotasMatchTypeExact)
+			part.Match = nilIfEmpty(e.names[i])
+			part.MatchType = choose(e.names[i] == "", kmsg.QuotasMatchTypeDefault, kmsg.QuotasMatchTypeExact)
 		}
 		req.Components = append(req.Components, part)
 	}
@@ -71,7 +79,8 @@ func formatQuotaEntity(entry quotaEntry) string {
 	var parts []string
 	for _, part := range entry.Entity {
 		kind, name := choose(part.Type == "user", "user-principal", part.Type), emptyIfNil(part.Name)
-		parts = slices.Insert(parts, choose(part.Type == "user", 0, len(parts)), choose(name == "", "the default "+kind, kind+" '"+name+"'"))
+		parts = slices.Insert(parts, choose(part.Type == "user", 0, len(parts)),
+			choose(name == "", "the default "+kind, kind+" '"+name+"'"))
 	}
 	return join(parts, ", ")
 }
@@ -84,9 +93,11 @@ func (x configChange) applyToQuotasOrUser(c *call) error {
 	case len(quotas) == len(x.keys()):
 		return x.applyToQuotas(c)
 	case x.names[0] == "":
-		return failf("The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.")
+		return failf("The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials " +
+			"using --bootstrap-server.")
 	case len(quotas) > 0:
-		return failf("Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.")
+		return failf("Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using " +
+			"--bootstrap-server.")
 	}
 	return x.applyToUser(c)
 }
@@ -94,7 +105,8 @@ func (x configChange) applyToQuotasOrUser(c *call) error {
 func (x configChange) checkQuotaKeys() error {
 	check := func(keys, allowed []string, kinds, verb, entityType string) error {
 		unknown := java.HashSet(without(keys, allowed...))
-		return failIf(len(unknown) > 0, "Only %s configs can be %s for '%s' using --bootstrap-server. Unexpected config names: %s", kinds, verb, entityType, join(unknown, ","))
+		return failIf(len(unknown) > 0, "Only %s configs can be %s for '%s' using --bootstrap-server. "+
+			"Unexpected config names: %s", kinds, verb, entityType, join(unknown, ","))
 	}
 	if x.is("ips") {
 		return check(x.keys(), []string{"connection_creation_rate"}, "connection quota", "added", "ips")
@@ -103,7 +115,10 @@ func (x configChange) checkQuotaKeys() error {
 	if !x.is("clients") {
 		allowed, kinds, entityType = slices.Concat(allowed, scramMechanisms), "quota and SCRAM credential", "users"
 	}
-	return cmp.Or(check(sortedKeys(x.added), allowed, kinds, "added", entityType), check(x.deleted, allowed, kinds, "deleted", entityType))
+	return cmp.Or(
+		check(sortedKeys(x.added), allowed, kinds, "added", entityType),
+		check(x.deleted, allowed, kinds, "deleted", entityType),
+	)
 }
 
 func (x configChange) applyToQuotas(c *call) error {
@@ -112,7 +127,8 @@ func (x configChange) applyToQuotas(c *call) error {
 	}
 	var entry kmsg.AlterClientQuotasRequestEntry
 	for i, kind := range x.types {
-		entry.Entity = append(entry.Entity, kmsg.AlterClientQuotasRequestEntryEntity{Type: quotaEntityTypes[kind], Name: nilIfEmpty(x.names[i])})
+		entry.Entity = append(entry.Entity,
+			kmsg.AlterClientQuotasRequestEntryEntity{Type: quotaEntityTypes[kind], Name: nilIfEmpty(x.names[i])})
 	}
 	for _, key := range x.keys() {
 		text, isAdded := x.added[key]

@@ -32,9 +32,11 @@ func describeSCRAMUsers(c *call, names []string) error {
 	}
 	for _, r := range resp.Results {
 		if err := java.Error(r.ErrorCode, r.ErrorMessage); err == nil {
-			c.printf("SCRAM credential configs for user-principal '%s' are %s\n", r.User, join(mapped(r.CredentialInfos, formatCredential), ", "))
+			c.printf("SCRAM credential configs for user-principal '%s' are %s\n",
+				r.User, join(mapped(r.CredentialInfos, formatCredential), ", "))
 		} else if !errors.Is(err, kerr.ResourceNotFound) {
-			c.printf("Error retrieving SCRAM credential configs for user-principal '%s': ExecutionException: %v\n", r.User, err)
+			c.printf("Error retrieving SCRAM credential configs for user-principal '%s': ExecutionException: %v\n",
+				r.User, err)
 		}
 	}
 	return nil
@@ -47,7 +49,8 @@ func formatCredential(info kmsg.DescribeUserSCRAMCredentialsResponseResultCreden
 func (x configChange) applyToUser(c *call) error {
 	var req kmsg.AlterUserSCRAMCredentialsRequest
 	for _, mechanism := range x.deleted {
-		req.Deletions = append(req.Deletions, kmsg.AlterUserSCRAMCredentialsRequestDeletion{Name: x.names[0], Mechanism: meta.SCRAMMechanism(mechanism)})
+		req.Deletions = append(req.Deletions,
+			kmsg.AlterUserSCRAMCredentialsRequestDeletion{Name: x.names[0], Mechanism: meta.SCRAMMechanism(mechanism)})
 	}
 	for _, mechanism := range sortedKeys(x.added) {
 		credential, err := saltPassword(x.names[0], mechanism, x.added[mechanism])
@@ -67,12 +70,16 @@ func saltPassword(user, mechanism, text string) (u kmsg.AlterUserSCRAMCredential
 	}
 	iterations, _ := strconv.Atoi(cmp.Or(m[1], strconv.Itoa(meta.MinSCRAMIterations))) // digits
 	if iterations < meta.MinSCRAMIterations {
-		return u, failf("Iterations %d is less than the minimum %d required for %s", iterations, meta.MinSCRAMIterations, mechanism)
+		return u, failf("Iterations %d is less than the minimum %d required for %s",
+			iterations, meta.MinSCRAMIterations, mechanism)
 	}
 	if m[2] == "" {
 		return u, java.Errorf(kerr.UnacceptableCredential, "Password must not be empty")
 	}
-	u.Name, u.Mechanism, u.Iterations, u.Salt = user, meta.SCRAMMechanism(mechanism), int32(iterations), []byte(rand.Text())
+	u.Name = user
+	u.Mechanism = meta.SCRAMMechanism(mechanism)
+	u.Iterations = int32(iterations)
+	u.Salt = []byte(rand.Text())
 	hash := meta.SCRAMHash(u.Mechanism)
 	u.SaltedPassword, err = pbkdf2.Key(hash, m[2], u.Salt, iterations, hash().Size())
 	return u, err

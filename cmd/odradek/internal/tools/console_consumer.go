@@ -25,7 +25,10 @@ const subscriptionOptions = `
 	--include <regex>  The topics that match, instead of --topic.`
 
 var consoleConsumerTool = Tool{
-	Command: options.Command{Name: "kafka-console-consumer", Summary: "Print the records of topics.", Table: connectionOptions + propertyOption + subscriptionOptions + `
+	Command: options.Command{
+		Name:    "kafka-console-consumer",
+		Summary: "Print the records of topics.",
+		Table: connectionOptions + propertyOption + subscriptionOptions + `
 	--group <name>                                Consume in this group, and commit offsets.
 	--from-beginning                              Start at the first record, unless the group has an offset.
 	--partition <int>                             Consume one partition, without a group.
@@ -41,7 +44,8 @@ var consoleConsumerTool = Tool{
 	--skip-message-on-error                       Go on after a record that cannot be formatted.
 	--enable-systest-events                       Print shutdown_complete at the end.
 	--property <key=value> repeatable             Deprecated: use --formatter-property.
-	--consumer-property <key=value> repeatable    Deprecated: use --command-property.` + consumerConfigOption},
+	--consumer-property <key=value> repeatable    Deprecated: use --command-property.` + consumerConfigOption,
+	},
 	check:           checkConsoleConsumerOptions,
 	run:             withConfig("console-consumer", consumeToConsole),
 	stopsGracefully: true,
@@ -51,9 +55,11 @@ func checkConsoleConsumerOptions(c *call) error {
 	if err := cmp.Or(c.RequireOne("topic", "include"),
 		usageIf(c.Has("partition") && !c.Has("topic"), "The topic is required when partition is specified."),
 		usageIf(c.Has("offset") && !c.Has("partition"), "The partition is required when offset is specified."),
-		usageIf(c.Count("offset", "from-beginning") == 2, "Options from-beginning and offset cannot be specified together."),
+		usageIf(c.Count("offset", "from-beginning") == 2,
+			"Options from-beginning and offset cannot be specified together."),
 		c.Require("bootstrap-server"), c.notTogether("consumer-property", "command-property"),
-		c.notTogether("consumer.config", "command-config"), c.notTogether("property", "formatter-property")); err != nil {
+		c.notTogether("consumer.config", "command-config"),
+		c.notTogether("property", "formatter-property")); err != nil {
 		return err
 	}
 	c.replaceDeprecated(isDeprecated, "consumer-property", "command-property")
@@ -66,9 +72,14 @@ func checkGroupIDs(c *call) error {
 	file, fileErr := c.properties("command-config", "")
 	pairs, err := c.properties("", "command-property")
 	ids := java.HashSet(without([]string{c.Text("group"), file["group.id"], pairs["group.id"]}, ""))
-	return cmp.Or(fileErr, err, usageIf(len(ids) > 1, "The group ids provided in different places (directly using '--group', via '--consumer-property', "+
-		"or via '--consumer.config') do not match. Detected group ids: '%s'", join(ids, "', '")),
-		usageIf(len(ids) > 0 && c.Has("partition"), "Options group and partition cannot be specified together."))
+	return cmp.Or(
+		fileErr,
+		err,
+		usageIf(len(ids) > 1,
+			"The group ids provided in different places (directly using '--group', via '--consumer-property', "+
+				"or via '--consumer.config') do not match. Detected group ids: '%s'", join(ids, "', '")),
+		usageIf(len(ids) > 0 && c.Has("partition"), "Options group and partition cannot be specified together."),
+	)
 }
 
 func configureConsoleConsumer(c *call, cfg *client.Config) error {
@@ -79,7 +90,8 @@ func configureConsoleConsumer(c *call, cfg *client.Config) error {
 	}
 	cfg.SetDefault("auto.offset.reset", choose(c.Has("from-beginning"), "earliest", "latest"))
 	reset := cfg.Properties["auto.offset.reset"]
-	return failIf(c.Has("from-beginning") && reset != "earliest", "Can't simultaneously specify --from-beginning and 'auto.offset.reset=%s', please remove one option", reset)
+	return failIf(c.Has("from-beginning") && reset != "earliest",
+		"Can't simultaneously specify --from-beginning and 'auto.offset.reset=%s', please remove one option", reset)
 }
 
 func startOffset(c *call) (kgo.Offset, error) {
@@ -91,13 +103,19 @@ func startOffset(c *call) (kgo.Offset, error) {
 	}
 	n, err := strconv.ParseUint(c.Text("offset"), 10, 63)
 	return kgo.NewOffset().At(int64(n)), usageIf(err != nil,
-		"The provided offset value '%s' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.", c.Text("offset"))
+		"The provided offset value '%s' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.",
+		c.Text("offset"))
 }
 
 func consumeToConsole(c *call, cfg *client.Config) error {
 	start, offsetErr := startOffset(c)
 	printer, err := newFormatter(c)
-	if err := cmp.Or(configureConsoleConsumer(c, cfg), offsetErr, err, failIf(c.Int("partition") < 0, "--partition must not be negative")); err != nil {
+	if err := cmp.Or(
+		configureConsoleConsumer(c, cfg),
+		offsetErr,
+		err,
+		failIf(c.Int("partition") < 0, "--partition must not be negative"),
+	); err != nil {
 		return err
 	}
 	consumer, err := cfg.NewConsumer(client.Subscription{Topic: c.Text("topic"), Pattern: c.Text("include"),
@@ -147,7 +165,8 @@ func (p *recordPrinter) reportEnd(err error) error {
 	if errors.Is(err, errClosedOutput) {
 		p.notef("Unable to write to standard out, closing consumer.")
 	} else if ignore(err, context.Canceled) != nil {
-		p.logf("ERROR", "Error processing message, terminating consumer process: %v", choose[any](errors.Is(err, context.DeadlineExceeded), java.Class(err), err))
+		p.logf("ERROR", "Error processing message, terminating consumer process: %v",
+			choose[any](errors.Is(err, context.DeadlineExceeded), java.Class(err), err))
 	}
 	p.notef("Processed a total of %d messages", p.count)
 	if p.Has("enable-systest-events") {

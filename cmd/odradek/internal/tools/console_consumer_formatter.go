@@ -38,18 +38,24 @@ func newDefaultFormatter(c *call) (*defaultFormatter, error) {
 	text, err := console.NewTextPrinter(nil)
 	console.Properties(all).ApplyLikeKafka(text.Settings())
 	find := func(part string, isPrinted bool) deserializer {
-		d, classErr := builtInClass(cmp.Or(all[part+".deserializer"], c.Text(part+"-deserializer"), "ByteArrayDeserializer"), deserializers)
+		d, classErr := builtInClass(cmp.Or(
+			all[part+".deserializer"],
+			c.Text(part+"-deserializer"),
+			"ByteArrayDeserializer",
+		), deserializers)
 		if classErr != nil {
 			c.logf("ERROR", "The %s is printed as it is. %v", part, classErr)
 		}
 		return choose(classErr == nil && isPrinted, d, keepBytes)
 	}
-	return &defaultFormatter{text, find("key", text.Key), find("value", text.Value), find("headers", text.Headers)}, cmp.Or(fileErr, err)
+	return &defaultFormatter{text, find("key", text.Key), find("value", text.Value), find("headers", text.Headers)},
+		cmp.Or(fileErr, err)
 }
 
 // Print implements console.Printer. It changes the record.
 func (f *defaultFormatter) Print(w io.Writer, r *kgo.Record) (err error) {
-	if r.Key, err = f.key.apply(r.Key); err == nil {
+	r.Key, err = f.key.apply(r.Key)
+	if err == nil {
 		r.Value, err = f.value.apply(r.Value)
 	}
 	for i := 0; i < len(r.Headers) && err == nil; i++ {

@@ -25,7 +25,10 @@ const (
 )
 
 var consoleProducerTool = Tool{
-	Command: options.Command{Name: "kafka-console-producer", Summary: "Produce the lines of standard input as records.", Table: connectionOptions + propertyOption + `
+	Command: options.Command{
+		Name:    "kafka-console-producer",
+		Summary: "Produce the lines of standard input as records.",
+		Table: connectionOptions + propertyOption + `
 	--topic <name>                              The topic.
 	--sync                                      Wait for each record, and fail if it is refused.
 	--reader-property <key=value> repeatable    Format of the lines: parse.key, key.separator, parse.headers, null.marker, ...
@@ -44,7 +47,8 @@ var consoleProducerTool = Tool{
 	--socket-buffer-size <int>                  No effect: the system chooses the size.
 	--max-partition-memory-bytes <int>          Deprecated: use --batch-size.
 	--property <key=value> repeatable           Deprecated: use --reader-property.
-	--producer-property <key=value> repeatable  Deprecated: use --command-property.` + producerConfigOption},
+	--producer-property <key=value> repeatable  Deprecated: use --command-property.` + producerConfigOption,
+	},
 	check:           checkConsoleProducerOptions,
 	run:             withConfig("console-producer", produceLines),
 	stopsGracefully: true,
@@ -52,13 +56,15 @@ var consoleProducerTool = Tool{
 
 func checkConsoleProducerOptions(c *call) error {
 	if err := cmp.Or(c.Require("topic"), c.notTogether("command-config", "producer.config"),
-		c.notTogether("command-property", "producer-property"), c.notTogether("reader-property", "property")); err != nil {
+		c.notTogether("command-property", "producer-property"),
+		c.notTogether("reader-property", "property")); err != nil {
 		return err
 	}
 	c.replaceDeprecated(warningDeprecated, "producer-property", "command-property")
 	c.replaceDeprecated(warningDeprecated, "producer.config", "command-config")
 	c.replaceDeprecated(warningDeprecated, "property", "reader-property")
-	c.replaceDeprecated("Warning: --%s is deprecated and will be removed in Apache Kafka 5.0. Use --%s instead.\n", "max-partition-memory-bytes", "batch-size")
+	c.replaceDeprecated("Warning: --%s is deprecated and will be removed in Apache Kafka 5.0. Use --%s instead.\n",
+		"max-partition-memory-bytes", "batch-size")
 	_, err := builtInClass(c.Text("line-reader"), map[string]bool{"LineMessageReader": true})
 	return cmp.Or(c.checkBootstrapPorts(), err)
 }
@@ -68,16 +74,26 @@ func produceLines(c *call, cfg *client.Config) error {
 	if err != nil {
 		return err
 	}
-	cfg.Properties["compression.type"] = choose(c.Has("compression-codec"), cmp.Or(c.Text("compression-codec"), "gzip"), "none")
-	c.mergeOptions(cfg, map[string]string{"request-required-acks": "acks", "timeout": "linger.ms", "batch-size": "batch.size",
-		"max-memory-bytes": "buffer.memory", "max-block-ms": "max.block.ms", "message-send-max-retries": "retries",
-		"retry-backoff-ms": "retry.backoff.ms", "request-timeout-ms": "request.timeout.ms", "metadata-expiry-ms": "metadata.max.age.ms"})
+	cfg.Properties["compression.type"] = choose(c.Has("compression-codec"),
+		cmp.Or(c.Text("compression-codec"), "gzip"), "none")
+	c.mergeOptions(cfg,
+		map[string]string{"request-required-acks": "acks",
+			"timeout":                  "linger.ms",
+			"batch-size":               "batch.size",
+			"max-memory-bytes":         "buffer.memory",
+			"max-block-ms":             "max.block.ms",
+			"message-send-max-retries": "retries",
+			"retry-backoff-ms":         "retry.backoff.ms",
+			"request-timeout-ms":       "request.timeout.ms",
+			"metadata-expiry-ms":       "metadata.max.age.ms"})
 	p := lineProducer{call: c}
-	if p.small, err = cfg.NewProducer(c.Text("topic"), 0); err != nil {
+	p.small, err = cfg.NewProducer(c.Text("topic"), 0)
+	if err != nil {
 		return err
 	}
 	defer p.small.Close()
-	if p.large, err = cfg.NewProducer(c.Text("topic"), 1<<30); err != nil {
+	p.large, err = cfg.NewProducer(c.Text("topic"), 1<<30)
+	if err != nil {
 		return err
 	}
 	defer p.large.Close()
@@ -98,7 +114,8 @@ func (p *lineProducer) sendAll(lines *console.LineReader) (err error) {
 			p.printf(">")
 		}
 		var r *kgo.Record
-		if r, err = lines.Next(); err == nil {
+		r, err = lines.Next()
+		if err == nil {
 			err = cmp.Or(p.send(r), p.ctx.Err())
 		}
 	}
@@ -116,7 +133,8 @@ func (p *lineProducer) send(r *kgo.Record) (result error) {
 		p.small.Drain() // keeps the records in order
 		producer = p.large
 	}
-	if producer.Send(p.ctx, r, done); p.Has("sync") || producer == p.large {
+	producer.Send(p.ctx, r, done)
+	if p.Has("sync") || producer == p.large {
 		producer.Drain()
 	}
 	return result
@@ -128,13 +146,15 @@ func (p *lineProducer) explainSlowExit() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	if cmp.Or(p.small.Flush(ctx), p.large.Flush(ctx)) != nil {
-		p.logf("WARN", "Some records are not acknowledged yet. Waiting for up to delivery.timeout.ms; a second signal ends the tool at once.")
+		p.logf("WARN", "Some records are not acknowledged yet. Waiting for up to delivery.timeout.ms; "+
+			"a second signal ends the tool at once.")
 	}
 }
 
 func (p *lineProducer) logFailure(r *kgo.Record, err error) {
 	if err != nil {
 		size := func(b []byte) string { return choose(b == nil, "null", fmt.Sprint(len(b), " bytes")) }
-		p.logf("ERROR", "Error when sending message to topic %s with key: %s, value: %s with error: %v", p.Text("topic"), size(r.Key), size(r.Value), java.Convert(err))
+		p.logf("ERROR", "Error when sending message to topic %s with key: %s, value: %s with error: %v",
+			p.Text("topic"), size(r.Key), size(r.Value), java.Convert(err))
 	}
 }

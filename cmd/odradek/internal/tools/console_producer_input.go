@@ -24,11 +24,15 @@ func newLineReader(c *call) (*console.LineReader, error) {
 func checkSeparators(settings map[string]any) error {
 	differs := func(key string, others ...string) error {
 		return untilError(others, func(other string) error {
-			return failIf(*settings[key].(*string) == *settings[other].(*string), "%s and %s may not be equal", key, other)
+			return failIf(*settings[key].(*string) == *settings[other].(*string),
+				"%s and %s may not be equal", key, other)
 		})
 	}
-	return cmp.Or(differs("headers.delimiter", "headers.separator", "headers.key.separator"), differs("headers.separator", "headers.key.separator"),
-		differs("null.marker", "key.separator", "headers.separator", "headers.delimiter", "headers.key.separator"))
+	return cmp.Or(
+		differs("headers.delimiter", "headers.separator", "headers.key.separator"),
+		differs("headers.separator", "headers.key.separator"),
+		differs("null.marker", "key.separator", "headers.separator", "headers.delimiter", "headers.key.separator"),
+	)
 }
 
 // lineError returns Kafka's text for a missing separator, and other errors unchanged.

@@ -17,7 +17,10 @@ import (
 )
 
 var consumerGroupsTool = Tool{
-	Command: options.Command{Name: "kafka-consumer-groups", Summary: "Manage consumer groups and their offsets.", Table: connectionOptions + `
+	Command: options.Command{
+		Name:    "kafka-consumer-groups",
+		Summary: "Manage consumer groups and their offsets.",
+		Table: connectionOptions + `
 	--list                     Print the names of the groups.
 	--describe                 Print offsets and lag, members, or the state.
 	--delete                   Delete groups without members.
@@ -44,7 +47,8 @@ var consumerGroupsTool = Tool{
 	--by-duration <duration>   Reset to a time before now, such as P1DT2H30M.
 	--shift-by <long>          Add this to the committed offset.
 	--from-file <file>         Reset to the offsets in a file of --export.
-	--timeout <long> =30000    Longest wait for the cluster, in ms.`},
+	--timeout <long> =30000    Longest wait for the cluster, in ms.`,
+	},
 	check:           checkConsumerGroupsOptions,
 	run:             runConsumerGroups,
 	report:          reportConsumerGroupsError,
@@ -57,14 +61,24 @@ func runConsumerGroups(c *call) error {
 	if c.Has("validate-regex") {
 		return validateRegex(c)
 	}
-	all := actions{"list": listConsumerGroups, "describe": describeGroups, "delete": deleteGroups, "reset-offsets": resetOffsets, "delete-offsets": deleteOffsets}
-	return withAdmin(all.byOption, func(c *call, cfg *client.Config) { cfg.Properties["default.api.timeout.ms"] = c.Text("timeout") })(c)
+	all := actions{
+		"list":           listConsumerGroups,
+		"describe":       describeGroups,
+		"delete":         deleteGroups,
+		"reset-offsets":  resetOffsets,
+		"delete-offsets": deleteOffsets,
+	}
+	return withAdmin(all.byOption, func(c *call, cfg *client.Config) {
+		cfg.Properties["default.api.timeout.ms"] = c.Text("timeout")
+	})(c)
 }
 
 // reportConsumerGroupsError returns 0: Kafka's tool fails only for wrong command lines.
 func reportConsumerGroupsError(c *call, err error) int {
-	isAboutPartitions := c.Has("reset-offsets") && ignore(err, kerr.UnknownTopicOrPartition, kerr.LeaderNotAvailable) == nil
-	c.printf("\nError: Executing consumer group command failed due to %s\n", choose(isAboutPartitions, java.Message(err), err.Error()))
+	isAboutPartitions := c.Has("reset-offsets") &&
+		ignore(err, kerr.UnknownTopicOrPartition, kerr.LeaderNotAvailable) == nil
+	c.printf("\nError: Executing consumer group command failed due to %s\n",
+		choose(isAboutPartitions, java.Message(err), err.Error()))
 	c.notef("%v", err)
 	return 0
 }
@@ -72,26 +86,41 @@ func reportConsumerGroupsError(c *call, err error) int {
 func checkConsumerGroupsOptions(c *call) error {
 	unavailable := slices.Concat(choose(c.Has("describe"), nil, c.Among("members", "offsets", "verbose")),
 		choose(c.Has("describe", "list"), nil, c.Among("state")), choose(c.Has("list"), nil, c.Among("type")))
-	if err := cmp.Or(failIf(len(unavailable) > 0, "Option(s) [%s] are unavailable given other options on the command line", join(unavailable, ", ")),
-		choose(c.Has("validate-regex"), nil, c.Require("bootstrap-server"))); err != nil {
+	if err := cmp.Or(
+		failIf(len(unavailable) > 0, "Option(s) [%s] are unavailable given other options on the command line",
+			join(unavailable, ", ")),
+		choose(c.Has("validate-regex"), nil, c.Require("bootstrap-server")),
+	); err != nil {
 		return err
 	}
-	return cmp.Or(checkConsumerGroupAction(c), c.Exclude("group", "all-groups", "list"), c.Exclude("topic", "list", "describe"),
-		usageIf(c.Count(consumerGroupActions...) != 1, "Command must include exactly one action: --%s", join(consumerGroupActions, ", --")))
+	return cmp.Or(
+		checkConsumerGroupAction(c),
+		c.Exclude("group", "all-groups", "list"),
+		c.Exclude("topic", "list", "describe"),
+		usageIf(c.Count(consumerGroupActions...) != 1, "Command must include exactly one action: --%s",
+			join(consumerGroupActions, ", --")),
+	)
 }
 
 func checkConsumerGroupAction(c *call) error {
 	action := c.firstGiven(consumerGroupActions...)
-	noGroup := usageIf(!c.Has("group", "all-groups"), "Option [%s] takes one of these options: [all-groups], [group]", action)
+	noGroup := usageIf(!c.Has("group", "all-groups"),
+		"Option [%s] takes one of these options: [all-groups], [group]", action)
 	switch action {
 	case "describe":
 		return cmp.Or(noGroup,
-			usageIf(c.Count("members", "offsets", "state") > 1, "Option [describe] takes at most one of these options: [members], [offsets], [state]"),
+			usageIf(c.Count("members", "offsets", "state") > 1,
+				"Option [describe] takes at most one of these options: [members], [offsets], [state]"),
 			usageIf(c.Text("state") != "", "Option [describe] does not take a value for [state]"))
 	case "delete":
-		return cmp.Or(noGroup, usageIf(c.Has("topic"), "The consumer does not support topic-specific offset deletion from a consumer group."))
+		return cmp.Or(
+			noGroup,
+			usageIf(c.Has("topic"),
+				"The consumer does not support topic-specific offset deletion from a consumer group."),
+		)
 	case "delete-offsets":
-		return usageIf(len(c.All("group")) != 1 || !c.Has("topic"), "Option [delete-offsets] takes the following options: [group], [topic]")
+		return usageIf(len(c.All("group")) != 1 || !c.Has("topic"),
+			"Option [delete-offsets] takes the following options: [group], [topic]")
 	case "reset-offsets":
 		return cmp.Or(noGroup, checkResetOptions(c))
 	}
@@ -117,19 +146,27 @@ func namedGroups(c *call) ([]string, error) {
 	return mapped(all, groupName), err
 }
 
-var consumerGroupStates = []string{"PreparingRebalance", "CompletingRebalance", "Stable", "Dead", "Empty", "Assigning", "Reconciling"}
+var consumerGroupStates = []string{
+	"PreparingRebalance", "CompletingRebalance", "Stable", "Dead", "Empty", "Assigning", "Reconciling",
+}
 
 func listConsumerGroups(c *call) error {
 	states, types := splitList(c.Text("state")), splitList(c.Text("type"))
 	all, err := selectGroups(c, func(g admin.ListedGroup) bool {
-		return isConsumerGroup(g) && (len(states) == 0 || containsFold(states, g.State)) && (len(types) == 0 || containsFold(types, g.Type))
+		return isConsumerGroup(g) && (len(states) == 0 || containsFold(states, g.State)) &&
+			(len(types) == 0 || containsFold(types, g.Type))
 	})
-	if err := cmp.Or(checkListFilter(c, "type", "types", admin.ConsumerGroup, admin.ClassicGroup), checkListFilter(c, "state", "state", consumerGroupStates...), err); err != nil {
+	if err := cmp.Or(
+		checkListFilter(c, "type", "types", admin.ConsumerGroup, admin.ClassicGroup),
+		checkListFilter(c, "state", "state", consumerGroupStates...),
+		err,
+	); err != nil {
 		return err
 	}
 	rows := mapped(all, func(g admin.ListedGroup) []string { return console.Row(g.Group, g.Type, g.State) })
 	if c.Has("state", "type") {
-		c.println(formatColumns(rows, fixed("GROUP", max(15, longestCell(rows, 0))+10), fixed("TYPE", 20).onlyIf(c.Has("type")), fixed("STATE", 20).onlyIf(c.Has("state"))))
+		c.println(formatColumns(rows, fixed("GROUP", max(15, longestCell(rows, 0))+10),
+			fixed("TYPE", 20).onlyIf(c.Has("type")), fixed("STATE", 20).onlyIf(c.Has("state"))))
 	} else if len(all) > 0 {
 		c.println(join(mapped(all, groupName), "\n"))
 	}
@@ -138,6 +175,7 @@ func listConsumerGroups(c *call) error {
 
 func checkListFilter(c *call, option, noun string, valid ...string) error {
 	return untilError(splitList(c.Text(option)), func(value string) error {
-		return usageIf(!containsFold(valid, value), "Invalid %s list '%s'. Valid %ss are: %s", noun, c.Text(option), option, join(valid, ", "))
+		return usageIf(!containsFold(valid, value), "Invalid %s list '%s'. Valid %ss are: %s",
+			noun, c.Text(option), option, join(valid, ", "))
 	})
 }

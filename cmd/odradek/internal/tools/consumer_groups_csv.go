@@ -33,7 +33,8 @@ func importOffsets(c *call, group string) (kadm.OffsetResponses, error) {
 			row = slices.Insert(row, 0, group)
 		}
 		if offset, ok := parseOffsetRow(row); !ok {
-			return nil, failf("%s: %q is not of the form group,topic,partition,offset", c.Text("from-file"), join(row, ","))
+			return nil, failf("%s: %q is not of the form group,topic,partition,offset",
+				c.Text("from-file"), join(row, ","))
 		} else if row[0] == group {
 			all.Add(kadm.OffsetResponse{Offset: offset})
 		}

@@ -47,10 +47,13 @@ func describedGroups(c *call) (all []*admin.Group, _ error) {
 }
 
 func describeGroup(c *call, name string) (*admin.Group, error) {
-	g, err := client.Await(c.admin, func(ctx context.Context) (*admin.Group, error) { return admin.DescribeGroup(ctx, c.admin.Kadm(), name) })
+	g, err := client.Await(c.admin, func(ctx context.Context) (*admin.Group, error) {
+		return admin.DescribeGroup(ctx, c.admin.Kadm(), name)
+	})
 	err = java.Reword(err, kerr.GroupIDNotFound, "Group %s not found.", name)
 	return g, java.Reword(err, kerr.GroupAuthorizationFailed,
-		"FindCoordinator request for groupId `CoordinatorKey(idValue='%s', type=GROUP)` failed due to authorization failure", name)
+		"FindCoordinator request for groupId `CoordinatorKey(idValue='%s', "+
+			"type=GROUP)` failed due to authorization failure", name)
 }
 
 func noteGroupState(c *call, g *admin.Group) {
@@ -70,11 +73,14 @@ func printGroupOffsets(c *call, g *admin.Group) error {
 	}
 	rows := mapped(sortedByOwner(all), func(p admin.Position) []string {
 		owner := cmp.Or(p.Owner, &admin.Member{ID: "-", Host: "-", Client: "-"})
-		return console.Row(g.Name, p.Topic, p.Partition, epochOrDash(p.LeaderEpoch), console.FormatNumber(p.Committed), console.FormatNumber(p.LogEnd),
+		return console.Row(g.Name, p.Topic, p.Partition, epochOrDash(p.LeaderEpoch), console.FormatNumber(p.Committed),
+			console.FormatNumber(p.LogEnd),
 			choose[any](p.Lag() < 0, "-", p.LogEnd-p.Committed), owner.ID, owner.Host, owner.Client)
 	})
-	c.println("\n" + formatColumns(rows, growing("GROUP", 15), growing("TOPIC", 15), fixed("PARTITION", 10), fixed("LEADER-EPOCH", 15).onlyIf(c.Has("verbose")),
-		fixed("CURRENT-OFFSET", 15), fixed("LOG-END-OFFSET", 15), fixed("LAG", 15), growing("CONSUMER-ID", 15), growing("HOST", 15), fixed("CLIENT-ID", 0)))
+	c.println("\n" + formatColumns(rows, growing("GROUP", 15), growing("TOPIC", 15), fixed("PARTITION", 10),
+		fixed("LEADER-EPOCH", 15).onlyIf(c.Has("verbose")),
+		fixed("CURRENT-OFFSET", 15), fixed("LOG-END-OFFSET", 15), fixed("LAG", 15), growing("CONSUMER-ID", 15),
+		growing("HOST", 15), fixed("CLIENT-ID", 0)))
 	return nil
 }
 
@@ -94,10 +100,12 @@ func sortedByOwner(all []admin.Position) []admin.Position {
 func printGroupMembers(c *call, g *admin.Group) {
 	rows := mapped(g.Members, func(m admin.Member) []string {
 		return console.Row(g.Name, m.ID, m.Instance, m.Host, m.Client, console.CountPartitions(m.Assigned), "",
-			epochOrDash(m.Epoch), console.FormatPartitions(m.Assigned), epochOrDash(g.TargetEpoch), console.FormatPartitions(m.Target), m.IsUpgraded)
+			epochOrDash(m.Epoch), console.FormatPartitions(m.Assigned), epochOrDash(g.TargetEpoch),
+			console.FormatPartitions(m.Target), m.IsUpgraded)
 	})
 	verbose, upgraded := c.Has("verbose"), len(filtered(g.Members, func(m admin.Member) bool { return m.IsUpgraded }))
-	c.println("\n" + formatColumns(rows, growing("GROUP", 15), growing("CONSUMER-ID", 15), growing("GROUP-INSTANCE-ID", 17).onlyIf(longestCell(rows, 2) > 0),
+	c.println("\n" + formatColumns(rows, growing("GROUP", 15), growing("CONSUMER-ID", 15),
+		growing("GROUP-INSTANCE-ID", 17).onlyIf(longestCell(rows, 2) > 0),
 		growing("HOST", 15), growing("CLIENT-ID", 15), fixed("#PARTITIONS", 15), fixed("", 0).onlyIf(!verbose),
 		fixed("CURRENT-EPOCH", 15).onlyIf(verbose), growing("CURRENT-ASSIGNMENT", 20).onlyIf(verbose),
 		fixed("TARGET-EPOCH", 15).onlyIf(verbose), growing("TARGET-ASSIGNMENT", 20).onlyIf(verbose),
@@ -106,7 +114,10 @@ func printGroupMembers(c *call, g *admin.Group) {
 
 func printGroupState(c *call, g *admin.Group) {
 	coordinator := fmt.Sprintf("%s:%d  (%d)", g.Coordinator.Host, g.Coordinator.Port, g.Coordinator.NodeID)
-	row := console.Row(g.Name, coordinator, cmp.Or(g.Strategy, "-"), g.State, epochOrDash(g.Epoch), epochOrDash(g.TargetEpoch), len(g.Members))
-	c.println("\n" + formatColumns([][]string{row}, growing("GROUP", 15), growing("COORDINATOR (ID)", 25), fixed("ASSIGNMENT-STRATEGY", 20), fixed("STATE", 20),
-		fixed("GROUP-EPOCH", 15).onlyIf(c.Has("verbose")), fixed("TARGET-ASSIGNMENT-EPOCH", 25).onlyIf(c.Has("verbose")), fixed("#MEMBERS", 0)))
+	row := console.Row(g.Name, coordinator, cmp.Or(g.Strategy, "-"), g.State, epochOrDash(g.Epoch),
+		epochOrDash(g.TargetEpoch), len(g.Members))
+	c.println("\n" + formatColumns([][]string{row}, growing("GROUP", 15), growing("COORDINATOR (ID)", 25),
+		fixed("ASSIGNMENT-STRATEGY", 20), fixed("STATE", 20),
+		fixed("GROUP-EPOCH", 15).onlyIf(c.Has("verbose")),
+		fixed("TARGET-ASSIGNMENT-EPOCH", 25).onlyIf(c.Has("verbose")), fixed("#MEMBERS", 0)))
 }

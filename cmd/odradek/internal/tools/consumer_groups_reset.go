@@ -13,18 +13,27 @@ import (
 	"odradek/cmd/odradek/internal/java"
 )
 
-var resetScenarios = []string{"to-offset", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "shift-by", "from-file"}
+var resetScenarios = []string{
+	"to-offset", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "shift-by", "from-file",
+}
 
 func checkResetOptions(c *call) error {
 	if !c.Has("dry-run", "execute") {
-		c.notef("WARN: No action will be performed as the --execute option is missing. In version 5.0, this command will require either --dry-run or --execute " +
-			"to be specified. You should add the --dry-run option explicitly if you are scripting this command and want to keep the current default behavior without prompting.")
+		c.notef("WARN: No action will be performed as the --execute option is missing. In version 5.0, " +
+			"this command will require either --dry-run or --execute " +
+			"to be specified. You should add the --dry-run option explicitly if you are scripting this command " +
+			"and want to keep the current default behavior without prompting.")
 	}
 	scenario := c.firstGiven(resetScenarios...)
-	return cmp.Or(usageIf(c.Count("dry-run", "execute") == 2, "Option [reset-offsets] only accepts one of [execute] and [dry-run]"),
+	return cmp.Or(
+		usageIf(c.Count("dry-run", "execute") == 2,
+			"Option [reset-offsets] only accepts one of [execute] and [dry-run]"),
 		c.Exclude(scenario, without(resetScenarios, scenario)...),
-		usageIf(!c.Has("all-topics", "topic", "from-file"), "One of the reset scopes should be defined: --all-topics, --topic."),
-		usageIf(scenario == "", "Option '[reset-offsets]' requires one of the following scenarios: [[%s]]", join(resetScenarios, "], [")))
+		usageIf(!c.Has("all-topics", "topic", "from-file"),
+			"One of the reset scopes should be defined: --all-topics, --topic."),
+		usageIf(scenario == "", "Option '[reset-offsets]' requires one of the following scenarios: [[%s]]",
+			join(resetScenarios, "], [")),
+	)
 }
 
 func resetOffsets(c *call) error {
@@ -45,7 +54,8 @@ func resetOffsets(c *call) error {
 	if c.Has("export") || len(names) == 0 {
 		return exportOffsets(c, rows)
 	}
-	c.println("\n" + formatColumns(rows, growing("GROUP", 15), growing("TOPIC", 15), fixed("PARTITION", 10), fixed("NEW-OFFSET", 0)))
+	c.println("\n" +
+		formatColumns(rows, growing("GROUP", 15), growing("TOPIC", 15), fixed("PARTITION", 10), fixed("NEW-OFFSET", 0)))
 	return nil
 }
 
@@ -56,7 +66,8 @@ func resetGroup(c *call, name string) ([]admin.PartitionReset, error) {
 		return nil, err
 	}
 	if err == nil && g.State != "Empty" {
-		c.printf("\nError: Assignments can only be reset if the group '%s' is inactive, but the current state is %s.\n", name, g.State)
+		c.printf("\nError: Assignments can only be reset if the group '%s' is inactive, but the current state is %s.\n",
+			name, g.State)
 		return nil, nil
 	}
 	plan, err := planReset(c, name)
@@ -76,7 +87,9 @@ func planReset(c *call, group string) ([]admin.PartitionReset, error) {
 		return nil, err
 	}
 	plan, err := admin.PlanReset(c.admin.Context(), c.admin.Brokers, spec, set, base)
-	plan = java.HashOrder(plan, func(r admin.PartitionReset) int32 { return client.Hash(admin.PartitionOf(r.Topic, r.Partition)) })
+	plan = java.HashOrder(plan, func(r admin.PartitionReset) int32 {
+		return client.Hash(admin.PartitionOf(r.Topic, r.Partition))
+	})
 	for _, r := range plan {
 		warnAboutReset(c, spec, r, base[r.Topic][r.Partition].At)
 	}
@@ -110,7 +123,9 @@ func resetSpec(c *call) (admin.ResetSpec, error) {
 		d, err := java.ParseDuration(c.Text("by-duration"))
 		return admin.ResetSpec{Since: new(time.Now().Add(-d))}, err
 	}
-	return admin.ResetSpec{Earliest: c.Has("to-earliest"), Latest: c.Has("to-latest"), Current: c.Has("to-current")}, nil
+	return admin.ResetSpec{
+		Earliest: c.Has("to-earliest"), Latest: c.Has("to-latest"), Current: c.Has("to-current"),
+	}, nil
 }
 
 func checkResetPartitions(c *call, set kadm.TopicsSet, base kadm.OffsetResponses) error {
@@ -121,15 +136,19 @@ func checkResetPartitions(c *call, set kadm.TopicsSet, base kadm.OffsetResponses
 	leaderless := filtered(all, func(p admin.Partition) bool { return known[p].Leader < 0 })
 	uncommitted := filtered(all, func(p admin.Partition) bool { return base[p.Topic][p.Index].Topic == "" })
 	return cmp.Or(err,
-		choose(len(missing) > 0, java.Errorf(kerr.UnknownTopicOrPartition, `The partitions "%s" do not exist`, join(missing, ",")), nil),
-		choose(len(leaderless) > 0, java.Errorf(kerr.LeaderNotAvailable, `The partitions "%s" have no leader`, join(leaderless, ",")), nil),
-		usageIf(c.Has("shift-by") && len(uncommitted) > 0, "Cannot shift offset for partition %s since there is no current committed offset", cmp.Or(uncommitted...)))
+		choose(len(missing) > 0,
+			java.Errorf(kerr.UnknownTopicOrPartition, `The partitions "%s" do not exist`, join(missing, ",")), nil),
+		choose(len(leaderless) > 0,
+			java.Errorf(kerr.LeaderNotAvailable, `The partitions "%s" have no leader`, join(leaderless, ",")), nil),
+		usageIf(c.Has("shift-by") && len(uncommitted) > 0,
+			"Cannot shift offset for partition %s since there is no current committed offset", cmp.Or(uncommitted...)))
 }
 
 // warnAboutReset reports a new offset that is not the requested one.
 func warnAboutReset(c *call, spec admin.ResetSpec, r admin.PartitionReset, base int64) {
 	if r.IsPastEnd {
-		c.printf("\nWarn: Partition %d from topic %s is empty. Falling back to latest known offset.\n", r.Partition, r.Topic)
+		c.printf("\nWarn: Partition %d from topic %s is empty. Falling back to latest known offset.\n",
+			r.Partition, r.Topic)
 	}
 	requested := *cmp.Or(spec.Offset, &r.Offset)
 	if spec.Shift != nil {
@@ -137,6 +156,7 @@ func warnAboutReset(c *call, spec admin.ResetSpec, r admin.PartitionReset, base 
 	}
 	if requested != r.Offset {
 		c.logf("WARN", "New offset (%d) is %s offset for topic partition %s-%d. Value will be set to %d.",
-			requested, choose(requested > r.Offset, "higher than latest", "lower than earliest"), r.Topic, r.Partition, r.Offset)
+			requested, choose(requested > r.Offset, "higher than latest", "lower than earliest"), r.Topic,
+			r.Partition, r.Offset)
 	}
 }

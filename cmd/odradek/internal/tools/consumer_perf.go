@@ -18,7 +18,10 @@ import (
 )
 
 var consumerPerfTool = Tool{
-	Command: options.Command{Name: "kafka-consumer-perf-test", Summary: "Measure the throughput of a consumer.", Table: connectionOptions + propertyOption + subscriptionOptions + `
+	Command: options.Command{
+		Name:    "kafka-consumer-perf-test",
+		Summary: "Measure the throughput of a consumer.",
+		Table: connectionOptions + propertyOption + subscriptionOptions + `
 	--num-records <long>               Stop after at least this many records.
 	--timeout [<long>] =10000          Stop if no record arrives for this many ms.
 	--group <name>                     The group. Default: a new one.
@@ -30,14 +33,19 @@ var consumerPerfTool = Tool{
 	--date-format <pattern> =yyyy-MM-dd HH:mm:ss:SSS  A pattern of Java's SimpleDateFormat.
 	--hide-header                      Leave out the titles of the columns.
 	--print-metrics                    Print totals at the end.
-	--messages <long>                  Deprecated: use --num-records.` + consumerConfigOption},
+	--messages <long>                  Deprecated: use --num-records.` + consumerConfigOption,
+	},
 	check: checkConsumerPerfOptions,
 	run:   withConfig("perf-consumer-client", measureConsumer),
 }
 
 func checkConsumerPerfOptions(c *call) error {
-	if err := cmp.Or(c.Require("bootstrap-server"), c.RequireOne("topic", "include"), c.RequireOne("messages", "num-records"),
-		c.Exclude("consumer.config", "command-config")); err != nil {
+	if err := cmp.Or(
+		c.Require("bootstrap-server"),
+		c.RequireOne("topic", "include"),
+		c.RequireOne("messages", "num-records"),
+		c.Exclude("consumer.config", "command-config"),
+	); err != nil {
 		return err
 	}
 	c.replaceDeprecated(shortDeprecated, "messages", "num-records")
@@ -67,11 +75,14 @@ func measureConsumer(c *call, cfg *client.Config) error {
 	cfg.Properties["max.partition.fetch.bytes"] = c.Text("fetch-size")
 	if !c.Has("hide-header") {
 		c.println(choose(c.Has("show-detailed-stats"), "time, threadId", "start.time, end.time") +
-			", data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec")
+			", data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, " +
+			"fetch.MB.sec, fetch.nMsg.sec")
 	}
 	start := consumed{at: time.Now()}
 	m := &consumerMeter{call: c, start: start, reported: start, joinStart: start.at}
-	consumer, err := cfg.NewConsumer(client.Subscription{Topic: c.Text("topic"), Pattern: c.Text("include"), OnAssigned: m.onAssigned, OnRevoked: m.onRevoked})
+	consumer, err := cfg.NewConsumer(client.Subscription{
+		Topic: c.Text("topic"), Pattern: c.Text("include"), OnAssigned: m.onAssigned, OnRevoked: m.onRevoked,
+	})
 	if err != nil {
 		return err
 	}
@@ -127,10 +138,12 @@ func (m *consumerMeter) date(x consumed) string { return java.FormatDate(x.at, m
 func (m *consumerMeter) printTotal(cfg *client.Config) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.total.at = time.Now(); !m.Has("show-detailed-stats") {
+	m.total.at = time.Now()
+	if !m.Has("show-detailed-stats") {
 		m.printf("%s, %s, %s\n", m.date(m.start), m.date(m.total), m.total.since(m.start))
 	}
-	printMetrics(m.call, cfg, "consumer-fetch-manager-metrics", map[string]float64{"records-consumed-total": float64(m.total.records)})
+	printMetrics(m.call,
+		cfg, "consumer-fetch-manager-metrics", map[string]float64{"records-consumed-total": float64(m.total.records)})
 }
 
 // since returns the columns with the totals, and with the rates since an earlier time.
@@ -138,6 +151,7 @@ func (x consumed) since(earlier consumed) string {
 	megabytes, records := float64(x.size-earlier.size)/megabyte, float64(x.records-earlier.records)
 	elapsed, joining := x.at.Sub(earlier.at), x.joining-earlier.joining
 	fetching := max(elapsed-joining, time.Microsecond)
-	return fmt.Sprintf("%.4f, %.4f, %d, %.4f, %d, %d, %.4f, %.4f", float64(x.size)/megabyte, megabytes/elapsed.Seconds(), x.records, records/elapsed.Seconds(),
+	return fmt.Sprintf("%.4f, %.4f, %d, %.4f, %d, %d, %.4f, %.4f",
+		float64(x.size)/megabyte, megabytes/elapsed.Seconds(), x.records, records/elapsed.Seconds(),
 		joining.Milliseconds(), fetching.Milliseconds(), megabytes/fetching.Seconds(), records/fetching.Seconds())
 }

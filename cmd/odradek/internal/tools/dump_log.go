@@ -19,7 +19,8 @@ import (
 )
 
 var dumpLogTool = Tool{
-	Command: options.Command{Name: "kafka-dump-log", Summary: "Print segments, indexes and snapshots, and check them.", Table: `
+	Command: options.Command{
+		Name: "kafka-dump-log", Summary: "Print segments, indexes and snapshots, and check them.", Table: `
 	--files <files>                The files, separated by commas.
 	--deep-iteration               Print each record, not only the batches.
 	--print-data-log               Also print keys and values.
@@ -34,10 +35,15 @@ var dumpLogTool = Tool{
 	--share-group-state-decoder    Not available: there are no share groups.
 	--verify-index-only            Compare an index with its segment, but do not print it.
 	--index-sanity-check           Check only the size and the ends of an index.
-	--max-message-size <int>       No effect: batches of any size are read.`},
+	--max-message-size <int>       No effect: batches of any size are read.`,
+	},
 	check: func(c *call) error {
 		missing := c.firstGiven("remote-log-metadata-decoder", "share-group-state-decoder")
-		return cmp.Or(c.Require("files"), failIf(missing != "", "--%s is not available, because Odradek has no such topic. Use Kafka's tool.", missing))
+		return cmp.Or(
+			c.Require("files"),
+			failIf(missing != "", "--%s is not available, because Odradek has no such topic. Use Kafka's tool.",
+				missing),
+		)
 	},
 	run:             dumpFiles,
 	badOptionFormat: "%v",
@@ -51,8 +57,12 @@ type fileDump struct {
 }
 
 var dumpers = map[string]func(*fileDump) error{
-	".log": (*fileDump).segment, ".checkpoint": (*fileDump).checkpoint, ".index": (*fileDump).offsetIndex, ".timeindex": (*fileDump).timeIndex,
-	".txnindex": (*fileDump).abortedIndex, ".snapshot": (*fileDump).producerSnapshot,
+	".log":        (*fileDump).segment,
+	".checkpoint": (*fileDump).checkpoint,
+	".index":      (*fileDump).offsetIndex,
+	".timeindex":  (*fileDump).timeIndex,
+	".txnindex":   (*fileDump).abortedIndex,
+	".snapshot":   (*fileDump).producerSnapshot,
 }
 
 func dumpFiles(c *call) error {
@@ -124,7 +134,9 @@ func (d *fileDump) checkpoint() error {
 
 // scanBatches calls visit with the whole batches in the first bytes of a file, and their positions. It does not
 // check their CRCs. It returns the number of bytes that follow them.
-func scanBatches(path string, limit int64, visit func(b record.Batch, position int64) error) (trailing int64, err error) {
+func scanBatches(
+	path string, limit int64, visit func(b record.Batch, position int64) error,
+) (trailing int64, err error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return 0, err
@@ -157,11 +169,13 @@ func readBatch(in *bufio.Reader, remaining int64, path string) (record.Batch, er
 	length := int64(int32(binary.BigEndian.Uint32(head[lengthAt:])))
 	switch {
 	case length < leastLength:
-		return nil, java.Errorf(kerr.CorruptMessage, "Found record size %d smaller than minimum record overhead (%d) in file %s.", length, leastLength, path)
+		return nil, java.Errorf(kerr.CorruptMessage,
+			"Found record size %d smaller than minimum record overhead (%d) in file %s.", length, leastLength, path)
 	case lengthEnd+length > remaining:
 		return nil, nil
 	case head[magicAt] != 2 || lengthEnd+length < record.HeaderSize:
-		return nil, java.Errorf(kerr.CorruptMessage, "Found a batch of format %d and size %d in file %s. Only format 2 can be read.", head[magicAt], length, path)
+		return nil, java.Errorf(kerr.CorruptMessage, "Found a batch of format %d and size %d in file %s. "+
+			"Only format 2 can be read.", head[magicAt], length, path)
 	}
 	b := make(record.Batch, lengthEnd+length)
 	_, err = io.ReadFull(in, b)

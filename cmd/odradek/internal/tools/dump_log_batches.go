@@ -26,7 +26,8 @@ func (d *fileDump) batches() error {
 		return err
 	}
 	dump := batchDump{d, parse, record.NewCompressor(), -1}
-	trailing, err := scanBatches(d.path, choose(d.Has("max-bytes"), d.Long("max-bytes"), math.MaxInt64), dump.printBatch)
+	trailing, err := scanBatches(d.path, choose(d.Has("max-bytes"), d.Long("max-bytes"), math.MaxInt64),
+		dump.printBatch)
 	if err == nil && trailing > 0 && !d.Has("max-bytes") {
 		d.printf("Found %d invalid bytes at the end of %s\n", trailing, filepath.Base(d.path))
 	}
@@ -48,10 +49,14 @@ func sequenceAt(b record.Batch, offset int64) int32 {
 
 func (d *batchDump) printBatch(b record.Batch, position int64) error {
 	const checkedFrom = 21 // the CRC covers the bytes after it
-	d.printf("baseOffset: %d lastOffset: %d count: %d baseSequence: %d lastSequence: %d producerId: %d producerEpoch: %d partitionLeaderEpoch: %d ",
-		b.BaseOffset(), b.LastOffset(), b.Count(), b.BaseSequence(), sequenceAt(b, b.LastOffset()), b.ProducerID(), b.ProducerEpoch(), b.PartitionLeaderEpoch())
-	d.printf("isTransactional: %t isControl: %t deleteHorizonMs: %s position: %d %s: %d size: %d magic: %d compresscodec: %s crc: %d isvalid: %t\n",
-		b.IsTransactional(), b.IsControl(), optionalLong(b.HasDeleteHorizon(), b.BaseTimestamp()), position, b.TimestampType(), b.MaxTimestamp(),
+	d.printf("baseOffset: %d lastOffset: %d count: %d baseSequence: %d lastSequence: %d producerId: "+
+		"%d producerEpoch: %d partitionLeaderEpoch: %d ",
+		b.BaseOffset(), b.LastOffset(), b.Count(), b.BaseSequence(), sequenceAt(b, b.LastOffset()), b.ProducerID(),
+		b.ProducerEpoch(), b.PartitionLeaderEpoch())
+	d.printf("isTransactional: %t isControl: %t deleteHorizonMs: %s position: %d %s: %d size: %d magic: "+
+		"%d compresscodec: %s crc: %d isvalid: %t\n",
+		b.IsTransactional(), b.IsControl(), optionalLong(b.HasDeleteHorizon(), b.BaseTimestamp()), position,
+		b.TimestampType(), b.MaxTimestamp(),
 		len(b), b.Magic(), b.Codec(), b.CRC(), b.CRC() == checksum(b[checkedFrom:]))
 	if d.parse == nil && !d.Has("deep-iteration") {
 		return nil
@@ -90,8 +95,10 @@ func (d *batchDump) printRecord(b record.Batch, r record.Record) (err error) {
 
 func recordMetadata(b record.Batch, r record.Record) string {
 	size := func(b []byte) int { return choose(b == nil, -1, len(b)) }
-	text := fmt.Sprintf(" offset: %d %s: %d keySize: %d valueSize: %d sequence: %d headerKeys: [%s]", r.Offset, b.TimestampType(), r.Timestamp,
-		size(r.Key), size(r.Value), sequenceAt(b, r.Offset), join(mapped(r.Headers, func(h record.Header) string { return h.Key }), ","))
+	text := fmt.Sprintf(" offset: %d %s: %d keySize: %d valueSize: %d sequence: %d headerKeys: [%s]",
+		r.Offset, b.TimestampType(), r.Timestamp,
+		size(r.Key), size(r.Value), sequenceAt(b, r.Offset),
+		join(mapped(r.Headers, func(h record.Header) string { return h.Key }), ","))
 	if b.IsControl() {
 		text += controlRecord(r)
 	}

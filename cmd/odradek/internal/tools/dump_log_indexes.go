@@ -65,16 +65,20 @@ func readIndex[E comparable](d *fileDump) (*indexFile[E], error) {
 	if end := slices.Index(x.entries[min(1, len(x.entries)):], *new(E)); end >= 0 {
 		x.entries = x.entries[:1+end]
 	}
-	_, err := scanBatches(strings.TrimSuffix(d.path, filepath.Ext(d.path))+".log", math.MaxInt64, func(b record.Batch, position int64) error {
-		x.batches = append(x.batches, indexedBatch{position, b.LastOffset(), b.MaxTimestamp()})
-		return nil
-	})
+	_, err := scanBatches(strings.TrimSuffix(d.path, filepath.Ext(d.path))+".log", math.MaxInt64,
+		func(b record.Batch, position int64) error {
+			x.batches = append(x.batches, indexedBatch{position, b.LastOffset(), b.MaxTimestamp()})
+			return nil
+		})
 	return x, cmp.Or(nameErr, readErr, ignore(err, kerr.CorruptMessage))
 }
 
 // firstBatch returns the first batch whose key is at least the wanted one. If there is none, its fields are -1.
 func (x *indexFile[E]) firstBatch(wanted int64, key func(indexedBatch) int64) indexedBatch {
-	if i, _ := slices.BinarySearchFunc(x.batches, wanted, func(b indexedBatch, wanted int64) int { return cmp.Compare(key(b), wanted) }); i < len(x.batches) {
+	i, _ := slices.BinarySearchFunc(x.batches, wanted, func(b indexedBatch, wanted int64) int {
+		return cmp.Compare(key(b), wanted)
+	})
+	if i < len(x.batches) {
 		return x.batches[i]
 	}
 	return indexedBatch{-1, -1, -1}
@@ -83,7 +87,8 @@ func (x *indexFile[E]) firstBatch(wanted int64, key func(indexedBatch) int64) in
 // checkSanity is --index-sanity-check.
 func (x *indexFile[E]) checkSanity(d *fileDump, areInOrder func(first, last E) bool) error {
 	if entrySize := binary.Size(new(E)); x.size%entrySize != 0 {
-		return failf("Index file %s is corrupt, found %d bytes which is neither positive nor a multiple of %d", absolutePath(d.path), x.size, entrySize)
+		return failf("Index file %s is corrupt, found %d bytes which is neither positive nor a multiple of %d",
+			absolutePath(d.path), x.size, entrySize)
 	}
 	if n := len(x.entries); n > 0 && !areInOrder(x.entries[0], x.entries[n-1]) {
 		return failf("Corrupt index found, index file %s ends before its first entry", absolutePath(d.path))
@@ -109,7 +114,8 @@ func (d *fileDump) offsetIndex() error {
 		return x.checkSanity(d, func(_, last offsetEntry) bool { return last.Offset >= 0 })
 	}
 	for _, e := range x.entries {
-		offset, b := x.base+int64(e.Offset), x.firstBatch(int64(e.Position), func(b indexedBatch) int64 { return b.position })
+		offset := x.base + int64(e.Offset)
+		b := x.firstBatch(int64(e.Position), func(b indexedBatch) int64 { return b.position })
 		if found := choose(b.position == int64(e.Position), b.lastOffset, -1); found != offset {
 			d.addFinding(wrongOffsets, "  Index offset: %d, log offset: %d", offset, found)
 		}
@@ -124,12 +130,15 @@ func (d *fileDump) timeIndex() error {
 		return err
 	}
 	if d.Has("index-sanity-check") {
-		return x.checkSanity(d, func(first, last timeEntry) bool { return last.Offset >= 0 && first.Timestamp <= last.Timestamp })
+		return x.checkSanity(d, func(first, last timeEntry) bool {
+			return last.Offset >= 0 && first.Timestamp <= last.Timestamp
+		})
 	}
 	previous := int64(-1)
 	for _, e := range x.entries {
 		offset := x.base + int64(e.Offset)
-		d.checkTimeEntry(e.Timestamp, previous, offset, x.firstBatch(offset, func(b indexedBatch) int64 { return b.lastOffset }))
+		d.checkTimeEntry(e.Timestamp, previous, offset,
+			x.firstBatch(offset, func(b indexedBatch) int64 { return b.lastOffset }))
 		d.printEntry("timestamp: %d offset: %d\n", e.Timestamp, offset)
 		previous = e.Timestamp
 	}
@@ -145,14 +154,16 @@ func (d *fileDump) checkTimeEntry(timestamp, previous, offset int64, b indexedBa
 		d.addFinding(wrongTimestamps, "  Index timestamp: %d, log timestamp: %d", timestamp, b.maxTimestamp)
 	}
 	if previous >= timestamp {
-		d.addFinding(unorderedTimestamps, "  Index timestamp: %d, Previously indexed timestamp: %d", timestamp, previous)
+		d.addFinding(unorderedTimestamps, "  Index timestamp: %d, Previously indexed timestamp: %d",
+			timestamp, previous)
 	}
 }
 
 func (d *fileDump) abortedIndex() error {
 	b, err := os.ReadFile(d.path)
 	for _, e := range decodeEntries[abortedEntry](b) {
-		d.printf("version: %d producerId: %d firstOffset: %d lastOffset: %d lastStableOffset: %d\n", e.Version, e.ProducerID, e.FirstOffset, e.LastOffset, e.LastStable)
+		d.printf("version: %d producerId: %d firstOffset: %d lastOffset: %d lastStableOffset: %d\n",
+			e.Version, e.ProducerID, e.FirstOffset, e.LastOffset, e.LastStable)
 	}
 	return err
 }
@@ -174,7 +185,8 @@ func (d *fileDump) producerSnapshot() error {
 }
 
 func (e producerEntry) String() string {
-	text := fmt.Sprintf("producerId: %d producerEpoch: %d coordinatorEpoch: %d currentTxnFirstOffset: %s lastTimestamp: %d",
+	text := fmt.Sprintf(
+		"producerId: %d producerEpoch: %d coordinatorEpoch: %d currentTxnFirstOffset: %s lastTimestamp: %d",
 		e.ID, e.Epoch, e.CoordinatorEpoch, optionalLong(e.FirstOpenOffset >= 0, e.FirstOpenOffset), e.Timestamp)
 	if e.LastOffset < 0 {
 		return text

@@ -25,14 +25,16 @@ func newRecordParser(c *call) (recordParser, error) {
 	}
 	keys, keyErr := builtInClass(c.Text("key-decoder-class"), decoders)
 	values, valueErr := builtInClass(c.Text("value-decoder-class"), decoders)
-	return choose(c.Has("print-data-log", "key-decoder-class", "value-decoder-class"), dataParser(keys, values), nil), cmp.Or(keyErr, valueErr)
+	return choose(c.Has("print-data-log", "key-decoder-class", "value-decoder-class"), dataParser(keys, values), nil),
+		cmp.Or(keyErr, valueErr)
 }
 
 func dataParser(keys, values deserializer) recordParser {
 	return func(r record.Record) (string, error) {
 		key, keyErr := keys.apply(r.Key)
 		value, valueErr := values.apply(r.Value)
-		return choose(key == nil, "", " key: "+string(key)) + choose(value == nil, "", " payload: "+string(value)), cmp.Or(keyErr, valueErr)
+		return choose(key == nil, "", " key: "+string(key)) + choose(value == nil, "", " payload: "+string(value)),
+			cmp.Or(keyErr, valueErr)
 	}
 }
 
@@ -49,7 +51,8 @@ func coordinatorParser(log schema.Log) recordParser {
 		}
 		value.Expand()
 		return fmt.Sprintf(" key: %s payload: %s", java.Object{"type", fmt.Sprint(key.Type), "data", key.Data},
-			choose[any](r.Value == nil, "<DELETE>", java.Object{"version", fmt.Sprint(value.Version), "data", value.Data})), nil
+			choose[any](r.Value == nil,
+				"<DELETE>", java.Object{"version", fmt.Sprint(value.Version), "data", value.Data})), nil
 	}
 }
 

@@ -77,7 +77,7 @@ func parseRelease(text string, known []string) (int16, error) {
 	parts := strings.Split(text, ".")
 	short := strings.Join(parts[:min(len(parts), 2)], ".")
 	for i, name := range slices.Backward(known) {
-		if name == short || strings.HasPrefix(name, short+"-") && i < len(stableReleases()) {
+		if name == short || (strings.HasPrefix(name, short+"-") && i < len(stableReleases())) {
 			return int16(oldestRelease + i), nil
 		}
 	}
@@ -97,8 +97,10 @@ func parseFeatureLevel(text string) (name string, level int16, _ error) {
 var (
 	versionMappingCommand = &options.Command{Name: "version-mapping", Summary: "Print the feature levels of a release.",
 		Table: `--release-version -r <release>  The release, such as 3.9. Default: the latest.`}
-	featureDependenciesCommand = &options.Command{Name: "feature-dependencies", Summary: "Print what a feature level requires.",
-		Table: `--feature -f <name=level> repeatable required  The feature.`}
+	featureDependenciesCommand = &options.Command{
+		Name: "feature-dependencies", Summary: "Print what a feature level requires.",
+		Table: `--feature -f <name=level> repeatable required  The feature.`,
+	}
 )
 
 func printVersionMapping(c *call) error {

@@ -27,27 +27,43 @@ const (
 var featuresTool = Tool{
 	Command: options.Command{Name: "kafka-features", Summary: "Manage the feature levels of a cluster.",
 		Table: connectionOptions + controllerOption, AtMostOne: bootstrapChoice, Subcommands: []*options.Command{
-			{Name: "describe", Summary: "Print the supported and the active levels.", Table: "--node-id <int>  The node to describe."},
+			{
+				Name:    "describe",
+				Summary: "Print the supported and the active levels.",
+				Table:   "--node-id <int>  The node to describe.",
+			},
 			{Name: "upgrade", Summary: "Raise levels.", Table: levelOptions},
 			{Name: "downgrade", Summary: "Lower levels.", Table: levelOptions + unsafeOption},
-			{Name: "disable", Summary: "Set levels to 0.", Table: "--feature <name> repeatable  The feature." + dryRunOption + unsafeOption},
+			{
+				Name:    "disable",
+				Summary: "Set levels to 0.",
+				Table:   "--feature <name> repeatable  The feature." + dryRunOption + unsafeOption,
+			},
 			versionMappingCommand, featureDependenciesCommand,
 		}},
 	Syntax:      options.Argparse,
 	usageFormat: "Command line error: %v. Type --help for help.",
 	check: func(c *call) error {
 		isLocal := c.Command == versionMappingCommand || c.Command == featureDependenciesCommand
-		return usageIf(!isLocal && !c.Has(bootstrapChoice...), "You must specify either --bootstrap-controller or --bootstrap-server.")
+		return usageIf(!isLocal && !c.Has(bootstrapChoice...),
+			"You must specify either --bootstrap-controller or --bootstrap-server.")
 	},
-	run: actions{"describe": withAdmin(describeFeatures), "upgrade": withAdmin(updateFeatures), "downgrade": withAdmin(updateFeatures),
-		"disable": withAdmin(updateFeatures), "version-mapping": printVersionMapping, "feature-dependencies": printFeatureDependencies}.bySubcommand,
+	run: actions{
+		"describe":             withAdmin(describeFeatures),
+		"upgrade":              withAdmin(updateFeatures),
+		"downgrade":            withAdmin(updateFeatures),
+		"disable":              withAdmin(updateFeatures),
+		"version-mapping":      printVersionMapping,
+		"feature-dependencies": printFeatureDependencies,
+	}.bySubcommand,
 }
 
 func describeFeatures(c *call) error {
 	if c.Int("node-id") < 0 {
 		return failf("Invalid node id %d: must be non-negative.", c.Int("node-id"))
 	}
-	resp, err := client.NewAPIVersionsRequest().RequestWith(c.admin.Context(), choose[kmsg.Requestor](c.Has("node-id"), c.admin.At(c.Int("node-id")), c.admin))
+	resp, err := client.NewAPIVersionsRequest().RequestWith(c.admin.Context(),
+		choose[kmsg.Requestor](c.Has("node-id"), c.admin.At(c.Int("node-id")), c.admin))
 	if err != nil {
 		return err
 	}
@@ -55,10 +71,13 @@ func describeFeatures(c *call) error {
 	for _, f := range resp.FinalizedFeatures {
 		active[f.Name] = f.MaxVersionLevel
 	}
-	c.printf("%s", join(distinct(mapped(resp.SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) string {
-		return fmt.Sprintf("Feature: %-40s  SupportedMinVersion: %-15s  SupportedMaxVersion: %-15s  FinalizedVersionLevel: %-15s  Epoch: %s\n", f.Name,
-			levelName(f.Name, f.MinVersion), levelName(f.Name, f.MaxVersion), levelName(f.Name, active[f.Name]), console.FormatNumber(resp.FinalizedFeaturesEpoch))
-	})), ""))
+	c.printf("%s",
+		join(distinct(mapped(resp.SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) string {
+			return fmt.Sprintf("Feature: %-40s  SupportedMinVersion: %-15s  SupportedMaxVersion: "+
+				"%-15s  FinalizedVersionLevel: %-15s  Epoch: %s\n", f.Name,
+				levelName(f.Name, f.MinVersion), levelName(f.Name, f.MaxVersion), levelName(f.Name, active[f.Name]),
+				console.FormatNumber(resp.FinalizedFeaturesEpoch))
+		})), ""))
 	return nil
 }
 
@@ -77,7 +96,8 @@ func updateFeatures(c *call) error {
 	req := kmsg.NewPtrUpdateFeaturesRequest()
 	req.ValidateOnly = c.Has("dry-run")
 	for _, name := range java.HashSet(sortedKeys(levels)) {
-		req.FeatureUpdates = append(req.FeatureUpdates, kmsg.UpdateFeaturesRequestFeatureUpdate{Feature: name, MaxVersionLevel: levels[name], UpgradeType: kind})
+		req.FeatureUpdates = append(req.FeatureUpdates,
+			kmsg.UpdateFeaturesRequestFeatureUpdate{Feature: name, MaxVersionLevel: levels[name], UpgradeType: kind})
 	}
 	err = c.admin.Do(req)
 	for _, name := range sortedKeys(levels) {
@@ -90,7 +110,8 @@ func printFeatureUpdate(c *call, name string, level int16, err error) {
 	verb := c.Command.Name
 	target := choose(verb == "disable", "", fmt.Sprint(" to ", level))
 	if err != nil {
-		c.printf("%s not %s %s%s. %s\n", choose(c.Has("dry-run"), "Can", "Could"), verb, name, target, java.Message(err))
+		c.printf("%s not %s %s%s. %s\n",
+			choose(c.Has("dry-run"), "Can", "Could"), verb, name, target, java.Message(err))
 	} else {
 		c.printf("%s %s %sd%s.\n", name, choose(c.Has("dry-run"), "can be", "was"), verb, target)
 	}
@@ -118,5 +139,8 @@ func releaseLevels(c *call) (map[string]int16, error) {
 	release, err := parseRelease(c.Text("release-version"), releases)
 	levels := defaultLevels(release)
 	maps.DeleteFunc(levels, func(_ string, level int16) bool { return level == 0 && c.Command.Name == "upgrade" })
-	return levels, cmp.Or(failIf(c.Has("metadata", "feature"), "Can not specify `release-version` with other feature flags."), err)
+	return levels, cmp.Or(
+		failIf(c.Has("metadata", "feature"), "Can not specify `release-version` with other feature flags."),
+		err,
+	)
 }

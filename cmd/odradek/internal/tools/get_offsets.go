@@ -15,12 +15,14 @@ import (
 )
 
 var getOffsetsTool = Tool{
-	Command: options.Command{Name: "kafka-get-offsets", Summary: "Print offsets of partitions.", Table: connectionOptions + `
+	Command: options.Command{
+		Name: "kafka-get-offsets", Summary: "Print offsets of partitions.", Table: connectionOptions + `
 	--topic <regex>             The topics. Default: all.
 	--partitions <list>         The partitions, separated by commas. Default: all.
 	--topic-partitions <rules>  Instead of these two: orders:0,logs-.*:2-5. The end of a range is excluded.
 	--time <time> =latest       Milliseconds since 1970, or: ` + strings.Join(specialTimes, ", ") + `.
-	--exclude-internal-topics   Leave out internal topics.`},
+	--exclude-internal-topics   Leave out internal topics.`,
+	},
 	check:           func(c *call) error { return cmp.Or(c.Require("bootstrap-server"), c.checkBootstrapPorts()) },
 	run:             withAdmin(getOffsets, clientID("GetOffsetShell")),
 	report:          func(c *call, err error) int { return c.fail(failf("Error occurred: %v", err)) },
@@ -28,18 +30,25 @@ var getOffsetsTool = Tool{
 }
 
 // specialTimes are the names of the timestamps -1, -2, ... of ListOffsets.
-var specialTimes = []string{"latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered", "earliest-pending-upload"}
+var specialTimes = []string{
+	"latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered", "earliest-pending-upload",
+}
 
 func getOffsets(c *call) error {
 	timestamp, timeErr := parseOffsetTime(c.Text("time"))
 	partitions, err := matchingPartitions(c)
-	if err := cmp.Or(timeErr, err, failIf(partitions == nil, "Could not match any topic-partitions with the specified filters")); err != nil {
+	if err := cmp.Or(
+		timeErr,
+		err,
+		failIf(partitions == nil, "Could not match any topic-partitions with the specified filters"),
+	); err != nil {
 		return err
 	}
 	all, err := admin.ListOffsets(c.admin.Context(), c.admin.Brokers, timestamp, admin.TopicsOf(partitions)...)
 	for _, p := range partitions {
 		if o, ok := all.Lookup(p.Topic, p.Index); !ok || o.Err != nil {
-			c.notef("Skip getting offsets for topic-partition %s due to error: %v", p, java.Convert(cmp.Or[error](err, o.Err, kerr.UnknownTopicOrPartition)))
+			c.notef("Skip getting offsets for topic-partition %s due to error: %v",
+				p, java.Convert(cmp.Or[error](err, o.Err, kerr.UnknownTopicOrPartition)))
 		} else if o.Offset >= 0 {
 			c.printf("%s:%d:%d\n", p.Topic, p.Index, o.Offset)
 		}
@@ -52,7 +61,8 @@ func parseOffsetTime(text string) (int64, error) {
 		return int64(-1 - i), nil
 	}
 	timestamp, err := strconv.ParseInt(text, 10, 64)
-	return timestamp, failIf(err != nil, "Malformed time argument %s. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / "+
+	return timestamp, failIf(err != nil, "Malformed time argument %s. "+
+		"Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / "+
 		"-5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp", text)
 }
 
@@ -66,7 +76,8 @@ func matchingPartitions(c *call) (found []admin.Partition, _ error) {
 	for _, t := range topics {
 		for _, described := range t.Partitions {
 			p := admin.PartitionOf(*t.Topic, described.Partition)
-			if !(t.IsInternal && c.Has("exclude-internal-topics")) && slices.ContainsFunc(rules, func(matches partitionRule) bool { return matches(p) }) {
+			if !(t.IsInternal && c.Has("exclude-internal-topics")) &&
+				slices.ContainsFunc(rules, func(matches partitionRule) bool { return matches(p) }) {
 				found = append(found, p)
 			}
 		}
@@ -97,7 +108,11 @@ func listRule(topics, list string) (partitionRule, error) {
 	rule := func(p admin.Partition) bool {
 		return pattern.MatchString(p.Topic) && (indexes == nil || slices.Contains(indexes, p.Index))
 	}
-	return rule, cmp.Or(err, failIf(listErr != nil, "--partitions expects a comma separated list of numeric partition ids, but received: %s", list))
+	return rule, cmp.Or(
+		err,
+		failIf(listErr != nil, "--partitions expects a comma separated list of numeric partition ids, but received: %s",
+			list),
+	)
 }
 
 // rangeRule parses topics, topics:index or topics:from-to. Each part may be empty.

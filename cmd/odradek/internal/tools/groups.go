@@ -37,7 +37,9 @@ func checkGroupsOptions(c *call) error {
 
 // selectGroups returns the groups for which keep is true, in the order of Java's admin client.
 func selectGroups(c *call, keep func(admin.ListedGroup) bool) ([]admin.ListedGroup, error) {
-	all, err := client.Await(c.admin, func(ctx context.Context) ([]admin.ListedGroup, error) { return admin.ListGroups(ctx, c.admin.Brokers) })
+	all, err := client.Await(c.admin, func(ctx context.Context) ([]admin.ListedGroup, error) {
+		return admin.ListGroups(ctx, c.admin.Brokers)
+	})
 	return java.HashOrder(filtered(all, keep), func(g admin.ListedGroup) int32 { return java.Hash(g.Group) }), err
 }
 
@@ -54,7 +56,8 @@ func listAllGroups(c *call) error {
 	}
 	kind, width := cmp.Or(c.Text("group-type"), c.firstGiven("share", "streams")), 20
 	all = filtered(all, func(g admin.ListedGroup) bool {
-		return (kind == "" || strings.EqualFold(kind, g.Type)) && (!c.Has("protocol") || g.Protocol == c.Text("protocol")) && (!c.Has("consumer") || isConsumerGroup(g))
+		return (kind == "" || strings.EqualFold(kind, g.Type)) &&
+			(!c.Has("protocol") || g.Protocol == c.Text("protocol")) && (!c.Has("consumer") || isConsumerGroup(g))
 	})
 	for _, g := range all {
 		width = max(width, utf8.RuneCountInString(g.Group), len(g.Protocol))

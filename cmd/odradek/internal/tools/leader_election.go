@@ -15,15 +15,19 @@ import (
 )
 
 var leaderElectionTool = Tool{
-	Command: options.Command{Name: "kafka-leader-election", Summary: "Elect leaders of partitions.", Table: connectionOptions + `
+	Command: options.Command{
+		Name: "kafka-leader-election", Summary: "Elect leaders of partitions.", Table: connectionOptions + `
 	--election-type <preferred|unclean>  An unclean election may lose records.
 	--all-topic-partitions      All partitions that need an election.
 	--topic <name>              The topic of one partition.
 	--partition <int>           The partition.
 	--path-to-json-file <file>  Several partitions: {"partitions":[{"topic":"t","partition":0}]}.
-	--admin.config <file>       Deprecated: use --command-config.`},
-	check:           checkElectionOptions,
-	run:             withAdmin(electLeaders, func(_ *call, cfg *client.Config) { cfg.SetDefault("default.api.timeout.ms", "30000") }),
+	--admin.config <file>       Deprecated: use --command-config.`,
+	},
+	check: checkElectionOptions,
+	run: withAdmin(electLeaders, func(_ *call, cfg *client.Config) {
+		cfg.SetDefault("default.api.timeout.ms", "30000")
+	}),
 	badOptionFormat: "%v",
 }
 
@@ -43,7 +47,7 @@ func checkElectionOptions(c *call) error {
 
 func electLeaders(c *call) error {
 	partitions, err := electionPartitions(c)
-	if err != nil || len(partitions) == 0 && !c.Has("all-topic-partitions") { // a request without topics is for all
+	if err != nil || (len(partitions) == 0 && !c.Has("all-topic-partitions")) { // a request without topics is for all
 		return err
 	}
 	kind := strings.ToUpper(c.Text("election-type"))
@@ -61,14 +65,16 @@ func electionPartitions(c *call) ([]admin.Partition, error) {
 	}
 	all, err := readJSONList[admin.Partition](c.Text("path-to-json-file"), "partitions", "topic", "partition")
 	return all, cmp.Or(err, failIf(all == nil, `Replica election data is missing "partitions" field`),
-		failIf(duplicates(all) != nil, "Replica election data contains duplicate partitions: [%s]", join(duplicates(all), ", ")))
+		failIf(duplicates(all) != nil, "Replica election data contains duplicate partitions: [%s]",
+			join(duplicates(all), ", ")))
 }
 
 func electionFailure(c *call, err error) error {
 	if ignore(err, kerr.RequestTimedOut, kerr.ClusterAuthorizationFailed) != nil {
 		return err
 	}
-	message := choose(errors.Is(err, kerr.RequestTimedOut), "Timeout waiting for election results", "Not authorized to perform leader election")
+	message := choose(errors.Is(err, kerr.RequestTimedOut), "Timeout waiting for election results",
+		"Not authorized to perform leader election")
 	c.println(message)
 	return failure(message)
 }
@@ -82,7 +88,8 @@ func printElections(c *call, kind string, results admin.Elections) error {
 		c.printf("Valid replica already elected for partitions %s\n", list(results.NotNeeded))
 	}
 	for _, p := range client.HashOrder(results.Failed) {
-		c.printf("Error completing leader election (%s) for partition: %s: %v\n", kind, p, java.Convert(results.Failed[p]))
+		c.printf("Error completing leader election (%s) for partition: %s: %v\n",
+			kind, p, java.Convert(results.Failed[p]))
 	}
 	return failIf(len(results.Failed) > 0, "%d replica(s) could not be elected", len(results.Failed))
 }

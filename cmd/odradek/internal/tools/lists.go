@@ -38,7 +38,8 @@ func distinct[T cmp.Ordered](items []T) []T {
 func duplicates[T comparable](items []T) (repeated []T) {
 	counts := map[T]int{}
 	for _, item := range items {
-		if counts[item]++; counts[item] == 2 {
+		counts[item]++
+		if counts[item] == 2 {
 			repeated = append(repeated, item)
 		}
 	}

@@ -19,32 +19,46 @@ import (
 )
 
 var metadataQuorumTool = Tool{
-	Command: options.Command{Name: "kafka-metadata-quorum", Summary: "Inspect the metadata quorum, and change its voters.",
+	Command: options.Command{
+		Name: "kafka-metadata-quorum", Summary: "Inspect the metadata quorum, and change its voters.",
 		Table: connectionOptions + controllerOption, ExactlyOne: bootstrapChoice, Subcommands: []*options.Command{
 			{Name: "describe", Summary: "Print the state of the quorum.", Table: `
 			--status          Print a summary.
 			--replication     Print each voter and observer.
 			--human-readable  With --replication: print ages instead of timestamps.`},
-			{Name: "add-controller", Summary: "Add the voter whose server.properties is --command-config.", Table: dryRunOption},
+			{
+				Name:    "add-controller",
+				Summary: "Add the voter whose server.properties is --command-config.",
+				Table:   dryRunOption,
+			},
 			{Name: "remove-controller", Summary: "Remove a voter.", Table: dryRunOption + `
 			--controller-id -i <int> required           Its node.id.
 			--controller-directory-id -d <id> required  The id of its metadata directory.
 			--unregister                                Also remove its registration.`},
-		}},
+		},
+	},
 	Syntax: options.Argparse,
 	check:  checkQuorumToolOptions,
-	run:    withAdmin(actions{"describe": describeQuorum, "add-controller": addController, "remove-controller": removeController}.bySubcommand),
+	run: withAdmin(actions{
+		"describe": describeQuorum, "add-controller": addController, "remove-controller": removeController,
+	}.bySubcommand),
 }
 
 func checkQuorumToolOptions(c *call) error {
 	_, err := os.Stat(c.Text("command-config"))
-	return cmp.Or(failIf(c.Has("command-config") && errors.Is(err, fs.ErrNotExist), "Properties file %s does not exist.", c.Text("command-config")),
-		failIf(c.Count("status", "replication") == 2, "Only one of --status or --replication should be specified with describe sub-command"),
-		failIf(c.Command.Name == "describe" && !c.Has("status", "replication"), "One of --status or --replication must be specified with describe sub-command"),
-		failIf(c.Count("status", "human-readable") == 2, "The option --human-readable is only supported along with --replication"),
+	return cmp.Or(
+		failIf(c.Has("command-config") && errors.Is(err, fs.ErrNotExist), "Properties file %s does not exist.",
+			c.Text("command-config")),
+		failIf(c.Count("status", "replication") == 2,
+			"Only one of --status or --replication should be specified with describe sub-command"),
+		failIf(c.Command.Name == "describe" && !c.Has("status", "replication"),
+			"One of --status or --replication must be specified with describe sub-command"),
+		failIf(c.Count("status", "human-readable") == 2,
+			"The option --human-readable is only supported along with --replication"),
 		failIf(c.Command.Name == "add-controller" && !c.Has("command-config"),
 			"You must supply the configuration file of the controller you are adding when using add-controller."),
-		failIf(c.Int("controller-id") < 0, "Invalid negative --controller-id: %d", c.Int("controller-id")))
+		failIf(c.Int("controller-id") < 0, "Invalid negative --controller-id: %d", c.Int("controller-id")),
+	)
 }
 
 type quorumReplica = kmsg.DescribeQuorumResponseTopicPartitionReplicaState
@@ -78,12 +92,15 @@ func (q quorumState) printReplication(c *call) error {
 	}
 	rows := func(role string, replicas ...quorumReplica) [][]string {
 		return mapped(replicas, func(r quorumReplica) []string {
-			return console.Row(r.ReplicaID, console.FormatUUID(r.ReplicaDirectoryID), r.LogEndOffset, q.leader.LogEndOffset-r.LogEndOffset,
+			return console.Row(r.ReplicaID, console.FormatUUID(r.ReplicaDirectoryID), r.LogEndOffset,
+				q.leader.LogEndOffset-r.LogEndOffset,
 				when(r.LastFetchTimestamp), when(r.LastCaughtUpTimestamp), role)
 		})
 	}
 	followers := filtered(q.CurrentVoters, func(r quorumReplica) bool { return r.ReplicaID != q.LeaderID })
-	c.printTabbed(slices.Concat([][]string{{"NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"}},
+	c.printTabbed(slices.Concat([][]string{
+		{"NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"},
+	},
 		rows("Leader", q.leader), rows("Follower", followers...), rows("Observer", q.Observers...)))
 	return nil
 }
@@ -93,7 +110,9 @@ func (q quorumState) printStatus(c *call) error {
 	if err != nil {
 		return err
 	}
-	slowest := slices.MinFunc(q.CurrentVoters, func(a, b quorumReplica) int { return cmp.Compare(a.LogEndOffset, b.LogEndOffset) })
+	slowest := slices.MinFunc(q.CurrentVoters, func(a, b quorumReplica) int {
+		return cmp.Compare(a.LogEndOffset, b.LogEndOffset)
+	})
 	line := func(name string, value any) { c.printf("%-24s%v\n", name+":", value) }
 	line("ClusterId", described.ClusterID)
 	line("LeaderId", q.LeaderID)
@@ -121,9 +140,10 @@ func (q quorumState) formatReplica(r quorumReplica) string {
 	}
 	for _, n := range q.nodes {
 		if n.NodeID == r.ReplicaID && len(n.Listeners) > 0 {
-			text += `, "endpoints": ["` + join(mapped(n.Listeners, func(l kmsg.DescribeQuorumResponseNodeListener) string {
-				return console.FormatListener(kmsg.AddRaftVoterRequestListener(l))
-			}), `", "`) + `"]`
+			text += `, "endpoints": ["` +
+				join(mapped(n.Listeners, func(l kmsg.DescribeQuorumResponseNodeListener) string {
+					return console.FormatListener(kmsg.AddRaftVoterRequestListener(l))
+				}), `", "`) + `"]`
 		}
 	}
 	return text + "}"

@@ -18,8 +18,10 @@ func addController(c *call) error {
 		err = c.admin.Do(req)
 	}
 	if err == nil {
-		c.printf("%s controller %d with directory id %s and endpoints: %s\n", choose(c.Has("dry-run"), "DRY RUN of adding", "Added"),
-			req.VoterID, console.FormatUUID(req.VoterDirectoryID), join(mapped(req.Listeners, console.FormatListener), ", "))
+		c.printf("%s controller %d with directory id %s and endpoints: %s\n",
+			choose(c.Has("dry-run"), "DRY RUN of adding", "Added"),
+			req.VoterID, console.FormatUUID(req.VoterDirectoryID),
+			join(mapped(req.Listeners, console.FormatListener), ", "))
 	}
 	return err
 }
@@ -43,7 +45,8 @@ func loadControllerConfig(c *call) (*config.Broker, error) {
 	const hint = " in configuration file. Is this a valid controller configuration file?"
 	all, err := client.ReadProperties(c.Text("command-config"))
 	if err := cmp.Or(err, failIf(all["node.id"] == "", "node.id not found"+hint),
-		failIf(!strings.Contains(all["process.roles"], "controller"), "process.roles did not contain 'controller'"+hint)); err != nil {
+		failIf(!strings.Contains(all["process.roles"], "controller"),
+			"process.roles did not contain 'controller'"+hint)); err != nil {
 		return nil, err
 	}
 	return c.LoadConfig(c.Text("command-config"))
@@ -61,7 +64,8 @@ func removeController(c *call) error {
 	if err != nil {
 		return choose(c.Has("unregister"), unregisterHint("remove KRaft voter", id, err), err)
 	}
-	c.printf("%s KRaft controller %d with directory id %s\n", choose(isDry, "DRY RUN of removing", "Removed"), id, console.FormatUUID(dir))
+	c.printf("%s KRaft controller %d with directory id %s\n",
+		choose(isDry, "DRY RUN of removing", "Removed"), id, console.FormatUUID(dir))
 	if c.Has("unregister") {
 		return unregisterRemovedVoter(c, id)
 	}
@@ -79,5 +83,6 @@ func unregisterRemovedVoter(c *call, id int32) error {
 }
 
 func unregisterHint(operation string, id int32, err error) error {
-	return failf("Failed to %s %d: %s. To unregister the controller from the cluster, run `kafka-cluster.sh unregister-controller --id %[2]d`.", operation, id, java.Message(err))
+	return failf("Failed to %s %d: %s. To unregister the controller from the cluster, "+
+		"run `kafka-cluster.sh unregister-controller --id %[2]d`.", operation, id, java.Message(err))
 }

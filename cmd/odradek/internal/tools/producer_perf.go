@@ -16,7 +16,10 @@ import (
 )
 
 var producerPerfTool = Tool{
-	Command: options.Command{Name: "kafka-producer-perf-test", Summary: "Measure throughput and latency of a producer.", Table: connectionOptions + `
+	Command: options.Command{
+		Name:    "kafka-producer-perf-test",
+		Summary: "Measure throughput and latency of a producer.",
+		Table: connectionOptions + `
 	--command-property <key=value>...  Properties of the client, which replace those of the file.
 	--topic <name> required            The topic.
 	--num-records <long> required      Number of records.
@@ -34,7 +37,8 @@ var producerPerfTool = Tool{
 	--reporting-interval <long> =5000  Time between lines of progress, in ms.
 	--print-metrics                    Print totals at the end.
 	--producer-props <key=value>...    Deprecated: use --command-property.` + producerConfigOption,
-		ExactlyOne: []string{"record-size", "payload-file", "payload-monotonic"}},
+		ExactlyOne: []string{"record-size", "payload-file", "payload-monotonic"},
+	},
 	Syntax:          options.Argparse,
 	check:           checkProducerPerfOptions,
 	run:             measureProducer,
@@ -44,16 +48,23 @@ var producerPerfTool = Tool{
 func checkProducerPerfOptions(c *call) error {
 	hasKeys := c.Text("key-distribution") != "none"
 	return cmp.Or(
-		untilError(c.Among("num-records", "record-size", "transaction-duration-ms", "reporting-interval", "record-key-range"), func(name string) error {
+		untilError(c.Among("num-records", "record-size", "transaction-duration-ms", "reporting-interval",
+			"record-key-range"), func(name string) error {
 			return usageIf(c.Long(name) <= 0, "--%s should be greater than zero.", name)
 		}),
-		usageIf(c.Long("warmup-records") >= c.Long("num-records"), "The value for --warmup-records must be strictly fewer than the number of records in the test, --num-records."),
+		usageIf(c.Long("warmup-records") >= c.Long("num-records"), "The value for --warmup-records must be strictly "+
+			"fewer than the number of records in the test, --num-records."),
 		usageIf(!c.Has("bootstrap-server", "command-property", "producer-props", "producer.config", "command-config"),
-			"At least one of --bootstrap-server, --command-property, --producer-props, --producer.config or --command-config must be specified."),
-		usageIf(c.Count("command-property", "producer-props") == 2, "--command-property and --producer-props cannot be specified together."),
-		usageIf(c.Count("command-config", "producer.config") == 2, "--command-config and --producer.config cannot be specified together."),
-		usageIf(hasKeys && !c.Has("record-key-range"), "--record-key-range is required when --key-distribution is 'range' or 'random'."),
-		usageIf(!hasKeys && c.Has("record-key-range"), "--key-distribution must be 'range' or 'random' when --record-key-range is specified."),
+			"At least one of --bootstrap-server, --command-property, --producer-props, "+
+				"--producer.config or --command-config must be specified."),
+		usageIf(c.Count("command-property", "producer-props") == 2,
+			"--command-property and --producer-props cannot be specified together."),
+		usageIf(c.Count("command-config", "producer.config") == 2,
+			"--command-config and --producer.config cannot be specified together."),
+		usageIf(hasKeys && !c.Has("record-key-range"),
+			"--record-key-range is required when --key-distribution is 'range' or 'random'."),
+		usageIf(!hasKeys && c.Has("record-key-range"),
+			"--key-distribution must be 'range' or 'random' when --record-key-range is specified."),
 		untilError(slices.Concat(c.All("command-property"), c.All("producer-props")), func(pair string) error {
 			return failIf(!strings.Contains(pair, "="), "Invalid property: %s", pair)
 		}))
@@ -84,7 +95,8 @@ func (l *producerLoad) run(c *call, cfg *client.Config) (err error) {
 	if c.Has("transaction-duration-ms") {
 		cfg.SetDefault("transactional.id", "performance-producer-"+randomUUID())
 	}
-	if l.producer, err = cfg.NewProducer(c.Text("topic"), l.source.valueBytes); err != nil {
+	l.producer, err = cfg.NewProducer(c.Text("topic"), l.source.valueBytes)
+	if err != nil {
 		return err
 	}
 	defer l.producer.Close()
@@ -112,9 +124,12 @@ func (l *producerLoad) sendTransaction() error {
 
 // sendFor sends the next records for at most a duration, and waits for their results.
 func (l *producerLoad) sendFor(d time.Duration) {
-	for start, total := time.Now(), l.Long("num-records"); l.next < total && time.Since(start) < d && l.limiter.wait(l.ctx, l.next); l.next++ {
+	for start, total := time.Now(), l.Long("num-records"); l.next < total && time.Since(start) < d &&
+		l.limiter.wait(l.ctx, l.next); l.next++ {
 		index, r, sent := l.next, l.source.record(l.next), time.Now()
-		l.producer.Send(l.ctx, r, func(r *kgo.Record, err error) { l.meter.add(index, len(r.Value), time.Since(sent), err) })
+		l.producer.Send(l.ctx, r, func(r *kgo.Record, err error) {
+			l.meter.add(index, len(r.Value), time.Since(sent), err)
+		})
 	}
 	l.producer.Drain()
 }
@@ -130,7 +145,8 @@ func newRateLimiter(c *call) rateLimiter { return rateLimiter{time.Now(), c.Doub
 // wait returns when the record with an index is due. It returns false if ctx is done.
 func (l rateLimiter) wait(ctx context.Context, index int64) bool {
 	if l.perSecond >= 0 && index > 0 {
-		if d := time.Duration(min(float64(index)/l.perSecond, math.MaxInt32)*float64(time.Second)) - time.Since(l.start); d > 0 {
+		d := time.Duration(min(float64(index)/l.perSecond, math.MaxInt32)*float64(time.Second)) - time.Since(l.start)
+		if d > 0 {
 			return cluster.Sleep(ctx, d) == nil
 		}
 	}

@@ -26,14 +26,17 @@ func (s *sendStats) add(size int, latency time.Duration) {
 // summary has so many decimal places for records per second, and for latencies.
 func (s *sendStats) summary(label string, ratePlaces, places int) string {
 	seconds, h := time.Since(s.start).Seconds(), &s.latencies
-	return fmt.Sprintf("%d%s records sent, %.*f records/sec (%.2f MB/sec), %.*f ms avg latency, %.*f ms max latency", h.Count(), label,
-		ratePlaces, float64(h.Count())/seconds, s.megabytes/seconds, places, 1000*h.Mean().Seconds(), places, 1000*h.Max().Seconds())
+	return fmt.Sprintf("%d%s records sent, %.*f records/sec (%.2f MB/sec), %.*f ms avg latency, %.*f ms max latency",
+		h.Count(), label,
+		ratePlaces, float64(h.Count())/seconds, s.megabytes/seconds, places, 1000*h.Mean().Seconds(),
+		places, 1000*h.Max().Seconds())
 }
 
 func (s *sendStats) total(label string) string {
 	text := s.summary(label, 6, 2)
 	for _, percent := range []float64{50, 95, 99, 99.9} {
-		text += fmt.Sprintf(", %d ms %vth", s.latencies.Quantile(percent/100).Round(time.Millisecond).Milliseconds(), percent)
+		text += fmt.Sprintf(", %d ms %vth",
+			s.latencies.Quantile(percent/100).Round(time.Millisecond).Milliseconds(), percent)
 	}
 	return text + "."
 }
@@ -53,7 +56,8 @@ func newProducerMeter(c *call) *producerMeter {
 	m := &producerMeter{call: c, interval: c.millis("reporting-interval"), warmup: c.Long("warmup-records"),
 		all: &sendStats{start: time.Now()}, window: &sendStats{start: time.Now()}}
 	if m.warmup > 0 {
-		c.printf("Warmup first %d records. Steady state results will print after the complete test summary.\n", m.warmup)
+		c.printf("Warmup first %d records. Steady state results will print after the complete test summary.\n",
+			m.warmup)
 	}
 	return m
 }
@@ -95,13 +99,18 @@ func (m *producerMeter) printTotals(cfg *client.Config) {
 	if m.steady != nil {
 		m.println(m.steady.total(" steady state"))
 	}
-	printMetrics(m.call, cfg, "producer-metrics", map[string]float64{"record-send-total": float64(m.all.latencies.Count()), "record-error-total": float64(m.failures)})
+	printMetrics(m.call, cfg, "producer-metrics", map[string]float64{
+		"record-send-total": float64(m.all.latencies.Count()), "record-error-total": float64(m.failures),
+	})
 }
 
 // printMetrics is --print-metrics. It has only a few of the metrics of the Java clients.
 func printMetrics(c *call, cfg *client.Config, group string, values map[string]float64) {
 	rows := mapped(sortedKeys(values), func(name string) []string {
-		return []string{fmt.Sprintf("%s:%s:{client-id=%s}", group, name, cfg.Properties["client.id"]), fmt.Sprintf(": %.3f", values[name])}
+		return []string{
+			fmt.Sprintf("%s:%s:{client-id=%s}", group, name, cfg.Properties["client.id"]), fmt.Sprintf(": %.3f",
+				values[name]),
+		}
 	})
 	if c.Has("print-metrics") {
 		c.println("\n" + formatColumns(rows, growing("Metric Name", 0), fixed("  Value", 0)))

@@ -22,8 +22,10 @@ type recordSource struct {
 }
 
 func newRecordSource(c *call) (s *recordSource, err error) {
-	s = &recordSource{random: rand.New(rand.NewPCG(uint64(c.Long("random-seed")), 0)), valueBytes: int(c.Int("record-size")),
-		keyRange: c.Long("record-key-range"), hasRandomKeys: c.Text("key-distribution") == "random"}
+	s = &recordSource{
+		random: rand.New(rand.NewPCG(uint64(c.Long("random-seed")), 0)), valueBytes: int(c.Int("record-size")),
+		keyRange: c.Long("record-key-range"), hasRandomKeys: c.Text("key-distribution") == "random",
+	}
 	if c.Has("payload-file") {
 		err = s.readPayloads(c)
 	}
@@ -34,12 +36,16 @@ func (s *recordSource) readPayloads(c *call) error {
 	c.println("Reading payloads from: " + absolutePath(c.Text("payload-file")))
 	text, readErr := os.ReadFile(c.Text("payload-file"))
 	delimiter, err := regexp.Compile(c.Text("payload-delimiter"))
-	if err := cmp.Or(err, ignore(readErr, fs.ErrNotExist), failIf(len(text) == 0, "File does not exist or empty file provided.")); err != nil {
+	if err := cmp.Or(
+		err,
+		ignore(readErr, fs.ErrNotExist),
+		failIf(len(text) == 0, "File does not exist or empty file provided."),
+	); err != nil {
 		return err
 	}
 	parts := delimiter.Split(string(text), -1)
 	for i, part := range parts {
-		if part != "" || i > 0 && i < len(parts)-1 {
+		if part != "" || (i > 0 && i < len(parts)-1) {
 			s.payloads, s.valueBytes = append(s.payloads, []byte(part)), max(s.valueBytes, len(part))
 		}
 	}

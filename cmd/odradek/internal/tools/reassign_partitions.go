@@ -12,7 +12,10 @@ import (
 )
 
 var reassignTool = Tool{
-	Command: options.Command{Name: "kafka-reassign-partitions", Summary: "Move replicas to other brokers.", Table: connectionOptions + controllerOption + `
+	Command: options.Command{
+		Name:    "kafka-reassign-partitions",
+		Summary: "Move replicas to other brokers.",
+		Table: connectionOptions + controllerOption + `
 	--generate                            Propose a plan.
 	--execute                             Start the moves of a plan.
 	--verify                              Print the progress of a plan. At its end, remove the throttles.
@@ -27,7 +30,8 @@ var reassignTool = Tool{
 	--preserve-throttles                  Do not remove the throttles.
 	--timeout <long> =10000               Longest wait for moves between log directories to start, in ms.
 	--throttle <long> =-1                 Limit for moves between brokers, in bytes per second.
-	--replica-alter-log-dirs-throttle <long> =-1  The same for moves between log directories.`},
+	--replica-alter-log-dirs-throttle <long> =-1  The same for moves between log directories.`,
+	},
 	check: checkReassignOptions,
 	run: withAdmin(actions{"generate": generatePlan, "execute": withPlan(executePlan), "verify": withPlan(verifyPlan),
 		"cancel": withPlan(cancelPlan), "list": listReassignments}.byOption, clientID("reassign-partitions-tool")),
@@ -41,21 +45,27 @@ var reassignTool = Tool{
 // reassignActions has the options of each action, besides those for the connection to brokers.
 var reassignActions = map[string]struct{ required, optional string }{
 	"generate": {"topics-to-move-json-file, broker-list", "disable-rack-aware"},
-	"execute":  {"reassignment-json-file", "additional, throttle, replica-alter-log-dirs-throttle, timeout, disallow-replication-factor-change"},
-	"verify":   {"reassignment-json-file", "preserve-throttles"},
-	"cancel":   {"reassignment-json-file", "bootstrap-controller, preserve-throttles, timeout"},
-	"list":     {"", "bootstrap-controller"},
+	"execute": {"reassignment-json-file",
+		"additional, throttle, replica-alter-log-dirs-throttle, timeout, disallow-replication-factor-change"},
+	"verify": {"reassignment-json-file", "preserve-throttles"},
+	"cancel": {"reassignment-json-file", "bootstrap-controller, preserve-throttles, timeout"},
+	"list":   {"", "bootstrap-controller"},
 }
 
 func checkReassignOptions(c *call) error {
 	action := c.firstGiven(sortedKeys(reassignActions)...)
 	own := reassignActions[action]
-	foreign := without(c.Given, append(splitList(own.required+","+own.optional), action, "bootstrap-server", "command-config")...)
-	return cmp.Or(usageIf(c.Count(sortedKeys(reassignActions)...) != 1, "Command must include exactly one action: --generate, --execute, --verify, --cancel, --list"),
-		usageIf(c.Count(bootstrapChoice...) == 2, "Please don't specify both --bootstrap-server and --bootstrap-controller"),
+	foreign := without(c.Given,
+		append(splitList(own.required+","+own.optional), action, "bootstrap-server", "command-config")...)
+	return cmp.Or(
+		usageIf(c.Count(sortedKeys(reassignActions)...) != 1,
+			"Command must include exactly one action: --generate, --execute, --verify, --cancel, --list"),
+		usageIf(c.Count(bootstrapChoice...) == 2,
+			"Please don't specify both --bootstrap-server and --bootstrap-controller"),
 		usageIf(!c.Has(bootstrapChoice...), "Please specify either --bootstrap-server or --bootstrap-controller"),
 		c.Require(splitList(own.required)...),
-		usageIf(len(foreign) > 0, `Option "[%s]" can't be used with action "[%s]"`, cmp.Or(foreign...), action))
+		usageIf(len(foreign) > 0, `Option "[%s]" can't be used with action "[%s]"`, cmp.Or(foreign...), action),
+	)
 }
 
 // activeMoves are the reassignments that are in progress.
@@ -83,7 +93,8 @@ func listReassignments(c *call) error {
 		return choose(len(ids) == 0, "", " "+name+": "+join(ids, ",")+".")
 	}
 	for _, p := range admin.Sorted(active) {
-		c.println(p.String() + ":" + list("replicas", active[p].Replicas) + list("adding", active[p].AddingReplicas) + list("removing", active[p].RemovingReplicas))
+		c.println(p.String() + ":" + list("replicas", active[p].Replicas) + list("adding", active[p].AddingReplicas) +
+			list("removing", active[p].RemovingReplicas))
 	}
 	return nil
 }
@@ -111,15 +122,18 @@ func verifyPlan(c *call, plan reassignmentPlan, active activeMoves) error {
 
 func executePlan(c *call, plan reassignmentPlan, active activeMoves) error {
 	if len(active) > 0 && !c.Has("additional") {
-		c.println("Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment " +
-			"in addition to the existing one. The --additional flag can also be used to change the throttle by resubmitting the current reassignment.")
+		c.println("Cannot execute because there is an existing partition assignment.  Use --additional to override " +
+			"this and create a new partition assignment " +
+			"in addition to the existing one. The --additional flag can also be used to change the throttle " +
+			"by resubmitting the current reassignment.")
 		return errReported
 	}
 	current, err := rollbackPlan(c, plan)
 	if err != nil {
 		return err
 	}
-	c.printf("Current partition replica assignment\n\n%s\n\nSave this to use as the --reassignment-json-file option during rollback\n", current)
+	c.printf("Current partition replica assignment\n\n%s\n\nSave this to use as the --reassignment-json-file "+
+		"option during rollback\n", current)
 	if err := setThrottles(c, current, plan, active); err != nil {
 		return err
 	}
@@ -139,7 +153,8 @@ func cancelPlan(c *call, plan reassignmentPlan, active activeMoves) error {
 	}
 	if cancelled == nil {
 		c.println("None of the specified partition reassignments are active.")
-	} else if err := alterReassignments(c, cancelled, "Error cancelling partition reassignment"+plural(cancelled)+" for:"); err != nil {
+	} else if err := alterReassignments(c, cancelled,
+		"Error cancelling partition reassignment"+plural(cancelled)+" for:"); err != nil {
 		return err
 	} else {
 		c.printf("Successfully cancelled partition reassignment%s for: %s\n", plural(cancelled), join(cancelled, ","))

@@ -30,13 +30,16 @@ func (m dirMove) isPending() bool { return m.current == "" || m.future != "" }
 func (m dirMove) status() string {
 	switch {
 	case m.current == "":
-		return fmt.Sprintf("Partition %s is not found in any live log dir on broker %d. There is likely an offline log directory on the broker.", m.Partition, m.broker)
+		return fmt.Sprintf("Partition %s is not found in any live log dir on broker %d. "+
+			"There is likely an offline log directory on the broker.", m.Partition, m.broker)
 	case m.future == m.target:
 		return fmt.Sprintf("Reassignment of replica %s is still in progress.", m)
 	case m.future != "":
-		return fmt.Sprintf("Partition %s on broker %d is being moved to log dir %s instead of %s.", m.Partition, m.broker, m.future, m.target)
+		return fmt.Sprintf("Partition %s on broker %d is being moved to log dir %s instead of %s.",
+			m.Partition, m.broker, m.future, m.target)
 	case m.current != m.target:
-		return fmt.Sprintf("Partition %s on broker %d is not being moved from log dir %s to %s.", m.Partition, m.broker, m.current, m.target)
+		return fmt.Sprintf("Partition %s on broker %d is not being moved from log dir %s to %s.",
+			m.Partition, m.broker, m.current, m.target)
 	}
 	return fmt.Sprintf("Reassignment of replica %s completed successfully.", m)
 }
@@ -82,7 +85,8 @@ func startDirMoves(c *call, moves []dirMove) error {
 			c.logf("ERROR", "%v", err)
 			return failf("Failed to alter dir for %s", m)
 		}
-		c.printf("Successfully started moving log directory to %s for replica %s with broker %d \n", m.target, m.Partition, m.broker)
+		c.printf("Successfully started moving log directory to %s for replica %s with broker %d \n",
+			m.target, m.Partition, m.broker)
 		return nil
 	})
 }
@@ -91,7 +95,10 @@ func startDirMoves(c *call, moves []dirMove) error {
 // it is enough if the replica is in the right one.
 func (m dirMove) start(c *call) error {
 	req := kmsg.AlterReplicaLogDirsRequest{Dirs: []kmsg.AlterReplicaLogDirsRequestDir{
-		{Dir: m.target, Topics: []kmsg.AlterReplicaLogDirsRequestDirTopic{{Topic: m.Topic, Partitions: []int32{m.Index}}}},
+		{
+			Dir:    m.target,
+			Topics: []kmsg.AlterReplicaLogDirsRequestDirTopic{{Topic: m.Topic, Partitions: []int32{m.Index}}},
+		},
 	}}
 	resp, err := req.RequestWith(c.admin.Context(), c.admin.At(m.broker))
 	switch {

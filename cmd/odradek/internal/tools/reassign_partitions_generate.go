@@ -17,12 +17,14 @@ func generatePlan(c *call) error {
 	proposed := reassignmentPlan{}
 	for i, a := range current {
 		if len(a.Replicas) > len(brokers) {
-			return failf("The target replication factor of %d cannot be reached because only %d broker(s) are registered "+
+			return failf("The target replication factor of %d cannot be reached because only %d broker(s) are "+
+				"registered "+
 				"or some brokers have all their log directories cordoned.", len(a.Replicas), len(brokers))
 		}
 		proposed = append(proposed, newAssignment(a.Partition, placeReplicas(brokers, i, len(a.Replicas))))
 	}
-	c.printf("Current partition replica assignment\n%s\n\nProposed partition reassignment configuration\n%s\n", current, proposed)
+	c.printf("Current partition replica assignment\n%s\n\nProposed partition reassignment configuration\n%s\n",
+		current, proposed)
 	return nil
 }
 
@@ -30,7 +32,12 @@ func assignmentsToMove(c *call) (reassignmentPlan, error) {
 	entries, fileErr := readJSONList[admin.Partition](c.Text("topics-to-move-json-file"), "topics", "topic")
 	topics := mapped(entries, func(p admin.Partition) string { return p.Topic })
 	live, err := c.admin.NodeIDs()
-	if err := cmp.Or(fileErr, err, failIf(duplicates(topics) != nil, "List of topics to reassign contains duplicate entries: [%s]", join(duplicates(topics), ", "))); err != nil {
+	if err := cmp.Or(
+		fileErr,
+		err,
+		failIf(duplicates(topics) != nil, "List of topics to reassign contains duplicate entries: [%s]",
+			join(duplicates(topics), ", ")),
+	); err != nil {
 		return nil, err
 	}
 	all, err := currentAssignments(c, topics, live)
@@ -53,10 +60,17 @@ func targetBrokers(c *call) (all []rackedBroker, _ error) {
 		rackSizes[b.rack]++
 		all, ranks[b.id] = append(all, b), rackSizes[b.rack]
 	}
-	slices.SortFunc(all, func(a, b rackedBroker) int { return cmp.Or(ranks[a.id]-ranks[b.id], cmp.Compare(a.rack, b.rack)) })
-	return all, cmp.Or(listErr, err, failIf(duplicates(ids) != nil, "Broker list contains duplicate entries: [%s]", join(duplicates(ids), ", ")),
+	slices.SortFunc(all, func(a, b rackedBroker) int {
+		return cmp.Or(ranks[a.id]-ranks[b.id], cmp.Compare(a.rack, b.rack))
+	})
+	return all, cmp.Or(
+		listErr,
+		err,
+		failIf(duplicates(ids) != nil, "Broker list contains duplicate entries: [%s]", join(duplicates(ids), ", ")),
 		failIf(rackSizes[""] > 0 && len(rackSizes) > 1,
-			"Not all brokers have rack information. Add --disable-rack-aware in command line to make replica assignment without rack information."))
+			"Not all brokers have rack information. Add --disable-rack-aware in command line to make replica "+
+				"assignment without rack information."),
+	)
 }
 
 // placeReplicas returns the brokers for the n-th partition. Leaders rotate over the brokers. Each follower is the

@@ -30,7 +30,8 @@ func (a assignment) status(isActive bool, current []int32) string {
 	if isActive || slices.Equal(current, a.Replicas) {
 		return fmt.Sprintf("Reassignment of partition %s is %s.", a, choose(isActive, "still in progress", "completed"))
 	}
-	return fmt.Sprintf("There is no active reassignment of partition %s, but replica set is %s rather than %s.", a, join(current, ","), join(a.Replicas, ","))
+	return fmt.Sprintf("There is no active reassignment of partition %s, but replica set is %s rather than %s.",
+		a, join(current, ","), join(a.Replicas, ","))
 }
 
 // reassignmentPlan is the content of a reassignment file, sorted by partition.
@@ -41,7 +42,8 @@ func readPlan(file string) (reassignmentPlan, error) {
 	slices.SortFunc(plan, func(a, b assignment) int { return a.Compare(b.Partition) })
 	return plan, cmp.Or(err, untilError(plan, func(a assignment) error {
 		return failIf(a.LogDirs != nil && len(a.LogDirs) != len(a.Replicas),
-			"Size of replicas list [%s] is different from size of log dirs list [%s] for partition %s", join(a.Replicas, ", "), join(a.LogDirs, ", "), a)
+			"Size of replicas list [%s] is different from size of log dirs list [%s] for partition %s",
+			join(a.Replicas, ", "), join(a.LogDirs, ", "), a)
 	}))
 }
 
@@ -70,8 +72,12 @@ func (plan reassignmentPlan) check(live []int32) error {
 }
 
 func (a assignment) check() error {
-	return cmp.Or(failIf(len(a.Replicas) == 0, "Partition replica list cannot be empty"), failIf(duplicates(a.Replicas) != nil,
-		"Partition replica lists may not contain duplicate entries: %s contains multiple entries for %s", a, join(duplicates(a.Replicas), ",")))
+	return cmp.Or(
+		failIf(len(a.Replicas) == 0, "Partition replica list cannot be empty"),
+		failIf(duplicates(a.Replicas) != nil,
+			"Partition replica lists may not contain duplicate entries: %s contains multiple entries for %s",
+			a, join(duplicates(a.Replicas), ",")),
+	)
 }
 
 // rollbackPlan checks a plan, and returns the current assignments of its partitions in the same order.
@@ -81,8 +87,12 @@ func rollbackPlan(c *call, plan reassignmentPlan) (reassignmentPlan, error) {
 		return nil, err
 	}
 	current, err := currentAssignments(c, plan.topics(), live)
-	if missing := filtered(plan, func(a assignment) bool { return current[a.Partition].Replicas == nil }); len(missing) > 0 {
-		return nil, cmp.Or(err, java.Errorf(kerr.UnknownTopicOrPartition, "Unable to find partition: %s", join(missing, ", ")))
+	missing := filtered(plan, func(a assignment) bool { return current[a.Partition].Replicas == nil })
+	if len(missing) > 0 {
+		return nil, cmp.Or(
+			err,
+			java.Errorf(kerr.UnknownTopicOrPartition, "Unable to find partition: %s", join(missing, ", ")),
+		)
 	}
 	return mapped(plan, func(a assignment) assignment { return current[a.Partition] }), err
 }
@@ -94,7 +104,8 @@ func currentAssignments(c *call, names []string, live []int32) (map[admin.Partit
 	}
 	found, err := c.admin.Partitions(names...)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
-		return nil, java.Errorf(kerr.UnknownTopicOrPartition, "Topic %s not found.", cmp.Or(without(names, admin.TopicsOf(admin.Sorted(found))...)...))
+		return nil, java.Errorf(kerr.UnknownTopicOrPartition, "Topic %s not found.",
+			cmp.Or(without(names, admin.TopicsOf(admin.Sorted(found))...)...))
 	}
 	all := map[admin.Partition]assignment{}
 	for p, described := range found {

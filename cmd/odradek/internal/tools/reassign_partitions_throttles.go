@@ -20,7 +20,8 @@ const (
 
 func setThrottles(c *call, current, plan reassignmentPlan, active activeMoves) error {
 	if c.Long("throttle") >= 0 || c.Long("replica-alter-log-dirs-throttle") >= 0 {
-		c.println("Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.")
+		c.println("Warning: You must run --verify periodically, until the reassignment completes, " +
+			"to ensure the throttle is removed.")
 	}
 	if c.Long("throttle") >= 0 {
 		if err := throttleTransfers(c, transfersOf(current, plan, active)); err != nil {
@@ -28,7 +29,8 @@ func setThrottles(c *call, current, plan reassignmentPlan, active activeMoves) e
 		}
 	}
 	if rate := c.Long("replica-alter-log-dirs-throttle"); rate >= 0 {
-		return setRates(c, "replica-alter-dir", rate, mapped(plan.dirMoves(), func(m dirMove) int32 { return m.broker }), dirMoveRate)
+		return setRates(c, "replica-alter-dir", rate,
+			mapped(plan.dirMoves(), func(m dirMove) int32 { return m.broker }), dirMoveRate)
 	}
 	return nil
 }
@@ -54,11 +56,15 @@ func throttleTransfers(c *call, all map[admin.Partition]transfer) error {
 	for topic, indexes := range admin.ByTopic(admin.Sorted(all)) {
 		var leaders, followers []string
 		for _, index := range indexes {
-			t, replica := all[admin.PartitionOf(topic, index)], func(id int32) string { return fmt.Sprintf("%d:%d", index, id) }
-			leaders, followers = append(leaders, mapped(t.sources, replica)...), append(followers, mapped(t.targets, replica)...)
+			t := all[admin.PartitionOf(topic, index)]
+			replica := func(id int32) string { return fmt.Sprintf("%d:%d", index, id) }
+			leaders = append(leaders, mapped(t.sources, replica)...)
+			followers = append(followers, mapped(t.targets, replica)...)
 			brokers = append(append(brokers, t.sources...), t.targets...)
 		}
-		configs := map[string]string{leaderReplicas: join(distinct(leaders), ","), followerReplicas: join(distinct(followers), ",")}
+		configs := map[string]string{
+			leaderReplicas: join(distinct(leaders), ","), followerReplicas: join(distinct(followers), ","),
+		}
 		if err := c.admin.AlterConfigs(kmsg.ConfigResourceTypeTopic, topic, configs); err != nil {
 			return err
 		}
@@ -71,7 +77,9 @@ func setRates(c *call, name string, rate int64, brokers []int32, keys ...string)
 	for _, key := range keys {
 		configs[key] = fmt.Sprint(rate)
 	}
-	err := untilError(texts(distinct(brokers)), func(id string) error { return c.admin.AlterConfigs(kmsg.ConfigResourceTypeBroker, id, configs) })
+	err := untilError(texts(distinct(brokers)), func(id string) error {
+		return c.admin.AlterConfigs(kmsg.ConfigResourceTypeBroker, id, configs)
+	})
 	if err == nil {
 		c.printf("The %s throttle limit was set to %d B/s\n", name, rate)
 	}
@@ -84,7 +92,8 @@ func clearThrottles(c *call, plan reassignmentPlan) error {
 	if err != nil || c.Has("preserve-throttles") {
 		return err
 	}
-	if err := clearConfigs(c, "broker", texts(distinct(append(live, plan.brokers()...))), leaderRate, followerRate, dirMoveRate); err != nil {
+	if err := clearConfigs(c, "broker", texts(distinct(append(live, plan.brokers()...))), leaderRate, followerRate,
+		dirMoveRate); err != nil {
 		return err
 	}
 	return clearConfigs(c, "topic", java.HashSet(plan.topics()), leaderReplicas, followerReplicas)
@@ -92,5 +101,7 @@ func clearThrottles(c *call, plan reassignmentPlan) error {
 
 func clearConfigs(c *call, kind string, names []string, keys ...string) error {
 	c.printf("Clearing %s-level throttles on %s %s\n", kind, kind+plural(names), join(names, ","))
-	return untilError(names, func(name string) error { return c.admin.AlterConfigs(configResources[kind+"s"], name, nil, keys...) })
+	return untilError(names, func(name string) error {
+		return c.admin.AlterConfigs(configResources[kind+"s"], name, nil, keys...)
+	})
 }

@@ -12,9 +12,11 @@ import (
 	"odradek/cmd/odradek/internal/options"
 )
 
-var serverStartCommand = options.Command{Name: "kafka-server-start", Summary: "Run a node: [-daemon] server.properties [--override key=value]...", Table: `
+var serverStartCommand = options.Command{
+	Name: "kafka-server-start", Summary: "Run a node: [-daemon] server.properties [--override key=value]...", Table: `
 	--daemon                           Run in the background, and log to $LOG_DIR/kafkaServer.out.
-	--override <key=value> repeatable  A property that replaces that of the file.`}
+	--override <key=value> repeatable  A property that replaces that of the file.`,
+}
 
 var serverStartTool = Tool{Command: serverStartCommand, run: startServer, isShellScript: true}
 
@@ -53,7 +55,9 @@ func startDaemon(c *call) error {
 	for _, pair := range c.All("override") {
 		args = append(args, "--override", pair)
 	}
-	daemon := exec.Cmd{Path: self, Args: args, Stdout: log, Stderr: log, SysProcAttr: &syscall.SysProcAttr{Setsid: true}}
+	daemon := exec.Cmd{
+		Path: self, Args: args, Stdout: log, Stderr: log, SysProcAttr: &syscall.SysProcAttr{Setsid: true},
+	}
 	return errors.Join(daemon.Start(), log.Close())
 }
 

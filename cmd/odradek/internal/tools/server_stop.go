@@ -19,9 +19,13 @@ import (
 )
 
 var serverStopTool = Tool{
-	Command: options.Command{Name: "kafka-server-stop", Summary: "Send $SIGNAL, or TERM, to the nodes that kafka-server-start runs on this machine.", Table: `
+	Command: options.Command{
+		Name:    "kafka-server-stop",
+		Summary: "Send $SIGNAL, or TERM, to the nodes that kafka-server-start runs on this machine.",
+		Table: `
 	--node-id <id>          Stop only the node with this node.id.
-	--process-role <roles>  Stop only nodes with exactly these process.roles.`},
+	--process-role <roles>  Stop only nodes with exactly these process.roles.`,
+	},
 	run:           stopServers,
 	isShellScript: true,
 }
@@ -30,7 +34,8 @@ func stopServers(c *call) error {
 	_, optionsErr := options.Parse(c.Command, options.JOpt, c.args)
 	number, signalErr := stopSignal()
 	servers, listErr := findServers()
-	if err := cmp.Or(optionsErr, usageIf(c.Has("help", "version"), "%s", c.Command.Summary), signalErr, listErr); err != nil {
+	err := cmp.Or(optionsErr, usageIf(c.Has("help", "version"), "%s", c.Command.Summary), signalErr, listErr)
+	if err != nil {
 		return err
 	}
 	if c.Count("node-id", "process-role") == 2 {

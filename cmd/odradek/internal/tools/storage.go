@@ -18,9 +18,12 @@ import (
 const nodeConfigOption = `--config -c <file> required  The server.properties of the node.`
 
 var storageTool = Tool{
-	Command: options.Command{Name: "kafka-storage", Summary: "Format and inspect the log directories of a node.", Subcommands: []*options.Command{
-		{Name: "info", Summary: "Print the log directories, and their problems.", Table: nodeConfigOption},
-		{Name: "format", Summary: "Prepare the log directories for the first start.", Table: nodeConfigOption + `
+	Command: options.Command{
+		Name:    "kafka-storage",
+		Summary: "Format and inspect the log directories of a node.",
+		Subcommands: []*options.Command{
+			{Name: "info", Summary: "Print the log directories, and their problems.", Table: nodeConfigOption},
+			{Name: "format", Summary: "Prepare the log directories for the first start.", Table: nodeConfigOption + `
 			--cluster-id -t <id> required         Id of the cluster, the same for all nodes.
 			--add-scram -S <user> repeatable      A first user: SCRAM-SHA-512=[name=NAME,password=PASSWORD].
 			--ignore-formatted -g                 Skip directories that are formatted already.
@@ -29,10 +32,11 @@ var storageTool = Tool{
 			--standalone -s                       Make this controller the only voter.
 			--no-initial-controllers -N           Start this controller as an observer.
 			--initial-controllers -I <list>       The first voters: ID@HOST:PORT:DIRECTORY-ID,...`,
-			AtMostOne: []string{"standalone", "no-initial-controllers", "initial-controllers"}},
-		versionMappingCommand, featureDependenciesCommand,
-		{Name: "random-uuid", Summary: "Print a new id for a cluster or a directory."},
-	}},
+				AtMostOne: []string{"standalone", "no-initial-controllers", "initial-controllers"}},
+			versionMappingCommand, featureDependenciesCommand,
+			{Name: "random-uuid", Summary: "Print a new id for a cluster or a directory."},
+		},
+	},
 	Syntax: options.Argparse,
 	run: actions{"info": printStorageInfo, "format": formatStorage, "version-mapping": printVersionMapping,
 		"feature-dependencies": printStorageDependencies, "random-uuid": printRandomUUID}.bySubcommand,
@@ -44,9 +48,13 @@ func printStorageDependencies(c *call) error {
 		name, level, err := parseFeatureLevel(text)
 		_, number, hasLevel := strings.Cut(text, "=")
 		f, isKnown := findFeature(name)
-		if err := cmp.Or(failIf(!hasLevel, "Invalid feature format: %s. Expected format: 'feature=version' (e.g. 'group.version=1')", text),
+		if err := cmp.Or(
+			failIf(!hasLevel, "Invalid feature format: %s. Expected format: 'feature=version' (e.g. 'group.version=1')",
+				text),
 			failIf(err != nil, "Invalid version format: %s for feature %s", number, name),
-			failIf(isKnown && f.checkLevel(level) != nil, "Feature level %d is not supported for feature %s", level, name)); err != nil {
+			failIf(isKnown && f.checkLevel(level) != nil, "Feature level %d is not supported for feature %s",
+				level, name),
+		); err != nil {
 			return err
 		}
 		return printDependenciesOf(c, text)
@@ -91,7 +99,8 @@ func printStorageInfo(c *call) error {
 	problems := without(mapped(distinct(controller.AllDirs(node)), info.inspect), nil)
 	printFindings(c, "log directory", "log directories", info.dirs)
 	if p := info.first; p != nil {
-		c.printf("Found metadata: {cluster.id=%s, directory.id=%s, node.id=%d, version=1}\n\n", p.ClusterID, p.DirectoryID, p.NodeID)
+		c.printf("Found metadata: {cluster.id=%s, directory.id=%s, node.id=%d, version=1}\n\n",
+			p.ClusterID, p.DirectoryID, p.NodeID)
 	}
 	printFindings(c, "problem", "problems", texts(problems))
 	return choose(len(problems) > 0, errReported, nil)

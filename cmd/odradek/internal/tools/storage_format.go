@@ -42,7 +42,8 @@ func formatStorage(c *call) error {
 	printBootstrapMetadata(c, levels)
 	for _, dir := range java.HashSet(empty) {
 		kind := choose(dir == node.MetadataDir(), metadataDirKind(c, f), "data")
-		c.printf("Formatting %s directory %s with metadata.version %s.\n", kind, dir, releaseName(levels[metadataVersion]))
+		c.printf("Formatting %s directory %s with metadata.version %s.\n",
+			kind, dir, releaseName(levels[metadataVersion]))
 	}
 	return nil
 }
@@ -50,19 +51,24 @@ func formatStorage(c *call) error {
 func checkQuorumOptions(c *call, node *config.Broker) error {
 	const (
 		flags   = "--standalone, --initial-controllers, or --no-initial-controllers"
-		dynamic = "controller.quorum.voters is empty and one of the flags " + flags + " is used. For dynamic controllers support"
+		dynamic = "controller.quorum.voters is empty and one of the flags " + flags +
+			" is used. For dynamic controllers support"
 	)
 	return cmp.Or(
 		failIf(len(node.Voters) > 0 && c.Has("standalone", "initial-controllers"),
-			"You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. "+
-				"If you want to use dynamic quorum, please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers instead."),
+			"You cannot specify controller.quorum.voters and format the node with --initial-controllers "+
+				"or --standalone. "+
+				"If you want to use dynamic quorum, please remove controller.quorum.voters and specify "+
+				"controller.quorum.bootstrap.servers instead."),
 		failIf(c.Has("standalone") && !node.IsController(), "You can only use --standalone on a controller."),
 		failIf(node.IsController() && node.HasDynamicQuorum() && !c.Has(c.Command.AtMostOne...),
-			"Because controller.quorum.voters is not set on this controller, you must specify one of the following: %s.", flags),
+			"Because controller.quorum.voters is not set on this controller, "+
+				"you must specify one of the following: %s.", flags),
 		failIf(len(node.Voters) == 0 && slices.Contains(c.All("feature"), "kraft.version=0"),
 			"Cannot set kraft.version to 0 if %s, try removing the --feature flag for kraft.version.", dynamic),
 		failIf(len(node.Voters) > 0 && slices.Contains(c.All("feature"), "kraft.version=1"),
-			"Cannot set kraft.version to 1 unless %s, try using one of %s and removing controller.quorum.voters.", dynamic, flags),
+			"Cannot set kraft.version to 1 unless %s, try using one of %s and removing controller.quorum.voters.",
+			dynamic, flags),
 		failIf(c.Text("cluster-id") == "", "You must specify the cluster id."))
 }
 
@@ -101,9 +107,12 @@ func formattedDirs(c *call, node *config.Broker) (dirs []string, _ error) {
 		file, id := filepath.Join(dir, storage.MetaPropertiesFile), c.Text("cluster-id")
 		if err := cmp.Or(err,
 			failIf(p.ClusterID != id, "Invalid cluster.id in: %s. Expected %s, but read %s", file, id, p.ClusterID),
-			failIf(p.NodeID != node.NodeID, "Stored node id %d doesn't match previous node id %d in %s. If you moved your data, make sure your configured "+
-				"node id matches. If you intend to create a new node, you should remove all data in your data directories.", p.NodeID, node.NodeID, file),
-			failIf(!c.Has("ignore-formatted"), "Log directory %s is already formatted. Use --ignore-formatted to ignore this directory and format the others.", dir),
+			failIf(p.NodeID != node.NodeID, "Stored node id %d doesn't match previous node id %d in %s. "+
+				"If you moved your data, make sure your configured "+
+				"node id matches. If you intend to create a new node, "+
+				"you should remove all data in your data directories.", p.NodeID, node.NodeID, file),
+			failIf(!c.Has("ignore-formatted"), "Log directory %s is already formatted. "+
+				"Use --ignore-formatted to ignore this directory and format the others.", dir),
 		); err != nil {
 			return nil, err
 		}
@@ -134,28 +143,40 @@ func initialLevels(c *call) (map[string]int16, error) {
 
 func checkInitialLevel(c *call, name string, level int16) error {
 	if name == metadataVersion {
-		return cmp.Or(failIf(c.Has("release-version"), "Use --release-version instead of --feature metadata.version=X to avoid ambiguity."),
-			failIf(!isRelease(level), "No MetadataVersion with feature level %d. Valid feature levels are from 7 to 34.", level),
-			failIf(level > latestRelease, "metadata.version %s is not yet stable.", releaseName(level)))
+		return cmp.Or(
+			failIf(c.Has("release-version"),
+				"Use --release-version instead of --feature metadata.version=X to avoid ambiguity."),
+			failIf(!isRelease(level),
+				"No MetadataVersion with feature level %d. Valid feature levels are from 7 to 34.", level),
+			failIf(level > latestRelease, "metadata.version %s is not yet stable.", releaseName(level)),
+		)
 	}
 	if name == meta.LevelFeature {
-		return failIf(level < 0 || meta.Level(level) > meta.LatestLevel, "No feature:%s with feature level %d", name, level)
+		return failIf(level < 0 || meta.Level(level) > meta.LatestLevel, "No feature:%s with feature level %d",
+			name, level)
 	}
 	f, ok := findFeature(name)
 	known := without(sortedKeys(defaultLevels(latestRelease)), metadataVersion)
-	return cmp.Or(failIf(!ok, "Unsupported feature: %s. Supported features are: %s", name, join(known, ", ")), f.checkLevel(level))
+	return cmp.Or(
+		failIf(!ok, "Unsupported feature: %s. Supported features are: %s", name, join(known, ", ")),
+		f.checkLevel(level),
+	)
 }
 
 // printBootstrapMetadata prints the features. Unlike Kafka's tool it leaves out the keys of SCRAM users.
 func printBootstrapMetadata(c *call, levels map[string]int16) {
 	var records []string
-	for _, name := range append([]string{metadataVersion}, without(sortedKeys(levels), metadataVersion, "kraft.version")...) {
+	for _, name := range append([]string{metadataVersion},
+		without(sortedKeys(levels), metadataVersion, "kraft.version")...) {
 		if levels[name] > 0 {
-			records = append(records, fmt.Sprintf("ApiMessageAndVersion(FeatureLevelRecord(name='%s', featureLevel=%d) at version 0)", name, levels[name]))
+			records = append(records, fmt.Sprintf("ApiMessageAndVersion(FeatureLevelRecord(name='%s', "+
+				"featureLevel=%d) at version 0)", name, levels[name]))
 		}
 		if latest := defaultLevels(latestRelease)[name]; levels[name] != latest && name != meta.LevelFeature {
-			c.logf("WARN", "%s=%d has no effect: a new cluster of Odradek starts with level %d", name, levels[name], latest)
+			c.logf("WARN", "%s=%d has no effect: a new cluster of Odradek starts with level %d",
+				name, levels[name], latest)
 		}
 	}
-	c.printf("Bootstrap metadata: BootstrapMetadata(records=[%s], metadataVersionLevel=%d, source=format command)\n", join(records, ", "), levels[metadataVersion])
+	c.printf("Bootstrap metadata: BootstrapMetadata(records=[%s], metadataVersionLevel=%d, source=format command)\n",
+		join(records, ", "), levels[metadataVersion])
 }

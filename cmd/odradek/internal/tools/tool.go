@@ -106,7 +106,7 @@ func (c *call) execute() int {
 	switch {
 	case t.isShellScript:
 		return c.finish(t.run(c))
-	case c.Has("help") || len(c.args) == 0 && (t.Syntax == options.JOpt || t.helpWithoutArgs):
+	case c.Has("help") || (len(c.args) == 0 && (t.Syntax == options.JOpt || t.helpWithoutArgs)):
 		return c.printHelp()
 	case isType[options.UsageError](err) && t.badOptionFormat != "":
 		return c.fail(failf(t.badOptionFormat, err))

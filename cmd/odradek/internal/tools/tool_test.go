@@ -19,7 +19,8 @@ func runTool(ctx context.Context, t *Tool, args ...string) (output string, code 
 
 func TestEachToolHasHelp(t *testing.T) {
 	for _, tool := range All() {
-		if out, _ := runTool(t.Context(), Find("/opt/kafka/bin/"+tool.Name+".sh"), "--help"); !strings.HasPrefix(out, tool.Summary+"\nOption") {
+		out, _ := runTool(t.Context(), Find("/opt/kafka/bin/"+tool.Name+".sh"), "--help")
+		if !strings.HasPrefix(out, tool.Summary+"\nOption") {
 			t.Errorf("%s: %s", tool.Name, out)
 		}
 	}
@@ -36,7 +37,10 @@ func TestProposedReplicasAreInDifferentRacks(t *testing.T) {
 
 // No command line may cause a panic in the parser or in the checks.
 func FuzzCommandLine(f *testing.F) {
-	for _, line := range []string{"", "- -- --= -=", "--=", "--entity-name", "--alter --entity-name= --entity-default", "format -gs- -t", "-b=x --to-offset -1 --state"} {
+	for _, line := range []string{
+		"", "- -- --= -=", "--=", "--entity-name", "--alter --entity-name= --entity-default", "format -gs- -t",
+		"-b=x --to-offset -1 --state",
+	} {
 		f.Add(line)
 	}
 	f.Fuzz(func(t *testing.T, line string) {
@@ -62,7 +66,9 @@ func FuzzDumpLog(f *testing.F) {
 	f.Fuzz(func(t *testing.T, content []byte) {
 		for _, suffix := range []string{".log", ".index", ".timeindex", ".txnindex", ".snapshot"} {
 			file := testpki.WriteFile(dir, "0"+suffix, string(content))
-			for _, option := range []string{"--offsets-decoder", "--transaction-log-decoder", "--cluster-metadata-decoder", "--index-sanity-check"} {
+			for _, option := range []string{
+				"--offsets-decoder", "--transaction-log-decoder", "--cluster-metadata-decoder", "--index-sanity-check",
+			} {
 				runTool(t.Context(), &dumpLogTool, "--files", file, option)
 			}
 		}

@@ -33,8 +33,14 @@ var topicsTool = Tool{
 	--under-min-isr-partitions        Describe only partitions below min.insync.replicas.
 	--at-min-isr-partitions           Describe only partitions exactly at min.insync.replicas.
 	--partition-size-limit-per-response <int> =2000  Partitions to request at a time.`},
-	check:           checkTopicsOptions,
-	run:             withAdmin(actions{"list": listTopics, "describe": describeTopics, "create": createTopic, "alter": addPartitions, "delete": deleteTopics}.byOption),
+	check: checkTopicsOptions,
+	run: withAdmin(actions{
+		"list":     listTopics,
+		"describe": describeTopics,
+		"create":   createTopic,
+		"alter":    addPartitions,
+		"delete":   deleteTopics,
+	}.byOption),
 	report:          reportAndLog("Error while executing topic command : "),
 	badOptionFormat: "%v",
 }
@@ -43,27 +49,40 @@ var topicActions = []string{"list", "describe", "create", "alter", "delete"}
 
 func checkTopicsOptions(c *call) error {
 	if c.Count(topicActions...) != 1 {
-		return options.Usagef("Command must include exactly one action: --list, --describe, --create, --alter or --delete")
+		return options.Usagef(
+			"Command must include exactly one action: --list, --describe, --create, --alter or --delete")
 	}
 	if c.Has("delete-config") {
-		c.notef("delete-config option is no longer supported and deprecated since version 4.0. The config will be fully removed in future releases.")
+		c.notef("delete-config option is no longer supported and deprecated since version 4.0. " +
+			"The config will be fully removed in future releases.")
 	}
 	if c.Count("describe", "if-exists", "topic", "topic-id") == 4 {
-		c.println("Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID")
+		c.println("Only topic id will be used when both --topic and --topic-id are specified and topicId is " +
+			"not Uuid.ZERO_UUID")
 	}
-	return cmp.Or(failIf(!c.Has("bootstrap-server"), "--bootstrap-server must be specified"), checkTopicAction(c), checkTopicModifiers(c))
+	return cmp.Or(
+		failIf(!c.Has("bootstrap-server"), "--bootstrap-server must be specified"),
+		checkTopicAction(c),
+		checkTopicModifiers(c),
+	)
 }
 
 // checkTopicAction checks that the action has the options it needs.
 func checkTopicAction(c *call) error {
 	switch c.firstGiven(topicActions...) {
 	case "describe":
-		return usageIf(c.Has("if-exists") && !c.Has("topic", "topic-id"), "--topic or --topic-id is required to describe a topic")
+		return usageIf(c.Has("if-exists") && !c.Has("topic", "topic-id"),
+			"--topic or --topic-id is required to describe a topic")
 	case "create":
 		return cmp.Or(c.Require("topic"), c.Exclude("replica-assignment", "partitions", "replication-factor"))
 	case "alter":
-		return cmp.Or(c.Require("topic"), usageIf(c.Has("config"), `Option combination "[[bootstrap-server], [config]]" can't be used with option "[alter]"`+
-			" (To alter topic configurations, the kafka-configs tool can be used.)"), c.Require("partitions"))
+		return cmp.Or(
+			c.Require("topic"),
+			usageIf(c.Has("config"),
+				`Option combination "[[bootstrap-server], [config]]" can't be used with option "[alter]"`+
+					" (To alter topic configurations, the kafka-configs tool can be used.)"),
+			c.Require("partitions"),
+		)
 	case "delete":
 		return c.Require("topic")
 	}
@@ -77,11 +96,18 @@ func checkTopicModifiers(c *call) error {
 	}
 	err := cmp.Or(onlyWith("config", "create"), onlyWith("partitions", "alter", "create"),
 		onlyWith("replication-factor", "create"), onlyWith("replica-assignment", "alter", "create"))
-	for _, filter := range []string{"under-replicated-partitions", "under-min-isr-partitions", "at-min-isr-partitions", "unavailable-partitions"} {
+	for _, filter := range []string{
+		"under-replicated-partitions", "under-min-isr-partitions", "at-min-isr-partitions", "unavailable-partitions",
+	} {
 		err = cmp.Or(err, onlyWith(filter, "describe"), c.Exclude(filter, "topics-with-overrides"))
 	}
-	return cmp.Or(err, onlyWith("topics-with-overrides", "describe"), onlyWith("if-exists", "alter", "delete", "describe"),
-		onlyWith("if-not-exists", "create"), onlyWith("exclude-internal", "list", "describe"))
+	return cmp.Or(
+		err,
+		onlyWith("topics-with-overrides", "describe"),
+		onlyWith("if-exists", "alter", "delete", "describe"),
+		onlyWith("if-not-exists", "create"),
+		onlyWith("exclude-internal", "list", "describe"),
+	)
 }
 
 // compileTopicPattern returns an expression that matches whole names. Commas separate alternatives.

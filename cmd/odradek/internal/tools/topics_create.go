@@ -20,7 +20,8 @@ func createTopic(c *call) error {
 		return err
 	}
 	if strings.ContainsAny(t.Topic, "._") {
-		c.println("WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. " +
+		c.println("WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') " +
+			"could collide. " +
 			"To avoid issues it is best to use either, but not both.")
 	}
 	if err := setTopicSize(c, &t); err != nil {
@@ -42,7 +43,8 @@ func newTopic(c *call) (kmsg.CreateTopicsRequestTopic, error) {
 	t := kmsg.CreateTopicsRequestTopic{Topic: c.Text("topic"), NumPartitions: -1, ReplicationFactor: -1}
 	assignment, err := parseAssignment(c.Text("replica-assignment"))
 	for i, replicas := range assignment {
-		t.ReplicaAssignment = append(t.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(i), Replicas: replicas})
+		t.ReplicaAssignment = append(t.ReplicaAssignment,
+			kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(i), Replicas: replicas})
 	}
 	configs, configErr := parseTopicConfigs(c.All("config"))
 	for _, key := range sortedKeys(configs) {
@@ -56,7 +58,8 @@ func parseTopicConfigs(pairs []string) (map[string]string, error) {
 	for _, pair := range pairs {
 		parts := mapped(strings.Split(pair, "="), strings.TrimSpace)
 		if len(parts) != 2 || parts[1] == "" {
-			return nil, failf(`requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".`)
+			return nil, failf(
+				`requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".`)
 		}
 		if err := checkTopicConfig(parts[0], parts[1]); err != nil {
 			return nil, err
@@ -74,7 +77,8 @@ func checkTopicConfig(name, value string) error {
 	}
 	kind := config.TopicKeys()[i].Type
 	_, err := strconv.ParseInt(value, 10, choose(kind == kmsg.ConfigTypeInt, 32, 64))
-	return failIf(err != nil && (kind == kmsg.ConfigTypeInt || kind == kmsg.ConfigTypeLong), "Invalid value %s for configuration %s: Not a number of type %s", value, name, kind)
+	return failIf(err != nil && (kind == kmsg.ConfigTypeInt || kind == kmsg.ConfigTypeLong),
+		"Invalid value %s for configuration %s: Not a number of type %s", value, name, kind)
 }
 
 func setTopicSize(c *call, t *kmsg.CreateTopicsRequestTopic) error {
@@ -97,8 +101,10 @@ func parseAssignment(text string) (all [][]int32, _ error) {
 		replicas, err := java.ParseInts(list, ":")
 		all = append(all, replicas)
 		if err := cmp.Or(err,
-			failIf(duplicates(replicas) != nil, "Partition replica lists may not contain duplicate entries: %s", join(duplicates(replicas), ",")),
-			failIf(len(replicas) != len(all[0]), "Partition %d has different replication factor: [%s]", i, join(replicas, ", ")),
+			failIf(duplicates(replicas) != nil, "Partition replica lists may not contain duplicate entries: %s",
+				join(duplicates(replicas), ",")),
+			failIf(len(replicas) != len(all[0]), "Partition %d has different replication factor: [%s]",
+				i, join(replicas, ", ")),
 		); err != nil {
 			return nil, err
 		}
@@ -120,9 +126,10 @@ func addPartitions(c *call) error {
 	for _, t := range topics {
 		grown := kmsg.CreatePartitionsRequestTopic{Topic: *t.Topic, Count: c.Int("partitions")}
 		if assignment != nil {
-			grown.Assignment = mapped(assignment[min(len(t.Partitions), len(assignment)):], func(replicas []int32) kmsg.CreatePartitionsRequestTopicAssignment {
-				return kmsg.CreatePartitionsRequestTopicAssignment{Replicas: replicas}
-			})
+			grown.Assignment = mapped(assignment[min(len(t.Partitions), len(assignment)):],
+				func(replicas []int32) kmsg.CreatePartitionsRequestTopicAssignment {
+					return kmsg.CreatePartitionsRequestTopicAssignment{Replicas: replicas}
+				})
 		}
 		req.Topics = append(req.Topics, grown)
 	}

@@ -59,8 +59,10 @@ func (d *topicDescriber) loadTopics() error {
 	if err != nil || len(found) == 0 {
 		return err
 	}
-	d.topics, err = admin.DescribeTopics(d.admin.Context(), d.admin, mapped(found, topicName), max(d.Int("partition-size-limit-per-response"), 1))
-	if d.hasELR = !errors.Is(err, kerr.UnsupportedVersion); !d.hasELR {
+	d.topics, err = admin.DescribeTopics(d.admin.Context(), d.admin, mapped(found, topicName),
+		max(d.Int("partition-size-limit-per-response"), 1))
+	d.hasELR = !errors.Is(err, kerr.UnsupportedVersion)
+	if !d.hasELR {
 		d.topics, err = mapped(found, describedFromMetadata), nil
 	}
 	return err
@@ -73,13 +75,20 @@ func (d *topicDescriber) loadByID(id [16]byte) error {
 			d.topics = append(d.topics, describedFromMetadata(t))
 		}
 	}
-	return cmp.Or(err, failIf(d.topics == nil && !d.Has("if-exists"), "TopicId '%s' does not exist as expected", d.Text("topic-id")))
+	return cmp.Or(
+		err,
+		failIf(d.topics == nil && !d.Has("if-exists"), "TopicId '%s' does not exist as expected", d.Text("topic-id")),
+	)
 }
 
 func describedFromMetadata(t kmsg.MetadataResponseTopic) admin.TopicInfo {
-	return admin.TopicInfo{Topic: t.Topic, TopicID: t.TopicID, Partitions: mapped(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) admin.PartitionInfo {
-		return admin.PartitionInfo{Partition: p.Partition, LeaderID: p.Leader, Replicas: p.Replicas, ISR: p.ISR}
-	})}
+	return admin.TopicInfo{
+		Topic:   t.Topic,
+		TopicID: t.TopicID,
+		Partitions: mapped(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) admin.PartitionInfo {
+			return admin.PartitionInfo{Partition: p.Partition, LeaderID: p.Leader, Replicas: p.Replicas, ISR: p.ISR}
+		}),
+	}
 }
 
 // loadDetails requests configs, brokers and reassignments. An error of one topic ends the tool.
@@ -93,7 +102,9 @@ func (d *topicDescriber) loadDetails() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := untilError(d.topics, func(t admin.TopicInfo) error { return d.details.Configs[*t.Topic].Err }); err != nil {
+	if err := untilError(d.topics, func(t admin.TopicInfo) error {
+		return d.details.Configs[*t.Topic].Err
+	}); err != nil {
 		return err
 	}
 	return d.details.LoadReassignments(d.admin.Context(), d.admin)
@@ -101,7 +112,9 @@ func (d *topicDescriber) loadDetails() (err error) {
 
 func (d *topicDescriber) printTopic(t admin.TopicInfo) {
 	var overrides []string
-	for _, e := range java.HashOrder(d.details.Configs[*t.Topic].Entries, func(e admin.ConfigEntry) int32 { return java.Hash(e.Name) }) {
+	for _, e := range java.HashOrder(d.details.Configs[*t.Topic].Entries, func(e admin.ConfigEntry) int32 {
+		return java.Hash(e.Name)
+	}) {
 		if e.Source != kmsg.ConfigSourceDefaultConfig {
 			overrides = append(overrides, e.Name+"="+java.OrNull(e.Value))
 		}
@@ -112,12 +125,14 @@ func (d *topicDescriber) printTopic(t admin.TopicInfo) {
 }
 
 func (d *topicDescriber) printPartition(topic string, p *admin.PartitionInfo) {
-	if d.Has("topics-with-overrides") || d.filter != (admin.Health{}) && !d.details.Health(topic, p).Matches(d.filter) {
+	if d.Has("topics-with-overrides") ||
+		(d.filter != (admin.Health{}) && !d.details.Health(topic, p).Matches(d.filter)) {
 		return
 	}
 	line := console.FormatReplicas(topic, p)
 	if r, ok := d.details.Moving[admin.PartitionOf(topic, p.Partition)]; ok {
-		line += "\tAdding Replicas: " + join(r.AddingReplicas, ",") + "\tRemoving Replicas: " + join(r.RemovingReplicas, ",")
+		line += "\tAdding Replicas: " + join(r.AddingReplicas, ",") + "\tRemoving Replicas: " +
+			join(r.RemovingReplicas, ",")
 	}
 	d.println(line + choose(d.hasELR, console.FormatELR(p), "\tElr: N/A\tLastKnownElr: N/A"))
 }

@@ -14,7 +14,10 @@ import (
 )
 
 var verifiableConsumerTool = Tool{
-	Command: options.Command{Name: "kafka-verifiable-consumer", Summary: "Consume in a group, and print each event as JSON.", Table: verifiableOptions + `
+	Command: options.Command{
+		Name:    "kafka-verifiable-consumer",
+		Summary: "Consume in a group, and print each event as JSON.",
+		Table: verifiableOptions + `
 	--group-id <name> required        The group.
 	--group-instance-id <id>          Sets group.instance.id.
 	--group-protocol <classic|consumer> =classic  Sets group.protocol.
@@ -25,18 +28,23 @@ var verifiableConsumerTool = Tool{
 	--enable-autocommit               Commit at intervals, not after each poll.
 	--verbose                         Print each record.
 	--close-timeout <int>             No effect: leaving the group takes at most 10 s.` + consumerConfigOption,
-		ExactlyOne: []string{"bootstrap-server"}},
-	Syntax:          options.Argparse,
-	check:           replacesConfigOption("consumer.config"),
-	run:             func(c *call) error { return withConfig("consumer-"+c.Text("group-id")+"-1", consumeVerifiably)(c) },
+		ExactlyOne: []string{"bootstrap-server"},
+	},
+	Syntax: options.Argparse,
+	check:  replacesConfigOption("consumer.config"),
+	run: func(c *call) error {
+		return withConfig("consumer-"+c.Text("group-id")+"-1", consumeVerifiably)(c)
+	},
 	stopsGracefully: true, helpWithoutArgs: true, helpExitCode: 1,
 }
 
 func consumeVerifiably(c *call, cfg *client.Config) error {
 	cfg.Properties["enable.auto.commit"] = strconv.FormatBool(c.Has("enable-autocommit"))
-	c.mergeOptions(cfg, map[string]string{"group-id": "group.id", "group-instance-id": "group.instance.id", "group-protocol": "group.protocol",
+	c.mergeOptions(cfg, map[string]string{
+		"group-id": "group.id", "group-instance-id": "group.instance.id", "group-protocol": "group.protocol",
 		"group-remote-assignor": "group.remote.assignor", "assignment-strategy": "partition.assignment.strategy",
-		"session-timeout": "session.timeout.ms", "reset-policy": "auto.offset.reset"})
+		"session-timeout": "session.timeout.ms", "reset-policy": "auto.offset.reset",
+	})
 	printEvent(c, "startup_complete")
 	consumer, err := cfg.NewConsumer(client.Subscription{Topic: c.Text("topic"),
 		OnAssigned: func(all []admin.Partition) { printEvent(c, "partitions_assigned", "partitions", all) },
@@ -82,12 +90,17 @@ func printConsumed(c *call, records []*kgo.Record) {
 		p := admin.PartitionOf(r.Topic, r.Partition)
 		offsets[p] = append(offsets[p], r.Offset)
 		if c.Has("verbose") {
-			printEvent(c, "record_data", "key", textOrNull(r.Key), "value", textOrNull(r.Value), "topic", r.Topic, "partition", r.Partition, "offset", r.Offset)
+			printEvent(c, "record_data", "key", textOrNull(r.Key), "value", textOrNull(r.Value), "topic", r.Topic,
+				"partition", r.Partition, "offset", r.Offset)
 		}
 	}
-	printEvent(c, "records_consumed", "count", len(records), "partitions", mapped(client.HashOrder(offsets), func(p admin.Partition) java.Object {
-		return java.Object{"topic", p.Topic, "partition", p.Index, "count", len(offsets[p]), "minOffset", slices.Min(offsets[p]), "maxOffset", slices.Max(offsets[p])}
-	}))
+	printEvent(c, "records_consumed", "count", len(records),
+		"partitions", mapped(client.HashOrder(offsets), func(p admin.Partition) java.Object {
+			return java.Object{
+				"topic", p.Topic, "partition", p.Index, "count", len(offsets[p]), "minOffset", slices.Min(offsets[p]),
+				"maxOffset", slices.Max(offsets[p]),
+			}
+		}))
 }
 
 func commitVerifiably(c *call, consumer *client.Consumer) {

@@ -17,13 +17,17 @@ const verifiableOptions = connectionOptions + `
 	--max-messages <int> =-1  Stop after this many records.`
 
 var verifiableProducerTool = Tool{
-	Command: options.Command{Name: "kafka-verifiable-producer", Summary: "Produce the numbers from 0, and print each result as JSON.", Table: verifiableOptions + `
+	Command: options.Command{
+		Name:    "kafka-verifiable-producer",
+		Summary: "Produce the numbers from 0, and print each result as JSON.",
+		Table: verifiableOptions + `
 	--throughput <int> =-1            Records per second; -1 for no limit.
 	--acks <0|1|-1> =-1               Sets acks.
 	--value-prefix <int>              Put this number and a dot before each value.
 	--repeating-keys <int>            Use keys from 0 to below this number, in turn.
 	--message-create-time <long> =-1  Timestamp of the first record, in ms since 1970.` + producerConfigOption,
-		ExactlyOne: []string{"bootstrap-server"}},
+		ExactlyOne: []string{"bootstrap-server"},
+	},
 	Syntax:          options.Argparse,
 	check:           replacesConfigOption("producer.config"),
 	run:             withConfig("producer-1", produceVerifiably),
@@ -79,7 +83,10 @@ func (v *verifiableProducer) sendAll(producer *client.Producer) {
 }
 
 func (v *verifiableProducer) nextRecord() *kgo.Record {
-	r := &kgo.Record{Topic: v.Text("topic"), Value: fmt.Append(nil, choose(v.Has("value-prefix"), fmt.Sprint(v.Int("value-prefix"), "."), ""), v.sent)}
+	r := &kgo.Record{
+		Topic: v.Text("topic"),
+		Value: fmt.Append(nil, choose(v.Has("value-prefix"), fmt.Sprint(v.Int("value-prefix"), "."), ""), v.sent),
+	}
 	if keys := v.Long("repeating-keys"); v.Has("repeating-keys") {
 		r.Key = fmt.Append(nil, v.sent%choose(keys > 0, keys, math.MaxInt64))
 	}
@@ -92,9 +99,11 @@ func (v *verifiableProducer) nextRecord() *kgo.Record {
 func (v *verifiableProducer) printResult(r *kgo.Record, err error) {
 	fields := []any{"key", textOrNull(r.Key), "value", string(r.Value), "topic", r.Topic}
 	if err != nil {
-		printEvent(v.call, "producer_send_error", append(fields, "exception", "class "+java.Class(err), "message", java.Message(err))...)
+		printEvent(v.call, "producer_send_error",
+			append(fields, "exception", "class "+java.Class(err), "message", java.Message(err))...)
 		return
 	}
 	v.acked++
-	printEvent(v.call, "producer_send_success", append(fields, "partition", r.Partition, "offset", choose(v.Text("acks") == "0", -1, r.Offset))...)
+	printEvent(v.call, "producer_send_success",
+		append(fields, "partition", r.Partition, "offset", choose(v.Text("acks") == "0", -1, r.Offset))...)
 }

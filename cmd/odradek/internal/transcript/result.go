@@ -37,7 +37,8 @@ func quote(mark, text string) (quoted string) {
 }
 
 var (
-	stackTrace    = regexp.MustCompile(`(?m)^(.*\n)??(?:Exception in thread "main" )?([a-z]+\.[\w.]+.*\n)\tat .*\n(?:(?:\t|Caused by: ).*\n)*\n?`)
+	stackTrace = regexp.MustCompile(
+		`(?m)^(.*\n)??(?:Exception in thread "main" )?([a-z]+\.[\w.]+.*\n)\tat .*\n(?:(?:\t|Caused by: ).*\n)*\n?`)
 	logLine       = regexp.MustCompile(`(?m)^(\[\d{4}-|The consumer rebalance protocol ).*\n`)
 	argparseError = regexp.MustCompile(`(?s)^(?:usage:|Option ).*?\n[\w.-]+:\s+(error:.*?)\s*(?:Did you mean.*)?$`)
 	helpTable     = regexp.MustCompile(`(?ms)^Option[^\n]*  Description.*`)
@@ -47,7 +48,8 @@ var (
 func (r Result) withoutDetails() Result {
 	r.Stdout, r.Stderr = withoutStackTraces(r.Stdout), withoutStackTraces(logLine.ReplaceAllString(r.Stderr, ""))
 	if m := argparseError.FindStringSubmatch(r.Stderr); m != nil { // argparse4j wraps and justifies the message
-		r.Stderr = strings.Join(strings.Fields(strings.NewReplacer("-\n", "-", "/\n", "/").Replace(m[1])), " ") + "\n(help)\n"
+		r.Stderr = strings.Join(strings.Fields(strings.NewReplacer("-\n", "-", "/\n", "/").Replace(m[1])), " ") +
+			"\n(help)\n"
 	}
 	r.Stderr = helpTable.ReplaceAllString(r.Stderr, "(help)\n")
 	return r

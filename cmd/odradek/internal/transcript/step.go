@@ -29,12 +29,14 @@ func (s *Step) OursWithOdradek() string {
 
 // Parse returns the steps of a file.
 func Parse(text string) (steps []*Step) {
-	for _, m := range regexp.MustCompile(`(?m)^((?:#.*\n|\n)*\$ (.*)\n((?:<.*\n)*))((?:[^#$\n].*\n)*)`).FindAllStringSubmatch(text, -1) {
+	for _, m := range regexp.MustCompile(`(?m)^((?:#.*\n|\n)*\$ (.*)\n((?:<.*\n)*))((?:[^#$\n].*\n)*)`).
+		FindAllStringSubmatch(text, -1) {
 		kafka, odradek, differs := strings.Cut(m[4], odradekHeading)
 		if !differs {
 			odradek = kafka
 		}
-		steps = append(steps, &Step{m[2], regexp.MustCompile(`(?m)^< ?`).ReplaceAllString(m[3], ""), kafka, odradek, m[1]})
+		steps = append(steps,
+			&Step{m[2], regexp.MustCompile(`(?m)^< ?`).ReplaceAllString(m[3], ""), kafka, odradek, m[1]})
 	}
 	return steps
 }
@@ -42,7 +44,8 @@ func Parse(text string) (steps []*Step) {
 // Format returns the file with these steps.
 func Format(steps []*Step) (text string) {
 	for _, s := range steps {
-		if text += s.written + s.WithKafka; s.WithOdradek != s.WithKafka {
+		text += s.written + s.WithKafka
+		if s.WithOdradek != s.WithKafka {
 			text += odradekHeading + s.WithOdradek
 		}
 	}
