@@ -4,4 +4,5 @@
 //	Open: all batches are checked, markers end transactions --> Records: without aborted and open ones
 //
 // It needs only the .log files, and changes nothing. Start reading with Log (log.go).
+// ScanBatches, which reads one file, also serves kafka-dump-log.
 package logfiles

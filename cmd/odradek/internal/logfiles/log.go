@@ -1,16 +1,17 @@
 package logfiles
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
 	"iter"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/node/record"
@@ -107,66 +108,44 @@ func clientRecord(r record.Record) *kgo.Record {
 	return out
 }
 
+var errStopped = errors.New("the iteration was stopped")
+
 // batches returns the batches of all segments. It ends at the first error.
 func (l *Log) batches() iter.Seq2[record.Batch, error] {
 	return func(yield func(record.Batch, error) bool) {
-		goesOn, next := true, int64(0)
+		next := int64(0)
+		visit := func(b record.Batch, _ int64) error {
+			if err := record.Check(b); err != nil {
+				return err
+			}
+			if b.BaseOffset() < next { // an interrupted compaction leaves segments that overlap
+				return nil
+			}
+			next = b.NextOffset()
+			if !yield(b, nil) {
+				return errStopped
+			}
+			return nil
+		}
 		for i, name := range l.segments {
-			err := readSegment(name, func(b record.Batch) bool {
-				if b.BaseOffset() >= next { // an interrupted compaction leaves segments that overlap
-					goesOn, next = yield(b, nil), b.NextOffset()
-				}
-				return goesOn
-			})
-			isTorn := i == len(l.segments)-1 && errors.Is(err, io.ErrUnexpectedEOF)
-			if err != nil && !isTorn {
+			trailing, err := ScanBatches(name, math.MaxInt64, visit)
+			if errors.Is(err, errStopped) {
+				return
+			}
+			isTorn := trailing > 0 && (err == nil || trailing < record.HeaderSize)
+			if isTorn && i == len(l.segments)-1 {
+				return
+			}
+			if isTorn {
+				err = io.ErrUnexpectedEOF
+			} else if errors.Is(err, kerr.CorruptMessage) {
+				err = record.ErrSize // not the text of Kafka's tool
+			}
+			if err != nil {
 				yield(nil, fmt.Errorf("%s is damaged at offset %d: %w. Use the directory of another replica",
 					name, next, err))
 				return
 			}
-			if !goesOn {
-				return
-			}
 		}
 	}
-}
-
-// readSegment calls visit with each batch, until it returns false.
-func readSegment(name string, visit func(record.Batch) bool) error {
-	file, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = file.Close() }() // it was only read
-	in := bufio.NewReaderSize(file, 1<<20)
-	for {
-		b, err := readBatch(in)
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil || !visit(b) {
-			return err
-		}
-	}
-}
-
-// readBatch returns the next batch, io.EOF before one, or io.ErrUnexpectedEOF within one.
-func readBatch(in io.Reader) (record.Batch, error) {
-	header := make([]byte, record.HeaderSize)
-	if _, err := io.ReadFull(in, header); err != nil {
-		return nil, err
-	}
-	size, err := record.PeekSize(header)
-	if err != nil {
-		return nil, err
-	}
-	rest, err := io.ReadAll(io.LimitReader(in, int64(size-len(header)))) // a damaged size allocates nothing
-	if err != nil {
-		return nil, err
-	}
-	b := record.Batch(append(header, rest...))
-	if len(b) < size {
-		return nil, io.ErrUnexpectedEOF
-	}
-	return b, record.Check(b)
 }

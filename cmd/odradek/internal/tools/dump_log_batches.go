@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kbin"
 
+	"odradek/cmd/odradek/internal/logfiles"
 	"odradek/cmd/odradek/internal/schema"
 	"odradek/node/record"
 )
@@ -26,8 +27,8 @@ func (d *fileDump) batches() error {
 		return err
 	}
 	dump := batchDump{d, parse, record.NewCompressor(), -1}
-	trailing, err := scanBatches(d.path, choose(d.Has("max-bytes"), d.Long("max-bytes"), math.MaxInt64),
-		dump.printBatch)
+	limit := choose(d.Has("max-bytes"), d.Long("max-bytes"), math.MaxInt64)
+	trailing, err := logfiles.ScanBatches(d.path, limit, dump.printBatch)
 	if err == nil && trailing > 0 && !d.Has("max-bytes") {
 		d.printf("Found %d invalid bytes at the end of %s\n", trailing, filepath.Base(d.path))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/cmd/odradek/internal/logfiles"
 	"odradek/node/record"
 	"odradek/node/storage/producers"
 )
@@ -65,11 +66,11 @@ func readIndex[E comparable](d *fileDump) (*indexFile[E], error) {
 	if end := slices.Index(x.entries[min(1, len(x.entries)):], *new(E)); end >= 0 {
 		x.entries = x.entries[:1+end]
 	}
-	_, err := scanBatches(strings.TrimSuffix(d.path, filepath.Ext(d.path))+".log", math.MaxInt64,
-		func(b record.Batch, position int64) error {
-			x.batches = append(x.batches, indexedBatch{position, b.LastOffset(), b.MaxTimestamp()})
-			return nil
-		})
+	segment := strings.TrimSuffix(d.path, filepath.Ext(d.path)) + ".log"
+	_, err := logfiles.ScanBatches(segment, math.MaxInt64, func(b record.Batch, position int64) error {
+		x.batches = append(x.batches, indexedBatch{position, b.LastOffset(), b.MaxTimestamp()})
+		return nil
+	})
 	return x, cmp.Or(nameErr, readErr, ignore(err, kerr.CorruptMessage))
 }
 
