@@ -29,3 +29,16 @@ func TestAnImpossibleListFailsAnAssertion(t *testing.T) {
 		}
 	}
 }
+
+func TestSegmentsAreFoundByOffset(t *testing.T) {
+	l := newTestList()
+	first, last := l.First(), l.Active()
+	for _, c := range []struct {
+		offset     int64
+		at, before *Segment
+	}{{0, first, nil}, {9, first, first}, {10, last, first}, {11, last, last}, {99, last, last}} {
+		if l.At(c.offset) != c.at || l.Before(c.offset) != c.before {
+			t.Errorf("offset %d: at %v, before %v", c.offset, l.At(c.offset), l.Before(c.offset))
+		}
+	}
+}
