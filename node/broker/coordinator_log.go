@@ -23,7 +23,7 @@ func (l coordinatorLog) HighWatermark() int64 { return l.r.Partition().HighWater
 func (l coordinatorLog) Read(t *env.Task, from, end int64, maxBytes int) ([]byte, error) {
 	l.r.KeepTombstones()
 	minOne := !mutant.On("F8") // KAFKA-7286: batches larger than the buffer are never read
-	slice, err := l.r.Log().ReadSlow(t, from, maxBytes, end, minOne)
+	slice, err := l.r.Log().Reader().ReadSlow(t, from, maxBytes, end, minOne)
 	if err != nil {
 		return nil, err
 	}

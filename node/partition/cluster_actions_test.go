@@ -247,7 +247,7 @@ func (c *cluster) deleteRecords() {
 	to := n.p.Log().Start() + 1 + int64(c.draw(int(n.p.HighWatermark()-n.p.Log().Start()), "deleted"))
 	c.committed.deleted = max(c.committed.deleted, to)
 	c.logf("node %d deletes records before %d", n.id, to)
-	n.p.Log().AdvanceStart(c.now, to, n.out, func(_ env.Time, err error, _ *env.Outbox) {
+	n.p.Log().Retention().AdvanceStart(c.now, to, n.out, func(_ env.Time, err error, _ *env.Outbox) {
 		if err == nil {
 			n.p.Leader().AwaitLogStart(to, &deletion{c, to})
 		}

@@ -173,14 +173,14 @@ func (n *node) serve(to *node, incarnation int, epoch int64, f partition.Fetch, 
 
 // read reads the log as a fetch does.
 func (n *node) read(from int64, size int, limit int64, done func([]byte, error)) {
-	slice, ok, err := n.p.Log().Read(from, size, limit, true)
+	slice, ok, err := n.p.Log().Reader().Read(from, size, limit, true)
 	if (ok && n.c.draw(3, "slow") > 0) || err != nil {
 		b, err2 := n.bytes(slice)
 		done(b, errors.Join(err, err2))
 		return
 	}
 	n.tasks.Start(n.c.now, n.out, func(t *env.Task) error {
-		slice, err = n.p.Log().ReadSlow(t, from, size, limit, true)
+		slice, err = n.p.Log().Reader().ReadSlow(t, from, size, limit, true)
 		return nil
 	}, func(env.Time, error, *env.Outbox) {
 		b, err2 := n.bytes(slice)

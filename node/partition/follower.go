@@ -199,7 +199,7 @@ func (f *Follower) FollowLeaderStart(now env.Time, out *env.Outbox) {
 	}
 	f.advancingStart = true
 	start := min(f.leaderStart, f.local.highWatermark)
-	f.local.log.AdvanceStart(now, start, out, func(now env.Time, err error, out *env.Outbox) {
+	f.local.log.Retention().AdvanceStart(now, start, out, func(now env.Time, err error, out *env.Outbox) {
 		f.advancingStart = false
 		if err == nil { // LogFailed reports a failure
 			f.FollowLeaderStart(now, out)

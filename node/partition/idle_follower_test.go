@@ -47,7 +47,7 @@ func TestAnIdleFollowerIsNotifiedOfEveryChange(t *testing.T) {
 	for name, change := range map[string]func(*leader){
 		"a record": (*leader).produce,
 		"a deletion": func(l *leader) {
-			l.p.Log().AdvanceStart(l.now, 1, l.out, func(env.Time, error, *env.Outbox) {})
+			l.p.Log().Retention().AdvanceStart(l.now, 1, l.out, func(env.Time, error, *env.Outbox) {})
 			l.runDisk()
 		},
 		"another leader epoch": func(l *leader) { l.apply(func(s *partition.State) { s.LeaderEpoch++ }) },

@@ -53,7 +53,7 @@ func (l *Leader) HandleFetch(now env.Time, x FollowerFetchRequest) (FollowerFetc
 	if err != nil || v.Diverged {
 		return v, err
 	}
-	l.local.log.MarkReplicated()
+	l.local.log.SetReplicated()
 	l.startFollowerLag(now)
 	f.updateFetchState(now.Mono, &x, v.Limit)
 	l.expandISR(f)

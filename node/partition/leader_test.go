@@ -140,7 +140,7 @@ func TestAFollowerThatHasCaughtUpJoins(t *testing.T) {
 func TestFollowersJoinTheISRWithTheLeadersLogStart(t *testing.T) {
 	l := newLeader(t, 1)
 	l.produce()
-	l.p.Log().AdvanceStart(l.now, 1, l.out, func(env.Time, error, *env.Outbox) {})
+	l.p.Log().Retention().AdvanceStart(l.now, 1, l.out, func(env.Time, error, *env.Outbox) {})
 	l.runDisk()
 	l.followerFetch(2, 2)
 	l.wantProposals(0)

@@ -121,7 +121,7 @@ func (l *metadataLog) saveSnapshot(t *env.Task, c *checkpoint) error {
 	}
 	l.entries.compact(c)
 	err = awaitCallback(t, func(done func(env.Time, error, *env.Outbox)) {
-		l.segments.AdvanceStart(t.Now(), c.offset, t.Out(), done)
+		l.segments.Retention().AdvanceStart(t.Now(), c.offset, t.Out(), done)
 	})
 	if err != nil {
 		return fmt.Errorf("delete the metadata log before offset %d: %w", c.offset, err)

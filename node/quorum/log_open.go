@@ -137,7 +137,7 @@ func (l *metadataLog) continues(c *checkpoint) bool {
 // readBatches reads batches from an offset on. The last one may be incomplete.
 func (l *metadataLog) readBatches(t *env.Task, at int64) ([]byte, error) {
 	size := cmp.Or(t.Out().Knobs.QuorumReadBytes, readChunkBytes)
-	slice, err := l.segments.ReadSlow(t, at, size, l.segments.End(), true)
+	slice, err := l.segments.Reader().ReadSlow(t, at, size, l.segments.End(), true)
 	if err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func findLag(p *wire.LagPosition, r *Replica, err error, res *wire.LagResult, fi
 		return
 	}
 	r.readLog(func(t *env.Task) (err error) {
-		res.Offset, res.Timestamp, err = r.log.NextTimestamp(t, p.Offset, res.HighWatermark)
+		res.Offset, res.Timestamp, err = r.log.Reader().NextTimestamp(t, p.Offset, res.HighWatermark)
 		return err
 	}, done)
 }

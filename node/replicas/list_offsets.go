@@ -129,10 +129,10 @@ func (p *OffsetsPart) findBoundary(leader *partition.Partition, res *OffsetsResu
 func (s *Set) searchTime(p *OffsetsPart, r *Replica, res *OffsetsResult, finish func()) {
 	known := r.partition.Leader().IsLatestOffsetKnown()
 	r.readLog(func(t *env.Task) error {
-		search := r.log.MaxTimestamp
+		search := r.log.Reader().MaxTimestamp
 		if p.Timestamp != MaxTimestampOffset {
 			search = func(t *env.Task, limit int64) (int64, int64, int32, bool, error) {
-				return r.log.OffsetForTime(t, p.Timestamp, limit)
+				return r.log.Reader().OffsetForTime(t, p.Timestamp, limit)
 			}
 		}
 		limit := p.limit(r.partition)
@@ -226,7 +226,7 @@ func (q DeleteRecordsRequest) Serve(s *Set, _ int, reply func([]DeleteResult)) {
 				return
 			}
 			w := &deleteWait{s: s, r: r, res: res, before: before, finish: finish}
-			r.log.AdvanceStart(s.Now, before, s.Out, func(_ env.Time, err error, _ *env.Outbox) {
+			r.log.Retention().AdvanceStart(s.Now, before, s.Out, func(_ env.Time, err error, _ *env.Outbox) {
 				if err != nil {
 					w.Done(err)
 					return

@@ -89,8 +89,8 @@ func (s *Set) applyRetention() {
 	for _, r := range s.All() {
 		switch {
 		case r.state.isOpen() && !mutant.On("J146"): // J146: retention is not applied to open logs
-			r.log.Retain(s.Now, r.partition.HighWatermark(), s.Out)
-		case r.isClosed() && !r.jobs.has(jobRetention) && r.partition.Log().RetentionDue(s.Now):
+			r.log.Retention().Retain(s.Now, r.partition.HighWatermark(), s.Out)
+		case r.isClosed() && !r.jobs.has(jobRetention) && r.partition.Log().Retention().IsDue(s.Now):
 			r.jobs.add(jobRetention)
 			s.loader.background = append(s.loader.background, r)
 		}

@@ -307,7 +307,7 @@ func (res *ReadResult) setDivergence(r *Replica, p *ReadPart) bool {
 // read reads records before end, from memory if possible.
 func (j *readJob) read(p *ReadPart, r *Replica, end int64, res *ReadResult, finish func()) {
 	if j.request.Reader.ReadCommitted {
-		limit, err := r.partition.Log().CommittedLimit(p.Offset, end)
+		limit, err := r.partition.Log().Reader().CommittedLimit(p.Offset, end)
 		if err != nil {
 			res.setSlice(storage.Slice{}, err)
 			finish()
@@ -315,7 +315,8 @@ func (j *readJob) read(p *ReadPart, r *Replica, end int64, res *ReadResult, fini
 		}
 		end = limit
 	}
-	slice, ok, err := r.partition.Log().Read(p.Offset, min(p.MaxBytes, j.request.MaxBytes), end, j.request.MinOne)
+	maxBytes := min(p.MaxBytes, j.request.MaxBytes)
+	slice, ok, err := r.partition.Log().Reader().Read(p.Offset, maxBytes, end, j.request.MinOne)
 	if (!ok && err == nil) || (slice.BeginsEmpty() && j.request.Reader.IsConsumer()) {
 		j.readFromDisk(p, r, end, res, finish)
 		return
@@ -334,7 +335,7 @@ func (j *readJob) describeSlice(from int64, r *Replica, end int64, res *ReadResu
 		res.PurgeID = r.partition.Log().PurgeID(from)
 	}
 	if j.request.Reader.ReadCommitted {
-		res.Aborted = r.partition.Log().AbortedTransactions(from, end, &res.Slice)
+		res.Aborted = r.partition.Log().Reader().AbortedTransactions(from, end, &res.Slice)
 	}
 }
 
@@ -346,9 +347,9 @@ func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResu
 	r.readLog(func(t *env.Task) (err error) {
 		maxBytes := min(p.MaxBytes, j.request.MaxBytes)
 		if j.request.Reader.IsConsumer() {
-			slice, from, err = r.log.ReadSkippingEmpty(t, from, maxBytes, end, j.request.MinOne)
+			slice, from, err = r.log.Reader().ReadSkippingEmpty(t, from, maxBytes, end, j.request.MinOne)
 		} else {
-			slice, err = r.log.ReadSlow(t, from, maxBytes, end, j.request.MinOne)
+			slice, err = r.log.Reader().ReadSlow(t, from, maxBytes, end, j.request.MinOne)
 		}
 		return err
 	}, func(err error) {

@@ -37,7 +37,7 @@ const (
 
 // repairer fetches damaged ranges of records from other replicas, over connections of its own:
 //
-//	source: Fetch as a consumer, until the range is complete -> Log.Repair
+//	source: Fetch as a consumer, until the range is complete -> Repairer.Repair
 //	next source <- an error, or records that do not fit <------'
 //
 // The first source is the leader, then come the other replicas in the ISR. If no replica has the
@@ -204,9 +204,9 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 // write writes the records to the log, which verifies them.
 func (m *rangeRepair) write(t *env.Task) error {
 	if m.lostTo > 0 {
-		return m.replica.log.ReplaceLost(t, m.damaged, m.lostTo)
+		return m.replica.log.Repairer().ReplaceLost(t, m.damaged, m.lostTo)
 	}
-	return m.replica.log.Repair(t, m.damaged, m.records)
+	return m.replica.log.Repairer().Repair(t, m.damaged, m.records)
 }
 
 // store calls write, until the log is not busy.

@@ -71,7 +71,7 @@ func (c *scrubber) read(t *env.Task, left int64) error {
 			var found []record.Range
 			var err error
 			r.activeReads++
-			read, found, ended, err = r.log.Scrub(t, left)
+			read, found, ended, err = r.log.Scrubber().Scrub(t, left)
 			r.activeReads--
 			r.lastUsed = t.Now().Mono
 			r.recordDamage(t.Out(), found)
@@ -95,7 +95,7 @@ func (r *Replica) Verify(offset int64) {
 	}
 	r.jobs.add(jobVerify)
 	r.s.Start(func(t *env.Task) error {
-		found, err := r.log.ScrubAt(t, offset)
+		found, err := r.log.Scrubber().ScrubAt(t, offset)
 		r.recordDamage(t.Out(), found)
 		r.scrubFailed(err)
 		return nil

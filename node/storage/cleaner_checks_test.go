@@ -75,8 +75,8 @@ func (m *cleanerModel) checkProducers() {
 func (m *cleanerModel) lookUpTimes(at int64) (offset, largest int64) {
 	m.must(m.run(func(t *env.Task) error {
 		var first, second error
-		offset, _, _, _, first = m.log.OffsetForTime(t, at, m.original.End())
-		_, largest, _, _, second = m.log.MaxTimestamp(t, m.original.End())
+		offset, _, _, _, first = m.log.Reader().OffsetForTime(t, at, m.original.End())
+		_, largest, _, _, second = m.log.Reader().MaxTimestamp(t, m.original.End())
 		return errors.Join(first, second)
 	}, nil))
 	return offset, largest

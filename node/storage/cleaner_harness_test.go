@@ -134,11 +134,11 @@ type fetched struct {
 // fetch reads the batches of one segment.
 func (c *compactedLog) fetch(from, limit int64) (f fetched) {
 	c.must(c.run(func(t *env.Task) error {
-		slice, err := c.log.ReadSlow(t, from, 1<<20, limit, true)
+		slice, err := c.log.Reader().ReadSlow(t, from, 1<<20, limit, true)
 		if err != nil {
 			return err
 		}
-		f.aborted, f.purgeID = c.log.AbortedTransactions(from, limit, &slice), c.log.PurgeID(from)
+		f.aborted, f.purgeID = c.log.Reader().AbortedTransactions(from, limit, &slice), c.log.PurgeID(from)
 		data, err := fetch(t, slice)
 		for b := range record.Batches(data) {
 			f.batches, err = append(f.batches, b), errors.Join(err, record.Check(b))

@@ -167,7 +167,7 @@ func (m *cleanerModel) changeLeader(*rapid.T) {
 
 func (m *cleanerModel) deleteRecords(*rapid.T) {
 	if m.rng.IntN(4) == 0 {
-		m.await(m.log.AdvanceStart, m.rng.Int64N(m.original.End()/2+1))
+		m.await(m.log.Retention().AdvanceStart, m.rng.Int64N(m.original.End()/2+1))
 	}
 }
 

@@ -83,7 +83,7 @@ func retainEmptied(t *testing.T, afterCleaning func(*compactedLog)) {
 	c.cleanAll()
 	afterCleaning(c)
 	c.config.RetentionMs = 100
-	c.log.Retain(c.now, c.log.End(), c.out)
+	c.log.Retention().Retain(c.now, c.log.End(), c.out)
 	if c.runUntilIdle(); c.log.Start() != 1 {
 		t.Fatalf("the log starts at %d", c.log.Start())
 	}
@@ -179,8 +179,8 @@ func repairCompactedLog(t testing.TB) {
 		c, records := logs[0], logs[1].fetch(0, 2).batches[0]
 		c.damageFirstSegment()
 		err := c.run(func(t *env.Task) error {
-			found, err := c.log.ScrubAt(t, 0)
-			return errors.Join(err, c.log.Repair(t, found[0], records))
+			found, err := c.log.Scrubber().ScrubAt(t, 0)
+			return errors.Join(err, c.log.Repairer().Repair(t, found[0], records))
 		}, nil)
 		if !errors.Is(err, storage.ErrRepairMismatch) {
 			t.Fatalf("log %d is cleaned, and the repair returned %v", cleaned, err)

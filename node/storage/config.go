@@ -42,3 +42,6 @@ func DefaultConfig() Config {
 		},
 	}
 }
+
+// acksBeforeSync reports whether records are acknowledged before they are synced.
+func (c *Config) acksBeforeSync() bool { return c.FlushMessages > 1 }

@@ -46,7 +46,7 @@ func (p *damagedLog) nextMaxTimestamp(from int) int {
 // readSlow reads at an offset by a task, which may have to load an index first.
 func (p *damagedLog) readSlow(offset int64) error {
 	return p.run(func(t *env.Task) error {
-		_, err := p.log.ReadSlow(t, offset, 1000, p.log.End(), true)
+		_, err := p.log.Reader().ReadSlow(t, offset, 1000, p.log.End(), true)
 		return err
 	}, nil)
 }
@@ -65,7 +65,7 @@ func TestBatchesWithAChangedOffsetAreNotServed(t *testing.T) {
 func TestALookupByTimeDoesNotTakeABatchForAnother(t *testing.T) {
 	p := newCorruptedLog(t, 7, 1<<6)
 	err := p.run(func(t *env.Task) error {
-		_, _, _, _, err := p.log.OffsetForTime(t, p.damaged.MaxTimestamp(), p.log.End())
+		_, _, _, _, err := p.log.Reader().OffsetForTime(t, p.damaged.MaxTimestamp(), p.log.End())
 		return err
 	}, nil)
 	var corrupt *segment.CorruptError

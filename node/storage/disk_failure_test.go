@@ -84,12 +84,12 @@ var writingJobs = []struct {
 	}},
 	{"deletion of records", func(d *driver) error {
 		d.model.maxStart = d.log.Durable() - 1
-		d.log.AdvanceStart(d.now, d.model.maxStart, d.out, ignoreError)
+		d.log.Retention().AdvanceStart(d.now, d.model.maxStart, d.out, ignoreError)
 		return nil
 	}},
 	{"retention", func(d *driver) error {
 		d.config.RetentionBytes = 800
-		d.log.Retain(d.now, d.log.AckLimit(), d.out)
+		d.log.Retention().Retain(d.now, d.log.AckLimit(), d.out)
 		return nil
 	}},
 	{"truncation during a sync", func(d *driver) error {
@@ -100,7 +100,7 @@ var writingJobs = []struct {
 		return nil
 	}},
 	{"full disk during a sync", func(d *driver) error {
-		d.log.MarkReplicated()
+		d.log.SetReplicated()
 		d.log.Drained(d.now, d.out)
 		d.disk.SetFull(true)
 		d.config.SegmentBytes = 3000
@@ -177,7 +177,7 @@ func failRepairs(t *testing.T) error {
 		p, damaged := newRepairableLog(t)
 		where := p.log.DamagedRanges()[0]
 		reachedYet := p.failOperation(number, full)
-		err := p.run(func(t *env.Task) error { return p.log.Repair(t, where, damaged) }, nil)
+		err := p.run(func(t *env.Task) error { return p.log.Repairer().Repair(t, where, damaged) }, nil)
 		p.runUntilIdle()
 		reached := reachedYet()
 		p.powerCut()
@@ -247,7 +247,7 @@ func TestACheckpointIgnoresSegmentsThatAreDeletedMeanwhile(t *testing.T) {
 		d.fill(t, 12)
 		d.failWith = nil
 		d.tasks.Start(d.now, d.out, d.log.Checkpoint, nil)
-		d.log.AdvanceStart(d.now, d.log.Durable(), d.out, ignoreError)
+		d.log.Retention().AdvanceStart(d.now, d.log.Durable(), d.out, ignoreError)
 		d.runUntilIdle()
 		if err := d.log.StopError(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)

@@ -11,18 +11,43 @@
 // These files are not Kafka's. Each is described at the type or constant named:
 //
 //	<log dir>/<topic>-<partition>/
-//	  recovery-point                   offset below which everything is synced    recoveryPoint
-//	  damaged-ranges                   records to fetch from other replicas       damageFile
+//	  recovery-point                   offset below which everything is synced    checkpoint.Point
+//	  damaged-ranges                   records to fetch from other replicas       segment.DamageFile
 //	  cleaner-checkpoint               how far the log is compacted               compact.FileName
 //	  storage-lost                     empty; synced records are missing          loss.FlagFile
-//	<log dir>/odradek-journal-<shard>  recent small batches of all partitions     Journal
+//	<log dir>/odradek-journal-<shard>  recent small batches of all partitions     journal.Journal
 //	<log dir>/odradek-manifest         which partitions have records, and their   manifest.Writer
 //	                                   ends, to notice files that disappeared
+//
+// # Parts
+//
+// Log appends, truncates, opens and closes. Its parts do the rest. A part uses only those below it;
+// newLog gives it callbacks for the exceptions.
+//
+//	Retention     Repairer     Reader     deleting old records; replacing damaged ones; finding
+//	checkpointer                          saves the state, and advances the recovery point
+//	creator       derivedState            new segments; epochs, producers and transactions
+//	flusher       Scrubber                writes and syncs; finds damage
+//	jobs                                  which work may run, and what its errors mean
+//
+// The packages below this one cannot see a Log:
+//
+//	segment      the list of segments; their files, indexes and damaged ranges
+//	recovery     what to do with the files that a start finds
+//	compact      the cleaner
+//	journal      one sync for the small batches of all partitions of a shard
+//	manifest     what a log directory must contain
+//	producers    idempotent producers and transactions
+//	epochs       where each leader epoch begins
+//	checkpoint   the recovery point and its file
+//	loss         the reasons for a loss of storage, and the loss flag
+//	decompress   work on compressed batches, in short steps
+//	diskio       operations on whole files
 //
 // # Appending
 //
 //	Log.Append --> write to the segment (page cache) ------------------------> Written
-//	Log.Drained -> small batches: one frame in the shard's Journal, synced --> Durable
+//	Log.Drained -> small batches: one frame in the shard's journal, synced --> Durable
 //	               large ones: sync of the segment itself -------------------> Durable
 //
 //	Start ........ Durable ............ Written ............... End
@@ -40,22 +65,16 @@
 // At a start the journals are replayed into the segments first (journal.Load). Then Open reads each
 // log from its recovery point on, which never covers more than the segments hold by themselves.
 //
-// Files may be missing, damaged, or older than they were. Open uses what is left, and its Report
+// Files may be missing, damaged, or older than they were. Open uses what is left, and its report
 // says what is missing:
 //
-//	records inside the log       marked as damaged; reads fail until Log.Repair replaces them
+//	records inside the log       a damaged range: reads fail until the Repairer replaces it
 //	records at its end           storage loss: the replica leaves the in-sync replicas
 //	indexes, epochs, producers   derived from the records again
 //
-// # Compaction
-//
-// Log.Clean (cleaner.go) replaces closed segments by ones without obsolete records. A gap is an empty
-// batch that covers the offsets of removed ones. To purge is to remove a tombstone or marker that has
-// expired: unlike other removals, that matters to a replica that copies the log. See docs/compaction.md.
-//
 // # Where to start reading
 //
-// Log and its invariants (log.go), appending (log_append.go, log_flush.go), Journal (journal.go),
-// Open (log_open.go, package recovery). Files named log_* have the other operations of a log.
-// docs/design.md describes all files on disk.
+// Log (log.go), the offsets and their invariants (flusher.go), appending (log_append.go), Open
+// (log_open.go). The files of a part begin with its name. docs/design.md describes all files on
+// disk, and docs/compaction.md the cleaner.
 package storage

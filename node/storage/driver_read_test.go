@@ -40,7 +40,7 @@ func (d *driver) checkRead() error {
 	}
 	l, q := d.log, d.randomRead()
 	want := slices.Concat(d.model.batchesBetween(q.from, q.limit)...)
-	fast, ok, err := l.Read(q.from, q.maxBytes, q.limit, q.minOne)
+	fast, ok, err := l.Reader().Read(q.from, q.maxBytes, q.limit, q.minOne)
 	if err != nil {
 		return fmt.Errorf("read %+v: %w", q, err)
 	}
@@ -48,7 +48,7 @@ func (d *driver) checkRead() error {
 	var b []byte
 	start := l.Start()
 	err = d.run(func(t *env.Task) (err error) {
-		if slow, err = l.ReadSlow(t, q.from, q.maxBytes, q.limit, q.minOne); err == nil {
+		if slow, err = l.Reader().ReadSlow(t, q.from, q.maxBytes, q.limit, q.minOne); err == nil {
 			b, err = fetch(t, slow)
 		}
 		return err
@@ -65,9 +65,9 @@ func (d *driver) checkRead() error {
 		return err
 	}
 	if ok {
-		err = d.checkAborted(q, b, l.AbortedTransactions(q.from, q.limit, &fast))
+		err = d.checkAborted(q, b, l.Reader().AbortedTransactions(q.from, q.limit, &fast))
 	}
-	return cmp.Or(err, d.checkAborted(q, b, l.AbortedTransactions(q.from, q.limit, &slow)))
+	return cmp.Or(err, d.checkAborted(q, b, l.Reader().AbortedTransactions(q.from, q.limit, &slow)))
 }
 
 // isSameSlice reports whether two slices have the same bytes.
@@ -117,14 +117,14 @@ func (d *driver) checkTimeLookup() error {
 	first, latest := m.atTime(ts, limit), m.maxTimestampRecord(limit)
 	got, last := noRecord, noRecord
 	err := d.run(func(t *env.Task) error {
-		offset, at, epoch, found, err := l.OffsetForTime(t, ts, limit)
+		offset, at, epoch, found, err := l.Reader().OffsetForTime(t, ts, limit)
 		if found {
 			got = timedRecord{offset, at, epoch}
 		}
 		if err != nil {
 			return err
 		}
-		if offset, at, epoch, found, err = l.MaxTimestamp(t, limit); found {
+		if offset, at, epoch, found, err = l.Reader().MaxTimestamp(t, limit); found {
 			last = timedRecord{offset, at, epoch}
 		}
 		return err

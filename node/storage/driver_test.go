@@ -115,7 +115,7 @@ func (d *driver) step() error {
 	case n < 830:
 		d.advanceStart()
 	case n < 845:
-		d.log.Retain(d.now, d.log.AckLimit(), d.out)
+		d.log.Retention().Retain(d.now, d.log.AckLimit(), d.out)
 	case n < 865:
 		d.tasks.Start(d.now, d.out, d.log.Checkpoint, nil)
 	case n < 905:
@@ -235,7 +235,7 @@ func (d *driver) advanceStart() {
 	d.model.maxStart = max(d.model.maxStart, to)
 	d.logf("delete the records before %d", to)
 	log := d.log
-	log.AdvanceStart(d.now, to, d.out, func(_ env.Time, err error, _ *env.Outbox) {
+	log.Retention().AdvanceStart(d.now, to, d.out, func(_ env.Time, err error, _ *env.Outbox) {
 		d.logf("deleted the records before %d: %v", to, err)
 		if err == nil && log.Start() < to {
 			panic("AdvanceStart is done too early")
@@ -422,7 +422,7 @@ func (d *driver) checkOpened(report recovery.Report) error {
 func (d *driver) readAllBatches() (found []record.Batch, err error) {
 	err = d.run(func(t *env.Task) error {
 		for at := d.log.Start(); at < d.log.End(); {
-			slice, err := d.log.ReadSlow(t, at, 1<<20, d.log.End(), true)
+			slice, err := d.log.Reader().ReadSlow(t, at, 1<<20, d.log.End(), true)
 			if err != nil {
 				return fmt.Errorf("read at %d: %w", at, err)
 			}

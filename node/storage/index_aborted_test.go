@@ -43,7 +43,7 @@ func (d *driver) abortedTransactions(t *testing.T) (all []producers.EndedTransac
 	t.Helper()
 	must(t, d.run(func(t *env.Task) error {
 		for at := int64(0); at < d.log.End(); {
-			slice, err := d.log.ReadSlow(t, at, 1<<20, d.log.End(), true)
+			slice, err := d.log.Reader().ReadSlow(t, at, 1<<20, d.log.End(), true)
 			if err != nil {
 				return err
 			}
@@ -51,7 +51,7 @@ func (d *driver) abortedTransactions(t *testing.T) (all []producers.EndedTransac
 			if err != nil {
 				return err
 			}
-			all = append(all, d.log.AbortedTransactions(at, d.log.End(), &slice)...)
+			all = append(all, d.log.Reader().AbortedTransactions(at, d.log.End(), &slice)...)
 			for b := range record.Batches(b) {
 				at = b.NextOffset()
 			}

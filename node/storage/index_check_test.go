@@ -96,7 +96,7 @@ func TestDamagedIndexesOfClosedSegmentsAreRebuilt(t *testing.T) {
 				}
 				must(t, d.reopen(true))
 				d.logged = nil
-				d.log.Retain(d.now, d.log.End(), d.out) // asks for the largest timestamps
+				d.log.Retention().Retain(d.now, d.log.End(), d.out) // asks for the largest timestamps
 				d.runUntilIdle()
 				if d.log.Start() > 0 {
 					t.Fatalf("retention has deleted records up to %d", d.log.Start())

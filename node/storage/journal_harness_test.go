@@ -150,7 +150,7 @@ func (s *journalHarness) checkSurvived() error {
 		var found []byte
 		err := s.run(func(t *env.Task) error {
 			for at := b.log.Start(); at < b.log.End(); {
-				slice, err := b.log.ReadSlow(t, at, 1<<20, b.log.End(), true)
+				slice, err := b.log.Reader().ReadSlow(t, at, 1<<20, b.log.End(), true)
 				if err != nil {
 					return err
 				}

@@ -2,10 +2,8 @@ package storage
 
 import (
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"path"
-	"time"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
@@ -67,72 +65,97 @@ type Options struct {
 	RegisterInManifest func(done func(env.Time, *env.Outbox))
 
 	// Repairable says that other replicas may have the records that are damaged here. Damage below
-	// the offset that is known to have been synced is then marked when the log is opened, and the
+	// the offset that is known to have been synced is then recorded when the log is opened, and the
 	// records after it are kept. Otherwise the log is truncated at the damage.
 	Repairable bool
 
 	syncedBelow int64 // a journal shows that the records before this offset were synced in the segments
 }
 
-// Log is the log of one partition. Its methods are called only from the steps of its shard.
-//
-// Invariants of its offsets, except while a truncation is running:
-//
-//	recoveryPoint.offset <= synced <= durable <= written <= end
-//	start <= durable; start <= end if records are acknowledged before they are synced
-//	segments[i].end == segments[i+1].base, and the last segment ends at end
-//
-// The high watermark is the partition's. On a follower it may be above durable; the recovery point
-// records min(highWatermark, synced).
+// Log is the log of one partition. Its methods are called only from the steps of its shard. It appends, truncates
+// and closes; everything else is done by its parts, none of which knows the Log.
 type Log struct {
-	opts          Options
-	segments      *segment.List
-	status        *segment.Status // of segments
-	points        *checkpoint.Writer
-	end           int64 // of the next record
-	written       int64 // below: in the page cache
-	durable       int64 // below: survives a power cut, in the segments or the journal
-	synced        int64 // below: survives a power cut, in the segments alone
-	highWatermark int64 // for the next recovery point; 0: unknown
-	replicated    bool  // followers read records before they are durable, see MarkReplicated
-	epochs        *epochs.Cache
-	producers     *producers.State
+	opts       Options
+	segments   *segment.List
+	status     *segment.Status // that of segments
+	offsets    offsets
+	replicated bool // followers read records before they are durable, see SetReplicated
 
-	// Each append uses these, too. With many partitions it pays to keep them in few cache lines.
-	unsyncedRecords int64         // records appended since the last sync was started
-	lastFlush       time.Duration // when the last sync was started
-	inManifest      bool          // the manifest lists the log, or is being updated
-	journal         journal.Member
+	// Each append uses these. With many partitions it pays to keep them in few cache lines.
+	flusher flusher
+	jobs    jobs
+	creator creator
+	state   derivedState
 
-	transactions producers.Transactions // that have ended
-
-	registerAfter *segment.Segment // the log is added to the manifest when this segment has been created; nil: nothing to wait for
-	dirExists     bool             // the log's directory exists
-	dirCreated    env.OpID         // the operation that created the directory and partition.metadata
-
-	retaining          bool             // retention is running
-	checkpointedActive *segment.Segment // the active segment at the last checkpoint
-	snapshots          producers.Snapshots
-	scrub              scrubCursor
-	cleaner            compact.State
-	idleBacklog        compact.Backlog // of a log without files, see NewIdleLog
+	checkpoints checkpointer
+	reader      Reader
+	scrubber    Scrubber
+	repairer    Repairer
+	retention   Retention
+	idleBacklog compact.Backlog // of a log without files, see NewIdleLog
 }
 
-// newLog returns an empty log.
+// newLog returns an empty log, with its parts connected.
 func newLog(o Options) *Log {
-	l := &Log{opts: o, points: checkpoint.NewWriter(o.Dir), snapshots: producers.Snapshots{Dir: o.Dir}}
-	files := segment.Options{Dir: o.Dir, Point: &l.points.Saved, Cache: o.IndexCache, Repairable: o.Repairable}
+	l := &Log{opts: o}
+	points := checkpoint.NewWriter(o.Dir)
+	files := segment.Options{Dir: o.Dir, Point: &points.Saved, Cache: o.IndexCache, Repairable: o.Repairable}
+	var cleaner compact.State
 	if o.Config != nil {
 		files.IndexInterval = &o.Config.IndexInterval
-		l.cleaner = compact.NewState(o.Dir, &o.Config.Policy)
+		cleaner = compact.NewState(o.Dir, &o.Config.Policy)
 	}
-	l.journal = journal.NewMember(o.Journal, journal.MemberOptions{
-		Log: journalAdapter{l}, Name: path.Base(o.Dir), TopicID: o.TopicID, Reopened: o.Reopened, OldEnd: o.OldJournalEnd,
+	segments := segment.NewList(files)
+	opts, status, offsets := &l.opts, segments.Status(), &l.offsets
+	l.segments, l.status = segments, status
+
+	l.jobs = jobs{opts: opts, segments: segments, status: status, fail: l.fail}
+	l.flusher = flusher{
+		opts: opts, segments: segments, status: status, offsets: offsets,
+		jobs: &l.jobs, afterAdvance: l.checkpoints.startAfterRoll,
+	}
+	l.flusher.journal = journal.NewMember(o.Journal, journal.MemberOptions{
+		Log: &l.flusher, Name: path.Base(o.Dir), TopicID: o.TopicID, Reopened: o.Reopened, OldEnd: o.OldJournalEnd,
 	})
-	l.segments = segment.NewList(files)
-	l.status = l.segments.Status()
+	l.creator = creator{
+		opts: opts, segments: segments, status: status, offsets: offsets,
+		jobs: &l.jobs, flusher: &l.flusher,
+	}
+	l.scrubber = Scrubber{
+		segments: segments, status: status, offsets: offsets,
+		jobs: &l.jobs, epochs: &l.state.epochs, writeBack: l.repairer.writeBack,
+	}
+	l.state = derivedState{
+		opts: opts, segments: segments, status: status, offsets: offsets,
+		scrubber: &l.scrubber, snapshots: producers.Snapshots{Dir: o.Dir}, cleaner: cleaner,
+	}
+	l.reader = Reader{opts: opts, segments: segments, status: status, offsets: offsets, state: &l.state}
+	l.checkpoints = checkpointer{
+		opts: opts, segments: segments, status: status, offsets: offsets,
+		jobs: &l.jobs, flusher: &l.flusher, creator: &l.creator, state: &l.state, points: points,
+	}
+	l.repairer = Repairer{
+		opts: opts, segments: segments, status: status, offsets: offsets,
+		jobs: &l.jobs, flusher: &l.flusher, creator: &l.creator, state: &l.state,
+	}
+	l.retention = Retention{
+		opts: opts, segments: segments, status: status, offsets: offsets,
+		jobs: &l.jobs, flusher: &l.flusher, creator: &l.creator, state: &l.state, checkpoints: &l.checkpoints,
+	}
 	return l
 }
+
+// Reader returns the part that finds records.
+func (l *Log) Reader() *Reader { return &l.reader }
+
+// Scrubber returns the part that finds damaged records.
+func (l *Log) Scrubber() *Scrubber { return &l.scrubber }
+
+// Repairer returns the part that replaces damaged records.
+func (l *Log) Repairer() *Repairer { return &l.repairer }
+
+// Retention returns the part that deletes old records.
+func (l *Log) Retention() *Retention { return &l.retention }
 
 // Errors of appending.
 var (
@@ -145,53 +168,41 @@ var (
 // one, a truncation or the creation of a segment is running.
 var ErrBusy = diskio.ErrBusy
 
-// OffsetError is returned for a read at an offset outside the log.
-type OffsetError struct{ Offset, Start, End int64 }
-
-func (e *OffsetError) Error() string {
-	return fmt.Sprintf("offset %d is outside [%d, %d]", e.Offset, e.Start, e.End)
-}
-
 // Start returns the first offset that can be read (Kafka's log start offset).
 func (l *Log) Start() int64 { return l.segments.Start }
 
 // End returns the offset that the next record gets (Kafka's log end offset).
-func (l *Log) End() int64 { return l.end }
+func (l *Log) End() int64 { return l.offsets.end }
 
 // Written returns the offset below which all records are in the page cache and can be read.
-func (l *Log) Written() int64 { return l.written }
+func (l *Log) Written() int64 { return l.offsets.written }
 
 // Durable returns the offset below which all records survive a power cut.
-func (l *Log) Durable() int64 { return l.durable }
+func (l *Log) Durable() int64 { return l.offsets.durable }
 
 // IsFlushed reports whether the record at an offset is in its segment's file and durable. The
 // buffer that held the appended bytes can then be reused.
-func (l *Log) IsFlushed(offset int64) bool { return offset < min(l.written, l.durable) }
+func (l *Log) IsFlushed(offset int64) bool { return offset < min(l.offsets.written, l.offsets.durable) }
 
 // AckLimit returns the offset below which a leader may acknowledge records: Durable, or Written if
 // flush.messages allows records to be lost in a power cut.
 func (l *Log) AckLimit() int64 {
 	// B5 (NATS 7564): records are acknowledged without waiting for the sync.
 	if l.AcksBeforeSync() || mutant.On("B5") {
-		return l.written
+		return l.offsets.written
 	}
-	return l.durable
+	return l.offsets.durable
 }
 
 // AcksBeforeSync reports whether records are acknowledged before they are synced (flush.messages >
 // 1).
-func (l *Log) AcksBeforeSync() bool { return l.opts.Config.FlushMessages > 1 }
-
-// MarkReplicated notes that followers read records before they are durable. From then on a full
-// disk truncates nothing below Written: otherwise the leader could put other records at the same
-// offsets in the same leader epoch, and the followers could not detect it.
-func (l *Log) MarkReplicated() { l.replicated = true }
+func (l *Log) AcksBeforeSync() bool { return l.opts.Config.acksBeforeSync() }
 
 // Epochs returns the leader epochs of the log.
-func (l *Log) Epochs() *epochs.Cache { return l.epochs }
+func (l *Log) Epochs() *epochs.Cache { return &l.state.epochs }
 
 // Producers returns the state of the log's idempotent producers.
-func (l *Log) Producers() *producers.State { return l.producers }
+func (l *Log) Producers() *producers.State { return l.state.producers }
 
 // StopError returns why the log has stopped for good, or nil.
 func (l *Log) StopError() error { return l.status.StopErr }
@@ -199,27 +210,26 @@ func (l *Log) StopError() error { return l.status.StopErr }
 // Size returns the size of all segments in bytes.
 func (l *Log) Size() int64 { return l.segments.Size() }
 
-// BytesToRecover returns how many bytes a recovery would read: those past the recovery point.
-func (l *Log) BytesToRecover() int64 { return l.segments.BytesToRecover() }
-
-// SealedSegments is segment.List.SealedSegments.
+// SealedSegments returns the range in which the sealed segments begin that do not change any more, and their total
+// size in bytes.
 func (l *Log) SealedSegments() (from, to, bytes int64) { return l.segments.SealedSegments() }
 
-// DamagedRanges is segment.List.DamagedRanges.
+// DamagedRanges returns the known damaged ranges that end after Start, in ascending order. Reads in them fail with a
+// segment.DamagedError.
 func (l *Log) DamagedRanges() []record.Range { return l.segments.DamagedRanges() }
 
-// StateIncomplete is segment.List.StateIncomplete.
+// StateIncomplete reports whether epochs or producers were derived from records of which some are damaged. The log
+// must then not be a leader's.
 func (l *Log) StateIncomplete() bool { return l.segments.StateIncomplete() }
 
-// applyBatch updates the indexes, epochs, producers and the end of the log for a batch that was
-// just appended to a segment.
-func (l *Log) applyBatch(s *segment.Segment, b record.Batch, max record.TimestampOffset, knobs *env.Knobs) {
-	l.segments.ApplyBatch(s, b, max, knobs)
-	l.epochs.Assign(b.PartitionLeaderEpoch(), b.BaseOffset())
-	l.producers.Update(b)
-	l.cleaner.Observe(b)
-	l.end = b.NextOffset()
-	if l.producers.HasUncollected() {
-		l.collectEnded()
+// LastStable returns the last stable offset (LSO): read_committed consumers may read below it.
+func (l *Log) LastStable(highWatermark int64) int64 { return l.state.lastStable(highWatermark) }
+
+// OldestTransaction returns the producer and the first offset of the oldest open transaction, or -1 and the
+// end of the log if none is open.
+func (l *Log) OldestTransaction() (producerID, firstOffset int64) {
+	if l.state.producers == nil || !l.state.producers.HasOpen() {
+		return -1, l.End()
 	}
+	return l.state.producers.OldestOpen()
 }

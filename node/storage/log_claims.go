@@ -9,7 +9,7 @@ import (
 
 // Synced returns the offset below which the log takes all records to be synced in their segments. A recovery point
 // says the same about the records below it, also while it is being written.
-func (l *Log) Synced() int64 { return max(l.synced, l.points.Next.Offset) }
+func (l *Log) Synced() int64 { return max(l.offsets.synced, l.checkpoints.points.Next.Offset) }
 
 // SegmentFiles calls visit for each segment whose file is open. The log takes its records below synced to be synced.
 func (l *Log) SegmentFiles(visit func(file env.FileID, synced int64)) {
@@ -21,9 +21,9 @@ func (l *Log) SegmentFiles(visit func(file env.FileID, synced int64)) {
 }
 
 // AbortedCount returns the number of aborted transactions that the log remembers.
-func (l *Log) AbortedCount() int { return l.transactions.AbortedCount() }
+func (r *Reader) AbortedCount() int { return r.state.transactions.AbortedCount() }
 
 // AbortedAt returns the aborted transactions that a fetch of the record at an offset lists.
-func (l *Log) AbortedAt(offset int64) []producers.EndedTransaction {
-	return l.AbortedTransactions(offset, l.end, &Slice{Parts: make([]env.Part, 1), endBound: offset + 1})
+func (r *Reader) AbortedAt(offset int64) []producers.EndedTransaction {
+	return r.AbortedTransactions(offset, r.offsets.end, &Slice{Parts: make([]env.Part, 1), endBound: offset + 1})
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // renamedDirs returns the names that partition directories get when they are deleted and when they
-// are marked stray.
+// are set aside as stray.
 func renamedDirs(t *testing.T, names ...string) (all []string) {
 	t.Helper()
 	w := newWorld(1)

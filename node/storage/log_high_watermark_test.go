@@ -136,7 +136,7 @@ func TestALogMayBeginInsideItsFirstBatch(t *testing.T) {
 		}
 		var slice storage.Slice
 		must(t, d.run(func(t *env.Task) (err error) {
-			slice, err = d.log.ReadSlow(t, 7, 1000, 9, true)
+			slice, err = d.log.Reader().ReadSlow(t, 7, 1000, 9, true)
 			return err
 		}, nil))
 		if slice.Size != len(batch) {
@@ -155,7 +155,7 @@ func TestALogMayBeginInsideItsFirstBatch(t *testing.T) {
 func TestOfALogThatBeginsInsideABatchMoreMayBeDeleted(t *testing.T) {
 	d, _ := newLogInsideBatch(t, 46)
 	var failure error
-	d.log.AdvanceStart(d.now, 8, d.out, func(_ env.Time, err error, _ *env.Outbox) { failure = err })
+	d.log.Retention().AdvanceStart(d.now, 8, d.out, func(_ env.Time, err error, _ *env.Outbox) { failure = err })
 	d.runUntilIdle()
 	must(t, failure)
 	d.powerCut()

@@ -15,26 +15,37 @@ import (
 // Idle returns the description with which the log may be closed. It reports false if the log is
 // not fully checkpointed, or has work to do.
 func (l *Log) Idle() (manifest.IdleLog, bool) {
-	r := manifest.IdleLog{TopicID: l.opts.TopicID, Start: l.segments.Start, End: l.end, Size: l.Size(), FirstMaxTimestamp: segment.TimestampUnknown, Epochs: l.epochs.CopyBelow(l.end)}
-	if !l.dirExists {
+	r := manifest.IdleLog{
+		TopicID:           l.opts.TopicID,
+		Start:             l.segments.Start,
+		End:               l.offsets.end,
+		Size:              l.Size(),
+		FirstMaxTimestamp: segment.TimestampUnknown,
+		Epochs:            l.state.epochs.CopyBelow(l.offsets.end),
+	}
+	if !l.creator.dirExists {
 		r.TopicID = env.UUID{}
 	}
 	if l.segments.Len() > 0 {
 		s := l.segments.First()
 		r.FirstBase, r.FirstSize, r.FirstMaxTimestamp = s.Base, s.Size, s.LatestTimestamp()
 	}
-	busy := l.status.Writers > 0 || l.retaining || l.isBusy()
-	checkpointed := !l.dirExists || l.end == l.points.Saved.Offset && l.end == l.synced && l.written == l.end && l.segments.Start >= l.points.Next.Start
+	o, points := &l.offsets, l.checkpoints.points
+	isBusy := l.status.Writers > 0 || l.retention.isRunning || l.jobs.isBusy()
+	isCheckpointed := o.end == points.Saved.Offset && o.end == o.synced && o.written == o.end &&
+		l.segments.Start >= points.Next.Start
+	isHealthy := !l.segments.HasDamage() && !l.status.RebuildingState && (l.status.StopErr == nil || l.status.Closed)
 	epochsFit := len(r.Epochs.Entries()) <= manifest.MaxEpochs
-	return r, epochsFit && checkpointed && !busy && !l.segments.HasDamage() && !l.status.RebuildingState && (l.status.StopErr == nil || l.status.Closed) && !l.producers.HasTruncated() && !l.producers.HasOpen()
+	return r, epochsFit && (isCheckpointed || !l.creator.dirExists) && !isBusy && isHealthy &&
+		!l.state.producers.HasTruncated() && !l.state.producers.HasOpen()
 }
 
 // NewIdleLog returns a log without open files. It reports its offsets, epochs and size, and
 // whether retention or compaction is due; it must be opened for everything else.
 func NewIdleLog(r manifest.IdleLog, c *Config) *Log {
 	l := newLog(Options{TopicID: r.TopicID, Config: c})
-	l.dirExists, l.status.Recovered, l.epochs = !r.TopicID.IsZero(), true, r.Epochs.CopyBelow(r.End)
-	l.segments.Start, l.end, l.written, l.durable, l.synced, l.highWatermark = r.Start, r.End, r.End, r.End, r.End, r.End
+	l.creator.dirExists, l.status.Recovered, l.state.epochs = !r.TopicID.IsZero(), true, *r.Epochs.CopyBelow(r.End)
+	l.segments.Start, l.offsets = r.Start, allAt(r.End)
 	l.idleBacklog = r.Backlog
 	if r.Size > 0 {
 		l.segments.AddSummary(r.Start, r.End, r.FirstSize, r.FirstMaxTimestamp)

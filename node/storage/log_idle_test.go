@@ -63,11 +63,11 @@ func TestRecordsTruncatedFromAnIdleLogStayRemoved(t *testing.T) {
 func TestAnIdleLogRespondsFromMemory(t *testing.T) {
 	d, rest := newIdleDriver(t, 1)
 	l := storage.NewIdleLog(rest, &d.config)
-	if l.Start() != 0 || l.End() != 30 || l.AckLimit() != 30 || l.HighWatermark() != 30 || l.Size() != rest.Size || l.Epochs().EpochAt(29) != d.epoch || l.RetentionDue(d.now) {
+	if l.Start() != 0 || l.End() != 30 || l.AckLimit() != 30 || l.HighWatermark() != 30 || l.Size() != rest.Size || l.Epochs().EpochAt(29) != d.epoch || l.Retention().IsDue(d.now) {
 		t.Errorf("%+v", rest)
 	}
 	d.now.Wall += d.config.RetentionMs + 1000
-	if !l.RetentionDue(d.now) {
+	if !l.Retention().IsDue(d.now) {
 		t.Error("retention has nothing to delete")
 	}
 	must(t, d.run(func(task *env.Task) error {

@@ -5,10 +5,7 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
-	"odradek/node/storage/diskio"
-	"odradek/node/storage/epochs"
 	"odradek/node/storage/loss"
 	"odradek/node/storage/producers"
 	"odradek/node/storage/recovery"
@@ -22,12 +19,13 @@ var ErrOtherTopic = recovery.ErrOtherTopic
 // the first append creates it.
 func Open(t *env.Task, o Options) (*Log, recovery.Report, error) {
 	l := newLog(o)
-	l.epochs, l.producers, l.inManifest = &epochs.Cache{}, producers.New(), o.Expected.HasRecords()
+	l.state.producers, l.creator.inManifest = producers.New(), o.Expected.HasRecords()
 	r := recovery.New(t, o.forRecovery(), recovery.Parts{
-		Segments: l.segments, Point: &l.points.Saved, Epochs: l.epochs, Cleaner: &l.cleaner, Snapshots: &l.snapshots,
+		Segments: l.segments, Point: &l.checkpoints.points.Saved,
+		Epochs: &l.state.epochs, Cleaner: &l.state.cleaner, Snapshots: &l.state.snapshots,
 		Append: func(s *segment.Segment, b record.Batch) { l.applyBatch(s, b, segment.TimestampOf(b), &t.Out().Knobs) },
 	})
-	if err := (opening{t, l, r}).run(); err != nil {
+	if err := l.load(t, r); err != nil {
 		return nil, r.Result().Report, fmt.Errorf("open log %s: %w", o.Dir, errors.Join(err, l.closeFiles(t)))
 	}
 	l.status.Recovered = true
@@ -42,94 +40,40 @@ func (o *Options) forRecovery() recovery.Options {
 	}
 }
 
-// opening is a log while Open fills it.
-type opening struct {
-	t        *env.Task
-	l        *Log
-	recovery *recovery.Recovery
-}
-
-// run recovers the log, and derives its producers and transactions.
-func (o opening) run() error {
-	if err := o.recovery.Run(); err != nil || !o.recovery.Result().Exists {
+// load recovers the files, and derives the producers and transactions.
+func (l *Log) load(t *env.Task, r *recovery.Recovery) error {
+	if err := r.Run(); err != nil || !r.Result().Exists {
 		return err
 	}
-	o.adoptResult()
-	if err := o.rebuildTransactions(); err != nil {
-		return err
+	l.adopt(r.Result())
+	isComplete, err := l.state.load(t, &l.checkpoints.points.Saved, r.Result().HasPoint)
+	if err == nil && !isComplete {
+		r.Rebuilt("*" + segment.AbortedSuffix)
+		err = l.state.rebuildAborted(t)
 	}
-	if err := o.recovery.Finish(); err != nil {
-		return err
-	}
-	o.adoptResult()
-	if !o.recovery.Result().NeedsCheckpoint {
-		return nil
-	}
-	if err := o.l.Checkpoint(o.t); !errors.Is(err, env.ErrNoSpace) { // a later checkpoint writes it
-		return err
-	}
-	return nil
-}
-
-// adoptResult sets the offsets of the log to what the recovery has found.
-func (o opening) adoptResult() {
-	l, found := o.l, o.recovery.Result()
-	l.end, l.written, l.durable, l.synced = found.End, found.End, found.End, found.End
-	l.dirExists, l.highWatermark, l.points.Next = true, found.HighWatermark, l.points.Saved
-	l.journal.ResumeAt(found.End)
-}
-
-// rebuildTransactions derives the producers at the end of the log, and the transactions that have ended.
-func (o opening) rebuildTransactions() error {
-	l := o.l
-	if err := o.readAborted(); err != nil {
-		return err
-	}
-	p, from, err := l.producersAt(o.t, l.end)
 	if err != nil {
 		return err
 	}
-	// After a crash the snapshot may be newer than the recovery point. Markers in between are not counted.
-	hasUncounted := from > l.points.Saved.Offset && (l.producers.HasEnded() || (l.StateIncomplete() && p.HasEnded()))
-	l.setProducers(p, from)
-	if p.HasEnded() {
-		l.transactions.Resume(from, l.points.Saved.LastStable)
+	if err := r.Finish(); err != nil {
+		return err
 	}
-	if from == 0 {
-		return nil // all batches were read
+	l.adopt(r.Result())
+	if !r.Result().NeedsCheckpoint {
+		return nil
 	}
-	return o.checkAborted(hasUncounted)
-}
-
-// readAborted reads the files of all segments. They replace what the scan past the recovery point has
-// collected: it did not know the transactions that were open there.
-func (o opening) readAborted() error {
-	l := o.l
-	var aborted []producers.EndedTransaction
-	for s := range l.segments.All() {
-		if !s.HasAbortedFile {
-			continue
-		}
-		b, err := diskio.ReadFile(o.t, s.Path(segment.AbortedSuffix))
-		if err != nil && !errors.Is(err, env.ErrNotExist) {
-			return err
-		}
-		aborted = append(aborted, producers.DecodeAborted(b, s.Base, s.End)...)
+	if err := l.Checkpoint(t); !errors.Is(err, env.ErrNoSpace) { // a later checkpoint writes it
+		return err
 	}
-	l.transactions.SetAborted(aborted)
 	return nil
 }
 
-// checkAborted derives the aborted transactions from the batches if some are missing, or may be.
-func (o opening) checkAborted(hasUncounted bool) error {
-	l, p := o.l, &o.l.points.Saved
-	isCounted := !hasUncounted && (o.recovery.Result().HasPoint || !l.producers.HasEnded())
-	// E33: a missing file makes aborted records committed ones.
-	if (isCounted && l.transactions.AbortedChecksum(p.Start, p.Offset) == p.Aborted) || mutant.On("E33") {
-		return nil
-	}
-	o.recovery.Rebuilt("*" + segment.AbortedSuffix)
-	return l.rebuildAborted(o.t)
+// adopt sets the offsets of the log to what the recovery has found.
+func (l *Log) adopt(found recovery.Result) {
+	l.offsets = allAt(found.End)
+	l.offsets.highWatermark = found.HighWatermark
+	l.creator.dirExists = true
+	l.checkpoints.points.Next = l.checkpoints.points.Saved
+	l.flusher.journal.ResumeAt(found.End)
 }
 
 // ClearLossFlag is called when the cluster no longer counts on the lost records: the replica is in
@@ -140,7 +84,7 @@ func (l *Log) ClearLossFlag(t *env.Task) error {
 	synced := t.Do(env.Disk{Kind: env.SyncDir, Path: l.opts.Dir})
 	switch {
 	case errors.Is(synced.Err, env.ErrNotExist): // the directory is missing: the next record creates it
-		l.dirExists = l.segments.Len() > 0
+		l.creator.dirExists = l.segments.Len() > 0
 	case removed.Err != nil || synced.Err != nil:
 		return fmt.Errorf("clear the loss flag in %s: %w", l.opts.Dir, errors.Join(removed.Err, synced.Err))
 	}

@@ -2,17 +2,15 @@ package storage
 
 import (
 	"errors"
-	"slices"
 
 	"odradek/node/env"
-	"odradek/node/record"
+	"odradek/node/mutant"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/producers"
 	"odradek/node/storage/recovery"
-	"odradek/node/storage/segment"
 )
 
 // Truncate removes the records at or after an offset, including the whole batch that contains it.
@@ -26,7 +24,7 @@ import (
 // After a crash in between the log ends somewhere between the offset and its old end. A producer
 // all of whose last batches were removed is forgotten.
 func (l *Log) Truncate(now env.Time, to int64, out *env.Outbox, done func(env.Time, error, *env.Outbox)) {
-	if to >= l.end && l.CheckAppendable() == nil {
+	if to >= l.offsets.end && l.CheckAppendable() == nil {
 		done(now, nil, out)
 		return
 	}
@@ -46,13 +44,17 @@ func (l *Log) TruncateFully(now env.Time, start int64, out *env.Outbox, done fun
 
 // RestartAt is TruncateFully for a log that already knows the producers of the records before
 // start.
-func (l *Log) RestartAt(now env.Time, start int64, known *producers.State, out *env.Outbox, done func(env.Time, error, *env.Outbox)) {
+func (l *Log) RestartAt(
+	now env.Time, start int64, known *producers.State, out *env.Outbox, done func(env.Time, error, *env.Outbox),
+) {
 	l.startTruncation(now, out, func(t *env.Task) error { return l.restartAt(t, start, known) }, done)
 }
 
 // startTruncation runs a job that lowers the end of the log below Durable. It first waits for
 // everything that writes to the directory, and lets nothing new begin until the job has ended.
-func (l *Log) startTruncation(now env.Time, out *env.Outbox, job func(*env.Task) error, done func(env.Time, error, *env.Outbox)) {
+func (l *Log) startTruncation(
+	now env.Time, out *env.Outbox, job func(*env.Task) error, done func(env.Time, error, *env.Outbox),
+) {
 	if err := l.CheckAppendable(); err != nil {
 		done(now, err, out)
 		return
@@ -60,133 +62,51 @@ func (l *Log) startTruncation(now env.Time, out *env.Outbox, job func(*env.Task)
 	l.status.Truncations++
 	l.status.Writers++
 	l.opts.Tasks.Start(now, out, func(t *env.Task) error {
-		if err := t.Await(l.isSoleWriter); err != nil {
+		isSoleWriter := func() bool {
+			return l.status.StopErr != nil || (l.status.Writers == 1 && l.flusher.isAllWritten())
+		}
+		if err := t.Await(isSoleWriter); err != nil {
 			return err
 		}
 		if l.status.StopErr != nil {
 			return l.status.StopErr
 		}
 		generation := l.status.Generation
-		return l.handleTaskError(t, generation, job(t))
+		return l.jobs.handleTaskError(t, generation, job(t))
 	}, func(now env.Time, err error, out *env.Outbox) {
 		l.status.Writers--
-		l.endTruncation(now, out)
+		l.flusher.endTruncation(now, out)
 		done(now, err, out)
 	})
-}
-
-// endTruncation lets records be appended again. Operations that ended meanwhile, such as the
-// creation of a segment, have not advanced the offsets yet.
-func (l *Log) endTruncation(now env.Time, out *env.Outbox) {
-	if l.status.Truncations--; l.status.StopErr != nil {
-		return
-	}
-	if l.status.Truncations == 0 {
-		l.advance(now, out)
-	}
-	l.opts.Owner.LogAdvanced(now, out) // the owner may have records to append or to sync
-}
-
-// isSoleWriter reports whether nothing writes to the directory except the calling job.
-func (l *Log) isSoleWriter() bool {
-	return l.status.StopErr != nil || l.status.Writers == 1 && l.written == l.end && !l.segments.IsCreating()
 }
 
 // truncate removes the records at or after an offset that is not below the start.
 func (l *Log) truncate(t *env.Task, to int64) error {
 	s := l.segments.Before(to)
 	switch {
-	case to >= l.end:
+	case to >= l.offsets.end:
 		return nil // a full disk has truncated it further
 	case s == nil:
-		return l.restartAt(t, to, l.producers.Before(to))
+		return l.restartAt(t, to, l.state.producers.Before(to))
 	}
 	end, err := s.BatchStart(t, to)
 	switch {
 	case err != nil:
 		return err
 	case end < l.segments.Start || end == l.segments.First().Base: // the offset lies inside the first batch
-		return l.restartAt(t, l.segments.Start, l.producers.Before(l.segments.Start))
+		return l.restartAt(t, l.segments.Start, l.state.producers.Before(l.segments.Start))
 	}
-	if err := l.cleaner.LowerFirstDirty(t, end); err != nil {
+	if err := l.state.cleaner.LowerFirstDirty(t, end); err != nil {
 		return err
 	}
-	if err := l.lowerRecoveryPoint(t, s, end); err != nil {
+	if err := l.checkpoints.lowerRecoveryPoint(t, s, end); err != nil {
 		return err
 	}
-	if err := l.journal.Truncate(t, end); err != nil {
+	if err := l.flusher.journal.Truncate(t, end); err != nil {
 		return err
 	}
-	l.lowerEnd(end)
-	return l.stopOnError(t, l.truncateFiles(t, end))
-}
-
-// lowerRecoveryPoint lowers the recovery point and the saved high watermark before the files are
-// truncated. It also considers nextPoint, which a failed write may have left on disk.
-func (l *Log) lowerRecoveryPoint(t *env.Task, s *segment.Segment, end int64) error {
-	l.highWatermark = min(l.highWatermark, end)
-	switch {
-	case max(l.points.Saved.Offset, l.points.Next.Offset) > end:
-		if err := l.saveProducersAt(t, end); err != nil {
-			return err
-		}
-		return l.setRecoveryPoint(t, l.recoveryPointAt(s, end))
-	case max(l.points.Saved.HighWatermark, l.points.Next.HighWatermark) > end:
-		return l.setRecoveryPoint(t, l.points.Next)
-	}
-	return nil
-}
-
-// saveProducersAt writes a producer snapshot at the new end of the log. All other snapshots may be
-// above it, and records below it may be deleted before the next checkpoint.
-func (l *Log) saveProducersAt(t *env.Task, end int64) error {
-	known, from, err := l.producersAt(t, end)
-	if err != nil {
-		return err
-	}
-	isReplayed := func(d record.Range) bool { return from < d.To && d.From < end }
-	if l.opts.Repairable && slices.ContainsFunc(l.DamagedRanges(), isReplayed) {
-		return nil // a snapshot would lack the damaged batches even after their repair
-	}
-	known.AddUnknown(l.producers.Before(end))
-	return l.writeSnapshot(t, end, known)
-}
-
-// recoveryPointAt returns the highest safe recovery point at or below an offset: the end or the
-// base of its segment, because the index files are complete only there.
-func (l *Log) recoveryPointAt(s *segment.Segment, offset int64) checkpoint.Point {
-	if offset == s.End {
-		return checkpoint.Point{Offset: offset, Start: l.segments.Start, Position: s.Size}
-	}
-	return checkpoint.Point{Offset: s.Base, Start: l.segments.Start}
-}
-
-// setRecoveryPoint writes a recovery point that may be lower than the current one. Nothing else
-// may write one meanwhile.
-func (l *Log) setRecoveryPoint(t *env.Task, p checkpoint.Point) error {
-	before := l.points.Next
-	if err := l.writeRecoveryPoint(t, func(next *checkpoint.Point) { *next = p }); err != nil {
-		l.points.Next = before
-		return err
-	}
-	l.points.Saved = l.points.Next
-	return nil
-}
-
-// lowerEnd makes an offset the end of the log for readers. Running operations become stale.
-func (l *Log) lowerEnd(end int64) {
-	l.status.Generation++
-	l.end, l.written, l.durable, l.synced = end, end, min(l.durable, end), min(l.synced, end)
-	l.journal.LowerEnd(end)
-	l.segments.ForgetRecent()
-}
-
-// stopOnError stops the log if truncation failed on disk: its contents are then unknown.
-func (l *Log) stopOnError(t *env.Task, err error) error {
-	if err != nil && !errors.Is(err, env.ErrCancelled) {
-		l.stop(t.Now(), err, t.Out())
-	}
-	return err
+	l.flusher.lowerEnd(end)
+	return l.jobs.stopOnError(t, l.truncateFiles(t, end))
 }
 
 // restartAt removes all records and lets the log begin at another offset:
@@ -196,54 +116,44 @@ func (l *Log) stopOnError(t *env.Task, err error) error {
 // After a crash in between there is a part of the old log or nothing, but never the producers of
 // one log with the offsets of the other.
 func (l *Log) restartAt(t *env.Task, start int64, known *producers.State) error {
-	if err := l.cleaner.LowerFirstDirty(t, 0); err != nil {
+	if err := l.state.cleaner.LowerFirstDirty(t, 0); err != nil {
 		return err
 	}
-	l.highWatermark = 0
-	if l.segments.Len() > 0 {
-		if err := l.setRecoveryPoint(t, checkpoint.Point{Offset: l.segments.First().Base, Start: l.segments.Start}); err != nil {
+	l.offsets.highWatermark = 0
+	if first := l.segments.First(); first != nil {
+		point := checkpoint.Point{Offset: first.Base, Start: l.segments.Start}
+		if err := l.checkpoints.setRecoveryPoint(t, point); err != nil {
 			return err
 		}
 	}
-	if err := l.journal.Truncate(t, journal.All); err != nil {
+	if err := l.flusher.journal.Truncate(t, journal.All); err != nil {
 		return err
 	}
-	l.lowerEnd(l.segments.Start)
-	l.durable, l.synced = l.segments.Start, l.segments.Start
-	l.epochs, l.producers, l.transactions = &epochs.Cache{}, known.Before(l.segments.Start), producers.Transactions{}
-	if err := l.stopOnError(t, l.removeAll(t)); err != nil {
+	l.flusher.lowerEnd(l.segments.Start)
+	l.offsets.durable, l.offsets.synced = l.segments.Start, l.segments.Start
+	l.state.epochs, l.state.transactions = epochs.Cache{}, producers.Transactions{}
+	l.state.producers = known.Before(l.segments.Start)
+	if err := l.jobs.stopOnError(t, l.removeAll(t)); err != nil {
 		return err
 	}
-	l.cleaner.Truncate(0)
+	l.state.cleaner.Truncate(0)
 	err := recovery.EnsureDir(t, l.opts.Dir, l.opts.TopicID)
 	if err == nil {
-		err = l.writeSnapshot(t, start, known)
+		err = l.state.writeSnapshot(t, start, known)
 	}
 	if err == nil {
-		err = l.setRecoveryPoint(t, checkpoint.Point{Offset: start, Start: start})
+		err = l.checkpoints.setRecoveryPoint(t, checkpoint.Point{Offset: start, Start: start})
 	}
 	if errors.Is(err, env.ErrNoSpace) {
 		return err // the log is empty and keeps its old start
 	}
-	if err := l.stopOnError(t, err); err != nil {
+	if err := l.jobs.stopOnError(t, err); err != nil {
 		return err
 	}
-	l.segments.Start, l.end, l.written, l.durable, l.synced, l.highWatermark = start, start, start, start, start, start
-	l.journal.ResumeAt(start)
-	l.producers = known
+	l.segments.Start, l.offsets = start, allAt(start)
+	l.flusher.journal.ResumeAt(start)
+	l.state.producers = known
 	return nil
-}
-
-// writeSnapshot writes a producer snapshot for an offset below which all records are durable or
-// deleted.
-func (l *Log) writeSnapshot(t *env.Task, start int64, known *producers.State) error {
-	if known.Len() == 0 {
-		return nil
-	}
-	if err := l.snapshots.Write(t, start, known.Encode(nil)); err != nil {
-		return err
-	}
-	return diskio.SyncDir(t, l.opts.Dir)
 }
 
 // removeAll deletes all segments and producer snapshots.
@@ -253,8 +163,57 @@ func (l *Log) removeAll(t *env.Task) error {
 			return err
 		}
 	}
-	if err := l.snapshots.RemoveAfter(t, -1); err != nil {
+	if err := l.state.snapshots.RemoveAfter(t, -1); err != nil {
 		return err
 	}
 	return diskio.SyncDir(t, l.opts.Dir)
+}
+
+// truncateFiles makes an offset the end of the log. It removes later segments, truncates the one
+// that contains the offset, and updates what is derived from the records. The recovery point must
+// not be above the offset.
+func (l *Log) truncateFiles(t *env.Task, to int64) error {
+	kept := 0
+	if to == 0 && l.keepsFirstSegment(t) {
+		kept = 1
+	}
+	for l.segments.Len() > kept && (l.segments.Active().Base >= to || l.startsInsideBatch(to)) {
+		if err := l.segments.RemoveLast(t); err != nil {
+			return err
+		}
+	}
+	if s := l.segments.Active(); s == nil {
+		l.creator.dirExists = false // its creation may have failed; the next append creates it
+	} else if s.End > to {
+		if err := s.Truncate(t, to); err != nil {
+			return err
+		}
+	}
+	if err := l.state.snapshots.RemoveAfter(t, to); err != nil {
+		return err
+	}
+	if err := diskio.SyncDir(t, l.opts.Dir); err != nil {
+		return err
+	}
+	l.flusher.resumeAt(to)
+	return l.state.truncate(t, to)
+}
+
+// keepsFirstSegment reports whether a truncation to offset 0 empties the first segment instead of removing it. A new
+// log is in the manifest as soon as this file exists, but has no recovery point. Without both, a start would report a
+// loss.
+func (l *Log) keepsFirstSegment(t *env.Task) bool {
+	if l.segments.Len() == 0 || mutant.On("H23") { // H23: a full disk and a crash look like a loss
+		return false
+	}
+	s := l.segments.First()
+	err := t.Await(func() bool { return s.PendingCreates == 0 || l.status.Closed })
+	return err == nil && !s.CreationFailed
+}
+
+// startsInsideBatch reports whether the log starts at this offset in the middle of its first
+// batch. That batch is then removed as a whole.
+func (l *Log) startsInsideBatch(offset int64) bool {
+	p := &l.checkpoints.points.Saved
+	return l.segments.Len() == 1 && p.Offset == offset && p.Start == offset && p.Position == 0
 }

@@ -78,14 +78,14 @@ func TestATruncatedSuffixStaysRemovedAfterAPowerCut(t *testing.T) {
 func TestProducersOutliveACutAndTheirRecords(t *testing.T) {
 	d, last := newLogWithOldProducer(t)
 	d.truncateAndWait(t, d.log.Truncate, 45)
-	d.truncateAndWait(t, d.log.AdvanceStart, 45)
+	d.truncateAndWait(t, d.log.Retention().AdvanceStart, 45)
 	d.checkProducerKnown(t, last)
 }
 
 // The disk may have space for a recovery point, but not for a snapshot.
 func TestALogIsNotCutWhileADiskHasNoRoomForItsProducers(t *testing.T) {
 	d, last := newLogWithOldProducer(t)
-	d.truncateAndWait(t, d.log.AdvanceStart, 45)
+	d.truncateAndWait(t, d.log.Retention().AdvanceStart, 45)
 	end := d.log.End()
 	d.onOperation = func(op *env.Disk) { d.disk.SetFull(strings.Contains(op.Path, ".snapshot")) }
 	d.log.Truncate(d.now, 50, d.out, func(_ env.Time, err error, _ *env.Outbox) {
@@ -235,7 +235,7 @@ func TestATruncationBelowTheStartEmptiesTheLog(t *testing.T) {
 	for range 10 {
 		d.appendThree(t, "v")
 	}
-	d.log.AdvanceStart(d.now, 20, d.out, func(_ env.Time, err error, _ *env.Outbox) { must(t, err) })
+	d.log.Retention().AdvanceStart(d.now, 20, d.out, func(_ env.Time, err error, _ *env.Outbox) { must(t, err) })
 	d.runUntilIdle()
 	d.truncateAndWait(t, d.log.Truncate, 12)
 	if d.log.Start() != 12 || d.log.End() != 12 || len(d.logFiles()) > 0 {

@@ -22,7 +22,7 @@ func TestLookupByTimeDoesNotHoldTheDecompressedBatch(t *testing.T) {
 	var offset int64
 	runtime.ReadMemStats(&before)
 	c.must(c.run(func(task *env.Task) (err error) {
-		offset, _, _, _, err = c.log.OffsetForTime(task, 2, c.log.End())
+		offset, _, _, _, err = c.log.Reader().OffsetForTime(task, 2, c.log.End())
 		return err
 	}, nil))
 	runtime.ReadMemStats(&after)

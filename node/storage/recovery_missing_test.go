@@ -156,7 +156,7 @@ func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 		for _, oldest := range []int{0, 1} {
 			p := newSegmentedLog(t, false)
 			must(t, p.run(func(task *env.Task) (err error) { p.log, _, err = storage.Open(task, p.options); return err }, nil))
-			p.log.AdvanceStart(p.now, start, p.out, func(env.Time, error, *env.Outbox) {})
+			p.log.Retention().AdvanceStart(p.now, start, p.out, func(env.Time, error, *env.Outbox) {})
 			p.runUntilIdle()
 			must(t, p.run(p.log.Close, nil))
 			p.remove(t, append(p.segmentFiles()[:oldest], checkpoint.PointFile)...)

@@ -53,9 +53,10 @@ func replayInto(t *env.Task, x *journal.Records, l *Log, report *recovery.Report
 		return err
 	}
 	end := l.End()
-	if err := t.Await(func() bool {
-		return l.status.StopErr != nil || (l.status.Truncations == 0 && l.written == l.end && !l.segments.IsCreating())
-	}); err != nil {
+	hasEnded := func() bool {
+		return l.status.StopErr != nil || (l.status.Truncations == 0 && l.flusher.isAllWritten())
+	}
+	if err := t.Await(hasEnded); err != nil {
 		return err
 	}
 	switch {
@@ -70,10 +71,10 @@ func replayInto(t *env.Task, x *journal.Records, l *Log, report *recovery.Report
 			return err
 		}
 	}
-	if err := l.syncSegments(t); err != nil {
+	if err := l.flusher.syncSegments(t); err != nil {
 		return err
 	}
-	if err := l.checkpointAll(t); !errors.Is(err, env.ErrNoSpace) {
+	if err := l.checkpoints.runWhenPossible(t); !errors.Is(err, env.ErrNoSpace) {
 		return err
 	}
 	return nil // no checkpoint on a full disk; the segments are synced

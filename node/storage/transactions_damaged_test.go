@@ -60,9 +60,9 @@ func (d *driver) checkCommittedReads(maxBytes int) (refused int, err error) {
 	err = d.run(func(t *env.Task) error {
 		for from := range l.End() {
 			var slice storage.Slice
-			limit, err := l.CommittedLimit(from, l.End())
+			limit, err := l.Reader().CommittedLimit(from, l.End())
 			if err == nil {
-				slice, err = l.ReadSlow(t, from, maxBytes, limit, true)
+				slice, err = l.Reader().ReadSlow(t, from, maxBytes, limit, true)
 			}
 			if _, isDamaged := errors.AsType[*segment.DamagedError](err); isDamaged {
 				refused++
@@ -71,7 +71,7 @@ func (d *driver) checkCommittedReads(maxBytes int) (refused int, err error) {
 			if err != nil {
 				return err
 			}
-			listed := l.AbortedTransactions(from, limit, &slice)
+			listed := l.Reader().AbortedTransactions(from, limit, &slice)
 			b, err := fetch(t, slice)
 			if err == nil {
 				err = d.model.checkSkipped(b, listed)

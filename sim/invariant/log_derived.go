@@ -73,7 +73,7 @@ func writtenBatches(n *world.Node, r *replicas.State) (all []record.Batch) {
 func (p *partitionState) checkEnded(n *world.Node, l *storage.Log, offsets []int64, marker record.Batch) error {
 	for _, offset := range offsets {
 		kind, _, _ := record.ReadMarkerBatch(marker)
-		listed := l.AbortedAt(offset)
+		listed := l.Reader().AbortedAt(offset)
 		isOfProducer := func(t producers.EndedTransaction) bool { return t.ProducerID == marker.ProducerID() }
 		if slices.ContainsFunc(listed, isOfProducer) != (kind == record.Abort) {
 			return p.violation("wrong-aborted-transactions", "the transaction of producer %d ends at %d (aborted: "+

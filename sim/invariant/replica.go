@@ -37,7 +37,7 @@ func viewOf(r *replicas.State) replicaView {
 		cutsBelowWatermark: r.CommittedTruncations,
 	}
 	if r.Log != nil {
-		v.synced, v.aborted = r.Log.Synced(), r.Log.AbortedCount()
+		v.synced, v.aborted = r.Log.Synced(), r.Log.Reader().AbortedCount()
 	}
 	return v
 }

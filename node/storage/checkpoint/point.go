@@ -59,7 +59,8 @@ func (p Point) encode() []byte {
 
 // Parse returns the last intact slot, and whether any slot is damaged.
 func Parse(b []byte) (p Point, found, damaged bool) {
-	if p, found, damaged = parseSlots(b, slotSize); found {
+	p, found, damaged = parseSlots(b, slotSize)
+	if found {
 		return p, found, damaged
 	}
 	return parseSlots(b, earlierSlotSize)
@@ -89,9 +90,16 @@ func parseSlot(b []byte, size int) (Point, bool) {
 	if len(b) < size || diskio.Checksum(b[:end]) != be.Uint32(b[end:]) {
 		return Point{}, false
 	}
-	p := Point{Offset: int64(be.Uint64(b)), Start: int64(be.Uint64(b[8:])), HighWatermark: int64(be.Uint64(b[16:])), Position: int64(be.Uint32(b[end-4:]))}
+	p := Point{
+		Offset:        int64(be.Uint64(b)),
+		Start:         int64(be.Uint64(b[8:])),
+		HighWatermark: int64(be.Uint64(b[16:])),
+		Position:      int64(be.Uint32(b[end-4:])),
+	}
 	if size == slotSize {
-		p.LastStable, p.NextEpoch, p.Aborted = int64(be.Uint64(b[24:])), int32(be.Uint32(b[32:])), int64(be.Uint32(b[36:]))
+		p.LastStable = int64(be.Uint64(b[24:]))
+		p.NextEpoch = int32(be.Uint32(b[32:]))
+		p.Aborted = int64(be.Uint32(b[36:]))
 	}
 	return p, p.Offset >= 0 && p.Start >= 0 && p.HighWatermark >= 0
 }

@@ -93,7 +93,9 @@ func (w *Writer) createFile(first Point, out *env.Outbox) {
 	f := &pointFile{file: out.NewFile(), size: slotSize}
 	at := path.Join(w.dir, PointFile)
 	removed := out.Disk(env.Disk{Kind: env.Remove, Path: at + diskio.TmpSuffix, OnDone: f})
-	out.Disk(env.Disk{Kind: env.Open, File: f.file, Path: at + diskio.TmpSuffix, Flags: env.Create, After: removed, OnDone: f})
+	out.Disk(env.Disk{
+		Kind: env.Open, File: f.file, Path: at + diskio.TmpSuffix, Flags: env.Create, After: removed, OnDone: f,
+	})
 	out.Disk(env.Disk{Kind: env.Write, File: f.file, Data: first.encode(), OnDone: f})
 	synced := out.Disk(env.Disk{Kind: env.Sync, File: f.file, OnDone: f})
 	renamed := out.Disk(env.Disk{Kind: env.Rename, Path: at + diskio.TmpSuffix, To: at, After: synced, OnDone: f})

@@ -40,7 +40,8 @@ func (e *Cache) Assign(epoch int32, start int64) (changed bool) {
 	for n > 0 && (e.list[n-1].Epoch > epoch || e.list[n-1].Start >= start) {
 		n--
 	}
-	if e.list = e.list[:n]; n == 0 || e.list[n-1].Epoch != epoch {
+	e.list = e.list[:n]
+	if n == 0 || e.list[n-1].Epoch != epoch {
 		e.list = append(e.list, Entry{epoch, start})
 	}
 	return true

@@ -16,7 +16,7 @@ const maxCheckedBytes = 1 << 20
 
 // checkedBytes returns how many bytes after an entry of the offset index a check reads at most.
 func (s *Segment) checkedBytes(t *env.Task) int64 {
-	return max(cmp.Or(t.Out().Knobs.CheckedIndexBytes, maxCheckedBytes), 4*(*s.dir.IndexInterval))
+	return max(cmp.Or(t.Out().Knobs.CheckedIndexBytes, maxCheckedBytes), *s.dir.IndexInterval*4)
 }
 
 // checkIndexes returns errIndex for indexes that are well formed, but do not belong to the segment
@@ -81,7 +81,7 @@ func (s *Segment) hasTimestamp(t *env.Task, index *offsetIndex, timestamp, relat
 	from := index.Lookup(relative)
 	err = s.EachHeader(t, from, s.Size, func(b record.Batch, p int64) bool {
 		found := b.LastOffset() >= offset
-		ok = p-from > s.checkedBytes(t) || found && b.BaseOffset() <= offset && b.MaxTimestamp() == timestamp
+		ok = p-from > s.checkedBytes(t) || (found && b.BaseOffset() <= offset && b.MaxTimestamp() == timestamp)
 		return !found && !ok
 	})
 	if IsCorrupt(err) {

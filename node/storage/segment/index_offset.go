@@ -103,7 +103,8 @@ func parseOffsetIndex(b []byte, size int64) (*offsetIndex, error) {
 	for i := range x.Len() {
 		r, p := x.at(i)
 		if r <= lastR || p <= lastP || int64(p) >= size {
-			return nil, fmt.Errorf("%w: entry %d (offset %d at byte %d of %d) after %d at %d", errIndex, i, r, p, size, lastR, lastP)
+			return nil, fmt.Errorf("%w: entry %d (offset %d at byte %d of %d) after %d at %d",
+				errIndex, i, r, p, size, lastR, lastP)
 		}
 		lastR, lastP = r, p
 	}

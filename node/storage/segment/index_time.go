@@ -89,7 +89,8 @@ func parseTimeIndex(b []byte) (*timeIndex, error) {
 	for i := range x.Len() {
 		t, r := x.at(i)
 		if t <= lastT || r <= lastR {
-			return nil, fmt.Errorf("%w: entry %d (time %d at offset %d) after %d at %d", errIndex, i, t, r, lastT, lastR)
+			return nil, fmt.Errorf("%w: entry %d (time %d at offset %d) after %d at %d",
+				errIndex, i, t, r, lastT, lastR)
 		}
 		lastT, lastR = t, r
 	}

@@ -116,7 +116,6 @@ func (l *List) RemovalAwaitsCheckpoint() bool {
 // Close closes the files of all segments for good. No task may be writing to them.
 func (l *List) Close(t *env.Task) (err error) {
 	l.dir.Closed = true
-	l.ForgetRecent()
 	for _, s := range l.segments {
 		l.dir.Cache.remove(s)
 		if s.File == 0 {

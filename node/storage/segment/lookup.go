@@ -20,7 +20,8 @@ func (s *Segment) PositionOf(t *env.Task, offset int64) (int64, error) {
 	if err := s.LoadIndexes(t); err != nil {
 		return 0, err
 	}
-	position, valid, err := s.walkToOffset(t, offset, s.offsetIndex.Lookup(offset-1-s.Base)) // the batch at the offset itself may not be written yet, so look up the one before
+	// the batch at the offset itself may not be written yet, so look up the one before
+	position, valid, err := s.walkToOffset(t, offset, s.offsetIndex.Lookup(offset-1-s.Base))
 	if valid || err != nil {
 		return position, err
 	}
@@ -44,7 +45,8 @@ func (s *Segment) walkToOffset(t *env.Task, offset, from int64) (position int64,
 	checkFirst := from > 0 && !mutant.On("B14") // KAFKA-2012: the index is trusted
 	err = s.EachHeader(t, from, s.Size, func(b record.Batch, at int64) bool {
 		if checkFirst && at == from {
-			if valid = b.Magic() == record.Magic && b.BaseOffset() >= s.Base && b.LastOffset() < offset; !valid {
+			valid = b.Magic() == record.Magic && b.BaseOffset() >= s.Base && b.LastOffset() < offset
+			if !valid {
 				return false
 			}
 		}
@@ -57,7 +59,7 @@ func (s *Segment) walkToOffset(t *env.Task, offset, from int64) (position int64,
 		return b.NextOffset() < offset
 	})
 	if err == nil && position > s.Size { // no checksum covers the length
-		err = &CorruptError{s.Base, position, record.ErrSize}
+		err = s.CorruptAt(position, record.ErrSize)
 	}
 	var damage *CorruptError
 	if checkFirst && errors.As(err, &damage) && damage.Position == from {
@@ -90,9 +92,10 @@ func (s *Segment) FirstHeader(t *env.Task, start, end, from int64) (record.Batch
 	b := record.Batch(head)
 	switch {
 	case err != nil || len(head) < record.HeaderSize || start+int64(size) > end:
-		return nil, &CorruptError{s.Base, start, fmt.Errorf("first batch: %w", record.ErrSize)}
+		return nil, s.CorruptAt(start, fmt.Errorf("first batch: %w", record.ErrSize))
 	case b.BaseOffset() > max(from, s.Base) || b.LastOffset() < from:
-		return nil, &CorruptError{s.Base, start, fmt.Errorf("%w: offsets %d to %d, where offset %d should be", ErrBatchOffsets, b.BaseOffset(), b.LastOffset(), from)}
+		return nil, s.CorruptAt(start, fmt.Errorf("%w: offsets %d to %d, where offset %d should be",
+			ErrBatchOffsets, b.BaseOffset(), b.LastOffset(), from))
 	}
 	return b, nil
 }

@@ -32,7 +32,7 @@ func (r *batchRing) add(p BatchPosition, limit int) {
 	r.list = append(r.list, p)
 }
 
-// ForgetRecent forgets the positions of the latest batches, because the log is truncated.
+// ForgetRecent forgets the positions of the latest batches, because the log is truncated or closed.
 func (l *List) ForgetRecent() { l.recent = batchRing{} }
 
 // RecentFrom returns the batch that contains an offset and those after it. It reports false if that batch is not

@@ -10,7 +10,9 @@ import (
 // first. If that leads to no intact batch, every position is tried; a match counts only if another
 // intact batch or the end follows, because a record's value may contain bytes that look like a
 // batch. The batch ends at or before the position to, and its offset is below limit.
-func (s *Segment) FindIntactBatch(t *env.Task, at, to, offset, limit int64) (position, base int64, found bool, err error) {
+func (s *Segment) FindIntactBatch(
+	t *env.Task, at, to, offset, limit int64,
+) (position, base int64, found bool, err error) {
 	head, err := s.Read(t, at, min(record.HeaderSize, to-at))
 	if err != nil {
 		return 0, 0, false, err
@@ -69,7 +71,8 @@ func (s *Segment) isFollowed(t *env.Task, at, to int64) (bool, error) {
 	if b == nil || err != nil {
 		return false, err
 	}
-	if at += int64(len(b)); at == to {
+	at += int64(len(b))
+	if at == to {
 		return true, nil
 	}
 	next, err := s.ReadIntactBatch(t, at, to)

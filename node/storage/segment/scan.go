@@ -50,11 +50,11 @@ func (s *Segment) EachHeader(t *env.Task, at, to int64, visit func(b record.Batc
 		}
 		head := record.Batch(window[at-first:])
 		if len(head) < record.HeaderSize {
-			return &CorruptError{s.Base, at, record.ErrTruncated}
+			return s.CorruptAt(at, record.ErrTruncated)
 		}
 		size, err := record.PeekSize(head)
 		if err != nil {
-			return &CorruptError{s.Base, at, err}
+			return s.CorruptAt(at, err)
 		}
 		if !visit(head[:record.HeaderSize], at) {
 			return nil
@@ -66,7 +66,9 @@ func (s *Segment) EachHeader(t *env.Task, at, to int64, visit func(b record.Batc
 // EachBatch calls visit with each whole batch between two positions, until it returns false. It
 // stops without an error at bytes that cannot be a whole batch, and returns the position where it
 // stopped. It skips damaged ranges. A batch is valid only until visit returns.
-func (s *Segment) EachBatch(t *env.Task, at, to int64, visit func(b record.Batch, at int64) (bool, error)) (int64, error) {
+func (s *Segment) EachBatch(
+	t *env.Task, at, to int64, visit func(b record.Batch, at int64) (bool, error),
+) (int64, error) {
 	var buffer, window []byte // window is the part of buffer from at on
 	for at < to {
 		if next := s.skipDamage(at); next != at {

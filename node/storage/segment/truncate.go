@@ -34,8 +34,10 @@ func (s *Segment) Truncate(t *env.Task, to int64) error {
 	}
 	s.offsetIndex.Truncate(position)
 	s.timeIndex.Truncate(to - s.Base)
-	s.Size, s.End, s.Written, s.Synced, s.Sealed = position, to, to, to, to > s.Base
-	s.savedOffsetEntries, s.savedTimeEntries = min(s.savedOffsetEntries, s.offsetIndex.Len()), min(s.savedTimeEntries, s.timeIndex.Len())
+	s.Size, s.End, s.Written, s.Synced = position, to, to, to
+	s.Sealed = to > s.Base
+	s.savedOffsetEntries = min(s.savedOffsetEntries, s.offsetIndex.Len())
+	s.savedTimeEntries = min(s.savedTimeEntries, s.timeIndex.Len())
 	s.bytesSinceEntry = 0
 	s.truncateDamage()
 	return s.reloadMaxTimestamp(t)

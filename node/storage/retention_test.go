@@ -15,7 +15,7 @@ func (d *driver) deleteRecords(t *testing.T, to int64) {
 	t.Helper()
 	ended := false
 	d.model.maxStart = max(d.model.maxStart, to)
-	d.log.AdvanceStart(d.now, to, d.out, func(_ env.Time, err error, _ *env.Outbox) {
+	d.log.Retention().AdvanceStart(d.now, to, d.out, func(_ env.Time, err error, _ *env.Outbox) {
 		must(t, err)
 		ended = true
 	})
@@ -74,7 +74,7 @@ func TestRetentionStopsAtTheHighWatermark(t *testing.T) {
 	d.config.RetentionMs = 1000
 	high := d.log.End() / 2
 	d.now.Wall += 100_000
-	d.log.Retain(d.now, high, d.out)
+	d.log.Retention().Retain(d.now, high, d.out)
 	d.runUntilIdle()
 	if start := d.log.Start(); start == 0 || start > high {
 		t.Fatalf("the start is %d, the high watermark %d", start, high)
@@ -85,7 +85,7 @@ func TestRetentionBySizeLeavesThatSize(t *testing.T) {
 	d := newPlainDriver(t, 4)
 	d.fill(t, 60)
 	d.config.RetentionBytes = d.log.Size() / 3
-	d.log.Retain(d.now, d.log.End(), d.out)
+	d.log.Retention().Retain(d.now, d.log.End(), d.out)
 	d.runUntilIdle()
 	must(t, d.run(d.log.Checkpoint, nil))
 	if size := d.log.Size(); size < d.config.RetentionBytes || d.log.Start() == 0 {
@@ -103,7 +103,7 @@ func TestADeletedLogLeavesItsSuccessorAlone(t *testing.T) {
 			d.runOne()
 		}
 		d.tasks.Start(d.now, d.out, d.log.Checkpoint, nil)
-		d.log.AdvanceStart(d.now, min(1, d.log.Durable()), d.out, func(env.Time, error, *env.Outbox) {})
+		d.log.Retention().AdvanceStart(d.now, min(1, d.log.Durable()), d.out, func(env.Time, error, *env.Outbox) {})
 		for range d.rng.IntN(60) {
 			d.runOne()
 		}
@@ -135,14 +135,14 @@ func TestALogThatIsClosedTakesNothing(t *testing.T) {
 		t.Fatal("it takes batches")
 	}
 	err := d.run(func(t *env.Task) error {
-		_, err := d.log.ReadSlow(t, 0, 100, d.log.End(), true)
+		_, err := d.log.Reader().ReadSlow(t, 0, 100, d.log.End(), true)
 		return err
 	}, nil)
 	if err == nil || len(d.openFiles) > 0 {
 		t.Fatal(err, d.openFiles)
 	}
 	var stopped = d.log.StopError()
-	d.log.AdvanceStart(d.now, 1, d.out, func(_ env.Time, err error, _ *env.Outbox) {
+	d.log.Retention().AdvanceStart(d.now, 1, d.out, func(_ env.Time, err error, _ *env.Outbox) {
 		if err != stopped {
 			t.Fatal(err)
 		}
@@ -160,12 +160,12 @@ func TestTheLargestTimestampIsFoundWhileRecordsAreDeleted(t *testing.T) {
 		d.deleteRecords(t, 1)
 		to := d.log.Durable() - 1
 		d.model.maxStart = to
-		d.log.AdvanceStart(d.now, to, d.out, ignoreError)
+		d.log.Retention().AdvanceStart(d.now, to, d.out, ignoreError)
 		var found, wasMissing bool
 		must(t, d.run(func(task *env.Task) (err error) {
 			for i, isDeleted := 0, false; i < 100 && !isDeleted && err == nil; i++ {
 				isDeleted = d.log.Start() == to
-				_, _, _, found, err = d.log.MaxTimestamp(task, d.log.End())
+				_, _, _, found, err = d.log.Reader().MaxTimestamp(task, d.log.End())
 				wasMissing = wasMissing || !found
 			}
 			return err
@@ -187,13 +187,13 @@ func TestDeletedSegmentsAreRemovedAfterAFailedCheckpoint(t *testing.T) {
 		d.fill(t, 10)
 		d.config.RetentionMs = 1000
 		d.now.Wall += 100_000
-		d.log.AdvanceStart(d.now, 1, d.out, ignoreError)
+		d.log.Retention().AdvanceStart(d.now, 1, d.out, ignoreError)
 		d.runUntilIdle()
 		wasReached := d.failOperation(number, full)
-		d.log.Retain(d.now, d.log.End(), d.out)
+		d.log.Retention().Retain(d.now, d.log.End(), d.out)
 		d.runUntilIdle()
 		reached := wasReached()
-		d.log.Retain(d.now, d.log.End(), d.out)
+		d.log.Retention().Retain(d.now, d.log.End(), d.out)
 		d.runUntilIdle()
 		if d.log.StopError() == nil && slices.Contains(d.files(), "00000000000000000000.log") {
 			return reached, errors.New("the expired segment is kept")

@@ -24,7 +24,7 @@ func TestConsumersSkipEmptyBatchesExceptTheLast(t *testing.T) {
 	}
 	for _, c := range []struct{ from, limit, want int64 }{{0, 50, 20}, {15, 50, 20}, {25, 50, 25}, {30, 50, 40}, {45, 50, 45}, {0, 20, 10}} {
 		must(t, d.run(func(task *env.Task) error {
-			slice, from, err := d.log.ReadSkippingEmpty(task, first+c.from, 1, first+c.limit, true)
+			slice, from, err := d.log.Reader().ReadSkippingEmpty(task, first+c.from, 1, first+c.limit, true)
 			if from != first+c.want || slice.Size == 0 {
 				t.Errorf("%+v: read %d bytes from %d", c, slice.Size, from-first)
 			}

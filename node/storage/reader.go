@@ -11,6 +11,22 @@ import (
 	"odradek/node/storage/segment"
 )
 
+// Reader finds the records of a log, by offset or by time. It changes nothing, except that it loads indexes.
+type Reader struct {
+	opts     *Options
+	segments *segment.List
+	status   *segment.Status
+	offsets  *offsets
+	state    *derivedState
+}
+
+// OffsetError is returned for a read at an offset outside the log.
+type OffsetError struct{ Offset, Start, End int64 }
+
+func (e *OffsetError) Error() string {
+	return fmt.Sprintf("offset %d is outside [%d, %d]", e.Offset, e.Start, e.End)
+}
+
 // Slice is a range of records in the files of a log. It begins with the batch that contains the
 // requested offset, and may end inside a batch.
 type Slice struct {
@@ -29,18 +45,19 @@ func (s Slice) BeginsEmpty() bool { return s.FirstBatchSize == record.HeaderSize
 // minOne the first batch is included as a whole even if it is larger. Read does no I/O and knows
 // only recent batches: if it reports false, use ReadSlow. The errors are an *OffsetError if from
 // is outside the log, and a *segment.DamagedError if its record is known to be damaged.
-func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Slice, ok bool, err error) {
-	if from < l.segments.Start || from > l.end {
-		return Slice{}, false, &OffsetError{from, l.segments.Start, l.end}
+func (r *Reader) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Slice, ok bool, err error) {
+	if from < r.segments.Start || from > r.offsets.end {
+		return Slice{}, false, &OffsetError{from, r.segments.Start, r.offsets.end}
 	}
-	limit = min(limit, l.written)
+	limit = min(limit, r.offsets.written)
 	if from >= limit {
 		return Slice{}, true, nil
 	}
-	if limit, err = l.segments.IntactLimit(from, limit); err != nil {
+	limit, err = r.segments.IntactLimit(from, limit)
+	if err != nil {
 		return Slice{}, false, err
 	}
-	batches, ok := l.segments.RecentFrom(from)
+	batches, ok := r.segments.RecentFrom(from)
 	if !ok || batches[0].Segment.File == 0 {
 		return Slice{}, false, nil
 	}
@@ -54,7 +71,7 @@ func (l *Log) Read(from int64, maxBytes int, limit int64, minOne bool) (slice Sl
 	last := batches[n-1]
 	slice = newSlice(first.Segment, first.Position, last.Position+last.Size, first.Size, maxBytes, minOne)
 	slice.firstBatchEnd = first.Last + 1
-	if l.transactions.AbortedCount() > 0 {
+	if r.state.transactions.AbortedCount() > 0 {
 		end := first.Position + int64(slice.Size)
 		exact := batches[sort.Search(n-1, func(i int) bool { return batches[i+1].Position >= end })].Last + 1
 		indexed, _ := first.Segment.IndexedFrom(end)
@@ -73,41 +90,46 @@ func newSlice(s *segment.Segment, from, to, first int64, maxBytes int, minOne bo
 	if size <= 0 {
 		return Slice{FirstBatchSize: int(first)}
 	}
-	return Slice{Parts: []env.Part{{File: s.File, Off: from, Len: int(size)}}, Size: int(size), FirstBatchSize: int(first)}
+	parts := []env.Part{{File: s.File, Off: from, Len: int(size)}}
+	return Slice{Parts: parts, Size: int(size), FirstBatchSize: int(first)}
 }
 
 // ReadSlow finds records as Read does, at any offset. It reads indexes and batch headers from
 // disk.
-func (l *Log) ReadSlow(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, error) {
-	slice, _, err := l.findSlice(t, from, maxBytes, limit, minOne)
+func (r *Reader) ReadSlow(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, error) {
+	slice, _, err := r.findSlice(t, from, maxBytes, limit, minOne)
 	return slice, err
 }
 
 // findSlice is ReadSlow. It also returns the header of the first batch, or nil if there is none.
-func (l *Log) findSlice(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, record.Batch, error) {
+func (r *Reader) findSlice(
+	t *env.Task, from int64, maxBytes int, limit int64, minOne bool,
+) (Slice, record.Batch, error) {
 	for {
-		if from < l.segments.Start || from > l.end {
-			return Slice{}, nil, &OffsetError{from, l.segments.Start, l.end}
+		if from < r.segments.Start || from > r.offsets.end {
+			return Slice{}, nil, &OffsetError{from, r.segments.Start, r.offsets.end}
 		}
-		limit = min(limit, l.written)
-		s := l.segments.At(from)
+		limit = min(limit, r.offsets.written)
+		s := r.segments.At(from)
 		if from >= limit || s == nil {
 			return Slice{}, nil, nil
 		}
-		limit, err := l.segments.IntactLimit(from, limit)
+		limit, err := r.segments.IntactLimit(from, limit)
 		if err != nil {
 			return Slice{}, nil, err
 		}
-		generation, replacements := l.status.Generation, s.Replacements
-		slice, first, err := l.readSegment(t, s, from, maxBytes, limit, minOne)
-		if err != nil && (s.Removed || from < l.segments.Start) || generation != l.status.Generation || replacements != s.Replacements { // the segment was deleted, truncated or repaired meanwhile
-			continue
+		generation, replacements := r.status.Generation, s.Replacements
+		slice, first, err := r.readSegment(t, s, from, maxBytes, limit, minOne)
+		isDeleted := err != nil && (s.Removed || from < r.segments.Start)
+		if isDeleted || generation != r.status.Generation || replacements != s.Replacements {
+			continue // the segment was deleted, truncated or repaired meanwhile
 		}
 		if first != nil || err != nil {
 			return slice, first, err
 		}
 		if from < s.End && s.End <= limit {
-			return Slice{}, nil, s.CorruptAt(s.Size, fmt.Errorf("%w: none contains offset %d", segment.ErrBatchOffsets, from))
+			return Slice{}, nil, s.CorruptAt(s.Size,
+				fmt.Errorf("%w: none contains offset %d", segment.ErrBatchOffsets, from))
 		}
 		from = s.End // the segment has no record at or after it
 	}
@@ -120,10 +142,12 @@ const maxSkippedBatches = 256
 // offset that it has read from. It is for consumers: KafkaJS advances only by records, and would
 // repeat a fetch for ever that returns only empty batches. The last batch below limit is never
 // skipped, so that other clients reach the end of the log.
-func (l *Log) ReadSkippingEmpty(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, int64, error) {
+func (r *Reader) ReadSkippingEmpty(
+	t *env.Task, from int64, maxBytes int, limit int64, minOne bool,
+) (Slice, int64, error) {
 	maxSkipped := cmp.Or(t.Out().Knobs.SkippedBatches, maxSkippedBatches)
 	for skipped := 0; ; skipped++ {
-		slice, err := l.ReadSlow(t, from, maxBytes, limit, minOne)
+		slice, err := r.ReadSlow(t, from, maxBytes, limit, minOne)
 		if err != nil || !slice.BeginsEmpty() || slice.firstBatchEnd >= limit || skipped == maxSkipped {
 			return slice, from, err
 		}
@@ -133,13 +157,15 @@ func (l *Log) ReadSkippingEmpty(t *env.Task, from int64, maxBytes int, limit int
 
 // readSegment finds the records of one segment for findSlice. The header is nil if there are none
 // from the offset on.
-func (l *Log) readSegment(t *env.Task, s *segment.Segment, from int64, maxBytes int, limit int64, minOne bool) (Slice, record.Batch, error) {
+func (r *Reader) readSegment(
+	t *env.Task, s *segment.Segment, from int64, maxBytes int, limit int64, minOne bool,
+) (Slice, record.Batch, error) {
 	start, err := s.PositionOf(t, from)
 	if err != nil {
 		return Slice{}, nil, err
 	}
 	if mutant.On("A16") { // KAFKA-9835: the log's size is used instead of the limit
-		limit = l.written
+		limit = r.offsets.written
 	}
 	end, err := s.PositionOf(t, limit)
 	if err != nil || start >= end {
@@ -151,7 +177,7 @@ func (l *Log) readSegment(t *env.Task, s *segment.Segment, from int64, maxBytes 
 	}
 	slice := newSlice(s, start, end, int64(first.Length()), maxBytes, minOne)
 	slice.firstBatchEnd = first.NextOffset()
-	if l.transactions.AbortedCount() > 0 {
+	if r.state.transactions.AbortedCount() > 0 {
 		slice.endBound, err = s.OffsetAfter(t, start+int64(slice.Size), end)
 	}
 	return slice, first, err

@@ -11,24 +11,28 @@ import (
 
 // OffsetForTime returns the first record below limit whose timestamp is at or after ts, in ms
 // (ListOffsets, KIP-79).
-func (l *Log) OffsetForTime(t *env.Task, ts, limit int64) (offset, timestamp int64, epoch int32, found bool, err error) {
-	for _, s := range l.segments.Snapshot() {
-		if s.End <= l.segments.Start {
+func (r *Reader) OffsetForTime(
+	t *env.Task, ts, limit int64,
+) (offset, timestamp int64, epoch int32, found bool, err error) {
+	for _, s := range r.segments.Snapshot() {
+		if s.End <= r.segments.Start {
 			continue
 		}
-		offset, timestamp, found, err = l.findTime(t, s, ts, limit)
+		offset, timestamp, found, err = r.findTime(t, s, ts, limit)
 		if s.Removed { // deleted or compacted meanwhile
-			return l.OffsetForTime(t, ts, limit)
+			return r.OffsetForTime(t, ts, limit)
 		}
 		if found || err != nil {
-			return offset, timestamp, l.epochs.EpochAt(offset), found, err
+			return offset, timestamp, r.state.epochs.EpochAt(offset), found, err
 		}
 	}
 	return -1, -1, -1, false, nil
 }
 
 // findTime searches one segment for OffsetForTime.
-func (l *Log) findTime(t *env.Task, s *segment.Segment, ts, limit int64) (offset, timestamp int64, found bool, err error) {
+func (r *Reader) findTime(
+	t *env.Task, s *segment.Segment, ts, limit int64,
+) (offset, timestamp int64, found bool, err error) {
 	if err := s.LoadIndexes(t); err != nil || s.MaxTimestamp() < ts {
 		return 0, 0, false, err
 	}
@@ -36,29 +40,30 @@ func (l *Log) findTime(t *env.Task, s *segment.Segment, ts, limit int64) (offset
 	if err != nil {
 		return 0, 0, false, err
 	}
-	next, searchEnd := max(min(next, l.written), s.Base), min(limit, l.written, s.End)
+	next, searchEnd := max(min(next, r.offsets.written), s.Base), min(limit, r.offsets.written, s.End)
 	at, err := s.PositionOf(t, next)
 	if err != nil {
 		return 0, 0, false, err
 	}
 	first, expected := at, at
 	at, err = s.EachBatch(t, at, s.Size, func(b record.Batch, at int64) (bool, error) {
-		continues := b.BaseOffset() == next || at == first && b.BaseOffset() < next && next < b.NextOffset()
+		continues := b.BaseOffset() == next || (at == first && b.BaseOffset() < next && next < b.NextOffset())
 		if at == expected && !continues { // no checksum covers the base offset
 			return false, s.CorruptAt(at, segment.ErrBatchOffsets)
 		}
-		if next, expected = b.NextOffset(), at+int64(len(b)); b.BaseOffset() >= limit {
+		next, expected = b.NextOffset(), at+int64(len(b))
+		if b.BaseOffset() >= limit {
 			return false, nil
 		}
-		if b.MaxTimestamp() < ts || b.LastOffset() < l.segments.Start {
+		if b.MaxTimestamp() < ts || b.LastOffset() < r.segments.Start {
 			return true, nil
 		}
 		if err := record.Check(b); err != nil {
 			return false, s.CorruptAt(at, err)
 		}
-		err := l.eachTimestamp(t, b, func(r record.TimestampOffset) bool {
-			if r.Timestamp >= ts && r.Offset >= l.segments.Start && r.Offset < limit {
-				offset, timestamp, found = r.Offset, r.Timestamp, true
+		err := r.eachTimestamp(t, b, func(x record.TimestampOffset) bool {
+			if x.Timestamp >= ts && x.Offset >= r.segments.Start && x.Offset < limit {
+				offset, timestamp, found = x.Offset, x.Timestamp, true
 			}
 			return !found
 		})
@@ -71,39 +76,39 @@ func (l *Log) findTime(t *env.Task, s *segment.Segment, ts, limit int64) (offset
 	if found {
 		to = offset
 	}
-	if damage := s.DamageBetween(max(l.segments.Start, s.Base), min(to, limit)); damage != nil && err == nil {
+	if damage := s.DamageBetween(max(r.segments.Start, s.Base), min(to, limit)); damage != nil && err == nil {
 		return 0, 0, false, damage // the record may be in the damaged range
 	}
 	return offset, timestamp, found, err
 }
 
 // MaxTimestamp returns the first record below limit that has the largest timestamp (KIP-734).
-func (l *Log) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64, epoch int32, found bool, err error) {
+func (r *Reader) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64, epoch int32, found bool, err error) {
 	for {
-		start := l.segments.Start
-		best, latest, err := l.segmentWithMaxTimestamp(t, limit)
+		start := r.segments.Start
+		best, latest, err := r.segmentWithMaxTimestamp(t, limit)
 		if best == nil || err != nil {
 			return -1, -1, -1, false, err
 		}
-		offset, timestamp, found, err = l.findTime(t, best, latest, limit)
-		if best.Removed || l.segments.Start != start { // the record may have been deleted meanwhile: search again
+		offset, timestamp, found, err = r.findTime(t, best, latest, limit)
+		if best.Removed || r.segments.Start != start { // the record may have been deleted meanwhile: search again
 			continue
 		}
-		return offset, timestamp, l.epochs.EpochAt(offset), found, err
+		return offset, timestamp, r.state.epochs.EpochAt(offset), found, err
 	}
 }
 
 // segmentWithMaxTimestamp returns the first segment that has the largest timestamp, or nil if no
 // record has one.
-func (l *Log) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segment.Segment, latest int64, err error) {
+func (r *Reader) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segment.Segment, latest int64, err error) {
 	latest = record.NoTimestamp
-	for _, s := range l.segments.Snapshot() {
-		if s.End <= l.segments.Start || s.Base >= limit {
+	for _, s := range r.segments.Snapshot() {
+		if s.End <= r.segments.Start || s.Base >= limit {
 			continue
 		}
-		at, err := l.maxTimestampIn(t, s, limit)
+		at, err := r.maxTimestampIn(t, s, limit)
 		if s.Removed {
-			return l.segmentWithMaxTimestamp(t, limit)
+			return r.segmentWithMaxTimestamp(t, limit)
 		}
 		if err != nil {
 			return nil, 0, err
@@ -117,11 +122,11 @@ func (l *Log) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segment.S
 
 // maxTimestampIn returns the largest timestamp of a segment's records below limit and at or above
 // the start of the log.
-func (l *Log) maxTimestampIn(t *env.Task, s *segment.Segment, limit int64) (int64, error) {
+func (r *Reader) maxTimestampIn(t *env.Task, s *segment.Segment, limit int64) (int64, error) {
 	if err := s.LoadIndexes(t); err != nil {
 		return 0, err
 	}
-	if s.End <= limit && s.Base >= l.segments.Start {
+	if s.End <= limit && s.Base >= r.segments.Start {
 		return s.MaxTimestamp(), nil
 	}
 	latest := int64(record.NoTimestamp)
@@ -129,12 +134,12 @@ func (l *Log) maxTimestampIn(t *env.Task, s *segment.Segment, limit int64) (int6
 	if err != nil {
 		return 0, err
 	}
-	begin, err := s.PositionOf(t, l.segments.Start)
+	begin, err := s.PositionOf(t, r.segments.Start)
 	if err != nil {
 		return 0, err
 	}
 	_, err = s.EachBatch(t, begin, end, func(b record.Batch, _ int64) (bool, error) {
-		at, err := l.maxTimestampOf(t, b)
+		at, err := r.maxTimestampOf(t, b)
 		latest = max(latest, at)
 		return true, err
 	})
@@ -143,14 +148,14 @@ func (l *Log) maxTimestampIn(t *env.Task, s *segment.Segment, limit int64) (int6
 
 // maxTimestampOf returns the largest timestamp of a batch's records at or above the start of the
 // log.
-func (l *Log) maxTimestampOf(t *env.Task, b record.Batch) (int64, error) {
-	if b.BaseOffset() >= l.segments.Start && b.Count() > 0 {
+func (r *Reader) maxTimestampOf(t *env.Task, b record.Batch) (int64, error) {
+	if b.BaseOffset() >= r.segments.Start && b.Count() > 0 {
 		return b.MaxTimestamp(), nil
 	}
 	latest := int64(record.NoTimestamp)
-	err := l.eachTimestamp(t, b, func(r record.TimestampOffset) bool {
-		if r.Offset >= l.segments.Start {
-			latest = max(latest, r.Timestamp)
+	err := r.eachTimestamp(t, b, func(x record.TimestampOffset) bool {
+		if x.Offset >= r.segments.Start {
+			latest = max(latest, x.Timestamp)
 		}
 		return true
 	})
@@ -158,8 +163,8 @@ func (l *Log) maxTimestampOf(t *env.Task, b record.Batch) (int64, error) {
 }
 
 // eachTimestamp calls visit for the records of a batch until it returns false. It may begin again with the first.
-func (l *Log) eachTimestamp(t *env.Task, b record.Batch, visit func(record.TimestampOffset) bool) error {
-	pacer := l.opts.Pacer
+func (r *Reader) eachTimestamp(t *env.Task, b record.Batch, visit func(record.TimestampOffset) bool) error {
+	pacer := r.opts.Pacer
 	if pacer == nil {
 		pacer = decompress.NewPacer()
 	}
@@ -170,10 +175,10 @@ func (l *Log) eachTimestamp(t *env.Task, b record.Batch, visit func(record.Times
 // NextTimestamp finds the first batch from an offset on and below limit that has records for consumers. It returns
 // the offset at which the search ended, and the batch's largest timestamp in ms, or record.NoTimestamp. It reads
 // only the headers of batches, at most maxSkippedBatches.
-func (l *Log) NextTimestamp(t *env.Task, from, limit int64) (offset, timestamp int64, err error) {
+func (r *Reader) NextTimestamp(t *env.Task, from, limit int64) (offset, timestamp int64, err error) {
 	for range cmp.Or(t.Out().Knobs.SkippedBatches, maxSkippedBatches) {
-		from = max(from, l.segments.Start)
-		_, first, err := l.findSlice(t, from, 0, limit, false)
+		from = max(from, r.segments.Start)
+		_, first, err := r.findSlice(t, from, 0, limit, false)
 		if err != nil || first == nil {
 			return from, record.NoTimestamp, err
 		}

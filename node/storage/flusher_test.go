@@ -42,7 +42,7 @@ func TestTheFileOfAnIdleLogIsDeletedWhenItsRecordsExpire(t *testing.T) {
 	d.config.RetentionMs = 1000
 	d.appendThree(t, "v")
 	d.now.Wall += 1001
-	d.log.Retain(d.now, d.log.AckLimit(), d.out)
+	d.log.Retention().Retain(d.now, d.log.AckLimit(), d.out)
 	d.runUntilIdle()
 	if logs := d.logFiles(); len(logs) != 1 || logs[0] != "00000000000000000003.log" || d.log.Start() != 3 || d.log.Size() != 0 {
 		t.Fatal(logs, d.log.Start(), d.log.Size())
@@ -58,12 +58,12 @@ func TestTheFileOfAnIdleLogIsDeletedWhenItsRecordsExpire(t *testing.T) {
 func TestReadersSeeNothingThatIsNotWritten(t *testing.T) {
 	d := newPlainDriver(t, 24)
 	must(t, d.append())
-	slice, ok, err := d.log.Read(0, 1<<20, d.log.End(), true)
+	slice, ok, err := d.log.Reader().Read(0, 1<<20, d.log.End(), true)
 	if !ok || err != nil || slice.Size != 0 {
 		t.Fatal(slice, ok, err)
 	}
 	must(t, d.run(func(t *env.Task) (err error) {
-		slice, err = d.log.ReadSlow(t, 0, 1<<20, d.log.End(), true)
+		slice, err = d.log.Reader().ReadSlow(t, 0, 1<<20, d.log.End(), true)
 		return err
 	}, nil))
 	if slice.Size != 0 {

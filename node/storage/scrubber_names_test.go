@@ -39,7 +39,7 @@ func TestTheScrubAcceptsAFileThatLacksOnlyLazyWrites(t *testing.T) {
 	}
 	must(t, d.run(func(t *env.Task) (err error) {
 		for ended := false; !ended && err == nil; {
-			_, _, ended, err = d.log.Scrub(t, 1)
+			_, _, ended, err = d.log.Scrubber().Scrub(t, 1)
 		}
 		return err
 	}, nil))

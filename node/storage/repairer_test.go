@@ -119,7 +119,7 @@ func (p *damagedLog) crashWithChance(seldom int) func() bool {
 func (p *damagedLog) scrub() error {
 	return p.run(func(t *env.Task) error {
 		for range 1000 {
-			read, found, ended, err := p.log.Scrub(t, 1+p.rng.Int64N(500))
+			read, found, ended, err := p.log.Scrubber().Scrub(t, 1+p.rng.Int64N(500))
 			p.logf("scrubbed %d bytes: %v", read, found)
 			if ended || err != nil {
 				return err
@@ -135,12 +135,12 @@ func (p *damagedLog) checkReadable() error {
 	return p.run(func(t *env.Task) error {
 		for _, b := range p.model.batches {
 			inside := slices.ContainsFunc(damaged, func(r record.Range) bool { return r.From < b.NextOffset() && b.BaseOffset() < r.To })
-			slice, err := p.log.ReadSlow(t, b.BaseOffset(), len(b), p.log.End(), true)
+			slice, err := p.log.Reader().ReadSlow(t, b.BaseOffset(), len(b), p.log.End(), true)
 			var refused *segment.DamagedError
 			if inside != errors.As(err, &refused) || err != nil && !inside {
 				return fmt.Errorf("the batch at %d, damaged %v: %w", b.BaseOffset(), damaged, err)
 			}
-			near, ok, err := p.log.Read(b.BaseOffset(), len(b), p.log.End(), true)
+			near, ok, err := p.log.Reader().Read(b.BaseOffset(), len(b), p.log.End(), true)
 			if ok && err == nil && !inside && !cmp.Equal(near.Parts, slice.Parts) {
 				return fmt.Errorf("what is remembered at %d is %v, and not %v", b.BaseOffset(), near.Parts, slice.Parts)
 			}
@@ -165,7 +165,7 @@ func (p *damagedLog) repairAll() error {
 				records = append(records, b...)
 			}
 		}
-		err := p.run(func(t *env.Task) error { return p.log.Repair(t, damaged[0], records) }, p.crashWithChance(40))
+		err := p.run(func(t *env.Task) error { return p.log.Repairer().Repair(t, damaged[0], records) }, p.crashWithChance(40))
 		p.logf("mended %v: %v", damaged[0], err)
 		switch {
 		case errors.Is(err, storage.ErrBusy):
@@ -249,7 +249,7 @@ func loseRecords(t *testing.T, seed uint64) (duplicate bool) {
 	lost := p.log.DamagedRanges()[0]
 	must(t, p.run(func(t *env.Task) error {
 		for {
-			if err := p.log.ReplaceLost(t, lost, lost.To); !errors.Is(err, storage.ErrBusy) {
+			if err := p.log.Repairer().ReplaceLost(t, lost, lost.To); !errors.Is(err, storage.ErrBusy) {
 				return err
 			}
 			p.runUntilIdle()
