@@ -10,7 +10,9 @@ import (
 	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/loss"
 	"odradek/node/storage/manifest"
+	"odradek/node/storage/segment"
 )
 
 // remove deletes files of a closed log, as an operator might.
@@ -322,4 +324,38 @@ func lostToRevivedSegment(t *testing.T) int64 {
 	_, err := d.openOnce()
 	must(t, err)
 	return end - d.log.End()
+}
+
+func TestACopyWithAnotherLeaderEpochThanTheManifestIsStorageLoss(t *testing.T) {
+	p := newSegmentedLog(t, true)
+	p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end(), NextEpoch: p.epoch + 2}
+	report, err := p.openOnce()
+	must(t, err)
+	if report.Loss != loss.OtherEpoch || p.log.HighWatermark() > 0 {
+		t.Fatalf("all below %d is committed, report %+v", p.log.HighWatermark(), report)
+	}
+}
+
+func TestBytesBetweenScannedSegmentsTakeNoRecordsWithThem(t *testing.T) {
+	p := newSegmentedLog(t, false)
+	p.remove(t, checkpoint.PointFile)
+	file := p.segmentFiles()[0]
+	whole, _ := p.disk.Cached(dir + "/" + file)
+	p.overwrite(t, file, slices.Concat(whole, []byte("truncated")))
+	report, err := p.openOnce()
+	must(t, err)
+	left, _ := p.disk.Durable(dir + "/" + file)
+	if report.HasLoss() || p.log.End() != p.model.end() || len(left) != len(whole) {
+		t.Fatalf("the log ends at %d, %d bytes of %d are left, report %+v", p.log.End(), len(left), len(whole), report)
+	}
+}
+
+func TestAnUnreadableListOfDamagedRangesIsIgnored(t *testing.T) {
+	p := newSegmentedLog(t, false)
+	p.overwrite(t, segment.DamageFile, []byte("rotten!"))
+	report, err := p.openOnce()
+	must(t, err)
+	if len(report.Damaged) > 0 || !slices.Equal(report.Rebuilt, []string{segment.DamageFile}) {
+		t.Fatalf("%+v", report)
+	}
 }
