@@ -77,10 +77,9 @@ func compareWithLimits(rows []*row) (found []*row) {
 		return nil
 	}
 	for _, x := range []struct{ measurement, figure, limit string }{
-		{oneInFlight, p50.name, diskAppend}, {oneInFlight, p99.name, diskAppend}, {largeBatches, megabytes.name,
-			diskStream},
-		{largeBatches, megabytes.name, baselinePrefix + largeBatches}, {smallBatches, requests.name,
-			baselinePrefix + smallBatches},
+		{oneInFlight, p50.name, diskAppend}, {oneInFlight, p99.name, diskAppend},
+		{largeBatches, megabytes.name, diskStream}, {largeBatches, megabytes.name, baselinePrefix + largeBatches},
+		{smallBatches, requests.name, baselinePrefix + smallBatches},
 		{oneInFlight, p50.name, baselinePrefix + oneInFlight},
 	} {
 		ours, limit := find(x.measurement, x.figure), find(x.limit, x.figure)

@@ -38,8 +38,8 @@ func (o *options) measureIdlePartitions(ctx context.Context, brokers []*broker) 
 		return nil, nil
 	}
 	r := &row{
-		fmt.Sprintf("memory for each of %d idle partitions",
-			o.idleCount), "bytes", true, make([][]float64, len(brokers)),
+		fmt.Sprintf("memory for each of %d idle partitions", o.idleCount), "bytes", true,
+		make([][]float64, len(brokers)),
 	}
 	for i, b := range brokers {
 		before := b.residentBytes()

@@ -65,8 +65,9 @@ var plan = []measurement{
 	{"1 KB batches, 1,000 partitions", 1, "produce", "small1000", "1000", small, true, "request", false,
 		[]figure{requests}},
 	{
-		oneInFlight, 1, "produce", "single", "1", "--connections 1 --in-flight 1 --batch-size 1024 --record-size " +
-			"1000 --acks all", true, "request", true, []figure{p50, p99},
+		oneInFlight, 1, "produce", "single", "1",
+		"--connections 1 --in-flight 1 --batch-size 1024 --record-size 1000 --acks all", true, "request", true,
+		[]figure{p50, p99},
 	},
 	{"franz-go produces 100 B", 1, "produce", "franz100", "6", "--client franz --record-size 100 --acks all", true,
 		"record", false, []figure{records, p99}},
@@ -109,13 +110,13 @@ var plan = []measurement{
 		"10", "--connections 100 --records 100 --record-size 100", true, "request", false, []figure{commits, p99}},
 	{
 		"franz-go: transactions of 100 records, 1 partition, 100 producers", 1, "transactions", "txn1", "1",
-		"--client franz --connections 100 --records 100 --record-size 100", true, "request", false, []figure{
-			commits, p99,
-		},
+		"--client franz --connections 100 --records 100 --record-size 100", true, "request", false,
+		[]figure{commits, p99},
 	},
 	{
-		"transactions of 100 ms, 10 partitions", 1, "transactions", "txn10", "10", "--client franz --connections " +
-			"1 --interval 100ms --record-size 100", true, "record", false, []figure{records, p50},
+		"transactions of 100 ms, 10 partitions", 1, "transactions", "txn10", "10",
+		"--client franz --connections 1 --interval 100ms --record-size 100", true, "record", false,
+		[]figure{records, p50},
 	},
 
 	{"three brokers: 64 KB batches, 6 partitions", 3, "produce", "large6", "6", large, true, "request",

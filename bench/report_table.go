@@ -84,8 +84,8 @@ func (r *report) costTable() [][]string {
 			line := []string{"one " + c.Unit + ": " + c.Measurement, r.Brokers[i]}
 			for _, of := range []func(usage) float64{
 				func(s usage) float64 { return s.CPU }, func(s usage) float64 { return s.Stolen },
-				func(s usage) float64 { return s.Calls },
-				func(s usage) float64 { return s.Switches }, func(s usage) float64 { return s.Allocations },
+				func(s usage) float64 { return s.Calls }, func(s usage) float64 { return s.Switches },
+				func(s usage) float64 { return s.Allocations },
 				func(s usage) float64 { return s.Allocated },
 			} {
 				var v []float64

@@ -109,12 +109,28 @@ func (h *History) Text(s string) Value { return textBit | Value(h.texts.intern(s
 // Op returns an operation. Its Records share memory with the history.
 func (h *History) Op(id ID) Op {
 	r := &h.rows[id]
-	return Op{Kind: r.kind, Outcome: r.outcome, Process: r.process, TP: h.tps.values[r.tp],
-		Invoke: r.invoke, Return: r.ret, Offset: r.offset, Aux1: r.aux1, Aux2: r.aux2,
-		Producer: r.producer, Sequence: r.sequence, Epoch: r.epoch, Acks: r.acks,
-		Flags: r.flags, Records: h.recordsOf(r), Reason: h.texts.values[r.reason],
-		Membership: h.memberships.values[r.membership], Metadata: h.texts.values[r.metadata],
-		Owned: h.ownedOf(r), Txn: r.txn}
+	return Op{
+		Kind:       r.kind,
+		Outcome:    r.outcome,
+		Process:    r.process,
+		TP:         h.tps.values[r.tp],
+		Invoke:     r.invoke,
+		Return:     r.ret,
+		Offset:     r.offset,
+		Aux1:       r.aux1,
+		Aux2:       r.aux2,
+		Producer:   r.producer,
+		Sequence:   r.sequence,
+		Epoch:      r.epoch,
+		Acks:       r.acks,
+		Flags:      r.flags,
+		Records:    h.recordsOf(r),
+		Reason:     h.texts.values[r.reason],
+		Membership: h.memberships.values[r.membership],
+		Metadata:   h.texts.values[r.metadata],
+		Owned:      h.ownedOf(r),
+		Txn:        r.txn,
+	}
 }
 
 func (h *History) recordsOf(r *row) []Record {
@@ -126,11 +142,26 @@ func (h *History) recordsOf(r *row) []Record {
 
 // Add appends a complete operation, for example from a file.
 func (h *History) Add(op Op) ID {
-	r := row{invoke: op.Invoke, ret: op.Return, offset: op.Offset, aux1: op.Aux1, aux2: op.Aux2,
-		producer: op.Producer, sequence: op.Sequence, epoch: op.Epoch, acks: op.Acks, kind: op.Kind,
-		outcome: op.Outcome, flags: op.Flags, process: op.Process, tp: h.tps.intern(op.TP),
+	r := row{
+		invoke:     op.Invoke,
+		ret:        op.Return,
+		offset:     op.Offset,
+		aux1:       op.Aux1,
+		aux2:       op.Aux2,
+		producer:   op.Producer,
+		sequence:   op.Sequence,
+		epoch:      op.Epoch,
+		acks:       op.Acks,
+		kind:       op.Kind,
+		outcome:    op.Outcome,
+		flags:      op.Flags,
+		process:    op.Process,
+		tp:         h.tps.intern(op.TP),
 		reason:     h.texts.intern(op.Reason),
-		membership: h.memberships.intern(op.Membership), metadata: h.texts.intern(op.Metadata), txn: op.Txn}
+		membership: h.memberships.intern(op.Membership),
+		metadata:   h.texts.intern(op.Metadata),
+		txn:        op.Txn,
+	}
 	r.ret = max(r.ret, r.invoke)
 	if r.kind.hasPartitions() {
 		h.setOwned(&r, op.Owned)

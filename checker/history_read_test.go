@@ -15,10 +15,16 @@ func TestAHistoryIsRecognizedByItsBeginning(t *testing.T) {
 	jepsen := "{:process 0, :type :invoke, :f :poll, :value [[:poll]]}\n{:process 0, :type :ok, :f :poll, " +
 		":value [[:poll {1 []}]]}"
 	for text, want := range map[string]Format{
-		"": LinesFormat, "\n \n": LinesFormat, lines: LinesFormat, "\n\n { " + lines[1:]: LinesFormat,
-		`{"mark":"crash"}`: LinesFormat,
-		jepsen:             JepsenFormat, "[" + jepsen + "]": JepsenFormat, "; it was " + jepsen: JepsenFormat,
-		"#jepsen.history.Op" + jepsen: JepsenFormat, "\n(" + jepsen + ")": JepsenFormat,
+		"":                            LinesFormat,
+		"\n \n":                       LinesFormat,
+		lines:                         LinesFormat,
+		"\n\n { " + lines[1:]:         LinesFormat,
+		`{"mark":"crash"}`:            LinesFormat,
+		jepsen:                        JepsenFormat,
+		"[" + jepsen + "]":            JepsenFormat,
+		"; it was " + jepsen:          JepsenFormat,
+		"#jepsen.history.Op" + jepsen: JepsenFormat,
+		"\n(" + jepsen + ")":          JepsenFormat,
 	} {
 		h, o, err := Read(strings.NewReader(text), AutoFormat)
 		if got := o.HasTxnMarkers != nil; err != nil || got != (want == JepsenFormat) {

@@ -320,9 +320,8 @@ func failedPollScript(records string) string {
 func TestSentMessagesCountWithoutAResponse(t *testing.T) {
 	read := "\n1 invoke poll [[:poll]]\n1 ok poll [[:poll {7 [[0 5]]}]]"
 	for name, lines := range map[string]string{
-		"never answered": "0 invoke send [[:send 7 5]]",
-		"the process went on": "0 invoke send [[:send 7 5]]\n0 invoke send [[:send 7 6]]\n" +
-			"0 ok send [[:send 7 [1 6]]]",
+		"never answered":             "0 invoke send [[:send 7 5]]",
+		"the process went on":        "0 invoke send [[:send 7 5]]\n0 invoke send [[:send 7 6]]\n0 ok send [[:send 7 [1 6]]]",
 		"answered without its value": "0 invoke send [[:send 7 5]]\n0 info send nil",
 	} {
 		if r := Check(readJepsen(t, jepsenScript(lines+read)), JepsenOptions()); !r.Valid() {
@@ -358,15 +357,11 @@ func TestInvalidJepsenHistoriesNameTheLine(t *testing.T) {
 		"[:a]\n:b": "line 1: an operation must be a map",
 		"{:type :invoke, :f :send, :value [[:send 1 2]], :process 0}\n{:type :good, :process 0}": "line 2: :type must be",
 		"{:type :ok, :f :send, :value [[:sing 1 2]], :process 0}":                                "line 1: expected [:send",
-		"{:type :ok, :f :send, :value [[:send 1 [2]]], :process 0}": "line 1: a record " +
-			"must be [offset value]",
-		"{:type :ok, :f :send, :value [[:send 1 [:a 2]]], :process 0}": `line 1: "a" is not an offset`,
-		"{:type :ok, :f :send, :value [[:send [] 2]], :process 0}": "line 1: a vector " +
-			"cannot be a key",
-		"{:type :ok, :f :send, :value [[:send 1 {}]], :process 0}": "line 1: a map " +
-			"cannot be a value",
-		"{:type :ok, :f :poll, :value [[:poll {1 [[nil 2]]}]], :process 0}": "line 1: 2@1 " +
-			"was polled without",
+		"{:type :ok, :f :send, :value [[:send 1 [2]]], :process 0}":                              "line 1: a record must be [offset value]",
+		"{:type :ok, :f :send, :value [[:send 1 [:a 2]]], :process 0}":                           `line 1: "a" is not an offset`,
+		"{:type :ok, :f :send, :value [[:send [] 2]], :process 0}":                               "line 1: a vector cannot be a key",
+		"{:type :ok, :f :send, :value [[:send 1 {}]], :process 0}":                               "line 1: a map cannot be a value",
+		"{:type :ok, :f :poll, :value [[:poll {1 [[nil 2]]}]], :process 0}":                      "line 1: 2@1 was polled without",
 		"{:type :ok, :f :crash}":                       "line 1: the operation has no :process",
 		"{:type :ok, :f :crash, :process 99999999999}": "line 1: process 99999999999",
 		"\n{:type :ok, :f :poll, :value [[:poll {1":    "line 2: unexpected end of the text",

@@ -16,14 +16,16 @@ func rngOf(t *rapid.T) *rand.Rand { return rand.New(rand.NewPCG(rapid.Uint64().D
 
 func TestHistoriesOfACorrectLogAreValid(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		size := simOptions{clients: rapid.IntRange(1, 8).Draw(t, "clients"),
+		size := simOptions{
+			clients:       rapid.IntRange(1, 8).Draw(t, "clients"),
 			ops:           rapid.IntRange(1, 400).Draw(t, "ops"),
 			batch:         rapid.IntRange(1, 5).Draw(t, "batch"),
 			indeterminate: rapid.Bool().Draw(t, "maybes"),
 			trims:         rapid.Bool().Draw(t, "trims"),
 			pipelines:     rapid.Bool().Draw(t, "pipes"),
 			resends:       rapid.Bool().Draw(t, "resends"),
-			staleEnds:     rapid.Bool().Draw(t, "lags")}
+			staleEnds:     rapid.Bool().Draw(t, "lags"),
+		}
 		h := newLogSim(rngOf(t), size, noFault).run()
 		if r := Check(h, Options{EndMayLag: size.staleEnds}); !r.Valid() {
 			t.Fatal(r)

@@ -183,9 +183,17 @@ func (w *logSim) run() *History {
 	h.Annotate(last+1, FinalRead, "")
 	for at, done := w.start, false; !done; done = at >= w.end() {
 		op := Op{
-			Kind: FetchOp, Outcome: OK, Process: 99, TP: simTP, Invoke: last + 2, Return: last + 3, Offset: at,
-			Aux1: w.end(),
-			Aux2: w.start, Producer: Unknown, Flags: flagIf(at == w.start, Seek),
+			Kind:     FetchOp,
+			Outcome:  OK,
+			Process:  99,
+			TP:       simTP,
+			Invoke:   last + 2,
+			Return:   last + 3,
+			Offset:   at,
+			Aux1:     w.end(),
+			Aux2:     w.start,
+			Producer: Unknown,
+			Flags:    flagIf(at == w.start, Seek),
 		}
 		for ; at < w.end() && len(op.Records) < 7; at++ {
 			op.Records = append(op.Records, w.record(at))

@@ -42,9 +42,19 @@ func TestABatchIsShownAsItWasWritten(t *testing.T) {
 func TestEachFieldOfABatchCanBeWrong(t *testing.T) {
 	plain := encodeSpec(t, `{"$batch": {"records": [{"k": "a"}]}}`)
 	for field, last := range map[string]int{ // its last byte in the batch
-		"BaseOffset": 7, "Length": 11, "LeaderEpoch": 15, "Magic": 16, "CRC": 20, "Attributes": 22,
+		"BaseOffset":      7,
+		"Length":          11,
+		"LeaderEpoch":     15,
+		"Magic":           16,
+		"CRC":             20,
+		"Attributes":      22,
 		"LastOffsetDelta": 26,
-		"Timestamp":       34, "MaxTimestamp": 42, "ProducerID": 50, "Epoch": 52, "Sequence": 56, "Count": 60,
+		"Timestamp":       34,
+		"MaxTimestamp":    42,
+		"ProducerID":      50,
+		"Epoch":           52,
+		"Sequence":        56,
+		"Count":           60,
 	} {
 		b := encodeSpec(t, `{"$batch": {"records": [{"k": "a"}], "`+field+`": 77}}`)
 		if len(b) != len(plain) || b[last] != 77 {

@@ -72,25 +72,22 @@ func TestLinesThatMeanNothingAreSkippedAndWrongOnesNamed(t *testing.T) {
 	p, err := Parse(
 		"# two faults\n\nat 1.250s node 0 power-cut 1s\n  at op 37 node 2 eio-sync\nat 1s on roll node 0 eio")
 	want := Plan{
-		{Kind: PowerCut, At: 1250 * time.Millisecond, Delay: time.Second}, {Kind: EIOSync, On: 2, ByOp: true, Op: 37}, {
-			Kind: EIO, At: time.Second, Trigger: "roll",
-		},
+		{Kind: PowerCut, At: 1250 * time.Millisecond, Delay: time.Second}, {Kind: EIOSync, On: 2, ByOp: true, Op: 37},
+		{Kind: EIO, At: time.Second, Trigger: "roll"},
 	}
 	if err != nil || !reflect.DeepEqual(p, want) || p[2].String() != "at 1s on roll node 0 eio" {
 		t.Fatalf("%v (%v)", p, err)
 	}
 	for _, bad := range []string{
 		"at", "at 1s", "at 1s node", "at 1s on", "at 1s on roll conn 0 reset", "at 1s node 0 nothing",
-		"at 1s node -1 crash 1s",
-		"at 1s node 0 crash", "at 1s node 0 crash 1s more", "at -1s node 0 crash 1s", "at 1s conn 0 crash 1s",
-		"at op 3 node 0 disk-full", "at 1s node 0 disk-full", "from 2s to 1s node 0 disk-full",
+		"at 1s node -1 crash 1s", "at 1s node 0 crash", "at 1s node 0 crash 1s more", "at -1s node 0 crash 1s",
+		"at 1s conn 0 crash 1s", "at op 3 node 0 disk-full", "at 1s node 0 disk-full", "from 2s to 1s node 0 disk-full",
 		"from 1s to 2s node 0 crash 1s", "at 1s node 0 reset", "from 1s to 2s node 0 block",
-		"from 1s to 2s link 0 block",
-		"from 1s to 2s link 1>1 block", "from 1s to 2s link 0>x block", "at 1s link 0>1 block",
-		"from 1s to 2s link 0>1 pause",
-		"from 1s to 2s link 0>1 delay-link", "from 1s to 2s net partition 0,1", "from 1s to 2s net partition 0|0,1",
-		"from 1s to 2s net partition 0||1", "from 1s to 2s net partition", "from 1s to 2s node 0 drift 1s",
-		"at 1s node any crash 1s", "from 1s to 2s node 0 stall leaders", "from 1s to 2s on yield node all stall",
+		"from 1s to 2s link 0 block", "from 1s to 2s link 1>1 block", "from 1s to 2s link 0>x block",
+		"at 1s link 0>1 block", "from 1s to 2s link 0>1 pause", "from 1s to 2s link 0>1 delay-link",
+		"from 1s to 2s net partition 0,1", "from 1s to 2s net partition 0|0,1", "from 1s to 2s net partition 0||1",
+		"from 1s to 2s net partition", "from 1s to 2s node 0 drift 1s", "at 1s node any crash 1s",
+		"from 1s to 2s node 0 stall leaders", "from 1s to 2s on yield node all stall",
 		"at 1s conn any reset",
 	} {
 		if _, err := Parse("\n" + bad); err == nil || !strings.HasPrefix(err.Error(), "line 2") {

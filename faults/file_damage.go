@@ -56,8 +56,8 @@ const (
 )
 
 var targetNames = [targets]string{"segment", "segments", "index", "snapshot", "checkpoint", "recovery-point",
-	"partition", "journal", "manifest", "meta.properties", "log-dir", "metadata-log", "quorum-state",
-	"metadata-dir", "votes"}
+	"partition", "journal", "manifest", "meta.properties", "log-dir", "metadata-log", "quorum-state", "metadata-dir",
+	"votes"}
 
 func (t Target) String() string { return targetNames[t] }
 

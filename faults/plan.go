@@ -81,8 +81,7 @@ var kindNames = [kinds]string{"power-cut", "crash", "stop", "eio-sync", "eio-wri
 	"disk-full", "disk-slow", "flip", "flip-index", "clock", "reset",
 	"partition", "block", "delay-link", "clog-link", "pause", "wipe", "drift", "flip-record",
 	"wipe-logs", "chop", "damage", "crash-damage", "stop-damage", "eio", "no-space", "eio-late", "file-limit",
-	"space-limit",
-	"dir-fail", "dir-full", "lag", "lag-metadata", "fence", "stall"}
+	"space-limit", "dir-fail", "dir-full", "lag", "lag-metadata", "fence", "stall"}
 
 func (k Kind) String() string {
 	if k < kinds {

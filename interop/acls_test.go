@@ -28,9 +28,8 @@ const adminLogin = `org.apache.kafka.common.security.plain.PlainLoginModule requ
 var aclProperties = []string{
 	"authorizer.class.name=" + config.StandardAuthorizer, "super.users=User:admin",
 	"listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
-	"inter.broker.listener.name=PLAINTEXT",
-	"sasl.enabled.mechanisms=PLAIN", "sasl.mechanism.inter.broker.protocol=PLAIN",
-	"sasl.mechanism.controller.protocol=PLAIN",
+	"inter.broker.listener.name=PLAINTEXT", "sasl.enabled.mechanisms=PLAIN",
+	"sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.mechanism.controller.protocol=PLAIN",
 	"listener.name.plaintext.plain.sasl.jaas.config=" + adminLogin +
 		` user_admin="admin-secret" user_alice="alice-secret";`,
 	"listener.name.controller.plain.sasl.jaas.config=" + adminLogin + ` user_admin="admin-secret";`,

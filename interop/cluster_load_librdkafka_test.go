@@ -58,13 +58,22 @@ func (l *clusterLoad) recordDelivery(line string) {
 		return
 	}
 	start := l.session.Recorder().Started.UnixNano()
-	op := checker.Op{Kind: checker.ProduceOp, Outcome: checker.OK, Process: librdkafkaProcess,
-		TP: checker.TP{Topic: l.topic, Partition: partition}, Invoke: sent - start, Return: responded - start,
+	op := checker.Op{
+		Kind:     checker.ProduceOp,
+		Outcome:  checker.OK,
+		Process:  librdkafkaProcess,
+		TP:       checker.TP{Topic: l.topic, Partition: partition},
+		Invoke:   sent - start,
+		Return:   responded - start,
 		Offset:   offset,
-		Producer: librdkafkaProducerID, Sequence: int32(n / l.parts), Acks: -1, Flags: checker.Resends,
+		Producer: librdkafkaProducerID,
+		Sequence: int32(n / l.parts),
+		Acks:     -1,
+		Flags:    checker.Resends,
 		Records: []checker.Record{
 			{Offset: checker.Unknown, Timestamp: checker.Unknown, Value: checker.Value(librdkafkaFirstValue + n)},
-		}}
+		},
+	}
 	if words[5] != "" {
 		l.t.Errorf("%v librdkafka gave up: %s", time.Now().Format(time.TimeOnly), line)
 		op.Outcome, op.Offset, op.Reason = checker.Indeterminate, checker.Unknown, words[5]

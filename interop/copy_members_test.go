@@ -55,11 +55,9 @@ func copierTypes(t *testing.T) (all []memberType) {
 	add("java", javaClient, func(classes string, g *testGroup) []string {
 		return []string{"java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes,
 			"org.apache.kafka.tools.TransactionalMessageCopier", "--broker-list", g.addrs, "--input-topic", g.topic,
-			"--input-partition", "0",
-			"--output-topic", g.name + copySuffix, "--consumer-group", g.name, "--group-mode", "--use-group-metadata",
-			"--enable-random-aborts",
-			"--transaction-size", "200", "--transaction-timeout", fmt.Sprint(transactionTimeout.Milliseconds()),
-			"--transactional-id", g.nextTransactionalID()}
+			"--input-partition", "0", "--output-topic", g.name + copySuffix, "--consumer-group", g.name, "--group-mode",
+			"--use-group-metadata", "--enable-random-aborts", "--transaction-size", "200", "--transaction-timeout",
+			fmt.Sprint(transactionTimeout.Milliseconds()), "--transactional-id", g.nextTransactionalID()}
 	})
 	return all
 }

@@ -20,10 +20,9 @@ import (
 var damageTargets = []struct{ name, pattern string }{
 	{"all segments", "*-?/*.log"}, {"segments of a partition", "kept-1/*.log"}, {"idle segments", "idle-?/*.log"},
 	{"indexes", "*-?/*index"}, {"journal", "odradek-journal-*"}, {"manifest", "odradek-manifest"},
-	{"recovery points", "*-?/recovery-point"}, {"epochs", "*-?/leader-epoch-checkpoint"}, {"topic ids",
-		"*-?/partition.metadata"},
-	{"snapshots", "*-?/*.snapshot"}, {"a partition", "kept-2"}, {"an idle partition", "idle-1"},
-	{"all partitions", "*-?"},
+	{"recovery points", "*-?/recovery-point"}, {"epochs", "*-?/leader-epoch-checkpoint"},
+	{"topic ids", "*-?/partition.metadata"}, {"snapshots", "*-?/*.snapshot"}, {"a partition", "kept-2"},
+	{"an idle partition", "idle-1"}, {"all partitions", "*-?"},
 	{"the log directory", "*"},
 }
 

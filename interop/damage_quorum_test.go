@@ -21,9 +21,9 @@ import (
 // quorumTargets are the files of a quorum voter, as patterns below its data directory.
 var quorumTargets = []struct{ name, pattern string }{
 	{"metadata segments", "__cluster_metadata-0/*.log"}, {"metadata checkpoints", "__cluster_metadata-0/*.checkpoint"},
-	{"quorum-state", "__cluster_metadata-0/quorum-state"}, {"metadata recovery point",
-		"__cluster_metadata-0/recovery-point"},
-	{"the metadata log", "__cluster_metadata-0"}, {"meta.properties", "meta.properties"},
+	{"quorum-state", "__cluster_metadata-0/quorum-state"},
+	{"metadata recovery point", "__cluster_metadata-0/recovery-point"}, {"the metadata log", "__cluster_metadata-0"},
+	{"meta.properties", "meta.properties"},
 }
 
 // damageQuorum damages files of the metadata quorum on one of the three voters, in two of three

@@ -54,9 +54,8 @@ func memberTypes(t *testing.T) (all []memberType) {
 	add("kcat", lookPath("kcat"), func(tool string, g *testGroup) []string {
 		return []string{
 			tool, "-b", g.addrs, "-G", g.name, g.topic, "-q", "-u", "-f", `%p\t%o\n`, "-X",
-			"auto.offset.reset=earliest",
-			"-X", "session.timeout.ms=6000", "-X", "heartbeat.interval.ms=500", "-X", "log_level=2", "-X",
-			"auto.commit.interval.ms=200",
+			"auto.offset.reset=earliest", "-X", "session.timeout.ms=6000", "-X", "heartbeat.interval.ms=500", "-X",
+			"log_level=2", "-X", "auto.commit.interval.ms=200",
 		}
 	})
 	for _, protocol := range []string{"classic", "consumer"} {

@@ -9,12 +9,18 @@ import (
 
 func TestAnErrorThatMayComeAfterTheAppendLeavesItsFateOpen(t *testing.T) {
 	for err, want := range map[*kerr.Error]appendStatus{
-		kerr.NotEnoughReplicas: notAppended, kerr.NotEnoughReplicasAfterAppend: uncertain,
-		kerr.NotLeaderForPartition: uncertain, kerr.RequestTimedOut: uncertain, kerr.KafkaStorageError: uncertain,
-		kerr.UnknownTopicOrPartition: notAppended, kerr.LeaderNotAvailable: notAppended,
-		kerr.OutOfOrderSequenceNumber: notAppended, kerr.DuplicateSequenceNumber: uncertain,
-		kerr.UnknownServerError: uncertain,
-		kerr.MessageTooLarge:    rejected, kerr.InvalidRecord: rejected,
+		kerr.NotEnoughReplicas:            notAppended,
+		kerr.NotEnoughReplicasAfterAppend: uncertain,
+		kerr.NotLeaderForPartition:        uncertain,
+		kerr.RequestTimedOut:              uncertain,
+		kerr.KafkaStorageError:            uncertain,
+		kerr.UnknownTopicOrPartition:      notAppended,
+		kerr.LeaderNotAvailable:           notAppended,
+		kerr.OutOfOrderSequenceNumber:     notAppended,
+		kerr.DuplicateSequenceNumber:      uncertain,
+		kerr.UnknownServerError:           uncertain,
+		kerr.MessageTooLarge:              rejected,
+		kerr.InvalidRecord:                rejected,
 	} {
 		if got := appendStatusOf(err); got != want {
 			t.Errorf("%v: %d", err, got)

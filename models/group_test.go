@@ -7,9 +7,8 @@ import "testing"
 func testGroup(t *testing.T) *Group {
 	g := NewGroup()
 	for _, j := range []JoinResponse{
-		{Member: "a", Leader: "a", Protocol: "p", Generation: 1, Members: 2}, {
-			Member: "b", Leader: "a", Protocol: "p", Generation: 1,
-		},
+		{Member: "a", Leader: "a", Protocol: "p", Generation: 1, Members: 2},
+		{Member: "b", Leader: "a", Protocol: "p", Generation: 1},
 	} {
 		mustAllow(t, g.CheckJoin(j))
 	}

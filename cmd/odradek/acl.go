@@ -110,11 +110,13 @@ func (c *aclExplainCmd) explain(action wire.Action, acls *access.Set, settings m
 
 // fetchACLs returns the ACLs whose patterns match the resource of an action.
 func fetchACLs(ctx context.Context, cl *kgo.Client, action wire.Action) (*access.Set, error) {
-	req := kmsg.DescribeACLsRequest{ResourceType: action.Type,
+	req := kmsg.DescribeACLsRequest{
+		ResourceType:        action.Type,
 		ResourceName:        &action.Name,
 		ResourcePatternType: kmsg.ACLResourcePatternTypeMatch,
 		Operation:           kmsg.ACLOperationAny,
-		PermissionType:      kmsg.ACLPermissionTypeAny}
+		PermissionType:      kmsg.ACLPermissionTypeAny,
+	}
 	resp, err := req.RequestWith(ctx, cl)
 	if err != nil {
 		return nil, err

@@ -27,11 +27,10 @@ func TestExplainPrintsTheDecidingRule(t *testing.T) {
 		"User:alice --operation Describe --topic orders":             `allowed: ALLOW "User:alice" from "*" to READ on PREFIXED TOPIC "ord"`,
 		"User:alice --operation Read --topic orders --host 10.1.2.3": `denied: DENY "User:*" from "10.0.0.0/8"`,
 		"User:alice --operation Write --topic orders":                "denied: none of the resource's ACLs allows it",
-		"User:alice --operation Read --group orders": "allowed: the resource has no ACLs, " +
-			"and allow.everyone",
-		"User:root --operation ClusterAction --cluster": "allowed: the principal is in super.users",
-		"alice --operation Read --topic orders":         "write it like User:alice",
-		"User:alice --operation Consume --topic orders": "not a single operation",
+		"User:alice --operation Read --group orders":                 "allowed: the resource has no ACLs, and allow.everyone",
+		"User:root --operation ClusterAction --cluster":              "allowed: the principal is in super.users",
+		"alice --operation Read --topic orders":                      "write it like User:alice",
+		"User:alice --operation Consume --topic orders":              "not a single operation",
 	} {
 		out, errs, code, _ := odradekCLI(addr).exec("", strings.Fields("acl explain --principal "+flags))
 		if !strings.Contains(out+errs, want) || (code == 0) != strings.HasPrefix(want, "allowed") {

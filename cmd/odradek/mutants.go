@@ -106,8 +106,8 @@ var excludedMutants = []struct{ id, reason string }{
 	{"C3", "no simulated key is that of a marker; a property test of node/storage finds it"},
 	{"C17", "no fault flips bits in a .txnindex; a test of node/storage finds it"},
 	{"C5", cleanerReason}, {"C6", cleanerReason}, {"C7", cleanerReason}, {"C9", cleanerReason},
-	{"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason}, {"C16",
-		cleanerReason},
+	{"C10", cleanerReason}, {"C12", cleanerReason}, {"C13", cleanerReason}, {"C15", cleanerReason},
+	{"C16", cleanerReason},
 	{"D10", "every replica must lose the same records, which no campaign allows; a test of node/storage finds it"},
 	{"E22", "found only after 165 seeds with transactions: the coordinator must move during the markers of a " +
 		"last epoch; a test of node/txn finds it"},

@@ -68,10 +68,12 @@ func newToolSession(t *testing.T, count int, start nodeStarter, run toolRunner) 
 
 // nodeSetup gives a single node ACLs, and a second listener with TLS and SCRAM.
 func (s *toolSession) nodeSetup(count int, variables map[string]string) conformance.Setup {
-	setup := conformance.Setup{Dir: s.dir, Overrides: map[string]string{"group.initial.rebalance.delay.ms": "0",
+	setup := conformance.Setup{Dir: s.dir, Overrides: map[string]string{
+		"group.initial.rebalance.delay.ms":     "0",
 		"offsets.topic.num.partitions":         "1",
 		"transaction.state.log.num.partitions": "1",
-		"auto.leader.rebalance.enable":         "false"}}
+		"auto.leader.rebalance.enable":         "false",
+	}}
 	if count > 1 {
 		setup.Overrides["offsets.topic.replication.factor"] = "3"
 		return setup

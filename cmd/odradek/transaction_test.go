@@ -54,13 +54,11 @@ func TestTransactionsAreListedDescribedAndAborted(t *testing.T) {
 		const listed = "TransactionalId Coordinator ProducerId TransactionState"
 		for args, want := range map[string]string{
 			"transaction list": listed + "\npayments 1 0 Ongoing",
-			"transaction list --transactional-id-pattern pay.*": listed + "\npayments 1 0 Ongoing",
-			"transaction list --transactional-id-pattern pay":   listed,
-			"transaction list --duration-filter 600000":         listed,
-			"transaction find-hanging --max-transaction-timeout 0": "Topic Partition ProducerId ProducerEpoch " +
-				"CoordinatorEpoch StartOffset LastTimestamp Duration(min)",
-			"transaction describe-producers orders -p 0": "ProducerId ProducerEpoch LatestCoordinatorEpoch " +
-				"LastSequence LastTimestamp CurrentTransactionStartOffset\n0 0 -1 0 N 0",
+			"transaction list --transactional-id-pattern pay.*":    listed + "\npayments 1 0 Ongoing",
+			"transaction list --transactional-id-pattern pay":      listed,
+			"transaction list --duration-filter 600000":            listed,
+			"transaction find-hanging --max-transaction-timeout 0": "Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)",
+			"transaction describe-producers orders -p 0":           "ProducerId ProducerEpoch LatestCoordinatorEpoch LastSequence LastTimestamp CurrentTransactionStartOffset\n0 0 -1 0 N 0",
 		} {
 			if got := at.table(t, strings.Fields(args)...); got != want {
 				t.Errorf("%s:\n%s\nwant\n%s", args, got, want)

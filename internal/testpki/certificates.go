@@ -44,8 +44,8 @@ func (id Identity) Issue(name string, changes ...func(*x509.Certificate)) Identi
 		id = Identity{key, c}
 	}
 	return Identity{
-		key, must(x509.ParseCertificate(
-			must(x509.CreateCertificate(rand.Reader, c, id.Certificate, key.Public(), id.Key)))),
+		key,
+		must(x509.ParseCertificate(must(x509.CreateCertificate(rand.Reader, c, id.Certificate, key.Public(), id.Key)))),
 	}
 }
 

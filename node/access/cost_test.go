@@ -31,8 +31,8 @@ func setOfShape(change func(*ACL, int)) (*Set, []ACL) {
 	set, all := NewSet(), make([]ACL, manyACLs)
 	for i := range all {
 		all[i] = ACL{
-			kmsg.ACLResourceTypeTopic, fmt.Sprintf("company.team-%d.events-%d",
-				i%100, i), literal, fmt.Sprint("User:service-", i%100), "*", kmsg.ACLOperationWrite, allow,
+			kmsg.ACLResourceTypeTopic, fmt.Sprintf("company.team-%d.events-%d", i%100, i), literal,
+			fmt.Sprint("User:service-", i%100), "*", kmsg.ACLOperationWrite, allow,
 		}
 		change(&all[i], i)
 		set.Add(env.UUID{byte(i), byte(i >> 8)}, all[i])
@@ -63,8 +63,8 @@ func BenchmarkDecide(b *testing.B) {
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
 				r := requests[i%len(requests)]
-				if !policy.Decide(set, &wire.Sender{Principal: r.principal, Host: "10.1.2.3"},
-					wire.TopicAction(kmsg.ACLOperationWrite, r.topic)).Allowed {
+				from := &wire.Sender{Principal: r.principal, Host: "10.1.2.3"}
+				if !policy.Decide(set, from, wire.TopicAction(kmsg.ACLOperationWrite, r.topic)).Allowed {
 					b.Fatal(r)
 				}
 			}

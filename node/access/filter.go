@@ -80,7 +80,8 @@ func (f *Filter) matchesPermission(e *Entry) bool {
 
 // HasUnknownValue reports whether a type or the operation does not exist.
 func (f *Filter) HasUnknownValue() bool {
-	return f.ResourceType <= 0 || f.ResourceType > lastResourceType || f.ResourcePatternType <= 0 ||
-		f.ResourcePatternType > prefixed ||
-		f.Operation <= 0 || f.Operation > lastOperation || f.PermissionType <= 0 || f.PermissionType > allow
+	return f.ResourceType <= 0 || f.ResourceType > lastResourceType ||
+		f.ResourcePatternType <= 0 || f.ResourcePatternType > prefixed ||
+		f.Operation <= 0 || f.Operation > lastOperation ||
+		f.PermissionType <= 0 || f.PermissionType > allow
 }

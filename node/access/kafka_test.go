@@ -138,8 +138,8 @@ func (p *player) operation() kmsg.ACLOperation {
 
 func (p *player) acl() ACL {
 	a := ACL{
-		p.resourceType(), p.name(1), literal + kmsg.ACLResourcePatternType(p.IntN(2)), p.principal(),
-		"*", p.operation(), allow,
+		p.resourceType(), p.name(1), literal + kmsg.ACLResourcePatternType(p.IntN(2)), p.principal(), "*",
+		p.operation(), allow,
 	}
 	if p.IntN(2) == 0 {
 		a.Host = p.oneOf("10.0.0.1", "10.0.0.0/24", "10.0.0.7/31", "10.0.1.0/32", "0.0.0.0/0", "::1", "0:0:0:0:0:0:0:1",
@@ -230,8 +230,8 @@ func TestASetWithoutACLsKeepsNoMemory(t *testing.T) {
 func TestTheWildcardMatchesANameThatBeginsWithIt(t *testing.T) {
 	acls, policy := NewSet(), Policy{AllowIfNoACL: true}
 	acls.Add(env.UUID{}, ACL{kmsg.ACLResourceTypeGroup, "*", literal, "User:*", "*", kmsg.ACLOperationAll, deny})
-	if policy.Decide(acls, &wire.Sender{Principal: "User:a"},
-		wire.Action{Operation: kmsg.ACLOperationRead, Type: kmsg.ACLResourceTypeGroup, Name: "*a"}).Allowed {
+	read := wire.Action{Operation: kmsg.ACLOperationRead, Type: kmsg.ACLResourceTypeGroup, Name: "*a"}
+	if policy.Decide(acls, &wire.Sender{Principal: "User:a"}, read).Allowed {
 		t.Error("it is allowed")
 	}
 }

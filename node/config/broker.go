@@ -18,9 +18,8 @@ type Broker struct {
 	MetadataLogDir string // metadata.log.dir; "": the first of LogDirs
 	NumShards      int    // num.shards, a key of Odradek
 
-	Listeners []Listener // of brokers, for clients and other brokers
-	// advertised.listeners, of brokers. Host "" has to be replaced by the name of the machine
-	Advertised             []Listener
+	Listeners              []Listener // of brokers, for clients and other brokers
+	Advertised             []Listener // advertised.listeners, of brokers; host "" means the name of the machine
 	InterBrokerListener    string     // name of the listener that brokers use among themselves
 	ControllerListeners    []Listener // those named in controller.listener.names
 	ControllerListenerName string     // the first of controller.listener.names
@@ -98,8 +97,9 @@ func (b *Broker) setDynamicFields() {
 func (b *Broker) setStaticFields() {
 	b.NodeID = int32(b.intValue("node.id"))
 	b.Roles = b.listValue("process.roles")
-	b.ClusterID, b.Rack, b.MetadataLogDir =
-		b.textValue("cluster.id"), b.textValue("broker.rack"), b.textValue("metadata.log.dir")
+	b.ClusterID = b.textValue("cluster.id")
+	b.Rack = b.textValue("broker.rack")
+	b.MetadataLogDir = b.textValue("metadata.log.dir")
 	b.LogDirs = b.listValue("log.dirs")
 	if b.LogDirs == nil {
 		b.LogDirs = b.listValue("log.dir")
@@ -110,8 +110,8 @@ func (b *Broker) setStaticFields() {
 	b.AutoCreateTopics, b.DeleteTopics = b.boolValue("auto.create.topics.enable"), b.boolValue("delete.topic.enable")
 	b.FetchMaxBytes = int32(b.intValue("fetch.max.bytes"))
 	b.FetchSessionSlots = int(b.intValue("max.incremental.fetch.session.cache.slots"))
-	b.RequestMaxBytes, b.QueuedMaxBytes =
-		int(b.intValue("socket.request.max.bytes")), b.intValue("queued.max.request.bytes")
+	b.RequestMaxBytes = int(b.intValue("socket.request.max.bytes"))
+	b.QueuedMaxBytes = b.intValue("queued.max.request.bytes")
 	b.ConnectionIdleMs = b.intValue("connections.max.idle.ms")
 	b.SendBufferBytes = int(b.intValue("socket.send.buffer.bytes"))
 	b.ReceiveBufferBytes = int(b.intValue("socket.receive.buffer.bytes"))

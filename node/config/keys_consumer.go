@@ -37,8 +37,8 @@ var consumerKeys = []Key{
 	},
 	{"group.consumer.max.size", integer, new(maxInt), atLeast(1), Supported, "Most members of a consumer group."},
 	{
-		"group.consumer.migration.policy", text, new("bidirectional"), oneOfFold("DISABLED", "DOWNGRADE", "UPGRADE",
-			"BIDIRECTIONAL"), Supported,
+		"group.consumer.migration.policy", text, new("bidirectional"),
+		oneOfFold("DISABLED", "DOWNGRADE", "UPGRADE", "BIDIRECTIONAL"), Supported,
 		"Which way groups may change between the classic and the consumer protocol.",
 	},
 	{

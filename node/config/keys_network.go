@@ -16,8 +16,8 @@ var networkKeys = []Key{
 		"delete.records.purgatory.purge.interval.requests", integer, new("1"), nil, 0,
 		"Number of DeleteRecords requests after which completed ones are removed from memory.",
 	},
-	{"early.start.listeners", list, nil, noEmptyElements,
-		0, "Listeners that accept connections before the authorizer is ready."},
+	{"early.start.listeners", list, nil, noEmptyElements, 0,
+		"Listeners that accept connections before the authorizer is ready."},
 	{"fetch.max.bytes", integer, new("57671680"), atLeast(1024), Supported, "Most bytes of one fetch response."},
 	{
 		"fetch.purgatory.purge.interval.requests", integer, new("1000"), nil, 0,
@@ -26,8 +26,8 @@ var networkKeys = []Key{
 	{"inter.broker.listener.name", text, nil, nil, Supported,
 		"Name of the listener for communication between brokers."},
 	{
-		"listener.security.protocol.map",
-		text, new("SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT"), nil, Supported,
+		"listener.security.protocol.map", text,
+		new("SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT"), nil, Supported,
 		"The security protocol of each listener, as name:protocol.",
 	},
 	{
@@ -83,8 +83,8 @@ var networkKeys = []Key{
 		"socket.connection.setup.timeout.ms", long, new("10000"), nil, 0,
 		"Timeout for connecting to another node.",
 	},
-	{"socket.listen.backlog.size", integer, new("50"), atLeast(1),
-		0, "Maximum number of connections that wait to be accepted."},
+	{"socket.listen.backlog.size", integer, new("50"), atLeast(1), 0,
+		"Maximum number of connections that wait to be accepted."},
 	{
 		"socket.receive.buffer.bytes", integer, new("102400"), nil, Supported,
 		"Size of a socket's receive buffer; -1 leaves it to the system.",

@@ -15,8 +15,8 @@ var oauthKeys = []Key{
 		"Algorithm that signs an assertion.",
 	},
 	{"sasl.oauthbearer.assertion.claim.aud", text, nil, nil, 0, "Audience of an assertion."},
-	{"sasl.oauthbearer.assertion.claim.exp.seconds", integer, new("300"), between(0, 86400),
-		0, "Life of an assertion."},
+	{"sasl.oauthbearer.assertion.claim.exp.seconds", integer, new("300"), between(0, 86400), 0,
+		"Life of an assertion."},
 	{"sasl.oauthbearer.assertion.claim.iss", text, nil, nil, 0, "Issuer of an assertion."},
 	{"sasl.oauthbearer.assertion.claim.jti.include", boolean, new("false"), nil, 0, "Whether an assertion has an id."},
 	{

@@ -38,8 +38,8 @@ var shareStateKeys = []Key{
 		"share.coordinator.state.topic.prune.interval.ms", integer, new("300000"), atLeast(1), Unlisted,
 		"How often records that are no longer needed are removed.",
 	},
-	{"share.coordinator.state.topic.replication.factor", short, new("3"), atLeast(1),
-		0, "Replicas of the state topic."},
+	{"share.coordinator.state.topic.replication.factor", short, new("3"), atLeast(1), 0,
+		"Replicas of the state topic."},
 	{
 		"share.coordinator.state.topic.segment.bytes", integer, new("104857600"), atLeast(1), 0,
 		"Segment size of the state topic.",

@@ -15,8 +15,8 @@ var streamsKeys = []Key{
 		"Whether assignments are computed in the background.",
 	},
 	{"group.streams.assignors", list, new("sticky"), notEmpty, 0, "Assignors; the first is the default."},
-	{"group.streams.heartbeat.interval.ms", integer, new("5000"), atLeast(1),
-		0, "Time between heartbeats of a member."},
+	{"group.streams.heartbeat.interval.ms", integer, new("5000"), atLeast(1), 0,
+		"Time between heartbeats of a member."},
 	{
 		"group.streams.initial.rebalance.delay.ms", integer, new("3000"), atLeast(0), 0,
 		"How long a new group waits for more members.",

@@ -40,8 +40,8 @@ func TestEveryDefaultIsAValueOfItsKey(t *testing.T) {
 }
 
 func TestKafkasKeysAreAllThere(t *testing.T) {
+	// Brokers also have the dynamic quota keys, those of Odradek and those of the authorizer.
 	for table, want := range map[string]int{"broker": 379 + 3 + 18 + 4, "topic": 38, "group": 27, "client metrics": 3} {
-		// with the dynamic quota keys, those of Odradek and those of the authorizer
 		if got := len(allTables()[table]); got != want {
 			t.Errorf("%s: %d keys, not %d", table, got, want)
 		}
@@ -66,9 +66,17 @@ func TestATopicsDefaultsComeFromKeysOfTheSameType(t *testing.T) {
 
 func TestNumbersAreShownAsJavaShowsThem(t *testing.T) {
 	for want, d := range map[string]float64{
-		"0.5": 0.5, "2.0": 2, "0.001": 0.001, "1.0E-4": 0.0001, "1.0E7": 1e7, "9999999.0": 9999999,
-		"1.2345678E7": 12345678,
-		"-0.0":        math.Copysign(0, -1), "NaN": math.NaN(), "-Infinity": math.Inf(-1), "Infinity": math.Inf(1),
+		"0.5":                    0.5,
+		"2.0":                    2,
+		"0.001":                  0.001,
+		"1.0E-4":                 0.0001,
+		"1.0E7":                  1e7,
+		"9999999.0":              9999999,
+		"1.2345678E7":            12345678,
+		"-0.0":                   math.Copysign(0, -1),
+		"NaN":                    math.NaN(),
+		"-Infinity":              math.Inf(-1),
+		"Infinity":               math.Inf(1),
 		"1.7976931348623157E308": math.MaxFloat64,
 	} {
 		if got := formatDouble(d); got != want {

@@ -9,8 +9,8 @@ var topicKeys = sortedKeys([]Key{
 	{"compression.gzip.level", integer, new("-1"), gzipLevel, Supported, "Level of gzip."},
 	{"compression.lz4.level", integer, new("9"), between(1, 17), Supported, "Level of lz4."},
 	{
-		"compression.type", text, new("producer"), oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip",
-			"producer"), Supported,
+		"compression.type", text, new("producer"), oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
+		Supported,
 		"How the log is compressed; producer keeps what the producer chose.",
 	},
 	{"compression.zstd.level", integer, new("3"), between(-131072, 22), Supported, "Level of zstd."},
@@ -76,8 +76,8 @@ var topicKeys = sortedKeys([]Key{
 	{"min.compaction.lag.ms", long, new("0"), atLeast(0), Supported, "Minimum age of records that are compacted."},
 	{"min.insync.replicas", integer, new("1"), atLeast(1), Supported,
 		"Minimum number of in-sync replicas for writes with acks=all."},
-	{"preallocate", boolean, new("false"),
-		nil, 0, "Whether the disk space of a segment is allocated when it is created."},
+	{"preallocate", boolean, new("false"), nil, 0,
+		"Whether the disk space of a segment is allocated when it is created."},
 	{
 		"remote.copy.lag.bytes", long, new("-1"), atLeast(-1), 0,
 		"Bytes that a segment must lie back before it is copied; -1 for none.",

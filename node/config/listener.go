@@ -79,8 +79,8 @@ func hasListener(all []Listener, name string) bool {
 func checkPorts(all []Listener) error {
 	for i, a := range all {
 		for _, b := range all[:i] {
-			if a.Port == b.Port && a.Port != 0 &&
-				!((ipv4Form.MatchString(a.Host) && isIPv6(b)) || (isIPv6(a) && ipv4Form.MatchString(b.Host))) {
+			canShare := (ipv4Form.MatchString(a.Host) && isIPv6(b)) || (isIPv6(a) && ipv4Form.MatchString(b.Host))
+			if a.Port == b.Port && a.Port != 0 && !canShare {
 				return fmt.Errorf("listeners %s and %s have the same port %d", b.Name, a.Name, a.Port)
 			}
 		}

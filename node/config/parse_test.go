@@ -16,11 +16,13 @@ func TestPropertiesAreReadAsJavaReadsThem(t *testing.T) {
 		"nothing":     {"", nil},
 		"blank lines": {" \n\t\n\f\n", nil},
 		"comments":    {"# a=b\n  ! c=d\n#e=f\\\ng=h", []Setting{{"g", "h", 4}}},
-		"equals, colon or blank": {"a=1\nb:2\nc 3\nd\t4",
-			[]Setting{{"a", "1", 1}, {"b", "2", 2}, {"c", "3", 3}, {"d", "4", 4}}},
+		"equals, colon or blank": {
+			"a=1\nb:2\nc 3\nd\t4", []Setting{{"a", "1", 1}, {"b", "2", 2}, {"c", "3", 3}, {"d", "4", 4}},
+		},
 		"blanks around": {"  a \t=\f 1 2 ", []Setting{{"a", "1 2 ", 1}}},
-		"one separator only": {"a==b\nc::d\ne = =f",
-			[]Setting{{"a", "=b", 1}, {"c", ":d", 2}, {"e", "=f", 3}}},
+		"one separator only": {
+			"a==b\nc::d\ne = =f", []Setting{{"a", "=b", 1}, {"c", ":d", 2}, {"e", "=f", 3}},
+		},
 		"no value":                          {"a\nb=", []Setting{{"a", "", 1}, {"b", "", 2}}},
 		"no key":                            {"=a", []Setting{{"", "a", 1}}},
 		"escaped separators":                {`a\ b\=c\:d = x\=y`, []Setting{{"a b=c:d", "x=y", 1}}},
@@ -32,8 +34,9 @@ func TestPropertiesAreReadAsJavaReadsThem(t *testing.T) {
 		"not continued after two":           {"a=b\\\\\nc=d", []Setting{{"a", `b\`, 1}, {"c", "d", 2}}},
 		"continued at the end":              {"a=b\\", []Setting{{"a", "b", 1}}},
 		"continued by nothing":              {"a=b\\\n\nc=d", []Setting{{"a", "b", 1}, {"c", "d", 3}}},
-		"ends of lines": {"a=1\rb=2\r\nc=3",
-			[]Setting{{"a", "1", 1}, {"b", "2", 2}, {"c", "3", 3}}},
+		"ends of lines": {
+			"a=1\rb=2\r\nc=3", []Setting{{"a", "1", 1}, {"b", "2", 2}, {"c", "3", 3}},
+		},
 		"a comment after a lone backslash": {"\\\n#a=b\nc=d", []Setting{{"c", "d", 3}}},
 		"lone backslash":                   {"\\\na=b", []Setting{{"a", "b", 1}}},
 	} {

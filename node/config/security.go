@@ -30,9 +30,8 @@ func (b *Broker) IsSecured() bool {
 // isSecurityKey reports whether a key is read through Security, and so can be set for one listener.
 func isSecurityKey(name string) bool {
 	return strings.HasPrefix(name, "ssl.") || strings.HasPrefix(name, "sasl.") ||
-		slices.Contains([]string{
-			"connections.max.reauth.ms", "connection.failed.authentication.delay.ms", "principal.builder.class",
-		}, name)
+		name == "connections.max.reauth.ms" || name == "connection.failed.authentication.delay.ms" ||
+		name == "principal.builder.class"
 }
 
 // Security has the TLS and SASL settings of a listener or a client. The first of these is effective:

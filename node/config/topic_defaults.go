@@ -46,8 +46,9 @@ var topicDefaults = map[string][]brokerDefault{
 	"remote.copy.lag.bytes":           {{"log.remote.copy.lag.bytes", 1}},
 	"remote.copy.lag.ms":              {{"log.remote.copy.lag.ms", 1}},
 	"retention.bytes":                 {{"log.retention.bytes", 1}},
-	"retention.ms": {{"log.retention.ms", 1}, {"log.retention.minutes", minute},
-		{"log.retention.hours", hour}},
+	"retention.ms": {
+		{"log.retention.ms", 1}, {"log.retention.minutes", minute}, {"log.retention.hours", hour},
+	},
 	"segment.bytes":                  {{"log.segment.bytes", 1}},
 	"segment.index.bytes":            {{"log.index.size.max.bytes", 1}},
 	"segment.jitter.ms":              {{"log.roll.jitter.ms", 1}, {"log.roll.jitter.hours", hour}},

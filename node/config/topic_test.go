@@ -11,13 +11,25 @@ import (
 
 func TestATopicHasKafkasDefaultsButForTheSync(t *testing.T) {
 	want := Topic{
-		MaxMessageBytes: 1048588, MaxDecompressedBytes: math.MaxInt32 - 8, CompressionType: record.Producer,
-		Levels: record.Levels{Gzip: -1, LZ4: 9, Zstd: 3}, TimestampBeforeMaxMs: math.MaxInt64,
-		TimestampAfterMaxMs: 3600000,
-		Delete:              true, MinInsyncReplicas: 1, SegmentBytes: 1 << 30, SegmentMs: 604800000,
-		SegmentIndexBytes:  10 << 20,
-		IndexIntervalBytes: 4096, RetentionMs: 604800000, RetentionBytes: -1, FlushMessages: 1, FlushMs: math.MaxInt64,
-		FileDeleteDelayMs: 60000, DeleteRetentionMs: 86400000, MaxCompactionLagMs: math.MaxInt64,
+		MaxMessageBytes:        1048588,
+		MaxDecompressedBytes:   math.MaxInt32 - 8,
+		CompressionType:        record.Producer,
+		Levels:                 record.Levels{Gzip: -1, LZ4: 9, Zstd: 3},
+		TimestampBeforeMaxMs:   math.MaxInt64,
+		TimestampAfterMaxMs:    3600000,
+		Delete:                 true,
+		MinInsyncReplicas:      1,
+		SegmentBytes:           1 << 30,
+		SegmentMs:              604800000,
+		SegmentIndexBytes:      10 << 20,
+		IndexIntervalBytes:     4096,
+		RetentionMs:            604800000,
+		RetentionBytes:         -1,
+		FlushMessages:          1,
+		FlushMs:                math.MaxInt64,
+		FileDeleteDelayMs:      60000,
+		DeleteRetentionMs:      86400000,
+		MaxCompactionLagMs:     math.MaxInt64,
 		MinCleanableDirtyRatio: 0.5,
 	}
 	if diff := cmp.Diff(want, new(Broker).Topic(nil)); diff != "" {
@@ -32,13 +44,15 @@ func TestATopicTakesTheStrongestOfAllPlaces(t *testing.T) {
 	for name, c := range map[string]struct{ got, want int64 }{
 		"nothing given": {retention(new(Broker), nil), 168 * hour},
 		"hours":         {retention(b, nil), 3 * hour},
-		"minutes": {retention(mustLoad(t, "log.retention.hours=3\nlog.retention.minutes=5"), nil),
-			5 * minute},
+		"minutes": {
+			retention(mustLoad(t, "log.retention.hours=3\nlog.retention.minutes=5"), nil), 5 * minute,
+		},
 		"for ever":    {retention(mustLoad(t, "log.retention.minutes=-7"), nil), -1},
 		"all brokers": {retention(b.WithDynamic(ms("20"), nil), nil), 20},
 		"this broker": {retention(b.WithDynamic(ms("20"), ms("10")), nil), 10},
-		"the topic": {retention(b.WithDynamic(ms("20"), ms("10")), map[string]string{"retention.ms": "1"}),
-			1},
+		"the topic": {
+			retention(b.WithDynamic(ms("20"), ms("10")), map[string]string{"retention.ms": "1"}), 1,
+		},
 		"an unreadable topic": {retention(b, map[string]string{"retention.ms": "soon"}), 3 * hour},
 	} {
 		if c.got != c.want {
@@ -49,11 +63,16 @@ func TestATopicTakesTheStrongestOfAllPlaces(t *testing.T) {
 
 func TestATopicsOverridesAreTyped(t *testing.T) {
 	got := new(Broker).Topic(map[string]string{
-		"cleanup.policy": " compact ", "compression.type": "zstd", "compression.zstd.level": "7",
-		"segment.bytes":          "+1048576",
-		"message.timestamp.type": "LogAppendTime", "unclean.leader.election.enable": "TRUE",
-		"internal.segment.bytes": "100",
-		"min.insync.replicas":    "2", "preallocate": "true", "no.such": "x",
+		"cleanup.policy":                 " compact ",
+		"compression.type":               "zstd",
+		"compression.zstd.level":         "7",
+		"segment.bytes":                  "+1048576",
+		"message.timestamp.type":         "LogAppendTime",
+		"unclean.leader.election.enable": "TRUE",
+		"internal.segment.bytes":         "100",
+		"min.insync.replicas":            "2",
+		"preallocate":                    "true",
+		"no.such":                        "x",
 	})
 	if !got.Compact || got.Delete || got.CompressionType != "zstd" || got.Levels.Zstd != 7 || got.SegmentBytes != 100 {
 		t.Errorf("%+v", got)

@@ -23,7 +23,7 @@ import (
 //	! reason                    why Odradek responds differently
 //	<o NONE                     Odradek's response
 //	> describe broker 1 names   all keys, or only these
-//	  name = value | ...        Kafka's response, if it has changed; - marks keys that were removed
+//	  name = value | ...        Kafka's response, if it has changed; - precedes keys that were removed
 type transcript struct {
 	t      *testing.T
 	broker *Broker

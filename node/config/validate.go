@@ -64,8 +64,8 @@ func (b *Broker) ValidateGroup(configs map[string]string) error {
 				name, b.intValue(maxKey), maxKey)
 		}
 	}
-	if name, set := configs["streams.assignor.name"]; set &&
-		!slices.Contains(b.listValue("group.streams.assignors"), name) {
+	name, set := configs["streams.assignor.name"]
+	if set && !slices.Contains(b.listValue("group.streams.assignors"), name) {
 		return invalid(kerr.InvalidConfig, "streams.assignor.name: unknown assignor %q", name)
 	}
 	for _, kind := range []string{"consumer", "share", "streams"} {

@@ -46,8 +46,8 @@ func parseConsumerKey(key []byte) (group, name string, err error) {
 	d := newDecoder(key)
 	kind := d.Int16()
 	group = d.String()
-	if kind == keyMemberMetadata || kind == keyTargetAssignment || kind == keyCurrentAssignment ||
-		kind == keyResolvedRegex {
+	switch kind {
+	case keyMemberMetadata, keyTargetAssignment, keyCurrentAssignment, keyResolvedRegex:
 		name = d.String()
 	}
 	return group, name, d.err()

@@ -56,8 +56,7 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 		says := drawMemberMetadata(t)
 		next := currentAssignment{
 			rapid.Int32().Draw(t, "epoch"), rapid.Int32().Draw(t, "epoch"),
-			memberState(rapid.Int8Range(0, 3).Draw(t, "phase")),
-			drawAssignedPartitions(t), drawAssignedPartitions(t),
+			memberState(rapid.Int8Range(0, 3).Draw(t, "phase")), drawAssignedPartitions(t), drawAssignedPartitions(t),
 		}
 		match := resolvedRegex{
 			sortedUnique(rapid.SliceOf(rapid.String()).Draw(t, "topics")), rapid.Int64().Draw(t, "at"),

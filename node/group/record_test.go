@@ -48,8 +48,8 @@ func TestRecordsAreBytesOfKafka(t *testing.T) {
 		{"an offset with an expiry", "000100016700017400000003",
 			"0001000000000000000500016d0000018bcfe568000000018bcfe6eea0", old.record("g", topicPartition{"t", 3})},
 		{"a classic group", "0002000167",
-			"00030008636f6e73756d657200000001000572616e6765000469642d310000018bcfe5680000000001000469642d31000169000163000a2f" +
-				"3132372e302e302e3100004e20000027100000000101000000020203", g.record()},
+			"00030008636f6e73756d657200000001000572616e6765000469642d310000018bcfe5680000000001000469642d31" +
+				"000169000163000a2f3132372e302e302e3100004e20000027100000000101000000020203", g.record()},
 	} {
 		if k, v := hex.EncodeToString(one.is.Key), hex.EncodeToString(one.is.Value); k != one.key || v != one.value {
 			t.Errorf("%s is\n%s %s, and in Kafka\n%s %s", one.name, k, v, one.key, one.value)

@@ -81,7 +81,7 @@ func (c *conn) checkSession(frame []byte) (pass bool, err error) {
 		err = errRefused
 	}
 	if result.Unordered {
-		// without a size: the machine has not counted it
+		// The reply has no size: the machine has not counted it.
 		c.send(queuedReply{parts: []env.Part{{Bytes: result.Response}}})
 	} else if result.Response != nil {
 		c.mailbox.put(env.SASLStep{Conn: c.id, Response: result.Response, Principal: c.session.Principal()})

@@ -41,11 +41,16 @@ var testCA = testpki.NewCA("ca")
 // secureSettings are for a node and for a client.
 func secureSettings(protocol string, id testpki.Identity) map[string]string {
 	values := map[string]string{
-		"listeners": "A://127.0.0.1:0", "inter.broker.listener.name": "A", "listener.security.protocol.map": "A:" +
-			protocol, "security.protocol": protocol,
-		"ssl.truststore.certificates": testCA.CertificatePEM(), "ssl.principal.mapping.rules": "RULE:CN=([a-z]+)/$1/",
-		"sasl.enabled.mechanisms": "PLAIN", "sasl.mechanism.inter.broker.protocol": "PLAIN", "sasl.mechanism": "PLAIN",
-		"sasl.jaas.config": "PlainLoginModule required username=bob password=b user_bob=b;",
+		"listeners":                            "A://127.0.0.1:0",
+		"inter.broker.listener.name":           "A",
+		"listener.security.protocol.map":       "A:" + protocol,
+		"security.protocol":                    protocol,
+		"ssl.truststore.certificates":          testCA.CertificatePEM(),
+		"ssl.principal.mapping.rules":          "RULE:CN=([a-z]+)/$1/",
+		"sasl.enabled.mechanisms":              "PLAIN",
+		"sasl.mechanism.inter.broker.protocol": "PLAIN",
+		"sasl.mechanism":                       "PLAIN",
+		"sasl.jaas.config":                     "PlainLoginModule required username=bob password=b user_bob=b;",
 	}
 	if id.Key != nil {
 		values["ssl.keystore.key"], values["ssl.keystore.certificate.chain"] = id.KeyPEM(), id.CertificatePEM()

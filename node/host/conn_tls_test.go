@@ -22,8 +22,8 @@ func (s *scriptedSocket) Write(p []byte) (int, error) { return len(p), nil }
 
 // No fixed input completes a handshake, or keeps the slot that other handshakes need.
 func FuzzTLSHandshake(f *testing.F) {
-	server := newSecurity(f,
-		"SSL", config.Setting{Key: "ssl.client.auth", Value: "required"}).Listeners["A"].TLS.Server()
+	clientAuth := config.Setting{Key: "ssl.client.auth", Value: "required"}
+	server := newSecurity(f, "SSL", clientAuth).Listeners["A"].TLS.Server()
 	for _, version := range []uint16{tls.VersionTLS12, tls.VersionTLS13} {
 		sent := clientHandshake(f, server, version)
 		f.Add(sent, false)

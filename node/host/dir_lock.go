@@ -24,11 +24,9 @@ func LockDirs(dirs []string) (release func() error, err error) {
 	}
 	for i, dir := range dirs {
 		if other := sameDir(dir, dirs[:i]); other != "" {
-			return nil, errors.Join(
-				fmt.Errorf("log directories %s and %s are the same directory: remove one of them from log.dirs",
-					other, dir),
-				release(),
-			)
+			err := fmt.Errorf("log directories %s and %s are the same directory: remove one of them from log.dirs",
+				other, dir)
+			return nil, errors.Join(err, release())
 		}
 		f, err := lockDir(dir)
 		if err != nil {
@@ -52,10 +50,8 @@ func lockDir(dir string) (*os.File, error) {
 	}
 	err = unix.FcntlFlock(f.Fd(), unix.F_SETLK, &unix.Flock_t{Type: unix.F_WRLCK})
 	if errors.Is(err, unix.EACCES) || errors.Is(err, unix.EAGAIN) {
-		return nil, errors.Join(
-			fmt.Errorf("log directory %s is in use by another process, which has locked %s", dir, f.Name()),
-			f.Close(),
-		)
+		err = fmt.Errorf("log directory %s is in use by another process, which has locked %s", dir, f.Name())
+		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil // some file systems do not support locks
 }

@@ -73,8 +73,8 @@ func drawName(t *rapid.T) string { return fmt.Sprint("d/", rapid.IntRange(1, 5).
 
 func (p *cacheComparison) open(t *rapid.T) {
 	name := drawName(t)
-	flags := rapid.SampledFrom([]int{env.Existing, env.Create, env.Create | env.Exclusive, env.ReadOnly}).Draw(t,
-		"flags")
+	allFlags := []int{env.Existing, env.Create, env.Create | env.Exclusive, env.ReadOnly}
+	flags := rapid.SampledFrom(allFlags).Draw(t, "flags")
 	f, size, err := p.cached.Open(name, flags)
 	g, want, wantErr := p.plain.Open(name, flags)
 	if size != want || !errors.Is(err, wantErr) {

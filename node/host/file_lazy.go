@@ -61,8 +61,9 @@ func (f *lazyFile) bufferWrite(data []byte, off int64) bool {
 		return false
 	}
 	defer f.mu.Unlock()
-	if !f.delayed || off+int64(len(data)) > f.reservedEnd || f.buffered+len(data) > lazyBufferBytes ||
-		(f.buffered > 0 && off != f.bufferStart+int64(f.buffered)) {
+	fits := off+int64(len(data)) <= f.reservedEnd && f.buffered+len(data) <= lazyBufferBytes
+	isContiguous := f.buffered == 0 || off == f.bufferStart+int64(f.buffered)
+	if !f.delayed || !fits || !isContiguous {
 		return false
 	}
 	if f.buffered == 0 {

@@ -45,8 +45,10 @@ func (f *osFile) Close() error {
 
 // releaseGradually shortens and closes a removed file. Errors do not matter: it cannot be read any more.
 func releaseGradually(f *os.File, size int64) {
-	for size -= size % releaseBytes; size > 0 && releases.finishing.Load() == 0 &&
-		f.Truncate(size) == nil; size -= releaseBytes {
+	for size -= size % releaseBytes; size > 0; size -= releaseBytes {
+		if releases.finishing.Load() != 0 || f.Truncate(size) != nil {
+			break
+		}
 		time.Sleep(releasePause)
 	}
 	_ = f.Close()

@@ -28,7 +28,8 @@ func (r *rareLog) printf(level env.Level, format string, args ...any) {
 	due := !now.Before(r.next)
 	if due {
 		r.next, r.left = now.Add(rareLogInterval), r.burst
-	} else if due = r.left > 0; due {
+	} else if r.left > 0 {
+		due = true
 		r.left--
 	}
 	r.mu.Unlock()

@@ -73,9 +73,8 @@ func (w *stallWatch) check() {
 	if now != 0 && now == w.last {
 		w.unchanged++
 		if w.unchanged == stallChecks {
-			w.host.cfg.Log(env.Error,
-				"machine "+w.label()+" has not finished a step for "+w.host.cfg.StallTimeout.String()+
-					"; if other brokers are available, they take over. Its stack:")
+			w.host.cfg.Log(env.Error, "machine "+w.label()+" has not finished a step for "+
+				w.host.cfg.StallTimeout.String()+"; if other brokers are available, they take over. Its stack:")
 			for line := range strings.SplitSeq(w.stack(), "\n") {
 				w.host.cfg.Log(env.Error, line)
 			}

@@ -70,14 +70,15 @@ func (c *Controller) DeleteACLs(req *kmsg.DeleteACLsRequest) (records []Record, 
 		found, err := c.findDeletedACLs(access.Filter(f), &left)
 		err.fill(&r.ErrorCode, &r.ErrorMessage)
 		for _, e := range found {
-			r.MatchingACLs = append(r.MatchingACLs,
-				kmsg.DeleteACLsResponseResultMatchingACL{ResourceType: e.Type,
-					ResourceName:        e.Name,
-					ResourcePatternType: e.Pattern,
-					Principal:           e.Principal,
-					Host:                e.Host,
-					Operation:           e.Operation,
-					PermissionType:      e.Permission})
+			r.MatchingACLs = append(r.MatchingACLs, kmsg.DeleteACLsResponseResultMatchingACL{
+				ResourceType:        e.Type,
+				ResourceName:        e.Name,
+				ResourcePatternType: e.Pattern,
+				Principal:           e.Principal,
+				Host:                e.Host,
+				Operation:           e.Operation,
+				PermissionType:      e.Permission,
+			})
 			if !deleted[e.ID] {
 				deleted[e.ID] = true
 				records = append(records, &RemoveAccessControlEntryRecord{e.ID})

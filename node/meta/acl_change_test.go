@@ -33,10 +33,12 @@ func TestARequestForTooManyACLsChangesNone(t *testing.T) {
 	if err := createACLs(c, maxACLsPerRequest+1); err != kerr.PolicyViolation || c.image.acls.Len() > 0 {
 		t.Fatalf("%d were created: %v", c.image.acls.Len(), err)
 	}
-	all := &kmsg.DeleteACLsRequest{Filters: []kmsg.DeleteACLsRequestFilter{{ResourceType: kmsg.ACLResourceTypeAny,
+	all := &kmsg.DeleteACLsRequest{Filters: []kmsg.DeleteACLsRequestFilter{{
+		ResourceType:        kmsg.ACLResourceTypeAny,
 		ResourcePatternType: kmsg.ACLResourcePatternTypeAny,
 		Operation:           kmsg.ACLOperationAny,
-		PermissionType:      kmsg.ACLPermissionTypeAny}}}
+		PermissionType:      kmsg.ACLPermissionTypeAny,
+	}}}
 	for more, want := range []int{maxACLsPerRequest, 0} {
 		err := createACLs(c, maxACLsPerRequest+more)
 		records, resp := c.DeleteACLs(all)

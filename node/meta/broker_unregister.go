@@ -12,8 +12,8 @@ func (c *Controller) UnregisterBroker(req *kmsg.UnregisterBrokerRequest) ([]Reco
 	resp := req.ResponseKind().(*kmsg.UnregisterBrokerResponse)
 	b := c.image.Broker(req.BrokerID)
 	if b == nil {
-		errorf(kerr.BrokerIDNotRegistered, "broker %d is not registered",
-			req.BrokerID).fill(&resp.ErrorCode, &resp.ErrorMessage)
+		err := errorf(kerr.BrokerIDNotRegistered, "broker %d is not registered", req.BrokerID)
+		err.fill(&resp.ErrorCode, &resp.ErrorMessage)
 		return nil, resp
 	}
 	resp.ErrorMessage = new(string) // Kafka's is not null

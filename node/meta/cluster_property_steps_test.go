@@ -369,8 +369,8 @@ func (m *clusterModel) reassign() {
 	want := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
 	want.Partition = p.Index
 	if !m.oneIn(3, "take back") {
-		want.Replicas = rapid.Permutation([]int32{1, 2, 3, 4, 5}).Draw(m.t, "target")[:rapid.IntRange(1,
-			4).Draw(m.t, "size")]
+		brokers := rapid.Permutation([]int32{1, 2, 3, 4, 5}).Draw(m.t, "target")
+		want.Replicas = brokers[:rapid.IntRange(1, 4).Draw(m.t, "size")]
 	}
 	topic := kmsg.NewAlterPartitionAssignmentsRequestTopic()
 	topic.Topic, topic.Partitions = t.Name, append(topic.Partitions, want)

@@ -120,12 +120,19 @@ func drawRecord(t *rapid.T) Record {
 		return &TopicRecord{word("name"), drawUUID(t)}
 	case 3:
 		return &PartitionRecord{
-			PartitionID: id("partition"), TopicID: drawUUID(t), Replicas: nilIfEmpty(drawIDs(t)),
-			ISR:      nilIfEmpty(drawIDs(t)),
-			Removing: nilIfEmpty(drawIDs(t)), Adding: nilIfEmpty(drawIDs(t)), Leader: id("leader"),
+			PartitionID:         id("partition"),
+			TopicID:             drawUUID(t),
+			Replicas:            nilIfEmpty(drawIDs(t)),
+			ISR:                 nilIfEmpty(drawIDs(t)),
+			Removing:            nilIfEmpty(drawIDs(t)),
+			Adding:              nilIfEmpty(drawIDs(t)),
+			Leader:              id("leader"),
 			LeaderRecoveryState: tiny("state"),
-			LeaderEpoch:         id("leader epoch"), PartitionEpoch: id("epoch"), Directories: nilIfEmpty(drawUUIDs(t)),
-			ELR: drawIDs(t), LastKnownELR: drawIDs(t),
+			LeaderEpoch:         id("leader epoch"),
+			PartitionEpoch:      id("epoch"),
+			Directories:         nilIfEmpty(drawUUIDs(t)),
+			ELR:                 drawIDs(t),
+			LastKnownELR:        drawIDs(t),
 		}
 	case 4:
 		return &ConfigRecord{
@@ -133,10 +140,17 @@ func drawRecord(t *rapid.T) Record {
 		}
 	case 5:
 		return &PartitionChangeRecord{
-			PartitionID: id("partition"), TopicID: drawUUID(t), ISR: drawIDs(t), Leader: id("leader"),
-			Replicas: drawIDs(t),
-			Removing: drawIDs(t), Adding: drawIDs(t), LeaderRecoveryState: tiny("state"), ELR: drawIDs(t),
-			LastKnownELR: drawIDs(t), Directories: drawUUIDs(t),
+			PartitionID:         id("partition"),
+			TopicID:             drawUUID(t),
+			ISR:                 drawIDs(t),
+			Leader:              id("leader"),
+			Replicas:            drawIDs(t),
+			Removing:            drawIDs(t),
+			Adding:              drawIDs(t),
+			LeaderRecoveryState: tiny("state"),
+			ELR:                 drawIDs(t),
+			LastKnownELR:        drawIDs(t),
+			Directories:         drawUUIDs(t),
 		}
 	case 6:
 		return &RemoveTopicRecord{drawUUID(t)}

@@ -11,14 +11,22 @@ import (
 
 // commands are the commands of golden scripts.
 var commands = map[string]func(*goldenCluster, arguments) []Record{
-	"register": (*goldenCluster).doRegister, "beat": (*goldenCluster).doHeartbeat,
-	"pass": (*goldenCluster).doAdvanceTime, "expire": (*goldenCluster).doExpire,
-	"topic": (*goldenCluster).doTopic, "alter": (*goldenCluster).doAlter, "elect": (*goldenCluster).doElect,
-	"reassign": (*goldenCluster).doReassign,
-	"list":     (*goldenCluster).doList, "lost": (*goldenCluster).doReplicaLost,
-	"unregister": (*goldenCluster).doUnregister, "config": (*goldenCluster).doConfig,
-	"feature": (*goldenCluster).doFeature, "balance": (*goldenCluster).doBalance,
-	"take-over": (*goldenCluster).doReplaceController, "assign": (*goldenCluster).doAssign,
+	"register":   (*goldenCluster).doRegister,
+	"beat":       (*goldenCluster).doHeartbeat,
+	"pass":       (*goldenCluster).doAdvanceTime,
+	"expire":     (*goldenCluster).doExpire,
+	"topic":      (*goldenCluster).doTopic,
+	"alter":      (*goldenCluster).doAlter,
+	"elect":      (*goldenCluster).doElect,
+	"reassign":   (*goldenCluster).doReassign,
+	"list":       (*goldenCluster).doList,
+	"lost":       (*goldenCluster).doReplicaLost,
+	"unregister": (*goldenCluster).doUnregister,
+	"config":     (*goldenCluster).doConfig,
+	"feature":    (*goldenCluster).doFeature,
+	"balance":    (*goldenCluster).doBalance,
+	"take-over":  (*goldenCluster).doReplaceController,
+	"assign":     (*goldenCluster).doAssign,
 }
 
 // testDir returns the id of the n-th directory of a broker.
@@ -271,8 +279,8 @@ func (s *goldenCluster) doAssign(a arguments) []Record {
 	part.Partition, topic.TopicID, dir.ID = p.Index, t.ID, testDir(a.brokerID(0), int64(a.brokerID(2)))
 	topic.Partitions = append(topic.Partitions, part)
 	dir.Topics = append(dir.Topics, topic)
-	req.BrokerID, req.BrokerEpoch, req.Directories =
-		a.brokerID(0), s.image.Broker(a.brokerID(0)).Epoch, append(req.Directories, dir)
+	req.BrokerID, req.BrokerEpoch = a.brokerID(0), s.image.Broker(a.brokerID(0)).Epoch
+	req.Directories = append(req.Directories, dir)
 	records, resp := s.c.AssignReplicasToDirs(req)
 	s.setResponse(resp.ErrorCode)
 	if resp.ErrorCode == 0 {

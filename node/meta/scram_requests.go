@@ -67,9 +67,8 @@ func checkCredentialKey(user string, mechanism int8) *responseError {
 
 func (c *Controller) deleteCredential(user string, mechanism int8) credentialChange {
 	err := checkCredentialKey(user, mechanism)
-	if err == nil && !slices.ContainsFunc(c.image.credentials[user], func(c env.Credential) bool {
-		return c.Mechanism == mechanism
-	}) {
+	hasMechanism := func(c env.Credential) bool { return c.Mechanism == mechanism }
+	if err == nil && !slices.ContainsFunc(c.image.credentials[user], hasMechanism) {
 		err = errorf(kerr.ResourceNotFound, "the user has no credential for this mechanism")
 	}
 	return credentialChange{&RemoveCredentialRecord{user, mechanism}, err}

@@ -44,8 +44,8 @@ func CheckTopicName(name string) error {
 
 // isTopicNameByte reports whether topic names may contain the character.
 func isTopicNameByte(c byte) bool {
-	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') || c == '.' ||
-		c == '_' || c == '-'
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') ||
+		c == '.' || c == '_' || c == '-'
 }
 
 // collisionKey returns a key that is the same for names that collide, because metrics

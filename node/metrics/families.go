@@ -123,8 +123,8 @@ var (
 	GroupLag = define(Gauge, "kafka_consumergroup_lag",
 		"Offsets from the committed one to the high watermark.", "consumergroup", "topic", "partition")
 	GroupLagSeconds = define(Gauge, "kafka_consumergroup_lag_seconds",
-		"Age of the first batch at or after the committed offset; 0 if there is none.", "consumergroup", "topic",
-		"partition")
+		"Age of the first batch at or after the committed offset; 0 if there is none.",
+		"consumergroup", "topic", "partition")
 	GroupMembers = define(Gauge, "kafka_consumergroup_members",
 		"Members of the group.", "consumergroup")
 	UnknownLags = define(Gauge, "odradek_consumergroup_unknown_lags",

@@ -9,7 +9,7 @@ import (
 
 // respond handles a response, and returns where the log ends after it.
 func (f *follower) respond(r partition.Response) (end int64, err error) {
-	err = f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out)
+	err = f.handle(f.nextFetch(), r)
 	f.sync()
 	return f.p.Log().End(), err
 }

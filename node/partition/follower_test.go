@@ -54,6 +54,11 @@ func (f *follower) nextFetch() partition.Fetch {
 	return x
 }
 
+// handle passes the response to a fetch to the follower.
+func (f *follower) handle(x partition.Fetch, r partition.Response) error {
+	return f.p.Follower().HandleResponse(f.now, x, r, f.out)
+}
+
 // batch returns a batch of two records with an offset and leader epoch.
 func batch(t *testing.T, offset int64, epoch int32) record.Batch {
 	b := newBatch(t, -1).Batch
@@ -68,7 +73,7 @@ func (f *follower) receive(high int64, batches ...record.Batch) {
 	for _, b := range batches {
 		r.Records = append(r.Records, b...)
 	}
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+	if err := f.handle(f.nextFetch(), r); err != nil {
 		f.t.Fatal(err)
 	}
 	f.sync()
@@ -77,7 +82,7 @@ func (f *follower) receive(high int64, batches ...record.Batch) {
 func TestFollowersFetchAgainAfterTheirSync(t *testing.T) {
 	f := newFollower(t)
 	r := partition.Response{HighWatermark: 2, Records: batch(t, 0, 5)}
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+	if err := f.handle(f.nextFetch(), r); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
@@ -103,8 +108,8 @@ func TestAFollowerKeepsCommittedRecordsThatItsLeaderLacks(t *testing.T) {
 func endAfterShorterLeader(t *testing.T) int64 {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 1), batch(t, 2, 1))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
-		partition.Response{HighWatermark: 2, Diverged: true, Epoch: 1, End: 2}, f.out); err != nil {
+	diverged := partition.Response{HighWatermark: 2, Diverged: true, Epoch: 1, End: 2}
+	if err := f.handle(f.nextFetch(), diverged); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
@@ -125,7 +130,7 @@ func TestAFollowerTruncatesItsLogWhereItDivergesFromTheLeaders(t *testing.T) {
 		{0, 0, 0, -1},
 	} {
 		r := partition.Response{HighWatermark: 6, Diverged: true, Epoch: c.epoch, End: c.end}
-		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+		if err := f.handle(f.nextFetch(), r); err != nil {
 			t.Fatal(err)
 		}
 		f.runDisk()
@@ -139,19 +144,18 @@ func TestAResponseToAnEarlierFetchIsDropped(t *testing.T) {
 	f := newFollower(t)
 	before := f.nextFetch()
 	f.setLeader(2, 6) // the same leader
-	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{HighWatermark: 2,
-		Records: batch(t, 0, 5)}, f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 0 {
+	err := f.handle(before, partition.Response{HighWatermark: 2, Records: batch(t, 0, 5)})
+	if err != partition.ErrStaleResponse || f.p.Log().End() != 0 {
 		t.Fatal(err)
 	}
 	f.receive(0, batch(t, 0, 5), batch(t, 2, 6))
 	before = f.nextFetch()
-	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 2},
-		f.out); err != nil {
+	if err := f.handle(before, partition.Response{Diverged: true, Epoch: 5, End: 2}); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
-	if err := f.p.Follower().HandleResponse(f.now, before, partition.Response{Diverged: true, Epoch: 5, End: 0},
-		f.out); err != partition.ErrStaleResponse || f.p.Log().End() != 2 {
+	err = f.handle(before, partition.Response{Diverged: true, Epoch: 5, End: 0})
+	if err != partition.ErrStaleResponse || f.p.Log().End() != 2 {
 		t.Fatal(err, f.p.Log().End())
 	}
 }
@@ -168,7 +172,7 @@ func TestOnlySoundRecordsAreTaken(t *testing.T) {
 	} {
 		f := newFollower(t)
 		r := partition.Response{HighWatermark: 9, Records: slices.Concat(batch(t, 0, 5), b)}
-		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err == nil || f.p.Log().End() != 2 {
+		if err := f.handle(f.nextFetch(), r); err == nil || f.p.Log().End() != 2 {
 			t.Errorf("%s: %v, the end is %d", name, err, f.p.Log().End())
 		}
 	}
@@ -186,8 +190,8 @@ func TestAPieceOfABatchIsLeftForTheNextFetch(t *testing.T) {
 func TestAFollowerBelowTheLeadersStartBeginsThere(t *testing.T) {
 	f := newFollower(t)
 	f.receive(2, batch(t, 0, 5))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
-		partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
+	outOfRange := partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}
+	if err := f.handle(f.nextFetch(), outOfRange); err != nil {
 		t.Fatal(err)
 	}
 	f.runDisk()
@@ -208,7 +212,7 @@ func TestAFollowerThatHasDeletedAllRecordsTakesABatchAcrossItsEnd(t *testing.T) 
 	f.receive(2, batch(t, 0, 4))
 	overlapping := partition.Response{HighWatermark: 3, LogStart: 2, Records: batch(t, 1, 5)}
 	for _, r := range []partition.Response{{HighWatermark: 2, LogStart: 2}, overlapping, overlapping} {
-		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), r, f.out); err != nil {
+		if err := f.handle(f.nextFetch(), r); err != nil {
 			t.Fatal(err)
 		}
 		f.runDisk()
@@ -222,8 +226,8 @@ func TestAHighWatermarkStaysWithinALogThatAFullDiskTook(t *testing.T) {
 	for steps, going := 0, true; going; steps++ {
 		f := newFollower(t)
 		f.receive(2, batch(t, 0, 5))
-		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
-			partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}, f.out); err != nil {
+		outOfRange := partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 7, End: 20}
+		if err := f.handle(f.nextFetch(), outOfRange); err != nil {
 			t.Fatal(err)
 		}
 		for range steps {
@@ -248,8 +252,8 @@ func TestCommittedRecordsAreDeletedOnlyAfterAnUncleanElection(t *testing.T) {
 			s.UncleanEpoch, end, broken = s.LeaderEpoch+1, 2, 1
 			f.p.Apply(f.now, s, f.out)
 		}
-		if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
-			partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 0, End: 2}, f.out); err != nil {
+		outOfRange := partition.Response{Err: kerr.OffsetOutOfRange, LogStart: 0, End: 2}
+		if err := f.handle(f.nextFetch(), outOfRange); err != nil {
 			t.Fatal(err)
 		}
 		logged := slices.ContainsFunc(f.out.Effects, func(e env.Effect) bool {
@@ -269,7 +273,7 @@ func TestCommittedRecordsAreDeletedOnlyAfterAnUncleanElection(t *testing.T) {
 func TestFollowersDeleteWithTheLeader(t *testing.T) {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
-	err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out)
+	err := f.handle(f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -283,8 +287,8 @@ func TestFollowersDeleteWithTheLeader(t *testing.T) {
 func TestFollowersDeleteOnlyDurableRecords(t *testing.T) {
 	f := newFollower(t)
 	records := slices.Concat(batch(t, 0, 5), batch(t, 2, 5))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(),
-		partition.Response{HighWatermark: 4, LogStart: 3, Records: records}, f.out); err != nil {
+	r := partition.Response{HighWatermark: 4, LogStart: 3, Records: records}
+	if err := f.handle(f.nextFetch(), r); err != nil {
 		t.Fatal(err)
 	}
 	f.sync()
@@ -299,7 +303,7 @@ func TestDeletionIsRepeatedAfterAFullDisk(t *testing.T) {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
 	f.disk.SetFull(true)
-	err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3}, f.out)
+	err := f.handle(f.nextFetch(), partition.Response{HighWatermark: 4, LogStart: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -325,10 +329,11 @@ func TestLostReplicasWaitUntilTheyLeaveISRAndELR(t *testing.T) {
 	}
 	f.p.Apply(f.now, s, f.out)
 	f.open(&config)
-	for _, left := range []func(){func() {}, func() {
-		s.Leader = 2
-		s.ISR = []int32{2, 1}
-	}, func() { s.ISR, s.ELR = []int32{2}, []int32{1} }} {
+	for _, left := range []func(){
+		func() {},
+		func() { s.Leader, s.ISR = 2, []int32{2, 1} },
+		func() { s.ISR, s.ELR = []int32{2}, []int32{1} },
+	} {
 		left()
 		f.p.Apply(f.now, s, f.out)
 		_, fetches := f.p.Follower().NextFetch()

@@ -52,10 +52,7 @@ func TestAnIdleFollowerIsNotifiedOfEveryChange(t *testing.T) {
 		},
 		"another leader epoch": func(l *leader) { l.apply(func(s *partition.State) { s.LeaderEpoch++ }) },
 		"another leader": func(l *leader) {
-			l.apply(func(s *partition.State) {
-				s.Leader = 2
-				s.LeaderEpoch = 6
-			})
+			l.apply(func(s *partition.State) { s.Leader, s.LeaderEpoch = 2, 6 })
 		},
 		"it left the ISR": func(l *leader) { l.apply(func(s *partition.State) { s.ISR = []int32{1} }) },
 		"the end":         func(l *leader) { l.p.Close(errNoResponse) },
@@ -97,15 +94,13 @@ func TestAFollowerOutsideTheISRIsNotifiedPeriodically(t *testing.T) {
 // were cut off since, and others were committed in their place.
 func TestALogThatWasLongerWhenItWasClosedIsNotTakenForCommitted(t *testing.T) {
 	f := newFollower(t)
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{Records: batch(t, 0, 5)},
-		f.out); err != nil {
+	if err := f.handle(f.nextFetch(), partition.Response{Records: batch(t, 0, 5)}); err != nil {
 		t.Fatal(err)
 	}
 	f.sync()
 	copy, config := f.p.Log(), storage.DefaultConfig()
 	f.p.AttachClosed(storage.NewIdleLog(manifest.IdleLog{End: 10, Epochs: &epochs.Cache{}}, &config))
-	if err := f.p.Follower().HandleResponse(f.now, f.nextFetch(), partition.Response{HighWatermark: 10},
-		f.out); err != nil {
+	if err := f.handle(f.nextFetch(), partition.Response{HighWatermark: 10}); err != nil {
 		t.Fatal(err)
 	}
 	f.p.Attach(f.now, copy)

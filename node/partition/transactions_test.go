@@ -134,8 +134,12 @@ func TestOnlyTheMarkerOfTheOpenTransactionEndsIt(t *testing.T) {
 	for _, x := range []struct {
 		epoch int16
 		want  error
-	}{{1, kerr.InvalidProducerEpoch}, {2, nil}, {2, nil}, {1, kerr.InvalidProducerEpoch}} {
-		// late, expected, repeated, late
+	}{
+		{1, kerr.InvalidProducerEpoch}, // late
+		{2, nil},                       // expected
+		{2, nil},                       // repeated
+		{1, kerr.InvalidProducerEpoch}, // late
+	} {
 		if err := w.p.CheckMarker(endOfTransaction(x.epoch)); err != x.want {
 			t.Errorf("marker of epoch %d: %v, want %v", x.epoch, err, x.want)
 		}

@@ -88,7 +88,8 @@ func testCheckpoint(t testing.TB) *checkpoint {
 }
 
 func TestTermAndVoteSurviveTheirFile(t *testing.T) {
-	const firstRelease = `{"leaderId":-1,"leaderEpoch":7,"votedId":2,"votedDirectoryId":"AgAAAAAAAAAAAAAAAAAAAA","data_version":1,"commitIndex":9,"outdated":5`
+	const firstRelease = `{"leaderId":-1,"leaderEpoch":7,"votedId":2,"votedDirectoryId":"AgAAAAAAAAAAAAAAAAAAAA",` +
+		`"data_version":1,"commitIndex":9,"outdated":5`
 	state := voterState{7, two.raftID(), 9, 5}
 	if p, err := parseState([]byte(firstRelease + "}")); err != nil || p.voterState != state {
 		t.Fatalf("%+v (%v)", p, err)

@@ -68,9 +68,12 @@ func TestInvalidBatchesHaveKafkasErrorCodes(t *testing.T) {
 		{name: "a tiny length", b: changeBytes(good, setBytes(8, 0, 0, 0, 13)), code: kerr.CorruptMessage},
 		{name: "less than a header", b: changeBytes(good, setBytes(8, 0, 0, 0, 20))[:32], code: kerr.CorruptMessage},
 		{name: "a chosen base offset", b: changeBytes(good, setBytes(7, 1)), code: kerr.InvalidRecord},
-		{name: "too large", b: good, edit: func(r *record.Rules) {
-			r.MaxMessageBytes = len(good) - 1
-		}, code: kerr.MessageTooLarge},
+		{
+			name: "too large",
+			b:    good,
+			edit: func(r *record.Rules) { r.MaxMessageBytes = len(good) - 1 },
+			code: kerr.MessageTooLarge,
+		},
 		{name: "a wrong CRC", b: append(bytes.Clone(good[:len(good)-1]), 1), code: kerr.CorruptMessage},
 		{name: "codec 5", b: changeBytes(good, setBytes(22, 5)), code: kerr.UnsupportedCompressionType},
 		{name: "no records", b: changeBytes(good, setBytes(57, 0, 0, 0, 0)), code: kerr.InvalidRecord},
@@ -79,14 +82,16 @@ func TestInvalidBatchesHaveKafkasErrorCodes(t *testing.T) {
 			b:    changeBytes(good, setBytes(57, 0xff, 0xff, 0xff, 0xff)),
 			code: kerr.InvalidRecord,
 		},
-		{name: "count too small", b: changeBytes(good, func(b []byte) {
-			b[60] = 2
-			b[26] = 1
-		}), code: kerr.InvalidRecord},
-		{name: "count too large", b: changeBytes(good, func(b []byte) {
-			b[60] = 4
-			b[26] = 3
-		}), code: kerr.InvalidRecord},
+		{
+			name: "count too small",
+			b:    changeBytes(good, func(b []byte) { b[60], b[26] = 2, 1 }),
+			code: kerr.InvalidRecord,
+		},
+		{
+			name: "count too large",
+			b:    changeBytes(good, func(b []byte) { b[60], b[26] = 4, 3 }),
+			code: kerr.InvalidRecord,
+		},
 		{name: "a wrong last delta", b: changeBytes(good, setBytes(26, 9)), code: kerr.InvalidRecord},
 		{name: "a repeated offset delta", b: changeBytes(good, setBytes(61+4, 2)), code: kerr.InvalidRecord},
 		{
@@ -105,22 +110,27 @@ func TestInvalidBatchesHaveKafkasErrorCodes(t *testing.T) {
 			b:    buildBatch(t, 1, func(b *record.Builder) { b.Transactional = true }),
 			code: kerr.InvalidRecord,
 		},
-		{name: "too old", b: good, edit: func(r *record.Rules) {
-			r.Now = now + 11
-			r.BeforeMaxMs = 10
-		}, code: kerr.InvalidTimestamp},
-		{name: "too early", b: good, edit: func(r *record.Rules) {
-			r.Now = now - 11
-			r.AfterMaxMs = 10
-		}, code: kerr.InvalidTimestamp},
+		{
+			name: "too old",
+			b:    good,
+			edit: func(r *record.Rules) { r.Now, r.BeforeMaxMs = now+11, 10 },
+			code: kerr.InvalidTimestamp,
+		},
+		{
+			name: "too early",
+			b:    good,
+			edit: func(r *record.Rules) { r.Now, r.AfterMaxMs = now-11, 10 },
+			code: kerr.InvalidTimestamp,
+		},
 		{name: "append time from a client", b: changeBytes(good, setBytes(22, 8)), code: kerr.InvalidTimestamp},
 		{name: "zstd in an old request", b: buildBatch(t, 1, withCodec(record.Zstd)),
 			edit: func(r *record.Rules) { r.NoZstd = true }, code: kerr.UnsupportedCompressionType},
 		{name: "not really gzip", b: changeBytes(good, setBytes(22, 1)), code: kerr.InvalidRecord},
-		{name: "gzip with a wrong count", b: changeBytes(gz, func(b []byte) {
-			b[60] = 2
-			b[26] = 1
-		}), code: kerr.InvalidRecord},
+		{
+			name: "gzip with a wrong count",
+			b:    changeBytes(gz, func(b []byte) { b[60], b[26] = 2, 1 }),
+			code: kerr.InvalidRecord,
+		},
 		{name: "gzip cut short", b: changeBytes(gz, func(b []byte) { clear(b[len(b)-12:]) }), code: kerr.InvalidRecord},
 		{
 			name: "too large when recompressed",

@@ -27,7 +27,7 @@ func (c *Coordinator) errorCode(id string, err *kerr.Error, version, fenced int1
 // the response waits until the record is committed. A coordinator that was replaced, and does not know it
 // yet, may have an old state: it cannot commit the record, and the client looks for the new coordinator.
 func (c *Coordinator) confirm(id string, err *kerr.Error) {
-	// kerr does not call the latter retriable
+	// kerr does not call ConcurrentTransactions retriable.
 	if err == nil || err.Retriable || err == kerr.ConcurrentTransactions || id == "" {
 		return
 	}

@@ -147,7 +147,8 @@ func (h *harness) writeMarker(i int, code int16) {
 	resp.Markers = []kmsg.WriteTxnMarkersResponseMarker{
 		{ProducerID: req.Markers[0].ProducerID, Topics: []kmsg.WriteTxnMarkersResponseMarkerTopic{{
 			Topic:      req.Markers[0].Topics[0].Topic,
-			Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{{ErrorCode: code}}}}},
+			Partitions: []kmsg.WriteTxnMarkersResponseMarkerTopicPartition{{ErrorCode: code}},
+		}}},
 	}
 	h.step(func(now env.Time, out *coordinator.Outcome) {
 		h.c.HandleMessageResult(now, &coordinator.MessageResult{Message: m, Response: resp}, out)

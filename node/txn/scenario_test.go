@@ -96,8 +96,8 @@ func TestEndTxnOfClientsWithNewEpochs(t *testing.T) {
 		{"Empty", false, retry, kerr.ProducerFenced, false}, {"Empty", false, current, nil, true},
 		{"Empty", true, retry, kerr.ProducerFenced, false}, {"Empty", true, current, kerr.InvalidTxnState, false},
 		{"CompleteAbort", false, retry, nil, false}, {"CompleteAbort", false, current, nil, true},
-		{"CompleteAbort", true, retry, kerr.InvalidTxnState, false}, {"CompleteAbort", true, current,
-			kerr.InvalidTxnState, false},
+		{"CompleteAbort", true, retry, kerr.InvalidTxnState, false},
+		{"CompleteAbort", true, current, kerr.InvalidTxnState, false},
 		{"CompleteCommit", false, retry, kerr.InvalidTxnState, false}, {"CompleteCommit", false, current, nil, true},
 		{"CompleteCommit", true, retry, nil, false}, {"CompleteCommit", true, current, kerr.InvalidTxnState, false},
 	} {
@@ -275,14 +275,16 @@ func TestTheNextTransactionWaitsForTheMarkers(t *testing.T) {
 		t.Fatal("it does not wait")
 	}
 	h.writeMarkers()
-	if resp := h.responses[h.lastToken].(*kmsg.AddPartitionsToTxnResponse); resp.Transactions[0].Topics[0].Partitions[0].ErrorCode != 0 {
+	resp := h.responses[h.lastToken].(*kmsg.AddPartitionsToTxnResponse)
+	if resp.Transactions[0].Topics[0].Partitions[0].ErrorCode != 0 {
 		t.Errorf("%+v", resp)
 	}
 	p = h.end("a", p, true, 5).Producer
 	h.add("a", p, false, "x", 1)
 	token := h.lastToken
 	h.advanceClock(h.config.RetryFor)
-	if resp := h.responses[token].(*kmsg.AddPartitionsToTxnResponse); resp.Transactions[0].Topics[0].Partitions[0].ErrorCode != kerr.ConcurrentTransactions.Code {
+	resp = h.responses[token].(*kmsg.AddPartitionsToTxnResponse)
+	if resp.Transactions[0].Topics[0].Partitions[0].ErrorCode != kerr.ConcurrentTransactions.Code {
 		t.Errorf("%+v", resp)
 	}
 }

@@ -49,8 +49,8 @@ type transaction struct {
 	producer   coordinator.Producer // epoch -1: it is new
 	previousID int64                // producer id before the last change; -1: none
 	nextID     int64                // producer id after this transaction, if the epochs are exhausted; -1: the same
-	// epoch with which the client requested the current one; -1: none. Not in the log
-	requestedEpoch int16
+
+	requestedEpoch int16 // epoch with which the client requested the current one; -1: none. Not in the log
 
 	timeout       int32 // ms
 	clientVersion int16 // transaction.version of the client

@@ -33,10 +33,9 @@ type API struct {
 	deniesSilently bool                      // a denial has no error message, as in Kafka
 	errorFormat    errorFormat               // how the response carries an error
 	coordinatorKey func(kmsg.Request) string // returns the coordinator key of a request; nil: none, or several
-	// how to split a request with several coordinator keys; nil: there are none
-	split      *CoordinatorSplit
-	limitItems func(kmsg.Request) error // see repeats.go; nil: the response to an item is small
-	messages   *messageFields           // where the response has error messages; set by init
+	split          *CoordinatorSplit         // for a request with several coordinator keys; nil: there are none
+	limitItems     func(kmsg.Request) error  // see repeats.go; nil: the response to an item is small
+	messages       *messageFields            // where the response has error messages; set by init
 
 	ConsumerProtocol bool    // it needs the consumer protocol (KIP-848), which can be turned off
 	KeyType          KeyType // of its coordinator keys

@@ -15,8 +15,9 @@ var aclAPIs = []API{
 	{Key: kmsg.CreateACLs, Min: 1, Max: 3, Listener: OnBoth, Destination: Controller,
 		access: rules(onCluster(opAlter)),
 		request: newSchema(2,
-			structs[kmsg.CreateACLsRequestCreation](i8, text(ACLResource), i8, text(Principal),
-				text(Principal), i8, i8),
+			structs[kmsg.CreateACLsRequestCreation](
+				i8, text(ACLResource), i8, text(Principal), text(Principal), i8, i8,
+			),
 		),
 		errorFormat: customError(func(req *kmsg.CreateACLsRequest, resp *kmsg.CreateACLsResponse, code int16) {
 			resp.Results = mapItems(req.Creations,

@@ -56,21 +56,25 @@ var configAPIs = []API{
 		request: newSchema(1,
 			structs[kmsg.IncrementalAlterConfigsRequestResource](
 				i8, text(ConfigResource),
-				structs[kmsg.IncrementalAlterConfigsRequestResourceConfig](text(ConfigEntry),
-					i8, text(ConfigEntry).optional()),
+				structs[kmsg.IncrementalAlterConfigsRequestResourceConfig](
+					text(ConfigEntry), i8, text(ConfigEntry).optional(),
+				),
 			),
 			i8,
 		),
-		errorFormat: customError(
-			func(req *kmsg.IncrementalAlterConfigsRequest, resp *kmsg.IncrementalAlterConfigsResponse, code int16) {
-				resp.Resources = mapItems(req.Resources,
-					func(
-						q kmsg.IncrementalAlterConfigsRequestResource, r *kmsg.IncrementalAlterConfigsResponseResource,
-					) {
-						r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
-					})
-			}, func(r *kmsg.IncrementalAlterConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
+		errorFormat: customError(setIncrementalAlterConfigsError,
+			func(r *kmsg.IncrementalAlterConfigsResponse) int16 { return firstOrZero(r.Resources).ErrorCode }),
 	},
+}
+
+// setIncrementalAlterConfigsError sets an error for each resource of the request.
+func setIncrementalAlterConfigsError(
+	req *kmsg.IncrementalAlterConfigsRequest, resp *kmsg.IncrementalAlterConfigsResponse, code int16,
+) {
+	resp.Resources = mapItems(req.Resources,
+		func(q kmsg.IncrementalAlterConfigsRequestResource, r *kmsg.IncrementalAlterConfigsResponseResource) {
+			r.ResourceType, r.ResourceName, r.ErrorCode = q.ResourceType, q.ResourceName, code
+		})
 }
 
 var describeConfigsAccess = rules(eachItem("DESCRIBE_CONFIGS on each TOPIC or GROUP, for other resources on CLUSTER",

@@ -50,12 +50,7 @@ var metadataAPIs = []API{
 			return cmp.Or(r.ErrorCode, firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode)
 		}),
 	},
-	{
-		Key:           kmsg.AlterPartitionAssignments,
-		Min:           0,
-		Max:           1,
-		Listener:      OnBoth,
-		Destination:   Controller,
+	{Key: kmsg.AlterPartitionAssignments, Min: 0, Max: 1, Listener: OnBoth, Destination: Controller,
 		checksTimeout: true,
 		access:        rules(onCluster(opAlter)),
 		request: newSchema(0,
@@ -164,15 +159,13 @@ func setReassignmentsError(
 	req *kmsg.AlterPartitionAssignmentsRequest, resp *kmsg.AlterPartitionAssignmentsResponse, code int16,
 ) {
 	resp.ErrorCode = code
+	setPartition := func(
+		p kmsg.AlterPartitionAssignmentsRequestTopicPartition, r *kmsg.AlterPartitionAssignmentsResponseTopicPartition,
+	) {
+		r.Partition, r.ErrorCode = p.Partition, code
+	}
 	resp.Topics = mapItems(req.Topics,
 		func(t kmsg.AlterPartitionAssignmentsRequestTopic, r *kmsg.AlterPartitionAssignmentsResponseTopic) {
-			r.Topic = t.Topic
-			r.Partitions = mapItems(t.Partitions,
-				func(
-					p kmsg.AlterPartitionAssignmentsRequestTopicPartition,
-					r *kmsg.AlterPartitionAssignmentsResponseTopicPartition,
-				) {
-					r.Partition, r.ErrorCode = p.Partition, code
-				})
+			r.Topic, r.Partitions = t.Topic, mapItems(t.Partitions, setPartition)
 		})
 }

@@ -67,42 +67,27 @@ var brokerAPIs = []API{
 }
 
 var peerAPIs = []API{
-	{
-		Key:         Raft,
-		Listener:    OnController,
-		Destination: AnyBroker,
-		request:     raftSchema,
-		access:      rules(onCluster(opClusterAction)),
+	{Key: Raft, Listener: OnController, Destination: AnyBroker,
+		request: raftSchema,
+		access:  rules(onCluster(opClusterAction)),
 	},
-	{
-		Key:         MetadataPull,
-		Listener:    OnController,
-		Destination: AnyBroker,
+	{Key: MetadataPull, Listener: OnController, Destination: AnyBroker,
 		request:     metadataPullSchema,
 		access:      rules(onCluster(opClusterAction)),
 		errorFormat: topLevelError(func(r *MetadataPullResponse) *int16 { return &r.ErrorCode }),
 	},
-	{
-		Key:         ReplicaLost,
-		Listener:    OnController,
-		Destination: Controller,
+	{Key: ReplicaLost, Listener: OnController, Destination: Controller,
 		request:     replicaLostSchema,
 		access:      rules(onCluster(opClusterAction)),
 		errorFormat: topLevelError(func(r *ReplicaLostResponse) *int16 { return &r.ErrorCode }),
 	},
-	{
-		Key:         ConsumerLag,
-		Listener:    OnBroker,
-		Destination: PartitionLeader,
+	{Key: ConsumerLag, Listener: OnBroker, Destination: PartitionLeader,
 		request:     consumerLagSchema,
 		access:      rules(onCluster(opClusterAction)),
 		errorFormat: topLevelError(func(r *ConsumerLagResponse) *int16 { return &r.ErrorCode }),
 	},
-	{
-		Key:         Forwarded,
-		Listener:    OnController,
-		Destination: Controller,
-		request:     forwardedSchema,
-		access:      rules(onCluster(opClusterAction)),
+	{Key: Forwarded, Listener: OnController, Destination: Controller,
+		request: forwardedSchema,
+		access:  rules(onCluster(opClusterAction)),
 	},
 }

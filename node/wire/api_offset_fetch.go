@@ -25,8 +25,9 @@ var offsetFetchAPIs = []API{
 			structs[kmsg.OffsetFetchRequestTopic](topicName, values[int32](i32)).to(7).nullableFrom(2),
 			structs[kmsg.OffsetFetchRequestGroup](
 				groupID, memberID.optional().from(9), i32.from(9),
-				structs[kmsg.OffsetFetchRequestGroupTopic](topicName.to(9), topicID.from(10),
-					values[int32](i32)).nullableFrom(8),
+				structs[kmsg.OffsetFetchRequestGroupTopic](
+					topicName.to(9), topicID.from(10), values[int32](i32),
+				).nullableFrom(8),
 			).from(8),
 			i8.from(7),
 		),

@@ -89,15 +89,13 @@ var offsetForLeaderEpochAccess = rules(onEach(opDescribe, topicResource,
 
 // setLeaderEpochError sets an error for each partition of the request.
 func setLeaderEpochError(req *kmsg.OffsetForLeaderEpochRequest, resp *kmsg.OffsetForLeaderEpochResponse, code int16) {
+	setPartition := func(
+		p kmsg.OffsetForLeaderEpochRequestTopicPartition, r *kmsg.OffsetForLeaderEpochResponseTopicPartition,
+	) {
+		r.Partition, r.ErrorCode, r.LeaderEpoch, r.EndOffset = p.Partition, code, -1, -1
+	}
 	resp.Topics = mapItems(req.Topics,
 		func(t kmsg.OffsetForLeaderEpochRequestTopic, r *kmsg.OffsetForLeaderEpochResponseTopic) {
-			r.Topic = t.Topic
-			r.Partitions = mapItems(t.Partitions,
-				func(
-					p kmsg.OffsetForLeaderEpochRequestTopicPartition,
-					r *kmsg.OffsetForLeaderEpochResponseTopicPartition,
-				) {
-					r.Partition, r.ErrorCode, r.LeaderEpoch, r.EndOffset = p.Partition, code, -1, -1
-				})
+			r.Topic, r.Partitions = t.Topic, mapItems(t.Partitions, setPartition)
 		})
 }

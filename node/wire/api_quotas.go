@@ -23,19 +23,19 @@ var quotaAPIs = []API{
 			),
 			i8,
 		),
-		errorFormat: customError(
-			func(req *kmsg.AlterClientQuotasRequest, resp *kmsg.AlterClientQuotasResponse, code int16) {
-				resp.Entries = mapItems(req.Entries,
-					func(q kmsg.AlterClientQuotasRequestEntry, r *kmsg.AlterClientQuotasResponseEntry) {
-						r.ErrorCode = code
-						r.Entity = mapItems(q.Entity,
-							func(
-								q kmsg.AlterClientQuotasRequestEntryEntity,
-								r *kmsg.AlterClientQuotasResponseEntryEntity,
-							) {
-								r.Type, r.Name = q.Type, q.Name
-							})
-					})
-			}, func(r *kmsg.AlterClientQuotasResponse) int16 { return firstOrZero(r.Entries).ErrorCode }),
+		errorFormat: customError(setAlterQuotasError,
+			func(r *kmsg.AlterClientQuotasResponse) int16 { return firstOrZero(r.Entries).ErrorCode }),
 	},
+}
+
+// setAlterQuotasError sets an error for each entry of the request.
+func setAlterQuotasError(req *kmsg.AlterClientQuotasRequest, resp *kmsg.AlterClientQuotasResponse, code int16) {
+	resp.Entries = mapItems(req.Entries,
+		func(q kmsg.AlterClientQuotasRequestEntry, r *kmsg.AlterClientQuotasResponseEntry) {
+			r.ErrorCode = code
+			r.Entity = mapItems(q.Entity,
+				func(q kmsg.AlterClientQuotasRequestEntryEntity, r *kmsg.AlterClientQuotasResponseEntryEntity) {
+					r.Type, r.Name = q.Type, q.Name
+				})
+		})
 }

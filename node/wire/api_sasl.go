@@ -25,31 +25,31 @@ var saslAPIs = []API{
 		access:         rules(onCluster(opDescribe)),
 		request: newSchema(0,
 			structs[kmsg.DescribeUserSCRAMCredentialsRequestUser](text(Principal)).nullableFrom(0)),
-		errorFormat: customError(
-			func(
-				req *kmsg.DescribeUserSCRAMCredentialsRequest,
-				resp *kmsg.DescribeUserSCRAMCredentialsResponse, code int16,
-			) {
-				resp.ErrorCode = code
-				resp.Results = mapItems(req.Users,
-					func(
-						_ kmsg.DescribeUserSCRAMCredentialsRequestUser,
-						r *kmsg.DescribeUserSCRAMCredentialsResponseResult,
-					) {
-						r.ErrorCode = code
-					})
-			}, func(r *kmsg.DescribeUserSCRAMCredentialsResponse) int16 { return r.ErrorCode }),
+		errorFormat: customError(setDescribeCredentialsError,
+			func(r *kmsg.DescribeUserSCRAMCredentialsResponse) int16 { return r.ErrorCode }),
 	},
 	{Key: kmsg.AlterUserSCRAMCredentials, Min: 0, Max: 0, Listener: OnBoth, Destination: Controller,
 		access: rules(onCluster(opAlter)),
 		request: newSchema(0,
 			structs[kmsg.AlterUserSCRAMCredentialsRequestDeletion](text(Principal), i8),
-			structs[kmsg.AlterUserSCRAMCredentialsRequestUpsertion](text(Principal), i8, i32, requiredBytes,
-				requiredBytes),
+			structs[kmsg.AlterUserSCRAMCredentialsRequestUpsertion](
+				text(Principal), i8, i32, requiredBytes, requiredBytes,
+			),
 		),
 		errorFormat: customError(setAlterCredentialsError,
 			func(r *kmsg.AlterUserSCRAMCredentialsResponse) int16 { return firstOrZero(r.Results).ErrorCode }),
 	},
+}
+
+// setDescribeCredentialsError sets the error in the response and for each user of the request.
+func setDescribeCredentialsError(
+	req *kmsg.DescribeUserSCRAMCredentialsRequest, resp *kmsg.DescribeUserSCRAMCredentialsResponse, code int16,
+) {
+	resp.ErrorCode = code
+	resp.Results = mapItems(req.Users,
+		func(_ kmsg.DescribeUserSCRAMCredentialsRequestUser, r *kmsg.DescribeUserSCRAMCredentialsResponseResult) {
+			r.ErrorCode = code
+		})
 }
 
 // setAlterCredentialsError sets the error once for each user.

@@ -111,20 +111,18 @@ func setAddPartitionsError(req *kmsg.AddPartitionsToTxnRequest, resp *kmsg.AddPa
 			})
 		return
 	}
+	setTopic := func(
+		t kmsg.AddPartitionsToTxnRequestTransactionTopic, r *kmsg.AddPartitionsToTxnResponseTransactionTopic,
+	) {
+		r.Topic = t.Topic
+		r.Partitions = mapItems(t.Partitions,
+			func(index int32, r *kmsg.AddPartitionsToTxnResponseTransactionTopicPartition) {
+				r.Partition, r.ErrorCode = index, code
+			})
+	}
 	resp.Transactions = mapItems(req.Transactions,
 		func(x kmsg.AddPartitionsToTxnRequestTransaction, r *kmsg.AddPartitionsToTxnResponseTransaction) {
-			r.TransactionalID = x.TransactionalID
-			r.Topics = mapItems(x.Topics,
-				func(
-					t kmsg.AddPartitionsToTxnRequestTransactionTopic,
-					r *kmsg.AddPartitionsToTxnResponseTransactionTopic,
-				) {
-					r.Topic = t.Topic
-					r.Partitions = mapItems(t.Partitions,
-						func(index int32, r *kmsg.AddPartitionsToTxnResponseTransactionTopicPartition) {
-							r.Partition, r.ErrorCode = index, code
-						})
-				})
+			r.TransactionalID, r.Topics = x.TransactionalID, mapItems(x.Topics, setTopic)
 		})
 }
 
@@ -141,16 +139,14 @@ var addOffsetsToTxnAccess = rules(
 
 // setMarkersError sets an error for each partition of each marker.
 func setMarkersError(req *kmsg.WriteTxnMarkersRequest, resp *kmsg.WriteTxnMarkersResponse, code int16) {
+	setTopic := func(t kmsg.WriteTxnMarkersRequestMarkerTopic, r *kmsg.WriteTxnMarkersResponseMarkerTopic) {
+		r.Topic = t.Topic
+		r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.WriteTxnMarkersResponseMarkerTopicPartition) {
+			r.Partition, r.ErrorCode = index, code
+		})
+	}
 	resp.Markers = mapItems(req.Markers,
 		func(m kmsg.WriteTxnMarkersRequestMarker, r *kmsg.WriteTxnMarkersResponseMarker) {
-			r.ProducerID = m.ProducerID
-			r.Topics = mapItems(m.Topics,
-				func(t kmsg.WriteTxnMarkersRequestMarkerTopic, r *kmsg.WriteTxnMarkersResponseMarkerTopic) {
-					r.Topic = t.Topic
-					r.Partitions = mapItems(t.Partitions,
-						func(index int32, r *kmsg.WriteTxnMarkersResponseMarkerTopicPartition) {
-							r.Partition, r.ErrorCode = index, code
-						})
-				})
+			r.ProducerID, r.Topics = m.ProducerID, mapItems(m.Topics, setTopic)
 		})
 }

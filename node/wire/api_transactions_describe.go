@@ -9,19 +9,9 @@ var describeTransactionAPIs = []API{
 		access:     describeProducersAccess,
 		limitItems: limitRepeatedProducers,
 		request:    newSchema(0, structs[kmsg.DescribeProducersRequestTopic](topicName, values[int32](i32))),
-		errorFormat: customError(
-			func(req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse, code int16) {
-				resp.Topics = mapItems(req.Topics,
-					func(t kmsg.DescribeProducersRequestTopic, r *kmsg.DescribeProducersResponseTopic) {
-						r.Topic = t.Topic
-						r.Partitions = mapItems(t.Partitions,
-							func(index int32, r *kmsg.DescribeProducersResponseTopicPartition) {
-								r.Partition, r.ErrorCode = index, code
-							})
-					})
-			}, func(r *kmsg.DescribeProducersResponse) int16 {
-				return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
-			}),
+		errorFormat: customError(setDescribeProducersError, func(r *kmsg.DescribeProducersResponse) int16 {
+			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
+		}),
 	},
 	{Key: kmsg.DescribeTransactions, Min: 0, Max: 0, Destination: Coordinator,
 		access:     describeTransactionsAccess,
@@ -43,8 +33,9 @@ var describeTransactionAPIs = []API{
 	// Lists the transactions of all coordinators on the broker that gets the request.
 	{Key: kmsg.ListTransactions, Min: 0, Max: 2, Destination: Coordinator,
 		access: listTransactionsAccess,
-		request: newSchema(0, values[string](text(Filter)), values[int64](i64), i64.from(1),
-			text(Filter).optional().from(2)),
+		request: newSchema(0,
+			values[string](text(Filter)), values[int64](i64), i64.from(1), text(Filter).optional().from(2),
+		),
 		errorFormat: topLevelError(func(r *kmsg.ListTransactionsResponse) *int16 { return &r.ErrorCode }),
 	},
 }
@@ -54,6 +45,17 @@ var describeProducersAccess = rules(onEach(opRead, topicResource,
 	func(t kmsg.DescribeProducersRequestTopic) string { return t.Topic },
 	func(r *kmsg.DescribeProducersResponse) *[]kmsg.DescribeProducersResponseTopic { return &r.Topics },
 ))
+
+// setDescribeProducersError sets an error for each partition of the request.
+func setDescribeProducersError(req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse, code int16) {
+	resp.Topics = mapItems(req.Topics,
+		func(t kmsg.DescribeProducersRequestTopic, r *kmsg.DescribeProducersResponseTopic) {
+			r.Topic = t.Topic
+			r.Partitions = mapItems(t.Partitions, func(index int32, r *kmsg.DescribeProducersResponseTopicPartition) {
+				r.Partition, r.ErrorCode = index, code
+			})
+		})
+}
 
 // limitRepeatedProducers removes excess repeats of partitions from a DescribeProducers request.
 func limitRepeatedProducers(req kmsg.Request) error {

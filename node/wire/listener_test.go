@@ -24,9 +24,9 @@ func TestBothListenersListByAscendingKey(t *testing.T) {
 func TestControllerListenerAdvertisesKafkasAPIs(t *testing.T) {
 	want := [][3]int16{
 		{17, 0, 1}, {18, 0, 5}, {19, 2, 7}, {20, 1, 6}, {29, 1, 3}, {30, 1, 3}, {31, 1, 3}, {32, 1, 4}, {33, 0, 2},
-		{36, 0, 2}, {37, 0, 3}, {43, 0, 2}, {44, 0, 1}, {45, 0, 1}, {46, 0, 0},
-		{49, 0, 1}, {50, 0, 0}, {51, 0, 0}, {55, 0, 2}, {56, 2, 3}, {57, 0, 2}, {60, 0, 2}, {62, 0, 4}, {63, 0, 2},
-		{64, 0, 0}, {67, 0, 0}, {73, 0, 0}, {80, 0, 1}, {81, 0, 0},
+		{36, 0, 2}, {37, 0, 3}, {43, 0, 2}, {44, 0, 1}, {45, 0, 1}, {46, 0, 0}, {49, 0, 1}, {50, 0, 0}, {51, 0, 0},
+		{55, 0, 2}, {56, 2, 3}, {57, 0, 2}, {60, 0, 2}, {62, 0, 4}, {63, 0, 2}, {64, 0, 0}, {67, 0, 0}, {73, 0, 0},
+		{80, 0, 1}, {81, 0, 0},
 	}
 	var have [][3]int16
 	for _, a := range ListedAPIs(OnController) {
@@ -64,8 +64,8 @@ func TestVersionsThatAControllerNoLongerTakesAreRefused(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	frame[3] = 0
-	if _, err := ParseControllerRequest(append([]byte{0x4e, 0x20, 0, 1}, frame[4:]...), DefaultLimits); !errors.Is(err,
-		ErrUnsupportedVersion) {
+	newer := append([]byte{0x4e, 0x20, 0, 1}, frame[4:]...)
+	if _, err := ParseControllerRequest(newer, DefaultLimits); !errors.Is(err, ErrUnsupportedVersion) {
 		t.Errorf("Raft v1: %v", err)
 	}
 }

@@ -26,7 +26,8 @@ type LagPosition struct {
 
 // ConsumerLagResponse has a result for each position, in their order, or an error.
 //
-//	error code int16 | count int32 | for each: error code int16 | high watermark int64 | offset int64 | timestamp int64
+//	error code int16 | count int32 |
+//	for each: error code int16 | high watermark int64 | offset int64 | timestamp int64
 type ConsumerLagResponse struct {
 	peerMessage
 	ErrorCode int16

@@ -135,8 +135,8 @@ func TestOnlyTheQuorumsFramesMayBeLargeAtAController(t *testing.T) {
 		limits FrameLimits
 		ok     bool
 	}{
-		{Raft, ControllerFrameLimits, true}, {MetadataPull, ControllerFrameLimits, false}, {Produce,
-			ControllerFrameLimits, false}, {Raft, DefaultFrameLimits, false},
+		{Raft, ControllerFrameLimits, true}, {MetadataPull, ControllerFrameLimits, false},
+		{Produce, ControllerFrameLimits, false}, {Raft, DefaultFrameLimits, false},
 	} {
 		err := NewSplitter(c.limits).Feed(frameOf(c.key, size), func([]byte) { one++ })
 		if (err == nil) != c.ok {
@@ -158,8 +158,7 @@ func FuzzPeerMessages(f *testing.F) {
 			ReadFrom([]byte) error
 		}{
 			new(RaftRequest), new(MetadataPullRequest), new(MetadataPullResponse), new(ReplicaLostRequest),
-			new(ReplicaLostResponse),
-			new(ConsumerLagRequest), new(ConsumerLagResponse),
+			new(ReplicaLostResponse), new(ConsumerLagRequest), new(ConsumerLagResponse),
 		} {
 			if m.ReadFrom(body) != nil {
 				continue

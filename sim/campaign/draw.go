@@ -155,9 +155,17 @@ func (k Params) DrawBasePlan(seed uint64) faults.Plan {
 	return faults.Draw(rng, faults.Budget{
 		Nodes: 1, Conns: 12, DiskOps: 3000, Horizon: k.Workload.Length, MaxDowntime: 300 * time.Millisecond,
 		Max: map[faults.Kind]int{
-			faults.PowerCut: 4, faults.Crash: 3, faults.Stop: 2, faults.EIOSync: 1, faults.EIOWrite: 1,
+			faults.PowerCut:  4,
+			faults.Crash:     3,
+			faults.Stop:      2,
+			faults.EIOSync:   1,
+			faults.EIOWrite:  1,
 			faults.EIORead:   1,
-			faults.FlipIndex: 80, faults.DiskFull: 3, faults.DiskSlow: 1, faults.Clock: 1, faults.Reset: 4,
+			faults.FlipIndex: 80,
+			faults.DiskFull:  3,
+			faults.DiskSlow:  1,
+			faults.Clock:     1,
+			faults.Reset:     4,
 		},
 	})
 }

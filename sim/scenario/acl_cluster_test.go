@@ -58,13 +58,15 @@ func topicCreation(names ...string) kmsg.Request {
 func aliceACL(permission kmsg.ACLPermissionType, prefix string) kmsg.Request {
 	return &kmsg.CreateACLsRequest{
 		Version: 3,
-		Creations: []kmsg.CreateACLsRequestCreation{{ResourceType: kmsg.ACLResourceTypeTopic,
+		Creations: []kmsg.CreateACLsRequestCreation{{
+			ResourceType:        kmsg.ACLResourceTypeTopic,
 			ResourceName:        prefix,
 			ResourcePatternType: kmsg.ACLResourcePatternTypePrefixed,
 			Principal:           alice.Principal,
 			Host:                alice.Host,
 			Operation:           kmsg.ACLOperationAll,
-			PermissionType:      permission}},
+			PermissionType:      permission,
+		}},
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 func TestScriptedClustersFindMutants(t *testing.T) {
 	for id, wrong := range map[string]func(*testing.T) string{
 		"F7": loadFromFailedDir, "F8": loadWithSlowDisk, "H8": startOnFullDisks, "H12": restartTwiceWithoutJournal,
-		"H13": restartBeforeRecreation,
-		"H15": retryDamagedBatch, "H19": restartWithOldJournal, "H21": createOverRestoredSegment,
-		"H23": crashAfterFailedFirstWrite, "H24": renameLogDir, "H10": recreateBeforeDeletion,
-		"H25": recreateBeforeDeletion, "A36": fetchDeletedTopic,
-		"H11": removeUnreadSegment, "H26": removeOpenSegments, "H28": removeIdlePartition,
+		"H13": restartBeforeRecreation, "H15": retryDamagedBatch, "H19": restartWithOldJournal,
+		"H21": createOverRestoredSegment, "H23": crashAfterFailedFirstWrite, "H24": renameLogDir,
+		"H10": recreateBeforeDeletion, "H25": recreateBeforeDeletion, "A36": fetchDeletedTopic,
+		"H11": removeUnreadSegment, "H26": removeOpenSegments,
+		"H28":  removeIdlePartition,
 		"E36":  repairAbortedTransaction,
 		"H27":  func(t *testing.T) string { return restoreTruncatedRecords(t, "before a checkpoint") },
 		"H41":  func(t *testing.T) string { return newDirCluster(t, 2).returnWithLastCopy("failed", "/data2") },

@@ -209,9 +209,8 @@ func damageBatch(d *world.Disk, path string, number int) {
 		number--
 	}
 	for _, op := range []env.Disk{
-		{Kind: env.Open, Path: path}, {Kind: env.Write, Off: int64(at - 1), Data: []byte{^data[at-1]}}, {
-			Kind: env.Sync,
-		}, {Kind: env.Close},
+		{Kind: env.Open, Path: path}, {Kind: env.Write, Off: int64(at - 1), Data: []byte{^data[at-1]}},
+		{Kind: env.Sync}, {Kind: env.Close},
 	} {
 		op.File = file
 		d.Do(&op)

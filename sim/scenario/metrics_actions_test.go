@@ -71,12 +71,25 @@ func topicActions(t metricTest) {
 	c := newRackCluster(t.T)
 	c.runFor(time.Minute + time.Second) // the records of the start are not recent any more
 	t.expect(c.w, func() { c.create([]int32{1, 2, 3}, []int32{2, 3, 1}) }, readings{
-		metrics.Topics: 1, metrics.Partitions: 2, metrics.TopicPartitions: 2, metrics.Replicas: 6, metrics.Leaders: 2,
-		metrics.PartitionReplicas: 6, metrics.AssignedReplicas: 6, metrics.InSyncReplicas: 6,
-		metrics.IsPreferredLeader: 2, metrics.ISRExpands: 0,
-		metrics.QuorumHighWatermark: up, metrics.QuorumLogEnd: up, metrics.QuorumAppendRate: up,
-		metrics.QuorumFetchRate: up, metrics.QuorumCommitLatency: differs,
-		metrics.QuorumSent: up, metrics.QuorumReceived: up, metrics.QuorumBytesIn: up, metrics.QuorumBytesOut: up,
+		metrics.Topics:              1,
+		metrics.Partitions:          2,
+		metrics.TopicPartitions:     2,
+		metrics.Replicas:            6,
+		metrics.Leaders:             2,
+		metrics.PartitionReplicas:   6,
+		metrics.AssignedReplicas:    6,
+		metrics.InSyncReplicas:      6,
+		metrics.IsPreferredLeader:   2,
+		metrics.ISRExpands:          0,
+		metrics.QuorumHighWatermark: up,
+		metrics.QuorumLogEnd:        up,
+		metrics.QuorumAppendRate:    up,
+		metrics.QuorumFetchRate:     up,
+		metrics.QuorumCommitLatency: differs,
+		metrics.QuorumSent:          up,
+		metrics.QuorumReceived:      up,
+		metrics.QuorumBytesIn:       up,
+		metrics.QuorumBytesOut:      up,
 	})
 	c.produce("value")
 	t.expect(c.w, func() {
@@ -91,9 +104,16 @@ func trafficActions(t metricTest) {
 	corrupt[len(corrupt)-1]++
 	size := float64(len(batch))
 	t.expect(c.w, func() { c.produceBatch(batch) }, readings{
-		metrics.Produces: 1, metrics.MessagesIn: 3, metrics.BytesIn: size, metrics.BytesOut: 0,
-		metrics.LogSize: 3 * size, metrics.CurrentOffset: 3, metrics.Requests: 1, metrics.TotalTimeCount: 1,
-		metrics.TotalTime: up, metrics.RemoteTime: up,
+		metrics.Produces:       1,
+		metrics.MessagesIn:     3,
+		metrics.BytesIn:        size,
+		metrics.BytesOut:       0,
+		metrics.LogSize:        3 * size,
+		metrics.CurrentOffset:  3,
+		metrics.Requests:       1,
+		metrics.TotalTimeCount: 1,
+		metrics.TotalTime:      up,
+		metrics.RemoteTime:     up,
 	})
 	// a duplicate counts, as in Kafka
 	t.expect(c.w, func() { c.produceBatch(batch) }, readings{metrics.MessagesIn: 3, metrics.CurrentOffset: 0})
@@ -134,10 +154,19 @@ func replicationActions(t metricTest) {
 	c.create([]int32{2, 1, 3})
 	c.setConfig(kmsg.ConfigResourceTypeTopic, "t", "min.insync.replicas", "2")
 	t.expect(c.w, c.thenWait(c.w.Nodes()[1].Kill), readings{
-		metrics.UnderReplicated: 1, metrics.IsUnderReplicated: 1, metrics.InSyncReplicas: -1, metrics.ISRShrinks: 1,
-		metrics.AtMinISR: 1, metrics.PartitionAtMinISR: 1, metrics.UnderMinISR: 0, metrics.IsPreferredLeader: -1,
+		metrics.UnderReplicated:      1,
+		metrics.IsUnderReplicated:    1,
+		metrics.InSyncReplicas:       -1,
+		metrics.ISRShrinks:           1,
+		metrics.AtMinISR:             1,
+		metrics.PartitionAtMinISR:    1,
+		metrics.UnderMinISR:          0,
+		metrics.IsPreferredLeader:    -1,
 		metrics.ImbalancedPartitions: 1,
-		metrics.ActiveBrokers:        -1, metrics.FencedBrokers: 1, metrics.BrokerInfo: -1, metrics.UncleanElections: 0,
+		metrics.ActiveBrokers:        -1,
+		metrics.FencedBrokers:        1,
+		metrics.BrokerInfo:           -1,
+		metrics.UncleanElections:     0,
 	})
 	t.expect(c.w, c.thenWait(func() { c.setConfig(kmsg.ConfigResourceTypeTopic, "t", "min.insync.replicas", "3") }),
 		readings{metrics.AtMinISR: -1, metrics.UnderMinISR: 1, metrics.PartitionUnderMinISR: 1})

@@ -22,9 +22,8 @@ func diskWithPartition(t *testing.T) *Disk {
 		d.tree.mkdir(parentDir(path))
 		id := env.FileID(i + 1)
 		for _, op := range []env.Disk{
-			{Kind: env.Open, Path: path, Flags: env.Create}, {Kind: env.Write, Data: []byte("content")}, {
-				Kind: env.Sync,
-			},
+			{Kind: env.Open, Path: path, Flags: env.Create}, {Kind: env.Write, Data: []byte("content")},
+			{Kind: env.Sync},
 		} {
 			op.File = id
 			if d.Do(&op).Err != nil {
@@ -59,10 +58,9 @@ func TestEachActionDamagesTheFileThatItsNumberMeans(t *testing.T) {
 		damage, path string
 		size         int
 	}{
-		{"delete segment 1", "/data/a-0/7.log", -1}, {"truncate segment 3", "/data/a-0/0.log", 3}, {"empty segment 4",
-			"/data/a-0/0.log", 0},
-		{"rename index 0", "/data/a-0/0.index.bak", 7}, {"restore segment 1 1s", "/data/a-0/7.log", 7},
-		{"delete segments 1", "/data/a-0/7.log", -1},
+		{"delete segment 1", "/data/a-0/7.log", -1}, {"truncate segment 3", "/data/a-0/0.log", 3},
+		{"empty segment 4", "/data/a-0/0.log", 0}, {"rename index 0", "/data/a-0/0.index.bak", 7},
+		{"restore segment 1 1s", "/data/a-0/7.log", 7}, {"delete segments 1", "/data/a-0/7.log", -1},
 		{"delete journal 5", "/data/odradek-journal-1", -1}, {"empty manifest 0", "/data/odradek-manifest", 0},
 		{"empty quorum-state 0", "/data/__cluster_metadata-0/quorum-state", 0},
 		{"restore partition 0 1s", "/data/a-0/0.log", 7}, {"delete log-dir 0", "/data/meta.properties", -1},

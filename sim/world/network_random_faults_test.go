@@ -21,9 +21,17 @@ func runUnderFaults(t testing.TB, seed uint64) (uint64, faults.Plan) {
 	w.RunFor(100 * time.Millisecond)
 	budget := faults.Budget{
 		Nodes: 3, Conns: 20, Horizon: 10 * time.Second, MaxDowntime: 3 * time.Second, Max: map[faults.Kind]int{
-			faults.PowerCut: 2, faults.Crash: 2, faults.Wipe: 1, faults.Pause: 3, faults.Drift: 2, faults.Clock: 2,
+			faults.PowerCut:  2,
+			faults.Crash:     2,
+			faults.Wipe:      1,
+			faults.Pause:     3,
+			faults.Drift:     2,
+			faults.Clock:     2,
 			faults.Reset:     5,
-			faults.Partition: 4, faults.Block: 4, faults.DelayLink: 4, faults.ClogLink: 4,
+			faults.Partition: 4,
+			faults.Block:     4,
+			faults.DelayLink: 4,
+			faults.ClogLink:  4,
 		},
 	}
 	plan := faults.Draw(rand.New(rand.NewPCG(seed, 0)), budget)

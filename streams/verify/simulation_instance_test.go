@@ -75,10 +75,14 @@ func (i *simInstance) session() error {
 		return err
 	}
 	w, err := core.NewWorker(core.Config{
-		Plan: i.plan, Client: c, Disk: i.disk, Host: memory.Host(func() time.Time {
-			return time.UnixMilli(i.world.WallClock())
-		}),
-		Context: c.Context, Log: slog.New(slog.DiscardHandler), ExactlyOnce: true, IdleTimeout: i.plan.IdleTimeout,
+		Plan:           i.plan,
+		Client:         c,
+		Disk:           i.disk,
+		Host:           memory.Host(func() time.Time { return time.UnixMilli(i.world.WallClock()) }),
+		Context:        c.Context,
+		Log:            slog.New(slog.DiscardHandler),
+		ExactlyOnce:    true,
+		IdleTimeout:    i.plan.IdleTimeout,
 		CommitInterval: 100*time.Millisecond + i.upTo(300*time.Millisecond),
 		CacheBytes:     1 << (9 + i.world.Rand.IntN(10)),
 	})

@@ -18,11 +18,22 @@ var (
 
 // versions are those of the simulated client. They use the transactions of KIP-890.
 var versions = map[kmsg.Key]int16{
-	kmsg.Produce: 12, kmsg.Fetch: 12, kmsg.ListOffsets: 7, kmsg.OffsetCommit: 8, kmsg.OffsetFetch: 8,
+	kmsg.Produce:         12,
+	kmsg.Fetch:           12,
+	kmsg.ListOffsets:     7,
+	kmsg.OffsetCommit:    8,
+	kmsg.OffsetFetch:     8,
 	kmsg.FindCoordinator: 3,
-	kmsg.JoinGroup:       7, kmsg.Heartbeat: 4, kmsg.LeaveGroup: 4, kmsg.SyncGroup: 4, kmsg.CreateTopics: 7,
-	kmsg.DeleteRecords:  2,
-	kmsg.InitProducerID: 4, kmsg.AddOffsetsToTxn: 3, kmsg.EndTxn: 5, kmsg.TxnOffsetCommit: 5,
+	kmsg.JoinGroup:       7,
+	kmsg.Heartbeat:       4,
+	kmsg.LeaveGroup:      4,
+	kmsg.SyncGroup:       4,
+	kmsg.CreateTopics:    7,
+	kmsg.DeleteRecords:   2,
+	kmsg.InitProducerID:  4,
+	kmsg.AddOffsetsToTxn: 3,
+	kmsg.EndTxn:          5,
+	kmsg.TxnOffsetCommit: 5,
 }
 
 // process is sequential code in a simulated world. It is a coroutine that events resume.

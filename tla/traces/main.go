@@ -65,10 +65,16 @@ func (o *options) run(ctx context.Context) error {
 	}
 	newSession := func() *session {
 		return &session{
-			o: o, check: traceChecker{tool: tool, specs: o.specs, steps: o.steps}, start: time.Now(),
-			first: first, last: last,
-			rng: rand.New(rand.NewPCG(first, last)), groups: map[traceGroup][]tracing.Trace{},
-			actions: map[string]int{}, variantsMade: map[kind]int{}, variantsAccepted: map[kind]int{},
+			o:                o,
+			check:            traceChecker{tool: tool, specs: o.specs, steps: o.steps},
+			start:            time.Now(),
+			first:            first,
+			last:             last,
+			rng:              rand.New(rand.NewPCG(first, last)),
+			groups:           map[traceGroup][]tracing.Trace{},
+			actions:          map[string]int{},
+			variantsMade:     map[kind]int{},
+			variantsAccepted: map[kind]int{},
 		}
 	}
 	if o.mutantTable == "all" {

@@ -23,8 +23,7 @@ func TestTheMostSpecificEntityDecides(t *testing.T) {
 	order := []struct{ entity, account Entity }{
 		{both, both}, {Entity{User: alice, ClientID: fallback}, both}, {user, user},
 		{Entity{User: fallback, ClientID: app}, both}, {Entity{User: fallback, ClientID: fallback}, both},
-		{Entity{User: fallback}, user},
-		{id, id}, {Entity{ClientID: fallback}, id},
+		{Entity{User: fallback}, user}, {id, id}, {Entity{ClientID: fallback}, id},
 	}
 	var l Limits
 	l.Set(both, Fetch, 99) // a quota of another kind hides none
@@ -50,8 +49,8 @@ func TestTheThrottleTimeOfABurstIsKafkas(t *testing.T) {
 		amount float64
 		want   time.Duration
 	}{
-		{Produce, 1000, 0}, {Produce, 1500, 5 * time.Second}, {Request, 1050, 500 * time.Millisecond}, {Request,
-			1500, time.Second}, {Fetch, 1e300, MaxThrottle},
+		{Produce, 1000, 0}, {Produce, 1500, 5 * time.Second}, {Request, 1050, 500 * time.Millisecond},
+		{Request, 1500, time.Second}, {Fetch, 1e300, MaxThrottle},
 	} {
 		u := NewUsage(10, 1)
 		if got := u.Add(time.Hour, Quota{Account{Kind: x.kind}, 100}, x.amount); got != x.want {

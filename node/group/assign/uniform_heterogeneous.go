@@ -55,8 +55,8 @@ func (b *builder) levelTopic(t *topic) (moved bool) {
 		}
 		last := len(partitionsByOwner[from]) - 1
 		p := partitionsByOwner[from][last]
-		partitionsByOwner[from], partitionsByOwner[to] =
-			partitionsByOwner[from][:last], append(partitionsByOwner[to], p)
+		partitionsByOwner[from] = partitionsByOwner[from][:last]
+		partitionsByOwner[to] = append(partitionsByOwner[to], p)
 		b.setOwner(t, p, to)
 		moved = true
 	}

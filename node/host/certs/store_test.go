@@ -19,8 +19,9 @@ func clientsVerifyServers(t testing.TB) {
 		"address":           {ca.Issue("a"), "127.0.0.1", "https", ""},
 		"common name":       {ca.Issue("a.example"), "a.example", "https", ""},
 		"other common name": {ca.Issue("a.example"), "b.example", "https", "not b.example"},
-		"common name beside DNS names": {ca.Issue("a.example", testpki.ForOtherHost), "a.example", "https",
-			"not a.example"},
+		"common name beside DNS names": {
+			ca.Issue("a.example", testpki.ForOtherHost), "a.example", "https", "not a.example",
+		},
 		"unchecked name":           {ca.Issue("a"), "b.example", "", ""},
 		"unchecked name, other CA": {testpki.NewCA("ca").Issue("a"), "a", "", "unknown authority"},
 		"expired":                  {ca.Issue("a", testpki.Expired), "a", "https", "expired"},

@@ -19,8 +19,8 @@ var jwksKey = config.SASLOAuthBearerJWKSEndpointURL
 
 // algorithms are the accepted signatures. Those with shared secrets are not: the keys are public.
 var algorithms = []jose.SignatureAlgorithm{
-	jose.RS256, jose.RS384, jose.RS512, jose.PS256, jose.PS384, jose.PS512, jose.ES256, jose.ES384,
-	jose.ES512, jose.EdDSA,
+	jose.RS256, jose.RS384, jose.RS512, jose.PS256, jose.PS384, jose.PS512, jose.ES256, jose.ES384, jose.ES512,
+	jose.EdDSA,
 }
 
 // Validator checks the tokens of clients. It may be used concurrently.

@@ -33,7 +33,8 @@ func newFixture(t testing.TB) *fixture {
 	values := f.provider.Properties()
 	values["sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER"
 	values["connections.max.reauth.ms"] = "7200000"
-	values["listener.name.a.plain.sasl.jaas.config"] = `PlainLoginModule required user_alice="alice-secret" user_bob="bob-secret";`
+	values["listener.name.a.plain.sasl.jaas.config"] = "PlainLoginModule required " +
+		`user_alice="alice-secret" user_bob="bob-secret";`
 	var err error
 	f.server, err = NewServer(config.Security{Values: values, Listener: "A"}, &f.users, func(string) {})
 	f.must(err)

@@ -88,10 +88,8 @@ func (s *Server) UsesSCRAM() bool {
 
 func newMechanism(s config.Security, users *Users, warn func(string)) (start func() exchange, _ error) {
 	modules, err := secrets.LoginModules(s)
-	if err = errors.Join(
-		err,
-		s.CheckClasses(config.SASLServerCallbackHandlerClass, config.SASLOAuthBearerJWTValidatorClass),
-	); err != nil {
+	classErr := s.CheckClasses(config.SASLServerCallbackHandlerClass, config.SASLOAuthBearerJWTValidatorClass)
+	if err := errors.Join(err, classErr); err != nil {
 		return nil, err
 	}
 	options := modules.Options(loginModules[s.Mechanism])

@@ -83,8 +83,8 @@ func (n *Node) newClient(to config.Listener, mechanismKey config.TextKey) (c Cli
 		return c, nil
 	}
 	s := n.settings(to.Name)
-	if n.Listeners[to.Name].SASL != nil &&
-		!slices.Contains(s.List(config.SASLEnabledMechanisms), s.Text(mechanismKey)) {
+	isEnabled := slices.Contains(s.List(config.SASLEnabledMechanisms), s.Text(mechanismKey))
+	if n.Listeners[to.Name].SASL != nil && !isEnabled {
 		return c, fmt.Errorf("%s is %s: set it to one of sasl.enabled.mechanisms", mechanismKey, s.Text(mechanismKey))
 	}
 	c.SASL, err = sasl.NewClient(s, mechanismKey)

@@ -40,8 +40,10 @@ func TestUnprotectedListenersCauseAWarning(t *testing.T) {
 		{"SASL_SSL", plain + "listeners=A://:1", ""},
 		{"SASL_SSL", plain + "sasl.enabled.mechanisms=PLAIN,GSSAPI", "GSSAPI is not supported"},
 		{
-			"SASL_SSL", plain +
-				"sasl.enabled.mechanisms=PLAIN,OAUTHBEARER|listener.name.a.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required;", "unsigned tokens",
+			"SASL_SSL",
+			plain + "sasl.enabled.mechanisms=PLAIN,OAUTHBEARER|" +
+				"listener.name.a.oauthbearer.sasl.jaas.config=OAuthBearerLoginModule required;",
+			"unsigned tokens",
 		},
 	} {
 		_, log, err := load(t, c[0], c[1])

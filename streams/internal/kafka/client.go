@@ -58,9 +58,8 @@ func Connect(ctx context.Context, cfg Config) (c *Client, err error) {
 	required := []kgo.Opt{
 		kgo.ProducerBatchMaxBytesFn(c.batchBytes),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(),
-		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()),
-		kgo.StopProducerOnDataLossDetected(),
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(),
 	}
 	if cfg.ExactlyOnce {
 		required = append(required, kgo.TransactionalID(c.name()), kgo.TransactionTimeout(cfg.Timeout))
@@ -116,9 +115,8 @@ var permanentErrors = []error{
 	kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed,
 	kerr.TransactionalIDAuthorizationFailed, kerr.SaslAuthenticationFailed, kerr.UnsupportedSaslMechanism,
 	kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord, kerr.InvalidTimestamp,
-	kerr.InvalidTopicException,
-	kerr.InvalidSessionTimeout, kerr.InvalidTransactionTimeout, kerr.InvalidReplicationFactor, kerr.InvalidConfig,
-	kerr.PolicyViolation, kerr.UnsupportedVersion,
+	kerr.InvalidTopicException, kerr.InvalidSessionTimeout, kerr.InvalidTransactionTimeout,
+	kerr.InvalidReplicationFactor, kerr.InvalidConfig, kerr.PolicyViolation, kerr.UnsupportedVersion,
 }
 
 // failure adds the action to an error, and marks it if it is transient. It returns nil for nil.

@@ -73,10 +73,16 @@ func JSON(w io.Writer, results []*Result) error {
 	e := json.NewEncoder(w)
 	for _, r := range results {
 		l := jsonResult{
-			Name: r.Name, Seconds: r.Elapsed.Seconds(), Requests: r.Requests, Records: r.Records, Bytes: r.Bytes,
-			RequestsPerSec: r.perSecond(r.Requests), RecordsPerSec: r.perSecond(r.Records),
-			MBPerSec:  r.perSecond(r.Bytes) / 1e6,
-			LatencyMs: r.latenciesMs(), Errors: r.Errors,
+			Name:           r.Name,
+			Seconds:        r.Elapsed.Seconds(),
+			Requests:       r.Requests,
+			Records:        r.Records,
+			Bytes:          r.Bytes,
+			RequestsPerSec: r.perSecond(r.Requests),
+			RecordsPerSec:  r.perSecond(r.Records),
+			MBPerSec:       r.perSecond(r.Bytes) / 1e6,
+			LatencyMs:      r.latenciesMs(),
+			Errors:         r.Errors,
 		}
 		if err := e.Encode(l); err != nil {
 			return fmt.Errorf("result: %w", err)

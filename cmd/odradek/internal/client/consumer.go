@@ -40,14 +40,16 @@ type Consumer struct {
 
 // NewConsumer returns a consumer that connects and joins its group in the background.
 func (c *Config) NewConsumer(s Subscription) (_ *Consumer, err error) {
-	r := &Consumer{config: c,
+	r := &Consumer{
+		config:         c,
 		subscription:   s,
 		maxPoll:        max(int(c.number("max.poll.records", 500)), 1),
 		positions:      map[admin.Partition]kgo.EpochOffset{},
 		uncommitted:    map[admin.Partition]kgo.EpochOffset{},
 		autoCommits:    c.isEnabled("enable.auto.commit", true) && s.Partitions == nil,
 		commitInterval: c.millis("auto.commit.interval.ms", 5000),
-		lastCommit:     time.Now()}
+		lastCommit:     time.Now(),
+	}
 	opts := c.fetchOptions(s)
 	opts.addIf(s.Partitions == nil, append(c.groupOptions(), kgo.AdjustFetchOffsetsFn(r.resolveStarts),
 		kgo.OnPartitionsAssigned(r.onAssigned), kgo.OnPartitionsRevoked(r.onRevoked),

@@ -44,14 +44,19 @@ func TestLinesBecomeRecords(t *testing.T) {
 		want  []*kgo.Record
 	}{
 		"nothing": {"", nil, nil},
-		"values": {"a\n\nb\r\nlast",
-			nil, []*kgo.Record{valueRecord("a"), valueRecord(""), valueRecord("b"), valueRecord("last")}},
-		"keys": {"k\tv\tw\n\tx", []string{"parse.key=true"},
-			[]*kgo.Record{keyedRecord("k", "v\tw"), keyedRecord("", "x")}},
-		"another separator": {"k::v", []string{"parse.key=true", "key.separator=::"},
-			[]*kgo.Record{keyedRecord("k", "v")}},
-		"a missing one, ignored": {"v", []string{"parse.key=true", "ignore.error=true"},
-			[]*kgo.Record{valueRecord("v")}},
+		"values": {
+			"a\n\nb\r\nlast", nil,
+			[]*kgo.Record{valueRecord("a"), valueRecord(""), valueRecord("b"), valueRecord("last")},
+		},
+		"keys": {
+			"k\tv\tw\n\tx", []string{"parse.key=true"}, []*kgo.Record{keyedRecord("k", "v\tw"), keyedRecord("", "x")},
+		},
+		"another separator": {
+			"k::v", []string{"parse.key=true", "key.separator=::"}, []*kgo.Record{keyedRecord("k", "v")},
+		},
+		"a missing one, ignored": {
+			"v", []string{"parse.key=true", "ignore.error=true"}, []*kgo.Record{valueRecord("v")},
+		},
 		"a null key and a tombstone": {"NULL\tv\nk\tNULL", []string{"parse.key=true", "null.marker=NULL"},
 			[]*kgo.Record{valueRecord("v"), {Key: []byte("k")}}},
 		"headers": {"a:1,b:\tv\n\tw", []string{"parse.headers=true"},

@@ -77,12 +77,16 @@ var aclResourceTypes = map[kmsg.ACLResourceType]struct{ option, supported, produ
 		"topic", "READ, WRITE, CREATE, DESCRIBE, DELETE, ALTER, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL",
 		"WRITE, DESCRIBE, CREATE", "READ, DESCRIBE",
 	},
-	kmsg.ACLResourceTypeGroup: {"group", "READ, DESCRIBE, DELETE, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL",
-		"", "READ"},
-	kmsg.ACLResourceTypeCluster: {"cluster",
-		"CREATE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, ALTER, DESCRIBE, ALL", "", ""},
-	kmsg.ACLResourceTypeTransactionalId: {"transactional-id", "DESCRIBE, WRITE, TWO_PHASE_COMMIT, ALL",
-		"WRITE, DESCRIBE", ""},
+	kmsg.ACLResourceTypeGroup: {
+		"group", "READ, DESCRIBE, DELETE, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL", "", "READ",
+	},
+	kmsg.ACLResourceTypeCluster: {
+		"cluster", "CREATE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, ALTER, DESCRIBE, ALL",
+		"", "",
+	},
+	kmsg.ACLResourceTypeTransactionalId: {
+		"transactional-id", "DESCRIBE, WRITE, TWO_PHASE_COMMIT, ALL", "WRITE, DESCRIBE", "",
+	},
 	kmsg.ACLResourceTypeDelegationToken: {"delegation-token", "DESCRIBE, ALL", "", ""},
 	kmsg.ACLResourceTypeUser:            {"user-principal", "CREATE_TOKENS, DESCRIBE_TOKENS, ALL", "", ""},
 }

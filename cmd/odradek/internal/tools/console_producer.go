@@ -77,7 +77,8 @@ func produceLines(c *call, cfg *client.Config) error {
 	cfg.Properties["compression.type"] = choose(c.Has("compression-codec"),
 		cmp.Or(c.Text("compression-codec"), "gzip"), "none")
 	c.mergeOptions(cfg,
-		map[string]string{"request-required-acks": "acks",
+		map[string]string{
+			"request-required-acks":    "acks",
 			"timeout":                  "linger.ms",
 			"batch-size":               "batch.size",
 			"max-memory-bytes":         "buffer.memory",
@@ -85,7 +86,8 @@ func produceLines(c *call, cfg *client.Config) error {
 			"message-send-max-retries": "retries",
 			"retry-backoff-ms":         "retry.backoff.ms",
 			"request-timeout-ms":       "request.timeout.ms",
-			"metadata-expiry-ms":       "metadata.max.age.ms"})
+			"metadata-expiry-ms":       "metadata.max.age.ms",
+		})
 	p := lineProducer{call: c}
 	p.small, err = cfg.NewProducer(c.Text("topic"), 0)
 	if err != nil {

@@ -38,9 +38,8 @@ func describeLogDirs(c *call) error {
 		}
 		dirs = java.HashOrderFrom(len(dirs), dirs, func(d client.LogDir) int32 { return java.Hash(d.Path) })
 		brokers = append(brokers, java.Object{
-			"broker", id, "logDirs", mapped(dirs, func(d client.LogDir) java.Object {
-				return logDirJSON(d, splitList(c.Text("topic-list")))
-			}),
+			"broker", id, "logDirs",
+			mapped(dirs, func(d client.LogDir) java.Object { return logDirJSON(d, splitList(c.Text("topic-list"))) }),
 		})
 	}
 	c.printf("Received log directory information from brokers %s\n%s\n",

@@ -108,8 +108,8 @@ func (m *producerMeter) printTotals(cfg *client.Config) {
 func printMetrics(c *call, cfg *client.Config, group string, values map[string]float64) {
 	rows := mapped(sortedKeys(values), func(name string) []string {
 		return []string{
-			fmt.Sprintf("%s:%s:{client-id=%s}", group, name, cfg.Properties["client.id"]), fmt.Sprintf(": %.3f",
-				values[name]),
+			fmt.Sprintf("%s:%s:{client-id=%s}", group, name, cfg.Properties["client.id"]),
+			fmt.Sprintf(": %.3f", values[name]),
 		}
 	})
 	if c.Has("print-metrics") {

@@ -45,8 +45,10 @@ var reassignTool = Tool{
 // reassignActions has the options of each action, besides those for the connection to brokers.
 var reassignActions = map[string]struct{ required, optional string }{
 	"generate": {"topics-to-move-json-file, broker-list", "disable-rack-aware"},
-	"execute": {"reassignment-json-file",
-		"additional, throttle, replica-alter-log-dirs-throttle, timeout, disallow-replication-factor-change"},
+	"execute": {
+		"reassignment-json-file",
+		"additional, throttle, replica-alter-log-dirs-throttle, timeout, disallow-replication-factor-change",
+	},
 	"verify": {"reassignment-json-file", "preserve-throttles"},
 	"cancel": {"reassignment-json-file", "bootstrap-controller, preserve-throttles, timeout"},
 	"list":   {"", "bootstrap-controller"},
