@@ -19,8 +19,8 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host"
+	"odradek/node/logdir"
 	"odradek/node/recovery"
-	"odradek/node/storage"
 )
 
 // recoverCmd rebuilds the metadata quorum from the files of stopped nodes (docs/recovery.md). It sends no request,
@@ -59,10 +59,10 @@ func (c *recoverCmd) Run() (err error) {
 	if err := fillAdvertisedHosts(settings); err != nil {
 		return err
 	}
-	if err := checkOwner(controller.AllDirs(settings)); err != nil {
+	if err := checkOwner(logdir.AllDirs(settings)); err != nil {
 		return err
 	}
-	unlock, err := host.LockDirs(controller.AllDirs(settings))
+	unlock, err := host.LockDirs(logdir.AllDirs(settings))
 	if err != nil {
 		return fmt.Errorf("%w. A recovery needs all nodes stopped; "+
 			"a cluster that has an active controller needs none", err)
@@ -85,7 +85,7 @@ func (c *recoverCmd) Run() (err error) {
 func checkOwner(dirs []string) error {
 	for _, dir := range dirs {
 		var status unix.Stat_t
-		err := unix.Stat(filepath.Join(dir, storage.MetaPropertiesFile), &status)
+		err := unix.Stat(filepath.Join(dir, logdir.MetaPropertiesFile), &status)
 		if err != nil {
 			err = unix.Stat(dir, &status)
 		}
@@ -133,7 +133,7 @@ func (c *recoverCmd) join(settings *config.Broker, own *recovery.Survey) error {
 		return err
 	}
 	if own.IsEmpty() {
-		fmt.Printf("Nothing to do: %s is empty.\n", strings.Join(controller.AllDirs(settings), ", "))
+		fmt.Printf("Nothing to do: %s is empty.\n", strings.Join(logdir.AllDirs(settings), ", "))
 		return nil
 	}
 	err := c.confirm(fmt.Sprintf("Node %d gives up its metadata log and its vote, and follows the recovered quorum.\n"+

@@ -15,6 +15,7 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host/sasl"
+	"odradek/node/logdir"
 )
 
 // containerCmd is the entry point of the container image.
@@ -54,7 +55,7 @@ func (c *containerCmd) run() error {
 		return err
 	}
 	nodeLog.Announce(fmt.Sprintf("Odradek %s, node %d of cluster %s, data in %s",
-		version.String(), settings.NodeID, settings.ClusterID, strings.Join(controller.AllDirs(settings), ",")))
+		version.String(), settings.NodeID, settings.ClusterID, strings.Join(logdir.AllDirs(settings), ",")))
 	return (&serveCmd{announcesLikeKafka: true}).serve(settings)
 }
 

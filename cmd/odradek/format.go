@@ -11,7 +11,7 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host/sasl"
-	"odradek/node/storage"
+	"odradek/node/logdir"
 )
 
 // formatCmd formats the log directories of a node in a cluster with a dynamic quorum (KIP-853),
@@ -104,7 +104,7 @@ func (c *formatCmd) users() ([]env.Credential, error) {
 // formattedDirs returns the directories that are formatted already. Without --ignore-formatted it
 // is an error if there are any.
 func (c *formatCmd) formattedDirs(b *config.Broker) (all []string, err error) {
-	for _, dir := range controller.AllDirs(b) {
+	for _, dir := range logdir.AllDirs(b) {
 		err := statMetaProperties(dir)
 		switch {
 		case errors.Is(err, os.ErrNotExist):
@@ -122,9 +122,9 @@ func (c *formatCmd) formattedDirs(b *config.Broker) (all []string, err error) {
 // statMetaProperties returns os.ErrNotExist unless a directory has meta.properties, or the copy from
 // which a node restores it.
 func statMetaProperties(dir string) error {
-	_, err := os.Stat(filepath.Join(dir, storage.MetaPropertiesFile))
+	_, err := os.Stat(filepath.Join(dir, logdir.MetaPropertiesFile))
 	if errors.Is(err, os.ErrNotExist) {
-		_, err = os.Stat(filepath.Join(dir, storage.MetaPropertiesCopyFile))
+		_, err = os.Stat(filepath.Join(dir, logdir.MetaPropertiesCopyFile))
 	}
 	return err
 }

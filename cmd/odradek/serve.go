@@ -21,11 +21,11 @@ import (
 	"odradek/node/assert"
 	"odradek/node/broker"
 	"odradek/node/config"
-	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host"
 	"odradek/node/host/secrets"
 	"odradek/node/host/security"
+	"odradek/node/logdir"
 )
 
 // serveCmd runs one node until a signal arrives.
@@ -97,7 +97,7 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	if err != nil {
 		return err
 	}
-	unlock, err := host.LockDirs(controller.AllDirs(settings))
+	unlock, err := host.LockDirs(logdir.AllDirs(settings))
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/host/sasl"
-	"odradek/node/storage"
+	"odradek/node/logdir"
 )
 
 // loadFormatUsers adds the SCRAM users and the level with which the node was formatted to its configuration.
@@ -32,7 +32,7 @@ func loadFormatUsers(b *config.Broker) error {
 
 // isUnreadable reports whether a directory has failed. The node then takes it offline, or stops with the reason.
 func isUnreadable(dir string) bool {
-	_, err := os.ReadFile(filepath.Join(dir, storage.MetaPropertiesFile))
+	_, err := os.ReadFile(filepath.Join(dir, logdir.MetaPropertiesFile))
 	return err != nil && !errors.Is(err, os.ErrNotExist)
 }
 

@@ -8,7 +8,7 @@ var packageRoots = []string{
 	"node/assert",
 	"node/recovery",
 	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
-	"node/machine", "node/metrics", "node/logdir", "node/message", "node/controller", "node/replicas",
+	"node/machine", "node/metrics", "node/local", "node/logdir", "node/message", "node/controller", "node/replicas",
 	"node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/mutant", "node/broker",
 	"node/host", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
 	"bench", "conformance", "internal",

@@ -32,6 +32,9 @@ type Voter struct {
 	Port int
 }
 
+// Address returns the address of the voter as host:port.
+func (v Voter) Address() string { return Listener{Host: v.Host, Port: v.Port}.Address() }
+
 var (
 	listenerForm = regexp.MustCompile(`^(.+)://\[?([0-9a-zA-Z\-%._:]*)\]?:([0-9]+)$`)
 	voterForm    = regexp.MustCompile(`^([0-9]+)@(?:[\w%.-]*://)?\[?([0-9a-zA-Z\-%._:]+)\]?:([0-9]+)$`)

@@ -16,21 +16,21 @@ type handler func(req kmsg.Request, done func(kmsg.Response))
 
 // takeLoggers changes the loggers that an IncrementalAlterConfigs request names, and passes its other resources
 // to next, as it does with all other requests. Loggers can be changed without an active controller.
-func (c *Controller) takeLoggers(from *wire.Sender, req kmsg.Request, done func(kmsg.Response), next handler) {
+func (a localAPI) takeLoggers(from *wire.Sender, req kmsg.Request, done func(kmsg.Response), next handler) {
 	alter, ok := req.(*kmsg.IncrementalAlterConfigsRequest)
 	if !ok || !slices.ContainsFunc(alter.Resources, isLogger) {
 		next(req, done)
 		return
 	}
 	loggers, rest := splitLoggers(alter)
-	local := c.alterLoggers(from, loggers).(*kmsg.IncrementalAlterConfigsResponse)
+	altered := a.alterLoggers(from, loggers).(*kmsg.IncrementalAlterConfigsResponse)
 	if len(rest.Resources) == 0 {
-		done(local)
+		done(altered)
 		return
 	}
 	next(rest, func(resp kmsg.Response) {
 		if decided, ok := resp.(*kmsg.IncrementalAlterConfigsResponse); ok {
-			decided.Resources = append(local.Resources, decided.Resources...)
+			decided.Resources = append(altered.Resources, decided.Resources...)
 		}
 		done(resp)
 	})
@@ -55,27 +55,27 @@ func splitLoggers(req *kmsg.IncrementalAlterConfigsRequest) (loggers, rest *kmsg
 }
 
 // alterLoggers carries out the allowed part of a request that names only loggers.
-func (c *Controller) alterLoggers(from *wire.Sender, req kmsg.Request) kmsg.Response {
-	allowed := c.authorize(from, req)
+func (a localAPI) alterLoggers(from *wire.Sender, req kmsg.Request) kmsg.Response {
+	allowed := a.access.authorize(from, req)
 	if allowed.Request == nil {
 		return allowed.Refusal
 	}
-	levels, resp := meta.AlterLoggers(c.config.NodeID, c.LogLevels, allowed.Request.(*kmsg.IncrementalAlterConfigsRequest))
-	c.setLogLevels(from, levels)
-	return c.edited(from, allowed.Edits, resp)
+	alter := allowed.Request.(*kmsg.IncrementalAlterConfigsRequest)
+	levels, resp := meta.AlterLoggers(a.node.ID(), a.node.LogLevels, alter)
+	a.setLogLevels(from, levels)
+	return a.access.edited(from, allowed.Edits, resp)
 }
 
 // setLogLevels passes levels to the world and the shards. It logs them first, because they may turn the audit
 // log off.
-func (c *Controller) setLogLevels(from *wire.Sender, levels env.LogLevels) {
+func (a localAPI) setLogLevels(from *wire.Sender, levels env.LogLevels) {
 	for i, name := range env.LoggerNames {
-		if levels[i] != c.LogLevels[i] {
-			c.Out.LogTo(env.AuthorizerLogger, env.Info, "audit: principal %q, host %q sets the logger %s to %s", from.Principal, from.Host, name, levels.Of(env.Logger(i)).Name())
+		if levels[i] != a.node.LogLevels[i] {
+			a.node.Out.LogTo(env.AuthorizerLogger, env.Info, "audit: principal %q, host %q sets the logger %s to %s",
+				from.Principal, from.Host, name, levels.Of(env.Logger(i)).Name())
 		}
 	}
-	c.LogLevels = levels
-	c.Out.Emit(levels)
-	for i := range c.shards {
-		c.Out.Send(i+1, machine.SetLogLevels{Levels: levels})
-	}
+	a.node.LogLevels = levels
+	a.node.Out.Emit(levels)
+	a.node.Broadcast(machine.SetLogLevels{Levels: levels})
 }

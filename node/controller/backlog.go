@@ -33,20 +33,18 @@ func (b *backlog) add(from wire.Sender, size int) {
 	}
 }
 
-// withinBacklog passes a request to next, and counts its memory until the response. If there is no room, the response
+// admit passes a request to next, and counts its memory until the response. If there is no room, the response
 // is REQUEST_TIMED_OUT, after which clients try again. Requests of nodes are not counted.
-func (c *Controller) withinBacklog(
-	from *wire.Sender, size int, req kmsg.Request, done func(kmsg.Response), next handler,
-) {
+func (b *backlog) admit(from *wire.Sender, size int, req kmsg.Request, done func(kmsg.Response), next handler) {
 	switch {
-	case from == nil || isOnlyForNodes(req.Key()) || req.Key() == wire.APIVersions:
+	case from == nil || wire.IsOnlyForNodes(req.Key()) || req.Key() == wire.APIVersions:
 		next(req, done)
-	case !c.backlog.hasRoom(*from, size):
+	case !b.hasRoom(*from, size):
 		done(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
 	default:
-		c.backlog.add(*from, size)
+		b.add(*from, size)
 		next(req, func(resp kmsg.Response) {
-			c.backlog.add(*from, -size)
+			b.add(*from, -size)
 			done(resp)
 		})
 	}

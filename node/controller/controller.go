@@ -2,133 +2,86 @@ package controller
 
 import (
 	"math/rand/v2"
-	"slices"
-	"time"
+	"strconv"
 
 	"odradek/node/access"
 	"odradek/node/config"
+	"odradek/node/controller/active"
+	"odradek/node/controller/clock"
+	"odradek/node/controller/metalog"
 	"odradek/node/env"
+	"odradek/node/local"
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
-	"odradek/node/mutant"
-	"odradek/node/quorum"
-	"odradek/node/storage/manifest"
+	"odradek/node/metrics"
 	"odradek/node/wire"
 )
 
 // Controller is machine 0 of a node. See the package comment.
 type Controller struct {
 	machine.Machine
-	config        *config.Broker // of this node, without dynamic settings
-	shards        int            // number of shards
-	rand          *rand.Rand
-	image         *meta.Image     // the committed metadata
-	dirs          []*logdir.Dir   // all log directories, including offline ones
-	offlineDirs   map[string]bool // by path
-	dirFailures   []string        // path and reason of each offline directory
-	unreadDirs    []env.UUID      // ids that the directories may have which could not be read at the start
-	metadataDir   string          // the directory with the metadata log, see metadata_dir.go
-	cleanDirs     []string        // directories that the previous process closed cleanly
-	metadataDirID env.UUID        // id of the directory with the metadata log
+	node      *local.Node
+	decisions *meta.Controller
+	access    accessRules
 
-	authorizer *access.Authorizer // nil: every client may do everything
-
-	deletedDirs *deletedDirs
-	diskSpaces  []*diskSpace // of the log directories' disks
-
-	level         meta.Level            // the finalized level for which levelFinalized was called
-	isSavingLevel bool                  // see saveLevel
-	peerVersions  map[int32]peerVersion // by node id
-
-	history      quorum.History // what this node knows to be committed
-	historyFiles []*historyFile
-	conflicts    logConflicts
-	watch        quorumWatch
-
-	fetchedClusterID string // from another controller; "": was not requested
-
-	quorum         *quorum.Quorum           // nil: this node is not a voter, or is still starting
-	puller         *metadataPuller          // nil: this node is a voter, or is still starting
-	switchingRole  bool                     // between voter and observer
-	lostVote       bool                     // the node was a voter; its log may still name it
-	damagedLog     *damagedLog              // nil: the metadata log can be used
-	pendingPulls   []*pendingPull           // requests of observers that wait for new records
-	observers      map[int32]*observerState // by node id; only on a voter
-	leader         int32                    // node id of the active controller; -1: unknown
-	decisions      *meta.Controller         // makes the decisions of the active controller
-	active         *activeController        // nil: this node is not the active controller
-	registration   *registration
-	removalCheck   *removalCheck
-	clock          *clockCheck
-	links          map[int32]*machine.Link  // to the controllers of other nodes
-	clientLink     *machine.Link            // to the active controller, for requests of clients; may be nil
-	conns          map[env.ConnID]*peerConn // connections of other nodes and of tools to this controller
-	backlog        backlog
-	heartbeatConns map[int32]*peerConn // the connections of the last heartbeats, by broker id
-
-	startup          *logdir.Startup             // what was found on disk; nil once the shards have it
-	oldJournals      []*oldJournals              // journals of the previous process
-	manifests        map[string]*manifest.Writer // by path of the log directory
-	outdatedDirs     []string                    // paths of log directories that are older copies
-	renewingMark     bool                        // the log directories are getting a new storage mark
-	shardsStarted    bool                        // the shards have what was found on disk
-	replayedVersions []int64                     // metadata version of each shard
-	stalledShards    []bool                      // shards that do not finish their step
-	replayWaiters    []replayWaiter
-	deletionWaiters  []replayWaiter
-	wasReady         bool // see checkReady
-	isMetadataStale  bool // see checkStale
-	stopping         bool // Shutdown was received
-
-	logEnds  logEndReporter
-	counters counters
-
-	hasPublishedSecurity bool // the world has the credentials of the metadata
-
-	stoppingSince time.Duration
-	hasStopped    bool // the effect Stopped was emitted
-}
-
-// SetReplayed records the metadata version that the shard with this machine index has replayed.
-func (c *Controller) SetReplayed(shard int, version int64) {
-	c.replayedVersions[shard-1] = version
-	c.notifyReplayWaiters()
-}
-
-// replayWaiter is a function to call when all shards have replayed a metadata version.
-type replayWaiter struct {
-	version int64
-	done    func()
+	dirs         *logdir.Manager
+	log          *metalog.Log
+	active       *active.Controller
+	clock        *clock.Check
+	shards       *shardSet
+	publisher    *publisher
+	stale        *staleCheck
+	registration *registration
+	lifecycle    *lifecycle
+	readiness    *readiness
+	forwarder    *forwarder
+	server       *peerServer
 }
 
 // New returns the controller of a node with this number of shards. It uses rng for all random
 // values.
 func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
-	c := &Controller{config: settings, shards: shards, rand: rng, image: meta.NewImage(), offlineDirs: map[string]bool{}, leader: noNode,
-		links: map[int32]*machine.Link{}, conns: map[env.ConnID]*peerConn{}, heartbeatConns: map[int32]*peerConn{}, manifests: map[string]*manifest.Writer{}, replayedVersions: make([]int64, shards), stalledShards: make([]bool, shards)}
-	c.metadataDir = settings.MetadataDir()
+	c := &Controller{}
 	c.LogLevels, _ = settings.LogLevels()
-	c.backlog.byClient = map[wire.Sender]int{}
-	c.peerVersions = map[int32]peerVersion{}
-	c.deletedDirs = &deletedDirs{c: c, missed: map[env.UUID]int64{}, moved: map[meta.PartitionKey]bool{}}
-	c.clock = &clockCheck{c: c}
-	c.removalCheck = &removalCheck{c: c}
-	c.registration = &registration{c: c, epoch: -1, incarnation: env.NewUUID(rng)}
-	for i := range c.replayedVersions {
-		c.replayedVersions[i] = -1
+	node := &local.Node{Machine: &c.Machine, Config: settings, Image: meta.NewImage(), Rand: rng, Shards: shards}
+	incarnation := env.NewUUID(rng)
+	c.node = node
+	c.access = accessRules{node, access.NewAuthorizer(settings, node.Image, node.Machine)}
+	c.shards = newShardSet(node)
+	c.publisher = &publisher{node: node}
+
+	c.dirs = logdir.NewManager(node, c)
+	c.log = metalog.New(node, c.dirs.Set, c.dirs.Level, c)
+	c.decisions = meta.NewController(node.Image, settings, rng)
+	c.decisions.SupportedLevels = c.log.Versions.SupportedLevels
+	c.active = active.New(node, c.log, c.decisions, c.shards.afterReplay, c.access.authorizer != nil)
+
+	router := router{node, c.access, c.active, c.log.Peers}
+	api := localAPI{node, c.access, c.decisions, c.log}
+	backlog := &backlog{byClient: map[wire.Sender]int{}}
+	c.forwarder = &forwarder{node, router, api, backlog}
+	c.server = &peerServer{
+		node: node, access: c.access, log: c.log, router: router, api: api, backlog: backlog,
+		onBrokerLost: c.active.SuspectBroker,
+		conns:        map[env.ConnID]*peerConn{}, heartbeats: map[int32]*peerConn{},
 	}
-	c.authorizer = access.NewAuthorizer(settings, c.image, &c.Machine)
-	c.decisions = meta.NewController(c.image, settings, rng)
-	c.decisions.SupportedLevels = c.supportedLevels
-	machine.AddReceiver(&c.Machine, c)
+
+	c.stale = &staleCheck{node: node, dirs: c.dirs.Set, space: c.dirs.Space}
+	c.registration = &registration{
+		node: node, dirs: c.dirs, shards: c.shards, router: router, stale: c.stale,
+		logEnds: logEndReporter{node: node}, incarnation: incarnation, epoch: notRegistered,
+	}
+	c.clock = clock.NewCheck(node, c.log.Replica.KnownVoters, c.registration.allow)
+	c.lifecycle = &lifecycle{
+		node: node, dirs: c.dirs, log: c.log, registration: c.registration,
+		clock: c.clock, publisher: c.publisher, access: c.access, tick: c.tick,
+	}
+	c.readiness = &readiness{node: node, log: c.log, space: c.dirs.Space, registration: c.registration}
 	machine.AddReceiver[message.Controller](&c.Machine, c)
 	return c
 }
-
-// noNode is the node id of an unknown node.
-const noNode = -1
 
 // Step handles one event.
 func (c *Controller) Step(now env.Time, ev env.Event, out *env.Outbox) { c.Run(c, now, ev, out) }
@@ -138,69 +91,49 @@ func (c *Controller) Event(ev env.Event) {
 	switch ev := ev.(type) {
 	case env.Started:
 		c.decisions.Knobs = c.Out.Knobs
-		c.startNode()
+		c.lifecycle.start("")
 	case env.Drained:
-		if log := c.replica(); log != nil {
-			log.Drained(c.Now, c.Out)
-		}
+		c.log.Replica.Drained()
 	case env.Shutdown:
-		c.shutdown()
+		c.lifecycle.shutdown()
 	case env.Probe:
 		c.probe(ev)
 	case env.Stalled:
-		c.shardStalled(ev)
+		c.shards.setStalled(ev.Machine, ev.Stalled)
+		c.registration.heartbeatNow() // the check in progress gets no response from a stalled shard
 	default:
-		c.connEvent(ev)
+		c.server.event(ev)
 	}
 }
 
-// broadcast sends a change to all shards.
-func (c *Controller) broadcast(ch message.Change) {
-	for i := range c.shards {
-		c.Out.Send(i+1, ch)
-	}
+// tick is called every quorum.TickInterval, once the metadata log is open.
+func (c *Controller) tick() {
+	c.log.Tick()
+	c.clock.Tick()
+	c.active.Tick()
+	c.log.Check()
+	c.lifecycle.loadIfCaughtUp() // the last missing record may be a control record, which is not passed to Replayed
 }
 
-// afterReplay calls done when all shards that are not stalled have replayed the current metadata.
-func (c *Controller) afterReplay(done func()) {
-	c.replayWaiters = append(c.replayWaiters, replayWaiter{c.image.Version(), done})
-	c.notifyReplayWaiters()
-}
-
-// AfterDeletions is afterReplay, but also waits for stalled shards: they delete directories by name when they continue.
-func (c *Controller) AfterDeletions(done func()) {
-	if mutant.On("H25") { // H25: a shard that was stalled removes the directory of a new topic
-		c.afterReplay(done)
+// probe handles a probe of the world.
+func (c *Controller) probe(p env.Probe) {
+	if p.Kind == env.ReadinessProbe {
+		c.ServeProbe(p, func(scan *machine.Scan) any { return c.readiness.check(scan) })
 		return
 	}
-	c.deletionWaiters = append(c.deletionWaiters, replayWaiter{c.image.Version(), done})
-	c.notifyReplayWaiters()
+	c.ServeScrape(p, c.node.Config.MetricsLimit(), c.addMetrics)
 }
 
-// notifyReplayWaiters calls the functions whose version was replayed by the shards that they wait for.
-func (c *Controller) notifyReplayWaiters() {
-	notifyUpTo(&c.replayWaiters, c.replayedByAllShards)
-	notifyUpTo(&c.deletionWaiters, func() int64 { return slices.Min(c.replayedVersions) })
-}
-
-// notifyUpTo calls and removes the first waiters, as long as their version is replayed.
-func notifyUpTo(waiters *[]replayWaiter, replayed func() int64) {
-	for len(*waiters) > 0 && (*waiters)[0].version <= replayed() {
-		first := (*waiters)[0]
-		*waiters = (*waiters)[1:]
-		first.done()
+// addMetrics adds all metrics of machine 0.
+func (c *Controller) addMetrics(out *machine.Scrape) {
+	out.Add(metrics.Denials, c.access.authorizer.Denials())
+	c.dirs.Set.AddMetrics(out)
+	c.dirs.Space.AddMetrics(out)
+	out.AddOmitted("topics", c.node.Image.TopicCount()-out.Limit)
+	if advertised := c.node.Config.Advertised; c.node.Shards > 0 && len(advertised) > 0 {
+		out.Add(metrics.BrokerInfo, 1, strconv.Itoa(int(c.node.ID())), advertised[0].Address())
 	}
-}
-
-// replayedByAllShards returns the latest metadata version that all shards have replayed. A stalled
-// shard does not count: if this node is the active controller, it must be able to elect other
-// leaders for the partitions of this shard.
-func (c *Controller) replayedByAllShards() int64 {
-	least := c.image.Version()
-	for i, v := range c.replayedVersions {
-		if !c.stalledShards[i] {
-			least = min(least, v)
-		}
-	}
-	return least
+	c.clock.AddMetrics(out)
+	c.log.AddMetrics(out)
+	c.active.AddMetrics(out)
 }

@@ -10,10 +10,11 @@ import (
 	"strconv"
 
 	"odradek/node/config"
+	"odradek/node/controller/metalog"
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/quorum"
-	"odradek/node/storage"
 )
 
 // FormatOptions are the options of "odradek format". They correspond to those of Kafka's
@@ -39,7 +40,7 @@ type File struct {
 var errFormat = errors.New("format")
 
 // Format returns the files that format the directories of a new node. In each directory
-// meta.properties comes last, because it marks the directory as formatted. wall is the time in ms.
+// meta.properties comes last, because with it the directory counts as formatted. wall is the time in ms.
 //
 //	<log dir>/meta.properties
 //	<metadata dir>/bootstrap.checkpoint                                             with SCRAM users or a level
@@ -50,18 +51,18 @@ func Format(b *config.Broker, f FormatOptions, wall int64, rng *rand.Rand) ([]Fi
 		return nil, err
 	}
 	var files []File
-	for _, dir := range AllDirs(b) {
+	for _, dir := range logdir.AllDirs(b) {
 		if slices.Contains(f.AlreadyFormatted, dir) {
 			continue
 		}
-		p := storage.MetaProperties{ClusterID: f.ClusterID, NodeID: b.NodeID, DirectoryID: env.NewUUID(rng)}
+		p := logdir.MetaProperties{ClusterID: f.ClusterID, NodeID: b.NodeID, DirectoryID: env.NewUUID(rng)}
 		if dir == b.MetadataDir() && len(voters) > 0 {
 			p.DirectoryID = voters[indexOf(voters, b.NodeID)].Dir
 			name, data, err := quorum.BootstrapCheckpoint(wall, voters)
 			if err != nil {
 				return nil, fmt.Errorf("%w: %w", errFormat, err)
 			}
-			files = append(files, File{path.Join(dir, metadataLog, name), data})
+			files = append(files, File{path.Join(dir, logdir.MetadataLog, name), data})
 		}
 		if dir == b.MetadataDir() && (len(f.Users) > 0 || f.Level != nil) {
 			data, err := encodeBootstrapFile(f, wall)
@@ -70,7 +71,7 @@ func Format(b *config.Broker, f FormatOptions, wall int64, rng *rand.Rand) ([]Fi
 			}
 			files = append(files, File{BootstrapFile(b), data})
 		}
-		files = append(files, File{path.Join(dir, storage.MetaPropertiesFile), p.Encode()})
+		files = append(files, File{path.Join(dir, logdir.MetaPropertiesFile), p.Encode()})
 	}
 	return files, nil
 }
@@ -93,25 +94,20 @@ func (f FormatOptions) voters(b *config.Broker, ownDir env.UUID) ([]quorum.Voter
 	}
 	switch {
 	case given > 0 && len(b.Voters) > 0:
-		return nil, fmt.Errorf("%w: %s cannot be used with controller.quorum.voters, which names the voters already", errFormat, options)
+		return nil, fmt.Errorf("%w: %s cannot be used with controller.quorum.voters, which names the voters already",
+			errFormat, options)
 	case given > 0 && !b.IsController():
-		return nil, fmt.Errorf("%w: %s is only for controllers, and process.roles makes this node a broker only", errFormat, options)
+		return nil, fmt.Errorf("%w: %s is only for controllers, and process.roles makes this node a broker only",
+			errFormat, options)
 	case given > 0 && !b.HasDynamicQuorum():
 		return nil, fmt.Errorf("%w: %s requires controller.quorum.bootstrap.servers", errFormat, options)
 	case given != 1 && b.IsController() && b.HasDynamicQuorum():
-		return nil, fmt.Errorf("%w: a controller without controller.quorum.voters requires exactly one of %s", errFormat, options)
+		return nil, fmt.Errorf("%w: a controller without controller.quorum.voters requires exactly one of %s",
+			errFormat, options)
 	case f.Standalone:
-		return []quorum.Voter{{ID: b.NodeID, Dir: ownDir, Endpoints: VoterEndpoints(b)}}, nil
+		return []quorum.Voter{{ID: b.NodeID, Dir: ownDir, Endpoints: metalog.VoterEndpoints(b)}}, nil
 	}
 	return f.parseInitialControllers(b)
-}
-
-// VoterEndpoints returns the addresses at which other nodes reach this controller.
-func VoterEndpoints(b *config.Broker) (all []quorum.Endpoint) {
-	for _, l := range b.AdvertisedControllers {
-		all = append(all, quorum.Endpoint{Name: l.Name, Host: l.Host, Port: uint16(l.Port)})
-	}
-	return all
 }
 
 var initialControllerForm = regexp.MustCompile(`^([0-9]+)@\[?([0-9a-zA-Z\-%._:]+?)\]?:([0-9]+):([0-9a-zA-Z_-]{22})$`)
@@ -121,7 +117,8 @@ func (f FormatOptions) parseInitialControllers(b *config.Broker) (all []quorum.V
 	for _, text := range f.InitialControllers {
 		m := initialControllerForm.FindStringSubmatch(text)
 		if m == nil {
-			return nil, fmt.Errorf("%w: initial controller %q is not of the form id@host:port:directory-id", errFormat, text)
+			return nil, fmt.Errorf("%w: initial controller %q is not of the form id@host:port:directory-id",
+				errFormat, text)
 		}
 		id, err1 := strconv.ParseInt(m[1], 10, 32)
 		port, err2 := strconv.ParseUint(m[3], 10, 16)

@@ -4,12 +4,13 @@ import (
 	"path"
 
 	"odradek/node/config"
+	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/record"
 )
 
 // MetadataLogDir returns the directory with the files of the metadata log.
-func MetadataLogDir(b *config.Broker) string { return path.Join(b.MetadataDir(), metadataLog) }
+func MetadataLogDir(b *config.Broker) string { return path.Join(b.MetadataDir(), logdir.MetadataLog) }
 
 // BootstrapFile returns the path of the file with the users of --add-scram and the level of --feature: batches of
 // metadata records.

@@ -24,7 +24,7 @@ func listWithTags(tags uint32) *kmsg.ListPartitionReassignmentsRequest {
 
 // forward forwards the request of a client. The error code of the response is appended to codes.
 func (n *testNode) forward(req kmsg.Request, codes *[]int16) {
-	n.do(func() {
+	n.Do(func() {
 		q := message.ForwardRequest{From: &wire.Sender{Principal: "User:a"}, Req: req, Size: 1 << 20}
 		n.Forward(q, func(resp kmsg.Response) {
 			*codes = append(*codes, wire.ErrorCode(resp))
@@ -34,8 +34,8 @@ func (n *testNode) forward(req kmsg.Request, codes *[]int16) {
 
 func TestRequestsOfClientsDoNotUseTheLinkOfRaftAndHeartbeats(t *testing.T) {
 	n := newTestNode(t, "")
-	n.do(func() { n.Send(2, []byte("raft"), nil) })
-	n.do(func() { n.registration.sendHeartbeatRequest(0) })
+	n.Do(func() { n.log.Send(2, []byte("raft"), nil) })
+	n.Do(func() { n.registration.sendHeartbeat(0) })
 	n.forward(listWithTags(0), new([]int16))
 	sent := effectsOf[*env.Reply](n)
 	if len(sent) != 3 || sent[0].Conn != sent[1].Conn || sent[2].Conn == sent[0].Conn {
@@ -63,11 +63,11 @@ func TestTheTimeoutOfOneClientDoesNotEndTheRequestsOfOthers(t *testing.T) {
 	hurried.TimeoutMillis = 1
 	n.forward(hurried, &short)
 	n.forward(listWithTags(0), &long)
-	n.now += time.Second
-	n.deliver(env.Wake{})
+	n.Elapsed += time.Second
+	n.Deliver(env.Wake{})
 	link := effectsOf[env.Dial](n)[0].Conn
 	for id := range int32(2) {
-		n.deliver(&env.Request{Conn: link, Frame: wire.AppendResponse(nil, id+1, hurried.ResponseKind())[4:]})
+		n.Deliver(&env.Request{Conn: link, Frame: wire.AppendResponse(nil, id+1, hurried.ResponseKind())[4:]})
 	}
 	if !slices.Equal(short, []int16{kerr.RequestTimedOut.Code}) || !slices.Equal(long, []int16{0}) {
 		t.Errorf("the clients got %v and %v", short, long)
@@ -81,7 +81,7 @@ func TestAnInvalidResponseFailsOnlyItsRequest(t *testing.T) {
 	n.forward(req, &codes)
 	n.forward(req, &codes)
 	link := effectsOf[env.Dial](n)[0].Conn
-	n.deliver(&env.Request{Conn: link, Frame: wire.AppendResponse(nil, 1, req.ResponseKind())[4:10]},
+	n.Deliver(&env.Request{Conn: link, Frame: wire.AppendResponse(nil, 1, req.ResponseKind())[4:10]},
 		&env.Request{Conn: link, Frame: wire.AppendResponse(nil, 2, req.ResponseKind())[4:]})
 	if !slices.Equal(codes, []int16{kerr.RequestTimedOut.Code, 0}) {
 		t.Errorf("the clients got %v", codes)
@@ -97,7 +97,7 @@ func TestAForwardedRequestThatCannotBeDecodedGetsAnError(t *testing.T) {
 		kerr.NotController:  wire.Forward(wire.Sender{}, 7, listWithTags(5000)),
 	} {
 		n := newTestNode(t, "")
-		n.deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
+		n.Deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
 		if closed := effectsOf[env.CloseConn](n); len(closed) > 0 {
 			t.Fatal(closed)
 		}
@@ -115,17 +115,17 @@ func TestOneClientCannotFillTheBacklog(t *testing.T) {
 	hurried.TimeoutMillis = 1
 	for range 1000 {
 		n.forward(hurried, &codes)
-		n.now += time.Millisecond
+		n.Elapsed += time.Millisecond
 	}
-	n.deliver(env.Wake{})
+	n.Deliver(env.Wake{})
 	if sent := len(effectsOf[*env.Reply](n)); sent != maxBacklog/2>>20 || len(codes) != 1000 {
 		t.Errorf("%d requests were forwarded, %d answered", sent, len(codes))
 	}
-	if !n.backlog.hasRoom(wire.Sender{Principal: "User:b"}, 1<<20) {
+	if !n.forwarder.backlog.hasRoom(wire.Sender{Principal: "User:b"}, 1<<20) {
 		t.Error("another client is refused")
 	}
-	n.deliver(env.ConnClosed{Conn: effectsOf[env.Dial](n)[0].Conn})
-	if n.backlog.total != 0 || len(n.backlog.byClient) != 0 {
-		t.Errorf("%+v is left", n.backlog)
+	n.Deliver(env.ConnClosed{Conn: effectsOf[env.Dial](n)[0].Conn})
+	if n.forwarder.backlog.total != 0 || len(n.forwarder.backlog.byClient) != 0 {
+		t.Errorf("%+v is left", n.forwarder.backlog)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/local"
 	"odradek/node/meta"
 )
 
@@ -15,23 +16,23 @@ const maxConfigWarnings = 100
 
 // warnOfIgnoredConfigs logs the dynamic configs in records that have no effect on this node. A key is logged
 // once for each call, with the first resource that has it.
-func (c *Controller) warnOfIgnoredConfigs(records []meta.Record) {
+func warnOfIgnoredConfigs(node *local.Node, records []meta.Record) {
 	logged := map[string]bool{}
 	for _, r := range records {
 		set, ok := r.(*meta.ConfigRecord)
-		if !ok || set.Value == nil || c.isOfOtherBroker(set) {
+		if !ok || set.Value == nil || isOfOtherBroker(set, node.ID()) {
 			continue
 		}
-		text := c.config.IgnoredDynamic(kmsg.ConfigResourceType(set.ResourceType), set.Name)
+		text := node.Config.IgnoredDynamic(kmsg.ConfigResourceType(set.ResourceType), set.Name)
 		if text != "" && !logged[text] && len(logged) < maxConfigWarnings {
 			logged[text] = true
-			c.Out.Logf(env.Warn, "%s: the config %s", resourceOf(set), text)
+			node.Out.Logf(env.Warn, "%s: the config %s", resourceOf(set), text)
 		}
 	}
 }
 
-func (c *Controller) isOfOtherBroker(r *meta.ConfigRecord) bool {
-	isOwn := r.ResourceName == "" || r.ResourceName == strconv.Itoa(int(c.config.NodeID))
+func isOfOtherBroker(r *meta.ConfigRecord, id int32) bool {
+	isOwn := r.ResourceName == "" || r.ResourceName == strconv.Itoa(int(id))
 	return r.ResourceType == meta.ResourceBroker && !isOwn
 }
 

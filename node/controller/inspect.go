@@ -7,15 +7,10 @@ import (
 )
 
 // Image returns the committed metadata. It must not be modified.
-func (c *Controller) Image() *meta.Image { return c.image }
+func (c *Controller) Image() *meta.Image { return c.node.Image }
 
 // ActiveEpoch returns the epoch in which this node takes itself for the active controller, if it does.
-func (c *Controller) ActiveEpoch() (epoch int32, isActive bool) {
-	if c.active == nil {
-		return 0, false
-	}
-	return c.active.epoch, true
-}
+func (c *Controller) ActiveEpoch() (epoch int32, isActive bool) { return c.active.Epoch() }
 
 // Incarnation returns the incarnation id of this process (KIP-631).
 func (c *Controller) Incarnation() env.UUID { return c.registration.incarnation }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/wire"
 )
 
@@ -24,10 +25,12 @@ const heavyNodeRequest = 256 << 10
 //
 //	waiting: not started | started: in the order of their responses | unsent
 type peerConn struct {
+	m     *machine.Machine
+	serve func(*peerConn, *peerRequest) // starts a request
+
 	id        env.ConnID
 	listener  string
-	peer      string // "host:port"
-	host      string // IP address of peer
+	host      string // IP address of the peer
 	principal string // for instance "User:alice"
 	budget    env.Budget
 
@@ -40,7 +43,7 @@ type peerConn struct {
 	isPaused     bool
 	isClosed     bool
 
-	brokerID    int32 // the broker that sent heartbeats over it; noNode: none
+	brokerID    int32 // the broker that sent heartbeats over it; metalog.NoNode: none
 	brokerEpoch int64 // epoch in the last heartbeat
 }
 
@@ -50,77 +53,45 @@ type peerRequest struct {
 	resp  []byte // nil: not complete yet
 }
 
-// connEvent handles the events of connections to this controller.
-func (c *Controller) connEvent(ev env.Event) {
-	switch ev := ev.(type) {
-	case env.ConnOpened:
-		c.conns[ev.Conn] = &peerConn{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, host: wire.HostOf(ev.Peer),
-			principal: cmp.Or(ev.Principal, wire.Anonymous), brokerID: noNode}
-	case *env.Request:
-		if p := c.conns[ev.Conn]; p != nil {
-			c.receiveFrame(p, ev.Frame)
-		}
-	case env.SASLStep:
-		if p := c.conns[ev.Conn]; p != nil {
-			p.principal = cmp.Or(ev.Principal, p.principal)
-			p.waiting = append(p.waiting, &peerRequest{resp: ev.Response})
-			c.startRequests(p)
-		}
-	case env.Sent:
-		if p := c.conns[ev.Conn]; p != nil {
-			p.unsent -= ev.Size
-			c.startRequests(p)
-		}
-	case env.ConnClosed:
-		if p := c.conns[ev.Conn]; p != nil {
-			c.forgetConn(p)
-			c.brokerDisconnected(p)
-		}
-	}
-}
-
-// receiveFrame takes a request from a connection.
-func (c *Controller) receiveFrame(p *peerConn, frame []byte) {
-	key, k := wire.FrameKey(frame), &peerRequest{frame: frame}
-	c.identifyNode(p, key)
-	if key == wire.Raft && p.budget == env.NodeBudget {
-		c.startRequest(p, k)
+// receive takes a request from the connection.
+func (p *peerConn) receive(frame []byte) {
+	k := &peerRequest{frame: frame}
+	if wire.FrameKey(frame) == wire.Raft && p.budget == env.NodeBudget {
+		p.serve(p, k)
 		return
 	}
 	p.waiting = append(p.waiting, k)
 	p.waitingBytes += len(frame)
-	c.startRequests(p)
+	p.startRequests()
 }
 
-// identifyNode moves a connection out of the budget of clients when it carries the request of a node, and its
-// principal may send that.
-func (c *Controller) identifyNode(p *peerConn, key int16) {
-	budget := env.ClientBudget
-	if key == wire.Forwarded {
-		budget = env.ForwardingBudget
-	} else if isOnlyForNodes(key) {
-		budget = env.NodeBudget
-	}
-	if budget > p.budget && c.authorizer.IsNode(wire.Sender{Principal: p.principal, Host: p.host}) {
-		p.budget = budget
-		c.Out.Emit(env.SetBudget{Conn: p.id, Budget: budget})
-	}
+// receiveSASLStep queues the response to a request that the host has handled.
+func (p *peerConn) receiveSASLStep(ev env.SASLStep) {
+	p.principal = cmp.Or(ev.Principal, p.principal)
+	p.waiting = append(p.waiting, &peerRequest{resp: ev.Response})
+	p.startRequests()
 }
 
-// startRequests starts the requests of a connection that may start now.
-func (c *Controller) startRequests(p *peerConn) {
-	for !p.isStarting && p.canStart(&c.Out.Knobs) {
+// sent is called when bytes of responses have left.
+func (p *peerConn) sent(size int) {
+	p.unsent -= size
+	p.startRequests()
+}
+
+// startRequests starts the requests that may start now.
+func (p *peerConn) startRequests() {
+	for !p.isStarting && p.canStart(&p.m.Out.Knobs) {
 		p.isStarting = true
-		if frame := p.waiting[0].frame; p.needsTurn(frame, &c.Out.Knobs) {
-			c.TakeTurn(wire.FrameKey(frame), func() {
-				c.startNext(p)
-				c.startRequests(p)
+		if frame := p.waiting[0].frame; p.needsTurn(frame, &p.m.Out.Knobs) {
+			p.m.TakeTurn(wire.FrameKey(frame), func() {
+				p.startNext()
+				p.startRequests()
 			})
 		} else {
-			c.startNext(p)
+			p.startNext()
 		}
 	}
-	c.limitReading(p)
+	p.limitReading()
 }
 
 // canStart reports whether a request waits and is within the limits of the connection.
@@ -137,12 +108,12 @@ func (p *peerConn) canStart(knobs *env.Knobs) bool {
 
 // needsTurn reports whether a request has to let the events of other connections pass.
 func (p *peerConn) needsTurn(frame []byte, knobs *env.Knobs) bool {
-	isOfNode := p.budget == env.NodeBudget && isOnlyForNodes(wire.FrameKey(frame))
+	isOfNode := p.budget == env.NodeBudget && wire.IsOnlyForNodes(wire.FrameKey(frame))
 	return frame != nil && (!isOfNode || len(frame) > cmp.Or(knobs.NodeHeavyBytes, heavyNodeRequest))
 }
 
 // startNext starts the first waiting request, unless the connection was closed.
-func (c *Controller) startNext(p *peerConn) {
+func (p *peerConn) startNext() {
 	if p.isClosed {
 		return
 	}
@@ -151,56 +122,45 @@ func (c *Controller) startNext(p *peerConn) {
 	p.waiting = p.waiting[1:]
 	p.waitingBytes -= len(k.frame)
 	if k.resp != nil {
-		p.started = append(p.started, k)
-		c.respond(p, k, k.resp)
+		p.expectResponse(k)
+		p.respond(k, k.resp)
 	} else {
-		c.startRequest(p, k)
+		p.serve(p, k)
 	}
 	p.isStarting = false
 }
 
-// limitReading stops reading from a connection while too much of it waits, and resumes it later. Brokers of older
+// limitReading stops reading from the connection while too much of it waits, and resumes it later. Brokers of older
 // versions forward requests over the connection of Raft, so only the host's limit for memory stops that one.
-func (c *Controller) limitReading(p *peerConn) {
+func (p *peerConn) limitReading() {
 	if p.isClosed {
 		return
 	}
 	if p.heldBytes != p.waitingBytes {
 		p.heldBytes = p.waitingBytes
-		c.Out.Emit(env.Holding{Conn: p.id, Bytes: p.heldBytes})
+		p.m.Out.Emit(env.Holding{Conn: p.id, Bytes: p.heldBytes})
 	}
 	pause := (p.budget == env.ClientBudget && len(p.waiting) > 1) ||
 		(p.budget == env.ForwardingBudget && p.waitingBytes > maxWaitingOfNode)
 	if pause && !p.isPaused {
-		c.Out.Emit(env.Pause{Conn: p.id})
+		p.m.Out.Emit(env.Pause{Conn: p.id})
 	} else if !pause && p.isPaused {
-		c.Out.Emit(env.Resume{Conn: p.id})
+		p.m.Out.Emit(env.Resume{Conn: p.id})
 	}
 	p.isPaused = pause
 }
 
+// expectResponse gives a request the next place in the order of responses.
+func (p *peerConn) expectResponse(k *peerRequest) { k.frame, p.started = nil, append(p.started, k) }
+
 // respond completes a request that has started, and sends the responses that are next in order.
-func (c *Controller) respond(p *peerConn, k *peerRequest, resp []byte) {
+func (p *peerConn) respond(k *peerRequest, resp []byte) {
 	k.resp = resp
 	p.unsent += len(resp)
 	for len(p.started) > 0 && p.started[0].resp != nil {
-		c.Out.Emit(&env.Reply{Conn: p.id, Parts: []env.Part{{Bytes: p.started[0].resp}}})
+		p.m.Out.Emit(&env.Reply{Conn: p.id, Parts: []env.Part{{Bytes: p.started[0].resp}}})
 		p.started[0] = nil
 		p.started = p.started[1:]
 	}
-	c.startRequests(p)
-}
-
-// closeConn closes a connection after the responses that were sent.
-func (c *Controller) closeConn(p *peerConn, reason string) {
-	if !p.isClosed {
-		c.Out.Emit(env.CloseConn{Conn: p.id, Reason: reason})
-		c.forgetConn(p)
-	}
-}
-
-// forgetConn drops the requests of a connection that is closed.
-func (c *Controller) forgetConn(p *peerConn) {
-	delete(c.conns, p.id)
-	p.isClosed, p.waiting, p.started = true, nil, nil
+	p.startRequests()
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
@@ -31,15 +30,15 @@ func describeGroups(count int) *kmsg.DescribeConfigsRequest {
 
 func TestAClientThatDoesNotReadGetsOneResponse(t *testing.T) {
 	n := newTestNode(t, withACLs)
-	n.deliver(env.ConnOpened{Conn: 1})
+	n.Deliver(env.ConnOpened{Conn: 1})
 	request := requestOn(1, describeGroups(5000))
-	n.deliver(request, request, request)
+	n.Deliver(request, request, request)
 	sent, held := effectsOf[*env.Reply](n), effectsOf[env.Holding](n)
-	if len(sent) != 1 || !n.conns[1].isPaused || held[len(held)-1].Bytes != 2*len(request.Frame) {
+	if len(sent) != 1 || !n.server.conns[1].isPaused || held[len(held)-1].Bytes != 2*len(request.Frame) {
 		t.Fatalf("%d responses, and %v wait", len(sent), held)
 	}
 	size, _ := sent[0].Size()
-	n.deliver(env.Sent{Conn: 1, Size: size})
+	n.Deliver(env.Sent{Conn: 1, Size: size})
 	if sent := effectsOf[*env.Reply](n); len(sent) != 2 || len(effectsOf[env.Resume](n)) != 1 {
 		t.Errorf("%d responses after the first was read", len(sent))
 	}
@@ -49,9 +48,9 @@ func TestOnlyNodesGetTheBudgetOfNodesAndNeedNoTurn(t *testing.T) {
 	n := newTestNode(t, withACLs)
 	const node = 4
 	heartbeat := kmsg.NewPtrBrokerHeartbeatRequest()
-	n.deliver(env.ConnOpened{Conn: 1}, env.ConnOpened{Conn: 2}, env.ConnOpened{Conn: 3},
+	n.Deliver(env.ConnOpened{Conn: 1}, env.ConnOpened{Conn: 2}, env.ConnOpened{Conn: 3},
 		env.ConnOpened{Conn: node, Principal: "User:node"})
-	n.deliver(requestOn(1, heartbeat), requestOn(2, describeGroups(1)), requestOn(3, &wire.RaftRequest{}),
+	n.Deliver(requestOn(1, heartbeat), requestOn(2, describeGroups(1)), requestOn(3, &wire.RaftRequest{}),
 		requestOn(node, heartbeat))
 	if sent := effectsOf[*env.Reply](n); len(sent) != 3 || sent[0].Conn != node {
 		t.Errorf("%d responses, the first to connection %d", len(sent), sent[0].Conn)
@@ -64,7 +63,7 @@ func TestOnlyNodesGetTheBudgetOfNodesAndNeedNoTurn(t *testing.T) {
 func TestConfigsAreDescribedInTurns(t *testing.T) {
 	n := newTestNode(t, "")
 	req := describeGroups(5 * configsPerTurn)
-	n.deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
+	n.Deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
 	resp, _, err := wire.ParseResponse(effectsOf[*env.Reply](n)[0].Parts[0].Bytes[4:], req)
 	if err != nil {
 		t.Fatal(err)
@@ -75,29 +74,10 @@ func TestConfigsAreDescribedInTurns(t *testing.T) {
 	}
 }
 
-func TestHeartbeatsAreDecidedBeforeTheRequestsOfClients(t *testing.T) {
-	n := newTestNode(t, "")
-	n.image.MustReplay(n.image.Version()+1, &meta.RegisterBrokerRecord{BrokerID: 2})
-	n.active = &activeController{c: n.Controller, current: &proposal{}}
-	var order []string
-	n.do(func() {
-		list := listWithTags(0)
-		for _, req := range []kmsg.Request{list, list, kmsg.NewPtrBrokerHeartbeatRequest()} {
-			n.active.handle(&wire.Sender{}, req, func(kmsg.Response, *kerr.Error) {
-				order = append(order, fmt.Sprint(req.Key(), " in turn ", len(effectsOf[env.Send](n))))
-			})
-		}
-		n.active.current = nil
-		n.active.decideQueued()
-	})
-	if want := []string{"63 in turn 0", "46 in turn 1", "46 in turn 2"}; !slices.Equal(order, want) {
-		t.Error(order)
-	}
-}
-
 func TestAPanicOfADecisionNamesTheClientOfAForwardedRequest(t *testing.T) {
 	n := newTestNode(t, "")
-	n.active, n.decisions = &activeController{c: n.Controller}, nil
+	n.activate()
+	*n.decisions = meta.Controller{} // without an image
 	defer func() {
 		const want = `(while handling ListPartitionReassignments of principal "User:a", client id "b")`
 		if got := fmt.Sprint(recover()); !strings.HasSuffix(got, want) {
@@ -105,5 +85,5 @@ func TestAPanicOfADecisionNamesTheClientOfAForwardedRequest(t *testing.T) {
 		}
 	}()
 	req := wire.Forward(wire.Sender{Principal: "User:a", ClientID: "b"}, 1, listWithTags(0))
-	n.deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
+	n.Deliver(env.ConnOpened{Conn: 1}, requestOn(1, req))
 }

@@ -2,6 +2,8 @@ package controller
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -9,8 +11,12 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
+	"odradek/node/local"
+	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/message"
 	"odradek/node/meta"
+	"odradek/node/wire"
 )
 
 // registration registers the broker of this node with the active controller and sends its
@@ -18,22 +24,33 @@ import (
 //
 //	register -> broker epoch -> heartbeats: fenced -> unfenced, clients are accepted -> controlled shutdown
 type registration struct {
-	c                 *Controller
+	node    *local.Node
+	dirs    *logdir.Manager
+	shards  *shardSet
+	router  router
+	stale   *staleCheck
+	logEnds logEndReporter
+
 	incarnation       env.UUID
-	epoch             int64      // broker epoch; -1: not registered, -2: shutdown is complete
-	mark              env.UUID   // storage mark in all log directories, see renewStorageMark; zero: none was written yet
+	epoch             int64      // broker epoch, or notRegistered, or shutDown
 	offlineDirs       []env.UUID // that heartbeats report, see reportOfflineDirs
+	isAllowed         bool       // see allow
 	mustRegister      bool       // the last registration failed: the timer sends the next one
 	isServing         bool       // clients are accepted
-	onShutdownAllowed func()     // called when the controller allows the shutdown; nil: no shutdown
-	pending           bool       // a heartbeat is in progress
-	attempt           int        // number of the current heartbeat; responses to earlier ones are ignored
-	failedHeartbeats  int        // in a row
-	withheldFor       string     // why heartbeats are withheld; "": they are not
-	loggedError       error      // the last error of a registration; each is logged once
-
-	servingSince time.Duration
+	servingSince      time.Duration
+	onShutdownAllowed func() // called when the controller allows the shutdown; nil: no shutdown
+	isPending         bool   // a heartbeat is in progress
+	attempt           int    // number of the current heartbeat; responses to earlier ones are ignored
+	failedHeartbeats  int    // in a row
+	withheldFor       string // why heartbeats are withheld; "": they are not
+	loggedError       error  // the last error of a registration; each is logged once
 }
+
+// Values of registration.epoch that are no broker epoch.
+const (
+	notRegistered = -1
+	shutDown      = -2
+)
 
 // Times between attempts, and timeouts.
 const (
@@ -44,221 +61,268 @@ const (
 	maxShutdownAttempts = 20
 )
 
-// timeout returns the time for a response to a registration or a heartbeat.
-func (r *registration) timeout() time.Duration {
-	return cmp.Or(r.c.Out.Knobs.HeartbeatTimeout, requestTimeout)
+// start renews the storage mark, now and periodically, and registers the broker with it.
+func (r *registration) start() {
+	r.dirs.Mark.Renew(false, r.register)
+	r.node.Every(r.node.Config.Duration(config.OdradekStorageMarkMs), r.renewStorageMark)
+}
+
+func (r *registration) renewStorageMark() { r.dirs.Mark.Renew(r.epoch >= 0, func() {}) }
+
+// allow lets the broker register. That waits until its clock was compared with others, because a broker stores times.
+func (r *registration) allow() {
+	r.isAllowed = true
+	r.heartbeatNow()
+}
+
+// send sends a registration or a heartbeat. done gets the error in a response, too.
+func (r *registration) send(req kmsg.Request, done func(kmsg.Response, error)) {
+	timeout := cmp.Or(r.node.Out.Knobs.HeartbeatTimeout, requestTimeout)
+	r.router.request(nil, req, timeout, func(resp kmsg.Response, err error) {
+		if err == nil {
+			err = kerr.ErrorForCode(wire.ErrorCode(resp))
+		}
+		done(resp, err)
+	})
 }
 
 // register registers the broker, and repeats it until it succeeds.
 func (r *registration) register() {
-	if r.c.hasStopped {
+	if r.node.HasStopped() {
 		return
 	}
-	if !r.c.clock.wasCompared { // it calls heartbeatNow
+	if !r.isAllowed {
 		r.mustRegister = true
 		return
 	}
-	r.epoch, r.mustRegister = -1, false
-	r.c.requestActive(nil, r.registrationRequest(), r.timeout(), func(resp kmsg.Response, err error) {
+	r.epoch, r.mustRegister = notRegistered, false
+	r.send(r.registrationRequest(), func(resp kmsg.Response, err error) {
 		if err == nil {
-			registered := resp.(*kmsg.BrokerRegistrationResponse)
-			if err = kerr.ErrorForCode(registered.ErrorCode); err == nil {
-				r.epoch, r.loggedError = registered.BrokerEpoch, nil
-				if len(r.c.outdatedDirs) > 0 {
-					r.c.renewStorageMark(func() {})
-				}
-				r.sendHeartbeat()
-				return
+			r.epoch, r.loggedError = resp.(*kmsg.BrokerRegistrationResponse).BrokerEpoch, nil
+			if r.dirs.Mark.HasOutdatedDirs() {
+				r.renewStorageMark()
 			}
+			r.heartbeat()
+			return
 		}
 		if err != machine.ErrUnreachable && err != kerr.NotController && err != r.loggedError {
-			r.c.Out.Logf(env.Warn, "cannot register this broker with the active controller; retrying: %v", err)
+			r.node.Out.Logf(env.Warn, "cannot register this broker with the active controller; retrying: %v", err)
 			r.loggedError = err
 		}
 		r.mustRegister = true
-		r.scheduleHeartbeat(retryDelay)
+		r.node.SetTimer(r, retryDelay)
 	})
 }
 
-// sendHeartbeat checks the shards and their disks, and sends a heartbeat if all of them respond.
-func (r *registration) sendHeartbeat() {
-	if r.pending || r.epoch < 0 || r.c.hasStopped {
-		return
+// registrationRequest returns the request that registers this process.
+func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
+	req := kmsg.NewPtrBrokerRegistrationRequest()
+	req.Version = 4
+	req.BrokerID, req.ClusterID, req.IncarnationID = r.node.ID(), r.node.Image.ClusterID, r.incarnation
+	if rack := r.node.Config.Rack; rack != "" {
+		req.Rack = &rack
 	}
-	r.attempt++
-	r.pending = true
-	attempt := r.attempt
-	r.c.requestLogEnds() // the shards reply before they reply to the check
-	r.c.checkShards(func(failure string) {
-		if attempt != r.attempt {
-			return
-		}
-		if failure == "" || r.isOnlyBroker() {
-			r.withheldFor = ""
-			r.sendHeartbeatRequest(attempt)
-			return
-		}
-		r.pending = false
-		if r.withheldFor != failure {
-			r.c.Out.Logf(env.Warn, "%s stalled: heartbeats withheld. Other brokers take over the partitions until the %[1]s responds", failure)
-		}
-		r.withheldFor = failure
-		r.scheduleHeartbeat(retryDelay)
-	})
+	for _, id := range r.dirs.Set.IDs() {
+		req.LogDirs = append(req.LogDirs, id)
+	}
+	for _, l := range r.node.Config.Advertised {
+		x := kmsg.NewBrokerRegistrationRequestListener()
+		x.Name, x.Host, x.Port, x.SecurityProtocol = l.Name, l.Host, uint16(l.Port), l.ProtocolID()
+		req.Listeners = append(req.Listeners, x)
+	}
+	features := append(meta.SupportedFeatures(),
+		meta.FeatureRange{Name: meta.TransactionsFeature, Max: 1},
+		meta.FeatureRange{Name: meta.AccessControlFeature, Max: 1})
+	for _, f := range features {
+		x := kmsg.NewBrokerRegistrationRequestFeature()
+		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
+		req.Features = append(req.Features, x)
+	}
+	r.dirs.UntrustedStorage().AddTo(req)
+	if mark := r.dirs.Mark.Written(); !mark.IsZero() {
+		req.UnknownTags.Set(meta.StorageMarkTag, mark[:])
+	}
+	return req
 }
 
-// sendHeartbeatRequest sends the request, and schedules the next heartbeat after the response.
-func (r *registration) sendHeartbeatRequest(attempt int) {
-	req := kmsg.NewPtrBrokerHeartbeatRequest()
-	req.Version = 1
-	req.BrokerID, req.BrokerEpoch = r.c.config.NodeID, r.epoch
-	req.CurrentMetadataOffset, req.WantShutdown = r.c.replayedByAllShards(), r.onShutdownAllowed != nil
-	req.WantFence = !r.isServing && len(r.offlineDirs) < len(r.c.offlineDirIDs()) // their replicas must not be elected
-	meta.AddOfflineDirs(req, r.offlineDirs)
-	r.c.fullDirs().AddTo(req)
-	r.c.addLogEnds(req)
-	if r.c.isMetadataDirExhausted() {
-		meta.RequestVersion(req)
-	}
-	if r.mark != r.c.storageMark() && !r.mark.IsZero() {
-		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
-	}
-	r.c.requestActive(nil, req, r.timeout(), func(resp kmsg.Response, err error) {
-		if attempt != r.attempt {
-			return
-		}
-		r.pending = false
-		if err == nil {
-			got := resp.(*kmsg.BrokerHeartbeatResponse)
-			if err = kerr.ErrorForCode(got.ErrorCode); err == nil {
-				r.heartbeatSucceeded(got)
-				return
-			}
-		}
-		if r.failedHeartbeats++; r.onShutdownAllowed != nil && r.failedHeartbeats > maxShutdownAttempts {
-			r.finishShutdown() // no controller is reachable
-			return
-		}
-		if err == kerr.StaleBrokerEpoch {
-			r.register()
-			return
-		}
-		r.scheduleHeartbeat(retryDelay)
-	})
-}
-
-// scheduleHeartbeat sets the time of the next heartbeat or registration.
-func (r *registration) scheduleHeartbeat(wait time.Duration) { r.c.Timers.Set(r, r.c.Now.Mono+wait) }
-
-// Fired is called by the timer.
+// Fired sends the next heartbeat or registration.
 func (r *registration) Fired() {
 	if r.mustRegister {
 		r.register()
 		return
 	}
-	r.sendHeartbeat()
+	r.heartbeat()
 }
 
 // heartbeatNow sends a heartbeat, or a registration, without delay, because the active controller
-// has changed or may believe that this broker has failed. It does not wait for a pending response
+// has changed or may assume that this broker has failed. It does not wait for a pending response
 // of the previous controller, which may hang.
 func (r *registration) heartbeatNow() {
 	if r.mustRegister || r.epoch >= 0 {
 		r.attempt++
-		r.pending = false
-		r.scheduleHeartbeat(0)
+		r.isPending = false
+		r.node.SetTimer(r, 0)
 	}
+}
+
+// heartbeat checks the shards and their disks, and sends a heartbeat if all of them respond. A broker whose disks
+// hang, or one of whose shards does not finish its step, must lose its partitions, even if its process is running.
+func (r *registration) heartbeat() {
+	if r.isPending || r.epoch < 0 || r.node.HasStopped() {
+		return
+	}
+	r.attempt++
+	r.isPending = true
+	attempt := r.attempt
+	r.logEnds.request() // the shards reply before they reply to the check
+	r.shards.check(func(failure string) {
+		if attempt != r.attempt {
+			return
+		}
+		if failure == "" || r.isOnlyBroker() {
+			r.withheldFor = ""
+			r.sendHeartbeat(attempt)
+			return
+		}
+		r.isPending = false
+		if r.withheldFor != failure {
+			r.node.Out.Logf(env.Warn, "%s stalled: heartbeats withheld. "+
+				"Other brokers take over the partitions until the %[1]s responds", failure)
+		}
+		r.withheldFor = failure
+		r.node.SetTimer(r, retryDelay)
+	})
+}
+
+// sendHeartbeat sends the request, and schedules the next heartbeat after the response.
+func (r *registration) sendHeartbeat(attempt int) {
+	r.send(r.heartbeatRequest(), func(resp kmsg.Response, err error) {
+		if attempt != r.attempt {
+			return
+		}
+		r.isPending = false
+		if err == nil {
+			r.heartbeatSucceeded(resp.(*kmsg.BrokerHeartbeatResponse))
+			return
+		}
+		r.failedHeartbeats++
+		switch {
+		case r.onShutdownAllowed != nil && r.failedHeartbeats > maxShutdownAttempts:
+			r.finishShutdown() // no controller is reachable
+		case err == kerr.StaleBrokerEpoch:
+			r.register()
+		default:
+			r.node.SetTimer(r, retryDelay)
+		}
+	})
+}
+
+// heartbeatRequest returns the request with the current state of the broker and its directories.
+func (r *registration) heartbeatRequest() *kmsg.BrokerHeartbeatRequest {
+	req := kmsg.NewPtrBrokerHeartbeatRequest()
+	req.Version = 1
+	req.BrokerID, req.BrokerEpoch = r.node.ID(), r.epoch
+	req.CurrentMetadataOffset, req.WantShutdown = r.shards.version(), r.onShutdownAllowed != nil
+	hasUnreportedDirs := len(r.offlineDirs) < len(r.dirs.Set.OfflineIDs())
+	req.WantFence = !r.isServing && hasUnreportedDirs // their replicas must not be elected
+	meta.AddOfflineDirs(req, r.offlineDirs)
+	r.dirs.Space.FullDirs().AddTo(req)
+	r.logEnds.addTo(req)
+	if r.dirs.Space.IsMetadataDirExhausted() {
+		meta.RequestVersion(req)
+	}
+	if mark := r.dirs.Mark.Written(); r.dirs.Mark.AwaitsConfirmation() {
+		req.UnknownTags.Set(meta.StorageMarkTag, mark[:])
+	}
+	return req
 }
 
 // heartbeatSucceeded handles a response without an error.
 func (r *registration) heartbeatSucceeded(got *kmsg.BrokerHeartbeatResponse) {
 	r.failedHeartbeats = 0
-	r.c.checkStale(meta.VersionIn(got))
+	r.stale.check(meta.VersionIn(got))
 	switch {
 	case r.onShutdownAllowed != nil && got.ShouldShutdown:
 		r.finishShutdown()
-		return
 	case !got.IsFenced && r.onShutdownAllowed == nil:
 		r.startServing()
-		r.scheduleHeartbeat(r.c.config.Duration(config.BrokerHeartbeatIntervalMs))
+		r.node.SetTimer(r, r.node.Config.Duration(config.BrokerHeartbeatIntervalMs))
+	default:
+		r.node.SetTimer(r, retryDelay)
+	}
+}
+
+// reportOfflineDirs adds the offline directories to the heartbeats, as soon as the metadata have all their
+// replicas. The active controller forgets these directories, and takes any other replica for a healthy one.
+func (r *registration) reportOfflineDirs() {
+	ids := r.dirs.Set.OfflineIDs()
+	if !r.node.HasStarted() || len(ids) == 0 {
 		return
 	}
-	r.scheduleHeartbeat(retryDelay)
+	requestAll(r.node, message.OfflineAssignmentsRequest{}, func([]error) {
+		r.offlineDirs = logdir.UnionOfIDs(r.offlineDirs, ids)
+		r.heartbeatNow()
+	})
 }
 
 // startServing lets the node accept clients. Only the first call has an effect.
 func (r *registration) startServing() {
 	if !r.isServing {
-		r.isServing, r.servingSince = true, r.c.Now.Mono
-		r.c.Out.Emit(env.Ready{})
+		r.isServing, r.servingSince = true, r.node.Now.Mono
+		r.node.Out.Emit(env.Ready{})
 	}
 }
 
 // metadataReplayed is called after records were replayed. A broker that they unfence starts
 // serving at once and not at its next heartbeat.
 func (r *registration) metadataReplayed() {
-	if b := r.c.image.Broker(r.c.config.NodeID); !r.isServing && b != nil && b.Epoch == r.epoch && !b.Fenced {
+	if b := r.node.Broker(); b != nil && b.Epoch == r.epoch && !b.Fenced {
 		r.startServing()
 	}
 }
 
-// requestShutdown starts a controlled shutdown. It calls done when other brokers lead all
-// partitions of this one, or after shutdownTimeout.
-func (r *registration) requestShutdown(done func()) {
+// checkInService returns an error unless the broker is in service. A broker that was ready may be fenced because
+// the controller has failed; it sends heartbeats then, and will be unfenced.
+func (r *registration) checkInService(wasReady bool) error {
+	b := r.node.Broker()
+	switch {
+	case b == nil || b.Incarnation != r.incarnation:
+		return errors.New("the broker is not registered with the controller")
+	case r.withheldFor != "":
+		return fmt.Errorf("%s stalled", r.withheldFor)
+	case !wasReady && (b.Fenced || !r.isServing):
+		return errors.New("the broker is fenced")
+	}
+	return nil
+}
+
+// shutdown starts a controlled shutdown. It calls done when other brokers lead all partitions of this one, or after
+// shutdownTimeout; at once if there is nothing to hand over.
+func (r *registration) shutdown(done func()) {
+	if r.epoch < 0 || r.isOnlyBroker() {
+		done()
+		return
+	}
 	r.onShutdownAllowed = done
-	r.c.After(cmp.Or(r.c.Out.Knobs.ShutdownTimeout, shutdownTimeout), r.finishShutdown)
-	r.sendHeartbeat()
+	r.node.After(cmp.Or(r.node.Out.Knobs.ShutdownTimeout, shutdownTimeout), r.finishShutdown)
+	r.heartbeat()
 }
 
 // finishShutdown ends the controlled shutdown, once.
 func (r *registration) finishShutdown() {
-	if done := r.onShutdownAllowed; done != nil && r.epoch != -2 {
-		r.epoch = -2
-		done()
+	if r.epoch != shutDown {
+		r.epoch = shutDown
+		r.onShutdownAllowed()
 	}
 }
 
 // isOnlyBroker reports whether no other broker is active, so that no other can take over the
 // partitions.
 func (r *registration) isOnlyBroker() bool {
-	for b := range r.c.image.Brokers() {
-		if b.ID != r.c.config.NodeID && b.Active() {
+	for b := range r.node.Image.Brokers() {
+		if b.ID != r.node.ID() && b.Active() {
 			return false
 		}
 	}
 	return true
-}
-
-// registrationRequest returns the request that registers this process.
-func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
-	c := r.c
-	req := kmsg.NewPtrBrokerRegistrationRequest()
-	req.Version = 4
-	req.BrokerID, req.ClusterID, req.IncarnationID = c.config.NodeID, c.image.ClusterID, r.incarnation
-	if rack := c.config.Rack; rack != "" {
-		req.Rack = &rack
-	}
-	for _, d := range c.dirs {
-		if !d.ID.IsZero() {
-			req.LogDirs = append(req.LogDirs, d.ID)
-		}
-	}
-	for _, id := range c.unreadDirs { // a heartbeat reports them as offline; otherwise they would be missing
-		req.LogDirs = append(req.LogDirs, id)
-	}
-	for _, l := range c.config.Advertised {
-		x := kmsg.NewBrokerRegistrationRequestListener()
-		x.Name, x.Host, x.Port, x.SecurityProtocol = l.Name, l.Host, uint16(l.Port), l.ProtocolID()
-		req.Listeners = append(req.Listeners, x)
-	}
-	for _, f := range append(meta.SupportedFeatures(), meta.FeatureRange{Name: meta.TransactionsFeature, Max: 1}, meta.FeatureRange{Name: meta.AccessControlFeature, Max: 1}) {
-		x := kmsg.NewBrokerRegistrationRequestFeature()
-		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
-		req.Features = append(req.Features, x)
-	}
-	c.untrustedStorage().AddTo(req)
-	if !r.mark.IsZero() {
-		req.UnknownTags.Set(meta.StorageMarkTag, r.mark[:])
-	}
-	return req
 }

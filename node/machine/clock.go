@@ -12,7 +12,7 @@ import (
 )
 
 // A machine does not trust the wall clock of its system. Run corrects the time of each step by what the controller has
-// learned from the clocks of other nodes (node/controller/clock.go):
+// learned from the clocks of other nodes (node/controller/clock):
 //
 //	system clock --.
 //	                +--> Now.Wall, the time to store; Now.Earliest(), the time by which things expire

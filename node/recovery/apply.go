@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"odradek/node/config"
-	"odradek/node/controller"
+	"odradek/node/controller/metalog"
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/quorum"
-	"odradek/node/storage"
 )
 
 // Apply makes the log of the plan that of the controller. It returns the paths at which old ones are kept.
@@ -26,8 +26,8 @@ func Apply(t *env.Task, b *config.Broker, p *Plan, rng *rand.Rand) (kept []strin
 	dir := b.MetadataDir()
 	props, err := readProperties(t, dir, b.NodeID)
 	if err == nil && props.ClusterID == "" {
-		props = storage.MetaProperties{ClusterID: p.ClusterID, NodeID: b.NodeID, DirectoryID: env.NewUUID(rng)}
-		err = storage.WriteMetaProperties(t, dir, props)
+		props = logdir.MetaProperties{ClusterID: p.ClusterID, NodeID: b.NodeID, DirectoryID: env.NewUUID(rng)}
+		err = logdir.WriteMetaProperties(t, dir, props)
 	}
 	if err != nil {
 		return nil, err
@@ -39,7 +39,7 @@ func Apply(t *env.Task, b *config.Broker, p *Plan, rng *rand.Rand) (kept []strin
 	for i, r := range p.Records {
 		values[i] = meta.Encode(nil, r)
 	}
-	self := quorum.Voter{ID: b.NodeID, Dir: props.DirectoryID, Endpoints: controller.VoterEndpoints(b)}
+	self := quorum.Voter{ID: b.NodeID, Dir: props.DirectoryID, Endpoints: metalog.VoterEndpoints(b)}
 	fresh := path.Join(dir, newLog)
 	if err := do(t, env.Disk{Kind: env.Remove, Path: fresh}); err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func Join(t *env.Task, b *config.Broker) (kept []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, dir := range controller.AllDirs(b) {
+	for _, dir := range logdir.AllDirs(b) {
 		history, err := quorum.ReadHistory(t, dir)
 		if errors.Is(err, quorum.ErrHistory) || history.End() > 0 {
 			// It fits any log, and keeps the node from founding a new cluster beside its partitions.
@@ -100,7 +100,7 @@ func Join(t *env.Task, b *config.Broker) (kept []string, err error) {
 
 // setAsideLogs renames the metadata log in each directory of a node to a name that is not in use.
 func setAsideLogs(t *env.Task, b *config.Broker) (kept []string, err error) {
-	for _, dir := range controller.AllDirs(b) {
+	for _, dir := range logdir.AllDirs(b) {
 		names, err := subdirs(t, dir)
 		if err != nil {
 			return nil, err
@@ -109,10 +109,10 @@ func setAsideLogs(t *env.Task, b *config.Broker) (kept []string, err error) {
 			continue
 		}
 		n := 1
-		for slices.Contains(names, controller.KeptLog(n)) {
+		for slices.Contains(names, logdir.KeptLog(n)) {
 			n++
 		}
-		to := path.Join(dir, controller.KeptLog(n))
+		to := path.Join(dir, logdir.KeptLog(n))
 		if err := renameDurably(t, path.Join(dir, currentLog), to); err != nil {
 			return nil, err
 		}

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/quorum"
-	"odradek/node/storage"
 	"odradek/sim/world"
 )
 
@@ -35,8 +35,8 @@ func runOn(disk *world.Disk, operations int, task func(*env.Task) error) error {
 // diskOfSurvivor returns the disk of node 1 with a metadata log whose only voter is lost.
 func diskOfSurvivor(t *testing.T, rng *rand.Rand) *world.Disk {
 	disk := world.NewDisk(rng, "/data")
-	props := storage.MetaProperties{ClusterID: "c", NodeID: 1, DirectoryID: dirOf(1)}
-	disk.WriteFile("/data/"+storage.MetaPropertiesFile, props.Encode())
+	props := logdir.MetaProperties{ClusterID: "c", NodeID: 1, DirectoryID: dirOf(1)}
+	disk.WriteFile("/data/"+logdir.MetaPropertiesFile, props.Encode())
 	err := runOn(disk, 1000, func(t *env.Task) error {
 		history := copyOf(3, 100).History
 		if err := quorum.WriteHistory(t, "/data", &history); err != nil {

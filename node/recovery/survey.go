@@ -8,8 +8,9 @@ import (
 	"slices"
 
 	"odradek/node/config"
-	"odradek/node/controller"
+	"odradek/node/controller/metalog"
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
@@ -50,11 +51,11 @@ const (
 
 // Read surveys the files of a stopped node. It changes none of them.
 func Read(t *env.Task, b *config.Broker) (*Survey, error) {
-	if err := controller.RefuseNewerFormats(t, b, true); err != nil {
+	if err := metalog.RefuseNewerFormats(t, b, true); err != nil {
 		return nil, err
 	}
 	s := &Survey{NodeID: b.NodeID}
-	for _, dir := range controller.AllDirs(b) {
+	for _, dir := range logdir.AllDirs(b) {
 		err := s.readDir(t, b, dir)
 		if err == nil {
 			err = s.readCopies(t, dir, dir == b.MetadataDir())
@@ -78,7 +79,7 @@ func (s *Survey) readCopies(t *env.Task, dir string, isMetadataDir bool) error {
 		return err
 	}
 	for _, name := range names {
-		if name != currentLog && !controller.IsKeptLog(name) {
+		if name != currentLog && !logdir.IsKeptLog(name) {
 			continue
 		}
 		c, err := readCopy(t, path.Join(dir, name))
@@ -139,13 +140,13 @@ func (s *Survey) readDir(t *env.Task, b *config.Broker, dir string) error {
 }
 
 // readProperties returns the content of meta.properties, or the zero value if there is none.
-func readProperties(t *env.Task, dir string, node int32) (storage.MetaProperties, error) {
-	props, err := storage.PeekMetaProperties(t, dir, node)
+func readProperties(t *env.Task, dir string, node int32) (logdir.MetaProperties, error) {
+	props, err := logdir.PeekMetaProperties(t, dir, node)
 	if errors.Is(err, env.ErrNotExist) {
-		return storage.MetaProperties{}, nil
+		return logdir.MetaProperties{}, nil
 	}
 	if err != nil {
-		return props, fmt.Errorf("%s: %w", path.Join(dir, storage.MetaPropertiesFile), err)
+		return props, fmt.Errorf("%s: %w", path.Join(dir, logdir.MetaPropertiesFile), err)
 	}
 	return props, nil
 }

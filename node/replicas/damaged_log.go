@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
@@ -99,7 +100,7 @@ func (r *Replica) isRedundant() bool {
 func (r *Replica) checkDir(then func()) {
 	s := r.s
 	s.Start(func(t *env.Task) error {
-		_, err := diskio.ReadFile(t, path.Join(r.files.dir.Path, storage.MetaPropertiesFile))
+		_, err := diskio.ReadFile(t, path.Join(r.files.dir.Path, logdir.MetaPropertiesFile))
 		return err
 	}, func(err error) {
 		switch {

@@ -17,7 +17,7 @@ import (
 //  2. Add a handler. The place depends on Destination:
 //     AnyBroker, PartitionLeader: a file node/broker/api_*.go, which registers the handler.
 //     Coordinator: node/group or node/txn, with a case in Coordinator.Handle.
-//     Controller: node/meta, with a case in node/controller/active_decide.go.
+//     Controller: node/meta, with a case in node/controller/active/decide.go.
 //  3. Write the tables in docs/protocol.md and docs/acls.md: go test ./node/wire -run ProtocolPage -write
 type API struct {
 	Key       kmsg.Key
@@ -139,6 +139,12 @@ func APIForKey(key int16) *API {
 		return peerAPIsByKey[key-firstPeerKey]
 	}
 	return nil
+}
+
+// IsOnlyForNodes reports whether an API is one that nodes send to a controller on their own behalf, and clients never.
+func IsOnlyForNodes(key int16) bool {
+	api := APIForKey(key)
+	return api != nil && api.Listener == OnController && key != Forwarded
 }
 
 // ListedAPIs returns the APIs that the ApiVersions response of a listener lists, ordered by key.

@@ -11,7 +11,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/logdir"
 	"odradek/sim/workload"
 	"odradek/sim/world"
 )
@@ -142,7 +142,7 @@ func (o *Operator) addVoter(n *world.Node, removed bool) {
 func (o *Operator) addRequest(n *world.Node) kmsg.Request {
 	var directory env.UUID
 	text, _ := n.Disk().Cached(metadataDir(n) + "/meta.properties")
-	if p, err := storage.ParseMetaProperties(text); err == nil {
+	if p, err := logdir.ParseMetaProperties(text); err == nil {
 		directory = p.DirectoryID
 	}
 	return workload.AddVoterRequest(n, directory)

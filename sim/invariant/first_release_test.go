@@ -3,9 +3,9 @@ package invariant
 import (
 	"testing"
 
+	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/record"
-	"odradek/node/storage"
 )
 
 func TestFilesThatTheFirstReleaseCannotReadAreFound(t *testing.T) {
@@ -25,8 +25,8 @@ func TestFilesThatTheFirstReleaseCannotReadAreFound(t *testing.T) {
 		name, content string
 		isNewer       bool
 	}{
-		{"meta.properties", string(storage.MetaProperties{}.Encode()), false},
-		{"meta.properties", string(storage.MetaProperties{Level: 1}.Encode()), true},
+		{"meta.properties", string(logdir.MetaProperties{}.Encode()), false},
+		{"meta.properties", string(logdir.MetaProperties{Level: 1}.Encode()), true},
 		{"odradek-manifest", "ODRMNFT2", false},
 		{"odradek-manifest", "ODRMNFT3", true},
 		{"quorum-state", `{"data_version":2,"commitIndex":1}`, true},

@@ -14,7 +14,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/logdir"
 	"odradek/node/wire"
 	"odradek/sim/world"
 )
@@ -144,7 +144,7 @@ func (f *dynamicQuorum) voters() (ids []int32) {
 func (f *dynamicQuorum) toggleVoter(node int) {
 	f.eventually("let clients in", f.w.Nodes()[node].Up)
 	text, _ := f.w.Nodes()[node].Disk().Durable(path.Join(world.DataDir, "meta.properties"))
-	p, err := storage.ParseMetaProperties(text)
+	p, err := logdir.ParseMetaProperties(text)
 	if err != nil {
 		f.t.Fatal(err)
 	}

@@ -14,10 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
+	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/record"
-	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/manifest"
 	"odradek/sim/world"
@@ -79,7 +79,7 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 	}{
 		{"meta.properties", edit("odradek.version=1", "odradek.version=9"), "has the finalized level 9"},
 		{"meta.properties", edit("version=1", "version=2"), "has format version 2"},
-		{storage.MetaPropertiesCopyFile, edit("version=1", "version=2"), "has format version 2"},
+		{logdir.MetaPropertiesCopyFile, edit("version=1", "version=2"), "has format version 2"},
 		{manifest.FileName, edit("ODRMNFT2", "ODRMNFT3"), "has format version 3"},
 		{manifest.FileName, func(_ *testing.T, d *world.Disk, file string) {
 			content, _ := d.Cached(file)
@@ -186,8 +186,8 @@ func TestAnUpgradeIsNotFinalizedWhileAVoterIsStopped(t *testing.T) {
 	}
 	c.runFor(time.Second)
 	for _, n := range c.w.Nodes() {
-		text, _ := n.Disk().Durable(path.Join(world.DataDir, storage.MetaPropertiesFile))
-		if p, err := storage.ParseMetaProperties(text); err != nil || meta.Level(p.Level) != meta.LatestLevel {
+		text, _ := n.Disk().Durable(path.Join(world.DataDir, logdir.MetaPropertiesFile))
+		if p, err := logdir.ParseMetaProperties(text); err != nil || meta.Level(p.Level) != meta.LatestLevel {
 			t.Errorf("node %d has %q: %v", n.Index()+1, text, err)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/record"
-	"odradek/node/storage"
 	"odradek/node/storage/journal"
 )
 
@@ -94,7 +94,7 @@ func (d *Disk) eachFile(dir string, durable bool, visit func(name string, n *ino
 
 // DirectoryID returns the id of a log directory from its meta.properties or the copy; zero if it has none.
 func (d *Disk) DirectoryID(dir string, durable bool) env.UUID {
-	for _, name := range []string{storage.MetaPropertiesFile, storage.MetaPropertiesCopyFile} {
+	for _, name := range []string{logdir.MetaPropertiesFile, logdir.MetaPropertiesCopyFile} {
 		n := d.tree.find(dir+"/"+name, durable)
 		if n == nil || n.dir {
 			continue
@@ -103,7 +103,7 @@ func (d *Disk) DirectoryID(dir string, durable bool) env.UUID {
 		if durable {
 			text = n.durable
 		}
-		if p, err := storage.ParseMetaProperties(text); err == nil {
+		if p, err := logdir.ParseMetaProperties(text); err == nil {
 			return p.DirectoryID
 		}
 	}

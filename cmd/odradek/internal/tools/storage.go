@@ -10,9 +10,8 @@ import (
 	"strings"
 
 	"odradek/cmd/odradek/internal/options"
-	"odradek/node/controller"
 	"odradek/node/env"
-	"odradek/node/storage"
+	"odradek/node/logdir"
 )
 
 const nodeConfigOption = `--config -c <file> required  The server.properties of the node.`
@@ -71,23 +70,23 @@ func printRandomUUID(c *call) error {
 }
 
 // readMetaProperties returns fs.ErrNotExist for a directory that is not formatted.
-func readMetaProperties(dir string) (p storage.MetaProperties, _ error) {
-	file := filepath.Join(dir, storage.MetaPropertiesFile)
+func readMetaProperties(dir string) (p logdir.MetaProperties, _ error) {
+	file := filepath.Join(dir, logdir.MetaPropertiesFile)
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) { // the node restores it
-		text, err = os.ReadFile(filepath.Join(dir, storage.MetaPropertiesCopyFile))
+		text, err = os.ReadFile(filepath.Join(dir, logdir.MetaPropertiesCopyFile))
 	}
 	if err != nil {
 		return p, err
 	}
-	p, err = storage.ParseMetaProperties(text)
+	p, err = logdir.ParseMetaProperties(text)
 	return p, failIf(err != nil, "Error loading %s: %v", file, err)
 }
 
 // storageInfo is what kafka-storage info has found.
 type storageInfo struct {
 	dirs  []string
-	first *storage.MetaProperties
+	first *logdir.MetaProperties
 }
 
 func printStorageInfo(c *call) error {
@@ -96,7 +95,7 @@ func printStorageInfo(c *call) error {
 		return err
 	}
 	var info storageInfo
-	problems := without(mapped(distinct(controller.AllDirs(node)), info.inspect), nil)
+	problems := without(mapped(distinct(logdir.AllDirs(node)), info.inspect), nil)
 	printFindings(c, "log directory", "log directories", info.dirs)
 	if p := info.first; p != nil {
 		c.printf("Found metadata: {cluster.id=%s, directory.id=%s, node.id=%d, version=1}\n\n",

@@ -14,8 +14,8 @@ import (
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/host/sasl"
+	"odradek/node/logdir"
 	"odradek/node/meta"
-	"odradek/node/storage"
 )
 
 func formatStorage(c *call) error {
@@ -31,7 +31,7 @@ func formatStorage(c *call) error {
 	if level, isGiven := levels[meta.LevelFeature]; isGiven {
 		f.Level = new(meta.Level(level))
 	}
-	empty := without(controller.AllDirs(node), f.AlreadyFormatted...)
+	empty := without(logdir.AllDirs(node), f.AlreadyFormatted...)
 	if len(empty) == 0 {
 		c.println("All of the log directories are already formatted.")
 		return nil
@@ -99,12 +99,12 @@ func formatOptions(c *call, node *config.Broker) (f controller.FormatOptions, er
 
 // formattedDirs returns the directories that are formatted. They must belong to this node and cluster.
 func formattedDirs(c *call, node *config.Broker) (dirs []string, _ error) {
-	for _, dir := range distinct(controller.AllDirs(node)) {
+	for _, dir := range distinct(logdir.AllDirs(node)) {
 		p, err := readMetaProperties(dir)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		file, id := filepath.Join(dir, storage.MetaPropertiesFile), c.Text("cluster-id")
+		file, id := filepath.Join(dir, logdir.MetaPropertiesFile), c.Text("cluster-id")
 		if err := cmp.Or(err,
 			failIf(p.ClusterID != id, "Invalid cluster.id in: %s. Expected %s, but read %s", file, id, p.ClusterID),
 			failIf(p.NodeID != node.NodeID, "Stored node id %d doesn't match previous node id %d in %s. "+

@@ -1,0 +1,54 @@
+package active
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/meta"
+	"odradek/node/quorum"
+	"odradek/node/wire"
+)
+
+func TestClientsCannotMakeTheMetadataTooLargeForASnapshot(t *testing.T) {
+	c, driver := newTestController(t)
+	image := c.node.Image
+	const key = "consumer.session.timeout.ms"
+	long, value := strings.Repeat("x", 32_000), "50000"
+	for i := range meta.MaxImageBytes / len(long) {
+		image.MustReplay(image.Version()+1,
+			&meta.ConfigRecord{ResourceType: meta.ResourceGroup, ResourceName: fmt.Sprint(i), Name: "a", Value: &long})
+	}
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: "group",
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: key, Value: &value}},
+	}}
+	var code int16
+	driver.Do(func() {
+		c.Handle(&wire.Sender{}, req, func(resp kmsg.Response, _ *kerr.Error) { code = wire.ErrorCode(resp) })
+	})
+	if code != kerr.PolicyViolation.Code {
+		t.Error(kerr.ErrorForCode(code))
+	}
+	removal := &meta.ConfigRecord{ResourceType: meta.ResourceGroup, ResourceName: "0", Name: "a"}
+	if err := image.CheckGrowth([]meta.Record{removal}); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAVoterWithHugeEndpointsIsInvalid(t *testing.T) {
+	for _, c := range []struct {
+		count, length int
+		want          bool
+	}{{1, maxEndpointBytes, true}, {0, 1, false}, {maxEndpoints + 1, 1, false}, {1, maxEndpointBytes + 1, false}} {
+		endpoints := slices.Repeat([]quorum.Endpoint{{Host: strings.Repeat("x", c.length)}}, c.count)
+		if hasValidEndpoints(quorum.Voter{Endpoints: endpoints}) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}

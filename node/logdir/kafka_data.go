@@ -1,0 +1,50 @@
+package logdir
+
+import (
+	"errors"
+	"fmt"
+	"path"
+
+	"odradek/node/env"
+)
+
+// kafkaFiles are files that Apache Kafka has in its log directories, and this broker does not: in those of
+// brokers, and in that of the metadata log.
+var kafkaFiles = []string{"recovery-point-offset-checkpoint", MetadataLog + "/partition.metadata"}
+
+// RefuseKafkaData returns an error if a directory has data of Apache Kafka. It must be called before anything is
+// written.
+func (s *Set) RefuseKafkaData(t *env.Task) error {
+	for _, dir := range AllDirs(s.node.Config) {
+		for _, name := range kafkaFiles {
+			exists := false
+			err := s.Use(dir, func() (err error) {
+				exists, err = hasFile(t, dir, name)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if exists {
+				return fmt.Errorf("log directory %s has data of Apache Kafka (%s), which Odradek cannot read. "+
+					"Its files were not changed. Set log.dirs to an empty directory, "+
+					"and copy the topics from the running Kafka cluster, for example with MirrorMaker 2", dir, name)
+			}
+		}
+	}
+	return nil
+}
+
+// hasFile reports whether a log directory has a file.
+func hasFile(t *env.Task, dir, name string) (bool, error) {
+	id := t.Out().NewFile()
+	done := t.Do(env.Disk{Kind: env.Open, File: id, Path: path.Join(dir, name), Flags: env.ReadOnly})
+	switch {
+	case errors.Is(done.Err, env.ErrNotExist):
+		return false, nil
+	case done.Err != nil:
+		return false, fmt.Errorf("log directory %s: %w", dir, done.Err)
+	}
+	t.Do(env.Disk{Kind: env.Close, File: id})
+	return true, nil
+}
