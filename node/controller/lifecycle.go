@@ -52,7 +52,7 @@ func (l *lifecycle) start(fetchedID string) {
 	})
 }
 
-// open opens the log directories and the metadata log. It writes nothing into directories that it cannot read.
+// open opens the log directories and the metadata log. It first refuses data that this binary cannot read.
 func (l *lifecycle) open(t *env.Task, fetchedID string) (*logdir.Startup, error) {
 	if err := l.dirs.Set.RefuseKafkaData(t); err != nil {
 		return nil, err

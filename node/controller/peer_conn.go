@@ -164,3 +164,6 @@ func (p *peerConn) respond(k *peerRequest, resp []byte) {
 	}
 	p.startRequests()
 }
+
+// setClosed drops the requests of the connection. No further one starts.
+func (p *peerConn) setClosed() { p.isClosed, p.waiting, p.started = true, nil, nil }

@@ -182,7 +182,7 @@ func (s *peerServer) close(p *peerConn, reason string) {
 // forget drops a connection that is closed, with its requests.
 func (s *peerServer) forget(p *peerConn) {
 	delete(s.conns, p.id)
-	p.isClosed, p.waiting, p.started = true, nil, nil
+	p.setClosed()
 }
 
 // recordHeartbeat notes over which connection a broker sends its heartbeats.

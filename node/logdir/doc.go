@@ -14,8 +14,8 @@
 //	Open: identify, list --> (metadata log catches up) --> Load: duplicates, journals, manifests
 //	                                                         '--> Startup, for the shards
 //
-// All of this runs on machine 0. The package sends no messages: it reports to a Listener. The shards
-// use only its values, such as Dir, Space and Startup.
+// All of this runs on machine 0. The package sends no messages: it reports to a Listener. The
+// shards use only its values, such as Dir, Space and Startup.
 //
 // Start reading with Manager (manager.go).
 package logdir

@@ -32,7 +32,7 @@ func (m *Manifests) open(t *env.Task, dir string, review func(found *manifest.Ma
 	return nil
 }
 
-// online returns the writers of the directories that are online, in the order of the directories.
+// online yields the writers of the directories that are online, in the order of the directories.
 func (m *Manifests) online() iter.Seq[*manifest.Writer] {
 	return func(yield func(*manifest.Writer) bool) {
 		for d := range m.set.online() {

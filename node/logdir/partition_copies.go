@@ -4,13 +4,12 @@ import (
 	"errors"
 	"path"
 	"slices"
-	"strconv"
-	"strings"
 
 	"odradek/node/env"
 	"odradek/node/local"
 	"odradek/node/meta"
 	"odradek/node/storage"
+	"odradek/node/storage/segment"
 )
 
 // setAsideCopies handles partitions that exist in two log directories: it selects one directory,
@@ -69,9 +68,8 @@ func isBetterCopy(t *env.Task, node *local.Node, dirs []*Dir, x PartitionCopy, o
 // longer of two copies has the greater value.
 func logSize(t *env.Task, d *Dir, name string) (size []int64) {
 	for _, e := range t.Do(env.Disk{Kind: env.List, Path: path.Join(d.Path, name)}).Entries {
-		digits, isSegment := strings.CutSuffix(e.Name, ".log")
-		first, err := strconv.ParseInt(digits, 10, 64)
-		if isSegment && err == nil && (size == nil || first >= size[0]) {
+		first, isSegment := segment.ParseFileName(e.Name, segment.LogSuffix)
+		if isSegment && (size == nil || first >= size[0]) {
 			size = []int64{first, e.Size}
 		}
 	}

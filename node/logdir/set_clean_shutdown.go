@@ -26,10 +26,9 @@ func (s *Set) removeCleanShutdownFile(t *env.Task, dir string) error {
 	if err != nil {
 		return err
 	}
-	for _, d := range []env.Disk{{Kind: env.Remove, Path: file}, {Kind: env.SyncDir, Path: dir}} {
-		if done := t.Do(d); done.Err != nil {
-			return fmt.Errorf("%v %s: %w", d.Kind, d.Path, done.Err)
-		}
+	err = diskio.DoInOrder(t, env.Disk{Kind: env.Remove, Path: file}, env.Disk{Kind: env.SyncDir, Path: dir})
+	if err != nil {
+		return err
 	}
 	s.clean = append(s.clean, dir)
 	return nil

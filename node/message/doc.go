@@ -1,5 +1,5 @@
-// Package message has the messages between the controller of a node and its shards. They are the
-// only way in which the two meet: neither imports the other's state.
+// Package message has the messages between the controller of a node and its shards. The two
+// share no other state than these messages carry.
 //
 //	controller --- Change, MetadataStale, StopRequest, ... -------> Shard      (to_shard.go)
 //	           --- DirOffline, DirSpace, JournalsReplayed, ... ---> Replicas   (to_replicas.go)
