@@ -1,29 +1,3 @@
-// Command bench compares the performance of this broker with Apache Kafka. All brokers run on
-// the same machine and take turns in each measurement. The ratio of their medians is the
-// result.
-//
-//	go run ./bench [-peer kafka,kafka-fsync] [-rounds 5] [-length 4s] [-json FILE] [-page FILE.md]
-//	go run ./bench -broker HOST:PORT      measures only an external broker
-//
-//	main.go            flags
-//	run.go             sequence of the measurements: a single broker, then a cluster of three
-//	broker.go          starts the brokers: bin/odradek, or Apache Kafka from its jars
-//	plan.go            list of the measurements, each a run of `odradek bench`
-//	measure.go         runs one measurement
-//	flood.go           a client under quotas that disturbs a measurement
-//	tls.go             the listener for the measurements with TLS
-//	cost.go            resources used per request: CPU, system calls, allocations
-//	profile.go         CPU and allocation profiles
-//	disk.go            limits of the disk
-//	baseline.go        a minimal server as an upper bound for durable writes
-//	memory.go          resident memory, and memory per idle partition
-//	steps.go           longest step of a node for each type of request
-//	restart.go         time from a start to the first acknowledgement
-//	growth.go          cost per record in large logs
-//	compaction.go      speed of the cleaner, and latency during a cleaning; compaction_log.go: its input;
-//	                   compaction_offsets.go: time until a new group coordinator is ready
-//	report_table.go    medians and ratios
-//	report_page.go     Markdown page, with the plot of report_plot.go
 package main
 
 import (

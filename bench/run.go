@@ -16,6 +16,8 @@ import (
 // report holds the results of all measurements.
 type report struct {
 	Command string
+	Commit  string
+	Note    string `json:",omitempty"` // added by hand: what else a reader must know about this run
 	Machine string
 	When    time.Time
 	Rounds  int
@@ -38,7 +40,8 @@ func (o *options) run(ctx context.Context) (err error) {
 		}
 	}
 	r := &report{
-		Command: "go run ./bench " + strings.Join(os.Args[1:], " "), Machine: describeMachine(),
+		Command: "go run ./bench " + strings.Join(os.Args[1:], " "),
+		Commit:  describeCommit(), Machine: describeMachine(),
 		When: time.Now().UTC(), Rounds: o.rounds, Length: o.duration.String(), Load: []string{loadAverage()},
 	}
 	err = o.measureAll(ctx, dir, r) // results so far are reported even after an error
