@@ -86,6 +86,11 @@ lint:
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 
+# Checks the files in .github/workflows, and their scripts if shellcheck is installed.
+.PHONY: lint-workflows
+lint-workflows:
+	$(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+
 # Looks for known vulnerabilities in what the image and releases contain.
 .PHONY: vuln
 vuln:
@@ -219,7 +224,7 @@ bench: build
 	$(GO) test ./node/access -run '^$$' -bench Decide
 	$(GO) run ./bench -peer "$(PEER)" -broker "$(BROKER)" -profiles bin/profiles -json bin/bench.json $(ARGS)
 
-# Writes docs/performance.md and its plot: medians of five rounds, compared with Apache Kafka.
+# Writes docs/performance.json, its page and its plot: medians of five rounds, beside Apache Kafka.
 # Needs 30 GB of disk space, and 70 GB more for the log of 50 GB. Takes more than an hour.
 bench-full: build
 	$(GO) run ./bench -peer "$(if $(PEER),$(PEER),kafka$(comma)kafka-fsync)" -rounds 5 -length 4s -grow 1,10,50 -compact 10000000 \
