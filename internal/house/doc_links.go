@@ -13,13 +13,17 @@ import (
 // document is a text for readers.
 type document struct{ path, text string }
 
-// readDocuments returns README.md and the documents in docs.
+// readDocuments returns the documents in docs and in the root. The changelog is left out: it names
+// paths of earlier releases.
 func readDocuments(root string) (documents []document, err error) {
 	paths, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
 	if err != nil {
 		return nil, fmt.Errorf("house: %w", err)
 	}
-	for _, path := range append(paths, filepath.Join(root, "README.md")) {
+	for _, name := range []string{"README.md", "CONTRIBUTING.md", "SECURITY.md"} {
+		paths = append(paths, filepath.Join(root, name))
+	}
+	for _, path := range paths {
 		text, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
