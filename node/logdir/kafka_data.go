@@ -6,6 +6,7 @@ import (
 	"path"
 
 	"odradek/node/env"
+	"odradek/node/storage/diskio"
 )
 
 // kafkaFiles are files that Apache Kafka has in its log directories, and this broker does not: in those of
@@ -37,14 +38,9 @@ func (s *Set) RefuseKafkaData(t *env.Task) error {
 
 // hasFile reports whether a log directory has a file.
 func hasFile(t *env.Task, dir, name string) (bool, error) {
-	id := t.Out().NewFile()
-	done := t.Do(env.Disk{Kind: env.Open, File: id, Path: path.Join(dir, name), Flags: env.ReadOnly})
-	switch {
-	case errors.Is(done.Err, env.ErrNotExist):
-		return false, nil
-	case done.Err != nil:
-		return false, fmt.Errorf("log directory %s: %w", dir, done.Err)
+	_, err := diskio.FileSize(t, path.Join(dir, name))
+	if err != nil && !errors.Is(err, env.ErrNotExist) {
+		return false, fmt.Errorf("log directory %s: %w", dir, err)
 	}
-	t.Do(env.Disk{Kind: env.Close, File: id})
-	return true, nil
+	return err == nil, nil
 }

@@ -2,7 +2,6 @@ package logdir
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -51,50 +50,51 @@ func parseMetaPropertiesCopy(text []byte, node int32) (MetaProperties, bool) {
 
 // PeekMetaProperties returns what loadMetaProperties would, and writes nothing.
 func PeekMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, error) {
-	copyText, copyErr := diskio.ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
-	text, readErr := diskio.ReadFile(t, path.Join(dir, MetaPropertiesFile))
-	for _, err := range []error{copyErr, readErr} {
-		if err != nil && !errors.Is(err, env.ErrNotExist) {
-			return MetaProperties{}, err
-		}
-	}
-	second, hasCopy := parseMetaPropertiesCopy(copyText, node)
-	p, err := ParseMetaProperties(text)
-	if hasCopy && (err != nil || p.hasDamagedID(second)) {
-		return second, nil
-	}
-	return p, cmp.Or(readErr, err)
+	p, _, err := readBothCopies(t, dir, node)
+	return p, err
 }
 
 // loadMetaProperties reads meta.properties of a directory and keeps its copy up to date. If the file
 // is missing or damaged, and the copy is intact and belongs to this node, the file is written again.
 // Otherwise the error for a missing file is env.ErrNotExist.
 func loadMetaProperties(t *env.Task, dir string, node int32) (MetaProperties, error) {
+	p, outdated, err := readBothCopies(t, dir, node)
+	switch outdated {
+	case MetaPropertiesCopyFile:
+		return p, writeMetaPropertiesCopy(t, dir, p)
+	case MetaPropertiesFile:
+		file := path.Join(dir, MetaPropertiesFile)
+		t.Out().Logf(env.Warn, "%s is missing or damaged: it is written again from %s", file, MetaPropertiesCopyFile)
+		if err := diskio.ReplaceFile(t, file, p.Encode()); !errors.Is(err, env.ErrNoSpace) {
+			return p, err
+		}
+	}
+	return p, err
+}
+
+// readBothCopies reads meta.properties and its copy. outdated is the name of the file that has to be written
+// again, or "".
+func readBothCopies(t *env.Task, dir string, node int32) (p MetaProperties, outdated string, err error) {
 	file := path.Join(dir, MetaPropertiesFile)
 	copyText, err := diskio.ReadFile(t, path.Join(dir, MetaPropertiesCopyFile))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
-		return MetaProperties{}, err
+		return p, "", err
 	}
 	second, hasCopy := parseMetaPropertiesCopy(copyText, node)
-	text, readErr := diskio.ReadFile(t, file)
-	if readErr != nil && (!hasCopy || !errors.Is(readErr, env.ErrNotExist)) {
-		return MetaProperties{}, readErr
+	text, err := diskio.ReadFile(t, file)
+	if err != nil && (!hasCopy || !errors.Is(err, env.ErrNotExist)) {
+		return p, "", err
 	}
-	p, err := ParseMetaProperties(text)
+	p, err = ParseMetaProperties(text)
 	switch {
 	case hasCopy && (err != nil || p.hasDamagedID(second)):
-		t.Out().Logf(env.Warn, "%s is missing or damaged: it is written again from %s", file, MetaPropertiesCopyFile)
-		err := diskio.ReplaceFile(t, file, second.Encode())
-		if errors.Is(err, env.ErrNoSpace) {
-			return second, nil
-		}
-		return second, err
+		return second, MetaPropertiesFile, nil
 	case err != nil:
-		return p, fmt.Errorf("%s: %w. Restore the file, or delete it: the directory then gets a new id", file, err)
+		return p, "", fmt.Errorf("%s: %w. Restore the file, or delete it: the directory then gets a new id", file, err)
 	case p.NodeID != node || (hasCopy && p == second):
-		return p, nil
+		return p, "", nil
 	}
-	return p, writeMetaPropertiesCopy(t, dir, p)
+	return p, MetaPropertiesCopyFile, nil
 }
 
 // directoryIDInJournals returns the id of a directory that has lost meta.properties and its copy, as

@@ -2,7 +2,6 @@ package storage
 
 import (
 	"errors"
-	"fmt"
 
 	"odradek/node/env"
 	"odradek/node/mutant"
@@ -165,8 +164,5 @@ func (c *checkpointer) saveState(t *env.Task, captured checkpointState) error {
 	if err := diskio.WriteAndRename(t, c.segments.Path(epochs.File), captured.epochs, env.Sync); err != nil {
 		return err
 	}
-	if done := t.Do(env.Disk{Kind: env.SyncDir, Path: c.opts.Dir}); done.Err != nil {
-		return fmt.Errorf("sync %s: %w", c.opts.Dir, done.Err)
-	}
-	return nil
+	return diskio.DoInOrder(t, env.Disk{Kind: env.SyncDir, Path: c.opts.Dir})
 }

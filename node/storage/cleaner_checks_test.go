@@ -50,7 +50,8 @@ func (m *cleanerModel) checkReadCommitted(all []fetched) {
 			if kind, _, isMarker := record.ReadMarkerBatch(b); isMarker && kind == record.Abort {
 				delete(skips, b.ProducerID())
 			}
-			if r := m.original.Records[b.BaseOffset()]; b.Count() > 0 && !b.IsControl() && r.IsVisible == skips[b.ProducerID()] {
+			r := m.original.Records[b.BaseOffset()]
+			if b.Count() > 0 && !b.IsControl() && r.IsVisible == skips[b.ProducerID()] {
 				m.t.Fatalf("read_committed is wrong about %+v", r)
 			}
 		}
@@ -85,12 +86,14 @@ func (m *cleanerModel) lookUpTimes(at int64) (offset, largest int64) {
 func (m *cleanerModel) checkTimes(records []record.Record) {
 	at, wantOffset, wantLargest := m.now.Wall-m.rng.Int64N(3000), int64(-1), int64(-1)
 	for _, r := range slices.Backward(records) {
-		if wantLargest = max(wantLargest, r.Timestamp); r.Timestamp >= at {
+		wantLargest = max(wantLargest, r.Timestamp)
+		if r.Timestamp >= at {
 			wantOffset = r.Offset
 		}
 	}
 	if offset, largest := m.lookUpTimes(at); offset != wantOffset || largest != wantLargest {
-		m.t.Fatalf("time %d is at offset %d, want %d; the largest is %d, want %d", at, offset, wantOffset, largest, wantLargest)
+		m.t.Fatalf("time %d is at offset %d, want %d; the largest is %d, want %d",
+			at, offset, wantOffset, largest, wantLargest)
 	}
 }
 
@@ -104,7 +107,8 @@ func (m *cleanerModel) checkNothingIsLeft() {
 				if b.IsControl() {
 					continue
 				}
-				if keys[string(r.Key)] || m.original.Records[r.Offset].IsAborted || r.Value == nil && !b.HasDeleteHorizon() {
+				if keys[string(r.Key)] || m.original.Records[r.Offset].IsAborted ||
+					(r.Value == nil && !b.HasDeleteHorizon()) {
 					m.t.Fatalf("%+v was not cleaned", m.original.Records[r.Offset])
 				}
 				keys[string(r.Key)] = true

@@ -49,7 +49,8 @@ func (*compactedLog) MayPurge() bool                         { return true }
 func (*compactedLog) IsCancelled() bool                      { return false }
 
 func (c *compactedLog) must(err error) {
-	if c.t.Helper(); err != nil {
+	c.t.Helper()
+	if err != nil {
 		c.t.Fatalf("%v", err)
 	}
 }
@@ -57,8 +58,11 @@ func (c *compactedLog) must(err error) {
 // openTask opens the log. It fails if records were lost.
 func (c *compactedLog) openTask(t *env.Task) (err error) {
 	var report recovery.Report
-	c.log, report, err = storage.Open(t, storage.Options{Dir: dir, Config: &c.config, Owner: c, Tasks: c.tasks, Rand: c.rng, IndexCache: segment.NewIndexCache(50)})
-	if c.cleaning = false; report.HasLoss() || len(report.Damaged) > 0 || report.Skipped.To > 0 {
+	c.log, report, err = storage.Open(t, storage.Options{
+		Dir: dir, Config: &c.config, Owner: c, Tasks: c.tasks, Rand: c.rng, IndexCache: segment.NewIndexCache(50),
+	})
+	c.cleaning = false
+	if report.HasLoss() || len(report.Damaged) > 0 || report.Skipped.To > 0 {
 		return errors.New(report.String())
 	}
 	return err
@@ -84,7 +88,9 @@ func (c *compactedLog) follow(b record.Batch) {
 func (c *compactedLog) put(pairs ...string) {
 	builder := record.NewBuilder(nil)
 	for i := 0; i < len(pairs); i += 2 {
-		builder.Append(record.Record{Timestamp: c.now.Wall, Key: []byte(pairs[i]), Value: append([]byte(nil), pairs[i+1]...)})
+		builder.Append(record.Record{
+			Timestamp: c.now.Wall, Key: []byte(pairs[i]), Value: append([]byte(nil), pairs[i+1]...),
+		})
 	}
 	b, err := builder.Build()
 	c.must(err)
@@ -99,7 +105,14 @@ func (c *compactedLog) startCleaning() {
 	}
 	c.cleaning = true
 	c.tasks.Start(c.now, c.out, func(t *env.Task) (err error) {
-		c.stats, err = c.log.Clean(t, compact.Options{MapBytes: 48 * c.mapKeys, LoadFactor: 0.5, BufferBytes: 200, MayRoll: true, Compressor: sharedCompressor, Owner: c})
+		c.stats, err = c.log.Clean(t, compact.Options{
+			MapBytes:    48 * c.mapKeys,
+			LoadFactor:  0.5,
+			BufferBytes: 200,
+			MayRoll:     true,
+			Compressor:  sharedCompressor,
+			Owner:       c,
+		})
 		return err
 	}, func(_ env.Time, err error, _ *env.Outbox) { c.cleaning, c.cleanErr = false, err })
 }
@@ -108,7 +121,8 @@ func (c *compactedLog) startCleaning() {
 func (c *compactedLog) clean() error {
 	c.runUntilIdle()
 	c.startCleaning()
-	if c.runUntilIdle(); c.cleaning {
+	c.runUntilIdle()
+	if c.cleaning {
 		c.t.Fatalf("the cleaning waits for ever")
 	}
 	return c.cleanErr
@@ -117,7 +131,8 @@ func (c *compactedLog) clean() error {
 // cleanAll cleans until nothing is due.
 func (c *compactedLog) cleanAll() {
 	for range c.log.End() + 3 {
-		if c.must(c.clean()); !c.log.Backlog(c.now.Wall).IsDue(c.now.Wall, &c.config.Policy, true) {
+		c.must(c.clean())
+		if !c.log.Backlog(c.now.Wall).IsDue(c.now.Wall, &c.config.Policy, true) {
 			return
 		}
 	}
@@ -156,7 +171,7 @@ func (c *compactedLog) fetchAll(limit int64) (all []fetched) {
 			c.t.Fatalf("no batch at offset %d", at)
 		}
 		for i, b := range f.batches {
-			if b.BaseOffset() > at || b.NextOffset() <= at || i > 0 && b.BaseOffset() != at {
+			if b.BaseOffset() > at || b.NextOffset() <= at || (i > 0 && b.BaseOffset() != at) {
 				c.t.Fatalf("offsets %d to %d where %d should be", b.BaseOffset(), b.LastOffset(), at)
 			}
 			at = b.NextOffset()

@@ -17,7 +17,11 @@ func TestTheCleanerModelFindsMutants(t *testing.T) {
 
 func TestTheCleanerScriptsFindMutants(t *testing.T) {
 	for id, test := range map[string]func(testing.TB){
-		"B15": cleanSparseLog, "C10": truncateCleanedLog, "C12": repairCompactedLog, "C16": cleanDamagedLog, "C17": cleanWithWrongIndex,
+		"B15": cleanSparseLog,
+		"C10": truncateCleanedLog,
+		"C12": repairCompactedLog,
+		"C16": cleanDamagedLog,
+		"C17": cleanWithWrongIndex,
 		"C13": func(t testing.TB) { cutPowerAtEachStep(t, 8) },
 	} {
 		t.Run(id, func(t *testing.T) { witness.RequireFailure(t, id, test) })

@@ -34,8 +34,10 @@ func checkCleanerModel(t testing.TB) {
 		m.mapKeys = rapid.SampledFrom([]int64{100, 2, 5}).Draw(t, "keys in the map")
 		t.Repeat(map[string]func(*rapid.T){
 			"append": m.appendSome, "append and commit": func(t *rapid.T) { m.appendSome(t); m.commit(m.log.End()) },
-			"clean": m.cleanSome, "clean all": m.cleanCompletely, "crash": m.crashWhileCleaning, "full disk": m.cleanOnFullDisk,
-			"truncate": m.changeLeader, "delete": m.deleteRecords, "copy": m.continueOnCopy, "read": m.readWhileCleaning,
+			"clean": m.cleanSome, "clean all": m.cleanCompletely, "crash": m.crashWhileCleaning,
+			"full disk": m.cleanOnFullDisk,
+			"truncate":  m.changeLeader, "delete": m.deleteRecords, "copy": m.continueOnCopy,
+			"read": m.readWhileCleaning,
 			"wait": func(*rapid.T) { m.now.Wall += 600 },
 		})
 		m.commit(m.log.End())
@@ -77,11 +79,17 @@ func (m *cleanerModel) randomBatch(p producers.Status) record.Batch {
 		return v.Batch
 	}
 	builder := record.NewBuilder(sharedCompressor)
-	if builder.Codec = []record.Codec{record.None, record.Snappy}[m.rng.IntN(2)]; p.ID >= 0 {
-		builder.ProducerID, builder.ProducerEpoch, builder.BaseSequence, builder.Transactional = p.ID, p.Epoch, p.LastSequence+1, p.ID > 0
+	builder.Codec = []record.Codec{record.None, record.Snappy}[m.rng.IntN(2)]
+	if p.ID >= 0 {
+		builder.ProducerID = p.ID
+		builder.ProducerEpoch = p.Epoch
+		builder.BaseSequence = p.LastSequence + 1
+		builder.Transactional = p.ID > 0
 	}
 	for range 1 + m.rng.IntN(4) { // two of the keys are those of markers
-		r := record.Record{Timestamp: m.now.Wall - m.rng.Int64N(3000), Key: []byte{0, 0, 0, byte(m.rng.Int64N(6) + m.log.End()/16)}}
+		r := record.Record{
+			Timestamp: m.now.Wall - m.rng.Int64N(3000), Key: []byte{0, 0, 0, byte(m.rng.Int64N(6) + m.log.End()/16)},
+		}
 		if m.rng.IntN(3) > 0 {
 			r.Value = fmt.Append(nil, m.rng.Uint32())
 		}
@@ -128,7 +136,8 @@ func (m *cleanerModel) crashWhileCleaning(t *rapid.T) {
 		m.must(err)
 	}
 	ends[m.rng.IntN(2)]()
-	suffix := rapid.SampledFrom([]string{"none", "none", "cleaner-checkpoint", "index", "epoch-checkpoint"}).Draw(t, "deleted")
+	suffixes := []string{"none", "none", "cleaner-checkpoint", "index", "epoch-checkpoint"}
+	suffix := rapid.SampledFrom(suffixes).Draw(t, "deleted")
 	for _, path := range m.disk.Paths() {
 		if strings.HasSuffix(path, suffix) {
 			m.must(m.disk.Do(&env.Disk{Kind: env.Remove, Path: path}).Err)
@@ -149,7 +158,9 @@ func (m *cleanerModel) cleanOnFullDisk(t *rapid.T) {
 }
 
 // await runs a function of the log until it calls back.
-func (c *compactedLog) await(start func(env.Time, int64, *env.Outbox, func(env.Time, error, *env.Outbox)), offset int64) {
+func (c *compactedLog) await(
+	start func(env.Time, int64, *env.Outbox, func(env.Time, error, *env.Outbox)), offset int64,
+) {
 	err := errDied
 	start(c.now, offset, c.out, func(_ env.Time, result error, _ *env.Outbox) { err = result })
 	for err == errDied && c.runOne() {
@@ -159,9 +170,12 @@ func (c *compactedLog) await(start func(env.Time, int64, *env.Outbox, func(env.T
 
 // changeLeader truncates what is not committed, and begins a leader epoch.
 func (m *cleanerModel) changeLeader(*rapid.T) {
-	if m.epoch++; m.original.End() > m.log.Start() {
+	m.epoch++
+	if m.original.End() > m.log.Start() {
 		m.await(m.log.Truncate, m.original.End())
-		m.batches = slices.DeleteFunc(m.batches, func(b record.Batch) bool { return b.BaseOffset() >= m.original.End() })
+		m.batches = slices.DeleteFunc(m.batches, func(b record.Batch) bool {
+			return b.BaseOffset() >= m.original.End()
+		})
 	}
 }
 
@@ -174,7 +188,8 @@ func (m *cleanerModel) deleteRecords(*rapid.T) {
 // continueOnCopy replaces the log by that of a follower which had some of the original batches, and
 // has fetched the rest.
 func (m *cleanerModel) continueOnCopy(*rapid.T) {
-	if m.runUntilIdle(); m.log.Start() > 0 {
+	m.runUntilIdle()
+	if m.log.Start() > 0 {
 		return
 	}
 	follower := newCompactedLog(m.t, m.rng.Uint64())

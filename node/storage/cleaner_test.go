@@ -84,7 +84,8 @@ func retainEmptied(t *testing.T, afterCleaning func(*compactedLog)) {
 	afterCleaning(c)
 	c.config.RetentionMs = 100
 	c.log.Retention().Retain(c.now, c.log.End(), c.out)
-	if c.runUntilIdle(); c.log.Start() != 1 {
+	c.runUntilIdle()
+	if c.log.Start() != 1 {
 		t.Fatalf("the log starts at %d", c.log.Start())
 	}
 }
@@ -108,7 +109,10 @@ func cutPowerAtEachStep(t testing.TB, outcomes int) {
 		c.log.SetHighWatermark(c.log.End())
 		c.cleanAll()
 		c.expect("b=1 a=2 c=1 ")
-		if i := slices.IndexFunc(c.disk.Paths(), func(p string) bool { return strings.HasSuffix(p, ".tmp") || strings.HasSuffix(p, ".swap") }); i >= 0 {
+		i := slices.IndexFunc(c.disk.Paths(), func(p string) bool {
+			return strings.HasSuffix(p, ".tmp") || strings.HasSuffix(p, ".swap")
+		})
+		if i >= 0 {
 			t.Fatalf("%s is left", c.disk.Paths()[i])
 		}
 	}
@@ -205,8 +209,10 @@ func cleanWithWrongIndex(t testing.TB) {
 	}
 	c.put("b", "1")
 	c.must(c.run(c.log.Close, nil))
-	c.disk.Flip(8*17+1, func(path string) bool { return strings.HasSuffix(path, ".txnindex") }) // the first offset, 2, becomes 0
-	c.disk.Flip(8*33+1, func(path string) bool { return strings.HasSuffix(path, ".txnindex") }) // 4 becomes 6: the checksum is the same
+	// the first offset, 2, becomes 0
+	c.disk.Flip(8*17+1, func(path string) bool { return strings.HasSuffix(path, ".txnindex") })
+	// 4 becomes 6: the checksum is the same
+	c.disk.Flip(8*33+1, func(path string) bool { return strings.HasSuffix(path, ".txnindex") })
 	c.open()
 	if err := c.clean(); err == nil || c.fetch(0, 1).batches[0].Count() != 1 {
 		t.Fatalf("the cleaning returned %v", err)

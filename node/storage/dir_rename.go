@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/mutant"
+	"odradek/node/storage/diskio"
 )
 
 // DeleteDir removes the directory of a log that is not open.
@@ -18,10 +19,7 @@ func DeleteDir(t *env.Task, dir string, id env.UUID) error {
 	if err := renameDir(t, dir, to); err != nil {
 		return err
 	}
-	if done := t.Do(env.Disk{Kind: env.Remove, Path: to}); done.Err != nil {
-		return fmt.Errorf("remove %s: %w", to, done.Err)
-	}
-	return nil
+	return diskio.DoInOrder(t, env.Disk{Kind: env.Remove, Path: to})
 }
 
 // RenameToStray renames the directory of a partition that the node does not host (Kafka's suffix
@@ -67,11 +65,7 @@ func renameDir(t *env.Task, dir, to string) error {
 	case done.Err != nil:
 		return fmt.Errorf("%w: %s to %s: %w", ErrNotRenamed, dir, path.Base(to), done.Err)
 	}
-	done = t.Do(env.Disk{Kind: env.SyncDir, Path: path.Dir(dir)})
-	if done.Err != nil {
-		return fmt.Errorf("sync %s: %w", path.Dir(dir), done.Err)
-	}
-	return nil
+	return diskio.DoInOrder(t, env.Disk{Kind: env.SyncDir, Path: path.Dir(dir)})
 }
 
 // RenameToDeleted renames the directory of a log that is not open, to be removed at a time. It returns the new path.

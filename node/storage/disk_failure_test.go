@@ -141,7 +141,9 @@ func failWritingJobs(t *testing.T) error {
 
 // runWithFailure runs a job on a log whose last records are not synced yet. One operation fails.
 // Then it appends more records, cuts the power, and compares the log with the model.
-func (d *driver) runWithFailure(t *testing.T, job func(*driver) error, number int, full bool) (reached bool, err error) {
+func (d *driver) runWithFailure(
+	t *testing.T, job func(*driver) error, number int, full bool,
+) (reached bool, err error) {
 	d.fill(t, 8)
 	for range 3 {
 		must(t, d.append())
@@ -184,8 +186,9 @@ func failRepairs(t *testing.T) error {
 		for p.openAndScrub() != nil {
 			p.powerCut()
 		}
-		if left := p.log.DamagedRanges(); err == nil && len(left) > 0 || p.log.End() != p.model.end() {
-			return reached, fmt.Errorf("after the repair (%w) and a power cut %v is damaged in [0, %d]", err, left, p.log.End())
+		if left := p.log.DamagedRanges(); (err == nil && len(left) > 0) || p.log.End() != p.model.end() {
+			return reached, fmt.Errorf("after the repair (%w) and a power cut %v is damaged in [0, %d]",
+				err, left, p.log.End())
 		}
 		if err := p.repairAll(); err != nil {
 			return reached, err
@@ -217,13 +220,15 @@ func TestEachWriteOfAManifestMayFailOnce(t *testing.T) {
 		l.OnFailure = func(err error) { failure = err }
 		replaced, marked, mark := false, false, env.NewUUID(w.rng)
 		reachedYet := w.failOperation(number, full)
-		l.ReplaceIdleEntry(w.now, manifest.ExpectedLog{TopicID: idle.TopicID, End: 8}.Entry("idle-0"), func() { replaced = failure == nil }, w.out)
+		l.ReplaceIdleEntry(w.now, manifest.ExpectedLog{TopicID: idle.TopicID, End: 8}.Entry("idle-0"), func() {
+			replaced = failure == nil
+		}, w.out)
 		l.SetStorageMark(w.now, env.UUID{}, mark, func(ok bool) { marked = ok && failure == nil }, w.out)
 		w.runUntilIdle()
 		reached := reachedYet()
 		w.powerCut()
 		_, m, known := w.openManifest(t)
-		if _, isIdle := m.Idle["idle-0"]; !known || replaced && isIdle || marked && m.StorageMarks[1] != mark {
+		if _, isIdle := m.Idle["idle-0"]; !known || (replaced && isIdle) || (marked && m.StorageMarks[1] != mark) {
 			return reached, fmt.Errorf("replaced %v, marked %v: %+v", replaced, marked, m)
 		}
 		if !reached && (!replaced || !marked) {

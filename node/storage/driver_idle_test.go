@@ -54,8 +54,10 @@ func (d *driver) deleteManifestEntry(t *env.Task) error {
 // checkIdleEntry compares an opened log with its entry in the manifest.
 func (d *driver) checkIdleEntry() error {
 	was, l := d.idleEntry, d.log
-	if d.idleEntry = nil; was != nil && (was.Start != l.Start() || was.End != l.End()) {
-		return fmt.Errorf("the manifest has the log at rest, [%d, %d], and it is [%d, %d]", was.Start, was.End, l.Start(), l.End())
+	d.idleEntry = nil
+	if was != nil && (was.Start != l.Start() || was.End != l.End()) {
+		return fmt.Errorf("the manifest has the log at rest, [%d, %d], and it is [%d, %d]",
+			was.Start, was.End, l.Start(), l.End())
 	}
 	return nil
 }
@@ -96,7 +98,8 @@ func (d *driver) reopenIdle(rest manifest.IdleLog) error {
 		return err
 	}, nil)
 	var device *env.IOError
-	if errors.Is(err, errDied) || errors.As(err, &device) || errors.Is(err, env.ErrNoSpace) || errors.Is(err, env.ErrSkipped) {
+	if errors.Is(err, errDied) || errors.As(err, &device) || errors.Is(err, env.ErrNoSpace) ||
+		errors.Is(err, env.ErrSkipped) {
 		d.logf("it cannot be opened again: %v", err)
 		d.full = false
 		d.disk.SetFull(false)

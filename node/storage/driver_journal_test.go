@@ -20,7 +20,9 @@ type journalConfig struct {
 
 func randomJournalConfig(seed uint64) journalConfig {
 	rng := rand.New(rand.NewPCG(seed, 3))
-	return journalConfig{env.NewUUID(rng), pickOne[int64](rng, 0, 4096, 8192, 32768), pickOne[int64](rng, 100, 700, 1<<20)}
+	return journalConfig{
+		env.NewUUID(rng), pickOne[int64](rng, 0, 4096, 8192, 32768), pickOne[int64](rng, 100, 700, 1<<20),
+	}
 }
 
 // openAll does what a start of the broker does: it replays and removes the journals, opens the log
@@ -73,7 +75,8 @@ func (d *driver) replay(t *env.Task) (lost bool, err error) {
 	contents, err := journal.Load(t, "d", d.journalConfig.dir, files)
 	logs, lost := contents.Logs, contents.Damaged
 	for _, x := range logs {
-		if x.InSegments = d.idleEntry != nil; x.InSegments {
+		x.InSegments = d.idleEntry != nil
+		if x.InSegments {
 			continue // what it holds is older
 		}
 		o := d.options
@@ -88,7 +91,8 @@ func (d *driver) replay(t *env.Task) (lost bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if d.oldJournalEnd = 0; len(logs) == 1 && logs[0].InSegments && len(logs[0].Batches) > 0 && d.rng.IntN(3) > 0 {
+	d.oldJournalEnd = 0
+	if len(logs) == 1 && logs[0].InSegments && len(logs[0].Batches) > 0 && d.rng.IntN(3) > 0 {
 		b := logs[0].Batches
 		d.oldJournalEnd = b[len(b)-1].NextOffset()
 		return lost, nil

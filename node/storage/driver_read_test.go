@@ -48,7 +48,8 @@ func (d *driver) checkRead() error {
 	var b []byte
 	start := l.Start()
 	err = d.run(func(t *env.Task) (err error) {
-		if slow, err = l.Reader().ReadSlow(t, q.from, q.maxBytes, q.limit, q.minOne); err == nil {
+		slow, err = l.Reader().ReadSlow(t, q.from, q.maxBytes, q.limit, q.minOne)
+		if err == nil {
 			b, err = fetch(t, slow)
 		}
 		return err
@@ -86,7 +87,8 @@ func (q readQuery) check(b []byte, slice storage.Slice, want []byte) error {
 	case !bytes.HasPrefix(want, b):
 		return fmt.Errorf("read %+v: wrong bytes", q)
 	case len(b) != slice.Size || len(b) < least || len(b) > max(q.maxBytes, least):
-		return fmt.Errorf("read %+v: %d bytes of %d, the first batch has %d", q, len(b), slice.Size, slice.FirstBatchSize)
+		return fmt.Errorf("read %+v: %d bytes of %d, the first batch has %d",
+			q, len(b), slice.Size, slice.FirstBatchSize)
 	case len(b) == 0 && len(want) > 0 && q.maxBytes > 0:
 		return fmt.Errorf("read %+v: nothing of %d bytes", q, len(want))
 	case !whole && len(b) < q.maxBytes && !endsBatch(b):
@@ -124,7 +126,8 @@ func (d *driver) checkTimeLookup() error {
 		if err != nil {
 			return err
 		}
-		if offset, at, epoch, found, err = l.Reader().MaxTimestamp(t, limit); found {
+		offset, at, epoch, found, err = l.Reader().MaxTimestamp(t, limit)
+		if found {
 			last = timedRecord{offset, at, epoch}
 		}
 		return err

@@ -41,7 +41,12 @@ type driver struct {
 }
 
 func newDriver(seed uint64) *driver {
-	d := &driver{world: newWorld(seed), model: newModel(), codecs: record.NewCompressor(), journalConfig: randomJournalConfig(seed)}
+	d := &driver{
+		world:         newWorld(seed),
+		model:         newModel(),
+		codecs:        record.NewCompressor(),
+		journalConfig: randomJournalConfig(seed),
+	}
 	c := storage.DefaultConfig()
 	c.SegmentBytes = pickOne[int64](d.rng, 300, 1000, 4000, 1<<20)
 	c.IndexInterval = pickOne[int64](d.rng, 0, 100, 500, 4096)
@@ -172,7 +177,8 @@ func (d *driver) append() error {
 		return fmt.Errorf("appended at %d, the end was %d", base, end)
 	}
 	d.model.append(v.Batch)
-	d.logf("append %d..%d, %d bytes, time %d, producer %d", base, v.Batch.LastOffset(), len(v.Batch), v.Batch.MaxTimestamp(), v.Batch.ProducerID())
+	d.logf("append %d..%d, %d bytes, time %d, producer %d",
+		base, v.Batch.LastOffset(), len(v.Batch), v.Batch.MaxTimestamp(), v.Batch.ProducerID())
 	return nil
 }
 
@@ -183,12 +189,14 @@ func (d *driver) appendAsFollower(b record.Batch) error {
 		return d.checkAppendError(err)
 	}
 	d.model.append(b)
-	d.logf("follow %d..%d, %d bytes, time %d, producer %d", b.BaseOffset(), b.LastOffset(), len(b), b.MaxTimestamp(), b.ProducerID())
+	d.logf("follow %d..%d, %d bytes, time %d, producer %d",
+		b.BaseOffset(), b.LastOffset(), len(b), b.MaxTimestamp(), b.ProducerID())
 	return nil
 }
 
 func (d *driver) checkAppendError(err error) error {
-	if errors.Is(err, storage.ErrTruncating) && d.failures > 0 || errors.Is(err, storage.ErrStopped) && d.deviceErrorSeen {
+	if (errors.Is(err, storage.ErrTruncating) && d.failures > 0) ||
+		(errors.Is(err, storage.ErrStopped) && d.deviceErrorSeen) {
 		return nil
 	}
 	return err
@@ -266,7 +274,8 @@ func (d *driver) checkOffsets() error {
 		m.mustSurviveCut = max(m.mustSurviveCut, promised)
 	}
 	if l.Durable() > l.Written() || l.Written() > l.End() || l.End() < m.mustSurviveCrash {
-		return fmt.Errorf("start %d, durable %d, written %d, end %d; acknowledged %d", l.Start(), l.Durable(), l.Written(), l.End(), m.mustSurviveCrash)
+		return fmt.Errorf("start %d, durable %d, written %d, end %d; acknowledged %d",
+			l.Start(), l.Durable(), l.Written(), l.End(), m.mustSurviveCrash)
 	}
 	if l.StopError() != nil && !d.deviceErrorSeen {
 		return fmt.Errorf("the log has stopped: %w", l.StopError())
@@ -378,13 +387,15 @@ func (d *driver) reopen(sheltered bool) error {
 func (d *driver) isExpectedOpenError(err error) bool {
 	var device *env.IOError
 	d.runUntilIdle()
-	return len(d.openFiles) == 0 && (errors.As(err, &device) || errors.Is(err, env.ErrNoSpace) || errors.Is(err, env.ErrSkipped))
+	return len(d.openFiles) == 0 &&
+		(errors.As(err, &device) || errors.Is(err, env.ErrNoSpace) || errors.Is(err, env.ErrSkipped))
 }
 
 // checkOpened compares the log with the model after a restart.
 func (d *driver) checkOpened(report recovery.Report) error {
 	l, m := d.log, d.model
-	d.logf("opened: [%d, %d], cut %d, recovered %d, %v", l.Start(), l.End(), report.TruncatedBytes, report.RecoveredBytes, report)
+	d.logf("opened: [%d, %d], cut %d, recovered %d, %v",
+		l.Start(), l.End(), report.TruncatedBytes, report.RecoveredBytes, report)
 	if err := d.checkIdleEntry(); err != nil {
 		return err
 	}
@@ -395,7 +406,8 @@ func (d *driver) checkOpened(report recovery.Report) error {
 		return fmt.Errorf("the topic's id is %v, and not %v", id, d.options.TopicID)
 	}
 	if l.End() < m.mustSurviveCrash || l.Durable() != l.End() || l.Written() != l.End() {
-		return fmt.Errorf("end %d, written %d, durable %d; %d must be there", l.End(), l.Written(), l.Durable(), m.mustSurviveCrash)
+		return fmt.Errorf("end %d, written %d, durable %d; %d must be there",
+			l.End(), l.Written(), l.Durable(), m.mustSurviveCrash)
 	}
 	found, err := d.readAllBatches()
 	if err != nil {
@@ -404,7 +416,8 @@ func (d *driver) checkOpened(report recovery.Report) error {
 	if err := m.acceptRestart(found, l.Start(), l.End()); err != nil {
 		return err
 	}
-	if got, want := comparableEntries(l.Producers()), comparableEntries(m.producers()); !m.producersLost && !bytes.Equal(got, want) {
+	if got, want := comparableEntries(l.Producers()), comparableEntries(m.producers()); !m.producersLost &&
+		!bytes.Equal(got, want) {
 		return fmt.Errorf("the producers are\n%x and not\n%x", got, want)
 	}
 	for _, b := range m.batchesBetween(l.Start(), l.End()) {

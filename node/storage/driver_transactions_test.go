@@ -52,7 +52,9 @@ type modelTransaction struct {
 // transactions returns all transactions in the order of their first offsets.
 func (m *model) transactions() (all []modelTransaction) {
 	for _, b := range m.batches {
-		i := slices.IndexFunc(all, func(t modelTransaction) bool { return t.producer == b.ProducerID() && t.marker < 0 })
+		i := slices.IndexFunc(all, func(t modelTransaction) bool {
+			return t.producer == b.ProducerID() && t.marker < 0
+		})
 		kind, _, ends := record.ReadMarkerBatch(b)
 		switch {
 		case ends && i >= 0:
@@ -86,19 +88,22 @@ func (d *driver) checkLastStable() error {
 		l.SetHighWatermark(high)
 	}
 	got, want := l.LastStable(high), d.model.lastStable(high)
-	if got > want || got < want && high == l.End() {
-		return fmt.Errorf("the last stable offset is %d and not %d, with the high watermark %d in [%d, %d]", got, want, high, l.Start(), l.End())
+	if got > want || (got < want && high == l.End()) {
+		return fmt.Errorf("the last stable offset is %d and not %d, with the high watermark %d in [%d, %d]",
+			got, want, high, l.Start(), l.End())
 	}
 	return nil
 }
 
-// isListedAs reports whether an entry of the index stands for an aborted transaction. An index that was rebuilt does not
-// know deleted batches, so its entry may begin later, but not after a batch that can be read.
+// isListedAs reports whether an entry of the index stands for an aborted transaction. An index that was rebuilt does
+// not know deleted batches, so its entry may begin later, but not after a batch that can be read.
 func (m *model) isListedAs(t modelTransaction, x producers.EndedTransaction) bool {
 	isLeftOut := func(b record.Batch) bool {
-		return b.ProducerID() == t.producer && b.BaseOffset() >= t.first && b.BaseOffset() < x.FirstOffset && b.LastOffset() >= m.start
+		return b.ProducerID() == t.producer && b.BaseOffset() >= t.first && b.BaseOffset() < x.FirstOffset &&
+			b.LastOffset() >= m.start
 	}
-	return t.aborted && t.producer == x.ProducerID && t.marker == x.Marker && x.FirstOffset >= t.first && !slices.ContainsFunc(m.batches, isLeftOut)
+	return t.aborted && t.producer == x.ProducerID && t.marker == x.Marker && x.FirstOffset >= t.first &&
+		!slices.ContainsFunc(m.batches, isLeftOut)
 }
 
 // checkAborted checks that the list of aborted transactions contains those that have records in b, the
@@ -118,9 +123,12 @@ func (d *driver) checkAborted(q readQuery, b []byte, listed []producers.EndedTra
 			break // the last one is incomplete
 		}
 		for _, t := range all {
-			isIn := t.producer == b.ProducerID() && b.IsTransactional() && t.first <= b.BaseOffset() && b.BaseOffset() < t.marker
-			if isIn && t.aborted && !slices.ContainsFunc(listed, func(x producers.EndedTransaction) bool { return x.Marker == t.marker }) {
-				return fmt.Errorf("read %+v: batch %d was aborted at %d, which is not listed in %+v", q, b.BaseOffset(), t.marker, listed)
+			isIn := t.producer == b.ProducerID() && b.IsTransactional() && t.first <= b.BaseOffset() &&
+				b.BaseOffset() < t.marker
+			if isIn && t.aborted &&
+				!slices.ContainsFunc(listed, func(x producers.EndedTransaction) bool { return x.Marker == t.marker }) {
+				return fmt.Errorf("read %+v: batch %d was aborted at %d, which is not listed in %+v",
+					q, b.BaseOffset(), t.marker, listed)
 			}
 		}
 	}

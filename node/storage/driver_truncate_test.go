@@ -44,7 +44,8 @@ func (d *driver) truncate() error {
 // checkTruncateError returns err unless it is one that a truncation may return.
 func (d *driver) checkTruncateError(err error) error {
 	var device *env.IOError
-	if errors.Is(err, storage.ErrTruncating) || errors.Is(err, env.ErrNoSpace) || errors.As(err, &device) || errors.Is(err, storage.ErrStopped) || d.log.StopError() != nil {
+	if errors.Is(err, storage.ErrTruncating) || errors.Is(err, env.ErrNoSpace) || errors.As(err, &device) ||
+		errors.Is(err, storage.ErrStopped) || d.log.StopError() != nil {
 		return nil
 	}
 	return fmt.Errorf("truncate: %w", err)
@@ -95,5 +96,6 @@ func (m *model) allowTruncation(start, to int64, fully bool) {
 		m.start, m.maxStart = min(start, to), max(m.maxStart, to)
 	}
 	m.mustSurviveCut, m.mustSurviveCrash = min(m.mustSurviveCut, floor), min(m.mustSurviveCrash, floor)
-	m.producersLost = m.producersLost || m.maxStart > m.firstOffset // the last snapshot with producers of deleted records may be removed
+	// the last snapshot with producers of deleted records may be removed
+	m.producersLost = m.producersLost || m.maxStart > m.firstOffset
 }

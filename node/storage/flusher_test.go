@@ -27,12 +27,14 @@ func TestFlushMsLimitsTheTimeToSync(t *testing.T) {
 	d.appendThree(t, "v")
 	d.now.Mono += 49 * time.Millisecond
 	d.log.Drained(d.now, d.out)
-	if d.runUntilIdle(); d.log.Durable() != 0 {
+	d.runUntilIdle()
+	if d.log.Durable() != 0 {
 		t.Fatal("too early")
 	}
 	d.now.Mono += time.Millisecond
 	d.log.Drained(d.now, d.out)
-	if d.runUntilIdle(); d.log.Durable() != 3 {
+	d.runUntilIdle()
+	if d.log.Durable() != 3 {
 		t.Fatalf("%d are durable", d.log.Durable())
 	}
 }
@@ -44,7 +46,8 @@ func TestTheFileOfAnIdleLogIsDeletedWhenItsRecordsExpire(t *testing.T) {
 	d.now.Wall += 1001
 	d.log.Retention().Retain(d.now, d.log.AckLimit(), d.out)
 	d.runUntilIdle()
-	if logs := d.logFiles(); len(logs) != 1 || logs[0] != "00000000000000000003.log" || d.log.Start() != 3 || d.log.Size() != 0 {
+	logs := d.logFiles()
+	if len(logs) != 1 || logs[0] != "00000000000000000003.log" || d.log.Start() != 3 || d.log.Size() != 0 {
 		t.Fatal(logs, d.log.Start(), d.log.Size())
 	}
 	d.powerCut()

@@ -111,7 +111,8 @@ func TestAFrameIsNotDurableIfASyncOfZerosBesideItHasFailed(t *testing.T) {
 		s.drainAll()
 		grows := false
 		s.onOperation = func(op *env.Disk) {
-			if grows = grows || op.Kind == env.Open && op.Path == "d/"+journalFile; grows && op.Kind == env.Sync && s.openFiles[op.File] == "d/"+journalFile {
+			grows = grows || (op.Kind == env.Open && op.Path == "d/"+journalFile)
+			if grows && op.Kind == env.Sync && s.openFiles[op.File] == "d/"+journalFile {
 				s.disk.FailNext(faults.EIOSync)
 				s.onOperation = nil
 			}

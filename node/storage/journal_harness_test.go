@@ -47,7 +47,9 @@ func newJournalHarness(t testing.TB, seed uint64, logs int, size, large int64) *
 	}
 	for i := range logs {
 		b := &harnessLog{}
-		b.opts = storage.Options{Dir: fmt.Sprintf("d/topic-%d", i), TopicID: env.NewUUID(s.rng), Config: &s.config, Owner: b, Rand: s.rng}
+		b.opts = storage.Options{
+			Dir: fmt.Sprintf("d/topic-%d", i), TopicID: env.NewUUID(s.rng), Config: &s.config, Owner: b, Rand: s.rng,
+		}
 		s.logs = append(s.logs, b)
 	}
 	if err := s.start(); err != nil {

@@ -11,7 +11,9 @@ import (
 // missesEmptiedSegment cuts the power, empties the first log, and reports whether the start notices it.
 func (s *journalHarness) missesEmptiedSegment(t *testing.T) bool {
 	s.powerCut()
-	must(t, s.run(func(t *env.Task) error { return diskio.ReplaceFile(t, "d/topic-0/00000000000000000000.log", nil) }, nil))
+	must(t, s.run(func(t *env.Task) error {
+		return diskio.ReplaceFile(t, "d/topic-0/00000000000000000000.log", nil)
+	}, nil))
 	err := s.start()
 	return err != nil && strings.Contains(err.Error(), "STORAGE LOSS")
 }

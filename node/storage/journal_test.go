@@ -240,7 +240,10 @@ func newRecreatedLog(t *testing.T) (s *journalHarness, deleted *harnessLog) {
 	deleted = s.logs[0]
 	must(t, s.run(deleted.log.Delete, nil))
 	deleted.batches, deleted.durable = nil, 0 // the topic is placed here once more
-	must(t, s.run(func(t *env.Task) (err error) { deleted.log, _, err = storage.Open(t, deleted.opts); return err }, nil))
+	must(t, s.run(func(t *env.Task) (err error) {
+		deleted.log, _, err = storage.Open(t, deleted.opts)
+		return err
+	}, nil))
 	must(t, s.append(deleted, 70))
 	s.drainAll()
 	s.powerCut()
@@ -376,7 +379,8 @@ func TestNothingIsDurableInALogThatCouldNotBeMade(t *testing.T) {
 	}
 	s.disk.FailNext(faults.EIOSync)
 	s.pending = late
-	if s.runUntilIdle(); b.err == nil || b.log.Durable() > 0 {
+	s.runUntilIdle()
+	if b.err == nil || b.log.Durable() > 0 {
 		t.Fatalf("durable up to %d, and %v", b.log.Durable(), b.err)
 	}
 }

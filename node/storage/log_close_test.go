@@ -43,7 +43,8 @@ func TestARenamedDirectoryHasKafkasNameAndItIsNotTooLong(t *testing.T) {
 		x[:209] + "-99999.*-delete", x[:210] + "-99999.*-stray",
 	} {
 		begin, end, _ := strings.Cut(want, "*")
-		if len(got[i]) > 255 || len(got[i]) != len(begin)+32+len(end) || !strings.HasPrefix(got[i], begin) || !strings.HasSuffix(got[i], end) {
+		if len(got[i]) > 255 || len(got[i]) != len(begin)+32+len(end) || !strings.HasPrefix(got[i], begin) ||
+			!strings.HasSuffix(got[i], end) {
 			t.Errorf("%d bytes: %s, and not %s", len(got[i]), got[i], want)
 		}
 		if storage.IsDeleted(got[i]) != strings.HasSuffix(want, "-delete") {

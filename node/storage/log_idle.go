@@ -60,11 +60,7 @@ func NewIdleLog(r manifest.IdleLog, c *Config) *Log {
 // when it was closed. It reads only the directory; the scrubber checks the contents.
 func HasSegmentBytes(t *env.Task, dir string, bytes int64) bool {
 	list := t.Do(env.Disk{Kind: env.List, Path: dir})
-	size := int64(0)
-	for _, e := range list.Entries {
-		if _, is := segment.ParseFileName(e.Name, segment.LogSuffix); is {
-			size += e.Size
-		}
-	}
-	return list.Err == nil && size == bytes
+	segments := segment.NewList(segment.Options{Dir: dir})
+	segments.Load(list.Entries)
+	return list.Err == nil && segments.Size() == bytes
 }

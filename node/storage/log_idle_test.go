@@ -63,7 +63,8 @@ func TestRecordsTruncatedFromAnIdleLogStayRemoved(t *testing.T) {
 func TestAnIdleLogRespondsFromMemory(t *testing.T) {
 	d, rest := newIdleDriver(t, 1)
 	l := storage.NewIdleLog(rest, &d.config)
-	if l.Start() != 0 || l.End() != 30 || l.AckLimit() != 30 || l.HighWatermark() != 30 || l.Size() != rest.Size || l.Epochs().EpochAt(29) != d.epoch || l.Retention().IsDue(d.now) {
+	if l.Start() != 0 || l.End() != 30 || l.AckLimit() != 30 || l.HighWatermark() != 30 || l.Size() != rest.Size ||
+		l.Epochs().EpochAt(29) != d.epoch || l.Retention().IsDue(d.now) {
 		t.Errorf("%+v", rest)
 	}
 	d.now.Wall += d.config.RetentionMs + 1000
@@ -92,7 +93,7 @@ func TestADamagedManifestVouchesForNoIdleLog(t *testing.T) {
 		}
 		rotten := append([]byte(nil), file...)
 		rotten[at] ^= 4
-		if m, ok := manifest.Read(rotten); !ok || at >= slots && len(m.Idle) > 0 {
+		if m, ok := manifest.Read(rotten); !ok || (at >= slots && len(m.Idle) > 0) {
 			t.Fatalf("with byte %d damaged it says %+v, %v", at, m, ok)
 		}
 	}

@@ -12,14 +12,17 @@ import (
 )
 
 // truncateAndWait truncates and waits for the end.
-func (d *driver) truncateAndWait(t *testing.T, cut func(env.Time, int64, *env.Outbox, func(env.Time, error, *env.Outbox)), to int64) {
+func (d *driver) truncateAndWait(
+	t *testing.T, cut func(env.Time, int64, *env.Outbox, func(env.Time, error, *env.Outbox)), to int64,
+) {
 	t.Helper()
 	ended := false
 	cut(d.now, to, d.out, func(_ env.Time, err error, _ *env.Outbox) {
 		ended = true
 		must(t, err)
 	})
-	if d.runUntilIdle(); !ended {
+	d.runUntilIdle()
+	if !ended {
 		t.Fatal("it does not end")
 	}
 }
@@ -66,7 +69,8 @@ func TestATruncatedSuffixStaysRemovedAfterAPowerCut(t *testing.T) {
 		all, err := d.readAllBatches()
 		must(t, err)
 		for r, err := range record.Records(all[len(all)-1], nil, 0) {
-			if must(t, err); string(r.Value) != "new" {
+			must(t, err)
+			if string(r.Value) != "new" {
 				t.Fatalf("seed %d: %q is back at %d", seed, r.Value, r.Offset)
 			}
 		}
@@ -197,7 +201,8 @@ func TestAnEmptiedLogBeginsAtTheGivenOffset(t *testing.T) {
 	}
 	must(t, d.run(d.log.Checkpoint, nil))
 	d.truncateAndWait(t, d.log.TruncateFully, 500)
-	if logs := d.logFiles(); len(logs) > 0 || d.log.Start() != 500 || d.log.End() != 500 || d.log.Epochs().Latest() != epochs.None {
+	logs := d.logFiles()
+	if len(logs) > 0 || d.log.Start() != 500 || d.log.End() != 500 || d.log.Epochs().Latest() != epochs.None {
 		t.Fatal(logs, d.log.Start(), d.log.End(), d.log.Epochs().Latest())
 	}
 	d.powerCut()
@@ -252,7 +257,8 @@ func TestNothingIsTakenWhileTheLogIsCut(t *testing.T) {
 	}
 	refused := error(nil)
 	d.log.TruncateFully(d.now, 9, d.out, func(_ env.Time, err error, _ *env.Outbox) { refused = err })
-	if d.runUntilIdle(); refused == nil || d.log.CheckAppendable() != nil || d.log.End() != 0 {
+	d.runUntilIdle()
+	if refused == nil || d.log.CheckAppendable() != nil || d.log.End() != 0 {
 		t.Fatal(refused, d.log.CheckAppendable(), d.log.End())
 	}
 }

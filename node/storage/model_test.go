@@ -45,10 +45,12 @@ func (m *model) retentionLimit(c storage.Config, now int64) (limit int64) {
 		after += int64(len(b))
 	}
 	for _, b := range m.batches {
-		if after -= int64(len(b)); b.NextOffset() <= m.start {
+		after -= int64(len(b))
+		if b.NextOffset() <= m.start {
 			continue
 		}
-		isExpired := c.RetentionMs >= 0 && now-b.MaxTimestamp() > c.RetentionMs // also without a timestamp: others in the segment decide
+		// also without a timestamp: others in the segment decide
+		isExpired := c.RetentionMs >= 0 && now-b.MaxTimestamp() > c.RetentionMs
 		if !isExpired && (c.RetentionBytes < 0 || after < c.RetentionBytes) {
 			break
 		}
@@ -67,20 +69,25 @@ func (m *model) truncate(end int64) {
 // acceptRestart checks the batches found after a restart, and makes them the model's.
 func (m *model) acceptRestart(found []record.Batch, start, end int64) error {
 	switch {
-	case m.mustSurviveCut == 0 && (start > m.maxStart || start < m.start && m.start == m.firstOffset): // nothing was durable, not even the start
+	// nothing was durable, not even the start
+	case m.mustSurviveCut == 0 && (start > m.maxStart || (start < m.start && m.start == m.firstOffset)):
 		m.batches, m.firstOffset, m.start, m.maxStart = nil, start, start, start
 	case start > m.mustSurviveCut: // records were deleted before they were synced
 		m.batches, m.producersLost = nil, true
 	}
 	for _, b := range found {
-		i, known := slices.BinarySearchFunc(m.batches, b.BaseOffset(), func(x record.Batch, at int64) int { return int(x.BaseOffset() - at) })
+		i, known := slices.BinarySearchFunc(m.batches, b.BaseOffset(), func(x record.Batch, at int64) int {
+			return int(x.BaseOffset() - at)
+		})
 		if known && bytes.Equal(m.batches[i], b) {
 			continue
 		}
 		if b.BaseOffset() < m.mustSurviveCut {
 			return fmt.Errorf("the batch at %d has changed", b.BaseOffset())
 		}
-		if !slices.ContainsFunc(m.everAppended[b.BaseOffset()], func(x record.Batch) bool { return bytes.Equal(x, b) }) {
+		if !slices.ContainsFunc(m.everAppended[b.BaseOffset()], func(x record.Batch) bool {
+			return bytes.Equal(x, b)
+		}) {
 			return fmt.Errorf("the batch at %d was never appended", b.BaseOffset())
 		}
 		m.truncate(b.BaseOffset())

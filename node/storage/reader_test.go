@@ -22,7 +22,9 @@ func TestConsumersSkipEmptyBatchesExceptTheLast(t *testing.T) {
 		must(t, d.run(func(task *env.Task) error { return d.log.AppendFollower(task.Now(), b, task.Out()) }, nil))
 		d.runUntilIdle()
 	}
-	for _, c := range []struct{ from, limit, want int64 }{{0, 50, 20}, {15, 50, 20}, {25, 50, 25}, {30, 50, 40}, {45, 50, 45}, {0, 20, 10}} {
+	for _, c := range []struct{ from, limit, want int64 }{
+		{0, 50, 20}, {15, 50, 20}, {25, 50, 25}, {30, 50, 40}, {45, 50, 45}, {0, 20, 10},
+	} {
 		must(t, d.run(func(task *env.Task) error {
 			slice, from, err := d.log.Reader().ReadSkippingEmpty(task, first+c.from, 1, first+c.limit, true)
 			if from != first+c.want || slice.Size == 0 {

@@ -85,7 +85,8 @@ func TestAnOlderCopyOfALogIsStorageLoss(t *testing.T) {
 	}
 	must(t, p.run(p.log.Close, nil))
 	p.options.Expected.End++
-	if report, err = p.openOnce(); err != nil || !report.HasLoss() {
+	report, err = p.openOnce()
+	if err != nil || !report.HasLoss() {
 		t.Fatalf("%+v %v", report, err)
 	}
 }
@@ -141,7 +142,10 @@ func TestAnEmptiedFileIsADamagedRangeAndNoReasonToStop(t *testing.T) {
 func TestASealedSegmentThatLostItsEndIsRepaired(t *testing.T) {
 	for part := range 10 {
 		p := newSegmentedLog(t, false)
-		must(t, p.run(func(task *env.Task) (err error) { p.log, _, err = storage.Open(task, p.options); return err }, nil))
+		must(t, p.run(func(task *env.Task) (err error) {
+			p.log, _, err = storage.Open(task, p.options)
+			return err
+		}, nil))
 		held := manifest.ExpectedLog{TopicID: p.options.TopicID, End: p.model.end()}
 		held.SegmentsFrom, held.SegmentsTo, held.SegmentBytes = p.log.SealedSegments()
 		must(t, p.run(p.log.Close, nil))
@@ -157,7 +161,10 @@ func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 	for _, start := range []int64{0, 3, 40} {
 		for _, oldest := range []int{0, 1} {
 			p := newSegmentedLog(t, false)
-			must(t, p.run(func(task *env.Task) (err error) { p.log, _, err = storage.Open(task, p.options); return err }, nil))
+			must(t, p.run(func(task *env.Task) (err error) {
+				p.log, _, err = storage.Open(task, p.options)
+				return err
+			}, nil))
 			p.log.Retention().AdvanceStart(p.now, start, p.out, func(env.Time, error, *env.Outbox) {})
 			p.runUntilIdle()
 			must(t, p.run(p.log.Close, nil))
@@ -166,7 +173,8 @@ func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 			report, err := p.openOnce()
 			must(t, err)
 			if p.log.Start() != start || p.log.End() != p.model.end() || len(report.Damaged) != oldest {
-				t.Errorf("start %d, %d segments missing: the log is [%d, %d], report %v", start, oldest, p.log.Start(), p.log.End(), report)
+				t.Errorf("start %d, %d segments missing: the log is [%d, %d], report %v",
+					start, oldest, p.log.Start(), p.log.End(), report)
 			}
 		}
 	}
@@ -180,7 +188,8 @@ func TestRecordsInTheManifestAreCommitted(t *testing.T) {
 	_, err := p.openOnce()
 	must(t, err)
 	if p.log.HighWatermark() < p.options.Expected.End {
-		t.Fatalf("all below %d is committed, and the log takes only %d for that", p.options.Expected.End, p.log.HighWatermark())
+		t.Fatalf("all below %d is committed, and the log takes only %d for that",
+			p.options.Expected.End, p.log.HighWatermark())
 	}
 }
 

@@ -89,20 +89,22 @@ func TestAnUnreadableFileFailsTheOpeningAndChangesNothing(t *testing.T) {
 			_, _, err = storage.Open(t, d.options)
 			return err
 		}, func() bool {
-			if steps++; steps == at {
+			steps++
+			if steps == at {
 				d.disk.FailNext(faults.EIORead)
 			}
 			return false
 		})
 		var device *env.IOError
-		if d.deviceErrorSeen != (err != nil) || err != nil && !errors.As(err, &device) {
+		if d.deviceErrorSeen != (err != nil) || (err != nil && !errors.As(err, &device)) {
 			t.Fatalf("a read that fails after %d steps: %v", at, err)
 		}
 		if err == nil {
 			continue
 		}
 		failures++
-		if d.runUntilIdle(); len(d.openFiles) > 0 {
+		d.runUntilIdle()
+		if len(d.openFiles) > 0 {
 			t.Fatalf("still open: %v", d.openFiles)
 		}
 		must(t, d.reopen(true))
@@ -144,7 +146,10 @@ func TestFilesOfHalfDoneWorkAreSweptAway(t *testing.T) {
 	d.fill(t, 5)
 	must(t, d.closeCleanly())
 	before := d.files()
-	for _, file := range []string{"00000000000000009999.index", "00000000000000009999.timeindex", "leader-epoch-checkpoint.tmp", "00000000000000000003.snapshot.tmp", "00000000000000009999.snapshot"} {
+	for _, file := range []string{
+		"00000000000000009999.index", "00000000000000009999.timeindex", "leader-epoch-checkpoint.tmp",
+		"00000000000000000003.snapshot.tmp", "00000000000000009999.snapshot",
+	} {
 		d.overwrite(t, file, []byte("left over"))
 	}
 	must(t, d.closeCleanly())
@@ -154,7 +159,9 @@ func TestFilesOfHalfDoneWorkAreSweptAway(t *testing.T) {
 }
 
 func TestDamagedFilesAreDerivedAnew(t *testing.T) {
-	for _, suffix := range []string{".index", ".timeindex", ".snapshot", "recovery-point", "leader-epoch-checkpoint", "partition.metadata"} {
+	for _, suffix := range []string{
+		".index", ".timeindex", ".snapshot", "recovery-point", "leader-epoch-checkpoint", "partition.metadata",
+	} {
 		d := newPlainDriver(t, 4)
 		d.fill(t, 12)
 		must(t, d.closeCleanly())
@@ -226,7 +233,8 @@ func TestADirectoryOfAnotherTopicIsRefused(t *testing.T) {
 	if _, err := d.openOnce(); !errors.Is(err, recovery.ErrOtherTopic) {
 		t.Fatal(err)
 	}
-	if d.runUntilIdle(); len(d.openFiles) > 0 {
+	d.runUntilIdle()
+	if len(d.openFiles) > 0 {
 		t.Fatal(d.openFiles)
 	}
 }

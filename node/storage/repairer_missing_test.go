@@ -68,7 +68,9 @@ func TestARangeIsRepairedInParts(t *testing.T) {
 		p.powerCut()
 	}
 	all := p.log.DamagedRanges()[0]
-	first := p.model.batches[slices.IndexFunc(p.model.batches, func(b record.Batch) bool { return b.BaseOffset() == all.From })]
+	first := p.model.batches[slices.IndexFunc(p.model.batches, func(b record.Batch) bool {
+		return b.BaseOffset() == all.From
+	})]
 	must(t, p.run(func(t *env.Task) error { return p.log.Repairer().Repair(t, all, first) }, nil))
 	if rest := p.log.DamagedRanges(); !slices.Equal(rest, []record.Range{{From: first.NextOffset(), To: all.To}}) {
 		t.Fatalf("of %v these are damaged: %v", all, rest)
@@ -103,7 +105,10 @@ func TestRecordsThatDoNotFitAreRefused(t *testing.T) {
 	where := p.log.DamagedRanges()[0]
 	another := bytes.Clone(damagedBatch)
 	another[15]++ // its leader epoch
-	for _, records := range [][]byte{nil, p.model.batches[6], damagedBatch[:len(damagedBatch)-1], another, append(bytes.Clone(damagedBatch), p.model.batches[8]...)} {
+	for _, records := range [][]byte{
+		nil, p.model.batches[6], damagedBatch[:len(damagedBatch)-1], another,
+		append(bytes.Clone(damagedBatch), p.model.batches[8]...),
+	} {
 		err := p.run(func(t *env.Task) error { return p.log.Repairer().Repair(t, where, records) }, nil)
 		if !errors.Is(err, storage.ErrRepairMismatch) {
 			t.Errorf("%d bytes: %v", len(records), err)

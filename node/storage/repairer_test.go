@@ -134,10 +134,12 @@ func (p *damagedLog) checkReadable() error {
 	damaged := p.log.DamagedRanges()
 	return p.run(func(t *env.Task) error {
 		for _, b := range p.model.batches {
-			inside := slices.ContainsFunc(damaged, func(r record.Range) bool { return r.From < b.NextOffset() && b.BaseOffset() < r.To })
+			inside := slices.ContainsFunc(damaged, func(r record.Range) bool {
+				return r.From < b.NextOffset() && b.BaseOffset() < r.To
+			})
 			slice, err := p.log.Reader().ReadSlow(t, b.BaseOffset(), len(b), p.log.End(), true)
 			var refused *segment.DamagedError
-			if inside != errors.As(err, &refused) || err != nil && !inside {
+			if inside != errors.As(err, &refused) || (err != nil && !inside) {
 				return fmt.Errorf("the batch at %d, damaged %v: %w", b.BaseOffset(), damaged, err)
 			}
 			near, ok, err := p.log.Reader().Read(b.BaseOffset(), len(b), p.log.End(), true)
@@ -165,13 +167,16 @@ func (p *damagedLog) repairAll() error {
 				records = append(records, b...)
 			}
 		}
-		err := p.run(func(t *env.Task) error { return p.log.Repairer().Repair(t, damaged[0], records) }, p.crashWithChance(40))
+		err := p.run(func(t *env.Task) error {
+			return p.log.Repairer().Repair(t, damaged[0], records)
+		}, p.crashWithChance(40))
 		p.logf("mended %v: %v", damaged[0], err)
 		switch {
 		case errors.Is(err, storage.ErrBusy):
 			p.runUntilIdle()
 		case errors.Is(err, errDied):
-			if p.powerCut(); p.rng.IntN(2) == 0 {
+			p.powerCut()
+			if p.rng.IntN(2) == 0 {
 				p.crash()
 			}
 			if err := p.openAndScrub(); err != nil {
@@ -200,7 +205,8 @@ func (p *damagedLog) checkRepair() error {
 		return err
 	}
 	damaged, last := p.log.DamagedRanges(), len(p.model.batches)-1
-	if p.log.End() != p.model.batches[last].NextOffset() || len(damaged) != 1 || damaged[0].From != p.damaged.BaseOffset() {
+	if p.log.End() != p.model.batches[last].NextOffset() || len(damaged) != 1 ||
+		damaged[0].From != p.damaged.BaseOffset() {
 		return fmt.Errorf("of [0, %d] these are damaged: %v", p.log.End(), damaged)
 	}
 	if err := p.checkReadable(); err != nil {

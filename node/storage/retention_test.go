@@ -19,7 +19,8 @@ func (d *driver) deleteRecords(t *testing.T, to int64) {
 		must(t, err)
 		ended = true
 	})
-	if d.runUntilIdle(); !ended {
+	d.runUntilIdle()
+	if !ended {
 		t.Fatal("AdvanceStart did not end")
 	}
 	must(t, d.checkOffsets())

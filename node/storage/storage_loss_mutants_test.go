@@ -30,7 +30,10 @@ func runSeed(seed uint64) (err error) {
 }
 
 func TestRandomClustersFindMutants(t *testing.T) {
-	for _, id := range []string{"A24", "B1", "B3", "B5", "B9", "B10", "B25", "B26", "B28", "B29", "B31", "B32", "B34", "B35", "B36", "D5", "E1", "E32", "I6", "I7"} {
+	for _, id := range []string{
+		"A24", "B1", "B3", "B5", "B9", "B10", "B25", "B26", "B28", "B29", "B31", "B32", "B34", "B35", "B36", "D5",
+		"E1", "E32", "I6", "I7",
+	} {
 		t.Run(id, func(t *testing.T) {
 			if err := mutant.Enable(id); err != nil {
 				t.Fatal(err)

@@ -34,7 +34,9 @@ type world struct {
 
 func newWorld(seed uint64) *world {
 	rng := rand.New(rand.NewPCG(seed, 1))
-	w := &world{rng: rng, disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 2)), "d"), now: env.Time{Wall: 1_700_000_000_000}}
+	w := &world{
+		rng: rng, disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 2)), "d"), now: env.Time{Wall: 1_700_000_000_000},
+	}
 	w.startProcess()
 	return w
 }

@@ -30,7 +30,10 @@ func TestTheLastIntactRecoveryPointCounts(t *testing.T) {
 }
 
 func TestAFileWithoutARecoveryPointIsNoError(t *testing.T) {
-	for _, b := range [][]byte{{1}, make([]byte, slotSize), bytes.Repeat([]byte{0xff}, 100), Point{Offset: -1}.encode(), Point{Start: -1}.encode(), Point{HighWatermark: -1}.encode()} {
+	for _, b := range [][]byte{
+		{1}, make([]byte, slotSize), bytes.Repeat([]byte{0xff}, 100), Point{Offset: -1}.encode(),
+		Point{Start: -1}.encode(), Point{HighWatermark: -1}.encode(),
+	} {
 		if p, found, damaged := Parse(b); found || !damaged || p != (Point{}) {
 			t.Errorf("%x: %+v %v %v", b, p, found, damaged)
 		}
@@ -45,8 +48,15 @@ func TestATornRecoveryPointLeavesTheOneBefore(t *testing.T) {
 		var file []byte
 		var points []Point
 		for range rapid.IntRange(1, 5).Draw(t, "slots") {
-			p := Point{rapid.Int64Min(0).Draw(t, "offset"), rapid.Int64Min(0).Draw(t, "start"), int64(rapid.Uint32().Draw(t, "position")), rapid.Int64Min(0).Draw(t, "high"), rapid.Int64Min(0).Draw(t, "last stable"),
-				int64(rapid.Uint32().Draw(t, "aborted")), rapid.Int32Min(0).Draw(t, "epoch")}
+			p := Point{
+				Offset:        rapid.Int64Min(0).Draw(t, "offset"),
+				Start:         rapid.Int64Min(0).Draw(t, "start"),
+				Position:      int64(rapid.Uint32().Draw(t, "position")),
+				HighWatermark: rapid.Int64Min(0).Draw(t, "high"),
+				LastStable:    rapid.Int64Min(0).Draw(t, "last stable"),
+				Aborted:       int64(rapid.Uint32().Draw(t, "aborted")),
+				NextEpoch:     rapid.Int32Min(0).Draw(t, "epoch"),
+			}
 			points, file = append(points, p), append(file, p.encode()...)
 		}
 		length := rapid.IntRange(0, len(file)).Draw(t, "written")

@@ -27,7 +27,10 @@ func TestAnEpochIsAssignedOnce(t *testing.T) {
 		epoch   int32
 		start   int64
 		changed bool
-	}{{-1, 0, false}, {0, -1, false}, {0, 0, true}, {0, 5, false}, {2, 5, true}, {2, 5, false}, {2, 9, false}, {3, 5, true}} {
+	}{
+		{-1, 0, false}, {0, -1, false}, {0, 0, true}, {0, 5, false}, {2, 5, true}, {2, 5, false}, {2, 9, false},
+		{3, 5, true},
+	} {
 		if got := e.Assign(c.epoch, c.start); got != c.changed {
 			t.Errorf("epoch %d at %d: changed %v", c.epoch, c.start, got)
 		}
@@ -107,7 +110,8 @@ func TestTheEpochCheckpointIsKafkasText(t *testing.T) {
 func TestADamagedEpochCheckpointIsSeen(t *testing.T) {
 	for _, text := range []string{
 		"", "0", "0\n", "1\n0\n", "0\n1\n", "0\n1\n0\n", "0\n1\n0 x\n", "0\n1\nx 0\n", "0\n1\n0 0 0\n", "0\n2\n0 0\n",
-		"0\n1\n-1 0\n", "0\n1\n0 -1\n", "0\n2\n1 0\n1 5\n", "0\n2\n1 5\n2 5\n", "0\n2\n1 5\n2 4\n", "0\n1\n2147483648 0\n",
+		"0\n1\n-1 0\n", "0\n1\n0 -1\n", "0\n2\n1 0\n1 5\n", "0\n2\n1 5\n2 5\n", "0\n2\n1 5\n2 4\n",
+		"0\n1\n2147483648 0\n",
 		"\x00\x00\x00\x00",
 	} {
 		if e, err := Parse([]byte(text)); !errors.Is(err, errEpochs) {
@@ -173,7 +177,8 @@ func TestEpochsAgreeWithCountingRecords(t *testing.T) {
 			},
 			"restart": func(t *rapid.T) {
 				var err error
-				if e, err = Parse(e.Encode()); err != nil {
+				e, err = Parse(e.Encode())
+				if err != nil {
 					t.Fatal(err)
 				}
 			},

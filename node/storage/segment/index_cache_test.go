@@ -24,7 +24,7 @@ func TestIndexesUsedLongestAgoAreForgotten(t *testing.T) {
 		b.touch(all[0])
 	}
 	for i, s := range all {
-		if kept := i == 0 || i >= 8; (s.offsetIndex != nil) != kept || !kept && !s.maxTimestampKnown {
+		if kept := i == 0 || i >= 8; (s.offsetIndex != nil) != kept || (!kept && !s.maxTimestampKnown) {
 			t.Errorf("segment %d: kept %v", i, s.offsetIndex != nil)
 		}
 	}

@@ -18,7 +18,8 @@ func TestIndexEntriesHaveKafkasLayout(t *testing.T) {
 	var offsets offsetIndex
 	offsets.Append(3, 0x100)
 	offsets.Append(math.MaxInt32, math.MaxInt32)
-	if want := decodeHex(t, "00000003 00000100 7fffffff 7fffffff"); !bytes.Equal(offsets.Bytes(0), want) || offsets.Len() != 2 {
+	if want := decodeHex(t, "00000003 00000100 7fffffff 7fffffff"); !bytes.Equal(offsets.Bytes(0), want) ||
+		offsets.Len() != 2 {
 		t.Errorf("%x", offsets.Bytes(0))
 	}
 	if want := decodeHex(t, "7fffffff 7fffffff"); !bytes.Equal(offsets.Bytes(1), want) {
@@ -128,14 +129,16 @@ func TestSpaceThatWasNeverWrittenIsLeftOutOfAnIndex(t *testing.T) {
 	if err != nil || offsets.Len() != 1 || offsets.Lookup(9) != 0x100 {
 		t.Error(err, offsets)
 	}
-	if offsets, err = parseOffsetIndex(zeros[:16], 1000); err != nil || offsets.Len() != 0 {
+	offsets, err = parseOffsetIndex(zeros[:16], 1000)
+	if err != nil || offsets.Len() != 0 {
 		t.Error(err, offsets)
 	}
 	times, err := parseTimeIndex(append(decodeHex(t, "00000000000003e8 00000002"), zeros...))
 	if err != nil || times.Len() != 1 {
 		t.Error(err, times)
 	}
-	if times, err = parseTimeIndex(zeros); err != nil || times.Len() != 1 {
+	times, err = parseTimeIndex(zeros)
+	if err != nil || times.Len() != 1 {
 		t.Error(err, times)
 	}
 }

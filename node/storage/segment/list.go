@@ -56,7 +56,8 @@ func (l *List) Path(name string) string { return path.Join(l.dir.Dir, name) }
 // Len returns the number of segments.
 func (l *List) Len() int { return len(l.segments) }
 
-// All iterates over the segments, oldest first. The loop must not pause while other tasks may change the list.
+// All iterates over the segments, oldest first. A loop that pauses while other tasks may change the list needs
+// Snapshot instead.
 func (l *List) All() iter.Seq[*Segment] { return slices.Values(l.segments) }
 
 // Snapshot returns the segments as they are now, oldest first. Some may be Removed after a pause.

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"iter"
-	"path"
-	"slices"
 
 	"odradek/node/env"
 	"odradek/node/record"
@@ -22,18 +20,13 @@ const (
 // changes no file. It does not check the batches, and skips the rest of a segment that it cannot read.
 func Peek(t *env.Task, dir string, from int64) iter.Seq[record.Batch] {
 	return func(yield func(record.Batch) bool) {
-		var bases []int64
-		for _, e := range t.Do(env.Disk{Kind: env.List, Path: dir}).Entries {
-			if base, ok := ParseFileName(e.Name, LogSuffix); ok {
-				bases = append(bases, base)
-			}
-		}
-		slices.Sort(bases)
-		for i, base := range bases {
-			if i+1 < len(bases) && bases[i+1] <= from {
+		l := NewList(Options{Dir: dir})
+		l.Load(t.Do(env.Disk{Kind: env.List, Path: dir}).Entries)
+		for s := range l.All() {
+			if next := l.Next(s); next != nil && next.Base <= from {
 				continue
 			}
-			if !peekSegment(t, path.Join(dir, FileName(base, LogSuffix)), peekPosition(t, dir, base, from), yield) {
+			if !peekSegment(t, s.Path(LogSuffix), s.peekPosition(t, from), yield) {
 				return
 			}
 		}
@@ -41,12 +34,12 @@ func Peek(t *env.Task, dir string, from int64) iter.Seq[record.Batch] {
 }
 
 // peekPosition returns the position of a batch at or before an offset, according to the index of a segment.
-func peekPosition(t *env.Task, dir string, base, offset int64) (position int64) {
-	if offset <= base {
+func (s *Segment) peekPosition(t *env.Task, offset int64) (position int64) {
+	if offset <= s.Base {
 		return 0
 	}
-	index, _ := diskio.ReadFile(t, path.Join(dir, FileName(base, IndexSuffix)))
-	for ; len(index) >= offsetEntrySize && base+int64(be.Uint32(index)) <= offset; index = index[offsetEntrySize:] {
+	index, _ := diskio.ReadFile(t, s.Path(IndexSuffix))
+	for ; len(index) >= offsetEntrySize && s.Base+int64(be.Uint32(index)) <= offset; index = index[offsetEntrySize:] {
 		position = max(position, int64(be.Uint32(index[4:])))
 	}
 	return position

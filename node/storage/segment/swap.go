@@ -9,7 +9,8 @@ import (
 	"odradek/node/record"
 )
 
-// A cleaned segment replaces several others in three steps, with a sync of the directory after each:
+// swapSuffix ends the name of a cleaned segment while it replaces others. That takes three steps, with a sync of the
+// directory after each:
 //
 //	<base>.log.cleaned.tmp -> <base>-<end>.swap     from here on, recovery completes the swap
 //	all files of the segments in [base, end) are removed

@@ -80,10 +80,9 @@ func (s *Segment) CutFile(t *env.Task, position int64) error {
 }
 
 func (s *Segment) cutOpenFile(t *env.Task, position int64) error {
-	for _, d := range []env.Disk{{Kind: env.Truncate, File: s.File, Off: position}, {Kind: env.Sync, File: s.File}} {
-		if done := t.Do(d); done.Err != nil {
-			return fmt.Errorf("truncate segment %d: %w", s.Base, done.Err)
-		}
+	cut := env.Disk{Kind: env.Truncate, File: s.File, Off: position}
+	if err := diskio.DoInOrder(t, cut, env.Disk{Kind: env.Sync, File: s.File}); err != nil {
+		return fmt.Errorf("truncate segment %d: %w", s.Base, err)
 	}
 	return nil
 }
