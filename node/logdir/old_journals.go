@@ -228,14 +228,20 @@ func (j *OldJournals) logOptions(dir string, x *journal.Records) storage.Options
 	return o
 }
 
-// remove deletes the journals of a directory after it has removed them from the manifest.
+// remove deletes the journals of a directory after it has removed them from the manifest. On a full disk it
+// waits for that: the next start would take a journal that only the manifest has for lost.
 func (j *OldJournals) remove(q *replayQueue) {
 	d := q.dir
 	var entries []byte
 	for _, name := range d.oldJournals {
 		entries = append(entries, manifest.DeletedEntry(name)...)
 	}
-	j.manifests.Replace(d.Path, entries, func(error) {
+	j.manifests.Replace(d.Path, entries, func(err error) {
+		if errors.Is(err, env.ErrNoSpace) {
+			j.node.Out.Logf(env.Warn, "cannot delete the old journals of %s, the disk is full; retrying", d.Path)
+			j.node.After(fullDiskRetryDelay, func() { j.remove(q) })
+			return
+		}
 		if j.set.IsOffline(d.Path) && !mutant.On("J123") { // J123: the manifest still names the deleted journals
 			j.finish(q, nil)
 			return

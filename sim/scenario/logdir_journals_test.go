@@ -44,3 +44,30 @@ func failManifestAfterReplay(t *testing.T) (wrong string) {
 	}
 	return ""
 }
+
+// The same must hold if the manifest cannot be written because the disk is full.
+func TestJournalsStayUntilTheManifestHasRoom(t *testing.T) {
+	c := newDirCluster(t, 1, cluster.Number("odradek.journal.bytes", 1<<20))
+	c.create([]int32{2})
+	c.runFor(cluster.ManifestDelay)
+	n, isFull := c.w.Nodes()[1], false
+	n.Disk().ReusesSpace = false
+	c.w.OnLog = func(_ *world.Node, line string) {
+		if strings.Contains(line, "from the journal") {
+			c.w.OnLog, isFull = nil, true
+			n.Disk().SetFull(true)
+		}
+	}
+	c.mustWrite(0)
+	n.PowerCut()
+	n.Start()
+	c.runFor(10 * time.Second)
+	if !isFull {
+		t.Fatal("the journal was not replayed")
+	}
+	c.restart(1, func() { n.Disk().SetFull(false) })
+	if c.logs.count("older copy") > 0 {
+		t.Fatal("the directory is not trusted")
+	}
+	c.mustWrite(0)
+}
