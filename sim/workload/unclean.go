@@ -72,17 +72,17 @@ func (e *environment) runUncleanElection() error {
 	e.w.NothingDeleted = false
 	x.createTopic(oldLeader, newLeader)
 	x.stopDuringDeletion(newLeader)
-	oldEnds := x.writeAlone(oldLeader)
+	oldEnds := x.writeAlone()
 	x.stop(oldLeader)
 	e.nodes[newLeader].Start()
 	var compareFrom [uncleanPartitions]int64
 	x.elect(newLeader)
-	x.write(newLeader, plainPartition, 4, 25)
-	x.writeBeyond(newLeader, overlapPartition, oldEnds[overlapPartition])
-	x.deleteRecords(newLeader, overlapPartition, oldEnds[overlapPartition])
+	x.write(plainPartition, 4, 25)
+	x.writeBeyond(overlapPartition, oldEnds[overlapPartition])
+	x.deleteRecords(overlapPartition, oldEnds[overlapPartition])
 	compareFrom[overlapPartition] = oldEnds[overlapPartition]
-	compareFrom[emptiedPartition] = x.write(newLeader, emptiedPartition, 1, 25)
-	compareFrom[handoverPartition] = x.write(newLeader, handoverPartition, 1, 25)
+	compareFrom[emptiedPartition] = x.write(emptiedPartition, 1, 25)
+	compareFrom[handoverPartition] = x.write(handoverPartition, 1, 25)
 	e.nodes[oldLeader].Start()
 	x.awaitISR(2)
 	for p, from := range compareFrom {
@@ -108,10 +108,11 @@ func (x *uncleanElection) await(goal string, attempt func() bool) {
 	}
 }
 
-// send repeats a request until it succeeds, and returns the response, or nil.
-func (x *uncleanElection) send(node int, req kmsg.Request) (resp kmsg.Response) {
-	x.await(fmt.Sprintf("%s on node %d", kmsg.NameForKey(req.Key()), node+1), func() bool {
-		resp = x.client.call(node, req)
+// send repeats a request to the leader of a partition until it succeeds, and returns the response, or nil. The
+// preferred replica may take over between two attempts.
+func (x *uncleanElection) send(p int32, req kmsg.Request) (resp kmsg.Response) {
+	x.await(fmt.Sprintf("%s for partition %d", kmsg.NameForKey(req.Key()), p), func() bool {
+		resp = x.client.call(x.leader(p), req)
 		return resp != nil && len(errorCodes(resp)) == 0
 	})
 	return resp
@@ -145,7 +146,7 @@ func (x *uncleanElection) createTopic(oldLeader, newLeader int) {
 	})
 	x.awaitISR(2)
 	for p := range int32(uncleanPartitions) {
-		x.write(x.leader(p), p, 1, 30)
+		x.write(p, 1, 30)
 	}
 }
 
@@ -185,11 +186,11 @@ func (x *uncleanElection) stopDuringDeletion(node int) {
 }
 
 // writeAlone writes the records that will be lost, and returns the ends of the logs.
-func (x *uncleanElection) writeAlone(node int) (ends [uncleanPartitions]int64) {
+func (x *uncleanElection) writeAlone() (ends [uncleanPartitions]int64) {
 	for p := range int32(uncleanPartitions) {
-		ends[p] = x.write(node, p, 3, 30)
+		ends[p] = x.write(p, 3, 30)
 	}
-	x.deleteRecords(node, emptiedPartition, ends[emptiedPartition])
+	x.deleteRecords(emptiedPartition, ends[emptiedPartition])
 	x.w.RunFor(world.OneOf(x.w.Rand, 0, time.Second)) // for the cleaner
 	return ends
 }
@@ -208,7 +209,7 @@ func (x *uncleanElection) elect(node int) {
 }
 
 // write writes batches of records with unique keys, and returns the offset after them.
-func (x *uncleanElection) write(node int, p int32, batches, size int) (end int64) {
+func (x *uncleanElection) write(p int32, batches, size int) (end int64) {
 	for range batches {
 		records := make([]record.Record, size)
 		for i := range records {
@@ -218,7 +219,7 @@ func (x *uncleanElection) write(node int, p int32, batches, size int) (end int64
 		req := &kmsg.ProduceRequest{Version: 9, Acks: -1, TimeoutMillis: 1000}
 		b := buildBatch(record.NewBuilder(nil), records)
 		addProducePartition(req, topicPartition{topic: uncleanTopic, index: p}, b)
-		if resp, ok := x.send(node, req).(*kmsg.ProduceResponse); ok {
+		if resp, ok := x.send(p, req).(*kmsg.ProduceResponse); ok {
 			end = resp.Topics[0].Partitions[0].BaseOffset + int64(size)
 		}
 	}
@@ -227,15 +228,15 @@ func (x *uncleanElection) write(node int, p int32, batches, size int) (end int64
 
 // writeBeyond writes at least four batches, until the log ends after an offset. The number varies: a replica that
 // left the ISR early lacks even the first records of the topic.
-func (x *uncleanElection) writeBeyond(node int, p int32, offset int64) {
-	end := x.write(node, p, 4, 25)
+func (x *uncleanElection) writeBeyond(p int32, offset int64) {
+	end := x.write(p, 4, 25)
 	for x.err == nil && end <= offset {
-		end = x.write(node, p, 1, 25)
+		end = x.write(p, 1, 25)
 	}
 }
 
-func (x *uncleanElection) deleteRecords(node int, p int32, before int64) {
-	x.send(node, deletionInUncleanTopic(p, before, 1000))
+func (x *uncleanElection) deleteRecords(p int32, before int64) {
+	x.send(p, deletionInUncleanTopic(p, before, 1000))
 }
 
 func deletionInUncleanTopic(p int32, before int64, timeoutMillis int32) kmsg.Request {
@@ -244,7 +245,7 @@ func deletionInUncleanTopic(p int32, before int64, timeoutMillis int32) kmsg.Req
 
 // compare writes another batch, and checks that two replicas have the same records from an offset on.
 func (x *uncleanElection) compare(p int32, from int64, first, second int) {
-	end := x.write(x.leader(p), p, 1, 5)
+	end := x.write(p, 1, 5)
 	got, want := x.read(first, p, from, end), x.read(second, p, from, end)
 	if x.err == nil && !slices.Equal(got, want) {
 		x.reportError("after an unclean election, node %d has the keys %v in %s-%d from offset %d, but node %d has %v",
