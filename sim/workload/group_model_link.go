@@ -113,11 +113,10 @@ func (l *coordinatorLink) connect() {
 		l.lastRequest = "a commit for all its topics"
 		node := l.lookUpCoordinator(l.barrierGroup, 0)
 		l.incarnation = l.env.nodes[node].Incarnation()
-		req, wantCodes := l.barrier()
-		resp, err := l.call(node, req)
+		resp, err := l.call(node, l.barrier())
 		l.disconnect()
 		l.barriers++
-		if err == nil && slices.Equal(errorCodes(resp), wantCodes) {
+		if err == nil && l.provesTopics(resp.(*kmsg.OffsetCommitResponse)) {
 			l.node = node
 			continue
 		}
@@ -131,16 +130,28 @@ func (l *coordinatorLink) reconnect() {
 	l.connect()
 }
 
-// barrier returns a commit for the last partition of each topic, and the errors for those that were deleted.
-func (l *coordinatorLink) barrier() (req *kmsg.OffsetCommitRequest, wantCodes []int16) {
-	req = kmsg.NewPtrOffsetCommitRequest()
+// barrier returns a commit for the last partition of each topic, including the deleted ones.
+func (l *coordinatorLink) barrier() *kmsg.OffsetCommitRequest {
+	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version, req.Group = 10, l.barrierGroup
 	for _, t := range slices.Concat(l.topics.existing, l.topics.deleted) {
 		req.Topics = append(req.Topics, kmsg.OffsetCommitRequestTopic{
 			TopicID: t.id, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Partition: t.partitions - 1}},
 		})
 	}
-	return req, slices.Repeat([]int16{kerr.UnknownTopicID.Code}, len(l.topics.deleted))
+	return req
+}
+
+// provesTopics reports whether the response to a barrier refuses exactly the deleted topics. A broker that has missed
+// the replacement of a topic returns the same error, but for the new one.
+func (l *coordinatorLink) provesTopics(resp *kmsg.OffsetCommitResponse) bool {
+	for _, row := range resp.Topics {
+		isDeleted := slices.ContainsFunc(l.topics.deleted, func(t modelTopic) bool { return t.id == row.TopicID })
+		if isDeleted != (row.Partitions[0].ErrorCode != 0) {
+			return false
+		}
+	}
+	return slices.Equal(errorCodes(resp), slices.Repeat([]int16{kerr.UnknownTopicID.Code}, len(l.topics.deleted)))
 }
 
 // exchange sends a request to the coordinator once. The response is nil if the outcome is unknown. mayBeLate says
@@ -203,9 +214,8 @@ func (c *modelClient) probeOtherBroker(g *modelGroup) {
 	if node == c.link.node || !c.reporter.isUndisturbed() {
 		return
 	}
-	barrier, _ := c.link.barrier()
 	all := []kmsg.Request{
-		barrier,
+		c.link.barrier(),
 		&kmsg.OffsetFetchRequest{Version: 7, Group: g.name},
 		&kmsg.DescribeGroupsRequest{Version: 5, Groups: []string{g.name}},
 		&kmsg.HeartbeatRequest{Version: 4, Group: g.name, MemberID: "unknown"},
