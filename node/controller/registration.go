@@ -36,6 +36,7 @@ type registration struct {
 	offlineDirs       []env.UUID // that heartbeats report, see reportOfflineDirs
 	isAllowed         bool       // see allow
 	mustRegister      bool       // the last registration failed: the timer sends the next one
+	hasReportedLoss   bool       // the last registration in the metadata was that of this process
 	isServing         bool       // clients are accepted
 	servingSince      time.Duration
 	onShutdownAllowed func() // called when the controller allows the shutdown; nil: no shutdown
@@ -138,7 +139,9 @@ func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
 		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, x)
 	}
-	r.dirs.UntrustedStorage().AddTo(req)
+	if !r.hasReportedLoss { // only a restart loses records, and the replicas may have caught up since
+		r.dirs.UntrustedStorage().AddTo(req)
+	}
 	if mark := r.dirs.Mark.Written(); !mark.IsZero() {
 		req.UnknownTags.Set(meta.StorageMarkTag, mark[:])
 	}
@@ -276,7 +279,12 @@ func (r *registration) startServing() {
 // metadataReplayed is called after records were replayed. A broker that they unfence starts
 // serving at once and not at its next heartbeat.
 func (r *registration) metadataReplayed() {
-	if b := r.node.Broker(); b != nil && b.Epoch == r.epoch && !b.Fenced {
+	b := r.node.Broker()
+	if b == nil {
+		return
+	}
+	r.hasReportedLoss = b.Incarnation == r.incarnation
+	if b.Epoch == r.epoch && !b.Fenced {
 		r.startServing()
 	}
 }

@@ -35,3 +35,19 @@ func TestADelayedFlushCostsOnlyItsOwnTopicTheLeader(t *testing.T) {
 		}
 	}
 }
+
+// Seed 4286: running brokers were unregistered. They registered again as if they had just started after a power cut,
+// so their replicas left the ELR, and partitions stayed offline without any fault.
+func TestABrokerThatRegistersAgainWithoutARestartKeepsItsReplicasEligible(t *testing.T) {
+	c := newACLCluster(t, 3, 0, config.Setting{Key: "log.flush.interval.messages", Value: "1000"})
+	c.change(&kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 5000, Topics: []kmsg.CreateTopicsRequestTopic{
+		{Topic: "delayed", NumPartitions: 1, ReplicationFactor: 3},
+	}})
+	for id := range int32(3) {
+		c.expect(superUser, 0, &kmsg.UnregisterBrokerRequest{BrokerID: 3 - id}, nil)
+	}
+	c.runFor(10 * time.Second)
+	if p := c.w.NewestImage().Topic("delayed").Partition(0); len(p.ISR) != 3 {
+		t.Errorf("the leader is %d, the ISR %v and the ELR %v", p.Leader, p.ISR, p.ELR)
+	}
+}
