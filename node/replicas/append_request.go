@@ -178,13 +178,8 @@ func (w verifiedAppend) Done(err error) { w.j.appendVerified(w.i, w.r, err) }
 // appendVerified appends one part and waits for its acknowledgement.
 func (j *AppendJob) appendVerified(i int, r *Replica, err error) {
 	var a partition.AppendInfo
-	b := j.waits[i].batch.Batch
-	isValid := b != nil && j.waits[i].invalid == nil
 	if err == nil {
 		a, err = j.tryAppend(i, r)
-	}
-	if err == kerr.KafkaStorageError && isValid && r.log != nil {
-		r.log.Producers().RememberRefused(b, j.s.Now.Wall)
 	}
 	j.s.countAppend(r, len(j.request.Parts[i].Records), a, err)
 	if err != nil {
@@ -209,7 +204,10 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 		return a, kerr.KafkaStorageError
 	}
 	w := &j.waits[i]
-	err = w.invalid
+	b, err := w.batch.Batch, w.invalid
+	if err == nil && j.overtakes(r, b) {
+		err = kerr.NotLeaderForPartition // clients retry this; some stop after OUT_OF_ORDER_SEQUENCE_NUMBER
+	}
 	if err == nil {
 		w.batch.SetNow(j.s.Now.Wall)
 		a, err = r.append(&w.batch, j.request.Acks)
@@ -219,8 +217,16 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 	res.LogStart = r.log.Start()
 	if err == nil {
 		res.BaseOffset, res.AppendTime = a.BaseOffset, a.AppendTime
+		j.s.refused.remove(r.key, b)
 	}
 	return a, err
+}
+
+// overtakes reports whether a valid batch would be appended before an earlier one of its producer. If the log knows the
+// producer, it checks that itself.
+func (j *AppendJob) overtakes(r *Replica, b record.Batch) bool {
+	return j.s.refused.isOvertakenBy(j.s.Now.Mono, r.key, b) && !r.log.Producers().Has(b.ProducerID()) &&
+		r.partition.CheckAppend(j.request.Acks) == nil
 }
 
 // finishPart sets the result of a part, and calls the caller after the last one.
@@ -229,6 +235,9 @@ func (j *AppendJob) finishPart(i int, err error) {
 		return
 	}
 	j.waits[i].finished = true
+	if code, ok := err.(*kerr.Error); ok && code.Retriable {
+		j.s.refused.add(j.s.Now.Mono, j.request.Parts[i].Key, j.request.Parts[i].Records)
+	}
 	j.request.Parts[i].Records, j.waits[i].batch = nil, record.Validated{} // a job stays in queues after its timeout
 	j.results[i].SetError(err)
 	j.limitRecordErrors(&j.results[i])

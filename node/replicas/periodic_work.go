@@ -114,6 +114,7 @@ func (s *Set) expireProducers() {
 	if mutant.On("I14") { // I14: a limit that was changed at runtime is ignored
 		c = s.shard.staticConfig
 	}
+	s.refused.removeObsolete(s.Now.Mono, &s.replicas)
 	for r := range s.replicas.openLogs() {
 		r.log.Producers().Expire(s.Now.Earliest(), c.ProducerExpirationMs)
 	}

@@ -39,6 +39,7 @@ type Set struct {
 	// Requests.
 	unsynced       []*Replica // logs with records to sync at the end of the batch of events
 	writeGroup     writeGroup
+	refused        refusedBatches
 	watches        map[watchKey]*watch
 	leaderThrottle throttle // for records sent to followers
 	traffic        traffic  // of all topics, including deleted ones
@@ -88,6 +89,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		deleting:       map[meta.PartitionKey]bool{},
 		deletedNames:   map[string]int{},
 		writeGroup:     writeGroup{machine: m},
+		refused:        refusedBatches{first: map[refusalKey]refusal{}},
 		watches:        map[watchKey]*watch{},
 		leaderThrottle: throttle{shard: sh, key: config.LeaderReplicationThrottledRate},
 		dirs:           logDirs{shard: sh, offline: map[string]bool{}, space: map[string]logdir.Space{}},

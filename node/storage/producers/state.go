@@ -24,8 +24,6 @@ type State struct {
 	byID  map[int64]*producer
 	open  []openTransaction  // in the order of their first offsets
 	ended []EndedTransaction // by batches that Update has applied; Transactions.Collect takes them
-
-	refused int // producers without an appended batch; Expire counts them again
 }
 
 // DuplicateResult says whether a batch is already in the log, and if so its first and last offset
@@ -55,6 +53,15 @@ func (p *State) IsFenced(id int64, epoch int16) bool {
 func (p *State) HasBatches(id int64) bool {
 	x := p.byID[id]
 	return x != nil && len(x.window) > 0
+}
+
+// LastSequence returns the last sequence number of a producer in an epoch. It reports false if no batch of the epoch
+// is remembered.
+func (p *State) LastSequence(id int64, epoch int16) (sequence int32, ok bool) {
+	if !p.HasBatches(id) || p.byID[id].epoch != epoch {
+		return record.NoSequence, false
+	}
+	return p.byID[id].lastSeq(), true
 }
 
 // Status describes a producer.
@@ -156,21 +163,6 @@ func (p *State) RememberTruncated(original *State, end int64) {
 	}
 }
 
-// maxRefused bounds the producers that are known only by a refused batch. They cost a client no disk space.
-const maxRefused = 1000
-
-// RememberRefused notes that a valid batch was refused because of the disk, and will be sent again. If its producer
-// is unknown, a later batch that is already in flight would otherwise be accepted first. The note expires like a
-// producer that wrote at now, in ms.
-func (p *State) RememberRefused(b record.Batch, now int64) {
-	if !b.HasProducerID() || b.IsTransactional() || p.byID[b.ProducerID()] != nil || p.refused >= maxRefused {
-		return
-	}
-	p.refused++
-	x := p.getOrCreate(b.ProducerID())
-	x.truncated, x.lastTimestamp = truncatedBatch{true, b.ProducerEpoch(), b.BaseSequence()}, now
-}
-
 // HasTruncated reports whether some producer has to send a truncated batch again. No snapshot
 // contains that.
 func (p *State) HasTruncated() bool {
@@ -216,15 +208,9 @@ func (p *State) AddUnknown(others *State) {
 // Expire removes producers that have appended nothing for expiration ms
 // (producer.id.expiration.ms) and have no open transaction. now is in ms.
 func (p *State) Expire(now, expiration int64) {
-	p.refused = 0
-	for _, id := range p.ids() {
-		switch x := p.byID[id]; {
-		case x.txn.firstOffset < 0 && now-x.lastTimestamp >= expiration:
-			delete(p.byID, id)
-		case x.epoch == record.NoProducerEpoch:
-			p.refused++
-		}
-	}
+	maps.DeleteFunc(p.byID, func(_ int64, x *producer) bool {
+		return x.txn.firstOffset < 0 && now-x.lastTimestamp >= expiration
+	})
 }
 
 // Forget removes the batches in a range of offsets, whose records are lost.

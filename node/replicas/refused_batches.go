@@ -1,0 +1,88 @@
+package replicas
+
+import (
+	"maps"
+	"math"
+	"time"
+
+	"odradek/node/meta"
+	"odradek/node/record"
+)
+
+const (
+	// refusalLifetime is how long a batch that was in flight behind a refused one may take to arrive: the default of
+	// request.timeout.ms.
+	refusalLifetime = 30 * time.Second
+	// maxRefusals bounds the refusals of a shard. They cost a client no disk space.
+	maxRefusals = 10_000
+)
+
+// refusedBatches keeps the order of an idempotent producer that a log does not know, because it is new or has expired.
+// Such a producer may begin with any sequence number (KIP-360). If its first batch fails with an error that it retries,
+// the next one in flight must not be accepted in its place (KAFKA-15591).
+//
+// The refusals are not part of a log: it may not be open, or forget the producer between the two batches. Those of
+// transactional batches are not kept, because their transaction cannot commit without them.
+type refusedBatches struct {
+	first   map[refusalKey]refusal // the earliest batch of each producer that has to be sent again
+	purgeAt time.Duration          // when add next removes the refusals that have expired
+}
+
+// refusalKey is an epoch of a producer in a partition.
+type refusalKey struct {
+	partition meta.PartitionKey
+	producer  int64
+	epoch     int16
+}
+
+// refusal is a batch that was refused.
+type refusal struct {
+	sequence  int32 // of its first record
+	expiresAt time.Duration
+}
+
+func refusalKeyOf(partition meta.PartitionKey, b record.Batch) refusalKey {
+	return refusalKey{partition, b.ProducerID(), b.ProducerEpoch()}
+}
+
+// precedes reports whether sequence number a comes before b. Sequence numbers wrap around after math.MaxInt32.
+func precedes(a, b int32) bool { return a != b && (b-a)&math.MaxInt32 <= math.MaxInt32/2 }
+
+// add records that a batch has failed with an error that its producer retries. The batch may be malformed.
+func (all *refusedBatches) add(now time.Duration, partition meta.PartitionKey, b record.Batch) {
+	if len(b) < record.HeaderSize || b.Magic() != record.Magic || !b.HasProducerID() || b.IsTransactional() {
+		return
+	}
+	if now >= all.purgeAt {
+		all.purgeAt = now + refusalLifetime
+		maps.DeleteFunc(all.first, func(_ refusalKey, x refusal) bool { return now >= x.expiresAt })
+	}
+	if len(all.first) < maxRefusals && !all.isOvertakenBy(now, partition, b) {
+		all.first[refusalKeyOf(partition, b)] = refusal{b.BaseSequence(), now + refusalLifetime}
+	}
+}
+
+// isOvertakenBy reports whether an earlier batch of the same producer has to be sent again.
+func (all *refusedBatches) isOvertakenBy(now time.Duration, partition meta.PartitionKey, b record.Batch) bool {
+	x, ok := all.first[refusalKeyOf(partition, b)]
+	return ok && now < x.expiresAt && precedes(x.sequence, b.BaseSequence())
+}
+
+// remove removes the refusal of a producer whose batch was appended.
+func (all *refusedBatches) remove(partition meta.PartitionKey, b record.Batch) {
+	delete(all.first, refusalKeyOf(partition, b))
+}
+
+// removeObsolete removes the refusals that have expired, and those whose batch is in its log by now. Otherwise they
+// would delay a producer that has sent the batch to another leader, and has then expired.
+func (all *refusedBatches) removeObsolete(now time.Duration, replicas *replicaTable) {
+	maps.DeleteFunc(all.first, func(key refusalKey, x refusal) bool {
+		if r := replicas.byKey[key.partition]; r != nil && r.log != nil {
+			last, ok := r.log.Producers().LastSequence(key.producer, key.epoch)
+			if ok && !precedes(last, x.sequence) {
+				return true
+			}
+		}
+		return now >= x.expiresAt
+	})
+}
