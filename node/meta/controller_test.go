@@ -249,6 +249,18 @@ func TestANameOfATopicIsOfFewCharactersAndShort(t *testing.T) {
 	}
 }
 
+func TestATopicWithoutNumbersOfPartitionsAndReplicasHasTheDefaults(t *testing.T) {
+	im, c := newTestController(t, "")
+	records, resp := c.CreateTopics(createRequest(newTopic("a", -1, -1), newTopic("bad name", -1, -1)))
+	replay(t, im, records...)
+	if topic := im.Topic("a"); topic == nil || len(topic.Partitions) != 2 || len(topic.Partitions[0].Replicas) != 1 {
+		t.Fatalf("%+v", topic)
+	}
+	if resp.Topics[1].ErrorCode != kerr.InvalidTopicException.Code {
+		t.Fatalf("%+v", resp.Topics)
+	}
+}
+
 func TestUnchangedISRProposalsGetANewPartitionEpoch(t *testing.T) {
 	im, c := newTestController(t, "")
 	records, _ := c.CreateTopics(createRequest(newTopic("a", 1, 1)))
