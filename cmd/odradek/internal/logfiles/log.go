@@ -139,7 +139,7 @@ func (l *Log) batches() iter.Seq2[record.Batch, error] {
 			if isTorn {
 				err = io.ErrUnexpectedEOF
 			} else if errors.Is(err, kerr.CorruptMessage) {
-				err = record.ErrSize // not the text of Kafka's tool
+				err = errors.New("impossible size or format of a batch") // not the text of Kafka's tool
 			}
 			if err != nil {
 				yield(nil, fmt.Errorf("%s is damaged at offset %d: %w. Use the directory of another replica",
