@@ -54,7 +54,8 @@ func (c *cleaning) swap(group []*segment.Segment, s *segment.Segment) error {
 	if c.purgesIn(s) {
 		c.State.purgeID = 0
 	}
-	c.Segments.Replace(group, s)
+	_, end := c.Log.Offsets()
+	c.Segments.Replace(group, s, end)
 	c.Transactions.RemoveAborted(c.selector.producers.isEmptied)
 	for _, p := range []*checkpoint.Point{&c.Points.Saved, &c.Points.Next} {
 		if p.Offset == s.End && p.Position > 0 {

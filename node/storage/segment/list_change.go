@@ -54,7 +54,7 @@ func (l *List) Add(base int64, file env.FileID) *Segment {
 		s.seal()
 	}
 	l.segments = append(l.segments, l.NewSegment(base, file))
-	l.assertContiguous()
+	l.assertContiguous(base)
 	return l.Active()
 }
 
@@ -66,12 +66,12 @@ func (l *List) ApplyBatch(s *Segment, b record.Batch, latest record.TimestampOff
 }
 
 // Replace puts a compacted segment in the place of a group with the same offsets. Running reads of the group begin
-// again. The caller replaces the files.
-func (l *List) Replace(group []*Segment, s *Segment) {
+// again. The caller replaces the files. logEnd is the offset of the log's next record.
+func (l *List) Replace(group []*Segment, s *Segment, logEnd int64) {
 	first, last := group[0], group[len(group)-1]
 	if s.Base != first.Base || s.End != last.End || last == l.Active() {
 		assert.Failf("%s: the compacted segment [%d, %d) replaces [%d, %d), and the log ends at %d",
-			l.dir.Dir, s.Base, s.End, first.Base, last.End, l.Active().End)
+			l.dir.Dir, s.Base, s.End, first.Base, last.End, logEnd)
 	}
 	for _, old := range group {
 		old.Removed = true
@@ -80,7 +80,7 @@ func (l *List) Replace(group []*Segment, s *Segment) {
 	}
 	i := slices.Index(l.segments, first)
 	l.segments = slices.Concat(l.segments[:i], []*Segment{s}, l.segments[i+len(group):])
-	l.assertContiguous()
+	l.assertContiguous(logEnd)
 	l.recent.dropBefore(s.End)
 	s.TouchIndexes()
 }
@@ -128,16 +128,19 @@ func (l *List) Close(t *env.Task) (err error) {
 	return err
 }
 
-// assertContiguous is called when the list has changed: the segments cover their offsets without a gap.
-func (l *List) assertContiguous() {
+// assertContiguous is called when the list has changed: the segments cover the log without a gap.
+func (l *List) assertContiguous(logEnd int64) {
 	if !assert.Expensive {
 		return
 	}
 	for i, s := range l.segments {
-		next := l.index(i + 1)
-		if s.Removed || s.Base > s.End || (next != nil && s.End != next.Base) {
-			assert.Failf("%s: segment [%d, %d) does not end at the base of the next one, or is removed (%t)",
-				l.dir.Dir, s.Base, s.End, s.Removed)
+		end := logEnd
+		if next := l.index(i + 1); next != nil {
+			end = next.Base
+		}
+		if s.Removed || s.Base > s.End || s.End != end {
+			assert.Failf("%s: segment %d ends at %d instead of %d, or is removed (%t)",
+				l.dir.Dir, s.Base, s.End, end, s.Removed)
 		}
 	}
 }

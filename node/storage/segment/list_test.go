@@ -16,14 +16,20 @@ func newTestList() *List {
 }
 
 func TestAnImpossibleListFailsAnAssertion(t *testing.T) {
+	replaceFirst := func(l *List, end, logEnd int64) {
+		s := l.NewSegment(0, 0)
+		s.End = end
+		l.Replace(l.segments[:1], s, logEnd)
+	}
 	for name, do := range map[string]func(l *List){
 		"gap between segments":   func(l *List) { l.Add(21, 0) },
 		"readable records":       func(l *List) { l.assertDeletable(l.First()) },
-		"shorter after cleaning": func(l *List) { l.Replace(l.segments[:1], &Segment{Summary: Summary{End: 9}}) },
+		"shorter after cleaning": func(l *List) { replaceFirst(l, 9, 20) },
+		"shorter than the log":   func(l *List) { replaceFirst(l, 10, 21) },
 	} {
 		l := newTestList()
 		l.Active().Sealed = true
-		l.assertContiguous()
+		l.assertContiguous(20)
 		if assert.Catch(func() { do(l) }) == "" {
 			t.Errorf("%s: no assertion fails", name)
 		}
@@ -36,9 +42,12 @@ func TestSegmentsAreFoundByOffset(t *testing.T) {
 	for _, c := range []struct {
 		offset     int64
 		at, before *Segment
-	}{{0, first, nil}, {9, first, first}, {10, last, first}, {11, last, last}, {99, last, last}} {
+	}{{-1, last, nil}, {0, first, nil}, {9, first, first}, {10, last, first}, {11, last, last}, {99, last, last}} {
 		if l.At(c.offset) != c.at || l.Before(c.offset) != c.before {
 			t.Errorf("offset %d: at %v, before %v", c.offset, l.At(c.offset), l.Before(c.offset))
 		}
+	}
+	if l.Next(first) != last || l.Next(last) != nil {
+		t.Errorf("after the first segment: %v, after the last: %v", l.Next(first), l.Next(last))
 	}
 }
