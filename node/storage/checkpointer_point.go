@@ -13,7 +13,7 @@ import (
 func (c *checkpointer) writeRecoveryPoint(t *env.Task, change func(*checkpoint.Point)) error {
 	p := &c.points.Next
 	change(p)
-	// a follower may have synced less than the high watermark
+	// A follower may have synced less than the high watermark.
 	p.HighWatermark = min(c.offsets.highWatermark, c.offsets.synced)
 	p.LastStable = c.state.lastStable(p.HighWatermark)
 	p.Aborted = c.state.transactions.AbortedChecksum(p.Start, p.Offset)

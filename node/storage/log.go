@@ -89,13 +89,15 @@ type Log struct {
 
 	checkpoints checkpointer
 	reader      Reader
-	scrubber    Scrubber
-	repairer    Repairer
 	retention   Retention
-	idleBacklog compact.Backlog // of a log without files, see NewIdleLog
+
+	// Only some logs have these. A node may have very many idle logs, see NewIdleLog.
+	scrubber    *Scrubber        // nil: the log is idle
+	repairer    *Repairer        // nil: the log is idle
+	idleBacklog *compact.Backlog // nil: the log is open, or its backlog is unknown
 }
 
-// newLog returns an empty log, with its parts connected.
+// newLog returns an empty log, with the parts that an idle log needs too.
 func newLog(o Options) *Log {
 	l := &Log{opts: o}
 	points := checkpoint.NewWriter(o.Dir)
@@ -121,22 +123,14 @@ func newLog(o Options) *Log {
 		opts: opts, segments: segments, status: status, offsets: offsets,
 		jobs: &l.jobs, flusher: &l.flusher,
 	}
-	l.scrubber = Scrubber{
-		segments: segments, status: status, offsets: offsets,
-		jobs: &l.jobs, epochs: &l.state.epochs, writeBack: l.repairer.writeBack,
-	}
 	l.state = derivedState{
 		opts: opts, segments: segments, status: status, offsets: offsets,
-		scrubber: &l.scrubber, snapshots: producers.Snapshots{Dir: o.Dir}, cleaner: cleaner,
+		snapshots: producers.Snapshots{Dir: o.Dir}, cleaner: cleaner,
 	}
 	l.reader = Reader{opts: opts, segments: segments, status: status, offsets: offsets, state: &l.state}
 	l.checkpoints = checkpointer{
 		opts: opts, segments: segments, status: status, offsets: offsets,
 		jobs: &l.jobs, flusher: &l.flusher, creator: &l.creator, state: &l.state, points: points,
-	}
-	l.repairer = Repairer{
-		opts: opts, segments: segments, status: status, offsets: offsets,
-		jobs: &l.jobs, flusher: &l.flusher, creator: &l.creator, state: &l.state,
 	}
 	l.retention = Retention{
 		opts: opts, segments: segments, status: status, offsets: offsets,
@@ -145,14 +139,27 @@ func newLog(o Options) *Log {
 	return l
 }
 
+// addRepairParts adds the parts that find and replace damaged records.
+func (l *Log) addRepairParts() {
+	l.repairer = &Repairer{
+		opts: &l.opts, segments: l.segments, status: l.status, offsets: &l.offsets,
+		jobs: &l.jobs, flusher: &l.flusher, creator: &l.creator, state: &l.state,
+	}
+	l.scrubber = &Scrubber{
+		segments: l.segments, status: l.status, offsets: &l.offsets,
+		jobs: &l.jobs, epochs: &l.state.epochs, writeBack: l.repairer.writeBack,
+	}
+	l.state.scrubber = l.scrubber
+}
+
 // Reader returns the part that finds records.
 func (l *Log) Reader() *Reader { return &l.reader }
 
-// Scrubber returns the part that finds damaged records.
-func (l *Log) Scrubber() *Scrubber { return &l.scrubber }
+// Scrubber returns the part that finds damaged records. An idle log has none.
+func (l *Log) Scrubber() *Scrubber { return l.scrubber }
 
-// Repairer returns the part that replaces damaged records.
-func (l *Log) Repairer() *Repairer { return &l.repairer }
+// Repairer returns the part that replaces damaged records. An idle log has none.
+func (l *Log) Repairer() *Repairer { return l.repairer }
 
 // Retention returns the part that deletes old records.
 func (l *Log) Retention() *Retention { return &l.retention }

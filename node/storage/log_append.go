@@ -29,7 +29,7 @@ func (l *Log) AppendFollower(now env.Time, b record.Batch, out *env.Outbox) erro
 	if l.segments.Len() == 0 && b.BaseOffset() < l.offsets.end && l.offsets.end <= b.LastOffset() {
 		l.offsets.end = b.BaseOffset() // its segment begins there
 	}
-	// the leader has removed batches that this log has
+	// The leader may have removed batches that this log has.
 	if b.IsGap() && b.BaseOffset() < l.offsets.end && l.offsets.end <= b.LastOffset() {
 		rest := record.GapOf(b)
 		rest.From = l.offsets.end

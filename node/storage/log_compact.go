@@ -15,10 +15,13 @@ func (l *Log) Clean(t *env.Task, o compact.Options) (compact.Stats, error) {
 
 // Backlog returns what there is to compact at a time in ms. It does no I/O, and the log may be idle.
 func (l *Log) Backlog(now int64) compact.Backlog {
-	if l.state.producers == nil && l.segments.Len() > 0 {
-		return l.idleBacklog
+	switch {
+	case l.state.producers != nil || l.segments.Len() == 0:
+		return l.newCleaner().Backlog(now)
+	case l.idleBacklog != nil:
+		return *l.idleBacklog
 	}
-	return l.newCleaner().Backlog(now)
+	return compact.Backlog{} // unknown
 }
 
 // Compacted returns the offset below which compaction may have changed the log, here or on the
@@ -30,6 +33,7 @@ func (l *Log) Compacted() int64 { return l.state.cleaner.Compacted }
 // need such a tombstone or marker. The id is random, and changes whenever more are removed.
 func (l *Log) PurgeID(offset int64) uint64 { return l.state.cleaner.PurgeID(offset, l.opts.Rand) }
 
+// newCleaner connects a cleaner to the parts of the log.
 func (l *Log) newCleaner() compact.Cleaner {
 	return compact.Cleaner{
 		State:        &l.state.cleaner,
@@ -38,58 +42,66 @@ func (l *Log) newCleaner() compact.Cleaner {
 		Points:       l.checkpoints.points,
 		SegmentBytes: &l.opts.Config.SegmentBytes,
 		Rand:         l.opts.Rand,
-		Log:          compactAdapter{l},
+		Log: &compactAdapter{
+			offsets: &l.offsets, jobs: &l.jobs, creator: &l.creator, state: &l.state,
+			checkpoints: &l.checkpoints, scrubber: l.scrubber, retention: &l.retention,
+		},
 	}
 }
 
-// compactAdapter implements compact.Log, whose methods are no part of the API of a Log.
-type compactAdapter struct{ log *Log }
-
-func (a compactAdapter) Offsets() (lastStable, end int64) {
-	return a.log.LastStable(a.log.offsets.highWatermark), a.log.offsets.end
+// compactAdapter implements compact.Log with the parts of a log.
+type compactAdapter struct {
+	offsets     *offsets
+	jobs        *jobs
+	creator     *creator
+	state       *derivedState
+	checkpoints *checkpointer
+	scrubber    *Scrubber
+	retention   *Retention
 }
 
-func (a compactAdapter) IsIntact(b record.Batch, offset int64) bool {
-	return a.log.scrubber.isIntact(b, offset)
+func (a *compactAdapter) Offsets() (lastStable, end int64) {
+	return a.state.lastStable(a.offsets.highWatermark), a.offsets.end
 }
 
-func (a compactAdapter) Producers(t *env.Task) (current, committed *producers.State, err error) {
-	l := a.log
-	current = l.state.producers
-	committed, _, err = l.state.producersAt(t, min(l.offsets.highWatermark, l.offsets.written))
+func (a *compactAdapter) IsIntact(b record.Batch, offset int64) bool {
+	return a.scrubber.isIntact(b, offset)
+}
+
+func (a *compactAdapter) Producers(t *env.Task) (current, committed *producers.State, err error) {
+	current = a.state.producers
+	committed, _, err = a.state.producersAt(t, min(a.offsets.highWatermark, a.offsets.written))
 	return current, committed, err
 }
 
-func (a compactAdapter) Roll(out *env.Outbox) { a.log.creator.roll(out) }
+func (a *compactAdapter) Roll(out *env.Outbox) { a.creator.roll(out) }
 
-func (a compactAdapter) Jobs() (isBusy, isRetaining bool) {
-	return a.log.jobs.isBusy(), a.log.retention.isRunning
+func (a *compactAdapter) Jobs() (isBusy, isRetaining bool) {
+	return a.jobs.isBusy(), a.retention.isRunning
 }
 
-func (a compactAdapter) RunExclusive(t *env.Task, job func(*env.Task) error) error {
-	return a.log.jobs.runExclusive(t, job)
+func (a *compactAdapter) RunExclusive(t *env.Task, job func(*env.Task) error) error {
+	return a.jobs.runExclusive(t, job)
 }
 
-func (a compactAdapter) Checkpoint(t *env.Task, end int64) error {
-	l := a.log
-	if l.checkpoints.points.Saved.Offset < end {
-		return l.checkpoints.save(t)
+func (a *compactAdapter) Checkpoint(t *env.Task, end int64) error {
+	if a.checkpoints.points.Saved.Offset < end {
+		return a.checkpoints.save(t)
 	}
-	return l.checkpoints.writeHighWatermark(t)
+	return a.checkpoints.writeHighWatermark(t)
 }
 
-func (a compactAdapter) Cleaned(now env.Time, out *env.Outbox) {
-	a.log.checkpoints.startAfterRoll(now, out) // it may have waited for a swap
+func (a *compactAdapter) Cleaned(now env.Time, out *env.Outbox) {
+	a.checkpoints.startAfterRoll(now, out) // it may have waited for a swap
 }
 
-func (a compactAdapter) Swapped(t *env.Task, err error) error {
-	l := a.log
+func (a *compactAdapter) Swapped(t *env.Task, err error) error {
 	if err != nil {
-		return l.jobs.stopOnError(t, err)
+		return a.jobs.stopOnError(t, err)
 	}
 	// The recovery point has a checksum of the aborted transactions.
-	if err := l.checkpoints.writeRecoveryPoint(t, func(*checkpoint.Point) {}); err != nil {
+	if err := a.checkpoints.writeRecoveryPoint(t, func(*checkpoint.Point) {}); err != nil {
 		return err
 	}
-	return l.state.removeOldSegments(t) // their deletion may have waited for the swap
+	return a.state.removeOldSegments(t) // their deletion may have waited for the swap
 }

@@ -46,7 +46,10 @@ func NewIdleLog(r manifest.IdleLog, c *Config) *Log {
 	l := newLog(Options{TopicID: r.TopicID, Config: c})
 	l.creator.dirExists, l.status.Recovered, l.state.epochs = !r.TopicID.IsZero(), true, *r.Epochs.CopyBelow(r.End)
 	l.segments.Start, l.offsets = r.Start, allAt(r.End)
-	l.idleBacklog = r.Backlog
+	if r.Backlog.Known {
+		backlog := r.Backlog
+		l.idleBacklog = &backlog
+	}
 	if r.Size > 0 {
 		l.segments.AddSummary(r.Start, r.End, r.FirstSize, r.FirstMaxTimestamp)
 	}

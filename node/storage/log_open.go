@@ -19,6 +19,7 @@ var ErrOtherTopic = recovery.ErrOtherTopic
 // the first append creates it.
 func Open(t *env.Task, o Options) (*Log, recovery.Report, error) {
 	l := newLog(o)
+	l.addRepairParts()
 	l.state.producers, l.creator.inManifest = producers.New(), o.Expected.HasRecords()
 	r := recovery.New(t, o.forRecovery(), recovery.Parts{
 		Segments: l.segments, Point: &l.checkpoints.points.Saved,

@@ -123,7 +123,7 @@ func (r *Repairer) runRepair(t *env.Task, s *segment.Segment, job func(*env.Task
 	if err != nil {
 		return err
 	}
-	// segments whose deletion waited for the repair
+	// The deletion of old segments may have waited for the repair.
 	return r.jobs.handleTaskError(t, r.status.Generation, r.state.removeOldSegments(t))
 }
 

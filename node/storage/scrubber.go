@@ -146,7 +146,7 @@ func (sc *Scrubber) recordDamage(t *env.Task, cursor *scrubCursor, limit int64) 
 	}
 	cursor.position, cursor.offset = s.Size, limit
 	switch {
-	// during the recovery nothing is being appended
+	// During the recovery nothing is being appended.
 	case !found && ((!s.Sealed && sc.status.Recovered) || s.End > limit):
 		return nil, nil // the end of the damage is unknown until a batch follows it
 	case !found:

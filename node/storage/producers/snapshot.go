@@ -12,8 +12,6 @@ import (
 	"odradek/node/storage/diskio"
 )
 
-const snapshotSuffix = ".snapshot"
-
 var be = binary.BigEndian
 
 // A producer snapshot is Kafka's ProducerSnapshot, version 1:
