@@ -120,9 +120,7 @@ func requestedNames(req *kmsg.DescribeTopicPartitionsRequest) []string {
 
 // cursorAt returns a cursor.
 func cursorAt(topic string, partition int) *kmsg.DescribeTopicPartitionsResponseNextCursor {
-	c := kmsg.NewDescribeTopicPartitionsResponseNextCursor()
-	c.Topic, c.Partition = topic, int32(partition)
-	return &c
+	return &kmsg.DescribeTopicPartitionsResponseNextCursor{Topic: topic, Partition: int32(partition)}
 }
 
 // missingTopic returns the entry for a topic that does not exist.

@@ -7,6 +7,7 @@ package broker
 // on, the request allow it. As in Kafka, the response to this request is UNKNOWN_TOPIC_OR_PARTITION.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -78,14 +79,8 @@ func checkMetadata(req *kmsg.MetadataRequest) int16 {
 // setMetadataErrors sets an error for each topic of the request.
 func setMetadataErrors(req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse, code int16) {
 	resp.ControllerID, resp.ErrorCode = -1, 0
-	for i := range req.Topics {
-		t := kmsg.NewMetadataResponseTopic()
-		t.ErrorCode, t.TopicID, t.AuthorizedOperations = code, req.Topics[i].TopicID, wire.OperationsNotRequested
-		t.Topic = req.Topics[i].Topic
-		if t.Topic == nil {
-			t.Topic = new(string)
-		}
-		resp.Topics = append(resp.Topics, t)
+	for _, t := range req.Topics {
+		resp.Topics = append(resp.Topics, topicError(cmp.Or(t.Topic, new("")), t.TopicID, code))
 	}
 }
 
@@ -174,10 +169,9 @@ func (s *shard) canAutoCreate(req *kmsg.MetadataRequest) bool {
 // describeTopic returns a topic and its partitions.
 func (v clusterView) describeTopic(req *kmsg.MetadataRequest, t *meta.Topic) kmsg.MetadataResponseTopic {
 	x := kmsg.NewMetadataResponseTopic()
-	name := t.Name
-	x.Topic = &name
+	x.Topic = new(t.Name)
 	x.TopicID = t.ID
-	x.IsInternal = meta.IsInternal(name)
+	x.IsInternal = meta.IsInternal(t.Name)
 	x.AuthorizedOperations = wire.OperationsNotRequested
 	if req.IncludeTopicAuthorizedOperations {
 		x.AuthorizedOperations = wire.TopicOperations

@@ -69,7 +69,7 @@ func (s *shard) produce(k *call, req *kmsg.ProduceRequest) {
 	p := k.produce
 	p.response, p.acks, p.timeout = &s.produceResponse, req.Acks, req.TimeoutMillis
 	p.listParts(s.image, req)
-	if acks := req.Acks; acks < -1 || acks > 1 {
+	if req.Acks < -1 || req.Acks > 1 {
 		p.failAll(kerr.InvalidRequiredAcks)
 		p.replyAll()
 		return

@@ -28,9 +28,6 @@ func topicID(image *meta.Image, name string) (env.UUID, error) {
 
 // leaderError returns why clients of this listener cannot use a partition, or 0.
 func (v clusterView) leaderError(version int16, p *meta.Partition) int16 {
-	if p.Leader == meta.NoLeader {
-		return kerr.LeaderNotAvailable.Code
-	}
 	b := v.image.Broker(p.Leader)
 	if b == nil || b.Fenced {
 		return kerr.LeaderNotAvailable.Code

@@ -12,10 +12,8 @@ import (
 
 // Leader returns the leader of a partition, and whether that is this node.
 func (cs *coordinators) Leader(p coordinator.Partition) (node int32, local bool) {
-	if t := cs.image.TopicByID(p.Topic); t != nil {
-		if x := t.Partition(p.Index); x != nil {
-			return x.Leader, x.Leader == cs.links.self
-		}
+	if x := cs.image.Partition(meta.PartitionKey(p)); x != nil {
+		return x.Leader, x.Leader == cs.links.self
 	}
 	return -1, false
 }

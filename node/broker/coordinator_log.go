@@ -27,15 +27,7 @@ func (l coordinatorLog) Read(t *env.Task, from, end int64, maxBytes int) ([]byte
 	if err != nil {
 		return nil, err
 	}
-	var all []byte
-	for _, p := range slice.Parts {
-		done := t.Do(env.Disk{Kind: env.Read, File: p.File, Off: p.Off, Len: p.Len})
-		if done.Err != nil {
-			return nil, done.Err
-		}
-		all = append(all, done.Data...)
-	}
-	return all, nil
+	return slice.ReadAll(t)
 }
 
 func (l coordinatorLog) CheckAppend() error {

@@ -127,13 +127,6 @@ func (f *fetch) Fired() {
 	}
 }
 
-// cancel ends a fetch whose client has disconnected. Its response is dropped.
-func (f *fetch) cancel() {
-	if !f.ended {
-		f.finish()
-	}
-}
-
 // finish ends the fetch with the last results.
 func (f *fetch) finish() {
 	f.end()

@@ -92,8 +92,8 @@ type (
 
 // Receive ends the fetch without a response.
 func (m cancelFetch) Receive(fs *fetches, from int) {
-	if f := fs.byRemote[remoteFetch{from, m.Fetch}]; f != nil {
-		f.cancel()
+	if f := fs.byRemote[remoteFetch{from, m.Fetch}]; f != nil && !f.ended {
+		f.finish()
 	}
 }
 

@@ -15,3 +15,14 @@ func (c *Coordinator) mayFitLater() bool { return len(c.out.Records) > 0 }
 // minRetryPause is the least pause before a timer fires again that could not do its work, unless the
 // reason is a full batch.
 const minRetryPause = time.Second
+
+// tryWrite writes records if all of them fit into the batch of this step, and reports whether they did.
+func (c *Coordinator) tryWrite(records ...Record) bool {
+	if !c.fitsBatch(records) {
+		return false
+	}
+	for _, r := range records {
+		c.write(r)
+	}
+	return true
+}

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -81,11 +83,7 @@ func (c *Coordinator) leaveMembers(group string, rows []kmsg.LeaveGroupRequestMe
 	if g := c.groups[group]; g != nil {
 		return g.leave(rows)
 	}
-	errs := make([]*kerr.Error, len(rows))
-	for i := range errs {
-		errs[i] = kerr.UnknownMemberID
-	}
-	return errs
+	return slices.Repeat([]*kerr.Error{kerr.UnknownMemberID}, len(rows))
 }
 
 // leave removes members, and returns an error or nil for each. It starts a rebalance if it has

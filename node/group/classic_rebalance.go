@@ -114,15 +114,12 @@ func (g *classicGroup) becomeEmpty() {
 	g.protocol = nil
 	g.transitionTo(empty)
 	g.updateSubscribedTopics()
-	if r := g.record(); g.c.fitsBatch([]Record{r}) {
-		g.c.write(r)
-	}
+	g.c.tryWrite(g.record())
 }
 
 // startGeneration answers the pending JoinGroup requests and waits for the members to sync.
 func (g *classicGroup) startGeneration() {
-	chosen := g.selectProtocol()
-	g.protocol = &chosen
+	g.protocol = new(g.selectProtocol())
 	g.transitionTo(completingRebalance)
 	g.updateSubscribedTopics()
 	for _, id := range g.memberIDs() {

@@ -69,9 +69,7 @@ func (c *Coordinator) classicGroupFromRecord(id string, v *kmsg.GroupMetadataVal
 	if v.Version >= 2 {
 		g.stateSince = v.CurrentStateTimestamp
 	}
-	if v.Leader != nil {
-		g.leader = *v.Leader
-	}
+	g.leader = deref(v.Leader)
 	for _, one := range v.Members {
 		m := &classicMember{
 			id:                 one.MemberID,
@@ -135,8 +133,8 @@ func (g *classicGroup) onTopicsChanged() {}
 func (g *classicGroup) describe() kmsg.DescribeGroupsResponseGroup {
 	row := kmsg.NewDescribeGroupsResponseGroup()
 	row.Group, row.State, row.ProtocolType = g.id, g.stateName(), g.protocolType
-	if g.state == stable && g.protocol != nil {
-		row.Protocol = *g.protocol
+	if g.state == stable {
+		row.Protocol = deref(g.protocol)
 	}
 	for _, id := range g.memberIDs() {
 		m := g.members[id]

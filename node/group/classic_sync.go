@@ -96,13 +96,12 @@ func (g *classicGroup) applyAssignment(rows []kmsg.SyncGroupRequestGroupAssignme
 		}
 	}
 	g.transitionTo(stable)
-	r := g.record()
-	if !g.c.fitsBatch([]Record{r}) {
+	isWritten := g.c.tryWrite(g.record())
+	if !isWritten {
 		g.resetAssignments(kerr.UnknownServerError)
 		g.prepareRebalance()
 		return
 	}
-	g.c.write(r)
 	for _, id := range g.memberIDs() {
 		if m := g.members[id]; m.pendingSync != nil {
 			g.c.out.reply(m.pendingSync.token, g.syncResponse(m, m.pendingSync.version))

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -96,12 +97,9 @@ func (g *consumerGroup) supportsProtocols(protocols []kmsg.JoinGroupRequestProto
 			}
 		}
 	}
-	for _, p := range protocols {
-		if known[p.Name] == classics {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(protocols, func(p kmsg.JoinGroupRequestProtocol) bool {
+		return known[p.Name] == classics
+	})
 }
 
 // findOrCreateClassicMember sets the member that sent the JoinGroup. A static member
@@ -144,10 +142,9 @@ func (u *memberUpdate) joinClassicMember(
 	u.g.renewSession(u.after)
 	u.g.expectClassicRequest(u.after, expectSync)
 	resp := req.ResponseKind().(*kmsg.JoinGroupResponse)
-	protocolType := consumerProtocolType
 	resp.MemberID = u.after.id
 	resp.Generation = u.after.current.epoch
-	resp.ProtocolType = &protocolType
+	resp.ProtocolType = new(consumerProtocolType)
 	resp.Protocol = &req.Protocols[0].Name
 	u.g.c.out.reply(from.token, resp)
 	return nil
@@ -159,9 +156,7 @@ func (v *memberMetadata) updateFromJoin(
 ) {
 	v.client, v.regex, v.topics = client, "", sortedUnique(subscription.Topics)
 	v.classic = &classicMemberMetadata{req.SessionTimeoutMillis, req.Protocols}
-	if req.InstanceID != nil {
-		v.instanceID = req.InstanceID
-	}
+	v.instanceID = cmp.Or(req.InstanceID, v.instanceID)
 	if deref(subscription.Rack) != "" {
 		v.rackID = subscription.Rack
 	}

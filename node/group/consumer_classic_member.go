@@ -1,6 +1,8 @@
 package group
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -146,9 +148,7 @@ func (g *consumerGroup) leave(rows []kmsg.LeaveGroupRequestMember) []*kerr.Error
 		ids = append(ids, m.id)
 	}
 	if err := g.removeMembers(ids); err != nil {
-		for i := range errs {
-			errs[i] = err.code
-		}
+		return slices.Repeat([]*kerr.Error{err.code}, len(rows))
 	}
 	return errs
 }

@@ -32,8 +32,7 @@ func (c *Coordinator) describeConsumerGroup(id string) kmsg.ConsumerGroupDescrib
 		row.ErrorCode = kerr.InvalidGroupID.Code
 		return row
 	case !ok:
-		text := "consumer group " + id + " does not exist"
-		row.ErrorCode, row.ErrorMessage = kerr.GroupIDNotFound.Code, &text
+		row.ErrorCode, row.ErrorMessage = kerr.GroupIDNotFound.Code, new("consumer group "+id+" does not exist")
 		return row
 	}
 	row.State, row.Epoch, row.AssignmentEpoch = g.stateName(), g.metadata.epoch, g.target.epoch

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -178,18 +179,12 @@ func (u *memberUpdate) heartbeat(client Caller, req *kmsg.ConsumerGroupHeartbeat
 // updateFrom sets the fields that a heartbeat contains. Absent fields keep their values.
 func (v *memberMetadata) updateFrom(client Caller, req *kmsg.ConsumerGroupHeartbeatRequest) {
 	v.client, v.classic = client, nil
-	if req.InstanceID != nil {
-		v.instanceID = req.InstanceID
-	}
-	if req.RackID != nil {
-		v.rackID = req.RackID
-	}
+	v.instanceID = cmp.Or(req.InstanceID, v.instanceID)
+	v.rackID = cmp.Or(req.RackID, v.rackID)
 	if req.RebalanceTimeoutMillis != -1 {
 		v.rebalanceTimeoutMs = req.RebalanceTimeoutMillis
 	}
-	if req.ServerAssignor != nil {
-		v.assignor = req.ServerAssignor
-	}
+	v.assignor = cmp.Or(req.ServerAssignor, v.assignor)
 	if req.SubscribedTopicNames != nil {
 		v.topics = sortedUnique(req.SubscribedTopicNames)
 	}

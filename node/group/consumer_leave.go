@@ -58,11 +58,9 @@ func batchTooLarge() *responseError {
 
 // writeAll writes all records, or none if they do not fit into the batch.
 func (g *consumerGroup) writeAll(records []Record) *responseError {
-	if !g.c.fitsBatch(records) {
+	isWritten := g.c.tryWrite(records...)
+	if !isWritten {
 		return batchTooLarge()
-	}
-	for _, r := range records {
-		g.c.write(r)
 	}
 	return nil
 }

@@ -53,9 +53,7 @@ func assignedInEpoch(partitions []topicIDPartition, since int32) (h assignedPart
 func (h assignedPartitions) union(more assignedPartitions) assignedPartitions {
 	all := slices.Concat(h, more)
 	slices.SortFunc(all, func(a, b assignedPartition) int { return a.compare(b.topicIDPartition) })
-	return slices.CompactFunc(all, func(a, b assignedPartition) bool {
-		return a.topicIDPartition == b.topicIDPartition
-	})
+	return slices.CompactFunc(all, samePartition)
 }
 
 // split returns the partitions for which keep is true, and the others.

@@ -60,17 +60,16 @@ func (r *reconciliation) ownsAny(revoking assignedPartitions) bool {
 	return (len(revoking) > 0 && r.reported == nil) || slices.ContainsFunc(r.reported, revoking.contains)
 }
 
-// isSubscribed returns a function that reports whether the member is subscribed to a
-// partition's topic.
-func (r *reconciliation) isSubscribed() func(p topicIDPartition) bool {
-	return func(p topicIDPartition) bool { return r.g.subscriptions.isSubscribed(r.member, p.topicID) }
+// isSubscribed reports whether the member subscribes to the topic of a partition.
+func (r *reconciliation) isSubscribed(p topicIDPartition) bool {
+	return r.g.subscriptions.isSubscribed(r.member, p.topicID)
 }
 
 // revokeUnsubscribed revokes the partitions of topics to which the member is no longer
 // subscribed. Its epoch stays the same.
 func (r *reconciliation) revokeUnsubscribed() currentAssignment {
 	next := r.member.current
-	kept, revoked := next.assigned.split(r.isSubscribed())
+	kept, revoked := next.assigned.split(r.isSubscribed)
 	if len(revoked) == 0 {
 		return next
 	}
@@ -85,13 +84,7 @@ func (r *reconciliation) revokeUnsubscribed() currentAssignment {
 // present epoch, the partitions that are not in the target. Then it gets the target's epoch
 // and those partitions that no other member owns.
 func (r *reconciliation) advance() currentAssignment {
-	reads := r.isSubscribed()
-	var wanted []topicIDPartition
-	for _, p := range partitionsOf(r.assignment) {
-		if reads(p) {
-			wanted = append(wanted, p)
-		}
-	}
+	wanted := slices.DeleteFunc(partitionsOf(r.assignment), func(p topicIDPartition) bool { return !r.isSubscribed(p) })
 	target := assignedInEpoch(wanted, r.epoch)
 	kept, revoked := r.member.current.assigned.split(target.contains)
 	if r.ownsAny(revoked) {

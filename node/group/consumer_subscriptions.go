@@ -56,7 +56,7 @@ func (s *memberCounts) add(m *memberMetadata, n int) (changed bool) {
 }
 
 // addCount adds n to a count, and reports whether it was 0 or is 0 now.
-func addCount(counts map[string]int, key string, n int) (changed bool) {
+func addCount[K comparable](counts map[K]int, key K, n int) (changed bool) {
 	before := counts[key]
 	if before+n == 0 {
 		delete(counts, key)

@@ -146,12 +146,7 @@ func (u *memberUpdate) membersAfter() (all []*consumerMember) {
 
 // previewSubscriptions changes the group's subscriptions to those after the update.
 func (u *memberUpdate) previewSubscriptions() (changed bool, undo func()) {
-	var removed []*consumerMember
-	for _, id := range sortedUnique([]string{u.after.id, u.replacedMemberID}) {
-		if m := u.g.members[id]; m != nil {
-			removed = append(removed, m)
-		}
-	}
+	removed := u.g.existingMembers([]string{u.after.id, u.replacedMemberID})
 	return u.g.subscriptions.preview([]*consumerMember{u.after}, removed)
 }
 

@@ -119,11 +119,9 @@ func (c *Coordinator) deleteGroup(id string) *kerr.Error {
 		}
 	}
 	records = append(records, g.tombstones()...)
-	if !c.fitsBatch(records) {
+	isWritten := c.tryWrite(records...)
+	if !isWritten {
 		return kerr.UnknownServerError
-	}
-	for _, r := range records {
-		c.write(r)
 	}
 	return nil
 }
@@ -131,12 +129,5 @@ func (c *Coordinator) deleteGroup(id string) *kerr.Error {
 // tombstoneGroup writes the tombstones of a group, without its offsets. It returns false,
 // and writes nothing, if the batch has no room for them.
 func (c *Coordinator) tombstoneGroup(id string) bool {
-	records := c.groups[id].tombstones()
-	if !c.fitsBatch(records) {
-		return false
-	}
-	for _, r := range records {
-		c.write(r)
-	}
-	return true
+	return c.tryWrite(c.groups[id].tombstones()...)
 }

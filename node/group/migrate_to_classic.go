@@ -106,8 +106,7 @@ func (g *consumerGroup) toClassicGroup(removed []string) *classicGroup {
 			assignment:         g.c.topics.encodeClassicAssignment(metadata.protocols, g.targetAssignments[m.id]),
 		})
 	}
-	chosen := classic.selectProtocol()
-	classic.protocol = &chosen
+	classic.protocol = new(classic.selectProtocol())
 	classic.updateSubscribedTopics()
 	return classic
 }

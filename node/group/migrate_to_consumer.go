@@ -37,8 +37,7 @@ func (g *classicGroup) toConsumerGroup() (*consumerGroup, error) {
 	n.metadata.epoch, n.target.epoch = g.generation, g.generation
 	protocol := g.protocol
 	if protocol == nil {
-		chosen := g.selectProtocol()
-		protocol = &chosen
+		protocol = new(g.selectProtocol())
 	}
 	for _, id := range g.memberIDs() {
 		m, err := g.members[id].toConsumerMember(g, protocol)

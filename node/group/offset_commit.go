@@ -114,12 +114,10 @@ func (c *Coordinator) newOffset(r *partitionCommit, req *kmsg.OffsetCommitReques
 	o := committedOffset{
 		offset:      r.request.Offset,
 		leaderEpoch: noLeaderEpoch,
+		metadata:    deref(r.request.Metadata),
 		committedAt: c.now.Wall,
 		expiresAt:   noExpiry,
 		topicID:     r.id,
-	}
-	if r.request.Metadata != nil {
-		o.metadata = *r.request.Metadata
 	}
 	if req.Version >= 6 {
 		o.leaderEpoch = r.request.LeaderEpoch

@@ -11,29 +11,26 @@ import (
 // subscribed.
 func (c *Coordinator) deleteOffsets(from requester, req *kmsg.OffsetDeleteRequest) {
 	resp := req.ResponseKind().(*kmsg.OffsetDeleteResponse)
+	resp.Topics, resp.ErrorCode = c.deleteTopicOffsets(req)
+	c.out.reply(from.token, resp)
+}
+
+// deleteTopicOffsets returns the result for each partition, or the error code of the whole request.
+func (c *Coordinator) deleteTopicOffsets(req *kmsg.OffsetDeleteRequest) ([]kmsg.OffsetDeleteResponseTopic, int16) {
 	known, refused := c.topics.splitDeletable(req)
-	resp.Topics = refused
 	if len(known) == 0 {
-		c.out.reply(from.token, resp)
-		return
+		return refused, 0
 	}
 	g := c.groups[req.Group]
 	if err := validateDeletion(req.Group, g); err != nil {
-		resp.ErrorCode, resp.Topics = err.Code, nil
-		c.out.reply(from.token, resp)
-		return
+		return nil, err.Code
 	}
 	deleted, records := c.deletePartitions(req.Group, g, known)
-	if !c.fitsBatch(records) {
-		resp.ErrorCode, resp.Topics = kerr.UnknownServerError.Code, nil
-		c.out.reply(from.token, resp)
-		return
+	isWritten := c.tryWrite(records...)
+	if !isWritten {
+		return nil, kerr.UnknownServerError.Code
 	}
-	for _, r := range records {
-		c.write(r)
-	}
-	resp.Topics = mergeDeleteTopics(refused, deleted)
-	c.out.reply(from.token, resp)
+	return mergeDeleteTopics(refused, deleted), 0
 }
 
 // validateDeletion returns an error if the group does not exist, or does not allow that its

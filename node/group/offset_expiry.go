@@ -40,11 +40,10 @@ func (c *Coordinator) expireOffsets(id string) (all bool) {
 		if !c.isExpired(g, p.topic, o) || c.offsets.isPending(id, p) {
 			continue
 		}
-		r := offsetTombstone(id, p)
-		if !c.fitsBatch([]Record{r}) {
+		isWritten := c.tryWrite(offsetTombstone(id, p))
+		if !isWritten {
 			return !c.mayFitLater()
 		}
-		c.write(r)
 	}
 	if len(c.offsets.byGroup[id]) == 0 && !c.offsets.hasPending(id) && g.isAutoDeletable() {
 		return c.tombstoneGroup(id) || !c.mayFitLater()
@@ -78,10 +77,8 @@ func (deletedTopicTimer) fire(c *Coordinator) {
 			if !c.offsets.isOfTopic(id, p, deleted) {
 				continue
 			}
-			r := offsetTombstone(id, p)
-			if c.fitsBatch([]Record{r}) {
-				c.write(r)
-			} else if c.mayFitLater() {
+			isWritten := c.tryWrite(offsetTombstone(id, p))
+			if !isWritten && c.mayFitLater() {
 				c.timers.Set(deletedTopicTimer{}, c.now.Mono+nextBatchDelay)
 				return
 			}

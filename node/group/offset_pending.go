@@ -61,7 +61,7 @@ func (o *offsetStore) removePendingOf(producer int64, at groupPartition) {
 	if !found {
 		return
 	}
-	o.uncount(topicKey{at.topic, old.topicID})
+	addCount(o.countByTopic, topicKey{at.topic, old.topicID}, -1)
 	delete(o.pending.offsets[producer], at)
 	if len(o.pending.offsets[producer]) == 0 {
 		delete(o.pending.offsets, producer)

@@ -80,7 +80,7 @@ func (o *offsetStore) remove(group string, p topicPartition) {
 	if !found {
 		return
 	}
-	o.uncount(topicKey{p.topic, old.topicID})
+	addCount(o.countByTopic, topicKey{p.topic, old.topicID}, -1)
 	delete(o.byGroup[group][p.topic], p.partition)
 	if len(o.byGroup[group][p.topic]) == 0 {
 		delete(o.byGroup[group], p.topic)
@@ -96,14 +96,6 @@ func (o *offsetStore) countOf(group string) (n int) {
 		n += len(o.byGroup[group][topic])
 	}
 	return n
-}
-
-// uncount notes that an offset of a topic was removed.
-func (o *offsetStore) uncount(t topicKey) {
-	o.countByTopic[t]--
-	if o.countByTopic[t] == 0 {
-		delete(o.countByTopic, t)
-	}
 }
 
 // all iterates over a group's committed offsets, sorted by topic and partition. They may be removed

@@ -1,8 +1,6 @@
 package group
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kbin"
 
 	"odradek/node/coordinator"
@@ -73,9 +71,7 @@ func int64Field(v int64) []byte {
 	if v == 0 {
 		return nil
 	}
-	field := encoder{}
-	field.int64(v)
-	return field.buf
+	return kbin.AppendInt64(nil, v)
 }
 
 func parseGroupMetadata(value []byte) (v groupMetadata, err error) {
@@ -176,7 +172,6 @@ func parseResolvedRegex(value []byte) (v resolvedRegex, err error) {
 	d.Int64()
 	v.resolvedAt = d.Int64()
 	d.skipTaggedFields()
-	slices.Sort(v.topics)
-	v.topics = slices.Compact(v.topics)
+	v.topics = sortedUnique(v.topics)
 	return v, d.err()
 }

@@ -75,9 +75,7 @@ func parseMemberMetadata(value []byte) (v memberMetadata, err error) {
 	for range d.arrayLength() {
 		v.topics = append(v.topics, d.string())
 	}
-	if regex := d.CompactNullableString(); regex != nil {
-		v.regex = *regex
-	}
+	v.regex = deref(d.CompactNullableString())
 	v.rebalanceTimeoutMs = d.Int32()
 	v.assignor = d.CompactNullableString()
 	d.taggedField(0, func(f *decoder) { v.classic = parseClassicMemberMetadata(f) })

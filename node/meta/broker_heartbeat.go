@@ -86,7 +86,7 @@ func (d *draft) changeBrokerState(b *Broker, s *brokerSession, want requestedSta
 		}
 		return false
 	case b.InControlledShutdown:
-		mayShutDown = !d.leadsAnyPartition(b.ID) && d.othersCaughtUp(b, s)
+		mayShutDown = !d.leadsAnyPartition(b.ID) && d.othersCaughtUp(s)
 	case want.shutdown:
 		mayShutDown = want.fence || !d.leadsAnyPartition(b.ID)
 	}
@@ -118,7 +118,7 @@ func (d *draft) leadsAnyPartition(id int32) bool {
 
 // othersCaughtUp reports whether all active brokers have replayed that this one leads no
 // partition.
-func (d *draft) othersCaughtUp(b *Broker, s *brokerSession) bool {
+func (d *draft) othersCaughtUp(s *brokerSession) bool {
 	if s.shutdownOffset < 0 {
 		s.shutdownOffset = d.image.Version()
 	}

@@ -30,8 +30,7 @@ func (c *configChanger) applyOp(o configOp, kind int8, current ConfigSet) (*stri
 	} else {
 		parts = subtract(parts, strings.Split(*o.Value, ","))
 	}
-	value := strings.Join(parts, ",")
-	return &value, nil
+	return new(strings.Join(parts, ",")), nil
 }
 
 // appendMissing appends the items that a list does not have yet.

@@ -55,8 +55,8 @@ func partitionSize(replicas []int32) int { return partitionBytes + replicaBytes*
 
 // storedPartitionSize returns the size of a partition, or 0 if it does not exist.
 func (im *Image) storedPartitionSize(key PartitionKey) int {
-	if t := im.topics[key.Topic]; t != nil && t.Partition(key.Index) != nil {
-		return partitionSize(t.Partition(key.Index).Replicas)
+	if p := im.Partition(key); p != nil {
+		return partitionSize(p.Replicas)
 	}
 	return 0
 }

@@ -103,8 +103,8 @@ func (b *Broker) mayHaveDir(dir env.UUID) bool {
 // IsInOfflineDir reports whether the broker's replica of the partition is in a log directory that the
 // controller knows to be offline.
 func (p *Partition) IsInOfflineDir(b *Broker) bool {
-	at := slices.Index(p.Replicas, b.ID)
-	return at >= 0 && at < len(p.Directories) && !b.mayHaveDir(p.Directories[at])
+	dir, _ := p.DirOf(b.ID)
+	return !b.mayHaveDir(dir)
 }
 
 // automaticElection returns the mode of elections without a request: unclean if the

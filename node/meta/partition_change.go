@@ -75,9 +75,7 @@ func (s *partitionState) completeReassignment() {
 func (s *partitionState) setReplicas(replicas []int32) {
 	dirs := make([]env.UUID, len(replicas))
 	for i, id := range replicas {
-		if at := slices.Index(s.replicas, id); at >= 0 && at < len(s.dirs) {
-			dirs[i] = s.dirs[at]
-		}
+		dirs[i] = s.dirOf(id)
 	}
 	s.replicas, s.dirs = replicas, dirs
 }

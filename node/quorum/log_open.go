@@ -141,15 +141,7 @@ func (l *metadataLog) readBatches(t *env.Task, at int64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var b []byte
-	for _, p := range slice.Parts {
-		done := t.Do(env.Disk{Kind: env.Read, File: p.File, Off: p.Off, Len: p.Len})
-		if done.Err != nil {
-			return nil, done.Err
-		}
-		b = append(b, done.Data...)
-	}
-	return b, nil
+	return slice.ReadAll(t)
 }
 
 // addBatches adds complete batches of the log to the entries in memory.

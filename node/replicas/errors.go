@@ -28,9 +28,6 @@ func ErrorCode(err error) int16 {
 	return kerr.KafkaStorageError.Code
 }
 
-// errorFromCode returns the error for a code in a response, nil for 0.
-func errorFromCode(code int16) error { return kerr.ErrorForCode(code) }
-
 // TransactionError is an error of a transactional append whose message is sent to the client.
 type TransactionError struct {
 	Code    *kerr.Error

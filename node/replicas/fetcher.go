@@ -263,7 +263,7 @@ func (f *fetcher) canHandle(w *partitionFetch, a *partition.Response) bool {
 func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicPartition) {
 	r := w.replica
 	response := partition.Response{
-		Err: errorFromCode(x.ErrorCode), HighWatermark: x.HighWatermark, LogStart: x.LogStartOffset,
+		Err: kerr.ErrorForCode(x.ErrorCode), HighWatermark: x.HighWatermark, LogStart: x.LogStartOffset,
 		Epoch: x.DivergingEpoch.Epoch, End: x.DivergingEpoch.EndOffset, Records: x.RecordBatches,
 	}
 	x.UnknownTags.Each(func(key uint32, value []byte) {

@@ -87,14 +87,10 @@ func (f *fetchSession) fill(req *kmsg.FetchRequest, maxBytes int32) {
 
 // addRemoved adds a partition to those that a request removes from the session.
 func addRemoved(req *kmsg.FetchRequest, key meta.PartitionKey) {
-	n := len(req.ForgottenTopics)
-	if n == 0 || req.ForgottenTopics[n-1].TopicID != key.Topic {
-		t := kmsg.NewFetchRequestForgottenTopic()
-		t.TopicID = key.Topic
-		req.ForgottenTopics = append(req.ForgottenTopics, t)
-		n++
+	if n := len(req.ForgottenTopics); n == 0 || req.ForgottenTopics[n-1].TopicID != key.Topic {
+		req.ForgottenTopics = append(req.ForgottenTopics, kmsg.FetchRequestForgottenTopic{TopicID: key.Topic})
 	}
-	t := &req.ForgottenTopics[n-1]
+	t := &req.ForgottenTopics[len(req.ForgottenTopics)-1]
 	t.Partitions = append(t.Partitions, key.Index)
 }
 
@@ -107,14 +103,11 @@ func addPartition(req *kmsg.FetchRequest, w *partitionFetch, maxBytes int32) {
 	if w.replica.IsFull() {
 		p.PartitionMaxBytes = 1 // see skipRecords
 	}
-	if n := len(req.Topics); n > 0 && req.Topics[n-1].TopicID == w.replica.key.Topic {
-		req.Topics[n-1].Partitions = append(req.Topics[n-1].Partitions, p)
-		return
+	if n := len(req.Topics); n == 0 || req.Topics[n-1].TopicID != w.replica.key.Topic {
+		req.Topics = append(req.Topics, kmsg.FetchRequestTopic{TopicID: w.replica.key.Topic})
 	}
-	t := kmsg.NewFetchRequestTopic()
-	t.TopicID = w.replica.key.Topic
+	t := &req.Topics[len(req.Topics)-1]
 	t.Partitions = append(t.Partitions, p)
-	req.Topics = append(req.Topics, t)
 }
 
 // handle updates the session after a response. It returns false if the leader does not know the

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/machine"
@@ -117,12 +118,12 @@ func alterPartitionErrors(response kmsg.Response, proposals int) []error {
 		return errs
 	}
 	if resp.ErrorCode != 0 {
-		return slices.Repeat([]error{errorFromCode(resp.ErrorCode)}, proposals)
+		return slices.Repeat([]error{kerr.ErrorForCode(resp.ErrorCode)}, proposals)
 	}
 	var codes []error
 	for i := range resp.Topics {
 		for j := range resp.Topics[i].Partitions {
-			codes = append(codes, errorFromCode(resp.Topics[i].Partitions[j].ErrorCode))
+			codes = append(codes, kerr.ErrorForCode(resp.Topics[i].Partitions[j].ErrorCode))
 		}
 	}
 	if len(codes) != proposals {

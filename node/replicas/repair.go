@@ -136,10 +136,9 @@ func (m *rangeRepair) fetch() {
 	if l := m.replica.log; m.next == m.damaged.From && m.next > l.Start() {
 		p.LastFetchedEpoch = l.Epochs().EpochAt(m.next - 1)
 	}
-	t := kmsg.NewFetchRequestTopic()
-	t.TopicID = m.replica.key.Topic
-	t.Partitions = append(t.Partitions, p)
-	req.Topics = append(req.Topics, t)
+	req.Topics = []kmsg.FetchRequestTopic{
+		{TopicID: m.replica.key.Topic, Partitions: []kmsg.FetchRequestTopicPartition{p}},
+	}
 	maxBytes, timeout := cmp.Or(knobs.RepairBytes, maxRepairBytes), cmp.Or(knobs.RepairTimeout, repairTimeout)
 	m.repairer.link(m.source).Request(req, timeout, func(resp kmsg.Response, err error) {
 		if err == nil {
@@ -166,7 +165,7 @@ var (
 // yet that they are committed.
 func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 	if resp.ErrorCode != 0 {
-		return errorFromCode(resp.ErrorCode)
+		return kerr.ErrorForCode(resp.ErrorCode)
 	}
 	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
 		return errUnexpectedResponse
@@ -178,7 +177,7 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 	case p.ErrorCode == kerr.CorruptMessage.Code && p.DivergingEpoch.EndOffset > m.next:
 		return &segment.DamagedError{Range: record.Range{From: m.next, To: p.DivergingEpoch.EndOffset}}
 	case p.ErrorCode != 0:
-		return errorFromCode(p.ErrorCode)
+		return kerr.ErrorForCode(p.ErrorCode)
 	case p.DivergingEpoch.EndOffset >= 0:
 		return errMissingRecords
 	}

@@ -38,6 +38,18 @@ type Slice struct {
 	endBound      int64 // no batch of the slice has this offset, or a later one; 0: unknown
 }
 
+// ReadAll copies the bytes of the slice from its files into memory.
+func (s *Slice) ReadAll(t *env.Task) (all []byte, err error) {
+	for _, p := range s.Parts {
+		done := t.Do(env.Disk{Kind: env.Read, File: p.File, Off: p.Off, Len: p.Len})
+		if done.Err != nil {
+			return nil, done.Err
+		}
+		all = append(all, done.Data...)
+	}
+	return all, nil
+}
+
 // BeginsEmpty reports whether the first batch has no records, as compaction leaves them.
 func (s Slice) BeginsEmpty() bool { return s.FirstBatchSize == record.HeaderSize }
 
