@@ -107,8 +107,7 @@ func (a *Authorizer) DescribeACLs(req *kmsg.DescribeACLsRequest) kmsg.Response {
 	if a == nil || !wire.ValidACLs(req) {
 		return wire.NoAuthorizerResponse(req)
 	}
-	resp := kmsg.NewPtrDescribeACLsResponse()
-	resp.ErrorMessage = new(string)
+	resp := &kmsg.DescribeACLsResponse{ErrorMessage: new(string)}
 	var r *kmsg.DescribeACLsResponseResource
 	for _, e := range a.metadata.ACLs().Find(Filter{
 		ResourceType: req.ResourceType, ResourceName: req.ResourceName, ResourcePatternType: req.ResourcePatternType,

@@ -15,10 +15,11 @@ func init() { addHandler((*shard).describeCluster) }
 
 // describeCluster handles a DescribeCluster request.
 func (s *shard) describeCluster(k *call, req *kmsg.DescribeClusterRequest) {
-	resp := kmsg.NewPtrDescribeClusterResponse()
-	resp.EndpointType = wire.BrokerEndpoints
-	resp.ControllerID = -1
-	resp.ClusterAuthorizedOperations = wire.OperationsNotRequested
+	resp := &kmsg.DescribeClusterResponse{
+		EndpointType:                wire.BrokerEndpoints,
+		ControllerID:                -1,
+		ClusterAuthorizedOperations: wire.OperationsNotRequested,
+	}
 	if req.Version >= 1 && req.EndpointType != wire.BrokerEndpoints {
 		code, text := kerr.UnsupportedEndpointType, fmt.Sprintf("endpoint type %d is not supported", req.EndpointType)
 		if req.EndpointType == 2 {
@@ -33,8 +34,7 @@ func (s *shard) describeCluster(k *call, req *kmsg.DescribeClusterRequest) {
 	}
 	resp.ClusterID, resp.ControllerID = s.image.ClusterID, s.node.config.NodeID
 	for b := range s.image.Brokers() {
-		x := kmsg.NewDescribeClusterResponseBroker()
-		x.NodeID, x.Rack, x.IsFenced = b.ID, b.Rack, b.Fenced
+		x := kmsg.DescribeClusterResponseBroker{NodeID: b.ID, Rack: b.Rack, IsFenced: b.Fenced}
 		e, ok := b.EndPoint(k.conn.listener)
 		if !ok || (b.Fenced && !req.IncludeFencedBrokers) {
 			continue

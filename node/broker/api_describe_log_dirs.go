@@ -33,8 +33,7 @@ func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 func (s *shard) logDirsResponse(all []replicas.PartitionSize) *kmsg.DescribeLogDirsResponse {
 	resp := kmsg.NewPtrDescribeLogDirsResponse()
 	for _, d := range s.replicas.Dirs() {
-		x := kmsg.NewDescribeLogDirsResponseDir()
-		x.Dir, x.TotalBytes, x.UsableBytes = d.Path, -1, -1
+		x := kmsg.DescribeLogDirsResponseDir{Dir: d.Path, TotalBytes: -1, UsableBytes: -1}
 		if s.replicas.IsOffline(d.Path) {
 			x.ErrorCode = kerr.KafkaStorageError.Code
 		} else {
@@ -72,9 +71,10 @@ func topicsInDir(dir string, all []replicas.PartitionSize) (topics []kmsg.Descri
 			at, positions[e.Topic] = len(topics), len(topics)
 			topics = append(topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: e.Topic})
 		}
-		p := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
-		p.Partition, p.Size = e.Index, e.Size
-		topics[at].Partitions = append(topics[at].Partitions, p)
+		topics[at].Partitions = append(topics[at].Partitions, kmsg.DescribeLogDirsResponseDirTopicPartition{
+			Partition: e.Index,
+			Size:      e.Size,
+		})
 	}
 	return topics
 }

@@ -16,8 +16,7 @@ func init() { addHandler((*shard).describeProducers) }
 
 // describeProducers handles a DescribeProducers request.
 func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
-	resp := kmsg.NewPtrDescribeProducersResponse()
-	resp.Topics = make([]kmsg.DescribeProducersResponseTopic, len(req.Topics))
+	resp := &kmsg.DescribeProducersResponse{Topics: make([]kmsg.DescribeProducersResponseTopic, len(req.Topics))}
 	var keys []meta.PartitionKey
 	var into []*kmsg.DescribeProducersResponseTopicPartition
 	for i := range req.Topics {
@@ -55,11 +54,12 @@ func (s *shard) describeProducers(k *call, req *kmsg.DescribeProducersRequest) {
 
 // activeProducer returns a producer for the response.
 func activeProducer(p producers.Status) kmsg.DescribeProducersResponseTopicPartitionActiveProducer {
-	x := kmsg.NewDescribeProducersResponseTopicPartitionActiveProducer()
-	x.ProducerID = p.ID
-	x.ProducerEpoch = int32(p.Epoch)
-	x.LastSequence = p.LastSequence
-	x.LastTimestamp = p.LastTimestamp
-	x.CoordinatorEpoch, x.CurrentTxnStartOffset = p.CoordinatorEpoch, p.OpenFrom
-	return x
+	return kmsg.DescribeProducersResponseTopicPartitionActiveProducer{
+		ProducerID:            p.ID,
+		ProducerEpoch:         int32(p.Epoch),
+		LastSequence:          p.LastSequence,
+		LastTimestamp:         p.LastTimestamp,
+		CoordinatorEpoch:      p.CoordinatorEpoch,
+		CurrentTxnStartOffset: p.OpenFrom,
+	}
 }

@@ -46,8 +46,7 @@ func (s *shard) findCoordinator(k *call, req *kmsg.FindCoordinatorRequest) {
 func (cs *coordinators) coordinatorOf(
 	v clusterView, t wire.KeyType, key string,
 ) kmsg.FindCoordinatorResponseCoordinator {
-	c := kmsg.NewFindCoordinatorResponseCoordinator()
-	c.Key, c.NodeID, c.Port, c.ErrorMessage = key, -1, -1, new(string)
+	c := kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: -1, Port: -1, ErrorMessage: new(string)}
 	kind := cs.kindOfKey(t)
 	if kind == nil {
 		c.ErrorCode = kerr.InvalidRequest.Code

@@ -15,8 +15,7 @@ func init() { addHandler((*shard).initProducerID) }
 
 // initProducerID handles an InitProducerId request.
 func (s *shard) initProducerID(k *call, req *kmsg.InitProducerIDRequest) {
-	resp := kmsg.NewPtrInitProducerIDResponse()
-	resp.ProducerID, resp.ProducerEpoch = -1, -1
+	resp := &kmsg.InitProducerIDResponse{ProducerID: -1, ProducerEpoch: -1}
 	switch {
 	case (req.ProducerID == -1) != (req.ProducerEpoch == -1), req.TransactionalID != nil && *req.TransactionalID == "":
 		resp.ErrorCode = kerr.InvalidRequest.Code
@@ -39,8 +38,7 @@ func (s *shard) isTransactionTimeout(ms int32) bool {
 
 // replyProducerID responds with a producer id, or an error.
 func (k *call) replyProducerID(id int64, code int16) {
-	resp := kmsg.NewPtrInitProducerIDResponse()
-	resp.ProducerID, resp.ErrorCode = id, code
+	resp := &kmsg.InitProducerIDResponse{ProducerID: id, ErrorCode: code}
 	if id < 0 {
 		resp.ProducerEpoch = -1
 	}

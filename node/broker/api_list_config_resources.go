@@ -43,9 +43,10 @@ func (s *shard) listConfigResources(k *call, req *kmsg.ListConfigResourcesReques
 			continue
 		}
 		for _, name := range k.cluster().resourcesWithConfigs(t) {
-			x := kmsg.NewListConfigResourcesResponseConfigResource()
-			x.Name, x.Type = name, t
-			resp.ConfigResources = append(resp.ConfigResources, x)
+			resp.ConfigResources = append(resp.ConfigResources, kmsg.ListConfigResourcesResponseConfigResource{
+				Name: name,
+				Type: t,
+			})
 		}
 	}
 	k.reply(resp)

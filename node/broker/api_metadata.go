@@ -93,8 +93,7 @@ func (v clusterView) listBrokers(resp *kmsg.MetadataResponse) {
 		if !ok {
 			continue
 		}
-		x := kmsg.NewMetadataResponseBroker()
-		x.NodeID, x.Host, x.Port, x.Rack = b.ID, e.Host, int32(e.Port), b.Rack
+		x := kmsg.MetadataResponseBroker{NodeID: b.ID, Host: e.Host, Port: int32(e.Port), Rack: b.Rack}
 		if b.Fenced {
 			fenced = append(fenced, x)
 		} else {
@@ -156,9 +155,12 @@ func (s *shard) topicName(t *kmsg.MetadataRequestTopic) string {
 
 // topicError returns the entry for a topic that does not exist.
 func topicError(name *string, id [16]byte, code int16) kmsg.MetadataResponseTopic {
-	t := kmsg.NewMetadataResponseTopic()
-	t.Topic, t.TopicID, t.ErrorCode, t.AuthorizedOperations = name, id, code, wire.OperationsNotRequested
-	return t
+	return kmsg.MetadataResponseTopic{
+		Topic:                name,
+		TopicID:              id,
+		ErrorCode:            code,
+		AuthorizedOperations: wire.OperationsNotRequested,
+	}
 }
 
 // canAutoCreate reports whether the broker and the request allow to create missing topics.
@@ -168,11 +170,12 @@ func (s *shard) canAutoCreate(req *kmsg.MetadataRequest) bool {
 
 // describeTopic returns a topic and its partitions.
 func (v clusterView) describeTopic(req *kmsg.MetadataRequest, t *meta.Topic) kmsg.MetadataResponseTopic {
-	x := kmsg.NewMetadataResponseTopic()
-	x.Topic = new(t.Name)
-	x.TopicID = t.ID
-	x.IsInternal = meta.IsInternal(t.Name)
-	x.AuthorizedOperations = wire.OperationsNotRequested
+	x := kmsg.MetadataResponseTopic{
+		Topic:                new(t.Name),
+		TopicID:              t.ID,
+		IsInternal:           meta.IsInternal(t.Name),
+		AuthorizedOperations: wire.OperationsNotRequested,
+	}
 	if req.IncludeTopicAuthorizedOperations {
 		x.AuthorizedOperations = wire.TopicOperations
 	}

@@ -296,9 +296,10 @@ func producedPartition(r *replicas.AppendResult, index int32) kmsg.ProduceRespon
 		p.ErrorMessage = &r.Message
 	}
 	for _, e := range r.Records {
-		x := kmsg.NewProduceResponseTopicPartitionErrorRecord()
-		x.RelativeOffset, x.ErrorMessage = e.Index, &e.Message
-		p.ErrorRecords = append(p.ErrorRecords, x)
+		p.ErrorRecords = append(p.ErrorRecords, kmsg.ProduceResponseTopicPartitionErrorRecord{
+			RelativeOffset: e.Index,
+			ErrorMessage:   &e.Message,
+		})
 	}
 	return p
 }

@@ -19,9 +19,10 @@ func (s *shard) apiVersions(k *call, req *kmsg.ApiVersionsRequest) {
 		k.reply(wire.NewClockResponse(s.SystemClock()))
 		return
 	}
-	resp := kmsg.NewPtrApiVersionsResponse()
-	resp.FinalizedFeaturesEpoch = -1
-	resp.ErrorCode = wire.CheckClient(req, s.image.ClusterID, s.node.config.NodeID)
+	resp := &kmsg.ApiVersionsResponse{
+		FinalizedFeaturesEpoch: -1,
+		ErrorCode:              wire.CheckClient(req, s.image.ClusterID, s.node.config.NodeID),
+	}
 	if resp.ErrorCode == 0 {
 		wire.ListVersions(resp, wire.ListedAPIs(wire.OnBroker))
 		s.image.ListFeatures(resp, req.Version)

@@ -76,8 +76,7 @@ func (ts *coordinatorTopics) newRequest(names ...string) *kmsg.CreateTopicsReque
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version = 7
 	for _, name := range names {
-		t := kmsg.NewCreateTopicsRequestTopic()
-		t.Topic, t.NumPartitions, t.ReplicationFactor = name, -1, -1
+		t := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: -1, ReplicationFactor: -1}
 		if settings, ok := ts.settings[name]; ok {
 			t.NumPartitions, t.ReplicationFactor = int32(settings.partitions), ts.replicationFactor(settings)
 			for _, kv := range settings.configs {

@@ -31,9 +31,12 @@ func (v clusterView) addProduceLeaders(resp *kmsg.ProduceResponse) {
 			if b == nil || slices.ContainsFunc(resp.Brokers, listed) {
 				continue
 			}
-			y := kmsg.NewProduceResponseBroker()
-			y.NodeID, y.Host, y.Port, y.Rack = b.ID, at.Host, int32(at.Port), b.Rack
-			resp.Brokers = append(resp.Brokers, y)
+			resp.Brokers = append(resp.Brokers, kmsg.ProduceResponseBroker{
+				NodeID: b.ID,
+				Host:   at.Host,
+				Port:   int32(at.Port),
+				Rack:   b.Rack,
+			})
 		}
 	}
 }
@@ -53,9 +56,12 @@ func (v clusterView) addFetchLeaders(resp *kmsg.FetchResponse) {
 			if b == nil || slices.ContainsFunc(resp.Brokers, listed) {
 				continue
 			}
-			y := kmsg.NewFetchResponseBroker()
-			y.NodeID, y.Host, y.Port, y.Rack = b.ID, at.Host, int32(at.Port), b.Rack
-			resp.Brokers = append(resp.Brokers, y)
+			resp.Brokers = append(resp.Brokers, kmsg.FetchResponseBroker{
+				NodeID: b.ID,
+				Host:   at.Host,
+				Port:   int32(at.Port),
+				Rack:   b.Rack,
+			})
 		}
 	}
 }

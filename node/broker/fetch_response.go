@@ -84,9 +84,7 @@ func (b *fetchBuilder) topic(p *sessionPart) *kmsg.FetchResponseTopic {
 			return t
 		}
 	}
-	t := kmsg.NewFetchResponseTopic()
-	t.Topic, t.TopicID = p.topic, p.id
-	b.resp.Topics = append(b.resp.Topics, t)
+	b.resp.Topics = append(b.resp.Topics, kmsg.FetchResponseTopic{Topic: p.topic, TopicID: p.id})
 	return &b.resp.Topics[n]
 }
 

@@ -76,9 +76,7 @@ func (c *Coordinator) replyJoinError(from requester, req *kmsg.JoinGroupRequest,
 
 // joinError returns a JoinGroup response with an error and without a generation.
 func joinError(version int16, member string, err *kerr.Error) *kmsg.JoinGroupResponse {
-	resp := kmsg.NewPtrJoinGroupResponse()
-	resp.Version, resp.ErrorCode, resp.Generation, resp.MemberID = version, err.Code, -1, member
-	return resp
+	return &kmsg.JoinGroupResponse{Version: version, ErrorCode: err.Code, Generation: -1, MemberID: member}
 }
 
 // join adds or updates the member that sent the JoinGroup. The response follows when the
@@ -245,9 +243,14 @@ func (g *classicGroup) updateMember(m *classicMember, req *kmsg.JoinGroupRequest
 // joinResponse returns the response for a member of the current generation. The leader's
 // contains all members.
 func (g *classicGroup) joinResponse(m *classicMember, version int16) *kmsg.JoinGroupResponse {
-	resp := kmsg.NewPtrJoinGroupResponse()
-	resp.Version, resp.Generation, resp.MemberID, resp.LeaderID = version, g.generation, m.id, g.leader
-	resp.ProtocolType, resp.Protocol = &g.protocolType, g.protocol
+	resp := &kmsg.JoinGroupResponse{
+		Version:      version,
+		Generation:   g.generation,
+		MemberID:     m.id,
+		LeaderID:     g.leader,
+		ProtocolType: &g.protocolType,
+		Protocol:     g.protocol,
+	}
 	if m.id != g.leader {
 		return resp
 	}

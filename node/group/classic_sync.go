@@ -30,9 +30,7 @@ func (c *Coordinator) replySyncError(from requester, version int16, err *kerr.Er
 
 // syncError returns a SyncGroup response with an error.
 func syncError(version int16, err *kerr.Error) *kmsg.SyncGroupResponse {
-	resp := kmsg.NewPtrSyncGroupResponse()
-	resp.Version, resp.ErrorCode, resp.MemberAssignment = version, err.Code, []byte{}
-	return resp
+	return &kmsg.SyncGroupResponse{Version: version, ErrorCode: err.Code, MemberAssignment: []byte{}}
 }
 
 // sync answers a SyncGroup in a stable group; otherwise it keeps the request until the
@@ -113,12 +111,12 @@ func (g *classicGroup) applyAssignment(rows []kmsg.SyncGroupRequestGroupAssignme
 
 // syncResponse returns the response with the member's assignment.
 func (g *classicGroup) syncResponse(m *classicMember, version int16) *kmsg.SyncGroupResponse {
-	resp := kmsg.NewPtrSyncGroupResponse()
-	resp.Version = version
-	resp.ProtocolType = &g.protocolType
-	resp.Protocol = g.protocol
-	resp.MemberAssignment = m.assignment
-	return resp
+	return &kmsg.SyncGroupResponse{
+		Version:          version,
+		ProtocolType:     &g.protocolType,
+		Protocol:         g.protocol,
+		MemberAssignment: m.assignment,
+	}
 }
 
 // resetAssignments clears all assignments and answers the pending SyncGroup requests with

@@ -110,8 +110,7 @@ func (g *consumerGroup) sync(from requester, req *kmsg.SyncGroupRequest) {
 	}
 	g.cancelExpected(m.id, expectSync)
 	g.renewSession(m)
-	resp := kmsg.NewPtrSyncGroupResponse()
-	resp.Version, resp.ProtocolType, resp.Protocol = req.Version, req.ProtocolType, req.Protocol
+	resp := &kmsg.SyncGroupResponse{Version: req.Version, ProtocolType: req.ProtocolType, Protocol: req.Protocol}
 	resp.MemberAssignment = g.c.topics.encodeClassicAssignment(m.metadata.classic.protocols,
 		m.current.assigned.assignment())
 	g.c.out.reply(from.token, resp)

@@ -79,9 +79,10 @@ func samePartition(a, b assignedPartition) bool { return a.topicIDPartition == b
 func responseAssignment(h assignedPartitions) *kmsg.ConsumerGroupHeartbeatResponseAssignment {
 	a := kmsg.NewConsumerGroupHeartbeatResponseAssignment()
 	for _, row := range h.byTopic() {
-		t := kmsg.NewConsumerGroupHeartbeatResponseAssignmentTopic()
-		t.TopicID, t.Partitions = row[0].topicID, row.partitions()
-		a.Topics = append(a.Topics, t)
+		a.Topics = append(a.Topics, kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic{
+			TopicID:    row[0].topicID,
+			Partitions: row.partitions(),
+		})
 	}
 	return &a
 }

@@ -105,9 +105,11 @@ func (c *topicCatalog) splitDeletable(
 func (c *topicCatalog) describeAssignment(a assign.Assignment) (all kmsg.Assignment) {
 	for _, t := range a {
 		if name, ok := c.Name(t.ID); ok {
-			row := kmsg.NewAssignmentTopicPartition()
-			row.TopicID, row.Topic, row.Partitions = t.ID, name, t.Partitions
-			all.TopicPartitions = append(all.TopicPartitions, row)
+			all.TopicPartitions = append(all.TopicPartitions, kmsg.AssignmentTopicPartition{
+				TopicID:    t.ID,
+				Topic:      name,
+				Partitions: t.Partitions,
+			})
 		}
 	}
 	return all

@@ -36,12 +36,10 @@ func (c *Controller) IncrementalAlterConfigs(
 // conversion is done here and not in the broker that received the request, because it
 // depends on the present configs, and the broker's image may be older.
 func (c *Controller) AlterConfigs(req *kmsg.AlterConfigsRequest) ([]Record, *kmsg.AlterConfigsResponse) {
-	inc := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	inc.ValidateOnly = req.ValidateOnly
+	inc := &kmsg.IncrementalAlterConfigsRequest{ValidateOnly: req.ValidateOnly}
 	seen := map[resource]bool{}
 	for _, r := range req.Resources {
-		x := kmsg.NewIncrementalAlterConfigsRequestResource()
-		x.ResourceType, x.ResourceName = r.ResourceType, r.ResourceName
+		x := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: r.ResourceType, ResourceName: r.ResourceName}
 		named := map[string]bool{}
 		for _, cfg := range r.Configs {
 			named[cfg.Name] = true

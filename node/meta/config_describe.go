@@ -40,8 +40,7 @@ type configDescriber struct {
 func (d configDescriber) describeResource(
 	req *kmsg.DescribeConfigsRequest, r *kmsg.DescribeConfigsRequestResource,
 ) kmsg.DescribeConfigsResponseResource {
-	out := kmsg.NewDescribeConfigsResponseResource()
-	out.ResourceType, out.ResourceName = r.ResourceType, r.ResourceName
+	out := kmsg.DescribeConfigsResponseResource{ResourceType: r.ResourceType, ResourceName: r.ResourceName}
 	entries, code, text := d.configEntries(r)
 	out.ErrorCode, out.ErrorMessage = code, &text
 	requested := countOf(r.ConfigNames)
@@ -102,14 +101,22 @@ func (d configDescriber) brokerEntries(name string) ([]config.Entry, int16, stri
 
 // describedConfig returns a config as the response lists it.
 func describedConfig(req *kmsg.DescribeConfigsRequest, e *config.Entry) kmsg.DescribeConfigsResponseResourceConfig {
-	c := kmsg.NewDescribeConfigsResponseResourceConfig()
-	c.Name, c.Value, c.ReadOnly, c.Source = e.Name, e.Value, e.ReadOnly, e.Source
-	c.IsDefault, c.IsSensitive, c.ConfigType = e.Source == kmsg.ConfigSourceDefaultConfig, e.Sensitive, e.Type
+	c := kmsg.DescribeConfigsResponseResourceConfig{
+		Name:        e.Name,
+		Value:       e.Value,
+		ReadOnly:    e.ReadOnly,
+		Source:      e.Source,
+		IsDefault:   e.Source == kmsg.ConfigSourceDefaultConfig,
+		IsSensitive: e.Sensitive,
+		ConfigType:  e.Type,
+	}
 	if req.IncludeSynonyms {
 		for _, x := range e.Synonyms {
-			y := kmsg.NewDescribeConfigsResponseResourceConfigConfigSynonym()
-			y.Name, y.Value, y.Source = x.Name, x.Value, x.Source
-			c.ConfigSynonyms = append(c.ConfigSynonyms, y)
+			c.ConfigSynonyms = append(c.ConfigSynonyms, kmsg.DescribeConfigsResponseResourceConfigConfigSynonym{
+				Name:   x.Name,
+				Value:  x.Value,
+				Source: x.Source,
+			})
 		}
 	}
 	if req.IncludeDocumentation || e.Source == kmsg.ConfigSourceDynamicBrokerLoggerConfig { // as Kafka

@@ -9,17 +9,21 @@ func (im *Image) ListFeatures(resp *kmsg.ApiVersionsResponse, version int16) {
 		if !isImplemented(f.Name) || (version < 4 && f.Min == 0) {
 			continue
 		}
-		x := kmsg.NewApiVersionsResponseSupportedFeature()
-		x.Name, x.MinVersion, x.MaxVersion = f.Name, f.Min, f.Max
-		resp.SupportedFeatures = append(resp.SupportedFeatures, x)
+		resp.SupportedFeatures = append(resp.SupportedFeatures, kmsg.ApiVersionsResponseSupportedFeature{
+			Name:       f.Name,
+			MinVersion: f.Min,
+			MaxVersion: f.Max,
+		})
 	}
 	for f := range im.FinalizedFeatures() {
 		if !isImplemented(f.Name) {
 			continue
 		}
-		x := kmsg.NewApiVersionsResponseFinalizedFeature()
-		x.Name, x.MinVersionLevel, x.MaxVersionLevel = f.Name, f.Max, f.Max
-		resp.FinalizedFeatures = append(resp.FinalizedFeatures, x)
+		resp.FinalizedFeatures = append(resp.FinalizedFeatures, kmsg.ApiVersionsResponseFinalizedFeature{
+			Name:            f.Name,
+			MinVersionLevel: f.Max,
+			MaxVersionLevel: f.Max,
+		})
 	}
 	resp.FinalizedFeaturesEpoch = im.Version()
 }

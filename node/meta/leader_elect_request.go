@@ -45,8 +45,7 @@ func (c *Controller) ElectLeaders(req *kmsg.ElectLeadersRequest) ([]Record, *kms
 			if req.Topics == nil && err != nil && err.code == kerr.ElectionNotNeeded {
 				continue
 			}
-			p := kmsg.NewElectLeadersResponseTopicPartition()
-			p.Partition = index
+			p := kmsg.ElectLeadersResponseTopicPartition{Partition: index}
 			err.fill(&p.ErrorCode, &p.ErrorMessage)
 			to.Partitions = append(to.Partitions, p)
 		}
@@ -61,11 +60,9 @@ func invalidElectionType(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersR
 	resp.ErrorCode = kerr.InvalidRequest.Code
 	err := errorf(kerr.InvalidRequest, "unknown election type %d", req.ElectionType)
 	for i := range req.Topics {
-		to := kmsg.NewElectLeadersResponseTopic()
-		to.Topic = req.Topics[i].Topic
+		to := kmsg.ElectLeadersResponseTopic{Topic: req.Topics[i].Topic}
 		for _, index := range req.Topics[i].Partitions {
-			p := kmsg.NewElectLeadersResponseTopicPartition()
-			p.Partition = index
+			p := kmsg.ElectLeadersResponseTopicPartition{Partition: index}
 			err.fill(&p.ErrorCode, &p.ErrorMessage)
 			to.Partitions = append(to.Partitions, p)
 		}
@@ -77,8 +74,7 @@ func invalidElectionType(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersR
 // allPartitions returns all partitions in the form of an ElectLeaders request.
 func (c *Controller) allPartitions() (all []kmsg.ElectLeadersRequestTopic) {
 	for t := range c.image.Topics() {
-		from := kmsg.NewElectLeadersRequestTopic()
-		from.Topic = t.Name
+		from := kmsg.ElectLeadersRequestTopic{Topic: t.Name}
 		for i := range t.Partitions {
 			from.Partitions = append(from.Partitions, t.Partitions[i].Index)
 		}

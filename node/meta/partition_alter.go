@@ -33,8 +33,7 @@ func (c *Controller) AlterPartition(req *kmsg.AlterPartitionRequest) ([]Record, 
 	d := c.draft()
 	for i := range req.Topics {
 		from := &req.Topics[i]
-		to := kmsg.NewAlterPartitionResponseTopic()
-		to.Topic, to.TopidID = from.Topic, from.TopicID
+		to := kmsg.AlterPartitionResponseTopic{Topic: from.Topic, TopidID: from.TopicID}
 		t := c.image.TopicByID(from.TopicID)
 		for j := range from.Partitions {
 			to.Partitions = append(to.Partitions, d.alterPartition(t, req.BrokerID, &from.Partitions[j]))

@@ -18,8 +18,7 @@ func (c *Controller) CreatePartitions(req *kmsg.CreatePartitionsRequest) ([]Reco
 	resp := req.ResponseKind().(*kmsg.CreatePartitionsResponse)
 	resp.Topics = []kmsg.CreatePartitionsResponseTopic{}
 	respond := func(name string, err *responseError) {
-		t := kmsg.NewCreatePartitionsResponseTopic()
-		t.Topic = name
+		t := kmsg.CreatePartitionsResponseTopic{Topic: name}
 		err.fill(&t.ErrorCode, &t.ErrorMessage)
 		resp.Topics = append(resp.Topics, t)
 	}

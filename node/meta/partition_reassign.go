@@ -33,8 +33,7 @@ func (c *Controller) AlterPartitionReassignments(
 		to := kmsg.NewAlterPartitionAssignmentsResponseTopic()
 		to.Topic, to.Partitions = from.Topic, []kmsg.AlterPartitionAssignmentsResponseTopicPartition{}
 		for j := range from.Partitions {
-			p := kmsg.NewAlterPartitionAssignmentsResponseTopicPartition()
-			p.Partition = from.Partitions[j].Partition
+			p := kmsg.AlterPartitionAssignmentsResponseTopicPartition{Partition: from.Partitions[j].Partition}
 			d.reassign(from.Topic, &from.Partitions[j], sameFactor).fill(&p.ErrorCode, &p.ErrorMessage)
 			to.Partitions = append(to.Partitions, p)
 		}
@@ -121,8 +120,7 @@ func (c *Controller) ListPartitionReassignments(
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	resp.Topics = []kmsg.ListPartitionReassignmentsResponseTopic{}
 	list := func(t *Topic, indexes []int32) {
-		to := kmsg.NewListPartitionReassignmentsResponseTopic()
-		to.Topic = t.Name
+		to := kmsg.ListPartitionReassignmentsResponseTopic{Topic: t.Name}
 		for _, index := range indexes {
 			if p := t.Partition(index); p != nil && len(p.Adding)+len(p.Removing) > 0 {
 				to.Partitions = append(to.Partitions, p.reassignment())
@@ -147,7 +145,10 @@ func (c *Controller) ListPartitionReassignments(
 
 // reassignment returns the partition's row of ListPartitionReassignments.
 func (p *Partition) reassignment() kmsg.ListPartitionReassignmentsResponseTopicPartition {
-	to := kmsg.NewListPartitionReassignmentsResponseTopicPartition()
-	to.Partition, to.Replicas, to.AddingReplicas, to.RemovingReplicas = p.Index, p.Replicas, p.Adding, p.Removing
-	return to
+	return kmsg.ListPartitionReassignmentsResponseTopicPartition{
+		Partition:        p.Index,
+		Replicas:         p.Replicas,
+		AddingReplicas:   p.Adding,
+		RemovingReplicas: p.Removing,
+	}
 }

@@ -25,8 +25,7 @@ func (c *Controller) AssignReplicasToDirs(
 	d := c.draft()
 	for i := range req.Directories {
 		from := &req.Directories[i]
-		to := kmsg.NewAssignReplicasToDirsResponseDirectory()
-		to.ID = from.ID
+		to := kmsg.AssignReplicasToDirsResponseDirectory{ID: from.ID}
 		for j := range from.Topics {
 			to.Topics = append(to.Topics, d.assignDirs(req.BrokerID, from.ID, &from.Topics[j]))
 		}
@@ -39,12 +38,10 @@ func (c *Controller) AssignReplicasToDirs(
 func (d *draft) assignDirs(
 	broker int32, dir env.UUID, from *kmsg.AssignReplicasToDirsRequestDirectoryTopic,
 ) kmsg.AssignReplicasToDirsResponseDirectoryTopic {
-	to := kmsg.NewAssignReplicasToDirsResponseDirectoryTopic()
-	to.TopicID = from.TopicID
+	to := kmsg.AssignReplicasToDirsResponseDirectoryTopic{TopicID: from.TopicID}
 	t := d.image.TopicByID(from.TopicID)
 	for i := range from.Partitions {
-		p := kmsg.NewAssignReplicasToDirsResponseDirectoryTopicPartition()
-		p.Partition = from.Partitions[i].Partition
+		p := kmsg.AssignReplicasToDirsResponseDirectoryTopicPartition{Partition: from.Partitions[i].Partition}
 		if err := d.assignDir(t, p.Partition, broker, dir); err != nil {
 			p.ErrorCode = err.Code
 		}

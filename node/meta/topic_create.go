@@ -65,9 +65,12 @@ func (c *Controller) createsTooManyPartitions(topics []kmsg.CreateTopicsRequestT
 
 // failedTopic returns the response for a topic that is not created.
 func failedTopic(name string, err *responseError) kmsg.CreateTopicsResponseTopic {
-	t := kmsg.NewCreateTopicsResponseTopic()
-	t.Topic, t.NumPartitions, t.ReplicationFactor = name, -1, -1
-	t.Configs = []kmsg.CreateTopicsResponseTopicConfig{}
+	t := kmsg.CreateTopicsResponseTopic{
+		Topic:             name,
+		NumPartitions:     -1,
+		ReplicationFactor: -1,
+		Configs:           []kmsg.CreateTopicsResponseTopicConfig{},
+	}
 	err.fill(&t.ErrorCode, &t.ErrorMessage)
 	return t
 }
@@ -154,10 +157,11 @@ func topicConfigRecords(topic string, configs map[string]string) (records []Reco
 func (c *Controller) createdTopic(
 	name string, id env.UUID, assignment [][]int32, configs map[string]string,
 ) kmsg.CreateTopicsResponseTopic {
-	t := kmsg.NewCreateTopicsResponseTopic()
-	t.Topic, t.TopicID = name, id
-	t.NumPartitions = int32(len(assignment))
-	t.ReplicationFactor = int16(len(assignment[0]))
-	t.Configs = c.settings.describeNewConfigs(configs)
-	return t
+	return kmsg.CreateTopicsResponseTopic{
+		Topic:             name,
+		TopicID:           id,
+		NumPartitions:     int32(len(assignment)),
+		ReplicationFactor: int16(len(assignment[0])),
+		Configs:           c.settings.describeNewConfigs(configs),
+	}
 }

@@ -67,8 +67,7 @@ func (r topicReference) key() (k struct {
 
 // respond adds a row to the response.
 func (d *topicDeletion) respond(name *string, id env.UUID, err *responseError) {
-	t := kmsg.NewDeleteTopicsResponseTopic()
-	t.Topic, t.TopicID = name, id
+	t := kmsg.DeleteTopicsResponseTopic{Topic: name, TopicID: id}
 	err.fill(&t.ErrorCode, &t.ErrorMessage)
 	d.resp.Topics = append(d.resp.Topics, t)
 }

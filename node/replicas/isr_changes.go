@@ -94,15 +94,14 @@ func alterPartitionRequest(all []isrChange) *kmsg.AlterPartitionRequest {
 		p := kmsg.NewAlterPartitionRequestTopicPartition()
 		p.Partition, p.LeaderEpoch, p.PartitionEpoch = a.key.Index, a.proposal.LeaderEpoch, a.proposal.PartitionEpoch
 		for _, m := range a.proposal.ISR {
-			x := kmsg.NewAlterPartitionRequestTopicPartitionNewEpochISR()
-			x.BrokerID, x.BrokerEpoch = m.ID, m.Epoch
-			p.NewEpochISR = append(p.NewEpochISR, x)
+			p.NewEpochISR = append(p.NewEpochISR, kmsg.AlterPartitionRequestTopicPartitionNewEpochISR{
+				BrokerID:    m.ID,
+				BrokerEpoch: m.Epoch,
+			})
 		}
 		n := len(req.Topics)
 		if n == 0 || req.Topics[n-1].TopicID != a.key.Topic {
-			t := kmsg.NewAlterPartitionRequestTopic()
-			t.TopicID = a.key.Topic
-			req.Topics = append(req.Topics, t)
+			req.Topics = append(req.Topics, kmsg.AlterPartitionRequestTopic{TopicID: a.key.Topic})
 			n++
 		}
 		req.Topics[n-1].Partitions = append(req.Topics[n-1].Partitions, p)

@@ -7,11 +7,9 @@ import (
 
 // describe handles a DescribeTransactions request (KIP-664).
 func (c *Coordinator) describe(req *kmsg.DescribeTransactionsRequest) kmsg.Response {
-	resp := kmsg.NewPtrDescribeTransactionsResponse()
-	resp.Version = req.Version
+	resp := &kmsg.DescribeTransactionsResponse{Version: req.Version}
 	for _, id := range req.TransactionalIDs {
-		x := kmsg.NewDescribeTransactionsResponseTransactionState()
-		x.TransactionalID = id
+		x := kmsg.DescribeTransactionsResponseTransactionState{TransactionalID: id}
 		switch t := c.transactions[id]; {
 		case id == "":
 			x.ErrorCode = kerr.InvalidRequest.Code
@@ -30,9 +28,7 @@ func (t *transaction) describe(x *kmsg.DescribeTransactionsResponseTransactionSt
 	x.ProducerID, x.ProducerEpoch = t.producer.ID, t.producer.Epoch
 	for _, p := range t.partitions {
 		if n := len(x.Topics); n == 0 || x.Topics[n-1].Topic != p.topic {
-			topic := kmsg.NewDescribeTransactionsResponseTransactionStateTopic()
-			topic.Topic = p.topic
-			x.Topics = append(x.Topics, topic)
+			x.Topics = append(x.Topics, kmsg.DescribeTransactionsResponseTransactionStateTopic{Topic: p.topic})
 		}
 		last := &x.Topics[len(x.Topics)-1]
 		last.Partitions = append(last.Partitions, p.index)

@@ -12,16 +12,17 @@ import (
 // list handles a ListTransactions request. It applies only the filter by duration, which ids without a
 // transaction pass, as in Kafka. The others may be large: FilterList applies them once for all coordinators.
 func (c *Coordinator) list(req *kmsg.ListTransactionsRequest) kmsg.Response {
-	resp := kmsg.NewPtrListTransactionsResponse()
-	resp.Version = req.Version
+	resp := &kmsg.ListTransactionsResponse{Version: req.Version}
 	for _, id := range sortedKeys(c.transactions) {
 		t := c.transactions[id]
 		if req.DurationFilterMillis >= 0 && c.now.Wall-t.started <= req.DurationFilterMillis {
 			continue
 		}
-		x := kmsg.NewListTransactionsResponseTransactionState()
-		x.TransactionalID, x.ProducerID, x.TransactionState = id, t.producer.ID, t.state.String()
-		resp.TransactionStates = append(resp.TransactionStates, x)
+		resp.TransactionStates = append(resp.TransactionStates, kmsg.ListTransactionsResponseTransactionState{
+			TransactionalID:  id,
+			ProducerID:       t.producer.ID,
+			TransactionState: t.state.String(),
+		})
 	}
 	return resp
 }

@@ -24,8 +24,7 @@ func (c *Coordinator) addPartitions(token coordinator.Token, req *kmsg.AddPartit
 	if req.Version >= firstBrokerVersion {
 		return c.addForBroker(token, req)
 	}
-	resp := kmsg.NewPtrAddPartitionsToTxnResponse()
-	resp.Version = req.Version
+	resp := &kmsg.AddPartitionsToTxnResponse{Version: req.Version}
 	all, missing := c.requested(req.Topics)
 	var code int16
 	if !missing {
@@ -33,11 +32,9 @@ func (c *Coordinator) addPartitions(token coordinator.Token, req *kmsg.AddPartit
 		code = c.errorCode(req.TransactionalID, err, req.Version, producerFencedInAddPartitions)
 	}
 	for _, t := range req.Topics {
-		topic := kmsg.NewAddPartitionsToTxnResponseTopic()
-		topic.Topic = t.Topic
+		topic := kmsg.AddPartitionsToTxnResponseTopic{Topic: t.Topic}
 		for _, index := range t.Partitions {
-			p := kmsg.NewAddPartitionsToTxnResponseTopicPartition()
-			p.Partition, p.ErrorCode = index, code
+			p := kmsg.AddPartitionsToTxnResponseTopicPartition{Partition: index, ErrorCode: code}
 			if missing {
 				p.ErrorCode = c.codeIfOneIsMissing(partition{t.Topic, index})
 			}
@@ -128,8 +125,7 @@ const offsetsTopic = "__consumer_offsets"
 // addOffsets handles an AddOffsetsToTxn request: it adds the partition of __consumer_offsets that
 // stores the group.
 func (c *Coordinator) addOffsets(req *kmsg.AddOffsetsToTxnRequest) kmsg.Response {
-	resp := kmsg.NewPtrAddOffsetsToTxnResponse()
-	resp.Version = req.Version
+	resp := &kmsg.AddOffsetsToTxnResponse{Version: req.Version}
 	index, ok := c.cluster.OffsetsPartition(req.Group)
 	if !ok {
 		resp.ErrorCode = kerr.CoordinatorNotAvailable.Code
@@ -163,8 +159,7 @@ func (c *Coordinator) addOrWait(h heldRequest) kmsg.Response {
 
 // addAllForBroker adds or verifies the partitions of each transaction in a broker's request.
 func (c *Coordinator) addAllForBroker(req *kmsg.AddPartitionsToTxnRequest) kmsg.Response {
-	resp := kmsg.NewPtrAddPartitionsToTxnResponse()
-	resp.Version = req.Version
+	resp := &kmsg.AddPartitionsToTxnResponse{Version: req.Version}
 	for i := range req.Transactions {
 		x := &req.Transactions[i]
 		producer := coordinator.Producer{ID: x.ProducerID, Epoch: x.ProducerEpoch}
@@ -199,11 +194,9 @@ func resultForBroker(
 	result := kmsg.NewAddPartitionsToTxnResponseTransaction()
 	result.TransactionalID, result.Topics = x.TransactionalID, slices.Grow(result.Topics, len(x.Topics))
 	for _, topic := range x.Topics {
-		r := kmsg.NewAddPartitionsToTxnResponseTransactionTopic()
-		r.Topic = topic.Topic
+		r := kmsg.AddPartitionsToTxnResponseTransactionTopic{Topic: topic.Topic}
 		for _, index := range topic.Partitions {
-			p := kmsg.NewAddPartitionsToTxnResponseTransactionTopicPartition()
-			p.Partition = index
+			p := kmsg.AddPartitionsToTxnResponseTransactionTopicPartition{Partition: index}
 			switch {
 			case err != nil:
 				p.ErrorCode = err.Code

@@ -39,9 +39,11 @@ func CheckClient(req *kmsg.ApiVersionsRequest, clusterID string, nodeID int32) i
 // ListVersions adds APIs with their versions to an ApiVersions response.
 func ListVersions(resp *kmsg.ApiVersionsResponse, all []*API) {
 	for _, v := range all {
-		x := kmsg.NewApiVersionsResponseApiKey()
-		x.ApiKey, x.MinVersion, x.MaxVersion = int16(v.Key), v.Min, v.Max
-		resp.ApiKeys = append(resp.ApiKeys, x)
+		resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{
+			ApiKey:     int16(v.Key),
+			MinVersion: v.Min,
+			MaxVersion: v.Max,
+		})
 	}
 }
 

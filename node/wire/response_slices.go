@@ -18,8 +18,7 @@ type DescribedConfigs struct {
 
 // Add encodes more resources.
 func (d *DescribedConfigs) Add(resources []kmsg.DescribeConfigsResponseResource) {
-	resp := kmsg.NewPtrDescribeConfigsResponse()
-	resp.Version, resp.Resources = d.Version, resources
+	resp := &kmsg.DescribeConfigsResponse{Version: d.Version, Resources: resources}
 	all := appendResponseBody(nil, resp)
 	start, end := len(d.appendStart(nil, len(resources))), len(all)-len(d.tags())
 	d.slices, d.count = append(d.slices, all[start:end]), d.count+len(resources)
