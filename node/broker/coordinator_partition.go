@@ -37,8 +37,8 @@ func (c *partitionCoordinator) Send(m coordinator.Message, done func(kmsg.Respon
 
 // AppendRejected logs why changes are refused.
 func (c *partitionCoordinator) AppendRejected(reason error) {
-	c.all.machine.Out.Logf(env.Warn, "%s: the log cannot be written now (%v). Its consumer groups or transactions "+
-		"can be read; changes and offset commits are refused", c.replica.Path(), reason)
+	c.all.machine.Out.Logf(env.Warn, "%s: the log cannot be written now (%v). Its coordinator serves reads, "+
+		"and refuses changes and offset commits", c.replica.Path(), reason)
 }
 
 // LoadFailed logs the error, and has damaged records repaired.
@@ -47,7 +47,7 @@ func (c *partitionCoordinator) LoadFailed(offset int64, err error) {
 	if errors.As(err, &corrupt) {
 		c.replica.Verify(offset)
 	}
-	c.all.machine.Out.Logf(env.Error, "%s: its consumer groups or transactions could not be loaded: %v. "+
+	c.all.machine.Out.Logf(env.Error, "%s: the state of its coordinator could not be loaded: %v. "+
 		"The node tries again", c.replica.Path(), err)
 }
 
