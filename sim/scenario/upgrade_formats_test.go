@@ -78,6 +78,8 @@ func TestTheGuideHasTheVersionOfEveryFile(t *testing.T) {
 	// Some files exist only after damage or compaction.
 	constant := regexp.MustCompile(`(?m)^(?:const |\t)\w+File += "([^"/]+)"$`)
 	sources, _ := filepath.Glob("../../node/*/*.go")
+	nested, _ := filepath.Glob("../../node/*/*/*.go")
+	sources = append(sources, nested...)
 	for _, file := range slices.DeleteFunc(sources, func(s string) bool { return strings.HasSuffix(s, "_test.go") }) {
 		source, err := os.ReadFile(file)
 		if err != nil {
