@@ -69,6 +69,9 @@ func (s *Set) tickPartitions() {
 func (s *Set) updateManifests() {
 	entries := map[string][]byte{}
 	for r := range s.active.openLogs() {
+		if r.state.isRemoved() {
+			continue // its entry is deleted, and the name may belong to a new topic
+		}
 		f := &r.files
 		if f.isManifestOutdated(r.partition, r.log) {
 			entries[f.dir.Path] = append(entries[f.dir.Path], f.updateManifestEntry(r.partition, r.log)...)
