@@ -40,7 +40,8 @@ func newSecureListeners(dir string, nodes int, properties map[string]string) (se
 		return secureListeners{}, err
 	}
 	ca := testpki.NewCA("ca")
-	properties["listener.security.protocol.map"] = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT"
+	properties["listener.security.protocol.map"] = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT," +
+		"SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT"
 	properties["ssl.keystore.type"], properties["ssl.cipher.suites"] = "PEM", "TLS_AES_128_GCM_SHA256"
 	properties["ssl.keystore.location"] = testpki.WriteFile(dir, "keys.pem", ca.Issue("broker").PEM())
 	properties["sasl.enabled.mechanisms"] = "PLAIN"
@@ -48,8 +49,9 @@ func newSecureListeners(dir string, nodes int, properties map[string]string) (se
 		"%s user_%s=%[2]q user_%[3]s=%[3]q;", plainModule, floodUser, measuredUser)
 	tlsClient := "security.protocol=SSL\nssl.truststore.location=" +
 		testpki.WriteFile(dir, "ca.pem", ca.CertificatePEM())
-	saslClient := fmt.Sprintf("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"+
-		"sasl.jaas.config=%s username=%[2]q password=%[2]q;", plainModule, measuredUser)
+	saslClient := fmt.Sprintf(
+		"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=%s username=%[2]q password=%[2]q;",
+		plainModule, measuredUser)
 	return secureListeners{
 		listeners: "SSL://" + addrs[0] + ",SASL_PLAINTEXT://" + addrs[1], saslAddr: addrs[1],
 		tlsFlags:  []string{"-b", addrs[0], "--command-config", testpki.WriteFile(dir, "tls.properties", tlsClient)},

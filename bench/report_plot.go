@@ -50,11 +50,13 @@ func (r *report) plot() string {
 	}
 	for x := 1 / plotMaxRatio; x <= plotMaxRatio; x *= 2 {
 		fmt.Fprintf(&b,
-			`<line x1="%[1]d" x2="%[1]d" y1="%d" y2="%d" stroke="#888" stroke-width="%g"/><text x="%[1]d" y="%[5]d" text-anchor="middle">%[6]g</text>`+"\n",
+			`<line x1="%[1]d" x2="%[1]d" y1="%d" y2="%d" stroke="#888" stroke-width="%g"/>`+
+				`<text x="%[1]d" y="%[5]d" text-anchor="middle">%[6]g</text>`+"\n",
 			xPosition(x), top, y, map[bool]float64{true: 1.5, false: 0.3}[x == 1], y+14, x)
 	}
 	return fmt.Sprintf(
-		`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" font-family="sans-serif" font-size="11"><rect width="100%%" height="100%%" fill="white"/>`+"\n%s</svg>\n",
+		`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" font-family="sans-serif" font-size="11">`+
+			`<rect width="100%%" height="100%%" fill="white"/>`+"\n%s</svg>\n",
 		plotLabels+2*plotHalfWidth+60, y+24, b.String())
 }
 

@@ -84,8 +84,8 @@ func TestEveryAnomalyIsFoundWhereItIsAndOnlyThere(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			wrong := testHistory{NewHistory()}
 			c.invalid(wrong)
-			if r := CheckWithPorcupine(wrong.History, c.opts); r.Count(c.name) == 0 ||
-				r.Count("checkers-disagree") > 0 {
+			r := CheckWithPorcupine(wrong.History, c.opts)
+			if r.Count(c.name) == 0 || r.Count("checkers-disagree") > 0 {
 				t.Errorf("the wrong history: %v\n%s", r, dump(wrong.History))
 			}
 			fine := testHistory{NewHistory()}

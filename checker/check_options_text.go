@@ -136,7 +136,7 @@ func (h *History) AnnotatedOptions(o Options) (Options, error) {
 		var err error
 		o, err = ParseOptions(m.Text, o)
 		if err != nil {
-			return o, fmt.Errorf("the mark %q: %w", OptionsAnnotation, err)
+			return o, fmt.Errorf("the annotation %q: %w", OptionsAnnotation, err)
 		}
 	}
 	return o, nil

@@ -252,8 +252,9 @@ func (r *offsetRegister) reportConflict(older, newer *valueSpan, reported map[ID
 	case newer.firstReturnID >= 0 && r.row(newer.firstReturnID).kind == OffsetCommitOp:
 		name = "lost-commit"
 	}
-	r.reportIllegal(name, []ID{newer.firstReturnID, older.lastInvokeID}, "returned %s after %s had been the "+
-		"committed offset", r.offsetOf(older.lastInvokeID), r.offsetOf(newer.firstReturnID))
+	r.reportIllegal(name, []ID{newer.firstReturnID, older.lastInvokeID},
+		"returned %s after %s had been the committed offset",
+		r.offsetOf(older.lastInvokeID), r.offsetOf(newer.firstReturnID))
 }
 
 // offsetOf returns the offset that an operation wrote or read, for messages.

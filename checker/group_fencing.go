@@ -167,8 +167,9 @@ func (f *fencingChecker) checkCommit(p *groupPartition, id ID) {
 		return
 	}
 	if newOwner, ok := f.laterOwner(p.tp, by, r.invoke); ok {
-		f.report("fenced-commit", p.tp, []ID{newOwner.id, id}, "accepted from %s in epoch %d, but %s owned the "+
-			"partition in %d", by.MemberID, by.Generation, f.membership(newOwner.id).MemberID, newOwner.value)
+		f.report("fenced-commit", p.tp, []ID{newOwner.id, id},
+			"accepted from %s in epoch %d, but %s owned the partition in %d",
+			by.MemberID, by.Generation, f.membership(newOwner.id).MemberID, newOwner.value)
 	}
 }
 
@@ -180,8 +181,9 @@ func (f *fencingChecker) checkRevokedPartition(tp TP, id ID) bool {
 	if last < 0 || f.membership(last).Generation <= by.Generation || f.isAssigned(last, tp) {
 		return false
 	}
-	f.report("fenced-commit", tp, []ID{last, id}, "accepted from %s in epoch %d, "+
-		"but it does not own the partition since %d", by.MemberID, by.Generation, f.membership(last).Generation)
+	f.report("fenced-commit", tp, []ID{last, id},
+		"accepted from %s in epoch %d, but it does not own the partition since %d",
+		by.MemberID, by.Generation, f.membership(last).Generation)
 	return true
 }
 
@@ -265,8 +267,9 @@ func (f *fencingChecker) checkNonMembers() {
 			r := f.row(id)
 			member, ok := in.before(r.invoke)
 			if r.outcome == OK && f.membership(id).MemberID == "" && ok && member.value > r.ret {
-				f.report("outsider-commit", p.tp, []ID{member.id, id}, "accepted from a client that is not a member, "+
-					"although %s was one", f.membership(member.id).MemberID)
+				f.report("outsider-commit", p.tp, []ID{member.id, id},
+					"accepted from a client that is not a member, although %s was one",
+					f.membership(member.id).MemberID)
 			}
 		}
 	}

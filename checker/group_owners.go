@@ -32,8 +32,8 @@ func (g *group) checkOneOwner(persistentSince int64) {
 			if !ok || g.membership(other).owner() == by.owner() {
 				continue
 			}
-			if (by.hasGroupGeneration() && g.row(other).isAfter(persistentSince) &&
-				g.row(id).isAfter(persistentSince)) || g.remainsMember(other, id) || g.remainsMember(id, other) {
+			bothPersist := g.row(other).isAfter(persistentSince) && g.row(id).isAfter(persistentSince)
+			if (by.hasGroupGeneration() && bothPersist) || g.remainsMember(other, id) || g.remainsMember(id, other) {
 				g.report("two-owners", tp, []ID{other, id}, "%s and %s both own it in generation %d",
 					g.membership(other).MemberID, by.MemberID, by.Generation)
 				last[key] = other
@@ -110,8 +110,9 @@ func (g *group) checkHeldPartition(assignment, heartbeat ID, tp TP) {
 	by := g.membership(heartbeat)
 	newOwner, ok := g.laterOwner(tp, by, g.row(heartbeat).invoke)
 	if ok && g.mustKnow(heartbeat, newOwner.id) && !g.hasRevoked(assignment, tp, g.row(heartbeat).ret) {
-		g.report("two-owners", tp, []ID{newOwner.id, heartbeat}, "%s still owns it in generation %d, "+
-			"but %s got it in %d", by.MemberID, by.Generation, g.membership(newOwner.id).MemberID, newOwner.value)
+		g.report("two-owners", tp, []ID{newOwner.id, heartbeat},
+			"%s still owns it in generation %d, but %s got it in %d",
+			by.MemberID, by.Generation, g.membership(newOwner.id).MemberID, newOwner.value)
 	}
 }
 

@@ -48,8 +48,9 @@ func (w *groupProgress) fetch(id ID) {
 	case w.nextOffset == math.MinInt64:
 		w.nextOffset = from
 	case from > w.nextOffset && from > w.maxLogStart(r):
-		w.report("skipped-records", w.tp, []ID{w.lastFetch, id}, "%s begins at %d, "+
-			"but no member has read the records from %d on", w.membership(id).MemberID, from, w.nextOffset)
+		w.report("skipped-records", w.tp, []ID{w.lastFetch, id},
+			"%s begins at %d, but no member has read the records from %d on",
+			w.membership(id).MemberID, from, w.nextOffset)
 	}
 	if next := addOffset(records[len(records)-1].Offset, 1); next > w.nextOffset {
 		w.nextOffset, w.lastFetch = next, id
@@ -59,8 +60,9 @@ func (w *groupProgress) fetch(id ID) {
 func (w *groupProgress) commit(id ID) {
 	r := w.row(id)
 	if w.nextOffset != math.MinInt64 && r.offset > w.nextOffset && r.offset > w.maxLogStart(r) {
-		w.report("skipped-records", w.tp, []ID{w.lastFetch, id}, "%s commits %d, "+
-			"but no member has read the records from %d on", w.membership(id).MemberID, r.offset, w.nextOffset)
+		w.report("skipped-records", w.tp, []ID{w.lastFetch, id},
+			"%s commits %d, but no member has read the records from %d on",
+			w.membership(id).MemberID, r.offset, w.nextOffset)
 		w.nextOffset = r.offset
 	}
 }

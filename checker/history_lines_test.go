@@ -94,8 +94,8 @@ func TestLinesHoldAnyHistory(t *testing.T) {
 
 func TestHistoryLinesMatchTheDocumentation(t *testing.T) {
 	h := testHistory{NewHistory()}
-	h.OKProduce(h.InvokeProduce(1, 5, tp, Produce{Producer: Unknown, Acks: -1, Records: []Record{{Unknown, 70, 1}}}),
-		9, 0)
+	h.OKProduce(h.InvokeProduce(1, 5, tp, Produce{Producer: Unknown, Acks: -1, Records: []Record{{Unknown, 70, 1}}}), 9,
+		0)
 	h.fetchWith(2, 11, 12, Fetch{From: 0}, FetchResult{Records: []Record{{0, 70, 1}}, HighWatermark: 1})
 	m := Membership{Group: "g", MemberID: "m", Generation: 1}
 	h.OKAssign(h.InvokeAssign(3, 13, Membership{Group: "g", Generation: -1}, 1), 14, Assignment{"m", 1, []TP{tp}})
@@ -154,8 +154,10 @@ func FuzzReadLines(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(lines.Bytes())
-	f.Add([]byte(`{"op":"fetch","is":"ok","from":-9223372036854775808,"high":9223372036854775807,"records":[[9223372036854775807,1,"a"],[-5,0,1]]}`))
-	f.Add([]byte(`{"op":"produce","is":"ok","base":9223372036854775806,"acks":1,"records":[[-1,1,1],[-1,1,1],[-1,1,3]]}` + "\n" +
+	f.Add([]byte(`{"op":"fetch","is":"ok","from":-9223372036854775808,"high":9223372036854775807,` +
+		`"records":[[9223372036854775807,1,"a"],[-5,0,1]]}`))
+	f.Add([]byte(`{"op":"produce","is":"ok","base":9223372036854775806,"acks":1,` +
+		`"records":[[-1,1,1],[-1,1,1],[-1,1,3]]}` + "\n" +
 		`{"op":"list","is":"ok","asked":7,"offset":3,"timestamp":4}` + "\n" + `{"op":"trim","is":"maybe"}` + "\n" +
 		`{"mark":"final-read","at":-3}`))
 	var groups bytes.Buffer

@@ -33,12 +33,12 @@ func TestAHistoryIsRecognizedByItsBeginning(t *testing.T) {
 			t.Errorf("%q: %d operations", text, h.Len())
 		}
 	}
-	if _, _, err := Read(strings.NewReader(jepsen), LinesFormat); err == nil ||
-		!strings.HasPrefix(err.Error(), "line 1: ") {
+	_, _, err := Read(strings.NewReader(jepsen), LinesFormat)
+	if err == nil || !strings.HasPrefix(err.Error(), "line 1: ") {
 		t.Error(err)
 	}
-	if _, _, err := Read(strings.NewReader(lines), JepsenFormat); err == nil ||
-		!strings.HasPrefix(err.Error(), "line 1: ") {
+	_, _, err = Read(strings.NewReader(lines), JepsenFormat)
+	if err == nil || !strings.HasPrefix(err.Error(), "line 1: ") {
 		t.Error(err)
 	}
 	if _, _, err := Read(strings.NewReader(lines), "xml"); err == nil {
@@ -115,8 +115,9 @@ func TestAHistoryOfJepsensHasTheSameVerdictAsLines(t *testing.T) {
 }
 
 func TestOptionsAreParsed(t *testing.T) {
-	o, err := ParseOptions("end-may-lag gaps=a,b markers=* metadata-lag=7 retention-ms=8 wall-clock=9 max-maybe=0.5 "+
-		"allow=G0,G2", Options{Retention: true, Allow: []string{"G1c"}})
+	o, err := ParseOptions(
+		"end-may-lag gaps=a,b markers=* metadata-lag=7 retention-ms=8 wall-clock=9 max-maybe=0.5 allow=G0,G2",
+		Options{Retention: true, Allow: []string{"G1c"}})
 	if err != nil || !o.EndMayLag || !o.Retention || o.LeaderMayBeDeposed || o.MetadataLag != 7 || o.RetentionMs != 8 ||
 		o.WallClock != 9 || o.MaxIndeterminateShare != 0.5 || len(o.Allow) != 2 {
 		t.Errorf("%+v, %v", o, err)
@@ -138,6 +139,6 @@ func TestOptionsAreParsed(t *testing.T) {
 	h := NewHistory()
 	h.Annotate(0, OptionsAnnotation, "soon")
 	if _, err := h.AnnotatedOptions(Options{}); err == nil {
-		t.Error("a mark that says nothing was taken")
+		t.Error("an annotation that says nothing was taken")
 	}
 }

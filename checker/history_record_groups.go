@@ -50,8 +50,8 @@ func (h *History) OKOffsetFetch(id ID, at int64, offset int64, metadata string) 
 // InvokeOffsetDelete records the start of the deletion of a committed offset, by OffsetDelete or
 // DeleteGroups (one operation for each partition). OK records its success.
 func (h *History) InvokeOffsetDelete(process int32, at int64, tp TP, group string) ID {
-	h.addInvocation(OffsetDeleteOp, process,
-		at, tp).membership = h.memberships.intern(Membership{Group: group, Generation: int32(Unknown)})
+	r := h.addInvocation(OffsetDeleteOp, process, at, tp)
+	r.membership = h.memberships.intern(Membership{Group: group, Generation: int32(Unknown)})
 	return h.lastID()
 }
 

@@ -124,10 +124,10 @@ func (j *jepsenReader) parseSend(key, record edn.Value) error {
 	s := jepsenSend{tp: tp, offset: Unknown}
 	if record.Kind() == edn.Vector {
 		s.offset, s.value, err = j.parseRecord(key, record)
-		if err != nil {
-			return err
-		}
-	} else if s.value, err = j.valueOf(key, record); err != nil {
+	} else {
+		s.value, err = j.valueOf(key, record)
+	}
+	if err != nil {
 		return err
 	}
 	j.microOps.sends = append(j.microOps.sends, s)

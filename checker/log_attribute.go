@@ -53,8 +53,9 @@ func (g *attributor) checkWasSent(id ID, r *row, rec Record, sends ...sentRecord
 		}
 	}
 	if failed >= 0 {
-		g.reportIllegal("failed-read", []ID{failed, id}, "value %s at offset %d was read, "+
-			"but its produce or transaction had failed", g.history.valueText(rec.Value), rec.Offset)
+		g.reportIllegal("failed-read", []ID{failed, id},
+			"value %s at offset %d was read, but its produce or transaction had failed",
+			g.history.valueText(rec.Value), rec.Offset)
 	} else {
 		g.reportIllegal("phantom", []ID{id}, "value %s at offset %d had not been sent to this partition",
 			g.history.valueText(rec.Value), rec.Offset)
@@ -66,8 +67,9 @@ func (g *attributor) checkWasSent(id ID, r *row, rec Record, sends ...sentRecord
 // transaction ends, no reader of committed records may get it.
 func (g *attributor) checkPrecommitted(id ID, r *row, rec Record, from sentRecord) {
 	if r.txn != 0 && r.txn == g.row(from.produce).txn && r.has(ReadCommitted) {
-		g.report("precommitted-read", []ID{from.produce, id}, "value %s at offset %d was read in the transaction "+
-			"that sent it", g.history.valueText(rec.Value), rec.Offset)
+		g.report("precommitted-read", []ID{from.produce, id},
+			"value %s at offset %d was read in the transaction that sent it",
+			g.history.valueText(rec.Value), rec.Offset)
 	}
 }
 

@@ -88,12 +88,14 @@ func (f *finalReadChecker) checkBatch(s *endClaim) {
 		switch isBeyondEnd := f.end != Unknown && o >= f.end; {
 		case c.reportedLost: // reported already
 		case isBeyondEnd && f.opts.EndMayLag:
-			f.report("lost-write", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read, "+
-				"which ends at %d", f.history.valueText(c.value), o, f.end)
+			f.report("lost-write", []ID{c.source, s.id},
+				"value %s at offset %d is missing from the final read, which ends at %d",
+				f.history.valueText(c.value), o, f.end)
 		case isBeyondEnd: // reported already by checkOrder
 		case o < f.lastOffset:
-			f.report("lost-write", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read, "+
-				"which reached %d", f.history.valueText(c.value), o, f.lastOffset)
+			f.report("lost-write", []ID{c.source, s.id},
+				"value %s at offset %d is missing from the final read, which reached %d",
+				f.history.valueText(c.value), o, f.lastOffset)
 		default:
 			f.report("unseen", []ID{c.source, s.id}, "value %s at offset %d is missing from the final read",
 				f.history.valueText(c.value), o)

@@ -14,8 +14,8 @@ func readingCases() []anomalyCase {
 		name: "int-poll-skip",
 		invalid: func(t testHistory) {
 			three(t)
-			t.fetchWith(2, 2, 3,
-				seek, FetchResult{Records: slices.Delete(recordsAt(0, 10, 11, 12), 1, 2), HighWatermark: 3})
+			t.fetchWith(2, 2, 3, seek,
+				FetchResult{Records: slices.Delete(recordsAt(0, 10, 11, 12), 1, 2), HighWatermark: 3})
 		},
 		valid: func(t testHistory) {
 			three(t)
@@ -25,13 +25,13 @@ func readingCases() []anomalyCase {
 		name: "int-nonmonotonic-poll",
 		invalid: func(t testHistory) {
 			three(t)
-			t.fetchWith(2, 2, 3,
-				seek, FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(1, 11)...), HighWatermark: 3})
+			t.fetchWith(2, 2, 3, seek,
+				FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(1, 11)...), HighWatermark: 3})
 		},
 		valid: func(t testHistory) {
 			three(t)
-			t.fetchWith(2, 2, 3,
-				seek, FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(2, 12)...), HighWatermark: 3})
+			t.fetchWith(2, 2, 3, seek,
+				FetchResult{Records: append(recordsAt(0, 10, 11), recordsAt(2, 12)...), HighWatermark: 3})
 		},
 	}, {
 		name: "poll-skip", // in one fetch

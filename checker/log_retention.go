@@ -20,8 +20,9 @@ func (s *startChecker) checkRetention(id ID, r *row, start int64) {
 	case !s.gapsAllowed():
 		o = s.lastYoungOffset(o, start, oldest)
 		if size := s.maxBytesAfter(o, r.ret); size < s.opts.RetentionBytes {
-			s.report("deleted-too-much", []ID{id}, "reported the start %d, but at most %d bytes followed offset %d, "+
-				"and %d must be kept", start, size, o, s.opts.RetentionBytes)
+			s.report("deleted-too-much", []ID{id},
+				"reported the start %d, but at most %d bytes followed offset %d, and %d must be kept",
+				start, size, o, s.opts.RetentionBytes)
 		}
 	}
 }
@@ -29,9 +30,8 @@ func (s *startChecker) checkRetention(id ID, r *row, start int64) {
 // lastYoungOffset returns the last offset in [from, to) whose timestamp is at least oldest. The offset
 // from must be such a one.
 func (s *startChecker) lastYoungOffset(from, to, oldest int64) int64 {
-	return from - 1 + int64(sort.Search(int(to-from), func(i int) bool {
-		return s.timestamps.firstIndex(from+int64(i), to, oldest) < 0
-	}))
+	onlyOldFollow := func(i int) bool { return s.timestamps.firstIndex(from+int64(i), to, oldest) < 0 }
+	return from - 1 + int64(sort.Search(int(to-from), onlyOldFollow))
 }
 
 // maxBytesAfter returns how many bytes any replica can have had after an offset at a time, but

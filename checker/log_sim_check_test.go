@@ -30,8 +30,9 @@ func TestHistoriesOfACorrectLogAreValid(t *testing.T) {
 		if r := Check(h, Options{EndMayLag: size.staleEnds}); !r.Valid() {
 			t.Fatal(r)
 		}
-		if r := CheckWithPorcupine(h,
-			Options{EndMayLag: size.staleEnds, WindowSize: rapid.IntRange(2, 64).Draw(t, "window")}); !r.Valid() {
+		r := CheckWithPorcupine(h,
+			Options{EndMayLag: size.staleEnds, WindowSize: rapid.IntRange(2, 64).Draw(t, "window")})
+		if !r.Valid() {
 			t.Fatal(r)
 		}
 	})

@@ -41,8 +41,9 @@ func (p *partitionLog) checkNamedRecord(id ID, r *row) {
 	}
 	c := p.known.get(uint64(r.offset))
 	if c != nil && c.set && c.timestamp != Unknown && c.timestamp != r.returnedTimestamp() {
-		p.report("wrong-timestamp", []ID{c.source, id}, "got the timestamp %d at offset %d, "+
-			"but the record there has %d", r.returnedTimestamp(), r.offset, c.timestamp)
+		p.report("wrong-timestamp", []ID{c.source, id},
+			"got the timestamp %d at offset %d, but the record there has %d",
+			r.returnedTimestamp(), r.offset, c.timestamp)
 	}
 }
 

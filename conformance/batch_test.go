@@ -28,10 +28,12 @@ func TestABatchIsShownAsItWasWritten(t *testing.T) {
 	for i, codec := range codecs {
 		b := encodeSpec(t,
 			fmt.Sprintf(`{"$batch": {"codec": %q, "Timestamp": 5, "ProducerID": 9, "Epoch": 1, "Sequence": 4,
-			"records": [{"k": "a", "v": "hex:00ff", "t": 2}, {"v": {"repeat": ["x", 100]}, "h": [["h", null], ["i", "j"]]}]}}`, codec))
+			"records": [{"k": "a", "v": "hex:00ff", "t": 2},
+				{"v": {"repeat": ["x", 100]}, "h": [["h", null], ["i", "j"]]}]}}`, codec))
 		want := `[{"baseOffset": 0, "lastOffsetDelta": 1, "leaderEpoch": -1, "codec": "` + codec +
 			`", "ProducerID": 9, "epoch": 1, ` +
-			`"sequence": 4, "timestamp": 5, "maxTimestamp": 7, "records": [{"o": 0, "t": 7, "k": "a", "v": "hex:00ff"}, ` +
+			`"sequence": 4, "timestamp": 5, "maxTimestamp": 7, ` +
+			`"records": [{"o": 0, "t": 7, "k": "a", "v": "hex:00ff"}, ` +
 			`{"o": 1, "t": 5, "k": null, "v": "100 times \"x\"", "h": [["h", null], ["i", "j"]]}]}]`
 		if got := compact(showBatches(b)); got != want {
 			t.Errorf("codec %d\n%s\nwant\n%s", i, got, want)
@@ -79,12 +81,12 @@ func TestDamageOfABatchIsShown(t *testing.T) {
 	if got := compact(showBatches(append(b, b[:40]...))); !strings.HasSuffix(got, `, {"partial": 40}]`) {
 		t.Error(got)
 	}
-	if got := compact(showBatches(encodeSpec(t,
-		`{"$batch": {"records": [{"k": "a"}], "Count": 2}}`))); !strings.Contains(got, `{"partial": 0}`) {
+	got := compact(showBatches(encodeSpec(t, `{"$batch": {"records": [{"k": "a"}], "Count": 2}}`)))
+	if !strings.Contains(got, `{"partial": 0}`) {
 		t.Error(got)
 	}
-	if got := compact(showBatches(encodeSpec(t,
-		`{"$batch": {"codec": "gzip", "Payload": "a", "Attributes": -1}}`))); !strings.Contains(got, "codec 7") {
+	got = compact(showBatches(encodeSpec(t, `{"$batch": {"codec": "gzip", "Payload": "a", "Attributes": -1}}`)))
+	if !strings.Contains(got, "codec 7") {
 		t.Error(got)
 	}
 }

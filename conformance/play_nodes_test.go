@@ -86,8 +86,8 @@ func TestAScriptForAClusterNeedsOneThatIsWhole(t *testing.T) {
 		c.nodes[1].responses = append(c.nodes[1].responses, metadataResponse(1))
 	}
 	c.nodes[1].responses = c.nodes[1].responses[1:]
-	if _, err := Play(mustParse(t, "@nodes 2\n"), c); err == nil ||
-		!strings.Contains(err.Error(), "node 2 did not list 2 brokers in time") {
+	_, err := Play(mustParse(t, "@nodes 2\n"), c)
+	if err == nil || !strings.Contains(err.Error(), "node 2 did not list 2 brokers in time") {
 		t.Error(err)
 	}
 	for _, text := range []string{"@nodes 2\n@at 3\n", "@nodes 2\n@stop x\n", "@stop 1\n"} {

@@ -15,7 +15,8 @@ const createScript = `# a comment
 < {"ThrottleMillis": 0, "Topics": [{"Topic": "a", "ErrorCode": "NONE", "ErrorMessage": null}]}
 `
 
-const topicExistsResponse = `{"ThrottleMillis": 0, "Topics": [{"Topic": "a", "ErrorCode": "TOPIC_ALREADY_EXISTS", "ErrorMessage": null}]}`
+const topicExistsResponse = `{"ThrottleMillis": 0, ` +
+	`"Topics": [{"Topic": "a", "ErrorCode": "TOPIC_ALREADY_EXISTS", "ErrorMessage": null}]}`
 
 const topicAlreadyExists = 36
 
@@ -125,12 +126,14 @@ func TestEqualIDsHaveEqualPlaceholders(t *testing.T) {
 		text += "> InitProducerID v0 {}\n" + `< {"ThrottleMillis": 0, "ErrorCode": "NONE", "ProducerID": "<producer ` +
 			n + `>", "ProducerEpoch": 0}` + "\n"
 	}
-	if diff, _ := playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0),
-		initProducerIDResponse(500, 0)); diff != "" {
+	diff, _ := playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0),
+		initProducerIDResponse(500, 0))
+	if diff != "" {
 		t.Error(diff)
 	}
-	if diff, _ := playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0),
-		initProducerIDResponse(7, 0)); !strings.Contains(diff, "here:5") {
+	diff, _ = playScript(t, text, initProducerIDResponse(500, 0), initProducerIDResponse(7, 0),
+		initProducerIDResponse(7, 0))
+	if !strings.Contains(diff, "here:5") {
 		t.Errorf("another id passes for the first:\n%s", diff)
 	}
 }
@@ -235,8 +238,8 @@ func TestInvalidStepsNameTheLine(t *testing.T) {
 			t.Errorf("%s: %v, want %s", c.text, err, c.want)
 		}
 	}
-	if _, err := Play(mustParse(t, createScript),
-		&fakeBroker{t: t, responses: []any{errFake}}); !errors.Is(err, errFake) {
+	_, err := Play(mustParse(t, createScript), &fakeBroker{t: t, responses: []any{errFake}})
+	if !errors.Is(err, errFake) {
 		t.Error(err)
 	}
 }

@@ -29,7 +29,7 @@ func (o object) get(key string) any {
 	return nil
 }
 
-// hexPrefix marks bytes that are written in hexadecimal because they are not text.
+// hexPrefix precedes bytes that are written in hexadecimal because they are not text.
 const hexPrefix = "hex:"
 
 // bytesText returns bytes as text if possible, and in hexadecimal otherwise.

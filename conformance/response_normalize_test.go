@@ -67,8 +67,8 @@ func TestOnlyArraysWithoutAnOrderAreSorted(t *testing.T) {
 	if got := compact(n.normalize("Metadata.Topics", topics("b", "a"))); got != `[{"Topic": "a"}, {"Topic": "b"}]` {
 		t.Error(got)
 	}
-	if got := compact(n.normalize("DescribeTopicPartitions.Topics", topics("b", "a"))); got !=
-		`[{"Topic": "b"}, {"Topic": "a"}]` {
+	got := compact(n.normalize("DescribeTopicPartitions.Topics", topics("b", "a")))
+	if got != `[{"Topic": "b"}, {"Topic": "a"}]` {
 		t.Error(got)
 	}
 	numbers := []any{object{{"NodeID", int64(10)}}, object{{"NodeID", int64(9)}}}
@@ -76,8 +76,8 @@ func TestOnlyArraysWithoutAnOrderAreSorted(t *testing.T) {
 		t.Error(got)
 	}
 	partitions := []any{object{{"Partition", int64(7)}}, object{{"Partition", int64(0)}}}
-	if got := compact(n.normalize("WriteTxnMarkers.Markers.Topics.Partitions", partitions)); got !=
-		`[{"Partition": 0}, {"Partition": 7}]` {
+	got = compact(n.normalize("WriteTxnMarkers.Markers.Topics.Partitions", partitions))
+	if got != `[{"Partition": 0}, {"Partition": 7}]` {
 		t.Error(got)
 	}
 }

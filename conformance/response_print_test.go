@@ -63,8 +63,8 @@ func randomValue(t *rapid.T, depth int) any {
 		return list
 	}
 	o := object{}
-	for _, key := range rapid.SliceOfNDistinct(rapid.StringMatching("[A-Z][a-z]{0,30}"), 0,
-		5, rapid.ID).Draw(t, "keys") {
+	keys := rapid.SliceOfNDistinct(rapid.StringMatching("[A-Z][a-z]{0,30}"), 0, 5, rapid.ID)
+	for _, key := range keys.Draw(t, "keys") {
 		o = append(o, member{key, randomValue(t, depth-1)})
 	}
 	return o

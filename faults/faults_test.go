@@ -190,8 +190,8 @@ func TestALineIsAPlanToo(t *testing.T) {
 			t.Fatalf("%v became %v (%v)", p, back, err)
 		}
 	})
-	if p, err := Parse("at 1s node 0 crash 1ms; at 2s node"); err == nil ||
-		!strings.Contains(err.Error(), `"at 2s node"`) {
+	p, err := Parse("at 1s node 0 crash 1ms; at 2s node")
+	if err == nil || !strings.Contains(err.Error(), `"at 2s node"`) {
 		t.Errorf("%v, %v", p, err)
 	}
 }

@@ -13,8 +13,8 @@ type Plan []Fault
 // depends on the kind.
 type Fault struct {
 	Kind Kind
-	// index of a node, AnyNode or AllNodes; start of a link; for Reset the number of a connection, in the order of
-	// dialing
+	// On is the index of a node, AnyNode or AllNodes, or the start of a link. For Reset it is the number of a
+	// connection, in the order of dialing.
 	On      int
 	To      int           // end of a link: index of a node, or Clients
 	Groups  Groups        // for Partition
@@ -36,44 +36,42 @@ type Kind uint8
 
 // The kinds of faults.
 const (
-	PowerCut   Kind = iota // the node loses unsynced data and restarts after Delay
-	Crash                  // the process dies, the page cache survives; restart after Delay
-	Stop                   // clean shutdown; restart Delay after its end
-	EIOSync                // one sync fails, and some of its data never becomes durable
-	EIOWrite               // one write fails, perhaps after a part of its data
-	EIORead                // one read fails
-	DiskFull               // no space is left from At to Until
-	DiskSlow               // each disk operation takes Delay longer from At to Until
-	Flip                   // one stored bit is inverted
-	FlipIndex              // one stored bit of an offset index is inverted
-	Clock                  // the wall clock jumps by Delay
-	Reset                  // a connection is reset
-	Partition              // groups of nodes cannot reach each other
-	Block                  // no data gets from On to To
-	DelayLink              // each piece of data takes Delay longer from On to To
-	ClogLink               // each connection from On to To gets one piece of data per Delay
-	Pause                  // the process stops, as with SIGSTOP; its clock continues
-	Wipe                   // the node loses its whole disk; restart after Delay
-	Drift                  // the monotonic clock gains Delay per second
-	FlipRecord             // one stored bit of a partition's records is inverted, not of the metadata log
-	// the node loses its log directories but not its metadata log directory; restart after Delay
-	WipeLogs
-	Chop        // power cut; the end of one partition's log is lost, from below its recovery point on
-	FileDamage  // files are damaged, whether a process runs or not
-	CrashDamage // the process dies and files are damaged; restart after Delay
-	StopDamage  // clean shutdown, then files are damaged; restart after Delay
-	EIO         // one disk operation of any kind fails
-	NoSpace     // the disk is full during one operation
-	EIOLate     // one disk operation hangs for Delay, and then fails
-	FileLimit   // only Bit more files can be open from At to Until
-	SpaceLimit  // only Bit more bytes fit on the disk from At to Until
-	DirFail     // all operations in log directory number Bit fail from At to Until
-	DirFull     // no space is left in log directory number Bit from At to Until
-	// the node gets records from its leaders Delay later, or never if the leader fails meanwhile
-	Lag
-	LagMetadata // the same for the metadata log
-	Fence       // the controller fences the broker for Delay, as if its session had expired
-	Stall       // the operation that is the trigger is delayed by Until - At, while Change happens
+	PowerCut    Kind = iota // the node loses unsynced data and restarts after Delay
+	Crash                   // the process dies, the page cache survives; restart after Delay
+	Stop                    // clean shutdown; restart Delay after its end
+	EIOSync                 // one sync fails, and some of its data never becomes durable
+	EIOWrite                // one write fails, perhaps after a part of its data
+	EIORead                 // one read fails
+	DiskFull                // no space is left from At to Until
+	DiskSlow                // each disk operation takes Delay longer from At to Until
+	Flip                    // one stored bit is inverted
+	FlipIndex               // one stored bit of an offset index is inverted
+	Clock                   // the wall clock jumps by Delay
+	Reset                   // a connection is reset
+	Partition               // groups of nodes cannot reach each other
+	Block                   // no data gets from On to To
+	DelayLink               // each piece of data takes Delay longer from On to To
+	ClogLink                // each connection from On to To gets one piece of data per Delay
+	Pause                   // the process stops, as with SIGSTOP; its clock continues
+	Wipe                    // the node loses its whole disk; restart after Delay
+	Drift                   // the monotonic clock gains Delay per second
+	FlipRecord              // one stored bit of a partition's records is inverted, not of the metadata log
+	WipeLogs                // the node loses its log directories, but not its metadata log; restart after Delay
+	Chop                    // power cut; the end of one partition's log is lost, from below its recovery point on
+	FileDamage              // files are damaged, whether a process runs or not
+	CrashDamage             // the process dies and files are damaged; restart after Delay
+	StopDamage              // clean shutdown, then files are damaged; restart after Delay
+	EIO                     // one disk operation of any kind fails
+	NoSpace                 // the disk is full during one operation
+	EIOLate                 // one disk operation hangs for Delay, and then fails
+	FileLimit               // only Bit more files can be open from At to Until
+	SpaceLimit              // only Bit more bytes fit on the disk from At to Until
+	DirFail                 // all operations in log directory number Bit fail from At to Until
+	DirFull                 // no space is left in log directory number Bit from At to Until
+	Lag                     // the node gets records from its leaders Delay later, or never if the leader fails
+	LagMetadata             // the same for the metadata log
+	Fence                   // the controller fences the broker for Delay, as if its session had expired
+	Stall                   // the operation that is the trigger is delayed by Until - At, while Change happens
 	kinds
 )
 

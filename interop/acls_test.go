@@ -22,7 +22,8 @@ import (
 	"odradek/node/config"
 )
 
-const adminLogin = `org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="admin-secret"`
+const adminLogin = `org.apache.kafka.common.security.plain.PlainLoginModule required ` +
+	`username="admin" password="admin-secret"`
 
 // aclProperties let nodes and clients log in with PLAIN. The nodes are the super user admin.
 var aclProperties = []string{
@@ -93,15 +94,19 @@ func TestKafkasACLToolGrantsAndRevokes(t *testing.T) {
 	waiting := s.plainClient("alice", kgo.ConsumeTopics("orders"), kgo.FetchMaxWait(time.Hour))
 	must(t, waiting.PollFetches(testContext(t)).Err())
 	s.kafkaACLs("--remove --force" + grant)
-	for fetches := waiting.PollFetches(testContext(t)); !errors.Is(fetches.Err(),
-		kerr.TopicAuthorizationFailed); fetches = waiting.PollFetches(testContext(t)) {
-		must(t, fetches.Err())
+	for {
+		err := waiting.PollFetches(testContext(t)).Err()
+		if errors.Is(err, kerr.TopicAuthorizationFailed) {
+			break
+		}
+		must(t, err)
 	}
 
 	s.stop()
 	checkOutput(t, dump(t, "--cluster-metadata-decoder",
 		"--files", strings.Join(files(t, s, "__cluster_metadata-0", "*.log"), ",")),
-		`"resourceType":2,"resourceName":"ord","patternType":4,"principal":"User:alice","host":"127.0.0.0/8","operation":4,"permissionType":3`,
+		`"resourceType":2,"resourceName":"ord","patternType":4,"principal":"User:alice",`+
+			`"host":"127.0.0.0/8","operation":4,"permissionType":3`,
 		`"type":"REMOVE_ACCESS_CONTROL_ENTRY_RECORD"`)
 }
 

@@ -265,8 +265,8 @@ func (a *attacker) joinMembers() {
 	for i := range 4 {
 		cl := a.s.client()
 		all.Go(func() {
-			for start, n := time.Now(), 0; time.Since(start) < 8*time.Second && n < 500 &&
-				a.join(cl, "large", 1000*i+n, ".*"); n++ {
+			start := time.Now()
+			for n := 0; time.Since(start) < 8*time.Second && n < 500 && a.join(cl, "large", 1000*i+n, ".*"); n++ {
 				joined.Add(1)
 			}
 		})

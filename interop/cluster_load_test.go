@@ -50,7 +50,7 @@ func (c *cluster) startLoadWith(config torture.Config) *clusterLoad {
 	return l
 }
 
-// noAckedValue marks an offset without an acknowledged record.
+// noAckedValue stands for an offset without an acknowledged record.
 const noAckedValue = math.MaxUint64
 
 // ackedSnapshot returns the acknowledged values by partition and offset.

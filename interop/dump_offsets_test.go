@@ -26,16 +26,24 @@ func TestKafkasDumpToolReadsTheOffsetsTopic(t *testing.T) {
 	s.stop()
 	out := dump(t, "--offsets-decoder", "--files", strings.Join(files(t, s, "__consumer_offsets-*", "*.log"), ","))
 	checkOutput(t, out,
-		`key: {"type":"1","data":{"group":"old-group","topic":"read","partition":1}} payload: {"version":"4","data":{"offset":`,
-		`key: {"type":"2","data":{"group":"old-group"}} payload: {"version":"3","data":{"protocolType":"consumer","generation":1,`,
+		`key: {"type":"1","data":{"group":"old-group","topic":"read","partition":1}} `+
+			`payload: {"version":"4","data":{"offset":`,
+		`key: {"type":"2","data":{"group":"old-group"}} `+
+			`payload: {"version":"3","data":{"protocolType":"consumer","generation":1,`,
 		`"assignment":{"assignedPartitions":[{"topic":"read","partitions":[0,1]}]`,
-		`key: {"type":"2","data":{"group":"old-group"}} payload: {"version":"3","data":{"protocolType":"consumer","generation":2,"protocol":null,`,
-		`key: {"type":"3","data":{"groupId":"new-group"}} payload: {"version":"0","data":{"epoch":2,"metadataHash":`,
-		`"subscribedTopicNames":["read"],"subscribedTopicRegex":"","rebalanceTimeoutMs":60000,"serverAssignor":"uniform"}`,
-		`key: {"type":"6","data":{"groupId":"new-group"}} payload: {"version":"0","data":{"assignmentEpoch":2,"assignmentTimestamp":`,
+		`key: {"type":"2","data":{"group":"old-group"}} `+
+			`payload: {"version":"3","data":{"protocolType":"consumer","generation":2,"protocol":null,`,
+		`key: {"type":"3","data":{"groupId":"new-group"}} `+
+			`payload: {"version":"0","data":{"epoch":2,"metadataHash":`,
+		`"subscribedTopicNames":["read"],"subscribedTopicRegex":"",`+
+			`"rebalanceTimeoutMs":60000,"serverAssignor":"uniform"}`,
+		`key: {"type":"6","data":{"groupId":"new-group"}} `+
+			`payload: {"version":"0","data":{"assignmentEpoch":2,"assignmentTimestamp":`,
 		`"memberEpoch":2,"previousMemberEpoch":0,"state":0,"assignedPartitions":[{"topicId":`,
-		`key: {"type":"1","data":{"group":"new-group","topic":"read","partition":0}} payload: {"version":"4","data":{"offset":`,
-		`key: {"type":"16","data":{"groupId":"regex-group","regularExpression":"re.*"}} payload: {"version":"0","data":{"topics":["read"],"version":`,
+		`key: {"type":"1","data":{"group":"new-group","topic":"read","partition":0}} `+
+			`payload: {"version":"4","data":{"offset":`,
+		`key: {"type":"16","data":{"groupId":"regex-group","regularExpression":"re.*"}} `+
+			`payload: {"version":"0","data":{"topics":["read"],"version":`,
 		`key: {"type":"16","data":{"groupId":"regex-group","regularExpression":"re.*"}} payload: <DELETE>`)
 	for _, key := range []string{"5", "7", "8"} { // the member that left
 		tombstone := regexp.MustCompile(`"type":"` + key +

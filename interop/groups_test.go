@@ -51,11 +51,11 @@ const (
 )
 
 func TestGroupsOfEveryClientProcessEachRecordThroughKillsAndRestarts(t *testing.T) {
-	c := startCluster(t,
-		3, append(fastFailureDetection, "offsets.topic.replication.factor=3", "offsets.topic.num.partitions=8",
-			"group.initial.rebalance.delay.ms=500", "group.consumer.min.session.timeout.ms=6000",
-			"group.consumer.session.timeout.ms=6000",
-			"group.consumer.min.heartbeat.interval.ms=500", "group.consumer.heartbeat.interval.ms=500")...)
+	c := startCluster(t, 3, append(fastFailureDetection,
+		"offsets.topic.replication.factor=3", "offsets.topic.num.partitions=8",
+		"group.initial.rebalance.delay.ms=500", "group.consumer.min.session.timeout.ms=6000",
+		"group.consumer.session.timeout.ms=6000",
+		"group.consumer.min.heartbeat.interval.ms=500", "group.consumer.heartbeat.interval.ms=500")...)
 	c.create(sharedTopic, sharedParts, 2, 1, 2, 3)
 	var groups []*testGroup
 	for _, k := range memberTypes(t) {

@@ -65,8 +65,8 @@ func loginModule(mechanism, user, password string) string {
 	class := map[string]string{
 		"PLAIN": "plain.Plain", "SCRAM": "scram.Scram", "OAUTH": "oauthbearer.OAuthBearer",
 	}[mechanism[:5]]
-	return fmt.Sprintf(
-		`org.apache.kafka.common.security.%sLoginModule required username=%q password=%q clientId=%[2]q clientSecret=%[3]q`, class, user, password)
+	return fmt.Sprintf(`org.apache.kafka.common.security.%sLoginModule required `+
+		`username=%q password=%q clientId=%[2]q clientSecret=%[3]q`, class, user, password)
 }
 
 // secure gives a node the settings for all mechanisms on some listeners. It does not set their protocols.
@@ -155,7 +155,8 @@ func (c *credentials) javaProperties(mechanism string) []string {
 			"ssl.keystore.type=PEM", "ssl.keystore.location="+c.path("alice.pem"))
 	case "OAUTHBEARER":
 		all = append(all, "sasl.oauthbearer.token.endpoint.url="+c.provider.URL+"/token",
-			"sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler")
+			"sasl.login.callback.handler.class="+
+				"org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler")
 	}
 	return append(all, "security.protocol=SASL_SSL", "sasl.mechanism="+mechanism,
 		"sasl.jaas.config="+loginModule(mechanism, "alice", "alice-secret")+";")

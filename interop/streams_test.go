@@ -48,8 +48,8 @@ func TestKafkaStreamsCountsEachWordOnceThroughRestarts(t *testing.T) {
 }
 
 func TestKafkaStreamsCountsEachWordOnceThroughRollingRestarts(t *testing.T) {
-	countWords(t, startCluster(t,
-		3, append([]string{"default.replication.factor=3", "min.insync.replicas=2"}, copyProperties...)...), 1, 2, 3)
+	countWords(t, startCluster(t, 3,
+		append([]string{"default.replication.factor=3", "min.insync.replicas=2"}, copyProperties...)...), 1, 2, 3)
 }
 
 // countWords runs a Kafka Streams application while one node after the other is stopped or killed.

@@ -13,7 +13,8 @@ import (
 )
 
 // tracedCalls are the system calls that strace records.
-const tracedCalls = "trace=openat,mkdirat,pwrite64,pwritev,pwritev2,fdatasync,fsync,write,writev,sendto,sendmsg,sendfile"
+const tracedCalls = "trace=openat,mkdirat,pwrite64,pwritev,pwritev2,fdatasync,fsync," +
+	"write,writev,sendto,sendmsg,sendfile"
 
 // Records must be synced before they are acknowledged: in their segment, or in a journal with the
 // same bytes.

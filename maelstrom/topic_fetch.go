@@ -74,8 +74,8 @@ func (t *topicClient) fetchFrom(ctx context.Context, addr, topic string, from in
 // decodeRecords returns the records at or above an offset, without markers and aborted transactions. An
 // incomplete last batch is ignored. next is the offset after the batches.
 func decodeRecords(x *kmsg.FetchResponseTopicPartition, from int64) (records []record.Record, next int64, err error) {
-	p, next := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: from,
-		IsolationLevel: kgo.ReadCommitted()}, x, kgo.DefaultDecompressor(), nil)
+	opts := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted()}
+	p, next := kgo.ProcessFetchPartition(opts, x, kgo.DefaultDecompressor(), nil)
 	for _, r := range p.Records {
 		records = append(records, record.Record{Offset: r.Offset, Key: r.Key, Value: r.Value})
 	}

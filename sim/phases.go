@@ -48,8 +48,8 @@ func (r *run) play() error {
 	if r.params.Campaign.ExceedsGuarantees() {
 		r.clients.ElectUnclean()
 	}
-	if err := inOrder(r.disaster.Wait, r.clients.WaitIdle, operator.Wait, r.clients.WaitInSync,
-		r.clients.BeforeRestart); err != nil {
+	err := inOrder(r.disaster.Wait, r.clients.WaitIdle, operator.Wait, r.clients.WaitInSync, r.clients.BeforeRestart)
+	if err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
 	if !r.restartNodes(r.budget.RestartableNodes()) {

@@ -86,7 +86,8 @@ func TestADeadLetterIsTheSourceRecordWithKafkasHeaders(t *testing.T) {
 		text += "|" + strings.Replace(h.Key, "__streams.errors.", "#", 1) + "=" + string(h.Value)
 	}
 	failsWith(t, errors.New(text),
-		`^k 12\|trace=7\|#exception=.+\|#message=decode the value as int64.+\|#stacktrace=Stream at .+\|#topic=in\|#partition=0\|#offset=0$`)
+		`^k 12\|trace=7\|#exception=.+\|#message=decode the value as int64.+\|`+
+			`#stacktrace=Stream at .+\|#topic=in\|#partition=0\|#offset=0$`)
 }
 
 func TestMistakesAreReportedWithTheirLine(t *testing.T) {
@@ -103,8 +104,8 @@ func TestMistakesAreReportedWithTheirLine(t *testing.T) {
 			s.Map(func(string) hidden { return hidden{n: 1} }).Repartition("r")
 		},
 		"Final at .* may change the keys: call Repartition first": func(_ *streams.App, s stream) {
-			s.Window(streams.Tumbling(time.Hour)).Fold(store("w"),
-				plus).Final(windowRow).Map(mark).Fold(store("s"), plus)
+			s.Window(streams.Tumbling(time.Hour)).Fold(store("w"), plus).Final(windowRow).
+				Map(prefixed).Fold(store("s"), plus)
 		},
 		"in is partitioned by Murmur2 of string keys, other by CRC32": func(app *streams.App, s stream) {
 			s.Join(app.Table(other.PartitionedBy(streams.CRC32), store("s")), pair)

@@ -77,8 +77,9 @@ func (o Options) check() error {
 		return errors.New("the options Standbys, CommitInterval, Timeout and CacheBytes must not be negative")
 	}
 	if o.ExactlyOnce && o.CommitInterval > o.Timeout/2 {
-		return fmt.Errorf("transactions would time out: Options.Timeout (%v) must be at least twice "+
-			"CommitInterval (%v)", o.Timeout, o.CommitInterval)
+		return fmt.Errorf(
+			"transactions would time out: Options.Timeout (%v) must be at least twice CommitInterval (%v)",
+			o.Timeout, o.CommitInterval)
 	}
 	return nil
 }

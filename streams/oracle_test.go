@@ -68,7 +68,7 @@ func number(text string) int {
 func isEven(v string) bool       { return v[len(v)-1]%2 == 0 }
 func group(v string) string      { return fmt.Sprint("g", v[len(v)-1]%3) }
 func foreignKey(v string) string { return fmt.Sprint("k", v[len(v)-1]%4) }
-func mark(v string) string       { return "m" + v }
+func prefixed(v string) string   { return "m" + v }
 func tail(v string) string       { return v[max(0, len(v)-16):] }
 func plus(a, v string) string    { return tail(a + "+" + v) }
 func minus(a, v string) string   { return tail(a + "-" + v) }
@@ -148,7 +148,7 @@ func (p *program) apply(word string) any {
 func (p *program) applyToStream(word string, s stream) any {
 	switch word {
 	case "map":
-		return s.Map(mark)
+		return s.Map(prefixed)
 	case "filter":
 		return s.Filter(isEven)
 	case "flatmap":
@@ -200,7 +200,7 @@ func (p *program) joinStreams(word string, left, right stream) stream {
 func (p *program) applyToTable(word string, tb table) any {
 	switch word {
 	case "map":
-		return tb.Map(mark)
+		return tb.Map(prefixed)
 	case "filter":
 		return tb.Filter(isEven)
 	case "changes":

@@ -88,8 +88,9 @@ func (b *binding[K, V]) parseRow(data []byte) (r row[V], err error) {
 }
 
 func storedError(store *core.StoreSpec, err error) error {
-	return fmt.Errorf("an entry of %s cannot be decoded: %w; if its type has changed, "+
-		"rename the store or reset the application", store.Schema.Name, err)
+	return fmt.Errorf(
+		"an entry of %s cannot be decoded: %w; if its type has changed, rename the store or reset the application",
+		store.Schema.Name, err)
 }
 
 // decodeStored decodes a part of an entry. An error stops the application: it is not the fault of

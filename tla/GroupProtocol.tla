@@ -139,7 +139,7 @@ Reconcile(m, h, e, t, x) ==
     THEN h
     ELSE Compute(m, h, e, t, x)
 
-\* When a partition is taken from a member, a commit in transit is marked as one of a former
+\* When a partition is taken from a member, a commit in transit is flagged as one of a former
 \* owner.
 Expire(m, h) ==
     commit' = IF commit[m].kind = "commit" /\ commit[m].partition \notin Held(h)

@@ -15,7 +15,7 @@ Batch(x) == [partition |-> x[2], txn |-> x[3], epoch |-> x[4]]
 \* The response is never lost: that would only disable Complete.
 MarkerArrives(m) ==
     /\ WriteMarker(m)
-    /\ state \in Prepares /\ m = Marker(m.partition) => m.partition \in marked'
+    /\ state \in Prepares /\ m = Marker(m.partition) => m.partition \in confirmed'
 
 Replay(x) ==
     CASE x[1] = "Produce" -> Produce(x[2])

@@ -34,7 +34,7 @@ VARIABLES
     state,     \* of the transaction, in the coordinator's log
     epoch,     \* of the producer, in the coordinator's log
     added,     \* partitions of the transaction, in the coordinator's log
-    marked,    \* partitions that have answered this coordinator that they have the marker
+    confirmed, \* partitions that have answered this coordinator that they have the marker
     accepted,  \* transactions whose commit the coordinator has accepted
     timeouts, failovers,
     seen,      \* by partition: the newest epoch
@@ -49,7 +49,7 @@ VARIABLES
     answers,   \* network: responses to them
     markers    \* network: markers of the coordinator
 
-coordinator == <<state, epoch, added, marked, accepted, timeouts, failovers>>
+coordinator == <<state, epoch, added, confirmed, accepted, timeouts, failovers>>
 logs == <<seen, open, result>>
 client == <<txn, mine, decision>>
 network == <<batches, verified, ends, answers, markers>>
@@ -61,7 +61,7 @@ Idle == {"Empty", "CompleteCommit", "CompleteAbort"}
 Next(e) == IF NewEpochs THEN e + 1 ELSE e
 
 Init ==
-    /\ state = "Empty" /\ epoch = 0 /\ added = {} /\ marked = {} /\ accepted = {}
+    /\ state = "Empty" /\ epoch = 0 /\ added = {} /\ confirmed = {} /\ accepted = {}
     /\ timeouts = 0 /\ failovers = 0
     /\ seen = [p \in Partitions |-> -1]
     /\ open = [p \in Partitions |-> {}]
@@ -107,7 +107,7 @@ InitProducerId ==
     /\ state' = "Empty" /\ epoch' = epoch + 1
     /\ mine' = epoch + 1 /\ txn' = txn + 1
     /\ decision' = IF decision[txn] = "none" THEN [decision EXCEPT ![txn] = "abort"] ELSE decision
-    /\ UNCHANGED <<added, marked, accepted, timeouts, failovers, logs, network>>
+    /\ UNCHANGED <<added, confirmed, accepted, timeouts, failovers, logs, network>>
 
 ----------------------------------------------------------------------------
 (* The coordinator. *)
@@ -119,12 +119,12 @@ Verify(b) ==
     /\ state' = "Ongoing"
     /\ added' = (IF state = "Ongoing" THEN added ELSE {}) \cup {b.partition}
     /\ verified' = verified \cup {b}
-    /\ UNCHANGED <<epoch, marked, accepted, timeouts, failovers, logs, client, batches, ends, answers, markers>>
+    /\ UNCHANGED <<epoch, confirmed, accepted, timeouts, failovers, logs, client, batches, ends, answers, markers>>
 
 Decide(want, e) ==
     /\ state' = IF want = "commit" THEN "PrepareCommit" ELSE "PrepareAbort"
     /\ epoch' = e
-    /\ marked' = {}
+    /\ confirmed' = {}
 
 \* The response is sent when the decision is in the log, before the markers are.
 EndTxn(x) ==
@@ -135,7 +135,7 @@ EndTxn(x) ==
           /\ UNCHANGED added
        \/ /\ state \in Idle /\ epoch = x.epoch /\ x.want = "abort" /\ NewEpochs \* there were no records
           /\ state' = "CompleteAbort" /\ epoch' = epoch + 1
-          /\ UNCHANGED <<added, marked, accepted>>
+          /\ UNCHANGED <<added, confirmed, accepted>>
     /\ answers' = answers \cup {[txn |-> x.txn, epoch |-> epoch']}
     /\ UNCHANGED <<timeouts, failovers, logs, client, batches, verified, ends, markers>>
 
@@ -148,20 +148,20 @@ Timeout ==
 Marker(p) == [partition |-> p, epoch |-> epoch, want |-> IF state = "PrepareCommit" THEN "commit" ELSE "abort"]
 
 SendMarker(p) ==
-    /\ state \in Prepares /\ p \in added \ marked
+    /\ state \in Prepares /\ p \in added \ confirmed
     /\ markers' = markers \cup {Marker(p)}
     /\ UNCHANGED <<coordinator, logs, client, batches, verified, ends, answers>>
 
 Complete ==
-    /\ state \in Prepares /\ added \subseteq marked
+    /\ state \in Prepares /\ added \subseteq confirmed
     /\ state' = IF state = "PrepareCommit" THEN "CompleteCommit" ELSE "CompleteAbort"
-    /\ added' = {} /\ marked' = {}
+    /\ added' = {} /\ confirmed' = {}
     /\ UNCHANGED <<epoch, accepted, timeouts, failovers, logs, client, network>>
 
 Failover ==
     /\ failovers < MaxFailovers
     /\ failovers' = failovers + 1
-    /\ marked' = {}
+    /\ confirmed' = {}
     /\ UNCHANGED <<state, epoch, added, accepted, timeouts, logs, client, network>>
 
 ----------------------------------------------------------------------------
@@ -195,8 +195,8 @@ WriteMarker(x) ==
     /\ seen' = [seen EXCEPT ![p] = x.epoch]
     /\ open' = [open EXCEPT ![p] = {}]
     /\ result' = [t \in Txns |-> [result[t] EXCEPT ![p] = IF t \in open[p] THEN x.want ELSE @]]
-    /\ \/ UNCHANGED marked
-       \/ state \in Prepares /\ x = Marker(p) /\ marked' = marked \cup {p}
+    /\ \/ UNCHANGED confirmed
+       \/ state \in Prepares /\ x = Marker(p) /\ confirmed' = confirmed \cup {p}
     \* Without a new epoch that fences them, the marker ends the verifications of the partition.
     /\ verified' = IF NewEpochs \/ "guard" \in Bugs THEN verified ELSE {b \in verified : b.partition # p}
     /\ UNCHANGED <<state, epoch, added, accepted, timeouts, failovers, client, batches, ends, answers, markers>>
@@ -229,5 +229,5 @@ NeverCommitLost == \A t \in accepted : \A p \in Written(t) :
 NeverHanging == state \in Idle => \A p \in Partitions : open[p] = {}
 
 \* The transaction can be completed: each partition accepts the marker that it still has to get.
-NeverStuck == state \in Prepares => \A p \in added \ marked : Accepts(Marker(p))
+NeverStuck == state \in Prepares => \A p \in added \ confirmed : Accepts(Marker(p))
 ============================================================================

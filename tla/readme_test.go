@@ -120,8 +120,8 @@ func TestInvariantsAreNamedAsInTheSimulator(t *testing.T) {
 		words.WriteString(readFile(t, filepath.Join("..", "sim", "invariant", file)))
 	}
 	ours := []string{"NeverCommittedLost"} // in the simulator, T1 to T3 are checked by the clients' history
-	for _, m := range regexp.MustCompile(`(?m)^(Never\w+) ==`).FindAllStringSubmatch(readFile(t, "IsrReplication.tla"),
-		-1) {
+	definition := regexp.MustCompile(`(?m)^(Never\w+) ==`)
+	for _, m := range definition.FindAllStringSubmatch(readFile(t, "IsrReplication.tla"), -1) {
 		name := invariantName(m[1])
 		if !slices.Contains(ours, m[1]) && !strings.Contains(words.String(), `"`+name+`"`) {
 			t.Errorf("%s: the simulator knows no %s", m[1], name)

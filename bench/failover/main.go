@@ -54,8 +54,8 @@ func main() {
 	flag.StringVar(&o.victims, "victim", "leader,controller",
 		"node that fails: a leader that is not the active controller, or one that is")
 	flag.DurationVar(&o.metadataMinAge, "metadata-min-age", 0, "franz-go's MetadataMinAge; 0: its default")
-	flag.DurationVar(&o.explain, "explain",
-		0, "print the client's log for rounds with a longer outage than this; 0: never")
+	flag.DurationVar(&o.explain, "explain", 0,
+		"print the client's log for rounds with a longer outage than this; 0: never")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "directory for the nodes' data")
 	flag.Func("set", "property of the nodes, KEY=VALUE; repeatable", func(text string) error {
 		key, value, ok := strings.Cut(text, "=")

@@ -43,16 +43,19 @@ func readAll(in io.Reader) (string, error) {
 func TestFormsAreRead(t *testing.T) {
 	cases := map[string]string{
 		"": "", " , \n ; all of it\n": "", "#_ {:a 1}": "", "[]": "", "[1 2]\n": "1: 1\n1: 2\n",
-		"{:f :poll, :value [7]}":                        `1: map(keyword "f" keyword "poll" keyword "value" vector(7))` + "\n",
-		"nil true\nfalse":                               "1: nil \"nil\"\n1: boolean \"true\"\n2: boolean \"false\"\n",
-		"-5 +7 0 12N 9223372036854775807":               "1: -5\n1: 7\n1: 0\n1: 12\n1: 9223372036854775807\n",
-		"9223372036854775808 1.5 1/2 1e3 2M ##Inf":      "1: number \"9223372036854775808\"\n1: number \"1.5\"\n1: number \"1/2\"\n1: number \"1e3\"\n1: number \"2M\"\n1: number \"Inf\"\n",
-		`"a\"\\\nä\u00e4" #"\d+"`:                       "1: string \"a\\\"\\\\\\nää\"\n1: string \"\\\\d+\"\n",
-		"\"two\nlines\" x":                              "1: string \"two\\nlines\"\n2: symbol \"x\"\n",
-		`a/b - + -x \a \newline \( (1 #_2 3)`:           "1: symbol \"a/b\"\n1: symbol \"-\"\n1: symbol \"+\"\n1: symbol \"-x\"\n1: character \"a\"\n1: character \"newline\"\n1: character \"(\"\n1: list(1 3)\n",
+		"{:f :poll, :value [7]}":          `1: map(keyword "f" keyword "poll" keyword "value" vector(7))` + "\n",
+		"nil true\nfalse":                 "1: nil \"nil\"\n1: boolean \"true\"\n2: boolean \"false\"\n",
+		"-5 +7 0 12N 9223372036854775807": "1: -5\n1: 7\n1: 0\n1: 12\n1: 9223372036854775807\n",
+		"9223372036854775808 1.5 1/2 1e3 2M ##Inf": "1: number \"9223372036854775808\"\n1: number \"1.5\"\n" +
+			"1: number \"1/2\"\n1: number \"1e3\"\n1: number \"2M\"\n1: number \"Inf\"\n",
+		`"a\"\\\nä\u00e4" #"\d+"`: "1: string \"a\\\"\\\\\\nää\"\n1: string \"\\\\d+\"\n",
+		"\"two\nlines\" x":        "1: string \"two\\nlines\"\n2: symbol \"x\"\n",
+		`a/b - + -x \a \newline \( (1 #_2 3)`: "1: symbol \"a/b\"\n1: symbol \"-\"\n1: symbol \"+\"\n" +
+			"1: symbol \"-x\"\n1: character \"a\"\n1: character \"newline\"\n1: character \"(\"\n1: list(1 3)\n",
 		`#inst "2020" #jepsen.history.Op{:i 1} ^:m [2]`: "1: string \"2020\"\n1: map(keyword \"i\" 1)\n1: vector(2)\n",
-		"x #{1 #{}} {}":                                 "1: symbol \"x\"\n1: set(1 set())\n1: map()\n",
-		"({:a 1}\n{:a 2})\n:behind":                     "1: map(keyword \"a\" 1)\n2: map(keyword \"a\" 2)\n3: keyword \"behind\"\n",
+		"x #{1 #{}} {}": "1: symbol \"x\"\n1: set(1 set())\n1: map()\n",
+		"({:a 1}\n{:a 2})\n:behind": "1: map(keyword \"a\" 1)\n2: map(keyword \"a\" 2)\n" +
+			"3: keyword \"behind\"\n",
 	}
 	for text, want := range cases {
 		if got, err := readAll(strings.NewReader(text)); got != want || err != io.EOF {
@@ -105,8 +108,8 @@ func TestAFormIsBounded(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if _, err := readAll(strings.NewReader("x [" + strings.Repeat("1 ", maxNodes+1) + "]")); !errors.Is(err,
-		errTooLarge) {
+	_, err := readAll(strings.NewReader("x [" + strings.Repeat("1 ", maxNodes+1) + "]"))
+	if !errors.Is(err, errTooLarge) {
 		t.Error(err)
 	}
 }

@@ -48,8 +48,9 @@ func (c *containerCmd) run() error {
 		return err
 	}
 	if err != nil {
-		logLine(env.Warn, fmt.Sprintf("%s does not show the configuration of this node, "+
-			"which runs without the file: %v", container.FinalFile, err))
+		logLine(env.Warn, fmt.Sprintf(
+			"%s does not show the configuration of this node, which runs without the file: %v",
+			container.FinalFile, err))
 	}
 	if err := errors.Join(checkVolume(settings), addLogins(given, settings)); err != nil {
 		return err

@@ -79,8 +79,8 @@ func TestDevelopmentClusterReportsExitsAndStopsTogether(t *testing.T) {
 			t.Errorf("the description lacks %q:\n%s", want, shown)
 		}
 	}
-	if got := at.mustRun(t, "", "topic", "describe", "kept", "--lag"); !strings.Contains(got, ":0,") ||
-		!strings.Contains(got, "LeaderEpoch: 0") {
+	got := at.mustRun(t, "", "topic", "describe", "kept", "--lag")
+	if !strings.Contains(got, ":0,") || !strings.Contains(got, "LeaderEpoch: 0") {
 		t.Errorf("described as %s", got)
 	}
 	if got := at.mustRun(t, "", "topic", "describe", "--under-replicated-partitions"); got != "" {

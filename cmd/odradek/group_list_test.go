@@ -29,8 +29,8 @@ func TestGroupsOfBothTypesAreListed(t *testing.T) {
 		if got := at.mustRun(t, "", "group", "list"); got != "new\nold\n" {
 			t.Errorf("listed: %q", got)
 		}
-		if got := at.mustRun(t, "", "group", "list", "--state",
-			"--type"); got != "GROUP  TYPE      STATE\nnew    Consumer  Stable\nold    Classic   Empty\n" {
+		got := at.mustRun(t, "", "group", "list", "--state", "--type")
+		if got != "GROUP  TYPE      STATE\nnew    Consumer  Stable\nold    Classic   Empty\n" {
 			t.Errorf("listed: %q", got)
 		}
 	})

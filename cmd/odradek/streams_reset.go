@@ -70,8 +70,9 @@ func (c *streamsResetCmd) printUnlisted(ctx context.Context, adm *kadm.Client, l
 			return ok && len(app) > len(c.App) && isInternalTopic(app, topic)
 		}
 		if isInternalTopic(c.App, topic) && !slices.Contains(listed, topic) && !slices.ContainsFunc(names, isOwner) {
-			fmt.Printf("Kept topic %s, which %s-topology does not list. If it belongs to %[2]s: "+
-				"odradek topic delete %[1]s\n", topic, c.App)
+			fmt.Printf(
+				"Kept topic %s, which %s-topology does not list. If it belongs to %[2]s: odradek topic delete %[1]s\n",
+				topic, c.App)
 		}
 	}
 	return err

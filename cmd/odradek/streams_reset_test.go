@@ -16,8 +16,9 @@ func TestAResetDeletesOnlyTheTopicsOfAStoppedApplication(t *testing.T) {
 		"net-topology")
 	member := broker.Client(kgo.ConsumerGroup("shop"), kgo.ConsumeTopics("shop-topology"))
 	key := []byte("shop-stock-changelog")
-	if err := member.ProduceSync(t.Context(), &kgo.Record{Topic: "shop-topology", Key: key},
-		&kgo.Record{Topic: "net-topology", Key: key}).FirstErr(); err != nil {
+	err := member.ProduceSync(t.Context(), &kgo.Record{Topic: "shop-topology", Key: key},
+		&kgo.Record{Topic: "net-topology", Key: key}).FirstErr()
+	if err != nil {
 		t.Fatal(err)
 	}
 	member.PollFetches(t.Context())
@@ -30,17 +31,17 @@ func TestAResetDeletesOnlyTheTopicsOfAStoppedApplication(t *testing.T) {
 	}
 	member.LeaveGroup()
 	at.mustRun(t, "", "streams", "reset", "shop", "--dry-run")
-	if out := at.mustRun(t, "", "streams", "reset",
-		"shop"); out != "Deleted group shop.\nDeleted topic shop-stock-changelog.\nDeleted topic shop-topology.\n" {
+	out := at.mustRun(t, "", "streams", "reset", "shop")
+	if out != "Deleted group shop.\nDeleted topic shop-stock-changelog.\nDeleted topic shop-topology.\n" {
 		t.Error(out)
 	}
-	if out := at.mustRun(t, "", "topic", "list"); !strings.HasSuffix(out,
-		"net-topology\nshop-v2-stock-changelog\nshop-v2-topology\n") {
+	out = at.mustRun(t, "", "topic", "list")
+	if !strings.HasSuffix(out, "net-topology\nshop-v2-stock-changelog\nshop-v2-topology\n") {
 		t.Error(out)
 	}
 	at.mustRun(t, "", "topic", "delete", "shop-v2-topology")
-	if out, _ := at.mustFail(t, 1, "", "streams", "reset", "shop-v2"); !strings.Contains(out,
-		"odradek topic delete shop-v2-stock-changelog") {
+	out, _ = at.mustFail(t, 1, "", "streams", "reset", "shop-v2")
+	if !strings.Contains(out, "odradek topic delete shop-v2-stock-changelog") {
 		t.Errorf("without its list of topics: %s", out)
 	}
 }

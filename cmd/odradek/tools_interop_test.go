@@ -49,8 +49,8 @@ func TestKcatAndTheToolsReadEachOthersRecords(t *testing.T) {
 			kcat(t, "k1:v1\n", "-P", "-b", addr, "-t", topic, "-K", ":", "-H", "h=x", "-z", codec)
 			at.mustRun(t, "k2:v2\n", "produce", "-t", topic, "-K", ":", "-H", "h=y", "-z", codec)
 			want := "0 h=x k1 v1\n1 h=y k2 v2\n"
-			if got := kcat(t, "", "-C", "-b", addr, "-t", topic, "-o", "beginning", "-e", "-f",
-				"%o %h %k %s\n"); got != want {
+			const format = "%o %h %k %s\n"
+			if got := kcat(t, "", "-C", "-b", addr, "-t", topic, "-o", "beginning", "-e", "-f", format); got != want {
 				t.Errorf("%s: kcat reads %q", codec, got)
 			}
 			got := at.mustRun(t, "", "consume", "-t", topic, "--from-beginning", "-e",

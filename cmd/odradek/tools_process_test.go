@@ -92,8 +92,8 @@ func TestToolWaitsForDaemonThatIsStoppedByItsID(t *testing.T) {
 	requireNoError(t, bin.command(t, "kafka-server-stop --node-id="+id).Run())
 	_, err = io.ReadAll(lifetime)
 	requireNoError(t, errors.Join(err, lifetime.Close()))
-	if log, err := os.ReadFile(filepath.Join(string(bin), "../logs/kafkaServer.out")); !bytes.Contains(log,
-		[]byte(addr)) {
+	logFile := filepath.Join(string(bin), "../logs/kafkaServer.out")
+	if log, err := os.ReadFile(logFile); !bytes.Contains(log, []byte(addr)) {
 		t.Errorf("log of the daemon: %s%v", log, err)
 	}
 }
@@ -129,8 +129,8 @@ func TestConsoleProducerKeepsBatchSizeAndOrder(t *testing.T) {
 	lines := strings.Repeat(strings.Repeat("a short line\n", 2999)+strings.Repeat("x", 20_000)+"\n", 2) +
 		strings.Repeat(strings.Repeat("y", 20_000)+"\n", 3)
 	mustRunTool(t, addr, lines, "kafka-console-producer --topic a")
-	got := mustRunTool(t, addr,
-		"", "kafka-console-consumer --topic a --partition 0 --from-beginning --max-messages 6003")
+	got := mustRunTool(t, addr, "",
+		"kafka-console-consumer --topic a --partition 0 --from-beginning --max-messages 6003")
 	if got != lines {
 		t.Error("the consumed lines are not the produced ones")
 	}

@@ -181,8 +181,8 @@ func startOdradekNodes(t *testing.T, count int, setup conformance.Setup) []toolN
 				setup.Listeners...), ","),
 		})
 		requireNoError(t, os.MkdirAll(dir, 0o755))
-		nodes[i].stop = formatAndStart(t, testpki.WriteFile(dir,
-			"server.properties", strings.Join(sortedPairs(properties), "\n")+"\ncontroller.quorum."+quorum), mode)
+		nodes[i].stop = formatAndStart(t, testpki.WriteFile(dir, "server.properties",
+			strings.Join(sortedPairs(properties), "\n")+"\ncontroller.quorum."+quorum), mode)
 	}
 	return nodes
 }

@@ -16,8 +16,8 @@ func TestTopicsAreCreatedListedDescribedAndDeleted(t *testing.T) {
 		at.mustRun(t, "", "topic", "create", "-t", "life", "--partitions", "2", "--config", "retention.ms=100000",
 			"--config", "cleanup.policy=compact,delete")
 		at.mustRun(t, "", "topic", "create", "-t", "life", "--if-not-exists")
-		if _, errs := at.mustFail(t, 1, "", "topic", "create", "-t", "life"); !strings.Contains(errs,
-			"TOPIC_ALREADY_EXISTS") {
+		_, errs := at.mustFail(t, 1, "", "topic", "create", "-t", "life")
+		if !strings.Contains(errs, "TOPIC_ALREADY_EXISTS") {
 			t.Errorf("created twice: %s", errs)
 		}
 		if list := at.mustRun(t, "", "topic", "list"); !slices.Contains(strings.Fields(list), "life") {
@@ -31,8 +31,8 @@ func TestTopicsAreCreatedListedDescribedAndDeleted(t *testing.T) {
 		}
 		at.mustRun(t, "", "topic", "delete", "-t", "life")
 		at.mustRun(t, "", "topic", "delete", "-t", "life", "--if-exists")
-		if _, errs := at.mustFail(t, 1, "", "topic", "describe", "-t", "life"); !strings.Contains(errs,
-			"UNKNOWN_TOPIC_OR_PARTITION") {
+		_, errs = at.mustFail(t, 1, "", "topic", "describe", "-t", "life")
+		if !strings.Contains(errs, "UNKNOWN_TOPIC_OR_PARTITION") {
 			t.Errorf("described though deleted: %s", errs)
 		}
 	})

@@ -54,11 +54,13 @@ func TestTransactionsAreListedDescribedAndAborted(t *testing.T) {
 		const listed = "TransactionalId Coordinator ProducerId TransactionState"
 		for args, want := range map[string]string{
 			"transaction list": listed + "\npayments 1 0 Ongoing",
-			"transaction list --transactional-id-pattern pay.*":    listed + "\npayments 1 0 Ongoing",
-			"transaction list --transactional-id-pattern pay":      listed,
-			"transaction list --duration-filter 600000":            listed,
-			"transaction find-hanging --max-transaction-timeout 0": "Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)",
-			"transaction describe-producers orders -p 0":           "ProducerId ProducerEpoch LatestCoordinatorEpoch LastSequence LastTimestamp CurrentTransactionStartOffset\n0 0 -1 0 N 0",
+			"transaction list --transactional-id-pattern pay.*": listed + "\npayments 1 0 Ongoing",
+			"transaction list --transactional-id-pattern pay":   listed,
+			"transaction list --duration-filter 600000":         listed,
+			"transaction find-hanging --max-transaction-timeout 0": "Topic Partition ProducerId ProducerEpoch " +
+				"CoordinatorEpoch StartOffset LastTimestamp Duration(min)",
+			"transaction describe-producers orders -p 0": "ProducerId ProducerEpoch LatestCoordinatorEpoch " +
+				"LastSequence LastTimestamp CurrentTransactionStartOffset\n0 0 -1 0 N 0",
 		} {
 			if got := at.table(t, strings.Fields(args)...); got != want {
 				t.Errorf("%s:\n%s\nwant\n%s", args, got, want)
@@ -75,8 +77,8 @@ func TestTransactionsAreListedDescribedAndAborted(t *testing.T) {
 			t.Errorf("an unknown id: %s", errs)
 		}
 		at.mustRun(t, "", "transaction", "abort", "orders", "-p", "0", "--start-offset", "0")
-		if got := at.table(t, "transaction", "describe-producers", "orders", "-p",
-			"0"); !strings.HasSuffix(got, " None") {
+		got := at.table(t, "transaction", "describe-producers", "orders", "-p", "0")
+		if !strings.HasSuffix(got, " None") {
 			t.Errorf("after the abort:\n%s", got)
 		}
 		if err := producer.EndTransaction(ctx, kgo.TryAbort); err != nil {
@@ -161,8 +163,8 @@ func TestAHangingTransactionIsFoundAndAborted(t *testing.T) {
 	for i, args := range []string{"--start-offset 0", "--producer-id 7000 --producer-epoch 3 --coordinator-epoch=-1"} {
 		produceHanging(ctx, t, addr, "orders", int32(i))
 		at.mustRun(t, "committed\n", "produce", "orders")
-		if got := at.table(t, "transaction", "find-hanging"); !strings.Contains(got, "\norders 0 N 3 ") ||
-			!strings.HasSuffix(got, " N 60") {
+		got := at.table(t, "transaction", "find-hanging")
+		if !strings.Contains(got, "\norders 0 N 3 ") || !strings.HasSuffix(got, " N 60") {
 			t.Errorf("found:\n%s", got)
 		}
 		read := []string{"consume", "orders", "--from-beginning", "-e", "--isolation-level", "read_committed"}

@@ -25,7 +25,8 @@ func TestAReleaseHasItsVersionAndAValidUnit(t *testing.T) {
 
 	t.Chdir(os.Getenv("DIST"))
 	shell(t,
-		`sha256sum -c odradek_1.2.3.sha256; tar xf odradek_1.2.3_linux_$ARCH.tar.gz; dpkg-deb -x odradek_1.2.3_$ARCH.deb root`)
+		`sha256sum -c odradek_1.2.3.sha256; tar xf odradek_1.2.3_linux_$ARCH.tar.gz; `+
+			`dpkg-deb -x odradek_1.2.3_$ARCH.deb root`)
 	for script, want := range map[string]string{
 		`odradek_1.2.3_linux_$ARCH/odradek version`: "odradek 1.2.3 ",
 		`root/usr/bin/odradek --version`:            "odradek 1.2.3 ",

@@ -25,8 +25,8 @@ var (
 	isSimulated = flag.Bool("simulated", false, "attack simulated nodes: a seed then always has the same result")
 	duration    = flag.Duration("for", time.Minute, "begin new seeds for this long; 0: run one seed")
 	firstSeed   = flag.Uint64("seed", 0, "the first seed")
-	role        = flag.String("role",
-		"", fmt.Sprintf("permissions of the client, one of %v; default: each in turn", hostile.Roles))
+	role        = flag.String("role", "",
+		fmt.Sprintf("permissions of the client, one of %v; default: each in turn", hostile.Roles))
 	episodes  = flag.Int("episodes", 40, "episodes of each seed, of about 25 requests each")
 	maxBytes  = flag.Int("max-bytes", 0, "about the size of the largest request; default: it depends on the seed")
 	isVerbose = flag.Bool("v", false, "print each request, and the logs of simulated nodes")

@@ -81,8 +81,8 @@ func (w listWorker) step() error {
 func (w listWorker) transact(ops []listOp) (committed bool, err error) {
 	process, start := w.lastProcess.Add(1), w.now()
 	var failure *maelstrom.Error
-	if err := w.call("txn", map[string]any{"txn": ops}, &struct{ Txn []listOp }{ops}); err != nil &&
-		!errors.As(err, &failure) {
+	reply := struct{ Txn []listOp }{ops}
+	if err := w.call("txn", map[string]any{"txn": ops}, &reply); err != nil && !errors.As(err, &failure) {
 		return false, err
 	}
 	end := w.now()

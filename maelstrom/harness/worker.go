@@ -79,11 +79,11 @@ type sendReply struct{ Offset int64 }
 // send sends a value to a random key, and reports whether it was acknowledged.
 func (w *worker) send() (bool, error) {
 	key, value := w.randomKey(), w.lastValue.Add(1)
-	id := w.history.InvokeProduce(w.process, w.now(), topicPartition(key),
-		checker.Produce{Producer: checker.Unknown, Acks: -1,
-			Records: []checker.Record{
-				{Offset: checker.Unknown, Timestamp: checker.Unknown, Value: checker.Value(value)},
-			}})
+	id := w.history.InvokeProduce(w.process, w.now(), topicPartition(key), checker.Produce{
+		Producer: checker.Unknown,
+		Acks:     -1,
+		Records:  []checker.Record{{Offset: checker.Unknown, Timestamp: checker.Unknown, Value: checker.Value(value)}},
+	})
 	var r sendReply
 	if err := w.call("send", map[string]any{"key": key, "msg": value}, &r); err != nil {
 		if isUncertain(err) {

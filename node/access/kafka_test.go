@@ -35,8 +35,9 @@ func TestAMillionDecisionsAreThoseOfKafka(t *testing.T) {
 func compareWithRecorded(t testing.TB) {
 	want, err := os.ReadFile(kafkaHashFile)
 	if got := hashLine(playRandom(io.Discard)); err != nil || !bytes.Equal(got, want) {
-		t.Fatalf("the results are not Kafka's (%v); to see the first difference: "+
-			"go test ./node/access -run Million -kafka", err)
+		t.Fatalf(
+			"the results are not Kafka's (%v); to see the first difference: go test ./node/access -run Million -kafka",
+			err)
 	}
 }
 

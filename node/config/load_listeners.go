@@ -41,8 +41,9 @@ func (l *loader) loadListeners(b *Broker) {
 		return
 	}
 	if !b.IsController() && len(b.ControllerListeners) > 0 {
-		l.addError(fmt.Errorf("listeners: %s is in controller.listener.names, "+
-			"but process.roles makes this node a broker only", b.ControllerListeners[0].Name), "listeners")
+		l.addError(fmt.Errorf(
+			"listeners: %s is in controller.listener.names, but process.roles makes this node a broker only",
+			b.ControllerListeners[0].Name), "listeners")
 	}
 	if len(b.Listeners) == 0 {
 		l.addError(fmt.Errorf("listeners: a broker needs a listener that is not in controller.listener.names"),

@@ -72,8 +72,9 @@ func (b *Broker) checkChange(old *Broker) error {
 	for _, name := range threadPoolKeys {
 		oldValue, newValue := old.intValue(name), b.intValue(name)
 		if newValue != oldValue && (newValue < 1 || newValue > 2*oldValue || newValue < oldValue/2) {
-			return invalid(kerr.InvalidRequest, "%s cannot be changed from %d to %d: "+
-				"one change can at most double or halve it", name, oldValue, newValue)
+			return invalid(kerr.InvalidRequest,
+				"%s cannot be changed from %d to %d: one change can at most double or halve it",
+				name, oldValue, newValue)
 		}
 	}
 	for _, r := range rules {

@@ -60,8 +60,8 @@ func TestRecordsAreBytesOfKafka(t *testing.T) {
 			t.Errorf("%+v is read as %+v, %v", want, got, err)
 		}
 	}
-	if err := c.Replay(g.record(), Origin{}); err != nil ||
-		!reflect.DeepEqual(durableClassicState(g), durableClassicState(c.groups["g"].(*classicGroup))) {
+	err := c.Replay(g.record(), Origin{})
+	if err != nil || !reflect.DeepEqual(durableClassicState(g), durableClassicState(c.groups["g"].(*classicGroup))) {
 		t.Errorf("the group is read as %+v, %v", c.groups["g"], err)
 	}
 }

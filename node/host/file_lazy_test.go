@@ -73,8 +73,8 @@ func TestLazyWritesAreOneCallWhenTheirFileIsUsed(t *testing.T) {
 				t.Fatal(got)
 			}
 			expect(t, writes(m)[1], "write*1 d/f")
-			if got := string(m.files["d/f"].cached); !strings.HasPrefix("abcdefgh", got[:min(len(got), 8)]) ||
-				len(got) < 4 {
+			got := string(m.files["d/f"].cached)
+			if !strings.HasPrefix("abcdefgh", got[:min(len(got), 8)]) || len(got) < 4 {
 				t.Fatalf("%q", got)
 			}
 		})

@@ -277,8 +277,9 @@ func TestUnchangedISRProposalsGetANewPartitionEpoch(t *testing.T) {
 	records, resp := c.AlterPartition(req)
 	replay(t, im, records...)
 	is := im.Topic("a").Partitions[0]
-	if got := resp.Topics[0].Partitions[0]; got.ErrorCode != 0 || got.PartitionEpoch != is.PartitionEpoch ||
-		is.PartitionEpoch != was.PartitionEpoch+1 || is.LeaderEpoch != was.LeaderEpoch || len(is.ISR) != 1 {
+	got := resp.Topics[0].Partitions[0]
+	if got.ErrorCode != 0 || got.PartitionEpoch != is.PartitionEpoch || is.PartitionEpoch != was.PartitionEpoch+1 ||
+		is.LeaderEpoch != was.LeaderEpoch || len(is.ISR) != 1 {
 		t.Fatalf("%+v\n%+v\n%+v", got, was, is)
 	}
 }

@@ -157,8 +157,9 @@ func (n *node) serve(to *node, incarnation int, epoch int64, f partition.Fetch, 
 	}
 	reply := func() {
 		n.c.send(&message{
-			text: fmt.Sprintf("response of %d to %d (%d of epoch %d): error %v, high %d, diverged %v %d "+
-				"%d, %d bytes", n.id, to.id, f.Offset, f.LeaderEpoch, r.Err, r.HighWatermark, r.Diverged, r.Epoch,
+			text: fmt.Sprintf(
+				"response of %d to %d (%d of epoch %d): error %v, high %d, diverged %v %d %d, %d bytes",
+				n.id, to.id, f.Offset, f.LeaderEpoch, r.Err, r.HighWatermark, r.Diverged, r.Epoch,
 				r.End, len(r.Records)),
 			deliver: func() { to.handleResponse(incarnation, f, r) },
 			lost:    func() { to.handleResponse(incarnation, f, partition.Response{Err: kerr.UnknownServerError}) },

@@ -47,8 +47,9 @@ func seededDraw(seed uint64) func(int, string) int {
 func TestCommittedRecordsAreDurableInTheISR(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		draw := func(n int, name string) int { return rapid.IntRange(0, n-1).Draw(t, name) }
-		if err := runCluster(rapid.IntRange(0, 200).Draw(t, "steps"), rapid.Uint64().Draw(t, "seed"),
-			draw, map[string]int{}); err != nil {
+		err := runCluster(rapid.IntRange(0, 200).Draw(t, "steps"), rapid.Uint64().Draw(t, "seed"), draw,
+			map[string]int{})
+		if err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -82,8 +82,8 @@ func TestStampingOffsetAndEpochKeepsTheChecksum(t *testing.T) {
 	b := record.Batch(sampleBatch())
 	crc := b.CRC()
 	record.Assign(b, 1<<40, 12)
-	if err := record.Check(b); err != nil || b.CRC() != crc || b.BaseOffset() != 1<<40 ||
-		b.PartitionLeaderEpoch() != 12 {
+	err := record.Check(b)
+	if err != nil || b.CRC() != crc || b.BaseOffset() != 1<<40 || b.PartitionLeaderEpoch() != 12 {
 		t.Fatalf("%v, %d, %d", err, b.BaseOffset(), b.PartitionLeaderEpoch())
 	}
 	b.SetMaxTimestampAppendTime(5)

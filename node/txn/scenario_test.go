@@ -134,8 +134,8 @@ func TestEndTxnOfOldClients(t *testing.T) {
 		t.Errorf("a missing partition: %v", errs)
 	}
 	h.addOld("a", p, "x", 0)
-	if got := h.end("a", p, true, 4); got.err != nil ||
-		h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != p.Epoch {
+	got := h.end("a", p, true, 4)
+	if got.err != nil || h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != p.Epoch {
 		t.Errorf("%+v", got)
 	}
 	if got := h.end("a", p, true, 4); got.err != kerr.ConcurrentTransactions {

@@ -46,16 +46,12 @@ func drawCluster(rng *rand.Rand, k *Params) {
 	}
 	nodes := []int{2, 3, 3, 3, 4, 5}[rng.IntN(6)]
 	c := cluster.Params{
-		Brokers:  nodes,
-		Replicas: int16(nodes),
-		SessionTimeout: []time.Duration{
-			300 * time.Millisecond, 600 * time.Millisecond, 2 * time.Second, 9 * time.Second,
-		}[rng.IntN(4)],
-		MaxReplicaLag: []time.Duration{500 * time.Millisecond, time.Second, 30 * time.Second}[rng.IntN(3)],
-		MaxFetchWait: []time.Duration{
-			10 * time.Millisecond, 50 * time.Millisecond, 500 * time.Millisecond,
-		}[rng.IntN(3)],
-		FetchBackoff:     []time.Duration{50 * time.Millisecond, time.Second}[rng.IntN(2)],
+		Brokers:          nodes,
+		Replicas:         int16(nodes),
+		SessionTimeout:   world.OneOf(rng, 300*time.Millisecond, 600*time.Millisecond, 2*time.Second, 9*time.Second),
+		MaxReplicaLag:    world.OneOf(rng, 500*time.Millisecond, time.Second, 30*time.Second),
+		MaxFetchWait:     world.OneOf(rng, 10*time.Millisecond, 50*time.Millisecond, 500*time.Millisecond),
+		FetchBackoff:     world.OneOf(rng, 50*time.Millisecond, time.Second),
 		PreferredLeaders: rng.IntN(3) == 0,
 	}
 	for range nodes {

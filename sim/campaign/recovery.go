@@ -148,9 +148,8 @@ func (r *Recovery) rebuild(others []*world.Node) {
 			return err
 		}
 		t.Out().Logf(env.Info, "%v", plan)
-		if slices.ContainsFunc(plan.Partitions, func(p recovery.Partition) bool {
-			return p.Outcome == recovery.Offline
-		}) {
+		isOffline := func(p recovery.Partition) bool { return p.Outcome == recovery.Offline }
+		if slices.ContainsFunc(plan.Partitions, isOffline) {
 			r.Operator.mustElect = true
 		}
 		_, err = recovery.Apply(t, b, plan, w.Rand)

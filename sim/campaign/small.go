@@ -24,8 +24,8 @@ func (k *Params) makeSmall(rng *rand.Rand) {
 	c := &k.Cluster
 	c.MaxFetchWait, c.FetchBackoff = 200*time.Millisecond, 100*time.Millisecond
 	if k.Losses.HealthyNode == 0 {
-		c.SessionTimeout, c.MaxReplicaLag =
-			min(c.SessionTimeout, 600*time.Millisecond), min(c.MaxReplicaLag, time.Second)
+		c.SessionTimeout = min(c.SessionTimeout, 600*time.Millisecond)
+		c.MaxReplicaLag = min(c.MaxReplicaLag, time.Second)
 	}
 	for i := range c.Shards {
 		c.Shards[i] = 1

@@ -15,15 +15,13 @@ const (
 	logOperations = "write:log sync:log sync:log read:log read:log open:log truncate:log remove:log yield " +
 		"write:odradek-journal sync:odradek-journal rename:leader-epoch-checkpoint rename:snapshot sync:recovery-point"
 	topicOperations = "mkdir:directory list:directory syncdir:directory open:log open:log write:log sync:log " +
-		"close:log " +
-		"open:metadata sync:metadata open:recovery-point rename:leader-epoch-checkpoint"
+		"close:log open:metadata sync:metadata open:recovery-point rename:leader-epoch-checkpoint"
 	coordinatorOperations = "read:coordinator-log read:coordinator-log read:coordinator-log write:coordinator-log " +
 		"sync:coordinator-log"
 	cleanerOperations = "open:cleaned write:cleaned sync:cleaned rename:cleaned rename:swap " +
 		"rename:cleaner-checkpoint"
 	replicaRequests = "ack:ReplicaFetch ack:ReplicaFetch send:ReplicaFetch send:AlterPartition " +
-		"ack:AlterPartition " +
-		"ack:MetadataPull send:AssignReplicasToDirs ack:AllocateProducerIDs"
+		"ack:AlterPartition ack:MetadataPull send:AssignReplicasToDirs ack:AllocateProducerIDs"
 	transactionRequests = "send:WriteTxnMarkers ack:WriteTxnMarkers send:AddPartitionsToTxn " +
 		"ack:AddPartitionsToTxn marker"
 	quorumOperations = "write:metadata-log sync:metadata-log sync:quorum-state rename:checkpoint sync:checkpoint " +

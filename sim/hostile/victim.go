@@ -130,9 +130,8 @@ func (v *victimData) leaders() ([]string, error) {
 	quorum := resp.(*kmsg.DescribeQuorumResponse).Topics[0].Partitions[0]
 	epochs := []string{fmt.Sprintf("the quorum has epoch %d", quorum.LeaderEpoch)}
 	topics, err := v.metadata()
-	for _, t := range slices.DeleteFunc(topics, func(t kmsg.MetadataResponseTopic) bool {
-		return AnyName.mayCreate(*t.Topic)
-	}) {
+	mayBeCreated := func(t kmsg.MetadataResponseTopic) bool { return AnyName.mayCreate(*t.Topic) }
+	for _, t := range slices.DeleteFunc(topics, mayBeCreated) {
 		for _, p := range t.Partitions {
 			epochs = append(epochs, fmt.Sprintf("%s-%d has epoch %d", *t.Topic, p.Partition, p.LeaderEpoch))
 		}

@@ -113,8 +113,9 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 			was := s.version
 			s.version = im.Version()
 			if s.version < was {
-				return fmt.Errorf("metadata-version-fell: the process of node %d had replayed version %d, "+
-					"and is now at %d", id(n), was, s.version)
+				return fmt.Errorf(
+					"metadata-version-fell: the process of node %d had replayed version %d, and is now at %d",
+					id(n), was, s.version)
 			}
 			err = cmp.Or(x.lineage.Stepped(n, m.(env.Machine)), x.checkImage(n, im))
 		}

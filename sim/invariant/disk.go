@@ -193,8 +193,9 @@ func (x *Checker) checkCommitted(p *partitionState) error {
 	if lacking == 0 || (x.mayLoseRecords() && holding > 0 && !healthy) {
 		return nil
 	}
-	return p.violation("committed-not-durable", "the partition is committed up to %d, "+
-		"but node %d has only the records up to %d: %s", p.highestWatermark, lacking, end, formatState(p.current))
+	return p.violation("committed-not-durable",
+		"the partition is committed up to %d, but node %d has only the records up to %d: %s",
+		p.highestWatermark, lacking, end, formatState(p.current))
 }
 
 // compareLogs checks that the logs of the nodes that can become leader are the same below the
@@ -230,8 +231,10 @@ func (x *Checker) compareLog(n *world.Node, p *partitionState) error {
 		}
 		t.file = f
 		for b, bad := range record.Batches(f.Data[t.read:]) {
-			if bad != nil || err != nil || b.NextOffset() > p.highestWatermark ||
-				(b.NextOffset() > p.start && !p.checkBatch(b, n, &err)) {
+			if bad != nil || err != nil || b.NextOffset() > p.highestWatermark {
+				break
+			}
+			if b.NextOffset() > p.start && !p.checkBatch(b, n, &err) {
 				break
 			}
 			t.read += len(b)

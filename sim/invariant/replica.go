@@ -97,8 +97,9 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 	}
 	p := x.partition(r.partitionKey, r.name)
 	if r.replayedEpoch >= 0 && r.replayedEpoch != r.partitionEpoch {
-		return p.violation("replica-behind-metadata", "node %d has replayed partition epoch %d, "+
-			"but its replica uses %d", id(n), r.replayedEpoch, r.partitionEpoch)
+		return p.violation("replica-behind-metadata",
+			"node %d has replayed partition epoch %d, but its replica uses %d",
+			id(n), r.replayedEpoch, r.partitionEpoch)
 	}
 	if was, known := s.ends[p.partitionKey]; known && r.end > was {
 		if err := p.checkFailedSyncs(n, r); err != nil {

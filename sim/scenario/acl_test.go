@@ -146,8 +146,8 @@ func TestReportOnlyModeLogsAndAllowsAllButChangesOfACLs(t *testing.T) {
 	c.expect(alice, 0, topicCreation("new"), nil)
 	c.expect(alice, 0, aliceACL(kmsg.ACLPermissionTypeAllow, "t"), kerr.ClusterAuthorizationFailed)
 	c.expectLog(1, "ACLs are not enforced")
-	c.expectLog(1,
-		`would be denied: principal "User:alice", host "10.0.0.1", READ on TOPIC "t", request Fetch: the resource has no ACLs`)
+	c.expectLog(1, `would be denied: principal "User:alice", host "10.0.0.1", READ on TOPIC "t", `+
+		`request Fetch: the resource has no ACLs`)
 	c.expectLog(1, `would be denied: principal "User:alice", host "10.0.0.1", CREATE on TOPIC "new"`)
 }
 

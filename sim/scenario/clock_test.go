@@ -95,8 +95,8 @@ func TestOneWrongClockOfThreeDeletesNothing(t *testing.T) {
 	for node := range 3 {
 		for _, restarts := range []bool{false, true} {
 			for _, shift := range []time.Duration{eightDays, -eightDays} {
-				g := newExpiringCluster(t,
-					3, config.Setting{Key: "leader.imbalance.check.interval.seconds", Value: "1"})
+				g := newExpiringCluster(t, 3,
+					config.Setting{Key: "leader.imbalance.check.interval.seconds", Value: "1"})
 				g.storeEverything()
 				g.shiftClock(node, shift)
 				if restarts {

@@ -178,8 +178,8 @@ func TestGroupsAreCoordinatedWhereTheirPartitionMoves(t *testing.T) {
 	p.Replicas = []int32{int32(to + 1)}
 	x.Partitions = append(x.Partitions, p)
 	req.Topics = append(req.Topics, x)
-	if resp := g.request(from, req).(*kmsg.AlterPartitionAssignmentsResponse); resp.ErrorCode != 0 ||
-		resp.Topics[0].Partitions[0].ErrorCode != 0 {
+	resp := g.request(from, req).(*kmsg.AlterPartitionAssignmentsResponse)
+	if resp.ErrorCode != 0 || resp.Topics[0].Partitions[0].ErrorCode != 0 {
 		t.Fatalf("%+v", resp)
 	}
 	g.eventually("the partition moves", func() bool { return g.coordinator("g") == to })

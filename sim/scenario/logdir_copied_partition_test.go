@@ -26,8 +26,8 @@ func TestNodesStartWithAPartitionInTwoLogDirectories(t *testing.T) {
 		homes[before[0]] = true
 		for _, path := range n.Disk().Paths() {
 			if name, is := strings.CutPrefix(path, before[0]+"/"); is {
-				copyFile(n.Disk(),
-					path, map[string]string{"data/t-0": "/more/t-0/", "more/t-0": "/data/t-0/"}[before[0]]+name)
+				other := map[string]string{"data/t-0": "/more/t-0/", "more/t-0": "/data/t-0/"}[before[0]]
+				copyFile(n.Disk(), path, other+name)
 			}
 		}
 		n.Start()

@@ -156,8 +156,8 @@ func (c *rackCluster) fetch(
 	node, rack int, version int16, offset int64, epoch int32, wait time.Duration,
 ) kmsg.FetchResponseTopicPartition {
 	c.t.Helper()
-	return c.request(node,
-		c.fetchRequest(rack, version, offset, epoch, wait)).(*kmsg.FetchResponse).Topics[0].Partitions[0]
+	req := c.fetchRequest(rack, version, offset, epoch, wait)
+	return c.request(node, req).(*kmsg.FetchResponse).Topics[0].Partitions[0]
 }
 
 func (c *rackCluster) fetchRequest(
@@ -181,8 +181,8 @@ func TestAConsumerReadsFromTheFollowerOfItsRack(t *testing.T) {
 	c.produce("first")
 	c.runFor(time.Second)
 	near := (c.leader + 1) % 3
-	if p := c.fetch(c.leader, near, 11, 0, -1, 0); p.ErrorCode != 0 || p.PreferredReadReplica != int32(near+1) ||
-		len(p.RecordBatches) != 0 {
+	p := c.fetch(c.leader, near, 11, 0, -1, 0)
+	if p.ErrorCode != 0 || p.PreferredReadReplica != int32(near+1) || len(p.RecordBatches) != 0 {
 		t.Errorf("the leader sends it to %d with %d bytes, error %d",
 			p.PreferredReadReplica, len(p.RecordBatches), p.ErrorCode)
 	}

@@ -67,8 +67,8 @@ func recreateWithoutID(t *testing.T, afterDeletion func(c *rackCluster, down *wo
 	c.produce("new-record")
 	down.Start()
 	c.runFor(time.Minute)
-	if b, _ := down.Disk().Cached(log); bytes.Contains(b, []byte("old-record")) ||
-		!bytes.Contains(b, []byte("new-record")) {
+	b, _ := down.Disk().Cached(log)
+	if bytes.Contains(b, []byte("old-record")) || !bytes.Contains(b, []byte("new-record")) {
 		return fmt.Sprintf("the replica of the new topic has %q", b)
 	}
 	return ""
@@ -154,8 +154,8 @@ func recreateBeforeDeletion(t *testing.T) (wrong string) {
 		c.deleteTopic()
 		c.create([]int32{3})
 		for range 3 { // one of the connections belongs to the stalled shard
-			c.w.Dial(n, func([]byte) {},
-				func() {}).Send(wire.AppendRequest(nil, 1, "test", produceRequest(idempotentBatch(t, 0, 1))))
+			conn := c.w.Dial(n, func([]byte) {}, func() {})
+			conn.Send(wire.AppendRequest(nil, 1, "test", produceRequest(idempotentBatch(t, 0, 1))))
 		}
 		c.runFor(time.Second)
 		n.EndStall(shard)

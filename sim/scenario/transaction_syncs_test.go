@@ -33,8 +33,8 @@ func (c *rackCluster) transactionalProduce(
 
 // commitTransaction writes to partitions in a transaction, and updates the epoch of the producer.
 func (c *rackCluster) commitTransaction(id string, coordinator int, p *kmsg.InitProducerIDResponse, partitions int32) {
-	for _, x := range c.request(c.leader,
-		c.transactionalProduce(id, p, partitions)).(*kmsg.ProduceResponse).Topics[0].Partitions {
+	produced := c.request(c.leader, c.transactionalProduce(id, p, partitions)).(*kmsg.ProduceResponse)
+	for _, x := range produced.Topics[0].Partitions {
 		if x.ErrorCode != 0 {
 			c.t.Fatalf("Produce: %+v", x)
 		}
@@ -78,7 +78,7 @@ func TestATransactionNeedsFourSequentialSyncs(t *testing.T) {
 		{10, []int32{1}, 5},
 		{10, []int32{1, 2, 3}, 5}, // needs the write groups of package replicas
 	} {
-		// the default
+		// The journal has its default size.
 		c := newRackCluster(t, config.Setting{Key: "transaction.state.log.num.partitions", Value: "3"},
 			config.Setting{Key: "odradek.journal.bytes", Value: "134217728"})
 		c.create(slices.Repeat([][]int32{x.replicas}, int(x.partitions))...)

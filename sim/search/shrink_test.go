@@ -36,8 +36,9 @@ func TestShrinkingKeepsTheCause(t *testing.T) {
 		}
 	}})
 	k := small.Params
-	if !small.SameFailure(v) || len(small.Plan) != 1 || len(k.Workload.Log.Producers)+len(k.Workload.Log.Consumers) >
-		2 || k.Workload.Length >= v.Params.Workload.Length/2 || k.Workload.Admin.Interval > 0 {
+	clients := len(k.Workload.Log.Producers) + len(k.Workload.Log.Consumers)
+	if !small.SameFailure(v) || len(small.Plan) != 1 || clients > 2 ||
+		k.Workload.Length >= v.Params.Workload.Length/2 || k.Workload.Admin.Interval > 0 {
 		t.Errorf("%v with\n%v%v\nis left of\n%v%v", small.FailureNames(), small.Plan, k, v.Plan, v.Params)
 	}
 	if runs > 400 {

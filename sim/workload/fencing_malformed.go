@@ -30,9 +30,9 @@ const (
 var malformations = []malformation{
 	{want: kerr.InvalidRecord, records: withoutLastByte},
 	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(b, 0) }},
-	// -1 headers
+	// The number of headers is -1.
 	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(withoutLastByte(b), 1) }},
-	// 1 header
+	// The number of headers is 1.
 	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append(withoutLastByte(b), 2) }},
 	{want: kerr.InvalidRecord, records: func(b []byte) []byte { return append([]byte{b[0] ^ 2}, b[1:]...) }}, // length
 	{want: kerr.InvalidRecord, records: repeatFirstRecord},

@@ -95,8 +95,8 @@ func TestADiskHasTheLimitsOfARealOne(t *testing.T) {
 	if err := open(2, strings.Repeat("n", 256)); !errors.Is(err, errNameTooLong) {
 		t.Error(err)
 	}
-	if err := d.Do(&env.Disk{Kind: env.Rename, Path: "/data/x", To: strings.Repeat("/name", 820)}).Err; !errors.Is(err,
-		errNameTooLong) {
+	err := d.Do(&env.Disk{Kind: env.Rename, Path: "/data/x", To: strings.Repeat("/name", 820)}).Err
+	if !errors.Is(err, errNameTooLong) {
 		t.Error(err)
 	}
 	d.SetLimits(Limits{Open: 2, Space: 10})

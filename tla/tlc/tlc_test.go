@@ -75,9 +75,8 @@ func TestConfigurationsStateTheExpectedResult(t *testing.T) {
 	if want := (Config{File: "B_good.cfg", Module: "C", Expect: Holds}); all[0] != want {
 		t.Errorf("%+v", all[0])
 	}
-	if want := (Config{
-		File: "A_bad.cfg", Description: "Why it is there.", Module: "A", Expect: "X", Slow: "20 minutes",
-	}); all[1] != want {
+	bad := Config{File: "A_bad.cfg", Description: "Why it is there.", Module: "A", Expect: "X", Slow: "20 minutes"}
+	if all[1] != bad {
 		t.Errorf("%+v", all[1])
 	}
 }

@@ -49,8 +49,8 @@ func actionsOf(t *testing.T) []string {
 
 func TestTracesKnowTheActionsOfTheSpecification(t *testing.T) {
 	known := map[string]bool{}
-	for _, m := range regexp.MustCompile(`a\[1\] = "(\w+)"`).
-		FindAllStringSubmatch(specSection(t, "IsrTraces.tla", "Do(a) ==", "----"), -1) {
+	actionName := regexp.MustCompile(`a\[1\] = "(\w+)"`)
+	for _, m := range actionName.FindAllStringSubmatch(specSection(t, "IsrTraces.tla", "Do(a) ==", "----"), -1) {
 		known[m[1]] = true
 	}
 	if have, want := slices.Sorted(maps.Keys(known)), actionsOf(t); !slices.Equal(have, want) {

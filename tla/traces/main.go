@@ -27,8 +27,8 @@ func main() {
 		return err
 	})
 	flag.StringVar(&o.mutant, "mutant", "", "enable a mutant (needs a build with -tags mutants)")
-	flag.StringVar(&o.mutantTable, "mutants",
-		"", "for each of these mutants, or all, print how many traces are rejected (needs a build with -tags mutants)")
+	flag.StringVar(&o.mutantTable, "mutants", "",
+		"for each of these mutants, or all, print how many traces are rejected (needs a build with -tags mutants)")
 	flag.IntVar(&o.variants, "variants", 0, "number of variants of each kind, with an error in one line")
 	flag.IntVar(&o.maxPartitions, "most", 0, "maximum number of partitions per run; 0: all")
 	flag.IntVar(&o.lines, "lines", 0, "maximum number of lines per trace; 0: all")

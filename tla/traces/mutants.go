@@ -10,7 +10,8 @@ import (
 )
 
 // replicationMutants are the mutants of replication. Their ids begin with A.
-const replicationMutants = "A1,A2,A3,A4,A6,A8,A9,A10,A11,A13,A15,A16,A18,A19,A21,A22,A23,A24,A25,A29,A30,A31,A32,A33,A34,A35"
+const replicationMutants = "A1,A2,A3,A4,A6,A8,A9,A10,A11,A13,A15,A16,A18,A19," +
+	"A21,A22,A23,A24,A25,A29,A30,A31,A32,A33,A34,A35"
 
 // showMutants prints a line for each mutant: how many traces are rejected, and the action at
 // which the first of them is.

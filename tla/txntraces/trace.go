@@ -20,7 +20,7 @@ type trace struct {
 	session                         // of the last record
 	state            string         // of the last record
 	added            []int32        // partitions of the last record
-	unmarked         map[int32]bool // partitions whose markers this coordinator has to send
+	pendingMarkers   map[int32]bool // partitions whose markers this coordinator has to send
 	coordinatorEpoch int32          // -1: unknown
 	numbers          map[int16]int  // of the transactions, by epoch
 }
@@ -65,8 +65,8 @@ func (t *trace) addBatch(p int32, b record.Batch) {
 		return
 	}
 	t.noteCoordinator(coordinatorEpoch)
-	if t.unmarked[p] && b.ProducerEpoch() == t.epoch {
-		delete(t.unmarked, p)
+	if t.pendingMarkers[p] && b.ProducerEpoch() == t.epoch {
+		delete(t.pendingMarkers, p)
 		t.add("SendMarker", "%d", p)
 	}
 	t.add("WriteMarker", "%d, %q, %d", p, decision(kind == record.Commit), b.ProducerEpoch())
@@ -119,9 +119,9 @@ func (t *trace) verify(added []int32) {
 // end adds the decision of the coordinator. One that no client has requested is a Timeout, which also stands for
 // the abort by InitProducerId.
 func (t *trace) end(want string, nextEpoch int16) {
-	t.unmarked = map[int32]bool{}
+	t.pendingMarkers = map[int32]bool{}
 	for _, p := range t.added {
-		t.unmarked[p] = true
+		t.pendingMarkers[p] = true
 	}
 	if t.requests.decisions[t.session] != want {
 		t.add("Timeout", "")

@@ -157,7 +157,7 @@ function drawOverview(p, model) {
   drawBins(p, bins, n => p.height - 1 - n / peak * (p.height - 9));
   for (const fault of model.faults) {
     const [x, width] = p.extent(fault, 1);
-    p.rect(x, 2, width, 4, COLORS.faultMark, 0.45);
+    p.rect(x, 2, width, 4, COLORS.faultTick, 0.45);
   }
   for (const f of model.findings.filter(f => f.At >= 0)) p.rect(p.x(f.start) - 1, 0, 2, 11, COLORS.wrong);
   p.drawLabels();

@@ -41,15 +41,15 @@ function eventLanes(p, {model}) {
 }
 
 // faultRows returns the height of the rows for some faults, and a function that draws them. Faults that last are
-// bands, and the others are marks in a row below. A label is drawn only where no other fault is.
+// bands, and the others are ticks in a row below. A label is drawn only where no other fault is.
 function faultRows(p, faults) {
   const bands = faults.filter(f => f.To > f.From).map(f => ({start: f.start, end: f.end, fault: f}));
-  const marks = faults.filter(f => f.To === f.From).map(f => ({start: f.start, end: f.end, fault: f}));
+  const ticks = faults.filter(f => f.To === f.From).map(f => ({start: f.start, end: f.end, fault: f}));
   const bandRows = assignRows(bands, 4);
   const drawRow = (items, y) => items.forEach((item, i) => {
     const {fault} = item, [x, width] = p.extent(item, 3);
     const next = i + 1 < items.length ? p.x(items[i + 1].start) : p.right;
-    const color = fault.isAnnotation ? COLORS.gray : COLORS.faultMark;
+    const color = fault.isAnnotation ? COLORS.gray : COLORS.faultTick;
     const labels = [fault.Name, fault.Nodes && fault.Name.split(' ')[0]];
     p.rect(x, y + 1, width, ROW - 2, COLORS.fault);
     p.rect(x, y + 1, fault.To > fault.From ? 1 : 3, ROW - 2, color);
@@ -59,10 +59,10 @@ function faultRows(p, faults) {
     p.addTarget(x, y, width, ROW, {fault});
   });
   return {
-    height: (bandRows + Math.sign(marks.length)) * ROW,
+    height: (bandRows + Math.sign(ticks.length)) * ROW,
     draw(top) {
       for (const [row, items] of groupBy(bands.filter(b => p.shows(b)), b => b.row)) drawRow(items, top + row * ROW);
-      drawRow(marks.filter(m => p.shows(m)), top + bandRows * ROW);
+      drawRow(ticks.filter(m => p.shows(m)), top + bandRows * ROW);
     },
   };
 }

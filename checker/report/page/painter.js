@@ -4,7 +4,7 @@ const ROW = 16; // height of a row of bars
 const COLORS = {
   text: '#1f2328', gray: '#59636e', line: '#d8dee4', grid: '#eef1f4', wrong: '#c4162a', chosen: '#0969da',
   produce: '#79b0f2', fetch: '#7cc98f', other: '#bba7e8', unknown: '#f2c14e', failed: '#aeb6bf',
-  fault: '#f7b48a', faultMark: '#d1570d', down: '#d5d9de', leader: '#f5dd7b', follower: '#e6edf5',
+  fault: '#f7b48a', faultTick: '#d1570d', down: '#d5d9de', leader: '#f5dd7b', follower: '#e6edf5',
 };
 const NODE_COLORS = ['#0b7285', '#9c36b5', '#a16207', '#364fc7', '#c2255c', '#5c940d'];
 

@@ -94,7 +94,7 @@ function operationDetails(state, op) {
 // The details list at most so many records of an operation.
 const MAX_RECORDS = 200;
 
-// recordDetails returns the records of an operation. Those whose offset a finding names are marked, and come first.
+// recordDetails returns the records of an operation. Those that a finding names are highlighted, and come first.
 function recordDetails(state, op, findings) {
   if (!op.values.length) return [];
   const matches = findings.flatMap(f => [...f.Detail.matchAll(/offsets? (\d+)/g)]);

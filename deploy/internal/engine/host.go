@@ -27,10 +27,13 @@ var (
 // Main runs the tests of a package, for its TestMain. If containers cannot be run, it fails if
 // DEPLOY_REQUIRED is set. Otherwise the tests that need them are skipped.
 func Main(m *testing.M) {
+	if binary == "" {
+		unavailable = checkRequirements()
+	}
 	var err error
 	if binary != "" {
 		err = setUpHost()
-	} else if unavailable = checkRequirements(); unavailable == nil {
+	} else if unavailable == nil {
 		if err = runInNamespaces(); err == nil {
 			os.Exit(0)
 		}
@@ -45,7 +48,9 @@ func Main(m *testing.M) {
 }
 
 func checkRequirements() error {
-	if shell(`unshare --net ip link add test type bridge; box=$(command -v busybox); chroot "${box%/*}" /busybox true`) != nil {
+	const probe = `unshare --net ip link add test type bridge; box=$(command -v busybox); ` +
+		`chroot "${box%/*}" /busybox true`
+	if shell(probe) != nil {
 		return errors.New("containers need root on Linux, and the packages busybox-static and iproute2")
 	}
 	return nil
@@ -65,8 +70,8 @@ func runInNamespaces() error {
 	}
 	defer os.RemoveAll(dir)
 	path := filepath.Join(dir, "odradek")
-	if err := shell(`CGO_ENABLED=0 go build -C "$1" -trimpath -o "$2" ./cmd/odradek; chmod 755 "$2"`, repository,
-		path); err != nil {
+	const build = `CGO_ENABLED=0 go build -C "$1" -trimpath -o "$2" ./cmd/odradek; chmod 755 "$2"`
+	if err := shell(build, repository, path); err != nil {
 		return err
 	}
 	cmd := exec.Command("unshare", append([]string{"--net", "--pid", "--mount-proc", "--kill-child"}, os.Args...)...)

@@ -21,7 +21,8 @@ var (
 )
 
 func createBridge() error {
-	return shell(`ip link set lo up; ip link add bridge0 address 02:00:00:00:00:01 up type bridge; ip address add "$1/24" dev bridge0`, subnet+"1")
+	return shell(`ip link set lo up; ip link add bridge0 address 02:00:00:00:00:01 up type bridge; `+
+		`ip address add "$1/24" dev bridge0`, subnet+"1")
 }
 
 // attach creates a network namespace on the bridge. It returns the address, which is also the name

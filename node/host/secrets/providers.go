@@ -36,8 +36,9 @@ func NewProviders(values map[string]string) Providers {
 			all[name] = environment(s.Text(patternKey))
 		default:
 			all[name] = func(_, _ string) (string, error) {
-				return "", fmt.Errorf("%s is %q: use Kafka's FileConfigProvider, "+
-					"DirectoryConfigProvider or EnvVarConfigProvider", classKey, class)
+				return "", fmt.Errorf(
+					"%s is %q: use Kafka's FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider",
+					classKey, class)
 			}
 		}
 	}

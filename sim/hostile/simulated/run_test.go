@@ -104,15 +104,15 @@ func TestEachCheckFindsItsHarm(t *testing.T) {
 			}
 		},
 		"created-without-permission": func(c *Cluster) {
-			sendAsAdmin(t,
-				c, &kmsg.InitProducerIDRequest{TransactionalID: new("other"), TransactionTimeoutMillis: 1000})
+			sendAsAdmin(t, c,
+				&kmsg.InitProducerIDRequest{TransactionalID: new("other"), TransactionTimeoutMillis: 1000})
 		},
 		"changed-without-permission": func(c *Cluster) {
 			sendAsAdmin(t, c, &kmsg.CreateACLsRequest{Version: 3, Creations: hostile.AnyName.ACLs().Creations[1:2]})
 		},
 		"victim-not-served": func(c *Cluster) {
-			sendAsAdmin(t,
-				c, &kmsg.DeleteTopicsRequest{Version: 1, TimeoutMillis: 1000, TopicNames: []string{"victim"}})
+			sendAsAdmin(t, c,
+				&kmsg.DeleteTopicsRequest{Version: 1, TimeoutMillis: 1000, TopicNames: []string{"victim"}})
 		},
 	} {
 		c, o := newCluster(t, 1), options(1, hostile.NoPermissions, 1)

@@ -119,7 +119,7 @@ var permanentErrors = []error{
 	kerr.InvalidReplicationFactor, kerr.InvalidConfig, kerr.PolicyViolation, kerr.UnsupportedVersion,
 }
 
-// failure adds the action to an error, and marks it if it is transient. It returns nil for nil.
+// failure adds the action to an error, and flags it if it is transient. It returns nil for nil.
 func (c *Client) failure(action string, err error) error {
 	if err == nil {
 		return nil

@@ -63,8 +63,9 @@ func (m *manifest) read() error {
 	for r := range fetches.RecordsAll() {
 		var e manifestEntry
 		if err := json.Unmarshal(r.Value, &e); err != nil || e.TopicID == "" {
-			return fmt.Errorf("offset %d of topic %s was not written by this library: "+
-				"give the application another name", r.Offset, r.Topic)
+			return fmt.Errorf(
+				"offset %d of topic %s was not written by this library: give the application another name",
+				r.Offset, r.Topic)
 		}
 		m.entries[string(r.Key)], m.position = e, r.Offset+1
 	}

@@ -25,9 +25,8 @@ type Requests struct {
 // ByTopic groups partitions by their topic, in order.
 func ByTopic(partitions iter.Seq[core.Partition]) iter.Seq2[string, []core.Partition] {
 	groups := map[string][]core.Partition{}
-	for _, p := range slices.SortedFunc(partitions, func(a, b core.Partition) int {
-		return cmp.Compare(a.Index, b.Index)
-	}) {
+	byIndex := func(a, b core.Partition) int { return cmp.Compare(a.Index, b.Index) }
+	for _, p := range slices.SortedFunc(partitions, byIndex) {
 		groups[p.Topic] = append(groups[p.Topic], p)
 	}
 	return func(yield func(string, []core.Partition) bool) {

@@ -66,8 +66,8 @@ func newApplication(name, kind string, count func(string) bool) *streams.App {
 			}).To(streams.NewTopic[string, int]("out"))
 	case "wordcount", "keys":
 		left.FlatMap(strings.Fields).KeyBy("words", func(w string) string { return w }).Filter(count).
-			Fold(streams.NewStore[string, int]("counts"),
-				streams.Count).Changes().To(streams.NewTopic[string, int]("out"))
+			Fold(streams.NewStore[string, int]("counts"), streams.Count).
+			Changes().To(streams.NewTopic[string, int]("out"))
 	case "join":
 		left.JoinWithin("join", app.Stream(topic("right")), time.Minute, func(l, r string) string {
 			return l + r

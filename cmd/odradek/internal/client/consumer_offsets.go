@@ -66,8 +66,8 @@ func (r *Consumer) resolveStarts(ctx context.Context, starts startOffsets) (star
 // findFirstPositions looks up "earliest" and "latest", so that they are committed even if no record arrives.
 // Otherwise the group would skip what is produced until its next start. franz-go looks up those that fail here.
 func (r *Consumer) findFirstPositions(ctx context.Context, starts startOffsets) {
-	timestamp, ok := map[string]int64{"earliest": admin.LogStart,
-		"latest": admin.LogEnd}[r.config.text("auto.offset.reset", "latest")]
+	timestamps := map[string]int64{"earliest": admin.LogStart, "latest": admin.LogEnd}
+	timestamp, ok := timestamps[r.config.text("auto.offset.reset", "latest")]
 	if !ok || len(starts) == 0 {
 		return
 	}

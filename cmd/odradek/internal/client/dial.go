@@ -43,8 +43,8 @@ func (c *Config) apiTimeout() time.Duration { return c.millis("default.api.timeo
 
 // bootstrapAddrs returns bootstrap.controllers or bootstrap.servers, without prefixes like PLAINTEXT://.
 func (c *Config) bootstrapAddrs() (addrs []string, _ error) {
-	for addr := range strings.SplitSeq(strings.Trim(c.text("bootstrap.controllers", c.text("bootstrap.servers", "")),
-		","), ",") {
+	list := c.text("bootstrap.controllers", c.text("bootstrap.servers", ""))
+	for addr := range strings.SplitSeq(strings.Trim(list, ","), ",") {
 		host, port, err := net.SplitHostPort(strings.TrimSpace(addr[strings.LastIndex(addr, "/")+1:]))
 		if _, badPort := strconv.ParseUint(port, 10, 16); err != nil || badPort != nil {
 			return nil, java.InputError("Invalid url in bootstrap.servers: " + addr)

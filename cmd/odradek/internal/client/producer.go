@@ -52,8 +52,8 @@ func (c *Config) NewProducer(topic string, recordBytes int) (_ *Producer, err er
 
 func (c *Config) partitioner() kgo.Partitioner {
 	return choice(c, "partitioner.class", "default", map[string]kgo.Partitioner{
-		"default": kgo.UniformBytesPartitioner(int(c.number("batch.size", 16<<10)),
-			true, !c.isEnabled("partitioner.ignore.keys", false), nil),
+		"default": kgo.UniformBytesPartitioner(int(c.number("batch.size", 16<<10)), true,
+			!c.isEnabled("partitioner.ignore.keys", false), nil),
 		"org.apache.kafka.clients.producer.roundrobinpartitioner": kgo.RoundRobinPartitioner(),
 	})
 }

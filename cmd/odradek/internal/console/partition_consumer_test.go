@@ -57,15 +57,15 @@ func TestNothingIsPrintedBeyondTheEndOrTheMost(t *testing.T) {
 	var out strings.Builder
 	end := newTestConsumer(2)
 	end.StopAtEnd = true
-	if err := end.printPartition(fetchedPartition(nil, 0, "a", "b", "c"), &out); err != nil ||
-		out.String() != "a\nb\n" || !end.done() {
+	err := end.printPartition(fetchedPartition(nil, 0, "a", "b", "c"), &out)
+	if err != nil || out.String() != "a\nb\n" || !end.done() {
 		t.Errorf("printed %q, done %v, %v", out.String(), end.done(), err)
 	}
 	out.Reset()
 	limited := newTestConsumer(9)
 	limited.MaxRecords = 1
-	if err := limited.printPartition(fetchedPartition(errors.New("beyond"), 0, "a", "b"), &out); err != nil ||
-		out.String() != "a\n" || !limited.done() {
+	err = limited.printPartition(fetchedPartition(errors.New("beyond"), 0, "a", "b"), &out)
+	if err != nil || out.String() != "a\n" || !limited.done() {
 		t.Errorf("printed %q, done %v, %v", out.String(), limited.done(), err)
 	}
 }

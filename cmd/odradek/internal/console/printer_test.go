@@ -76,7 +76,8 @@ func TestAnUnknownPropertyIsRefusedWithThoseThatAreKnown(t *testing.T) {
 }
 
 func TestJSONHasKcatsNames(t *testing.T) {
-	want := `{"topic":"t","partition":3,"offset":7,"tstype":"create","ts":1700000000123,"headers":["a","1","b",null],"key":"k","payload":"v"}` + "\n"
+	want := `{"topic":"t","partition":3,"offset":7,"tstype":"create","ts":1700000000123,"headers":["a","1","b",null],` +
+		`"key":"k","payload":"v"}` + "\n"
 	if got := printToString(t, JSONPrinter{}, sampleRecord()); got != want {
 		t.Errorf("got %s", got)
 	}

@@ -26,8 +26,8 @@ func ParseDateTime(text string) (time.Time, error) {
 // ParseDuration parses a duration of ISO 8601, such as P1DT2H30M.
 func ParseDuration(text string) (time.Duration, error) {
 	const invalid = InputError("Text cannot be parsed to a Duration")
-	m := regexp.MustCompile(`^([-+]?)p(?:(\d{1,5})d)?(?:t((?:\d+h)?(?:\d+m)?(?:[\d.]+s)?))?$`).
-		FindStringSubmatch(strings.ToLower(text))
+	form := regexp.MustCompile(`^([-+]?)p(?:(\d{1,5})d)?(?:t((?:\d+h)?(?:\d+m)?(?:[\d.]+s)?))?$`)
+	m := form.FindStringSubmatch(strings.ToLower(text))
 	if m == nil || m[2]+m[3] == "" {
 		return 0, invalid
 	}
@@ -41,18 +41,18 @@ func ParseDuration(text string) (time.Duration, error) {
 
 // FormatDate formats a time with a pattern of SimpleDateFormat. Letters for weeks and eras are copied.
 func FormatDate(t time.Time, pattern string) string {
-	return regexp.MustCompile(`'[^']*'|y+|M+|d+|D+|H+|h+|m+|s+|S+|E+|a+|z+|Z+|X+`).ReplaceAllStringFunc(pattern,
-		func(field string) string {
-			if field[0] == '\'' {
-				return cmp.Or(strings.Trim(field, "'"), "'")
-			}
-			if layout := cmp.Or(dateLayouts[field], dateLayouts[field[:1]]); layout != "" {
-				return t.Format(layout)
-			}
-			numbers := map[byte]int{'y': t.Year(), 'M': int(t.Month()), 'd': t.Day(), 'D': t.YearDay(), 'H': t.Hour(),
-				'h': (t.Hour()+11)%12 + 1, 'm': t.Minute(), 's': t.Second(), 'S': t.Nanosecond() / 1e6}
-			return fmt.Sprintf("%0*d", len(field), numbers[field[0]])
-		})
+	fields := regexp.MustCompile(`'[^']*'|y+|M+|d+|D+|H+|h+|m+|s+|S+|E+|a+|z+|Z+|X+`)
+	return fields.ReplaceAllStringFunc(pattern, func(field string) string {
+		if field[0] == '\'' {
+			return cmp.Or(strings.Trim(field, "'"), "'")
+		}
+		if layout := cmp.Or(dateLayouts[field], dateLayouts[field[:1]]); layout != "" {
+			return t.Format(layout)
+		}
+		numbers := map[byte]int{'y': t.Year(), 'M': int(t.Month()), 'd': t.Day(), 'D': t.YearDay(), 'H': t.Hour(),
+			'h': (t.Hour()+11)%12 + 1, 'm': t.Minute(), 's': t.Second(), 'S': t.Nanosecond() / 1e6}
+		return fmt.Sprintf("%0*d", len(field), numbers[field[0]])
+	})
 }
 
 var dateLayouts = map[string]string{"yy": "06", "MMM": "Jan", "MMMM": "January", "E": "Mon", "EEEE": "Monday",

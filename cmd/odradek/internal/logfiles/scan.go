@@ -60,8 +60,9 @@ func readBatch(in *bufio.Reader, remaining int64, path string) (record.Batch, er
 	case lengthEnd+length > remaining:
 		return nil, nil
 	case head[magicAt] != 2 || lengthEnd+length < record.HeaderSize:
-		return nil, java.Errorf(kerr.CorruptMessage, "Found a batch of format %d and size %d in file %s. "+
-			"Only format 2 can be read.", head[magicAt], length, path)
+		return nil, java.Errorf(kerr.CorruptMessage,
+			"Found a batch of format %d and size %d in file %s. Only format 2 can be read.",
+			head[magicAt], length, path)
 	}
 	b := make(record.Batch, lengthEnd+length)
 	_, err = io.ReadFull(in, b)

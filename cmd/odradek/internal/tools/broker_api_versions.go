@@ -21,8 +21,8 @@ var brokerAPIVersionsTool = Tool{
 	},
 	check: func(c *call) error { return c.Require("bootstrap-server") },
 	run: withAdmin(printAPIVersions, func(_ *call, cfg *client.Config) { // health checks expect a quick failure
-		cfg.NoWait, cfg.Properties["default.api.timeout.ms"] =
-			true, cmp.Or(cfg.Properties["request.timeout.ms"], "5000")
+		cfg.NoWait = true
+		cfg.Properties["default.api.timeout.ms"] = cmp.Or(cfg.Properties["request.timeout.ms"], "5000")
 	}),
 	report: func(c *call, err error) int {
 		if isType[*net.OpError](err) {

@@ -72,8 +72,8 @@ func parseConfigPairs(text string) (map[string]string, error) {
 	for _, pair := range splitOutsideBrackets(strings.TrimRight(text, ","), ',') {
 		parts := splitOutsideBrackets(pair, '=')
 		if len(parts) != 2 {
-			return nil,
-				failf(`Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.`)
+			return nil, failf(`Invalid entity config: all configs to be added must be in the format ` +
+				`"key=val" or  "key=[val1,val2]" to group values which contain commas.`)
 		}
 		all[strings.TrimSpace(parts[0])] = strings.TrimSpace(strings.NewReplacer("[", "", "]", "").Replace(parts[1]))
 	}

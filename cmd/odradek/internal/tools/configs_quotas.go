@@ -96,8 +96,8 @@ func (x configChange) applyToQuotasOrUser(c *call) error {
 		return failf("The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials " +
 			"using --bootstrap-server.")
 	case len(quotas) > 0:
-		return failf("Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using " +
-			"--bootstrap-server.")
+		return failf(
+			"Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.")
 	}
 	return x.applyToUser(c)
 }
@@ -105,8 +105,9 @@ func (x configChange) applyToQuotasOrUser(c *call) error {
 func (x configChange) checkQuotaKeys() error {
 	check := func(keys, allowed []string, kinds, verb, entityType string) error {
 		unknown := java.HashSet(without(keys, allowed...))
-		return failIf(len(unknown) > 0, "Only %s configs can be %s for '%s' using --bootstrap-server. "+
-			"Unexpected config names: %s", kinds, verb, entityType, join(unknown, ","))
+		return failIf(len(unknown) > 0,
+			"Only %s configs can be %s for '%s' using --bootstrap-server. Unexpected config names: %s",
+			kinds, verb, entityType, join(unknown, ","))
 	}
 	if x.is("ips") {
 		return check(x.keys(), []string{"connection_creation_rate"}, "connection quota", "added", "ips")

@@ -142,8 +142,8 @@ func (m *consumerMeter) printTotal(cfg *client.Config) {
 	if !m.Has("show-detailed-stats") {
 		m.printf("%s, %s, %s\n", m.date(m.start), m.date(m.total), m.total.since(m.start))
 	}
-	printMetrics(m.call,
-		cfg, "consumer-fetch-manager-metrics", map[string]float64{"records-consumed-total": float64(m.total.records)})
+	printMetrics(m.call, cfg,
+		"consumer-fetch-manager-metrics", map[string]float64{"records-consumed-total": float64(m.total.records)})
 }
 
 // since returns the columns with the totals, and with the rates since an earlier time.

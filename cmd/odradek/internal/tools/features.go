@@ -71,13 +71,13 @@ func describeFeatures(c *call) error {
 	for _, f := range resp.FinalizedFeatures {
 		active[f.Name] = f.MaxVersionLevel
 	}
-	c.printf("%s",
-		join(distinct(mapped(resp.SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) string {
-			return fmt.Sprintf("Feature: %-40s  SupportedMinVersion: %-15s  SupportedMaxVersion: "+
-				"%-15s  FinalizedVersionLevel: %-15s  Epoch: %s\n", f.Name,
-				levelName(f.Name, f.MinVersion), levelName(f.Name, f.MaxVersion), levelName(f.Name, active[f.Name]),
-				console.FormatNumber(resp.FinalizedFeaturesEpoch))
-		})), ""))
+	lines := mapped(resp.SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) string {
+		return fmt.Sprintf("Feature: %-40s  SupportedMinVersion: %-15s  SupportedMaxVersion: "+
+			"%-15s  FinalizedVersionLevel: %-15s  Epoch: %s\n", f.Name,
+			levelName(f.Name, f.MinVersion), levelName(f.Name, f.MaxVersion), levelName(f.Name, active[f.Name]),
+			console.FormatNumber(resp.FinalizedFeaturesEpoch))
+	})
+	c.printf("%s", join(distinct(lines), ""))
 	return nil
 }
 

@@ -18,8 +18,9 @@ func Install(dir, target string, force bool) (int, error) {
 		links = append(links, filepath.Join(dir, t.Name), filepath.Join(dir, t.Name+".sh"))
 	}
 	if i := slices.IndexFunc(links, func(link string) bool { return isForeign(link, target) }); i >= 0 && !force {
-		return 0, fmt.Errorf("%s exists and is not a link to %s: choose another directory, "+
-			"or use --force to replace it", links[i], filepath.Base(target))
+		return 0, fmt.Errorf(
+			"%s exists and is not a link to %s: choose another directory, or use --force to replace it",
+			links[i], filepath.Base(target))
 	}
 	err := os.MkdirAll(dir, 0o755)
 	for i := 0; err == nil && i < len(links); i++ {

@@ -140,10 +140,10 @@ func (q quorumState) formatReplica(r quorumReplica) string {
 	}
 	for _, n := range q.nodes {
 		if n.NodeID == r.ReplicaID && len(n.Listeners) > 0 {
-			text += `, "endpoints": ["` +
-				join(mapped(n.Listeners, func(l kmsg.DescribeQuorumResponseNodeListener) string {
-					return console.FormatListener(kmsg.AddRaftVoterRequestListener(l))
-				}), `", "`) + `"]`
+			endpoints := mapped(n.Listeners, func(l kmsg.DescribeQuorumResponseNodeListener) string {
+				return console.FormatListener(kmsg.AddRaftVoterRequestListener(l))
+			})
+			text += `, "endpoints": ["` + join(endpoints, `", "`) + `"]`
 		}
 	}
 	return text + "}"

@@ -124,8 +124,8 @@ func (l *producerLoad) sendTransaction() error {
 
 // sendFor sends the next records for at most a duration, and waits for their results.
 func (l *producerLoad) sendFor(d time.Duration) {
-	for start, total := time.Now(), l.Long("num-records"); l.next < total && time.Since(start) < d &&
-		l.limiter.wait(l.ctx, l.next); l.next++ {
+	start, total := time.Now(), l.Long("num-records")
+	for ; l.next < total && time.Since(start) < d && l.limiter.wait(l.ctx, l.next); l.next++ {
 		index, r, sent := l.next, l.source.record(l.next), time.Now()
 		l.producer.Send(l.ctx, r, func(r *kgo.Record, err error) {
 			l.meter.add(index, len(r.Value), time.Since(sent), err)

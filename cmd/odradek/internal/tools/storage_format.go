@@ -169,8 +169,9 @@ func printBootstrapMetadata(c *call, levels map[string]int16) {
 	for _, name := range append([]string{metadataVersion},
 		without(sortedKeys(levels), metadataVersion, "kraft.version")...) {
 		if levels[name] > 0 {
-			records = append(records, fmt.Sprintf("ApiMessageAndVersion(FeatureLevelRecord(name='%s', "+
-				"featureLevel=%d) at version 0)", name, levels[name]))
+			records = append(records, fmt.Sprintf(
+				"ApiMessageAndVersion(FeatureLevelRecord(name='%s', featureLevel=%d) at version 0)",
+				name, levels[name]))
 		}
 		if latest := defaultLevels(latestRelease)[name]; levels[name] != latest && name != meta.LevelFeature {
 			c.logf("WARN", "%s=%d has no effect: a new cluster of Odradek starts with level %d",

@@ -102,9 +102,8 @@ func (d *topicDescriber) loadDetails() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := untilError(d.topics, func(t admin.TopicInfo) error {
-		return d.details.Configs[*t.Topic].Err
-	}); err != nil {
+	configErr := func(t admin.TopicInfo) error { return d.details.Configs[*t.Topic].Err }
+	if err := untilError(d.topics, configErr); err != nil {
 		return err
 	}
 	return d.details.LoadReassignments(d.admin.Context(), d.admin)
@@ -112,9 +111,8 @@ func (d *topicDescriber) loadDetails() (err error) {
 
 func (d *topicDescriber) printTopic(t admin.TopicInfo) {
 	var overrides []string
-	for _, e := range java.HashOrder(d.details.Configs[*t.Topic].Entries, func(e admin.ConfigEntry) int32 {
-		return java.Hash(e.Name)
-	}) {
+	hash := func(e admin.ConfigEntry) int32 { return java.Hash(e.Name) }
+	for _, e := range java.HashOrder(d.details.Configs[*t.Topic].Entries, hash) {
 		if e.Source != kmsg.ConfigSourceDefaultConfig {
 			overrides = append(overrides, e.Name+"="+java.OrNull(e.Value))
 		}

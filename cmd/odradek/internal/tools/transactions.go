@@ -157,8 +157,8 @@ func findHangingTransactions(c *call) error {
 	if err != nil {
 		return failedTo(fmt.Sprintf("describe producers for %d partitions", len(partitions)), err)
 	}
-	hanging, err := admin.FindHanging(c.admin.Context(), c.admin.Kadm(),
-		all, time.Duration(c.Int("max-transaction-timeout"))*time.Minute)
+	hanging, err := admin.FindHanging(c.admin.Context(), c.admin.Kadm(), all,
+		time.Duration(c.Int("max-transaction-timeout"))*time.Minute)
 	return printTransactionResult(c, "list transactions", console.HangingTable(hanging), err)
 }
 

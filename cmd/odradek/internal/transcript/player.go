@@ -72,9 +72,8 @@ func (p *Player) filter(r Result, name, argument string) Result {
 	case "words":
 		r.Stdout, r.Stderr = sortWords(r.Stdout), sortWords(r.Stderr)
 	case "grep":
-		r.Stdout = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(r.Stdout)), func(line string) bool {
-			return !pattern.MatchString(line)
-		}), "")
+		differs := func(line string) bool { return !pattern.MatchString(line) }
+		r.Stdout = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(r.Stdout)), differs), "")
 	case "mask":
 		r.Stdout, r.Stderr = pattern.ReplaceAllString(r.Stdout, "#"), pattern.ReplaceAllString(r.Stderr, "#")
 	case "set":
@@ -89,10 +88,9 @@ func (p *Player) filter(r Result, name, argument string) Result {
 }
 
 func sortWords(text string) (sorted string) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(" ,[]{}\n", r) }
 	for line := range strings.Lines(text) {
-		sorted += strings.Join(slices.Sorted(strings.FieldsFuncSeq(line, func(r rune) bool {
-			return strings.ContainsRune(" ,[]{}\n", r)
-		})), " ") + "\n"
+		sorted += strings.Join(slices.Sorted(strings.FieldsFuncSeq(line, isSeparator)), " ") + "\n"
 	}
 	return sorted
 }

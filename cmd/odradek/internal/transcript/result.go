@@ -26,12 +26,12 @@ func (r Result) String() string {
 	return text
 }
 
-func quote(mark, text string) (quoted string) {
+func quote(prefix, text string) (quoted string) {
 	for line := range strings.Lines(text) {
 		if line != "\n" {
 			line = " " + strings.TrimSuffix(line, "\n") + "\n"
 		}
-		quoted += mark + line
+		quoted += prefix + line
 	}
 	return quoted
 }

@@ -29,14 +29,14 @@ func (s *Step) OursWithOdradek() string {
 
 // Parse returns the steps of a file.
 func Parse(text string) (steps []*Step) {
-	for _, m := range regexp.MustCompile(`(?m)^((?:#.*\n|\n)*\$ (.*)\n((?:<.*\n)*))((?:[^#$\n].*\n)*)`).
-		FindAllStringSubmatch(text, -1) {
+	step := regexp.MustCompile(`(?m)^((?:#.*\n|\n)*\$ (.*)\n((?:<.*\n)*))((?:[^#$\n].*\n)*)`)
+	for _, m := range step.FindAllStringSubmatch(text, -1) {
 		kafka, odradek, differs := strings.Cut(m[4], odradekHeading)
 		if !differs {
 			odradek = kafka
 		}
-		steps = append(steps,
-			&Step{m[2], regexp.MustCompile(`(?m)^< ?`).ReplaceAllString(m[3], ""), kafka, odradek, m[1]})
+		input := regexp.MustCompile(`(?m)^< ?`).ReplaceAllString(m[3], "")
+		steps = append(steps, &Step{m[2], input, kafka, odradek, m[1]})
 	}
 	return steps
 }
