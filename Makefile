@@ -25,7 +25,7 @@ docs:
 # from Apache Kafka, and some simulated seeds. The run is deterministic and takes less than 5
 # minutes on two slow cores, including the build. `make verify` runs all cases of long tests.
 # The codebase rules (internal/house) run first: their test compiles every package, which would
-# happen twice if it ran in parallel with the others. `make lint` runs vet.
+# happen twice if it ran in parallel with the others. `make lint` runs vet and checks imports.
 test: build
 	$(GO) test -short -vet=off ./internal/house
 	$(GO) test -short -vet=off ./...
@@ -81,10 +81,16 @@ coverage:
 
 # This gofmt cannot parse the generic methods in streams. `make streams-test` checks them.
 UNFORMATTED := gofmt -l $(filter-out streams/,$(wildcard */))
+# Nor can golines. internal/house limits the length of their lines.
+LINT_TOOL := $(GO) tool -modfile=.ci/tools.mod
+GOLINES := $(LINT_TOOL) golines --max-len=120 --tab-len=4 --base-formatter=gofmt --no-reformat-tags
 lint:
 	@test -z "$$($(UNFORMATTED))" || { $(UNFORMATTED); echo "gofmt: the files above"; exit 1; }
+	@files=$$($(GOLINES) -l $(filter-out streams/,$(wildcard */))) && test -z "$$files" || \
+		{ echo "golines: wrap the long lines in $$files"; exit 1; }
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
+	GOFLAGS="$$GOFLAGS -tags=interop" $(LINT_TOOL) depguard ./...
 
 # Checks the files in .github/workflows, and their scripts if shellcheck is installed.
 .PHONY: lint-workflows

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-          cache-dependency-path: "**/go.sum"
+          cache-dependency-path: "**/*.sum"
       - name: Install Java and strace
         run: |
           sudo apt-get update -q

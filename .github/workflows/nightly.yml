@@ -37,7 +37,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-          cache-dependency-path: "**/go.sum"
+          cache-dependency-path: "**/*.sum"
       - name: make ${{ matrix.target }}
         timeout-minutes: 345 # leaves time for the upload
         run: |

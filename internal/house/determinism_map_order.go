@@ -33,7 +33,7 @@ func withoutMapOrder(f *File, report reporter) {
 					"range over a map: its order differs from run to run; slices.Sorted(maps.Keys(m)) has one")
 			}
 		case *ast.CallExpr:
-			f.markSorted(n, sorted)
+			f.addSorted(n, sorted)
 		case *ast.SelectorExpr:
 			if name := f.functionName(n); orderless[name] && !sorted[n] {
 				report(n.Pos(), "%s outside slices.Sorted: its order differs from run to run", name)
@@ -43,8 +43,8 @@ func withoutMapOrder(f *File, report reporter) {
 	})
 }
 
-// markSorted adds function to sorted if call is slices.Sorted(function(m)).
-func (f *File) markSorted(call *ast.CallExpr, sorted map[ast.Expr]bool) {
+// addSorted adds function to sorted if call is slices.Sorted(function(m)).
+func (f *File) addSorted(call *ast.CallExpr, sorted map[ast.Expr]bool) {
 	may := sorters[f.functionName(call.Fun)]
 	if len(may) == 0 || len(call.Args) == 0 {
 		return

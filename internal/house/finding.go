@@ -30,14 +30,16 @@ type reporter func(at token.Pos, format string, args ...any)
 // rules check single files. Rules about whole packages are called by Check.
 var rules = []rule{
 	{"package", inKnownPackage},
-	{"import", followsImportRules},
-	{"determinism", importsNothingNondeterministic},
 	{"determinism", callsNothingNondeterministic},
 	{"determinism", withoutMapOrder},
 	{"determinism", startsNoGoroutines},
 	{"package doc", hasPackageDoc},
 	{"term", usesStandardTerms},
+	{"term", reservesMark},
 	{"doc comment", hasDocComments},
+	{"size", isShortFile},
+	{"line", hasShortLines},
+	{"condition", hasPlainConditions},
 }
 
 // Check returns all violations, ordered by file and line.
@@ -52,6 +54,7 @@ func (t *Tree) Check() (found []Finding) {
 	}
 	found = append(found, t.undocumentedPackages()...)
 	found = append(found, t.packagesWithoutFixedSeeds()...)
+	found = append(found, t.largeTypes()...)
 	found = append(found, t.joinedFileNames()...)
 	found = append(found, t.brokenLinks()...)
 	found = append(found, t.unlistedMutants()...)

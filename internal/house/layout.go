@@ -10,8 +10,15 @@ var packageRoots = []string{
 	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
 	"node/machine", "node/metrics", "node/local", "node/logdir", "node/message", "node/controller", "node/replicas",
 	"node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/mutant", "node/broker",
-	"node/host", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
+	"node/host",
+	"faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
 	"bench", "conformance", "internal",
+}
+
+// allRoots are the directories at the top of the repository that contain packages.
+var allRoots = []string{
+	"cmd", "node", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla",
+	"deploy", "bench", "conformance", "internal",
 }
 
 // inKnownPackage reports packages outside of packageRoots.

@@ -18,7 +18,7 @@ const brokenModule = "testdata/broken"
 //	time.Sleep(1) // want determinism: time.Sleep
 func TestEachRuleReportsOnlyItsViolations(t *testing.T) {
 	wanted := expectedFindings(t)
-	for _, f := range loadBroken(t).Check() {
+	for _, f := range load(t, brokenModule).Check() {
 		at := fmt.Sprintf("%s:%d", f.Path, f.Line)
 		if !removeExpected(wanted, at, f) {
 			t.Errorf("not wanted: %s", f)
@@ -33,11 +33,12 @@ func TestEachRuleReportsOnlyItsViolations(t *testing.T) {
 
 func TestEveryRuleIsBrokenSomewhere(t *testing.T) {
 	broken := map[string]int{}
-	for _, f := range loadBroken(t).Check() {
+	for _, f := range load(t, brokenModule).Check() {
 		broken[f.Rule]++
 	}
 	for _, rule := range []string{
-		"package", "import", "determinism", "package doc", "seed", "term", "doc comment", "file name", "link", "mutant",
+		"package", "determinism", "package doc", "seed", "term", "doc comment", "file name", "link",
+		"line", "condition", "mutant",
 	} {
 		if broken[rule] == 0 {
 			t.Errorf("nothing breaks rule %q", rule)
@@ -54,9 +55,9 @@ func TestAModuleThatDoesNotCompileIsAnError(t *testing.T) {
 	}
 }
 
-func loadBroken(t *testing.T) *house.Tree {
+func load(t *testing.T, dir string) *house.Tree {
 	t.Helper()
-	tree, err := house.Load(brokenModule)
+	tree, err := house.Load(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

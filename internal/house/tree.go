@@ -8,6 +8,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -33,9 +34,10 @@ type File struct {
 	Test bool
 	AST  *ast.File
 
-	info   *types.Info // nil when build constraints leave the file out
-	lines  int
-	module string
+	text      string
+	positions *token.File
+	info      *types.Info // nil when build constraints leave the file out
+	module    string
 }
 
 const need = packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedModule |
@@ -53,9 +55,8 @@ func LoadNested(dir, folder string) (*Tree, error) {
 		return nil, fmt.Errorf("house: %w", err)
 	}
 	t := &Tree{fset: token.NewFileSet(), root: root, folder: folder, added: map[string]bool{}}
-	pkgs, err := packages.Load(&packages.Config{
-		Mode: need, Dir: filepath.Join(root, folder), Fset: t.fset, Tests: true,
-	}, "./...")
+	config := packages.Config{Mode: need, Dir: filepath.Join(root, folder), Fset: t.fset, Tests: true}
+	pkgs, err := packages.Load(&config, "./...")
 	if err != nil {
 		return nil, fmt.Errorf("house: load %s: %w", root, err)
 	}
@@ -84,7 +85,9 @@ func (t *Tree) add(p *packages.Package) error {
 		return fmt.Errorf("house: %s: %w", p.ID, errors.Join(failed...))
 	}
 	for _, f := range p.Syntax {
-		t.addFile(f, p.TypesInfo, p.Module.Path)
+		if err := t.addFile(f, p.TypesInfo, p.Module.Path); err != nil {
+			return err
+		}
 	}
 	return t.addIgnored(p)
 }
@@ -99,23 +102,35 @@ func (t *Tree) addIgnored(p *packages.Package) error {
 		if err != nil {
 			return fmt.Errorf("house: %w", err)
 		}
-		t.addFile(f, nil, p.Module.Path)
+		if err := t.addFile(f, nil, p.Module.Path); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
 // addFile adds one file, once: a package and its test variant have files in common.
-func (t *Tree) addFile(f *ast.File, info *types.Info, module string) {
+func (t *Tree) addFile(f *ast.File, info *types.Info, module string) error {
 	at := t.fset.File(f.FileStart)
 	name, err := filepath.Rel(t.root, at.Name())
 	if err != nil || strings.HasPrefix(name, "..") || t.added[name] {
-		return
+		return nil
+	}
+	text, err := os.ReadFile(at.Name())
+	if err != nil {
+		return fmt.Errorf("house: %w", err)
 	}
 	t.added[name] = true
 	t.Files = append(t.Files, &File{
-		Path: filepath.ToSlash(name), Test: strings.HasSuffix(name, "_test.go"),
-		AST: f, info: info, lines: at.LineCount(), module: strings.TrimSuffix(module, "/"+t.folder),
+		Path:      filepath.ToSlash(name),
+		Test:      strings.HasSuffix(name, "_test.go"),
+		AST:       f,
+		text:      string(text),
+		positions: at,
+		info:      info,
+		module:    strings.TrimSuffix(module, "/"+t.folder),
 	})
+	return nil
 }
 
 // dir is the file's folder, from the root of the module.

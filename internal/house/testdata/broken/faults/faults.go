@@ -1,7 +1,5 @@
-// Package faults stands alone.
+// Package faults is imported by a test.
 package faults
-
-import _ "broken/cmd/odradek/parts" // want import: commands are not libraries
 
 // Name is a name.
 const Name = "f"

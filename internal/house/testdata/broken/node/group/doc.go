@@ -1,4 +1,2 @@
-// Package group is apart from txn.
+// Package group has rapid tests.
 package group
-
-import _ "broken/node/txn" // want import: meet in the broker only

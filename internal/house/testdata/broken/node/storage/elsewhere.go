@@ -2,9 +2,6 @@
 
 package storage
 
-import (
-	_ "net" // want determinism: "net"
-	"time"
-)
+import "time"
 
 func elsewhere() { time.Sleep(1) } // want determinism: time.Sleep

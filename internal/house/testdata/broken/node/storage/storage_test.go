@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"broken/faults"
-	_ "broken/node/host" // want import: only cmd and kafkatest run on the real clock
 )
 
 func TestTestsMayUseTheWorld(t *testing.T) {

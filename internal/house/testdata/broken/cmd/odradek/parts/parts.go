@@ -1,2 +1,0 @@
-// Package parts is below a command.
-package parts

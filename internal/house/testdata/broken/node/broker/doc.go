@@ -1,2 +1,0 @@
-// Package broker knows the controller.
-package broker

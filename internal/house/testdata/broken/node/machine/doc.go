@@ -1,4 +1,0 @@
-// Package machine knows more than it may.
-package machine
-
-import _ "broken/node/partition" // want import: which machine it runs

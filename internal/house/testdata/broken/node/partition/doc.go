@@ -1,2 +1,0 @@
-// Package partition is a partition.
-package partition
