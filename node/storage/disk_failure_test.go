@@ -218,20 +218,20 @@ func TestEachWriteOfAManifestMayFailOnce(t *testing.T) {
 		w.runUntilIdle()
 		var failure error
 		l.OnFailure = func(err error) { failure = err }
-		replaced, marked, mark := false, false, env.NewUUID(w.rng)
+		replaced, hasMark, mark := false, false, env.NewUUID(w.rng)
 		reachedYet := w.failOperation(number, full)
 		l.ReplaceIdleEntry(w.now, manifest.ExpectedLog{TopicID: idle.TopicID, End: 8}.Entry("idle-0"), func() {
 			replaced = failure == nil
 		}, w.out)
-		l.SetStorageMark(w.now, env.UUID{}, mark, func(ok bool) { marked = ok && failure == nil }, w.out)
+		l.SetStorageMark(w.now, env.UUID{}, mark, func(ok bool) { hasMark = ok && failure == nil }, w.out)
 		w.runUntilIdle()
 		reached := reachedYet()
 		w.powerCut()
 		_, m, known := w.openManifest(t)
-		if _, isIdle := m.Idle["idle-0"]; !known || (replaced && isIdle) || (marked && m.StorageMarks[1] != mark) {
-			return reached, fmt.Errorf("replaced %v, marked %v: %+v", replaced, marked, m)
+		if _, isIdle := m.Idle["idle-0"]; !known || (replaced && isIdle) || (hasMark && m.StorageMarks[1] != mark) {
+			return reached, fmt.Errorf("replaced %v, hasMark %v: %+v", replaced, hasMark, m)
 		}
-		if !reached && (!replaced || !marked) {
+		if !reached && (!replaced || !hasMark) {
 			return reached, errors.New("without a failure nothing was written")
 		}
 		return reached, nil
