@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "odradek/internal/fixedseed"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"

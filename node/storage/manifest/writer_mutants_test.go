@@ -8,7 +8,7 @@ import (
 	"odradek/node/mutant"
 )
 
-func TestMutantH20GivesARestoredManifestTheCurrentMark(t *testing.T) {
+func TestMutantH20GivesARestoredManifestTheCurrentStorageMark(t *testing.T) {
 	if err := mutant.Enable("H20"); err != nil {
 		t.Fatal(err)
 	}
