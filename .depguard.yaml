@@ -4,6 +4,7 @@
 # match its patterns; "!" excludes files. It denies the imports that begin with a listed path, or
 # that are equal to one that ends with "$". With "listMode: lax" a longer path in "allow" is an
 # exception. The patterns see absolute paths, so do not clone below a directory such as node or sim.
+# Files that need a build tag are not checked.
 
 # The simulator must repeat a run exactly. internal/house checks calls, goroutines and map order.
 
@@ -19,7 +20,7 @@ simulated code draws random numbers from the seed:
   deny: {crypto/rand}
 
 only cmd and kafkatest run on the real clock, network and disk:
-  files: ["!**/{cmd,kafkatest,node/host}/**"]
+  files: ["$all", "!**/{cmd,kafkatest,node/host}/**"]
   deny: {odradek/node/host}
 
 # The layers of a node. docs/design.md lists the packages.
@@ -117,7 +118,7 @@ a workload knows of the faults only by its Conditions:
 # The program.
 
 commands are not libraries:
-  files: ["!**/cmd/**"]
+  files: ["$all", "!**/cmd/**"]
   deny: {odradek/cmd}
 
 both command lines use admin, so it knows the output and the connections of neither:

@@ -6,11 +6,11 @@ import (
 )
 
 var (
-	_ = zstd.NewReader(nil)                                                      // want determinism: WithDecoderConcurrency(1)
-	_ = zstd.NewReader(nil, zstd.WithDecoderConcurrency(4))                      // want determinism: WithDecoderConcurrency(1)
-	_ = zstd.NewReader(nil, zstd.WithLevel(1), zstd.WithDecoderConcurrency(1))   //
-	_ = zstd.NewWriter(nil, zstd.WithDecoderConcurrency(1))                      // want determinism: WithEncoderConcurrency(1)
-	_ = zstd.NewWriter(nil, (zstd.WithEncoderConcurrency(1)), zstd.WithLevel(1)) //
-	_ = s2.NewWriter(nil)                                                        // want determinism: WriterConcurrency(1)
-	_ = s2.NewWriter(nil, s2.WriterConcurrency(1))                               //
+	_ = zstd.NewReader(nil)                                 // want determinism: DecoderConcurrency
+	_ = zstd.NewReader(nil, zstd.WithDecoderConcurrency(4)) // want determinism: DecoderConcurrency
+	_ = zstd.NewReader(nil, zstd.WithLevel(1), zstd.WithDecoderConcurrency(1))
+	_ = zstd.NewWriter(nil, zstd.WithDecoderConcurrency(1)) // want determinism: EncoderConcurrency
+	_ = zstd.NewWriter(nil, (zstd.WithEncoderConcurrency(1)), zstd.WithLevel(1))
+	_ = s2.NewWriter(nil) // want determinism: WriterConcurrency
+	_ = s2.NewWriter(nil, s2.WriterConcurrency(1))
 )
