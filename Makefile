@@ -13,8 +13,8 @@ build:
 
 # Plants a historical bug, and lets the simulator find, shrink and explain it.
 demo:
-	$(GO) build -tags mutants -o bin/odradek-mutants ./cmd/odradek
-	@.ci/demo bin/odradek-mutants
+	$(GO) run ./mutants go partition/high_watermark_below_min_isr build -o bin/odradek-mutant ./cmd/odradek
+	@.ci/demo bin/odradek-mutant
 
 # Updates the output of seeds that the README and the guides show. `make test` runs their commands,
 # but ignores the numbers in this output; `make hashes` compares them.
@@ -111,9 +111,9 @@ race-sample:
 	$(GO) test -race -short -vet=off ./node/host/... ./kafkatest/...
 
 mutants-sample:
-	$(GO) test -tags mutants -vet=off ./node/partition ./node/txn ./node/coordinator -run 'Mutant|WhatIsWrong'
-	$(GO) build -tags mutants -o bin/odradek-mutants ./cmd/odradek
-	bin/odradek-mutants mutants --only A1,A8,B1,C2,D1,E1,F1,G2,H1,J11
+	$(GO) run ./mutants partition/high_watermark_below_min_isr storage/acknowledged_before_sync \
+		producers/retry_looks_like_gap transactions/last_stable_offset_off_by_one \
+		coordinator/continues_after_failed_load
 
 interop-sample:
 	$(GO) test -tags interop -vet=off -count=1 -timeout 15m -v ./interop \
@@ -134,18 +134,10 @@ sim: build
 speed: build
 	bin/odradek sim --speed all
 
-# Enables known historical bugs one by one. Prints which unit tests find them (mutant, seconds,
-# test, message), then after how many seeds the simulator does.
+# Checks that the simulator or a test finds each bug in the directory mutants. ARGS: flags, names or
+# directories, such as "-by all storage".
 mutants:
-	@$(GO) test -tags mutants -v ./node/... ./sim/... -run 'Mutant|WhatIsWrong' | awk ' \
-		$$2 == "RUN" { test = $$3 } \
-		/_test.go:[0-9]+: / && !(test in said) { said[test] = substr($$0, index($$0, "_test.go:") + 9, 110) } \
-		/^FAIL|^ *--- FAIL/ { print; bad = 1 } \
-		/^ *--- PASS/ && match($$3, /[A-J][0-9]+/) { \
-			printf "%-4s %-8s %s: %s\n", substr($$3, RSTART, RLENGTH), $$4, $$3, said[$$3]; delete said[$$3] } \
-		END { exit bad }'
-	$(GO) build -tags mutants -o bin/odradek-mutants ./cmd/odradek
-	bin/odradek-mutants mutants
+	$(GO) run ./mutants $(ARGS)
 
 # Tests the real binary with unmodified Kafka clients and tools, kill -9 and strace. Tests are
 # skipped if a program is missing. CHAOS is the duration of the tests with random faults.
@@ -195,7 +187,7 @@ streams-test:
 
 # Compiles the broker with Go 1.27. ARGS="-seeds 1000" simulates more seeds.
 streams-verify:
-	cd streams/verify && $(STREAMS_GO) test -vet=off -tags streams_mutants -timeout 60m -parallel 8 . $(ARGS)
+	cd streams/verify && $(STREAMS_GO) test -vet=off -timeout 60m -parallel 8 . $(ARGS)
 
 streams-interop: build
 	cd streams/verify && $(STREAMS_GO) test -vet=off -tags interop -timeout 90m -v -run 'Kill9|Guide|Outside|Example' . -chaos $(or $(CHAOS),60s)
@@ -263,6 +255,11 @@ tla-full:
 tla-traces:
 	$(GO) run ./tla/traces -campaign $(or $(CAMPAIGN),lose-disks) -seeds $(or $(SEEDS),0..100) -variants $(or $(VARIANTS),0)
 
-# Shows which replication mutants are detected by checking traces alone.
+# Shows which replication mutants are detected by checking traces alone. MUTANTS selects others.
 tla-mutants:
-	$(GO) run -tags mutants ./tla/traces -mutants all -most 1 -lines 400 -campaign $(or $(CAMPAIGN),lose-disks) -seeds $(or $(SEEDS),2..14)
+	@for mutant in $$($(GO) run ./mutants list $(or $(MUTANTS),partition)); do \
+		echo "$$mutant"; \
+		$(GO) run ./mutants go $$mutant run ./tla/traces -most 1 -lines 400 \
+			-campaign $(or $(CAMPAIGN),lose-disks) -seeds $(or $(SEEDS),2..14) 2>&1 | \
+			awk '/^rejected:/ && n++ || /^ / { next } { print "    " $$0 }'; \
+	done

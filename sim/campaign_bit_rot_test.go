@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/node/mutant"
 	"odradek/sim"
 	"odradek/sim/campaign"
 	"odradek/sim/invariant"
@@ -30,11 +29,6 @@ func runBitRot(t *testing.T, seed uint64, found, repaired, loaded *int) sim.Verd
 }
 
 func TestDamagedRecordsAreRepairedFromAnotherReplica(t *testing.T) {
-	if *mutantID != "" {
-		if err := mutant.Enable(*mutantID); err != nil {
-			t.Fatal(err)
-		}
-	}
 	var found, repaired, loaded int
 	for i := range shortened(*seeds) {
 		v := runBitRot(t, *firstSeed+uint64(i), &found, &repaired, &loaded)

@@ -5,7 +5,6 @@ import (
 	"os"
 	"testing"
 
-	"odradek/node/mutant"
 	"odradek/sim"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
@@ -14,7 +13,6 @@ import (
 var (
 	firstSeed = flag.Uint64("seed", 0, "first seed of TestSeeds")
 	seeds     = flag.Int("seeds", 20, "how many seeds TestSeeds runs")
-	mutantID  = flag.String("mutant", "", "a mutant to switch on (build with -tags mutants)")
 	verbose   = flag.Bool("logs", false, "show the nodes' log lines")
 )
 
@@ -27,11 +25,6 @@ func shortened(n int) int {
 }
 
 func TestSeedsUnderFaultsShowNothingWrong(t *testing.T) {
-	if *mutantID != "" {
-		if err := mutant.Enable(*mutantID); err != nil {
-			t.Fatal(err)
-		}
-	}
 	for i := range shortened(*seeds) {
 		o := sim.RunOptions{New: production.New, NewInspector: invariant.New(false)}
 		if *verbose {

@@ -77,6 +77,18 @@ func (v Verdict) FailureNames() []string {
 	return names
 }
 
+// Finding says in a few words what kind of failure a run has: an invariant, anomalies, a crash, or lost liveness.
+func (v Verdict) Finding() string {
+	names := strings.Join(v.FailureNames(), ", ")
+	switch {
+	case v.FoundInside:
+		return names + " (invariant)"
+	case v.Outcome != Violation:
+		return v.Outcome.String()
+	}
+	return names
+}
+
 var digits = regexp.MustCompile(`[0-9]+`)
 
 // SameFailure reports whether v is the same failure as other: both have the same outcome and at

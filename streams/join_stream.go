@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"odradek/streams/internal/core"
-	"odradek/streams/internal/mutant"
 )
 
 // Grace is how far the records of a join may be out of order in their partitions. The default is 0.
@@ -184,9 +183,6 @@ func (s *joinSide[K, L, R, V]) encode(t *core.Task, e event[K, L]) (key, value [
 // sendPairs sends a result for each partner of a record, and reports whether there is one.
 func (s *joinSide[K, L, R, V]) sendPairs(t *core.Task, e event[K, L], key []byte, watermark int64) bool {
 	to := e.time + s.own.reach
-	if mutant.Active == mutant.OneSidedJoin {
-		to = e.time
-	}
 	partners := s.other.find(t, make([]item, 0, 8), key, e.time-s.other.reach, to, watermark)
 	for _, p := range partners {
 		if s.keepsRight {

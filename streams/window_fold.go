@@ -1,9 +1,6 @@
 package streams
 
-import (
-	"odradek/streams/internal/core"
-	"odradek/streams/internal/mutant"
-)
+import "odradek/streams/internal/core"
 
 // closeClock is the watermark minus windowFold.margin, when a window last closed. Storing this
 // difference keeps windows closed when the grace period is raised.
@@ -67,9 +64,7 @@ func (f *windowFold[K, V, A]) take(t *core.Task, e event[K, V]) {
 		return
 	}
 	watermark := f.in.lag.watermark(t.Watermark())
-	if mutant.Active == mutant.WallClock {
-		watermark = t.Host().Now().UnixMilli()
-	} else if f.isSorted && f.pending.hold(t, e) {
+	if f.isSorted && f.pending.hold(t, e) {
 		return
 	}
 	f.add(t, e, watermark-f.margin)

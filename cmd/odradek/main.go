@@ -7,7 +7,7 @@
 //	chaos                                         faults and checks for applications, with dev --faults
 //	bench                                         performance of any Kafka-compatible broker
 //	torture                                       test of any Kafka-compatible cluster
-//	sim, check, mutants, maelstrom                tests: simulator, history checker, Maelstrom
+//	sim, check, maelstrom                         tests: simulator, history checker, Maelstrom
 //
 // Each command has a file of its name. Start reading at serve.go, which connects the
 // configuration, the broker's state machines (node/broker) and the real world (node/host).
@@ -38,7 +38,6 @@ type commands struct {
 	Check     checkCmd     `cmd:"" group:"verify" help:"Check a recorded history of the simulator, Jepsen or Maelstrom."`
 	Chaos     chaosCmd     `cmd:"" group:"verify" help:"Cause faults in a development cluster, and check an application."`
 	Maelstrom maelstromCmd `cmd:"" group:"verify" help:"Run a node under Maelstrom, over standard input and output."`
-	Mutants   mutantsCmd   `cmd:"" group:"verify" help:"Check that the simulator finds historical bugs (needs -tags mutants)."`
 	Bench     benchCmd     `cmd:"" group:"verify" help:"Measure the performance of a broker."`
 
 	Topic   topicCmd   `cmd:"" group:"records" help:"Create, list, describe and delete topics."`

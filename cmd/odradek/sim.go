@@ -25,7 +25,6 @@ type simCmd struct {
 	Small        bool         `group:"run" help:"Use small clusters and few records: ten times as many seeds in the same time."`
 	Params       string       `group:"run" help:"Use these parameters, or those in this file, instead of drawing them." placeholder:"JSON"`
 	Plan         *string      `group:"run" help:"Use these faults, or those in this file, instead of drawing them." placeholder:"FAULTS"`
-	Mutant       string       `group:"run" help:"Plant a historical bug (needs a build with -tags mutants)." placeholder:"ID"`
 	NoInvariants bool         `group:"run" help:"Check only what clients observe, not the state inside the nodes."`
 
 	Shrink     bool `group:"failure" help:"Search for the smallest run that fails in the same way."`
@@ -94,9 +93,6 @@ func (c *simCmd) run(flags flagSet) error {
 	}
 	spec, err := c.spec(flags)
 	if err != nil {
-		return err
-	}
-	if err := spec.plantMutant(); err != nil {
 		return err
 	}
 	stop, err := startCPUProfile(c.Profile, announceFile)

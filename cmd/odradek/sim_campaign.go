@@ -69,7 +69,7 @@ func expectLoss(spec runSpec, seeds seedRange, jobs uint64) error {
 	for v := range runInOrder(spec, seeds, jobs) {
 		if v.Outcome == sim.Violation {
 			fmt.Printf("%v: records were lost as expected at seed %d (%d of %d): %s\n",
-				spec.Campaign, v.Seed, v.Seed-seeds.first+1, seeds.count(), foundBy(v.Verdict))
+				spec.Campaign, v.Seed, v.Seed-seeds.first+1, seeds.count(), v.Finding())
 			return nil
 		}
 		if v.Outcome != sim.Passed {

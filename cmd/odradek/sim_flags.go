@@ -64,7 +64,7 @@ type flagRule struct {
 func (c *simCmd) checkFlags(flags flagSet, s runSpec) error {
 	oneSeed := c.Seed != nil
 	drawn := "campaign journal small " + strings.Join(s.Forced.Workloads, " ")
-	notForSpeed := slices.DeleteFunc(slices.Clone(flags), flagSet{"speed", "profile", "mutant"}.has)
+	notForSpeed := slices.DeleteFunc(slices.Clone(flags), flagSet{"speed", "profile"}.has)
 	for _, rule := range []flagRule{
 		{c.Speed != "", strings.Join(notForSpeed, " "), "has no effect with --speed, which has its own runs"},
 		{oneSeed, "seeds for shard jobs guided keep-going", "has no effect with --seed, which is a single run"},
@@ -92,7 +92,7 @@ func (c *simCmd) checkFlags(flags flagSet, s runSpec) error {
 
 // spec returns the runs that the flags describe, or an error if they do not go together.
 func (c *simCmd) spec(flags flagSet) (s runSpec, err error) {
-	s = runSpec{Mutant: c.Mutant, NoInvariants: c.NoInvariants}
+	s = runSpec{NoInvariants: c.NoInvariants}
 	s.Forced = campaign.Forced{Journal: c.Journal, Small: c.Small}
 	for _, w := range workload.Options() {
 		if flags.has(w.Name) {

@@ -6,7 +6,6 @@ import (
 	"os"
 
 	"odradek/faults"
-	"odradek/node/mutant"
 	"odradek/sim"
 	"odradek/sim/campaign"
 	"odradek/sim/invariant"
@@ -19,21 +18,9 @@ type runSpec struct {
 	Forced       campaign.Forced
 	Params       *campaign.Params // nil: drawn
 	Plan         faults.Plan      // nil: drawn
-	Mutant       string
 	NoInvariants bool
 
 	logTo, traceTo io.Writer
-}
-
-// plantMutant enables the mutant, if there is one, for the rest of the process.
-func (s runSpec) plantMutant() error {
-	if s.Mutant == "" {
-		return nil
-	}
-	if !isMutant(s.Mutant) {
-		return fmt.Errorf("there is no mutant %q; cmd/odradek/mutants.go lists them", s.Mutant)
-	}
-	return mutant.Enable(s.Mutant)
 }
 
 func (s runSpec) options() sim.RunOptions {
@@ -61,7 +48,6 @@ func (s runSpec) command(seed uint64) string {
 			text += " --" + flag
 		}
 	}
-	add(s.Mutant != "", "mutant "+s.Mutant)
 	add(s.NoInvariants, "no-invariants")
 	add(s.Plan != nil, "plan '"+s.Plan.OneLine()+"'")
 	if s.Params != nil {

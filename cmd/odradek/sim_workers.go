@@ -138,9 +138,6 @@ func runWorker(text string, out io.Writer) error {
 	if err := json.Unmarshal([]byte(text), &task); err != nil {
 		return err
 	}
-	if err := task.Spec.plantMutant(); err != nil {
-		return err
-	}
 	encoder := json.NewEncoder(out)
 	for i := range task.Count {
 		v := timed(func() sim.Verdict { return sim.Run(task.First+i*task.Step, task.Spec.options()) })

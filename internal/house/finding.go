@@ -57,7 +57,6 @@ func (t *Tree) Check() (found []Finding) {
 	found = append(found, t.largeTypes()...)
 	found = append(found, t.joinedFileNames()...)
 	found = append(found, t.brokenLinks()...)
-	found = append(found, t.unlistedMutants()...)
 	slices.SortStableFunc(found, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Line, b.Line))
 	})

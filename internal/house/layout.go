@@ -9,16 +9,15 @@ var packageRoots = []string{
 	"node/recovery",
 	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
 	"node/machine", "node/metrics", "node/local", "node/logdir", "node/message", "node/controller", "node/replicas",
-	"node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/mutant", "node/broker",
-	"node/host",
+	"node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/broker", "node/host",
 	"faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
-	"bench", "conformance", "internal",
+	"bench", "conformance", "internal", "mutants",
 }
 
 // allRoots are the directories at the top of the repository that contain packages.
 var allRoots = []string{
 	"cmd", "node", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla",
-	"deploy", "bench", "conformance", "internal",
+	"deploy", "bench", "conformance", "internal", "mutants",
 }
 
 // inKnownPackage reports packages outside of packageRoots.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -72,8 +71,7 @@ func (d *Decision) consider(entries []*Entry, from *wire.Sender, op kmsg.ACLOper
 
 // canBeChangedBy reports whether an ACL that matches would take precedence.
 func (d *Decision) canBeChangedBy(e *Entry) bool {
-	// J12: a narrower ACL overrules one that denies
-	return d.entry == nil || (d.Allowed && e.Permission == deny) || mutant.On("J12")
+	return d.entry == nil || (d.Allowed && e.Permission == deny)
 }
 
 // probeName is the resource with which Kafka's authorizeByResourceType tries super users and the default.

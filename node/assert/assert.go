@@ -1,10 +1,6 @@
 package assert
 
-import (
-	"fmt"
-
-	"odradek/node/mutant"
-)
+import "fmt"
 
 // Expensive enables the assertions whose cost grows with the state. The simulator and tests have them. A production
 // process sets it to false before it starts a node.
@@ -17,12 +13,9 @@ func (f Failure) Error() string {
 	return "assertion failed: " + string(f) + ". This is a bug in Odradek: restart the node, and report this message"
 }
 
-// Failf panics with a Failure. It does nothing while a mutant is enabled, because a mutant has to show that the tests
-// and checkers find its bug.
+// Failf panics with a Failure.
 func Failf(format string, args ...any) {
-	if mutant.IsNone() {
-		panic(Failure(fmt.Sprintf(format, args...)))
-	}
+	panic(Failure(fmt.Sprintf(format, args...)))
 }
 
 // Catch runs a function and returns its failed assertion, or "". It is for the tests of assertions.

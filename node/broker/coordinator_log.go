@@ -5,7 +5,6 @@ import (
 
 	"odradek/node/coordinator"
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/replicas"
@@ -22,8 +21,7 @@ func (l coordinatorLog) HighWatermark() int64 { return l.r.Partition().HighWater
 
 func (l coordinatorLog) Read(t *env.Task, from, end int64, maxBytes int) ([]byte, error) {
 	l.r.KeepTombstones()
-	minOne := !mutant.On("F8") // KAFKA-7286: batches larger than the buffer are never read
-	slice, err := l.r.Log().Reader().ReadSlow(t, from, maxBytes, end, minOne)
+	slice, err := l.r.Log().Reader().ReadSlow(t, from, maxBytes, end, true)
 	if err != nil {
 		return nil, err
 	}
@@ -50,11 +48,7 @@ func (l coordinatorLog) AwaitDurable(last int64, w coordinator.Waiter) {
 }
 
 func (l coordinatorLog) AwaitCommitted(last int64, w coordinator.Waiter) {
-	acks := int16(partition.AcksAll)
-	if mutant.On("J120") { // J120: a coordinator responds before the followers have its records
-		acks = acksLeader
-	}
-	l.r.Partition().AwaitAcks(last, acks, w)
+	l.r.Partition().AwaitAcks(last, partition.AcksAll, w)
 }
 
 // maxBatchBytes returns the size of the largest batch that can be appended to the log of a replica.

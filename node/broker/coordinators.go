@@ -13,7 +13,6 @@ import (
 	"odradek/node/coordinator"
 	"odradek/node/machine"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/replicas"
 	"odradek/node/wire"
 )
@@ -96,18 +95,9 @@ func (cs *coordinators) update(r *replicas.Replica) {
 		return
 	}
 	c, leads := cs.running[r.Key()], r.Leads()
-	// KAFKA-16030: becomes active although its log went offline while loading
-	if mutant.On("F7") && c != nil && !c.Active() && r.Failed() {
-		return
-	}
-	mayEnd := leads || !mutant.On("J134") // J134: the coordinator continues after its node has lost the partition
-	if c != nil && mayEnd && (!leads || c.epoch != r.Partition().State().LeaderEpoch) {
+	if c != nil && (!leads || c.epoch != r.Partition().State().LeaderEpoch) {
 		delete(cs.running, r.Key())
 		c.End(kerr.NotCoordinator)
-		// KAFKA-9307: the state of an earlier epoch prevents the load
-		if mutant.On("E13") && kind.keyType == wire.TransactionKey {
-			cs.running[r.Key()] = c
-		}
 	}
 	switch {
 	case !leads || r.Log() == nil:

@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -33,7 +32,7 @@ func (q fetchRequest) client() *fetchClient {
 // checkOwner lets the session of another client look as if it did not exist. It could otherwise be read,
 // changed or ended by guessing its id.
 func (ss *sessions) checkOwner(req *kmsg.FetchRequest, client *fetchClient) *kerr.Error {
-	if client == nil || mutant.On("J15") { // J15: a session serves each client that has its id
+	if client == nil {
 		return nil
 	}
 	if ses := ss.byID[req.SessionID]; ses == nil || *ses.client == *client {
@@ -50,8 +49,7 @@ func (ss *sessions) checkOwner(req *kmsg.FetchRequest, client *fetchClient) *ker
 // did not have it yet. Idle partitions are checked only after a change of ACLs.
 func (fs *fetches) authorize(fc *fetchContext) (denied bool) {
 	parts := fc.parts
-	// J11: idle partitions outlive a revocation
-	if ses := fc.session; ses != nil && ses.aclChanges != fs.aclChanges && !mutant.On("J11") {
+	if ses := fc.session; ses != nil && ses.aclChanges != fs.aclChanges {
 		parts, ses.aclChanges = slices.Concat(parts, ses.parts), fs.aclChanges
 	}
 	client := fs.authorizer.Permissions(fc.client.from, int16(kmsg.Fetch))
@@ -76,9 +74,6 @@ func (p *sessionPart) isDenied() bool { return p.resolveError == kerr.TopicAutho
 // the first one ends, because its connection may then start a request that wakes the others.
 func (fs *fetches) aclsChanged() {
 	fs.aclChanges++
-	if mutant.On("J13") { // J13: a waiting fetch outlives a revocation
-		return
-	}
 	var denied []*fetch
 	for _, id := range slices.Sorted(maps.Keys(fs.byID)) {
 		if f := fs.byID[id]; fs.authorize(f.spec.context) {

@@ -12,7 +12,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/replicas"
 	"odradek/node/wire"
 )
@@ -331,15 +330,11 @@ func (ss *sessions) touch(ses *session) {
 
 // readPart returns the partition as part of a ReadRequest.
 func (p *sessionPart) readPart() replicas.ReadPart {
-	epoch := max(p.leaderEpoch, -1)
-	if p.session != nil && mutant.On("I8") { // I8: leader epochs are checked only in the request that names them
-		epoch = -1
-	}
 	return replicas.ReadPart{
 		Key:         p.key,
 		Offset:      p.offset,
 		MaxBytes:    int(p.maxBytes),
-		LeaderEpoch: epoch,
+		LeaderEpoch: max(p.leaderEpoch, -1),
 		LastEpoch:   p.lastEpoch,
 		LogStart:    p.logStart,
 	}

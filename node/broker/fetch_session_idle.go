@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"odradek/node/mutant"
 	"odradek/node/replicas"
 )
 
@@ -56,9 +55,7 @@ func (spec *fetchSpec) plan(local *replicas.Set) (p fetchPlan) {
 // activeParts returns the partitions that are not idle, in the order of their turns.
 func (ses *session) activeParts() []*sessionPart {
 	x := &ses.idle
-	if !mutant.On("I13") { // I13: only the first change in a session wakes its fetches
-		x.notified = false
-	}
+	x.notified = false
 	x.active = slices.DeleteFunc(x.active, func(p *sessionPart) bool {
 		p.isListed = !p.isIdle && p.session == ses
 		return !p.isListed

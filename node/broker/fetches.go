@@ -11,7 +11,6 @@ import (
 	"odradek/node/config"
 	"odradek/node/machine"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/replicas"
 	"odradek/node/storage"
 	"odradek/node/wire"
@@ -194,9 +193,7 @@ func (fs *fetches) resolve(p *sessionPart, byID bool) error {
 	p.resultError, p.key = nil, meta.PartitionKey{Topic: t.ID, Index: p.index}
 	if byID && t.ID != p.id { // the name has a new topic, in which a follower has fetched nothing yet
 		p.resultError = kerr.InconsistentTopicID
-		if !mutant.On("A36") { // A36: its offset in the old topic acknowledges records of the new one
-			p.key.Topic = p.id
-		}
+		p.key.Topic = p.id
 	}
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // metadataCache is the last large response to a Metadata request for all topics. Many clients send
@@ -31,7 +30,7 @@ func metadataKeyOf(k *call, req *kmsg.MetadataRequest) metadataKey {
 		image: k.conns.image.Version(), version: req.Version, listener: k.conn.listener,
 		clusterAccess: req.IncludeClusterAuthorizedOperations, topicAccess: req.IncludeTopicAuthorizedOperations,
 	}
-	if k.conns.authorizer != nil && !mutant.On("J14") { // J14: a client gets the cached topics of another one
+	if k.conns.authorizer != nil {
 		key.principal, key.host = k.conn.principal, k.conn.host
 	}
 	return key

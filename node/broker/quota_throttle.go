@@ -13,7 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access/quota"
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -54,7 +53,7 @@ func (t *throttle) chargeTime(d time.Duration) { t.charge(quota.Request, 100*d.S
 
 // scheduleResume reports whether the next request has to wait. Then it sets the timer for the end of the wait.
 func (t *throttle) scheduleResume() bool {
-	if t.remaining() == 0 || mutant.On("J20") { // J20: the throttle time is reported, but not enforced
+	if t.remaining() == 0 {
 		return false
 	}
 	t.all.machine.Timers.Set(t, t.until)
@@ -84,7 +83,7 @@ func (t *throttle) findQuotas(client quota.Client, key int16, isBroker bool) {
 // join sets a quota. A connection that is new to the account first waits for the account's throttle
 // time, so that a client gains nothing by connecting again.
 func (t *throttle) join(k quota.Kind, q quota.Quota) {
-	if t.quotas[k] != q && !mutant.On("J21") { // J21: a new connection is never throttled
+	if t.quotas[k] != q {
 		t.extend(t.all.usage.Throttle(t.all.machine.Now.Mono, q))
 	}
 	t.quotas[k] = q

@@ -9,7 +9,6 @@ import (
 	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/metrics"
-	"odradek/node/mutant"
 )
 
 // Processing time that a shard cannot measure, because the host spends it on the socket. These are
@@ -75,7 +74,7 @@ type sharedUsage struct{ Charges []quota.Charge }
 func (qs *quotas) shareUsage() {
 	m := sharedUsage{qs.unshared.Take()}
 	for to := 1; to <= qs.shards; to++ {
-		if to != qs.machine.Index && !mutant.On("J22") { // J22: a client has its whole quota in each shard
+		if to != qs.machine.Index {
 			qs.machine.Out.Send(to, m)
 		}
 	}

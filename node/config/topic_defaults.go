@@ -1,10 +1,6 @@
 package config
 
-import (
-	"slices"
-
-	"odradek/node/mutant"
-)
+import "slices"
 
 // brokerDefault is a broker's key with the default for a topic's key. factor converts its unit to
 // that of the topic's key.
@@ -82,9 +78,6 @@ func (b *Broker) topicDefault(k *Key) value {
 func convertDefault(name string, n, factor int64) value {
 	if name == "retention.ms" && n < 0 {
 		return int64(-1)
-	}
-	if factor == hour && mutant.On("J110") { // J110: hours are taken for minutes
-		factor = minute
 	}
 	return n * factor
 }

@@ -5,7 +5,6 @@ import (
 	"odradek/node/local"
 	"odradek/node/message"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 )
 
 // publisher passes the changes of the metadata to the shards and to the world, once the node has started.
@@ -54,7 +53,7 @@ func (p *publisher) publishSecurityChanges(records []meta.Record) {
 			changesBroker = changesBroker || r.ResourceType == meta.ResourceBroker
 		}
 	}
-	if len(changes) > 0 && !mutant.On("J151") { // J151: logins are checked with the old passwords
+	if len(changes) > 0 {
 		p.node.Out.Emit(env.SetCredentials{Credentials: changes})
 	}
 	if changesBroker {

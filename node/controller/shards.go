@@ -6,7 +6,6 @@ import (
 	"odradek/node/local"
 	"odradek/node/machine"
 	"odradek/node/message"
-	"odradek/node/mutant"
 )
 
 // shardSet knows how far the shards of this node have replayed the metadata, and which of them do not finish their
@@ -65,10 +64,6 @@ func (s *shardSet) afterReplay(done func()) {
 
 // afterDeletions is afterReplay, but also waits for stalled shards: they delete directories by name when they continue.
 func (s *shardSet) afterDeletions(done func()) {
-	if mutant.On("H25") { // H25: a shard that was stalled removes the directory of a new topic
-		s.afterReplay(done)
-		return
-	}
 	s.deletionWaiters = append(s.deletionWaiters, replayWaiter{s.node.Image.Version(), done})
 	s.notifyWaiters()
 }

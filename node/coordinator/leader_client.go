@@ -11,7 +11,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
-	"odradek/node/mutant"
 )
 
 // LeaderClient sends requests to the leaders of partitions, wherever they are:
@@ -180,9 +179,8 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 	if code := apis[s.req.Key()].errorCode; err == nil && code != nil {
 		err = kerr.ErrorForCode(code(resp))
 	}
-	isFinal := mutant.On("E12") && errors.Is(err, kerr.KafkaStorageError) // KAFKA-9749: a marker is not sent again
 	pause := cmp.Or(l.m.Out.Knobs.LeaderRetry, retryPause)
-	if Retriable(err) && !isFinal && l.m.Now.Mono+pause < s.deadline {
+	if Retriable(err) && l.m.Now.Mono+pause < s.deadline {
 		l.m.After(pause, func() { l.waiting = append(l.waiting, s) })
 		return
 	}

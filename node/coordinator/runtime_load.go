@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -48,7 +47,7 @@ func (d loadWaiter) Done(err error) {
 // loaded is called when the log is replayed, or could not be from an offset on.
 func (r *Runtime) loaded(offset int64, err error) {
 	r.task = nil
-	if err != nil && !mutant.On("E27") { // E27: the coordinator continues with a part of its state
+	if err != nil {
 		r.host.LoadFailed(offset, err)
 		r.fail(err)
 		return

@@ -6,7 +6,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -220,7 +219,7 @@ func (s *step) release() {
 
 // messageDone passes the result of a message to the StateMachine.
 func (r *Runtime) messageDone(a *MessageResult) {
-	if !r.ended || mutant.On("J121") { // J121: a former coordinator goes on with a late result
+	if !r.ended {
 		r.Step(func(now env.Time, out *Outcome) { r.state.HandleMessageResult(now, a, out) })
 	}
 }

@@ -10,7 +10,6 @@ import (
 
 	"odradek/node/coordinator"
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // newMemberTimeout is the session timeout of a member that has not been in a generation
@@ -289,9 +288,7 @@ func (g *classicGroup) respondWithoutRebalance(m *classicMember, oldLeader strin
 		return
 	}
 	g.updateSubscribedTopics()
-	if !mutant.On("F2") { // KAFKA-10284: the new id of a restarted static member is not written
-		g.c.write(r)
-	}
+	g.c.write(r)
 	g.respondToJoin(m, func(version int16) *kmsg.JoinGroupResponse {
 		resp := g.joinResponse(m, version)
 		if version >= 9 {

@@ -5,8 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"odradek/node/mutant"
 )
 
 // classicHeartbeat answers Heartbeat v0 to v4.
@@ -37,10 +35,6 @@ func (g *classicGroup) heartbeat(from requester, req *kmsg.HeartbeatRequest) {
 	err := g.validateMember(req.MemberID, req.InstanceID)
 	if err == nil && req.Generation != g.generation {
 		err = kerr.IllegalGeneration
-		// KAFKA-8104: a heartbeat of an old generation removes the member
-		if mutant.On("F9") && g.state == completingRebalance {
-			g.expireMember(g.members[req.MemberID])
-		}
 	}
 	if err == nil {
 		g.renewSession(g.members[req.MemberID])

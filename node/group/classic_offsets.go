@@ -6,8 +6,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"odradek/node/mutant"
 )
 
 // validateCommit allows commits of members in their generation, except between their join
@@ -26,12 +24,8 @@ func (g *classicGroup) validateCommit(by committer) (partitionCheck, *kerr.Error
 	if err := g.validateMember(by.memberID, by.instanceID); err != nil {
 		return nil, err
 	}
-	stale := by.generation != g.generation
-	if mutant.On("F1") { // commits of an old generation are accepted, so that offsets go back
-		stale = by.generation > g.generation
-	}
 	switch {
-	case stale:
+	case by.generation != g.generation:
 		return nil, kerr.IllegalGeneration
 	case g.state == completingRebalance && !by.isTransactional:
 		return nil, kerr.RebalanceInProgress
@@ -84,7 +78,7 @@ func (g *classicGroup) offsetExpiryStart(o committedOffset) (since int64, expire
 	case g.state == empty, g.state == stable && g.protocolType == consumerProtocolType && g.subscribedTopics != nil:
 		return o.committedAt, true
 	}
-	return o.committedAt, mutant.On("I9") // I9: old offsets expire during a rebalance after the group was empty
+	return o.committedAt, false
 }
 
 // isSubscribedTo reports whether a consumer is subscribed to the topic. If the

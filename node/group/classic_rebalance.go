@@ -5,8 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"odradek/node/mutant"
 )
 
 // joinTimer ends PreparingRebalance: members that have not joined are removed. In an
@@ -128,9 +126,6 @@ func (g *classicGroup) startGeneration() {
 		g.renewSession(m)
 		m.isNew = false
 		g.pendingSyncMembers[id] = true
-	}
-	if mutant.On("F5") { // KAFKA-12890: there is no timeout for members that never sync
-		return
 	}
 	g.c.timers.Set(syncTimer{g.id}, g.c.now.Mono+millis(g.maxRebalanceTimeoutMs()))
 }

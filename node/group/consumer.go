@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/group/assign"
-	"odradek/node/mutant"
 )
 
 const (
@@ -187,8 +186,7 @@ func (g *consumerGroup) onLoaded() {
 	for _, id := range g.memberIDs() {
 		m := g.members[id]
 		g.renewSession(m)
-		// I11: after a change of the coordinator, members may keep revoked partitions
-		if m.current.state == unrevokedPartitions && !mutant.On("I11") {
+		if m.current.state == unrevokedPartitions {
 			g.startRevocationTimer(m)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // responseError is an error of a response: its code, and a message for the client, which
@@ -170,10 +169,6 @@ func (u *memberUpdate) heartbeat(client Caller, req *kmsg.ConsumerGroupHeartbeat
 		return err
 	}
 	u.g.renewSession(u.after)
-	// I12: each heartbeat gives the member more time to revoke
-	if mutant.On("I12") && u.after.current.state == unrevokedPartitions {
-		u.g.startRevocationTimer(u.after)
-	}
 	return nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // memberEpochCommitVersion is the first version of OffsetCommit with member epochs.
@@ -30,8 +29,6 @@ func (g *consumerGroup) validateCommit(by committer) (partitionCheck, *kerr.Erro
 		return nil, nil
 	case by.generation > m.current.epoch:
 		return nil, m.staleCommitError(by)
-	case mutant.On("F1"): // commits of an old epoch are accepted, so that offsets go back
-		return nil, nil
 	}
 	return func(topic env.UUID, partition int32) *kerr.Error {
 		if since, has := m.current.assignmentEpoch(topicIDPartition{topic, partition}); !has || by.generation < since {

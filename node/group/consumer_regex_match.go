@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"odradek/node/coordinator"
-	"odradek/node/mutant"
 )
 
 // Regular expressions are matched in slices, with pauses for other requests.
@@ -87,7 +86,7 @@ func (m *topicMatcher) run(names []string, version uint64, work *int) (done bool
 		m.version, m.previous, m.current = version, m.current, matchResult{}
 	}
 	for len(m.current.checked) < len(names) {
-		if *work <= 0 && !mutant.On("H7") { // H7: all is matched in one step, while other requests wait
+		if *work <= 0 {
 			return false
 		}
 		name := names[len(m.current.checked)]

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // subscriptions are the topics that the members of a consumer group want, by name or by regular expression.
@@ -160,8 +159,7 @@ func (s *subscriptions) idsByMember(members []*consumerMember) [][]env.UUID {
 	all := make([][]env.UUID, len(members))
 	for i, m := range members {
 		known, found := last[m.metadata.regex]
-		// J131: all members count as subscribed to the topics of the first one
-		if !found || (!slices.Equal(known.topics, m.metadata.topics) && !mutant.On("J131")) {
+		if !found || !slices.Equal(known.topics, m.metadata.topics) {
 			known = subscription{m.metadata.topics, s.subscribedIDs(m)}
 			last[m.metadata.regex] = known
 		}

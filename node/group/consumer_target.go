@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"odradek/node/group/assign"
-	"odradek/node/mutant"
 )
 
 // sortedMembers returns the members, sorted by id.
@@ -83,9 +82,8 @@ func (g *consumerGroup) newTarget(
 // 4.4 accepts it.) groupEpoch is the one after the update.
 func (u *memberUpdate) currentTargetEpoch(groupEpoch int32) int32 {
 	last := u.g.target
-	if u.g.members[u.after.id] != nil || !u.g.mayHaveHadTarget(u.after.id) || last.epoch >= u.g.metadata.epoch ||
-		mutant.On("F11") {
-		return last.epoch // F11: a member that joins again gets its old epoch, and its old commits are accepted
+	if u.g.members[u.after.id] != nil || !u.g.mayHaveHadTarget(u.after.id) || last.epoch >= u.g.metadata.epoch {
+		return last.epoch
 	}
 	last.epoch = u.g.metadata.epoch
 	if last.epoch == groupEpoch { // a new target must remain due

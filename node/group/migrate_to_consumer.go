@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-
-	"odradek/node/mutant"
 )
 
 // upgrade starts an update that converts a classic group with members to a consumer group.
@@ -48,11 +46,8 @@ func (g *classicGroup) toConsumerGroup() (*consumerGroup, error) {
 		m.current.assigned = nil
 		n.assignFreePartitions(m, assigned)
 	}
-	// Kafka 4.4: a partition that a classic member owns without an assignment is given to others at once
-	if !mutant.On("F12") {
-		if err := n.keepOwned(g, protocol); err != nil {
-			return nil, err
-		}
+	if err := n.keepOwned(g, protocol); err != nil {
+		return nil, err
 	}
 	n.metadata.topicsHash = n.subscriptions.topicsHash()
 	return n, nil

@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-
-	"odradek/node/mutant"
 )
 
 // offsetExpiryTimer deletes expired offsets, every offsets.retention.check.interval.ms.
@@ -55,7 +53,7 @@ func (c *Coordinator) expireOffsets(id string) (all bool) {
 // that its commit set. Offsets of subscribed topics do not expire.
 func (c *Coordinator) isExpired(g group, topic string, o committedOffset) bool {
 	since, expires := g.offsetExpiryStart(o)
-	if !expires || (g.isSubscribedTo(topic) && !mutant.On("J132")) { // J132: offsets in use expire
+	if !expires || g.isSubscribedTo(topic) {
 		return false
 	}
 	if o.expiresAt != noExpiry {
@@ -93,7 +91,7 @@ func (c *Coordinator) deletedTopics() map[topicKey]bool {
 	deleted := map[topicKey]bool{}
 	for _, t := range slices.SortedFunc(maps.Keys(c.offsets.countByTopic), topicKey.compare) {
 		id, found := c.topics.ID(t.name)
-		if (!found || (!t.id.IsZero() && t.id != id)) && !mutant.On("J133") { // J133: their offsets stay
+		if !found || (!t.id.IsZero() && t.id != id) {
 			deleted[t] = true
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // fetchOffsets answers OffsetFetch v1 to v10. A request names one group before v8, several
@@ -55,8 +54,7 @@ func (c *Coordinator) fetchStableOffsets(
 	g kmsg.OffsetFetchRequestGroup, req *kmsg.OffsetFetchRequest,
 ) kmsg.OffsetFetchResponseGroup {
 	resp := c.fetchGroupOffsets(g, req.Version >= 10)
-	// Redpanda 9571: a consumer reads the previous offset while a transaction that commits a new one is open
-	if !req.RequireStable || mutant.On("E19") {
+	if !req.RequireStable {
 		return resp
 	}
 	for _, t := range resp.Topics {

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -92,7 +91,7 @@ func (o *offsetStore) isPending(group string, p topicPartition) bool {
 
 // hasPending reports whether an open transaction has an offset of a group.
 func (o *offsetStore) hasPending(group string) bool {
-	return len(o.pending.producers[group]) > 0 && !mutant.On("E31") // KAFKA-19163: the group expires
+	return len(o.pending.producers[group]) > 0
 }
 
 // hasAny reports whether a group has a committed or a pending offset for a partition.
@@ -133,8 +132,7 @@ func (c *Coordinator) ReplayMarker(m Marker) {
 	for _, at := range slices.SortedFunc(maps.Keys(ended), groupPartition.compare) {
 		c.offsets.removePendingOf(m.Producer.ID, at)
 		committed, found := c.offsets.get(at.group, at.topicPartition)
-		// J130: a transaction overwrites a later commit
-		if m.Type == record.Commit && (!found || committed.position < ended[at].position || mutant.On("J130")) {
+		if m.Type == record.Commit && (!found || committed.position < ended[at].position) {
 			c.ensureGroup(at.group)
 			c.offsets.put(at.group, at.topicPartition, ended[at])
 		}

@@ -9,7 +9,6 @@ import (
 
 	"odradek/node/coordinator"
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // committedOffset is the value of an OffsetCommit record.
@@ -143,9 +142,6 @@ func (c *Coordinator) replayOffset(r Record, from *Producer) error {
 	if err != nil {
 		return err
 	}
-	if mutant.On("F10") && !c.isLoaded { // Jepsen on Bufstream: offsets are zero after a change of coordinator
-		o.offset = 0
-	}
 	c.offsets.lastPosition++
 	o.position = c.offsets.lastPosition
 	c.ensureGroup(k.Group)
@@ -180,10 +176,6 @@ func parseOffset(value []byte) (committedOffset, error) {
 	}
 	if v.Version == offsetExpiryVersion {
 		o.expiresAt = v.ExpireTimestamp
-	}
-	// KAFKA-8069: the default is taken for an expiry time in the past
-	if mutant.On("F3") && v.Version != offsetExpiryVersion {
-		o.expiresAt = 0
 	}
 	return o, nil
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/wire"
 )
@@ -70,18 +69,9 @@ func (c *Coordinator) writeMarker(from requester, req *kmsg.WriteTxnMarkersReque
 		marker.Type = record.Commit
 	}
 	c.out.Marker = &marker
-	if mutant.On("E30") { // KAFKA-17507: the offsets change after the response
-		c.timers.Set(lateMarker(marker), c.now.Mono+50*nextBatchDelay)
-	} else {
-		c.ReplayMarker(marker)
-	}
+	c.ReplayMarker(marker)
 	c.out.reply(from.token, markerResponse(req))
 }
-
-// lateMarker is a marker that is applied too late; for a mutant.
-type lateMarker Marker
-
-func (m lateMarker) fire(c *Coordinator) { c.ReplayMarker(Marker(m)) }
 
 // markerResponse returns the response without an error.
 func markerResponse(req *kmsg.WriteTxnMarkersRequest) *kmsg.WriteTxnMarkersResponse {

@@ -1,10 +1,6 @@
 package group
 
-import (
-	"fmt"
-
-	"odradek/node/mutant"
-)
+import "fmt"
 
 // Replay applies one record: of the log while the coordinator is loading, later those that
 // it writes itself. Offsets of a transaction are pending until its marker (see ReplayMarker).
@@ -38,9 +34,6 @@ func (c *Coordinator) write(r Record) {
 	c.assertStored(r)
 	c.room.Take(r)
 	c.out.Records = append(c.out.Records, r)
-	if mutant.On("E18") && c.out.Producer != nil { // KAFKA-15784: memory and log do not change together
-		return
-	}
 	if err := c.Replay(r, Origin{Timestamp: c.now.Wall, Producer: c.out.Producer}); err != nil {
 		panic("group: cannot replay a record that this coordinator wrote: " + err.Error())
 	}

@@ -8,7 +8,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // descriptorShares divides the file descriptors of the process, so that connections leave enough of
@@ -42,9 +41,6 @@ func descriptorLimit() int {
 // isDescriptorShortage reports whether an operation failed because the process (EMFILE) or the
 // system (ENFILE) has too many open files.
 func isDescriptorShortage(err error) bool {
-	if mutant.On("H6") { // it counts as a failed disk
-		return false
-	}
 	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
 }
 

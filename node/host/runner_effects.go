@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // perform carries out an effect. It never waits.
@@ -45,8 +44,7 @@ func (r *runner) perform(e env.Effect) {
 	case env.SetCredentials:
 		r.host.cfg.Security.Users.Set(e)
 	case env.SetDynamicConfigs:
-		// J6: a session with an old password outlasts the start
-		if r.host.cfg.Security.SetDynamicConfigs(e.Values) && !mutant.On("J6") {
+		if r.host.cfg.Security.SetDynamicConfigs(e.Values) {
 			r.host.closeControllerConns()
 		}
 	case env.Ready:

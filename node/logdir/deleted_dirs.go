@@ -14,7 +14,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/local"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/manifest"
 )
@@ -62,7 +61,7 @@ func (d *DeletedDirs) Keep(dir DeletedDir) {
 }
 
 func (d *DeletedDirs) schedule() {
-	if !d.isChecking && len(d.kept) > 0 && !mutant.On("J153") { // J153: deleted directories stay
+	if !d.isChecking && len(d.kept) > 0 {
 		d.isChecking = true
 		d.node.SetTimer(d, deletedDirsInterval)
 	}

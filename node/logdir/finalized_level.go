@@ -7,7 +7,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/local"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 )
 
 // FinalizedLevel writes the finalized level of meta.LevelFeature into meta.properties of all directories, so that
@@ -32,9 +31,6 @@ func (f *FinalizedLevel) Get() meta.Level { return f.level }
 // new, and when a start replays the log.
 func (f *FinalizedLevel) Update() {
 	level := f.node.Image.Level()
-	if mutant.On("U1") { // U1: a new binary acts as if its level were finalized
-		level = meta.LatestLevel
-	}
 	if level > f.level {
 		f.level = level
 		f.node.After(0, f.save)

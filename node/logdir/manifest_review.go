@@ -8,7 +8,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/local"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/manifest"
 )
@@ -28,10 +27,8 @@ type manifestReview struct {
 func (r manifestReview) run(t *env.Task, storageMark *StorageMark, isReadable bool) {
 	m, mark := r.manifest, storageMark.confirmed()
 	isCurrent := isReadable && slices.Contains(m.StorageMarks[:], mark) && r.hasJournals(t)
-	if !mark.IsZero() && !isCurrent && !mutant.On("H3") { // H3: an older copy rejoins with its old state
-		if !mutant.On("H12") { // H12: a start before the registration no longer knows of a missing journal
-			clear(m.StorageMarks[:])
-		}
+	if !mark.IsZero() && !isCurrent {
+		clear(m.StorageMarks[:])
 		storageMark.setOutdated(r.dir)
 	}
 	isJournalDamaged := r.journals != nil && r.journals.contents.Damaged
@@ -54,9 +51,7 @@ func (r manifestReview) run(t *env.Task, storageMark *StorageMark, isReadable bo
 	})
 	maps.Copy(r.startup.IdleLogs, m.Idle)
 	maps.Copy(r.startup.ExpectedLogs, m.Expected)
-	if !mutant.On("H13") { // H13: the next start does not know the topics of these directories
-		maps.Copy(m.Expected, ofDeletedTopics)
-	}
+	maps.Copy(m.Expected, ofDeletedTopics)
 	if r.journals != nil {
 		r.journals.skipComplete(m.Idle)
 	}

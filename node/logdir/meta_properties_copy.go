@@ -8,7 +8,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/journal"
 )
@@ -45,7 +44,7 @@ func writeMetaPropertiesCopy(t *env.Task, dir string, p MetaProperties) error {
 func parseMetaPropertiesCopy(text []byte, node int32) (MetaProperties, bool) {
 	p, err := ParseMetaProperties(text)
 	isIntact := err == nil && bytes.Equal(text, p.encodeCopy())
-	return p, isIntact && p.NodeID == node && !mutant.On("N4") // N4: the directory id is in one place only
+	return p, isIntact && p.NodeID == node
 }
 
 // PeekMetaProperties returns what loadMetaProperties would, and writes nothing.

@@ -11,7 +11,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/local"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
@@ -242,7 +241,7 @@ func (j *OldJournals) remove(q *replayQueue) {
 			j.node.After(fullDiskRetryDelay, func() { j.remove(q) })
 			return
 		}
-		if j.set.IsOffline(d.Path) && !mutant.On("J123") { // J123: the manifest still names the deleted journals
+		if j.set.IsOffline(d.Path) {
 			j.finish(q, nil)
 			return
 		}

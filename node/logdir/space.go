@@ -12,7 +12,6 @@ import (
 	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/metrics"
-	"odradek/node/mutant"
 )
 
 // Space is a level of free space on the disk of a log directory.
@@ -93,7 +92,7 @@ func (m *SpaceMonitor) check(d *diskSpace) {
 		d.isChecking = false
 		hasDisappeared := errors.Is(err, env.ErrNotExist) && slices.Contains(m.node.Config.LogDirs, d.dir)
 		switch {
-		case hasDisappeared && !mutant.On("H24"): // H24: records go to deleted files
+		case hasDisappeared:
 			m.set.Fail(d.dir, "it was deleted, renamed or unmounted while the node was running. "+
 				"Restore its name, or restart the node to copy its partitions from other replicas")
 		case err == nil && level != d.level:

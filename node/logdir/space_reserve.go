@@ -6,7 +6,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 const (
@@ -50,7 +49,7 @@ func (r *reserve) find(t *env.Task) {
 // releaseIfFull deletes the file if the disk is nearly full. It returns the free bytes.
 func (r *reserve) releaseIfFull(t *env.Task) (free int64, err error) {
 	done := t.Do(env.Disk{Kind: env.FreeSpace, Path: r.dir})
-	if done.Err != nil || !r.exists || done.Size >= r.size/4 || mutant.On("H8") {
+	if done.Err != nil || !r.exists || done.Size >= r.size/4 {
 		return done.Size, done.Err
 	}
 	if done := t.Do(env.Disk{Kind: env.Remove, Path: r.path()}); done.Err != nil {

@@ -5,7 +5,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/local"
-	"odradek/node/mutant"
 	"odradek/node/storage/manifest"
 )
 
@@ -70,8 +69,7 @@ func (s *StorageMark) Renew(isRegistered bool, then func()) {
 		return
 	}
 	confirmed := s.confirmed()
-	hasMarkToKeep := !confirmed.IsZero() || !mutant.On("J122")   // J122: after a recovery of the quorum, as H41
-	if hasMarkToKeep && s.set.awaitsDir() && !mutant.On("H41") { // H41: a disk that returns counts as an older copy
+	if s.set.awaitsDir() {
 		s.keep(confirmed)
 		then()
 		return

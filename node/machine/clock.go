@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -48,14 +47,11 @@ func (c ClusterTime) correct(system env.Time) env.Time {
 	}
 	mono := system.Mono.Milliseconds()
 	own, now, earliest := system.Wall-mono, system, system.Wall
-	if !ClocksAgree(own, c.Latest) && !mutant.On("W2") { // W2: times are stored by a clock that is behind
+	if !ClocksAgree(own, c.Latest) {
 		now.Wall = mono + c.Latest
 	}
 	if !ClocksAgree(own, c.Earliest) {
 		earliest = max(mono+c.Earliest-ClockTolerance, 0)
-	}
-	if mutant.On("W1") { // W1: things expire by a clock that is ahead
-		now.Wall, earliest = max(now.Wall, system.Wall), system.Wall
 	}
 	now.Uncertainty = max(now.Wall-earliest, 0)
 	return now

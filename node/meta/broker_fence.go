@@ -1,10 +1,6 @@
 package meta
 
-import (
-	"slices"
-
-	"odradek/node/mutant"
-)
+import "slices"
 
 // updatePartitionsOf updates all partitions with a replica on these brokers after a change
 // of their registrations: unavailable replicas leave the ISR, and partitions without an
@@ -38,9 +34,6 @@ func (d *draft) changeWithAvailableISR(t *Topic, p *Partition, next *partitionSt
 // they were fenced one after the other, the first ones might not.
 func (c *Controller) fence(ids ...int32) []Record {
 	d := c.draft()
-	if mutant.On("G5") && len(ids) > 1 { // KAFKA-13173: each change ignores those before it
-		return append(c.fence(ids[0]), c.fence(ids[1:]...)...)
-	}
 	for _, id := range ids {
 		d.addBrokerRecord(&BrokerRegistrationChangeRecord{BrokerID: id, BrokerEpoch: d.broker(id).Epoch, Fenced: 1})
 	}

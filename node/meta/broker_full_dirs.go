@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // A replica on a full disk takes no records. It leaves the ISR, and with it the leadership, if the other members
@@ -82,7 +81,7 @@ func (d *draft) withoutFullReplicas(t *Topic, s *partitionState, isr []int32) []
 		b := d.broker(id)
 		return b != nil && b.isFull(s.dirOf(id), t.Name)
 	}
-	if !slices.ContainsFunc(isr, isFull) || mutant.On("H40") { // H40: a leader on a full disk keeps leading
+	if !slices.ContainsFunc(isr, isFull) {
 		return isr
 	}
 	others := slices.DeleteFunc(slices.Clone(isr), func(id int32) bool {

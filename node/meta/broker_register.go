@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // RegisterBroker decides on the registration of a broker process (API key 62, v0 to v4;
@@ -77,8 +76,7 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 	restarted := old == nil || old.Epoch != reg.BrokerEpoch
 	d.updatePartitionsOf([]int32{reg.BrokerID}, func(t *Topic, p *Partition, next *partitionState) {
 		next.recordStorageLoss(reg, old, untrustedDirs(t))
-		// I2: a restarted leader continues in its old epoch
-		next.newLeaderEpoch = restarted && p.Leader == reg.BrokerID && !mutant.On("I2")
+		next.newLeaderEpoch = restarted && p.Leader == reg.BrokerID
 	})
 	return d.records
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // ErrReplay is wrapped by all errors of Replay. The record does not fit the image: the log
@@ -195,8 +194,7 @@ func (p *Partition) merge(r *PartitionChangeRecord) {
 	if r.Leader != LeaderUnchanged {
 		p.Leader = r.Leader
 	}
-	// G7 (KAFKA-13790): any change of a partition increases the leader epoch.
-	if r.Leader != LeaderUnchanged || mutant.On("G7") {
+	if r.Leader != LeaderUnchanged {
 		p.LeaderEpoch++
 		if p.LeaderRecoveryState == recovering {
 			p.UncleanEpoch = p.LeaderEpoch

@@ -4,8 +4,6 @@ import (
 	"iter"
 	"maps"
 	"slices"
-
-	"odradek/node/mutant"
 )
 
 // metadataVersion is the feature that decides on the versions of records. A snapshot begins
@@ -119,6 +117,5 @@ func configRecord(res resource, name, value string) *ConfigRecord {
 }
 
 func (im *Image) producerRecords(yield func(Record) bool) bool {
-	// J152: a snapshot lacks the producer ids.
-	return im.nextProducerID == 0 || mutant.On("J152") || yield(&ProducerIdsRecord{-1, -1, im.nextProducerID})
+	return im.nextProducerID == 0 || yield(&ProducerIdsRecord{-1, -1, im.nextProducerID})
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // electionMode is the way in which a leader is chosen when a partition changes.
@@ -27,11 +26,6 @@ func (d *draft) elect(t *Topic, p *Partition, next *partitionState) {
 	if leader == NoLeader && next.election == electUnclean {
 		leader = d.uncleanLeader(t, p, next)
 		next.electedUncleanly = leader != NoLeader
-	}
-	// A34 (KIP-966): the last known leader is elected again without a check of its storage.
-	if leader == NoLeader && mutant.On("A34") && len(next.isr)+len(next.elr) == 0 && len(next.lastKnownLeader) == 1 &&
-		d.isAvailable(next, next.lastKnownLeader[0]) {
-		leader = next.lastKnownLeader[0]
 	}
 	next.leader = leader
 	switch {
@@ -71,7 +65,7 @@ func (d *draft) uncleanLeader(t *Topic, p *Partition, next *partitionState) int3
 	lastChoices := slices.Concat(next.lastKnownLeader, next.lostReplicas)
 	for _, id := range slices.Concat(difference(next.replicas, lastChoices), intersection(next.replicas, lastChoices)) {
 		end, _ := d.sessions.reportedEnd(id, t, p)
-		isLonger := end.compare(longest) > 0 && !mutant.On("N3") // N3: an unclean election takes any replica
+		isLonger := end.compare(longest) > 0
 		if d.isAvailable(next, id) && (leader == NoLeader || isLonger) {
 			leader, longest = id, end
 		}

@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // AlterPartition decides on the ISR that a leader proposes (API key 56, v2 and v3; KIP-497,
@@ -170,12 +169,10 @@ func (d *draft) isEligibleForISR(p *Partition, m isrMember) bool {
 	if b == nil {
 		return false
 	}
-	// A11 (KIP-841): a broker that is fenced or shuts down can join the ISR.
-	if !mutant.On("A11") && !d.isAvailable(stateOf(p), m.id) {
+	if !d.isAvailable(stateOf(p), m.id) {
 		return false
 	}
-	// A10 (KIP-903): the broker's epoch is not checked.
-	return mutant.On("A10") || m.epoch == b.Epoch || (m.epoch == -1 && slices.Contains(p.ISR, m.id))
+	return m.epoch == b.Epoch || (m.epoch == -1 && slices.Contains(p.ISR, m.id))
 }
 
 // defaultDirOf returns the defaultDir of a broker; dirMigrating if the broker is unknown.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // partitionState is the intended state of a partition. A decision sets replicas or ISR;
@@ -104,8 +103,7 @@ func (d *draft) updateELR(t *Topic, p *Partition, next *partitionState) {
 
 // clearELRIfISRSuffices clears the ELR if the ISR is large enough to commit records.
 func (d *draft) clearELRIfISRSuffices(t *Topic, next *partitionState) {
-	// A8 (KAFKA-15583), in the controller: a replica that missed commits stays eligible.
-	if len(next.isr) >= d.minISR(t, next.replicas) && !mutant.On("A8") {
+	if len(next.isr) >= d.minISR(t, next.replicas) {
 		next.elr = nil
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // CreatePartitions decides on more partitions for topics (API key 37, v0 to v3; KIP-195,
@@ -48,7 +47,7 @@ func (c *Controller) CreatePartitions(req *kmsg.CreatePartitionsRequest) ([]Reco
 		}
 		count[t.Topic] = -1
 	}
-	if req.ValidateOnly && !mutant.On("J150") { // J150: a request that only validates has an effect
+	if req.ValidateOnly {
 		records = nil
 	}
 	return records, resp

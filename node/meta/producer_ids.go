@@ -6,8 +6,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"odradek/node/mutant"
 )
 
 // producerIDBlockSize is the number of producer ids that a broker gets at a time (KIP-730).
@@ -25,9 +23,6 @@ func (c *Controller) AllocateProducerIDs(
 		return nil, resp
 	}
 	start := max(c.nextProducerID, c.image.NextProducerID())
-	if mutant.On("G9") { // Redpanda 14375: a failed allocation is rolled back, and its ids are given again
-		start = c.image.NextProducerID()
-	}
 	size := cmp.Or(c.Knobs.ProducerIDBlock, producerIDBlockSize)
 	if start > math.MaxInt64-int64(size) {
 		resp.ErrorCode = kerr.UnknownServerError.Code
@@ -35,8 +30,5 @@ func (c *Controller) AllocateProducerIDs(
 	}
 	c.nextProducerID = start + int64(size)
 	resp.ProducerIDStart, resp.ProducerIDLen = start, size
-	if mutant.On("J111") { // J111: the last id of a block is also the first of the next one
-		resp.ProducerIDLen++
-	}
 	return []Record{&ProducerIdsRecord{req.BrokerID, req.BrokerEpoch, c.nextProducerID}}, resp
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // recordStorageLoss records that a restarted broker has lost the storage of its replica, if
@@ -16,8 +15,7 @@ func (s *partitionState) recordStorageLoss(reg *RegisterBrokerRecord, old *Broke
 	if slices.Contains(reg.MissingDirs, s.dirOf(reg.BrokerID)) {
 		return // see relocateMissingReplicas
 	}
-	// A9 (KIP-966): a restarted broker stays eligible though its log is lost.
-	if mutant.On("A9") || s.hasKeptStorage(reg, old, untrustedDirs) {
+	if s.hasKeptStorage(reg, old, untrustedDirs) {
 		return
 	}
 	s.lostReplicas = append(s.lostReplicas, reg.BrokerID)

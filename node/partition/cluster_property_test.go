@@ -1,6 +1,7 @@
 package partition_test
 
 import (
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -9,6 +10,8 @@ import (
 
 	_ "odradek/internal/fixedseed"
 )
+
+var clusterSeeds = flag.Uint64("seeds", 60, "number of clusters in TestManyClusters")
 
 // catchFailure runs a test and returns its failure as an error.
 func catchFailure(run func()) (err error) {
@@ -57,7 +60,7 @@ func TestCommittedRecordsAreDurableInTheISR(t *testing.T) {
 
 func TestManyClusters(t *testing.T) {
 	reached := map[string]int{}
-	for seed := range uint64(60) {
+	for seed := range *clusterSeeds {
 		if err := runCluster(400, seed, seededDraw(seed), reached); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

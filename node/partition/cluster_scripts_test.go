@@ -8,10 +8,10 @@ import (
 // scripts are sequences of events that random clusters produce too rarely. Only the outcome is checked,
 // not the messages between replicas.
 var scripts = map[string]func(*cluster){
-	"A6":  outdatedHighWatermarkIsUsed,
-	"A10": outdatedProposalJoins,
-	"A25": outdatedResponseTruncates,
-	"A33": outdatedFetchCounts,
+	"outdated high watermark": outdatedHighWatermarkIsUsed,
+	"outdated proposal":       outdatedProposalJoins,
+	"outdated response":       outdatedResponseTruncates,
+	"outdated fetch":          outdatedFetchCounts,
 }
 
 // runScript runs a script without random choices: the last option is always taken.
@@ -26,10 +26,12 @@ func runScript(script func(*cluster)) error {
 }
 
 func TestScriptsEndWell(t *testing.T) {
-	for id, script := range scripts {
-		if err := runScript(script); err != nil {
-			t.Errorf("%s: %v", id, err)
-		}
+	for name, script := range scripts {
+		t.Run(name, func(t *testing.T) {
+			if err := runScript(script); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }
 

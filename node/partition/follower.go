@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -27,7 +26,6 @@ type Follower struct {
 	leaderStart         int64  // the leader's log start offset; -1: not known in this leader epoch
 	notifyWhenReady     bool   // call Owner.FetchReady when the next fetch is possible
 	advancingStart      bool   // records before the leader's log start are being deleted
-	omitsLastEpoch      bool   // only for mutant A2; only for mutant A3
 
 	refusedEpoch         int32  // leader epoch in which the replica refused to truncate its log; -1: none
 	copiedPurgeID        uint64 // Response.PurgeID of all records in the log; 0: there is no such id
@@ -91,9 +89,6 @@ func (f *Follower) NextFetch() (Fetch, bool) {
 	if l.End() > l.Start() {
 		x.LastEpoch = l.Epochs().EpochAt(l.End() - 1)
 	}
-	if (mutant.On("A2") || mutant.On("A3")) && f.omitsLastEpoch { // A2, A3: the logs are not compared
-		x.LastEpoch = -1
-	}
 	return x, true
 }
 
@@ -107,9 +102,6 @@ func (f *Follower) canFetch() bool {
 		return false
 	case !slices.Contains(s.ISR, f.local.nodeID) && len(l.DamagedRanges()) > 0:
 		return false // without these records the replica must not join the ISR
-	}
-	if mutant.On("A35") { // A35: it fetches more before the last records are durable
-		return true
 	}
 	return l.AckLimit() >= l.End()
 }
@@ -128,9 +120,6 @@ func (f *Follower) notifyFetchReady() {
 func (f *Follower) reset() {
 	f.generation++
 	f.notifyWhenReady, f.leaderHighWatermark, f.leaderStart = true, -1, -1
-	if mutant.On("A2") { // A2: see truncateToDivergence
-		f.omitsLastEpoch = false
-	}
 }
 
 // HandleResponse appends the records of a fetch response, or truncates the log where it diverges
@@ -140,14 +129,7 @@ func (f *Follower) reset() {
 // leader, or says which batch is invalid; the batches before that one are appended.
 func (f *Follower) HandleResponse(now env.Time, x Fetch, r Response, out *env.Outbox) error {
 	if f.isStale(&x) {
-		// A6: the high watermark of an older epoch is used
-		if mutant.On("A6") && !f.local.leads() && f.local.log != nil {
-			f.setLeaderHighWatermark(r.HighWatermark)
-		}
 		return ErrStaleResponse
-	}
-	if mutant.On("A15") { // KAFKA-14704: the high watermark is used before the truncation
-		f.setLeaderHighWatermark(r.HighWatermark)
 	}
 	f.notifyWhenReady = true
 	defer f.notifyFetchReady()
@@ -166,9 +148,6 @@ func (f *Follower) HandleResponse(now env.Time, x Fetch, r Response, out *env.Ou
 		return nil
 	case len(r.Records) > 0:
 		f.copiedPurgeID = r.PurgeID
-	}
-	if mutant.On("A2") || mutant.On("A3") { // A2, A3: only the first fetch is not compared
-		f.omitsLastEpoch = false
 	}
 	err := f.appendBatches(now, &x, r.Records, out)
 	f.leaderStart = r.LogStart
@@ -217,9 +196,6 @@ func (f *Follower) isBehindLeaderStart() bool {
 // isStale reports whether a fetch was made for another leader epoch, or before the log was
 // truncated.
 func (f *Follower) isStale(x *Fetch) bool {
-	if mutant.On("A25") { // NATS 7209: a delayed response of an old leader is used
-		return !f.canFetch()
-	}
 	return x.generation != f.generation || !f.canFetch()
 }
 
@@ -262,11 +238,6 @@ func (f *Follower) appendBatch(now env.Time, x *Fetch, b record.Batch, out *env.
 	}
 	if e := b.PartitionLeaderEpoch(); e > x.LeaderEpoch || e < f.local.log.Epochs().EpochAt(f.local.log.End()-1) {
 		return fmt.Errorf("%w: %d", errInvalidEpoch, e)
-	}
-	if mutant.On("D4") { // D4: a follower without producer state expects sequence number 0
-		if b.HasProducerID() && b.BaseSequence() > 0 && f.local.log.Producers().Len() == 0 {
-			return kerr.OutOfOrderSequenceNumber
-		}
 	}
 	return f.local.log.AppendFollower(now, b, out)
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/loss"
 )
 
@@ -26,9 +25,6 @@ var ErrMustLeaveISR = errors.New(
 // missesPurged reports whether the log may have records whose tombstones or markers the leader has
 // removed.
 func (f *Follower) missesPurged(r *Response) bool {
-	if mutant.On("C11") { // C11: the follower goes on, as in Kafka
-		return false
-	}
 	if r.PurgeID == 0 || r.PurgeID == f.copiedPurgeID || len(r.Records) == 0 {
 		return false
 	}

@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/producers"
 )
 
@@ -18,10 +17,6 @@ func (f *Follower) truncateToDivergence(now env.Time, r *Response, out *env.Outb
 	to := min(r.End, l.End())
 	if _, end := l.Epochs().EndOffset(r.Epoch, l.End()); end >= 0 {
 		to = min(to, end)
-	}
-	if mutant.On("A2") { // KIP-279: only the leader's offset counts, and the next fetch does not compare epochs
-		epoch, _ := l.Epochs().EndOffset(r.Epoch, l.End())
-		to, f.omitsLastEpoch = min(r.End, l.End()), epoch != r.Epoch
 	}
 	if to < 0 {
 		return fmt.Errorf("leader %d names a negative offset %d as the end of epoch %d: %w",
@@ -49,9 +44,6 @@ func (f *Follower) handleOutOfRange(now env.Time, r *Response, out *env.Outbox) 
 // committed records would be deleted merely because the leader has fewer. After an unclean election
 // the operator has accepted the loss; a log without syncs makes no promise.
 func (f *Follower) refusesTruncation(to int64) bool {
-	if mutant.On("H9") { // H9: a follower deletes whatever its leader lacks
-		return false
-	}
 	l, high := f.local.log, f.local.highWatermark
 	committed := to < high && l.Epochs().EpochAt(high-1) >= f.local.state.UncleanEpoch
 	return committed && !l.AcksBeforeSync()
@@ -93,7 +85,7 @@ func (f *Follower) startTruncation(now env.Time, to int64, fully bool, snapshot 
 	f.watchers.notifyAll()
 	done := func(now env.Time, err error, _ *env.Outbox) { // if it failed, the next fetch repeats it
 		f.local.truncating = false
-		if fully && !mutant.On("A19") { // KAFKA-9491: the start moves, the high watermark does not
+		if fully {
 			// With a full disk the records may be deleted although the start has not moved.
 			f.local.setHighWatermark(min(max(f.local.highWatermark, f.local.log.Start()), f.local.log.End()))
 		}

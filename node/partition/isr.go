@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // isrChange is a proposed change of the ISR that is not decided yet. There is at most one:
@@ -32,20 +31,11 @@ func (l *Leader) clearDecided(old, s *State) {
 	if s.PartitionEpoch > old.PartitionEpoch {
 		l.pending = nil
 	}
-	if mutant.On("A13") { // KAFKA-12686: any update of the metadata clears what is in flight
-		l.pending = nil
-	}
 }
 
 // isEligible reports whether the broker of a follower may be in the ISR (KIP-841, KIP-903).
 func (l *Leader) isEligible(f *progress) bool {
 	epoch, active := l.local.state.BrokerStatus(f.id)
-	if mutant.On("A11") { // KAFKA-13916: a fenced broker is admitted
-		active = true
-	}
-	if mutant.On("A10") { // KAFKA-14617: broker epochs are not compared
-		return active
-	}
 	return active && epoch == f.brokerEpoch
 }
 
@@ -57,9 +47,6 @@ func (l *Leader) expandISR(f *progress) {
 		return
 	}
 	hasDeleted := f.logStart >= l.local.log.Start()
-	if mutant.On("B33") { // B33: a follower joins with records that the leader has deleted
-		hasDeleted = true
-	}
 	if hasDeleted && f.durableEnd >= max(l.local.highWatermark, l.epochStart) && l.isEligible(f) {
 		l.proposeISR(append(slices.Clone(l.local.state.ISR), f.id), f.id)
 	}
@@ -91,9 +78,6 @@ func (l *Leader) members(isr []int32) []Member {
 	all := make([]Member, len(isr))
 	for i, id := range isr {
 		all[i] = Member{ID: id, Epoch: l.brokerEpoch(id)}
-		if mutant.On("A10") { // KAFKA-14617: AlterPartition without broker epochs
-			all[i].Epoch = -1
-		}
 	}
 	return all
 }
@@ -131,10 +115,7 @@ func (l *Leader) HandleProposalResponse(now env.Time, a Proposal, err error) {
 	}
 	switch {
 	case err == nil, err == kerr.NewLeaderElected: // accepted; with the latter another replica leads now
-		if mutant.On("A31") { // KAFKA-16540: the ISR is taken from the response, before the metadata is replayed
-			l.local.state.ISR, l.pending = c.proposal.IDs(), nil
-		}
-	case !isRefusal(err) && !mutant.On("A30"): // KIP-497: a missing response counts as a refusal
+	case !isRefusal(err):
 		c.inFlight, c.uncertain = false, true
 	case c.uncertain:
 		c.inFlight, c.proposal.ISR = false, l.members(l.local.state.ISR)
@@ -157,9 +138,5 @@ func isRefusal(err error) bool {
 
 // isUnderMinISR reports whether the committed ISR is smaller than min.insync.replicas.
 func (l *Leader) isUnderMinISR() bool {
-	members := len(l.local.state.ISR)
-	if mutant.On("A32") && l.pending != nil && l.pending.joining >= 0 { // KAFKA-15583: a pending member counts
-		members++
-	}
-	return members < l.local.state.MinISR
+	return len(l.local.state.ISR) < l.local.state.MinISR
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // Leader is the role of a replica that leads: it tracks the followers, proposes changes of the ISR, and decides
@@ -118,7 +117,7 @@ func (l *Leader) updateHighWatermark(now env.Time) {
 	if l.local.truncating {
 		return
 	}
-	if l.isUnderMinISR() && !mutant.On("A8") { // A8: it moves with fewer
+	if l.isUnderMinISR() {
 		return
 	}
 	reached := l.local.log.AckLimit() // on this replica
@@ -143,9 +142,6 @@ func (l *Leader) holdsHighWatermark(now env.Time, f *progress) bool {
 		return true
 	}
 	mayJoin := f.durableEnd >= 0 && f.inSync(now.Mono, l.local.log.Written(), l.maxLag) && l.isEligible(f)
-	if mutant.On("H42") { // H42: it waits for a follower that cannot write
-		return mayJoin
-	}
 	return mayJoin && (l.local.state.HasNoDisk == nil || !l.local.state.HasNoDisk(f.id))
 }
 

@@ -4,7 +4,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // FollowerFetchRequest is what a follower's Fetch request says about it.
@@ -88,14 +87,7 @@ func (l *Leader) checkFollowerFetch(x *FollowerFetchRequest) (*progress, error) 
 		// Records that are about to be truncated must be neither read nor acknowledged.
 		return nil, kerr.KafkaStorageError
 	}
-	err := l.local.checkEpoch(x.LeaderEpoch)
-	if mutant.On("A4") { // KIP-320, KAFKA-7395: epochs are not checked
-		err = nil
-	}
-	if mutant.On("A6") && err == kerr.FencedLeaderEpoch { // A6: fetches of an older epoch count
-		err = nil
-	}
-	if err != nil {
+	if err := l.local.checkEpoch(x.LeaderEpoch); err != nil {
 		return nil, err
 	}
 	f := l.follower(x.Replica)
@@ -103,8 +95,7 @@ func (l *Leader) checkFollowerFetch(x *FollowerFetchRequest) (*progress, error) 
 		return nil, kerr.NotLeaderForPartition
 	}
 	epoch, _ := l.local.state.BrokerStatus(x.Replica)
-	// KAFKA-15221: sent before the broker restarted
-	if x.BrokerEpoch >= 0 && x.BrokerEpoch < epoch && !mutant.On("A33") {
+	if x.BrokerEpoch >= 0 && x.BrokerEpoch < epoch { // sent before the broker restarted
 		return nil, kerr.NotLeaderForPartition
 	}
 	return f, nil

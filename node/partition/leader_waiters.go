@@ -1,12 +1,6 @@
 package partition
 
-import (
-	"slices"
-
-	"github.com/twmb/franz-go/pkg/kerr"
-
-	"odradek/node/mutant"
-)
+import "github.com/twmb/franz-go/pkg/kerr"
 
 // awaitAcks implements Partition.AwaitAcks.
 func (l *Leader) awaitAcks(last int64, acks int16, w Waiter) {
@@ -50,9 +44,6 @@ func (l *Leader) LowWatermark() int64 {
 	low := l.local.log.Start()
 	for _, f := range l.followers {
 		_, active := l.local.state.BrokerStatus(f.id)
-		if mutant.On("J148") && !active && !slices.Contains(l.local.state.ISR, f.id) { // J148: the ELR is not awaited
-			continue
-		}
 		if active || l.local.state.IsElectable(f.id) {
 			low = min(low, f.logStart)
 		}

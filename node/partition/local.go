@@ -5,7 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
 )
@@ -22,7 +21,6 @@ type localReplica struct {
 	failure       error      // why the log has stopped, or the replica was closed; nil: neither
 	loss          loss.State // while it is pending the replica may neither lead nor follow
 	truncating    bool       // the log is being truncated; that may outlast the leader epoch
-	lastReading   int64      // only for mutant E2
 }
 
 // setHighWatermark sets the high watermark of the replica and of its log.
@@ -33,13 +31,6 @@ func (r *localReplica) setHighWatermark(offset int64) {
 
 // lastStable implements Partition.LastStable.
 func (r *localReplica) lastStable() int64 {
-	if mutant.On("E2") { // KAFKA-9807: the high watermark is read twice, and moves in between
-		first := min(r.lastReading, r.highWatermark)
-		r.lastReading = r.highWatermark
-		if r.log.LastStable(first) == first {
-			return r.highWatermark
-		}
-	}
 	return r.log.LastStable(r.highWatermark)
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
 )
@@ -58,9 +57,6 @@ func (p *Partition) Attach(now env.Time, l *storage.Log) {
 	p.local.log, p.follower.copiedPurgeID = l, 0
 	p.notifiedStart = l.Start()
 	p.local.highWatermark = max(l.Start(), min(max(l.HighWatermark(), known), l.End()))
-	if mutant.On("A18") { // KAFKA-769, KAFKA-1647: the checkpoint is lost on a hard restart
-		p.local.highWatermark = l.Start()
-	}
 	p.local.releaseLoss()
 	p.resume(now)
 }
@@ -135,28 +131,14 @@ func (p *Partition) Failure() error { return p.local.failure }
 // an error: the replica cannot know any more whether their records will be committed.
 func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	old := p.local.state
-	// KAFKA-14296: it still leads during controlled shutdown
-	if mutant.On("A22") && old.Leader == p.local.nodeID && s.Leader < 0 {
-		return
-	}
 	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch
-	if mutant.On("G7") && s.PartitionEpoch != old.PartitionEpoch { // KAFKA-13790: it counts as a new leader epoch
-		moved = true
-	}
 	p.local.state = s
 	p.local.releaseLoss()
 	if moved {
 		p.FailWaiters(kerr.NotLeaderForPartition)
 		p.follower.reset()
-		if mutant.On("A3") { // KAFKA-7164: the logs are not compared if the leader is the same
-			p.follower.omitsLastEpoch = s.Leader == old.Leader
-		}
 		p.leader.reset()
 		p.leader.startEpoch()
-		// KIP-101: a new follower truncates to its high watermark
-		if mutant.On("A1") && !p.Leads() && p.local.log != nil {
-			p.follower.truncate(now, p.local.highWatermark, false, nil, out)
-		}
 	}
 	p.leader.clearDecided(&old, &s)
 	p.leader.updateFollowers(now)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/producers"
 )
@@ -94,7 +93,7 @@ func (s *verifications) endAtMarker(marker record.Batch) {
 	case v == nil:
 	case marker.ProducerEpoch() > v.producer.Epoch:
 		s.end(v, kerr.InvalidProducerEpoch)
-	case !v.fromStart && !mutant.On("J147"): // J147: a batch that is being verified may follow its marker
+	case !v.fromStart:
 		s.end(v, kerr.InvalidTxnState)
 	}
 }
@@ -108,9 +107,6 @@ func (s *verifications) endAll(err error) {
 
 // check returns an error unless a client's batch may be appended to its transaction.
 func (s *verifications) check(b record.Batch, known *producers.State) error {
-	if mutant.On("E4") { // KAFKA-14402: without verification
-		return nil
-	}
 	if !b.IsTransactional() || known.HasOpenTransaction(b.ProducerID(), b.ProducerEpoch()) {
 		return nil
 	}

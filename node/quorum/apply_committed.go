@@ -4,7 +4,6 @@ import (
 	"go.etcd.io/raft/v3"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // apply passes the committed entries of a Ready to the owner, after its snapshot if it has one.
@@ -37,9 +36,6 @@ func (q *Quorum) applyEntry(now env.Time, e *entry, out *env.Outbox) {
 		}
 	case !e.batch.IsControl():
 		epoch := e.batch.PartitionLeaderEpoch()
-		if mutant.On("A23") && q.leader.term != 0 {
-			epoch = int32(q.leader.term)
-		}
 		q.options.Owner.Committed(now, e.batch.BaseOffset(), records, epoch, out)
 	}
 	q.reportLeading(now, e, out)
@@ -62,10 +58,6 @@ func (q *Quorum) reportLeading(now env.Time, e *entry, out *env.Outbox) {
 func (q *Quorum) reportFollowing(now env.Time, out *env.Outbox) {
 	s := q.rawNode.BasicStatus()
 	if s.RaftState == raft.StateLeader && s.GetTerm() == q.leader.term {
-		return
-	}
-	// A23 (Redpanda 3003): the commit index is checked before the term.
-	if mutant.On("A23") && q.leader.term != 0 && q.applied.highWatermark < q.leader.nextOffset {
 		return
 	}
 	is := leadership{-1, int32(s.GetTerm())}

@@ -2,6 +2,7 @@ package quorum_test
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"slices"
 	"testing"
@@ -295,5 +296,26 @@ func TestCampaignReachesItsStates(t *testing.T) {
 		if reached[event] == 0 {
 			t.Errorf("never reached: %s", event)
 		}
+	}
+}
+
+var planSeeds = flag.Uint64("seeds", 3, "number of runs of each plan in TestFixedPlansKeepCommittedEntries")
+
+func TestFixedPlansKeepCommittedEntries(t *testing.T) {
+	for name, p := range map[string]faultPlan{
+		"partitions":             {partitions: 6},
+		"partitions and crashes": {partitions: 15, crashes: 6},
+		"wipes":                  {wipes: 15, crashes: 2, partitions: 6},
+		"power cuts":             {powerCuts: 15},
+		"snapshots":              {snapshots: 15, crashes: 6},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p.n, p.ticks = 3, 250
+			for p.seed = 1; p.seed <= *planSeeds; p.seed++ {
+				if err := p.run(); err != nil {
+					t.Fatalf("seed %d: %v", p.seed, err)
+				}
+			}
+		})
 	}
 }

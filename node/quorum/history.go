@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -78,8 +77,6 @@ func (e Epoch) contradicts(o Epoch) bool {
 		return e.End > o.Start
 	case e.Number > o.Number:
 		return o.End > e.Start
-	case mutant.On("L1"): // L1: epochs with the same number count as the same
-		return false
 	case e.Checksum != 0 && o.Checksum != 0:
 		return e.Checksum != o.Checksum || e.Start != o.Start
 	}

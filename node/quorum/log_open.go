@@ -9,7 +9,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
@@ -37,10 +36,6 @@ func (l *metadataLog) readCheckpoint(t *env.Task) error {
 		return err
 	}
 	offset, epoch, _ := parseCheckpointName(last)
-	// KAFKA-14618: the offset in the name is assumed to be included in the snapshot
-	if mutant.On("G2") && offset > 0 {
-		offset++
-	}
 	l.entries.snapshot, err = parseCheckpoint(offset, epoch, file)
 	if err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrLost, last, err)

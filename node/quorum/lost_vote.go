@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // A voter with an intact log that has lost both files with term and vote does not know what it has
@@ -109,7 +108,7 @@ func (q *Quorum) checkVoteKnown(t *env.Task) error {
 	switch {
 	case state.hasVoted && isLogLater && state.stale != stateFile: // the node got these entries as an observer
 		return state.rewrite(t)
-	case (state.hasVoted && !isLogLater) || state.demoted || q.log.segments.End() == 0 || mutant.On("G12"):
+	case (state.hasVoted && !isLogLater) || state.demoted || q.log.segments.End() == 0:
 		return state.repair(t)
 	}
 	l := newLostVote(q.options.Self, &q.log.entries, state.saved.term, q.options.Rand.Uint64())

@@ -7,7 +7,6 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // A voter whose directory was restored from an older copy does not know which entries it has
@@ -25,7 +24,7 @@ import (
 // detectMissingEntries checks whether a heartbeat commits an entry that this voter lacks. If so,
 // the voter is outdated: it only takes the leader from the heartbeat, and sends nothing any more.
 func (q *Quorum) detectMissingEntries(m *pb.Message) {
-	if m.GetType() != pb.MsgHeartbeat || m.GetTerm() < q.rawNode.BasicStatus().GetTerm() || mutant.On("A29") {
+	if m.GetType() != pb.MsgHeartbeat || m.GetTerm() < q.rawNode.BasicStatus().GetTerm() {
 		return
 	}
 	term, err := q.log.entries.Term(m.GetCommit())

@@ -1,9 +1,6 @@
 package quorum
 
-import (
-	"odradek/node/env"
-	"odradek/node/mutant"
-)
+import "odradek/node/env"
 
 // peers sends the frames of a voter, and knows the nodes from which it has received frames.
 type peers struct {
@@ -28,6 +25,5 @@ func (p *peers) accepts(e *envelope) bool {
 	if e.cluster != p.clusterID || e.to.ID != p.self.ID || e.from.ID == p.self.ID {
 		return false
 	}
-	// A29: without a directory id, a voter accepts frames for its previous identity.
-	return e.to.Dir == p.self.Dir || (e.kind == helloKind && e.to.Dir.IsZero()) || mutant.On("A29")
+	return e.to.Dir == p.self.Dir || (e.kind == helloKind && e.to.Dir.IsZero())
 }

@@ -62,7 +62,7 @@ func (q *Quorum) raftConfig() *raft.Config {
 		ID: q.options.Self.raftID(), Storage: &q.log.entries, Logger: logger{},
 		ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks,
 		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 64, MaxUncommittedEntriesSize: 64 << 20,
-		CheckQuorum: checkQuorumEnabled(), PreVote: true,
+		CheckQuorum: true, PreVote: true,
 		DisableProposalForwarding: true, StepDownOnRemoval: true,
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // logger drops the log messages of raft, and turns its fatal ones into panics that callRaft
@@ -45,6 +44,3 @@ func (q *Quorum) callRaft(now env.Time, out *env.Outbox, do func() error) {
 		q.tasks.fail(now, err, out)
 	}
 }
-
-// checkQuorumEnabled reports whether a leader resigns when it does not hear from a majority.
-func checkQuorumEnabled() bool { return !mutant.On("G4") } // G4, KAFKA-15489: it does not resign

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // processReady carries out what raft asks for, one raft.Ready after the other:
@@ -62,9 +61,6 @@ func nextState(saved voterState, rd *raft.Ready) (p voterState, isNew bool) {
 			p.commit = rd.CommittedEntries[len(rd.CommittedEntries)-1].GetIndex()
 		}
 	}
-	if mutant.On("G12") { // BookKeeper 2614: the vote is forgotten at a restart
-		return p, false
-	}
 	return p, p != saved
 }
 
@@ -88,7 +84,7 @@ func (q *Quorum) prepareReady(t *env.Task, rd *raft.Ready, p voterState) error {
 
 // saveState writes quorum-state if it has changed.
 func (q *Quorum) saveState(t *env.Task, p voterState) error {
-	if p == q.state.saved || mutant.On("G12") {
+	if p == q.state.saved {
 		return nil
 	}
 	if err := q.writeState(t, p, false); err != nil {
@@ -111,9 +107,7 @@ func (q *Quorum) writeState(t *env.Task, p voterState, observes bool) error {
 // committed ones.
 func (q *Quorum) truncate(t *env.Task, index uint64) error {
 	to := q.log.entries.offsetAfter(index - 1)
-	if mutant.On("G3") { // KAFKA-12460: the log is truncated below its high watermark
-		to = q.log.entries.startOffset()
-	} else if to < q.applied.highWatermark || index <= q.applied.index {
+	if to < q.applied.highWatermark || index <= q.applied.index {
 		panic(fmt.Sprintf("quorum: the log is to be cut at %d, below its commit point %d", to, q.applied.highWatermark))
 	}
 	return q.log.truncate(t, index, to)
@@ -130,7 +124,7 @@ func (q *Quorum) appendReady(now env.Time, out *env.Outbox) {
 	}
 	q.sendMessages(q.ready.Messages, true, out)
 	q.readyEnd = q.log.segments.End()
-	if q.isReadyDurable() || mutant.On("B8") { // KAFKA-10533: records count as replicated before they are flushed
+	if q.isReadyDurable() {
 		q.finishReady(now, out)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 )
 
@@ -47,7 +46,7 @@ func readStateFiles(t *env.Task, dir string) (*stateFiles, error) {
 			return nil, err
 		}
 		s, err := parseState(b)
-		if err != nil || (name == StateCopyFile && mutant.On("N1")) { // N1: term and vote are in one place only
+		if err != nil {
 			continue
 		}
 		if len(intact) == 0 || s.isNewerThan(newest) {

@@ -111,3 +111,17 @@ func TestACopyThatIsOlderThanTheLogDoesNotCount(t *testing.T) {
 		t.Fatalf("it continues with %+v", n.q.Status())
 	}
 }
+
+func TestAVoterThatLostOneFileWaitsForNoOtherVoter(t *testing.T) {
+	w := quorumOf(t, 3)
+	commit(t, w, 5)
+	n := w.leader()
+	n.kill(true)
+	n.disk.RemoveAll(statePath)
+	n.start()
+	for !n.ready && w.processEvent() {
+	}
+	if awaited := n.q.AwaitedVoters(); len(awaited) > 0 {
+		t.Errorf("it waits for %v, although the copy has its vote", awaited)
+	}
+}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // Voter is a member of the quorum. The node id and the directory id together are its identity
@@ -34,9 +33,7 @@ func (v Voter) equals(o Voter) bool { return v.ID == o.ID && v.Dir == o.Dir }
 // with a special meaning in raft (0 and the two largest).
 func (v Voter) raftID() uint64 {
 	b := binary.BigEndian.AppendUint32(nil, uint32(v.ID))
-	if !mutant.On("A29") { // A29: a wiped voter votes again under its old identity
-		b = append(b, v.Dir[:]...)
-	}
+	b = append(b, v.Dir[:]...)
 	sum := sha256.Sum256(b)
 	return binary.BigEndian.Uint64(sum[:])%(1<<64-3) + 1
 }

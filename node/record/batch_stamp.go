@@ -1,10 +1,6 @@
 package record
 
-import (
-	"hash/crc32"
-
-	"odradek/node/mutant"
-)
+import "hash/crc32"
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -47,9 +43,6 @@ func (b Batch) computeCRC() uint32 { return crc32.Checksum(b[atAttributes:], cas
 // Assign gives a produced batch its offset in the log and the leader's epoch, and overwrites what
 // the client wrote there.
 func Assign(b Batch, base int64, epoch int32) {
-	// B18 (KAFKA-3047): an offset set by the client is kept.
-	if !mutant.On("B18") || b.BaseOffset() <= base {
-		b.SetBaseOffset(base)
-	}
+	b.SetBaseOffset(base)
 	b.SetLeaderEpoch(epoch)
 }

@@ -1,7 +1,5 @@
 package record
 
-import "odradek/node/mutant"
-
 // TimestampOffset is the largest timestamp seen and the offset of its first record (Kafka's
 // TimestampOffset). Both change together, otherwise lookups by time are wrong.
 type TimestampOffset struct {
@@ -18,8 +16,5 @@ func (m *TimestampOffset) Observe(timestamp, offset int64) {
 		return
 	}
 	m.Timestamp = timestamp
-	// B19 (KAFKA-12981, KAFKA-16310): the offset is not updated.
-	if !mutant.On("B19") || m.Offset < 0 {
-		m.Offset = offset
-	}
+	m.Offset = offset
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-
-	"odradek/node/mutant"
 )
 
 // Validated is a batch that may be appended to a log, and has no offset yet.
@@ -74,8 +72,7 @@ func Validate(b []byte, r Rules) (Validated, error) {
 
 // validateHeader checks everything that can be checked without reading the records.
 func validateHeader(b Batch, r *Rules) error {
-	// B18 (KAFKA-3047): the client's offset is accepted.
-	if base := b.BaseOffset(); base != 0 && !mutant.On("B18") {
+	if base := b.BaseOffset(); base != 0 {
 		return newProduceError(kerr.InvalidRecord, "the base offset of the record batch should be 0, but it is %d",
 			base)
 	}
@@ -89,8 +86,7 @@ func validateHeader(b Batch, r *Rules) error {
 	if !b.Codec().Known() {
 		return formatProduceError(fmt.Errorf("codec %d: %w", b.Codec(), ErrCodec))
 	}
-	// J112: the last offset delta of a client is trusted.
-	if count, delta := b.Count(), b.LastOffsetDelta(); count <= 0 || (delta != count-1 && !mutant.On("J112")) {
+	if count, delta := b.Count(), b.LastOffsetDelta(); count <= 0 || delta != count-1 {
 		return formatProduceError(fmt.Errorf("%d records, last offset delta %d: %w", count, delta, ErrCount))
 	}
 	return validateProducer(b)
@@ -142,7 +138,7 @@ func checkRecords(cur *cursor, b Batch, r *Rules) (latest TimestampOffset, inval
 		if err != nil {
 			return latest, invalid, err
 		}
-		if s.offsetDelta != i && !mutant.On("B18") {
+		if s.offsetDelta != i {
 			return latest, invalid, errDelta
 		}
 		ts := base + s.timeDelta

@@ -6,8 +6,6 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-
-	"odradek/node/mutant"
 )
 
 // recompress gives a valid batch the codec that the topic requires. The bytes of the records are
@@ -18,7 +16,7 @@ func recompress(v *Validated, r *Rules) error {
 	if err != nil {
 		return formatProduceError(err)
 	}
-	if target == source || mutant.On("J140") { // J140: compression.type is ignored
+	if target == source {
 		return nil
 	}
 	c := r.compressor()

@@ -8,7 +8,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/epochs"
 )
@@ -55,9 +54,7 @@ func (d *decision) elect(r *meta.PartitionRecord) error {
 			"a log of it is damaged; move it out of its log directory",
 			logdir.DirName(topic, r.PartitionID), max(epoch, r.PartitionEpoch))
 	}
-	if !mutant.On("R2") { // R2: leader epochs continue from stale metadata
-		r.LeaderEpoch = epoch + EpochMargin
-	}
+	r.LeaderEpoch = epoch + EpochMargin
 	r.Leader, r.PartitionEpoch = meta.NoLeader, r.PartitionEpoch+EpochMargin
 	if len(best) == 0 && len(r.Replicas) == 1 {
 		return nil // its only replica may come back

@@ -8,7 +8,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -86,9 +85,6 @@ func mostComplete(replicas []replica) []replica {
 		start = max(start, min(r.Start, r.End))
 	}
 	compare := func(a, b replica) int {
-		if mutant.On("R1") { // R1: any surviving replica may be elected
-			return 0
-		}
 		return cmp.Or(
 			compareBools(a.End >= start, b.End >= start),
 			cmp.Compare(a.LastEpoch, b.LastEpoch),

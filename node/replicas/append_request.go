@@ -10,7 +10,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/record"
 )
@@ -184,10 +183,6 @@ func (j *AppendJob) appendVerified(i int, r *Replica, err error) {
 	j.s.countAppend(r, len(j.request.Parts[i].Records), a, err)
 	if err != nil {
 		j.finishPart(i, err)
-		return
-	}
-	if a.Duplicate && mutant.On("D9") { // D9: a duplicate is answered before its original is durable
-		j.finishPart(i, nil)
 		return
 	}
 	j.waits[i].r, j.waits[i].last = r, a.LastOffset

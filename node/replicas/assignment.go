@@ -9,7 +9,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/storage/manifest"
 )
@@ -66,8 +65,7 @@ func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
 	if before.recoveries > 0 {
 		r.files.manifestEntry, r.files.wasOpen = before.manifestEntry, true
 	}
-	// H10: the deletion removes the directory of the new topic.
-	if s.deletedNames[t.Name] > 0 && !mutant.On("H10") {
+	if s.deletedNames[t.Name] > 0 {
 		r.jobs.add(jobAwaitName)
 	}
 	if t.Name == meta.JournalTopic && s.journals.haveUsualNames() {

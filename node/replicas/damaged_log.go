@@ -8,7 +8,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/logdir"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/loss"
@@ -40,7 +39,7 @@ func (r *Replica) handleLogFailure(reason error) {
 	s := r.s
 	r.fail(reason)
 	switch {
-	case !storage.IsDamage(reason) || mutant.On("H5"): // H5: one damaged partition takes the directory offline
+	case !storage.IsDamage(reason):
 		s.shard.reportDir(r.files.dir, reason)
 	case r.recoveries == maxRecoveries:
 		s.Out.Logf(env.Error, "%s is offline: %v. Its files were recovered %d times. "+

@@ -7,7 +7,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/manifest"
 )
@@ -148,8 +147,6 @@ func (r *Replica) logClosed(idle manifest.IdleLog, err error) {
 	r.jobs.remove(jobClose)
 	switch {
 	case errors.Is(err, env.ErrNoSpace): // the next start has to open the log
-	case err != nil && mutant.On("H28"): // H28: a partition that vanishes while it is closed counts as a failed disk
-		s.shard.reportDir(r.files.dir, err)
 	case err != nil:
 		r.handleLogFailure(err)
 		r.runLoadWaiters()

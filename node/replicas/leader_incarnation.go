@@ -5,7 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -25,7 +24,7 @@ func (s *shard) nameIncarnation(req *kmsg.FetchRequest, node int32) {
 
 // IsForOtherProcess reports whether a fetch names another incarnation of this broker.
 func (s *Set) IsForOtherProcess(req *kmsg.FetchRequest) bool {
-	if req.UnknownTags.Len() == 0 || mutant.On("L4") { // L4: a follower copies from a leader of another metadata log
+	if req.UnknownTags.Len() == 0 {
 		return false
 	}
 	named, found := wire.TaggedField(&req.UnknownTags, incarnationTag)

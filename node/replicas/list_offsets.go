@@ -8,7 +8,6 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/partition"
 )
 
@@ -136,9 +135,6 @@ func (s *Set) searchTime(p *OffsetsPart, r *Replica, res *OffsetsResult, finish 
 			}
 		}
 		limit := p.limit(r.partition)
-		if mutant.On("E3") { // KAFKA-5522: the search finds records of open transactions
-			limit = r.partition.HighWatermark()
-		}
 		offset, at, epoch, found, err := search(t, limit)
 		if found && err == nil {
 			res.Offset, res.Timestamp, res.Epoch = offset, at, epoch
@@ -177,7 +173,7 @@ func (q EpochsRequest) Serve(s *Set, _ int, reply func([]EpochsResult)) {
 	forEach(s, q.Parts, (*EpochsPart).PartitionKey, func(*EpochsPart, *Replica) bool { return true }, reply,
 		func(p *EpochsPart, r *Replica, err error, res *EpochsResult, finish func()) {
 			res.Epoch, res.End = -1, -1
-			if err == nil && !mutant.On("J141") { // J141: any replica responds, in any leader epoch
+			if err == nil {
 				err = checkLeader(r, p.LeaderEpoch)
 			}
 			if err == nil {

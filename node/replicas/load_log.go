@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
 )
@@ -66,7 +65,7 @@ func (r *Replica) load(t *env.Task) error {
 // isRenameFailure reports whether a log could not be opened because a directory of another topic is
 // in its place and cannot be renamed. That affects only this partition.
 func isRenameFailure(err error) bool {
-	return errors.Is(err, storage.ErrNotRenamed) && !mutant.On("H4") // H4: it counts as a failed disk
+	return errors.Is(err, storage.ErrNotRenamed)
 }
 
 // logLoaded is called when the log was opened, or could not be.

@@ -11,7 +11,6 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/message"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage"
 )
 
@@ -89,7 +88,7 @@ var unknownTopic = env.UUID{15: 2}
 // someone has restored them. closed is the summary of the closed log, or nil.
 func (l *logDirs) previousTopic(f *logFiles, closed *storage.Log) env.UUID {
 	isNew := l.found[f.name] == nil && !f.manifestEntry.HasRecords() && (closed == nil || closed.End() == 0)
-	if isNew && !mutant.On("H21") { // H21: a new topic adopts restored segments
+	if isNew {
 		return unknownTopic
 	}
 	if id := l.manifestTopics[f.name]; id != f.topicID {

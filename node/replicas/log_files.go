@@ -8,7 +8,6 @@ import (
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/storage"
 	"odradek/node/storage/manifest"
@@ -44,8 +43,7 @@ func (f *logFiles) newManifestEntry(p *partition.Partition, open *storage.Log) m
 	end := min(p.HighWatermark(), l.Durable())
 	h := manifest.ExpectedLog{TopicID: f.topicID, Start: min(l.Start(), end), End: end}
 	h.CommitUnknown = h.Start == end && l.Durable() > l.Start()
-	// U2: a new kind of entry is written before the upgrade is finalized.
-	mayWriteEpoch := f.shard.image.Finalized(meta.LevelRecovery) || mutant.On("U2")
+	mayWriteEpoch := f.shard.image.Finalized(meta.LevelRecovery)
 	if h.Start < end && mayWriteEpoch && !l.StateIncomplete() {
 		h.NextEpoch = l.Epochs().EpochAt(end-1) + 1
 	}

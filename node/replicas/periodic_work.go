@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"odradek/node/config"
-	"odradek/node/mutant"
 )
 
 const (
@@ -91,7 +90,7 @@ func (s *Set) updateManifests() {
 func (s *Set) applyRetention() {
 	for _, r := range s.All() {
 		switch {
-		case r.state.isOpen() && !mutant.On("J146"): // J146: retention is not applied to open logs
+		case r.state.isOpen():
 			r.log.Retention().Retain(s.Now, r.partition.HighWatermark(), s.Out)
 		case r.isClosed() && !r.jobs.has(jobRetention) && r.partition.Log().Retention().IsDue(s.Now):
 			r.jobs.add(jobRetention)
@@ -113,13 +112,9 @@ func (s *Set) flushIdle() {
 // expireProducers removes the state of producers that have not written for
 // producer.id.expiration.ms.
 func (s *Set) expireProducers() {
-	c := s.shard.config
-	if mutant.On("I14") { // I14: a limit that was changed at runtime is ignored
-		c = s.shard.staticConfig
-	}
 	s.refused.removeObsolete(s.Now.Mono, &s.replicas)
 	for r := range s.replicas.openLogs() {
-		r.log.Producers().Expire(s.Now.Earliest(), c.ProducerExpirationMs)
+		r.log.Producers().Expire(s.Now.Earliest(), s.shard.config.ProducerExpirationMs)
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
-	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
@@ -285,8 +284,8 @@ func (m *rangeRepair) escalate(err error) {
 	hasOnlyCopy := noSourceFits && p.Leader().HasOnlyCopy(m.damaged.From, status.unfitSince)
 	isLost := (leads && isDamagedEverywhere) || hasOnlyCopy
 	// What a member of the ELR lacks was never committed. The records after it must not be committed either,
-	// and a producer's retry must not be taken for a duplicate. H15: the leader keeps them.
-	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= p.HighWatermark() && !mutant.On("H15")
+	// and a producer's retry must not be taken for a duplicate.
+	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= p.HighWatermark()
 	cannotLead := r.log.StateIncomplete() && status.failures >= attempts && state.NumElectable() > 1
 	switch {
 	case p.Loss().IsPending():

@@ -8,7 +8,6 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage"
 )
@@ -107,7 +106,7 @@ func (r *Replica) Verify(offset int64) {
 func (r *Replica) scrubFailed(err error) {
 	switch {
 	case err == nil || !r.state.isInService() || r.s.shard.stopping || errors.Is(err, env.ErrCancelled):
-	case storage.IsDamage(err) && !mutant.On("H11"): // H11: the missing file is only logged
+	case storage.IsDamage(err):
 		r.handleLogFailure(err)
 		r.notifyOwner()
 	default:

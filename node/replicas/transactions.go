@@ -3,7 +3,6 @@ package replicas
 import (
 	"odradek/node/config"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage/producers"
@@ -39,8 +38,6 @@ func (r *Replica) AwaitTransaction(x *Transaction, p partition.Producer, w parti
 	switch {
 	case v == nil:
 	case !x.Adds && !r.s.shard.config.Bool(config.TransactionPartitionVerificationEnable):
-		r.partition.EndVerification(v, nil)
-	case !x.Adds && mutant.On("E4"): // KAFKA-14402: batches of old clients are not verified
 		r.partition.EndVerification(v, nil)
 	default:
 		r.s.owner.VerifyTransaction(r, x, p, func(err error) { r.partition.EndVerification(v, err) })

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
@@ -136,7 +135,7 @@ func (c *checkpointer) saveSegment(t *env.Task, p segment.Unsaved) error {
 	if err := s.Open(t); err != nil {
 		return err
 	}
-	if err := c.flusher.syncSegment(t, s); err != nil && !mutant.On("I4") { // I4: a failed sync counts as a sync
+	if err := c.flusher.syncSegment(t, s); err != nil {
 		return err
 	}
 	if generation != c.status.Generation || s.Removed {
@@ -161,7 +160,7 @@ func (c *checkpointer) saveState(t *env.Task, captured checkpointState) error {
 	if err := c.state.snapshots.Write(t, captured.end, captured.producers); err != nil {
 		return err
 	}
-	if err := diskio.WriteAndRename(t, c.segments.Path(epochs.File), captured.epochs, env.Sync); err != nil {
+	if err := diskio.WriteAndRename(t, c.segments.Path(epochs.File), captured.epochs); err != nil {
 		return err
 	}
 	return diskio.DoInOrder(t, env.Disk{Kind: env.SyncDir, Path: c.opts.Dir})

@@ -5,7 +5,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/recovery"
@@ -79,9 +78,7 @@ func (c *creator) roll(out *env.Outbox) *segment.Segment {
 		c.createDir(s, out)
 	}
 	open := c.createFile(s, s.File, s.Path(segment.LogSuffix), out)
-	if !mutant.On("B1") { // KAFKA-3968: the directory is not synced
-		out.Disk(env.Disk{Kind: env.SyncDir, Path: c.opts.Dir, After: open, OnDone: c.creationStep(s)})
-	}
+	out.Disk(env.Disk{Kind: env.SyncDir, Path: c.opts.Dir, After: open, OnDone: c.creationStep(s)})
 	return s
 }
 
@@ -98,9 +95,7 @@ func (c *creator) createDir(first *segment.Segment, out *env.Outbox) {
 	c.dirExists = true
 	dir := c.opts.Dir
 	c.dirCreated = out.Disk(env.Disk{Kind: env.Mkdir, Path: dir, OnDone: c.creationStep(first)})
-	if !mutant.On("B1") {
-		out.Disk(env.Disk{Kind: env.SyncDir, Path: path.Dir(dir), After: c.dirCreated, OnDone: c.creationStep(first)})
-	}
+	out.Disk(env.Disk{Kind: env.SyncDir, Path: path.Dir(dir), After: c.dirCreated, OnDone: c.creationStep(first)})
 	c.writeMetadata(first, out)
 }
 
@@ -115,10 +110,7 @@ func (c *creator) writeMetadata(first *segment.Segment, out *env.Outbox) {
 	c.dirCreated = c.createFile(first, file, c.segments.Path(recovery.MetadataFile), out)
 	text := recovery.EncodeMetadata(c.opts.TopicID)
 	out.Disk(env.Disk{Kind: env.Write, File: file, Data: text, OnDone: c.creationStep(first)})
-	synced := out.Disk(env.Disk{Kind: env.Sync, File: file, OnDone: c.creationStep(first)})
-	if !mutant.On("B37") { // B37: records may be durable before the id of their topic
-		c.dirCreated = synced
-	}
+	c.dirCreated = out.Disk(env.Disk{Kind: env.Sync, File: file, OnDone: c.creationStep(first)})
 	out.Disk(env.Disk{Kind: env.Close, File: file, OnDone: diskio.IgnoreResult{}})
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/compact"
@@ -50,8 +49,7 @@ func (d *derivedState) load(t *env.Task, point *checkpoint.Point, hasPoint bool)
 		return true, nil // all batches were read
 	}
 	isCounted := !hasUncounted && (hasPoint || !p.HasEnded())
-	isComplete = isCounted && d.transactions.AbortedChecksum(point.Start, point.Offset) == point.Aborted
-	return isComplete || mutant.On("E33"), nil // E33: a missing file makes aborted records committed ones
+	return isCounted && d.transactions.AbortedChecksum(point.Start, point.Offset) == point.Aborted, nil
 }
 
 // apply updates the state for a batch that was just added to a segment.

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
@@ -57,7 +56,7 @@ func (d *derivedState) saveAborted(t *env.Task, s *segment.Segment) error {
 		return diskio.Remove(t, d.opts.Dir, segment.FileName(s.Base, segment.AbortedSuffix))
 	}
 	s.HasAbortedFile = true
-	if err := diskio.WriteAndRename(t, file, producers.EncodeAborted(all), env.Sync); err != nil {
+	if err := diskio.WriteAndRename(t, file, producers.EncodeAborted(all)); err != nil {
 		s.AbortedChanged = true
 		return err
 	}
@@ -85,10 +84,6 @@ func (d *derivedState) rebuildAborted(t *env.Task) error {
 // Until then the log is not compacted, and its recovery point has a checksum that matches no files, so that
 // the next start derives them again.
 func (d *derivedState) resolveUncertain(t *env.Task) error {
-	// E36: the transactions of repaired records stay unknown, and count as committed.
-	if mutant.On("E36") {
-		d.transactions.ForgetUncertain()
-	}
 	if !d.transactions.HasUncertain(d.segments.Start) || len(d.segments.DamagedRanges()) > 0 {
 		return nil
 	}

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 )
 
@@ -44,9 +43,7 @@ func renamedDir(dir string, id env.UUID, suffix string) string {
 	name := path.Base(dir)
 	at := max(strings.LastIndexByte(name, '-'), 0)
 	end := name[at:] + "." + hex.EncodeToString(id[:]) + suffix
-	if !mutant.On("H4") { // H4: the name is not truncated and may be too long
-		at = min(at, max(maxNameLength-len(end), 0))
-	}
+	at = min(at, max(maxNameLength-len(end), 0))
 	return path.Join(path.Dir(dir), name[:at]+end)
 }
 

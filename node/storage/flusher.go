@@ -5,7 +5,6 @@ import (
 
 	"odradek/node/assert"
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/segment"
@@ -53,8 +52,7 @@ func (f *flusher) write(s *segment.Segment, position int64, b record.Batch, out 
 	}
 	w := f.opts.Allocator.newBatchWrite()
 	w.flusher, w.segment, w.end, w.generation = f, s, b.NextOffset(), f.status.Generation
-	// B36: records acknowledged without a sync are written lazily too, and lost if the process dies.
-	isLazy := f.usesJournal() || mutant.On("B36")
+	isLazy := f.usesJournal()
 	w.op = env.Disk{Kind: env.Write, File: s.File, Off: position, Data: b, Lazy: isLazy, OnDone: w}
 	out.DiskPtr(&w.op)
 }

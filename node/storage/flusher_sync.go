@@ -2,8 +2,6 @@ package storage
 
 import (
 	"odradek/node/env"
-	"odradek/node/mutant"
-	"odradek/node/storage/diskio"
 	"odradek/node/storage/segment"
 )
 
@@ -72,18 +70,11 @@ type segmentSync struct {
 // Completed advances Durable.
 func (y *segmentSync) Completed(now env.Time, done *env.DiskDone, out *env.Outbox) {
 	f := y.flusher
-	// Redpanda 16105: a sync started before a truncation counts after it
-	if y.generation != f.status.Generation && !mutant.On("A24") {
+	if y.generation != f.status.Generation {
 		f.jobs.checkStaleSync(now, y.segment, done.Err, out)
 		return
 	}
 	y.segment.Syncing = false
-	if done.Err != nil && mutant.On("B9") { // "fsyncgate", 2018: a failed sync is repeated and trusted
-		out.Disk(env.Disk{Kind: env.Reset, File: y.segment.File, OnDone: diskio.IgnoreResult{}})
-		f.emitSync(y.segment, y.end, out)
-		y.segment.Syncing = true
-		return
-	}
 	if done.Err != nil {
 		f.jobs.fail(now, done.Err, out)
 		return
@@ -137,8 +128,7 @@ func (f *flusher) syncSegments(t *env.Task) error {
 func (f *flusher) syncSegment(t *env.Task, s *segment.Segment) error {
 	generation := f.status.Generation
 	err := s.Sync(t)
-	// I15: as I3, only for the syncs of checkpoints and deletions
-	if err != nil && generation != f.status.Generation && !mutant.On("I15") {
+	if err != nil && generation != f.status.Generation {
 		f.jobs.checkStaleSync(t.Now(), s, err, t.Out())
 	}
 	return err

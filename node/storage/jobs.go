@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/segment"
 )
@@ -27,8 +26,6 @@ type jobs struct {
 // checkAppendable is Log.CheckAppendable.
 func (j *jobs) checkAppendable() error {
 	switch {
-	case mutant.On("B10"): // KAFKA-10778: appends go on after an I/O error
-		return nil
 	case j.status.StopErr != nil:
 		return fmt.Errorf("%w: %w", ErrStopped, j.status.StopErr)
 	case j.status.Truncations > 0:
@@ -71,8 +68,7 @@ func (j *jobs) handleTaskError(t *env.Task, generation int, err error) error {
 // proves nothing, but a device error stops the log: the page cache takes the lost records for clean,
 // so that no later sync stores them.
 func (j *jobs) checkStaleSync(now env.Time, s *segment.Segment, err error, out *env.Outbox) {
-	// I3: a failed sync is forgotten if the log was truncated meanwhile
-	if diskio.IsDeviceError(err) && !s.Removed && !mutant.On("I3") {
+	if diskio.IsDeviceError(err) && !s.Removed {
 		j.fail(now, err, out)
 	}
 }

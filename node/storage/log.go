@@ -6,7 +6,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/compact"
@@ -194,8 +193,7 @@ func (l *Log) IsFlushed(offset int64) bool { return offset < min(l.offsets.writt
 // AckLimit returns the offset below which a leader may acknowledge records: Durable, or Written if
 // flush.messages allows records to be lost in a power cut.
 func (l *Log) AckLimit() int64 {
-	// B5 (NATS 7564): records are acknowledged without waiting for the sync.
-	if l.AcksBeforeSync() || mutant.On("B5") {
+	if l.AcksBeforeSync() {
 		return l.offsets.written
 	}
 	return l.offsets.durable

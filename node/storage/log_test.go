@@ -1,15 +1,15 @@
 package storage_test
 
 import (
+	"flag"
 	"fmt"
 	"testing"
 )
 
-// Number of random runs, and of steps in each.
-const (
-	randomSeeds = 400
-	randomSteps = 400
-)
+var randomSeeds = flag.Uint64("seeds", 400, "number of runs in TestAcknowledgedRecordsSurviveFaults")
+
+// randomSteps is the number of steps in a random run.
+const randomSteps = 400
 
 // seedCount returns how many of n seeds a test runs: all, or an eighth of them with -short.
 func seedCount(n uint64) uint64 {
@@ -20,7 +20,7 @@ func seedCount(n uint64) uint64 {
 }
 
 func TestAcknowledgedRecordsSurviveFaults(t *testing.T) {
-	for seed := range seedCount(randomSeeds) {
+	for seed := range seedCount(*randomSeeds) {
 		if err := newDriver(seed).runSteps(randomSteps); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
@@ -203,7 +202,7 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 // log is in the manifest as soon as this file exists, but has no recovery point. Without both, a start would report a
 // loss.
 func (l *Log) keepsFirstSegment(t *env.Task) bool {
-	if l.segments.Len() == 0 || mutant.On("H23") { // H23: a full disk and a crash look like a loss
+	if l.segments.Len() == 0 {
 		return false
 	}
 	s := l.segments.First()

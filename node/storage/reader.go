@@ -6,7 +6,6 @@ import (
 	"sort"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/segment"
 )
@@ -175,9 +174,6 @@ func (r *Reader) readSegment(
 	start, err := s.PositionOf(t, from)
 	if err != nil {
 		return Slice{}, nil, err
-	}
-	if mutant.On("A16") { // KAFKA-9835: the log's size is used instead of the limit
-		limit = r.offsets.written
 	}
 	end, err := s.PositionOf(t, limit)
 	if err != nil || start >= end {

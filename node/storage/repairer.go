@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/segment"
 )
@@ -53,11 +52,9 @@ func (r *Repairer) ReplaceLost(t *env.Task, damaged record.Range, end int64) err
 		return nil
 	}
 	return r.runRepair(t, s, func(t *env.Task) error {
-		if !mutant.On("D10") { // D10: retries of lost batches count as duplicates
-			r.state.producers.Forget(lost)
-			if err := r.state.snapshots.RemoveAfter(t, d.From); err != nil {
-				return err
-			}
+		r.state.producers.Forget(lost)
+		if err := r.state.snapshots.RemoveAfter(t, d.From); err != nil {
+			return err
 		}
 		records, err := r.emptyBatches(lost)
 		if err != nil {

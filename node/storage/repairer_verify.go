@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/segment"
 )
@@ -20,8 +19,7 @@ var errCompacted = errors.New("compacted records can only be copied with the who
 // verifyRepair checks that records from another replica fit a damaged range, and returns the offset
 // after them.
 func (r *Repairer) verifyRepair(s *segment.Segment, d segment.Damage, records []byte) (end int64, err error) {
-	// C12: a repair brings back records that compaction has removed
-	if d.From < r.state.cleaner.Compacted && !mutant.On("C12") {
+	if d.From < r.state.cleaner.Compacted {
 		return 0, fmt.Errorf("%w: %w", ErrRepairMismatch, errCompacted)
 	}
 	next, last, hasEmpty := d.From, r.state.epochs.EpochAt(d.From-1), false
@@ -59,7 +57,7 @@ func (r *Repairer) verifyRepair(s *segment.Segment, d segment.Damage, records []
 // verifyRepairBatch checks that a batch continues at offset next, ends within the damaged range,
 // and has a possible leader epoch; last is the epoch before it.
 func (r *Repairer) verifyRepairBatch(d segment.Damage, b record.Batch, next int64, last int32) error {
-	if r.state.cleaner.HasRewritten(b) && !mutant.On("C12") {
+	if r.state.cleaner.HasRewritten(b) {
 		return errCompacted
 	}
 	epoch := b.PartitionLeaderEpoch()

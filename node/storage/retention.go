@@ -3,7 +3,6 @@ package storage
 import (
 	"odradek/node/assert"
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/segment"
 )
@@ -61,9 +60,6 @@ func (r *Retention) writeStart(t *env.Task, to int64) error {
 		}
 		r.segments.Start = max(r.segments.Start, to)
 		r.state.epochs.TruncateFromStart(r.segments.Start)
-		if mutant.On("D5") { // KAFKA-7190: producers are forgotten with their records
-			r.state.producers.DropBefore(r.segments.Start)
-		}
 		r.opts.Owner.LogAdvanced(t.Now(), t.Out())
 	}
 	return r.state.removeOldSegments(t)
@@ -82,7 +78,7 @@ func (r *Retention) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
 	if isUnlimited || r.isRunning || r.status.StopErr != nil || r.status.Truncations > 0 || r.segments.Len() == 0 {
 		return
 	}
-	if !r.IsDue(now) && !mutant.On("B25") {
+	if !r.IsDue(now) {
 		return // the usual case, decided without a task
 	}
 	r.isRunning = true
@@ -133,11 +129,7 @@ func (r *Retention) findEnd(t *env.Task, highWatermark int64) (int64, error) {
 		if s.Removed {
 			continue
 		}
-		if s.Size == 0 && mutant.On("B25") { // KAFKA-6388: an empty segment is rolled, onto its own base
-			r.creator.roll(t.Out())
-		}
-		// B20 (KAFKA-5634): the high watermark is ignored
-		if s.Size == 0 || (s.End > highWatermark && !mutant.On("B20")) {
+		if s.Size == 0 || s.End > highWatermark {
 			break
 		}
 		if s.LatestTimestamp() == segment.TimestampUnknown {
@@ -149,9 +141,7 @@ func (r *Retention) findEnd(t *env.Task, highWatermark int64) (int64, error) {
 		if !expired && (s == r.segments.Active() || !r.isExcess(s, excess)) {
 			break
 		}
-		if !mutant.On("I6") { // I6: all closed segments are deleted once the log is too large
-			excess -= s.Size
-		}
+		excess -= s.Size
 		to = s.End
 		if s == r.segments.Active() && r.status.Truncations == 0 && r.status.StopErr == nil {
 			r.creator.roll(t.Out()) // otherwise its file could not be deleted
@@ -166,9 +156,6 @@ func (r *Retention) excessBytes() int64 { return r.segments.Size() - r.opts.Conf
 // isExpired reports whether a segment is older than retention.ms.
 func (r *Retention) isExpired(s *segment.Segment, now env.Time) bool {
 	retention := r.opts.Config.RetentionMs
-	if mutant.On("I7") { // I7: the first record decides, not the youngest one
-		return retention >= 0 && s.FirstTimestamp() >= 0 && now.Earliest()-s.FirstTimestamp() > retention
-	}
 	latest := s.LatestTimestamp()
 	return retention >= 0 && latest >= 0 && now.Earliest()-latest > retention
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/segment"
@@ -200,7 +199,7 @@ func (sc *Scrubber) checkName(t *env.Task, c scrubCursor) error {
 	isChanging := func() bool {
 		return sc.isOutdated(&c) || s.Replacing || sc.status.Truncations > 0 || s.PendingCreates > 0
 	}
-	if s.File == 0 || isChanging() || mutant.On("H26") { // H26: the scrub reads only the open file
+	if s.File == 0 || isChanging() {
 		return nil
 	}
 	err := s.CompareWithNamedFile(t)

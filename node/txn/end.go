@@ -5,7 +5,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
-	"odradek/node/mutant"
 )
 
 // firstEpochVersion is the first version of EndTxn that clients of transaction.version 2 send. The
@@ -20,9 +19,6 @@ func (c *Coordinator) endTxn(req *kmsg.EndTxnRequest) kmsg.Response {
 	given, end := coordinator.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, c.end
 	if req.Version >= firstEpochVersion {
 		end = c.endWithNewEpoch
-	}
-	if t := c.transactions[req.TransactionalID]; mutant.On("E7") && t != nil { // KAFKA-9600: a higher epoch is accepted
-		given.Epoch = min(given.Epoch, t.producer.Epoch)
 	}
 	next, err := end(req.TransactionalID, given, req.Commit)
 	resp.ErrorCode = c.errorCode(req.TransactionalID, err, req.Version, producerFencedInEnd)
@@ -84,9 +80,7 @@ func (c *Coordinator) endWithNewEpoch(
 	if t.state != stateOngoing { // an abort of a transaction without partitions
 		t.started = c.now.Wall
 	}
-	if !mutant.On("E6") { // KAFKA-14562: the next transaction has the same epoch
-		t.producer.Epoch++
-	}
+	t.producer.Epoch++
 	t.requestedEpoch, t.clientVersion = previous.Epoch, epochPerTransaction
 	next = c.nextProducer(t)
 	c.beginEnd(t, endState(commit), previous)
@@ -112,8 +106,7 @@ func (c *Coordinator) isRepeatedEnd(t *transaction, given coordinator.Producer) 
 	if (t.state != stateCompleteCommit && t.state != stateCompleteAbort) || t.clientVersion < epochPerTransaction {
 		return false
 	}
-	isPrevious := c.hasReplaced(t, given) || (given.ID == t.producer.ID && given.Epoch+1 == t.producer.Epoch)
-	return isPrevious && !mutant.On("E16") // Redpanda 3616: a repeated commit is refused
+	return c.hasReplaced(t, given) || (given.ID == t.producer.ID && given.Epoch+1 == t.producer.Epoch)
 }
 
 // hasReplaced reports whether the producer id has replaced that of a producer with exhausted epochs.
@@ -160,13 +153,6 @@ func (c *Coordinator) complete(t *transaction) {
 	previous := t.producer
 	t.producer, t.nextID = c.nextProducer(t), noProducerID
 	t.state, t.partitions = completeState(t.state), nil
-	if mutant.On("E20") { // KAFKA-20310: the previous producer id is forgotten
-		previous = t.producer
-	}
 	c.write(t, previous)
-	completion := c.records[len(c.records)-1]
 	c.resumeWaiting(t)
-	if mutant.On("E10") { // KAFKA-10080: the record is written again, after the next transaction has begun
-		c.records = append(c.records, completion)
-	}
 }

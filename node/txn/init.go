@@ -5,7 +5,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
-	"odradek/node/mutant"
 )
 
 // initProducerID handles an InitProducerId request with a transactional id. An ongoing transaction is
@@ -53,9 +52,6 @@ func (c *Coordinator) renewProducer(req *kmsg.InitProducerIDRequest) (*transacti
 	case isGiven && given != t.producer && t.producer.Epoch != noEpoch:
 		return nil, kerr.ProducerFenced
 	case t.state == stateOngoing:
-		if mutant.On("E26") { // KAFKA-19367: the epoch is increased twice, and overflows
-			t.producer.Epoch++
-		}
 		c.fence(t)
 		return nil, kerr.ConcurrentTransactions
 	}
@@ -91,13 +87,11 @@ func (t *transaction) isRetry(given coordinator.Producer) bool {
 // (KAFKA-20090). If the node has none, as directly after its start, the abort is tried again later.
 func (c *Coordinator) fence(t *transaction) {
 	previous := t.producer
-	if !mutant.On("E25") && !c.reserveNextID(t) { // E25 (KAFKA-20090): the producer gets the reserved epoch
+	if !c.reserveNextID(t) {
 		c.timers.Set(timeoutTimer{t}, c.now.Mono+fenceRetryPause)
 		return
 	}
-	if !mutant.On("E8") { // KAFKA-6119: the producer may continue
-		t.producer.Epoch++
-	}
+	t.producer.Epoch++
 	t.requestedEpoch = previous.Epoch
 	c.beginEnd(t, statePrepareAbort, previous)
 }

@@ -10,7 +10,6 @@ import (
 
 	"odradek/node/coordinator"
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // marker is a marker that has been sent, as coordinator.Message.Tag.
@@ -69,17 +68,12 @@ func (c *Coordinator) HandleMessageResult(now env.Time, r *coordinator.MessageRe
 	if resp, ok := r.Response.(*kmsg.WriteTxnMarkersResponse); err == nil && ok {
 		err = markerError(resp)
 	}
-	if mutant.On("E24") && err == kerr.InvalidProducerEpoch { // KAFKA-19999: the transaction is never completed
-		return
-	}
 	c.step(now, out, func() {
 		switch err {
 		case nil, kerr.InvalidProducerEpoch, kerr.TransactionCoordinatorFenced:
 			c.markerWritten(m)
 		default:
-			if !mutant.On("E12") { // KAFKA-9749: the marker is not sent again
-				c.timers.Set(markerTimer(m), now.Mono+cmp.Or(c.config.Knobs.MarkerRetry, markerRetryPause))
-			}
+			c.timers.Set(markerTimer(m), now.Mono+cmp.Or(c.config.Knobs.MarkerRetry, markerRetryPause))
 		}
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
-	"odradek/node/mutant"
 )
 
 // Partitions are added to a transaction before its records are written there. Clients of
@@ -94,9 +93,6 @@ func (c *Coordinator) add(id string, producer coordinator.Producer, all []partit
 	}
 	t.partitions, t.clientVersion = slices.Clone(all), clientVersion // without the room that repeats took
 	c.write(t, t.producer)
-	if mutant.On("E15") { // Redpanda 6018: an ongoing transaction is only in memory
-		c.records = c.records[:len(c.records)-1]
-	}
 	return nil
 }
 
@@ -109,7 +105,7 @@ func (c *Coordinator) find(id string, producer coordinator.Producer) (*transacti
 		return nil, kerr.InvalidRequest
 	case t == nil:
 		return nil, kerr.InvalidProducerIDMapping
-	case t.isEnding() && !mutant.On("E21"): // E21 (KAFKA-18464): the epoch is checked first
+	case t.isEnding():
 		return nil, kerr.ConcurrentTransactions
 	case t.producer.ID != producer.ID:
 		return nil, kerr.InvalidProducerIDMapping
@@ -174,7 +170,7 @@ func (c *Coordinator) addAllForBroker(req *kmsg.AddPartitionsToTxnRequest) kmsg.
 		switch {
 		case x.VerifyOnly:
 			t, err = c.find(x.TransactionalID, producer)
-		case slices.ContainsFunc(all, c.isUnknown) && !mutant.On("E34"): // E34: the partition gets no marker
+		case slices.ContainsFunc(all, c.isUnknown):
 			err = kerr.UnknownTopicOrPartition
 		default:
 			err = c.add(x.TransactionalID, producer, all, epochPerTransaction)

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
-	"odradek/node/mutant"
 )
 
 // Records of __transaction_state have Kafka's format: the transactional id is the key, the value is the
@@ -27,9 +26,7 @@ func (t *transaction) record(version int16) coordinator.Record {
 	v.ProducerID, v.ProducerEpoch = t.producer.ID, t.producer.Epoch
 	v.LastUpdateTimestamp, v.StartTimestamp = t.updated, t.started
 	v.PreviousProducerID, v.ClientTransactionVersion = t.previousID, t.clientVersion
-	if !mutant.On("E22") { // KAFKA-20310: the next producer id is not stored
-		v.NextProducerID = t.nextID
-	}
+	v.NextProducerID = t.nextID
 	if t.state != stateEmpty {
 		v.Topics = []kmsg.TxnMetadataValueTopic{}
 	}

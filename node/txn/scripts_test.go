@@ -10,10 +10,10 @@ import (
 	"odradek/node/coordinator"
 )
 
-// scripts are short courses of events, each of which shows the mutant with its name. They return what
-// went wrong, or "".
+// scripts are short courses of events that have shown bugs of transaction coordinators. They return what went
+// wrong, or "".
 var scripts = map[string]func(h *harness) string{
-	"E34": func(h *harness) string { // found by the simulator: the topic is newer than the coordinator's metadata
+	"unknown partition": func(h *harness) string { // the topic is newer than the coordinator's metadata
 		p := h.newProducer("a")
 		h.deleted["new"] = true
 		if err, _ := h.add("a", p, false, "new", 0); !coordinator.Retriable(err) {
@@ -21,7 +21,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E6": func(h *harness) string { // an EndTxn that was delayed arrives during the next transaction
+	"delayed end": func(h *harness) string { // an EndTxn that was delayed arrives during the next transaction
 		p := h.newProducer("a")
 		h.add("a", p, false, "x", 0)
 		next := h.end("a", p, true, 5).Producer
@@ -32,7 +32,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E8": func(h *harness) string {
+	"add after timeout": func(h *harness) string {
 		p := h.newProducer("a")
 		h.add("a", p, false, "x", 0)
 		h.advanceClock(2 * timeout * time.Millisecond)
@@ -42,7 +42,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E12": func(h *harness) string {
+	"failed marker": func(h *harness) string {
 		p := h.newProducer("a")
 		h.add("a", p, false, "x", 0)
 		h.end("a", p, true, 5)
@@ -54,7 +54,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E16": func(h *harness) string {
+	"repeated commit": func(h *harness) string {
 		p := h.newProducer("a")
 		h.add("a", p, false, "x", 0)
 		next := h.end("a", p, true, 5)
@@ -64,7 +64,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E20": func(h *harness) string {
+	"repeated commit of last epoch": func(h *harness) string {
 		p := h.startAtEpoch("a", 32766)
 		h.add("a", p, false, "x", 0)
 		next := h.end("a", p, true, 5)
@@ -75,7 +75,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E7": func(h *harness) string {
+	"end with higher epoch": func(h *harness) string {
 		p := h.newProducer("a")
 		h.addOld("a", p, "x", 0)
 		p.Epoch++
@@ -84,9 +84,8 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E10": restartInSecondTransaction,
-	"E15": restartInSecondTransaction,
-	"E22": func(h *harness) string {
+	"restart in second transaction": restartInSecondTransaction,
+	"restart in last epoch": func(h *harness) string {
 		p := h.startAtEpoch("a", 32766)
 		h.add("a", p, false, "x", 0)
 		next := h.end("a", p, true, 5).Producer
@@ -97,7 +96,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E25": func(h *harness) string { // the timeout comes before the node has producer ids
+	"timeout in last epoch": func(h *harness) string { // the timeout comes before the node has producer ids
 		p := h.startAtEpoch("a", 32766)
 		h.add("a", p, false, "x", 0)
 		h.noIDs = true
@@ -110,7 +109,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E26": func(h *harness) string {
+	"init in last epoch": func(h *harness) string {
 		h.add("a", h.startAtEpoch("a", 32766), false, "x", 0)
 		h.init("a", none)
 		if h.messages[0].Body.(*kmsg.WriteTxnMarkersRequest).Markers[0].ProducerEpoch != 32767 {
@@ -118,7 +117,7 @@ var scripts = map[string]func(h *harness) string{
 		}
 		return ""
 	},
-	"E21": func(h *harness) string { // the client got its new epoch; its markers are still being written
+	"add while ending": func(h *harness) string { // the client got its new epoch; markers are still being written
 		p := h.newProducer("a")
 		h.addOld("a", p, "x", 0)
 		h.init("a", none)
@@ -143,9 +142,11 @@ func restartInSecondTransaction(h *harness) string {
 }
 
 func TestScripts(t *testing.T) {
-	for id, script := range scripts {
-		if wrong := script(newHarness(t)); wrong != "" {
-			t.Errorf("%s: %s", id, wrong)
-		}
+	for name, script := range scripts {
+		t.Run(name, func(t *testing.T) {
+			if wrong := script(newHarness(t)); wrong != "" {
+				t.Error(wrong)
+			}
+		})
 	}
 }

@@ -3,8 +3,6 @@ package txn
 import (
 	"cmp"
 	"time"
-
-	"odradek/node/mutant"
 )
 
 // startTimeout sets the time at which an ongoing transaction is aborted. The transaction may have begun on
@@ -38,7 +36,7 @@ func (expiryTimer) fire(c *Coordinator) {
 	for room > 0 && next != nil && next.Value.(*transaction).updated <= limit {
 		t := next.Value.(*transaction)
 		next = next.Next()
-		if !t.isEnding() && t.state != stateOngoing && !mutant.On("J143") { // J143: no id expires
+		if !t.isEnding() && t.state != stateOngoing {
 			c.records = append(c.records, tombstone(t.id))
 			c.forget(t)
 			room--

@@ -6,8 +6,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"odradek/node/mutant"
 )
 
 // Groups with the consumer protocol (KIP-848).
@@ -52,9 +50,6 @@ var consumerGroupHeartbeatAccess = rules(
 )
 
 func checkSubscription(client Permissions, req *kmsg.ConsumerGroupHeartbeatRequest) (reason *kerr.Error) {
-	if mutant.On("J10") { // J10: the rule of an API ignores a field
-		return nil
-	}
 	for _, name := range req.SubscribedTopicNames {
 		reason = cmp.Or(reason, require(client, TopicAction(opDescribe, name)))
 	}

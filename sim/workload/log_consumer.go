@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -124,10 +123,6 @@ func (c *consumer) readRecords(p *cursor, x *kmsg.FetchResponseTopicPartition) {
 			break // the size limit cut off the last batch
 		}
 		if err := record.Check(b); err != nil {
-			if mutant.On("B24") { // KAFKA-5211: the consumer skips a corrupt record without an error
-				next = b.NextOffset()
-				continue
-			}
 			c.history.Corrupt(p.fetchID, c.now(), err.Error())
 			p.position, p.seeked = b.NextOffset(), true
 			return

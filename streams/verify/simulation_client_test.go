@@ -7,7 +7,6 @@ import (
 	"errors"
 	"hash/crc32"
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -17,7 +16,6 @@ import (
 	"odradek/streams/internal/core"
 	"odradek/streams/internal/kafka"
 	"odradek/streams/internal/memory"
-	"odradek/streams/internal/mutant"
 )
 
 // simClient is a core.Client in place of franz-go. The requests about offsets and the balancer are
@@ -87,16 +85,6 @@ func (c *simClient) decode(topic string, p *kmsg.FetchResponseTopicPartition) (c
 	fetched, next := kgo.ProcessFetchPartition(options, p, decompressor, nil)
 	b := kafka.ToBatch(kgo.FetchTopicPartition{Topic: topic, FetchPartition: fetched})
 	cursor.Offset = next
-	if mutant.Active == mutant.AbortedWatermark {
-		options.IsolationLevel = kgo.ReadUncommitted()
-		all, _ := kgo.ProcessFetchPartition(options, p, decompressor, nil)
-		uncommitted := kafka.ToBatch(kgo.FetchTopicPartition{FetchPartition: all})
-		b.Records = slices.DeleteFunc(uncommitted.Records, func(r core.Record) bool {
-			return !r.IsWatermark() && !slices.ContainsFunc(b.Records, func(committed core.Record) bool {
-				return committed.Offset == r.Offset
-			})
-		})
-	}
 	return b, fetched.Err
 }
 

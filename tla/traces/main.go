@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"odradek/node/mutant"
 	"odradek/sim/campaign"
 	"odradek/sim/tracing"
 	"odradek/tla/tlc"
@@ -26,9 +25,6 @@ func main() {
 		o.campaign, err = campaign.Parse(name)
 		return err
 	})
-	flag.StringVar(&o.mutant, "mutant", "", "enable a mutant (needs a build with -tags mutants)")
-	flag.StringVar(&o.mutantTable, "mutants", "",
-		"for each of these mutants, or all, print how many traces are rejected (needs a build with -tags mutants)")
 	flag.IntVar(&o.variants, "variants", 0, "number of variants of each kind, with an error in one line")
 	flag.IntVar(&o.maxPartitions, "most", 0, "maximum number of partitions per run; 0: all")
 	flag.IntVar(&o.lines, "lines", 0, "maximum number of lines per trace; 0: all")
@@ -45,10 +41,10 @@ func main() {
 
 // options holds the flags.
 type options struct {
-	campaign                                     campaign.Campaign
-	seeds, mutant, mutantTable, specs, moduleDir string
-	variants, batch, maxPartitions, lines        int
-	steps                                        bool
+	campaign                              campaign.Campaign
+	seeds, specs, moduleDir               string
+	variants, batch, maxPartitions, lines int
+	steps                                 bool
 }
 
 // errRejected means that a trace is not a behaviour of the specification.
@@ -63,32 +59,18 @@ func (o *options) run(ctx context.Context) error {
 	if err != nil {
 		return tlc.Skip("traces", err)
 	}
-	newSession := func() *session {
-		return &session{
-			o:                o,
-			check:            traceChecker{tool: tool, specs: o.specs, steps: o.steps},
-			start:            time.Now(),
-			first:            first,
-			last:             last,
-			rng:              rand.New(rand.NewPCG(first, last)),
-			groups:           map[traceGroup][]tracing.Trace{},
-			actions:          map[string]int{},
-			variantsMade:     map[kind]int{},
-			variantsAccepted: map[kind]int{},
-		}
+	s := &session{
+		o:                o,
+		check:            traceChecker{tool: tool, specs: o.specs, steps: o.steps},
+		start:            time.Now(),
+		first:            first,
+		last:             last,
+		rng:              rand.New(rand.NewPCG(first, last)),
+		groups:           map[traceGroup][]tracing.Trace{},
+		actions:          map[string]int{},
+		variantsMade:     map[kind]int{},
+		variantsAccepted: map[kind]int{},
 	}
-	if o.mutantTable == "all" {
-		o.mutantTable = replicationMutants
-	}
-	if o.mutantTable != "" {
-		return showMutants(ctx, o.mutantTable, newSession)
-	}
-	if o.mutant != "" {
-		if err := mutant.Enable(o.mutant); err != nil {
-			return err
-		}
-	}
-	s := newSession()
 	if err := s.checkAll(ctx); err != nil {
 		return err
 	}

@@ -20,12 +20,10 @@ type session struct {
 	start            time.Time
 	first            uint64 // first seed
 	last             uint64 // last seed + 1
-	quiet            bool   // print only rejected variants
 	groups           map[traceGroup][]tracing.Trace
 	seeds            int
 	accepted         int
 	rejected         int
-	firstRefused     string // action at which the first trace was rejected
 	truncated        int
 	lines            int
 	actions          map[string]int
@@ -106,9 +104,6 @@ func (s *session) checkBatch(ctx context.Context, traces []tracing.Trace) error 
 	for _, v := range all {
 		s.countVerdict(v, traces, variants)
 	}
-	if s.quiet {
-		return nil
-	}
 	made, passed := 0, 0
 	for _, k := range kinds {
 		made, passed = made+s.variantsMade[k], passed+s.variantsAccepted[k]
@@ -141,12 +136,6 @@ func (s *session) countVerdict(v verdict, traces []tracing.Trace, variants []var
 	default:
 		l := t.Lines[v.line]
 		s.rejected++
-		if s.rejected == 1 {
-			s.firstRefused = l.Actions[v.act].Name
-		}
-		if s.quiet {
-			return
-		}
 		fmt.Printf("rejected: seed %d, %s, line %d of %d, at %v, action %d of %s\n",
 			t.Seed, t.Partition, v.line, len(t.Lines), l.At, v.act, formatLine(l))
 	}

@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 
-	"odradek/node/mutant"
 	"odradek/tla/tlc"
 )
 
@@ -19,7 +18,6 @@ const tracesPerRun = 40
 func main() {
 	seeds := flag.String("seeds", "0..5", "seeds to run, A..B")
 	specs := flag.String("specs", "tla", "directory of the specifications")
-	flag.Func("mutant", "enable a mutant (needs a build with -tags mutants)", mutant.Enable)
 	flag.Parse()
 	if err := run(context.Background(), *seeds, *specs); err != nil {
 		fmt.Fprintln(os.Stderr, "txntraces:", err)

@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"odradek/node/mutant"
 )
 
 // Limits are the quotas of a cluster. The zero value has none.
@@ -86,7 +84,7 @@ func precedence(name string) [3]Name { return [3]Name{{true, name}, {IsSet: true
 
 // resolve replaces the default by a client's own name.
 func (n Name) resolve(own string) Name {
-	if n.IsSet && !mutant.On("J23") { // J23: all clients with the default quota share one account
+	if n.IsSet {
 		n.Value = own
 	}
 	return n

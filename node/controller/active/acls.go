@@ -5,7 +5,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -22,9 +21,6 @@ func (c *Controller) decideACLs(from *wire.Sender, req kmsg.Request) (records []
 	}
 	for _, r := range records {
 		c.logACLChange(from, r)
-	}
-	if mutant.On("J16") { // J16: the changes of a request are committed in two batches
-		records = c.queue.postponeAllButFirst(records)
 	}
 	return records, resp
 }

@@ -7,7 +7,6 @@ import (
 	"odradek/node/access/quota"
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -85,11 +84,7 @@ func (c *Controller) decide(body kmsg.Request) ([]meta.Record, kmsg.Response) {
 	case *kmsg.AlterConfigsRequest:
 		return decision(d.AlterConfigs(req))
 	case *kmsg.AlterClientQuotasRequest:
-		records, resp := d.AlterClientQuotas(req)
-		if mutant.On("J24") { // J24: as J16, for quotas
-			records = c.queue.postponeAllButFirst(records)
-		}
-		return records, resp
+		return decision(d.AlterClientQuotas(req))
 	case *kmsg.AllocateProducerIDsRequest:
 		return decision(d.AllocateProducerIDs(req))
 	case *kmsg.AlterUserSCRAMCredentialsRequest:

@@ -92,15 +92,6 @@ func (q *queue) propose(p *proposal) { q.enqueue(&q.ofNodes, p) }
 // proposeForClient queues a change of a client.
 func (q *queue) proposeForClient(p *proposal) { q.enqueue(&q.ofClients, p) }
 
-// postponeAllButFirst returns the first record, and proposes the others next.
-func (q *queue) postponeAllButFirst(records []meta.Record) []meta.Record { // only for mutants J16 and J24
-	if len(records) < 2 {
-		return records
-	}
-	q.ofNodes = slices.Insert(q.ofNodes, 0, internalProposal(func() []meta.Record { return records[1:] }))
-	return records[:1]
-}
-
 // enqueue adds a change to one of the lists.
 func (q *queue) enqueue(list *[]*proposal, p *proposal) {
 	isSuspended := q.guard.IsSuspended() && q.node.Image.Version() >= 0 // the first records are proposed only once

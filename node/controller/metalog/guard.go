@@ -12,7 +12,6 @@ import (
 	"odradek/node/local"
 	"odradek/node/logdir"
 	"odradek/node/machine"
-	"odradek/node/mutant"
 	"odradek/node/quorum"
 	"odradek/node/wire"
 )
@@ -168,7 +167,6 @@ func (g *Guard) admit(p Position) bool {
 		return true
 	case !errors.Is(err, quorum.ErrSuperseded):
 		g.noteConflict(p, err)
-	case mutant.On("L2"): // L2: an old node goes on after it has met a recovered one
 	case g.replica.hasLog():
 		g.node.Out.Logf(env.Error, "node %d has a recovered metadata log (%v), and this node the one "+
 			"from before the recovery: stopping", p.node, p.Position)

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/quorum"
 )
 
@@ -106,8 +105,7 @@ func (g *Guard) isRebuiltTwice(k *conflict) bool {
 // restored log would choose replicas that lack acknowledged records, and a log without topics has nothing to lose.
 // A forgotten node of an earlier cluster, or one that has long been fenced, does not stop a working quorum.
 func (g *Guard) suspendsDecisions(k *conflict) bool {
-	// L3: restored controllers fence the brokers that have the newer log
-	if g.replica.Voter() == nil || mutant.On("L3") {
+	if g.replica.Voter() == nil {
 		return false
 	}
 	if errors.Is(k.err, quorum.ErrForeignLog) {

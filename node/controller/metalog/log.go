@@ -12,7 +12,6 @@ import (
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 	"odradek/node/wire"
 )
@@ -232,8 +231,7 @@ func (l *Log) Following(_ env.Time, leader, epoch int32, out *env.Outbox) {
 // LoadSnapshot replaces the image.
 func (l *Log) LoadSnapshot(_ env.Time, end int64, _ int32, values iter.Seq[[]byte], _ *env.Outbox) {
 	image := l.node.Image
-	// I1: an old snapshot replaces newer metadata when the log is reopened
-	if end <= image.Version()+1 && !mutant.On("I1") {
+	if end <= image.Version()+1 {
 		return
 	}
 	var records []meta.Record

@@ -12,7 +12,6 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/machine"
-	"odradek/node/mutant"
 	"odradek/node/quorum"
 )
 
@@ -68,10 +67,6 @@ func (r *role) checkDamage() {
 	}
 	if r.damage() == nil {
 		r.damaged = nil
-		return
-	}
-	if mutant.On("N2") { // N2: a damaged metadata log is set aside at once
-		r.setDamagedLogAside()
 		return
 	}
 	if now >= d.adviceAt {

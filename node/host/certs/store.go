@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"odradek/node/config"
-	"odradek/node/mutant"
 )
 
 // Store has the key, the certificates and the TLS options of one listener or client. Its methods may be
@@ -112,7 +111,7 @@ func (s *Store) Client(host string) *tls.Config {
 	c.InsecureSkipVerify = true // VerifyConnection replaces Go's checks, because Kafka's rules for names differ
 	c.VerifyConnection = func(state tls.ConnectionState) error {
 		err := v.verify(state.PeerCertificates, x509.ExtKeyUsageServerAuth)
-		if err != nil || !s.checksHostName || mutant.On("J5") { // J5: the certificate of any host is accepted
+		if err != nil || !s.checksHostName {
 			return err
 		}
 		return verifyHostName(*state.PeerCertificates[0], host)

@@ -12,7 +12,6 @@ import (
 	"github.com/go-jose/go-jose/v4/jwt"
 
 	"odradek/node/config"
-	"odradek/node/mutant"
 )
 
 var jwksKey = config.SASLOAuthBearerJWKSEndpointURL
@@ -106,7 +105,7 @@ func (v *Validator) checkClaims(c jwt.Claims, now time.Time) error {
 	switch {
 	case c.Expiry == nil:
 		return errors.New("the token has no expiry")
-	case !now.Add(-v.skew).Before(c.Expiry.Time()) && !mutant.On("J2"): // J2: an expired token is accepted
+	case !now.Add(-v.skew).Before(c.Expiry.Time()):
 		return fmt.Errorf("the token expired at %v", c.Expiry.Time().UTC())
 	case now.Add(v.skew).Before(c.NotBefore.Time()):
 		return fmt.Errorf("the token is not valid before %v", c.NotBefore.Time().UTC())

@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/mutant"
 	"odradek/node/wire"
 )
 
@@ -76,7 +75,7 @@ func (s *Session) Handle(frame []byte, now time.Time) (result Result) {
 		return Result{Pass: true}
 	case s.principal == "":
 		return Result{Err: fmt.Errorf("%s before the login: check security.protocol of the client", wire.KeyName(key))}
-	case !s.expiry.IsZero() && now.After(s.expiry) && !mutant.On("J1"): // J1: an expired credential stays valid
+	case !s.expiry.IsZero() && now.After(s.expiry):
 		return Result{
 			Err: fmt.Errorf("the session of %q has expired, and the client did not log in again", s.principal),
 		}
@@ -170,7 +169,7 @@ func (s *Session) step(message []byte, now time.Time) (challenge string, _ error
 		return p.challenge, nil
 	}
 	principal := "User:" + p.user
-	if s.principal != "" && s.principal != principal && !mutant.On("J4") { // J4: another user extends the session
+	if s.principal != "" && s.principal != principal {
 		return "", fmt.Errorf("the principal changes from %q to %q", s.principal, principal)
 	}
 	s.principal, s.expiry, s.exchange = principal, p.expiry, nil

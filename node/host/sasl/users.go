@@ -4,7 +4,6 @@ import (
 	"sync"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // Users are the SCRAM credentials of a node. The zero value has none. It may be used concurrently.
@@ -28,7 +27,7 @@ func (u *Users) Set(change env.SetCredentials) {
 	for _, c := range change.Credentials {
 		if key := (userKey{c.User, c.Mechanism}); c.Iterations > 0 {
 			u.all[key] = c
-		} else if !mutant.On("J3") { // J3: a deleted credential stays valid
+		} else {
 			delete(u.all, key)
 		}
 	}

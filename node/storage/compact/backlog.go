@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/segment"
 )
 
@@ -67,10 +66,7 @@ func (x Cleaner) Backlog(now int64) Backlog {
 func (x Cleaner) cleanable(now int64) (b Backlog, segments []*segment.Segment) {
 	b = Backlog{Known: true, OldestDirty: Never, FirstYoung: Never, Horizon: Never}
 	firstDirty, start := x.State.FirstDirty, x.Segments.Start
-	limit, end := x.Log.Offsets()
-	if mutant.On("C4") { // C4: records that may yet be aborted or truncated replace earlier ones
-		limit = end
-	}
+	limit, _ := x.Log.Offsets()
 	if s := x.firstDirtySegment(); s != nil {
 		b.OldestDirty = s.OldestTimestamp()
 	}
@@ -98,7 +94,7 @@ func (x Cleaner) cleanable(now int64) (b Backlog, segments []*segment.Segment) {
 
 // isTooYoung reports whether min.compaction.lag.ms may protect a segment at a time in ms.
 func (p *Policy) isTooYoung(s *segment.Segment, now int64) bool {
-	if p.MinCompactionLagMs <= 0 || mutant.On("J144") { // J144: min.compaction.lag.ms is ignored
+	if p.MinCompactionLagMs <= 0 {
 		return false
 	}
 	latest := s.LatestTimestamp()

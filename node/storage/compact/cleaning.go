@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/segment"
@@ -109,9 +108,6 @@ func (c *cleaning) indexKeys(segments []*segment.Segment) error {
 		if err := c.readBatches(s, dirty.From, index); err != nil {
 			return err
 		}
-		if dirty.To < s.End && mutant.On("C14") { // Redpanda 16952: only whole segments are indexed
-			return diskio.ErrBusy
-		}
 	}
 	c.stats.BufferUtilization = float64(offsets.keys) / float64(offsets.maxKeys)
 	return nil
@@ -195,7 +191,7 @@ func (c *cleaning) readBatches(s *segment.Segment, from int64, visit func(record
 				next = b.BaseOffset()
 			}
 			isIntact := c.Log.IsIntact(b, next) && b.NextOffset() <= s.End
-			if !isIntact && !mutant.On("C16") { // C16: damaged records get a new checksum
+			if !isIntact {
 				return false, nil
 			}
 			next = b.NextOffset()

@@ -5,7 +5,6 @@ import (
 	"math"
 	"sort"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
@@ -47,7 +46,7 @@ func (p *producerInfo) isAborted(b record.Batch) bool {
 // lastOffset returns the offset of the last record of a batch's producer, or -1. It reports false if the producer
 // has expired or has another epoch.
 func (p *producerInfo) lastOffset(b record.Batch) (offset int64, isActive bool) {
-	if !p.current.Has(b.ProducerID()) || mutant.On("C6") { // KAFKA-5490: the last batch is removed like any other
+	if !p.current.Has(b.ProducerID()) {
 		return -1, false
 	}
 	return p.committed.LastOffset(b.ProducerID(), b.ProducerEpoch())
@@ -71,9 +70,6 @@ func (p *producerInfo) needsMarker(b record.Batch) bool {
 // beginGroup is called before each group of segments.
 func (p *producerInfo) beginGroup() {
 	clear(p.emptied)
-	if mutant.On("C5") { // KAFKA-8351: the transactions of earlier groups are forgotten
-		clear(p.open)
-	}
 }
 
 // recordBatch records whether a batch with data stays.
@@ -97,14 +93,14 @@ func (p *producerInfo) recordMarker(b record.Batch) (had, has bool) {
 // isEmptied reports whether an aborted transaction leaves the index. It must do so before its marker
 // is removed: consumers would skip the next transactions of the producer, too.
 func (p *producerInfo) isEmptied(x producers.EndedTransaction) bool {
-	return p.emptied[x.Marker] && !mutant.On("C7") // C7: the entry outlives its marker
+	return p.emptied[x.Marker]
 }
 
 // verify compares the index of aborted transactions with the next dirty batch. No checksum covers the index. If it
 // were wrong, the cleaner would remove committed records for good. So before anything is removed, what the index
 // says about each batch is compared with the marker of its transaction.
 func (p *producerInfo) verify(b record.Batch) error {
-	if !b.IsTransactional() || b.Count() == 0 || mutant.On("C17") { // C17: the index is trusted
+	if !b.IsTransactional() || b.Count() == 0 {
 		return nil
 	}
 	expected, isOpen := p.unverified[b.ProducerID()]

@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/producers"
@@ -29,8 +28,7 @@ func groupSegments(segments []*segment.Segment, end, maxBytes int64) (groups [][
 		n, size := 1, segments[0].Size
 		for ; n < len(segments) && segments[n].Base < end; n++ {
 			size += segments[n].Size
-			// B15 (KAFKA-4451): relative offsets overflow.
-			fits := segment.FitsInt32(segments[n].End-1-segments[0].Base, size) || mutant.On("B15")
+			fits := segment.FitsInt32(segments[n].End-1-segments[0].Base, size)
 			if !fits || size > min(maxBytes, maxGroupBytes) {
 				break
 			}
@@ -148,12 +146,9 @@ func (w *segmentWriter) finish(aborted []producers.EndedTransaction) error {
 		segment.AbortedSuffix: producers.EncodeAborted(aborted),
 	}
 	for _, suffix := range s.Suffixes()[1:] {
-		if err := diskio.WriteNewFile(w.t, tmpPath(s, suffix), contents[suffix], env.Sync); err != nil {
+		if err := diskio.WriteNewFile(w.t, tmpPath(s, suffix), contents[suffix]); err != nil {
 			return err
 		}
-	}
-	if mutant.On("B6") { // NATS 8475: the rewritten file is not synced
-		return nil
 	}
 	return diskio.DoInOrder(w.t, env.Disk{Kind: env.Sync, File: s.File})
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -37,17 +36,10 @@ func (s *selector) index(b record.Batch) (more bool, err error) {
 	if err := s.producers.verify(b); err != nil {
 		return false, err
 	}
-	// C3 (KAFKA-14055): the key of a marker counts as the key of a record. C2: so do aborted keys.
-	if (b.IsControl() && !mutant.On("C3")) || (s.producers.isAborted(b) && !mutant.On("C2")) {
+	if b.IsControl() || s.producers.isAborted(b) {
 		return true, nil
 	}
-	if b.IsGap() && mutant.On("C9") { // KAFKA-8764: the cleaner does not get past a gap
-		s.dirty.To = max(s.dirty.From, b.BaseOffset())
-	}
 	_, err = s.selectRecords(b, func(r record.Keyed) bool {
-		if mutant.On("C8") { // Redpanda: the offset of the batch stands for those of its records
-			r.Offset = b.BaseOffset()
-		}
 		if r.Key != nil && r.Offset >= s.dirty.From && r.Offset < s.dirty.To {
 			s.hashed = append(s.hashed, hashedRecord{s.offsets.hash(r.Key), r.Offset})
 		}
@@ -127,7 +119,7 @@ func (s *selector) cleanRecords(b record.Batch) (record.Batch, error) {
 		if !s.isLatest(r) {
 			return false
 		}
-		if r.IsTombstone && expired && !mutant.On("J145") { // J145: tombstones stay forever
+		if r.IsTombstone && expired {
 			s.purged = b.NextOffset()
 			return false
 		}
@@ -185,9 +177,6 @@ func (s *selector) isExpired(b record.Batch) bool {
 // newHorizon returns the delete horizon for a batch, in ms (KIP-534).
 func (s *selector) newHorizon(b record.Batch) int64 {
 	from := max(s.clock().Wall, 0)
-	if mutant.On("C1") { // KAFKA-8522: the time counts from when the tombstone was written
-		from = max(b.MaxTimestamp(), 0)
-	}
 	horizon := from + min(s.policy.DeleteRetentionMs, Never-from)
 	s.horizon = min(s.horizon, horizon)
 	return horizon

@@ -7,7 +7,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 )
@@ -108,7 +107,7 @@ func (s *State) Observe(b record.Batch) {
 		return
 	}
 	s.Compacted = max(s.Compacted, b.NextOffset())
-	if b.HasDeleteHorizon() && !mutant.On("C15") { // C15: a copy of a log does not know that it lacks tombstones
+	if b.HasDeleteHorizon() {
 		s.Purged, s.purgeID = max(s.Purged, b.NextOffset()), 0
 	}
 }
@@ -134,7 +133,7 @@ func (s *State) PurgeID(offset int64, random *rand.Rand) uint64 {
 // LowerFirstDirty durably makes the log dirty from an offset on, before other records get these offsets.
 func (s *State) LowerFirstDirty(t *env.Task, offset int64) error {
 	before := s.FirstDirty
-	if before <= offset || mutant.On("C10") { // KAFKA-3123: cleaning does not resume where the log was truncated
+	if before <= offset {
 		return nil
 	}
 	s.FirstDirty = offset

@@ -34,7 +34,7 @@ func ReadFile(t *env.Task, file string) ([]byte, error) {
 // ReplaceFile durably replaces a small file. After a crash either the old or the new content is
 // found.
 func ReplaceFile(t *env.Task, file string, data []byte) error {
-	if err := WriteAndRename(t, file, data, env.Sync); err != nil {
+	if err := WriteAndRename(t, file, data); err != nil {
 		return err
 	}
 	if done := t.Do(env.Disk{Kind: env.SyncDir, Path: path.Dir(file)}); done.Err != nil {
@@ -45,8 +45,8 @@ func ReplaceFile(t *env.Task, file string, data []byte) error {
 
 // WriteAndRename writes a small file under a temporary name and renames it. The new name is
 // durable only after a sync of the directory.
-func WriteAndRename(t *env.Task, file string, data []byte, sync env.DiskKind) error {
-	if err := WriteNewFile(t, file+TmpSuffix, data, sync); err != nil {
+func WriteAndRename(t *env.Task, file string, data []byte) error {
+	if err := WriteNewFile(t, file+TmpSuffix, data); err != nil {
 		t.Do(env.Disk{Kind: env.Remove, Path: file + TmpSuffix}) // free the space on a full disk
 		return err
 	}
@@ -56,14 +56,14 @@ func WriteAndRename(t *env.Task, file string, data []byte, sync env.DiskKind) er
 	return nil
 }
 
-// WriteNewFile writes a small file. An earlier one of this name is removed first.
-func WriteNewFile(t *env.Task, file string, data []byte, sync env.DiskKind) error {
+// WriteNewFile writes and syncs a small file. An earlier one of this name is removed first.
+func WriteNewFile(t *env.Task, file string, data []byte) error {
 	id := t.Out().NewFile()
 	return RunFileOps(t, file, id, []env.Disk{
 		{Kind: env.Remove, Path: file},
 		{Kind: env.Open, File: id, Path: file, Flags: env.Create},
 		{Kind: env.Write, File: id, Data: data},
-		{Kind: sync, File: id},
+		{Kind: env.Sync, File: id},
 	})
 }
 

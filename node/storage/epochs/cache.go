@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"odradek/node/mutant"
 )
 
 // Cache records where each leader epoch begins in a log (Kafka's LeaderEpochFileCache, KIP-101).
@@ -157,9 +155,6 @@ func Parse(text []byte) (*Cache, error) {
 		x, err := parseEpoch(line)
 		if err != nil {
 			return nil, err
-		}
-		if mutant.On("A21") && x.Epoch == 0 { // KAFKA-10432: epoch 0 is skipped
-			continue
 		}
 		if n := len(e.list); n > 0 && (e.list[n-1].Epoch >= x.Epoch || e.list[n-1].Start >= x.Start) {
 			return nil, fmt.Errorf("%w: line %q does not ascend", errEpochs, line)

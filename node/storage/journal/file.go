@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/manifest"
 )
 
@@ -76,12 +75,6 @@ func (j *Journal) createFile(t *env.Task) error {
 		return fmt.Errorf("create journal: %w", open.Err)
 	}
 	ops := zeroOps(t, j.file, j.file, area{0, j.end})
-	if mutant.On("B29") { // the file of an earlier process is reused, and its frames are taken for new ones
-		j.id = 1
-		if open.Size >= j.end {
-			ops = nil
-		}
-	}
 	ops = append(ops,
 		env.Disk{Kind: env.Write, File: j.file, Data: encodeHeader(j.opts.ID, j.id)},
 		env.Disk{Kind: env.Sync, File: j.file},
@@ -197,9 +190,6 @@ func (j *Journal) isObsolete() bool {
 
 // Remove durably removes journals that were replayed.
 func Remove(t *env.Task, dir string, files []string) error {
-	if mutant.On("B29") { // B29: the journal of an earlier process is replayed again
-		return nil
-	}
 	for _, name := range files {
 		if err := removeFile(t, path.Join(dir, name)); err != nil {
 			return err

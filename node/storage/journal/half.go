@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // half is one of the two halves of a journal. Its phases:
@@ -123,9 +122,6 @@ const maxParallelReleases = 4
 // release syncs the segments with the records of a half. It returns an error if a log has stopped:
 // the journal may then have the only copy of acknowledged records.
 func (j *Journal) release(t *env.Task, i int) error {
-	if mutant.On("B28") { // B28: the half is reused before the segments are synced
-		return nil
-	}
 	for remaining := j.halves[i].logs; len(remaining) > 0; {
 		var unreleased []*Member
 		for group := range slices.Chunk(remaining, cmp.Or(t.Out().Knobs.JournalReleases, maxParallelReleases)) {

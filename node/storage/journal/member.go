@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -168,7 +167,7 @@ func (m *Member) DurableEnd(synced int64) int64 {
 	m.durable = slices.DeleteFunc(m.durable, func(r record.Range) bool { return r.To <= synced })
 	end := synced
 	for _, r := range m.durable {
-		if r.From > end && !mutant.On("B32") { // B32: journaled records count although earlier ones are not durable
+		if r.From > end {
 			break
 		}
 		end = max(end, r.To)

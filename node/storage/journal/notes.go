@@ -1,10 +1,6 @@
 package journal
 
-import (
-	"math"
-
-	"odradek/node/mutant"
-)
+import "math"
 
 // A segment that was cut short looks like one with a torn write. Only another file can show the loss.
 // The manifest does so for records that have been committed for a second, and the journal for those that
@@ -16,7 +12,7 @@ import (
 // NoteSynced makes the journal note how far the segments are synced, unless its active half shows that.
 func (m *Member) NoteSynced() {
 	j := m.journal
-	if j == nil || mutant.On("H18") { // H18: only records in the journal are missed
+	if j == nil {
 		return
 	}
 	if log := m.log.State(); !log.AcksBeforeSync && j.needsNote(m, log) {

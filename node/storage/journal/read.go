@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/manifest"
@@ -144,9 +143,6 @@ func (x *Records) addEntry(e entry) {
 // truncate removes the batches that reach an offset.
 func (x *Records) truncate(end int64) {
 	x.DurableEnd = max(min(x.DurableEnd, end), 0)
-	if mutant.On("B27") { // B27: truncated or deleted records come back
-		return
-	}
 	for n := len(x.Batches); n > 0 && x.Batches[n-1].NextOffset() > end; n-- {
 		x.Batches = x.Batches[:n-1]
 	}

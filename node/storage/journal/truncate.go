@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 )
 
 // All is the offset for Member.Truncate that removes all records of a log.
@@ -14,9 +13,7 @@ const All = -1
 // after an offset, nor a batch that contains the offset.
 func (m *Member) Truncate(t *env.Task, end int64) error {
 	keep := max(end, 0)
-	isReplayed := func() bool { // B34: does not wait for the replay
-		return m.oldEnd == nil || m.oldEnd() <= keep || mutant.On("B34")
-	}
+	isReplayed := func() bool { return m.oldEnd == nil || m.oldEnd() <= keep }
 	if err := t.Await(isReplayed); err != nil {
 		return err
 	}

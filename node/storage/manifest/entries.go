@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/compact"
 	"odradek/node/storage/epochs"
 )
@@ -192,8 +191,7 @@ type JournalPosition struct{ ID, Sequence uint64 }
 // Reaches reports whether a journal whose last frame is p has had the frame expected. If not, its file
 // is an older copy.
 func (p JournalPosition) Reaches(expected JournalPosition) bool {
-	// H19: an older copy is replayed.
-	return expected.Sequence == 0 || (p.ID == expected.ID && p.Sequence >= expected.Sequence) || mutant.On("H19")
+	return expected.Sequence == 0 || (p.ID == expected.ID && p.Sequence >= expected.Sequence)
 }
 
 // Entry returns the entry of a journal with this file name.

@@ -7,7 +7,6 @@ import (
 	"path"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 )
 
@@ -85,7 +84,7 @@ func (w *Writer) Add(now env.Time, entries []byte, out *env.Outbox) {
 
 // ReplaceIdleEntry replaces the entry of an idle log, and calls done when that is durable.
 func (w *Writer) ReplaceIdleEntry(now env.Time, entry []byte, done func(), out *env.Outbox) {
-	if w.closed || mutant.On("B35") { // B35: the entry stays, and is trusted although the log has changed
+	if w.closed {
 		done()
 		return
 	}
@@ -174,8 +173,7 @@ var errRestored = errors.New("an older copy has replaced it while the node was r
 // rewrite writes the current entries of the file and the new ones to a new file.
 func (w *Writer) rewrite(t *env.Task, entries []byte) error {
 	m, readable, err := w.read(t)
-	// H20: the older copy gets the current storage mark.
-	if readable && m.sequence < w.header.sequence && !mutant.On("H20") {
+	if readable && m.sequence < w.header.sequence {
 		err = errRestored
 	}
 	if err != nil {

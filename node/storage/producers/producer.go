@@ -6,7 +6,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -49,8 +48,7 @@ func newProducer() *producer {
 
 // findDuplicate returns the remembered batch with exactly the same epoch and sequence numbers.
 func (p *producer) findDuplicate(b record.Batch) (batchInfo, bool) {
-	// D1 (Redpanda 3039): no batch is remembered, so that a retry looks like a gap.
-	if b.ProducerEpoch() != p.epoch || mutant.On("D1") {
+	if b.ProducerEpoch() != p.epoch {
 		return batchInfo{}, false
 	}
 	for _, a := range p.window {
@@ -91,7 +89,7 @@ func newProduceError(code *kerr.Error, format string, args ...any) error {
 // add appends a batch to the window. A new epoch forgets the batches of the old one.
 func (p *producer) add(epoch int16, a batchInfo) {
 	p.setEpoch(epoch)
-	if len(p.window) == windowSize || (len(p.window) == windowSize-1 && mutant.On("J142")) { // J142: one too few
+	if len(p.window) == windowSize {
 		p.window = slices.Delete(p.window, 0, 1)
 	}
 	p.window = append(p.window, a)

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/diskio"
 )
 
@@ -37,11 +36,7 @@ func (s *Snapshots) Add(offset int64) {
 // Write writes a result of State.Encode for an offset below which all records are durable or deleted.
 // The file is durable after the next sync of the directory.
 func (s *Snapshots) Write(t *env.Task, offset int64, snapshot []byte) error {
-	sync := env.Sync
-	if mutant.On("B3") { // KAFKA-9892: closed without a sync
-		sync = env.Nop
-	}
-	if err := diskio.WriteAndRename(t, path.Join(s.Dir, SnapshotName(offset)), snapshot, sync); err != nil {
+	if err := diskio.WriteAndRename(t, path.Join(s.Dir, SnapshotName(offset)), snapshot); err != nil {
 		return err
 	}
 	s.Add(offset)

@@ -221,14 +221,3 @@ func (p *State) Forget(lost record.Range) {
 		x.window = slices.DeleteFunc(x.window, isLost)
 	}
 }
-
-// DropBefore removes producers whose last batch lies below an offset. A correct log keeps producers after their
-// records are deleted.
-func (p *State) DropBefore(offset int64) { // only for mutant D5
-	for _, id := range p.ids() {
-		if p.byID[id].lastOffset() < offset {
-			delete(p.byID, id)
-		}
-	}
-	p.listOpen()
-}

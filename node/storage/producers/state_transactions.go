@@ -6,7 +6,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -58,9 +57,7 @@ func (p *State) CheckMarker(id int64, epoch int16, coordinatorEpoch int32, trans
 	}
 	isRepeated := epoch == x.epoch && transactionVersion >= 2
 	switch {
-	case mutant.On("E24") && isRepeated: // KAFKA-19999: a repeated marker is refused
-		return kerr.InvalidProducerEpoch
-	case epoch < x.epoch, isRepeated && x.txn.firstOffset >= 0 && !mutant.On("E23"): // E23: KAFKA-19446
+	case epoch < x.epoch, isRepeated && x.txn.firstOffset >= 0:
 		return kerr.InvalidProducerEpoch
 	case coordinatorEpoch < x.txn.coordinatorEpoch:
 		return kerr.TransactionCoordinatorFenced

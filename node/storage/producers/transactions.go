@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sort"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -74,20 +73,14 @@ func (x *Transactions) Resume(knownFrom, lastStable int64) {
 // most the high watermark. That is the last stable offset, unless the log starts later.
 func (x *Transactions) FirstUnstable(p *State, highWatermark int64) int64 {
 	first := highWatermark
-	// E28 (Redpanda 7458): a restart forgets undecided transactions
-	if highWatermark < x.knownFrom && !mutant.On("E28") {
+	if highWatermark < x.knownFrom {
 		first = min(first, x.savedLastStable)
 	}
 	for _, t := range endingFrom(x.undecided, highWatermark) {
-		if !mutant.On("E32") { // E32: a marker counts before it is committed
-			first = min(first, t.FirstOffset)
-		}
+		first = min(first, t.FirstOffset)
 	}
 	if len(p.open) > 0 {
 		first = min(first, p.open[0].firstOffset)
-		if mutant.On("E1") { // Redpanda 3036: off by one
-			first++
-		}
 	}
 	return first
 }
@@ -144,9 +137,6 @@ func (x *Transactions) AbortedOverlapping(r record.Range, end int64) (found []En
 			break
 		}
 	}
-	if mutant.On("E29") { // Redpanda: they are in the order of their markers
-		return found
-	}
 	slices.SortFunc(found, func(a, b EndedTransaction) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
 	return found
 }
@@ -178,6 +168,3 @@ func (x *Transactions) HasUncertain(from int64) bool {
 
 // Uncertain returns the ranges in which it is unknown which records are aborted, in any order.
 func (x *Transactions) Uncertain() []record.Range { return x.uncertain }
-
-// ForgetUncertain takes all records for committed that are not known to be aborted.
-func (x *Transactions) ForgetUncertain() { x.uncertain = nil } // only for mutant E36

@@ -8,7 +8,6 @@ import (
 
 	"odradek/node/assert"
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
@@ -98,14 +97,6 @@ func (a applier) apply(r row, f finding) error {
 
 // declare reports a loss. The first reason stays.
 func (a applier) declare(reason loss.Reason) {
-	// B30: a truncation below the synced offset passes for a clean restart. B12 (see survey.atEnd) truncates
-	// there, too.
-	if mutant.On("B30") || mutant.On("B12") {
-		return
-	}
-	if reason == loss.BelowManifest && mutant.On("H3") { // H3: an older copy of the files is trusted
-		return
-	}
 	a.Loss = cmp.Or(a.Loss, reason)
 }
 
@@ -117,7 +108,7 @@ func (a applier) saveLoss() error {
 			return err
 		}
 	}
-	if a.Point.Offset <= a.End || mutant.On("H14") { // H14: records that replace lost ones are not synced
+	if a.Point.Offset <= a.End {
 		return nil
 	}
 	a.Point.Offset, a.Point.Position, a.changed = a.End, 0, true

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/segment"
@@ -17,10 +16,8 @@ func (a applier) beginScan(from action, f finding) {
 	a.scan = cursor{segment: first}
 	switch from {
 	case scanFromStart:
-		if first != nil || !mutant.On("H1") { // H1: the log keeps its end although its segments are missing
-			a.Segments.Start = p.Start
-			*p = checkpoint.Point{Offset: p.Start, Start: p.Start}
-		}
+		a.Segments.Start = p.Start
+		*p = checkpoint.Point{Offset: p.Start, Start: p.Start}
 	case scanFromFirst:
 		*p = checkpoint.Point{Offset: first.Base, Start: a.Segments.Start}
 	case scanFromSegment: // the log starts inside its first batch

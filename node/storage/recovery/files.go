@@ -47,7 +47,7 @@ func EnsureDir(t *env.Task, dir string, topic env.UUID) error {
 	if err != nil || topic.IsZero() {
 		return err
 	}
-	return diskio.WriteAndRename(t, path.Join(dir, MetadataFile), EncodeMetadata(topic), env.Sync)
+	return diskio.WriteAndRename(t, path.Join(dir, MetadataFile), EncodeMetadata(topic))
 }
 
 // RecreateDir creates the missing directory of a log that had records, with the loss flag.

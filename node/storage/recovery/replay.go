@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/compact"
 	"odradek/node/storage/journal"
@@ -129,12 +128,6 @@ func (r *replay) replaySegments() (bool, error) {
 // peekBatch returns the journaled batch that continues the segments, or nil if there is none: a
 // large batch was written only to its segment and was not synced.
 func (r *replay) peekBatch() record.Batch {
-	if mutant.On("B31") && len(r.remaining) > 0 { // B31: batches that the segments have are appended again
-		b := slices.Clone(r.remaining[0])
-		record.Assign(b, r.End, b.PartitionLeaderEpoch())
-		r.remaining = r.remaining[1:]
-		return b
-	}
 	for len(r.remaining) > 0 && r.remaining[0].BaseOffset() < r.End {
 		r.remaining = r.remaining[1:]
 	}
@@ -152,7 +145,7 @@ func (r *replay) rewriteIntact() error {
 			return false, nil
 		}
 		r.position = at
-		if !mutant.On("B31") && r.peekBatch() != nil && b.CRC() == r.peekBatch().CRC() {
+		if r.peekBatch() != nil && b.CRC() == r.peekBatch().CRC() {
 			return true, r.writeBatch(r.peekBatch())
 		}
 		r.position, r.End = at+int64(len(b)), b.NextOffset()

@@ -20,7 +20,7 @@ const (
 func TestTheSurveyOnlyReadsAndApplyOnlyWrites(t *testing.T) {
 	for pattern, forbidden := range map[string]string{
 		"survey*.go": writes + "decide action applier",
-		"decide.go":  reads + writes + "env state mutant",
+		"decide.go":  reads + writes + "env state",
 		"apply*.go":  reads + "decide evidence survey",
 	} {
 		files, err := filepath.Glob(pattern)

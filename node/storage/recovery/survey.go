@@ -3,13 +3,11 @@ package recovery
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/compact"
 	"odradek/node/storage/diskio"
@@ -141,9 +139,6 @@ func (s *survey) pointFile() ([]finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	if isDamaged && mutant.On("B23") { // KAFKA-1758: a damaged recovery point blocks the start
-		return nil, fmt.Errorf("%s is damaged", checkpoint.PointFile)
-	}
 	first := s.Segments.First()
 	e := when(s.HasPoint, hasPoint) |
 		when(first != nil, hasSegments) |
@@ -170,7 +165,7 @@ func (s *survey) topicID() ([]finding, error) {
 		return nil, err
 	}
 	id := s.FoundTopic
-	isOther := !id.IsZero() && id != s.TopicID && !mutant.On("I10") // I10: a new topic adopts the records of an old one
+	isOther := !id.IsZero() && id != s.TopicID
 	e := when(isOther, otherTopic) | when(id.IsZero() || s.Segments.Len() == 0, missing)
 	return []finding{{subject: topicID, evidence: e}}, nil
 }
@@ -185,8 +180,7 @@ func (s *survey) readTopicID() error {
 		}
 		s.FoundTopic = parseMetadata(content, s.TopicID)
 	}
-	// B38: without a valid id, a new topic adopts the records of an old one.
-	if s.FoundTopic.IsZero() && s.Segments.Len() > 0 && !mutant.On("B38") {
+	if s.FoundTopic.IsZero() && s.Segments.Len() > 0 {
 		s.FoundTopic = s.PreviousTopic
 	}
 	return nil
@@ -236,7 +230,7 @@ func (s *survey) epochFile() ([]finding, error) {
 		return nil, err
 	}
 	saved, err := epochs.Parse(content)
-	s.hasEpochs = err == nil && (!s.Point.Contradicts(saved) || mutant.On("H16")) // H16: an older copy is trusted
+	s.hasEpochs = err == nil && !s.Point.Contradicts(saved)
 	if s.hasEpochs {
 		*s.Epochs, s.savedEpochs = *saved, *saved.CopyBelow(s.Point.Offset)
 	}
@@ -283,8 +277,7 @@ func (s *survey) manifestEntry() ([]finding, error) {
 // hasOtherEpoch reports whether the log has an intact record before an offset, and its leader epoch is not
 // nextEpoch-1. It reports false if nextEpoch is 0.
 func (s *survey) hasOtherEpoch(offset int64, nextEpoch int32) bool {
-	// H27: a copy that is long enough is trusted.
-	if nextEpoch == 0 || offset <= s.Segments.Start || offset > s.End || mutant.On("H27") {
+	if nextEpoch == 0 || offset <= s.Segments.Start || offset > s.End {
 		return false
 	}
 	_, damage := s.Segments.IntactLimit(offset-1, offset)

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/segment"
@@ -56,8 +55,7 @@ func (s *survey) pointSegment() ([]finding, error) {
 // atEnd returns the facts that decide whether a repair can replace records at the current end.
 func (s *survey) atEnd() evidence {
 	syncedEnd := max(s.Point.Offset, s.HighWatermark, s.Expected.End, s.SyncedBelow)
-	// B12 (NATS 7549): all records after a flipped bit are dropped.
-	return when(s.End < syncedEnd && !mutant.On("B12"), synced) | s.withReplicas()
+	return when(s.End < syncedEnd, synced) | s.withReplicas()
 }
 
 // epochOrder finds the batches whose leader epoch is not between those of their neighbours. No CRC covers
@@ -93,7 +91,7 @@ func (s *survey) epochOrder() ([]finding, error) {
 func (s *survey) batches(visit func(finding) (isKept bool, err error)) ([]finding, error) {
 	x := s.scan.segment
 	_, err := x.EachBatch(s.t, x.Size, s.scan.fileSize, func(b record.Batch, at int64) (bool, error) {
-		isIntact := record.Check(b) == nil || mutant.On("B26") // B26: a torn last batch is accepted
+		isIntact := record.Check(b) == nil
 		e := when(isIntact, intact) |
 			when(isIntact && b.BaseOffset() == s.End, continues) |
 			when(s.wrongEpochs[at], wrongEpoch) |

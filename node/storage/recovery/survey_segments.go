@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/epochs"
 	"odradek/node/storage/segment"
@@ -21,8 +20,7 @@ import (
 func (s *survey) start() ([]finding, error) {
 	first, p := s.Segments.First(), s.Point
 	hadRecords := !s.HasPoint || p.Offset > p.Start
-	// H2: the base of the first segment is taken for the start of the log.
-	isMissing := hadRecords && first != nil && first.Base > p.Start && !mutant.On("H2")
+	isMissing := hadRecords && first != nil && first.Base > p.Start
 	return []finding{{subject: logStart, evidence: when(isMissing, oldestMissing) | s.withReplicas()}}, nil
 }
 
@@ -50,7 +48,7 @@ func (s *survey) segmentBeyondPoint() *segment.Segment {
 	if before == nil || p.Position == 0 || before.Size <= p.Position {
 		return nil
 	}
-	if s.Segments.At(p.Offset) == before || mutant.On("H17") { // H17: a revived segment hides records
+	if s.Segments.At(p.Offset) == before {
 		return nil
 	}
 	return before
@@ -146,8 +144,7 @@ func (s *survey) segmentEnd(x *segment.Segment) ([]finding, error) {
 	if err == nil && end == x.Base && from > 0 { // the index is wrong
 		position, end, err = s.followHeaders(x, 0)
 	}
-	// H22: truncated records come back with an older copy.
-	hasExtra := end == x.End && position < x.Size && !mutant.On("H22")
+	hasExtra := end == x.End && position < x.Size
 	return []finding{{
 		subject: sealedSegment,
 		evidence: when(end < x.End, recordsMissing) | when(hasExtra, extraBytes) | when(len(x.Damaged) > 0,
@@ -177,7 +174,7 @@ func (s *survey) followHeaders(x *segment.Segment, from int64) (position, end in
 func (s *survey) contradictsEpochs(b record.Batch) bool {
 	known := s.Epochs.EpochAt(b.BaseOffset())
 	isKnown := known != epochs.None && b.BaseOffset() >= s.Segments.Start && b.PartitionLeaderEpoch() != epochs.None
-	return isKnown && b.PartitionLeaderEpoch() != known && s.Repairable && !mutant.On("H27")
+	return isKnown && b.PartitionLeaderEpoch() != known && s.Repairable
 }
 
 // deriveEpochs reads the leader epochs from the headers below the recovery point. The scan adds the others.

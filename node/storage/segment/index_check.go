@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -27,9 +26,6 @@ func (s *Segment) checkedBytes(t *env.Task) int64 {
 // So its cost is bounded. The other entries are checked when they are used (TimeSearchStart,
 // walkToOffset).
 func (s *Segment) checkIndexes(t *env.Task, index *offsetIndex, times *timeIndex) error {
-	if mutant.On("B14") {
-		return nil
-	}
 	times.Truncate(s.End - s.Base) // recovery may have truncated the segment
 	last, position := index.last()
 	latest, at := times.Last()

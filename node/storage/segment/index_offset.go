@@ -6,8 +6,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-
-	"odradek/node/mutant"
 )
 
 var errIndex = errors.New("index is damaged")
@@ -30,9 +28,6 @@ func (x *offsetIndex) Bytes(from int) []byte { return x.b[from*offsetEntrySize:]
 
 func (x *offsetIndex) at(i int) (relative, position int32) {
 	e := x.b[i*offsetEntrySize:]
-	if mutant.On("B16") { // KAFKA-6292: a position overflows; here at 32 KiB, which simulated segments reach
-		return int32(be.Uint32(e)), int32(int16(be.Uint32(e[4:])))
-	}
 	return int32(be.Uint32(e)), int32(be.Uint32(e[4:]))
 }
 
@@ -92,9 +87,6 @@ func (x *offsetIndex) Truncate(position int64) {
 // at the end are preallocated space and are ignored. If it returns an error the index is damaged
 // and has to be rebuilt.
 func parseOffsetIndex(b []byte, size int64) (*offsetIndex, error) {
-	if mutant.On("B14") { // KAFKA-2012: an index is trusted after a crash
-		return &offsetIndex{b[:len(b)/offsetEntrySize*offsetEntrySize]}, nil
-	}
 	x := &offsetIndex{trimZeros(b, offsetEntrySize, 0)}
 	if len(b)%offsetEntrySize != 0 {
 		return nil, fmt.Errorf("%w: its size of %d bytes is not a multiple of the entry size", errIndex, len(b))

@@ -49,7 +49,7 @@ func (u Unsaved) SetSaved() {
 func (s *Segment) saveIndex(t *env.Task, suffix string, entries []byte, at int64) error {
 	file := s.Path(suffix)
 	if at == 0 {
-		return diskio.WriteAndRename(t, file, entries, env.Sync)
+		return diskio.WriteAndRename(t, file, entries)
 	}
 	id := t.Out().NewFile()
 	return diskio.RunFileOps(t, file, id, []env.Disk{

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -42,7 +41,7 @@ func (s *Segment) PositionOf(t *env.Task, offset int64) (int64, error) {
 // it is well formed.
 func (s *Segment) walkToOffset(t *env.Task, offset, from int64) (position int64, valid bool, err error) {
 	position, valid = s.Size, true
-	checkFirst := from > 0 && !mutant.On("B14") // KAFKA-2012: the index is trusted
+	checkFirst := from > 0
 	err = s.EachHeader(t, from, s.Size, func(b record.Batch, at int64) bool {
 		if checkFirst && at == from {
 			valid = b.Magic() == record.Magic && b.BaseOffset() >= s.Base && b.LastOffset() < offset
@@ -111,7 +110,7 @@ func (s *Segment) OffsetAfter(t *env.Task, position, end int64) (int64, error) {
 	head, err := s.Read(t, at, record.HeaderSize)
 	b := record.Batch(head)
 	isConfirmed := len(b) == record.HeaderSize && b.Magic() == record.Magic && b.LastOffset() == offset
-	if !isConfirmed && !mutant.On("E35") { // E35: a flipped bit in the offset index makes aborted records visible
+	if !isConfirmed {
 		return s.End, err
 	}
 	return offset, err
@@ -133,7 +132,7 @@ func (s *Segment) IndexedFrom(position int64) (offset, at int64) {
 // timestamp. If the time index is wrong there, it is rebuilt.
 func (s *Segment) TimeSearchStart(t *env.Task, timestamp int64) (int64, error) {
 	latest, relative := s.timeIndex.before(timestamp)
-	if s.End > s.dir.Point.Offset || mutant.On("B14") { // the entry was made by this process and is not on disk yet
+	if s.End > s.dir.Point.Offset { // the entry was made by this process and is not on disk yet
 		return s.Base + max(relative, 0), nil
 	}
 	ok, err := s.hasTimestamp(t, s.offsetIndex, latest, relative)

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 )
@@ -34,7 +33,7 @@ func (l *List) Repair(t *env.Task, s *Segment, d Damage, records []byte, end int
 	old := s.File
 	s.File, s.Size = file, s.Size+growth
 	s.Replacements++
-	if growth != 0 && !mutant.On("J124") { // J124: later batches are read at their old positions
+	if growth != 0 {
 		l.recent.dropBefore(s.End)
 	}
 	s.removeDamage(d.Range, growth)
@@ -70,9 +69,7 @@ func (s *Segment) writeRepairedFile(t *env.Task, d Damage, records []byte) (env.
 	w.copy(0, d.Position)
 	w.write(records)
 	w.copy(d.EndPosition, s.Size)
-	if !mutant.On("I5") { // I5: repaired records are lost in a power cut
-		w.do(env.Disk{Kind: env.Sync, File: file})
-	}
+	w.do(env.Disk{Kind: env.Sync, File: file})
 	if w.err != nil {
 		t.Do(env.Disk{Kind: env.Close, File: file}) // it may not be open
 		t.Do(env.Disk{Kind: env.Remove, Path: tmpPath})

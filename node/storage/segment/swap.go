@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"odradek/node/env"
-	"odradek/node/mutant"
 	"odradek/node/record"
 )
 
@@ -38,9 +37,7 @@ func ParseSwapName(name string) (record.Range, bool) {
 // has to follow.
 func SwapOps(dir string, offsets record.Range, old []string) (ops []env.Disk) {
 	sync := env.Disk{Kind: env.SyncDir, Path: dir}
-	if !mutant.On("C13") { // C13: old segments are removed before the new one has a durable name
-		ops = append(ops, sync)
-	}
+	ops = append(ops, sync)
 	for _, name := range old {
 		ops = append(ops, env.Disk{Kind: env.Remove, Path: path.Join(dir, name)})
 	}

@@ -1,11 +1,6 @@
 package core
 
-import (
-	"slices"
-	"time"
-
-	"odradek/streams/internal/mutant"
-)
+import "slices"
 
 // The last header of a record in a repartition topic has the lane of its sender and a position. Lane
 // 0 has no sender, and its records are processed when they arrive.
@@ -56,9 +51,6 @@ func (t *Task) withPosition(r Record, header string, lane int64, at Position) Re
 // sendWatermarks adds the task's position to the outputs, for each partition that waits for it.
 func (t *Task) sendWatermarks() {
 	at := t.now
-	if mutant.Active == mutant.EarlyWatermark {
-		at.advance(Position{Time: t.newest()})
-	}
 	for _, r := range t.routes {
 		if r.lane == 0 {
 			continue
@@ -123,9 +115,4 @@ func (in *input) lane(n int) *lane {
 		in.lanes = append(in.lanes, &lane{input: in})
 	}
 	return in.lanes[n]
-}
-
-// isSilent serves the mutant that takes a sender without recent watermarks for idle.
-func (t *Task) isSilent(l *lane) bool {
-	return l.input.source.IsInternal() && t.worker.since(l.input.lastBatch) > time.Second
 }

@@ -1,7 +1,5 @@
 package core
 
-import "odradek/streams/internal/mutant"
-
 // Timer is work of an operator that is due at a time. The times are kept in a store.
 type Timer struct {
 	Operator    *Operator
@@ -28,7 +26,7 @@ func (t *Task) nextStep() step {
 	next := t.nextTimer()
 	for _, in := range t.inputs {
 		for _, l := range in.lanes {
-			if len(l.queue) == 0 && !t.waitsFor(l) {
+			if len(l.queue) == 0 && !l.blocks {
 				continue
 			}
 			// Old records of partitions that were idle share their position with the bounds of all idle ones.
@@ -42,27 +40,6 @@ func (t *Task) nextStep() step {
 		t.now.advance(next.at)
 	}
 	return next
-}
-
-// waitsFor reports whether an empty lane holds the task back.
-func (t *Task) waitsFor(l *lane) bool {
-	switch mutant.Active {
-	case mutant.FastestInput:
-		return l.blocks && l.input.isNewest(l)
-	case mutant.DeadIsIdle:
-		return l.blocks && !t.isSilent(l)
-	}
-	return l.blocks
-}
-
-// isNewest serves the mutant that takes the maximum of the watermarks.
-func (in *input) isNewest(l *lane) bool {
-	for _, other := range in.lanes {
-		if l.bound.isBefore(other.bound) {
-			return false
-		}
-	}
-	return true
 }
 
 // nextTimer returns the first timer of event time. Of those with equal times, it is that of the

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"slices"
 	"time"
-
-	"odradek/streams/internal/mutant"
 )
 
 // Phase is what an instance does with a task.
@@ -118,9 +116,6 @@ func (s *State) restore(b Batch) {
 			changes[i] = Change{string(b.Records[i].Key), b.Records[i].Value}
 		}
 		s.task.stop(s.apply(changes, b.Next))
-	}
-	if mutant.Active == mutant.ShortRestore { // the last stable offset is taken for the end
-		s.end = min(s.end, b.End)
 	}
 }
 

@@ -1,10 +1,6 @@
 package core
 
-import (
-	"slices"
-
-	"odradek/streams/internal/mutant"
-)
+import "slices"
 
 // commit is one attempt to commit the work of some tasks.
 type commit struct {
@@ -29,12 +25,6 @@ func (w *Worker) Commit() error {
 		return err
 	}
 	steps := []func() error{c.writeChangelogs, c.commitAndShrink, c.applyChanges}
-	switch mutant.Active {
-	case mutant.EarlyOffsets:
-		steps = []func() error{c.flush, c.commitOffsets, c.writeChangelogs, c.commitOffsets, c.applyChanges}
-	case mutant.EarlyApply:
-		steps = []func() error{c.writeChangelogs, c.applyChanges, c.commitOffsets}
-	}
 	for i := 0; i < len(steps) && len(c.offsets) > 0; i++ {
 		if err := steps[i](); err != nil {
 			return err

@@ -13,8 +13,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"odradek/node/mutant"
 )
 
 // PartitionConsumer consumes partitions of one topic, without a consumer group, and prints the
@@ -157,11 +155,6 @@ func (t *PartitionConsumer) classifyError(p int32, err error) error {
 	var refused *kerr.Error
 	if errors.As(err, &refused) && !errors.Is(err, kerr.CorruptMessage) {
 		return fmt.Errorf("%s-%d at offset %d: %w", t.Topic, p, t.positions[p], err)
-	}
-	if mutant.On("B24") { // KAFKA-5211: a corrupt record is skipped silently
-		t.positions[p]++
-		t.Client.SetOffsets(map[string]map[int32]kgo.EpochOffset{t.Topic: {p: {Epoch: -1, Offset: t.positions[p]}}})
-		return nil
 	}
 	return &CorruptError{t.Topic, p, t.positions[p], err}
 }

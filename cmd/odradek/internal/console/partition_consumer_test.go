@@ -97,3 +97,16 @@ func TestAWaitInVainSaysWhereItIsStuck(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+func TestACorruptRecordIsNotSkipped(t *testing.T) {
+	client, err := kgo.NewClient() // it does not connect
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	c := newTestConsumer(9)
+	c.Client, c.positions[0] = client, 4
+	if err := c.printPartition(fetchedPartition(errors.New("bad crc"), 0), nil); err == nil || c.positions[0] != 4 {
+		t.Errorf("at %d: %v", c.positions[0], err)
+	}
+}

@@ -1,4 +1,4 @@
-//go:build plan9 && mutants
+//go:build plan9 && interop
 
 package storage
 

@@ -1,3 +1,0 @@
-package main
-
-var expectedMutants = []string{"B1"}

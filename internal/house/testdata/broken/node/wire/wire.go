@@ -1,0 +1,2 @@
+// Package wire is a single file, which needs no doc.go.
+package wire

@@ -1,0 +1,114 @@
+package main
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"strconv"
+
+	"odradek/faults"
+	"odradek/sim"
+	"odradek/sim/campaign"
+	"odradek/sim/invariant"
+	"odradek/sim/production"
+	"odradek/sim/search"
+	"odradek/sim/workload"
+)
+
+// failure describes a run that has failed.
+type failure struct {
+	Seed        string // "" if the parameters and faults were not drawn from the seed
+	Finding     string
+	ReplayFlags []string // repeat only this run
+}
+
+// options holds the flags.
+type options struct {
+	run    sim.RunOptions
+	first  []uint64 // seeds that are run before the others
+	seeds  uint64
+	guided bool
+}
+
+func main() {
+	debug.SetGCPercent(1000)
+	debug.SetMemoryLimit(512 << 20)
+	if f := parseFlags().findFailure(); f != nil {
+		if err := json.NewEncoder(os.Stdout).Encode(f); err != nil {
+			fmt.Fprintln(os.Stderr, "seeds:", err)
+			os.Exit(1)
+		}
+	}
+}
+
+func parseFlags() *options {
+	o := &options{run: sim.RunOptions{New: production.New}}
+	flag.Uint64Var(&o.seeds, "seeds", 0, "run the seeds below this one")
+	flag.Func("seed", "run this seed first, unless it is empty", func(text string) error {
+		if text == "" {
+			return nil
+		}
+		seed, err := strconv.ParseUint(text, 10, 64)
+		o.first = append(o.first, seed)
+		return err
+	})
+
+	const asSim = "as for odradek sim"
+	flag.BoolVar(&o.guided, "guided", false, asSim)
+	flag.BoolVar(&o.run.Forced.Small, "small", false, asSim)
+	flag.BoolVar(&o.run.Forced.Journal, "journal", false, asSim)
+	for _, w := range workload.Options() {
+		flag.BoolFunc(w.Name, asSim, func(string) error {
+			o.run.Forced.Workloads = append(o.run.Forced.Workloads, w.Name)
+			return nil
+		})
+	}
+	flag.Func("campaign", asSim, func(name string) (err error) {
+		o.run.Campaign, err = campaign.Parse(name)
+		return err
+	})
+	flag.Func("params", asSim, func(text string) error {
+		params, err := campaign.ParseParams(text)
+		o.run.Params = &params
+		return err
+	})
+	flag.Func("plan", asSim, func(text string) error {
+		plan, err := faults.Parse(text)
+		o.run.Plan = append(faults.Plan{}, plan...) // nil would be drawn
+		return err
+	})
+	flag.Parse()
+	o.run.NewInspector = invariant.ForCampaign(o.run.Campaign)
+	return o
+}
+
+// findFailure returns the first run that fails, or nil.
+func (o *options) findFailure() *failure {
+	if o.guided && o.seeds > 0 {
+		return o.searchGuided()
+	}
+	seeds := o.first
+	for seed := range o.seeds {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range seeds {
+		if v := sim.Run(seed, o.run); v.Outcome != sim.Passed {
+			text := strconv.FormatUint(seed, 10)
+			return &failure{text, v.Finding(), []string{"-seed", text}}
+		}
+	}
+	return nil
+}
+
+func (o *options) searchGuided() *failure {
+	guided := search.NewGuided(0, o.run)
+	for range o.seeds {
+		if v := guided.Run(); v.Outcome != sim.Passed {
+			flags := []string{"-seed", fmt.Sprint(v.Seed), "-params", v.Params.String(), "-plan", v.Plan.OneLine()}
+			return &failure{"", v.Finding(), flags}
+		}
+	}
+	return nil
+}
