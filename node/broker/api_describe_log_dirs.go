@@ -37,7 +37,7 @@ func (s *shard) logDirsResponse(all []replicas.PartitionSize) *kmsg.DescribeLogD
 		if s.replicas.IsOffline(d.Path) {
 			x.ErrorCode = kerr.KafkaStorageError.Code
 		} else {
-			x.Topics = topicsInDir(d.Path, all)
+			x.Topics, x.IsCordoned = topicsInDir(d.Path, all), s.replicas.IsCordoned(d)
 		}
 		resp.Dirs = append(resp.Dirs, x)
 	}

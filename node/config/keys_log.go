@@ -2,7 +2,7 @@ package config
 
 // logKeys configure log directories, and apply to all logs.
 var logKeys = []Key{
-	{"cordoned.log.dirs", list, new(""), noEmptyElements, PerBroker,
+	{"cordoned.log.dirs", list, new(""), noEmptyElements, Supported | PerBroker,
 		"Log directories in which no new partitions are created; * for all."},
 	{"log.dir", list, new("/tmp/kafka-logs"), notEmpty, Supported, "Log directory, if log.dirs is not set."},
 	{

@@ -144,6 +144,7 @@ var (
 // Keys of brokers that are lists.
 var (
 	ConfigProviders                    = listKey("config.providers")
+	CordonedLogDirs                    = listKey("cordoned.log.dirs")
 	GroupCoordinatorRebalanceProtocols = listKey("group.coordinator.rebalance.protocols")
 	SASLEnabledMechanisms              = listKey("sasl.enabled.mechanisms")
 	SASLOAuthBearerExpectedAudience    = listKey("sasl.oauthbearer.expected.audience")

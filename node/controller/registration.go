@@ -229,6 +229,10 @@ func (r *registration) heartbeatRequest() *kmsg.BrokerHeartbeatRequest {
 	hasUnreportedDirs := len(r.offlineDirs) < len(r.dirs.Set.OfflineIDs())
 	req.WantFence = !r.isServing && hasUnreportedDirs // their replicas must not be elected
 	meta.AddOfflineDirs(req, r.offlineDirs)
+	cordoned, registered := r.dirs.Set.CordonedIDs(), r.node.Broker()
+	if len(cordoned) > 0 || (registered != nil && len(registered.CordonedLogDirs) > 0) {
+		req.Version, req.CordonedLogDirs = 2, cordoned // KIP-1066
+	}
 	r.dirs.Space.FullDirs().AddTo(req)
 	r.logEnds.addTo(req)
 	if r.dirs.Space.IsMetadataDirExhausted() {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/local"
 	"odradek/node/storage"
@@ -27,6 +28,18 @@ type Set struct {
 	unreadIDs     []env.UUID      // that the directories may have which could not be read at the start
 	clean         []string        // paths of the directories that the previous process closed cleanly
 	hasPartitions bool            // the start has found directories of partitions
+}
+
+// CordonedIDs returns the ids of the directories that cordoned.log.dirs names. The result is not nil.
+func (s *Set) CordonedIDs() [][16]byte {
+	ids := [][16]byte{}
+	paths := s.node.EffectiveConfig().List(config.CordonedLogDirs)
+	for _, d := range s.dirs {
+		if !d.ID.IsZero() && (slices.Contains(paths, "*") || slices.Contains(paths, d.Path)) {
+			ids = append(ids, d.ID)
+		}
+	}
+	return ids
 }
 
 // All returns the directories of log.dirs, including offline ones.

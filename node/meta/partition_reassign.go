@@ -57,7 +57,7 @@ func (d *draft) reassign(
 	if want.Replicas == nil {
 		return d.cancelReassignment(t, p)
 	}
-	if err := checkReplicas(d.image, want.Replicas, -1); err != nil {
+	if err := checkReplicas(d.image, want.Replicas, p.Replicas, -1); err != nil {
 		return err
 	}
 	if now := len(difference(p.Replicas, p.Removing)); sameFactor && len(want.Replicas) != now {

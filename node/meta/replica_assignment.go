@@ -68,7 +68,7 @@ func (a *replicaAssigner) checkManualAssignment(
 		if inside && lists[at] != nil {
 			return nil, errorf(kerr.InvalidReplicaAssignment, "partition %d is assigned more than once", at)
 		}
-		if err := checkReplicas(a.image, by[i].Replicas, replicas); err != nil {
+		if err := checkReplicas(a.image, by[i].Replicas, nil, replicas); err != nil {
 			return nil, err
 		}
 		replicas = len(by[i].Replicas)
@@ -83,8 +83,9 @@ func (a *replicaAssigner) checkManualAssignment(
 	return lists, nil
 }
 
-// checkReplicas checks the replicas of one partition. want is the required number; -1: any.
-func checkReplicas(im *Image, list []int32, want int) *responseError {
+// checkReplicas checks the replicas of one partition. Only those in old, which it has already, may be on a cordoned
+// broker. want is the required number; -1: any.
+func checkReplicas(im *Image, list, old []int32, want int) *responseError {
 	if len(list) == 0 {
 		return errorf(kerr.InvalidReplicaAssignment, "a partition has no replicas")
 	}
@@ -92,6 +93,9 @@ func checkReplicas(im *Image, list []int32, want int) *responseError {
 	for i, id := range sorted {
 		if im.Broker(id) == nil {
 			return errorf(kerr.InvalidReplicaAssignment, "broker %d is not registered", id)
+		}
+		if im.Broker(id).isCordoned() && !slices.Contains(old, id) {
+			return errorf(kerr.InvalidReplicaAssignment, "all log directories of broker %d are cordoned", id)
 		}
 		if i > 0 && sorted[i-1] == id {
 			return errorf(kerr.InvalidReplicaAssignment, "broker %d holds a partition more than once", id)
@@ -128,7 +132,7 @@ func (a *replicaAssigner) assignAdded(
 	}
 	var lists [][]int32
 	for i := range req.Assignment {
-		if err := checkReplicas(a.image, req.Assignment[i].Replicas, int(replicas)); err != nil {
+		if err := checkReplicas(a.image, req.Assignment[i].Replicas, nil, int(replicas)); err != nil {
 			return nil, err
 		}
 		lists = append(lists, req.Assignment[i].Replicas)

@@ -83,7 +83,12 @@ func newStripedPlacer(im *Image, random *rand.Rand, replicas int) *stripedPlacer
 // acceptsNewReplicas reports whether the broker is not shutting down and has a directory
 // that is not cordoned.
 func (b *Broker) acceptsNewReplicas() bool {
-	return !b.InControlledShutdown && (len(b.LogDirs) == 0 || len(b.CordonedLogDirs) < len(b.LogDirs))
+	return !b.InControlledShutdown && !b.isCordoned()
+}
+
+// isCordoned reports whether all online log directories of the broker are cordoned.
+func (b *Broker) isCordoned() bool {
+	return len(b.CordonedLogDirs) > 0 && len(difference(b.LogDirs, b.CordonedLogDirs)) == 0
 }
 
 // hasRoom reports whether the broker has a log directory that is not full.

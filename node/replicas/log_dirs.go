@@ -52,18 +52,28 @@ func (l *logDirs) choose(key meta.PartitionKey, name string, p *meta.Partition, 
 	return &logdir.Dir{ID: meta.LostDir()}
 }
 
-// forNewReplicas returns the log directories that have room; if there is none, those that are online; else all.
+// forNewReplicas returns the log directories that have room and are not cordoned. If there is none, it returns those
+// that have room, else those that are online, else all.
 func (l *logDirs) forNewReplicas() []*logdir.Dir {
 	online := slices.DeleteFunc(slices.Clone(l.all), func(d *logdir.Dir) bool { return l.offline[d.Path] })
 	isFull := func(d *logdir.Dir) bool { return l.space[d.Path] != logdir.SpaceAmple }
 	withRoom := slices.DeleteFunc(slices.Clone(online), isFull)
+	uncordoned := slices.DeleteFunc(slices.Clone(withRoom), l.isCordoned)
 	switch {
+	case len(uncordoned) > 0:
+		return uncordoned
 	case len(withRoom) > 0:
 		return withRoom
 	case len(online) > 0:
 		return online
 	}
 	return l.all
+}
+
+// isCordoned reports whether the metadata have a log directory as cordoned.
+func (l *logDirs) isCordoned(d *logdir.Dir) bool {
+	b := l.shard.image.Broker(l.shard.nodeID())
+	return b != nil && slices.Contains(b.CordonedLogDirs, d.ID)
 }
 
 // isAssigned reports whether the metadata have this log directory for the node's replica of a partition, or do not

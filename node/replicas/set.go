@@ -115,6 +115,9 @@ func (s *Set) Dirs() []*logdir.Dir { return s.dirs.all }
 // IsOffline reports whether a log directory has failed.
 func (s *Set) IsOffline(dir string) bool { return s.dirs.offline[dir] }
 
+// IsCordoned reports whether a log directory is closed for new replicas (KIP-1066).
+func (s *Set) IsCordoned(d *logdir.Dir) bool { return s.dirs.isCordoned(d) }
+
 // DiskStall returns for how long a log has been waiting for its disk.
 func (s *Set) DiskStall() time.Duration { return s.diskStall }
 

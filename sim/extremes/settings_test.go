@@ -188,7 +188,7 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 	c := newFixture(nil)
 	defer c.world.Close()
 	c.play(setup)
-	c.alter(kmsg.ConfigResourceTypeBroker, "1", config.Setting{Key: "cordoned.log.dirs", Value: "*"})
+	c.alter(kmsg.ConfigResourceTypeBroker, "1", config.Setting{Key: "background.threads", Value: "11"})
 	c.alter(kmsg.ConfigResourceTypeBroker, "", config.Setting{Key: "a\nb", Value: "1"})
 	c.alter(kmsg.ConfigResourceTypeTopic, topic, config.Setting{Key: "remote.log.copy.disable", Value: "true"})
 	c.alter(kmsg.ConfigResourceTypeGroupConfig, group, config.Setting{Key: "share.delivery.count.limit", Value: "3"})
@@ -200,7 +200,7 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 	c.restart()
 	log := strings.Join(c.log, "\n")
 	for text, nodes := range map[string]int{
-		`broker "1": the config "cordoned.log.dirs" has no effect`:         1,
+		`broker "1": the config "background.threads" has no effect`:        1,
 		`all brokers: the config "a\nb" is unknown`:                        nodeCount,
 		`topic "t": the config "remote.log.copy.disable" has no effect`:    nodeCount,
 		`topic "u": the config "preallocate" has no effect`:                nodeCount,
