@@ -126,3 +126,7 @@ both command lines use admin, so it knows the output and the connections of neit
   listMode: lax
   deny: {odradek/cmd}
   allow: [odradek/cmd/odradek/internal/admin$] # for its tests
+
+the planner is a pure function:
+  files: ["**/cmd/odradek/internal/planner/**", "!$test"]
+  deny: {odradek/, github.com/}
