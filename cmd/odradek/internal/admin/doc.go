@@ -12,9 +12,11 @@
 //	coordinator.go    waits for the coordinator of a group or a transactional id
 //	election.go       elections of partition leaders
 //	group*.go         members, lag, and resets of offsets
+//	log_dirs.go       log directories, with the sizes of their replicas
 //	offsets.go        the offsets at the ends of a log, or at a time
 //	reassignment.go   starts, cancels and lists moves of replicas
 //	replica_lag.go    how far each replica is behind its leader
+//	throttle.go       the configs that limit the rate of moves
 //	topic*.go         partitions and their health: the one definition of "under-replicated"
 //	transaction*.go   lists transactions, and finds and aborts those that hang (KIP-664)
 //

@@ -3,12 +3,23 @@ package admin
 import (
 	"context"
 	"maps"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Reassignment is a change of a partition's replicas that is in progress (KIP-455).
 type Reassignment = kmsg.ListPartitionReassignmentsResponseTopicPartition
+
+// OldReplicas returns the replicas that a partition had before its reassignment.
+func OldReplicas(r Reassignment) []int32 { return without(r.Replicas, r.AddingReplicas) }
+
+// TargetReplicas returns the replicas that a partition has after its reassignment.
+func TargetReplicas(r Reassignment) []int32 { return without(r.Replicas, r.RemovingReplicas) }
+
+func without(ids, others []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return slices.Contains(others, id) })
+}
 
 // Reassignments returns all reassignments that are in progress. It needs an active controller.
 func Reassignments(ctx context.Context, to kmsg.Requestor) (map[Partition]Reassignment, error) {

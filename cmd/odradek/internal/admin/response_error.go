@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -38,6 +39,11 @@ func Message(err error) string {
 		return e.Message
 	}
 	return err.Error()
+}
+
+// IsUnsupported reports whether a request has failed because the node does not have its API.
+func IsUnsupported(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "broker is too old") // franz-go does not export this error
 }
 
 // Do sends a request, and returns the first error at any level of the response.

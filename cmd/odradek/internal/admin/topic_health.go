@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -33,9 +31,6 @@ type TopicDetails struct {
 	Moving  map[Partition]Reassignment // set by LoadReassignments
 }
 
-// topicsPerRequest keeps a response to DescribeConfigs at a few megabytes.
-const topicsPerRequest = 1000
-
 // LoadTopicDetails returns the live brokers, and the configs of the topics that have no error. It works
 // without an active controller, which LoadReassignments does not.
 func LoadTopicDetails(ctx context.Context, to kmsg.Requestor, topics []TopicInfo) (*TopicDetails, error) {
@@ -45,13 +40,9 @@ func LoadTopicDetails(ctx context.Context, to kmsg.Requestor, topics []TopicInfo
 			names = append(names, *t.Topic)
 		}
 	}
-	configs := map[string]Configs{}
-	for some := range slices.Chunk(names, topicsPerRequest) {
-		found, err := DescribeConfigs(ctx, to, kmsg.ConfigResourceTypeTopic, some...)
-		if err != nil {
-			return nil, fmt.Errorf("configs of topics: %w", err)
-		}
-		maps.Copy(configs, found)
+	configs, err := TopicConfigs(ctx, to, names)
+	if err != nil {
+		return nil, err
 	}
 	brokers, err := DescribeCluster(ctx, to, BrokerEndpoints, false)
 	if err != nil {
@@ -83,21 +74,11 @@ func (d *TopicDetails) ReplicationFactor(topic string, p *PartitionInfo) (n int)
 
 // Health returns the problems of a partition.
 func (d *TopicDetails) Health(topic string, p *PartitionInfo) Health {
-	minISR := d.minISR(topic)
+	minISR := d.Configs[topic].MinISR()
 	return Health{
 		UnderReplicated: len(p.ISR) < d.ReplicationFactor(topic, p),
 		Unavailable:     !slices.Contains(d.Live, p.LeaderID),
 		AtMinISR:        len(p.ISR) == minISR,
 		UnderMinISR:     len(p.ISR) < minISR || p.LeaderID < 0,
 	}
-}
-
-// minISR returns min.insync.replicas of a topic, or 0 if it is unknown.
-func (d *TopicDetails) minISR(topic string) (n int) {
-	for _, e := range d.Configs[topic].Entries {
-		if e.Name == "min.insync.replicas" {
-			n, _ = strconv.Atoi(stringOrEmpty(e.Value))
-		}
-	}
-	return n
 }

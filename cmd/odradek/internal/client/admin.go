@@ -136,7 +136,7 @@ func (r nodeRequestor) Request(ctx context.Context, req kmsg.Request) (kmsg.Resp
 
 func send(ctx context.Context, to kmsg.Requestor, req kmsg.Request) (kmsg.Response, error) {
 	resp, err := to.Request(ctx, req)
-	if err != nil && strings.Contains(err.Error(), "broker is too old") { // franz-go does not export this error
+	if admin.IsUnsupported(err) {
 		name := regexp.MustCompile(`([a-z])([A-Z])`).ReplaceAllString(java.APIName(req.Key()), "${1}_$2")
 		return nil, java.Errorf(kerr.UnsupportedVersion, "The node does not support %s", strings.ToUpper(name))
 	}

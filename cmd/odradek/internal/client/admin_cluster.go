@@ -41,3 +41,8 @@ func (a *Admin) Partitions(topics ...string) (map[admin.Partition]kmsg.MetadataR
 	all, err := admin.Partitions(a.Context(), a, topics...)
 	return all, java.Convert(err)
 }
+
+// LogDirs is admin.LogDirs with the timeout of one operation.
+func (a *Admin) LogDirs(broker int32, only ...admin.Partition) ([]admin.LogDir, error) {
+	return admin.LogDirs(a.Context(), a.At(broker), only...)
+}

@@ -2,8 +2,6 @@ package client
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -31,18 +29,7 @@ func (a *Admin) ownerOf(kind kmsg.ConfigResourceType, name string) kmsg.Requesto
 func (a *Admin) AlterConfigs(
 	kind kmsg.ConfigResourceType, name string, set map[string]string, deleted ...string,
 ) error {
-	r := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kind, ResourceName: name}
-	for _, key := range deleted {
-		r.Configs = append(r.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{
-			Name: key, Op: kmsg.IncrementalAlterConfigOpDelete, Value: new(""),
-		})
-	}
-	for _, key := range slices.Sorted(maps.Keys(set)) {
-		r.Configs = append(r.Configs,
-			kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: key, Value: new(set[key])})
-	}
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	req.Resources = append(req.Resources, r)
+	req := admin.AlterConfigsRequest(admin.ConfigChange{Kind: kind, Name: name, Set: set, Delete: deleted})
 	if a.controller != nil && kind != kmsg.ConfigResourceTypeBrokerLogger {
 		return a.Do(req)
 	}

@@ -36,10 +36,10 @@ func describeLogDirs(c *call) error {
 		if err != nil {
 			return err
 		}
-		dirs = java.HashOrderFrom(len(dirs), dirs, func(d client.LogDir) int32 { return java.Hash(d.Path) })
+		dirs = java.HashOrderFrom(len(dirs), dirs, func(d admin.LogDir) int32 { return java.Hash(d.Path) })
 		brokers = append(brokers, java.Object{
 			"broker", id, "logDirs",
-			mapped(dirs, func(d client.LogDir) java.Object { return logDirJSON(d, splitList(c.Text("topic-list"))) }),
+			mapped(dirs, func(d admin.LogDir) java.Object { return logDirJSON(d, splitList(c.Text("topic-list"))) }),
 		})
 	}
 	c.printf("Received log directory information from brokers %s\n%s\n",
@@ -56,7 +56,7 @@ func brokersToDescribe(c *call) ([]int32, error) {
 		join(unknown, ","), join(live, ",")))
 }
 
-func logDirJSON(d client.LogDir, topics []string) java.Object {
+func logDirJSON(d admin.LogDir, topics []string) java.Object {
 	selected := filtered(client.HashOrder(d.Replicas), func(p admin.Partition) bool {
 		return len(topics) == 0 || slices.Contains(topics, p.Topic)
 	})
@@ -65,6 +65,7 @@ func logDirJSON(d client.LogDir, topics []string) java.Object {
 		return java.Object{"partition", p.String(), "size", r.Size, "offsetLag", r.OffsetLag, "isFuture", r.IsFuture}
 	})
 	return java.Object{
-		"partitions", partitions, "error", choose[any](d.Err == nil, nil, java.Class(d.Err)), "logDir", d.Path,
+		"partitions", partitions, "error", choose[any](d.Err == nil, nil, java.Class(java.Convert(d.Err))),
+		"logDir", d.Path,
 	}
 }

@@ -1,22 +1,12 @@
 package tools
 
 import (
-	"fmt"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
-// Configs of brokers and topics that limit moves (KIP-73, KIP-113).
-const (
-	leaderRate       = "leader.replication.throttled.rate"
-	followerRate     = "follower.replication.throttled.rate"
-	dirMoveRate      = "replica.alter.log.dirs.io.max.bytes.per.second"
-	leaderReplicas   = "leader.replication.throttled.replicas"
-	followerReplicas = "follower.replication.throttled.replicas"
-)
+// dirMoveRate is the config of a broker that limits moves between its log directories (KIP-113).
+const dirMoveRate = "replica.alter.log.dirs.io.max.bytes.per.second"
 
 func setThrottles(c *call, current, plan reassignmentPlan, active activeMoves) error {
 	if c.Long("throttle") >= 0 || c.Long("replica-alter-log-dirs-throttle") >= 0 {
@@ -35,55 +25,37 @@ func setThrottles(c *call, current, plan reassignmentPlan, active activeMoves) e
 	return nil
 }
 
-// transfer has the brokers that send the records of a partition, and those that receive them.
-type transfer struct{ sources, targets []int32 }
-
 // transfersOf includes the active moves, so that these stay throttled. current and plan have the same partitions.
-func transfersOf(current, plan reassignmentPlan, active activeMoves) map[admin.Partition]transfer {
-	all := map[admin.Partition]transfer{}
+func transfersOf(current, plan reassignmentPlan, active activeMoves) map[admin.Partition]admin.Transfer {
+	all := map[admin.Partition]admin.Transfer{}
 	for p, r := range active {
-		all[p] = transfer{without(r.Replicas, r.AddingReplicas...), r.AddingReplicas}
+		all[p] = admin.NewTransfer(admin.OldReplicas(r), r.Replicas)
 	}
 	for i, a := range plan {
 		sources := without(current[i].Replicas, active[a.Partition].AddingReplicas...)
-		all[a.Partition] = transfer{sources, without(a.Replicas, sources...)}
+		all[a.Partition] = admin.NewTransfer(sources, a.Replicas)
 	}
 	return all
 }
 
-func throttleTransfers(c *call, all map[admin.Partition]transfer) error {
-	var brokers []int32
-	for topic, indexes := range admin.ByTopic(admin.Sorted(all)) {
-		var leaders, followers []string
-		for _, index := range indexes {
-			t := all[admin.PartitionOf(topic, index)]
-			replica := func(id int32) string { return fmt.Sprintf("%d:%d", index, id) }
-			leaders = append(leaders, mapped(t.sources, replica)...)
-			followers = append(followers, mapped(t.targets, replica)...)
-			brokers = append(append(brokers, t.sources...), t.targets...)
-		}
-		configs := map[string]string{
-			leaderReplicas: join(distinct(leaders), ","), followerReplicas: join(distinct(followers), ","),
-		}
-		if err := c.admin.AlterConfigs(kmsg.ConfigResourceTypeTopic, topic, configs); err != nil {
-			return err
-		}
+func throttleTransfers(c *call, all map[admin.Partition]admin.Transfer) error {
+	lists, brokers := admin.ListThrottledReplicas(all)
+	if err := setConfigs(c, lists); err != nil {
+		return err
 	}
-	return setRates(c, "inter-broker", c.Long("throttle"), brokers, leaderRate, followerRate)
+	return setRates(c, "inter-broker", c.Long("throttle"), brokers, admin.ThrottleRates...)
 }
 
 func setRates(c *call, name string, rate int64, brokers []int32, keys ...string) error {
-	configs := map[string]string{}
-	for _, key := range keys {
-		configs[key] = fmt.Sprint(rate)
-	}
-	err := untilError(texts(distinct(brokers)), func(id string) error {
-		return c.admin.AlterConfigs(kmsg.ConfigResourceTypeBroker, id, configs)
-	})
+	err := setConfigs(c, admin.SetRates(distinct(brokers), rate, keys...))
 	if err == nil {
 		c.printf("The %s throttle limit was set to %d B/s\n", name, rate)
 	}
 	return err
+}
+
+func setConfigs(c *call, all []admin.ConfigChange) error {
+	return untilError(all, func(x admin.ConfigChange) error { return c.admin.AlterConfigs(x.Kind, x.Name, x.Set) })
 }
 
 // clearThrottles removes the throttles of all brokers and of the plan's topics, unless --preserve-throttles is given.
@@ -92,11 +64,11 @@ func clearThrottles(c *call, plan reassignmentPlan) error {
 	if err != nil || c.Has("preserve-throttles") {
 		return err
 	}
-	if err := clearConfigs(c, "broker", texts(distinct(append(live, plan.brokers()...))), leaderRate, followerRate,
-		dirMoveRate); err != nil {
+	brokers := texts(distinct(append(live, plan.brokers()...)))
+	if err := clearConfigs(c, "broker", brokers, append([]string{dirMoveRate}, admin.ThrottleRates...)...); err != nil {
 		return err
 	}
-	return clearConfigs(c, "topic", java.HashSet(plan.topics()), leaderReplicas, followerReplicas)
+	return clearConfigs(c, "topic", java.HashSet(plan.topics()), admin.ThrottleReplicas...)
 }
 
 func clearConfigs(c *call, kind string, names []string, keys ...string) error {
