@@ -38,6 +38,7 @@
 //	                          compaction_table_test.go: the load, and the values that must remain
 //	disk_full_test.go         a full disk
 //	dynamic_quorum_test.go    voters are added and removed
+//	scaling_test.go           a fourth node replaces the first under load
 //	voter_restored_test.go    an older copy of a voter's directory; voter_wiped_test.go: an empty one
 //	upgrade_test.go           upgrade from the first release, rollback, finalization; upgrade_binaries_test.go
 //	                          builds that release (or takes ODRADEK_FIRST_RELEASE), and a later one

@@ -2,7 +2,11 @@ package main
 
 // clusterCmd holds the commands that concern the cluster as a whole.
 type clusterCmd struct {
-	Describe     clusterDescribeCmd `cmd:"" help:"Show the metadata quorum, the brokers, and partitions that are offline or under-replicated."`
+	Describe     clusterDescribeCmd `cmd:"" help:"Show the metadata quorum, the brokers, unhealthy partitions, and how to fix problems."`
+	Balance      balanceCmd         `cmd:"" help:"Plan moves that even out the replicas, bytes and leaders of the brokers; --execute carries them out."`
+	Drain        drainCmd           `cmd:"" help:"Cordon brokers, and move all their replicas to others."`
+	Remove       removeCmd          `cmd:"" help:"End the membership of a drained node, as a broker and as a voter."`
+	CanStop      canStopCmd         `cmd:"" help:"Check whether the cluster keeps working if a node is stopped now."`
 	Upgrade      clusterUpgradeCmd  `cmd:"" help:"Finalize an upgrade after all nodes run the new version. It cannot be undone."`
 	AddVoter     addVoterCmd        `cmd:"" help:"Add a controller to the voters of the metadata quorum, or add it again after it lost its directory."`
 	Recover      recoverCmd         `cmd:"" help:"Rebuild the metadata quorum from the files of stopped nodes, after most voters are lost."`

@@ -24,7 +24,7 @@ type clusterDescribeCmd struct {
 	cluster.Flags
 }
 
-// Run prints the quorum, the brokers, and the unhealthy partitions. If the quorum does not
+// Run prints the quorum, the brokers, the unhealthy partitions, and the problems. If the quorum does not
 // answer, the rest is still printed.
 func (c *clusterDescribeCmd) Run() error {
 	return c.WithClient(c.describe)
@@ -61,7 +61,14 @@ func (c *clusterDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error
 	if quorum != nil {
 		loadReassignments(more, cl, details, topics)
 	}
-	return printPartitions(os.Stdout, topics, details, ends)
+	if err := printPartitions(os.Stdout, topics, details, ends); err != nil {
+		return err
+	}
+	last, stop := context.WithTimeout(context.Background(), admin.BrokerTimeout)
+	defer stop()
+	storage := admin.FetchStorage(last, cl, details.Live, admin.NoPartition)
+	printProblems(os.Stdout, clusterState{brokers.Brokers, storage, quorum, topics, details})
+	return nil
 }
 
 // quorumTimeout bounds the wait for the active controller. Without a majority of the voters there

@@ -40,11 +40,11 @@ type commands struct {
 	Maelstrom maelstromCmd `cmd:"" group:"verify" help:"Run a node under Maelstrom, over standard input and output."`
 	Bench     benchCmd     `cmd:"" group:"verify" help:"Measure the performance of a broker."`
 
-	Topic   topicCmd   `cmd:"" group:"records" help:"Create, list, describe and delete topics."`
+	Topic   topicCmd   `cmd:"" group:"records" help:"Create, list, describe, alter and delete topics."`
 	Produce produceCmd `cmd:"" group:"records" help:"Produce the lines of standard input as records."`
 	Consume consumeCmd `cmd:"" group:"records" help:"Consume and print records."`
 
-	Cluster     clusterCmd     `cmd:"" group:"operate" help:"Show cluster health and manage quorum voters."`
+	Cluster     clusterCmd     `cmd:"" group:"operate" help:"Show cluster health; balance, drain and remove brokers; manage voters."`
 	Group       groupCmd       `cmd:"" group:"operate" help:"List and describe consumer groups, reset their offsets, delete them."`
 	Transaction transactionCmd `cmd:"" group:"operate" help:"List and describe transactions, and abort those that hang."`
 	ACL         aclCmd         `cmd:"" group:"operate" name:"acl" help:"Explain why a client may or may not do something."`

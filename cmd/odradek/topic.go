@@ -14,6 +14,7 @@ type topicCmd struct {
 	Create   topicCreateCmd   `cmd:"" help:"Create a topic."`
 	List     topicListCmd     `cmd:"" help:"List topics."`
 	Describe topicDescribeCmd `cmd:"" help:"Show the partitions of topics with their leaders, replicas and ISR."`
+	Alter    topicAlterCmd    `cmd:"" help:"Change the replication factor of a topic."`
 	Delete   topicDeleteCmd   `cmd:"" help:"Delete topics."`
 	Restore  topicRestoreCmd  `cmd:"" help:"Produce the records in the directories of a deleted topic to a topic."`
 }
