@@ -68,7 +68,8 @@ func nodeTokens(t *testing.T) map[string]bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range regexp.MustCompile(`(\w+) += \w+Key\("(.*)"\)`).FindAllStringSubmatch(string(declarations), -1) {
+	for _, m := range regexp.MustCompile(`(\w+) += \w+Key\(\s*"(.*)"\)`).FindAllStringSubmatch(string(declarations),
+		-1) {
 		tokens[m[2]] = tokens[m[2]] || tokens["."+m[1]]
 	}
 	return tokens
