@@ -215,3 +215,11 @@ func decodeHex(t testing.TB, text string) []byte {
 	}
 	return b
 }
+
+func TestAnIndexKeepsLargePositions(t *testing.T) {
+	var x offsetIndex
+	x.Append(5, math.MaxInt32)
+	if position := x.Lookup(5); position != math.MaxInt32 {
+		t.Errorf("the position is %d", position)
+	}
+}
