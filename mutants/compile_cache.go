@@ -92,6 +92,7 @@ func copyExportData(to io.Writer, archive string) error {
 		return err
 	}
 	defer f.Close()
+	//lint:ignore SA1019 only the compiler's own archive has what it reads; NewReader finds that until Go 1.29
 	data, err := gcexportdata.NewReader(f)
 	if err != nil {
 		return err
