@@ -74,15 +74,25 @@ func (o *options) measureFirstStart(ctx context.Context, dir string, brokers int
 func awaitAcknowledgement(ctx context.Context, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.AllowAutoTopicCreation(), kgo.MetadataMinAge(metadataMinAge),
-		kgo.RetryBackoffFn(func(int) time.Duration { return retryInterval }), kgo.UnknownTopicRetries(-1),
-		kgo.RecordRetries(1<<20), kgo.RequestRetries(1<<20))
+	cl, err := awaitBroker(ctx, addr)
 	if err != nil {
 		return err
 	}
 	defer cl.Close()
+	return cl.ProduceSync(ctx, &kgo.Record{Topic: "first", Value: []byte("first")}).FirstErr()
+}
+
+// awaitBroker returns a client that retries quickly and without end, once the broker responds or ctx has ended.
+func awaitBroker(ctx context.Context, addr string, opts ...kgo.Opt) (*kgo.Client, error) {
+	opts = append(opts, kgo.SeedBrokers(addr), kgo.AllowAutoTopicCreation(), kgo.MetadataMinAge(metadataMinAge),
+		kgo.RetryBackoffFn(func(int) time.Duration { return retryInterval }), kgo.UnknownTopicRetries(-1),
+		kgo.RecordRetries(1<<20), kgo.RequestRetries(1<<20))
+	cl, err := kgo.NewClient(opts...)
+	if err != nil {
+		return nil, err
+	}
 	for cl.Ping(ctx) != nil && ctx.Err() == nil {
 		time.Sleep(retryInterval)
 	}
-	return cl.ProduceSync(ctx, &kgo.Record{Topic: "first", Value: []byte("first")}).FirstErr()
+	return cl, nil
 }

@@ -61,7 +61,7 @@ func (o *options) measureAll(ctx context.Context, dir string, r *report) error {
 			return err
 		}
 	}
-	return o.measureCompaction(ctx, filepath.Join(dir, "compaction"), r)
+	return o.measureSeparately(ctx, filepath.Join(dir, "separate"), r)
 }
 
 func (o *options) writeJSON(r *report) error {

@@ -41,7 +41,7 @@ const (
 	Segments                 // the oldest segments of a partition, or all
 	Index                    // an offset or time index; it can be rebuilt from the records
 	Snapshot                 // a producer snapshot
-	Checkpoint               // leader-epoch-checkpoint or partition.metadata
+	Checkpoint               // leader-epoch-checkpoint, partition.metadata or segment-summaries
 	RecoveryPoint
 	PartitionDir // the directory of a partition
 	Journal

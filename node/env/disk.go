@@ -26,7 +26,7 @@ const (
 	Mkdir                     // Path. The parent must exist; an existing directory is not an error
 	Rename                    // Path, To. Files and directories; replaces To
 	Remove                    // Path, with everything in it; a missing path is not an error
-	List                      // Path -> Entries
+	List                      // Path, To -> Entries. Files whose names sort before To get no size, which is faster
 	FreeSpace                 // Path of a directory -> Size, Capacity: free and all bytes of its disk
 )
 
@@ -44,7 +44,7 @@ type Disk struct {
 	Kind  DiskKind
 	File  FileID
 	Path  string // separated by slashes, in one of the log directories
-	To    string // new path of a Rename
+	To    string // new path of a Rename; for List see there
 	Off   int64
 	Len   int
 	Flags int

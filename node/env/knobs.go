@@ -21,6 +21,7 @@ type Knobs struct {
 	ScanBytes          int64         `json:",omitzero" small:"200..4000"` // at least the header of a batch
 	PeekBytes          int           `json:",omitzero" small:"100..4000"`
 	SmallRecoveryBytes int64         `json:",omitzero" small:"1..1000"`
+	SummaryInterval    int           `json:",omitzero" small:"1..3"`
 	RecoveryFileBytes  int64         `json:",omitzero" small:"48..300"`
 	ManifestSlackBytes int64         `json:",omitzero" small:"1..500"`
 	JournalZeroBytes   int64         `json:",omitzero" small:"3000..30000"`

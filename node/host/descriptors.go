@@ -81,9 +81,9 @@ func (r retryingFileSystem) Open(path string, flags int) (f File, size int64, er
 	return f, size, err
 }
 
-func (r retryingFileSystem) List(path string) (entries []env.Entry, err error) {
+func (r retryingFileSystem) List(path, sizesFrom string) (entries []env.Entry, err error) {
 	err = r.retry(path, func() (err error) {
-		entries, err = r.FileSystem.List(path)
+		entries, err = r.FileSystem.List(path, sizesFrom)
 		return err
 	})
 	return entries, err

@@ -38,7 +38,7 @@ func TestAFileIsClosedForAnOperationWithoutADescriptor(t *testing.T) {
 		}
 		_, written := f.Writev([][]byte{[]byte("abc")}, 0)
 		_, _, opened := a.Open("d/g", env.Create)
-		_, listed := a.List("d")
+		_, listed := a.List("d", "")
 		if err := errors.Join(written, opened, a.SyncDir("d"), listed, f.Sync()); err != nil {
 			t.Fatal(err)
 		}

@@ -102,7 +102,7 @@ func (d *disk) performOnPath(op *env.Disk, done *env.DiskDone) (err error) {
 	case env.Remove:
 		return d.fs.Remove(op.Path)
 	case env.List:
-		done.Entries, err = d.fs.List(op.Path)
+		done.Entries, err = d.fs.List(op.Path, op.To)
 	case env.FreeSpace:
 		done.Size, done.Capacity, err = d.fs.Free(op.Path)
 	}

@@ -16,7 +16,8 @@ type FileSystem interface {
 	Mkdir(path string) error
 	Rename(from, to string) error
 	Remove(path string) error
-	List(path string) ([]env.Entry, error)
+	// List returns the entries of a directory by name. Those before the name sizesFrom need no size.
+	List(path, sizesFrom string) ([]env.Entry, error)
 	// Free returns the free bytes on the file system of a directory.
 	Free(path string) (free, capacity int64, err error)
 }

@@ -147,7 +147,7 @@ func (m *memoryFileSystem) Remove(name string) error {
 	return err
 }
 
-func (m *memoryFileSystem) List(dir string) ([]env.Entry, error) {
+func (m *memoryFileSystem) List(dir, _ string) ([]env.Entry, error) {
 	err := m.enter("list", dir)
 	defer m.mu.Unlock()
 	var entries []env.Entry

@@ -146,15 +146,15 @@ func (osFileSystem) Free(path string) (free, capacity int64, err error) {
 	return freeBytes(filepath.FromSlash(path))
 }
 
-func (osFileSystem) List(path string) ([]env.Entry, error) {
+func (osFileSystem) List(path, sizesFrom string) ([]env.Entry, error) {
 	names, err := os.ReadDir(filepath.FromSlash(path))
 	if err != nil {
 		return nil, err
 	}
 	entries := make([]env.Entry, 0, len(names))
 	for _, n := range names {
-		if n.IsDir() { // no system call for directories: there may be a hundred thousand
-			entries = append(entries, env.Entry{Name: n.Name(), Dir: true})
+		if n.IsDir() || n.Name() < sizesFrom { // no system call for these: there may be a hundred thousand
+			entries = append(entries, env.Entry{Name: n.Name(), Dir: n.IsDir()})
 			continue
 		}
 		info, err := n.Info()

@@ -27,7 +27,7 @@ func FindNewerFormat(t *env.Task, dir string, latestLevel int16, withPartitions 
 		var err error
 		switch file := path.Join(dir, e.Name); {
 		case e.Dir && withPartitions:
-			err = recovery.CheckVersions(file, t.Do(env.Disk{Kind: env.List, Path: file}).Entries)
+			err = recovery.CheckVersions(file, diskio.ListNames(t, file).Entries)
 		case e.Name == manifest.FileName:
 			err = cmp.Or(findNewerMagic(t, file, manifest.Magic), findNewerEntries(t, file))
 		case !e.Dir && journal.IsFile(e.Name):

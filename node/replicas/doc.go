@@ -24,7 +24,7 @@
 //	loader           opens logs                 repairer        fetches them from other replicas
 //	fetchers         follow leaders             cleaner         compacts logs
 //	isrChanges       sends proposed ISRs        writeGroup      notifies followers together
-//	refusedBatches   keeps retries in order
+//	refusedBatches   keeps retries in order     sizeChecker     checks what a start has skipped
 //
 // A Replica (replica.go) is in one state of its lifecycle (lifecycle.go), and has a set of
 // background jobs (jobs.go). A replica with missing or damaged records is repaired (repair.go) or

@@ -110,7 +110,7 @@ func (r *Replica) isUnused() bool {
 	switch {
 	case p.State().NumElectable() == 0:
 		return false // the election needs its end: see LogEnds
-	case r.activeReads > 0 || r.jobs.has(jobRepair|jobVerify):
+	case r.activeReads > 0 || r.jobs.has(jobRepair|jobVerify) || r.log.HasUncheckedSizes():
 		return false
 	case len(r.loadWaiters) > 0 || r.fetching.mustRefetch || p.IsVerifying():
 		return false

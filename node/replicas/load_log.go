@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
 )
@@ -20,6 +21,7 @@ func (r *Replica) logOptions() storage.Options {
 		Expected:           files.manifestEntry,
 		PreviousTopic:      s.dirs.previousTopic(files, r.partition.Log()),
 		RegisterInManifest: files.enterManifest,
+		MaySummarize:       func() bool { return s.shard.image.Finalized(meta.LevelRecovery) },
 		Repairable:         len(r.partition.State().Replicas) > 1,
 	}
 }
@@ -58,6 +60,7 @@ func (r *Replica) load(t *env.Task) error {
 		r.reportDamage()
 	}
 	r.partition.Attach(t.Now(), l)
+	r.s.sizeChecker.add(r)
 	report.Log(t.Out(), dir)
 	return nil
 }

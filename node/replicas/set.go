@@ -59,6 +59,7 @@ type Set struct {
 	idleLogs     idleLogs
 	checkpointer checkpointer
 	scrubber     scrubber
+	sizeChecker  sizeChecker
 	repairer     repairer
 	cleaner      cleaner
 	diskStall    time.Duration // the longest time for which a log has been waiting for its disk
@@ -101,6 +102,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.loader = loader{shard: sh, replicas: &s.replicas, journals: &s.journals}
 	s.fetchers = newFetchers(sh, &s.loader)
 	s.checkpointer = checkpointer{shard: sh, replicas: &s.replicas, active: &s.active}
+	s.sizeChecker = sizeChecker{shard: sh}
 	s.scrubber = scrubber{shard: sh, replicas: &s.replicas, loader: &s.loader}
 	s.repairer = repairer{shard: sh, active: &s.active, links: map[int32]*machine.Link{}}
 	s.cleaner = cleaner{shard: sh, replicas: &s.replicas, loader: &s.loader}

@@ -12,7 +12,7 @@ import (
 
 // checkpointer saves what lets the next start skip the records so far, and owns the recovery point:
 //
-//	sync the segments -> indexes -> producer snapshot, epochs -> recovery point -> remove what is obsolete
+//	sync the segments -> indexes -> producer snapshot, epochs -> recovery point -> remove what is obsolete -> summaries
 type checkpointer struct {
 	opts     *Options
 	segments *segment.List
@@ -126,7 +126,13 @@ func (c *checkpointer) save(t *env.Task) error {
 	if err := c.state.snapshots.RemoveOld(t); err != nil {
 		return err
 	}
-	return c.state.removeOldSegments(t)
+	if err := c.state.removeOldSegments(t); err != nil {
+		return err
+	}
+	if c.opts.MaySummarize == nil || !c.opts.MaySummarize() {
+		return nil
+	}
+	return c.segments.SaveSummaries(t, &c.state.epochs)
 }
 
 // saveSegment syncs a segment and then writes its indexes.

@@ -41,7 +41,7 @@ func (f *flusher) SegmentsEnd() int64 {
 // SyncSegments implements journal.Log.
 func (f *flusher) SyncSegments(now env.Time, out *env.Outbox) bool {
 	f.startSync(now, out)
-	for s := range f.segments.All() {
+	for _, s := range f.segments.Tail(f.offsets.synced) {
 		if s.Synced != s.End && (!s.Syncing || s.SyncingEnd != s.End) {
 			return false // no sync covers its last writes
 		}
@@ -51,7 +51,7 @@ func (f *flusher) SyncSegments(now env.Time, out *env.Outbox) bool {
 
 // SegmentSyncs implements journal.Log.
 func (f *flusher) SegmentSyncs(below int64) (syncs []journal.SegmentSync) {
-	for s := range f.segments.All() {
+	for _, s := range f.segments.Tail(f.offsets.synced) {
 		if s.Synced >= s.End || s.Base >= below {
 			continue
 		}

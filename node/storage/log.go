@@ -68,6 +68,10 @@ type Options struct {
 	// records after it are kept. Otherwise the log is truncated at the damage.
 	Repairable bool
 
+	// MaySummarize reports whether checkpoints may write the segment.SummaryFile, which an older release would not
+	// keep up to date. nil: they may not.
+	MaySummarize func() bool
+
 	syncedBelow int64 // a journal shows that the records before this offset were synced in the segments
 }
 
@@ -218,6 +222,13 @@ func (l *Log) Size() int64 { return l.segments.Size() }
 // SealedSegments returns the range in which the sealed segments begin that do not change any more, and their total
 // size in bytes.
 func (l *Log) SealedSegments() (from, to, bytes int64) { return l.segments.SealedSegments() }
+
+// HasUncheckedSizes reports whether CheckSizes has work to do.
+func (l *Log) HasUncheckedSizes() bool { return l.segments.HasUncheckedSizes() }
+
+// CheckSizes looks at the files of the older segments, of which Open has seen only the names. After an error for which
+// IsDamage holds, the log has to be closed and opened again.
+func (l *Log) CheckSizes(t *env.Task) error { return l.segments.CheckSizes(t) }
 
 // DamagedRanges returns the known damaged ranges that end after Start, in ascending order. Reads in them fail with a
 // segment.DamagedError.

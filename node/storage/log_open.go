@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 	"odradek/node/storage/loss"
 	"odradek/node/storage/producers"
 	"odradek/node/storage/recovery"
@@ -18,6 +19,15 @@ var ErrOtherTopic = recovery.ErrOtherTopic
 // Open opens a log and recovers the records past its recovery point. A missing directory is an empty log;
 // the first append creates it.
 func Open(t *env.Task, o Options) (*Log, recovery.Report, error) {
+	l, report, err := open(t, o)
+	if errors.Is(err, segment.ErrWrongSummary) && !diskio.IsDeviceError(err) { // that file is removed now
+		l, report, err = open(t, o)
+		report.Rebuilt = append(report.Rebuilt, segment.SummaryFile)
+	}
+	return l, report, err
+}
+
+func open(t *env.Task, o Options) (*Log, recovery.Report, error) {
 	l := newLog(o)
 	l.addRepairParts()
 	l.state.producers, l.creator.inManifest = producers.New(), o.Expected.HasRecords()

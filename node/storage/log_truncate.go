@@ -95,6 +95,9 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 	case end < l.segments.Start || end == l.segments.First().Base: // the offset lies inside the first batch
 		return l.restartAt(t, l.segments.Start, l.state.producers.Before(l.segments.Start))
 	}
+	if err := l.segments.InvalidateSummaries(t, s.Base); err != nil {
+		return err
+	}
 	if err := l.state.cleaner.LowerFirstDirty(t, end); err != nil {
 		return err
 	}
@@ -115,6 +118,9 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 // After a crash in between there is a part of the old log or nothing, but never the producers of
 // one log with the offsets of the other.
 func (l *Log) restartAt(t *env.Task, start int64, known *producers.State) error {
+	if err := l.segments.InvalidateSummaries(t, 0); err != nil {
+		return err
+	}
 	if err := l.state.cleaner.LowerFirstDirty(t, 0); err != nil {
 		return err
 	}

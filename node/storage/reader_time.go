@@ -14,10 +14,8 @@ import (
 func (r *Reader) OffsetForTime(
 	t *env.Task, ts, limit int64,
 ) (offset, timestamp int64, epoch int32, found bool, err error) {
-	for _, s := range r.segments.Snapshot() {
-		if s.End <= r.segments.Start {
-			continue
-		}
+	list := r.segments
+	for s := list.NextReaching(list.Start, ts); s != nil; s = list.NextReaching(max(s.End, list.Start), ts) {
 		offset, timestamp, found, err = r.findTime(t, s, ts, limit)
 		if s.Removed { // deleted or compacted meanwhile
 			return r.OffsetForTime(t, ts, limit)
@@ -123,8 +121,10 @@ func (r *Reader) segmentWithMaxTimestamp(t *env.Task, limit int64) (best *segmen
 // maxTimestampIn returns the largest timestamp of a segment's records below limit and at or above
 // the start of the log.
 func (r *Reader) maxTimestampIn(t *env.Task, s *segment.Segment, limit int64) (int64, error) {
-	if err := s.LoadIndexes(t); err != nil {
-		return 0, err
+	if s.MaxTimestamp() == segment.TimestampUnknown {
+		if err := s.LoadIndexes(t); err != nil {
+			return 0, err
+		}
 	}
 	if s.End <= limit && s.Base >= r.segments.Start {
 		return s.MaxTimestamp(), nil

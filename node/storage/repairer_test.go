@@ -249,6 +249,8 @@ func loseRecords(t *testing.T, seed uint64) (duplicate bool) {
 	t.Helper()
 	p, err := newDamagedLog(seed, false)
 	must(t, err)
+	listed := &p.options.Expected // as in the manifest: else a damaged header may cost the rest of its segment
+	listed.SegmentsFrom, listed.SegmentsTo, listed.SegmentBytes = p.log.SealedSegments()
 	for p.openAndScrub() != nil {
 		p.powerCut()
 	}

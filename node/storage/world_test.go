@@ -15,6 +15,7 @@ import (
 //	out -> pending --execute--> completions --deliverCompletion--> Completed -> out
 type world struct {
 	rng             *rand.Rand
+	order           *rand.Rand // of operations and completions: one more of them changes no test data
 	disk            *simworld.Disk
 	out             *env.Outbox
 	tasks           *env.Tasks
@@ -35,7 +36,8 @@ type world struct {
 func newWorld(seed uint64) *world {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	w := &world{
-		rng: rng, disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 2)), "d"), now: env.Time{Wall: 1_700_000_000_000},
+		rng: rng, order: rand.New(rand.NewPCG(seed, 3)),
+		disk: simworld.NewDisk(rand.New(rand.NewPCG(seed, 2)), "d"), now: env.Time{Wall: 1_700_000_000_000},
 	}
 	w.startProcess()
 	return w
@@ -44,6 +46,7 @@ func newWorld(seed uint64) *world {
 // startProcess resets everything that a process has in memory.
 func (w *world) startProcess() {
 	w.out, w.tasks = env.NewOutbox(0), &env.Tasks{}
+	w.out.Knobs.SummaryInterval = 2
 	w.pending, w.completions = nil, nil
 	w.unfinished, w.failed, w.openFiles = map[env.OpID]bool{}, map[env.OpID]bool{}, map[env.FileID]string{}
 }
@@ -101,7 +104,7 @@ func (w *world) execute() bool {
 	if len(ready) == 0 {
 		return false
 	}
-	i := ready[w.rng.IntN(len(ready))]
+	i := ready[w.order.IntN(len(ready))]
 	op := w.pending[i]
 	w.pending = slices.Delete(w.pending, i, i+1)
 	done := w.perform(op)
@@ -158,7 +161,7 @@ func (w *world) runOne() bool {
 	if w.tasks.Poll(w.now, w.out) {
 		return true
 	}
-	if w.rng.IntN(2) == 0 {
+	if w.order.IntN(2) == 0 {
 		return w.deliverCompletion() || w.execute()
 	}
 	return w.execute() || w.deliverCompletion()
@@ -212,8 +215,8 @@ func (w *world) endProcess() {
 func (w *world) writePartially() {
 	w.collectOutput()
 	for _, i := range w.ready() {
-		if op := *w.pending[i]; op.Kind == env.Write && w.rng.IntN(2) == 0 && !w.failed[op.After] {
-			op.Data = op.Data[:w.rng.IntN(len(op.Data)+1)]
+		if op := *w.pending[i]; op.Kind == env.Write && w.order.IntN(2) == 0 && !w.failed[op.After] {
+			op.Data = op.Data[:w.order.IntN(len(op.Data)+1)]
 			w.disk.Do(&op)
 			return
 		}

@@ -18,6 +18,7 @@ var triggerOperations = []struct{ file, operations string }{
 	{"snapshot", "open read write sync rename remove"},
 	{"leader-epoch-checkpoint", "open write sync rename"},
 	{"recovery-point", "open read write sync"},
+	{"segment-summaries", "open read write sync rename remove"},
 	{"odradek-manifest", "open read write sync rename"},
 	{"odradek-journal", "open read write sync remove"},
 	{"checkpoint", "open read write sync rename remove"},

@@ -238,7 +238,11 @@ func (d *Disk) list(op *env.Disk, done *env.DiskDone) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.entries)) {
 		c := n.entries[name]
-		done.Entries = append(done.Entries, env.Entry{Name: name, Dir: c.dir, Size: c.flushedSize()})
+		entry := env.Entry{Name: name, Dir: c.dir}
+		if name >= op.To {
+			entry.Size = c.flushedSize()
+		}
+		done.Entries = append(done.Entries, entry)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/manifest"
+	"odradek/node/storage/segment"
 )
 
 // injectFileDamage damages files of a node: while its process runs, or between the end of one
@@ -172,7 +173,7 @@ func matchesPartitionFile(t faults.Target, name string) bool {
 	case faults.RecoveryPoint:
 		return name == checkpoint.PointFile
 	case faults.Checkpoint:
-		return name == "leader-epoch-checkpoint" || name == "partition.metadata"
+		return name == "leader-epoch-checkpoint" || name == "partition.metadata" || name == segment.SummaryFile
 	}
 	return false
 }

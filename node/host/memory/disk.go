@@ -105,7 +105,7 @@ func (d *Disk) subtree(name string) (all []string) {
 }
 
 // List returns the entries of a directory, sorted by name.
-func (d *Disk) List(dir string) (entries []env.Entry, err error) {
+func (d *Disk) List(dir, _ string) (entries []env.Entry, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	dir = path.Clean(dir)

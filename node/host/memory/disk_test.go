@@ -38,7 +38,7 @@ func TestAFileIsFoundAgainUnderItsNewName(t *testing.T) {
 	if n, err := g.ReadAt(got, 0); n != 8 || err != io.EOF || string(got[:n]) != "\x00\x00onetwo" {
 		t.Fatalf("%q, %v", got[:n], err)
 	}
-	if _, err := d.List("a/b"); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := d.List("a/b", ""); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the old name is still there: %v", err)
 	}
 }
@@ -49,13 +49,13 @@ func TestListIsNotRecursive(t *testing.T) {
 	_, _, _ = d.Open("a/z/deep", env.Create)
 	f, _, _ := d.Open("a/f", env.Create)
 	_, _ = f.Writev([][]byte{[]byte("123")}, 0)
-	entries, err := d.List("a")
+	entries, err := d.List("a", "")
 	if err != nil || len(entries) != 2 || entries[0] != (env.Entry{Name: "f", Size: 3}) ||
 		entries[1] != (env.Entry{Name: "z", Dir: true}) {
 		t.Fatalf("%+v, %v", entries, err)
 	}
 	_ = d.Remove("a/z")
-	if entries, _ := d.List("a"); len(entries) != 1 {
+	if entries, _ := d.List("a", ""); len(entries) != 1 {
 		t.Fatalf("%+v are left", entries)
 	}
 	if _, _, err := d.Open("a/f", env.Create|env.Exclusive); !errors.Is(err, fs.ErrExist) {

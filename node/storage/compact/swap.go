@@ -64,7 +64,11 @@ func (c *cleaning) swap(group []*segment.Segment, s *segment.Segment) error {
 	}
 	return c.Log.RunExclusive(c.t, func(t *env.Task) error {
 		s.Replacing = true
-		err := errors.Join(replaceFiles(t, c.State.dir, group, s), closeFiles(t, group))
+		err := c.Segments.InvalidateSummaries(t, s.Base)
+		if err == nil {
+			err = replaceFiles(t, c.State.dir, group, s)
+		}
+		err = errors.Join(err, closeFiles(t, group))
 		s.Replacing = false
 		return c.Log.Swapped(t, err)
 	})

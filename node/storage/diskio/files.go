@@ -121,6 +121,11 @@ func FileSize(t *env.Task, file string) (int64, error) {
 	return open.Size, t.Do(env.Disk{Kind: env.Close, File: id}).Err
 }
 
+// ListNames lists a directory without the sizes of its files.
+func ListNames(t *env.Task, dir string) *env.DiskDone {
+	return t.Do(env.Disk{Kind: env.List, Path: dir, To: "\xff"})
+}
+
 // SyncDir makes the creation, renaming and removal of the files in a directory durable. A missing directory is no
 // error: a log without records has none.
 func SyncDir(t *env.Task, dir string) error {

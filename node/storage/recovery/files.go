@@ -40,7 +40,7 @@ func parseMetadata(content []byte, expected env.UUID) (id env.UUID) {
 // EnsureDir creates the directory of a log if it is missing, with a MetadataFile unless the topic is zero.
 // The name of that file is durable after the next sync of the directory.
 func EnsureDir(t *env.Task, dir string, topic env.UUID) error {
-	if t.Do(env.Disk{Kind: env.List, Path: dir}).Err == nil {
+	if diskio.ListNames(t, dir).Err == nil {
 		return nil
 	}
 	err := diskio.DoInOrder(t, env.Disk{Kind: env.Mkdir, Path: dir}, env.Disk{Kind: env.SyncDir, Path: path.Dir(dir)})
@@ -60,13 +60,18 @@ func RecreateDir(t *env.Task, dir string, topic env.UUID, reason loss.Reason) er
 
 // versionedByName are the files of a partition without a field for a version. These names are those of version 1;
 // that of version 2 is NAME.v2. So a list of the directory shows the versions.
-var versionedByName = []string{checkpoint.PointFile, compact.FileName, segment.DamageFile, loss.FlagFile}
+var versionedByName = []string{
+	checkpoint.PointFile, compact.FileName, segment.DamageFile, segment.SummaryFile, loss.FlagFile,
+}
 
 // CheckVersions returns an error that wraps diskio.ErrNewerFormat if the listing of a log's directory has a
 // file of a newer version.
 func CheckVersions(dir string, entries []env.Entry) error {
 	for _, e := range entries {
-		name, suffix, _ := strings.Cut(e.Name, ".v")
+		name, suffix, hasVersion := strings.Cut(e.Name, ".v")
+		if !hasVersion {
+			continue
+		}
 		version, _ := strconv.Atoi(suffix)
 		if version > 1 && slices.Contains(versionedByName, name) {
 			return diskio.NewerVersion(path.Join(dir, e.Name), version)

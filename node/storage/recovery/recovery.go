@@ -57,7 +57,7 @@ type state struct {
 
 	entries []env.Entry     // of the directory
 	isStale bool            // apply has changed the directory, so that it has to be listed again
-	files   map[string]bool // by name, before anything but a swap was applied
+	files   map[string]bool // those without an offset in their name, before anything but a swap was applied
 	changed bool            // there were records past the recovery point, or something was repaired
 	scan    cursor
 }
@@ -94,14 +94,15 @@ func (r *Recovery) Result() Result { return r.state.Result }
 
 // Run recovers the records. Afterwards they are durable, and the last segment is open for appends. A
 // missing directory is an empty log, and needs no Finish. Run returns ErrOtherTopic for the directory
-// of another topic. After an error the caller closes the segments.
+// of another topic. After an error the caller closes the segments; after segment.ErrWrongSummary it
+// then begins again.
 func (r *Recovery) Run() error {
 	s := &r.survey
 	if err := r.examine(s.directory); err != nil || !r.state.Exists {
 		return err
 	}
 	err := r.examine(s.swap, s.listedFiles, s.cleanerFile, s.pointFile, s.topicID, s.start, s.revivedSegments,
-		s.leftovers, s.knownDamage, s.epochFile)
+		s.leftovers, s.knownDamage, s.epochFile, s.summaryFile)
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ import (
 // topic than o.TopicID, the records are not needed any more.
 func Replay(t *env.Task, o Options, x *journal.Records) (_ Report, isDone bool, err error) {
 	r := replay{survey: newSurvey(t, o), remaining: x.Batches}
-	err = r.list()
+	err = r.listWithSummaries()
 	if errors.Is(err, env.ErrNotExist) {
 		return Report{}, true, nil
 	}
@@ -82,6 +82,9 @@ func (r *replay) run(durableEnd int64) (isDone bool, err error) {
 
 // moveToPoint moves to the recovery point. It reports false if the files do not fit it.
 func (r *replay) moveToPoint() bool {
+	if r.hasSummariesPastPoint() || (r.summaries.End > r.Segments.First().Base && !r.Segments.Has(r.summaries.End)) {
+		return false // the listing may lack the size of the segment
+	}
 	if !r.HasPoint {
 		r.current = r.Segments.First()
 		r.End = r.current.Base

@@ -21,10 +21,11 @@ import (
 // directory and its small files.
 type survey struct {
 	*state
-	listedSnapshots []int64        // their offsets, ascending
-	hasEpochs       bool           // their file was usable, or there is nothing to derive them from
-	savedEpochs     epochs.Cache   // below the recovery point, according to their file
-	wrongEpochs     map[int64]bool // positions in the segment that is scanned, see epochOrder
+	summaries       segment.Summaries // the listing has no sizes for these segments
+	listedSnapshots []int64           // their offsets, ascending
+	hasEpochs       bool              // their file was usable, or there is nothing to derive them from
+	savedEpochs     epochs.Cache      // below the recovery point, according to their file
+	wrongEpochs     map[int64]bool    // positions in the segment that is scanned, see epochOrder
 }
 
 // newSurvey returns a survey of files that no log has open. It loads no indexes. The caller closes its
@@ -52,9 +53,18 @@ func (s *survey) withReplicas() evidence { return when(s.Repairable, repairable)
 
 // list lists the directory.
 func (s *survey) list() error {
-	done := s.t.Do(env.Disk{Kind: env.List, Path: s.Dir})
+	done := s.t.Do(env.Disk{Kind: env.List, Path: s.Dir, To: s.summaries.FirstOtherName()})
 	s.entries, s.isStale = done.Entries, false
 	return done.Err
+}
+
+// listWithSummaries is list for a caller that takes the older segments from their summaries.
+func (s *survey) listWithSummaries() (err error) {
+	s.summaries, err = s.Segments.ReadSummaries(s.t)
+	if err != nil {
+		return err
+	}
+	return s.list()
 }
 
 // refresh lists the directory again if apply has changed it.
@@ -72,7 +82,7 @@ func (s *survey) read(name string) ([]byte, error) {
 
 // directory finds out whether the log has a directory.
 func (s *survey) directory() ([]finding, error) {
-	err := s.list()
+	err := s.listWithSummaries()
 	if errors.Is(err, env.ErrNotExist) {
 		return []finding{{subject: directory, evidence: missing | when(s.Expected.HasRecords(), inManifest)}}, nil
 	}
@@ -103,6 +113,9 @@ func (s *survey) listedFiles() ([]finding, error) {
 		return nil, err
 	}
 	s.loadEntries()
+	if err := s.Segments.ApplySummaries(s.summaries); err != nil {
+		return nil, err
+	}
 	return []finding{{subject: directory, evidence: when(s.files[loss.FlagFile], flagged)}}, nil
 }
 
@@ -111,7 +124,9 @@ func (s *survey) loadEntries() {
 	s.Segments.Load(s.entries)
 	s.files = map[string]bool{}
 	for _, e := range s.entries {
-		s.files[e.Name] = true
+		if !strings.HasPrefix(e.Name, "0") {
+			s.files[e.Name] = true
+		}
 		if offset, ok := segment.ParseFileName(e.Name, producers.SnapshotSuffix); ok {
 			s.listedSnapshots = append(s.listedSnapshots, offset)
 		}
@@ -212,8 +227,7 @@ func (s *survey) isLeftover(name string) bool {
 	}
 	for _, suffix := range []string{segment.IndexSuffix, segment.TimeSuffix, segment.AbortedSuffix} {
 		if base, ok := segment.ParseFileName(name, suffix); ok {
-			owner := s.Segments.At(base)
-			return owner == nil || owner.Base != base
+			return !s.Segments.Has(base)
 		}
 	}
 	return false
@@ -235,6 +249,22 @@ func (s *survey) epochFile() ([]finding, error) {
 		*s.Epochs, s.savedEpochs = *saved, *saved.CopyBelow(s.Point.Offset)
 	}
 	return []finding{smallFile(epochs.File, !s.hasEpochs)}, nil
+}
+
+// summaryFile returns segment.ErrWrongSummary unless the summaries belong to these records. The scan needs the real
+// sizes, and a copy from before a truncation has another leader epoch.
+func (s *survey) summaryFile() ([]finding, error) {
+	x := s.summaries
+	hasOtherEpoch := x.End > s.Segments.Start && s.Epochs.EpochAt(x.End-1) != x.LastEpoch
+	if s.hasSummariesPastPoint() || hasOtherEpoch {
+		return nil, s.Segments.RejectSummaries()
+	}
+	return nil, nil
+}
+
+// hasSummariesPastPoint reports whether a segment with a summary does not end before the recovery point.
+func (s *survey) hasSummariesPastPoint() bool {
+	return s.summaries.End > 0 && s.summaries.End >= s.Point.Offset
 }
 
 // staleSnapshots finds the producer snapshots after the end of the log. Other records will have these offsets.

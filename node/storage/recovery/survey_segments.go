@@ -227,8 +227,10 @@ func (s *survey) compaction() (found []finding, _ error) {
 // activeSegment reads what appends need of the last segment. It also notes which segments have aborted
 // transactions.
 func (s *survey) activeSegment() ([]finding, error) {
-	for x := range s.Segments.All() {
-		x.HasAbortedFile = s.files[segment.FileName(x.Base, segment.AbortedSuffix)]
+	for _, e := range s.entries {
+		if base, ok := segment.ParseFileName(e.Name, segment.AbortedSuffix); ok && s.Segments.Has(base) {
+			s.Segments.At(base).HasAbortedFile = true
+		}
 	}
 	active := s.Segments.Active()
 	if active == nil {
@@ -237,7 +239,7 @@ func (s *survey) activeSegment() ([]finding, error) {
 	if err := active.LoadIndexes(s.t); err != nil {
 		return nil, err
 	}
-	return nil, active.ReadFirstTimestamp(s.t)
+	return nil, ignoreCorrupt(active.ReadFirstTimestamp(s.t)) // a read or the scrub finds the damaged range
 }
 
 // ignoreCorrupt returns nil if an error only means that records are damaged.

@@ -2,7 +2,7 @@
 //
 //	List:  | Segment | Segment | ... | active Segment |     Status: the work that runs on them
 //	            |
-//	            +-- Summary: offsets, size and timestamps; always in memory
+//	            +-- Summary: offsets, size and timestamps; always in memory, and in the SummaryFile
 //	            +-- BASE.log: the batches; opened when it is first read
 //	            '-- BASE.index, BASE.timeindex: loaded when needed, evicted by the IndexCache
 //

@@ -24,7 +24,8 @@ type Options struct {
 type directory struct {
 	Status
 	Options
-	rebuildLogged bool // the rebuild of an index was logged
+	rebuildLogged   bool // the rebuild of an index was logged
+	hasWrongSummary bool // see ErrWrongSummary
 }
 
 // List is the segments of a log. Only its methods add and remove them.
@@ -38,6 +39,8 @@ type List struct {
 	segments []*Segment
 	recent   batchRing
 	dir      directory
+
+	summarizedEnd int64 // the SummaryFile has no segment from here on; 0: there is no such file
 
 	hasDamage     bool // some segment may have damaged ranges
 	writingDamage bool // the DamageFile is being written
@@ -60,6 +63,16 @@ func (l *List) Len() int { return len(l.segments) }
 // Snapshot instead.
 func (l *List) All() iter.Seq[*Segment] { return slices.Values(l.segments) }
 
+// Tail returns the newest segments: those that end at or after an offset. Its cost depends only on their number. The
+// result must not be changed, or be used after a pause.
+func (l *List) Tail(offset int64) []*Segment {
+	i := len(l.segments)
+	for i > 0 && l.segments[i-1].End >= offset {
+		i--
+	}
+	return l.segments[i:]
+}
+
 // Snapshot returns the segments as they are now, oldest first. Some may be Removed after a pause.
 func (l *List) Snapshot() []*Segment { return slices.Clone(l.segments) }
 
@@ -77,6 +90,12 @@ func (l *List) Before(offset int64) *Segment { return l.index(l.countUpTo(offset
 
 // At returns the last segment that begins at or before an offset, or else the active one.
 func (l *List) At(offset int64) *Segment { return cmp.Or(l.index(l.countUpTo(offset)-1), l.Active()) }
+
+// Has reports whether a segment begins at an offset.
+func (l *List) Has(base int64) bool {
+	s := l.At(base)
+	return s != nil && s.Base == base
+}
 
 // countUpTo returns how many segments begin at or before an offset.
 func (l *List) countUpTo(offset int64) int {
@@ -132,7 +151,12 @@ func (l *List) SealedSegments() (from, to, bytes int64) {
 
 // FirstCreating returns the oldest segment whose creation is not durable yet, or nil.
 func (l *List) FirstCreating() *Segment {
-	return l.index(slices.IndexFunc(l.segments, func(s *Segment) bool { return s.PendingCreates > 0 }))
+	for _, s := range l.Tail(l.dir.Point.Offset) { // no checkpoint begins during a creation
+		if s.PendingCreates > 0 {
+			return s
+		}
+	}
+	return nil
 }
 
 // IsCreating reports whether the creation of some segment is not durable yet.
@@ -150,10 +174,7 @@ func (l *List) DurableEnd(from int64) int64 { return l.contiguousEnd(from, (*Seg
 // offset that to returns.
 func (l *List) contiguousEnd(from int64, to func(*Segment) int64) int64 {
 	at := from
-	for _, s := range l.segments {
-		if s.End < from {
-			continue
-		}
+	for _, s := range l.Tail(from) {
 		at = max(at, to(s))
 		if to(s) < s.End {
 			break

@@ -8,6 +8,7 @@ import (
 	"odradek/node/assert"
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/diskio"
 )
 
 // Load fills an empty list with the segments in a listing of the directory. Their ends are unknown until SetEnds.
@@ -116,6 +117,9 @@ func (l *List) RemovalAwaitsCheckpoint() bool {
 // Close closes the files of all segments for good. No task may be writing to them.
 func (l *List) Close(t *env.Task) (err error) {
 	l.dir.Closed = true
+	if l.dir.hasWrongSummary {
+		err = diskio.Remove(t, l.dir.Dir, SummaryFile)
+	}
 	for _, s := range l.segments {
 		l.dir.Cache.remove(s)
 		if s.File == 0 {

@@ -17,6 +17,9 @@ const repairSuffix = ".mend" + diskio.TmpSuffix
 //	old file: intact | damaged | intact
 //	           copied  replaced  copied   -> .mend.tmp, synced -> renamed -> directory synced
 func (l *List) Repair(t *env.Task, s *Segment, d Damage, records []byte, end int64) error {
+	if err := l.InvalidateSummaries(t, s.Base); err != nil {
+		return err
+	}
 	growth := int64(len(records)) - (d.EndPosition - d.Position)
 	if growth != 0 && s.Damaged[len(s.Damaged)-1].Range != d.Range { // after a crash the saved positions would be wrong
 		remove := env.Disk{Kind: env.Remove, Path: l.Path(DamageFile)}

@@ -25,6 +25,7 @@ type Summary struct {
 	emptyTimestamp     int64                  // of a late batch without records, or 0: the age if there are no others
 	maxTimestampKnown  bool                   // maxTimestamp is valid although the indexes are not loaded
 	firstTimestampRead bool                   // firstTimestamp is valid even if it is -1
+	isSizeUnchecked    bool                   // Size is from the SummaryFile, and was not compared with the file
 }
 
 // Segment is one .log file with its indexes. The file is opened, and the indexes are loaded, when they are first
@@ -166,6 +167,10 @@ func (s *Segment) Open(t *env.Task) error {
 	if s.File != 0 || s.Removed || s.dir.Closed { // another task has opened or removed it
 		t.Do(env.Disk{Kind: env.Close, File: file})
 		return s.Open(t)
+	}
+	if err := s.checkSize(done.Size); err != nil {
+		t.Do(env.Disk{Kind: env.Close, File: file})
+		return err
 	}
 	s.File = file
 	return nil

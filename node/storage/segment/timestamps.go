@@ -30,8 +30,25 @@ func (s *Summary) observeTimestamp(b record.Batch, timestamp int64) {
 // FirstTimestamp returns the largest timestamp of the first batch in ms, or -1 if there is none or it was not read.
 func (s *Summary) FirstTimestamp() int64 { return s.firstTimestamp }
 
-// MaxTimestamp returns the largest timestamp of a record in ms, or -1. The indexes must have been loaded.
-func (s *Summary) MaxTimestamp() int64 { return s.maxTimestamp.Timestamp }
+// MaxTimestamp returns the largest timestamp of a record in ms, -1 if there is none, or TimestampUnknown.
+func (s *Segment) MaxTimestamp() int64 {
+	if s.offsetIndex == nil && !s.maxTimestampKnown {
+		return TimestampUnknown
+	}
+	return s.maxTimestamp.Timestamp
+}
+
+// NextReaching returns the first segment that ends after an offset and may have a record with at least this timestamp,
+// or nil.
+func (l *List) NextReaching(offset, timestamp int64) *Segment {
+	for _, s := range l.segments[max(l.countUpTo(offset)-1, 0):] {
+		largest := s.MaxTimestamp()
+		if s.End > offset && (largest >= timestamp || largest == TimestampUnknown) {
+			return s
+		}
+	}
+	return nil
+}
 
 // OldestTimestamp returns the timestamp of the first batch in ms, math.MaxInt64 if there is none, or
 // TimestampUnknown.
@@ -47,7 +64,7 @@ func (s *Summary) OldestTimestamp() int64 {
 
 // LatestTimestamp returns the largest timestamp, or TimestampUnknown.
 func (s *Segment) LatestTimestamp() int64 {
-	if s.offsetIndex == nil && !s.maxTimestampKnown {
+	if s.MaxTimestamp() == TimestampUnknown {
 		return TimestampUnknown
 	}
 	if s.maxTimestamp.Timestamp < 0 && s.emptyTimestamp > 0 {
