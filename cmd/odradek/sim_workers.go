@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"odradek/sim"
-	"odradek/sim/campaign"
 )
 
 // worker is a process that runs every n-th seed and writes each verdict as a line of JSON.
@@ -141,7 +140,7 @@ func runWorker(text string, out io.Writer) error {
 	encoder := json.NewEncoder(out)
 	for i := range task.Count {
 		v := timed(func() sim.Verdict { return sim.Run(task.First+i*task.Step, task.Spec.options()) })
-		v.Params, v.Plan, v.Result, v.History = campaign.Params{}, nil, nil, nil
+		v.Plan, v.Result, v.History = nil, nil, nil
 		if err := encoder.Encode(v); err != nil {
 			return err
 		}

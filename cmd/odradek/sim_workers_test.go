@@ -13,6 +13,21 @@ import (
 )
 
 // The output, also that of failing seeds, does not depend on how many run in parallel.
+func TestPairsAreCountedOnAnyNumberOfCores(t *testing.T) {
+	var tables []string
+	for _, jobs := range []string{"--jobs=1", "--jobs=2"} {
+		out, err := command("sim", "--seeds", "0..2", "--small", "--groups", "--coverage", jobs).CombinedOutput()
+		_, table, _ := strings.Cut(string(out), "runs with")
+		if err != nil || !strings.Contains(table, " 1 ") {
+			t.Fatalf("%s: %v\n%s", jobs, err, out)
+		}
+		tables = append(tables, table)
+	}
+	if tables[0] != tables[1] {
+		t.Errorf("with one job: %s\nwith two: %s", tables[0], tables[1])
+	}
+}
+
 func TestSeedsSayTheSameOnAnyNumberOfCores(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs 54 seeds")
