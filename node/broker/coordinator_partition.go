@@ -43,8 +43,7 @@ func (c *partitionCoordinator) AppendRejected(reason error) {
 
 // LoadFailed logs the error, and has damaged records repaired.
 func (c *partitionCoordinator) LoadFailed(offset int64, err error) {
-	var corrupt *segment.CorruptError
-	if errors.As(err, &corrupt) {
+	if segment.IsCorrupt(err) || errors.Is(err, env.ErrNotExist) {
 		c.replica.Verify(offset)
 	}
 	c.all.machine.Out.Logf(env.Error, "%s: the state of its coordinator could not be loaded: %v. "+

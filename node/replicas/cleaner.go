@@ -192,11 +192,8 @@ func (c *cleaner) setAside(r *Replica, err error) {
 	c.shard.Out.Logf(env.Warn, "%s: compaction failed: %v. The partition is uncleanable, and is tried again in %v",
 		r.Path(), err, wait)
 	var damage *compact.UncleanableError
-	switch {
-	case errors.As(err, &damage):
+	if errors.As(err, &damage) {
 		r.Verify(damage.Offset)
-	case errors.Is(err, env.ErrNotExist):
-		r.scrubFailed(err)
 	}
 }
 

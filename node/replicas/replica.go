@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"errors"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -183,13 +184,16 @@ func (r *Replica) canServeNow(offsetsOnly bool) bool {
 	return offsetsOnly || r.log != nil
 }
 
-// readLog runs a task that reads the log. The log stays open until it ends.
+// readLog runs a task that reads the log. The log stays open until it ends, and fails if a file is missing.
 func (r *Replica) readLog(run func(*env.Task) error, done func(error)) {
 	r.activeReads++
 	r.s.Start(run, func(err error) {
 		r.activeReads--
 		r.lastUsed = r.s.Now.Mono
 		done(err)
+		if errors.Is(err, env.ErrNotExist) {
+			r.scrubFailed(err)
+		}
 	})
 }
 

@@ -152,3 +152,22 @@ func (p *damagedLog) truncateAt(t *testing.T, offset int64) {
 	must(t, failure)
 	p.model.truncate(offset)
 }
+
+// Found by seed 143 of the campaign damage-files: no batch followed, so that the range was never recorded.
+func TestTheLastRecordsOfAnOpenLogAreRepaired(t *testing.T) {
+	p := newSegmentedLog(t, false)
+	_, err := p.openOnce()
+	must(t, err)
+	files := p.segmentFiles()
+	p.overwrite(t, files[len(files)-1], nil)
+	must(t, p.run(func(t *env.Task) error {
+		_, err := p.log.Scrubber().ScrubAt(t, p.log.End()-1)
+		return err
+	}, nil))
+	if damaged := p.log.DamagedRanges(); len(damaged) != 1 || damaged[0].To != p.log.End() {
+		t.Fatalf("of [0, %d) these are damaged: %v", p.log.End(), damaged)
+	}
+	must(t, p.checkReadable())
+	must(t, p.repairAll())
+	must(t, p.checkReadable())
+}

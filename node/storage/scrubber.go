@@ -126,7 +126,7 @@ func (sc *Scrubber) isIntact(b record.Batch, offset int64) bool {
 		return false
 	}
 	epoch := b.PartitionLeaderEpoch()
-	return epoch < 0 || offset < sc.segments.Start || epoch == sc.epochs.EpochAt(offset) ||
+	return epoch == epochs.None || offset < sc.segments.Start || epoch == sc.epochs.EpochAt(offset) ||
 		sc.segments.StateIncomplete()
 }
 
@@ -145,9 +145,8 @@ func (sc *Scrubber) recordDamage(t *env.Task, cursor *scrubCursor, limit int64) 
 	}
 	cursor.position, cursor.offset = s.Size, limit
 	switch {
-	// During the recovery nothing is being appended.
-	case !found && ((!s.Sealed && sc.status.Recovered) || s.End > limit):
-		return nil, nil // the end of the damage is unknown until a batch follows it
+	case !found && s.End > limit:
+		return nil, nil // the end of the damage is unknown until the later batches are durable
 	case !found:
 		next, base = s.Size, limit
 	}
