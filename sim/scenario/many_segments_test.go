@@ -1,0 +1,81 @@
+package scenario_test
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/storage/segment"
+)
+
+const (
+	thirdSegment = "/data/t-0/00000000000000000002.log"
+	summaryFile  = "/data/t-0/" + segment.SummaryFile
+)
+
+// newSegmentedCluster returns a cluster without a scrub. Its partition has two replicas, and 20 segments.
+func newSegmentedCluster(t *testing.T, more ...config.Setting) *rackCluster {
+	c := newRackCluster(t, append(more,
+		config.Setting{Key: "log.scrub.bytes.per.second", Value: "0"},
+		config.Setting{Key: "log.segment.bytes", Value: "1048576"},
+		config.Setting{Key: "log.retention.ms", Value: "-1"})...)
+	c.create([]int32{1, 2})
+	for range 20 {
+		c.addSegment()
+	}
+	return c
+}
+
+func (c *rackCluster) addSegment() {
+	c.produce(strings.Repeat("a", 600_000))
+	c.runFor(100 * time.Millisecond)
+}
+
+func TestAnOldSegmentThatWasCutShortIsRepairedWithoutARead(t *testing.T) {
+	c := newSegmentedCluster(t)
+	n := c.w.Nodes()[1]
+	n.Kill()
+	if _, exists := n.Disk().Cached(summaryFile); !exists {
+		t.Fatal("the log has no summaries")
+	}
+	want, _ := c.w.Nodes()[0].Disk().Cached(thirdSegment)
+	n.Disk().WriteFile(thirdSegment, bytes.Clone(want[:1000]))
+	c.restart(n)
+	if got, _ := n.Disk().Cached(thirdSegment); !bytes.Equal(got, want) {
+		t.Errorf("the segment has %d of %d bytes", len(got), len(want))
+	}
+}
+
+func TestASegmentThatAReadFindsMissingIsRepaired(t *testing.T) {
+	c := newSegmentedCluster(t)
+	for _, n := range c.w.Nodes()[:2] { // so that the file is not open
+		n.Kill()
+		c.restart(n)
+	}
+	n := c.w.Nodes()[c.leader]
+	n.Disk().RemoveAll(thirdSegment)
+	if p := c.fetch(c.leader, c.leader, 13, 2, -1, 0); p.ErrorCode == 0 {
+		t.Fatalf("read %d bytes of a missing file", len(p.RecordBatches))
+	}
+	c.runFor(30 * time.Second)
+	c.findLeader()
+	if p := c.fetch(c.leader, c.leader, 13, 2, -1, 0); len(p.RecordBatches) == 0 {
+		t.Errorf("the records cannot be read: error %d", p.ErrorCode)
+	}
+}
+
+func TestSummariesAreWrittenOnlyAfterTheUpgrade(t *testing.T) {
+	c := newSegmentedCluster(t, unfinalized)
+	disk := c.w.Nodes()[0].Disk()
+	if _, exists := disk.Cached(summaryFile); exists {
+		t.Fatal("the first release would not keep this file up to date")
+	}
+	c.finalize()
+	c.runFor(time.Second)
+	c.addSegment()
+	if _, exists := disk.Cached(summaryFile); !exists {
+		t.Error("the log has no summaries")
+	}
+}
