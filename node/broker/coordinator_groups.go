@@ -113,4 +113,7 @@ func (m *groupMachine) step(out *coordinator.Outcome, do func(*group.Outcome)) {
 		out.Batches = append(out.Batches, o.Batch)
 	}
 	out.Responses = o.Responses
+	for _, line := range o.Logs {
+		m.service.machine.Out.Emit(line)
+	}
 }

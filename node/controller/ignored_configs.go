@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"fmt"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -26,7 +25,7 @@ func warnOfIgnoredConfigs(node *local.Node, records []meta.Record) {
 		text := node.Config.IgnoredDynamic(kmsg.ConfigResourceType(set.ResourceType), set.Name)
 		if text != "" && !logged[text] && len(logged) < maxConfigWarnings {
 			logged[text] = true
-			node.Out.Logf(env.Warn, "%s: the config %s", resourceOf(set), text)
+			node.Out.Logf(env.Warn, "%s: the config %s", set.Resource(), text)
 		}
 	}
 }
@@ -34,16 +33,4 @@ func warnOfIgnoredConfigs(node *local.Node, records []meta.Record) {
 func isOfOtherBroker(r *meta.ConfigRecord, id int32) bool {
 	isOwn := r.ResourceName == "" || r.ResourceName == strconv.Itoa(int(id))
 	return r.ResourceType == meta.ResourceBroker && !isOwn
-}
-
-// resourceOf returns the type and the name of a config's resource, for the log.
-func resourceOf(r *meta.ConfigRecord) string {
-	kind := map[int8]string{
-		meta.ResourceTopic: "topic", meta.ResourceBroker: "broker", meta.ResourceGroup: "group",
-		meta.ResourceClientMetrics: "client metrics",
-	}[r.ResourceType]
-	if r.ResourceName == "" {
-		return "all brokers"
-	}
-	return fmt.Sprintf("%s %.250q", kind, r.ResourceName)
 }

@@ -13,6 +13,7 @@ func (l *lifecycle) shutdown() {
 	if l.node.IsEnding() {
 		return
 	}
+	l.node.Out.Logf(env.Info, "this node is shutting down")
 	l.node.BeginShutdown()
 	l.shutdownSince = l.node.Now.Mono
 	if !l.node.HasStarted() {

@@ -84,6 +84,12 @@ func (o *Outbox) LogTo(logger Logger, level Level, format string, args ...any) {
 	o.Emit(Log{Level: level, Logger: logger, Text: fmt.Sprintf(format, args...)})
 }
 
+// LogLimited is Logf for a message that may occur for each partition or group. The host limits its rate, even if no
+// request has caused it.
+func (o *Outbox) LogLimited(level Level, format string, args ...any) {
+	o.Emit(Log{Level: level, Kind: format, Text: fmt.Sprintf(format, args...)})
+}
+
 // Advice is what the text of a log message tells an operator to do, in a form for programs. The simulator
 // follows it, and so tests that it works.
 type Advice struct {

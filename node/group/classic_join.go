@@ -167,7 +167,7 @@ func (g *classicGroup) joinNewMember(from requester, req *kmsg.JoinGroupRequest,
 	g.addMember(m)
 	g.awaitJoinResponse(m, from, req)
 	g.startSession(id, newMemberTimeout)
-	g.prepareRebalance()
+	g.prepareRebalance(because(withClientReason(hasJoined, req.Reason), id))
 }
 
 // updateFrom sets the member's timeouts and protocols from its request. The metadata is
@@ -228,7 +228,7 @@ func (g *classicGroup) rejoin(from requester, req *kmsg.JoinGroupRequest) {
 	default:
 		g.updateMember(m, req)
 		g.awaitJoinResponse(m, from, req)
-		g.prepareRebalance()
+		g.prepareRebalance(because(withClientReason("has joined again", req.Reason), m.id))
 	}
 }
 
@@ -274,7 +274,7 @@ func (g *classicGroup) replaceStaticMember(from requester, req *kmsg.JoinGroupRe
 		g.respondWithoutRebalance(m, oldLeader, before)
 		return
 	}
-	g.prepareRebalance()
+	g.prepareRebalance(because("has replaced a static member", id))
 }
 
 // respondWithoutRebalance writes the new id of a restarted static member and answers its JoinGroup

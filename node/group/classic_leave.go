@@ -84,13 +84,19 @@ func (c *Coordinator) leaveMembers(group string, rows []kmsg.LeaveGroupRequestMe
 // removed any.
 func (g *classicGroup) leave(rows []kmsg.LeaveGroupRequestMember) []*kerr.Error {
 	errs := make([]*kerr.Error, len(rows))
-	left := false
+	var left []string
 	for i, row := range rows {
 		errs[i] = g.leaveMember(row)
-		left = left || errs[i] == nil
+		switch {
+		case errs[i] != nil:
+		case row.MemberID == "":
+			left = append(left, *row.InstanceID)
+		default:
+			left = append(left, row.MemberID)
+		}
 	}
-	if left && g.state != empty {
-		g.prepareRebalance()
+	if len(left) > 0 && g.state != empty {
+		g.prepareRebalance(because(withClientReason(hasLeft, rows[0].Reason), left...))
 	}
 	return errs
 }
@@ -132,5 +138,5 @@ func (g *classicGroup) expireMember(m *classicMember) {
 		g.tryCompleteJoin()
 		return
 	}
-	g.prepareRebalance()
+	g.prepareRebalance(because(missedHeartbeat, m.id))
 }

@@ -16,13 +16,14 @@ type syncTimer struct{ groupID string }
 
 // prepareRebalance starts a rebalance. If one is in progress and not in its initial delay,
 // it is completed if all members have joined.
-func (g *classicGroup) prepareRebalance() {
+func (g *classicGroup) prepareRebalance(reason cause) {
 	if g.state == preparingRebalance {
 		if !g.initialRebalance {
 			g.tryCompleteJoin()
 		}
 		return
 	}
+	g.c.out.logf(g.id, "rebalance after generation %d. Cause: %v", g.generation, reason)
 	if g.state == completingRebalance {
 		g.resetAssignments(kerr.RebalanceInProgress)
 	}
@@ -76,6 +77,7 @@ func (g *classicGroup) completeJoin() {
 	g.c.timers.Cancel(joinTimer{g.id})
 	for _, id := range g.memberIDs() {
 		if m := g.members[id]; m.pendingJoin == nil && m.instanceID == nil {
+			g.c.out.logf(g.id, "member %.250q is removed. Cause: no JoinGroup within the rebalance timeout", id)
 			g.removeMember(id)
 		}
 	}
@@ -84,6 +86,7 @@ func (g *classicGroup) completeJoin() {
 		return
 	}
 	g.generation++
+	g.c.out.logf(g.id, "generation %d begins, members: %d", g.generation, len(g.members))
 	if len(g.members) == 0 {
 		g.becomeEmpty()
 		return
@@ -136,12 +139,14 @@ func (t syncTimer) fire(c *Coordinator) {
 	if !ok || len(g.pendingSyncMembers) == 0 || (g.state != completingRebalance && g.state != stable) {
 		return
 	}
+	var late []string
 	for _, id := range g.memberIDs() {
 		if g.pendingSyncMembers[id] {
+			late = append(late, id)
 			g.removeMember(id)
 		}
 	}
-	g.prepareRebalance()
+	g.prepareRebalance(because("sent no SyncGroup within the rebalance timeout", late...))
 }
 
 // clearPendingSyncs stops waiting for members to sync.

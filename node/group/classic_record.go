@@ -109,7 +109,7 @@ func (g *classicGroup) onLoaded() {
 		g.renewSession(g.members[id])
 	}
 	if len(g.members) > g.c.config.ClassicMaxSize {
-		g.prepareRebalance()
+		g.prepareRebalance(because("it is larger than group.max.size"))
 	}
 }
 

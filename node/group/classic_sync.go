@@ -97,7 +97,7 @@ func (g *classicGroup) applyAssignment(rows []kmsg.SyncGroupRequestGroupAssignme
 	isWritten := g.c.tryWrite(g.record())
 	if !isWritten {
 		g.resetAssignments(kerr.UnknownServerError)
-		g.prepareRebalance()
+		g.prepareRebalance(because("its assignment is too large for __consumer_offsets"))
 		return
 	}
 	for _, id := range g.memberIDs() {

@@ -22,7 +22,9 @@ const (
 	expectSync
 )
 
-func (t classicRequestTimer) fire(c *Coordinator) { c.fenceMember(t.groupID, t.memberID, t) }
+func (t classicRequestTimer) fire(c *Coordinator) {
+	c.fenceMember(t.groupID, t.memberID, t, "sent no JoinGroup or SyncGroup within its rebalance timeout")
+}
 
 // expectClassicRequest starts the timeout of a request. The timeout of a JoinGroup starts
 // when the member is first told to join, and is not extended.
@@ -146,7 +148,7 @@ func (g *consumerGroup) leave(rows []kmsg.LeaveGroupRequestMember) []*kerr.Error
 		}
 		ids = append(ids, m.id)
 	}
-	if err := g.removeMembers(ids); err != nil {
+	if err := g.removeMembers(ids, hasLeft); err != nil {
 		return slices.Repeat([]*kerr.Error{err.code}, len(rows))
 	}
 	return errs

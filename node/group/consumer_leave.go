@@ -24,7 +24,7 @@ func (c *Coordinator) leaveConsumerGroup(
 	if req.MemberEpoch == staticLeaveEpoch {
 		return g.leaveTemporarily(m)
 	}
-	return g.removeMembers([]string{m.id})
+	return g.removeMembers([]string{m.id}, hasLeft)
 }
 
 // findMember returns the member with the id. If the instance id is given too, it must be
@@ -77,8 +77,8 @@ func (g *consumerGroup) existingMembers(ids []string) (all []*consumerMember) {
 
 // removeMembers removes members and increases the group epoch. If only members of the
 // classic protocol are left, the group is downgraded where the migration policy allows it and the
-// records for that fit into a batch.
-func (g *consumerGroup) removeMembers(ids []string) *responseError {
+// records for that fit into a batch. reason is the text of a cause.
+func (g *consumerGroup) removeMembers(ids []string, reason string) *responseError {
 	if len(ids) == 0 {
 		return nil
 	}
@@ -109,6 +109,7 @@ func (g *consumerGroup) removeMembers(ids []string) *responseError {
 	if err := g.writeAll(records); err != nil {
 		return err
 	}
+	g.logNewEpoch(because(reason, ids...))
 	for _, id := range ids {
 		g.cancelMemberTimers(id)
 	}

@@ -122,7 +122,12 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 	if epochChanges || hash != g.metadata.topicsHash {
 		records = append(records, groupMetadata{g.metadata.epoch + 1, hash}.record(g.id))
 	}
-	return g.writeAll(records)
+	epoch := g.metadata.epoch
+	err := g.writeAll(records)
+	if g.metadata.epoch > epoch {
+		g.logNewEpoch(because("its patterns match other topics or partitions"))
+	}
+	return err
 }
 
 // hasUnsubscribedTarget reports whether the current target gives a member a topic to which it is not subscribed. That

@@ -33,7 +33,9 @@ func (g *consumerGroup) cancelMemberTimers(member string) {
 	g.cancelExpected(member, expectSync)
 }
 
-func (t consumerSessionTimer) fire(c *Coordinator) { c.fenceMember(t.groupID, t.memberID, t) }
+func (t consumerSessionTimer) fire(c *Coordinator) {
+	c.fenceMember(t.groupID, t.memberID, t, missedHeartbeat)
+}
 
 // fire removes the member if it still has partitions to revoke.
 func (t revocationTimer) fire(c *Coordinator) {
@@ -42,18 +44,18 @@ func (t revocationTimer) fire(c *Coordinator) {
 		return
 	}
 	if m := g.members[t.memberID]; m != nil && m.current.state == unrevokedPartitions && m.current.epoch >= 0 {
-		c.fenceMember(t.groupID, t.memberID, t)
+		c.fenceMember(t.groupID, t.memberID, t, "did not give up partitions within its rebalance timeout")
 	}
 }
 
 // fenceMember removes a member whose timer has fired. If the records do not fit into this
 // batch, the timer is set again.
-func (c *Coordinator) fenceMember(group, member string, by timer) {
+func (c *Coordinator) fenceMember(group, member string, by timer, reason string) {
 	g, ok := c.groups[group].(*consumerGroup)
 	if !ok || g.members[member] == nil {
 		return
 	}
-	switch err := g.removeMembers([]string{member}); {
+	switch err := g.removeMembers([]string{member}, reason); {
 	case err == nil:
 	case c.mayFitLater():
 		c.timers.Set(by, c.now.Mono+nextBatchDelay)

@@ -17,8 +17,9 @@ type memberUpdate struct {
 	before, after    *consumerMember
 	replacedMemberID string // of a static member that has restarted; "": none
 
-	topicsChecked     bool // the hash of the topics was computed
-	assignmentChanged bool // the member's current assignment has changed
+	epochCause        cause // why the group epoch increases; zero: it does not
+	topicsChecked     bool  // the hash of the topics was computed
+	assignmentChanged bool  // the member's current assignment has changed
 }
 
 // newMemberUpdate starts an update of a group. A member that joins creates the group. A
@@ -185,13 +186,24 @@ func (u *memberUpdate) updateGroupEpoch(force, topicsDiffer bool) int32 {
 	hash := u.g.topicsHashAfter(topicsDiffer)
 	next := u.g.metadata
 	if force || hash != next.topicsHash {
-		next = groupMetadata{next.epoch + 1, hash}
+		next, u.epochCause = groupMetadata{next.epoch + 1, hash}, u.cause(force)
 		u.records = append(u.records, next.record(u.g.id))
 	}
 	if u.g.hasPartitionMetadataRecord {
 		u.records = append(u.records, consumerTombstone(keyConsumerPartitionMetadata, u.g.id))
 	}
 	return next.epoch
+}
+
+// cause returns why the group epoch increases: because of the member, or else of the topics.
+func (u *memberUpdate) cause(isOfMember bool) cause {
+	switch {
+	case u.g.members[u.after.id] == nil:
+		return because(hasJoined, u.after.id)
+	case isOfMember:
+		return because("has changed its subscription or assignor", u.after.id)
+	}
+	return because("its topics or their partitions have changed")
 }
 
 // write writes the records and starts or cancels the member's timers. If a classic group
@@ -208,6 +220,9 @@ func (u *memberUpdate) write() *responseError {
 		c.write(r)
 	}
 	g := c.groups[u.g.id].(*consumerGroup)
+	if u.epochCause.text != "" {
+		g.logNewEpoch(u.epochCause)
+	}
 	if u.replacedMemberID != "" {
 		g.cancelMemberTimers(u.replacedMemberID)
 	}

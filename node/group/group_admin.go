@@ -93,6 +93,9 @@ func (c *Coordinator) deleteGroups(from requester, req *kmsg.DeleteGroupsRequest
 		row := kmsg.DeleteGroupsResponseGroup{Group: id}
 		if err := c.deleteGroup(id); err != nil {
 			row.ErrorCode = err.Code
+		} else {
+			c.out.logf(id, "deleted with its offsets. Cause: DeleteGroups from %s, client id %.100q",
+				from.client.Host, from.client.ClientID)
 		}
 		resp.Groups = append(resp.Groups, row)
 	}

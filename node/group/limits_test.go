@@ -110,7 +110,7 @@ func TestRebalanceTimeoutOfZeroDoesNotRepeatAtOnce(t *testing.T) {
 	h.step(func(out *Outcome) {
 		h.c.beginStep(h.now, out)
 		g := h.c.groups[testGroup].(*classicGroup)
-		g.prepareRebalance()
+		g.prepareRebalance(because("a test"))
 		g.completeJoin()
 	})
 	if at, _ := h.c.Next(); at <= h.now.Mono {

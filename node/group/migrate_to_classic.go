@@ -29,7 +29,7 @@ func (g *consumerGroup) canDowngrade(removed []string, joining int) bool {
 func (g *consumerGroup) downgrade(removed []string) *responseError {
 	classic, err := g.convertToClassic(removed)
 	if err == nil {
-		classic.prepareRebalance()
+		classic.prepareRebalance(because(downgraded))
 	}
 	return err
 }
@@ -51,7 +51,7 @@ func (g *consumerGroup) downgradeForStaticMember(
 	}
 	classic.join(from, req)
 	if behind {
-		classic.prepareRebalance()
+		classic.prepareRebalance(because(downgraded))
 	}
 	return nil
 }

@@ -21,7 +21,12 @@ const nextBatchDelay = 1_000_000 // ns
 func (offsetExpiryTimer) fire(c *Coordinator) {
 	again := c.config.OffsetsRetentionCheckInterval
 	for _, id := range c.groupIDs() {
-		if !c.expireOffsets(id) {
+		before := c.offsets.countOf(id)
+		isDone := c.expireOffsets(id)
+		if expired := before - c.offsets.countOf(id); expired > 0 {
+			c.out.logf(id, "%d of %d committed offsets have expired. Cause: offsets.retention.minutes", expired, before)
+		}
+		if !isDone {
 			again = nextBatchDelay
 			break
 		}

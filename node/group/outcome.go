@@ -1,9 +1,12 @@
 package group
 
 import (
+	"fmt"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
+	"odradek/node/env"
 )
 
 // What a step takes and leads to is described with the runtime of coordinators.
@@ -24,6 +27,7 @@ type (
 type Outcome struct {
 	Batch
 	Responses []Response
+	Logs      []env.Log // for the operator; they do not wait for the commit
 }
 
 // HasBatch reports whether the step has something to append.
@@ -32,4 +36,10 @@ func (o *Outcome) HasBatch() bool { return len(o.Records) > 0 || o.Marker != nil
 // reply adds the response to a request.
 func (o *Outcome) reply(to Token, resp kmsg.Response) {
 	o.Responses = append(o.Responses, Response{To: to, Response: resp})
+}
+
+// logf adds a log line about a group. The host limits the rate of lines with one format.
+func (o *Outcome) logf(group, format string, args ...any) {
+	text := fmt.Sprintf("group %.250q: ", group) + fmt.Sprintf(format, args...)
+	o.Logs = append(o.Logs, env.Log{Level: env.Info, Kind: format, Text: text})
 }

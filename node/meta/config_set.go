@@ -2,6 +2,7 @@ package meta
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 )
@@ -94,4 +95,16 @@ func (im *Image) configuredResources() []resource {
 	return slices.SortedFunc(maps.Keys(im.configs), func(a, b resource) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.name, b.name))
 	})
+}
+
+// Resource names the owner of the config, for a log line.
+func (r *ConfigRecord) Resource() string {
+	kind := map[int8]string{
+		ResourceTopic: "topic", ResourceBroker: "broker", ResourceGroup: "group",
+		ResourceClientMetrics: "client metrics",
+	}[r.ResourceType]
+	if r.ResourceName == "" {
+		return "all brokers"
+	}
+	return fmt.Sprintf("%s %.250q", kind, r.ResourceName)
 }

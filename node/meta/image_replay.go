@@ -179,6 +179,13 @@ func (im *Image) changePartition(r *PartitionChangeRecord) error {
 	return nil
 }
 
+// With returns a copy of the partition with a change applied.
+func (p *Partition) With(r *PartitionChangeRecord) Partition {
+	next := *p
+	next.merge(r)
+	return next
+}
+
 // merge applies a change to the partition.
 func (p *Partition) merge(r *PartitionChangeRecord) {
 	setIfPresent(&p.Replicas, r.Replicas)

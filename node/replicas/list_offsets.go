@@ -209,6 +209,7 @@ func (p *DeletePart) PartitionKey() meta.PartitionKey { return p.Key }
 // Serve deletes the records, and replies when all replicas have deleted them.
 func (q DeleteRecordsRequest) Serve(s *Set, _ int, reply func([]DeleteResult)) {
 	timeout := max(time.Duration(q.TimeoutMs)*time.Millisecond, 0)
+	cause := s.Out.Cause
 	forEach(s, q.Parts, (*DeletePart).PartitionKey, func(*DeletePart, *Replica) bool { return false }, reply,
 		func(p *DeletePart, r *Replica, err error, res *DeleteResult, finish func()) {
 			res.LowWatermark = -1
@@ -222,10 +223,15 @@ func (q DeleteRecordsRequest) Serve(s *Set, _ int, reply func([]DeleteResult)) {
 				return
 			}
 			w := &deleteWait{s: s, r: r, res: res, before: before, finish: finish}
+			start := r.log.Start()
 			r.log.Retention().AdvanceStart(s.Now, before, s.Out, func(_ env.Time, err error, _ *env.Outbox) {
 				if err != nil {
 					w.Done(err)
 					return
+				}
+				if before > start {
+					s.Out.LogLimited(env.Info, "%s: records %d to %d are deleted. Cause: DeleteRecords of %s",
+						r.Path(), start, before-1, cause.Client())
 				}
 				s.Timers.Set(w, s.Now.Mono+timeout)
 				r.partition.Leader().AwaitLogStart(before, w)

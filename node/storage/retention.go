@@ -112,7 +112,13 @@ func (r *Retention) apply(t *env.Task, highWatermark int64) error {
 		return err // other, newer records may have these offsets now
 	}
 	r.assertRetainable(to, highWatermark)
-	return r.advanceStart(t, to)
+	from, c := r.segments.Start, r.opts.Config
+	if err := r.advanceStart(t, to); err != nil {
+		return err
+	}
+	t.Out().LogLimited(env.Info, "%s: records %d to %d are deleted. Cause: retention.ms=%d, retention.bytes=%d",
+		r.opts.Dir, from, to-1, c.RetentionMs, c.RetentionBytes)
+	return nil
 }
 
 // assertRetainable is called before retention moves the start: it deletes only committed records.

@@ -79,16 +79,21 @@ func (c *Controller) Activate(epoch int32) {
 	c.decisions.Activate(c.node.Now.Mono, newControllerGrace)
 	c.suspectVoters()
 	if c.node.Image.Version() < 0 {
-		q.proposeInternal(c.firstRecords)
+		q.proposeInternal("the cluster is new", c.firstRecords)
 	} else if len(c.node.Config.FileUsers) > 0 {
-		q.proposeInternal(c.initialUsers)
+		q.proposeInternal("the initial users of the configuration", c.initialUsers)
 	}
-	q.repeatEvery(sessionCheckInterval, c.expireSessions)
+	q.repeatEvery(sessionCheckInterval, func() {
+		q.changeLog.flushIfDue(c.node.Now.Mono, c.node.Out)
+		c.expireSessions()
+	})
 	q.repeatEvery(electionAdviceCheck, (&electionAdvice{node: c.node}).check)
 	balancePeriod := c.node.Config.Duration(config.LeaderImbalanceCheckIntervalSeconds)
-	q.repeatEvery(balancePeriod, func() { q.proposeUntilDone(c.decisions.Balance) })
+	q.repeatEvery(balancePeriod, func() { q.proposeUntilDone("auto.leader.rebalance.enable", c.decisions.Balance) })
 	uncleanPeriod := c.node.Config.Duration(config.UncleanLeaderElectionIntervalMs)
-	q.repeatEvery(uncleanPeriod, func() { q.proposeUntilDone(c.decisions.ElectUnclean) })
+	q.repeatEvery(uncleanPeriod, func() {
+		q.proposeUntilDone("unclean.leader.election.enable", c.decisions.ElectUnclean)
+	})
 }
 
 // Resign fails all pending changes, if this node is active.
@@ -142,7 +147,8 @@ func (c *Controller) suspectVoters() {
 // expireSessions fences the brokers whose session has expired.
 func (c *Controller) expireSessions() {
 	if at, ok := c.decisions.NextExpiry(); ok && at <= c.node.Now.Mono {
-		c.queue.proposeInternal(func() []meta.Record { return c.decisions.Expire(c.node.Now.Mono) })
+		const cause = "no heartbeat within broker.session.timeout.ms, or soon after a connection was lost"
+		c.queue.proposeInternal(cause, func() []meta.Record { return c.decisions.Expire(c.node.Now.Mono) })
 	}
 }
 

@@ -19,13 +19,20 @@ type decider = func() ([]meta.Record, kmsg.Response)
 // done gets the error NOT_CONTROLLER if nothing was changed, and REQUEST_TIMED_OUT if that is unknown.
 func (c *Controller) Handle(from *wire.Sender, req kmsg.Request, done func(kmsg.Response, *kerr.Error)) {
 	q := c.queue // the epoch may end before the request is proposed
-	reply := func(resp kmsg.Response) { done(resp, nil) }
+	cause := func() reason { return reasonOf(from, req) }
+	reply := func(resp kmsg.Response) {
+		if change := describeVoterChange(req, resp); change != "" {
+			cause().log(c.node.Out, env.Info, change)
+		}
+		done(resp, nil)
+	}
 	propose := func() {
 		decide := func() ([]meta.Record, kmsg.Response) { return c.decideFor(from, req) }
 		if from == nil || wire.IsOnlyForNodes(req.Key()) {
-			q.propose(&proposal{decide: decide, done: done})
+			q.propose(&proposal{decide: decide, done: done, reason: cause})
 		} else {
-			q.proposeForClient(&proposal{decide: c.withinImageLimit(req, decide), done: done, key: req.Key()})
+			decide = c.withinImageLimit(req, decide)
+			q.proposeForClient(&proposal{decide: decide, done: done, reason: cause, key: req.Key()})
 		}
 	}
 	switch req := req.(type) {

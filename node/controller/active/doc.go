@@ -7,7 +7,7 @@
 //	                           '------ next change <-- response <-- replayed by all shards
 //
 // The decisions themselves are in package meta. Changes of the voters (voters.go) go to the quorum
-// directly.
+// directly. Each committed change is logged with its cause (changes.go, change_log.go).
 //
 // Start reading with Controller (controller.go) and queue (queue.go).
 package active

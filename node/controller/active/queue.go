@@ -33,6 +33,7 @@ type queue struct {
 	afterReplay func(done func())
 	commitTime  *metrics.Meter
 	epoch       int32
+	changeLog   changeLog
 
 	ofNodes            []*proposal // changes that are not decided yet
 	ofClients          []*proposal
@@ -50,16 +51,10 @@ type proposal struct {
 	done     func(kmsg.Response, *kerr.Error)
 	key      int16 // of a client's request
 	cause    *env.Cause
+	reason   func() reason
+	changes  *changes // that its records make
 	response kmsg.Response
 	proposed time.Duration // when its records were passed to the quorum
-}
-
-// internalProposal returns a change that no request waits for.
-func internalProposal(decide func() []meta.Record) *proposal {
-	return &proposal{
-		decide: func() ([]meta.Record, kmsg.Response) { return decide(), nil },
-		done:   func(kmsg.Response, *kerr.Error) {},
-	}
 }
 
 // repeatEvery calls do periodically until the queue is closed.
@@ -72,15 +67,21 @@ func (q *queue) repeatEvery(period time.Duration, do func()) {
 	})
 }
 
-// proposeInternal queues a change that no request waits for.
-func (q *queue) proposeInternal(decide func() []meta.Record) { q.propose(internalProposal(decide)) }
+// proposeInternal queues a change that no request waits for. cause is for the log.
+func (q *queue) proposeInternal(cause string, decide func() []meta.Record) {
+	q.propose(&proposal{
+		decide: func() ([]meta.Record, kmsg.Response) { return decide(), nil },
+		done:   func(kmsg.Response, *kerr.Error) {},
+		reason: func() reason { return reason{text: cause} },
+	})
+}
 
 // proposeUntilDone proposes the changes of nextBatch until it reports that there are no more.
-func (q *queue) proposeUntilDone(nextBatch func() ([]meta.Record, bool)) {
-	q.proposeInternal(func() []meta.Record {
+func (q *queue) proposeUntilDone(cause string, nextBatch func() ([]meta.Record, bool)) {
+	q.proposeInternal(cause, func() []meta.Record {
 		records, more := nextBatch()
 		if more {
-			q.node.After(0, func() { q.proposeUntilDone(nextBatch) })
+			q.node.After(0, func() { q.proposeUntilDone(cause, nextBatch) })
 		}
 		return records
 	})
@@ -159,6 +160,7 @@ func (q *queue) decide(p *proposal) {
 		return
 	}
 	p.response, p.proposed = resp, q.node.Now.Mono
+	p.changes = describeChanges(q.node.Image, records)
 	voter := q.replica.Voter()
 	// These are set first: the records may be committed during Propose.
 	q.current, q.currentEnd, q.isCurrentCommitted = p, voter.NextOffset()+int64(len(records)), false
@@ -187,6 +189,7 @@ func (q *queue) committed(end int64, epoch int32) {
 	}
 	q.isCurrentCommitted = true
 	q.commitTime.Add(now, int64(now-p.proposed))
+	q.changeLog.add(now, p.changes, p.reason(), q.node.Out)
 	q.afterReplay(func() {
 		if q.isClosed {
 			p.done(p.response, nil) // the records are committed
@@ -201,6 +204,7 @@ func (q *queue) committed(end int64, epoch int32) {
 // close fails all pending changes.
 func (q *queue) close() {
 	q.isClosed = true
+	q.changeLog.flush(q.node.Out)
 	if p := q.current; p != nil && !q.isCurrentCommitted {
 		p.done(nil, kerr.RequestTimedOut)
 	}
