@@ -87,7 +87,7 @@ func (k Params) Settings(node int) []config.Setting {
 	if k.Losses.DamagedFiles {
 		all = append(all, cluster.Millis("odradek.storage.mark.ms", 100*time.Millisecond))
 	}
-	if k.Losses.DamagedFiles || (k.Losses.AllowLoss() && k.Workload.HasGroups()) { // T2 for committed offsets
+	if k.Losses.DamagedFiles || k.Losses.AllowLoss() { // T2 for __consumer_offsets, which many workloads create
 		all = append(all, cluster.Number("min.insync.replicas", int64(k.Cluster.MinISR)))
 	}
 	return k.Workload.WithDefaultPeriods(all)
