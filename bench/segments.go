@@ -52,6 +52,12 @@ func (o *options) measureSegments(ctx context.Context, b *broker, add addFigure)
 			}
 			o.logProgress("%d of %s written", topic.end*segmentsPartitions, name)
 		}
+		// Checkpoints cannot keep up with hundreds of new segments a second, so this start has to recover many.
+		elapsed, err := topic.restart(ctx, o.isCold)
+		if err != nil {
+			return err
+		}
+		add(name+", kill -9 with a backlog of checkpoints", "seconds", true, elapsed.Seconds())
 		var heap float64
 		for range o.rounds {
 			elapsed, err := topic.restart(ctx, o.isCold)
