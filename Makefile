@@ -44,14 +44,22 @@ verify-tests: build
 	$(GO) test -vet=off -timeout 20m ./...
 	$(GO) test -vet=off -tags synctests ./kafkatest/examples
 
+# CI runs fewer seeds.
+.PHONY: seeds-sample
+seeds-sample:
+	@$(MAKE) --no-print-directory verify-seeds DEFAULT_SEEDS=120..300 GROUP_SEEDS=0..20 CAMPAIGN_SEEDS=0..8 HASHED=20..30
+
+DEFAULT_SEEDS ?= 120..1200
+GROUP_SEEDS ?= 0..200
+CAMPAIGN_SEEDS ?= 0..50
 verify-seeds: build
 	@set -e; seeds() { \
 		echo "bin/odradek sim --seeds $$*"; \
 		bin/odradek sim --seeds "$$@"; \
 	}; \
-	seeds 120..1200; \
-	seeds 0..200 --groups --journal; \
-	for campaign in $(CAMPAIGNS); do seeds 0..50 --campaign $$campaign; done
+	seeds $(DEFAULT_SEEDS); \
+	seeds $(GROUP_SEEDS) --groups --journal; \
+	for campaign in $(CAMPAIGNS); do seeds $(CAMPAIGN_SEEDS) --campaign $$campaign; done
 	@$(MAKE) --no-print-directory determinism
 
 # Runs property tests and the simulator with new seeds for TIME. A failure is printed with the

@@ -26,7 +26,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [explore, mutants, race, vuln]
+        target: [verify-seeds, coverage, explore, mutants, race, vuln]
     env:
       TARGET: ${{ matrix.target }}
       TIME: ${{ inputs.time || '3h' }}
