@@ -63,8 +63,12 @@ func (d *derivedState) apply(b record.Batch) {
 }
 
 // truncate derives the state at the new end of a truncated log.
-func (d *derivedState) truncate(t *env.Task, end int64) error {
+func (d *derivedState) truncate(t *env.Task, end int64, keepsEpoch bool) error {
+	latest := d.epochs.Latest()
 	d.epochs.TruncateFromEnd(end)
+	if keepsEpoch {
+		d.epochs.Assign(latest, end)
+	}
 	d.cleaner.Truncate(end)
 	p, from, err := d.producersAt(t, end)
 	if err != nil {

@@ -39,7 +39,7 @@ func (l *Log) recoverFromFullDisk(now env.Time, cause error, out *env.Outbox) {
 	l.opts.Owner.LogFailed(now, fmt.Errorf("%s: %w", l.opts.Dir, cause), out)
 	l.opts.Tasks.Start(now, out, func(t *env.Task) error {
 		original := l.state.producers
-		err := l.truncateFiles(t, newEnd)
+		err := l.truncateFiles(t, newEnd, true) // a leader goes on in its epoch
 		l.flusher.journal.SetSyncBlocked(false)
 		if err == nil { // only now: the journal may be waiting for the file that failed
 			err = l.flusher.journal.Truncate(t, newEnd)

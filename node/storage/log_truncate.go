@@ -108,7 +108,7 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 		return err
 	}
 	l.flusher.lowerEnd(end)
-	return l.jobs.stopOnError(t, l.truncateFiles(t, end))
+	return l.jobs.stopOnError(t, l.truncateFiles(t, end, false))
 }
 
 // restartAt removes all records and lets the log begin at another offset:
@@ -176,8 +176,9 @@ func (l *Log) removeAll(t *env.Task) error {
 
 // truncateFiles makes an offset the end of the log. It removes later segments, truncates the one
 // that contains the offset, and updates what is derived from the records. The recovery point must
-// not be above the offset.
-func (l *Log) truncateFiles(t *env.Task, to int64) error {
+// not be above the offset. With keepsEpoch the latest leader epoch continues there, even if none of
+// its records are left.
+func (l *Log) truncateFiles(t *env.Task, to int64, keepsEpoch bool) error {
 	kept := 0
 	if to == 0 && l.keepsFirstSegment(t) {
 		kept = 1
@@ -201,7 +202,7 @@ func (l *Log) truncateFiles(t *env.Task, to int64) error {
 		return err
 	}
 	l.flusher.resumeAt(to)
-	return l.state.truncate(t, to)
+	return l.state.truncate(t, to, keepsEpoch)
 }
 
 // keepsFirstSegment reports whether a truncation to offset 0 empties the first segment instead of removing it. A new

@@ -300,3 +300,17 @@ func idempotent(t *testing.T, id int64, sequence int32, offset int64) record.Bat
 	}
 	return batch
 }
+
+// Found by seed 1399: OffsetForLeaderEpoch then knew neither the leader's epoch nor the end of the one before.
+func TestALeaderKeepsItsEpochIfAFullDiskRefusesItsFirstRecords(t *testing.T) {
+	d := newPlainDriver(t, 1)
+	d.appendThree(t, "stored")
+	d.newEpoch()
+	d.disk.SetFull(true)
+	must(t, d.append())
+	d.log.Drained(d.now, d.out)
+	d.runUntilIdle()
+	if epoch, end := d.log.Epochs().EndOffset(d.epoch, d.log.End()); epoch != d.epoch || end != 3 {
+		t.Errorf("epoch %d gives epoch %d and offset %d", d.epoch, epoch, end)
+	}
+}
