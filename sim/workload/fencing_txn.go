@@ -253,7 +253,8 @@ func (m *txnModel) write() bool {
 	}
 	got := m.produceRecord(t, m.session, m.sequences[t], o)
 	if got.ErrorCode != 0 {
-		return m.checkProduceError(t, got.ErrorCode)
+		mayHaveTimedOut := m.mayHavePassed(from, m.timeout) // the batch itself may have begun the transaction
+		return !mayHaveTimedOut && m.checkProduceError(t, got.ErrorCode)
 	}
 	m.noteAdded(t, from)
 	m.outcome = o

@@ -1,11 +1,13 @@
 package workload
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
+	"odradek/node/meta"
 )
 
 // pastMembership is an earlier membership of a member and the position of one partition at that
@@ -131,12 +133,29 @@ func (m *member) delaySync(since time.Duration, blocksGroup bool) {
 			m.handleError(code, err)
 			return
 		}
+		blocksGroup = blocksGroup && !mayPauseGroupTimers(m.w.NewestImage())
 		if blocksGroup && waited > 4*rebalanceTimeout {
 			m.reportError("%s is still the leader of its group, %v after it should have sent the assignments",
 				m.client.name, waited)
 		}
 		m.w.After(m.group.params.SessionTimeout/8, func() { m.delaySync(since, blocksGroup) })
 	})
+}
+
+// mayPauseGroupTimers reports whether a partition of the offsets topic is below its minimum ISR. Its coordinator then
+// accepts heartbeats, and lets nothing time out.
+func mayPauseGroupTimers(im *meta.Image) bool {
+	if im == nil || !im.HasTopic(meta.OffsetsTopic) {
+		return false
+	}
+	text, _ := im.Configs(meta.ResourceBroker, "").Get("min.insync.replicas")
+	minISR, _ := strconv.Atoi(text) // 0 if there is none
+	for _, p := range im.Topic(meta.OffsetsTopic).Partitions {
+		if len(p.ISR) < min(minISR, len(p.Replicas)) {
+			return true
+		}
+	}
+	return false
 }
 
 // heartbeatWhileWaiting sends heartbeats while the member waits for its assignment.
