@@ -21,9 +21,9 @@ func TestNothingIsLostWithDamagedFiles(t *testing.T) {
 }
 
 // Seed 2015 restores a partition under a running node. In 2971 a snapshot of the metadata arrives while the log
-// recovers from a full disk.
+// recovers from a full disk. 143 empties the segment of an idle leader. In 307 only a journal shows a loss.
 func TestSeedsWithDamagedFilesThatOnceFailedPass(t *testing.T) {
-	checkCampaign(t, campaign.DamageFiles, 2015, 2971)
+	checkCampaign(t, campaign.DamageFiles, 2015, 2971, 143, 307)
 }
 
 func TestASeedWithDamagedFilesIsTheSameAgain(t *testing.T) {

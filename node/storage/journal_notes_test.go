@@ -1,6 +1,7 @@
 package storage_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -63,4 +64,24 @@ func TestATruncationBelowANoteIsNoLoss(t *testing.T) {
 	s.drainAll()
 	s.powerCut()
 	must(t, s.start())
+}
+
+// Found by seed 307 of the campaign damage-files. The replay found the damaged range, and removed the journal. Then the
+// opening of the log took the range for a torn write, and dropped it with all later records, without a loss.
+func TestDamageThatOnlyTheJournalShowsIsKnownAfterTheReplay(t *testing.T) {
+	s := newJournalHarness(t, 1, 1, 8192, 1000)
+	b := s.logs[0]
+	b.opts.Repairable = true
+	for _, size := range []int{5000, 5000, 50} { // only the last one is in the journal
+		must(t, s.append(b, size))
+		s.drainAll()
+	}
+	s.crash()
+	const file = "d/topic-0/00000000000000000000.log"
+	content, _ := s.disk.Cached(file)
+	s.disk.WriteFile(file, slices.Concat(content[:100], []byte("damaged"), content[107:]))
+	must(t, s.start())
+	if damaged := b.log.DamagedRanges(); len(damaged) != 1 || b.log.End() != 3 {
+		t.Errorf("the log ends at %d, and has the damaged ranges %v", b.log.End(), damaged)
+	}
 }

@@ -108,7 +108,21 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 		return err
 	}
 	l.flusher.lowerEnd(end)
-	return l.jobs.stopOnError(t, l.truncateFiles(t, end, false))
+	if err := l.jobs.stopOnError(t, l.truncateFiles(t, end, false)); err != nil {
+		return err
+	}
+	return l.jobs.stopOnError(t, l.dropTruncatedDamage(t))
+}
+
+// dropTruncatedDamage removes the ranges from the segment.DamageFile whose offsets other records are going to have.
+func (l *Log) dropTruncatedDamage(t *env.Task) error {
+	if !l.segments.HasDamage() {
+		return nil
+	}
+	if err := l.segments.SaveDamage(t); !errors.Is(err, env.ErrNoSpace) {
+		return err
+	}
+	return nil // the next start checks each range
 }
 
 // restartAt removes all records and lets the log begin at another offset:
@@ -167,6 +181,9 @@ func (l *Log) removeAll(t *env.Task) error {
 		if err := l.segments.RemoveLast(t); err != nil {
 			return err
 		}
+	}
+	if err := l.dropTruncatedDamage(t); err != nil {
+		return err
 	}
 	if err := l.state.snapshots.RemoveAfter(t, -1); err != nil {
 		return err

@@ -129,11 +129,13 @@ func (r *Repairer) replaceSegment(t *env.Task, s *segment.Segment, d segment.Dam
 	if err := r.segments.Repair(t, s, d, records, end); err != nil {
 		return err
 	}
-	save := r.segments.SaveDamage
+	var err error
 	if r.status.RebuildingState {
-		save = r.rebuildState
+		err = r.rebuildState(t)
 	}
-	err := save(t)
+	if err == nil {
+		err = r.segments.SaveDamage(t)
+	}
 	if err != nil && !errors.Is(err, env.ErrNoSpace) {
 		return err
 	}

@@ -74,6 +74,9 @@ func replayInto(t *env.Task, x *journal.Records, l *Log, report *recovery.Report
 	if err := l.flusher.syncSegments(t); err != nil {
 		return err
 	}
+	if l.StateIncomplete() { // there is no checkpoint then, and only the journal shows that these records were synced
+		return l.segments.SaveDamage(t)
+	}
 	if err := l.checkpoints.runWhenPossible(t); !errors.Is(err, env.ErrNoSpace) {
 		return err
 	}

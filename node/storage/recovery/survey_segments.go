@@ -81,8 +81,12 @@ func (s *survey) knownDamage() (found []finding, _ error) {
 		if err != nil {
 			return append(found, finding{subject: file, evidence: unreadable | hint, name: segment.DamageFile}), nil
 		}
+		if !s.Segments.Has(base) {
+			continue
+		}
+		s.SyncedBelow = max(s.SyncedBelow, d.To) // the scan must not take the range for a torn write
 		x := s.Segments.At(base)
-		if x == nil || x.Base != base || !s.fits(x, d) {
+		if !s.fits(x, d) {
 			continue
 		}
 		isIntact, err := s.isIntact(x, d)

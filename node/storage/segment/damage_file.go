@@ -13,8 +13,8 @@ import (
 //	segment base offset, first offset, offset after the last, first byte, byte after the last
 const DamageFile = "damaged-ranges"
 
-// SaveDamage writes the DamageFile, for the next start: recovery does not read records below the recovery point. If
-// the disk is full the scrubber has to find the damage again.
+// SaveDamage writes the DamageFile, for the next start: recovery does not read records below the recovery point, and
+// may not know that those above it were synced. If the disk is full the scrubber has to find the damage again.
 func (l *List) SaveDamage(t *env.Task) error {
 	l.damageWritten = false
 	if l.writingDamage || l.dir.StopErr != nil { // the running call writes it again
@@ -39,9 +39,7 @@ func (l *List) SaveDamage(t *env.Task) error {
 func (l *List) writeDamage(t *env.Task) error {
 	var text []byte
 	for s, d := range l.allDamage {
-		if !d.MissingFromState { // recovery finds those again
-			text = fmt.Appendln(text, s.Base, d.From, d.To, d.Position, d.EndPosition)
-		}
+		text = fmt.Appendln(text, s.Base, d.From, d.To, d.Position, d.EndPosition)
 	}
 	if len(text) == 0 {
 		return diskio.Remove(t, l.dir.Dir, DamageFile)
