@@ -104,7 +104,9 @@ type Log struct {
 func newLog(o Options) *Log {
 	l := &Log{opts: o}
 	points := checkpoint.NewWriter(o.Dir)
-	files := segment.Options{Dir: o.Dir, Point: &points.Saved, Cache: o.IndexCache, Repairable: o.Repairable}
+	files := segment.Options{
+		Dir: o.Dir, TopicID: o.TopicID, Point: &points.Saved, Cache: o.IndexCache, Repairable: o.Repairable,
+	}
 	var cleaner compact.State
 	if o.Config != nil {
 		files.IndexInterval = &o.Config.IndexInterval

@@ -134,6 +134,21 @@ func TestDamagedSummariesAreNotUsed(t *testing.T) {
 	}
 }
 
+// Their timestamps could make retention delete new records.
+func TestSummariesOfAnotherTopicAreNotUsed(t *testing.T) {
+	p := newSummarizedLog(t, 5)
+	p.remove(t, "partition.metadata")
+	p.options.TopicID = env.NewUUID(p.rng)
+	p.expectRejected(t)
+}
+
+func TestADirectoryInThePlaceOfTheSummariesIsRemoved(t *testing.T) {
+	p := newSummarizedLog(t, 5)
+	p.remove(t, segment.SummaryFile)
+	must(t, p.disk.Do(&env.Disk{Kind: env.Mkdir, Path: dir + "/" + segment.SummaryFile}).Err)
+	p.expectRejected(t)
+}
+
 func TestSummariesFromBeforeATruncationAreNotUsed(t *testing.T) {
 	d := newPlainDriver(t, 6)
 	d.config.SegmentBytes, d.isPlain = 1, false

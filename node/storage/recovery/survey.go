@@ -32,7 +32,8 @@ type survey struct {
 // segments.
 func newSurvey(t *env.Task, o Options) survey {
 	point := &checkpoint.Point{}
-	parts := Parts{Point: point, Segments: segment.NewList(segment.Options{Dir: o.Dir, Point: point})}
+	list := segment.NewList(segment.Options{Dir: o.Dir, TopicID: o.TopicID, Point: point})
+	parts := Parts{Point: point, Segments: list}
 	return survey{state: &state{Options: o, Parts: parts, t: t}}
 }
 

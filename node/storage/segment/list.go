@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sort"
 
+	"odradek/node/env"
 	"odradek/node/storage/checkpoint"
 )
 
@@ -14,6 +15,7 @@ import (
 // package only reads them.
 type Options struct {
 	Dir           string
+	TopicID       env.UUID
 	IndexInterval *int64            // index.interval.bytes; may be nil if no index is loaded
 	Point         *checkpoint.Point // the recovery point on disk: the index files below it are complete
 	Cache         *IndexCache       // of the shard; nil: indexes stay in memory

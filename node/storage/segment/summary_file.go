@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 
 	"odradek/node/env"
@@ -14,8 +15,11 @@ import (
 // SummaryFile is the name of the file with the sizes and timestamps of a log's older segments. With it, a start needs
 // only the names of their files.
 //
-//	int64 end | int32 leader epoch of the record before end | entry ... | uint32 CRC-32C of all before
+//	int64 end | int32 leader epoch of the record before end | entry ... | uint32 checksum
 //	entry: int64 base, size, largest timestamp or TimestampUnknown, its relative offset, timestamp of an empty batch
+//
+// The checksum is the CRC-32C of all before, XOR that of the topic id and the name of the directory. So it is wrong for
+// the file of another partition.
 //
 // The file is only a cache. It is removed before one of its segments changes, and whenever the other files disagree
 // with it. Retention leaves it as it is.
@@ -55,21 +59,25 @@ func (x Summaries) FirstOtherName() string {
 	return FileName(x.End, "")
 }
 
-// ReadSummaries reads the SummaryFile. A missing or damaged file is no error.
+// ReadSummaries reads the SummaryFile. A missing, damaged or unreadable file is no error.
 func (l *List) ReadSummaries(t *env.Task) (Summaries, error) {
 	b, err := diskio.ReadFile(t, l.Path(SummaryFile))
-	if errors.Is(err, env.ErrNotExist) {
+	switch {
+	case errors.Is(err, env.ErrNotExist):
 		return Summaries{}, nil
-	}
-	if err != nil {
+	case errors.Is(err, env.ErrCancelled):
 		return Summaries{}, err
 	}
-	return decodeSummaries(b), nil
+	return l.decodeSummaries(b), nil // if the disk has failed, the other files show that
 }
 
-func decodeSummaries(b []byte) Summaries {
+func (l *List) summarySum(content []byte) uint32 {
+	return diskio.Checksum(content) ^ diskio.Checksum(fmt.Append(nil, l.dir.TopicID, path.Base(l.dir.Dir)))
+}
+
+func (l *List) decodeSummaries(b []byte) Summaries {
 	n := len(b) - 4
-	if n < summaryHeadSize || (n-summaryHeadSize)%summaryEntrySize != 0 || diskio.Checksum(b[:n]) != be.Uint32(b[n:]) {
+	if n < summaryHeadSize || (n-summaryHeadSize)%summaryEntrySize != 0 || l.summarySum(b[:n]) != be.Uint32(b[n:]) {
 		return Summaries{isDamaged: true}
 	}
 	return Summaries{End: int64(be.Uint64(b)), LastEpoch: int32(be.Uint32(b[8:])), entries: b[summaryHeadSize:n]}
@@ -140,7 +148,7 @@ func (l *List) SaveSummaries(t *env.Task, leaders *epochs.Cache) error {
 	for _, s := range l.segments[:closed] {
 		b = s.appendSummary(b)
 	}
-	err := diskio.WriteAndRename(t, l.Path(SummaryFile), be.AppendUint32(b, diskio.Checksum(b)))
+	err := diskio.WriteAndRename(t, l.Path(SummaryFile), be.AppendUint32(b, l.summarySum(b)))
 	if errors.Is(err, env.ErrNoSpace) {
 		return nil
 	}
