@@ -95,7 +95,7 @@ func (c *Coordinator) deleteGroups(from requester, req *kmsg.DeleteGroupsRequest
 			row.ErrorCode = err.Code
 		} else {
 			c.out.logf(id, "deleted with its offsets. Cause: DeleteGroups from %s, client id %.100q",
-				from.client.Host, from.client.ClientID)
+				strings.TrimPrefix(from.client.Host, "/"), from.client.ClientID)
 		}
 		resp.Groups = append(resp.Groups, row)
 	}

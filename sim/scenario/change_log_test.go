@@ -55,7 +55,7 @@ func TestChangesOfAnAdministratorAreLoggedOnceWithTheirSender(t *testing.T) {
 		`^default \S+: the quota producer_byte_rate is set to 2000000. Cause: AlterClientQuotas`+sender)
 	c.expectLogged(wait, func() { c.assign(2) },
 		`^reassignment begins: t-0 \(\[1\] -> \[2\]\). Cause: \w+`+sender,
-		`^reassignment ends: t-0 \(\[1\] -> \[2\]\). Cause: leader 1`, `^new leader: t-0 \(1 -> 2\)`)
+		`^reassignment ends: t-0 \(\[2 1\] -> \[2\]\). Cause: leader 1`, `^new leader: t-0 \(1 -> 2\)`)
 	c.expectLogged(wait, c.deleteTopic, `^topic "t" with id \S+ is deleted. Cause: DeleteTopics`+sender)
 	if lines := c.expectLogged(2*time.Minute, func() {}); len(lines) > 0 {
 		t.Errorf("an idle cluster logs %q", lines)

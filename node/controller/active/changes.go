@@ -56,7 +56,7 @@ func describeChanges(im *meta.Image, records []meta.Record) *changes {
 		case *meta.BrokerRegistrationChangeRecord:
 			c.addBrokerChange(r)
 		default:
-			c.addSetting(r)
+			c.addSetting(im, r)
 		}
 	}
 	return c
@@ -88,10 +88,12 @@ func (c *changes) addBrokerChange(r *meta.BrokerRegistrationChangeRecord) {
 }
 
 // addSetting describes the change of a config, a quota, a user or a feature.
-func (c *changes) addSetting(r meta.Record) {
+func (c *changes) addSetting(im *meta.Image, r meta.Record) {
 	switch r := r.(type) {
 	case *meta.ConfigRecord:
+		_, wasSet := im.Configs(r.ResourceType, r.ResourceName).Get(r.Name)
 		switch {
+		case r.Value == nil && !wasSet:
 		case r.Value == nil:
 			c.addf("%s: the config %.250q is removed", r.Resource(), r.Name)
 		case r.ResourceType == meta.ResourceBroker: // the value may be a secret
@@ -152,6 +154,7 @@ const (
 	electedUnclean
 	isrShrunk
 	isrGrown
+	isrReplaced
 )
 
 var partitionChangeNames = [...]string{
@@ -162,6 +165,7 @@ var partitionChangeNames = [...]string{
 	electedUnclean:      "unclean election, which may lose committed records",
 	isrShrunk:           "ISR shrinks",
 	isrGrown:            "ISR grows",
+	isrReplaced:         "ISR changes",
 }
 
 // partitionChanges counts the changes of partitions by kind, and describes the first ones.
@@ -186,7 +190,7 @@ func (c *partitionChanges) add(topic string, p *meta.Partition, r *meta.Partitio
 	case isMoving:
 		count(reassignmentStarted, without(p.Replicas, p.Adding), without(next.Replicas, next.Removing))
 	default:
-		count(replicasChanged, without(p.Replicas, p.Adding), next.Replicas)
+		count(replicasChanged, p.Replicas, next.Replicas)
 	}
 	switch {
 	case next.Leader == p.Leader:
@@ -198,10 +202,12 @@ func (c *partitionChanges) add(topic string, p *meta.Partition, r *meta.Partitio
 		count(leaderChanged, p.Leader, next.Leader)
 	}
 	switch {
-	case len(without(p.ISR, next.ISR)) > 0:
+	case len(next.ISR) < len(p.ISR):
 		count(isrShrunk, p.ISR, next.ISR)
 	case len(next.ISR) > len(p.ISR):
 		count(isrGrown, p.ISR, next.ISR)
+	case len(without(p.ISR, next.ISR)) > 0:
+		count(isrReplaced, p.ISR, next.ISR)
 	}
 }
 
