@@ -87,6 +87,9 @@ func (t *trials) simulate(ctx context.Context, m *mutant) (string, error) {
 // testFailure matches the output of a test that has failed, but not of one that was killed or ran out of memory.
 var testFailure = regexp.MustCompile(`(?m)^(--- FAIL|panic): `)
 
+// failedCase matches the flag with which rapid repeats the case that has failed.
+var failedCase = regexp.MustCompile(`-rapid\.seed=\d+`)
+
 // test returns nil if a test fails with the mutant and passes without it.
 func (t *trials) test(ctx context.Context, m *mutant, x test) error {
 	p := program{dir: x.dir, isTest: true}
@@ -101,6 +104,9 @@ func (t *trials) test(ctx context.Context, m *mutant, x test) error {
 		return fmt.Errorf("%s: %w\n%s", x.name, err, output)
 	case !strings.Contains(output, m.testOutput):
 		return fmt.Errorf("%s fails without %q\n%s", x.name, m.testOutput, output)
+	}
+	if seed := failedCase.FindString(output); seed != "" {
+		flags = append(flags, seed, "-rapid.checks=1") // thousands of cases that pass would take minutes
 	}
 	if output, err := t.runClean(ctx, p, flags); err != nil {
 		return fmt.Errorf("%s also fails without the mutant: %w\n%s", x.name, err, output)
