@@ -117,6 +117,11 @@ func (m *clusterModel) checkEligibleCount(t *Topic, old, p *Partition, allowed p
 // checkCompleteReplicas checks that all members of ISR and ELR have all committed records.
 func (m *clusterModel) checkCompleteReplicas(t *Topic, p *Partition) {
 	for _, id := range slices.Concat(p.ISR, p.ELR) {
+		dir, _ := p.DirOf(id)
+		b := m.image.Broker(id)
+		if b != nil && slices.Contains(b.MissingDirs, dir) && !slices.Contains(p.ISR, id) {
+			continue // its disk may only be unmounted: it stays in the ELR, and is not elected
+		}
 		if !m.completeReplicas[PartitionKey{t.ID, p.Index}][id] {
 			m.t.Fatalf("%s: broker %d lacks committed records in %+v", t.Name, id, p)
 		}
