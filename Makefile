@@ -245,8 +245,16 @@ failover: build
 # Checks the TLA+ specifications: models that hold, and models with a historical bug that violate
 # a property. Needs Java and Maven Central, or TLA2TOOLS_JAR. Otherwise it is skipped, or fails if
 # TLA_REQUIRED=1.
-tla:
+tla: tla-sample
 	$(GO) run ./tla
+
+# For CI: a few of the models, and traces of the simulator, which change with the code.
+.PHONY: tla-sample
+tla-sample:
+	$(GO) run ./tla -only IsrReplication_law
+	$(GO) run ./tla -only IsrReplication_A8
+	$(GO) run ./tla -only MetaQuorum_good
+	$(GO) run ./tla -only Transactions
 	$(GO) run ./tla/traces -campaign lose-disks -seeds 1..8
 	$(GO) run ./tla/traces -campaign truncate-tail -seeds 14..15
 	$(GO) run ./tla/traces -campaign truncate-tail -seeds 1..3

@@ -26,9 +26,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [verify-seeds, coverage, explore, mutants, race, vuln]
+        target: [verify-seeds, coverage, tla, explore, mutants, race, vuln]
     env:
       TARGET: ${{ matrix.target }}
+      TLA_REQUIRED: 1
       TIME: ${{ inputs.time || '3h' }}
     steps:
       - uses: actions/checkout@v5
