@@ -39,7 +39,19 @@ func (s Script) Heal(ctx context.Context, kind string, node int32) error {
 	return s.run(ctx, healVerb, fmt.Sprint(node), kind)
 }
 
+// run runs the script. A Ctrl-C can end it in the moment before it has its own process group. It has done nothing then,
+// and is run again.
 func (s Script) run(ctx context.Context, args ...string) error {
+	err := s.runOnce(ctx, args...)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		if status, _ := exit.Sys().(syscall.WaitStatus); status.Signal() == syscall.SIGINT {
+			return s.runOnce(ctx, args...)
+		}
+	}
+	return err
+}
+
+func (s Script) runOnce(ctx context.Context, args ...string) error {
 	cmd := exec.CommandContext(ctx, s.Path, args...)
 	cmd.Stdout, cmd.Stderr = s.Output, s.Output
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must not end it halfway
