@@ -16,7 +16,8 @@ import (
 func TestPairsAreCountedOnAnyNumberOfCores(t *testing.T) {
 	var tables []string
 	for _, jobs := range []string{"--jobs=1", "--jobs=2"} {
-		out, err := command("sim", "--seeds", "0..2", "--small", "--groups", "--coverage", jobs).CombinedOutput()
+		sweep := command("sim", "--seeds", "0..2", "--campaign", "crashes", "--small", "--groups", "--coverage", jobs)
+		out, err := sweep.CombinedOutput()
 		_, table, _ := strings.Cut(string(out), "runs with")
 		if err != nil || !strings.Contains(table, " 1 ") {
 			t.Fatalf("%s: %v\n%s", jobs, err, out)

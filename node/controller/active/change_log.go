@@ -15,7 +15,7 @@ import (
 // summaryDelay is the time for which changes of partitions are collected for one line.
 const summaryDelay = time.Second
 
-// reason says who has caused a change, or why the controller has made it.
+// reason is the cause of a change: a request with its sender, or a check of the controller.
 type reason struct {
 	text      string
 	clientAPI string // of a client's request: its lines share a rate limit; "": there is no limit
