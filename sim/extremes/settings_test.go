@@ -198,7 +198,8 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 		Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: "preallocate", Value: new("true")}},
 	}}})
 	c.restart()
-	log := strings.Join(c.log, "\n")
+	isChange := func(line string) bool { return strings.Contains(line, ". Cause: ") }
+	log := strings.Join(slices.DeleteFunc(c.log, isChange), "\n")
 	for text, nodes := range map[string]int{
 		`broker "1": the config "background.threads" has no effect`:        1,
 		`all brokers: the config "a\nb" is unknown`:                        nodeCount,
