@@ -1,12 +1,14 @@
 package storage_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/producers"
@@ -128,5 +130,26 @@ func TestACrashDuringACheckpointKeepsTheAbortedTransactions(t *testing.T) {
 	must(t, err)
 	if all := d.abortedTransactions(t); len(all) != 20 {
 		t.Fatalf("there are %d aborted transactions instead of 20", len(all))
+	}
+}
+
+// Found by seed 4482: a consumer with read_committed got the records without their aborted transactions.
+func TestAReadFailsIfItsRecordsAreDeletedMeanwhile(t *testing.T) {
+	d := newPlainDriver(t, 1)
+	d.appendThree(t, "deleted")
+	var result error
+	d.tasks.Start(d.now, d.out, func(task *env.Task) error {
+		_, result = d.log.Reader().ReadSlow(task, 0, 1<<20, 3, true)
+		return nil
+	}, nil)
+	d.collectOutput()
+	read := d.pending
+	d.pending = nil
+	d.log.Retention().AdvanceStart(d.now, 3, d.out, ignoreError)
+	d.runUntilIdle()
+	d.pending = read
+	d.runUntilIdle()
+	if _, isOutside := errors.AsType[*storage.OffsetError](result); !isOutside {
+		t.Errorf("the log starts at %d, and a read at 0 returns %v", d.log.Start(), result)
 	}
 }

@@ -131,7 +131,8 @@ func (r *Reader) findSlice(
 		}
 		generation, replacements := r.status.Generation, s.Replacements
 		slice, first, err := r.readSegment(t, s, from, maxBytes, limit, minOne)
-		isDeleted := err != nil && (s.Removed || from < r.segments.Start)
+		// Records before the start may still be readable, but the log has forgotten which of them are aborted.
+		isDeleted := from < r.segments.Start || (err != nil && s.Removed)
 		if isDeleted || generation != r.status.Generation || replacements != s.Replacements {
 			continue // the segment was deleted, truncated or repaired meanwhile
 		}
