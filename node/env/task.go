@@ -25,6 +25,8 @@ type Task struct {
 	cause     *Cause                                 // of the step that has started it
 	cancelled bool
 	slot      int // index in Tasks.live
+
+	storeResult *StoreDone // of the last operation on the object store
 }
 
 // yielded is the reason why a task is suspended: an operation to emit, or, with park, operations

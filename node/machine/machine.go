@@ -92,6 +92,8 @@ func (m *Machine) handle(ev env.Event) bool {
 	switch ev := ev.(type) {
 	case *env.DiskDone:
 		ev.OnDone.Completed(m.Now, ev, m.Out)
+	case *env.StoreDone:
+		ev.Deliver(m.Now, m.Out)
 	case env.Message:
 		m.deliver(ev)
 	case env.Wake:
