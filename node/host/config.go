@@ -55,6 +55,8 @@ type Config struct {
 
 	ConnectHintDelay time.Duration // until a client that only requests metadata is logged; default: 5 s
 
+	Store ObjectStore // Run does not close it. nil: every env.Store fails
+
 	StepTimes *StepTimes // receives the longest steps
 	Monitor   *Monitor   // gets access to the running node
 

@@ -46,7 +46,7 @@ type host struct {
 
 	dialContext context.Context // cancelled when the node stops
 	cancelDials context.CancelFunc
-	dialers     sync.WaitGroup // goroutines that dial, or reload certificates
+	dialers     sync.WaitGroup // goroutines that dial, wait for the object store, or reload certificates
 
 	dialFailures dialFailures
 	advertised   advertisedWatch

@@ -11,6 +11,8 @@ func (r *runner) perform(e env.Effect) {
 	switch e := e.(type) {
 	case *env.Disk:
 		r.disk.submit(e)
+	case *env.Store:
+		r.store(e)
 	case env.Dial:
 		r.dial(e)
 	case *env.Reply:
