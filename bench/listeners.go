@@ -7,8 +7,8 @@ import (
 	"os"
 	"strings"
 
+	"odradek/internal/ports"
 	"odradek/internal/testpki"
-	"odradek/interop/local"
 )
 
 // tlsPrefix begins the names of the measurements with TLS.
@@ -35,7 +35,7 @@ type secureListeners struct {
 // newSecureListeners writes certificates and the settings of clients into a directory, and adds those of
 // the listeners to properties. All brokers use the same cipher.
 func newSecureListeners(dir string, nodes int, properties map[string]string) (secureListeners, error) {
-	addrs, err := local.FreeAddrs(2)
+	addrs, err := ports.ReserveAddrs(2)
 	if err = errors.Join(err, os.MkdirAll(dir, 0o755)); err != nil || nodes > 1 {
 		return secureListeners{}, err
 	}

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"odradek/internal/ports"
 )
 
 const (
@@ -56,12 +58,12 @@ func Start(ctx context.Context, setup Setup) (*Kafka, error) {
 	if err != nil {
 		return nil, err
 	}
-	ports, err := freePorts(2)
+	addrs, err := ports.ReserveAddrs(2)
 	if err != nil {
 		return nil, err
 	}
-	controller := fmt.Sprintf("127.0.0.1:%d", ports[1])
-	k, err := setup.run(ctx, jars, fmt.Sprintf("127.0.0.1:%d", ports[0]), controller,
+	controller := addrs[1]
+	k, err := setup.run(ctx, jars, addrs[0], controller,
 		map[string]string{"controller.quorum.bootstrap.servers": controller}, "--standalone")
 	if err != nil {
 		return nil, err

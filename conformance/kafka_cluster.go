@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+
+	"odradek/internal/ports"
 )
 
 // StartCluster starts n Kafka nodes, each a broker and a controller, with ids from 1 and a
@@ -18,13 +20,13 @@ func StartCluster(ctx context.Context, setup Setup, n int) ([]*Kafka, error) {
 	if err != nil {
 		return nil, err
 	}
-	ports, err := freePorts(2 * n)
+	addrs, err := ports.ReserveAddrs(2 * n)
 	if err != nil {
 		return nil, err
 	}
 	var voters []string
 	for i := range n {
-		voters = append(voters, fmt.Sprintf("%d@127.0.0.1:%d", i+1, ports[n+i]))
+		voters = append(voters, fmt.Sprintf("%d@%s", i+1, addrs[n+i]))
 	}
 	quorum := map[string]string{"controller.quorum.voters": strings.Join(voters, ",")}
 	nodes, failed := make([]*Kafka, n), make([]error, n)
@@ -38,8 +40,7 @@ func StartCluster(ctx context.Context, setup Setup, n int) ([]*Kafka, error) {
 				one.Overrides = map[string]string{}
 			}
 			one.Overrides["node.id"] = fmt.Sprint(i + 1)
-			nodes[i], failed[i] = one.run(ctx, jars, fmt.Sprintf("127.0.0.1:%d", ports[i]),
-				fmt.Sprintf("127.0.0.1:%d", ports[n+i]), quorum)
+			nodes[i], failed[i] = one.run(ctx, jars, addrs[i], addrs[n+i], quorum)
 			if failed[i] == nil {
 				failed[i] = nodes[i].waitReady(ctx)
 			}

@@ -3,7 +3,6 @@ package conformance
 import (
 	"fmt"
 	"maps"
-	"net"
 	"os"
 	"slices"
 	"strings"
@@ -23,26 +22,6 @@ func Properties() map[string]string {
 		"transaction.state.log.min.isr":            "1",
 		"log.retention.check.interval.ms":          "86400000",
 	}
-}
-
-// freePorts returns n unused ports of the loopback interface.
-func freePorts(n int) ([]int, error) {
-	var held []net.Listener
-	defer func() {
-		for _, l := range held {
-			l.Close()
-		}
-	}()
-	var ports []int
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, fmt.Errorf("free port: %w", err)
-		}
-		held = append(held, l)
-		ports = append(ports, l.Addr().(*net.TCPAddr).Port)
-	}
-	return ports, nil
 }
 
 func writeProperties(path string, props map[string]string) error {

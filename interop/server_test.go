@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/internal/ports"
 	"odradek/interop/local"
 )
 
@@ -142,7 +143,7 @@ func (s *server) client(opts ...kgo.Opt) *kgo.Client {
 
 func freeAddr(t *testing.T) string {
 	t.Helper()
-	addrs, err := local.FreeAddrs(1)
+	addrs, err := ports.ReserveAddrs(1)
 	must(t, err)
 	return addrs[0]
 }

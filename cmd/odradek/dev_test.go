@@ -3,13 +3,14 @@ package main
 import (
 	"bufio"
 	"io"
-	"net"
 	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"odradek/internal/ports"
 )
 
 // awaitLines reads lines until each of the texts has appeared, in order. It returns all lines
@@ -32,25 +33,15 @@ func awaitLines(t *testing.T, lines *bufio.Scanner, texts ...string) (seen strin
 // are free.
 func freePorts(t *testing.T, nodes int) int {
 	t.Helper()
-	for range 100 {
-		_, text, _ := net.SplitHostPort(freeAddr(t))
-		port, _ := strconv.Atoi(text)
-		free := port < 60_000
-		for i := range nodes {
-			for _, p := range []int{port + i, port + i + 100, port + i + 312} {
-				l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(p)))
-				free = free && err == nil
-				if err == nil {
-					l.Close()
-				}
-			}
-		}
-		if free {
-			return port
-		}
+	var offsets []int
+	for i := range nodes {
+		offsets = append(offsets, i, i+100, i+312)
 	}
-	t.Fatal("no free ports")
-	return 0
+	port, err := ports.Reserve(offsets)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return port
 }
 
 func TestDevelopmentClusterReportsExitsAndStopsTogether(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"odradek/internal/ports"
 	"odradek/interop/local"
 )
 
@@ -118,7 +119,7 @@ func startNodeWith(t *testing.T, args ...string) *local.Node {
 // freeAddr returns a loopback address with a free port.
 func freeAddr(t *testing.T) string {
 	t.Helper()
-	addrs, err := local.FreeAddrs(1)
+	addrs, err := ports.ReserveAddrs(1)
 	if err != nil {
 		t.Fatal(err)
 	}

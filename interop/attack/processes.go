@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"odradek/internal/ports"
 	"odradek/interop/local"
 	"odradek/sim/hostile"
 )
@@ -28,7 +29,7 @@ type processes struct {
 
 // startProcesses starts a cluster in a temporary directory.
 func startProcesses(binary string) (*processes, error) {
-	addrs, err := local.FreeAddrs(3 * nodes)
+	addrs, err := ports.ReserveAddrs(3 * nodes)
 	if err != nil {
 		return nil, err
 	}

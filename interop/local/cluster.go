@@ -6,13 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"odradek/internal/ports"
 )
 
 // Setup configures a cluster.
@@ -71,7 +72,7 @@ func (c *Cluster) prepare(ctx context.Context, s Setup) (err error) {
 	}
 	addrs := s.Addrs
 	if addrs == nil {
-		addrs, err = FreeAddrs(3 * s.Nodes)
+		addrs, err = ports.ReserveAddrs(3 * s.Nodes)
 		if err != nil {
 			return err
 		}
@@ -142,19 +143,6 @@ func (s Setup) newNode(i int, addrs, advertised []string) (*Node, error) {
 		n.Debug = addrs[2*s.Nodes+i]
 	}
 	return n, nil
-}
-
-// FreeAddrs returns n different loopback addresses with free ports.
-func FreeAddrs(n int) (addrs []string, err error) {
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, fmt.Errorf("free address: %w", err)
-		}
-		defer l.Close() // all remain open until the end, so that they differ
-		addrs = append(addrs, l.Addr().String())
-	}
-	return addrs, nil
 }
 
 // Stop stops all nodes, including those suspended by SIGSTOP.

@@ -88,7 +88,7 @@ func (n *network) serve(in *net.TCPConn, node int, addr string) {
 	}
 	defer out.Close()
 	defer context.AfterFunc(n.ctx, func() { _, _ = in.Close(), out.Close() })()
-	dialed := ports{in.RemoteAddr().(*net.TCPAddr).Port, in.LocalAddr().(*net.TCPAddr).Port}
+	dialed := portPair{in.RemoteAddr().(*net.TCPAddr).Port, in.LocalAddr().(*net.TCPAddr).Port}
 	r.from = sync.OnceValue(func() int { return n.dialers.find(dialed, r.opened) })
 	var requests sync.WaitGroup
 	requests.Go(func() { n.forward(r, in, out.(*net.TCPConn)) })
@@ -162,14 +162,14 @@ func (n *network) close() {
 	n.all.Wait()
 }
 
-// ports identifies a connection on loopback.
-type ports struct{ from, to int }
+// portPair identifies a connection on loopback.
+type portPair struct{ from, to int }
 
 // dialers finds the node that has opened a connection.
 type dialers struct {
 	mu      sync.Mutex
 	pids    map[int]int // by node id
-	sockets map[ports]int
+	sockets map[portPair]int
 	listed  time.Time // when the listing of sockets began
 }
 
@@ -181,7 +181,7 @@ func (d *dialers) setProcess(node, pid int) {
 
 // find returns a node id, or client. A listing of all sockets takes milliseconds, so it serves all connections that
 // were opened before it.
-func (d *dialers) find(connection ports, opened time.Time) int {
+func (d *dialers) find(connection portPair, opened time.Time) int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.listed.Before(opened) {

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"odradek/internal/ports"
 )
 
 // Identity is the place of a node, which is broker and controller, in its cluster.
@@ -31,7 +33,7 @@ func (id Identity) listeners() string {
 
 // Alone returns the identity of the only node of a cluster, with free ports on loopback.
 func Alone() (Identity, error) {
-	addrs, err := FreeAddrs(2)
+	addrs, err := ports.ReserveAddrs(2)
 	if err != nil {
 		return Identity{}, err
 	}

@@ -29,7 +29,7 @@ func shutDownFileSystem(dir string) error {
 }
 
 // findSockets returns the TCP connections of processes, each with the key of its process in pids.
-func findSockets(pids map[int]int) map[ports]int {
+func findSockets(pids map[int]int) map[portPair]int {
 	fs, err := procfs.NewDefaultFS()
 	if err != nil {
 		return nil
@@ -45,14 +45,14 @@ func findSockets(pids map[int]int) map[ports]int {
 			owners[file] = key
 		}
 	}
-	found := map[ports]int{}
+	found := map[portPair]int{}
 	//lint:ignore SA1019 netlink is faster, but a local cluster has few sockets
 	sockets, _ := fs.NetTCP()
 	//lint:ignore SA1019 the same
 	sockets6, _ := fs.NetTCP6() // Java's sockets; missing without IPv6
 	for _, s := range append(sockets, sockets6...) {
 		if key, ok := owners[fmt.Sprintf("socket:[%d]", s.Inode)]; ok {
-			found[ports{int(s.LocalPort), int(s.RemPort)}] = key
+			found[portPair{int(s.LocalPort), int(s.RemPort)}] = key
 		}
 	}
 	return found

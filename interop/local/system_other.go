@@ -11,4 +11,4 @@ func processAttributes() *syscall.SysProcAttr { return nil }
 
 func shutDownFileSystem(string) error { return errors.ErrUnsupported }
 
-func findSockets(map[int]int) map[ports]int { return nil }
+func findSockets(map[int]int) map[portPair]int { return nil }

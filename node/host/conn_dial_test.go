@@ -1,11 +1,11 @@
 package host
 
 import (
-	"net"
 	"strings"
 	"testing"
 	"time"
 
+	"odradek/internal/ports"
 	"odradek/node/env"
 )
 
@@ -197,13 +197,12 @@ func countUntilQuiet(from <-chan int) (n int) {
 }
 
 func TestControllersAreLetInBeforeTheNodeIsReadyAndSpeakToTheFirstMachine(t *testing.T) {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
+	free, err := ports.ReserveAddrs(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = free.Close()
 	cfg := Config{MaxConnections: 1, Listeners: []Listener{
-		{Name: "PLAINTEXT", Addr: "127.0.0.1:0"}, {Name: "CONTROLLER", Addr: free.Addr().String(), Controller: true},
+		{Name: "PLAINTEXT", Addr: "127.0.0.1:0"}, {Name: "CONTROLLER", Addr: free[0], Controller: true},
 	}}
 	stepOf := func(i int) func(env.Time, env.Event, *env.Outbox) {
 		return func(_ env.Time, ev env.Event, out *env.Outbox) {
@@ -219,7 +218,7 @@ func TestControllersAreLetInBeforeTheNodeIsReadyAndSpeakToTheFirstMachine(t *tes
 	first := &funcMachine{step: func(now env.Time, ev env.Event, out *env.Outbox) {
 		switch ev.(type) {
 		case env.Started:
-			out.Dial(free.Addr().String())
+			out.Dial(free[0])
 		case env.Shutdown:
 			out.Emit(env.Stopped{})
 		}

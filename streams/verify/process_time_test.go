@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"os/exec"
 	"path/filepath"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/internal/ports"
 	"odradek/streams"
 )
 
@@ -195,10 +195,9 @@ func clones(records []*kgo.Record) (copies []*kgo.Record) {
 }
 
 func freeAddress(t *testing.T) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	addrs, err := ports.ReserveAddrs(1)
 	must(t, err)
-	must(t, listener.Close())
-	return listener.Addr().String()
+	return addrs[0]
 }
 
 func httpGet(ctx context.Context, url, want string) error {
