@@ -45,6 +45,7 @@ func startFake(t *testing.T, workloads string, opts ...kfake.Opt) *fake {
 	t.Cleanup(c.Close)
 	return &fake{Cluster: c, t: t, onInject: func() error { return nil }, config: Config{
 		Client: []kgo.Opt{kgo.SeedBrokers(c.ListenAddrs()...)}, Workloads: strings.Fields(workloads), Brokers: 3,
+		RequestTimeout: 30 * time.Second, // a timeout could discard the one response that a test has changed
 	}}
 }
 
@@ -105,13 +106,16 @@ func (f *fake) expectNothingLeft() {
 func TestKfakeIsValid(t *testing.T) {
 	f := startFake(t, "")
 	start := time.Now()
-	r, err := Run(t.Context(), f.config, Faults{Nemesis: f, For: *length})
+	// A busy machine may stall the process for all of the wait. Each recover waits until all workloads have succeeded.
+	r, err := f.follow(t.Context(), fmt.Sprintf("recover; wait %v; recover", *length))
 	must(t, err)
 	t.Log("\n", r)
 	if !r.Valid() || len(r.Workloads) != len(workloadKinds) || r.Stats.Windows == 0 {
 		t.Error("not all workloads were valid, or Porcupine did not run")
 	}
-	if limit := 200*time.Since(start).Seconds() + 10; float64(r.Stats.Produces) > limit || len(f.calls) > 0 {
+	// Six plain producers send their first record at once, and the last transactions are completed without pauses.
+	const burst = 6 + transactionalProducers*maxTransactionRecords
+	if limit := 200*time.Since(start).Seconds() + burst; float64(r.Stats.Produces) > limit || len(f.calls) > 0 {
 		t.Errorf("%d records exceed the rate, or there were the faults %v", r.Stats.Produces, f.calls)
 	}
 	f.expectNothingLeft()
@@ -224,10 +228,18 @@ func TestAClusterThatDoesNotRecoverIsInvalidAndGetsNoMoreFaults(t *testing.T) {
 
 func TestARunThatIsTooShortForItsFaultsSaysSo(t *testing.T) {
 	f := startFake(t, "log")
-	r, err := Run(t.Context(), f.config, Faults{Nemesis: f, For: time.Millisecond, Kinds: []string{"kill"}})
+	faults := Faults{Nemesis: f, For: time.Millisecond, Kinds: []string{"kill"}, MaxLength: time.Hour}
+	r, err := Run(t.Context(), f.config, faults)
 	must(t, err)
 	if !strings.Contains(r.String(), "note: the fault kill was not tested") {
 		t.Error(r)
+	}
+}
+
+func TestARunWithoutKindsOfFaultsOnlyWaits(t *testing.T) {
+	steps := slices.Collect(Faults{For: time.Minute}.steps([]int32{0, 1, 2}))
+	if len(steps) != 1 || steps[0].Verb != waitVerb || steps[0].Wait != time.Minute {
+		t.Error(steps)
 	}
 }
 
