@@ -314,3 +314,29 @@ func TestALeaderKeepsItsEpochIfAFullDiskRefusesItsFirstRecords(t *testing.T) {
 		t.Errorf("epoch %d gives epoch %d and offset %d", d.epoch, epoch, end)
 	}
 }
+
+// The page cache takes the records of the failed sync for clean, so no later sync would store them.
+func TestAFailedSyncOfACheckpointStopsALogThatWasTruncatedMeanwhile(t *testing.T) {
+	d := newPlainDriver(t, 1)
+	d.appendThree(t, "stored")
+	d.tasks.Start(d.now, d.out, d.log.Checkpoint, nil)
+	for len(d.completions) == 0 || d.completions[0].Kind != env.Sync {
+		if !d.deliverCompletion() && !d.execute() {
+			t.Fatal("the checkpoint syncs nothing")
+		}
+	}
+	failed := d.completions[0]
+	failed.Err, d.completions = &env.IOError{Kind: env.Sync, Err: errors.New("EIO")}, d.completions[1:]
+
+	d.disk.SetFull(true)
+	must(t, d.append())
+	d.runUntilIdle()
+	d.disk.SetFull(false)
+	must(t, d.log.StopError())
+
+	d.completions = append(d.completions, failed)
+	d.runUntilIdle()
+	if d.log.StopError() == nil {
+		t.Error("the log accepts further records")
+	}
+}
