@@ -31,20 +31,24 @@ type recoverCmd struct {
 	Data     string   `help:"Data directory, as for serve." placeholder:"DIR"`
 
 	Save string   `help:"Step 1, on each other surviving node: write what it has to this file, and change nothing." placeholder:"FILE" xor:"from,join,adopt,metadata"`
-	From []string `help:"Step 2, on one controller: the files of the other nodes. Repeatable." placeholder:"FILE" type:"existingfile" xor:"from,from-join"`
+	From []string `help:"Step 2, on one controller: the files of the other nodes, or the URL of the object store. Repeatable." placeholder:"FILE|URL" xor:"from,from-join"`
 	Join bool     `help:"Step 3, on each other node that has old files: set its metadata log aside." xor:"join,from-join"`
 
-	AdoptTopics bool   `help:"Make topics of partition directories that the metadata do not know." xor:"adopt"`
-	MetadataOf  *int32 `help:"Use the metadata of this node instead of the newest." placeholder:"NODE" xor:"metadata"`
-	Force       bool   `help:"Go on although the quorum seems to be intact, or an address of a controller accepts connections."`
-	Yes         bool   `help:"Do not ask: all other controllers are stopped, and the lost ones stay so."`
+	AdoptTopics bool    `help:"Make topics of partition directories that the metadata do not know." xor:"adopt"`
+	MetadataOf  *int32  `help:"Use the metadata of this node instead of the newest." placeholder:"NODE" xor:"metadata"`
+	Trial       bool    `help:"Leave the object store to the old cluster; the new one only reads it."`
+	Brokers     []int32 `help:"With --from URL: the node ids of the new brokers, if they differ from the old ones." placeholder:"ID"`
+	Force       bool    `help:"Go on although the quorum seems to be intact, or an address of a controller accepts connections."`
+	Yes         bool    `help:"Do not ask: all other controllers are stopped, and the lost ones stay so."`
 }
 
 // Help returns the text above the flags.
 func (*recoverCmd) Help() string {
 	return "Stop all nodes first. Without --save and --join, the command compares the copies of the metadata, prints " +
 		"what it will use and what may be missing, and after a confirmation makes this controller the only voter. " +
-		"It deletes no file, and can be repeated after an interruption. See docs/recovery.md."
+		"It deletes no file, and can be repeated after an interruption. See docs/recovery.md.\n\n" +
+		"With --from URL, partitions without a surviving replica continue with what the object store has, also " +
+		"if all nodes are empty. See docs/tiered_storage.md."
 }
 
 // Run carries out one of the three steps.
@@ -99,11 +103,16 @@ func checkOwner(dirs []string) error {
 
 // runOnFiles runs a task on the real file system.
 func runOnFiles[T any](task func(*env.Task) (T, error)) (result T, err error) {
+	return runWithStore(nil, task)
+}
+
+// runWithStore runs a task on the real file system and an object store.
+func runWithStore[T any](store host.ObjectStore, task func(*env.Task) (T, error)) (result T, err error) {
 	job := recovery.NewJob(func(t *env.Task) (err error) {
 		result, err = task(t)
 		return err
 	})
-	cfg := host.Config{Log: logLine, StallTimeout: time.Hour}
+	cfg := host.Config{Log: logLine, StallTimeout: time.Hour, Store: store}
 	err = host.Run(context.Background(), cfg, []env.Machine{job})
 	return result, err
 }
@@ -152,20 +161,54 @@ func (c *recoverCmd) join(settings *config.Broker, own *recovery.Survey) error {
 	return nil
 }
 
-func (c *recoverCmd) rebuild(settings *config.Broker, own *recovery.Survey) error {
+// request returns the flags, and the files that they name.
+func (c *recoverCmd) request(settings *config.Broker, own *recovery.Survey) (recovery.Request, error) {
 	req := recovery.Request{
 		Config: settings, Own: own, Nonce: newRand().Uint32(),
-		AdoptTopics: c.AdoptTopics, MetadataOf: c.MetadataOf, Force: c.Force,
+		AdoptTopics: c.AdoptTopics, MetadataOf: c.MetadataOf, Force: c.Force, IsTrial: c.Trial, Brokers: c.Brokers,
+	}
+	location := func(url string) string {
+		url, _, _ = strings.Cut(url, "?")
+		return strings.TrimRight(url, "/")
 	}
 	for _, name := range c.From {
+		if strings.Contains(name, "://") {
+			if location(name) != location(settings.Text(config.OdradekRemoteURL)) {
+				return req, fmt.Errorf("the restored cluster keeps reading its old records from the store: "+
+					"set %v to the URL of --from, in the configuration of all nodes", config.OdradekRemoteURL)
+			}
+			req.Restore = true
+			continue
+		}
 		other, err := readSurvey(name)
 		if err != nil {
-			return err
+			return req, err
 		}
 		req.Others = append(req.Others, other)
 	}
+	if !req.Restore && (c.Trial || len(c.Brokers) > 0) {
+		return req, errors.New("--trial and --brokers need --from with the URL of the object store")
+	}
+	return req, nil
+}
+
+func (c *recoverCmd) rebuild(settings *config.Broker, own *recovery.Survey) (err error) {
+	req, err := c.request(settings, own)
+	if err != nil {
+		return err
+	}
+	store, closeStore, err := openStore(settings)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, closeStore()) }()
 	if err := c.checkStopped(req.ControllerAddresses()); err != nil {
 		return err
+	}
+	readStore := func(t *env.Task) (*recovery.Store, error) { return recovery.ReadStore(t, settings) }
+	req.Store, err = runWithStore(store, readStore)
+	if err != nil {
+		return fmt.Errorf("the object store cannot be read: %w", err)
 	}
 	plan, err := recovery.Decide(req)
 	if errors.Is(err, recovery.ErrRecovered) {
@@ -183,7 +226,8 @@ func (c *recoverCmd) rebuild(settings *config.Broker, own *recovery.Survey) erro
 	if err != nil {
 		return err
 	}
-	kept, err := runOnFiles(func(t *env.Task) ([]string, error) { return recovery.Apply(t, settings, plan, newRand()) })
+	apply := func(t *env.Task) ([]string, error) { return recovery.Apply(t, settings, plan, newRand()) }
+	kept, err := runWithStore(store, apply)
 	if err != nil {
 		return fmt.Errorf("%w. Nothing is lost: remove the cause, and repeat the command", err)
 	}

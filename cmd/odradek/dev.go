@@ -19,6 +19,7 @@ type devCmd struct {
 	Port     int      `help:"Client port of node 1; the other nodes use the ports after it. Controller ports are 100 higher, HTTP ports for metrics 312." default:"9092"`
 	Restart  bool     `help:"Restart a node that exits."`
 	Override []string `help:"Property of all nodes, key=value. Repeatable." placeholder:"KEY=VALUE" sep:"none"`
+	Tiered   bool     `help:"Give the cluster an object store in the directory DATA/store, and upload within seconds."`
 	Faults   bool     `help:"Run the nodes in this process with their data in memory, and take faults from \"odradek chaos\"."`
 	Chaos    *uint64  `help:"Like --faults, and draw faults from this seed all the time." placeholder:"SEED"`
 }
@@ -38,15 +39,20 @@ func (c *devCmd) Run() error {
 	if err := plan.Check(); err != nil {
 		return err
 	}
+	if c.Tiered {
+		if err := plan.AddStore(); err != nil {
+			return err
+		}
+	}
 	fmt.Printf("%d nodes in %s; bootstrap servers: %s\n", c.Nodes, c.Data, plan.BootstrapServers())
 	all := dev.Cluster{Plan: plan, Binary: binary, Restart: c.Restart, Out: os.Stdout}
 	return all.Run(ctx)
 }
 
 func (c *devCmd) runWithFaults(ctx context.Context, plan dev.Plan) error {
-	if c.Data != "data-dev" || c.Restart {
+	if c.Data != "data-dev" || c.Restart || c.Tiered {
 		return errors.New("with --faults or --chaos the data is in memory, and faults restart the nodes: " +
-			"remove --data and --restart")
+			"remove --data, --restart and --tiered")
 	}
 	assert.Expensive = false
 	all := dev.FaultCluster{Plan: plan, Seed: c.Chaos, Out: os.Stdout}

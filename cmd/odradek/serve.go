@@ -93,6 +93,12 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	if err != nil {
 		return err
 	}
+	store, closeStore, err := openStore(settings)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, closeStore()) }()
+	cfg.Store = store
 	machines, err := broker.New(settings, newRand())
 	if err != nil {
 		return err

@@ -1,8 +1,8 @@
 package broker
 
 // ListOffsets, key 2, versions 1 to 11: offsets by timestamp, latest, earliest, of the largest
-// timestamp (version 7), earliest local (8), latest tiered (9), and earliest pending upload (11). There
-// is no tiered storage, so the last two are always -1. Tools that use the replica id -2 get the end of
+// timestamp (version 7), earliest local (8), latest tiered (9), and earliest pending upload (11). The
+// last two are -1 unless the topic is tiered. Tools that use the replica id -2 get the end of
 // this replica's log, whether it leads or not.
 
 import (

@@ -86,11 +86,15 @@ func (f *fetch) read(watch bool) {
 
 // handleResults ends the fetch, or reads again when a partition has changed.
 func (f *fetch) handleResults(watched bool) {
+	wait := f.spec.wait
+	if f.waitsForStore() {
+		wait = max(wait, f.all.replicas.RemoteFetchWait())
+	}
 	switch {
-	case (len(f.results) == 0 && !f.spec.context.hasIdle()) || f.isSatisfied() || f.timedOut || f.spec.wait <= 0:
+	case (len(f.results) == 0 && !f.spec.context.hasIdle()) || f.isSatisfied() || f.timedOut || wait <= 0:
 		f.finish()
 	case !watched:
-		f.all.machine.SetTimer(f, f.spec.wait)
+		f.all.machine.SetTimer(f, wait)
 		f.read(true)
 	case f.woken:
 		f.read(true)
@@ -103,12 +107,23 @@ func (f *fetch) isSatisfied() bool {
 	n := 0
 	for i := range f.results {
 		r := &f.results[i]
-		if r.Code != 0 || r.Diverged || r.HasPreferred || r.HighWatermarkChanged {
+		if r.Code != 0 || r.Diverged || r.HasPreferred || r.HighWatermarkChanged || (r.IsRemote && r.Slice.Size > 0) {
 			return true
 		}
 		n += r.Slice.Size
 	}
-	return n >= f.spec.minBytes
+	return n >= f.spec.minBytes && !f.waitsForStore()
+}
+
+// waitsForStore reports whether there are no records yet, but some are being loaded from the object store.
+func (f *fetch) waitsForStore() (isLoading bool) {
+	for i := range f.results {
+		if f.results[i].Slice.Size > 0 {
+			return false
+		}
+		isLoading = isLoading || f.results[i].IsRemote
+	}
+	return isLoading
 }
 
 // wake is called when a watched partition has changed.
@@ -198,8 +213,8 @@ func truncateSlice(slice *storage.Slice, limit int) {
 		if limit == 0 {
 			break
 		}
-		p.Len = min(p.Len, limit)
-		limit -= p.Len
+		p.Len, p.Bytes = min(p.Len, limit), p.Bytes[:min(len(p.Bytes), limit)]
+		limit -= p.Size()
 		kept = append(kept, p)
 	}
 	slice.Parts = kept

@@ -144,6 +144,8 @@ type Topic struct {
 
 	LeaderThrottled, FollowerThrottled Throttled // KIP-73
 
+	Tiering Tiering
+
 	SegmentBytes       int64
 	SegmentMs          int64
 	SegmentJitterMs    int64

@@ -51,6 +51,17 @@ var odradekKeys = []Key{
 		"Number of logs without other replicas that each shard opens at its start. " +
 			"The others are opened when they are used, or later in the background.",
 	},
+	{"odradek.remote.cache.bytes", long, new("268435456"), atLeast(0), Supported,
+		"Memory for records and indexes that were read from the object store."},
+	{"odradek.remote.timeout.ms", long, new("60000"), atLeast(100), Supported,
+		"Time after which a request to the object store fails. It must suffice to upload 16 MiB."},
+	{
+		"odradek.remote.upload.interval.ms", long, new("300000"), atLeast(0), Supported,
+		"Time after which committed records are uploaded although their segment is not closed. " +
+			"It bounds what a restore from the object store lacks.",
+	},
+	{"odradek.remote.url", text, nil, nil, Supported,
+		"The object store for tiered storage and backups, the same on all nodes: s3://BUCKET/PREFIX or file:///PATH."},
 	{
 		"odradek.reserve.bytes", long, new("16777216"), between(0, 1<<30), Supported,
 		"Size of a reserve file in each log directory. It is deleted when the disk is full, " +

@@ -7,11 +7,11 @@ var remoteKeys = []Key{
 		"Whether an empty follower begins after what is in the remote tier.",
 	},
 	{
-		"remote.fetch.max.wait.ms", integer, new("500"), atLeast(1), ClusterWide,
+		"remote.fetch.max.wait.ms", integer, new("500"), atLeast(1), Supported | ClusterWide,
 		"How long a fetch waits for the remote tier.",
 	},
 	{
-		"remote.list.offsets.request.timeout.ms", long, new("30000"), atLeast(1), ClusterWide,
+		"remote.list.offsets.request.timeout.ms", long, new("30000"), atLeast(1), Supported | ClusterWide,
 		"How long a look-up by time waits for the remote tier.",
 	},
 	{
@@ -23,11 +23,11 @@ var remoteKeys = []Key{
 		"How long an index that is not used is kept.",
 	},
 	{
-		"remote.log.manager.copier.thread.pool.size", integer, new("10"), atLeast(1), ClusterWide,
-		"Threads that copy segments.",
+		"remote.log.manager.copier.thread.pool.size", integer, new("10"), atLeast(1), Supported | ClusterWide,
+		"Uploads that run at the same time; from 2 to 64 for each shard. Each needs up to 32 MiB of memory.",
 	},
 	{
-		"remote.log.manager.copy.max.bytes.per.second", long, new(maxLong), atLeast(1), ClusterWide,
+		"remote.log.manager.copy.max.bytes.per.second", long, new(maxLong), atLeast(1), Supported | ClusterWide,
 		"Bytes per second that are copied.",
 	},
 	{
@@ -43,7 +43,7 @@ var remoteKeys = []Key{
 		"Threads that remove remote segments.",
 	},
 	{
-		"remote.log.manager.fetch.max.bytes.per.second", long, new(maxLong), atLeast(1), ClusterWide,
+		"remote.log.manager.fetch.max.bytes.per.second", long, new(maxLong), atLeast(1), Supported | ClusterWide,
 		"Bytes per second that are fetched.",
 	},
 	{
@@ -59,7 +59,7 @@ var remoteKeys = []Key{
 		"Threads for partitions that follow.",
 	},
 	{
-		"remote.log.manager.task.interval.ms", long, new("30000"), atLeast(1), 0,
+		"remote.log.manager.task.interval.ms", long, new("30000"), atLeast(1), Supported,
 		"How often segments are copied and removed.",
 	},
 	{

@@ -43,11 +43,11 @@ var topicKeys = sortedKeys([]Key{
 		"Replicas whose sending to followers is throttled, as partition:broker, or * for all.",
 	},
 	{
-		"local.retention.bytes", long, new("-2"), atLeast(-2), 0,
+		"local.retention.bytes", long, new("-2"), atLeast(-2), Supported,
 		"Size of the local log beyond which segments are only in the remote tier; -2 as retention.bytes.",
 	},
 	{
-		"local.retention.ms", long, new("-2"), atLeast(-2), 0,
+		"local.retention.ms", long, new("-2"), atLeast(-2), Supported,
 		"Age beyond which segments are only in the remote tier; -2 as retention.ms.",
 	},
 	{"max.compaction.lag.ms", long, new(maxLong), atLeast(1), Supported,
@@ -79,19 +79,20 @@ var topicKeys = sortedKeys([]Key{
 	{"preallocate", boolean, new("false"), nil, 0,
 		"Whether the disk space of a segment is allocated when it is created."},
 	{
-		"remote.copy.lag.bytes", long, new("-1"), atLeast(-1), 0,
-		"Bytes that a segment must lie back before it is copied; -1 for none.",
+		"remote.copy.lag.bytes", long, new("-1"), atLeast(-1), Supported,
+		"Bytes that a segment must lie back before it is copied; -1 as the local retention.",
 	},
 	{
-		"remote.copy.lag.ms", long, new("0"), atLeast(-1), 0,
-		"Age that a segment must have before it is copied; -1 for none.",
+		"remote.copy.lag.ms", long, new("0"), atLeast(-1), Supported,
+		"Age that a segment must have before it is copied; -1 as the local retention.",
 	},
-	{"remote.log.copy.disable", boolean, new("false"), nil, 0, "Whether nothing more is copied to the remote tier."},
+	{"remote.log.copy.disable", boolean, new("false"), nil, Supported,
+		"Whether nothing more is copied to the remote tier. A compacted topic then has no backup there."},
 	{
-		"remote.log.delete.on.disable", boolean, new("false"), nil, 0,
+		"remote.log.delete.on.disable", boolean, new("false"), nil, Supported,
 		"Whether the remote part goes when the topic leaves tiered storage.",
 	},
-	{"remote.storage.enable", boolean, new("false"), nil, 0, "Whether the topic uses tiered storage."},
+	{"remote.storage.enable", boolean, new("false"), nil, Supported, "Whether the topic uses tiered storage."},
 	{
 		"retention.bytes", long, new("-1"), nil, Supported,
 		"Size of a partition beyond which old segments are removed; -1 for no limit.",

@@ -36,7 +36,8 @@ func (b *Broker) Topic(overrides map[string]string) Topic {
 		MaxCompactionLagMs:     v.intValue("max.compaction.lag.ms"),
 		MinCleanableDirtyRatio: v.get("min.cleanable.dirty.ratio").(float64),
 	}
-	t.Levels = v.levels()
+	t.Levels, t.Tiering = v.levels(), v.tiering()
+	t.Compact = t.Compact && !t.Tiering.IsEnabled // the default of the brokers may have changed since
 	if v.get("message.timestamp.type") == "LogAppendTime" {
 		t.TimestampType = record.LogAppendTime
 	}

@@ -21,7 +21,7 @@ func (b *Broker) ValidateTopic(overrides map[string]string) error {
 			"min.compaction.lag.ms (%d) must not be greater than max.compaction.lag.ms (%d)", low, high)
 	}
 	if v.boolValue("remote.storage.enable") {
-		return invalid(kerr.InvalidConfig, "remote.storage.enable: tiered storage is not supported")
+		return v.validateTiered()
 	}
 	return nil
 }

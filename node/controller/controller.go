@@ -16,6 +16,7 @@ import (
 	"odradek/node/message"
 	"odradek/node/meta"
 	"odradek/node/metrics"
+	"odradek/node/tier/bucket"
 	"odradek/node/wire"
 )
 
@@ -30,6 +31,7 @@ type Controller struct {
 	log          *metalog.Log
 	active       *active.Controller
 	clock        *clock.Check
+	store        *bucket.Keeper
 	shards       *shardSet
 	publisher    *publisher
 	stale        *staleCheck
@@ -57,6 +59,8 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.decisions = meta.NewController(node.Image, settings, rng)
 	c.decisions.SupportedLevels = c.log.Versions.SupportedLevels
 	c.active = active.New(node, c.log, c.decisions, c.shards.afterReplay, c.access.authorizer != nil)
+	c.store = bucket.NewKeeper(node, c.log.History(), c.active.IsActive)
+	c.decisions.SetStoreObstacle(c.store.Obstacle)
 
 	router := router{node, c.access, c.active, c.log.Peers}
 	api := localAPI{node, c.access, c.decisions, c.log}
@@ -76,7 +80,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.clock = clock.NewCheck(node, c.log.Replica.KnownVoters, c.registration.allow)
 	c.lifecycle = &lifecycle{
 		node: node, dirs: c.dirs, log: c.log, registration: c.registration,
-		clock: c.clock, publisher: c.publisher, access: c.access, tick: c.tick,
+		clock: c.clock, store: c.store, publisher: c.publisher, access: c.access, tick: c.tick,
 	}
 	c.readiness = &readiness{node: node, log: c.log, space: c.dirs.Space, registration: c.registration}
 	machine.AddReceiver[message.Controller](&c.Machine, c)
@@ -134,6 +138,7 @@ func (c *Controller) addMetrics(out *machine.Scrape) {
 		out.Add(metrics.BrokerInfo, 1, strconv.Itoa(int(c.node.ID())), advertised[0].Address())
 	}
 	c.clock.AddMetrics(out)
+	c.store.AddMetrics(out)
 	c.log.AddMetrics(out)
 	c.active.AddMetrics(out)
 }

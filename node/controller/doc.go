@@ -6,6 +6,7 @@
 //	metalog.Log        the metadata log, as a voter or as an observer
 //	active.Controller  decides all changes of the metadata while this node is the active controller
 //	clock.Check        compares the clock with those of other nodes
+//	bucket.Keeper      checks the object store, and uploads the metadata to it
 //	lifecycle          starts and stops the node; readiness says when it serves
 //	registration       registers the broker and sends its heartbeats
 //	shardSet           how far the shards have replayed the metadata, and whether they respond

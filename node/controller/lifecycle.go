@@ -13,6 +13,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/message"
 	"odradek/node/quorum"
+	"odradek/node/tier/bucket"
 )
 
 // lifecycle starts and stops the node:
@@ -25,6 +26,7 @@ type lifecycle struct {
 	log          *metalog.Log
 	registration *registration
 	clock        *clock.Check
+	store        *bucket.Keeper
 	publisher    *publisher
 	access       accessRules
 	tick         func() // for every quorum.TickInterval
@@ -64,7 +66,10 @@ func (l *lifecycle) open(t *env.Task, fetchedID string) (*logdir.Startup, error)
 	if err != nil {
 		return nil, err
 	}
-	return startup, l.log.Open(t, finalized)
+	if err := l.log.Open(t, finalized); err != nil {
+		return nil, err
+	}
+	return startup, l.store.Check(t)
 }
 
 // joinQuorum starts the metadata log and the periodic checks.
@@ -105,6 +110,7 @@ func (l *lifecycle) startShards(startup *logdir.Startup) {
 	warnOfIgnoredConfigs(l.node, startup.Records)
 	l.publisher.publishSecurity()
 	l.clock.Start()
+	l.store.Start()
 	l.node.Broadcast(message.Change{Startup: startup})
 	l.dirs.Space.Check()
 	l.registration.reportOfflineDirs()

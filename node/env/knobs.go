@@ -56,6 +56,16 @@ type Knobs struct {
 	RepairTimeout       time.Duration `json:",omitzero" small:"300ms..2s"`
 	LateTransactionTime time.Duration `json:",omitzero" small:"200ms..2s"` // the limit, and the period of the check
 
+	// package tier
+	RemoteBlockBytes   int           `json:",omitzero" small:"1..2000"`
+	RemoteSegmentBytes int           `json:",omitzero" small:"500..8000"`
+	RemoteCommitBytes  int64         `json:",omitzero" small:"2000..20000"`
+	PageEntries        int           `json:",omitzero" small:"2..4"`
+	ListedNames        int           `json:",omitzero" small:"2..8"`
+	StoreLoads         int           `json:",omitzero" small:"1..3"`
+	StorePause         time.Duration `json:",omitzero" small:"10ms..100ms"`
+	FullSweepPeriod    time.Duration `json:",omitzero" small:"1s..3s"`
+
 	// package broker
 	PartitionsPerPage  int32         `json:",omitzero" small:"1..4"`
 	ConnWaitingBytes   int           `json:",omitzero" small:"1..4000"`

@@ -232,3 +232,10 @@ func (g *opGroup) Completed(now Time, done *DiskDone, out *Outbox) {
 		g.task.resume(now, out)
 	}
 }
+
+// Fork starts another task of the same machine, unless this one is cancelled. done is as for Tasks.Start.
+func (t *Task) Fork(run func(*Task) error, done func(error)) {
+	if !t.cancelled {
+		t.set.Start(t.now, t.out, run, func(_ Time, err error, _ *Outbox) { done(err) })
+	}
+}

@@ -18,5 +18,8 @@ func LogConfig(c *config.Topic) storage.Config {
 	if !c.Delete {
 		l.RetentionMs, l.RetentionBytes = -1, -1
 	}
+	if t := &c.Tiering; t.IsEnabled && !t.IsCopyDisabled {
+		l.RetentionMs, l.RetentionBytes, l.IsTiered = t.LocalRetentionMs, t.LocalRetentionBytes, true
+	}
 	return l
 }

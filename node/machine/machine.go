@@ -153,6 +153,13 @@ func (m *Machine) SetTimer(t Timer, wait time.Duration) { m.Timers.Set(t, m.Now.
 // After calls do once, after a duration, in a later step.
 func (m *Machine) After(wait time.Duration, do func()) { m.SetTimer(&once{m, m.Cause(), do}, wait) }
 
+// Sleep suspends a task for a duration. The only possible error is env.ErrCancelled.
+func (m *Machine) Sleep(t *env.Task, wait time.Duration) error {
+	isOver := false
+	m.After(wait, func() { isOver = true })
+	return t.Await(func() bool { return isOver })
+}
+
 // once is the timer of After.
 type once struct {
 	m     *Machine

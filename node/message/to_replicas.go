@@ -12,6 +12,7 @@ type Replicas interface {
 	AfterOfflineAssignments(done func())
 	SetDirSpace(DirSpace)
 	StartJournals(dir string)
+	StoreChecked(StoreChecked)
 }
 
 // DirOffline tells the shards that a log directory must not be used any more.
@@ -47,3 +48,12 @@ type JournalsReplayed struct{ Dir string }
 
 // Receive starts the journals of this process, and opens the logs that waited for the replay.
 func (m JournalsReplayed) Receive(s Replicas, _ int) { s.StartJournals(m.Dir) }
+
+// StoreChecked tells the shards what the head of the object store says. See package bucket.
+type StoreChecked struct {
+	IsWritable   bool  // the store belongs to this cluster
+	SavedVersion int64 // it has the metadata up to this version
+}
+
+// Receive starts a round of uploads and deletions.
+func (m StoreChecked) Receive(s Replicas, _ int) { s.StoreChecked(m) }

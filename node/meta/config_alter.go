@@ -80,6 +80,8 @@ type configOp = kmsg.IncrementalAlterConfigsRequestResourceConfig
 type configChanger struct {
 	image    *Image
 	settings *nodeSettings
+
+	storeObstacle func() string // see Controller.SetStoreObstacle; may be nil
 }
 
 // alter returns the records of all alterations, and sets the errors of those that

@@ -120,11 +120,30 @@ func (c *configChanger) checkTopicResource(name string, next ConfigSet) *respons
 	if err := CheckTopicName(name); err != nil {
 		return errorf(kerr.InvalidTopicException, "%v", err)
 	}
-	if err := c.settings.effective().ValidateTopic(next.Map()); err != nil {
-		return configError(err)
+	if err := c.checkTopicConfigs(c.image.Configs(ResourceTopic, name).Map(), next.Map()); err != nil {
+		return err
 	}
 	if c.image.Topic(name) == nil {
 		return errorf(kerr.UnknownTopicOrPartition, "topic %q does not exist", name)
 	}
 	return nil
 }
+
+// checkTopicConfigs checks the configs that a topic will have. old is nil for a new topic.
+func (c *configChanger) checkTopicConfigs(old, next map[string]string) *responseError {
+	settings := c.settings.effective()
+	if err := settings.ValidateTopic(next); err != nil {
+		return configError(err)
+	}
+	obstacle := ""
+	switch {
+	case !c.image.Finalized(LevelRecovery):
+		obstacle = "the upgrade is not finalized; see docs/upgrades.md"
+	case c.storeObstacle != nil:
+		obstacle = c.storeObstacle()
+	}
+	return configError(settings.ValidateTiering(old, next, obstacle))
+}
+
+// SetStoreObstacle sets a function that returns why topics cannot begin to use the object store, or "".
+func (c *Controller) SetStoreObstacle(obstacle func() string) { c.configs.storeObstacle = obstacle }

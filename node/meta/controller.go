@@ -47,7 +47,7 @@ func NewController(image *Image, settings *config.Broker, random *rand.Rand) *Co
 	seconds := settings.Int(config.ControllerQuotaWindowSizeSeconds)
 	c := &Controller{image: image, config: settings, random: random}
 	c.settings = &nodeSettings{image: image, static: settings}
-	c.configs = configChanger{image, c.settings}
+	c.configs = configChanger{image: image, settings: c.settings}
 	c.assigner = replicaAssigner{image, settings, random}
 	c.sessions = brokerSessions{settings.Duration(config.BrokerSessionTimeoutMs), map[int32]*brokerSession{}}
 	c.mutations.usage = quota.NewUsage(windows, seconds)

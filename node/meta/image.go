@@ -43,6 +43,8 @@ type Topic struct {
 	Name       string
 	ID         env.UUID
 	Partitions []Partition
+
+	remoteLogs map[int32]*RemoteLog // by index
 }
 
 // Partition is the state of one partition in the metadata log.

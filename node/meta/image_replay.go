@@ -50,6 +50,8 @@ func (im *Image) apply(r Record) error {
 		return im.putPartition(r)
 	case *PartitionChangeRecord:
 		return im.changePartition(r)
+	case *RemoteLogRecord:
+		return r.applyTo(im)
 	case *ClearELRRecord:
 		return im.clearELR(r)
 	case *RegisterBrokerRecord:

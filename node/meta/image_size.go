@@ -45,6 +45,10 @@ func (im *Image) growth(r Record) int {
 		if r.Replicas != nil {
 			return partitionSize(r.Replicas) - im.storedPartitionSize(PartitionKey{r.TopicID, r.PartitionID})
 		}
+	case *RemoteLogRecord:
+		if t := im.topics[r.TopicID]; t != nil && t.remoteLogs[r.PartitionID] == nil {
+			return remoteLogBytes
+		}
 	case *ConfigRecord:
 		return im.configGrowth(r)
 	}
@@ -66,7 +70,7 @@ func (im *Image) topicSize(t *Topic) int {
 	if t == nil {
 		return 0
 	}
-	size := recordBytes + len(t.Name)
+	size := recordBytes + len(t.Name) + remoteLogBytes*len(t.remoteLogs)
 	for i := range t.Partitions {
 		size += partitionSize(t.Partitions[i].Replicas)
 	}

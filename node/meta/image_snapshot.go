@@ -85,6 +85,10 @@ func (im *Image) topicRecords(yield func(Record) bool) bool {
 			if !yield(t.Partitions[i].record(t)) {
 				return false
 			}
+			index := t.Partitions[i].Index
+			if l := t.remoteLogs[index]; l != nil && !yield(&RemoteLogRecord{t.ID, index, *l}) {
+				return false
+			}
 		}
 	}
 	return true

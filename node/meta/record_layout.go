@@ -57,6 +57,8 @@ func newRecord(key int16) Record {
 		return &RemoveCredentialRecord{}
 	case 28:
 		return &ClearELRRecord{}
+	case remoteLogType:
+		return &RemoteLogRecord{}
 	}
 	return nil
 }

@@ -142,7 +142,7 @@ func (c *Controller) checkNewTopic(
 	if err := c.configs.checkConfigRecords(topicConfigRecords(t.Topic, configs)); err != nil {
 		return nil, err
 	}
-	return configs, configError(c.settings.effective().ValidateTopic(configs))
+	return configs, c.configs.checkTopicConfigs(nil, configs)
 }
 
 // topicConfigRecords returns the records that set a topic's configs, ordered by name.

@@ -133,6 +133,40 @@ var (
 		"Transactions coordinated here that are ongoing or ending.")
 )
 
+// Tiered storage, on nodes with an object store: for each topic, and without the label for all topics together.
+var (
+	RemoteCopyBytes = define(Counter, "kafka_server_brokertopicmetrics_remotecopybytes_total",
+		"Bytes uploaded and verified.", "topic")
+	RemoteCopyRequests = define(Counter, "kafka_server_brokertopicmetrics_remotecopyrequests_total",
+		"Uploads of an object; each is one write and one read.", "topic")
+	RemoteCopyErrors = define(Counter, "kafka_server_brokertopicmetrics_remotecopyerrors_total",
+		"Uploads of an object that failed.", "topic")
+	RemoteFetchBytes = define(Counter, "kafka_server_brokertopicmetrics_remotefetchbytes_total",
+		"Bytes read from the store into the cache.", "topic")
+	RemoteFetchRequests = define(Counter, "kafka_server_brokertopicmetrics_remotefetchrequests_total",
+		"Reads from the store into the cache.", "topic")
+	RemoteFetchErrors = define(Counter, "kafka_server_brokertopicmetrics_remotefetcherrors_total",
+		"Reads from the store that failed, or returned damaged bytes.", "topic")
+	RemoteDeleteRequests = define(Counter, "kafka_server_brokertopicmetrics_remotedeleterequests_total",
+		"Deletions of an object of an existing topic.", "topic")
+	RemoteDeleteErrors = define(Counter, "kafka_server_brokertopicmetrics_remotedeleteerrors_total",
+		"Deletions of an object that failed.", "topic")
+	RemoteCopyLagBytes = define(Gauge, "kafka_server_brokertopicmetrics_remotecopylagbytes",
+		"Bytes in closed segments of tiered partitions led here that are not uploaded.", "topic")
+	RemoteCopyLagSegments = define(Gauge, "kafka_server_brokertopicmetrics_remotecopylagsegments",
+		"Closed segments of tiered partitions led here that are not uploaded.", "topic")
+	RemoteLogSize = define(Gauge, "kafka_server_brokertopicmetrics_remotelogsizebytes",
+		"Bytes of batches that the store has of the partitions led here.", "topic")
+	RemoteSegments = define(Gauge, "kafka_server_brokertopicmetrics_remotelogmetadatacount",
+		"Segments that the store has of the partitions led here.", "topic")
+	RemoteFailingPartitions = define(Gauge, "odradek_remote_failing_partitions",
+		"Partitions led here whose last upload, deletion or restore has failed.")
+	RemoteStoreUsable = define(Gauge, "odradek_remote_store_usable",
+		"1 if the store answers and belongs to this cluster.")
+	RemoteCheckpointAge = define(Gauge, "odradek_remote_checkpoint_age_seconds",
+		"Age of the metadata in the store; 0 if they are current.")
+)
+
 // Compaction.
 var (
 	UncleanablePartitions = define(Gauge, "kafka_log_logcleanermanager_uncleanable_partitions_count",

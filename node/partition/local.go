@@ -21,6 +21,7 @@ type localReplica struct {
 	failure       error      // why the log has stopped, or the replica was closed; nil: neither
 	loss          loss.State // while it is pending the replica may neither lead nor follow
 	truncating    bool       // the log is being truncated; that may outlast the leader epoch
+	needsRestore  bool       // see Partition.NeedsRestore
 }
 
 // setHighWatermark sets the high watermark of the replica and of its log.
@@ -36,7 +37,8 @@ func (r *localReplica) lastStable() int64 {
 
 // leads implements Partition.Leads.
 func (r *localReplica) leads() bool {
-	return r.state.Leader == r.nodeID && !r.loss.IsPending() && (r.log == nil || !r.log.StateIncomplete())
+	isComplete := !r.needsRestore && (r.log == nil || !r.log.StateIncomplete())
+	return r.state.Leader == r.nodeID && !r.loss.IsPending() && isComplete
 }
 
 // follows implements Partition.Follows.

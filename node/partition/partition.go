@@ -63,6 +63,7 @@ func (p *Partition) Attach(now env.Time, l *storage.Log) {
 
 // resume lets the replica lead or follow, after its log was opened or truncated.
 func (p *Partition) resume(now env.Time) {
+	p.checkUploaded(now)
 	p.leader.startEpoch()
 	p.updateHighWatermark(now)
 	p.follower.notifyFetchReady()
@@ -108,6 +109,7 @@ func (p *Partition) Follows() bool { return p.local.follows() }
 
 // LogRepaired is called when damaged records were restored. The replica may lead now.
 func (p *Partition) LogRepaired(now env.Time) {
+	p.checkUploaded(now)
 	p.leader.startEpoch()
 	p.leader.updateFollowers(now)
 	p.updateHighWatermark(now)
@@ -121,7 +123,7 @@ func (p *Partition) IsIdle() bool {
 	if p.Leads() {
 		return p.leader.isIdle()
 	}
-	return !p.follower.isBehindLeaderStart()
+	return !p.follower.isBehindLeaderStart() && !p.NeedsRestore()
 }
 
 // Failure returns why the log has stopped, or nil.
@@ -134,6 +136,7 @@ func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch
 	p.local.state = s
 	p.local.releaseLoss()
+	p.checkUploaded(now)
 	if moved {
 		p.FailWaiters(kerr.NotLeaderForPartition)
 		p.follower.reset()

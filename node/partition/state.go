@@ -1,6 +1,10 @@
 package partition
 
-import "slices"
+import (
+	"slices"
+
+	"odradek/node/storage"
+)
 
 // State is the metadata of a partition, as last replayed.
 type State struct {
@@ -19,6 +23,9 @@ type State struct {
 	// HasNoDisk reports whether the replica of a broker is in a log directory that is offline or full. It uses the
 	// metadata replayed so far. nil: none is.
 	HasNoDisk func(id int32) bool
+	// LacksUploaded reports whether a log has to be restored from the object store before it can be a leader's. nil:
+	// the store has nothing of the partition.
+	LacksUploaded func(*storage.Log) bool
 }
 
 // IsElectable reports whether a broker is in the ISR or the ELR, so that a clean election may choose it.

@@ -18,7 +18,7 @@ import (
 // Apply makes the log of the plan that of the controller. It returns the paths at which old ones are kept.
 // rng is for a directory id.
 //
-//	write the new log beside the old one -> rename the old one -> rename the new one
+//	write the new log beside the old one -> take over the object store -> rename the old one -> rename the new one
 //
 // The recovery takes effect with the last step. Before it, Read finds the same copies again, so that a repetition
 // has the same result.
@@ -45,6 +45,9 @@ func Apply(t *env.Task, b *config.Broker, p *Plan, rng *rand.Rand) (kept []strin
 		return nil, err
 	}
 	if err := p.Log.Write(t, fresh, self, slices.Values(values)); err != nil {
+		return nil, err
+	}
+	if err := p.takeOverStore(t, b); err != nil {
 		return nil, err
 	}
 	kept, err = setAsideLogs(t, b)

@@ -11,6 +11,7 @@
 // A survey has the copies of the metadata log on a node, and the end of each partition's log. Any of them may
 // be stale. So Decide takes the newest metadata (choose_copy.go), but elects from the partitions' logs
 // (elect.go), and lets all counters jump beyond anything that was seen (plan.go). No file is deleted.
+// The object store is a further source, and may be the only one (restore.go).
 //
 // Read, Apply and Join are tasks (env.Task). A Job runs them under node/host, or in the simulator.
 package recovery

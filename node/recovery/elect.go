@@ -23,6 +23,8 @@ const (
 	MayLackRecords
 	// Offline means that no intact replica survives. The partition gets no leader.
 	Offline
+	// Restored means that no replica survives. The partition has what the object store has, which may be nothing.
+	Restored
 )
 
 // Partition is the outcome for one partition.
@@ -30,6 +32,7 @@ type Partition struct {
 	Topic   string
 	Index   int32
 	Outcome Outcome
+	Remote  meta.RemoteLog
 }
 
 // elect rewrites the record of a partition. Its ISR becomes the most complete surviving replicas; the controller
@@ -42,9 +45,10 @@ func (d *decision) elect(r *meta.PartitionRecord) error {
 	r.Directories = append(slices.Clone(r.Directories), make([]env.UUID, len(r.Replicas))...)[:len(r.Replicas)]
 	replicas := append(slices.Clone(d.logs.byPartition[key]), d.emptyReplicas(r, d.logs.byPartition[key])...)
 	best := mostComplete(replicas)
-	d.plan.Partitions = append(d.plan.Partitions, Partition{topic, r.PartitionID, d.outcome(r, best)})
+	outcome := Partition{topic, r.PartitionID, d.outcome(r, best), d.remoteLogOf(key)}
+	d.plan.Partitions = append(d.plan.Partitions, outcome)
 
-	epoch := r.LeaderEpoch
+	epoch := max(r.LeaderEpoch, outcome.Remote.List.LastEpoch)
 	for _, x := range replicas {
 		epoch = max(epoch, x.LastEpoch)
 	}
@@ -56,6 +60,10 @@ func (d *decision) elect(r *meta.PartitionRecord) error {
 	}
 	r.LeaderEpoch = epoch + EpochMargin
 	r.Leader, r.PartitionEpoch = meta.NoLeader, r.PartitionEpoch+EpochMargin
+	if len(best) == 0 && d.Restore {
+		d.restore(r, &d.plan.Partitions[len(d.plan.Partitions)-1])
+		return nil
+	}
 	if len(best) == 0 && len(r.Replicas) == 1 {
 		return nil // its only replica may come back
 	}

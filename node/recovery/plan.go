@@ -11,6 +11,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/quorum"
+	"odradek/node/tier/bucket"
 )
 
 // The margins by which counters jump beyond the highest value in all surveys. They cover what the lost nodes did
@@ -31,6 +32,11 @@ type Request struct {
 	AdoptTopics bool   // make topics of directories that the metadata do not know
 	MetadataOf  *int32 // use the metadata of this node; nil: the newest
 	Force       bool   // also if the quorum seems to be intact
+
+	Store   *Store  // nil: the cluster has none
+	Restore bool    // partitions without a surviving replica continue with what Store has
+	IsTrial bool    // the new cluster only reads Store, and the old one keeps it
+	Brokers []int32 // that get the restored partitions; none: those that had them
 }
 
 // Plan is a new metadata log, and what the operator has to know about it.
@@ -49,6 +55,9 @@ type Plan struct {
 	Partitions    []Partition
 	AdoptedTopics []string
 	UnknownTopics []string // their directories are left as they are
+
+	Head    *bucket.Head // of the store; nil: there is none
+	IsTrial bool
 }
 
 // CopySummary describes a copy of the metadata log.
@@ -86,14 +95,21 @@ func Decide(r Request) (*Plan, error) {
 		return nil, err
 	}
 	d.logs = logsOf(d.surveys)
+	if err := d.checkStore(); err != nil {
+		return nil, err
+	}
 	chosen, err := d.chooseSource()
+	if err == nil {
+		err = d.checkUploads(chosen)
+	}
 	if err != nil {
 		return nil, err
 	}
 	d.image = chosen.image
 	d.listVoters(chosen)
 	isUnused := chosen.node == r.Own && chosen.isUnusedRecovery()
-	if err := cmp.Or(d.placeLog(chosen), d.finalize(), d.adoptLogs(), d.rewriteRecords()); err != nil {
+	err = cmp.Or(d.placeLog(chosen), d.finalize(), d.adoptLogs(), d.replaceBrokers(), d.rewriteRecords())
+	if err != nil {
 		return nil, err
 	}
 	switch {
@@ -135,6 +151,9 @@ func (d *decision) chooseSource() (source, error) {
 	all, err := sourcesOf(d.surveys)
 	if err != nil {
 		return source{}, err
+	}
+	if d.Store != nil {
+		all = append(all, d.storeSource())
 	}
 	allowed := slices.DeleteFunc(slices.Clone(all), func(c source) bool {
 		return d.MetadataOf != nil && c.node.NodeID != *d.MetadataOf
@@ -193,6 +212,9 @@ func (d *decision) placeLog(chosen source) error {
 			note(c.History)
 			term, end = max(term, c.Term), max(end, c.End)
 		}
+	}
+	if p.Head != nil {
+		note(quorum.History{Identity: p.Head.Owner.Identity, Epochs: []quorum.Epoch{p.Head.Source.Epoch}})
 	}
 	if max(term, generation) > math.MaxInt32-2*EpochMargin || end > math.MaxInt64/2 {
 		return fmt.Errorf("term %d and offset %d cannot be raised: a copy of the metadata is damaged", term, end)
@@ -260,10 +282,16 @@ func (d *decision) rewriteRecords() error {
 			if err := d.elect(r); err != nil {
 				return err
 			}
-		case *meta.ProducerIdsRecord:
+		case *meta.ProducerIdsRecord, *meta.RemoteLogRecord:
 			continue
 		}
 		p.Records = append(p.Records, r)
+	}
+	for _, x := range p.Partitions {
+		if x.Remote != (meta.RemoteLog{}) {
+			topic := d.image.Topic(x.Topic).ID
+			p.Records = append(p.Records, &meta.RemoteLogRecord{TopicID: topic, PartitionID: x.Index, Log: x.Remote})
+		}
 	}
 	// Clients of other clusters may have written any producer id. Those in the upper half are not from this one.
 	next := max(d.image.NextProducerID(), min(d.logs.maxProducerID, math.MaxInt64/2)+1) + ProducerIDMargin
@@ -279,7 +307,10 @@ func (d *decision) fence(r *meta.RegisterBrokerRecord) {
 	s := d.surveyOf(r.BrokerID)
 	if s == nil {
 		d.plan.MissingBrokers = append(d.plan.MissingBrokers, r.BrokerID)
-		return
+		if !d.Restore {
+			return
+		}
+		s = &Survey{} // it may be elected with empty directories
 	}
 	r.StorageMark, r.LogDirs = env.UUID{}, nil
 	for _, dir := range s.LogDirs {

@@ -6,6 +6,9 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
+	"time"
+
+	"odradek/node/meta"
 )
 
 // String returns what the plan uses, what may be missing, and what it will write.
@@ -13,6 +16,7 @@ func (p *Plan) String() string {
 	var b strings.Builder
 	p.describeCopies(&b)
 	p.describePartitions(&b)
+	p.describeStore(&b)
 	if len(p.MissingBrokers) > 0 {
 		fmt.Fprintf(&b, "Nothing is known of brokers %s. Records that only they have are deleted when they join.\n",
 			list(p.MissingBrokers))
@@ -81,6 +85,48 @@ func (p *Plan) describePartitions(b *strings.Builder) {
 			"Their directories are kept and not served; --adopt-topics serves those whose name is free.\n",
 			strings.Join(p.UnknownTopics, ", "))
 	}
+}
+
+// describeStore says what is restored from the object store, and what becomes of that.
+func (p *Plan) describeStore(b *strings.Builder) {
+	if p.Head == nil {
+		return
+	}
+	if n, _ := p.partitionsWith(Restored); n > 0 {
+		fmt.Fprintf(b, "%d partitions are restored from the store, as of %s:\n", n, formatTime(p.Head.Time))
+		p.describeRestored(b)
+		b.WriteString("Later records are lost, and new ones get their offsets. Group offsets beyond END are lowered.\n")
+	} else if n, _ := p.partitionsWith(Offline); n > 0 {
+		b.WriteString("To continue them with what the object store has, add --from with its URL.\n")
+	}
+	if p.IsTrial {
+		b.WriteString("This is a trial: the new cluster only reads the store.\n")
+	} else {
+		b.WriteString("The new cluster takes over the store. The old one can no longer upload or delete.\n")
+	}
+}
+
+// describeRestored prints a line for each restored partition. Those of internal topics are left out if they are empty.
+func (p *Plan) describeRestored(b *strings.Builder) {
+	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "  TOPIC\tPARTITION\tSTART\tEND\tLATEST-RECORD")
+	for _, x := range p.Partitions {
+		latest := "none"
+		if x.Remote.HasRecords() {
+			latest = formatTime(x.Remote.List.MaxTimestamp)
+		}
+		if x.Outcome == Restored && (x.Remote.HasRecords() || !meta.HasCoordinators(x.Topic)) {
+			fmt.Fprintf(table, "  %s\t%d\t%d\t%d\t%s\n", x.Topic, x.Index, x.Remote.Start, x.Remote.End(), latest)
+		}
+	}
+	_ = table.Flush() // a strings.Builder does not fail
+}
+
+func formatTime(ms int64) string {
+	if ms < 0 {
+		return "unknown"
+	}
+	return time.UnixMilli(ms).UTC().Format(time.RFC3339)
 }
 
 // partitionsWith counts the partitions with an outcome, and lists them, with a new line for each topic.

@@ -209,7 +209,7 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 		w.batch = record.Validated{}
 	}
 	res := &j.results[i]
-	res.LogStart = r.log.Start()
+	res.LogStart = r.logStart()
 	if err == nil {
 		res.BaseOffset, res.AppendTime = a.BaseOffset, a.AppendTime
 		j.s.refused.remove(r.key, b)

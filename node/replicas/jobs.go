@@ -20,6 +20,8 @@ const (
 
 	jobVerify // records are being verified, or were less than scrubPeriod ago
 	jobRepair // a damaged range is being repaired
+
+	jobTiering // a tieringJob is queued or running
 )
 
 // has reports whether the set has at least one of some jobs.

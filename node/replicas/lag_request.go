@@ -21,7 +21,7 @@ func (q LagRequest) Serve(s *Set, _ int, reply func([]wire.LagResult)) {
 }
 
 func needsNoRead(p *wire.LagPosition, r *Replica) bool {
-	start := r.partition.Log().Start()
+	start := r.logStart()
 	return (p.HasTimestamp && p.Offset >= start) || max(p.Offset, start) >= r.partition.HighWatermark()
 }
 
@@ -40,10 +40,15 @@ func findLag(p *wire.LagPosition, r *Replica, err error, res *wire.LagResult, fi
 	}
 	*res = wire.LagResult{
 		HighWatermark: r.partition.HighWatermark(),
-		Offset:        max(p.Offset, r.partition.Log().Start()),
+		Offset:        max(p.Offset, r.logStart()),
 		Timestamp:     record.NoTimestamp,
 	}
 	if needsNoRead(p, r) {
+		done(nil)
+		return
+	}
+	if res.Offset < r.log.Start() {
+		res.Timestamp = r.remoteTimestamp(res.Offset)
 		done(nil)
 		return
 	}

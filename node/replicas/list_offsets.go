@@ -9,6 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/partition"
+	"odradek/node/tier"
 )
 
 // Values that ListOffsets allows in place of a timestamp.
@@ -73,7 +74,7 @@ func (q OffsetsRequest) Serve(s *Set, _ int, reply func([]OffsetsResult)) {
 				finish()
 				return
 			}
-			if p.findBoundary(r.partition, res) {
+			if p.findBoundary(r, res) {
 				finish()
 				return
 			}
@@ -108,16 +109,20 @@ func (p *OffsetsPart) limit(leader *partition.Partition) int64 {
 
 // findBoundary sets the result for a special timestamp that needs no search. It returns false if
 // there has to be a search.
-func (p *OffsetsPart) findBoundary(leader *partition.Partition, res *OffsetsResult) bool {
+func (p *OffsetsPart) findBoundary(r *Replica, res *OffsetsResult) bool {
+	leader := r.partition
 	switch p.Timestamp {
 	case LatestOffset:
 		res.Offset = p.limit(leader)
 		res.Epoch = leader.State().LeaderEpoch
 	case EarliestOffset, EarliestLocalOffset:
-		res.Offset = leader.Log().Start()
+		res.Offset = max(r.logStart(), leader.Log().Start())
 		res.Epoch = leader.Log().Epochs().EpochAt(res.Offset)
+		if p.Timestamp == EarliestOffset && r.logStart() < res.Offset {
+			res.Offset, res.Epoch = r.logStart(), tier.StartEpoch(r.remote)
+		}
 	case LatestTieredOffset, EarliestPendingUploadOffset:
-		// nothing is tiered: there is no such offset
+		r.findTierBoundary(p.Timestamp, res)
 	default:
 		return p.Timestamp < 0 && p.Timestamp != MaxTimestampOffset
 	}
@@ -136,8 +141,15 @@ func (s *Set) searchTime(p *OffsetsPart, r *Replica, res *OffsetsResult, finish 
 		}
 		limit := p.limit(r.partition)
 		offset, at, epoch, found, err := search(t, limit)
-		if found && err == nil {
-			res.Offset, res.Timestamp, res.Epoch = offset, at, epoch
+		match := tier.NoMatch
+		if found {
+			match = tier.Match{Offset: offset, Timestamp: at, Epoch: epoch}
+		}
+		if err == nil {
+			match, err = r.searchRemoteTime(t, p.Timestamp, limit, match)
+		}
+		if match.Offset >= 0 && err == nil {
+			res.Offset, res.Timestamp, res.Epoch = match.Offset, match.Timestamp, match.Epoch
 		} else if err == nil && !known {
 			err = kerr.OffsetNotAvailable // it may be among records that are not known to be committed yet
 		}
@@ -176,11 +188,23 @@ func (q EpochsRequest) Serve(s *Set, _ int, reply func([]EpochsResult)) {
 			if err == nil {
 				err = checkLeader(r, p.LeaderEpoch)
 			}
+			isExact := true
 			if err == nil {
-				res.Epoch, res.End = r.partition.Log().Epochs().EndOffset(p.Epoch, r.partition.Log().End())
+				res.Epoch, res.End, isExact = r.epochEnd(p.Epoch)
 			}
-			res.Code = ErrorCode(err)
-			finish()
+			done := func(err error) {
+				res.Code = ErrorCode(err)
+				finish()
+			}
+			if isExact {
+				done(err)
+				return
+			}
+			lookup := func(l *tier.Log) (err error) {
+				res.Epoch, res.End, err = l.EpochEnd(p.Epoch)
+				return err
+			}
+			s.Start(func(t *env.Task) error { return r.lookUpRemote(t, lookup) }, done)
 		})
 }
 
@@ -223,8 +247,8 @@ func (q DeleteRecordsRequest) Serve(s *Set, _ int, reply func([]DeleteResult)) {
 				return
 			}
 			w := &deleteWait{s: s, r: r, res: res, before: before, finish: finish}
-			start := r.log.Start()
-			r.log.Retention().AdvanceStart(s.Now, before, s.Out, func(_ env.Time, err error, _ *env.Outbox) {
+			start := r.logStart()
+			r.deleteRecords(before, timeout, func(err error) {
 				if err != nil {
 					w.Done(err)
 					return
@@ -260,7 +284,7 @@ func (w *deleteWait) Done(err error) {
 	w.res.Code = ErrorCode(err)
 	if err == nil {
 		// Retention may have deleted more on this replica.
-		w.res.LowWatermark = max(w.r.partition.Leader().LowWatermark(), w.before)
+		w.res.LowWatermark = max(min(w.r.partition.Leader().LowWatermark(), w.r.logStart()), w.before)
 	}
 	w.finish()
 }

@@ -98,7 +98,7 @@ func (r *Replica) logLoaded(err error) {
 		r.partition.LogAdvanced(r.s.Now, r.s.Out) // the leader may have deleted records
 	}
 	if r.jobs.has(jobRetention) && r.state.isOpen() {
-		r.log.Retention().Retain(r.s.Now, r.partition.HighWatermark(), r.s.Out)
+		r.log.Retention().Retain(r.s.Now, r.retentionLimit(), r.s.Out)
 	}
 	r.jobs.remove(jobRetention)
 	r.FetchReady() // responses that arrived while the log was being opened were dropped

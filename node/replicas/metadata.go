@@ -95,6 +95,8 @@ func (s *Set) apply(r meta.Record, deletions *deletions) {
 		key := meta.PartitionKey{Topic: r.TopicID, Index: r.PartitionID}
 		s.applyAssignment(key, deletions)
 		s.applyState(key)
+	case *meta.RemoteLogRecord:
+		s.applyState(meta.PartitionKey{Topic: r.TopicID, Index: r.PartitionID})
 	case *meta.TopicRecord:
 		s.addTopic(s.shard.image.TopicByID(r.TopicID))
 	case *meta.ConfigRecord:
@@ -127,6 +129,7 @@ func (s *Set) reloadConfig() {
 	defaults := s.shard.image.Configs(meta.ResourceBroker, "")
 	s.shard.config = s.shard.staticConfig.WithDynamic(defaults.Map(), brokerConfigs.Map())
 	s.cleaner.configure()
+	s.tiering.configure()
 	s.owner.ConfigChanged(s.shard.config)
 }
 
@@ -173,6 +176,7 @@ func (s *Set) applyState(key meta.PartitionKey) {
 	}
 	r.setActive()
 	before, p := r.partition.State(), s.shard.image.Partition(key)
+	r.remote = s.shard.image.TopicByID(key.Topic).RemoteLog(key.Index)
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	r.applyDir(p)
 	after := r.partition.State()

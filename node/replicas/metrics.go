@@ -16,6 +16,7 @@ func (s *Set) AddMetrics(out *machine.Scrape) {
 	out.Add(metrics.ISRExpands, s.isrChanges.expands)
 	s.cleaner.addMetrics(out)
 	s.addTraffic(out)
+	s.addTieringMetrics(out)
 	s.addCounts(out)
 	for _, r := range s.selectForMetrics(out) {
 		before := len(out.Samples)
@@ -96,7 +97,7 @@ func (r *Replica) addMetrics(out *machine.Scrape) {
 	add(metrics.InSyncReplicas, int64(len(p.ISR)))
 	add(metrics.IsUnderReplicated, metrics.One(h.underReplicated))
 	add(metrics.IsPreferredLeader, metrics.One(p.Leader == p.Replicas[0]))
-	add(metrics.OldestOffset, r.partition.Log().Start())
+	add(metrics.OldestOffset, r.logStart())
 	add(metrics.CurrentOffset, r.partition.HighWatermark())
 	add(metrics.StableOffsetLag, r.partition.HighWatermark()-r.partition.LastStable())
 }

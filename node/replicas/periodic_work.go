@@ -53,6 +53,7 @@ func (s *Set) tickPartitions() {
 	for _, r := range s.active.all() {
 		if r.hasLogBounds() {
 			r.partition.Leader().Tick(s.Now)
+			s.tiering.restoreIfNeeded(r)
 		}
 	}
 	for r := range s.active.openLogs() {
@@ -91,13 +92,20 @@ func (s *Set) applyRetention() {
 	for _, r := range s.All() {
 		switch {
 		case r.state.isOpen():
-			r.log.Retention().Retain(s.Now, r.partition.HighWatermark(), s.Out)
-		case r.isClosed() && !r.jobs.has(jobRetention) && r.partition.Log().Retention().IsDue(s.Now):
+			r.log.Retention().Retain(s.Now, r.retentionLimit(), s.Out)
+		case r.isClosed() && !r.jobs.has(jobRetention) && r.isRetentionDue():
 			r.jobs.add(jobRetention)
 			s.loader.background = append(s.loader.background, r)
 		}
 	}
 	s.loader.scheduleBackground()
+}
+
+// isRetentionDue reports whether retention may find something in a closed log. It cannot while all records wait for
+// their upload.
+func (r *Replica) isRetentionDue() bool {
+	l, limit := r.partition.Log(), r.retentionLimit()
+	return (limit > l.Start() || limit == r.partition.HighWatermark()) && l.Retention().IsDue(r.s.Now)
 }
 
 // flushIdle syncs logs that acknowledge records before the sync (flush.messages, flush.ms).

@@ -85,6 +85,7 @@ type ReadResult struct {
 	HasPreferred         bool // the consumer should read from PreferredReplica instead
 	PreferredReplica     int32
 	HighWatermarkChanged bool // a follower does not know this high watermark yet
+	IsRemote             bool // the records are in the object store; without a Slice they are being loaded
 }
 
 // FetchWakeup and StopWatching end a watch, from either side.
@@ -140,7 +141,7 @@ func (r *Replica) Unwatch(w partition.Watcher) { r.partition.Unwatch(w) }
 // start offset that the reader already has.
 func (r *Replica) HasNothingNew(p *ReadPart, reader *Reader, high, start int64) bool {
 	hasBounds := r.isReady() || r.isClosed()
-	if !hasBounds || p.MaxBytes < 0 || r.partition.Log().Start() != start || r.partition.HighWatermark() != high {
+	if !hasBounds || p.MaxBytes < 0 || r.logStartFor(reader) != start || r.partition.HighWatermark() != high {
 		return false
 	}
 	if reader.IsFollower() {
@@ -161,6 +162,8 @@ type readJob struct {
 	s       *Set
 	request ReadRequest
 	watch   *watch
+
+	remoteBytes int // that it has read from the object store, or is waiting for
 }
 
 // Serve reads from the partitions.
@@ -220,13 +223,13 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 	}
 	res.HighWatermark = r.partition.HighWatermark()
 	res.LastStable = r.partition.LastStable()
-	res.LogStart = r.partition.Log().Start()
+	res.LogStart = r.logStartFor(&j.request.Reader)
 	if j.request.Reader.ReplicaID == repairReplicaID && res.describeDamage(r, p.Offset) {
 		finish()
 		return
 	}
 	res.PreferredReplica, res.HasPreferred = j.s.shard.preferredReadReplica(r.partition, &j.request.Reader, p.Offset)
-	if res.HasPreferred || res.setDivergence(r, p) {
+	if res.HasPreferred || res.setDivergence(r, p, &j.request.Reader) {
 		finish()
 		return
 	}
@@ -236,6 +239,10 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 		limit = r.partition.Log().Durable()
 	case j.request.Reader.ReadCommitted:
 		limit = res.LastStable
+	}
+	if j.mayBeRemote(p, r) {
+		j.readBeforeLocal(p, r, limit, res, finish)
+		return
 	}
 	j.read(p, r, limit, res, finish)
 }
@@ -287,13 +294,20 @@ func (j *readJob) check(r *Replica, p *ReadPart) error {
 }
 
 // setDivergence compares the last epoch of a consumer with the log, and reports whether they
-// diverge. The result then says where (KIP-595).
-func (res *ReadResult) setDivergence(r *Replica, p *ReadPart) bool {
+// diverge. The result then says where (KIP-595). It also reports true if the object store has to tell, and has not.
+func (res *ReadResult) setDivergence(r *Replica, p *ReadPart, reader *Reader) bool {
 	if p.LastEpoch < 0 {
 		return false
 	}
-	l := r.partition.Log()
-	epoch, end := l.Epochs().EndOffset(p.LastEpoch, l.End())
+	epoch, end, isExact := r.epochEnd(p.LastEpoch)
+	if !isExact && reader.IsConsumer() {
+		var err error
+		epoch, end, err = r.s.tiering.logOf(r, r.remote, nil).EpochEnd(p.LastEpoch)
+		if err != nil {
+			res.setRemoteError(r, p, err)
+			return true
+		}
+	}
 	if epoch < 0 || end < 0 {
 		*res = ReadResult{Code: kerr.OffsetOutOfRange.Code, HighWatermark: -1, LastStable: -1, LogStart: -1}
 		return true
@@ -355,6 +369,11 @@ func (j *readJob) readFromDisk(p *ReadPart, r *Replica, end int64, res *ReadResu
 	}, func(err error) {
 		if err == nil && r.partition.State().LeaderEpoch != epoch {
 			err = kerr.NotLeaderForPartition // the log may have been truncated since
+		}
+		if _, isDeleted := errors.AsType[*storage.OffsetError](err); isDeleted && j.mayBeRemote(p, r) {
+			res.LogStart = r.logStart()
+			j.readBeforeLocal(p, r, end, res, finish) // the records have left the disk during the read
+			return
 		}
 		var corrupt *segment.CorruptError
 		if errors.As(err, &corrupt) {

@@ -39,7 +39,7 @@ const (
 //	source: Fetch as a consumer, until the range is complete -> Repairer.Repair
 //	next source <- an error, or records that do not fit <------'
 //
-// The first source is the leader, then come the other replicas in the ISR. If no replica has the
+// The first source is the leader, then come the other replicas in the ISR, and last the object store. If none has the
 // records any more, the leader replaces them by empty batches.
 type repairer struct {
 	shard           *shard
@@ -81,6 +81,9 @@ type rangeRepair struct {
 // startRepair starts the repair of a range from the replica whose turn it is.
 func (x *repairer) startRepair(r *Replica, where record.Range) {
 	sources := x.sources(r.partition.State())
+	if r.isUploaded(where.From) {
+		sources = append(sources, storeSource)
+	}
 	if len(sources) == 0 {
 		return
 	}
@@ -93,7 +96,11 @@ func (x *repairer) startRepair(r *Replica, where record.Range) {
 		source:   sources[r.repairing.failures%len(sources)],
 	}
 	r.jobs.add(jobRepair)
-	m.fetch()
+	if m.source == storeSource {
+		m.download()
+	} else {
+		m.fetch()
+	}
 }
 
 // sources returns the other replicas of a partition, in the order in which they are tried.
@@ -239,8 +246,8 @@ func (m *rangeRepair) finish() {
 		}
 	} else {
 		m.repairer.repaired++
-		s.Out.Logf(env.Info, "%s: records %d to %d were repaired from node %d (%d ranges found, %d repaired)",
-			r.Path(), m.damaged.From, m.next-1, m.source, m.repairer.found, m.repairer.repaired)
+		s.Out.Logf(env.Info, "%s: records %d to %d were repaired from %s (%d ranges found, %d repaired)",
+			r.Path(), m.damaged.From, m.next-1, m.sourceName(), m.repairer.found, m.repairer.repaired)
 	}
 	r.partition.LogRepaired(s.Now)
 	r.notifyOwner()
@@ -259,8 +266,11 @@ func (m *rangeRepair) fail(err error) {
 	status.failures++
 	if status.failures%repairLogInterval == 1 {
 		m.repairer.shard.Out.Logf(env.Warn,
-			"%s: records %d to %d could not be repaired from node %d: %v. The next replica is tried",
-			r.Path(), m.damaged.From, m.damaged.To-1, m.source, err)
+			"%s: records %d to %d could not be repaired from %s: %v. The next replica is tried",
+			r.Path(), m.damaged.From, m.damaged.To-1, m.sourceName(), err)
+	}
+	if m.source == storeSource {
+		return
 	}
 	if errors.Is(err, storage.ErrRepairMismatch) {
 		status.unfit++
@@ -282,7 +292,7 @@ func (m *rangeRepair) escalate(err error) {
 	isNewGap := m.noteGap(err)
 	commonEnd, isDamagedEverywhere := m.commonGap()
 	hasOnlyCopy := noSourceFits && p.Leader().HasOnlyCopy(m.damaged.From, status.unfitSince)
-	isLost := (leads && isDamagedEverywhere) || hasOnlyCopy
+	isLost := ((leads && isDamagedEverywhere) || hasOnlyCopy) && !r.isUploaded(m.damaged.From)
 	// What a member of the ELR lacks was never committed. The records after it must not be committed either,
 	// and a producer's retry must not be taken for a duplicate.
 	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= p.HighWatermark()

@@ -12,6 +12,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/tier"
 )
 
 // topic is the configuration of a topic, shared by its replicas.
@@ -20,7 +21,8 @@ type topic struct {
 	config config.Topic
 	log    storage.Config // the logs keep a pointer to it, so it is changed in place
 
-	traffic traffic
+	traffic       traffic
+	remoteTraffic tier.Traffic
 }
 
 // Replica is the replica of a partition on this shard, from its assignment to its deletion. It joins a log and its
@@ -34,6 +36,7 @@ type Replica struct {
 	topic         *topic
 	partition     *partition.Partition
 	log           *storage.Log
+	remote        *meta.RemoteLog // as last replayed
 	state         lifecycle
 	jobs          jobs
 	loadWaiters   []func()      // called when the log is opened or has failed
@@ -52,6 +55,7 @@ type Replica struct {
 	fetching       fetchStatus
 	repairing      repairStatus
 	cleaning       cleanerStatus
+	tiering        *tieringStatus // nil: it has never led with a remote log
 	stall          diskStall
 	transactionAge transactionAge
 	unsaved        int64 // bytes past the recovery point, as the checkpointer has last counted them
@@ -220,11 +224,15 @@ func (r *Replica) partitionState(p *meta.Partition) partition.State {
 	if !r.s.shard.isRegistered() {
 		leader = meta.NoLeader
 	}
-	return partition.State{
+	state := partition.State{
 		Leader: leader, LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch,
 		Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR, MinISR: minISR(r.topic, p), UncleanEpoch: p.UncleanEpoch,
 		BrokerStatus: r.s.shard.brokerStatus, HasNoDisk: r.hasNoDisk,
 	}
+	if r.remote.Kind != meta.NotRemote {
+		state.LacksUploaded = r.lacksUploaded
+	}
+	return state
 }
 
 // minISR returns the effective min.insync.replicas of a partition: never more than it has replicas.

@@ -62,6 +62,7 @@ type Set struct {
 	sizeChecker  sizeChecker
 	repairer     repairer
 	cleaner      cleaner
+	tiering      *tiering
 	diskStall    time.Duration // the longest time for which a log has been waiting for its disk
 }
 
@@ -106,6 +107,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.scrubber = scrubber{shard: sh, replicas: &s.replicas, loader: &s.loader}
 	s.repairer = repairer{shard: sh, active: &s.active, links: map[int32]*machine.Link{}}
 	s.cleaner = cleaner{shard: sh, replicas: &s.replicas, loader: &s.loader}
+	s.tiering = newTiering(sh, &s.loader)
 	machine.AddReceiver(m, s)
 	machine.AddReceiver[message.Replicas](m, s)
 	return s

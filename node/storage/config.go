@@ -18,6 +18,7 @@ type Config struct {
 	RetentionBytes  int64 // retention.bytes; -1: unlimited
 	FlushMessages   int64 // flush.messages; 1: sync before every acknowledgement
 	FlushMs         int64 // flush.ms; with a larger FlushMessages, sync at least this often
+	IsTiered        bool  // the limits of retention are local.retention.*, and it deletes only what is uploaded
 
 	compact.Policy
 }

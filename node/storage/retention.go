@@ -113,7 +113,7 @@ func (r *Retention) apply(t *env.Task, highWatermark int64) error {
 	}
 	r.assertRetainable(to, highWatermark)
 	from, c := r.segments.Start, r.opts.Config
-	if err := r.advanceStart(t, to); err != nil {
+	if err := r.advanceStart(t, to); err != nil || c.IsTiered {
 		return err
 	}
 	t.Out().LogLimited(env.Info, "%s: records %d to %d are deleted. Cause: retention.ms=%d, retention.bytes=%d",

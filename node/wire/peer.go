@@ -12,22 +12,24 @@ import (
 // sent to the listener of a controller. They are framed like Kafka's requests, in version 0.
 // ApiVersions does not list them.
 const (
-	Raft         = 20000
-	MetadataPull = 20001
-	ReplicaLost  = 20002
-	Forwarded    = 20003
-	ConsumerLag  = 20004
+	Raft           = 20000
+	MetadataPull   = 20001
+	ReplicaLost    = 20002
+	Forwarded      = 20003
+	ConsumerLag    = 20004
+	AlterRemoteLog = 20005
 
-	firstPeerKey, lastPeerKey = Raft, ConsumerLag
+	firstPeerKey, lastPeerKey = Raft, AlterRemoteLog
 )
 
 // peerNames are the names of our own APIs.
 var peerNames = map[int16]string{
-	Raft:         "Raft",
-	MetadataPull: "MetadataPull",
-	ReplicaLost:  "ReplicaLost",
-	Forwarded:    "Forwarded",
-	ConsumerLag:  "ConsumerLag",
+	Raft:           "Raft",
+	MetadataPull:   "MetadataPull",
+	ReplicaLost:    "ReplicaLost",
+	Forwarded:      "Forwarded",
+	ConsumerLag:    "ConsumerLag",
+	AlterRemoteLog: "AlterRemoteLog",
 }
 
 // peerMessage is embedded in all our own messages. They have only version 0.
@@ -58,6 +60,8 @@ func NewRequest(key int16) kmsg.Request {
 		return new(ReplicaLostRequest)
 	case ConsumerLag:
 		return new(ConsumerLagRequest)
+	case AlterRemoteLog:
+		return new(AlterRemoteLogRequest)
 	case Forwarded:
 		return new(ForwardedRequest)
 	}

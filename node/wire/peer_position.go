@@ -20,6 +20,8 @@ func WithPosition(req kmsg.Request, position []byte) kmsg.Request {
 		return withPositionTag(*r, position)
 	case *ReplicaLostRequest:
 		return withPositionTag(*r, position)
+	case *AlterRemoteLogRequest:
+		return withPositionTag(*r, position)
 	case *ForwardedRequest:
 		return withPositionTag(*r, position)
 	}

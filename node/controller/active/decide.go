@@ -128,6 +128,8 @@ func (c *Controller) decideForBroker(body kmsg.Request) ([]meta.Record, kmsg.Res
 		return decision(d.AssignReplicasToDirs(req))
 	case *wire.ReplicaLostRequest:
 		return c.replicaLost(req)
+	case *wire.AlterRemoteLogRequest:
+		return c.alterRemoteLog(req)
 	}
 	return nil, wire.ErrorResponse(body, kerr.UnsupportedVersion.Code)
 }
@@ -153,4 +155,18 @@ func (c *Controller) replicaLost(req *wire.ReplicaLostRequest) (records []meta.R
 		resp.ErrorCode = err.Code
 	}
 	return records, resp
+}
+
+// alterRemoteLog records what a leader has uploaded or dropped.
+func (c *Controller) alterRemoteLog(req *wire.AlterRemoteLogRequest) ([]meta.Record, kmsg.Response) {
+	decoded, _ := meta.Decode(req.Proposal) // nil after an error
+	proposal, isValid := decoded.(*meta.RemoteLogRecord)
+	if !isValid {
+		return nil, &wire.AlterRemoteLogResponse{ErrorCode: kerr.InvalidRequest.Code}
+	}
+	records, err := c.decisions.AlterRemoteLog(req.BrokerID, req.BrokerEpoch, req.LeaderEpoch, proposal)
+	if err != nil {
+		return nil, &wire.AlterRemoteLogResponse{ErrorCode: err.Code}
+	}
+	return records, &wire.AlterRemoteLogResponse{}
 }

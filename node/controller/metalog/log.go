@@ -12,6 +12,7 @@ import (
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/meta"
+	"odradek/node/quorum"
 	"odradek/node/storage/diskio"
 	"odradek/node/wire"
 )
@@ -267,3 +268,6 @@ func (l *Log) Failed(_ env.Time, err error, _ *env.Outbox) {
 		l.role.fail(explainHistory(l.Replica.path(), err))
 	}
 }
+
+// History returns what this node knows to be committed. It grows in place.
+func (l *Log) History() *quorum.History { return &l.history.known }

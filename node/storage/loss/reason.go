@@ -27,6 +27,7 @@ const (
 	RepeatedFailures
 	CannotRepair
 	MissedCompaction
+	BelowUploaded
 )
 
 var texts = [...]string{
@@ -46,6 +47,7 @@ var texts = [...]string{
 	RepeatedFailures:   "its files have failed too often",
 	CannotRepair:       "no other replica has its damaged records",
 	MissedCompaction:   "its leader has removed tombstones or markers that it lacks",
+	BelowUploaded:      "it lacks records that were uploaded to the object store",
 }
 
 // String returns the reason as a statement about the log, for an operator.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -37,6 +38,22 @@ func (p Plan) Check() error {
 		return fmt.Errorf("%s has the data of a cluster of %d nodes, not %d", p.Data, have, p.Nodes)
 	}
 	return nil
+}
+
+// AddStore creates the directory Data/store, and makes it the object store. Its periods are short, so that a user sees
+// their effect.
+func (p *Plan) AddStore() error {
+	dir, err := filepath.Abs(filepath.Join(p.Data, "store"))
+	if err != nil {
+		return err
+	}
+	p.Overrides = append([]string{
+		"odradek.remote.url=" + (&url.URL{Scheme: "file", Path: dir}).String(),
+		"odradek.remote.upload.interval.ms=1000",
+		"remote.log.manager.task.interval.ms=500",
+		"log.retention.check.interval.ms=1000",
+	}, p.Overrides...)
+	return os.MkdirAll(dir, 0o750)
 }
 
 func (p Plan) checkPorts() error {

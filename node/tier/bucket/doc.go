@@ -1,0 +1,19 @@
+// Package bucket makes the object store a backup of one cluster. It uploads the metadata, and says which cluster may
+// write. Package tier has the records.
+//
+//	head                  the owner, and the name of the latest checkpoint; the only object that is ever replaced
+//	metadata/VERSION-...  checkpoints: all metadata, with the roots of the remote logs
+//	topics/...            see package tier
+//
+// The owner is a metadata log (quorum.Position). A cluster id would not do: it is the same after a restore, and in
+// clusters that were made from one configuration.
+//
+//	every node            reads the head --> its shards upload, and delete what the checkpoint does not need
+//	active controller     uploads a checkpoint --> swaps the head --> deletes old checkpoints and deleted topics
+//	cluster recover       reads the checkpoint --> swaps the head to the new metadata log
+//
+// A swap fails unless the head is the one that was read. So after a restore the old cluster saves no further
+// checkpoint, and thus deletes nothing that the restored one needs, whether it has noticed the restore or not.
+//
+// Keeper (keeper.go) does the periodic work, and Check (check.go) tests the store at the start of a node.
+package bucket

@@ -1,0 +1,117 @@
+package bucket
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"odradek/node/env"
+	"odradek/node/quorum"
+	"odradek/node/storage/diskio"
+	"odradek/node/tier"
+)
+
+// HeadKey is the key of the Head. Its content is a line of JSON, and a line with the CRC-32C of that one.
+const HeadKey = "head"
+
+// headFormat is the version of the head and of checkpoints.
+const headFormat = 1
+
+// Head says which cluster owns the store, and what a restore would get.
+type Head struct {
+	Format    int
+	ClusterID string
+	Owner     quorum.Position
+
+	Checkpoint string          // its key
+	Checksum   uint32          // CRC-32C of the checkpoint
+	Source     quorum.Position // of the metadata log from which it was made; differs from Owner after a restore
+	Version    int64           // of its image
+	Time       int64           // at which it was made, in ms
+
+	etag string // "": the store has no head
+}
+
+// ReadHead returns the head, or nil if the store has none.
+func ReadHead(t *env.Task, r tier.Requests) (*Head, error) {
+	done, err := r.Do(t, env.Store{Kind: env.GetObject, Key: HeadKey})
+	if errors.Is(err, env.ErrNoObject) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	h, err := DecodeHead(done.Data)
+	if err != nil {
+		return nil, err
+	}
+	h.etag = done.ETag
+	return h, nil
+}
+
+// checksumLine returns what follows the JSON of a head.
+func checksumLine(text []byte) string { return fmt.Sprintf("\n%08x\n", diskio.Checksum(text)) }
+
+// DecodeHead decodes the content of HeadKey.
+func DecodeHead(data []byte) (*Head, error) {
+	h, text := &Head{}, data[:max(len(data)-len(checksumLine(nil)), 0)]
+	if string(data[len(text):]) != checksumLine(text) || json.Unmarshal(text, h) != nil {
+		return nil, fmt.Errorf("%s: %w. If this lasts, delete it while its cluster runs, which then writes it again",
+			HeadKey, tier.ErrDamaged)
+	}
+	if h.Format != headFormat {
+		return nil, fmt.Errorf("%s has the format %d, which needs a newer release", HeadKey, h.Format)
+	}
+	return h, nil
+}
+
+// swap writes the head, if the store still has the one with its etag. Otherwise the error wraps env.ErrCondition.
+func (h *Head) swap(t *env.Task, r tier.Requests) error {
+	text, err := json.Marshal(h)
+	if err != nil {
+		return err
+	}
+	data := append(text, checksumLine(text)...)
+	_, err = r.Do(t, env.Store{Kind: env.PutObject, Key: HeadKey, ETag: h.etag, Data: data})
+	if err == nil {
+		return nil
+	}
+	now, _ := ReadHead(t, r) // only the response may have been lost
+	if now != nil && now.Owner == h.Owner && now.Checkpoint == h.Checkpoint {
+		return nil
+	}
+	return err
+}
+
+// TakeOver makes a recovered metadata log the owner. The error wraps env.ErrCondition if the head has changed since it
+// was read: the old owner may then have deleted what its checkpoint names.
+func (h Head) TakeOver(t *env.Task, r tier.Requests, owner quorum.Identity) error {
+	h.Owner = quorum.Position{Identity: owner}
+	return h.swap(t, r)
+}
+
+// errOtherCluster returns the error for a node of another cluster than the owner.
+func (h *Head) errOtherCluster() error {
+	return fmt.Errorf("%w: it has the data of another cluster, with the id %.100s. Give each cluster a prefix of its "+
+		"own. To restore that cluster here, stop all nodes, empty their directories, and run "+
+		"'odradek cluster recover --config FILE --from URL'", ErrNotOwned, h.ClusterID)
+}
+
+// ErrNotOwned means that this cluster must not change the store.
+var ErrNotOwned = errors.New("the object store does not belong to this cluster")
+
+// checkOwner returns an error that wraps ErrNotOwned unless the owner is the metadata log with this history.
+func (h *Head) checkOwner(clusterID string, history *quorum.History) error {
+	switch err := history.Check(h.Owner); {
+	case h.ClusterID != clusterID || errors.Is(err, quorum.ErrForeignLog):
+		return h.errOtherCluster()
+	case errors.Is(err, quorum.ErrSuperseded):
+		return fmt.Errorf("%w: a restored cluster has taken it over. Stop this one: "+
+			"what it acknowledges from now on is never uploaded", ErrNotOwned)
+	case errors.Is(err, quorum.ErrOldGeneration):
+		return fmt.Errorf("%w, which was restored as a trial, and only reads it", ErrNotOwned)
+	case err != nil:
+		return fmt.Errorf("%w: %w. Stop all nodes and run 'odradek cluster recover'", ErrNotOwned, err)
+	}
+	return nil
+}

@@ -1,0 +1,250 @@
+package bucket
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/node/local"
+	"odradek/node/machine"
+	"odradek/node/message"
+	"odradek/node/meta"
+	"odradek/node/metrics"
+	"odradek/node/quorum"
+	"odradek/node/storage/diskio"
+	"odradek/node/tier"
+)
+
+const (
+	// reportPeriod is the least time between two messages about a store that cannot be used.
+	reportPeriod = time.Minute
+	// firstPause is the time until the first round. It doubles up to remote.log.manager.task.interval.ms.
+	firstPause = 500 * time.Millisecond
+	// minPause keeps an interval of 1 ms from occupying the node.
+	minPause = 10 * time.Millisecond
+	// quietRounds is for how many rounds a node waits for the first checkpoint without a message.
+	quietRounds = 6
+)
+
+// Keeper is the part of machine 0 that reads the head of the store, and on the active controller writes it.
+type Keeper struct {
+	node     *local.Node
+	history  *quorum.History // of the committed metadata
+	isActive func() bool     // reports whether this node is the active controller
+	requests tier.Requests
+
+	head         *Head // as last read; nil: none
+	failure      error // of the last round
+	rounds       int
+	nextReport   time.Duration // 0: no failure was reported
+	isCollecting bool
+}
+
+// NewKeeper returns the keeper of a node. It does nothing if the node has no store.
+func NewKeeper(node *local.Node, history *quorum.History, isActive func() bool) *Keeper {
+	requests := tier.Requests{Timeout: node.Config.Duration(config.OdradekRemoteTimeoutMs)}
+	return &Keeper{node: node, history: history, isActive: isActive, requests: requests}
+}
+
+func (k *Keeper) url() string { return k.node.Config.Text(config.OdradekRemoteURL) }
+
+// Start starts the periodic work, once the shards run.
+func (k *Keeper) Start() {
+	if k.node.Config.HasStore() {
+		k.scheduleRound()
+	} else if t := FirstTiered(k.node.Image); t != nil {
+		k.node.Out.Logf(env.Error, "topic %s has records in an object store, but %v is not set. This node can neither "+
+			"read nor upload them, and frees no disk space: set it as on the other nodes", t.Name, config.OdradekRemoteURL)
+	}
+}
+
+// FirstTiered returns a topic of which the store may have the only copy of some records, or nil.
+func FirstTiered(image *meta.Image) *meta.Topic {
+	for t := range image.Topics() {
+		if t.HasTiered() {
+			return t
+		}
+	}
+	return nil
+}
+
+func (k *Keeper) scheduleRound() {
+	interval := max(k.node.Config.Duration(config.RemoteLogManagerTaskIntervalMs), minPause)
+	k.node.After(min(interval, firstPause<<min(k.rounds, 30)), func() {
+		if k.node.IsEnding() {
+			return
+		}
+		if !k.node.Image.Finalized(meta.LevelRecovery) {
+			k.scheduleRound()
+			return
+		}
+		k.node.Start(k.round, k.finishRound)
+	})
+}
+
+var errNoHead = fmt.Errorf("%w: the active controller has not written to it. All nodes, including controllers, need "+
+	"the same %v, and a directory must be shared by them", ErrNotOwned, config.OdradekRemoteURL)
+
+// round reads the head, and on the active controller saves the metadata.
+func (k *Keeper) round(t *env.Task) error {
+	head, err := ReadHead(t, k.requests)
+	if err != nil {
+		return err
+	}
+	k.head = head
+	switch {
+	case head != nil:
+		err = head.checkOwner(k.node.Image.ClusterID, k.history)
+	case k.isActive():
+		head, err = &Head{Version: -1}, k.checkUnowned(t)
+	default:
+		err = errNoHead
+	}
+	if err != nil || !k.isActive() || !k.hasReached(head) {
+		return err
+	}
+	if k.node.Image.Version() > head.Version {
+		return k.save(t, head.etag)
+	}
+	k.collect(head.Version, k.topicIDs())
+	return nil
+}
+
+// hasReached reports whether this node has replayed the checkpoint. Only then it knows that it has the same history.
+func (k *Keeper) hasReached(h *Head) bool {
+	return k.history.End() >= h.Owner.Epoch.End && k.node.Image.Version() >= h.Version
+}
+
+func (k *Keeper) finishRound(err error) {
+	k.rounds++
+	switch {
+	case k.node.IsEnding():
+	case errors.Is(err, ErrNotOwned):
+		k.node.Broadcast(message.StoreChecked{})
+	case err == nil && k.hasReached(k.head):
+		k.node.Broadcast(message.StoreChecked{IsWritable: true, SavedVersion: k.head.Version})
+	}
+	if err != errNoHead || k.rounds > quietRounds {
+		k.report(err)
+	}
+	k.scheduleRound()
+}
+
+// report logs the result of a round, if it is news.
+func (k *Keeper) report(err error) {
+	now, isNew := k.node.Now.Mono, errors.Is(err, ErrNotOwned) && !errors.Is(k.failure, ErrNotOwned)
+	k.failure = err
+	switch {
+	case err == nil && k.nextReport != 0:
+		k.nextReport = 0
+		k.node.Out.Logf(env.Info, "the object store %s works again", k.url())
+	case err != nil && (isNew || now >= k.nextReport):
+		k.nextReport = now + reportPeriod
+		k.node.Out.Logf(env.Warn, "nothing is uploaded to %s, so the records of tiered topics stay on the disks: %v",
+			k.url(), err)
+	}
+}
+
+// Obstacle returns why topics should not begin to use the store, or "".
+func (k *Keeper) Obstacle() string {
+	if errors.Is(k.failure, ErrNotOwned) && k.failure != errNoHead {
+		return k.failure.Error()
+	}
+	return ""
+}
+
+// topicIDs returns the ids of all topics, as in keys.
+func (k *Keeper) topicIDs() map[string]bool {
+	ids := map[string]bool{}
+	for t := range k.node.Image.Topics() {
+		ids[t.ID.String()] = true
+	}
+	return ids
+}
+
+// checkUnowned returns an error unless this cluster may take a store without a head: a new one, or its own.
+func (k *Keeper) checkUnowned(t *env.Task) error {
+	listed, err := k.requests.Do(t, env.Store{Kind: env.ListPrefixes, Key: tier.TopicsDir})
+	if err != nil {
+		return err
+	}
+	ids, tiered := k.topicIDs(), FirstTiered(k.node.Image)
+	switch {
+	case slices.ContainsFunc(listed.Names, func(id string) bool { return ids[id] }):
+	case len(listed.Names) > 0:
+		return fmt.Errorf("%w: it has topics that this cluster does not know. Use an empty prefix", ErrNotOwned)
+	case tiered != nil:
+		return fmt.Errorf("%w: it lacks the records of topic %s. Correct the URL, or copy the objects there. If they "+
+			"are lost, delete the records before the offset earliest-pending-upload with kafka-delete-records",
+			ErrNotOwned, tiered.Name)
+	}
+	return k.checkConditions(t, k.requests)
+}
+
+// save uploads the metadata, and replaces the head that has an ETag.
+func (k *Keeper) save(t *env.Task, etag string) error {
+	image, position := k.node.Image, k.history.Position()
+	name, topics := tier.Name{Version: image.Version(), Nonce: k.node.Rand.Int64()}, k.topicIDs()
+	head := &Head{
+		Format: headFormat, ClusterID: image.ClusterID, Owner: position, Source: position,
+		Checkpoint: checkpointsDir + name.String(), Version: image.Version(), Time: t.Now().Wall, etag: etag,
+	}
+	data, err := encodeCheckpoint(t, slices.Collect(image.Records()))
+	if err != nil {
+		return err
+	}
+	head.Checksum = diskio.Checksum(data)
+	if err := k.requests.Create(t, head.Checkpoint, data); err != nil {
+		return err
+	}
+	if err := head.swap(t, k.requests); err != nil {
+		return err
+	}
+	k.head = head
+	k.collect(head.Version, topics)
+	return nil
+}
+
+// collect deletes what a saved checkpoint with these topics does not need: earlier checkpoints, and deleted topics.
+// Rounds go on meanwhile.
+func (k *Keeper) collect(version int64, topics map[string]bool) {
+	if k.isCollecting {
+		return
+	}
+	k.isCollecting = true
+	k.node.Start(func(t *env.Task) error {
+		if err := k.requests.DeleteOlder(t, checkpointsDir, version-1); err != nil {
+			return err
+		}
+		listed, err := k.requests.Do(t, env.Store{Kind: env.ListPrefixes, Key: tier.TopicsDir})
+		for _, id := range listed.Names {
+			if !topics[id] && err == nil { // objects of a topic that is newer than the checkpoint have higher versions
+				err = k.requests.DeleteOlder(t, tier.TopicsDir+id+"/", version)
+			}
+		}
+		return err
+	}, func(err error) {
+		k.isCollecting = false
+		if err != nil {
+			k.node.Out.LogLimited(env.Warn, "unused objects in %s are not deleted yet: %v", k.url(), err)
+		}
+	})
+}
+
+// AddMetrics adds the state of the store.
+func (k *Keeper) AddMetrics(out *machine.Scrape) {
+	if !k.node.Config.HasStore() {
+		return
+	}
+	out.Add(metrics.RemoteStoreUsable, metrics.One(k.failure == nil))
+	if h := k.head; h != nil {
+		age := int64(0)
+		if h.Version < k.node.Image.Version() {
+			age = max(k.node.Now.Wall-h.Time, 0) / 1000
+		}
+		out.Add(metrics.RemoteCheckpointAge, age)
+	}
+}

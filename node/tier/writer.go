@@ -1,0 +1,131 @@
+package tier
+
+import (
+	"cmp"
+	"slices"
+
+	"odradek/node/meta"
+	"odradek/node/storage/diskio"
+)
+
+// pageEntries is how many objects of one level are moved from the root into a page. A million segments need three
+// levels, and a root of less than 60 KB.
+const pageEntries = 256
+
+// Writer prepares the next version of a remote log. Nothing that it does has an effect until the controller commits
+// the result of Finish.
+type Writer struct {
+	log     *Log
+	version int64
+	start   int64
+	root    []meta.RemoteObject
+}
+
+// NewWriter returns a writer that begins with the records of a log from an offset on. The log must have a Task.
+// version is that of an image in which the log is the current one.
+func NewWriter(l *Log, version, start int64) (*Writer, error) {
+	w := &Writer{log: l, version: version, start: start}
+	if l.List.End <= start {
+		return w, nil // without a request, so that DeleteRecords gets rid of a damaged list
+	}
+	w.root = []meta.RemoteObject{l.List}
+	if err := w.expandFirst(); err != nil {
+		return nil, err
+	}
+	return w, nil
+}
+
+// NewEmptyWriter is NewWriter for a version that keeps nothing.
+func NewEmptyWriter(l *Log, version, start int64) *Writer {
+	return &Writer{log: l, version: version, start: start}
+}
+
+// expandFirst replaces the first entry of the root, a page, by its entries.
+func (w *Writer) expandFirst() error {
+	objects, err := w.log.page(&w.root[0])
+	if err == nil {
+		w.root = slices.Concat(objects, w.root[1:])
+	}
+	return err
+}
+
+// Retention says which of the oldest segments may be deleted.
+type Retention struct {
+	Before      int64 // those whose records all have a timestamp, and one before this, in ms
+	ExcessBytes int64 // those that have at most this size together
+}
+
+// Covers reports whether all of an object may be deleted, if it is the oldest one.
+func (r Retention) Covers(o *meta.RemoteObject) bool {
+	return o.Bytes <= r.ExcessBytes || (o.MaxTimestamp >= 0 && o.MaxTimestamp < r.Before)
+}
+
+// Trim removes the oldest segments, as long as they are before the start or retention covers them.
+func (w *Writer) Trim(r Retention) error {
+	for len(w.root) > 0 {
+		first := &w.root[0]
+		switch {
+		case first.End <= w.start || (first.Level == 0 && r.Covers(first)):
+			r.ExcessBytes -= first.Bytes
+			w.start, w.root = max(w.start, first.End), w.root[1:]
+		case first.Level == 0:
+			return nil
+		default:
+			if err := w.expandFirst(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Add appends an uploaded segment to the list.
+func (w *Writer) Add(segment meta.RemoteObject) error {
+	w.root = append(w.root, segment)
+	for entries := cmp.Or(w.log.Task.Out().Knobs.PageEntries, pageEntries); len(w.root) > entries; {
+		at := len(w.root) - entries
+		if slices.ContainsFunc(w.root[at:], func(o meta.RemoteObject) bool { return o.Level != w.root[at].Level }) {
+			break
+		}
+		page, err := w.putPage(w.root[at:])
+		if err != nil {
+			return err
+		}
+		w.root = append(w.root[:at], page)
+	}
+	return nil
+}
+
+// putPage uploads a page that lists some objects.
+func (w *Writer) putPage(objects []meta.RemoteObject) (meta.RemoteObject, error) {
+	data, page := encodePage(objects), w.newObject(objects[0].Base)
+	page.FirstEpoch, page.IndexBytes, page.Checksum = objects[0].FirstEpoch, int32(len(data)), diskio.Checksum(data)
+	for _, o := range objects {
+		page.Level, page.MaxTimestamp = max(page.Level, o.Level+1), max(page.MaxTimestamp, o.MaxTimestamp)
+		page.End, page.LastEpoch = o.End, o.LastEpoch
+		page.Bytes += o.Bytes
+		page.Segments += o.Segments
+	}
+	return page, w.log.Requests.Create(w.log.Task, KeyOf(w.log.Key, &page), data)
+}
+
+// newObject returns an empty object with a new name.
+func (w *Writer) newObject(base int64) meta.RemoteObject {
+	return meta.RemoteObject{
+		Version: w.version, Nonce: w.log.Client.Rand.Int64(), Base: base, End: base, MaxTimestamp: -1,
+	}
+}
+
+// Finish uploads the root, and returns the proposal for the controller.
+func (w *Writer) Finish(kind meta.RemoteKind) (next meta.RemoteLog, err error) {
+	if err := w.Trim(Retention{}); err != nil {
+		return next, err
+	}
+	next = *w.log.RemoteLog
+	next.Kind, next.Start, next.List, next.Oldest = kind, w.start, meta.RemoteObject{}, meta.RemoteObject{}
+	if len(w.root) > 0 {
+		next.Start, next.Oldest = max(w.start, w.root[0].Base), w.root[0]
+		next.List, err = w.putPage(w.root)
+	}
+	return next, err
+}

@@ -1,0 +1,137 @@
+package tier
+
+import (
+	"cmp"
+	"slices"
+
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/record"
+	"odradek/node/storage"
+	"odradek/node/storage/diskio"
+	"odradek/node/storage/epochs"
+)
+
+// Sizes in bytes. A single batch may exceed them.
+const (
+	BlockBytes   = 1 << 20 // the default of max.partition.fetch.bytes
+	SegmentBytes = 16 << 20
+)
+
+// Source is the local log from which a Writer uploads.
+type Source interface {
+	// Remaining returns at most how many bytes of the local segment with an offset are to be uploaded from there on.
+	// 0 ends the upload.
+	Remaining(from int64) int64
+	// Read is storage.Reader.ReadVerified for committed records of decided transactions.
+	Read(t *env.Task, dst []byte, from int64, maxBytes int) (storage.Verified, error)
+	// Producers returns a snapshot of the producers of the records before an offset, or nil.
+	Producers(end int64) []byte
+}
+
+// Upload uploads records from an offset on, several segments at a time, and adds them to the list. It returns the
+// offset up to which it has done so, also with an error.
+func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
+	t, c := w.log.Task, w.log.Client
+	var puts group
+	var segments []*segmentBuilder
+	for next := from; err == nil && puts.err == nil && source.Remaining(next) > 0; {
+		err = t.Await(func() bool { return c.uploads < c.MaxUploads })
+		if err != nil {
+			return from, err
+		}
+		c.uploads++
+		s := &segmentBuilder{object: w.newObject(next)}
+		err = s.build(t, source)
+		next, segments = s.object.End, append(segments, s)
+		puts.start(t, func(t *env.Task) error {
+			defer func() { c.uploads-- }()
+			return s.put(t, w.log)
+		})
+	}
+	err, end = cmp.Or(err, puts.await(t, 0)), from
+	for _, s := range segments {
+		if !s.isUploaded {
+			break
+		}
+		if err := w.Add(s.object); err != nil {
+			return s.object.End, err
+		}
+		end = s.object.End
+	}
+	return end, err
+}
+
+// segmentBuilder makes one segment.
+type segmentBuilder struct {
+	object     meta.RemoteObject
+	index      index
+	data       []byte
+	isUploaded bool
+}
+
+// build reads the records of the segment. After an error it has those before it.
+func (s *segmentBuilder) build(t *env.Task, source Source) error {
+	const indexBytes = 4096 // usually enough
+	o, knobs := &s.object, t.Out().Knobs
+	blockSize, size := cmp.Or(knobs.RemoteBlockBytes, BlockBytes), cmp.Or(knobs.RemoteSegmentBytes, SegmentBytes)
+	s.data = make([]byte, 0, min(source.Remaining(o.End), int64(size))+indexBytes)
+	for source.Remaining(o.End) > 0 {
+		v, err := source.Read(t, s.data, o.End, blockSize)
+		if err != nil {
+			s.finish(nil)
+			return err
+		}
+		s.addBlock(&v)
+		if v.EndsSegment || len(s.data)+blockSize > size {
+			break
+		}
+	}
+	var snapshot []byte
+	if source.Remaining(o.End) == 0 { // only the last one is ever read
+		snapshot = source.Producers(o.End)
+	}
+	s.finish(snapshot)
+	return nil
+}
+
+// addBlock adds the batches that were appended to data.
+func (s *segmentBuilder) addBlock(v *storage.Verified) {
+	o, x, added := &s.object, &s.index, v.Buffer[len(s.data):]
+	b := block{o.End, v.End, record.NoTimestamp, int32(len(s.data)), int32(len(added)), diskio.Checksum(added)}
+	for batch := range record.Batches(added) {
+		b.MaxTimestamp = max(b.MaxTimestamp, batch.MaxTimestamp())
+		if epoch := batch.PartitionLeaderEpoch(); len(x.epochs) == 0 || epoch != o.LastEpoch {
+			x.epochs = append(x.epochs, epochs.Entry{Epoch: epoch, Start: max(batch.BaseOffset(), b.Base)})
+			o.FirstEpoch, o.LastEpoch = x.epochs[0].Epoch, epoch
+		}
+	}
+	for _, a := range v.Aborted {
+		x.aborted = append(x.aborted, Aborted{a.ProducerID, a.FirstOffset, a.Marker})
+	}
+	x.blocks, s.data = append(x.blocks, b), v.Buffer
+	o.End, o.MaxTimestamp = b.End, max(o.MaxTimestamp, b.MaxTimestamp)
+}
+
+// finish appends the index and a producer snapshot.
+func (s *segmentBuilder) finish(snapshot []byte) {
+	o, x := &s.object, &s.index
+	slices.SortFunc(x.aborted, func(a, b Aborted) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
+	x.aborted, x.snapshotBytes = slices.Compact(x.aborted), int32(len(snapshot))
+	o.Segments, o.Bytes = 1, int64(len(s.data))
+	s.data = x.appendTo(s.data)
+	o.IndexBytes, o.Checksum = int32(len(s.data[o.Bytes:])), diskio.Checksum(s.data[o.Bytes:])
+	s.data, s.index = append(s.data, snapshot...), index{}
+}
+
+// put uploads the segment, unless it is empty.
+func (s *segmentBuilder) put(t *env.Task, l *Log) error {
+	data := s.data
+	s.data = nil
+	if s.object.Bytes == 0 {
+		return nil
+	}
+	err := l.Requests.Create(t, KeyOf(l.Key, &s.object), data)
+	s.isUploaded = err == nil
+	return err
+}
