@@ -8,6 +8,7 @@ import (
 
 	"odradek/checker"
 	"odradek/faults"
+	"odradek/node/meta"
 	"odradek/sim/campaign"
 	"odradek/sim/cluster"
 	"odradek/sim/workload"
@@ -62,7 +63,12 @@ func (r *run) play() error {
 		return err
 	}
 	r.checkReplicas()
-	return r.clients.CheckProgress(r.params.Outage)
+	if !r.params.Workload.Tiered.Restores || r.w.Violation() != nil || r.w.Crash() != nil {
+		return r.clients.CheckProgress(r.params.Outage)
+	}
+	return r.clients.CheckRestore(func(destroyed func()) (*meta.Image, error) {
+		return campaign.Restore(operator, r.params, destroyed)
+	})
 }
 
 // inOrder runs phases up to the first error.
@@ -174,10 +180,11 @@ func (r *run) checkLatency() error {
 }
 
 // checkReplicas lets the Inspector check all replicas. If files were damaged under a running
-// process it waits until a scrub has found the damage and the replica is repaired.
+// process it waits until a scrub has found the damage and the replica is repaired. It also waits for
+// deletions in the object store.
 func (r *run) checkReplicas() {
 	timeout := time.Duration(0)
-	if r.params.Losses.DamagedFiles {
+	if r.params.Losses.DamagedFiles || r.params.Workload.IsTiered() {
 		timeout = repairTimeout
 	}
 	r.w.CheckHealed(timeout)

@@ -60,6 +60,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 		r.annotate(annotationKindOf(f.Kind), f.String())
 	}
 	r.reportSituations(o.OnSituation)
+	inspector := w.Inspector // a restore removes it
 	stuck := r.play()
 
 	v.StorageLosses, v.OverBudget = r.budget.Result()
@@ -71,8 +72,8 @@ func Run(seed uint64, o RunOptions) Verdict {
 	for _, n := range w.Nodes() {
 		v.ProcessStarts += n.Incarnation() + 1
 	}
-	if w.Inspector != nil {
-		v.Coverage = w.Inspector.Coverage()
+	if inspector != nil {
+		v.Coverage = inspector.Coverage()
 	}
 	v.Result = r.clients.Check()
 	switch {

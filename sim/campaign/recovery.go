@@ -137,6 +137,10 @@ func (r *Recovery) rebuild(others []*world.Node) {
 		if err := checkRefusals(req); err != nil {
 			return err
 		}
+		req.Store, err = recovery.ReadStore(t, b)
+		if err != nil {
+			return err
+		}
 		plan, err := recovery.Decide(req)
 		isIntact = errors.Is(err, recovery.ErrIntact)
 		switch {

@@ -30,6 +30,7 @@ type Checker struct {
 	storageMayBeLost bool // nodes may lose storage; then one eligible replica with all committed records is enough
 	checksums        map[int64]uint32
 	lineage          Lineage
+	store            storeView
 	ids              idHistory
 	snapshots        snapshotChecks
 	controllers      []activeController // in the order of their first steps
@@ -86,14 +87,17 @@ func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
 // otherwise all members must have them.
 func New(lossy bool) func(*world.World) world.Inspector {
 	return func(w *world.World) world.Inspector {
-		return &Checker{
+		x := &Checker{
 			w:                w,
 			partitions:       map[partitionKey]*partitionState{},
 			storageMayBeLost: lossy,
 			coverage:         map[string]int{},
 			journals:         map[nodeDir][]journalFile{},
 			checksums:        map[int64]uint32{},
+			store:            storeView{seen: map[string][]meta.RemoteObject{}},
 		}
+		w.Store.OnChange = x.storeChanged
+		return x
 	}
 }
 
@@ -180,6 +184,7 @@ type partitionState struct {
 	readTo           map[segmentID]readPosition // up to where the batches of each segment were followed
 	comparedTo       map[segmentID]readPosition // up to where each segment was compared with other replicas
 	divergence       divergence
+	remote           remoteView
 	transactions     committedTransactions
 	original         *OriginalLog // nil: the topic is not compacted
 	wasCleaned       bool         // a replica has a batch that compaction has changed

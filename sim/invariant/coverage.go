@@ -19,6 +19,10 @@ const (
 	IdleLogs    = "idle log closed"
 	Compactions = "compacted log checked"
 	Purges      = "log without expired tombstones checked"
+
+	Uploads         = "records uploaded"
+	LocalDeletions  = "uploaded records deleted locally"
+	RemoteDeletions = "object deleted"
 )
 
 // countChange counts the situations that a change of a partition's metadata shows.

@@ -17,6 +17,7 @@
 //	                      (of a compacted log: all that compaction must keep, see CompactedCopy)
 //	open logs ----------> what counts as synced is synced; a truncation leaves no later file (log_files.go);
 //	                      epochs, producers and aborted transactions follow from the batches (log_derived.go)
+//	object store -------> it has what replicas have deleted, and all that a restore needs (tiers.go)
 //	written files ------> the first release can read them, until the upgrade is finalized (first_release.go)
 //
 // Checker is the main type; it implements world.Inspector. checker.go shows how it is called,

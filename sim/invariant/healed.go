@@ -17,5 +17,8 @@ func (x *Checker) CheckHealed() error {
 			return err
 		}
 	}
+	if err := x.checkGarbage(); err != nil {
+		return err
+	}
 	return x.compareLogs()
 }

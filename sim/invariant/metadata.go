@@ -32,6 +32,12 @@ func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
 			if err := x.checkState(n, im, p, &t.Partitions[i]); err != nil {
 				return err
 			}
+			if im != x.NewestImage {
+				continue
+			}
+			if err := x.checkRemote(n, p, t.RemoteLog(p.index), configs); err != nil {
+				return err
+			}
 		}
 	}
 	if im.Version()%checksumInterval == 0 {

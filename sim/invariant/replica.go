@@ -129,7 +129,11 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 		}
 	}
 	switch {
-	case !x.w.NothingDeleted || p.mayLoseCommitted:
+	case p.remote.isTiered:
+		if err := x.checkLocalStart(n, p, r.start); err != nil {
+			return err
+		}
+	case !x.w.NothingDeleted || p.mayLoseCommitted || p.remote.wasTiered:
 		p.start = max(p.start, r.start)
 	case r.start > 0 && (r.isLeader || (p.current != nil && slices.Contains(p.current.ISR, id(n)))):
 		return p.violation("log-start-moved",

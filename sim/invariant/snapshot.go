@@ -95,7 +95,12 @@ func describeImage(im *meta.Image) (lines []string) {
 		add("broker ", own)
 	}
 	for t := range im.Topics() {
-		add("topic ", *t)
+		add("topic ", t.Name, t.ID, t.Partitions)
+		for i := range t.Partitions {
+			if l := t.RemoteLog(t.Partitions[i].Index); *l != (meta.RemoteLog{}) {
+				add("remote log ", i, *l)
+			}
+		}
 	}
 	kinds := []int8{meta.ResourceTopic, meta.ResourceBroker, meta.ResourceGroup, meta.ResourceClientMetrics}
 	for _, kind := range kinds {

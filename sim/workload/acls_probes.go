@@ -97,6 +97,7 @@ var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 	kmsg.BrokerHeartbeat:      onCluster(opClusterAction, kmsg.BrokerHeartbeatRequest{BrokerID: missingID}),
 	kmsg.AllocateProducerIDs:  onCluster(opClusterAction, kmsg.AllocateProducerIDsRequest{BrokerID: missingID}),
 	kmsg.AssignReplicasToDirs: onCluster(opClusterAction, kmsg.AssignReplicasToDirsRequest{BrokerID: missingID}),
+	wire.AlterRemoteLog:       onCluster(opClusterAction, wire.AlterRemoteLogRequest{BrokerID: missingID}),
 	wire.ReplicaLost:          onCluster(opClusterAction, wire.ReplicaLostRequest{BrokerID: missingID}),
 	wire.ConsumerLag:          onCluster(opClusterAction, wire.ConsumerLagRequest{}),
 	wire.MetadataPull:         (*accessProbe).metadataPull,
@@ -116,7 +117,7 @@ var describeQuorumRequest = kmsg.DescribeQuorumRequest{Topics: []kmsg.DescribeQu
 var probedAPIs = map[string][]*wire.API{
 	world.Plaintext: append(wire.ListedAPIs(wire.OnBroker), wire.APIForKey(wire.ConsumerLag)),
 	world.Controller: append(wire.ListedAPIs(wire.OnController),
-		wire.APIForKey(wire.ReplicaLost), wire.APIForKey(wire.MetadataPull)),
+		wire.APIForKey(wire.ReplicaLost), wire.APIForKey(wire.AlterRemoteLog), wire.APIForKey(wire.MetadataPull)),
 }
 
 // accessProbe is one request, with the response that the model expects.

@@ -48,6 +48,7 @@ type environment struct {
 	groups    []*group
 	txns      *transactions // nil: clients use no transactions
 	table     *keyTable     // nil: there is no compacted topic
+	tiers     *tiers        // nil: there is no object store
 	knownLogs knownLogs     // nil: no client compares lookups with the logs
 }
 
@@ -149,7 +150,7 @@ func (e *environment) outvotesWrongClocks() bool {
 
 // createTopic creates a topic, retries until it exists, and calls done with its partitions.
 func (e *environment) createTopic(name string, partitions int32, done func([]topicPartition)) {
-	configs := append(e.params.topicConfigs(e.conditions.Cluster), e.flushConfigs()...)
+	configs := slices.Concat(e.params.topicConfigs(e.conditions.Cluster), e.flushConfigs(), e.params.tieredConfigs())
 	e.createTopicWith(name, partitions, configs, done)
 }
 

@@ -17,6 +17,7 @@ import (
 type List struct {
 	Admin        AdminParams
 	Log          LogParams
+	Tiered       tieredParams     `json:",omitzero"`
 	Long         longParams       `json:",omitzero"`
 	Formats      formatParams     `json:",omitzero"`
 	Lookups      lookupParams     `json:",omitzero"`

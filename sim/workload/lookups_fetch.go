@@ -175,6 +175,15 @@ func (f *replicaFetcher) report(p *sessionPartition, problem string) {
 	}
 }
 
+// mayWaitForStore reports whether a partition may have no result yet, because it needs the object store.
+func (f *replicaFetcher) mayWaitForStore(p *sessionPartition) bool {
+	im := f.w.NewestImage()
+	if !f.params.IsTiered() || im == nil || im.TopicByID(p.topicID) == nil {
+		return f.params.IsTiered()
+	}
+	return p.diverges || p.sent.FetchOffset <= im.TopicByID(p.topicID).RemoteLog(p.index).End()
+}
+
 // limit returns the offset up to which the node lets the session read.
 func (f *replicaFetcher) limit(p *sessionPartition) int64 {
 	if f.request.IsolationLevel == 1 {
@@ -198,6 +207,7 @@ func (f *replicaFetcher) checkPartition(p *sessionPartition, room int, isFirst b
 		return fmt.Sprintf("for the rack %q is directed to node %d", f.request.Rack, preferred+1)
 	case preferred >= 0:
 		return ""
+	case !hasDiverged && len(x.RecordBatches) == 0 && f.mayWaitForStore(p):
 	case offset > x.LogStartOffset && offset <= x.HighWatermark && hasDiverged != p.diverges:
 		return fmt.Sprintf("after epoch %d has the diverging epoch %+v", p.sent.LastFetchedEpoch, x.DivergingEpoch)
 	case offset < x.LogStartOffset && !hasDiverged:
@@ -244,7 +254,7 @@ func (f *replicaFetcher) checkProgress(p *sessionPartition, isEmpty bool) string
 	case !p.hasResponse:
 		return "has no response, although the partition is new in the session"
 	case x.ErrorCode != 0 || x.PreferredReadReplica >= 0 || x.DivergingEpoch.EndOffset >= 0:
-	case isEmpty && p.sent.FetchOffset < f.limit(p):
+	case isEmpty && p.sent.FetchOffset < f.limit(p) && !f.mayWaitForStore(p):
 		return fmt.Sprintf("returns no records, although it may read up to %d", f.limit(p))
 	case len(f.nodes) == 1 && x.HighWatermark < p.knownEnd:
 		return fmt.Sprintf("leaves the session at the high watermark %d, but clients have seen %d",

@@ -170,8 +170,10 @@ func (r *lookupRound) checkSearch(l knownLog, p *lookupPart, timestamp int64, go
 	switch b := l.at(got.Offset); {
 	case timestamp < 0 && got.Offset == -1:
 		return ""
+	case timestamp < 0 && r.params.IsTiered() && got.Offset >= p.minStart-1:
+		return ""
 	case timestamp < 0:
-		return "nothing is tiered"
+		return "it is not tiered"
 	case got.Offset == -1:
 	case got.Offset < p.minStart || got.Offset >= limit:
 		return fmt.Sprintf("only offsets in [%d, %d) were visible", p.minStart, limit)
@@ -197,6 +199,9 @@ func (r *lookupRound) findBounds() {
 		}, func() { r.later(r.lookUp) })
 	}
 	earliest := world.OneOf[int64](r.w.Rand, checker.Earliest, earliestLocal)
+	if r.params.IsTiered() {
+		earliest = checker.Earliest
+	}
 	r.listOffsets(always(earliest), r.isolation, r.noteStart, findHighWatermark)
 }
 
@@ -207,7 +212,8 @@ func (r *lookupRound) noteStart(p *lookupPart, _ int64, got offsetResult) {
 	}
 	p.start, r.starts[p.topicPartition] = got.Offset, epochOffset{p.epoch, got.Offset}
 	b := r.knownLogs[p.topicPartition].at(p.start)
-	if b != nil && p.start < p.minEnd && b.PartitionLeaderEpoch() != got.LeaderEpoch {
+	isInStore := r.params.IsTiered() && got.LeaderEpoch == -1 // after DeleteRecords
+	if b != nil && !isInStore && p.start < p.minEnd && b.PartitionLeaderEpoch() != got.LeaderEpoch {
 		r.reportError("%v begins at offset %d, which has leader epoch %d instead of %d",
 			p.forChecker(), p.start, b.PartitionLeaderEpoch(), got.LeaderEpoch)
 	}

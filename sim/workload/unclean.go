@@ -126,6 +126,8 @@ func (x *uncleanElection) createTopic(oldLeader, newLeader int) {
 		"retention.bytes", "-1", "internal.segment.bytes", "1024", "min.cleanable.dirty.ratio", "0"}
 	if x.table != nil {
 		configs = append(configs, "cleanup.policy", "compact,delete")
+	} else {
+		configs = append(configs, x.params.tieredConfigs()...)
 	}
 	for c := range slices.Chunk(configs, 2) {
 		t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: c[0], Value: &c[1]})

@@ -207,6 +207,7 @@ func (w *World) Heal() {
 	w.armed = nil
 	w.endStalls()
 	w.healNetwork()
+	w.Store.FaultEvery, w.Store.Outage = 0, nil
 	for _, n := range w.nodes {
 		n.changeFullFaults(-n.fullFaults)
 		n.disk.failures, n.failsAfter = nil, 0

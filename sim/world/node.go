@@ -306,6 +306,8 @@ func (p *process) execute(b *mailbox, e env.Effect) {
 	switch e := e.(type) {
 	case *env.Disk:
 		p.diskQueue.add(b, e)
+	case *env.Store:
+		w.Store.submit(b, *e)
 	case env.Dial:
 		p.dial(b, e)
 	case *env.Reply:

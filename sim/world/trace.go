@@ -101,6 +101,9 @@ func (t *trace) event(item any) {
 		t.mix(7, uint64(x.From))
 	case *env.DiskDone:
 		t.diskDone(x)
+	case *env.StoreDone:
+		t.mix(50, uint64(len(x.Names)), errorClass(x.Err))
+		t.bytes(x.Data)
 	case env.Drained:
 		t.mix(9)
 	case env.Shutdown:
@@ -147,6 +150,10 @@ func boolNumber(b bool) uint64 {
 // effect hashes the kind and the content of an effect.
 func (t *trace) effect(item any) {
 	switch x := item.(type) {
+	case *env.Store:
+		t.mix(51, uint64(x.Kind), uint64(x.Off), uint64(x.Len))
+		t.text(x.Key)
+		t.bytes(x.Data)
 	case *env.Disk:
 		t.mix(11, uint64(x.Op), uint64(x.Kind), uint64(x.File), uint64(x.Off), uint64(x.Len), uint64(x.Flags),
 			uint64(x.After), boolNumber(x.Lazy))

@@ -28,6 +28,10 @@ func formatEvent(item any) string {
 			s += " " + x.Err.Error()
 		}
 		return s
+	case *env.Store:
+		return fmt.Sprintf("Store %v %s off %d len %d", x.Kind, x.Key, x.Off, max(x.Len, len(x.Data)))
+	case *env.StoreDone:
+		return fmt.Sprintf("StoreDone %d bytes, %d names, error %v", len(x.Data), len(x.Names), x.Err)
 	case env.Message:
 		return fmt.Sprintf("Message from %d %T", x.From, x.Body)
 	case env.Send:

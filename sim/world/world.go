@@ -51,6 +51,8 @@ type World struct {
 	Inspector Inspector
 	// Recorder gets all messages between nodes and clients. It may be nil.
 	Recorder Recorder
+	// Store is the object store of the nodes that are configured with one.
+	Store *Store
 
 	nodes        []*Node
 	addrs        map[string]address
@@ -89,10 +91,12 @@ const WallStart = 1_700_000_000_000
 
 // NewWorld returns a world without nodes. All its random decisions come from the seed.
 func NewWorld(seed uint64) *World {
-	return &World{
+	w := &World{
 		Rand: env.RandStream(seed, -1, "world"), resets: map[int][]time.Duration{}, RestartDelay: time.Second,
 		addrs: map[string]address{}, net: newNetwork(), cryptoSource: cryptoSource{env.RandStream(seed, -1, "crypto")},
 	}
+	w.Store = &Store{w: w, objects: map[string][]byte{}, Requests: map[env.StoreKind]int{}}
+	return w
 }
 
 // Now returns the virtual time.

@@ -1,0 +1,78 @@
+package campaign
+
+import (
+	"fmt"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/node/meta"
+	"odradek/node/recovery"
+	"odradek/sim/world"
+)
+
+// restoreTimeout limits the command, and the start of the restored nodes.
+const restoreTimeout = time.Minute
+
+// Restore destroys all nodes, calls destroyed, and follows "Restore a cluster" in docs/tiered_storage.md. It returns
+// the metadata with which the new cluster has begun. The Inspector does not check that one.
+func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
+	w := o.w
+	w.Inspector, w.Store.OnChange, w.OnAdvice = nil, nil, nil
+	for _, n := range w.Nodes() {
+		n.Hold()
+		n.Wipe()
+	}
+	destroyed()
+	w.Store.FaultEvery = world.OneOf(w.Rand, 0, 20)
+	req := recovery.Request{Restore: true, Force: true, IsTrial: w.Rand.IntN(4) == 0}
+	if req.IsTrial {
+		w.Store.OnChange = func(key string) error { return fmt.Errorf("trial-writes: it has changed %s", key) }
+	}
+	if w.Rand.IntN(4) == 0 {
+		for id := range 1 + w.Rand.IntN(k.Cluster.Brokers) {
+			req.Brokers = append(req.Brokers, int32(id+1))
+		}
+	}
+	var plan *recovery.Plan
+	r := &Recovery{Operator: o, Params: k, chosen: w.Nodes()[world.OneOf(w.Rand, k.Cluster.Voters()...)]}
+	r.runOnEach([]*world.Node{r.chosen}, func(t *env.Task, _ *world.Node, b *config.Broker) (err error) {
+		req.Config, req.Nonce = b, w.Rand.Uint32()
+		plan, err = restoreNode(t, w, req)
+		return err
+	}, func() {
+		for _, n := range w.Nodes() {
+			n.Release()
+		}
+		r.isDone = true
+	})
+	if !w.RunUntil(restoreTimeout, func() bool { return r.isDone && w.AllUp() }) {
+		return nil, fmt.Errorf("the restored cluster does not start: %v", r.err)
+	}
+	w.RunFor(w.RandomDuration(0, 700*time.Millisecond)) // while it downloads
+	n := world.OneOf(w.Rand, w.Nodes()...)
+	n.PowerCut()
+	n.Start()
+	w.RunFor(time.Second)
+	w.Store.FaultEvery = 0
+	return meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records), nil
+}
+
+// restoreNode is the command with --from URL.
+func restoreNode(t *env.Task, w *world.World, req recovery.Request) (plan *recovery.Plan, err error) {
+	req.Own, err = recovery.Read(t, req.Config)
+	if err != nil {
+		return nil, err
+	}
+	req.Store, err = recovery.ReadStore(t, req.Config)
+	if err != nil {
+		return nil, err
+	}
+	plan, err = recovery.Decide(req)
+	if err != nil {
+		return nil, err
+	}
+	t.Out().Logf(env.Info, "%v", plan)
+	_, err = recovery.Apply(t, req.Config, plan, w.Rand)
+	return plan, err
+}

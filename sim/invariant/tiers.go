@@ -1,0 +1,205 @@
+package invariant
+
+import (
+	"fmt"
+	"strings"
+
+	"odradek/node/meta"
+	"odradek/node/record"
+	"odradek/node/tier"
+	"odradek/node/tier/bucket"
+	"odradek/sim/world"
+)
+
+// Every committed record above the log start is in at least one tier, for the cluster and for a restore:
+//
+//   - The objects that the newest metadata or the checkpoint name exist, and have the committed batches.
+//   - A replica of a tiered topic deletes only what the checkpoint has, or what is deleted in both tiers.
+
+// storeView is what the Checker knows about the object store.
+type storeView struct {
+	checkpoint *meta.Image                    // nil: there is none
+	version    int64                          // of the checkpoint
+	seen       map[string][]meta.RemoteObject // the objects that were checked, by key, with the entries of pages
+}
+
+// remoteView is what the Checker knows about the remote log of a partition.
+type remoteView struct {
+	newest    meta.RemoteLog
+	deletable int64 // local records before this offset may be deleted
+	isTiered  bool  // remote.storage.enable, with uploads
+	wasTiered bool  // remote.storage.enable, at any time
+	wasLocal  bool  // isTiered was false at some time, so that retention could delete without an upload
+}
+
+func (p *partitionState) metaKey() meta.PartitionKey {
+	return meta.PartitionKey{Topic: p.topic, Index: p.index}
+}
+
+// checkRemote checks the remote log of a partition in the newest metadata.
+func (x *Checker) checkRemote(n *world.Node, p *partitionState, l *meta.RemoteLog, configs map[string]string) error {
+	v := &p.remote
+	v.isTiered = configs["remote.storage.enable"] == "true" && configs["remote.log.copy.disable"] != "true"
+	v.wasLocal = v.wasLocal || !v.isTiered
+	v.wasTiered = v.wasTiered || configs["remote.storage.enable"] == "true"
+	if *l == v.newest {
+		return nil
+	}
+	x.count(Uploads, l.List.End > v.newest.List.End)
+	v.newest = *l
+	if l.Kind == meta.Tiered {
+		v.deletable = max(v.deletable, l.Start)
+		if x.w.NothingDeleted && l.Start > 0 && !v.wasLocal && !p.mayLoseCommitted {
+			return p.violation("log-start-moved", "the remote log begins at %d, but no records were deleted", l.Start)
+		}
+	}
+	if l.List.End > p.highestWatermark && !p.mayLoseCommitted {
+		return p.violation("uncommitted-uploaded", "the store has records up to %d, and they are committed up to %d",
+			l.List.End, p.highestWatermark)
+	}
+	if l.List.Segments == 0 {
+		return nil
+	}
+	return x.checkObject(n, p, &l.List)
+}
+
+// checkObject checks that an object exists. If it is new, it checks its content, and the objects that it lists.
+func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteObject) error {
+	key := tier.KeyOf(p.metaKey(), o)
+	data, exists := x.w.Store.Object(key)
+	if !exists {
+		return p.violation("object-missing", "the metadata name %s", key)
+	}
+	if _, isSeen := x.store.seen[key]; isSeen {
+		return nil
+	}
+	if o.Level == 0 {
+		x.store.seen[key] = nil
+		return p.checkSegment(n, o, data[:min(int(o.Bytes), len(data))])
+	}
+	objects, err := tier.DecodePage(data, o)
+	if err != nil {
+		return p.violation("object-damaged", "%s: %v", key, err)
+	}
+	x.store.seen[key] = objects
+	for i := range objects {
+		if i > 0 && objects[i].Base != objects[i-1].End && !p.remote.wasLocal && !p.mayLoseCommitted && !x.w.LosesQuorum {
+			return p.violation("gap-in-store", "the offsets %d to %d are missing", objects[i-1].End, objects[i].Base-1)
+		}
+		if err := x.checkObject(n, p, &objects[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkSegment compares uploaded batches with those of the replicas.
+func (p *partitionState) checkSegment(n *world.Node, o *meta.RemoteObject, batches []byte) (err error) {
+	next := o.Base
+	for b, bad := range record.Batches(batches) {
+		if bad != nil || record.Check(b) != nil || b.BaseOffset() > next || b.NextOffset() <= next {
+			break
+		}
+		next = b.NextOffset()
+		if p.remote.newest.Kind == meta.Tiered && !p.mayLoseCommitted && !p.remote.wasLocal {
+			p.checkBatch(b, n, &err)
+		}
+	}
+	if next != o.End {
+		return p.violation("object-damaged", "the uploaded batch at offset %d is damaged", next)
+	}
+	return err
+}
+
+// names reports whether an object is the one with a key, or lists it.
+func (x *Checker) names(p *partitionState, o *meta.RemoteObject, name tier.Name) bool {
+	if name.Base < o.Base || name.Base >= o.End {
+		return false
+	}
+	if o.Nonce == name.Nonce {
+		return true
+	}
+	for _, child := range x.store.seen[tier.KeyOf(p.metaKey(), o)] {
+		if x.names(p, &child, name) {
+			return true
+		}
+	}
+	return false
+}
+
+// storeChanged checks a change of the store.
+func (x *Checker) storeChanged(key string) error {
+	data, exists := x.w.Store.Object(key)
+	if key == bucket.HeadKey {
+		return x.checkHead(data)
+	}
+	_, wasUsed := x.store.seen[key]
+	if exists || !wasUsed {
+		return nil
+	}
+	name, _ := tier.ParseName(key)
+	x.count(RemoteDeletions, true)
+	if !strings.HasPrefix(key, tier.TopicsDir) && name.Version == x.store.version {
+		return fmt.Errorf("needed-object-deleted: the head names %s", key)
+	}
+	for _, p := range x.inOrder {
+		if x.topicExists(p) && x.names(p, &p.remote.newest.List, name) {
+			return p.violation("needed-object-deleted", "the metadata name %s", key)
+		}
+		if t := x.store.checkpoint.TopicByID(p.topic); t != nil && x.names(p, &t.RemoteLog(p.index).List, name) {
+			return p.violation("needed-object-deleted", "the checkpoint names %s", key)
+		}
+	}
+	return nil
+}
+
+// checkHead checks that a restore would find all that it needs.
+func (x *Checker) checkHead(data []byte) error {
+	head, err := bucket.DecodeHead(data)
+	if err != nil {
+		return fmt.Errorf("object-damaged: %w", err)
+	}
+	data, _ = x.w.Store.Object(head.Checkpoint)
+	image, err := head.DecodeCheckpoint(data)
+	if err != nil {
+		return fmt.Errorf("object-damaged: %w", err)
+	}
+	if head.Version < x.store.version {
+		return fmt.Errorf("checkpoint-went-back: from version %d to %d", x.store.version, head.Version)
+	}
+	x.store.checkpoint, x.store.version, x.store.seen[head.Checkpoint] = image, head.Version, nil
+	for _, p := range x.inOrder {
+		if t := image.TopicByID(p.topic); t != nil && t.RemoteLog(p.index).Kind == meta.Tiered {
+			p.remote.deletable = max(p.remote.deletable, t.RemoteLog(p.index).End())
+		}
+	}
+	return nil
+}
+
+// checkLocalStart checks the start of a replica whose topic has always been tiered.
+func (x *Checker) checkLocalStart(n *world.Node, p *partitionState, start int64) error {
+	x.count(LocalDeletions, start > max(p.start, p.remote.newest.Start))
+	if start > p.remote.deletable && !p.remote.wasLocal && !p.mayLoseCommitted && x.topicExists(p) {
+		return p.violation("deleted-before-upload", "the log of node %d begins at %d, but a restore would end at %d",
+			id(n), start, p.remote.deletable)
+	}
+	p.start = max(p.start, start)
+	return nil
+}
+
+// checkGarbage checks, after all faults have ended, that dropped objects were deleted. Leftovers of failed uploads
+// count if all keys are listed often.
+func (x *Checker) checkGarbage() error {
+	for _, p := range x.inOrder {
+		l := &p.remote.newest
+		for _, key := range x.w.Store.Keys(fmt.Sprintf("%s%v/%d/", tier.TopicsDir, p.topic, p.index)) {
+			name, _ := tier.ParseName(key)
+			_, wasUsed := x.store.seen[key]
+			isCollected := name.Version < l.Version && (wasUsed || x.w.Knobs.FullSweepPeriod > 0)
+			if !x.topicExists(p) || (isCollected && !x.names(p, &l.List, name)) {
+				return p.violation("object-not-deleted", "nothing needs %s", key)
+			}
+		}
+	}
+	return nil
+}
