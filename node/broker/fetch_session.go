@@ -215,8 +215,10 @@ func (ses *session) merge(parts []*sessionPart) {
 		}
 		old.activate()
 		old.replica = nil
-		// a replica in a new leader epoch, or with a truncated log, needs all values again
-		if p.logStart >= 0 && (p.leaderEpoch != old.leaderEpoch || p.offset < old.offset) {
+		// A replica needs all values again in a new leader epoch, after a truncation, and if it repeats a fetch: it may
+		// have dropped the last response.
+		isRepeated := p.offset == old.offset && p.logStart == old.logStart
+		if p.logStart >= 0 && (p.leaderEpoch != old.leaderEpoch || p.offset < old.offset || isRepeated) {
 			old.sentHighWatermark = -1
 		}
 		old.offset = p.offset
