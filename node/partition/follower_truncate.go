@@ -26,13 +26,13 @@ func (f *Follower) truncateToDivergence(now env.Time, r *Response, out *env.Outb
 }
 
 // handleOutOfRange truncates the log if it ends after the leader's, and begins it again if it ends
-// before the leader's start.
+// before the leader's start, or there and the leader sends its producers.
 func (f *Follower) handleOutOfRange(now env.Time, r *Response, out *env.Outbox) error {
 	end := f.local.log.End()
 	switch {
 	case r.End >= 0 && end > r.End:
 		return f.truncateToLeader(now, r.End, out)
-	case r.LogStart >= 0 && end < r.LogStart:
+	case r.LogStart >= 0 && end < r.LogStart, end == r.LogStart && len(r.Producers) > 0:
 		f.truncate(now, r.LogStart, true, r.Producers, out)
 	default:
 		return r.Err

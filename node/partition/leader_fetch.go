@@ -52,6 +52,9 @@ func (l *Leader) HandleFetch(now env.Time, x FollowerFetchRequest) (FollowerFetc
 	if err != nil || v.Diverged {
 		return v, err
 	}
+	if l.cannotCompare(f, &x) {
+		return l.outOfRange(-1)
+	}
 	l.local.log.SetReplicated()
 	l.startFollowerLag(now)
 	f.updateFetchState(now.Mono, &x, v.Limit)
@@ -127,6 +130,14 @@ func (l *Leader) compareLogs(offset int64, lastEpoch int32) (FollowerFetchResult
 		return l.outOfRange(offset)
 	}
 	return v, nil
+}
+
+// cannotCompare reports whether a follower's log ends at the start of this one, in an epoch that is deleted here. Its
+// records may never have been committed. It has to begin again, or it would keep their producers and transactions.
+func (l *Leader) cannotCompare(f *progress, x *FollowerFetchRequest) bool {
+	log, s := l.local.log, &l.local.state
+	isDeleted := x.Offset == log.Start() && x.LastEpoch >= 0 && x.LastEpoch < log.Epochs().Entries()[0].Epoch
+	return isDeleted && f.durableEnd < x.Offset && !s.IsElectable(f.id) && s.IsUpgraded
 }
 
 // outOfRange returns the bounds of the log to a follower whose offset is outside of them. A
