@@ -86,6 +86,30 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Too few nodes agree on the time, so retention may have stopped.
+      - alert: OdradekStoreUnusable
+        expr: odradek_remote_store_usable{job=~"odradek.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The object store does not answer, or belongs to another cluster.
+      - alert: OdradekUploadsFail
+        expr: odradek_remote_failing_partitions{job=~"odradek.*"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Partitions cannot upload, delete or restore records.
+      - alert: OdradekRemoteReadsFail
+        expr: increase(kafka_server_brokertopicmetrics_remotefetcherrors_total{job=~"odradek.*",topic=""}[15m]) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumers of old records get errors.
+      - alert: OdradekBackupStale
+        expr: odradek_remote_checkpoint_age_seconds{job=~"odradek.*"} > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The metadata in the object store are older than 15 minutes.
       - alert: OdradekShardsBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job=~"odradek.*"} < 0.1
         for: 15m

@@ -69,6 +69,7 @@ var (
 	LogRetentionCheckIntervalMs              = durationKey("log.retention.check.interval.ms")
 	LogScrubIntervalMs                       = durationKey("log.scrub.interval.ms")
 	OdradekOffsetsRetentionMs                = durationKey("odradek.offsets.retention.ms")
+	OdradekRemoteDeleteDelayMs               = durationKey("odradek.remote.delete.delay.ms")
 	OdradekRemoteTimeoutMs                   = durationKey("odradek.remote.timeout.ms")
 	OdradekRemoteUploadIntervalMs            = durationKey("odradek.remote.upload.interval.ms")
 	OdradekStorageMarkMs                     = durationKey("odradek.storage.mark.ms")

@@ -307,10 +307,12 @@ func (d *decision) fence(r *meta.RegisterBrokerRecord) {
 	s := d.surveyOf(r.BrokerID)
 	if s == nil {
 		d.plan.MissingBrokers = append(d.plan.MissingBrokers, r.BrokerID)
-		if !d.Restore {
-			return
-		}
-		s = &Survey{} // it may be elected with empty directories
+	}
+	if d.Restore && (s == nil || !s.hasLogs()) {
+		s = &Survey{} // it may be elected, whatever directories it comes with
+	}
+	if s == nil {
+		return
 	}
 	r.StorageMark, r.LogDirs = env.UUID{}, nil
 	for _, dir := range s.LogDirs {

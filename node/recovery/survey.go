@@ -183,8 +183,11 @@ func replay(image *meta.Image, first int64, values [][]byte) error {
 
 // IsEmpty reports whether the node has no files.
 func (s *Survey) IsEmpty() bool {
-	hasLogs := slices.ContainsFunc(s.LogDirs, func(d LogDir) bool { return len(d.Logs) > 0 })
-	return s.ClusterID == "" && len(s.Copies) == 0 && !hasLogs
+	return s.ClusterID == "" && len(s.Copies) == 0 && !s.hasLogs()
+}
+
+func (s *Survey) hasLogs() bool {
+	return slices.ContainsFunc(s.LogDirs, func(d LogDir) bool { return len(d.Logs) > 0 })
 }
 
 // current returns the metadata log that the node uses, or nil.

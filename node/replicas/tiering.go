@@ -36,9 +36,14 @@ type tiering struct {
 
 // tieringStatus is what tiering knows about a replica that has led a partition with a remote log.
 type tieringStatus struct {
+	epoch   int32           // the leader epoch; a later leader may have deleted objects of these versions
 	saved   *meta.RemoteLog // the latest version that a restore would get at least
 	unsaved *meta.RemoteLog // a later one, or nil; it is kept until it is saved, however many follow
-	sweeper tier.Sweeper
+
+	// Objects outlive their use for odradek.remote.delete.delay.ms, because a trial restore may read them.
+	aged, aging *meta.RemoteLog // versions that were saved that long ago, and at agingSince
+	agingSince  time.Duration
+	sweeper     tier.Sweeper
 
 	waitingSince time.Duration // since when there are records to upload; 0: there are none
 	hasFailed    bool          // the last job
@@ -67,21 +72,24 @@ func (x *tiering) configure() {
 func (s *Set) StoreChecked(m message.StoreChecked) {
 	x := s.tiering
 	x.isWritable = m.IsWritable
+	delay := s.shard.staticConfig.Duration(config.OdradekRemoteDeleteDelayMs)
 	for _, r := range s.All() {
 		isRemote := r.remote.Version > 0 || r.remote.Kind != meta.NotRemote || r.topic.remoteKind() != meta.NotRemote
 		if !m.IsWritable || !isRemote || !r.Leads() || !r.hasLogBounds() {
 			continue
 		}
 		r.ensureTiering().noteSaved(r.remote, m.SavedVersion)
+		r.tiering.age(s.Now.Mono, delay)
 		x.enqueueIfDue(r)
 	}
 	x.startJobs()
 }
 
-// ensureTiering returns the status of the replica, which only few have.
+// ensureTiering returns the status of the replica in its leader epoch.
 func (r *Replica) ensureTiering() *tieringStatus {
-	if r.tiering == nil {
-		r.tiering = &tieringStatus{saved: &meta.RemoteLog{}}
+	if epoch := r.partition.State().LeaderEpoch; r.tiering == nil || r.tiering.epoch != epoch {
+		none := &meta.RemoteLog{}
+		r.tiering = &tieringStatus{epoch: epoch, saved: none, aged: none, aging: none}
 	}
 	return r.tiering
 }
@@ -95,6 +103,16 @@ func (s *tieringStatus) noteSaved(current *meta.RemoteLog, version int64) {
 		s.unsaved = current
 	case s.unsaved.Version <= version:
 		s.saved, s.unsaved = s.unsaved, current
+	}
+}
+
+// age passes a saved version to the sweeper after a delay.
+func (s *tieringStatus) age(now, delay time.Duration) {
+	if s.aging == s.aged {
+		s.aging, s.agingSince = s.saved, now
+	}
+	if now-s.agingSince >= delay {
+		s.aged = s.aging
 	}
 }
 

@@ -245,11 +245,11 @@ func (j *tieringJob) replaceIfUnusable(err error) error {
 }
 
 func (j *tieringJob) isSweepDue() bool {
-	return j.r.tiering.sweeper.IsDue(j.r.s.Now.Mono, j.r.tiering.saved)
+	return j.r.tiering.sweeper.IsDue(j.r.s.Now.Mono, j.r.tiering.aged)
 }
 
 func (j *tieringJob) sweep() error {
-	return j.r.tiering.sweeper.Run(j.tiering.logOf(j.r, j.r.tiering.saved, j.t))
+	return j.r.tiering.sweeper.Run(j.tiering.logOf(j.r, j.r.tiering.aged, j.t))
 }
 
 // deleteRecords deletes the records before an offset in both tiers, without a request to the store. The remote start

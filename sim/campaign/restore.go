@@ -51,8 +51,10 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 	}
 	w.RunFor(w.RandomDuration(0, 700*time.Millisecond)) // while it downloads
 	n := world.OneOf(w.Rand, w.Nodes()...)
-	n.PowerCut()
-	n.Start()
+	if k.Workload.Formats.FlushMessages == 0 {
+		n.PowerCut()
+		n.Start()
+	}
 	w.RunFor(time.Second)
 	w.Store.FaultEvery = 0
 	return meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records), nil

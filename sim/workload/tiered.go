@@ -46,6 +46,7 @@ func (tieredParams) define() definition {
 				{Key: "odradek.remote.url", Value: "s3://simulated"},
 				cluster.Millis("remote.log.manager.task.interval.ms", t.Interval),
 				cluster.Millis("odradek.remote.upload.interval.ms", t.UploadInterval),
+				cluster.Millis("odradek.remote.delete.delay.ms", t.UploadInterval/4),
 				cluster.Millis("odradek.remote.timeout.ms", storeTimeout),
 				cluster.Millis("remote.list.offsets.request.timeout.ms", storeTimeout/2),
 				cluster.Millis("remote.fetch.max.wait.ms", storeTimeout/2),
