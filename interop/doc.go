@@ -37,6 +37,7 @@
 //	compaction_faults_test.go compaction with kills, damaged files, absent replicas and a full disk;
 //	                          compaction_table_test.go: the load, and the values that must remain
 //	disk_full_test.go         a full disk
+//	tiered_storage_test.go    kills of brokers and of SeaweedFS (weed on PATH), and a restore from it
 //	dynamic_quorum_test.go    voters are added and removed
 //	scaling_test.go           a fourth node replaces the first under load
 //	voter_restored_test.go    an older copy of a voter's directory; voter_wiped_test.go: an empty one

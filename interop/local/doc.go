@@ -6,5 +6,7 @@
 //
 //	client or node --> proxy (network.go) --> node --> ext4 image (disk.go)      only if a fault needs them
 //
+// StartSeaweedFS runs an S3 server for tiered storage.
+//
 // Applications that need only a broker in their own process use package kafkatest.
 package local
