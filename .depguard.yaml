@@ -20,7 +20,7 @@ simulated code draws random numbers from the seed:
   deny: {crypto/rand}
 
 only cmd and kafkatest run on the real clock, network and disk:
-  files: ["$all", "!**/{cmd,kafkatest,node/host}/**"]
+  files: ["$all", "!**/{cmd,kafkatest,node/host}/**", "!**/bench/tiered_store.go"] # it lists a store
   deny: {odradek/node/host}
 
 # The layers of a node. docs/design.md lists the packages.

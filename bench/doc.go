@@ -25,7 +25,8 @@
 //	steps.go           longest step of a node for each type of request
 //	restart.go         time from a start to the first acknowledgement
 //	growth.go          cost per record in large logs
-//	separate.go        runs the measurements that need brokers of their own: the next two
+//	separate.go        runs the measurements that need brokers of their own: the next three
+//	tiered.go          uploads to an object store, and reads from it; tiered_store.go: the store
 //	segments.go        restart, memory and lookups with many segments
 //	compaction.go      speed of the cleaner, and latency during a cleaning; compaction_log.go: its input;
 //	                   compaction_offsets.go: time until a new group coordinator is ready

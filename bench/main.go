@@ -32,6 +32,7 @@ type options struct {
 	common       map[string]string // properties of all brokers
 	dirtyRecords int
 	segments     int
+	tieredMB     int
 	isCold       bool
 	started      time.Time
 }
@@ -77,6 +78,8 @@ func main() {
 		"at least 1,000,000; a tenth as many offsets are committed; 0: skip")
 	flag.IntVar(&o.segments, "segments", 50_000, "number of segments with which a restart is measured; 0: skip")
 	flag.BoolVar(&o.isCold, "cold", false, "empty the page cache of the machine before that restart (Linux, as root)")
+	flag.IntVar(&o.tieredMB, "tiered", 360, "megabytes that each round uploads to an object store: "+
+		"SeaweedFS if weed is on PATH, or else a directory; 0: skip")
 	flag.Func("only", "run only measurements whose name matches this regular expression", o.setFilter)
 	flag.Func("set", "property of our own broker, key=value; repeatable", o.property)
 	flag.Parse()

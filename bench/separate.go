@@ -36,16 +36,24 @@ func (o *options) measureSeparately(ctx context.Context, dir string, r *report) 
 		r.Brokers = append([]string{"odradek"}, o.peers()...)
 		for at, name := range r.Brokers {
 			o.logProgress("%s: %s", m.name, name)
-			err := m.runOn(ctx, *o, name, dir, func(detail, figure string, lowerIsBetter bool, value float64) {
-				x := r.findOrAddRow(m.name+": "+detail, figure, lowerIsBetter)
-				x.Values[at] = append(x.Values[at], value)
-			})
-			if err != nil {
+			if err := m.runOn(ctx, *o, name, dir, r.figureAdder(m.name, at)); err != nil {
 				return fmt.Errorf("%s: %s: %w", name, m.name, err)
 			}
 		}
 	}
-	return nil
+	if o.address != "" || o.tieredMB == 0 || !o.selects(tieredName) {
+		return nil
+	}
+	r.Brokers = append([]string{"odradek"}, o.peers()...)
+	return o.measureTiered(ctx, dir, r)
+}
+
+// figureAdder returns the function that adds the figures of a measurement for the broker with the index at.
+func (r *report) figureAdder(name string, at int) addFigure {
+	return func(detail, figure string, lowerIsBetter bool, value float64) {
+		x := r.findOrAddRow(name+": "+detail, figure, lowerIsBetter)
+		x.Values[at] = append(x.Values[at], value)
+	}
 }
 
 // runOn starts the broker with this name, measures it, and stops it.
