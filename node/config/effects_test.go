@@ -22,6 +22,7 @@ var readIndirectly = []string{
 	"listener.security.protocol.map", "security.inter.broker.protocol", "broker.id", "odradek.rest.ms", // Load
 	"group.consumer.assignors", "max.connection.creation.rate", "max.connections.per.ip.overrides",
 	"metadata.log.dir", "odradek.log.level", "odradek.loggers", "odradek.metrics.limit", "queued.max.request.bytes",
+	"remote.log.delete.on.disable",
 	"ssl.keystore.type", "ssl.truststore.type", // every value works, because the content decides
 }
 

@@ -31,6 +31,7 @@ func TestATopicHasKafkasDefaultsButForTheSync(t *testing.T) {
 		DeleteRetentionMs:      86400000,
 		MaxCompactionLagMs:     math.MaxInt64,
 		MinCleanableDirtyRatio: 0.5,
+		Tiering:                Tiering{LocalRetentionMs: 604800000, LocalRetentionBytes: -1, CopyLagBytes: -1},
 	}
 	if diff := cmp.Diff(want, new(Broker).Topic(nil)); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
@@ -91,5 +92,15 @@ func TestDynamicConfigsAreFollowedAndTheRestStays(t *testing.T) {
 	}
 	if b.ProducerExpirationMs != 0 {
 		t.Errorf("the old one changed: %+v", b)
+	}
+}
+
+func TestTieringIsSwitchedOffOnlyWithAConfirmation(t *testing.T) {
+	b, tiered := mustLoad(t, "odradek.remote.url=s3://bucket"), map[string]string{"remote.storage.enable": "true"}
+	if b.ValidateTiering(tiered, nil, "") == nil {
+		t.Error("the uploaded records would be deleted")
+	}
+	if err := b.ValidateTiering(tiered, map[string]string{"remote.log.delete.on.disable": "true"}, ""); err != nil {
+		t.Error(err)
 	}
 }

@@ -55,9 +55,6 @@ func (b *Broker) ValidateTiering(old, next map[string]string, obstacle string) e
 	case was && !is && !v.boolValue("remote.log.delete.on.disable"):
 		return invalid(kerr.InvalidConfig, "remote.storage.enable=false deletes the uploaded records: confirm it with "+
 			"remote.log.delete.on.disable=true, or keep them and stop the uploads with remote.log.copy.disable=true")
-	case is && !was && !b.HasStore():
-		return invalid(kerr.InvalidConfig, "remote.storage.enable: the cluster has no object store. "+
-			"Set %v on all nodes, including controllers", OdradekRemoteURL)
 	case is && !was && obstacle != "":
 		return invalid(kerr.InvalidConfig, "remote.storage.enable: %s", obstacle)
 	}

@@ -20,10 +20,14 @@ func (b *Broker) ValidateTopic(overrides map[string]string) error {
 		return invalid(kerr.InvalidConfig,
 			"min.compaction.lag.ms (%d) must not be greater than max.compaction.lag.ms (%d)", low, high)
 	}
-	if v.boolValue("remote.storage.enable") {
-		return v.validateTiered()
+	switch {
+	case !v.boolValue("remote.storage.enable"):
+		return nil
+	case !b.HasStore():
+		return invalid(kerr.InvalidConfig, "remote.storage.enable: the cluster has no object store. "+
+			"Set %v on all nodes, including controllers", OdradekRemoteURL)
 	}
-	return nil
+	return v.validateTiered()
 }
 
 // checkAll checks the names and then the values. unknown is the protocol error for an unknown

@@ -107,7 +107,8 @@ func (d *decision) checkUploads(chosen source) error {
 	for t := range d.Store.Image.Topics() {
 		if t.HasTiered() && chosen.image.TopicByID(t.ID) == nil {
 			return fmt.Errorf("the store has records of topic %s, which the metadata of node %d do not know, so they "+
-				"would be deleted. Use the store's metadata with --metadata-of=%d", t.Name, chosen.node.NodeID, storeNode)
+				"would be deleted. Use the store's metadata with --metadata-of=%d",
+				t.Name, chosen.node.NodeID, storeNode)
 		}
 	}
 	return nil
@@ -132,7 +133,7 @@ func (d *decision) remoteLogOf(key meta.PartitionKey) meta.RemoteLog {
 	return l
 }
 
-// restore lets a partition without a surviving replica continue with what the store has. Its first replica becomes
+// restore lets a partition without a surviving replica continue with what the store has. One replica becomes
 // the leader, and notices that it has to restore its log.
 func (d *decision) restore(r *meta.PartitionRecord, outcome *Partition) {
 	outcome.Outcome = Restored
@@ -145,7 +146,12 @@ func (d *decision) restore(r *meta.PartitionRecord, outcome *Partition) {
 		}
 	}
 	r.Directories, r.Adding, r.Removing = make([]env.UUID, len(r.Replicas)), nil, nil
-	r.ISR, r.ELR, r.LastKnownELR, r.LeaderRecoveryState = r.Replicas[:1:1], nil, nil, 0
+	first := slices.IndexFunc(r.Replicas, func(id int32) bool { return d.image.Broker(id) != nil })
+	if first < 0 { // the controller does not trust a broker that it does not know
+		first = 0
+		d.plan.Records = append(d.plan.Records, &meta.RegisterBrokerRecord{BrokerID: r.Replicas[0], Fenced: true})
+	}
+	r.ISR, r.ELR, r.LastKnownELR, r.LeaderRecoveryState = []int32{r.Replicas[first]}, nil, nil, 0
 	r.UncleanEpoch = r.LeaderEpoch
 }
 

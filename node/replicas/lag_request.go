@@ -48,7 +48,7 @@ func findLag(p *wire.LagPosition, r *Replica, err error, res *wire.LagResult, fi
 		return
 	}
 	if res.Offset < r.log.Start() {
-		res.Timestamp = r.remoteTimestamp(res.Offset)
+		res.Timestamp = r.s.tiering.timestampAt(r, res.Offset)
 		done(nil)
 		return
 	}

@@ -146,7 +146,7 @@ func (s *Set) searchTime(p *OffsetsPart, r *Replica, res *OffsetsResult, finish 
 			match = tier.Match{Offset: offset, Timestamp: at, Epoch: epoch}
 		}
 		if err == nil {
-			match, err = r.searchRemoteTime(t, p.Timestamp, limit, match)
+			match, err = s.tiering.searchTime(t, r, p.Timestamp, limit, match)
 		}
 		if match.Offset >= 0 && err == nil {
 			res.Offset, res.Timestamp, res.Epoch = match.Offset, match.Timestamp, match.Epoch
@@ -204,7 +204,7 @@ func (q EpochsRequest) Serve(s *Set, _ int, reply func([]EpochsResult)) {
 				res.Epoch, res.End, err = l.EpochEnd(p.Epoch)
 				return err
 			}
-			s.Start(func(t *env.Task) error { return r.lookUpRemote(t, lookup) }, done)
+			s.Start(func(t *env.Task) error { return s.tiering.lookUp(t, r, lookup) }, done)
 		})
 }
 

@@ -50,12 +50,9 @@ type tieringStatus struct {
 }
 
 func newTiering(s *shard, l *loader) *tiering {
-	c := s.staticConfig
 	return &tiering{
 		shard: s, loader: l,
-		client: tier.Client{
-			Machine: s.Machine, Rand: s.rand, CacheBytes: c.Int(config.OdradekRemoteCacheBytes) / int64(c.NumShards),
-		},
+		client:        tier.Client{Machine: s.Machine, Rand: s.rand},
 		copyThrottle:  throttle{shard: s, key: config.RemoteLogManagerCopyMaxBytesPerSecond},
 		fetchThrottle: throttle{shard: s, key: config.RemoteLogManagerFetchMaxBytesPerSecond},
 	}
@@ -64,8 +61,9 @@ func newTiering(s *shard, l *loader) *tiering {
 // configure applies the dynamic configs of brokers.
 func (x *tiering) configure() {
 	const most = 64 // each upload holds two copies of a segment
-	c := x.shard.config
-	x.client.MaxUploads = min(max(int(c.Int(config.RemoteLogManagerCopierThreadPoolSize))/c.NumShards, 2), most)
+	c, shards := x.shard.config, int64(max(x.shard.staticConfig.NumShards, 1))
+	x.client.MaxUploads = int(min(max(c.Int(config.RemoteLogManagerCopierThreadPoolSize)/shards, 2), most))
+	x.client.CacheBytes = x.shard.staticConfig.Int(config.OdradekRemoteCacheBytes) / shards
 }
 
 // StoreChecked starts a round of uploads and deletions.

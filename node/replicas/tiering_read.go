@@ -107,9 +107,8 @@ func (res *ReadResult) setRemoteError(r *Replica, p *ReadPart, err error) {
 	}
 }
 
-// lookUpRemote runs a lookup that waits for the store. Its error is one for the client.
-func (r *Replica) lookUpRemote(t *env.Task, lookup func(*tier.Log) error) error {
-	x := r.s.tiering
+// lookUp runs a lookup that waits for the store. Its error is one for the client.
+func (x *tiering) lookUp(t *env.Task, r *Replica, lookup func(*tier.Log) error) error {
 	l := x.logOf(r, r.remote, t)
 	l.Deadline = t.Now().Mono + x.shard.config.Duration(config.RemoteListOffsetsRequestTimeoutMs)
 	err := lookup(l)
@@ -123,9 +122,9 @@ func (r *Replica) lookUpRemote(t *env.Task, lookup func(*tier.Log) error) error 
 	return kerr.KafkaStorageError
 }
 
-// searchRemoteTime returns the better one of a match in the local log, and one in the remote log. The local search
+// searchTime returns the better one of a match in the local log, and one in the remote log. The local search
 // comes first, so that no record is missed that leaves the disk in the meantime.
-func (r *Replica) searchRemoteTime(t *env.Task, timestamp, limit int64, local tier.Match) (tier.Match, error) {
+func (x *tiering) searchTime(t *env.Task, r *Replica, timestamp, limit int64, local tier.Match) (tier.Match, error) {
 	search := tier.TimeSearch{
 		Offsets:   record.Range{From: r.logStart(), To: min(r.log.Start(), limit)},
 		Timestamp: timestamp, WantsLatest: timestamp == MaxTimestampOffset, Best: local, Pacer: r.s.pacer,
@@ -136,7 +135,7 @@ func (r *Replica) searchRemoteTime(t *env.Task, timestamp, limit int64, local ti
 	case search.Offsets.From >= search.Offsets.To:
 		return local, nil
 	}
-	err := r.lookUpRemote(t, search.Run)
+	err := x.lookUp(t, r, search.Run)
 	return search.Best, err
 }
 
@@ -165,10 +164,10 @@ func (r *Replica) findTierBoundary(timestamp int64, res *OffsetsResult) {
 	}
 }
 
-// remoteTimestamp returns the timestamp of the batch at an offset for the lag of a group. It does not wait: until
+// timestampAt returns the timestamp of the batch at an offset for the lag of a group. It does not wait: until
 // the batch is in the cache, the result is record.NoTimestamp.
-func (r *Replica) remoteTimestamp(offset int64) int64 {
-	records, _ := r.s.tiering.logOf(r, r.remote, nil).Read(offset, r.remote.End())
+func (x *tiering) timestampAt(r *Replica, offset int64) int64 {
+	records, _ := x.logOf(r, r.remote, nil).Read(offset, r.remote.End())
 	if len(records.Batches) == 0 {
 		return record.NoTimestamp
 	}

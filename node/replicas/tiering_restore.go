@@ -48,7 +48,7 @@ func (j *tieringJob) restore() error {
 	case r.log.CheckAppendable() != nil:
 		return storage.ErrBusy
 	case r.partition.State().NumElectable() > 1:
-		j.t.Out().Logf(env.Error, "%s: STORAGE LOSS: %v. This replica leaves the ISR and copies the log of the next leader",
+		r.s.Out.Logf(env.Error, "%s: STORAGE LOSS: %v. This replica leaves the ISR and follows the next leader",
 			r.Path(), loss.BelowUploaded)
 		r.partition.Loss().Declare(loss.BelowUploaded)
 		r.reportLoss()

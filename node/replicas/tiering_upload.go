@@ -226,7 +226,11 @@ func (u *uploadSource) handleReadError(dst []byte, from int64, err error) (v sto
 	epochs := r.log.Epochs()
 	v.End = epochs.NextStart(from, min(damaged.To, u.end))
 	gap := record.Gap{
-		From: from, To: v.End, LeaderEpoch: epochs.EpochAt(from), MaxTimestamp: r.s.Now.Wall, Horizon: record.NoTimestamp,
+		From:         from,
+		To:           v.End,
+		LeaderEpoch:  epochs.EpochAt(from),
+		MaxTimestamp: r.s.Now.Wall,
+		Horizon:      record.NoTimestamp,
 	}
 	r.s.Out.Logf(env.Error, "%s: records %d to %d are not uploaded: they are damaged, and there is no other replica. "+
 		"Consumers that read from the store skip these offsets", r.Path(), from, v.End-1)

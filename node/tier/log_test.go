@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "odradek/internal/fixedseed"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"

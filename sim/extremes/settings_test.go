@@ -203,7 +203,7 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 	for text, nodes := range map[string]int{
 		`broker "1": the config "background.threads" has no effect`:        1,
 		`all brokers: the config "a\nb" is unknown`:                        nodeCount,
-		`topic "t": the config "preallocate" has no effect`:    nodeCount,
+		`topic "t": the config "preallocate" has no effect`:                nodeCount,
 		`topic "u": the config "preallocate" has no effect`:                nodeCount,
 		`group "g": the config "share.delivery.count.limit" has no effect`: nodeCount,
 		`client metrics "m": the config "interval.ms" has no effect`:       nodeCount,

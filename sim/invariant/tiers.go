@@ -82,8 +82,9 @@ func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteOb
 		return p.violation("object-damaged", "%s: %v", key, err)
 	}
 	x.store.seen[key] = objects
+	mayHaveGaps := p.remote.wasLocal || p.mayLoseCommitted || x.w.LosesQuorum
 	for i := range objects {
-		if i > 0 && objects[i].Base != objects[i-1].End && !p.remote.wasLocal && !p.mayLoseCommitted && !x.w.LosesQuorum {
+		if i > 0 && objects[i].Base != objects[i-1].End && !mayHaveGaps {
 			return p.violation("gap-in-store", "the offsets %d to %d are missing", objects[i-1].End, objects[i].Base-1)
 		}
 		if err := x.checkObject(n, p, &objects[i]); err != nil {

@@ -34,7 +34,10 @@ func singleSettings(node int) []config.Setting {
 
 // startSingle adds such a node, and returns why it does not start.
 func startSingle(w *world.World, more ...config.Setting) (err error) {
-	n := w.AddNode(func(b world.Boot) []env.Machine { return production.With(singleSettings(b.Node), more, b) }, "/data")
+	n := w.AddNode(
+		func(b world.Boot) []env.Machine { return production.With(singleSettings(b.Node), more, b) },
+		"/data",
+	)
 	n.OnStopped = func(reason error) { err = reason }
 	if !w.RunUntil(time.Minute, func() bool { return n.Up() || n.Down() }) {
 		return errors.New("it neither starts nor stops")
@@ -92,7 +95,7 @@ func (c *rackCluster) tryRestore(isTrial bool, confirm func()) (err error) {
 		then()
 		n.Start()
 	}
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	return err
 }
 
@@ -111,7 +114,7 @@ func TestAReplacedClusterThatKeepsRunningDeletesNothing(t *testing.T) {
 	old.upload(2)
 	old.expectTiers(0, 3, 2, 3)
 	old.deleteBefore(4)
-	old.runFor(settleTime)
+	old.runFor(uploadTime)
 	old.deleteTopic()
 	values = append(values, restored.upload(2)...)
 	restored.expectValues(values)
@@ -129,7 +132,8 @@ func TestARestoreFailsIfTheOldClusterHasMovedOnSinceThePlan(t *testing.T) {
 }
 
 func TestATrialRunsBesideTheOldCluster(t *testing.T) {
-	c := newRackCluster(t, append(storeSettings, config.Setting{Key: "odradek.remote.delete.delay.ms", Value: "30000"})...)
+	delay := config.Setting{Key: "odradek.remote.delete.delay.ms", Value: "30000"}
+	c := newRackCluster(t, append(storeSettings, delay)...)
 	c.create()
 	c.configure("remote.storage.enable=true", "local.retention.ms=1")
 	values := c.upload(2)
@@ -193,7 +197,7 @@ func (c *rackCluster) beginTransaction(id string) (end func(commit bool)) {
 	}
 }
 
-func TestARestoreKnowsTheOutcomeOfTransactionsWhoseMarkersAreLost(t *testing.T) {
+func TestARestoreKnowsTheOutcomeOfTransactionsWithLostMarkers(t *testing.T) {
 	for _, setting := range []string{"remote.storage.enable=true", "cleanup.policy=compact"} {
 		c := newRackCluster(t, storeSettings...)
 		c.create()
@@ -202,7 +206,7 @@ func TestARestoreKnowsTheOutcomeOfTransactionsWhoseMarkersAreLost(t *testing.T) 
 		c.beginTransaction("undecided")
 		first(true)
 		second(false)
-		c.runFor(settleTime)
+		c.runFor(uploadTime)
 
 		restored := c.restore(false)
 		var aborted []int64
@@ -234,13 +238,13 @@ func (c *rackCluster) produceKey(key string, value []byte) {
 	}
 }
 
-func TestABackupDoesNotBringBackAKeyWhoseTombstoneItHasMissed(t *testing.T) {
+func TestABackupDoesNotBringBackAKeyAfterAMissedTombstone(t *testing.T) {
 	c := newRackCluster(t, append(storeSettings, config.Setting{Key: "log.cleaner.backoff.ms", Value: "100"})...)
 	c.create([]int32{1})
 	c.configure("cleanup.policy=compact", "internal.segment.bytes=1024", "delete.retention.ms=1",
 		"min.cleanable.dirty.ratio=0")
 	c.produceKey("key", []byte("deleted"))
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	c.w.Store.Outage = world.ErrStoreUnavailable
 	c.produceKey("key", nil)
 	for i := range 5 {
@@ -248,7 +252,7 @@ func TestABackupDoesNotBringBackAKeyWhoseTombstoneItHasMissed(t *testing.T) {
 		c.runFor(time.Second)
 	}
 	c.w.Store.Outage = nil
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	values := c.readValues()
 	if len(values) != 5 || c.remoteLog().End() != 7 {
 		t.Fatalf("%d records are left, and the backup ends at %d", len(values), c.remoteLog().End())

@@ -30,8 +30,8 @@ var storeSettings = []config.Setting{
 	{Key: "transaction.state.log.num.partitions", Value: "3"},
 }
 
-// settleTime is enough for an upload, a checkpoint and the deletions after it.
-const settleTime = 3 * time.Second
+// uploadTime is enough for an upload, a checkpoint and the deletions after it.
+const uploadTime = 3 * time.Second
 
 // newTieredCluster returns a cluster with a store, and a tiered topic "t" with these configs.
 func newTieredCluster(t *testing.T, replicas []int32, configs ...string) *rackCluster {
@@ -58,7 +58,7 @@ func (c *rackCluster) upload(n int) (values []string) {
 		values = append(values, fmt.Sprintf("%-600d", c.w.Now()))
 		c.produce(values[len(values)-1])
 	}
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	return values
 }
 
@@ -124,7 +124,7 @@ func TestAStoreThatFailsDelaysOnlyReadersOfOldRecords(t *testing.T) {
 	c.expectMetrics(readings{metrics.RemoteStoreUsable: 0})
 
 	c.w.Store.Outage = nil
-	c.runFor(3 * settleTime)
+	c.runFor(3 * uploadTime)
 	c.expectTiers(0, 7, 6, -1)
 	c.expectValues(values)
 	c.expectMetrics(readings{metrics.RemoteStoreUsable: 3, metrics.RemoteFailingPartitions: 0})
@@ -137,7 +137,7 @@ func TestAFetchHasSeveralRemotePartitionsWithinItsLimit(t *testing.T) {
 	c.configure("remote.storage.enable=true", "retention.ms=-1", "local.retention.ms=1")
 	id, coordinator, p := c.newRemoteProducer()
 	c.commitTransaction(id, coordinator, p, 3)
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	req := c.fetchRequest(c.leader, 13, 0, -1, 0)
 	req.Topics[0].Partitions = slices.Repeat(req.Topics[0].Partitions, 3)
 	req.Topics[0].Partitions[1].Partition, req.Topics[0].Partitions[2].Partition = 1, 2
@@ -174,7 +174,7 @@ func TestANewReplicaCopiesOnlyTheLocalPart(t *testing.T) {
 	c := newTieredCluster(t, []int32{1}, "local.retention.bytes=1")
 	values := c.upload(20)
 	c.assign(2)
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	c.findLeader()
 	if copied := c.readMetrics(0)[metrics.ReplicationBytesOut]; c.leader != 1 || copied > 1000 {
 		t.Errorf("node %d leads, and has copied %v bytes", c.leader+1, copied)
@@ -199,7 +199,7 @@ func TestDamageIsNeverUploaded(t *testing.T) {
 		values := c.upload(3)
 		c.w.Nodes()[c.leader].Disk().Garble("/data/t-0", []byte(values[1]))
 		c.w.Store.Outage = nil
-		c.runFor(3 * settleTime)
+		c.runFor(3 * uploadTime)
 		if len(replicas) == 1 {
 			values = slices.Delete(values, 1, 2)
 		}
@@ -208,7 +208,7 @@ func TestDamageIsNeverUploaded(t *testing.T) {
 	}
 }
 
-func TestALogWhoseFilesAreLostContinuesAfterItsUploadedRecords(t *testing.T) {
+func TestALogWithLostFilesContinuesAfterItsUploadedRecords(t *testing.T) {
 	c := newTieredCluster(t, []int32{1})
 	values := c.upload(3)
 	n := c.w.Nodes()[0]
@@ -245,14 +245,14 @@ func TestObjectsGoWithTheirTopicOrItsTiering(t *testing.T) {
 	c := newTieredCluster(t, allReplicas, "local.retention.bytes=1")
 	c.upload(3)
 	c.configure("remote.log.delete.on.disable=true", "remote.storage.enable=false")
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	c.expectTiers(2, 2, -1, -1)
 	afterDisabling := c.objects("")
 	c.configure("remote.storage.enable=true")
 	c.upload(1)
 	c.expectTiers(2, 3, 3, -1)
 	c.deleteTopic()
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	if left := c.w.Store.Keys(""); len(afterDisabling) > 0 || len(left) != 2 {
 		t.Errorf("the store had %v, and has %v", afterDisabling, left)
 	}
@@ -270,7 +270,7 @@ func TestAMissingHeadIsWrittenAgainUnlessTheRecordsAreMissingToo(t *testing.T) {
 	c.upload(1)
 	c.expectTiers(0, 2, 1, 2)
 	c.deleteBefore(2) // as the message advises
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	c.expectTiers(2, 3, 2, -1)
 }
 
@@ -304,7 +304,7 @@ func TestASecondClusterLeavesThePrefixAlone(t *testing.T) {
 	if err := startSingle(c.w, config.Setting{Key: "cluster.id", Value: id}); err != nil {
 		t.Fatal(err)
 	}
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	topic := kmsg.CreateTopicsRequestTopic{Topic: "t", NumPartitions: 1, ReplicationFactor: 1}
 	topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "remote.storage.enable", Value: new("true")}}
 	req := &kmsg.CreateTopicsRequest{Version: 5, TimeoutMillis: 1000, Topics: []kmsg.CreateTopicsRequestTopic{topic}}
@@ -313,7 +313,7 @@ func TestASecondClusterLeavesThePrefixAlone(t *testing.T) {
 		t.Errorf("a tiered topic of the second cluster: %+v", got)
 	}
 	c.w.Store.Set(bucket.HeadKey, nil)
-	c.runFor(settleTime)
+	c.runFor(uploadTime)
 	if err := c.w.Violation(); err != nil {
 		t.Fatal(err)
 	}
@@ -324,7 +324,7 @@ func TestASecondClusterLeavesThePrefixAlone(t *testing.T) {
 
 // Found by seed 126 with a store. The old leader kept the producer of a record that was never committed, because the
 // new leader had deleted the epoch that would have shown the difference.
-func TestAFollowerWhoseEpochIsDeletedForgetsItsUncommittedRecords(t *testing.T) {
+func TestAFollowerInADeletedEpochForgetsItsUncommittedRecords(t *testing.T) {
 	c := newTieredCluster(t, []int32{1, 2}, "local.retention.ms=1")
 	first, second := c.w.Nodes()[0], c.w.Nodes()[1]
 	batch := c.idempotentBatch("retried")

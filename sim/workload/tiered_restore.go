@@ -77,7 +77,8 @@ func (x *tiers) compareRestored(before, after *committedLog, image *meta.Image) 
 	case remote.Kind != meta.Backup:
 		want, got := slices.DeleteFunc(before.records, isOutside), slices.DeleteFunc(after.records, isOutside)
 		if !slices.EqualFunc(want, got, isRestoredRecord) {
-			return fmt.Sprintf("has %d records from %d to %d, which differ from the %d old ones", len(got), from, to, len(want))
+			return fmt.Sprintf("has %d records from %d to %d, which differ from the %d old ones",
+				len(got), from, to, len(want))
 		}
 		return ""
 	}
@@ -96,7 +97,8 @@ func (x *tiers) compareRestored(before, after *committedLog, image *meta.Image) 
 }
 
 func isRestoredRecord(a, b record.Record) bool {
-	return a.Offset == b.Offset && a.Timestamp == b.Timestamp && bytes.Equal(a.Key, b.Key) && bytes.Equal(a.Value, b.Value)
+	return a.Offset == b.Offset && a.Timestamp == b.Timestamp && bytes.Equal(a.Key, b.Key) &&
+		bytes.Equal(a.Value, b.Value)
 }
 
 func latestByKey(records []record.Record) map[string]record.Record {
@@ -126,15 +128,15 @@ func findOffsetBeyondEnd(records map[string]record.Record, image *meta.Image) st
 	return ""
 }
 
-// readCommitted reads a partition up to its last stable offset. With isSettled no transaction may stay open.
-func (x *tiers) readCommitted(t topicPartition, isSettled bool) *committedLog {
+// readCommitted reads a partition up to its last stable offset. With isRestored no transaction may stay open.
+func (x *tiers) readCommitted(t topicPartition, isRestored bool) *committedLog {
 	l := &committedLog{topicPartition: t, codecs: x.codecs}
 	x.eventually(30*time.Second, func() string {
 		p := x.newestPartition(t)
 		if p == nil || p.Leader < 0 {
 			return fmt.Sprintf("%s-%d has no leader", t.topic, t.index)
 		}
-		if problem := x.readFrom(int(p.Leader)-1, l, isSettled); problem != "" {
+		if problem := x.readFrom(int(p.Leader)-1, l, isRestored); problem != "" {
 			return fmt.Sprintf("%s-%d cannot be read at offset %d: %s", t.topic, t.index, l.end, problem)
 		}
 		return ""
@@ -143,7 +145,7 @@ func (x *tiers) readCommitted(t topicPartition, isSettled bool) *committedLog {
 }
 
 // readFrom continues to read a log from its leader. It returns why it has not reached the end, or "".
-func (x *tiers) readFrom(node int, l *committedLog, isSettled bool) string {
+func (x *tiers) readFrom(node int, l *committedLog, isRestored bool) string {
 	var bounds [2]int64
 	for i, spec := range []int64{-2, -1} {
 		req := listOffsetsRequest(l.topicPartition, -1, spec)
@@ -164,7 +166,7 @@ func (x *tiers) readFrom(node int, l *committedLog, isSettled bool) string {
 			return "no response"
 		}
 		p, before := &resp.Topics[0].Partitions[0], l.end
-		if p.ErrorCode == 0 && l.end >= p.LastStableOffset && !isSettled {
+		if p.ErrorCode == 0 && l.end >= p.LastStableOffset && !isRestored {
 			break
 		}
 		l.add(p)

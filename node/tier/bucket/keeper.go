@@ -57,7 +57,8 @@ func (k *Keeper) Start() {
 		k.scheduleRound()
 	} else if t := FirstTiered(k.node.Image); t != nil {
 		k.node.Out.Logf(env.Error, "topic %s has records in an object store, but %v is not set. This node can neither "+
-			"read nor upload them, and frees no disk space: set it as on the other nodes", t.Name, config.OdradekRemoteURL)
+			"read nor upload them, and frees no disk space: set it as on the other nodes",
+			t.Name, config.OdradekRemoteURL)
 	}
 }
 
