@@ -186,6 +186,7 @@ func (u *uploadSource) Read(t *env.Task, dst []byte, from int64, maxBytes int) (
 	throttle.count(len(v.Buffer) - len(dst))
 	u.bytes += int64(len(v.Buffer) - len(dst))
 	if u.job.kind == meta.Backup {
+		v.EndsSegment = false // retention does not delete its segments one by one
 		return v, u.followCleaner(from)
 	}
 	return v, nil
