@@ -21,10 +21,19 @@ func (r *Reader) OffsetForTime(
 			return r.OffsetForTime(t, ts, limit)
 		}
 		if found || err != nil {
-			return offset, timestamp, r.state.epochs.EpochAt(offset), found, err
+			return offset, timestamp, r.state.epochs.EpochAt(offset), found, cmp.Or(err, r.checkRepaired(offset))
 		}
 	}
-	return -1, -1, -1, false, nil
+	return -1, -1, -1, false, r.checkRepaired(limit)
+}
+
+// checkRepaired returns an error if records below an offset wait for their repair. The timestamps of a missing segment
+// are unknown, so a search may have skipped the right record. Without other replicas it is lost.
+func (r *Reader) checkRepaired(end int64) error {
+	if damaged := r.segments.DamagedRanges(); r.opts.Repairable && len(damaged) > 0 && damaged[0].From < end {
+		return &segment.DamagedError{Range: damaged[0]}
+	}
+	return nil
 }
 
 // findTime searches one segment for OffsetForTime.
@@ -85,6 +94,7 @@ func (r *Reader) MaxTimestamp(t *env.Task, limit int64) (offset, timestamp int64
 	for {
 		start := r.segments.Start
 		best, latest, err := r.segmentWithMaxTimestamp(t, limit)
+		err = cmp.Or(err, r.checkRepaired(limit))
 		if best == nil || err != nil {
 			return -1, -1, -1, false, err
 		}

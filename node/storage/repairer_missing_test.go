@@ -171,3 +171,19 @@ func TestTheLastRecordsOfAnOpenLogAreRepaired(t *testing.T) {
 	must(t, p.repairAll())
 	must(t, p.checkReadable())
 }
+
+func TestALookupByTimeDoesNotSkipAMissingSegment(t *testing.T) {
+	p := newSegmentedLog(t, false)
+	must(t, p.disk.Do(&env.Disk{Kind: env.Remove, Path: dir + "/" + p.segmentFiles()[2]}).Err)
+	must(t, p.disk.Do(&env.Disk{Kind: env.SyncDir, Path: dir}).Err)
+	must(t, p.openAndScrub())
+	search := func(t *env.Task) error {
+		_, _, _, _, err := p.log.Reader().OffsetForTime(t, 1<<60, p.log.End())
+		return err
+	}
+	if p.run(search, nil) == nil {
+		t.Error("it says that there is no such record")
+	}
+	must(t, p.repairAll())
+	must(t, p.run(search, nil))
+}
