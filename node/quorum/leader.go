@@ -7,6 +7,7 @@ type leaderState struct {
 	term           uint64               // in which the owner may propose; 0: this voter is not the leader
 	nextOffset     int64                // of the next proposal
 	voterChangeEnd int64                // the offset after the last proposed change of voters
+	isLeaving      bool                 // it has proposed its own removal
 	fetchTimes     map[uint64]fetchTime // by raft id
 }
 

@@ -18,6 +18,11 @@ func (q *Quorum) Propose(now env.Time, records [][]byte, out *env.Outbox) (end i
 	if err := q.checkLeading(); err != nil {
 		return 0, err
 	}
+	// Once removed, this voter cannot be elected. Another one that does not know of the commit may still need its
+	// vote, and would not get it with a shorter log.
+	if q.leader.isLeaving {
+		return 0, ErrNotLeader
+	}
 	batch, err := dataBatch(q.leader.nextPosition(), now.Wall, records)
 	if err != nil {
 		return 0, err

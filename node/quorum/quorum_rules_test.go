@@ -270,6 +270,10 @@ func TestALeaderThatRemovesItselfResigns(t *testing.T) {
 	if err := l.q.RemoveVoter(w.now, l.self, l.out); err == nil {
 		t.Fatal("two changes at a time")
 	}
+	// Seed 1 of the campaign crashes with a store: of two voters, neither could be elected afterwards.
+	if _, err := l.q.Propose(w.now, [][]byte{[]byte("after its removal")}, l.out); err == nil {
+		t.Fatal("its log may become longer than those that need its vote")
+	}
 	if !w.tickUntil(100, func() bool { x := w.leader(); return x != nil && x != l && len(x.q.Voters()) == 2 }) {
 		t.Fatal(w.report())
 	}

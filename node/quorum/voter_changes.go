@@ -60,7 +60,7 @@ func (q *Quorum) proposeVoters(now env.Time, voters []Voter, out *env.Outbox) er
 	c.Context = batch
 	end, err := q.propose(now, batch, func() error { return q.rawNode.ProposeConfChange(c) }, out)
 	if err == nil {
-		q.leader.voterChangeEnd = end
+		q.leader.voterChangeEnd, q.leader.isLeaving = end, !containsVoter(voters, q.options.Self)
 	}
 	return err
 }
