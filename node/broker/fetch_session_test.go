@@ -21,7 +21,8 @@ func TestAReplicaInANewLeaderEpochIsSentAllValuesAgain(t *testing.T) {
 		next []*sessionPart
 		want int64
 	}{
-		{fetched(3, 5, 0), 7},
+		{fetched(3, 5, 0), -1}, // it has dropped the response
+		{fetched(3, 5, 2), 7},
 		{fetched(3, 6, 2), 7},
 		{fetched(4, 5, 0), -1},
 		{fetched(3, 4, 0), -1}, // it has truncated its log

@@ -27,6 +27,8 @@ func newAppendOrder(partitions int32) *appendOrder {
 		r := &Replica{s: s, key: meta.PartitionKey{Index: i}, topic: &topic{name: "t"}, partition: partition.New(1)}
 		r.files.dir, r.topic.config.MaxMessageBytes = &logdir.Dir{}, 1<<20
 		r.log = storage.NewIdleLog(manifest.IdleLog{}, &r.topic.log)
+		r.remote = &meta.RemoteLog{}
+		r.partition.AttachClosed(r.log)
 		r.transition(eventOpened)
 		s.replicas.add(r)
 	}

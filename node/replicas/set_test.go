@@ -34,6 +34,7 @@ func newSet(t *testing.T) *Set {
 // newReplica returns a replica of topic t in the log directory d, whose log is not open.
 func newReplica(s *Set, index int32, replicas ...int32) *Replica {
 	r := &Replica{s: s, key: meta.PartitionKey{Index: index}, topic: &topic{name: "t"}, partition: partition.New(1)}
+	r.remote = &meta.RemoteLog{}
 	r.files = logFiles{shard: s.shard, dir: &logdir.Dir{Path: "d"}, name: logdir.DirName("t", index)}
 	state := partition.State{Replicas: replicas, Leader: 1, BrokerStatus: s.shard.brokerStatus}
 	r.partition.Apply(s.Now, state, env.NewOutbox(1))

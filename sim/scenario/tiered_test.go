@@ -130,6 +130,22 @@ func TestAStoreThatFailsDelaysOnlyReadersOfOldRecords(t *testing.T) {
 	c.expectMetrics(readings{metrics.RemoteStoreUsable: 3, metrics.RemoteFailingPartitions: 0})
 }
 
+// Issue 820 of Aiven's plugin.
+func TestAnUploadThatHangsIsRepeated(t *testing.T) {
+	c := newTieredCluster(t, allReplicas, "local.retention.ms=1")
+	store := c.w.Store
+	c.produce("first")
+	c.w.RunUntil(uploadTime, func() bool { return len(c.objects("segments")) > 0 })
+	reads := store.Requests[env.GetObject]
+	c.w.RunUntil(uploadTime, func() bool { return store.Requests[env.GetObject] > reads })
+	store.Outage = world.ErrStoreTimeout // the segment is being read back, and its page comes next
+	c.runFor(time.Second)
+	store.Outage = nil
+	c.expectTiers(0, 0, -1, 0)
+	c.runFor(3 * uploadTime)
+	c.expectTiers(0, 1, 0, -1)
+}
+
 // KAFKA-14915, KAFKA-19795.
 func TestAFetchHasSeveralRemotePartitionsWithinItsLimit(t *testing.T) {
 	c := newRackCluster(t, storeSettings...)
