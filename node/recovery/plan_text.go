@@ -93,7 +93,8 @@ func (p *Plan) describeStore(b *strings.Builder) {
 		return
 	}
 	if n, _ := p.partitionsWith(Restored); n > 0 {
-		fmt.Fprintf(b, "%d partitions are restored from the store, as of %s:\n", n, formatTime(p.Head.Time))
+		fmt.Fprintf(b, "%d partitions are restored from the store, as of %s; empty internal ones are not listed:\n",
+			n, formatTime(p.Head.Time))
 		p.describeRestored(b)
 		b.WriteString("Later records are lost, and new ones get their offsets. Group offsets beyond END are lowered.\n")
 	} else if n, _ := p.partitionsWith(Offline); n > 0 {

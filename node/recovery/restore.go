@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -80,6 +81,8 @@ func (d *decision) checkStore() error {
 		return fmt.Errorf("%s has no cluster: the object %q is missing. Check the prefix", url, bucket.HeadKey)
 	case len(d.Brokers) > 0 && len(d.logs.topics) > 0:
 		return errors.New("--brokers needs empty nodes: leave it out, and move the partitions after the recovery")
+	case len(d.Brokers) > 0 && d.Config.IsBroker() && !slices.Contains(d.Brokers, d.Own.NodeID):
+		return fmt.Errorf("--brokers lacks this broker, which has node.id=%d", d.Own.NodeID)
 	case d.Store == nil:
 	case id != "" && id != d.Store.Head.ClusterID:
 		return fmt.Errorf("%s has cluster %.100s, and the nodes or their cluster.id have %s. "+
@@ -101,8 +104,18 @@ func (d *decision) checkUploads(chosen source) error {
 		return nil
 	}
 	owner := d.Store.Head.Owner
-	if chosen.History.Generation > 0 && chosen.History.Check(owner) == nil && chosen.End >= owner.Epoch.End {
+	isOwner := chosen.node != nil && chosen.node.NodeID != storeNode && chosen.History.Check(owner) == nil
+	switch {
+	case isOwner && d.IsTrial:
+		return fmt.Errorf("node %d belongs to the cluster that owns the store: a trial needs empty nodes",
+			chosen.node.NodeID)
+	case isOwner && chosen.End >= owner.Epoch.End:
 		return nil // it follows the checkpoint, so topics that it lacks were deleted
+	case chosen.History.Generation > owner.Generation && !d.hasSameUploads(chosen):
+		return fmt.Errorf("node %d belongs to a trial, and the old cluster has uploaded other records since: "+
+			"empty the directories of all nodes of the trial, and repeat the command", chosen.node.NodeID)
+	case chosen.History.Generation > owner.Generation:
+		d.isStale = !d.IsTrial // the trial takes over
 	}
 	for t := range d.Store.Image.Topics() {
 		if t.HasTiered() && chosen.image.TopicByID(t.ID) == nil {
@@ -112,6 +125,19 @@ func (d *decision) checkUploads(chosen source) error {
 		}
 	}
 	return nil
+}
+
+// hasSameUploads reports whether a copy has the same lists of segments as the store.
+func (d *decision) hasSameUploads(c source) bool {
+	for t := range d.Store.Image.Topics() {
+		own := cmp.Or(c.image.TopicByID(t.ID), &meta.Topic{})
+		for _, p := range t.Partitions {
+			if own.RemoteLog(p.Index).List != t.RemoteLog(p.Index).List {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // remoteLogOf returns the remote log with which a partition continues.

@@ -46,6 +46,7 @@ type tieringStatus struct {
 	sweeper     tier.Sweeper
 
 	waitingSince time.Duration // since when there are records to upload; 0: there are none
+	nextCheck    time.Duration // of a backup
 	hasFailed    bool          // the last job
 }
 

@@ -42,6 +42,7 @@ var tieringSteps = []struct {
 	{"the remote log is not dropped", (*tieringJob).hasOtherKind, (*tieringJob).drop},
 	{"retention in the store has failed", (*tieringJob).isTrimDue, (*tieringJob).trim},
 	{"an upload has failed; its records stay on the disks", (*tieringJob).isUploadDue, (*tieringJob).upload},
+	{"the backup cannot be checked", (*tieringJob).isCheckDue, (*tieringJob).checkBackup},
 	{"unused objects are not deleted", (*tieringJob).isSweepDue, (*tieringJob).sweep},
 }
 
@@ -236,9 +237,26 @@ func (j *tieringJob) trim() error {
 	return nil
 }
 
-// replaceIfUnusable replaces a backup whose list is missing or damaged. It returns other errors.
+// backupCheckPeriod is how often a leader checks that the objects of a backup exist. Nothing else reads them.
+const backupCheckPeriod = time.Hour
+
+func (j *tieringJob) isCheckDue() bool {
+	isBackup := j.kind == meta.Backup && j.r.remote.Kind == meta.Backup && j.r.remote.HasRecords()
+	return isBackup && j.r.s.Now.Mono >= j.r.tiering.nextCheck
+}
+
+func (j *tieringJob) checkBackup() error {
+	err := j.replaceIfUnusable(j.tiering.logOf(j.r, j.r.remote, j.t).CheckObjects())
+	if err == nil {
+		j.r.tiering.nextCheck = j.t.Now().Mono + cmp.Or(j.t.Out().Knobs.FullSweepPeriod, backupCheckPeriod)
+	}
+	return err
+}
+
+// replaceIfUnusable replaces a backup with a missing or damaged object. It returns other errors.
 func (j *tieringJob) replaceIfUnusable(err error) error {
 	if j.r.remote.Kind == meta.Backup && (errors.Is(err, env.ErrNoObject) || errors.Is(err, tier.ErrDamaged)) {
+		j.t.Out().LogLimited(env.Warn, "%s: %v. The backup is uploaded again", j.r.files.name, err)
 		return j.uploadBackupAgain()
 	}
 	return err

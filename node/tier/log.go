@@ -3,6 +3,7 @@ package tier
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -55,7 +56,10 @@ func (l *Log) startLoad(s span) *item {
 		for _, traffic := range requests.Traffic {
 			traffic.Fetch.add(len(done.Data), err)
 		}
-		return value, err
+		if err != nil {
+			return nil, fmt.Errorf("the object with the offsets %d to %d: %w", s.object.Base, s.object.End-1, err)
+		}
+		return value, nil
 	}
 	l.Client.add(x)
 	return x
@@ -162,4 +166,23 @@ func (l *Log) contains(n Name) (bool, error) {
 		o = &objects[sort.Search(len(objects)-1, func(i int) bool { return objects[i].End > n.Base })]
 	}
 	return false, nil
+}
+
+// CheckObjects returns an error that wraps env.ErrNoObject if an object of the log is missing. It needs a Task, and
+// lists all keys of the partition.
+func (l *Log) CheckObjects() error {
+	dir := dirOf(l.Key)
+	names, err := l.Requests.ListAll(l.Task, dir)
+	for left := []meta.RemoteObject{l.List}; err == nil && len(left) > 0; left = left[1:] {
+		key := KeyOf(l.Key, &left[0])
+		if _, exists := slices.BinarySearch(names, key[len(dir):]); !exists {
+			return fmt.Errorf("%s: %w", key, env.ErrNoObject)
+		}
+		if left[0].Level > 0 {
+			var objects []meta.RemoteObject
+			objects, err = l.page(&left[0])
+			left = append(left, objects...)
+		}
+	}
+	return err
 }

@@ -68,6 +68,20 @@ func (r Requests) List(t *env.Task, dir, after string) (names []string, isLast b
 	return done.Names, len(done.Names) < limit, err
 }
 
+// ListAll returns all names in a directory that has few.
+func (r Requests) ListAll(t *env.Task, dir string) (all []string, _ error) {
+	for after := ""; ; after = all[len(all)-1] {
+		names, isLast, err := r.List(t, dir, after)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, names...)
+		if isLast {
+			return all, nil
+		}
+	}
+}
+
 // Delete deletes objects of a directory, several at a time.
 func (r Requests) Delete(t *env.Task, dir string, names []string) error {
 	var deletes group

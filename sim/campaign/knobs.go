@@ -38,6 +38,7 @@ var settingKnobs = []knob{
 	{"log.segment.delete.delay.ms", 1, 500},
 	{"max.incremental.fetch.session.cache.slots", 1, 6},
 	{"offsets.commit.timeout.ms", 200, 2000},
+	{"remote.log.manager.copier.thread.pool.size", 1, 3},
 	{"replica.fetch.max.bytes", 100, 8000},
 	{"replica.fetch.response.max.bytes", 1000, 16_000},
 	{"replica.high.watermark.checkpoint.interval.ms", 100, 1000},

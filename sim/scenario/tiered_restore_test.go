@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/recovery"
+	"odradek/node/tier/bucket"
 	"odradek/sim/production"
 	"odradek/sim/world"
 )
@@ -144,6 +146,42 @@ func TestATrialRunsBesideTheOldCluster(t *testing.T) {
 	c.expectTiers(2, 4, 3, -1)
 	trial.expectValues(values)
 	trial.expectTiers(0, 2, 1, 2)
+
+	c.stopAll()
+	c.w.Store.Set(bucket.HeadKey, nil)
+	c.runFor(uploadTime)
+	trial.expectTiers(0, 2, 1, 2)
+	n := c.w.Nodes()[3]
+	n.Hold()
+	c.stop(n)
+	var refusal error
+	n.RunTool(recovery.NewJob(func(t *env.Task) error {
+		settings, _, _ := config.Load(singleSettings(3), nil)
+		req := recovery.Request{Config: settings, Restore: true, Force: true}
+		req.Own, _ = recovery.Read(t, settings)
+		req.Store, _ = recovery.ReadStore(t, settings)
+		_, refusal = recovery.Decide(req)
+		return nil
+	}))
+	c.runFor(time.Second)
+	if !strings.Contains(fmt.Sprint(refusal), "belongs to a trial") {
+		t.Errorf("a restore on the node of the trial: %v", refusal)
+	}
+	c.restore(false).expectTiers(2, 4, 3, -1)
+}
+
+func TestAnIdleClusterReplacesTheDeletedObjectsOfItsBackup(t *testing.T) {
+	c := newRackCluster(t, storeSettings...)
+	c.create()
+	c.configure("cleanup.policy=compact")
+	c.produceKey("key", []byte("value"))
+	c.runFor(uploadTime)
+	c.deleteObjects(c.objects("segments")[0])
+	c.stopAll() // instead of an hour
+	c.restart(c.w.Nodes()...)
+	c.deleteObjects("metadata/")
+	c.runFor(time.Second)
+	c.restore(false).expectValues([]string{"value"})
 }
 
 func (c *rackCluster) idempotentBatch(value string) []byte {

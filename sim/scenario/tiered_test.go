@@ -88,6 +88,12 @@ func (c *rackCluster) objects(kind string) []string {
 	return slices.Clone(c.w.Store.Keys(fmt.Sprintf("topics/%v/0/%s", c.topic, kind)))
 }
 
+func (c *rackCluster) deleteObjects(prefix string) {
+	for _, key := range slices.Clone(c.w.Store.Keys(prefix)) {
+		c.w.Store.Set(key, nil)
+	}
+}
+
 func (c *rackCluster) remoteLog() *meta.RemoteLog { return c.w.NewestImage().Topic("t").RemoteLog(0) }
 
 func (c *rackCluster) deleteBefore(offset int64) {
@@ -269,7 +275,7 @@ func TestObjectsGoWithTheirTopicOrItsTiering(t *testing.T) {
 	c.expectTiers(2, 3, 3, -1)
 	c.deleteTopic()
 	c.runFor(uploadTime)
-	if left := c.w.Store.Keys(""); len(afterDisabling) > 0 || len(left) != 2 {
+	if left := c.w.Store.Keys(""); len(afterDisabling) > 0 || len(left) != 3 {
 		t.Errorf("the store had %v, and has %v", afterDisabling, left)
 	}
 }
@@ -280,9 +286,7 @@ func TestAMissingHeadIsWrittenAgainUnlessTheRecordsAreMissingToo(t *testing.T) {
 	c.w.Store.Set(bucket.HeadKey, nil)
 	c.upload(1)
 	c.expectTiers(0, 2, 1, -1)
-	for _, key := range slices.Clone(c.w.Store.Keys("")) {
-		c.w.Store.Set(key, nil)
-	}
+	c.deleteObjects("")
 	c.upload(1)
 	c.expectTiers(0, 2, 1, 2)
 	c.deleteBefore(2) // as the message advises
@@ -328,7 +332,7 @@ func TestASecondClusterLeavesThePrefixAlone(t *testing.T) {
 	if got.ErrorCode != kerr.InvalidConfig.Code || !strings.Contains(*got.ErrorMessage, "another cluster") {
 		t.Errorf("a tiered topic of the second cluster: %+v", got)
 	}
-	c.w.Store.Set(bucket.HeadKey, nil)
+	c.deleteObjects("head") // with its copy
 	c.runFor(uploadTime)
 	if err := c.w.Violation(); err != nil {
 		t.Fatal(err)
@@ -374,4 +378,21 @@ func TestAReplicaThatRepeatsItsFetchGetsTheOffsetsAgain(t *testing.T) {
 	if resp := c.request(0, req).(*kmsg.FetchResponse); req.SessionID == 0 || len(resp.Topics) != 1 {
 		t.Errorf("the response is %+v", resp)
 	}
+}
+
+func TestABrokerDoesNotUploadToAStoreThatTheControllerDoesNotWrite(t *testing.T) {
+	c := newTieredCluster(t, allReplicas, "local.retention.ms=1")
+	broker := (c.controller(0) + 1) % 3
+	c.assign(int32(broker + 1))
+	c.runFor(uploadTime)
+	head, _ := c.w.Store.Object(bucket.HeadKey)
+	c.w.Store.OnChange = func(string) error { // as in a copy of the store
+		c.w.Store.Set(bucket.HeadKey, head)
+		return nil
+	}
+	c.stop(c.w.Nodes()[broker])
+	c.restart(c.w.Nodes()[broker])
+	c.upload(1)
+	c.expectTiers(0, 0, -1, 0)
+	c.expectMetrics(readings{metrics.RemoteStoreUsable: 2})
 }

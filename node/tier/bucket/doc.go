@@ -2,6 +2,7 @@
 // write. Package tier has the records.
 //
 //	head                  the owner, and the name of the latest checkpoint; the only object that is ever replaced
+//	heads/VERSION-...     a copy of it, in case it is deleted
 //	metadata/VERSION-...  checkpoints: all metadata, with the roots of the remote logs
 //	topics/...            see package tier
 //

@@ -14,6 +14,10 @@ import (
 // HeadKey is the key of the Head. Its content is a line of JSON, and a line with the CRC-32C of that one.
 const HeadKey = "head"
 
+// copiesDir has a copy of the latest heads. Without one, a cluster that only reads the store could take it for its own
+// when the head is deleted.
+const copiesDir = "heads/"
+
 // headFormat is the version of the head and of checkpoints.
 const headFormat = 1
 
@@ -32,18 +36,31 @@ type Head struct {
 	etag string // "": the store has no head
 }
 
-// ReadHead returns the head, or nil if the store has none.
+// ReadHead returns the head, or its latest copy, or nil if the store has neither.
 func ReadHead(t *env.Task, r tier.Requests) (*Head, error) {
-	done, err := r.Do(t, env.Store{Kind: env.GetObject, Key: HeadKey})
-	if errors.Is(err, env.ErrNoObject) {
-		return nil, nil
+	h, err := readHead(t, r, HeadKey)
+	if !errors.Is(err, env.ErrNoObject) {
+		return h, err
 	}
+	names, err := r.ListAll(t, copiesDir)
+	if len(names) == 0 {
+		return nil, err
+	}
+	h, err = readHead(t, r, copiesDir+names[len(names)-1])
+	if err == nil {
+		h.etag = ""
+	}
+	return h, err
+}
+
+func readHead(t *env.Task, r tier.Requests, key string) (*Head, error) {
+	done, err := r.Do(t, env.Store{Kind: env.GetObject, Key: key})
 	if err != nil {
 		return nil, err
 	}
 	h, err := DecodeHead(done.Data)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", key, err)
 	}
 	h.etag = done.ETag
 	return h, nil
@@ -56,11 +73,10 @@ func checksumLine(text []byte) string { return fmt.Sprintf("\n%08x\n", diskio.Ch
 func DecodeHead(data []byte) (*Head, error) {
 	h, text := &Head{}, data[:max(len(data)-len(checksumLine(nil)), 0)]
 	if string(data[len(text):]) != checksumLine(text) || json.Unmarshal(text, h) != nil {
-		return nil, fmt.Errorf("%s: %w. If this lasts, delete it while its cluster runs, which then writes it again",
-			HeadKey, tier.ErrDamaged)
+		return nil, fmt.Errorf("%w. If this lasts, delete it: there is a copy", tier.ErrDamaged)
 	}
 	if h.Format != headFormat {
-		return nil, fmt.Errorf("%s has the format %d, which needs a newer release", HeadKey, h.Format)
+		return nil, fmt.Errorf("its format %d needs a newer release", h.Format)
 	}
 	return h, nil
 }
@@ -73,14 +89,14 @@ func (h *Head) swap(t *env.Task, r tier.Requests) error {
 	}
 	data := append(text, checksumLine(text)...)
 	_, err = r.Do(t, env.Store{Kind: env.PutObject, Key: HeadKey, ETag: h.etag, Data: data})
-	if err == nil {
-		return nil
+	if err != nil {
+		now, _ := readHead(t, r, HeadKey) // only the response may have been lost
+		if now == nil || now.Owner != h.Owner || now.Checkpoint != h.Checkpoint {
+			return err
+		}
 	}
-	now, _ := ReadHead(t, r) // only the response may have been lost
-	if now != nil && now.Owner == h.Owner && now.Checkpoint == h.Checkpoint {
-		return nil
-	}
-	return err
+	name := tier.Name{Version: h.Version, Base: int64(h.Owner.Generation), Nonce: int64(diskio.Checksum(text))}
+	return r.Create(t, copiesDir+name.String(), data)
 }
 
 // TakeOver makes a recovered metadata log the owner. The error wraps env.ErrCondition if the head has changed since it

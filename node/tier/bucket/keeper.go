@@ -25,8 +25,8 @@ const (
 	firstPause = 500 * time.Millisecond
 	// minPause keeps an interval of 1 ms from occupying the node.
 	minPause = 10 * time.Millisecond
-	// quietRounds is for how many rounds a node waits for the first checkpoint without a message.
-	quietRounds = 6
+	// quietRounds is for how many rounds a node waits for a checkpoint with its registration without a message.
+	quietRounds = 8
 )
 
 // Keeper is the part of machine 0 that reads the head of the store, and on the active controller writes it.
@@ -36,11 +36,12 @@ type Keeper struct {
 	isActive func() bool     // reports whether this node is the active controller
 	requests tier.Requests
 
-	head         *Head // as last read; nil: none
-	failure      error // of the last round
-	rounds       int
-	nextReport   time.Duration // 0: no failure was reported
-	isCollecting bool
+	head          *Head // as last read; nil: none
+	failure       error // of the last round
+	rounds        int
+	waitingRounds int           // in a row, that have ended with errNoHead
+	nextReport    time.Duration // 0: no failure was reported
+	isCollecting  bool
 }
 
 // NewKeeper returns the keeper of a node. It does nothing if the node has no store.
@@ -86,7 +87,7 @@ func (k *Keeper) scheduleRound() {
 	})
 }
 
-var errNoHead = fmt.Errorf("%w: the active controller has not written to it. All nodes, including controllers, need "+
+var errNoHead = fmt.Errorf("%w: the active controller does not write to it. All nodes, including controllers, need "+
 	"the same %v, and a directory must be shared by them", ErrNotOwned, config.OdradekRemoteURL)
 
 // round reads the head, and on the active controller saves the metadata.
@@ -107,11 +108,12 @@ func (k *Keeper) round(t *env.Task) error {
 	if err != nil || !k.isActive() || !k.hasReached(head) {
 		return err
 	}
-	if k.node.Image.Version() > head.Version {
+	if k.node.Image.Version() > head.Version || head.etag == "" || k.failure != nil {
 		return k.save(t, head.etag)
 	}
 	k.collect(head.Version, k.topicIDs())
-	return nil
+	_, err = k.requests.Do(t, env.Store{Kind: env.GetObject, Key: head.Checkpoint, Len: 1}) // it may have been deleted
+	return err
 }
 
 // hasReached reports whether this node has replayed the checkpoint. Only then it knows that it has the same history.
@@ -121,6 +123,13 @@ func (k *Keeper) hasReached(h *Head) bool {
 
 func (k *Keeper) finishRound(err error) {
 	k.rounds++
+	if b := k.node.Broker(); err == nil && b != nil && k.head.Version < b.Epoch {
+		err = errNoHead // this may be a copy of the store, which no other node reads
+	}
+	k.waitingRounds++
+	if err != errNoHead {
+		k.waitingRounds = 0
+	}
 	switch {
 	case k.node.IsEnding():
 	case errors.Is(err, ErrNotOwned):
@@ -128,7 +137,7 @@ func (k *Keeper) finishRound(err error) {
 	case err == nil && k.hasReached(k.head):
 		k.node.Broadcast(message.StoreChecked{IsWritable: true, SavedVersion: k.head.Version})
 	}
-	if err != errNoHead || k.rounds > quietRounds {
+	if err != errNoHead || k.waitingRounds > quietRounds {
 		k.report(err)
 	}
 	k.scheduleRound()
@@ -172,14 +181,21 @@ func (k *Keeper) checkUnowned(t *env.Task) error {
 	if err != nil {
 		return err
 	}
-	ids, tiered := k.topicIDs(), FirstTiered(k.node.Image)
-	switch {
-	case slices.ContainsFunc(listed.Names, func(id string) bool { return ids[id] }):
-	case len(listed.Names) > 0:
-		return fmt.Errorf("%w: it has topics that this cluster does not know. Use an empty prefix", ErrNotOwned)
-	case tiered != nil:
+	ids, isEmpty := k.topicIDs(), true
+	for _, id := range listed.Names {
+		dir := tier.TopicsDir + id + "/"
+		names, _, err := k.requests.List(t, dir, "") // some stores list directories that have become empty
+		if err != nil {
+			return err
+		}
+		if len(names) > 0 && !ids[id] {
+			return fmt.Errorf("%w: it has the unknown topic %.100s. Use an empty prefix", ErrNotOwned, dir)
+		}
+		isEmpty = isEmpty && len(names) == 0
+	}
+	if tiered := FirstTiered(k.node.Image); isEmpty && tiered != nil {
 		return fmt.Errorf("%w: it lacks the records of topic %s. Correct the URL, or copy the objects there. If they "+
-			"are lost, delete the records before the offset earliest-pending-upload with kafka-delete-records",
+			"are lost, delete the records up to and including the offset latest-tiered with kafka-delete-records",
 			ErrNotOwned, tiered.Name)
 	}
 	return k.checkConditions(t, k.requests)
@@ -217,8 +233,10 @@ func (k *Keeper) collect(version int64, topics map[string]bool) {
 	}
 	k.isCollecting = true
 	k.node.Start(func(t *env.Task) error {
-		if err := k.requests.DeleteOlder(t, checkpointsDir, version-1); err != nil {
-			return err
+		for _, dir := range []string{copiesDir, checkpointsDir} {
+			if err := k.requests.DeleteOlder(t, dir, version-1); err != nil {
+				return err
+			}
 		}
 		listed, err := k.requests.Do(t, env.Store{Kind: env.ListPrefixes, Key: tier.TopicsDir})
 		for _, id := range listed.Names {
