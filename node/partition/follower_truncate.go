@@ -85,8 +85,9 @@ func (f *Follower) startTruncation(now env.Time, to int64, fully bool, snapshot 
 	f.watchers.notifyAll()
 	done := func(now env.Time, err error, _ *env.Outbox) { // if it failed, the next fetch repeats it
 		f.local.truncating = false
-		if fully {
-			// With a full disk the records may be deleted although the start has not moved.
+		if fully || f.local.highWatermark > f.local.log.End() {
+			// With a full disk the records may be deleted although the start has not moved. After an unclean election
+			// the leader's offset may lie inside a batch, which is removed as a whole.
 			f.local.setHighWatermark(min(max(f.local.highWatermark, f.local.log.Start()), f.local.log.End()))
 		}
 		f.onTruncated(now)

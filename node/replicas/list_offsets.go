@@ -285,6 +285,9 @@ func (w *deleteWait) Done(err error) {
 	if err == nil {
 		// Retention may have deleted more on this replica.
 		w.res.LowWatermark = max(min(w.r.partition.Leader().LowWatermark(), w.r.logStart()), w.before)
+		if l := w.r.remote; l.Kind == meta.Tiered { // the metadata give all replicas this start
+			w.res.LowWatermark = max(w.res.LowWatermark, min(l.Start, w.r.logStart()))
+		}
 	}
 	w.finish()
 }

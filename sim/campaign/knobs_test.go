@@ -102,6 +102,7 @@ var undrawnSettings = map[string]string{
 	`^group\..*(max|min)\.|^(offset.metadata|transaction)\.max`: "they only refuse requests or other settings",
 	`^log\.(index.interval|retention|segment.bytes|message)`:    "workloads set them for their topics",
 	`message\.(max\.)?bytes`:                                    "the same",
+	`^log\.(local.retention|remote.copy.lag)`:                   "the same",
 	`\.(hours|minutes)$|expir|regex.refresh`:                    "long runs reach the defaults",
 	`^(offsets.topic|transaction.state.log)\.segment`:           "at least 1 MiB; log.roll.ms ends these segments",
 	`window.size.seconds$|fetch.min.bytes$`:                     "the default is the smallest value",

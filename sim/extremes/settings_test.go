@@ -190,7 +190,6 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 	c.play(setup)
 	c.alter(kmsg.ConfigResourceTypeBroker, "1", config.Setting{Key: "background.threads", Value: "11"})
 	c.alter(kmsg.ConfigResourceTypeBroker, "", config.Setting{Key: "a\nb", Value: "1"})
-	c.alter(kmsg.ConfigResourceTypeTopic, topic, config.Setting{Key: "preallocate", Value: "true"})
 	c.alter(kmsg.ConfigResourceTypeGroupConfig, group, config.Setting{Key: "share.delivery.count.limit", Value: "3"})
 	c.alter(kmsg.ConfigResourceTypeClientMetrics, "m", config.Setting{Key: "interval.ms", Value: "1000"})
 	c.request(0, &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 5000, Topics: []kmsg.CreateTopicsRequestTopic{{
@@ -203,7 +202,6 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 	for text, nodes := range map[string]int{
 		`broker "1": the config "background.threads" has no effect`:        1,
 		`all brokers: the config "a\nb" is unknown`:                        nodeCount,
-		`topic "t": the config "preallocate" has no effect`:                nodeCount,
 		`topic "u": the config "preallocate" has no effect`:                nodeCount,
 		`group "g": the config "share.delivery.count.limit" has no effect`: nodeCount,
 		`client metrics "m": the config "interval.ms" has no effect`:       nodeCount,

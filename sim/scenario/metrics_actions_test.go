@@ -11,6 +11,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/config"
+	"odradek/node/env"
 	"odradek/node/metrics"
 	"odradek/node/wire"
 	"odradek/sim/world"
@@ -49,7 +50,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions,
 		cleanerActions, diskActions, accessActions,
 		clockActions,
-		versionActions, conflictActions,
+		versionActions, conflictActions, tieredActions,
 	} {
 		actions(test)
 	}
@@ -65,6 +66,33 @@ func versionActions(t metricTest) {
 	c.create()
 	t.expect(c.w, c.thenWait(func() { c.finalize() }), readings{metrics.FinalizedLevel: up})
 	t.expect(c.w, c.w.Nodes()[2].Kill, readings{metrics.BuildInfo: -1, metrics.SupportedLevel: down})
+}
+
+func tieredActions(t metricTest) {
+	c := newTieredCluster(t.T, allReplicas, "local.retention.ms=1")
+	t.expect(c.w, func() { c.upload(3) }, readings{
+		metrics.RemoteCopyBytes: up, metrics.RemoteCopyRequests: up, metrics.RemoteCopyErrors: 0,
+		metrics.RemoteLogSize: up, metrics.RemoteSegments: 3, metrics.RemoteCopyLagBytes: 0,
+	})
+	fetch := func() { c.fetch(c.leader, c.leader, 13, 1, -1, time.Second) }
+	c.w.Store.Outage, c.w.Store.OutagePrefix = world.ErrStoreTimeout, "topics/"
+	t.expect(c.w, func() { fetch(); c.upload(3); c.runFor(10 * time.Second) }, readings{
+		metrics.RemoteCopyErrors: up, metrics.RemoteFetchErrors: up, metrics.RemoteFailingPartitions: 1,
+		metrics.RemoteCopyLagBytes: up, metrics.RemoteCopyLagSegments: up,
+	})
+	c.w.Store.Outage = nil
+	c.runFor(10 * time.Second)
+	t.expect(c.w, fetch, readings{metrics.RemoteFetchBytes: up, metrics.RemoteFetchRequests: up})
+	t.expect(c.w, func() { c.deleteBefore(2); c.runFor(uploadTime) },
+		readings{metrics.RemoteDeleteRequests: up, metrics.RemoteDeleteErrors: 0, metrics.RemoteSegments: -2})
+	t.expect(c.w, func() {
+		deletions := c.w.Store.Requests[env.DeleteObject]
+		c.deleteBefore(6)
+		c.w.RunUntil(uploadTime, func() bool { return c.w.Store.Requests[env.DeleteObject] > deletions+2 })
+		c.w.Store.Outage, c.w.Store.OutagePrefix = world.ErrStoreTimeout, ""
+		c.configure("retention.ms=1000000")
+		c.runFor(10 * time.Second)
+	}, readings{metrics.RemoteDeleteErrors: up, metrics.RemoteStoreUsable: -3, metrics.RemoteCheckpointAge: up})
 }
 
 func topicActions(t metricTest) {

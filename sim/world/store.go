@@ -17,8 +17,9 @@ type Store struct {
 	// FaultEvery lets one request in this many be slow, fail, lose its response, take effect after its timeout, or
 	// carry damaged bytes; 0: none.
 	FaultEvery int
-	// Outage is the error of all requests, or nil. With ErrStoreTimeout they hang.
-	Outage error
+	// Outage is the error of all requests whose key has OutagePrefix, or nil. With ErrStoreTimeout they hang.
+	Outage       error
+	OutagePrefix string
 	// IgnoresConditions makes every put succeed, as some gateways do.
 	IgnoresConditions bool
 	// OnChange is called after an object was written or deleted. Its error is a violation. It may be nil.
@@ -104,11 +105,12 @@ func (s *Store) submit(b *mailbox, op env.Store) {
 		w.After(after, func() { b.post(&done) })
 	}
 	there, back := w.RandomDuration(0, 2*time.Millisecond), w.RandomDuration(0, 2*time.Millisecond)
+	isOut := s.Outage != nil && strings.HasPrefix(op.Key, s.OutagePrefix)
 	switch {
-	case s.Outage == ErrStoreTimeout:
+	case isOut && s.Outage == ErrStoreTimeout:
 		respond(op.Timeout, env.StoreDone{Err: s.Outage})
 		return
-	case s.Outage != nil:
+	case isOut:
 		respond(back, env.StoreDone{Err: s.Outage})
 		return
 	case fault == refusedRequest:
