@@ -47,8 +47,12 @@ func (p *Plan) describeCopies(b *strings.Builder) {
 		if c.IsChosen {
 			used, chosen = "yes", c.Copy
 		}
-		fmt.Fprintf(table, "  %d\t%s\t%d\t%d\t%d\t%d\t%s\n",
-			c.Node, c.Copy.Path, c.Copy.History.Generation, c.Copy.Epoch, c.Copy.End, c.Topics, used)
+		node := fmt.Sprint(c.Node)
+		if c.Node < 0 {
+			node = "store"
+		}
+		fmt.Fprintf(table, "  %s\t%s\t%d\t%d\t%d\t%d\t%s\n",
+			node, c.Copy.Path, c.Copy.History.Generation, c.Copy.Epoch, c.Copy.End, c.Topics, used)
 	}
 	_ = table.Flush() // a strings.Builder does not fail
 	if slices.ContainsFunc(p.Copies, func(c CopySummary) bool { return c.Copy.Epoch > chosen.Epoch }) {

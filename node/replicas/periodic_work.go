@@ -93,7 +93,7 @@ func (s *Set) applyRetention() {
 		switch {
 		case r.state.isOpen():
 			r.log.Retention().Retain(s.Now, r.retentionLimit(), s.Out)
-		case r.isClosed() && !r.jobs.has(jobRetention) && r.isRetentionDue():
+		case r.state == stateClosed && !r.jobs.has(jobRetention) && r.isRetentionDue(): // also while it is opened
 			r.jobs.add(jobRetention)
 			s.loader.background = append(s.loader.background, r)
 		}

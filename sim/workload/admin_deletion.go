@@ -29,6 +29,9 @@ func (a *admin) checkDeleted(t topicPartition, node int, was *meta.Partition, lo
 				start, _ = checkpoint.SyncedOffsets(data)
 			}
 		})
+		if l := a.w.NewestImage().TopicByID(t.topicID).RemoteLog(t.index); l.Kind == meta.Tiered {
+			start = max(start, l.Start) // no leader serves records before it
+		}
 		if hasFiles && start < lowWatermark {
 			a.reportError("deleted-records-kept: %s: the records below %d were deleted, but the log of node %d starts "+
 				"at %d; the ISR is %v, the ELR %v",

@@ -35,8 +35,8 @@ func (m *member) keepPartitions(since time.Duration) {
 			if coordinator.StartedAt() > since { // a restart between two heartbeats, which starts the timeout again
 				since = m.w.Now()
 			}
-			if m.environment.params.IsLong() && sent-since > time.Minute { // the world was suspended, and the timers may be paused
-				since = m.w.Now()
+			if m.environment.params.IsLong() && sent-since > time.Minute {
+				since = m.w.Now() // the world was suspended, and the timers may be paused
 			}
 			// The time until the response does not count: the response may wait long for a commit.
 			if kept := sent - since; kept > 2*consumerRebalanceTimeout {
