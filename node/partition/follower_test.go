@@ -270,6 +270,21 @@ func TestCommittedRecordsAreDeletedOnlyAfterAnUncleanElection(t *testing.T) {
 	}
 }
 
+func TestAHighWatermarkStaysWithinALogThatIsTruncatedInsideABatch(t *testing.T) {
+	f := newFollower(t)
+	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
+	s := f.p.State()
+	s.UncleanEpoch = s.LeaderEpoch + 1
+	f.p.Apply(f.now, s, f.out)
+	if err := f.handle(f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, End: 3}); err != nil {
+		t.Fatal(err)
+	}
+	f.runDisk()
+	if end, high := f.p.Log().End(), f.p.HighWatermark(); end != 2 || high != 2 {
+		t.Errorf("the log ends at %d, with the high watermark %d", end, high)
+	}
+}
+
 func TestFollowersDeleteWithTheLeader(t *testing.T) {
 	f := newFollower(t)
 	f.receive(4, batch(t, 0, 5), batch(t, 2, 5))
