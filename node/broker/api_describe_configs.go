@@ -35,12 +35,15 @@ func (s *shard) describeNext() {
 		if !k.conn.closed {
 			part := *req
 			part.Resources = some
-			described.Add(s.DescribeConfigs(&part).(*kmsg.DescribeConfigsResponse).Resources)
+			resp := s.DescribeConfigs(&part).(*kmsg.DescribeConfigsResponse)
+			s.conns.errors.add(resp)
+			described.Add(resp.Resources)
 		}
 		next()
 	}, func() {
 		denied := kmsg.NewPtrDescribeConfigsResponse()
 		k.editResponse(denied)
+		s.conns.errors.add(denied)
 		if len(denied.Resources) > 0 {
 			described.Add(denied.Resources)
 		}

@@ -9,12 +9,17 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/replicas"
+	"odradek/node/wire"
 )
 
 func init() { addHandler((*shard).describeLogDirs) }
 
 // describeLogDirs handles a DescribeLogDirs request.
 func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
+	if wire.IsTrafficRequest(req) {
+		s.describeTraffic(k)
+		return
+	}
 	var all []replicas.PartitionSize
 	left := s.node.shards
 	for i := range s.node.shards {

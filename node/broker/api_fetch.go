@@ -37,6 +37,7 @@ func (s *shard) handleFetch(k *call, req *kmsg.FetchRequest) {
 func (k *call) replyFetch(a fetchResponse) {
 	a.resp.SetVersion(k.req.Version)
 	k.cluster().addFetchLeaders(a.resp)
+	k.conns.errors.add(a.resp)
 	sizes, total := make([]int, len(a.slices)), 0
 	for i := range a.slices {
 		sizes[i] = a.slices[i].Size

@@ -100,6 +100,7 @@ func (k *call) encodeReply(resp kmsg.Response) {
 	}
 	resp.SetVersion(k.req.Version)
 	k.editResponse(resp)
+	k.conns.errors.add(resp)
 	if t := k.conn.throttle; t != nil {
 		t.report(resp)
 	}

@@ -44,6 +44,8 @@ type connections struct {
 	memory       shares        // bytes of the requests that have started
 	descriptions shares        // number of such requests; see isDescription
 	requests     requestMetrics
+	errors       errorCounts
+	traffic      clientTraffic
 }
 
 func newConnections(
@@ -54,6 +56,7 @@ func newConnections(
 		parser:       wire.NewParser(n.limits),
 		byID:         map[env.ConnID]*conn{},
 		replyBytes:   map[int16]int{},
+		errors:       errorCounts{},
 		memory:       newShares(max(n.runningBytes, minRunningBytes)),
 		descriptions: newShares(maxDescriptions),
 	}
@@ -285,11 +288,12 @@ func (cs *connections) sendReplies(c *conn) {
 // sendReply sends the response of a call, or closes the connection.
 func (cs *connections) sendReply(c *conn, k *call) {
 	cs.recordCall(k)
+	reply := k.makeReply()
+	cs.countTraffic(k, reply)
 	if k.closesConn {
 		cs.close(c, k.closeReason)
 		return
 	}
-	reply := k.makeReply()
 	if reply == nil {
 		return
 	}

@@ -147,7 +147,7 @@ func (f *fetch) finish() {
 	f.end()
 	f.distributeBytes()
 	for i := range f.results {
-		f.all.replicas.CountRead(f.sessionParts[i].key.Topic, &f.spec.reader, &f.results[i])
+		f.all.replicas.CountRead(f.sessionParts[i].key, &f.spec.reader, &f.results[i])
 	}
 	f.done(f.sessionParts, f.results)
 }

@@ -1,10 +1,13 @@
 package broker
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
@@ -75,6 +78,20 @@ func (m *apiMetrics) addMetrics(out *machine.Scrape, now time.Duration, name str
 	out.AddDurations(metrics.TotalTime, now, &m.total, name)
 	out.AddDurations(metrics.QueueTime, now, &m.queue, name)
 	out.AddDurations(metrics.RemoteTime, now, &m.remote, name)
+}
+
+// errorCounts has the number of error codes in responses, by API key and code.
+type errorCounts map[[2]int16]int64
+
+func (e errorCounts) add(resp kmsg.Response) {
+	wire.EachErrorCode(resp, func(code int16) { e[[2]int16{resp.Key(), code}]++ })
+}
+
+func (e errorCounts) addMetrics(out *machine.Scrape) {
+	for _, at := range slices.SortedFunc(maps.Keys(e), func(a, b [2]int16) int { return slices.Compare(a[:], b[:]) }) {
+		request := kafkaSpelling.Replace(kmsg.NameForKey(at[0]))
+		out.Add(metrics.RequestErrors, e[at], request, kerr.TypedErrorForCode(at[1]).Message)
+	}
 }
 
 // kafkaSpelling converts kmsg's names of APIs to Kafka's.

@@ -70,6 +70,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	machine.AddReceiver(m, s.coordinators)
 	machine.AddReceiver(m, s.quotas)
 	machine.AddReceiver[message.Shard](m, s)
+	machine.AddReceiver(m, s)
 	return s
 }
 
@@ -142,6 +143,7 @@ func (s *shard) Event(ev env.Event) {
 // addMetrics adds all metrics of the shard.
 func (s *shard) addMetrics(out *machine.Scrape) {
 	s.conns.requests.addMetrics(out, s.Now.Mono)
+	s.conns.errors.addMetrics(out)
 	out.Add(metrics.Denials, s.authorizer.Denials())
 	s.quotas.addMetrics(out)
 	s.replicas.AddMetrics(out)

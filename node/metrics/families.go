@@ -22,6 +22,10 @@ var (
 		"Bytes of batches sent to consumers.", "topic")
 	ReplicationBytesOut = define(Counter, "kafka_server_brokertopicmetrics_replicationbytesout_total",
 		"Bytes of batches sent to other replicas.")
+	ReassignmentBytesIn = define(Counter, "kafka_server_brokertopicmetrics_reassignmentbytesin_total",
+		"Bytes of batches received by replicas that a reassignment adds.")
+	ReassignmentBytesOut = define(Counter, "kafka_server_brokertopicmetrics_reassignmentbytesout_total",
+		"Bytes of batches sent to replicas that a reassignment adds.")
 	Produces = define(Counter, "kafka_server_brokertopicmetrics_totalproducerequests_total",
 		"Appends, one for each partition of a request.", "topic")
 	FailedProduces = define(Counter, "kafka_server_brokertopicmetrics_failedproducerequests_total",
@@ -36,6 +40,8 @@ var (
 var (
 	Requests = define(Counter, "kafka_network_requestmetrics_requests_total",
 		"Finished requests.", "request", "version")
+	RequestErrors = define(Counter, "kafka_network_requestmetrics_errors_total",
+		"Error codes in responses, one for each partition or other item. NONE is not counted.", "request", "error")
 	TotalTime = define(Quantiles, "kafka_network_requestmetrics_totaltimems",
 		"Time from reading a request until its response is ready to be sent, in ms.", "request", "quantile")
 	TotalTimeCount = define(Counter, "kafka_network_requestmetrics_totaltimems_count",
@@ -58,6 +64,8 @@ var (
 		"Partitions that this broker leads.")
 	UnderReplicated = define(Gauge, "kafka_server_replicamanager_underreplicatedpartitions",
 		"Partitions led here with a replica outside the ISR.")
+	Reassigning = define(Gauge, "kafka_server_replicamanager_reassigningpartitions",
+		"Partitions led here with a reassignment in progress.")
 	AtMinISR = define(Gauge, "kafka_server_replicamanager_atminisrpartitioncount",
 		"Partitions led here whose ISR has just min.insync.replicas.")
 	UnderMinISR = define(Gauge, "kafka_server_replicamanager_underminisrpartitioncount",

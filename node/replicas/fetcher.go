@@ -277,6 +277,9 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	if f.isThrottled(r) {
 		f.throttle.count(len(x.RecordBatches))
 	}
+	if len(x.RecordBatches) > 0 && f.shard.isAdding(r.key, f.shard.nodeID()) {
+		f.shard.reassignedBytes.in += int64(len(x.RecordBatches))
+	}
 	response.Diverged = x.ErrorCode == 0 && x.DivergingEpoch.EndOffset >= 0
 	if r.IsFull() {
 		f.skipRecords(w, &response)

@@ -27,14 +27,16 @@ func (s *Set) AddMetrics(out *machine.Scrape) {
 
 // addCounts adds the sums over all replicas, whatever the limit for series is.
 func (s *Set) addCounts(out *machine.Scrape) {
-	var leaders, underReplicated, atMinISR, underMinISR, offline, late, uncleanable, uncleanableBytes int64
+	var leaders, reassigning, underReplicated, atMinISR, underMinISR, offline, late, uncleanable, uncleanableBytes int64
 	for _, r := range s.All() {
 		out.Visited(1)
 		if r.IsRemoved() {
 			continue
 		}
-		h := healthOf(r.topic, r.ledPartition())
+		p := r.ledPartition()
+		h := healthOf(r.topic, p)
 		leaders += metrics.One(r.Leads())
+		reassigning += metrics.One(p != nil && len(p.Adding)+len(p.Removing) > 0)
 		underReplicated += metrics.One(h.underReplicated)
 		atMinISR += metrics.One(h.atMinISR)
 		underMinISR += metrics.One(h.underMinISR)
@@ -47,6 +49,7 @@ func (s *Set) addCounts(out *machine.Scrape) {
 		}
 	}
 	out.Add(metrics.Leaders, leaders)
+	out.Add(metrics.Reassigning, reassigning)
 	out.Add(metrics.UnderReplicated, underReplicated)
 	out.Add(metrics.AtMinISR, atMinISR)
 	out.Add(metrics.UnderMinISR, underMinISR)

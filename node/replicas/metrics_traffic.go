@@ -1,12 +1,15 @@
 package replicas
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/meta"
 	"odradek/node/metrics"
 	"odradek/node/partition"
+	"odradek/node/wire"
 )
 
 // traffic counts the appends and reads of one topic, or of all. As in Kafka, appends of coordinators count, and a
@@ -14,6 +17,7 @@ import (
 type traffic struct {
 	produces, failedProduces, messagesIn, bytesIn         int64
 	fetches, failedFetches, bytesOut, replicationBytesOut int64
+	consumerFetches                                       int64
 }
 
 // countAppend counts an append of a number of bytes, or its failure. r may be nil. Unknown partitions do not count.
@@ -42,15 +46,39 @@ func (t *traffic) countAppend(code int16, records int64, bytes int) {
 }
 
 // CountRead counts the result for one partition of a Fetch request, which may belong to another shard.
-func (s *Set) CountRead(topic env.UUID, reader *Reader, res *ReadResult) {
+func (s *Set) CountRead(key meta.PartitionKey, reader *Reader, res *ReadResult) {
 	s.traffic.countRead(reader, res)
-	if t := s.topics[topic]; t != nil {
+	if t := s.topics[key.Topic]; t != nil {
 		t.traffic.countRead(reader, res)
 	}
+	if res.Slice.Size > 0 && reader.IsFollower() && s.shard.isAdding(key, reader.ReplicaID) {
+		s.shard.reassignedBytes.out += int64(res.Slice.Size)
+	}
+}
+
+// isAdding reports whether a reassignment adds a broker to the replicas of a partition.
+func (s *shard) isAdding(key meta.PartitionKey, broker int32) bool {
+	p := s.image.Partition(key)
+	return p != nil && slices.Contains(p.Adding, broker)
+}
+
+// AppendTraffic appends the rows of wire.AppendTraffic for the topics that clients have used.
+func (s *Set) AppendTraffic(dst []byte) []byte {
+	for t := range s.shard.image.ScanTopics() {
+		x := s.topics[t.ID]
+		if x == nil || x.traffic.produces+x.traffic.consumerFetches == 0 {
+			continue
+		}
+		c := &x.traffic
+		sums := wire.Traffic{Requests: c.produces + c.consumerFetches, BytesIn: c.bytesIn, BytesOut: c.bytesOut}
+		dst = wire.AppendTraffic(dst, wire.TrafficKey{Kind: wire.TopicTraffic, Name: t.Name}, sums)
+	}
+	return dst
 }
 
 func (t *traffic) countRead(reader *Reader, res *ReadResult) {
 	t.fetches++
+	t.consumerFetches += metrics.One(reader.IsConsumer())
 	switch {
 	case res.Code == kerr.UnknownServerError.Code || res.Code == kerr.KafkaStorageError.Code:
 		t.failedFetches++
@@ -66,6 +94,8 @@ func (t *traffic) countRead(reader *Reader, res *ReadResult) {
 func (s *Set) addTraffic(out *machine.Scrape) {
 	s.traffic.addMetrics(out, "")
 	out.Add(metrics.ReplicationBytesOut, s.traffic.replicationBytesOut)
+	out.Add(metrics.ReassignmentBytesIn, s.shard.reassignedBytes.in)
+	out.Add(metrics.ReassignmentBytesOut, s.shard.reassignedBytes.out)
 	left := out.Limit
 	for t := range s.shard.image.ScanTopics() {
 		left--

@@ -25,6 +25,8 @@ type shard struct {
 	rand         *rand.Rand
 	incarnation  env.UUID // id of this process in the broker registration
 	stopping     bool     // no more background work is started
+
+	reassignedBytes struct{ in, out int64 } // copied for reassignments
 }
 
 // nodeID returns the broker id of this node.

@@ -50,7 +50,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions,
 		cleanerActions, diskActions, accessActions,
 		clockActions,
-		versionActions, conflictActions, tieredActions,
+		versionActions, conflictActions, tieredActions, reassignmentActions,
 	} {
 		actions(test)
 	}
@@ -93,6 +93,18 @@ func tieredActions(t metricTest) {
 		c.configure("retention.ms=1000000")
 		c.runFor(10 * time.Second)
 	}, readings{metrics.RemoteDeleteErrors: up, metrics.RemoteStoreUsable: -3, metrics.RemoteCheckpointAge: up})
+}
+
+func reassignmentActions(t metricTest) {
+	c := newRackCluster(t.T)
+	c.create([]int32{1, 2})
+	t.expect(c.w, func() { c.produce("value") },
+		readings{metrics.ReassignmentBytesIn: 0, metrics.ReassignmentBytesOut: 0})
+	c.w.Nodes()[2].Kill()
+	c.runFor(10 * time.Second)
+	t.expect(c.w, c.thenWait(func() { c.assign(1, 3) }), readings{metrics.Reassigning: 1})
+	t.expect(c.w, func() { c.w.Nodes()[2].Start(); c.runFor(10 * time.Second) },
+		readings{metrics.Reassigning: -1, metrics.ReassignmentBytesIn: up, metrics.ReassignmentBytesOut: up})
 }
 
 func topicActions(t metricTest) {
@@ -139,6 +151,7 @@ func trafficActions(t metricTest) {
 		metrics.LogSize:        3 * size,
 		metrics.CurrentOffset:  3,
 		metrics.Requests:       1,
+		metrics.RequestErrors:  0,
 		metrics.TotalTimeCount: 1,
 		metrics.TotalTime:      up,
 		metrics.RemoteTime:     up,
@@ -146,7 +159,8 @@ func trafficActions(t metricTest) {
 	// a duplicate counts, as in Kafka
 	t.expect(c.w, func() { c.produceBatch(batch) }, readings{metrics.MessagesIn: 3, metrics.CurrentOffset: 0})
 	// as in Kafka
-	t.expect(c.w, func() { c.produceBatch(corrupt) }, readings{metrics.Produces: 1, metrics.FailedProduces: 0})
+	t.expect(c.w, func() { c.produceBatch(corrupt) },
+		readings{metrics.Produces: 1, metrics.FailedProduces: 0, metrics.RequestErrors: 1})
 	t.expect(c.w, func() { c.produceBatch(idempotentBatch(t.T, 9, 1)) },
 		readings{metrics.FailedProduces: 1, metrics.BytesIn: 0})
 	fetch := c.fetchRequest(c.leader, 11, 0, -1, 0)
@@ -154,6 +168,11 @@ func trafficActions(t metricTest) {
 		readings{metrics.Fetches: 1, metrics.BytesOut: size, metrics.FailedFetches: 0})
 	fetch.Topics[0].Partitions[0].PartitionMaxBytes = -1
 	t.expect(c.w, func() { c.request(c.leader, fetch) }, readings{metrics.FailedFetches: 1})
+	if !slices.ContainsFunc(c.w.Nodes()[c.leader].Metrics(), func(x metrics.Sample) bool {
+		return x.Family == metrics.RequestErrors && x.Values[0] == "Fetch" && x.Values[1] == "UNKNOWN_SERVER_ERROR"
+	}) {
+		t.Error("the error of the fetch is not counted")
+	}
 	t.expect(c.w, func() {
 		c.request(c.leader, &kmsg.DeleteRecordsRequest{
 			Topics: []kmsg.DeleteRecordsRequestTopic{

@@ -202,6 +202,7 @@ func TestTheLimitOfSeriesKeepsSumsAndUnhealthyPartitions(t *testing.T) {
 func TestClientsMayNeitherRequestLagsNorChangeLoggers(t *testing.T) {
 	c := newACLCluster(t, 1, 0)
 	c.expect(alice, 0, &wire.ConsumerLagRequest{}, kerr.ClusterAuthorizationFailed)
+	c.expect(alice, 0, wire.NewTrafficRequest(), kerr.ClusterAuthorizationFailed)
 	alter := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
 		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "1",
 		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
