@@ -21,7 +21,7 @@ const (
 	maxTrafficName   = 200  // in bytes; longer names are cut
 )
 
-// clientTraffic counts the requests of a shard's connections, but only while somebody reads the counters.
+// clientTraffic counts the requests of a shard's connections, but only while a client reads the counters.
 type clientTraffic struct {
 	until          time.Duration
 	clients, users trafficTable

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"odradek/node/config"
@@ -38,6 +39,9 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 	r := &Recovery{Operator: o, Params: k, chosen: w.Nodes()[world.OneOf(w.Rand, k.Cluster.Voters()...)]}
 	r.runOnEach([]*world.Node{r.chosen}, func(t *env.Task, _ *world.Node, b *config.Broker) (err error) {
 		req.Config, req.Nonce = b, w.Rand.Uint32()
+		if req.Brokers != nil && b.IsBroker() && !slices.Contains(req.Brokers, b.NodeID) {
+			req.Brokers = append(req.Brokers, b.NodeID) // the command requires it
+		}
 		plan, err = restoreNode(t, w, req)
 		return err
 	}, func() {
