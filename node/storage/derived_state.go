@@ -42,7 +42,7 @@ func (d *derivedState) load(t *env.Task, point *checkpoint.Point, hasPoint bool)
 	// After a crash the snapshot may be newer than the recovery point. Markers in between are not counted.
 	hasUncounted := from > point.Offset && (d.producers.HasEnded() || (d.segments.StateIncomplete() && p.HasEnded()))
 	d.setProducers(p, from)
-	if p.HasEnded() {
+	if p.HasEnded() || point.LastStable < point.HighWatermark { // the producer of that transaction may have expired
 		d.transactions.Resume(from, point.LastStable)
 	}
 	if from == 0 {

@@ -119,6 +119,20 @@ func TestTheLastStableOffsetFollowsATruncatedLog(t *testing.T) {
 	}
 }
 
+func TestAnUndecidedTransactionOutlivesItsProducerAndARestart(t *testing.T) {
+	d := newLogWithAborted(t)
+	marker := d.log.End() - 1
+	d.log.SetHighWatermark(marker)
+	d.log.Producers().Expire(d.now.Wall, 0)
+	must(t, d.run(d.log.Close, nil))
+	d.crash()
+	_, err := d.openOnce()
+	must(t, err)
+	if got := d.log.LastStable(marker); got != marker-1 {
+		t.Errorf("the last stable offset is %d, but the marker at %d is not committed", got, marker)
+	}
+}
+
 func TestACrashDuringACheckpointKeepsTheAbortedTransactions(t *testing.T) {
 	d := newLogWithAborted(t)
 	d.crash()

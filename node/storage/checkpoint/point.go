@@ -96,6 +96,7 @@ func parseSlot(b []byte, size int) (Point, bool) {
 		HighWatermark: int64(be.Uint64(b[16:])),
 		Position:      int64(be.Uint32(b[end-4:])),
 	}
+	p.LastStable = p.HighWatermark // the short slot is older than transactions
 	if size == slotSize {
 		p.LastStable = int64(be.Uint64(b[24:]))
 		p.NextEpoch = int32(be.Uint32(b[32:]))
