@@ -37,7 +37,7 @@ the interfaces to clock, network and disk depend on nothing:
 the event loop does not know which machine it runs:
   files: ["**/node/machine/**"]
   deny: {odradek/node/storage, odradek/node/partition, odradek/node/quorum, odradek/node/meta, odradek/node/group,
-         odradek/node/txn, odradek/node/local, odradek/node/logdir, odradek/node/message, odradek/node/replicas,
+         odradek/node/txn, odradek/node/share, odradek/node/local, odradek/node/logdir, odradek/node/message, odradek/node/replicas,
          odradek/node/coordinator, odradek/node/controller, odradek/node/broker}
 
 segments know nothing of what is derived from their batches:
@@ -51,12 +51,12 @@ producers and journal get batches from the log, and do not read its segments:
 
 records are opaque bytes to the quorum:
   files: ["**/node/quorum/**"]
-  deny: {odradek/node/meta, odradek/node/group, odradek/node/txn, odradek/node/partition, odradek/node/broker}
+  deny: {odradek/node/meta, odradek/node/group, odradek/node/txn, odradek/node/share, odradek/node/partition, odradek/node/broker}
 
 the controller reaches shards by messages alone:
   files: ["**/node/controller/**"]
   deny: {odradek/node/partition, odradek/node/replicas, odradek/node/coordinator, odradek/node/group,
-         odradek/node/txn, odradek/node/broker}
+         odradek/node/txn, odradek/node/share, odradek/node/broker}
 
 no part of the controller reaches another one through what they share:
   files: ["**/node/local/**"]
@@ -73,15 +73,15 @@ lower layers reach the controller by messages alone:
 replicas report upward through their Owner, and to the controller by messages:
   files: ["**/node/replicas/**"]
   deny: {odradek/node/quorum, odradek/node/controller, odradek/node/coordinator, odradek/node/group,
-         odradek/node/txn, odradek/node/broker}
+         odradek/node/txn, odradek/node/share, odradek/node/broker}
 
 a coordinator runs any state machine, on any log:
   files: ["**/node/coordinator/**"]
-  deny: {odradek/node/group, odradek/node/txn}
+  deny: {odradek/node/group, odradek/node/txn, odradek/node/share}
 
 groups meet transactions, metadata and partitions in the broker only:
   files: ["**/node/group/**"]
-  deny: {odradek/node/txn, odradek/node/meta, odradek/node/partition}
+  deny: {odradek/node/txn, odradek/node/share, odradek/node/meta, odradek/node/partition}
 
 transactions meet groups, metadata and partitions in the broker only:
   files: ["**/node/txn/**"]
@@ -89,7 +89,7 @@ transactions meet groups, metadata and partitions in the broker only:
 
 metadata meet groups, transactions and partitions in the broker only:
   files: ["**/node/meta/**"]
-  deny: {odradek/node/group, odradek/node/txn, odradek/node/partition}
+  deny: {odradek/node/group, odradek/node/txn, odradek/node/share, odradek/node/partition}
 
 # The simulator and the checkers.
 

@@ -23,7 +23,7 @@ import (
 
 // The steps are those of docs/upgrades.md and of docs/recovery.md.
 func TestAnUpgradeFromTheFirstReleaseCanBeUndoneUntilItIsFinalized(t *testing.T) {
-	u := startUpgrade(t, firstReleaseBinary(t), currentBinary(t), meta.LevelFirstRelease)
+	u := startUpgrade(t, firstReleaseBinary(t), currentBinary(t), meta.LevelFirstRelease, meta.LatestLevel)
 	u.upgradeUndoAndFinalize()
 	for _, s := range u.nodes[:3] {
 		u.awaitLogLine(s, "odradek-quorum-state is stale")
@@ -42,7 +42,7 @@ func TestAnUpgradeFromTheFirstReleaseCanBeUndoneUntilItIsFinalized(t *testing.T)
 
 // F12: the new version writes a record of a new type when a quota is set.
 func TestARecordOfANewTypeIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) {
-	u := startUpgrade(t, currentBinary(t), nextReleaseBinary(t), meta.LatestLevel)
+	u := startUpgrade(t, currentBinary(t), nextReleaseBinary(t), meta.LatestLevel, meta.LatestLevel+1)
 	u.upgradeUndoAndFinalize()
 	s := u.nodes[0]
 	u.expectRefusal(s, "this version of Odradek is too old")
@@ -74,16 +74,16 @@ func TestARecordOfANewTypeIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) 
 type upgrade struct {
 	*cluster
 	older, newer string // binaries
-	from         meta.Level
+	from, to     meta.Level
 	load         *clusterLoad
 	rounds       int // of changeMetadata
 }
 
 const upgradedTopic, upgradedGroup = "upgraded", "readers"
 
-// startUpgrade starts a cluster with the older binary, whose level is from.
-func startUpgrade(t *testing.T, older, newer string, from meta.Level) *upgrade {
-	u := &upgrade{cluster: &cluster{t: t}, older: older, newer: newer, from: from}
+// startUpgrade starts a cluster with the older binary, whose level is from. That of the newer one is to.
+func startUpgrade(t *testing.T, older, newer string, from, to meta.Level) *upgrade {
+	u := &upgrade{cluster: &cluster{t: t}, older: older, newer: newer, from: from, to: to}
 	controllers := []string{freeAddr(t), freeAddr(t), freeAddr(t), freeAddr(t)}
 	voters := fmt.Sprintf("1@%s,2@%s,3@%s", controllers[0], controllers[1], controllers[2])
 	for i, controller := range controllers {
@@ -117,7 +117,7 @@ func (u *upgrade) upgradeUndoAndFinalize() {
 	tooOld := fmt.Sprintf(`node 4.* supports only level %d`, u.from)
 	u.roll(u.newer, u.nodes[:3])
 	u.expect(false, tooOld, "cluster", "upgrade")
-	u.expect(true, fmt.Sprintf(`(?s)version: %d; the upgrade is not.*\n3 +%d .*\n4 +%[1]d `, u.from, u.from+1),
+	u.expect(true, fmt.Sprintf(`(?s)version: %d; the upgrade is not.*\n3 +%d .*\n4 +%[1]d `, u.from, u.to),
 		"cluster", "describe")
 	u.nodes[3].stop()
 	u.expect(false, tooOld, "tools", "kafka-features", "upgrade", "--release-version", "4.4")
@@ -126,9 +126,9 @@ func (u *upgrade) upgradeUndoAndFinalize() {
 
 	u.roll(u.older, u.nodes)
 	u.roll(u.newer, u.nodes)
-	u.expect(true, fmt.Sprintf("Level %d of odradek.version is finalized. Older", u.from+1), "cluster", "upgrade")
+	u.expect(true, fmt.Sprintf("Level %d of odradek.version is finalized. Older", u.to), "cluster", "upgrade")
 	u.changeMetadata()
-	u.expect(true, fmt.Sprintf(`Finalized level of odradek.version: %d\n`, u.from+1), "cluster", "describe")
+	u.expect(true, fmt.Sprintf(`Finalized level of odradek.version: %d\n`, u.to), "cluster", "describe")
 	u.expect(false, "There is no downgrade",
 		"tools", "kafka-features", "downgrade", "--unsafe", "--feature", fmt.Sprintf("odradek.version=%d", u.from))
 }

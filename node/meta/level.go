@@ -19,9 +19,11 @@ const (
 	LevelFirstRelease Level = 0
 	// LevelRecovery adds what is needed to survive failed disks, lost controllers and wrong clocks.
 	LevelRecovery Level = 1
+	// LevelShareGroups adds share groups: their records in __consumer_offsets, and __share_group_state.
+	LevelShareGroups Level = 2
 
 	// LatestLevel is the highest level that this binary supports.
-	LatestLevel = LevelRecovery
+	LatestLevel = LevelShareGroups
 )
 
 // Level returns the finalized level.

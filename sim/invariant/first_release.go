@@ -102,8 +102,10 @@ func newerRecord(file []byte) string {
 			if err != nil || b.IsControl() || len(r.Value) < 3 {
 				break
 			}
-			if bytes.Equal(r.Value, meta.Encode(nil, meta.LevelRecord(meta.LatestLevel))) {
-				return ""
+			for level := meta.LevelRecovery; level <= meta.LatestLevel; level++ {
+				if bytes.Equal(r.Value, meta.Encode(nil, meta.LevelRecord(level))) {
+					return ""
+				}
 			}
 			key, size := binary.Uvarint(r.Value[1:])
 			version, _ := binary.Uvarint(r.Value[1+size:])

@@ -77,7 +77,7 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 		change  change
 		message string
 	}{
-		{"meta.properties", edit("odradek.version=1", "odradek.version=9"), "has the finalized level 9"},
+		{"meta.properties", edit("odradek.version=2", "odradek.version=9"), "has the finalized level 9"},
 		{"meta.properties", edit("version=1", "version=2"), "has format version 2"},
 		{logdir.MetaPropertiesCopyFile, edit("version=1", "version=2"), "has format version 2"},
 		{manifest.FileName, edit("ODRMNFT2", "ODRMNFT3"), "has format version 3"},
