@@ -122,6 +122,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A group is more than five minutes behind.
+      - alert: OdradekDeadLettersFail
+        expr: odradek_share_dead_letter_failing_partitions{job=~"odradek.*"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A share group cannot write its dead letters, and will stop.
       - alert: OdradekHangingTransaction
         expr: kafka_server_replicamanager_partitionswithlatetransactionscount{job=~"odradek.*"} > 0
         for: 5m

@@ -35,6 +35,7 @@ var alertValues = map[string]struct{ good, bad float64 }{
 	"OdradekBackupStale":        {899, 901},
 	"OdradekShardsBusy":         {0.2, 0.05},
 	"OdradekConsumerLag":        {299, 301},
+	"OdradekDeadLettersFail":    {0, 1},
 	"OdradekHangingTransaction": {0, 1},
 	"OdradekCleaningFails":      {0, 1},
 	"OdradekCertificateExpires": {15 * 86400, 13 * 86400},

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
+	"odradek/node/delivery"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -96,7 +97,8 @@ type conn struct {
 	paused        bool  // reading from the connection is stopped
 	closed        bool
 
-	throttle *throttle // nil: the cluster has no quotas
+	throttle      *throttle          // nil: the cluster has no quotas
+	shareSessions *delivery.Sessions // to be notified of its end; nil: it has used no share session
 }
 
 // handleEvent handles the start of the machine, and the events of connections.
@@ -156,6 +158,9 @@ func (cs *connections) disconnected(ev env.ConnClosed) {
 		c.waiting = queue[[]byte]{}
 		delete(cs.byID, ev.Conn)
 		c.dropThrottle()
+		if c.shareSessions != nil {
+			c.shareSessions.ConnClosed(c.id)
+		}
 		for _, k := range c.calls.items() {
 			k.disconnected()
 		}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/delivery"
 )
 
 // With an error that another broker leads a partition, the response names the new leader (KIP-951), so
@@ -64,4 +66,24 @@ func (v clusterView) addFetchLeaders(resp *kmsg.FetchResponse) {
 			})
 		}
 	}
+}
+
+// currentShareLeader returns the CurrentLeader for a result of a share session, and adds its address to nodes.
+func (v clusterView) currentShareLeader(
+	r *delivery.Result, nodes *[]kmsg.ShareFetchResponseNodeEndpoint,
+) (leader kmsg.ShareFetchResponseTopicPartitionCurrentLeader) {
+	if moved := kerr.NotLeaderForPartition.Code; r.FetchCode != moved && r.AcknowledgeCode != moved {
+		return leader
+	}
+	leader.LeaderID, leader.LeaderEpoch = -1, -1
+	p, b, at := v.leaderOf(v.image.TopicByID(r.Key.Topic), r.Key.Index)
+	if b == nil {
+		return leader
+	}
+	leader.LeaderID, leader.LeaderEpoch = p.Leader, p.LeaderEpoch
+	if !slices.ContainsFunc(*nodes, func(x kmsg.ShareFetchResponseNodeEndpoint) bool { return x.NodeID == b.ID }) {
+		node := kmsg.ShareFetchResponseNodeEndpoint{NodeID: b.ID, Host: at.Host, Port: int32(at.Port), Rack: b.Rack}
+		*nodes = append(*nodes, node)
+	}
+	return leader
 }

@@ -16,6 +16,7 @@
 //	   quotas                        |       +--> fetches ---------'
 //	                                 |       +--> producerIDs, metadataWaits
 //	                                 +--> coordinators --> coordinatorKind: groups, transactions
+//	                                 +--> delivery.Sessions --> delivery.Partitions: share groups
 //	                                 +--> controller (forward.go)
 //
 // A request takes this path: conn.go orders the requests of a connection, shares.go and turns.go those

@@ -37,6 +37,8 @@ func (g *groupService) addMetrics(out *machine.Scrape, active iter.Seq[coordinat
 // maxGroupLabel is the length in bytes of the longest group id that gets series. Clients can choose 32 KiB.
 const maxGroupLabel = 512
 
+func isGroupLabel(id string) bool { return len(id) <= maxGroupLabel && utf8.ValidString(id) }
+
 // selectGroups returns the groups that get series, first those with members, and counts all groups and offsets.
 func selectGroups(
 	out *machine.Scrape, active iter.Seq[coordinator.StateMachine],
@@ -50,7 +52,7 @@ func selectGroups(
 			if g.Members == 0 {
 				list = &empty
 			}
-			if len(*list) < out.Limit && len(g.ID) <= maxGroupLabel && utf8.ValidString(g.ID) {
+			if len(*list) < out.Limit && isGroupLabel(g.ID) {
 				*list = append(*list, listedGroup{g, c})
 			}
 			out.Visited(1 + g.Offsets)

@@ -75,7 +75,7 @@ func (t *throttle) findQuotas(client quota.Client, key int16, isBroker bool) {
 	switch kmsg.Key(key) {
 	case kmsg.Produce:
 		t.join(quota.Produce, limits.Find(quota.Produce, client))
-	case kmsg.Fetch:
+	case kmsg.Fetch, kmsg.ShareFetch:
 		t.quotas[quota.Fetch] = limits.Find(quota.Fetch, client) // above it, a fetch is empty and need not wait
 	}
 }
@@ -113,17 +113,25 @@ func (t *throttle) limitFetch(req *kmsg.FetchRequest) (isThrottled bool) {
 	if t.isBroker && readerOf(req, "").ReplicaID != -1 {
 		t.quotas[quota.Fetch] = quota.Quota{} // a follower, or a repair
 	}
+	isThrottled = t.limitBytes(&req.MaxBytes)
+	if t.quotas[quota.Fetch].Rate != 0 {
+		req.MinBytes = min(req.MinBytes, req.MaxBytes)
+	}
+	return isThrottled
+}
+
+// limitBytes is limitFetch for the MaxBytes of any request.
+func (t *throttle) limitBytes(maxBytes *int32) (isThrottled bool) {
 	q, usage := t.quotas[quota.Fetch], &t.all.usage
 	if q.Rate == 0 {
 		return false
 	}
-	req.MaxBytes = int32(min(float64(req.MaxBytes), q.Rate*usage.Burst.Seconds()))
-	req.MinBytes = min(req.MinBytes, req.MaxBytes)
+	*maxBytes = int32(min(float64(*maxBytes), q.Rate*usage.Burst.Seconds()))
 	return usage.Throttle(t.all.machine.Now.Mono, q) > 0
 }
 
 // chargeFetch counts the records of a response, and sets its throttle time.
-func (t *throttle) chargeFetch(resp *kmsg.FetchResponse, bytes int) {
+func (t *throttle) chargeFetch(resp kmsg.Response, bytes int) {
 	t.charge(quota.Fetch, float64(bytes))
 	t.report(resp)
 }

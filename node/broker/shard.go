@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/access"
 	"odradek/node/config"
+	"odradek/node/delivery"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/message"
@@ -39,6 +40,9 @@ type shard struct {
 	coordinators  *coordinators
 	producerIDs   *producerIDs
 	metadataWaits *metadataWaits
+
+	shareSessions   *delivery.Sessions
+	sharePartitions *delivery.Partitions
 
 	metadataCache   metadataCache
 	configCalls     queue[*call]         // large DescribeConfigs requests; the first one is being carried out
@@ -71,11 +75,18 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	machine.AddReceiver(m, s.quotas)
 	machine.AddReceiver[message.Shard](m, s)
 	machine.AddReceiver(m, s)
+
+	forDelivery := &delivery.Shard{Machine: m, Shards: n.shards, Image: image, Config: n.config}
+	s.shareSessions = delivery.NewSessions(forDelivery, s.authorizer)
+	s.sharePartitions = delivery.NewPartitions(forDelivery, s.replicas, deliveryCluster{s.coordinators})
 	return s
 }
 
-// ReplicaChanged starts or ends the coordinator of a replica. shard implements replicas.Owner.
-func (s *shard) ReplicaChanged(r *replicas.Replica) { s.coordinators.update(r) }
+// ReplicaChanged updates the coordinator and the share partitions of a replica. shard implements replicas.Owner.
+func (s *shard) ReplicaChanged(r *replicas.Replica) {
+	s.coordinators.update(r)
+	s.sharePartitions.ReplicaChanged(r)
+}
 
 // WakeFetch lets a fetch read again.
 func (s *shard) WakeFetch(id uint64) { s.fetches.wake(id) }
@@ -89,7 +100,7 @@ func (s *shard) VerifyTransaction(
 
 // ConfigChanged takes the node's configuration with the dynamic configs of brokers.
 func (s *shard) ConfigChanged(c *config.Broker) {
-	s.config = c
+	s.config, s.sharePartitions.Config = c, c
 	s.coordinators.configure(c)
 	s.quotas.limitConnections(c)
 }
@@ -148,4 +159,6 @@ func (s *shard) addMetrics(out *machine.Scrape) {
 	s.quotas.addMetrics(out)
 	s.replicas.AddMetrics(out)
 	s.coordinators.addMetrics(out)
+	s.shareSessions.AddMetrics(out)
+	s.sharePartitions.AddMetrics(out, isGroupLabel)
 }

@@ -141,6 +141,7 @@ type Topic struct {
 	Compact, Delete      bool // cleanup.policy
 	MinInsyncReplicas    int
 	UncleanElection      bool
+	TakesDeadLetters     bool
 
 	LeaderThrottled, FollowerThrottled Throttled // KIP-73
 

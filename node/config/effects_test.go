@@ -28,7 +28,7 @@ var readIndirectly = []string{
 
 // readOnlyToRefuse are keys without an effect that the node reads to refuse some values.
 var readOnlyToRefuse = []string{
-	"errors.deadletterqueue.topic.name", "principal.builder.class", "sasl.client.callback.handler.class",
+	"principal.builder.class", "sasl.client.callback.handler.class",
 	"sasl.login.class", "sasl.oauthbearer.jwt.retriever.class", "sasl.oauthbearer.jwt.validator.class",
 	"ssl.engine.factory.class",
 }

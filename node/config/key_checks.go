@@ -149,8 +149,7 @@ func shareOffsetReset(v value) error {
 	if s == "latest" || s == "earliest" {
 		return nil
 	}
-	d, ok := strings.CutPrefix(s, "by_duration:")
-	if ok && isoDurationForm.MatchString(d) && strings.ContainsAny(d, "0123456789") {
+	if _, ok := ParseByDuration(s); ok {
 		return nil
 	}
 	return errors.New("must be latest, earliest or by_duration:PnDTnHnMn.nS")

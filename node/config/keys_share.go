@@ -3,11 +3,11 @@ package config
 // shareKeys configure share groups (KIP-932).
 var shareKeys = []Key{
 	{
-		"errors.deadletterqueue.auto.create.topics.enable", boolean, new("false"), nil, ClusterWide,
+		"errors.deadletterqueue.auto.create.topics.enable", boolean, new("false"), nil, Supported | ClusterWide,
 		"Whether dead letter topics are created when needed.",
 	},
 	{
-		"errors.deadletterqueue.topic.name.prefix", text, new("dlq."), nil, ClusterWide,
+		"errors.deadletterqueue.topic.name.prefix", text, new("dlq."), nil, Supported | ClusterWide,
 		"How the names of dead letter topics begin.",
 	},
 	{
@@ -20,7 +20,7 @@ var shareKeys = []Key{
 	},
 	{"group.share.assignors", list, new("simple"), notEmpty, 0, "Assignors; the first is the default."},
 	{
-		"group.share.delivery.count.limit", integer, new("5"), between(2, 10), 0,
+		"group.share.delivery.count.limit", integer, new("5"), between(2, 10), Supported,
 		"How often a record is delivered at most.",
 	},
 	{
@@ -38,7 +38,7 @@ var shareKeys = []Key{
 		"Greatest assignment interval that a group may have.",
 	},
 	{
-		"group.share.max.delivery.count.limit", integer, new("10"), between(5, 25), 0,
+		"group.share.max.delivery.count.limit", integer, new("10"), between(5, 25), Supported,
 		"Greatest delivery limit that a group may have.",
 	},
 	{
@@ -46,25 +46,32 @@ var shareKeys = []Key{
 		"Greatest heartbeat interval that a group may have.",
 	},
 	{
-		"group.share.max.partition.max.record.locks", integer, new("4000"), between(2000, 10000), 0,
+		"group.share.max.partition.max.record.locks", integer, new("4000"), between(2000, 10000), Supported,
 		"Greatest number of locked records that a group may have.",
 	},
 	{
-		"group.share.max.record.lock.duration.ms", integer, new("60000"), between(30000, 3600000), 0,
+		"group.share.max.record.lock.duration.ms", integer, new("60000"), between(30000, 3600000), Supported,
 		"Longest lock that a group may have.",
 	},
 	{
 		"group.share.max.session.timeout.ms", integer, new("60000"), atLeast(1), 0,
 		"Greatest session timeout that a group may have.",
 	},
-	{"group.share.max.share.sessions", integer, new("2000"), atLeast(1), 0, "Maximum number of share sessions."},
+	{
+		"group.share.max.share.sessions",
+		integer,
+		new("2000"),
+		atLeast(1),
+		Supported,
+		"Maximum number of share sessions.",
+	},
 	{"group.share.max.size", integer, new("200"), between(1, 1000), 0, "Most members of a share group."},
 	{
 		"group.share.min.assignment.interval.ms", integer, new("0"), atLeast(0), 0,
 		"Least assignment interval that a group may have.",
 	},
 	{
-		"group.share.min.delivery.count.limit", integer, new("2"), between(2, 5), 0,
+		"group.share.min.delivery.count.limit", integer, new("2"), between(2, 5), Supported,
 		"Least delivery limit that a group may have.",
 	},
 	{
@@ -72,11 +79,11 @@ var shareKeys = []Key{
 		"Least heartbeat interval that a group may have.",
 	},
 	{
-		"group.share.min.partition.max.record.locks", integer, new("100"), between(100, 2000), 0,
+		"group.share.min.partition.max.record.locks", integer, new("100"), between(100, 2000), Supported,
 		"Least number of locked records that a group may have.",
 	},
 	{
-		"group.share.min.record.lock.duration.ms", integer, new("15000"), between(1000, 30000), 0,
+		"group.share.min.record.lock.duration.ms", integer, new("15000"), between(1000, 30000), Supported,
 		"Shortest lock that a group may have.",
 	},
 	{
@@ -84,7 +91,7 @@ var shareKeys = []Key{
 		"Least session timeout that a group may have.",
 	},
 	{
-		"group.share.partition.max.record.locks", integer, new("2000"), between(100, 10000), 0,
+		"group.share.partition.max.record.locks", integer, new("2000"), between(100, 10000), Supported,
 		"Records of a partition that may be locked at one time.",
 	},
 	{
@@ -93,7 +100,7 @@ var shareKeys = []Key{
 		"A Java class that keeps the state of share groups.",
 	},
 	{
-		"group.share.record.lock.duration.ms", integer, new("30000"), between(1000, 3600000), 0,
+		"group.share.record.lock.duration.ms", integer, new("30000"), between(1000, 3600000), Supported,
 		"How long a record is locked.",
 	},
 	{

@@ -16,7 +16,7 @@ var topicKeys = sortedKeys([]Key{
 	{"compression.zstd.level", integer, new("3"), between(-131072, 22), Supported, "Level of zstd."},
 	{"delete.retention.ms", long, new("86400000"), atLeast(0), Supported, "How long a compacted log keeps tombstones."},
 	{
-		"errors.deadletterqueue.group.enable", boolean, new("false"), nil, 0,
+		"errors.deadletterqueue.group.enable", boolean, new("false"), nil, Supported,
 		"Whether share groups may use the topic for dead letters.",
 	},
 	{

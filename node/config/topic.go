@@ -15,6 +15,7 @@ func (b *Broker) Topic(overrides map[string]string) Topic {
 		Delete:               v.listContains("cleanup.policy", "delete"),
 		MinInsyncReplicas:    int(v.intValue("min.insync.replicas")),
 		UncleanElection:      v.boolValue("unclean.leader.election.enable"),
+		TakesDeadLetters:     v.boolValue("errors.deadletterqueue.group.enable"),
 
 		LeaderThrottled:   Throttled(v.listValue("leader.replication.throttled.replicas")),
 		FollowerThrottled: Throttled(v.listValue("follower.replication.throttled.replicas")),

@@ -164,6 +164,25 @@ var (
 	SSLEnabledProtocols                = listKey("ssl.enabled.protocols")
 )
 
+// Keys of brokers and groups for the delivery to share groups.
+var (
+	DeadLetterAutoCreateTopicsEnable       = boolKey("errors.deadletterqueue.auto.create.topics.enable")
+	DeadLetterCopyRecordEnable             = groupBoolKey("errors.deadletterqueue.copy.record.enable")
+	DeadLetterTopicName                    = groupTextKey("errors.deadletterqueue.topic.name")
+	DeadLetterTopicNamePrefix              = textKey("errors.deadletterqueue.topic.name.prefix")
+	GroupShareMaxShareSessions             = intKey("group.share.max.share.sessions")
+	OdradekShareOrdering                   = groupTextKey("odradek.share.ordering")
+	OdradekSharePartitionMaxWaitingRecords = groupIntKey("odradek.share.partition.max.waiting.records")
+	OdradekShareRetryBackoffMaxMs          = groupDurationKey("odradek.share.retry.backoff.max.ms")
+	OdradekShareRetryBackoffMs             = groupDurationKey("odradek.share.retry.backoff.ms")
+	ShareAutoOffsetReset                   = groupTextKey("share.auto.offset.reset")
+	ShareDeliveryCountLimit                = groupIntKey("share.delivery.count.limit")
+	ShareIsolationLevel                    = groupTextKey("share.isolation.level")
+	SharePartitionMaxRecordLocks           = groupIntKey("share.partition.max.record.locks")
+	ShareRecordLockDurationMs              = groupDurationKey("share.record.lock.duration.ms")
+	ShareRenewAcknowledgeEnable            = groupBoolKey("share.renew.acknowledge.enable")
+)
+
 // Keys of groups.
 var (
 	ConsumerAssignmentIntervalMs = groupDurationKey("consumer.assignment.interval.ms")

@@ -119,4 +119,8 @@ type Knobs struct {
 	ScanItems          int   `json:",omitzero" small:"1..4"`
 	SnapshotBatchBytes int   `json:",omitzero" small:"1..1000"`
 	QuorumReadBytes    int   `json:",omitzero" small:"1..1000"`
+
+	// package delivery
+	ShareReadBytes  int `json:",omitzero" small:"1..2000"`
+	ShareCacheBytes int `json:",omitzero" small:"1..10000"`
 }

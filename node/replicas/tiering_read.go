@@ -88,7 +88,7 @@ func (j *readJob) readRemote(p *ReadPart, r *Replica, limit int64, res *ReadResu
 	}
 	res.Slice = storage.Slice{Parts: []env.Part{{Bytes: records.Batches[:size]}}, Size: size, FirstBatchSize: first}
 	for _, a := range records.Aborted {
-		aborted := producers.EndedTransaction{ProducerID: a.ProducerID, FirstOffset: a.FirstOffset}
+		aborted := producers.EndedTransaction{ProducerID: a.ProducerID, FirstOffset: a.FirstOffset, Marker: a.Marker}
 		res.Aborted = append(res.Aborted, aborted)
 	}
 	j.remoteBytes += size

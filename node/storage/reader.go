@@ -40,14 +40,24 @@ type Slice struct {
 // ReadAll copies the bytes of the slice from its files into memory.
 func (s *Slice) ReadAll(t *env.Task) (all []byte, err error) {
 	for _, p := range s.Parts {
-		done := t.Do(env.Disk{Kind: env.Read, File: p.File, Off: p.Off, Len: p.Len})
-		if done.Err != nil {
-			return nil, done.Err
+		data := p.Bytes
+		if p.Len > 0 {
+			done := t.Do(env.Disk{Kind: env.Read, File: p.File, Off: p.Off, Len: p.Len})
+			if done.Err != nil {
+				return nil, done.Err
+			}
+			if len(s.Parts) == 1 {
+				return done.Data, nil
+			}
+			data = done.Data
 		}
-		all = append(all, done.Data...)
+		all = append(all, data...)
 	}
 	return all, nil
 }
+
+// FirstBatchEnd returns the offset after the first batch.
+func (s *Slice) FirstBatchEnd() int64 { return s.firstBatchEnd }
 
 // BeginsEmpty reports whether the first batch has no records, as compaction leaves them.
 func (s Slice) BeginsEmpty() bool { return s.FirstBatchSize == record.HeaderSize }

@@ -98,7 +98,7 @@ const (
 
 // apis are all rows, ordered by key.
 var apis = slices.SortedFunc(slices.Values(slices.Concat(
-	produceFetchAPIs, partitionAPIs, metadataAPIs, topicAPIs,
+	produceFetchAPIs, shareFetchAPIs, partitionAPIs, metadataAPIs, topicAPIs,
 	groupAPIs, classicGroupAPIs, consumerGroupAPIs, offsetCommitAPIs, offsetFetchAPIs,
 	transactionAPIs, describeTransactionAPIs,
 	configAPIs, quotaAPIs, clusterAPIs, aclAPIs, saslAPIs, brokerAPIs, peerAPIs,

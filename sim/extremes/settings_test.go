@@ -190,7 +190,7 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 	c.play(setup)
 	c.alter(kmsg.ConfigResourceTypeBroker, "1", config.Setting{Key: "background.threads", Value: "11"})
 	c.alter(kmsg.ConfigResourceTypeBroker, "", config.Setting{Key: "a\nb", Value: "1"})
-	c.alter(kmsg.ConfigResourceTypeGroupConfig, group, config.Setting{Key: "share.delivery.count.limit", Value: "3"})
+	c.alter(kmsg.ConfigResourceTypeGroupConfig, group, config.Setting{Key: "streams.num.standby.replicas", Value: "1"})
 	c.alter(kmsg.ConfigResourceTypeClientMetrics, "m", config.Setting{Key: "interval.ms", Value: "1000"})
 	c.request(0, &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 5000, Topics: []kmsg.CreateTopicsRequestTopic{{
 		Topic: "u", NumPartitions: 1, ReplicationFactor: 1,
@@ -200,11 +200,11 @@ func TestIgnoredConfigsAreLoggedWhenSetAndAtEachStart(t *testing.T) {
 	isChange := func(line string) bool { return strings.Contains(line, ". Cause: ") }
 	log := strings.Join(slices.DeleteFunc(c.log, isChange), "\n")
 	for text, nodes := range map[string]int{
-		`broker "1": the config "background.threads" has no effect`:        1,
-		`all brokers: the config "a\nb" is unknown`:                        nodeCount,
-		`topic "u": the config "preallocate" has no effect`:                nodeCount,
-		`group "g": the config "share.delivery.count.limit" has no effect`: nodeCount,
-		`client metrics "m": the config "interval.ms" has no effect`:       nodeCount,
+		`broker "1": the config "background.threads" has no effect`:          1,
+		`all brokers: the config "a\nb" is unknown`:                          nodeCount,
+		`topic "u": the config "preallocate" has no effect`:                  nodeCount,
+		`group "g": the config "streams.num.standby.replicas" has no effect`: nodeCount,
+		`client metrics "m": the config "interval.ms" has no effect`:         nodeCount,
 		"throttled": 0,
 	} {
 		if got := strings.Count(log, text); got != 2*nodes {

@@ -48,7 +48,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	test := metricTest{t, map[*metrics.Family]bool{}}
 	for _, actions := range []func(metricTest){
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions,
-		cleanerActions, diskActions, accessActions,
+		cleanerActions, deliveryActions, diskActions, accessActions,
 		clockActions,
 		versionActions, conflictActions, tieredActions, reassignmentActions,
 	} {

@@ -16,6 +16,8 @@ import (
 var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 	kmsg.Produce:              (*accessProbe).produce,
 	kmsg.Fetch:                (*accessProbe).fetch,
+	kmsg.ShareFetch:           (*accessProbe).shareFetch,
+	kmsg.ShareAcknowledge:     (*accessProbe).shareAcknowledge,
 	kmsg.ListOffsets:          (*accessProbe).listOffsets,
 	kmsg.DeleteRecords:        (*accessProbe).deleteRecords,
 	kmsg.OffsetForLeaderEpoch: (*accessProbe).offsetForLeaderEpoch,

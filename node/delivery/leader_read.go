@@ -1,0 +1,122 @@
+package delivery
+
+import (
+	"cmp"
+	"errors"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/env"
+	"odradek/node/record"
+	"odradek/node/replicas"
+	"odradek/node/share"
+)
+
+const (
+	readBytes = 256 << 10
+	maxKeys   = 32 << 10              // offsets of one read for which keys are kept: a batch may have millions
+	readPause = 20 * time.Millisecond // after a read without records, for example while the object store loads them
+)
+
+// reader is the state of a leader's reads. There is one at a time.
+type reader struct {
+	cache    cache
+	waiting  []func(error) // for the read in flight
+	isPaused bool
+}
+
+// read adds the batches from an offset on to the cache, or waits for the read in flight. So done has to look for its
+// offset again. It may be called before read returns.
+func (l *leader) read(from int64, done func(error)) {
+	l.reader.waiting = append(l.reader.waiting, done)
+	if len(l.reader.waiting) > 1 {
+		return
+	}
+	var c chunk
+	size := cmp.Or(l.all.Out.Knobs.ShareReadBytes, readBytes)
+	l.all.Start(func(t *env.Task) error {
+		batches, err := replicas.ReadBatches(t, l.replica, from, size, l.settings.isReadCommitted)
+		if err != nil {
+			return err
+		}
+		c = newChunk(from, batches)
+		if l.settings.IsOrdered {
+			return l.readKeys(t, &c)
+		}
+		return nil
+	}, func(err error) { l.readDone(c, err) })
+}
+
+func (l *leader) readDone(c chunk, err error) {
+	switch {
+	case l.hasEnded:
+	case err == nil && len(c.batches) > 0:
+		l.reader.cache.add(&l.all.memory, c, cmp.Or(l.all.Out.Knobs.ShareCacheBytes, cacheBytes))
+		l.Changed()
+	default:
+		l.reader.isPaused = true
+		l.after(readPause, func() {
+			l.reader.isPaused = false
+			l.Changed()
+		})
+	}
+	if errors.Is(err, kerr.OffsetOutOfRange) { // retention was faster
+		err = nil
+	}
+	waiting := l.reader.waiting
+	l.reader.waiting = nil
+	for _, done := range waiting {
+		done(err)
+	}
+}
+
+// readKeys sets the keys of a chunk, and shortens it to maxKeys of them.
+func (l *leader) readKeys(t *env.Task, c *chunk) error {
+	left := int64(maxKeys)
+	for i := range c.batches {
+		b := &c.batches[i]
+		if b.Data == nil || b.Data.IsControl() {
+			continue
+		}
+		b.To = min(b.To, b.From+left)
+		b.Keys = make([]share.Key, b.To-b.From)
+		err := l.eachRecord(t, b, func(r record.Record) { b.Keys[r.Offset-b.From] = share.KeyOf(r.Key) })
+		if err != nil {
+			return err
+		}
+		c.bytes += 8 * len(b.Keys)
+		left -= b.To - b.From
+		if left == 0 {
+			c.batches = c.batches[:i+1]
+			break
+		}
+	}
+	return nil
+}
+
+// recordWork is the cost of decoding a record, in the units of record.Compressor.Meter.
+const recordWork = 32
+
+// eachRecord calls visit for the records in the range of a batch. It may begin again with the first.
+func (l *leader) eachRecord(t *env.Task, b *share.Batch, visit func(record.Record)) error {
+	return l.runPaced(t, len(b.Data), func(c *record.Compressor) error {
+		for r, err := range record.Records(b.Data, c, 0) {
+			if err == nil && b.Data.Codec() != record.None {
+				err = c.Meter(recordWork)
+			}
+			if err != nil || r.Offset >= b.To {
+				return err
+			}
+			if r.Offset >= b.From {
+				visit(r)
+			}
+		}
+		return nil
+	})
+}
+
+// runPaced works on a batch of a size in short steps.
+func (l *leader) runPaced(t *env.Task, size int, work func(*record.Compressor) error) error {
+	return l.all.replicas.Pacer().Run(t, size, func() bool { return l.hasEnded }, work)
+}
