@@ -37,8 +37,8 @@ the interfaces to clock, network and disk depend on nothing:
 the event loop does not know which machine it runs:
   files: ["**/node/machine/**"]
   deny: {odradek/node/storage, odradek/node/partition, odradek/node/quorum, odradek/node/meta, odradek/node/group,
-         odradek/node/txn, odradek/node/share, odradek/node/local, odradek/node/logdir, odradek/node/message, odradek/node/replicas,
-         odradek/node/coordinator, odradek/node/controller, odradek/node/broker}
+         odradek/node/txn, odradek/node/share, odradek/node/local, odradek/node/logdir, odradek/node/message,
+         odradek/node/replicas, odradek/node/coordinator, odradek/node/controller, odradek/node/broker}
 
 segments know nothing of what is derived from their batches:
   files: ["**/node/storage/segment/**"]
@@ -51,7 +51,8 @@ producers and journal get batches from the log, and do not read its segments:
 
 records are opaque bytes to the quorum:
   files: ["**/node/quorum/**"]
-  deny: {odradek/node/meta, odradek/node/group, odradek/node/txn, odradek/node/share, odradek/node/partition, odradek/node/broker}
+  deny: {odradek/node/meta, odradek/node/group, odradek/node/txn, odradek/node/share, odradek/node/partition,
+         odradek/node/broker}
 
 the controller reaches shards by messages alone:
   files: ["**/node/controller/**"]
@@ -86,6 +87,10 @@ groups meet transactions, metadata and partitions in the broker only:
 transactions meet groups, metadata and partitions in the broker only:
   files: ["**/node/txn/**"]
   deny: {odradek/node/group, odradek/node/meta, odradek/node/partition}
+
+share partitions meet groups, transactions, metadata and partitions in the broker only:
+  files: ["**/node/share/**"]
+  deny: {odradek/node/group, odradek/node/txn, odradek/node/meta, odradek/node/partition}
 
 metadata meet groups, transactions and partitions in the broker only:
   files: ["**/node/meta/**"]

@@ -85,7 +85,7 @@ func (s responseFormatter) slice(v reflect.Value, path []string) any {
 }
 
 func showBytes(name string, b []byte) any {
-	if name == "RecordBatches" {
+	if name == "RecordBatches" || name == "Records" {
 		return showBatches(b)
 	}
 	return b

@@ -42,10 +42,11 @@ var rules = map[string]rule{
 	"MemberID":               numberMemberID,
 	"LeaderID":               numberMemberID,
 	"ClientHost":             replaceWith("<host>"),
-	"DescribeQuorum.Topics.Partitions.HighWatermark": replaceWith("<end>"),
-	"DescribeQuorum.Topics.Partitions.LeaderEpoch":   hideEpoch,
-	"DescribeACLs.Resources.ACLs.Host":               keep,
-	"DeleteACLs.Results.MatchingACLs.Host":           keep,
+	"DescribeQuorum.Topics.Partitions.HighWatermark":       replaceWith("<end>"),
+	"DescribeQuorum.Topics.Partitions.LeaderEpoch":         hideEpoch,
+	"ShareFetch.Topics.Partitions.AcknowledgeErrorMessage": hideText,
+	"DescribeACLs.Resources.ACLs.Host":                     keep,
+	"DeleteACLs.Results.MatchingACLs.Host":                 keep,
 }
 
 // clusterRules apply in addition if there are several nodes, because it is random which of them

@@ -49,6 +49,7 @@ func (c *Cluster) defaults(node int) []string {
 		"listeners=PLAINTEXT://" + c.nodes[node].addr + ",CONTROLLER://" + controllerAddr(node),
 		"controller.listener.names=CONTROLLER", "controller.quorum.voters=" + strings.Join(voters, ","),
 		"offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
+		"share.coordinator.state.topic.num.partitions=1", fmt.Sprint("share.coordinator.state.topic.min.isr=", inSync),
 		"group.initial.rebalance.delay.ms=0", "group.min.session.timeout.ms=100",
 		fmt.Sprint("default.replication.factor=", replicas),
 		fmt.Sprint("min.insync.replicas=", inSync), fmt.Sprint("transaction.state.log.min.isr=", inSync),

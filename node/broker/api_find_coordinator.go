@@ -5,8 +5,8 @@ package broker
 // The coordinator of a group is the leader of its partition of __consumer_offsets, that of a transactional
 // id the leader of its partition of __transaction_state. These topics are created by the first request.
 // The response is COORDINATOR_NOT_AVAILABLE until the partition has a leader that the client can reach. In
-// a cluster with a broker whose version has no transactions, they have no coordinator. There are no
-// share coordinators (KIP-932).
+// a cluster with a broker whose version has no transactions, they have no coordinator. Share partitions
+// (KIP-932, from version 6 on) have theirs in __share_group_state, once meta.LevelShareGroups is finalized.
 
 import (
 	"fmt"
@@ -27,7 +27,7 @@ func (s *shard) findCoordinator(k *call, req *kmsg.FindCoordinatorRequest) {
 		keys = []string{req.CoordinatorKey}
 	}
 	for _, key := range keys {
-		c := s.coordinators.coordinatorOf(k.cluster(), wire.KeyType(req.CoordinatorType), key)
+		c := s.coordinators.coordinatorOf(k.cluster(), wire.KeyType(req.CoordinatorType), key, req.Version)
 		resp.Coordinators = append(resp.Coordinators, c)
 	}
 	if req.Version < 4 {
@@ -42,18 +42,27 @@ func (s *shard) findCoordinator(k *call, req *kmsg.FindCoordinatorRequest) {
 	k.reply(resp)
 }
 
+// shareKeysVersion is the first version with wire.ShareKey.
+const shareKeysVersion = 6
+
 // coordinatorOf returns the coordinator for one key.
 func (cs *coordinators) coordinatorOf(
-	v clusterView, t wire.KeyType, key string,
+	v clusterView, t wire.KeyType, key string, version int16,
 ) kmsg.FindCoordinatorResponseCoordinator {
 	c := kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: -1, Port: -1, ErrorMessage: new(string)}
 	kind := cs.kindOfKey(t)
 	if kind == nil {
 		c.ErrorCode = kerr.InvalidRequest.Code
-		if t < wire.GroupKey || t > wire.ShareKey {
-			*c.ErrorMessage = fmt.Sprintf("unknown coordinator type %d", t)
-		}
+		*c.ErrorMessage = fmt.Sprintf("unknown coordinator type %d", t)
 		return c
+	}
+	if t == wire.ShareKey {
+		canonical, isValid := wire.CanonicalShareStateKey(key)
+		if !isValid || version < shareKeysVersion {
+			c.ErrorCode = kerr.InvalidRequest.Code
+			return c
+		}
+		key = canonical
 	}
 	c.ErrorCode = kerr.CoordinatorNotAvailable.Code
 	if !kind.service.isAvailable() {

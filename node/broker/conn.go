@@ -252,7 +252,13 @@ func (cs *connections) canStart(c *conn) bool {
 
 // runsTogether reports whether consecutive requests of an API run at the same time.
 func runsTogether(key int16) bool {
-	return key == wire.Produce || key == int16(kmsg.AddPartitionsToTxn) || key == int16(kmsg.WriteTxnMarkers)
+	switch kmsg.Key(key) {
+	case kmsg.Produce, kmsg.AddPartitionsToTxn, kmsg.WriteTxnMarkers,
+		kmsg.InitializeShareGroupState, kmsg.ReadShareGroupState, kmsg.WriteShareGroupState,
+		kmsg.DeleteShareGroupState, kmsg.ReadShareGroupStateSummary:
+		return true
+	}
+	return false
 }
 
 // nextFrame returns the next request, or nil for a step of a login. There must be one.

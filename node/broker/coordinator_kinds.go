@@ -37,6 +37,8 @@ func newCoordinatorKinds(
 	}, {
 		keyType: wire.TransactionKey, topic: meta.TransactionsTopic,
 		service: &transactionService{machine: m, image: image, topics: topics, producerIDs: ids},
+	}, {
+		keyType: wire.ShareKey, topic: meta.ShareStateTopic, service: &shareStateService{image: image},
 	}}
 }
 

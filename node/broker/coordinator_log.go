@@ -19,6 +19,8 @@ func (l coordinatorLog) Rules() record.Rules { return l.r.Rules(false) }
 
 func (l coordinatorLog) HighWatermark() int64 { return l.r.Partition().HighWatermark() }
 
+func (l coordinatorLog) Prune(before int64) { replicas.Prune(l.r, before) }
+
 func (l coordinatorLog) Read(t *env.Task, from, end int64, maxBytes int) ([]byte, error) {
 	l.r.KeepTombstones()
 	slice, err := l.r.Log().Reader().ReadSlow(t, from, maxBytes, end, true)

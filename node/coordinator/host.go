@@ -29,6 +29,8 @@ type Log interface {
 	// node. AwaitCommitted does so when they are committed. err says why that will not happen.
 	AwaitDurable(last int64, w Waiter)
 	AwaitCommitted(last int64, w Waiter)
+	// Prune begins to delete the records before an offset, which are committed. It may fail silently.
+	Prune(before int64)
 }
 
 // Waiter is called once, when its wait ends. err is nil if what it waited for has happened.

@@ -1,11 +1,15 @@
 package coordinator
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/wire"
+)
 
 // api says how requests of an API are combined. Requests of other APIs are sent one by one, and the
 // error codes in their responses are not checked.
 type api struct {
-	combine   func(reqs []kmsg.Request) (kmsg.Request, splitFunc) // returns one request for several
+	combine   func(reqs []kmsg.Request) (kmsg.Request, splitFunc) // returns one request for several; may be nil
 	errorCode func(resp kmsg.Response) int16                      // returns the first error code in a response, or 0
 }
 
@@ -15,11 +19,17 @@ type api struct {
 // because responses have no epochs, and a delayed request may be combined with its successor.
 type splitFunc func(resp kmsg.Response, i int) kmsg.Response
 
-// apis are the APIs whose requests can be combined. Each of these requests has one marker, or one topic of
-// one transaction.
+// apis are the APIs whose errors are checked. Each of these requests has one marker, one topic of one transaction,
+// or one share partition.
 var apis = map[int16]api{
 	kmsg.WriteTxnMarkers.Int16():    {combineMarkers, markersErrorCode},
 	kmsg.AddPartitionsToTxn.Int16(): {combineTransactions, transactionsErrorCode},
+
+	kmsg.InitializeShareGroupState.Int16():  {errorCode: wire.ErrorCode},
+	kmsg.ReadShareGroupState.Int16():        {errorCode: wire.ErrorCode},
+	kmsg.WriteShareGroupState.Int16():       {errorCode: wire.ErrorCode},
+	kmsg.DeleteShareGroupState.Int16():      {errorCode: wire.ErrorCode},
+	kmsg.ReadShareGroupStateSummary.Int16(): {errorCode: wire.ErrorCode},
 }
 
 // maxCombinedSize ends a combined request. It is far below what another node accepts, so the parts of one client

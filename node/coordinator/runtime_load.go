@@ -123,7 +123,7 @@ func (r *replayer) replayBatch(b record.Batch) error {
 		case b.IsControl():
 			err = r.replayControl(x, producer)
 		default:
-			err = r.state.Replay(Record{Key: x.Key, Value: x.Value}, Origin{x.Timestamp, producer})
+			err = r.state.Replay(Record{Key: x.Key, Value: x.Value}, Origin{x.Timestamp, producer, b.BaseOffset()})
 		}
 		if err != nil {
 			return err

@@ -107,7 +107,7 @@ type step struct {
 
 // isEmpty reports whether nothing is left to do.
 func (s *step) isEmpty() bool {
-	return len(s.out.Batches)+len(s.out.Responses)+len(s.out.Messages) == 0
+	return len(s.out.Batches)+len(s.out.Responses)+len(s.out.Messages) == 0 && s.out.PruneBefore == 0
 }
 
 // enqueue adds a step to the queue.
@@ -207,8 +207,11 @@ func (s *step) Done(err error) {
 	}
 }
 
-// release sends the responses and messages of the step.
+// release prunes the log, and sends the responses and messages of the step.
 func (s *step) release() {
+	if s.out.PruneBefore > 0 {
+		s.r.log.Prune(s.out.PruneBefore)
+	}
 	for _, x := range s.out.Responses {
 		s.r.respond(x.To, x.Response, nil)
 	}

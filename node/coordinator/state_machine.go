@@ -70,8 +70,9 @@ type Producer struct {
 
 // Origin says when a record was written, in ms, and in which producer's transaction; nil: in none.
 type Origin struct {
-	Timestamp int64
-	Producer  *Producer
+	Timestamp   int64
+	Producer    *Producer
+	BatchOffset int64 // where its batch begins
 }
 
 // Marker ends the transaction of a producer, with record.Commit or record.Abort (KIP-98).
@@ -90,6 +91,8 @@ type Outcome struct {
 	// HasMore requests another call of HandleTimer, after other events: work whose size depends on
 	// clients is done in slices.
 	HasMore bool
+	// PruneBefore is an offset before which the log is not needed once these and all earlier batches are committed.
+	PruneBefore int64
 }
 
 // Batch is records that are appended together: the log has all of them, or none. Each batch of a

@@ -178,6 +178,8 @@ func (w *world) finishAll() {
 
 // fakeLog is a log in memory. Each batch is durable at once.
 type fakeLog struct {
+	prunedBefore int64
+
 	w             *world
 	batches       []record.Batch
 	highWatermark int64
@@ -237,6 +239,8 @@ func (l *fakeLog) Append(v *record.Validated) (last int64, err error) {
 }
 
 func (l *fakeLog) AwaitDurable(_ int64, w coordinator.Waiter) { w.Done(nil) }
+
+func (l *fakeLog) Prune(before int64) { l.prunedBefore = before }
 
 func (l *fakeLog) AwaitCommitted(last int64, w coordinator.Waiter) {
 	if last < l.highWatermark {

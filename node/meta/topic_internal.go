@@ -11,7 +11,7 @@ const ShareStateTopic = "__share_group_state"
 
 // HasCoordinators reports whether the leaders of a topic's partitions are coordinators, so that their
 // logs must be open.
-func HasCoordinators(topic string) bool { return topic == OffsetsTopic || topic == TransactionsTopic }
+func HasCoordinators(topic string) bool { return IsInternal(topic) }
 
 // IsInternal reports whether a topic is internal: clients may only read it (Kafka's
 // Topic.isInternal).

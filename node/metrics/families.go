@@ -139,6 +139,8 @@ var (
 		"Committed offsets whose lag could not be determined in this scrape.")
 	OpenTransactions = define(Gauge, "odradek_transactions_open",
 		"Transactions coordinated here that are ongoing or ending.")
+	StoredSharePartitions = define(Gauge, "odradek_share_coordinator_partitions",
+		"Share partitions whose state is coordinated here.")
 )
 
 // Tiered storage, on nodes with an object store: for each topic, and without the label for all topics together.

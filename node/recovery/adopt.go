@@ -54,8 +54,10 @@ func (d *decision) newTopic(id env.UUID, t survivingTopic) []meta.Record {
 		partitions = d.Config.Int(config.OffsetsTopicNumPartitions)
 	case meta.TransactionsTopic:
 		partitions = d.Config.Int(config.TransactionStateLogNumPartitions)
+	case meta.ShareStateTopic:
+		partitions = d.Config.Int(config.ShareStateNumPartitions)
 	}
-	if meta.HasCoordinators(t.name) {
+	if meta.HasCoordinators(t.name) && t.name != meta.ShareStateTopic {
 		records = append(records, setting("cleanup.policy", "compact"), setting("compression.type", "producer"))
 	} else {
 		records = append(records, setting("cleanup.policy", "delete"))

@@ -100,7 +100,7 @@ const (
 var apis = slices.SortedFunc(slices.Values(slices.Concat(
 	produceFetchAPIs, shareFetchAPIs, partitionAPIs, metadataAPIs, topicAPIs,
 	groupAPIs, classicGroupAPIs, consumerGroupAPIs, offsetCommitAPIs, offsetFetchAPIs,
-	transactionAPIs, describeTransactionAPIs,
+	transactionAPIs, describeTransactionAPIs, shareStateAPIs,
 	configAPIs, quotaAPIs, clusterAPIs, aclAPIs, saslAPIs, brokerAPIs, peerAPIs,
 )), func(a, b API) int { return cmp.Compare(a.Key, b.Key) })
 

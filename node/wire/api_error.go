@@ -14,6 +14,13 @@ func ErrorResponse(req kmsg.Request, code int16) kmsg.Response {
 	return resp
 }
 
+// ErrorResponseWithMessage is ErrorResponse, with a message wherever the response has a field for one.
+func ErrorResponseWithMessage(req kmsg.Request, code int16, message string) kmsg.Response {
+	resp := ErrorResponse(req, code)
+	eachMessage(resp, func(field **string) { *field = &message })
+	return resp
+}
+
 // ErrorCode returns the error code of a response: its own, or that of its first item if only items
 // have codes.
 func ErrorCode(resp kmsg.Response) int16 {

@@ -42,6 +42,11 @@ var settingKnobs = []knob{
 	{"replica.fetch.max.bytes", 100, 8000},
 	{"replica.fetch.response.max.bytes", 1000, 16_000},
 	{"replica.high.watermark.checkpoint.interval.ms", 100, 1000},
+	{"share.coordinator.cold.partition.snapshot.interval.ms", 200, 2000},
+	{"share.coordinator.load.buffer.size", 1, 1000},
+	{"share.coordinator.snapshot.update.records.per.snapshot", 1, 20},
+	{"share.coordinator.state.topic.prune.interval.ms", 200, 2000},
+	{"share.coordinator.write.timeout.ms", 200, 2000},
 	{"transaction.state.log.load.buffer.size", 1, 1000},
 	{"unclean.leader.election.interval.ms", 200, 2000},
 }

@@ -104,7 +104,7 @@ var undrawnSettings = map[string]string{
 	`message\.(max\.)?bytes`:                                    "the same",
 	`^log\.(local.retention|remote.copy.lag)`:                   "the same",
 	`\.(hours|minutes)$|expir|regex.refresh`:                    "long runs reach the defaults",
-	`^(offsets.topic|transaction.state.log)\.segment`:           "at least 1 MiB; log.roll.ms ends these segments",
+	`^(offsets.topic|transaction.state.log|share.*)\.segment`:   "at least 1 MiB; log.roll.ms ends these segments",
 	`window.size.seconds$|fetch.min.bytes$`:                     "the default is the smallest value",
 	`^odradek.rest.ms$`:                                         "the old name of log.max.idle.ms",
 	`^log\.flush\.`:                                             "by default each record is synced at once",

@@ -65,8 +65,10 @@ func Settings(nodes int) map[string]string {
 		"transaction.state.log.min.isr":            "1",
 		"offsets.topic.num.partitions":             "3",
 		"transaction.state.log.num.partitions":     "3",
-		"group.initial.rebalance.delay.ms":         "0",
-		"auto.leader.rebalance.enable":             "false",
+
+		"share.coordinator.state.topic.num.partitions": "3",
+		"group.initial.rebalance.delay.ms":             "0",
+		"auto.leader.rebalance.enable":                 "false",
 
 		// What requests have stored is read again during the run.
 		"log.retention.check.interval.ms":                             "1000",

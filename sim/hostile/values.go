@@ -14,7 +14,7 @@ const ForgedLine = "\nlevel=ERROR forged"
 var oddStrings = []string{
 	"", " ", ".", "..", "/", "../..", "*", "-", "-1", "0", "1", "a,b", "a:b", "a=b", "%s%n", "<default>", "User:",
 	"User:*", "\x00", "\xff\xfe", "\x1b[2J", "\r", `"`, `\`, ForgedLine, "(", "(a*)*b", "((a{30}){30}){30}",
-	"__consumer_offsets", "__transaction_state", "__cluster_metadata",
+	"__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata",
 }
 
 // longStringUnits are repeated to make a long string. Some are patterns that are expensive to compile or match.

@@ -3,6 +3,7 @@ package invariant
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"odradek/node/meta"
 	"odradek/sim/world"
@@ -12,6 +13,9 @@ import (
 type coordinatorShard interface {
 	InspectCoordinators(look func(partition meta.PartitionKey, leaderEpoch int32))
 }
+
+// isPruned reports whether the coordinator of the partition deletes its old records.
+func (p *partitionState) isPruned() bool { return strings.HasPrefix(p.name, meta.ShareStateTopic+"-") }
 
 // coordinatorInterval is the number of steps after which the coordinators of a shard are checked.
 const coordinatorInterval = 32

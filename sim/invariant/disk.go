@@ -87,7 +87,7 @@ type segmentID struct {
 func (x *Checker) durableEnd(n *world.Node, p *partitionState) int64 {
 	end, found := int64(0), false
 	segments(n, p, func(at segmentID, f world.DurableFile) {
-		if x.w.NothingDeleted && !p.remote.wasTiered && at.base > end {
+		if x.w.NothingDeleted && !p.isPruned() && !p.remote.wasTiered && at.base > end {
 			return // there is a gap although no records were deleted
 		}
 		if !found || at.base == end || at.base <= p.start {

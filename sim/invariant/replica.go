@@ -133,7 +133,7 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 		if err := x.checkLocalStart(n, p, r.start); err != nil {
 			return err
 		}
-	case !x.w.NothingDeleted || p.mayLoseCommitted || p.remote.wasTiered:
+	case !x.w.NothingDeleted || p.isPruned() || p.mayLoseCommitted || p.remote.wasTiered:
 		p.start = max(p.start, r.start)
 	case r.start > 0 && (r.isLeader || (p.current != nil && slices.Contains(p.current.ISR, id(n)))):
 		return p.violation("log-start-moved",

@@ -49,7 +49,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	for _, actions := range []func(metricTest){
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions,
 		cleanerActions, deliveryActions, diskActions, accessActions,
-		clockActions,
+		clockActions, shareStateActions,
 		versionActions, conflictActions, tieredActions, reassignmentActions,
 	} {
 		actions(test)

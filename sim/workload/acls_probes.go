@@ -55,6 +55,32 @@ var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 	kmsg.DescribeTransactions: (*accessProbe).describeTransactions,
 	kmsg.ListTransactions:     (*accessProbe).listTransactions,
 
+	kmsg.InitializeShareGroupState: onCluster(opClusterAction, kmsg.InitializeShareGroupStateRequest{
+		Topics: []kmsg.InitializeShareGroupStateRequestTopic{
+			{Partitions: make([]kmsg.InitializeShareGroupStateRequestTopicPartition, 1)},
+		},
+	}),
+	kmsg.ReadShareGroupState: onCluster(opClusterAction, kmsg.ReadShareGroupStateRequest{
+		Topics: []kmsg.ReadShareGroupStateRequestTopic{
+			{Partitions: make([]kmsg.ReadShareGroupStateRequestTopicPartition, 1)},
+		},
+	}),
+	kmsg.WriteShareGroupState: onCluster(opClusterAction, kmsg.WriteShareGroupStateRequest{
+		Topics: []kmsg.WriteShareGroupStateRequestTopic{
+			{Partitions: make([]kmsg.WriteShareGroupStateRequestTopicPartition, 1)},
+		},
+	}),
+	kmsg.DeleteShareGroupState: onCluster(opClusterAction, kmsg.DeleteShareGroupStateRequest{
+		Topics: []kmsg.DeleteShareGroupStateRequestTopic{
+			{Partitions: make([]kmsg.DeleteShareGroupStateRequestTopicPartition, 1)},
+		},
+	}),
+	kmsg.ReadShareGroupStateSummary: onCluster(opClusterAction, kmsg.ReadShareGroupStateSummaryRequest{
+		Topics: []kmsg.ReadShareGroupStateSummaryRequestTopic{
+			{Partitions: make([]kmsg.ReadShareGroupStateSummaryRequestTopicPartition, 1)},
+		},
+	}),
+
 	kmsg.ApiVersions:      unrestricted(apiVersionsRequest),
 	kmsg.SASLHandshake:    unrestricted(kmsg.SASLHandshakeRequest{Mechanism: "PLAIN"}),
 	kmsg.SASLAuthenticate: unrestricted(kmsg.SASLAuthenticateRequest{}),

@@ -108,7 +108,7 @@ func (a *admin) randomInternalPartition() (_ topicPartition, exists bool) {
 // coordinatorTopics returns the internal topics that exist.
 func coordinatorTopics(im *meta.Image) []string {
 	isMissing := func(name string) bool { return !im.HasTopic(name) }
-	return slices.DeleteFunc([]string{meta.OffsetsTopic, meta.TransactionsTopic}, isMissing)
+	return slices.DeleteFunc([]string{meta.OffsetsTopic, meta.TransactionsTopic, meta.ShareStateTopic}, isMissing)
 }
 
 // randomNodeIDs returns the ids of n different nodes in random order.

@@ -116,6 +116,8 @@ func (l *Layout) harmOfStop(id int32, p admin.Partition) (h harm, ok bool) {
 		h.effect += " and stop group coordinators"
 	case meta.TransactionsTopic:
 		h.effect += " and stop transaction coordinators"
+	case meta.ShareStateTopic:
+		h.effect += " and stop share coordinators"
 	}
 	return h, true
 }
