@@ -2,6 +2,7 @@ package scenario_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,7 +26,7 @@ func newWorkQueue(c *rackCluster, configs ...string) *workQueue {
 	q.configureGroup(append([]string{"share.auto.offset.reset=earliest"}, configs...)...)
 	key := wire.ShareStateKey("q", c.topic, 0)
 	c.request(0, &kmsg.FindCoordinatorRequest{Version: 6, CoordinatorType: 2, CoordinatorKeys: []string{key}})
-	c.runFor(3 * time.Second)
+	c.runFor(11 * time.Second) // followers may first finish a long poll
 	q.initialize(1, -1)
 	return q
 }
@@ -44,12 +45,13 @@ func (q *workQueue) initialize(epoch int32, start int64) {
 		TopicID:    q.topic,
 		Partitions: []kmsg.InitializeShareGroupStateRequestTopicPartition{{StateEpoch: epoch, StartOffset: start}},
 	}}}
+	var codes []int16
 	for node := range q.conns {
-		if wire.ErrorCode(q.request(node, req)) == 0 {
-			return
-		}
+		codes = append(codes, wire.ErrorCode(q.request(node, req)))
 	}
-	q.t.Fatal("no share coordinator")
+	if !slices.Contains(codes, 0) {
+		q.t.Fatalf("no share coordinator: errors %v", codes)
+	}
 }
 
 // enqueue appends a compressed batch with one record for each letter, which is its key. A dot is no key.
