@@ -20,18 +20,18 @@ import (
 	"odradek/node/wire"
 )
 
-// forward sends a request to the coordinators of its keys, and returns the response to the client. If its API is
+// forward sends a request to the coordinators of its keys, and calls done with the response. If its API is
 // turned off, the response is UNSUPPORTED_VERSION.
-func (cs *coordinators) forward(k *call, api *wire.API) {
+func (cs *coordinators) forward(k *call, api *wire.API, done func(kmsg.Response)) {
 	req, kind := k.req.Body, cs.kindOfKey(api.KeyType)
 	key, hasOneKey := api.CoordinatorKey(req)
 	switch {
 	case !kind.service.serves(api):
-		k.reply(wire.ErrorResponse(req, kerr.UnsupportedVersion.Code))
+		done(wire.ErrorResponse(req, kerr.UnsupportedVersion.Code))
 	case hasOneKey:
-		cs.send(k, kind.topic, key, req, k.reply)
+		cs.send(k, kind.topic, key, req, done)
 	default:
-		cs.sendToEach(k, kind.topic, api.CoordinatorSplit(req))
+		cs.sendToEach(k, kind.topic, api.CoordinatorSplit(req), done)
 	}
 }
 
@@ -55,8 +55,8 @@ func (cs *coordinators) sendOwn(p meta.PartitionKey, req kmsg.Request, done func
 	machine.SendPeerRequest(cs, cs.router.shardOf(p), cs.image.Version(), q, done)
 }
 
-// sendToEach sends a part of the request to the coordinator of each key, and returns the merged response to the client.
-func (cs *coordinators) sendToEach(k *call, topic string, split *wire.CoordinatorSplit) {
+// sendToEach sends a part of the request to the coordinator of each key, and calls done with the merged response.
+func (cs *coordinators) sendToEach(k *call, topic string, split *wire.CoordinatorSplit, done func(kmsg.Response)) {
 	req, size := k.req.Body, slicePartsOf(cs.machine)
 	responses := []kmsg.Response{}
 	inSlices(k.conns.quotas, k.req.Key, split.Parts(req), size, func(slice []wire.CoordinatorPart, next func()) {
@@ -71,7 +71,7 @@ func (cs *coordinators) sendToEach(k *call, topic string, split *wire.Coordinato
 				}
 			})
 		}
-	}, func() { k.reply(split.Merge(req, responses)) })
+	}, func() { done(split.Merge(req, responses)) })
 }
 
 // nextRequestID returns the number for a request to a coordinator.

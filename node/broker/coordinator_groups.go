@@ -21,6 +21,7 @@ type groupService struct {
 	image   *meta.Image
 	rand    *rand.Rand
 	lags    *lagLookups
+	topics  *coordinatorTopics
 
 	config group.Config // shared by the coordinators
 }
@@ -28,14 +29,21 @@ type groupService struct {
 func (g *groupService) isAvailable() bool { return true }
 func (g *groupService) prepare()          {}
 
-// serves reports false for an API of the consumer protocol (KIP-848) while that is turned off.
+// serves reports false for an API of the consumer protocol (KIP-848) while that is turned off, and for those of
+// share groups until the upgrade is finalized.
 func (g *groupService) serves(api *wire.API) bool {
+	switch api.Key {
+	case kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe,
+		kmsg.DescribeShareGroupOffsets, kmsg.AlterShareGroupOffsets, kmsg.DeleteShareGroupOffsets:
+		return g.image.Finalized(meta.LevelShareGroups)
+	}
 	return !api.ConsumerProtocol || (g.image.FeatureLevel("group.version") >= 1 && !g.config.ClassicOnly)
 }
 
 func (g *groupService) accessOf(req kmsg.Request) coordinator.Access {
 	switch req := req.(type) {
-	case *kmsg.ListGroupsRequest, *kmsg.DescribeGroupsRequest, *kmsg.ConsumerGroupDescribeRequest:
+	case *kmsg.ListGroupsRequest, *kmsg.DescribeGroupsRequest, *kmsg.ConsumerGroupDescribeRequest,
+		*kmsg.ShareGroupDescribeRequest, *kmsg.DescribeShareGroupOffsetsRequest:
 		return coordinator.Reads
 	case *kmsg.OffsetFetchRequest:
 		return coordinator.ReadsLatest
@@ -43,6 +51,10 @@ func (g *groupService) accessOf(req kmsg.Request) coordinator.Access {
 		return coordinator.MayWrite
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		if !changesMember(req) {
+			return coordinator.MayWrite
+		}
+	case *kmsg.ShareGroupHeartbeatRequest:
+		if req.MemberEpoch > 0 && req.SubscribedTopicNames == nil {
 			return coordinator.MayWrite
 		}
 	}
@@ -91,8 +103,8 @@ func (m *groupMachine) Handle(now env.Time, req *coordinator.Request, out *coord
 	m.step(out, func(o *group.Outcome) { m.groups.Handle(now, req.Token, req.Caller, req.Body, o) })
 }
 
-// HandleMessageResult is never called: groups send no messages.
-func (m *groupMachine) HandleMessageResult(env.Time, *coordinator.MessageResult, *coordinator.Outcome) {
+func (m *groupMachine) HandleMessageResult(now env.Time, a *coordinator.MessageResult, out *coordinator.Outcome) {
+	m.step(out, func(o *group.Outcome) { m.groups.HandleMessageResult(now, a, o) })
 }
 
 func (m *groupMachine) HandleTimer(now env.Time, out *coordinator.Outcome) {
@@ -112,7 +124,7 @@ func (m *groupMachine) step(out *coordinator.Outcome, do func(*group.Outcome)) {
 	if o.HasBatch() {
 		out.Batches = append(out.Batches, o.Batch)
 	}
-	out.Responses = o.Responses
+	out.Responses, out.Messages = o.Responses, o.Messages
 	for _, line := range o.Logs {
 		m.service.machine.Out.Emit(line)
 	}

@@ -73,6 +73,10 @@ func (g *groupService) configure(c *config.Broker) (coordinator.Settings, topicS
 	)
 	g.config.OffsetsRetentionCheckInterval = c.Duration(config.OffsetsRetentionCheckIntervalMs)
 	g.config.ConsumerTiming = func(id string) group.ConsumerTiming { return groupTiming(c, g.image, id) }
+	g.config.ShareMaxSize = int(c.Int(config.GroupShareMaxSize))
+	g.config.ShareInitializeRetry = c.Duration(config.GroupShareInitializeRetryIntervalMs)
+	g.config.ShareTiming = func(id string) group.ConsumerTiming { return shareGroupTiming(c, g.image, id) }
+	g.config.ShareCoordinator = g.shareCoordinator
 	g.config.Knobs = g.machine.Out.Knobs
 	log := coordinator.Settings{
 		Codec:      record.Codec(c.Int(config.OffsetsTopicCompressionCodec)),
@@ -98,4 +102,23 @@ func groupTiming(c *config.Broker, image *meta.Image, id string) group.ConsumerT
 		HeartbeatInterval:  c.GroupDuration(config.ConsumerHeartbeatIntervalMs, overrides),
 		AssignmentInterval: c.GroupDuration(config.ConsumerAssignmentIntervalMs, overrides),
 	}
+}
+
+// shareGroupTiming is groupTiming for a share group.
+func shareGroupTiming(c *config.Broker, image *meta.Image, id string) group.ConsumerTiming {
+	overrides := image.Configs(meta.ResourceGroup, id).Map()
+	return group.ConsumerTiming{
+		SessionTimeout:     c.GroupDuration(config.ShareSessionTimeoutMs, overrides),
+		HeartbeatInterval:  c.GroupDuration(config.ShareHeartbeatIntervalMs, overrides),
+		AssignmentInterval: c.GroupDuration(config.ShareAssignmentIntervalMs, overrides),
+	}
+}
+
+// shareCoordinator implements group.Config.ShareCoordinator.
+func (g *groupService) shareCoordinator(key string) (coordinator.Partition, bool) {
+	if !g.image.Finalized(meta.LevelShareGroups) {
+		return coordinator.Partition{}, false
+	}
+	p, ok := g.topics.partitionOrCreate(meta.ShareStateTopic, key)
+	return coordinator.Partition(p), ok
 }

@@ -33,7 +33,7 @@ func newCoordinatorKinds(
 ) []*coordinatorKind {
 	return []*coordinatorKind{{
 		keyType: wire.GroupKey, topic: meta.OffsetsTopic, takesMarkers: true,
-		service: &groupService{machine: m, image: image, rand: rng, lags: lags},
+		service: &groupService{machine: m, image: image, rand: rng, lags: lags, topics: topics},
 	}, {
 		keyType: wire.TransactionKey, topic: meta.TransactionsTopic,
 		service: &transactionService{machine: m, image: image, topics: topics, producerIDs: ids},

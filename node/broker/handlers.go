@@ -34,6 +34,6 @@ func (s *shard) dispatch(k *call) {
 	case api.Destination == wire.Controller:
 		k.forward()
 	default:
-		s.coordinators.forward(k, api)
+		s.coordinators.forward(k, api, k.reply)
 	}
 }

@@ -40,6 +40,8 @@ type lagLookups struct {
 	links   *brokerLinks // to other leaders
 	quotas  *quotas      // see inSlices
 
+	coordinators *coordinators // to share coordinators
+
 	byPosition map[wire.LagPosition]*lagLookup // of the last scrape
 	pending    map[int32]bool                  // leaders that have yet to respond; they get no other request
 }

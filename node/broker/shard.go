@@ -37,6 +37,7 @@ type shard struct {
 	conns         *connections
 	quotas        *quotas
 	fetches       *fetches
+	lags          *lagLookups
 	coordinators  *coordinators
 	producerIDs   *producerIDs
 	metadataWaits *metadataWaits
@@ -67,8 +68,10 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	links := newBrokerLinks(m, n.config.NodeID, s.replicas.BrokerAddress)
 	s.metadataWaits = newMetadataWaits(m, image, links)
 	topics := newCoordinatorTopics(image, len(n.config.Voters), s.replicas.SendToController)
-	kinds := newCoordinatorKinds(m, image, rng, topics, s.producerIDs, newLagLookups(m, s.router, links, s.quotas))
+	s.lags = newLagLookups(m, s.router, links, s.quotas)
+	kinds := newCoordinatorKinds(m, image, rng, topics, s.producerIDs, s.lags)
 	s.coordinators = newCoordinators(m, s.router, s.authorizer, links, topics, kinds)
+	s.lags.coordinators = s.coordinators
 
 	machine.AddReceiver(m, s.fetches)
 	machine.AddReceiver(m, s.coordinators)

@@ -63,7 +63,8 @@ func newShares(limit int) shares { return shares{limit: limit, byClient: map[cli
 func isDescription(key int16) bool {
 	switch kmsg.Key(key) {
 	case kmsg.OffsetFetch, kmsg.ListGroups, kmsg.DescribeGroups, kmsg.ConsumerGroupDescribe, kmsg.ListTransactions,
-		kmsg.DescribeTransactions, kmsg.DescribeProducers, kmsg.DescribeLogDirs:
+		kmsg.DescribeTransactions, kmsg.DescribeProducers, kmsg.DescribeLogDirs,
+		kmsg.ShareGroupDescribe, kmsg.DescribeShareGroupOffsets:
 		return true
 	}
 	return false

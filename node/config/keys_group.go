@@ -43,7 +43,7 @@ var groupKeys = sortedKeys([]Key{
 		Supported,
 		"Topic for dead letters; none if empty.",
 	},
-	{"share.assignment.interval.ms", integer, new("1000"), atLeast(0), 0, "Time between two assignments."},
+	{"share.assignment.interval.ms", integer, new("1000"), atLeast(0), Supported, "Time between two assignments."},
 	{
 		"share.assignor.offload.enable", boolean, new("true"), nil, Unlisted,
 		"Whether assignments are computed in the background.",
@@ -60,7 +60,10 @@ var groupKeys = sortedKeys([]Key{
 		Supported,
 		"How often a record is delivered at most.",
 	},
-	{"share.heartbeat.interval.ms", integer, new("5000"), atLeast(1), 0, "Time between heartbeats of a member."},
+	{
+		"share.heartbeat.interval.ms", integer, new("5000"), atLeast(1), Supported,
+		"Time between heartbeats of a member.",
+	},
 	{
 		"share.isolation.level", text, new("read_uncommitted"), oneOf("read_committed", "read_uncommitted"), Supported,
 		"Whether records of unfinished transactions are delivered.",
@@ -72,7 +75,7 @@ var groupKeys = sortedKeys([]Key{
 	{"share.record.lock.duration.ms", integer, new("30000"), atLeast(1000), Supported, "How long a record is locked."},
 	{"share.renew.acknowledge.enable", boolean, new("true"), nil, Supported, "Whether a lock may be renewed."},
 	{
-		"share.session.timeout.ms", integer, new("45000"), atLeast(1), 0,
+		"share.session.timeout.ms", integer, new("45000"), atLeast(1), Supported,
 		"Time without a heartbeat after which a member is removed from its group.",
 	},
 	{

@@ -11,7 +11,7 @@ var shareKeys = []Key{
 		"How the names of dead letter topics begin.",
 	},
 	{
-		"group.share.assignment.interval.ms", integer, new("1000"), atLeast(0), ClusterWide,
+		"group.share.assignment.interval.ms", integer, new("1000"), atLeast(0), ClusterWide | Supported,
 		"Time between two assignments of a group.",
 	},
 	{
@@ -28,13 +28,16 @@ var shareKeys = []Key{
 		new("org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager"), nil, Unlisted,
 		"A Java class that writes dead letters.",
 	},
-	{"group.share.heartbeat.interval.ms", integer, new("5000"), atLeast(1), 0, "Time between heartbeats of a member."},
 	{
-		"group.share.initialize.retry.interval.ms", integer, new("30000"), atLeast(1), Unlisted,
-		"Pause before a share partition is initialized again.",
+		"group.share.heartbeat.interval.ms", integer, new("5000"), atLeast(1), Supported,
+		"Time between heartbeats of a member.",
 	},
 	{
-		"group.share.max.assignment.interval.ms", integer, new("15000"), atLeast(0), 0,
+		"group.share.initialize.retry.interval.ms", integer, new("30000"), atLeast(1), Unlisted | Supported,
+		"Pause before a share partition is initialized again, if that was refused.",
+	},
+	{
+		"group.share.max.assignment.interval.ms", integer, new("15000"), atLeast(0), Supported,
 		"Greatest assignment interval that a group may have.",
 	},
 	{
@@ -42,7 +45,7 @@ var shareKeys = []Key{
 		"Greatest delivery limit that a group may have.",
 	},
 	{
-		"group.share.max.heartbeat.interval.ms", integer, new("15000"), atLeast(1), 0,
+		"group.share.max.heartbeat.interval.ms", integer, new("15000"), atLeast(1), Supported,
 		"Greatest heartbeat interval that a group may have.",
 	},
 	{
@@ -54,7 +57,7 @@ var shareKeys = []Key{
 		"Longest lock that a group may have.",
 	},
 	{
-		"group.share.max.session.timeout.ms", integer, new("60000"), atLeast(1), 0,
+		"group.share.max.session.timeout.ms", integer, new("60000"), atLeast(1), Supported,
 		"Greatest session timeout that a group may have.",
 	},
 	{
@@ -65,9 +68,9 @@ var shareKeys = []Key{
 		Supported,
 		"Maximum number of share sessions.",
 	},
-	{"group.share.max.size", integer, new("200"), between(1, 1000), 0, "Most members of a share group."},
+	{"group.share.max.size", integer, new("200"), between(1, 1000), Supported, "Most members of a share group."},
 	{
-		"group.share.min.assignment.interval.ms", integer, new("0"), atLeast(0), 0,
+		"group.share.min.assignment.interval.ms", integer, new("0"), atLeast(0), Supported,
 		"Least assignment interval that a group may have.",
 	},
 	{
@@ -75,7 +78,7 @@ var shareKeys = []Key{
 		"Least delivery limit that a group may have.",
 	},
 	{
-		"group.share.min.heartbeat.interval.ms", integer, new("5000"), atLeast(1), 0,
+		"group.share.min.heartbeat.interval.ms", integer, new("5000"), atLeast(1), Supported,
 		"Least heartbeat interval that a group may have.",
 	},
 	{
@@ -87,7 +90,7 @@ var shareKeys = []Key{
 		"Shortest lock that a group may have.",
 	},
 	{
-		"group.share.min.session.timeout.ms", integer, new("45000"), atLeast(1), 0,
+		"group.share.min.session.timeout.ms", integer, new("45000"), atLeast(1), Supported,
 		"Least session timeout that a group may have.",
 	},
 	{
@@ -104,7 +107,7 @@ var shareKeys = []Key{
 		"How long a record is locked.",
 	},
 	{
-		"group.share.session.timeout.ms", integer, new("45000"), atLeast(1), 0,
+		"group.share.session.timeout.ms", integer, new("45000"), atLeast(1), Supported,
 		"Time without a heartbeat after which a member is removed from its group.",
 	},
 	{

@@ -193,6 +193,15 @@ var (
 	ShareRenewAcknowledgeEnable            = groupBoolKey("share.renew.acknowledge.enable")
 )
 
+// Keys for the members of share groups.
+var (
+	GroupShareInitializeRetryIntervalMs = durationKey("group.share.initialize.retry.interval.ms")
+	GroupShareMaxSize                   = intKey("group.share.max.size")
+	ShareAssignmentIntervalMs           = groupDurationKey("share.assignment.interval.ms")
+	ShareHeartbeatIntervalMs            = groupDurationKey("share.heartbeat.interval.ms")
+	ShareSessionTimeoutMs               = groupDurationKey("share.session.timeout.ms")
+)
+
 // Keys of groups.
 var (
 	ConsumerAssignmentIntervalMs = groupDurationKey("consumer.assignment.interval.ms")

@@ -16,6 +16,14 @@ func (c *Coordinator) mayFitLater() bool { return len(c.out.Records) > 0 }
 // reason is a full batch.
 const minRetryPause = time.Second
 
+// writeRetryPause returns the pause for a timer whose records did not fit into the batch.
+func (c *Coordinator) writeRetryPause() time.Duration {
+	if c.mayFitLater() {
+		return nextBatchDelay
+	}
+	return minRetryPause
+}
+
 // tryWrite writes records if all of them fit into the batch of this step, and reports whether they did.
 func (c *Coordinator) tryWrite(records ...Record) bool {
 	if !c.fitsBatch(records) {

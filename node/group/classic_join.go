@@ -28,7 +28,7 @@ func (c *Coordinator) joinGroup(from requester, req *kmsg.JoinGroupRequest) {
 		c.replyJoinError(from, req, req.MemberID, kerr.InvalidGroupID)
 	case session < c.config.MinSessionTimeout || session > c.config.MaxSessionTimeout:
 		c.replyJoinError(from, req, req.MemberID, kerr.InvalidSessionTimeout)
-	case g != nil && (g.groupType() == classicGroupType || g.memberCount() > 0):
+	case g != nil && (g.groupType() != consumerGroupType || g.memberCount() > 0):
 		g.join(from, req)
 	case req.MemberID != "":
 		c.replyJoinError(from, req, req.MemberID, kerr.UnknownMemberID)

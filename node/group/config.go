@@ -4,6 +4,7 @@ import (
 	"iter"
 	"time"
 
+	"odradek/node/coordinator"
 	"odradek/node/env"
 )
 
@@ -49,6 +50,15 @@ type Config struct {
 	// (the same keys with the prefix "group.").
 	ConsumerTiming func(group string) ConsumerTiming
 
+	// Share groups: group.share.max.size, group.share.initialize.retry.interval.ms, and the keys of
+	// ConsumerTiming with "share" for "consumer".
+	ShareMaxSize         int
+	ShareInitializeRetry time.Duration
+	ShareTiming          func(group string) ConsumerTiming
+
+	// ShareCoordinator returns the partition of __share_group_state for a key; false: the topic does not exist yet.
+	ShareCoordinator func(key string) (coordinator.Partition, bool)
+
 	// Knobs are those of the node.
 	Knobs env.Knobs
 
@@ -57,7 +67,7 @@ type Config struct {
 	pauseEnd time.Duration
 }
 
-// ConsumerTiming holds the intervals of one consumer group.
+// ConsumerTiming holds the intervals of one consumer group or share group.
 type ConsumerTiming struct {
 	SessionTimeout     time.Duration // a member that sends no heartbeat for so long is removed
 	HeartbeatInterval  time.Duration // between two heartbeats of a member

@@ -55,8 +55,8 @@ type consumerGroup struct {
 	rejoinRequested  map[string]bool // classic members that have to join again
 }
 
-// consumerMember is a member of a consumer group. It is immutable; a change replaces it by
-// another value (putMember).
+// consumerMember is a member of a consumer group. It is immutable there; a change replaces it by
+// another value (putMember). Share groups use some of its fields.
 type consumerMember struct {
 	id       string
 	metadata memberMetadata

@@ -25,15 +25,23 @@ func errorf(code *kerr.Error, format string, args ...any) *responseError {
 	return &responseError{code, fmt.Sprintf(format, args...)}
 }
 
+// fields returns the error as a response has it. e may be nil.
+func (e *responseError) fields() (code int16, message *string) {
+	switch {
+	case e == nil:
+		return 0, nil
+	case e.message == "":
+		return e.code.Code, nil
+	}
+	return e.code.Code, &e.message
+}
+
 // consumerGroupHeartbeat answers ConsumerGroupHeartbeat v0 and v1.
 func (c *Coordinator) consumerGroupHeartbeat(from requester, req *kmsg.ConsumerGroupHeartbeatRequest) {
 	resp := req.ResponseKind().(*kmsg.ConsumerGroupHeartbeatResponse)
 	if err := c.handleConsumerHeartbeat(from.client, req, resp); err != nil {
 		resp = req.ResponseKind().(*kmsg.ConsumerGroupHeartbeatResponse)
-		resp.ErrorCode = err.code.Code
-		if err.message != "" {
-			resp.ErrorMessage = &err.message
-		}
+		resp.ErrorCode, resp.ErrorMessage = err.fields()
 	}
 	c.out.reply(from.token, resp)
 }

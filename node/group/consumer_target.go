@@ -2,7 +2,9 @@ package group
 
 import (
 	"slices"
+	"time"
 
+	"odradek/node/env"
 	"odradek/node/group/assign"
 )
 
@@ -94,10 +96,13 @@ func (u *memberUpdate) currentTargetEpoch(groupEpoch int32) int32 {
 }
 
 // assignmentIntervalPassed reports whether the group may get a new target. The interval
-// lets many members join with one new assignment. If the clock was set back, the interval
-// counts as passed.
+// lets many members join with one new assignment.
 func (g *consumerGroup) assignmentIntervalPassed() bool {
-	passed := g.c.now.Wall - g.target.assignedAt
-	return g.target.assignedAt == 0 || passed < 0 ||
-		passed >= g.c.config.ConsumerTiming(g.id).AssignmentInterval.Milliseconds()
+	return g.target.isOlderThan(g.c.config.ConsumerTiming(g.id).AssignmentInterval, g.c.now)
+}
+
+// isOlderThan reports whether an interval has passed since the assignment, or the clock was set back.
+func (v targetMetadata) isOlderThan(interval time.Duration, now env.Time) bool {
+	passed := now.Wall - v.assignedAt
+	return v.assignedAt == 0 || passed < 0 || passed >= interval.Milliseconds()
 }

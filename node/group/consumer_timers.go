@@ -55,11 +55,7 @@ func (c *Coordinator) fenceMember(group, member string, by timer, reason string)
 	if !ok || g.members[member] == nil {
 		return
 	}
-	switch err := g.removeMembers([]string{member}, reason); {
-	case err == nil:
-	case c.mayFitLater():
-		c.timers.Set(by, c.now.Mono+nextBatchDelay)
-	default:
-		c.timers.Set(by, c.now.Mono+minRetryPause)
+	if err := g.removeMembers([]string{member}, reason); err != nil {
+		c.timers.Set(by, c.now.Mono+c.writeRetryPause())
 	}
 }

@@ -33,6 +33,8 @@ func (c *Coordinator) newMemberUpdate(id string, joins bool) (*memberUpdate, *re
 	switch {
 	case !joins:
 		return nil, errorf(kerr.GroupIDNotFound, "consumer group %q does not exist", id)
+	case found != nil && !isClassic:
+		return nil, errorf(kerr.GroupIDNotFound, "group %.250q is a share group, not a consumer group", id)
 	case !isClassic:
 		return &memberUpdate{g: newConsumerGroup(c, id)}, nil
 	case old.state == empty:
@@ -203,7 +205,7 @@ func (u *memberUpdate) cause(isOfMember bool) cause {
 	case isOfMember:
 		return because("has changed its subscription or assignor", u.after.id)
 	}
-	return because("its topics or their partitions have changed")
+	return because(topicsHaveChanged)
 }
 
 // write writes the records and starts or cancels the member's timers. If a classic group

@@ -29,6 +29,8 @@ type Coordinator struct {
 	offsets  offsetStore
 	isLoaded bool // the log is loaded: records replayed from now on are the coordinator's own
 
+	deletedShareEpoch int32 // the highest epoch of a deleted share group, as far as the log still shows it
+
 	regexLookups []string // ids of the groups whose regular expressions are being matched
 	targetQueue  []string // ids of the large groups that wait for target assignments
 
@@ -67,8 +69,8 @@ func (c *Coordinator) Loaded(now env.Time, outcome *Outcome) {
 }
 
 // Handle processes a request. The response is in out, or in the outcome of a later step if
-// the request has to wait (JoinGroup, SyncGroup). The coordinator keeps no reference to the
-// request's bytes.
+// the request has to wait (JoinGroup, SyncGroup, changes of the state of share groups). The
+// coordinator keeps no reference to the request's bytes.
 //
 // Requests that name several groups (DescribeGroups, DeleteGroups, ConsumerGroupDescribe,
 // and OffsetFetch from version 8) may name only groups of this coordinator; the broker
@@ -109,8 +111,18 @@ func (c *Coordinator) Handle(now env.Time, token Token, client Caller, req kmsg.
 		c.describeGroups(from, req)
 	case *kmsg.DeleteGroupsRequest:
 		c.deleteGroups(from, req)
+	case *kmsg.ShareGroupHeartbeatRequest:
+		c.shareGroupHeartbeat(from, req)
+	case *kmsg.ShareGroupDescribeRequest:
+		c.describeShareGroups(from, req)
+	case *kmsg.DescribeShareGroupOffsetsRequest:
+		c.describeShareOffsets(from, req)
+	case *kmsg.AlterShareGroupOffsetsRequest:
+		c.alterShareOffsets(from, req)
+	case *kmsg.DeleteShareGroupOffsetsRequest:
+		c.deleteShareOffsets(from, req)
 	default:
-		// share and streams groups are not implemented
+		// streams groups are not implemented
 		c.out.reply(token, wire.ErrorResponse(req, kerr.UnsupportedVersion.Code))
 	}
 }

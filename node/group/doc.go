@@ -1,6 +1,6 @@
 // Package group is Kafka's group coordinator for one partition of __consumer_offsets:
-// classic groups, consumer groups (KIP-848) and their committed offsets. It is a
-// deterministic state machine; package coordinator connects it to the partition's log.
+// classic groups, consumer groups (KIP-848), their committed offsets, and share groups (KIP-932).
+// It is a deterministic state machine; package coordinator connects it to the partition's log.
 //
 //	request --> Coordinator.Handle --> records --> Coordinator.Replay --> groups, offsets
 //	                        |             |
@@ -20,13 +20,15 @@
 // # Where to start reading
 //
 //   - coordinator.go: Coordinator, its steps, and the dispatch of requests
-//   - group.go: what classic and consumer groups have in common
+//   - group.go: what all types of groups have in common
 //   - classic.go: classicGroup and its states; classic_join.go, classic_sync.go and
 //     classic_rebalance.go: a rebalance from the first JoinGroup to the assignment
 //   - consumer.go: consumerGroup; consumer_heartbeat.go: a heartbeat from the subscription
 //     to the new assignment
 //   - consumer_subscriptions.go: the topics that its members want; consumer_regex_match.go: the
 //     lookup of their regular expressions
+//   - share.go: shareGroup; share_heartbeat.go: its members; share_state.go: how the state of its
+//     partitions is initialized and deleted at the share coordinators
 //   - topic_catalog.go: names and ids of the topics that exist
 //   - offset_store.go, offset_commit.go, offset_fetch.go, offset_expiry.go: committed offsets
 //   - offset_txn.go, offset_pending.go: offsets in transactions

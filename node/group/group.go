@@ -1,8 +1,10 @@
 package group
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -10,11 +12,11 @@ import (
 	"odradek/node/env"
 )
 
-// group is implemented by classicGroup and consumerGroup. The type of a group follows from
+// group is implemented by classicGroup, consumerGroup and shareGroup. The type of a group follows from
 // its records: GroupMetadata creates a classic group, ConsumerGroupMetadata a consumer
 // group. Errors are Kafka's; nil means no error.
 type group interface {
-	groupType() string        // as in ListGroups: "classic" or "consumer"
+	groupType() string        // as in ListGroups: "classic", "consumer" or "share"
 	protocolTypeName() string // "consumer", or what the members of a classic group say; "" if it never had any
 	stateName() string        // Kafka's name, such as "PreparingRebalance"
 	memberCount() int
@@ -61,6 +63,11 @@ type group interface {
 type requester struct {
 	token  Token
 	client Caller
+}
+
+// String returns the client as log lines show it.
+func (r requester) String() string {
+	return fmt.Sprintf("%s, client id %.100q", strings.TrimPrefix(r.client.Host, "/"), r.client.ClientID)
 }
 
 // committer is the sender of an OffsetCommit or TxnOffsetCommit. The generation is that of a

@@ -27,7 +27,7 @@ func (c *Coordinator) listGroups(from requester, req *kmsg.ListGroupsRequest) {
 func ShortenFilters(req *kmsg.ListGroupsRequest) {
 	req.StatesFilter = shortenFilter(req.StatesFilter,
 		"Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Assigning", "Reconciling")
-	req.TypesFilter = shortenFilter(req.TypesFilter, classicGroupType, consumerGroupType)
+	req.TypesFilter = shortenFilter(req.TypesFilter, classicGroupType, consumerGroupType, shareGroupType)
 }
 
 // shortenFilter returns a short filter that matches the same known values.
@@ -86,20 +86,34 @@ func (c *Coordinator) deleteGroups(from requester, req *kmsg.DeleteGroupsRequest
 	resp := req.ResponseKind().(*kmsg.DeleteGroupsResponse)
 	seen := map[string]bool{}
 	for _, id := range req.Groups {
-		if seen[id] {
-			continue
+		if !seen[id] {
+			seen[id] = true
+			resp.Groups = append(resp.Groups, kmsg.DeleteGroupsResponseGroup{Group: id})
 		}
-		seen[id] = true
-		row := kmsg.DeleteGroupsResponseGroup{Group: id}
-		if err := c.deleteGroup(id); err != nil {
-			row.ErrorCode = err.Code
-		} else {
-			c.out.logf(id, "deleted with its offsets. Cause: DeleteGroups from %s, client id %.100q",
-				strings.TrimPrefix(from.client.Host, "/"), from.client.ClientID)
-		}
-		resp.Groups = append(resp.Groups, row)
 	}
-	c.out.reply(from.token, resp)
+	pending := len(resp.Groups) + 1
+	finishOne := func() {
+		pending--
+		if pending == 0 {
+			c.out.reply(from.token, resp)
+		}
+	}
+	for i, row := range resp.Groups {
+		done := func(err *kerr.Error) {
+			if err != nil {
+				resp.Groups[i].ErrorCode = err.Code
+			} else {
+				c.out.logf(row.Group, "deleted with its offsets. Cause: DeleteGroups from %v", from)
+			}
+			finishOne()
+		}
+		if g, ok := c.groups[row.Group].(*shareGroup); ok {
+			g.deleteWithState(done)
+		} else {
+			done(c.deleteGroup(row.Group))
+		}
+	}
+	finishOne()
 }
 
 // deleteGroup writes the tombstones of an empty group and of its offsets in one batch. As in

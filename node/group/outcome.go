@@ -27,7 +27,8 @@ type (
 type Outcome struct {
 	Batch
 	Responses []Response
-	Logs      []env.Log // for the operator; they do not wait for the commit
+	Messages  []coordinator.Message // to share coordinators; sent at the same time as the responses
+	Logs      []env.Log             // for the operator; they do not wait for the commit
 }
 
 // HasBatch reports whether the step has something to append.
@@ -42,4 +43,10 @@ func (o *Outcome) reply(to Token, resp kmsg.Response) {
 func (o *Outcome) logf(group, format string, args ...any) {
 	text := fmt.Sprintf("group %.250q: ", group) + fmt.Sprintf(format, args...)
 	o.Logs = append(o.Logs, env.Log{Level: env.Info, Kind: format, Text: text})
+}
+
+// warnf is logf for a warning.
+func (o *Outcome) warnf(group, format string, args ...any) {
+	o.logf(group, format, args...)
+	o.Logs[len(o.Logs)-1].Level = env.Warn
 }

@@ -10,10 +10,11 @@ type cause struct {
 
 // Texts of causes that occur in several places.
 const (
-	hasJoined       = "has joined"
-	hasLeft         = "has left"
-	missedHeartbeat = "sent no heartbeat within its session timeout"
-	downgraded      = "only members of the classic protocol are left"
+	hasJoined         = "has joined"
+	hasLeft           = "has left"
+	missedHeartbeat   = "sent no heartbeat within its session timeout"
+	topicsHaveChanged = "its topics or their partitions have changed"
+	downgraded        = "only members of the classic protocol are left"
 )
 
 // because returns a cause.
@@ -39,5 +40,9 @@ func withClientReason(text string, reason *string) string {
 
 // logNewEpoch logs that the group epoch has just increased.
 func (g *consumerGroup) logNewEpoch(reason cause) {
-	g.c.out.logf(g.id, "rebalance to epoch %d, members: %d. Cause: %v", g.metadata.epoch, len(g.members), reason)
+	g.c.out.logNewEpoch(g.id, g.metadata.epoch, len(g.members), reason)
+}
+
+func (o *Outcome) logNewEpoch(group string, epoch int32, members int, reason cause) {
+	o.logf(group, "rebalance to epoch %d, members: %d. Cause: %v", epoch, members, reason)
 }

@@ -29,6 +29,13 @@ func (e *encoder) uuid(v env.UUID)   { e.buf = kbin.AppendUuid(e.buf, v) }
 func (e *encoder) arrayLength(n int) { e.buf = kbin.AppendCompactArrayLen(e.buf, n) }
 func (e *encoder) bytes(v []byte)    { e.buf = kbin.AppendCompactBytes(e.buf, v) }
 
+func (e *encoder) int32s(all []int32) {
+	e.arrayLength(len(all))
+	for _, v := range all {
+		e.int32(v)
+	}
+}
+
 func (e *encoder) string(v string) {
 	e.isUnreadable = e.isUnreadable || len(v) > coordinator.MaxStringBytes
 	e.buf = kbin.AppendCompactString(e.buf, v)
@@ -92,6 +99,13 @@ func (d *decoder) arrayLength() int {
 		return -1
 	}
 	return int(n)
+}
+
+func (d *decoder) int32s() (all []int32) {
+	for range d.arrayLength() {
+		all = append(all, d.Int32())
+	}
+	return all
 }
 
 // bytes returns a copy of a compact byte string; nil for null.

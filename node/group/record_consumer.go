@@ -45,7 +45,8 @@ func parseConsumerKey(key []byte) (group, name string, err error) {
 	kind := d.Int16()
 	group = d.String()
 	switch kind {
-	case keyMemberMetadata, keyTargetAssignment, keyCurrentAssignment, keyResolvedRegex:
+	case keyMemberMetadata, keyTargetAssignment, keyCurrentAssignment, keyResolvedRegex,
+		keyShareMemberMetadata, keyShareTargetAssignment, keyShareCurrentAssignment:
 		name = d.String()
 	}
 	return group, name, d.err()
@@ -110,15 +111,7 @@ func parseTargetMetadata(value []byte) (v targetMetadata, err error) {
 //	| int16 0 | array: ( uuid topic | array: int32 partition | tags ) | tags |
 func targetRecord(group, member string, target assign.Assignment) Record {
 	e := encoder{buf: []byte{0, 0}}
-	e.arrayLength(len(target))
-	for _, t := range target {
-		e.uuid(t.ID)
-		e.arrayLength(len(t.Partitions))
-		for _, n := range t.Partitions {
-			e.int32(n)
-		}
-		e.taggedField(0, nil)
-	}
+	e.assignment(target)
 	e.taggedField(0, nil)
 	return e.record(keyTargetAssignment, group, member)
 }
@@ -127,16 +120,31 @@ func targetRecord(group, member string, target assign.Assignment) Record {
 func parseTargetAssignment(value []byte) (assign.Assignment, error) {
 	d := newDecoder(value)
 	d.expectVersion0()
-	var all assignedPartitions
+	all := d.assignment()
+	d.skipTaggedFields()
+	return all.assignment(), d.err()
+}
+
+// assignment writes an array of topics with their partitions.
+func (e *encoder) assignment(a assign.Assignment) {
+	e.arrayLength(len(a))
+	for _, t := range a {
+		e.uuid(t.ID)
+		e.int32s(t.Partitions)
+		e.taggedField(0, nil)
+	}
+}
+
+// assignment reads an array of topics with their partitions.
+func (d *decoder) assignment() (all assignedPartitions) {
 	for range d.arrayLength() {
 		topic := d.Uuid()
-		for range d.arrayLength() {
-			all = append(all, assignedPartition{topicIDPartition: topicIDPartition{topic, d.Int32()}})
+		for _, p := range d.int32s() {
+			all = append(all, assignedPartition{topicIDPartition: topicIDPartition{topic, p}})
 		}
 		d.skipTaggedFields()
 	}
-	d.skipTaggedFields()
-	return assignedPartitions{}.union(all).assignment(), d.err()
+	return all.union(nil)
 }
 
 // resolvedRegex is the value of ConsumerGroupRegularExpression, the topics that a regular

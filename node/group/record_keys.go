@@ -16,9 +16,10 @@ import (
 //	key    | int16 type | group | ...    0, 1: OffsetCommit (topic, partition)
 //	                                     2: GroupMetadata
 //	                                     3 to 8, 16: consumer groups (see record_consumer.go)
+//	                                     10 to 15: share groups (see record_share.go)
 //	value  | int16 version | ...
 //
-// Other types belong to share and streams groups.
+// Other types belong to streams groups.
 const (
 	keyOffsetV0        = 0
 	keyOffset          = 1

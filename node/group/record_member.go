@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -97,7 +98,7 @@ func parseClassicMemberMetadata(d *decoder) *classicMemberMetadata {
 }
 
 // sortedUnique returns a sorted copy without duplicates; nil if it is empty.
-func sortedUnique(names []string) []string {
+func sortedUnique[T cmp.Ordered](names []T) []T {
 	if len(names) == 0 {
 		return nil
 	}

@@ -21,6 +21,9 @@ func (c *Coordinator) Replay(r Record, from Origin) error {
 	case keyConsumerMetadata, keyConsumerPartitionMetadata, keyMemberMetadata, keyTargetMetadata, keyTargetAssignment,
 		keyCurrentAssignment, keyResolvedRegex:
 		err = c.replayConsumer(kind, r)
+	case keyShareMemberMetadata, keyShareMetadata, keyShareTargetMetadata, keyShareTargetAssignment,
+		keyShareCurrentAssignment, keyShareStatePartitions:
+		err = c.replayShare(kind, r)
 	}
 	if err != nil {
 		return fmt.Errorf("record type %d: %w", kind, err)

@@ -34,6 +34,14 @@ func (c *topicCatalog) sortedNames() []string {
 	return c.names
 }
 
+// indexes returns the numbers of all partitions of a topic.
+func (c *topicCatalog) indexes(id env.UUID) (all []int32) {
+	for p := range c.Partitions(id) {
+		all = append(all, p)
+	}
+	return all
+}
+
 // findTopic returns the topic of a request by name or id, and the error for partitions of
 // it that do not exist.
 func (c *topicCatalog) findTopic(byID bool, name string, id env.UUID) (found topicCommits, missingErr *kerr.Error) {

@@ -101,6 +101,7 @@ var apis = slices.SortedFunc(slices.Values(slices.Concat(
 	produceFetchAPIs, shareFetchAPIs, partitionAPIs, metadataAPIs, topicAPIs,
 	groupAPIs, classicGroupAPIs, consumerGroupAPIs, offsetCommitAPIs, offsetFetchAPIs,
 	transactionAPIs, describeTransactionAPIs, shareStateAPIs,
+	shareGroupAPIs, shareOffsetAPIs,
 	configAPIs, quotaAPIs, clusterAPIs, aclAPIs, saslAPIs, brokerAPIs, peerAPIs,
 )), func(a, b API) int { return cmp.Compare(a.Key, b.Key) })
 

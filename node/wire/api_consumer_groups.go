@@ -46,14 +46,17 @@ var consumerGroupAPIs = []API{
 // The coordinator lets a regular expression match only the topics that the client sees.
 var consumerGroupHeartbeatAccess = rules(
 	onNamed(opRead, groupResource, func(r *kmsg.ConsumerGroupHeartbeatRequest) string { return r.Group }),
-	wholeRequest("DESCRIBE on all subscribed TOPICs", checkSubscription),
+	onSubscription(func(r *kmsg.ConsumerGroupHeartbeatRequest) []string { return r.SubscribedTopicNames }),
 )
 
-func checkSubscription(client Permissions, req *kmsg.ConsumerGroupHeartbeatRequest) (reason *kerr.Error) {
-	for _, name := range req.SubscribedTopicNames {
-		reason = cmp.Or(reason, require(client, TopicAction(opDescribe, name)))
-	}
-	return reason
+// onSubscription requires that the client may describe all topics to which it subscribes.
+func onSubscription[Q kmsg.Request](topics func(Q) []string) accessRule {
+	return wholeRequest("DESCRIBE on all subscribed TOPICs", func(client Permissions, req Q) (reason *kerr.Error) {
+		for _, name := range topics(req) {
+			reason = cmp.Or(reason, require(client, TopicAction(opDescribe, name)))
+		}
+		return reason
+	})
 }
 
 var consumerGroupDescribeAccess = rules(

@@ -116,6 +116,12 @@ func TestExcessRepeatsAreRemoved(t *testing.T) {
 			return &kmsg.ConsumerGroupDescribeRequest{Groups: slices.Repeat([]string{"a", "b"}, n)}
 		},
 		func(n int) kmsg.Request {
+			return &kmsg.ShareGroupDescribeRequest{Version: 1, GroupIDs: slices.Repeat([]string{"a", "b"}, n)}
+		},
+		func(n int) kmsg.Request {
+			return &kmsg.DescribeShareGroupOffsetsRequest{Groups: slices.Repeat([]shareOffsetsQuery{{GroupID: "a"}}, n)}
+		},
+		func(n int) kmsg.Request {
 			return &kmsg.DescribeTransactionsRequest{TransactionalIDs: slices.Repeat([]string{"a"}, n)}
 		},
 		func(n int) kmsg.Request {

@@ -106,6 +106,7 @@ var undrawnSettings = map[string]string{
 	`\.(hours|minutes)$|expir|regex.refresh`:                    "long runs reach the defaults",
 	`^(offsets.topic|transaction.state.log|share.*)\.segment`:   "at least 1 MiB; log.roll.ms ends these segments",
 	`window.size.seconds$|fetch.min.bytes$`:                     "the default is the smallest value",
+	`^group.share.initialize.retry`:                             "it applies only after errors that no fault causes",
 	`^odradek.rest.ms$`:                                         "the old name of log.max.idle.ms",
 	`^log\.flush\.`:                                             "by default each record is synced at once",
 }

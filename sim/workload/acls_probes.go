@@ -46,6 +46,12 @@ var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 	kmsg.OffsetFetch:            (*accessProbe).offsetFetch,
 	kmsg.OffsetDelete:           (*accessProbe).offsetDelete,
 
+	kmsg.ShareGroupHeartbeat:       (*accessProbe).shareGroupHeartbeat,
+	kmsg.ShareGroupDescribe:        (*accessProbe).shareGroupDescribe,
+	kmsg.DescribeShareGroupOffsets: (*accessProbe).describeShareGroupOffsets,
+	kmsg.AlterShareGroupOffsets:    (*accessProbe).alterShareGroupOffsets,
+	kmsg.DeleteShareGroupOffsets:   (*accessProbe).deleteShareGroupOffsets,
+
 	kmsg.InitProducerID:       (*accessProbe).initProducerID,
 	kmsg.AddPartitionsToTxn:   (*accessProbe).addPartitionsToTxn,
 	kmsg.AddOffsetsToTxn:      (*accessProbe).addOffsetsToTxn,

@@ -150,7 +150,7 @@ func (p *accessProbe) resourceOf(v reflect.Value) (r aclResource, ok bool) {
 	case *kmsg.IncrementalAlterConfigsResponseResource:
 		return configResource(x.ResourceType, x.ResourceName), true
 	}
-	if name := textField(v, "Group"); name != "" {
+	if name := textField(v, "Group") + textField(v, "GroupID"); name != "" {
 		return aclResource{groupType, name}, true
 	}
 	if name := textField(v, "TransactionalID"); name != "" {

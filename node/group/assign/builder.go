@@ -142,13 +142,17 @@ func (b *builder) result() []Assignment {
 			if owner == noOwner {
 				continue
 			}
-			a := &all[b.callerIndex[owner]]
-			if n := len(*a); n == 0 || (*a)[n-1].ID != t.id {
-				*a = append(*a, Topic{ID: t.id})
-			}
-			last := &(*a)[len(*a)-1]
-			last.Partitions = append(last.Partitions, int32(p))
+			all[b.callerIndex[owner]].add(t.id, int32(p))
 		}
 	}
 	return all
+}
+
+// add appends a partition that sorts after all others.
+func (a *Assignment) add(topic env.UUID, partition int32) {
+	if n := len(*a); n == 0 || (*a)[n-1].ID != topic {
+		*a = append(*a, Topic{ID: topic})
+	}
+	last := &(*a)[len(*a)-1]
+	last.Partitions = append(last.Partitions, partition)
 }

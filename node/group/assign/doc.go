@@ -13,5 +13,7 @@
 // (org.apache.kafka.coordinator.group.assignor). Where theirs depends on the order of a
 // hash map, this one uses the order of the ids. Racks are ignored, as in Kafka 4.4.0.
 //
+// Simple is the assignor of share groups, in which a partition may have several members.
+//
 // Start with assign.go, then range.go and uniform.go.
 package assign
