@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -20,6 +21,7 @@ type consumeCmd struct {
 	cluster.Flags
 	topicName
 	Group          string   `short:"G" help:"Consume as a member of this consumer group, from its committed offsets."`
+	ShareGroup     string   `help:"Consume as a member of this share group, and accept each record that was printed."`
 	Partition      []int32  `short:"p" help:"Consume only these partitions. Repeatable."`
 	FromBeginning  bool     `help:"Start at the first record; the same as --offset earliest."`
 	Offset         string   `short:"o" help:"Start at: earliest, latest, an offset, -N (N records before the end), or @MILLISECONDS (timestamp)." default:"latest"`
@@ -42,6 +44,9 @@ func (c *consumeCmd) Run() error {
 	printer, err := c.newPrinter()
 	if err != nil {
 		return err
+	}
+	if c.ShareGroup != "" {
+		return c.consumeInShareGroup(ctx, printer)
 	}
 	if c.Group != "" {
 		return c.consumeInGroup(ctx, printer)
@@ -80,6 +85,33 @@ func (c *consumeCmd) consumeInGroup(ctx context.Context, printer console.Printer
 	defer cl.Close()
 	m := console.GroupConsumer{Client: cl, Printer: printer, MaxRecords: c.MaxMessages, IdleTimeout: c.idleTimeout()}
 	n, err := m.Run(ctx, os.Stdout)
+	fmt.Fprintf(os.Stderr, "Processed a total of %d messages\n", n)
+	return c.interpretError(err)
+}
+
+// consumeInShareGroup prints the records that the share group delivers to this member.
+func (c *consumeCmd) consumeInShareGroup(ctx context.Context, printer console.Printer) error {
+	if c.Group != "" || len(c.Partition) > 0 || c.ExitAtEnd {
+		return errors.New("--share-group cannot be combined with --group, --partition or --exit-at-end")
+	}
+	tool := fmt.Sprintf("--bootstrap-server %s --group %s", strings.Join(c.BootstrapServer, ","), c.ShareGroup)
+	if c.FromBeginning || c.Offset != "latest" {
+		return fmt.Errorf("the start offset belongs to the share group, not to a member; set it with: odradek tools "+
+			"kafka-share-groups %s --reset-offsets --topic %s --to-earliest --execute", tool, c.Topic)
+	}
+	if c.readCommitted() {
+		return fmt.Errorf("the isolation level belongs to the share group, not to a member; set it with: "+
+			"odradek tools kafka-configs %s --alter --add-config share.isolation.level=read_committed", tool)
+	}
+	m := console.ShareConsumer{
+		Printer: printer, MaxRecords: c.MaxMessages, IdleTimeout: c.idleTimeout(), Warnings: os.Stderr,
+	}
+	cl, err := c.Dial(ctx, m.Options(c.ShareGroup, c.Topic)...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	n, err := m.Run(ctx, cl, os.Stdout)
 	fmt.Fprintf(os.Stderr, "Processed a total of %d messages\n", n)
 	return c.interpretError(err)
 }

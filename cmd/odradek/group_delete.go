@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -36,11 +38,7 @@ func (c *groupDeleteCmd) delete(ctx context.Context, cl *kgo.Client) error {
 			return err
 		}
 		for _, name := range c.Group {
-			resp, err := adm.DeleteOffsets(ctx, name, set)
-			if err == nil {
-				err = resp.Error()
-			}
-			failed = append(failed, groupError(name, err))
+			failed = append(failed, groupError(name, c.deleteOffsets(ctx, cl, name, set)))
 		}
 		return errors.Join(failed...)
 	}
@@ -49,6 +47,22 @@ func (c *groupDeleteCmd) delete(ctx context.Context, cl *kgo.Client) error {
 		failed = append(failed, groupError(name, err))
 	}
 	return errors.Join(failed...)
+}
+
+func (c *groupDeleteCmd) deleteOffsets(ctx context.Context, cl *kgo.Client, name string, set kadm.TopicsSet) error {
+	adm := kadm.NewClient(cl)
+	share, err := admin.FindShareGroup(ctx, adm, name)
+	if err != nil {
+		return err
+	}
+	if share == nil {
+		resp, err := adm.DeleteOffsets(ctx, name, set)
+		return cmp.Or(err, resp.Error())
+	}
+	if strings.Contains(strings.Join(c.Topic, ""), ":") {
+		return errors.New("the offsets of a share group are deleted for whole topics: leave out the partitions")
+	}
+	return admin.Do(ctx, cl, admin.DeleteShareOffsetsRequest(name, set.Topics()))
 }
 
 func groupError(name string, err error) error {

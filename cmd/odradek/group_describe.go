@@ -53,18 +53,29 @@ func (c *groupDescribeCmd) describeGroup(ctx context.Context, cl *kgo.Client, na
 	if err := admin.AwaitCoordinators(ctx, cl, admin.GroupCoordinator, name); err != nil {
 		return err
 	}
-	g, err := admin.DescribeGroup(ctx, kadm.NewClient(cl), name)
+	adm, kind := kadm.NewClient(cl), "Share"
+	g, err := admin.FindShareGroup(ctx, adm, name)
+	if g == nil && err == nil {
+		kind = "Consumer"
+		g, err = admin.DescribeGroup(ctx, adm, name)
+	}
 	if err != nil {
 		return err
 	}
 	if len(g.Members) == 0 && !c.State {
-		fmt.Fprintf(os.Stderr, "Consumer group '%s' has no active members.\n", name)
+		fmt.Fprintf(os.Stderr, "%s group '%s' has no active members.\n", kind, name)
 	}
 	switch {
 	case c.State:
 		return console.PrintGroupState(os.Stdout, g)
 	case c.Members:
 		return console.PrintMembers(os.Stdout, g, c.Verbose)
+	case g.Type == admin.ShareGroup:
+		all, err := admin.ShareOffsets(ctx, adm, name)
+		if err != nil {
+			return err
+		}
+		return console.PrintShareOffsets(os.Stdout, g, all)
 	}
 	all, err := admin.FetchPositions(ctx, cl, g)
 	if err != nil {

@@ -42,12 +42,17 @@ func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error 
 		return err
 	}
 	adm := kadm.NewClient(cl)
-	plan, err := c.plan(ctx, cl)
+	share, err := admin.FindShareGroup(ctx, adm, c.Group)
+	if err != nil {
+		return err
+	}
+	store := admin.OffsetStore{Client: adm, Group: c.Group, IsShare: share != nil}
+	plan, err := c.plan(ctx, cl, store)
 	if err != nil {
 		return err
 	}
 	if c.Execute {
-		if err := adm.CommitAllOffsets(ctx, c.Group, admin.OffsetsToCommit(plan)); err != nil {
+		if err := store.Reset(ctx, plan); err != nil {
 			return fmt.Errorf("group %s: %w", c.Group, err)
 		}
 	} else {
@@ -60,7 +65,9 @@ func (c *groupResetOffsetsCmd) reset(ctx context.Context, cl *kgo.Client) error 
 	return console.PrintTable(os.Stdout, []string{"GROUP", "TOPIC", "PARTITION", "NEW-OFFSET"}, rows)
 }
 
-func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]admin.PartitionReset, error) {
+func (c *groupResetOffsetsCmd) plan(
+	ctx context.Context, cl *kgo.Client, store admin.OffsetStore,
+) ([]admin.PartitionReset, error) {
 	spec := admin.ResetSpec{
 		Earliest: c.ToEarliest,
 		Latest:   c.ToLatest,
@@ -80,14 +87,12 @@ func (c *groupResetOffsetsCmd) plan(ctx context.Context, cl *kgo.Client) ([]admi
 	if c.AllTopics == (len(c.Topic) > 0) {
 		return nil, errors.New("missing partitions: either --topic or --all-topics")
 	}
-	adm := kadm.NewClient(cl)
-	committed, err := adm.FetchOffsets(ctx, c.Group)
+	committed, set, err := store.Fetch(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("offsets of group %s: %w", c.Group, err)
 	}
-	set := admin.CommittedPartitions(committed)
 	if !c.AllTopics {
-		set, err = admin.ParsePartitions(ctx, adm, c.Topic)
+		set, err = admin.ParsePartitions(ctx, store.Client, c.Topic)
 		if err != nil {
 			return nil, err
 		}

@@ -45,7 +45,7 @@ type commands struct {
 	Consume consumeCmd `cmd:"" group:"records" help:"Consume and print records."`
 
 	Cluster     clusterCmd     `cmd:"" group:"operate" help:"Show cluster health; balance, drain and remove brokers; manage voters."`
-	Group       groupCmd       `cmd:"" group:"operate" help:"List and describe consumer groups, reset their offsets, delete them."`
+	Group       groupCmd       `cmd:"" group:"operate" help:"List and describe groups, reset their offsets, delete them."`
 	Transaction transactionCmd `cmd:"" group:"operate" help:"List and describe transactions, and abort those that hang."`
 	ACL         aclCmd         `cmd:"" group:"operate" name:"acl" help:"Explain why a client may or may not do something."`
 	Streams     streamsCmd     `cmd:"" group:"operate" help:"Reset a stream processing application."`

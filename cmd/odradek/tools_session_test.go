@@ -90,6 +90,13 @@ func (s *toolSession) nodeSetup(count int, variables map[string]string) conforma
 		"authorizer.class.name":          config.StandardAuthorizer,
 		"super.users":                    "User:ANONYMOUS",
 		"listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config": "org.apache.kafka.common.security.scram.ScramLoginModule required;",
+
+		"share.coordinator.state.topic.num.partitions":     "1",
+		"share.coordinator.state.topic.replication.factor": "1",
+		"share.coordinator.state.topic.min.isr":            "1",
+		"group.share.min.heartbeat.interval.ms":            "100",
+		"group.share.heartbeat.interval.ms":                "100",
+		"group.share.assignment.interval.ms":               "0",
 	})
 	return setup
 }

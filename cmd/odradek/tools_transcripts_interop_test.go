@@ -93,6 +93,11 @@ var toolClasses = map[string]string{
 	"transactions":        "TransactionsCommand",
 	"verifiable-consumer": "VerifiableConsumer",
 	"verifiable-producer": "VerifiableProducer",
+
+	"console-share-consumer":    "consumer.ConsoleShareConsumer",
+	"share-consumer-perf-test":  "ShareConsumerPerformance",
+	"share-groups":              "consumer.group.ShareGroupCommand",
+	"verifiable-share-consumer": "VerifiableShareConsumer",
 }
 
 func toolClass(name string) string {

@@ -14,7 +14,7 @@ import (
 
 // toolSuites are the directories of testdata/tools, with the number of nodes that they need. The
 // transcripts of a directory are played in the order of their names, on one cluster.
-var toolSuites = map[string]int{"local": 0, "single": 1, "cluster": 3}
+var toolSuites = map[string]int{"local": 0, "single": 1, "share": 1, "cluster": 3}
 
 func TestToolsMatchTheTranscripts(t *testing.T) {
 	for suite := range toolSuites {

@@ -14,7 +14,7 @@ import (
 // Group is the description of a group.
 type Group struct {
 	Name        string
-	Type        string // ConsumerGroup or ClassicGroup
+	Type        string // ConsumerGroup, ClassicGroup or ShareGroup
 	State       string
 	Strategy    string // assignor, or protocol of a classic group
 	Epoch       int32  // group epoch; -1 for a classic group
@@ -35,6 +35,7 @@ type Member struct {
 const (
 	ConsumerGroup = "Consumer"
 	ClassicGroup  = "Classic"
+	ShareGroup    = "Share"
 )
 
 // DescribeGroup returns the description of a group. It tries the consumer protocol (KIP-848) first;

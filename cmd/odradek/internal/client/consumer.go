@@ -19,15 +19,24 @@ import (
 	"odradek/cmd/odradek/internal/java"
 )
 
-// Consumer consumes like Java's KafkaConsumer. An offset is committed only after the records before it were handled.
-type Consumer struct {
+// subscriber is the common part of Consumer and ShareConsumer.
+type subscriber struct {
 	config       *Config
 	subscription Subscription
 	kafka        *kgo.Client
 	isConnected  bool
-	hasUnhandled bool // records were polled that the positions do not include
 	lastWarning  string
 	maxPoll      int // max.poll.records
+}
+
+func (c *Config) newSubscriber(s Subscription) subscriber {
+	return subscriber{config: c, subscription: s, maxPoll: max(int(c.number("max.poll.records", 500)), 1)}
+}
+
+// Consumer consumes like Java's KafkaConsumer. An offset is committed only after the records before it were handled.
+type Consumer struct {
+	subscriber
+	hasUnhandled bool // records were polled that the positions do not include
 
 	autoCommits    bool
 	commitInterval time.Duration
@@ -41,16 +50,14 @@ type Consumer struct {
 // NewConsumer returns a consumer that connects and joins its group in the background.
 func (c *Config) NewConsumer(s Subscription) (_ *Consumer, err error) {
 	r := &Consumer{
-		config:         c,
-		subscription:   s,
-		maxPoll:        max(int(c.number("max.poll.records", 500)), 1),
+		subscriber:     c.newSubscriber(s),
 		positions:      map[admin.Partition]kgo.EpochOffset{},
 		uncommitted:    map[admin.Partition]kgo.EpochOffset{},
 		autoCommits:    c.isEnabled("enable.auto.commit", true) && s.Partitions == nil,
 		commitInterval: c.millis("auto.commit.interval.ms", 5000),
 		lastCommit:     time.Now(),
 	}
-	opts := c.fetchOptions(s)
+	opts := append(c.fetchOptions(s), kgo.KeepControlRecords())
 	opts.addIf(s.Partitions == nil, append(c.groupOptions(), kgo.AdjustFetchOffsetsFn(r.resolveStarts),
 		kgo.OnPartitionsAssigned(r.onAssigned), kgo.OnPartitionsRevoked(r.onRevoked),
 		kgo.OnPartitionsLost(r.onLost))...)
@@ -85,7 +92,7 @@ func (r *Consumer) Poll(ctx context.Context, limit int, handle func([]*kgo.Recor
 	}
 }
 
-func (r *Consumer) connect(ctx context.Context) (err error) {
+func (r *subscriber) connect(ctx context.Context) (err error) {
 	if r.isConnected {
 		return nil
 	}
@@ -101,7 +108,7 @@ func (r *Consumer) connect(ctx context.Context) (err error) {
 }
 
 // warn leaves out repetitions.
-func (r *Consumer) warn(text string) {
+func (r *subscriber) warn(text string) {
 	if text != r.lastWarning {
 		r.config.Warn(text)
 	}
@@ -121,7 +128,7 @@ func (r *Consumer) fetch(ctx context.Context, limit int) kgo.Fetches {
 }
 
 // fatalError returns the first error from which the client does not recover. The others are warnings.
-func (r *Consumer) fatalError(fetched kgo.Fetches) error {
+func (r *subscriber) fatalError(fetched kgo.Fetches) error {
 	for _, e := range fetched.Errors() {
 		switch {
 		case errors.Is(e.Err, context.DeadlineExceeded) || errors.Is(e.Err, context.Canceled):
@@ -156,6 +163,10 @@ func (r *Consumer) Close() {
 	}
 	r.autoCommit()
 	r.kafka.AllowRebalance()
+	r.leave()
+}
+
+func (r *subscriber) leave() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	// otherwise Close would go on waiting for the coordinator

@@ -23,7 +23,7 @@ type Subscription struct {
 func (c *Config) fetchOptions(s Subscription) clientOptions {
 	reset := c.resetOffset()
 	opts := clientOptions{
-		kgo.KeepControlRecords(), kgo.ConsumeStartOffset(reset), kgo.ConsumeResetOffset(reset),
+		kgo.ConsumeStartOffset(reset), kgo.ConsumeResetOffset(reset),
 		kgo.Rack(c.text("client.rack", "")),
 		kgo.FetchMaxWait(max(c.millis("fetch.max.wait.ms", 500), 10*time.Millisecond)),
 		kgo.FetchMinBytes(c.number("fetch.min.bytes", 1)),

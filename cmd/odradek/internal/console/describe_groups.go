@@ -1,6 +1,7 @@
 package console
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -34,6 +35,28 @@ func PrintPositions(w io.Writer, g *admin.Group, all []admin.Position) error {
 	return PrintTable(w, []string{
 		"GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID",
 	}, rows)
+}
+
+// PrintShareOffsets prints the start offsets and lag of a share group. It returns the errors of partitions.
+func PrintShareOffsets(w io.Writer, g *admin.Group, all []kadm.ShareOffset) (failed error) {
+	var rows [][]string
+	for _, o := range all {
+		members := 0
+		for _, m := range g.Members {
+			if m.Assigned.Lookup(o.Topic, o.Partition) {
+				members++
+			}
+		}
+		rows = append(
+			rows,
+			Row(g.Name, o.Topic, o.Partition, FormatNumber(o.StartOffset), FormatNumber(o.Lag), members),
+		)
+		if o.Err != nil {
+			failed = errors.Join(failed, fmt.Errorf("%s-%d: %w", o.Topic, o.Partition, o.Err))
+		}
+	}
+	head := []string{"GROUP", "TOPIC", "PARTITION", "START-OFFSET", "LAG", "#MEMBERS"}
+	return errors.Join(PrintTable(w, head, rows), failed)
 }
 
 // PrintMembers prints the members of a group; with verbose, also their epochs and partitions.

@@ -59,8 +59,8 @@ func (t *TextPrinter) Print(w io.Writer, r *kgo.Record) error {
 	add(t.Timestamp, timestamp(r))
 	add(t.Partition, strconv.AppendInt([]byte("Partition:"), int64(r.Partition), 10))
 	add(t.Offset, strconv.AppendInt([]byte("Offset:"), r.Offset, 10))
-	add(t.Delivery, []byte("Delivery:NOT_PRESENT")) // Kafka's tool passes neither to its formatter
-	add(t.Epoch, []byte("Epoch:NOT_PRESENT"))
+	add(t.Delivery, delivery(r))
+	add(t.Epoch, []byte("Epoch:NOT_PRESENT")) // Kafka's tool does not pass it to its formatter
 	add(t.Headers, t.headers(r.Headers))
 	add(t.Key, t.field(r.Key))
 	add(t.Value, t.field(r.Value))
@@ -69,6 +69,13 @@ func (t *TextPrinter) Print(w io.Writer, r *kgo.Record) error {
 	}
 	_, err := w.Write(append(line, t.LineSeparator...))
 	return err
+}
+
+func delivery(r *kgo.Record) []byte {
+	if r.DeliveryCount() == 0 {
+		return []byte("Delivery:NOT_PRESENT")
+	}
+	return strconv.AppendInt([]byte("Delivery:"), int64(r.DeliveryCount()), 10)
 }
 
 func timestamp(r *kgo.Record) []byte {

@@ -113,11 +113,17 @@ func withConfig(id string, action func(*call, *client.Config) error) func(*call)
 	}
 }
 
-// pollWithin is Consumer.Poll with a timeout. A negative one is unlimited.
-func (c *call) pollWithin(
-	consumer *client.Consumer, timeout time.Duration, limit int, handle func([]*kgo.Record) error,
+// poller is a client.Consumer or a client.ShareConsumer.
+type poller interface {
+	Poll(ctx context.Context, limit int, handle func([]*kgo.Record) error) error
+	Close()
+}
+
+// pollWithin is Poll with a timeout. A negative one is unlimited.
+func pollWithin(
+	ctx context.Context, consumer poller, timeout time.Duration, limit int, handle func([]*kgo.Record) error,
 ) error {
-	ctx, cancel := context.WithTimeout(c.ctx, choose(timeout < 0, math.MaxInt64, timeout))
+	ctx, cancel := context.WithTimeout(ctx, choose(timeout < 0, math.MaxInt64, timeout))
 	defer cancel()
 	return consumer.Poll(ctx, limit, handle)
 }

@@ -24,6 +24,18 @@ const subscriptionOptions = `
 	--topic <name>     The topic.
 	--include <regex>  The topics that match, instead of --topic.`
 
+const consoleOutputOptions = `
+	--max-messages <int> =-1                      Stop after this many records.
+	--timeout-ms <long> =-1                       Stop if no record arrives for this long.
+	--formatter <class> =DefaultMessageFormatter  One of Kafka's own formatters.
+	--formatter-property <key=value> repeatable   Format of the lines: print.key, print.offset, print.headers, key.separator, ...
+	--formatter-config <file>                     File with such properties.
+	--key-deserializer <class>                    One of Kafka's own deserializers.
+	--value-deserializer <class>                  One of Kafka's own deserializers.
+	--enable-systest-events                       Print shutdown_complete at the end.
+	--property <key=value> repeatable             Deprecated: use --formatter-property.
+	--consumer-property <key=value> repeatable    Deprecated: use --command-property.`
+
 var consoleConsumerTool = Tool{
 	Command: options.Command{
 		Name:    "kafka-console-consumer",
@@ -33,18 +45,9 @@ var consoleConsumerTool = Tool{
 	--from-beginning                              Start at the first record, unless the group has an offset.
 	--partition <int>                             Consume one partition, without a group.
 	--offset <offset> =latest                     With --partition: earliest, latest or a number.
-	--max-messages <int> =-1                      Stop after this many records.
-	--timeout-ms <long> =-1                       Stop if no record arrives for this long.
 	--isolation-level <level> =read_uncommitted   Or read_committed.
-	--formatter <class> =DefaultMessageFormatter  One of Kafka's own formatters.
-	--formatter-property <key=value> repeatable   Format of the lines: print.key, print.offset, print.headers, key.separator, ...
-	--formatter-config <file>                     File with such properties.
-	--key-deserializer <class>                    One of Kafka's own deserializers.
-	--value-deserializer <class>                  One of Kafka's own deserializers.
-	--skip-message-on-error                       Go on after a record that cannot be formatted.
-	--enable-systest-events                       Print shutdown_complete at the end.
-	--property <key=value> repeatable             Deprecated: use --formatter-property.
-	--consumer-property <key=value> repeatable    Deprecated: use --command-property.` + consumerConfigOption,
+	--skip-message-on-error                       Go on after a record that cannot be formatted.` +
+			consoleOutputOptions + consumerConfigOption,
 	},
 	check:           checkConsoleConsumerOptions,
 	run:             withConfig("console-consumer", consumeToConsole),
@@ -57,18 +60,26 @@ func checkConsoleConsumerOptions(c *call) error {
 		usageIf(c.Has("offset") && !c.Has("partition"), "The partition is required when offset is specified."),
 		usageIf(c.Count("offset", "from-beginning") == 2,
 			"Options from-beginning and offset cannot be specified together."),
-		c.Require("bootstrap-server"), c.notTogether("consumer-property", "command-property"),
-		c.notTogether("consumer.config", "command-config"),
+		c.Require("bootstrap-server")); err != nil {
+		return err
+	}
+	return checkConsoleProperties(c, "consumer.config")
+}
+
+// checkConsoleProperties checks the options with properties. oldConfig is the deprecated name of --command-config.
+func checkConsoleProperties(c *call, oldConfig string) error {
+	if err := cmp.Or(c.notTogether("consumer-property", "command-property"),
+		c.notTogether(oldConfig, "command-config"),
 		c.notTogether("property", "formatter-property")); err != nil {
 		return err
 	}
 	c.replaceDeprecated(isDeprecated, "consumer-property", "command-property")
-	c.replaceDeprecated(isDeprecated, "consumer.config", "command-config")
+	c.replaceDeprecated(isDeprecated, oldConfig, "command-config")
 	c.replaceDeprecated(isDeprecated, "property", "formatter-property")
-	return checkGroupIDs(c)
+	return checkGroupIDs(c, oldConfig)
 }
 
-func checkGroupIDs(c *call) error {
+func checkGroupIDs(c *call, oldConfig string) error {
 	file, fileErr := c.properties("command-config", "")
 	pairs, err := c.properties("", "command-property")
 	ids := java.HashSet(without([]string{c.Text("group"), file["group.id"], pairs["group.id"]}, ""))
@@ -77,7 +88,7 @@ func checkGroupIDs(c *call) error {
 		err,
 		usageIf(len(ids) > 1,
 			"The group ids provided in different places (directly using '--group', via '--consumer-property', "+
-				"or via '--consumer.config') do not match. Detected group ids: '%s'", join(ids, "', '")),
+				"or via '--%s') do not match. Detected group ids: '%s'", oldConfig, join(ids, "', '")),
 		usageIf(len(ids) > 0 && c.Has("partition"), "Options group and partition cannot be specified together."),
 	)
 }
@@ -123,41 +134,55 @@ func consumeToConsole(c *call, cfg *client.Config) error {
 	if err != nil {
 		return err
 	}
-	signal.Ignore(syscall.SIGPIPE) // after "| head" the consumer leaves its group
-	p := recordPrinter{call: c, printer: printer}
-	err = p.printAll(consumer)
-	consumer.Close()
-	return p.reportEnd(err)
+	return (&recordPrinter{call: c, printer: printer}).run(consumer)
 }
 
-// recordPrinter is the output of kafka-console-consumer.
+// recordPrinter is the output of the console consumers.
 type recordPrinter struct {
 	*call
 	printer console.Printer
+	status  kgo.AckStatus // for records of a share group, once they are written
 	count   int
 }
 
 var errClosedOutput = errors.New("standard output is closed")
 
-func (p *recordPrinter) printAll(consumer *client.Consumer) (err error) {
+// run prints records until a limit is reached, and closes the consumer.
+func (p *recordPrinter) run(consumer poller) (err error) {
+	signal.Ignore(syscall.SIGPIPE) // after "| head" the consumer leaves its group
 	for limit := int(p.Int("max-messages")); err == nil && (limit == -1 || p.count < limit); {
-		err = p.pollWithin(consumer, p.millis("timeout-ms"), limit-p.count, p.printRecords)
+		err = pollWithin(p.ctx, consumer, p.millis("timeout-ms"), limit-p.count, p.printRecords)
 	}
-	return err
+	consumer.Close()
+	return p.reportEnd(err)
 }
 
 func (p *recordPrinter) printRecords(records []*kgo.Record) error {
 	out := bufio.NewWriterSize(p.Stdout, 32<<10)
+	var printed []*kgo.Record
 	err := untilError(records, func(r *kgo.Record) error {
 		p.count++
 		err := p.printer.Print(out, r)
-		if isType[failure](err) && p.Has("skip-message-on-error") {
+		switch {
+		case err == nil:
+			printed = append(printed, r)
+		case isType[failure](err) && p.Has("skip-message-on-error"):
 			p.logf("ERROR", "Error processing message, skipping this message: %v", err)
-			return nil
+		case isType[failure](err) && p.Has("reject-message-on-error"):
+			p.logf("ERROR", "Error processing message, rejecting this message: %v", err)
+			r.Ack(kgo.AckReject)
+		default:
+			return err
 		}
-		return err
+		return nil
 	})
-	return choose(out.Flush() != nil, errClosedOutput, err)
+	if out.Flush() != nil {
+		return errClosedOutput
+	}
+	for _, r := range printed {
+		r.Ack(p.status) // no effect outside of share groups
+	}
+	return err
 }
 
 // reportEnd prints the reason for the end. Like Kafka's tool it fails only if a record could not be formatted.

@@ -68,9 +68,11 @@ func runConsumerGroups(c *call) error {
 		"reset-offsets":  resetOffsets,
 		"delete-offsets": deleteOffsets,
 	}
-	return withAdmin(all.byOption, func(c *call, cfg *client.Config) {
-		cfg.Properties["default.api.timeout.ms"] = c.Text("timeout")
-	})(c)
+	return withAdmin(all.byOption, applyTimeout)(c)
+}
+
+func applyTimeout(c *call, cfg *client.Config) {
+	cfg.Properties["default.api.timeout.ms"] = c.Text("timeout")
 }
 
 // reportConsumerGroupsError returns 0: Kafka's tool fails only for wrong command lines.
@@ -83,12 +85,17 @@ func reportConsumerGroupsError(c *call, err error) int {
 	return 0
 }
 
-func checkConsumerGroupsOptions(c *call) error {
+// checkAvailableOptions refuses the options of --describe and --list with other actions.
+func checkAvailableOptions(c *call) error {
 	unavailable := slices.Concat(choose(c.Has("describe"), nil, c.Among("members", "offsets", "verbose")),
 		choose(c.Has("describe", "list"), nil, c.Among("state")), choose(c.Has("list"), nil, c.Among("type")))
+	return failIf(len(unavailable) > 0, "Option(s) [%s] are unavailable given other options on the command line",
+		join(unavailable, ", "))
+}
+
+func checkConsumerGroupsOptions(c *call) error {
 	if err := cmp.Or(
-		failIf(len(unavailable) > 0, "Option(s) [%s] are unavailable given other options on the command line",
-			join(unavailable, ", ")),
+		checkAvailableOptions(c),
 		choose(c.Has("validate-regex"), nil, c.Require("bootstrap-server")),
 	); err != nil {
 		return err
@@ -137,12 +144,12 @@ func validateRegex(c *call) error {
 	return nil
 }
 
-// namedGroups returns the groups of --group or --all-groups.
-func namedGroups(c *call) ([]string, error) {
+// namedGroups returns the groups of --group, or with --all-groups those of a type.
+func namedGroups(c *call, hasType func(admin.ListedGroup) bool) ([]string, error) {
 	if !c.Has("all-groups") {
 		return java.HashSet(c.All("group")), nil
 	}
-	all, err := selectGroups(c, isConsumerGroup)
+	all, err := selectGroups(c, hasType)
 	return mapped(all, groupName), err
 }
 

@@ -19,30 +19,35 @@ import (
 )
 
 func deleteGroups(c *call) error {
-	names, err := namedGroups(c)
+	names, err := namedGroups(c, isConsumerGroup)
 	if err != nil {
 		return err
 	}
+	deleteEach(c, "consumer", names, func(name string) error { return deleteGroup(c, name) })
+	return nil
+}
+
+func deleteGroup(c *call, name string) error {
+	return c.admin.Do(&kmsg.DeleteGroupsRequest{Groups: []string{name}})
+}
+
+// deleteEach calls remove for groups of one kind, and prints the results.
+func deleteEach(c *call, kind string, names []string, remove func(name string) error) {
 	var deleted, failed []string
 	for _, name := range names {
-		if err := c.admin.Do(&kmsg.DeleteGroupsRequest{Groups: []string{name}}); err != nil {
+		if err := remove(name); err != nil {
 			failed = append(failed, fmt.Sprintf("* Group '%s' could not be deleted due to: %v", name, err))
 		} else {
 			deleted = append(deleted, "'"+name+"'")
 		}
 	}
-	printDeletedGroups(c, deleted, failed)
-	return nil
-}
-
-func printDeletedGroups(c *call, deleted, failed []string) {
 	if failed == nil {
-		c.printf("Deletion of requested consumer groups (%s) was successful.\n", join(deleted, ", "))
+		c.printf("Deletion of requested %s groups (%s) was successful.\n", kind, join(deleted, ", "))
 		return
 	}
-	c.printf("\nError: Deletion of some consumer groups failed:\n%s\n", join(failed, "\n"))
+	c.printf("\nError: Deletion of some %s groups failed:\n%s\n", kind, join(failed, "\n"))
 	if deleted != nil {
-		c.printf("\nThese consumer groups were deleted successfully: %s\n", join(deleted, ", "))
+		c.printf("\nThese %s groups were deleted successfully: %s\n", kind, join(deleted, ", "))
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 )
 
 func describeGroups(c *call) error {
-	all, err := describedGroups(c)
+	all, err := describedGroups(c, isConsumerGroup, describeGroup)
 	if err != nil {
 		return err
 	}
@@ -34,10 +34,12 @@ func describeGroups(c *call) error {
 }
 
 // describedGroups returns the named groups, sorted. All must exist.
-func describedGroups(c *call) (all []*admin.Group, _ error) {
-	names, err := namedGroups(c)
+func describedGroups(
+	c *call, hasType func(admin.ListedGroup) bool, describe func(*call, string) (*admin.Group, error),
+) (all []*admin.Group, _ error) {
+	names, err := namedGroups(c, hasType)
 	for _, name := range distinct(names) {
-		g, err := describeGroup(c, name)
+		g, err := describe(c, name)
 		if err != nil {
 			return nil, err
 		}

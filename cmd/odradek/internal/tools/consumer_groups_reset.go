@@ -37,13 +37,18 @@ func checkResetOptions(c *call) error {
 }
 
 func resetOffsets(c *call) error {
-	names, err := namedGroups(c)
+	names, err := namedGroups(c, isConsumerGroup)
 	if err != nil {
 		return err
 	}
+	return resetEach(c, names, resetGroup)
+}
+
+// resetEach calls reset for each group, and prints the new offsets.
+func resetEach(c *call, names []string, reset func(*call, string) ([]admin.PartitionReset, error)) error {
 	var rows [][]string
 	for _, name := range names {
-		plan, err := resetGroup(c, name)
+		plan, err := reset(c, name)
 		if err != nil {
 			return err
 		}
@@ -70,16 +75,20 @@ func resetGroup(c *call, name string) ([]admin.PartitionReset, error) {
 			name, g.State)
 		return nil, nil
 	}
-	plan, err := planReset(c, name)
+	return resetStored(c, admin.OffsetStore{Client: c.admin.Kadm(), Group: name})
+}
+
+func resetStored(c *call, store admin.OffsetStore) ([]admin.PartitionReset, error) {
+	plan, err := planReset(c, store)
 	if err == nil && len(plan) > 0 && c.Has("execute") {
-		err = c.admin.Kadm().CommitAllOffsets(c.admin.Context(), name, admin.OffsetsToCommit(plan))
+		err = store.Reset(c.admin.Context(), plan)
 	}
 	return plan, err
 }
 
-func planReset(c *call, group string) ([]admin.PartitionReset, error) {
+func planReset(c *call, store admin.OffsetStore) ([]admin.PartitionReset, error) {
 	spec, specErr := resetSpec(c)
-	base, set, err := resetBase(c, group)
+	base, set, err := resetBase(c, store)
 	if err := cmp.Or(specErr, err); err != nil || len(set) == 0 {
 		return nil, err
 	}
@@ -97,14 +106,14 @@ func planReset(c *call, group string) ([]admin.PartitionReset, error) {
 }
 
 // resetBase returns the offsets from which the new ones are computed, and the partitions to reset.
-func resetBase(c *call, group string) (kadm.OffsetResponses, kadm.TopicsSet, error) {
+func resetBase(c *call, store admin.OffsetStore) (kadm.OffsetResponses, kadm.TopicsSet, error) {
 	if c.Has("from-file") {
-		base, err := importOffsets(c, group)
+		base, err := importOffsets(c, store.Group)
 		return base, admin.CommittedPartitions(base), err
 	}
-	base, err := c.admin.Kadm().FetchOffsets(c.admin.Context(), group)
+	base, all, err := store.Fetch(c.admin.Context())
 	if err != nil || c.Has("all-topics") {
-		return base, admin.CommittedPartitions(base), err
+		return base, all, err
 	}
 	set, err := parseTopicArgs(c, c.All("topic")...)
 	return base, set, err

@@ -17,23 +17,25 @@ import (
 	"odradek/cmd/odradek/internal/options"
 )
 
+const consumerPerfOptions = `
+	--num-records <long>               Stop after at least this many records.
+	--timeout [<long>] =10000          Stop if no record arrives for this many ms.
+	--socket-buffer-size <int>         No effect: the system chooses the size.
+	--reporting-interval <long> =5000  Length of an interval, in ms.
+	--date-format <pattern> =yyyy-MM-dd HH:mm:ss:SSS  A pattern of Java's SimpleDateFormat.
+	--hide-header                      Leave out the titles of the columns.
+	--print-metrics                    Print totals at the end.
+	--messages <long>                  Deprecated: use --num-records.` + consumerConfigOption
+
 var consumerPerfTool = Tool{
 	Command: options.Command{
 		Name:    "kafka-consumer-perf-test",
 		Summary: "Measure the throughput of a consumer.",
 		Table: connectionOptions + propertyOption + subscriptionOptions + `
-	--num-records <long>               Stop after at least this many records.
-	--timeout [<long>] =10000          Stop if no record arrives for this many ms.
 	--group <name>                     The group. Default: a new one.
 	--from-latest                      Start at the end, unless the group has an offset.
 	--fetch-size <int> =1048576        Sets max.partition.fetch.bytes.
-	--socket-buffer-size <int>         No effect: the system chooses the size.
-	--show-detailed-stats              Print each interval instead of the total.
-	--reporting-interval <long> =5000  Length of an interval, in ms.
-	--date-format <pattern> =yyyy-MM-dd HH:mm:ss:SSS  A pattern of Java's SimpleDateFormat.
-	--hide-header                      Leave out the titles of the columns.
-	--print-metrics                    Print totals at the end.
-	--messages <long>                  Deprecated: use --num-records.` + consumerConfigOption,
+	--show-detailed-stats              Print each interval instead of the total.` + consumerPerfOptions,
 	},
 	check: checkConsumerPerfOptions,
 	run:   withConfig("perf-consumer-client", measureConsumer),
@@ -58,6 +60,13 @@ type consumed struct {
 	at            time.Time
 	records, size int64
 	joining       time.Duration // time without partitions
+}
+
+func (x *consumed) add(records []*kgo.Record) {
+	for _, r := range records {
+		x.size += int64(len(r.Key) + len(r.Value))
+	}
+	x.at, x.records = time.Now(), x.records+int64(len(records))
 }
 
 // consumerMeter prints the results of kafka-consumer-perf-test.
@@ -95,13 +104,17 @@ func measureConsumer(c *call, cfg *client.Config) error {
 
 func (m *consumerMeter) consume(consumer *client.Consumer) (err error) {
 	for err == nil && m.total.records < m.Long("num-records") {
-		err = m.pollWithin(consumer, m.millis("timeout"), -1, m.add)
+		err = pollWithin(m.ctx, consumer, m.millis("timeout"), -1, m.add)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		m.printf("WARNING: Exiting before consuming the expected number of records: timeout (%d ms) exceeded. "+
-			"You can use the --timeout option to increase the timeout.\n", m.Long("timeout"))
+		warnOfPerfTimeout(m.call)
 	}
 	return ignore(err, context.DeadlineExceeded)
+}
+
+func warnOfPerfTimeout(c *call) {
+	c.printf("WARNING: Exiting before consuming the expected number of records: timeout (%d ms) exceeded. "+
+		"You can use the --timeout option to increase the timeout.\n", c.Long("timeout"))
 }
 
 func (m *consumerMeter) onAssigned(partitions []admin.Partition) {
@@ -122,10 +135,7 @@ func (m *consumerMeter) onRevoked(partitions []admin.Partition) {
 func (m *consumerMeter) add(records []*kgo.Record) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, r := range records {
-		m.total.size += int64(len(r.Key) + len(r.Value))
-	}
-	m.total.at, m.total.records = time.Now(), m.total.records+int64(len(records))
+	m.total.add(records)
 	if m.Has("show-detailed-stats") && time.Since(m.reported.at) >= m.millis("reporting-interval") {
 		m.printf("%s, 0, %s\n", m.date(m.total), m.total.since(m.reported))
 		m.reported = m.total

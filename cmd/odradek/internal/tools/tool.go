@@ -41,10 +41,11 @@ type Tool struct {
 func All() []*Tool {
 	return []*Tool{
 		&aclsTool, &brokerAPIVersionsTool, &clusterTool, &configsTool, &consoleConsumerTool, &consoleProducerTool,
-		&consumerGroupsTool, &consumerPerfTool, &deleteRecordsTool, &dumpLogTool, &featuresTool, &getOffsetsTool,
-		&groupsTool, &leaderElectionTool, &logDirsTool, &metadataQuorumTool, &producerPerfTool, &reassignTool,
-		&serverStartTool, &serverStopTool, &storageTool, &topicsTool, &transactionsTool,
-		&verifiableConsumerTool, &verifiableProducerTool,
+		&consoleShareConsumerTool, &consumerGroupsTool, &consumerPerfTool, &deleteRecordsTool, &dumpLogTool,
+		&featuresTool, &getOffsetsTool, &groupsTool, &leaderElectionTool, &logDirsTool, &metadataQuorumTool,
+		&producerPerfTool, &reassignTool, &serverStartTool, &serverStopTool, &shareConsumerPerfTool, &shareGroupsTool,
+		&storageTool, &topicsTool, &transactionsTool, &verifiableConsumerTool, &verifiableProducerTool,
+		&verifiableShareConsumerTool,
 	}
 }
 

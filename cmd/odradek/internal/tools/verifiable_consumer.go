@@ -60,7 +60,7 @@ func consumeVerifiably(c *call, cfg *client.Config) error {
 }
 
 // closeVerifiably prints shutdown_requested where the shutdown hook of Kafka's tool does: at a signal, or last.
-func closeVerifiably(c *call, consumer *client.Consumer) {
+func closeVerifiably(c *call, consumer poller) {
 	if c.ctx.Err() != nil {
 		printEvent(c, "shutdown_requested")
 	} else {
@@ -84,15 +84,19 @@ func pollAndCommit(c *call, consumer *client.Consumer) (err error) {
 	return err
 }
 
+func printRecordData(c *call, r *kgo.Record) {
+	if c.Has("verbose") {
+		printEvent(c, "record_data", "key", textOrNull(r.Key), "value", textOrNull(r.Value), "topic", r.Topic,
+			"partition", r.Partition, "offset", r.Offset)
+	}
+}
+
 func printConsumed(c *call, records []*kgo.Record) {
 	offsets := map[admin.Partition][]int64{}
 	for _, r := range records {
 		p := admin.PartitionOf(r.Topic, r.Partition)
 		offsets[p] = append(offsets[p], r.Offset)
-		if c.Has("verbose") {
-			printEvent(c, "record_data", "key", textOrNull(r.Key), "value", textOrNull(r.Value), "topic", r.Topic,
-				"partition", r.Partition, "offset", r.Offset)
-		}
+		printRecordData(c, r)
 	}
 	printEvent(c, "records_consumed", "count", len(records),
 		"partitions", mapped(client.HashOrder(offsets), func(p admin.Partition) java.Object {
