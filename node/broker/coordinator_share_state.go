@@ -3,6 +3,7 @@ package broker
 import (
 	"iter"
 	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -24,10 +25,11 @@ type shareStateService struct {
 }
 
 func (s *shareStateService) configure(c *config.Broker) (coordinator.Settings, topicSettings) {
+	const minInterval = 100 * time.Millisecond // with less, an idle node would be busy
 	s.config = state.Config{
 		UpdatesPerSnapshot: int(c.Int(config.ShareStateUpdatesPerSnapshot)),
-		ColdInterval:       c.Duration(config.ShareStateColdSnapshotIntervalMs),
-		PruneInterval:      c.Duration(config.ShareStatePruneIntervalMs),
+		ColdInterval:       max(c.Duration(config.ShareStateColdSnapshotIntervalMs), minInterval),
+		PruneInterval:      max(c.Duration(config.ShareStatePruneIntervalMs), minInterval),
 	}
 	log := coordinator.Settings{
 		Codec:      record.Codec(c.Int(config.ShareStateCompressionCodec)),

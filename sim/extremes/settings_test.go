@@ -29,6 +29,8 @@ var expectedRefusals = map[string]string{
 	"node.id": "start: 1", "controller.quorum.voters": "create: ", // the nodes get the same id, or form no cluster
 	"num.partitions": "create: 2147483647",
 
+	"share.coordinator.state.topic.replication.factor": "share: 32767",
+
 	"message.max.bytes": "produce: 0 1", "max.message.bytes": "produce: 0 1",
 	"max.decompressed.message.bytes": "produce: 1", "internal.segment.bytes": "produce: -2147483648 -1 0 1",
 	"log.message.timestamp.before.max.ms": "produce: 0 1", "message.timestamp.before.max.ms": "produce: 0 1",
@@ -69,7 +71,9 @@ func run(t *testing.T, s config.Setting, static []config.Setting, change func(*f
 	if failed == "" && !change(c) && c.err == nil {
 		return
 	}
-	if failed == "" {
+	if failed == "" && strings.Contains(s.Key, "share.") {
+		failed = c.play(shareWorkload)
+	} else if failed == "" {
 		failed = c.play(workload)
 	}
 	c.pause(stepTimeout / 10)

@@ -27,6 +27,9 @@ var (
 		{"heartbeat", (*fixture).heartbeat}, {"transact", (*fixture).transact}, {"restart", (*fixture).restart},
 		{"produce", (*fixture).produce}, {"fetch", (*fixture).fetch}, {"offsets", (*fixture).fetchOffset},
 	}
+	shareWorkload = []step{ // for the settings of share groups
+		{"share", (*fixture).consumeShared}, {"restart", (*fixture).restart}, {"share", (*fixture).consumeShared},
+	}
 )
 
 func (c *fixture) waitUntilUp() bool {
@@ -168,4 +171,39 @@ func (c *fixture) transact() bool {
 	isAdded := func(r *kmsg.AddPartitionsToTxnResponse) bool { return r.Topics[0].Partitions[0].ErrorCode == 0 }
 	return c.findCoordinator(1) && retry(c, begin, keepProducer) && retry(c, add, isAdded) &&
 		retry(c, end, func(r *kmsg.EndTxnResponse) bool { return r.ErrorCode == 0 })
+}
+
+// consumeShared joins a share group, and accepts a new record.
+func (c *fixture) consumeShared() bool {
+	join := &kmsg.ShareGroupHeartbeatRequest{
+		Version: 1, GroupID: group, MemberID: "member", SubscribedTopicNames: []string{topic},
+	}
+	id := c.world.NewestImage().Topic(topic).ID
+	fetch := &kmsg.ShareFetchRequest{
+		Version: 2, GroupID: &join.GroupID, MemberID: &join.MemberID, MaxWaitMillis: 500, MaxBytes: 1000, MaxRecords: 1,
+		Topics: []kmsg.ShareFetchRequestTopic{{TopicID: id, Partitions: []kmsg.ShareFetchRequestTopicPartition{{}}}},
+	}
+	isServed := func(r *kmsg.ShareFetchResponse) bool {
+		return len(r.Topics) > 0 && r.Topics[0].Partitions[0].ErrorCode == 0 &&
+			r.Topics[0].Partitions[0].AcknowledgeErrorCode == 0
+	}
+	acceptNext := func(r *kmsg.ShareFetchResponse) bool {
+		if !isServed(r) || len(r.Topics[0].Partitions[0].AcquiredRecords) == 0 {
+			return false
+		}
+		offset, p := r.Topics[0].Partitions[0].AcquiredRecords[0].FirstOffset, &fetch.Topics[0].Partitions[0]
+		p.AcknowledgementBatches = []kmsg.ShareFetchRequestTopicPartitionAcknowledgementBatch{
+			{FirstOffset: offset, LastOffset: offset, AcknowledgeTypes: []int8{1}},
+		}
+		fetch.ShareSessionEpoch = -1
+		return true
+	}
+	c.alter(
+		kmsg.ConfigResourceTypeGroupConfig,
+		group,
+		config.Setting{Key: "share.auto.offset.reset", Value: "earliest"},
+	)
+	return c.produce() && c.findCoordinator(0) &&
+		retry(c, join, func(r *kmsg.ShareGroupHeartbeatResponse) bool { return r.ErrorCode == 0 }) &&
+		retry(c, fetch, acceptNext) && retry(c, fetch, isServed)
 }

@@ -105,7 +105,10 @@ var conversations = []conversation{
 		[]kmsg.Key{
 			kmsg.InitProducerID, kmsg.Produce, kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.DescribeProducers,
 		}},
-	{nil, []kmsg.Key{kmsg.JoinGroup, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.OffsetCommit, kmsg.OffsetFetch}},
+	{
+		nil,
+		[]kmsg.Key{kmsg.JoinGroup, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.OffsetCommit, kmsg.OffsetFetch},
+	},
 	{session{"MemberID": "member", "Generation": int64(0)},
 		[]kmsg.Key{kmsg.ConsumerGroupHeartbeat, kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.OffsetFetch}},
 	{nil, []kmsg.Key{
@@ -116,7 +119,32 @@ var conversations = []conversation{
 	{session{"TransactionalID": absent, "CreateTopics.Configs": present, "CreateTopics.Name": "cleanup.policy",
 		"CreateTopics.Value": "compact", "Name": "max.compaction.lag.ms", "Value": "1"},
 		[]kmsg.Key{kmsg.IncrementalAlterConfigs, kmsg.Produce, kmsg.Produce, kmsg.Produce, kmsg.ListOffsets}},
+	{shareValues.with(session{"Name": "odradek.share.ordering", "Value": "key"}), shareKeys},
+	{shareValues.with(session{"Name": "share.auto.offset.reset", "Value": "earliest"}), shareKeys},
+	{nil, []kmsg.Key{kmsg.AlterShareGroupOffsets, kmsg.DescribeShareGroupOffsets, kmsg.DeleteShareGroupOffsets}},
 }
+
+// A member of a share group acquires records, and releases the first.
+var (
+	shareValues = session{
+		"TransactionalID":                      absent,
+		"MemberID":                             "member",
+		"Generation":                           int64(0),
+		"MaxWaitMillis":                        int64(100),
+		"IncrementalAlterConfigs.ResourceType": int64(kmsg.ConfigResourceTypeGroupConfig),
+		"MaxRecords": int64(
+			10,
+		),
+		"AcknowledgeTypes":       int64(2),
+		"ShareFetch.IsRenewAck":  absent,
+		"AcknowledgementBatches": empty,
+		"ForgottenTopicsData":    empty,
+	}
+	shareKeys = []kmsg.Key{
+		kmsg.IncrementalAlterConfigs, kmsg.ShareGroupHeartbeat, kmsg.ShareGroupHeartbeat, kmsg.ListOffsets,
+		kmsg.ShareFetch, kmsg.Produce, kmsg.Produce, kmsg.ShareFetch, kmsg.ShareAcknowledge, kmsg.ShareFetch,
+	}
+)
 
 // failedLogin is the only conversation of a client without a password.
 var failedLogin = conversation{

@@ -32,6 +32,7 @@ var synonyms = map[string]string{
 	"Groups": "Group", "CoordinatorKey": "Group", "CoordinatorKeys": "Group", "MemberEpoch": "Generation",
 	"TopicNames": "Topic", "SubscribedTopicNames": "Topic", "Partitions": "Partition", "RackID": "Rack",
 	"TransactionID": "TransactionalID", "TransactionalIDs": "TransactionalID", "ProducerIDFilters": "ProducerID",
+	"GroupID": "Group", "GroupIDs": "Group",
 	"JoinGroup.Name": "Protocol", "ConfigNames": "Name", "ResourceName": "Topic",
 	"Replicas": "BrokerID", "NewISR": "BrokerID", "VoterID": "BrokerID", "NodeID": "BrokerID",
 }
@@ -201,6 +202,8 @@ func (s session) learn(resp kmsg.Response) {
 		s["Sequence"] = s.number("Sequence") + 1
 	case resp.Key() == int16(kmsg.Fetch) && s.number("SessionID") != 0:
 		s["SessionEpoch"] = s.number("SessionEpoch") + 1
+	case resp.Key() == int16(kmsg.ShareFetch) || resp.Key() == int16(kmsg.ShareAcknowledge):
+		s["ShareSessionEpoch"], s["AcknowledgementBatches"] = s.number("ShareSessionEpoch")+1, present
 	}
 }
 

@@ -37,6 +37,9 @@ var victimSetup = []victimRequest{
 	{kmsg.CreateTopics, 7, session{"CreateTopics.Configs": present, "Name": "retention.ms", "Value": "-1"}},
 	{kmsg.FindCoordinator, 3, nil},
 	{kmsg.FindCoordinator, 3, session{"CoordinatorType": int64(1)}},
+	{kmsg.FindCoordinator, 6, session{
+		"CoordinatorType": int64(wire.ShareKey), "CoordinatorKeys": wire.ShareStateKey(victim, [16]byte{1}, 0),
+	}},
 	{kmsg.Produce, 9, session{"TransactionalID": absent}},
 	{kmsg.JoinGroup, 3, session{"SessionTimeoutMillis": int64(1_800_000), "RebalanceTimeoutMillis": int64(60_000)}},
 	{kmsg.SyncGroup, 3, session{"MemberAssignment": []byte(secret)}},
