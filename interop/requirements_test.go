@@ -96,7 +96,8 @@ var javaClient = sync.OnceValues(func() (string, error) {
 		return "", err
 	}
 	return dir + string(os.PathListSeparator) + jars,
-		run("javac", "-cp", jars, "-d", dir, filepath.Join("java", "Client.java"), filepath.Join("java", "Resume.java"))
+		run("javac", "-cp", jars, "-d", dir, filepath.Join("java", "Client.java"), filepath.Join("java", "Resume.java"),
+			filepath.Join("java", "QueueWorker.java"))
 })
 
 func run(name string, args ...string) error {
