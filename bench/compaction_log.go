@@ -40,8 +40,9 @@ type writtenLog struct {
 	probe  int64 // offset of the last record that a cleaning removes
 }
 
-func (b *broker) newClient() (*kgo.Client, error) {
-	return kgo.NewClient(kgo.SeedBrokers(strings.Split(b.addr, ",")...), kgo.MetadataMinAge(metadataMinAge))
+func (b *broker) newClient(opts ...kgo.Opt) (*kgo.Client, error) {
+	opts = append(opts, kgo.SeedBrokers(strings.Split(b.addr, ",")...), kgo.MetadataMinAge(metadataMinAge))
+	return kgo.NewClient(opts...)
 }
 
 // withLog writes the log to a broker, calls use, and deletes the topic.

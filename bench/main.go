@@ -31,6 +31,7 @@ type options struct {
 	properties   map[string]string // of our own broker
 	common       map[string]string // properties of all brokers
 	dirtyRecords int
+	queueRecords int
 	segments     int
 	tieredMB     int
 	isCold       bool
@@ -76,6 +77,7 @@ func main() {
 		"log sizes in gigabytes at which to measure the cost per record; empty: skip")
 	flag.IntVar(&o.dirtyRecords, "compact", 1_000_000, "number of records in a log that is compacted, "+
 		"at least 1,000,000; a tenth as many offsets are committed; 0: skip")
+	flag.IntVar(&o.queueRecords, "queue", 3_000_000, "number of records in the backlog of share groups; 0: skip")
 	flag.IntVar(&o.segments, "segments", 50_000, "number of segments with which a restart is measured; 0: skip")
 	flag.BoolVar(&o.isCold, "cold", false, "empty the page cache of the machine before that restart (Linux, as root)")
 	flag.IntVar(&o.tieredMB, "tiered", 360, "megabytes that each round uploads to an object store: "+

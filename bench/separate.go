@@ -26,6 +26,9 @@ func (o *options) measureSeparately(ctx context.Context, dir string, r *report) 
 	if o.dirtyRecords > 0 {
 		all = append(all, compactionPlan...)
 	}
+	if o.queueRecords > 0 {
+		all = append(all, queues)
+	}
 	if o.segments > fewSegments {
 		all = append(all, manySegments)
 	}
