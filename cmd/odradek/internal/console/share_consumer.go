@@ -24,7 +24,7 @@ type ShareConsumer struct {
 	acknowledgements cluster.Acknowledgements
 }
 
-// Options returns the options for the client of Run. It does not fetch ahead, because each delivery
+// Options returns the options for the client of Run. It avoids fetching ahead, because each delivery
 // counts towards the limit of a record, even if that is not printed.
 func (m *ShareConsumer) Options(group, topic string) []kgo.Opt {
 	perFetch := 500
