@@ -121,7 +121,7 @@ func (t *topic) remoteKind() meta.RemoteKind {
 	switch c := &t.config; {
 	case c.Tiering.IsEnabled:
 		return meta.Tiered
-	case c.Compact && !c.Tiering.IsCopyDisabled && t.name != meta.TransactionsTopic:
+	case (c.Compact || t.name == meta.ShareStateTopic) && !c.Tiering.IsCopyDisabled && t.name != meta.TransactionsTopic:
 		return meta.Backup
 	}
 	return meta.NotRemote

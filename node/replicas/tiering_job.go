@@ -184,6 +184,9 @@ func (j *tieringJob) drop() error {
 // follows the local log.
 func (j *tieringJob) retention() (start int64, limits tier.Retention) {
 	r, c := j.r, &j.r.topic.config
+	if r.remote.Kind == meta.Backup && r.topic.name == meta.ShareStateTopic {
+		return r.remote.Start, limits // it may lack the snapshots that have replaced the pruned records
+	}
 	if r.remote.Kind == meta.Backup {
 		return max(r.remote.Start, r.partition.Log().Start()), limits
 	}

@@ -115,8 +115,8 @@ func (j *tieringJob) downloadBackup() error {
 	next := *remote
 	next.IsDownloading = false
 	d := tier.Download{Log: j.tiering.logOf(r, remote, j.t), Append: j.appendDownloaded, LeaderEpoch: j.epoch}
-	if r.topic.name == meta.OffsetsTopic && remote.IsRestored {
-		d.Offsets, next.IsRestored = tier.NewOffsetLimits(r.s.shard.image), false
+	if limits := tier.NewLimits(r.s.shard.image, r.topic.name); limits != nil && remote.IsRestored {
+		d.Offsets, next.IsRestored = limits, false
 	}
 	if err := d.Run(); err != nil {
 		return err

@@ -24,7 +24,7 @@ type Download struct {
 	Append      func(batches []byte) error
 	LeaderEpoch int32 // for batches that the backup does not have
 	// Offsets gets the committed records. It is nil unless they are group offsets that have to be lowered.
-	Offsets *OffsetLimits
+	Offsets Limits
 
 	open map[int64]openTransaction // by producer id
 }
@@ -119,10 +119,18 @@ func (d *Download) appendEnd() error {
 		}
 		add(marker.Batch)
 	}
-	if d.Offsets != nil {
-		if err := d.Offsets.lower(now, add); err != nil {
+	if d.Offsets == nil {
+		return d.Append(batches)
+	}
+	for _, r := range d.Offsets.corrections() {
+		r.Timestamp = now
+		builder := record.NewBuilder(nil)
+		builder.Append(r)
+		b, err := builder.Build()
+		if err != nil {
 			return err
 		}
+		add(b)
 	}
 	return d.Append(batches)
 }

@@ -8,22 +8,37 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/record"
+	"odradek/node/share/state"
 )
 
-// OffsetLimits lowers the offsets in a partition of __consumer_offsets that lie beyond the restored end of their
-// partitions. New records get these offsets, and the groups would skip them.
-type OffsetLimits struct {
+// Limits lowers the offsets of groups that lie beyond the restored end of their partitions. New records get these
+// offsets, and the groups would skip them.
+type Limits interface {
+	// observe is called for each committed batch of the coordinator's log.
+	observe(record.Batch) error
+	// corrections returns the records to append to that log.
+	corrections() []record.Record
+}
+
+// NewLimits returns the limits that the last recovery has left in an image, or nil if a topic has no offsets of groups.
+func NewLimits(image *meta.Image, topic string) Limits {
+	switch topic {
+	case meta.OffsetsTopic:
+		return &offsetLimits{image, map[string][]byte{}}
+	case meta.ShareStateTopic:
+		return shareLimits{image, state.New(nil, nil)}
+	}
+	return nil
+}
+
+// offsetLimits are the Limits for a partition of __consumer_offsets.
+type offsetLimits struct {
 	image   *meta.Image
 	lowered map[string][]byte // the new values, by key
 }
 
-// NewOffsetLimits returns the limits that the last recovery has left in an image.
-func NewOffsetLimits(image *meta.Image) *OffsetLimits {
-	return &OffsetLimits{image, map[string][]byte{}}
-}
-
 // observe notes the commits and tombstones of a batch.
-func (o *OffsetLimits) observe(b record.Batch) error {
+func (o *offsetLimits) observe(b record.Batch) error {
 	const lastOffsetKeyVersion = 1 // higher ones are other types of records
 	for r, err := range record.Records(b, nil, 0) {
 		if err != nil {
@@ -47,16 +62,9 @@ func (o *OffsetLimits) observe(b record.Batch) error {
 	return nil
 }
 
-// lower passes a batch for each lowered offset to add. now is in ms.
-func (o *OffsetLimits) lower(now int64, add func(record.Batch)) error {
+func (o *offsetLimits) corrections() (all []record.Record) {
 	for _, key := range slices.Sorted(maps.Keys(o.lowered)) {
-		builder := record.NewBuilder(nil)
-		builder.Append(record.Record{Timestamp: now, Key: []byte(key), Value: o.lowered[key]})
-		b, err := builder.Build()
-		if err != nil {
-			return err
-		}
-		add(b)
+		all = append(all, record.Record{Key: []byte(key), Value: o.lowered[key]})
 	}
-	return nil
+	return all
 }

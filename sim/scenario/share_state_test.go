@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -36,7 +37,7 @@ func (c shareStateCluster) expect(req kmsg.Request, want error) kmsg.Response {
 	c.t.Helper()
 	for range 100 {
 		if found := c.find(); found.ErrorCode == 0 {
-			resp := c.request(int(found.NodeID)-1, req)
+			resp := c.request(int(found.NodeID-1)%len(c.conns), req)
 			switch err := kerr.ErrorForCode(wire.ErrorCode(resp)); err {
 			case want:
 				return resp
@@ -122,6 +123,24 @@ func TestShareStateIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) {
 	c.finalize()
 	c.runFor(time.Second)
 	c.expect(c.initializeRequest("g"), nil)
+}
+
+func TestARestoreKeepsShareStateUpToTheRestoredEnd(t *testing.T) {
+	c := newShareStateCluster(t, slices.Concat(storeSettings,
+		[]config.Setting{{Key: "odradek.remote.upload.interval.ms", Value: "10000"}})...)
+	c.configure("internal.segment.bytes=1024", "remote.storage.enable=true")
+	c.expect(c.initializeRequest("behind"), nil)
+	c.expect(c.initializeRequest("ahead"), nil)
+	c.expect(c.writeRequest("ahead", 0, 9), nil)
+	c.upload(5)
+	c.runFor(30 * time.Second)
+
+	// The log is pruned again, and its new snapshots are not uploaded.
+	c.expect(c.writeRequest("behind", 0, 4), nil)
+	c.runFor(5 * time.Second)
+	restored := shareStateCluster{c.restore(false)}
+	restored.expectStart("behind", 0, 3)
+	restored.expectStart("ahead", 0, 5)
 }
 
 func shareStateActions(t metricTest) {

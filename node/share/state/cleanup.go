@@ -44,7 +44,7 @@ func (c *Coordinator) HandleTimer(now env.Time, out *coordinator.Outcome) {
 	c.continueScan()
 	if now.Mono >= x.nextPrune {
 		x.nextPrune = now.Mono + c.config.PruneInterval
-		out.PruneBefore = c.cluster.LogEnd()
+		out.PruneBefore = x.lastChange // an empty log would not replace its backup in the object store
 		if oldest := c.bySnapshot.Front(); oldest != nil {
 			out.PruneBefore = oldest.Value.(*sharePartition).snapshotOffset
 		}
