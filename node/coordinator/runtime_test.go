@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/coordinator"
+	"odradek/node/env"
 	"odradek/node/record"
 )
 
@@ -172,5 +173,17 @@ func survivesReadError(t *testing.T) bool {
 func TestAFailedLoadIsRepeated(t *testing.T) {
 	if !survivesReadError(t) {
 		t.Fatal("the state is incomplete")
+	}
+}
+
+func TestTheLogIsPrunedWhenTheBatchesBeforeAreCommitted(t *testing.T) {
+	w := newLoadedWorld(t)
+	w.request(&add{by: []int64{1, 2}})
+	w.runtime.Step(func(_ env.Time, out *coordinator.Outcome) { out.PruneBefore = 1 })
+	for want := range int64(2) {
+		w.log.commit(want + 1)
+		if w.log.prunedBefore != want {
+			t.Fatalf("with %d committed batches it is pruned before %d", want+1, w.log.prunedBefore)
+		}
 	}
 }
