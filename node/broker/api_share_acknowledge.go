@@ -36,7 +36,7 @@ func (k *call) replyShareAcknowledge(a delivery.Response) {
 		leader := k.cluster().currentShareLeader(&r, &leaders)
 		t := &resp.Topics[len(resp.Topics)-1]
 		t.Partitions = appendDoubling(t.Partitions, kmsg.ShareAcknowledgeResponseTopicPartition{
-			Partition: r.Key.Index, ErrorCode: r.AcknowledgeCode,
+			Partition: r.Key.Index, ErrorCode: r.AcknowledgeCode, ErrorMessage: r.AcknowledgeMessage,
 			CurrentLeader: kmsg.ShareAcknowledgeResponseTopicPartitionCurrentLeader(leader),
 		})
 	}

@@ -33,6 +33,9 @@ func (s *shard) shareFetch(k *call, req *kmsg.ShareFetchRequest) {
 		k.reply(wire.ErrorResponse(req, kerr.InvalidRequest.Code))
 		return
 	}
+	if req.MaxBytes == 0 {
+		req.MaxRecords = 0
+	}
 	req.MaxBytes = min(req.MaxBytes, s.fetches.maxBytes, maxShareFetchBytes)
 	if s.conns.memory.isScarce() {
 		req.MaxWaitMillis = min(req.MaxWaitMillis, maxScarceWaitMillis)
@@ -100,7 +103,8 @@ func (k *call) replyShareFetch(a delivery.Response) {
 		}
 		p := kmsg.ShareFetchResponseTopicPartition{
 			Partition: r.Key.Index, ErrorCode: r.FetchCode, AcknowledgeErrorCode: r.AcknowledgeCode, Records: []byte{},
-			CurrentLeader: k.cluster().currentShareLeader(&r, &resp.NodeEndpoints),
+			AcknowledgeErrorMessage: r.AcknowledgeMessage,
+			CurrentLeader:           k.cluster().currentShareLeader(&r, &resp.NodeEndpoints),
 		}
 		if len(r.Batches) > 0 {
 			p.Records = slices.Concat(r.Batches...)

@@ -86,7 +86,7 @@ func (c *call) check(key meta.PartitionKey) int16 {
 func (c *call) acknowledge() {
 	byKey := map[meta.PartitionKey][]share.Acknowledgement{}
 	for _, p := range c.request.Parts {
-		if p.hasAcknowledgements() || !c.request.IsFetch {
+		if p.hasAcknowledgements() {
 			byKey[p.Key] = append(byKey[p.Key], p.Acknowledgements...)
 		}
 	}
@@ -96,13 +96,16 @@ func (c *call) acknowledge() {
 		if r.AcknowledgeCode == 0 && !share.AreValid(byKey[key], c.request.IsRenewal) {
 			r.AcknowledgeCode = kerr.InvalidRequest.Code
 		}
-		if r.AcknowledgeCode != 0 || len(byKey[key]) == 0 {
+		if r.AcknowledgeCode != 0 {
 			continue
 		}
 		c.inFlight++
 		q := acknowledgeRequest{leaderKey{c.session.member.Group, key}, c.session.holder, byKey[key]}
 		machine.SendRequest(c.all.Machine, key.Shard(c.all.Shards), c.all.Image.Version(), q, func(code int16) {
 			r.AcknowledgeCode = code
+			if code != 0 {
+				r.AcknowledgeMessage = new(kerr.TypedErrorForCode(code).Description)
+			}
 			c.inFlight--
 			c.proceed()
 		})

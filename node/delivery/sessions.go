@@ -75,6 +75,7 @@ type Result struct {
 	share.Delivery
 	Key                        meta.PartitionKey
 	FetchCode, AcknowledgeCode int16
+	AcknowledgeMessage         *string
 }
 
 // Sessions are the share sessions of a shard, and their running requests.
