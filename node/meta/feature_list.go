@@ -33,7 +33,8 @@ func (im *Image) ListFeatures(resp *kmsg.ApiVersionsResponse, version int16) {
 // implemented.
 func isImplemented(feature string) bool {
 	switch feature {
-	case "metadata.version", "eligible.leader.replicas.version", "group.version", "transaction.version", LevelFeature:
+	case "metadata.version", "eligible.leader.replicas.version", "group.version", "share.version",
+		"transaction.version", LevelFeature:
 		return true
 	}
 	return false
