@@ -18,6 +18,9 @@ func Check(h *History, o Options) *Result {
 	for _, g := range c.collectGroups() {
 		g.check()
 	}
+	for _, p := range c.collectShares() {
+		p.check()
+	}
 	c.finish()
 	return c.result
 }

@@ -121,7 +121,7 @@ func TestEveryNameHasACase(t *testing.T) {
 func anomalyCases() []anomalyCase {
 	return concatCases(endCases(), recordCases(), readingCases(), startCases(), timeCases(), topicCases(),
 		commitCases(), memberCases(), groupEndCases(),
-		markerCases(), txnCases(), txnCycleCases())
+		markerCases(), txnCases(), txnCycleCases(), shareCases())
 }
 
 func concatCases(parts ...[]anomalyCase) (all []anomalyCase) {

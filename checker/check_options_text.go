@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -57,6 +58,10 @@ func (o Options) String() string {
 	if len(o.Allow) > 0 {
 		words = append(words, "allow="+strings.Join(o.Allow, ","))
 	}
+	for _, g := range o.ShareGroups {
+		text, _ := json.Marshal(g) // it has only strings, numbers and booleans
+		words = append(words, "share-group="+strings.ReplaceAll(string(text), " ", `\u0020`))
+	}
 	return strings.Join(words, " ")
 }
 
@@ -83,6 +88,8 @@ func ParseOptions(text string, o Options) (Options, error) {
 			o.HasGaps = topicSet(value)
 		case name == "markers":
 			o.HasTxnMarkers = topicSet(value)
+		case name == "share-group":
+			err = o.addShareGroup(value)
 		case name == "allow":
 			o.Allow, err = parseAnomalyNames(value)
 		default:
@@ -93,6 +100,19 @@ func ParseOptions(text string, o Options) (Options, error) {
 		}
 	}
 	return o, nil
+}
+
+// addShareGroup adds a ShareGroup in JSON, or replaces the one with its name.
+func (o *Options) addShareGroup(text string) error {
+	var g ShareGroup
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&g); err != nil {
+		return err
+	}
+	others := slices.DeleteFunc(slices.Clone(o.ShareGroups), func(old ShareGroup) bool { return old.Name == g.Name })
+	o.ShareGroups = append(others, g)
+	return nil
 }
 
 var errUnknownOption = errors.New("unknown name")

@@ -27,6 +27,10 @@ func CheckWithPorcupine(h *History, o Options) *Result {
 			p.checkWithPorcupine()
 		}
 	}
+	for _, p := range c.collectShares() {
+		p.check()
+		p.checkWithPorcupine()
+	}
 	c.finish()
 	return c.result
 }

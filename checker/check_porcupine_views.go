@@ -13,7 +13,7 @@ import (
 // PorcupineView is the page that Porcupine's visualizer makes of one window.
 type PorcupineView struct {
 	TP        TP
-	Group     string // the window has the committed offset of this group; "": it has the log
+	Group     string // the window has the committed offset or deliveries of this group; "": it has the log
 	Verdict   porcupine.CheckResult
 	Ops       []ID
 	Processes []int32 // by the number of their row on the page
@@ -78,6 +78,11 @@ func (r *Result) viewCandidates() (all []viewCandidate) {
 			for _, w := range p.windows() {
 				offer(p.tp, g.name, w)
 			}
+		}
+	}
+	for _, p := range run.collectShares() {
+		for _, w := range p.windows() {
+			offer(p.tp, p.Name, w)
 		}
 	}
 	return all

@@ -41,6 +41,8 @@ type Options struct {
 	OffsetsExpire bool
 	// GroupsMaySkip: members without a committed offset start at the end of the log.
 	GroupsMaySkip bool
+	// ShareGroups are the share groups whose operations are checked.
+	ShareGroups []ShareGroup
 	// CorruptAllowed: the test flips bits on purpose, so corrupt reads are counted, but not
 	// reported as anomalies.
 	CorruptAllowed bool

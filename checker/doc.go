@@ -10,10 +10,11 @@
 //	        |              |          log_gaps         what can be at offsets that no response shows
 //	        |              v          log_...          consumers, senders, log starts, timestamps
 //	        |            group        group_...        committed offsets, generations, ownership
+//	        |            share group  share_...        locks, counts, backoff, key order, dead letters
 //	        |            transaction  txn_cycles       cycles of dependencies
 //	        |
 //	        +--------> CheckWithPorcupine: the same, and in addition Porcupine
-//	                      |                for windows of logs and committed offsets
+//	                      |                for windows of logs, committed offsets and keys
 //	                   Result ----> String, PorcupineViews; package report makes a page of it
 //
 // Where to start reading: History records operations (history.go, history_record.go), and Op describes

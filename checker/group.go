@@ -69,7 +69,7 @@ func (c *checkRun) collectGroups() []*group {
 func (c *checkRun) groupOps() []ID {
 	var ids []ID
 	for i := range c.history.rows {
-		if c.history.rows[i].membership != 0 {
+		if r := &c.history.rows[i]; r.membership != 0 && !r.kind.isShareOp() {
 			ids = append(ids, ID(i))
 		}
 	}

@@ -8,6 +8,7 @@ import "slices"
 type History struct {
 	rows        []row
 	records     []Record
+	shared      []ShareRecord
 	annotations []Annotation
 	tps         interner[TP]
 	texts       interner[string] // reasons, metadata, and values that are strings
@@ -130,11 +131,12 @@ func (h *History) Op(id ID) Op {
 		Metadata:   h.texts.values[r.metadata],
 		Owned:      h.ownedOf(r),
 		Txn:        r.txn,
+		Shared:     h.sharedOf(r),
 	}
 }
 
 func (h *History) recordsOf(r *row) []Record {
-	if r.kind.hasPartitions() {
+	if r.kind.hasPartitions() || r.kind.isShareOp() {
 		return nil
 	}
 	return h.records[r.first : r.first+int(r.count) : r.first+int(r.count)]
@@ -163,9 +165,12 @@ func (h *History) Add(op Op) ID {
 		txn:        op.Txn,
 	}
 	r.ret = max(r.ret, r.invoke)
-	if r.kind.hasPartitions() {
+	switch {
+	case r.kind.hasPartitions():
 		h.setOwned(&r, op.Owned)
-	} else {
+	case r.kind.isShareOp():
+		h.setShared(&r, op.Shared)
+	default:
 		h.setRecords(&r, op.Records)
 	}
 	h.rows = append(h.rows, r)

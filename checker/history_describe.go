@@ -47,6 +47,8 @@ func (h *History) requestText(op *Op) string {
 	switch {
 	case op.Kind == TxnOp:
 		return fmt.Sprintf("transaction %d", op.Txn)
+	case op.Kind.isShareOp():
+		return shareRequestText(op)
 	case op.Kind >= OffsetCommitOp:
 		return memberRequestText(op)
 	}
@@ -83,6 +85,8 @@ func (h *History) responseText(op *Op) string {
 		return fmt.Sprintf("generation %d owns%s", op.Membership.Generation, ownedText(op.Owned))
 	case op.Kind == TxnOp:
 		return "committed"
+	case op.Kind.isShareOp() && op.Kind != AcknowledgeOp:
+		return sharedText(op)
 	case op.Kind == MetadataOp:
 		return map[bool]string{true: "exists", false: "does not exist"}[op.Flags&Exists != 0]
 	}

@@ -23,7 +23,8 @@ import (
 //	{"op":"txn","is":"ok","process":1,"topic":"","partition":-1,"invoke":4,"return":12,"txn":7}
 //	{"op":"produce","is":"ok","process":1,"topic":"t","partition":0,"invoke":5,"return":9,"base":0,"acks":-1,"txn":7,"records":[[-1,70,1]]}
 //
-// Operations of a group have the fields group, member, instance, generation and per_member.
+// Operations of a group have the fields group, member, instance, generation and per_member. Those of a
+// share group have "shared" instead of "records": [offset, value, key, delivery count, type of acknowledgement].
 
 // fieldNames are the names of Offset, Aux1 and Aux2 in the lines of each kind of operation.
 var fieldNames = [...][3]string{
@@ -43,6 +44,11 @@ var fieldNames = [...][3]string{
 	LeaveOp:        {"", "", "node"},
 	RevokeOp:       {},
 	TxnOp:          {},
+
+	AcquireOp:     {"node", "min_epoch", "max_epoch"},
+	AcknowledgeOp: {"node", "min_epoch", "max_epoch"},
+	DeadLettersOp: {},
+	DrainedOp:     {},
 }
 
 // flagNames are the names of Flags in lines.
@@ -99,6 +105,8 @@ func (h *History) appendOp(b []byte, r *row) []byte {
 	}
 	if owned := h.ownedOf(r); len(owned) > 0 {
 		b = appendOwned(append(b, `,"owned":[`...), owned)
+	} else if shared := h.sharedOf(r); len(shared) > 0 {
+		b = appendShared(append(b, `,"shared":[`...), shared)
 	} else if r.count > 0 {
 		b = h.appendRecords(append(b, `,"records":[`...), h.recordsOf(r))
 	}

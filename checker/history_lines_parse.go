@@ -207,6 +207,8 @@ func (l *lineParser) parseGroupField(key []byte) bool {
 		by.PerMember = l.readBool()
 	case "data":
 		l.op.Metadata = l.readName()
+	case "shared":
+		l.parseShared()
 	case "owned":
 		l.parseOwned()
 	default:

@@ -51,14 +51,22 @@ const (
 	LeaveOp
 	RevokeOp // not a request: a member stops processing partitions
 	TxnOp    // a transaction, from its first operation to the response of EndTxn
+
+	AcquireOp     // one partition of a ShareFetch that requests records
+	AcknowledgeOp // the acknowledgements for one partition in a ShareFetch or ShareAcknowledge
+	DeadLettersOp // not a request: the records of a partition whose dead letters were read
+	DrainedOp     // not a request: a share group has nothing left to deliver; the records that were never removed
 )
 
 // kindNames are the names of the kinds in files and reports.
 var kindNames = []string{"produce", "fetch", "list", "create", "delete", "metadata", "trim",
-	"commit", "committed", "forget", "assign", "heartbeat", "leave", "release", "txn"}
+	"commit", "committed", "forget", "assign", "heartbeat", "leave", "release", "txn",
+	"acquire", "acknowledge", "dead-letters", "drained"}
 
 // isGroupOp reports whether a member of a group can send an operation of this kind.
-func (k Kind) isGroupOp() bool { return k == FetchOp || (OffsetCommitOp <= k && k <= RevokeOp) }
+func (k Kind) isGroupOp() bool {
+	return k == FetchOp || (OffsetCommitOp <= k && k <= RevokeOp) || k.isShareOp()
+}
 
 func (k Kind) String() string { return nameAt(kindNames, int(k)) }
 
@@ -167,6 +175,8 @@ type Annotation struct {
 //	commit     committed offset                       node that received it
 //	committed  returned offset                        node that answered
 //	assign, heartbeat, leave                          node that answered
+//	acquire    node              least leader epoch   largest leader epoch
+//	acknowledge: the same
 type Op struct {
 	Kind           Kind
 	Outcome        Outcome
@@ -182,6 +192,7 @@ type Op struct {
 	Acks           int8
 	Flags          Flags
 	Records        []Record
+	Shared         []ShareRecord // instead of Records, in the operations of share groups
 	Reason         string
 	Membership     Membership
 	Metadata       string

@@ -219,7 +219,7 @@ func (d *data) addViews(r *checker.Result) error {
 	for _, v := range views {
 		title := "log of " + v.TP.String()
 		if v.Group != "" {
-			title = fmt.Sprintf("offset of group %s in %v", v.Group, v.TP)
+			title = fmt.Sprintf("offsets of group %s in %v", v.Group, v.TP)
 		}
 		d.Views = append(d.Views, view{title, string(v.Verdict), v.HTML, d.nameIndex(v.TP), v.Ops, v.Processes})
 	}

@@ -38,7 +38,7 @@ func (d *data) addOperations(r *checker.Result) {
 		d.omitted = append(d.omitted, "all but the first "+count(limit, "record")+" of most operations")
 	}
 	for id := range checker.ID(h.Len()) {
-		op := h.Op(id)
+		op := withPlainRecords(h.Op(id))
 		d.Ops.add(&op, h.Exchange(id), d.nameIndex(op.TP), d.Origin)
 		if !isInAnomaly[id] {
 			op.Records = op.Records[:min(limit, len(op.Records))]
@@ -47,11 +47,19 @@ func (d *data) addOperations(r *checker.Result) {
 	}
 }
 
+// withPlainRecords gives an operation of a share group the Records by which the page finds it.
+func withPlainRecords(op checker.Op) checker.Op {
+	for _, r := range op.Shared {
+		op.Records = append(op.Records, checker.Record{Offset: r.Offset, Value: r.Value})
+	}
+	return op
+}
+
 // recordsPerOperation returns how many records each operation can have, if all have at most maxRecords together.
 func recordsPerOperation(h *checker.History) int {
 	sizes := make([]int, h.Len())
 	for id := range sizes {
-		sizes[id] = len(h.Op(checker.ID(id)).Records)
+		sizes[id] = len(withPlainRecords(h.Op(checker.ID(id))).Records)
 	}
 	for limit := maxRecords; ; limit /= 2 {
 		total := 0

@@ -134,7 +134,7 @@ class Model {
 // roleOf returns what a process does, judging by its operations.
 function roleOf(ops) {
   const kinds = new Set(ops.map(op => op.kind)), group = ops.find(op => op.group)?.group;
-  if (kinds.has('assign') || kinds.has('heartbeat')) return `member of ${group}`;
+  if (kinds.has('assign') || kinds.has('heartbeat') || kinds.has('acquire')) return `member of ${group}`;
   if (kinds.has('txn')) return 'transactions';
   if (kinds.has('create') || kinds.has('trim') || kinds.has('delete')) return 'admin';
   if (group) return `offsets of ${group}`;
