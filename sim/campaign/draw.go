@@ -134,6 +134,7 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	}
 	if k.Faults && !k.Campaign.ExceedsGuarantees() {
 		plan = append(plan, drawAcksAndStalls(env.RandStream(seed, 0, "acknowledgements and stalls"), k)...)
+		plan = append(plan, drawShareFaults(env.RandStream(seed, 0, "faults of share groups"), k)...)
 	}
 	return plan
 }

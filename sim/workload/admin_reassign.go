@@ -31,6 +31,9 @@ func (a *admin) reassign(next func()) {
 	if a.table != nil && rng.IntN(2) == 0 {
 		t = a.table.topicPartition
 	}
+	if a.queue != nil && rng.IntN(2) == 0 {
+		t = a.queue[0]
+	}
 	if internal, exists := a.randomInternalPartition(); exists && rng.IntN(4) == 0 {
 		t = internal
 	}

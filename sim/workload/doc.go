@@ -22,6 +22,7 @@
 //	acls        permissions
 //	quotas      throttling
 //	compaction  a compacted topic
+//	share       a share group, with key order, backoff and dead letters
 //	hostile     a tenant who sends extreme and malformed requests
 //	management  an administrator whose changes are compared with a model
 //	upgrade     a cluster that starts at the level of the first release, and is finalized

@@ -16,6 +16,9 @@ func (d *Driver) Check() *checker.Result {
 	if d.env.txns != nil {
 		text += " markers=" + strings.Join(d.env.txns.topics, ",")
 	}
+	if o.HasGaps != nil {
+		text += " gaps=" + queueTopic
+	}
 	d.env.history.Annotate(d.env.now(), checker.OptionsAnnotation, text)
 	return checker.CheckWithPorcupine(d.env.history, o)
 }
@@ -39,6 +42,10 @@ func (d *Driver) checkerOptions() checker.Options {
 	}
 	if d.env.txns != nil {
 		o.HasTxnMarkers, o.Allow = IsTxnTopic, checker.AllowedByKafka()
+	}
+	if k.HasShareGroups() {
+		o.HasGaps = func(topic string) bool { return topic == queueTopic }
+		o.ShareGroups = []checker.ShareGroup{d.env.checkedShareGroup()}
 	}
 	return o
 }

@@ -46,10 +46,11 @@ type environment struct {
 	admin     *admin
 	producers producerSet
 	groups    []*group
-	txns      *transactions // nil: clients use no transactions
-	table     *keyTable     // nil: there is no compacted topic
-	tiers     *tiers        // nil: there is no object store
-	knownLogs knownLogs     // nil: no client compares lookups with the logs
+	txns      *transactions    // nil: clients use no transactions
+	table     *keyTable        // nil: there is no compacted topic
+	queue     []topicPartition // of the share group; nil: there is none
+	tiers     *tiers           // nil: there is no object store
+	knownLogs knownLogs        // nil: no client compares lookups with the logs
 }
 
 // retryAfter is about how long simulated clients wait after a failure. Most draw the pause at random.

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -9,8 +10,8 @@ import (
 	"odradek/sim/cluster"
 )
 
-// List is the list of all workloads: each field holds the parameters of one. The lower-case name of the field is
-// the name of the workload, and the zero value of an optional one means that a run does not have it.
+// List is the list of all workloads: each field holds the parameters of one. The lower-case name of the field, or
+// its tag, is the name of the workload. The zero value of an optional one means that a run does not have it.
 //
 // A workload may build on earlier ones. In each phase they take their turns from the first to the last. They are
 // drawn from the last to the first, so that one can add or change those that it needs.
@@ -28,6 +29,7 @@ type List struct {
 	ACLs         aclParams        `json:",omitzero"`
 	Quotas       quotaParams      `json:",omitzero"`
 	Compaction   compactionParams `json:",omitzero"`
+	ShareGroups  shareParams      `json:",omitzero" name:"share-groups"`
 	Rot          rotParams        `json:",omitzero"`
 	Hostile      hostileParams    `json:",omitzero"`
 	Upgrade      upgradeParams    `json:",omitzero"`
@@ -78,7 +80,8 @@ var entries = listEntries()
 
 func listEntries() (all []entry) {
 	for field, value := range reflect.ValueOf(List{}).Fields() {
-		all = append(all, entry{value.Interface().(definer).define(), strings.ToLower(field.Name), len(all)})
+		name := cmp.Or(field.Tag.Get("name"), strings.ToLower(field.Name))
+		all = append(all, entry{value.Interface().(definer).define(), name, len(all)})
 	}
 	return all
 }

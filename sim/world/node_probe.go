@@ -67,8 +67,8 @@ func (n *Node) probe(kind env.ProbeKind) []any {
 	return p.probeResults
 }
 
-// image returns the metadata that the node has replayed; nil if it does not run.
-func (n *Node) image() *meta.Image {
+// Image returns the metadata that the node has replayed; nil if it does not run.
+func (n *Node) Image() *meta.Image {
 	if n.process == nil || len(n.process.mailboxes) == 0 || n.HasOtherLog {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (n *Node) image() *meta.Image {
 // NewestImage returns the newest metadata that any node has replayed; nil if no node runs.
 func (w *World) NewestImage() (newest *meta.Image) {
 	for _, n := range w.nodes {
-		if im := n.image(); im != nil && (newest == nil || im.Version() > newest.Version()) {
+		if im := n.Image(); im != nil && (newest == nil || im.Version() > newest.Version()) {
 			newest = im
 		}
 	}
@@ -100,7 +100,7 @@ func (w *World) MetadataVersion() int64 {
 // for the active controller although it was deposed, or it has another log.
 func (w *World) HasStaleController(version int64) bool {
 	return slices.ContainsFunc(w.nodes, func(n *Node) bool {
-		if im := n.image(); im == nil || im.Version() >= version {
+		if im := n.Image(); im == nil || im.Version() >= version {
 			return n.HasOtherLog
 		}
 		c, ok := n.process.mailboxes[0].machine.(interface{ ActiveEpoch() (int32, bool) })

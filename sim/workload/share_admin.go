@@ -1,0 +1,246 @@
+package workload
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/meta"
+	"odradek/node/wire"
+	"odradek/sim/world"
+)
+
+// shareAdmin takes share groups through their lifetime. Their deliveries are not in the history.
+//
+//	join -> refused change -> leave -> misuse a session -> alter offsets -> fetch -> delete offsets -> delete
+//
+// After an error it begins again with a new group, so that no request of unknown outcome can change a later result.
+type shareAdmin struct {
+	*shareClient
+	group     string
+	partition topicPartition
+	version   int64 // of the metadata when the group had its partitions
+}
+
+func (a *shareAdmin) run(s *script) {
+	a.script = s
+	for !a.stopped {
+		_ = a.playGroup() // faults may interrupt it
+		for i := 0; i < 5 && !a.stopped; i++ {
+			s.sleep(2 * a.Interval)
+		}
+	}
+}
+
+// checkAdministration plays a group to its end, when the faults have ended.
+func (x *shareWorkload) checkAdministration() error {
+	var problem error
+	isDone := !x.Administers || x.play("share-admin", func(c *shareClient) {
+		c.repeat(func() error {
+			problem = (&shareAdmin{shareClient: c}).playGroup()
+			return problem
+		})
+	})
+	return errorUnless(isDone, fmt.Sprint("a share group could not be altered and deleted: ", problem))
+}
+
+func (a *shareAdmin) playGroup() error {
+	a.group, a.coordinator = fmt.Sprint("share-", a.newProcess()), -1
+	a.partition = world.OneOf(a.w.Rand, a.queue...)
+	for _, step := range []func() error{a.setReset, a.join, a.checkMember, a.misuseSession, a.alter, a.remove} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *shareAdmin) send(req kmsg.Request) (kmsg.Response, error) {
+	return a.callCoordinator(wire.GroupKey, a.group, req)
+}
+
+// expect reports an error unless a condition holds, or a deposed leader or coordinator may have responded.
+func (a *shareAdmin) expect(holds bool, format string, args ...any) {
+	if !holds && a.w.MetadataVersion() == a.version && (a.undisturbed() || a.w.IsHealed()) {
+		a.reportError("share-admin: group %s: %s", a.group, fmt.Sprintf(format, args...))
+	}
+}
+
+func (a *shareAdmin) setReset() error {
+	reset := world.OneOf(a.w.Rand, "latest", "earliest", "by_duration:PT3S", "by_duration:PT0S")
+	req := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: a.group,
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "share.auto.offset.reset", Value: &reset}},
+	}}}
+	_, err := a.call(a.randomNode(), req)
+	return err
+}
+
+func (a *shareAdmin) heartbeat(member string, epoch int32, topics ...string) (kmsg.Response, error) {
+	return a.send(&kmsg.ShareGroupHeartbeatRequest{
+		Version: 1, GroupID: a.group, MemberID: member, MemberEpoch: epoch, SubscribedTopicNames: topics,
+	})
+}
+
+// join adds two members with different subscriptions, and waits until the first has all partitions of the queue.
+func (a *shareAdmin) join() error {
+	const attempts = 8
+	other := a.topicNames[0]
+	if im := a.w.NewestImage(); im != nil {
+		other = a.randomOtherTopic(im)
+	}
+	if _, err := a.heartbeat("second", 0, other, "missing"); err != nil {
+		return err
+	}
+	epoch := int32(0)
+	for range attempts {
+		resp, err := a.heartbeat("first", epoch, queueTopic, other)
+		if err != nil {
+			return err
+		}
+		got := resp.(*kmsg.ShareGroupHeartbeatResponse)
+		if len(assignedOf(got, a.partition.topicID)) == len(a.queue) {
+			a.version = a.w.MetadataVersion()
+			return nil
+		}
+		epoch = got.MemberEpoch
+		a.script.sleep(a.Interval)
+	}
+	return errors.New("its member does not get all partitions")
+}
+
+// randomOtherTopic returns a topic of another workload, which may grow or be deleted.
+func (a *shareAdmin) randomOtherTopic(im *meta.Image) string {
+	names := []string{a.topicNames[0]}
+	for t := range im.Topics() {
+		if len(t.Partitions) <= 4 && !slices.Contains(a.allTopics(), t.Name) && !meta.HasCoordinators(t.Name) {
+			names = append(names, t.Name)
+		}
+	}
+	return world.OneOf(a.w.Rand, names...)
+}
+
+// checkMember checks that a group with members refuses changes, and lets them leave.
+func (a *shareAdmin) checkMember() error {
+	change := world.OneOf(a.w.Rand, a.alterRequest(0), a.deleteOffsetsRequest(), a.deleteRequest())
+	_, refusal := a.send(change)
+	resp, err := a.send(&kmsg.ShareGroupDescribeRequest{
+		Version: 1, GroupIDs: []string{a.group}, IncludeAuthorizedOperations: a.oneIn(2),
+	})
+	if err != nil {
+		return err
+	}
+	g := resp.(*kmsg.ShareGroupDescribeResponse).Groups[0]
+	a.expect(refusal != nil || len(g.Members) == 0, "%s succeeds with members", wire.KeyName(change.Key()))
+	if refusal != kerr.NonEmptyGroup {
+		return fmt.Errorf("%s with members: %w", wire.KeyName(change.Key()), refusal)
+	}
+	if _, err := a.heartbeat("first", g.GroupEpoch+100); err != kerr.FencedMemberEpoch {
+		return fmt.Errorf("a heartbeat with a wrong epoch: %w", err)
+	}
+	for _, m := range g.Members {
+		if _, err := a.heartbeat(m.MemberID, -1); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fetchRequest returns a request that opens a session.
+func (a *shareAdmin) fetchRequest(member string) *kmsg.ShareFetchRequest {
+	partitions := []kmsg.ShareFetchRequestTopicPartition{{Partition: a.partition.index}}
+	return &kmsg.ShareFetchRequest{
+		Version:       2,
+		GroupID:       &a.group,
+		MemberID:      &member,
+		MaxWaitMillis: 50,
+		MaxBytes:      1000,
+		MaxRecords:    3,
+		BatchSize:     3,
+		Topics:        []kmsg.ShareFetchRequestTopic{{TopicID: a.partition.topicID, Partitions: partitions}},
+	}
+}
+
+// misuseSession opens a session, and sends a request that must be refused. The session stays open.
+func (a *shareAdmin) misuseSession() error {
+	req := a.fetchRequest("first")
+	if _, err := a.callLeader(a.partition, req); err != nil {
+		return err
+	}
+	const unfetched = 1 << 30
+	batch := kmsg.ShareFetchRequestTopicPartitionAcknowledgementBatch{
+		FirstOffset: unfetched, LastOffset: unfetched + a.w.Rand.Int64N(3) - 1,
+		AcknowledgeTypes: world.OneOf(a.w.Rand, []int8{1}, []int8{1}, []int8{1, 2}, []int8{4}, []int8{9}),
+	}
+	p := &req.Topics[0].Partitions[0]
+	p.AcknowledgementBatches = append(p.AcknowledgementBatches, batch)
+	req.ShareSessionEpoch, req.IsRenewAck = world.OneOf[int32](a.w.Rand, 0, 1, 1, 1, 7), a.oneIn(8)
+	req.MaxWaitMillis = 0
+	if resp, err := a.callLeader(a.partition, req); err == nil {
+		code := resp.(*kmsg.ShareFetchResponse).Topics[0].Partitions[0].AcknowledgeErrorCode
+		a.expect(code != 0, "%s succeeds", asJSON(req))
+	}
+	return nil
+}
+
+func (a *shareAdmin) alterRequest(start int64) kmsg.Request {
+	partitions := []kmsg.AlterShareGroupOffsetsRequestTopicPartition{{Partition: a.partition.index, StartOffset: start}}
+	return &kmsg.AlterShareGroupOffsetsRequest{
+		GroupID: a.group,
+		Topics:  []kmsg.AlterShareGroupOffsetsRequestTopic{{Topic: queueTopic, Partitions: partitions}},
+	}
+}
+
+func (a *shareAdmin) deleteOffsetsRequest() kmsg.Request {
+	return &kmsg.DeleteShareGroupOffsetsRequest{
+		GroupID: a.group, Topics: []kmsg.DeleteShareGroupOffsetsRequestTopic{{Topic: queueTopic}},
+	}
+}
+
+func (a *shareAdmin) deleteRequest() kmsg.Request {
+	return &kmsg.DeleteGroupsRequest{Version: 2, Groups: []string{a.group}}
+}
+
+// alter sets the start offset. A new session must begin there.
+func (a *shareAdmin) alter() error {
+	end := a.knownEnds[a.partition]
+	start := a.w.Rand.Int64N(end + 1)
+	if _, err := a.send(a.alterRequest(start)); err != nil {
+		return err
+	}
+	got, err := a.describeOffset(a.group, a.partition)
+	if err != nil {
+		return err
+	}
+	a.expect(got.StartOffset == start, "it is at offset %d after a change to %d", got.StartOffset, start)
+	resp, err := a.callLeader(a.partition, a.fetchRequest("second"))
+	if err != nil {
+		return err
+	}
+	for _, t := range resp.(*kmsg.ShareFetchResponse).Topics {
+		if all := t.Partitions[0].AcquiredRecords; len(all) > 0 {
+			isAtStart := all[0].FirstOffset == start || (a.Removes && all[0].FirstOffset > start)
+			a.expect(isAtStart && all[0].DeliveryCount == 1, "it gets %s after a change to %d", asJSON(all), start)
+		}
+	}
+	return nil
+}
+
+// remove deletes the offsets or the group or both, and closes the sessions.
+func (a *shareAdmin) remove() error {
+	both := []kmsg.Request{a.deleteOffsetsRequest(), a.deleteRequest()}
+	for _, req := range world.OneOf(a.w.Rand, both, both[:1], both[1:]) {
+		if _, err := a.send(req); err != nil {
+			return err
+		}
+		got, err := a.describeOffset(a.group, a.partition)
+		a.expect(err != nil || got.StartOffset < 0, "it is at %d after %s", got.StartOffset, wire.KeyName(req.Key()))
+	}
+	for _, c := range a.client.nodeClients {
+		c.close()
+	}
+	return nil
+}
