@@ -93,8 +93,12 @@ func (c *tortureCmd) localProperties() map[string]string {
 		"transaction.state.log.replication.factor": replicas,
 		"transaction.state.log.min.isr":            minISR,
 		"transaction.state.log.num.partitions":     "3",
-		"group.initial.rebalance.delay.ms":         "0",
-		"log.cleaner.backoff.ms":                   "2000",
+
+		"share.coordinator.state.topic.replication.factor": replicas,
+		"share.coordinator.state.topic.min.isr":            minISR,
+		"share.coordinator.state.topic.num.partitions":     "3",
+		"group.initial.rebalance.delay.ms":                 "0",
+		"log.cleaner.backoff.ms":                           "2000",
 	}
 	if c.Local == "kafka" {
 		properties["log.cleaner.dedupe.buffer.size"] = "8388608"         // the default takes a third of the heap

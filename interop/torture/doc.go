@@ -14,6 +14,8 @@
 //	consumer      the same with ConsumerGroupHeartbeat of KIP-848 (group_consumer.go)
 //	transactions  producers that commit and abort (transactions.go), and readers of committed records
 //	compaction    producers that overwrite and delete keys (compaction.go), and readers
+//	share         producers that commit and abort, and members of a share group (share.go, share_member.go)
+//	key-order     the same members, with key order, backoff and dead letters; only Odradek has these
 //
 // Producers are franz-go's own. Readers and members send single requests through franz-go, without retries: the
 // checker needs the outcome of each request, and a consumer would hide a loss by resetting its position.

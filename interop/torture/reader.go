@@ -101,7 +101,7 @@ func (r *reader) fetch(ctx context.Context, by checker.Membership) ([]*kgo.Recor
 	if !r.hasFetched {
 		op.Flags |= checker.Seek
 	}
-	if r.readsCommitted() {
+	if r.hasTransactions() {
 		op.Flags |= checker.ReadCommitted
 	}
 	var records []*kgo.Record
@@ -122,8 +122,6 @@ func (r *reader) fetch(ctx context.Context, by checker.Membership) ([]*kgo.Recor
 	return records, err
 }
 
-func (r *reader) readsCommitted() bool { return r.kind.name == transactionWorkload }
-
 func (r *reader) send(ctx context.Context) (*kmsg.FetchResponseTopicPartition, error) {
 	partition := kmsg.NewFetchRequestTopicPartition()
 	partition.Partition, partition.CurrentLeaderEpoch = r.tp.Partition, r.epoch
@@ -133,7 +131,7 @@ func (r *reader) send(ctx context.Context) (*kmsg.FetchResponseTopicPartition, e
 	req.Topics = []kmsg.FetchRequestTopic{
 		{Topic: r.topic, TopicID: r.topicID, Partitions: []kmsg.FetchRequestTopicPartition{partition}},
 	}
-	if r.readsCommitted() {
+	if r.hasTransactions() {
 		req.IsolationLevel = 1
 	}
 	resp, err := r.request(ctx, r.client.Broker(int(r.leader)), req)
@@ -154,7 +152,7 @@ func (r *reader) send(ctx context.Context) (*kmsg.FetchResponseTopicPartition, e
 // decode returns the records of a response, adds them to op, and moves the position.
 func (r *reader) decode(response *kmsg.FetchResponseTopicPartition, op *checker.Op) ([]*kgo.Record, error) {
 	opts := kgo.ProcessFetchPartitionOpts{Offset: r.position}
-	if r.readsCommitted() {
+	if r.hasTransactions() {
 		opts.IsolationLevel = kgo.ReadCommitted()
 	}
 	fetched, next := kgo.ProcessFetchPartition(opts, response, kgo.DefaultDecompressor(), nil)

@@ -35,11 +35,12 @@ func Run(ctx context.Context, c Config, f Faults) (_ *Result, err error) {
 // Session is a run in progress. Its methods must not be called concurrently.
 type Session struct {
 	clients
-	admin     *kgo.Client
-	brokers   []int32
-	workloads []*workload
-	created   []string // the topics that may exist because of this run
-	notes     []string
+	admin      *kgo.Client
+	brokers    []int32
+	workloads  []*workload
+	created    []string    // the topics that may exist because of this run
+	configured []*workload // those whose groups may have configs
+	notes      []string
 
 	leaders leaderWatch // belongs to a client until the clients have stopped
 

@@ -94,6 +94,9 @@ func (s *Session) readEverything(ctx context.Context) {
 
 // readAll reads the partitions of a workload, and the offsets of its group.
 func (w *workload) readAll(ctx context.Context, cl *kgo.Client) error {
+	if w.hasShareGroup() {
+		return w.finishShareGroup(ctx, cl)
+	}
 	use := func(*kgo.Record) {}
 	if w.table != nil {
 		use = w.table.addRead
@@ -121,13 +124,22 @@ func (s *Session) checkerOptions() string {
 		EndMayLag: mayBeStale, LeaderMayBeDeposed: mayBeStale, CoordinatorMayBeDeposed: mayBeStale,
 		MaxIndeterminateShare: maxUnknownShare, Allow: checker.AllowedByKafka(),
 	}.String()}
+	var withMarkers []string
 	for _, w := range s.workloads {
-		switch w.kind.name {
-		case transactionWorkload:
-			words = append(words, "markers="+w.topic)
-		case compactionWorkload:
+		if w.hasTransactions() {
+			withMarkers = append(withMarkers, w.topic)
+		}
+		if w.kind.name == compactionWorkload {
 			words = append(words, "gaps="+w.topic)
 		}
+		if w.hasShareGroup() {
+			g := w.shareGroup()
+			g.Lock -= g.Lock / 100 // the clock of a broker may be faster, and coarser
+			words = append(words, checker.Options{ShareGroups: []checker.ShareGroup{g}}.String())
+		}
+	}
+	if len(withMarkers) > 0 {
+		words = append(words, "markers="+strings.Join(withMarkers, ","))
 	}
 	return strings.Join(words, " ")
 }

@@ -110,11 +110,11 @@ func TestKfakeIsValid(t *testing.T) {
 	r, err := f.follow(t.Context(), fmt.Sprintf("recover; wait %v; recover", *length))
 	must(t, err)
 	t.Log("\n", r)
-	if !r.Valid() || len(r.Workloads) != len(workloadKinds) || r.Stats.Windows == 0 {
+	if !r.Valid() || len(r.Workloads) != len(workloadKinds)-1 || r.Stats.Windows == 0 { // it lacks key order
 		t.Error("not all workloads were valid, or Porcupine did not run")
 	}
 	// Six plain producers send their first record at once, and the last transactions are completed without pauses.
-	const burst = 6 + transactionalProducers*maxTransactionRecords
+	const burst = 6 + 2*transactionalProducers*maxTransactionRecords
 	if limit := 200*time.Since(start).Seconds() + burst; float64(r.Stats.Produces) > limit || len(f.calls) > 0 {
 		t.Errorf("%d records exceed the rate, or there were the faults %v", r.Stats.Produces, f.calls)
 	}

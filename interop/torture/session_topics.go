@@ -34,6 +34,12 @@ func (s *Session) prepare(ctx context.Context) error {
 		}
 		w := &workload{clients: &s.clients, kind: kind, topic: name + "-" + kind.name}
 		obstacle := s.findObstacle(ctx, w, offered)
+		if obstacle == "" && w.hasShareGroup() {
+			obstacle, err = s.prepareShareGroup(ctx, w)
+			if err != nil {
+				return fmt.Errorf("cannot prepare the share group %s: %w", w.topic, err)
+			}
+		}
 		if obstacle == "" {
 			obstacle, err = s.prepareTopic(ctx, w)
 			if err != nil {
@@ -204,6 +210,14 @@ func (s *Session) Close() (err error) {
 		})
 		if deleteErr != nil {
 			return fmt.Errorf("delete the topics and groups %v by hand: %w", s.created, deleteErr)
+		}
+	}
+	for _, w := range s.configured {
+		deleteErr := retryDeletion(func(ctx context.Context) error {
+			return s.alterShareConfigs(ctx, w, kmsg.IncrementalAlterConfigOpDelete)
+		})
+		if deleteErr != nil {
+			err = errors.Join(err, fmt.Errorf("delete the configs of the group %s by hand: %w", w.topic, deleteErr))
 		}
 	}
 	for _, w := range s.workloads {

@@ -21,17 +21,22 @@ var errAborted = errors.New("aborted on purpose")
 
 func startTransactions(w *workload) {
 	w.progress = newProgress(transactionalProducers)
+	w.startTransactionalProducers(w.progress.succeed)
+	w.startReaders()
+}
+
+// startTransactionalProducers starts producers that call ended after each transaction.
+func (w *workload) startTransactionalProducers(ended func(producer int32, invoked int64, _ *Recorder)) {
 	for i := range int32(transactionalProducers) {
 		opts := append(w.producerOptions(), kgo.TransactionalID(fmt.Sprint(w.topic, "-", i)),
 			kgo.TransactionTimeout(transactionTimeout), kgo.RequestRetries(100), kgo.RetryTimeout(transactionTimeout))
-		w.spawn(func(cl *kgo.Client) { w.transactUntilError(cl, i) }, opts...)
+		w.spawn(func(cl *kgo.Client) { w.transactUntilError(cl, i, ended) }, opts...)
 	}
-	w.startReaders()
 }
 
 // transactUntilError runs transactions. After an error the client is replaced, as in an application that restarts:
 // the next one fences it, and the coordinator ends its transaction.
-func (w *workload) transactUntilError(cl *kgo.Client, producer int32) {
+func (w *workload) transactUntilError(cl *kgo.Client, producer int32, ended func(int32, int64, *Recorder)) {
 	process := w.newProcess()
 	for w.running.Err() == nil {
 		op := checker.Op{
@@ -44,7 +49,7 @@ func (w *workload) transactUntilError(cl *kgo.Client, producer int32) {
 			w.progress.fail(err)
 			return
 		}
-		w.progress.succeed(producer, op.Invoke, w.history)
+		ended(producer, op.Invoke, w.history)
 	}
 }
 

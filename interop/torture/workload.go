@@ -28,6 +28,8 @@ const (
 	consumerWorkload    = "consumer"
 	transactionWorkload = "transactions"
 	compactionWorkload  = "compaction"
+	shareWorkload       = "share"
+	keyOrderWorkload    = "key-order"
 )
 
 var workloadKinds = []workloadKind{
@@ -39,6 +41,8 @@ var workloadKinds = []workloadKind{
 	{transactionWorkload, "transactions", []kmsg.Key{kmsg.FindCoordinator, kmsg.InitProducerID,
 		kmsg.AddPartitionsToTxn, kmsg.EndTxn}, startTransactions},
 	{compactionWorkload, "records", []kmsg.Key{kmsg.InitProducerID}, startCompaction},
+	{shareWorkload, "accepted records", shareAPIs, startShareGroup},
+	{keyOrderWorkload, "accepted records", shareAPIs, startKeyOrder},
 }
 
 // clients is what the clients of all workloads share.
@@ -130,7 +134,11 @@ type workload struct {
 }
 
 func (w *workload) hasGroup() bool {
-	return w.kind.name == classicWorkload || w.kind.name == consumerWorkload
+	return w.kind.name == classicWorkload || w.kind.name == consumerWorkload || w.hasShareGroup()
+}
+
+func (w *workload) hasTransactions() bool {
+	return w.kind.name == transactionWorkload || w.kind.name == shareWorkload
 }
 
 func (w *workload) partition(index int32) checker.TP {
