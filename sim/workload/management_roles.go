@@ -64,11 +64,26 @@ func (m *management) requestForRole(t *meta.Topic) (req kmsg.Request, partition 
 		req = world.OneOf[kmsg.Request](m.w.Rand,
 			&kmsg.EndTxnRequest{Version: 3, TransactionalID: key},
 			&kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{key}})
+	case meta.ShareStateTopic:
+		req, partition = m.requestForShareCoordinator(key, len(t.Partitions))
 	default:
 		req = m.requestForLeader(t, partition)
 		refusals = []int16{kerr.NotLeaderForPartition.Code, kerr.KafkaStorageError.Code}
 	}
 	return req, partition, refusals
+}
+
+// requestForShareCoordinator returns a request for the state of a group, and the partition that has it.
+func (m *management) requestForShareCoordinator(group string, partitions int) (kmsg.Request, int32) {
+	id, hash := m.partitions[0].topicID, int32(0)
+	for _, c := range wire.ShareStateKey(group, id, 0) { // as Java's String.hashCode
+		hash = 31*hash + c
+	}
+	topics := []kmsg.ReadShareGroupStateSummaryRequestTopic{
+		{TopicID: id, Partitions: []kmsg.ReadShareGroupStateSummaryRequestTopicPartition{{}}},
+	}
+	req := &kmsg.ReadShareGroupStateSummaryRequest{GroupID: group, Topics: topics}
+	return req, max(hash, -hash, 0) % int32(partitions)
 }
 
 // requestForLeader returns a request that only the leader of a partition serves. From version 11 on followers

@@ -23,6 +23,8 @@ import (
 const (
 	queueTopic      = "queue"
 	deadLetterTopic = "dlq.queue"
+
+	deadLetterNameConfig = "errors.deadletterqueue.topic.name"
 )
 
 // shareWorkload is the state that these clients have in common.

@@ -50,7 +50,10 @@ func (x *shareWorkload) checkAdministration() error {
 func (a *shareAdmin) playGroup() error {
 	a.group, a.coordinator = fmt.Sprint("share-", a.newProcess()), -1
 	a.partition = world.OneOf(a.w.Rand, a.queue...)
-	for _, step := range []func() error{a.setReset, a.join, a.checkMember, a.misuseSession, a.alter, a.remove} {
+	steps := []func() error{
+		a.setFirstConfigs, a.join, a.checkMember, a.sendInvalid, a.misuseSession, a.alter, a.remove, a.sendInvalid,
+	}
+	for _, step := range steps {
 		if err := step(); err != nil {
 			return err
 		}
@@ -69,12 +72,19 @@ func (a *shareAdmin) expect(holds bool, format string, args ...any) {
 	}
 }
 
-func (a *shareAdmin) setReset() error {
+func (a *shareAdmin) setFirstConfigs() error {
 	reset := world.OneOf(a.w.Rand, "latest", "earliest", "by_duration:PT3S", "by_duration:PT0S")
-	req := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
-		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: a.group,
-		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "share.auto.offset.reset", Value: &reset}},
-	}}}
+	return a.setConfigs("share.auto.offset.reset", reset, deadLetterNameConfig, missingQueue)
+}
+
+// setConfigs sets configs of the group: names and values in turn.
+func (a *shareAdmin) setConfigs(all ...string) error {
+	r := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeGroupConfig}
+	r.ResourceName = a.group
+	for x := range slices.Chunk(all, 2) {
+		r.Configs = append(r.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: x[0], Value: &x[1]})
+	}
+	req := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{r}}
 	_, err := a.call(a.randomNode(), req)
 	return err
 }
@@ -92,7 +102,7 @@ func (a *shareAdmin) join() error {
 	if im := a.w.NewestImage(); im != nil {
 		other = a.randomOtherTopic(im)
 	}
-	if _, err := a.heartbeat("second", 0, other, "missing"); err != nil {
+	if _, err := a.heartbeat("second", 0, other, missingQueue); err != nil {
 		return err
 	}
 	epoch := int32(0)
@@ -224,6 +234,7 @@ func (a *shareAdmin) alter() error {
 		if all := t.Partitions[0].AcquiredRecords; len(all) > 0 {
 			isAtStart := all[0].FirstOffset == start || (a.Removes && all[0].FirstOffset > start)
 			a.expect(isAtStart && all[0].DeliveryCount == 1, "it gets %s after a change to %d", asJSON(all), start)
+			return a.rejectWithoutTopic(all[0].FirstOffset)
 		}
 	}
 	return nil
@@ -239,6 +250,7 @@ func (a *shareAdmin) remove() error {
 		got, err := a.describeOffset(a.group, a.partition)
 		a.expect(err != nil || got.StartOffset < 0, "it is at %d after %s", got.StartOffset, wire.KeyName(req.Key()))
 	}
+	_, _ = a.callLeader(a.partition, a.fetchRequest("third")) // its leader has to find that the state is deleted
 	for _, c := range a.client.nodeClients {
 		c.close()
 	}

@@ -134,7 +134,7 @@ func (k shareParams) groupConfigs() []string {
 		"odradek.share.partition.max.waiting.records", strconv.Itoa(k.MaxWaiting),
 	}
 	if k.Group.DeadLetters {
-		all = append(all, "errors.deadletterqueue.topic.name", deadLetterTopic,
+		all = append(all, deadLetterNameConfig, deadLetterTopic,
 			"errors.deadletterqueue.copy.record.enable", strconv.FormatBool(k.CopiesRecords))
 	}
 	return all
