@@ -70,6 +70,13 @@ var sortKeys = map[string]string{
 	"ConsumerGroupDescribe.Groups.Members":                                  "MemberID",
 	"ConsumerGroupDescribe.Groups.Members.Assignment.TopicPartitions":       "Topic",
 	"ConsumerGroupDescribe.Groups.Members.TargetAssignment.TopicPartitions": "Topic",
+
+	"ShareGroupDescribe.Groups":                          "GroupID",
+	"ShareGroupDescribe.Groups.Members":                  "MemberID",
+	"DescribeShareGroupOffsets.Groups.Topics":            "Topic",
+	"DescribeShareGroupOffsets.Groups.Topics.Partitions": "Partition",
+	"AlterShareGroupOffsets.Topics":                      "Topic",
+	"DeleteShareGroupOffsets.Topics":                     "Topic",
 }
 
 // unorderedFields lists the arrays of numbers or strings whose order has no meaning, by name or
@@ -82,6 +89,9 @@ var unorderedFields = map[string]bool{
 	"ConsumerGroupHeartbeat.Assignment.Topics.Partitions":                              true,
 	"ConsumerGroupDescribe.Groups.Members.Assignment.TopicPartitions.Partitions":       true,
 	"ConsumerGroupDescribe.Groups.Members.TargetAssignment.TopicPartitions.Partitions": true,
+
+	"ShareGroupDescribe.Groups.Members.SubscribedTopicNames":    true,
+	"ShareGroupHeartbeat.Assignment.TopicPartitions.Partitions": true,
 }
 
 // sortValues sorts an array of numbers or strings, and returns other values unchanged.

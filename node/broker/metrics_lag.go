@@ -44,6 +44,8 @@ type lagLookups struct {
 
 	byPosition map[wire.LagPosition]*lagLookup // of the last scrape
 	pending    map[int32]bool                  // leaders that have yet to respond; they get no other request
+
+	hasPendingShares bool // lookups of a scrape for share groups are running
 }
 
 func newLagLookups(m *machine.Machine, r *router, links *brokerLinks, q *quotas) *lagLookups {

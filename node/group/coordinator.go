@@ -26,10 +26,9 @@ type Coordinator struct {
 	timers env.Timers[timer]
 
 	groups   map[string]group
+	shares   shareGroups
 	offsets  offsetStore
 	isLoaded bool // the log is loaded: records replayed from now on are the coordinator's own
-
-	deletedShareEpoch int32 // the highest epoch of a deleted share group, as far as the log still shows it
 
 	regexLookups []string // ids of the groups whose regular expressions are being matched
 	targetQueue  []string // ids of the large groups that wait for target assignments
@@ -46,13 +45,15 @@ type timer interface{ fire(c *Coordinator) }
 // New returns an empty coordinator. Replay the partition's log, then call Loaded. The
 // config is read at each use, so its owner may change it between steps.
 func New(config *Config, topics Topics, random *rand.Rand) *Coordinator {
-	return &Coordinator{
+	c := &Coordinator{
 		config:  config,
 		topics:  topicCatalog{Topics: topics},
 		rand:    random,
 		groups:  map[string]group{},
 		offsets: newOffsetStore(),
 	}
+	c.shares.c = c
+	return c
 }
 
 // Loaded ends the loading of the log and starts the timers: sessions of the members, expiry
@@ -116,11 +117,11 @@ func (c *Coordinator) Handle(now env.Time, token Token, client Caller, req kmsg.
 	case *kmsg.ShareGroupDescribeRequest:
 		c.describeShareGroups(from, req)
 	case *kmsg.DescribeShareGroupOffsetsRequest:
-		c.describeShareOffsets(from, req)
+		c.shares.describeOffsets(from, req)
 	case *kmsg.AlterShareGroupOffsetsRequest:
-		c.alterShareOffsets(from, req)
+		c.shares.alterOffsets(from, req)
 	case *kmsg.DeleteShareGroupOffsetsRequest:
-		c.deleteShareOffsets(from, req)
+		c.shares.deleteOffsets(from, req)
 	default:
 		// streams groups are not implemented
 		c.out.reply(token, wire.ErrorResponse(req, kerr.UnsupportedVersion.Code))

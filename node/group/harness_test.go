@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/coordinator"
 	"odradek/node/env"
 )
 
@@ -30,6 +31,7 @@ type harness struct {
 	topics        testTopics
 	now           env.Time
 	log           []Batch
+	messages      []coordinator.Message // without a result
 	lastToken     Token
 	responses     map[Token]kmsg.Response
 	responseOrder []Token // tokens in the order of their responses
@@ -46,6 +48,7 @@ func newHarness(t testingT) *harness {
 		timing:    ConsumerTiming{45 * time.Second, 5 * time.Second, time.Second},
 		responses: map[Token]kmsg.Response{}}
 	h.config.ConsumerTiming = func(string) ConsumerTiming { return h.timing }
+	h.config.ShareTiming = h.config.ConsumerTiming
 	h.loadCoordinator()
 	return h
 }
@@ -60,6 +63,9 @@ func defaultConfig() Config {
 		MaxMetadataBytes:     4096, OffsetsRetention: 7 * 24 * time.Hour,
 		OffsetsRetentionCheckInterval: 10 * time.Minute,
 		MaxBatchBytes:                 1 << 20,
+
+		ShareMaxSize: 200, ShareInitializeRetry: 30 * time.Second,
+		ShareCoordinator: func(string) (coordinator.Partition, bool) { return coordinator.Partition{}, true },
 	}
 }
 
@@ -112,6 +118,7 @@ func (h *harness) step(do func(outcome *Outcome)) {
 	if out.HasBatch() {
 		h.log = append(h.log, out.Batch)
 	}
+	h.messages = append(h.messages, out.Messages...)
 	for _, r := range out.Responses {
 		if _, twice := h.responses[r.To]; twice || r.To == 0 || r.To > h.lastToken {
 			h.t.Fatalf("request %d is unknown, or has two responses", r.To)

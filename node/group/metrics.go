@@ -6,7 +6,9 @@ import "iter"
 type Summary struct {
 	ID      string
 	Members int
-	Offsets int // number of committed ones
+	Offsets int // number of committed ones, or of the initialized partitions of a share group
+
+	IsShareGroup bool
 }
 
 // Offset is a committed offset.
@@ -20,11 +22,22 @@ type Offset struct {
 func (c *Coordinator) Summaries() iter.Seq[Summary] {
 	return func(yield func(Summary) bool) {
 		for _, id := range c.groupIDs() {
-			if g := c.groups[id]; g != nil && !yield(Summary{id, g.memberCount(), c.offsets.countOf(id)}) {
+			if g := c.groups[id]; g != nil && !yield(c.summary(id, g)) {
 				return
 			}
 		}
 	}
+}
+
+func (c *Coordinator) summary(id string, g group) Summary {
+	s := Summary{ID: id, Members: g.memberCount(), Offsets: c.offsets.countOf(id)}
+	if g, ok := g.(*shareGroup); ok {
+		s.IsShareGroup = true
+		for _, t := range g.topics.sorted() {
+			s.Offsets += len(t.initialized)
+		}
+	}
+	return s
 }
 
 // Offsets returns the first committed offsets of a group, at most limit, by topic and partition.

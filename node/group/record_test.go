@@ -68,7 +68,7 @@ func TestRecordsAreBytesOfKafka(t *testing.T) {
 
 func TestRecordsOfUnknownKindsArePassedOver(t *testing.T) {
 	h := newHarness(t)
-	for _, key := range []string{"0009", "000f0001", "7fff", "ffff00"} {
+	for _, key := range []string{"0009", "00110001", "7fff", "ffff00"} {
 		b, _ := hex.DecodeString(key)
 		if err := h.c.Replay(Record{Key: b, Value: []byte("what a later version says")}, Origin{}); err != nil {
 			t.Error(err)

@@ -23,7 +23,7 @@ func (c *Coordinator) Replay(r Record, from Origin) error {
 		err = c.replayConsumer(kind, r)
 	case keyShareMemberMetadata, keyShareMetadata, keyShareTargetMetadata, keyShareTargetAssignment,
 		keyShareCurrentAssignment, keyShareStatePartitions:
-		err = c.replayShare(kind, r)
+		err = c.shares.replay(kind, r)
 	}
 	if err != nil {
 		return fmt.Errorf("record type %d: %w", kind, err)

@@ -93,6 +93,8 @@ func loadedState(c *Coordinator) (state []any) {
 		switch g := c.groups[id].(type) {
 		case *consumerGroup:
 			state = append(state, g.durableState())
+		case *shareGroup:
+			state = append(state, g.durableState())
 		case *classicGroup:
 			if g.protocolType != "" {
 				state = append(state, durableClassicState(g))

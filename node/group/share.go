@@ -40,7 +40,7 @@ type shareGroup struct {
 func newShareGroup(c *Coordinator, id string) *shareGroup {
 	return &shareGroup{
 		c: c, id: id,
-		metadata:          groupMetadata{epoch: c.deletedShareEpoch + initialGroupEpoch},
+		metadata:          groupMetadata{epoch: c.shares.deletedEpoch + initialGroupEpoch},
 		target:            targetMetadata{epoch: initialGroupEpoch},
 		targetAssignments: map[string]assign.Assignment{},
 		members:           map[string]*consumerMember{},
@@ -50,10 +50,16 @@ func newShareGroup(c *Coordinator, id string) *shareGroup {
 	}
 }
 
-// findShareGroup returns a share group. With creates it returns a new one if no group has the id. That is not in the
+// shareGroups finds and creates the share groups of a coordinator, for requests and for records.
+type shareGroups struct {
+	c            *Coordinator
+	deletedEpoch int32 // the highest of a deleted group, as far as the log still shows it
+}
+
+// find returns a share group. With creates it returns a new one if no group has the id. That is not in the
 // coordinator until its first write.
-func (c *Coordinator) findShareGroup(id string, creates bool) (*shareGroup, *responseError) {
-	found := c.groups[id]
+func (s *shareGroups) find(id string, creates bool) (*shareGroup, *responseError) {
+	found := s.c.groups[id]
 	g, ok := found.(*shareGroup)
 	switch {
 	case id == "":
@@ -63,7 +69,7 @@ func (c *Coordinator) findShareGroup(id string, creates bool) (*shareGroup, *res
 	case found != nil:
 		return nil, errorf(kerr.GroupIDNotFound, "group %.250q is a %s group, not a share group", id, found.groupType())
 	case creates:
-		return newShareGroup(c, id), nil
+		return newShareGroup(s.c, id), nil
 	}
 	return nil, errorf(kerr.GroupIDNotFound, "share group %.250q does not exist", id)
 }

@@ -13,9 +13,9 @@ import (
 // The requests of this file need a group without members. They are answered when the share coordinators have made the
 // changes. During another operation of the group the error is COORDINATOR_LOAD_IN_PROGRESS, which clients retry.
 
-// findIdleShareGroup is findShareGroup for a group that has neither members nor an operation.
-func (c *Coordinator) findIdleShareGroup(id string, creates bool) (*shareGroup, *responseError) {
-	g, err := c.findShareGroup(id, creates)
+// findIdle is find for a group that has neither members nor an operation.
+func (s *shareGroups) findIdle(id string, creates bool) (*shareGroup, *responseError) {
+	g, err := s.find(id, creates)
 	if err != nil {
 		return nil, err
 	}
@@ -38,18 +38,18 @@ func (g *shareGroup) runRequested(o *stateOperation, topics stateTopics, respond
 	}
 }
 
-// alterShareOffsets answers AlterShareGroupOffsets v0. It creates the group if that does not exist.
-func (c *Coordinator) alterShareOffsets(from requester, req *kmsg.AlterShareGroupOffsetsRequest) {
+// alterOffsets answers AlterShareGroupOffsets v0. It creates the group if that does not exist.
+func (s *shareGroups) alterOffsets(from requester, req *kmsg.AlterShareGroupOffsetsRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterShareGroupOffsetsResponse)
 	respond := func(err *responseError) {
 		if err != nil {
 			resp.Topics = nil
 			resp.ErrorCode, resp.ErrorMessage = err.fields()
 		}
-		c.out.reply(from.token, resp)
+		s.c.out.reply(from.token, resp)
 	}
-	g, err := c.findIdleShareGroup(req.GroupID, true)
-	rows, changes := c.topics.alteredPartitions(req)
+	g, err := s.findIdle(req.GroupID, true)
+	rows, changes := s.c.topics.alteredPartitions(req)
 	resp.Topics = rows
 	if err != nil || len(changes) == 0 {
 		respond(err)
@@ -67,7 +67,7 @@ func (c *Coordinator) alterShareOffsets(from requester, req *kmsg.AlterShareGrou
 		topics.addInitializing(topicKey{t.Topic, t.TopicID}, byTopic[t.TopicID])
 		delete(byTopic, t.TopicID)
 	}
-	c.out.logf(g.id, "setting the start offsets of %d partitions. Cause: AlterShareGroupOffsets from %v",
+	s.c.out.logf(g.id, "setting the start offsets of %d partitions. Cause: AlterShareGroupOffsets from %v",
 		len(changes), from)
 	g.runRequested(&stateOperation{changes: changes}, topics, respond)
 }
@@ -99,17 +99,17 @@ func (c *topicCatalog) alteredPartitions(
 	return rows, changes
 }
 
-// deleteShareOffsets answers DeleteShareGroupOffsets v0. As in Kafka, topics with errors come last.
-func (c *Coordinator) deleteShareOffsets(from requester, req *kmsg.DeleteShareGroupOffsetsRequest) {
+// deleteOffsets answers DeleteShareGroupOffsets v0. As in Kafka, topics with errors come last.
+func (s *shareGroups) deleteOffsets(from requester, req *kmsg.DeleteShareGroupOffsetsRequest) {
 	resp := req.ResponseKind().(*kmsg.DeleteShareGroupOffsetsResponse)
 	respond := func(err *responseError) {
 		if err != nil {
 			resp.Topics = nil
 			resp.ErrorCode, resp.ErrorMessage = err.fields()
 		}
-		c.out.reply(from.token, resp)
+		s.c.out.reply(from.token, resp)
 	}
-	g, err := c.findIdleShareGroup(req.GroupID, false)
+	g, err := s.findIdle(req.GroupID, false)
 	if err != nil {
 		respond(err)
 		return
@@ -118,7 +118,7 @@ func (c *Coordinator) deleteShareOffsets(from requester, req *kmsg.DeleteShareGr
 	var refused []kmsg.DeleteShareGroupOffsetsResponseTopic
 	code, message := errorf(kerr.UnknownTopicOrPartition, "the group has no offsets of this topic").fields()
 	for _, t := range req.Topics {
-		id, _ := c.topics.ID(t.Topic)
+		id, _ := s.c.topics.ID(t.Topic)
 		state, hasState := g.topics[id]
 		if !hasState {
 			refused = append(refused,
@@ -133,7 +133,7 @@ func (c *Coordinator) deleteShareOffsets(from requester, req *kmsg.DeleteShareGr
 		respond(nil)
 		return
 	}
-	c.out.logf(g.id, "deleting the offsets of %d topics. Cause: DeleteShareGroupOffsets from %v", len(deleted), from)
+	s.c.out.logf(g.id, "deleting the offsets of %d topics. Cause: DeleteShareGroupOffsets from %v", len(deleted), from)
 	g.deleteState(&stateOperation{}, deleted, respond)
 }
 

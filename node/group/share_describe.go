@@ -1,6 +1,7 @@
 package group
 
 import (
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/group/assign"
@@ -10,7 +11,7 @@ import (
 func (c *Coordinator) describeShareGroups(from requester, req *kmsg.ShareGroupDescribeRequest) {
 	resp := req.ResponseKind().(*kmsg.ShareGroupDescribeResponse)
 	for _, id := range req.GroupIDs {
-		row := c.describeShareGroup(id)
+		row := c.shares.describe(id)
 		if req.IncludeAuthorizedOperations && row.ErrorCode == 0 {
 			row.AuthorizedOperations = allGroupOperations
 		}
@@ -19,10 +20,14 @@ func (c *Coordinator) describeShareGroups(from requester, req *kmsg.ShareGroupDe
 	c.out.reply(from.token, resp)
 }
 
-func (c *Coordinator) describeShareGroup(id string) kmsg.ShareGroupDescribeResponseGroup {
+func (s *shareGroups) describe(id string) kmsg.ShareGroupDescribeResponseGroup {
 	row := kmsg.NewShareGroupDescribeResponseGroup()
 	row.GroupID = id
-	g, err := c.findShareGroup(id, false)
+	if id == "" {
+		row.ErrorCode = kerr.InvalidGroupID.Code
+		return row
+	}
+	g, err := s.find(id, false)
 	if err != nil {
 		row.ErrorCode, row.ErrorMessage = err.fields()
 		return row
@@ -35,7 +40,7 @@ func (c *Coordinator) describeShareGroup(id string) kmsg.ShareGroupDescribeRespo
 			ClientID: m.metadata.client.ClientID, ClientHost: m.metadata.client.Host,
 			SubscribedTopicNames: m.metadata.topics,
 		}
-		for _, t := range c.topics.describeAssignment(m.current.assigned.assignment()).TopicPartitions {
+		for _, t := range s.c.topics.describeAssignment(m.current.assigned.assignment()).TopicPartitions {
 			member.Assignment.TopicPartitions = append(member.Assignment.TopicPartitions,
 				kmsg.ShareGroupDescribeResponseGroupMemberAssignmentTopicPartition(t))
 		}
@@ -44,22 +49,22 @@ func (c *Coordinator) describeShareGroup(id string) kmsg.ShareGroupDescribeRespo
 	return row
 }
 
-// describeShareOffsets begins the response to DescribeShareGroupOffsets v0 and v1. It lists the requested partitions,
+// describeOffsets begins the response to DescribeShareGroupOffsets v0 and v1. It lists the requested partitions,
 // or all that are initialized. The broker adds their start offsets and lags, which other nodes have.
-func (c *Coordinator) describeShareOffsets(from requester, req *kmsg.DescribeShareGroupOffsetsRequest) {
+func (s *shareGroups) describeOffsets(from requester, req *kmsg.DescribeShareGroupOffsetsRequest) {
 	resp := req.ResponseKind().(*kmsg.DescribeShareGroupOffsetsResponse)
 	for _, g := range req.Groups {
 		row := kmsg.DescribeShareGroupOffsetsResponseGroup{GroupID: g.GroupID}
 		if g.Topics == nil {
-			row.Topics = c.SharePartitions(g.GroupID)
+			row.Topics = s.c.SharePartitions(g.GroupID)
 		}
 		for _, t := range g.Topics {
-			id, _ := c.topics.ID(t.Topic)
+			id, _ := s.c.topics.ID(t.Topic)
 			row.Topics = append(row.Topics, shareOffsetsRow(topicKey{t.Topic, id}, t.Partitions))
 		}
 		resp.Groups = append(resp.Groups, row)
 	}
-	c.out.reply(from.token, resp)
+	s.c.out.reply(from.token, resp)
 }
 
 // SharePartitions returns the initialized partitions of a share group, without start offsets and lags.

@@ -5,6 +5,7 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,22 +16,22 @@ import (
 // shareGroupHeartbeat answers ShareGroupHeartbeat v1.
 func (c *Coordinator) shareGroupHeartbeat(from requester, req *kmsg.ShareGroupHeartbeatRequest) {
 	resp := req.ResponseKind().(*kmsg.ShareGroupHeartbeatResponse)
-	if err := c.handleShareHeartbeat(from.client, req, resp); err != nil {
+	if err := c.shares.heartbeat(from.client, req, resp); err != nil {
 		resp = req.ResponseKind().(*kmsg.ShareGroupHeartbeatResponse)
 		resp.ErrorCode, resp.ErrorMessage = err.fields()
 	}
 	c.out.reply(from.token, resp)
 }
 
-// handleShareHeartbeat processes a heartbeat and fills the response. That has the assignment if the member may not
+// heartbeat processes a heartbeat and fills the response. That has the assignment if the member may not
 // know it, or has sent its subscription.
-func (c *Coordinator) handleShareHeartbeat(
+func (s *shareGroups) heartbeat(
 	client Caller, req *kmsg.ShareGroupHeartbeatRequest, resp *kmsg.ShareGroupHeartbeatResponse,
 ) *responseError {
 	if err := validateShareHeartbeat(req); err != nil {
 		return err
 	}
-	g, err := c.findShareGroup(req.GroupID, req.MemberEpoch == joinEpoch)
+	g, err := s.find(req.GroupID, req.MemberEpoch == joinEpoch)
 	if err != nil {
 		return err
 	}
@@ -54,7 +55,7 @@ func (c *Coordinator) handleShareHeartbeat(
 		return err
 	}
 	resp.MemberEpoch = m.current.epoch
-	resp.HeartbeatIntervalMillis = int32(c.config.ShareTiming(g.id).HeartbeatInterval.Milliseconds())
+	resp.HeartbeatIntervalMillis = int32(s.c.config.ShareTiming(g.id).HeartbeatInterval.Milliseconds())
 	if isFull || req.MemberEpoch != before.epoch || !slices.Equal(before.assigned, m.current.assigned) {
 		resp.Assignment = shareResponseAssignment(m.current.assigned)
 	}
@@ -70,17 +71,22 @@ func shareResponseAssignment(h assignedPartitions) *kmsg.ShareGroupHeartbeatResp
 	return &a
 }
 
+// maxShareMemberID is the length of the longest member id: that of a UUID.
+const maxShareMemberID = 36
+
 // validateShareHeartbeat checks what does not depend on the group's state.
 func validateShareHeartbeat(req *kmsg.ShareGroupHeartbeatRequest) *responseError {
 	switch {
+	case req.MemberID == "" || utf8.RuneCountInString(req.MemberID) > maxShareMemberID:
+		return &responseError{code: kerr.InvalidRequest}
 	case isBlank(&req.MemberID):
 		return errorf(kerr.InvalidRequest, "the member id is empty")
 	case isBlank(&req.GroupID):
 		return errorf(kerr.InvalidRequest, "the group id is empty")
 	case isBlank(req.RackID):
 		return errorf(kerr.InvalidRequest, "the rack id is empty")
-	case max(len(req.GroupID), len(req.MemberID)) > math.MaxInt16:
-		return errorf(kerr.InvalidRequest, "group id and member id must not be longer than %d bytes", math.MaxInt16)
+	case len(req.GroupID) > math.MaxInt16:
+		return errorf(kerr.InvalidRequest, "the group id must not be longer than %d bytes", math.MaxInt16)
 	case req.MemberEpoch == joinEpoch && len(req.SubscribedTopicNames) == 0:
 		return errorf(kerr.InvalidRequest, "a member that joins must send topic names")
 	case req.MemberEpoch < leaveEpoch:
@@ -93,11 +99,11 @@ func validateShareHeartbeat(req *kmsg.ShareGroupHeartbeatRequest) *responseError
 // present one may have been lost.
 func (g *shareGroup) validateMember(id string, epoch int32) *responseError {
 	switch m := g.members[id]; {
-	case m == nil && epoch != joinEpoch:
-		return errorf(kerr.UnknownMemberID, "%.250q is not a member of group %.250q", id, g.id)
-	case m == nil && len(g.members) >= g.c.config.ShareMaxSize:
+	case m == nil && epoch != leaveEpoch && len(g.members) >= g.c.config.ShareMaxSize:
 		return errorf(kerr.GroupMaxSizeReached, "the group is full: group.share.max.size is %d",
 			g.c.config.ShareMaxSize)
+	case m == nil && epoch != joinEpoch:
+		return errorf(kerr.UnknownMemberID, "%.250q is not a member of group %.250q", id, g.id)
 	case m == nil && g.operation != nil && g.operation.isRequested:
 		return errorf(kerr.CoordinatorLoadInProgress, "the offsets of the group are being altered or deleted")
 	case epoch > joinEpoch && epoch != m.current.epoch && epoch != m.current.previousEpoch:

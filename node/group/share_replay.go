@@ -1,13 +1,13 @@
 package group
 
-// replayShare applies one record of a share group. Tombstones of unknown groups and members are ignored. In a
+// replay applies one record of a share group. Tombstones of unknown groups and members are ignored. In a
 // compacted log any record may be the first of its group.
-func (c *Coordinator) replayShare(kind int16, r Record) error {
+func (s *shareGroups) replay(kind int16, r Record) error {
 	id, member, err := parseConsumerKey(r.Key)
 	if err != nil {
 		return err
 	}
-	g, exists := c.groups[id].(*shareGroup)
+	g, exists := s.c.groups[id].(*shareGroup)
 	if r.Value == nil {
 		if exists {
 			g.replayTombstone(kind, member)
@@ -19,8 +19,8 @@ func (c *Coordinator) replayShare(kind int16, r Record) error {
 		return err
 	}
 	if !exists {
-		g = newShareGroup(c, id)
-		c.groups[id] = g
+		g = newShareGroup(s.c, id)
+		s.c.groups[id] = g
 	}
 	set(g)
 	return nil
@@ -67,10 +67,10 @@ func (g *shareGroup) replayTombstone(kind int16, member string) {
 	switch m := g.members[member]; {
 	case kind == keyShareMetadata:
 		g.cancelTimers()
-		g.c.deletedShareEpoch = max(g.c.deletedShareEpoch, g.metadata.epoch)
+		g.c.shares.deletedEpoch = max(g.c.shares.deletedEpoch, g.metadata.epoch)
 		delete(g.c.groups, g.id)
 	case kind == keyShareTargetMetadata:
-		g.target = targetMetadata{}
+		g.target = targetMetadata{epoch: initialGroupEpoch}
 	case kind == keyShareTargetAssignment:
 		delete(g.targetAssignments, member)
 	case kind == keyShareStatePartitions:

@@ -30,8 +30,11 @@ type stateTopic struct {
 }
 
 // sorted returns the topics by name.
-func (s stateTopics) sorted() []stateTopic {
-	return slices.SortedFunc(maps.Values(s), func(a, b stateTopic) int { return a.compare(b.topicKey) })
+func (s stateTopics) sorted() (all []stateTopic) {
+	for _, id := range slices.SortedFunc(maps.Keys(s), func(a, b env.UUID) int { return s[a].compare(s[b].topicKey) }) {
+		all = append(all, s[id])
+	}
+	return all
 }
 
 func (s stateTopics) initialized(topic env.UUID) []int32 { return s[topic].initialized }

@@ -16,6 +16,7 @@ type (
 
 var shareOffsetAPIs = []API{
 	{Key: kmsg.DescribeShareGroupOffsets, Min: 0, Max: 1, Destination: Coordinator,
+		deniesSilently: true,
 		access: rules(
 			onEach(opDescribe, groupResource, shareOffsetsQueries, queriedShareGroup, shareOffsetsGroups),
 			customRule("DESCRIBE on each TOPIC", authorizeShareOffsets),
@@ -66,7 +67,8 @@ func queriedShareGroup(g shareOffsetsQuery) string { return g.GroupID }
 // limitRepeatedShareOffsets removes excess repeats of partitions, and of groups without topics, which stand for all
 // their partitions.
 func limitRepeatedShareOffsets(r kmsg.Request) error {
-	req, partitions, groups := r.(*kmsg.DescribeShareGroupOffsetsRequest), partitionCounts[[2]string]{}, counts[string]{}
+	req := r.(*kmsg.DescribeShareGroupOffsetsRequest)
+	partitions, groups := partitionCounts[[2]string]{}, counts[string]{}
 	for _, g := range req.Groups {
 		for i, t := range g.Topics {
 			partitions.removeExcess([2]string{g.GroupID, t.Topic}, &g.Topics[i].Partitions)
@@ -112,6 +114,7 @@ func hideShareOffsets(client Permissions, t *shareOffsetsTopic) {
 }
 
 func authorizeAlteredShareOffsets(a *Authorization, req *kmsg.AlterShareGroupOffsetsRequest) {
+	type result = kmsg.AlterShareGroupOffsetsResponseTopicPartition
 	var denied []kmsg.AlterShareGroupOffsetsResponseTopic
 	allowed := *req
 	allowed.Topics = withoutDenied(req.Topics, func(t *kmsg.AlterShareGroupOffsetsRequestTopic) bool {
@@ -121,7 +124,7 @@ func authorizeAlteredShareOffsets(a *Authorization, req *kmsg.AlterShareGroupOff
 		}
 		partitions := mapItems(
 			t.Partitions,
-			func(p kmsg.AlterShareGroupOffsetsRequestTopicPartition, r *kmsg.AlterShareGroupOffsetsResponseTopicPartition) {
+			func(p kmsg.AlterShareGroupOffsetsRequestTopicPartition, r *result) {
 				r.Partition, r.ErrorCode, r.ErrorMessage = p.Partition, reason.Code, &reason.Description
 			},
 		)

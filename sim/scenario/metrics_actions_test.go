@@ -48,6 +48,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	test := metricTest{t, map[*metrics.Family]bool{}}
 	for _, actions := range []func(metricTest){
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions,
+		shareGroupActions,
 		cleanerActions, deliveryActions, diskActions, accessActions,
 		clockActions, shareStateActions,
 		versionActions, conflictActions, tieredActions, reassignmentActions,

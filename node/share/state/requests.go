@@ -173,11 +173,15 @@ func (c *Coordinator) update(p *sharePartition, u *value) *refusal {
 	return c.store(entry{snapshotType, p.key, &snapshot})
 }
 
-// delete removes a share partition with its epochs.
+// delete removes a share partition with its epochs, unless it was initialized after the request was first sent.
 func (c *Coordinator) delete(req *kmsg.DeleteShareGroupStateRequest) *refusal {
 	k := newKey(req.GroupID, req.Topics[0].TopicID, req.Topics[0].Partitions[0].Partition)
 	if refused := c.checkPartition(k); refused != nil {
 		return refused
+	}
+	epoch, hasEpoch := wire.DeletionEpoch(&req.Topics[0].Partitions[0])
+	if p := c.partitions[k]; p != nil && hasEpoch && p.stateEpoch > epoch {
+		return fencedState
 	}
 	return c.store(entry{snapshotType, k, nil})
 }
