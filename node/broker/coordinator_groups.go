@@ -119,6 +119,7 @@ func (m *groupMachine) topicsChanged(now env.Time, out *coordinator.Outcome) {
 // step runs one step of the groups and converts its outcome.
 func (m *groupMachine) step(out *coordinator.Outcome, do func(*group.Outcome)) {
 	m.service.config.MaxBatchBytes = maxBatchBytes(m.replica)
+	m.service.config.HasExplicitNull = m.service.image.Finalized(meta.LevelShareGroups)
 	var o group.Outcome
 	do(&o)
 	if o.HasBatch() {

@@ -63,7 +63,8 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 		}
 		wanted := drawAssignedPartitions(t).assignment()
 		h := newHarness(t)
-		for _, r := range []Record{epoch.record("g"), target.record("g"), says.record("g", "m"), next.record("g", "m"),
+		for _, r := range []Record{epoch.record("g"), target.record("g"), next.record("g", "m"),
+			says.record("g", "m", rapid.Bool().Draw(t, "explicit null")),
 			match.record("g", "r"), targetRecord("g", "m", wanted)} {
 			if err := h.c.Replay(r, Origin{}); err != nil {
 				t.Fatalf("%v: %v", r, err)
@@ -94,6 +95,7 @@ func TestRecordsAreThoseOfKafka(t *testing.T) {
 			sessionTimeoutMs: 7, protocols: []kmsg.JoinGroupRequestProtocol{{Name: "p", Metadata: []byte{1, 2}}},
 		},
 	}
+	consumer := memberMetadata{client: says.client, topics: []string{"a"}, rebalanceTimeoutMs: 5}
 	next := currentAssignment{
 		3, 2, unrevokedPartitions, assignedPartitions{{topicIDPartition{topic, 0}, 1}, {topicIDPartition{topic, 4}, 3}},
 		assignedPartitions{{topicIDPartition{topic, 1}, 2}},
@@ -101,7 +103,8 @@ func TestRecordsAreThoseOfKafka(t *testing.T) {
 	for name, r := range map[string]Record{
 		"epoch":              groupMetadata{3, 9}.record("g"),
 		"target":             targetMetadata{3, 9}.record("g"),
-		"member":             says.record("g", "m"),
+		"member":             says.record("g", "m", true),
+		"consumer member":    consumer.record("g", "m", true),
 		"current":            next.record("g", "m"),
 		"regex":              resolvedRegex{[]string{"a"}, 9}.record("g", "r"),
 		"target of a member": targetRecord("g", "m", assign.Assignment{{ID: topic, Partitions: []int32{0, 4}}}),

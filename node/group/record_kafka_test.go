@@ -5,6 +5,10 @@ import "encoding/hex"
 // kafkaRecords are keys and values in hex. GroupCoordinatorRecordSerde of Kafka 4.4.0
 // parses them and writes the same bytes.
 var kafkaRecords = map[string][2]string{
+	"consumer member": {
+		"000500016700016d",
+		"000000000263032f6802026101000000050001000100",
+	},
 	"current": {
 		"000800016700016d",
 		"0000000000030000000201020100000000000000000000000000000203000000000000000401000903" +

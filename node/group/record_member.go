@@ -26,13 +26,14 @@ type memberMetadata struct {
 
 // classicMemberMetadata is sent by members that speak the classic protocol:
 //
-//	| int8 1 | int32 session timeout, ms | array: ( string name | bytes metadata | tags ) | tags |
+//	| int8 1, 0: null | int32 session timeout, ms | array: ( string name | bytes metadata | tags ) | tags |
 type classicMemberMetadata struct {
 	sessionTimeoutMs int32
 	protocols        []kmsg.JoinGroupRequestProtocol
 }
 
-func (v *memberMetadata) record(group, member string) Record {
+// record returns the record of a member. For hasExplicitNull see Config.
+func (v *memberMetadata) record(group, member string, hasExplicitNull bool) Record {
 	e := encoder{buf: []byte{0, 0}}
 	e.nullableString(v.instanceID)
 	e.nullableString(v.rackID)
@@ -46,6 +47,9 @@ func (v *memberMetadata) record(group, member string) Record {
 	e.int32(v.rebalanceTimeoutMs)
 	e.nullableString(v.assignor)
 	classic := v.classic.encode()
+	if v.classic == nil && hasExplicitNull {
+		classic.int8(0)
+	}
 	e.taggedField(0, classic.buf)
 	e.isUnreadable = e.isUnreadable || classic.isUnreadable
 	return assertValue(group, e.record(keyMemberMetadata, group, member), *v, parseMemberMetadata)
@@ -85,7 +89,7 @@ func parseMemberMetadata(value []byte) (v memberMetadata, err error) {
 }
 
 func parseClassicMemberMetadata(d *decoder) *classicMemberMetadata {
-	if d.Int8() < 0 {
+	if d.Int8() <= 0 {
 		return nil
 	}
 	v := &classicMemberMetadata{sessionTimeoutMs: d.Int32()}
