@@ -1,8 +1,6 @@
 package storage
 
 import (
-	"math"
-
 	"odradek/node/env"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/segment"
@@ -18,7 +16,7 @@ func (c *checkpointer) writeRecoveryPoint(t *env.Task, change func(*checkpoint.P
 	p.LastStable = c.state.lastStable(p.HighWatermark)
 	p.Aborted = c.state.transactions.AbortedChecksum(p.Start, p.Offset)
 	if c.state.transactions.HasUncertain(c.segments.Start) {
-		p.Aborted = math.MaxUint32 // no files have this checksum
+		p.Aborted = checkpoint.UnknownAborted
 	}
 	p.NextEpoch = c.state.epochs.EpochAt(p.Offset-1) + 1
 	return c.points.Write(t)

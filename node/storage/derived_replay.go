@@ -63,7 +63,7 @@ func (d *derivedState) replayIntact(
 	if err != nil || next >= offsets.To {
 		return next, err
 	}
-	_, err = s.EachBatch(t, at, s.Size, func(b record.Batch, position int64) (bool, error) {
+	_, err = s.EachCovering(t, at, next, func(b record.Batch, position int64) (bool, error) {
 		isAroundFirst := position == at && b.BaseOffset() < next && next <= b.LastOffset()
 		if record.Check(b) != nil || (b.BaseOffset() != next && !isAroundFirst) {
 			return false, nil

@@ -106,6 +106,7 @@ func newLog(o Options) *Log {
 	points := checkpoint.NewWriter(o.Dir)
 	files := segment.Options{
 		Dir: o.Dir, TopicID: o.TopicID, Point: &points.Saved, Cache: o.IndexCache, Repairable: o.Repairable,
+		Epochs: &l.state.epochs, Purged: &l.state.cleaner.Purged,
 	}
 	var cleaner compact.State
 	if o.Config != nil {

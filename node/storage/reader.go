@@ -79,7 +79,7 @@ func (r *Reader) Read(from int64, maxBytes int, limit int64, minOne bool) (slice
 		return Slice{}, false, err
 	}
 	batches, ok := r.segments.RecentFrom(from)
-	if !ok || batches[0].Segment.File == 0 {
+	if !ok || batches[0].Segment.File == 0 || batches[0].Segment.MayHaveHoles(from) {
 		return Slice{}, false, nil
 	}
 	first := batches[0]
@@ -118,13 +118,21 @@ func newSlice(s *segment.Segment, from, to, first int64, maxBytes int, minOne bo
 // ReadSlow finds records as Read does, at any offset. It reads indexes and batch headers from
 // disk.
 func (r *Reader) ReadSlow(t *env.Task, from int64, maxBytes int, limit int64, minOne bool) (Slice, error) {
-	slice, _, err := r.findSlice(t, from, maxBytes, limit, minOne)
+	slice, _, err := r.findSlice(t, from, maxBytes, limit, minOne, coverHoles)
 	return slice, err
 }
 
+// holeMode says what a read does with the holes of an adopted segment.
+type holeMode bool
+
+const (
+	coverHoles holeMode = true  // each batch begins where the previous one ends
+	allowHoles holeMode = false // only a hole at the beginning is covered, so that the records need not be copied
+)
+
 // findSlice is ReadSlow. It also returns the header of the first batch, or nil if there is none.
 func (r *Reader) findSlice(
-	t *env.Task, from int64, maxBytes int, limit int64, minOne bool,
+	t *env.Task, from int64, maxBytes int, limit int64, minOne bool, holes holeMode,
 ) (Slice, record.Batch, error) {
 	for {
 		if from < r.segments.Start || from > r.offsets.end {
@@ -140,7 +148,7 @@ func (r *Reader) findSlice(
 			return Slice{}, nil, err
 		}
 		generation, replacements := r.status.Generation, s.Replacements
-		slice, first, err := r.readSegment(t, s, from, maxBytes, limit, minOne)
+		slice, first, err := r.readSegment(t, s, from, maxBytes, limit, minOne, holes)
 		// Records before the start may still be readable, but the log has forgotten which of them are aborted.
 		isDeleted := from < r.segments.Start || (err != nil && s.Removed)
 		if isDeleted || generation != r.status.Generation || replacements != s.Replacements {
@@ -169,7 +177,7 @@ func (r *Reader) ReadSkippingEmpty(
 ) (Slice, int64, error) {
 	maxSkipped := cmp.Or(t.Out().Knobs.SkippedBatches, maxSkippedBatches)
 	for skipped := 0; ; skipped++ {
-		slice, err := r.ReadSlow(t, from, maxBytes, limit, minOne)
+		slice, _, err := r.findSlice(t, from, maxBytes, limit, minOne, allowHoles)
 		if err != nil || !slice.BeginsEmpty() || slice.firstBatchEnd >= limit || skipped == maxSkipped {
 			return slice, from, err
 		}
@@ -180,11 +188,24 @@ func (r *Reader) ReadSkippingEmpty(
 // readSegment finds the records of one segment for findSlice. The header is nil if there are none
 // from the offset on.
 func (r *Reader) readSegment(
-	t *env.Task, s *segment.Segment, from int64, maxBytes int, limit int64, minOne bool,
+	t *env.Task, s *segment.Segment, from int64, maxBytes int, limit int64, minOne bool, holes holeMode,
 ) (Slice, record.Batch, error) {
 	start, err := s.PositionOf(t, from)
 	if err != nil {
 		return Slice{}, nil, err
+	}
+	if s.MayHaveHoles(from) {
+		head, err := s.Read(t, start, record.HeaderSize)
+		if err != nil {
+			return Slice{}, nil, err
+		}
+		isInHole := len(head) < record.HeaderSize || record.Batch(head).BaseOffset() > from
+		if isInHole && holes == allowHoles {
+			maxBytes = min(maxBytes, record.HeaderSize)
+		}
+		if isInHole || holes == coverHoles {
+			return r.readCovered(t, s, start, record.Range{From: from, To: limit}, maxBytes, minOne)
+		}
 	}
 	end, err := s.PositionOf(t, limit)
 	if err != nil || start >= end {

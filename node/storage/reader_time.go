@@ -53,7 +53,7 @@ func (r *Reader) findTime(
 		return 0, 0, false, err
 	}
 	first, expected := at, at
-	at, err = s.EachBatch(t, at, s.Size, func(b record.Batch, at int64) (bool, error) {
+	at, err = s.EachCovering(t, at, next, func(b record.Batch, at int64) (bool, error) {
 		continues := b.BaseOffset() == next || (at == first && b.BaseOffset() < next && next < b.NextOffset())
 		if at == expected && !continues { // no checksum covers the base offset
 			return false, s.CorruptAt(at, segment.ErrBatchOffsets)
@@ -188,7 +188,7 @@ func (r *Reader) eachTimestamp(t *env.Task, b record.Batch, visit func(record.Ti
 func (r *Reader) NextTimestamp(t *env.Task, from, limit int64) (offset, timestamp int64, err error) {
 	for range cmp.Or(t.Out().Knobs.SkippedBatches, maxSkippedBatches) {
 		from = max(from, r.segments.Start)
-		_, first, err := r.findSlice(t, from, 0, limit, false)
+		_, first, err := r.findSlice(t, from, 0, limit, false, allowHoles)
 		if err != nil || first == nil {
 			return from, record.NoTimestamp, err
 		}

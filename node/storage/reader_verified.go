@@ -35,8 +35,11 @@ func (r *Reader) ReadVerified(t *env.Task, dst []byte, from int64, maxBytes int,
 	}
 	s, part, generation := r.segments.At(from), slice.Parts[0], r.status.Generation
 	v := Verified{End: from, Aborted: r.AbortedTransactions(from, limit, &slice)}
-	dst = slices.Grow(dst, part.Len)
-	read := t.Do(env.Disk{Kind: env.Read, File: part.File, Off: part.Off, Len: part.Len, Data: dst[len(dst):]})
+	read := &env.DiskDone{Data: part.Bytes}
+	if part.Bytes == nil {
+		dst = slices.Grow(dst, part.Len)
+		read = t.Do(env.Disk{Kind: env.Read, File: part.File, Off: part.Off, Len: part.Len, Data: dst[len(dst):]})
+	}
 	if generation != r.status.Generation || from < r.segments.Start {
 		return Verified{}, errors.Join(ErrBusy, read.Err)
 	}

@@ -135,7 +135,7 @@ func (r *Retention) findEnd(t *env.Task, highWatermark int64) (int64, error) {
 		if s.Removed {
 			continue
 		}
-		if s.Size == 0 || s.End > highWatermark {
+		if (s.Size == 0 && !s.IsHole()) || s.End > highWatermark {
 			break
 		}
 		if s.LatestTimestamp() == segment.TimestampUnknown {

@@ -89,7 +89,7 @@ func (sc *Scrubber) startSegment(offset int64) bool {
 func (sc *Scrubber) scrubBatches(t *env.Task, cursor *scrubCursor, maxBytes int64) ([]record.Range, error) {
 	c := *cursor
 	s, first, limit, limitReached := c.segment, c.position, min(c.segment.End, sc.offsets.durable), false
-	at, err := s.EachBatch(t, first, s.Size, func(b record.Batch, at int64) (bool, error) {
+	at, err := s.EachCovering(t, first, c.offset, func(b record.Batch, at int64) (bool, error) {
 		c.offset = s.AfterDamage(c.offset)
 		limitReached = at-first >= maxBytes || c.offset >= limit
 		if limitReached || !sc.isIntact(b, c.offset) {

@@ -26,6 +26,9 @@ type Point struct {
 	NextEpoch     int32 // leader epoch of the record before offset, plus 1; 0: unknown
 }
 
+// UnknownAborted is a value of Point.Aborted that no files have, so that they are derived from the records again.
+const UnknownAborted = 1<<32 - 1
+
 // Contradicts reports whether leader epochs cannot be those of the records below the point, for
 // instance because their file is an older copy.
 func (p Point) Contradicts(e *epochs.Cache) bool {

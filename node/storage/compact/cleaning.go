@@ -186,7 +186,7 @@ func (c *cleaning) readBatches(s *segment.Segment, from int64, visit func(record
 	next, more := max(from, s.Base), true
 	first, err := s.PositionOf(c.t, next)
 	if err == nil {
-		_, err = s.EachBatch(c.t, first, s.Size, func(b record.Batch, at int64) (_ bool, err error) {
+		_, err = s.EachCovering(c.t, first, next, func(b record.Batch, at int64) (_ bool, err error) {
 			if at == first && s.Base <= b.BaseOffset() && b.BaseOffset() < next && next < b.NextOffset() {
 				next = b.BaseOffset()
 			}

@@ -92,7 +92,7 @@ func (w *segmentWriter) add(b, kept record.Batch) error {
 // addGap covers the offsets of a removed batch. Each leader epoch has its own gap, because replicas
 // derive the epochs from the batches.
 func (w *segmentWriter) addGap(g record.Gap) {
-	if w.gap.To > w.gap.From && w.gap.LeaderEpoch == g.LeaderEpoch {
+	if w.gap.To > w.gap.From && w.gap.LeaderEpoch == g.LeaderEpoch && segment.FitsInt32(g.To-1-w.gap.From, 0) {
 		w.gap.Extend(g)
 		return
 	}

@@ -121,6 +121,15 @@ func FileSize(t *env.Task, file string) (int64, error) {
 	return open.Size, t.Do(env.Disk{Kind: env.Close, File: id}).Err
 }
 
+// List lists a directory.
+func List(t *env.Task, dir string) ([]env.Entry, error) {
+	done := t.Do(env.Disk{Kind: env.List, Path: dir})
+	if done.Err != nil {
+		return nil, fmt.Errorf("list %s: %w", dir, done.Err)
+	}
+	return done.Entries, nil
+}
+
 // ListNames lists a directory without the sizes of its files.
 func ListNames(t *env.Task, dir string) *env.DiskDone {
 	return t.Do(env.Disk{Kind: env.List, Path: dir, To: "\xff"})

@@ -95,7 +95,12 @@ func (a applier) skipDamage(s *segment.Segment, d segment.Damage) {
 func (a applier) endSegment() error {
 	s := a.scan.segment
 	a.RecoveredBytes += s.Size - a.scan.position
-	s.Size = a.scan.fileSize
+	limit := a.Point.Offset
+	if next := a.Segments.Next(s); next != nil {
+		limit = next.Base
+	}
+	a.End = s.AfterLastHole(s.Size, a.End, limit)
+	s.Size, s.End = a.scan.fileSize, a.End
 	a.scan = cursor{segment: a.Segments.Next(s), previous: s}
 	if !a.changed {
 		return nil

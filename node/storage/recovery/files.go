@@ -61,8 +61,11 @@ func RecreateDir(t *env.Task, dir string, topic env.UUID, reason loss.Reason) er
 // versionedByName are the files of a partition without a field for a version. These names are those of version 1;
 // that of version 2 is NAME.v2. So a list of the directory shows the versions.
 var versionedByName = []string{
-	checkpoint.PointFile, compact.FileName, segment.DamageFile, segment.SummaryFile, loss.FlagFile,
+	checkpoint.PointFile, compact.FileName, segment.DamageFile, segment.SummaryFile, loss.FlagFile, segment.AdoptedFile,
 }
+
+// IsOwnFile reports whether a file of a partition is one that Kafka does not have.
+func IsOwnFile(name string) bool { return slices.Contains(versionedByName, name) }
 
 // CheckVersions returns an error that wraps diskio.ErrNewerFormat if the listing of a log's directory has a
 // file of a newer version.

@@ -72,14 +72,24 @@ func (x *inspection) readRecords(journaled []record.Batch) error {
 	if err != nil {
 		return err
 	}
+	if _, err := x.adoptedFile(); err != nil {
+		return err
+	}
 	for _, s := range segments {
 		x.addAll(journaled) // they may fill the end of the previous segment
 		if s.Base > x.summary.End {
 			break
 		}
-		_, err := s.EachBatch(x.t, position, s.Size, func(b record.Batch, _ int64) (bool, error) {
-			return record.Check(b) == nil && x.add(b), nil
+		end, err := s.EachBatch(x.t, position, s.Size, func(b record.Batch, _ int64) (bool, error) {
+			isIntact := record.Check(b) == nil
+			if isIntact && s.Continues(b, x.summary.End) {
+				x.summary.End = b.BaseOffset()
+			}
+			return isIntact && x.add(b), nil
 		})
+		if next := x.Segments.Next(s); next != nil {
+			x.summary.End = s.AfterLastHole(end, x.summary.End, next.Base)
+		}
 		if err == nil && s.File != 0 {
 			err = s.Sync(x.t)
 		}

@@ -101,8 +101,8 @@ func (r *Recovery) Run() error {
 	if err := r.examine(s.directory); err != nil || !r.state.Exists {
 		return err
 	}
-	err := r.examine(s.swap, s.listedFiles, s.cleanerFile, s.pointFile, s.topicID, s.start, s.revivedSegments,
-		s.leftovers, s.knownDamage, s.epochFile, s.summaryFile)
+	err := r.examine(s.swap, s.listedFiles, s.adoptedFile, s.cleanerFile, s.pointFile, s.topicID, s.start,
+		s.revivedSegments, s.leftovers, s.knownDamage, s.epochFile, s.summaryFile)
 	if err != nil {
 		return err
 	}

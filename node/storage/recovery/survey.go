@@ -140,6 +140,16 @@ func smallFile(name string, isDamaged bool) finding {
 	return finding{subject: file, evidence: when(isDamaged, unreadable), name: name}
 }
 
+// adoptedFile reads which segments may have holes. Without it they are damaged ranges.
+func (s *survey) adoptedFile() ([]finding, error) {
+	if !s.files[segment.AdoptedFile] {
+		return nil, nil
+	}
+	content, err := s.read(segment.AdoptedFile)
+	isIntact := s.Segments.ApplyAdopted(content)
+	return []finding{{subject: file, evidence: when(!isIntact, unreadable|hint), name: segment.AdoptedFile}}, err
+}
+
 // cleanerFile reads the state of compaction.
 func (s *survey) cleanerFile() ([]finding, error) {
 	if !s.files[compact.FileName] {

@@ -39,8 +39,8 @@ func (s *survey) pointSegment() ([]finding, error) {
 	if err != nil || position == 0 {
 		return nil, err
 	}
-	fits := false
 	last, err := x.PositionOf(s.t, s.End-1)
+	fits := last == position && x.AfterLastHole(position, x.Base, s.End) == s.End
 	if err == nil {
 		err = x.EachHeader(s.t, last, position, func(b record.Batch, at int64) bool {
 			size, _ := record.PeekSize(b)
@@ -93,7 +93,7 @@ func (s *survey) batches(visit func(finding) (isKept bool, err error)) ([]findin
 	_, err := x.EachBatch(s.t, x.Size, s.scan.fileSize, func(b record.Batch, at int64) (bool, error) {
 		isIntact := record.Check(b) == nil
 		e := when(isIntact, intact) |
-			when(isIntact && b.BaseOffset() == s.End, continues) |
+			when(isIntact && x.Continues(b, s.End), continues) |
 			when(s.wrongEpochs[at], wrongEpoch) |
 			s.atEnd()
 		return visit(finding{subject: batch, evidence: e, data: b, segment: x, position: at})

@@ -65,8 +65,8 @@ func missingRecords(x *segment.Segment, d segment.Damage) finding {
 // knownDamage finds empty files, and the ranges that an earlier process found damaged and that still are.
 func (s *survey) knownDamage() (found []finding, _ error) {
 	for x := range s.Segments.All() {
-		if s.isClosed(x) && x.Size == 0 {
-			found = append(found, missingRecords(x, segment.Damage{Range: record.Range{From: x.Base, To: x.End}}))
+		if from := x.AfterLastHole(0, x.Base, x.End); s.isClosed(x) && x.Size == 0 && from < x.End {
+			found = append(found, missingRecords(x, segment.Damage{Range: record.Range{From: from, To: x.End}}))
 		}
 	}
 	if !s.files[segment.DamageFile] {
@@ -148,6 +148,7 @@ func (s *survey) segmentEnd(x *segment.Segment) ([]finding, error) {
 	if err == nil && end == x.Base && from > 0 { // the index is wrong
 		position, end, err = s.followHeaders(x, 0)
 	}
+	end = x.AfterLastHole(position, end, x.End)
 	hasExtra := end == x.End && position < x.Size
 	return []finding{{
 		subject: sealedSegment,

@@ -11,6 +11,9 @@
 // CorruptError. Once such bytes are recorded as Damage, scans skip them, and reads of their offsets
 // give a DamagedError until List.Repair replaces them.
 //
+// Batches cover all offsets, except in segments that were adopted from Kafka: these may have holes
+// (adopted.go).
+//
 // The package does not decide when to append, sync, truncate or delete: package storage does.
 // Methods with an env.Task pause at each disk operation, and other tasks may remove the segment
 // meanwhile (ErrRemoved).

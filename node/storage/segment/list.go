@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage/checkpoint"
+	"odradek/node/storage/epochs"
 )
 
 // Options say where the segments of a log are. The values behind the pointers may change between steps; this
@@ -20,6 +21,10 @@ type Options struct {
 	Point         *checkpoint.Point // the recovery point on disk: the index files below it are complete
 	Cache         *IndexCache       // of the shard; nil: indexes stay in memory
 	Repairable    bool              // other replicas may have the records that are damaged here
+
+	// For the batches that cover holes, see EachCovering.
+	Epochs *epochs.Cache
+	Purged *int64 // of compact.Point
 }
 
 // directory is what the segments of a log share.

@@ -76,5 +76,5 @@ func (s *Segment) isFollowed(t *env.Task, at, to int64) (bool, error) {
 		return true, nil
 	}
 	next, err := s.ReadIntactBatch(t, at, to)
-	return next != nil && next.BaseOffset() == b.NextOffset(), err
+	return next != nil && s.Continues(next, b.NextOffset()), err
 }

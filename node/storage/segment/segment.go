@@ -37,7 +37,8 @@ type Summary struct {
 //	      on disk      | page cache     | handed to the disk
 type Segment struct {
 	Summary
-	dir *directory
+	dir     *directory
+	adopted *Adopted // nil: the segment has no holes
 
 	File           env.FileID // 0: not open
 	Written        int64      // below: in the page cache
@@ -94,7 +95,7 @@ func (s *Segment) ApplyBatch(b record.Batch, latest record.TimestampOffset) {
 // indexBatch adds index entries for the batch at the position Size, if they are due. size is that of the whole
 // batch, of which b may be the header.
 func (s *Segment) indexBatch(b record.Batch, size int64) {
-	if s.bytesSinceEntry > *s.dir.IndexInterval {
+	if s.bytesSinceEntry > *s.dir.IndexInterval && FitsInt32(b.LastOffset()-s.Base, 0) { // a hole may be longer
 		s.offsetIndex.Append(b.LastOffset()-s.Base, s.Size) // as in Kafka, the key is the last offset
 		s.indexMaxTimestamp()
 		s.bytesSinceEntry = 0

@@ -121,7 +121,7 @@ func (s *Segment) applySummary(entry []byte) bool {
 		s.maxTimestamp.Timestamp, s.maxTimestamp.Offset, s.emptyTimestamp = field(2), field(3), field(4)
 		s.maxTimestampKnown = true
 	}
-	return field(0) == s.Base && s.Size > 0
+	return field(0) == s.Base && s.Size >= 0 // see IsHole
 }
 
 // appendSummary appends the segment's entry of the SummaryFile.

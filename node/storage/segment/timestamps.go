@@ -64,6 +64,9 @@ func (s *Summary) OldestTimestamp() int64 {
 
 // LatestTimestamp returns the largest timestamp, or TimestampUnknown.
 func (s *Segment) LatestTimestamp() int64 {
+	if s.IsHole() {
+		return s.adopted.Timestamp
+	}
 	if s.MaxTimestamp() == TimestampUnknown {
 		return TimestampUnknown
 	}
