@@ -97,7 +97,8 @@ var javaClient = sync.OnceValues(func() (string, error) {
 	}
 	return dir + string(os.PathListSeparator) + jars,
 		run("javac", "-cp", jars, "-d", dir, filepath.Join("java", "Client.java"), filepath.Join("java", "Resume.java"),
-			filepath.Join("java", "QueueWorker.java"))
+			filepath.Join("java", "QueueWorker.java"),
+			filepath.Join("java", "Adoption.java"))
 })
 
 func run(name string, args ...string) error {

@@ -55,6 +55,10 @@ func (c *containerCmd) run() error {
 	if err := errors.Join(checkVolume(settings), addLogins(given, settings)); err != nil {
 		return err
 	}
+	mayServe, err := adoptInContainer(settings, os.Getenv(adoptVariable))
+	if err != nil || !mayServe {
+		return err
+	}
 	nodeLog.Announce(fmt.Sprintf("Odradek %s, node %d of cluster %s, data in %s",
 		version.String(), settings.NodeID, settings.ClusterID, strings.Join(logdir.AllDirs(settings), ",")))
 	return (&serveCmd{announcesLikeKafka: true}).serve(settings)

@@ -1,6 +1,6 @@
 // Command odradek is the broker and its command line tools in one binary.
 //
-//	serve, format, dev, container                 run a node or a local cluster
+//	serve, format, adopt, dev, container          run a node or a local cluster
 //	cluster, topic, group, transaction            client commands, like Kafka's own tools
 //	produce, consume, acl, streams
 //	tools                                         Kafka's tools; also run through links with their names
@@ -31,6 +31,7 @@ type commands struct {
 	Serve     serveCmd     `cmd:"" group:"nodes" help:"Run a broker, a controller, or both."`
 	Dev       devCmd       `cmd:"" group:"nodes" help:"Run a local cluster for development."`
 	Format    formatCmd    `cmd:"" group:"nodes" help:"Format the log directories of a node, unless it has controller.quorum.voters."`
+	Adopt     adoptCmd     `cmd:"" group:"nodes" help:"Take over the directories of a stopped Kafka node, or give them back."`
 	Container containerCmd `cmd:"" group:"nodes" help:"Run a node from KAFKA_* variables, as the container image does."`
 
 	Sim       simCmd       `cmd:"" group:"verify" help:"Test the broker under faults in the deterministic simulator."`

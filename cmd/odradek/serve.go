@@ -107,6 +107,9 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := refuseInterruptedAdoption(settings); err != nil {
+		return errors.Join(err, unlock())
+	}
 	if err := loadFormatUsers(settings); err != nil {
 		return errors.Join(err, unlock())
 	}

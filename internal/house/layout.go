@@ -6,7 +6,7 @@ import "strings"
 var packageRoots = []string{
 	"cmd/odradek",
 	"node/assert",
-	"node/recovery", "node/tier", "node/share", "node/delivery",
+	"node/recovery", "node/adopt", "node/tier", "node/share", "node/delivery",
 	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
 	"node/machine", "node/metrics", "node/local", "node/logdir", "node/message", "node/controller", "node/replicas",
 	"node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/broker", "node/host",

@@ -131,10 +131,7 @@ func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
 		x.Name, x.Host, x.Port, x.SecurityProtocol = l.Name, l.Host, uint16(l.Port), l.ProtocolID()
 		req.Listeners = append(req.Listeners, x)
 	}
-	features := append(meta.SupportedFeatures(),
-		meta.FeatureRange{Name: meta.TransactionsFeature, Max: 1},
-		meta.FeatureRange{Name: meta.AccessControlFeature, Max: 1})
-	for _, f := range features {
+	for _, f := range meta.BrokerFeatures() {
 		x := kmsg.NewBrokerRegistrationRequestFeature()
 		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, x)

@@ -39,6 +39,18 @@ func LockDirs(dirs []string) (release func() error, err error) {
 	return release, nil
 }
 
+// IsLocked reports whether another process has locked a log directory. It changes nothing, unless this process has
+// the lock: that ends when any of its descriptors of the file is closed.
+func IsLocked(dir string) bool {
+	f, err := os.Open(filepath.Join(dir, ".lock"))
+	if err != nil {
+		return false
+	}
+	lock := unix.Flock_t{Type: unix.F_WRLCK}
+	err = errors.Join(unix.FcntlFlock(f.Fd(), unix.F_GETLK, &lock), f.Close())
+	return err == nil && lock.Type != unix.F_UNLCK
+}
+
 // lockDir returns no file and no error if the directory is not writable.
 func lockDir(dir string) (*os.File, error) {
 	if os.MkdirAll(dir, 0o755) != nil {

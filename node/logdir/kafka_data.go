@@ -9,6 +9,9 @@ import (
 	"odradek/node/storage/diskio"
 )
 
+// KeptKafkaFiles is the directory in which "odradek adopt" keeps the files that only Kafka uses.
+const KeptKafkaFiles = "odradek-kafka-files"
+
 // kafkaFiles are files that Apache Kafka has in its log directories, and this broker does not: in those of
 // brokers, and in that of the metadata log.
 var kafkaFiles = []string{"recovery-point-offset-checkpoint", MetadataLog + "/partition.metadata"}
@@ -27,9 +30,10 @@ func (s *Set) RefuseKafkaData(t *env.Task) error {
 				return err
 			}
 			if exists {
-				return fmt.Errorf("log directory %s has data of Apache Kafka (%s), which Odradek cannot read. "+
-					"Its files were not changed. Set log.dirs to an empty directory, "+
-					"and copy the topics from the running Kafka cluster, for example with MirrorMaker 2", dir, name)
+				return fmt.Errorf("log directory %s has data of Apache Kafka (%s), which was not adopted. "+
+					"Its files were not changed. "+
+					`Stop Kafka on all nodes, and run "odradek adopt --config FILE" on each; `+
+					"in a container set ODRADEK_ADOPT=true (docs/adopt.md)", dir, name)
 			}
 		}
 	}

@@ -118,7 +118,7 @@ func (s *Set) listDir(t *env.Task, startup *Startup, d *Dir, onDeleted func(*env
 		switch {
 		case !e.Dir && journal.IsFile(e.Name):
 			d.oldJournals = append(d.oldJournals, e.Name)
-		case !e.Dir || e.Name == MetadataLog || IsKeptLog(e.Name):
+		case !e.Dir || e.Name == MetadataLog || e.Name == KeptKafkaFiles || IsKeptLog(e.Name):
 		case storage.IsDeleted(e.Name):
 			onDeleted(t, d.Path, e.Name)
 		case startup.PartitionDirs[e.Name] != nil:

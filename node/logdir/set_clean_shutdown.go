@@ -10,15 +10,15 @@ import (
 	"odradek/node/storage/diskio"
 )
 
-// cleanShutdownFile is Kafka's sign that a log directory was closed cleanly. If it is missing, records that were
+// CleanShutdownFile is Kafka's sign that a log directory was closed cleanly. If it is missing, records that were
 // acknowledged before they were synced may be lost with the page cache, and nothing else would reveal it. Such a
 // directory is reported as untrusted when the broker registers, and its replicas of such topics leave ISR and ELR.
 // With the default settings every record is synced before it is acknowledged, and the file does not matter.
-const cleanShutdownFile = ".kafka_cleanshutdown"
+const CleanShutdownFile = ".kafka_cleanshutdown"
 
 // removeCleanShutdownFile removes the file of a directory, and records whether it was there.
 func (s *Set) removeCleanShutdownFile(t *env.Task, dir string) error {
-	file := path.Join(dir, cleanShutdownFile)
+	file := path.Join(dir, CleanShutdownFile)
 	_, err := diskio.ReadFile(t, file)
 	if errors.Is(err, env.ErrNotExist) {
 		return nil
@@ -34,14 +34,19 @@ func (s *Set) removeCleanShutdownFile(t *env.Task, dir string) error {
 	return nil
 }
 
-// wasClosedCleanly reports whether the start has found cleanShutdownFile in a directory.
+// wasClosedCleanly reports whether the start has found CleanShutdownFile in a directory.
 func (s *Set) wasClosedCleanly(d *Dir) bool { return slices.Contains(s.clean, d.Path) }
+
+// EncodeCleanShutdown returns the content of the file.
+func EncodeCleanShutdown(brokerEpoch int64) []byte {
+	return fmt.Appendf(nil, `{"version":0,"brokerEpoch":%d}`, brokerEpoch)
+}
 
 // writeCleanShutdownFiles writes the file into all log directories that are online.
 func (s *Set) writeCleanShutdownFiles(t *env.Task, brokerEpoch int64) (all error) {
-	text := fmt.Appendf(nil, `{"version":0,"brokerEpoch":%d}`, brokerEpoch)
+	text := EncodeCleanShutdown(brokerEpoch)
 	for d := range s.online() {
-		all = errors.Join(all, diskio.ReplaceFile(t, path.Join(d.Path, cleanShutdownFile), text))
+		all = errors.Join(all, diskio.ReplaceFile(t, path.Join(d.Path, CleanShutdownFile), text))
 	}
 	return all
 }

@@ -51,6 +51,12 @@ func (im *Image) allBrokersHave(feature string) bool {
 	return true
 }
 
+// BrokerFeatures returns the features that a broker of this version registers.
+func BrokerFeatures() []FeatureRange {
+	return append(SupportedFeatures(),
+		FeatureRange{TransactionsFeature, 0, 1}, FeatureRange{AccessControlFeature, 0, 1})
+}
+
 // SupportedFeatures returns the features that this version supports, by name (Kafka 4.4.0's
 // MetadataVersion and Feature, and LevelFeature).
 func SupportedFeatures() []FeatureRange {

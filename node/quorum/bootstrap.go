@@ -27,6 +27,7 @@ type founder struct {
 	hellos        map[int32]receivedHello // by node id; only while this voter is empty
 	otherClusters map[int32]string        // cluster ids that differ from this one, by node id; the same
 	hasStarted    bool                    // the first checkpoint is being written, or was
+	candidate     LogEnd                  // of this voter, see bootstrap_adopted.go; zero: none
 }
 
 // receivedHello is the latest hello of another voter.
@@ -47,6 +48,7 @@ func (f *founder) broadcast(wantsReply bool, out *env.Outbox) {
 // sendHello tells another voter whether this one is empty, and which voters it is configured with.
 func (f *founder) sendHello(to Voter, wantsReply bool, out *env.Outbox) {
 	h := hello{wantsReply: wantsReply, empty: f.history.Generation == 0, voterIDs: f.configuredIDs()}
+	h.candidate = f.candidate
 	f.peers.send(helloKind, to, h.encode(), out)
 }
 
@@ -60,10 +62,10 @@ func (f *founder) configuredIDs() (ids []int32) {
 }
 
 // bootstrapVoters returns all voters with their directory ids. ok is false unless all of them are
-// known to be empty and this one has the smallest node id.
+// known to be empty and this one has to create the quorum.
 func (f *founder) bootstrapVoters() (voters []Voter, ok bool) {
 	ids := f.configuredIDs()
-	if len(ids) == 0 || ids[0] != f.peers.self.ID {
+	if !slices.Contains(ids, f.peers.self.ID) || !f.hasBestCandidate() {
 		return nil, false
 	}
 	for _, v := range f.configured {
@@ -83,10 +85,19 @@ func (f *founder) bootstrapVoters() (voters []Voter, ok bool) {
 
 // explainWait logs the voters that prevent the creation of the quorum.
 func (f *founder) explainWait(out *env.Outbox) {
+	if f.lacksCandidates() {
+		out.Logf(env.Warn, "this node has the metadata of Kafka, but most voters are empty: stop them, "+
+			`give them the directories that they had with Kafka, and run "odradek adopt"`)
+	}
 	ids := f.configuredIDs()
 	for _, id := range ids {
 		switch h, received := f.hellos[id]; {
 		case id == f.peers.self.ID:
+		case f.candidate.Offset > 0 && (!received || !slices.Equal(h.hello.voterIDs, ids)):
+			out.Logf(env.Warn, "the first start after an adoption needs all voters %v, and node %d has not answered, "+
+				`or has other voters. Stop Kafka there, run "odradek adopt" and start it: Kafka and Odradek cannot `+
+				`be in one cluster. If the voters were being changed, run "odradek adopt --undo" on all nodes, `+
+				"and let Kafka complete that", ids, id)
 		case !received && f.otherClusters[id] != "":
 			out.Logf(env.Warn, "node %d belongs to cluster %s, and this node to %s. "+
 				"To add this node to a running cluster, give it that cluster.id or none. "+
@@ -161,6 +172,10 @@ func (q *Quorum) bootstrap(now env.Time, out *env.Outbox) {
 		return
 	}
 	q.founder.hasStarted = true
+	if q.log.candidate != nil {
+		q.continueCandidate(now, voters, out)
+		return
+	}
 	c, err := newBootstrapCheckpoint(now.Wall, voters)
 	if err != nil {
 		q.tasks.fail(now, err, out)

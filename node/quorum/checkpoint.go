@@ -51,15 +51,24 @@ var errCheckpoint = errors.New("checkpoint is damaged")
 // build writes the file into c.file. The offsets of its batches begin at 0.
 func (c *checkpoint) build(timestamp int64, records iter.Seq[[]byte]) error {
 	c.completeHistory()
+	return c.buildWithHeader(encodeSnapshotHeader(timestamp, c.index, &c.history), timestamp, records)
+}
+
+// buildWithHeader is build with the value of the SnapshotHeader. Without voters the file is that of a static quorum
+// of Kafka.
+func (c *checkpoint) buildWithHeader(header []byte, timestamp int64, records iter.Seq[[]byte]) error {
 	at := position{0, c.epoch}
 	add := func(control bool, records ...record.Record) error {
 		b, err := newBatch(at, control, records)
 		c.file, at.offset = append(c.file, b...), at.offset+int64(len(records))
 		return err
 	}
-	err := add(true, controlRecord(snapshotHeader, timestamp, encodeSnapshotHeader(timestamp, c.index, &c.history)),
-		controlRecord(kraftVersion, timestamp, []byte{0, 0, 0, 1, 0}),
-		controlRecord(kraftVoters, timestamp, encodeVoters(c.voters)))
+	first := []record.Record{controlRecord(snapshotHeader, timestamp, header)}
+	if c.voters != nil {
+		first = append(first, controlRecord(kraftVersion, timestamp, []byte{0, 0, 0, 1, 0}),
+			controlRecord(kraftVoters, timestamp, encodeVoters(c.voters)))
+	}
+	err := add(true, first...)
 	var some []record.Record
 	size := 0
 	for r := range records {
@@ -205,15 +214,17 @@ func (c *checkpoint) write(t *env.Task, dir string) error {
 
 // listCheckpoints returns the names of the checkpoint files, the latest last.
 func listCheckpoints(t *env.Task, dir string) (names []string, err error) {
-	list := t.Do(env.Disk{Kind: env.List, Path: dir})
-	if list.Err != nil {
-		return nil, fmt.Errorf("list %s: %w", dir, list.Err)
-	}
-	for _, e := range list.Entries {
+	entries, err := diskio.List(t, dir)
+	return checkpointsIn(entries), err
+}
+
+// checkpointsIn is listCheckpoints for a listing.
+func checkpointsIn(entries []env.Entry) (names []string) {
+	for _, e := range entries {
 		if _, _, ok := parseCheckpointName(e.Name); ok {
 			names = append(names, e.Name)
 		}
 	}
 	slices.Sort(names) // all numbers have the same number of digits
-	return names, nil
+	return names
 }

@@ -63,10 +63,12 @@ func decodeEnvelope(frame []byte) (e envelope, err error) {
 //
 //	int8 flags: 1 the sender wants a response, 2 the sender has no data
 //	compact array of int32: the node ids of the voters in the sender's configuration
+//	int32 epoch, int64 offset: only if the sender has a candidate (bootstrap_adopted.go)
 type hello struct {
 	wantsReply bool    // the receiver should send a hello, too
 	empty      bool    // the sender has no checkpoint
 	voterIDs   []int32 // sorted
+	candidate  LogEnd
 }
 
 func (h *hello) encode() []byte {
@@ -81,6 +83,9 @@ func (h *hello) encode() []byte {
 	for _, id := range h.voterIDs {
 		b = kbin.AppendInt32(b, id)
 	}
+	if h.candidate != (LogEnd{}) {
+		b = kbin.AppendInt64(kbin.AppendInt32(b, h.candidate.Epoch), h.candidate.Offset)
+	}
 	return b
 }
 
@@ -90,6 +95,9 @@ func decodeHello(payload []byte) (h hello, err error) {
 	h.wantsReply, h.empty = flags&1 != 0, flags&2 != 0
 	for n := r.CompactArrayLen(); n > 0 && r.Ok(); n-- {
 		h.voterIDs = append(h.voterIDs, r.Int32())
+	}
+	if len(r.Src) > 0 {
+		h.candidate = LogEnd{r.Int32(), r.Int64()}
 	}
 	if err := r.Complete(); err != nil {
 		return h, fmt.Errorf("%w: hello: %w", errFrame, err)

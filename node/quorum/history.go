@@ -47,14 +47,14 @@ type Epoch struct {
 // epochOf returns the part of an epoch that consists of one batch.
 func epochOf(b record.Batch) Epoch {
 	e := Epoch{Number: b.PartitionLeaderEpoch(), Start: b.BaseOffset(), End: b.NextOffset()}
-	if isLeaderChange(b) {
+	if beginsWithControl(b, leaderChange) {
 		e.Checksum = b.CRC()
 	}
 	return e
 }
 
-// isLeaderChange reports whether a batch is the first one of a leader.
-func isLeaderChange(b record.Batch) bool {
+// beginsWithControl reports whether the first record of a batch is a control record of a type.
+func beginsWithControl(b record.Batch, want record.ControlType) bool {
 	if !b.IsControl() {
 		return false
 	}
@@ -63,7 +63,7 @@ func isLeaderChange(b record.Batch) bool {
 			return false
 		}
 		kind, err := record.ParseControl(r.Key)
-		return err == nil && kind == leaderChange
+		return err == nil && kind == want
 	}
 	return false
 }

@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 )
 
 // metadataLog is the log of a replica: a checkpoint and the batches after it, on disk and in memory.
@@ -20,7 +21,8 @@ type metadataLog struct {
 	segments     *storage.Log // nil before open
 	entries      entries
 	history      *History
-	mustReappend bool // the disk was full: the end of the log has to be appended again
+	candidate    *checkpoint // see bootstrap_adopted.go; nil: none, or there is a checkpoint
+	mustReappend bool        // the disk was full: the end of the log has to be appended again
 
 	tasks     *taskRunner
 	onDurable func(env.Time, *env.Outbox) // called when more of the log is durable
@@ -139,19 +141,27 @@ func (l *metadataLog) installCheckpoint(t *env.Task, c *checkpoint) error {
 		return err
 	}
 	l.entries.reset(c)
+	l.candidate = nil
 	if err := l.history.merge(&c.history); err != nil {
 		return err
 	}
 	return l.removeOldCheckpoints(t)
 }
 
-// removeOldCheckpoints deletes all checkpoints except for the latest.
+// removeOldCheckpoints deletes all checkpoints except for the latest, and a candidate.
 func (l *metadataLog) removeOldCheckpoints(t *env.Task) error {
-	names, err := listCheckpoints(t, l.dir)
+	files, err := diskio.List(t, l.dir)
 	if err != nil {
 		return err
 	}
-	for _, name := range names[:max(len(names)-1, 0)] {
+	names := checkpointsIn(files)
+	names = names[:max(len(names)-1, 0)]
+	for _, f := range files {
+		if path.Ext(f.Name) == candidateSuffix {
+			names = append(names, f.Name)
+		}
+	}
+	for _, name := range names {
 		if done := t.Do(env.Disk{Kind: env.Remove, Path: path.Join(l.dir, name)}); done.Err != nil {
 			return errors.Join(fmt.Errorf("remove %s", name), done.Err)
 		}

@@ -24,11 +24,15 @@ func newMetadataLog(o Options) *metadataLog {
 	return l
 }
 
-// readCheckpoint reads the latest checkpoint, if there is one.
+// readCheckpoint reads the latest checkpoint, or else the candidate, if there is one.
 func (l *metadataLog) readCheckpoint(t *env.Task) error {
-	names, err := listCheckpoints(t, l.dir)
-	if err != nil || len(names) == 0 {
+	files, err := diskio.List(t, l.dir)
+	if err != nil {
 		return err
+	}
+	names := checkpointsIn(files)
+	if len(names) == 0 {
+		return l.readCandidate(t, files)
 	}
 	last := names[len(names)-1]
 	file, err := diskio.ReadFile(t, path.Join(l.dir, last))

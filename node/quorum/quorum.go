@@ -42,6 +42,12 @@ func newQuorum(o Options, state *stateFiles, log *metadataLog) *Quorum {
 		peers: q.peers, history: log.history, configured: o.Voters,
 		hellos: map[int32]receivedHello{}, otherClusters: map[int32]string{},
 	}
+	if c := log.candidate; c != nil {
+		q.founder.candidate = LogEnd{c.epoch, c.offset}
+		if o.Voters == nil {
+			q.founder.configured = c.voters
+		}
+	}
 	q.removal.self = o.Self
 	log.entries.coversVoters = q.applied.coversVoters
 	if state.saved.vote != 0 {

@@ -38,6 +38,8 @@ func HasVote(t *env.Task, o Options) (bool, error) {
 	}
 	c := log.entries.snapshot
 	switch {
+	case log.candidate != nil && !state.demoted:
+		return true, nil
 	case state.hasVoted || state.demoted || c == nil:
 		return state.hasVoted, nil
 	case containsVoter(c.voters, o.Self):

@@ -36,6 +36,9 @@ func (q *Quorum) Voters() []Voter { return slices.Clone(q.applied.voters) }
 // receive the response to its vote request.
 func (q *Quorum) VotersInLog() []Voter {
 	all := slices.Clone(q.applied.voters)
+	if len(all) == 0 && q.founder.candidate.Offset > 0 {
+		all = slices.Clone(q.founder.configured)
+	}
 	for _, e := range q.log.entries.list {
 		for _, v := range e.voters {
 			all = append(slices.DeleteFunc(all, func(x Voter) bool { return x.ID == v.ID }), v)

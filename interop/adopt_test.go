@@ -1,0 +1,193 @@
+//go:build interop
+
+package interop
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// adoption is a cluster of three nodes that Kafka and Odradek run in turns.
+type adoption struct {
+	t       *testing.T
+	nodes   []*server
+	sasl    string     // address of a listener with SCRAM
+	kafka   []*program // by node
+	clients *program   // java/Adoption.java
+	rounds  string     // its directory
+}
+
+const adoptionTimeout = 10 * time.Minute
+
+var adoptionProperties = []string{
+	"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS",
+	"sasl.enabled.mechanisms=SCRAM-SHA-256",
+	"listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=" +
+		"org.apache.kafka.common.security.scram.ScramLoginModule required;",
+	"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT",
+	"offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
+	"share.coordinator.state.topic.num.partitions=1", "group.initial.rebalance.delay.ms=0", "min.insync.replicas=2",
+	"log.cleaner.backoff.ms=1000", "log.cleaner.min.cleanable.ratio=0.01", "log.cleaner.dedupe.buffer.size=2000000",
+	"metadata.log.max.record.bytes.between.snapshots=10000", "auto.create.topics.enable=false",
+	"controller.quorum.fetch.timeout.ms=10000", "initial.broker.registration.timeout.ms=600000",
+}
+
+func TestKafkaAndOdradekTakeTurnsOnTheSameFiles(t *testing.T) {
+	classes := requireInstalled(t, "the Java client", javaClient)
+	for _, quorum := range []string{"static", "dynamic"} {
+		t.Run(quorum, func(t *testing.T) {
+			a := newAdoption(t, quorum == "dynamic")
+			a.startKafka()
+			a.clients = startBackground(t, smallJava(t, classes, "Adoption", a.nodes[0].addr, a.sasl, a.rounds)...)
+			a.round(0)
+			a.adopt("The node is running. It can be adopted", "--dry-run")
+			a.stopKafka()
+			a.adopt("The node is adopted")
+			a.expectKafkaToFail()
+			a.runOdradek(1)
+			a.adopt("The node is given back", "--undo")
+			a.startKafka()
+			a.round(2)
+			a.stopKafka()
+			a.adopt("The node is adopted")
+			a.runOdradek(3)
+		})
+	}
+}
+
+// newAdoption configures nodes with two log directories, and lets Kafka format them.
+func newAdoption(t *testing.T, isDynamic bool) *adoption {
+	a := &adoption{t: t, rounds: t.TempDir()}
+	var controllers, voters, initial []string
+	for i := range 3 {
+		controllers = append(controllers, freeAddr(t))
+		voters = append(voters, fmt.Sprintf("%d@%s", i+1, controllers[i]))
+		initial = append(initial, fmt.Sprintf("%s:%dAAAAAAAAAAAAAAAAAAAAA", voters[i], i+1))
+	}
+	var formats []*program
+	for i, controller := range controllers {
+		addr := freeAddr(t)
+		a.sasl = freeAddr(t)
+		properties := append([]string{
+			"log.dirs=" + t.TempDir() + "," + t.TempDir(),
+			fmt.Sprintf("listeners=PLAINTEXT://%s,CONTROLLER://%s,SASL_PLAINTEXT://%s", addr, controller, a.sasl),
+			fmt.Sprint("controlled.shutdown.enable=", i > 0), // the last node to stop has no quorum
+		}, adoptionProperties...)
+		format := []string{"kafka.tools.StorageTool", "format", "--cluster-id", "b2RyYWRlay1hZG9wdC0wMQ"}
+		if isDynamic {
+			voters = nil
+			properties = append(properties, "controller.quorum.bootstrap.servers="+strings.Join(controllers, ","))
+			format = append(format, "--initial-controllers", strings.Join(initial, ","), "--release-version", "4.2")
+		}
+		s := newServer(t, int32(i+1), addr, controller, strings.Join(voters, ","), properties...)
+		a.nodes, formats = append(a.nodes, s), append(formats, a.java(append(format, "--config", s.Config)...))
+	}
+	for _, p := range formats {
+		<-p.exited
+		if !p.cmd.ProcessState.Success() {
+			t.Fatalf("format: %s", p.output("stdout"))
+		}
+	}
+	return a
+}
+
+func (a *adoption) java(args ...string) *program {
+	return startBackground(a.t, smallJava(a.t, requireInstalled(a.t, "Kafka", kafkaClasses), args...)...)
+}
+
+// awaitOutput waits until a program has printed a text.
+func (a *adoption) awaitOutput(p *program, text string) {
+	a.t.Helper()
+	awaitSuccess(a.t, adoptionTimeout, func() error {
+		p.checkRunning()
+		for _, s := range a.nodes {
+			if strings.Contains(s.LogTail(), " ERROR ") {
+				a.t.Fatalf("node %d has logged an error", s.id)
+			}
+		}
+		if output := p.output("stdout"); !bytes.Contains(output, []byte(text)) {
+			return fmt.Errorf("no %q in\n%s", text, tail(output))
+		}
+		return nil
+	})
+}
+
+func (a *adoption) startKafka() {
+	a.kafka = nil
+	for _, s := range a.nodes {
+		a.kafka = append(a.kafka, a.java("-Dorg.apache.logging.log4j.level=INFO", "kafka.Kafka", s.Config))
+	}
+	for _, p := range a.kafka {
+		a.awaitOutput(p, "Kafka Server started")
+	}
+}
+
+// stopKafka stops one node after the other, so that their logs and metadata logs have different ends.
+func (a *adoption) stopKafka() {
+	for _, i := range []int{2, 1, 0} {
+		a.kafka[i].end(syscall.SIGTERM)
+		a.expectNoLine(a.kafka[i].output("stdout"), `uncleanable|Encountered .* fault|Found a corrupted`)
+	}
+}
+
+func (a *adoption) expectNoLine(log []byte, pattern string) {
+	a.t.Helper()
+	if line := regexp.MustCompile(`.*(` + pattern + `).*`).Find(log); line != nil {
+		a.t.Errorf("a node has logged: %s", line)
+	}
+}
+
+// expectKafkaToFail starts the wrong image on an adopted node.
+func (a *adoption) expectKafkaToFail() {
+	p := a.java("kafka.Kafka", a.nodes[0].Config)
+	select {
+	case <-p.exited:
+	case <-time.After(2 * awaitTimeout):
+	}
+	if output := p.output("stdout"); !bytes.Contains(output, []byte("No FeatureLevelRecord")) {
+		a.t.Fatalf("Kafka on an adopted node:\n%s", tail(output))
+	}
+}
+
+func (a *adoption) adopt(want string, flags ...string) {
+	a.t.Helper()
+	for _, s := range a.nodes {
+		args := append([]string{"adopt", "--config", s.Config}, flags...)
+		output, err := exec.Command(s.Binary, args...).CombinedOutput()
+		if err != nil || !bytes.Contains(output, []byte(want)) {
+			a.t.Fatalf("adopt %v: %v\n%s", flags, err, output)
+		}
+	}
+}
+
+func (a *adoption) runOdradek(round int) {
+	for _, s := range a.nodes {
+		s.start()
+	}
+	for _, s := range a.nodes {
+		must(a.t, s.AwaitReady(a.t.Context()))
+	}
+	a.round(round)
+	for _, s := range a.nodes {
+		s.stop()
+		log, err := os.ReadFile(s.Log)
+		must(a.t, err)
+		a.expectNoLine(log, `ERROR|damaged`)
+	}
+}
+
+// round lets the clients compare the cluster with that of the previous round, and add to it.
+func (a *adoption) round(n int) {
+	a.t.Helper()
+	must(a.t, os.WriteFile(filepath.Join(a.rounds, fmt.Sprint(n)), nil, 0o644))
+	a.awaitOutput(a.clients, fmt.Sprintf("round %d ok", n))
+	a.t.Logf("%s", a.clients.output("stdout"))
+}
