@@ -122,7 +122,7 @@ func (s *Set) flushIdle() {
 func (s *Set) expireProducers() {
 	s.refused.removeObsolete(s.Now.Mono, &s.replicas)
 	for r := range s.replicas.openLogs() {
-		r.log.Producers().Expire(s.Now.Earliest(), s.shard.config.ProducerExpirationMs)
+		r.log.ExpireProducers(s.Now.Earliest(), s.shard.config.ProducerExpirationMs)
 	}
 }
 

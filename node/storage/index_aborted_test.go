@@ -123,13 +123,37 @@ func TestAnUndecidedTransactionOutlivesItsProducerAndARestart(t *testing.T) {
 	d := newLogWithAborted(t)
 	marker := d.log.End() - 1
 	d.log.SetHighWatermark(marker)
-	d.log.Producers().Expire(d.now.Wall, 0)
+	d.log.Producers().Expire(d.now.Wall, 0, &producers.Transactions{}, marker) // as earlier releases do
 	must(t, d.run(d.log.Close, nil))
 	d.crash()
 	_, err := d.openOnce()
 	must(t, err)
 	if got := d.log.LastStable(marker); got != marker-1 {
 		t.Errorf("the last stable offset is %d, but the marker at %d is not committed", got, marker)
+	}
+}
+
+func TestAProducerDoesNotExpireWhileItsTransactionIsUndecided(t *testing.T) {
+	d := newLogWithAborted(t)
+	marker := d.log.End() - 1
+	d.log.SetHighWatermark(marker - 1) // the transaction begins here, so the saved offsets do not show it
+	for range 2 {
+		d.log.ExpireProducers(d.now.Wall, 0)
+		must(t, d.run(d.log.Close, nil))
+		d.crash()
+		_, err := d.openOnce()
+		must(t, err)
+		if got := d.log.LastStable(marker); got != marker-1 || !d.log.Producers().Has(7) {
+			t.Fatalf("the last stable offset is %d, but the marker at %d is not committed", got, marker)
+		}
+	}
+	for _, highWatermark := range []int64{marker, marker + 1} {
+		d.log.SetHighWatermark(highWatermark)
+		d.log.ExpireProducers(d.now.Wall, 0)
+		if got := d.log.Producers().Has(7); got != (highWatermark == marker) {
+			t.Errorf("with the high watermark %d and the marker at %d, the producer is known: %v",
+				highWatermark, marker, got)
+		}
 	}
 }
 

@@ -216,6 +216,11 @@ func (l *Log) Epochs() *epochs.Cache { return &l.state.epochs }
 // Producers returns the state of the log's idempotent producers.
 func (l *Log) Producers() *producers.State { return l.state.producers }
 
+// ExpireProducers removes the producers that are idle for expiration ms, unless a transaction needs them.
+func (l *Log) ExpireProducers(now, expiration int64) {
+	l.state.producers.Expire(now, expiration, &l.state.transactions, l.offsets.highWatermark)
+}
+
 // StopError returns why the log has stopped for good, or nil.
 func (l *Log) StopError() error { return l.status.StopErr }
 

@@ -153,7 +153,7 @@ func TestASnapshotKeepsTheTimeOfTheLastMarker(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	loaded.Expire(1000, 500)
+	loaded.Expire(1000, 500, &Transactions{}, 0)
 	if loaded.Len() != 1 {
 		t.Error("the producer has expired 100 ms after its marker, with a limit of 500 ms")
 	}

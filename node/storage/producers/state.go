@@ -206,10 +206,16 @@ func (p *State) AddUnknown(others *State) {
 }
 
 // Expire removes producers that have appended nothing for expiration ms
-// (producer.id.expiration.ms) and have no open transaction. now is in ms.
-func (p *State) Expire(now, expiration int64) {
-	maps.DeleteFunc(p.byID, func(_ int64, x *producer) bool {
-		return x.txn.firstOffset < 0 && now-x.lastTimestamp >= expiration
+// (producer.id.expiration.ms) and have no open or undecided transaction. now is in ms. After a restart, only the
+// producers in the snapshot show that transactions may be undecided.
+func (p *State) Expire(now, expiration int64, ended *Transactions, highWatermark int64) {
+	isUndecided := map[int64]bool{}
+	for _, t := range endingFrom(ended.undecided, highWatermark) {
+		isUndecided[t.ProducerID] = true
+	}
+	maps.DeleteFunc(p.byID, func(id int64, x *producer) bool {
+		mayBeUndecided := isUndecided[id] || (highWatermark < ended.knownFrom && x.txn.coordinatorEpoch >= 0)
+		return x.txn.firstOffset < 0 && !mayBeUndecided && now-x.lastTimestamp >= expiration
 	})
 }
 

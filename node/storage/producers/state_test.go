@@ -175,7 +175,7 @@ func TestOnlyProducersThatAreIdleLongEnoughExpire(t *testing.T) {
 	appends(t, p, 2, 0, 0)
 	appends(t, p, 3, 0, 0, 2)
 	p.byID[2].txn.firstOffset = 0 // its transaction is open
-	p.Expire(2000, 1000)
+	p.Expire(2000, 1000, &Transactions{}, 0)
 	if p.Len() != 2 || p.byID[1] != nil {
 		t.Errorf("%d left", p.Len())
 	}
