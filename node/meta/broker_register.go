@@ -70,6 +70,9 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 	if old != nil && reg.StorageMark.IsZero() {
 		reg.StorageMark = old.StorageMark
 	}
+	if old != nil && reg.BrokerEpoch != old.Epoch {
+		reg.CordonedLogDirs = old.cordonedAmong(reg.LogDirs)
+	}
 	reg.MissingDirs = c.image.missingDirs(reg, old)
 	d := c.draft()
 	d.addBrokerRecord(reg)
@@ -79,6 +82,17 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 		next.newLeaderEpoch = restarted && p.Leader == reg.BrokerID
 	})
 	return d.records
+}
+
+// cordonedAmong returns which directories of the broker's next process are cordoned until its first heartbeat.
+func (b *Broker) cordonedAmong(dirs []env.UUID) (cordoned []env.UUID) {
+	isWhole := b.isCordoned()
+	for _, dir := range dirs {
+		if isWhole || slices.Contains(b.CordonedLogDirs, dir) {
+			cordoned = append(cordoned, dir)
+		}
+	}
+	return cordoned
 }
 
 // registrationResponse returns the records with a successful response.
