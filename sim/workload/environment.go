@@ -111,7 +111,8 @@ func (e *environment) randomVersion(req kmsg.Request, low int16) int16 {
 // undisturbed reports whether no leader can change during the workload, because there are
 // no faults, reassignments or gaps.
 func (e *environment) undisturbed() bool {
-	return len(e.plan) == 0 && !e.conditions.LosesQuorum && e.params.Admin.ReassignEvery == 0 && !e.params.IsLong()
+	hasMoves := e.params.Admin.ReassignEvery > 0 || e.params.Scaling.Broker > 0
+	return len(e.plan) == 0 && !e.conditions.LosesQuorum && !hasMoves && !e.params.IsLong()
 }
 
 // randomPartitions returns a random choice of partitions, at least one.

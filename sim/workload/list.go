@@ -33,6 +33,7 @@ type List struct {
 	Rot          rotParams        `json:",omitzero"`
 	Hostile      hostileParams    `json:",omitzero"`
 	Upgrade      upgradeParams    `json:",omitzero"`
+	Scaling      scalingParams    `json:",omitzero"`
 	Management   managementParams `json:",omitzero"`
 	Unclean      uncleanParams    `json:",omitzero"`
 }
