@@ -1,6 +1,7 @@
 # Three nodes with monitoring, for one machine. Nothing has a password, so ports are published on loopback only.
 #
 #   clients localhost:9092    Prometheus http://localhost:9090    Grafana http://localhost:3000
+#   Kafbat UI http://localhost:8080
 name: odradek
 
 x-cluster: &cluster
@@ -57,5 +58,11 @@ services:
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/cluster.json
+  kafbat-ui:
+    image: ghcr.io/kafbat/kafka-ui:v1.5.0
+    ports: ["127.0.0.1:8080:8080"]
+    environment:
+      KAFKA_CLUSTERS_0_NAME: odradek
+      KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS: node-1:19092,node-2:19092,node-3:19092
 
 volumes: {data-1: {}, data-2: {}, data-3: {}}
