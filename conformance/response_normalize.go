@@ -44,6 +44,7 @@ var rules = map[string]rule{
 	"ClientHost":             replaceWith("<host>"),
 	"DescribeQuorum.Topics.Partitions.HighWatermark":       replaceWith("<end>"),
 	"DescribeQuorum.Topics.Partitions.LeaderEpoch":         hideEpoch,
+	"UpdateRaftVoter.CurrentLeader.LeaderEpoch":            hideEpoch,
 	"ShareFetch.Topics.Partitions.AcknowledgeErrorMessage": hideText,
 	"DescribeACLs.Resources.ACLs.Host":                     keep,
 	"DeleteACLs.Results.MatchingACLs.Host":                 keep,

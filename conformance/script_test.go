@@ -60,9 +60,9 @@ func TestScriptsAreCompleteAndValid(t *testing.T) {
 // someValue returns a value that a response might have at a path.
 func someValue(path string) any {
 	switch {
-	case strings.HasSuffix(path, "TopicID"):
+	case strings.HasSuffix(path, "TopicID"), strings.HasSuffix(path, "DirectoryID"):
 		return [16]byte{1}
-	case strings.HasSuffix(path, "MemberID"):
+	case strings.HasSuffix(path, "MemberID"), strings.HasSuffix(path, "Host"):
 		return "m"
 	}
 	return int64(1)

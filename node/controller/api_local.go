@@ -58,6 +58,8 @@ func (a localAPI) handle(listener string, req kmsg.Request, done func(kmsg.Respo
 		done(a.describeControllers(listener, req))
 	case *kmsg.DescribeConfigsRequest:
 		a.describeConfigs(*req, kmsg.NewPtrDescribeConfigsResponse(), done)
+	case *kmsg.UpdateRaftVoterRequest:
+		done(a.log.Addresses.Serve(listener, req))
 	case *kmsg.DescribeACLsRequest:
 		done(a.access.authorizer.DescribeACLs(req))
 	default:

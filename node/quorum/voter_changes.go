@@ -28,6 +28,20 @@ func (q *Quorum) RemoveVoter(now env.Time, v Voter, out *env.Outbox) error {
 	return q.proposeVoters(now, slices.DeleteFunc(slices.Clone(q.applied.voters), v.equals), out)
 }
 
+// UpdateVoter proposes other endpoints for a voter. It has the errors of AddVoter.
+func (q *Quorum) UpdateVoter(now env.Time, v Voter, out *env.Outbox) error {
+	voters := q.Voters()
+	at := slices.IndexFunc(voters, v.equals)
+	if at < 0 {
+		return fmt.Errorf("%w: %v is not a voter", ErrVoters, v)
+	}
+	if q.leader.isLeaving { // see Propose
+		return ErrNotLeader
+	}
+	voters[at] = v
+	return q.proposeVoters(now, voters, out)
+}
+
 // Voters returns the voters after the last change that was committed and applied here.
 func (q *Quorum) Voters() []Voter { return slices.Clone(q.applied.voters) }
 
@@ -60,6 +74,9 @@ func (q *Quorum) proposeVoters(now env.Time, voters []Voter, out *env.Outbox) er
 	}
 	batch := controlBatch(q.leader.nextPosition(), controlRecord(kraftVoters, now.Wall, encodeVoters(voters)))
 	c := confChange(q.applied.voters, voters)
+	if len(c.Changes) == 0 { // only endpoints differ; raft would drop an empty change
+		c.Changes = []*pb.ConfChangeSingle{{Type: pb.ConfChangeUpdateNode.Enum()}}
+	}
 	c.Context = batch
 	end, err := q.propose(now, batch, func() error { return q.rawNode.ProposeConfChange(c) }, out)
 	if err == nil {

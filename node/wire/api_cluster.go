@@ -68,6 +68,21 @@ var clusterAPIs = []API{
 		request:     newSchema(0, text(ClusterID).optional(), i32, uuid(NodeProperty)),
 		errorFormat: topLevelError(func(r *kmsg.RemoveRaftVoterResponse) *int16 { return &r.ErrorCode }),
 	},
+	// A controller that is not active responds, too: with the leader and its epoch.
+	{Key: kmsg.UpdateRaftVoter, Min: 0, Max: 0, Listener: OnController, Destination: AnyBroker,
+		access: rules(onCluster(opClusterAction)),
+		request: newSchema(0,
+			text(ClusterID).optional(), i32, i32, uuid(NodeProperty),
+			structs[kmsg.UpdateRaftVoterRequestListener](text(NodeProperty), text(NodeProperty), i16),
+			i16, i16, nestedTags,
+		),
+		errorFormat: topLevelError(func(r *kmsg.UpdateRaftVoterResponse) *int16 { return &r.ErrorCode }),
+	},
+	{Key: kmsg.UnregisterController, Min: 0, Max: 0, Listener: OnBoth, Destination: Controller,
+		access:      rules(onCluster(opAlter)),
+		request:     newSchema(0, i32),
+		errorFormat: topLevelError(func(r *kmsg.UnregisterControllerResponse) *int16 { return &r.ErrorCode }),
+	},
 }
 
 // setDescribeQuorumError sets the error of a DescribeQuorum response. A controller that is not active

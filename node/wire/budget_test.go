@@ -81,6 +81,8 @@ func (h *hostileWriter) writeField(b []byte, f *field) []byte {
 		return append(h.writeLength(b, 2, h.text), make([]byte, h.text)...)
 	case kindBytes:
 		return h.writeLength(b, 4, 0)
+	case kindTags:
+		return h.writeStruct(b, &fields{})
 	case kindOptionalStruct:
 		return h.writeStruct(append(b, 1), f.element)
 	}

@@ -42,7 +42,7 @@ const (
 	kindBytes // decoded without a copy
 	kindArray
 	kindOptionalStruct // int8, -1 for null, and the struct
-	kindTags           // tagged fields of a struct inside of a tagged field
+	kindTags           // tagged fields of a struct that is no element of an array
 )
 
 // Version limits: always as the last version means all later ones, never as the first one means none.

@@ -122,22 +122,28 @@ func (f *dynamicQuorum) eventually(description string, condition func() bool) {
 
 // voters returns the node ids of the voters.
 func (f *dynamicQuorum) voters() (ids []int32) {
+	for _, v := range f.describe().Topics[0].Partitions[0].CurrentVoters {
+		ids = append(ids, v.ReplicaID)
+	}
+	return ids
+}
+
+// describe returns the state of the quorum.
+func (f *dynamicQuorum) describe() (resp *kmsg.DescribeQuorumResponse) {
 	req := kmsg.NewPtrDescribeQuorumRequest()
 	req.Version = 2
 	t := kmsg.NewDescribeQuorumRequestTopic()
 	t.Topic, t.Partitions = "__cluster_metadata", make([]kmsg.DescribeQuorumRequestTopicPartition, 1)
 	req.Topics = append(req.Topics, t)
 	f.eventually("describe the quorum", func() bool {
-		ids = nil
-		resp, ok := f.request(f.rng.IntN(3), req).(*kmsg.DescribeQuorumResponse)
-		if ok && len(resp.Topics) > 0 {
-			for _, v := range resp.Topics[0].Partitions[0].CurrentVoters {
-				ids = append(ids, v.ReplicaID)
-			}
+		node := f.rng.IntN(3)
+		if f.w.Nodes()[node].Down() {
+			return false
 		}
-		return len(ids) > 0
+		resp, _ = f.request(node, req).(*kmsg.DescribeQuorumResponse)
+		return resp != nil && len(resp.Topics) > 0 && len(resp.Topics[0].Partitions[0].CurrentVoters) > 0
 	})
-	return ids
+	return resp
 }
 
 // toggleVoter makes an observer a voter, and a voter an observer unless it is the last one.

@@ -125,7 +125,9 @@ var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 		Topics:        []kmsg.ElectLeadersRequestTopic{{Topic: "missing", Partitions: []int32{0}}},
 	}),
 	kmsg.AlterPartitionAssignments: onCluster(opAlter, kmsg.AlterPartitionAssignmentsRequest{}),
+	kmsg.UnregisterController:      onCluster(opAlter, kmsg.UnregisterControllerRequest{ControllerID: missingID}),
 
+	kmsg.UpdateRaftVoter:      onCluster(opClusterAction, kmsg.UpdateRaftVoterRequest{VoterID: missingID}),
 	kmsg.AlterPartition:       onCluster(opClusterAction, kmsg.AlterPartitionRequest{BrokerID: missingID}),
 	kmsg.BrokerRegistration:   onCluster(opClusterAction, kmsg.BrokerRegistrationRequest{BrokerID: missingID}),
 	kmsg.BrokerHeartbeat:      onCluster(opClusterAction, kmsg.BrokerHeartbeatRequest{BrokerID: missingID}),

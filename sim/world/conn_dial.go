@@ -22,7 +22,12 @@ type address struct {
 
 // Addr returns the address of a listener for other nodes, for example "node0:9092" for the
 // first node's Plaintext listener.
-func (n *Node) Addr(listener string) string { return Addr(n.index, listener) }
+func (n *Node) Addr(listener string) string {
+	if addr, isMoved := n.movedAddrs[listener]; isMoved {
+		return addr
+	}
+	return Addr(n.index, listener)
+}
 
 // Addr returns the address that a listener of the node with an index has, or will have.
 func Addr(node int, listener string) string {

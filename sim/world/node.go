@@ -49,6 +49,7 @@ type Node struct {
 	wasDamaged   bool                     // see WasDamaged
 	afterDamage  int                      // the first process that started after files were last damaged
 	isHeld       bool                     // see Hold
+	movedAddrs   map[string]string        // by listener, see SetAddr
 
 	// HasOtherLog means that the node may run with a metadata log that is not the cluster's. It is not checked.
 	HasOtherLog bool

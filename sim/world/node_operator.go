@@ -15,6 +15,15 @@ func (n *Node) Release() {
 	n.Start()
 }
 
+// SetAddr gives a listener another address. New connections to the old one fail.
+func (n *Node) SetAddr(listener, addr string) {
+	delete(n.w.addrs, n.Addr(listener))
+	if n.movedAddrs == nil {
+		n.movedAddrs = map[string]string{}
+	}
+	n.movedAddrs[listener], n.w.addrs[addr] = addr, address{n, listener}
+}
+
 // RunTool starts a process with one machine on a node that is held and down. Faults hit it like any other.
 func (n *Node) RunTool(tool env.Machine) {
 	serve := n.newMachines

@@ -139,6 +139,10 @@ func describeVoterChange(req kmsg.Request, resp kmsg.Response) string {
 		if resp.(*kmsg.RemoveRaftVoterResponse).ErrorCode == 0 {
 			return fmt.Sprintf("node %d is removed from the voters", req.VoterID)
 		}
+	case *kmsg.UnregisterControllerRequest:
+		if resp.(*kmsg.UnregisterControllerResponse).ErrorCode == 0 {
+			return fmt.Sprintf("controller %d is unregistered", req.ControllerID)
+		}
 	}
 	return ""
 }

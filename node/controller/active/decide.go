@@ -40,6 +40,8 @@ func (c *Controller) Handle(from *wire.Sender, req kmsg.Request, done func(kmsg.
 		c.voters.add(req, reply)
 	case *kmsg.RemoveRaftVoterRequest:
 		c.voters.remove(req, reply)
+	case *kmsg.UnregisterControllerRequest:
+		reply(c.voters.unregister(req))
 	case *kmsg.DescribeQuorumRequest:
 		reply(c.describeQuorum(req))
 	case *kmsg.ElectLeadersRequest:

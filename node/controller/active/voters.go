@@ -2,7 +2,7 @@ package active
 
 import (
 	"errors"
-	"slices"
+	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -41,7 +41,7 @@ func (c voterChanges) add(req *kmsg.AddRaftVoterRequest, done func(kmsg.Response
 		done(wire.DeniedResponse(req, kerr.InconsistentClusterID))
 	case c.replica.HasVoterID(v.ID):
 		done(wire.DeniedResponse(req, kerr.DuplicateVoter))
-	case v.ID < 0 || !hasValidEndpoints(v):
+	case v.ID < 0 || !metalog.HasValidEndpoints(v):
 		done(wire.DeniedResponse(req, kerr.InvalidRequest))
 	default:
 		c.addWhenCaughtUp(req, v, done)
@@ -67,18 +67,6 @@ func (c voterChanges) addWhenCaughtUp(req *kmsg.AddRaftVoterRequest, v quorum.Vo
 	})
 }
 
-// Limits for the endpoints of a voter. The set of all voters is one record, which each snapshot has.
-const (
-	maxEndpoints     = 100
-	maxEndpointBytes = 255 // of a listener's name or a host
-)
-
-// hasValidEndpoints reports whether a voter has endpoints, and they are within the limits.
-func hasValidEndpoints(v quorum.Voter) bool {
-	isTooLong := func(e quorum.Endpoint) bool { return max(len(e.Name), len(e.Host)) > maxEndpointBytes }
-	return len(v.Endpoints) > 0 && len(v.Endpoints) <= maxEndpoints && !slices.ContainsFunc(v.Endpoints, isTooLong)
-}
-
 // remove removes a voter if a majority of the remaining ones is online.
 func (c voterChanges) remove(req *kmsg.RemoveRaftVoterRequest, done func(kmsg.Response)) {
 	v := quorum.Voter{ID: req.VoterID, Dir: req.VoterDirectoryID}
@@ -99,6 +87,24 @@ func (c voterChanges) remove(req *kmsg.RemoveRaftVoterRequest, done func(kmsg.Re
 		}
 		c.awaitCommit(req, MaxWait, func() bool { return !c.replica.HasVoter(v) }, done)
 	}
+}
+
+// unregister handles UnregisterController, key 94. Controllers have no registration apart from their vote, so it only
+// forgets one that has none.
+func (c voterChanges) unregister(req *kmsg.UnregisterControllerRequest) kmsg.Response {
+	resp, id := kmsg.NewPtrUnregisterControllerResponse(), req.ControllerID
+	switch {
+	case c.replica.HasVoterID(id):
+		resp.ErrorCode = kerr.InvalidRequest.Code
+		resp.ErrorMessage = new(fmt.Sprintf(
+			`controller %d is a voter: remove it first with "kafka-metadata-quorum remove-controller"`, id))
+	case !c.observers.IsController(id):
+		resp.ErrorCode = kerr.ControllerIDNotRegistered.Code
+		resp.ErrorMessage = new(fmt.Sprintf("controller %d is not registered", id))
+	default:
+		c.observers.Forget(id)
+	}
+	return resp
 }
 
 // hasMajorityWithout reports whether a majority of the other voters responds. Without one, nothing

@@ -28,6 +28,7 @@ type Log struct {
 	Observers *Observers
 	Guard     *Guard
 	Versions  *Versions
+	Addresses *Addresses
 
 	node     *local.Node
 	listener Listener
@@ -69,10 +70,11 @@ func New(node *local.Node, dirs *logdir.Set, level *logdir.FinalizedLevel, liste
 		leader: NoNode, links: map[int32]*machine.Link{},
 	}
 	versions := &Versions{node: node, replica: replica, byNode: map[int32]peerVersion{}}
-	observers := &Observers{node: node, replica: replica, byNode: map[int32]*observerState{}}
+	observers := &Observers{node: node, replica: replica, byNode: map[int32]*observerState{}, hadVote: map[int32]bool{}}
 	watch := &watch{node: node, replica: replica, peers: peers, guard: guard, history: history, observers: observers}
 	l := &Log{
 		Replica: replica, Peers: peers, Observers: observers, Guard: guard, Versions: versions,
+		Addresses: &Addresses{node: node, replica: replica, peers: peers},
 		Pulls: &PullServer{
 			node: node, replica: replica, peers: peers, guard: guard, versions: versions, observers: observers,
 		},
@@ -121,6 +123,8 @@ func (l *Log) Check() {
 	l.watch.tick(l.role.damage() != nil)
 	l.prober.tick(l.watch.ticks)
 	l.removal.tick()
+	l.Addresses.tick()
+	l.Observers.noteVoters()
 	l.role.switchIfDue()
 }
 

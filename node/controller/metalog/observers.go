@@ -16,6 +16,7 @@ type Observers struct {
 	node    *local.Node
 	replica *Replica
 	byNode  map[int32]*observerState
+	hadVote map[int32]bool // by node id: it was a voter while this process ran
 }
 
 // observerState is the progress of one observer.
@@ -58,6 +59,24 @@ func (o *Observers) Describe() (all []quorum.Replica) {
 		})
 	}
 	return all
+}
+
+// noteVoters remembers the voters beyond their removal.
+func (o *Observers) noteVoters() {
+	for _, v := range o.replica.Voters() {
+		o.hadVote[v.ID] = true
+	}
+}
+
+// IsController reports whether a node is known to be a controller: it had a vote, or it pulls and is no broker.
+func (o *Observers) IsController(id int32) bool {
+	return o.hadVote[id] || (o.byNode[id] != nil && o.node.Image.Broker(id) == nil)
+}
+
+// Forget forgets a node until it pulls again.
+func (o *Observers) Forget(id int32) {
+	delete(o.hadVote, id)
+	delete(o.byNode, id)
 }
 
 // running returns the state of a node that has pulled within observerTimeout, or nil.

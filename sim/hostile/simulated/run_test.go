@@ -42,7 +42,9 @@ func TestEveryAPIOfClientsSucceedsSometimes(t *testing.T) {
 	for _, api := range wire.ListedAPIs(wire.OnBroker) {
 		missing[api.Key.Name()] = true
 	}
-	for _, key := range []kmsg.Key{kmsg.SASLHandshake, kmsg.SASLAuthenticate, kmsg.AddRaftVoter, kmsg.RemoveRaftVoter} {
+	for _, key := range []kmsg.Key{
+		kmsg.SASLHandshake, kmsg.SASLAuthenticate, kmsg.AddRaftVoter, kmsg.RemoveRaftVoter, kmsg.UnregisterController,
+	} {
 		delete(missing, key.Name()) // the cluster has no logins, and a static quorum
 	}
 	for seed := uint64(0); seed < 20 && len(missing) > 0; seed++ {
