@@ -38,6 +38,7 @@ func TestAShareGroupKeepsItsProgressAndAssignsOnlyInitializedPartitions(t *testi
 		m.replaceTopic("u")
 		t.Repeat(rapid.StateMachineActions(m))
 		m.config.MaxBatchBytes = 1 << 20
+		m.deliverAll() // the pause after a refusal begins with the last result
 		m.advance(time.Minute)
 		m.converge("a", shareTopics...)
 		m.Check(t)
