@@ -2,11 +2,13 @@ package broker
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/machine"
 	"odradek/node/message"
 	"odradek/node/wire"
@@ -17,7 +19,7 @@ type controllerSender func(req kmsg.Request, done func(kmsg.Response))
 
 // forward passes a request that changes metadata to the controller.
 func (k *call) forward() {
-	req, merge := splitBrokerConfigs(k.conns.node.config.NodeID, k.req.Body)
+	req, merge := splitBrokerConfigs(k.conns.node.config, k.req.Body)
 	k.sendToController(req, func(resp kmsg.Response) {
 		if resp == nil {
 			k.closeConnection("the controller could not write the metadata log")
@@ -49,13 +51,20 @@ type refusedResource = kmsg.IncrementalAlterConfigsResponseResource
 
 // splitBrokerConfigs returns a request without the resources that name other brokers. merge inserts
 // their errors into the controller's response.
-func splitBrokerConfigs(self int32, req kmsg.Request) (rest kmsg.Request, merge func(kmsg.Response)) {
+func splitBrokerConfigs(self *config.Broker, req kmsg.Request) (rest kmsg.Request, merge func(kmsg.Response)) {
 	switch req := req.(type) {
 	case *kmsg.IncrementalAlterConfigsRequest:
 		forwarded := *req
 		refused := takeRefused(&forwarded.Resources,
 			func(r *kmsg.IncrementalAlterConfigsRequestResource) *refusedResource {
-				return refuseOtherBroker(self, r.ResourceType, r.ResourceName)
+				var cordon *string
+				for _, c := range r.Configs {
+					isAdded := c.Op == kmsg.IncrementalAlterConfigOpSet || c.Op == kmsg.IncrementalAlterConfigOpAppend
+					if c.Name == cordonKey && isAdded {
+						cordon = c.Value
+					}
+				}
+				return refuseBroker(self, r.ResourceType, r.ResourceName, cordon)
 			})
 		return &forwarded, func(resp kmsg.Response) {
 			insertRefused(&resp.(*kmsg.IncrementalAlterConfigsResponse).Resources, refused)
@@ -63,7 +72,13 @@ func splitBrokerConfigs(self int32, req kmsg.Request) (rest kmsg.Request, merge 
 	case *kmsg.AlterConfigsRequest:
 		forwarded := *req
 		refused := takeRefused(&forwarded.Resources, func(r *kmsg.AlterConfigsRequestResource) *refusedResource {
-			return refuseOtherBroker(self, r.ResourceType, r.ResourceName)
+			var cordon *string
+			for _, c := range r.Configs {
+				if c.Name == cordonKey {
+					cordon = c.Value
+				}
+			}
+			return refuseBroker(self, r.ResourceType, r.ResourceName, cordon)
 		})
 		return &forwarded, func(resp kmsg.Response) {
 			insertRefused(&resp.(*kmsg.AlterConfigsResponse).Resources, refused)
@@ -72,13 +87,25 @@ func splitBrokerConfigs(self int32, req kmsg.Request) (rest kmsg.Request, merge 
 	return req, func(kmsg.Response) {}
 }
 
-// refuseOtherBroker returns the error for a resource that names another broker, or nil.
-func refuseOtherBroker(self int32, kind kmsg.ConfigResourceType, name string) *refusedResource {
+const cordonKey = "cordoned.log.dirs"
+
+// refuseBroker returns the error for a resource that names another broker, or cordons a directory that this one does
+// not have; else nil. cordon is the new value of cordonKey, or nil.
+func refuseBroker(self *config.Broker, kind kmsg.ConfigResourceType, name string, cordon *string) *refusedResource {
 	id, err := strconv.ParseInt(name, 10, 32)
-	if kind != kmsg.ConfigResourceTypeBroker || err != nil || int32(id) == self {
+	if kind != kmsg.ConfigResourceTypeBroker || err != nil {
 		return nil
 	}
-	text := fmt.Sprintf("this is broker %d, not broker %.100s", self, name)
+	var text string
+	switch {
+	case int32(id) != self.NodeID:
+		text = fmt.Sprintf("this is broker %d, not broker %.100s", self.NodeID, name)
+	case cordon != nil && len(*cordon) <= math.MaxInt16: // the controller refuses a longer value
+		text = fmt.Sprintf("%.1000s", self.ValidateCordon(*cordon))
+	}
+	if text == "" {
+		return nil
+	}
 	return &refusedResource{
 		ErrorCode: kerr.InvalidRequest.Code, ErrorMessage: &text, ResourceType: kind, ResourceName: name,
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/wire"
 )
 
@@ -20,7 +21,7 @@ func TestRefusedConfigsOfOtherBrokersKeepTheirPlacesInTheResponse(t *testing.T) 
 		})
 	}
 	for _, req := range []kmsg.Request{replace, change} {
-		rest, merge := splitBrokerConfigs(1, req)
+		rest, merge := splitBrokerConfigs(&config.Broker{NodeID: 1}, req)
 		resp := wire.ErrorResponse(rest, 0)
 		merge(resp)
 		var got, refused []string

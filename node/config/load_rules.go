@@ -58,7 +58,6 @@ var rules = append([]rule{
 		hasClassic := slices.Contains(b.listValue("group.coordinator.rebalance.protocols"), "classic")
 		return messageIf(!hasClassic, "group.coordinator.rebalance.protocols must contain classic")
 	}},
-	{[]string{"cordoned.log.dirs"}, checkCordonedDirs},
 	{[]string{"broker.id", "node.id"}, func(b *Broker) string {
 		return messageIf(b.intValue("broker.id") != b.intValue("node.id"), "broker.id and node.id must be equal")
 	}},
@@ -69,6 +68,7 @@ var rules = append([]rule{
 
 // startRules apply only to server.properties. Kafka accepts dynamic configs that violate them.
 var startRules = []rule{
+	{[]string{"cordoned.log.dirs"}, checkCordonedDirs}, // at runtime: ValidateCordon
 	{[]string{"log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"}, func(b *Broker) string {
 		return b.requireAtMost("log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms")
 	}},

@@ -126,6 +126,9 @@ func (tr *transcript) validate(kind, name string, next map[string]string) error 
 	case "metrics":
 		return ValidateClientMetrics(next)
 	}
+	if reason := tr.broker.ValidateCordon(next["cordoned.log.dirs"]); reason != "" {
+		return invalid(kerr.InvalidRequest, "%s", reason)
+	}
 	return tr.effectiveConfig().ValidateDynamic(name != "-", next)
 }
 

@@ -32,6 +32,12 @@ func (b *Broker) ValidateDynamic(own bool, configs map[string]string) error {
 	return next.checkChange(b)
 }
 
+// ValidateCordon returns why this broker cannot have a value of cordoned.log.dirs, or "". ValidateDynamic does not
+// check that: it runs on the controller, which has other directories.
+func (b *Broker) ValidateCordon(value string) string {
+	return checkCordonedDirs(b.WithDynamic(nil, map[string]string{"cordoned.log.dirs": value}))
+}
+
 // keystoreKeys are the keys for certificates. They can be changed only for a single listener.
 var keystoreKeys = []string{
 	"ssl.key.password", "ssl.keystore.certificate.chain", "ssl.keystore.key", "ssl.keystore.location",
