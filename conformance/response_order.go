@@ -30,6 +30,8 @@ var sortKeys = map[string]string{
 	"CreatePartitions.Topics":                                               "Topic",
 	"DeleteRecords.Topics":                                                  "Topic",
 	"OffsetForLeaderEpoch.Topics":                                           "Topic",
+	"AlterReplicaLogDirs.Topics":                                            "Topic",
+	"AlterReplicaLogDirs.Topics.Partitions":                                 "Partition",
 	"DescribeLogDirs.Dirs.Topics":                                           "Topic",
 	"DescribeLogDirs.Dirs.Topics.Partitions":                                "Partition",
 	"DescribeConfigs.Resources":                                             "ResourceName",

@@ -79,6 +79,8 @@ func topicsInDir(dir string, all []replicas.PartitionSize) (topics []kmsg.Descri
 		topics[at].Partitions = append(topics[at].Partitions, kmsg.DescribeLogDirsResponseDirTopicPartition{
 			Partition: e.Index,
 			Size:      e.Size,
+			OffsetLag: e.Lag,
+			IsFuture:  e.IsFuture,
 		})
 	}
 	return topics

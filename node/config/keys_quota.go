@@ -30,7 +30,7 @@ var quotaKeys = []Key{
 	{"quota.window.num", integer, new("11"), atLeast(1), Supported, "Samples kept for client quotas."},
 	{"quota.window.size.seconds", integer, new("1"), atLeast(1), Supported, "Length of a sample for client quotas."},
 	{
-		"replica.alter.log.dirs.io.max.bytes.per.second", long, nil, atLeast(0), ClusterWide | Unlisted,
+		"replica.alter.log.dirs.io.max.bytes.per.second", long, nil, atLeast(0), Supported | ClusterWide | Unlisted,
 		"Bytes per second for moves between log directories.",
 	},
 	{"replication.quota.window.num", integer, new("11"), atLeast(1), 0, "Samples kept for replication quotas."},

@@ -55,6 +55,8 @@ var (
 	FollowerReplicationThrottledRate = optionalIntKey("follower.replication.throttled.rate")
 	LeaderReplicationThrottledRate   = optionalIntKey("leader.replication.throttled.rate")
 
+	ReplicaAlterLogDirsIOMaxBytesPerSecond = optionalIntKey("replica.alter.log.dirs.io.max.bytes.per.second")
+
 	RemoteLogManagerCopyMaxBytesPerSecond  = optionalIntKey("remote.log.manager.copy.max.bytes.per.second")
 	RemoteLogManagerFetchMaxBytesPerSecond = optionalIntKey("remote.log.manager.fetch.max.bytes.per.second")
 )

@@ -37,6 +37,7 @@ type Knobs struct {
 	// package replicas
 	ParallelLoads       int           `json:",omitzero" small:"1..2"`
 	ParallelCloses      int           `json:",omitzero" small:"1..2"`
+	ParallelMoves       int           `json:",omitzero" small:"1..2"`
 	BackgroundOpens     int           `json:",omitzero" small:"1..2"`
 	IdleCloses          int           `json:",omitzero" small:"1..2"`
 	SavedHighWatermarks int           `json:",omitzero" small:"1..3"`

@@ -72,7 +72,7 @@ func (m *Manager) Open(t *env.Task, newClusterID func() string) (*Startup, meta.
 	startup := &Startup{
 		Dirs: m.Set.All(), PartitionDirs: map[string]*Dir{}, OldJournals: map[string]JournalEnds{},
 		IdleLogs: map[string]manifest.IdleLog{}, ExpectedLogs: map[string]manifest.ExpectedLog{},
-		ManifestTopics: map[string]env.UUID{},
+		ManifestTopics: map[string]env.UUID{}, Moves: map[string]Move{},
 	}
 	return startup, meta.Level(props.Level), m.Set.list(t, startup, m.Deleted.found)
 }
@@ -80,6 +80,7 @@ func (m *Manager) Open(t *env.Task, newClusterID func() string) (*Startup, meta.
 // Load completes what Open has found, and then calls then. The metadata must be as new as when the previous process
 // stopped.
 func (m *Manager) Load(startup *Startup, then func()) {
+	reviewMoves(m.node, startup, m.Deleted)
 	setAsideCopies(m.node, startup, func() {
 		m.Journals.read(startup, func() {
 			m.readManifests(startup, func() { m.Deleted.renameMissed(startup, then) })

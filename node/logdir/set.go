@@ -119,6 +119,8 @@ func (s *Set) listDir(t *env.Task, startup *Startup, d *Dir, onDeleted func(*env
 		case !e.Dir && journal.IsFile(e.Name):
 			d.oldJournals = append(d.oldJournals, e.Name)
 		case !e.Dir || e.Name == MetadataLog || e.Name == KeptKafkaFiles || IsKeptLog(e.Name):
+		case IsMoveDir(e.Name):
+			startup.foundMoves = append(startup.foundMoves, foundMove(d, e.Name))
 		case storage.IsDeleted(e.Name):
 			onDeleted(t, d.Path, e.Name)
 		case startup.PartitionDirs[e.Name] != nil:

@@ -25,6 +25,9 @@ type Startup struct {
 	// ManifestTopics has the topic of each partition directory according to the manifests, by
 	// directory name. See storage.Options.PreviousTopic.
 	ManifestTopics map[string]env.UUID
+
+	Moves      map[string]Move // that an earlier process has not finished, by directory name
+	foundMoves []Move
 }
 
 // PartitionCopy is a partition directory that exists in another log directory as well, because

@@ -1,6 +1,7 @@
 package meta
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -13,7 +14,8 @@ import (
 // key 73, v0; KIP-858). A replica in a directory that is offline leaves the ISR.
 //
 // Errors of the request: STALE_BROKER_EPOCH. Errors of a partition: UNKNOWN_TOPIC_ID,
-// UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (the broker has no replica of it).
+// UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (the broker has no replica of it),
+// INVALID_UPDATE_VERSION (see SetAssignmentEpoch).
 func (c *Controller) AssignReplicasToDirs(
 	req *kmsg.AssignReplicasToDirsRequest,
 ) ([]Record, *kmsg.AssignReplicasToDirsResponse) {
@@ -42,7 +44,7 @@ func (d *draft) assignDirs(
 	t := d.image.TopicByID(from.TopicID)
 	for i := range from.Partitions {
 		p := kmsg.AssignReplicasToDirsResponseDirectoryTopicPartition{Partition: from.Partitions[i].Partition}
-		if err := d.assignDir(t, p.Partition, broker, dir); err != nil {
+		if err := d.assignDir(t, &from.Partitions[i], broker, dir); err != nil {
 			p.ErrorCode = err.Code
 		}
 		to.Partitions = append(to.Partitions, p)
@@ -51,11 +53,13 @@ func (d *draft) assignDirs(
 }
 
 // assignDir records the directory of a broker's replica of one partition.
-func (d *draft) assignDir(t *Topic, index, broker int32, dir env.UUID) *kerr.Error {
+func (d *draft) assignDir(
+	t *Topic, req *kmsg.AssignReplicasToDirsRequestDirectoryTopicPartition, broker int32, dir env.UUID,
+) *kerr.Error {
 	if t == nil {
 		return kerr.UnknownTopicID
 	}
-	p := t.Partition(index)
+	p := t.Partition(req.Partition)
 	if p == nil {
 		return kerr.UnknownTopicOrPartition
 	}
@@ -64,9 +68,31 @@ func (d *draft) assignDir(t *Topic, index, broker int32, dir env.UUID) *kerr.Err
 	if at < 0 {
 		return kerr.NotLeaderForPartition
 	}
+	if _, isKnown := p.DirOf(broker); isKnown && hasOtherEpoch(&req.UnknownTags, p.PartitionEpoch) {
+		return kerr.InvalidUpdateVersion
+	}
 	next := stateOf(p)
 	next.setReplicas(p.Replicas)
 	next.dirs[at] = dir
 	d.changeWithAvailableISR(t, p, next)
 	return nil
+}
+
+// assignmentEpochTag is a tagged field that Odradek adds to the partitions of AssignReplicasToDirs.
+const assignmentEpochTag = 20055
+
+// SetAssignmentEpoch lets an assignment replace a known directory only in a partition epoch. Otherwise a delayed
+// request could name a directory that the replica has left.
+func SetAssignmentEpoch(p *kmsg.AssignReplicasToDirsRequestDirectoryTopicPartition, partitionEpoch int32) {
+	p.UnknownTags.Set(assignmentEpochTag, binary.BigEndian.AppendUint32(nil, uint32(partitionEpoch)))
+}
+
+// hasOtherEpoch reports whether an assignment is for another partition epoch.
+func hasOtherEpoch(tags *kmsg.Tags, partitionEpoch int32) (differs bool) {
+	tags.Each(func(key uint32, value []byte) {
+		if key == assignmentEpochTag && len(value) == 4 {
+			differs = int32(binary.BigEndian.Uint32(value)) != partitionEpoch
+		}
+	})
+	return differs
 }

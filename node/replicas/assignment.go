@@ -52,6 +52,9 @@ func (s *Set) applyAssignment(key meta.PartitionKey, deletions *deletions) {
 // unless it replaces a replica whose log has failed.
 func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
 	key, p, node := meta.PartitionKey{Topic: t.ID, Index: index}, t.Partition(index), s.shard.nodeID()
+	if len(s.dirs.preferred) > 0 && slices.Contains(p.Replicas, node) && !s.deleting[key] {
+		defer delete(s.dirs.preferred, logdir.DirName(t.Name, index)) // in all shards
+	}
 	belongsHere := key.Shard(s.shard.staticConfig.NumShards) == s.Index && slices.Contains(p.Replicas, node)
 	if !belongsHere || s.Get(key) != nil || s.deleting[key] {
 		return
@@ -77,6 +80,9 @@ func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
 	r.partition.SetOwner(r, s.shard.staticConfig.Duration(config.ReplicaLagTimeMaxMs))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	s.fetchers.update(r)
+	if move, isFound := s.startup.moves[name]; isFound {
+		s.mover.resume(r, move)
+	}
 	r.useDir()
 	s.dirAssignments.add(r)
 }
@@ -113,6 +119,8 @@ func (s *Set) deleteReplica(r *Replica, reason error, delay int64, done func()) 
 		return
 	}
 	r.jobs.remove(jobAwaitAssignment)
+	r.moving.isOverdue = false // the deletion waits for the switch
+	s.mover.cancel(r)
 	s.loader.withReplica(r.key, func(*Replica, error) {
 		s.assertNoSuccessor(r)
 		if !r.state.isOpen() {

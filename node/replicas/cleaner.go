@@ -90,6 +90,8 @@ func (c *cleaner) Fired() {
 	r := c.queue[0]
 	c.queue = c.queue[1:]
 	switch {
+	case r.moving.isRunning: // the new segments would have to be copied again
+		c.scheduleNext()
 	case r.isReady():
 		c.clean(r)
 	case r.isClosed(): // the others do not wait for it: on a full disk it may not open
@@ -216,7 +218,7 @@ func (c *cleaner) MayPurge() bool { return c.current.cleaning.mayPurge(c.shard.N
 
 // IsCancelled reports whether the current cleaning has to end.
 func (c *cleaner) IsCancelled() bool {
-	return !c.enabled || c.shard.stopping || !c.current.state.isInService()
+	return !c.enabled || c.shard.stopping || !c.current.state.isInService() || c.current.moving.isRunning
 }
 
 // KeepTombstones keeps expired tombstones and markers for replica.lag.time.max.ms. A reader that must

@@ -57,7 +57,7 @@ const (
 
 // add reports the directory of a replica with the next request, if that is necessary.
 func (a *dirAssignments) add(r *Replica) {
-	if r.jobs.has(jobReportDir) || r.state.isRemoved() || a.dirs.isAssigned(r.key, r.files.dir) {
+	if r.jobs.has(jobReportDir|jobSwitchDir) || r.state.isRemoved() || a.dirs.isAssigned(r.key, r.files.dir) {
 		return
 	}
 	if !a.shard.isRegistered() || a.shard.stopping {
@@ -113,6 +113,7 @@ func assignmentRequest(all []*Replica) *kmsg.AssignReplicasToDirsRequest {
 		}
 		t := &d.Topics[len(d.Topics)-1]
 		p := kmsg.AssignReplicasToDirsRequestDirectoryTopicPartition{Partition: r.key.Index}
+		meta.SetAssignmentEpoch(&p, r.partition.State().PartitionEpoch)
 		t.Partitions = append(t.Partitions, p)
 	}
 	return req

@@ -25,7 +25,7 @@
 //	fetchers         follow leaders             cleaner         compacts logs
 //	isrChanges       sends proposed ISRs        writeGroup      notifies followers together
 //	refusedBatches   keeps retries in order     sizeChecker     checks what a start has skipped
-//	                                            tiering         uses the object store
+//	mover            changes log directories    tiering         uses the object store
 //
 // A Replica (replica.go) is in one state of its lifecycle (lifecycle.go), and has a set of
 // background jobs (jobs.go). A replica with missing or damaged records is repaired (repair.go) or

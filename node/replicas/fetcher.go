@@ -164,7 +164,7 @@ func (f *fetcher) updateSession() bool {
 // nextFetch returns what a replica fetches next.
 func (f *fetcher) nextFetch(r *Replica) partitionFetch {
 	w := partitionFetch{replica: r, paused: true}
-	isOpening := r.log == nil && len(r.loadWaiters) > 0
+	isOpening := (r.log == nil && len(r.loadWaiters) > 0) || r.jobs.has(jobSwitchDir)
 	switch {
 	case f.isPaused(r) || isOpening:
 	case !r.fetching.isCaughtUp && f.isThrottled(r) && f.throttle.isExceeded():

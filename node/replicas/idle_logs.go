@@ -121,7 +121,7 @@ func (r *Replica) isUnused() bool {
 // closeIfUnused closes the log, unless it is in use or needs a checkpoint.
 func (r *Replica) closeIfUnused() {
 	idle, isSaved := r.idleLog()
-	if !isSaved || !r.isUnused() || r.s.shard.stopping {
+	if !isSaved || !r.isUnused() || r.s.shard.stopping || r.moving.isRunning {
 		return
 	}
 	log := r.log

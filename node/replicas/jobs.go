@@ -17,6 +17,7 @@ const (
 	jobOpen            // the log is being opened
 	jobRetryOpen       // opening the log has failed, and is repeated
 	jobClose           // the log is being closed
+	jobSwitchDir       // requests wait for the end of a move to another log directory
 
 	jobVerify // records are being verified, or were less than scrubPeriod ago
 	jobRepair // a damaged range is being repaired

@@ -15,6 +15,7 @@ import "odradek/node/assert"
 //
 // A replica can fail in every state, not only while it is open. The log of a removed replica is opened to delete
 // its files. Opening and closing take time: they are jobs, during which the log counts as not open.
+// A move to another log directory suspends an open log: it is unopened again.
 type lifecycle uint8
 
 const (
@@ -32,7 +33,8 @@ type lifecycleEvent string
 
 const (
 	eventOpened     lifecycleEvent = "opened"
-	eventClosed     lifecycleEvent = "closed" // by this process, or before it started
+	eventClosed     lifecycleEvent = "closed"    // by this process, or before it started
+	eventSuspended  lifecycleEvent = "suspended" // closed for a move, although it may not be idle
 	eventFailed     lifecycleEvent = "failed"
 	eventReassigned lifecycleEvent = "reassigned" // from a missing log directory to another one
 	eventRemoved    lifecycleEvent = "removed"
@@ -45,7 +47,10 @@ var transitions = [...]map[lifecycleEvent]lifecycle{
 		eventOpened: stateOpen, eventClosed: stateClosed, eventFailed: stateFailed, eventRemoved: stateRemoved,
 	},
 	stateClosed: {eventOpened: stateOpen, eventFailed: stateFailed, eventRemoved: stateRemoved},
-	stateOpen:   {eventClosed: stateClosed, eventFailed: stateFailed, eventRemoved: stateRemovedOpen},
+	stateOpen: {
+		eventClosed: stateClosed, eventSuspended: stateUnopened, eventFailed: stateFailed,
+		eventRemoved: stateRemovedOpen,
+	},
 	stateFailed: {
 		eventOpened: stateFailed, eventFailed: stateFailed, eventReassigned: stateUnopened,
 		eventRemoved: stateRemovedFailed,

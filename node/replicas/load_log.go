@@ -50,6 +50,9 @@ func (r *Replica) load(t *env.Task) error {
 	} else if closed := r.partition.Log(); closed != nil && l.End() < closed.End() {
 		report.Loss = loss.BelowClosedLog // files were removed or replaced while the log was closed
 	}
+	if closed := r.partition.Log(); closed != nil && !report.HasLoss() {
+		l.Continue(closed)
+	}
 	r.log = l
 	r.transition(eventOpened)
 	r.s.repairer.found += len(report.Damaged)

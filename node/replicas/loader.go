@@ -58,6 +58,8 @@ func (l *loader) withReplica(key meta.PartitionKey, f func(*Replica, error)) {
 		f(nil, kerr.NotLeaderForPartition)
 	case r == nil:
 		f(nil, kerr.UnknownTopicOrPartition)
+	case r.moving.isOverdue:
+		r.callWith(f)
 	case r.state.needsLoad() || len(r.loadWaiters) > 0:
 		r.loadWaiters = append(r.loadWaiters, func() { r.callWith(f) })
 		l.prioritize(r)
@@ -127,7 +129,7 @@ func (l *loader) checkFiles(r *Replica) {
 // requests get the error.
 func (l *loader) prioritize(r *Replica) {
 	switch {
-	case r.jobs.has(jobOpen | jobClose):
+	case r.jobs.has(jobOpen | jobClose | jobSwitchDir):
 	case r.state.isFailed():
 		r.runLoadWaiters()
 	default:
@@ -160,7 +162,7 @@ func (l *loader) next() *Replica {
 // canLoad reports whether the log has to be opened, is still needed, and no job is in the way.
 func (r *Replica) canLoad() bool {
 	isNeeded := !r.state.isRemoved() || len(r.loadWaiters) > 0
-	return r.state.needsLoad() && isNeeded && !r.jobs.has(jobOpen|jobClose|jobAwaitName|jobAwaitAssignment)
+	return r.state.needsLoad() && isNeeded && !r.jobs.has(jobOpen|jobClose|jobAwaitName|jobAwaitAssignment|jobSwitchDir)
 }
 
 // awaitJournal opens a log when the journals of earlier processes are replayed. If a request waits for the log, or

@@ -24,6 +24,8 @@ type logDirs struct {
 	offline map[string]bool         // those that have failed, by path
 	space   map[string]logdir.Space // whether the disk is full or nearly so, by path
 
+	preferred map[string]*logdir.Dir // for replicas that do not exist yet, by the names of their directories
+
 	// The partition directories that were found at the start, by their names.
 	found          map[string]*logdir.Dir // their log directories
 	manifestTopics map[string]env.UUID    // see logdir.Startup
@@ -44,6 +46,8 @@ func (l *logDirs) choose(key meta.PartitionKey, name string, p *meta.Partition, 
 		return assigned
 	case found != nil:
 		return found
+	case l.preferred[name] != nil && slices.Contains(l.forNewReplicas(), l.preferred[name]):
+		return l.preferred[name]
 	case !isOld || !isEligible || len(l.absent) == 0:
 		return logdir.DefaultDir(key, l.forNewReplicas(), l.shard.staticConfig.NumShards)
 	case len(l.absent) == 1:

@@ -11,6 +11,9 @@ type PartitionSize struct {
 	Topic string
 	Index int32
 	Size  int64
+
+	IsFuture bool  // it is the copy of a replica that is being moved to Dir
+	Lag      int64 // records that the copy lacks
 }
 
 // Serve returns the sizes. Closed logs are not opened for it.
@@ -25,21 +28,16 @@ func (q LogSizesRequest) Serve(s *Set, _ int, reply func([]PartitionSize)) {
 		}
 	}
 	for _, r := range s.All() {
-		e := PartitionSize{Dir: r.files.dir.Path, Topic: r.topic.name, Index: r.key.Index}
-		if !wanted(e) {
+		if !wanted(PartitionSize{Topic: r.topic.name, Index: r.key.Index}) {
 			continue
 		}
 		if r.isClosed() {
-			e.Size = r.partition.Log().Size()
-			all = append(all, e)
+			all = appendSizes(all, r)
 			continue
 		}
 		left++
 		s.loader.withReplica(r.key, func(*Replica, error) {
-			if r.log != nil {
-				e.Size = r.log.Size()
-			}
-			all = append(all, e)
+			all = appendSizes(all, r)
 			finish()
 		})
 	}
@@ -60,4 +58,21 @@ func wantedPartitions(req *kmsg.DescribeLogDirsRequest) func(PartitionSize) bool
 		}
 	}
 	return func(e PartitionSize) bool { return req.Topics == nil || requested[key{e.Topic, e.Index}] }
+}
+
+// appendSizes appends the size of a replica, and that of its copy if it is being moved.
+func appendSizes(all []PartitionSize, r *Replica) []PartitionSize {
+	current := PartitionSize{Dir: r.files.dir.Path, Topic: r.topic.name, Index: r.key.Index}
+	future, m := current, r.moving.wanted
+	if l := r.partition.Log(); l != nil {
+		current.Size, future.Lag = l.Size(), l.End()-l.Start()
+	}
+	if m == nil || m.To == r.files.dir {
+		return append(all, current)
+	}
+	future.Dir, future.IsFuture = m.To.Path, true
+	if m.copy != nil {
+		future.Size, future.Lag = m.copy.Progress()
+	}
+	return append(all, current, future)
 }

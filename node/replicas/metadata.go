@@ -63,6 +63,7 @@ type startupLogs struct {
 	isRunning bool                            // Open is running
 	closed    map[string]manifest.IdleLog     // logs that were closed when the node stopped
 	expected  map[string]manifest.ExpectedLog // logs that have records
+	moves     map[string]logdir.Move          // that are not finished
 }
 
 // Open creates the replicas of this shard from what the controller found at the start.
@@ -77,7 +78,7 @@ func (s *Set) Open(b *logdir.Startup) {
 	s.journals.create()
 	s.indexes = segment.NewIndexCache(cmp.Or(s.Out.Knobs.IndexCacheBytes, maxIndexBytes))
 	s.loader.openAtStartLeft = s.shard.staticConfig.Int(config.OdradekOpenAtStart)
-	s.startup = startupLogs{isRunning: true, closed: b.IdleLogs, expected: b.ExpectedLogs}
+	s.startup = startupLogs{isRunning: true, closed: b.IdleLogs, expected: b.ExpectedLogs, moves: b.Moves}
 	for t := range s.shard.image.Topics() {
 		s.addTopic(t)
 	}

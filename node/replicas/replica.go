@@ -55,6 +55,7 @@ type Replica struct {
 	fetching       fetchStatus
 	repairing      repairStatus
 	cleaning       cleanerStatus
+	moving         moveStatus
 	tiering        *tieringStatus // nil: it has never led with a remote log
 	stall          diskStall
 	transactionAge transactionAge
@@ -87,6 +88,9 @@ func (r *Replica) IsRemoved() bool { return r.state.isRemoved() }
 
 // Leads reports whether the replica leads its partition, and its log can be used.
 func (r *Replica) Leads() bool {
+	if r.jobs.has(jobSwitchDir) && meta.HasCoordinators(r.topic.name) {
+		return false // a coordinator cannot wait for its log
+	}
 	return r.state.isInService() && !r.s.shard.stopping && r.partition.Failure() == nil && r.partition.Leads()
 }
 
@@ -212,6 +216,8 @@ func (r *Replica) callWith(f func(*Replica, error)) {
 		f(nil, r.removalReason)
 	case r.state.isFailed():
 		f(r, kerr.KafkaStorageError)
+	case r.moving.isOverdue:
+		f(nil, kerr.NotLeaderForPartition)
 	default:
 		f(r, nil)
 	}

@@ -49,6 +49,7 @@ type Set struct {
 	dirAssignments dirAssignments
 	journals       journals
 	loader         loader
+	mover          mover
 
 	// Replication.
 	fetchers   fetchers
@@ -101,6 +102,9 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.dirAssignments = dirAssignments{shard: sh, dirs: &s.dirs}
 	s.journals = journals{shard: sh, dirs: &s.dirs}
 	s.loader = loader{shard: sh, replicas: &s.replicas, journals: &s.journals}
+	s.dirs.preferred = map[string]*logdir.Dir{}
+	s.mover = mover{shard: sh, replicas: &s.replicas, dirs: &s.dirs}
+	s.mover.throttle = throttle{shard: sh, key: config.ReplicaAlterLogDirsIOMaxBytesPerSecond}
 	s.fetchers = newFetchers(sh, &s.loader)
 	s.checkpointer = checkpointer{shard: sh, replicas: &s.replicas, active: &s.active}
 	s.sizeChecker = sizeChecker{shard: sh}

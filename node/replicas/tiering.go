@@ -142,7 +142,7 @@ func (r *Replica) retentionLimit() int64 {
 
 // enqueueIfDue queues a job for a leader that has something to do.
 func (x *tiering) enqueueIfDue(r *Replica) {
-	if r.jobs.has(jobTiering) {
+	if r.jobs.has(jobTiering) || r.moving.defersUploads {
 		return
 	}
 	if !x.newJob(r).isDue() {

@@ -27,6 +27,7 @@
 // newLog gives it callbacks for the exceptions.
 //
 //	Retention     Repairer     Reader     deleting old records; replacing damaged ones; finding
+//	Copy                                  copies the files to another log directory
 //	checkpointer                          saves the state, and advances the recovery point
 //	creator       derivedState            new segments; epochs, producers and transactions
 //	flusher       Scrubber                writes and syncs; finds damage

@@ -52,7 +52,7 @@ func (l *Log) closeForDeletion(t *env.Task) error {
 		err = l.closeFiles(t)
 	}
 	if err != nil {
-		return fmt.Errorf("delete %s: %w", l.opts.Dir, err)
+		return fmt.Errorf("close %s: %w", l.opts.Dir, err)
 	}
 	return nil
 }

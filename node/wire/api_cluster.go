@@ -30,6 +30,18 @@ var clusterAPIs = []API{
 		),
 		errorFormat: topLevelError(func(r *kmsg.DescribeLogDirsResponse) *int16 { return &r.ErrorCode }),
 	},
+	{Key: kmsg.AlterReplicaLogDirs, Min: 1, Max: 2, Destination: AnyBroker,
+		access: rules(onCluster(opAlter)),
+		request: newSchema(2,
+			structs[kmsg.AlterReplicaLogDirsRequestDir](
+				text(NodeProperty),
+				structs[kmsg.AlterReplicaLogDirsRequestDirTopic](topicName, values[int32](i32)),
+			),
+		),
+		errorFormat: customError(setAlterLogDirsError, func(r *kmsg.AlterReplicaLogDirsResponse) int16 {
+			return firstOrZero(firstOrZero(r.Topics).Partitions).ErrorCode
+		}),
+	},
 	{Key: kmsg.UpdateFeatures, Min: 0, Max: 2, Listener: OnBoth, Destination: Controller,
 		access: rules(onCluster(opAlter)),
 		request: newSchema(0,
@@ -83,6 +95,19 @@ var clusterAPIs = []API{
 		request:     newSchema(0, i32),
 		errorFormat: topLevelError(func(r *kmsg.UnregisterControllerResponse) *int16 { return &r.ErrorCode }),
 	},
+}
+
+// setAlterLogDirsError sets an error for each partition of the request.
+func setAlterLogDirsError(req *kmsg.AlterReplicaLogDirsRequest, resp *kmsg.AlterReplicaLogDirsResponse, code int16) {
+	setPartition := func(p int32, r *kmsg.AlterReplicaLogDirsResponseTopicPartition) {
+		r.Partition, r.ErrorCode = p, code
+	}
+	setTopic := func(t kmsg.AlterReplicaLogDirsRequestDirTopic, r *kmsg.AlterReplicaLogDirsResponseTopic) {
+		r.Topic, r.Partitions = t.Topic, mapItems(t.Partitions, setPartition)
+	}
+	for _, d := range req.Dirs {
+		resp.Topics = append(resp.Topics, mapItems(d.Topics, setTopic)...)
+	}
 }
 
 // setDescribeQuorumError sets the error of a DescribeQuorum response. A controller that is not active

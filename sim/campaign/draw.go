@@ -80,6 +80,9 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 		k.drawFileDamage(env.RandStream(seed, 0, "damaged files"))
 	}
 	k.drawLogDirs(env.RandStream(seed, 0, "log directories"))
+	if slices.Contains(forced.Workloads, "moves") {
+		k.Cluster.LogDirs = max(k.Cluster.LogDirs, 2)
+	}
 	if allowsDamage {
 		k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
 	}

@@ -117,6 +117,7 @@ var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 	kmsg.DeleteACLs: onCluster(opAlter, kmsg.DeleteACLsRequest{Filters: []aclFilter{
 		{ResourceType: txnType, ResourcePatternType: literalPattern, Operation: opAlter, PermissionType: denyACL},
 	}}),
+	kmsg.AlterReplicaLogDirs: onCluster(opAlter, logDirsRequest("missing", 0, "/missing")),
 	kmsg.AlterUserSCRAMCredentials: onCluster(opAlter, kmsg.AlterUserSCRAMCredentialsRequest{
 		Deletions: []kmsg.AlterUserSCRAMCredentialsRequestDeletion{{Name: "missing", Mechanism: 1}},
 	}),

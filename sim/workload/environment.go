@@ -109,9 +109,10 @@ func (e *environment) randomVersion(req kmsg.Request, low int16) int16 {
 }
 
 // undisturbed reports whether no leader can change during the workload, because there are
-// no faults, reassignments or gaps.
+// no faults, reassignments or gaps. A move between log directories restarts a coordinator.
 func (e *environment) undisturbed() bool {
 	hasMoves := e.params.Admin.ReassignEvery > 0 || e.params.Scaling.Broker > 0
+	hasMoves = hasMoves || (e.params.Moves.Pause > 0 && e.conditions.Cluster.LogDirs > 1)
 	return len(e.plan) == 0 && !e.conditions.LosesQuorum && !hasMoves && !e.params.IsLong()
 }
 

@@ -18,6 +18,7 @@ import (
 type List struct {
 	Admin        AdminParams
 	Log          LogParams
+	Moves        moveParams       `json:",omitzero"`
 	Tiered       tieredParams     `json:",omitzero"`
 	Long         longParams       `json:",omitzero"`
 	Formats      formatParams     `json:",omitzero"`

@@ -57,6 +57,7 @@ type Segment struct {
 
 	Damaged        []Damage // ascending
 	Replacements   int      // how often a repair or the cleaner replaced its file
+	Truncations    int      // how often its file was truncated
 	Replacing      bool     // a repair or the cleaner is replacing its file
 	Removed        bool     // the segment was deleted or truncated away
 	AbortedChanged bool     // the file of aborted transactions lacks some, or has some that were truncated

@@ -39,6 +39,7 @@ func (s *Segment) Truncate(t *env.Task, to int64) error {
 	s.savedOffsetEntries = min(s.savedOffsetEntries, s.offsetIndex.Len())
 	s.savedTimeEntries = min(s.savedTimeEntries, s.timeIndex.Len())
 	s.bytesSinceEntry = 0
+	s.Truncations++
 	s.truncateDamage()
 	return s.reloadMaxTimestamp(t)
 }
