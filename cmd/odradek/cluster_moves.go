@@ -85,12 +85,16 @@ func (f *moveFlags) plan(ctx context.Context, cl *scale.Client, goal scale.Goal)
 // moveProgressInterval is the time between two lines about the progress of moves.
 const moveProgressInterval = 5 * time.Second
 
-// execute carries out a plan. Even an empty one removes the throttle of an earlier command.
-func (f *moveFlags) execute(ctx context.Context, cl *scale.Client, plan *scale.Plan) error {
-	err := cl.Execute(ctx, plan, scale.Options{
+func (f *moveFlags) options() scale.Options {
+	return scale.Options{
 		Rate: int64(f.Throttle), MaxMoves: f.MaxMoves, Interval: moveProgressInterval,
 		OnProgress: func(p scale.Progress) { fmt.Fprintln(os.Stderr, formatProgress(p)) },
-	})
+	}
+}
+
+// execute carries out a plan. Even an empty one removes the throttle of an earlier command.
+func (f *moveFlags) execute(ctx context.Context, cl *scale.Client, plan *scale.Plan) error {
+	err := cl.Execute(ctx, plan, f.options())
 	if err == nil && !plan.IsEmpty() {
 		fmt.Println("All moves have finished.")
 	}

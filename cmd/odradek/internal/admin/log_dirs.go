@@ -16,6 +16,7 @@ type LogDir struct {
 	Path        string
 	Err         error // the directory is offline
 	UsableBytes int64 // -1: unknown
+	TotalBytes  int64 // -1: unknown
 	IsCordoned  bool
 	Replicas    map[Partition]ReplicaInfo
 }
@@ -32,7 +33,7 @@ func LogDirs(ctx context.Context, broker kmsg.Requestor, only ...Partition) (all
 	}
 	for _, d := range resp.Dirs {
 		dir := LogDir{Path: d.Dir, Err: errorOf(d.ErrorCode, nil), UsableBytes: d.UsableBytes, IsCordoned: d.IsCordoned}
-		dir.Replicas = map[Partition]ReplicaInfo{}
+		dir.TotalBytes, dir.Replicas = d.TotalBytes, map[Partition]ReplicaInfo{}
 		for _, t := range d.Topics {
 			for _, p := range t.Partitions {
 				dir.Replicas[Partition{t.Topic, p.Partition}] = p
@@ -100,4 +101,28 @@ func (s Storage) Size(p Partition) (bytes int64) {
 		bytes = max(bytes, d.Replicas[p].Size)
 	}
 	return bytes
+}
+
+// Locate returns the directory of a replica, and the one to which it is being moved; "" if there is none.
+func (s Storage) Locate(p Partition) (current, future string) {
+	for _, d := range s.Dirs {
+		switch replica, exists := d.Replicas[p]; {
+		case replica.IsFuture:
+			future = d.Path
+		case exists:
+			current = d.Path
+		}
+	}
+	return current, future
+}
+
+// MoveReplica starts to move a replica to a log directory of its broker. Its current directory cancels a move.
+func MoveReplica(ctx context.Context, broker kmsg.Requestor, p Partition, dir string) error {
+	topics := []kmsg.AlterReplicaLogDirsRequestDirTopic{{Topic: p.Topic, Partitions: []int32{p.Index}}}
+	req := kmsg.AlterReplicaLogDirsRequest{Dirs: []kmsg.AlterReplicaLogDirsRequestDir{{Dir: dir, Topics: topics}}}
+	resp, err := req.RequestWith(ctx, broker)
+	if err != nil {
+		return err
+	}
+	return FirstError(resp)
 }

@@ -18,4 +18,6 @@
 //
 // The steps change a model of the cluster (model.go). The moves are the difference between the model's first
 // and last state, so a replica is copied at most once.
+//
+// BalanceDisks (disks.go) plans the moves between the log directories of one broker.
 package planner

@@ -62,7 +62,7 @@ func isTransient(err error) bool {
 	if code, ok := errors.AsType[*kerr.Error](err); ok {
 		return code.Retriable
 	}
-	return err != nil && !errors.Is(err, ErrConflict) && !admin.IsUnsupported(err)
+	return err != nil && !errors.Is(err, ErrConflict) && !errors.Is(err, errDiskMoveEnded) && !admin.IsUnsupported(err)
 }
 
 // await reports whether a condition begins to hold within the lagTimeout.

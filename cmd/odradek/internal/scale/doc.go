@@ -4,7 +4,8 @@
 //	                    |        package planner                (mover.go, throttle.go, progress.go)
 //	                    `--CheckStop--> Obstacles
 //
-// membership.go cordons a broker, and removes a node.
+// membership.go cordons a broker, and removes a node. disk_plan.go and disk_mover.go move replicas between the log
+// directories of a broker.
 //
 // All state is in the cluster: the reassignments in progress, the throttles and the cordons. A plan is not saved.
 // The next plan begins where the reassignments in progress end, and its execution waits for them. That is how

@@ -49,8 +49,15 @@ func (c *Client) Execute(ctx context.Context, plan *Plan, o Options) error {
 	return errors.Join(err, throttle.release(context.WithoutCancel(ctx)))
 }
 
+// stepper is a mover or a diskMover.
+type stepper interface {
+	step(context.Context) error
+	unfinished() int
+	measure(context.Context) Progress
+}
+
 // runMover takes steps until all moves have finished.
-func (c *Client) runMover(ctx context.Context, m *mover, o Options) error {
+func (c *Client) runMover(ctx context.Context, m stepper, o Options) error {
 	var meter meter
 	meter.add(time.Now(), m.measure(ctx))
 	succeeded, reported := time.Now(), time.Now()

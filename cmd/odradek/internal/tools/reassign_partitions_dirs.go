@@ -3,12 +3,10 @@ package tools
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/client"
@@ -67,11 +65,7 @@ func locateReplicas(c *call, moves []dirMove) ([]dirMove, error) {
 
 func (m *dirMove) locate(c *call) error {
 	dirs, err := c.admin.LogDirs(m.broker, m.Partition)
-	for _, dir := range dirs {
-		if replica, ok := dir.Replicas[m.Partition]; ok {
-			*choose(replica.IsFuture, &m.future, &m.current) = dir.Path
-		}
-	}
+	m.current, m.future = admin.Storage{Dirs: dirs}.Locate(m.Partition)
 	return err
 }
 
@@ -91,25 +85,9 @@ func startDirMoves(c *call, moves []dirMove) error {
 	})
 }
 
-// start requests the move. Odradek cannot move replicas, but a plan for a rollback names directories. So
-// it is enough if the replica is in the right one.
+// start requests the move.
 func (m dirMove) start(c *call) error {
-	req := kmsg.AlterReplicaLogDirsRequest{Dirs: []kmsg.AlterReplicaLogDirsRequestDir{
-		{
-			Dir:    m.target,
-			Topics: []kmsg.AlterReplicaLogDirsRequestDirTopic{{Topic: m.Topic, Partitions: []int32{m.Index}}},
-		},
-	}}
-	resp, err := req.RequestWith(c.admin.Context(), c.admin.At(m.broker))
-	switch {
-	case err == nil:
-		return java.Convert(admin.FirstError(resp))
-	case !errors.Is(err, kerr.UnsupportedVersion) || m.locate(c) != nil:
-		return err
-	case m.current == "":
-		return kerr.ReplicaNotAvailable
-	}
-	return choose(m.current == m.target, nil, err)
+	return java.Convert(admin.MoveReplica(c.admin.Context(), c.admin.At(m.broker), m.Partition, m.target))
 }
 
 // cancelDirMoves moves replicas that are on their way back to their current directories.
