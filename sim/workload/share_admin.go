@@ -22,7 +22,7 @@ type shareAdmin struct {
 	*shareClient
 	group     string
 	partition topicPartition
-	version   int64 // of the metadata when the group had its partitions
+	version   int64 // of the metadata that all brokers had before the checked requests
 }
 
 func (a *shareAdmin) run(s *script) {
@@ -65,7 +65,17 @@ func (a *shareAdmin) send(req kmsg.Request) (kmsg.Response, error) {
 	return a.callCoordinator(wire.GroupKey, a.group, req)
 }
 
-// expect reports an error unless a condition holds, or a deposed leader or coordinator may have responded.
+// noteVersion notes the oldest metadata of any broker.
+func (a *shareAdmin) noteVersion() {
+	a.version = a.w.MetadataVersion()
+	for _, n := range a.nodes {
+		if im := n.Image(); im != nil {
+			a.version = min(a.version, im.Version())
+		}
+	}
+}
+
+// expect reports an error unless a condition holds, or a broker with old leaders or configs may have responded.
 func (a *shareAdmin) expect(holds bool, format string, args ...any) {
 	if !holds && a.w.MetadataVersion() == a.version && (a.undisturbed() || a.w.IsHealed()) {
 		a.reportError("share-admin: group %s: %s", a.group, fmt.Sprintf(format, args...))
@@ -113,7 +123,7 @@ func (a *shareAdmin) join() error {
 		}
 		got := resp.(*kmsg.ShareGroupHeartbeatResponse)
 		if len(assignedOf(got, a.partition.topicID)) == len(a.queue) {
-			a.version = a.w.MetadataVersion()
+			a.noteVersion()
 			return nil
 		}
 		epoch = got.MemberEpoch

@@ -56,7 +56,7 @@ func (a *shareAdmin) rejectWithoutTopic(offset int64) error {
 	}
 	a.expect(got.StartOffset <= offset || a.Removes, "it has archived offset %d without a dead letter", offset)
 	err = a.setConfigs(deadLetterNameConfig, "", "odradek.share.ordering", world.OneOf(a.w.Rand, "none", "key"))
-	a.version = a.w.MetadataVersion()
 	a.script.sleep(10 * retryAfter)
+	a.noteVersion()
 	return err
 }
