@@ -196,13 +196,14 @@ func (p *sharePartition) sessionUntil(d *delivery) int64 {
 	return d.invoke
 }
 
-// lockedUntil returns the earliest time at which the leader of a delivery can have ended its lock.
+// lockedUntil returns the earliest time at which the leader of a delivery can have ended its lock. A late renewal
+// proves nothing: it also succeeds if the record is finished by then.
 func (p *sharePartition) lockedUntil(d *delivery) int64 {
 	expiry, end := d.invoke+int64(p.Lock), p.sessionUntil(d)
 	for _, a := range d.acks {
 		if a.action != models.Renew {
 			end = min(end, a.invoke)
-		} else if a.outcome == OK && hasSameLeader(a.row, d.row) {
+		} else if a.outcome == OK && a.ret <= expiry && hasSameLeader(a.row, d.row) {
 			expiry = a.invoke + int64(p.Lock)
 		}
 	}

@@ -73,6 +73,12 @@ var shareTable = []shareCase{
 		b.in(either[int64](isWrong, 1, 2)).acquire(150, 0, 2)
 		a.add(AcquireOp, OK, 300)
 	}},
+	{name: "two-holders", play: func(a, b shareMember, isWrong bool) { // the renewal of a finished record succeeds
+		b.acquire(120, 0, 2)
+		b.ack(130, models.Accept)
+		a.ack(either[int64](isWrong, 90, 140), models.Renew)
+		a.add(AcquireOp, OK, 300)
+	}},
 	{name: "finished-record-delivered", play: func(a, b shareMember, isWrong bool) {
 		a.ack(20, models.Accept)
 		b.in(either[int64](isWrong, 2, 0)).acquire(30, 0, 1)

@@ -110,6 +110,7 @@ func (k ShareKey) acknowledge(s shareState, in Acknowledge) (isLegal bool, _ sha
 		return in.Offset < s.last.Offset, s
 	case in.Member != s.last.Member || s.isReleased || s.isFinished:
 		return s.last.MayVanish || k.mayBeFinished(s, in.Received), s
+	case in.Type == Renew && k.mayBeFinished(s, in.Received):
 	case in.Type == Renew:
 		s.lockedUntil = min(in.Sent+k.Lock, s.last.SessionUntil)
 	case in.Type == Release:

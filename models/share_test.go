@@ -19,6 +19,7 @@ func TestAKeyIsDeliveredOneRecordAtATime(t *testing.T) {
 	}{
 		{"lock", []any{first}, acquire("b", 109, 5, 2), acquire("b", 110, 5, 2)},
 		{"renewal", []any{first, ack("a", 50, Renew)}, acquire("b", 159, 5, 2), acquire("b", 160, 5, 2)},
+		{"late renewal", []any{last, ack("a", 150, Renew)}, acquire("b", 160, 5, 3), acquire("b", 160, 6, 1)},
 		{"lost session", []any{disconnected}, acquire("b", 29, 5, 2), acquire("b", 30, 5, 2)},
 		{"longest backoff", []any{second, ack("a", 1, Release)}, acquire("b", 15, 5, 3), acquire("b", 16, 5, 3)},
 		{"count", []any{first}, acquire("b", 200, 5, 1), acquire("b", 200, 5, 3)},
