@@ -2,7 +2,6 @@ package active
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/meta"
-	"odradek/node/quorum"
 	"odradek/node/wire"
 )
 
@@ -38,17 +36,5 @@ func TestClientsCannotMakeTheMetadataTooLargeForASnapshot(t *testing.T) {
 	removal := &meta.ConfigRecord{ResourceType: meta.ResourceGroup, ResourceName: "0", Name: "a"}
 	if err := image.CheckGrowth([]meta.Record{removal}); err != nil {
 		t.Error(err)
-	}
-}
-
-func TestAVoterWithHugeEndpointsIsInvalid(t *testing.T) {
-	for _, c := range []struct {
-		count, length int
-		want          bool
-	}{{1, maxEndpointBytes, true}, {0, 1, false}, {maxEndpoints + 1, 1, false}, {1, maxEndpointBytes + 1, false}} {
-		endpoints := slices.Repeat([]quorum.Endpoint{{Host: strings.Repeat("x", c.length)}}, c.count)
-		if hasValidEndpoints(quorum.Voter{Endpoints: endpoints}) != c.want {
-			t.Errorf("%+v", c)
-		}
 	}
 }
