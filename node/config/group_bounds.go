@@ -33,8 +33,8 @@ func boundsOf(name string) (defaultKey, minKey, maxKey string) {
 	return defaultKey, minKey, maxKey
 }
 
-// groupRules returns rules for the broker: each default is within its limits, and heartbeat
-// intervals are shorter than session timeouts.
+// groupRules returns rules for the broker: each default is within its limits, heartbeat
+// intervals are shorter than session timeouts, and each member of a share group can have a session.
 func groupRules() (all []rule) {
 	for _, name := range boundedGroupKeys {
 		defaultKey, minKey, maxKey := boundsOf(name)
@@ -56,7 +56,10 @@ func groupRules() (all []rule) {
 				fmt.Sprintf("%s must be less than %s", heartbeat, session))
 		}})
 	}
-	return all
+	const members, sessions = "group.share.max.size", "group.share.max.share.sessions"
+	return append(all, rule{[]string{sessions, members}, func(b *Broker) string {
+		return b.requireAtMost(members, sessions)
+	}})
 }
 
 // GroupDuration returns the effective time for a group with these configs.
