@@ -62,7 +62,7 @@ func someValue(path string) any {
 	switch {
 	case strings.HasSuffix(path, "TopicID"), strings.HasSuffix(path, "DirectoryID"):
 		return [16]byte{1}
-	case strings.HasSuffix(path, "MemberID"), strings.HasSuffix(path, "Host"):
+	case strings.HasSuffix(path, "MemberID"), strings.HasSuffix(path, "Host"), strings.HasSuffix(path, ".Dir"):
 		return "m"
 	}
 	return int64(1)
