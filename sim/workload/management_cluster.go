@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/meta"
 	"odradek/node/wire"
 	"odradek/sim/world"
 )
@@ -115,6 +116,10 @@ func (m *management) unregisterBroker(s *metadataSession, then func()) {
 		index = m.randomNode()
 	}
 	id, version := int32(index+1), m.w.MetadataVersion()
+	if im := m.w.NewestImage(); im == nil || hasUnreportedDir(im, id) {
+		then()
+		return
+	}
 	s.send(&kmsg.UnregisterBrokerRequest{BrokerID: id}, func(resp kmsg.Response) {
 		im := m.committedImage()
 		if wire.ErrorCode(resp) == 0 && im != nil {
@@ -124,6 +129,19 @@ func (m *management) unregisterBroker(s *metadataSession, then func()) {
 		}
 		then()
 	})
+}
+
+// hasUnreportedDir reports whether the metadata lack the log directory of one of a broker's replicas. Without the
+// broker's registration nothing shows that such a replica has kept its files, and it is no longer eligible.
+func hasUnreportedDir(im *meta.Image, broker int32) bool {
+	for t := range im.Topics() {
+		for _, p := range t.Partitions {
+			if _, isKnown := p.DirOf(broker); !isKnown && slices.Contains(p.Replicas, broker) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // voterChanges is the state of the removals of voters. Only one voter is ever removed.
