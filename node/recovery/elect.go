@@ -33,6 +33,8 @@ type Partition struct {
 	Index   int32
 	Outcome Outcome
 	Remote  meta.RemoteLog
+	// MissedStart is a log start that a new member of the ISR has missed, or 0. The records before it come back.
+	MissedStart int64
 }
 
 // elect rewrites the record of a partition. Its ISR becomes the most complete surviving replicas; the controller
@@ -45,7 +47,7 @@ func (d *decision) elect(r *meta.PartitionRecord) error {
 	r.Directories = append(slices.Clone(r.Directories), make([]env.UUID, len(r.Replicas))...)[:len(r.Replicas)]
 	replicas := append(slices.Clone(d.logs.byPartition[key]), d.emptyReplicas(r, d.logs.byPartition[key])...)
 	best := mostComplete(replicas)
-	outcome := Partition{topic, r.PartitionID, d.outcome(r, best), d.remoteLogOf(key)}
+	outcome := Partition{topic, r.PartitionID, d.outcome(r, best), d.remoteLogOf(key), missedStart(r, best, replicas)}
 	d.plan.Partitions = append(d.plan.Partitions, outcome)
 
 	epoch := max(r.LeaderEpoch, outcome.Remote.List.LastEpoch)
@@ -122,6 +124,16 @@ func (d *decision) outcome(r *meta.PartitionRecord, best []replica) Outcome {
 		}
 	}
 	return MayLackRecords
+}
+
+// missedStart returns the highest start of all replicas if one of the best begins before it and was not in sync, or
+// else 0. DeleteRecords does not wait for such a replica. It is elected all the same: its end may be committed.
+func missedStart(r *meta.PartitionRecord, best, all []replica) int64 {
+	start := highestStart(all)
+	if slices.ContainsFunc(best, func(x replica) bool { return x.Start < start && !wasEligible(r, x.node) }) {
+		return start
+	}
+	return 0
 }
 
 // setISR makes the best replicas the ISR. If the metadata assign none of them, they missed a reassignment, and the

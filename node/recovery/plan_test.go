@@ -115,6 +115,19 @@ func TestTheISRIsElectedFromTheLogs(t *testing.T) {
 	}
 }
 
+// Seed 98: an old leader had an uncommitted end, and was down while its successor deleted records and wrote none.
+func TestThePlanNamesDeletedRecordsThatComeBack(t *testing.T) {
+	trimmed := ordersLog(5, 10)
+	trimmed.Start = 7
+	for end, want := range map[int64]bool{9: false, 10: true, 11: true} {
+		outOfSync := surveyOf(2, copyOf(1, 20), ordersLog(5, end))
+		plan, _ := decide(t, requestOf(surveyOf(1, copyOf(1, 20), trimmed), outOfSync))
+		if strings.Contains(plan.String(), "orders-0 may come back: those before offset 7") != want {
+			t.Errorf("with a replica outside the ISR that ends at %d:\n%v", end, plan)
+		}
+	}
+}
+
 func TestAReplacedDirectoryIsNoEmptyReplica(t *testing.T) {
 	replaced := surveyOf(1, copyOf(1, 20))
 	replaced.LogDirs[0].ID = dirOf(9)

@@ -80,6 +80,12 @@ func (p *Plan) describePartitions(b *strings.Builder) {
 	if n, names := p.partitionsWith(Offline); n > 0 {
 		fmt.Fprintf(b, "These have no intact replica on the given nodes, and stay offline:%s\n", names)
 	}
+	for _, x := range p.Partitions {
+		if x.MissedStart > 0 {
+			fmt.Fprintf(b, "Deleted records of %s-%d may come back: those before offset %d.\n",
+				x.Topic, x.Index, x.MissedStart)
+		}
+	}
 	if len(p.AdoptedTopics) > 0 {
 		fmt.Fprintf(b, "These topics are made of their directories, without their configs: %s.\n",
 			strings.Join(p.AdoptedTopics, ", "))

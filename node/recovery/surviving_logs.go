@@ -80,10 +80,7 @@ func (l *survivingLogs) countIn(image *meta.Image) (n int) {
 // A replica that ends before the start of another one lacks committed records, whatever its epoch is. Of equal
 // ones, those that have not lost synced records are preferred: the others would leave the ISR at their start.
 func mostComplete(replicas []replica) []replica {
-	start := int64(0)
-	for _, r := range replicas {
-		start = max(start, min(r.Start, r.End))
-	}
+	start := highestStart(replicas)
 	compare := func(a, b replica) int {
 		return cmp.Or(
 			compareBools(a.End >= start, b.End >= start),
@@ -97,6 +94,13 @@ func mostComplete(replicas []replica) []replica {
 	}
 	best := slices.MaxFunc(replicas, compare)
 	return slices.DeleteFunc(slices.Clone(replicas), func(r replica) bool { return compare(r, best) < 0 })
+}
+
+func highestStart(replicas []replica) (start int64) {
+	for _, r := range replicas {
+		start = max(start, min(r.Start, r.End))
+	}
+	return start
 }
 
 // compareBools orders false before true.

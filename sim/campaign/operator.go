@@ -21,6 +21,7 @@ import (
 type Operator struct {
 	w          *world.World
 	plan       faults.Plan
+	clients    *workload.Driver
 	sendToAny  workload.Sender
 	elects     bool         // electLongestLogs is running
 	mustElect  bool         // a recovery of the quorum has announced that partitions stay offline
@@ -30,7 +31,9 @@ type Operator struct {
 
 // StartOperator returns an Operator that follows the advice of all nodes from now on.
 func StartOperator(w *world.World, plan faults.Plan, clients *workload.Driver) *Operator {
-	o := &Operator{w: w, plan: plan, sendToAny: clients.NewSender("operator"), inProgress: map[int]bool{}}
+	o := &Operator{
+		w: w, plan: plan, clients: clients, sendToAny: clients.NewSender("operator"), inProgress: map[int]bool{},
+	}
 	w.OnAdvice = o.follow
 	return o
 }

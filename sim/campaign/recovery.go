@@ -156,6 +156,9 @@ func (r *Recovery) rebuild(others []*world.Node) {
 		if slices.ContainsFunc(plan.Partitions, isOffline) {
 			r.Operator.mustElect = true
 		}
+		if slices.ContainsFunc(plan.Partitions, func(p recovery.Partition) bool { return p.MissedStart > 0 }) {
+			r.Operator.clients.AllowDeletedRecords()
+		}
 		_, err = recovery.Apply(t, b, plan, w.Rand)
 		if err != nil {
 			return err

@@ -18,6 +18,7 @@ type Driver struct {
 	env       *environment
 	workloads []phases
 	startedAt time.Duration // when the clients started; 0: they have not
+	allowed   []string      // anomalies that a command has announced
 }
 
 // NewDriver returns a Driver for a world that has its nodes. plan has the faults of the run; the caller

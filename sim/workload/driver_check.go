@@ -23,6 +23,11 @@ func (d *Driver) Check() *checker.Result {
 	return checker.CheckWithPorcupine(d.env.history, o)
 }
 
+// AllowDeletedRecords lets deleted records come back, as the plan of a recovery has announced.
+func (d *Driver) AllowDeletedRecords() {
+	d.allowed = []string{"log-start-went-back", "read-below-log-start"}
+}
+
 // checkerOptions returns which anomalies are allowed in the history of this run. In a cluster leaders change, and
 // therefore: records acknowledged with acks=1 may be lost, a new leader may report an older high watermark, a
 // deposed leader may still answer, and a node that is cut off may have old metadata.
@@ -43,6 +48,7 @@ func (d *Driver) checkerOptions() checker.Options {
 	if d.env.txns != nil {
 		o.HasTxnMarkers, o.Allow = IsTxnTopic, checker.AllowedByKafka()
 	}
+	o.Allow = append(o.Allow, d.allowed...)
 	if k.HasShareGroups() {
 		o.HasGaps = func(topic string) bool { return topic == queueTopic }
 		o.ShareGroups = []checker.ShareGroup{d.env.checkedShareGroup()}
