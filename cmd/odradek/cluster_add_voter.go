@@ -60,7 +60,7 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 	}
 	add.TimeoutMillis = int32(c.RequestTimeout.Milliseconds())
 	if err := admin.Do(ctx, cl, add); err != nil {
-		return fmt.Errorf("add voter %d: %w; run the command again with --listener %s",
+		return fmt.Errorf("add voter %d: %w. Run the command again with --listener; this attempt had %s",
 			c.Node, err, console.FormatListener(add.Listeners[0]))
 	}
 	fmt.Printf("Added voter %d.\n", c.Node)

@@ -59,7 +59,7 @@ func (a localAPI) handle(listener string, req kmsg.Request, done func(kmsg.Respo
 	case *kmsg.DescribeConfigsRequest:
 		a.describeConfigs(*req, kmsg.NewPtrDescribeConfigsResponse(), done)
 	case *kmsg.UpdateRaftVoterRequest:
-		done(a.log.Addresses.Serve(listener, req))
+		a.log.Addresses.Serve(listener, req, done)
 	case *kmsg.DescribeACLsRequest:
 		done(a.access.authorizer.DescribeACLs(req))
 	default:

@@ -53,6 +53,38 @@ func TestVotersMoveToOtherAddressesOneAfterTheOther(t *testing.T) {
 	}
 }
 
+// With wrong addresses of most voters in the log, there would be no leader that could correct them.
+func TestAVoterKeepsItsAddressIfItDoesNotRespondAtTheAdvertisedOne(t *testing.T) {
+	for _, host := range []string{"typo", "node0"} {
+		f := newQuorumOf(t, 3)
+		f.wrongHosts = map[int]string{0: host, 1: host, 2: host}
+		for range 2 {
+			for _, n := range f.w.Nodes() {
+				n.Kill()
+				n.Start()
+			}
+			f.runFor(15 * time.Second)
+			f.createTopic()
+		}
+		for _, n := range f.describe().Nodes {
+			if got := n.Listeners[0].Host + ":9093"; got != world.Addr(int(n.NodeID)-1, world.Controller) {
+				t.Errorf("voter %d has the address %s", n.NodeID, got)
+			}
+		}
+	}
+}
+
+func TestAVoterIsNotAddedWithAnAddressAtWhichItDoesNotRespond(t *testing.T) {
+	f := newQuorumOf(t, 1)
+	for _, host := range []string{"typo", "node0", "node2"} {
+		f.wrongHosts = map[int]string{1: host}
+		f.toggleVoter(1)
+		if got := f.voters(); len(got) != 1 {
+			t.Fatalf("with the host %s the voters are %v", host, got)
+		}
+	}
+}
+
 func TestTheOnlyVoterMovesToAnotherAddress(t *testing.T) {
 	f := newQuorumOf(t, 1)
 	observers := f.w.Nodes()[1:]

@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"path"
@@ -27,6 +28,8 @@ type dynamicQuorum struct {
 	rng    *rand.Rand
 	lastID int32
 	topics []string // names
+
+	wrongHosts map[int]string // by node: advertised and added instead of the host of its controller listener
 }
 
 func newDynamicQuorum(t *testing.T, seed uint64) *dynamicQuorum {
@@ -50,6 +53,10 @@ func (f *dynamicQuorum) machines(b world.Boot) []env.Machine {
 			Key:   "listeners",
 			Value: "PLAINTEXT://" + n.Addr(world.Plaintext) + ",CONTROLLER://" + n.Addr(world.Controller),
 		},
+		{
+			Key:   "advertised.listeners",
+			Value: "PLAINTEXT://" + n.Addr(world.Plaintext) + ",CONTROLLER://" + f.advertisedHost(b.Node) + ":9093",
+		},
 		{Key: "controller.listener.names", Value: world.Controller},
 		{Key: "controller.quorum.bootstrap.servers", Value: strings.Join(addresses, ",")},
 		{Key: "metadata.log.max.record.bytes.between.snapshots", Value: fmt.Sprint(200 + f.rng.IntN(2000))},
@@ -65,6 +72,11 @@ func (f *dynamicQuorum) machines(b world.Boot) []env.Machine {
 		f.t.Fatal(err)
 	}
 	return machines
+}
+
+func (f *dynamicQuorum) advertisedHost(node int) string {
+	host, _, _ := strings.Cut(f.w.Nodes()[node].Addr(world.Controller), ":")
+	return cmp.Or(f.wrongHosts[node], host)
 }
 
 // format does the same as "odradek format".
@@ -159,7 +171,7 @@ func (f *dynamicQuorum) toggleVoter(node int) {
 	for _, id := range all {
 		votes = votes || int(id) == node+1
 	}
-	host, _, _ := strings.Cut(f.w.Nodes()[node].Addr(world.Controller), ":")
+	host := f.advertisedHost(node)
 	switch {
 	case !votes:
 		req := kmsg.NewPtrAddRaftVoterRequest()

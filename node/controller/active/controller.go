@@ -49,7 +49,7 @@ func New(
 ) *Controller {
 	return &Controller{
 		node: node, log: log, decisions: decisions, afterReplay: afterReplay, hasAuthorizer: hasAuthorizer,
-		voters: voterChanges{node, log.Replica, log.Observers},
+		voters: voterChanges{node, log.Replica, log.Observers, log.Addresses},
 	}
 }
 

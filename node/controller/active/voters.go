@@ -16,11 +16,12 @@ import (
 
 // voterChanges handles AddRaftVoter, key 80, and RemoveRaftVoter, key 81 (KIP-853). The quorum changes one voter at
 // a time. A voter that lost its disk is removed with its old directory id and added with the new one. A controller
-// must be running to be added; otherwise the response is REQUEST_TIMED_OUT.
+// must respond at its endpoints to be added; otherwise the response is REQUEST_TIMED_OUT.
 type voterChanges struct {
 	node      *local.Node
 	replica   *metalog.Replica
 	observers *metalog.Observers
+	addresses *metalog.Addresses
 }
 
 // MaxWait is the longest time that the active controller lets a request wait: that of a change of the voters.
@@ -59,12 +60,28 @@ func (c voterChanges) addWhenCaughtUp(req *kmsg.AddRaftVoterRequest, v quorum.Vo
 			done(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
 			return
 		}
-		if err := c.replica.Voter().AddVoter(c.node.Now, v, c.node.Out); err != nil {
-			done(wire.ErrorResponse(req, voterError(err).Code))
-			return
-		}
-		c.awaitCommit(req, until-c.node.Now.Mono, func() bool { return c.replica.HasVoter(v) }, done)
+		c.addresses.Verify(v, func(err error) {
+			if err == nil {
+				c.proposeAddition(req, v, until, done)
+				return
+			}
+			resp := wire.ErrorResponse(req, kerr.RequestTimedOut.Code).(*kmsg.AddRaftVoterResponse)
+			resp.ErrorMessage = new(fmt.Sprintf("%v: name a listener at which the other controllers reach it", err))
+			done(resp)
+		})
 	})
+}
+
+func (c voterChanges) proposeAddition(req kmsg.Request, v quorum.Voter, until time.Duration, done func(kmsg.Response)) {
+	if !c.replica.IsLeading() || c.replica.Voter() == nil {
+		done(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
+		return
+	}
+	if err := c.replica.Voter().AddVoter(c.node.Now, v, c.node.Out); err != nil {
+		done(wire.ErrorResponse(req, voterError(err).Code))
+		return
+	}
+	c.awaitCommit(req, until-c.node.Now.Mono, func() bool { return c.replica.HasVoter(v) }, done)
 }
 
 // remove removes a voter if a majority of the remaining ones is online.

@@ -2,33 +2,42 @@ package metalog
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/local"
 	"odradek/node/quorum"
+	"odradek/node/wire"
 )
 
 // Addresses keeps the endpoints of the voters in the log up to date, with UpdateRaftVoter (key 82, KIP-853).
 //
 // A voter that has moved gets no messages of Raft, and so knows neither the leader nor its epoch. It sends the request
 // to one controller after the other, and takes the epoch from the responses.
+//
+// Only a leader can correct an address in the log, and none is elected if most are wrong. So an address gets there
+// only after the leader has reached the voter at it.
 type Addresses struct {
 	node    *local.Node
 	replica *Replica
 	peers   *Peers
+	guard   *Guard
 
+	refused     map[int32]string // by voter: the last address that was logged as wrong
 	nextRequest time.Duration
 	attempts    int // selects the next controller
 }
 
 const (
 	addressInterval = time.Second // between two attempts; also the timeout of a request
-	kraftVersion    = 1           // the level of kraft.version with voters in the log
+	verifyTimeout   = 3 * time.Second
+	kraftVersion    = 1 // the level of kraft.version with voters in the log
 )
 
 // Limits for the endpoints of a voter. The set of all voters is one record, which each snapshot has.
@@ -55,7 +64,7 @@ func (a *Addresses) tick() {
 	switch others := a.replica.OtherControllers(); {
 	case a.peers.Leader() != NoNode && a.isCommitted(self):
 	case a.replica.IsLeading():
-		_ = a.propose(self) // the next tick tries again
+		a.update(self, func(*kerr.Error) {}) // the next tick tries again
 	case len(others) > 0:
 		a.attempts++
 		a.send(others[a.attempts%len(others)], a.newRequest(self))
@@ -99,7 +108,7 @@ func (a *Addresses) send(at string, req kmsg.UpdateRaftVoterRequest) {
 }
 
 // Serve handles a request that has arrived at a listener. As in Kafka, the response does not wait for the commit.
-func (a *Addresses) Serve(listener string, req *kmsg.UpdateRaftVoterRequest) kmsg.Response {
+func (a *Addresses) Serve(listener string, req *kmsg.UpdateRaftVoterRequest, done func(kmsg.Response)) {
 	resp := kmsg.NewPtrUpdateRaftVoterResponse()
 	leader := &resp.CurrentLeader
 	leader.LeaderID, leader.LeaderEpoch = a.peers.Leader(), a.replica.lastEpoch
@@ -113,18 +122,25 @@ func (a *Addresses) Serve(listener string, req *kmsg.UpdateRaftVoterRequest) kms
 			}
 		}
 	}
-	if err := a.update(req, leader.LeaderEpoch); err != nil {
-		resp.ErrorCode = err.Code
+	respond := func(err *kerr.Error) {
+		if err != nil {
+			resp.ErrorCode = err.Code
+		}
+		done(resp)
 	}
-	return resp
-}
-
-func (a *Addresses) update(req *kmsg.UpdateRaftVoterRequest, epoch int32) *kerr.Error {
-	v, levels := quorum.Voter{ID: req.VoterID, Dir: req.VoterDirectoryID}, req.KRaftVersionFeature
+	if err := a.checkRequest(req, leader.LeaderEpoch); err != nil {
+		respond(err)
+		return
+	}
+	v := quorum.Voter{ID: req.VoterID, Dir: req.VoterDirectoryID}
 	for _, l := range req.Listeners {
 		v.Endpoints = append(v.Endpoints, quorum.Endpoint{Name: l.Name, Host: l.Host, Port: l.Port})
 	}
-	switch {
+	a.update(v, respond)
+}
+
+func (a *Addresses) checkRequest(req *kmsg.UpdateRaftVoterRequest, epoch int32) *kerr.Error {
+	switch levels := req.KRaftVersionFeature; {
 	case req.ClusterID != nil && *req.ClusterID != a.node.Image.ClusterID:
 		return kerr.InconsistentClusterID
 	case req.CurrentLeaderEpoch < epoch:
@@ -137,17 +153,72 @@ func (a *Addresses) update(req *kmsg.UpdateRaftVoterRequest, epoch int32) *kerr.
 		levels.MaxSupportedVersion < kraftVersion:
 		return kerr.InvalidRequest
 	}
-	return a.propose(v)
+	return nil
 }
 
-// propose proposes the endpoints of a voter, if they are new. This node must lead.
-func (a *Addresses) propose(v quorum.Voter) *kerr.Error {
+// update proposes the endpoints of a voter, if they are new and can be reached. This node must lead.
+func (a *Addresses) update(v quorum.Voter, done func(*kerr.Error)) {
 	isUsable := func(e quorum.Endpoint) bool { return e.Name == a.node.Config.ControllerListenerName && e.Host != "" }
-	if v.ID < 0 || v.Dir.IsZero() || !HasValidEndpoints(v) || !slices.ContainsFunc(v.Endpoints, isUsable) {
-		return kerr.InvalidRequest
+	switch {
+	case v.ID < 0 || v.Dir.IsZero() || !HasValidEndpoints(v) || !slices.ContainsFunc(v.Endpoints, isUsable):
+		done(kerr.InvalidRequest)
+	case !a.replica.HasVoter(v):
+		done(kerr.VoterNotFound)
+	case a.isCommitted(v):
+		done(nil)
+	case a.replica.IsOnlyVoter() || a.replica.endpointOf(v).Address() == a.replica.addressOf(v.ID):
+		done(a.propose(v))
+	case a.replica.isSelf(v):
+		// It would reach itself even at localhost. The old address works, so the change waits for the next leader.
+		done(kerr.RequestTimedOut)
+	default:
+		a.Verify(v, func(err error) {
+			if err != nil {
+				a.logRefusal(v, err)
+				done(kerr.RequestTimedOut)
+				return
+			}
+			done(a.propose(v))
+		})
 	}
-	if a.isCommitted(v) {
-		return nil
+}
+
+// Verify calls done with an error unless a node responds at its endpoints, which must be valid. Those of a node in
+// controller.quorum.voters are not used, and are not checked.
+func (a *Addresses) Verify(v quorum.Voter, done func(error)) {
+	if slices.ContainsFunc(a.node.Config.Voters, func(x config.Voter) bool { return x.ID == v.ID }) {
+		done(nil)
+		return
+	}
+	at := a.replica.endpointOf(v).Address()
+	l := a.guard.newLink(func() string { return at })
+	l.Request(a.replica.newPull(0, positionOnly), verifyTimeout, func(resp kmsg.Response, err error) {
+		l.Close()
+		if err != nil {
+			done(fmt.Errorf("node %d does not respond at %q", v.ID, at))
+			return
+		}
+		peer := a.guard.parsePosition(resp.(*wire.MetadataPullResponse).Tags.Get(wire.PositionTag))
+		if peer.isOtherCluster || (peer.node != v.ID && peer.node != NoNode) { // the first release shows no id
+			err = fmt.Errorf("the node at %q is not node %d of this cluster", at, v.ID)
+		}
+		done(err)
+	})
+}
+
+// logRefusal logs once that a voter advertises a wrong address.
+func (a *Addresses) logRefusal(v quorum.Voter, err error) {
+	if at := a.replica.endpointOf(v).Address(); a.refused[v.ID] != at {
+		a.refused[v.ID] = at
+		a.node.Out.LogLimited(env.Warn, "voter %d keeps the address %q: %v. Correct its advertised.listeners",
+			v.ID, a.replica.addressOf(v.ID), err)
+	}
+}
+
+// propose proposes the endpoints of a voter.
+func (a *Addresses) propose(v quorum.Voter) *kerr.Error {
+	if !a.replica.IsLeading() || a.replica.Voter() == nil {
+		return kerr.NotLeaderForPartition
 	}
 	err := a.replica.Voter().UpdateVoter(a.node.Now, v, a.node.Out)
 	switch {
@@ -156,7 +227,7 @@ func (a *Addresses) propose(v quorum.Voter) *kerr.Error {
 	case err != nil:
 		return kerr.RequestTimedOut // another change is in progress
 	}
-	e := v.Endpoints[slices.IndexFunc(v.Endpoints, isUsable)]
+	e := a.replica.endpointOf(v)
 	a.node.Out.Logf(env.Info, "voter %d advertises other listeners: it is now reached at host %q, port %d",
 		v.ID, e.Host, e.Port)
 	return nil

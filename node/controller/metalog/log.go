@@ -74,7 +74,7 @@ func New(node *local.Node, dirs *logdir.Set, level *logdir.FinalizedLevel, liste
 	watch := &watch{node: node, replica: replica, peers: peers, guard: guard, history: history, observers: observers}
 	l := &Log{
 		Replica: replica, Peers: peers, Observers: observers, Guard: guard, Versions: versions,
-		Addresses: &Addresses{node: node, replica: replica, peers: peers},
+		Addresses: &Addresses{node: node, replica: replica, peers: peers, guard: guard, refused: map[int32]string{}},
 		Pulls: &PullServer{
 			node: node, replica: replica, peers: peers, guard: guard, versions: versions, observers: observers,
 		},

@@ -67,21 +67,25 @@ func (r *Replica) configuredVoters() (all []quorum.Voter) {
 	return all
 }
 
-// KnownVoters returns all voters with a known address: those in the configuration and those in the log. Of the
-// latter it takes the endpoint at the listener that this node uses for controllers, or else the first one.
+// KnownVoters returns all voters with a known address: those in the configuration and those in the log.
 func (r *Replica) KnownVoters() []config.Voter {
 	all, named := slices.Clone(r.node.Config.Voters), r.Voters()
 	if r.voter != nil {
 		named = r.voter.VotersInLog()
 	}
-	isPreferred := func(e quorum.Endpoint) bool { return e.Name == r.node.Config.ControllerListenerName }
 	for _, v := range named {
 		if len(v.Endpoints) > 0 && !slices.ContainsFunc(all, func(x config.Voter) bool { return x.ID == v.ID }) {
-			e := v.Endpoints[max(slices.IndexFunc(v.Endpoints, isPreferred), 0)]
-			all = append(all, config.Voter{ID: v.ID, Host: e.Host, Port: int(e.Port)})
+			all = append(all, r.endpointOf(v))
 		}
 	}
 	return all
+}
+
+// endpointOf returns a voter's endpoint at the listener that this node uses for controllers, or else its first one.
+func (r *Replica) endpointOf(v quorum.Voter) config.Voter {
+	isPreferred := func(e quorum.Endpoint) bool { return e.Name == r.node.Config.ControllerListenerName }
+	e := v.Endpoints[max(slices.IndexFunc(v.Endpoints, isPreferred), 0)]
+	return config.Voter{ID: v.ID, Host: e.Host, Port: int(e.Port)}
 }
 
 // addressOf returns the address of a controller, or "" if it is unknown.
