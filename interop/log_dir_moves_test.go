@@ -70,13 +70,14 @@ func TestReplicasMoveBetweenDisksUnderLoadAndKill9(t *testing.T) {
 	must(t, err)
 	must(t, altered[0].Err)
 	awaitSuccess(t, time.Minute, func() error { // the cordon takes a heartbeat
-		out := execute(t, nil, c.node.Binary, "cluster", "balance", "--execute", "--bootstrap-server", c.node.addr)
+		out := execute(t, nil, c.node.Binary, "cluster", "balance", "--bootstrap-server", c.node.addr)
 		t.Logf("%s", out)
 		if !bytes.Contains(out, []byte("cordoned")) {
 			return errors.New("no directory is cordoned")
 		}
 		return nil
 	})
+	execute(t, nil, c.node.Binary, "cluster", "balance", "--execute", "--bootstrap-server", c.node.addr)
 	c.awaitEmpty(c.dirs[1], diskTopic, "sole")
 	cordon[0].Op = kadm.DeleteConfig
 	_, err = c.admin.AlterBrokerConfigs(testContext(t), cordon, 1)

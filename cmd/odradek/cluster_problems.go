@@ -76,9 +76,13 @@ func (s clusterState) brokerProblems() (all []problem) {
 				"Finish with \"odradek cluster drain %d\", or run: odradek cluster drain %[1]d --cancel")
 		}
 		for _, dir := range storage.Dirs {
-			if dir.Err != nil {
+			switch {
+			case dir.Err != nil:
 				add(id, "has the offline log directory "+dir.Path,
 					"Repair or replace the disk, and restart node %d: see docs/recovery.md.")
+			case dir.IsCordoned && !storage.IsCordoned():
+				add(id, "has the cordoned log directory "+dir.Path,
+					`Empty it with "odradek cluster balance --execute", or delete cordoned.log.dirs of broker %d.`)
 			}
 		}
 		delete(replicas, id)

@@ -49,6 +49,9 @@ func TestEachProblemOfAClusterIsNamedWithItsRemedy(t *testing.T) {
 			p.Observers = append(p.Observers, p.CurrentVoters[2])
 			p.Observers[0].ReplicaDirectoryID[0]++
 		},
+		"cordoned log directory /b": func(s *clusterState) {
+			s.storage[2] = admin.Storage{Dirs: []admin.LogDir{{Path: "/a"}, {Path: "/b", IsCordoned: true}}}
+		},
 		"odradek cluster drain 2 --cancel": dir(admin.LogDir{IsCordoned: true}),
 		"offline log directory /a":         dir(admin.LogDir{Path: "/a", Err: errors.New("offline")}),
 		"odradek cluster elect-leaders":    func(s *clusterState) { s.topics[0].Partitions[0].LeaderID = -1 },

@@ -31,6 +31,7 @@ type MovePart struct {
 
 // Serve replies when the moves would continue after a restart.
 func (q MoveRequest) Serve(s *Set, _ int, reply func([]int16)) {
+	cause := s.Out.Cause
 	key := func(p *MovePart) meta.PartitionKey { return p.Key }
 	forEach(s, q.Parts, key, func(*MovePart, *Replica) bool { return true }, reply,
 		func(p *MovePart, r *Replica, err error, code *int16, finish func()) {
@@ -38,7 +39,7 @@ func (q MoveRequest) Serve(s *Set, _ int, reply func([]int16)) {
 				finish()
 				return
 			}
-			s.mover.request(p, r, err, func(err error) {
+			s.mover.request(p, r, err, cause, func(err error) {
 				*code = ErrorCode(err)
 				finish()
 			})
@@ -46,7 +47,7 @@ func (q MoveRequest) Serve(s *Set, _ int, reply func([]int16)) {
 }
 
 // request carries out one part. unusable is why r is nil or has failed.
-func (x *mover) request(p *MovePart, r *Replica, unusable error, done func(error)) {
+func (x *mover) request(p *MovePart, r *Replica, unusable error, cause *env.Cause, done func(error)) {
 	to, err := x.findTarget(p, r)
 	switch {
 	case err != nil:
@@ -67,7 +68,7 @@ func (x *mover) request(p *MovePart, r *Replica, unusable error, done func(error
 	case r.moving.wanted != nil && r.moving.wanted.To == to:
 		done(nil)
 	default:
-		x.begin(r, to, done)
+		x.begin(r, to, cause, done)
 	}
 }
 
@@ -92,7 +93,7 @@ func (x *mover) findTarget(p *MovePart, r *Replica) (*logdir.Dir, error) {
 }
 
 // begin creates the work directory of a move, and queues it. It cancels an earlier move of the replica.
-func (x *mover) begin(r *Replica, to *logdir.Dir, done func(error)) {
+func (x *mover) begin(r *Replica, to *logdir.Dir, cause *env.Cause, done func(error)) {
 	m := &dirMove{Move: logdir.NewMove(r.files.name, to, env.NewUUID(x.shard.rand)), mover: x, r: r}
 	if err := m.checkTarget(); err != nil {
 		done(err)
@@ -100,7 +101,8 @@ func (x *mover) begin(r *Replica, to *logdir.Dir, done func(error)) {
 	}
 	x.cancel(r)
 	r.moving.wanted = m
-	x.shard.Out.LogLimited(env.Info, "%s is being moved to %s", r.Path(), to.Path)
+	x.shard.Out.LogLimited(env.Info, "%s is being moved to %s. Cause: AlterReplicaLogDirs of %s",
+		r.Path(), to.Path, cause.Client())
 	x.shard.Start(func(t *env.Task) error {
 		return diskio.DoInOrder(t,
 			env.Disk{Kind: env.Mkdir, Path: m.WorkDir}, env.Disk{Kind: env.SyncDir, Path: to.Path})

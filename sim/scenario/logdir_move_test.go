@@ -138,6 +138,9 @@ func TestAThrottledMoveCanBeCancelledAndRedirectedAndSurvivesARestart(t *testing
 	if c.partition(0).LeaderEpoch != epoch {
 		t.Error("the move has caused an election")
 	}
+	if !strings.Contains(c.logs.text.String(), `moved to /data3. Cause: AlterReplicaLogDirs of "User:ANONYMOUS"`) {
+		t.Error("the log does not say who has requested the move")
+	}
 }
 
 func TestAReplicaThatArrivesLaterBeginsInTheRequestedDirectory(t *testing.T) {

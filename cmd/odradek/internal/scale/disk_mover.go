@@ -28,7 +28,7 @@ func (c *Client) ExecuteDisks(ctx context.Context, plan *DiskPlan, o Options) er
 	}
 	brokers = slices.Compact(brokers)
 	if len(plan.Moves) == 0 {
-		return c.setDiskRate(ctx, brokers, 0)
+		return c.finishDisks(ctx, brokers)
 	}
 	m := &diskMover{
 		client: c, maxMoves: o.MaxMoves, brokers: brokers, left: map[int32][]*trackedMove{},
@@ -45,7 +45,27 @@ func (c *Client) ExecuteDisks(ctx context.Context, plan *DiskPlan, o Options) er
 			"removes it, with --execute or --cancel.")
 		return err
 	}
-	return c.setDiskRate(ctx, brokers, 0)
+	return c.finishDisks(ctx, brokers)
+}
+
+// finishDisks removes the throttle, and confirms that the cordoned disks are empty. A plan may have missed a cordon or
+// left a replica out, and the operator is about to take the disk away.
+func (c *Client) finishDisks(ctx context.Context, brokers []int32) error {
+	errs := []error{c.setDiskRate(ctx, brokers, 0)}
+	storage := c.storage(ctx, brokers)
+	for _, id := range brokers {
+		for _, d := range storage[id].Dirs {
+			switch {
+			case !d.IsCordoned || d.Err != nil || storage[id].IsCordoned():
+			case len(d.Replicas) == 0:
+				c.notifyf("Broker %d has no replicas in the cordoned %s.", id, d.Path)
+			default:
+				errs = append(errs, fmt.Errorf("broker %d still has %d replicas in the cordoned %s, such as %s. "+
+					"Keep the disk, and run the command again", id, len(d.Replicas), d.Path, admin.Sorted(d.Replicas)[0]))
+			}
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // CancelDisks cancels all moves between log directories, and removes their throttle. It returns their number.
@@ -54,16 +74,27 @@ func (c *Client) CancelDisks(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	for _, id := range slices.DeleteFunc(layout.brokerIDs(), layout.IsUp) {
+		c.notifyf("Broker %d does not respond. If replicas were moving between its disks, they go on when it runs. "+
+			"Cancel again then.", id)
+	}
 	moves := layout.runningDiskMoves()
 	for _, m := range moves {
-		err := c.retry(ctx, func(ctx context.Context) error {
-			return admin.MoveReplica(ctx, c.kafka.Broker(int(m.Broker)), m.partition(), m.From)
-		})
+		err := c.retry(ctx, func(ctx context.Context) error { return c.cancelDiskMove(ctx, m) })
 		if err != nil {
 			return 0, fmt.Errorf("cancel the move of %s to %s on broker %d: %w", m, m.To, m.Broker, err)
 		}
 	}
 	return len(moves), c.setDiskRate(ctx, layout.brokersWithDisks(), 0)
+}
+
+// cancelDiskMove cancels a move unless it has ended. The same request would move the replica back then.
+func (c *Client) cancelDiskMove(ctx context.Context, m DiskMove) error {
+	s := c.storage(ctx, []int32{m.Broker}, m.partition())[m.Broker]
+	if _, future := s.Locate(m.partition()); future == "" {
+		return s.Err
+	}
+	return admin.MoveReplica(ctx, c.kafka.Broker(int(m.Broker)), m.partition(), m.From)
 }
 
 // setDiskRate sets the throttle of brokers in bytes per second; 0 removes it.
