@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/cmd/odradek/internal/admin"
+	"odradek/cmd/odradek/internal/console"
 )
 
 // clusterState is what "cluster describe" has found out.
@@ -51,6 +52,9 @@ func (s clusterState) quorumProblems() (all []problem) {
 	return all
 }
 
+// minFreeBytes is more than the default of odradek.reserve.bytes, which is what a full disk shows as free.
+const minFreeBytes = 64 << 20
+
 func (s clusterState) brokerProblems() (all []problem) {
 	add := func(id int32, text, remedy string) {
 		all = append(all, problem{fmt.Sprintf("Broker %d %s", id, text), fmt.Sprintf(remedy, id)})
@@ -80,6 +84,9 @@ func (s clusterState) brokerProblems() (all []problem) {
 			case dir.Err != nil:
 				add(id, "has the offline log directory "+dir.Path,
 					"Repair or replace the disk, and restart node %d: see docs/recovery.md.")
+			case dir.TotalBytes > 0 && dir.UsableBytes >= 0 && dir.UsableBytes < minFreeBytes:
+				add(id, fmt.Sprintf("has only %v free in %s", console.Bytes(dir.UsableBytes), dir.Path),
+					"A full disk takes no records. Make room on node %d: see docs/recovery.md.")
 			case dir.IsCordoned && !storage.IsCordoned():
 				add(id, "has the cordoned log directory "+dir.Path,
 					`Empty it with "odradek cluster balance --execute", or delete cordoned.log.dirs of broker %d.`)

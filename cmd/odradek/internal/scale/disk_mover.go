@@ -61,7 +61,8 @@ func (c *Client) finishDisks(ctx context.Context, brokers []int32) error {
 				c.notifyf("Broker %d has no replicas in the cordoned %s.", id, d.Path)
 			default:
 				errs = append(errs, fmt.Errorf("broker %d still has %d replicas in the cordoned %s, such as %s. "+
-					"Keep the disk, and run the command again", id, len(d.Replicas), d.Path, admin.Sorted(d.Replicas)[0]))
+					"Keep the disk, and run the command again",
+					id, len(d.Replicas), d.Path, admin.Sorted(d.Replicas)[0]))
 			}
 		}
 	}

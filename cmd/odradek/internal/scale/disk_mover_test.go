@@ -48,7 +48,7 @@ func TestAMoveBetweenDisksMayFinishBeforeItsCancellation(t *testing.T) {
 	c.must(c.cancelDiskMove(t.Context(), plan.Moves[0]))
 }
 
-func TestACancellationNamesTheBrokersWhoseDisksItCannotReach(t *testing.T) {
+func TestACancellationNamesStoppedBrokers(t *testing.T) {
 	c := startCluster(t, 3)
 	c.nodes.Stop(2)
 	_, err := c.CancelDisks(t.Context())
