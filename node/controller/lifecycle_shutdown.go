@@ -17,10 +17,26 @@ func (l *lifecycle) shutdown() {
 	l.node.BeginShutdown()
 	l.shutdownSince = l.node.Now.Mono
 	if !l.node.HasStarted() {
-		l.node.Stop(nil)
+		l.abortStart()
 		return
 	}
 	l.registration.shutdown(l.closeShards)
+}
+
+// abortStart stops a node whose shards have not started. While it waits for the quorum it changes no log, so
+// directories that were closed cleanly still are. Without a quorum no later start could close them again.
+func (l *lifecycle) abortStart() {
+	if l.startup == nil {
+		l.node.Stop(nil)
+		return
+	}
+	l.startup = nil
+	l.node.Start(l.dirs.Set.RestoreCleanShutdownFiles, func(err error) {
+		if err != nil {
+			l.node.Out.Logf(env.Warn, "the next start treats this as an unclean shutdown: %v", err)
+		}
+		l.node.Stop(nil)
+	})
 }
 
 // closeShards stops the shards. It first waits for the replay of old journals, but not longer than

@@ -50,3 +50,15 @@ func (s *Set) writeCleanShutdownFiles(t *env.Task, brokerEpoch int64) (all error
 	}
 	return all
 }
+
+// RestoreCleanShutdownFiles writes the files that the start has removed. No log may have been changed since.
+func (s *Set) RestoreCleanShutdownFiles(t *env.Task) (all error) {
+	const noEpoch = -1
+	for d := range s.online() {
+		if s.wasClosedCleanly(d) {
+			file := path.Join(d.Path, CleanShutdownFile)
+			all = errors.Join(all, diskio.ReplaceFile(t, file, EncodeCleanShutdown(noEpoch)))
+		}
+	}
+	return all
+}
