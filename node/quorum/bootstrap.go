@@ -40,15 +40,15 @@ type receivedHello struct {
 func (f *founder) broadcast(wantsReply bool, out *env.Outbox) {
 	for _, v := range f.configured {
 		if v.ID != f.peers.self.ID {
-			f.sendHello(Voter{ID: v.ID}, wantsReply, out)
+			f.sendHello(Voter{ID: v.ID}, wantsReply, f.candidate, out)
 		}
 	}
 }
 
 // sendHello tells another voter whether this one is empty, and which voters it is configured with.
-func (f *founder) sendHello(to Voter, wantsReply bool, out *env.Outbox) {
+func (f *founder) sendHello(to Voter, wantsReply bool, end LogEnd, out *env.Outbox) {
 	h := hello{wantsReply: wantsReply, empty: f.history.Generation == 0, voterIDs: f.configuredIDs()}
-	h.candidate = f.candidate
+	h.candidate = end
 	f.peers.send(helloKind, to, h.encode(), out)
 }
 
@@ -73,7 +73,7 @@ func (f *founder) bootstrapVoters() (voters []Voter, ok bool) {
 			v.Dir = f.peers.self.Dir
 		} else {
 			hello, received := f.hellos[v.ID]
-			if !received || !slices.Equal(hello.hello.voterIDs, ids) {
+			if !received || !hello.hello.empty || !slices.Equal(hello.hello.voterIDs, ids) {
 				return nil, false
 			}
 			v.Dir = hello.from.Dir
@@ -93,6 +93,9 @@ func (f *founder) explainWait(out *env.Outbox) {
 	for _, id := range ids {
 		switch h, received := f.hellos[id]; {
 		case id == f.peers.self.ID:
+		case received && !h.hello.empty:
+			out.Logf(env.Warn, "node %d has files of Odradek that are older than the metadata of Kafka on this node: "+
+				`stop it, run "odradek adopt --undo" and then "odradek adopt" there, and start it (docs/adopt.md)`, id)
 		case f.candidate.Offset > 0 && (!received || !slices.Equal(h.hello.voterIDs, ids)):
 			out.Logf(env.Warn, "the first start after an adoption needs all voters %v, and node %d has not answered, "+
 				`or has other voters. Stop Kafka there, run "odradek adopt" and start it: Kafka and Odradek cannot `+
@@ -150,9 +153,13 @@ func (q *Quorum) receiveHello(now env.Time, e *envelope, out *env.Outbox) {
 		return
 	}
 	if h.wantsReply {
-		q.founder.sendHello(e.from, false, out)
+		q.founder.sendHello(e.from, false, q.endFor(h), out)
 	}
 	if q.rawNode != nil || q.founder.hasStarted || q.lostVote != nil {
+		return
+	}
+	if !h.empty && h.candidate.compare(q.founder.candidate) < 0 {
+		q.founder.hellos[e.from.ID] = receivedHello{e.from, h} // it blocks the start, see bootstrap_adopted.go
 		return
 	}
 	if !h.empty {

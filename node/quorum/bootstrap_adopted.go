@@ -15,12 +15,20 @@ import (
 // The voters of a stopped Kafka cluster have logs of different lengths, and no file says what is committed. Each voter
 // keeps the metadata at the end of its log as a candidate, and starts as an empty voter (bootstrap.go). Its hellos have
 // the end of that log. The voter with the greatest one creates the quorum, with its candidate as the first checkpoint.
+//
+// A voter that was left out of the way back still has a log of Odradek, which lacks what Kafka has committed since. So
+// a voter gives up its candidate only for a log that is at least as new.
 
 // candidateSuffix follows the name of a checkpoint in that of a candidate.
 const candidateSuffix = ".adopted"
 
 // Adopted fits the identity of every log that continues one of Kafka, and not that of a new cluster.
 var Adopted = Identity{Generation: firstGeneration + 1}
+
+// IsAdopted reports whether a log continues one of Kafka, and has not been recovered since.
+func (id Identity) IsAdopted() bool {
+	return id.Generation == Adopted.Generation && id.Recovery == Adopted.Recovery
+}
 
 // WriteCandidate creates the directory of a voter. records are the metadata at the end of the log.
 func (l KafkaLog) WriteCandidate(t *env.Task, dir string, records iter.Seq[[]byte]) error {
@@ -55,6 +63,14 @@ func (l *metadataLog) readCandidate(t *env.Task, entries []env.Entry) error {
 		}
 	}
 	return nil
+}
+
+// endFor returns the end that the response to a hello has.
+func (q *Quorum) endFor(h hello) LogEnd {
+	if h.candidate == (LogEnd{}) || q.log.entries.snapshot == nil {
+		return q.founder.candidate
+	}
+	return LogEnd{int32(q.log.entries.lastTerm()), q.log.entries.endOffset()}
 }
 
 // hasBestCandidate reports whether this voter has to create the quorum, given the hellos of all others. Without

@@ -63,7 +63,7 @@ func decodeEnvelope(frame []byte) (e envelope, err error) {
 //
 //	int8 flags: 1 the sender wants a response, 2 the sender has no data
 //	compact array of int32: the node ids of the voters in the sender's configuration
-//	int32 epoch, int64 offset: only if the sender has a candidate (bootstrap_adopted.go)
+//	int32 epoch, int64 offset: the end of the sender's candidate or log; only after an adoption (bootstrap_adopted.go)
 type hello struct {
 	wantsReply bool    // the receiver should send a hello, too
 	empty      bool    // the sender has no checkpoint
