@@ -143,6 +143,15 @@ func refuseInterruptedAdoption(b *config.Broker) error {
 	return nil // the node reports a directory that it cannot read
 }
 
+// refuseKafkaFiles returns an error if a node has files of Kafka, which a recovery would take for damaged ones.
+func refuseKafkaFiles(b *config.Broker) error {
+	state, err := runOnFiles(func(t *env.Task) (adopt.State, error) { return adopt.ReadState(t, b) })
+	if err == nil && state == adopt.OfKafka {
+		return errors.New(`the node has the files of Kafka: run "odradek adopt" first (docs/adopt.md)`)
+	}
+	return refuseInterruptedAdoption(b)
+}
+
 // adoptVariable makes the container run "odradek adopt".
 const adoptVariable = "ODRADEK_ADOPT"
 

@@ -72,6 +72,9 @@ func (c *recoverCmd) Run() (err error) {
 			"a cluster that has an active controller needs none", err)
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
+	if err := refuseKafkaFiles(settings); err != nil {
+		return err
+	}
 	own, err := runOnFiles(func(t *env.Task) (*recovery.Survey, error) { return recovery.Read(t, settings) })
 	switch {
 	case err != nil:

@@ -185,6 +185,69 @@ func TestTheWayBackKeepsTheLogStartAndDropsOurLevel(t *testing.T) {
 	}
 }
 
+// expectRefusedUndo checks that "odradek adopt --undo" fails, and changes nothing.
+func (n *kafkaNode) expectRefusedUndo(name string) {
+	before := n.files()
+	n.Run(n.t, func(t *env.Task) error {
+		err := n.command(OfKafka)(t)
+		if err == nil || !maps.Equal(before, n.files()) {
+			n.t.Errorf("%s: the files were changed: %v", name, err)
+		}
+		return nil
+	})
+}
+
+func TestAnUndoNeedsAllDirectories(t *testing.T) {
+	for _, dir := range []string{"d/a", "d/b"} {
+		for _, isInterrupted := range []bool{false, true} {
+			n := newKafkaNode(t)
+			n.Run(t, n.command(OfOdradek))
+			if isInterrupted {
+				n.write("d/a/"+MarkerFile, n.files()["d/a/odradek-kafka-files/"+MarkerFile])
+			}
+			n.config.LogDirs = []string{dir}
+			n.expectRefusedUndo(fmt.Sprint(dir, isInterrupted))
+		}
+	}
+}
+
+func TestTheWayBackRefusesDirectoriesThatStopKafka(t *testing.T) {
+	n := newKafkaNode(t)
+	n.adoptAndRun()
+	n.write("d/b/backup/x", "")
+	n.expectRefusedUndo("backup")
+	n.Disk.RemoveAll("d/b/backup")
+	n.write("d/b/t-1.0123-stray/x", "")
+	n.Run(t, n.command(OfKafka))
+}
+
+func TestTheLogStartOutlastsAStartOfKafkaWithoutTheWayBack(t *testing.T) {
+	n := newKafkaNode(t)
+	n.adoptAndRun()
+	n.write("d/a/__cluster_metadata-0/partition.metadata", "")
+	n.adoptAndRun()
+	n.Run(t, n.command(OfKafka))
+	if got := n.files()["d/b/log-start-offset-checkpoint"]; got != "0\n1\nt 0 3\n" {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestTheWayBackHasOnlyRecordsOfKafka40(t *testing.T) {
+	for version, r := range map[byte]meta.Record{
+		3: &meta.RegisterBrokerRecord{CordonedLogDirs: []env.UUID{{1}}}, 2: &meta.BrokerRegistrationChangeRecord{},
+	} {
+		value := recordForKafka(meta.Encode(nil, r))
+		if _, err := meta.Decode(value); err != nil || value[2] != version {
+			t.Errorf("%T: %x, %v", r, value, err)
+		}
+	}
+	n := newKafkaNode(t)
+	n.Run(t, n.command(OfOdradek))
+	if strings.Contains(fmt.Sprint(n.files()), "share.version") {
+		t.Error("a cluster of Kafka 4.0 has got share.version")
+	}
+}
+
 func TestASecondAdoptionDiscardsOurOldFiles(t *testing.T) {
 	n := newKafkaNode(t)
 	for _, file := range []string{
@@ -238,7 +301,10 @@ func TestAPlanListsProblemsAndChangesNothing(t *testing.T) {
 		{uncleanKafka, func(n *kafkaNode) { n.Disk.RemoveAll("d/b/.kafka_cleanshutdown") }},
 		{incompleteKafkaLog, func(n *kafkaNode) { n.extend(lastSegment, batchAt(13, nil)[:40]) }},
 		{incompleteKafkaLog, func(n *kafkaNode) { n.Disk.RemoveAll(lastSegment) }},
-		{incompleteKafkaLog, func(n *kafkaNode) { n.extend(metadataSegment, batchAt(9, nil)) }},
+		{missingReplica, func(n *kafkaNode) { n.Disk.RemoveAll("d/b/t-0") }},
+		{invalidConfig, setting("retention.ms")},
+		{incompleteKafkaMetadata, writing("d/a/__cluster_metadata-0/00000000000000000004.snapshot", "")},
+		{incompleteKafkaMetadata, func(n *kafkaNode) { n.extend(metadataSegment, batchAt(9, nil)) }},
 		{incompleteKafkaLog, writing(firstSegment+".swap", "")},
 		{oldRecordFormat, writing(firstSegment, "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x16crc.\x01")},
 		{movingReplica, writing("d/a/t-0.0123-future/x", "")},

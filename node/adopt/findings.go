@@ -28,6 +28,14 @@ var (
 		restartKafka+" With controlled.shutdown.enable=false the last node does not wait for the others.")
 	incompleteKafkaLog = newFinding(Refused, "logs are damaged, or need a recovery by Kafka",
 		"Delete .kafka_cleanshutdown in their log directory. "+restartKafka)
+	incompleteKafkaMetadata = newFinding(Refused, "the metadata log is damaged, or needs a recovery by Kafka",
+		"If no majority of the voters is intact, first replace its files, except for quorum-state, by those of "+
+			"the node with the longest one; brokers have it, too. "+restartKafka)
+	missingReplica = newFinding(Refused, "the directories of replicas with records are missing",
+		"Put them back, or copy them from a replica that was in sync. Otherwise this broker could lead with "+
+			"an empty log. To give them up: "+restartKafka)
+	invalidConfig = newFinding(Refused, "dynamic configs have values that Odradek and Kafka 4.4 do not accept",
+		"Change or delete them with kafka-configs, while Kafka runs on all nodes.")
 	oldRecordFormat = newFinding(Refused, "partitions have records of format 0 or 1, from before Kafka 0.11",
 		"Delete these records with kafka-delete-records, or copy the topics to new ones.")
 	oldMetadata = newFinding(Refused, "the metadata are older than Kafka 4.0",

@@ -14,6 +14,8 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage/diskio"
+	"odradek/node/storage/producers"
+	"odradek/node/storage/segment"
 )
 
 // firstMetadataVersion is the lowest level of metadata.version of Kafka 4.0.
@@ -56,17 +58,23 @@ func FromKafka(t *env.Task, b *config.Broker, isRunning bool) (*Plan, error) {
 	return p, nil
 }
 
-// checkMetadataEnd refuses a metadata log whose files go on after what could be read.
+// checkMetadataEnd refuses a metadata log whose files go on after what could be read, or once did. Kafka names a
+// producer snapshot after the end at each clean stop, and deletes it when it truncates the log.
 func (p *Plan) checkMetadataEnd(t *env.Task, read int64) error {
 	l, err := listLog(t, metadataLog(p.config), partitionName{})
 	if err != nil {
 		return err
 	}
 	end, err := l.readEnd(t)
-	if err == nil && end > read {
-		err = fmt.Errorf("%w at offset %d", errIncomplete, read)
+	for _, e := range l.entries {
+		if offset, ok := segment.ParseFileName(e.Name, producers.SnapshotSuffix); ok {
+			end = max(end, offset)
+		}
 	}
-	return p.addIfIncomplete(incompleteKafkaLog, l, err)
+	if err == nil && end > read {
+		err = endsEarly(read, end)
+	}
+	return p.addIfIncomplete(incompleteKafkaMetadata, l, err)
 }
 
 // addIfIncomplete turns errIncomplete into a finding, and returns other errors.
@@ -114,8 +122,14 @@ func (p *Plan) checkTopics() {
 func (p *Plan) checkConfigs() {
 	for r := range p.image.Records() {
 		c, ok := r.(*meta.ConfigRecord)
-		if ok && p.config.IgnoredDynamic(kmsg.ConfigResourceType(c.ResourceType), c.Name) != "" {
+		if !ok || c.Value == nil {
+			continue
+		}
+		resource := kmsg.ConfigResourceType(c.ResourceType)
+		if p.config.IgnoredDynamic(resource, c.Name) != "" {
 			p.add(ignoredConfig, c.Name+" of "+c.Resource())
+		} else if err := config.CheckStored(resource, c.Name, *c.Value); err != nil {
+			p.add(invalidConfig, fmt.Sprintf("%s (%v)", c.Resource(), err))
 		}
 	}
 }
@@ -149,10 +163,16 @@ func idsOf(voters []quorum.Voter) (ids []int32) {
 
 // readKafkaLogs checks the logs of a directory. If it was closed, it also finds their recovery points.
 func (p *Plan) readKafkaLogs(t *env.Task, d *directory) error {
-	if err := d.readOffsets(t); err != nil {
+	withRecords, err := d.readOffsets(t)
+	if err != nil {
 		return err
 	}
 	isClosed := hasEntry(d.entries, logdir.CleanShutdownFile)
+	for _, name := range withRecords {
+		if isClosed && hasReplicasIn(p.config, d.path) && !p.hasLog[name] {
+			p.add(missingReplica, path.Join(d.path, name))
+		}
+	}
 	for _, l := range d.logs {
 		if l.readFirstHeaders(t) != nil {
 			p.add(oldRecordFormat, path.Base(l.dir))
@@ -172,7 +192,7 @@ func (p *Plan) takeOver(t *env.Task, log quorum.KafkaLog) error {
 			return err
 		}
 	}
-	if err := begin(t, p.config); err != nil {
+	if err := p.begin(t); err != nil {
 		return err
 	}
 	for _, d := range p.dirs {
@@ -191,7 +211,7 @@ func (p *Plan) takeOver(t *env.Task, log quorum.KafkaLog) error {
 	if err := p.writeMetadata(t, log); err != nil {
 		return err
 	}
-	return finish(t, p.config)
+	return move(t, p.config.MetadataDir(), keptMetadataDir(p.config), MarkerFile)
 }
 
 // copyKafkaFiles keeps the files that Odradek changes.

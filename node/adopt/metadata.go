@@ -107,6 +107,10 @@ func (m *kafkaMetadata) owners() []string {
 	return slices.Compact(slices.Sorted(maps.Values(m.tokenOwners)))
 }
 
+// shareMetadataVersion is the first metadata.version of Kafka 4.2. Odradek has share groups at any level, but Kafka 4.0
+// does not start with share.version.
+const shareMetadataVersion = 28
+
 // adoptedRecords returns the records with which Odradek continues the metadata of Kafka. All nodes change together, so
 // each broker has the features of this binary even before it registers.
 func adoptedRecords(image *meta.Image) (values [][]byte) {
@@ -116,8 +120,10 @@ func adoptedRecords(image *meta.Image) (values [][]byte) {
 		}
 		values = append(values, meta.Encode(nil, r))
 	}
-	share := &meta.FeatureLevelRecord{Name: "share.version", Level: max(image.FeatureLevel("share.version"), 1)}
-	return append(values, meta.Encode(nil, share), meta.Encode(nil, meta.LevelRecord(meta.LatestLevel)))
+	if image.FeatureLevel("metadata.version") >= shareMetadataVersion && image.FeatureLevel("share.version") == 0 {
+		values = append(values, meta.Encode(nil, &meta.FeatureLevelRecord{Name: "share.version", Level: 1}))
+	}
+	return append(values, meta.Encode(nil, meta.LevelRecord(meta.LatestLevel)))
 }
 
 // recordForKafka returns a record without what only Odradek knows, or nil if nothing is left. It also drops the
@@ -134,10 +140,17 @@ func recordForKafka(value []byte) []byte {
 		}
 	case *meta.RegisterBrokerRecord:
 		r.StorageMark, r.FullDirs, r.MissingDirs, r.CordonedLogDirs = env.UUID{}, meta.FullDirs{}, nil, nil
-		return meta.Encode(nil, r)
+		return encodeAs(r, 3)
 	case *meta.BrokerRegistrationChangeRecord:
 		r.StorageMark, r.FullDirs, r.CordonedLogDirs = env.UUID{}, nil, nil
-		return meta.Encode(nil, r)
+		return encodeAs(r, 2)
 	}
+	return value
+}
+
+// encodeAs encodes a record in the version of Kafka 4.0. Later ones must differ only in tagged fields that are not set.
+func encodeAs(r meta.Record, version byte) []byte {
+	value := meta.Encode(nil, r)
+	value[2] = version // after the version of the frame, and the type
 	return value
 }

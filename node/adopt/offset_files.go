@@ -3,11 +3,14 @@ package adopt
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/storage/diskio"
 )
 
@@ -27,27 +30,32 @@ var offsetFiles = []struct {
 	{syncedFile, func(l *partitionLog) *int64 { return &l.point.Offset }},
 }
 
-// readOffsets sets the offsets of the logs from Kafka's files.
-func (d *directory) readOffsets(t *env.Task) error {
+// readOffsets sets the offsets of the logs from Kafka's files. It returns the names of the logs that had records.
+func (d *directory) readOffsets(t *env.Task) (withRecords []string, _ error) {
 	for _, f := range offsetFiles {
 		file := path.Join(d.path, f.name)
 		text, err := diskio.ReadFile(t, file)
 		if err != nil && !errors.Is(err, env.ErrNotExist) {
-			return err
+			return nil, err
 		}
 		offsets, err := parseOffsets(string(text))
 		if err != nil {
-			return fmt.Errorf("%s is damaged: %w. Delete it. %s", file, err, restartKafka)
+			return nil, fmt.Errorf("%s is damaged: %w. Delete it. %s", file, err, restartKafka)
 		}
 		for _, l := range d.logs {
-			*f.field(l) = offsets[l.name]
+			*f.field(l) = offsets[path.Base(l.dir)]
+		}
+		if f.name == syncedFile {
+			maps.DeleteFunc(offsets, func(_ string, end int64) bool { return end == 0 })
+			withRecords = slices.Sorted(maps.Keys(offsets))
 		}
 	}
-	return nil
+	return withRecords, nil
 }
 
-func parseOffsets(text string) (map[partitionName]int64, error) {
-	offsets, words := map[partitionName]int64{}, strings.Fields(text)
+// parseOffsets returns the offsets of a file by the name of the log's directory.
+func parseOffsets(text string) (map[string]int64, error) {
+	offsets, words := map[string]int64{}, strings.Fields(text)
 	if len(words) == 0 {
 		return offsets, nil
 	}
@@ -60,7 +68,7 @@ func parseOffsets(text string) (map[partitionName]int64, error) {
 		if indexErr != nil || err != nil {
 			return nil, fmt.Errorf("line %q", words[:3])
 		}
-		offsets[partitionName{words[0], int32(index)}] = max(offset, 0)
+		offsets[logdir.DirName(words[0], int32(index))] = max(offset, 0)
 	}
 	return offsets, nil
 }

@@ -12,6 +12,7 @@ import (
 	"odradek/node/storage/compact"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/loss"
+	"odradek/node/storage/manifest"
 	"odradek/node/storage/producers"
 	"odradek/node/storage/segment"
 )
@@ -32,6 +33,10 @@ var (
 	errIncomplete = errors.New("incomplete")
 	errOldFormat  = errors.New("old record format")
 )
+
+func endsEarly(end, reached int64) error {
+	return fmt.Errorf("%w: it ends at offset %d, and had reached %d", errIncomplete, end, reached)
+}
 
 // listLog lists the files of a log. The end of the last segment is not known yet.
 func listLog(t *env.Task, dir string, name partitionName) (*partitionLog, error) {
@@ -62,7 +67,12 @@ func (l *partitionLog) readEnd(t *env.Task) (end int64, err error) {
 	if s == nil {
 		return l.point.Start, nil
 	}
-	defer func() { err = errors.Join(err, list.Close(t)) }()
+	end, err = readSegmentEnd(t, s)
+	return end, errors.Join(err, list.Close(t))
+}
+
+// readSegmentEnd returns the offset after the last batch of a segment.
+func readSegmentEnd(t *env.Task, s *segment.Segment) (end int64, err error) {
 	indexed, err := s.LastIndexedPosition(t)
 	if err != nil {
 		return 0, err
@@ -100,12 +110,19 @@ func (l *partitionLog) readFirstHeaders(t *env.Task) error {
 // completePoint turns the offsets from Kafka's files into a recovery point at the end of the log.
 func (l *partitionLog) completePoint(t *env.Task) error {
 	p := &l.point
+	if p.Offset == 0 && hasEntry(l.entries, checkpoint.PointFile) {
+		// Kafka was started without the way back. It has exited before it opened the log, and left empty files.
+		if err := l.readOwnOffsets(t); err != nil {
+			return err
+		}
+		*p = checkpoint.Point{Start: p.Start, HighWatermark: p.HighWatermark, Offset: p.Offset}
+	}
 	end, err := l.readEnd(t)
 	if err != nil {
 		return err
 	}
 	if end < max(p.Offset, p.Start) {
-		return fmt.Errorf("%w: it ends at offset %d, and had reached %d", errIncomplete, end, max(p.Offset, p.Start))
+		return endsEarly(end, max(p.Offset, p.Start))
 	}
 	if n := len(l.segments); n > 0 {
 		l.segments[n-1].End = end
@@ -146,9 +163,10 @@ func (l *partitionLog) sumAborted(t *env.Task) error {
 
 // writeOwnFiles writes the files with which Odradek opens the log without reading its records.
 func (l *partitionLog) writeOwnFiles(t *env.Task, isCompacted bool) error {
-	file := path.Join(l.dir, segment.AdoptedFile)
-	if err := diskio.WriteAndRename(t, file, segment.EncodeAdopted(l.segments)); err != nil {
-		return err
+	for _, name := range []string{segment.AdoptedFile, segment.AdoptedCopyFile} {
+		if err := diskio.WriteAndRename(t, path.Join(l.dir, name), segment.EncodeAdopted(l.segments)); err != nil {
+			return err
+		}
 	}
 	cleaned := min(l.firstDirty, l.point.HighWatermark)
 	cleaner := compact.NewState(l.dir, &compact.Policy{Compact: isCompacted})
@@ -161,12 +179,8 @@ func (l *partitionLog) writeOwnFiles(t *env.Task, isCompacted bool) error {
 	return errors.Join(w.Write(t), w.Close(t))
 }
 
-// readOwnFiles sets the offsets from the files of Odradek. The error wraps errIncomplete unless the log was closed and
-// has all its records.
-func (l *partitionLog) readOwnFiles(t *env.Task) error {
-	if hasEntry(l.entries, segment.DamageFile) || hasEntry(l.entries, loss.FlagFile) {
-		return fmt.Errorf("%w: records are damaged or missing", errIncomplete)
-	}
+// readOwnOffsets sets the offsets from the files of Odradek.
+func (l *partitionLog) readOwnOffsets(t *env.Task) error {
 	file, err := diskio.ReadFile(t, path.Join(l.dir, checkpoint.PointFile))
 	if err != nil && !errors.Is(err, env.ErrNotExist) {
 		return err
@@ -177,9 +191,55 @@ func (l *partitionLog) readOwnFiles(t *env.Task) error {
 		return err
 	}
 	l.firstDirty = cleaner.FirstDirty
-	end, err := l.readEnd(t)
-	if err == nil && end != l.point.Offset {
-		err = fmt.Errorf("%w: it ends at offset %d, and was saved at %d", errIncomplete, end, l.point.Offset)
+	return nil
+}
+
+// checkOwnFiles is readOwnOffsets. The error wraps errIncomplete unless the log was closed and has all its records.
+func (l *partitionLog) checkOwnFiles(t *env.Task, expected manifest.ExpectedLog) error {
+	if err := l.readOwnOffsets(t); err != nil {
+		return err
 	}
-	return err
+	lacksOldest := len(l.segments) > 0 && l.segments[0].Base > max(l.point.Start, expected.Start)
+	if lacksOldest || hasEntry(l.entries, segment.DamageFile) || hasEntry(l.entries, loss.FlagFile) {
+		return fmt.Errorf("%w: records are damaged or missing", errIncomplete)
+	}
+	end, err := l.readEnd(t)
+	switch {
+	case err != nil:
+		return err
+	case end < expected.End:
+		return endsEarly(end, expected.End)
+	case end != l.point.Offset:
+		return fmt.Errorf("%w: it ends at offset %d, and was saved at %d", errIncomplete, end, l.point.Offset)
+	}
+	return l.checkClosedSegments(t, expected)
+}
+
+// checkClosedSegments checks that each segment reaches the next one; for Kafka a loss would look like a compaction. It
+// does not read the segments that the manifest covers if they have its size.
+func (l *partitionLog) checkClosedSegments(t *env.Task, expected manifest.ExpectedLog) (err error) {
+	bytes := int64(0)
+	for _, s := range l.segments {
+		if s.Base < expected.SegmentsTo {
+			bytes += s.Size
+		}
+	}
+	list := l.newList()
+	defer func() { err = errors.Join(err, list.Close(t)) }()
+	if _, err := list.LoadAdopted(t, func(name string) bool { return hasEntry(l.entries, name) }); err != nil {
+		return err
+	}
+	for s := range list.All() {
+		if list.Next(s) == nil || (s.Base < expected.SegmentsTo && bytes == expected.SegmentBytes) {
+			continue
+		}
+		end, err := readSegmentEnd(t, s)
+		if err != nil {
+			return err
+		}
+		if s.AfterLastHole(s.Size, end, s.End) < s.End {
+			return fmt.Errorf("%w: offsets %d to %d are missing", errIncomplete, end, s.End-1)
+		}
+	}
+	return nil
 }

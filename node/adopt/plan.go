@@ -50,7 +50,8 @@ type Plan struct {
 
 	config *config.Broker
 	dirs   []*directory
-	image  *meta.Image // at the end of the metadata log of this node
+	hasLog map[string]bool // by the name of its directory
+	image  *meta.Image     // at the end of the metadata log of this node
 	apply  func(*env.Task) error
 }
 
@@ -145,7 +146,7 @@ func metadataLog(b *config.Broker) string { return path.Join(b.MetadataDir(), lo
 // listLogs lists the partitions of all directories, and reports what is in the way. unclean is the finding for a
 // directory that was not closed; the node may be running if it is nil.
 func (p *Plan) listLogs(t *env.Task, unclean *Finding) error {
-	seen := map[string]bool{}
+	p.hasLog = map[string]bool{}
 	for _, d := range p.dirs {
 		if !hasReplicasIn(p.config, d.path) {
 			continue
@@ -154,7 +155,7 @@ func (p *Plan) listLogs(t *env.Task, unclean *Finding) error {
 			p.add(*unclean, d.path)
 		}
 		for _, e := range d.entries {
-			if e.Dir && (strings.HasSuffix(e.Name, "-future") || strings.HasSuffix(e.Name, "-moving") || seen[e.Name]) {
+			if e.Dir && (isMove(e.Name) || p.hasLog[e.Name]) {
 				p.add(movingReplica, path.Join(d.path, e.Name))
 			}
 			if e.Name == logdir.MetadataLog && d.path != p.config.MetadataDir() {
@@ -164,7 +165,7 @@ func (p *Plan) listLogs(t *env.Task, unclean *Finding) error {
 			if !isPartition {
 				continue
 			}
-			seen[e.Name] = true
+			p.hasLog[e.Name] = true
 			l, err := listLog(t, path.Join(d.path, e.Name), key)
 			if err == nil {
 				d.logs = append(d.logs, l)
@@ -185,6 +186,9 @@ func (p *Plan) listLogs(t *env.Task, unclean *Finding) error {
 	}
 	return nil
 }
+
+// isMove reports whether a directory is the target of a move of Kafka or Odradek.
+func isMove(name string) bool { return strings.HasSuffix(name, "-future") || logdir.IsMoveDir(name) }
 
 // partitionName is a partition as Kafka's files name it.
 type partitionName struct {

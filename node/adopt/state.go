@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"odradek/node/config"
 	"odradek/node/env"
@@ -26,7 +27,8 @@ const (
 	OfOdradek
 )
 
-// MarkerFile is an empty file in the metadata directory of a node that is Interrupted.
+// MarkerFile is in the metadata directory of a node that is Interrupted, and among the kept files of an adopted one. It
+// has the ids of the directories that were changed, one on a line.
 const MarkerFile = "odradek-adopting"
 
 // bootstrapFile has the first metadata of a cluster. Kafka reads it at every start, before it writes anything.
@@ -59,15 +61,34 @@ func listIfExists(t *env.Task, dir string) ([]env.Entry, error) {
 }
 
 // begin makes the node Interrupted.
-func begin(t *env.Task, b *config.Broker) error {
-	if err := diskio.WriteNewFile(t, path.Join(b.MetadataDir(), MarkerFile), nil); err != nil {
-		return err
+func (p *Plan) begin(t *env.Task) error {
+	var ids []byte
+	for _, d := range p.dirs {
+		ids = fmt.Appendln(ids, d.properties.DirectoryID)
 	}
-	return diskio.SyncDir(t, b.MetadataDir())
+	return diskio.ReplaceFile(t, path.Join(p.config.MetadataDir(), MarkerFile), ids)
 }
 
-// finish ends the state Interrupted.
-func finish(t *env.Task, b *config.Broker) error { return remove(t, b.MetadataDir(), MarkerFile) }
+// checkMarker returns an error unless a directory has the MarkerFile, and the node all directories that it names.
+// Otherwise Kafka would get back only some of its files.
+func (p *Plan) checkMarker(t *env.Task, dir string) error {
+	const remedy = `Set log.dirs and metadata.log.dir as in the last run of "odradek adopt"`
+	ids, err := diskio.ReadFile(t, path.Join(dir, MarkerFile))
+	if err != nil {
+		return fmt.Errorf("%w. %s", err, remedy)
+	}
+	for id := range strings.FieldsSeq(string(ids)) {
+		if !slices.ContainsFunc(p.dirs, func(d *directory) bool { return d.properties.DirectoryID.String() == id }) {
+			return fmt.Errorf("the directory with the id %s is missing. %s", id, remedy)
+		}
+	}
+	return nil
+}
+
+// keptMetadataDir returns the path of the kept files of the metadata directory.
+func keptMetadataDir(b *config.Broker) string {
+	return path.Join(b.MetadataDir(), logdir.KeptKafkaFiles)
+}
 
 // remove durably removes entries of a directory.
 func remove(t *env.Task, dir string, names ...string) error {
@@ -147,6 +168,9 @@ func Restore(t *env.Task, b *config.Broker) error {
 	if err != nil {
 		return err
 	}
+	if err := p.checkMarker(t, b.MetadataDir()); err != nil {
+		return err
+	}
 	for _, d := range p.dirs {
 		if err := d.restore(t); err != nil {
 			return err
@@ -160,7 +184,7 @@ func Restore(t *env.Task, b *config.Broker) error {
 			return err
 		}
 	}
-	return finish(t, b)
+	return remove(t, b.MetadataDir(), MarkerFile)
 }
 
 // restore replaces the files of Odradek by the kept ones, except for the bootstrapFile.
@@ -173,7 +197,7 @@ func (d *directory) restore(t *env.Task) error {
 		if err == nil && e.Dir {
 			err = remove(t, d.path, e.Name)
 		}
-		if err == nil && e.Name != bootstrapFile && path.Ext(e.Name) != diskio.TmpSuffix {
+		if err == nil && e.Name != bootstrapFile && e.Name != MarkerFile && path.Ext(e.Name) != diskio.TmpSuffix {
 			err = move(t, d.kept(), d.path, e.Name)
 		}
 	}

@@ -2,9 +2,12 @@ package adopt
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"odradek/node/config"
 	"odradek/node/controller/metalog"
@@ -12,6 +15,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/quorum"
+	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/manifest"
 	"odradek/node/storage/recovery"
@@ -36,11 +40,13 @@ func ToKafka(t *env.Task, b *config.Broker, isRunning bool) (*Plan, error) {
 		return nil, err
 	}
 	hasRun := func(d *directory) bool {
-		return hasEntry(d.entries, manifest.FileName) || !hasEntry(d.entries, logdir.KeptKafkaFiles)
+		history, err := quorum.ReadHistory(t, d.path) // it outlasts the loss of the metadata log
+		return err != nil || history.End() > 0 ||
+			hasEntry(d.entries, manifest.FileName) || !hasEntry(d.entries, logdir.KeptKafkaFiles)
 	}
 	if !quorum.HasCheckpoint(files) && !slices.ContainsFunc(p.dirs, hasRun) {
 		p.apply = p.handOver // the kept files are current
-		return p, p.listLogs(t, nil)
+		return p, cmp.Or(p.checkMarker(t, keptMetadataDir(b)), p.listLogs(t, nil))
 	}
 	log, err := p.readOwnMetadata(t)
 	if err != nil {
@@ -83,11 +89,37 @@ func (p *Plan) checkOwnFeatures() {
 	}
 	for _, d := range p.dirs {
 		for _, e := range d.entries {
-			if e.Dir && hasReplicasIn(p.config, d.path) && (logdir.IsKeptLog(e.Name) || e.Name == "lost+found") {
+			if e.Dir && hasReplicasIn(p.config, d.path) && isForeign(e) {
 				p.add(foreignDirectory, path.Join(d.path, e.Name))
 			}
 		}
 	}
+}
+
+// isForeign reports whether a directory in a log directory is unknown to Kafka, and stays after the way back.
+func isForeign(e env.Entry) bool {
+	_, isPartition := partitionOf(e)
+	isRenamed := storage.IsDeleted(e.Name) || strings.HasSuffix(e.Name, "-stray") || isMove(e.Name)
+	isKnown := slices.Contains([]string{logdir.MetadataLog, logdir.KeptKafkaFiles, "remote-log-index-cache"}, e.Name)
+	return logdir.IsKeptLog(e.Name) || (!isPartition && !isRenamed && !isKnown)
+}
+
+// expectedLogs returns what the manifest of a directory says about the replicas of this node. Kafka has no manifest,
+// and would not notice a loss.
+func (p *Plan) expectedLogs(t *env.Task, d *directory) (map[string]manifest.ExpectedLog, error) {
+	file, err := diskio.ReadFile(t, path.Join(d.path, manifest.FileName))
+	if err != nil && !errors.Is(err, env.ErrNotExist) {
+		return nil, err
+	}
+	m, _ := manifest.Read(file)
+	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
+		m.SetChanged(name)
+	}
+	maps.DeleteFunc(m.Expected, func(name string, x manifest.ExpectedLog) bool {
+		partition, _ := partitionOf(env.Entry{Name: name, Dir: true})
+		return !x.HasRecords() || !p.isAssigned(partition) || p.image.TopicByID(x.TopicID) == nil
+	})
+	return m.Expected, nil
 }
 
 func (p *Plan) readOwnLogs(t *env.Task) error {
@@ -98,8 +130,17 @@ func (p *Plan) readOwnLogs(t *env.Task) error {
 		if !hasEntry(d.entries, logdir.CleanShutdownFile) {
 			continue
 		}
+		expected, err := p.expectedLogs(t, d)
+		if err != nil {
+			return err
+		}
+		for _, name := range slices.Sorted(maps.Keys(expected)) {
+			if !p.hasLog[name] {
+				p.add(incompleteOdradekLog, path.Join(d.path, name)+" (missing)")
+			}
+		}
 		for _, l := range d.logs {
-			err := l.readOwnFiles(t)
+			err := l.checkOwnFiles(t, expected[path.Base(l.dir)])
 			if !p.isAssigned(l.name) {
 				continue // no start would repair it
 			}
@@ -127,7 +168,7 @@ func (p *Plan) export(t *env.Task, log quorum.Copy) error {
 			return err
 		}
 	}
-	dir := path.Join(p.config.MetadataDir(), logdir.KeptKafkaFiles, logdir.MetadataLog)
+	dir := path.Join(keptMetadataDir(p.config), logdir.MetadataLog)
 	if err := makeEmptyDir(t, dir); err != nil {
 		return err
 	}
@@ -179,7 +220,7 @@ func (p *Plan) handOver(t *env.Task) error {
 	if err := lockKafkaOut(t, p.config); err != nil {
 		return err
 	}
-	if err := begin(t, p.config); err != nil {
+	if err := p.begin(t); err != nil {
 		return err
 	}
 	return Restore(t, p.config)

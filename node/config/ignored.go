@@ -49,10 +49,7 @@ func (b *Broker) usesPrefix(name string) bool {
 // IgnoredDynamic returns a warning if a dynamic config has no effect on this node, or else "". The warning
 // begins with the quoted name, which a client has chosen.
 func (b *Broker) IgnoredDynamic(resource kmsg.ConfigResourceType, name string) string {
-	k := brokerKey(name)
-	if resource != kmsg.ConfigResourceTypeBroker {
-		k = findKey(keysOf(resource), name)
-	}
+	k := dynamicKey(resource, name)
 	reason := ""
 	switch {
 	case k == nil:
@@ -66,6 +63,24 @@ func (b *Broker) IgnoredDynamic(resource kmsg.ConfigResourceType, name string) s
 		reason = b.ignoredReason(name)
 	}
 	return messageIf(reason != "", fmt.Sprintf("%.200q %s", name, reason))
+}
+
+// CheckStored returns an error if the default would take the place of the stored value of a dynamic config.
+func CheckStored(resource kmsg.ConfigResourceType, name, value string) error {
+	k := dynamicKey(resource, name)
+	if k == nil || !k.Is(Supported) {
+		return nil
+	}
+	_, err := k.parseChecked(value)
+	return err
+}
+
+// dynamicKey returns the key of a dynamic config, or nil.
+func dynamicKey(resource kmsg.ConfigResourceType, name string) *Key {
+	if resource == kmsg.ConfigResourceTypeBroker {
+		return brokerKey(name)
+	}
+	return findKey(keysOf(resource), name)
 }
 
 // isReadAtStart reports whether only the value in server.properties has an effect.

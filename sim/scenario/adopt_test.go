@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -164,7 +165,7 @@ func TestAdoptedHolesAreNoDamage(t *testing.T) {
 		t.Errorf("the first record by time: %+v", got)
 	}
 	c.append(4)
-	for _, lost := range []string{"none", "t-0/*.snapshot", "t-0/recovery-point"} {
+	for _, lost := range []string{"none", "t-0/" + segment.AdoptedFile, "t-0/*.snapshot", "t-0/recovery-point"} {
 		c.expectNoErrors()
 		each(c.w.Nodes(), (*world.Node).PowerCut)
 		c.restart(func() {
@@ -191,7 +192,10 @@ func TestAnAdoptedLogIsCopiedAndRepaired(t *testing.T) {
 		func() { d.RemoveAll(file(18)) }, // after an empty segment
 		func() { d.WriteFile(file(27), nil) },
 		func() { damageBatch(d, file(6), 1) },
-		func() { d.RemoveAll("/data/t-0/" + segment.AdoptedFile) },
+		func() {
+			d.RemoveAll("/data/t-0/" + segment.AdoptedFile)
+			d.RemoveAll("/data/t-0/" + segment.AdoptedCopyFile)
+		},
 		func() { d.RemoveAll("/data/t-0") },
 	} {
 		c.restart(damage)
@@ -221,10 +225,15 @@ func TestAnAdoptedLogIsTiered(t *testing.T) {
 // convert runs "odradek adopt" on stopped nodes.
 func (c *twoLogs) convert(nodes []*world.Node, makePlan planner) {
 	c.t.Helper()
+	c.runOnFiles(nodes, applying(makePlan))
+}
+
+func (c *twoLogs) runOnFiles(nodes []*world.Node, task func(*env.Task, *config.Broker) error) {
+	c.t.Helper()
 	for _, n := range nodes {
 		var err error
 		n.RunTool(recovery.NewJob(func(t *env.Task) error {
-			err = applying(makePlan)(t, c.config(n))
+			err = task(t, c.config(n))
 			return nil
 		}))
 		if !c.w.RunUntil(time.Minute, n.Down) || err != nil {
@@ -234,22 +243,26 @@ func (c *twoLogs) convert(nodes []*world.Node, makePlan planner) {
 }
 
 // adoptAll stops and adopts a cluster whose first voter lacks the topic "late".
-func (c *twoLogs) adoptAll() {
-	stop := func(n *world.Node) {
-		n.Hold()
-		n.Stop()
-		c.w.RunUntil(time.Minute, n.Down)
-	}
+func (c *twoLogs) adoptAll() { c.adoptOnly(c.w.Nodes()) }
+
+func (c *twoLogs) stopCleanly(n *world.Node) {
+	n.Hold()
+	n.Stop()
+	c.w.RunUntil(time.Minute, n.Down)
+}
+
+// adoptOnly is adoptAll, but other nodes keep their files of Odradek.
+func (c *twoLogs) adoptOnly(nodes []*world.Node) {
 	c.w.Inspector = nil
 	c.create("early")
-	stop(c.voters[0])
+	c.stopCleanly(c.voters[0])
 	c.run(5 * time.Second)
 	if code := c.tryCreate(c.brokers[1], "late", 2); code != 0 {
 		c.t.Fatalf("error %d", code)
 	}
-	each(c.w.Nodes(), stop)
-	c.convert(c.w.Nodes(), adopt.ToKafka)
-	c.convert(c.w.Nodes(), adopt.FromKafka)
+	each(c.w.Nodes(), c.stopCleanly)
+	c.convert(nodes, adopt.ToKafka)
+	c.convert(nodes, adopt.FromKafka)
 }
 
 func TestAnAdoptedQuorumWaitsForAllVotersAndContinuesTheNewestLog(t *testing.T) {
@@ -261,6 +274,9 @@ func TestAnAdoptedQuorumWaitsForAllVotersAndContinuesTheNewestLog(t *testing.T) 
 		c.run(11 * time.Second)
 		if log := c.logs[c.voters[0]]; c.brokers[0].Up() || !strings.Contains(log, "adoption needs all voters") {
 			t.Fatalf("%+v, without the last voter:\n%s", layout, log)
+		}
+		if log := c.logs[c.brokers[0]]; strings.Contains(log, "cluster recover") {
+			t.Errorf("%+v: a waiting broker advises a recovery:\n%s", layout, log)
 		}
 		c.voters[2].Release()
 		for uptime := range 40 {
@@ -294,5 +310,62 @@ func TestAdoptedBrokersNeedAMajorityOfAdoptedVoters(t *testing.T) {
 		if n := c.brokers[0]; n.Up() != (empty == 1) || len(c.files(n, "/early-0/")) == 0 {
 			t.Errorf("with %d empty voters:\n%s", empty, c.logs[n])
 		}
+	}
+}
+
+func TestAdoptedVotersDoNotElectOneThatMissedTheWayBack(t *testing.T) {
+	c := newTwoLogs(t, twoLogsLayout{combined: true})
+	c.adoptOnly(c.voters[1:])
+	each(c.voters, (*world.Node).Release)
+	c.run(15 * time.Second)
+	if log := c.logs[c.voters[1]]; c.voters[1].Up() || !strings.Contains(log, "older than the metadata of Kafka") {
+		t.Fatalf("up: %v\n%s", c.voters[1].Up(), log)
+	}
+	c.stopCleanly(c.voters[0])
+	c.convert(c.voters[:1], adopt.ToKafka)
+	c.convert(c.voters[:1], adopt.FromKafka)
+	c.voters[0].Release()
+	c.awaitReady(c.voters...)
+	if c.image(c.voters[0]).Topic("late") == nil {
+		t.Error("the last topic is lost")
+	}
+}
+
+// refusingTheWayBack returns an error if the way back is possible.
+func refusingTheWayBack(t *env.Task, b *config.Broker) error {
+	p, err := adopt.ToKafka(t, b, false)
+	if err == nil && p.Check() == nil {
+		return errors.New("the way back is not refused")
+	}
+	return nil
+}
+
+func TestAnAdoptedVoterThatLostItsLogDoesNotGetKafkasOldOne(t *testing.T) {
+	c := newTwoLogs(t, twoLogsLayout{})
+	c.adoptAll()
+	each(c.w.Nodes(), (*world.Node).Release)
+	c.run(15 * time.Second)
+	c.stopCleanly(c.voters[0])
+	c.voters[0].Disk().RemoveAll("/data/__cluster_metadata-0")
+	c.runOnFiles(c.voters[:1], refusingTheWayBack)
+}
+
+func TestAnAdoptedLogGoesBackOnlyWithAllItsRecords(t *testing.T) {
+	c := newAdoptedCluster(t)
+	n := c.w.Nodes()[0]
+	for _, lost := range []string{"t-0/*012.log", "t-0/*000.log", "t-0/*", ""} {
+		c.restart(func() {
+			for _, file := range (accidentRow{patterns: lost}).paths(n) {
+				n.Disk().RemoveAll(file)
+			}
+			if lost == "" {
+				n.Disk().RemoveAll("/data/t-0")
+			}
+			c.runTool(0, refusingTheWayBack)
+		})
+	}
+	each(c.w.Nodes(), (*world.Node).Hold, c.stop)
+	for _, n := range c.w.Nodes() {
+		c.runTool(n.Index(), applying(adopt.ToKafka))
 	}
 }

@@ -21,6 +21,9 @@ import (
 // joinCommand sets the metadata log of one node aside.
 const joinCommand = `"odradek cluster recover --config FILE --join"`
 
+const adoptAdvice = `Kafka and Odradek cannot be in one cluster: stop Kafka, run "odradek adopt" and start Odradek ` +
+	"on all nodes (docs/adopt.md)"
+
 const (
 	conflictRetention = 30 * time.Second // a conflict is over when the other node was not seen for so long
 	maxConflicts      = 1000             // further nodes are refused, but not reported
@@ -67,6 +70,8 @@ func (g *Guard) explain(k *conflict) string {
 		other = "a node of an older version"
 	}
 	switch {
+	case k.peer.node == NoNode && g.history.known.IsAdopted():
+		return "a node that probably runs Kafka is refused. " + adoptAdvice
 	case errors.Is(k.err, quorum.ErrOldGeneration):
 		return fmt.Sprintf("%s has the metadata log from before the recovery of the cluster, and is refused. "+
 			"Stop it, and run there: %s", other, joinCommand)

@@ -85,6 +85,10 @@ func (w *watch) checkQuorum() error {
 	if k := w.guard.latestConflict(); k != nil {
 		return fmt.Errorf("no active controller for %v: %s", since, w.guard.explain(k))
 	}
+	if h := &w.history.known; h.IsAdopted() && h.End() == 0 {
+		return fmt.Errorf("no active controller for %v: the first start after an adoption needs all voters. %s",
+			since, adoptAdvice)
+	}
 	cause := "a majority of the voters is not running, cannot be reached, or has lost metadata"
 	if lost := w.lostVoters(); len(lost) > 0 {
 		cause += fmt.Sprintf(". The voters %v run, but have lost their metadata log, and cannot vote", lost)

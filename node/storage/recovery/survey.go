@@ -142,12 +142,11 @@ func smallFile(name string, isDamaged bool) finding {
 
 // adoptedFile reads which segments may have holes. Without it they are damaged ranges.
 func (s *survey) adoptedFile() ([]finding, error) {
-	if !s.files[segment.AdoptedFile] {
-		return nil, nil
+	isDamaged, err := s.Segments.LoadAdopted(s.t, func(name string) bool { return s.files[name] })
+	if !isDamaged {
+		return nil, err
 	}
-	content, err := s.read(segment.AdoptedFile)
-	isIntact := s.Segments.ApplyAdopted(content)
-	return []finding{{subject: file, evidence: when(!isIntact, unreadable|hint), name: segment.AdoptedFile}}, err
+	return []finding{{subject: file, evidence: unreadable | hint, name: segment.AdoptedFile}}, nil
 }
 
 // cleanerFile reads the state of compaction.

@@ -3,6 +3,7 @@ package segment
 import (
 	"encoding/binary"
 	"math"
+	"path"
 
 	"odradek/node/env"
 	"odradek/node/record"
@@ -20,6 +21,9 @@ import (
 // AdoptedFile is the name of the file with the Adopted of each such segment, and then a CRC-32C.
 const AdoptedFile = "adopted-segments"
 
+// AdoptedCopyFile is a copy of AdoptedFile, whose content cannot be derived from the records or other replicas.
+const AdoptedCopyFile = "adopted-segments.copy"
+
 // Adopted describes a segment as Kafka has left it. Its fields and their order are a format.
 type Adopted struct {
 	Base, End int64
@@ -33,8 +37,23 @@ func EncodeAdopted(all []Adopted) []byte {
 	return be.AppendUint32(b, diskio.Checksum(b))
 }
 
-// ApplyAdopted allows holes in the segments of an AdoptedFile. It reports false if the file is damaged.
-func (l *List) ApplyAdopted(file []byte) (isIntact bool) {
+// LoadAdopted allows holes in the segments of the AdoptedFile, or else of its copy. isDamaged is true if one of them
+// exists, and none is intact.
+func (l *List) LoadAdopted(t *env.Task, exists func(name string) bool) (isDamaged bool, _ error) {
+	for _, name := range []string{AdoptedFile, AdoptedCopyFile} {
+		if !exists(name) {
+			continue
+		}
+		file, err := diskio.ReadFile(t, path.Join(l.dir.Dir, name))
+		if err != nil || l.applyAdopted(file) {
+			return false, err
+		}
+		isDamaged = true
+	}
+	return isDamaged, nil
+}
+
+func (l *List) applyAdopted(file []byte) (isIntact bool) {
 	end := len(file) - 4
 	if end < 0 || diskio.Checksum(file[:end]) != be.Uint32(file[end:]) {
 		return false
