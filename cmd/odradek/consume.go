@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/cmd/odradek/internal/cluster"
@@ -113,6 +114,9 @@ func (c *consumeCmd) consumeInShareGroup(ctx context.Context, printer console.Pr
 	defer cl.Close()
 	n, err := m.Run(ctx, cl, os.Stdout)
 	fmt.Fprintf(os.Stderr, "Processed a total of %d messages\n", n)
+	if errors.Is(err, kerr.UnsupportedVersion) {
+		return fmt.Errorf("%w Share groups need a finalized upgrade; see: odradek cluster upgrade --dry-run", err)
+	}
 	return c.interpretError(err)
 }
 

@@ -50,6 +50,7 @@ type Log string
 const (
 	Groups       Log = "group"       // __consumer_offsets
 	Transactions Log = "transaction" // __transaction_state
+	ShareState   Log = "share"       // __share_group_state
 )
 
 // Decode decodes a record of the log. For a tombstone the second message is zero.

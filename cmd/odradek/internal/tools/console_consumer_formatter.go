@@ -17,12 +17,14 @@ import (
 func newFormatter(c *call) (console.Printer, error) {
 	standard, err := newDefaultFormatter(c)
 	printer, classErr := builtInClass(c.Text("formatter"), map[string]console.Printer{
-		"DefaultMessageFormatter":        standard,
-		"LoggingMessageFormatter":        standard,
-		"NoOpMessageFormatter":           &console.TextPrinter{},
-		"OffsetsMessageFormatter":        coordinatorFormatter{schema.Groups, []int16{0, 1}},
-		"GroupMetadataMessageFormatter":  coordinatorFormatter{schema.Groups, []int16{2}},
-		"TransactionLogMessageFormatter": coordinatorFormatter{schema.Transactions, []int16{0}},
+		"DefaultMessageFormatter":         standard,
+		"LoggingMessageFormatter":         standard,
+		"NoOpMessageFormatter":            &console.TextPrinter{},
+		"OffsetsMessageFormatter":         coordinatorFormatter{schema.Groups, []int16{0, 1}},
+		"GroupMetadataMessageFormatter":   coordinatorFormatter{schema.Groups, []int16{2}},
+		"TransactionLogMessageFormatter":  coordinatorFormatter{schema.Transactions, []int16{0}},
+		"ShareGroupMessageFormatter":      coordinatorFormatter{schema.Groups, []int16{10, 11, 12, 13, 14, 15}},
+		"ShareGroupStateMessageFormatter": coordinatorFormatter{schema.ShareState, []int16{0, 1}},
 	})
 	return printer, cmp.Or(classErr, err)
 }

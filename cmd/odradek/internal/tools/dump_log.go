@@ -24,18 +24,17 @@ var dumpLogTool = Tool{
 	--offsets-decoder              Decode records of __consumer_offsets.
 	--transaction-log-decoder      Decode records of __transaction_state.
 	--cluster-metadata-decoder     Decode records of __cluster_metadata.
-	--remote-log-metadata-decoder  Not available: there is no tiered storage.
-	--share-group-state-decoder    Not available: there are no share groups.
+	--remote-log-metadata-decoder  Not available: Odradek has no such topic.
+	--share-group-state-decoder    Decode records of __share_group_state.
 	--verify-index-only            Compare an index with its segment, but do not print it.
 	--index-sanity-check           Check only the size and the ends of an index.
 	--max-message-size <int>       No effect: batches of any size are read.`,
 	},
 	check: func(c *call) error {
-		missing := c.firstGiven("remote-log-metadata-decoder", "share-group-state-decoder")
 		return cmp.Or(
 			c.Require("files"),
-			failIf(missing != "", "--%s is not available, because Odradek has no such topic. Use Kafka's tool.",
-				missing),
+			failIf(c.Has("remote-log-metadata-decoder"),
+				"--remote-log-metadata-decoder is not available, because Odradek has no such topic. Use Kafka's tool."),
 		)
 	},
 	run:             dumpFiles,

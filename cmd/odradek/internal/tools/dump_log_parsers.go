@@ -20,6 +20,8 @@ func newRecordParser(c *call) (recordParser, error) {
 		return coordinatorParser(schema.Groups), nil
 	case c.Has("transaction-log-decoder"):
 		return coordinatorParser(schema.Transactions), nil
+	case c.Has("share-group-state-decoder"):
+		return coordinatorParser(schema.ShareState), nil
 	case c.Has("cluster-metadata-decoder"):
 		return parseMetadataRecord, nil
 	}
