@@ -92,6 +92,7 @@ func (c *call) acknowledge() {
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(byKey), meta.PartitionKey.Compare) {
 		r := c.result(key)
+		c.session.countAcknowledged(byKey[key])
 		r.AcknowledgeCode = c.check(key)
 		if r.AcknowledgeCode == 0 && !share.AreValid(byKey[key], c.request.IsRenewal) {
 			r.AcknowledgeCode = kerr.InvalidRequest.Code
@@ -130,7 +131,7 @@ func (c *call) startFetch(added []meta.PartitionKey) {
 	}
 	if len(c.watched) > 0 {
 		c.toVisit = slices.Clone(c.watched)
-		c.deadline += c.request.Wait
+		c.deadline += s.limitWait(c.all.Now.Mono, c.request.Wait)
 	}
 }
 
@@ -167,7 +168,8 @@ func (c *call) proceed() {
 
 // isSatisfied reports whether the call waits no longer.
 func (c *call) isSatisfied() bool {
-	return c.refused > 0 || c.bytes >= max(1, c.request.MinBytes) || c.all.Now.Mono >= c.deadline
+	hasEnough := c.bytes > 0 && (c.bytes >= c.request.MinBytes || c.all.bytes > c.all.maxBatchBytes())
+	return c.refused > 0 || hasEnough || c.all.Now.Mono >= c.deadline
 }
 
 // Fired is called at the deadline.
@@ -191,6 +193,7 @@ func (c *call) visit() {
 			c.request.Budget = a.Budget
 		}
 		c.bytes += q.Budget.Bytes - a.Budget.Bytes
+		c.all.bytes += q.Budget.Bytes - a.Budget.Bytes
 		for _, x := range a.Results {
 			c.refuse(x.Key, x.FetchCode)
 			if r := c.result(x.Key); r.FetchCode == 0 {
@@ -233,6 +236,7 @@ func (w wakeup) Receive(ss *Sessions, _ int) {
 func (c *call) finish() {
 	ss, s := c.all, c.session
 	ss.Timers.Cancel(c)
+	ss.bytes -= c.bytes
 	delete(ss.calls, c.id.conn)
 	s.calls = without(s.calls, c)
 	for to, keys := range ss.inSlices(c.watched) {
@@ -246,6 +250,7 @@ func (c *call) finish() {
 		if len(c.results[key].Ranges) > 0 {
 			c.refuse(key, c.check(key)) // the client may have lost its permission during a read
 		}
+		s.countDelivered(ss.Now.Mono, c.results[key].Ranges)
 		resp.Results = append(resp.Results, *c.results[key])
 	}
 	c.reply(resp)

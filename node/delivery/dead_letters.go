@@ -211,7 +211,8 @@ func (l *leader) findOriginals(t *env.Task, b *share.Batch, rejected []share.Rej
 	})
 }
 
-// newLetter returns a dead letter. Kafka's headers follow the record's own, since clients use the last of a name.
+// newLetter returns a dead letter. Kafka's headers follow the record's own, and replace those of an earlier dead
+// letter: otherwise a record that is rejected again and again would grow without limit.
 func (l *leader) newLetter(r share.Rejected, original record.Record) record.Record {
 	message := "Offset rejected by client."
 	if r.IsExhausted {
@@ -229,7 +230,9 @@ func (l *leader) newLetter(r share.Rejected, original record.Record) record.Reco
 		{"delivery.count", strconv.Itoa(int(r.Deliveries))},
 		{"message", message},
 	} {
-		letter.Headers = append(letter.Headers, record.Header{Key: "__dlq.errors." + h[0], Value: []byte(h[1])})
+		name := "__dlq.errors." + h[0]
+		letter.Headers = slices.DeleteFunc(letter.Headers, func(own record.Header) bool { return own.Key == name })
+		letter.Headers = append(letter.Headers, record.Header{Key: name, Value: []byte(h[1])})
 	}
 	return letter
 }

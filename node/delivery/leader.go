@@ -30,6 +30,7 @@ type leader struct {
 	holders    map[share.Holder]bool // the sessions that have used it
 	queue      []callID              // the calls that wait for records
 	responses  []pendingResponse     // in the order of their writes
+	records    int                   // for which the state has memory
 
 	reader      reader
 	deadLetters deadLetters
@@ -56,6 +57,7 @@ func (ps *Partitions) startLeader(key leaderKey) *leader {
 		ps.leaders[key.Partition] = map[string]*leader{}
 	}
 	ps.leaders[key.Partition][key.Group] = l
+	ps.leaderCount++
 	l.load()
 	return l
 }
@@ -76,6 +78,7 @@ func (l *leader) refreshSettings() {
 		l.end(0)
 	default:
 		l.state.Settings = s.Settings
+		l.state.Settings.MaxUnfinished = l.all.maxUnfinished()
 	}
 }
 
@@ -146,6 +149,7 @@ func (l *leader) update() {
 	l.writeDeadLetters()
 	l.write()
 	l.reader.cache.removeBefore(&l.all.memory, p.Start())
+	l.countRecords()
 	l.wakeNext()
 	l.warnIfFull()
 	l.setTimer()
@@ -198,6 +202,12 @@ func (l *leader) wakeNext() {
 func (l *leader) warnIfFull() {
 	if now := l.all.Now.Mono; l.state.IsFull() && now >= l.nextWarning {
 		l.nextWarning = now + warningPeriod
+		if l.state.IsOutOfMemory() {
+			l.all.Out.LogLimited(env.Warn, "%v: limited to %d unfinished records, because all share groups together "+
+				"have too many on this broker. Stop groups that do not finish theirs, lower their "+
+				"odradek.share.partition.max.waiting.records, or add brokers", l, l.state.Settings.MaxUnfinished)
+			return
+		}
 		l.all.Out.LogLimited(env.Info, "%v: %d records wait for their key, backoff or dead letter, which reaches "+
 			"odradek.share.partition.max.waiting.records. Later records are delivered when some of these are "+
 			"finished. The oldest unfinished offset is %d", l, l.state.Waiting(), l.state.Start())
@@ -213,6 +223,8 @@ func (l *leader) end(code int16) {
 	if len(ps.leaders[l.key.Partition]) == 0 {
 		delete(ps.leaders, l.key.Partition)
 	}
+	ps.leaderCount--
+	ps.records -= l.records
 	ps.Timers.Cancel(l)
 	l.replica.Unwatch(l)
 	l.reader.cache.clear(&ps.memory)

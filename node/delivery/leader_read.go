@@ -52,7 +52,7 @@ func (l *leader) readDone(c chunk, err error) {
 	switch {
 	case l.hasEnded:
 	case err == nil && len(c.batches) > 0:
-		l.reader.cache.add(&l.all.memory, c, cmp.Or(l.all.Out.Knobs.ShareCacheBytes, cacheBytes))
+		l.reader.cache.add(&l.all.memory, c, l.all.maxBatchBytes())
 		l.Changed()
 	default:
 		l.reader.isPaused = true

@@ -58,7 +58,7 @@ func (ps *Partitions) AddMetrics(out *machine.Scrape, isLabel func(group string)
 			}
 			listed++
 			labels := []string{l.key.Group, l.replica.Topic(), strconv.Itoa(int(key.Index))}
-			out.Add(metrics.ShareInFlight, int64(l.state.Locked()+l.state.Waiting()), labels...)
+			out.Add(metrics.ShareInFlight, int64(l.state.Unfinished()), labels...)
 			out.Add(metrics.ShareWaiting, int64(l.state.Waiting()), labels...)
 		}
 		out.Visited(1 + len(leaders))

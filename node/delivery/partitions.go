@@ -34,6 +34,10 @@ type Partitions struct {
 	leaders map[meta.PartitionKey]map[string]*leader // by group
 	memory  cacheMemory
 	stats   stats
+
+	leaderCount int
+	records     int // sum of leader.records
+	visitBytes  int // sum of visit.bytes
 }
 
 // leaderKey identifies a share partition.

@@ -91,6 +91,7 @@ type Sessions struct {
 	onNode   int               // number of sessions in all shards, as far as they have reported them
 	lastID   uint64            // of a holder or a call
 	parts    int               // in all sessions
+	bytes    int               // of the batches of all calls
 }
 
 // connKey identifies a connection of the node.
@@ -111,6 +112,48 @@ type session struct {
 	calls    []*call
 	settings groupSettings
 	isClosed bool
+
+	unacknowledged int64         // records that were delivered and not acknowledged, even if their locks have ended
+	deliveredAt    time.Duration // of the last of them
+}
+
+// minWait is the least time to which limitWait shortens a wait.
+const minWait = time.Millisecond
+
+// limitWait returns how long a fetch may wait for records. A client that fetches ahead cannot acknowledge during that
+// wait, although the next records may depend on it, for their keys or for locks. So it waits only as long as it has
+// had its records: the waits of a slow consumer double.
+func (s *session) limitWait(now, wait time.Duration) time.Duration {
+	if s.unacknowledged == 0 {
+		return wait
+	}
+	return min(wait, max(minWait, now-s.deliveredAt))
+}
+
+// countAcknowledged counts acknowledgements, whatever their result will be.
+func (s *session) countAcknowledged(all []share.Acknowledgement) {
+	for _, a := range all {
+		each := int64(1)
+		if len(a.Types) == 1 {
+			each += min(max(a.Last-a.First, 0), s.unacknowledged)
+		}
+		for _, t := range a.Types {
+			if t != share.Renew {
+				s.unacknowledged = max(0, s.unacknowledged-each)
+			}
+		}
+	}
+}
+
+// countDelivered counts the records of a response. Clients may never acknowledge those whose locks have ended.
+func (s *session) countDelivered(now time.Duration, ranges []share.Range) {
+	for _, r := range ranges {
+		if now-s.deliveredAt > s.settings.LockDuration {
+			s.unacknowledged = 0
+		}
+		s.unacknowledged += r.Last - r.First + 1
+		s.deliveredAt = now
+	}
 }
 
 // NewSessions returns the sessions of a shard. The authorizer may be nil.
@@ -175,7 +218,7 @@ func (ss *Sessions) open(m Member, conn connKey) (*session, *kerr.Error) {
 	default:
 		ss.reset(s)
 	}
-	s.conn, s.epoch = conn, firstEpoch
+	s.conn, s.epoch, s.unacknowledged = conn, firstEpoch, 0
 	ss.byConn[conn] = append(ss.byConn[conn], s)
 	return s, nil
 }

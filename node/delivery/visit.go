@@ -36,6 +36,7 @@ type visit struct {
 	results []Result
 	current Result // of Keys[0]
 	reads   int    // in Keys[0]
+	bytes   int    // of the acquired batches
 }
 
 // Serve acquires the records. It waits for the disk, but neither for coordinators nor for the object store.
@@ -61,6 +62,7 @@ func (v *visit) proceed() {
 		}
 		v.current, v.reads = Result{}, 0
 	}
+	v.all.visitBytes -= v.bytes
 	v.reply(acquireResponse{v.results, v.Budget})
 }
 
@@ -73,8 +75,11 @@ func (v *visit) acquire() bool {
 	}
 	l.addHolder(v.Holder)
 	if l.canAcquire() {
+		bytesLeft := v.Budget.Bytes
 		d, missing := l.state.Acquire(v.all.Now.Mono, v.Holder, &v.Budget, l.log())
 		v.current.Delivery = v.current.Merge(d)
+		v.countBytes(bytesLeft - v.Budget.Bytes)
+		l.countRecords()
 		l.Changed()
 		if missing >= 0 && v.reads < maxReads && !v.Budget.IsSpent() {
 			v.reads++

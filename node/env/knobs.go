@@ -123,5 +123,6 @@ type Knobs struct {
 
 	// package delivery
 	ShareReadBytes  int `json:",omitzero" small:"1..2000"`
+	ShareRecords    int `json:",omitzero" small:"1..200"`
 	ShareCacheBytes int `json:",omitzero" small:"1..10000"`
 }

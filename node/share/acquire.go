@@ -61,7 +61,7 @@ func (p *Partition) hasLock(limit int) bool { return p.Settings.hasWindow() || p
 // hasRoom reports whether a limit of locks allows to take the next offset from the log.
 func (p *Partition) hasRoom(limit int) bool {
 	if p.Settings.hasWindow() {
-		return p.next-p.Start() < int64(limit)
+		return p.next-p.Start() < int64(limit) && !p.IsFull()
 	}
 	return p.Locked() < limit && !p.IsFull()
 }

@@ -19,6 +19,8 @@ type Settings struct {
 	Backoff    time.Duration // after the first delivery; 0: none
 	MaxBackoff time.Duration
 	MaxWaiting int // records that are neither locked nor finished
+
+	MaxUnfinished int // records for which the broker has memory; 0: no limit
 }
 
 // hasWindow reports whether MaxLocks limits the offsets after the start offset, as in Kafka, and not the locks.
@@ -117,9 +119,31 @@ func (p *Partition) Waiting() int {
 	return p.counts[blocked] + p.counts[ready] + p.counts[delayed] + p.counts[rejected]
 }
 
+// Unfinished returns the number of records that are locked or waiting.
+func (p *Partition) Unfinished() int { return len(p.entries) - p.counts[finished] }
+
+// IsOutOfMemory reports whether MaxUnfinished is reached.
+func (p *Partition) IsOutOfMemory() bool {
+	return p.Settings.MaxUnfinished > 0 && p.Unfinished() >= p.Settings.MaxUnfinished
+}
+
+// Shrink frees the memory that is left from a larger number of records.
+func (p *Partition) Shrink() {
+	p.entries, p.lastOfKey = slices.Clone(p.entries), map[Key]int64{}
+	for _, e := range p.entries {
+		if e.key != NoKey && e.phase != finished {
+			p.lastOfKey[e.key] = e.offset
+		}
+	}
+	p.writes.pending = slices.Clone(p.writes.pending)
+	if p.IsDurable(p.writes.started) {
+		p.writes.inFlight = nil
+	}
+}
+
 // IsFull reports whether so many records wait that no further ones are taken from the log.
 func (p *Partition) IsFull() bool {
-	return !p.Settings.hasWindow() && p.Waiting() >= p.Settings.MaxWaiting
+	return p.IsOutOfMemory() || (!p.Settings.hasWindow() && p.Waiting() >= p.Settings.MaxWaiting)
 }
 
 // search returns the index of the first entry at or after an offset.

@@ -179,6 +179,11 @@ func (m *queueModel) WriteDeadLetters(*rapid.T) {
 	m.p.Archive(some)
 }
 
+func (m *queueModel) LimitMemory(t *rapid.T) {
+	m.p.Settings.MaxUnfinished = rapid.SampledFrom([]int{0, 0, 1, 5}).Draw(t, "unfinished")
+	m.p.Shrink()
+}
+
 // Store completes the write in flight, and starts the next.
 func (m *queueModel) Store(t *rapid.T) {
 	if m.inFlight != nil {

@@ -36,7 +36,11 @@ func newRackCluster(t *testing.T, more ...config.Setting) *rackCluster {
 }
 
 func newSeededRackCluster(t *testing.T, seed uint64, more ...config.Setting) *rackCluster {
-	c := &rackCluster{t: t, w: world.NewWorld(seed)}
+	return newRackClusterIn(t, world.NewWorld(seed), more...)
+}
+
+func newRackClusterIn(t *testing.T, w *world.World, more ...config.Setting) *rackCluster {
+	c := &rackCluster{t: t, w: w}
 	k := cluster.Params{Brokers: 3, Shards: []int{1, 2, 3}, Replicas: 3, MinISR: 1, SessionTimeout: 9 * time.Second,
 		MaxReplicaLag: 30 * time.Second, MaxFetchWait: 10 * time.Second, FetchBackoff: 50 * time.Millisecond}
 	for range k.Brokers {
