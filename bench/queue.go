@@ -57,7 +57,7 @@ func (o *options) measureQueues(ctx context.Context, b *broker, add addFigure) e
 					continue
 				}
 				g := queueGroup{queueLoad: load, broker: b, log: l, id: fmt.Sprint("queue-", i, "-", round)}
-				rate, cpu, err := g.measure(ctx, o.duration)
+				rate, cpu, err := g.measure(ctx, o)
 				if err != nil {
 					return fmt.Errorf("%s: %w", load.name, err)
 				}
@@ -83,7 +83,7 @@ type queueGroup struct {
 
 // measure returns records per second, and the broker's microseconds per record. It ends early if the
 // backlog runs out, and fails unless the broker confirms each acknowledgement.
-func (g *queueGroup) measure(ctx context.Context, length time.Duration) (rate, cpu float64, err error) {
+func (g *queueGroup) measure(ctx context.Context, o *options) (rate, cpu float64, err error) {
 	if err := g.configure(ctx); err != nil {
 		return 0, 0, err
 	}
@@ -100,8 +100,9 @@ func (g *queueGroup) measure(ctx context.Context, length time.Duration) (rate, c
 	if err := retry(ctx, 100*time.Millisecond, func() error { return g.findMembers(ctx) }); err != nil {
 		return 0, 0, err
 	}
+	endProfile := o.startProfile(ctx, measurement{name: "share group, " + g.name, timed: true}, g.broker)
 	before, start := g.broker.readUsage(), time.Now()
-	running, stop := context.WithTimeout(ctx, length)
+	running, stop := context.WithTimeout(ctx, o.duration)
 	defer stop()
 	done := make(chan error)
 	go func() {
@@ -112,7 +113,7 @@ func (g *queueGroup) measure(ctx context.Context, length time.Duration) (rate, c
 	}()
 	<-running.Done()
 	count, elapsed, after := float64(g.accepted.Load()), time.Since(start), g.broker.readUsage()
-	err = <-done
+	err = errors.Join(<-done, endProfile())
 	return count / elapsed.Seconds(), (after.CPU - before.CPU) / max(count, 1), err
 }
 
