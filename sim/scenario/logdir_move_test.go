@@ -291,6 +291,7 @@ func TestAnAssignmentOfThePreviousProcessMayArriveAfterTheStart(t *testing.T) {
 	if !c.w.RunUntil(time.Minute, func() bool { return c.logs.count("DUPLICATE_BROKER_REGISTRATION") > 0 }) {
 		t.Fatal("the new process has registered at once")
 	}
+	c.runFor(200 * time.Millisecond) // the shards look at the copies
 	if err := send(); err != nil || !slices.Contains(c.copies(), "/data3/t-0") {
 		t.Fatalf("the response is %v, and the node has %v", err, c.copies())
 	}
