@@ -41,7 +41,7 @@ type shares struct {
 // clientKey identifies a client. It has no client id, because clients choose these.
 type clientKey struct {
 	principal, host string
-	isNode          bool
+	budget          env.Budget // the fetches of a follower never wait, and would starve the other requests of its node
 }
 
 // share is the part of one client.
@@ -78,7 +78,7 @@ func waitsForMembers(key int16) bool {
 // claimShares counts a call that starts.
 func (cs *connections) claimShares(k *call) {
 	c := k.conn
-	key := clientKey{c.principal, c.host, c.budget != env.ClientBudget}
+	key := clientKey{c.principal, c.host, c.budget}
 	k.memory = cs.memory.claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
 	if k.memory.share != nil && waitsForMembers(k.req.Key) {
 		cs.memory.release(&k.memory)
@@ -164,8 +164,11 @@ func (cs *connections) waitUnlessRoom(c *conn, all *shares) {
 	if all.total <= all.limit/2 && all.blocked.len() == 0 {
 		return
 	}
-	isNode := c.budget != env.ClientBudget || cs.isOtherBroker(c, cs.parser.ClientID(c.nextFrame()))
-	own := all.byClient[clientKey{c.principal, c.host, isNode}]
+	key := clientKey{c.principal, c.host, c.budget}
+	if c.budget == env.ClientBudget && cs.isOtherBroker(c, cs.parser.ClientID(c.nextFrame())) {
+		key.budget = env.ForwardingBudget
+	}
+	own := all.byClient[key]
 	if own == nil || (own.waiting.len() == 0 && all.hasRoom(own)) {
 		return
 	}

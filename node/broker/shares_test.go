@@ -191,3 +191,23 @@ func TestRequestsThatWaitForOtherMembersCountAsMemoryOfTheirConnections(t *testi
 		})
 	}
 }
+
+// From seed 915 with --share-groups: a dead letter was never written.
+func TestTheFetchesOfAFollowerDoNotStarveAProduceOfItsNode(t *testing.T) {
+	const fetchers = 40
+	produce, fetch := &kmsg.ProduceRequest{Version: 9}, &kmsg.FetchRequest{Version: 12}
+	s, fetches, produces := newTestShard(1<<30), holdCalls(t, fetch), holdCalls(t, produce)
+	s.connect(fetchers + 1)
+	s.run()
+	for conn := range env.ConnID(fetchers) {
+		s.conns.byID[conn+1].budget = env.NodeBudget
+		s.request(conn+1, padded(fetch, &fetch.UnknownTags), 1)
+	}
+	s.run()
+	s.conns.byID[fetchers+1].budget = env.ForwardingBudget
+	s.request(fetchers+1, produce, 1)
+	s.run()
+	if len(*fetches) != fetchers || len(*produces) != 1 {
+		t.Errorf("%d fetches and %d produces run", len(*fetches), len(*produces))
+	}
+}
