@@ -203,3 +203,16 @@ func TestDeletedSegmentsAreRemovedAfterAFailedCheckpoint(t *testing.T) {
 	})
 	must(t, err)
 }
+
+// From a variant of seed 140 with --share-groups: a full recovery-point was replaced before it had got its name.
+func TestManyDeletionsOfRecordsMayRunAtOnce(t *testing.T) {
+	for seed := range uint64(10) {
+		d := newPlainDriver(t, seed)
+		d.fill(t, 12)
+		d.model.maxStart = 1
+		for range 400 {
+			d.log.Retention().AdvanceStart(d.now, 1, d.out, func(_ env.Time, err error, _ *env.Outbox) { must(t, err) })
+		}
+		d.runUntilIdle()
+	}
+}

@@ -28,7 +28,7 @@ func NewWriter(dir string) *Writer { return &Writer{dir: dir} }
 // each slot contains the changes of those before it.
 func (w *Writer) Write(t *env.Task) error {
 	slot, f := w.Next, w.file
-	if f == nil || f.size >= cmp.Or(t.Out().Knobs.RecoveryFileBytes, maxRecoveryFileSize) {
+	if f == nil || (f.isNamed && f.size >= cmp.Or(t.Out().Knobs.RecoveryFileBytes, maxRecoveryFileSize)) {
 		w.createFile(slot, t.Out())
 		f = w.file
 	} else {
@@ -45,6 +45,7 @@ func (w *Writer) Write(t *env.Task) error {
 		}
 		return fmt.Errorf("write %s: %w", PointFile, f.err)
 	}
+	f.isNamed = true
 	w.Saved.Start, w.Saved.HighWatermark = max(w.Saved.Start, slot.Start), slot.HighWatermark
 	if slot.Offset >= w.Saved.Offset {
 		w.Saved.Offset, w.Saved.Position = slot.Offset, slot.Position
@@ -66,6 +67,7 @@ type pointFile struct {
 	file     env.FileID
 	size     int64
 	creation env.OpID // the last operation of the file's creation: it is durable under its final name
+	isNamed  bool     // until then it is not replaced: the next file would get the same temporary name
 	err      error    // the first error of an operation on the file
 }
 
