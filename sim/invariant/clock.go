@@ -26,7 +26,16 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 			wrong++
 		}
 	}
-	x.hadWrongMajority = x.hadWrongMajority || (wrong > 0 && 2*wrong >= len(nodes))
+	members := len(nodes)
+	if im := n.Image(); hasStarted && im != nil { // no node reads the clock of a broker that was removed
+		brokers := 0
+		for range im.Brokers() {
+			brokers++
+		}
+		x.mostBrokers = max(x.mostBrokers, brokers)
+		members -= x.mostBrokers - brokers
+	}
+	x.hadWrongMajority = x.hadWrongMajority || (wrong > 0 && 2*wrong >= members)
 	if x.hadWrongMajority || !hasStarted {
 		return nil
 	}
