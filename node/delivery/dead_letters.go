@@ -187,6 +187,11 @@ func (b *letterBatch) build(t *env.Task, records []share.Rejected) error {
 			return err
 		}
 		for i := 0; hasRoom && i < end; i++ {
+			// An offset that compaction has emptied is acquired with its batch, and so reaches the limit with it.
+			if r := rest[i]; r.IsExhausted && originals[i].Offset != r.Offset && r.Offset >= l.log().From {
+				b.covered++
+				continue
+			}
 			hasRoom = b.add(l.newLetter(rest[i], originals[i]))
 		}
 		hasRoom = hasRoom && (source.Data == nil || source.Data.Codec() == record.None) // it keeps the whole batch
@@ -198,9 +203,9 @@ func searchRejected(all []share.Rejected, offset int64) (int, bool) {
 	return slices.BinarySearchFunc(all, offset, func(r share.Rejected, x int64) int { return cmp.Compare(r.Offset, x) })
 }
 
-// findOriginals returns the rejected records of a batch. One that was removed from the log is empty.
+// findOriginals returns the rejected records of a batch. One that was removed from the log is empty, at offset -1.
 func (l *leader) findOriginals(t *env.Task, b *share.Batch, rejected []share.Rejected) ([]record.Record, error) {
-	originals := make([]record.Record, len(rejected))
+	originals := slices.Repeat([]record.Record{{Offset: -1}}, len(rejected))
 	if b.Data == nil {
 		return originals, nil
 	}

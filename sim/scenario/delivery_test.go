@@ -156,6 +156,22 @@ func TestAnAcknowledgementFailsWhileItCannotBeStored(t *testing.T) {
 	w.expectFetch("")
 }
 
+func TestADeposedLeaderCannotAcknowledge(t *testing.T) {
+	q := newQueueOfThreeShards(t)
+	q.enqueue("a")
+	w := q.newWorker()
+	w.expectFetch("0-0x1")
+	ofSuccessor := &kmsg.ReadShareGroupStateRequest{GroupID: "q", Topics: []kmsg.ReadShareGroupStateRequestTopic{
+		{TopicID: q.topic, Partitions: []kmsg.ReadShareGroupStateRequestTopicPartition{{LeaderEpoch: 100}}},
+	}}
+	for node := range q.conns {
+		q.request(node, ofSuccessor)
+	}
+	if err := w.tryAcknowledge(share.Accept, 0, 0); err != kerr.NotLeaderForPartition {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestShareSessionsAreLimitedAcrossShards(t *testing.T) {
 	limit := config.Setting{Key: "group.share.max.share.sessions", Value: "2"}
 	q := newWorkQueue(
@@ -239,6 +255,25 @@ func TestARejectedRecordAndItsKeyWaitForTheDeadLetterAlsoUnderANewLeader(t *test
 		if got := q.deadLetters(); got != want {
 			t.Errorf("dead letters:\n%s", got)
 		}
+	}
+}
+
+// From seed 1520 with --share-groups.
+func TestAnOffsetThatCompactionHasEmptiedGetsNoDeadLetter(t *testing.T) {
+	q := newQueueOfThreeShards(t, "share.delivery.count.limit=2", "errors.deadletterqueue.topic.name=dlq.q")
+	q.setClusterConfig("errors.deadletterqueue.auto.create.topics.enable", "true")
+	q.setConfig(kmsg.ConfigResourceTypeTopic, "t", "cleanup.policy", "compact")
+	q.setConfig(kmsg.ConfigResourceTypeTopic, "t", "max.compaction.lag.ms", "1000")
+	q.enqueue("aab")
+	q.runFor(time.Minute)
+	w := q.newWorker()
+	for _, want := range []string{"0-2x1", "0-2x2"} {
+		w.expectFetch(want)
+		q.runFor(31 * time.Second)
+	}
+	q.runFor(15 * time.Second)
+	if got := q.deadLetters(); strings.Count(got, "\n") != 2 || strings.Contains(got, "{offset 0}") {
+		t.Errorf("dead letters:\n%s", got)
 	}
 }
 
