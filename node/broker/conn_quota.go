@@ -32,7 +32,10 @@ func (c *conn) dropThrottle() {
 func (cs *connections) quotasChanged() {
 	for _, id := range cs.sortedIDs() {
 		if c := cs.byID[id]; c != nil && c.throttle != nil {
-			c.dropThrottle()
+			c.throttle.restart()
+			if cs.image.Quotas().IsEmpty() {
+				c.dropThrottle()
+			}
 			cs.startCalls(c)
 		}
 	}

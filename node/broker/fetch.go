@@ -87,7 +87,7 @@ func (f *fetch) read(watch bool) {
 // handleResults ends the fetch, or reads again when a partition has changed.
 func (f *fetch) handleResults(watched bool) {
 	wait := f.spec.wait
-	if f.waitsForStore() {
+	if f.waitsForStore() && f.spec.minOne { // a throttled fetch could take no records
 		wait = max(wait, f.all.replicas.RemoteFetchWait())
 	}
 	switch {

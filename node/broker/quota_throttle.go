@@ -23,7 +23,8 @@ type throttle struct {
 	quotas [quota.Request + 1]quota.Quota // of the connection's last request of each kind
 	until  time.Duration                  // no request starts before this time
 
-	isBroker bool // the last request is from another broker
+	client   quota.Client // of the last request
+	isBroker bool         // the last request is from another broker
 }
 
 // Fired starts the requests that have waited.
@@ -66,7 +67,7 @@ func (t *throttle) cancelResume() { t.all.machine.Timers.Cancel(t) }
 // findQuotas sets the quotas of the next request, which has an API key and may come from another broker.
 func (t *throttle) findQuotas(client quota.Client, key int16, isBroker bool) {
 	limits := t.all.image.Quotas()
-	t.isBroker = isBroker
+	t.client, t.isBroker = client, isBroker
 	if isBroker {
 		t.quotas[quota.Request] = quota.Quota{}
 	} else {
@@ -77,6 +78,18 @@ func (t *throttle) findQuotas(client quota.Client, key int16, isBroker bool) {
 		t.join(quota.Produce, limits.Find(quota.Produce, client))
 	case kmsg.Fetch, kmsg.ShareFetch:
 		t.quotas[quota.Fetch] = limits.Find(quota.Fetch, client) // above it, a fetch is empty and need not wait
+	}
+}
+
+// restart ends the throttle time after a change of quotas; the next request joins its accounts again. A fetch that
+// waits for records is counted against its new quota.
+func (t *throttle) restart() {
+	t.cancelResume()
+	t.until = 0
+	limitsFetch := t.quotas[quota.Fetch].Rate != 0
+	clear(t.quotas[:])
+	if limitsFetch {
+		t.quotas[quota.Fetch] = t.all.image.Quotas().Find(quota.Fetch, t.client)
 	}
 }
 

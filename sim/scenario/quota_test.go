@@ -188,6 +188,33 @@ func TestAThrottledSessionGetsItsRecordsLater(t *testing.T) {
 	}
 }
 
+// Found by seed 322.
+func TestAFetchThatWaitsWhileQuotasChangeIsCounted(t *testing.T) {
+	for _, change := range []struct {
+		key         string
+		rate        float64
+		isThrottled bool
+	}{
+		{"producer_byte_rate", 1e9, true},
+		{"consumer_byte_rate", 500, true},
+		{"consumer_byte_rate", 1e9, false},
+		{"consumer_byte_rate", 0, false},
+	} {
+		c := newQuotaCluster(t)
+		c.setDefaultQuota("consumer_byte_rate", 100)
+		f := flood{id: "waiting", conns: 1, amount: func(kmsg.Response) int { return 1 }}
+		f.request = func() kmsg.Request { return c.fetchRequest(c.leader, 12, int64(f.used), -1, time.Minute) }
+		f.start(c)
+		c.runFor(100 * time.Millisecond)
+		c.setDefaultQuota(change.key, change.rate)
+		c.produce(strings.Repeat("x", 3000))
+		c.runFor(100 * time.Millisecond)
+		if f.used != 1 || (f.throttled > 0) != change.isThrottled {
+			t.Errorf("%+v: %d responses, %d with a throttle time", change, f.used, f.throttled)
+		}
+	}
+}
+
 func TestTheClientIDOfBrokersLiftsNoQuotaOfBytes(t *testing.T) {
 	c := newQuotaCluster(t)
 	c.setDefaultQuota("producer_byte_rate", 1000)
