@@ -87,8 +87,7 @@ func TestAVoterThatTheQuorumNeedsIsNotRemoved(t *testing.T) {
 	if code := remove(); code != kerr.InvalidRequest.Code {
 		t.Errorf("while another is away: %v", kerr.ErrorForCode(code))
 	}
-	away.Start()
-	c.runFor(5 * time.Second)
+	away.Start() // as after an election, the leader has not heard from it yet
 	if code := remove(); code != 0 {
 		t.Errorf("when all are there: %v", kerr.ErrorForCode(code))
 	}

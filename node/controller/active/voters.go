@@ -87,7 +87,18 @@ func (c voterChanges) proposeAddition(req kmsg.Request, v quorum.Voter, until ti
 // remove removes a voter if a majority of the remaining ones is online.
 func (c voterChanges) remove(req *kmsg.RemoveRaftVoterRequest, done func(kmsg.Response)) {
 	v := quorum.Voter{ID: req.VoterID, Dir: req.VoterDirectoryID}
+	canDecide := func() bool { return c.replica.Voter() == nil || !c.replica.HasVoter(v) || c.hasMajorityWithout(v) }
+	pollUntil(c.node, c.replica, firstResponseWait, canDecide, func(bool) { c.decideRemoval(req, v, done) })
+}
+
+// firstResponseWait is how long a removal waits for the other voters. After an election, a start or an addition the
+// leader has not heard from all that are online.
+const firstResponseWait = 2 * metalog.VoterSilenceTimeout
+
+func (c voterChanges) decideRemoval(req *kmsg.RemoveRaftVoterRequest, v quorum.Voter, done func(kmsg.Response)) {
 	switch {
+	case !c.replica.IsLeading() || c.replica.Voter() == nil:
+		done(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
 	case c.isOtherCluster(req.ClusterID):
 		done(wire.DeniedResponse(req, kerr.InconsistentClusterID))
 	case !c.replica.HasVoter(v):
