@@ -203,3 +203,16 @@ func TestHistoriesOfSeveralThreadsAreJoined(t *testing.T) {
 		t.Fatalf("joined in a wrong order: %v\n%s", h.Annotations(), dump(h))
 	}
 }
+
+func TestAnAnomalyCanBeAllowedInOnePartition(t *testing.T) {
+	h := testHistory{NewHistory()}
+	h.produce(1, 0, 1, 0, 10)
+	h.listOffsets(2, 2, 3, Earliest, 1, Unknown)
+	h.listOffsets(2, 4, 5, Earliest, 0, Unknown)
+	for where, want := range map[TP]int{tp: 0, {tp.Topic, tp.Partition + 1}: 1} {
+		o, err := ParseOptions("retention allow=log-start-went-back@"+where.String(), Options{})
+		if r := Check(h.History, o); err != nil || r.Count("log-start-went-back") != want {
+			t.Errorf("allowed in %v: %v, %v", where, r, err)
+		}
+	}
+}

@@ -140,6 +140,7 @@ func parseAnomalyNames(list string) ([]string, error) {
 	}
 	names := strings.Split(list, ",")
 	for _, name := range names {
+		name, _, _ = strings.Cut(name, "@")
 		if ExplainAnomaly(name) == "" {
 			return nil, fmt.Errorf("unknown anomaly %q", name)
 		}

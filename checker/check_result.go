@@ -53,7 +53,7 @@ type Options struct {
 	// Zero means no limit.
 	MaxIndeterminateShare float64
 	// Allow lists anomalies that do not make the history invalid. They are counted in
-	// Result.Allowed.
+	// Result.Allowed. NAME@TOPIC-PARTITION allows an anomaly in one partition.
 	Allow []string
 	// KeepPerName is how many anomalies of each name the result keeps with their details (0:
 	// 20). All are counted.
@@ -132,7 +132,7 @@ func (r *Result) Count(name string) int {
 
 // Add adds an anomaly. A caller may have found it by other means than the history.
 func (r *Result) Add(a Anomaly) {
-	if slices.Contains(r.opts.Allow, a.Name) {
+	if slices.Contains(r.opts.Allow, a.Name) || slices.Contains(r.opts.Allow, a.Name+"@"+a.TP.String()) {
 		increment(&r.Allowed, a.Name)
 	} else if increment(&r.Counts, a.Name) <= r.opts.KeepPerName {
 		r.Anomalies = append(r.Anomalies, a)

@@ -156,8 +156,10 @@ func (r *Recovery) rebuild(others []*world.Node) {
 		if slices.ContainsFunc(plan.Partitions, isOffline) {
 			r.Operator.mustElect = true
 		}
-		if slices.ContainsFunc(plan.Partitions, func(p recovery.Partition) bool { return p.MissedStart > 0 }) {
-			r.Operator.clients.AllowDeletedRecords()
+		for _, p := range plan.Partitions {
+			if p.MissedStart > 0 {
+				r.Operator.clients.AllowDeletedRecords(p.Topic, p.Index)
+			}
 		}
 		_, err = recovery.Apply(t, b, plan, w.Rand)
 		if err != nil {

@@ -24,7 +24,6 @@ type Checker struct {
 	coverage map[string]int // number of occurrences
 
 	hadWrongMajority bool // of the clocks
-	mostBrokers      int  // that were registered at once
 
 	healed bool // all faults have ended and all replicas are in sync
 

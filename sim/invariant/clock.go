@@ -20,20 +20,14 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 		return nil
 	}
 	now, hasStarted := timed.Time()
-	wrong, nodes := 0, x.w.Nodes()
-	for _, other := range nodes {
+	wrong, members := 0, 0
+	for _, other := range x.w.Nodes() {
 		if other.ClockError() != 0 {
 			wrong++
 		}
-	}
-	members := len(nodes)
-	if im := n.Image(); hasStarted && im != nil { // no node reads the clock of a broker that was removed
-		brokers := 0
-		for range im.Brokers() {
-			brokers++
+		if !other.WasRemoved { // otherwise some nodes do not read its clock
+			members++
 		}
-		x.mostBrokers = max(x.mostBrokers, brokers)
-		members -= x.mostBrokers - brokers
 	}
 	x.hadWrongMajority = x.hadWrongMajority || (wrong > 0 && 2*wrong >= members)
 	if x.hadWrongMajority || !hasStarted {

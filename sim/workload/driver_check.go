@@ -23,9 +23,10 @@ func (d *Driver) Check() *checker.Result {
 	return checker.CheckWithPorcupine(d.env.history, o)
 }
 
-// AllowDeletedRecords lets deleted records come back, as the plan of a recovery has announced.
-func (d *Driver) AllowDeletedRecords() {
-	d.allowed = []string{"log-start-went-back", "read-below-log-start"}
+// AllowDeletedRecords lets deleted records of a partition come back, as the plan of a recovery has announced.
+func (d *Driver) AllowDeletedRecords(topic string, partition int32) {
+	where := "@" + checker.TP{Topic: topic, Partition: partition}.String()
+	d.allowed = append(d.allowed, "log-start-went-back"+where, "read-below-log-start"+where)
 }
 
 // checkerOptions returns which anomalies are allowed in the history of this run. In a cluster leaders change, and

@@ -29,6 +29,7 @@ func (x *scaling) remove() {
 	x.node.Stop()
 	x.await("the end of its process", func(*meta.Image) bool { return x.node.Down() })
 	x.removeVote()
+	x.node.WasRemoved = true
 	x.unregister()
 	x.node.Wipe()
 	if x.hasLateRequests && !x.conditions.keepsStorage() { // the guarantees for lost storage rest on registrations

@@ -53,6 +53,8 @@ type Node struct {
 
 	// HasOtherLog means that the node may run with a metadata log that is not the cluster's. It is not checked.
 	HasOtherLog bool
+	// WasRemoved means that an operator has ended its membership during the run, as a broker and as a voter.
+	WasRemoved bool
 
 	// OnStopped is called when a process ends by itself. If it is nil, the next process starts
 	// after World.RestartDelay.
