@@ -140,17 +140,10 @@ func recordForKafka(value []byte) []byte {
 		}
 	case *meta.RegisterBrokerRecord:
 		r.StorageMark, r.FullDirs, r.MissingDirs, r.CordonedLogDirs = env.UUID{}, meta.FullDirs{}, nil, nil
-		return encodeAs(r, 3)
+		return meta.EncodeVersion(nil, r, 3) // as Kafka 4.0 does
 	case *meta.BrokerRegistrationChangeRecord:
 		r.StorageMark, r.FullDirs, r.CordonedLogDirs = env.UUID{}, nil, nil
-		return encodeAs(r, 2)
+		return meta.EncodeVersion(nil, r, 2)
 	}
-	return value
-}
-
-// encodeAs encodes a record in the version of Kafka 4.0. Later ones must differ only in tagged fields that are not set.
-func encodeAs(r meta.Record, version byte) []byte {
-	value := meta.Encode(nil, r)
-	value[2] = version // after the version of the frame, and the type
 	return value
 }

@@ -2,12 +2,10 @@ package adopt
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"odradek/node/config"
 	"odradek/node/controller/metalog"
@@ -99,7 +97,7 @@ func (p *Plan) checkOwnFeatures() {
 // isForeign reports whether a directory in a log directory is unknown to Kafka, and stays after the way back.
 func isForeign(e env.Entry) bool {
 	_, isPartition := partitionOf(e)
-	isRenamed := storage.IsDeleted(e.Name) || strings.HasSuffix(e.Name, "-stray") || isMove(e.Name)
+	isRenamed := storage.IsRenamed(e.Name) || isMove(e.Name)
 	isKnown := slices.Contains([]string{logdir.MetadataLog, logdir.KeptKafkaFiles, "remote-log-index-cache"}, e.Name)
 	return logdir.IsKeptLog(e.Name) || (!isPartition && !isRenamed && !isKnown)
 }
@@ -107,19 +105,12 @@ func isForeign(e env.Entry) bool {
 // expectedLogs returns what the manifest of a directory says about the replicas of this node. Kafka has no manifest,
 // and would not notice a loss.
 func (p *Plan) expectedLogs(t *env.Task, d *directory) (map[string]manifest.ExpectedLog, error) {
-	file, err := diskio.ReadFile(t, path.Join(d.path, manifest.FileName))
-	if err != nil && !errors.Is(err, env.ErrNotExist) {
-		return nil, err
-	}
-	m, _ := manifest.Read(file)
-	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
-		m.SetChanged(name)
-	}
-	maps.DeleteFunc(m.Expected, func(name string, x manifest.ExpectedLog) bool {
+	logs, _, err := storage.ExpectedLogs(t, d.path)
+	maps.DeleteFunc(logs, func(name string, x manifest.ExpectedLog) bool {
 		partition, _ := partitionOf(env.Entry{Name: name, Dir: true})
 		return !x.HasRecords() || !p.isAssigned(partition) || p.image.TopicByID(x.TopicID) == nil
 	})
-	return m.Expected, nil
+	return logs, err
 }
 
 func (p *Plan) readOwnLogs(t *env.Task) error {

@@ -20,12 +20,14 @@ var ErrRecord = errors.New("not a metadata record")
 //	uvarint  type of the record
 //	uvarint  version of its fields: the newest
 //	         the fields and the tagged fields
-func Encode(dst []byte, r Record) []byte {
-	k := r.recordType()
-	c := &codec{out: dst, version: k.version}
+func Encode(dst []byte, r Record) []byte { return EncodeVersion(dst, r, r.recordType().version) }
+
+// EncodeVersion is Encode for an older version of the record's type.
+func EncodeVersion(dst []byte, r Record, version int16) []byte {
+	c := &codec{out: dst, version: version}
 	c.putUvarint(frameVersion)
-	c.putUvarint(uint64(k.key))
-	c.putUvarint(uint64(k.version))
+	c.putUvarint(uint64(r.recordType().key))
+	c.putUvarint(uint64(version))
 	r.fields(c)
 	return c.out
 }

@@ -36,6 +36,9 @@ const (
 // IsDeleted reports whether a directory name is that of a partition that is being deleted.
 func IsDeleted(name string) bool { return strings.HasSuffix(name, deleteSuffix) }
 
+// IsRenamed reports whether a directory name is that of a partition that is being deleted, or was set aside as stray.
+func IsRenamed(name string) bool { return IsDeleted(name) || strings.HasSuffix(name, straySuffix) }
+
 // renamedDir returns the path that a partition's directory gets before it is deleted or set
 // aside as stray, in Kafka's form: <topic>-<partition>.<id><suffix>. The topic is truncated if the name
 // would be too long for the file system (KAFKA-4893); the id keeps it unique.

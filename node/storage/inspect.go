@@ -6,7 +6,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"odradek/node/env"
 	"odradek/node/storage/diskio"
@@ -25,20 +24,15 @@ func InspectLogs(t *env.Task, dir string, id env.UUID) (logs []LogSummary, marks
 	if list.Err != nil {
 		return nil, marks, fmt.Errorf("list %s: %w", dir, list.Err)
 	}
-	file, err := diskio.ReadFile(t, path.Join(dir, manifest.FileName))
-	if err != nil && !errors.Is(err, env.ErrNotExist) {
+	expected, marks, err := ExpectedLogs(t, dir)
+	if err != nil {
 		return nil, marks, err
-	}
-	listed, _ := manifest.Read(file)
-	expected := maps.Clone(listed.Expected)
-	for _, name := range slices.Sorted(maps.Keys(listed.Idle)) {
-		expected[name] = listed.Idle[name].Expected()
 	}
 	names, journalFiles := slices.Sorted(maps.Keys(expected)), []string(nil)
 	for _, e := range list.Entries {
 		if !e.Dir && journal.IsFile(e.Name) {
 			journalFiles = append(journalFiles, e.Name)
-		} else if e.Dir && !IsDeleted(e.Name) && !strings.HasSuffix(e.Name, straySuffix) {
+		} else if e.Dir && !IsRenamed(e.Name) {
 			names = append(names, e.Name)
 		}
 	}
@@ -61,5 +55,18 @@ func InspectLogs(t *env.Task, dir string, id env.UUID) (logs []LogSummary, marks
 			logs = append(logs, s)
 		}
 	}
-	return logs, listed.StorageMarks, nil
+	return logs, marks, nil
+}
+
+// ExpectedLogs returns what the manifest of a log directory says about its logs, by name, and its storage marks.
+func ExpectedLogs(t *env.Task, dir string) (logs map[string]manifest.ExpectedLog, marks [2]env.UUID, err error) {
+	file, err := diskio.ReadFile(t, path.Join(dir, manifest.FileName))
+	if err != nil && !errors.Is(err, env.ErrNotExist) {
+		return nil, marks, err
+	}
+	m, _ := manifest.Read(file)
+	for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
+		m.SetChanged(name)
+	}
+	return m.Expected, m.StorageMarks, nil
 }
