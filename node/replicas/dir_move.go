@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/storage"
@@ -219,10 +220,16 @@ func (m *dirMove) beginCopy() error {
 func (m *dirMove) catchUp() error {
 	r := m.r
 	for {
-		hasCopied := false
+		hasCopied, left := false, m.copy.BytesLeft()
+		if err := m.checkSpace(left); err != nil {
+			return err
+		}
 		err := m.copy.CatchUp(m.t, func(bytes int) error {
-			hasCopied = true
-			return m.limitRate(bytes)
+			hasCopied, left = true, left-int64(bytes)
+			if err := m.limitRate(bytes); err != nil {
+				return err
+			}
+			return m.checkSpace(left)
 		})
 		if err := cmp.Or(err, m.check()); err != nil {
 			return err
@@ -231,8 +238,7 @@ func (m *dirMove) catchUp() error {
 		if err := m.check(); err != nil {
 			return err
 		}
-		copied, _ := m.copy.Progress()
-		isBehind := hasCopied && r.log.Size()-copied > maxSwitchBytes
+		isBehind := hasCopied && m.copy.BytesLeft() > maxSwitchBytes
 		r.moving.defersUploads = isPossible && !isBehind
 		switch {
 		case isBehind:
@@ -244,6 +250,20 @@ func (m *dirMove) catchUp() error {
 			return err
 		}
 	}
+}
+
+// checkSpace is check, and also fails if the bytes that are left to copy would fill the new disk: its other partitions
+// would take no records then. Producers and other moves use the same space, so it precedes each write.
+func (m *dirMove) checkSpace(left int64) error {
+	needed := max(left, 0) + m.mover.shard.staticConfig.Int(config.OdradekReserveBytes)/2 // see logdir.Space
+	free := m.t.Do(env.Disk{Kind: env.FreeSpace, Path: m.To.Path})
+	if err := m.check(); err != nil {
+		return err
+	}
+	if free.Err == nil && free.Size < needed { // the writes report a disk that has failed
+		return fmt.Errorf("too little space: %d bytes are needed, and %d are free", needed, free.Size)
+	}
+	return nil
 }
 
 // limitRate applies replica.alter.log.dirs.io.max.bytes.per.second.

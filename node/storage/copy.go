@@ -77,6 +77,12 @@ func (c *Copy) Progress() (bytes, lag int64) {
 	return bytes, lag
 }
 
+// BytesLeft returns the bytes of records that are not copied yet.
+func (c *Copy) BytesLeft() int64 {
+	copied, _ := c.Progress()
+	return c.log.Size() - copied
+}
+
 // CatchUp copies what the segments have gained since the last call, and the indexes that no longer change. It calls
 // limitRate after each write, and ends with its error.
 func (c *Copy) CatchUp(t *env.Task, limitRate func(bytes int) error) error {

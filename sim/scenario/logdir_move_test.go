@@ -143,6 +143,33 @@ func TestAThrottledMoveCanBeCancelledAndRedirectedAndSurvivesARestart(t *testing
 	}
 }
 
+func TestAMoveThatDoesNotFitEndsBeforeTheDiskIsFull(t *testing.T) {
+	for _, fitsAtFirst := range []bool{false, true} {
+		c := newMoveCluster(t)
+		for range 3 {
+			c.values = append(c.values, strings.Repeat("x", 900_000))
+			c.produce(c.values[len(c.values)-1])
+		}
+		c.setBrokerConfig(moveRate, "1")
+		if fitsAtFirst {
+			c.move("/data3", nil)
+			c.expectFutureIn("/data3")
+		}
+		const ample, free = 1 << 30, 500_000
+		disk := c.w.Nodes()[c.node].Disk()
+		disk.SetLimits(world.Limits{Space: ample})
+		used := ample - disk.Do(&env.Disk{Kind: env.FreeSpace, Path: "/data3"}).Size
+		disk.SetLimits(world.Limits{Space: used + free})
+		c.move("/data3", nil)
+		c.setBrokerConfig(moveRate, "100000000")
+		c.expectFutureIn()
+		if c.logs.count("too little space") != 1 || c.logs.count("no space left") > 0 || len(c.copies()) != 1 {
+			t.Errorf("fits at first: %v; the move has not ended in time, and has left %v", fitsAtFirst, c.copies())
+		}
+		c.addRecord()
+	}
+}
+
 func TestAReplicaThatArrivesLaterBeginsInTheRequestedDirectory(t *testing.T) {
 	c := newMoveCluster(t)
 	for _, dir := range world.LogDirs {
