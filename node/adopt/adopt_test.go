@@ -334,6 +334,17 @@ func TestAPlanListsProblemsAndChangesNothing(t *testing.T) {
 	}
 }
 
+func TestTheSummaryHasTheEndOfKafkasMetadata(t *testing.T) {
+	n := newKafkaNode(t)
+	n.Run(t, func(task *env.Task) error {
+		p, err := FromKafka(task, n.config, false)
+		if err == nil && !strings.Contains(p.Summary(), "epoch 1, offset 3.") {
+			t.Error(p.Summary())
+		}
+		return err
+	})
+}
+
 func TestOnlyCompleteMetadataTransactionsCount(t *testing.T) {
 	m := newKafkaMetadata(meta.NewImage())
 	marker := func(kind byte) []byte { return []byte{1, kind, 0, 0} }

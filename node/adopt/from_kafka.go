@@ -33,6 +33,7 @@ func FromKafka(t *env.Task, b *config.Broker, isRunning bool) (*Plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s is damaged, or not of Kafka 4.0 to 4.4: %w", metadataLog(b), err)
 	}
+	p.end = log.End
 	for _, owner := range metadata.owners() {
 		p.add(delegationTokens, owner)
 	}

@@ -12,6 +12,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/meta"
+	"odradek/node/quorum"
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 )
@@ -52,6 +53,7 @@ type Plan struct {
 	dirs   []*directory
 	hasLog map[string]bool // by the name of its directory
 	image  *meta.Image     // at the end of the metadata log of this node
+	end    quorum.LogEnd   // of the metadata log of Kafka; zero on the way back
 	apply  func(*env.Task) error
 }
 
@@ -95,7 +97,7 @@ func (p *Plan) Apply(t *env.Task) error {
 	return p.apply(t)
 }
 
-// Summary returns one line about the node.
+// Summary describes the node. The ends of the metadata logs show controllers that are older than their brokers.
 func (p *Plan) Summary() string {
 	logs, bytes := 0, int64(0)
 	for _, d := range p.dirs {
@@ -106,8 +108,12 @@ func (p *Plan) Summary() string {
 			}
 		}
 	}
-	return fmt.Sprintf("Node %d of cluster %s: %d replicas, %d bytes of records.",
+	text := fmt.Sprintf("Node %d of cluster %s: %d replicas, %d bytes of records.",
 		p.config.NodeID, p.dirs[0].properties.ClusterID, logs, bytes)
+	if p.end.Offset > 0 {
+		text += fmt.Sprintf("\nIts metadata end at epoch %d, offset %d.", p.end.Epoch, p.end.Offset)
+	}
+	return text
 }
 
 // newPlan lists the directories of a node, and checks that they belong to it.
