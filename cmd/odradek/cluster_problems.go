@@ -52,7 +52,7 @@ func (s clusterState) quorumProblems() (all []problem) {
 	return all
 }
 
-// minFreeBytes is more than the default of odradek.reserve.bytes, which is what a full disk shows as free.
+// minFreeBytes is the space below which a disk is nearly full. A full one reports 0, whatever its reserve.
 const minFreeBytes = 64 << 20
 
 func (s clusterState) brokerProblems() (all []problem) {
@@ -85,7 +85,7 @@ func (s clusterState) brokerProblems() (all []problem) {
 				add(id, "has the offline log directory "+dir.Path,
 					"Repair or replace the disk, and restart node %d: see docs/recovery.md.")
 			case dir.TotalBytes > 0 && dir.UsableBytes >= 0 && dir.UsableBytes < minFreeBytes:
-				add(id, fmt.Sprintf("has only %v free in %s", console.Bytes(dir.UsableBytes), dir.Path),
+				add(id, fmt.Sprintf("has only %v for records in %s", console.Bytes(dir.UsableBytes), dir.Path),
 					"A full disk takes no records. Make room on node %d: see docs/recovery.md.")
 			case dir.IsCordoned && !storage.IsCordoned():
 				add(id, "has the cordoned log directory "+dir.Path,

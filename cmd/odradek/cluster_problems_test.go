@@ -53,7 +53,7 @@ func TestEachProblemOfAClusterIsNamedWithItsRemedy(t *testing.T) {
 			s.storage[2] = admin.Storage{Dirs: []admin.LogDir{{Path: "/a"}, {Path: "/b", IsCordoned: true}}}
 		},
 		"odradek cluster drain 2 --cancel": dir(admin.LogDir{IsCordoned: true}),
-		"only 16 MiB free in /a":           dir(admin.LogDir{Path: "/a", TotalBytes: 1 << 40, UsableBytes: 16 << 20}),
+		"16 MiB for records in /a":         dir(admin.LogDir{Path: "/a", TotalBytes: 1 << 40, UsableBytes: 16 << 20}),
 		"offline log directory /a":         dir(admin.LogDir{Path: "/a", Err: errors.New("offline")}),
 		"odradek cluster elect-leaders":    func(s *clusterState) { s.topics[0].Partitions[0].LeaderID = -1 },
 		"alter t --replication-factor 2":   func(s *clusterState) { s.topics[0].Partitions[0].Replicas = []int32{1} },

@@ -28,7 +28,10 @@ func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 			left--
 			if left == 0 {
 				resp := s.logDirsResponse(all)
-				s.Start(func(t *env.Task) error { return addDiskSizes(t, resp) }, func(error) { k.reply(resp) })
+				s.Start(
+					func(t *env.Task) error { return addDiskSizes(t, s.replicas, resp) },
+					func(error) { k.reply(resp) },
+				)
 			}
 		})
 	}
@@ -50,8 +53,8 @@ func (s *shard) logDirsResponse(all []replicas.PartitionSize) *kmsg.DescribeLogD
 }
 
 // addDiskSizes adds the total and usable bytes of the directories that are online. They stay -1 where the disk
-// reports an error.
-func addDiskSizes(t *env.Task, resp *kmsg.DescribeLogDirsResponse) error {
+// reports an error. What is free on a full disk is the node's reserve, which records cannot use.
+func addDiskSizes(t *env.Task, set *replicas.Set, resp *kmsg.DescribeLogDirsResponse) error {
 	for i := range resp.Dirs {
 		d := &resp.Dirs[i]
 		if d.ErrorCode != 0 {
@@ -59,6 +62,9 @@ func addDiskSizes(t *env.Task, resp *kmsg.DescribeLogDirsResponse) error {
 		}
 		if done := t.Do(env.Disk{Kind: env.FreeSpace, Path: d.Dir}); done.Err == nil {
 			d.TotalBytes, d.UsableBytes = done.Capacity, done.Size
+		}
+		if set.IsFull(d.Dir) {
+			d.UsableBytes = 0
 		}
 	}
 	return nil

@@ -76,6 +76,18 @@ func (c *dirCluster) servesMetadata(node int) bool {
 	return frame != nil
 }
 
+func TestTheReserveOfAFullDiskIsNotReportedAsUsable(t *testing.T) {
+	c := newDirCluster(t, 2)
+	c.runFor(3 * time.Second)
+	c.w.Nodes()[0].Disk().ReusesSpace = true
+	c.begin(faults.DirFull, 0, "/data2")
+	c.runFor(3 * time.Second)
+	dirs := c.request(0, &kmsg.DescribeLogDirsRequest{Version: 4}).(*kmsg.DescribeLogDirsResponse).Dirs
+	if dirs[0].UsableBytes <= 0 || dirs[1].UsableBytes != 0 {
+		t.Errorf("%+v", dirs)
+	}
+}
+
 func TestNewReplicasAvoidFullDisks(t *testing.T) {
 	c := newDirCluster(t, 2, minISRTwo)
 	c.begin(faults.DirFull, 0, "/data")
