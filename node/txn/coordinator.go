@@ -91,7 +91,7 @@ func (c *Coordinator) Loaded(now env.Time, out *coordinator.Outcome) {
 				c.startTimeout(t)
 			}
 		}
-		c.timers.Set(expiryTimer{}, now.Mono+c.config.ExpirationCheck)
+		c.timers.Set(expiryTimer{}, now.Mono+min(c.config.ExpirationCheck, firstExpiryCheck))
 	})
 }
 

@@ -104,3 +104,15 @@ func TestThousandsOfIDsExpireTogether(t *testing.T) {
 		t.Errorf("%d transactional ids have not expired", len(left))
 	}
 }
+
+// Found by seed 915.
+func TestIDsExpireAlthoughTheCoordinatorChangesOften(t *testing.T) {
+	h := newHarness(t)
+	h.newProducer("a")
+	period := h.config.ExpirationCheck / 2
+	for range h.config.Expiration/period + 2 {
+		h.restart()
+		h.advanceClock(period)
+	}
+	h.expectState("a", kerr.TransactionalIDNotFound.Message)
+}

@@ -27,6 +27,10 @@ func (x timeoutTimer) fire(c *Coordinator) {
 // maxExpired bounds how many transactional ids expire in one step.
 const maxExpired = 1000
 
+// firstExpiryCheck is when a new coordinator looks for expired ids at the latest. After a whole period, they would
+// never expire on a partition whose leader changes more often.
+const firstExpiryCheck = time.Minute
+
 // expiryTimer removes transactional ids that were not used for Config.Expiration.
 type expiryTimer struct{}
 
