@@ -34,7 +34,7 @@ type transactionAge struct {
 // update notes the first offset of the oldest open transaction, and the end of the log. These are equal if
 // no transaction is open.
 func (a *transactionAge) update(now time.Duration, first, end int64) {
-	if first >= a.seenUpTo {
+	if first >= a.seenUpTo || end < a.seenUpTo { // the latter after a truncation
 		a.seenUpTo, a.seenAt = end, now
 	}
 }

@@ -30,3 +30,14 @@ func TestATransactionIsReportedOnceADay(t *testing.T) {
 		t.Errorf("reports by first offset: %v", reports)
 	}
 }
+
+func TestATruncationMakesNoTransactionLate(t *testing.T) {
+	var o transactionAge
+	o.update(0, 20, 20)
+	for minute := time.Minute; minute < time.Hour; minute += time.Minute {
+		o.update(minute, 10, 10)
+		if o.isLate(minute, 10, 20*time.Minute) {
+			t.Fatalf("late after %v, although no transaction is open", minute)
+		}
+	}
+}
