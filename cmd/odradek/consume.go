@@ -84,6 +84,7 @@ func (c *consumeCmd) consumeInGroup(ctx context.Context, printer console.Printer
 		return err
 	}
 	defer cl.Close()
+	c.warnOfMissingTopic(ctx, cl)
 	m := console.GroupConsumer{Client: cl, Printer: printer, MaxRecords: c.MaxMessages, IdleTimeout: c.idleTimeout()}
 	n, err := m.Run(ctx, os.Stdout)
 	fmt.Fprintf(os.Stderr, "Processed a total of %d messages\n", n)
@@ -112,12 +113,23 @@ func (c *consumeCmd) consumeInShareGroup(ctx context.Context, printer console.Pr
 		return err
 	}
 	defer cl.Close()
+	c.warnOfMissingTopic(ctx, cl)
 	n, err := m.Run(ctx, cl, os.Stdout)
 	fmt.Fprintf(os.Stderr, "Processed a total of %d messages\n", n)
 	if errors.Is(err, kerr.UnsupportedVersion) {
 		return fmt.Errorf("%w Share groups need a finalized upgrade; see: odradek cluster upgrade --dry-run", err)
 	}
 	return c.interpretError(err)
+}
+
+// warnOfMissingTopic explains why a member gets nothing: a group may subscribe to a topic before it exists.
+func (c *consumeCmd) warnOfMissingTopic(ctx context.Context, cl *kgo.Client) {
+	ctx, cancel := context.WithTimeout(ctx, c.RequestTimeout)
+	defer cancel()
+	_, err := cluster.FindTopic(ctx, cl, c.Topic, false)
+	if errors.Is(err, kerr.UnknownTopicOrPartition) { // the consumer reports other errors
+		fmt.Fprintf(os.Stderr, "Topic %s does not exist: waiting until it is created\n", c.Topic)
+	}
 }
 
 // interpretError maps the error that ended consumption to the command's result: nil for a signal
