@@ -7,12 +7,14 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/cmd/odradek/internal/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
+	"odradek/cmd/odradek/internal/scale"
 )
 
 // addVoterCmd adds a controller to the voters of the metadata quorum (KIP-853). A controller that
@@ -48,18 +50,21 @@ func (c *addVoterCmd) add(ctx context.Context, cl *kgo.Client) error {
 	if !known {
 		return fmt.Errorf("node %d does not follow the metadata quorum: start it first", c.Node)
 	}
+	// A change of the voters can end a term or a connection, and voters update their listeners at any time. So a
+	// request may have to be repeated, and each attempt has its own timeout.
+	changes, ctx := scale.NewClient(cl, c.RequestTimeout, nil), context.WithoutCancel(ctx)
 	for _, v := range p.CurrentVoters {
 		if v.ReplicaID != c.Node {
 			continue
 		}
 		remove := &kmsg.RemoveRaftVoterRequest{VoterID: v.ReplicaID, VoterDirectoryID: v.ReplicaDirectoryID}
-		if err := admin.Do(ctx, cl, remove); err != nil {
+		if err := changes.Send(ctx, remove, kerr.VoterNotFound); err != nil {
 			return fmt.Errorf("remove voter %d: %s", c.Node, admin.Message(err))
 		}
 		fmt.Printf("Removed voter %d.\n", c.Node)
 	}
 	add.TimeoutMillis = int32(c.RequestTimeout.Milliseconds())
-	if err := admin.Do(ctx, cl, add); err != nil {
+	if err := changes.Send(ctx, add, kerr.DuplicateVoter); err != nil {
 		return fmt.Errorf("add voter %d: %w. Run the command again with --listener; this attempt had %s",
 			c.Node, err, console.FormatListener(add.Listeners[0]))
 	}

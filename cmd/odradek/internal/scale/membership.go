@@ -103,7 +103,7 @@ func (c *Client) Remove(ctx context.Context, id int32) error {
 	case b.isUp:
 		return fmt.Errorf("broker %d is running, and would register again. Stop it, and run the command again", id)
 	}
-	if err := c.send(ctx, &kmsg.UnregisterBrokerRequest{BrokerID: id}, kerr.BrokerIDNotRegistered); err != nil {
+	if err := c.Send(ctx, &kmsg.UnregisterBrokerRequest{BrokerID: id}, kerr.BrokerIDNotRegistered); err != nil {
 		return fmt.Errorf("unregister broker %d: %w", id, err)
 	}
 	c.notifyf("Removed broker %d.", id)
@@ -116,15 +116,15 @@ func (c *Client) removeVoter(ctx context.Context, voters []voter, i int) error {
 		return fmt.Errorf(`node %d is the only voter. Add another one first with "odradek cluster add-voter"`, id)
 	}
 	req := &kmsg.RemoveRaftVoterRequest{VoterID: id, VoterDirectoryID: voters[i].ReplicaDirectoryID}
-	if err := c.send(ctx, req, kerr.VoterNotFound); err != nil {
+	if err := c.Send(ctx, req, kerr.VoterNotFound); err != nil {
 		return fmt.Errorf("remove voter %d: %w", id, err)
 	}
 	c.notifyf("Removed voter %d. The quorum has %d voters now.", id, len(voters)-1)
 	return nil
 }
 
-// send repeats a request until it succeeds. isDone is its error if an earlier attempt has had the effect.
-func (c *Client) send(ctx context.Context, req kmsg.Request, isDone error) error {
+// Send repeats a request until it succeeds. isDone is its error if an earlier attempt has had the effect.
+func (c *Client) Send(ctx context.Context, req kmsg.Request, isDone error) error {
 	err := c.retry(ctx, func(ctx context.Context) error { return admin.Do(ctx, c.kafka, req) })
 	if errors.Is(err, isDone) {
 		return nil
