@@ -83,8 +83,8 @@ func nextReleaseBinary(t *testing.T) string {
 	edit("node/meta/level.go", `LatestLevel = \w+`, fmt.Sprintf("LatestLevel Level = %d", meta.LatestLevel+1))
 	edit("node/meta/record_layout.go", `switch key \{`,
 		fmt.Sprintf("$0\ncase %d: return &nextRecord{}", nextRecordType))
-	edit("node/controller/active/decide.go", `:= d.AlterClientQuotas\(req\)`,
-		"$0\nrecords = c.node.Image.WithNextRecord(records)")
+	edit("node/controller/active/decide.go", `return decision\((d.AlterClientQuotas\(req\))\)`,
+		"records, resp := $1\nreturn c.node.Image.WithNextRecord(records), resp")
 	list, err := json.Marshal(map[string]any{"Replace": overlay})
 	must(t, err)
 	listFile, binary := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "odradek")
