@@ -43,6 +43,7 @@ func (c *drainCmd) drain(ctx context.Context, cl *scale.Client) error {
 	if err := c.setCordons(ctx, cl, layout, true, "Broker %d is cordoned: it gets no new replicas.\n"); err != nil {
 		return err
 	}
+	goal.IsRepeated = true
 	for { // a topic that was created before the cordon needs another round
 		if err := c.execute(ctx, cl, plan); err != nil {
 			return err

@@ -17,6 +17,7 @@ type Goal struct {
 	Topic       string  // the topic that gets Factor replicas; "": none
 	Factor      int
 	IgnoreRacks bool // see planner.Cluster
+	IsRepeated  bool // an earlier plan was executed, after which the cluster may not know a drained broker
 }
 
 // Plan is the way from a layout to a goal.
@@ -74,7 +75,7 @@ func (l *Layout) Plan(goal Goal) (_ *Plan, err error) {
 
 func (l *Layout) checkGoal(goal Goal) error {
 	for _, id := range goal.Drain {
-		if err := l.checkKnown(id); err != nil {
+		if err := l.checkKnown(id); err != nil && !goal.IsRepeated {
 			return err
 		}
 	}
