@@ -111,3 +111,31 @@ func TestAVoterWithoutALogNoticesItsRemoval(t *testing.T) {
 		}
 	}
 }
+
+// A voter is removed, or its disk is replaced. The disk becomes full at some step of the change of its role. Found by
+// seeds 276 and 325 with --moves --scaling.
+func TestAVoterBecomesAnObserverAlthoughItsDiskIsFull(t *testing.T) {
+	for step := range 24 {
+		c := newRackCluster(t)
+		c.create()
+		active := c.controller(0)
+		n, v := c.w.Nodes()[(active+1)%3], c.voter((active+1)%3)
+		n.OnStopped = func(err error) { t.Errorf("step %d: the node has stopped: %v", step, err) }
+		if step == 0 {
+			n.Wipe()
+			n.Start()
+			c.runFor(20 * time.Millisecond)
+		} else {
+			remove := &kmsg.RemoveRaftVoterRequest{VoterID: v.ReplicaID, VoterDirectoryID: v.ReplicaDirectoryID}
+			c.request(active, remove)
+			c.runFor(time.Duration(step-1) * 5 * time.Millisecond)
+		}
+		n.Disk().SetFull(true)
+		c.runFor(2 * time.Second)
+		n.Disk().SetFull(false)
+		c.setDefaultQuota("producer_byte_rate", 1e9)
+		if !c.w.RunUntil(20*time.Second, func() bool { return n.Up() && !n.Image().Quotas().IsEmpty() }) {
+			t.Errorf("step %d: the node does not follow the metadata", step)
+		}
+	}
+}

@@ -157,18 +157,19 @@ func (r *role) reopen(asVoter bool) {
 	old := r.beginSwitch()
 	r.node.Start(func(t *env.Task) error {
 		if q, ok := old.(*quorum.Quorum); ok {
-			if err := q.PrepareObserving(t); err != nil {
+			if err := r.awaitSpace(t, func() error { return q.PrepareObserving(t) }); err != nil {
 				return err
 			}
 		}
-		if err := old.Close(t); err != nil {
+		// On a full disk the log is closed without a checkpoint, and is recovered as after a crash.
+		if err := old.Close(t); err != nil && !errors.Is(err, env.ErrNoSpace) {
 			return err
 		}
 		convertFiles := quorum.MakeObserver
 		if asVoter {
 			convertFiles = quorum.MakeVoter
 		}
-		if err := convertFiles(t, r.options()); err != nil {
+		if err := r.awaitSpace(t, func() error { return convertFiles(t, r.options()) }); err != nil {
 			return err
 		}
 		if err := r.open(t, asVoter); err != nil {
@@ -183,6 +184,24 @@ func (r *role) reopen(asVoter bool) {
 		}
 		r.start()
 	})
+}
+
+// awaitSpace repeats a step of a switch while the disk is full. Meanwhile the node has old metadata, as it has when its
+// log cannot be written.
+func (r *role) awaitSpace(t *env.Task, step func() error) error {
+	for isFirst := true; ; isFirst = false {
+		err := step()
+		if !errors.Is(err, env.ErrNoSpace) {
+			return err
+		}
+		if isFirst {
+			t.Out().
+				Logf(env.Error, "metadata log: %v. This node gets no metadata until you free space on the disk", err)
+		}
+		if err := r.node.Sleep(t, logdir.SpaceInterval); err != nil {
+			return err
+		}
+	}
 }
 
 // logNotVoter informs the operator that this controller is not a voter.
