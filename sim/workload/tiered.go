@@ -240,7 +240,10 @@ func (x *tiers) findBacklog(t topicPartition, at int64) string {
 	case k.Retention > 0 && limit > 0 && remote.List.Bytes-remote.Oldest.Bytes >= limit:
 		return fmt.Sprintf("the store keeps offset %d beyond retention.bytes", remote.Start)
 	}
-	for _, id := range p.ISR {
+	for _, id := range append([]int32{p.Leader}, p.ISR...) {
+		if id < 0 {
+			continue
+		}
 		var segments []segmentSummary
 		x.eachReplicaFile(t, p, id, func(file string, data []byte) {
 			if strings.HasSuffix(file, ".log") && len(data) > 0 {
@@ -249,6 +252,9 @@ func (x *tiers) findBacklog(t topicPartition, at int64) string {
 		})
 		isKept := func(s segmentSummary) bool { return s.maxTimestamp <= 0 || s.maxTimestamp > at }
 		isDue := isTimed && k.Tiered.LocalRetention > 0 && !slices.ContainsFunc(segments, isKept)
+		if !isDue && id == p.Leader {
+			break // followers delete only what their leader has deleted, although their segments may begin elsewhere
+		}
 		if isDue && len(segments) > 0 {
 			return fmt.Sprintf("node %d keeps %s beyond local.retention.ms", id, segments[0].file)
 		}
