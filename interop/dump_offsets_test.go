@@ -36,7 +36,7 @@ func TestKafkasDumpToolReadsTheOffsetsTopic(t *testing.T) {
 		`key: {"type":"3","data":{"groupId":"new-group"}} `+
 			`payload: {"version":"0","data":{"epoch":2,"metadataHash":`,
 		`"subscribedTopicNames":["read"],"subscribedTopicRegex":"",`+
-			`"rebalanceTimeoutMs":60000,"serverAssignor":"uniform"}`,
+			`"rebalanceTimeoutMs":60000,"serverAssignor":"uniform","classicMemberMetadata":null}`,
 		`key: {"type":"6","data":{"groupId":"new-group"}} `+
 			`payload: {"version":"0","data":{"assignmentEpoch":2,"assignmentTimestamp":`,
 		`"memberEpoch":2,"previousMemberEpoch":0,"state":0,"assignedPartitions":[{"topicId":`,

@@ -168,9 +168,19 @@ public class Adoption {
         }
         await("the cleaner has run", () -> read(compacted, "read_uncommitted").size() < 10);
         set(ConfigResource.Type.TOPIC, compacted, "cleanup.policy", "delete");
-        admin.deleteRecords(Map.of(new TopicPartition(compacted, 0), RecordsToDelete.beforeOffset(1))).all().get();
+        await("the leader has the new policy", () -> deleteFirstRecord(compacted));
         int committed = read("orders", "read_committed").size();
         check(committed == 2 * round + 1, committed + " committed records");
+    }
+
+    static boolean deleteFirstRecord(String topic) throws Exception {
+        try {
+            admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(1))).all().get();
+            return true;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof org.apache.kafka.common.errors.PolicyViolationException) return false;
+            throw e;
+        }
     }
 
     /** Node 3 copies a log that the other kind of broker has compacted, and serves it. */
