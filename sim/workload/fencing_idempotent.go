@@ -56,11 +56,12 @@ func (c *fencingClient) useIdempotentSession() {
 
 func (m *idempotentModel) isVoid() bool { return m.mayHaveExpired(m.sentAt) }
 
-// newRecords returns records with few keys, so that compaction removes whole batches.
+// newRecords returns records with few keys, so that compaction removes whole batches. Three fit into fencingMaxBytes,
+// even in Snappy blocks of the smallest Knobs.ChunkBytes.
 func (m *idempotentModel) newRecords(n int) (all []record.Record) {
 	for range n {
 		key := []byte{byte(m.w.Rand.IntN(2))}
-		all = append(all, record.Record{Timestamp: m.wallClock(), Key: key, Value: make([]byte, m.w.Rand.IntN(200))})
+		all = append(all, record.Record{Timestamp: m.wallClock(), Key: key, Value: make([]byte, m.w.Rand.IntN(140))})
 	}
 	return all
 }
