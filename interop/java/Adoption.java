@@ -148,7 +148,8 @@ public class Adoption {
 
     static void addRecords(int round) throws Exception {
         String compacted = "was-compacted-" + round;
-        create(compacted, List.of(1, 2), Map.of("cleanup.policy", "compact"));
+        // A second replica could be compacted less, and would show older values as the next leader.
+        create(compacted, List.of(1), Map.of("cleanup.policy", "compact"));
         create("empty-" + round, List.of(1, 2, 3), Map.of());
         if (round > 0) producer.send(new ProducerRecord<>("empty-" + (round - 1), "first")).get();
         for (int i = 0; i < 30; i++) {
