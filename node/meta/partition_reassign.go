@@ -92,9 +92,9 @@ func (d *draft) setNewDirs(p *Partition, next *partitionState) {
 	}
 }
 
-// cancelReassignment restores the replicas as they were before the reassignment. If none of
-// them is in the ISR, this would be an unclean election and is refused unless the topic
-// allows it.
+// cancelReassignment restores the replicas as they were before the reassignment. Unless the topic allows unclean
+// elections, it is refused if none of them is in the ISR, or if too few of them have all committed records. Kafka
+// checks only the first.
 func (d *draft) cancelReassignment(t *Topic, p *Partition) *responseError {
 	if len(p.Adding)+len(p.Removing) == 0 {
 		return &responseError{code: kerr.NoReassignmentInProgress}
@@ -107,6 +107,17 @@ func (d *draft) cancelReassignment(t *Topic, p *Partition) *responseError {
 			"the reassignment of %s-%d cannot be cancelled: none of its original replicas is in sync", t.Name, p.Index)
 	}
 	next.setReplicas(difference(p.Replicas, p.Adding))
+	complete := slices.Concat(p.ISR, p.ELR)
+	kept := len(difference(complete, p.Adding))
+	if kept < min(len(complete), d.minISR(t, next.replicas)) && next.election != electUnclean {
+		return errorf(
+			kerr.InvalidReplicaAssignment,
+			"the reassignment of %s-%d cannot be cancelled: committed records "+
+				"would be left on fewer than min.insync.replicas. It can be reassigned to brokers that run",
+			t.Name,
+			p.Index,
+		)
+	}
 	next.adding, next.removing = nil, nil
 	d.changePartition(t, p, next)
 	return nil

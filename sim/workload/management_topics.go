@@ -300,8 +300,8 @@ func (m *management) listReassignment(s *metadataSession, o *managed, then func(
 	})
 }
 
-// cancelReassignment must restore the original replicas, unless the reassignment is complete or none of them is in
-// sync.
+// cancelReassignment must restore the original replicas, unless the reassignment is complete or too few of them are
+// in sync.
 func (m *management) cancelReassignment(s *metadataSession, o *managed, original []int32, then func()) {
 	c := newChange(o)
 	c.next[fmt.Sprintf(replicasProperty, 0)] = fmt.Sprint(original)
