@@ -185,7 +185,7 @@ func (m *dirMove) checkTarget() error {
 	switch dirs := m.mover.dirs; {
 	case dirs.isUnusable(m.To):
 		return fmt.Errorf("%s: %w", m.To.Path, errOffline)
-	case dirs.space[m.To.Path] != logdir.SpaceAmple:
+	case dirs.isFull(m.To.Path):
 		return fmt.Errorf("%s: %w", m.To.Path, env.ErrNoSpace)
 	}
 	return nil

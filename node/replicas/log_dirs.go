@@ -60,7 +60,7 @@ func (l *logDirs) choose(key meta.PartitionKey, name string, p *meta.Partition, 
 // that have room, else those that are online, else all.
 func (l *logDirs) forNewReplicas() []*logdir.Dir {
 	online := slices.DeleteFunc(slices.Clone(l.all), func(d *logdir.Dir) bool { return l.offline[d.Path] })
-	isFull := func(d *logdir.Dir) bool { return l.space[d.Path] != logdir.SpaceAmple }
+	isFull := func(d *logdir.Dir) bool { return l.isFull(d.Path) }
 	withRoom := slices.DeleteFunc(slices.Clone(online), isFull)
 	uncordoned := slices.DeleteFunc(slices.Clone(withRoom), l.isCordoned)
 	switch {
@@ -156,3 +156,6 @@ func (r *Replica) hasNoDisk(broker int32) bool {
 	p, b := r.s.shard.image.Partition(r.key), r.s.shard.image.Broker(broker)
 	return p != nil && b != nil && (p.IsInOfflineDir(b) || p.IsInFullDir(b, r.topic.name))
 }
+
+// isFull reports whether a directory refuses records for lack of space.
+func (l *logDirs) isFull(dir string) bool { return l.space[dir] != logdir.SpaceAmple }

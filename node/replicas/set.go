@@ -124,7 +124,7 @@ func (s *Set) Dirs() []*logdir.Dir { return s.dirs.all }
 func (s *Set) IsOffline(dir string) bool { return s.dirs.offline[dir] }
 
 // IsFull reports whether a log directory refuses records for lack of space.
-func (s *Set) IsFull(dir string) bool { return s.dirs.space[dir] != logdir.SpaceAmple }
+func (s *Set) IsFull(dir string) bool { return s.dirs.isFull(dir) }
 
 // IsCordoned reports whether a log directory is closed for new replicas (KIP-1066).
 func (s *Set) IsCordoned(d *logdir.Dir) bool { return s.dirs.isCordoned(d) }
