@@ -20,6 +20,7 @@
 //	production  creates the machines of a real node
 //	invariant   checks the state of the nodes after every step
 //	search      guided search, and shrinking of failures
+//	sweep       runs many seeds on all cores, and counts their results
 //	diagram     records a run for the report page
 //	tracing     records a run for the TLA+ specification
 //	scenario    scripted tests of the broker

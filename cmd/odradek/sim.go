@@ -8,6 +8,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"odradek/sim/campaign"
+	"odradek/sim/sweep"
 )
 
 // simCmd runs seeds in the simulator. sim_flags.go says which flags go together.
@@ -44,7 +45,7 @@ type simCmd struct {
 	Speed   string `group:"speed" help:"Measure the speed on one core under a load: light, heavy or all." enum:",light,heavy,all" default:"" placeholder:"LOAD"`
 	Profile string `group:"speed" help:"Write a CPU profile." placeholder:"FILE"`
 
-	Worker string `hidden:"" help:"Run the seeds of this workerTask, and write the results as lines of JSON."`
+	Worker string `hidden:"" help:"Run the seeds that a sweep gives to one of its processes, and write the results as lines of JSON."`
 }
 
 // Help returns the text of --help above the flags.
@@ -89,7 +90,7 @@ func (c *simCmd) Run(parsed *kong.Context) error {
 func (c *simCmd) run(flags flagSet) error {
 	relaxGC()
 	if c.Worker != "" {
-		return runWorker(c.Worker, os.Stdout)
+		return sweep.RunWorker(c.Worker, os.Stdout)
 	}
 	spec, err := c.spec(flags)
 	if err != nil {
@@ -100,7 +101,7 @@ func (c *simCmd) run(flags flagSet) error {
 		return err
 	}
 	if c.Speed != "" {
-		err = c.measureSpeed(spec.options())
+		err = c.measureSpeed(spec.Options())
 	} else {
 		err = c.runSeeds(spec)
 	}

@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/alecthomas/kong"
 
 	"odradek/faults"
 	"odradek/sim/campaign"
+	"odradek/sim/sweep"
 	"odradek/sim/workload"
 )
 
@@ -61,7 +60,7 @@ type flagRule struct {
 }
 
 // checkFlags returns an error if a flag cannot take effect.
-func (c *simCmd) checkFlags(flags flagSet, s runSpec) error {
+func (c *simCmd) checkFlags(flags flagSet, s sweep.Spec) error {
 	oneSeed := c.Seed != nil
 	drawn := "campaign journal small " + strings.Join(s.Forced.Workloads, " ")
 	notForSpeed := slices.DeleteFunc(slices.Clone(flags), flagSet{"speed", "profile"}.has)
@@ -91,8 +90,8 @@ func (c *simCmd) checkFlags(flags flagSet, s runSpec) error {
 }
 
 // spec returns the runs that the flags describe, or an error if they do not go together.
-func (c *simCmd) spec(flags flagSet) (s runSpec, err error) {
-	s = runSpec{NoInvariants: c.NoInvariants}
+func (c *simCmd) spec(flags flagSet) (s sweep.Spec, err error) {
+	s = sweep.Spec{NoInvariants: c.NoInvariants}
 	s.Forced = campaign.Forced{Journal: c.Journal, Small: c.Small}
 	for _, w := range workload.Options() {
 		if flags.has(w.Name) {
@@ -123,10 +122,10 @@ func (c *simCmd) spec(flags flagSet) (s runSpec, err error) {
 		s.Plan = append(faults.Plan{}, plan...)
 	}
 	if c.Logs {
-		s.logTo = os.Stdout
+		s.LogTo = os.Stdout
 	}
 	if c.Trace {
-		s.traceTo = os.Stdout
+		s.TraceTo = os.Stdout
 	}
 	if err := c.checkFlags(flags, s); err != nil {
 		return s, err
@@ -136,7 +135,7 @@ func (c *simCmd) spec(flags flagSet) (s runSpec, err error) {
 
 // checkPlan returns an error if a fault of --plan names a node that no run has. If the cluster depends on the
 // seed, runs ignore the faults of the nodes that they lack.
-func (c *simCmd) checkPlan(s runSpec) error {
+func (c *simCmd) checkPlan(s sweep.Spec) error {
 	nodes := campaign.MaxNodes
 	switch {
 	case s.Params != nil:
@@ -162,54 +161,25 @@ func textOrFile(argument string) string {
 	return string(text)
 }
 
-// seedRange is the seeds from first to end-1.
-type seedRange struct{ first, end uint64 }
-
-// endless is the end of a range without a last seed.
-const endless = math.MaxUint64
-
-func (r seedRange) count() uint64 { return r.end - r.first }
-
 // seeds returns the seeds that the flags select.
-func (c *simCmd) seeds() (seedRange, error) {
+func (c *simCmd) seeds() (sweep.Range, error) {
 	if c.Seed != nil {
-		return seedRange{*c.Seed, *c.Seed + 1}, nil
+		return sweep.Range{First: *c.Seed, End: *c.Seed + 1}, nil
 	}
-	first, end, ok := parsePair(cmp.Or(c.Seeds, "0..100"), "..")
-	if !ok || end < first {
-		return seedRange{}, fmt.Errorf("--seeds %s is not a range such as 0..100; one seed is run with --seed", c.Seeds)
+	seeds, ok := sweep.ParseRange(cmp.Or(c.Seeds, "0..100"))
+	if !ok {
+		return seeds, fmt.Errorf("--seeds %s is not a range such as 0..100; one seed is run with --seed", c.Seeds)
 	}
-	if c.For > 0 && (c.Seeds == "" || first == end) {
-		end = endless
+	if c.For > 0 && (c.Seeds == "" || seeds.Count() == 0) {
+		seeds.End = sweep.Endless
 	}
 	switch {
-	case first == end:
-		return seedRange{}, fmt.Errorf("--seeds %s is empty, because the end is not included", c.Seeds)
+	case seeds.Count() == 0:
+		return seeds, fmt.Errorf("--seeds %s is empty, because the end is not included", c.Seeds)
 	case c.Shard == "":
-		return seedRange{first, end}, nil
-	case end == endless:
-		return seedRange{}, errors.New("--shard needs a last seed: add --seeds A..B")
+		return seeds, nil
+	case seeds.End == sweep.Endless:
+		return seeds, errors.New("--shard needs a last seed: add --seeds A..B")
 	}
-	return seedRange{first, end}.shard(c.Shard)
-}
-
-// shard returns part I of N, for the text I/N. The parts are consecutive, and their sizes differ by at most one.
-func (r seedRange) shard(text string) (seedRange, error) {
-	i, n, ok := parsePair(text, "/")
-	if !ok || i >= n {
-		return r, fmt.Errorf("--shard %s is not of the form I/N, with I from 0 to N-1", text)
-	}
-	if n > r.count() {
-		return r, fmt.Errorf("--shard %s has more parts than the %d seeds", text, r.count())
-	}
-	start := func(i uint64) uint64 { return r.first + r.count()/n*i + min(i, r.count()%n) }
-	return seedRange{start(i), start(i + 1)}, nil
-}
-
-// parsePair parses two numbers with a separator between them.
-func parsePair(text, separator string) (a, b uint64, ok bool) {
-	left, right, _ := strings.Cut(text, separator)
-	a, leftErr := strconv.ParseUint(left, 10, 64)
-	b, rightErr := strconv.ParseUint(right, 10, 64)
-	return a, b, leftErr == nil && rightErr == nil
+	return seeds.Shard(c.Shard)
 }

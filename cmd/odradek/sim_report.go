@@ -7,23 +7,24 @@ import (
 	"odradek/checker/report"
 	"odradek/sim"
 	"odradek/sim/diagram"
+	"odradek/sim/sweep"
 )
 
 // writeRun writes the history and the report page of a run to the files that have a name. It repeats the run, to
 // record what happens inside the nodes.
-func writeRun(v sim.Verdict, spec runSpec, historyFile, reportFile string) error {
+func writeRun(v sim.Verdict, spec sweep.Spec, historyFile, reportFile string) error {
 	if historyFile == "" && reportFile == "" {
 		return nil
 	}
 	var recorder diagram.Recorder
-	o := spec.options()
+	o := spec.Options()
 	o.NewInspector, o.TraceTo = recorder.WrapInspector(o.NewInspector), nil
 	again := sim.Run(v.Seed, o)
 	if again.Hash != v.Hash {
 		return fmt.Errorf("the repeated run of seed %d has another trace hash: %016x", v.Seed, again.Hash)
 	}
 	run := recorder.Run(again)
-	run.Command = spec.command(v.Seed)
+	run.Command = spec.Command(v.Seed)
 	run.Facts = []report.Fact{
 		{Label: "cluster", Text: describeCluster(again.Params)},
 		{Label: "trace hash", Text: fmt.Sprintf("%016x", v.Hash)},

@@ -5,12 +5,12 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
-	"syscall"
 	"time"
 
 	"odradek/faults"
 	"odradek/sim"
 	"odradek/sim/campaign"
+	"odradek/sim/sweep"
 )
 
 // speedLoads are the loads with which the simulator's speed is measured. Each takes a few
@@ -32,16 +32,6 @@ func relaxGC() {
 	}
 }
 
-// cpuTime returns the CPU time of this process. Unlike wall time, it does not depend on other
-// processes.
-func cpuTime() time.Duration {
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		panic("getrusage: " + err.Error())
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}
-
 // measureSpeed prints how fast a simulated cluster runs on one core, without and with the
 // invariants on the nodes' state.
 func (c *simCmd) measureSpeed(o sim.RunOptions) error {
@@ -57,12 +47,12 @@ func (c *simCmd) measureSpeed(o sim.RunOptions) error {
 			if !withInvariants {
 				run.NewInspector, invariants = nil, "off"
 			}
-			start := cpuTime()
+			start := sweep.CPUTime()
 			v := sim.Run(0, run)
 			if v.Outcome != sim.Passed {
 				return fmt.Errorf("%s load: %v: %s", load.name, v.Outcome, v.Reason)
 			}
-			spent := (cpuTime() - start).Seconds()
+			spent := (sweep.CPUTime() - start).Seconds()
 			fmt.Printf("%-8s %-10s %12.1f %12.2f %12.0f %12.0f\n", load.name, invariants, v.VirtualTime.Seconds(),
 				spent, v.VirtualTime.Seconds()/spent, float64(v.Events)/spent)
 		}

@@ -11,22 +11,23 @@ import (
 	"odradek/sim"
 	"odradek/sim/campaign"
 	"odradek/sim/search"
+	"odradek/sim/sweep"
 )
 
 // show prints a run, and writes its files. With --shrink these are of the smallest run that fails like it.
-func (c *simCmd) show(v sim.Verdict, spec runSpec, wantsReport bool) error {
+func (c *simCmd) show(v sim.Verdict, spec sweep.Spec, wantsReport bool) error {
 	fmt.Println(headline(v))
-	if c.Shrink && isFailure(v) {
+	if c.Shrink && sweep.IsFailure(v) {
 		v = c.shrink(v, spec)
-		spec = spec.with(v)
+		spec = spec.With(v)
 		fmt.Println(headline(v))
 	}
 	fmt.Print(explain(v))
 	if c.Inputs {
 		fmt.Printf("%v\n%v", v.Params, v.Plan)
 	}
-	if isFailure(v) {
-		fmt.Println("repeat it with:", spec.command(v.Seed))
+	if sweep.IsFailure(v) {
+		fmt.Println("repeat it with:", spec.Command(v.Seed))
 	}
 	if !wantsReport {
 		return nil
@@ -123,15 +124,15 @@ func plural(n int, noun string) string {
 }
 
 // shrink returns the smallest run that fails like v.
-func (c *simCmd) shrink(v sim.Verdict, spec runSpec) sim.Verdict {
-	spec.logTo, spec.traceTo = nil, nil
+func (c *simCmd) shrink(v sim.Verdict, spec sweep.Spec) sim.Verdict {
+	spec.LogTo, spec.TraceTo = nil, nil
 	fmt.Printf("shrinking it, with at most %s\n", plural(c.ShrinkRuns, "run"))
-	bar, runs := newProgress("runs to shrink it", endless, true), 0
+	bar, runs := newProgress("runs to shrink it", sweep.Endless, true), 0
 	limits := search.ShrinkOptions{MaxRuns: c.ShrinkRuns, Progress: func(n int, _ sim.Verdict) {
 		runs = n
 		bar.set(uint64(n))
 	}}
-	small := search.Shrink(v, spec.options(), limits)
+	small := search.Shrink(v, spec.Options(), limits)
 	bar.clear()
 	size := func(v sim.Verdict) string {
 		return plural(len(v.Plan), "fault") + " on " + plural(v.Params.Cluster.Nodes(), "node")

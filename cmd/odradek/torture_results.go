@@ -12,9 +12,10 @@ import (
 	"odradek/checker/report"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/interop/torture"
+	"odradek/sim/sweep"
 )
 
-// tortureDetails are the fields of a runResult that only the torture command writes.
+// tortureDetails are the fields of a sweep.Result that only the torture command writes.
 type tortureDetails struct {
 	Seconds   float64                  `json:"seconds"`
 	Workloads []torture.WorkloadResult `json:"workloads"`
@@ -37,33 +38,34 @@ func (c *tortureCmd) writeFiles(r *torture.Result, incomplete error, started tim
 	page := r.Page()
 	page.Command, page.Logs = command, c.logs.during(r.Started, r.End)
 	page.AnnotateHistory()
-	run := runResult{Outcome: "ok", CPUSeconds: cpuTime().Seconds(), Torture: newTortureDetails(r)}
+	run := sweep.Result{Outcome: "ok", CPUSeconds: sweep.CPUTime().Seconds(), Torture: newTortureDetails(r)}
 	if c.Seed != nil {
 		run.Seed = *c.Seed
 	}
-	all := results{Version: versionLine(), Campaign: "torture", FirstSeed: run.Seed, Failed: 1}
+	all := sweep.Results{Version: versionLine(), Campaign: "torture", FirstSeed: run.Seed, Failed: 1}
 	switch {
 	case !r.Valid():
-		run.Outcome, run.Failure = "wrong", &failure{Reason: r.Verdict(), Command: command}
+		run.Outcome, run.Failure = "wrong", &sweep.Failure{Reason: r.Verdict(), Command: command}
 		for _, count := range r.Counts {
 			run.Failure.Names = append(run.Failure.Names, count.Name)
 		}
 		fmt.Println("repeat it with:", command)
 	case incomplete != nil:
-		run.Outcome, run.Failure = "incomplete", &failure{[]string{"incomplete"}, incomplete.Error(), command}
+		run.Outcome = "incomplete"
+		run.Failure = &sweep.Failure{Names: []string{"incomplete"}, Reason: incomplete.Error(), Command: command}
 		page.Failure = "it is incomplete: " + incomplete.Error()
 	default:
 		all.Passed, all.Failed = 1, 0
 	}
-	all.Runs, all.CPUSeconds = []runResult{run}, run.CPUSeconds
+	all.Runs, all.CPUSeconds = []sweep.Result{run}, run.CPUSeconds
 	// The only test case has the same name each time, and takes real time.
-	suite := newJUnitSuite("torture", started, r.End.Seconds())
-	suite.add("run", r.End.Seconds(), run)
+	suite := sweep.NewJUnitSuite("torture", started, r.End.Seconds())
+	suite.Add("run", r.End.Seconds(), run)
 	return errors.Join(
 		writeFile(c.History, r.History().WriteLines),
 		writeFile(c.Report, func(out io.Writer) error { return report.Write(out, page) }),
-		writeFile(c.JSON, all.writeJSON),
-		writeFile(c.JUnit, suite.write),
+		writeFile(c.JSON, all.WriteJSON),
+		writeFile(c.JUnit, suite.Write),
 	)
 }
 

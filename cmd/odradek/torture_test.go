@@ -26,7 +26,10 @@ func TestTortureWritesTheReportsOfALocalRun(t *testing.T) {
 		text, _ := os.ReadFile(filepath.Join(dir, name)) // its content is checked
 		return text
 	}
-	var r results
+	var r struct {
+		Passed int
+		Runs   []struct{ Torture tortureDetails }
+	}
 	err = json.Unmarshal(read("r.json"), &r)
 	if err != nil || r.Passed != 1 || r.Runs[0].Torture.Faults[0].Unavailable["log"] == 0 {
 		t.Errorf("%v: %s", err, read("r.json"))

@@ -28,9 +28,10 @@ func inKnownPackage(f *File, report reporter) {
 }
 
 // deterministic reports whether the file runs in the simulator, where it must do the same in
-// every run of a seed. Tests may start goroutines and read the clock.
+// every run of a seed. Tests may start goroutines and read the clock, and so may the code that
+// starts the runs.
 func (f *File) deterministic() bool {
-	return !f.Test && below(f.dir(), "node", "sim", "faults") && !below(f.dir(), "node/host")
+	return !f.Test && below(f.dir(), "node", "sim", "faults") && !below(f.dir(), "node/host", "sim/sweep")
 }
 
 // below reports whether folder is one of roots, or inside one.

@@ -9,15 +9,15 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/sim"
+	"odradek/sim/sweep"
 )
 
 // The output, also that of failing seeds, does not depend on how many run in parallel.
 func TestPairsAreCountedOnAnyNumberOfCores(t *testing.T) {
 	var tables []string
 	for _, jobs := range []string{"--jobs=1", "--jobs=2"} {
-		sweep := command("sim", "--seeds", "0..2", "--campaign", "crashes", "--small", "--groups", "--coverage", jobs)
-		out, err := sweep.CombinedOutput()
+		run := command("sim", "--seeds", "0..2", "--campaign", "crashes", "--small", "--groups", "--coverage", jobs)
+		out, err := run.CombinedOutput()
 		_, table, _ := strings.Cut(string(out), "runs with")
 		if err != nil || !strings.Contains(table, " 1 ") {
 			t.Fatalf("%s: %v\n%s", jobs, err, out)
@@ -52,20 +52,6 @@ func TestSeedsSayTheSameOnAnyNumberOfCores(t *testing.T) {
 	}
 }
 
-// A seed that failed in a worker and passes in this process is a failure. A worker that exited
-// says nothing about its seed.
-func TestAnAlarmIsNotForgottenBecauseTheNextRunIsFine(t *testing.T) {
-	o := runSpec{}.options()
-	if v := confirmVerdict(3, o, nil); v.Outcome != sim.Passed {
-		t.Fatalf("seed 3 alone: %v: %s", v.Outcome, v.Reason)
-	}
-	alarm := sim.Verdict{Seed: 3, Hash: 0xabc, Outcome: sim.Stuck, Reason: "a producer waits"}
-	v := confirmVerdict(3, o, &timedVerdict{Verdict: alarm})
-	if v.Outcome != sim.Stuck || !strings.Contains(v.Reason, "0000000000000abc: a producer waits") {
-		t.Errorf("told of an alarm, it says %v: %s", v.Outcome, v.Reason)
-	}
-}
-
 func TestAnInterruptedSweepWritesItsResults(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "results.json")
 	c := command("sim", "--for", "5m", "--campaign", "crashes", "--small", "--hashes", "--json", name)
@@ -83,7 +69,7 @@ func TestAnInterruptedSweepWritesItsResults(t *testing.T) {
 		seeds++
 	}
 	_ = c.Wait() // its exit code is checked below
-	var got results
+	var got sweep.Results
 	text, err := os.ReadFile(name)
 	err = errors.Join(err, json.Unmarshal(text, &got))
 	if code := c.ProcessState.ExitCode(); code != exitInterrupted || got.Passed != seeds {

@@ -1,11 +1,10 @@
-package main
+package sweep
 
 import (
 	"fmt"
 	"os"
 
 	"odradek/sim"
-	"odradek/sim/campaign"
 )
 
 // lossTally counts the storage losses in the runs of a campaign. A run is beyond its budget if it
@@ -37,10 +36,11 @@ const (
 	minRuns                = 50
 )
 
-// check prints the tally, and returns an error if the campaign lost storage too rarely or
+// CheckLosses prints how much storage was lost, and returns an error if the campaign lost storage too rarely or
 // exceeded its budget too often.
-func (t *lossTally) check(c campaign.Campaign) error {
-	if !c.LosesStorage() {
+func (s *Sweep) CheckLosses() error {
+	t := s.losses
+	if !s.options.Spec.Campaign.LosesStorage() {
 		return nil
 	}
 	fmt.Fprintf(os.Stderr, "%d of %d runs lost storage, %d times in total; %d exceeded the loss budget\n",
@@ -52,29 +52,25 @@ func (t *lossTally) check(c campaign.Campaign) error {
 	case t.runs < minRuns:
 		return nil
 	case 100*t.runsWithLoss < minPercentWithLoss*t.runs:
-		return exitError{1, fmt.Sprintf("only %d of %d runs lost storage", t.runsWithLoss, t.runs)}
+		return fmt.Errorf("only %d of %d runs lost storage", t.runsWithLoss, t.runs)
 	case 100*t.runsBeyondBudget > maxPercentBeyondBudget*t.runs:
-		return exitError{1, fmt.Sprintf("%d of %d runs exceeded the loss budget", t.runsBeyondBudget, t.runs)}
+		return fmt.Errorf("%d of %d runs exceeded the loss budget", t.runsBeyondBudget, t.runs)
 	}
 	return nil
 }
 
-// isFailure reports whether a run shows an error. In a run beyond its loss budget, lost records
-// are no error.
-func isFailure(v sim.Verdict) bool { return v.Outcome != sim.Passed && v.OverBudget == "" }
-
-// expectLoss runs the seeds of a campaign that exceeds the guarantees, until one loses records.
+// ExpectLoss runs the seeds of a campaign that exceeds the guarantees, until one loses records.
 // It fails if none does. Other failures on the way are printed and ignored.
-func expectLoss(spec runSpec, seeds seedRange, jobs uint64) error {
+func ExpectLoss(spec Spec, seeds Range, jobs uint64) error {
 	for v := range runInOrder(spec, seeds, jobs) {
 		if v.Outcome == sim.Violation {
 			fmt.Printf("%v: records were lost as expected at seed %d (%d of %d): %s\n",
-				spec.Campaign, v.Seed, v.Seed-seeds.first+1, seeds.count(), v.Finding())
+				spec.Campaign, v.Seed, v.Seed-seeds.First+1, seeds.Count(), v.Finding())
 			return nil
 		}
 		if v.Outcome != sim.Passed {
 			fmt.Printf("seed %d: %v: %s\n", v.Seed, v.Outcome, v.Reason)
 		}
 	}
-	return exitError{1, fmt.Sprintf("%v: no records were lost in %d seeds", spec.Campaign, seeds.count())}
+	return fmt.Errorf("%v: no records were lost in %d seeds", spec.Campaign, seeds.Count())
 }

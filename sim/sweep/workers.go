@@ -1,4 +1,4 @@
-package main
+package sweep
 
 import (
 	"encoding/json"
@@ -25,7 +25,7 @@ type worker struct {
 
 // workerTask is the work of one worker: the seed First and every Step-th after it, Count seeds in all.
 type workerTask struct {
-	Spec               runSpec
+	Spec               Spec
 	First, Step, Count uint64
 }
 
@@ -35,24 +35,34 @@ type timedVerdict struct {
 	CPUTime time.Duration
 }
 
+// CPUTime returns the CPU time of this process. Unlike wall time, it does not depend on other
+// processes.
+func CPUTime() time.Duration {
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		panic("getrusage: " + err.Error())
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
 func timed(run func() sim.Verdict) timedVerdict {
-	start := cpuTime()
+	start := CPUTime()
 	v := run()
-	return timedVerdict{v, cpuTime() - start}
+	return timedVerdict{v, CPUTime() - start}
 }
 
 // runInOrder runs seeds on several cores and yields their verdicts in the order of the seeds. So the output does
 // not depend on the number of cores.
-func runInOrder(spec runSpec, seeds seedRange, jobs uint64) iter.Seq[timedVerdict] {
+func runInOrder(spec Spec, seeds Range, jobs uint64) iter.Seq[timedVerdict] {
 	return func(yield func(timedVerdict) bool) {
-		all := startWorkers(spec, seeds, min(jobs, seeds.count()))
+		all := startWorkers(spec, seeds, min(jobs, seeds.Count()))
 		defer stopWorkers(all)
-		for i := range seeds.count() {
+		for i := range seeds.Count() {
 			var reported *timedVerdict
 			if n := uint64(len(all)); n > 0 {
 				reported = all[i%n].nextVerdict()
 			}
-			if !yield(confirmVerdict(seeds.first+i, spec.options(), reported)) {
+			if !yield(confirmVerdict(seeds.First+i, spec.Options(), reported)) {
 				return
 			}
 		}
@@ -78,12 +88,12 @@ func confirmVerdict(seed uint64, o sim.RunOptions, reported *timedVerdict) timed
 
 // startWorkers starts n workers. It returns nil if one core is enough, or if a
 // worker cannot be started.
-func startWorkers(spec runSpec, seeds seedRange, n uint64) (all []*worker) {
+func startWorkers(spec Spec, seeds Range, n uint64) (all []*worker) {
 	if n < 2 {
 		return nil
 	}
 	for i := range n {
-		w, err := startWorker(workerTask{spec, seeds.first + i, n, (seeds.count()-i-1)/n + 1})
+		w, err := startWorker(workerTask{spec, seeds.First + i, n, (seeds.Count()-i-1)/n + 1})
 		if err != nil {
 			fmt.Fprintln(os.Stderr, "running all seeds in this process:", err)
 			stopWorkers(all)
@@ -94,7 +104,7 @@ func startWorkers(spec runSpec, seeds seedRange, n uint64) (all []*worker) {
 	return all
 }
 
-// startWorker starts a process of this binary.
+// startWorker starts a process of this binary, which must pass the value of the flag --worker to RunWorker.
 func startWorker(task workerTask) (*worker, error) {
 	self, selfErr := os.Executable()
 	text, jsonErr := json.Marshal(task)
@@ -129,9 +139,9 @@ func stopWorkers(all []*worker) {
 	}
 }
 
-// runWorker runs the seeds of a workerTask in JSON, and writes their verdicts to out. It ends when they are done,
+// RunWorker runs the seeds of a workerTask in JSON, and writes their verdicts to out. It ends when they are done,
 // or when out is closed.
-func runWorker(text string, out io.Writer) error {
+func RunWorker(text string, out io.Writer) error {
 	signal.Ignore(os.Interrupt, syscall.SIGTERM) // sent to the whole process group; the parent ends its workers
 	var task workerTask
 	if err := json.Unmarshal([]byte(text), &task); err != nil {
@@ -139,7 +149,7 @@ func runWorker(text string, out io.Writer) error {
 	}
 	encoder := json.NewEncoder(out)
 	for i := range task.Count {
-		v := timed(func() sim.Verdict { return sim.Run(task.First+i*task.Step, task.Spec.options()) })
+		v := timed(func() sim.Verdict { return sim.Run(task.First+i*task.Step, task.Spec.Options()) })
 		v.Plan, v.Result, v.History = nil, nil, nil
 		if err := encoder.Encode(v); err != nil {
 			return err

@@ -1,4 +1,4 @@
-package main
+package sweep
 
 import (
 	"encoding/xml"
@@ -12,9 +12,10 @@ import (
 type (
 	junitSuites struct {
 		XMLName xml.Name   `xml:"testsuites"`
-		Suite   junitSuite `xml:"testsuite"`
+		Suite   JUnitSuite `xml:"testsuite"`
 	}
-	junitSuite struct {
+	// JUnitSuite is a list of test cases.
+	JUnitSuite struct {
 		Name      string      `xml:"name,attr"`
 		Tests     int         `xml:"tests,attr"`
 		Failures  int         `xml:"failures,attr"`
@@ -38,14 +39,15 @@ type (
 	}
 )
 
-func newJUnitSuite(name string, started time.Time, seconds float64) *junitSuite {
-	return &junitSuite{
+// NewJUnitSuite returns a suite without test cases.
+func NewJUnitSuite(name string, started time.Time, seconds float64) *JUnitSuite {
+	return &JUnitSuite{
 		Name: name, Time: fmt.Sprintf("%.3f", seconds), Timestamp: started.UTC().Format("2006-01-02T15:04:05"),
 	}
 }
 
-// add adds a run as a test case. One that lost more storage than the guarantees allow is skipped.
-func (s *junitSuite) add(name string, seconds float64, run runResult) {
+// Add adds a run as a test case. One that lost more storage than the guarantees allow is skipped.
+func (s *JUnitSuite) Add(name string, seconds float64, run Result) {
 	c := junitCase{Name: name, Class: s.Name, Time: fmt.Sprintf("%.3f", seconds)}
 	if f := run.Failure; f != nil {
 		details := f.Reason + "\nrepeat it with: " + f.Command
@@ -59,7 +61,8 @@ func (s *junitSuite) add(name string, seconds float64, run runResult) {
 	s.Cases = append(s.Cases, c)
 }
 
-func (s *junitSuite) write(out io.Writer) error {
+// Write writes the suite as a document of its own.
+func (s *JUnitSuite) Write(out io.Writer) error {
 	text, err := xml.MarshalIndent(junitSuites{Suite: *s}, "", "  ")
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package main
+package sweep
 
 import (
 	"fmt"
@@ -12,21 +12,22 @@ import (
 	"odradek/sim/production"
 )
 
-// runSpec is what determines a run besides its seed. Workers get it as JSON.
-type runSpec struct {
+// Spec is what determines a run besides its seed. Workers get it as JSON.
+type Spec struct {
 	Campaign     campaign.Campaign
 	Forced       campaign.Forced
 	Params       *campaign.Params // nil: drawn
 	Plan         faults.Plan      // nil: drawn
 	NoInvariants bool
 
-	logTo, traceTo io.Writer
+	LogTo, TraceTo io.Writer `json:"-"`
 }
 
-func (s runSpec) options() sim.RunOptions {
+// Options returns the options of sim.Run.
+func (s Spec) Options() sim.RunOptions {
 	o := sim.RunOptions{
 		New: production.New, Campaign: s.Campaign, Forced: s.Forced, Params: s.Params, Plan: s.Plan,
-		LogTo: s.logTo, TraceTo: s.traceTo,
+		LogTo: s.LogTo, TraceTo: s.TraceTo,
 	}
 	if !s.NoInvariants {
 		o.NewInspector = invariant.ForCampaign(s.Campaign)
@@ -34,14 +35,14 @@ func (s runSpec) options() sim.RunOptions {
 	return o
 }
 
-// with returns the spec of a run whose parameters and faults were not drawn from its seed.
-func (s runSpec) with(v sim.Verdict) runSpec {
+// With returns the spec of a run whose parameters and faults were not drawn from its seed.
+func (s Spec) With(v sim.Verdict) Spec {
 	s.Params, s.Plan = &v.Params, append(faults.Plan{}, v.Plan...)
 	return s
 }
 
-// command returns the command that runs a seed.
-func (s runSpec) command(seed uint64) string {
+// Command returns the command that runs a seed.
+func (s Spec) Command(seed uint64) string {
 	text := fmt.Sprintf("%s sim --seed %d", os.Args[0], seed)
 	add := func(isSet bool, flag string) {
 		if isSet {
