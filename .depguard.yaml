@@ -9,7 +9,7 @@
 # The simulator must repeat a run exactly. internal/house checks calls, goroutines and map order.
 
 clock, network and disk are arguments of simulated code (node/env):
-  files: ["**/{node,sim,faults}/**", "!**/{node/host,sim/sweep}/**", "!$test"]
+  files: ["**/{node,sim,faults}/**", "!**/{node/host,sim/sweep,sim/explore}/**", "!$test"]
   listMode: lax
   deny: {context, hash/maphash, log, net, os, plugin, runtime/cgo, sync, syscall, golang.org/x/sync, golang.org/x/sys}
   allow: [net/netip, net/url] # they only compute
@@ -121,7 +121,7 @@ a workload knows of the faults only by its Conditions:
   deny: {odradek/sim/campaign}
 
 a run does not depend on the processes and the real clock of a sweep:
-  files: ["**/sim/**", "!**/sim/sweep/**"]
+  files: ["**/sim/**", "!**/sim/{sweep,explore}/**"]
   deny: {odradek/sim/sweep}
 
 # The program.

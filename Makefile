@@ -62,11 +62,11 @@ verify-seeds: build
 	for campaign in $(CAMPAIGNS); do seeds $(CAMPAIGN_SEEDS) --campaign $$campaign; done
 	@$(MAKE) --no-print-directory determinism
 
-# Runs property tests and the simulator with new seeds for TIME. A failure is printed with the
-# command that repeats it.
+# Runs the simulator and property tests with new seeds for TIME, and adds the sweeps to
+# docs/search.txt. A failure is printed with the command that repeats it.
 TIME ?= 1h
 explore: build
-	@.ci/explore $(TIME) $(CAMPAIGNS)
+	$(GO) run ./sim/explore run $(TIME)
 
 # Checks that seeds have the same trace hashes in another process with other runtime settings.
 HASHED ?= 0..100

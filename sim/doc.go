@@ -21,6 +21,7 @@
 //	invariant   checks the state of the nodes after every step
 //	search      guided search, and shrinking of failures
 //	sweep       runs many seeds on all cores, and counts their results
+//	explore     `make explore`: sweeps of new seeds, and their record
 //	diagram     records a run for the report page
 //	tracing     records a run for the TLA+ specification
 //	scenario    scripted tests of the broker

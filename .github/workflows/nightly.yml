@@ -49,3 +49,8 @@ jobs:
         with:
           name: failures-${{ matrix.target }}
           path: ${{ runner.temp }}/${{ matrix.target }}.log
+      - uses: actions/upload-artifact@v5
+        if: always() && matrix.target == 'explore'
+        with:
+          name: search-record
+          path: docs/search.txt
