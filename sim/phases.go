@@ -167,12 +167,8 @@ func (r *run) waitStable() error {
 	return r.clients.WaitStable(r.w.Inspector.MetadataVersion)
 }
 
-// checkLatency checks the latency of single requests, unless repairs may still be running, or memory is so scarce
-// that a Produce waits for the fetches of other clients on the same host.
+// checkLatency checks the latency of single requests, unless repairs may still be running.
 func (r *run) checkLatency() error {
-	if r.params.Knobs.RunningBytes > 0 {
-		return nil
-	}
 	if r.params.Small || r.params.Losses.DamagedFiles || r.params.Campaign == campaign.BitRot {
 		return nil
 	}

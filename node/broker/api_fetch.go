@@ -25,7 +25,7 @@ func (s *shard) handleFetch(k *call, req *kmsg.FetchRequest) {
 	if req.ReplicaState.ID >= 0 {
 		k.endWait = func() { s.SendMessage(to, endFetchWait{id}) }
 	}
-	if s.conns.memory.isScarce() {
+	if s.conns.fetchMemory.isScarce() {
 		req.MaxWaitMillis = min(req.MaxWaitMillis, maxScarceWaitMillis)
 	}
 	isThrottled := k.conn.throttle != nil && k.conn.throttle.limitFetch(req)

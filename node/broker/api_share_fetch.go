@@ -37,7 +37,7 @@ func (s *shard) shareFetch(k *call, req *kmsg.ShareFetchRequest) {
 		req.MaxRecords = 0
 	}
 	req.MaxBytes = min(req.MaxBytes, s.fetches.maxBytes, maxShareFetchBytes)
-	if s.conns.memory.isScarce() {
+	if s.conns.fetchMemory.isScarce() {
 		req.MaxWaitMillis = min(req.MaxWaitMillis, maxScarceWaitMillis)
 	}
 	if k.conn.throttle != nil && k.conn.throttle.limitBytes(&req.MaxBytes) {

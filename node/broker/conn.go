@@ -42,8 +42,9 @@ type connections struct {
 	byID         map[env.ConnID]*conn
 	unread       int           // bytes of responses in memory that clients have not read
 	replyBytes   map[int16]int // size of the last response by API key, for connections without one
-	memory       shares        // bytes of the requests that have started
-	descriptions shares        // number of such requests; see isDescription
+	memory       shares        // bytes of the requests that have started, except fetches
+	fetchMemory  shares        // bytes of the fetches that have started
+	descriptions shares        // number of the descriptions that have started; see isDescription
 	requests     requestMetrics
 	errors       errorCounts
 	traffic      clientTraffic
@@ -59,6 +60,7 @@ func newConnections(
 		replyBytes:   map[int16]int{},
 		errors:       errorCounts{},
 		memory:       newShares(max(n.runningBytes, minRunningBytes)),
+		fetchMemory:  newShares(max(n.runningBytes, minRunningBytes)),
 		descriptions: newShares(maxDescriptions),
 	}
 }
@@ -106,6 +108,7 @@ func (cs *connections) handleEvent(ev env.Event) {
 	switch ev := ev.(type) {
 	case env.Started:
 		cs.memory.limit = cmp.Or(cs.machine.Out.Knobs.RunningBytes, cs.memory.limit)
+		cs.fetchMemory.limit = cs.memory.limit
 		cs.descriptions.limit = cmp.Or(cs.machine.Out.Knobs.Descriptions, cs.descriptions.limit)
 	case env.ConnOpened:
 		cs.opened(ev)

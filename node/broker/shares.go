@@ -8,9 +8,10 @@ import (
 )
 
 // The limits of a connection do not bound the requests that have started. A client can open many connections, and a
-// Produce goes on after its connection is closed. So a shard divides two resources among clients:
+// Produce goes on after its connection is closed. So a shard divides three resources among clients:
 //
-//	memory:       of all requests, from their start until their responses are next in order
+//	memory:       of requests, from their start until their responses are next in order
+//	fetch memory: the same for Fetch and ShareFetch, which may wait for records as long as their clients like
 //	descriptions: number of requests for which other shards collect a response of unknown size
 //
 // A client may use as much as is left for all others. Beyond that its requests wait, in the order of their arrival,
@@ -18,10 +19,10 @@ import (
 // memory is hardly used: it waits for requests of other members, which its share could keep from starting. It then
 // goes on after its client has disconnected.
 const (
-	minRunningBytes = 64 << 20 // least limit of a shard for memory
+	minRunningBytes = 64 << 20 // least limit of a shard for memory, and for fetch memory
 	maxDescriptions = 16
 
-	maxScarceWaitMillis = 1000 // of a Fetch that starts while memory is scarce: other requests may wait for its end
+	maxScarceWaitMillis = 1000 // of a fetch that starts while fetch memory is scarce: others may wait for its end
 
 	callBytes     = 1 << 10 // memory of a call, without its request
 	decodedFactor = 4       // a handler needs up to this multiple of the memory of a decoded request
@@ -75,11 +76,19 @@ func waitsForMembers(key int16) bool {
 	return key == int16(kmsg.JoinGroup) || key == int16(kmsg.SyncGroup)
 }
 
+// memoryFor returns the resource that has the memory for the requests of an API.
+func (cs *connections) memoryFor(key int16) *shares {
+	if key == int16(kmsg.Fetch) || key == int16(kmsg.ShareFetch) {
+		return &cs.fetchMemory
+	}
+	return &cs.memory
+}
+
 // claimShares counts a call that starts.
 func (cs *connections) claimShares(k *call) {
 	c := k.conn
 	key := clientKey{c.principal, c.host, c.budget}
-	k.memory = cs.memory.claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
+	k.memory = cs.memoryFor(k.req.Key).claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
 	if k.memory.share != nil && waitsForMembers(k.req.Key) {
 		cs.memory.release(&k.memory)
 		k.heldBytes = callBytes + len(k.frame) + k.req.DecodedBytes
@@ -98,9 +107,10 @@ func (cs *connections) releaseShares(k *call) {
 	}
 	k.conn.runningBytes -= k.heldBytes
 	k.heldBytes = 0
-	cs.memory.release(&k.memory)
+	memory := cs.memoryFor(k.req.Key)
+	memory.release(&k.memory)
 	cs.descriptions.release(&k.description)
-	cs.scheduleWaiting(&cs.memory)
+	cs.scheduleWaiting(memory)
 	cs.scheduleWaiting(&cs.descriptions)
 }
 
@@ -154,7 +164,7 @@ func (cs *connections) mustWaitForShare(c *conn) bool {
 		cs.waitUnlessRoom(c, &cs.descriptions)
 	}
 	if !c.waitsForShare && (key == wire.Produce || len(c.nextFrame()) > smallRequest) {
-		cs.waitUnlessRoom(c, &cs.memory)
+		cs.waitUnlessRoom(c, cs.memoryFor(key))
 	}
 	return c.waitsForShare
 }

@@ -79,9 +79,10 @@ func TestAClientGetsOnlyItsShareOfRunningRequests(t *testing.T) {
 			if finished := s.finishAll(held); finished != conns+1 {
 				t.Errorf("%d of %d requests have run", finished, conns+1)
 			}
-			if s.conns.memory.total+s.conns.descriptions.total+len(s.conns.memory.byClient)+
-				len(s.conns.descriptions.byClient) != 0 {
-				t.Errorf("still counted: %+v, %+v", s.conns.memory, s.conns.descriptions)
+			for _, all := range []shares{s.conns.memory, s.conns.fetchMemory, s.conns.descriptions} {
+				if all.total+len(all.byClient) != 0 {
+					t.Errorf("still counted: %+v", all)
+				}
 			}
 		})
 	}
@@ -150,7 +151,7 @@ func TestLargeResponsesTakeTurnsWhileTooManyAreUnread(t *testing.T) {
 func TestAFetchWaitsOnlyBrieflyWhileMemoryIsScarce(t *testing.T) {
 	for used, want := range map[int]int32{0: 60000, minRunningBytes / 2: maxScarceWaitMillis} {
 		s := newTestShard(1 << 30)
-		s.Out, s.conns.memory.total = env.NewOutbox(1), used
+		s.Out, s.conns.fetchMemory.total = env.NewOutbox(1), used
 		req := &kmsg.FetchRequest{Version: 12, MaxWaitMillis: 60000}
 		s.handleFetch(&call{conns: s.conns, conn: &conn{closed: true}, req: wire.Request{Body: req}}, req)
 		if req.MaxWaitMillis != want {
