@@ -117,6 +117,25 @@ func (c *Controller) ReplicaDamaged(
 	return c.ReplicaLost(broker, epoch, topic, partition)
 }
 
+// RenewLeaderEpoch decides on a leader's report that its log may have become shorter. As after a
+// restart, it goes on in a new leader epoch, so that followers and consumers can detect the
+// truncation. Errors: as ReplicaLost; NOT_LEADER_OR_FOLLOWER also if the broker does not lead.
+func (c *Controller) RenewLeaderEpoch(
+	broker int32, epoch int64, topic env.UUID, partition int32,
+) ([]Record, *kerr.Error) {
+	t, p, err := c.findReplica(broker, epoch, topic, partition)
+	switch {
+	case err != nil:
+		return nil, err
+	case p.Leader != broker:
+		return nil, kerr.NotLeaderForPartition
+	}
+	d, next := c.draft(), stateOf(p)
+	next.newLeaderEpoch = true
+	d.changeWithAvailableISR(t, p, next)
+	return d.records, nil
+}
+
 // LeaderLost decides on a broker's report that a partition's leader lacks committed
 // records. A member of the ISR or ELR has all of them, so its report is trusted, and the
 // leader leaves both. Reports of other replicas are refused: their records may be those

@@ -22,6 +22,7 @@ type localReplica struct {
 	loss          loss.State // while it is pending the replica may neither lead nor follow
 	truncating    bool       // the log is being truncated; that may outlast the leader epoch
 	needsRestore  bool       // see Partition.NeedsRestore
+	needsNewEpoch bool       // see Partition.EndLeaderEpoch
 }
 
 // setHighWatermark sets the high watermark of the replica and of its log.
@@ -38,7 +39,7 @@ func (r *localReplica) lastStable() int64 {
 // leads implements Partition.Leads.
 func (r *localReplica) leads() bool {
 	isComplete := !r.needsRestore && (r.log == nil || !r.log.StateIncomplete())
-	return r.state.Leader == r.nodeID && !r.loss.IsPending() && isComplete
+	return r.state.Leader == r.nodeID && !r.loss.IsPending() && !r.needsNewEpoch && isComplete
 }
 
 // follows implements Partition.Follows.

@@ -103,6 +103,13 @@ func (p *Partition) LastStable() int64 { return p.local.lastStable() }
 // because its epochs and producers are not known.
 func (p *Partition) Leads() bool { return p.local.leads() }
 
+// EndLeaderEpoch keeps an elected replica from leading until the metadata have another leader epoch. Its log may have
+// lost records, and no offset is given out twice in one epoch. The owner has to request the new epoch.
+func (p *Partition) EndLeaderEpoch() { p.local.needsNewEpoch = p.local.state.Leader == p.local.nodeID }
+
+// NeedsNewEpoch reports whether the replica is elected, but does not lead because of EndLeaderEpoch.
+func (p *Partition) NeedsNewEpoch() bool { return p.local.needsNewEpoch }
+
 // Follows reports whether this replica follows another one, so that consumers may read the
 // committed records from it (KIP-392).
 func (p *Partition) Follows() bool { return p.local.follows() }
@@ -135,6 +142,7 @@ func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	old := p.local.state
 	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch
 	p.local.state = s
+	p.local.needsNewEpoch = p.local.needsNewEpoch && !moved
 	p.local.releaseLoss()
 	p.checkUploaded(now)
 	if moved {

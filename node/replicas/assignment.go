@@ -79,6 +79,9 @@ func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
 	s.replicas.add(r)
 	r.partition.SetOwner(r, s.shard.staticConfig.Duration(config.ReplicaLagTimeMaxMs))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
+	if before.recoveries > 0 {
+		r.renewLeaderEpoch()
+	}
 	s.fetchers.update(r)
 	if move, isFound := s.startup.moves[name]; isFound {
 		s.mover.resume(r, move)

@@ -16,7 +16,7 @@ import (
 
 // If files of one partition are missing or damaged, its log directory stays online. A new replica
 // takes the place of the old one. It finds out which records it lacks, leaves the ISR, and copies
-// them from other replicas:
+// them from other replicas. If it remains the leader, it needs a new leader epoch:
 //
 //	log stops, or cannot be opened -> log directory there? -- no --> offline
 //	      |                                    | yes

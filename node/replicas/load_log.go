@@ -56,8 +56,12 @@ func (r *Replica) load(t *env.Task) error {
 	r.log = l
 	r.transition(eventOpened)
 	r.s.repairer.found += len(report.Damaged)
-	if report.HasLoss() && len(r.partition.State().Replicas) > 1 { // a sole replica keeps what it has
+	switch {
+	case !report.HasLoss():
+	case len(r.partition.State().Replicas) > 1:
 		r.partition.Loss().Declare(report.Loss)
+	case r.partition.Log() != nil: // a sole replica keeps what it has, but clients may know the previous end
+		r.renewLeaderEpoch()
 	}
 	if len(report.Damaged) > 0 {
 		r.reportDamage()

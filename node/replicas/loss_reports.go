@@ -12,8 +12,7 @@ import (
 )
 
 // sendLossReport reports to the controller that the replica of a partition lacks records. subject is
-// wire.LostReplica, wire.DamagedReplica, or the id of the leader. The response is not used: the metadata show the
-// result.
+// a value of wire.ReplicaLostRequest.Leader. The response is not used: the metadata show the result.
 func (s *shard) sendLossReport(key meta.PartitionKey, subject int32, done func()) {
 	req := &wire.ReplicaLostRequest{TopicID: key.Topic, Partition: key.Index, Leader: subject}
 	s.sendToController(req, func(kmsg.Response) { done() })
@@ -27,6 +26,21 @@ func (r *Replica) reportLoss() {
 		return
 	}
 	r.s.shard.sendLossReport(r.key, wire.LostReplica, func() { r.s.After(tickPeriod, r.reportLoss) })
+}
+
+// renewLeaderEpoch lets a leader whose log may have become shorter go on only in a new leader epoch. Otherwise
+// followers and consumers could not detect that offsets are given out again.
+func (r *Replica) renewLeaderEpoch() {
+	r.partition.EndLeaderEpoch()
+	r.requestLeaderEpoch()
+}
+
+// requestLeaderEpoch requests a new leader epoch from the controller, until the metadata have one.
+func (r *Replica) requestLeaderEpoch() {
+	if r.state.isRemoved() || r.s.shard.stopping || !r.partition.NeedsNewEpoch() {
+		return
+	}
+	r.s.shard.sendLossReport(r.key, wire.ReopenedLeader, func() { r.s.After(tickPeriod, r.requestLeaderEpoch) })
 }
 
 // reportDamage asks the controller to remove the replica from the ISR until its damaged records are

@@ -16,13 +16,14 @@ type ReplicaLostRequest struct {
 	BrokerEpoch int64
 	TopicID     [16]byte
 	Partition   int32
-	Leader      int32 // broker id of a leader that lacks records; or LostReplica, or DamagedReplica
+	Leader      int32 // broker id of a leader that lacks records; or one of the following values
 }
 
 // Values of ReplicaLostRequest.Leader if it is about the broker's own replica.
 const (
 	LostReplica    = -1 // it lacks committed records at its end
 	DamagedReplica = -2 // it can be repaired: it leaves the ISR only while other replicas are in it
+	ReopenedLeader = -3 // it leads, and its log may have become shorter: it stays in the ISR, in a new leader epoch
 )
 
 // ReplicaLostResponse is the response. Without an error the replica was removed.

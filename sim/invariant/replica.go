@@ -164,9 +164,7 @@ func (p *partitionState) checkLeader(n *world.Node, s *processView, r replicaVie
 	}
 	was, known := s.watermarks[p.partitionKey]
 	s.watermarks[p.partitionKey] = leaderWatermark{epoch, r.highWatermark}
-	// A sole replica that has lost files goes on with what is left: see docs/design.md.
-	mayFall := p.mayLoseCommitted && p.current != nil && len(p.current.Replicas) == 1
-	if known && was.epoch == epoch && r.highWatermark < was.offset && !mayFall {
+	if known && was.epoch == epoch && r.highWatermark < was.offset {
 		return p.violation("high-watermark-fell", "from %d to %d on node %d, in leader epoch %d",
 			was.offset, r.highWatermark, id(n), epoch)
 	}

@@ -141,7 +141,7 @@ func decision[R kmsg.Response](records []meta.Record, resp R) ([]meta.Record, km
 	return records, resp
 }
 
-// replicaLost removes a replica, or a leader, that lacks records from ISR and ELR.
+// replicaLost decides on the report that a replica, or a leader, lacks records.
 func (c *Controller) replicaLost(req *wire.ReplicaLostRequest) (records []meta.Record, _ kmsg.Response) {
 	d, err := c.decisions, (*kerr.Error)(nil)
 	switch req.Leader {
@@ -149,6 +149,8 @@ func (c *Controller) replicaLost(req *wire.ReplicaLostRequest) (records []meta.R
 		records, err = d.ReplicaLost(req.BrokerID, req.BrokerEpoch, req.TopicID, req.Partition)
 	case wire.DamagedReplica:
 		records, err = d.ReplicaDamaged(req.BrokerID, req.BrokerEpoch, req.TopicID, req.Partition)
+	case wire.ReopenedLeader:
+		records, err = d.RenewLeaderEpoch(req.BrokerID, req.BrokerEpoch, req.TopicID, req.Partition)
 	default:
 		records, err = d.LeaderLost(req.BrokerID, req.BrokerEpoch, req.TopicID, req.Partition, req.Leader)
 	}
