@@ -12,7 +12,7 @@
 //
 //	world       the clock, the network, disks and nodes; it carries out faults
 //	cluster     the layout of a cluster, and the settings of its nodes
-//	workload    the clients of each feature, with their parameters and final checks
+//	workload    the parameters of the clients; below it, a package with the clients and checks of each feature
 //	campaign    which clusters, workloads and faults are drawn; what the guarantees allow
 //
 // These are plugged into a run, or use it:

@@ -11,7 +11,7 @@ import (
 	"odradek/node/meta"
 	"odradek/sim/campaign"
 	"odradek/sim/cluster"
-	"odradek/sim/workload"
+	"odradek/sim/workload/driver"
 	"odradek/sim/world"
 )
 
@@ -26,7 +26,7 @@ type run struct {
 	w       *world.World
 	params  campaign.Params
 	plan    faults.Plan
-	clients *workload.Driver
+	clients *driver.Driver
 
 	budget   *campaign.LossBudget
 	disaster *campaign.Disaster // nil: the workload has not started

@@ -11,7 +11,7 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/sim/campaign"
-	"odradek/sim/workload"
+	"odradek/sim/workload/driver"
 	"odradek/sim/world"
 )
 
@@ -48,7 +48,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	k, plan := o.inputOf(seed)
 	w := o.newWorld(seed, k)
 	defer w.Close()
-	r := &run{w: w, params: k, plan: plan, clients: workload.NewDriver(w, k.Workload, k.Conditions(), plan)}
+	r := &run{w: w, params: k, plan: plan, clients: driver.NewDriver(w, k.Workload, k.Conditions(), plan)}
 	defer r.clients.Close()
 	v := Verdict{Seed: seed, Params: k, Plan: plan, History: r.clients.History()}
 	r.budget = campaign.NewLossBudget(w, k, r.clients)

@@ -7,20 +7,21 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/wire"
-	"odradek/sim/workload"
+	"odradek/sim/workload/admin"
+	"odradek/sim/workload/driver"
 	"odradek/sim/world"
 )
 
 // Changer moves leaders and creates topics again when a fault needs that. It implements world.Changer.
 type Changer struct {
-	*workload.Recreator
+	*admin.Recreator
 	w         *world.World
 	voters    []int
-	sendToAny workload.Sender
+	sendToAny driver.Sender
 }
 
 // NewChanger returns the Changer of a run whose topics exist.
-func NewChanger(w *world.World, k Params, clients *workload.Driver) *Changer {
+func NewChanger(w *world.World, k Params, clients *driver.Driver) *Changer {
 	return &Changer{
 		Recreator: clients.NewRecreator(), w: w, voters: k.Cluster.Voters(), sendToAny: clients.NewSender("changer"),
 	}

@@ -14,7 +14,7 @@ import (
 	"odradek/node/storage/manifest"
 	"odradek/sim/cluster"
 	"odradek/sim/hostile"
-	"odradek/sim/workload"
+	"odradek/sim/workload/driver"
 	"odradek/sim/world"
 )
 
@@ -31,7 +31,7 @@ import (
 type LossBudget struct {
 	w         *world.World
 	params    Params
-	clients   *workload.Driver
+	clients   *driver.Driver
 	limits    LossLimits
 	lostNodes map[int]bool // indexes of nodes that lost storage since all replicas were last in sync
 	// nodes whose metadata do not show whether they have recovered the lost records
@@ -45,7 +45,7 @@ type LossBudget struct {
 }
 
 // NewLossBudget returns a LossBudget that decides on the losses of a world from now on.
-func NewLossBudget(w *world.World, k Params, clients *workload.Driver) *LossBudget {
+func NewLossBudget(w *world.World, k Params, clients *driver.Driver) *LossBudget {
 	l := &LossBudget{
 		w: w, params: k, clients: clients, limits: k.Losses,
 		lostNodes: map[int]bool{}, truncatedNodes: map[int]bool{}, incarnations: map[int]env.UUID{},

@@ -12,7 +12,8 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/logdir"
-	"odradek/sim/workload"
+	"odradek/sim/workload/driver"
+	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
 )
 
@@ -21,8 +22,8 @@ import (
 type Operator struct {
 	w          *world.World
 	plan       faults.Plan
-	clients    *workload.Driver
-	sendToAny  workload.Sender
+	clients    *driver.Driver
+	sendToAny  driver.Sender
 	elects     bool         // electLongestLogs is running
 	mustElect  bool         // a recovery of the quorum has announced that partitions stay offline
 	inProgress map[int]bool // nodes, by index, whose vote is being restored
@@ -30,7 +31,7 @@ type Operator struct {
 }
 
 // StartOperator returns an Operator that follows the advice of all nodes from now on.
-func StartOperator(w *world.World, plan faults.Plan, clients *workload.Driver) *Operator {
+func StartOperator(w *world.World, plan faults.Plan, clients *driver.Driver) *Operator {
 	o := &Operator{
 		w: w, plan: plan, clients: clients, sendToAny: clients.NewSender("operator"), inProgress: map[int]bool{},
 	}
@@ -148,7 +149,7 @@ func (o *Operator) addRequest(n *world.Node) kmsg.Request {
 	if p, err := logdir.ParseMetaProperties(text); err == nil {
 		directory = p.DirectoryID
 	}
-	return workload.AddVoterRequest(n, directory)
+	return kafka.AddVoterRequest(n, directory)
 }
 
 // send sends a request to a random broker. After an error it starts again with addVoter.

@@ -11,10 +11,10 @@ import (
 	"odradek/sim/world"
 )
 
-// compactionParams are drawn for the compacted topic of a run. Without writers there is none. The
+// CompactionParams are drawn for the compacted topic of a run. Without writers there is none. The
 // settings are the brokers' defaults, so that the topics of the coordinators are compacted with them too.
-type compactionParams struct {
-	Writers         []keyWriterParams
+type CompactionParams struct {
+	Writers         []KeyWriterParams
 	SegmentBytes    int64
 	DirtyRatio      float64
 	MinLag, MaxLag  time.Duration
@@ -25,8 +25,8 @@ type compactionParams struct {
 	SetsTopic       bool `json:",omitzero"` // MinLag and DeleteRetention are configs of the topic; the brokers have 0
 }
 
-// keyWriterParams are drawn for each keyWriter.
-type keyWriterParams struct {
+// KeyWriterParams are drawn for each keyWriter.
+type KeyWriterParams struct {
 	Transactional bool // if the run has transactions
 	Keys          int  // that are in use at a time
 	Records       int  // per batch, at most
@@ -35,21 +35,12 @@ type keyWriterParams struct {
 	MaxAge        time.Duration `json:",omitzero"` // of a record's timestamp when it is sent
 }
 
-func (compactionParams) define() definition {
+func (CompactionParams) define() definition {
 	return definition{
 		help:     "a compacted topic",
 		conflict: onlyWithinGuarantees,
 		draw:     drawCompaction,
 		settings: compactionSettings,
-		phases: func(e *environment) phases {
-			cw := &compactionWorkload{env: e}
-			return phases{
-				setup: cw.createTopic, start: cw.start, isIdle: cw.isIdle,
-				pending: func() string { return "a write to the compacted topic has no result" },
-				resume:  cw.resume,
-				check:   cw.check,
-			}
-		},
 	}
 }
 
@@ -60,7 +51,7 @@ func drawCompaction(k *Params, seed uint64, _ Conditions, always bool) {
 	if rng.IntN(5) > 0 && !always {
 		return
 	}
-	k.Compaction = compactionParams{
+	k.Compaction = CompactionParams{
 		SegmentBytes: world.OneOf[int64](rng, 1<<10, 2<<10, 8<<10), DirtyRatio: world.OneOf(rng, 0, 0.1, 0.5),
 		MinLag: world.OneOf(rng, 0, 0, 100*ms, time.Second), MaxLag: world.OneOf(rng, 200*ms, time.Second, time.Hour),
 		DeleteRetention: world.OneOf(rng, 0, 50*ms, 500*ms, 2*time.Second), Backoff: world.OneOf(rng, 30*ms, 200*ms),
@@ -69,11 +60,11 @@ func drawCompaction(k *Params, seed uint64, _ Conditions, always bool) {
 	}
 	k.Compaction.MaxLag = max(k.Compaction.MaxLag, k.Compaction.MinLag)
 	for i := range 2 + rng.IntN(2) {
-		k.Compaction.Writers = append(k.Compaction.Writers, keyWriterParams{
+		k.Compaction.Writers = append(k.Compaction.Writers, KeyWriterParams{
 			Transactional: i > 0,
 			Keys:          world.OneOf(rng, 2, 8, 30),
 			Records:       1 + rng.IntN(5),
-			Codec:         drawCodec(rng),
+			Codec:         DrawCodec(rng),
 			Interval:      world.OneOf(rng, 20*ms, 50*ms, 300*ms),
 			MaxAge:        world.OneOf(rng, 0, 20*ms, 5000*ms),
 		})
@@ -98,14 +89,18 @@ func compactionSettings(k Params, _ cluster.Params) []config.Setting {
 	}
 }
 
-// compactedTopicConfigs returns the configuration of the compacted topic: names and values in turn. Its
+// CompactedTopicConfigs returns the configuration of the compacted topic: names and values in turn. Its
 // retention.ms must have no effect.
-func (k Params) compactedTopicConfigs(c cluster.Params) []string {
+func (k Params) CompactedTopicConfigs(c cluster.Params) []string {
 	k.SegmentBytes = k.Compaction.SegmentBytes
-	all := append(k.topicConfigs(c), "cleanup.policy", "compact")
+	all := append(k.TopicConfigs(c), "cleanup.policy", "compact")
 	if x := k.Compaction; x.SetsTopic {
 		all = append(all, "min.compaction.lag.ms", strconv.FormatInt(x.MinLag.Milliseconds(), 10),
 			"delete.retention.ms", strconv.FormatInt(x.DeleteRetention.Milliseconds(), 10))
 	}
 	return all
 }
+
+// CompactedTopic has cleanup.policy=compact and one partition. Its records are not in the history: the
+// clients compare it with a keyTable.
+const CompactedTopic = "compacted"

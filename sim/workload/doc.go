@@ -1,34 +1,41 @@
-// Package workload has the simulated clients. A workload is the clients of one feature, with their parameters and
-// their checks. List (list.go) names all of them, and a Driver takes them through the phases of a run (phases.go):
+// Package workload has the parameters of the simulated clients. A workload is the clients of one feature, with their
+// checks. List (list.go) names all workloads, and the files *_params.go say how each is drawn, which settings of the
+// brokers it needs, and how it is shrunk. The parameters are in one package because they depend on one another.
 //
-//	seed --draw--> Params --settings--> brokers
-//	                  |
-//	                  '--> setup -> start -> ... faults end ... -> isIdle -> beforeRestart
-//	                         -> resume -> finish -> check -> checkStable
+//	seed --Draw--> Params --Settings--> brokers
+//	                  '--> driver --Phases--> admin, logs, groups, ... --> client --> world
 //
-// Clients speak Kafka's protocol through a world.Conn. They record their operations in a checker.History, and
-// report with environment.reportError what a history cannot show. Workloads and clients see only the environment
-// (environment.go), not the Driver. The files of a workload begin with its subject:
+// The clients of each workload are in a package below this one:
 //
 //	admin       deletes records, changes topics, reassigns partitions
-//	log         producers and consumers
-//	long        days of virtual time, with the default limits of retention and expiry
-//	formats     headers, null keys and values, timestamps, recompression
+//	logs        producers and consumers
+//	moves       replicas that move between log directories
+//	tiered      an object store, and the restore of a cluster from it
 //	lookups     offsets by time and by leader epoch, producer state, fetches from followers
 //	fencing     producers that repeat or skip sequence numbers, use old epochs, or send invalid batches
 //	expiry      producer ids, offsets and records that expire
-//	group       consumer groups of both protocols
+//	groups      consumer groups of both protocols
+//	groupmodel  groups whose state is compared with a model
 //	txn         transactions
 //	acls        permissions
 //	quotas      throttling
 //	compaction  a compacted topic
 //	share       a share group, with key order, backoff and dead letters
+//	rot         damage to all replicas of a partition
 //	hostile     a tenant who sends extreme and malformed requests
-//	management  an administrator whose changes are compared with a model
 //	upgrade     a cluster that starts at the level of the first release, and is finalized
+//	scaling     a broker that is drained, removed and added
+//	management  an administrator whose changes are compared with a model
+//	unclean     an unclean election
 //
-// To add a workload, write a file with a type for its parameters that has the method define, and add a field of
-// that type to List. The JSON of the parameters, shrinking, and the flag of "odradek sim" that forces the workload
-// follow from that. quotas.go is a short example. Clients draw random numbers only from World.Rand, and wait only
-// with World.After.
+// Two workloads have no clients: formats varies the records of the others, and long lets the others run for days of
+// virtual time. These packages serve all workloads:
+//
+//	driver      takes the workloads through the phases of a run
+//	client      the state that all clients share, connections, and scripts
+//	kafka       builds requests, and reads responses
+//	offsets     commits and fetches the offsets of groups
+//	health      waits until all replicas are in sync
+//
+// docs/testing.md describes how to add a workload.
 package workload

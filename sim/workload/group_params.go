@@ -11,17 +11,17 @@ import (
 	"odradek/sim/cluster"
 )
 
-// groupsParams are drawn for the groups of a run.
-type groupsParams struct {
-	Groups            []groupParams
+// GroupsParams are drawn for the groups of a run.
+type GroupsParams struct {
+	Groups            []GroupParams
 	OffsetClients     int   // clients that commit offsets without being group members
 	OffsetsPartitions int32 // offsets.topic.num.partitions
 	LoadBuffer        int32 // offsets.load.buffer.size; 0: the default
 
-	Model modelParams `json:",omitzero"`
+	Model GroupModelParams `json:",omitzero"`
 }
 
-func (groupsParams) define() definition {
+func (GroupsParams) define() definition {
 	return definition{
 		help:     "consumer groups of both protocols",
 		conflict: onlyWithinGuarantees,
@@ -32,11 +32,10 @@ func (groupsParams) define() definition {
 			drawModel(k, seed, c)
 		},
 		settings:   groupSettings,
-		phases:     groupPhases,
 		reductions: []Reduction{dropMember},
 		simplifications: func(Params) []func(*Params) {
 			return []func(*Params){
-				func(k *Params) { k.Groups.Model = modelParams{} },
+				func(k *Params) { k.Groups.Model = GroupModelParams{} },
 				func(k *Params) { k.Groups.Model.MemberEvery = 0 },
 				func(k *Params) { k.Groups.Model.TopicEvery = 0 },
 				func(k *Params) { k.Groups.Model.Compacts = false },
@@ -57,7 +56,7 @@ func (k *Params) DrawGroups(rng *rand.Rand) {
 }
 
 // RemoveGroups removes the groups, and the clients that commit offsets without being members.
-func (k *Params) RemoveGroups() { k.Groups = groupsParams{} }
+func (k *Params) RemoveGroups() { k.Groups = GroupsParams{} }
 
 // ensureGroups adds groups unless the run has some.
 func (k *Params) ensureGroups(seed uint64) {
@@ -67,8 +66,8 @@ func (k *Params) ensureGroups(seed uint64) {
 }
 
 // drawGroups draws one or two groups, and clients that commit offsets without being members.
-func drawGroups(rng *rand.Rand) groupsParams {
-	k := groupsParams{OffsetsPartitions: 1 + rng.Int32N(4)}
+func drawGroups(rng *rand.Rand) GroupsParams {
+	k := GroupsParams{OffsetsPartitions: 1 + rng.Int32N(4)}
 	for range 1 + rng.IntN(2) {
 		k.Groups = append(k.Groups, drawGroup(rng))
 	}
@@ -77,18 +76,18 @@ func drawGroups(rng *rand.Rand) groupsParams {
 	return k
 }
 
-// groupParams are drawn for each group.
-type groupParams struct {
-	Members        []memberParams
+// GroupParams are drawn for each group.
+type GroupParams struct {
+	Members        []MemberParams
 	SessionTimeout time.Duration
 	Interval       time.Duration
 
 	// the members commit offsets in transactions; nil: plain commits
-	Transactions *txnProducerParams `json:",omitempty"`
+	Transactions *TxnProducerParams `json:",omitempty"`
 }
 
-// memberParams are drawn for each group member.
-type memberParams struct {
+// MemberParams are drawn for each group member.
+type MemberParams struct {
 	ConsumerProtocol bool // use the protocol of KIP-848, not the classic one
 	Cooperative      bool // classic protocol: keep the partitions while joining
 	Static           bool
@@ -96,14 +95,14 @@ type memberParams struct {
 
 // drawGroup draws a group. A quarter of the groups use only the KIP-848 protocol, half only the
 // classic one, the others may use both.
-func drawGroup(rng *rand.Rand) groupParams {
-	k := groupParams{
+func drawGroup(rng *rand.Rand) GroupParams {
+	k := GroupParams{
 		SessionTimeout: time.Duration(300+rng.IntN(700)) * time.Millisecond,
 		Interval:       time.Duration(2+rng.IntN(20)) * time.Millisecond,
 	}
 	epochs, cooperative, static := rng.IntN(4), rng.IntN(2) == 0, rng.IntN(3)
 	for range 1 + rng.IntN(3) {
-		m := memberParams{
+		m := MemberParams{
 			ConsumerProtocol: epochs == 0 || (epochs == 1 && rng.IntN(2) == 0),
 			Static:           static == 0 || (static == 1 && rng.IntN(2) == 0),
 		}
@@ -113,13 +112,14 @@ func drawGroup(rng *rand.Rand) groupParams {
 	return k
 }
 
-func (k groupParams) hasBothProtocols() bool {
-	differs := func(m memberParams) bool { return m.ConsumerProtocol != k.Members[0].ConsumerProtocol }
+// HasBothProtocols reports whether the group has classic members and members of KIP-848.
+func (k GroupParams) HasBothProtocols() bool {
+	differs := func(m MemberParams) bool { return m.ConsumerProtocol != k.Members[0].ConsumerProtocol }
 	return slices.ContainsFunc(k.Members, differs)
 }
 
 // without returns the parameters of the group without one member.
-func (k groupParams) without(member int) groupParams {
+func (k GroupParams) without(member int) GroupParams {
 	k.Members = slices.Delete(slices.Clone(k.Members), member, member+1)
 	return k
 }
@@ -129,7 +129,7 @@ func groupSettings(all Params, c cluster.Params) []config.Setting {
 	k := all.Groups
 	check := 150 * time.Millisecond
 	if all.Expiry.Offsets > 0 {
-		check = expiryCheckInterval
+		check = ExpiryCheckInterval
 	}
 	session := strconv.FormatInt(k.Groups[0].SessionTimeout.Milliseconds(), 10)
 	settings := []config.Setting{
@@ -172,3 +172,6 @@ func dropMember(all *Params, i int) bool {
 	}
 	return false
 }
+
+// RebalanceTimeout is the rebalance timeout of all members with the classic protocol.
+const RebalanceTimeout = 400 * time.Millisecond

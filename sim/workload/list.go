@@ -18,31 +18,31 @@ import (
 type List struct {
 	Admin        AdminParams
 	Log          LogParams
-	Moves        moveParams       `json:",omitzero"`
-	Tiered       tieredParams     `json:",omitzero"`
-	Long         longParams       `json:",omitzero"`
-	Formats      formatParams     `json:",omitzero"`
-	Lookups      lookupParams     `json:",omitzero"`
-	Fencing      fencingParams    `json:",omitzero"`
-	Expiry       expiryParams     `json:",omitzero"`
-	Groups       groupsParams     `json:",omitzero"`
-	Transactions txnParams        `json:",omitzero"`
-	ACLs         aclParams        `json:",omitzero"`
-	Quotas       quotaParams      `json:",omitzero"`
-	Compaction   compactionParams `json:",omitzero"`
-	ShareGroups  shareParams      `json:",omitzero" name:"share-groups"`
-	Rot          rotParams        `json:",omitzero"`
-	Hostile      hostileParams    `json:",omitzero"`
-	Upgrade      upgradeParams    `json:",omitzero"`
-	Scaling      scalingParams    `json:",omitzero"`
-	Management   managementParams `json:",omitzero"`
-	Unclean      uncleanParams    `json:",omitzero"`
+	Moves        MoveParams       `json:",omitzero"`
+	Tiered       TieredParams     `json:",omitzero"`
+	Long         LongParams       `json:",omitzero"`
+	Formats      FormatParams     `json:",omitzero"`
+	Lookups      LookupParams     `json:",omitzero"`
+	Fencing      FencingParams    `json:",omitzero"`
+	Expiry       ExpiryParams     `json:",omitzero"`
+	Groups       GroupsParams     `json:",omitzero"`
+	Transactions TxnParams        `json:",omitzero"`
+	ACLs         ACLParams        `json:",omitzero"`
+	Quotas       QuotaParams      `json:",omitzero"`
+	Compaction   CompactionParams `json:",omitzero"`
+	ShareGroups  ShareParams      `json:",omitzero" name:"share-groups"`
+	Rot          RotParams        `json:",omitzero"`
+	Hostile      HostileParams    `json:",omitzero"`
+	Upgrade      UpgradeParams    `json:",omitzero"`
+	Scaling      ScalingParams    `json:",omitzero"`
+	Management   ManagementParams `json:",omitzero"`
+	Unclean      UncleanParams    `json:",omitzero"`
 }
 
 // definer is implemented by the fields of List.
 type definer interface{ define() definition }
 
-// definition is what the simulator needs to know about a workload. Only phases or drive is required.
+// definition is how the parameters of a workload are drawn, applied and shrunk. All fields are optional.
 type definition struct {
 	// help says what a run with this workload has, for the flag that forces it. "": every run has it.
 	help string
@@ -53,10 +53,6 @@ type definition struct {
 	draw func(k *Params, seed uint64, c Conditions, always bool)
 	// settings returns the settings of the brokers that the workload needs.
 	settings func(Params, cluster.Params) []config.Setting
-	// phases returns what the clients do in one run. It is called only if the run has the workload.
-	phases func(*environment) phases
-	// drive replaces phases for a workload that takes all others through phases of its own.
-	drive func(*Driver) phases
 
 	// remove removes what other workloads have of this one, when shrinking sets its parameters to zero.
 	remove func(*Params)
@@ -104,6 +100,14 @@ func (e entry) conflictWith(c Conditions) string {
 // used returns the workloads that the run has.
 func (k *Params) used() []entry {
 	return slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.isOptional() && e.in(k).IsZero() })
+}
+
+// Names returns the names of all workloads that the run has, in the order of List.
+func (k Params) Names() (names []string) {
+	for _, e := range k.used() {
+		names = append(names, e.name)
+	}
+	return names
 }
 
 // Optional returns the names of the optional workloads that the run has.

@@ -34,8 +34,8 @@ type Conditions struct {
 	Restarts          bool // all nodes are restarted after the faults have ended
 }
 
-// topicConfigs returns the configuration of the run's topics: names and values in turn.
-func (k Params) topicConfigs(c cluster.Params) []string {
+// TopicConfigs returns the configuration of the run's topics: names and values in turn.
+func (k Params) TopicConfigs(c cluster.Params) []string {
 	all := []string{
 		"internal.segment.bytes", strconv.FormatInt(k.SegmentBytes, 10),
 		"index.interval.bytes", strconv.FormatInt(k.IndexInterval, 10),
@@ -47,8 +47,24 @@ func (k Params) topicConfigs(c cluster.Params) []string {
 	if k.Retention > 0 && k.Expiry.LogBytes > 0 {
 		all = append(all, "retention.bytes", strconv.FormatInt(k.Expiry.LogBytes, 10))
 	}
-	if k.Retention > 0 && k.Retention != defaultRetention {
+	if k.Retention > 0 && k.Retention != DefaultRetention {
 		all = append(all, "retention.ms", strconv.FormatInt(k.Retention.Milliseconds(), 10))
 	}
 	return all
+}
+
+// Outage is the fault during which progress is checked. The zero value means that there is no such check.
+type Outage struct {
+	Node     int  // index of a broker, modulo their count
+	Dir      int  // number of its log directory, from 1, modulo their count
+	IsFull   bool // the directory fills up; otherwise it fails
+	Restarts bool // the process of the node is replaced during the fault
+}
+
+// TopicPrefix is the prefix of the names of the topics that all workloads share.
+const TopicPrefix = "topic-"
+
+// KeepsStorage reports whether records are safe even in a partition with one replica.
+func (c Conditions) KeepsStorage() bool {
+	return !c.LosesStorage && !c.LosesQuorum && !c.HasLatentDamage
 }

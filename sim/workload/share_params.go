@@ -10,15 +10,14 @@ import (
 
 	"odradek/checker"
 	"odradek/checker/shareclient"
-	"odradek/faults"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/sim/cluster"
 	"odradek/sim/world"
 )
 
-// shareParams are drawn for the share group of a run.
-type shareParams struct {
+// ShareParams are drawn for the share group of a run.
+type ShareParams struct {
 	Group      checker.ShareGroup
 	Members    []shareclient.Behavior
 	Interval   time.Duration // between two requests of a client, at most
@@ -39,13 +38,12 @@ type shareParams struct {
 	StatePartitions int64
 }
 
-func (shareParams) define() definition {
+func (ShareParams) define() definition {
 	return definition{
 		help:     "a share group, also with key order, backoff or dead letters",
 		conflict: func(c Conditions) string { return cmp.Or(onlyWithinGuarantees(c), onlyWithAllMetadata(c)) },
 		draw:     drawShareGroup,
 		settings: shareSettings,
-		phases:   sharePhases,
 		simplifications: func(Params) []func(*Params) {
 			return []func(*Params){
 				func(k *Params) { k.ShareGroups.Administers = false },
@@ -67,7 +65,7 @@ func (k Params) HasShareGroups() bool { return len(k.ShareGroups.Members) > 0 }
 // Periods of share groups.
 const (
 	shareLock           = time.Second // the least that Kafka allows
-	shareHeartbeat      = 200 * time.Millisecond
+	ShareHeartbeat      = 200 * time.Millisecond
 	shareSessionTimeout = time.Second
 )
 
@@ -79,7 +77,7 @@ func drawShareGroup(k *Params, seed uint64, c Conditions, always bool) {
 		return
 	}
 	half := func() bool { return rng.IntN(2) == 0 }
-	k.ShareGroups = shareParams{
+	k.ShareGroups = ShareParams{
 		Group: checker.ShareGroup{
 			Name: "workers", Lock: shareLock, DeliveryLimit: world.OneOf[int16](rng, 2, 3, 5, 7),
 			Backoff: world.OneOf(rng, 0, 0, 30*ms, 150*ms), MaxBackoff: world.OneOf(rng, 100*ms, 400*ms),
@@ -119,59 +117,56 @@ func shareSettings(all Params, c cluster.Params) []config.Setting {
 		cluster.Number("share.coordinator.state.topic.min.isr", int64(max(c.MinISR, 1))),
 		cluster.Millis("group.share.min.record.lock.duration.ms", shareLock),
 		cluster.Millis("group.share.record.lock.duration.ms", shareLock),
-		cluster.Millis("group.share.min.heartbeat.interval.ms", shareHeartbeat),
-		cluster.Millis("group.share.heartbeat.interval.ms", shareHeartbeat),
+		cluster.Millis("group.share.min.heartbeat.interval.ms", ShareHeartbeat),
+		cluster.Millis("group.share.heartbeat.interval.ms", ShareHeartbeat),
 		cluster.Millis("group.share.min.session.timeout.ms", shareSessionTimeout),
 		cluster.Millis("group.share.session.timeout.ms", shareSessionTimeout),
 		cluster.Millis("group.share.assignment.interval.ms", k.Interval),
 		config.Setting{Key: "errors.deadletterqueue.auto.create.topics.enable", Value: fmt.Sprint(k.AutoCreates)})
 }
 
-// groupConfigs returns the configs that the checker does not know: names and values in turn.
-func (k shareParams) groupConfigs() []string {
+// GroupConfigs returns the configs that the checker does not know: names and values in turn.
+func (k ShareParams) GroupConfigs() []string {
 	all := []string{
 		"share.partition.max.record.locks", strconv.Itoa(k.MaxLocks),
 		"odradek.share.partition.max.waiting.records", strconv.Itoa(k.MaxWaiting),
 	}
 	if k.Group.DeadLetters {
-		all = append(all, deadLetterNameConfig, deadLetterTopic,
+		all = append(all, DeadLetterNameConfig, DeadLetterTopic,
 			"errors.deadletterqueue.copy.record.enable", strconv.FormatBool(k.CopiesRecords))
 	}
 	return all
 }
 
-// checkedShareGroup returns the group with the shortest times that the clocks of the nodes allow.
-func (e *environment) checkedShareGroup() checker.ShareGroup {
-	g, second := e.params.ShareGroups.Group, time.Second
-	for _, f := range e.plan {
-		if f.Kind == faults.Drift {
-			second += max(f.Delay, 0)
-		}
-	}
-	for _, d := range []*time.Duration{&g.Lock, &g.Backoff, &g.MaxBackoff} {
-		*d = time.Duration(float64(*d) / second.Seconds())
-	}
-	return g
+// CompactsQueue reports whether the topic of the share group is compacted.
+func (k Params) CompactsQueue() bool { return k.ShareGroups.Removes && len(k.Compaction.Writers) > 0 }
+
+// ExpiresQueue reports whether retention deletes records in the topic of the share group.
+func (k Params) ExpiresQueue() bool {
+	return k.ShareGroups.Removes && k.Retention > 0 && !k.CompactsQueue()
 }
 
-func (k Params) compactsQueue() bool { return k.ShareGroups.Removes && len(k.Compaction.Writers) > 0 }
-
-func (k Params) expiresQueue() bool {
-	return k.ShareGroups.Removes && k.Retention > 0 && !k.compactsQueue()
-}
-
-// queueConfigs returns the configuration of the queue: names and values in turn.
-func (k Params) queueConfigs(c cluster.Params) []string {
+// QueueConfigs returns the configuration of the queue: names and values in turn.
+func (k Params) QueueConfigs(c cluster.Params) []string {
 	switch {
-	case k.compactsQueue():
-		return k.compactedTopicConfigs(c)
-	case k.expiresQueue():
-		return slices.Concat(k.topicConfigs(c), k.tieredConfigs())
+	case k.CompactsQueue():
+		return k.CompactedTopicConfigs(c)
+	case k.ExpiresQueue():
+		return slices.Concat(k.TopicConfigs(c), k.TieredConfigs())
 	}
-	return slices.Concat(k.configsWithoutRetention(c), k.tieredConfigs())
+	return slices.Concat(k.ConfigsWithoutRetention(c), k.TieredConfigs())
 }
 
-func (k Params) configsWithoutRetention(c cluster.Params) []string {
+// ConfigsWithoutRetention is like TopicConfigs, for a topic that keeps all records.
+func (k Params) ConfigsWithoutRetention(c cluster.Params) []string {
 	k.Retention = 0
-	return append(k.topicConfigs(c), "retention.ms", "-1")
+	return append(k.TopicConfigs(c), "retention.ms", "-1")
 }
+
+// The topics of the share group, and the config that names the second.
+const (
+	QueueTopic      = "queue"
+	DeadLetterTopic = "dlq.queue"
+
+	DeadLetterNameConfig = "errors.deadletterqueue.topic.name"
+)

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -13,14 +14,14 @@ import (
 	"odradek/sim/world"
 )
 
-// txnParams are drawn for the transactions of a run. Without producers there are none.
-type txnParams struct {
-	Producers       []txnProducerParams `json:",omitempty"`
+// TxnParams are drawn for the transactions of a run. Without producers there are none.
+type TxnParams struct {
+	Producers       []TxnProducerParams `json:",omitempty"`
 	Readers         int                 // consumers with read_committed
 	Partitions      int32               // of the topic to which the transactions write
 	StatePartitions int32               // transaction.state.log.num.partitions
 	Timeout         time.Duration       // transaction.timeout.ms
-	// of each producer id; near lastClientEpoch, the epochs are exhausted again and again
+	// of each producer id; near LastClientEpoch, the epochs are exhausted again and again
 	FirstEpoch        int16
 	RepeatMarkerEvery int // one marker in this many arrives a second time; 0: none
 
@@ -29,13 +30,12 @@ type txnParams struct {
 	IDExpiration time.Duration   `json:",omitzero"` // transactional.id.expiration.ms; 0: the default
 }
 
-func (txnParams) define() definition {
+func (TxnParams) define() definition {
 	return definition{
 		help:     "transactions, also with the offsets of groups",
 		conflict: onlyWithinGuarantees,
 		draw:     drawTransactions,
 		settings: transactionSettings,
-		phases:   txnPhases,
 		remove: func(k *Params) {
 			for i := range k.Groups.Groups {
 				k.Groups.Groups[i].Transactions = nil
@@ -46,8 +46,8 @@ func (txnParams) define() definition {
 	}
 }
 
-// txnProducerParams are drawn for each transactional id.
-type txnProducerParams struct {
+// TxnProducerParams are drawn for each transactional id.
+type TxnProducerParams struct {
 	V1             bool // the client uses transaction.version 1 or 0
 	Processes      int  // that use the transactional id at the same time
 	Batches        int  // per transaction, at most
@@ -69,7 +69,7 @@ func drawTransactions(k *Params, seed uint64, _ Conditions, always bool) {
 	if rng.IntN(4) > 0 && !always {
 		return
 	}
-	k.Transactions = txnParams{
+	k.Transactions = TxnParams{
 		Readers:         1 + rng.IntN(2),
 		Partitions:      1 + rng.Int32N(4),
 		StatePartitions: 1 + rng.Int32N(3),
@@ -83,13 +83,13 @@ func drawTransactions(k *Params, seed uint64, _ Conditions, always bool) {
 		x := drawTxnProducer(rng)
 		k.Groups.Groups[0].Transactions, k.Retention = &x, 0 // all output is needed at the end
 	}
-	k.Transactions.FirstEpoch = []int16{0, 0, lastClientEpoch - 2, lastClientEpoch - 7}[rng.IntN(4)]
+	k.Transactions.FirstEpoch = []int16{0, 0, LastClientEpoch - 2, LastClientEpoch - 7}[rng.IntN(4)]
 	k.Transactions.RepeatMarkerEvery = []int{0, 5}[rng.IntN(2)]
 	k.Transactions.drawVariety(rng)
 }
 
 // drawVariety draws the second topic, plain records, codecs, and the expiry of transactional ids.
-func (k *txnParams) drawVariety(rng *rand.Rand) {
+func (k *TxnParams) drawVariety(rng *rand.Rand) {
 	k.TwoTopics = rng.IntN(2) == 0
 	if rng.IntN(2) == 0 {
 		k.Plain = new(drawProducer(rng))
@@ -101,13 +101,13 @@ func (k *txnParams) drawVariety(rng *rand.Rand) {
 	k.IDExpiration = world.OneOf(rng, 0, 300*time.Millisecond, 800*time.Millisecond)
 }
 
-// hasTransactionalGroup reports whether a group commits its offsets in transactions.
-func (k Params) hasTransactionalGroup() bool {
-	return slices.ContainsFunc(k.Groups.Groups, func(g groupParams) bool { return g.Transactions != nil })
+// HasTransactionalGroup reports whether a group commits its offsets in transactions.
+func (k Params) HasTransactionalGroup() bool {
+	return slices.ContainsFunc(k.Groups.Groups, func(g GroupParams) bool { return g.Transactions != nil })
 }
 
-func drawTxnProducer(rng *rand.Rand) txnProducerParams {
-	return txnProducerParams{
+func drawTxnProducer(rng *rand.Rand) TxnProducerParams {
+	return TxnProducerParams{
 		V1:             rng.IntN(3) == 0,
 		Processes:      []int{1, 1, 2}[rng.IntN(3)],
 		Batches:        1 + rng.IntN(8),
@@ -123,8 +123,8 @@ func drawTxnProducer(rng *rand.Rand) txnProducerParams {
 	}
 }
 
-// hasTransactions reports whether clients use transactions.
-func (k Params) hasTransactions() bool { return len(k.Transactions.Producers) > 0 }
+// HasTransactions reports whether clients use transactions.
+func (k Params) HasTransactions() bool { return len(k.Transactions.Producers) > 0 }
 
 // transactionSettings returns broker settings with short timeouts for transactions.
 func transactionSettings(k Params, c cluster.Params) []config.Setting {
@@ -136,18 +136,18 @@ func transactionSettings(k Params, c cluster.Params) []config.Setting {
 	}
 	if limit := k.Transactions.IDExpiration; limit > 0 {
 		all = append(all, cluster.Millis("transactional.id.expiration.ms", limit),
-			cluster.Millis("transaction.remove.expired.transaction.cleanup.interval.ms", expiryCheckInterval))
+			cluster.Millis("transaction.remove.expired.transaction.cleanup.interval.ms", ExpiryCheckInterval))
 	}
 	return all
 }
 
-var txnProducerSimplifications = []func(*txnProducerParams){
-	func(k *txnProducerParams) { k.V1 = false },
-	func(k *txnProducerParams) { k.Processes = 1 },
-	func(k *txnProducerParams) { k.Batches, k.Records, k.Padding = 1, 1, 0 },
-	func(k *txnProducerParams) { k.AbortEvery = 0 },
-	func(k *txnProducerParams) { k.CrashEvery = 0 },
-	func(k *txnProducerParams) { k.StallEvery = 0 },
+var txnProducerSimplifications = []func(*TxnProducerParams){
+	func(k *TxnProducerParams) { k.V1 = false },
+	func(k *TxnProducerParams) { k.Processes = 1 },
+	func(k *TxnProducerParams) { k.Batches, k.Records, k.Padding = 1, 1, 0 },
+	func(k *TxnProducerParams) { k.AbortEvery = 0 },
+	func(k *TxnProducerParams) { k.CrashEvery = 0 },
+	func(k *TxnProducerParams) { k.StallEvery = 0 },
 }
 
 func txnSimplifications(k Params) (all []func(*Params)) {
@@ -172,3 +172,15 @@ func dropTxnProducer(k *Params, i int) bool {
 	k.Transactions.Producers = slices.Delete(all, i, i+1)
 	return true
 }
+
+// The topics to which transactions write. Only some runs have the second one.
+const (
+	TxnTopic       = "txn"
+	SecondTxnTopic = "txn-second"
+)
+
+// IsTxnTopic reports whether the transactions of the history write to a topic.
+func IsTxnTopic(name string) bool { return name == TxnTopic || name == SecondTxnTopic }
+
+// LastClientEpoch is the largest epoch that a producer may get. The next one is reserved for markers.
+const LastClientEpoch = math.MaxInt16 - 1

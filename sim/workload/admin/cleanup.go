@@ -1,0 +1,104 @@
+package admin
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"odradek/faults"
+	"odradek/node/logdir"
+	"odradek/node/meta"
+	"odradek/sim/hostile"
+	"odradek/sim/world"
+)
+
+// How long after the faults a reassignment or a removal may take.
+const (
+	renameTimeout  = 10 * time.Second
+	cleanupTimeout = 100 * time.Second
+)
+
+// awaitCleanup reports what find describes, unless it ends in time. A node that has lost storage or metadata may keep
+// directories for the operator.
+func (a *Workload) awaitCleanup(timeout time.Duration, find func() string) {
+	if !a.Conditions.Small && a.Conditions.KeepsStorage() && a.World.NewestImage() != nil {
+		a.Eventually(timeout, find)
+	}
+}
+
+// beforeRestart checks that a process that has seen all changes has deleted the replicas that it no longer has.
+func (a *Workload) beforeRestart() error {
+	a.awaitCleanup(renameTimeout, func() string {
+		im := a.World.NewestImage()
+		return a.findDirectory(func(n *world.Node, name string) bool {
+			isRenamed := strings.HasSuffix(name, "-delete") || strings.HasSuffix(name, "-stray")
+			return n.Incarnation() == 0 && im != nil && !isRenamed && !hasReplica(im, n, name)
+		})
+	})
+	return a.deleteAllRecords()
+}
+
+// checkCleanup checks that all reassignments end, and that the renamed directories of deleted topics are removed.
+func (a *Workload) checkCleanup() error {
+	a.awaitCleanup(cleanupTimeout, func() string {
+		isDue := func(_ *world.Node, name string) bool {
+			return a.HasExactClocks() && strings.HasSuffix(name, "-delete")
+		}
+		return cmp.Or(findReassignment(a.World.NewestImage()), a.findDirectory(isDue))
+	})
+	return nil
+}
+
+// findReassignment describes a reassignment that is in progress; "" if there is none.
+func findReassignment(im *meta.Image) string {
+	if im == nil {
+		return "no node runs"
+	}
+	for t := range im.Topics() {
+		for _, p := range t.Partitions {
+			if len(p.Adding)+len(p.Removing) > 0 {
+				return fmt.Sprintf("%s-%d is being reassigned, with replicas %v and ISR %v",
+					t.Name, p.Index, p.Replicas, p.ISR)
+			}
+		}
+	}
+	return ""
+}
+
+// hasReplica reports whether a node is a replica of the partition with a directory name.
+func hasReplica(im *meta.Image, n *world.Node, name string) bool {
+	t := im.Topic(name[:max(strings.LastIndex(name, "-"), 0)])
+	return t != nil && slices.ContainsFunc(t.Partitions, func(p meta.Partition) bool {
+		return logdir.DirName(t.Name, p.Index) == name && slices.Contains(p.Replicas, int32(n.Index())+1)
+	})
+}
+
+// removalFaults can make the removal of a directory fail. The node then leaves it to the operator.
+var removalFaults = []faults.Kind{
+	faults.EIO, faults.EIOLate, faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.NoSpace, faults.DirFail,
+	faults.DiskFull, faults.DirFull, faults.FileLimit, faults.SpaceLimit,
+}
+
+// findDirectory describes the first directory of a partition that is left over; "" if there is none. The hostile
+// client may delay the removal of its topics.
+func (a *Workload) findDirectory(isLeftOver func(n *world.Node, name string) bool) string {
+	for _, n := range a.World.Nodes() {
+		mayFail := func(f faults.Fault) bool {
+			return (f.On == n.Index() || f.On < 0) && slices.Contains(removalFaults, f.Kind)
+		}
+		if slices.ContainsFunc(a.Plan, mayFail) {
+			continue
+		}
+		for _, file := range n.Disk().Paths() {
+			name := path.Base(path.Dir(file))
+			isChecked := name != "__cluster_metadata-0" && !strings.HasPrefix(name, hostile.OwnPrefix)
+			if path.Ext(file) == ".log" && isChecked && isLeftOver(n, name) {
+				return fmt.Sprintf("not-removed: node %d has %s, but no such replica", n.Index(), file)
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,100 @@
+package admin
+
+import (
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/sim/workload/kafka"
+	"odradek/sim/world"
+)
+
+// reassign moves a partition to other replicas, or to the same ones in another order, and
+// usually has the preferred leader elected afterwards: leadership changes although no node
+// fails. Sometimes it changes min.insync.replicas or sets a throttle instead. It concentrates on the
+// first two partitions and those of coordinators, so that one reassignment often begins, or is
+// cancelled, before the previous one is complete. The responses are ignored.
+func (a *Workload) reassign(next func()) {
+	rng := a.World.Rand
+	if !a.params.KeepMinISR && rng.IntN(4) == 0 {
+		a.Client.Send(a.RandomNode(), a.minISRRequest(), false, func(kmsg.Response, error) { next() })
+		return
+	}
+	if a.params.Throttles && !a.params.KeepMinISR && !a.throttle.isSet && rng.IntN(4) == 0 {
+		a.setThrottle(next)
+		return
+	}
+	t := a.partitions[rng.IntN(min(2, len(a.partitions)))]
+	if a.Compacted != nil && rng.IntN(2) == 0 {
+		t = a.Compacted[0]
+	}
+	if a.Queue != nil && rng.IntN(2) == 0 {
+		t = a.Queue[0]
+	}
+	if internal, exists := a.randomInternalPartition(); exists && rng.IntN(4) == 0 {
+		t = internal
+	}
+	elect := func(kmsg.Response, error) {
+		if rng.IntN(4) == 0 {
+			next()
+			return
+		}
+		a.Client.Send(a.RandomNode(), a.electionRequest(t), false, func(kmsg.Response, error) { next() })
+	}
+	a.Client.Send(a.RandomNode(), a.reassignmentRequest(t), false, elect)
+}
+
+// minISRRequest returns a request that sets min.insync.replicas of a random topic.
+func (a *Workload) minISRRequest() kmsg.Request {
+	rng := a.World.Rand
+	value := strconv.Itoa(1 + rng.IntN(int(a.Conditions.Cluster.Replicas)))
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Version = a.RandomVersion(req, 0)
+	r := kmsg.NewIncrementalAlterConfigsRequestResource()
+	r.ResourceType, r.ResourceName = kmsg.ConfigResourceTypeTopic, a.TopicNames[rng.IntN(len(a.TopicNames))]
+	c := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
+	c.Name, c.Op, c.Value = "min.insync.replicas", kmsg.IncrementalAlterConfigOpSet, &value
+	r.Configs = append(r.Configs, c)
+	req.Resources = append(req.Resources, r)
+	return req
+}
+
+// electionRequest returns a request to elect the preferred leader of a partition.
+func (a *Workload) electionRequest(t kafka.Partition) kmsg.Request {
+	req := kmsg.NewPtrElectLeadersRequest()
+	req.Version, req.TimeoutMillis = a.RandomVersion(req, 1), 1000
+	x := kmsg.NewElectLeadersRequestTopic()
+	x.Topic, x.Partitions = t.Topic, []int32{t.Index}
+	req.Topics = append(req.Topics, x)
+	return req
+}
+
+// reassignmentRequest returns a request to reassign a partition to random replicas, at times to one more than it was
+// created with, or to cancel its reassignment.
+func (a *Workload) reassignmentRequest(t kafka.Partition) kmsg.Request {
+	var replicas []int32
+	if n := a.World.Rand.IntN(6); n > 0 {
+		count := int(a.Conditions.Cluster.Replicas)
+		if n == 1 {
+			count = min(count+1, len(a.Nodes))
+		}
+		replicas = kafka.RandomNodeIDs(a.World.Rand, len(a.Nodes), count)
+	}
+	req := kafka.ReassignmentOf(t, replicas)
+	req.Version = a.RandomVersion(req, 0)
+	return req
+}
+
+// randomInternalPartition returns one of the first partitions of the topics of coordinators, if there are any.
+func (a *Workload) randomInternalPartition() (_ kafka.Partition, exists bool) {
+	im := a.World.NewestImage()
+	if im == nil || len(kafka.CoordinatorTopics(im)) == 0 {
+		return kafka.Partition{}, false
+	}
+	t := im.Topic(world.OneOf(a.World.Rand, kafka.CoordinatorTopics(im)...))
+	return kafka.Partition{
+		Topic:   t.Name,
+		TopicID: t.ID,
+		Index:   a.World.Rand.Int32N(int32(min(len(t.Partitions), 3))),
+	}, true
+}

@@ -1,0 +1,77 @@
+package driver
+
+import (
+	"math"
+	"strings"
+	"time"
+
+	"odradek/checker"
+	"odradek/faults"
+	"odradek/sim/workload"
+	"odradek/sim/workload/client"
+	"odradek/sim/world"
+)
+
+// Check checks the history of all clients. It first adds the options of the checker to the history, so that
+// "odradek check" judges a copy in the same way.
+func (d *Driver) Check() *checker.Result {
+	o := d.checkerOptions()
+	text := o.String()
+	if d.env.TxnTopics != nil {
+		text += " markers=" + strings.Join(d.env.TxnTopics, ",")
+	}
+	if o.HasGaps != nil {
+		text += " gaps=" + workload.QueueTopic
+	}
+	d.env.History.Annotate(d.env.Now(), checker.OptionsAnnotation, text)
+	return checker.CheckWithPorcupine(d.env.History, o)
+}
+
+// AllowDeletedRecords lets deleted records of a partition come back, as the plan of a recovery has announced.
+func (d *Driver) AllowDeletedRecords(topic string, partition int32) {
+	where := "@" + checker.TP{Topic: topic, Partition: partition}.String()
+	d.allowed = append(d.allowed, "log-start-went-back"+where, "read-below-log-start"+where)
+}
+
+// checkerOptions returns which anomalies are allowed in the history of this run. In a cluster leaders change, and
+// therefore: records acknowledged with acks=1 may be lost, a new leader may report an older high watermark, a
+// deposed leader may still answer, and a node that is cut off may have old metadata.
+func (d *Driver) checkerOptions() checker.Options {
+	k := d.env.Params
+	o := checker.Options{
+		Retention: k.Retention > 0, RetentionBytes: k.Expiry.LogBytes, OffsetsExpire: k.Expiry.Offsets > 0,
+	}
+	o.OffsetsExpire = o.OffsetsExpire || k.LastsFor(workload.DefaultRetention) ||
+		(k.IsLong() && !d.env.HasExactClocks())
+	if len(d.env.Nodes) > 1 {
+		o.CoordinatorMayBeDeposed = true
+		o.AcksOneMayBeLost, o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, true, math.MaxInt64/2
+	}
+	o.HeartbeatsMayBeBlind = !d.env.Undisturbed() || d.env.Conditions.Restarts
+	if d.env.OutvotesWrongClocks() {
+		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
+	}
+	if d.env.TxnTopics != nil {
+		o.HasTxnMarkers, o.Allow = workload.IsTxnTopic, checker.AllowedByKafka()
+	}
+	o.Allow = append(o.Allow, d.allowed...)
+	if k.HasShareGroups() {
+		o.HasGaps = func(topic string) bool { return topic == workload.QueueTopic }
+		o.ShareGroups = []checker.ShareGroup{checkedShareGroup(d.env)}
+	}
+	return o
+}
+
+// checkedShareGroup returns the group with the shortest times that the clocks of the nodes allow.
+func checkedShareGroup(e *client.Env) checker.ShareGroup {
+	g, second := e.Params.ShareGroups.Group, time.Second
+	for _, f := range e.Plan {
+		if f.Kind == faults.Drift {
+			second += max(f.Delay, 0)
+		}
+	}
+	for _, d := range []*time.Duration{&g.Lock, &g.Backoff, &g.MaxBackoff} {
+		*d = time.Duration(float64(*d) / second.Seconds())
+	}
+	return g
+}

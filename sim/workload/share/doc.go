@@ -1,0 +1,7 @@
+// Package share has a share group that works through a topic of its own, the queue:
+//
+//	queueWriter --> queue --> shareMember --> history <-- at the end: the records that were never removed,
+//	                  '--> dead letters -------------------^          and the dead letters (check.go)
+//
+// A shareAdmin alters and deletes the offsets of a second group on the same topic.
+package share

@@ -1,0 +1,97 @@
+package workload
+
+import (
+	"fmt"
+	"time"
+
+	"odradek/node/config"
+	"odradek/node/env"
+	"odradek/sim/cluster"
+	"odradek/sim/world"
+)
+
+// TieredParams give the cluster an object store. The topics of the other workloads are tiered or backed up, so their
+// clients and checks work across both tiers. One further topic changes its configs all the time.
+type TieredParams struct {
+	Interval       time.Duration // remote.log.manager.task.interval.ms
+	UploadInterval time.Duration // odradek.remote.upload.interval.ms
+	LocalRetention time.Duration // local.retention.ms; 0: local.retention.bytes=1 instead
+	CacheBytes     int64         // odradek.remote.cache.bytes
+	BytesPerSecond int64         // of uploads and of fetches; 0: no limit
+
+	FaultEvery int  // see world.Store; only in runs with other faults
+	Outages    int  // the same
+	Switches   bool // there is a switchedTopic
+	Restores   bool // the cluster is destroyed at the end, and restored from what the store had at some time
+}
+
+const storeTimeout = 300 * time.Millisecond
+
+func (TieredParams) define() definition {
+	return definition{
+		help: "an object store with faults, and tiered topics",
+		draw: drawTiered,
+		settings: func(k Params, _ cluster.Params) []config.Setting {
+			t := k.Tiered
+			all := []config.Setting{
+				{Key: "odradek.remote.url", Value: "s3://simulated"},
+				cluster.Millis("remote.log.manager.task.interval.ms", t.Interval),
+				cluster.Millis("odradek.remote.upload.interval.ms", t.UploadInterval),
+				cluster.Millis("odradek.remote.delete.delay.ms", t.UploadInterval/4),
+				cluster.Millis("odradek.remote.timeout.ms", storeTimeout),
+				cluster.Millis("remote.list.offsets.request.timeout.ms", storeTimeout/2),
+				cluster.Millis("remote.fetch.max.wait.ms", storeTimeout/2),
+				cluster.Number("odradek.remote.cache.bytes", t.CacheBytes),
+			}
+			if t.BytesPerSecond > 0 {
+				all = append(all, cluster.Number("remote.log.manager.copy.max.bytes.per.second", t.BytesPerSecond),
+					cluster.Number("remote.log.manager.fetch.max.bytes.per.second", 10*t.BytesPerSecond))
+			}
+			return all
+		},
+		simplifications: func(Params) []func(*Params) {
+			return []func(*Params){
+				func(k *Params) { k.Tiered.FaultEvery = 0 },
+				func(k *Params) { k.Tiered.Outages = 0 },
+				func(k *Params) { k.Tiered.BytesPerSecond = 0 },
+				func(k *Params) { k.Tiered.Switches = false },
+				func(k *Params) { k.Tiered.Restores = false },
+			}
+		},
+	}
+}
+
+func drawTiered(k *Params, seed uint64, _ Conditions, always bool) {
+	const ms = time.Millisecond
+	rng := env.RandStream(seed, 0, "tiered")
+	if rng.IntN(6) != 0 && !always {
+		return
+	}
+	k.Tiered = TieredParams{
+		Interval:       world.OneOf(rng, 50*ms, 100*ms, 200*ms),
+		UploadInterval: world.OneOf(rng, 0, 200*ms, 1000*ms),
+		LocalRetention: world.OneOf(rng, 0, ms, 100*ms),
+		CacheBytes:     world.OneOf[int64](rng, 30_000, 300_000, 1<<28),
+		BytesPerSecond: world.OneOf[int64](rng, 0, 0, 0, 200_000),
+		FaultEvery:     world.OneOf(rng, 0, 10, 30, 100),
+		Outages:        rng.IntN(3),
+		Switches:       rng.IntN(2) == 0,
+		Restores:       rng.IntN(3) == 0,
+	}
+}
+
+// IsTiered reports whether the cluster has an object store.
+func (k Params) IsTiered() bool { return k.Tiered != TieredParams{} }
+
+// TieredConfigs returns the configs that make a topic tiered: names and values in turn. There are none while the
+// upgrade is not finalized; such runs have only backups, and the switchedTopic.
+func (k Params) TieredConfigs() []string {
+	t := k.Tiered
+	switch {
+	case !k.IsTiered() || k.Upgrade != (UpgradeParams{}):
+		return nil
+	case t.LocalRetention == 0:
+		return []string{"remote.storage.enable", "true", "local.retention.bytes", "1"}
+	}
+	return []string{"remote.storage.enable", "true", "local.retention.ms", fmt.Sprint(t.LocalRetention.Milliseconds())}
+}

@@ -1,0 +1,98 @@
+package upgrade
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/meta"
+	"odradek/node/wire"
+	"odradek/sim/workload/client"
+	"odradek/sim/workload/kafka"
+)
+
+// upgradeRetryDelay is the time between two attempts to finalize.
+const upgradeRetryDelay = 200 * time.Millisecond
+
+// Phases returns what the clients do in a run.
+func Phases(e *client.Env) client.Phases {
+	u := &upgrade{Env: e}
+	return client.Phases{Start: u.start, BeforeRestart: u.await, Check: u.check}
+}
+
+// upgrade finalizes the latest level.
+type upgrade struct {
+	*client.Env
+	isFinalized bool
+}
+
+func (u *upgrade) start() {
+	at := u.Params.Length * time.Duration(u.Params.Upgrade.AfterPercent) / 100
+	u.World.After(at/2, func() {
+		req := u.request()
+		req.ValidateOnly = true
+		u.Admin.Send(u.RandomNode(), req, false, func(kmsg.Response, error) {})
+	})
+	u.World.After(at, func() {
+		im := u.World.NewestImage()
+		if im != nil && im.Level() != meta.LevelFirstRelease && !u.Conditions.LosesQuorum { // a recovery finalizes
+			u.ReportError("admin-change: level %d is finalized after a request that only validates", im.Level())
+		}
+		u.finalize()
+	})
+}
+
+// request returns a request that names the level, or the latest metadata.version as Kafka's tools do.
+func (u *upgrade) request() *kmsg.UpdateFeaturesRequest {
+	update := kmsg.UpdateFeaturesRequestFeatureUpdate{
+		Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LatestLevel), UpgradeType: kafka.UpgradeFeature,
+	}
+	if im := u.World.NewestImage(); im != nil && u.World.Rand.IntN(2) == 0 {
+		update.Feature, update.MaxVersionLevel = "metadata.version", im.FeatureLevel("metadata.version")
+	}
+	req := &kmsg.UpdateFeaturesRequest{TimeoutMillis: 1000}
+	req.Version, req.FeatureUpdates = u.RandomVersion(req, 1), append(req.FeatureUpdates, update)
+	return req
+}
+
+func (u *upgrade) finalize() {
+	u.Admin.Send(u.RandomNode(), u.request(), false, func(resp kmsg.Response, err error) {
+		u.isFinalized = err == nil && wire.ErrorCode(resp) == 0
+		if !u.isFinalized {
+			u.World.After(upgradeRetryDelay, u.finalize)
+		}
+	})
+}
+
+// check tries a downgrade through each broker. It must be refused, and the broker must have the latest level.
+func (u *upgrade) check() error {
+	if u.Conditions.LosesMetadata {
+		return nil
+	}
+	downgrade := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 1000}
+	downgrade.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{
+		{
+			Feature:         meta.LevelFeature,
+			MaxVersionLevel: int16(meta.LevelFirstRelease),
+			UpgradeType:     kafka.DowngradeFeature,
+		},
+	}
+	isDescribed := u.OnEachBroker(func(s *client.Session, done func()) {
+		s.Send(downgrade, func(result kmsg.Response) {
+			s.Send(new(kafka.APIVersionsRequest), func(versions kmsg.Response) {
+				level := kafka.FinalizedLevel(versions, meta.LevelFeature)
+				if level != int16(meta.LatestLevel) || wire.ErrorCode(result) == 0 {
+					u.ReportError("admin-state: node %d has level %d, and responds to a downgrade with %s",
+						s.Conn.Node.Index(), level, kafka.AsJSON(result))
+				}
+				done()
+			})
+		})
+	})
+	return client.ErrorUnless(isDescribed, "the finalized level could not be described")
+}
+
+func (u *upgrade) await() error {
+	isFinalized := u.World.RunUntil(client.PhaseTimeout, func() bool { return u.isFinalized })
+	return client.ErrorUnless(isFinalized, "the upgrade could not be finalized")
+}
