@@ -78,6 +78,9 @@ func TestARunIsBeyondItsBudgetOnceTheLastHealthyReplicaIsNoMember(t *testing.T) 
 	if !v.FoundInside || v.StorageLosses == 0 || v.OverBudget == "" {
 		t.Errorf("%v after %d losses, beyond: %q: %s", v.Outcome, v.StorageLosses, v.OverBudget, v.Reason)
 	}
+	if !v.IsFailure() {
+		t.Errorf("the budget excuses %q, which is no loss of data", v.Reason)
+	}
 }
 
 // Entries that a voter acknowledges after its log was replaced under its process are lost when

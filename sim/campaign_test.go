@@ -51,7 +51,7 @@ func TestMoreThanIsPromisedIsLost(t *testing.T) {
 	for _, c := range []campaign.Campaign{campaign.ExceedTwoDisks, campaign.ExceedOutsideISR} {
 		found := false
 		for seed := range uint64(5) {
-			found = found || runCampaign(t, c, seed).Outcome == sim.Violation
+			found = found || runCampaign(t, c, seed).LosesData
 		}
 		if !found {
 			t.Errorf("%s: nothing was lost", c)

@@ -60,7 +60,6 @@ func Run(seed uint64, o RunOptions) Verdict {
 		r.annotate(annotationKindOf(f.Kind), f.String())
 	}
 	r.reportSituations(o.OnSituation)
-	inspector := w.Inspector // a restore removes it
 	stuck := r.play()
 
 	v.StorageLosses, v.OverBudget = r.budget.Result()
@@ -72,8 +71,8 @@ func Run(seed uint64, o RunOptions) Verdict {
 	for _, n := range w.Nodes() {
 		v.ProcessStarts += n.Incarnation() + 1
 	}
-	if inspector != nil {
-		v.Coverage = inspector.Coverage()
+	if w.Inspector != nil {
+		v.Coverage = w.Inspector.Coverage()
 	}
 	v.Result = r.clients.Check()
 	switch {
@@ -89,6 +88,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	case stuck != nil:
 		v.Outcome, v.Reason = Stuck, stuck.Error()
 	}
+	v.LosesData = v.showsLoss(w.NewestImage())
 	return v
 }
 

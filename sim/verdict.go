@@ -8,6 +8,7 @@ import (
 
 	"odradek/checker"
 	"odradek/faults"
+	"odradek/node/meta"
 	"odradek/sim/campaign"
 )
 
@@ -45,8 +46,33 @@ type Verdict struct {
 	FaultNames    []string // of these faults, each once (campaign.FaultName)
 	StorageLosses int      // how often a node lost storage
 	OverBudget    string   // why more storage was lost than the campaign allows; "": it was not
+	LosesData     bool     // the outcome is a loss of committed data, or a partition without an eligible replica
 	FoundInside   bool     // found by the Inspector, not by clients
 	Coverage      map[string]int
+}
+
+// IsFailure reports whether the run shows an error. Beyond the loss budget a loss of data is none.
+func (v Verdict) IsFailure() bool { return v.Outcome != Passed && (v.OverBudget == "" || !v.LosesData) }
+
+// signsOfLoss are the invariants and anomalies that show a loss of committed data.
+var signsOfLoss = []string{
+	"committed-not-durable", "cut-below-high-watermark", "logs-differ", "log-start-moved",
+	"lost-write", "unseen", "end-went-back", "append-below-end", "inconsistent-offsets",
+	"lost-commit", "committed-went-back", "committed-vanished",
+}
+
+// showsLoss reports whether the outcome is a loss of data. im is the newest metadata at the end, or nil. A partition
+// whose replicas have all lost storage stays offline, so that its clients cannot finish.
+func (v Verdict) showsLoss(im *meta.Image) bool {
+	if v.Outcome == Stuck && im != nil {
+		for t := range im.Topics() {
+			if slices.ContainsFunc(t.Partitions, func(p meta.Partition) bool { return p.HasNoEligibleReplica() }) {
+				return true
+			}
+		}
+	}
+	isSign := func(name string) bool { return slices.Contains(signsOfLoss, name) }
+	return v.Outcome == Violation && slices.ContainsFunc(v.FailureNames(), isSign)
 }
 
 // FailureNames returns names for the kind of failure: the violated invariant, the anomalies in
@@ -92,11 +118,9 @@ func (v Verdict) Finding() string {
 var digits = regexp.MustCompile(`[0-9]+`)
 
 // SameFailure reports whether v is the same failure as other: both have the same outcome and at
-// least one name in common. If other stayed within the loss budget of its campaign, v must do
-// so, too.
+// least one name in common. If the loss budget does not excuse other, it must not excuse v.
 func (v Verdict) SameFailure(other Verdict) bool {
-	if v.Outcome != other.Outcome || v.FoundInside != other.FoundInside ||
-		(other.OverBudget == "" && v.OverBudget != "") {
+	if v.Outcome != other.Outcome || v.FoundInside != other.FoundInside || (other.IsFailure() && !v.IsFailure()) {
 		return false
 	}
 	names := other.FailureNames()

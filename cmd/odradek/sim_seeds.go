@@ -103,7 +103,7 @@ func (o *sweepOutput) observe(v sim.Verdict, spec sweep.Spec) error {
 	if c.Hashes {
 		fmt.Printf("%d %016x %016x\n", v.Seed, v.Hash, v.MessageHash)
 	}
-	if c.Seed == nil && !sweep.IsFailure(v) {
+	if c.Seed == nil && !v.IsFailure() {
 		o.progress.set(uint64(len(results.Runs)))
 		return nil
 	}

@@ -17,7 +17,7 @@ import (
 // show prints a run, and writes its files. With --shrink these are of the smallest run that fails like it.
 func (c *simCmd) show(v sim.Verdict, spec sweep.Spec, wantsReport bool) error {
 	fmt.Println(headline(v))
-	if c.Shrink && sweep.IsFailure(v) {
+	if c.Shrink && v.IsFailure() {
 		v = c.shrink(v, spec)
 		spec = spec.With(v)
 		fmt.Println(headline(v))
@@ -26,7 +26,7 @@ func (c *simCmd) show(v sim.Verdict, spec sweep.Spec, wantsReport bool) error {
 	if c.Inputs {
 		fmt.Printf("%v\n%v", v.Params, v.Plan)
 	}
-	if sweep.IsFailure(v) {
+	if v.IsFailure() {
 		fmt.Println("repeat it with:", spec.Command(v.Seed))
 	}
 	if !wantsReport {

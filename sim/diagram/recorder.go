@@ -81,7 +81,7 @@ func (r *Recorder) Run(v sim.Verdict) report.Run {
 	run.Result, run.Title = v.Result, fmt.Sprintf("Seed %d", v.Seed)
 	run.Failure, run.FailedAt = failureOf(v)
 	switch {
-	case v.Outcome != sim.Passed && v.OverBudget != "":
+	case v.Outcome != sim.Passed && !v.IsFailure():
 		run.Expected = "more storage was lost than the guarantees allow: " + v.OverBudget
 	case v.Outcome == sim.Passed && !v.Result.Valid():
 		run.Expected = "files were damaged on purpose"

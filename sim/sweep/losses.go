@@ -60,16 +60,16 @@ func (s *Sweep) CheckLosses() error {
 }
 
 // ExpectLoss runs the seeds of a campaign that exceeds the guarantees, until one loses records.
-// It fails if none does. Other failures on the way are printed and ignored.
+// It fails if none does, or if one fails in another way.
 func ExpectLoss(spec Spec, seeds Range, jobs uint64) error {
 	for v := range runInOrder(spec, seeds, jobs) {
-		if v.Outcome == sim.Violation {
+		if v.Outcome == sim.Violation && v.LosesData {
 			fmt.Printf("%v: records were lost as expected at seed %d (%d of %d): %s\n",
 				spec.Campaign, v.Seed, v.Seed-seeds.First+1, seeds.Count(), v.Finding())
 			return nil
 		}
-		if v.Outcome != sim.Passed {
-			fmt.Printf("seed %d: %v: %s\n", v.Seed, v.Outcome, v.Reason)
+		if v.Outcome != sim.Passed && !v.LosesData {
+			return fmt.Errorf("seed %d: %v: %s", v.Seed, v.Outcome, v.Reason)
 		}
 	}
 	return fmt.Errorf("%v: no records were lost in %d seeds", spec.Campaign, seeds.Count())

@@ -41,7 +41,7 @@ func (r *Results) add(v timedVerdict, spec Spec) {
 		Seed: v.Seed, Outcome: v.Outcome.String(), TraceHash: fmt.Sprintf("%016x", v.Hash),
 		CPUSeconds: v.CPUTime.Seconds(), OverBudget: v.OverBudget,
 	}
-	if IsFailure(v.Verdict) {
+	if v.IsFailure() {
 		run.Failure = &Failure{v.FailureNames(), v.Reason, spec.Command(v.Seed)}
 		r.Failed++
 	} else {

@@ -41,10 +41,6 @@ func New(o Options, version string) *Sweep {
 	}
 }
 
-// IsFailure reports whether a run shows an error. In a run beyond its loss budget, lost records
-// are no error.
-func IsFailure(v sim.Verdict) bool { return v.Outcome != sim.Passed && v.OverBudget == "" }
-
 // Run runs seeds in order until there is none left, or a reason to stop. It counts each run, and then calls observe
 // with it and with the spec that repeats it. A failed seed is no error; only observe returns errors.
 func (s *Sweep) Run(ctx context.Context, observe func(sim.Verdict, Spec) error) error {
@@ -75,7 +71,7 @@ func (s *Sweep) add(v timedVerdict, spec Spec) {
 	s.Results.add(v, spec)
 	s.losses.add(v.Verdict)
 	s.coverage.add(v.Verdict)
-	if s.Outcome == sim.Passed && IsFailure(v.Verdict) {
+	if s.Outcome == sim.Passed && v.IsFailure() {
 		s.Outcome = v.Outcome
 	}
 }
