@@ -16,10 +16,10 @@ import (
 const restoreTimeout = time.Minute
 
 // Restore destroys all nodes, calls destroyed, and follows "Restore a cluster" in docs/tiered_storage.md. It returns
-// the metadata with which the new cluster has begun. The Inspector does not check that one.
+// the metadata with which the new cluster has begun.
 func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 	w := o.w
-	w.Inspector, w.Store.OnChange, w.OnAdvice = nil, nil, nil
+	w.Store.OnChange, w.OnAdvice = nil, nil
 	for _, n := range w.Nodes() {
 		n.Hold()
 		n.Wipe()
@@ -36,6 +36,7 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 		}
 	}
 	var plan *recovery.Plan
+	var image *meta.Image
 	r := &Recovery{Operator: o, Params: k, chosen: w.Nodes()[world.OneOf(w.Rand, k.Cluster.Voters()...)]}
 	r.runOnEach([]*world.Node{r.chosen}, func(t *env.Task, _ *world.Node, b *config.Broker) (err error) {
 		req.Config, req.Nonce = b, w.Rand.Uint32()
@@ -45,6 +46,10 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 		plan, err = restoreNode(t, w, req)
 		return err
 	}, func() {
+		image = meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records)
+		if w.OnRestore != nil {
+			w.OnRestore(image)
+		}
 		for _, n := range w.Nodes() {
 			n.Release()
 		}
@@ -61,7 +66,7 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 	}
 	w.RunFor(time.Second)
 	w.Store.FaultEvery = 0
-	return meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records), nil
+	return image, nil
 }
 
 // restoreNode is the command with --from URL.

@@ -73,12 +73,8 @@ type leaderWatermark struct {
 	offset int64
 }
 
-// ForCampaign returns New for the runs of a campaign. It returns nil for bit rot, where
-// replicas contain damaged records and only consumers must not get them.
+// ForCampaign returns New for the runs of a campaign.
 func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
-	if c == campaign.BitRot {
-		return nil
-	}
 	return New(c.LosesStorage())
 }
 
@@ -87,17 +83,21 @@ func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
 // otherwise all members must have them.
 func New(lossy bool) func(*world.World) world.Inspector {
 	return func(w *world.World) world.Inspector {
-		x := &Checker{
-			w:                w,
-			partitions:       map[partitionKey]*partitionState{},
-			storageMayBeLost: lossy,
-			coverage:         map[string]int{},
-			journals:         map[nodeDir][]journalFile{},
-			checksums:        map[int64]uint32{},
-			store:            storeView{seen: map[string][]meta.RemoteObject{}},
-		}
-		w.Store.OnChange = x.storeChanged
+		x := newChecker(w, lossy)
+		w.Store.OnChange, w.OnRestore = x.storeChanged, x.restored
 		return x
+	}
+}
+
+func newChecker(w *world.World, lossy bool) *Checker {
+	return &Checker{
+		w:                w,
+		partitions:       map[partitionKey]*partitionState{},
+		storageMayBeLost: lossy,
+		coverage:         map[string]int{},
+		journals:         map[nodeDir][]journalFile{},
+		checksums:        map[int64]uint32{},
+		store:            storeView{seen: map[string][]meta.RemoteObject{}},
 	}
 }
 

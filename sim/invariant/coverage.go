@@ -23,6 +23,7 @@ const (
 	Uploads         = "records uploaded"
 	LocalDeletions  = "uploaded records deleted locally"
 	RemoteDeletions = "object deleted"
+	Restores        = "cluster restored"
 )
 
 // countChange counts the situations that a change of a partition's metadata shows.

@@ -160,15 +160,15 @@ func (x *Checker) members(p *partitionState) (all []*world.Node) {
 
 // mayLoseRecords reports whether replicas in this world may lose records.
 func (x *Checker) mayLoseRecords() bool {
-	return x.storageMayBeLost || x.w.IsDamaged != nil || x.w.LosesQuorum
+	return x.storageMayBeLost || x.w.IsDamaged != nil || x.w.LosesQuorum || x.w.HasFlippedRecords
 }
 
 // mayLackRecords reports whether a node may lack records because its files were damaged. After
 // all faults have ended this is allowed only for a process that has not restarted since the
-// damage.
+// damage. A flipped bit may stay unnoticed until its record is read.
 func (x *Checker) mayLackRecords(n *world.Node) bool {
 	if x.w.IsDamaged == nil {
-		return false
+		return x.w.HasFlippedRecords && n.WasDamaged()
 	}
 	return n.RunsOnDamagedFiles() || (!x.healed && x.w.IsDamaged(n))
 }
@@ -183,9 +183,12 @@ func (x *Checker) checkCommitted(p *partitionState) error {
 	}
 	holding, lacking, end, healthy := 0, int32(0), int64(0), false
 	for _, n := range x.members(p) {
+		if x.w.HasFlippedRecords && x.mayLackRecords(n) {
+			continue // it may be the only member
+		}
 		if at := x.durableEnd(n, p); at < p.highestWatermark {
 			lacking, end = id(n), at
-			healthy = healthy || (x.w.IsDamaged != nil && !x.mayLackRecords(n))
+			healthy = healthy || x.w.HasFlippedRecords || (x.w.IsDamaged != nil && !x.mayLackRecords(n))
 		} else {
 			holding++
 		}
@@ -234,7 +237,7 @@ func (x *Checker) compareLog(n *world.Node, p *partitionState) error {
 			if bad != nil || err != nil || b.NextOffset() > p.highestWatermark {
 				break
 			}
-			if b.NextOffset() > p.start && !p.checkBatch(b, n, &err) {
+			if b.NextOffset() > p.start && !x.checkBatch(p, b, n, &err) {
 				break
 			}
 			t.read += len(b)
@@ -249,7 +252,7 @@ func (x *Checker) compareLog(n *world.Node, p *partitionState) error {
 
 // checkBatch compares a batch with the one that other replicas have at its offset. It returns
 // false if the batch is torn (then a journal has it) or compacted or, with err set, if it is another one.
-func (p *partitionState) checkBatch(b record.Batch, n *world.Node, err *error) bool {
+func (x *Checker) checkBatch(p *partitionState, b record.Batch, n *world.Node, err *error) bool {
 	is := batch{b.CRC(), b.PartitionLeaderEpoch(), b.NextOffset()}
 	was, known := p.batches[b.BaseOffset()]
 	switch {
@@ -257,6 +260,8 @@ func (p *partitionState) checkBatch(b record.Batch, n *world.Node, err *error) b
 		return true
 	case record.Check(b) != nil:
 		return false
+	case x.w.HasFlippedRecords && was.crc == is.crc && was.next == is.next:
+		return true // a follower has copied a flipped leader epoch, which no checksum covers
 	case p.original != nil && (b.IsSparse() || b.HasDeleteHorizon()):
 		p.wasCleaned = true
 		return false

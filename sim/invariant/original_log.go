@@ -85,6 +85,8 @@ type CompactedCopy struct {
 	Removed int     // records that are aborted or replaced
 	Purged  []int64 // offsets of the other missing records: tombstones and markers
 
+	IgnoresEpochs bool // leader epochs may differ from those of the original
+
 	original *OriginalLog
 	start    int64
 	keys     map[string]bool // of the visible records so far
@@ -109,7 +111,7 @@ func (c *CompactedCopy) Check(b record.Batch) error {
 	for offset := max(b.BaseOffset(), c.start); offset < b.NextOffset(); offset++ {
 		r := &c.original.Records[offset]
 		switch _, has := slices.BinarySearch(present, offset); {
-		case r.LeaderEpoch != b.PartitionLeaderEpoch():
+		case r.LeaderEpoch != b.PartitionLeaderEpoch() && !c.IgnoresEpochs:
 			return fmt.Errorf("offset %d has leader epoch %d instead of %d",
 				offset, b.PartitionLeaderEpoch(), r.LeaderEpoch)
 		case !has && !isSame:

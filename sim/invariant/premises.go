@@ -22,5 +22,6 @@ func (x *Checker) notePremises(p *partitionState, all map[string]string) {
 	isUnclean := strings.EqualFold(strings.TrimSpace(all["unclean.leader.election.enable"]), "true")
 	// The loss budget does not wait for the replicas of the hostile client's topics, which may be single ones.
 	isOutsideBudget := x.mayLoseRecords() && strings.HasPrefix(p.name, hostile.OwnPrefix)
+	isOutsideBudget = isOutsideBudget || p.name == "rot-0" // the workload damages all its replicas
 	p.mayLoseCommitted = p.mayLoseCommitted || flushMessages > 1 || isUnclean || isOutsideBudget
 }

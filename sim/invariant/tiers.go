@@ -25,11 +25,12 @@ type storeView struct {
 
 // remoteView is what the Checker knows about the remote log of a partition.
 type remoteView struct {
-	newest    meta.RemoteLog
-	deletable int64 // local records before this offset may be deleted
-	isTiered  bool  // remote.storage.enable, with uploads
-	wasTiered bool  // remote.storage.enable, at any time
-	wasLocal  bool  // isTiered was false at some time, so that retention could delete without an upload
+	newest      meta.RemoteLog
+	deletable   int64 // local records before this offset may be deleted
+	restoredEnd int64 // the records before it were committed by the cluster that this one was restored from
+	isTiered    bool  // remote.storage.enable, with uploads
+	wasTiered   bool  // remote.storage.enable, at any time
+	wasLocal    bool  // isTiered was false at some time, so that retention could delete without an upload
 }
 
 func (p *partitionState) metaKey() meta.PartitionKey {
@@ -53,7 +54,7 @@ func (x *Checker) checkRemote(n *world.Node, p *partitionState, l *meta.RemoteLo
 			return p.violation("log-start-moved", "the remote log begins at %d, but no records were deleted", l.Start)
 		}
 	}
-	if l.List.End > p.highestWatermark && !p.mayLoseCommitted {
+	if l.List.End > max(p.highestWatermark, v.restoredEnd) && !p.mayLoseCommitted {
 		return p.violation("uncommitted-uploaded", "the store has records up to %d, and they are committed up to %d",
 			l.List.End, p.highestWatermark)
 	}
@@ -75,7 +76,7 @@ func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteOb
 	}
 	if o.Level == 0 {
 		x.store.seen[key] = nil
-		return p.checkSegment(n, o, data[:min(int(o.Bytes), len(data))])
+		return x.checkSegment(n, p, o, data[:min(int(o.Bytes), len(data))])
 	}
 	objects, err := tier.DecodePage(data, o)
 	if err != nil {
@@ -95,7 +96,7 @@ func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteOb
 }
 
 // checkSegment compares uploaded batches with those of the replicas.
-func (p *partitionState) checkSegment(n *world.Node, o *meta.RemoteObject, batches []byte) (err error) {
+func (x *Checker) checkSegment(n *world.Node, p *partitionState, o *meta.RemoteObject, batches []byte) (err error) {
 	next := o.Base
 	for b, bad := range record.Batches(batches) {
 		if bad != nil || record.Check(b) != nil || b.BaseOffset() > next || b.NextOffset() <= next {
@@ -103,7 +104,7 @@ func (p *partitionState) checkSegment(n *world.Node, o *meta.RemoteObject, batch
 		}
 		next = b.NextOffset()
 		if p.remote.newest.Kind == meta.Tiered && !p.mayLoseCommitted && !p.remote.wasLocal {
-			p.checkBatch(b, n, &err)
+			x.checkBatch(p, b, n, &err)
 		}
 	}
 	if next != o.End {

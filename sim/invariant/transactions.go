@@ -63,6 +63,9 @@ func (x *committedTransactions) read(n *world.Node, p *partitionState, highWater
 			if err != nil || (b.BaseOffset() > x.end && !deleted) || b.NextOffset() > highWatermark {
 				return
 			}
+			if n.WasDamaged() && record.Check(b) != nil {
+				return
+			}
 			if b.BaseOffset() == x.end || deleted {
 				x.add(b)
 			}

@@ -127,6 +127,7 @@ func (n *Node) injectFault(f faults.Fault) {
 		n.disk.Flip(f.Bit, func(path string) bool { return strings.HasSuffix(path, ".index") })
 	case faults.FlipRecord:
 		n.disk.Flip(f.Bit, isPartitionLog)
+		n.wasDamaged, w.HasFlippedRecords = true, true
 	case faults.Clock:
 		n.wallSkew += f.Delay
 	case faults.Drift:

@@ -9,6 +9,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
+	"odradek/node/meta"
 )
 
 // World is a simulated cluster with its clients: nodes, disks, network and one clock. It is
@@ -34,6 +35,8 @@ type World struct {
 	OnLog func(n *Node, line string)
 	// OnAdvice gets what log messages of the nodes advise an operator to do. It may be nil.
 	OnAdvice func(*Node, env.Advice)
+	// OnRestore gets the metadata with which a new cluster begins after all nodes were destroyed. It may be nil.
+	OnRestore func(*meta.Image)
 	// OnSituation gets the states of nodes that guide a search. It may be nil.
 	OnSituation func(n *Node, name string)
 
@@ -45,6 +48,8 @@ type World struct {
 	NothingDeleted bool
 	// LosesQuorum means that most voters may lose their storage, with their replicas.
 	LosesQuorum bool
+	// HasFlippedRecords means that a fault has flipped a bit in a segment.
+	HasFlippedRecords bool
 	// Changer changes leaders and topics for faults. If it is nil they stay.
 	Changer Changer
 	// Inspector checks the nodes after each step. It may be nil.
