@@ -91,11 +91,11 @@ func (d *DeletedDirs) removeDue(t *env.Task) error {
 			t.Out().Logf(env.Warn, "%s is removed before the end of file.delete.delay.ms, because the disk is full",
 				dir.Path)
 		}
-		if err := removeDeletedDir(t, dir.Path); err != nil {
-			return err
-		}
 		at := slices.Index(d.kept, dir)
 		d.kept = slices.Delete(d.kept, at, at+1)
+		if err := d.remove(t, dir); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -113,21 +113,26 @@ func (d *DeletedDirs) isFull(t *env.Task, logDir string) bool {
 func (d *DeletedDirs) found(t *env.Task, logDir, name string) {
 	dir := DeletedDir{LogDir: logDir, Path: path.Join(logDir, name), Until: storage.RemovalTime(name)}
 	if dir.Until == 0 || d.isFull(t, logDir) {
-		_ = removeDeletedDir(t, dir.Path) // the next operation of a cancelled task fails, too
+		_ = d.remove(t, dir) // the next operation of a cancelled task fails, too
 		return
 	}
 	d.Keep(dir)
 }
 
-// removeDeletedDir logs a failure. It returns an error only if the task was cancelled.
-func removeDeletedDir(t *env.Task, dir string) error {
-	err := t.Do(env.Disk{Kind: env.Remove, Path: dir}).Err
+// removalRetryDelay is the time after which a removal that has failed is repeated.
+const removalRetryDelay = 10 * time.Second
+
+// remove removes a directory, or keeps it for another attempt. It returns an error only if the task was cancelled.
+func (d *DeletedDirs) remove(t *env.Task, dir DeletedDir) error {
+	err := t.Do(env.Disk{Kind: env.Remove, Path: dir.Path}).Err
 	if errors.Is(err, env.ErrCancelled) {
 		return err
 	}
 	if err != nil {
-		t.Out().Logf(env.Warn, "cannot delete %s, which belongs to a deleted partition: %v. "+
-			"Delete it by hand, or the next start tries again", dir, err)
+		t.Out().LogLimited(env.Warn, "cannot delete %s, which belongs to a deleted partition: %v. "+
+			"The node tries again in %v", dir.Path, err, removalRetryDelay)
+		dir.Until = RemovalTime(t.Now(), removalRetryDelay.Milliseconds())
+		d.Keep(dir)
 	}
 	return nil
 }

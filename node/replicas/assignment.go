@@ -126,15 +126,12 @@ func (s *Set) deleteReplica(r *Replica, reason error, delay int64, done func()) 
 	s.mover.cancel(r)
 	s.loader.withReplica(r.key, func(*Replica, error) {
 		s.assertNoSuccessor(r)
-		if !r.state.isOpen() {
-			done()
+		if !r.state.isOpen() && (s.dirs.isUnusable(r.files.dir) || isRenameFailure(r.failure)) {
+			done() // the files are out of reach, or belong to another topic
 			return
 		}
-		s.Start(func(t *env.Task) error { return r.files.delete(t, r.log, delay) }, func(err error) {
-			if err != nil {
-				s.Out.Logf(env.Error, "%s: the directory of this deleted partition cannot be removed: %v. "+
-					"Remove it by hand to free its space", r.Path(), err)
-			}
+		s.Start(func(t *env.Task) error { return r.deleteFiles(t, delay) }, func(err error) {
+			r.reportDeletion(err)
 			done()
 		})
 	})

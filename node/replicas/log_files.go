@@ -100,21 +100,3 @@ func (f *logFiles) abandon(t *env.Task, log *storage.Log, held manifest.Expected
 	log.DiscardJournaled(t.Now(), t.Out())
 	return nil
 }
-
-// delete deletes a log. With a delay, in ms, it only renames the directory, and the controller removes it later.
-func (f *logFiles) delete(t *env.Task, log *storage.Log, delay int64) error {
-	if delay == 0 {
-		return log.Delete(t)
-	}
-	until := logdir.RemovalTime(t.Now(), delay)
-	kept, err := log.DeleteLater(t, until)
-	if kept == "" {
-		return err
-	}
-	t.Out().Send(machine.ControllerIndex, message.DeletedDir{LogDir: f.dir.Path, Path: kept, Until: until})
-	if err == nil {
-		t.Out().Logf(env.Info, "partition %s is deleted. Its files stay in %s for %d ms (file.delete.delay.ms)",
-			f.name, kept, delay)
-	}
-	return err
-}

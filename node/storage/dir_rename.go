@@ -12,15 +12,6 @@ import (
 	"odradek/node/storage/diskio"
 )
 
-// DeleteDir removes the directory of a log that is not open.
-func DeleteDir(t *env.Task, dir string, id env.UUID) error {
-	to := renamedDir(dir, id, deleteSuffix)
-	if err := renameDir(t, dir, to); err != nil {
-		return err
-	}
-	return diskio.DoInOrder(t, env.Disk{Kind: env.Remove, Path: to})
-}
-
 // RenameToStray renames the directory of a partition that the node does not host (Kafka's suffix
 // -stray).
 func RenameToStray(t *env.Task, dir string, id env.UUID) error {
@@ -68,9 +59,14 @@ func renameDir(t *env.Task, dir, to string) error {
 	return diskio.DoInOrder(t, env.Disk{Kind: env.SyncDir, Path: path.Dir(dir)})
 }
 
-// RenameToDeleted renames the directory of a log that is not open, to be removed at a time. It returns the new path.
+// RenameToDeleted renames the directory of a log that is not open, to be removed at a time; 0: at once. It returns the
+// new path.
 func RenameToDeleted(t *env.Task, dir string, id env.UUID, at int64) (string, error) {
-	to := renamedDir(dir, id, "."+strconv.FormatInt(at, 10)+deleteSuffix)
+	suffix := deleteSuffix
+	if at > 0 {
+		suffix = "." + strconv.FormatInt(at, 10) + deleteSuffix
+	}
+	to := renamedDir(dir, id, suffix)
 	return to, renameDir(t, dir, to)
 }
 

@@ -238,7 +238,7 @@ func newRecreatedLog(t *testing.T) (s *journalHarness, deleted *harnessLog) {
 		s.drainAll()
 	}
 	deleted = s.logs[0]
-	must(t, s.run(deleted.log.Delete, nil))
+	must(t, s.run(deleteAtOnce(deleted.log), nil))
 	deleted.batches, deleted.durable = nil, 0 // the topic is placed here once more
 	must(t, s.run(func(t *env.Task) (err error) {
 		deleted.log, _, err = storage.Open(t, deleted.opts)

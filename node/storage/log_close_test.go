@@ -20,8 +20,12 @@ func renamedDirs(t *testing.T, names ...string) (all []string) {
 			all = append(all, path.Base(op.To))
 		}
 	}
+	remove := func(t *env.Task, dir string, id env.UUID) error {
+		to, err := storage.RenameToDeleted(t, dir, id, 0)
+		return errors.Join(err, t.Do(env.Disk{Kind: env.Remove, Path: to}).Err)
+	}
 	for _, name := range names {
-		for _, f := range []func(*env.Task, string, env.UUID) error{storage.DeleteDir, storage.RenameToStray} {
+		for _, f := range []func(*env.Task, string, env.UUID) error{remove, storage.RenameToStray} {
 			w.disk.Do(&env.Disk{Kind: env.Mkdir, Path: "d/" + name})
 			must(t, w.run(func(t *env.Task) error { return f(t, "d/"+name, env.NewUUID(w.rng)) }, nil))
 		}

@@ -12,49 +12,53 @@ import (
 	"odradek/node/storage/segment"
 )
 
-// Delete closes the log and removes its directory. The directory is durably renamed first, so that
-// a crash leaves either the whole log or a name with the suffix -delete.
-func (l *Log) Delete(t *env.Task) error {
-	if err := l.closeForDeletion(t); err != nil {
-		return err
-	}
-	return DeleteDir(t, l.opts.Dir, env.NewUUID(l.opts.Rand))
-}
-
 // The directory of a deleted topic's partition is kept for some time. Its name says until when, in ms since the Unix
 // epoch, so that nothing has to be written to a disk that may be full:
 //
 //	<topic>-<partition>.<id>.<time>-delete
 
-// DeleteLater is Delete, but leaves the removal of the renamed directory to the caller. It returns the new path; ""
-// if there were no records to keep. The path is valid even with an error.
-func (l *Log) DeleteLater(t *env.Task, at int64) (kept string, err error) {
-	if l.Size() == 0 {
-		return "", l.Delete(t)
-	}
-	if err = l.closeForDeletion(t); err != nil {
-		return "", err
+// Delete closes the log and durably renames its directory, so that a crash leaves either the whole log or a name with
+// the suffix -delete. at is when the directory is to be removed; if it is 0, Delete removes it. Otherwise, and if that
+// fails, the removal is left to the caller: kept is the new path, even with an error.
+func (l *Log) Delete(t *env.Task, at int64) (kept string, err error) {
+	closeErr := l.closeForDeletion(t) // the directory is not needed, even if this fails
+	if errors.Is(closeErr, env.ErrCancelled) {
+		return "", closeErr
 	}
 	kept, err = RenameToDeleted(t, l.opts.Dir, env.NewUUID(l.opts.Rand), at)
-	for s := range l.segments.All() {
-		if err == nil && s.End > l.offsets.synced { // the journal had the only durable copy
-			err = syncSegmentFile(t, path.Join(kept, segment.FileName(s.Base, segment.LogSuffix)))
-		}
+	switch {
+	case err != nil:
+	case at > 0:
+		err = l.syncKept(t, kept)
+	case t.Do(env.Disk{Kind: env.Remove, Path: kept}).Err == nil:
+		kept = ""
 	}
-	return kept, err
+	return kept, errors.Join(closeErr, err)
+}
+
+// DeleteClosed is Delete for a log that is closed, or could not be opened.
+func DeleteClosed(t *env.Task, o Options, at int64) (kept string, err error) {
+	o.Reopened = true
+	return newLog(o).Delete(t, at)
 }
 
 // closeForDeletion closes the log. Its records in journals are not replayed any more.
 func (l *Log) closeForDeletion(t *env.Task) error {
 	l.jobs.refuseWork()
-	err := l.flusher.journal.Truncate(t, journal.All)
-	if err == nil {
-		err = l.closeFiles(t)
-	}
-	if err != nil {
+	if err := errors.Join(l.flusher.journal.Truncate(t, journal.All), l.closeFiles(t)); err != nil {
 		return fmt.Errorf("close %s: %w", l.opts.Dir, err)
 	}
 	return nil
+}
+
+// syncKept syncs those segments in the renamed directory of whose records the journal had the only durable copy.
+func (l *Log) syncKept(t *env.Task, dir string) (err error) {
+	for s := range l.segments.All() {
+		if err == nil && s.End > l.offsets.synced {
+			err = syncSegmentFile(t, path.Join(dir, segment.FileName(s.Base, segment.LogSuffix)))
+		}
+	}
+	return err
 }
 
 // syncSegmentFile syncs a file that is not open. A segment whose first write has not begun has no file.

@@ -108,7 +108,7 @@ func TestADeletedLogLeavesItsSuccessorAlone(t *testing.T) {
 		for range d.rng.IntN(60) {
 			d.runOne()
 		}
-		must(t, d.run(d.log.Delete, nil))
+		must(t, d.run(deleteAtOnce(d.log), nil))
 		d.options.TopicID = env.NewUUID(d.rng)
 		d.model = newModel()
 		report, err := d.openOnce()
@@ -214,5 +214,13 @@ func TestManyDeletionsOfRecordsMayRunAtOnce(t *testing.T) {
 			d.log.Retention().AdvanceStart(d.now, 1, d.out, func(_ env.Time, err error, _ *env.Outbox) { must(t, err) })
 		}
 		d.runUntilIdle()
+	}
+}
+
+// deleteAtOnce returns a task that deletes a log without a delay.
+func deleteAtOnce(l *storage.Log) func(*env.Task) error {
+	return func(t *env.Task) error {
+		_, err := l.Delete(t, 0)
+		return err
 	}
 }

@@ -2,6 +2,7 @@ package scenario_test
 
 import (
 	"bytes"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -77,6 +78,37 @@ func TestAFullDiskDoesNotKeepFilesOfADeletedTopic(t *testing.T) {
 	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{{Kind: faults.DiskFull, On: 1, Until: time.Minute}}))
 	c.runFor(2 * time.Second)
 	c.checkKept(true, false, true)
+}
+
+func TestADeletedTopicIsRemovedAlthoughTheFirstRenameFails(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.failOnce(1, "rename:t")
+	c.deleteTopic()
+	c.runFor(3 * time.Second)
+	c.checkKept(true, true, true)
+	c.runFor(22 * time.Second)
+	c.checkKept(false, false, false)
+}
+
+func TestADeletedTopicIsRemovedAlthoughTheFirstRemovalFails(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.deleteTopic()
+	c.runFor(time.Second)
+	for _, file := range c.w.Nodes()[1].Disk().Paths() {
+		if dir := path.Dir(file); path.Ext(file) == ".log" && strings.HasSuffix(dir, "-delete") {
+			c.failOnce(1, "remove:"+path.Ext(dir)[1:])
+		}
+	}
+	c.runFor(24 * time.Second)
+	c.checkKept(false, true, false)
+	c.runFor(10 * time.Second)
+	c.checkKept(false, false, false)
+}
+
+// failOnce lets the next disk operation of a node fail that has a trigger.
+func (c *rackCluster) failOnce(node int, trigger string) {
+	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{{Kind: faults.EIO, On: node, Trigger: trigger}}))
+	c.runFor(time.Millisecond)
 }
 
 // Found by the check of directories, in seed 32 with --management.

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"odradek/faults"
 	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/sim/hostile"
@@ -76,22 +75,10 @@ func hasReplica(im *meta.Image, n *world.Node, name string) bool {
 	})
 }
 
-// removalFaults can make the removal of a directory fail. The node then leaves it to the operator.
-var removalFaults = []faults.Kind{
-	faults.EIO, faults.EIOLate, faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.NoSpace, faults.DirFail,
-	faults.DiskFull, faults.DirFull, faults.FileLimit, faults.SpaceLimit,
-}
-
 // findDirectory describes the first directory of a partition that is left over; "" if there is none. The hostile
 // client may delay the removal of its topics.
 func (a *Workload) findDirectory(isLeftOver func(n *world.Node, name string) bool) string {
 	for _, n := range a.World.Nodes() {
-		mayFail := func(f faults.Fault) bool {
-			return (f.On == n.Index() || f.On < 0) && slices.Contains(removalFaults, f.Kind)
-		}
-		if slices.ContainsFunc(a.Plan, mayFail) {
-			continue
-		}
 		for _, file := range n.Disk().Paths() {
 			name := path.Base(path.Dir(file))
 			isChecked := name != "__cluster_metadata-0" && !strings.HasPrefix(name, hostile.OwnPrefix)
