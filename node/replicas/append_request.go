@@ -200,7 +200,7 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 	}
 	w := &j.waits[i]
 	b, err := w.batch.Batch, w.invalid
-	if err == nil && j.overtakes(r, b) {
+	if err == nil && j.mayOvertake(r, b) {
 		err = kerr.NotLeaderForPartition // clients retry this; some stop after OUT_OF_ORDER_SEQUENCE_NUMBER
 	}
 	if err == nil {
@@ -217,10 +217,10 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 	return a, err
 }
 
-// overtakes reports whether a valid batch would be appended before an earlier one of its producer. If the log knows the
-// producer, it checks that itself.
-func (j *AppendJob) overtakes(r *Replica, b record.Batch) bool {
-	return j.s.refused.isOvertakenBy(j.s.Now.Mono, r.key, b) && !r.log.Producers().Has(b.ProducerID()) &&
+// mayOvertake reports whether a valid batch might be appended before an earlier one of its producer. If the log knows
+// the producer, it checks that itself. A batch without acknowledgement would not be sent again.
+func (j *AppendJob) mayOvertake(r *Replica, b record.Batch) bool {
+	return j.request.Acks != partition.AcksNone && j.s.refused.mayOvertake(j.s.Now.Mono, r.key, b, r.log.Producers()) &&
 		r.partition.CheckAppend(j.request.Acks) == nil
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/record"
+	"odradek/node/storage/producers"
 )
 
 const (
@@ -17,9 +18,14 @@ const (
 	maxRefusals = 10_000
 )
 
-// refusedBatches keeps the order of an idempotent producer that a log does not know, because it is new or has expired.
-// Such a producer may begin with any sequence number (KIP-360). If its first batch fails with an error that it retries,
-// the next one in flight must not be accepted in its place (KAFKA-15591).
+// refusedBatches keeps the order of an idempotent producer that a log does not know. Such a producer may begin with any
+// sequence number (KIP-360), but no batch must be accepted in place of an earlier one that has failed, here or at
+// another broker (KAFKA-15591). Clients retry their batches in order, so the earliest one shows in the retry:
+//
+//	the batch follows one that was refused here   -> refused
+//	it was refused here, and is sent again        -> accepted: no earlier one is left
+//	sequence 0, or its producer may have expired  -> accepted
+//	otherwise                                     -> refused
 //
 // The refusals are not part of a log: it may not be open, or forget the producer between the two batches. Those of
 // transactional batches are not kept, because their transaction cannot commit without them.
@@ -66,6 +72,20 @@ func (all *refusedBatches) add(now time.Duration, partition meta.PartitionKey, b
 func (all *refusedBatches) isOvertakenBy(now time.Duration, partition meta.PartitionKey, b record.Batch) bool {
 	x, ok := all.first[refusalKeyOf(partition, b)]
 	return ok && now < x.expiresAt && precedes(x.sequence, b.BaseSequence())
+}
+
+// mayOvertake reports whether a batch has to be refused, because an earlier one of its producer may be missing.
+func (all *refusedBatches) mayOvertake(
+	now time.Duration, partition meta.PartitionKey, b record.Batch, known *producers.State,
+) bool {
+	if !b.HasProducerID() || b.IsTransactional() || known.Has(b.ProducerID()) {
+		return false
+	}
+	x, ok := all.first[refusalKeyOf(partition, b)]
+	if ok && now < x.expiresAt && !precedes(b.BaseSequence(), x.sequence) {
+		return b.BaseSequence() != x.sequence
+	}
+	return b.BaseSequence() != 0 && !known.MayHaveExpired(b.ProducerID())
 }
 
 // remove removes the refusal of a producer whose batch was appended.

@@ -241,7 +241,7 @@ func (u *uploadSource) handleReadError(dst []byte, from int64, err error) (v sto
 
 // Producers implements tier.Source.
 func (u *uploadSource) Producers(end int64) []byte {
-	if u.job.kind != meta.Tiered || u.job.r.log.Producers().Len() == 0 {
+	if u.job.kind != meta.Tiered || u.job.r.log.Producers().IsEmpty() {
 		return nil
 	}
 	return u.job.r.log.Producers().Before(end).Encode(nil)

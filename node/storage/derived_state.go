@@ -139,7 +139,7 @@ func (d *derivedState) saveProducersAt(t *env.Task, end int64) error {
 // writeSnapshot writes a producer snapshot for an offset below which all records are durable or
 // deleted.
 func (d *derivedState) writeSnapshot(t *env.Task, start int64, known *producers.State) error {
-	if known.Len() == 0 {
+	if known.IsEmpty() {
 		return nil
 	}
 	if err := d.snapshots.Write(t, start, known.Encode(nil)); err != nil {

@@ -23,6 +23,9 @@ var be = binary.BigEndian
 // Kafka writes one entry per producer id, for its last batch. Here there is one for each remembered
 // batch, oldest first, because a client may retry any of the last five after a restart too. Kafka can
 // read this: it uses the last entry of an id, which is the one that it would have written.
+//
+// An entry without epoch and timestamp is a range of expired producers, from its id to its last offset.
+// Kafka drops it when it loads the snapshot, as a producer that has expired.
 const (
 	snapshotVersion = 1
 	snapshotHead    = 10 // version, CRC, count
@@ -36,6 +39,11 @@ var errSnapshot = errors.New("producer snapshot is damaged")
 func (p *State) Encode(dst []byte) []byte {
 	start, count := len(dst), uint32(0)
 	dst = append(dst, make([]byte, snapshotHead)...)
+	for _, r := range p.expired {
+		a := batchInfo{lastSeq: record.NoSequence, lastOffset: r.last, maxTimestamp: record.NoTimestamp}
+		dst = newProducer().encode(dst, r.first, a)
+		count++
+	}
 	for _, id := range p.ids() {
 		for _, a := range p.byID[id].snapshotBatches() {
 			dst = p.byID[id].encode(dst, id, a)
@@ -96,6 +104,7 @@ func Decode(b []byte) (*State, error) {
 			return nil, err
 		}
 	}
+	p.expired = expiredIDs(nil).with(p.expired)
 	p.listOpen()
 	return p, nil
 }
@@ -107,6 +116,10 @@ func (p *State) decodeEntry(b []byte) error {
 		lastOffset:   int64(be.Uint64(b[14:])),
 		offsetDelta:  int32(be.Uint32(b[22:])),
 		maxTimestamp: int64(be.Uint64(b[26:])),
+	}
+	if epoch == record.NoProducerEpoch && a.maxTimestamp == record.NoTimestamp && 0 <= id && id <= a.lastOffset {
+		p.expired = append(p.expired, idRange{id, a.lastOffset})
+		return nil
 	}
 	beginsBelowZero := a.lastOffset >= 0 && int64(a.offsetDelta) > a.lastOffset
 	if id < 0 || epoch < 0 || a.lastSeq < record.NoSequence || a.offsetDelta < 0 || beginsBelowZero {

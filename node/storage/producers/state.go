@@ -19,11 +19,13 @@ import (
 // It also has the open transactions. Those that have ended are in Transactions.
 //
 // The state outlives the records: a producer whose records were deleted by retention or
-// DeleteRecords is known until it expires (KIP-360).
+// DeleteRecords is known until it expires (KIP-360). After that only its id is remembered.
 type State struct {
 	byID  map[int64]*producer
 	open  []openTransaction  // in the order of their first offsets
 	ended []EndedTransaction // by batches that Update has applied; Transactions.Collect takes them
+
+	expired expiredIDs
 }
 
 // DuplicateResult says whether a batch is already in the log, and if so its first and last offset
@@ -42,6 +44,12 @@ func (p *State) Len() int { return len(p.byID) }
 
 // Has reports whether a producer is known.
 func (p *State) Has(id int64) bool { return p.byID[id] != nil }
+
+// IsEmpty reports whether there are neither known nor expired producers.
+func (p *State) IsEmpty() bool { return len(p.byID) == 0 && len(p.expired) == 0 }
+
+// MayHaveExpired reports whether Expire may have removed a producer. It is also true for some other ids.
+func (p *State) MayHaveExpired(id int64) bool { return p.expired.contains(id) }
 
 // IsFenced reports whether a producer has a later epoch than this one.
 func (p *State) IsFenced(id int64, epoch int16) bool {
@@ -186,6 +194,7 @@ func (p *State) getOrCreate(id int64) *producer {
 // that is known only from a marker stays, because its epoch fences earlier ones.
 func (p *State) Before(offset int64) *State {
 	some := New()
+	some.expired = p.expired
 	for _, id := range p.ids() {
 		if x, known := p.byID[id].before(offset); known {
 			some.byID[id] = &x
@@ -202,6 +211,7 @@ func (p *State) AddUnknown(others *State) {
 			p.byID[id] = others.byID[id]
 		}
 	}
+	p.expired = p.expired.with(others.expired)
 	p.listOpen()
 }
 
@@ -213,10 +223,16 @@ func (p *State) Expire(now, expiration int64, ended *Transactions, highWatermark
 	for _, t := range endingFrom(ended.undecided, highWatermark) {
 		isUndecided[t.ProducerID] = true
 	}
+	var removed []idRange
 	maps.DeleteFunc(p.byID, func(id int64, x *producer) bool {
 		mayBeUndecided := isUndecided[id] || (highWatermark < ended.knownFrom && x.txn.coordinatorEpoch >= 0)
-		return x.txn.firstOffset < 0 && !mayBeUndecided && now-x.lastTimestamp >= expiration
+		hasExpired := x.txn.firstOffset < 0 && !mayBeUndecided && now-x.lastTimestamp >= expiration
+		if hasExpired {
+			removed = append(removed, idRange{id, id})
+		}
+		return hasExpired
 	})
+	p.expired = p.expired.with(removed)
 }
 
 // Forget removes the batches in a range of offsets, whose records are lost.

@@ -126,13 +126,23 @@ func (p *producer) sendTo(node int) {
 	})
 }
 
-// mustWait reports whether the next batch of a partition has to wait for those in flight. It
-// has to wait while batches are being retried, and while batches are in flight to another
-// leader, because it could overtake them. In a cluster it also waits until the first batch of a
-// session is acknowledged: a new leader that does not know the session would accept the second
-// batch as the first.
+// mustWait reports whether the next batch of a partition has to wait for those in flight. It has to
+// wait while batches are being retried. Only a new batch of an idempotent producer goes to another
+// leader than those in flight, as with the Java client.
 func (p *producer) mustWait(f *partitionQueue, node int) bool {
-	return f.inFlight > 0 && (f.retrying || f.node != node || (p.params.Idempotent && !f.acked && len(p.Nodes) > 1))
+	switch {
+	case f.inFlight == 0:
+		return false
+	case f.retrying:
+		return true
+	case p.params.Idempotent && !f.acked && f.nextSequence == 0:
+		return true // because of FirstSequence the next batch would look like the first one of a real client
+	case f.node == node:
+		return false
+	}
+	isNew := f.inFlight == len(f.batches)
+	// The order of an expired producer is not protected if its batches go to two brokers: see docs/design.md.
+	return !p.params.Idempotent || !isNew || (f.ackedAt > 0 && p.mayHaveExpired(f))
 }
 
 // nextBatch returns the batch of a partition to send now: the oldest one that is not in flight,
