@@ -242,6 +242,18 @@ bench-full: build
 failover: build
 	$(GO) run ./bench/failover $(ARGS)
 
+# Checks the proofs in the directory proof, that each action of their models can happen, and that each
+# rule is needed. Installs Ivy into bin/ivy, which needs Python 3.10 or micromamba. ONLY selects checks
+# by their titles. For CI, prove-sample checks all proofs, but only some of the rules.
+.PHONY: prove prove-sample
+prove:
+	@proof/install
+	bin/ivy/venv/bin/python proof/check.py '$(ONLY)'
+
+prove-sample:
+	@proof/install
+	bin/ivy/venv/bin/python proof/check.py --sample
+
 # Checks the TLA+ specifications: models that hold, and models with a historical bug that violate
 # a property. Needs Java and Maven Central, or TLA2TOOLS_JAR. Otherwise it is skipped, or fails if
 # TLA_REQUIRED=1.

@@ -26,6 +26,9 @@ jobs:
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/*.sum"
+      - uses: actions/setup-python@v6 # for Ivy
+        with:
+          python-version: "3.10"
       - name: Install Java and strace
         run: |
           sudo apt-get update -q

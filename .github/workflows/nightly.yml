@@ -26,7 +26,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [verify-seeds, coverage, tla, explore, mutants, race, vuln]
+        target: [verify-seeds, coverage, tla, prove, explore, mutants, race, vuln]
     env:
       TARGET: ${{ matrix.target }}
       TLA_REQUIRED: 1
@@ -39,6 +39,10 @@ jobs:
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/*.sum"
+      - uses: actions/setup-python@v6 # for Ivy
+        if: matrix.target == 'prove'
+        with:
+          python-version: "3.10"
       - name: make ${{ matrix.target }}
         timeout-minutes: 345 # leaves time for the upload
         run: |

@@ -40,7 +40,7 @@ func readDocuments(root string) (documents []document, err error) {
 // repositoryPath matches files and directories of this repository in a text; * stands for any
 // characters of a name.
 var repositoryPath = regexp.MustCompile("(?:^|[\\s`(\"])((?:" + strings.Join(allRoots, "|") +
-	`|docs|\.ci)/[\w./*-]*[\w*])`)
+	`|docs|proof|\.ci)/[\w./*-]*[\w*])`)
 
 // brokenLinks returns the paths in documents that do not exist.
 func (t *Tree) brokenLinks() (found []Finding) {
