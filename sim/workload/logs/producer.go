@@ -159,7 +159,7 @@ func (p *producer) nextBatch(f *partitionQueue, node int) *batch {
 		if b := p.createProbe(f); b != nil {
 			return b
 		}
-	} else if f.batches[0].isProbe {
+	} else if f.batches[0].isProbe && f.batches[0].inFlight {
 		return nil
 	}
 	for _, b := range f.batches {

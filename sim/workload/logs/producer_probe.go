@@ -59,8 +59,8 @@ func (p *producer) isIdling(f *partitionQueue) bool {
 	return f.idleUntil > 0 && !p.Stopped
 }
 
-// finishProbe records the outcome of a probe, which is never retried. Success is an error of
-// the broker.
+// finishProbe records the outcome of a probe. Success is an error of the broker. The probe is
+// retried only once, after the error with which a leader refuses the first batch of an unknown producer.
 func (p *producer) finishProbe(f *partitionQueue, b *batch, resp kmsg.Response, err error) {
 	if err != nil {
 		p.complete(f, b, func() { p.History.Indeterminate(b.id, p.Now(), err.Error()) })
@@ -72,6 +72,10 @@ func (p *producer) finishProbe(f *partitionQueue, b *batch, resp kmsg.Response, 
 			f.Topic, f.Index, b.sequence, p.client.Name)
 		p.complete(f, b, func() { p.History.OKProduce(b.id, p.Now(), base) })
 		p.resetProducerID()
+		return
+	}
+	if code == kerr.NotLeaderForPartition.Code && !b.possiblyAppended {
+		b.possiblyAppended = true
 		return
 	}
 	kafkaErr := kerr.ErrorForCode(code)
