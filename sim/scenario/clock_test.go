@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/conformance"
 	"odradek/faults"
 	"odradek/node/config"
 	"odradek/node/record"
@@ -148,5 +149,33 @@ func TestASingleNodeFollowsAJumpAfterAMinute(t *testing.T) {
 	g.runFor(70 * time.Second)
 	if missing := g.expired(); len(missing) != 3 {
 		t.Errorf("only %v expired", missing)
+	}
+}
+
+// The broker and the only node that it reaches have the same wrong time. Found by seed 9000286.
+func TestTwoWrongClocksOfFiveDoNotExpireANewOffset(t *testing.T) {
+	g := newExpiringCluster(t, 5, config.Setting{Key: "offsets.topic.replication.factor", Value: "1"})
+	active := (&rackCluster{t: t, w: g.w, conns: []conformance.Conn{g.conns[0]}}).controller(0)
+	group := "g"
+	for g.coordinator(group) == active {
+		group += "g"
+	}
+	coordinator := g.coordinator(group)
+	g.w.Nodes()[coordinator].Kill()
+	g.shiftClock(active, -eightDays)
+	g.shiftClock(coordinator, -eightDays)
+	g.runFor(3 * time.Second)
+	for node := range 5 {
+		if node != active && node != coordinator {
+			from, until := g.w.Now(), g.w.Now()+6*time.Second
+			g.w.ScheduleFaults(faults.Plan{{Kind: faults.Block, On: node, To: coordinator, At: from, Until: until}})
+		}
+	}
+	g.w.Nodes()[coordinator].Start()
+	delete(g.conns, coordinator)
+	g.commit(group, 1, "")
+	g.runFor(10 * time.Second)
+	if got := g.committed(group); got != 1 {
+		t.Errorf("the committed offset is %d", got)
 	}
 }

@@ -27,8 +27,9 @@ type groupCluster struct {
 func newGroupCluster(t *testing.T, nodes int, settings ...config.Setting) *groupCluster {
 	g := &groupCluster{t: t, w: world.NewWorld(5), conns: map[int]conformance.Conn{}}
 	k := cluster.Params{
-		Brokers: nodes, Shards: []int{2, 1, 3}, Replicas: int16(nodes), MinISR: 1, SessionTimeout: 2 * time.Second,
-		MaxReplicaLag: 30 * time.Second, MaxFetchWait: 50 * time.Millisecond, FetchBackoff: 50 * time.Millisecond,
+		Brokers: nodes, Shards: []int{2, 1, 3, 1, 1}, Replicas: int16(nodes), MinISR: 1,
+		SessionTimeout: 2 * time.Second, MaxReplicaLag: 30 * time.Second,
+		MaxFetchWait: 50 * time.Millisecond, FetchBackoff: 50 * time.Millisecond,
 	}
 	for range nodes {
 		g.w.AddNode(func(b world.Boot) []env.Machine {

@@ -43,11 +43,11 @@ const (
 	interval       = 5 * time.Second
 	retryInterval  = 250 * time.Millisecond // while the time is not confirmed
 	maxPeers       = 8
-	maxRoundsAlone = 10 // before a broker registers although no other voter has shown its clock
+	maxFirstRounds = 10 // before a broker registers although too few nodes have shown their clocks
 )
 
-// NewCheck returns the check of a node. voters returns the known voters. onCompared is called once, when the times
-// that the node stores no longer depend on its clock alone, or there is no other clock.
+// NewCheck returns the check of a node. voters returns the known voters. onCompared is called once, when the node may
+// store times: see round.mayStoreTimes.
 func NewCheck(node *local.Node, voters func() []config.Voter, onCompared func()) *Check {
 	return &Check{node: node, voters: voters, onCompared: onCompared}
 }
@@ -137,6 +137,11 @@ func (k *Check) beginRound() {
 		k.count(true)
 	}
 	for _, p := range k.peers {
+		if p.via == machine.ControllerIndex {
+			current.silentVoters++
+		}
+	}
+	for _, p := range k.peers {
 		req := machine.ClockRequest{Address: p.address}
 		machine.SendPeerRequest(k.node.Machine, p.via, machine.NoVersion, req, func(r machine.ClockReading) {
 			if k.round != current {
@@ -146,6 +151,9 @@ func (k *Check) beginRound() {
 				current.others = append(current.others, r.Offset)
 			} else if r.HasResponded {
 				current.withoutClock++
+			}
+			if r.HasResponded && p.via == machine.ControllerIndex {
+				current.silentVoters--
 			}
 			left--
 			k.count(left == 0)
@@ -171,8 +179,7 @@ func (k *Check) count(isComplete bool) {
 	} else {
 		k.node.SetTimer(k, retryInterval)
 	}
-	hasOtherVoter := len(k.peers) > 0 && k.peers[0].via == machine.ControllerIndex
-	if !k.wasCompared && (len(r.others)+r.withoutClock > 0 || !hasOtherVoter || k.rounds >= maxRoundsAlone) {
+	if !k.wasCompared && (r.mayStoreTimes() || k.rounds >= maxFirstRounds) {
 		k.wasCompared = true
 		k.onCompared()
 	}

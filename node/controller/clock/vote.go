@@ -26,8 +26,15 @@ type round struct {
 	withoutClock int     // nodes of the first release that have responded
 	own          int64   // offset of this node
 	others       []int64 // offsets of the nodes that have responded
+	silentVoters int     // that were asked, and have not responded
 	uptime       time.Duration
 	hasJumped    bool // the clock of this node has jumped within jumpDelay
+}
+
+// mayStoreTimes reports whether more clocks were read than can be wrong, so that the latest one is not behind. Brokers
+// show their clocks only when they are registered. So the voters are enough, or no broker could be the first.
+func (r *round) mayStoreTimes() bool {
+	return len(r.others)+r.withoutClock >= max((r.nodes-1)/2, 1) || r.silentVoters == 0
 }
 
 const (
