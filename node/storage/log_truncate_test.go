@@ -2,6 +2,7 @@ package storage_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -177,6 +178,29 @@ func TestABatchIsTruncatedAsAWhole(t *testing.T) {
 	d.truncateAndWait(t, d.log.Truncate, 6)
 	if d.log.End() != 6 {
 		t.Fatalf("truncating at the end moved it to %d", d.log.End())
+	}
+}
+
+// From seed 9000713: the segment had its new end, and still the largest timestamp of the removed records.
+func TestTheLargestTimestampIsFoundDuringATruncation(t *testing.T) {
+	for seed := range uint64(20) {
+		d := newPlainDriver(t, seed)
+		d.config.SegmentBytes = 1 << 20
+		for range 3 {
+			d.now.Wall += 10
+			d.appendThree(t, "v")
+		}
+		isDone := false
+		d.log.Truncate(d.now, 6, d.out, func(env.Time, error, *env.Outbox) { isDone = true })
+		must(t, d.run(func(task *env.Task) error {
+			for !isDone {
+				offset, _, _, found, err := d.log.Reader().MaxTimestamp(task, 6)
+				if err != nil || !found {
+					return fmt.Errorf("seed %d: offset %d, error %v", seed, offset, err)
+				}
+			}
+			return nil
+		}, nil))
 	}
 }
 

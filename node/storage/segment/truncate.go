@@ -26,11 +26,15 @@ func (s *Segment) Truncate(t *env.Task, to int64) error {
 	if err != nil {
 		return err
 	}
+	largest, first, readErr := s.timestampsBelow(t, position)
 	if err := s.cutOpenFile(t, position); err != nil {
 		return err
 	}
 	if diskio.IsDeviceError(s.dir.StopErr) {
 		return s.dir.StopErr // an earlier sync of the file has failed, so that this one proves nothing
+	}
+	if readErr == nil {
+		s.maxTimestamp, s.firstTimestamp = largest, first // with the end, or a lookup would search a removed record
 	}
 	s.offsetIndex.Truncate(position)
 	s.timeIndex.Truncate(to - s.Base)
@@ -41,14 +45,13 @@ func (s *Segment) Truncate(t *env.Task, to int64) error {
 	s.bytesSinceEntry = 0
 	s.Truncations++
 	s.truncateDamage()
-	return s.reloadMaxTimestamp(t)
+	return readErr
 }
 
-// reloadMaxTimestamp reads the largest timestamp of a truncated segment again. Concurrent lookups
-// use the old value, which is not smaller.
-func (s *Segment) reloadMaxTimestamp(t *env.Task) error {
-	largest, first := record.NoTimestampOffset(), int64(record.NoTimestamp)
-	err := s.EachHeader(t, 0, s.Size, func(b record.Batch, _ int64) bool {
+// timestampsBelow reads the largest timestamp of the batches before a position, and that of the first one.
+func (s *Segment) timestampsBelow(t *env.Task, end int64) (largest record.TimestampOffset, first int64, err error) {
+	largest, first = record.NoTimestampOffset(), int64(record.NoTimestamp)
+	err = s.EachHeader(t, 0, end, func(b record.Batch, _ int64) bool {
 		if first == record.NoTimestamp {
 			first = b.MaxTimestamp()
 		}
@@ -57,10 +60,7 @@ func (s *Segment) reloadMaxTimestamp(t *env.Task) error {
 		}
 		return true
 	})
-	if err == nil {
-		s.maxTimestamp, s.firstTimestamp = largest, first
-	}
-	return err
+	return largest, first, err
 }
 
 // truncateDamage removes damaged ranges past the end of a truncated segment.
