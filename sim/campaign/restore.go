@@ -27,8 +27,8 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 	destroyed()
 	w.Store.FaultEvery = world.OneOf(w.Rand, 0, 20)
 	req := recovery.Request{Restore: true, Force: true, IsTrial: w.Rand.IntN(4) == 0}
-	if req.IsTrial {
-		w.Store.OnChange = func(key string) error { return fmt.Errorf("trial-writes: it has changed %s", key) }
+	if req.IsTrial { // requests of the old cluster may still take effect
+		w.Store.OnWrite = func(key string) error { return fmt.Errorf("trial-writes: it tries to change %s", key) }
 	}
 	if w.Rand.IntN(4) == 0 {
 		for id := range 1 + w.Rand.IntN(k.Cluster.Brokers) {

@@ -24,6 +24,8 @@ type Store struct {
 	IgnoresConditions bool
 	// OnChange is called after an object was written or deleted. Its error is a violation. It may be nil.
 	OnChange func(key string) error
+	// OnWrite is called when a request to write or delete is sent. Its error is a violation. It may be nil.
+	OnWrite func(key string) error
 	// Requests counts the requests by their kind.
 	Requests map[env.StoreKind]int
 
@@ -96,6 +98,10 @@ func (s *Store) submit(b *mailbox, op env.Store) {
 	s.Requests[op.Kind]++
 	if op.Timeout <= 0 {
 		w.fail("a request to the store has no timeout: %v %s", op.Kind, op.Key)
+	}
+	isWrite := op.Kind == env.PutObject || op.Kind == env.DeleteObject
+	if isWrite && s.OnWrite != nil && w.violation == nil {
+		w.violation = s.OnWrite(op.Key)
 	}
 	if s.FaultEvery > 0 && w.Rand.IntN(s.FaultEvery) == 0 {
 		fault = 1 + storeFault(w.Rand.IntN(int(storeFaults-1)))
