@@ -2,12 +2,18 @@ package controller
 
 import (
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/message"
 	"odradek/node/meta"
 )
 
 // Image returns the committed metadata. It must not be modified.
 func (c *Controller) Image() *meta.Image { return c.node.Image }
+
+// MetadataLogPath returns the directory of the metadata log that the node uses now.
+func (c *Controller) MetadataLogPath() string {
+	return c.dirs.Set.MetadataDir().Path + "/" + logdir.MetadataLog
+}
 
 // ActiveEpoch returns the epoch in which this node takes itself for the active controller, if it does.
 func (c *Controller) ActiveEpoch() (epoch int32, isActive bool) { return c.active.Epoch() }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"odradek/node/controller"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/record"
@@ -32,20 +33,28 @@ type batchID struct {
 	timestamp int64
 }
 
+// metadataReplica is machine 0 of a node.
+type metadataReplica interface {
+	Image() *meta.Image
+	MetadataLogPath() string
+}
+
+var _ metadataReplica = (*controller.Controller)(nil)
+
 // Stepped checks the image of a machine, if it has one.
 func (l *Lineage) Stepped(n *world.Node, m env.Machine) error {
-	controller, ok := m.(interface{ Image() *meta.Image })
+	replica, ok := m.(metadataReplica)
 	if !ok {
 		return nil
 	}
 	if l.parents == nil {
 		l.parents, l.replayed = map[batchID]batchID{}, map[int]batchID{}
 	}
-	before, end := l.replayed[n.Index()], controller.Image().Version()+1
+	before, end := l.replayed[n.Index()], replica.Image().Version()+1
 	if end <= before.end {
 		return nil
 	}
-	last, err := l.readLog(n, before.end, end)
+	last, err := l.readLog(n, replica.MetadataLogPath(), before.end, end)
 	if err != nil || last.end == 0 { // its files were damaged under the running node
 		return err
 	}
@@ -62,8 +71,9 @@ func (l *Lineage) Stepped(n *world.Node, m env.Machine) error {
 }
 
 // readLog notes the parents of the batches that end after the offset from, up to the offset to. It returns the batch
-// that ends there, or zero if it is missing.
-func (l *Lineage) readLog(n *world.Node, from, to int64) (last batchID, err error) {
+// that ends there, or zero if it is missing. It reads one directory: a log in an offline one may end with batches that
+// were never committed.
+func (l *Lineage) readLog(n *world.Node, dir string, from, to int64) (last batchID, err error) {
 	byEnd := map[int64]batchID{}
 	var added []record.Batch
 	visit := func(name string, data []byte) {
@@ -85,9 +95,7 @@ func (l *Lineage) readLog(n *world.Node, from, to int64) (last batchID, err erro
 			}
 		}
 	}
-	for _, dir := range n.Dirs() {
-		n.Disk().EachWritten(dir+"/__cluster_metadata-0", visit)
-	}
+	n.Disk().EachWritten(dir, visit)
 	for _, b := range added {
 		parent, hasParent := byEnd[b.BaseOffset()]
 		if !hasParent {
