@@ -75,7 +75,7 @@ type logEnd struct {
 // metadataLogEnd returns the durable end of a voter's metadata log and the latest term in its
 // quorum-state.
 func metadataLogEnd(n *world.Node) (end logEnd, term int32) {
-	n.Disk().EachDurable(metadataDir(n)+"/__cluster_metadata-0", func(f world.DurableFile) {
+	n.Disk().EachDurable(cluster.MetadataDirOf(n)+"/__cluster_metadata-0", func(f world.DurableFile) {
 		switch {
 		case f.Name == "quorum-state":
 			var state struct{ LeaderEpoch int32 }
@@ -91,12 +91,4 @@ func metadataLogEnd(n *world.Node) (end logEnd, term int32) {
 		}
 	})
 	return end, term
-}
-
-// metadataDir returns the directory that has the metadata log of a node.
-func metadataDir(n *world.Node) string {
-	if slices.Contains(n.Dirs(), cluster.MetadataDir) {
-		return cluster.MetadataDir
-	}
-	return n.Dirs()[0]
 }

@@ -11,7 +11,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
-	"odradek/node/logdir"
+	"odradek/sim/cluster"
 	"odradek/sim/workload/driver"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -137,19 +137,10 @@ func (o *Operator) addVoter(n *world.Node, removed bool) {
 			req.VoterID, req.VoterDirectoryID = voters[at].ReplicaID, voters[at].ReplicaDirectoryID
 			o.send(n, false, req, func(kmsg.Response) { o.retry(n, false) })
 		default:
-			o.send(n, true, o.addRequest(n), func(kmsg.Response) { o.retry(n, true) })
+			req := kafka.AddVoterRequest(n, cluster.VoterDirectory(n))
+			o.send(n, true, req, func(kmsg.Response) { o.retry(n, true) })
 		}
 	})
-}
-
-// addRequest returns a request that adds a node as voter, with its current directory id.
-func (o *Operator) addRequest(n *world.Node) kmsg.Request {
-	var directory env.UUID
-	text, _ := n.Disk().Cached(metadataDir(n) + "/meta.properties")
-	if p, err := logdir.ParseMetaProperties(text); err == nil {
-		directory = p.DirectoryID
-	}
-	return kafka.AddVoterRequest(n, directory)
 }
 
 // send sends a request to a random broker. After an error it starts again with addVoter.

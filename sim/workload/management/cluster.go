@@ -9,6 +9,7 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/wire"
+	"odradek/sim/cluster"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -198,7 +199,8 @@ func (m *management) restoreVoters() error {
 			m.describeQuorum(s, func(_ kafka.QuorumState, hasVoter bool) {
 				isRestored = hasVoter
 				if !hasVoter {
-					s.Send(m.voterRequest(false), func(kmsg.Response) { s.Fail() })
+					n := m.World.Nodes()[m.voters.voter.ReplicaID-1] // it may have lost its disk since its removal
+					s.Send(kafka.AddVoterRequest(n, cluster.VoterDirectory(n)), func(kmsg.Response) { s.Fail() })
 				}
 			})
 		})
