@@ -31,10 +31,11 @@ func (s *Set) identify(t *env.Task, newClusterID func() string) (common MetaProp
 	for _, dir := range AllDirs(s.node.Config) {
 		var p MetaProperties
 		var found bool
-		err := s.Use(dir, func() (err error) {
+		read := func() (err error) {
 			p, found, err = readMetaProperties(t, dir, s.node.ID())
 			return err
-		})
+		}
+		err := s.Use(dir, func() error { return s.AwaitSpace(t, read) })
 		switch {
 		case err != nil:
 			return common, err
@@ -59,7 +60,8 @@ func (s *Set) identify(t *env.Task, newClusterID func() string) (common MetaProp
 	for _, dir := range newDirs {
 		p := common
 		p.DirectoryID = env.NewUUID(s.node.Rand)
-		if err := s.Use(dir, func() error { return formatDir(t, dir, &p) }); err != nil {
+		format := func() error { return formatDir(t, dir, &p) }
+		if err := s.Use(dir, func() error { return s.AwaitSpace(t, format) }); err != nil {
 			return common, err
 		}
 		add(dir, p.DirectoryID)

@@ -33,6 +33,23 @@ const (
 // SpaceInterval is how often SpaceMonitor.Check should be called.
 const SpaceInterval = time.Second
 
+// AwaitSpace repeats a step while the disk is full. It is for the steps without which the node has no metadata log:
+// a full disk does not stop a node.
+func (s *Set) AwaitSpace(t *env.Task, step func() error) error {
+	for isFirst := true; ; isFirst = false {
+		err := step()
+		if !errors.Is(err, env.ErrNoSpace) {
+			return err
+		}
+		if isFirst {
+			t.Out().Logf(env.Error, "%v. This node gets no metadata until you free space on the disk", err)
+		}
+		if err := s.node.Sleep(t, SpaceInterval); err != nil {
+			return err
+		}
+	}
+}
+
 // SpaceMonitor watches the free space of all directories. It does nothing if odradek.reserve.bytes is 0.
 type SpaceMonitor struct {
 	node     *local.Node

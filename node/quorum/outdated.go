@@ -65,12 +65,17 @@ func (o *Observer) ResolveOutdated() {
 }
 
 // MoveAside moves a directory for which Open or OpenObserver returned ErrLost to a path that does
-// not exist, and creates an empty one for an observer. The node must not vote, because its
-// acknowledgements are lost.
+// not exist. Call MakeOutdated next.
 func MoveAside(t *env.Task, o Options, to string) error {
 	if done := t.Do(env.Disk{Kind: env.Rename, Path: o.Dir, To: to}); done.Err != nil {
 		return fmt.Errorf("rename %s: %w", o.Dir, done.Err)
 	}
+	return nil
+}
+
+// MakeOutdated creates an empty directory for an observer. The node must not vote, because its
+// acknowledgements are lost.
+func MakeOutdated(t *env.Task, o Options) error {
 	if err := makeDir(t, o.Dir); err != nil {
 		return err
 	}

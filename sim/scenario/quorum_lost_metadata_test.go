@@ -139,3 +139,37 @@ func TestAVoterBecomesAnObserverAlthoughItsDiskIsFull(t *testing.T) {
 		}
 	}
 }
+
+// A node starts with an empty disk, or with a damaged metadata log. The disk becomes full at some operation of the
+// start. Found by seed 9002126.
+func TestANodeGetsANewMetadataLogAlthoughItsDiskIsFull(t *testing.T) {
+	for _, isEmpty := range []bool{true, false} {
+		c := newRackCluster(t)
+		c.create()
+		n := c.w.Nodes()[(c.controller(0)+1)%3]
+		n.Kill()
+		for _, path := range n.Disk().Paths() {
+			if strings.Contains(path, "__cluster_metadata-0/") && strings.HasSuffix(path, ".checkpoint") {
+				n.Disk().Do(&env.Disk{Kind: env.Remove, Path: path})
+			}
+		}
+		restore := n.BackUp("/data")
+		for delay := time.Duration(0); delay < 250*time.Millisecond; delay += 100*time.Microsecond + delay/8 {
+			n.OnStopped = func(err error) { t.Errorf("empty %t, after %v: the node stops: %v", isEmpty, delay, err) }
+			if isEmpty {
+				n.Wipe()
+			} else {
+				restore()
+			}
+			n.Start()
+			c.runFor(delay)
+			n.Disk().SetFull(true)
+			c.runFor(300 * time.Millisecond)
+			n.Disk().SetFull(false)
+			if !c.w.RunUntil(5*time.Second, func() bool { return n.Down() || n.Image().Topic("t") != nil }) {
+				t.Errorf("empty %t, after %v: the node gets no metadata", isEmpty, delay)
+			}
+			n.Kill()
+		}
+	}
+}

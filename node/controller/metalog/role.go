@@ -84,7 +84,7 @@ func (r *role) open(t *env.Task, asVoter bool) error {
 
 // openReplica opens the replica, and gives an observer its puller.
 func (r *role) openReplica(t *env.Task, asVoter bool) error {
-	err := r.replica.open(t, r.options(), asVoter)
+	err := r.dirs.AwaitSpace(t, func() error { return r.replica.open(t, r.options(), asVoter) })
 	if err == nil && !asVoter {
 		r.puller = r.newPuller()
 	}
@@ -157,7 +157,7 @@ func (r *role) reopen(asVoter bool) {
 	old := r.beginSwitch()
 	r.node.Start(func(t *env.Task) error {
 		if q, ok := old.(*quorum.Quorum); ok {
-			if err := r.awaitSpace(t, func() error { return q.PrepareObserving(t) }); err != nil {
+			if err := r.dirs.AwaitSpace(t, func() error { return q.PrepareObserving(t) }); err != nil {
 				return err
 			}
 		}
@@ -169,7 +169,7 @@ func (r *role) reopen(asVoter bool) {
 		if asVoter {
 			convertFiles = quorum.MakeVoter
 		}
-		if err := r.awaitSpace(t, func() error { return convertFiles(t, r.options()) }); err != nil {
+		if err := r.dirs.AwaitSpace(t, func() error { return convertFiles(t, r.options()) }); err != nil {
 			return err
 		}
 		if err := r.open(t, asVoter); err != nil {
@@ -184,24 +184,6 @@ func (r *role) reopen(asVoter bool) {
 		}
 		r.start()
 	})
-}
-
-// awaitSpace repeats a step of a switch while the disk is full. Meanwhile the node has old metadata, as it has when its
-// log cannot be written.
-func (r *role) awaitSpace(t *env.Task, step func() error) error {
-	for isFirst := true; ; isFirst = false {
-		err := step()
-		if !errors.Is(err, env.ErrNoSpace) {
-			return err
-		}
-		if isFirst {
-			t.Out().
-				Logf(env.Error, "metadata log: %v. This node gets no metadata until you free space on the disk", err)
-		}
-		if err := r.node.Sleep(t, logdir.SpaceInterval); err != nil {
-			return err
-		}
-	}
 }
 
 // logNotVoter informs the operator that this controller is not a voter.

@@ -1,6 +1,7 @@
 package metalog
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -113,7 +114,7 @@ func (r *role) setDamagedLogAside() {
 	old := r.beginSwitch()
 	r.node.Start(func(t *env.Task) error {
 		if old != nil {
-			if err := old.Close(t); err != nil {
+			if err := old.Close(t); err != nil && !errors.Is(err, env.ErrNoSpace) {
 				return err
 			}
 		}
@@ -121,7 +122,10 @@ func (r *role) setDamagedLogAside() {
 		if err != nil {
 			return err
 		}
-		if err := quorum.MoveAside(t, r.options(), to); err != nil {
+		if err := r.dirs.AwaitSpace(t, func() error { return quorum.MoveAside(t, r.options(), to) }); err != nil {
+			return err
+		}
+		if err := r.dirs.AwaitSpace(t, func() error { return quorum.MakeOutdated(t, r.options()) }); err != nil {
 			return err
 		}
 		t.Out().Logf(env.Error, "%v. The active controller has the metadata, and this node copies them. "+

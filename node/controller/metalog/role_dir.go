@@ -40,7 +40,11 @@ func (r *role) openInOnlineDir(t *env.Task, finalized meta.Level) error {
 
 // openInItsRole opens the log in the role that its files and the configuration give it.
 func (r *role) openInItsRole(t *env.Task) error {
-	asVoter, err := r.startsAsVoter(t)
+	asVoter := false
+	err := r.dirs.AwaitSpace(t, func() (err error) {
+		asVoter, err = r.startsAsVoter(t)
+		return err
+	})
 	if err != nil {
 		return err
 	}

@@ -70,7 +70,7 @@ func (r *role) adoptClusterID(id string) {
 	r.node.Out.Logf(env.Info, "the other controllers are running as cluster %s: this new node joins it", id)
 	r.isSwitching = true
 	r.node.Start(func(t *env.Task) error {
-		return r.awaitSpace(t, func() error { return r.dirs.SaveClusterID(t, id) })
+		return r.dirs.AwaitSpace(t, func() error { return r.dirs.SaveClusterID(t, id) })
 	}, func(err error) {
 		if err != nil {
 			r.node.Stop(fmt.Errorf("save the cluster id: %w", err))
