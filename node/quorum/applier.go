@@ -53,6 +53,13 @@ func (a *applier) advance(e *entry) (records [][]byte, err error) {
 	return recordValues(e.batch)
 }
 
+// reportControl tells the owner of an applied entry, if it has a control batch.
+func (a *applier) reportControl(now env.Time, e *entry, out *env.Outbox) {
+	if e.batch.IsControl() && a.tasks.failed == nil {
+		a.owner.CommittedControl(now, e.batch.LastOffset(), e.batch.PartitionLeaderEpoch(), out)
+	}
+}
+
 // coversVoters reports whether a snapshot contains all current voters.
 func (a *applier) coversVoters(c *checkpoint) bool {
 	return !slices.ContainsFunc(a.voters, func(v Voter) bool { return !containsVoter(c.voters, v) })

@@ -39,6 +39,7 @@ func (q *Quorum) applyEntry(now env.Time, e *entry, out *env.Outbox) {
 		q.options.Owner.Committed(now, e.batch.BaseOffset(), records, epoch, out)
 	}
 	q.reportLeading(now, e, out)
+	q.applied.reportControl(now, e, out) // after Leading, so that observers learn of the leader with the batch
 }
 
 // reportLeading calls Owner.Leading once the leader has committed an entry of its own term. All

@@ -198,5 +198,6 @@ func (o *Observer) applyDurable(now env.Time, out *env.Outbox) {
 		case !e.batch.IsControl():
 			o.options.Owner.Committed(now, e.batch.BaseOffset(), records, e.batch.PartitionLeaderEpoch(), out)
 		}
+		o.applied.reportControl(now, e, out)
 	}
 }

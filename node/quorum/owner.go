@@ -34,6 +34,9 @@ type Owner interface {
 	// of the first record, epoch that of the leader that proposed them. The records must not be
 	// modified.
 	Committed(now env.Time, first int64, records [][]byte, epoch int32, out *env.Outbox)
+	// CommittedControl reports a batch of the quorum itself, in the same order. last is the offset of
+	// its last record. A snapshot may end with such a batch.
+	CommittedControl(now env.Time, last int64, epoch int32, out *env.Outbox)
 	// Leading is called when this node has become the leader and accepts proposals. All records
 	// committed earlier have been passed to Committed.
 	Leading(now env.Time, epoch int32, out *env.Outbox)

@@ -155,6 +155,12 @@ func (n *node) Committed(_ env.Time, first int64, records [][]byte, epoch int32,
 	n.checkState("Committed")
 }
 
+func (n *node) CommittedControl(_ env.Time, last int64, _ int32, _ *env.Outbox) {
+	if last < n.end {
+		n.w.reportViolation("node %d was given the control record %d after %d", n.self.ID, last, n.end)
+	}
+}
+
 // checkState checks that the state contains all committed records before its end.
 func (n *node) checkState(when string) {
 	want := 0

@@ -238,3 +238,22 @@ func TestANodeWithAStalledShardLeadsNothing(t *testing.T) {
 		}
 	}
 }
+
+// A snapshot ends with the batch that begins an epoch. Brokers wait for versions of other nodes, for example in a
+// controlled shutdown. Found by seeds 9000013 and 500128.
+func TestTheMetadataHaveTheSameVersionWithAndWithoutASnapshot(t *testing.T) {
+	c := newRackCluster(t, config.Setting{Key: "metadata.log.max.record.bytes.between.snapshots", Value: "1"})
+	c.create()
+	active := c.controller(0)
+	restarted := c.w.Nodes()[(active+1)%3]
+	now := c.w.Now()
+	c.w.ScheduleFaults(faults.Plan{{Kind: faults.Pause, On: active, At: now, Until: now + 2500*time.Millisecond}})
+	c.runFor(3500 * time.Millisecond)
+	before := restarted.Image().Version()
+	restarted.Kill()
+	restarted.Start()
+	c.w.RunUntil(time.Second, func() bool { return restarted.Image().Version() >= 0 })
+	if got := restarted.Image().Version(); got != before {
+		t.Errorf("the version was %d, and is %d with the snapshot", before, got)
+	}
+}

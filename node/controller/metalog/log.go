@@ -196,6 +196,14 @@ func (l *Log) Committed(_ env.Time, first int64, values [][]byte, epoch int32, o
 	l.listener.Replayed(message.Change{First: first, Records: records, Cause: cause}, epoch)
 }
 
+// CommittedControl advances the version of the image, as a snapshot does that ends with the batch. So nodes with the
+// same log have the same version, and can wait for each other's. An image without records keeps the version -1.
+func (l *Log) CommittedControl(now env.Time, last int64, epoch int32, out *env.Outbox) {
+	if l.node.Image.Version() >= 0 {
+		l.Committed(now, last, [][]byte{meta.Encode(nil, &meta.NoOpRecord{})}, epoch, out)
+	}
+}
+
 // replay applies committed records to the image. It stops the node if one does not fit.
 func (l *Log) replay(first int64, records []meta.Record) {
 	image := l.node.Image
