@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/record"
 )
@@ -22,16 +21,15 @@ type Runtime struct {
 	state      StateMachine
 	log        Log
 	host       Host
-	task       *env.Task // that loads the log; nil: none
+	scope      *machine.Scope
 	active     bool
-	ended      bool
 	loadedEnd  int64 // end of the log when it was loaded
 	lastOffset int64 // offset of the last record loaded or appended; -1: none
 
-	queue        []*step   // steps whose batches are not appended yet
-	spareStep    *step     // see newStep
-	hasMore      bool      // the StateMachine has more work to do (Outcome.HasMore)
-	continuation *env.Task // task that continues the StateMachine's work after other events; nil: none
+	queue        []*step // steps whose batches are not appended yet
+	spareStep    *step   // see newStep
+	hasMore      bool    // the StateMachine has more work to do (Outcome.HasMore)
+	isContinuing bool    // a task continues the StateMachine's work after other events
 
 	pause     pause
 	committed *committedState // nil: not needed
@@ -60,7 +58,10 @@ type Done func(kmsg.Response, *kerr.Error)
 
 // New returns a Runtime. Load starts it.
 func New(m *machine.Machine, state StateMachine, l Log, h Host) *Runtime {
-	return &Runtime{m: m, state: state, log: l, host: h, requests: map[Token]request{}, tokens: map[RequestID]Token{}}
+	return &Runtime{
+		m: m, scope: m.NewScope(), state: state, log: l, host: h,
+		requests: map[Token]request{}, tokens: map[RequestID]Token{},
+	}
 }
 
 // Active reports whether the log is loaded, so that requests can be handled.
@@ -69,10 +70,11 @@ func (r *Runtime) Active() bool { return r.active }
 // End ends the Runtime; waiting requests get an error. It is called when the node does not lead the
 // partition any more, or leads it in another epoch.
 func (r *Runtime) End(reason *kerr.Error) {
-	if r.ended {
+	if r.scope.HasEnded() {
 		return
 	}
-	r.ended, r.active = true, false
+	r.active = false
+	r.scope.End()
 	r.m.Timers.Cancel(r)
 	r.m.Timers.Cancel(retryTimer{r})
 	for _, s := range r.queue {
@@ -80,12 +82,6 @@ func (r *Runtime) End(reason *kerr.Error) {
 	}
 	r.queue = nil
 	r.dropCommittedState()
-	for _, task := range []*env.Task{r.task, r.continuation} {
-		if task != nil {
-			task.Cancel()
-		}
-	}
-	r.task, r.continuation = nil, nil
 	for _, token := range slices.Sorted(maps.Keys(r.requests)) {
 		r.respond(token, nil, reason)
 	}
@@ -93,7 +89,7 @@ func (r *Runtime) End(reason *kerr.Error) {
 
 // fail ends a Runtime whose state differs from what the log has, or will have.
 func (r *Runtime) fail(err error) {
-	if r.ended {
+	if r.scope.HasEnded() {
 		return
 	}
 	r.End(errorForRequests(err))

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/machine"
 )
 
 // committedState answers reads during a pause in which the StateMachine is ahead of the committed log. Changes cannot
@@ -14,8 +15,8 @@ import (
 // such read to the end of the pause.
 type committedState struct {
 	replayer
-	task    *env.Task  // nil: it is not loading
-	waiting []*Request // for the task
+	scope   *machine.Scope
+	waiting []*Request // for the load; none: it is not loading
 }
 
 // readCommitted answers a read with the committed state.
@@ -25,31 +26,24 @@ func (r *Runtime) readCommitted(req *Request) {
 		return
 	}
 	if r.committed == nil {
-		r.committed = &committedState{replayer: r.newReplayer(r.host.NewState())}
+		r.committed = &committedState{replayer: r.newReplayer(r.host.NewState()), scope: r.m.NewScope()}
 	}
 	c, end := r.committed, r.log.HighWatermark()
-	if c.task == nil && c.next >= end {
+	if len(c.waiting) == 0 && c.next >= end {
 		r.respondFrom(c, req)
 		return
 	}
 	c.waiting = append(c.waiting, req)
-	if c.task != nil {
-		return
-	}
-	hasEnded := false
-	task := r.m.Start(func(t *env.Task) error { return c.replayTo(t, end) }, func(err error) {
-		hasEnded = true
-		r.committedLoaded(c, err)
-	})
-	if !hasEnded {
-		c.task = task
+	if len(c.waiting) == 1 {
+		replay := func(t *env.Task) error { return c.replayTo(t, end) }
+		c.scope.Start(replay, func(err error) { r.committedLoaded(c, err) })
 	}
 }
 
 // committedLoaded answers the reads that have waited. After an error the next read loads the log again.
 func (r *Runtime) committedLoaded(c *committedState, err error) {
 	waiting := c.waiting
-	c.task, c.waiting = nil, nil
+	c.waiting = nil
 	if err != nil {
 		r.committed = nil
 		r.host.LoadFailed(c.next, err)
@@ -88,8 +82,6 @@ func (r *Runtime) dropCommittedState() []*Request {
 		return nil
 	}
 	r.committed = nil
-	if c.task != nil {
-		c.task.Cancel()
-	}
+	c.scope.End()
 	return c.waiting
 }

@@ -31,22 +31,18 @@ type loadWaiter struct{ r *Runtime }
 // Done is called by the log.
 func (d loadWaiter) Done(err error) {
 	switch r := d.r; {
-	case r.ended:
+	case r.scope.HasEnded():
 	case err != nil:
 		r.fail(err)
 	default:
 		p := r.newReplayer(r.state)
 		replayAll := func(t *env.Task) error { return p.replayTo(t, r.loadedEnd) }
-		task := r.m.Start(replayAll, func(err error) { r.loaded(p.next, err) })
-		if !r.active && !r.ended {
-			r.task = task
-		}
+		r.scope.Start(replayAll, func(err error) { r.loaded(p.next, err) })
 	}
 }
 
 // loaded is called when the log is replayed, or could not be from an offset on.
 func (r *Runtime) loaded(offset int64, err error) {
-	r.task = nil
 	if err != nil {
 		r.host.LoadFailed(offset, err)
 		r.fail(err)
@@ -54,7 +50,7 @@ func (r *Runtime) loaded(offset int64, err error) {
 	}
 	r.active = true
 	r.Step(r.state.Loaded)
-	if !r.ended {
+	if !r.scope.HasEnded() {
 		r.log.AwaitCommitted(r.lastOffset, &step{r: r}) // the Runtime has to end if the end of the log is lost
 		r.LogChanged()
 	}

@@ -51,7 +51,7 @@ type retryTimer struct{ r *Runtime }
 // Fired begins or ends a pause.
 func (x retryTimer) Fired() {
 	x.r.checkLog()
-	if x.r.isPaused() && !x.r.ended {
+	if x.r.isPaused() && !x.r.scope.HasEnded() {
 		x.r.m.SetTimer(x, retryInterval)
 	}
 }
@@ -92,7 +92,7 @@ func (r *Runtime) endPause() {
 	r.appendQueued()
 	r.continueWork()
 	for _, req := range reads {
-		if !r.ended {
+		if !r.scope.HasEnded() {
 			r.handle(req)
 		}
 	}

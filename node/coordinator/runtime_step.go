@@ -12,7 +12,7 @@ import (
 // Handle passes a request to the StateMachine. The Runtime must be active.
 func (r *Runtime) Handle(from RequestID, req Request, done Done) {
 	r.checkLog()
-	if r.ended {
+	if r.scope.HasEnded() {
 		done(nil, kerr.NotCoordinator)
 		return
 	}
@@ -87,10 +87,10 @@ func (r *Runtime) newStep() *step {
 // continueWork schedules the next slice of long work, after other events. It waits while the log
 // cannot be written.
 func (r *Runtime) continueWork() {
-	if r.hasMore && r.continuation == nil && !r.isPaused() && !r.ended {
-		r.hasMore = false
-		r.continuation = r.m.Start((*env.Task).Yield, func(error) {
-			r.continuation = nil
+	if r.hasMore && !r.isContinuing && !r.isPaused() && !r.scope.HasEnded() {
+		r.hasMore, r.isContinuing = false, true
+		r.scope.Start((*env.Task).Yield, func(error) {
+			r.isContinuing = false
 			r.Fired()
 		})
 	}
@@ -199,7 +199,7 @@ func (r *Runtime) buildBatch(batch *Batch) (record.Validated, error) {
 func (s *step) Done(err error) {
 	s.r.m.Timers.Remove(s.timeout)
 	switch {
-	case s.r.ended:
+	case s.r.scope.HasEnded():
 	case err != nil && err != kerr.NotEnoughReplicasAfterAppend:
 		s.r.fail(err)
 	default:
@@ -222,7 +222,7 @@ func (s *step) release() {
 
 // messageDone passes the result of a message to the StateMachine.
 func (r *Runtime) messageDone(a *MessageResult) {
-	if !r.ended {
+	if !r.scope.HasEnded() {
 		r.Step(func(now env.Time, out *Outcome) { r.state.HandleMessageResult(now, a, out) })
 	}
 }

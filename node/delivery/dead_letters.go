@@ -55,7 +55,7 @@ func (l *leader) writeDeadLetters() {
 		l.createDeadLetterTopic()
 	case l.log().Find(records[0].Offset) == nil:
 		l.read(records[0].Offset, func(err error) {
-			if err != nil || l.hasEnded {
+			if err != nil || l.scope.HasEnded() {
 				l.deadLettersDone(nil, fmt.Errorf("offset %d cannot be read: %w", records[0].Offset, err))
 				return
 			}
@@ -87,7 +87,7 @@ func (l *leader) createDeadLetterTopic() {
 		if errors.Is(err, kerr.TopicAlreadyExists) {
 			err = nil
 		}
-		l.after(retryPause, func() { l.deadLettersDone(nil, err) })
+		l.scope.After(retryPause, func() { l.deadLettersDone(nil, err) })
 	})
 }
 
@@ -100,8 +100,8 @@ func (l *leader) produceDeadLetters(t *meta.Topic, records []share.Rejected) {
 	}
 	to := meta.PartitionKey{Topic: t.ID, Index: l.key.Partition.Index % int32(len(t.Partitions))}
 	b := letterBatch{leader: l, maxBytes: int(min(maxLetterBytes, int64(c.MaxMessageBytes), c.SegmentBytes))}
-	l.all.Start(func(t *env.Task) error { return b.build(t, records) }, func(err error) {
-		if err != nil || l.hasEnded || len(b.letters) == 0 {
+	l.scope.Start(func(t *env.Task) error { return b.build(t, records) }, func(err error) {
+		if err != nil || len(b.letters) == 0 {
 			l.deadLettersDone(records[:b.covered], err)
 			return
 		}
@@ -131,7 +131,7 @@ func withRemedy(err error) error {
 
 // deadLettersDone ends an attempt. Without an error it archives records.
 func (l *leader) deadLettersDone(records []share.Rejected, err error) {
-	if l.hasEnded {
+	if l.scope.HasEnded() {
 		return
 	}
 	d, now := &l.deadLetters, l.all.Now.Mono
@@ -148,7 +148,7 @@ func (l *leader) deadLettersDone(records []share.Rejected, err error) {
 		l.all.Out.LogLimited(env.Warn, "%v: rejected records are kept until their dead letters can be written to "+
 			"topic %.250q: %v", l, l.settings.deadLetterTopic, err)
 	}
-	l.after(d.pause, func() {
+	l.scope.After(d.pause, func() {
 		d.isBusy = false
 		if len(l.holders) == 0 {
 			l.state.Confirm() // the group may have been deleted
@@ -171,7 +171,7 @@ type letterBatch struct {
 // build covers the first records that are in the cache, as far as their letters fit.
 func (b *letterBatch) build(t *env.Task, records []share.Rejected) error {
 	l := b.leader
-	for hasRoom := true; hasRoom && b.covered < len(records) && !l.hasEnded; {
+	for hasRoom := true; hasRoom && b.covered < len(records); {
 		rest := records[b.covered:]
 		source := l.log().Find(rest[0].Offset)
 		if source == nil {

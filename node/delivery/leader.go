@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/replicas"
 	"odradek/node/share"
 )
@@ -20,6 +21,7 @@ const (
 // follows from that.
 type leader struct {
 	all      *Partitions
+	scope    *machine.Scope
 	key      leaderKey
 	replica  *replicas.Replica
 	epoch    int32
@@ -36,7 +38,6 @@ type leader struct {
 	deadLetters deadLetters
 	nextWarning time.Duration // that it is full
 	isChanged   bool          // a leaderChanged is on its way
-	hasEnded    bool
 }
 
 // pendingResponse is the response to acknowledgements that are not durable yet.
@@ -51,6 +52,7 @@ func (ps *Partitions) startLeader(key leaderKey) *leader {
 	r := ps.replicas.Get(key.Partition)
 	l := &leader{
 		all: ps, key: key, replica: r, epoch: r.Partition().State().LeaderEpoch, holders: map[share.Holder]bool{},
+		scope: ps.NewScope(),
 	}
 	l.settings.refresh(ps.Shard, key.Group)
 	if ps.leaders[key.Partition] == nil {
@@ -114,7 +116,7 @@ func (l *leader) canAcquire() bool {
 // Changed lets update run after the events that are waiting, so that one write covers all of their changes. The
 // replica calls it when there are new records.
 func (l *leader) Changed() {
-	if !l.isChanged && !l.hasEnded {
+	if !l.isChanged && !l.scope.HasEnded() {
 		l.isChanged = true
 		l.all.Out.Send(l.all.Index, leaderChanged(l.key))
 	}
@@ -165,15 +167,6 @@ func (l *leader) setTimer() {
 	}
 }
 
-// after calls a function after a pause, unless the leader has ended.
-func (l *leader) after(pause time.Duration, do func()) {
-	l.all.After(pause, func() {
-		if !l.hasEnded {
-			do()
-		}
-	})
-}
-
 // respond sends the responses to acknowledgements that are durable, or have timed out.
 func (l *leader) respond() {
 	for ; len(l.responses) > 0; l.responses = l.responses[1:] {
@@ -218,7 +211,8 @@ func (l *leader) warnIfFull() {
 // partition again.
 func (l *leader) end(code int16) {
 	ps := l.all
-	l.hasEnded = true
+	l.scope.End()
+	l.abandonRead()
 	delete(ps.leaders[l.key.Partition], l.key.Group)
 	if len(ps.leaders[l.key.Partition]) == 0 {
 		delete(ps.leaders, l.key.Partition)

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/record"
 	"odradek/node/replicas"
 	"odradek/node/share"
@@ -35,7 +36,7 @@ func (l *leader) read(from int64, done func(error)) {
 	}
 	var c chunk
 	size := cmp.Or(l.all.Out.Knobs.ShareReadBytes, readBytes)
-	l.all.Start(func(t *env.Task) error {
+	l.scope.Start(func(t *env.Task) error {
 		batches, err := replicas.ReadBatches(t, l.replica, from, size, l.settings.isReadCommitted)
 		if err != nil {
 			return err
@@ -49,14 +50,12 @@ func (l *leader) read(from int64, done func(error)) {
 }
 
 func (l *leader) readDone(c chunk, err error) {
-	switch {
-	case l.hasEnded:
-	case err == nil && len(c.batches) > 0:
+	if err == nil && len(c.batches) > 0 {
 		l.reader.cache.add(&l.all.memory, c, l.all.maxBatchBytes())
 		l.Changed()
-	default:
+	} else {
 		l.reader.isPaused = true
-		l.after(readPause, func() {
+		l.scope.After(readPause, func() {
 			l.reader.isPaused = false
 			l.Changed()
 		})
@@ -64,10 +63,23 @@ func (l *leader) readDone(c chunk, err error) {
 	if errors.Is(err, kerr.OffsetOutOfRange) { // retention was faster
 		err = nil
 	}
-	waiting := l.reader.waiting
-	l.reader.waiting = nil
+	l.reader.release(err)
+}
+
+// release passes the result of the read to those that wait for it.
+func (r *reader) release(err error) {
+	waiting := r.waiting
+	r.waiting = nil
 	for _, done := range waiting {
 		done(err)
+	}
+}
+
+// abandonRead fails the read that has ended with the leader. Those that wait for it may start the next leader, so they
+// continue when the caller has returned.
+func (l *leader) abandonRead() {
+	if len(l.reader.waiting) > 0 {
+		l.all.After(0, func() { l.reader.release(machine.ErrScopeEnded) })
 	}
 }
 
@@ -118,5 +130,5 @@ func (l *leader) eachRecord(t *env.Task, b *share.Batch, visit func(record.Recor
 
 // runPaced works on a batch of a size in short steps.
 func (l *leader) runPaced(t *env.Task, size int, work func(*record.Compressor) error) error {
-	return l.all.replicas.Pacer().Run(t, size, func() bool { return l.hasEnded }, work)
+	return l.all.replicas.Pacer().Run(t, size, l.scope.HasEnded, work)
 }

@@ -29,11 +29,11 @@ func (l *leader) send(req kmsg.Request, done func(kmsg.Response)) {
 			err = kerr.ErrorForCode(wire.ErrorCode(resp))
 		}
 		switch {
-		case l.hasEnded:
+		case l.scope.HasEnded():
 		case err == nil:
 			done(resp)
 		case coordinator.Retriable(err), errors.Is(err, kerr.UnsupportedVersion): // its metadata may be behind
-			l.after(retryPause, func() { l.send(req, done) })
+			l.scope.After(retryPause, func() { l.send(req, done) })
 		case errors.Is(err, kerr.FencedLeaderEpoch):
 			l.end(kerr.NotLeaderForPartition.Code)
 		case errors.Is(err, kerr.FencedStateEpoch) && l.state != nil: // the offsets were altered
@@ -98,9 +98,9 @@ func (l *leader) lookUp(timestamp int64, done func(offset int64)) {
 	parts := []replicas.OffsetsPart{{Key: l.key.Partition, Timestamp: timestamp, Epoch: l.epoch}}
 	replicas.OffsetsRequest{Parts: parts}.Serve(l.all.replicas, l.all.Index, func(results []replicas.OffsetsResult) {
 		switch {
-		case l.hasEnded:
+		case l.scope.HasEnded():
 		case results[0].Code != 0:
-			l.after(retryPause, func() { l.lookUp(timestamp, done) })
+			l.scope.After(retryPause, func() { l.lookUp(timestamp, done) })
 		default:
 			done(results[0].Offset)
 		}

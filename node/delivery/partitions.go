@@ -60,7 +60,7 @@ func (ps *Partitions) get(key leaderKey) *leader {
 		return nil
 	}
 	l.refreshSettings()
-	if l.hasEnded {
+	if l.scope.HasEnded() {
 		return nil
 	}
 	return l

@@ -96,7 +96,7 @@ func (v *visit) acquire() bool {
 
 func (v *visit) readDone(l *leader, err error) {
 	switch {
-	case l.hasEnded:
+	case l.scope.HasEnded():
 		v.current.Delivery = share.Delivery{} // its locks have ended
 	case len(v.current.Ranges) == 0:
 		v.current.FetchCode = replicas.ErrorCode(err)

@@ -3,6 +3,7 @@ package env
 import (
 	"errors"
 	"iter"
+	"slices"
 )
 
 // ErrCancelled is the error of all operations of a cancelled task.
@@ -23,6 +24,7 @@ type Task struct {
 	err       error                                  // returned by the function
 	done      func(now Time, err error, out *Outbox) // called after the function has returned
 	cause     *Cause                                 // of the step that has started it
+	forks     []*Task                                // that may still run
 	cancelled bool
 	slot      int // index in Tasks.live
 
@@ -127,14 +129,20 @@ func (t *Task) advance(now Time, out *Outbox) {
 	}
 }
 
-// Cancel ends the task. Its current operation and all later ones return ErrCancelled. done is not
-// called.
+// Cancel ends the task and its forks. Its current operation and all later ones return ErrCancelled.
+// done is not called. The function of the task may call it, too.
 func (t *Task) Cancel() {
 	if t.cancelled {
 		return
 	}
 	t.cancelled = true
 	t.unlink()
+	for _, fork := range t.forks {
+		fork.Cancel()
+	}
+	if t.out != nil { // the function is running, and so cannot be stopped
+		return
+	}
 	t.out = NewOutbox(0) // effects that the function emits before it returns are dropped
 	t.stop()
 	t.out = nil
@@ -235,7 +243,9 @@ func (g *opGroup) Completed(now Time, done *DiskDone, out *Outbox) {
 
 // Fork starts another task of the same machine, unless this one is cancelled. done is as for Tasks.Start.
 func (t *Task) Fork(run func(*Task) error, done func(error)) {
-	if !t.cancelled {
-		t.set.Start(t.now, t.out, run, func(_ Time, err error, _ *Outbox) { done(err) })
+	if t.cancelled {
+		return
 	}
+	fork := t.set.Start(t.now, t.out, run, func(_ Time, err error, _ *Outbox) { done(err) })
+	t.forks = append(slices.DeleteFunc(t.forks, func(other *Task) bool { return other.set == nil }), fork)
 }

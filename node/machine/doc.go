@@ -14,4 +14,9 @@
 //
 // The receiver is the part of the machine that has the type of the method's first parameter (AddReceiver).
 // So "go to definition" on the value that is sent leads to the code that handles it.
+//
+// Work must not outlive its owner. So a role that can end while the machine runs has a Scope, and
+// starts its tasks and timers there: the active controller, a coordinator, the leader of a share
+// partition, the puller of an observer. A response still arrives after the end, because a request
+// may wait for it; its function checks Scope.HasEnded.
 package machine

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/faults"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
@@ -395,4 +396,22 @@ func TestABrokerDoesNotUploadToAStoreThatTheControllerDoesNotWrite(t *testing.T)
 	c.upload(1)
 	c.expectTiers(0, 0, -1, 0)
 	c.expectMetrics(readings{metrics.RemoteStoreUsable: 2})
+}
+
+// The active controller is replaced while it tests a store that has no head. Found by seed 9002420.
+func TestAControllerIsReplacedWhileItTakesAnEmptyStore(t *testing.T) {
+	c := newRackCluster(t, storeSettings...)
+	c.create()
+	active, isTesting := c.controller(0), false
+	c.deleteObjects("")
+	c.w.Store.OnChange = func(string) error {
+		isTesting = true
+		return nil
+	}
+	c.w.RunUntil(uploadTime, func() bool { return isTesting })
+	c.w.ScheduleFaults(faults.Plan{{Kind: faults.Pause, On: active, At: c.w.Now(), Until: c.w.Now() + 3*time.Second}})
+	c.runFor(3*time.Second + uploadTime)
+	if _, hasHead := c.w.Store.Object(bucket.HeadKey); c.w.Crash() != nil || !hasHead {
+		t.Errorf("the store has a head: %t; crash: %v", hasHead, c.w.Crash())
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"odradek/node/controller/metalog"
 	"odradek/node/env"
 	"odradek/node/local"
+	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/metrics"
 )
@@ -56,6 +57,14 @@ func New(
 // IsActive reports whether this node decides the changes of the metadata.
 func (c *Controller) IsActive() bool { return c.queue != nil }
 
+// Scope returns the scope of the epoch in which this node is active, or nil.
+func (c *Controller) Scope() *machine.Scope {
+	if c.queue == nil {
+		return nil
+	}
+	return c.queue.scope
+}
+
 // Epoch returns the epoch in which this node is active, if it is.
 func (c *Controller) Epoch() (epoch int32, isActive bool) {
 	if c.queue == nil {
@@ -73,7 +82,7 @@ func (c *Controller) Activate(epoch int32) {
 	}
 	q := &queue{
 		node: c.node, replica: c.log.Replica, guard: c.log.Guard, afterReplay: c.afterReplay,
-		commitTime: &c.commitTime, epoch: epoch,
+		commitTime: &c.commitTime, epoch: epoch, scope: c.node.NewScope(),
 	}
 	c.queue = q
 	c.decisions.Activate(c.node.Now.Mono, newControllerGrace)
@@ -83,15 +92,15 @@ func (c *Controller) Activate(epoch int32) {
 	} else if len(c.node.Config.FileUsers) > 0 {
 		q.proposeInternal("the initial users of the configuration", c.initialUsers)
 	}
-	q.repeatEvery(sessionCheckInterval, func() {
+	q.scope.Every(sessionCheckInterval, func() {
 		q.changeLog.flushIfDue(c.node.Now.Mono, c.node.Out)
 		c.expireSessions()
 	})
-	q.repeatEvery(electionAdviceCheck, (&electionAdvice{node: c.node}).check)
+	q.scope.Every(electionAdviceCheck, (&electionAdvice{node: c.node}).check)
 	balancePeriod := c.node.Config.Duration(config.LeaderImbalanceCheckIntervalSeconds)
-	q.repeatEvery(balancePeriod, func() { q.proposeUntilDone("auto.leader.rebalance.enable", c.decisions.Balance) })
+	q.scope.Every(balancePeriod, func() { q.proposeUntilDone("auto.leader.rebalance.enable", c.decisions.Balance) })
 	uncleanPeriod := c.node.Config.Duration(config.UncleanLeaderElectionIntervalMs)
-	q.repeatEvery(uncleanPeriod, func() {
+	q.scope.Every(uncleanPeriod, func() {
 		q.proposeUntilDone("unclean.leader.election.enable", c.decisions.ElectUnclean)
 	})
 }

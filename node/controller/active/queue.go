@@ -12,6 +12,7 @@ import (
 	"odradek/node/controller/metalog"
 	"odradek/node/env"
 	"odradek/node/local"
+	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/metrics"
 	"odradek/node/quorum"
@@ -33,6 +34,7 @@ type queue struct {
 	afterReplay func(done func())
 	commitTime  *metrics.Meter
 	epoch       int32
+	scope       *machine.Scope // ends with the epoch
 	changeLog   changeLog
 
 	ofNodes            []*proposal // changes that are not decided yet
@@ -41,7 +43,6 @@ type queue struct {
 	current            *proposal // its records are being committed
 	currentEnd         int64     // end offset of the log with the records of current
 	isCurrentCommitted bool      // the records of current are committed; the shards replay them
-	isClosed           bool      // another node is active, or none
 }
 
 // proposal is a requested change. decide is called when the earlier ones are complete. A change
@@ -55,16 +56,6 @@ type proposal struct {
 	changes  *changes // that its records make
 	response kmsg.Response
 	proposed time.Duration // when its records were passed to the quorum
-}
-
-// repeatEvery calls do periodically until the queue is closed.
-func (q *queue) repeatEvery(period time.Duration, do func()) {
-	q.node.After(period, func() {
-		if !q.isClosed {
-			do()
-			q.repeatEvery(period, do)
-		}
-	})
 }
 
 // proposeInternal queues a change that no request waits for. cause is for the log.
@@ -81,7 +72,7 @@ func (q *queue) proposeUntilDone(cause string, nextBatch func() ([]meta.Record, 
 	q.proposeInternal(cause, func() []meta.Record {
 		records, more := nextBatch()
 		if more {
-			q.node.After(0, func() { q.proposeUntilDone(cause, nextBatch) })
+			q.scope.After(0, func() { q.proposeUntilDone(cause, nextBatch) })
 		}
 		return records
 	})
@@ -96,7 +87,7 @@ func (q *queue) proposeForClient(p *proposal) { q.enqueue(&q.ofClients, p) }
 // enqueue adds a change to one of the lists.
 func (q *queue) enqueue(list *[]*proposal, p *proposal) {
 	isSuspended := q.guard.IsSuspended() && q.node.Image.Version() >= 0 // the first records are proposed only once
-	if q.isClosed || q.node.HasStopped() || isSuspended {
+	if q.scope.HasEnded() || q.node.HasStopped() || isSuspended {
 		p.done(nil, kerr.NotController)
 		return
 	}
@@ -125,7 +116,7 @@ func (q *queue) decideQueued() {
 
 // canDecide reports whether a list has a change, and all earlier changes are complete.
 func (q *queue) canDecide(list []*proposal) bool {
-	return q.current == nil && len(list) > 0 && !q.isClosed
+	return q.current == nil && len(list) > 0 && !q.scope.HasEnded()
 }
 
 // decideFirst removes the first change of a list and decides it.
@@ -138,9 +129,9 @@ func (q *queue) decideFirst(list *[]*proposal) {
 
 // decide decides one change and proposes its records.
 func (q *queue) decide(p *proposal) {
-	if q.isClosed || q.current != nil {
+	if q.scope.HasEnded() || q.current != nil {
 		assert.Failf("the controller of epoch %d decides although it has resigned (%t), "+
-			"or a change is not complete (%t)", q.epoch, q.isClosed, q.current != nil)
+			"or a change is not complete (%t)", q.epoch, q.scope.HasEnded(), q.current != nil)
 	}
 	records, resp := p.decide()
 	if len(records) == 0 {
@@ -191,7 +182,7 @@ func (q *queue) committed(end int64, epoch int32) {
 	q.commitTime.Add(now, int64(now-p.proposed))
 	q.changeLog.add(now, p.changes, p.reason(), q.node.Out)
 	q.afterReplay(func() {
-		if q.isClosed {
+		if q.scope.HasEnded() {
 			p.done(p.response, nil) // the records are committed
 			return
 		}
@@ -203,7 +194,7 @@ func (q *queue) committed(end int64, epoch int32) {
 
 // close fails all pending changes.
 func (q *queue) close() {
-	q.isClosed = true
+	q.scope.End()
 	q.changeLog.flush(q.node.Out)
 	if p := q.current; p != nil && !q.isCurrentCommitted {
 		p.done(nil, kerr.RequestTimedOut)

@@ -21,17 +21,17 @@ func newTestController(t *testing.T) (*Controller, *nodetest.Driver) {
 	node, driver := nodetest.NewNode(t)
 	return &Controller{
 		node: node, decisions: meta.NewController(node.Image, node.Config, node.Rand),
-		queue: &queue{node: node, guard: &metalog.Guard{}},
+		queue: &queue{node: node, guard: &metalog.Guard{}, scope: node.NewScope()},
 	}, driver
 }
 
 func TestOnlyTheActiveControllerDecidesAndOneChangeAtATime(t *testing.T) {
-	for _, q := range []*queue{{isClosed: true}, {current: &proposal{}}} {
+	c, _ := newTestController(t)
+	for _, q := range []*queue{{scope: nil}, {scope: c.Scope(), current: &proposal{}}} {
 		if assert.Catch(func() { q.decide(&proposal{}) }) == "" {
 			t.Errorf("%+v: no assertion fails", q)
 		}
 	}
-	c, _ := newTestController(t)
 	if assert.Catch(func() { c.Activate(2) }) == "" {
 		t.Error("a controller is active in two epochs")
 	}

@@ -89,7 +89,7 @@ func New(node *local.Node, dirs *logdir.Set, level *logdir.FinalizedLevel, liste
 			return &puller{
 				node: node, replica: replica, peers: peers, guard: guard, versions: versions, watch: watch,
 				onLeaderChange: listener.LeaderChanged, onProgress: listener.Progressed,
-				links: map[string]*machine.Link{},
+				scope: node.NewScope(), links: map[string]*machine.Link{},
 			}
 		},
 	}

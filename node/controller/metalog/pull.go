@@ -41,6 +41,7 @@ var errOtherLog = errors.New("the controller has another metadata log")
 // puller keeps the log of an observer up to date, until the log is closed.
 type puller struct {
 	node           *local.Node
+	scope          *machine.Scope
 	replica        *Replica
 	peers          *Peers
 	guard          *Guard
@@ -55,15 +56,14 @@ type puller struct {
 	leaderBackoffEnd time.Duration            // until then the leader is not used
 	failures         int                      // failed pulls since the last response
 	isPending        bool                     // a pull is in progress
-	isStopped        bool
 }
 
 // stop ends the pulls. The response to a pending one is ignored: it may be older than what the next log knows.
-func (p *puller) stop() { p.isStopped = true }
+func (p *puller) stop() { p.scope.End() }
 
 // pull requests the next records, and continues until the puller or the node stops.
 func (p *puller) pull() {
-	if p.isPending || p.isStopped || p.node.HasStopped() {
+	if p.isPending || p.scope.HasEnded() || p.node.HasStopped() {
 		return
 	}
 	p.isPending = true
@@ -76,7 +76,7 @@ func (p *puller) pull() {
 	from, isLeader := p.source()
 	from.Request(req, min(pullTimeout<<p.failures, maxPullTimeout), func(resp kmsg.Response, err error) {
 		p.isPending = false
-		if p.isStopped {
+		if p.scope.HasEnded() {
 			return
 		}
 		if err == nil {
@@ -98,7 +98,7 @@ func (p *puller) pull() {
 			p.pull()
 			return
 		}
-		p.node.After(pullRetryDelay, p.pull)
+		p.scope.After(pullRetryDelay, p.pull)
 	})
 }
 

@@ -32,22 +32,22 @@ const (
 // Keeper is the part of machine 0 that reads the head of the store, and on the active controller writes it.
 type Keeper struct {
 	node     *local.Node
-	history  *quorum.History // of the committed metadata
-	isActive func() bool     // reports whether this node is the active controller
+	history  *quorum.History       // of the committed metadata
+	epoch    func() *machine.Scope // in which this node is the active controller; nil: it is not
 	requests tier.Requests
 
 	head          *Head // as last read; nil: none
 	failure       error // of the last round
 	rounds        int
-	waitingRounds int           // in a row, that have ended with errNoHead
-	nextReport    time.Duration // 0: no failure was reported
-	isCollecting  bool
+	waitingRounds int            // in a row, that have ended with errNoHead
+	nextReport    time.Duration  // 0: no failure was reported
+	collectingIn  *machine.Scope // the epoch in which collect runs; nil: none
 }
 
 // NewKeeper returns the keeper of a node. It does nothing if the node has no store.
-func NewKeeper(node *local.Node, history *quorum.History, isActive func() bool) *Keeper {
+func NewKeeper(node *local.Node, history *quorum.History, epoch func() *machine.Scope) *Keeper {
 	requests := tier.Requests{Timeout: node.Config.Duration(config.OdradekRemoteTimeoutMs)}
-	return &Keeper{node: node, history: history, isActive: isActive, requests: requests}
+	return &Keeper{node: node, history: history, epoch: epoch, requests: requests}
 }
 
 func (k *Keeper) url() string { return k.node.Config.Text(config.OdradekRemoteURL) }
@@ -90,29 +90,43 @@ func (k *Keeper) scheduleRound() {
 var errNoHead = fmt.Errorf("%w: the active controller does not write to it. All nodes, including controllers, need "+
 	"the same %v, and a directory must be shared by them", ErrNotOwned, config.OdradekRemoteURL)
 
-// round reads the head, and on the active controller saves the metadata.
+// round reads the head, and on the active controller saves the metadata. If it returns nil, there is a head.
 func (k *Keeper) round(t *env.Task) error {
 	head, err := ReadHead(t, k.requests)
 	if err != nil {
 		return err
 	}
 	k.head = head
-	switch {
-	case head != nil:
+	if head != nil {
 		err = head.checkOwner(k.node.Image.ClusterID, k.history)
-	case k.isActive():
-		head, err = &Head{Version: -1}, k.checkUnowned(t)
-	default:
-		err = errNoHead
+		if err != nil || !k.hasReached(head) {
+			return err
+		}
 	}
-	if err != nil || !k.isActive() || !k.hasReached(head) {
+	err = k.epoch().Do(t, k.maintain)
+	switch {
+	case !errors.Is(err, machine.ErrScopeEnded):
 		return err
+	case k.head == nil:
+		return errNoHead
+	}
+	return nil
+}
+
+// maintain is the part of a round that only the active controller does.
+func (k *Keeper) maintain(t *env.Task) error {
+	head := k.head
+	if head == nil {
+		if err := k.checkUnowned(t); err != nil {
+			return err
+		}
+		return k.save(t, "")
 	}
 	if k.node.Image.Version() > head.Version || head.etag == "" || k.failure != nil {
 		return k.save(t, head.etag)
 	}
 	k.collect(head.Version, k.topicIDs())
-	_, err = k.requests.Do(t, env.Store{Kind: env.GetObject, Key: head.Checkpoint, Len: 1}) // it may have been deleted
+	_, err := k.requests.Do(t, env.Store{Kind: env.GetObject, Key: head.Checkpoint, Len: 1}) // it may have been deleted
 	return err
 }
 
@@ -228,11 +242,11 @@ func (k *Keeper) save(t *env.Task, etag string) error {
 // collect deletes what a saved checkpoint with these topics does not need: earlier checkpoints, and deleted topics.
 // Rounds go on meanwhile.
 func (k *Keeper) collect(version int64, topics map[string]bool) {
-	if k.isCollecting {
+	if !k.collectingIn.HasEnded() {
 		return
 	}
-	k.isCollecting = true
-	k.node.Start(func(t *env.Task) error {
+	k.collectingIn = k.epoch()
+	k.collectingIn.Start(func(t *env.Task) error {
 		for _, dir := range []string{copiesDir, checkpointsDir} {
 			if err := k.requests.DeleteOlder(t, dir, version-1); err != nil {
 				return err
@@ -246,7 +260,7 @@ func (k *Keeper) collect(version int64, topics map[string]bool) {
 		}
 		return err
 	}, func(err error) {
-		k.isCollecting = false
+		k.collectingIn = nil
 		if err != nil {
 			k.node.Out.LogLimited(env.Warn, "unused objects in %s are not deleted yet: %v", k.url(), err)
 		}
