@@ -110,7 +110,7 @@ the world runs any machines under any faults:
   files: ["**/sim/world/**"]
   listMode: lax
   deny: {odradek/sim}
-  allow: [odradek/sim/world$] # for its tests
+  allow: [odradek/sim/exemption$, odradek/sim/world$] # the latter for its tests
 
 scripted tests use a cluster without drawing it:
   files: ["**/sim/cluster/**"]

@@ -10,6 +10,7 @@
 //
 // Run is built from these packages. Each imports only those above it:
 //
+//	exemption   where checks are weakened, and which sentence of the documents allows it
 //	world       the clock, the network, disks and nodes; it carries out faults
 //	cluster     the layout of a cluster, and the settings of its nodes
 //	workload    the parameters of the clients; below it, a package with the clients and checks of each feature

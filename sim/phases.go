@@ -11,6 +11,7 @@ import (
 	"odradek/node/meta"
 	"odradek/sim/campaign"
 	"odradek/sim/cluster"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/driver"
 	"odradek/sim/world"
 )
@@ -158,10 +159,10 @@ func (r *run) waitForNodes(holds func(*world.Node) bool) bool {
 // waitStable waits until leaders, ISRs and the metadata no longer change. If files are damaged the metadata do
 // not count, because log directories then renew their storage marks there all the time.
 func (r *run) waitStable() error {
-	if r.params.Small {
+	if r.w.Excuses(exemption.SmallRun, r.params.Small) {
 		return nil
 	}
-	if r.w.Inspector == nil || r.params.Losses.DamagedFiles {
+	if r.w.Inspector == nil || r.w.Excuses(exemption.RenewedStorageMark, r.params.Losses.DamagedFiles) {
 		return r.clients.WaitStable(func() int64 { return 0 })
 	}
 	return r.clients.WaitStable(r.w.Inspector.MetadataVersion)
@@ -169,7 +170,8 @@ func (r *run) waitStable() error {
 
 // checkLatency checks the latency of single requests, unless repairs may still be running.
 func (r *run) checkLatency() error {
-	if r.params.Small || r.params.Losses.DamagedFiles || r.params.Campaign == campaign.BitRot {
+	isDamaged := r.params.Losses.DamagedFiles || r.params.Campaign == campaign.BitRot
+	if r.w.Excuses(exemption.SmallRun, r.params.Small) || r.w.Excuses(exemption.UnfinishedRepair, isDamaged) {
 		return nil
 	}
 	return r.clients.CheckLatency()

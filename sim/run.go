@@ -11,6 +11,7 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/sim/campaign"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/driver"
 	"odradek/sim/world"
 )
@@ -81,7 +82,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	case w.Violation() != nil:
 		v.Outcome, v.FoundInside = Violation, true
 		v.Reason = fmt.Sprintf("at %v, invariant violated: %v", w.Now(), w.Violation())
-	case !k.Allows(v.Result, plan):
+	case !v.Result.Valid() && !w.Excuses(exemption.CorruptRead, k.Allows(v.Result, plan)):
 		v.Outcome, v.Reason = Violation, v.Result.String()
 	case len(r.clients.Errors()) > 0:
 		v.Outcome, v.Reason = Violation, strings.Join(r.clients.Errors(), "\n")
@@ -89,6 +90,8 @@ func Run(seed uint64, o RunOptions) Verdict {
 		v.Outcome, v.Reason = Stuck, stuck.Error()
 	}
 	v.LosesData = v.showsLoss(w.NewestImage())
+	v.Exemptions = w.Exemptions | k.Avoided()
+	v.Exemptions.Excuses(exemption.OverBudget, v.Outcome != Passed && !v.IsFailure())
 	return v
 }
 

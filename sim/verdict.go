@@ -10,6 +10,7 @@ import (
 	"odradek/faults"
 	"odradek/node/meta"
 	"odradek/sim/campaign"
+	"odradek/sim/exemption"
 )
 
 // Outcome is the kind of result of a run.
@@ -41,13 +42,14 @@ type Verdict struct {
 	VirtualTime   time.Duration
 	Steps         uint64
 	Events        uint64
-	ProcessStarts int      // by all nodes
-	Faults        int      // faults that happened
-	FaultNames    []string // of these faults, each once (campaign.FaultName)
-	StorageLosses int      // how often a node lost storage
-	OverBudget    string   // why more storage was lost than the campaign allows; "": it was not
-	LosesData     bool     // the outcome is a loss of committed data, or a partition without an eligible replica
-	FoundInside   bool     // found by the Inspector, not by clients
+	ProcessStarts int           // by all nodes
+	Faults        int           // faults that happened
+	FaultNames    []string      // of these faults, each once (campaign.FaultName)
+	StorageLosses int           // how often a node lost storage
+	OverBudget    string        // why more storage was lost than the campaign allows; "": it was not
+	LosesData     bool          // the outcome is a loss of committed data, or a partition without an eligible replica
+	FoundInside   bool          // found by the Inspector, not by clients
+	Exemptions    exemption.Set // that have applied
 	Coverage      map[string]int
 }
 

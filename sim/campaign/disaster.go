@@ -10,6 +10,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/record"
 	"odradek/sim/cluster"
+	"odradek/sim/exemption"
 	"odradek/sim/world"
 )
 
@@ -77,7 +78,8 @@ func (d *Disaster) destroyWhenAllowed() {
 		return
 	}
 	victims, absent := d.drawVictims()
-	if !d.params.losesMetadata() && !d.isSurvivable(append(slices.Clone(victims), absent...)) {
+	lost := slices.Concat(victims, absent)
+	if d.w.Excuses(exemption.QuorumSurvivors, !d.params.losesMetadata() && !d.isSurvivable(lost)) {
 		return
 	}
 	d.left--

@@ -13,6 +13,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/storage/manifest"
 	"odradek/sim/cluster"
+	"odradek/sim/exemption"
 	"odradek/sim/hostile"
 	"odradek/sim/workload/driver"
 	"odradek/sim/world"
@@ -78,16 +79,22 @@ func (l *LossBudget) allow(f faults.Fault) bool {
 		return true
 	}
 	if f.DamagesQuorum() {
-		return quorumKeepsAll(l.w, l.params.Cluster.Voters(), f)
+		return !l.w.Excuses(exemption.QuorumMajority, !quorumKeepsAll(l.w, l.params.Cluster.Voters(), f))
 	}
-	now := l.w.Now()
 	im := l.w.NewestImage()
 	n := l.w.Nodes()[f.On]
 	isRestored := f.File.Action == faults.Restore
-	if (isRestored && hasCurrentStorageMark(n, f, im)) ||
-		((isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
+	if l.w.Excuses(exemption.CurrentStorageMark, isRestored && hasCurrentStorageMark(n, f, im)) ||
+		l.w.Excuses(exemption.LastSecond, (isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
 		return false
 	}
+	isSpent := l.spend(f, im)
+	return !l.w.Excuses(exemption.LossBudget, !isSpent)
+}
+
+// spend counts a loss if the limits allow it, and reports whether they do. im is the newest metadata, or nil.
+func (l *LossBudget) spend(f faults.Fault, im *meta.Image) bool {
+	now := l.w.Now()
 	switch {
 	case l.limits == LossLimits{} || (l.count > 0 && l.lossTime == now && l.limits.HealthyNode+l.limits.OutsideISR > 0):
 	case im == nil:

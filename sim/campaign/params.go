@@ -150,7 +150,7 @@ func (k Params) Clone() (copied Params) {
 	return copied
 }
 
-// Allows reports whether the anomalies of a history are those that the faults of the run may cause.
+// Allows reports whether the anomalies of a history are reads of records that the faults of the run have damaged.
 func (k Params) Allows(r *checker.Result, plan faults.Plan) bool {
-	return r.Valid() || (k.Campaign == BitRot && onlyBitRotReads(r)) || (damagesOpenFiles(plan) && onlyCorruptReads(r))
+	return (k.Campaign == BitRot && onlyBitRotReads(r)) || (damagesOpenFiles(plan) && onlyCorruptReads(r))
 }

@@ -9,6 +9,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/recovery"
+	"odradek/sim/exemption"
 	"odradek/sim/world"
 )
 
@@ -157,7 +158,7 @@ func (r *Recovery) rebuild(others []*world.Node) {
 			r.Operator.mustElect = true
 		}
 		for _, p := range plan.Partitions {
-			if p.MissedStart > 0 {
+			if w.Excuses(exemption.RecoveredDeletion, p.MissedStart > 0) {
 				r.Operator.clients.AllowDeletedRecords(p.Topic, p.Index)
 			}
 		}

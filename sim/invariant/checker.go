@@ -7,6 +7,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/sim/campaign"
+	"odradek/sim/exemption"
 	"odradek/sim/world"
 )
 
@@ -106,8 +107,8 @@ const compareInterval = 4096
 
 // Stepped checks the state that a machine has changed in its last step.
 func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
-	if n.HasOtherLog {
-		return nil
+	if x.w.Excuses(exemption.OtherMetadataLog, n.HasOtherLog) {
+		return x.lineage.Stepped(n, m)
 	}
 	s := x.processView(n)
 	var err error

@@ -5,6 +5,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/sim/exemption"
 	"odradek/sim/world"
 )
 
@@ -30,7 +31,7 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 		}
 	}
 	x.hadWrongMajority = x.hadWrongMajority || (wrong > 0 && 2*wrong >= members)
-	if x.hadWrongMajority || !hasStarted {
+	if !hasStarted || x.w.Excuses(exemption.WrongMajority, x.hadWrongMajority) {
 		return nil
 	}
 	truth, knowsTime := x.w.WallClock(), now.Earliest() > 0

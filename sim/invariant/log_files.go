@@ -7,13 +7,15 @@ import (
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/replicas"
+	"odradek/sim/exemption"
 	"odradek/sim/world"
 )
 
 // checkLog compares what an open log assumes with its files, after a step that has changed its replica.
 func (l *shardView) checkLog(was, now replicaView) error {
-	r := &l.buffer
-	if r.Log == nil || now.truncating || now.replayedEpoch < 0 || l.node.WasDamaged() {
+	r, w := &l.buffer, l.checker.w
+	isOpen := r.Log != nil && !now.truncating && now.replayedEpoch >= 0
+	if !isOpen || w.Excuses(exemption.DamagedReplica, l.node.WasDamaged()) {
 		return nil
 	}
 	p := l.checker.partition(now.partitionKey, now.name)
@@ -22,8 +24,8 @@ func (l *shardView) checkLog(was, now replicaView) error {
 			return err
 		}
 	}
-	// A directory may belong to another topic of the same name. Damaged files contradict each other.
-	if p.nameReused || l.checker.mayLoseRecords() || now.isIncomplete {
+	if w.Excuses(exemption.ReusedName, p.nameReused) || w.Excuses(exemption.IncompleteState, now.isIncomplete) ||
+		w.Excuses(exemption.FlippedHeader, w.HasFlippedRecords) {
 		return nil
 	}
 	isRebuilt := was.partitionKey != now.partitionKey || !was.loaded || was.closed || was.truncating

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"odradek/node/replicas"
+	"odradek/sim/exemption"
 	"odradek/sim/world"
 )
 
@@ -109,7 +110,7 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 	x.count(Truncations, r.end < s.ends[p.partitionKey])
 	s.ends[p.partitionKey] = r.end
 	x.count(IdleLogs, r.closed && r.end > r.start)
-	if r.closed && !x.mayLoseRecords() && !p.mayLoseCommitted && r.end > r.start {
+	if r.closed && !p.mayLoseCommitted && r.end > r.start && !x.w.Excuses(exemption.DamagedReplica, n.WasDamaged()) {
 		if end := x.durableEnd(n, p); end != r.end {
 			return p.violation("changed-at-rest",
 				"node %d has closed its log and takes it to end at %d, but it ends at %d", id(n), r.end, end)
@@ -146,7 +147,7 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 			return err
 		}
 	}
-	return p.checkLastStable(n, r)
+	return x.checkLastStable(n, p, r)
 }
 
 // checkLeader checks that only one process leads in a leader epoch, and that its high watermark

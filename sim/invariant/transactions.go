@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/world"
 )
@@ -24,20 +25,20 @@ type transactionSpan struct {
 // without a marker below the high watermark: consumers with read_committed would read its records. Only the
 // topics that transactional clients use are checked. A replica whose transactions lack damaged records neither
 // leads nor serves these offsets.
-func (p *partitionState) checkLastStable(n *world.Node, r replicaView) error {
-	if !workload.IsTxnTopic(r.name) || p.nameReused || r.truncating || r.isIncomplete {
+func (x *Checker) checkLastStable(n *world.Node, p *partitionState, r replicaView) error {
+	if !workload.IsTxnTopic(r.name) || r.truncating || x.w.Excuses(exemption.ReusedName, p.nameReused) ||
+		x.w.Excuses(exemption.IncompleteState, r.isIncomplete) {
 		return nil
 	}
 	if r.lastStable > r.highWatermark {
 		return p.violation("last-stable-above-high-watermark", "on node %d it is %d, but the high watermark is %d",
 			id(n), r.lastStable, r.highWatermark)
 	}
-	x := &p.transactions
-	x.read(n, p, r.highWatermark)
-	if x.end < r.highWatermark {
+	p.transactions.read(n, p, r.highWatermark)
+	if p.transactions.end < r.highWatermark {
 		return nil // a part of the log is not in the page cache yet
 	}
-	for _, t := range x.all {
+	for _, t := range p.transactions.all {
 		if t.first < r.lastStable && t.first >= r.start && (t.marker < 0 || t.marker >= r.highWatermark) {
 			return p.violation("last-stable-too-high", "on node %d it is %d, but the transaction of producer %d, "+
 				"which begins at %d, has no marker below the high watermark %d",

@@ -30,8 +30,8 @@ func (c coverage) add(v sim.Verdict) {
 	}
 }
 
-// PrintCoverage prints how often each rare situation occurred, and the table of features and faults. Unless all is
-// set it prints only the table, and only after a long sweep.
+// PrintCoverage prints how often each rare situation occurred, how often each exemption applied, and the table of
+// features and faults. Unless all is set it prints only the last two, and only after a long sweep.
 func (s *Sweep) PrintCoverage(all bool) {
 	c, spec := s.coverage, s.options.Spec
 	if all {
@@ -40,6 +40,7 @@ func (s *Sweep) PrintCoverage(all bool) {
 		}
 	}
 	if all || len(s.Results.Runs) >= minRunsForPairs {
+		s.Results.Exemptions.print(os.Stderr)
 		fmt.Fprint(os.Stderr, c.pairs.Table(spec.Campaign.Possibilities(spec.Forced, sampleForPairs)))
 	}
 }

@@ -8,13 +8,14 @@ import (
 
 // Results are what --json and --junit write. docs/testing.md describes the fields.
 type Results struct {
-	Version    string   `json:"version"`
-	Campaign   string   `json:"campaign"`
-	FirstSeed  uint64   `json:"first_seed"`
-	Passed     int      `json:"passed"`
-	Failed     int      `json:"failed"`
-	CPUSeconds float64  `json:"cpu_seconds"`
-	Runs       []Result `json:"runs"`
+	Version    string          `json:"version"`
+	Campaign   string          `json:"campaign"`
+	FirstSeed  uint64          `json:"first_seed"`
+	Passed     int             `json:"passed"`
+	Failed     int             `json:"failed"`
+	CPUSeconds float64         `json:"cpu_seconds"`
+	Exemptions exemptionCounts `json:"exemptions,omitempty"`
+	Runs       []Result        `json:"runs"`
 }
 
 // Result is the result of one seed.
@@ -47,6 +48,7 @@ func (r *Results) add(v timedVerdict, spec Spec) {
 	} else {
 		r.Passed++
 	}
+	r.Exemptions.add(v.Exemptions)
 	r.CPUSeconds += run.CPUSeconds
 	r.Runs = append(r.Runs, run)
 }

@@ -36,7 +36,10 @@ type Sweep struct {
 // New returns a sweep that has run no seed yet. version names the binary in the results.
 func New(o Options, version string) *Sweep {
 	return &Sweep{
-		Results: Results{Version: version, Campaign: o.Spec.Campaign.String(), FirstSeed: o.Seeds.First},
+		Results: Results{
+			Version: version, Campaign: o.Spec.Campaign.String(), FirstSeed: o.Seeds.First,
+			Exemptions: exemptionCounts{},
+		},
 		options: o, started: time.Now(), coverage: newCoverage(),
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"odradek/node/storage/journal"
 	"odradek/node/storage/manifest"
 	"odradek/node/storage/segment"
+	"odradek/sim/exemption"
 )
 
 // injectFileDamage damages files of a node: while its process runs, or between the end of one
@@ -21,7 +22,8 @@ func (n *Node) injectFileDamage(f faults.Fault) {
 		// Heal may have been called meanwhile; then nothing is damaged any more. Or the quorum
 		// has come to need this voter's log while the process was stopping.
 		if n.w.healings == healings && (!f.DamagesQuorum() || n.w.allowsLoss(f)) {
-			n.disk.damage(f, n.backups[f.File.CopiedAt])
+			hasSkipped := n.disk.damage(f, n.backups[f.File.CopiedAt])
+			n.w.Excuses(exemption.EarlierTopicRestored, hasSkipped)
 			n.recordDamage()
 		}
 	}
@@ -72,18 +74,20 @@ func (n *inode) backup() *inode {
 
 // damage carries out the file damage of a fault. The result is durable at once, because a
 // journaling file system makes directory changes durable in order, with the next sync of any
-// file. copy is the backup from which faults.Restore restores.
-func (d *Disk) damage(f faults.Fault, copy *inode) {
+// file. copy is the backup from which faults.Restore restores. It reports whether it has left
+// out a file of an earlier topic.
+func (d *Disk) damage(f faults.Fault, copy *inode) (hasSkipped bool) {
 	from := d.tree.root
 	if f.File.Action == faults.Restore {
 		from = copy
 	}
 	if from == nil {
-		return
+		return false
 	}
 	paths, rest := selectFiles(from, f.File.Target, f.Bit)
 	for _, path := range paths {
 		if f.File.Action == faults.Restore && d.isOfEarlierTopic(path, copy) {
+			hasSkipped = true
 			continue
 		}
 		switch f.File.Action {
@@ -101,6 +105,7 @@ func (d *Disk) damage(f faults.Fault, copy *inode) {
 		}
 	}
 	d.syncTree()
+	return hasSkipped
 }
 
 // isOfEarlierTopic reports whether a copy has a segment of an earlier topic with the same name. A node

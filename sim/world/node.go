@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/sim/exemption"
 )
 
 // DataDir is the first log directory of every node.
@@ -256,6 +257,7 @@ func (n *Node) WipeLogs() {
 func (n *Node) TruncateLog(bit uint64) {
 	n.PowerCut()
 	n.disk.truncateLog(bit)
+	n.wasDamaged = true
 }
 
 // terminate ends the process: none of its pending work completes. The other sides of its
@@ -290,7 +292,8 @@ func (p *process) stoppedItself(err error) {
 	n := p.node
 	p.terminate(false)
 	n.disk.Crash()
-	if err != nil && !p.stopRequested && n.w.IsDamaged != nil && !n.mayStop && n.w.violation == nil {
+	isUnexplained := err != nil && !p.stopRequested && !n.mayStop && n.w.violation == nil
+	if isUnexplained && !n.w.Excuses(exemption.StopWithError, n.w.IsDamaged == nil) {
 		n.w.violation = fmt.Errorf(
 			"stopped-by-one-partition: node %d has a working disk and log directory, but stopped: %w", n.index, err)
 	}

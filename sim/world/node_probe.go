@@ -9,6 +9,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/metrics"
+	"odradek/sim/exemption"
 )
 
 // probeTimeout is how long the world runs at most while a probe waits.
@@ -99,7 +100,7 @@ func (w *World) MetadataVersion() int64 {
 // HasStaleController reports whether a node may decide requests without the metadata up to a version: it takes itself
 // for the active controller although it was deposed, or it has another log.
 func (w *World) HasStaleController(version int64) bool {
-	return slices.ContainsFunc(w.nodes, func(n *Node) bool {
+	isStale := func(n *Node) bool {
 		if im := n.Image(); im == nil || im.Version() >= version {
 			return n.HasOtherLog
 		}
@@ -108,7 +109,8 @@ func (w *World) HasStaleController(version int64) bool {
 			_, ok = c.ActiveEpoch()
 		}
 		return ok
-	})
+	}
+	return w.Excuses(exemption.DeposedNode, slices.ContainsFunc(w.nodes, isStale))
 }
 
 // LogSituation begins the names of situations that are log lines.

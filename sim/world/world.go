@@ -10,6 +10,7 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/sim/exemption"
 )
 
 // World is a simulated cluster with its clients: nodes, disks, network and one clock. It is
@@ -50,6 +51,8 @@ type World struct {
 	LosesQuorum bool
 	// HasFlippedRecords means that a fault has flipped a bit in a segment.
 	HasFlippedRecords bool
+	// Exemptions are those that have applied so far.
+	Exemptions exemption.Set
 	// Changer changes leaders and topics for faults. If it is nil they stay.
 	Changer Changer
 	// Inspector checks the nodes after each step. It may be nil.
@@ -125,6 +128,11 @@ func (w *World) Violation() error { return w.violation }
 // Crash returns the panic of a machine, with its stack, or the rule of package env that it
 // broke; nil if neither happened.
 func (w *World) Crash() error { return w.crash }
+
+// Excuses returns applies, and notes that an exemption has applied if that is true.
+func (w *World) Excuses(e *exemption.Exemption, applies bool) bool {
+	return w.Exemptions.Excuses(e, applies)
+}
 
 // After schedules f to be called after d.
 func (w *World) After(d time.Duration, f func()) { w.queue.push(w.now+max(d, 0), f) }

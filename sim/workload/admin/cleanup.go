@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/logdir"
 	"odradek/node/meta"
+	"odradek/sim/exemption"
 	"odradek/sim/hostile"
 	"odradek/sim/world"
 )
@@ -23,7 +24,7 @@ const (
 // awaitCleanup reports what find describes, unless it ends in time. A node that has lost storage or metadata may keep
 // directories for the operator.
 func (a *Workload) awaitCleanup(timeout time.Duration, find func() string) {
-	if !a.Conditions.Small && a.Conditions.KeepsStorage() && a.World.NewestImage() != nil {
+	if !a.Excuses(exemption.SmallRun, a.Conditions.Small) && a.KeepsStorage() && a.World.NewestImage() != nil {
 		a.Eventually(timeout, find)
 	}
 }
@@ -33,8 +34,9 @@ func (a *Workload) beforeRestart() error {
 	a.awaitCleanup(renameTimeout, func() string {
 		im := a.World.NewestImage()
 		return a.findDirectory(func(n *world.Node, name string) bool {
-			isRenamed := strings.HasSuffix(name, "-delete") || strings.HasSuffix(name, "-stray")
-			return n.Incarnation() == 0 && im != nil && !isRenamed && !hasReplica(im, n, name)
+			return im != nil && !strings.HasSuffix(name, "-delete") && !hasReplica(im, n, name) &&
+				!a.Excuses(exemption.StrayDirectory, strings.HasSuffix(name, "-stray")) &&
+				!a.Excuses(exemption.InterruptedDeletion, n.Incarnation() > 0)
 		})
 	})
 	return a.deleteAllRecords()
@@ -44,7 +46,7 @@ func (a *Workload) beforeRestart() error {
 func (a *Workload) checkCleanup() error {
 	a.awaitCleanup(cleanupTimeout, func() string {
 		isDue := func(_ *world.Node, name string) bool {
-			return a.HasExactClocks() && strings.HasSuffix(name, "-delete")
+			return strings.HasSuffix(name, "-delete") && a.ExpiresOnTime()
 		}
 		return cmp.Or(findReassignment(a.World.NewestImage()), a.findDirectory(isDue))
 	})

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/sim/exemption"
 )
 
 // The admin client is the only one that uses side topics. It creates and deletes them under a few
@@ -51,7 +52,7 @@ func (a *Workload) changeTopics(next func()) {
 // and all that were acknowledged.
 func (a *Workload) writeSideRecord(name string, next func()) {
 	// min.insync.replicas is 1 here, so that losing one disk may lose records
-	if a.Conditions.LosesStorage && a.World.IsDamaged == nil {
+	if a.Excuses(exemption.LossBudget, a.Conditions.LosesStorage && a.World.IsDamaged == nil) {
 		next()
 		return
 	}
@@ -78,7 +79,8 @@ func (a *Workload) writeSideRecord(name string, next func()) {
 				return
 			}
 			writes.acknowledged++
-			if p.BaseOffset >= writes.sent || (p.BaseOffset < acknowledged && !a.Conditions.LosesStorage) {
+			isTooLow := p.BaseOffset < acknowledged && !a.Excuses(exemption.LossBudget, a.Conditions.LosesStorage)
+			if p.BaseOffset >= writes.sent || isTooLow {
 				a.ReportError("a record in the new topic %s (%v) got offset %d, after %d were acknowledged and %d sent",
 					name, env.UUID(t.TopicID), p.BaseOffset, acknowledged, writes.sent)
 			}

@@ -13,6 +13,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/wire"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -95,17 +96,34 @@ func (e *Env) RandomVersion(req kmsg.Request, low int16) int16 {
 	return low + int16(e.World.Rand.IntN(int(high-low)+1))
 }
 
+// Excuses is World.Excuses.
+func (e *Env) Excuses(x *exemption.Exemption, applies bool) bool { return e.World.Excuses(x, applies) }
+
+// FlipsRecords reports whether the base offsets and leader epochs of batches may be wrong.
+func (e *Env) FlipsRecords() bool {
+	return e.Excuses(exemption.FlippedHeader, e.Conditions.FlipsRecords)
+}
+
+// MayBeDeposed reports whether a response may come from a leader or coordinator that has a successor.
+func (e *Env) MayBeDeposed() bool { return e.Excuses(exemption.DeposedNode, len(e.Nodes) > 1) }
+
 // Undisturbed reports whether no leader can change during the workload, because there are
 // no faults, reassignments or gaps. A move between log directories restarts a coordinator.
 func (e *Env) Undisturbed() bool {
 	hasMoves := e.Params.Admin.ReassignEvery > 0 || e.Params.Scaling.Broker > 0
 	hasMoves = hasMoves || (e.Params.Moves.Pause > 0 && e.Conditions.Cluster.LogDirs > 1)
-	return len(e.Plan) == 0 && !e.Conditions.LosesQuorum && !hasMoves && !e.Params.IsLong()
+	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum
+	return !e.Excuses(exemption.Disturbed, hasFaults || hasMoves || e.Params.IsLong())
 }
 
 // HasExactClocks reports whether the wall clocks of all nodes are that of the clients.
-func (e *Env) HasExactClocks() bool {
-	return !slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })
+func (e *Env) HasExactClocks() bool { return !e.Excuses(exemption.AnyWrongClock, e.hasClockJumps()) }
+
+// ExpiresOnTime reports whether no wrong clock can delay a deletion.
+func (e *Env) ExpiresOnTime() bool { return !e.Excuses(exemption.LateDeletion, e.hasClockJumps()) }
+
+func (e *Env) hasClockJumps() bool {
+	return slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })
 }
 
 // OutvotesWrongClocks reports whether nothing may expire early: the clocks are exact, or a minority is wrong by days.
@@ -114,14 +132,15 @@ func (e *Env) OutvotesWrongClocks() bool {
 	wrong := map[int]bool{}
 	for _, f := range e.Plan {
 		if f.Kind == faults.Clock && f.Delay.Abs() < time.Hour {
-			return false
+			return e.HasExactClocks()
 		}
 		if f.Kind == faults.Clock {
 			wrong[f.On] = true
 		}
 	}
 	drifts := slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Drift && wrong[f.On] })
-	return !drifts && 2*len(wrong) < len(e.World.Nodes())
+	return !e.Excuses(exemption.WrongMajority, 2*len(wrong) >= len(e.World.Nodes())) &&
+		!e.Excuses(exemption.AnyWrongClock, drifts)
 }
 
 // OneIn reports true in one of n cases, and never if n is 0.
@@ -174,15 +193,20 @@ func (e *Env) EachReplicaFile(
 	disk.EachWritten(disk.AssignedLogDirOf(name, assigned)+"/"+name, visit)
 }
 
+// KeepsStorage is Conditions.KeepsStorage for a check.
+func (e *Env) KeepsStorage() bool {
+	return !e.Excuses(exemption.AnyLostFile, !e.Conditions.KeepsStorage())
+}
+
 // KeepsAllFiles reports whether no fault of the run removes or damages files.
 func (e *Env) KeepsAllFiles() bool {
-	return e.Conditions.KeepsStorage() && !e.Conditions.LosesMetadata
+	return e.KeepsStorage() && !e.Excuses(exemption.LostMetadata, e.Conditions.LosesMetadata)
 }
 
 // MayLoseFiles reports whether a replica may lose files, or be replaced by an empty one.
 func (e *Env) MayLoseFiles() bool {
 	damages := slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind.DamagesFiles() })
-	return damages || e.Conditions.LosesStorage || e.Conditions.LosesQuorum
+	return e.Excuses(exemption.AnyLostFile, damages || e.Conditions.LosesStorage || e.Conditions.LosesQuorum)
 }
 
 // MayHaveExpired reports whether a partition may have removed a producer whose last batch has a timestamp, in ms.
@@ -191,5 +215,6 @@ func (e *Env) MayHaveExpired(timestamp int64) bool {
 	if e.Params.Expiry.Producers > 0 {
 		limit = workload.ProducerExpiration
 	}
-	return !e.OutvotesWrongClocks() || e.WallClock()-timestamp >= limit.Milliseconds()
+	return !e.OutvotesWrongClocks() ||
+		e.Excuses(exemption.ExpiredProducer, e.WallClock()-timestamp >= limit.Milliseconds())
 }

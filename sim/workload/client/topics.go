@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/kafka"
 )
@@ -77,7 +78,8 @@ func (e *Env) CreateTopicWith(name string, partitions int32, configs []string, d
 // stop. After a crash of all nodes, none would be known to have them.
 func (e *Env) flushConfigs() []string {
 	n := e.Params.Formats.FlushMessages
-	if n == 0 || len(e.Plan) > 0 || e.Conditions.EndsUncleanly || e.Conditions.LosesQuorum || e.Params.IsLong() {
+	mayCrash := len(e.Plan) > 0 || e.Conditions.EndsUncleanly || e.Conditions.LosesQuorum || e.Params.IsLong()
+	if n == 0 || e.Excuses(exemption.UnsyncedRecords, mayCrash) {
 		return nil
 	}
 	return []string{"flush.messages", strconv.Itoa(n), "flush.ms", "300"}

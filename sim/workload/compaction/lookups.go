@@ -13,14 +13,14 @@ func (c *keyReader) lookUpTime() {
 	at, rng := c.table.Partition, c.World.Rand
 	node, _, known := c.client.Leader(at)
 	r := c.table.written[rng.Int64N(c.KnownEnds[at]+1)]
-	if !known || r == nil || c.Conditions.FlipsRecords {
+	if !known || r == nil || c.FlipsRecords() {
 		return
 	}
 	timestamp, end := r.Timestamp, int64(0)
 	if rng.IntN(4) == 0 {
 		timestamp = checker.MaxTimestamp
 	}
-	if len(c.Nodes) == 1 { // a deposed leader may lack acknowledged records
+	if !c.MayBeDeposed() { // a deposed leader may lack acknowledged records
 		end = c.KnownEnds[at]
 	}
 	req := kafka.ListOffsetsRequest(at, -1, timestamp)

@@ -24,7 +24,7 @@ type keyRecord struct {
 
 // compareWithWritten checks the next batch with its records, and the offsets that the reader has skipped before it.
 func (c *keyReader) compareWithWritten(b record.Batch, records []record.Record) {
-	if c.Conditions.FlipsRecords { // no checksum covers the offsets
+	if c.FlipsRecords() { // no checksum covers the offsets
 		return
 	}
 	if b.IsControl() && len(records) == 1 && c.table.written[b.BaseOffset()] == nil {
@@ -112,7 +112,7 @@ func (c *keyReader) overdue() string {
 	k := c.Params.Compaction
 	purgesSoon := k.DeleteRetention < time.Second && c.Conditions.Cluster.MaxReplicaLag <= time.Second
 	switch {
-	case k.MaxLag > time.Second || !c.HasExactClocks():
+	case k.MaxLag > time.Second || !c.ExpiresOnTime():
 		return ""
 	case c.records != len(c.values) || c.rest.aborted > 0:
 		return fmt.Sprintf("it has %d replaced and %d aborted records", c.records-len(c.values), c.rest.aborted)

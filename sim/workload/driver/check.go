@@ -2,11 +2,13 @@ package driver
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"odradek/checker"
 	"odradek/faults"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/world"
@@ -43,15 +45,18 @@ func (d *Driver) checkerOptions() checker.Options {
 	}
 	o.OffsetsExpire = o.OffsetsExpire || k.LastsFor(workload.DefaultRetention) ||
 		(k.IsLong() && !d.env.HasExactClocks())
-	if len(d.env.Nodes) > 1 {
+	if d.env.MayBeDeposed() {
 		o.CoordinatorMayBeDeposed = true
-		o.AcksOneMayBeLost, o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, true, math.MaxInt64/2
+		o.AcksOneMayBeLost = true
+		d.env.Excuses(exemption.AcksOne, slices.ContainsFunc(k.Log.Producers, hasAcksOne))
+		o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, math.MaxInt64/2
 	}
 	o.HeartbeatsMayBeBlind = !d.env.Undisturbed() || d.env.Conditions.Restarts
+	d.env.Excuses(exemption.LoadingCoordinator, o.HeartbeatsMayBeBlind && k.HasGroups())
 	if d.env.OutvotesWrongClocks() {
 		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
 	}
-	if d.env.TxnTopics != nil {
+	if d.env.Excuses(exemption.TransactionIsolation, d.env.TxnTopics != nil) {
 		o.HasTxnMarkers, o.Allow = workload.IsTxnTopic, checker.AllowedByKafka()
 	}
 	o.Allow = append(o.Allow, d.allowed...)
@@ -61,6 +66,8 @@ func (d *Driver) checkerOptions() checker.Options {
 	}
 	return o
 }
+
+func hasAcksOne(k workload.ProducerParams) bool { return k.Acks == 1 }
 
 // checkedShareGroup returns the group with the shortest times that the clocks of the nodes allow.
 func checkedShareGroup(e *client.Env) checker.ShareGroup {

@@ -163,7 +163,7 @@ func (m *expiringMember) pause() {
 
 // waitForGroup waits until the group of the expiringMember is deleted. It returns false after a timeout.
 func (ew *expiryWorkload) waitForGroup() bool {
-	if !ew.expiresOffsets() || !ew.env.HasExactClocks() {
+	if !ew.expiresOffsets() || !ew.env.ExpiresOnTime() {
 		return true
 	}
 	c, isDeleted := offsets.NewCommitter(ew.env, expiringGroup), false

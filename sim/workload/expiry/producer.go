@@ -8,6 +8,7 @@ import (
 
 	"odradek/checker"
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -136,7 +137,7 @@ func (p *expiringProducer) handleOffset(offset int64) {
 		p.ReportError("at %v a batch is at the offsets %d and %d of %v, but its producer expires at %v",
 			p.World.Now(), p.offset, offset, p.partition.ForChecker(), p.expiresAt)
 	}
-	mustExpire := p.HasExactClocks() && p.Conditions.Cluster.IdleTimeout == 0
+	mustExpire := p.ExpiresOnTime() && !p.Excuses(exemption.IdleProducerState, p.Conditions.Cluster.IdleTimeout > 0)
 	p.offset = offset
 	if hasExpired || (p.Stopped && !mustExpire) {
 		p.History.OKProduce(p.id, p.Now(), offset)

@@ -192,7 +192,7 @@ func (c *fencingClient) expect(isVoid func() bool, attempt func() (problem strin
 			return true
 		case isVoid():
 			return false
-		case isDefinite && len(c.Nodes) == 1:
+		case isDefinite && !c.MayBeDeposed():
 			return c.fail("%s", problem)
 		}
 		c.backOff()

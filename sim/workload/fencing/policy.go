@@ -9,6 +9,7 @@ import (
 
 	"odradek/checker"
 	"odradek/node/wire"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 )
@@ -16,7 +17,8 @@ import (
 // changePolicy ends the workload. Its compacted topic must refuse DeleteRecords. When it gets the policy
 // "compact,delete" and a short retention, it must lose all its records.
 func (x *fencing) changePolicy() error {
-	if x.Conditions.KeepsRecords || x.Conditions.FlipsRecords || x.Params.IsLong() || !x.HasExactClocks() {
+	if x.Excuses(exemption.DeletionWithLoss, x.Conditions.KeepsRecords) || x.FlipsRecords() ||
+		x.Params.IsLong() || !x.HasExactClocks() {
 		return nil
 	}
 	if x.Conditions.Small && x.Params.Retention == 0 { // the nodes check retention only every five minutes

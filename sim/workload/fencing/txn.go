@@ -284,7 +284,7 @@ func (m *txnModel) write() bool {
 // checkProduceError reports an error unless a fault can explain the code. It returns false.
 func (m *txnModel) checkProduceError(t kafka.Partition, code int16) bool {
 	_, isRetriable := kafka.ClassifyError(code)
-	isDeposed := code == kerr.OutOfOrderSequenceNumber.Code && len(m.Nodes) > 1
+	isDeposed := code == kerr.OutOfOrderSequenceNumber.Code && m.MayBeDeposed()
 	if isRetriable || kafka.IsBusy(code) || isDeposed || m.isVoid() {
 		return false
 	}

@@ -14,7 +14,7 @@ import (
 // limitStateRecords checks a transaction during which max.message.bytes of __transaction_state is too small for any
 // record. It does so only on a single node, where no response comes from a deposed coordinator.
 func (x *fencing) limitStateRecords() error {
-	if !x.Params.HasTransactions() || len(x.Nodes) > 1 {
+	if !x.Params.HasTransactions() || x.MayBeDeposed() {
 		return nil
 	}
 	c := x.addClient("fencing-limit", nil)

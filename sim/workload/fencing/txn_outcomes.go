@@ -32,7 +32,7 @@ func (x *fencing) newOutcome() *fencingOutcome {
 func (c *fencingClient) checkOutcomes() {
 	isRead, isVisible := map[kafka.Partition]bool{}, map[fencingRecord]bool{}
 	for _, t := range c.partitions { // among compacted records a damaged offset would look like a gap
-		isRead[t] = t.Topic != compactedFencingTopic || !c.Conditions.FlipsRecords
+		isRead[t] = t.Topic != compactedFencingTopic || !c.FlipsRecords()
 		if isRead[t] {
 			c.readCommitted(t, isVisible)
 		}
@@ -77,7 +77,7 @@ func (c *fencingClient) readCommitted(t kafka.Partition, isVisible map[fencingRe
 func (c *fencingClient) readBatches(
 	t kafka.Partition, offset int64, x *kmsg.FetchResponseTopicPartition, isVisible map[fencingRecord]bool,
 ) int64 {
-	if c.Conditions.FlipsRecords {
+	if c.FlipsRecords() {
 		kafka.KeepIntactBatches(x, offset)
 	}
 	aborted := kafka.NewAbortedFilter(x)

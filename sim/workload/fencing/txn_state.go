@@ -28,7 +28,7 @@ type txnDescription = kmsg.DescribeTransactionsResponseTransactionState
 func (m *txnModel) String() string { return fmt.Sprintf("%s is %s with %+v", m.id, m.state, m.session) }
 
 // isQuiet reports whether coordinators stay where they are, and their timers are punctual.
-func (m *txnModel) isQuiet() bool { return m.Undisturbed() && !m.Stopped && len(m.Nodes) == 1 }
+func (m *txnModel) isQuiet() bool { return m.Undisturbed() && !m.Stopped && !m.MayBeDeposed() }
 
 // isVoid reports whether the transaction may have timed out by now, or the transactional id may have expired.
 func (m *txnModel) isVoid() bool {
@@ -146,7 +146,7 @@ func (m *txnModel) stall() bool {
 
 // awaitExpiry waits until the transactional id expires, if that is soon. Its producer is then unknown.
 func (m *txnModel) awaitExpiry() bool {
-	if idExpiration(m.Env) > time.Second || !m.HasExactClocks() {
+	if idExpiration(m.Env) > time.Second || !m.ExpiresOnTime() {
 		return true
 	}
 	if m.awaitChange(m.used, idExpiration(m.Env), func(got txnDescription) bool { return got.State == txnNotFound }) {
@@ -168,7 +168,7 @@ func (m *txnModel) awaitChange(since timeRange, period time.Duration, hasChanged
 		case hasChanged(got) && m.isVoid():
 			return true
 		case m.matches(got) && (!m.isQuiet() || sentAt < since.to+period+timerSlack):
-		case len(m.Nodes) == 1:
+		case !m.MayBeDeposed():
 			return m.fail("%s", m.problem)
 		default: // a deposed coordinator
 			m.node = -1
@@ -234,7 +234,7 @@ func (c *fencingClient) checkRetired() {
 	limit := idExpiration(c.Env)
 	for _, m := range c.retired {
 		m.fencingClient, m.node = c, -1
-		isOverdue := c.HasExactClocks() && c.World.Now()-m.used.to > limit+min(limit, workload.LongOverdue)
+		isOverdue := c.ExpiresOnTime() && c.World.Now()-m.used.to > limit+min(limit, workload.LongOverdue)
 		m.expectState(never, func(got txnDescription) (bool, bool) {
 			if got.State == txnNotFound {
 				return m.isVoid(), true

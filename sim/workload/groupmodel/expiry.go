@@ -122,7 +122,7 @@ func (c *modelClient) expiryDelay() time.Duration {
 
 // awaitExpiry checks that offsets and groups are removed whose time has come, or will come soon. The faults have ended.
 func (c *modelClient) awaitExpiry() {
-	if !c.HasExactClocks() {
+	if !c.ExpiresOnTime() {
 		return
 	}
 	checksOften := !c.Params.IsLong() // which has the default period

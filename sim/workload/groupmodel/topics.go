@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -164,7 +165,7 @@ func (c *modelClient) setUp() {
 
 // changeTopic creates, enlarges or deletes a topic, or replaces it by another of the same name. All groups follow.
 func (c *modelClient) changeTopic() {
-	if c.metadata.isFrozen || c.Conditions.LosesQuorum {
+	if c.metadata.isFrozen || c.Excuses(exemption.AnyLostQuorum, c.Conditions.LosesQuorum) {
 		return
 	}
 	name := world.OneOf(c.World.Rand, modelTopicNames[1:]...)

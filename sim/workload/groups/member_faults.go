@@ -8,6 +8,7 @@ import (
 
 	"odradek/checker"
 	"odradek/node/meta"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/workload/logs"
@@ -136,7 +137,7 @@ func (m *member) delaySync(since time.Duration, blocksGroup bool) {
 			m.handleError(code, err)
 			return
 		}
-		blocksGroup = blocksGroup && !mayPauseGroupTimers(m.World.NewestImage())
+		blocksGroup = blocksGroup && !m.Excuses(exemption.PausedTimers, mayPauseGroupTimers(m.World.NewestImage()))
 		if blocksGroup && waited > 4*workload.RebalanceTimeout {
 			m.ReportError("%s is still the leader of its group, %v after it should have sent the assignments",
 				m.Client.Name, waited)

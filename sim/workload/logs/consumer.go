@@ -103,7 +103,7 @@ func (c *Consumer) ReadRecords(p *Cursor, x *kmsg.FetchResponseTopicPartition) {
 	if c.params.Version >= 5 {
 		f.LogStart = x.LogStartOffset
 	}
-	if c.Conditions.FlipsRecords && c.Env.Params.HasGroups() && !kafka.KeepIntactBatches(x, p.Position) {
+	if c.FlipsRecords() && c.Env.Params.HasGroups() && !kafka.KeepIntactBatches(x, p.Position) {
 		c.History.Corrupt(p.FetchID, c.Now(), "the first batch is damaged")
 		p.Seeked = true
 		return
@@ -119,7 +119,7 @@ func (c *Consumer) ReadRecords(p *Cursor, x *kmsg.FetchResponseTopicPartition) {
 			return
 		}
 		epoch := b.PartitionLeaderEpoch()
-		if c.params.Version >= 9 && p.FetchEpoch >= 0 && epoch > p.FetchEpoch && !c.Conditions.FlipsRecords {
+		if c.params.Version >= 9 && p.FetchEpoch >= 0 && epoch > p.FetchEpoch && !c.FlipsRecords() {
 			c.ReportError("%s fetched from %s-%d in leader epoch %d, and got a record of epoch %d instead of "+
 				"FENCED_LEADER_EPOCH", c.Client.Name, p.Topic, p.Index, p.FetchEpoch, epoch)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"odradek/checker"
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -288,7 +289,7 @@ func (p *producer) handleOutcome(f *partitionQueue, b *batch, resp kmsg.Response
 		p.complete(f, b, func() { p.History.OKProduce(b.id, p.Now(), base) })
 	case errors.Is(kafkaErr, kerr.DuplicateSequenceNumber) && p.params.Idempotent:
 		p.complete(f, b, func() { p.History.OKProduce(b.id, p.Now(), checker.Unknown) })
-	case errors.Is(kafkaErr, kerr.OutOfOrderSequenceNumber) && p.params.Idempotent && len(p.Nodes) > 1:
+	case errors.Is(kafkaErr, kerr.OutOfOrderSequenceNumber) && p.params.Idempotent && p.MayBeDeposed():
 		// a deposed leader that does not know of its successor lacks the batches since
 		p.client.SetLeaderStale(f.Partition)
 		p.backOff()
@@ -317,7 +318,7 @@ func (p *producer) retry(f *partitionQueue, b *batch, reason string) {
 // appended it; otherwise its fate is unknown.
 func (p *producer) abandon(f *partitionQueue, b *batch, reason string) {
 	p.complete(f, b, func() {
-		if b.possiblyAppended {
+		if p.Excuses(exemption.UnknownOutcome, b.possiblyAppended) {
 			p.History.Indeterminate(b.id, p.Now(), reason)
 		} else {
 			p.History.Fail(b.id, p.Now(), reason)

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/kafka"
 )
@@ -44,7 +45,8 @@ func (p *producer) mayHaveExpired(f *partitionQueue) bool {
 	if p.Env.Params.Expiry.Producers > 0 {
 		limit = workload.ProducerExpiration
 	}
-	return p.Env.Params.IsLong() && (p.World.Now()-f.ackedAt > limit-10*time.Minute || !p.HasExactClocks())
+	isOld := p.World.Now()-f.ackedAt > limit-10*time.Minute
+	return p.Env.Params.IsLong() && (p.Excuses(exemption.ExpiredProducer, isOld) || !p.HasExactClocks())
 }
 
 // isIdling reports whether the producer currently leaves a partition idle, and sometimes starts

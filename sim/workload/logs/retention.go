@@ -23,7 +23,7 @@ func (lw *Workload) checkRetention() error {
 	if lw.env.Params.IsLong() {
 		oldest -= workload.LongOverdue.Milliseconds()
 	}
-	if !lw.env.HasExactClocks() {
+	if !lw.env.ExpiresOnTime() {
 		oldest = 0
 	}
 	lw.env.Eventually(10*time.Second, func() string {

@@ -255,7 +255,7 @@ func (f *replicaFetcher) checkProgress(p *sessionPartition, isEmpty bool) string
 	case x.ErrorCode != 0 || x.PreferredReadReplica >= 0 || x.DivergingEpoch.EndOffset >= 0:
 	case isEmpty && p.sent.FetchOffset < f.limit(p) && !f.mayWaitForStore(p):
 		return fmt.Sprintf("returns no records, although it may read up to %d", f.limit(p))
-	case len(f.Nodes) == 1 && x.HighWatermark < p.knownEnd:
+	case x.HighWatermark < p.knownEnd && !f.MayBeDeposed():
 		return fmt.Sprintf("leaves the session at the high watermark %d, but clients have seen %d",
 			x.HighWatermark, p.knownEnd)
 	}

@@ -36,7 +36,7 @@ func (m *management) checkMonitoring() error {
 func (m *management) compareMetrics() string {
 	var all metrics.Samples
 	for _, n := range m.World.Nodes() {
-		if err := n.Readiness(); err != nil && m.Conditions.KeepsStorage() {
+		if err := n.Readiness(); err != nil && m.KeepsStorage() {
 			return fmt.Sprintf("node %d is not ready: %v", n.Index(), err)
 		}
 		all = append(all, n.Metrics()...)
@@ -65,7 +65,7 @@ func (m *management) compareMetrics() string {
 		{metrics.OfflinePartitions, im.PartitionCount() - leaders},
 		{metrics.Leaders, leaders}, {metrics.Replicas, replicas},
 	} {
-		if total[want.family] != want.sum && (inSync == replicas || m.Conditions.KeepsStorage()) {
+		if total[want.family] != want.sum && (inSync == replicas || m.KeepsStorage()) {
 			return fmt.Sprintf("the sum of %s is %d instead of %d", want.family.Name, total[want.family], want.sum)
 		}
 	}

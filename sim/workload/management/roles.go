@@ -111,7 +111,7 @@ func (m *management) requestForLeader(t *meta.Topic, partition int32) kmsg.Reque
 			},
 		}}},
 	}
-	if !slices.Contains(m.TopicNames, t.Name) && m.Conditions.KeepsStorage() {
+	if !slices.Contains(m.TopicNames, t.Name) && m.KeepsStorage() {
 		produce := m.RecordFor(t.ID, partition)
 		produce.Acks = world.OneOf[int16](m.World.Rand, 1, -1)
 		all = append(all, produce, produce)

@@ -40,7 +40,7 @@ var placementErrors = []int16{kerr.InvalidReplicationFactor.Code, kerr.InvalidRe
 // storage.
 func (m *management) drawFactor() int {
 	least := 1
-	if !m.Conditions.KeepsStorage() {
+	if !m.KeepsStorage() {
 		least = int(m.Conditions.Cluster.Replicas)
 	}
 	return least + m.World.Rand.IntN(len(m.Nodes)-least+1)
@@ -201,7 +201,7 @@ func describeManagedTopic(s *client.Session, o *managed, done func(properties)) 
 		}
 		topicConfigs.describe(s, o, func(got properties) {
 			maps.Copy(got, partitionProperties(t.Partitions, o.want))
-			if !s.Conditions.KeepsStorage() || t.Partitions[0].Leader != int32(s.Conn.Node.Index()+1) {
+			if !s.KeepsStorage() || t.Partitions[0].Leader != int32(s.Conn.Node.Index()+1) {
 				done(got)
 				return
 			}

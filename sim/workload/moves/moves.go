@@ -13,6 +13,7 @@ import (
 
 	"odradek/node/logdir"
 	"odradek/node/meta"
+	"odradek/sim/exemption"
 	"odradek/sim/hostile"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -141,7 +142,8 @@ func (m *dirMoves) findMove() string {
 				work := path.Dir(path.Dir(file))
 				return path.Dir(work) == d.Dir && logdir.IsMoveDir(path.Base(work))
 			}
-			hasFiles := d.ErrorCode == 0 && len(m.Plan) == 0 && slices.ContainsFunc(n.Disk().Paths(), isLeftOver)
+			hasFiles := d.ErrorCode == 0 && slices.ContainsFunc(n.Disk().Paths(), isLeftOver) &&
+				!m.Excuses(exemption.Disturbed, len(m.Plan) > 0)
 			if hasFiles || slices.ContainsFunc(d.Topics, hasFutureReplica) {
 				return fmt.Sprintf("dir-move: a move on node %d does not end: %s", node, kafka.AsJSON(d))
 			}

@@ -7,6 +7,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/meta"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/kafka"
 )
 
@@ -18,7 +19,8 @@ func (x *scaling) mayRemove() bool {
 	c := x.Conditions
 	keepsVotes := c.KeepsStorage() ||
 		(c.Cluster.SeparateMetadataDir && !slices.ContainsFunc(x.Plan, faults.Fault.DamagesQuorum))
-	return !c.LosesQuorum && (keepsVotes || !x.isVoter())
+	return !x.Excuses(exemption.QuorumSurvivors, c.LosesQuorum) &&
+		!x.Excuses(exemption.QuorumMajority, !keepsVotes && x.isVoter())
 }
 
 // remove ends the membership of the drained broker, and replaces its disk. One of two voters cannot be stopped first.
@@ -33,7 +35,7 @@ func (x *scaling) remove() {
 	x.node.WasRemoved = true
 	x.unregister()
 	x.node.Wipe()
-	if x.hasLateRequests && !x.Conditions.KeepsStorage() { // the guarantees for lost storage rest on registrations
+	if x.hasLateRequests && !x.KeepsStorage() { // the guarantees for lost storage rest on registrations
 		x.awaitLateRequests()
 	}
 }

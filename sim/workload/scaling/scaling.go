@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/meta"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -156,7 +157,8 @@ func (x *scaling) setCordon(isOn bool) {
 		}
 		b := im.Broker(x.id)
 		hasEffect := b != nil && (len(b.CordonedLogDirs) > 0) == isOn
-		if hasEffect && isOn && !x.Conditions.LosesQuorum { // a recovery may lose the latest changes
+		// A recovery may lose the latest changes.
+		if hasEffect && isOn && !x.Excuses(exemption.AnyLostQuorum, x.Conditions.LosesQuorum) {
 			x.allowed = x.partitionsOn(im)
 		}
 		return hasEffect

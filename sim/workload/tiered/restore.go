@@ -12,6 +12,7 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 )
@@ -65,7 +66,7 @@ func (x *Workload) compareRestored(before, after *kafka.CommittedLog, image *met
 		return fmt.Sprintf("ends at %d instead of %d", after.End, remote.End())
 	case after.Start > remote.Start && after.Start > before.Start && x.World.NothingDeleted:
 		return fmt.Sprintf("begins at %d instead of %d", after.Start, remote.Start)
-	case x.Conditions.ExceedsGuarantees || x.Conditions.LosesMetadata:
+	case x.Excuses(exemption.NoCopyLeft, x.Conditions.ExceedsGuarantees):
 		return ""
 	case remote.Kind != meta.Backup:
 		want, got := slices.DeleteFunc(before.Records, isOutside), slices.DeleteFunc(after.Records, isOutside)

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -124,7 +125,7 @@ func (x *Workload) alterSwitched(s *client.Script, state int) {
 // check reports an error unless all records of the shared topics are uploaded, and leave the disks and the store when
 // their retention ends.
 func (x *Workload) check() error {
-	if x.Params.TieredConfigs() == nil || x.Conditions.ExceedsGuarantees {
+	if x.Params.TieredConfigs() == nil || x.Excuses(exemption.NoCopyLeft, x.Conditions.ExceedsGuarantees) {
 		return nil
 	}
 	now := x.WallClock()
@@ -146,7 +147,7 @@ func (x *Workload) findBacklog(t kafka.Partition, at int64) string {
 		return "no node runs"
 	}
 	remote, k := x.World.NewestImage().TopicByID(t.TopicID).RemoteLog(t.Index), x.Params
-	isTimed := x.HasExactClocks() && !k.IsLong()
+	isTimed := x.ExpiresOnTime() && !k.IsLong()
 	expires := isTimed && k.Retention > 0 && remote.Oldest.MaxTimestamp > 0
 	switch limit := k.Expiry.LogBytes; {
 	case remote.End() < x.KnownEnds[t]:

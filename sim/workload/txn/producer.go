@@ -6,6 +6,7 @@ import (
 	"odradek/checker"
 	"odradek/node/config"
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -146,7 +147,7 @@ func (p *txnProducer) newTransaction() *transaction {
 		stalls:  p.OneIn(p.params.StallEvery),
 		crashes: p.OneIn(p.params.CrashEvery),
 		reads:   p.OneIn(p.params.ReadEvery),
-		mayMix:  p.params.V1 && p.mayBeRepeated,
+		mayMix:  p.Excuses(exemption.OldTransactionProtocol, p.params.V1 && p.mayBeRepeated),
 	}
 	p.current.op = p.History.InvokeTxn(p.process, p.Now(), p.current.number)
 	return p.current

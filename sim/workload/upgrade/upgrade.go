@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/wire"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 )
@@ -35,7 +36,8 @@ func (u *upgrade) start() {
 	})
 	u.World.After(at, func() {
 		im := u.World.NewestImage()
-		if im != nil && im.Level() != meta.LevelFirstRelease && !u.Conditions.LosesQuorum { // a recovery finalizes
+		if im != nil && im.Level() != meta.LevelFirstRelease &&
+			!u.Excuses(exemption.AnyLostQuorum, u.Conditions.LosesQuorum) { // a recovery finalizes
 			u.ReportError("admin-change: level %d is finalized after a request that only validates", im.Level())
 		}
 		u.finalize()
@@ -66,7 +68,7 @@ func (u *upgrade) finalize() {
 
 // check tries a downgrade through each broker. It must be refused, and the broker must have the latest level.
 func (u *upgrade) check() error {
-	if u.Conditions.LosesMetadata {
+	if u.Excuses(exemption.LostMetadata, u.Conditions.LosesMetadata) {
 		return nil
 	}
 	downgrade := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 1000}

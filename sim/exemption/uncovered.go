@@ -1,0 +1,73 @@
+package exemption
+
+// uncovered defines an exemption that no sentence allows. Do not add one: fix the node or the check.
+func uncovered(name, excuses string) *Exemption { return define(name, excuses, "") }
+
+// The node does this, and the documents do not say so.
+var (
+	CorruptRead = uncovered("corrupt-read",
+		"A consumer may get damaged records, or miss them, until the node has found the damage. A fetch does not "+
+			"verify checksums.")
+
+	FlippedHeader = uncovered("flipped-header",
+		"No checksum covers the base offset and the leader epoch of a batch. Runs with flipped bits do not check "+
+			"them, and have no lookups.")
+
+	DeposedNode = uncovered("deposed-node",
+		"In a cluster a deposed leader, coordinator or controller may respond with an old state, a new leader "+
+			"with an older high watermark, and any node with old metadata.")
+
+	DeposedVerification = uncovered("deposed-verification",
+		"A transaction may stay open in a partition if a leader has changed: a deposed coordinator may confirm a "+
+			"batch.")
+
+	LoadingCoordinator = uncovered("loading-coordinator",
+		"A coordinator that is loading its groups may accept any heartbeat of the classic protocol.")
+
+	TransactionIsolation = uncovered("transaction-isolation",
+		"Transactions may interleave and form cycles, as in Kafka: see checker.AllowedByKafka.")
+
+	IdleProducerState = uncovered("idle-producer-state",
+		"The producers of a closed log need not expire.")
+
+	InterruptedDeletion = uncovered("interrupted-deletion",
+		"A node that has restarted may keep the directory of a replica that it no longer has. The documents allow "+
+			"that only if it finds the change in a snapshot, and not after a crash during the deletion.")
+
+	DeletionWithLoss = uncovered("deletion-with-loss",
+		"No records are deleted in runs that lose storage: a replica that starts empty resets the low watermark.")
+
+	EarlierTopicRestored = uncovered("earlier-topic-restored",
+		"No segment of an earlier topic with the same name is restored: the node would take it for its own.")
+)
+
+// A check is left out in more cases than a sentence allows, because it cannot tell them apart.
+var (
+	Disturbed = uncovered("disturbed",
+		"Many checks of timeouts, delays and error codes apply only to runs without faults, reassignments and "+
+			"moves.")
+
+	AnyLostFile = uncovered("any-lost-file",
+		"Some checks are left out in all runs that may lose files, even for healthy nodes: leftover directories, "+
+			"deleted records, open transactions, producers, readiness, moves and draining.")
+
+	AnyWrongClock = uncovered("any-wrong-clock",
+		"Checks of stored times and of early expiry are left out if a clock jumps, even if the majority is right.")
+
+	AnyLostQuorum = uncovered("any-lost-quorum",
+		"Runs that recover the quorum do not check some changes of topics, cordons and levels, and gaps in the "+
+			"store.")
+
+	UnfinishedRepair = uncovered("unfinished-repair",
+		"Latency and progress are not checked in runs with damaged files or flipped bits.")
+
+	ReusedName = uncovered("reused-name",
+		"The files of a log are not compared with its state if another topic has had its name.")
+
+	StopWithError = uncovered("stop-with-error",
+		"A node may stop with an error although its disk works, unless the run damages files. It is started "+
+			"again.")
+
+	SmallRun = uncovered("small-run",
+		"To save time, a small run checks neither the quiet cluster nor leftover directories.")
+)
