@@ -119,9 +119,8 @@ func (p *accessProbe) offsetFetch() kmsg.Request {
 
 // offsetDelete names topics in which no group has offsets. The response has them only if the group exists.
 func (p *accessProbe) offsetDelete() kmsg.Request {
-	req := &kmsg.OffsetDeleteRequest{
-		Group: world.OneOf(p.World.Rand, append(p.usedNames(groupType), probedNames[0])...),
-	}
+	groups := append(p.usedNames(groupType), probedNames[0])
+	req := &kmsg.OffsetDeleteRequest{Group: world.OneOf(p.World.Rand, groups...)}
 	p.require(opDelete, aclResource{groupType, req.Group})
 	partitions := []kmsg.OffsetDeleteRequestTopicPartition{{}}
 	for _, name := range p.requireEach(opRead, topicType, missingNames) {

@@ -36,26 +36,19 @@ type grant struct {
 	revokedAt time.Duration // when the revocation was acknowledged; 0: it was not
 }
 
-// changeACLs makes and revokes the grants from the n-th on. No request is repeated, and a grant with an
-// unknown outcome is not revoked.
-func changeACLs(e *client.Env, n int) {
-	if e.Stopped {
-		return
-	}
-	later := func(do func()) {
-		e.World.After(e.World.RandomDuration(e.Params.ACLs.Interval/2, e.Params.ACLs.Interval), do)
-	}
-	next := func() { changeACLs(e, n+1) }
-	g := &grant{Env: e, principal: fmt.Sprintf("User:probe-%d", n)}
-	g.startProbe(0)
-	g.startProbe(2 * aclDelay)
-	e.Admin.Send(e.RandomNode(), g.creation(), false, func(resp kmsg.Response, err error) {
-		if err != nil || wire.ErrorCode(resp) != 0 {
-			later(next)
-			return
+// changeACLs makes and revokes grants until the workload stops. No request is repeated, and a grant with an unknown
+// outcome is not revoked.
+func changeACLs(e *client.Env, s *client.Script) {
+	for n := 0; !e.Stopped; n++ {
+		g := &grant{Env: e, principal: fmt.Sprintf("User:probe-%d", n)}
+		g.startProbe(0)
+		g.startProbe(2 * aclDelay)
+		resp, err := s.Call(e.Admin.Client, e.RandomNode(), g.creation())
+		s.Sleep(e.Params.ACLs.Interval)
+		if err == nil && wire.ErrorCode(resp) == 0 {
+			g.revoke(s)
 		}
-		later(func() { g.revoke(next) })
-	})
+	}
 }
 
 // creation returns the request for the ACLs. Each proper part of them has another effect than all or none.
@@ -82,7 +75,7 @@ func (g *grant) creation() kmsg.Request {
 	return req
 }
 
-func (g *grant) revoke(next func()) {
+func (g *grant) revoke(s *client.Script) {
 	req := &kmsg.DeleteACLsRequest{
 		Version: 3,
 		Filters: []kmsg.DeleteACLsRequestFilter{{Principal: &g.principal,
@@ -91,12 +84,10 @@ func (g *grant) revoke(next func()) {
 			Operation:           kmsg.ACLOperationAny,
 			PermissionType:      kmsg.ACLPermissionTypeAny}},
 	}
-	g.Admin.Send(g.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err == nil && wire.ErrorCode(resp) == 0 {
-			g.revokedAt = g.World.Now()
-		}
-		next()
-	})
+	resp, err := s.Call(g.Admin.Client, g.RandomNode(), req)
+	if err == nil && wire.ErrorCode(resp) == 0 {
+		g.revokedAt = g.World.Now()
+	}
 }
 
 // aclProbe sends Metadata and Fetch requests in turn, until its one connection ends.
@@ -127,7 +118,7 @@ func (g *grant) startProbe(wait time.Duration) {
 	p.fetch.MinBytes = 1 << 30
 	p.fetch.MaxWaitMillis = int32(wait.Milliseconds())
 	p.seek(g.KnownEnds[t])
-	p.describe()
+	g.StartScript(p.run)
 }
 
 func (p *aclProbe) seek(offset int64) {
@@ -138,49 +129,63 @@ func (p *aclProbe) seek(offset int64) {
 	}
 }
 
-// send sends a request after a pause, unless the probe has seen enough.
-func (p *aclProbe) send(req kmsg.Request, done func(kmsg.Response)) {
-	if p.denials > 2 || p.World.Now() > p.until {
-		p.conn.Close()
-		return
+// run probes until the connection ends.
+func (p *aclProbe) run(s *client.Script) {
+	for goesOn := true; goesOn; {
+		goesOn = p.describe(s) && p.fetchNext(s)
 	}
-	p.World.After(p.World.RandomDuration(time.Microsecond, 10*time.Millisecond), func() {
-		if p.conn.HasEnded() {
-			return
-		}
-		p.conn.Send(req, false, func(resp kmsg.Response, err error) {
-			if err == nil {
-				done(resp)
-			}
-		})
-	})
 }
 
-func (p *aclProbe) describe() {
+// call sends a request after a pause, and returns the response. It returns nil if the probe has seen enough, or its
+// connection has ended.
+func (p *aclProbe) call(s *client.Script, req kmsg.Request) kmsg.Response {
+	if p.denials > 2 || p.World.Now() > p.until {
+		p.conn.Close()
+		return nil
+	}
+	s.SleepBetween(time.Microsecond, 10*time.Millisecond)
+	if p.conn.HasEnded() {
+		return nil
+	}
+	resp, err := s.CallOn(p.conn, req)
+	if err != nil {
+		return nil
+	}
+	return resp
+}
+
+// describe sends a Metadata request, and reports whether the probe goes on.
+func (p *aclProbe) describe(s *client.Script) bool {
 	req := &kmsg.MetadataRequest{Version: 9, Topics: []kmsg.MetadataRequestTopic{{Topic: &forbiddenTopic}}}
 	for _, name := range grantedTopics {
 		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
-	p.send(req, func(resp kmsg.Response) {
-		var allowed []string
-		for _, t := range resp.(*kmsg.MetadataResponse).Topics {
-			if t.ErrorCode != kerr.TopicAuthorizationFailed.Code {
-				allowed = append(allowed, *t.Topic)
-			}
+	resp := p.call(s, req)
+	if resp == nil {
+		return false
+	}
+	var allowed []string
+	for _, t := range resp.(*kmsg.MetadataResponse).Topics {
+		if t.ErrorCode != kerr.TopicAuthorizationFailed.Code {
+			allowed = append(allowed, *t.Topic)
 		}
-		if allowed != nil && !slices.Equal(allowed, grantedTopics) {
-			p.ReportError("%s may describe %v, but was granted %v together", p.principal, allowed, grantedTopics)
-		}
-		p.observe("Metadata", allowed != nil)
-		p.send(p.fetch, p.fetched)
-	})
+	}
+	if allowed != nil && !slices.Equal(allowed, grantedTopics) {
+		p.ReportError("%s may describe %v, but was granted %v together", p.principal, allowed, grantedTopics)
+	}
+	p.observe("Metadata", allowed != nil)
+	return true
 }
 
-func (p *aclProbe) fetched(response kmsg.Response) {
-	resp := response.(*kmsg.FetchResponse)
+// fetchNext sends the next request of the fetch session, and reports whether the probe goes on.
+func (p *aclProbe) fetchNext(s *client.Script) bool {
+	resp, ok := p.call(s, p.fetch).(*kmsg.FetchResponse)
+	if !ok {
+		return false
+	}
 	if resp.ErrorCode != 0 || resp.SessionID == wire.NoFetchSession {
 		p.conn.Close()
-		return
+		return false
 	}
 	p.fetch.SessionID, p.fetch.SessionEpoch, p.fetch.Topics = resp.SessionID, p.fetch.SessionEpoch+1, nil
 	if len(resp.Topics) > 0 {
@@ -190,7 +195,7 @@ func (p *aclProbe) fetched(response kmsg.Response) {
 		p.guessSession()
 	}
 	p.observe("Fetch", wire.ErrorCode(resp) != kerr.TopicAuthorizationFailed.Code)
-	p.describe()
+	return true
 }
 
 // guessSession lets a principal without permissions send the next request of the probe's session. It must not

@@ -38,11 +38,11 @@ var (
 // aclRounds is the state of all rounds.
 type aclRounds struct {
 	*client.Env
-	topicIDs  map[string]env.UUID // of probedTopics
-	produced  map[string]int64    // by topic: the records that probes were allowed to write
-	others    []aclResource       // groups and transactional ids of other workloads
-	rounds    []*aclRound
-	isRunning bool
+	topicIDs map[string]env.UUID // of probedTopics
+	produced map[string]int64    // by topic: the records that probes were allowed to write
+	others   []aclResource       // groups and transactional ids of other workloads
+	rounds   []*aclRound
+	script   *client.Script
 }
 
 // aclRound is one set of ACLs.
@@ -63,30 +63,26 @@ func (all *aclRounds) createTopics() error {
 	return client.ErrorUnless(exist, "the topics for the probes of ACLs could not be created")
 }
 
-// start runs rounds until the workload stops.
-func (all *aclRounds) start() {
-	all.isRunning = !all.Stopped && all.Params.ACLs.Rounds > 0
-	if !all.isRunning {
-		return
-	}
-	r := all.newRound()
-	next := func() { all.World.After(r.pause()*probesPerState/4, all.start) }
-	s := all.NewSession(all.Nodes[all.RandomNode()], next)
-	finish := func() {
+// run plays rounds until the workload stops.
+func (all *aclRounds) run(script *client.Script) {
+	for !all.Stopped && all.Params.ACLs.Rounds > 0 {
+		r := all.newRound()
+		s := all.NewSession(script, all.Nodes[all.RandomNode()])
+		s.Try(func() { r.play(s) })
 		s.Conn.Close()
-		next()
+		script.SleepFor(all.pause() * probesPerState / 4)
 	}
-	deleteRest := func() {
-		if all.World.Rand.IntN(4) == 0 {
-			finish()
-			return
-		}
-		r.delete(s, r.allFilters(), finish)
+}
+
+func (r *aclRound) play(s *client.Session) {
+	r.findOthers(s)
+	r.create(s)
+	r.examine(s)
+	r.delete(s, []aclFilter{r.drawOwnFilter(), r.drawOwnFilter()})
+	r.examine(s)
+	if !r.OneIn(4) {
+		r.delete(s, r.allFilters())
 	}
-	deleteSome := func() {
-		r.delete(s, []aclFilter{r.drawOwnFilter(), r.drawOwnFilter()}, func() { r.examine(s, deleteRest) })
-	}
-	s.CatchUp(func() { all.findOthers(s, func() { r.create(s, func() { r.examine(s, deleteSome) }) }) })
 }
 
 func (all *aclRounds) newRound() *aclRound {
@@ -105,23 +101,20 @@ func (all *aclRounds) pause() time.Duration {
 }
 
 // findOthers adds the groups and transactional ids that the broker coordinates to others.
-func (all *aclRounds) findOthers(s *client.Session, then func()) {
+func (all *aclRounds) findOthers(s *client.Session) {
 	add := func(r aclResource) {
 		if !slices.Contains(all.others, r) && r.name != "" && len(r.name) < 100 {
 			all.others = append(all.others, r)
 		}
 	}
-	s.Send(&kmsg.ListGroupsRequest{}, func(groups kmsg.Response) {
-		for _, g := range groups.(*kmsg.ListGroupsResponse).Groups {
-			add(aclResource{groupType, g.Group})
-		}
-		s.Send(kmsg.NewPtrListTransactionsRequest(), func(transactions kmsg.Response) {
-			for _, t := range transactions.(*kmsg.ListTransactionsResponse).TransactionStates {
-				add(aclResource{txnType, t.TransactionalID})
-			}
-			then()
-		})
-	})
+	groups := s.Call(&kmsg.ListGroupsRequest{})
+	for _, g := range groups.(*kmsg.ListGroupsResponse).Groups {
+		add(aclResource{groupType, g.Group})
+	}
+	transactions := s.Call(kmsg.NewPtrListTransactionsRequest())
+	for _, t := range transactions.(*kmsg.ListTransactionsResponse).TransactionStates {
+		add(aclResource{txnType, t.TransactionalID})
+	}
 }
 
 // usedNames returns the names of the resources of a type that other workloads use.
@@ -235,7 +228,7 @@ func (r *aclRound) allFilters() []aclFilter {
 }
 
 // create creates the ACLs. The request may name one twice.
-func (r *aclRound) create(s *client.Session, then func()) {
+func (r *aclRound) create(s *client.Session) {
 	req := &kmsg.CreateACLsRequest{}
 	req.Version = r.RandomVersion(req, 0)
 	for _, a := range r.drawACLs() {
@@ -248,124 +241,114 @@ func (r *aclRound) create(s *client.Session, then func()) {
 		}
 	}
 	r.isUncertain = true
-	s.Send(req, func(resp kmsg.Response) {
-		for i, result := range resp.(*kmsg.CreateACLsResponse).Results {
-			if result.ErrorCode != 0 {
-				r.ReportError(
-					"acl-change: %+v was refused: %s",
-					req.Creations[i],
-					kafka.ErrorText(result.ErrorCode, nil),
-				)
-			}
+	resp := s.Call(req)
+	for i, result := range resp.(*kmsg.CreateACLsResponse).Results {
+		if result.ErrorCode != 0 {
+			r.ReportError("acl-change: %+v was refused: %s", req.Creations[i], kafka.ErrorText(result.ErrorCode, nil))
 		}
-		r.isUncertain = false
-		s.CatchUp(then)
-	})
+	}
+	r.isUncertain = false
+	s.CatchUp()
 }
 
 // delete deletes ACLs, and checks which ones each filter has selected.
-func (r *aclRound) delete(s *client.Session, filters []aclFilter, then func()) {
+func (r *aclRound) delete(s *client.Session, filters []aclFilter) {
 	req := &kmsg.DeleteACLsRequest{Filters: filters}
 	req.Version = r.RandomVersion(req, 0)
 	r.isUncertain = true
-	s.Send(req, func(resp kmsg.Response) {
-		for i, result := range resp.(*kmsg.DeleteACLsResponse).Results {
-			got := kafka.MapEach(result.MatchingACLs, func(m kmsg.DeleteACLsResponseResultMatchingACL) acl {
-				resource := aclResource{m.ResourceType, m.ResourceName}
-				return acl{resource, m.ResourcePatternType, m.Principal, m.Host, m.Operation, m.PermissionType}
-			})
-			if want := selectedACLs(r.acls, filters[i]); !kafka.IsPermutation(got, want) {
-				r.ReportError("acl-change: the filter %s deleted %v instead of %v", kafka.AsJSON(filters[i]), got, want)
-			}
+	resp := s.Call(req)
+	for i, result := range resp.(*kmsg.DeleteACLsResponse).Results {
+		got := kafka.MapEach(result.MatchingACLs, func(m kmsg.DeleteACLsResponseResultMatchingACL) acl {
+			resource := aclResource{m.ResourceType, m.ResourceName}
+			return acl{resource, m.ResourcePatternType, m.Principal, m.Host, m.Operation, m.PermissionType}
+		})
+		if want := selectedACLs(r.acls, filters[i]); !kafka.IsPermutation(got, want) {
+			r.ReportError("acl-change: the filter %s deleted %v instead of %v", kafka.AsJSON(filters[i]), got, want)
 		}
-		r.acls = slices.DeleteFunc(r.acls, func(a acl) bool { return slices.ContainsFunc(filters, a.isSelectedBy) })
-		r.isUncertain = false
-		s.CatchUp(then)
-	})
+	}
+	r.acls = slices.DeleteFunc(r.acls, func(a acl) bool { return slices.ContainsFunc(filters, a.isSelectedBy) })
+	r.isUncertain = false
+	s.CatchUp()
 }
 
 // describe compares the ACLs that a filter selects with those of each round.
-func (all *aclRounds) describe(s *client.Session, f aclFilter, then func()) {
+func (all *aclRounds) describe(s *client.Session, f aclFilter) {
 	req := &kmsg.DescribeACLsRequest{
 		ResourceType: f.ResourceType, ResourceName: f.ResourceName, ResourcePatternType: f.ResourcePatternType,
 		Principal: f.Principal, Host: f.Host, Operation: f.Operation, PermissionType: f.PermissionType,
 	}
 	req.Version = all.RandomVersion(req, 0)
-	s.Send(req, func(resp kmsg.Response) {
-		var described []acl
-		for _, x := range resp.(*kmsg.DescribeACLsResponse).Resources {
-			resource := aclResource{x.ResourceType, x.ResourceName}
-			for _, a := range x.ACLs {
-				entry := acl{resource, x.ResourcePatternType, a.Principal, a.Host, a.Operation, a.PermissionType}
-				described = append(described, entry)
-			}
+	resp := s.Call(req)
+	var described []acl
+	for _, x := range resp.(*kmsg.DescribeACLsResponse).Resources {
+		resource := aclResource{x.ResourceType, x.ResourceName}
+		for _, a := range x.ACLs {
+			entry := acl{resource, x.ResourcePatternType, a.Principal, a.Host, a.Operation, a.PermissionType}
+			described = append(described, entry)
 		}
-		for _, r := range all.rounds {
-			got := slices.DeleteFunc(slices.Clone(described), func(a acl) bool {
-				return !slices.Contains(r.principals, a.principal) && !slices.Contains(r.hosts, a.host)
-			})
-			if want := selectedACLs(r.acls, f); !r.isUncertain && !kafka.IsPermutation(got, want) {
-				all.ReportError("acl-list: node %d has %v instead of %v for the filter %s",
-					s.Conn.Node.Index(), got, want, kafka.AsJSON(f))
-			}
+	}
+	for _, r := range all.rounds {
+		got := slices.DeleteFunc(slices.Clone(described), func(a acl) bool {
+			return !slices.Contains(r.principals, a.principal) && !slices.Contains(r.hosts, a.host)
+		})
+		if want := selectedACLs(r.acls, f); !r.isUncertain && !kafka.IsPermutation(got, want) {
+			all.ReportError("acl-list: node %d has %v instead of %v for the filter %s",
+				s.Conn.Node.Index(), got, want, kafka.AsJSON(f))
 		}
-		then()
-	})
+	}
 }
 
 // examine describes the ACLs, and sends probes to any node. If the probes fail, s fails: one that is delayed must
 // meet the same ACLs.
-func (r *aclRound) examine(s *client.Session, then func()) {
-	r.describe(s, r.drawFilter(), func() {
-		client, n, listener := r.client, r.Nodes[r.RandomNode()], world.Plaintext
-		switch r.World.Rand.IntN(16) {
-		case 0:
-			client.principal = workload.SuperUser
-		case 1, 2, 3:
-			n, listener = r.RandomController(), world.Controller
+func (r *aclRound) examine(s *client.Session) {
+	r.describe(s, r.drawFilter())
+	from, n, listener := r.client, r.Nodes[r.RandomNode()], world.Plaintext
+	switch r.World.Rand.IntN(16) {
+	case 0:
+		from.principal = workload.SuperUser
+	case 1, 2, 3:
+		n, listener = r.RandomController(), world.Controller
+	}
+	probes := r.NewSession(s.Script, n)
+	probes.Conn.From = world.Origin{Host: from.host, Principal: from.principal, Listener: listener}
+	hasEnded := probes.Try(func() {
+		for range probesPerState {
+			r.sendProbe(probes)
 		}
-		probes := r.NewSession(n, s.Fail)
-		probes.Conn.From = world.Origin{Host: client.host, Principal: client.principal, Listener: listener}
-		probes.CatchUp(func() { r.sendProbes(probes, probesPerState, then) })
 	})
+	if !hasEnded {
+		s.Fail()
+	}
+	probes.Conn.Close()
 }
 
-// sendProbes sends random requests, and checks their responses.
-func (r *aclRound) sendProbes(s *client.Session, count int, then func()) {
-	if count == 0 {
-		s.Conn.Close()
-		then()
-		return
-	}
+// sendProbe sends a random request, checks its response, and pauses.
+func (r *aclRound) sendProbe(s *client.Session) {
 	p := r.newProbe(s)
 	pause := r.pause()
 	if r.Stopped {
 		pause = 0
 	}
-	s.Send(p.req, func(resp kmsg.Response) {
-		if problem := p.verify(resp); problem != "" {
-			r.ReportError("acl-decision: %s v%d of %v at node %d: %s\n  request %s\n  response %s\n  ACLs %v",
-				wire.KeyName(p.req.Key()), p.version, p.client, s.Conn.Node.Index(), problem,
-				kafka.AsJSON(p.req), kafka.AsJSON(resp), r.acls)
-		}
-		r.World.After(pause, func() { r.sendProbes(s, count-1, then) })
-	})
+	resp := s.Call(p.req)
+	if problem := p.verify(resp); problem != "" {
+		r.ReportError("acl-decision: %s v%d of %v at node %d: %s\n  request %s\n  response %s\n  ACLs %v",
+			wire.KeyName(p.req.Key()), p.version, p.client, s.Conn.Node.Index(), problem,
+			kafka.AsJSON(p.req), kafka.AsJSON(resp), r.acls)
+	}
+	s.Script.SleepFor(pause)
 }
 
 // check is called after the restart. Each broker must have the ACLs that are left, and enforce them. No denied
 // request may have created or deleted a topic.
 func (all *aclRounds) check() error {
-	hasEnded := all.World.RunUntil(client.PhaseTimeout, func() bool { return !all.isRunning })
+	hasEnded := all.World.RunUntil(client.PhaseTimeout, func() bool { return all.script.IsDone })
 	hasNone := func(r *aclRound) bool { return r.isUncertain || len(r.acls) == 0 }
 	left := slices.DeleteFunc(slices.Clone(all.rounds), hasNone)
-	hasEnded = hasEnded && all.OnEachBroker(func(s *client.Session, done func()) {
-		all.describe(s, anyACL, func() {
-			if len(left) == 0 || s.Conn.Node.Index() > 0 {
-				done()
-				return
-			}
-			world.OneOf(all.World.Rand, left...).examine(s, done)
-		})
+	hasEnded = hasEnded && all.OnEachBroker(func(s *client.Session) {
+		all.describe(s, anyACL)
+		if len(left) > 0 && s.Conn.Node.Index() == 0 {
+			world.OneOf(all.World.Rand, left...).examine(s)
+		}
 	})
 	if !hasEnded {
 		return errors.New("the ACLs could not be described and probed")

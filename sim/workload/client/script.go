@@ -41,6 +41,24 @@ func (e *Env) StartScript(body func(*Script)) *Script {
 	return s
 }
 
+// RunScript starts a script, and runs the world until it has ended. It returns false after the timeout. A script must
+// not call it.
+func (e *Env) RunScript(timeout time.Duration, body func(*Script)) bool {
+	return e.RunScripts(timeout, 1, func(s *Script, _ int) { body(s) })
+}
+
+// RunScripts is like RunScript, for count scripts that run at the same time. Each gets its index.
+func (e *Env) RunScripts(timeout time.Duration, count int, body func(s *Script, i int)) bool {
+	left := count
+	for i := range count {
+		e.StartScript(func(s *Script) {
+			body(s, i)
+			left--
+		})
+	}
+	return e.World.RunUntil(timeout, func() bool { return left == 0 })
+}
+
 // StopScripts ends the scripts that wait. It is called at the end of a run.
 func (e *Env) StopScripts() {
 	for _, s := range e.scripts {
@@ -58,15 +76,28 @@ func (s *Script) Suspend() {
 	}
 }
 
-// Sleep waits for a random time of at most longest.
-func (s *Script) Sleep(longest time.Duration) {
-	s.w.After(s.w.RandomDuration(longest/2, longest), s.Resume)
+// Sleep waits for a random time between half of longest and longest.
+func (s *Script) Sleep(longest time.Duration) { s.SleepBetween(longest/2, longest) }
+
+// SleepBetween waits for a random time between shortest and longest.
+func (s *Script) SleepBetween(shortest, longest time.Duration) {
+	s.SleepFor(s.w.RandomDuration(shortest, longest))
+}
+
+// SleepFor waits for a time.
+func (s *Script) SleepFor(d time.Duration) {
+	s.w.After(d, s.Resume)
 	s.Suspend()
 }
 
 // Call sends a request to the node with an index, and waits for the response or an error.
-func (s *Script) Call(c *Client, node int, req kmsg.Request) (resp kmsg.Response, err error) {
-	c.Send(node, req, false, func(got kmsg.Response, failure error) {
+func (s *Script) Call(c *Client, node int, req kmsg.Request) (kmsg.Response, error) {
+	return s.CallOn(c.NodeClients[node], req)
+}
+
+// CallOn is like Call, for one connection.
+func (s *Script) CallOn(c *Conn, req kmsg.Request) (resp kmsg.Response, err error) {
+	c.Send(req, false, func(got kmsg.Response, failure error) {
 		resp, err = got, failure
 		s.Resume()
 	})

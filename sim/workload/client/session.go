@@ -20,62 +20,76 @@ const (
 // newer ones. So they can be compared with a model of the acknowledged changes, whatever the faults are.
 //
 // ApiVersions reports the version that the connection's shard has replayed, which never decreases. The session ends
-// at the first failure, and does not connect again.
+// at the first failure, and does not connect again. Its methods are called only within Try.
 type Session struct {
 	*Env
+	Script      *Script
 	Conn        *Conn
 	version     int64
-	Incarnation int    // of the node when the session began
-	failed      func() // called once, instead of the continuation of a request
+	Incarnation int // of the node when the session began
 }
 
-// NewSession returns a session with a node, by default as an anonymous client of the broker.
-func (e *Env) NewSession(n *world.Node, failed func()) *Session {
-	s := &Session{Env: e, Conn: NewConn(e.World, n, "administrator"), failed: failed}
+// sessionFailed is the value of the panic with which Fail returns to Try.
+type sessionFailed struct{ session *Session }
+
+// NewSession returns a session of a script with a node, by default as an anonymous client of the broker.
+func (e *Env) NewSession(script *Script, n *world.Node) *Session {
+	s := &Session{Env: e, Script: script, Conn: NewConn(e.World, n, "administrator")}
 	s.Incarnation, s.Conn.Timeout = n.Incarnation(), sessionTimeout
 	return s
 }
 
-// CatchUp calls then when the node has all metadata that any node has now.
-func (s *Session) CatchUp(then func()) {
-	s.version = s.World.MetadataVersion()
-	s.poll(SessionPolls, then)
-}
-
-func (s *Session) poll(attempts int, then func()) {
-	s.Send(new(kafka.APIVersionsRequest), func(resp kmsg.Response) {
-		switch {
-		case resp.(*kmsg.ApiVersionsResponse).FinalizedFeaturesEpoch >= s.version:
-			then()
-		case attempts == 0:
-			s.Fail()
-		default:
-			s.World.After(s.World.RandomDuration(time.Millisecond, RetryAfter), func() { s.poll(attempts-1, then) })
-		}
-	})
-}
-
-// Send sends a request, and calls done if its response can be judged.
-func (s *Session) Send(req kmsg.Request, done func(kmsg.Response)) {
-	hasEnded := s.Conn.HasEnded()
-	if hasEnded || s.World.HasStaleController(s.version) {
-		s.Fail()
-		return
+// Try catches up, calls body, and reports whether it has returned. If the session fails, the rest of body is skipped;
+// then Try closes the connection, and returns false after a pause.
+func (s *Session) Try(body func()) bool {
+	if s.completes(body) {
+		return true
 	}
-	s.Conn.Send(req, false, func(resp kmsg.Response, err error) {
-		if err != nil || s.World.HasStaleController(s.version) || kafka.IsUndecided(resp) {
-			s.Fail()
+	s.Conn.Close()
+	s.Script.SleepFor(RetryAfter)
+	return false
+}
+
+func (s *Session) completes(body func()) bool {
+	defer func() {
+		if value := recover(); value != nil && value != (sessionFailed{s}) {
+			panic(value)
+		}
+	}()
+	s.CatchUp()
+	body()
+	return true
+}
+
+// CatchUp waits until the node has all metadata that any node has now.
+func (s *Session) CatchUp() {
+	s.version = s.World.MetadataVersion()
+	for attempts := 0; ; attempts++ {
+		resp := s.Call(new(kafka.APIVersionsRequest)).(*kmsg.ApiVersionsResponse)
+		if resp.FinalizedFeaturesEpoch >= s.version {
 			return
 		}
-		done(resp)
-	})
+		if attempts == SessionPolls {
+			s.Fail()
+		}
+		s.Script.SleepBetween(time.Millisecond, RetryAfter)
+	}
 }
 
-// Fail ends the session.
-func (s *Session) Fail() {
-	s.Conn.Close()
-	s.World.After(RetryAfter, s.failed)
+// Call sends a request, and returns the response. The session fails unless there is one that can be judged.
+func (s *Session) Call(req kmsg.Request) kmsg.Response {
+	if s.Conn.HasEnded() || s.World.HasStaleController(s.version) {
+		s.Fail()
+	}
+	resp, err := s.Script.CallOn(s.Conn, req)
+	if err != nil || s.World.HasStaleController(s.version) || kafka.IsUndecided(resp) {
+		s.Fail()
+	}
+	return resp
 }
+
+// Fail ends the session. It does not return: the script continues in Try.
+func (s *Session) Fail() { panic(sessionFailed{s}) }
 
 // CommittedImage returns metadata with all changes that were acknowledged; nil if no running node has them.
 func (e *Env) CommittedImage() *meta.Image {
@@ -90,23 +104,15 @@ func (e *Env) RandomController() *world.Node {
 	return e.World.Nodes()[world.OneOf(e.World.Rand, e.Conditions.Cluster.Voters()...)]
 }
 
-// OnEachBroker runs visit in a session with each broker that has the newest metadata, and repeats it after a failure.
-// It runs the world until all have called done, and returns false if that takes too long.
-func (e *Env) OnEachBroker(visit func(s *Session, done func())) bool {
-	left := len(e.Nodes)
-	var attempt func(n *world.Node)
-	attempt = func(n *world.Node) {
-		s := e.NewSession(n, func() { attempt(n) })
-		s.Conn.Timeout = SetupTimeout
-		s.CatchUp(func() {
-			visit(s, func() {
-				s.Conn.Close()
-				left--
-			})
-		})
-	}
-	for _, n := range e.Nodes {
-		attempt(n)
-	}
-	return e.World.RunUntil(InSyncTimeout, func() bool { return left == 0 })
+// OnEachBroker calls visit in a session with each broker that has the newest metadata, and repeats it after a failure.
+// It runs the world until all calls have returned, and returns false if that takes too long.
+func (e *Env) OnEachBroker(visit func(*Session)) bool {
+	return e.RunScripts(InSyncTimeout, len(e.Nodes), func(script *Script, node int) {
+		for isDone := false; !isDone; {
+			s := e.NewSession(script, e.Nodes[node])
+			s.Conn.Timeout = SetupTimeout
+			isDone = s.Try(func() { visit(s) })
+			s.Conn.Close()
+		}
+	})
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // changeUsers sets or deletes a password of one or two users. A user has a property for each mechanism.
-func (m *management) changeUsers(s *client.Session, then func()) {
+func (m *management) changeUsers(s *client.Session) {
 	req := &kmsg.AlterUserSCRAMCredentialsRequest{}
 	changes := kafka.MapEach(m.someOf("user-a", "user-b"), func(prefix string) *objectChange {
 		c, mechanism := newChange(m.object(prefix, describeUser)), int8(1+m.World.Rand.IntN(2))
@@ -50,7 +50,7 @@ func (m *management) changeUsers(s *client.Session, then func()) {
 		req.Upsertions = append(req.Upsertions, u)
 		return c
 	})
-	m.apply(s, req, changes, then)
+	m.apply(s, req, changes)
 }
 
 // scramKeys returns the keys with which a server checks a login (RFC 5802, section 3).
@@ -69,34 +69,32 @@ func credentialText(iterations int32, salt, storedKey, serverKey string) string 
 }
 
 // describeUser returns the credentials with which the process would check a login. They must be the described ones.
-func describeUser(s *client.Session, o *managed, done func(properties)) {
+func describeUser(s *client.Session, o *managed) properties {
 	req := &kmsg.DescribeUserSCRAMCredentialsRequest{}
 	if s.World.Rand.IntN(2) == 0 {
 		req.Users = []kmsg.DescribeUserSCRAMCredentialsRequestUser{{Name: o.name}}
 	}
-	s.Send(req, func(resp kmsg.Response) {
-		if s.Conn.Node.Incarnation() != s.Incarnation {
-			s.Fail()
-			return
+	resp := s.Call(req)
+	if s.Conn.Node.Incarnation() != s.Incarnation {
+		s.Fail()
+	}
+	got := properties{}
+	var used, described []string
+	for _, c := range s.Conn.Node.Credentials(o.name) {
+		got[strconv.Itoa(int(c.Mechanism))] = credentialText(c.Iterations, c.Salt, c.StoredKey, c.ServerKey)
+		used = append(used, fmt.Sprint(c.Mechanism, c.Iterations))
+	}
+	for _, r := range resp.(*kmsg.DescribeUserSCRAMCredentialsResponse).Results {
+		for i := 0; i < len(r.CredentialInfos) && r.User == o.name; i++ {
+			described = append(described,
+				fmt.Sprint(r.CredentialInfos[i].Mechanism, r.CredentialInfos[i].Iterations))
 		}
-		got := properties{}
-		var used, described []string
-		for _, c := range s.Conn.Node.Credentials(o.name) {
-			got[strconv.Itoa(int(c.Mechanism))] = credentialText(c.Iterations, c.Salt, c.StoredKey, c.ServerKey)
-			used = append(used, fmt.Sprint(c.Mechanism, c.Iterations))
-		}
-		for _, r := range resp.(*kmsg.DescribeUserSCRAMCredentialsResponse).Results {
-			for i := 0; i < len(r.CredentialInfos) && r.User == o.name; i++ {
-				described = append(described,
-					fmt.Sprint(r.CredentialInfos[i].Mechanism, r.CredentialInfos[i].Iterations))
-			}
-		}
-		if !kafka.IsPermutation(described, used) {
-			s.ReportError("admin-state: node %d describes %s as %q, but uses %q",
-				s.Conn.Node.Index(), o.name, described, used)
-		}
-		done(got)
-	})
+	}
+	if !kafka.IsPermutation(described, used) {
+		s.ReportError("admin-state: node %d describes %s as %q, but uses %q",
+			s.Conn.Node.Index(), o.name, described, used)
+	}
+	return got
 }
 
 // quotaEntities are the entities of an object with quotas; "%" stands for its name, and "" for the default. Its
@@ -111,7 +109,7 @@ var quotaEntities = [][]struct{ kind, name string }{
 }
 
 // changeQuotas sets and removes quotas of one entity. Names are also valid addresses, which no client has.
-func (m *management) changeQuotas(s *client.Session, then func()) {
+func (m *management) changeQuotas(s *client.Session) {
 	c := newChange(m.object("2001:db8::", describeQuotas))
 	var entry kmsg.AlterClientQuotasRequestEntry
 	var parts []string
@@ -146,7 +144,7 @@ func (m *management) changeQuotas(s *client.Session, then func()) {
 	req := &kmsg.AlterClientQuotasRequest{Entries: []kmsg.AlterClientQuotasRequestEntry{entry},
 		ValidateOnly: m.OneIn(5)}
 	req.Version = m.RandomVersion(req, 0)
-	m.apply(s, req, []*objectChange{c}, then)
+	m.apply(s, req, []*objectChange{c})
 }
 
 func quotaComponentText(kind string, name *string) string {
@@ -157,7 +155,7 @@ func quotaComponentText(kind string, name *string) string {
 }
 
 // describeQuotas requests all quotas, and then those that a random filter selects.
-func describeQuotas(s *client.Session, o *managed, done func(properties)) {
+func describeQuotas(s *client.Session, o *managed) properties {
 	filter := kmsg.DescribeClientQuotasRequestComponent{
 		EntityType: world.OneOf(s.World.Rand, "user", "client-id", "ip"),
 	}
@@ -172,19 +170,17 @@ func describeQuotas(s *client.Session, o *managed, done func(properties)) {
 	}
 	req := &kmsg.DescribeClientQuotasRequest{Components: []kmsg.DescribeClientQuotasRequestComponent{filter}}
 	req.Version, req.Strict = s.RandomVersion(req, 0), s.World.Rand.IntN(2) == 0
-	s.Send(&kmsg.DescribeClientQuotasRequest{}, func(all kmsg.Response) {
-		s.Send(req, func(some kmsg.Response) {
-			names, got := quotasOf(all, o.name)
-			want := slices.DeleteFunc(names, func(name string) bool {
-				return !strings.Contains(name, selected) || (req.Strict && strings.Count(name, "=") > 1)
-			})
-			if names, _ := quotasOf(some, o.name); !kafka.IsPermutation(names, want) {
-				s.ReportError("admin-state: the filter %s selects the quotas %v instead of %v",
-					kafka.AsJSON(req), names, want)
-			}
-			done(got)
-		})
+	all := s.Call(&kmsg.DescribeClientQuotasRequest{})
+	some := s.Call(req)
+	names, got := quotasOf(all, o.name)
+	want := slices.DeleteFunc(names, func(name string) bool {
+		return !strings.Contains(name, selected) || (req.Strict && strings.Count(name, "=") > 1)
 	})
+	if names, _ := quotasOf(some, o.name); !kafka.IsPermutation(names, want) {
+		s.ReportError("admin-state: the filter %s selects the quotas %v instead of %v",
+			kafka.AsJSON(req), names, want)
+	}
+	return got
 }
 
 // quotasOf returns the properties in a response whose entities have a name, and their names.

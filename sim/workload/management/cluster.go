@@ -16,8 +16,8 @@ import (
 )
 
 // changeCluster takes one of the actions that concern the whole cluster.
-func (m *management) changeCluster(s *client.Session, then func()) {
-	actions := []func(*client.Session, func()){m.changeFeatures, m.takeProducerIDs, m.startMonitoring}
+func (m *management) changeCluster(s *client.Session) {
+	actions := []func(*client.Session){m.changeFeatures, m.takeProducerIDs, m.startMonitoring}
 	if m.Params.Management.ToggleELR {
 		actions = append(actions, m.changeFeatures)
 	}
@@ -27,7 +27,7 @@ func (m *management) changeCluster(s *client.Session, then func()) {
 	if m.Params.Management.Nodes && !m.Undisturbed() && len(m.Nodes) > 1 {
 		actions = append(actions, m.unregisterBroker, m.unregisterBroker)
 	}
-	world.OneOf(m.World.Rand, actions...)(s, then)
+	world.OneOf(m.World.Rand, actions...)(s)
 }
 
 // elrFeature enables eligible leader replicas (KIP-966). The object with this name has a property while it is disabled.
@@ -35,7 +35,7 @@ const elrFeature = "eligible.leader.replicas.version"
 
 // changeFeatures disables or enables eligible leader replicas. If that is not to happen in this run, the request
 // only validates, or has an invalid update beside it.
-func (m *management) changeFeatures(s *client.Session, then func()) {
+func (m *management) changeFeatures(s *client.Session) {
 	type update = kmsg.UpdateFeaturesRequestFeatureUpdate
 	c := newChange(m.sharedObject(elrFeature, describeELR))
 	req := &kmsg.UpdateFeaturesRequest{TimeoutMillis: kafka.ProbeTimeout}
@@ -60,25 +60,23 @@ func (m *management) changeFeatures(s *client.Session, then func()) {
 			update{Feature: "group.version", MaxVersionLevel: 1},
 			update{Feature: "metadata.version", MaxVersionLevel: 25, UpgradeType: kafka.DowngradeFeature}))
 	}
-	m.apply(s, req, []*objectChange{c}, then)
+	m.apply(s, req, []*objectChange{c})
 }
 
-func describeELR(s *client.Session, _ *managed, done func(properties)) {
-	s.Send(new(kafka.APIVersionsRequest), func(resp kmsg.Response) {
-		if kafka.FinalizedLevel(resp, elrFeature) == 0 {
-			done(properties{"disabled": "true"})
-			return
-		}
-		done(properties{})
-	})
+func describeELR(s *client.Session, _ *managed) properties {
+	resp := s.Call(new(kafka.APIVersionsRequest))
+	if kafka.FinalizedLevel(resp, elrFeature) == 0 {
+		return properties{"disabled": "true"}
+	}
+	return properties{}
 }
 
 // takeProducerIDs requests some producer ids. None may have been given before, or be outside the committed blocks.
-func (m *management) takeProducerIDs(s *client.Session, then func()) {
-	s.Send(&kmsg.InitProducerIDRequest{Version: 4, ProducerID: -1, ProducerEpoch: -1}, func(resp kmsg.Response) {
+func (m *management) takeProducerIDs(s *client.Session) {
+	for {
+		resp := s.Call(&kmsg.InitProducerIDRequest{Version: 4, ProducerID: -1, ProducerEpoch: -1})
 		got, im := resp.(*kmsg.InitProducerIDResponse), m.CommittedImage()
 		if got.ErrorCode != 0 {
-			then()
 			return
 		}
 		m.NoteProducerID(got.ProducerID, fmt.Sprintf("the administrator at %v", m.World.Now()))
@@ -87,33 +85,28 @@ func (m *management) takeProducerIDs(s *client.Session, then func()) {
 				got.ProducerID, im.NextProducerID())
 		}
 		if m.OneIn(8) {
-			then()
 			return
 		}
-		m.takeProducerIDs(s, then)
-	})
+	}
 }
 
 // unregisterBroker unregisters a broker, if possible one that is down. It must register again with a new epoch.
-func (m *management) unregisterBroker(s *client.Session, then func()) {
+func (m *management) unregisterBroker(s *client.Session) {
 	index := slices.IndexFunc(m.Nodes, (*world.Node).Down)
 	if index < 0 {
 		index = m.RandomNode()
 	}
 	id, version := int32(index+1), m.World.MetadataVersion()
 	if im := m.World.NewestImage(); im == nil || hasUnreportedDir(im, id) {
-		then()
 		return
 	}
-	s.Send(&kmsg.UnregisterBrokerRequest{BrokerID: id}, func(resp kmsg.Response) {
-		im := m.CommittedImage()
-		if wire.ErrorCode(resp) == 0 && im != nil {
-			if b := im.Broker(id); b != nil && b.Epoch <= version {
-				m.ReportError("admin-change: broker %d was unregistered, and has its old epoch %d", id, b.Epoch)
-			}
+	resp := s.Call(&kmsg.UnregisterBrokerRequest{BrokerID: id})
+	im := m.CommittedImage()
+	if wire.ErrorCode(resp) == 0 && im != nil {
+		if b := im.Broker(id); b != nil && b.Epoch <= version {
+			m.ReportError("admin-change: broker %d was unregistered, and has its old epoch %d", id, b.Epoch)
 		}
-		then()
-	})
+	}
 }
 
 // hasUnreportedDir reports whether the metadata lack the log directory of one of a broker's replicas. Without the
@@ -136,42 +129,36 @@ type voterChanges struct {
 }
 
 // describeQuorum requests the state of the quorum, and whether it has the chosen voter.
-func (m *management) describeQuorum(s *client.Session, done func(q kafka.QuorumState, hasVoter bool)) {
+func (m *management) describeQuorum(s *client.Session) (q kafka.QuorumState, hasVoter bool) {
 	req := kafka.DescribeQuorumRequest
 	req.Version = 2
-	s.Send(&req, func(resp kmsg.Response) {
-		topics := resp.(*kmsg.DescribeQuorumResponse).Topics
-		if len(topics) == 0 || len(topics[0].Partitions[0].CurrentVoters) == 0 {
-			s.Fail()
-			return
-		}
-		q := topics[0].Partitions[0]
-		if m.voters.voter == nil {
-			m.voters.voter = new(world.OneOf(m.World.Rand, q.CurrentVoters...))
-		}
-		isChosen := func(v kafka.VoterState) bool { return v.ReplicaID == m.voters.voter.ReplicaID }
-		done(q, slices.ContainsFunc(q.CurrentVoters, isChosen))
-	})
+	resp := s.Call(&req)
+	topics := resp.(*kmsg.DescribeQuorumResponse).Topics
+	if len(topics) == 0 || len(topics[0].Partitions[0].CurrentVoters) == 0 {
+		s.Fail()
+	}
+	q = topics[0].Partitions[0]
+	if m.voters.voter == nil {
+		m.voters.voter = new(world.OneOf(m.World.Rand, q.CurrentVoters...))
+	}
+	isChosen := func(v kafka.VoterState) bool { return v.ReplicaID == m.voters.voter.ReplicaID }
+	return q, slices.ContainsFunc(q.CurrentVoters, isChosen)
 }
 
 // changeVoters removes the chosen voter, which may be the active controller, or adds it again.
-func (m *management) changeVoters(s *client.Session, then func()) {
-	m.describeQuorum(s, func(before kafka.QuorumState, hadVoter bool) {
-		wasUncertain := m.voters.isUncertain
-		m.voters.isUncertain = true
-		s.Send(m.voterRequest(hadVoter), func(resp kmsg.Response) {
-			m.voters.isUncertain = wasUncertain
-			m.describeQuorum(s, func(after kafka.QuorumState, hasVoter bool) {
-				isChanged := hasVoter != hadVoter
-				isComparable := !wasUncertain && after.LeaderEpoch == before.LeaderEpoch
-				if isComparable && isChanged != (wire.ErrorCode(resp) == 0) {
-					m.ReportError("admin-change: the voters were %s, and are %s after %T %s",
-						kafka.AsJSON(before.CurrentVoters), kafka.AsJSON(after.CurrentVoters), resp, kafka.AsJSON(resp))
-				}
-				then()
-			})
-		})
-	})
+func (m *management) changeVoters(s *client.Session) {
+	before, hadVoter := m.describeQuorum(s)
+	wasUncertain := m.voters.isUncertain
+	m.voters.isUncertain = true
+	resp := s.Call(m.voterRequest(hadVoter))
+	m.voters.isUncertain = wasUncertain
+	after, hasVoter := m.describeQuorum(s)
+	isChanged := hasVoter != hadVoter
+	isComparable := !wasUncertain && after.LeaderEpoch == before.LeaderEpoch
+	if isComparable && isChanged != (wire.ErrorCode(resp) == 0) {
+		m.ReportError("admin-change: the voters were %s, and are %s after %T %s",
+			kafka.AsJSON(before.CurrentVoters), kafka.AsJSON(after.CurrentVoters), resp, kafka.AsJSON(resp))
+	}
 }
 
 func (m *management) voterRequest(removes bool) kmsg.Request {
@@ -190,22 +177,19 @@ func (m *management) restoreVoters() error {
 	if m.voters.isUncertain {
 		m.World.RunFor(client.LateRequestTime)
 	}
-	isRestored := false
-	var attempt func()
-	attempt = func() {
-		s := m.NewSession(m.Nodes[m.RandomNode()], attempt)
-		s.Conn.Timeout = client.SetupTimeout
-		s.CatchUp(func() {
-			m.describeQuorum(s, func(_ kafka.QuorumState, hasVoter bool) {
-				isRestored = hasVoter
+	isRestored := m.RunScript(client.InSyncTimeout, func(script *client.Script) {
+		for hasVoter := false; !hasVoter; {
+			s := m.NewSession(script, m.Nodes[m.RandomNode()])
+			s.Conn.Timeout = client.SetupTimeout
+			s.Try(func() {
+				_, hasVoter = m.describeQuorum(s)
 				if !hasVoter {
 					n := m.World.Nodes()[m.voters.voter.ReplicaID-1] // it may have lost its disk since its removal
-					s.Send(kafka.AddVoterRequest(n, cluster.VoterDirectory(n)), func(kmsg.Response) { s.Fail() })
+					s.Call(kafka.AddVoterRequest(n, cluster.VoterDirectory(n)))
+					s.Fail() // the next session shows the result
 				}
 			})
-		})
-	}
-	attempt()
-	m.World.RunUntil(client.InSyncTimeout, func() bool { return isRestored })
+		}
+	})
 	return client.ErrorUnless(isRestored, "a voter could not be added again")
 }

@@ -74,9 +74,9 @@ type configChange struct {
 
 // changeConfigs changes resources of up to three kinds with one request. Only IncrementalAlterConfigs is used for
 // brokers, which have configs of others.
-func (m *management) changeConfigs(s *client.Session, then func()) {
+func (m *management) changeConfigs(s *client.Session) {
 	if m.OneIn(10) {
-		m.changeLogger(s, then)
+		m.changeLogger(s)
 		return
 	}
 	all := []*configChange{
@@ -105,7 +105,7 @@ func (m *management) changeConfigs(s *client.Session, then func()) {
 		}
 	}
 	changes := kafka.MapEach(all, func(c *configChange) *objectChange { return c.objectChange })
-	m.apply(s, m.configRequest(all, replacesAll), changes, then)
+	m.apply(s, m.configRequest(all, replacesAll), changes)
 }
 
 func (m *management) brokerObject(index int) *managed {
@@ -174,10 +174,9 @@ func (m *management) configRequest(changes []*configChange, replacesAll bool) km
 }
 
 // describe requests the configs that are set for a resource. A broker describes only itself.
-func (k *configKind) describe(s *client.Session, o *managed, done func(properties)) {
+func (k *configKind) describe(s *client.Session, o *managed) properties {
 	if k == brokerConfigs && o.name != strconv.Itoa(s.Conn.Node.Index()+1) {
-		done(nil)
-		return
+		return nil
 	}
 	names := kafka.MapEach(k.keys, func(key configKey) string { return key.name })
 	req := &kmsg.DescribeConfigsRequest{IncludeSynonyms: s.World.Rand.IntN(2) == 0}
@@ -185,18 +184,17 @@ func (k *configKind) describe(s *client.Session, o *managed, done func(propertie
 		{ResourceType: k.resource, ResourceName: o.name, ConfigNames: names},
 	}
 	req.Version = s.RandomVersion(req, 0)
-	s.Send(req, func(resp kmsg.Response) {
-		got := properties{}
-		for _, c := range resp.(*kmsg.DescribeConfigsResponse).Resources[0].Configs {
-			switch {
-			case c.Source == k.source && c.Value != nil:
-				got[c.Name] = *c.Value
-			case c.Name == inheritedConfig:
-				o.manager.checkInherited(s, o, *c.Value)
-			}
+	resp := s.Call(req)
+	got := properties{}
+	for _, c := range resp.(*kmsg.DescribeConfigsResponse).Resources[0].Configs {
+		switch {
+		case c.Source == k.source && c.Value != nil:
+			got[c.Name] = *c.Value
+		case c.Name == inheritedConfig:
+			o.manager.checkInherited(s, o, *c.Value)
 		}
-		done(got)
-	})
+	}
+	return got
 }
 
 // checkInherited checks the value of a topic that has none of its own: that of the broker comes before the default of
@@ -213,18 +211,13 @@ func (m *management) checkInherited(s *client.Session, topic *managed, got strin
 		}
 	}
 	if got != want {
-		m.ReportError(
-			"admin-state: on node %d %s inherits %s instead of %s",
-			s.Conn.Node.Index(),
-			topic.name,
-			got,
-			want,
-		)
+		m.ReportError("admin-state: on node %d %s inherits %s instead of %s",
+			s.Conn.Node.Index(), topic.name, got, want)
 	}
 }
 
 // changeLogger changes the level of the logger of the authorizer, which only the session's process has.
-func (m *management) changeLogger(s *client.Session, then func()) {
+func (m *management) changeLogger(s *client.Session) {
 	id, logger := strconv.Itoa(s.Conn.Node.Index()+1), env.LoggerNames[env.AuthorizerLogger]
 	level := world.OneOf(m.World.Rand, "INFO", "WARN", "ERROR", "LOUD")
 	change := &kmsg.IncrementalAlterConfigsRequest{ValidateOnly: m.OneIn(4)}
@@ -232,25 +225,22 @@ func (m *management) changeLogger(s *client.Session, then func()) {
 		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: id,
 		Configs: []kafka.ConfigOp{{Name: logger, Value: &level}},
 	}}
-	describe := func(done func(string)) {
-		s.Send(&kmsg.DescribeConfigsRequest{Version: 4, Resources: []kmsg.DescribeConfigsRequestResource{
+	describe := func() string {
+		resp := s.Call(&kmsg.DescribeConfigsRequest{Version: 4, Resources: []kmsg.DescribeConfigsRequestResource{
 			{ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: id, ConfigNames: []string{logger}},
-		}}, func(resp kmsg.Response) { done(*resp.(*kmsg.DescribeConfigsResponse).Resources[0].Configs[0].Value) })
+		}})
+		return *resp.(*kmsg.DescribeConfigsResponse).Resources[0].Configs[0].Value
 	}
-	describe(func(before string) {
-		wasCertain := !m.hasUncertainLogger
-		m.hasUncertainLogger = true
-		s.Send(change, func(kmsg.Response) {
-			m.hasUncertainLogger = !wasCertain
-			describe(func(after string) {
-				if change.ValidateOnly || level == "LOUD" {
-					level = before
-				}
-				if wasCertain && after != level {
-					m.ReportError("admin-state: %s has the level %s after %s", logger, after, kafka.AsJSON(change))
-				}
-				then()
-			})
-		})
-	})
+	before := describe()
+	wasCertain := !m.hasUncertainLogger
+	m.hasUncertainLogger = true
+	s.Call(change)
+	m.hasUncertainLogger = !wasCertain
+	after := describe()
+	if change.ValidateOnly || level == "LOUD" {
+		level = before
+	}
+	if wasCertain && after != level {
+		m.ReportError("admin-state: %s has the level %s after %s", logger, after, kafka.AsJSON(change))
+	}
 }

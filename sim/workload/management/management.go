@@ -19,17 +19,18 @@ import (
 // Phases returns what the clients do in a run.
 func Phases(e *client.Env) client.Phases {
 	m := &management{Env: e, current: map[string]*managed{}}
-	return client.Phases{Start: m.step, BeforeRestart: m.restoreVoters, Check: m.check, CheckStable: m.checkMonitoring}
+	start := func() { m.script = e.StartScript(m.run) }
+	return client.Phases{Start: start, BeforeRestart: m.restoreVoters, Check: m.check, CheckStable: m.checkMonitoring}
 }
 
 // management is the administrator.
 type management struct {
 	*client.Env
-	objects   []*managed
-	current   map[string]*managed // by the prefix of the name
-	touched   []*managed          // by the last change
-	isRunning bool
-	voters    voterChanges
+	objects []*managed
+	current map[string]*managed // by the prefix of the name
+	touched []*managed          // by the last change
+	script  *client.Script
+	voters  voterChanges
 
 	hasUncertainLogger bool
 }
@@ -43,12 +44,14 @@ type managed struct {
 	name        string
 	want        properties
 	isUncertain bool
-	// describe requests the properties. It passes nil if the session's broker cannot know them.
-	describe func(s *client.Session, o *managed, done func(properties))
+	describe    describeFunc
 }
 
+// describeFunc requests the properties of an object. It returns nil if the session's broker cannot know them.
+type describeFunc func(*client.Session, *managed) properties
+
 // object returns the current object with a prefix. It begins a new one if there is none, or its state is uncertain.
-func (m *management) object(prefix string, describe func(*client.Session, *managed, func(properties))) *managed {
+func (m *management) object(prefix string, describe describeFunc) *managed {
 	if o := m.current[prefix]; o == nil || o.isUncertain {
 		m.current[prefix] = m.addObject(fmt.Sprintf("%s%d", prefix, len(m.objects)), describe)
 	}
@@ -56,62 +59,47 @@ func (m *management) object(prefix string, describe func(*client.Session, *manag
 }
 
 // sharedObject returns an object that cannot be replaced, such as a broker. It may be uncertain.
-func (m *management) sharedObject(name string, describe func(*client.Session, *managed, func(properties))) *managed {
+func (m *management) sharedObject(name string, describe describeFunc) *managed {
 	if m.current[name] == nil {
 		m.current[name] = m.addObject(name, describe)
 	}
 	return m.current[name]
 }
 
-func (m *management) addObject(name string, describe func(*client.Session, *managed, func(properties))) *managed {
+func (m *management) addObject(name string, describe describeFunc) *managed {
 	m.objects = append(m.objects, &managed{manager: m, name: name, want: properties{}, describe: describe})
 	return m.objects[len(m.objects)-1]
 }
 
-// step takes one random action, and schedules the next one.
-func (m *management) step() {
-	m.isRunning = !m.Stopped
-	if !m.isRunning {
-		return
-	}
-	next := func() {
-		m.World.After(
-			m.World.RandomDuration(0, 2*m.Params.Length/time.Duration(max(m.Params.Management.Steps, 1))),
-			m.step,
-		)
-	}
-	s := m.NewSession(m.Nodes[m.RandomNode()], next)
-	act := world.OneOf(m.World.Rand,
-		m.changeTopics, m.changeTopics, m.changeTopics, m.moveReplicas, m.moveReplicas,
-		m.changeConfigs, m.changeConfigs, m.changeConfigs, m.changeUsers, m.changeUsers, m.changeQuotas, m.changeQuotas,
-		m.changeCluster, m.changeCluster, m.probeRoles, m.probeRoles)
-	s.CatchUp(func() {
-		m.compare(s, m.touched, func() {
+// run takes one random action after the other, until the workload stops.
+func (m *management) run(script *client.Script) {
+	for !m.Stopped {
+		s := m.NewSession(script, m.Nodes[m.RandomNode()])
+		act := world.OneOf(m.World.Rand,
+			m.changeTopics, m.changeTopics, m.changeTopics, m.moveReplicas, m.moveReplicas,
+			m.changeConfigs, m.changeConfigs, m.changeConfigs, m.changeUsers, m.changeUsers,
+			m.changeQuotas, m.changeQuotas, m.changeCluster, m.changeCluster, m.probeRoles, m.probeRoles)
+		s.Try(func() {
+			m.compare(s, m.touched)
 			m.touched = nil
-			act(s, func() {
-				s.Conn.Close()
-				next()
-			})
+			act(s)
 		})
-	})
+		s.Conn.Close()
+		script.SleepBetween(0, 2*m.Params.Length/time.Duration(max(m.Params.Management.Steps, 1)))
+	}
 }
 
 // compare compares objects with the model.
-func (m *management) compare(s *client.Session, objects []*managed, then func()) {
-	switch {
-	case len(objects) == 0:
-		then()
-	case objects[0].isUncertain:
-		m.compare(s, objects[1:], then)
-	default:
-		o := objects[0]
-		o.describe(s, o, func(got properties) {
-			if got != nil && !maps.Equal(got, o.want) {
-				m.ReportError("admin-state: node %d describes %q as %v, not as %v",
-					s.Conn.Node.Index(), o.name, got, o.want)
-			}
-			m.compare(s, objects[1:], then)
-		})
+func (m *management) compare(s *client.Session, objects []*managed) {
+	for _, o := range objects {
+		if o.isUncertain {
+			continue
+		}
+		got := o.describe(s, o)
+		if got != nil && !maps.Equal(got, o.want) {
+			m.ReportError("admin-state: node %d describes %q as %v, not as %v",
+				s.Conn.Node.Index(), o.name, got, o.want)
+		}
 	}
 }
 
@@ -127,28 +115,26 @@ type objectChange struct {
 func newChange(o *managed) *objectChange { return &objectChange{managed: o, next: maps.Clone(o.want)} }
 
 // apply sends a request that has an item for each change, checks the errors, and updates the model.
-func (m *management) apply(s *client.Session, req kmsg.Request, changes []*objectChange, then func()) {
+func (m *management) apply(s *client.Session, req kmsg.Request, changes []*objectChange) {
 	validateOnly := reflect.ValueOf(req).Elem().FieldByName("ValidateOnly")
 	hasEffect := !validateOnly.IsValid() || !validateOnly.Bool()
 	wasUncertain := kafka.MapEach(changes, func(c *objectChange) bool { return c.isUncertain })
 	for _, c := range changes {
 		c.isUncertain, m.touched = c.isUncertain || hasEffect, append(m.touched, c.managed)
 	}
-	s.Send(req, func(resp kmsg.Response) {
-		for i, c := range changes {
-			code := resultCode(resp, i, c.name)
-			c.isUncertain = wasUncertain[i] || (hasEffect && slices.Contains(kafka.UndecidedCodes, code))
-			if code != c.code && !c.isUncertain &&
-				!slices.Contains(slices.Concat(c.tolerated, kafka.UndecidedCodes), code) {
-				m.ReportError("admin-change: %s for %q with %v has error %d instead of %d\n  request %s\n  response %s",
-					wire.KeyName(req.Key()), c.name, c.want, code, c.code, kafka.AsJSON(req), kafka.AsJSON(resp))
-			}
-			if code == 0 && hasEffect {
-				c.want = c.next
-			}
+	resp := s.Call(req)
+	for i, c := range changes {
+		code := resultCode(resp, i, c.name)
+		c.isUncertain = wasUncertain[i] || (hasEffect && slices.Contains(kafka.UndecidedCodes, code))
+		if code != c.code && !c.isUncertain &&
+			!slices.Contains(slices.Concat(c.tolerated, kafka.UndecidedCodes), code) {
+			m.ReportError("admin-change: %s for %q with %v has error %d instead of %d\n  request %s\n  response %s",
+				wire.KeyName(req.Key()), c.name, c.want, code, c.code, kafka.AsJSON(req), kafka.AsJSON(resp))
 		}
-		then()
-	})
+		if code == 0 && hasEffect {
+			c.want = c.next
+		}
+	}
 }
 
 // resultCode returns the error of the item of a response that has a name, or else of the item with an index.
@@ -161,16 +147,8 @@ func resultCode(resp kmsg.Response, index int, name string) int16 {
 		}
 		for i := range items.Len() {
 			item := items.Index(i)
-			if kafka.TextField(
-				item,
-				"Topic",
-			)+kafka.TextField(
-				item,
-				"ResourceName",
-			)+kafka.TextField(
-				item,
-				"User",
-			) == name {
+			text := func(field string) string { return kafka.TextField(item, field) }
+			if text("Topic")+text("ResourceName")+text("User") == name {
 				index = i
 			}
 		}
@@ -190,12 +168,12 @@ func (m *management) someOf(a, b string) []string {
 
 // awaitEnd runs the world until the last step has ended.
 func (m *management) awaitEnd() bool {
-	return m.World.RunUntil(client.PhaseTimeout, func() bool { return !m.isRunning })
+	return m.World.RunUntil(client.PhaseTimeout, func() bool { return m.script.IsDone })
 }
 
 // check compares all objects on all brokers.
 func (m *management) check() error {
-	compareAll := func(s *client.Session, done func()) { m.compare(s, m.objects, done) }
+	compareAll := func(s *client.Session) { m.compare(s, m.objects) }
 	if !m.awaitEnd() || !m.OnEachBroker(compareAll) {
 		return errors.New("the objects of the administrator could not be described")
 	}

@@ -20,9 +20,8 @@ const monitoringTimeout = 30 * time.Second
 
 // startMonitoring lets a node collect its metrics and check its readiness while the faults go on. Both take several
 // steps, between which partitions and groups change.
-func (m *management) startMonitoring(_ *client.Session, then func()) {
+func (m *management) startMonitoring(_ *client.Session) {
 	world.OneOf(m.World.Rand, m.World.Nodes()...).StartProbes()
-	then()
 }
 
 // checkMonitoring compares what the nodes report about a stable cluster with its metadata.
@@ -91,22 +90,14 @@ func compareLags(all metrics.Samples) string {
 }
 
 // compareLists checks that a broker lists an object of the administrator just if it exists or has configs.
-func (m *management) compareLists(s *client.Session, done func()) {
-	s.Send(&kmsg.ListConfigResourcesRequest{Version: 1}, func(resp kmsg.Response) {
-		listed := kafka.MapEach(resp.(*kmsg.ListConfigResourcesResponse).ConfigResources,
-			func(r kmsg.ListConfigResourcesResponseConfigResource) string { return r.Name })
-		for _, o := range m.objects {
-			isListable := strings.HasPrefix(o.name, "managed") && !o.isUncertain
-			if isListable && slices.Contains(listed, o.name) != (len(o.want) > 0) {
-				m.ReportError(
-					"admin-state: %s has %v, and node %d lists %v",
-					o.name,
-					o.want,
-					s.Conn.Node.Index(),
-					listed,
-				)
-			}
+func (m *management) compareLists(s *client.Session) {
+	resp := s.Call(&kmsg.ListConfigResourcesRequest{Version: 1})
+	listed := kafka.MapEach(resp.(*kmsg.ListConfigResourcesResponse).ConfigResources,
+		func(r kmsg.ListConfigResourcesResponseConfigResource) string { return r.Name })
+	for _, o := range m.objects {
+		isListable := strings.HasPrefix(o.name, "managed") && !o.isUncertain
+		if isListable && slices.Contains(listed, o.name) != (len(o.want) > 0) {
+			m.ReportError("admin-state: %s has %v, and node %d lists %v", o.name, o.want, s.Conn.Node.Index(), listed)
 		}
-		done()
-	})
+	}
 }

@@ -15,10 +15,9 @@ import (
 
 // probeRoles sends a request for the leader of a partition, or for a coordinator, to a broker that has a replica but
 // does not lead it, or has none. It must be refused unless the leader changes meanwhile.
-func (m *management) probeRoles(s *client.Session, then func()) {
+func (m *management) probeRoles(s *client.Session) {
 	im := m.CommittedImage()
 	if im == nil {
-		then()
 		return
 	}
 	topic := world.OneOf(m.World.Rand, slices.Concat(m.TopicNames, kafka.CoordinatorTopics(im))...)
@@ -29,31 +28,19 @@ func (m *management) probeRoles(s *client.Session, then func()) {
 	key := meta.PartitionKey{Topic: im.Topic(topic).ID, Index: partition}
 	before := *im.Partition(key)
 	if before.Leader == int32(s.Conn.Node.Index()+1) {
-		then()
 		return
 	}
-	s.CatchUp(func() {
-		s.Send(req, func(resp kmsg.Response) {
-			im := m.CommittedImage()
-			isUnchanged := im != nil && im.Partition(key).LeaderEpoch == before.LeaderEpoch
-			if isUnchanged && !slices.Contains(want, wire.ErrorCode(resp)) {
-				m.ReportError(
-					"wrong-role: node %d does not lead %s-%d, and responds to %s v%d with %s",
-					s.Conn.Node.Index(),
-					topic,
-					partition,
-					wire.KeyName(req.Key()),
-					req.GetVersion(),
-					kafka.AsJSON(resp),
-				)
-			}
-			if m.OneIn(4) {
-				then()
-				return
-			}
-			m.probeRoles(s, then)
-		})
-	})
+	s.CatchUp()
+	resp := s.Call(req)
+	im = m.CommittedImage()
+	isUnchanged := im != nil && im.Partition(key).LeaderEpoch == before.LeaderEpoch
+	if isUnchanged && !slices.Contains(want, wire.ErrorCode(resp)) {
+		m.ReportError("wrong-role: node %d does not lead %s-%d, and responds to %s v%d with %s",
+			s.Conn.Node.Index(), topic, partition, wire.KeyName(req.Key()), req.GetVersion(), kafka.AsJSON(resp))
+	}
+	if !m.OneIn(4) {
+		m.probeRoles(s)
+	}
 }
 
 // requestForRole returns a request that is harmless if a leader gets it, the partition that it needs, and the errors of

@@ -47,18 +47,14 @@ func (m *management) drawFactor() int {
 }
 
 // changeTopics creates, enlarges or deletes one or two topics, whether they exist or not.
-func (m *management) changeTopics(s *client.Session, then func()) {
-	changes := kafka.MapEach(
-		m.someOf(managedTopicPrefixes[0], managedTopicPrefixes[1]),
-		func(prefix string) *objectChange {
-			return newChange(m.topic(prefix))
-		},
-	)
+func (m *management) changeTopics(s *client.Session) {
+	prefixes := m.someOf(managedTopicPrefixes[0], managedTopicPrefixes[1])
+	changes := kafka.MapEach(prefixes, func(prefix string) *objectChange { return newChange(m.topic(prefix)) })
 	newRequest := world.OneOf(m.World.Rand, m.createTopics, m.createPartitions, m.createPartitions, m.deleteTopics)
 	if len(changes[0].want) == 0 && !m.OneIn(6) {
 		newRequest = m.createTopics
 	}
-	m.apply(s, newRequest(changes), changes, then)
+	m.apply(s, newRequest(changes), changes)
 }
 
 func (m *management) createTopics(changes []*objectChange) kmsg.Request {
@@ -131,12 +127,8 @@ func (m *management) spoilTopic(t *kmsg.CreateTopicsRequestTopic) *kerr.Error {
 // spoilReplicas returns a list that is empty, has a broker twice, or has a node that is no broker.
 func (m *management) spoilReplicas(replicas []int32) []int32 {
 	noBroker := int32(len(m.Nodes) + 1)
-	return world.OneOf(
-		m.World.Rand,
-		[]int32{},
-		append([]int32{noBroker}, replicas[1:]...),
-		append(replicas, replicas[0]),
-	)
+	return world.OneOf(m.World.Rand,
+		[]int32{}, append([]int32{noBroker}, replicas[1:]...), append(replicas, replicas[0]))
 }
 
 func (m *management) createPartitions(changes []*objectChange) kmsg.Request {
@@ -190,24 +182,20 @@ func (m *management) deleteTopics(changes []*objectChange) kmsg.Request {
 }
 
 // describeManagedTopic requests the partitions and the configs of a topic.
-func describeManagedTopic(s *client.Session, o *managed, done func(properties)) {
+func describeManagedTopic(s *client.Session, o *managed) properties {
 	req := &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: &o.name}}}
 	req.Version = s.RandomVersion(req, 4)
-	s.Send(req, func(resp kmsg.Response) {
-		t := resp.(*kmsg.MetadataResponse).Topics[0]
-		if len(t.Partitions) == 0 {
-			done(properties{})
-			return
-		}
-		topicConfigs.describe(s, o, func(got properties) {
-			maps.Copy(got, partitionProperties(t.Partitions, o.want))
-			if !s.KeepsStorage() || t.Partitions[0].Leader != int32(s.Conn.Node.Index()+1) {
-				done(got)
-				return
-			}
-			probeMessageLimit(s, o, func() { done(got) })
-		})
-	})
+	resp := s.Call(req)
+	t := resp.(*kmsg.MetadataResponse).Topics[0]
+	if len(t.Partitions) == 0 {
+		return properties{}
+	}
+	got := topicConfigs.describe(s, o)
+	maps.Copy(got, partitionProperties(t.Partitions, o.want))
+	if s.KeepsStorage() && t.Partitions[0].Leader == int32(s.Conn.Node.Index()+1) {
+		probeMessageLimit(s, o)
+	}
+	return got
 }
 
 // partitionProperties returns those properties of partitions that the model has.
@@ -230,11 +218,9 @@ func partitionProperties(partitions []kmsg.MetadataResponseTopicPartition, want 
 }
 
 // probeMessageLimit writes a record. The partition must enforce the max.message.bytes that the topic has now.
-func probeMessageLimit(s *client.Session, o *managed, then func()) {
-	batch := kafka.BuildBatch(
-		record.NewBuilder(nil),
-		[]record.Record{{Timestamp: s.WallClock(), Value: make([]byte, 200)}},
-	)
+func probeMessageLimit(s *client.Session, o *managed) {
+	r := record.Record{Timestamp: s.WallClock(), Value: make([]byte, 200)}
+	batch := kafka.BuildBatch(record.NewBuilder(nil), []record.Record{r})
 	req := &kmsg.ProduceRequest{
 		Version:       9,
 		Acks:          -1,
@@ -243,23 +229,21 @@ func probeMessageLimit(s *client.Session, o *managed, then func()) {
 			{Topic: o.name, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}},
 		},
 	}
-	s.Send(req, func(resp kmsg.Response) {
-		code, limit := resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode, o.want["max.message.bytes"]
-		if (code == 0 && limit == smallMessageLimit) ||
-			(code == kerr.MessageTooLarge.Code && limit != smallMessageLimit) {
-			s.ReportError("admin-state: %d bytes got error %d in %s, whose limit is %q",
-				len(batch), code, o.name, limit)
-		}
-		then()
-	})
+	resp := s.Call(req)
+	code, limit := resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode, o.want["max.message.bytes"]
+	if (code == 0 && limit == smallMessageLimit) ||
+		(code == kerr.MessageTooLarge.Code && limit != smallMessageLimit) {
+		s.ReportError("admin-state: %d bytes got error %d in %s, whose limit is %q",
+			len(batch), code, o.name, limit)
+	}
 }
 
 // moveReplicas reassigns partition 0 of a topic, also to another number of replicas. It then lists the reassignment,
 // and cancels it or has the preferred leader elected.
-func (m *management) moveReplicas(s *client.Session, then func()) {
+func (m *management) moveReplicas(s *client.Session) {
 	c := newChange(m.randomTopic())
 	if len(c.want) == 0 && !m.OneIn(8) {
-		m.changeTopics(s, then)
+		m.changeTopics(s)
 		return
 	}
 	target := m.assign(c, 0, m.drawFactor())
@@ -278,72 +262,63 @@ func (m *management) moveReplicas(s *client.Session, then func()) {
 			c.code = kerr.InvalidReplicationFactor.Code
 		}
 	}
-	m.apply(s, req, []*objectChange{c}, func() {
-		if c.isUncertain || len(c.want) == 0 {
-			then()
-			return
-		}
-		m.listReassignment(s, c.managed, then)
-	})
+	m.apply(s, req, []*objectChange{c})
+	if !c.isUncertain && len(c.want) > 0 {
+		m.listReassignment(s, c.managed)
+	}
 }
 
 // listReassignment checks the reassignment of partition 0, if one is in progress.
-func (m *management) listReassignment(s *client.Session, o *managed, then func()) {
+func (m *management) listReassignment(s *client.Session, o *managed) {
 	req := &kmsg.ListPartitionReassignmentsRequest{TimeoutMillis: kafka.ProbeTimeout}
 	if m.OneIn(2) {
 		req.Topics = []kmsg.ListPartitionReassignmentsRequestTopic{{Topic: o.name,
 			Partitions: []int32{0, 1, kafka.MissingID}}}
 	}
-	s.CatchUp(func() {
-		s.Send(req, func(resp kmsg.Response) {
-			topics := resp.(*kmsg.ListPartitionReassignmentsResponse).Topics
-			at := slices.IndexFunc(topics, func(t kmsg.ListPartitionReassignmentsResponseTopic) bool {
-				return t.Topic == o.name
-			})
-			if at < 0 {
-				m.electPreferred(s, o, then)
-				return
-			}
-			p, want := topics[at].Partitions[0], o.want[fmt.Sprintf(replicasProperty, 0)]
-			target := kafka.Without(p.Replicas, p.RemovingReplicas)
-			if (want != "" && fmt.Sprint(target) != want) || len(kafka.Without(p.AddingReplicas, target)) > 0 {
-				m.ReportError("admin-state: %s is reassigned to %s, but is listed as %s", o.name, want, kafka.AsJSON(p))
-			}
-			if m.OneIn(4) {
-				then()
-				return
-			}
-			m.cancelReassignment(s, o, kafka.Without(p.Replicas, p.AddingReplicas), then)
-		})
+	s.CatchUp()
+	resp := s.Call(req)
+	topics := resp.(*kmsg.ListPartitionReassignmentsResponse).Topics
+	at := slices.IndexFunc(topics, func(t kmsg.ListPartitionReassignmentsResponseTopic) bool {
+		return t.Topic == o.name
 	})
+	if at < 0 {
+		m.electPreferred(s, o)
+		return
+	}
+	p, want := topics[at].Partitions[0], o.want[fmt.Sprintf(replicasProperty, 0)]
+	target := kafka.Without(p.Replicas, p.RemovingReplicas)
+	if (want != "" && fmt.Sprint(target) != want) || len(kafka.Without(p.AddingReplicas, target)) > 0 {
+		m.ReportError("admin-state: %s is reassigned to %s, but is listed as %s", o.name, want, kafka.AsJSON(p))
+	}
+	if !m.OneIn(4) {
+		m.cancelReassignment(s, o, kafka.Without(p.Replicas, p.AddingReplicas))
+	}
 }
 
 // cancelReassignment must restore the original replicas, unless the reassignment is complete or too few of them are
 // in sync.
-func (m *management) cancelReassignment(s *client.Session, o *managed, original []int32, then func()) {
+func (m *management) cancelReassignment(s *client.Session, o *managed, original []int32) {
 	c := newChange(o)
 	c.next[fmt.Sprintf(replicasProperty, 0)] = fmt.Sprint(original)
 	c.tolerated = []int16{kerr.NoReassignmentInProgress.Code, kerr.InvalidReplicaAssignment.Code}
-	m.apply(s, kafka.ReassignmentOf(kafka.Partition{Topic: o.name}, nil), []*objectChange{c}, then)
+	m.apply(s, kafka.ReassignmentOf(kafka.Partition{Topic: o.name}, nil), []*objectChange{c})
 }
 
 // electPreferred has the first replica of partition 0 elected. Without faults nothing can undo that.
-func (m *management) electPreferred(s *client.Session, o *managed, then func()) {
+func (m *management) electPreferred(s *client.Session, o *managed) {
 	req := &kmsg.ElectLeadersRequest{TimeoutMillis: kafka.ProbeTimeout}
 	req.Version = m.RandomVersion(req, 0)
 	if m.Undisturbed() || m.OneIn(2) {
 		req.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: o.name, Partitions: []int32{0, kafka.MissingID}}}
 	}
-	s.Send(req, func(resp kmsg.Response) {
-		if m.Undisturbed() && !m.Stopped {
-			results := resp.(*kmsg.ElectLeadersResponse).Topics[0].Partitions
-			p := m.World.NewestImage().Partition(meta.PartitionKey{Topic: m.World.NewestImage().Topic(o.name).ID})
-			isElected := results[0].ErrorCode == 0 || results[0].ErrorCode == kerr.ElectionNotNeeded.Code
-			if (isElected && p.Leader != p.Replicas[0]) || results[1].ErrorCode != kerr.UnknownTopicOrPartition.Code {
-				m.ReportError("admin-change: %s-0 has leader %d of %v after %s",
-					o.name, p.Leader, p.Replicas, kafka.AsJSON(resp))
-			}
+	resp := s.Call(req)
+	if m.Undisturbed() && !m.Stopped {
+		results := resp.(*kmsg.ElectLeadersResponse).Topics[0].Partitions
+		p := m.World.NewestImage().Partition(meta.PartitionKey{Topic: m.World.NewestImage().Topic(o.name).ID})
+		isElected := results[0].ErrorCode == 0 || results[0].ErrorCode == kerr.ElectionNotNeeded.Code
+		if (isElected && p.Leader != p.Replicas[0]) || results[1].ErrorCode != kerr.UnknownTopicOrPartition.Code {
+			m.ReportError("admin-change: %s-0 has leader %d of %v after %s",
+				o.name, p.Leader, p.Replicas, kafka.AsJSON(resp))
 		}
-		then()
-	})
+	}
 }

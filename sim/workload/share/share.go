@@ -55,7 +55,7 @@ func (x *shareWorkload) setup() error {
 		c.configure(shareclient.ConfigRequest(x.Group, x.GroupConfigs()...))
 	})
 	x.addClients()
-	isReady = isReady && x.OnEachBroker(func(_ *client.Session, done func()) { done() })
+	isReady = isReady && x.OnEachBroker(func(*client.Session) {})
 	return client.ErrorUnless(isReady, "the share group could not be set up")
 }
 

@@ -29,19 +29,18 @@ type upgrade struct {
 
 func (u *upgrade) start() {
 	at := u.Params.Length * time.Duration(u.Params.Upgrade.AfterPercent) / 100
-	u.World.After(at/2, func() {
-		req := u.request()
-		req.ValidateOnly = true
-		u.Admin.Send(u.RandomNode(), req, false, func(kmsg.Response, error) {})
+	u.World.After(at/2, u.validate)
+	u.StartScript(func(s *client.Script) {
+		s.SleepFor(at)
+		u.finalize(s)
 	})
-	u.World.After(at, func() {
-		im := u.World.NewestImage()
-		if im != nil && im.Level() != meta.LevelFirstRelease &&
-			!u.Excuses(exemption.AnyLostQuorum, u.Conditions.LosesQuorum) { // a recovery finalizes
-			u.ReportError("admin-change: level %d is finalized after a request that only validates", im.Level())
-		}
-		u.finalize()
-	})
+}
+
+// validate sends a request that must have no effect.
+func (u *upgrade) validate() {
+	req := u.request()
+	req.ValidateOnly = true
+	u.Admin.Send(u.RandomNode(), req, false, func(kmsg.Response, error) {})
 }
 
 // request returns a request that names the level, or the latest metadata.version as Kafka's tools do.
@@ -57,13 +56,21 @@ func (u *upgrade) request() *kmsg.UpdateFeaturesRequest {
 	return req
 }
 
-func (u *upgrade) finalize() {
-	u.Admin.Send(u.RandomNode(), u.request(), false, func(resp kmsg.Response, err error) {
-		u.isFinalized = err == nil && wire.ErrorCode(resp) == 0
-		if !u.isFinalized {
-			u.World.After(upgradeRetryDelay, u.finalize)
+// finalize repeats the request until it succeeds.
+func (u *upgrade) finalize(s *client.Script) {
+	im := u.World.NewestImage()
+	if im != nil && im.Level() != meta.LevelFirstRelease &&
+		!u.Excuses(exemption.AnyLostQuorum, u.Conditions.LosesQuorum) { // a recovery finalizes
+		u.ReportError("admin-change: level %d is finalized after a request that only validates", im.Level())
+	}
+	for {
+		resp, err := s.Call(u.Admin.Client, u.RandomNode(), u.request())
+		if err == nil && wire.ErrorCode(resp) == 0 {
+			u.isFinalized = true
+			return
 		}
-	})
+		s.SleepFor(upgradeRetryDelay)
+	}
 }
 
 // check tries a downgrade through each broker. It must be refused, and the broker must have the latest level.
@@ -72,24 +79,17 @@ func (u *upgrade) check() error {
 		return nil
 	}
 	downgrade := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 1000}
-	downgrade.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{
-		{
-			Feature:         meta.LevelFeature,
-			MaxVersionLevel: int16(meta.LevelFirstRelease),
-			UpgradeType:     kafka.DowngradeFeature,
-		},
-	}
-	isDescribed := u.OnEachBroker(func(s *client.Session, done func()) {
-		s.Send(downgrade, func(result kmsg.Response) {
-			s.Send(new(kafka.APIVersionsRequest), func(versions kmsg.Response) {
-				level := kafka.FinalizedLevel(versions, meta.LevelFeature)
-				if level != int16(meta.LatestLevel) || wire.ErrorCode(result) == 0 {
-					u.ReportError("admin-state: node %d has level %d, and responds to a downgrade with %s",
-						s.Conn.Node.Index(), level, kafka.AsJSON(result))
-				}
-				done()
-			})
-		})
+	downgrade.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{{
+		Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LevelFirstRelease), UpgradeType: kafka.DowngradeFeature,
+	}}
+	isDescribed := u.OnEachBroker(func(s *client.Session) {
+		result := s.Call(downgrade)
+		versions := s.Call(new(kafka.APIVersionsRequest))
+		level := kafka.FinalizedLevel(versions, meta.LevelFeature)
+		if level != int16(meta.LatestLevel) || wire.ErrorCode(result) == 0 {
+			u.ReportError("admin-state: node %d has level %d, and responds to a downgrade with %s",
+				s.Conn.Node.Index(), level, kafka.AsJSON(result))
+		}
 	})
 	return client.ErrorUnless(isDescribed, "the finalized level could not be described")
 }
