@@ -56,10 +56,9 @@ type aclRound struct {
 }
 
 func (all *aclRounds) createTopics() error {
-	for _, name := range probedTopics {
-		all.CreateTopic(name, 1, func(partitions []kafka.Partition) { all.topicIDs[name] = partitions[0].TopicID })
-	}
-	exist := all.World.RunUntil(client.SetupTimeout, func() bool { return len(all.topicIDs) == len(probedTopics) })
+	exist := all.RunScripts(client.SetupTimeout, len(probedTopics), func(s *client.Script, i int) {
+		all.topicIDs[probedTopics[i]] = all.CreateTopic(s, probedTopics[i], 1)[0].TopicID
+	})
 	return client.ErrorUnless(exist, "the topics for the probes of ACLs could not be created")
 }
 

@@ -50,7 +50,7 @@ func (a *Workload) start() {
 		a.partitions = slices.Concat(a.partitions, a.TxnPartitions)
 	}
 	if a.params.Interval > 0 {
-		a.step()
+		a.StartScript(a.run)
 	}
 }
 
@@ -60,11 +60,10 @@ func (a *Workload) deleteAllRecords() error {
 	if !a.params.DeleteAll {
 		return nil
 	}
-	left := len(a.partitions)
-	for _, t := range a.partitions {
-		a.deleteRecordsBefore(t, -1, func() { left-- })
-	}
-	if !a.World.RunUntil(client.PhaseTimeout, func() bool { return left == 0 }) {
+	isDone := a.RunScripts(client.PhaseTimeout, len(a.partitions), func(s *client.Script, i int) {
+		a.deleteRecordsBefore(s, a.partitions[i], -1)
+	})
+	if !isDone {
 		return errors.New("the records could not be deleted before the restart")
 	}
 	if slices.ContainsFunc(a.Nodes, (*world.Node).RunsOnDamagedFiles) {
@@ -73,50 +72,54 @@ func (a *Workload) deleteAllRecords() error {
 	return nil
 }
 
-// step performs one random action and schedules the next one.
-func (a *Workload) step() {
-	if a.Stopped {
-		a.removeLateThrottle()
-		return
+// run takes one action after the other, until the workload stops.
+func (a *Workload) run(s *client.Script) {
+	for !a.Stopped {
+		a.act(s)
+		s.Sleep(a.params.Interval)
 	}
+	if a.throttle.mayBeLate { // it may have taken effect after the request that removed it
+		s.SleepFor(longestThrottle)
+		a.removeThrottle(s)
+	}
+}
+
+// act takes one random action.
+func (a *Workload) act(s *client.Script) {
 	rng := a.World.Rand
-	next := func() { a.World.After(a.World.RandomDuration(a.params.Interval/2, a.params.Interval), a.step) }
 	t := a.partitions[rng.IntN(len(a.partitions))]
 	switch {
 	case a.params.DeleteRecordsEvery > 0 && rng.IntN(a.params.DeleteRecordsEvery) == 0:
-		a.deleteRecords(t, next)
+		a.deleteRecords(s, t)
 	case a.params.ChangeTopicsEvery > 0 && rng.IntN(a.params.ChangeTopicsEvery) == 0:
-		a.changeTopics(next)
+		a.changeTopics(s)
 	case a.params.ReassignEvery > 0 && rng.IntN(a.params.ReassignEvery) == 0:
-		a.reassign(next)
+		a.reassign(s)
 	default:
 		specs := []int64{checker.Latest, checker.Earliest, checker.MaxTimestamp, a.WallClock() - rng.Int64N(10000)}
 		spec := specs[rng.IntN(len(specs))]
-		a.Client.ListOffset(a.Process, t, spec, func(offset int64, ok bool) {
-			if ok && spec == checker.Latest {
-				a.knownEnd[t] = max(a.knownEnd[t], offset)
-			}
-			next()
-		})
+		offset, ok := a.ListOffset(s, a.Process, t, spec)
+		if ok && spec == checker.Latest {
+			a.knownEnd[t] = max(a.knownEnd[t], offset)
+		}
 	}
 }
 
 // deleteRecords deletes the records of a partition before a random committed offset, or all
 // committed records.
-func (a *Workload) deleteRecords(t kafka.Partition, next func()) {
+func (a *Workload) deleteRecords(s *client.Script, t kafka.Partition) {
 	before := a.World.Rand.Int64N(a.knownEnd[t] + 1)
 	if a.World.Rand.IntN(3) == 0 {
 		before = checker.Unknown // also Kafka's value for "up to the high watermark"
 	}
-	a.deleteRecordsBefore(t, before, next)
+	a.deleteRecordsBefore(s, t, before)
 }
 
 // deleteRecordsBefore deletes the records of a partition before an offset; checker.Unknown
 // deletes all committed ones.
-func (a *Workload) deleteRecordsBefore(t kafka.Partition, before int64, next func()) {
+func (a *Workload) deleteRecordsBefore(s *client.Script, t kafka.Partition, before int64) {
 	node, _, known := a.Client.Leader(t)
 	if !known {
-		next()
 		return
 	}
 	req := kafka.DeleteRecordsRequest(t, before, 5000)
@@ -124,55 +127,47 @@ func (a *Workload) deleteRecordsBefore(t kafka.Partition, before int64, next fun
 	a.World.NothingDeleted = false
 	was := a.NewestPartition(t)
 	id := a.History.InvokeDeleteRecords(a.Process, a.Now(), t.ForChecker(), before)
-	a.Client.Send(node, req, false, func(resp kmsg.Response, err error) {
-		defer next()
-		if err != nil {
-			a.Client.SetLeaderStale(t)
-			a.History.Indeterminate(id, a.Now(), err.Error())
-			return
-		}
-		got := resp.(*kmsg.DeleteRecordsResponse).Topics[0].Partitions[0]
-		if got.ErrorCode != 0 {
-			a.Client.SetLeaderStale(t)
-			a.History.Indeterminate(id, a.Now(), kafka.ErrorText(got.ErrorCode, nil))
-			return
-		}
-		a.History.OKDeleteRecords(id, a.Now(), got.LowWatermark)
-		a.checkDeleted(t, node, was, got.LowWatermark)
-	})
+	resp, err := s.Call(a.Client, node, req)
+	if err != nil {
+		a.Client.SetLeaderStale(t)
+		a.History.Indeterminate(id, a.Now(), err.Error())
+		return
+	}
+	got := resp.(*kmsg.DeleteRecordsResponse).Topics[0].Partitions[0]
+	if got.ErrorCode != 0 {
+		a.Client.SetLeaderStale(t)
+		a.History.Indeterminate(id, a.Now(), kafka.ErrorText(got.ErrorCode, nil))
+		return
+	}
+	a.History.OKDeleteRecords(id, a.Now(), got.LowWatermark)
+	a.checkDeleted(t, node, was, got.LowWatermark)
 }
 
-func (a *Workload) createTopic(topic string, partitions int32, done func(ok bool)) {
-	a.TryCreateTopic(topic, partitions, nil, done)
-}
-
-func (a *Workload) deleteTopic(topic string, next func()) {
+func (a *Workload) deleteTopic(s *client.Script, topic string) {
 	req := kmsg.NewPtrDeleteTopicsRequest()
 	req.Version, req.TimeoutMillis, req.TopicNames = a.RandomVersion(req, 0), 5000, []string{topic}
 	x := kmsg.NewDeleteTopicsRequestTopic()
 	x.Topic = &topic
 	req.Topics = append(req.Topics, x) // used from version 6 on
 	id := a.History.InvokeDeleteTopic(a.Process, a.Now(), topic)
-	a.Client.Send(a.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		defer next()
-		if err != nil {
-			a.History.Indeterminate(id, a.Now(), err.Error())
-			return
-		}
-		if code := resp.(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode; code != 0 {
-			a.History.Indeterminate(id, a.Now(), kafka.ErrorText(code, nil))
-			return
-		}
-		a.History.OK(id, a.Now())
-	})
+	resp, err := s.Call(a.Client, a.RandomNode(), req)
+	if err != nil {
+		a.History.Indeterminate(id, a.Now(), err.Error())
+		return
+	}
+	if code := resp.(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode; code != 0 {
+		a.History.Indeterminate(id, a.Now(), kafka.ErrorText(code, nil))
+		return
+	}
+	a.History.OK(id, a.Now())
 }
 
 // addPartitions adds partitions to a topic. No client uses them; the change itself is the test.
-func (a *Workload) addPartitions(topic string, next func()) {
+func (a *Workload) addPartitions(s *client.Script, topic string) {
 	req := kmsg.NewPtrCreatePartitionsRequest()
 	req.Version, req.TimeoutMillis = a.RandomVersion(req, 0), 5000
 	t := kmsg.NewCreatePartitionsRequestTopic()
 	t.Topic, t.Count = topic, int32(2+a.World.Rand.IntN(5))
 	req.Topics = append(req.Topics, t)
-	a.Client.Send(a.RandomNode(), req, false, func(kmsg.Response, error) { next() })
+	_, _ = s.Call(a.Client, a.RandomNode(), req)
 }

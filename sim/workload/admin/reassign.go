@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
 )
@@ -14,14 +15,14 @@ import (
 // fails. Sometimes it changes min.insync.replicas or sets a throttle instead. It concentrates on the
 // first two partitions and those of coordinators, so that one reassignment often begins, or is
 // cancelled, before the previous one is complete. The responses are ignored.
-func (a *Workload) reassign(next func()) {
+func (a *Workload) reassign(s *client.Script) {
 	rng := a.World.Rand
 	if !a.params.KeepMinISR && rng.IntN(4) == 0 {
-		a.Client.Send(a.RandomNode(), a.minISRRequest(), false, func(kmsg.Response, error) { next() })
+		_, _ = s.Call(a.Client, a.RandomNode(), a.minISRRequest())
 		return
 	}
 	if a.params.Throttles && !a.params.KeepMinISR && !a.throttle.isSet && rng.IntN(4) == 0 {
-		a.setThrottle(next)
+		a.setThrottle(s)
 		return
 	}
 	t := a.partitions[rng.IntN(min(2, len(a.partitions)))]
@@ -34,14 +35,10 @@ func (a *Workload) reassign(next func()) {
 	if internal, exists := a.randomInternalPartition(); exists && rng.IntN(4) == 0 {
 		t = internal
 	}
-	elect := func(kmsg.Response, error) {
-		if rng.IntN(4) == 0 {
-			next()
-			return
-		}
-		a.Client.Send(a.RandomNode(), a.electionRequest(t), false, func(kmsg.Response, error) { next() })
+	_, _ = s.Call(a.Client, a.RandomNode(), a.reassignmentRequest(t))
+	if rng.IntN(4) > 0 {
+		_, _ = s.Call(a.Client, a.RandomNode(), a.electionRequest(t))
 	}
-	a.Client.Send(a.RandomNode(), a.reassignmentRequest(t), false, elect)
 }
 
 // minISRRequest returns a request that sets min.insync.replicas of a random topic.
@@ -92,9 +89,6 @@ func (a *Workload) randomInternalPartition() (_ kafka.Partition, exists bool) {
 		return kafka.Partition{}, false
 	}
 	t := im.Topic(world.OneOf(a.World.Rand, kafka.CoordinatorTopics(im)...))
-	return kafka.Partition{
-		Topic:   t.Name,
-		TopicID: t.ID,
-		Index:   a.World.Rand.Int32N(int32(min(len(t.Partitions), 3))),
-	}, true
+	index := a.World.Rand.Int32N(int32(min(len(t.Partitions), 3)))
+	return kafka.Partition{Topic: t.Name, TopicID: t.ID, Index: index}, true
 }

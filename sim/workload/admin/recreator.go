@@ -1,6 +1,10 @@
 package admin
 
-import "slices"
+import (
+	"slices"
+
+	"odradek/sim/workload/client"
+)
 
 // Recreator is a second admin client. It replaces side topics while the first one may be waiting for them.
 type Recreator struct{ admin *Workload }
@@ -22,9 +26,11 @@ func (r *Recreator) Recreate(topic string) {
 	if !r.CanRecreate(topic) {
 		topic = sideTopicNames[a.World.Rand.IntN(len(sideTopicNames))]
 	}
-	a.deleteTopic(topic, func() {
+	a.StartScript(func(s *client.Script) {
+		a.deleteTopic(s, topic)
 		if !a.Stopped {
-			a.createTopic(topic, 2, func(bool) { a.writeSideRecord(topic, func() {}) })
+			a.TryCreateTopic(s, topic, 2, nil)
+			a.writeSideRecord(s, topic)
 		}
 	})
 }

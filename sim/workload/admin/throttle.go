@@ -21,35 +21,28 @@ type throttleState struct {
 const longestThrottle = 600 * time.Millisecond
 
 // setThrottle throttles the leaders or the followers of the first topic, or both, and removes that after a while.
-func (a *Workload) setThrottle(next func()) {
+func (a *Workload) setThrottle(s *client.Script) {
 	rng := a.World.Rand
 	sides := world.OneOf(rng, []string{"leader"}, []string{"follower"}, []string{"leader", "follower"})
 	rate := world.OneOf(rng, "500", "20000") // bytes per second
 	a.throttle.isSet = true
-	a.Client.Send(a.RandomNode(), a.throttleRequest(sides, &rate), false, func(resp kmsg.Response, err error) {
-		a.throttle.mayBeLate = a.throttle.mayBeLate || err != nil || len(kafka.ErrorCodes(resp)) > 0
-		a.World.After(a.World.RandomDuration(0, longestThrottle), a.removeThrottle)
-		next()
+	resp, err := s.Call(a.Client, a.RandomNode(), a.throttleRequest(sides, &rate))
+	a.throttle.mayBeLate = a.throttle.mayBeLate || err != nil || len(kafka.ErrorCodes(resp)) > 0
+	a.StartScript(func(s *client.Script) {
+		s.SleepBetween(0, longestThrottle)
+		a.removeThrottle(s)
 	})
 }
 
 // removeThrottle removes all throttles. It repeats the request until that succeeds.
-func (a *Workload) removeThrottle() {
-	req := a.throttleRequest([]string{"leader", "follower"}, nil)
-	a.Client.Send(a.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err != nil || len(kafka.ErrorCodes(resp)) > 0 {
-			a.World.After(client.RetryAfter, a.removeThrottle)
+func (a *Workload) removeThrottle(s *client.Script) {
+	for ; ; s.SleepFor(client.RetryAfter) {
+		req := a.throttleRequest([]string{"leader", "follower"}, nil)
+		resp, err := s.Call(a.Client, a.RandomNode(), req)
+		if err == nil && len(kafka.ErrorCodes(resp)) == 0 {
+			a.throttle.isSet = false
 			return
 		}
-		a.throttle.isSet = false
-	})
-}
-
-// removeLateThrottle removes a throttle whose request may have taken effect after the one that removed it.
-func (a *Workload) removeLateThrottle() {
-	if a.throttle.mayBeLate {
-		a.throttle.mayBeLate = false
-		a.World.After(longestThrottle, a.removeThrottle)
 	}
 }
 

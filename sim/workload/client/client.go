@@ -136,30 +136,28 @@ func (c *Client) updateLeaders(resp *kmsg.MetadataResponse) {
 
 // ListOffset looks up one offset with ListOffsets (spec: a timestamp or checker.Latest and so
 // on). ok is false if there is no answer.
-func (c *Client) ListOffset(process int32, t kafka.Partition, spec int64, done func(offset int64, ok bool)) {
+func (c *Client) ListOffset(s *Script, process int32, t kafka.Partition, spec int64) (offset int64, ok bool) {
 	node, epoch, known := c.Leader(t)
 	if !known {
-		c.World.After(RetryAfter, func() { done(-1, false) })
-		return
+		s.SleepFor(RetryAfter)
+		return -1, false
 	}
 	req := kafka.ListOffsetsRequest(t, epoch, spec)
 	req.Version = c.RandomVersion(req, 7)
 	id := c.History.InvokeListOffsets(process, c.Now(), t.ForChecker(), spec)
-	c.Send(node, req, false, func(resp kmsg.Response, err error) {
-		code, offset, at := int16(0), int64(-1), int64(-1)
-		if err == nil {
-			a := kafka.FirstOffsetResult(resp)
-			code, offset, at = a.ErrorCode, a.Offset, a.Timestamp
-		}
-		if err != nil || code != 0 {
-			c.SetLeaderStale(t)
-			c.History.Fail(id, c.Now(), kafka.ErrorText(code, err))
-			done(-1, false)
-			return
-		}
-		c.History.OKListOffsets(id, c.Now(), offset, at)
-		done(offset, true)
-	})
+	resp, err := s.Call(c, node, req)
+	code, offset, at := int16(0), int64(-1), int64(-1)
+	if err == nil {
+		a := kafka.FirstOffsetResult(resp)
+		code, offset, at = a.ErrorCode, a.Offset, a.Timestamp
+	}
+	if err != nil || code != 0 {
+		c.SetLeaderStale(t)
+		c.History.Fail(id, c.Now(), kafka.ErrorText(code, err))
+		return -1, false
+	}
+	c.History.OKListOffsets(id, c.Now(), offset, at)
+	return offset, true
 }
 
 // Call is like Conn.call, for the node with an index.

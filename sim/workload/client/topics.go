@@ -46,32 +46,27 @@ func (e *Env) RandomPartitions() []kafka.Partition {
 	return some
 }
 
-// CreateTopic creates a topic, retries until it exists, and calls done with its partitions.
-func (e *Env) CreateTopic(name string, partitions int32, done func([]kafka.Partition)) {
+// CreateTopic creates a topic, retries until it exists, and returns its partitions.
+func (e *Env) CreateTopic(s *Script, name string, partitions int32) []kafka.Partition {
 	configs := slices.Concat(e.Params.TopicConfigs(e.Conditions.Cluster), e.flushConfigs(), e.Params.TieredConfigs())
-	e.CreateTopicWith(name, partitions, configs, done)
+	return e.CreateTopicWith(s, name, partitions, configs)
 }
 
 // CreateTopicWith is createTopic with a configuration: names and values in turn.
-func (e *Env) CreateTopicWith(name string, partitions int32, configs []string, done func([]kafka.Partition)) {
-	again := func() { e.World.After(RetryAfter, func() { e.CreateTopicWith(name, partitions, configs, done) }) }
-	e.Admin.TryCreateTopic(name, partitions, configs, func(ok bool) {
-		if !ok {
-			again()
-			return
+func (e *Env) CreateTopicWith(s *Script, name string, partitions int32, configs []string) (all []kafka.Partition) {
+	for ; ; s.SleepFor(RetryAfter) {
+		if !e.Admin.TryCreateTopic(s, name, partitions, configs) {
+			continue
 		}
-		e.Admin.DescribeTopic(name, func(t *kmsg.MetadataResponseTopic) {
-			if t == nil || len(t.Partitions) < int(partitions) {
-				again() // the node that answered does not have the new metadata yet
-				return
-			}
-			var all []kafka.Partition
-			for p := range t.Partitions {
-				all = append(all, kafka.Partition{Topic: name, TopicID: t.TopicID, Index: int32(p)})
-			}
-			done(all)
-		})
-	})
+		t := e.Admin.DescribeTopic(s, name)
+		if t == nil || len(t.Partitions) < int(partitions) {
+			continue // the node that answered does not have the new metadata yet
+		}
+		for p := range t.Partitions {
+			all = append(all, kafka.Partition{Topic: name, TopicID: t.TopicID, Index: int32(p)})
+		}
+		return all
+	}
 }
 
 // flushConfigs returns names and values in turn. Records that are acknowledged before they are synced must survive a
@@ -94,8 +89,8 @@ type Admin struct {
 // NewAdmin returns a new client with the id "admin".
 func (e *Env) NewAdmin() *Admin { return &Admin{e.NewClient("admin"), e.NewProcess()} }
 
-// TryCreateTopic creates a topic. configs holds names and values in turn.
-func (a *Admin) TryCreateTopic(topic string, partitions int32, configs []string, done func(ok bool)) {
+// TryCreateTopic sends one request for a topic, and reports whether it exists. configs holds names and values in turn.
+func (a *Admin) TryCreateTopic(s *Script, topic string, partitions int32, configs []string) bool {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version, req.TimeoutMillis = a.RandomVersion(req, 0), 5000
 	t := kmsg.NewCreateTopicsRequestTopic()
@@ -107,42 +102,38 @@ func (a *Admin) TryCreateTopic(topic string, partitions int32, configs []string,
 	}
 	req.Topics = append(req.Topics, t)
 	id := a.History.InvokeCreateTopic(a.Process, a.Now(), topic, partitions)
-	a.Send(a.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		ok := false
-		if err != nil {
-			a.History.Indeterminate(id, a.Now(), err.Error())
-		} else if code := resp.(*kmsg.CreateTopicsResponse).Topics[0].ErrorCode; code != 0 {
-			a.History.Indeterminate(id, a.Now(), kafka.ErrorText(code, nil))
-			ok = code == kerr.TopicAlreadyExists.Code
-		} else {
-			a.History.OK(id, a.Now())
-			ok = true
-		}
-		done(ok)
-	})
+	resp, err := s.Call(a.Client, a.RandomNode(), req)
+	if err != nil {
+		a.History.Indeterminate(id, a.Now(), err.Error())
+		return false
+	}
+	if code := resp.(*kmsg.CreateTopicsResponse).Topics[0].ErrorCode; code != 0 {
+		a.History.Indeterminate(id, a.Now(), kafka.ErrorText(code, nil))
+		return code == kerr.TopicAlreadyExists.Code
+	}
+	a.History.OK(id, a.Now())
+	return true
 }
 
-// DescribeTopic requests the metadata of a topic without creating it.
-func (a *Admin) DescribeTopic(topic string, done func(*kmsg.MetadataResponseTopic)) {
+// DescribeTopic requests the metadata of a topic without creating it. It returns nil if there is no response.
+func (a *Admin) DescribeTopic(s *Script, topic string) *kmsg.MetadataResponseTopic {
 	req := kmsg.NewPtrMetadataRequest()
 	req.Version, req.AllowAutoTopicCreation = a.RandomVersion(req, 10), false // versions with topic ids
 	t := kmsg.NewMetadataRequestTopic()
 	t.Topic = &topic
 	req.Topics = append(req.Topics, t)
 	id := a.History.InvokeMetadata(a.Process, a.Now(), topic)
-	a.Send(a.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err != nil {
-			a.History.Fail(id, a.Now(), err.Error())
-			done(nil)
-			return
-		}
-		got := resp.(*kmsg.MetadataResponse).Topics[0]
-		switch got.ErrorCode {
-		case 0, kerr.UnknownTopicOrPartition.Code:
-			a.History.OKMetadata(id, a.Now(), got.ErrorCode == 0)
-		default:
-			a.History.Fail(id, a.Now(), kafka.ErrorText(got.ErrorCode, nil))
-		}
-		done(&got)
-	})
+	resp, err := s.Call(a.Client, a.RandomNode(), req)
+	if err != nil {
+		a.History.Fail(id, a.Now(), err.Error())
+		return nil
+	}
+	got := resp.(*kmsg.MetadataResponse).Topics[0]
+	switch got.ErrorCode {
+	case 0, kerr.UnknownTopicOrPartition.Code:
+		a.History.OKMetadata(id, a.Now(), got.ErrorCode == 0)
+	default:
+		a.History.Fail(id, a.Now(), kafka.ErrorText(got.ErrorCode, nil))
+	}
+	return &got
 }

@@ -68,17 +68,17 @@ func Phases(e *client.Env) client.Phases {
 
 func (cw *compactionWorkload) createTopic() error {
 	configs := cw.env.Params.CompactedTopicConfigs(cw.env.Conditions.Cluster)
-	cw.env.CreateTopicWith(workload.CompactedTopic, 1, configs, func(all []kafka.Partition) {
-		cw.env.Compacted = all
+	created := cw.env.RunScript(client.SetupTimeout, func(s *client.Script) {
+		cw.env.Compacted = cw.env.CreateTopicWith(s, workload.CompactedTopic, 1, configs)
 		cw.table = &keyTable{
-			Partition:   all[0],
+			Partition:   cw.env.Compacted[0],
 			possible:    map[string][]string{},
 			uncommitted: map[string]bool{},
 			compressor:  record.NewCompressor(),
+			written:     map[int64]*keyRecord{},
+			latest:      map[string]*keyRecord{},
 		}
-		cw.table.written, cw.table.latest = map[int64]*keyRecord{}, map[string]*keyRecord{}
 	})
-	created := cw.env.World.RunUntil(client.SetupTimeout, func() bool { return cw.table != nil })
 	return client.ErrorUnless(created, "the compacted topic could not be created")
 }
 

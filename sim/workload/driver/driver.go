@@ -62,13 +62,11 @@ func (d *Driver) NewSender(clientID string) Sender {
 // createTopics creates the shared topics. It returns false if that takes too long.
 func (d *Driver) createTopics() bool {
 	found := make([][]kafka.Partition, d.env.Params.Topics)
-	for i := range found {
+	done := d.env.RunScripts(client.SetupTimeout, len(found), func(s *client.Script, i int) {
 		name := fmt.Sprintf("%s%d", workload.TopicPrefix, i)
 		d.env.TopicNames = append(d.env.TopicNames, name)
-		d.env.CreateTopic(name, d.env.Params.Partitions, func(all []kafka.Partition) { found[i] = all })
-	}
-	isMissing := func(all []kafka.Partition) bool { return all == nil }
-	done := d.env.World.RunUntil(client.SetupTimeout, func() bool { return !slices.ContainsFunc(found, isMissing) })
+		found[i] = d.env.CreateTopic(s, name, d.env.Params.Partitions)
+	})
 	d.env.Partitions = slices.Concat(found...)
 	return done
 }

@@ -33,13 +33,15 @@ func (d *Driver) CheckLatency() error {
 	reader, writer := d.env.NewClient("waiting-reader"), d.env.NewClient("single-writer")
 	for range quietRounds {
 		t := d.env.Partitions[d.env.World.Rand.IntN(len(d.env.Partitions))]
-		end, node := int64(-1), 0
-		findEnd(reader, t, func(leader int, offset int64) { node, end = leader, offset })
-		if !d.env.World.RunUntil(client.SetupTimeout, func() bool { return end >= 0 }) {
+		end, node := int64(0), 0
+		if !d.env.RunScript(client.SetupTimeout, func(s *client.Script) { node, end = findEnd(s, reader, t) }) {
 			return errors.New(stuck)
 		}
 		var acknowledged, received time.Duration
-		awaitRecord(reader, node, kafka.WaitingFetch(t, end), func() { received = d.env.World.Now() })
+		d.env.StartScript(func(s *client.Script) {
+			awaitRecord(s, reader, node, kafka.WaitingFetch(t, end))
+			received = d.env.World.Now()
+		})
 		d.env.World.RunFor(d.env.World.RandomDuration(10*time.Millisecond, 700*time.Millisecond))
 		sent := d.env.World.Now()
 		write := d.env.RecordFor(t.TopicID, t.Index)
@@ -57,32 +59,27 @@ func (d *Driver) CheckLatency() error {
 
 // findEnd finds the leader of a partition and the end of its log, and retries until it has both. The
 // history has no operations of this phase.
-func findEnd(c *client.Client, t kafka.Partition, done func(leader int, end int64)) {
-	again := func() { c.World.After(client.RetryAfter, func() { findEnd(c, t, done) }) }
-	node, _, known := c.Leader(t)
-	if !known {
-		again()
-		return
-	}
-	req := kafka.ListOffsetsRequest(t, -1, checker.Latest)
-	c.Send(node, req, false, func(resp kmsg.Response, err error) {
-		if err != nil || kafka.FirstOffsetResult(resp).ErrorCode != 0 {
-			c.SetLeaderStale(t)
-			again()
-			return
+func findEnd(s *client.Script, c *client.Client, t kafka.Partition) (leader int, end int64) {
+	for ; ; s.SleepFor(client.RetryAfter) {
+		node, _, known := c.Leader(t)
+		if !known {
+			continue
 		}
-		done(node, kafka.FirstOffsetResult(resp).Offset)
-	})
+		resp, err := s.Call(c, node, kafka.ListOffsetsRequest(t, -1, checker.Latest))
+		if err == nil && kafka.FirstOffsetResult(resp).ErrorCode == 0 {
+			return node, kafka.FirstOffsetResult(resp).Offset
+		}
+		c.SetLeaderStale(t)
+	}
 }
 
 // awaitRecord repeats a Fetch request until it returns records.
-func awaitRecord(c *client.Client, node int, req *kmsg.FetchRequest, done func()) {
-	c.Send(node, req, false, func(resp kmsg.Response, err error) {
+func awaitRecord(s *client.Script, c *client.Client, node int, req *kmsg.FetchRequest) {
+	for ; ; s.SleepFor(time.Millisecond) {
+		resp, err := s.Call(c, node, req)
 		got, ok := resp.(*kmsg.FetchResponse)
 		if ok && err == nil && len(got.Topics) > 0 && len(got.Topics[0].Partitions[0].RecordBatches) > 0 {
-			done()
 			return
 		}
-		c.World.After(time.Millisecond, func() { awaitRecord(c, node, req, done) })
-	})
+	}
 }

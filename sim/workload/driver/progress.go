@@ -48,7 +48,7 @@ func (d *Driver) CheckProgress(o workload.Outage) error {
 	}
 	begin := d.env.World.Now()
 	for _, t := range d.env.Partitions {
-		keepWriting(d.env.NewClient("progress"), t, acked)
+		d.env.StartScript(func(s *client.Script) { keepWriting(s, d.env.NewClient("progress"), t, acked) })
 	}
 	if !d.env.World.RunUntil(client.SetupTimeout, func() bool { return len(waitsFor(d.env.Partitions, begin)) == 0 }) {
 		return fmt.Errorf("before the outage, no record was acknowledged in %v", waitsFor(d.env.Partitions, begin))
@@ -89,22 +89,20 @@ func outagePlan(o workload.Outage) faults.Plan {
 }
 
 // keepWriting sends records to a partition until the run ends, and notes the time of acknowledged ones.
-func keepWriting(c *client.Client, t kafka.Partition, acked map[kafka.Partition]time.Duration) {
-	again := func() { c.World.After(progressPause, func() { keepWriting(c, t, acked) }) }
-	node, _, isKnown := c.Leader(t)
-	if !isKnown {
-		again()
-		return
-	}
-	sent := c.World.Now()
-	c.Send(node, c.RecordFor(t.TopicID, t.Index), false, func(resp kmsg.Response, err error) {
+func keepWriting(s *client.Script, c *client.Client, t kafka.Partition, acked map[kafka.Partition]time.Duration) {
+	for ; ; s.SleepFor(progressPause) {
+		node, _, isKnown := c.Leader(t)
+		if !isKnown {
+			continue
+		}
+		sent := c.World.Now()
+		resp, err := s.Call(c, node, c.RecordFor(t.TopicID, t.Index))
 		if err == nil && resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode == 0 {
 			acked[t] = sent
 		} else {
 			c.SetLeaderStale(t)
 		}
-		again()
-	})
+	}
 }
 
 // writableDuring returns the partitions that must take records during an outage.

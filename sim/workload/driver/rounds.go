@@ -14,10 +14,8 @@ import (
 
 // playRounds plays all rounds, and the last gaps.
 func (d *Driver) playRounds() error {
-	last := slices.Repeat(
-		[]workload.RoundParams{{Gap: workload.LastGap, Quiet: 500 * time.Millisecond}},
-		workload.LastGaps,
-	)
+	quiet := workload.RoundParams{Gap: workload.LastGap, Quiet: 500 * time.Millisecond}
+	last := slices.Repeat([]workload.RoundParams{quiet}, workload.LastGaps)
 	for _, r := range slices.Concat(d.env.Params.Long.Rounds, last) {
 		if err := d.playRound(r); err != nil {
 			return fmt.Errorf("after a gap of %v, %w", r.Gap, err)

@@ -55,18 +55,31 @@ func (x *fencing) createTopics() error {
 	k.Retention, k.SegmentBytes, k.Expiry.LogBytes = 365*24*time.Hour, 1<<10, 0
 	configs := append(k.TopicConfigs(x.Conditions.Cluster), "max.message.bytes", strconv.Itoa(fencingMaxBytes),
 		"message.timestamp.before.max.ms", strconv.FormatInt(fencingMaxAge.Milliseconds(), 10))
-	add := func(all []kafka.Partition) { x.partitions = append(x.partitions, all...) }
-	x.CreateTopicWith(fencingTopic, 2, configs, add)
-	x.CreateTopicWith(compactedFencingTopic, 1, slices.Concat(configs, []string{"cleanup.policy", "compact"}), add)
-	x.OwnTopics = append(x.OwnTopics, fencingTopic, compactedFencingTopic)
+	names := []string{fencingTopic, compactedFencingTopic}
 	if k.HasTransactions() {
-		x.CreateTopicWith(raceTopic, 1, configs, func(all []kafka.Partition) { x.racePartition = all[0] })
-		x.OwnTopics = append(x.OwnTopics, raceTopic)
+		names = append(names, raceTopic)
 	}
-	created := x.World.RunUntil(client.SetupTimeout, func() bool {
-		return len(x.partitions) == 3 && (x.racePartition.Topic != "" || !k.HasTransactions())
+	x.OwnTopics = append(x.OwnTopics, names...)
+	created := x.RunScripts(client.SetupTimeout, len(names), func(s *client.Script, i int) {
+		x.createTopic(s, names[i], configs)
 	})
 	return client.ErrorUnless(created, "the topics for fencing could not be created")
+}
+
+func (x *fencing) createTopic(s *client.Script, name string, configs []string) {
+	count := int32(1)
+	switch name {
+	case fencingTopic:
+		count = 2
+	case compactedFencingTopic:
+		configs = slices.Concat(configs, []string{"cleanup.policy", "compact"})
+	}
+	all := x.CreateTopicWith(s, name, count, configs)
+	if name == raceTopic {
+		x.racePartition = all[0]
+	} else {
+		x.partitions = append(x.partitions, all...)
+	}
 }
 
 // start lets the clients work until the workload stops.
@@ -156,19 +169,14 @@ func (c *fencingClient) run(body func()) {
 	})
 }
 
-func (c *fencingClient) sleep(d time.Duration) {
-	c.World.After(d, c.script.Resume)
-	c.script.Suspend()
-}
-
 // pause waits between two steps.
 func (c *fencingClient) pause() {
-	c.sleep(c.World.RandomDuration(0, 2*c.Params.Length/time.Duration(max(c.Params.Fencing.Steps, 1))))
+	c.script.SleepBetween(0, 2*c.Params.Length/time.Duration(max(c.Params.Fencing.Steps, 1)))
 }
 
 // backOff waits after a failure.
 func (c *fencingClient) backOff() {
-	c.sleep(c.World.RandomDuration(client.RetryAfter, 4*client.RetryAfter))
+	c.script.SleepBetween(client.RetryAfter, 4*client.RetryAfter)
 }
 
 // fail reports a wrong response, and returns false.

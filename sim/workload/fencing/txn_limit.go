@@ -43,7 +43,7 @@ func (m *txnModel) commitDespiteLimit() {
 	init, end := other.initRequest(kafka.ProducerSession{ProducerID: -1, Epoch: -1}), m.endRequest(m.session, true)
 	m.alterStateLimit(kmsg.IncrementalAlterConfigOpSet, new("70"))
 	other.repeatUntil(never, init, kerr.UnknownServerError.Code)
-	m.sleep(client.RetryAfter) // the other shards get the limit
+	m.script.SleepFor(client.RetryAfter) // the other shards get the limit
 	_, code := m.sendOnce(end)
 	if code == 0 && !m.isVoid() {
 		m.fail("%s: EndTxn succeeds although its record exceeds max.message.bytes", m)

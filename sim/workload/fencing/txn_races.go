@@ -75,12 +75,12 @@ func (m *txnModel) race(t kafka.Partition) {
 	kafka.AddProducePartition(late, t, m.raceBatch(sequence))
 	m.World.VerificationDelay = raceVerificationDelay
 	m.SendDelayed(leader, late)
-	m.sleep(m.World.RandomDuration(0, raceHeadStart))
+	m.script.SleepBetween(0, raceHeadStart)
 	m.World.VerificationDelay = 0
 	if _, code := m.sendOnce(m.endRequest(m.session, rng.IntN(4) == 0)); code != 0 {
 		return
 	}
-	m.sleep(2 * raceVerificationDelay)
+	m.script.SleepFor(2 * raceVerificationDelay)
 	if state := m.fetchState().State; (state == txnAborted || state == txnCommitted) && m.node == coordinator {
 		m.checkNothingOpen(t, epochs)
 	}

@@ -208,6 +208,6 @@ func (m *txnModel) addDeletedTopic() bool {
 	m.noteAdded(t, m.World.Now())
 	remove := &kmsg.DeleteTopicsRequest{Version: 5, TimeoutMillis: 1000, TopicNames: []string{t.Topic}}
 	m.SendDelayed(m.RandomNode(), remove)
-	m.sleep(m.World.RandomDuration(0, 20*time.Millisecond))
+	m.script.SleepBetween(0, 20*time.Millisecond)
 	return m.end()
 }

@@ -127,7 +127,7 @@ func (m *txnModel) describeProducer() bool {
 // than an id without a transaction would be kept.
 func (m *txnModel) stall() bool {
 	if m.timeout > time.Second {
-		m.sleep(min(idExpiration(m.Env)+2*workload.ExpiryCheckInterval, time.Second))
+		m.script.SleepFor(min(idExpiration(m.Env)+2*workload.ExpiryCheckInterval, time.Second))
 		return true
 	}
 	var aborted txnDescription
@@ -158,7 +158,7 @@ func (m *txnModel) awaitExpiry() bool {
 
 // awaitChange waits until the state has changed by itself, which must happen a period after a time.
 func (m *txnModel) awaitChange(since timeRange, period time.Duration, hasChanged func(txnDescription) bool) bool {
-	m.sleep(since.from + period*3/4 - m.World.Now())
+	m.script.SleepFor(since.from + period*3/4 - m.World.Now())
 	for {
 		sentAt := m.World.Now()
 		got := m.fetchState()

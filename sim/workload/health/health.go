@@ -48,12 +48,16 @@ func (h *Check) WaitInSync() error {
 		return nil
 	}
 	missing := make([]string, h.brokers) // by node index
-	for i := range h.brokers {
-		missing[i] = "no response"
-		h.pollInSync(i, &missing[i])
-	}
-	isInSync := func() bool { return !slices.ContainsFunc(missing, func(s string) bool { return s != "" }) }
-	if h.w.RunUntil(client.InSyncTimeout, isInSync) {
+	isInSync := h.client.RunScripts(client.InSyncTimeout, h.brokers, func(s *client.Script, node int) {
+		missing[node] = "no response"
+		for ; ; s.SleepFor(50 * time.Millisecond) {
+			missing[node] = h.describe(s, node).missing
+			if missing[node] == "" {
+				return
+			}
+		}
+	})
+	if isInSync {
 		return nil
 	}
 	text := "not all replicas came in sync:"
@@ -63,17 +67,6 @@ func (h *Check) WaitInSync() error {
 		}
 	}
 	return errors.New(text)
-}
-
-// pollInSync asks a node for the state of all partitions until all replicas are in sync. It keeps the partitions
-// that are not in missing.
-func (h *Check) pollInSync(node int, missing *string) {
-	h.describe(node, func(s clusterView) {
-		*missing = s.missing
-		if s.missing != "" {
-			h.w.After(50*time.Millisecond, func() { h.pollInSync(node, missing) })
-		}
-	})
 }
 
 // WaitStable waits until no leader and no ISR has changed for a while and all nodes report the
@@ -101,14 +94,8 @@ func (h *Check) WaitStable(metadataVersion func() int64) error {
 // others. ok is false if a node does not answer.
 func (h *Check) commonView() (text string, ok bool) {
 	texts := make([]string, h.brokers)
-	left := h.brokers
-	for i := range h.brokers {
-		h.describe(i, func(s clusterView) {
-			texts[i] = s.text
-			left--
-		})
-	}
-	if !h.w.RunUntil(client.SetupTimeout, func() bool { return left == 0 }) {
+	describe := func(s *client.Script, node int) { texts[node] = h.describe(s, node).text }
+	if !h.client.RunScripts(client.SetupTimeout, h.brokers, describe) {
 		return "", false
 	}
 	if len(slices.Compact(slices.Clone(texts))) > 1 {
@@ -118,7 +105,7 @@ func (h *Check) commonView() (text string, ok bool) {
 }
 
 // describe requests the metadata of one node.
-func (h *Check) describe(node int, done func(clusterView)) {
+func (h *Check) describe(s *client.Script, node int) clusterView {
 	req := kmsg.NewPtrMetadataRequest()
 	req.Version = 12
 	for _, name := range h.topics() {
@@ -126,13 +113,11 @@ func (h *Check) describe(node int, done func(clusterView)) {
 		t.Topic = &name
 		req.Topics = append(req.Topics, t)
 	}
-	h.client.Send(node, req, false, func(resp kmsg.Response, err error) {
-		if err != nil {
-			done(clusterView{missing: err.Error()})
-			return
-		}
-		done(h.viewOf(resp.(*kmsg.MetadataResponse)))
-	})
+	resp, err := s.Call(h.client, node, req)
+	if err != nil {
+		return clusterView{missing: err.Error()}
+	}
+	return h.viewOf(resp.(*kmsg.MetadataResponse))
 }
 
 // viewOf returns what a Metadata response says about the partitions of the run.

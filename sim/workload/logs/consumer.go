@@ -85,7 +85,7 @@ func (c *Consumer) HandlePartition(p *Cursor, x *kmsg.FetchResponseTopicPartitio
 	case x.ErrorCode == kerr.OffsetOutOfRange.Code:
 		c.History.OKFetch(p.FetchID, c.Now(),
 			checker.FetchResult{HighWatermark: checker.Unknown, LogStart: checker.Unknown, OutOfRange: true})
-		c.resetOffset(p)
+		c.StartScript(func(s *client.Script) { c.resetOffset(s, p) })
 	case x.ErrorCode != 0:
 		c.History.Fail(p.FetchID, c.Now(), kerr.ErrorForCode(x.ErrorCode).Error())
 		p.Seeked = p.Seeked || p.FetchSeeked
@@ -167,36 +167,33 @@ func (c *Consumer) ReadRecords(p *Cursor, x *kmsg.FetchResponseTopicPartition) {
 }
 
 // resetOffset moves the cursor to the start of the log after OFFSET_OUT_OF_RANGE.
-func (c *Consumer) resetOffset(p *Cursor) {
+func (c *Consumer) resetOffset(s *client.Script, p *Cursor) {
 	p.Resetting = true
-	c.Client.ListOffset(c.process, p.Partition, checker.Earliest, func(offset int64, ok bool) {
-		if ok && offset > p.Position {
-			if c.OnSkip != nil {
-				c.OnSkip(p.Partition, p.Position, offset)
-			}
-			p.Position, p.Seeked = offset, true
+	offset, ok := c.Client.ListOffset(s, c.process, p.Partition, checker.Earliest)
+	if ok && offset > p.Position {
+		if c.OnSkip != nil {
+			c.OnSkip(p.Partition, p.Position, offset)
 		}
-		c.World.After(c.World.RandomDuration(0, client.RetryAfter), func() { p.Resetting = false })
-	})
+		p.Position, p.Seeked = offset, true
+	}
+	s.SleepBetween(0, client.RetryAfter)
+	p.Resetting = false
 }
 
 // findRange looks up the start and the end of a partition's log and retries until it knows
 // both. A leader does not know the end at once after its election.
-func (c *Consumer) findRange(p *Cursor) {
-	again := func() { c.World.After(client.RetryAfter, func() { c.findRange(p) }) }
+func (c *Consumer) findRange(s *client.Script, p *Cursor) {
 	p.Resetting = true
-	c.Client.ListOffset(c.process, p.Partition, checker.Earliest, func(first int64, ok bool) {
+	for ; ; s.SleepFor(client.RetryAfter) {
+		first, ok := c.Client.ListOffset(s, c.process, p.Partition, checker.Earliest)
 		if !ok {
-			again()
-			return
+			continue
 		}
-		c.Client.ListOffset(c.process, p.Partition, checker.Latest, func(end int64, ok bool) {
-			if !ok {
-				again()
-				return
-			}
+		end, ok := c.Client.ListOffset(s, c.process, p.Partition, checker.Latest)
+		if ok {
 			p.Position, p.Seeked, p.HighWatermark = max(p.Position, first), true, end
 			p.Resetting, p.hasRange = false, true
-		})
-	})
+			return
+		}
+	}
 }

@@ -154,7 +154,7 @@ func (lw *Workload) ReadToEnd(all ...*Consumer) bool {
 			}
 		}
 		for _, p := range c.cursors {
-			c.findRange(p)
+			c.StartScript(func(s *client.Script) { c.findRange(s, p) })
 		}
 		c.Start()
 	}

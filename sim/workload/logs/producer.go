@@ -172,14 +172,8 @@ func (p *producer) nextBatch(f *partitionQueue, node int) *batch {
 		len(f.batches) >= p.params.InFlight || p.World.Rand.IntN(3) == 0 {
 		return nil
 	}
-	b := &batch{
-		records: p.Values.NewRecords(
-			p.World.Rand,
-			1+p.World.Rand.IntN(p.params.Records),
-			p.WallClock(),
-			p.params.Padding,
-		),
-	}
+	count := 1 + p.World.Rand.IntN(p.params.Records)
+	b := &batch{records: p.Values.NewRecords(p.World.Rand, count, p.WallClock(), p.params.Padding)}
 	if !p.params.Idempotent { // its state would expire by these timestamps
 		p.Values.VaryTimestamps(p.World.Rand, b.records)
 	}
@@ -253,10 +247,8 @@ func (p *producer) backOff() {
 		return
 	}
 	p.backingOff = true
-	p.World.After(
-		p.World.RandomDuration(p.params.RetryBackoff/2, p.params.RetryBackoff),
-		func() { p.backingOff = false },
-	)
+	pause := p.World.RandomDuration(p.params.RetryBackoff/2, p.params.RetryBackoff)
+	p.World.After(pause, func() { p.backingOff = false })
 }
 
 // handleOutcome records the outcome of a batch in the history, or schedules a retry.

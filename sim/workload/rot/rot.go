@@ -38,14 +38,14 @@ type rot struct {
 }
 
 func (r *rot) run() error {
-	var created []kafka.Partition
 	k := r.Params
 	k.Retention, k.Expiry.LogBytes, k.Formats = 0, 0, workload.FormatParams{}
-	r.CreateTopicWith(rotTopic, 1, k.TopicConfigs(r.Conditions.Cluster), func(all []kafka.Partition) { created = all })
-	if !r.World.RunUntil(client.SetupTimeout, func() bool { return created != nil }) {
+	created := r.RunScript(client.SetupTimeout, func(s *client.Script) {
+		r.partition = r.CreateTopicWith(s, rotTopic, 1, k.TopicConfigs(r.Conditions.Cluster))[0]
+	})
+	if !created {
 		return errors.New("the topic to be damaged could not be created")
 	}
-	r.partition = created[0]
 	r.Eventually(client.SetupTimeout, func() string { return r.writeUpTo(workload.RotBatches) })
 	r.Eventually(rotTimeout, func() string { return r.describeProblem(nil) })
 	if len(r.Errors) > 0 {

@@ -46,8 +46,9 @@ func Phases(e *client.Env) client.Phases {
 func (x *shareWorkload) setup() error {
 	x.OwnTopics = append(x.OwnTopics, workload.QueueTopic)
 	configs := x.Params.QueueConfigs(x.Conditions.Cluster)
-	x.CreateTopicWith(workload.QueueTopic, x.Partitions, configs, func(all []kafka.Partition) { x.Queue = all })
-	isReady := x.World.RunUntil(client.SetupTimeout, func() bool { return x.Queue != nil })
+	isReady := x.RunScript(client.SetupTimeout, func(s *client.Script) {
+		x.Queue = x.CreateTopicWith(s, workload.QueueTopic, x.Partitions, configs)
+	})
 	if !x.LateTopic || (x.AutoCreates && !x.keepsDefaultTopics()) {
 		isReady = isReady && x.createDeadLetterTopic()
 	}
@@ -68,17 +69,12 @@ func (x *shareWorkload) createDeadLetterTopic() bool {
 	if !x.Group.DeadLetters {
 		return true
 	}
-	exists := false
 	configs := x.Params.ConfigsWithoutRetention(x.Conditions.Cluster)
 	configs = append(configs, "errors.deadletterqueue.group.enable", "true")
 	x.OwnTopics = append(x.OwnTopics, workload.DeadLetterTopic)
-	x.CreateTopicWith(
-		workload.DeadLetterTopic,
-		min(x.Partitions, 2),
-		configs,
-		func([]kafka.Partition) { exists = true },
-	)
-	return x.World.RunUntil(client.SetupTimeout, func() bool { return exists })
+	return x.RunScript(client.SetupTimeout, func(s *client.Script) {
+		x.CreateTopicWith(s, workload.DeadLetterTopic, min(x.Partitions, 2), configs)
+	})
 }
 
 func (x *shareWorkload) addClients() {

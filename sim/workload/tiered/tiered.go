@@ -45,9 +45,7 @@ func (x *Workload) start() {
 	if k.Switches {
 		configs := []string{"internal.segment.bytes", "1024", "remote.log.delete.on.disable", "true",
 			"min.insync.replicas", strconv.Itoa(x.Conditions.Cluster.MinISR)}
-		x.CreateTopicWith(switchedTopic, 1, configs, func(all []kafka.Partition) {
-			x.StartScript(func(s *client.Script) { x.switchConfigs(s, all[0]) })
-		})
+		x.StartScript(func(s *client.Script) { x.switchConfigs(s, x.CreateTopicWith(s, switchedTopic, 1, configs)[0]) })
 	}
 	if k.Restores && !x.OneIn(4) {
 		x.World.After(x.World.RandomDuration(x.Params.Length/2, x.Params.Length), func() {

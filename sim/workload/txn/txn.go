@@ -55,13 +55,11 @@ func (tw *Workload) createTopics() error {
 }
 
 func (tw *Workload) createTopic(name string, partitions int32) error {
-	tw.env.CreateTopic(name, partitions, func(all []kafka.Partition) {
-		tw.env.TxnTopics, tw.env.TxnPartitions = append(tw.env.TxnTopics, name), append(tw.env.TxnPartitions, all...)
+	e := tw.env
+	created := e.RunScript(client.SetupTimeout, func(s *client.Script) {
+		all := e.CreateTopic(s, name, partitions)
+		e.TxnTopics, e.TxnPartitions = append(e.TxnTopics, name), append(e.TxnPartitions, all...)
 	})
-	created := tw.env.World.RunUntil(
-		client.SetupTimeout,
-		func() bool { return slices.Contains(tw.env.TxnTopics, name) },
-	)
 	return client.ErrorUnless(created, "the topic for transactions could not be created")
 }
 
