@@ -98,17 +98,17 @@ func (cw *compactionWorkload) start() {
 			p.txnID = &p.client.Name
 		}
 		cw.writers = append(cw.writers, p)
-		p.start()
+		p.StartScript(p.run)
 	}
 	reader := &keyReader{Env: cw.env, table: cw.table, client: cw.env.NewClient("key-reader"), pause: client.RetryAfter}
-	reader.readUntilStopped()
+	cw.env.StartScript(reader.readUntilStopped)
 }
 
 // resume lets the writers continue, each in a new session.
 func (cw *compactionWorkload) resume() {
 	for _, p := range cw.writers {
 		p.isIdle = false
-		p.start()
+		p.StartScript(p.run)
 	}
 }
 
@@ -126,9 +126,7 @@ func (cw *compactionWorkload) check() error {
 	c := &keyReader{Env: cw.env, table: cw.table, client: cw.env.NewClient("final-keys"), pause: time.Millisecond}
 	left := ""
 	for limit, before := cw.env.World.Now()+client.InSyncTimeout, -1; cw.env.World.Now() < limit; before = c.records {
-		ended := false
-		c.read(func() { ended = true })
-		if !cw.env.World.RunUntil(limit-cw.env.World.Now(), func() bool { return ended }) {
+		if !cw.env.RunScript(limit-cw.env.World.Now(), c.read) {
 			break
 		}
 		if c.records != before {

@@ -21,52 +21,53 @@ type keyReader struct {
 	values  map[string]string // the last one of each key; "": a tombstone
 	records int
 	rest    removable
-	done    func()
 }
 
-// read begins at offset 0, and calls done at the end of the log.
-func (c *keyReader) read(done func()) {
-	c.offset, c.values, c.records, c.done = 0, map[string]string{}, 0, done
-	c.rest = newRemovable()
+// read reads the log from offset 0 to its end.
+func (c *keyReader) read(s *client.Script) {
+	c.offset, c.values, c.records, c.rest = 0, map[string]string{}, 0, newRemovable()
 	for range 3 {
 		c.lookUpTime()
 	}
-	c.fetch()
+	for {
+		x := c.fetch(s)
+		c.apply(x)
+		if c.offset >= max(x.HighWatermark, c.KnownEnds[c.table.Partition]) {
+			return
+		}
+		s.SleepFor(c.pause)
+	}
 }
 
 // readUntilStopped reads the log again and again.
-func (c *keyReader) readUntilStopped() {
-	if !c.Stopped {
-		c.read(func() { c.World.After(c.World.RandomDuration(0, time.Second), c.readUntilStopped) })
+func (c *keyReader) readUntilStopped(s *client.Script) {
+	for !c.Stopped {
+		c.read(s)
+		s.SleepBetween(0, time.Second)
 	}
 }
 
-func (c *keyReader) fetch() {
+// fetch fetches the next records, and retries until it has a response without an error.
+func (c *keyReader) fetch(s *client.Script) *kmsg.FetchResponseTopicPartition {
 	at := c.table.Partition
-	node, _, known := c.client.Leader(at)
-	if !known {
-		c.World.After(client.RetryAfter, c.fetch)
-		return
-	}
-	req, p := kmsg.NewPtrFetchRequest(), kmsg.NewFetchRequestTopicPartition()
-	p.FetchOffset, p.PartitionMaxBytes = c.offset, world.OneOf[int32](c.World.Rand, 300, 1<<20, 1<<20)
-	req.Version, req.ReplicaID, req.IsolationLevel, req.MinBytes, req.MaxWaitMillis = 12, -1, 1, 1, 100
-	req.Topics = []kmsg.FetchRequestTopic{{Topic: at.Topic, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
-	c.client.Send(node, req, false, func(resp kmsg.Response, err error) {
+	for {
+		node, _, known := c.client.Leader(at)
+		if !known {
+			s.SleepFor(client.RetryAfter)
+			continue
+		}
+		req, p := kmsg.NewPtrFetchRequest(), kmsg.NewFetchRequestTopicPartition()
+		p.FetchOffset, p.PartitionMaxBytes = c.offset, world.OneOf[int32](c.World.Rand, 300, 1<<20, 1<<20)
+		req.Version, req.ReplicaID, req.IsolationLevel, req.MinBytes, req.MaxWaitMillis = 12, -1, 1, 1, 100
+		req.Topics = []kmsg.FetchRequestTopic{{Topic: at.Topic, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
+		resp, err := s.Call(c.client, node, req)
 		got, _ := resp.(*kmsg.FetchResponse)
-		if err != nil || len(got.Topics) == 0 || got.Topics[0].Partitions[0].ErrorCode != 0 {
-			c.client.SetLeaderStale(at)
-			c.World.After(3*client.RetryAfter, c.fetch)
-			return
+		if err == nil && len(got.Topics) > 0 && got.Topics[0].Partitions[0].ErrorCode == 0 {
+			return &got.Topics[0].Partitions[0]
 		}
-		x := &got.Topics[0].Partitions[0]
-		c.apply(x)
-		if c.offset >= max(x.HighWatermark, c.KnownEnds[at]) {
-			c.done()
-			return
-		}
-		c.World.After(c.pause, c.fetch)
-	})
+		c.client.SetLeaderStale(at)
+		s.SleepFor(3 * client.RetryAfter)
+	}
 }
 
 // apply takes the intact batches of a response. Damaged ones are fetched again.

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/record"
+	"odradek/node/wire"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -30,78 +31,79 @@ type keyWriter struct {
 	isFirst     bool // of all writers
 }
 
-func (p *keyWriter) retry(do func()) {
-	p.World.After(p.World.RandomDuration(client.RetryAfter, 3*client.RetryAfter), do)
-}
-
-// sendToCoordinator repeats a request until a coordinator has handled it.
-func (p *keyWriter) sendToCoordinator(req kmsg.Request, codeOf func(kmsg.Response) int16, done func(kmsg.Response)) {
-	again := func() { p.retry(func() { p.sendToCoordinator(req, codeOf, done) }) }
-	if p.txnID == nil {
-		p.coordinator = p.RandomNode()
-	}
-	if p.coordinator < 0 {
-		p.findCoordinator(again)
-		return
-	}
-	p.client.Send(p.coordinator, req, false, func(resp kmsg.Response, err error) {
-		switch {
-		case err != nil || kafka.IsCoordinatorMoved(codeOf(resp), nil):
-			p.coordinator = -1
-			again()
-		case kafka.IsBusy(codeOf(resp)):
-			again()
-		default:
-			done(resp)
+// run writes until the workload stops. After a failure it begins a new session.
+func (p *keyWriter) run(s *client.Script) {
+	for ; ; p.backOff(s) {
+		hasSession := p.initProducerID(s)
+		for hasSession && !p.isIdle {
+			hasSession = p.step(s)
 		}
-	})
+		if p.isIdle {
+			return
+		}
+	}
 }
 
-func (p *keyWriter) findCoordinator(next func()) {
+func (p *keyWriter) backOff(s *client.Script) { s.SleepBetween(client.RetryAfter, 3*client.RetryAfter) }
+
+// callCoordinator repeats a request until a coordinator has handled it.
+func (p *keyWriter) callCoordinator(s *client.Script, req kmsg.Request) kmsg.Response {
+	for ; ; p.backOff(s) {
+		if p.txnID == nil {
+			p.coordinator = p.RandomNode()
+		}
+		if p.coordinator < 0 {
+			p.findCoordinator(s)
+			continue
+		}
+		resp, err := s.Call(p.client, p.coordinator, req)
+		switch {
+		case err != nil || kafka.IsCoordinatorMoved(wire.ErrorCode(resp), nil):
+			p.coordinator = -1
+		case !kafka.IsBusy(wire.ErrorCode(resp)):
+			return resp
+		}
+	}
+}
+
+func (p *keyWriter) findCoordinator(s *client.Script) {
 	req := kmsg.NewPtrFindCoordinatorRequest()
 	req.Version, req.CoordinatorType, req.CoordinatorKeys = 4, kafka.TransactionKey, []string{*p.txnID}
-	p.client.Send(p.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err == nil {
-			x := resp.(*kmsg.FindCoordinatorResponse).Coordinators[0]
-			p.coordinator = kafka.NodeIndex(x.NodeID, x.ErrorCode)
-		}
-		next()
-	})
+	resp, err := s.Call(p.client, p.RandomNode(), req)
+	if err == nil {
+		x := resp.(*kmsg.FindCoordinatorResponse).Coordinators[0]
+		p.coordinator = kafka.NodeIndex(x.NodeID, x.ErrorCode)
+	}
 }
 
-// start gets a producer id and an epoch. That aborts an open transaction.
-func (p *keyWriter) start() {
+// initProducerID gets a producer id and an epoch, and reports whether that has succeeded. It aborts an open
+// transaction.
+func (p *keyWriter) initProducerID(s *client.Script) bool {
 	req := kmsg.NewPtrInitProducerIDRequest()
 	req.Version, req.TransactionalID, req.TransactionTimeoutMillis = 4, p.txnID, 3000
-	p.sendToCoordinator(req, func(r kmsg.Response) int16 {
-		return r.(*kmsg.InitProducerIDResponse).ErrorCode
-	}, func(r kmsg.Response) {
-		got := r.(*kmsg.InitProducerIDResponse)
-		p.beginEpoch(got.ErrorCode, kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch})
-	})
+	got := p.callCoordinator(s, req).(*kmsg.InitProducerIDResponse)
+	return p.beginEpoch(got.ErrorCode, kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch})
 }
 
-// beginEpoch goes on with the result of a request that gives the producer a new epoch.
-func (p *keyWriter) beginEpoch(code int16, s kafka.ProducerSession) {
+// beginEpoch takes the result of a request that gives the producer a new epoch, and reports whether it has one.
+func (p *keyWriter) beginEpoch(code int16, s kafka.ProducerSession) bool {
 	p.session, p.sequence, p.open = s, 0, nil
-	if code != 0 {
-		p.retry(p.start)
-		return
+	if code == 0 {
+		p.NoteProducerID(s.ProducerID, p.client.Name)
 	}
-	p.NoteProducerID(s.ProducerID, p.client.Name)
-	p.step()
+	return code == 0
 }
 
-// step ends the transaction, or writes the next batch.
-func (p *keyWriter) step() {
+// step ends the transaction, or writes the next batch. It returns false if the session has failed.
+func (p *keyWriter) step(s *client.Script) bool {
 	switch rng := p.World.Rand; {
 	case len(p.open) > 0 && (p.Stopped || rng.IntN(2) == 0):
-		p.endTransaction(rng.IntN(3) > 0)
+		return p.endTransaction(s, rng.IntN(3) > 0)
 	case p.Stopped:
 		p.isIdle = true
-	default:
-		p.produce(p.newRecords())
+		return true
 	}
+	return p.produce(s, p.newRecords())
 }
 
 func (p *keyWriter) newRecords() (all []*keyRecord) {
@@ -131,15 +133,14 @@ func (p *keyWriter) newRecords() (all []*keyRecord) {
 	return all
 }
 
-// produce sends a batch until it is acknowledged, or its transaction has failed.
-func (p *keyWriter) produce(records []*keyRecord) {
-	again := func() { p.produce(records) }
-	node, _, known := p.client.Leader(p.table.Partition)
-	if !known {
-		p.retry(again)
-		return
-	}
-	p.client.Send(node, p.produceRequest(records), false, func(resp kmsg.Response, err error) {
+// produce sends a batch until it is acknowledged. It returns false if its transaction has failed.
+func (p *keyWriter) produce(s *client.Script, records []*keyRecord) bool {
+	for ; ; p.backOff(s) {
+		node, _, known := p.client.Leader(p.table.Partition)
+		if !known {
+			continue
+		}
+		resp, err := s.Call(p.client, node, p.produceRequest(records))
 		code, base := kerr.RequestTimedOut.Code, int64(-1)
 		if err == nil {
 			code, base = kafka.PartitionResult(resp.(*kmsg.ProduceResponse), p.table.Partition)
@@ -147,16 +148,18 @@ func (p *keyWriter) produce(records []*keyRecord) {
 		switch _, retriable := kafka.ClassifyError(code); {
 		case code == 0:
 			p.acknowledged(records, base, resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].LogAppendTime)
+			s.SleepBetween(0, p.params.Interval)
+			return true
 		case retriable || kafka.IsBusy(code):
 			p.client.SetLeaderStale(p.table.Partition)
-			p.retry(again)
 		case p.txnID == nil:
 			p.ReportError("%s got %s for sequence number %d", p.client.Name, kafka.ErrorText(code, nil), p.sequence)
 			p.isIdle = true
+			return false
 		default:
-			p.retry(p.start)
+			return false
 		}
-	})
+	}
 }
 
 func (p *keyWriter) produceRequest(records []*keyRecord) *kmsg.ProduceRequest {
@@ -189,10 +192,9 @@ func (p *keyWriter) acknowledged(records []*keyRecord, base, appendTime int64) {
 	} else {
 		p.open = append(p.open, records...)
 	}
-	p.World.After(p.World.RandomDuration(0, p.params.Interval), p.step)
 }
 
-func (p *keyWriter) endTransaction(commit bool) {
+func (p *keyWriter) endTransaction(s *client.Script, commit bool) bool {
 	req := kmsg.NewPtrEndTxnRequest()
 	req.Version = 5
 	req.TransactionalID = *p.txnID
@@ -202,13 +204,9 @@ func (p *keyWriter) endTransaction(commit bool) {
 	if commit {
 		p.table.apply(p.open, false)
 	}
-	p.sendToCoordinator(req, func(r kmsg.Response) int16 {
-		return r.(*kmsg.EndTxnResponse).ErrorCode
-	}, func(r kmsg.Response) {
-		got := r.(*kmsg.EndTxnResponse)
-		if commit && got.ErrorCode == 0 {
-			p.table.apply(p.open, true)
-		}
-		p.beginEpoch(got.ErrorCode, kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch})
-	})
+	got := p.callCoordinator(s, req).(*kmsg.EndTxnResponse)
+	if commit && got.ErrorCode == 0 {
+		p.table.apply(p.open, true)
+	}
+	return p.beginEpoch(got.ErrorCode, kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch})
 }

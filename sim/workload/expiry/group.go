@@ -1,6 +1,7 @@
 package expiry
 
 import (
+	"errors"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -31,7 +32,7 @@ func (ew *expiryWorkload) startMember() {
 	if ew.expiresOffsets() {
 		m := &expiringMember{Committer: offsets.NewCommitter(ew.env, expiringGroup)}
 		m.Client.SetTimeout(time.Second)
-		m.join()
+		m.StartScript(m.run)
 	}
 }
 
@@ -41,63 +42,70 @@ func (ew *expiryWorkload) expiresOffsets() bool {
 	return ew.env.Params.Expiry.Offsets > 0 && ew.env.Params.HasGroups()
 }
 
-// call sends a request to the coordinator. handle returns the error code of the response; after an
-// error the member joins again.
-func (m *expiringMember) call(req kmsg.Request, handle func(kmsg.Response) int16) {
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		code := kerr.NetworkException.Code
-		if err == nil {
-			code = handle(resp)
+// run takes part in one rebalance after the other, until the workload stops.
+func (m *expiringMember) run(s *client.Script) {
+	for !m.Stopped {
+		if m.Node < 0 {
+			m.FindCoordinator(s)
+			continue
 		}
-		if code == kerr.UnknownMemberID.Code {
+		err := m.rebalance(s)
+		if err == nil {
+			m.pause(s)
+			continue
+		}
+		if errors.Is(err, kerr.UnknownMemberID) {
 			m.id = ""
 		}
-		if code != 0 {
-			m.Node = -1
-			m.World.After(client.RetryAfter, m.join)
-		}
-	})
+		m.Node = -1
+		s.SleepFor(client.RetryAfter)
+	}
+}
+
+// rebalance joins the group, and checks the offset.
+func (m *expiringMember) rebalance(s *client.Script) error {
+	generation, err := m.join(s)
+	if err != nil {
+		return err
+	}
+	if err := m.sync(s, generation); err != nil {
+		return err
+	}
+	return m.checkOffset(s, generation)
 }
 
 // join begins a rebalance.
-func (m *expiringMember) join() {
-	if m.Stopped {
-		return
-	}
-	if m.Node < 0 {
-		m.FindCoordinator(m.join)
-		return
-	}
+func (m *expiringMember) join(s *client.Script) (generation int32, err error) {
 	subscription := kmsg.ConsumerMemberMetadata{Topics: m.TopicNames}
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Version, req.Group, req.MemberID, req.ProtocolType = 3, expiringGroup, m.id, "consumer"
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = 500, int32(workload.RebalanceTimeout.Milliseconds())
 	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
 	m.joinSent = m.World.Now()
-	m.call(req, func(resp kmsg.Response) int16 {
-		got := resp.(*kmsg.JoinGroupResponse)
-		if got.ErrorCode == 0 {
-			m.id = got.MemberID
-			m.sync(got.Generation)
-		}
-		return got.ErrorCode
-	})
+	resp, err := s.Call(m.Client, m.Node, req)
+	if err != nil {
+		return 0, err
+	}
+	got := resp.(*kmsg.JoinGroupResponse)
+	if got.ErrorCode == 0 {
+		m.id = got.MemberID
+	}
+	return got.Generation, kerr.ErrorForCode(got.ErrorCode)
 }
 
 // sync completes a rebalance.
-func (m *expiringMember) sync(generation int32) {
+func (m *expiringMember) sync(s *client.Script, generation int32) error {
 	req := kmsg.NewPtrSyncGroupRequest()
 	req.Version, req.Group, req.MemberID, req.Generation = 3, expiringGroup, m.id, generation
-	m.call(req, func(resp kmsg.Response) int16 {
-		code := resp.(*kmsg.SyncGroupResponse).ErrorCode
-		if code == 0 {
-			if m.World.Now() < m.keptUntil {
-				m.extendRetention()
-			}
-			m.checkOffset(generation)
-		}
-		return code
-	})
+	resp, err := s.Call(m.Client, m.Node, req)
+	if err != nil {
+		return err
+	}
+	code := resp.(*kmsg.SyncGroupResponse).ErrorCode
+	if code == 0 && m.World.Now() < m.keptUntil {
+		m.extendRetention()
+	}
+	return kerr.ErrorForCode(code)
 }
 
 // extendRetention notes that the offset existed in the current rebalance. Nodes round times to milliseconds.
@@ -106,28 +114,30 @@ func (m *expiringMember) extendRetention() {
 }
 
 // checkOffset fetches the offset, and commits it again if it may have expired.
-func (m *expiringMember) checkOffset(generation int32) {
-	d, t := m.Env, m.Partitions[0]
+func (m *expiringMember) checkOffset(s *client.Script, generation int32) error {
+	t := m.Partitions[0]
 	req := kmsg.NewPtrOffsetFetchRequest()
 	req.Version, req.Group = 7, expiringGroup
 	req.Topics = []kmsg.OffsetFetchRequestTopic{{Topic: t.Topic, Partitions: []int32{t.Index}}}
-	m.call(req, func(resp kmsg.Response) int16 {
-		got := resp.(*kmsg.OffsetFetchResponse)
-		switch {
-		case got.ErrorCode != 0:
-		case d.World.Now() >= m.keptUntil:
-			m.commit(t, generation)
-		case got.Topics[0].Partitions[0].Offset < 0 && d.OutvotesWrongClocks():
-			d.ReportError("at %v the group %s has lost its offset, but it was never empty for %v",
-				d.World.Now(), expiringGroup, d.Params.Expiry.Offsets)
-		default:
-			m.pause()
-		}
-		return got.ErrorCode
-	})
+	resp, err := s.Call(m.Client, m.Node, req)
+	if err != nil {
+		return err
+	}
+	got := resp.(*kmsg.OffsetFetchResponse)
+	switch {
+	case got.ErrorCode != 0:
+		return kerr.ErrorForCode(got.ErrorCode)
+	case m.World.Now() >= m.keptUntil:
+		return m.commit(s, t, generation)
+	case got.Topics[0].Partitions[0].Offset < 0 && m.OutvotesWrongClocks():
+		m.ReportError("at %v the group %s has lost its offset, but it was never empty for %v",
+			m.World.Now(), expiringGroup, m.Params.Expiry.Offsets)
+		m.keptUntil = 0
+	}
+	return nil
 }
 
-func (m *expiringMember) commit(t kafka.Partition, generation int32) {
+func (m *expiringMember) commit(s *client.Script, t kafka.Partition, generation int32) error {
 	p := kmsg.NewOffsetCommitRequestTopicPartition()
 	p.Partition = t.Index
 	req := kmsg.NewPtrOffsetCommitRequest()
@@ -135,30 +145,29 @@ func (m *expiringMember) commit(t kafka.Partition, generation int32) {
 	req.Topics = []kmsg.OffsetCommitRequestTopic{
 		{Topic: t.Topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}},
 	}
-	m.call(req, func(resp kmsg.Response) int16 {
-		code := resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
-		if code == 0 {
-			m.extendRetention()
-			m.pause()
-		}
-		return code
-	})
+	resp, err := s.Call(m.Client, m.Node, req)
+	if err != nil {
+		return err
+	}
+	code := resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
+	if code == 0 {
+		m.extendRetention()
+	}
+	return kerr.ErrorForCode(code)
 }
 
 // pause waits for the next rebalance, usually outside the group, and sometimes until the offset has expired.
-func (m *expiringMember) pause() {
-	w, longest := m.World, m.Params.Expiry.Offsets*3/4
-	if w.Rand.IntN(6) == 0 {
+func (m *expiringMember) pause(s *client.Script) {
+	longest := m.Params.Expiry.Offsets * 3 / 4
+	if m.OneIn(6) {
 		longest *= 3
 	}
-	wait := func() { w.After(w.RandomDuration(0, longest), m.join) }
-	if w.Rand.IntN(4) == 0 {
-		wait()
-		return
+	if !m.OneIn(4) {
+		req := kmsg.NewPtrLeaveGroupRequest()
+		req.Version, req.Group, req.MemberID, m.id = 2, expiringGroup, m.id, ""
+		_, _ = s.Call(m.Client, m.Node, req) // any outcome is allowed
 	}
-	req := kmsg.NewPtrLeaveGroupRequest()
-	req.Version, req.Group, req.MemberID, m.id = 2, expiringGroup, m.id, ""
-	m.Client.Send(m.Node, req, false, func(kmsg.Response, error) { wait() })
+	s.SleepBetween(0, longest)
 }
 
 // waitForGroup waits until the group of the expiringMember is deleted. It returns false after a timeout.
@@ -166,23 +175,20 @@ func (ew *expiryWorkload) waitForGroup() bool {
 	if !ew.expiresOffsets() || !ew.env.ExpiresOnTime() {
 		return true
 	}
-	c, isDeleted := offsets.NewCommitter(ew.env, expiringGroup), false
+	c := offsets.NewCommitter(ew.env, expiringGroup)
 	req := kmsg.NewPtrDescribeGroupsRequest()
 	req.Version, req.Groups = 5, []string{expiringGroup}
-	var describe func()
-	describe = func() {
-		if c.Node < 0 {
-			c.FindCoordinator(describe)
-			return
-		}
-		c.Client.Send(c.Node, req, false, func(resp kmsg.Response, err error) {
-			isDeleted = err == nil && resp.(*kmsg.DescribeGroupsResponse).Groups[0].State == "Dead"
-			if !isDeleted {
-				c.Node = -1
-				ew.env.World.After(workload.ExpiryCheckInterval, describe)
+	return ew.env.RunScript(client.SetupTimeout, func(s *client.Script) {
+		for {
+			for c.Node < 0 {
+				c.FindCoordinator(s)
 			}
-		})
-	}
-	describe()
-	return ew.env.World.RunUntil(client.SetupTimeout, func() bool { return isDeleted })
+			resp, err := s.Call(c.Client, c.Node, req)
+			if err == nil && resp.(*kmsg.DescribeGroupsResponse).Groups[0].State == "Dead" {
+				return
+			}
+			c.Node = -1
+			s.SleepFor(workload.ExpiryCheckInterval)
+		}
+	})
 }

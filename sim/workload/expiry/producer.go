@@ -40,54 +40,64 @@ func startExpiringProducer(e *client.Env) *expiringProducer {
 	}
 	p := &expiringProducer{Env: e, client: e.NewClient("expiring-producer")}
 	p.client.SetTimeout(time.Second)
-	p.setLimit()
+	p.StartScript(p.run)
 	return p
 }
 
 // isIdle reports whether all batches have an outcome. p may be nil.
 func (p *expiringProducer) isIdle() bool { return p == nil || p.request == nil }
 
-// later calls next after a pause.
-func (p *expiringProducer) later(next func()) {
-	p.World.After(p.World.RandomDuration(client.RetryAfter, 10*client.RetryAfter), next)
-}
-
-// setLimit sets producer.id.expiration.ms as a dynamic config of all brokers.
-func (p *expiringProducer) setLimit() {
-	if p.Stopped {
+// run uses one session after the other, until the workload stops.
+func (p *expiringProducer) run(s *client.Script) {
+	if !p.setLimit(s) {
 		return
 	}
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker,
-		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
-			{
-				Name:  "producer.id.expiration.ms",
-				Value: new(strconv.FormatInt(workload.ProducerExpiration.Milliseconds(), 10)),
-			},
-		}}}
-	p.client.Send(p.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err != nil || resp.(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode != 0 {
-			p.later(p.setLimit)
-			return
+	for p.beginSession(s) {
+		for ; ; p.pause(s) {
+			hasEnded := p.handleOffset(p.send(s))
+			if hasEnded {
+				break
+			}
 		}
-		p.initProducerID()
-	})
+	}
 }
 
-// initProducerID begins a session.
-func (p *expiringProducer) initProducerID() {
+func (p *expiringProducer) pause(s *client.Script) {
+	s.SleepBetween(client.RetryAfter, 10*client.RetryAfter)
+}
+
+// setLimit sets producer.id.expiration.ms as a dynamic config of all brokers. It returns false if the workload stops
+// first.
+func (p *expiringProducer) setLimit(s *client.Script) bool {
+	limit := strconv.FormatInt(workload.ProducerExpiration.Milliseconds(), 10)
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeBroker,
+		Configs:      []kafka.ConfigOp{{Name: "producer.id.expiration.ms", Value: &limit}},
+	}}
+	for ; !p.Stopped; p.pause(s) {
+		resp, err := s.Call(p.client, p.RandomNode(), req)
+		if err == nil && resp.(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// beginSession gets a producer id, and creates a batch. It returns false if the workload stops first.
+func (p *expiringProducer) beginSession(s *client.Script) bool {
 	p.request = nil
-	p.client.Send(p.RandomNode(), kmsg.NewPtrInitProducerIDRequest(), false, func(resp kmsg.Response, err error) {
-		switch got, _ := resp.(*kmsg.InitProducerIDResponse); {
-		case p.Stopped:
-		case err != nil || got.ErrorCode != 0:
-			p.later(p.initProducerID)
-		default:
+	for ; ; p.pause(s) {
+		resp, err := s.Call(p.client, p.RandomNode(), kmsg.NewPtrInitProducerIDRequest())
+		if p.Stopped {
+			return false
+		}
+		if got, _ := resp.(*kmsg.InitProducerIDResponse); err == nil && got.ErrorCode == 0 {
 			p.NoteProducerID(got.ProducerID, p.client.Name+" at "+p.World.Now().String())
 			p.createBatch(got.ProducerID, got.ProducerEpoch)
-			p.send()
+			return true
 		}
-	})
+	}
 }
 
 // createBatch creates the only batch of a session.
@@ -110,27 +120,25 @@ func (p *expiringProducer) createBatch(producerID int64, epoch int16) {
 		})
 }
 
-// send sends the batch, and repeats it after an error.
-func (p *expiringProducer) send() {
-	node, _, known := p.client.Leader(p.partition)
-	if !known {
-		p.later(p.send)
-		return
-	}
-	p.History.AddAttempt(p.id, len(p.request.Topics[0].Partitions[0].Records))
-	p.client.Send(node, p.request, false, func(resp kmsg.Response, err error) {
-		if err != nil || resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode != 0 {
-			p.client.SetLeaderStale(p.partition)
-			p.later(p.send)
-			return
+// send sends the batch until it is acknowledged, and returns its offset.
+func (p *expiringProducer) send(s *client.Script) int64 {
+	for ; ; p.pause(s) {
+		node, _, known := p.client.Leader(p.partition)
+		if !known {
+			continue
 		}
-		p.handleOffset(resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].BaseOffset)
-	})
+		p.History.AddAttempt(p.id, len(p.request.Topics[0].Partitions[0].Records))
+		resp, err := s.Call(p.client, node, p.request)
+		if got, _ := resp.(*kmsg.ProduceResponse); err == nil && got.Topics[0].Partitions[0].ErrorCode == 0 {
+			return got.Topics[0].Partitions[0].BaseOffset
+		}
+		p.client.SetLeaderStale(p.partition)
+	}
 }
 
-// handleOffset checks an acknowledgement. The last session continues after the workload until it
-// has expired, unless logs are closed meanwhile: their producers do not expire.
-func (p *expiringProducer) handleOffset(offset int64) {
+// handleOffset checks an acknowledgement, and reports whether the session has ended. The last one continues after the
+// workload until it has expired, unless logs are closed meanwhile: their producers do not expire.
+func (p *expiringProducer) handleOffset(offset int64) bool {
 	p.NoteEnd(p.partition, offset+1)
 	hasExpired := p.offset >= 0 && offset != p.offset
 	if hasExpired && p.World.Now() < p.expiresAt && p.OutvotesWrongClocks() {
@@ -141,8 +149,7 @@ func (p *expiringProducer) handleOffset(offset int64) {
 	p.offset = offset
 	if hasExpired || (p.Stopped && !mustExpire) {
 		p.History.OKProduce(p.id, p.Now(), offset)
-		p.initProducerID()
-		return
+		return true
 	}
-	p.later(p.send)
+	return false
 }

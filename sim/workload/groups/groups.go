@@ -75,7 +75,7 @@ func (gw *groupWorkload) beforeRestart() error {
 
 func (gw *groupWorkload) finish() error {
 	for _, c := range gw.offsetClients {
-		c.fetchAllOffsets()
+		c.StartScript(c.fetchAllOffsets)
 	}
 	if !gw.waitForGroups() {
 		return fmt.Errorf("groups did not read and commit everything: %s", gw.incompleteGroups())
@@ -116,7 +116,7 @@ func (g *group) addMember(k workload.MemberParams, instance string) {
 	if instance != "" {
 		g.instances[instance].current, g.instances[instance].replacing = m, false
 	}
-	m.schedule(g.World.RandomDuration(0, g.params.SessionTimeout))
+	g.StartScript(m.run)
 }
 
 // hasMemberEpochs reports whether each member has its own epoch (KIP-848). This includes groups

@@ -10,6 +10,7 @@ import (
 
 	"odradek/checker"
 	"odradek/node/record"
+	"odradek/node/wire"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -26,6 +27,7 @@ import (
 //	        `-- error ----+------ rebalance, fenced, unknown ---'
 type member struct {
 	offsets.Committer
+	script           *client.Script
 	group            *group
 	params           workload.MemberParams
 	instance         string // group.instance.id; "" for a dynamic member
@@ -99,14 +101,20 @@ func (m *member) rejoin() {
 	m.joined = false
 }
 
-func (m *member) schedule(after time.Duration) { m.World.After(after, m.step) }
+// run takes steps until the member has ended.
+func (m *member) run(s *client.Script) {
+	m.script = s
+	s.SleepBetween(0, m.group.params.SessionTimeout)
+	for !m.ended {
+		m.step()
+	}
+}
 
 // step performs the next action of the member, depending on its state.
 func (m *member) step() {
 	switch {
-	case m.ended:
 	case m.Node < 0:
-		m.FindCoordinator(m.step)
+		m.FindCoordinator(m.script)
 	case m.group.leaving:
 		m.leave()
 	case !m.Stopped && m.injectMemberFault():
@@ -125,7 +133,7 @@ func (m *member) step() {
 // partition.
 func (m *member) processPartition() {
 	if len(m.owned) == 0 {
-		m.schedule(m.World.RandomDuration(5*time.Millisecond, m.group.params.SessionTimeout/4))
+		m.script.SleepBetween(5*time.Millisecond, m.group.params.SessionTimeout/4)
 		return
 	}
 	m.nextOwned++
@@ -143,15 +151,13 @@ func (m *member) processPartition() {
 
 // lookUpCommit sets the position to the committed offset, or to 0 if there is none.
 func (m *member) lookUpCommit(x *logs.Cursor) {
-	m.FetchOffset(x.Partition, func(offset int64, code int16, err error) {
-		if err != nil || code != 0 {
-			m.handleError(code, err)
-			return
-		}
-		m.committedOffsets[x.Partition], x.Position, x.Seeked = offset, max(offset, 0), true
-		delete(m.inputs, x.Partition)
-		m.step()
-	})
+	offset, code, err := m.FetchOffset(m.script, x.Partition)
+	if err != nil || code != 0 {
+		m.handleError(code, err)
+		return
+	}
+	m.committedOffsets[x.Partition], x.Position, x.Seeked = offset, max(offset, 0), true
+	delete(m.inputs, x.Partition)
 }
 
 // commit commits the current position of a partition.
@@ -161,21 +167,19 @@ func (m *member) commit(x *logs.Cursor) {
 		return
 	}
 	at := x.Position
-	m.CommitOffset(m.Membership, x.Partition, at, func(code int16, err error) {
-		if err != nil || code != 0 {
-			m.handleError(code, err)
-			return
-		}
-		m.committedOffsets[x.Partition] = at
-		m.step()
-	})
+	code, err := m.CommitOffset(m.script, m.Membership, x.Partition, at)
+	if err != nil || code != 0 {
+		m.handleError(code, err)
+		return
+	}
+	m.committedOffsets[x.Partition] = at
 }
 
 // fetch fetches records of a partition.
 func (m *member) fetch(x *logs.Cursor) {
 	node, epoch, known := m.Client.Leader(x.Partition)
 	if !known || x.Resetting {
-		m.schedule(m.World.RandomDuration(time.Millisecond, client.RetryAfter))
+		m.script.SleepBetween(time.Millisecond, client.RetryAfter)
 		return
 	}
 	req := kmsg.NewPtrFetchRequest()
@@ -185,20 +189,18 @@ func (m *member) fetch(x *logs.Cursor) {
 	x.FetchID = m.History.InvokeFetch(m.Process, m.Now(), x.ForChecker(),
 		checker.Fetch{From: x.Position, Seek: x.Seeked, Membership: m.Membership})
 	x.FetchSeeked, x.Seeked, x.FetchEpoch = x.Seeked, false, epoch
-	m.Client.Send(node, req, false, func(resp kmsg.Response, err error) {
-		m.schedule(m.World.RandomDuration(time.Millisecond, m.group.params.Interval))
-		got, ok := resp.(*kmsg.FetchResponse)
-		if err != nil || !ok || got.ErrorCode != 0 || len(got.Topics) == 0 {
-			m.History.Fail(x.FetchID, m.Now(), "refused")
-			x.Seeked = x.Seeked || x.FetchSeeked
-			m.Client.SetLeaderStale(x.Partition)
-			return
-		}
-		if m.reader.HandlePartition(x, &got.Topics[0].Partitions[0]) &&
-			x.Position >= got.Topics[0].Partitions[0].HighWatermark {
-			m.endReachedAt[x.Partition] = began
-		}
-	})
+	resp, err := m.script.Call(m.Client, node, req)
+	pause := m.World.RandomDuration(time.Millisecond, m.group.params.Interval)
+	got, ok := resp.(*kmsg.FetchResponse)
+	if err != nil || !ok || got.ErrorCode != 0 || len(got.Topics) == 0 {
+		m.History.Fail(x.FetchID, m.Now(), "refused")
+		x.Seeked = x.Seeked || x.FetchSeeked
+		m.Client.SetLeaderStale(x.Partition)
+	} else if m.reader.HandlePartition(x, &got.Topics[0].Partitions[0]) &&
+		x.Position >= got.Topics[0].Partitions[0].HighWatermark {
+		m.endReachedAt[x.Partition] = began
+	}
+	m.script.SleepFor(pause)
 }
 
 // isComplete reports whether the member has read and committed its partitions up to the largest
@@ -212,6 +214,15 @@ func (m *member) isComplete() bool {
 		}
 	}
 	return m.joined
+}
+
+// sendHeartbeat sends a heartbeat of either protocol, and returns the error code of the response.
+func (m *member) sendHeartbeat(req kmsg.Request) (int16, error) {
+	resp, err := m.script.Call(m.Client, m.Node, req)
+	if err != nil {
+		return 0, err
+	}
+	return wire.ErrorCode(resp), nil
 }
 
 // handleError reacts to the error of a coordinator as a Kafka client does.
@@ -236,7 +247,7 @@ func (m *member) handleError(code int16, err error) {
 		errors.Is(kafkaErr, kerr.GroupIDNotFound): // all members were removed and the group was deleted
 		m.handleUnknownMember(kafkaErr)
 	}
-	m.schedule(m.World.RandomDuration(client.RetryAfter/2, client.RetryAfter))
+	m.script.Sleep(client.RetryAfter)
 }
 
 // handleUnknownMember makes the member join as a new one. In an undisturbed group this is an

@@ -67,27 +67,25 @@ func (m *member) join() {
 	p.Name, p.Metadata = m.assignor(), m.subscription()
 	req.Protocols = append(req.Protocols, p)
 	began := m.World.Now()
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		if err != nil {
-			m.noteUnansweredJoin()
-			m.handleError(0, err)
-			return
-		}
-		got := resp.(*kmsg.JoinGroupResponse)
-		if client.MayHaveTakenEffect(got.ErrorCode, nil) {
-			m.noteUnansweredJoin()
-		}
-		switch got.ErrorCode {
-		case 0:
-			m.Membership.MemberID, m.lastAccepted = got.MemberID, began
-			m.handleJoin(got)
-		case kerr.MemberIDRequired.Code:
-			m.Membership.MemberID = got.MemberID
-			m.step()
-		default:
-			m.handleError(got.ErrorCode, nil)
-		}
-	})
+	resp, err := m.script.Call(m.Client, m.Node, req)
+	if err != nil {
+		m.noteUnansweredJoin()
+		m.handleError(0, err)
+		return
+	}
+	got := resp.(*kmsg.JoinGroupResponse)
+	if client.MayHaveTakenEffect(got.ErrorCode, nil) {
+		m.noteUnansweredJoin()
+	}
+	switch got.ErrorCode {
+	case 0:
+		m.Membership.MemberID, m.lastAccepted = got.MemberID, began
+		m.handleJoin(got)
+	case kerr.MemberIDRequired.Code:
+		m.Membership.MemberID = got.MemberID
+	default:
+		m.handleError(got.ErrorCode, nil)
+	}
 }
 
 // handleJoin continues with SyncGroup after a successful join: at once, after a short delay, or
@@ -97,9 +95,10 @@ func (m *member) handleJoin(got *kmsg.JoinGroupResponse) {
 	switch n := m.World.Rand.IntN(20); {
 	case !m.Stopped && (n == 0 || (n < 5 && m.group.undisturbed)):
 		m.Membership.Generation, m.lastAccepted = got.Generation, 0
-		m.delaySync(m.World.Now(), kafka.IsAssignor(got) && got.Generation > m.syncedGeneration)
+		m.delaySync(kafka.IsAssignor(got) && got.Generation > m.syncedGeneration)
 	case strays || (n < 10 && !m.Stopped):
-		m.World.After(m.World.RandomDuration(0, 50*time.Millisecond), func() { m.sync(got) })
+		m.script.SleepBetween(0, 50*time.Millisecond)
+		m.sync(got)
 	default:
 		m.sync(got)
 	}
@@ -121,36 +120,34 @@ func (m *member) sync(j *kmsg.JoinGroupResponse) {
 	}
 	began := m.World.Now()
 	waits := true
-	m.heartbeatWhileWaiting(j.Generation, &waits)
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		waits = false
-		m.checkRebalanceTime(began)
-		if err != nil {
-			m.handleError(0, err)
-			return
-		}
-		got := resp.(*kmsg.SyncGroupResponse)
-		if got.ErrorCode != 0 {
-			m.handleError(got.ErrorCode, nil)
-			return
-		}
-		var a kmsg.ConsumerMemberAssignment
-		if err := a.ReadFrom(got.MemberAssignment); err != nil {
-			m.ReportError("%s got an invalid assignment: %v", m.Membership.MemberID, err)
-		}
-		var all []kafka.Partition
-		for _, t := range a.Topics {
-			all = append(all,
-				m.group.partitionsOf(t.Partitions, func(x kafka.Partition) bool { return x.Topic == t.Topic })...)
-		}
-		// the session restarts with the response to SyncGroup even if that came late, as in Kafka 4
-		m.heartbeatSent = m.World.Now()
-		back := m.isFirstAssignment()
-		if given := m.takeAssignment(j.Generation, all); m.params.Cooperative && (back || len(given) > 0) {
-			m.rejoin() // so that others can get the partitions that it gave up
-		}
-		m.step()
-	})
+	m.StartScript(func(s *client.Script) { m.heartbeatWhileWaiting(s, j.Generation, &waits) })
+	resp, err := m.script.Call(m.Client, m.Node, req)
+	waits = false
+	m.checkRebalanceTime(began)
+	if err != nil {
+		m.handleError(0, err)
+		return
+	}
+	got := resp.(*kmsg.SyncGroupResponse)
+	if got.ErrorCode != 0 {
+		m.handleError(got.ErrorCode, nil)
+		return
+	}
+	var a kmsg.ConsumerMemberAssignment
+	if err := a.ReadFrom(got.MemberAssignment); err != nil {
+		m.ReportError("%s got an invalid assignment: %v", m.Membership.MemberID, err)
+	}
+	var all []kafka.Partition
+	for _, t := range a.Topics {
+		all = append(all,
+			m.group.partitionsOf(t.Partitions, func(x kafka.Partition) bool { return x.Topic == t.Topic })...)
+	}
+	// the session restarts with the response to SyncGroup even if that came late, as in Kafka 4
+	m.heartbeatSent = m.World.Now()
+	back := m.isFirstAssignment()
+	if given := m.takeAssignment(j.Generation, all); m.params.Cooperative && (back || len(given) > 0) {
+		m.rejoin() // so that others can get the partitions that it gave up
+	}
 }
 
 // heartbeat sends a heartbeat of the member's protocol.
@@ -162,25 +159,19 @@ func (m *member) heartbeat() {
 	}
 	req, began := m.classicHeartbeat(), m.World.Now()
 	id := m.History.InvokeHeartbeat(m.Process, m.Now(), m.Membership, int64(m.Node))
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.HeartbeatResponse).ErrorCode
-		}
-		if err != nil || code != 0 {
-			m.History.Fail(id, m.Now(), kafka.ErrorText(code, err))
-			if code == kerr.RebalanceInProgress.Code && m.isSlow() {
-				m.lastAccepted = 0
-				m.ignoreRebalance(m.World.Now())
-				return
-			}
-			m.handleError(code, err)
+	code, err := m.sendHeartbeat(req)
+	if err != nil || code != 0 {
+		m.History.Fail(id, m.Now(), kafka.ErrorText(code, err))
+		if code == kerr.RebalanceInProgress.Code && m.isSlow() {
+			m.lastAccepted = 0
+			m.ignoreRebalance()
 			return
 		}
-		m.History.OK(id, m.Now())
-		m.lastAccepted = began
-		m.step()
-	})
+		m.handleError(code, err)
+		return
+	}
+	m.History.OK(id, m.Now())
+	m.lastAccepted = began
 }
 
 // classicHeartbeat returns a Heartbeat request of the classic protocol.
@@ -224,21 +215,20 @@ func (m *member) leave() {
 // sendLeave sends a request to leave the group and records its outcome.
 func (m *member) sendLeave(req kmsg.Request) {
 	id := m.History.InvokeLeave(m.Process, m.Now(), m.Membership, int64(m.Node))
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		switch got := resp.(type) {
-		case *kmsg.LeaveGroupResponse:
-			code = got.ErrorCode
-			if code == 0 && len(got.Members) > 0 {
-				code = got.Members[0].ErrorCode
-			}
-		case *kmsg.ConsumerGroupHeartbeatResponse:
-			code = got.ErrorCode
+	resp, err := m.script.Call(m.Client, m.Node, req)
+	code := int16(0)
+	switch got := resp.(type) {
+	case *kmsg.LeaveGroupResponse:
+		code = got.ErrorCode
+		if code == 0 && len(got.Members) > 0 {
+			code = got.Members[0].ErrorCode
 		}
-		if err != nil || code != 0 {
-			m.History.Indeterminate(id, m.Now(), kafka.ErrorText(code, err))
-			return
-		}
-		m.History.OK(id, m.Now())
-	})
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		code = got.ErrorCode
+	}
+	if err != nil || code != 0 {
+		m.History.Indeterminate(id, m.Now(), kafka.ErrorText(code, err))
+		return
+	}
+	m.History.OK(id, m.Now())
 }

@@ -17,28 +17,26 @@ func (m *member) consumerHeartbeat() {
 	m.startAssignment()
 	m.heartbeatSent = m.World.Now()
 	req, began := m.heartbeatRequest(), m.World.Now()
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		got, _ := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
-		code := int16(0)
-		if err == nil {
-			code = got.ErrorCode
-		}
-		if req.MemberEpoch == 0 && client.MayHaveTakenEffect(code, err) {
-			m.noteUnansweredJoin()
-		}
-		if err != nil || code != 0 {
-			m.handleError(code, err)
-			return
-		}
-		if m.mustRevoke(got) && ((m.Node >= 0 && m.Nodes[m.Node].Trigger(world.RevokeTrigger)) || m.isSlow()) {
-			m.lastAccepted = 0
-			m.keepPartitions(m.World.Now())
-			return
-		}
-		m.lastAccepted = began
-		m.handleAssignment(got)
-		m.step()
-	})
+	resp, err := m.script.Call(m.Client, m.Node, req)
+	got, _ := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
+	code := int16(0)
+	if err == nil {
+		code = got.ErrorCode
+	}
+	if req.MemberEpoch == 0 && client.MayHaveTakenEffect(code, err) {
+		m.noteUnansweredJoin()
+	}
+	if err != nil || code != 0 {
+		m.handleError(code, err)
+		return
+	}
+	if m.mustRevoke(got) && ((m.Node >= 0 && m.Nodes[m.Node].Trigger(world.RevokeTrigger)) || m.isSlow()) {
+		m.lastAccepted = 0
+		m.keepPartitions()
+		return
+	}
+	m.lastAccepted = began
+	m.handleAssignment(got)
 }
 
 // handleAssignment takes the assignment of a heartbeat response. No assignment means that

@@ -10,6 +10,7 @@ import (
 	"odradek/node/meta"
 	"odradek/sim/exemption"
 	"odradek/sim/workload"
+	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/workload/logs"
 )
@@ -23,8 +24,8 @@ type pastMembership struct {
 }
 
 // injectMemberFault sometimes lets a member fail: it crashes, pauses for longer than its
-// session, or commits an offset for an earlier generation. It returns true if the member must
-// not continue.
+// session, or commits an offset for an earlier generation. It returns true if the fault takes
+// the place of the step.
 func (m *member) injectMemberFault() bool {
 	switch m.World.Rand.IntN(200) {
 	case 0:
@@ -57,16 +58,13 @@ func (m *member) pause() {
 	if m.params.Static && m.World.Rand.IntN(2) == 0 {
 		m.group.scheduleReplacement(m)
 	}
-	m.World.After(m.World.RandomDuration(m.group.params.SessionTimeout/2, 2*m.group.params.SessionTimeout), func() {
-		switch {
-		case m.joined && len(m.owned) > 0 && m.hasPosition(m.owned[0]):
-			m.commit(m.owned[0])
-		case !m.wasAssigned && m.isReplaced():
-			m.terminate() // a replaced member must not join again and push out its successor
-		default:
-			m.step()
-		}
-	})
+	m.script.SleepBetween(m.group.params.SessionTimeout/2, 2*m.group.params.SessionTimeout)
+	switch {
+	case m.joined && len(m.owned) > 0 && m.hasPosition(m.owned[0]):
+		m.commit(m.owned[0])
+	case !m.wasAssigned && m.isReplaced():
+		m.terminate() // a replaced member must not join again and push out its successor
+	}
 }
 
 // hasPosition reports whether the committed offset of a partition is known and reading has
@@ -101,7 +99,7 @@ func (m *member) commitLate() {
 	m.previous = nil
 	late := m.Committer
 	late.Process = m.NewProcess()
-	late.CommitOffset(p.membership, p.partition, p.position, func(int16, error) {})
+	m.StartScript(func(s *client.Script) { _, _ = late.CommitOffset(s, p.membership, p.partition, p.position) })
 }
 
 // sendStrayHeartbeat sends a heartbeat with the old generation, which arrives while the group
@@ -113,8 +111,10 @@ func (m *member) sendStrayHeartbeat() bool {
 	}
 	req, c := m.classicHeartbeat(), m.NewClient(m.Client.Name+"-stray")
 	node := m.Node
-	m.World.After(m.World.RandomDuration(0, 20*time.Millisecond), func() {
-		c.Send(node, req, false, func(kmsg.Response, error) { c.NodeClients[node].Close() })
+	m.StartScript(func(s *client.Script) {
+		s.SleepBetween(0, 20*time.Millisecond)
+		_, _ = s.Call(c, node, req)
+		c.NodeClients[node].Close()
 	})
 	return true
 }
@@ -122,17 +122,13 @@ func (m *member) sendStrayHeartbeat() bool {
 // delaySync does not send SyncGroup for much longer than the rebalance timeout and only sends
 // heartbeats, until the coordinator removes the member. It must do so if the member blocks the group,
 // as its leader does. If all members have their assignments already, the group does not wait for this one.
-func (m *member) delaySync(since time.Duration, blocksGroup bool) {
-	waited := m.World.Now() - since
-	if m.Node < 0 || waited > 6*workload.RebalanceTimeout {
-		m.step()
-		return
-	}
-	m.Client.Send(m.Node, m.classicHeartbeat(), false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.HeartbeatResponse).ErrorCode
+func (m *member) delaySync(blocksGroup bool) {
+	for since := m.World.Now(); ; m.script.SleepFor(m.group.params.SessionTimeout / 8) {
+		waited := m.World.Now() - since
+		if m.Node < 0 || waited > 6*workload.RebalanceTimeout {
+			return
 		}
+		code, err := m.sendHeartbeat(m.classicHeartbeat())
 		if err != nil || code != 0 {
 			m.handleError(code, err)
 			return
@@ -142,8 +138,7 @@ func (m *member) delaySync(since time.Duration, blocksGroup bool) {
 			m.ReportError("%s is still the leader of its group, %v after it should have sent the assignments",
 				m.Client.Name, waited)
 		}
-		m.World.After(m.group.params.SessionTimeout/8, func() { m.delaySync(since, blocksGroup) })
-	})
+	}
 }
 
 // mayPauseGroupTimers reports whether a partition of the offsets topic is below its minimum ISR. Its coordinator then
@@ -163,8 +158,9 @@ func mayPauseGroupTimers(im *meta.Image) bool {
 }
 
 // heartbeatWhileWaiting sends heartbeats while the member waits for its assignment.
-func (m *member) heartbeatWhileWaiting(generation int32, waits *bool) {
-	m.World.After(m.group.params.SessionTimeout/4, func() {
+func (m *member) heartbeatWhileWaiting(s *client.Script, generation int32, waits *bool) {
+	for {
+		s.SleepFor(m.group.params.SessionTimeout / 4)
 		if !*waits || m.Node < 0 {
 			return
 		}
@@ -173,10 +169,8 @@ func (m *member) heartbeatWhileWaiting(generation int32, waits *bool) {
 		}
 		req := m.classicHeartbeat()
 		req.Generation = generation
-		m.heartbeatClient.Send(m.Node, req, false, func(kmsg.Response, error) {
-			m.heartbeatWhileWaiting(generation, waits)
-		})
-	})
+		_, _ = s.Call(m.heartbeatClient, m.Node, req)
+	}
 }
 
 // checkRebalanceTime reports an error of the broker if an undisturbed group took much longer

@@ -1,14 +1,13 @@
 package groups
 
 import (
-	"errors"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
+	"odradek/sim/workload/kafka"
 )
 
 // A slow member sends heartbeats, but does not give up its partitions when the group rebalances. The
@@ -21,74 +20,55 @@ const consumerRebalanceTimeout = 600 * time.Millisecond
 // isSlow draws whether the member does not take part in a rebalance in time.
 func (m *member) isSlow() bool { return !m.Stopped && m.World.Rand.IntN(8) == 0 }
 
-// keepPartitions sends heartbeats that list the owned partitions, until the coordinator removes the
-// member. since is when the current coordinator first accepted one.
-func (m *member) keepPartitions(since time.Duration) {
-	switch {
-	case m.group.leaving:
-		m.step()
-		return
-	case m.Node < 0:
-		m.FindCoordinator(func() { m.keepPartitions(m.World.Now()) })
-		return
-	}
-	sent, coordinator := m.World.Now(), m.Nodes[m.Node]
-	m.Client.Send(m.Node, m.heartbeatRequest(), false, func(resp kmsg.Response, err error) {
-		if err == nil && resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode == 0 {
-			if coordinator.StartedAt() > since { // a restart between two heartbeats, which starts the timeout again
-				since = m.World.Now()
-			}
-			if m.Env.Params.IsLong() && sent-since > time.Minute {
-				since = m.World.Now() // the world was suspended, and the timers may be paused
-			}
-			// The time until the response does not count: the response may wait long for a commit.
-			if kept := sent - since; kept > 2*consumerRebalanceTimeout {
-				m.ReportError("%s has kept its partitions for %v, and is still in the group", m.Client.Name, kept)
-				m.step()
-				return
-			}
-			m.World.After(m.group.params.SessionTimeout/8, func() { m.keepPartitions(since) })
+// keepPartitions sends heartbeats that list the owned partitions, until the coordinator removes the member.
+func (m *member) keepPartitions() {
+	since := m.World.Now() // when the current coordinator first accepted one
+	for !m.group.leaving {
+		if m.Node < 0 {
+			m.FindCoordinator(m.script)
+			since = m.World.Now()
+			continue
+		}
+		sent, coordinator := m.World.Now(), m.Nodes[m.Node]
+		code, err := m.sendHeartbeat(m.heartbeatRequest())
+		if kafka.IsCoordinatorMoved(code, err) || code == kerr.CoordinatorLoadInProgress.Code {
+			m.Node = -1 // the next coordinator has to remove the member
+			m.script.Sleep(client.RetryAfter)
+			continue
+		}
+		if code != 0 {
+			m.handleError(code, nil)
 			return
 		}
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode
+		if coordinator.StartedAt() > since { // a restart between two heartbeats, which starts the timeout again
+			since = m.World.Now()
 		}
-		switch kafkaErr := kerr.ErrorForCode(code); {
-		case err != nil, errors.Is(kafkaErr, kerr.NotCoordinator), errors.Is(kafkaErr, kerr.CoordinatorNotAvailable),
-			errors.Is(kafkaErr, kerr.CoordinatorLoadInProgress):
-			m.Node = -1 // the next coordinator has to remove the member
-			m.World.After(
-				m.World.RandomDuration(client.RetryAfter/2, client.RetryAfter),
-				func() { m.keepPartitions(m.World.Now()) },
-			)
-		default:
-			m.handleError(code, err)
+		if m.Env.Params.IsLong() && sent-since > time.Minute {
+			since = m.World.Now() // the world was suspended, and the timers may be paused
 		}
-	})
+		// The time until the response does not count: the response may wait long for a commit.
+		if kept := sent - since; kept > 2*consumerRebalanceTimeout {
+			m.ReportError("%s has kept its partitions for %v, and is still in the group", m.Client.Name, kept)
+			return
+		}
+		m.script.SleepFor(m.group.params.SessionTimeout / 8)
+	}
 }
 
 // ignoreRebalance sends heartbeats with the old generation, and does not join the next one, until
 // the coordinator removes the member.
-func (m *member) ignoreRebalance(since time.Duration) {
-	if m.Node < 0 || m.group.leaving {
-		m.step()
-		return
-	}
-	if m.World.Now()-since > 3*workload.RebalanceTimeout && m.group.undisturbed {
-		m.ReportError("%s has not joined the next generation for %v, and is still in the group",
-			m.Client.Name, m.World.Now()-since)
-	}
-	m.Client.Send(m.Node, m.classicHeartbeat(), false, func(resp kmsg.Response, err error) {
-		if err == nil &&
-			errors.Is(kerr.ErrorForCode(resp.(*kmsg.HeartbeatResponse).ErrorCode), kerr.RebalanceInProgress) {
-			m.World.After(m.group.params.SessionTimeout/8, func() { m.ignoreRebalance(since) })
+func (m *member) ignoreRebalance() {
+	since := m.World.Now()
+	for m.Node >= 0 && !m.group.leaving {
+		if m.World.Now()-since > 3*workload.RebalanceTimeout && m.group.undisturbed {
+			m.ReportError("%s has not joined the next generation for %v, and is still in the group",
+				m.Client.Name, m.World.Now()-since)
+		}
+		code, err := m.sendHeartbeat(m.classicHeartbeat())
+		if code != kerr.RebalanceInProgress.Code {
+			m.handleError(code, err)
 			return
 		}
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.HeartbeatResponse).ErrorCode
-		}
-		m.handleError(code, err)
-	})
+		m.script.SleepFor(m.group.params.SessionTimeout / 8)
+	}
 }

@@ -7,7 +7,6 @@ import (
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/workload/logs"
-	"odradek/sim/workload/txn"
 )
 
 // Members of a transactional group consume, transform and produce (KIP-447). For each record that they
@@ -18,19 +17,14 @@ import (
 // At the end of the run each input record must have exactly one output record.
 
 // commitInTransaction writes the output for the records that were read since the last commit, and commits
-// the position of the partition.
+// the position of the partition. Unless that succeeds, the member goes back to the committed offset.
 func (m *member) commitInTransaction(x *logs.Cursor) {
 	if !m.producer.IsReady() {
-		m.schedule(m.World.RandomDuration(client.RetryAfter/2, client.RetryAfter))
+		m.script.Sleep(client.RetryAfter)
 		return
 	}
-	at, next := x.Partition, x.Position
-	m.producer.Commit(m.Committer, at, m.inputs[at], next, func(r txn.CommitResult) { m.handleEnd(x, next, r) })
-}
-
-// handleEnd continues after the transaction that commits an offset. Unless it was committed, the member goes back to
-// the committed offset.
-func (m *member) handleEnd(x *logs.Cursor, offset int64, r txn.CommitResult) {
+	offset := x.Position
+	r := m.producer.Commit(m.script, m.Committer, x.Partition, m.inputs[x.Partition], offset)
 	m.Node = r.Node
 	if r.IsCommitted {
 		m.committedOffsets[x.Partition] = offset
@@ -41,7 +35,7 @@ func (m *member) handleEnd(x *logs.Cursor, offset int64, r txn.CommitResult) {
 			m.lookUpCommit(x)
 			return
 		}
-		m.schedule(m.World.RandomDuration(time.Microsecond, m.group.params.Interval))
+		m.script.SleepBetween(time.Microsecond, m.group.params.Interval)
 		return
 	}
 	delete(m.committedOffsets, x.Partition)

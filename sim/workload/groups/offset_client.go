@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/workload/offsets"
 )
@@ -21,63 +22,58 @@ type offsetClient struct {
 func (gw *groupWorkload) newOffsetClient(name string) *offsetClient {
 	l := &offsetClient{Committer: offsets.NewCommitter(gw.env, name), foreign: gw.groups[0], knownEnd: gw.knownEnd}
 	l.Client.SetTimeout(time.Second)
-	l.schedule()
+	l.StartScript(l.run)
 	return l
 }
 
-func (l *offsetClient) schedule() {
-	l.World.After(l.World.RandomDuration(time.Millisecond, 40*time.Millisecond), l.step)
+// run takes one action after the other, until the workload stops. After any error the client looks up the
+// coordinator again.
+func (l *offsetClient) run(s *client.Script) {
+	for {
+		s.SleepBetween(time.Millisecond, 40*time.Millisecond)
+		for l.Node < 0 && !l.Stopped {
+			l.FindCoordinator(s)
+		}
+		if l.Stopped {
+			return
+		}
+		code, err := l.act(s)
+		if err != nil || code != 0 {
+			l.Node = -1
+		}
+	}
 }
 
-// step performs one random action: commit, fetch, delete, or commit for another group.
-func (l *offsetClient) step() {
-	w := l.World
-	if l.Stopped {
-		return
-	}
-	if l.Node < 0 {
-		l.FindCoordinator(l.step)
-		return
-	}
-	t := l.Partitions[w.Rand.IntN(len(l.Partitions))]
-	switch n := w.Rand.IntN(20); {
+// act takes one random action: commit, fetch, delete, or commit for another group.
+func (l *offsetClient) act(s *client.Script) (code int16, err error) {
+	rng := l.World.Rand
+	t := l.Partitions[rng.IntN(len(l.Partitions))]
+	switch n := rng.IntN(20); {
 	case n == 0:
-		l.deleteOffset(t)
-		// an empty group accepts the commit, and would process records twice
-	case n == 1 && l.foreign.params.Transactions == nil:
-		l.commitForeignGroup(t)
+		code, err = l.deleteOffset(s, t)
+	case n == 1 && l.foreign.params.Transactions == nil: // an empty group would accept it, and process records twice
+		l.commitForeignGroup(s, t)
 	case n < 10:
-		l.FetchOffset(t, func(_ int64, code int16, err error) { l.handleResult(code, err) })
+		_, code, err = l.FetchOffset(s, t)
 	default:
-		l.CommitOffset(l.Membership, t, w.Rand.Int64N(l.knownEnd(t)+1), l.handleResult)
+		code, err = l.CommitOffset(s, l.Membership, t, rng.Int64N(l.knownEnd(t)+1))
 	}
-}
-
-// handleResult schedules the next step. After any error the client looks up the coordinator
-// again.
-func (l *offsetClient) handleResult(code int16, err error) {
-	if err != nil || code != 0 {
-		l.Node = -1
-	}
-	l.schedule()
+	return code, err
 }
 
 // commitForeignGroup commits an offset for a group that may have members. The coordinator must
 // refuse the commit while it has any.
-func (l *offsetClient) commitForeignGroup(t kafka.Partition) {
+func (l *offsetClient) commitForeignGroup(s *client.Script, t kafka.Partition) {
 	other := l.Committer
 	other.Membership.Group, other.Node = l.foreign.name, -1
-	other.FindCoordinator(func() {
-		if other.Node < 0 {
-			l.schedule()
-			return
-		}
-		other.CommitOffset(other.Membership, t, 0, func(int16, error) { l.schedule() })
-	})
+	other.FindCoordinator(s)
+	if other.Node >= 0 {
+		_, _ = other.CommitOffset(s, other.Membership, t, 0) // the history has the outcome
+	}
 }
 
 // deleteOffset deletes the committed offset of a partition.
-func (l *offsetClient) deleteOffset(t kafka.Partition) {
+func (l *offsetClient) deleteOffset(s *client.Script, t kafka.Partition) (int16, error) {
 	req := kmsg.NewPtrOffsetDeleteRequest()
 	req.Group = l.Membership.Group
 	x := kmsg.NewOffsetDeleteRequestTopic()
@@ -88,41 +84,33 @@ func (l *offsetClient) deleteOffset(t kafka.Partition) {
 	req.Topics = append(req.Topics, x)
 	h := l.History
 	id := h.InvokeOffsetDelete(l.Process, l.Now(), t.ForChecker(), l.Membership.Group)
-	l.Client.Send(l.Node, req, false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.OffsetDeleteResponse).ErrorCode
-			if code == 0 {
-				code = resp.(*kmsg.OffsetDeleteResponse).Topics[0].Partitions[0].ErrorCode
-			}
+	resp, err := s.Call(l.Client, l.Node, req)
+	code := int16(0)
+	if err == nil {
+		code = resp.(*kmsg.OffsetDeleteResponse).ErrorCode
+		if code == 0 {
+			code = resp.(*kmsg.OffsetDeleteResponse).Topics[0].Partitions[0].ErrorCode
 		}
-		if err != nil || code != 0 {
-			h.Indeterminate(id, l.Now(), kafka.ErrorText(code, err))
-		} else {
-			h.OK(id, l.Now())
-		}
-		l.handleResult(code, err)
-	})
+	}
+	if err != nil || code != 0 {
+		h.Indeterminate(id, l.Now(), kafka.ErrorText(code, err))
+	} else {
+		h.OK(id, l.Now())
+	}
+	return code, err
 }
 
 // fetchAllOffsets fetches the committed offsets of all partitions, at the end of the run.
-func (l *offsetClient) fetchAllOffsets() {
-	var next func(i int)
-	next = func(i int) {
-		switch {
-		case i == len(l.Partitions):
-		case l.Node < 0:
-			l.FindCoordinator(func() { next(i) })
-		default:
-			l.FetchOffset(l.Partitions[i], func(_ int64, code int16, err error) {
-				if err != nil || code != 0 {
-					l.Node = -1
-				} else {
-					i++
-				}
-				next(i)
-			})
+func (l *offsetClient) fetchAllOffsets(s *client.Script) {
+	for left := l.Partitions; len(left) > 0; {
+		for l.Node < 0 {
+			l.FindCoordinator(s)
+		}
+		_, code, err := l.FetchOffset(s, left[0])
+		if err != nil || code != 0 {
+			l.Node = -1
+		} else {
+			left = left[1:]
 		}
 	}
-	next(0)
 }

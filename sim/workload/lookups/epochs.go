@@ -15,7 +15,7 @@ type epochResult = kmsg.OffsetForLeaderEpochResponseTopicPartition
 
 // searchEpoch looks up the end of a leader epoch in each partition (KIP-320).
 func (r *lookupRound) searchEpoch() {
-	r.listEpochs(func(p *lookupPart, epoch int32, got epochResult) {
+	addCheck := func(p *lookupPart, epoch int32, got epochResult) {
 		p.check = func(l knownLog) string {
 			if problem := checkEpochEnd(l, p, epoch, got); problem != "" {
 				return fmt.Sprintf("OffsetForLeaderEpoch for epoch %d gave epoch %d and offset %d, but %s",
@@ -23,11 +23,15 @@ func (r *lookupRound) searchEpoch() {
 			}
 			return ""
 		}
-	}, r.findBounds)
+	}
+	if r.listEpochs(addCheck) {
+		r.findBounds()
+	}
 }
 
-// listEpochs requests the ends of random epochs, and passes each result without an error to handle.
-func (r *lookupRound) listEpochs(handle func(*lookupPart, int32, epochResult), next func()) {
+// listEpochs requests the ends of random epochs, and passes each result without an error to handle. It returns
+// false if the round has ended.
+func (r *lookupRound) listEpochs(handle func(*lookupPart, int32, epochResult)) bool {
 	req := kmsg.NewPtrOffsetForLeaderEpochRequest()
 	req.Version, req.ReplicaID = r.RandomVersion(req, 2), -1
 	requested := map[*lookupPart]int32{}
@@ -35,7 +39,7 @@ func (r *lookupRound) listEpochs(handle func(*lookupPart, int32, epochResult), n
 		requested[p] = r.World.Rand.Int32N(p.epoch + 2)
 		addEpochPartition(req, p.Partition, p.epoch, requested[p])
 	}
-	r.send(req, func(resp kmsg.Response) (left []*lookupPart) {
+	return r.send(req, func(resp kmsg.Response) (left []*lookupPart) {
 		for _, t := range resp.(*kmsg.OffsetForLeaderEpochResponse).Topics {
 			for _, got := range t.Partitions {
 				if p := r.part(t.Topic, got.Partition); p != nil && got.ErrorCode == 0 {
@@ -45,7 +49,7 @@ func (r *lookupRound) listEpochs(handle func(*lookupPart, int32, epochResult), n
 			}
 		}
 		return left
-	}, next)
+	})
 }
 
 // addEpochPartition adds a partition to an OffsetForLeaderEpoch request.
@@ -92,10 +96,9 @@ func (r *lookupRound) useWrongEpoch() {
 		r.ReportError("node %d serves a lookup in %v that names the leader epoch %d, which is not the current one",
 			r.node+1, p.ForChecker(), p.epoch)
 	}
-	next := func() { r.later(r.lookUp) }
 	if r.World.Rand.IntN(2) == 0 {
-		r.listEpochs(func(p *lookupPart, _ int32, _ epochResult) { report(p) }, next)
+		r.listEpochs(func(p *lookupPart, _ int32, _ epochResult) { report(p) })
 		return
 	}
-	r.listOffsets(always(checker.Earliest), 0, func(p *lookupPart, _ int64, _ kafka.OffsetResult) { report(p) }, next)
+	r.listOffsets(always(checker.Earliest), 0, func(p *lookupPart, _ int64, _ kafka.OffsetResult) { report(p) })
 }

@@ -35,6 +35,15 @@ type sessionPartition struct {
 	diverges    bool // the request names an epoch that the record before its offset lacks
 }
 
+// run sends one request after the other.
+func (f *replicaFetcher) run(s *client.Script) {
+	f.restart(f.RandomNode())
+	for {
+		f.pause(s)
+		f.fetch(s)
+	}
+}
+
 // restart begins a new session.
 func (f *replicaFetcher) restart(node int) {
 	rng, req := f.World.Rand, kmsg.NewFetchRequest()
@@ -46,11 +55,10 @@ func (f *replicaFetcher) restart(node int) {
 		req.SessionID = f.request.SessionID // ends it
 	}
 	f.node, f.request, f.parts = node, req, nil
-	f.later(f.fetch)
 }
 
 // fetch sends the next request of the session.
-func (f *replicaFetcher) fetch() {
+func (f *replicaFetcher) fetch(s *client.Script) {
 	rng, req := f.World.Rand, f.request
 	req.MaxBytes = world.OneOf[int32](rng, 0, 300, 3000, 1<<20)
 	req.MinBytes, req.MaxWaitMillis = world.OneOf[int32](rng, 0, 1, 1, 2000), rng.Int32N(50)
@@ -65,19 +73,19 @@ func (f *replicaFetcher) fetch() {
 		req.SessionEpoch += world.OneOf[int32](rng, -1, 1)
 	}
 	sentAt := f.World.Now()
-	f.client.Send(f.node, &req, false, func(resp kmsg.Response, err error) {
-		got, _ := resp.(*kmsg.FetchResponse)
-		switch {
-		case err != nil || got.ErrorCode != 0:
-			f.restart(f.RandomNode())
-		case isWrong:
-			f.ReportError("node %d accepts epoch %d in a fetch session that is at %d",
-				f.node+1, req.SessionEpoch, f.request.SessionEpoch)
-		default:
-			f.checkWait(&req, got, f.World.Now()-sentAt)
-			f.handleResponse(&req, got)
-		}
-	})
+	resp, err := s.Call(f.client, f.node, &req)
+	got, _ := resp.(*kmsg.FetchResponse)
+	switch {
+	case err != nil || got.ErrorCode != 0:
+		f.restart(f.RandomNode())
+	case isWrong:
+		f.ReportError("node %d accepts epoch %d in a fetch session that is at %d",
+			f.node+1, req.SessionEpoch, f.request.SessionEpoch)
+		f.restart(f.RandomNode())
+	default:
+		f.checkWait(&req, got, f.World.Now()-sentAt)
+		f.handleResponse(&req, got)
+	}
 }
 
 // checkWait reports an error if a response with nothing to act on comes before the wait is over.
@@ -134,7 +142,7 @@ func (f *replicaFetcher) seek(req *kmsg.FetchRequest, p *sessionPartition, offse
 	p.sent, p.next = *x, offset
 }
 
-// handleResponse checks a response without a global error, and goes on.
+// handleResponse checks a response without a global error, and chooses the session of the next request.
 func (f *replicaFetcher) handleResponse(req *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
 	size, nextNode := 0, -1
 	for _, t := range resp.Topics {
@@ -163,7 +171,6 @@ func (f *replicaFetcher) handleResponse(req *kmsg.FetchRequest, resp *kmsg.Fetch
 	default:
 		f.request.SessionID = resp.SessionID
 		f.request.SessionEpoch++
-		f.later(f.fetch)
 	}
 }
 

@@ -24,7 +24,7 @@ type lookups struct {
 	partitions []kafka.Partition
 	knownLogs  knownLogs
 	starts     map[kafka.Partition]epochOffset // the last log start that a leader has reported
-	stoppedAt  []func()                        // the next steps of clients that have stopped
+	stopped    []*client.Script                // that wait until the workload resumes
 	checks     []func()                        // to be made when the logs are known
 }
 
@@ -39,27 +39,29 @@ func (x *lookups) start() {
 	x.client.SetTimeout(time.Second)
 	f := &replicaFetcher{lookups: x, client: x.NewClient("replica-reader"), compressor: record.NewCompressor()}
 	f.client.SetTimeout(time.Second)
-	f.restart(x.RandomNode())
-	x.lookUp()
+	x.StartScript(f.run)
+	x.StartScript(x.run)
 }
 
 // resume continues the clients that have stopped.
 func (x *lookups) resume() {
-	for _, next := range x.stoppedAt {
-		x.later(next)
+	stopped := x.stopped
+	x.stopped = nil
+	for _, s := range stopped {
+		s.Resume()
 	}
-	x.stoppedAt = nil
 }
 
-// later calls next after the pause between two rounds, unless the workload has stopped.
-func (x *lookups) later(next func()) {
-	x.World.After(x.World.RandomDuration(0, 2*x.Params.Length/time.Duration(max(x.Params.Lookups.Rounds, 1))), func() {
-		if x.Stopped {
-			x.stoppedAt = append(x.stoppedAt, next)
+// pause waits between two rounds, and for as long as the workload has stopped.
+func (x *lookups) pause(s *client.Script) {
+	for {
+		s.SleepBetween(0, 2*x.Params.Length/time.Duration(max(x.Params.Lookups.Rounds, 1)))
+		if !x.Stopped {
 			return
 		}
-		next()
-	})
+		x.stopped = append(x.stopped, s)
+		s.Suspend()
+	}
 }
 
 // check compares the responses with the logs, and then the state of each replica.

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
+	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
 )
@@ -27,6 +28,7 @@ const (
 // lookupRound asks one node about all partitions that it leads.
 type lookupRound struct {
 	*lookups
+	script    *client.Script
 	node      int
 	isolation int8
 	parts     []*lookupPart // without an error so far
@@ -43,9 +45,17 @@ type lookupPart struct {
 	check func(knownLog) string // returns what is wrong with the result, or ""
 }
 
-// lookUp begins a round.
-func (x *lookups) lookUp() {
-	r := &lookupRound{lookups: x, node: -1, isolation: int8(x.World.Rand.IntN(2))}
+// run plays one round after the other.
+func (x *lookups) run(s *client.Script) {
+	for {
+		x.lookUp(s)
+		x.pause(s)
+	}
+}
+
+// lookUp plays a round.
+func (x *lookups) lookUp(s *client.Script) {
+	r := &lookupRound{lookups: x, script: s, node: -1, isolation: int8(x.World.Rand.IntN(2))}
 	first := x.World.Rand.IntN(len(x.partitions))
 	for _, t := range slices.Concat(x.partitions[first:], x.partitions[:first]) {
 		node, epoch, known := x.client.Leader(t)
@@ -53,38 +63,40 @@ func (x *lookups) lookUp() {
 			r.node, r.parts = node, append(r.parts, &lookupPart{Partition: t, epoch: epoch})
 		}
 	}
-	r.listOffsets(always(checker.Latest), r.isolation, func(p *lookupPart, _ int64, got kafka.OffsetResult) {
+	search := world.OneOf(x.World.Rand, r.searchTime, r.searchTime, r.searchEpoch, r.useWrongEpoch)
+	noteEnd := func(p *lookupPart, _ int64, got kafka.OffsetResult) {
 		if p.epoch >= 0 && got.LeaderEpoch != p.epoch {
 			r.ReportError("%v is led in epoch %d, but its end has epoch %d", p.ForChecker(), p.epoch, got.LeaderEpoch)
 		}
 		p.epoch, p.minEnd = got.LeaderEpoch, got.Offset
-	}, world.OneOf(x.World.Rand, r.searchTime, r.searchTime, r.searchEpoch, r.useWrongEpoch))
+	}
+	if r.listOffsets(always(checker.Latest), r.isolation, noteEnd) {
+		search()
+	}
 }
 
 func always(timestamp int64) func(*lookupPart) int64 {
 	return func(*lookupPart) int64 { return timestamp }
 }
 
-// send sends a request for all parts, and then calls next. handle gets the response, and returns the parts without
-// an error. The round ends if none is left.
-func (r *lookupRound) send(req kmsg.Request, handle func(kmsg.Response) []*lookupPart, next func()) {
+// send sends a request for all parts. handle gets the response, and returns the parts without an error. If no part
+// was left, send returns false: the round has ended.
+func (r *lookupRound) send(req kmsg.Request, handle func(kmsg.Response) []*lookupPart) bool {
 	if len(r.parts) == 0 {
-		r.later(r.lookUp)
-		return
+		return false
 	}
-	r.client.Send(r.node, req, false, func(resp kmsg.Response, err error) {
-		var left []*lookupPart
-		if err == nil {
-			left = handle(resp)
+	resp, err := r.script.Call(r.client, r.node, req)
+	var left []*lookupPart
+	if err == nil {
+		left = handle(resp)
+	}
+	for _, p := range r.parts {
+		if !slices.Contains(left, p) {
+			r.client.SetLeaderStale(p.Partition)
 		}
-		for _, p := range r.parts {
-			if !slices.Contains(left, p) {
-				r.client.SetLeaderStale(p.Partition)
-			}
-		}
-		r.parts = left
-		next()
-	})
+	}
+	r.parts = left
+	return true
 }
 
 // part returns the part for a partition of a response, or nil.
@@ -98,13 +110,11 @@ func (r *lookupRound) part(topic string, index int32) *lookupPart {
 	return nil
 }
 
-// listOffsets sends a ListOffsets request, and passes each result without an error to handle.
+// listOffsets sends a ListOffsets request, and passes each result without an error to handle. It returns false
+// if the round has ended.
 func (r *lookupRound) listOffsets(
-	timestampOf func(*lookupPart) int64,
-	isolation int8,
-	handle func(*lookupPart, int64, kafka.OffsetResult),
-	next func(),
-) {
+	timestampOf func(*lookupPart) int64, isolation int8, handle func(*lookupPart, int64, kafka.OffsetResult),
+) bool {
 	req := kmsg.NewPtrListOffsetsRequest()
 	req.ReplicaID, req.IsolationLevel = -1, isolation
 	minVersion, requested := int16(5), map[*lookupPart]int64{}
@@ -116,7 +126,7 @@ func (r *lookupRound) listOffsets(
 		kafka.AddOffsetsPartition(req, p.Partition, p.epoch, requested[p])
 	}
 	req.Version = r.RandomVersion(req, minVersion)
-	r.send(req, func(resp kmsg.Response) (left []*lookupPart) {
+	return r.send(req, func(resp kmsg.Response) (left []*lookupPart) {
 		for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
 			for _, got := range t.Partitions {
 				if p := r.part(t.Topic, got.Partition); p != nil && got.ErrorCode == 0 {
@@ -126,12 +136,12 @@ func (r *lookupRound) listOffsets(
 			}
 		}
 		return left
-	}, next)
+	})
 }
 
 // searchTime looks up a timestamp in each partition.
 func (r *lookupRound) searchTime() {
-	r.listOffsets(r.randomTimestamp, r.isolation, func(p *lookupPart, timestamp int64, got kafka.OffsetResult) {
+	addCheck := func(p *lookupPart, timestamp int64, got kafka.OffsetResult) {
 		p.check = func(l knownLog) string {
 			if problem := r.checkSearch(l, p, timestamp, got); problem != "" {
 				return fmt.Sprintf("the timestamp %d gave offset %d, timestamp %d and leader epoch %d, but %s",
@@ -139,7 +149,10 @@ func (r *lookupRound) searchTime() {
 			}
 			return ""
 		}
-	}, r.findBounds)
+	}
+	if r.listOffsets(r.randomTimestamp, r.isolation, addCheck) {
+		r.findBounds()
+	}
 }
 
 // randomTimestamp returns a special value or a time. Most times are those of a record, or next to it.
@@ -194,17 +207,17 @@ func (r *lookupRound) checkSearch(l knownLog, p *lookupPart, timestamp int64, go
 
 // findBounds looks up the start and the end of each log after the lookup.
 func (r *lookupRound) findBounds() {
-	findHighWatermark := func() {
-		r.listOffsets(always(checker.Latest), 0, func(p *lookupPart, _ int64, got kafka.OffsetResult) {
-			p.maxEnd = got.Offset
-			r.checks = append(r.checks, func() { r.checkPart(p) })
-		}, func() { r.later(r.lookUp) })
-	}
 	earliest := world.OneOf[int64](r.World.Rand, checker.Earliest, earliestLocal)
 	if r.Params.IsTiered() {
 		earliest = checker.Earliest
 	}
-	r.listOffsets(always(earliest), r.isolation, r.noteStart, findHighWatermark)
+	if !r.listOffsets(always(earliest), r.isolation, r.noteStart) {
+		return
+	}
+	r.listOffsets(always(checker.Latest), 0, func(p *lookupPart, _ int64, got kafka.OffsetResult) {
+		p.maxEnd = got.Offset
+		r.checks = append(r.checks, func() { r.checkPart(p) })
+	})
 }
 
 // noteStart handles the start of a log.

@@ -37,26 +37,22 @@ func NewCommitter(e *client.Env, group string) Committer {
 	}
 }
 
-// FindCoordinator asks a random node for the coordinator and then calls next, later if the
-// coordinator was not found.
-func (m *Committer) FindCoordinator(next func()) {
+// FindCoordinator asks a random node for the coordinator, and pauses if it was not found.
+func (m *Committer) FindCoordinator(s *client.Script) {
 	req := kmsg.NewPtrFindCoordinatorRequest()
 	req.Version, req.CoordinatorKeys = m.RandomVersion(req, 4), []string{m.Membership.Group}
-	m.Client.Send(m.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err == nil {
-			x := resp.(*kmsg.FindCoordinatorResponse).Coordinators[0]
-			m.Node = kafka.NodeIndex(x.NodeID, x.ErrorCode)
-		}
-		if m.Node < 0 {
-			m.World.After(m.World.RandomDuration(client.RetryAfter, 2*client.RetryAfter), next)
-			return
-		}
-		next()
-	})
+	resp, err := s.Call(m.Client, m.RandomNode(), req)
+	if err == nil {
+		x := resp.(*kmsg.FindCoordinatorResponse).Coordinators[0]
+		m.Node = kafka.NodeIndex(x.NodeID, x.ErrorCode)
+	}
+	if m.Node < 0 {
+		s.Sleep(2 * client.RetryAfter)
+	}
 }
 
 // FetchOffset fetches the committed offset of a partition.
-func (m *Committer) FetchOffset(t kafka.Partition, done func(offset int64, code int16, err error)) {
+func (m *Committer) FetchOffset(s *client.Script, t kafka.Partition) (offset int64, code int16, err error) {
 	req := kmsg.NewPtrOffsetFetchRequest()
 	req.Version, req.RequireStable = 8, m.World.Rand.IntN(2) == 0 || m.StableOffsets
 	x := kmsg.NewOffsetFetchRequestGroup()
@@ -66,26 +62,25 @@ func (m *Committer) FetchOffset(t kafka.Partition, done func(offset int64, code 
 	x.Topics = append(x.Topics, topic)
 	req.Groups = append(req.Groups, x)
 	id := m.History.InvokeOffsetFetch(m.Process, m.Now(), t.ForChecker(), m.Membership, int64(m.Node))
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		code, offset, metadata := int16(0), checker.Unknown, ""
-		if err == nil {
-			got := resp.(*kmsg.OffsetFetchResponse).Groups[0]
-			code = got.ErrorCode
-			if code == 0 && len(got.Topics) > 0 {
-				p := got.Topics[0].Partitions[0]
-				code, offset = p.ErrorCode, p.Offset
-				if p.Metadata != nil {
-					metadata = *p.Metadata
-				}
+	resp, err := s.Call(m.Client, m.Node, req)
+	code, offset, metadata := int16(0), checker.Unknown, ""
+	if err == nil {
+		got := resp.(*kmsg.OffsetFetchResponse).Groups[0]
+		code = got.ErrorCode
+		if code == 0 && len(got.Topics) > 0 {
+			p := got.Topics[0].Partitions[0]
+			code, offset = p.ErrorCode, p.Offset
+			if p.Metadata != nil {
+				metadata = *p.Metadata
 			}
 		}
-		if err != nil || code != 0 {
-			m.History.Fail(id, m.Now(), kafka.ErrorText(code, err))
-		} else {
-			m.History.OKOffsetFetch(id, m.Now(), offset, metadata)
-		}
-		done(offset, code, err)
-	})
+	}
+	if err != nil || code != 0 {
+		m.History.Fail(id, m.Now(), kafka.ErrorText(code, err))
+	} else {
+		m.History.OKOffsetFetch(id, m.Now(), offset, metadata)
+	}
+	return offset, code, err
 }
 
 // NewMetadata returns the metadata of the next commit, which no other one has.
@@ -96,8 +91,8 @@ func (m *Committer) NewMetadata() string {
 
 // CommitOffset commits an offset for a partition, as the member that membership describes.
 func (m *Committer) CommitOffset(
-	membership checker.Membership, partition kafka.Partition, offset int64, done func(code int16, err error),
-) {
+	s *client.Script, membership checker.Membership, partition kafka.Partition, offset int64,
+) (code int16, err error) {
 	metadata := m.NewMetadata()
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version = 9
@@ -116,19 +111,17 @@ func (m *Committer) CommitOffset(
 	l := m.Env
 	id := l.History.InvokeOffsetCommit(m.Process, l.Now(), partition.ForChecker(),
 		checker.Commit{Membership: membership, Node: int64(m.Node), Offset: offset, Metadata: metadata})
-	m.Client.Send(m.Node, req, false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
-		}
-		switch {
-		case client.MayHaveTakenEffect(code, err):
-			l.History.Indeterminate(id, l.Now(), kafka.ErrorText(code, err))
-		case err != nil || code != 0:
-			l.History.Fail(id, l.Now(), kafka.ErrorText(code, err))
-		default:
-			l.History.OK(id, l.Now())
-		}
-		done(code, err)
-	})
+	resp, err := s.Call(m.Client, m.Node, req)
+	if err == nil {
+		code = resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
+	}
+	switch {
+	case client.MayHaveTakenEffect(code, err):
+		l.History.Indeterminate(id, l.Now(), kafka.ErrorText(code, err))
+	case err != nil || code != 0:
+		l.History.Fail(id, l.Now(), kafka.ErrorText(code, err))
+	default:
+		l.History.OK(id, l.Now())
+	}
+	return code, err
 }

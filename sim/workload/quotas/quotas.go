@@ -24,7 +24,7 @@ const (
 // Phases returns what the clients do in a run.
 func Phases(e *client.Env, log *logs.Workload) client.Phases {
 	c := &quotaChanges{Env: e, log: log}
-	return client.Phases{Start: func() { c.changeQuotas(0) }, Check: c.finish}
+	return client.Phases{Start: func() { e.StartScript(c.run) }, Check: c.finish}
 }
 
 // quotaChanges runs the rounds.
@@ -50,33 +50,25 @@ type quotaRound struct {
 	removedAt   time.Duration // when the removal was acknowledged; 0: it was not
 }
 
-// changeQuotas runs the rounds from the n-th on. After a fault quotas may stay until the run ends.
-func (c *quotaChanges) changeQuotas(n int) {
+// run plays rounds until the workload stops. After a fault quotas may stay until the run ends.
+func (c *quotaChanges) run(s *client.Script) {
 	interval := c.Params.Quotas.Interval
-	if c.Stopped {
-		return
-	}
-	q := &quotaRound{quotaChanges: c, user: fmt.Sprintf("limited-%d", n),
-		until: c.World.Now() + interval + 2*quotaDelay,
-		conn:  client.NewConn(c.World, c.Nodes[c.RandomNode()], "probe")}
-	q.conn.From.Principal = "User:" + q.user
-	q.probe(0)
-	c.Admin.Send(c.RandomNode(), q.change(false), false, func(kmsg.Response, error) {
-		c.World.After(
-			c.World.RandomDuration(interval/2, interval),
-			func() { q.remove(func() { c.changeQuotas(n + 1) }) },
-		)
-	})
-}
-
-func (q *quotaRound) remove(next func()) {
-	q.removalSent = true
-	q.Admin.Send(q.RandomNode(), q.change(true), false, func(resp kmsg.Response, err error) {
-		if err == nil && wire.ErrorCode(resp) == 0 {
-			q.removedAt = q.World.Now()
+	for n := 0; !c.Stopped; n++ {
+		q := &quotaRound{
+			quotaChanges: c, user: fmt.Sprintf("limited-%d", n), until: c.World.Now() + interval + 2*quotaDelay,
+			conn: client.NewConn(c.World, c.Nodes[c.RandomNode()], "probe"),
 		}
-		q.World.After(q.World.RandomDuration(time.Microsecond, q.Params.Quotas.Interval), next)
-	})
+		q.conn.From.Principal = "User:" + q.user
+		c.StartScript(q.probe)
+		_, _ = s.Call(c.Admin.Client, c.RandomNode(), q.change(false)) // any outcome is allowed
+		s.Sleep(interval)
+		q.removalSent = true
+		resp, err := s.Call(c.Admin.Client, c.RandomNode(), q.change(true))
+		if err == nil && wire.ErrorCode(resp) == 0 {
+			q.removedAt = c.World.Now()
+		}
+		s.SleepBetween(time.Microsecond, interval)
+	}
 }
 
 // change returns the request that sets or removes the quotas.
@@ -104,26 +96,26 @@ func (q *quotaRound) change(remove bool) kmsg.Request {
 }
 
 // probe sends requests until the quota is removed or the connection ends. They count although their topic
-// does not exist. The first response must not arrive before earliest.
-func (q *quotaRound) probe(earliest time.Duration) {
+// does not exist.
+func (q *quotaRound) probe(s *client.Script) {
 	req := &kmsg.ProduceRequest{Version: 9, Acks: 1, Topics: []kmsg.ProduceRequestTopic{
 		{Topic: "missing", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: make([]byte, probeBytes)}}}}}
-	sent := q.World.Now()
-	q.conn.Send(req, false, func(resp kmsg.Response, err error) {
+	var earliest time.Duration // at which the next response may arrive
+	for {
+		sent := q.World.Now()
+		resp, err := s.CallOn(q.conn, req)
 		if err != nil || q.hasEnded {
-			q.conn.Close()
-			return
+			break
 		}
 		throttle := time.Duration(resp.(*kmsg.ProduceResponse).ThrottleMillis) * time.Millisecond
 		q.check(earliest, throttle)
-		q.World.After(q.World.RandomDuration(time.Microsecond, 10*time.Millisecond), func() {
-			if q.conn.HasEnded() || q.World.Now() > q.until || (q.removedAt > 0 && throttle == 0) {
-				q.conn.Close()
-				return
-			}
-			q.probe(sent + throttle/2 - time.Millisecond) // clocks drift, and throttle times are rounded
-		})
-	})
+		s.SleepBetween(time.Microsecond, 10*time.Millisecond)
+		if q.conn.HasEnded() || q.World.Now() > q.until || (q.removedAt > 0 && throttle == 0) {
+			break
+		}
+		earliest = sent + throttle/2 - time.Millisecond // clocks drift, and throttle times are rounded
+	}
+	q.conn.Close()
 }
 
 // check checks the arrival and the throttle time of a response.

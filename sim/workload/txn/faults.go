@@ -36,17 +36,25 @@ func (p *txnProducer) connectionTo(node int) (send sendFunc, delayed bool) {
 	}, true
 }
 
+// call sends a request with send, and waits for the response or an error.
+func (p *txnProducer) call(send sendFunc, req kmsg.Request) (resp kmsg.Response, err error) {
+	send(req, func(got kmsg.Response, failure error) {
+		resp, err = got, failure
+		p.script.Resume()
+	})
+	p.script.Suspend()
+	return resp, err
+}
+
 // probeEpoch tries to abort the transaction with an epoch that no producer has.
 func (p *txnProducer) probeEpoch() {
 	req := p.endRequest(false)
 	req.ProducerEpoch = workload.LastClientEpoch + 1
-	p.client.Send(p.node, req, false, func(resp kmsg.Response, err error) {
-		if err == nil && resp.(*kmsg.EndTxnResponse).ErrorCode == 0 {
-			p.ReportError("%s has ended a transaction with epoch %d, which it never got",
-				p.client.Name, req.ProducerEpoch)
-		}
-		p.step()
-	})
+	resp, err := p.script.Call(p.client, p.node, req)
+	if err == nil && resp.(*kmsg.EndTxnResponse).ErrorCode == 0 {
+		p.ReportError("%s has ended a transaction with epoch %d, which it never got",
+			p.client.Name, req.ProducerEpoch)
+	}
 }
 
 // repeatMarkers lets a consumer send some of the markers that it reads to their partitions again, like a

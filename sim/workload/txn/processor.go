@@ -67,14 +67,11 @@ func (x *Processor) SkipInputs(at kafka.Partition, from, to int64) {
 	}
 }
 
-// Commit writes the output for the records at the offsets inputs, and commits the offset next.
+// Commit writes the output for the records at the offsets inputs, and commits the offset next. The script
+// waits until the transaction has ended.
 func (x *Processor) Commit(
-	by offsets.Committer,
-	at kafka.Partition,
-	inputs []int64,
-	next int64,
-	done func(CommitResult),
-) {
+	s *client.Script, by offsets.Committer, at kafka.Partition, inputs []int64, next int64,
+) (r CommitResult) {
 	p := x.producer
 	t, to := p.newTransaction(), p.TxnPartitions[int(at.Index)%len(p.TxnPartitions)]
 	for len(inputs) > 0 { // few batches, so that the member keeps its session
@@ -91,10 +88,13 @@ func (x *Processor) Commit(
 	t.allowed = len(t.batches)
 	t.offset = &txnOffset{Committer: by, partition: at, offset: next, metadata: by.NewMetadata()}
 	t.onEnd = func(outcome checker.Outcome) {
-		done(CommitResult{IsCommitted: outcome == checker.OK && !t.mayMix, Node: t.offset.Node, Code: t.offset.code})
+		r = CommitResult{IsCommitted: outcome == checker.OK && !t.mayMix, Node: t.offset.Node, Code: t.offset.code}
+		s.Resume()
 	}
 	p.isIdle = false
-	p.step()
+	p.StartScript(p.run)
+	s.Suspend()
+	return r
 }
 
 // LacksOutput reports whether a record that a group has read must have a committed output, and has none.
@@ -111,7 +111,7 @@ func (p *txnProducer) commitOffset(t *transaction) {
 		p.addOffsets(t)
 		return
 	case o.Node < 0:
-		o.FindCoordinator(p.step)
+		o.FindCoordinator(p.script)
 		return
 	}
 	if !o.recorded {
@@ -119,28 +119,26 @@ func (p *txnProducer) commitOffset(t *transaction) {
 		o.id = p.History.InvokeOffsetCommit(o.Process, p.Now(), o.partition.ForChecker(),
 			checker.Commit{Membership: o.Membership, Node: int64(o.Node), Offset: o.offset, Metadata: o.metadata})
 	}
-	o.Client.Send(o.Node, p.offsetRequest(o), false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.TxnOffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
-		}
-		p.mayBeRepeated = p.mayBeRepeated || client.MayHaveTakenEffect(code, err)
-		switch {
-		case kafka.IsCoordinatorMoved(code, err):
-			o.Node = -1
-		case code == 0:
-			o.done = true
-			p.step()
-			return
-		case kafka.IsFenced(code):
-			p.checkFenced(t, code)
-			p.abandon(t, kafka.ErrorText(code, nil))
-			return
-		case !kafka.IsBusy(code) && code != kerr.NotEnoughReplicas.Code:
-			o.code, t.failed = code, true
-		}
-		p.retry()
-	})
+	resp, err := p.script.Call(o.Client, o.Node, p.offsetRequest(o))
+	code := int16(0)
+	if err == nil {
+		code = resp.(*kmsg.TxnOffsetCommitResponse).Topics[0].Partitions[0].ErrorCode
+	}
+	p.mayBeRepeated = p.mayBeRepeated || client.MayHaveTakenEffect(code, err)
+	switch {
+	case kafka.IsCoordinatorMoved(code, err):
+		o.Node = -1
+	case code == 0:
+		o.done = true
+		return
+	case kafka.IsFenced(code):
+		p.checkFenced(t, code)
+		p.abandon(t, kafka.ErrorText(code, nil))
+		return
+	case !kafka.IsBusy(code) && code != kerr.NotEnoughReplicas.Code:
+		o.code, t.failed = code, true
+	}
+	p.retry()
 }
 
 // offsetRequest returns the TxnOffsetCommit for an offset. Its first versions do not name the member.
@@ -172,28 +170,26 @@ func (p *txnProducer) addOffsets(t *transaction) {
 	req.ProducerID = p.producerID
 	req.ProducerEpoch = p.epoch
 	req.Group = t.offset.Membership.Group
-	p.client.Send(p.node, req, false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.AddOffsetsToTxnResponse).ErrorCode
-		}
-		p.mayBeRepeated = p.mayBeRepeated || client.MayHaveTakenEffect(code, err)
-		switch {
-		case kafka.IsCoordinatorMoved(code, err):
-			p.node = -1
-		case code == 0:
-			t.offset.added = true
-			p.step()
-			return
-		case kafka.IsFenced(code):
-			p.checkFenced(t, code)
-			p.abandon(t, kafka.ErrorText(code, nil))
-			return
-		case !kafka.IsBusy(code):
-			p.ReportError("%s got %v for AddOffsetsToTxn", p.client.Name, kafka.ErrorText(code, nil))
-		}
-		p.retry()
-	})
+	resp, err := p.script.Call(p.client, p.node, req)
+	code := int16(0)
+	if err == nil {
+		code = resp.(*kmsg.AddOffsetsToTxnResponse).ErrorCode
+	}
+	p.mayBeRepeated = p.mayBeRepeated || client.MayHaveTakenEffect(code, err)
+	switch {
+	case kafka.IsCoordinatorMoved(code, err):
+		p.node = -1
+	case code == 0:
+		t.offset.added = true
+		return
+	case kafka.IsFenced(code):
+		p.checkFenced(t, code)
+		p.abandon(t, kafka.ErrorText(code, nil))
+		return
+	case !kafka.IsBusy(code):
+		p.ReportError("%s got %v for AddOffsetsToTxn", p.client.Name, kafka.ErrorText(code, nil))
+	}
+	p.retry()
 }
 
 // finishOffset records the outcome of a transaction's offset.

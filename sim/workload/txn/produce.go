@@ -21,7 +21,6 @@ const txnDeliveryTimeout = 3 * time.Second
 func (p *txnProducer) produce(t *transaction) {
 	if p.World.Now() > t.started+txnDeliveryTimeout {
 		t.failed = true
-		p.step()
 		return
 	}
 	sent := false
@@ -46,7 +45,10 @@ func (p *txnProducer) produce(t *transaction) {
 	}
 	if !sent {
 		p.retry()
+		return
 	}
+	p.script.Suspend()
+	p.finishRound(t)
 }
 
 // oneForEachPartition returns the first batch of each partition, and the other batches.
@@ -63,7 +65,7 @@ func oneForEachPartition(all []*txnBatch) (first, rest []*txnBatch) {
 	return first, rest
 }
 
-// sendBatches sends one Produce request.
+// sendBatches sends one Produce request. The last response of a round resumes the script.
 func (p *txnProducer) sendBatches(t *transaction, send sendFunc, batches []*txnBatch) {
 	req := kmsg.NewPtrProduceRequest()
 	req.Version, req.Acks, req.TimeoutMillis, req.TransactionID = p.produceVersion(), -1, 5000, &p.id.name
@@ -82,7 +84,7 @@ func (p *txnProducer) sendBatches(t *transaction, send sendFunc, batches []*txnB
 			p.handleOutcome(t, b, code, base, err)
 		}
 		if p.inFlight == 0 {
-			p.finishRound(t)
+			p.script.Resume()
 		}
 	})
 }
@@ -166,11 +168,10 @@ func (p *txnProducer) finishRound(t *transaction) {
 	case t.fenced:
 		p.abandon(t, "fenced")
 	case t.failed:
-		p.step()
 	case !done:
 		p.retry()
 	default:
 		t.allowed = min(len(t.batches), t.allowed+1+p.World.Rand.IntN(3))
-		p.schedule(p.World.RandomDuration(0, p.params.Interval))
+		p.script.SleepBetween(0, p.params.Interval)
 	}
 }

@@ -23,6 +23,7 @@ import (
 // Only clients of V1 send AddPartitionsToTxn. Clients of V2 get a new epoch from each EndTxn.
 type txnProducer struct {
 	*client.Env
+	script        *client.Script // ends when the producer is idle
 	txns          *transactions
 	reader        *logs.Consumer // of the records that a transaction reads
 	client        *client.Client
@@ -60,15 +61,22 @@ func (tw *Workload) newTxnProducer(k workload.TxnProducerParams, id *transaction
 // start begins to write transactions, or continues after the workload had stopped.
 func (p *txnProducer) start() {
 	p.isIdle = false
-	p.schedule(p.World.RandomDuration(0, 5*p.params.Interval))
+	p.StartScript(func(s *client.Script) {
+		s.SleepBetween(0, 5*p.params.Interval)
+		p.run(s)
+	})
 }
 
-func (p *txnProducer) schedule(after time.Duration) { p.World.After(after, p.step) }
-
-// retry schedules the next step after a failure.
-func (p *txnProducer) retry() {
-	p.schedule(p.World.RandomDuration(client.RetryAfter/2, client.RetryAfter))
+// run takes steps until the producer is idle.
+func (p *txnProducer) run(s *client.Script) {
+	p.script = s
+	for !p.isIdle {
+		p.step()
+	}
 }
+
+// retry waits after a failure.
+func (p *txnProducer) retry() { p.script.Sleep(client.RetryAfter) }
 
 // forgetProducer makes the client request a new producer id.
 func (p *txnProducer) forgetProducer() { p.producerID, p.epoch, p.bumpsEpoch = -1, -1, false }
@@ -106,7 +114,7 @@ func (p *txnProducer) step() {
 		p.isIdle = true
 	case t == nil:
 		p.begin()
-		p.schedule(p.World.RandomDuration(0, p.params.Interval))
+		p.script.SleepBetween(0, p.params.Interval)
 	case t.ending:
 		p.endTxn(t)
 	case t.isAcknowledged() && t.offset != nil && !t.offset.done && !t.failed:
@@ -173,23 +181,21 @@ func (p *txnProducer) beginEnd(t *transaction) {
 	case t.crashes && !p.Stopped:
 		p.finish(t, checker.Fail, "the client has crashed")
 		p.forgetProducer()
-		p.schedule(p.World.RandomDuration(0, 2*p.timeout))
+		p.script.SleepBetween(0, 2*p.timeout)
 	case t.stalls && !p.Stopped:
 		t.stalls = false
-		p.schedule(p.timeout + p.World.RandomDuration(0, 400*time.Millisecond))
+		p.script.SleepFor(p.timeout + p.World.RandomDuration(0, 400*time.Millisecond))
 	case t.isEmpty(p.params.V1):
 		p.finish(t, checker.Fail, "no partition was added")
 		p.bumpsEpoch = p.params.V1
 		if !p.params.V1 {
 			p.forgetProducer()
 		}
-		p.step()
 	default:
 		t.ending, t.commit = true, t.commit && !t.failed
 		if p.isOnlyProducer(t) {
 			t.openUntil = p.World.Now()
 		}
-		p.step()
 	}
 }
 

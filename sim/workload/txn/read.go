@@ -15,7 +15,6 @@ func (p *txnProducer) read(t *transaction) {
 	x := &logs.Cursor{Partition: p.TxnPartitions[p.World.Rand.IntN(len(p.TxnPartitions))]}
 	node, epoch, known := p.client.Leader(x.Partition)
 	if !known {
-		p.step()
 		return
 	}
 	x.Position, x.FetchEpoch = max(0, p.KnownEnds[x.Partition]-p.World.Rand.Int64N(30)), epoch
@@ -25,13 +24,11 @@ func (p *txnProducer) read(t *transaction) {
 	x.FetchID = p.History.InvokeFetch(p.process, p.Now(), x.ForChecker(),
 		checker.Fetch{From: x.Position, Seek: true, ReadCommitted: true})
 	p.History.SetTxn(x.FetchID, t.number)
-	p.client.Send(node, req, false, func(resp kmsg.Response, err error) {
-		got, ok := resp.(*kmsg.FetchResponse)
-		if err != nil || !ok || len(got.Topics) == 0 || got.Topics[0].Partitions[0].ErrorCode != 0 {
-			p.History.Fail(x.FetchID, p.Now(), "refused")
-		} else {
-			p.reader.ReadRecords(x, &got.Topics[0].Partitions[0])
-		}
-		p.step()
-	})
+	resp, err := p.script.Call(p.client, node, req)
+	got, ok := resp.(*kmsg.FetchResponse)
+	if err != nil || !ok || len(got.Topics) == 0 || got.Topics[0].Partitions[0].ErrorCode != 0 {
+		p.History.Fail(x.FetchID, p.Now(), "refused")
+	} else {
+		p.reader.ReadRecords(x, &got.Topics[0].Partitions[0])
+	}
 }

@@ -12,23 +12,16 @@ import (
 // findCoordinator looks up the coordinator of the transactional id.
 func (p *txnProducer) findCoordinator() {
 	req := kmsg.NewPtrFindCoordinatorRequest()
-	req.Version, req.CoordinatorType, req.CoordinatorKeys = p.RandomVersion(
-		req,
-		4,
-	), kafka.TransactionKey, []string{
-		p.id.name,
+	req.Version = p.RandomVersion(req, 4)
+	req.CoordinatorType, req.CoordinatorKeys = kafka.TransactionKey, []string{p.id.name}
+	resp, err := p.script.Call(p.client, p.RandomNode(), req)
+	if err == nil {
+		x := resp.(*kmsg.FindCoordinatorResponse).Coordinators[0]
+		p.node = kafka.NodeIndex(x.NodeID, x.ErrorCode)
 	}
-	p.client.Send(p.RandomNode(), req, false, func(resp kmsg.Response, err error) {
-		if err == nil {
-			x := resp.(*kmsg.FindCoordinatorResponse).Coordinators[0]
-			p.node = kafka.NodeIndex(x.NodeID, x.ErrorCode)
-		}
-		if p.node < 0 {
-			p.retry()
-			return
-		}
-		p.step()
-	})
+	if p.node < 0 {
+		p.retry()
+	}
 }
 
 // initProducerID requests a producer id. If the producer only needs a new epoch, the request names the
@@ -45,27 +38,25 @@ func (p *txnProducer) initProducerID() {
 	} else {
 		p.usedAt = p.World.Now()
 	}
-	p.client.Send(p.node, req, false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.InitProducerIDResponse).ErrorCode
-		}
-		p.id.mayBeRenewed = p.id.mayBeRenewed || client.MayHaveTakenEffect(code, err)
-		switch {
-		case kafka.IsCoordinatorMoved(code, err):
-			p.node = -1
-		case code == 0:
-			got := resp.(*kmsg.InitProducerIDResponse)
-			p.useSession(kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch})
-			p.step()
-			return
-		case kafka.IsFenced(code):
-			p.forgetProducer()
-		case !kafka.IsBusy(code):
-			p.ReportError("%s got %v for InitProducerId", p.client.Name, kafka.ErrorText(code, nil))
-		}
-		p.retry()
-	})
+	resp, err := p.script.Call(p.client, p.node, req)
+	code := int16(0)
+	if err == nil {
+		code = resp.(*kmsg.InitProducerIDResponse).ErrorCode
+	}
+	p.id.mayBeRenewed = p.id.mayBeRenewed || client.MayHaveTakenEffect(code, err)
+	switch {
+	case kafka.IsCoordinatorMoved(code, err):
+		p.node = -1
+	case code == 0:
+		got := resp.(*kmsg.InitProducerIDResponse)
+		p.useSession(kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch})
+		return
+	case kafka.IsFenced(code):
+		p.forgetProducer()
+	case !kafka.IsBusy(code):
+		p.ReportError("%s got %v for InitProducerId", p.client.Name, kafka.ErrorText(code, nil))
+	}
+	p.retry()
 }
 
 // addPartitions adds the partitions of the next batches to the transaction, as clients of V1 do.
@@ -77,29 +68,27 @@ func (p *txnProducer) addPartitions(t *transaction) {
 	for _, b := range t.batches[t.added:until] {
 		kafka.AddTxnPartition(req, b.Partition)
 	}
-	p.client.Send(p.node, req, false, func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.AddPartitionsToTxnResponse).Topics[0].Partitions[0].ErrorCode
-		}
-		p.mayBeRepeated = p.mayBeRepeated || client.MayHaveTakenEffect(code, err)
-		switch {
-		case kafka.IsCoordinatorMoved(code, err):
-			p.node = -1
-		case code == 0:
-			t.added = until
-			p.step()
-			return
-		case kafka.IsFenced(code):
-			p.checkFenced(t, code)
-			p.abandon(t, kafka.ErrorText(code, nil))
-			return
-		case code == kerr.UnknownTopicOrPartition.Code, code == kerr.OperationNotAttempted.Code: // old metadata
-		case !kafka.IsBusy(code):
-			p.ReportError("%s got %v for AddPartitionsToTxn", p.client.Name, kafka.ErrorText(code, nil))
-		}
-		p.retry()
-	})
+	resp, err := p.script.Call(p.client, p.node, req)
+	code := int16(0)
+	if err == nil {
+		code = resp.(*kmsg.AddPartitionsToTxnResponse).Topics[0].Partitions[0].ErrorCode
+	}
+	p.mayBeRepeated = p.mayBeRepeated || client.MayHaveTakenEffect(code, err)
+	switch {
+	case kafka.IsCoordinatorMoved(code, err):
+		p.node = -1
+	case code == 0:
+		t.added = until
+		return
+	case kafka.IsFenced(code):
+		p.checkFenced(t, code)
+		p.abandon(t, kafka.ErrorText(code, nil))
+		return
+	case code == kerr.UnknownTopicOrPartition.Code, code == kerr.OperationNotAttempted.Code: // old metadata
+	case !kafka.IsBusy(code):
+		p.ReportError("%s got %v for AddPartitionsToTxn", p.client.Name, kafka.ErrorText(code, nil))
+	}
+	p.retry()
 }
 
 // endRequest returns an EndTxn request of the client's generation.
@@ -117,30 +106,29 @@ func (p *txnProducer) endRequest(commit bool) *kmsg.EndTxnRequest {
 func (p *txnProducer) endTxn(t *transaction) {
 	t.commitSent = t.commitSent || t.commit
 	send, _ := p.connectionTo(p.node)
-	send(p.endRequest(t.commit), func(resp kmsg.Response, err error) {
-		code := int16(0)
-		if err == nil {
-			code = resp.(*kmsg.EndTxnResponse).ErrorCode
-		}
-		if client.MayHaveTakenEffect(code, err) {
-			t.endMayFollow, p.mayBeRepeated = true, true
-		}
-		switch {
-		case kafka.IsCoordinatorMoved(code, err):
-			p.node = -1
-			p.retry()
-		case code == 0:
-			p.ended(t, resp.(*kmsg.EndTxnResponse))
-		case kafka.IsBusy(code):
-			p.retry()
-		case kafka.IsFenced(code), code == kerr.InvalidTxnState.Code: // as for any transaction that has ended otherwise
-			p.checkFenced(t, code)
-			p.abandon(t, kafka.ErrorText(code, nil))
-		default:
-			p.ReportError("%s got %v for EndTxn", p.client.Name, kafka.ErrorText(code, nil))
-			p.abandon(t, kafka.ErrorText(code, nil))
-		}
-	})
+	resp, err := p.call(send, p.endRequest(t.commit))
+	code := int16(0)
+	if err == nil {
+		code = resp.(*kmsg.EndTxnResponse).ErrorCode
+	}
+	if client.MayHaveTakenEffect(code, err) {
+		t.endMayFollow, p.mayBeRepeated = true, true
+	}
+	switch {
+	case kafka.IsCoordinatorMoved(code, err):
+		p.node = -1
+		p.retry()
+	case code == 0:
+		p.ended(t, resp.(*kmsg.EndTxnResponse))
+	case kafka.IsBusy(code):
+		p.retry()
+	case kafka.IsFenced(code), code == kerr.InvalidTxnState.Code: // as for any transaction that has ended otherwise
+		p.checkFenced(t, code)
+		p.abandon(t, kafka.ErrorText(code, nil))
+	default:
+		p.ReportError("%s got %v for EndTxn", p.client.Name, kafka.ErrorText(code, nil))
+		p.abandon(t, kafka.ErrorText(code, nil))
+	}
 }
 
 // ended continues with the next transaction after EndTxn has succeeded.
@@ -160,5 +148,5 @@ func (p *txnProducer) ended(t *transaction, resp *kmsg.EndTxnResponse) {
 	case t.failed:
 		p.bumpsEpoch = true // the sequence numbers of the failed batches may or may not be used
 	}
-	p.schedule(p.World.RandomDuration(0, p.params.Interval))
+	p.script.SleepBetween(0, p.params.Interval)
 }
