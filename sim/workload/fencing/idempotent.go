@@ -62,10 +62,8 @@ func (m *idempotentModel) isVoid() bool { return m.MayHaveExpired(m.sentAt) }
 func (m *idempotentModel) newRecords(n int) (all []record.Record) {
 	for range n {
 		key := []byte{byte(m.World.Rand.IntN(2))}
-		all = append(
-			all,
-			record.Record{Timestamp: m.WallClock(), Key: key, Value: make([]byte, m.World.Rand.IntN(140))},
-		)
+		r := record.Record{Timestamp: m.WallClock(), Key: key, Value: make([]byte, m.World.Rand.IntN(140))}
+		all = append(all, r)
 	}
 	return all
 }
@@ -88,12 +86,8 @@ func (m *idempotentModel) send(b record.Batch, want *kerr.Error) (got produceRes
 		if got.ErrorCode == 0 || kerr.TypedErrorForCode(got.ErrorCode) == want {
 			return "", true
 		}
-		return fmt.Sprintf(
-			"%s got %s instead of %v",
-			m.describeBatch(b),
-			kafka.CodeName(got.ErrorCode),
-			want,
-		), !isRetriable
+		name := kafka.CodeName(got.ErrorCode)
+		return fmt.Sprintf("%s got %s instead of %v", m.describeBatch(b), name, want), !isRetriable
 	})
 	return got, ok, isClean
 }
@@ -126,10 +120,8 @@ func (m *idempotentModel) append() bool {
 
 // repeat sends an acknowledged batch again. One that is too old for the window may be refused.
 func (m *idempotentModel) repeat() bool {
-	age := min(
-		world.OneOf(m.World.Rand, 1, 2, 3, 4, duplicateWindow, duplicateWindow, duplicateWindow+1),
-		len(m.batches),
-	)
+	age := world.OneOf(m.World.Rand, 1, 2, 3, 4, duplicateWindow, duplicateWindow, duplicateWindow+1)
+	age = min(age, len(m.batches))
 	b := m.batches[len(m.batches)-age]
 	var refusal *kerr.Error
 	if age > duplicateWindow {

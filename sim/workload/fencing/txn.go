@@ -100,9 +100,8 @@ func (m *txnModel) randomStep() func() bool {
 func (m *txnModel) sendOnce(req kmsg.Request) (kmsg.Response, int16) {
 	if m.node < 0 {
 		find := kmsg.NewPtrFindCoordinatorRequest()
-		find.Version, find.CoordinatorType, find.CoordinatorKey = 1+int16(
-			m.World.Rand.IntN(3),
-		), kafka.TransactionKey, m.id
+		find.Version = 1 + int16(m.World.Rand.IntN(3))
+		find.CoordinatorType, find.CoordinatorKey = kafka.TransactionKey, m.id
 		if len(m.id) > math.MaxInt16 {
 			find.Version = 3
 		}

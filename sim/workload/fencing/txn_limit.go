@@ -58,13 +58,8 @@ func (m *txnModel) repeatUntil(isVoid func() bool, req kmsg.Request, want int16)
 	m.expect(isVoid, func() (string, bool) {
 		_, code := m.sendOnce(req)
 		if code != want {
-			return kmsg.NameForKey(
-				req.Key(),
-			) + " gets " + kafka.CodeName(
-				code,
-			) + " instead of " + kafka.CodeName(
-				want,
-			), false
+			name := kmsg.NameForKey(req.Key())
+			return name + " gets " + kafka.CodeName(code) + " instead of " + kafka.CodeName(want), false
 		}
 		return "", true
 	})

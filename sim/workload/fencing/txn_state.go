@@ -108,9 +108,9 @@ func (m *txnModel) matches(got txnDescription) bool {
 	if m.state == txnOngoing && m.HasExactClocks() && (began < m.began.from-time.Millisecond || began > m.began.to) {
 		return false
 	}
-	return got.State == m.state && m.session == kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch} &&
-		int64(got.TimeoutMillis) == m.timeout.Milliseconds() &&
-		count == len(m.added)
+	session := kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch}
+	return got.State == m.state && m.session == session &&
+		int64(got.TimeoutMillis) == m.timeout.Milliseconds() && count == len(m.added)
 }
 
 // describeProducer checks where the transaction begins in one of its partitions.
@@ -139,9 +139,8 @@ func (m *txnModel) stall() bool {
 		return false
 	}
 	m.used = timeRange{m.began.from, m.World.Now()}
-	return m.beginSession(kafka.ProducerSession{ProducerID: aborted.ProducerID, Epoch: aborted.ProducerEpoch}, txnAborted) &&
-		m.useOldEpoch() &&
-		m.initProducer()
+	session := kafka.ProducerSession{ProducerID: aborted.ProducerID, Epoch: aborted.ProducerEpoch}
+	return m.beginSession(session, txnAborted) && m.useOldEpoch() && m.initProducer()
 }
 
 // awaitExpiry waits until the transactional id expires, if that is soon. Its producer is then unknown.

@@ -74,12 +74,8 @@ func (c *modelClient) sendHeartbeat(
 		g.failMember(m, req, resp.ErrorCode)
 		return nil, nil
 	case int64(resp.HeartbeatIntervalMillis) != workload.ModelHeartbeat.Milliseconds():
-		g.fail(
-			"its heartbeat interval is %v, but %s got %d ms",
-			workload.ModelHeartbeat,
-			m.id,
-			resp.HeartbeatIntervalMillis,
-		)
+		g.fail("its heartbeat interval is %v, but %s got %d ms",
+			workload.ModelHeartbeat, m.id, resp.HeartbeatIntervalMillis)
 	}
 	c.setID(g, m, *resp.MemberID)
 	if resp.Assignment == nil {

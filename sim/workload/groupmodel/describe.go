@@ -314,9 +314,8 @@ func (c *modelClient) probeMembership(g *modelGroup) {
 		m.mustSendAll, m.assignor = true, new("sticky")
 		c.expectRefusal(g, "with an unknown assignor", m.heartbeat(g), kerr.UnsupportedAssignor)
 	default:
-		m.mustSendAll, m.isOld, m.pattern = true, false, &topicPattern{
-			text: world.OneOf(c.World.Rand, invalidPatterns...),
-		}
+		m.mustSendAll, m.isOld = true, false
+		m.pattern = &topicPattern{text: world.OneOf(c.World.Rand, invalidPatterns...)}
 		c.expectRefusal(g, "with an invalid pattern", m.heartbeat(g), kerr.InvalidRegularExpression)
 	}
 }

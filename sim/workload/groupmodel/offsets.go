@@ -65,10 +65,8 @@ func (c *modelClient) useOffsets(g *modelGroup) {
 func (c *modelClient) somePartitions() []kafka.Partition {
 	all := c.topics.partitions()
 	kept, percent := world.OneOf(c.World.Rand, all...), world.OneOf(c.World.Rand, 0, 30, 60, 100)
-	return slices.DeleteFunc(
-		all,
-		func(p kafka.Partition) bool { return p != kept && c.World.Rand.IntN(100) >= percent },
-	)
+	isLeftOut := func(p kafka.Partition) bool { return p != kept && c.World.Rand.IntN(100) >= percent }
+	return slices.DeleteFunc(all, isLeftOut)
 }
 
 // someRetention returns a retention time in ms for a commit, or -1 for that of the brokers.

@@ -138,16 +138,10 @@ func (a *modelAdmin) removeTopic(at int) {
 // setUp configures the groups, and creates the permanent topics. A barrier then proves that the coordinator has both.
 func (c *modelClient) setUp() {
 	ms := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
-	c.metadata.setConfigs(
-		kmsg.ConfigResourceTypeGroupConfig,
-		c.unused,
-		"consumer.session.timeout.ms",
-		ms(workload.ModelTimeout),
-		"consumer.heartbeat.interval.ms",
-		ms(workload.ModelHeartbeat),
-		"consumer.assignment.interval.ms",
-		ms(c.model.AssignmentInterval),
-	)
+	c.metadata.setConfigs(kmsg.ConfigResourceTypeGroupConfig, c.unused,
+		"consumer.session.timeout.ms", ms(workload.ModelTimeout),
+		"consumer.heartbeat.interval.ms", ms(workload.ModelHeartbeat),
+		"consumer.assignment.interval.ms", ms(c.model.AssignmentInterval))
 	var configs []string
 	if c.model.SmallBatches {
 		configs = append(configs, "max.message.bytes", strconv.Itoa(workload.ModelBatchBytes))

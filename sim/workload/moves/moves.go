@@ -81,11 +81,8 @@ func (m *dirMoves) randomPartition() kafka.Partition {
 		})
 		if len(all) > 0 {
 			t := world.OneOf(m.World.Rand, all...)
-			return kafka.Partition{
-				Topic:   t.Name,
-				TopicID: t.ID,
-				Index:   m.World.Rand.Int32N(int32(min(len(t.Partitions), 4))),
-			}
+			index := m.World.Rand.Int32N(int32(min(len(t.Partitions), 4)))
+			return kafka.Partition{Topic: t.Name, TopicID: t.ID, Index: index}
 		}
 	}
 	return world.OneOf(m.World.Rand, m.Partitions...)

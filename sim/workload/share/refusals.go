@@ -61,12 +61,8 @@ func (a *shareAdmin) rejectWithoutTopic(offset int64) error {
 		return err
 	}
 	a.expect(got.StartOffset <= offset || a.Removes, "it has archived offset %d without a dead letter", offset)
-	err = a.setConfigs(
-		workload.DeadLetterNameConfig,
-		"",
-		"odradek.share.ordering",
-		world.OneOf(a.World.Rand, "none", "key"),
-	)
+	ordering := world.OneOf(a.World.Rand, "none", "key")
+	err = a.setConfigs(workload.DeadLetterNameConfig, "", "odradek.share.ordering", ordering)
 	a.script.Sleep(10 * client.RetryAfter)
 	a.noteVersion()
 	return err

@@ -94,10 +94,8 @@ func (p *queueWriter) produce() bool {
 	req.Topics = []kmsg.ProduceRequestTopic{{Topic: t.Topic, Partitions: []kmsg.ProduceRequestTopicPartition{
 		{Partition: t.Index, Records: kafka.BuildBatch(build, records)},
 	}}}
-	sent := kafka.MapEach(
-		records,
-		func(r record.Record) checker.Record { return client.CheckerRecord(r, checker.Unknown) },
-	)
+	forChecker := func(r record.Record) checker.Record { return client.CheckerRecord(r, checker.Unknown) }
+	sent := kafka.MapEach(records, forChecker)
 	op := checker.Produce{Producer: checker.Unknown, Acks: -1, Records: sent}
 	id := p.History.InvokeProduce(p.process, p.Now(), t.ForChecker(), op)
 	p.History.SetTxn(id, p.txn)
