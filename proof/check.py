@@ -12,7 +12,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 PROOFS = ["replication", "producer"]  # NAME.ivy proves NAME_model.ivy; NAME_runs.txt has runs of it
-TIMEOUT_SECONDS = 1200  # for one call of Ivy; the longest takes 20 s on an idle core
+TIMEOUT_SECONDS = 1200  # for one call of Ivy; the longest takes 25 s on an idle core
 SAMPLE_STEP = 4  # --sample checks every fourth counterexample
 
 ACTION = re.compile(r"^export action (\w+)(?:\((.*)\))? =", re.M)
