@@ -42,6 +42,7 @@ type yielded struct {
 type Tasks struct {
 	live    []*Task
 	waiters []waiter // in the order in which they began to wait
+	spare   []waiter // empty; its memory is reused by Poll
 }
 
 // waiter is a task that waits for a condition.
@@ -73,7 +74,7 @@ func (s *Tasks) Poll(now Time, out *Outbox) bool {
 		return false
 	}
 	all, resumed := s.waiters, false
-	s.waiters = nil
+	s.waiters, s.spare = s.spare, nil
 	for _, w := range all {
 		t := w.task
 		if t.cancelled {
@@ -88,6 +89,8 @@ func (s *Tasks) Poll(now Time, out *Outbox) bool {
 		resumed = true
 		t.resume(now, out)
 	}
+	clear(all)
+	s.spare = all[:0]
 	return resumed
 }
 

@@ -1,11 +1,6 @@
 package world
 
-import (
-	"maps"
-	"slices"
-
-	"odradek/node/env"
-)
+import "odradek/node/env"
 
 // DurableFile is a file in the state that certainly survives a power cut. Data must not be
 // changed.
@@ -37,10 +32,8 @@ func (d *Disk) EachDurable(dir string, visit func(DurableFile)) {
 	if at == nil || !at.dir {
 		return
 	}
-	for _, name := range slices.Sorted(maps.Keys(at.durableEntries)) {
-		if n := at.durableEntries[name]; !n.dir {
-			visit(durableOf(name, n))
-		}
+	for _, f := range at.durableFiles.of(at.durableEntries) {
+		visit(durableOf(f.name, f.node))
 	}
 }
 
@@ -50,10 +43,8 @@ func (d *Disk) EachWritten(dir string, visit func(name string, data []byte)) {
 	if at == nil || !at.dir {
 		return
 	}
-	for _, name := range slices.Sorted(maps.Keys(at.entries)) {
-		if n := at.entries[name]; !n.dir {
-			visit(name, n.cached)
-		}
+	for _, f := range at.files.of(at.entries) {
+		visit(f.name, f.node.cached)
 	}
 }
 

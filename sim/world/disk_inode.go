@@ -22,8 +22,9 @@ type inode struct {
 	diverged   bool    // the file did not only grow, and the three slices have their own bytes
 	rewrites   uint64  // how often a byte of durable was changed or removed
 
-	entries        map[string]*inode // of a directory, as processes see it
-	durableEntries map[string]*inode // of a directory, after a power cut
+	entries             map[string]*inode // of a directory, as processes see it
+	durableEntries      map[string]*inode // of a directory, after a power cut
+	files, durableFiles fileList          // among entries and durableEntries
 }
 
 // change is an unsynced write or, if data is nil, an unsynced change of the size.

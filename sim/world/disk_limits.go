@@ -39,7 +39,7 @@ func (d *Disk) limit(f faults.Fault) {
 func (d *Disk) tooLong(op *env.Disk) error {
 	for _, path := range []string{op.Path, op.To} {
 		long := d.limits.Path > 0 && len(path) >= d.limits.Path // the limit includes the terminating zero
-		for _, name := range splitPath(path) {
+		for name, rest := cutName(path); name != ""; name, rest = cutName(rest) {
 			long = long || (d.limits.Name > 0 && len(name) > d.limits.Name)
 		}
 		if long {

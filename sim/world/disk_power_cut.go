@@ -30,7 +30,7 @@ func (d *Disk) PowerCut() {
 	seen := map[*inode]bool{}
 	reset := func(_ string, n *inode) {
 		if n.dir {
-			n.entries = maps.Clone(n.durableEntries)
+			n.entries, n.files = maps.Clone(n.durableEntries), fileList{}
 		} else if !seen[n] {
 			n.powerCut(d.rng)
 		}

@@ -23,9 +23,40 @@ type entryChange struct {
 	child *inode
 }
 
+// cutName returns the first name in a path, or "" if it has none, and the rest of the path.
+func cutName(path string) (name, rest string) {
+	name, rest, _ = strings.Cut(strings.TrimLeft(path, "/"), "/")
+	return name, rest
+}
+
 // splitPath returns the names in a path.
 func splitPath(path string) []string {
 	return strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
+}
+
+// namedFile is a file in a directory.
+type namedFile struct {
+	name string
+	node *inode
+}
+
+// fileList caches the files of a directory, ordered by name. The invariants list them after most steps.
+type fileList struct {
+	files   []namedFile
+	isValid bool
+}
+
+// of returns the files among the entries of the directory.
+func (l *fileList) of(entries map[string]*inode) []namedFile {
+	if !l.isValid {
+		l.files, l.isValid = make([]namedFile, 0, len(entries)), true
+		for _, name := range slices.Sorted(maps.Keys(entries)) {
+			if n := entries[name]; !n.dir {
+				l.files = append(l.files, namedFile{name, n})
+			}
+		}
+	}
+	return l.files
 }
 
 // setEntry sets a directory entry; a nil child removes it.
@@ -41,7 +72,7 @@ func setEntry(entries map[string]*inode, name string, child *inode) {
 // there is none.
 func (t *tree) find(path string, durable bool) *inode {
 	at := t.root
-	for _, name := range splitPath(path) {
+	for name, rest := cutName(path); name != ""; name, rest = cutName(rest) {
 		entries := at.entries
 		if durable {
 			entries = at.durableEntries
@@ -57,22 +88,20 @@ func (t *tree) find(path string, durable bool) *inode {
 // parent returns the directory that contains a path, and the last name of the path. The
 // directory is nil if it does not exist.
 func (t *tree) parent(path string) (*inode, string) {
-	names := splitPath(path)
-	if len(names) == 0 {
+	path = strings.TrimRight(path, "/")
+	last := strings.LastIndexByte(path, '/') + 1
+	dir := t.find(path[:last], false)
+	if path == "" || dir == nil || !dir.dir {
 		return nil, ""
 	}
-	last := len(names) - 1
-	dir := t.find(strings.Join(names[:last], "/"), false)
-	if dir == nil || !dir.dir {
-		return nil, ""
-	}
-	return dir, names[last]
+	return dir, path[last:]
 }
 
 // commit applies a change to the cached state and adds it to the journal.
 func (t *tree) commit(c dirChange) {
 	for _, e := range c {
 		setEntry(e.dir.entries, e.name, e.child)
+		e.dir.files.isValid = false
 	}
 	t.journal = append(t.journal, c)
 }
@@ -157,6 +186,7 @@ func (t *tree) sync(dir *inode) {
 func (c dirChange) makeDurable() {
 	for _, e := range c {
 		setEntry(e.dir.durableEntries, e.name, e.child)
+		e.dir.durableFiles.isValid = false
 	}
 }
 
