@@ -8,6 +8,7 @@ import (
 	"odradek/sim"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
+	"odradek/sim/world"
 )
 
 var (
@@ -24,9 +25,16 @@ func shortened(n int) int {
 	return n
 }
 
+// newVerifyingChecker returns a Checker that also checks that shards report every change of a replica.
+func newVerifyingChecker(w *world.World) world.Inspector {
+	x := invariant.New(false)(w).(*invariant.Checker)
+	x.VerifiesChanges = true
+	return x
+}
+
 func TestSeedsUnderFaultsShowNothingWrong(t *testing.T) {
 	for i := range shortened(*seeds) {
-		o := sim.RunOptions{New: production.New, NewInspector: invariant.New(false)}
+		o := sim.RunOptions{New: production.New, NewInspector: newVerifyingChecker}
 		if *verbose {
 			o.LogTo = os.Stderr
 		}

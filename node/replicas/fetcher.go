@@ -288,6 +288,7 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 		return
 	}
 	r.fetching.mustRefetch = false
+	r.noteChange()
 	err := r.partition.Follower().HandleResponse(f.shard.Now, w.fetch, response, f.shard.Out)
 	r.fetching.isCaughtUp = err == nil && r.partition.Log().End() >= x.HighWatermark
 	f.enqueue(r)

@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/machine"
-	"odradek/node/meta"
 	"odradek/node/metrics"
 	"odradek/node/partition"
 )
@@ -20,8 +19,7 @@ var errNoResponse = errors.New("no response from the controller")
 
 // isrChange is an ISR that a leader proposes for its partition.
 type isrChange struct {
-	key      meta.PartitionKey
-	leader   *partition.Leader
+	replica  *Replica
 	proposal partition.Proposal
 }
 
@@ -72,7 +70,8 @@ func (a *isrChanges) send() {
 			a.inFlight--
 			errs := alterPartitionErrors(resp, len(changes))
 			for i, x := range changes {
-				x.leader.HandleProposalResponse(a.shard.Now, x.proposal, errs[i])
+				x.replica.noteChange()
+				x.replica.partition.Leader().HandleProposalResponse(a.shard.Now, x.proposal, errs[i])
 			}
 		})
 	}
@@ -91,8 +90,8 @@ func alterPartitionRequest(all []isrChange) *kmsg.AlterPartitionRequest {
 	req := kmsg.NewPtrAlterPartitionRequest()
 	req.Version = 3
 	for _, a := range all {
-		p := kmsg.NewAlterPartitionRequestTopicPartition()
-		p.Partition, p.LeaderEpoch, p.PartitionEpoch = a.key.Index, a.proposal.LeaderEpoch, a.proposal.PartitionEpoch
+		key, p := a.replica.key, kmsg.NewAlterPartitionRequestTopicPartition()
+		p.Partition, p.LeaderEpoch, p.PartitionEpoch = key.Index, a.proposal.LeaderEpoch, a.proposal.PartitionEpoch
 		for _, m := range a.proposal.ISR {
 			p.NewEpochISR = append(p.NewEpochISR, kmsg.AlterPartitionRequestTopicPartitionNewEpochISR{
 				BrokerID:    m.ID,
@@ -100,8 +99,8 @@ func alterPartitionRequest(all []isrChange) *kmsg.AlterPartitionRequest {
 			})
 		}
 		n := len(req.Topics)
-		if n == 0 || req.Topics[n-1].TopicID != a.key.Topic {
-			req.Topics = append(req.Topics, kmsg.AlterPartitionRequestTopic{TopicID: a.key.Topic})
+		if n == 0 || req.Topics[n-1].TopicID != key.Topic {
+			req.Topics = append(req.Topics, kmsg.AlterPartitionRequestTopic{TopicID: key.Topic})
 			n++
 		}
 		req.Topics[n-1].Partitions = append(req.Topics[n-1].Partitions, p)

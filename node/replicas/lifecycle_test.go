@@ -14,7 +14,7 @@ func TestAnImpossibleTransitionFailsAnAssertion(t *testing.T) {
 		{eventRemoved, eventRemoved},
 		{eventFailed, eventRemoved, eventReassigned},
 	} {
-		r := new(Replica)
+		r := &Replica{s: &Set{}}
 		for i, e := range events {
 			failure := assert.Catch(func() { r.transition(e) })
 			if isLast := i == len(events)-1; isLast != (failure != "") {

@@ -52,6 +52,7 @@ func (s *Set) tickPartitions() {
 	}
 	for _, r := range s.active.all() {
 		if r.hasLogBounds() {
+			r.noteChange()
 			r.partition.Leader().Tick(s.Now)
 			s.tiering.restoreIfNeeded(r)
 		}

@@ -141,10 +141,14 @@ func (r *Replica) scheduleSync() {
 func (r *Replica) setActive() {
 	r.lastUsed = r.s.Now.Mono
 	r.s.active.add(r)
+	r.noteChange()
 }
 
 // notifyOwner calls Owner.ReplicaChanged.
-func (r *Replica) notifyOwner() { r.s.owner.ReplicaChanged(r) }
+func (r *Replica) notifyOwner() {
+	r.noteChange()
+	r.s.owner.ReplicaChanged(r)
+}
 
 // LogAdvanced is called by the log when records were written or synced. Replica implements
 // storage.Owner.
@@ -258,5 +262,5 @@ func (r *Replica) FetchReady() {
 
 // AlterPartition sends a proposed ISR to the controller.
 func (r *Replica) AlterPartition(p partition.Proposal) {
-	r.s.isrChanges.add(isrChange{r.key, r.partition.Leader(), p})
+	r.s.isrChanges.add(isrChange{r, p})
 }

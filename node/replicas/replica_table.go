@@ -12,15 +12,19 @@ import (
 //
 // Invariant: a replica is in the table from its creation until it is removed.
 type replicaTable struct {
-	byKey  map[meta.PartitionKey]*Replica
-	sorted []*Replica // all replicas in the order of their keys; nil: to be sorted again
+	byKey   map[meta.PartitionKey]*Replica
+	sorted  []*Replica // all replicas in the order of their keys; nil: to be sorted again
+	changes changeList
 }
 
-func (t *replicaTable) add(r *Replica) { t.byKey[r.key], t.sorted = r, nil }
+func (t *replicaTable) add(r *Replica) {
+	t.byKey[r.key] = r
+	t.sorted, t.changes = nil, changeList{}
+}
 
 func (t *replicaTable) remove(r *Replica) {
 	delete(t.byKey, r.key)
-	t.sorted = nil
+	t.sorted, t.changes = nil, changeList{}
 }
 
 // all returns all replicas in the order of their keys. The caller must not change the slice.

@@ -38,8 +38,40 @@ type State struct {
 // Name returns the name of the log's directory, such as orders-0.
 func (x *State) Name() string { return logdir.DirName(x.TopicName, x.Index) }
 
+// changeList tells the simulator which replicas a step may have changed. It stays empty in production.
+//
+// Invariant: replicas is empty unless isComplete.
+type changeList struct {
+	isComplete bool  // since the last inspection no replica was added or removed, and the others are listed
+	version    int64 // of the metadata at the last inspection
+	replicas   []*Replica
+}
+
+// noteChange is called in each step that may change the State of a replica.
+func (r *Replica) noteChange() {
+	c := &r.s.replicas.changes
+	if n := len(c.replicas); c.isComplete && (n == 0 || c.replicas[n-1] != r) {
+		c.replicas = append(c.replicas, r)
+	}
+}
+
+// InspectChanged is Inspect for the replicas that may have changed since its last call. It calls look for none and
+// returns false if that is not known: at first, when replicas were added or removed, and with new metadata.
+func (s *Set) InspectChanged(x *State, look func()) bool {
+	c, image := &s.replicas.changes, s.shard.image
+	isComplete := c.isComplete && c.version == image.Version()
+	for _, r := range c.replicas {
+		if isComplete && !r.state.isRemoved() {
+			r.inspect(image.TopicByID(r.key.Topic), x)
+			look()
+		}
+	}
+	*c = changeList{isComplete: true, version: image.Version(), replicas: c.replicas[:0]}
+	return isComplete
+}
+
 // Inspect sets x to the state of each replica in turn, in the order of their keys, and calls look.
-// The simulator does so after every step. look must not keep slices of x.
+// look must not keep slices of x.
 func (s *Set) Inspect(x *State, look func()) {
 	var t *meta.Topic
 	for _, r := range s.All() {

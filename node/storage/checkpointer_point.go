@@ -9,6 +9,7 @@ import (
 // writeRecoveryPoint durably writes a changed recovery point. Several writes may be in flight:
 // each slot contains the changes of those before it.
 func (c *checkpointer) writeRecoveryPoint(t *env.Task, change func(*checkpoint.Point)) error {
+	c.opts.noteChange()
 	p := &c.points.Next
 	change(p)
 	// A follower may have synced less than the high watermark.

@@ -156,5 +156,6 @@ func (d *derivedState) removeOldSegments(t *env.Task) error {
 		return err
 	}
 	d.transactions.ForgetBefore(d.segments.Start)
+	d.opts.noteChange()
 	return nil
 }

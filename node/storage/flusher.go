@@ -97,6 +97,7 @@ func (f *flusher) advance(now env.Time, out *env.Outbox) {
 	if f.status.StopErr != nil { // results after a failure prove nothing
 		return
 	}
+	f.opts.noteChange()
 	w := max(f.offsets.written, f.segments.WrittenEnd(f.offsets.written))
 	f.offsets.synced = f.segments.DurableEnd(f.offsets.synced)
 	f.journal.DropSynced(f.offsets.synced)
@@ -126,6 +127,7 @@ func (f *flusher) isAllWritten() bool {
 
 // lowerEnd makes an offset the end of the log for readers. Running operations become stale.
 func (f *flusher) lowerEnd(end int64) {
+	f.opts.noteChange()
 	f.status.Generation++
 	o := f.offsets
 	o.end, o.written = end, end
@@ -136,6 +138,7 @@ func (f *flusher) lowerEnd(end int64) {
 
 // resumeAt makes an offset the end of the log, after the files were truncated there.
 func (f *flusher) resumeAt(end int64) {
+	f.opts.noteChange()
 	for s := range f.segments.All() {
 		s.Syncing = false // the result of a running sync will be ignored
 	}

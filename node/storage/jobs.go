@@ -49,6 +49,7 @@ func (j *jobs) runExclusive(t *env.Task, job func(*env.Task) error) error {
 	j.status.Writers++
 	generation := j.status.Generation
 	err := j.handleTaskError(t, generation, job(t))
+	j.opts.noteChange()
 	j.status.Exclusive = false
 	j.status.Writers--
 	return err
@@ -93,6 +94,7 @@ var errClosed = errors.New("log is closed")
 
 // refuseWork stops the log for new work. Running operations become stale.
 func (j *jobs) refuseWork() {
+	j.opts.noteChange()
 	j.status.Generation++
 	if j.status.StopErr == nil {
 		j.status.StopErr = errClosed

@@ -42,6 +42,10 @@ type Options struct {
 	Pacer      *decompress.Pacer   // of the shard; nil: each batch has its own limits
 	Allocator  *Allocator          // of the shard; nil: each write is allocated by itself
 
+	// OnChange is called in each step in which the log changes in a way that Owner is not notified of. The simulator
+	// checks the log then. It may be nil.
+	OnChange func()
+
 	// OldJournalEnd returns the offset below which journals of an earlier process may still hold
 	// records of the log; 0 if none does. A truncation below it waits, because a replay would
 	// bring the removed records back. nil: there are no such journals.

@@ -27,3 +27,10 @@ func (r *Reader) AbortedCount() int { return r.state.transactions.AbortedCount()
 func (r *Reader) AbortedAt(offset int64) []producers.EndedTransaction {
 	return r.AbortedTransactions(offset, r.offsets.end, &Slice{Parts: make([]env.Part, 1), endBound: offset + 1})
 }
+
+// noteChange calls OnChange.
+func (o *Options) noteChange() {
+	if o.OnChange != nil {
+		o.OnChange()
+	}
+}

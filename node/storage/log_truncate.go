@@ -59,6 +59,7 @@ func (l *Log) startTruncation(
 		return
 	}
 	l.status.Truncations++
+	l.opts.noteChange()
 	l.status.Writers++
 	l.opts.Tasks.Start(now, out, func(t *env.Task) error {
 		isSoleWriter := func() bool {
@@ -170,6 +171,7 @@ func (l *Log) restartAt(t *env.Task, start int64, known *producers.State) error 
 		return err
 	}
 	l.segments.Start, l.offsets = start, allAt(start)
+	l.opts.noteChange()
 	l.flusher.journal.ResumeAt(start)
 	l.state.producers = known
 	return nil

@@ -146,6 +146,7 @@ func (r *Repairer) replaceSegment(t *env.Task, s *segment.Segment, d segment.Dam
 // Nothing is appended meanwhile.
 func (r *Repairer) rebuildState(t *env.Task) error {
 	r.status.Truncations++
+	r.opts.noteChange()
 	defer func() { r.flusher.endTruncation(t.Now(), t.Out()) }()
 	canBegin := func() bool {
 		return r.status.StopErr != nil || (r.status.Truncations == 1 && r.flusher.isAllWritten())

@@ -14,6 +14,9 @@ import (
 // Checker checks the invariants of a cluster after every step of a simulated node. It
 // implements world.Inspector.
 type Checker struct {
+	// VerifiesChanges checks after every step that shards have reported all replicas that have changed. It is slow.
+	VerifiesChanges bool
+
 	w          *world.World
 	partitions map[partitionKey]*partitionState
 	inOrder    []*partitionState // in the order in which they were first seen
@@ -58,13 +61,13 @@ type processView struct {
 	watermarks map[partitionKey]leaderWatermark
 	ends       map[partitionKey]int64 // end offsets of the logs
 	derivedDue map[partitionKey]int64 // end offsets from which on checkDerived is due
-	shards     map[replicaShard]*shardView
+	shards     []*shardView
 }
 
 func newProcessView() processView {
 	return processView{
 		version: -1, watermarks: map[partitionKey]leaderWatermark{}, ends: map[partitionKey]int64{},
-		derivedDue: map[partitionKey]int64{}, shards: map[replicaShard]*shardView{},
+		derivedDue: map[partitionKey]int64{},
 	}
 }
 
@@ -128,7 +131,8 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 			err = cmp.Or(x.checkController(n, m.(env.Machine)), x.checkFirstRelease(n))
 		}
 	case replicaShard:
-		err = cmp.Or(x.checkTime(n, m), x.checkShard(n, s, m), x.checkCoordinators(n, s, m))
+		l := x.shardView(n, m)
+		err = cmp.Or(x.checkTime(n, m), l.checkReplicas(), l.checkCoordinators())
 	}
 	x.steps++
 	if err == nil && x.steps%compareInterval == 0 {

@@ -17,6 +17,8 @@ type fakeShard struct{ replicas []replicas.State }
 func (*fakeShard) Step(env.Time, env.Event, *env.Outbox) {}
 func (*fakeShard) Discard()                              {}
 
+func (*fakeShard) InspectChanged(*replicas.State, func()) bool { return false }
+
 func (s *fakeShard) Inspect(x *replicas.State, look func()) {
 	for _, r := range s.replicas {
 		*x = r

@@ -1,6 +1,8 @@
 package invariant
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 
 	"odradek/node/replicas"
@@ -11,6 +13,7 @@ import (
 // replicaShard is a machine that has replicas.
 type replicaShard interface {
 	Inspect(*replicas.State, func())
+	InspectChanged(*replicas.State, func()) bool
 }
 
 // replicaView is the part of a replica's state that is checked.
@@ -43,52 +46,89 @@ func viewOf(r *replicas.State) replicaView {
 	return v
 }
 
-// shardView holds the last known state of a shard's replicas, in the order in which Inspect
-// reports them.
+// shardView holds the last known state of a shard's replicas.
 type shardView struct {
-	checker  *Checker
-	node     *world.Node
-	process  *processView
-	views    []replicaView
-	next     int // index of the next replica that Inspect reports
-	err      error
-	buffer   replicas.State
-	callback func() // the method checkNext, stored to avoid an allocation per step
+	checker *Checker
+	node    *world.Node
+	process *processView
+	shard   replicaShard
+	steps   uint64
+	views   map[partitionKey]*seenReplica
+	err     error
+	buffer  replicas.State
+	check   func() // the method checkBuffer, stored to avoid an allocation per step
 }
 
-// checkShard checks the replicas that have changed in the last step of a shard.
-func (x *Checker) checkShard(n *world.Node, s *processView, m replicaShard) error {
-	l := s.shards[m]
-	if l == nil {
-		l = &shardView{checker: x, node: n, process: s}
-		l.callback = l.checkNext
-		s.shards[m] = l
+// seenReplica is the state of a replica after a step of its shard.
+type seenReplica struct {
+	replicaView
+	step uint64
+}
+
+// shardView returns the last known state of a shard.
+func (x *Checker) shardView(n *world.Node, m replicaShard) *shardView {
+	s := x.processView(n)
+	for _, l := range s.shards {
+		if l.shard == m {
+			return l
+		}
 	}
-	l.next = 0
-	m.Inspect(&l.buffer, l.callback)
-	l.views = l.views[:l.next]
+	l := &shardView{checker: x, node: n, process: s, shard: m, views: map[partitionKey]*seenReplica{}}
+	l.check = l.checkBuffer
+	s.shards = append(s.shards, l)
+	return l
+}
+
+// fullInspectionInterval is the number of steps after which all replicas of a shard are inspected, in case the node
+// has failed to report a change.
+const fullInspectionInterval = 256
+
+// checkReplicas checks the replicas that have changed in the last step of the shard.
+func (l *shardView) checkReplicas() error {
+	l.steps++
+	isComplete := l.shard.InspectChanged(&l.buffer, l.check)
+	if isComplete && l.checker.VerifiesChanges {
+		l.shard.Inspect(&l.buffer, l.checkUnchanged)
+	}
+	if !isComplete || l.steps%fullInspectionInterval == 0 {
+		l.shard.Inspect(&l.buffer, l.check)
+		maps.DeleteFunc(l.views, func(_ partitionKey, r *seenReplica) bool { return r.step != l.steps })
+	}
 	return l.err
 }
 
-// checkNext checks the replica that Inspect reports, if it has changed.
-func (l *shardView) checkNext() {
+// checkUnchanged checks that the replica in the buffer is as it was last seen.
+func (l *shardView) checkUnchanged() {
 	now := viewOf(&l.buffer)
-	if l.next == len(l.views) {
-		l.views = append(l.views, replicaView{})
+	if was := l.views[now.partitionKey].replicaView; was != now && l.err == nil {
+		l.err = fmt.Errorf("change-not-reported: node %d lacks a call of noteChange: %+v is now %+v",
+			id(l.node), was, now)
 	}
-	if was := &l.views[l.next]; *was != now && l.err == nil {
-		old := *was
-		old.synced, old.aborted = now.synced, now.aborted
-		if old != now { // more than the log has changed
-			l.checker.reportSituation(l.node, *was, now)
-			l.err = l.checker.checkReplica(l.node, l.process, now)
-		}
-		if l.err == nil {
-			l.err = l.checkLog(*was, now)
-		}
-		*was = now
+}
+
+// checkBuffer checks the replica in the buffer, if it has changed.
+func (l *shardView) checkBuffer() {
+	now := viewOf(&l.buffer)
+	seen := l.views[now.partitionKey]
+	if seen == nil {
+		seen = &seenReplica{}
+		l.views[now.partitionKey] = seen
 	}
-	l.next++
+	seen.step = l.steps
+	was := &seen.replicaView
+	if *was == now || l.err != nil {
+		return
+	}
+	old := *was
+	old.synced, old.aborted = now.synced, now.aborted
+	if old != now { // more than the log has changed
+		l.checker.reportSituation(l.node, *was, now)
+		l.err = l.checker.checkReplica(l.node, l.process, now)
+	}
+	if l.err == nil {
+		l.err = l.checkLog(*was, now)
+	}
+	*was = now
 }
 
 // checkReplica checks one replica after a step of its shard.
