@@ -43,11 +43,22 @@ func (l *idleLogs) add(r *Replica) {
 	if r.state.isOpen() && !r.jobs.has(jobIdleCheck) && l.closeAfter > 0 {
 		r.jobs.add(jobIdleCheck)
 		l.queue = append(l.queue, idleReplica{r, l.shard.Now.Mono})
+		if len(l.queue) == 1 {
+			l.schedule()
+		}
 	}
 }
 
-// closeDue closes logs that were not used for closeAfter.
-func (l *idleLogs) closeDue() {
+// schedule sets the timer for the next round, if a replica is idle.
+func (l *idleLogs) schedule() {
+	if len(l.queue) > 0 && !l.shard.stopping {
+		untilDue := l.queue[0].since + l.closeAfter - l.shard.Now.Mono
+		l.shard.SetTimer(l, max(untilDue, min(l.closeAfter, closeIdlePeriod)))
+	}
+}
+
+// Fired closes logs that were not used for closeAfter.
+func (l *idleLogs) Fired() {
 	due := l.shard.Now.Mono - l.closeAfter
 	left := cmp.Or(l.shard.Out.Knobs.IdleCloses, closedPerRound)
 	for left > 0 && len(l.queue) > 0 && l.queue[0].since <= due && !l.shard.stopping {
@@ -62,8 +73,11 @@ func (l *idleLogs) closeDue() {
 			left--
 			l.close(r)
 		}
-		l.add(r)
+		if !meta.HasCoordinators(r.topic.name) { // such a log gets its checkpoint, but stays open
+			l.add(r)
+		}
 	}
+	l.schedule()
 }
 
 // close closes a log unless it is in use, after a checkpoint if it needs one.

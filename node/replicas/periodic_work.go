@@ -30,9 +30,6 @@ func (s *Set) startPeriodicWork() {
 	}
 	s.Every(s.shard.staticConfig.Duration(config.ProducerIDExpirationCheckIntervalMs), s.expireProducers)
 	s.Every(cmp.Or(s.Out.Knobs.LateTransactionTime, lateTransactionPeriod), s.reportLateTransactions)
-	if wait := s.idleLogs.closeAfter; wait > 0 {
-		s.Every(min(wait, closeIdlePeriod), s.idleLogs.closeDue)
-	}
 	s.Every(flushPeriod, s.flushIdle)
 	s.Every(cmp.Or(s.Out.Knobs.ManifestPeriod, manifestPeriod), s.updateManifests)
 	s.Every(tickPeriod, s.tickPartitions)
