@@ -24,6 +24,7 @@ var speedLoads = []struct {
 // has a small live heap and allocates much. From 512 MiB on the memory limit triggers
 // collections.
 func relaxGC() {
+	runtime.MemProfileRate = 0
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(1000)
 	}

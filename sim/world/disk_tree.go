@@ -163,15 +163,17 @@ func (t *tree) clear(dir *inode) {
 // sync makes the changes of a directory durable. Earlier changes of other directories that
 // belong to the same operations become durable, too, so that the order of changes is preserved.
 func (t *tree) sync(dir *inode) {
-	touched := map[*inode]bool{dir: true}
+	touched := []*inode{dir}
 	chosen := make([]bool, len(t.journal))
 	for i, c := range slices.Backward(t.journal) {
-		chosen[i] = slices.ContainsFunc(c, func(e entryChange) bool { return touched[e.dir] })
+		chosen[i] = slices.ContainsFunc(c, func(e entryChange) bool { return slices.Contains(touched, e.dir) })
 		for _, e := range c {
-			touched[e.dir] = touched[e.dir] || chosen[i]
+			if chosen[i] && !slices.Contains(touched, e.dir) {
+				touched = append(touched, e.dir)
+			}
 		}
 	}
-	var rest []dirChange
+	rest := t.journal[:0]
 	for i, c := range t.journal {
 		if chosen[i] {
 			c.makeDurable()
