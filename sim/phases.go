@@ -54,6 +54,7 @@ func (r *run) play() error {
 	if err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
+	r.lengthenFetchWait()
 	if !r.restartNodes(r.budget.RestartableNodes()) {
 		return errors.New("not all nodes stopped and started again")
 	}
@@ -98,6 +99,16 @@ func (r *run) reportSituations(report func(Sighting)) {
 			report(Sighting{Name: name, Node: n.Index(), At: at})
 		}
 	}
+}
+
+// defaultFetchWait is the default of replica.fetch.wait.max.ms.
+const defaultFetchWait = 500 * time.Millisecond
+
+// lengthenFetchWait gives the processes that start from now on at least the default wait of followers. The rest of a
+// run is mostly quiet. Followers that poll every 10 ms would take most of its time, and would hide a lost wakeup.
+func (r *run) lengthenFetchWait() {
+	c := &r.params.Cluster
+	c.MaxFetchWait = max(c.MaxFetchWait, min(defaultFetchWait, c.MaxReplicaLag))
 }
 
 // restartNodes ends the processes of nodes in the way that Params.Ending says, and starts them again. It

@@ -47,9 +47,10 @@ type Sighting struct {
 // returns what the checkers found in the history of the clients.
 func Run(seed uint64, o RunOptions) Verdict {
 	k, plan := o.inputOf(seed)
-	w := o.newWorld(seed, k)
+	r := &run{params: k, plan: plan}
+	w := o.newWorld(seed, &r.params)
 	defer w.Close()
-	r := &run{w: w, params: k, plan: plan, clients: driver.NewDriver(w, k.Workload, k.Conditions(), plan)}
+	r.w, r.clients = w, driver.NewDriver(w, k.Workload, k.Conditions(), plan)
 	defer r.clients.Close()
 	v := Verdict{Seed: seed, Params: k, Plan: plan, History: r.clients.History()}
 	r.budget = campaign.NewLossBudget(w, k, r.clients)
@@ -108,8 +109,8 @@ func (o RunOptions) inputOf(seed uint64) (k campaign.Params, plan faults.Plan) {
 	return k, k.DrawPlan(seed)
 }
 
-// newWorld returns the world of a run, with its nodes.
-func (o RunOptions) newWorld(seed uint64, k campaign.Params) *world.World {
+// newWorld returns the world of a run, with its nodes. Each process gets the parameters as they are at its start.
+func (o RunOptions) newWorld(seed uint64, k *campaign.Params) *world.World {
 	w := world.NewWorld(seed)
 	w.SlowReaders, w.Knobs = k.Workload.SlowReaders, k.Knobs
 	if k.Triggers {
@@ -121,7 +122,7 @@ func (o RunOptions) newWorld(seed uint64, k campaign.Params) *world.World {
 		w.Inspector = o.NewInspector(w)
 	}
 	for node := range k.Cluster.Nodes() {
-		w.AddNode(func(b world.Boot) []env.Machine { return o.New(k, b) }, k.Cluster.Dirs(node)...)
+		w.AddNode(func(b world.Boot) []env.Machine { return o.New(*k, b) }, k.Cluster.Dirs(node)...)
 	}
 	return w
 }
