@@ -56,11 +56,12 @@ func (m *member) keepPartitions() {
 }
 
 // ignoreRebalance sends heartbeats with the old generation, and does not join the next one, until
-// the coordinator removes the member.
+// the coordinator removes the member. As in Kafka the rebalance timeout removes no static member, and the
+// rebalance lasts until some member has joined.
 func (m *member) ignoreRebalance() {
 	since := m.World.Now()
 	for m.Node >= 0 && !m.group.leaving {
-		if m.World.Now()-since > 3*workload.RebalanceTimeout && m.group.undisturbed {
+		if m.instanceID() == nil && m.World.Now()-since > 3*workload.RebalanceTimeout && m.group.undisturbed {
 			m.ReportError("%s has not joined the next generation for %v, and is still in the group",
 				m.Client.Name, m.World.Now()-since)
 		}
