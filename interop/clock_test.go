@@ -191,24 +191,6 @@ func TestASingleNodeReportsAJumpOfItsClock(t *testing.T) {
 	load.finish()
 }
 
-func TestRetentionWorksBesideNodesOfTheFirstRelease(t *testing.T) {
-	old, current := firstReleaseBinary(t), shiftableBinary(t)
-	for name, binaries := range map[string][]string{"one": {old, old, current}, "two": {old, current, current}} {
-		t.Run(name+" upgraded", func(t *testing.T) {
-			c := startShiftableCluster(t, binaries, "log.retention.ms=500", "odradek.initial.version=0")
-			c.create("t", 1, 1, 3) // no leader of the first release tells it the start of the log
-			must(t, c.client().ProduceSync(testContext(t), &kgo.Record{Topic: "t"}).FirstErr())
-			awaitSuccess(t, startTimeout, func() error {
-				starts, err := c.admin.ListStartOffsets(testContext(t), "t")
-				if start, _ := starts.Lookup("t", 0); start.Offset != 1 {
-					return fmt.Errorf("the log starts at %d: %v", start.Offset, err)
-				}
-				return nil
-			})
-		})
-	}
-}
-
 func TestTheReleaseBinaryIgnoresTheShiftOfItsClock(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shift")
 	must(t, os.WriteFile(file, []byte(eightDays.String()), 0o644))

@@ -18,7 +18,7 @@ import (
 
 // damageProperties make nodes roll, close and scrub files within seconds.
 var damageProperties = append([]string{
-	"log.roll.ms=3000", "odradek.rest.ms=2000", "odradek.journal.bytes=1048576",
+	"log.roll.ms=3000", "log.max.idle.ms=2000", "odradek.journal.bytes=1048576",
 	"log.scrub.interval.ms=3000", "log.scrub.bytes.per.second=50000000", "leader.imbalance.check.interval.seconds=2",
 }, fastFailureDetection...)
 

@@ -43,8 +43,7 @@
 //	dynamic_quorum_test.go    voters are added and removed
 //	scaling_test.go           a fourth node replaces the first under load
 //	voter_restored_test.go    an older copy of a voter's directory; voter_wiped_test.go: an empty one
-//	upgrade_test.go           upgrade from the first release, rollback, finalization; upgrade_binaries_test.go
-//	                          builds that release (or takes ODRADEK_FIRST_RELEASE), and a later one
+//	upgrade_test.go           upgrade, rollback, finalization; upgrade_binaries_test.go builds the next level
 //	adopt_test.go             Kafka and Odradek take turns on the same files, while Java clients run
 //	sync_order_test.go        traces system calls: no response before the fsync;
 //	                          sync_order_trace_test.go parses the trace

@@ -79,63 +79,38 @@ func replaceData(t *testing.T, nodes []*server, from, keep string) {
 	}
 }
 
-// startWithRelease starts three brokers and three controllers under load. With isUpgraded the first release founds
-// the cluster and writes snapshots, and the upgrade is not finalized.
-func startWithRelease(t *testing.T, isUpgraded bool) (*disaster, monitored) {
-	nodes := newStaticNodes(t, 6, "metadata.log.max.record.bytes.between.snapshots=500")
-	m, current := monitor(t, nodes), nodes[0].Binary
-	if !isUpgraded {
-		return startDisaster(t, nodes, onBrokers), m
-	}
-	for _, s := range nodes {
-		s.Binary = firstReleaseBinary(t)
-	}
-	return startDisaster(t, nodes, func(c *cluster) {
-		onBrokers(c)
-		c.create("before-the-upgrade", 20, 2, 1, 2, 3)
-		for i := range nodes {
-			s := nodes[(i+3)%len(nodes)]
-			s.stop()
-			s.Binary = current
-			s.startAndWait()
-		}
-	}), m
-}
-
 func TestBrokersKeepTheirMetadataWhenControllersHaveAnotherLog(t *testing.T) {
-	for _, isUpgraded := range []bool{false, true} {
-		t.Run(fmt.Sprint("upgraded=", isUpgraded), func(t *testing.T) {
-			d, m := startWithRelease(t, isUpgraded)
-			controllers, copies, latest := d.nodes[3:], t.TempDir(), t.TempDir()
-			for _, s := range controllers {
-				s.suspend()
-				must(t, copyAll(s.data, filepath.Join(copies, fmt.Sprint(s.id))))
-				s.resume()
-			}
-			d.create("after-the-copy", 1, 2, 1, 2, 3)
-			d.work()
-
-			replaceData(t, controllers, copies, latest)
-			d.startStopped()
-			m.awaitReport(d.cluster, d.nodes, "restored from an older copy", true)
-			d.load.awaitAckedRecords(200)
-
-			replaceData(t, controllers, t.TempDir(), t.TempDir())
-			d.startStopped()
-			m.awaitReport(d.cluster, d.nodes, "founded a new log", true)
-			d.load.awaitAckedRecords(200)
-
-			replaceData(t, controllers, latest, t.TempDir())
-			d.startStopped()
-			for _, s := range d.nodes {
-				s.awaitReadyz(m[s])
-			}
-			if len(d.partitions("after-the-copy")) != 1 {
-				t.Error("the topic that the copy lacks is lost")
-			}
-			d.finish(3)
-		})
+	nodes := newStaticNodes(t, 6, "metadata.log.max.record.bytes.between.snapshots=500")
+	m := monitor(t, nodes)
+	d := startDisaster(t, nodes, onBrokers)
+	controllers, copies, latest := d.nodes[3:], t.TempDir(), t.TempDir()
+	for _, s := range controllers {
+		s.suspend()
+		must(t, copyAll(s.data, filepath.Join(copies, fmt.Sprint(s.id))))
+		s.resume()
 	}
+	d.create("after-the-copy", 1, 2, 1, 2, 3)
+	d.work()
+
+	replaceData(t, controllers, copies, latest)
+	d.startStopped()
+	m.awaitReport(d.cluster, d.nodes, "restored from an older copy", true)
+	d.load.awaitAckedRecords(200)
+
+	replaceData(t, controllers, t.TempDir(), t.TempDir())
+	d.startStopped()
+	m.awaitReport(d.cluster, d.nodes, "founded a new log", true)
+	d.load.awaitAckedRecords(200)
+
+	replaceData(t, controllers, latest, t.TempDir())
+	d.startStopped()
+	for _, s := range d.nodes {
+		s.awaitReadyz(m[s])
+	}
+	if len(d.partitions("after-the-copy")) != 1 {
+		t.Error("the topic that the copy lacks is lost")
+	}
+	d.finish(3)
 }
 
 func TestNoNodeIsReadyAfterTwoOfThreeHaveLostEverything(t *testing.T) {

@@ -22,27 +22,8 @@ import (
 )
 
 // The steps are those of docs/upgrades.md and of docs/recovery.md.
-func TestAnUpgradeFromTheFirstReleaseCanBeUndoneUntilItIsFinalized(t *testing.T) {
-	u := startUpgrade(t, firstReleaseBinary(t), currentBinary(t), meta.LevelFirstRelease, meta.LatestLevel)
-	u.upgradeUndoAndFinalize()
-	for _, s := range u.nodes[:3] {
-		u.awaitLogLine(s, "odradek-quorum-state is stale")
-	}
-	u.expectRefusal(u.nodes[0], "the.upgrade.is.finalized.so.start.a.newer.odradek")
-	u.finish()
-
-	// With an empty disk it starts, and gets no metadata.
-	s := u.nodes[3]
-	s.stop()
-	must(t, os.RemoveAll(s.data))
-	s.Binary = u.older
-	s.start()
-	u.awaitLogLine(u.nodes[0], "node 4 is refused")
-}
-
-// F12: the new version writes a record of a new type when a quota is set.
-func TestARecordOfANewTypeIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) {
-	u := startUpgrade(t, currentBinary(t), nextReleaseBinary(t), meta.LatestLevel, meta.LatestLevel+1)
+func TestAnUpgradeCanBeUndoneUntilItIsFinalized(t *testing.T) {
+	u := startUpgrade(t, currentBinary(t), nextReleaseBinary(t), meta.LatestLevel, meta.TestLevel)
 	u.upgradeUndoAndFinalize()
 	s := u.nodes[0]
 	u.expectRefusal(s, "this version of Odradek is too old")
@@ -225,19 +206,6 @@ func (u *upgrade) expectExit(s *server, message string) {
 	if !strings.Contains(last, message) {
 		u.t.Errorf("the last line of the older binary lacks %q", message)
 	}
-}
-
-// awaitLogLine waits until a node has logged a text.
-func (u *upgrade) awaitLogLine(s *server, text string) {
-	u.t.Helper()
-	for tick, start := time.Tick(100*time.Millisecond), time.Now(); time.Since(start) < awaitTimeout; <-tick {
-		log, err := os.ReadFile(s.Log)
-		must(u.t, err)
-		if strings.Contains(string(log), text) {
-			return
-		}
-	}
-	u.t.Fatalf("node %d has not logged %q", s.id, text)
 }
 
 // fileStates returns the checksum and the time of the last change of everything in a directory, by path.

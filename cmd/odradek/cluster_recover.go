@@ -20,6 +20,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/host"
 	"odradek/node/logdir"
+	"odradek/node/meta"
 	"odradek/node/recovery"
 )
 
@@ -244,7 +245,7 @@ func readSurvey(name string) (*recovery.Survey, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := recovery.Decode(file)
+	s, err := recovery.Decode(file, meta.LatestLevel)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

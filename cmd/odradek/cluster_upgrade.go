@@ -38,8 +38,7 @@ func (c *clusterUpgradeCmd) upgrade(ctx context.Context, cl *kgo.Client) error {
 	}
 	versions := wire.NodeVersionsIn(quorum)
 	if versions == nil {
-		return fmt.Errorf("the active controller, node %d, supports only level 0 of %s. "+
-			"Start each node with the new version first", quorum.Topics[0].Partitions[0].LeaderID, meta.LevelFeature)
+		return fmt.Errorf("the cluster has no feature %s: it does not run Odradek", meta.LevelFeature)
 	}
 	finalized, level := highestLevels(versions)
 	if c.Level != nil {
@@ -85,8 +84,8 @@ func updateLevel(ctx context.Context, cl *kgo.Client, level int16, validateOnly 
 	return nil
 }
 
-// printVersions prints the finalized level and the version of each node. The active controller knows them, unless
-// it runs the first release or there is none. Then only the levels of the brokers are known.
+// printVersions prints the finalized level and the version of each node. The active controller knows them, if there
+// is one. Otherwise only the levels of the brokers are known.
 func printVersions(w io.Writer, ofController, ofBrokers []wire.NodeVersion) {
 	byID := map[int32]wire.NodeVersion{}
 	for _, v := range slices.Concat(ofBrokers, ofController) {

@@ -116,9 +116,6 @@ func (c *consumeCmd) consumeInShareGroup(ctx context.Context, printer console.Pr
 	c.warnOfMissingTopic(ctx, cl)
 	n, err := m.Run(ctx, cl, os.Stdout)
 	fmt.Fprintf(os.Stderr, "Processed a total of %d messages\n", n)
-	if errors.Is(err, kerr.UnsupportedVersion) {
-		return fmt.Errorf("%w Share groups need a finalized upgrade; see: odradek cluster upgrade --dry-run", err)
-	}
 	return c.interpretError(err)
 }
 

@@ -17,6 +17,7 @@ const runAsMainEnv = "ODRADEK_TEST_AS_MAIN"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(runAsMainEnv) != "" {
+		testLevel = os.Getenv("ODRADEK_TEST_LEVEL")
 		main()
 		return
 	}

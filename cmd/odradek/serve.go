@@ -176,6 +176,10 @@ func (c *serveCmd) loadConfig() (*config.Broker, error) {
 	return resolveAndLoad(settings, overrides)
 }
 
+// testLevel makes nodes support meta.TestLevel if it is not empty. Only tests set it, such as with the linker flag
+// -X main.testLevel=on.
+var testLevel string
+
 // resolveAndLoad replaces the variables of config providers, and loads the configuration.
 func resolveAndLoad(settings, overrides []config.Setting) (*config.Broker, error) {
 	unresolved := config.Values(slices.Concat(settings, overrides))
@@ -191,7 +195,7 @@ func resolveAndLoad(settings, overrides []config.Setting) (*config.Broker, error
 		logLine(env.Warn, w.String())
 	}
 	if err == nil {
-		b.Unresolved = unresolved
+		b.Unresolved, b.HasTestLevel = unresolved, testLevel != ""
 	}
 	return b, err
 }

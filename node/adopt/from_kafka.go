@@ -95,7 +95,7 @@ func (p *Plan) checkFeatures() {
 	for f := range p.image.FinalizedFeatures() {
 		supports := func(s meta.FeatureRange) bool { return s.Name == f.Name && f.Max <= s.Max }
 		switch subject := fmt.Sprintf("%s=%d", f.Name, f.Max); {
-		case !slices.ContainsFunc(meta.SupportedFeatures(), supports):
+		case !slices.ContainsFunc(meta.SupportedFeatures(meta.LatestLevel), supports):
 			p.add(unknownFeature, subject)
 		case f.Name == "metadata.version" && f.Max < firstMetadataVersion:
 			p.add(oldMetadata, subject)

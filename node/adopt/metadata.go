@@ -116,7 +116,7 @@ const shareMetadataVersion = 28
 func adoptedRecords(image *meta.Image) (values [][]byte) {
 	for r := range image.Records() {
 		if broker, ok := r.(*meta.RegisterBrokerRecord); ok {
-			broker.Features, broker.StorageMark = meta.BrokerFeatures(), env.UUID{}
+			broker.Features, broker.StorageMark = meta.SupportedFeatures(meta.LatestLevel), env.UUID{}
 		}
 		values = append(values, meta.Encode(nil, r))
 	}

@@ -4,9 +4,8 @@ package broker
 //
 // The coordinator of a group is the leader of its partition of __consumer_offsets, that of a transactional
 // id the leader of its partition of __transaction_state. These topics are created by the first request.
-// The response is COORDINATOR_NOT_AVAILABLE until the partition has a leader that the client can reach. In
-// a cluster with a broker whose version has no transactions, they have no coordinator. Share partitions
-// (KIP-932, from version 6 on) have theirs in __share_group_state, once meta.LevelShareGroups is finalized.
+// The response is COORDINATOR_NOT_AVAILABLE until the partition has a leader that the client can reach.
+// Share partitions (KIP-932, from version 6 on) have their coordinators in __share_group_state.
 
 import (
 	"fmt"
@@ -65,9 +64,6 @@ func (cs *coordinators) coordinatorOf(
 		key = canonical
 	}
 	c.ErrorCode = kerr.CoordinatorNotAvailable.Code
-	if !kind.service.isAvailable() {
-		return c
-	}
 	p, ok := cs.topics.partitionOrCreate(kind.topic, key)
 	if !ok {
 		return c

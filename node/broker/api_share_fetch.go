@@ -75,11 +75,7 @@ func newShareFetch(req *kmsg.ShareFetchRequest) delivery.Request {
 // sendToShareSession sends a request to the shard of its session. done is not called if the whole request fails.
 func (s *shard) sendToShareSession(k *call, group, member *string, q delivery.Request, done func(delivery.Response)) {
 	refuse := func(code int16) { k.reply(wire.ErrorResponse(k.req.Body, code)) }
-	switch {
-	case !s.image.Finalized(meta.LevelShareGroups):
-		refuse(kerr.UnsupportedVersion.Code)
-		return
-	case group == nil || member == nil || *member == "" || len(*member) > maxShareMemberID:
+	if group == nil || member == nil || *member == "" || len(*member) > maxShareMemberID {
 		refuse(kerr.InvalidRequest.Code)
 		return
 	}

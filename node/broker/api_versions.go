@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/wire"
 )
 
@@ -25,7 +26,7 @@ func (s *shard) apiVersions(k *call, req *kmsg.ApiVersionsRequest) {
 	}
 	if resp.ErrorCode == 0 {
 		wire.ListVersions(resp, wire.ListedAPIs(wire.OnBroker))
-		s.image.ListFeatures(resp, req.Version)
+		s.image.ListFeatures(resp, req.Version, meta.SupportedLevel(s.node.config))
 	}
 	k.reply(resp)
 }

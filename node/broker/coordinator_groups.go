@@ -26,17 +26,10 @@ type groupService struct {
 	config group.Config // shared by the coordinators
 }
 
-func (g *groupService) isAvailable() bool { return true }
-func (g *groupService) prepare()          {}
+func (g *groupService) prepare() {}
 
-// serves reports false for an API of the consumer protocol (KIP-848) while that is turned off, and for those of
-// share groups until the upgrade is finalized.
+// serves reports false for an API of the consumer protocol (KIP-848) while that is turned off.
 func (g *groupService) serves(api *wire.API) bool {
-	switch api.Key {
-	case kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe,
-		kmsg.DescribeShareGroupOffsets, kmsg.AlterShareGroupOffsets, kmsg.DeleteShareGroupOffsets:
-		return g.image.Finalized(meta.LevelShareGroups)
-	}
 	return !api.ConsumerProtocol || (g.image.FeatureLevel("group.version") >= 1 && !g.config.ClassicOnly)
 }
 
@@ -90,11 +83,6 @@ func (m *groupMachine) ReplayMarker(marker coordinator.Marker) error {
 func (m *groupMachine) NextTimer() (at time.Duration, any bool) { return m.groups.Next() }
 
 func (m *groupMachine) Loaded(now env.Time, out *coordinator.Outcome) {
-	for _, id := range m.groups.GroupsWithLostMembers() {
-		m.service.machine.Out.Logf(env.Warn, "%s: group %.200q has lost its members: an earlier version stored them "+
-			"with a member id or another string of more than 32767 bytes. The group keeps its offsets, and its "+
-			"members join again", m.replica.Path(), id)
-	}
 	m.step(out, func(o *group.Outcome) { m.groups.Loaded(now, o) })
 }
 
@@ -119,7 +107,6 @@ func (m *groupMachine) topicsChanged(now env.Time, out *coordinator.Outcome) {
 // step runs one step of the groups and converts its outcome.
 func (m *groupMachine) step(out *coordinator.Outcome, do func(*group.Outcome)) {
 	m.service.config.MaxBatchBytes = maxBatchBytes(m.replica)
-	m.service.config.HasExplicitNull = m.service.image.Finalized(meta.LevelShareGroups)
 	var o group.Outcome
 	do(&o)
 	if o.HasBatch() {

@@ -116,9 +116,6 @@ func shareGroupTiming(c *config.Broker, image *meta.Image, id string) group.Cons
 
 // shareCoordinator implements group.Config.ShareCoordinator.
 func (g *groupService) shareCoordinator(key string) (coordinator.Partition, bool) {
-	if !g.image.Finalized(meta.LevelShareGroups) {
-		return coordinator.Partition{}, false
-	}
 	p, ok := g.topics.partitionOrCreate(meta.ShareStateTopic, key)
 	return coordinator.Partition(p), ok
 }

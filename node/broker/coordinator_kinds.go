@@ -46,8 +46,6 @@ func newCoordinatorKinds(
 type coordinatorService interface {
 	// configure takes the node's configuration, and returns the settings for the logs and for creating the topic.
 	configure(*config.Broker) (coordinator.Settings, topicSettings)
-	// isAvailable reports whether all brokers of the cluster have this kind of coordinator.
-	isAvailable() bool
 	// serves reports whether an API of this kind is turned on.
 	serves(*wire.API) bool
 	// accessOf returns what a request does with the state of its coordinator.

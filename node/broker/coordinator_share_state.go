@@ -49,8 +49,7 @@ func (s *shareStateService) configure(c *config.Broker) (coordinator.Settings, t
 	}
 }
 
-func (s *shareStateService) isAvailable() bool     { return s.image.Finalized(meta.LevelShareGroups) }
-func (s *shareStateService) serves(*wire.API) bool { return s.isAvailable() }
+func (s *shareStateService) serves(*wire.API) bool { return true }
 func (s *shareStateService) prepare()              {}
 
 func (s *shareStateService) accessOf(req kmsg.Request) coordinator.Access {

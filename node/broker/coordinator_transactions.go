@@ -64,7 +64,6 @@ func (t *transactionService) recordVersion() int16 {
 	return min(t.image.FeatureLevel("transaction.version"), 1)
 }
 
-func (t *transactionService) isAvailable() bool     { return t.image.SupportsTransactions() }
 func (t *transactionService) serves(*wire.API) bool { return true }
 
 func (t *transactionService) accessOf(req kmsg.Request) coordinator.Access {

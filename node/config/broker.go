@@ -59,6 +59,8 @@ type Broker struct {
 	// FirstProducerEpoch is the epoch with which transactional producer ids begin. No property sets it:
 	// only the simulator does, so that epochs are exhausted after a few transactions.
 	FirstProducerEpoch int16
+	// HasTestLevel makes the node support meta.TestLevel. No property sets it: only the simulator and test builds do.
+	HasTestLevel bool
 }
 
 // IsBroker reports whether the node has the role of a broker.

@@ -19,7 +19,7 @@ import (
 // readIndirectly are the keys that the node reads under a computed name, or through a method of this package.
 var readIndirectly = []string{
 	"advertised.listeners", "controller.quorum.bootstrap.servers", "inter.broker.listener.name",
-	"listener.security.protocol.map", "security.inter.broker.protocol", "broker.id", "odradek.rest.ms", // Load
+	"listener.security.protocol.map", "security.inter.broker.protocol", "broker.id", // Load
 	"group.consumer.assignors", "max.connection.creation.rate", "max.connections.per.ip.overrides",
 	"metadata.log.dir", "odradek.log.level", "odradek.loggers", "odradek.metrics.limit", "queued.max.request.bytes",
 	"remote.log.delete.on.disable",

@@ -69,7 +69,6 @@ var odradekKeys = []Key{
 		"Size of a reserve file in each log directory. It is deleted when the disk is full, " +
 			"so that the node can start, serve reads and delete records. 0 disables it.",
 	},
-	{"odradek.rest.ms", long, new("300000"), atLeast(0), Supported, "Old name of log.max.idle.ms."},
 	{
 		"odradek.storage.mark.ms", long, new("60000"), atLeast(100), Supported,
 		"How often a new mark is written into the log directories and stored by the controller. " +
@@ -77,18 +76,4 @@ var odradekKeys = []Key{
 	},
 	{"num.shards", integer, new("1"), between(1, 1024), Supported,
 		"Number of shards of the node. Each one runs on its own core and serves a part of the partitions."},
-}
-
-// renamedKeys are old names that remain valid. Load takes a setting of the old name for one of the current
-// name. Both have a row in the table, so that DescribeConfigs returns the value under either.
-var renamedKeys = []struct{ old, current string }{{"odradek.rest.ms", "log.max.idle.ms"}}
-
-// currentName returns the name that has replaced this one, or the same name.
-func currentName(name string) string {
-	for _, k := range renamedKeys {
-		if k.old == name {
-			return k.current
-		}
-	}
-	return name
 }

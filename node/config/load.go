@@ -54,13 +54,13 @@ func SettingsFrom(properties map[string]string) []Setting {
 func Load(settings, overrides []Setting) (*Broker, []Warning, error) {
 	l := loader{given: map[string]Setting{}}
 	for _, s := range settings {
-		if old, twice := l.given[currentName(s.Key)]; twice {
+		if old, twice := l.given[s.Key]; twice {
 			l.addWarning(old, "%s is ignored: it is set again on line %d", old.Key, s.Line)
 		}
-		l.given[currentName(s.Key)] = s
+		l.given[s.Key] = s
 	}
 	for _, s := range overrides {
-		l.given[currentName(s.Key)] = s
+		l.given[s.Key] = s
 	}
 	l.checkEach()
 	b := &Broker{Static: l.withImpliedDefaults()}
@@ -163,11 +163,6 @@ func (l *loader) withImpliedDefaults() map[string]string {
 	}
 	if _, ok := p["broker.id"]; !ok {
 		p["broker.id"] = p["node.id"]
-	}
-	for _, k := range renamedKeys {
-		if value, ok := p[k.current]; ok {
-			p[k.old] = value
-		}
 	}
 	return p
 }

@@ -100,7 +100,7 @@ func (a localAPI) apiVersions(req *kmsg.ApiVersionsRequest) kmsg.Response {
 	resp.ErrorCode = wire.CheckClient(req, a.node.Image.ClusterID, a.node.ID())
 	if resp.ErrorCode == 0 {
 		wire.ListVersions(resp, wire.ListedAPIs(wire.OnController))
-		a.node.Image.ListFeatures(resp, req.Version)
+		a.node.Image.ListFeatures(resp, req.Version, meta.SupportedLevel(a.node.Config))
 	}
 	return resp
 }

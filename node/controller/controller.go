@@ -55,7 +55,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.publisher = &publisher{node: node}
 
 	c.dirs = logdir.NewManager(node, c)
-	c.log = metalog.New(node, c.dirs.Set, c.dirs.Level, c)
+	c.log = metalog.New(node, c.dirs.Set, c)
 	c.decisions = meta.NewController(node.Image, settings, rng)
 	c.decisions.SupportedLevels = c.log.Versions.SupportedLevels
 	c.active = active.New(node, c.log, c.decisions, c.shards.afterReplay, c.access.authorizer != nil)

@@ -94,15 +94,16 @@ func TestFormatNeedsExactlyOneSourceOfVoters(t *testing.T) {
 
 func TestANewClusterStartsAtTheLevelThatItWasFormattedWith(t *testing.T) {
 	n := newTestNode(t, "")
+	n.node.Config.HasTestLevel = true
 	firstLevel := n.log.Versions.FirstLevel
-	if firstLevel() != meta.LatestLevel {
+	if firstLevel() != meta.TestLevel {
 		t.Errorf("the default is %d", firstLevel())
 	}
-	file, err := encodeBootstrapFile(FormatOptions{Level: new(meta.LevelFirstRelease)}, 0)
+	file, err := encodeBootstrapFile(FormatOptions{Level: new(meta.LatestLevel)}, 0)
 	if err == nil {
 		err = LoadBootstrapFile(n.node.Config, file)
 	}
-	if err != nil || firstLevel() != meta.LevelFirstRelease {
+	if err != nil || firstLevel() != meta.LatestLevel {
 		t.Errorf("level %d: %v", firstLevel(), err)
 	}
 }

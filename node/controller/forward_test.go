@@ -88,7 +88,6 @@ func TestAnInvalidResponseFailsOnlyItsRequest(t *testing.T) {
 	}
 }
 
-// Brokers of older versions forward such requests, and over the link of Raft.
 func TestAForwardedRequestThatCannotBeDecodedGetsAnError(t *testing.T) {
 	truncated := wire.Forward(wire.Sender{}, 7, listWithTags(0))
 	truncated.Frame = truncated.Frame[:len(truncated.Frame)-3]

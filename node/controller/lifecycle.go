@@ -59,14 +59,14 @@ func (l *lifecycle) open(t *env.Task, fetchedID string) (*logdir.Startup, error)
 	if err := l.dirs.Set.RefuseKafkaData(t); err != nil {
 		return nil, err
 	}
-	if err := l.log.RefuseNewerFormats(t); err != nil {
+	if err := metalog.RefuseNewerFormats(t, l.node.Config, false); err != nil {
 		return nil, err
 	}
-	startup, finalized, err := l.dirs.Open(t, func() string { return cmp.Or(l.log.Replica.NewClusterID(), fetchedID) })
+	startup, err := l.dirs.Open(t, func() string { return cmp.Or(l.log.Replica.NewClusterID(), fetchedID) })
 	if err != nil {
 		return nil, err
 	}
-	if err := l.log.Open(t, finalized); err != nil {
+	if err := l.log.Open(t); err != nil {
 		return nil, err
 	}
 	return startup, l.store.Check(t)

@@ -130,8 +130,8 @@ func (p *peerConn) startNext() {
 	p.isStarting = false
 }
 
-// limitReading stops reading from the connection while too much of it waits, and resumes it later. Brokers of older
-// versions forward requests over the connection of Raft, so only the host's limit for memory stops that one.
+// limitReading stops reading from the connection while too much of it waits, and resumes it later. Only the host's
+// limit for memory stops the connection of Raft.
 func (p *peerConn) limitReading() {
 	if p.isClosed {
 		return

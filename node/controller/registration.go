@@ -131,7 +131,7 @@ func (r *registration) registrationRequest() *kmsg.BrokerRegistrationRequest {
 		x.Name, x.Host, x.Port, x.SecurityProtocol = l.Name, l.Host, uint16(l.Port), l.ProtocolID()
 		req.Listeners = append(req.Listeners, x)
 	}
-	for _, f := range meta.BrokerFeatures() {
+	for _, f := range meta.SupportedFeatures(meta.SupportedLevel(r.node.Config)) {
 		x := kmsg.NewBrokerRegistrationRequestFeature()
 		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, x)

@@ -33,9 +33,6 @@ func (r router) request(from *wire.Sender, req kmsg.Request, timeout time.Durati
 		})
 		return
 	}
-	if r.access.authorizer == nil && !r.node.Image.SupportsAccessControl() {
-		from = nil // during an upgrade the active controller may not know wire.ForwardedRequest
-	}
 	r.peers.Forward(from, req, timeout, done)
 }
 

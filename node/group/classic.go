@@ -59,7 +59,6 @@ type classicGroup struct {
 	remainingDelay time.Duration // by which the initial rebalance delay may still be extended
 	newMemberAdded bool          // since the initial rebalance delay was started or extended
 
-	hasLostMembers bool // while loading: the last record has an overflowed length
 }
 
 // classicState is the state of a classic group.

@@ -49,10 +49,6 @@ func (c *Coordinator) replayClassic(r Record) error {
 	if c.isLoaded && same {
 		return nil
 	}
-	if hasOverflowedLength(r.Value) {
-		c.groups[k.Group] = c.groupFromOverflowedRecord(k.Group, r.Value)
-		return nil
-	}
 	var v kmsg.GroupMetadataValue
 	if err := v.ReadFrom(r.Value); err != nil {
 		return err
@@ -98,13 +94,8 @@ func (g *classicGroup) tombstones() []Record {
 }
 
 // onLoaded starts the sessions of the members. If group.max.size has been reduced, a group
-// that exceeds it rebalances, and the last members to rejoin are rejected. A group that has lost its
-// members gets a new record, so that compaction removes the unreadable one.
+// that exceeds it rebalances, and the last members to rejoin are rejected.
 func (g *classicGroup) onLoaded() {
-	if g.hasLostMembers {
-		g.hasLostMembers = false
-		g.becomeEmpty()
-	}
 	for _, id := range g.memberIDs() {
 		g.renewSession(g.members[id])
 	}

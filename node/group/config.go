@@ -44,10 +44,6 @@ type Config struct {
 	// A request whose records exceed it fails and changes nothing.
 	MaxBatchBytes int
 
-	// HasExplicitNull makes the record of a member of the consumer protocol say that it has no classic metadata. Kafka
-	// takes any other member for a classic one. Versions of Odradek without share groups cannot read that.
-	HasExplicitNull bool
-
 	// ConsumerTiming returns the timing of one consumer group: its own configs
 	// (consumer.session.timeout.ms, consumer.heartbeat.interval.ms,
 	// consumer.assignment.interval.ms of the resource GROUP), or the broker's defaults

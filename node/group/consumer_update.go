@@ -129,7 +129,7 @@ func (u *memberUpdate) replaceStaticMember(old *consumerMember, id string) {
 	next.id, next.current.epoch, next.current.previousEpoch = id, joinEpoch, joinEpoch
 	u.replacedMemberID = old.id
 	u.records = append(u.records, memberTombstones(u.g.id, old.id)...)
-	u.records = append(u.records, next.metadata.record(u.g.id, id, u.g.c.config.HasExplicitNull),
+	u.records = append(u.records, next.metadata.record(u.g.id, id),
 		targetRecord(u.g.id, id, u.g.targetAssignments[old.id]), next.current.record(u.g.id, id))
 	u.setMember(&next)
 }
@@ -167,7 +167,7 @@ func (u *memberUpdate) updateSubscription() (changed bool, epoch int32, err *res
 		return false, 0, err
 	}
 	if !reflect.DeepEqual(u.before.metadata, u.after.metadata) {
-		u.records = append(u.records, u.after.metadata.record(u.g.id, u.after.id, u.g.c.config.HasExplicitNull))
+		u.records = append(u.records, u.after.metadata.record(u.g.id, u.after.id))
 	} else if !u.g.topicsChanged {
 		return false, u.g.metadata.epoch, nil
 	}

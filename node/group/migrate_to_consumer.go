@@ -122,7 +122,7 @@ func (m *classicMember) toConsumerMember(old *classicGroup, protocol *string) (*
 // allRecords returns the records of a group that is new in the log.
 func (g *consumerGroup) allRecords() (all []Record) {
 	for _, m := range g.sortedMembers() {
-		all = append(all, m.metadata.record(g.id, m.id, g.c.config.HasExplicitNull))
+		all = append(all, m.metadata.record(g.id, m.id))
 	}
 	all = append(all, g.metadata.record(g.id))
 	for _, m := range g.sortedMembers() {

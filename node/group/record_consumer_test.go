@@ -64,7 +64,7 @@ func TestConsumerGroupRecordsAreReadBack(t *testing.T) {
 		wanted := drawAssignedPartitions(t).assignment()
 		h := newHarness(t)
 		for _, r := range []Record{epoch.record("g"), target.record("g"), next.record("g", "m"),
-			says.record("g", "m", rapid.Bool().Draw(t, "explicit null")),
+			says.record("g", "m"),
 			match.record("g", "r"), targetRecord("g", "m", wanted)} {
 			if err := h.c.Replay(r, Origin{}); err != nil {
 				t.Fatalf("%v: %v", r, err)
@@ -103,8 +103,8 @@ func TestRecordsAreThoseOfKafka(t *testing.T) {
 	for name, r := range map[string]Record{
 		"epoch":              groupMetadata{3, 9}.record("g"),
 		"target":             targetMetadata{3, 9}.record("g"),
-		"member":             says.record("g", "m", true),
-		"consumer member":    consumer.record("g", "m", true),
+		"member":             says.record("g", "m"),
+		"consumer member":    consumer.record("g", "m"),
 		"current":            next.record("g", "m"),
 		"regex":              resolvedRegex{[]string{"a"}, 9}.record("g", "r"),
 		"target of a member": targetRecord("g", "m", assign.Assignment{{ID: topic, Partitions: []int32{0, 4}}}),

@@ -32,8 +32,8 @@ type classicMemberMetadata struct {
 	protocols        []kmsg.JoinGroupRequestProtocol
 }
 
-// record returns the record of a member. For hasExplicitNull see Config.
-func (v *memberMetadata) record(group, member string, hasExplicitNull bool) Record {
+// record returns the record of a member.
+func (v *memberMetadata) record(group, member string) Record {
 	e := encoder{buf: []byte{0, 0}}
 	e.nullableString(v.instanceID)
 	e.nullableString(v.rackID)
@@ -47,7 +47,7 @@ func (v *memberMetadata) record(group, member string, hasExplicitNull bool) Reco
 	e.int32(v.rebalanceTimeoutMs)
 	e.nullableString(v.assignor)
 	classic := v.classic.encode()
-	if v.classic == nil && hasExplicitNull {
+	if v.classic == nil { // without this explicit null, Kafka takes the member for a classic one
 		classic.int8(0)
 	}
 	e.taggedField(0, classic.buf)

@@ -24,9 +24,6 @@ type FinalizedLevel struct {
 // saveLevelRetry is the time between attempts to write the level.
 const saveLevelRetry = 10 * time.Second
 
-// Get returns the highest level that Update has seen.
-func (f *FinalizedLevel) Get() meta.Level { return f.level }
-
 // Update must be called after the image has changed. The level rises when an upgrade is finalized, when a cluster is
 // new, and when a start replays the log.
 func (f *FinalizedLevel) Update() {

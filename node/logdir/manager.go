@@ -60,13 +60,13 @@ func NewManager(node *local.Node, listener Listener) *Manager {
 //
 // newClusterID is called if no directory has a cluster id. If it returns "", the error is ErrClusterUnknown, and
 // Open may be called again.
-func (m *Manager) Open(t *env.Task, newClusterID func() string) (*Startup, meta.Level, error) {
+func (m *Manager) Open(t *env.Task, newClusterID func() string) (*Startup, error) {
 	if err := m.Space.open(t); err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	props, err := m.Set.identify(t, newClusterID)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	m.node.Image.ClusterID = props.ClusterID
 	startup := &Startup{
@@ -74,7 +74,7 @@ func (m *Manager) Open(t *env.Task, newClusterID func() string) (*Startup, meta.
 		IdleLogs: map[string]manifest.IdleLog{}, ExpectedLogs: map[string]manifest.ExpectedLog{},
 		ManifestTopics: map[string]env.UUID{}, Moves: map[string]Move{},
 	}
-	return startup, meta.Level(props.Level), m.Set.list(t, startup, m.Deleted.found)
+	return startup, m.Set.list(t, startup, m.Deleted.found)
 }
 
 // Load completes what Open has found, and then calls then. The metadata must be as new as when the previous process

@@ -30,10 +30,6 @@ type MetaProperties struct {
 // levelKey is the key of MetaProperties.Level.
 const levelKey = "odradek.version"
 
-// tooOldKey makes the first release refuse a directory with a Level. That release ignores unknown keys, unless they
-// are there twice. Then it stops and prints the key. Kafka's tools accept this.
-const tooOldKey = "the.upgrade.is.finalized.so.start.a.newer.odradek"
-
 // Encode returns the file's text.
 func (p MetaProperties) Encode() []byte {
 	text := fmt.Appendf(nil, "version=1\ncluster.id=%s\nnode.id=%d\ndirectory.id=%s\n",
@@ -41,8 +37,7 @@ func (p MetaProperties) Encode() []byte {
 	if p.Level == 0 {
 		return text
 	}
-	return fmt.Appendf(text, "%s=%d\n# Twice, so that the first release stops:\n%s=true\n%[3]s=true\n",
-		levelKey, p.Level, tooOldKey)
+	return fmt.Appendf(text, "%s=%d\n", levelKey, p.Level)
 }
 
 var metaKeys = []string{"version", "cluster.id", "node.id", "directory.id"}
@@ -59,7 +54,7 @@ func ParseMetaProperties(text []byte) (p MetaProperties, err error) {
 		}
 		key, value, _ := strings.Cut(line, "=")
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
-		if seen[key] && key != tooOldKey {
+		if seen[key] {
 			return p, fmt.Errorf("line %d: duplicate key %s", n, key)
 		}
 		seen[key] = true

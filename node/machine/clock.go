@@ -69,9 +69,8 @@ type ClockRequest struct{ Address string }
 
 // ClockReading is the result of a ClockRequest.
 type ClockReading struct {
-	HasResponded bool
-	HasClock     bool  // false: the node is of the first release
-	Offset       int64 // the largest that is possible, given the duration of the request
+	HasClock bool  // false: the node has not responded with its time
+	Offset   int64 // the largest that is possible, given the duration of the request
 }
 
 // Serve uses a connection of its own, so that a timeout affects no other request.
@@ -91,6 +90,6 @@ func (q ClockRequest) Serve(m *Machine, _ int, reply func(ClockReading)) {
 			return
 		}
 		ms, ok := wire.ClockOf(resp)
-		reply(ClockReading{HasResponded: true, HasClock: ok, Offset: ms + 1 - sent.Milliseconds()})
+		reply(ClockReading{HasClock: ok, Offset: ms + 1 - sent.Milliseconds()})
 	})
 }

@@ -45,10 +45,7 @@ func (c *Controller) CreateACLs(req *kmsg.CreateACLsRequest) (records []Record, 
 
 // checkNewACLs returns an error if this number of ACLs cannot be created.
 func (c *Controller) checkNewACLs(count int) *responseError {
-	switch {
-	case !c.image.SupportsAccessControl():
-		return errorf(kerr.UnsupportedVersion, "a broker has a version without ACLs: upgrade or unregister it")
-	case count > maxACLsPerRequest:
+	if count > maxACLsPerRequest {
 		return errorf(kerr.PolicyViolation, "a request cannot create more than %d ACLs: split it", maxACLsPerRequest)
 	}
 	return nil

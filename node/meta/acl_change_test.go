@@ -47,15 +47,3 @@ func TestARequestForTooManyACLsChangesNone(t *testing.T) {
 		}
 	}
 }
-
-func TestACLsNeedBrokersThatCanReadThem(t *testing.T) {
-	c := &Controller{image: NewImage(), random: rand.New(rand.NewPCG(1, 1))}
-	c.image.MustReplay(0, &RegisterBrokerRecord{BrokerID: 1})
-	if err := createACLs(c, 1); err != kerr.UnsupportedVersion || c.image.usesAccessControl() {
-		t.Errorf("with an earlier version: %v", err)
-	}
-	c.image.MustReplay(1, &RegisterBrokerRecord{BrokerID: 1, Features: []FeatureRange{{AccessControlFeature, 0, 1}}})
-	if err := createACLs(c, 1); err != nil || !c.image.usesAccessControl() {
-		t.Errorf("after the upgrade: %v", err)
-	}
-}

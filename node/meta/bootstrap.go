@@ -1,9 +1,6 @@
 package meta
 
-import (
-	"slices"
-	"strconv"
-)
+import "strconv"
 
 // latestMetadataVersion is the level of metadata.version in Kafka 4.4.0.
 const latestMetadataVersion = 33
@@ -14,7 +11,7 @@ const latestMetadataVersion = 33
 // The caller adds the LevelRecord.
 func BootstrapRecords(minISR int64) []Record {
 	records := []Record{&FeatureLevelRecord{metadataVersion, latestMetadataVersion}}
-	for _, f := range SupportedFeatures() {
+	for _, f := range SupportedFeatures(LatestLevel) {
 		if f.Name != metadataVersion && f.Name != LevelFeature {
 			records = append(records, &FeatureLevelRecord{f.Name, f.Max})
 		}
@@ -22,49 +19,14 @@ func BootstrapRecords(minISR int64) []Record {
 	return append(records, configRecord(resource{ResourceBroker, ""}, minInsyncReplicas, strconv.FormatInt(minISR, 10)))
 }
 
-// TransactionsFeature is registered by brokers that store transactions. Earlier versions support
-// transaction.version, too, but ignore markers. ApiVersions does not list it.
-const TransactionsFeature = "odradek.transactions"
-
-// SupportsTransactions reports whether all registered brokers store transactions.
-func (im *Image) SupportsTransactions() bool { return im.allBrokersHave(TransactionsFeature) }
-
-// AccessControlFeature is registered by brokers that know principals and ACLs. Earlier versions cannot
-// read their records. ApiVersions does not list it.
-const AccessControlFeature = "odradek.access.control"
-
-// SupportsAccessControl reports whether all registered brokers know principals and ACLs.
-func (im *Image) SupportsAccessControl() bool { return im.allBrokersHave(AccessControlFeature) }
-
-// usesAccessControl reports whether the image has records that need AccessControlFeature.
-func (im *Image) usesAccessControl() bool {
-	return im.acls.Len() > 0 || !im.quotas.IsEmpty() || len(im.credentials) > 0
-}
-
-// allBrokersHave reports whether all brokers have registered a feature.
-func (im *Image) allBrokersHave(feature string) bool {
-	for b := range im.Brokers() {
-		if !slices.ContainsFunc(b.Features, func(f FeatureRange) bool { return f.Name == feature }) {
-			return false
-		}
-	}
-	return true
-}
-
-// BrokerFeatures returns the features that a broker of this version registers.
-func BrokerFeatures() []FeatureRange {
-	return append(SupportedFeatures(),
-		FeatureRange{TransactionsFeature, 0, 1}, FeatureRange{AccessControlFeature, 0, 1})
-}
-
 // SupportedFeatures returns the features that this version supports, by name (Kafka 4.4.0's
-// MetadataVersion and Feature, and LevelFeature).
-func SupportedFeatures() []FeatureRange {
+// MetadataVersion and Feature, and LevelFeature up to a level).
+func SupportedFeatures(supported Level) []FeatureRange {
 	return []FeatureRange{
 		{"eligible.leader.replicas.version", 0, 1},
 		{"group.version", 0, 1},
 		{"metadata.version", 7, latestMetadataVersion},
-		{LevelFeature, 0, int16(LatestLevel)},
+		{LevelFeature, 0, int16(supported)},
 		{"share.version", 0, 2},
 		{"streams.version", 0, 1},
 		{"transaction.version", 0, 2},

@@ -81,6 +81,9 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 		next.recordStorageLoss(reg, old, untrustedDirs(t))
 		next.newLeaderEpoch = restarted && p.Leader == reg.BrokerID
 	})
+	if c.image.Finalized(TestLevel) {
+		return append(d.records, &testRecord{})
+	}
 	return d.records
 }
 
@@ -127,10 +130,7 @@ func (c *Controller) checkRegistration(req *kmsg.BrokerRegistrationRequest) *ker
 		return kerr.InvalidRegistration
 	case !c.hasValidDirs(req):
 		return kerr.InvalidRegistration
-	case !c.supportsFinalizedFeatures(req), c.image.Topic(TransactionsTopic) != nil &&
-		!registersFeature(req, TransactionsFeature):
-		return kerr.UnsupportedVersion
-	case c.image.usesAccessControl() && !registersFeature(req, AccessControlFeature):
+	case !c.supportsFinalizedFeatures(req):
 		return kerr.UnsupportedVersion
 	}
 	return nil
@@ -167,14 +167,6 @@ func (c *Controller) supportsFinalizedFeatures(req *kmsg.BrokerRegistrationReque
 		}
 	}
 	return true
-}
-
-// registersFeature reports whether a broker has one of Odradek's own features. An earlier version would
-// serve the records of transactions as if they were committed, or ignore ACLs.
-func registersFeature(req *kmsg.BrokerRegistrationRequest, feature string) bool {
-	return slices.ContainsFunc(req.Features, func(f kmsg.BrokerRegistrationRequestFeature) bool {
-		return f.Name == feature
-	})
 }
 
 // newRegisterRecord returns the record for a registration request.

@@ -136,10 +136,7 @@ func (c *configChanger) checkTopicConfigs(old, next map[string]string) *response
 		return configError(err)
 	}
 	obstacle := ""
-	switch {
-	case !c.image.Finalized(LevelRecovery):
-		obstacle = "the upgrade is not finalized; see docs/upgrades.md"
-	case c.storeObstacle != nil:
+	if c.storeObstacle != nil {
 		obstacle = c.storeObstacle()
 	}
 	return configError(settings.ValidateTiering(old, next, obstacle))

@@ -4,8 +4,8 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 
 // ListFeatures adds the features to a response to ApiVersions. Version 3 leaves out
 // features whose range begins at 0, because its clients cannot parse them (KIP-1022).
-func (im *Image) ListFeatures(resp *kmsg.ApiVersionsResponse, version int16) {
-	for _, f := range SupportedFeatures() {
+func (im *Image) ListFeatures(resp *kmsg.ApiVersionsResponse, version int16, supported Level) {
+	for _, f := range SupportedFeatures(supported) {
 		if !isImplemented(f.Name) || (version < 4 && f.Min == 0) {
 			continue
 		}

@@ -134,8 +134,8 @@ func (c *Controller) allNodesSupport(feature string, level int16) bool {
 			return false
 		}
 	}
-	return knows(SupportedFeatures()) &&
-		slices.ContainsFunc(SupportedFeatures(), func(r FeatureRange) bool { return r.Name == feature })
+	return knows(SupportedFeatures(LatestLevel)) &&
+		slices.ContainsFunc(SupportedFeatures(LatestLevel), func(r FeatureRange) bool { return r.Name == feature })
 }
 
 // anyPartitionNeedsELR reports whether a partition has eligible leader replicas and no ISR.

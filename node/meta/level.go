@@ -3,6 +3,8 @@ package meta
 import (
 	"fmt"
 	"math"
+
+	"odradek/node/config"
 )
 
 // LevelFeature is the feature that says which of Odradek's own formats the nodes may write: files, metadata
@@ -10,21 +12,35 @@ import (
 const LevelFeature = "odradek.version"
 
 // Level is a level of LevelFeature. A binary reads all levels up to its LatestLevel. It writes nothing that a binary
-// of the finalized level cannot read or safely ignore, so that it can be replaced by that one. See docs/upgrades.md.
+// of the finalized level cannot read, so that it can be replaced by that one. See docs/upgrades.md.
 type Level int16
 
 // The levels. A release that adds a format adds a level.
 const (
-	// LevelFirstRelease is that of commit 74741a95, which does not know the feature.
-	LevelFirstRelease Level = 0
-	// LevelRecovery adds what is needed to survive failed disks, lost controllers and wrong clocks.
-	LevelRecovery Level = 1
-	// LevelShareGroups adds share groups: their records in __consumer_offsets, and __share_group_state.
-	LevelShareGroups Level = 2
-
+	// FirstLevel is the lowest level of a cluster.
+	FirstLevel Level = 1
 	// LatestLevel is the highest level that this binary supports.
-	LatestLevel = LevelShareGroups
+	LatestLevel = FirstLevel
+	// TestLevel stands for the next release, so that upgrades can be tested. It adds testRecord.
+	TestLevel = LatestLevel + 1
 )
+
+// SupportedLevel returns the highest level that a node supports.
+func SupportedLevel(settings *config.Broker) Level {
+	if settings.HasTestLevel {
+		return TestLevel
+	}
+	return LatestLevel
+}
+
+// testRecord is the format of TestLevel. It follows each registration of a broker, and changes nothing.
+type testRecord struct{}
+
+const testRecordType = 32000
+
+func (*testRecord) recordType() recordType { return recordType{testRecordType, 0} }
+func (*testRecord) fields(c *codec)        { c.taggedFields() }
+func (*testRecord) level() Level           { return TestLevel }
 
 // Level returns the finalized level.
 func (im *Image) Level() Level { return Level(im.features[LevelFeature]) }
@@ -36,19 +52,19 @@ func (im *Image) Finalized(l Level) bool { return im.Level() >= l }
 // LevelRecord returns the record that finalizes a level.
 func LevelRecord(l Level) Record { return &FeatureLevelRecord{LevelFeature, int16(l)} }
 
-// LevelOf returns the lowest level at which a record may be written. A type that the first release does not know
+// LevelOf returns the lowest level at which a record may be written. A type that FirstLevel does not have
 // has a method level.
 func LevelOf(r Record) Level {
 	if newer, ok := r.(interface{ level() Level }); ok {
 		return newer.level()
 	}
-	return LevelFirstRelease
+	return FirstLevel
 }
 
 // CheckLevels returns an error if one of the records needs a level that neither the image nor a record before it
 // finalizes.
 func (im *Image) CheckLevels(records []Record) error {
-	finalized := im.Level()
+	finalized := max(im.Level(), FirstLevel)
 	for _, r := range records {
 		if f, ok := r.(*FeatureLevelRecord); ok && f.Name == LevelFeature {
 			finalized = Level(f.Level)
@@ -61,9 +77,9 @@ func (im *Image) CheckLevels(records []Record) error {
 }
 
 // NeedsNewerBinary returns a phrase such as "a record of type 99" if the value of a record has a type or a version
-// that Decode does not know, or finalizes a level above LatestLevel. Otherwise it returns "", also for a malformed
+// that the supported level does not have, or finalizes a higher level. Otherwise it returns "", also for a malformed
 // value. It decodes the fields only of a FeatureLevelRecord.
-func NeedsNewerBinary(value []byte) string {
+func NeedsNewerBinary(value []byte, supported Level) string {
 	c := newDecoder(value)
 	frame, key, version := c.uvarint(), c.uvarint(), c.uvarint()
 	if c.err != nil || frame < frameVersion {
@@ -73,7 +89,7 @@ func NeedsNewerBinary(value []byte) string {
 	switch {
 	case frame > frameVersion:
 		return fmt.Sprintf("a record of frame version %d", frame)
-	case r == nil:
+	case r == nil || LevelOf(r) > supported:
 		return fmt.Sprintf("a record of type %d", key)
 	case version > uint64(r.recordType().version):
 		return fmt.Sprintf("a record of type %d, version %d", key, version)
@@ -81,7 +97,7 @@ func NeedsNewerBinary(value []byte) string {
 	if _, isFeature := r.(*FeatureLevelRecord); isFeature {
 		r, _ = Decode(value)
 	}
-	if f, ok := r.(*FeatureLevelRecord); ok && f.Name == LevelFeature && Level(f.Level) > LatestLevel {
+	if f, ok := r.(*FeatureLevelRecord); ok && f.Name == LevelFeature && Level(f.Level) > supported {
 		return fmt.Sprintf("the finalized level %d", f.Level)
 	}
 	return ""
@@ -94,5 +110,5 @@ func (b *Broker) LatestLevel() Level {
 			return Level(f.Max)
 		}
 	}
-	return LevelFirstRelease
+	return 0
 }

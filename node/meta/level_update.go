@@ -16,6 +16,7 @@ func (c *Controller) updateLevel(level Level, upgradeType int8) ([]Record, *resp
 		return nil, errorf(kerr.InvalidUpdateVersion, "%s cannot be set to level %d: %s",
 			LevelFeature, level, fmt.Sprintf(format, args...))
 	}
+	supported := SupportedLevel(c.config)
 	switch current := c.image.Level(); {
 	case level == current:
 		return nil, nil
@@ -24,8 +25,8 @@ func (c *Controller) updateLevel(level Level, upgradeType int8) ([]Record, *resp
 			"cannot read. There is no downgrade", current)
 	case upgradeType != upgrade:
 		return refuse("that would be an upgrade")
-	case level > LatestLevel:
-		return refuse("the active controller, node %d, supports only level %d", c.config.NodeID, LatestLevel)
+	case level > supported:
+		return refuse("the active controller, node %d, supports only level %d", c.config.NodeID, supported)
 	}
 	if reasons := c.nodesBelow(level); len(reasons) > 0 {
 		return refuse("%s. Start each node with the new version. Remove one that no longer exists with "+
@@ -64,8 +65,8 @@ func impliesLatestLevel(req *kmsg.UpdateFeaturesRequest, u *kmsg.UpdateFeaturesR
 		upgradeTypeOf(req, u) == upgrade && !slices.ContainsFunc(req.FeatureUpdates, namesLevel)
 }
 
-// withLatestLevel appends what finalizes LatestLevel to records.
+// withLatestLevel appends what finalizes the highest supported level to records.
 func (c *Controller) withLatestLevel(records []Record) ([]Record, *responseError) {
-	more, err := c.updateLevel(LatestLevel, upgrade)
+	more, err := c.updateLevel(SupportedLevel(c.config), upgrade)
 	return append(records, more...), err
 }

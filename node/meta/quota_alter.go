@@ -1,7 +1,6 @@
 package meta
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -28,8 +27,6 @@ func (c *Controller) AlterClientQuotas(
 		e, err := quotaEntity(entry)
 		switch {
 		case err != nil:
-		case !c.image.SupportsAccessControl():
-			err = errors.New("a broker runs a version without quotas: upgrade or unregister it first")
 		case count[e] < 0: // a duplicate that has a response already
 			continue
 		case count[e] > 1:

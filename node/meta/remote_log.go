@@ -96,8 +96,6 @@ const (
 
 func (*RemoteLogRecord) recordType() recordType { return recordType{remoteLogType, 0} }
 
-func (*RemoteLogRecord) level() Level { return LevelRecovery }
-
 func (r *RemoteLogRecord) fields(c *codec) {
 	c.uuid(&r.TopicID)
 	c.int32(&r.PartitionID)

@@ -18,7 +18,7 @@ func registrationRequest(id int32, dirs ...env.UUID) *kmsg.BrokerRegistrationReq
 	for _, dir := range dirs {
 		req.LogDirs = append(req.LogDirs, dir)
 	}
-	for _, f := range SupportedFeatures() {
+	for _, f := range SupportedFeatures(LatestLevel) {
 		x := kmsg.NewBrokerRegistrationRequestFeature()
 		x.Name, x.MinSupportedVersion, x.MaxSupportedVersion = f.Name, f.Min, f.Max
 		req.Features = append(req.Features, x)
@@ -149,7 +149,7 @@ func TestARegistrationIsRefused(t *testing.T) {
 func TestANewClusterHasTheFeaturesThatItsBrokersSupport(t *testing.T) {
 	im := NewImage()
 	replay(t, im, append(BootstrapRecords(1), LevelRecord(LatestLevel))...)
-	for _, f := range SupportedFeatures() {
+	for _, f := range SupportedFeatures(LatestLevel) {
 		if im.FeatureLevel(f.Name) != f.Max {
 			t.Errorf("%s is at level %d of %d", f.Name, im.FeatureLevel(f.Name), f.Max)
 		}

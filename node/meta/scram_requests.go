@@ -24,11 +24,8 @@ type credentialChange struct {
 func (c *Controller) AlterCredentials(
 	req *kmsg.AlterUserSCRAMCredentialsRequest,
 ) (records []Record, _ *kmsg.AlterUserSCRAMCredentialsResponse) {
-	changes, isSupported := map[string]credentialChange{}, c.image.SupportsAccessControl()
+	changes := map[string]credentialChange{}
 	add := func(user string, change credentialChange) {
-		if !isSupported {
-			change.err = errorf(kerr.UnsupportedVersion, "not all brokers support SCRAM: upgrade them first")
-		}
 		if previous, exists := changes[user]; !exists {
 			changes[user] = change
 		} else if previous.err == nil {

@@ -14,7 +14,7 @@ const (
 const metadataTopic = "__cluster_metadata"
 
 // JournalTopic is the name of a topic whose directories (<topic>-<partition>) would have the names of the
-// journals in a log directory. Earlier versions allowed it.
+// journals in a log directory. Only a cluster that was adopted from Kafka can have it.
 const JournalTopic = "odradek-journal"
 
 // isReservedName reports whether the directories of a topic could collide with files of a node. Some file

@@ -8,8 +8,7 @@ import (
 	"odradek/node/env"
 )
 
-// Tagged fields that Odradek adds to BrokerRegistration. Each is a list of ids of 16 bytes. A controller that
-// knows only the first one distrusts all topics in the directories.
+// Tagged fields that Odradek adds to BrokerRegistration. Each is a list of ids of 16 bytes.
 const (
 	untrustedDirsTag   = 20000
 	untrustedTopicsTag = 20002

@@ -137,7 +137,7 @@ func (l *Leader) compareLogs(offset int64, lastEpoch int32) (FollowerFetchResult
 func (l *Leader) cannotCompare(f *progress, x *FollowerFetchRequest) bool {
 	log, s := l.local.log, &l.local.state
 	isDeleted := x.Offset == log.Start() && x.LastEpoch >= 0 && x.LastEpoch < log.Epochs().Entries()[0].Epoch
-	return isDeleted && f.durableEnd < x.Offset && !s.IsElectable(f.id) && s.IsUpgraded
+	return isDeleted && f.durableEnd < x.Offset && !s.IsElectable(f.id)
 }
 
 // outOfRange returns the bounds of the log to a follower whose offset is outside of them. A

@@ -16,7 +16,6 @@ type State struct {
 	ELR            []int32 // eligible leader replicas (KIP-966), which may be elected beside the ISR
 	MinISR         int     // min.insync.replicas, but at most the number of replicas
 	UncleanEpoch   int32   // leader epoch of the last unclean election: committed records of earlier epochs may be lost
-	IsUpgraded     bool    // no follower is of the first release
 
 	// BrokerStatus returns the epoch of a broker, and whether it is active: neither fenced nor
 	// shutting down. It uses the metadata replayed so far.

@@ -112,7 +112,7 @@ func parseCheckpoint(offset int64, epoch int32, file []byte) (*checkpoint, error
 	return c, nil
 }
 
-// completeHistory adds what the name of the checkpoint says to its history. The first release wrote none.
+// completeHistory adds what the name of the checkpoint says to its history. The first one of a log has none.
 func (c *checkpoint) completeHistory() {
 	if c.history.Generation == 0 {
 		c.history.Identity = Unidentified

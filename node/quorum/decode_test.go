@@ -88,15 +88,12 @@ func testCheckpoint(t testing.TB) *checkpoint {
 }
 
 func TestTermAndVoteSurviveTheirFile(t *testing.T) {
-	const firstRelease = `{"leaderId":-1,"leaderEpoch":7,"votedId":2,"votedDirectoryId":"AgAAAAAAAAAAAAAAAAAAAA",` +
+	const head = `{"leaderId":-1,"leaderEpoch":7,"votedId":2,"votedDirectoryId":"AgAAAAAAAAAAAAAAAAAAAA",` +
 		`"data_version":1,"commitIndex":9,"outdated":5`
 	state := voterState{7, two.raftID(), 9, 5}
-	if p, err := parseState([]byte(firstRelease + "}")); err != nil || p.voterState != state {
-		t.Fatalf("%+v (%v)", p, err)
-	}
 	for _, observes := range []bool{false, true} {
 		b, err := storedState{state, two, observes, 3}.encode()
-		if err != nil || (!observes && !bytes.HasPrefix(b, []byte(firstRelease+`,"sequence":3,"checksum":`))) {
+		if err != nil || (!observes && !bytes.HasPrefix(b, []byte(head+`,"sequence":3,"checksum":`))) {
 			t.Fatalf("%s (%v)", b, err)
 		}
 		p, err := parseState(b)

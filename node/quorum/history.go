@@ -94,9 +94,6 @@ func (p Position) String() string {
 	return fmt.Sprintf("log %v, epoch %d, offset %d", p.Identity, p.Epoch.Number, p.Epoch.End)
 }
 
-// hasLostOrigin reports whether the log begins with a snapshot of the first release.
-func (p Position) hasLostOrigin() bool { return p.Origin.IsZero() && p.Epoch.End > 0 }
-
 // History is what a node knows to be committed. The zero value is that of a node that has never had a log.
 //
 // Invariant: the numbers and offsets of Epochs ascend. Old epochs may be missing.
@@ -140,9 +137,6 @@ func (h *History) PositionFor(other Position) Position {
 func (h *History) Check(p Position) error {
 	if err := h.Identity.check(p.Identity); err != nil {
 		return err
-	}
-	if own := h.Position(); (own.KeepsOrigin && p.hasLostOrigin()) || (p.KeepsOrigin && own.hasLostOrigin()) {
-		return ErrForeignLog
 	}
 	return h.checkEpoch(p.Epoch)
 }
@@ -207,7 +201,6 @@ func (h *History) merge(other *History) error {
 	if h.Origin.IsZero() {
 		h.Origin = other.Origin
 	}
-	h.KeepsOrigin = h.KeepsOrigin || other.KeepsOrigin
 	for _, e := range other.Epochs {
 		h.extend(e, other.Index)
 	}

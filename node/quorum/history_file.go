@@ -15,7 +15,7 @@ import (
 
 // The formats of a Position, in requests, and of a History, in the header of a checkpoint and in HistoryFile:
 //
-//	identity     uuid origin | int32 generation | uint32 recovery | bool keeps origin
+//	identity     uuid origin | int32 generation | uint32 recovery
 //	epoch        int32 number | int64 start | int64 end | uint32 checksum
 //	position     identity | epoch
 //	history      identity | int64 raft index | compact array of epochs
@@ -32,11 +32,11 @@ var ErrHistory = errors.New("history of the metadata log is damaged")
 
 func (id Identity) appendTo(b []byte) []byte {
 	b = kbin.AppendInt32(kbin.AppendUuid(b, id.Origin), id.Generation)
-	return kbin.AppendBool(kbin.AppendUint32(b, id.Recovery), id.KeepsOrigin)
+	return kbin.AppendUint32(b, id.Recovery)
 }
 
 func readIdentity(r *kbin.Reader) Identity {
-	return Identity{r.Uuid(), r.Int32(), r.Uint32(), r.Bool()}
+	return Identity{r.Uuid(), r.Int32(), r.Uint32()}
 }
 
 func (e Epoch) appendTo(b []byte) []byte {

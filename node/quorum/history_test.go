@@ -42,26 +42,13 @@ func historyOf(t *rapid.T, log []record.Batch) *History {
 	return h
 }
 
-// afterFirstReleaseSnapshot returns the history of a node that has a snapshot without one, and the batches after it.
-func afterFirstReleaseSnapshot(t *rapid.T, log []record.Batch) *History {
-	n := rapid.IntRange(1, len(log)).Draw(t, "in the snapshot")
-	c := &checkpoint{offset: log[n-1].NextOffset(), epoch: log[n-1].PartitionLeaderEpoch(), index: uint64(n + 1)}
-	c.completeHistory()
-	for i, b := range log[n:] {
-		if err := c.history.add(b, uint64(n+i+2)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return &c.history
-}
-
 func TestPartsOfOneLogNeverConflict(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		log := drawBatches(t, nil, 100)
 		var all []*History
-		for range 2 {
+		for range 4 {
 			part := log[:rapid.IntRange(1, len(log)).Draw(t, "length")]
-			all = append(all, historyOf(t, part), afterFirstReleaseSnapshot(t, part))
+			all = append(all, historyOf(t, part))
 		}
 		merged := &History{}
 		for _, a := range all {
@@ -97,18 +84,6 @@ func TestBothSidesNoticeThatTheirLogsHaveDiverged(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestALogOfTheFirstReleaseIsNotOneThatWasFoundedLater(t *testing.T) {
-	upgraded := &History{Identity: Unidentified, Epochs: []Epoch{{4, 60, 190, 0}}}
-	founded := &History{Identity: Identity{Origin: [16]byte{1}, Generation: 1}, Epochs: []Epoch{{1, 0, 9, 7}}}
-	if err := upgraded.Compare(founded); err != nil {
-		t.Errorf("it may be a copy that lags behind: %v", err)
-	}
-	founded.KeepsOrigin = true
-	if upgraded.Compare(founded) != ErrForeignLog || founded.Compare(upgraded) != ErrForeignLog {
-		t.Error("no conflict")
-	}
 }
 
 func TestAHistoryKeepsItsLatestEpochs(t *testing.T) {

@@ -9,22 +9,19 @@ import (
 // Identity tells a metadata log from others. The cluster id cannot: it is part of the configuration, or a hash of
 // it, and so is the same when emptied controllers found a new log.
 type Identity struct {
-	// Origin is a hash of the batch at offset 0. Zero means unknown: nothing is committed yet, or the log begins
-	// with a snapshot of the first release.
+	// Origin is a hash of the batch at offset 0. Zero means unknown: nothing is committed yet, or the log was
+	// recovered without that batch.
 	Origin env.UUID
 	// Generation is 1 when the log is founded, and grows with each recovery. 0: there is no log.
 	Generation int32
 	// Recovery is a random number that the last recovery has chosen; 0 in the first generation.
 	Recovery uint32
-	// KeepsOrigin means that the first release has never had a part in this log, so that all its copies know Origin.
-	// The owner sets it, in the first generation only.
-	KeepsOrigin bool
 }
 
 // firstGeneration is that of a log that was never recovered.
 const firstGeneration = 1
 
-// Unidentified is the identity of a log of which nothing more is known, such as that of a node of the first release.
+// Unidentified is the identity of a log of which nothing more is known, such as a new one.
 var Unidentified = Identity{Generation: firstGeneration}
 
 // Successor returns the identity of a log that is recovered from this one. highest is the highest generation of all

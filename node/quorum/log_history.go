@@ -81,8 +81,7 @@ func (l *metadataLog) checkLeader(m *pb.Message, savedTerm uint64) error {
 	return nil
 }
 
-// checkContinues returns ErrDivergedLog if a batch at the end offset of the log is from another log. It also
-// protects against voters of the first release, which do not compare positions.
+// checkContinues returns ErrDivergedLog if a batch at the end offset of the log is from another log.
 func (l *metadataLog) checkContinues(b record.Batch) error {
 	e, last := epochOf(b), int32(l.entries.lastTerm())
 	if e.Number < last || (e.Number > last && e.Checksum == 0) {

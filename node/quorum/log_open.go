@@ -55,17 +55,6 @@ func (l *metadataLog) checkHasCheckpoint() error {
 	return nil
 }
 
-// convertOld writes the first checkpoint for the log of a version of Odradek that had no quorums,
-// and therefore no checkpoint. self is the only voter in it.
-func (l *metadataLog) convertOld(t *env.Task, self Voter) error {
-	c, err := newBootstrapCheckpoint(t.Now().Wall, []Voter{self})
-	if err != nil {
-		return err
-	}
-	l.entries.snapshot = c
-	return c.write(t, l.dir)
-}
-
 // open opens the segments. onDurable is called whenever more of them is durable.
 func (l *metadataLog) open(
 	t *env.Task, tasks *taskRunner, random *rand.Rand, onDurable func(env.Time, *env.Outbox),

@@ -9,9 +9,6 @@ import (
 
 // Open reads the directory of a voter and passes the latest snapshot to the owner, if there is
 // one. Call Start next. ErrLost means that the voter must not vote under its current identity.
-//
-// A log of one node from before there was a quorum (without checkpoint and quorum-state) becomes
-// that of a quorum with this voter only.
 func Open(t *env.Task, o Options) (*Quorum, error) {
 	if err := makeDir(t, o.Dir); err != nil {
 		return nil, err
@@ -24,11 +21,7 @@ func Open(t *env.Task, o Options) (*Quorum, error) {
 	if err := log.open(t, q.tasks, o.Rand, q.logAdvanced); err != nil {
 		return nil, err
 	}
-	err = log.checkHasCheckpoint()
-	if err != nil && !state.hasVoted && len(o.Voters) <= 1 {
-		err = log.convertOld(t, o.Self)
-	}
-	if err != nil {
+	if err := log.checkHasCheckpoint(); err != nil {
 		return nil, err
 	}
 	if err := log.readEntries(t); err != nil {

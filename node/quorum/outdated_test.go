@@ -129,7 +129,7 @@ func TestAnOutdatedVoterThatDiedIsTakenForLost(t *testing.T) {
 	old.runTask(t, func(task *env.Task, _ quorum.Options) error { return old.q.PrepareObserving(task) })
 	old.stop(false)
 	old.up = false
-	text := strings.Replace(promises(t, old), `"observes":true`, `"observes":false`, 1) + "}"
+	text := withChecksum(strings.Replace(promises(t, old), `"observes":true`, `"observes":false`, 1))
 	old.disk.RemoveAll(copyPath)
 	old.runTask(t, func(task *env.Task, o quorum.Options) error {
 		if err := diskio.ReplaceFile(task, o.Dir+"/quorum-state", []byte(text)); err != nil {

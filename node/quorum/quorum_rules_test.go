@@ -9,8 +9,6 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/quorum"
-	"odradek/node/record"
-	"odradek/node/storage"
 )
 
 func quorumOf(t *testing.T, n int) *world {
@@ -22,57 +20,8 @@ func quorumOf(t *testing.T, n int) *world {
 	return w
 }
 
-// writeOldLog writes a log in the format from before there were quorums.
-func writeOldLog(t *testing.T, n *node, batches int) {
-	t.Helper()
-	var l *storage.Log
-	config := storage.DefaultConfig()
-	n.tasks.Start(n.w.now, n.out, func(task *env.Task) (err error) {
-		l, _, err = storage.Open(task, storage.Options{
-			Dir: "d/__cluster_metadata-0", Config: &config, Owner: ignoreLogEvents{}, Tasks: n.tasks, Rand: n.rng,
-		})
-		return err
-	}, nil)
-	n.runDisk()
-	for i := range batches {
-		b := record.NewBuilder(nil)
-		b.Append(record.Record{Value: []byte{byte(i)}})
-		b.Append(record.Record{Value: []byte{byte(i), 1}})
-		batch, err := b.Build()
-		if err != nil {
-			t.Fatal(err)
-		}
-		v := record.Validated{Batch: batch, Count: 2, AppendTime: record.NoTimestamp}
-		if _, err := l.Append(n.w.now, &v, 1, n.out); err != nil {
-			t.Fatal(err)
-		}
-	}
-	l.Drained(n.w.now, n.out)
-	n.runDisk()
-	n.process.stop(false)
-}
-
-type ignoreLogEvents struct{}
-
-func (ignoreLogEvents) LogAdvanced(env.Time, *env.Outbox)      {}
-func (ignoreLogEvents) LogFailed(env.Time, error, *env.Outbox) {}
-
 func (n *node) runDisk() {
 	for n.runOne(n.w.now) {
-	}
-}
-
-func TestALogFromBeforeThereWereQuorumsGoesOn(t *testing.T) {
-	w := newWorld(1, 1)
-	writeOldLog(t, w.nodes[0], 4)
-	for range 2 {
-		w.startAll()
-		awaitLeader(t, w)
-		commit(t, w, 2)
-		if state := w.nodes[0].state; len(state) < 8 || state[7] != "\x03\x01" {
-			t.Fatalf("%q", state)
-		}
-		w.nodes[0].kill(true)
 	}
 }
 

@@ -2,6 +2,8 @@ package quorum_test
 
 import (
 	"errors"
+	"fmt"
+	"hash/crc32"
 	"strings"
 	"testing"
 
@@ -38,6 +40,11 @@ func promises(t *testing.T, n *node) string {
 	t.Helper()
 	text, _, _ := strings.Cut(stateFile(t, n), `,"sequence"`)
 	return text
+}
+
+// withChecksum completes a quorum-state that lacks its checksum and the closing brace.
+func withChecksum(text string) string {
+	return fmt.Sprintf(`%s,"checksum":%d}`, text, crc32.ChecksumIEEE([]byte(text)))
 }
 
 func hasVote(t *testing.T, n *node) (yes bool) {

@@ -37,7 +37,7 @@ type storedState struct {
 	voterState
 	votedFor Voter  // the voter that got this voter's vote
 	observes bool   // the node is an observer now
-	sequence uint64 // incremented by each write; 0: the file has no checksum
+	sequence uint64 // incremented by each write
 }
 
 // checksumKey precedes the last field of the file: the CRC-32 of the text before it.
@@ -61,14 +61,14 @@ func appendChecksum(text []byte) []byte {
 	return fmt.Appendf(slices.Clip(text), "%s%d}", checksumKey, crc32.ChecksumIEEE(text))
 }
 
-// parseState reads quorum-state. The first release wrote neither sequence nor checksum.
+// parseState reads quorum-state.
 func parseState(b []byte) (p storedState, err error) {
 	s := quorumState{LeaderEpoch: -1, VotedID: -1}
 	if err := json.Unmarshal(b, &s); err != nil {
 		return p, fmt.Errorf("%w: %w", errState, err)
 	}
-	text, _, hasChecksum := bytes.Cut(b, []byte(checksumKey))
-	if (hasChecksum || s.Sequence > 0) && !bytes.Equal(appendChecksum(text), bytes.TrimSpace(b)) {
+	text, _, _ := bytes.Cut(b, []byte(checksumKey))
+	if !bytes.Equal(appendChecksum(text), bytes.TrimSpace(b)) {
 		return p, fmt.Errorf("%w: wrong checksum", errState)
 	}
 	if s.Version != stateVersion || s.LeaderEpoch < 0 {

@@ -18,7 +18,7 @@ import (
 const (
 	stateFile = "quorum-state" // as in Kafka
 
-	// StateCopyFile is the name of the second file. The first release does not update it.
+	// StateCopyFile is the name of the second file.
 	StateCopyFile = "odradek-quorum-state"
 )
 

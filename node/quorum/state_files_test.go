@@ -73,7 +73,7 @@ func TestAVoterThatLostBothFilesWaitsForAllOthers(t *testing.T) {
 	}
 	candidate.kill(true)
 	candidate.disk.RemoveAll(copyPath)
-	candidate.disk.WriteFile(statePath, []byte(`{"leaderEpoch":100,"data_version":1}`))
+	candidate.disk.WriteFile(statePath, []byte(withChecksum(`{"leaderEpoch":100,"data_version":1`)))
 	loseVote(forgetful)
 	forgetful.start()
 	if w.tickUntil(200, func() bool { return w.leader() != nil }) {

@@ -27,9 +27,6 @@ func Apply(t *env.Task, b *config.Broker, p *Plan, rng *rand.Rand) (kept []strin
 	props, err := readProperties(t, dir, b.NodeID)
 	if err == nil && props.ClusterID == "" {
 		props = logdir.MetaProperties{ClusterID: p.ClusterID, NodeID: b.NodeID, DirectoryID: env.NewUUID(rng)}
-		if p.Head != nil { // only a finalized cluster uploads
-			props.Level = int16(meta.LevelRecovery)
-		}
 		err = logdir.WriteMetaProperties(t, dir, props)
 	}
 	if err != nil {

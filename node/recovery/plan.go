@@ -50,7 +50,6 @@ type Plan struct {
 	OldVoters      []quorum.Voter // without this node
 	MissingVoters  []int32        // those of which there is no survey with their directory
 	MissingBrokers []int32        // registered, and there is no survey of them
-	Finalizes      bool           // the upgrade had not been finalized
 
 	Partitions    []Partition
 	AdoptedTopics []string
@@ -108,7 +107,7 @@ func Decide(r Request) (*Plan, error) {
 	d.image = chosen.image
 	d.listVoters(chosen)
 	isUnused := chosen.node == r.Own && chosen.isUnusedRecovery()
-	err = cmp.Or(d.placeLog(chosen), d.finalize(), d.adoptLogs(), d.replaceBrokers(), d.rewriteRecords())
+	err = cmp.Or(d.placeLog(chosen), d.addFeatures(), d.adoptLogs(), d.replaceBrokers(), d.rewriteRecords())
 	if err != nil {
 		return nil, err
 	}
@@ -246,19 +245,13 @@ func (d *decision) listVoters(chosen source) {
 	}
 }
 
-// finalize adds the features of a new cluster to an empty image, and finalizes the upgrade: the first release cannot
-// tell a recovered log from the old one.
-func (d *decision) finalize() error {
-	var records []meta.Record
-	if d.image.Version() < 0 {
-		minISR := d.Config.Int(config.MinInsyncReplicas)
-		records = meta.BootstrapRecords(minISR)
+// addFeatures adds the features of a new cluster to an empty image.
+func (d *decision) addFeatures() error {
+	if d.image.Version() >= 0 {
+		return nil
 	}
-	if !d.image.Finalized(meta.LevelRecovery) {
-		d.plan.Finalizes = len(records) == 0
-		records = append(records, meta.LevelRecord(meta.LevelRecovery))
-	}
-	return d.add(records...)
+	records := meta.BootstrapRecords(d.Config.Int(config.MinInsyncReplicas))
+	return d.add(append(records, meta.LevelRecord(meta.FirstLevel))...)
 }
 
 // add replays records in the image.

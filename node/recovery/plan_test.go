@@ -33,7 +33,7 @@ func dirOf(node int32) env.UUID { return env.UUID{3: byte(node)} }
 func copyOf(epoch int32, end int64, more ...meta.Record) Copy {
 	c := Copy{IsCurrent: true, Copy: quorum.Copy{Epoch: epoch, Term: epoch, End: end, CanVote: true}}
 	c.History = quorum.History{Identity: original, Epochs: []quorum.Epoch{{Number: epoch, Start: end - 1, End: end}}}
-	records := append(meta.BootstrapRecords(2), meta.LevelRecord(meta.LevelRecovery))
+	records := append(meta.BootstrapRecords(2), meta.LevelRecord(meta.FirstLevel))
 	for id := int32(1); id <= 3; id++ {
 		c.Voters = append(c.Voters, quorum.Voter{ID: id, Dir: dirOf(id)})
 		records = append(records, &meta.RegisterBrokerRecord{
@@ -240,11 +240,11 @@ func TestCountersJumpBeyondAllSurveysInAnyOrder(t *testing.T) {
 
 func TestADamagedSurveyIsRefused(t *testing.T) {
 	file, err := surveyOf(1, copyOf(1, 20)).Encode()
-	if _, decodeErr := Decode(file); err != nil || decodeErr != nil {
+	if _, decodeErr := Decode(file, meta.LatestLevel); err != nil || decodeErr != nil {
 		t.Fatal(err, decodeErr)
 	}
 	for size := range len(file) {
-		if _, err := Decode(file[:size]); err == nil {
+		if _, err := Decode(file[:size], meta.LatestLevel); err == nil {
 			t.Errorf("%d of %d bytes are accepted", size, len(file))
 		}
 	}

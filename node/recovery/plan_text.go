@@ -25,9 +25,6 @@ func (p *Plan) String() string {
 		fmt.Fprintf(&b, "Voters %s are lost. Changes of the metadata that only they had are missing.\n",
 			list(p.MissingVoters))
 	}
-	if p.Finalizes {
-		b.WriteString("This finalizes the upgrade: there is no rollback to an earlier release afterwards.\n")
-	}
 	fmt.Fprintf(&b, "This node becomes the only voter of generation %d, at epoch %d and offset %d.\n",
 		p.Log.Identity.Generation, p.Log.Epoch, p.Log.Offset)
 	return b.String()

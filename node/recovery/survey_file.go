@@ -31,8 +31,8 @@ func (s *Survey) Encode() ([]byte, error) {
 	return file.Bytes(), err
 }
 
-// Decode reads the result of Encode.
-func Decode(file []byte) (*Survey, error) {
+// Decode reads the result of Encode. It refuses metadata of a level that is not supported.
+func Decode(file []byte, supported meta.Level) (*Survey, error) {
 	var f surveyFile
 	text, err := decompress(file)
 	if err == nil {
@@ -47,14 +47,14 @@ func Decode(file []byte) (*Survey, error) {
 	case err != nil:
 		return nil, fmt.Errorf("the file is damaged, or was not written by --save: %w", err)
 	}
-	return f.Survey, f.Survey.checkRecords()
+	return f.Survey, f.Survey.checkRecords(supported)
 }
 
 // checkRecords returns an error if the metadata in a survey need a newer binary.
-func (s *Survey) checkRecords() error {
+func (s *Survey) checkRecords(supported meta.Level) error {
 	for _, c := range s.Copies {
 		for _, value := range c.Records {
-			if reason := meta.NeedsNewerBinary(value); reason != "" {
+			if reason := meta.NeedsNewerBinary(value, supported); reason != "" {
 				return fmt.Errorf("the metadata in the file have %s: use the odradek that wrote it", reason)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"odradek/node/env"
-	"odradek/node/meta"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
 )
@@ -21,7 +20,7 @@ func (r *Replica) logOptions() storage.Options {
 		Expected:           files.manifestEntry,
 		PreviousTopic:      s.dirs.previousTopic(files, r.partition.Log()),
 		RegisterInManifest: files.enterManifest,
-		MaySummarize:       func() bool { return s.shard.image.Finalized(meta.LevelRecovery) },
+		Summarize:          true,
 		Repairable:         len(r.partition.State().Replicas) > 1,
 	}
 }

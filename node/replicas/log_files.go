@@ -7,7 +7,6 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/message"
-	"odradek/node/meta"
 	"odradek/node/partition"
 	"odradek/node/storage"
 	"odradek/node/storage/manifest"
@@ -43,8 +42,7 @@ func (f *logFiles) newManifestEntry(p *partition.Partition, open *storage.Log) m
 	end := min(p.HighWatermark(), l.Durable())
 	h := manifest.ExpectedLog{TopicID: f.topicID, Start: min(l.Start(), end), End: end}
 	h.CommitUnknown = h.Start == end && l.Durable() > l.Start()
-	mayWriteEpoch := f.shard.image.Finalized(meta.LevelRecovery)
-	if h.Start < end && mayWriteEpoch && !l.StateIncomplete() {
+	if h.Start < end && !l.StateIncomplete() {
 		h.NextEpoch = l.Epochs().EpochAt(end-1) + 1
 	}
 	if open != nil {

@@ -238,7 +238,6 @@ func (r *Replica) partitionState(p *meta.Partition) partition.State {
 		Leader: leader, LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch,
 		Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR, MinISR: minISR(r.topic, p), UncleanEpoch: p.UncleanEpoch,
 		BrokerStatus: r.s.shard.brokerStatus, HasNoDisk: r.hasNoDisk,
-		IsUpgraded: r.s.shard.image.Finalized(meta.LevelRecovery),
 	}
 	if r.remote.Kind != meta.NotRemote {
 		state.LacksUploaded = r.lacksUploaded

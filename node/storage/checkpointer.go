@@ -129,7 +129,7 @@ func (c *checkpointer) save(t *env.Task) error {
 	if err := c.state.removeOldSegments(t); err != nil {
 		return err
 	}
-	if c.opts.MaySummarize == nil || !c.opts.MaySummarize() {
+	if !c.opts.Summarize {
 		return nil
 	}
 	return c.segments.SaveSummaries(t, &c.state.epochs)

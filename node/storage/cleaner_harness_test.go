@@ -60,7 +60,7 @@ func (c *compactedLog) openTask(t *env.Task) (err error) {
 	var report recovery.Report
 	c.log, report, err = storage.Open(t, storage.Options{
 		Dir: dir, Config: &c.config, Owner: c, Tasks: c.tasks, Rand: c.rng, IndexCache: segment.NewIndexCache(50),
-		MaySummarize: func() bool { return true },
+		Summarize: true,
 	})
 	c.cleaning = false
 	if report.HasLoss() || len(report.Damaged) > 0 || report.Skipped.To > 0 {

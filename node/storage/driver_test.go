@@ -57,7 +57,7 @@ func newDriver(seed uint64) *driver {
 	c.FlushMessages = pickOne[int64](d.rng, 1, 1, 1, 4)
 	d.config = c
 	d.options = storage.Options{Dir: dir, TopicID: env.NewUUID(d.rng), Config: &d.config, Owner: d, Rand: d.rng}
-	d.options.MaySummarize = func() bool { return !d.isPlain }
+	d.options.Summarize = true
 	if seed%2 == 1 {
 		d.options.IndexCache = segment.NewIndexCache(40)
 	}

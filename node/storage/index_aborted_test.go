@@ -123,7 +123,7 @@ func TestAnUndecidedTransactionOutlivesItsProducerAndARestart(t *testing.T) {
 	d := newLogWithAborted(t)
 	marker := d.log.End() - 1
 	d.log.SetHighWatermark(marker)
-	d.log.Producers().Expire(d.now.Wall, 0, &producers.Transactions{}, marker) // as earlier releases do
+	d.log.Producers().Expire(d.now.Wall, 0, &producers.Transactions{}, marker) // as Kafka does
 	must(t, d.run(d.log.Close, nil))
 	d.crash()
 	_, err := d.openOnce()

@@ -72,9 +72,8 @@ type Options struct {
 	// records after it are kept. Otherwise the log is truncated at the damage.
 	Repairable bool
 
-	// MaySummarize reports whether checkpoints may write the segment.SummaryFile, which an older release would not
-	// keep up to date. nil: they may not.
-	MaySummarize func() bool
+	// Summarize makes checkpoints write the segment.SummaryFile.
+	Summarize bool
 
 	syncedBelow int64 // a journal shows that the records before this offset were synced in the segments
 }

@@ -17,8 +17,13 @@ import (
 // default configuration.
 func newPlainDriver(t *testing.T, seed uint64) *driver {
 	t.Helper()
+	return openPlainDriver(t, seed, false)
+}
+
+func openPlainDriver(t *testing.T, seed uint64, summarize bool) *driver {
+	t.Helper()
 	d := newDriver(seed)
-	d.journalConfig.bytes, d.isPlain = 0, true
+	d.journalConfig.bytes, d.isPlain, d.options.Summarize = 0, true, summarize
 	d.config = storage.DefaultConfig()
 	d.config.SegmentBytes, d.config.IndexInterval = 700, 100
 	must(t, d.reopen(true))

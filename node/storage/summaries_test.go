@@ -14,7 +14,7 @@ import (
 // newSummarizedLog returns a closed log with many segments, which the manifest knows.
 func newSummarizedLog(t *testing.T, batches int) *damagedLog {
 	t.Helper()
-	d := newPlainDriver(t, 5)
+	d := openPlainDriver(t, 5, true)
 	d.config.SegmentBytes, d.options.Repairable, d.isPlain = 1, true, false
 	d.fill(t, batches)
 	p := &damagedLog{driver: d}
@@ -150,7 +150,7 @@ func TestADirectoryInThePlaceOfTheSummariesIsRemoved(t *testing.T) {
 }
 
 func TestSummariesFromBeforeATruncationAreNotUsed(t *testing.T) {
-	d := newPlainDriver(t, 6)
+	d := openPlainDriver(t, 6, true)
 	d.config.SegmentBytes, d.isPlain = 1, false
 	appendTen := func() { // always with the same offsets and sizes
 		d.newEpoch()
@@ -171,19 +171,5 @@ func TestSummariesFromBeforeATruncationAreNotUsed(t *testing.T) {
 	report, err := d.openOnce()
 	if err != nil || !slices.Contains(report.Rebuilt, segment.SummaryFile) {
 		t.Fatal(report, err)
-	}
-}
-
-func TestNoSummariesAreWrittenUntilTheyAreAllowed(t *testing.T) {
-	d := newDriver(7)
-	isAllowed := false
-	d.journalConfig.bytes, d.config.SegmentBytes, d.config.FlushMessages = 0, 1, 1
-	d.options.MaySummarize = func() bool { return isAllowed }
-	must(t, d.reopen(true))
-	for _, isAllowed = range []bool{false, true} {
-		d.fill(t, 5)
-		if (d.summaries() != nil) != isAllowed {
-			t.Errorf("allowed: %v, but the files are %v", isAllowed, d.files())
-		}
 	}
 }

@@ -7,8 +7,7 @@ import (
 )
 
 // clockTag is a tagged field of ApiVersions with which nodes read each other's system clocks. It is empty in the
-// request, and an int64 in the response: ms since the Unix epoch. Brokers and controllers serve this API, and
-// those of the first release respond without the field.
+// request, and an int64 in the response: ms since the Unix epoch. Brokers and controllers serve this API.
 const clockTag = 20040
 
 // NewClockRequest returns a request for the system clock of another node.

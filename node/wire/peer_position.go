@@ -50,8 +50,8 @@ func withPositionTag[R any, P interface {
 	return P(&own)
 }
 
-// PositionIn returns the position in a request, or nil if its sender is of the first release. isOfNode is false for
-// requests that never have one.
+// PositionIn returns the position in a request, or nil if it has none. isOfNode is false for requests that never
+// have one.
 func PositionIn(req kmsg.Request) (position []byte, isOfNode bool) {
 	if r, ok := req.(taggedRequest); ok {
 		return r.tags().Get(PositionTag), true

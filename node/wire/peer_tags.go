@@ -19,7 +19,7 @@ const (
 )
 
 // Tags are the optional fields after the body of one of our own messages. A node ignores those that it does not
-// know, and the first release ignores all, so they may be sent before an upgrade is finalized. Each is:
+// know, so they may be sent before an upgrade is finalized. Each is:
 //
 //	uvarint tag | uvarint size | value
 type Tags []byte

@@ -48,8 +48,7 @@ func readNodeVersion(r *kbin.Reader) NodeVersion {
 	return v
 }
 
-// VersionIn returns the version of the sender of a message. Without a valid VersionTag it is zero, as for the first
-// release.
+// VersionIn returns the version of the sender of a message. Without a valid VersionTag it is zero.
 func VersionIn(tags Tags) NodeVersion {
 	r := kbin.Reader{Src: tags.Get(VersionTag)}
 	v := readNodeVersion(&r)
@@ -65,7 +64,7 @@ func RequestsVersions(req *kmsg.DescribeQuorumRequest) (found bool) {
 	return found
 }
 
-// NodeVersionsIn returns the versions in a response, or nil if the active controller runs the first release.
+// NodeVersionsIn returns the versions in a response, or nil if it has none.
 func NodeVersionsIn(resp *kmsg.DescribeQuorumResponse) (all []NodeVersion) {
 	resp.UnknownTags.Each(func(tag uint32, value []byte) {
 		for r := (kbin.Reader{Src: value}); tag == NodeVersionsTag && len(r.Src) > 0; {

@@ -8,7 +8,9 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/recovery"
+	"odradek/sim/cluster"
 	"odradek/sim/exemption"
 	"odradek/sim/world"
 )
@@ -77,10 +79,7 @@ func (r *Recovery) runOnEach(nodes []*world.Node, run step, then func()) {
 		return
 	}
 	w, n := r.Operator.w, nodes[0]
-	settings, _, err := config.Load(r.Params.Settings(n.Index()), nil)
-	if err != nil {
-		panic("sim: " + err.Error())
-	}
+	settings := cluster.Load(r.Params.Settings(n.Index()), nil)
 	r.err = fmt.Errorf("a command on node %d does not end", n.Index())
 	n.RunTool(recovery.NewJob(func(t *env.Task) error {
 		if err := run(t, n, settings); !errors.Is(err, env.ErrCancelled) {
@@ -118,7 +117,7 @@ func (r *Recovery) save(t *env.Task, n *world.Node, b *config.Broker) error {
 	if err != nil {
 		return err
 	}
-	r.surveys[n], err = recovery.Decode(file)
+	r.surveys[n], err = recovery.Decode(file, meta.SupportedLevel(b))
 	return errors.Join(err, checkTruncatedFile(file))
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/recovery"
 	"odradek/sim/world"
 )
@@ -47,7 +48,7 @@ func checkRefusals(correct recovery.Request) error {
 
 // checkTruncatedFile returns an error if a part of the file of --save is taken for a whole one.
 func checkTruncatedFile(file []byte) error {
-	if _, err := recovery.Decode(file[:len(file)/2]); err == nil {
+	if _, err := recovery.Decode(file[:len(file)/2], meta.TestLevel); err == nil {
 		return fmt.Errorf("%w half of a file", errAccepted)
 	}
 	return nil

@@ -181,3 +181,14 @@ func Number(key string, n int64) config.Setting {
 
 // ManifestDelay is a time within which changes of a log reach the manifest.
 const ManifestDelay = 2 * time.Second
+
+// Load returns the configuration of a simulated node. It panics if a setting is invalid. A node with
+// odradek.initial.version supports meta.TestLevel, so that it has a level to be upgraded to.
+func Load(settings, overrides []config.Setting) *config.Broker {
+	c, _, err := config.Load(settings, overrides)
+	if err != nil {
+		panic("sim: " + err.Error())
+	}
+	c.HasTestLevel = c.Int(config.OdradekInitialVersion) >= 0
+	return c
+}

@@ -41,7 +41,7 @@ type Checker struct {
 
 	NewestImage *meta.Image // that any node has replayed
 	version     int64       // of NewestImage when it was checked
-	isFinalized bool        // a node has replayed a level above that of the first release
+	isFinalized bool        // a node has replayed meta.TestLevel
 }
 
 // topicExists reports whether the partition's topic has not been deleted.
@@ -128,7 +128,7 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 			err = cmp.Or(x.lineage.Stepped(n, m.(env.Machine)), x.checkImage(n, im))
 		}
 		if err == nil {
-			err = cmp.Or(x.checkController(n, m.(env.Machine)), x.checkFirstRelease(n))
+			err = cmp.Or(x.checkController(n, m.(env.Machine)), x.checkUpgrade(n))
 		}
 	case replicaShard:
 		l := x.shardView(n, m)

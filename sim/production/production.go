@@ -10,13 +10,14 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/sim/campaign"
+	"odradek/sim/cluster"
 	"odradek/sim/world"
 )
 
 // New returns the machines of a node; it is used as sim.RunOptions.New. It panics if the
 // settings of the parameters are invalid.
 func New(k campaign.Params, b world.Boot) []env.Machine {
-	c := load(k.Settings(b.Node), nil)
+	c := cluster.Load(k.Settings(b.Node), nil)
 	c.FirstProducerEpoch = k.Workload.Transactions.FirstEpoch
 	return newMachines(c, b)
 }
@@ -24,15 +25,7 @@ func New(k campaign.Params, b world.Boot) []env.Machine {
 // With returns the machines of a node with these settings. overrides take precedence. It panics
 // if a setting is invalid.
 func With(settings, overrides []config.Setting, b world.Boot) []env.Machine {
-	return newMachines(load(settings, overrides), b)
-}
-
-func load(settings, overrides []config.Setting) *config.Broker {
-	c, _, err := config.Load(settings, overrides)
-	if err != nil {
-		panic("sim: " + err.Error())
-	}
-	return c
+	return newMachines(cluster.Load(settings, overrides), b)
 }
 
 func newMachines(c *config.Broker, b world.Boot) []env.Machine {

@@ -16,11 +16,11 @@ const (
 )
 
 // newSegmentedCluster returns a cluster without a scrub. Its partition has two replicas, and 20 segments.
-func newSegmentedCluster(t *testing.T, more ...config.Setting) *rackCluster {
-	c := newRackCluster(t, append(more,
+func newSegmentedCluster(t *testing.T) *rackCluster {
+	c := newRackCluster(t,
 		config.Setting{Key: "log.scrub.bytes.per.second", Value: "0"},
 		config.Setting{Key: "log.segment.bytes", Value: "1048576"},
-		config.Setting{Key: "log.retention.ms", Value: "-1"})...)
+		config.Setting{Key: "log.retention.ms", Value: "-1"})
 	c.create([]int32{1, 2})
 	for range 20 {
 		c.addSegment()
@@ -63,19 +63,5 @@ func TestASegmentThatAReadFindsMissingIsRepaired(t *testing.T) {
 	c.findLeader()
 	if p := c.fetch(c.leader, c.leader, 13, 2, -1, 0); len(p.RecordBatches) == 0 {
 		t.Errorf("the records cannot be read: error %d", p.ErrorCode)
-	}
-}
-
-func TestSummariesAreWrittenOnlyAfterTheUpgrade(t *testing.T) {
-	c := newSegmentedCluster(t, unfinalized)
-	disk := c.w.Nodes()[0].Disk()
-	if _, exists := disk.Cached(summaryFile); exists {
-		t.Fatal("the first release would not keep this file up to date")
-	}
-	c.finalize()
-	c.runFor(time.Second)
-	c.addSegment()
-	if _, exists := disk.Cached(summaryFile); !exists {
-		t.Error("the log has no summaries")
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
-	"odradek/node/meta"
 	"odradek/node/metrics"
 	"odradek/node/wire"
 )
@@ -83,24 +82,6 @@ func TestAShareGroupSurvivesPowerCutsAndALateDeletion(t *testing.T) {
 	if p := resp.Groups[0].Topics[0].Partitions[0]; p.StartOffset != 1 || p.Lag != 1 {
 		t.Fatalf("described as %+v", p)
 	}
-}
-
-func TestShareGroupsAreRefusedUntilTheUpgradeIsFinalized(t *testing.T) {
-	c := newShareGroupCluster(t, config.Setting{Key: "odradek.initial.version", Value: "1"})
-	for _, req := range []kmsg.Request{
-		&kmsg.ShareGroupHeartbeatRequest{Version: 1, GroupID: "g", MemberID: "a", SubscribedTopicNames: []string{"t"}},
-		&kmsg.ShareGroupDescribeRequest{Version: 1, GroupIDs: []string{"g"}},
-		&kmsg.DescribeShareGroupOffsetsRequest{Groups: []kmsg.DescribeShareGroupOffsetsRequestGroup{{GroupID: "g"}}},
-		&kmsg.AlterShareGroupOffsetsRequest{GroupID: "g"},
-		&kmsg.DeleteShareGroupOffsetsRequest{GroupID: "g"},
-	} {
-		code := wire.ErrorCode(c.request(0, req))
-		if code != kerr.UnsupportedVersion.Code || c.w.NewestImage().HasTopic(meta.ShareStateTopic) {
-			t.Errorf("%T: %v", req, kerr.ErrorForCode(code))
-		}
-	}
-	c.finalize()
-	c.alter(0)
 }
 
 func shareGroupActions(t metricTest) {

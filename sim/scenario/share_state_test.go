@@ -112,19 +112,6 @@ func TestShareStateSurvivesPruningAndAPowerCutOfAllNodes(t *testing.T) {
 	c.expectStart("cold", 0, 3)
 }
 
-func TestShareStateIsWrittenOnlyAfterTheUpgradeIsFinalized(t *testing.T) {
-	c := newShareStateCluster(t, config.Setting{Key: "odradek.initial.version", Value: "1"})
-	found, code := c.find(), wire.ErrorCode(c.request(0, c.initializeRequest("g")))
-	c.runFor(time.Second)
-	if found.ErrorCode == 0 || code != kerr.UnsupportedVersion.Code ||
-		c.w.NewestImage().HasTopic(meta.ShareStateTopic) {
-		t.Fatalf("found %+v, and initialized with %v", found, kerr.ErrorForCode(code))
-	}
-	c.finalize()
-	c.runFor(time.Second)
-	c.expect(c.initializeRequest("g"), nil)
-}
-
 func TestARestoreKeepsShareStateUpToTheRestoredEnd(t *testing.T) {
 	c := newShareStateCluster(t, slices.Concat(storeSettings,
 		[]config.Setting{{Key: "odradek.remote.upload.interval.ms", Value: "10000"}})...)

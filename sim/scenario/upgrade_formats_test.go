@@ -102,7 +102,7 @@ func TestTheGuideHasTheVersionOfEveryMetadataRecord(t *testing.T) {
 	}
 	isKnown := func(key, version int) bool {
 		header := binary.AppendUvarint([]byte{1}, uint64(key))
-		return meta.NeedsNewerBinary(append(header, byte(version))) == ""
+		return meta.NeedsNewerBinary(append(header, byte(version)), meta.LatestLevel) == ""
 	}
 	for key := range math.MaxInt16 {
 		version := -1

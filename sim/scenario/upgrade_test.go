@@ -18,15 +18,14 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/record"
-	"odradek/node/storage/diskio"
 	"odradek/node/storage/manifest"
 	"odradek/sim/world"
 )
 
 const metadataLogDir = world.DataDir + "/__cluster_metadata-0"
 
-// unfinalized makes a cluster start at the level of the first release.
-var unfinalized = config.Setting{Key: "odradek.initial.version", Value: "0"}
+// unfinalized makes a cluster start below meta.TestLevel, which its nodes support.
+var unfinalized = config.Setting{Key: "odradek.initial.version", Value: "1"}
 
 // stopNode shuts a node down, and waits for that.
 func (c *rackCluster) stopNode(n *world.Node) {
@@ -34,11 +33,11 @@ func (c *rackCluster) stopNode(n *world.Node) {
 	eventually(c.t, c.w, time.Minute, 10*time.Millisecond, "the node stops", n.Down)
 }
 
-// finalize asks node 1 to finalize the latest level.
+// finalize asks node 1 to finalize meta.TestLevel.
 func (c *rackCluster) finalize() *kmsg.UpdateFeaturesResponse {
 	req := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 5000}
 	req.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{
-		{Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LatestLevel), UpgradeType: 1},
+		{Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.TestLevel), UpgradeType: 1},
 	}
 	return c.request(0, req).(*kmsg.UpdateFeaturesResponse)
 }
@@ -77,7 +76,7 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 		change  change
 		message string
 	}{
-		{"meta.properties", edit("odradek.version=2", "odradek.version=9"), "has the finalized level 9"},
+		{"meta.properties", edit("odradek.version=1", "odradek.version=9"), "has the finalized level 9"},
 		{"meta.properties", edit("version=1", "version=2"), "has format version 2"},
 		{logdir.MetaPropertiesCopyFile, edit("version=1", "version=2"), "has format version 2"},
 		{manifest.FileName, edit("ODRMNFT2", "ODRMNFT3"), "has format version 3"},
@@ -89,10 +88,6 @@ func TestANodeThatMeetsANewerFormatSaysSoAndChangesNothing(t *testing.T) {
 		}, "an entry of an unknown kind"},
 		{"odradek-journal-0.wal", func(_ *testing.T, d *world.Disk, file string) {
 			d.WriteFile(file, []byte("ODRJRNL2"))
-		}, "has format version 2"},
-		{"t-0/recovery-point.v2", func(_ *testing.T, d *world.Disk, file string) {
-			d.WriteFile(file, nil)
-			d.WriteFile(path.Join(metadataLogDir, diskio.LastLevelFile), []byte("9\n"))
 		}, "has format version 2"},
 		{"__cluster_metadata-0/quorum-state", edit(`"data_version":1`, `"data_version":2`), "has format version 2"},
 		{"__cluster_metadata-0/" + quorum.StateCopyFile, edit(`"data_version":1`, `"data_version":2`),
@@ -138,36 +133,6 @@ func TestANewerFileOfAPartitionIsFoundWhenItIsOpened(t *testing.T) {
 	})
 }
 
-// The first release deletes diskio.LastLevelFile at its start, and does not update the copy of the vote.
-func TestFilesThatAnOlderBinaryHasIgnoredAreSetAside(t *testing.T) {
-	for name, k := range map[string]struct {
-		settings     []config.Setting
-		olderHasRun  bool
-		wantSetAside bool
-	}{
-		"restart":   {[]config.Setting{unfinalized}, false, false},
-		"rollback":  {[]config.Setting{unfinalized}, true, true},
-		"finalized": {nil, true, false},
-	} {
-		c := newRackCluster(t, k.settings...)
-		c.create()
-		n := c.w.Nodes()[1]
-		for restart := range 2 {
-			c.stopNode(n)
-			if k.olderHasRun && restart == 1 {
-				n.Disk().RemoveAll(path.Join(metadataLogDir, diskio.LastLevelFile))
-			}
-			n.Start()
-			eventually(t, c.w, time.Minute, 10*time.Millisecond, name+": the node starts", n.Up)
-		}
-		_, isSetAside := n.Disk().Durable(path.Join(metadataLogDir, quorum.StateCopyFile+".stale"))
-		_, hasCopy := n.Disk().Durable(path.Join(metadataLogDir, quorum.StateCopyFile))
-		if isSetAside != k.wantSetAside || !hasCopy {
-			t.Errorf("%s: the copy was set aside: %v; there is a current one: %v", name, isSetAside, hasCopy)
-		}
-	}
-}
-
 func TestAnUpgradeIsNotFinalizedWhileAVoterIsStopped(t *testing.T) {
 	c := newRackCluster(t, unfinalized)
 	c.create()
@@ -187,7 +152,7 @@ func TestAnUpgradeIsNotFinalizedWhileAVoterIsStopped(t *testing.T) {
 	c.runFor(time.Second)
 	for _, n := range c.w.Nodes() {
 		text, _ := n.Disk().Durable(path.Join(world.DataDir, logdir.MetaPropertiesFile))
-		if p, err := logdir.ParseMetaProperties(text); err != nil || meta.Level(p.Level) != meta.LatestLevel {
+		if p, err := logdir.ParseMetaProperties(text); err != nil || meta.Level(p.Level) != meta.TestLevel {
 			t.Errorf("node %d has %q: %v", n.Index()+1, text, err)
 		}
 	}

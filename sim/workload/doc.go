@@ -23,7 +23,7 @@
 //	share       a share group, with key order, backoff and dead letters
 //	rot         damage to all replicas of a partition
 //	hostile     a tenant who sends extreme and malformed requests
-//	upgrade     a cluster that starts at the level of the first release, and is finalized
+//	upgrade     a cluster that starts below the level that its nodes support, and is finalized
 //	scaling     a broker that is drained, removed and added
 //	management  an administrator whose changes are compared with a model
 //	unclean     an unclean election

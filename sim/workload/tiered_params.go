@@ -83,12 +83,11 @@ func drawTiered(k *Params, seed uint64, _ Conditions, always bool) {
 // IsTiered reports whether the cluster has an object store.
 func (k Params) IsTiered() bool { return k.Tiered != TieredParams{} }
 
-// TieredConfigs returns the configs that make a topic tiered: names and values in turn. There are none while the
-// upgrade is not finalized; such runs have only backups, and the switchedTopic.
+// TieredConfigs returns the configs that make a topic tiered: names and values in turn.
 func (k Params) TieredConfigs() []string {
 	t := k.Tiered
 	switch {
-	case !k.IsTiered() || k.Upgrade != (UpgradeParams{}):
+	case !k.IsTiered():
 		return nil
 	case t.LocalRetention == 0:
 		return []string{"remote.storage.enable", "true", "local.retention.bytes", "1"}

@@ -17,7 +17,7 @@ func (UpgradeParams) define() definition {
 		help: "an upgrade that is finalized during the run",
 		draw: drawUpgrade,
 		settings: func(Params, cluster.Params) []config.Setting {
-			return []config.Setting{cluster.Number("odradek.initial.version", int64(meta.LevelFirstRelease))}
+			return []config.Setting{cluster.Number("odradek.initial.version", int64(meta.LatestLevel))}
 		},
 	}
 }

@@ -164,9 +164,7 @@ func (c *Controller) expireSessions() {
 // firstRecords returns the records with which a new cluster begins.
 func (c *Controller) firstRecords() []meta.Record {
 	records := meta.BootstrapRecords(c.node.Config.Int(config.MinInsyncReplicas))
-	if level := c.log.Versions.FirstLevel(); level > meta.LevelFirstRelease {
-		records = append(records, meta.LevelRecord(level))
-	}
+	records = append(records, meta.LevelRecord(c.log.Versions.FirstLevel()))
 	return append(records, c.initialUsers()...)
 }
 
@@ -176,7 +174,7 @@ func (c *Controller) initialUsers() []meta.Record {
 	switch {
 	case image.Version() < 0:
 		return meta.CredentialRecords(slices.Concat(settings.FormatUsers, settings.FileUsers))
-	case len(image.Credentials()) == 0 && image.SupportsAccessControl():
+	case len(image.Credentials()) == 0:
 		return meta.CredentialRecords(settings.FileUsers)
 	}
 	return nil

@@ -149,10 +149,8 @@ func (k *Check) beginRound() {
 			}
 			if r.HasClock {
 				current.others = append(current.others, r.Offset)
-			} else if r.HasResponded {
-				current.withoutClock++
 			}
-			if r.HasResponded && p.via == machine.ControllerIndex {
+			if r.HasClock && p.via == machine.ControllerIndex {
 				current.silentVoters--
 			}
 			left--

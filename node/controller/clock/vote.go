@@ -23,7 +23,6 @@ type vote struct {
 // round is the result of reading the clocks of all nodes once. Offsets are explained in package machine.
 type round struct {
 	nodes        int     // that were asked, and this one
-	withoutClock int     // nodes of the first release that have responded
 	own          int64   // offset of this node
 	others       []int64 // offsets of the nodes that have responded
 	silentVoters int     // that were asked, and have not responded
@@ -34,7 +33,7 @@ type round struct {
 // mayStoreTimes reports whether more clocks were read than can be wrong, so that the latest one is not behind. Brokers
 // show their clocks only when they are registered. So the voters are enough, or no broker could be the first.
 func (r *round) mayStoreTimes() bool {
-	return len(r.others)+r.withoutClock >= max((r.nodes-1)/2, 1) || r.silentVoters == 0
+	return len(r.others) >= max((r.nodes-1)/2, 1) || r.silentVoters == 0
 }
 
 const (
@@ -52,10 +51,8 @@ func (v *vote) needed(r *round, isComplete bool) int {
 	switch {
 	case !isComplete || read >= majority:
 		return majority
-	case r.nodes < 3 || read+r.withoutClock == r.nodes:
+	case r.nodes < 3:
 		return read
-	case r.withoutClock > 0: // a node that is down has a clock if it has shown it before
-		return max(read, min(v.agreedBy, majority))
 	case r.uptime >= majorityWait && v.agreedBy < majority:
 		return max(read, 2)
 	}

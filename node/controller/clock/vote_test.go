@@ -22,20 +22,18 @@ func TestTheTimeAfterRoundsOfClocks(t *testing.T) {
 		rounds           []round
 		earliest, latest int64
 	}{
-		"this clock is ahead":        {[]round{{nodes: 3, own: day, others: []int64{0, 0}}}, 0, 0},
-		"another one is behind":      {[]round{{nodes: 3, others: []int64{-day, 0}}}, 0, 0},
-		"one is wrong, one is down":  {[]round{{nodes: 3, own: day, others: []int64{0}}}, 0, day},
-		"the same after agreement":   {[]round{agreed, {nodes: 3, own: -day, others: []int64{0}}}, 0, 0},
-		"cut off after agreement":    {[]round{agreed, {nodes: 3, own: day, uptime: time.Hour}}, 0, 0},
-		"cut off from the start":     {[]round{{nodes: 3, own: day, uptime: time.Hour}}, unknown, day},
-		"all clocks are set":         {[]round{agreed, {nodes: 3, own: day, others: []int64{day}}}, day, day},
-		"two of five, at the start":  {[]round{{nodes: 5, others: []int64{0}}}, unknown, 0},
-		"two of five, later":         {[]round{{nodes: 5, others: []int64{0}, uptime: majorityWait}}, 0, 0},
-		"nodes of the first release": {[]round{{nodes: 3, withoutClock: 1}}, 0, 0},
-		"an upgraded one restarts":   {[]round{agreed, {nodes: 3, own: day, withoutClock: 1}}, 0, 0},
-		"a second node joins":        {[]round{{nodes: 1}, {nodes: 2, others: []int64{day}}}, 0, day},
-		"a single node jumps":        {[]round{{nodes: 1}, {nodes: 1, own: day, hasJumped: true}}, 0, day},
-		"and stays there":            {[]round{{nodes: 1}, {nodes: 1, own: day}}, day, day},
+		"this clock is ahead":       {[]round{{nodes: 3, own: day, others: []int64{0, 0}}}, 0, 0},
+		"another one is behind":     {[]round{{nodes: 3, others: []int64{-day, 0}}}, 0, 0},
+		"one is wrong, one is down": {[]round{{nodes: 3, own: day, others: []int64{0}}}, 0, day},
+		"the same after agreement":  {[]round{agreed, {nodes: 3, own: -day, others: []int64{0}}}, 0, 0},
+		"cut off after agreement":   {[]round{agreed, {nodes: 3, own: day, uptime: time.Hour}}, 0, 0},
+		"cut off from the start":    {[]round{{nodes: 3, own: day, uptime: time.Hour}}, unknown, day},
+		"all clocks are set":        {[]round{agreed, {nodes: 3, own: day, others: []int64{day}}}, day, day},
+		"two of five, at the start": {[]round{{nodes: 5, others: []int64{0}}}, unknown, 0},
+		"two of five, later":        {[]round{{nodes: 5, others: []int64{0}, uptime: majorityWait}}, 0, 0},
+		"a second node joins":       {[]round{{nodes: 1}, {nodes: 2, others: []int64{day}}}, 0, day},
+		"a single node jumps":       {[]round{{nodes: 1}, {nodes: 1, own: day, hasJumped: true}}, 0, day},
+		"and stays there":           {[]round{{nodes: 1}, {nodes: 1, own: day}}, day, day},
 	} {
 		var v vote
 		for _, r := range c.rounds {

@@ -90,8 +90,8 @@ func (a *Addresses) newRequest(v quorum.Voter) kmsg.UpdateRaftVoterRequest {
 	return req
 }
 
-// send sends a request on a connection of its own, because an earlier release closes it. A request without an epoch is
-// repeated with that of the response.
+// send sends a request on a connection of its own. A request without an epoch is repeated with
+// that of the response.
 func (a *Addresses) send(at string, req kmsg.UpdateRaftVoterRequest) {
 	l := a.node.NewLink(func() string { return at })
 	l.Request(&req, addressInterval, func(resp kmsg.Response, err error) {
@@ -199,7 +199,7 @@ func (a *Addresses) Verify(v quorum.Voter, done func(error)) {
 			return
 		}
 		peer := a.guard.parsePosition(resp.(*wire.MetadataPullResponse).Tags.Get(wire.PositionTag))
-		if peer.isOtherCluster || (peer.node != v.ID && peer.node != NoNode) { // the first release shows no id
+		if peer.isOtherCluster || (peer.node != v.ID && peer.node != NoNode) { // a new node shows no id
 			err = fmt.Errorf("the node at %q is not node %d of this cluster", at, v.ID)
 		}
 		done(err)

@@ -51,7 +51,7 @@ func (g *Guard) encodePosition(p quorum.Position) []byte {
 
 func (g *Guard) clusterChecksum() uint32 { return crc32.ChecksumIEEE([]byte(g.node.Image.ClusterID)) }
 
-// parsePosition reads the position of another node. A node that shows none is of the first release.
+// parsePosition reads the position of another node. A node of Kafka shows none.
 func (g *Guard) parsePosition(b []byte) Position {
 	r := kbin.Reader{Src: b}
 	cluster, node := r.Uint32(), r.Int32()
@@ -205,7 +205,7 @@ func (g *Guard) forgetAheadNodes() { clear(g.aheadNodes) }
 
 // isBehind reports whether another node has committed records that this active controller lacks. Then this node is no
 // longer the leader and will notice it soon, or its log is another one. This finds conflicts that the histories do
-// not show, because the other node or its snapshot is of the first release.
+// not show, such as that with a snapshot of a running virtual machine.
 func (g *Guard) isBehind(p Position) bool {
 	if p.end == 0 {
 		return false

@@ -67,7 +67,7 @@ func (g *Guard) noteConflict(p Position, err error) {
 func (g *Guard) explain(k *conflict) string {
 	other := fmt.Sprintf("node %d", k.peer.node)
 	if k.peer.node == NoNode {
-		other = "a node of an older version"
+		other = "an unknown node"
 	}
 	switch {
 	case k.peer.node == NoNode && g.history.known.IsAdopted():

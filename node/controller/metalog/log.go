@@ -61,7 +61,7 @@ type Listener interface {
 }
 
 // New returns the metadata log of a node. It does not touch the disk before Open.
-func New(node *local.Node, dirs *logdir.Set, level *logdir.FinalizedLevel, listener Listener) *Log {
+func New(node *local.Node, dirs *logdir.Set, listener Listener) *Log {
 	replica := &Replica{node: node, dirs: dirs}
 	history := &history{node: node, dirs: dirs}
 	guard := &Guard{node: node, dirs: dirs, replica: replica, history: history, aheadNodes: map[int32]*aheadNode{}}
@@ -83,7 +83,7 @@ func New(node *local.Node, dirs *logdir.Set, level *logdir.FinalizedLevel, liste
 		removal: &removalCheck{node: node, replica: replica, peers: peers, guard: guard},
 	}
 	l.role = &role{
-		node: node, dirs: dirs, level: level, replica: replica, history: history, guard: guard, watch: watch,
+		node: node, dirs: dirs, replica: replica, history: history, guard: guard, watch: watch,
 		owner: l, onStarted: listener.Progressed,
 		newPuller: func() *puller {
 			return &puller{
@@ -96,12 +96,12 @@ func New(node *local.Node, dirs *logdir.Set, level *logdir.FinalizedLevel, liste
 	return l
 }
 
-// Open reads the history and opens the log, in its role. finalized is the level in meta.properties.
-func (l *Log) Open(t *env.Task, finalized meta.Level) error {
+// Open reads the history and opens the log, in its role.
+func (l *Log) Open(t *env.Task) error {
 	if err := l.history.read(t); err != nil {
 		return err
 	}
-	return l.role.openInOnlineDir(t, finalized)
+	return l.role.openInOnlineDir(t)
 }
 
 // Start joins the quorum. From now on Tick and Check must be called every quorum.TickInterval.
@@ -207,16 +207,12 @@ func (l *Log) CommittedControl(now env.Time, last int64, epoch int32, out *env.O
 // replay applies committed records to the image. It stops the node if one does not fit.
 func (l *Log) replay(first int64, records []meta.Record) {
 	image := l.node.Image
-	isFirstBatch := image.Version() < 0
 	for i, r := range records {
 		if err := image.Replay(first+int64(i), r); err != nil {
 			l.node.Stop(fmt.Errorf("the metadata log is inconsistent: %w. "+
 				"If other controllers have a working quorum, run %s. Otherwise %s", err, joinCommand, recoverAdvice))
 			return
 		}
-	}
-	if isFirstBatch && image.Finalized(meta.LevelRecovery) && !l.history.known.Origin.IsZero() {
-		l.history.known.KeepsOrigin = true
 	}
 }
 
@@ -274,7 +270,7 @@ func (l *Log) Snapshot() iter.Seq[[]byte] {
 // Failed is called when the log cannot be used any more.
 func (l *Log) Failed(_ env.Time, err error, _ *env.Outbox) {
 	if errors.Is(err, diskio.ErrNewerFormat) {
-		err = tooOld(err)
+		err = tooOld(l.node.Config, err)
 	}
 	if !l.node.IsShuttingDown() {
 		l.role.fail(explainHistory(l.Replica.path(), err))

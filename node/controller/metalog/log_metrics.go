@@ -30,7 +30,7 @@ func (c *counters) countCommitted(now time.Duration, records []meta.Record, isLe
 // AddMetrics adds the versions, the state of the quorum and its traffic.
 func (l *Log) AddMetrics(out *machine.Scrape) {
 	out.Add(metrics.BuildInfo, 1, l.node.Config.Release)
-	out.Add(metrics.SupportedLevel, int64(meta.LatestLevel))
+	out.Add(metrics.SupportedLevel, int64(meta.SupportedLevel(l.node.Config)))
 	out.Add(metrics.FinalizedLevel, int64(l.node.Image.Level()))
 	if log := l.Replica.current(); log != nil {
 		status := log.Status()

@@ -20,7 +20,6 @@ import (
 type role struct {
 	node      *local.Node
 	dirs      *logdir.Set
-	level     *logdir.FinalizedLevel
 	replica   *Replica
 	history   *history
 	guard     *Guard
@@ -40,7 +39,7 @@ func (r *role) options() quorum.Options {
 	return quorum.Options{
 		Dir: r.replica.path(), ClusterID: r.node.Image.ClusterID,
 		Self: r.replica.self(), Voters: r.replica.configuredVoters(), History: &r.history.known,
-		Owner: r.owner, Tasks: &r.node.Tasks, Rand: r.node.Rand, CheckRecord: checkRecord,
+		Owner: r.owner, Tasks: &r.node.Tasks, Rand: r.node.Rand, CheckRecord: recordCheck(r.node.Config),
 	}
 }
 
@@ -172,10 +171,7 @@ func (r *role) reopen(asVoter bool) {
 		if err := r.dirs.AwaitSpace(t, func() error { return convertFiles(t, r.options()) }); err != nil {
 			return err
 		}
-		if err := r.open(t, asVoter); err != nil {
-			return err
-		}
-		return saveLastLevel(t, r.replica.path()) // the directory may be new since the start
+		return r.open(t, asVoter)
 	}, func(err error) {
 		r.isSwitching = false
 		if err != nil {

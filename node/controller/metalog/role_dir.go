@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"odradek/node/env"
-	"odradek/node/meta"
 )
 
 // Without metadata.log.dir the metadata log is in the first log directory. If that one is offline, a broker gets the
@@ -14,22 +13,15 @@ import (
 
 func (r *role) isDirOffline() bool { return r.dirs.IsOffline(r.dirs.MetadataDir().Path) }
 
-// openInOnlineDir opens the log, in the next log directory if its own is offline or fails. finalized is as for
-// setAsideStaleFiles.
-func (r *role) openInOnlineDir(t *env.Task, finalized meta.Level) error {
+// openInOnlineDir opens the log, in the next log directory if its own is offline or fails.
+func (r *role) openInOnlineDir(t *env.Task) error {
 	for {
 		if r.isDirOffline() {
 			r.dirs.UseNextMetadataDir()
 		}
-		err := setAsideStaleFiles(t, r.dirs, r.replica.path(), finalized)
-		if err == nil && r.isDirOffline() {
-			continue
-		}
+		err := r.openInItsRole(t)
 		if err == nil {
-			err = r.openInItsRole(t)
-		}
-		if err == nil {
-			return r.dirs.Use(r.dirs.MetadataDir().Path, func() error { return saveLastLevel(t, r.replica.path()) })
+			return nil
 		}
 		r.fail(fmt.Errorf("metadata log: %w", explainHistory(r.replica.path(), err)))
 		if r.node.HasStopped() {
@@ -75,7 +67,7 @@ func (r *role) leaveDir() {
 	if wasVoter {
 		r.owner.Following(r.node.Now, NoNode, r.replica.lastEpoch, r.node.Out)
 	}
-	r.node.Start(func(t *env.Task) error { return r.openInOnlineDir(t, r.level.Get()) }, func(err error) {
+	r.node.Start(r.openInOnlineDir, func(err error) {
 		r.isSwitching = false
 		if err != nil {
 			r.node.Stop(err)

@@ -15,8 +15,8 @@ import (
 )
 
 // Versions knows the versions of the other nodes. Each message of Raft and each pull has the version of its sender.
-// So the active controller knows the versions of all running nodes, and no record is needed that the first release
-// could not read. Of a stopped broker it knows the level in its registration.
+// So the active controller knows the versions of all running nodes. Of a stopped broker it knows the level in its
+// registration.
 type Versions struct {
 	node    *local.Node
 	replica *Replica
@@ -30,10 +30,12 @@ type peerVersion struct {
 	isRefused bool // this was logged
 }
 
+func (s *Versions) supported() meta.Level { return meta.SupportedLevel(s.node.Config) }
+
 // own returns the version of this node.
 func (s *Versions) own() wire.NodeVersion {
 	return wire.NodeVersion{
-		NodeID: s.node.ID(), Supported: int16(meta.LatestLevel), Finalized: int16(s.node.Image.Level()),
+		NodeID: s.node.ID(), Supported: int16(s.supported()), Finalized: int16(s.node.Image.Level()),
 		Release: s.node.Config.Release,
 	}
 }
@@ -72,8 +74,9 @@ func (s *Versions) accepts(sender int32, tags wire.Tags) bool {
 
 // stopForLevelOf stops this node if another one knows a finalized level that this one does not support.
 func (s *Versions) stopForLevelOf(other wire.NodeVersion) {
-	if meta.Level(other.Finalized) > meta.LatestLevel {
-		s.node.Stop(tooOld(fmt.Errorf("node %d reports that level %d is finalized", other.NodeID, other.Finalized)))
+	if meta.Level(other.Finalized) > s.supported() {
+		reason := fmt.Errorf("node %d reports that level %d is finalized", other.NodeID, other.Finalized)
+		s.node.Stop(tooOld(s.node.Config, reason))
 	}
 }
 
@@ -110,7 +113,7 @@ func (s *Versions) SupportedLevels() map[int32]meta.Level {
 // FirstLevel returns the level of a new cluster: the highest that all known nodes support, unless the operator has
 // chosen a lower one.
 func (s *Versions) FirstLevel() meta.Level {
-	level := meta.LatestLevel
+	level := s.supported()
 	for _, v := range s.All() {
 		if v.Supported != wire.UnknownLevel {
 			level = min(level, meta.Level(v.Supported))
@@ -122,5 +125,5 @@ func (s *Versions) FirstLevel() meta.Level {
 	if formatted := s.node.Config.FormatLevel; formatted != nil {
 		level = min(level, meta.Level(*formatted))
 	}
-	return level
+	return max(level, meta.FirstLevel)
 }

@@ -20,14 +20,16 @@ func newVersions(t *testing.T) (*Versions, *nodetest.Driver) {
 	return &Versions{node: node, replica: &Replica{node: node}, byNode: map[int32]peerVersion{}}, driver
 }
 
-func TestTheFirstReleaseIsRefusedOnceTheUpgradeIsFinalized(t *testing.T) {
+func TestAnOlderNodeIsRefusedOnceTheUpgradeIsFinalized(t *testing.T) {
 	s, driver := newVersions(t)
+	s.node.Config.HasTestLevel = true
+	older := tagsOf(wire.NodeVersion{Supported: int16(meta.LatestLevel)})
 	driver.Do(func() {
-		if !s.accepts(2, nil) || s.FirstLevel() != meta.LevelFirstRelease {
+		if !s.accepts(2, older) || s.FirstLevel() != meta.LatestLevel {
 			t.Errorf("before the finalization it is refused, or a new cluster with it has level %d", s.FirstLevel())
 		}
-		s.node.Image.MustReplay(100, meta.LevelRecord(meta.LatestLevel))
-		if s.accepts(2, nil) || s.accepts(2, wire.Tags{0, 200}) {
+		s.node.Image.MustReplay(100, meta.LevelRecord(meta.TestLevel))
+		if s.accepts(2, older) || s.accepts(2, nil) || s.accepts(2, wire.Tags{0, 200}) {
 			t.Error("it is accepted")
 		}
 		if !s.accepts(2, s.tags()) {

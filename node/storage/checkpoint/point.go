@@ -15,7 +15,7 @@ import (
 //	int32 next epoch | uint32 aborted transactions | uint32 position in the segment | uint32 CRC-32C
 //
 // An intact slot is never overwritten, so a torn write leaves the one before it. Without an intact
-// slot recovery reads the whole log. Files of earlier versions lack the fields about transactions.
+// slot recovery reads the whole log.
 type Point struct {
 	Offset        int64
 	Start         int64
@@ -43,10 +43,8 @@ const slotSize = 48
 
 var be = binary.BigEndian
 
-const (
-	earlierSlotSize = 32 // without the fields about transactions
-	slotCRCSize     = 4  // the CRC covers the bytes before it
-)
+// slotCRCSize is the size of the CRC, which covers the bytes before it.
+const slotCRCSize = 4
 
 // encode returns the slot of the point.
 func (p Point) encode() []byte {
@@ -62,17 +60,8 @@ func (p Point) encode() []byte {
 
 // Parse returns the last intact slot, and whether any slot is damaged.
 func Parse(b []byte) (p Point, found, damaged bool) {
-	p, found, damaged = parseSlots(b, slotSize)
-	if found {
-		return p, found, damaged
-	}
-	return parseSlots(b, earlierSlotSize)
-}
-
-// parseSlots reads the slots of a file in which each has this size.
-func parseSlots(b []byte, size int) (p Point, found, damaged bool) {
-	for ; len(b) > 0; b = b[min(size, len(b)):] {
-		if slot, ok := parseSlot(b[:min(size, len(b))], size); ok {
+	for ; len(b) > 0; b = b[min(slotSize, len(b)):] {
+		if slot, ok := parseSlot(b); ok {
 			p, found = slot, true
 		} else {
 			damaged = true
@@ -88,22 +77,19 @@ func SyncedOffsets(file []byte) (start, synced int64) {
 	return p.Start, max(p.Offset, p.HighWatermark)
 }
 
-func parseSlot(b []byte, size int) (Point, bool) {
-	end := size - slotCRCSize
-	if len(b) < size || diskio.Checksum(b[:end]) != be.Uint32(b[end:]) {
+func parseSlot(b []byte) (Point, bool) {
+	const end = slotSize - slotCRCSize
+	if len(b) < slotSize || diskio.Checksum(b[:end]) != be.Uint32(b[end:]) {
 		return Point{}, false
 	}
 	p := Point{
 		Offset:        int64(be.Uint64(b)),
 		Start:         int64(be.Uint64(b[8:])),
 		HighWatermark: int64(be.Uint64(b[16:])),
-		Position:      int64(be.Uint32(b[end-4:])),
-	}
-	p.LastStable = p.HighWatermark // the short slot is older than transactions
-	if size == slotSize {
-		p.LastStable = int64(be.Uint64(b[24:]))
-		p.NextEpoch = int32(be.Uint32(b[32:]))
-		p.Aborted = int64(be.Uint32(b[36:]))
+		LastStable:    int64(be.Uint64(b[24:])),
+		NextEpoch:     int32(be.Uint32(b[32:])),
+		Aborted:       int64(be.Uint32(b[36:])),
+		Position:      int64(be.Uint32(b[40:])),
 	}
 	return p, p.Offset >= 0 && p.Start >= 0 && p.HighWatermark >= 0
 }

@@ -12,10 +12,6 @@ import (
 // TmpSuffix ends the name of a file that is not complete yet. Recovery removes it.
 const TmpSuffix = ".tmp"
 
-// LastLevelFile has the level of the binary that has last opened the metadata log, and lies in its directory.
-// The first release cannot write it. It deletes it instead, because the name is that of a temporary file.
-const LastLevelFile = "last-odradek-version" + TmpSuffix
-
 // ReadFile reads a whole small file. It returns env.ErrNotExist if there is none.
 func ReadFile(t *env.Task, file string) ([]byte, error) {
 	id := t.Out().NewFile()

@@ -14,7 +14,6 @@ const (
 	entryIdle    = 2
 	entryOpen    = 3
 
-	entryJournal         = 4
 	entryCommitUnknown   = 5
 	entryCompacted       = 6
 	entryJournalPosition = 7
@@ -200,12 +199,9 @@ func (x ExpectedJournal) Entry(name string) []byte {
 	return be.AppendUint64(be.AppendUint64(b, x.Position.ID), x.Position.Sequence)
 }
 
-func decodeExpectedJournal(b []byte, kind byte) (x ExpectedJournal, rest []byte, ok bool) {
-	switch {
-	case kind == entryJournal && len(b) >= 8: // of an earlier version
-		return ExpectedJournal{Size: int64(be.Uint64(b))}, b[8:], true
-	case len(b) >= 24:
-		return ExpectedJournal{int64(be.Uint64(b)), JournalPosition{be.Uint64(b[8:]), be.Uint64(b[16:])}}, b[24:], true
+func decodeExpectedJournal(b []byte) (x ExpectedJournal, rest []byte, ok bool) {
+	if len(b) < 24 {
+		return x, nil, false
 	}
-	return x, nil, false
+	return ExpectedJournal{int64(be.Uint64(b)), JournalPosition{be.Uint64(b[8:]), be.Uint64(b[16:])}}, b[24:], true
 }

@@ -21,10 +21,9 @@ import (
 //	            uint16 count of epochs | int32 epoch, int64 start of each
 //	  compacted as idle | int64 clean bytes, dirty bytes, oldest dirty, first young, horizon
 //	  open      topic's id, 16 | int64 start, end, from, to, bytes
-//	  journal   int64 least size of the file
-//	  position  as journal | uint64 journal's id, sequence number of a durable frame
+//	  journal   int64 least size of the file | uint64 journal's id, sequence number of a durable frame
 //	  unknown   as open: there are records, but none is known to be committed
-//	  epoch     as open | int32 leader epoch of the record before end, plus 1; only when the upgrade is finalized
+//	  epoch     as open | int32 leader epoch of the record before end, plus 1
 //
 // The slot with the higher sequence number is valid, and the last entry of each name. Slots are
 // overwritten in place, alternately: that works on a full disk, and a power cut leaves one intact.
@@ -180,8 +179,8 @@ func (m *Manifest) applyEntries(b []byte) bool {
 			m.Idle[name], b, ok = decodeIdleLog(b, kind)
 		case entryOpen, entryCommitUnknown, entryOpenWithEpoch:
 			m.Expected[name], b, ok = decodeExpectedLog(b, kind)
-		case entryJournal, entryJournalPosition:
-			m.Journals[name], b, ok = decodeExpectedJournal(b, kind)
+		case entryJournalPosition:
+			m.Journals[name], b, ok = decodeExpectedJournal(b)
 		default:
 			ok = false
 		}

@@ -233,7 +233,7 @@ func (s *survey) leftovers() (found []finding, _ error) {
 // isLeftover reports whether a file is temporary, or an index without a segment.
 func (s *survey) isLeftover(name string) bool {
 	if strings.HasSuffix(name, diskio.TmpSuffix) {
-		return name != diskio.LastLevelFile
+		return true
 	}
 	for _, suffix := range []string{segment.IndexSuffix, segment.TimeSuffix, segment.AbortedSuffix} {
 		if base, ok := segment.ParseFileName(name, suffix); ok {

@@ -79,7 +79,7 @@ func (k *Keeper) scheduleRound() {
 		if k.node.IsEnding() {
 			return
 		}
-		if !k.node.Image.Finalized(meta.LevelRecovery) {
+		if k.node.Image.Version() < 0 { // there are no metadata yet
 			k.scheduleRound()
 			return
 		}

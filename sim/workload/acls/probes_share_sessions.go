@@ -20,7 +20,7 @@ func (p *accessProbe) shareFetch() kmsg.Request {
 	}
 	p.checkMore = func(resp kmsg.Response) {
 		code := resp.(*kmsg.ShareFetchResponse).ErrorCode
-		if code == kerr.UnsupportedVersion.Code || code == kerr.ShareSessionLimitReached.Code {
+		if code == kerr.ShareSessionLimitReached.Code {
 			p.required = nil
 		}
 	}

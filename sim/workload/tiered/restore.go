@@ -20,9 +20,6 @@ import (
 // CheckRestore reads all topics, calls restore, and compares them with what the new cluster has. restore must destroy
 // all nodes, call its argument, and start the restored ones. It returns the restored remote logs.
 func (x *Workload) CheckRestore(restore func(destroyed func()) (*meta.Image, error)) error {
-	if _, hasHead := x.World.Store.Object("head"); !hasHead {
-		return nil // the upgrade is not finalized
-	}
 	x.World.RunFor(client.LastFetches) // the history must not get responses of the new cluster
 	if !x.World.RunUntil(client.SetupTimeout, x.World.AllUp) {
 		return errors.New("not all nodes run at the end")

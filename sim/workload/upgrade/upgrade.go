@@ -21,7 +21,7 @@ func Phases(e *client.Env) client.Phases {
 	return client.Phases{Start: u.start, BeforeRestart: u.await, Check: u.check}
 }
 
-// upgrade finalizes the latest level.
+// upgrade finalizes meta.TestLevel.
 type upgrade struct {
 	*client.Env
 	isFinalized bool
@@ -46,7 +46,7 @@ func (u *upgrade) validate() {
 // request returns a request that names the level, or the latest metadata.version as Kafka's tools do.
 func (u *upgrade) request() *kmsg.UpdateFeaturesRequest {
 	update := kmsg.UpdateFeaturesRequestFeatureUpdate{
-		Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LatestLevel), UpgradeType: kafka.UpgradeFeature,
+		Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.TestLevel), UpgradeType: kafka.UpgradeFeature,
 	}
 	if im := u.World.NewestImage(); im != nil && u.World.Rand.IntN(2) == 0 {
 		update.Feature, update.MaxVersionLevel = "metadata.version", im.FeatureLevel("metadata.version")
@@ -59,8 +59,7 @@ func (u *upgrade) request() *kmsg.UpdateFeaturesRequest {
 // finalize repeats the request until it succeeds.
 func (u *upgrade) finalize(s *client.Script) {
 	im := u.World.NewestImage()
-	if im != nil && im.Level() != meta.LevelFirstRelease &&
-		!u.Excuses(exemption.AnyLostQuorum, u.Conditions.LosesQuorum) { // a recovery finalizes
+	if im != nil && im.Finalized(meta.TestLevel) {
 		u.ReportError("admin-change: level %d is finalized after a request that only validates", im.Level())
 	}
 	for {
@@ -73,20 +72,20 @@ func (u *upgrade) finalize(s *client.Script) {
 	}
 }
 
-// check tries a downgrade through each broker. It must be refused, and the broker must have the latest level.
+// check tries a downgrade through each broker. It must be refused, and the broker must have meta.TestLevel.
 func (u *upgrade) check() error {
 	if u.Excuses(exemption.LostMetadata, u.Conditions.LosesMetadata) {
 		return nil
 	}
 	downgrade := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 1000}
 	downgrade.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{{
-		Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LevelFirstRelease), UpgradeType: kafka.DowngradeFeature,
+		Feature: meta.LevelFeature, MaxVersionLevel: int16(meta.LatestLevel), UpgradeType: kafka.DowngradeFeature,
 	}}
 	isDescribed := u.OnEachBroker(func(s *client.Session) {
 		result := s.Call(downgrade)
 		versions := s.Call(new(kafka.APIVersionsRequest))
 		level := kafka.FinalizedLevel(versions, meta.LevelFeature)
-		if level != int16(meta.LatestLevel) || wire.ErrorCode(result) == 0 {
+		if level != int16(meta.TestLevel) || wire.ErrorCode(result) == 0 {
 			u.ReportError("admin-state: node %d has level %d, and responds to a downgrade with %s",
 				s.Conn.Node.Index(), level, kafka.AsJSON(result))
 		}

@@ -152,8 +152,8 @@ func checkInitialLevel(c *call, name string, level int16) error {
 		)
 	}
 	if name == meta.LevelFeature {
-		return failIf(level < 0 || meta.Level(level) > meta.LatestLevel, "No feature:%s with feature level %d",
-			name, level)
+		isUnknown := meta.Level(level) < meta.FirstLevel || meta.Level(level) > meta.LatestLevel
+		return failIf(isUnknown, "No feature:%s with feature level %d", name, level)
 	}
 	f, ok := findFeature(name)
 	known := without(sortedKeys(defaultLevels(latestRelease)), metadataVersion)
