@@ -22,8 +22,6 @@ import (
 	"odradek/sim/world"
 )
 
-const metadataLogDir = world.DataDir + "/__cluster_metadata-0"
-
 // unfinalized makes a cluster start below meta.TestLevel, which its nodes support.
 var unfinalized = config.Setting{Key: "odradek.initial.version", Value: "1"}
 

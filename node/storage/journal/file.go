@@ -14,7 +14,7 @@ import (
 // filePrefix begins the name of a journal; the number of the shard follows.
 const filePrefix = "odradek-journal-"
 
-// fileSuffix ends the name of a journal with Options.HasSuffix. All versions find journals by
+// fileSuffix ends the name of a journal with Options.HasSuffix. Journals are found by
 // their prefix.
 const fileSuffix = ".wal"
 
