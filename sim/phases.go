@@ -179,10 +179,9 @@ func (r *run) waitStable() error {
 	return r.clients.WaitStable(r.w.Inspector.MetadataVersion)
 }
 
-// checkLatency checks the latency of single requests, unless repairs may still be running.
+// checkLatency checks the latency of single requests.
 func (r *run) checkLatency() error {
-	isDamaged := r.params.Losses.DamagedFiles || r.params.Campaign == campaign.BitRot
-	if r.w.Excuses(exemption.SmallRun, r.params.Small) || r.w.Excuses(exemption.UnfinishedRepair, isDamaged) {
+	if r.w.Excuses(exemption.SmallRun, r.params.Small) {
 		return nil
 	}
 	return r.clients.CheckLatency()

@@ -10,6 +10,7 @@ func (k Params) Avoided() (s exemption.Set) {
 	s.Excuses(exemption.HealthyNode, k.Losses.HealthyNode > 0)
 	s.Excuses(exemption.LostMetadata, k.losesMetadata())
 	s.Excuses(exemption.LastSecond, k.Losses.DamagedFiles)
+	s.Excuses(exemption.UnfinishedRepair, k.Campaign == Default && k.Losses.DamagedFiles)
 	s.Excuses(exemption.LostRecoveryPoint, k.SameDamage)
 	s.Excuses(exemption.DeletionWithLoss, k.Losses.AllowLoss())
 	s.Excuses(exemption.FlippedHeader, k.Campaign == BitRot)

@@ -110,6 +110,11 @@ var (
 		"The node writes a new one to all its log directories before it registers, and then every minute "+
 			"(`odradek.storage.mark.ms`). It reports the mark to the controller, which keeps it in the metadata.")
 
+	FailedDisk = define("failed-disk",
+		"A node may stop after an error of its disk, or damage to files that belong to no partition.",
+		"**A broker keeps running if the log directory with its metadata log fails**, and has another one. It "+
+			"stops, as in Kafka, if that is a separate `metadata.log.dir`, or if it is the only controller.")
+
 	StrayDirectory = define("stray-directory",
 		"A directory with the suffix -stray may stay.",
 		"The node neither reads nor deletes such a directory.")

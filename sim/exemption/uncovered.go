@@ -30,6 +30,9 @@ var (
 	IdleProducerState = uncovered("idle-producer-state",
 		"The producers of a closed log need not expire.")
 
+	FileLimit = uncovered("file-limit",
+		"A node that runs out of file descriptors takes its log directories offline, and stops without any.")
+
 	InterruptedDeletion = uncovered("interrupted-deletion",
 		"A node that has restarted may keep the directory of a replica that it no longer has. The documents allow "+
 			"that only if it finds the change in a snapshot, and not after a crash during the deletion.")
@@ -59,14 +62,7 @@ var (
 			"store.")
 
 	UnfinishedRepair = uncovered("unfinished-repair",
-		"Latency and progress are not checked in runs with damaged files or flipped bits.")
-
-	ReusedName = uncovered("reused-name",
-		"The files of a log are not compared with its state if another topic has had its name.")
-
-	StopWithError = uncovered("stop-with-error",
-		"A node may stop with an error although its disk works, unless the run damages files. It is started "+
-			"again.")
+		"Progress during an outage is not checked in runs with damaged files.")
 
 	SmallRun = uncovered("small-run",
 		"To save time, a small run checks neither the quiet cluster nor leftover directories.")

@@ -24,7 +24,7 @@ func (l *shardView) checkLog(was, now replicaView) error {
 			return err
 		}
 	}
-	if w.Excuses(exemption.ReusedName, p.nameReused) || w.Excuses(exemption.IncompleteState, now.isIncomplete) ||
+	if w.Excuses(exemption.IncompleteState, now.isIncomplete) ||
 		w.Excuses(exemption.FlippedHeader, w.HasFlippedRecords) {
 		return nil
 	}

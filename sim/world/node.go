@@ -26,31 +26,32 @@ type MachineFactory func(Boot) []env.Machine
 
 // Node is a simulated computer. Its disk survives while its processes start and end.
 type Node struct {
-	w            *World
-	index        int
-	newMachines  MachineFactory
-	dirs         []string
-	disk         *Disk
-	syncTime     time.Duration // of every sync; 0: random
-	diskDelay    time.Duration // added to each disk operation
-	fullFaults   int           // number of faults that make the disk full
-	wallSkew     time.Duration // offset of the wall clock
-	drift        time.Duration // what the monotonic clock gains per second
-	withoutPower bool          // the node lost power and no process has started since
-	diskOps      uint64        // disk operations of all processes so far
-	faultsAtOp   map[uint64][]func()
-	failsAfter   time.Duration // the next disk operation hangs for this time, and then fails; 0: it does not
-	recordLag    time.Duration // see faults.Lag
-	metadataLag  time.Duration
-	incarnation  int
-	startedAt    time.Duration            // when the last process started
-	process      *process                 // nil: no process runs
-	backups      map[time.Duration]*inode // of all files, by the time at which they were made
-	mayStop      bool                     // it had a fault for which mayStopNode is true
-	wasDamaged   bool                     // see WasDamaged
-	afterDamage  int                      // the first process that started after files were last damaged
-	isHeld       bool                     // see Hold
-	movedAddrs   map[string]string        // by listener, see SetAddr
+	w              *World
+	index          int
+	newMachines    MachineFactory
+	dirs           []string
+	disk           *Disk
+	syncTime       time.Duration // of every sync; 0: random
+	diskDelay      time.Duration // added to each disk operation
+	fullFaults     int           // number of faults that make the disk full
+	wallSkew       time.Duration // offset of the wall clock
+	drift          time.Duration // what the monotonic clock gains per second
+	withoutPower   bool          // the node lost power and no process has started since
+	diskOps        uint64        // disk operations of all processes so far
+	faultsAtOp     map[uint64][]func()
+	failsAfter     time.Duration // the next disk operation hangs for this time, and then fails; 0: it does not
+	recordLag      time.Duration // see faults.Lag
+	metadataLag    time.Duration
+	incarnation    int
+	startedAt      time.Duration            // when the last process started
+	process        *process                 // nil: no process runs
+	backups        map[time.Duration]*inode // of all files, by the time at which they were made
+	hadDiskFailure bool                     // see mayStopNode
+	hadFileLimit   bool                     // a fault has limited its open files
+	wasDamaged     bool                     // see WasDamaged
+	afterDamage    int                      // the first process that started after files were last damaged
+	isHeld         bool                     // see Hold
+	movedAddrs     map[string]string        // by listener, see SetAddr
 
 	// HasOtherLog means that the node may run with a metadata log that is not the cluster's. It is not checked.
 	HasOtherLog bool
@@ -292,10 +293,9 @@ func (p *process) stoppedItself(err error) {
 	n := p.node
 	p.terminate(false)
 	n.disk.Crash()
-	isUnexplained := err != nil && !p.stopRequested && !n.mayStop && n.w.violation == nil
-	if isUnexplained && !n.w.Excuses(exemption.StopWithError, n.w.IsDamaged == nil) {
+	if err != nil && !p.stopRequested && n.w.violation == nil && !n.mayStop() {
 		n.w.violation = fmt.Errorf(
-			"stopped-by-one-partition: node %d has a working disk and log directory, but stopped: %w", n.index, err)
+			"stopped-without-fault: node %d has a working disk and log directory, but stopped: %w", n.index, err)
 	}
 	if n.OnStopped != nil {
 		n.OnStopped(err)
@@ -304,6 +304,13 @@ func (p *process) stoppedItself(err error) {
 	if !p.stopRequested {
 		n.startAfter(n.w.RestartDelay)
 	}
+}
+
+// mayStop reports whether the process may end with an error.
+func (n *Node) mayStop() bool {
+	w := n.w
+	return (!w.ForbidsStops && w.IsDamaged == nil) || w.Excuses(exemption.FailedDisk, n.hadDiskFailure) ||
+		w.Excuses(exemption.OtherMetadataLog, n.HasOtherLog) || w.Excuses(exemption.FileLimit, n.hadFileLimit)
 }
 
 // execute carries out an effect of a machine.

@@ -53,6 +53,8 @@ type World struct {
 	HasFlippedRecords bool
 	// Exemptions are those that have applied so far.
 	Exemptions exemption.Set
+	// ForbidsStops makes it a violation if a process ends with an error although its disk works. So does IsDamaged.
+	ForbidsStops bool
 	// Changer changes leaders and topics for faults. If it is nil they stay.
 	Changer Changer
 	// Inspector checks the nodes after each step. It may be nil.
