@@ -53,6 +53,11 @@ var (
 	ExpiredProducer = define("expired-producer",
 		"A partition may accept any sequence number of a producer that may have expired.",
 		"A producer that is new to a partition, or has expired, may begin with any sequence number, as in Kafka.")
+
+	OrderAfterExpiry = define("order-after-expiry",
+		"A producer that may have expired does not have batches in flight to two brokers.",
+		"The order is not protected if the first batch went to another broker, or to one that did not know the "+
+			"topic yet.")
 )
 
 // The metadata quorum.

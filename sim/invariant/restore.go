@@ -22,7 +22,5 @@ func (x *Checker) restored(im *meta.Image) {
 		}
 	}
 	x.store.checkpoint = im
-	if x.w.Store.OnChange == nil { // a trial may change nothing
-		x.w.Store.OnChange = x.storeChanged
-	}
+	x.w.Store.OnChange = x.storeChanged
 }

@@ -142,8 +142,7 @@ func (p *producer) mustWait(f *partitionQueue, node int) bool {
 		return false
 	}
 	isNew := f.inFlight == len(f.batches)
-	// The order of an expired producer is not protected if its batches go to two brokers: see docs/design.md.
-	return !p.params.Idempotent || !isNew || (f.ackedAt > 0 && p.mayHaveExpired(f))
+	return !p.params.Idempotent || !isNew || p.Excuses(exemption.OrderAfterExpiry, f.ackedAt > 0 && p.mayHaveExpired(f))
 }
 
 // nextBatch returns the batch of a partition to send now: the oldest one that is not in flight,
