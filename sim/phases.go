@@ -170,10 +170,10 @@ func (r *run) waitForNodes(holds func(*world.Node) bool) bool {
 // waitStable waits until leaders, ISRs and the metadata no longer change. If files are damaged the metadata do
 // not count, because log directories then renew their storage marks there all the time.
 func (r *run) waitStable() error {
-	if r.w.Excuses(exemption.SmallRun, r.params.Small) {
+	if r.w.Exempts(exemption.SmallRun, r.params.Small) {
 		return nil
 	}
-	if r.w.Inspector == nil || r.w.Excuses(exemption.RenewedStorageMark, r.params.Losses.DamagedFiles) {
+	if r.w.Inspector == nil || r.w.Exempts(exemption.RenewedStorageMark, r.params.Losses.DamagedFiles) {
 		return r.clients.WaitStable(func() int64 { return 0 })
 	}
 	return r.clients.WaitStable(r.w.Inspector.MetadataVersion)
@@ -181,7 +181,7 @@ func (r *run) waitStable() error {
 
 // checkLatency checks the latency of single requests.
 func (r *run) checkLatency() error {
-	if r.w.Excuses(exemption.SmallRun, r.params.Small) {
+	if r.w.Exempts(exemption.SmallRun, r.params.Small) {
 		return nil
 	}
 	return r.clients.CheckLatency()

@@ -83,7 +83,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	case w.Violation() != nil:
 		v.Outcome, v.FoundInside = Violation, true
 		v.Reason = fmt.Sprintf("at %v, invariant violated: %v", w.Now(), w.Violation())
-	case !v.Result.Valid() && !w.Excuses(exemption.CorruptRead, k.Allows(v.Result, plan)):
+	case !v.Result.Valid() && !w.Exempts(exemption.CorruptRead, k.Allows(v.Result, plan)):
 		v.Outcome, v.Reason = Violation, v.Result.String()
 	case len(r.clients.Errors()) > 0:
 		v.Outcome, v.Reason = Violation, strings.Join(r.clients.Errors(), "\n")
@@ -92,7 +92,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	}
 	v.LosesData = v.showsLoss(w.NewestImage())
 	v.Exemptions = w.Exemptions | k.Avoided()
-	v.Exemptions.Excuses(exemption.OverBudget, v.Outcome != Passed && !v.IsFailure())
+	v.Exemptions.Exempts(exemption.OverBudget, v.Outcome != Passed && !v.IsFailure())
 	return v
 }
 

@@ -120,7 +120,7 @@ func (v Verdict) Finding() string {
 var digits = regexp.MustCompile(`[0-9]+`)
 
 // SameFailure reports whether v is the same failure as other: both have the same outcome and at
-// least one name in common. If the loss budget does not excuse other, it must not excuse v.
+// least one name in common. If other is a failure, v must be one, too.
 func (v Verdict) SameFailure(other Verdict) bool {
 	if v.Outcome != other.Outcome || v.FoundInside != other.FoundInside || (other.IsFailure() && !v.IsFailure()) {
 		return false

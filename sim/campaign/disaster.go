@@ -79,7 +79,7 @@ func (d *Disaster) destroyWhenAllowed() {
 	}
 	victims, absent := d.drawVictims()
 	lost := slices.Concat(victims, absent)
-	if d.w.Excuses(exemption.QuorumSurvivors, !d.params.losesMetadata() && !d.isSurvivable(lost)) {
+	if d.w.Exempts(exemption.QuorumSurvivors, !d.params.losesMetadata() && !d.isSurvivable(lost)) {
 		return
 	}
 	d.left--

@@ -79,17 +79,17 @@ func (l *LossBudget) allow(f faults.Fault) bool {
 		return true
 	}
 	if f.DamagesQuorum() {
-		return !l.w.Excuses(exemption.QuorumMajority, !quorumKeepsAll(l.w, l.params.Cluster.Voters(), f))
+		return !l.w.Exempts(exemption.QuorumMajority, !quorumKeepsAll(l.w, l.params.Cluster.Voters(), f))
 	}
 	im := l.w.NewestImage()
 	n := l.w.Nodes()[f.On]
 	isRestored := f.File.Action == faults.Restore
-	if l.w.Excuses(exemption.CurrentStorageMark, isRestored && hasCurrentStorageMark(n, f, im)) ||
-		l.w.Excuses(exemption.LastSecond, (isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
+	if l.w.Exempts(exemption.CurrentStorageMark, isRestored && hasCurrentStorageMark(n, f, im)) ||
+		l.w.Exempts(exemption.LastSecond, (isRestored || removesRecords(f)) && !hasCurrentManifest(n)) {
 		return false
 	}
 	isSpent := l.spend(f, im)
-	return !l.w.Excuses(exemption.LossBudget, !isSpent)
+	return !l.w.Exempts(exemption.LossBudget, !isSpent)
 }
 
 // spend counts a loss if the limits allow it, and reports whether they do. im is the newest metadata, or nil.

@@ -157,7 +157,7 @@ func (r *Recovery) rebuild(others []*world.Node) {
 			r.Operator.mustElect = true
 		}
 		for _, p := range plan.Partitions {
-			if w.Excuses(exemption.RecoveredDeletion, p.MissedStart > 0) {
+			if w.Exempts(exemption.RecoveredDeletion, p.MissedStart > 0) {
 				r.Operator.clients.AllowDeletedRecords(p.Topic, p.Index)
 			}
 		}

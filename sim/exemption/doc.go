@@ -4,7 +4,7 @@
 //	covered.go    exemptions that a sentence of docs/design.md or docs/missing.md allows, with that sentence
 //	uncovered.go  exemptions without one: each hides a gap in the node, in the check or in the documents
 //
-//	a check --World.Excuses--> Set of the run --> sim.Verdict --> a sweep counts the runs of each
+//	a check --World.Exempts--> Set of the run --> sim.Verdict --> a sweep counts the runs of each
 //
 // A precondition is no exemption: a run without transactions has no check of transactions. Neither is the time that
 // a check waits for a result, or a model that admits both outcomes of a request without a response.

@@ -3,7 +3,7 @@ package exemption
 // Exemption is a reason to skip or weaken checks.
 type Exemption struct {
 	Name     string
-	Excuses  string // what is not checked, or not tried
+	Effect   string // what is not checked, or not tried
 	Sentence string // of docs/design.md or docs/missing.md that allows it; "": there is none
 
 	bit Set
@@ -13,8 +13,8 @@ type Exemption struct {
 var All []*Exemption
 
 // define adds an exemption to All.
-func define(name, excuses, sentence string) *Exemption {
-	e := &Exemption{Name: name, Excuses: excuses, Sentence: sentence, bit: 1 << len(All)}
+func define(name, effect, sentence string) *Exemption {
+	e := &Exemption{Name: name, Effect: effect, Sentence: sentence, bit: 1 << len(All)}
 	All = append(All, e)
 	return e
 }
@@ -22,9 +22,9 @@ func define(name, excuses, sentence string) *Exemption {
 // Set has the exemptions that have applied in a run. The zero value is empty.
 type Set uint64
 
-// Excuses returns applies, and adds e to the set if that is true. A check evaluates it after its other conditions
+// Exempts returns applies, and adds e to the set if that is true. A check evaluates it after its other conditions
 // where it can, so that the set has only what made a difference.
-func (s *Set) Excuses(e *Exemption, applies bool) bool {
+func (s *Set) Exempts(e *Exemption, applies bool) bool {
 	if applies {
 		*s |= e.bit
 	}

@@ -44,7 +44,7 @@ func TestEveryExemptionIsUsed(t *testing.T) {
 		t.Fatal(err)
 	}
 	isUsed := map[string]bool{}
-	for _, use := range regexp.MustCompile(`Excuses\(exemption\.(\w+)`).FindAllStringSubmatch(read(t, files...), -1) {
+	for _, use := range regexp.MustCompile(`Exempts\(exemption\.(\w+)`).FindAllStringSubmatch(read(t, files...), -1) {
 		isUsed[strings.ToLower(use[1])] = true
 	}
 	for _, e := range All {
@@ -58,7 +58,7 @@ func TestASetHasOnlyWhatApplied(t *testing.T) {
 	for _, applied := range All {
 		var s Set
 		for _, e := range All {
-			s.Excuses(e, e == applied)
+			s.Exempts(e, e == applied)
 		}
 		for _, e := range All {
 			if s.Has(e) != (e == applied) {

@@ -1,7 +1,7 @@
 package exemption
 
 // uncovered defines an exemption that no sentence allows. Do not add one: fix the node or the check.
-func uncovered(name, excuses string) *Exemption { return define(name, excuses, "") }
+func uncovered(name, effect string) *Exemption { return define(name, effect, "") }
 
 // The node does this, and the documents do not say so.
 var (

@@ -110,7 +110,7 @@ const compareInterval = 4096
 
 // Stepped checks the state that a machine has changed in its last step.
 func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
-	if x.w.Excuses(exemption.OtherMetadataLog, n.HasOtherLog) {
+	if x.w.Exempts(exemption.OtherMetadataLog, n.HasOtherLog) {
 		return x.lineage.Stepped(n, m)
 	}
 	s := x.processView(n)

@@ -31,7 +31,7 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 		}
 	}
 	x.hadWrongMajority = x.hadWrongMajority || (wrong > 0 && 2*wrong >= members)
-	if !hasStarted || x.w.Excuses(exemption.WrongMajority, x.hadWrongMajority) {
+	if !hasStarted || x.w.Exempts(exemption.WrongMajority, x.hadWrongMajority) {
 		return nil
 	}
 	truth, knowsTime := x.w.WallClock(), now.Earliest() > 0

@@ -35,7 +35,7 @@ func (x *Checker) compareCompacted(n *world.Node, p *partitionState) (err error)
 		return nil // the only files with these records were damaged
 	}
 	c, end := p.original.NewCopy(p.start), int64(0)
-	c.IgnoresEpochs = x.w.Excuses(exemption.FlippedHeader, x.w.HasFlippedRecords)
+	c.IgnoresEpochs = x.w.Exempts(exemption.FlippedHeader, x.w.HasFlippedRecords)
 	segments(n, p, func(_ segmentID, f world.DurableFile) {
 		for b, bad := range record.Batches(f.Data) {
 			if bad != nil || err != nil || b.BaseOffset() != end || b.NextOffset() > p.highestWatermark ||

@@ -184,7 +184,7 @@ func (x *Checker) checkCommitted(p *partitionState) error {
 	}
 	holding, lacking, end, healthy := 0, int32(0), int64(0), false
 	for _, n := range x.members(p) {
-		if x.w.Excuses(exemption.DamagedReplica, x.w.HasFlippedRecords && x.mayLackRecords(n)) {
+		if x.w.Exempts(exemption.DamagedReplica, x.w.HasFlippedRecords && x.mayLackRecords(n)) {
 			continue // it may be the only member
 		}
 		if at := x.durableEnd(n, p); at < p.highestWatermark {
@@ -194,7 +194,7 @@ func (x *Checker) checkCommitted(p *partitionState) error {
 			holding++
 		}
 	}
-	if lacking == 0 || x.w.Excuses(exemption.DamagedReplica, x.mayLoseRecords() && holding > 0 && !healthy) {
+	if lacking == 0 || x.w.Exempts(exemption.DamagedReplica, x.mayLoseRecords() && holding > 0 && !healthy) {
 		return nil
 	}
 	return p.violation("committed-not-durable",
@@ -210,7 +210,7 @@ func (x *Checker) compareLogs() error {
 			continue // a directory without a topic id may be that of a new topic with the same name
 		}
 		for _, n := range x.members(p) {
-			if p.mayLoseCommitted || x.w.Excuses(exemption.DamagedReplica, x.mayLackRecords(n)) {
+			if p.mayLoseCommitted || x.w.Exempts(exemption.DamagedReplica, x.mayLackRecords(n)) {
 				continue
 			}
 			if err := x.compareLog(n, p); err != nil {
@@ -261,7 +261,7 @@ func (x *Checker) checkBatch(p *partitionState, b record.Batch, n *world.Node, e
 		return true
 	case record.Check(b) != nil:
 		return false
-	case x.w.Excuses(exemption.FlippedHeader, x.w.HasFlippedRecords && was.crc == is.crc && was.next == is.next):
+	case x.w.Exempts(exemption.FlippedHeader, x.w.HasFlippedRecords && was.crc == is.crc && was.next == is.next):
 		return true // a follower has copied a flipped leader epoch, which no checksum covers
 	case p.original != nil && (b.IsSparse() || b.HasDeleteHorizon()):
 		p.wasCleaned = true

@@ -15,7 +15,7 @@ import (
 func (l *shardView) checkLog(was, now replicaView) error {
 	r, w := &l.buffer, l.checker.w
 	isOpen := r.Log != nil && !now.truncating && now.replayedEpoch >= 0
-	if !isOpen || w.Excuses(exemption.DamagedReplica, l.node.WasDamaged()) {
+	if !isOpen || w.Exempts(exemption.DamagedReplica, l.node.WasDamaged()) {
 		return nil
 	}
 	p := l.checker.partition(now.partitionKey, now.name)
@@ -24,8 +24,8 @@ func (l *shardView) checkLog(was, now replicaView) error {
 			return err
 		}
 	}
-	if w.Excuses(exemption.IncompleteState, now.isIncomplete) ||
-		w.Excuses(exemption.FlippedHeader, w.HasFlippedRecords) {
+	if w.Exempts(exemption.IncompleteState, now.isIncomplete) ||
+		w.Exempts(exemption.FlippedHeader, w.HasFlippedRecords) {
 		return nil
 	}
 	isRebuilt := was.partitionKey != now.partitionKey || !was.loaded || was.closed || was.truncating

@@ -24,6 +24,6 @@ func (x *Checker) notePremises(p *partitionState, all map[string]string) {
 	// The loss budget does not wait for the replicas of the hostile client's topics, which may be single ones.
 	isOutsideBudget := x.mayLoseRecords() && strings.HasPrefix(p.name, hostile.OwnPrefix)
 	isOutsideBudget = isOutsideBudget || p.name == "rot-0" // the workload damages all its replicas
-	p.mayLoseCommitted = p.mayLoseCommitted || x.w.Excuses(exemption.UnsafeTopic, flushMessages > 1 || isUnclean) ||
-		x.w.Excuses(exemption.NoCopyLeft, isOutsideBudget)
+	p.mayLoseCommitted = p.mayLoseCommitted || x.w.Exempts(exemption.UnsafeTopic, flushMessages > 1 || isUnclean) ||
+		x.w.Exempts(exemption.NoCopyLeft, isOutsideBudget)
 }

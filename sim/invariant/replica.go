@@ -150,7 +150,7 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 	x.count(Truncations, r.end < s.ends[p.partitionKey])
 	s.ends[p.partitionKey] = r.end
 	x.count(IdleLogs, r.closed && r.end > r.start)
-	if r.closed && !p.mayLoseCommitted && r.end > r.start && !x.w.Excuses(exemption.DamagedReplica, n.WasDamaged()) {
+	if r.closed && !p.mayLoseCommitted && r.end > r.start && !x.w.Exempts(exemption.DamagedReplica, n.WasDamaged()) {
 		if end := x.durableEnd(n, p); end != r.end {
 			return p.violation("changed-at-rest",
 				"node %d has closed its log and takes it to end at %d, but it ends at %d", id(n), r.end, end)

@@ -26,7 +26,7 @@ type transactionSpan struct {
 // topics that transactional clients use are checked. A replica whose transactions lack damaged records neither
 // leads nor serves these offsets.
 func (x *Checker) checkLastStable(n *world.Node, p *partitionState, r replicaView) error {
-	if !workload.IsTxnTopic(r.name) || r.truncating || x.w.Excuses(exemption.IncompleteState, r.isIncomplete) {
+	if !workload.IsTxnTopic(r.name) || r.truncating || x.w.Exempts(exemption.IncompleteState, r.isIncomplete) {
 		return nil
 	}
 	if r.lastStable > r.highWatermark {

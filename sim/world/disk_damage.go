@@ -23,7 +23,7 @@ func (n *Node) injectFileDamage(f faults.Fault) {
 		// has come to need this voter's log while the process was stopping.
 		if n.w.healings == healings && (!f.DamagesQuorum() || n.w.allowsLoss(f)) {
 			hasSkipped := n.disk.damage(f, n.backups[f.File.CopiedAt])
-			n.w.Excuses(exemption.EarlierTopicRestored, hasSkipped)
+			n.w.Exempts(exemption.EarlierTopicRestored, hasSkipped)
 			n.recordDamage()
 		}
 	}

@@ -309,8 +309,8 @@ func (p *process) stoppedItself(err error) {
 // mayStop reports whether the process may end with an error.
 func (n *Node) mayStop() bool {
 	w := n.w
-	return (!w.ForbidsStops && w.IsDamaged == nil) || w.Excuses(exemption.FailedDisk, n.hadDiskFailure) ||
-		w.Excuses(exemption.OtherMetadataLog, n.HasOtherLog) || w.Excuses(exemption.FileLimit, n.hadFileLimit)
+	return (!w.ForbidsStops && w.IsDamaged == nil) || w.Exempts(exemption.FailedDisk, n.hadDiskFailure) ||
+		w.Exempts(exemption.OtherMetadataLog, n.HasOtherLog) || w.Exempts(exemption.FileLimit, n.hadFileLimit)
 }
 
 // execute carries out an effect of a machine.

@@ -110,7 +110,7 @@ func (w *World) HasStaleController(version int64) bool {
 		}
 		return ok
 	}
-	return w.Excuses(exemption.DeposedNode, slices.ContainsFunc(w.nodes, isStale))
+	return w.Exempts(exemption.DeposedNode, slices.ContainsFunc(w.nodes, isStale))
 }
 
 // LogSituation begins the names of situations that are log lines.

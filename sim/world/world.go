@@ -131,9 +131,9 @@ func (w *World) Violation() error { return w.violation }
 // broke; nil if neither happened.
 func (w *World) Crash() error { return w.crash }
 
-// Excuses returns applies, and notes that an exemption has applied if that is true.
-func (w *World) Excuses(e *exemption.Exemption, applies bool) bool {
-	return w.Exemptions.Excuses(e, applies)
+// Exempts returns applies, and notes that an exemption has applied if that is true.
+func (w *World) Exempts(e *exemption.Exemption, applies bool) bool {
+	return w.Exemptions.Exempts(e, applies)
 }
 
 // After schedules f to be called after d.

@@ -24,7 +24,7 @@ const (
 // awaitCleanup reports what find describes, unless it ends in time. A node that has lost storage or metadata may keep
 // directories for the operator.
 func (a *Workload) awaitCleanup(timeout time.Duration, find func() string) {
-	if !a.Excuses(exemption.SmallRun, a.Conditions.Small) && a.KeepsStorage() && a.World.NewestImage() != nil {
+	if !a.Exempts(exemption.SmallRun, a.Conditions.Small) && a.KeepsStorage() && a.World.NewestImage() != nil {
 		a.Eventually(timeout, find)
 	}
 }
@@ -35,8 +35,8 @@ func (a *Workload) beforeRestart() error {
 		im := a.World.NewestImage()
 		return a.findDirectory(func(n *world.Node, name string) bool {
 			return im != nil && !strings.HasSuffix(name, "-delete") && !hasReplica(im, n, name) &&
-				!a.Excuses(exemption.StrayDirectory, strings.HasSuffix(name, "-stray")) &&
-				!a.Excuses(exemption.InterruptedDeletion, n.Incarnation() > 0)
+				!a.Exempts(exemption.StrayDirectory, strings.HasSuffix(name, "-stray")) &&
+				!a.Exempts(exemption.InterruptedDeletion, n.Incarnation() > 0)
 		})
 	})
 	return a.deleteAllRecords()

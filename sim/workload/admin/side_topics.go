@@ -54,7 +54,7 @@ func (a *Workload) changeTopics(s *client.Script) {
 // and all that were acknowledged.
 func (a *Workload) writeSideRecord(s *client.Script, name string) {
 	// min.insync.replicas is 1 here, so that losing one disk may lose records
-	if a.Excuses(exemption.LossBudget, a.Conditions.LosesStorage && a.World.IsDamaged == nil) {
+	if a.Exempts(exemption.LossBudget, a.Conditions.LosesStorage && a.World.IsDamaged == nil) {
 		return
 	}
 	t := a.DescribeTopic(s, name)
@@ -78,7 +78,7 @@ func (a *Workload) writeSideRecord(s *client.Script, name string) {
 		return
 	}
 	writes.acknowledged++
-	isTooLow := p.BaseOffset < acknowledged && !a.Excuses(exemption.LossBudget, a.Conditions.LosesStorage)
+	isTooLow := p.BaseOffset < acknowledged && !a.Exempts(exemption.LossBudget, a.Conditions.LosesStorage)
 	if p.BaseOffset >= writes.sent || isTooLow {
 		a.ReportError("a record in the new topic %s (%v) got offset %d, after %d were acknowledged and %d sent",
 			name, env.UUID(t.TopicID), p.BaseOffset, acknowledged, writes.sent)

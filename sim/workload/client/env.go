@@ -96,16 +96,16 @@ func (e *Env) RandomVersion(req kmsg.Request, low int16) int16 {
 	return low + int16(e.World.Rand.IntN(int(high-low)+1))
 }
 
-// Excuses is World.Excuses.
-func (e *Env) Excuses(x *exemption.Exemption, applies bool) bool { return e.World.Excuses(x, applies) }
+// Exempts is World.Exempts.
+func (e *Env) Exempts(x *exemption.Exemption, applies bool) bool { return e.World.Exempts(x, applies) }
 
 // FlipsRecords reports whether the base offsets and leader epochs of batches may be wrong.
 func (e *Env) FlipsRecords() bool {
-	return e.Excuses(exemption.FlippedHeader, e.Conditions.FlipsRecords)
+	return e.Exempts(exemption.FlippedHeader, e.Conditions.FlipsRecords)
 }
 
 // MayBeDeposed reports whether a response may come from a leader or coordinator that has a successor.
-func (e *Env) MayBeDeposed() bool { return e.Excuses(exemption.DeposedNode, len(e.Nodes) > 1) }
+func (e *Env) MayBeDeposed() bool { return e.Exempts(exemption.DeposedNode, len(e.Nodes) > 1) }
 
 // Undisturbed reports whether no leader can change during the workload, because there are
 // no faults, reassignments or gaps. A move between log directories restarts a coordinator.
@@ -113,14 +113,14 @@ func (e *Env) Undisturbed() bool {
 	hasMoves := e.Params.Admin.ReassignEvery > 0 || e.Params.Scaling.Broker > 0
 	hasMoves = hasMoves || (e.Params.Moves.Pause > 0 && e.Conditions.Cluster.LogDirs > 1)
 	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum
-	return !e.Excuses(exemption.Disturbed, hasFaults || hasMoves || e.Params.IsLong())
+	return !e.Exempts(exemption.Disturbed, hasFaults || hasMoves || e.Params.IsLong())
 }
 
 // HasExactClocks reports whether the wall clocks of all nodes are that of the clients.
-func (e *Env) HasExactClocks() bool { return !e.Excuses(exemption.AnyWrongClock, e.hasClockJumps()) }
+func (e *Env) HasExactClocks() bool { return !e.Exempts(exemption.AnyWrongClock, e.hasClockJumps()) }
 
 // ExpiresOnTime reports whether no wrong clock can delay a deletion.
-func (e *Env) ExpiresOnTime() bool { return !e.Excuses(exemption.LateDeletion, e.hasClockJumps()) }
+func (e *Env) ExpiresOnTime() bool { return !e.Exempts(exemption.LateDeletion, e.hasClockJumps()) }
 
 func (e *Env) hasClockJumps() bool {
 	return slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })
@@ -139,8 +139,8 @@ func (e *Env) OutvotesWrongClocks() bool {
 		}
 	}
 	drifts := slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Drift && wrong[f.On] })
-	return !e.Excuses(exemption.WrongMajority, 2*len(wrong) >= len(e.World.Nodes())) &&
-		!e.Excuses(exemption.AnyWrongClock, drifts)
+	return !e.Exempts(exemption.WrongMajority, 2*len(wrong) >= len(e.World.Nodes())) &&
+		!e.Exempts(exemption.AnyWrongClock, drifts)
 }
 
 // OneIn reports true in one of n cases, and never if n is 0.
@@ -195,18 +195,18 @@ func (e *Env) EachReplicaFile(
 
 // KeepsStorage is Conditions.KeepsStorage for a check.
 func (e *Env) KeepsStorage() bool {
-	return !e.Excuses(exemption.AnyLostFile, !e.Conditions.KeepsStorage())
+	return !e.Exempts(exemption.AnyLostFile, !e.Conditions.KeepsStorage())
 }
 
 // KeepsAllFiles reports whether no fault of the run removes or damages files.
 func (e *Env) KeepsAllFiles() bool {
-	return e.KeepsStorage() && !e.Excuses(exemption.LostMetadata, e.Conditions.LosesMetadata)
+	return e.KeepsStorage() && !e.Exempts(exemption.LostMetadata, e.Conditions.LosesMetadata)
 }
 
 // MayLoseFiles reports whether a replica may lose files, or be replaced by an empty one.
 func (e *Env) MayLoseFiles() bool {
 	damages := slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind.DamagesFiles() })
-	return e.Excuses(exemption.AnyLostFile, damages || e.Conditions.LosesStorage || e.Conditions.LosesQuorum)
+	return e.Exempts(exemption.AnyLostFile, damages || e.Conditions.LosesStorage || e.Conditions.LosesQuorum)
 }
 
 // MayHaveExpired reports whether a partition may have removed a producer whose last batch has a timestamp, in ms.
@@ -216,5 +216,5 @@ func (e *Env) MayHaveExpired(timestamp int64) bool {
 		limit = workload.ProducerExpiration
 	}
 	return !e.OutvotesWrongClocks() ||
-		e.Excuses(exemption.ExpiredProducer, e.WallClock()-timestamp >= limit.Milliseconds())
+		e.Exempts(exemption.ExpiredProducer, e.WallClock()-timestamp >= limit.Milliseconds())
 }

@@ -48,15 +48,15 @@ func (d *Driver) checkerOptions() checker.Options {
 	if d.env.MayBeDeposed() {
 		o.CoordinatorMayBeDeposed = true
 		o.AcksOneMayBeLost = true
-		d.env.Excuses(exemption.AcksOne, slices.ContainsFunc(k.Log.Producers, hasAcksOne))
+		d.env.Exempts(exemption.AcksOne, slices.ContainsFunc(k.Log.Producers, hasAcksOne))
 		o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, math.MaxInt64/2
 	}
 	o.HeartbeatsMayBeBlind = !d.env.Undisturbed() || d.env.Conditions.Restarts
-	d.env.Excuses(exemption.LoadingCoordinator, o.HeartbeatsMayBeBlind && k.HasGroups())
+	d.env.Exempts(exemption.LoadingCoordinator, o.HeartbeatsMayBeBlind && k.HasGroups())
 	if d.env.OutvotesWrongClocks() {
 		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
 	}
-	if d.env.Excuses(exemption.TransactionIsolation, d.env.TxnTopics != nil) {
+	if d.env.Exempts(exemption.TransactionIsolation, d.env.TxnTopics != nil) {
 		o.HasTxnMarkers, o.Allow = workload.IsTxnTopic, checker.AllowedByKafka()
 	}
 	o.Allow = append(o.Allow, d.allowed...)

@@ -145,7 +145,7 @@ func (p *expiringProducer) handleOffset(offset int64) bool {
 		p.ReportError("at %v a batch is at the offsets %d and %d of %v, but its producer expires at %v",
 			p.World.Now(), p.offset, offset, p.partition.ForChecker(), p.expiresAt)
 	}
-	mustExpire := p.ExpiresOnTime() && !p.Excuses(exemption.IdleProducerState, p.Conditions.Cluster.IdleTimeout > 0)
+	mustExpire := p.ExpiresOnTime() && !p.Exempts(exemption.IdleProducerState, p.Conditions.Cluster.IdleTimeout > 0)
 	p.offset = offset
 	if hasExpired || (p.Stopped && !mustExpire) {
 		p.History.OKProduce(p.id, p.Now(), offset)

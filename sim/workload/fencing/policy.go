@@ -17,7 +17,7 @@ import (
 // changePolicy ends the workload. Its compacted topic must refuse DeleteRecords. When it gets the policy
 // "compact,delete" and a short retention, it must lose all its records.
 func (x *fencing) changePolicy() error {
-	if x.Excuses(exemption.DeletionWithLoss, x.Conditions.KeepsRecords) || x.FlipsRecords() ||
+	if x.Exempts(exemption.DeletionWithLoss, x.Conditions.KeepsRecords) || x.FlipsRecords() ||
 		x.Params.IsLong() || !x.HasExactClocks() {
 		return nil
 	}

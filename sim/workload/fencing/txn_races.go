@@ -119,7 +119,7 @@ func (m *txnModel) checkNothingOpen(t kafka.Partition, epochs int32) {
 	req := kmsg.NewPtrDescribeProducersRequest()
 	req.Topics = []kmsg.DescribeProducersRequestTopic{{Topic: t.Topic, Partitions: []int32{t.Index}}}
 	resp, err := m.script.Call(m.client, kafka.NodeIndex(p.Leader, 0), req)
-	if err != nil || m.Excuses(exemption.DeposedVerification, leaderEpochs(m.Env, t) != epochs) {
+	if err != nil || m.Exempts(exemption.DeposedVerification, leaderEpochs(m.Env, t) != epochs) {
 		return
 	}
 	for _, x := range resp.(*kmsg.DescribeProducersResponse).Topics[0].Partitions[0].ActiveProducers {

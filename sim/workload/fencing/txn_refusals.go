@@ -184,7 +184,7 @@ func (m *txnModel) useInvalidID() bool {
 // addDeletedTopic sometimes adds a topic to the transaction, deletes it, and ends the transaction. The other partitions
 // must get their markers.
 func (m *txnModel) addDeletedTopic() bool {
-	if m.state != txnOngoing || m.Excuses(exemption.AnyLostQuorum, m.Conditions.LosesQuorum) ||
+	if m.state != txnOngoing || m.Exempts(exemption.AnyLostQuorum, m.Conditions.LosesQuorum) ||
 		m.World.Rand.IntN(4) > 0 {
 		return true
 	}

@@ -159,7 +159,7 @@ func (c *modelClient) setUp() {
 
 // changeTopic creates, enlarges or deletes a topic, or replaces it by another of the same name. All groups follow.
 func (c *modelClient) changeTopic() {
-	if c.metadata.isFrozen || c.Excuses(exemption.AnyLostQuorum, c.Conditions.LosesQuorum) {
+	if c.metadata.isFrozen || c.Exempts(exemption.AnyLostQuorum, c.Conditions.LosesQuorum) {
 		return
 	}
 	name := world.OneOf(c.World.Rand, modelTopicNames[1:]...)

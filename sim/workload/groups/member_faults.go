@@ -133,7 +133,7 @@ func (m *member) delaySync(blocksGroup bool) {
 			m.handleError(code, err)
 			return
 		}
-		blocksGroup = blocksGroup && !m.Excuses(exemption.PausedTimers, mayPauseGroupTimers(m.World.NewestImage()))
+		blocksGroup = blocksGroup && !m.Exempts(exemption.PausedTimers, mayPauseGroupTimers(m.World.NewestImage()))
 		if blocksGroup && waited > 4*workload.RebalanceTimeout {
 			m.ReportError("%s is still the leader of its group, %v after it should have sent the assignments",
 				m.Client.Name, waited)

@@ -142,7 +142,7 @@ func (p *producer) mustWait(f *partitionQueue, node int) bool {
 		return false
 	}
 	isNew := f.inFlight == len(f.batches)
-	return !p.params.Idempotent || !isNew || p.Excuses(exemption.OrderAfterExpiry, f.ackedAt > 0 && p.mayHaveExpired(f))
+	return !p.params.Idempotent || !isNew || p.Exempts(exemption.OrderAfterExpiry, f.ackedAt > 0 && p.mayHaveExpired(f))
 }
 
 // nextBatch returns the batch of a partition to send now: the oldest one that is not in flight,
@@ -309,7 +309,7 @@ func (p *producer) retry(f *partitionQueue, b *batch, reason string) {
 // appended it; otherwise its fate is unknown.
 func (p *producer) abandon(f *partitionQueue, b *batch, reason string) {
 	p.complete(f, b, func() {
-		if p.Excuses(exemption.UnknownOutcome, b.possiblyAppended) {
+		if p.Exempts(exemption.UnknownOutcome, b.possiblyAppended) {
 			p.History.Indeterminate(b.id, p.Now(), reason)
 		} else {
 			p.History.Fail(b.id, p.Now(), reason)

@@ -140,7 +140,7 @@ func (m *dirMoves) findMove() string {
 				return path.Dir(work) == d.Dir && logdir.IsMoveDir(path.Base(work))
 			}
 			hasFiles := d.ErrorCode == 0 && slices.ContainsFunc(n.Disk().Paths(), isLeftOver) &&
-				!m.Excuses(exemption.Disturbed, len(m.Plan) > 0)
+				!m.Exempts(exemption.Disturbed, len(m.Plan) > 0)
 			if hasFiles || slices.ContainsFunc(d.Topics, hasFutureReplica) {
 				return fmt.Sprintf("dir-move: a move on node %d does not end: %s", node, kafka.AsJSON(d))
 			}

@@ -19,8 +19,8 @@ func (x *scaling) mayRemove() bool {
 	c := x.Conditions
 	keepsVotes := c.KeepsStorage() ||
 		(c.Cluster.SeparateMetadataDir && !slices.ContainsFunc(x.Plan, faults.Fault.DamagesQuorum))
-	return !x.Excuses(exemption.QuorumSurvivors, c.LosesQuorum) &&
-		!x.Excuses(exemption.QuorumMajority, !keepsVotes && x.isVoter())
+	return !x.Exempts(exemption.QuorumSurvivors, c.LosesQuorum) &&
+		!x.Exempts(exemption.QuorumMajority, !keepsVotes && x.isVoter())
 }
 
 // remove ends the membership of the drained broker, and replaces its disk. One of two voters cannot be stopped first.

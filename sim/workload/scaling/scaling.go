@@ -158,7 +158,7 @@ func (x *scaling) setCordon(isOn bool) {
 		b := im.Broker(x.id)
 		hasEffect := b != nil && (len(b.CordonedLogDirs) > 0) == isOn
 		// A recovery may lose the latest changes.
-		if hasEffect && isOn && !x.Excuses(exemption.AnyLostQuorum, x.Conditions.LosesQuorum) {
+		if hasEffect && isOn && !x.Exempts(exemption.AnyLostQuorum, x.Conditions.LosesQuorum) {
 			x.allowed = x.partitionsOn(im)
 		}
 		return hasEffect

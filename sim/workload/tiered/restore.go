@@ -63,7 +63,7 @@ func (x *Workload) compareRestored(before, after *kafka.CommittedLog, image *met
 		return fmt.Sprintf("ends at %d instead of %d", after.End, remote.End())
 	case after.Start > remote.Start && after.Start > before.Start && x.World.NothingDeleted:
 		return fmt.Sprintf("begins at %d instead of %d", after.Start, remote.Start)
-	case x.Excuses(exemption.NoCopyLeft, x.Conditions.ExceedsGuarantees):
+	case x.Exempts(exemption.NoCopyLeft, x.Conditions.ExceedsGuarantees):
 		return ""
 	case remote.Kind != meta.Backup:
 		want, got := slices.DeleteFunc(before.Records, isOutside), slices.DeleteFunc(after.Records, isOutside)

@@ -123,7 +123,7 @@ func (x *Workload) alterSwitched(s *client.Script, state int) {
 // check reports an error unless all records of the shared topics are uploaded, and leave the disks and the store when
 // their retention ends.
 func (x *Workload) check() error {
-	if x.Params.TieredConfigs() == nil || x.Excuses(exemption.NoCopyLeft, x.Conditions.ExceedsGuarantees) {
+	if x.Params.TieredConfigs() == nil || x.Exempts(exemption.NoCopyLeft, x.Conditions.ExceedsGuarantees) {
 		return nil
 	}
 	now := x.WallClock()

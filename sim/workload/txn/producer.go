@@ -155,7 +155,7 @@ func (p *txnProducer) newTransaction() *transaction {
 		stalls:  p.OneIn(p.params.StallEvery),
 		crashes: p.OneIn(p.params.CrashEvery),
 		reads:   p.OneIn(p.params.ReadEvery),
-		mayMix:  p.Excuses(exemption.OldTransactionProtocol, p.params.V1 && p.mayBeRepeated),
+		mayMix:  p.Exempts(exemption.OldTransactionProtocol, p.params.V1 && p.mayBeRepeated),
 	}
 	p.current.op = p.History.InvokeTxn(p.process, p.Now(), p.current.number)
 	return p.current

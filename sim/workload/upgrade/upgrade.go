@@ -74,7 +74,7 @@ func (u *upgrade) finalize(s *client.Script) {
 
 // check tries a downgrade through each broker. It must be refused, and the broker must have meta.TestLevel.
 func (u *upgrade) check() error {
-	if u.Excuses(exemption.LostMetadata, u.Conditions.LosesMetadata) {
+	if u.Exempts(exemption.LostMetadata, u.Conditions.LosesMetadata) {
 		return nil
 	}
 	downgrade := &kmsg.UpdateFeaturesRequest{Version: 2, TimeoutMillis: 1000}
