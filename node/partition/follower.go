@@ -78,6 +78,7 @@ func (f *Follower) NextFetch() (Fetch, bool) {
 		return Fetch{}, false
 	}
 	s, l := &f.local.state, f.local.log
+	f.local.fetchedEpoch = s.LeaderEpoch
 	x := Fetch{
 		Leader:      s.Leader,
 		LeaderEpoch: s.LeaderEpoch,

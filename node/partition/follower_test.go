@@ -364,3 +364,31 @@ func TestLostReplicasWaitUntilTheyLeaveISRAndELR(t *testing.T) {
 		t.Fatal("the replica does not follow again")
 	}
 }
+
+func TestLostReplicasWaitUntilNoEarlierFetchCanAddThemToTheISR(t *testing.T) {
+	f := newFollower(t)
+	s := f.p.State()
+	isPendingWith := func(change func()) bool {
+		change()
+		f.p.Loss().Declare(loss.BelowManifest)
+		f.p.Apply(f.now, s, f.out)
+		return f.p.Loss().IsPending()
+	}
+	for _, step := range []struct {
+		name      string
+		change    func()
+		isPending bool
+	}{
+		{"before the registration", func() { s.Leader, s.AwaitsRegistration = -1, true }, true},
+		{"after the registration", func() { s.Leader, s.AwaitsRegistration = 2, false }, false},
+		{"after a fetch", func() { f.nextFetch() }, true},
+		{"in a new partition epoch", func() { s.PartitionEpoch++ }, true},
+		{"in a new leader epoch", func() { s.LeaderEpoch++ }, false},
+		{"in place of another replica", f.p.AssumeFetched, true},
+		{"in a new leader epoch without a leader", func() { s.Leader, s.LeaderEpoch = -1, s.LeaderEpoch+1 }, false},
+	} {
+		if got := isPendingWith(step.change); got != step.isPending {
+			t.Errorf("%s: the loss is pending: %v", step.name, got)
+		}
+	}
+}

@@ -23,6 +23,7 @@ type localReplica struct {
 	truncating    bool       // the log is being truncated; that may outlast the leader epoch
 	needsRestore  bool       // see Partition.NeedsRestore
 	needsNewEpoch bool       // see Partition.EndLeaderEpoch
+	fetchedEpoch  int32      // last leader epoch in which this process may have fetched; -1: none
 }
 
 // setHighWatermark sets the high watermark of the replica and of its log.
@@ -59,10 +60,17 @@ func (r *localReplica) checkEpoch(epoch int32) error {
 	return kerr.UnknownLeaderEpoch
 }
 
-// releaseLoss lets a replica that lost records follow, once it is in neither ISR nor ELR.
+// mayBeJoining reports whether the controller may still add the replica to the ISR because of an earlier fetch. A new
+// leader epoch makes all such requests invalid, and a registration those about earlier processes.
+func (r *localReplica) mayBeJoining() bool {
+	return r.state.AwaitsRegistration || r.fetchedEpoch >= r.state.LeaderEpoch
+}
+
+// releaseLoss lets a replica that lost records follow, once it is in neither ISR nor ELR and cannot get there by a
+// fetch from before the loss. The report of the loss brings that about: it always begins a new leader epoch.
 func (r *localReplica) releaseLoss() {
 	s := &r.state
-	if s.LeaderEpoch >= 0 && s.Leader != r.nodeID && !s.IsElectable(r.nodeID) {
+	if s.Leader != r.nodeID && !s.IsElectable(r.nodeID) && !r.mayBeJoining() {
 		r.loss.Release()
 	}
 }

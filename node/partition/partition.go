@@ -23,7 +23,8 @@ type Partition struct {
 
 // New returns a replica without an owner and a log; SetOwner and Attach give it these.
 func New(nodeID int32) *Partition {
-	p := &Partition{local: localReplica{nodeID: nodeID, state: State{Leader: -1, LeaderEpoch: -1, PartitionEpoch: -1}}}
+	noState := State{Leader: -1, LeaderEpoch: -1, PartitionEpoch: -1}
+	p := &Partition{local: localReplica{nodeID: nodeID, state: noState, fetchedEpoch: -1}}
 	p.leader = Leader{local: &p.local, watchers: &p.watchers}
 	p.follower = Follower{local: &p.local, watchers: &p.watchers, onTruncated: p.resume, refusedEpoch: -1}
 	return p
@@ -41,9 +42,13 @@ func (p *Partition) SetOwner(o Owner, maxLag time.Duration) {
 }
 
 // Loss returns the state of the replica's storage loss. A replica with a pending loss neither leads nor
-// follows until the metadata has removed it from ISR and ELR; then it follows. The owner has to request
-// that from the controller. A loss that opening the log has found is recorded before Attach.
+// follows until the metadata show that it is in neither ISR nor ELR, and is not joining the ISR; then it follows.
+// The owner has to request that from the controller. A loss that opening the log has found is recorded before Attach.
 func (p *Partition) Loss() *loss.State { return &p.local.loss }
+
+// AssumeFetched is called after Apply if the replica replaces another one of this process. That one may have fetched
+// in the current leader epoch, so a loss stays pending until the next.
+func (p *Partition) AssumeFetched() { p.local.fetchedEpoch = p.local.state.LeaderEpoch }
 
 // Attach gives the replica its opened log. The records in it are durable. If this is the only
 // replica they are committed; otherwise the high watermark is that of the last checkpoint.

@@ -17,6 +17,9 @@ type State struct {
 	MinISR         int     // min.insync.replicas, but at most the number of replicas
 	UncleanEpoch   int32   // leader epoch of the last unclean election: committed records of earlier epochs may be lost
 
+	// AwaitsRegistration means that the metadata do not have the registration of this process yet. Leader is -1 then.
+	AwaitsRegistration bool
+
 	// BrokerStatus returns the epoch of a broker, and whether it is active: neither fenced nor
 	// shutting down. It uses the metadata replayed so far.
 	BrokerStatus func(id int32) (epoch int64, active bool)

@@ -80,6 +80,7 @@ func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
 	r.partition.SetOwner(r, s.shard.staticConfig.Duration(config.ReplicaLagTimeMaxMs))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	if before.recoveries > 0 {
+		r.partition.AssumeFetched()
 		r.renewLeaderEpoch()
 	}
 	s.fetchers.update(r)

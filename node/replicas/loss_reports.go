@@ -18,8 +18,8 @@ func (s *shard) sendLossReport(key meta.PartitionKey, subject int32, done func()
 	s.sendToController(req, func(kmsg.Response) { done() })
 }
 
-// reportLoss reports lost records to the controller, until the metadata has removed the replica
-// from ISR and ELR.
+// reportLoss reports lost records to the controller, until the metadata show that the replica is in neither ISR nor
+// ELR, and is not joining the ISR.
 func (r *Replica) reportLoss() {
 	r.clearLossFlag()
 	if r.state.isRemoved() || r.s.shard.stopping || !r.partition.Loss().IsPending() {
@@ -69,7 +69,7 @@ func (r *Replica) LeaderLacksRecords(leader, epoch int32) {
 	})
 }
 
-// clearLossFlag removes the loss flag of the log, once the replica is in neither ISR nor ELR. The
+// clearLossFlag removes the loss flag of the log, once the loss is no longer pending. The
 // replica does not fetch before that, see loss.State.
 func (r *Replica) clearLossFlag() {
 	if r.state.isRemoved() || r.s.shard.stopping {

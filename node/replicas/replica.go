@@ -230,14 +230,13 @@ func (r *Replica) callWith(f func(*Replica, error)) {
 // partitionState returns the metadata of the partition, as the replica needs it. Until this process
 // is registered there is no leader.
 func (r *Replica) partitionState(p *meta.Partition) partition.State {
-	leader := p.Leader
-	if !r.s.shard.isRegistered() {
-		leader = meta.NoLeader
-	}
 	state := partition.State{
-		Leader: leader, LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch,
+		Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch,
 		Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR, MinISR: minISR(r.topic, p), UncleanEpoch: p.UncleanEpoch,
 		BrokerStatus: r.s.shard.brokerStatus, HasNoDisk: r.hasNoDisk,
+	}
+	if !r.s.shard.isRegistered() {
+		state.Leader, state.AwaitsRegistration = meta.NoLeader, true
 	}
 	if r.remote.Kind != meta.NotRemote {
 		state.LacksUploaded = r.lacksUploaded

@@ -25,10 +25,10 @@ const (
 // Declare makes a loss pending. One that is pending already keeps its reason.
 func (s *State) Declare(reason Reason) { s.pending = cmp.Or(s.pending, reason) }
 
-// IsPending reports whether the replica has lost records, and may still be in ISR or ELR.
+// IsPending reports whether the replica has lost records, and may be in ISR or ELR, or joining the ISR.
 func (s *State) IsPending() bool { return s.pending != None }
 
-// Release ends a pending loss: the replica is in neither ISR nor ELR.
+// Release ends a pending loss: the metadata cannot count on the lost records any more.
 func (s *State) Release() { s.pending = None }
 
 // SetFlagged records that the log has the loss flag.
