@@ -13,8 +13,11 @@ import (
 	"odradek/node/storage/segment"
 )
 
-// Replay applies committed records to the image and to the replicas. It calls done when the
+// Replay applies a batch of committed records to the image and to the replicas. It calls done when the
 // directories of deleted topics are removed or renamed.
+//
+// A batch is one decision of the controller, which keeps its rules only for the state after the last record. For
+// example, it clears the ELR with one record and restores it with the next. So replicas see only that state.
 func (s *Set) Replay(first int64, records []meta.Record, done func()) {
 	deletions := newDeletions(done)
 	defer deletions.finish()
@@ -24,6 +27,11 @@ func (s *Set) Replay(first int64, records []meta.Record, done func()) {
 			s.deleteTopic(s.shard.image.TopicByID(removal.TopicID), deletions)
 		}
 		s.shard.image.MustReplay(first+int64(i), r)
+	}
+	for _, r := range records {
+		s.configure(r)
+	}
+	for _, r := range records {
 		s.apply(r, deletions)
 	}
 	if !known && s.shard.isRegistered() {
@@ -49,7 +57,7 @@ func (s *Set) ReplaySnapshot(end int64, records []meta.Record, done func()) {
 			s.addTopic(t)
 			continue
 		}
-		s.configureTopic(s.topics[t.ID])
+		s.configureTopic(t)
 		for i := range t.Partitions {
 			s.applyAssignment(meta.PartitionKey{Topic: t.ID, Index: t.Partitions[i].Index}, deletions)
 		}
@@ -87,7 +95,20 @@ func (s *Set) Open(b *logdir.Startup) {
 	s.loader.run()
 }
 
-// apply carries out a record that was just replayed.
+// configure computes the configurations that a replayed record changes.
+func (s *Set) configure(r meta.Record) {
+	switch r := r.(type) {
+	case *meta.TopicRecord:
+		s.configureTopic(s.shard.image.TopicByID(r.TopicID))
+	case *meta.ConfigRecord:
+		if r.ResourceType == meta.ResourceBroker {
+			s.reloadConfig()
+		}
+		s.forTopicsOf(r, s.configureTopic)
+	}
+}
+
+// apply applies the metadata to the replicas that a replayed record concerns.
 func (s *Set) apply(r meta.Record, deletions *deletions) {
 	switch r := r.(type) {
 	case *meta.PartitionRecord:
@@ -98,28 +119,23 @@ func (s *Set) apply(r meta.Record, deletions *deletions) {
 		s.applyState(key)
 	case *meta.RemoteLogRecord:
 		s.applyState(meta.PartitionKey{Topic: r.TopicID, Index: r.PartitionID})
-	case *meta.TopicRecord:
-		s.addTopic(s.shard.image.TopicByID(r.TopicID))
 	case *meta.ConfigRecord:
-		s.reconfigure(r)
+		s.forTopicsOf(r, s.applyTopic)
 	case *meta.ClearELRRecord:
 		s.applyTopics(r.TopicName) // their partition epochs have changed
 	}
 }
 
-// reconfigure carries out a change of dynamic configurations.
-func (s *Set) reconfigure(r *meta.ConfigRecord) {
+// forTopicsOf calls f for each topic whose configuration a record may change.
+func (s *Set) forTopicsOf(r *meta.ConfigRecord, f func(*meta.Topic)) {
 	switch r.ResourceType {
 	case meta.ResourceTopic:
 		if t := s.shard.image.Topic(r.ResourceName); t != nil {
-			s.configureTopic(s.topics[t.ID])
-			s.applyTopic(t)
+			f(t)
 		}
 	case meta.ResourceBroker:
-		s.reloadConfig()
 		for t := range s.shard.image.Topics() {
-			s.configureTopic(s.topics[t.ID])
-			s.applyTopic(t)
+			f(t)
 		}
 	}
 }
@@ -136,16 +152,19 @@ func (s *Set) reloadConfig() {
 
 // addTopic adds the replicas of a topic that belong to this shard.
 func (s *Set) addTopic(t *meta.Topic) {
-	x := &topic{name: t.Name}
-	s.topics[t.ID] = x
-	s.configureTopic(x)
+	s.configureTopic(t)
 	for i := range t.Partitions {
 		s.addReplica(t, t.Partitions[i].Index, predecessor{})
 	}
 }
 
-// configureTopic computes the configuration of a topic.
-func (s *Set) configureTopic(x *topic) {
+// configureTopic computes the configuration of a topic, which may be new.
+func (s *Set) configureTopic(t *meta.Topic) {
+	x := s.topics[t.ID]
+	if x == nil {
+		x = &topic{name: t.Name}
+		s.topics[t.ID] = x
+	}
 	x.config = s.shard.config.Topic(s.shard.image.Configs(meta.ResourceTopic, x.name).Map())
 	x.log = logdir.LogConfig(&x.config)
 	if x.log.Compact {
