@@ -113,6 +113,9 @@ func (l *Leader) updateHighWatermark(now env.Time) {
 	if l.local.log == nil || !l.local.leads() {
 		return
 	}
+	if len(l.followers) < len(l.local.state.Replicas)-1 {
+		l.updateFollowers(now) // it has just begun to lead, because the state of its log is complete again
+	}
 	l.startWaiters.complete(l.LowWatermark(), nil)
 	if l.local.truncating {
 		return

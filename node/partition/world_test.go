@@ -47,8 +47,11 @@ func (o logOwner) LogFailed(now env.Time, err error, out *env.Outbox) {
 }
 
 // open opens the log and attaches it to the replica.
-func (w *world) open(config *storage.Config) {
-	o := storage.Options{Dir: "d/t-0", Config: config, Owner: logOwner{w.p}, Tasks: &w.tasks}
+func (w *world) open(config *storage.Config) { w.openWith(storage.Options{Config: config}) }
+
+// openWith is open with more options.
+func (w *world) openWith(o storage.Options) {
+	o.Dir, o.Owner, o.Tasks = "d/t-0", logOwner{w.p}, &w.tasks
 	w.tasks.Start(env.Time{}, w.out, func(t *env.Task) error {
 		l, _, err := storage.Open(t, o)
 		if err != nil {
