@@ -237,8 +237,10 @@ func (l *Log) keepsFirstSegment(t *env.Task) bool {
 }
 
 // startsInsideBatch reports whether the log starts at this offset in the middle of its first
-// batch. That batch is then removed as a whole.
+// batch. That batch is then removed as a whole. The recovery point may have the start of a deletion
+// that has failed, so the log has to start there, too.
 func (l *Log) startsInsideBatch(offset int64) bool {
 	p := &l.checkpoints.points.Saved
-	return l.segments.Len() == 1 && p.Offset == offset && p.Start == offset && p.Position == 0
+	isSaved := p.Offset == offset && p.Start == offset && p.Position == 0
+	return l.segments.Len() == 1 && isSaved && l.segments.Start == offset
 }
