@@ -135,6 +135,9 @@ func (f *Follower) HandleResponse(now env.Time, x Fetch, r Response, out *env.Ou
 	f.notifyWhenReady = true
 	defer f.notifyFetchReady()
 	switch {
+	case r.Err == kerr.OffsetOutOfRange && x.LastEpoch > x.LeaderEpoch:
+		// No leader has written that epoch: the header of a batch is damaged, where no checksum covers it.
+		return f.truncateToDivergence(now, &Response{Epoch: x.LeaderEpoch, End: x.Offset}, out)
 	case r.Err == kerr.OffsetOutOfRange:
 		return f.handleOutOfRange(now, &r, out)
 	case r.Err != nil:

@@ -206,6 +206,20 @@ func TestAFollowerBelowTheLeadersStartBeginsThere(t *testing.T) {
 	}
 }
 
+// No checksum covers the leader epoch of a batch.
+func TestAFollowerGivesUpABatchWhoseEpochHasNotBegun(t *testing.T) {
+	f := newFollower(t)
+	f.receive(2, batch(t, 0, 5), batch(t, 2, 5))
+	f.p.Log().Epochs().Assign(5+1<<20, 2)
+	if err := f.handle(f.nextFetch(), partition.Response{Err: kerr.OffsetOutOfRange, End: 20}); err != nil {
+		t.Fatal(err)
+	}
+	f.runDisk()
+	if x := f.nextFetch(); x.Offset != 2 || x.LastEpoch != 5 {
+		t.Errorf("%+v", x)
+	}
+}
+
 // Seed 3012 of T1: the records were deleted, and there was no space for the new first segment.
 func TestAFollowerThatHasDeletedAllRecordsTakesABatchAcrossItsEnd(t *testing.T) {
 	f := newFollower(t)
