@@ -1,6 +1,7 @@
 package world
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/quorum"
 	"odradek/sim/exemption"
 )
 
@@ -293,7 +295,7 @@ func (p *process) stoppedItself(err error) {
 	n := p.node
 	p.terminate(false)
 	n.disk.Crash()
-	if err != nil && !p.stopRequested && n.w.violation == nil && !n.mayStop() {
+	if err != nil && !p.stopRequested && n.w.violation == nil && !n.mayStop(err) {
 		n.w.violation = fmt.Errorf(
 			"stopped-without-fault: node %d has a working disk and log directory, but stopped: %w", n.index, err)
 	}
@@ -307,8 +309,11 @@ func (p *process) stoppedItself(err error) {
 }
 
 // mayStop reports whether the process may end with an error.
-func (n *Node) mayStop() bool {
+func (n *Node) mayStop(err error) bool {
 	w := n.w
+	if w.LosesQuorum && errors.Is(err, quorum.ErrSuperseded) {
+		return true // it was absent during the recovery, and must stop
+	}
 	return (!w.ForbidsStops && w.IsDamaged == nil) || w.Exempts(exemption.FailedDisk, n.hadDiskFailure) ||
 		w.Exempts(exemption.OtherMetadataLog, n.HasOtherLog) || w.Exempts(exemption.FileLimit, n.hadFileLimit)
 }
