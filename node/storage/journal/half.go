@@ -162,12 +162,12 @@ func syncLogs(t *env.Task, members []*Member, half int) error {
 			syncs = append(syncs, m.log.SegmentSyncs(m.halfEnds[half])...)
 		}
 	}
-	var ops []env.Disk
+	running := len(syncs)
 	for _, s := range syncs {
-		ops = append(ops, env.Disk{Kind: env.Sync, File: s.File})
+		t.Fork(s.run, func(error) { running-- })
 	}
-	for i, done := range t.DoAll(ops) {
-		syncs[i].Done(t.Now(), done.Err, t.Out())
+	if err := t.Await(func() bool { return running == 0 }); err != nil {
+		return err
 	}
 	for _, m := range members {
 		if m.log.State().isRunning() {

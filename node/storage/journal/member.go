@@ -44,6 +44,14 @@ type SegmentSync struct {
 	Done func(now env.Time, err error, out *env.Outbox)
 }
 
+// run carries out the sync. The log gets the result at once, without waiting for other syncs: it must learn of a
+// failure before it trusts a later sync of the same file.
+func (s SegmentSync) run(t *env.Task) error {
+	done := t.Do(env.Disk{Kind: env.Sync, File: s.File})
+	s.Done(t.Now(), done.Err, t.Out())
+	return nil
+}
+
 // Member says how far the records of one log have come in a journal:
 //
 //	........ synced | durable | gap | durable | syncRequested: in a frame or a sync in flight | pending
