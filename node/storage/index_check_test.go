@@ -81,6 +81,40 @@ func (d *driver) damageIndexes(t *testing.T, damage func([][]byte, int)) int {
 	return count
 }
 
+// Two rebuilds would write the same temporary file, and one would take the segment's files for missing.
+func TestTwoReadersRebuildAnIndexOnce(t *testing.T) {
+	d := newPlainDriver(t, 3)
+	d.config.SegmentBytes = 2000
+	d.fill(t, 60)
+	must(t, d.closeCleanly())
+	d.crash()
+	index := dir + "/00000000000000000000.index"
+	must(t, d.disk.Do(&env.Disk{Kind: env.Remove, Path: index}).Err)
+	_, err := d.openOnce()
+	must(t, err)
+	renames := 0
+	d.onOperation = func(op *env.Disk) {
+		if op.Kind == env.Rename && op.To == index {
+			renames++
+		}
+	}
+	read := func(task *env.Task) error {
+		_, err := d.log.Reader().ReadSlow(task, 5, 1000, d.log.End(), true)
+		return err
+	}
+	for range 2 {
+		d.tasks.Start(d.now, d.out, read, func(_ env.Time, err error, _ *env.Outbox) {
+			if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	d.runUntilIdle()
+	if renames != 1 {
+		t.Errorf("the index was written %d times", renames)
+	}
+}
+
 func TestDamagedIndexesOfClosedSegmentsAreRebuilt(t *testing.T) {
 	for name, damage := range indexDamages {
 		for seed := range uint64(2) {

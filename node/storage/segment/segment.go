@@ -54,6 +54,7 @@ type Segment struct {
 	savedOffsetEntries int   // entries of offsetIndex that are on disk
 	savedTimeEntries   int
 	cacheEntry         *list.Element
+	isLoadingIndexes   bool // a task reads or rebuilds them
 
 	Damaged        []Damage // ascending
 	Replacements   int      // how often a repair or the cleaner replaced its file
