@@ -30,7 +30,7 @@ func (r *Replica) deleteFiles(t *env.Task, delay int64) (err error) {
 		dir.Path, err = r.log.Delete(t, dir.Until)
 	} else {
 		if r.recoveries < maxRecoveries { // otherwise handleLogFailure closes it
-			_ = r.files.abandon(t, r.log, manifest.ExpectedLog{}) // only a manifest entry can fail
+			_ = r.files.abandon(t, r.log, manifest.ExpectedLog{}) // it reports an error of the disk itself
 		}
 		dir.Path, err = storage.DeleteClosed(t, r.logOptions(), dir.Until)
 	}

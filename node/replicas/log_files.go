@@ -88,7 +88,10 @@ func (f *logFiles) abandon(t *env.Task, log *storage.Log, held manifest.Expected
 	if log == nil {
 		return nil
 	}
-	_ = log.CloseWithoutSaving(t) // its error is known
+	if err := log.Abandon(t); err != nil {
+		f.shard.reportDir(f.dir, err)
+		return err
+	}
 	if !held.TopicID.IsZero() {
 		err := f.shard.awaitManifestEntry(t, f.dir.Path, held.Entry(f.name))
 		if err != nil && !errors.Is(err, env.ErrNoSpace) {

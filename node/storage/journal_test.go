@@ -141,6 +141,22 @@ func TestFailedJournalSyncStopsItsLogs(t *testing.T) {
 	}
 }
 
+// The journal gives up the records of such a log, before the log that replaces it has read and synced them.
+func TestAnAbandonedLogSyncsWhatOnlyTheJournalHas(t *testing.T) {
+	s := newJournalHarness(t, 3, 1, 1<<16, 1000)
+	b := s.logs[0]
+	must(t, s.append(b, 50))
+	s.drainAll()
+	segment := b.opts.Dir + "/00000000000000000000.log"
+	if data, _ := s.disk.Durable(segment); len(data) > 0 || b.log.Durable() != 1 {
+		t.Fatalf("the segment has %d durable bytes, and the log is durable up to %d", len(data), b.log.Durable())
+	}
+	must(t, s.run(b.log.Abandon, nil))
+	if data, _ := s.disk.Durable(segment); len(data) != len(b.batches[0]) {
+		t.Errorf("the segment has %d durable bytes", len(data))
+	}
+}
+
 // A half of the journal is not reused while it may have the only copy of a stopped log's last records.
 // After DiscardJournaled the journal serves the other logs again.
 func TestAJournalGoesOnWithoutALogThatHasStopped(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"odradek/node/env"
+	"odradek/node/storage/diskio"
 )
 
 // Close checkpoints the log, so that the next start has nothing to recover, and closes its files.
@@ -14,6 +15,23 @@ func (l *Log) Close(t *env.Task) error {
 // CloseWithoutSaving closes the files without a checkpoint, for a node that has no time left to
 // stop. The next start recovers the log.
 func (l *Log) CloseWithoutSaving(t *env.Task) error { return l.closeFiles(t) }
+
+// Abandon closes a log whose files are missing or damaged, without a checkpoint. It first syncs the open segments,
+// because the journal is going to give up their records. It returns only an error of the device.
+func (l *Log) Abandon(t *env.Task) error {
+	l.jobs.refuseWork()
+	var failure error
+	for _, s := range l.segments.Snapshot() {
+		if s.File == 0 || s.Removed || s.Synced >= s.End {
+			continue
+		}
+		if err := s.Sync(t); diskio.IsDeviceError(err) {
+			failure = err
+		}
+	}
+	_ = l.closeFiles(t) // the log has failed already
+	return failure
+}
 
 // closeFiles refuses new work, waits for running tasks and closes the files. It waits because
 // another log may soon use the directory.
