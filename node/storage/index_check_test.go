@@ -82,36 +82,43 @@ func (d *driver) damageIndexes(t *testing.T, damage func([][]byte, int)) int {
 }
 
 // Two rebuilds would write the same temporary file, and one would take the segment's files for missing.
-func TestTwoReadersRebuildAnIndexOnce(t *testing.T) {
+func TestTwoReadersDoNotWriteAnIndexTogether(t *testing.T) {
 	d := newPlainDriver(t, 3)
 	d.config.SegmentBytes = 2000
 	d.fill(t, 60)
 	must(t, d.closeCleanly())
+	d.runUntilIdle()
 	d.crash()
-	index := dir + "/00000000000000000000.index"
-	must(t, d.disk.Do(&env.Disk{Kind: env.Remove, Path: index}).Err)
+	d.damageIndexes(t, func(files [][]byte, _ int) {
+		for i := range files {
+			files[i] = []byte("damaged")
+		}
+	})
 	_, err := d.openOnce()
 	must(t, err)
-	renames := 0
+	writing, written := map[string]bool{}, 0
 	d.onOperation = func(op *env.Disk) {
-		if op.Kind == env.Rename && op.To == index {
-			renames++
+		switch {
+		case op.Kind == env.Rename:
+			written++
+			delete(writing, op.Path)
+		case op.Kind == env.Open && writing[op.Path]:
+			t.Errorf("two tasks write %s", op.Path)
+		case op.Kind == env.Open && strings.HasSuffix(op.Path, ".tmp"):
+			writing[op.Path] = true
 		}
 	}
-	read := func(task *env.Task) error {
-		_, err := d.log.Reader().ReadSlow(task, 5, 1000, d.log.End(), true)
-		return err
-	}
-	for range 2 {
-		d.tasks.Start(d.now, d.out, read, func(_ env.Time, err error, _ *env.Outbox) {
-			if err != nil {
+	for offset := range d.log.End() {
+		d.tasks.Start(d.now, d.out, func(task *env.Task) error {
+			if _, err := d.log.Reader().ReadSlow(task, offset, 1000, d.log.End(), true); err != nil {
 				t.Error(err)
 			}
-		})
+			return nil
+		}, nil)
 	}
 	d.runUntilIdle()
-	if renames != 1 {
-		t.Errorf("the index was written %d times", renames)
+	if written == 0 {
+		t.Error("no index was rebuilt")
 	}
 }
 

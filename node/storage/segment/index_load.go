@@ -14,16 +14,8 @@ import (
 // LoadIndexes makes sure that a segment's indexes are in memory. They are read from their files
 // or, if these are missing or damaged, rebuilt from the records.
 func (s *Segment) LoadIndexes(t *env.Task) error {
-	if s.offsetIndex == nil && s.isLoadingIndexes { // two rebuilds would write the same temporary files
-		if err := t.Await(func() bool { return !s.isLoadingIndexes }); err != nil {
-			return err
-		}
-	}
 	if s.offsetIndex == nil {
-		s.isLoadingIndexes = true
-		err := s.readOrRebuildIndexes(t)
-		s.isLoadingIndexes = false
-		if err != nil {
+		if err := s.readOrRebuildIndexes(t); err != nil {
 			return err
 		}
 	}

@@ -66,8 +66,15 @@ func (s *Segment) saveRebuiltIndexes(t *env.Task, index, times []byte) error {
 	if s.dir.StopErr != nil || s.Removed { // a cleaned segment may have its name now
 		return nil
 	}
+	if s.isSavingRebuilt { // another task has rebuilt the same, and uses the temporary files
+		return nil
+	}
+	s.isSavingRebuilt = true
 	s.dir.Writers++
-	defer func() { s.dir.Writers-- }()
+	defer func() {
+		s.isSavingRebuilt = false
+		s.dir.Writers--
+	}()
 	err := s.saveIndex(t, IndexSuffix, index, 0)
 	if err == nil {
 		err = s.saveIndex(t, TimeSuffix, times, 0)

@@ -54,7 +54,7 @@ type Segment struct {
 	savedOffsetEntries int   // entries of offsetIndex that are on disk
 	savedTimeEntries   int
 	cacheEntry         *list.Element
-	isLoadingIndexes   bool // a task reads or rebuilds them
+	isSavingRebuilt    bool // a task writes rebuilt indexes to their files
 
 	Damaged        []Damage // ascending
 	Replacements   int      // how often a repair or the cleaner replaced its file
