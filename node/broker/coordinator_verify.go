@@ -16,7 +16,7 @@ func (cs *coordinators) verifyTransaction(
 	r *replicas.Replica, x *replicas.Transaction, p partition.Producer, done func(error),
 ) {
 	to, ok := cs.topics.partition(meta.TransactionsTopic, x.ID)
-	if !ok {
+	if !ok || (!x.Adds && cs.isDeposed(to, r, p)) {
 		done(errUnverified)
 		return
 	}
@@ -30,6 +30,13 @@ func (cs *coordinators) verifyTransaction(
 		}
 		done(verificationError(x, code, err))
 	})
+}
+
+// isDeposed reports whether a replica has a marker of a producer from a later coordinator than the one in this node's
+// metadata. The earlier one may not know that the transaction has ended, and would confirm a delayed batch. With
+// transaction.version 2 the marker's producer epoch fences such a batch.
+func (cs *coordinators) isDeposed(key meta.PartitionKey, r *replicas.Replica, p partition.Producer) bool {
+	return cs.image.Partition(key).LeaderEpoch < r.Log().Producers().CoordinatorEpoch(p.ID)
 }
 
 // addedPartitionError returns the error code of the only partition in a response.

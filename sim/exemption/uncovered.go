@@ -17,10 +17,6 @@ var (
 		"In a cluster a deposed leader, coordinator or controller may respond with an old state, a new leader "+
 			"with an older high watermark, and any node with old metadata.")
 
-	DeposedVerification = uncovered("deposed-verification",
-		"A transaction may stay open in a partition if a leader has changed: a deposed coordinator may confirm a "+
-			"batch.")
-
 	LoadingCoordinator = uncovered("loading-coordinator",
 		"A coordinator that is loading its groups may accept any heartbeat of the classic protocol.")
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/config"
@@ -56,5 +57,29 @@ func TestALogStaysOpenWhileATransactionIsVerified(t *testing.T) {
 	c.w.Run(c.w.Now()+10*time.Second, 1_000_000, func() bool { return code >= 0 })
 	if code != 0 {
 		t.Errorf("the batch is not appended: %d", code)
+	}
+}
+
+// The test takes the part of a new coordinator that no node knows yet: it ends a transaction of transaction.version 1.
+// For the deposed coordinator that is still ongoing.
+func TestADeposedCoordinatorDoesNotConfirmABatchAfterItsMarker(t *testing.T) {
+	c := newRackCluster(t)
+	c.create()
+	id, coordinator, p := c.newRemoteProducer()
+	added := c.request(coordinator, &kmsg.AddPartitionsToTxnRequest{
+		Version: 3, TransactionalID: id, ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch,
+		Topics: []kmsg.AddPartitionsToTxnRequestTopic{{Topic: "t", Partitions: []int32{0}}},
+	})
+	ended := c.request(c.leader, &kmsg.WriteTxnMarkersRequest{Version: 1, Markers: []kmsg.WriteTxnMarkersRequestMarker{{
+		ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch, CoordinatorEpoch: 1,
+		Topics: []kmsg.WriteTxnMarkersRequestMarkerTopic{{Topic: "t", Partitions: []int32{0}}},
+	}}})
+	if wire.ErrorCode(added) != 0 || wire.ErrorCode(ended) != 0 {
+		t.Fatalf("%+v, %+v", added, ended)
+	}
+	late := c.transactionalProduce(id, p, 1)
+	late.Version = 9
+	if code := wire.ErrorCode(c.request(c.leader, late)); code != kerr.NotEnoughReplicas.Code {
+		t.Errorf("the late batch gets the error code %d", code)
 	}
 }

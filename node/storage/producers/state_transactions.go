@@ -18,6 +18,14 @@ func (p *State) HasOpenTransaction(id int64, epoch int16) bool {
 	return x != nil && x.txn.firstOffset >= 0 && x.epoch == epoch
 }
 
+// CoordinatorEpoch returns the epoch of the coordinator that wrote the last marker of a producer, or -1.
+func (p *State) CoordinatorEpoch(id int64) int32 {
+	if x := p.byID[id]; x != nil {
+		return x.txn.coordinatorEpoch
+	}
+	return -1
+}
+
 // HasOpen reports whether some transaction is open.
 func (p *State) HasOpen() bool { return len(p.open) > 0 }
 

@@ -5,10 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/meta"
 	"odradek/node/record"
-	"odradek/sim/exemption"
-	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 )
 
@@ -54,7 +51,7 @@ func (m *txnModel) renewSession() (problem string) {
 
 // race runs one transaction. It gives up at the first error.
 func (m *txnModel) race(t kafka.Partition) {
-	rng, epochs := m.World.Rand, leaderEpochs(m.Env, t)
+	rng := m.World.Rand
 	leader, _, isKnown := m.client.Leader(t)
 	if !isKnown || m.renewSession() != "" {
 		return
@@ -82,7 +79,7 @@ func (m *txnModel) race(t kafka.Partition) {
 	}
 	m.script.SleepFor(2 * raceVerificationDelay)
 	if state := m.fetchState().State; (state == txnAborted || state == txnCommitted) && m.node == coordinator {
-		m.checkNothingOpen(t, epochs)
+		m.checkNothingOpen(t)
 	}
 	if last >= 0 && m.Params.Admin.DeleteRecordsEvery > 0 && rng.IntN(2) == 0 {
 		m.deleteRecordsBefore(t, last)
@@ -95,31 +92,17 @@ func (m *txnModel) raceBatch(sequence int32) record.Batch {
 	return kafka.BuildBatch(build, []record.Record{{Timestamp: m.WallClock(), Value: []byte(m.id)}})
 }
 
-// leaderEpochs returns the sum of the leader epochs of a partition and of all transaction coordinators, or -1.
-func leaderEpochs(e *client.Env, t kafka.Partition) int32 {
-	p := e.NewestPartition(t)
-	if p == nil || e.World.NewestImage().Topic(meta.TransactionsTopic) == nil {
-		return -1
-	}
-	sum := p.LeaderEpoch
-	for _, states := range e.World.NewestImage().Topic(meta.TransactionsTopic).Partitions {
-		sum += states.LeaderEpoch
-	}
-	return sum
-}
-
 // checkNothingOpen reports an error if the partition has an open transaction of the producer, although the coordinator
-// has completed the last one. That is allowed if a leader has changed since leaderEpochs returned epochs: a deposed
-// coordinator may confirm a batch, as in Kafka.
-func (m *txnModel) checkNothingOpen(t kafka.Partition, epochs int32) {
+// has completed the last one.
+func (m *txnModel) checkNothingOpen(t kafka.Partition) {
 	p := m.NewestPartition(t)
-	if epochs < 0 || p == nil || p.Leader < 1 || !m.KeepsAllFiles() {
+	if p == nil || p.Leader < 1 || !m.KeepsAllFiles() {
 		return
 	}
 	req := kmsg.NewPtrDescribeProducersRequest()
 	req.Topics = []kmsg.DescribeProducersRequestTopic{{Topic: t.Topic, Partitions: []int32{t.Index}}}
 	resp, err := m.script.Call(m.client, kafka.NodeIndex(p.Leader, 0), req)
-	if err != nil || m.Exempts(exemption.DeposedVerification, leaderEpochs(m.Env, t) != epochs) {
+	if err != nil {
 		return
 	}
 	for _, x := range resp.(*kmsg.DescribeProducersResponse).Topics[0].Partitions[0].ActiveProducers {
