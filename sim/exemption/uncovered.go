@@ -26,9 +26,6 @@ var (
 	IdleProducerState = uncovered("idle-producer-state",
 		"The producers of a closed log need not expire.")
 
-	FileLimit = uncovered("file-limit",
-		"A node that runs out of file descriptors takes its log directories offline, and stops without any.")
-
 	InterruptedDeletion = uncovered("interrupted-deletion",
 		"A node that has restarted may keep the directory of a replica that it no longer has. The documents allow "+
 			"that only if it finds the change in a snapshot, and not after a crash during the deletion.")

@@ -258,3 +258,13 @@ func TestNoClusterIsFoundedWhenAllFirstDirectoriesFail(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeWaitsForFileDescriptors(t *testing.T) {
+	c := newRackCluster(t)
+	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{{Kind: faults.FileLimit, On: 0, Until: 4 * time.Second}}))
+	c.create([]int32{1})
+	c.produce("needs new files")
+	if n := c.w.Nodes()[0]; n.Down() || n.Incarnation() > 0 {
+		t.Error("the node has stopped")
+	}
+}

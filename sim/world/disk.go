@@ -190,8 +190,6 @@ func (d *Disk) open(op *env.Disk, done *env.DiskDone) error {
 		return env.ErrNotExist
 	case n == nil && d.full && d.freeBytes == 0:
 		return env.ErrNoSpace
-	case d.limits.Open > 0 && len(d.files) >= d.limits.Open:
-		return &env.IOError{Kind: op.Kind, Path: op.Path, Err: errTooManyFiles}
 	}
 	if n == nil {
 		dir, name := d.tree.parent(op.Path)

@@ -103,8 +103,8 @@ func TestADiskHasTheLimitsOfARealOne(t *testing.T) {
 	if err := open(2, "b"); err != nil {
 		t.Error(err)
 	}
-	if err := open(3, "c"); !errors.Is(err, errTooManyFiles) {
-		t.Error(err)
+	if !d.lacksDescriptor(&env.Disk{Kind: env.Open}) {
+		t.Error("a third file may be opened")
 	}
 	if err := d.Do(&env.Disk{Kind: env.Write, File: 2, Data: make([]byte, 11)}).Err; !errors.Is(err, env.ErrNoSpace) {
 		t.Error(err)

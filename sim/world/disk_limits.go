@@ -18,10 +18,7 @@ type Limits struct {
 // linuxLimits are the limits of a disk unless SetLimits changes them.
 var linuxLimits = Limits{Name: 255, Path: 4096}
 
-var (
-	errNameTooLong  = errors.New("file name too long")
-	errTooManyFiles = errors.New("too many open files")
-)
+var errNameTooLong = errors.New("file name too long")
 
 // SetLimits replaces the limits of the disk.
 func (d *Disk) SetLimits(l Limits) { d.limits = l }
@@ -33,6 +30,11 @@ func (d *Disk) limit(f faults.Fault) {
 	} else {
 		d.limits.Space = d.used() + int64(f.Bit)
 	}
+}
+
+// lacksDescriptor reports whether an operation would exceed the limit of open files.
+func (d *Disk) lacksDescriptor(op *env.Disk) bool {
+	return op.Kind == env.Open && d.limits.Open > 0 && len(d.files) >= d.limits.Open
 }
 
 // tooLong returns an error if a path of an operation exceeds the limits.

@@ -116,6 +116,10 @@ func (l *diskQueue) duration(op *env.Disk) time.Duration {
 	return slow + w.RandomDuration(2*time.Microsecond, 60*time.Microsecond)
 }
 
+// descriptorRetryDelay is the time after which an operation without a file descriptor is repeated. node/host does that
+// for a minute, so the machines see no error.
+const descriptorRetryDelay = 10 * time.Millisecond
+
 // finish is called when the time that an operation takes is over. It injects the faults that are
 // planned for this operation, and then completes it, unless a fault has ended the process.
 func (l *diskQueue) finish(d *diskOp) {
@@ -123,6 +127,10 @@ func (l *diskQueue) finish(d *diskOp) {
 		return
 	}
 	n := l.process.node
+	if n.disk.lacksDescriptor(d.op) {
+		n.w.After(descriptorRetryDelay, func() { l.finish(d) })
+		return
+	}
 	for i, r := range l.running {
 		if r == d {
 			l.running = append(l.running[:i], l.running[i+1:]...)

@@ -86,7 +86,6 @@ func (w *World) recordFault(f faults.Fault) {
 // injectFault carries out a fault of a node.
 func (n *Node) injectFault(f faults.Fault) {
 	n.hadDiskFailure = n.hadDiskFailure || mayStopNode(f)
-	n.hadFileLimit = n.hadFileLimit || f.Kind == faults.FileLimit
 	w := n.w
 	w.recordFault(f)
 	switch f.Kind {

@@ -49,7 +49,6 @@ type Node struct {
 	process        *process                 // nil: no process runs
 	backups        map[time.Duration]*inode // of all files, by the time at which they were made
 	hadDiskFailure bool                     // see mayStopNode
-	hadFileLimit   bool                     // a fault has limited its open files
 	wasDamaged     bool                     // see WasDamaged
 	afterDamage    int                      // the first process that started after files were last damaged
 	isHeld         bool                     // see Hold
@@ -315,7 +314,7 @@ func (n *Node) mayStop(err error) bool {
 		return true // it was absent during the recovery, and must stop
 	}
 	return (!w.ForbidsStops && w.IsDamaged == nil) || w.Exempts(exemption.FailedDisk, n.hadDiskFailure) ||
-		w.Exempts(exemption.OtherMetadataLog, n.HasOtherLog) || w.Exempts(exemption.FileLimit, n.hadFileLimit)
+		w.Exempts(exemption.OtherMetadataLog, n.HasOtherLog)
 }
 
 // execute carries out an effect of a machine.
