@@ -66,6 +66,9 @@ func (r *Replica) load(t *env.Task) error {
 		r.reportDamage()
 	}
 	r.partition.Attach(t.Now(), l)
+	if r.s.expiryCheck > 0 { // a closed log has missed it
+		l.ExpireProducers(r.s.expiryCheck, r.s.shard.config.ProducerExpirationMs)
+	}
 	r.s.sizeChecker.add(r)
 	report.Log(t.Out(), dir)
 	return nil

@@ -116,8 +116,9 @@ func (s *Set) flushIdle() {
 }
 
 // expireProducers removes the state of producers that have not written for
-// producer.id.expiration.ms.
+// producer.id.expiration.ms. A closed log catches up when it is opened.
 func (s *Set) expireProducers() {
+	s.expiryCheck = s.Now.Earliest()
 	s.refused.removeObsolete(s.Now.Mono, &s.replicas)
 	for r := range s.replicas.openLogs() {
 		r.log.ExpireProducers(s.Now.Earliest(), s.shard.config.ProducerExpirationMs)

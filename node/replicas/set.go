@@ -65,6 +65,7 @@ type Set struct {
 	cleaner      cleaner
 	tiering      *tiering
 	diskStall    time.Duration // the longest time for which a log has been waiting for its disk
+	expiryCheck  int64         // time of the last expireProducers, in ms; 0: there was none
 }
 
 // Owner is the shard that a Set belongs to.

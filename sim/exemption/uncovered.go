@@ -23,9 +23,6 @@ var (
 	TransactionIsolation = uncovered("transaction-isolation",
 		"Transactions may interleave and form cycles, as in Kafka: see checker.AllowedByKafka.")
 
-	IdleProducerState = uncovered("idle-producer-state",
-		"The producers of a closed log need not expire.")
-
 	InterruptedDeletion = uncovered("interrupted-deletion",
 		"A node that has restarted may keep the directory of a replica that it no longer has. The documents allow "+
 			"that only if it finds the change in a snapshot, and not after a crash during the deletion.")

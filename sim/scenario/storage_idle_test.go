@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/replicas"
@@ -69,4 +71,16 @@ func TestALogAtRestIsInSyncAfterAStartThatDoesNotOpenIt(t *testing.T) {
 			t.Errorf("after %s a record finds its log closed", name)
 		}
 	}
+}
+
+func TestTheProducersOfAClosedLogExpire(t *testing.T) {
+	c := newRackCluster(t, config.Setting{Key: "log.max.idle.ms", Value: "100"},
+		config.Setting{Key: "producer.id.expiration.ms", Value: "1000"},
+		config.Setting{Key: "producer.id.expiration.check.interval.ms", Value: "20000"})
+	c.create([]int32{1})
+	c.expectSequence(0, 0, nil)
+	c.runFor(5 * time.Second)
+	c.expectSequence(0, 9, kerr.OutOfOrderSequenceNumber) // before the first check
+	c.runFor(25 * time.Second)
+	c.expectSequence(0, 9, nil)
 }

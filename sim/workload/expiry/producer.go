@@ -8,7 +8,6 @@ import (
 
 	"odradek/checker"
 	"odradek/node/record"
-	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -137,7 +136,7 @@ func (p *expiringProducer) send(s *client.Script) int64 {
 }
 
 // handleOffset checks an acknowledgement, and reports whether the session has ended. The last one continues after the
-// workload until it has expired, unless logs are closed meanwhile: their producers do not expire.
+// workload until it has expired.
 func (p *expiringProducer) handleOffset(offset int64) bool {
 	p.NoteEnd(p.partition, offset+1)
 	hasExpired := p.offset >= 0 && offset != p.offset
@@ -145,7 +144,7 @@ func (p *expiringProducer) handleOffset(offset int64) bool {
 		p.ReportError("at %v a batch is at the offsets %d and %d of %v, but its producer expires at %v",
 			p.World.Now(), p.offset, offset, p.partition.ForChecker(), p.expiresAt)
 	}
-	mustExpire := p.ExpiresOnTime() && !p.Exempts(exemption.IdleProducerState, p.Conditions.Cluster.IdleTimeout > 0)
+	mustExpire := p.ExpiresOnTime()
 	p.offset = offset
 	if hasExpired || (p.Stopped && !mustExpire) {
 		p.History.OKProduce(p.id, p.Now(), offset)
