@@ -16,6 +16,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/storage"
 	"odradek/node/storage/manifest"
+	"odradek/node/storage/recovery"
 )
 
 // DeletedDir is the renamed directory of a deleted topic's partition.
@@ -41,13 +42,19 @@ type DeletedDirs struct {
 	set       *Set
 	manifests *Manifests
 	journals  *OldJournals
+	mark      *StorageMark
 
 	kept       []DeletedDir // the first to be removed first
 	isChecking bool         // the timer is set, or its task runs
 
-	// Changes that were replayed before the shards started.
-	missed map[env.UUID]int64         // deleted topics, with their delays in ms
-	moved  map[meta.PartitionKey]bool // replicas that were taken from this broker
+	missed map[string][]missedRemoval // replayed before the shards started, by directory name
+}
+
+// missedRemoval is a change of the metadata that has deleted a partition, or taken it from this broker.
+type missedRemoval struct {
+	key       meta.PartitionKey
+	isDeleted bool
+	delay     int64 // file.delete.delay.ms of the topic
 }
 
 // deletedDirsInterval is how often the kept directories are checked.
@@ -146,48 +153,66 @@ func (d *DeletedDirs) NoteDeletions(records []meta.Record) {
 		switch r := r.(type) {
 		case *meta.PartitionChangeRecord:
 			key := meta.PartitionKey{Topic: r.TopicID, Index: r.PartitionID}
-			if r.Replicas != nil && d.isAssigned(key) && !slices.Contains(r.Replicas, d.node.ID()) {
-				d.moved[key] = true
+			isLeftOut := r.Replicas != nil && !slices.Contains(r.Replicas, d.node.ID())
+			if isLeftOut && d.isReplica(d.node.Image.Partition(key)) {
+				d.note(d.node.Image.TopicByID(r.TopicID), r.PartitionID, false)
 			}
 		case *meta.RemoveTopicRecord:
-			if t := d.node.Image.TopicByID(r.TopicID); t != nil {
-				d.missed[r.TopicID] = d.node.TopicConfig(t.Name).FileDeleteDelayMs
+			t := d.node.Image.TopicByID(r.TopicID)
+			for i := 0; t != nil && i < len(t.Partitions); i++ {
+				d.note(t, t.Partitions[i].Index, true)
 			}
 		}
 	}
 }
 
-// hasMoved reports whether a partition exists, was taken from this broker, and has not come back.
-func (d *DeletedDirs) hasMoved(key meta.PartitionKey) bool {
-	return d.moved[key] && d.node.Image.Partition(key) != nil && !d.isAssigned(key)
+// note remembers the removal of a partition.
+func (d *DeletedDirs) note(t *meta.Topic, index int32, isDeleted bool) {
+	name, key := DirName(t.Name, index), meta.PartitionKey{Topic: t.ID, Index: index}
+	d.missed[name] = append(d.missed[name], missedRemoval{key, isDeleted, d.node.TopicConfig(t.Name).FileDeleteDelayMs})
 }
 
-// isAssigned reports whether this broker is a replica of a partition.
-func (d *DeletedDirs) isAssigned(key meta.PartitionKey) bool {
-	p := d.node.Image.Partition(key)
+// isReplica reports whether a partition exists, and has a replica on this broker.
+func (d *DeletedDirs) isReplica(p *meta.Partition) bool {
 	return p != nil && slices.Contains(p.Replicas, d.node.ID())
 }
 
-// renameMissed renames the directories of replicas that were deleted or moved while this broker was down, and then
-// calls then. It needs the record of that change: a directory that the metadata merely do not name may be the last
-// copy. If a new topic has the name, its shard renames the directory to -stray.
+// renameMissed renames the directories of replicas whose deletion the previous process has not seen, or not finished,
+// and then calls then. It needs the record of that change: a directory that the metadata merely do not name may be
+// the last copy.
 func (d *DeletedDirs) renameMissed(startup *Startup, then func()) {
 	d.node.Start(func(t *env.Task) error {
-		for _, name := range slices.Sorted(maps.Keys(startup.ManifestTopics)) {
-			topicID := startup.ManifestTopics[name]
-			delay, isDeleted := d.missed[topicID]
-			current, p := partitionIn(d.node.Image, name)
-			if isDeleted && current == nil {
-				d.rename(t, startup, name, delay)
-			}
-			if p != nil && d.hasMoved(meta.PartitionKey{Topic: topicID, Index: p.Index}) {
-				d.rename(t, startup, name, d.node.TopicConfig(current.Name).FileDeleteDelayMs)
+		for len(d.missed) > 0 { // more records may be replayed meanwhile
+			missed := d.missed
+			d.missed = map[string][]missedRemoval{}
+			for _, name := range slices.Sorted(maps.Keys(missed)) {
+				d.renameIfRemoved(t, startup, name, missed[name])
 			}
 		}
-		clear(d.missed)
-		clear(d.moved)
 		return nil
 	}, func(error) { then() })
+}
+
+// renameIfRemoved renames a directory if one of the removals concerns its topic. If a replica of a new topic has the
+// name, its shard renames the directory to -stray.
+func (d *DeletedDirs) renameIfRemoved(t *env.Task, startup *Startup, name string, removals []missedRemoval) {
+	dir := startup.PartitionDirs[name]
+	if dir == nil || d.mark.isOutdated(dir) { // the metadata may be older than its files
+		return
+	}
+	topic, isListed := startup.ManifestTopics[name]
+	if !isListed { // a log leaves the manifest before it is renamed
+		topic = recovery.ReadTopic(t, path.Join(dir.Path, name))
+	}
+	if _, current := partitionIn(d.node.Image, name); d.isReplica(current) {
+		return
+	}
+	for _, x := range slices.Backward(removals) {
+		if x.key.Topic == topic && (x.isDeleted || d.node.Image.Partition(x.key) != nil) {
+			d.rename(t, startup, name, x.delay)
+			return
+		}
+	}
 }
 
 // rename completes a directory with the records in old journals, and renames it. After an error it stays, unused.

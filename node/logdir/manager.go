@@ -40,15 +40,16 @@ func NewManager(node *local.Node, listener Listener) *Manager {
 	}
 	manifests := &Manifests{node: node, set: set, writers: map[string]*manifest.Writer{}}
 	journals := &OldJournals{node: node, set: set, manifests: manifests, onReplayed: listener.JournalsReplayed}
+	mark := &StorageMark{node: node, set: set, manifests: manifests}
 	return &Manager{
 		Set:       set,
 		Space:     &SpaceMonitor{node: node, set: set, onChange: listener.SpaceChanged},
 		Manifests: manifests,
-		Mark:      &StorageMark{node: node, set: set, manifests: manifests},
+		Mark:      mark,
 		Journals:  journals,
 		Deleted: &DeletedDirs{
-			node: node, set: set, manifests: manifests, journals: journals,
-			missed: map[env.UUID]int64{}, moved: map[meta.PartitionKey]bool{},
+			node: node, set: set, manifests: manifests, journals: journals, mark: mark,
+			missed: map[string][]missedRemoval{},
 		},
 		Level: &FinalizedLevel{node: node, set: set},
 		node:  node,

@@ -120,6 +120,10 @@ var (
 		"**A broker keeps running if the log directory with its metadata log fails**, and has another one. It "+
 			"stops, as in Kafka, if that is a separate `metadata.log.dir`, or if it is the only controller.")
 
+	DeletionInSnapshot = define("deletion-in-snapshot",
+		"A node that has restarted, and has a snapshot, may keep the directory of a replica that it no longer has.",
+		"If it finds the change only in a snapshot of the metadata, it keeps the directory until you delete it.")
+
 	StrayDirectory = define("stray-directory",
 		"A directory with the suffix -stray may stay.",
 		"The node neither reads nor deletes such a directory.")

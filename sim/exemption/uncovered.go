@@ -24,8 +24,8 @@ var (
 		"Transactions may interleave and form cycles, as in Kafka: see checker.AllowedByKafka.")
 
 	InterruptedDeletion = uncovered("interrupted-deletion",
-		"A node that has restarted may keep the directory of a replica that it no longer has. The documents allow "+
-			"that only if it finds the change in a snapshot, and not after a crash during the deletion.")
+		"After errors of a disk, a node that has restarted may keep the directory of a replica that it no longer "+
+			"has. A start tries only once, and deletes nothing in a log directory that lacks the storage mark.")
 
 	DeletionWithLoss = uncovered("deletion-with-loss",
 		"No records are deleted in runs that lose storage: a replica that starts empty resets the low watermark.")

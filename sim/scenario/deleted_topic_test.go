@@ -71,6 +71,31 @@ func TestTheDelayOfABrokerThatMissedTheDeletionBeginsAtItsStart(t *testing.T) {
 	c.checkKept(false, false, false)
 }
 
+// The replica leaves the manifest before its directory is renamed.
+func TestAStartFinishesAnInterruptedDeletion(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.failOnce(2, "rename:t") // the next attempt would follow after a second
+	c.deleteTopic()
+	c.runFor(900 * time.Millisecond)
+	c.w.Nodes()[2].Kill()
+	c.w.Nodes()[2].Start()
+	c.runFor(10 * time.Second)
+	c.checkKept(true, true, true)
+}
+
+func TestAMissedDeletionIsFinishedIfOtherBrokersHaveANewTopicWithTheName(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.w.Nodes()[2].Kill()
+	c.runFor(5 * time.Second)
+	c.deleteTopic()
+	c.create([]int32{1, 2})
+	c.w.Nodes()[2].Start()
+	c.runFor(10 * time.Second)
+	if _, isKept := keptRecord(c.w.Nodes()[2]); !isKept {
+		t.Error("the directory of the deleted topic is not renamed")
+	}
+}
+
 func TestAFullDiskDoesNotKeepFilesOfADeletedTopic(t *testing.T) {
 	c := newClusterWithRecord(t)
 	c.deleteTopic()

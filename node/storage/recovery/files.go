@@ -23,6 +23,12 @@ func EncodeMetadata(topic env.UUID) []byte {
 	return fmt.Appendf(nil, "version: 0\ntopic_id: %s", topic)
 }
 
+// ReadTopic returns the id in the MetadataFile of a directory, or zero if it cannot be read.
+func ReadTopic(t *env.Task, dir string) env.UUID {
+	content, _ := diskio.ReadFile(t, path.Join(dir, MetadataFile))
+	return parseMetadata(content, env.UUID{})
+}
+
 // parseMetadata returns the id in a MetadataFile. It returns zero if there is no valid one, or if it is a
 // damaged copy of the expected id.
 func parseMetadata(content []byte, expected env.UUID) (id env.UUID) {

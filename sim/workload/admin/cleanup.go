@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"odradek/faults"
 	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/sim/exemption"
@@ -36,10 +37,26 @@ func (a *Workload) beforeRestart() error {
 		return a.findDirectory(func(n *world.Node, name string) bool {
 			return im != nil && !strings.HasSuffix(name, "-delete") && !hasReplica(im, n, name) &&
 				!a.Exempts(exemption.StrayDirectory, strings.HasSuffix(name, "-stray")) &&
-				!a.Exempts(exemption.InterruptedDeletion, n.Incarnation() > 0)
+				!a.mayHaveMissedDeletion(n)
 		})
 	})
 	return a.deleteAllRecords()
+}
+
+// mayHaveMissedDeletion reports whether a start of a node may have left the directory of a deleted replica.
+func (a *Workload) mayHaveMissedDeletion(n *world.Node) bool {
+	isSnapshot := func(file string) bool {
+		return path.Ext(file) == ".checkpoint" && !strings.HasPrefix(path.Base(file), "00000000000000000000")
+	}
+	isDiskError := func(f faults.Fault) bool {
+		return f.Kind.OnDir() || f.Kind.DamagesFiles() || slices.Contains([]faults.Kind{
+			faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate,
+			faults.NoSpace, faults.DiskFull, faults.SpaceLimit,
+		}, f.Kind)
+	}
+	return n.Incarnation() > 0 &&
+		(a.Exempts(exemption.DeletionInSnapshot, slices.ContainsFunc(n.Disk().Paths(), isSnapshot)) ||
+			a.Exempts(exemption.InterruptedDeletion, slices.ContainsFunc(a.Plan, isDiskError)))
 }
 
 // checkCleanup checks that all reassignments end, and that the renamed directories of deleted topics are removed.
