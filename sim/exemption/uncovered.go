@@ -3,25 +3,20 @@ package exemption
 // uncovered defines an exemption that no sentence allows. Do not add one: fix the node or the check.
 func uncovered(name, effect string) *Exemption { return define(name, effect, "") }
 
-// The node does this, and the documents do not say so.
+// The node does this. "Limits that remain" in docs/missing.md tells users, but was written after these exemptions.
 var (
 	CorruptRead = uncovered("corrupt-read",
 		"A consumer may get damaged records, or miss them, until the node has found the damage. A fetch does not "+
-			"verify checksums.")
+			"verify checksums, because it sends the file without reading it.")
 
 	FlippedHeader = uncovered("flipped-header",
 		"No checksum covers the base offset and the leader epoch of a batch. Runs with flipped bits do not check "+
-			"them, and have no lookups.")
+			"them, and have no lookups. The format is Kafka's.")
 
 	DeposedNode = uncovered("deposed-node",
 		"In a cluster a deposed leader, coordinator or controller may respond with an old state, a new leader "+
-			"with an older high watermark, and any node with old metadata.")
-
-	LoadingCoordinator = uncovered("loading-coordinator",
-		"A coordinator that is loading its groups may accept any heartbeat of the classic protocol.")
-
-	TransactionIsolation = uncovered("transaction-isolation",
-		"Transactions may interleave and form cycles, as in Kafka: see checker.AllowedByKafka.")
+			"with an older high watermark, and any node with old metadata. Excluding that would cost a round "+
+			"trip to other nodes for each read.")
 
 	InterruptedDeletion = uncovered("interrupted-deletion",
 		"After errors of a disk, a node that has restarted may keep the directory of a replica that it no longer "+
@@ -31,7 +26,8 @@ var (
 		"No records are deleted in runs that lose storage: a replica that starts empty resets the low watermark.")
 
 	EarlierTopicRestored = uncovered("earlier-topic-restored",
-		"No segment of an earlier topic with the same name is restored: the node would take it for its own.")
+		"No segment of an earlier topic with the same name is restored: the node would take it for its own, "+
+			"because Kafka's segments have no topic id.")
 )
 
 // A check is left out in more cases than a sentence allows, because it cannot tell them apart.

@@ -51,12 +51,12 @@ func (d *Driver) checkerOptions() checker.Options {
 		d.env.Exempts(exemption.AcksOne, slices.ContainsFunc(k.Log.Producers, hasAcksOne))
 		o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, math.MaxInt64/2
 	}
+	// A coordinator that is loading accepts every heartbeat, as Kafka's GroupCoordinatorService.heartbeat does.
 	o.HeartbeatsMayBeBlind = !d.env.Undisturbed() || d.env.Conditions.Restarts
-	d.env.Exempts(exemption.LoadingCoordinator, o.HeartbeatsMayBeBlind && k.HasGroups())
 	if d.env.OutvotesWrongClocks() {
 		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
 	}
-	if d.env.Exempts(exemption.TransactionIsolation, d.env.TxnTopics != nil) {
+	if d.env.TxnTopics != nil { // KIP-98 makes transactions atomic, not serializable: see checker/README.md
 		o.HasTxnMarkers, o.Allow = workload.IsTxnTopic, checker.AllowedByKafka()
 	}
 	o.Allow = append(o.Allow, d.allowed...)
