@@ -79,6 +79,11 @@ func (b *mailbox) deliver(ev env.Event) bool {
 	}
 	for _, e := range b.out.Take() {
 		w.trace.record(w.now, b.process.node.index, b.index, e)
+		if w.trace.tooDeep != nil {
+			w.fail("machine %d of node %d sends a %T that contains itself, or is nested more than %d deep",
+				b.index, b.process.node.index, w.trace.tooDeep, maxDepth)
+			return false
+		}
 		b.process.execute(b, e)
 		if b.process.dead || w.crash != nil {
 			return false

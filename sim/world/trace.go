@@ -40,6 +40,7 @@ type trace struct {
 	messages   digest
 	out        io.Writer
 	textBuffer []byte // reused by text
+	tooDeep    any    // a message that could not be hashed because of maxDepth; nil: none
 }
 
 // digest is a hash of a sequence of numbers.
@@ -181,7 +182,10 @@ func (t *trace) effect(item any) {
 		t.mix(16, uint64(x.At))
 	case env.Send:
 		t.mix(17, uint64(x.To))
-		t.messages.value(reflect.ValueOf(x.Body), 0)
+		isHashed := t.messages.value(reflect.ValueOf(x.Body), 0)
+		if !isHashed {
+			t.tooDeep = x.Body
+		}
 	case env.Log:
 		t.mix(18, uint64(x.Level))
 	case env.SetCredentials, env.SetDynamicConfigs: // simulated connections have no TLS and no SASL

@@ -3,7 +3,7 @@ package world
 import (
 	"errors"
 	"fmt"
-	"reflect"
+	"strings"
 	"testing"
 
 	"odradek/node/env"
@@ -94,14 +94,14 @@ func TestTraceHashesKeepTextsOutAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestAMessageThatContainsItselfIsRefused(t *testing.T) {
-	type loop struct{ next *loop }
+func TestAMessageThatContainsItselfFailsTheRun(t *testing.T) {
+	type loop struct{ left, right *loop }
 	l := &loop{}
-	l.next = l
-	defer func() {
-		if recover() == nil {
-			t.Error("it was hashed")
-		}
-	}()
-	new(digest).value(reflect.ValueOf(l), 0)
+	l.left, l.right = l, l
+	w, _ := singleNodeWorld(1, machinesOf(func(_ env.Time, _ env.Event, out *env.Outbox) {
+		out.Emit(env.Send{To: 0, Body: l})
+	}))
+	if err := w.Crash(); err == nil || !strings.Contains(err.Error(), "contains itself") {
+		t.Errorf("the run ends with %v", err)
+	}
 }
