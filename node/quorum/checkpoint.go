@@ -75,7 +75,7 @@ func (c *checkpoint) buildWithHeader(header []byte, timestamp int64, records ite
 		some = append(some, record.Record{Timestamp: timestamp, Value: r})
 		size += len(r)
 		if size >= cmp.Or(c.batchBytes, checkpointBatchBytes) {
-			err = errors.Join(err, add(false, some...))
+			err = cmp.Or(err, add(false, some...))
 			some, size = nil, 0
 		}
 	}

@@ -35,7 +35,7 @@ func (s *Set) Close(done func(message.StopReport)) {
 				"The next start reads their last segments again", c.report.UnsavedLogs)
 		}
 		s.journals.close(func(err error) {
-			c.report.Err = errors.Join(c.report.Err, err)
+			c.report.Err = errors.Join(append(c.errs, err)...)
 			done(c.report)
 		})
 	}
@@ -49,6 +49,7 @@ type logCloser struct {
 	deadline    time.Duration // logs with unsaved records are abandoned after it
 	active      int           // logs that are being closed
 	closingNext bool          // closeNext is running
+	errs        []error       // results of the closed logs
 	report      message.StopReport
 	done        func()
 }
@@ -69,7 +70,7 @@ func (c *logCloser) closeNext() {
 			close = r.log.CloseWithoutSaving
 		}
 		c.shard.Start(close, func(err error) {
-			c.report.Err = errors.Join(c.report.Err, err)
+			c.errs = append(c.errs, err)
 			entry := r.files.updateManifestEntry(r.partition, r.log)
 			if idle, ok := r.idleLog(); err == nil && ok && !idle.TopicID.IsZero() && r.isUnused() {
 				entry = idle.Entry(r.files.name)

@@ -93,11 +93,12 @@ func replaceFiles(t *env.Task, dir string, group []*segment.Segment, s *segment.
 }
 
 // closeFiles closes the replaced files. Fetch responses that are being sent keep them open.
-func closeFiles(t *env.Task, group []*segment.Segment) (err error) {
+func closeFiles(t *env.Task, group []*segment.Segment) error {
+	var errs []error
 	for _, s := range group {
 		if s.File != 0 {
-			err = errors.Join(err, diskio.DoInOrder(t, env.Disk{Kind: env.Close, File: s.File}))
+			errs = append(errs, diskio.DoInOrder(t, env.Disk{Kind: env.Close, File: s.File}))
 		}
 	}
-	return err
+	return errors.Join(errs...)
 }

@@ -120,16 +120,17 @@ func (l *List) Close(t *env.Task) (err error) {
 	if l.dir.hasWrongSummary {
 		err = diskio.Remove(t, l.dir.Dir, SummaryFile)
 	}
+	errs := []error{err}
 	for _, s := range l.segments {
 		l.dir.Cache.remove(s)
 		if s.File == 0 {
 			continue
 		}
 		if done := t.Do(env.Disk{Kind: env.Close, File: s.File}); !errors.Is(done.Err, env.ErrNoFile) {
-			err = errors.Join(err, done.Err)
+			errs = append(errs, done.Err)
 		}
 	}
-	return err
+	return errors.Join(errs...)
 }
 
 // assertContiguous is called when the list has changed: the segments cover the log without a gap.
