@@ -6,10 +6,9 @@ import "odradek/node/machine"
 // because responses are sent in the order of the requests, and those that add partitions to a transaction wait for
 // markers.
 type brokerLinks struct {
-	machine   *machine.Machine
-	self      int32 // id of this broker
-	addressOf func(node int32) string
-	byKey     map[linkKey]*machine.Link
+	self    int32 // id of this broker
+	newLink func(node int32) *machine.Link
+	byKey   map[linkKey]*machine.Link
 }
 
 type linkKey struct {
@@ -17,15 +16,15 @@ type linkKey struct {
 	api  int16
 }
 
-func newBrokerLinks(m *machine.Machine, self int32, addressOf func(node int32) string) *brokerLinks {
-	return &brokerLinks{machine: m, self: self, addressOf: addressOf, byKey: map[linkKey]*machine.Link{}}
+func newBrokerLinks(self int32, newLink func(node int32) *machine.Link) *brokerLinks {
+	return &brokerLinks{self: self, newLink: newLink, byKey: map[linkKey]*machine.Link{}}
 }
 
 // to returns the connection to a node for an API.
 func (l *brokerLinks) to(node int32, api int16) *machine.Link {
 	key := linkKey{node, api}
 	if l.byKey[key] == nil {
-		l.byKey[key] = l.machine.NewLink(func() string { return l.addressOf(node) })
+		l.byKey[key] = l.newLink(node)
 	}
 	return l.byKey[key]
 }

@@ -65,7 +65,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	s.fetches = newFetches(m, n.config, s.router, s.authorizer, rng)
 	s.producerIDs = &producerIDs{machine: m, image: image, sendToController: s.replicas.SendToController}
 
-	links := newBrokerLinks(m, n.config.NodeID, s.replicas.BrokerAddress)
+	links := newBrokerLinks(n.config.NodeID, s.replicas.NewBrokerLink)
 	s.metadataWaits = newMetadataWaits(m, image, links)
 	topics := newCoordinatorTopics(image, len(n.config.Voters), s.replicas.SendToController)
 	s.lags = newLagLookups(m, s.router, links, s.quotas)

@@ -51,6 +51,7 @@ func (s *Set) ReplaySnapshot(end int64, records []meta.Record, done func()) {
 		}
 	}
 	*s.shard.image = *fresh
+	s.shard.closeStaleLinks()
 	s.reloadConfig()
 	for t := range s.shard.image.Topics() {
 		if s.topics[t.ID] == nil {
@@ -108,9 +109,11 @@ func (s *Set) configure(r meta.Record) {
 	}
 }
 
-// apply applies the metadata to the replicas that a replayed record concerns.
+// apply applies the metadata to the replicas and links that a replayed record concerns.
 func (s *Set) apply(r meta.Record, deletions *deletions) {
 	switch r := r.(type) {
+	case *meta.RegisterBrokerRecord:
+		s.shard.closeStaleLinks()
 	case *meta.PartitionRecord:
 		s.addReplica(s.shard.image.TopicByID(r.TopicID), r.PartitionID, predecessor{})
 	case *meta.PartitionChangeRecord:

@@ -139,9 +139,9 @@ func (s *Set) Get(key meta.PartitionKey) *Replica { return s.replicas.byKey[key]
 // All returns all replicas in the order of their keys. The caller must not change the slice.
 func (s *Set) All() []*Replica { return s.replicas.all() }
 
-// BrokerAddress returns the address of a broker's listener for other brokers, or "" if it is not
-// known.
-func (s *Set) BrokerAddress(node int32) string { return s.shard.brokerAddress(node) }
+// NewBrokerLink returns a new connection to a broker's listener for other brokers. It is closed whenever another
+// process of that broker registers. The Set keeps every link, so callers must reuse theirs.
+func (s *Set) NewBrokerLink(node int32) *machine.Link { return s.shard.newBrokerLink(node) }
 
 // SendToController sends a request that changes metadata to the active controller. done gets nil if
 // there is no response.

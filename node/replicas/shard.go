@@ -2,7 +2,6 @@ package replicas
 
 import (
 	"cmp"
-	"fmt"
 	"math/rand/v2"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -23,8 +22,9 @@ type shard struct {
 	config       *config.Broker // configuration of the node with the dynamic configs of brokers
 	image        *meta.Image
 	rand         *rand.Rand
-	incarnation  env.UUID // id of this process in the broker registration
-	stopping     bool     // no more background work is started
+	incarnation  env.UUID      // id of this process in the broker registration
+	stopping     bool          // no more background work is started
+	brokerLinks  []*brokerLink // all connections to other brokers
 
 	reassignedBytes struct{ in, out int64 } // copied for reassignments
 }
@@ -47,21 +47,6 @@ func (s *shard) brokerStatus(id int32) (epoch int64, active bool) {
 		return -1, false
 	}
 	return b.Epoch, b.Active()
-}
-
-// brokerAddress implements Set.BrokerAddress.
-func (s *shard) brokerAddress(node int32) string {
-	if b := s.image.Broker(node); b != nil {
-		if e, ok := b.EndPoint(s.staticConfig.InterBrokerListener); ok {
-			return fmt.Sprintf("%s:%d", e.Host, e.Port)
-		}
-	}
-	return ""
-}
-
-// newBrokerLink returns a new connection to a broker.
-func (s *shard) newBrokerLink(node int32) *machine.Link {
-	return s.NewLink(func() string { return s.brokerAddress(node) })
 }
 
 // sendToController implements Set.SendToController.

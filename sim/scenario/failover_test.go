@@ -186,6 +186,43 @@ func TestTheFollowersOfANewLeaderAreThereAtOnce(t *testing.T) {
 	}
 }
 
+// A host that loses power does not close its connections. A follower must not go on waiting for responses of the old
+// process when the leader is back. Whether the follower is notified is random, so there are several worlds.
+func TestFollowersFetchFromALeaderThatReturnsFromAPowerCut(t *testing.T) {
+	for seed := range uint64(6) {
+		c := newSeededRackCluster(t, seed)
+		c.runFor(5 * time.Second)
+		witness := c.controller(0)
+		leader := (witness + 1) % 3
+		replicas := []int32{int32(leader + 1), int32(witness + 1), int32((witness+2)%3 + 1)}
+		c.create(replicas)
+
+		// For new partitions the followers send a request behind their fetch. The leader responds to neither.
+		now := c.w.Now()
+		c.w.ScheduleFaults(faults.Plan{{Kind: faults.Pause, On: leader, At: now, Until: now + time.Second}})
+		create := kmsg.NewPtrCreateTopicsRequest()
+		create.Version, create.TimeoutMillis = 7, 100
+		create.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: "u", NumPartitions: 18, ReplicationFactor: 3}}
+		c.request(witness, create)
+		c.runFor(200 * time.Millisecond)
+		c.w.Nodes()[leader].PowerCut()
+		c.w.Nodes()[leader].Start()
+		c.runFor(12 * time.Second)
+
+		c.conns = nil
+		c.connect(3)
+		elect := kmsg.NewPtrElectLeadersRequest()
+		elect.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: "t", Partitions: []int32{0}}}
+		c.request(witness, elect)
+		c.runFor(100 * time.Millisecond)
+		began := c.w.Now()
+		err := kerr.ErrorForCode(c.tryProduce("first"))
+		if d := c.w.Now() - began; err != nil || d > 50*time.Millisecond {
+			t.Errorf("seed %d: the first produce took %v, with error %v", seed, d, err)
+		}
+	}
+}
+
 // A log directory that was removed under a running node cannot be opened again. Campaign damage-files,
 // seed 1899: the node retried every second and did nothing else.
 func TestARemovedLogDirectoryGoesOffline(t *testing.T) {
