@@ -170,7 +170,7 @@ func (r *run) waitForNodes(holds func(*world.Node) bool) bool {
 // waitStable waits until leaders, ISRs and the metadata no longer change. If files are damaged the metadata do
 // not count, because log directories then renew their storage marks there all the time.
 func (r *run) waitStable() error {
-	if r.w.Exempts(exemption.SmallRun, r.params.Small) {
+	if r.params.Small { // a small run has no quiet phase
 		return nil
 	}
 	if r.w.Inspector == nil || r.w.Exempts(exemption.RenewedStorageMark, r.params.Losses.DamagedFiles) {
@@ -181,7 +181,7 @@ func (r *run) waitStable() error {
 
 // checkLatency checks the latency of single requests.
 func (r *run) checkLatency() error {
-	if r.w.Exempts(exemption.SmallRun, r.params.Small) {
+	if r.params.Small { // a small run has no quiet phase
 		return nil
 	}
 	return r.clients.CheckLatency()

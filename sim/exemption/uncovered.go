@@ -25,6 +25,10 @@ var (
 	DeletionWithLoss = uncovered("deletion-with-loss",
 		"No records are deleted in runs that lose storage: a replica that starts empty resets the low watermark.")
 
+	WrappedSequence = uncovered("wrapped-sequence",
+		"A producer whose sequence numbers wrap to 0 before its first acknowledgement waits for that: the node would "+
+			"take the batch for its first one. Only the simulator's FirstSequence gets there.")
+
 	EarlierTopicRestored = uncovered("earlier-topic-restored",
 		"No segment of an earlier topic with the same name is restored: the node would take it for its own, "+
 			"because Kafka's segments have no topic id.")
@@ -33,23 +37,24 @@ var (
 // A check is left out in more cases than a sentence allows, because it cannot tell them apart.
 var (
 	Disturbed = uncovered("disturbed",
-		"Many checks of timeouts, delays and error codes apply only to runs without faults, reassignments and "+
-			"moves.")
+		"Only runs without faults, reassignments and moves check: early ends of sessions and fetches, classic "+
+			"rebalances, restarts of static members, UNKNOWN_SERVER_ERROR and NOT_COORDINATOR for groups, repeated "+
+			"epoch bumps, lists of transactions, preferred elections, refused broker configs, files that a move "+
+			"leaves, and the administration of share groups before the faults end.")
 
 	AnyLostFile = uncovered("any-lost-file",
-		"Some checks are left out in all runs that may lose files, even for healthy nodes: leftover directories, "+
-			"deleted records, open transactions, producers, readiness, moves and draining.")
+		"No run that may lose files checks these, even for healthy nodes: leftover directories, the end of "+
+			"reassignments, deleted records, open transactions, last stable offsets of fetches, producers of deleted "+
+			"records, readiness, sums of metrics, the last move and draining. The workloads acls and management "+
+			"write no records there, and no dead letter topic is created automatically.")
 
 	AnyWrongClock = uncovered("any-wrong-clock",
 		"Checks of stored times and of early expiry are left out if a clock jumps, even if the majority is right.")
 
 	AnyLostQuorum = uncovered("any-lost-quorum",
-		"Runs that recover the quorum do not check some changes of topics, cordons and levels, and gaps in the "+
-			"store.")
+		"Runs that recover the quorum check neither cordons nor gaps in the store, and the models of groups and "+
+			"transactions change no topics, even if the newest metadata survive.")
 
 	UnfinishedRepair = uncovered("unfinished-repair",
 		"Progress during an outage is not checked in runs with damaged files.")
-
-	SmallRun = uncovered("small-run",
-		"To save time, a small run checks neither the quiet cluster nor leftover directories.")
 )

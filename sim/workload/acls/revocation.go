@@ -218,7 +218,7 @@ func (p *aclProbe) observe(api string, allowed bool) {
 	switch {
 	case allowed && p.denials > 0:
 		p.ReportError("%s of %s was allowed after its connection had seen the revocation", api, p.principal)
-	case allowed && p.Undisturbed() && p.revokedAt > 0 && p.World.Now() > p.revokedAt+aclDelay &&
+	case allowed && p.HasStableLeaders() && p.revokedAt > 0 && p.World.Now() > p.revokedAt+aclDelay &&
 		(!p.Stopped || !p.Conditions.Restarts):
 		p.ReportError("%s of %s was allowed %v after the revocation", api, p.principal, p.World.Now()-p.revokedAt)
 	case allowed:

@@ -23,9 +23,9 @@ const (
 )
 
 // awaitCleanup reports what find describes, unless it ends in time. A node that has lost storage or metadata may keep
-// directories for the operator.
+// directories for the operator. A small run has no such phase.
 func (a *Workload) awaitCleanup(timeout time.Duration, find func() string) {
-	if !a.Exempts(exemption.SmallRun, a.Conditions.Small) && a.KeepsStorage() && a.World.NewestImage() != nil {
+	if !a.Conditions.Small && a.KeepsStorage() && a.World.NewestImage() != nil {
 		a.Eventually(timeout, find)
 	}
 }

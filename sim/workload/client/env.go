@@ -107,13 +107,17 @@ func (e *Env) FlipsRecords() bool {
 // MayBeDeposed reports whether a response may come from a leader or coordinator that has a successor.
 func (e *Env) MayBeDeposed() bool { return e.Exempts(exemption.DeposedNode, len(e.Nodes) > 1) }
 
-// Undisturbed reports whether no leader can change during the workload, because there are
-// no faults, reassignments or gaps. A move between log directories restarts a coordinator.
-func (e *Env) Undisturbed() bool {
+// Undisturbed is HasStableLeaders for a check of a response, which should also hold under faults.
+func (e *Env) Undisturbed() bool { return !e.Exempts(exemption.Disturbed, !e.HasStableLeaders()) }
+
+// HasStableLeaders reports whether no leader can change during the workload, because there are no faults,
+// reassignments or gaps. A move between log directories restarts a coordinator. This is the premise of upper bounds
+// on delays, and no exemption: the documents promise no such bound under faults.
+func (e *Env) HasStableLeaders() bool {
 	hasMoves := e.Params.Admin.ReassignEvery > 0 || e.Params.Scaling.Broker > 0
 	hasMoves = hasMoves || (e.Params.Moves.Pause > 0 && e.Conditions.Cluster.LogDirs > 1)
 	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum
-	return !e.Exempts(exemption.Disturbed, hasFaults || hasMoves || e.Params.IsLong())
+	return !hasFaults && !hasMoves && !e.Params.IsLong()
 }
 
 // HasExactClocks reports whether the wall clocks of all nodes are that of the clients.

@@ -52,7 +52,7 @@ func (d *Driver) checkerOptions() checker.Options {
 		o.EndMayLag, o.LeaderMayBeDeposed, o.MetadataLag = true, true, math.MaxInt64/2
 	}
 	// A coordinator that is loading accepts every heartbeat, as Kafka's GroupCoordinatorService.heartbeat does.
-	o.HeartbeatsMayBeBlind = !d.env.Undisturbed() || d.env.Conditions.Restarts
+	o.HeartbeatsMayBeBlind = !d.env.HasStableLeaders() || d.env.Conditions.Restarts
 	if d.env.OutvotesWrongClocks() {
 		o.RetentionMs, o.WallClock = k.Retention.Milliseconds(), world.WallStart
 	}

@@ -84,7 +84,7 @@ func (gw *groupWorkload) finish() error {
 }
 
 func (gw *groupWorkload) startGroups() {
-	undisturbed := gw.env.Undisturbed()
+	undisturbed := gw.env.HasStableLeaders()
 	for i, k := range gw.env.Params.Groups.Groups {
 		g := &group{
 			Env:                gw.env,

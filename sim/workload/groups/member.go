@@ -256,14 +256,13 @@ func (m *member) handleError(code int16, err error) {
 // predecessor; a group that is converted to another protocol removes members; and a coordinator
 // that has just loaded the group accepts heartbeats without checking them.
 func (m *member) handleUnknownMember(reason error) {
-	undisturbed := m.group.undisturbed && !m.group.coordinatorReloads && m.instance == "" &&
-		!m.group.params.HasBothProtocols()
+	isChecked := !m.group.coordinatorReloads && m.instance == "" && !m.group.params.HasBothProtocols()
 	session := m.group.params.SessionTimeout
 	if m.params.ConsumerProtocol {
 		session = m.Env.Params.Groups.Groups[0].SessionTimeout // a setting of the brokers
 	}
 	since := m.World.Now() - m.lastAccepted
-	if undisturbed && m.lastAccepted > 0 && since < min(session, workload.RebalanceTimeout)*3/4 {
+	if isChecked && m.lastAccepted > 0 && since < min(session, workload.RebalanceTimeout)*3/4 && m.Undisturbed() {
 		m.ReportError("%s got %v, but its session was valid %v before", m.Client.Name, reason, since)
 	}
 	m.rejoinAsNew(reason.Error())

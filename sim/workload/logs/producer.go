@@ -136,8 +136,8 @@ func (p *producer) mustWait(f *partitionQueue, node int) bool {
 		return false
 	case f.retrying:
 		return true
-	case p.params.Idempotent && !f.acked && f.nextSequence == 0:
-		return true // because of FirstSequence the next batch would look like the first one of a real client
+	case p.Exempts(exemption.WrappedSequence, p.params.Idempotent && !f.acked && f.nextSequence == 0):
+		return true
 	case f.node == node:
 		return false
 	}

@@ -21,10 +21,10 @@ func (m *management) changeCluster(s *client.Session) {
 	if m.Params.Management.ToggleELR {
 		actions = append(actions, m.changeFeatures)
 	}
-	if m.Params.Management.Nodes && len(m.Conditions.Cluster.Voters()) > 1 && !m.Undisturbed() {
+	if m.Params.Management.Nodes && len(m.Conditions.Cluster.Voters()) > 1 && !m.HasStableLeaders() {
 		actions = append(actions, m.changeVoters, m.changeVoters, m.changeVoters)
 	}
-	if m.Params.Management.Nodes && !m.Undisturbed() && len(m.Nodes) > 1 {
+	if m.Params.Management.Nodes && !m.HasStableLeaders() && len(m.Nodes) > 1 {
 		actions = append(actions, m.unregisterBroker, m.unregisterBroker)
 	}
 	world.OneOf(m.World.Rand, actions...)(s)

@@ -126,7 +126,7 @@ func (q *quotaRound) check(earliest, throttle time.Duration) {
 	case throttle > maxProbeThrottle:
 		q.ReportError("user %s was throttled for %v after %d bytes, but has a quota of %d per second or none",
 			q.user, throttle, probeBytes, probeRate)
-	case throttle > 0 && q.Undisturbed() && (!q.Stopped || !q.Conditions.Restarts) && q.removedAt > 0 &&
+	case throttle > 0 && q.HasStableLeaders() && (!q.Stopped || !q.Conditions.Restarts) && q.removedAt > 0 &&
 		q.World.Now() > q.removedAt+quotaDelay:
 		q.ReportError("user %s was throttled %v after the removal of its quota", q.user, q.World.Now()-q.removedAt)
 	}
