@@ -49,7 +49,9 @@ var (
 			"write no records there, and no dead letter topic is created automatically.")
 
 	AnyWrongClock = uncovered("any-wrong-clock",
-		"Checks of stored times and of early expiry are left out if a clock jumps, even if the majority is right.")
+		"If any clock jumps, clients check no stored times and send no invalid timestamps, and no dead letter topic "+
+			"is created automatically. They do not check early expiry if a minority jumps by less than an hour, or "+
+			"also drifts.")
 
 	AnyLostQuorum = uncovered("any-lost-quorum",
 		"Runs that recover the quorum check neither cordons nor gaps in the store, and the models of groups and "+

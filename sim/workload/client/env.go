@@ -133,18 +133,16 @@ func (e *Env) hasClockJumps() bool {
 // OutvotesWrongClocks reports whether nothing may expire early: the clocks are exact, or a minority is wrong by days.
 // A node tolerates small errors, and relies on its monotonic clock while its wall clock is wrong.
 func (e *Env) OutvotesWrongClocks() bool {
-	wrong := map[int]bool{}
+	wrong, hasSmallJump := map[int]bool{}, false
 	for _, f := range e.Plan {
-		if f.Kind == faults.Clock && f.Delay.Abs() < time.Hour {
-			return e.HasExactClocks()
-		}
 		if f.Kind == faults.Clock {
 			wrong[f.On] = true
+			hasSmallJump = hasSmallJump || f.Delay.Abs() < time.Hour
 		}
 	}
 	drifts := slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Drift && wrong[f.On] })
 	return !e.Exempts(exemption.WrongMajority, 2*len(wrong) >= len(e.World.Nodes())) &&
-		!e.Exempts(exemption.AnyWrongClock, drifts)
+		!e.Exempts(exemption.AnyWrongClock, hasSmallJump || drifts)
 }
 
 // OneIn reports true in one of n cases, and never if n is 0.

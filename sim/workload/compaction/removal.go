@@ -52,7 +52,7 @@ func (c *keyReader) checkRemoved(offset int64, r *keyRecord) {
 	k, now := c.Params.Compaction, c.WallClock()
 	isLastTombstone := r.Value == nil && r.isCommitted && c.table.latest[string(r.Key)] == r
 	switch {
-	case !c.HasExactClocks():
+	case !c.OutvotesWrongClocks():
 	case now-r.Timestamp < k.MinLag.Milliseconds():
 		c.ReportError("offset %d of the compacted topic is removed at the age of %d ms; min.compaction.lag.ms is %d",
 			offset, now-r.Timestamp, k.MinLag.Milliseconds())

@@ -44,7 +44,7 @@ func (d *Driver) checkerOptions() checker.Options {
 		Retention: k.Retention > 0, RetentionBytes: k.Expiry.LogBytes, OffsetsExpire: k.Expiry.Offsets > 0,
 	}
 	o.OffsetsExpire = o.OffsetsExpire || k.LastsFor(workload.DefaultRetention) ||
-		(k.IsLong() && !d.env.HasExactClocks())
+		(k.IsLong() && !d.env.OutvotesWrongClocks())
 	if d.env.MayBeDeposed() {
 		o.CoordinatorMayBeDeposed = true
 		o.AcksOneMayBeLost = true

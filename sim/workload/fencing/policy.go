@@ -17,8 +17,7 @@ import (
 // changePolicy ends the workload. Its compacted topic must refuse DeleteRecords. When it gets the policy
 // "compact,delete" and a short retention, it must lose all its records.
 func (x *fencing) changePolicy() error {
-	if x.Exempts(exemption.DeletionWithLoss, x.Conditions.KeepsRecords) || x.FlipsRecords() ||
-		x.Params.IsLong() || !x.HasExactClocks() {
+	if x.Exempts(exemption.DeletionWithLoss, x.Conditions.KeepsRecords) || x.FlipsRecords() || x.Params.IsLong() {
 		return nil
 	}
 	if x.Conditions.Small && x.Params.Retention == 0 { // the nodes check retention only every five minutes
@@ -27,7 +26,7 @@ func (x *fencing) changePolicy() error {
 	c := x.addClient("fencing-policy", nil)
 	c.run(func() {
 		for _, t := range x.partitions {
-			if t.Topic == compactedFencingTopic && c.expectNoDeletion(t) {
+			if t.Topic == compactedFencingTopic && c.expectNoDeletion(t) && x.ExpiresOnTime() {
 				c.expectRetention(t)
 			}
 		}

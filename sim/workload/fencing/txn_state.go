@@ -50,7 +50,7 @@ func mayHavePassed(e *client.Env, since, period time.Duration) bool {
 	if slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Drift }) {
 		period /= 2
 	}
-	return !e.HasExactClocks() || e.World.Now()-since >= period-2*time.Millisecond
+	return !e.OutvotesWrongClocks() || e.World.Now()-since >= period-2*time.Millisecond
 }
 
 // fetchState returns what the coordinator has. The state is "" if it does not respond, or markers are being written.

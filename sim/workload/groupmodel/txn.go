@@ -14,7 +14,7 @@ import (
 
 // usesTransactions reports whether the brokers have settings for transactions, and will not abort one early.
 func (c *modelClient) usesTransactions() bool {
-	return c.Params.HasTransactions() && c.HasExactClocks()
+	return c.Params.HasTransactions() && c.OutvotesWrongClocks()
 }
 
 // transact commits offsets in a transaction, and uses the same group and partitions in other ways while it is open.

@@ -46,7 +46,7 @@ func (p *producer) mayHaveExpired(f *partitionQueue) bool {
 		limit = workload.ProducerExpiration
 	}
 	isOld := p.World.Now()-f.ackedAt > limit-10*time.Minute
-	return p.Env.Params.IsLong() && (p.Exempts(exemption.ExpiredProducer, isOld) || !p.HasExactClocks())
+	return p.Env.Params.IsLong() && (p.Exempts(exemption.ExpiredProducer, isOld) || !p.OutvotesWrongClocks())
 }
 
 // isIdling reports whether the producer currently leaves a partition idle, and sometimes starts

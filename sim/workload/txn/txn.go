@@ -26,7 +26,7 @@ func New(e *client.Env, log *logs.Workload) *Workload {
 		bySentData: map[checker.Value]*transaction{}, owners: map[kafka.ProducerSession]*txnProducer{},
 		sources: map[checker.Value]txnSource{}, outputs: map[txnSource]int{},
 		mixed: map[txnSource]bool{}, skipped: map[txnSource]bool{},
-		timeout: e.Params.Transactions.Timeout, clockMoves: !e.HasExactClocks(),
+		timeout: e.Params.Transactions.Timeout, clockMoves: !e.OutvotesWrongClocks(),
 	}
 	tw := &Workload{e, log, txns}
 	log.Checks.Committed = tw.checkVisible
