@@ -10,7 +10,6 @@ func (k Params) Avoided() (s exemption.Set) {
 	s.Exempts(exemption.HealthyNode, k.Losses.HealthyNode > 0)
 	s.Exempts(exemption.LostMetadata, k.losesMetadata())
 	s.Exempts(exemption.LastSecond, k.Losses.DamagedFiles)
-	s.Exempts(exemption.UnfinishedRepair, k.Campaign == Default && k.Losses.DamagedFiles)
 	s.Exempts(exemption.LostRecoveryPoint, k.SameDamage)
 	s.Exempts(exemption.DeletionWithLoss, k.Losses.AllowLoss())
 	s.Exempts(exemption.FlippedHeader, k.Campaign == BitRot)

@@ -10,13 +10,13 @@ import (
 )
 
 // drawLogDirs gives the brokers two or three log directories in half of the runs. It adds the check of progress to
-// half of the default runs with faults, unless files are damaged: then a replica in the ISR may not be healthy.
+// half of the default runs with faults.
 func (k *Params) drawLogDirs(rng *rand.Rand) {
 	if k.Small {
 		return
 	}
 	k.Cluster.LogDirs = world.OneOf(rng, 0, 0, 2, 3)
-	if k.Campaign == Default && k.Faults && !k.Losses.DamagedFiles && rng.IntN(2) == 0 {
+	if k.Campaign == Default && k.Faults && rng.IntN(2) == 0 {
 		k.Outage = workload.Outage{
 			Dir: 1 + rng.IntN(max(k.Cluster.LogDirs, 1)), Node: rng.IntN(k.Cluster.Brokers),
 			IsFull: rng.IntN(2) == 0, Restarts: rng.IntN(3) == 0,

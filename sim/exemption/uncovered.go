@@ -56,7 +56,4 @@ var (
 	AnyLostQuorum = uncovered("any-lost-quorum",
 		"Runs that recover the quorum check neither cordons nor gaps in the store, and the models of groups and "+
 			"transactions change no topics, even if the newest metadata survive.")
-
-	UnfinishedRepair = uncovered("unfinished-repair",
-		"Progress during an outage is not checked in runs with damaged files.")
 )
