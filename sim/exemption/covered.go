@@ -124,6 +124,10 @@ var (
 		"A node that has restarted, and has a snapshot, may keep the directory of a replica that it no longer has.",
 		"If it finds the change only in a snapshot of the metadata, it keeps the directory until you delete it.")
 
+	DeleteDelay = define("delete-delay",
+		"The renamed directories of the hostile client's deleted topics may stay: it sets any delay.",
+		"**`file.delete.delay.ms` keeps only the files of deleted topics**, also over a restart")
+
 	StrayDirectory = define("stray-directory",
 		"A directory with the suffix -stray may stay.",
 		"The node neither reads nor deletes such a directory.")

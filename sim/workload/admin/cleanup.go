@@ -63,7 +63,8 @@ func (a *Workload) mayHaveMissedDeletion(n *world.Node) bool {
 func (a *Workload) checkCleanup() error {
 	a.awaitCleanup(cleanupTimeout, func() string {
 		isDue := func(_ *world.Node, name string) bool {
-			return strings.HasSuffix(name, "-delete") && a.ExpiresOnTime()
+			return strings.HasSuffix(name, "-delete") && a.ExpiresOnTime() &&
+				!a.Exempts(exemption.DeleteDelay, strings.HasPrefix(name, hostile.OwnPrefix))
 		}
 		return cmp.Or(findReassignment(a.World.NewestImage()), a.findDirectory(isDue))
 	})
@@ -94,14 +95,12 @@ func hasReplica(im *meta.Image, n *world.Node, name string) bool {
 	})
 }
 
-// findDirectory describes the first directory of a partition that is left over; "" if there is none. The hostile
-// client may delay the removal of its topics.
+// findDirectory describes the first directory of a partition that is left over; "" if there is none.
 func (a *Workload) findDirectory(isLeftOver func(n *world.Node, name string) bool) string {
 	for _, n := range a.World.Nodes() {
 		for _, file := range n.Disk().Paths() {
 			name := path.Base(path.Dir(file))
-			isChecked := name != "__cluster_metadata-0" && !strings.HasPrefix(name, hostile.OwnPrefix)
-			if path.Ext(file) == ".log" && isChecked && isLeftOver(n, name) {
+			if path.Ext(file) == ".log" && name != "__cluster_metadata-0" && isLeftOver(n, name) {
 				return fmt.Sprintf("not-removed: node %d has %s, but no such replica", n.Index(), file)
 			}
 		}
