@@ -157,6 +157,60 @@ func TestASealedSegmentThatLostItsEndIsRepaired(t *testing.T) {
 	}
 }
 
+// The cleaner rolls a log, so that its recovery point lies in an empty segment. That file alone may be missing
+// without a loss. Found by the simulator (truncate-tail, seeds 59024019 and 59024107).
+func TestRecordsMissingWithTheEmptyLastSegmentAreStorageLoss(t *testing.T) {
+	for name, cut := range map[string]struct {
+		segments int // removed before the empty one
+		keep     func(data []byte) int
+		isLoss   bool
+	}{
+		"no record":             {0, func(data []byte) int { return len(data) }, false},
+		"the last byte":         {0, func(data []byte) int { return len(data) - 1 }, true},
+		"most of a header":      {0, func([]byte) int { return 18 }, true},
+		"all bytes of a file":   {0, func([]byte) int { return 0 }, true},
+		"a whole segment":       {1, func(data []byte) int { return len(data) }, true},
+		"one and half segments": {1, func(data []byte) int { return len(data) / 2 }, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newLogWithEmptyLastSegment(t)
+			files := p.segmentFiles()
+			last := len(files) - 2 - cut.segments
+			p.remove(t, files[last+1:]...)
+			data, _ := p.disk.Cached(dir + "/" + files[last])
+			p.overwrite(t, files[last], bytes.Clone(data[:cut.keep(data)]))
+			for range 2 { // also after a crash
+				report, err := p.openOnce()
+				must(t, err)
+				if isShort := p.log.End() < p.model.end(); report.HasLoss() != cut.isLoss || isShort != cut.isLoss {
+					t.Fatalf("the log ends at %d of %d, report %+v", p.log.End(), p.model.end(), report)
+				}
+				must(t, p.scrub())
+				if damaged := p.log.DamagedRanges(); len(damaged) > 0 {
+					t.Fatalf("these records are damaged: %v", damaged)
+				}
+				p.runUntilIdle()
+				p.powerCut()
+			}
+		})
+	}
+}
+
+// newLogWithEmptyLastSegment returns a closed log whose recovery point is the base of an empty segment.
+func newLogWithEmptyLastSegment(t *testing.T) *damagedLog {
+	t.Helper()
+	p := newSegmentedLog(t, false)
+	empty := dir + "/" + segment.FileName(p.model.end(), segment.LogSuffix)
+	must(t, p.run(func(task *env.Task) error { return diskio.ReplaceFile(task, empty, nil) }, nil))
+	_, err := p.openOnce()
+	must(t, err)
+	must(t, p.run(p.log.Checkpoint, nil))
+	must(t, p.run(p.log.Close, nil))
+	p.runUntilIdle()
+	p.powerCut()
+	return p
+}
+
 func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 	for _, start := range []int64{0, 3, 40} {
 		for _, oldest := range []int{0, 1} {

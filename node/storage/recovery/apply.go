@@ -65,7 +65,7 @@ func (a applier) apply(r row, f finding) error {
 		a.recordDamage(f.segment, f.damage)
 	case trimSegment:
 		return a.trim(f.segment, f.position)
-	case scanFromStart, scanFromFirst, scanFromSegment, scanFromNext, scanFromPoint:
+	case scanFromStart, scanFromFirst, scanFromSegment, scanBelowPoint, scanFromNext, scanFromPoint:
 		a.beginScan(r.action, f)
 	case scanSegment:
 		return a.scanWholeSegment()

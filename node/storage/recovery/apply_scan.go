@@ -11,6 +11,7 @@ import (
 )
 
 // beginScan sets the cursor. If the scan does not begin at the recovery point, that moves to where it does.
+// Only scanBelowPoint leaves it, so that the end of the log is compared with it afterwards.
 func (a applier) beginScan(from action, f finding) {
 	p, first := a.Point, a.Segments.First()
 	a.scan = cursor{segment: first}
@@ -22,6 +23,11 @@ func (a applier) beginScan(from action, f finding) {
 		*p = checkpoint.Point{Offset: first.Base, Start: a.Segments.Start}
 	case scanFromSegment: // the log starts inside its first batch
 		p.Offset = first.Base
+	case scanBelowPoint:
+		f.segment.Sealed = true // records after the point belong in a segment that begins there
+		a.scan.segment, a.End, a.changed = f.segment, f.segment.Base, true
+		a.Epochs.TruncateFromEnd(a.End)
+		return
 	case scanFromNext: // the segment of the point was empty and is missing; it will be created again
 		f.segment.Sealed = true
 		a.scan.segment = a.Segments.Next(f.segment)

@@ -123,6 +123,7 @@ const (
 	scanFromStart   // at the start
 	scanFromFirst   // at the first segment
 	scanFromSegment // at the base of its segment
+	scanBelowPoint  // at the base of the segment before it
 	scanFromNext    // at the next segment
 	scanFromPoint   // at the point
 	scanSegment     // scan the whole segment
@@ -198,6 +199,7 @@ var table = [...][]row{
 		{gapBeforeFirst, scanFromStart, loss.None},
 		{segmentsLater, scanFromFirst, loss.None},
 		{noPosition | pointAtStart, scanFromSegment, loss.None},
+		{noPosition | recordsMissing, scanBelowPoint, loss.None},
 		{noPosition, scanFromNext, loss.None},
 		{otherwise, scanFromPoint, loss.None},
 	},

@@ -25,7 +25,13 @@ func (s *survey) scanStart() ([]finding, error) {
 		f.evidence = when(p.Position == 0, noPosition) | when(f.segment == first && p.Offset <= p.Start, pointAtStart)
 	}
 	f.evidence |= when(p.Offset > p.Start, recordsBelow)
-	return []finding{f}, nil
+	if !f.evidence.has(noPosition) || f.evidence.has(pointAtStart) {
+		return []finding{f}, nil
+	}
+	// The segment that began at the point is missing. It was empty, but records before it may be missing with it.
+	_, end, err := s.lastBatchEnd(f.segment, p.Offset)
+	f.evidence |= when(f.segment.AfterDamage(end) < p.Offset, recordsMissing)
+	return []finding{f}, err
 }
 
 // pointSegment finds out whether the segment that is scanned reaches the position where the scan begins. It

@@ -140,15 +140,7 @@ func (s *survey) uncheckedSegments() []*segment.Segment {
 // segmentEnd finds out whether a closed segment ends where the next one begins. One that overlaps it is a
 // copy from before a truncation.
 func (s *survey) segmentEnd(x *segment.Segment) ([]finding, error) {
-	from, err := x.LastIndexedPosition(s.t)
-	if err != nil {
-		return nil, err
-	}
-	position, end, err := s.followHeaders(x, from)
-	if err == nil && end == x.Base && from > 0 { // the index is wrong
-		position, end, err = s.followHeaders(x, 0)
-	}
-	end = x.AfterLastHole(position, end, x.End)
+	position, end, err := s.lastBatchEnd(x, x.End)
 	hasExtra := end == x.End && position < x.Size
 	return []finding{{
 		subject: sealedSegment,
@@ -160,12 +152,26 @@ func (s *survey) segmentEnd(x *segment.Segment) ([]finding, error) {
 	}}, err
 }
 
-// followHeaders returns the position and the offset after the last batch that belongs to a closed segment.
-func (s *survey) followHeaders(x *segment.Segment, from int64) (position, end int64, err error) {
+// lastBatchEnd returns the position and the offset after the last batch of a segment that should end at the
+// offset limit.
+func (s *survey) lastBatchEnd(x *segment.Segment, limit int64) (position, end int64, err error) {
+	from, err := x.LastIndexedPosition(s.t)
+	if err != nil {
+		return 0, 0, err
+	}
+	position, end, err = s.followHeaders(x, from, limit)
+	if err == nil && end == x.Base && from > 0 { // the index is wrong
+		position, end, err = s.followHeaders(x, 0, limit)
+	}
+	return position, x.AfterLastHole(position, end, limit), err
+}
+
+// followHeaders is lastBatchEnd for the batches from a position on.
+func (s *survey) followHeaders(x *segment.Segment, from, limit int64) (position, end int64, err error) {
 	position, end = from, x.Base
 	err = x.EachHeader(s.t, from, x.Size, func(b record.Batch, at int64) bool {
 		size, _ := record.PeekSize(b)
-		if b.BaseOffset() < end || b.NextOffset() > x.End || at+int64(size) > x.Size || s.contradictsEpochs(b) {
+		if b.BaseOffset() < end || b.NextOffset() > limit || at+int64(size) > x.Size || s.contradictsEpochs(b) {
 			return false
 		}
 		position, end = at+int64(size), b.NextOffset()
