@@ -31,7 +31,8 @@ func inKnownPackage(f *File, report reporter) {
 // every run of a seed. Tests may start goroutines and read the clock, and so may the code that
 // starts the runs.
 func (f *File) deterministic() bool {
-	return !f.Test && below(f.dir(), "node", "sim", "faults") && !below(f.dir(), "node/host", "sim/sweep", "sim/explore")
+	usesHost := below(f.dir(), "node/host", "sim/sweep", "sim/explore")
+	return !f.Test && below(f.dir(), "node", "sim", "faults") && !usesHost
 }
 
 // below reports whether folder is one of roots, or inside one.

@@ -207,7 +207,7 @@ func TestAFollowerBelowTheLeadersStartBeginsThere(t *testing.T) {
 }
 
 // No checksum covers the leader epoch of a batch.
-func TestAFollowerGivesUpABatchWhoseEpochHasNotBegun(t *testing.T) {
+func TestAFollowerGivesUpABatchOfAFutureEpoch(t *testing.T) {
 	f := newFollower(t)
 	f.receive(2, batch(t, 0, 5), batch(t, 2, 5))
 	f.p.Log().Epochs().Assign(5+1<<20, 2)

@@ -143,7 +143,8 @@ func (f *fetcher) updateSession() bool {
 			continue
 		}
 		w := f.nextFetch(r)
-		if !w.canFetch && r.hasUnsynced() && !w.paused {
+		hasUnsynced := r.state.isOpen() && r.log.AckLimit() < r.log.End()
+		if !w.canFetch && hasUnsynced && !w.paused {
 			f.queue[0], f.queue[i] = r, f.queue[0] // check it first the next time
 			return false
 		}
@@ -288,7 +289,7 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 		return
 	}
 	r.fetching.mustRefetch = false
-	r.noteChange()
+	r.s.replicas.changes.add(r)
 	err := r.partition.Follower().HandleResponse(f.shard.Now, w.fetch, response, f.shard.Out)
 	r.fetching.isCaughtUp = err == nil && r.partition.Log().End() >= x.HighWatermark
 	f.enqueue(r)

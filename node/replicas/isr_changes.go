@@ -70,7 +70,7 @@ func (a *isrChanges) send() {
 			a.inFlight--
 			errs := alterPartitionErrors(resp, len(changes))
 			for i, x := range changes {
-				x.replica.noteChange()
+				x.replica.s.replicas.changes.add(x.replica)
 				x.replica.partition.Leader().HandleProposalResponse(a.shard.Now, x.proposal, errs[i])
 			}
 		})

@@ -86,7 +86,7 @@ func (r *Replica) transition(e lifecycleEvent) {
 		assert.Failf("%s is %s in state %d", r.files.name, e, r.state)
 	}
 	r.state = next
-	r.noteChange()
+	r.s.replicas.changes.add(r)
 }
 
 // fail records why the log cannot be used.

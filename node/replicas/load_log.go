@@ -12,8 +12,9 @@ import (
 func (r *Replica) logOptions() storage.Options {
 	s, files := r.s, &r.files
 	return storage.Options{
-		Dir: r.Path(), TopicID: r.key.Topic, Config: &r.topic.log, Owner: r, OnChange: r.noteChange,
-		Tasks: &s.Tasks, Rand: s.shard.rand, Pacer: s.pacer, Allocator: &s.allocator, IndexCache: s.indexes,
+		Dir: r.Path(), TopicID: r.key.Topic, Config: &r.topic.log, Owner: r,
+		OnChange: func() { r.s.replicas.changes.add(r) },
+		Tasks:    &s.Tasks, Rand: s.shard.rand, Pacer: s.pacer, Allocator: &s.allocator, IndexCache: s.indexes,
 		Journal:            s.journals.in(files.dir.Path),
 		OldJournalEnd:      func() int64 { return s.journals.oldEnd(files) },
 		Reopened:           files.wasOpen,

@@ -29,18 +29,17 @@ func (r *Replica) reportLoss() {
 }
 
 // renewLeaderEpoch lets a leader whose log may have become shorter go on only in a new leader epoch. Otherwise
-// followers and consumers could not detect that offsets are given out again.
+// followers and consumers could not detect that offsets are given out again. It repeats its request to the controller
+// until the metadata have a new epoch.
 func (r *Replica) renewLeaderEpoch() {
 	r.partition.EndLeaderEpoch()
-	r.requestLeaderEpoch()
-}
-
-// requestLeaderEpoch requests a new leader epoch from the controller, until the metadata have one.
-func (r *Replica) requestLeaderEpoch() {
-	if r.state.isRemoved() || r.s.shard.stopping || !r.partition.NeedsNewEpoch() {
-		return
+	var request func()
+	request = func() {
+		if !r.state.isRemoved() && !r.s.shard.stopping && r.partition.NeedsNewEpoch() {
+			r.s.shard.sendLossReport(r.key, wire.ReopenedLeader, func() { r.s.After(tickPeriod, request) })
+		}
 	}
-	r.s.shard.sendLossReport(r.key, wire.ReopenedLeader, func() { r.s.After(tickPeriod, r.requestLeaderEpoch) })
+	request()
 }
 
 // reportDamage asks the controller to remove the replica from the ISR until its damaged records are

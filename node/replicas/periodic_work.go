@@ -49,7 +49,7 @@ func (s *Set) tickPartitions() {
 	}
 	for _, r := range s.active.all() {
 		if r.hasLogBounds() {
-			r.noteChange()
+			r.s.replicas.changes.add(r)
 			r.partition.Leader().Tick(s.Now)
 			s.tiering.restoreIfNeeded(r)
 		}

@@ -249,7 +249,7 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 
 // readFollower serves a replica, whose offset counts as an acknowledgement.
 func (j *readJob) readFollower(p *ReadPart, r *Replica, res *ReadResult, finish func()) {
-	r.noteChange()
+	r.s.replicas.changes.add(r)
 	v, err := r.partition.Leader().HandleFetch(j.s.Now, p.followerFetch(&j.request.Reader))
 	res.Code = ErrorCode(err)
 	res.HighWatermark, res.LastStable, res.LogStart = v.HighWatermark, v.LastStable, v.LogStart

@@ -141,12 +141,12 @@ func (r *Replica) scheduleSync() {
 func (r *Replica) setActive() {
 	r.lastUsed = r.s.Now.Mono
 	r.s.active.add(r)
-	r.noteChange()
+	r.s.replicas.changes.add(r)
 }
 
 // notifyOwner calls Owner.ReplicaChanged.
 func (r *Replica) notifyOwner() {
-	r.noteChange()
+	r.s.replicas.changes.add(r)
 	r.s.owner.ReplicaChanged(r)
 }
 
@@ -208,9 +208,6 @@ func (r *Replica) readLog(run func(*env.Task) error, done func(error)) {
 		}
 	})
 }
-
-// hasUnsynced reports whether the log has records that are not acknowledged as durable.
-func (r *Replica) hasUnsynced() bool { return r.state.isOpen() && r.log.AckLimit() < r.log.End() }
 
 // callWith calls f with the replica, or with the error why it cannot be used.
 func (r *Replica) callWith(f func(*Replica, error)) {

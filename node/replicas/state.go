@@ -47,9 +47,8 @@ type changeList struct {
 	replicas   []*Replica
 }
 
-// noteChange is called in each step that may change the State of a replica.
-func (r *Replica) noteChange() {
-	c := &r.s.replicas.changes
+// add is called in each step that may change the State of a replica.
+func (c *changeList) add(r *Replica) {
 	if n := len(c.replicas); c.isComplete && (n == 0 || c.replicas[n-1] != r) {
 		c.replicas = append(c.replicas, r)
 	}

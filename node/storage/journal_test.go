@@ -142,7 +142,7 @@ func TestFailedJournalSyncStopsItsLogs(t *testing.T) {
 }
 
 // The journal gives up the records of such a log, before the log that replaces it has read and synced them.
-func TestAnAbandonedLogSyncsWhatOnlyTheJournalHas(t *testing.T) {
+func TestAnAbandonedLogSyncsItsJournaledRecords(t *testing.T) {
 	s := newJournalHarness(t, 3, 1, 1<<16, 1000)
 	b := s.logs[0]
 	must(t, s.append(b, 50))

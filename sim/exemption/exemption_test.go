@@ -54,7 +54,7 @@ func TestEveryExemptionIsUsed(t *testing.T) {
 	}
 }
 
-func TestASetHasOnlyWhatApplied(t *testing.T) {
+func TestASetHasOnlyTheAppliedExemptions(t *testing.T) {
 	for _, applied := range All {
 		var s Set
 		for _, e := range All {

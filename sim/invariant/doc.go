@@ -23,6 +23,10 @@
 // Checker is the main type; it implements world.Inspector. checker.go shows how it is called,
 // metadata.go, replica.go and disk.go contain the checks in the order of the picture.
 //
+// A shard reports which of its replicas a step may have changed (replicas.Set.InspectChanged), and only these are
+// checked. Code that changes a replica in a new way has to report that; Checker.VerifiesChanges finds the places
+// that do not.
+//
 // The Checker does not trust what a node reports. It reads the records of a replica from the
 // disk, as a power cut would leave it, and takes the ISR and ELR from the newest metadata that any
 // node has replayed.

@@ -101,7 +101,7 @@ func (l *shardView) checkReplicas() error {
 func (l *shardView) checkUnchanged() {
 	now := viewOf(&l.buffer)
 	if was := l.views[now.partitionKey].replicaView; was != now && l.err == nil {
-		l.err = fmt.Errorf("change-not-reported: node %d lacks a call of noteChange: %+v is now %+v",
+		l.err = fmt.Errorf("change-not-reported: node %d lacks a call of changeList.add: %+v is now %+v",
 			id(l.node), was, now)
 	}
 }
