@@ -235,8 +235,8 @@ func (r *registration) heartbeatRequest() *kmsg.BrokerHeartbeatRequest {
 	if r.dirs.Space.IsMetadataDirExhausted() {
 		meta.RequestVersion(req)
 	}
-	if mark := r.dirs.Mark.Written(); r.dirs.Mark.AwaitsConfirmation() {
-		req.UnknownTags.Set(meta.StorageMarkTag, mark[:])
+	if r.dirs.Mark.AwaitsConfirmation() {
+		meta.AddStorageMark(req, r.dirs.Mark.Confirmed(), r.dirs.Mark.Written())
 	}
 	return req
 }

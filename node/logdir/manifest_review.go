@@ -25,7 +25,7 @@ type manifestReview struct {
 // run reviews the manifest. A directory without the confirmed storage mark is an older copy, or its manifest and
 // perhaps other files are lost. Its storage marks are removed, so that this also holds after a restart.
 func (r manifestReview) run(t *env.Task, storageMark *StorageMark, isReadable bool) {
-	m, mark := r.manifest, storageMark.confirmed()
+	m, mark := r.manifest, storageMark.Confirmed()
 	isCurrent := isReadable && slices.Contains(m.StorageMarks[:], mark) && r.hasJournals(t)
 	if !mark.IsZero() && !isCurrent {
 		clear(m.StorageMarks[:])

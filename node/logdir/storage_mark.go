@@ -26,8 +26,8 @@ type StorageMark struct {
 	outdated   []*Dir
 }
 
-// confirmed returns the mark that the metadata have for this broker; zero if none.
-func (s *StorageMark) confirmed() env.UUID {
+// Confirmed returns the mark that the metadata have for this broker; zero if none.
+func (s *StorageMark) Confirmed() env.UUID {
 	if b := s.node.Broker(); b != nil {
 		return b.StorageMark
 	}
@@ -39,7 +39,7 @@ func (s *StorageMark) Written() env.UUID { return s.written }
 
 // AwaitsConfirmation reports whether a mark was written that the metadata do not have.
 func (s *StorageMark) AwaitsConfirmation() bool {
-	return !s.written.IsZero() && s.written != s.confirmed()
+	return !s.written.IsZero() && s.written != s.Confirmed()
 }
 
 // HasOutdatedDirs reports whether the start has found a directory without the confirmed mark.
@@ -68,7 +68,7 @@ func (s *StorageMark) Renew(isRegistered bool, then func()) {
 		then()
 		return
 	}
-	confirmed := s.confirmed()
+	confirmed := s.Confirmed()
 	if s.set.awaitsDir() {
 		s.keep(confirmed)
 		then()

@@ -51,20 +51,29 @@ func (c *Controller) BrokerHeartbeat(
 	return d.records, resp
 }
 
-// updateStorageMark records the storage mark that a heartbeat reports.
+// AddStorageMark lets a heartbeat report the storage mark that follows the confirmed one.
+func AddStorageMark(req *kmsg.BrokerHeartbeatRequest, confirmed, next env.UUID) {
+	req.UnknownTags.Set(StorageMarkTag, next[:])
+	req.UnknownTags.Set(confirmedStorageMarkTag, confirmed[:])
+}
+
+// updateStorageMark records the storage mark that a heartbeat reports, if it follows the present one. A delayed
+// heartbeat has an earlier one, which the log directories no longer have.
 func (d *draft) updateStorageMark(b *Broker, req *kmsg.BrokerHeartbeatRequest) {
-	if storageMark := storageMarkFrom(&req.UnknownTags); !storageMark.IsZero() && storageMark != b.StorageMark {
+	storageMark := storageMarkFrom(&req.UnknownTags, StorageMarkTag)
+	follows := storageMarkFrom(&req.UnknownTags, confirmedStorageMarkTag) == b.StorageMark
+	if follows && !storageMark.IsZero() && storageMark != b.StorageMark {
 		d.addBrokerRecord(&BrokerRegistrationChangeRecord{
 			BrokerID: b.ID, BrokerEpoch: b.Epoch, StorageMark: storageMark,
 		})
 	}
 }
 
-// storageMarkFrom returns the storage mark in the tagged fields of a request; zero if there
+// storageMarkFrom returns the storage mark in a tagged field of a request; zero if there
 // is none.
-func storageMarkFrom(tags *kmsg.Tags) (storageMark env.UUID) {
+func storageMarkFrom(tags *kmsg.Tags, tag uint32) (storageMark env.UUID) {
 	tags.Each(func(key uint32, value []byte) {
-		if key == StorageMarkTag && len(value) == len(storageMark) {
+		if key == tag && len(value) == len(storageMark) {
 			storageMark = env.UUID(value)
 		}
 	})

@@ -173,7 +173,7 @@ func (c *Controller) supportsFinalizedFeatures(req *kmsg.BrokerRegistrationReque
 func newRegisterRecord(req *kmsg.BrokerRegistrationRequest, epoch int64) *RegisterBrokerRecord {
 	r := &RegisterBrokerRecord{
 		BrokerID: req.BrokerID, IncarnationID: req.IncarnationID, BrokerEpoch: epoch, Rack: req.Rack,
-		LogDirs: toUUIDs(req.LogDirs), StorageMark: storageMarkFrom(&req.UnknownTags),
+		LogDirs: toUUIDs(req.LogDirs), StorageMark: storageMarkFrom(&req.UnknownTags, StorageMarkTag),
 	}
 	for i := range req.Listeners {
 		l := &req.Listeners[i]

@@ -53,6 +53,20 @@ func TestAHeartbeatThatChangesNothingCostsTheSameInALargeImage(t *testing.T) {
 	}
 }
 
+func TestADelayedHeartbeatDoesNotBringBackAStorageMark(t *testing.T) {
+	im, c := newTestCluster(t, 1)
+	first, second := heartbeatFrom(im, 1), heartbeatFrom(im, 1)
+	AddStorageMark(first, im.Broker(1).StorageMark, env.UUID{1})
+	AddStorageMark(second, env.UUID{1}, env.UUID{2})
+	for _, req := range []*kmsg.BrokerHeartbeatRequest{first, second, first} {
+		records, _ := c.BrokerHeartbeat(time.Second, req)
+		replay(t, im, records...)
+	}
+	if got := im.Broker(1).StorageMark; got != (env.UUID{2}) {
+		t.Errorf("the storage mark is %v", got)
+	}
+}
+
 func TestABrokerIsFencedWithOneRecordForEachOfItsPartitions(t *testing.T) {
 	im, c := newTestCluster(t, 3000)
 	for _, id := range []int32{2, 3} {

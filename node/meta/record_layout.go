@@ -92,6 +92,9 @@ func (r *RegisterBrokerRecord) fields(c *codec) {
 // requests. Only this broker uses it; Kafka's tools skip it.
 const StorageMarkTag = 20001
 
+// confirmedStorageMarkTag is the tagged field of a heartbeat with the storage mark that the reported one replaces.
+const confirmedStorageMarkTag = 20054
+
 // uncleanEpochTag is the tagged field with Partition.UncleanEpoch. Only this broker uses
 // it.
 const uncleanEpochTag = 20002
