@@ -59,7 +59,8 @@ func (k kind) apply(t *tracing.Trace, at int) (tracing.Line, bool) {
 	case stepDropped:
 		return l, isBuiltOn(t, at)
 	case highWatermarkRaised:
-		return l, raiseHighWatermark(&l)
+		isRaised := raiseHighWatermark(&l)
+		return l, isRaised && !learnsReachedWatermark(l, t.Lines[:at])
 	case epochChanged:
 		return l, changeEpoch(&l)
 	}
@@ -112,6 +113,21 @@ func raiseHighWatermark(l *tracing.Line) bool {
 		return true
 	}
 	return false
+}
+
+// learnsReachedWatermark reports whether a follower learns a high watermark that a replica had on an earlier line. That
+// is no error: a follower may learn any one up to that of its leader.
+func learnsReachedWatermark(l tracing.Line, earlier []tracing.Line) bool {
+	highest := 0
+	for _, line := range earlier {
+		for _, c := range line.After {
+			if c.Var == "hw" {
+				highest = max(highest, c.N)
+			}
+		}
+	}
+	isReached := func(a tracing.Action) bool { return a.Name == "LearnHW" && a.Args[0] <= highest }
+	return slices.ContainsFunc(l.Actions, isReached)
 }
 
 // changeEpoch increases the leader epoch of a new partition state, or the partition epoch that a
