@@ -113,7 +113,7 @@ func (o RunOptions) inputOf(seed uint64) (k campaign.Params, plan faults.Plan) {
 func (o RunOptions) newWorld(seed uint64, k *campaign.Params) *world.World {
 	w := world.NewWorld(seed)
 	w.SlowReaders, w.Knobs = k.Workload.SlowReaders, k.Knobs
-	w.ForbidsStops = true
+	w.ForbidsStops = o.NewInspector != nil // it is an invariant of the real node
 	if k.Triggers {
 		w.RestartDelay /= 5 // many of these faults end a process
 	}

@@ -41,7 +41,10 @@ func viewOf(r *replicas.State) replicaView {
 		cutsBelowWatermark: r.CommittedTruncations,
 	}
 	if r.Log != nil {
-		v.synced, v.aborted = r.Log.Synced(), r.Log.Reader().AbortedCount()
+		v.synced = r.Log.Synced()
+	}
+	if r.Log != nil && !r.Truncating { // a truncation derives them again, and they are checked after it
+		v.aborted = r.Log.Reader().AbortedCount()
 	}
 	return v
 }

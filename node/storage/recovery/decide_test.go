@@ -16,7 +16,8 @@ var surveyed = [len(table)]evidence{
 	topicID:       otherTopic | missing,
 	logStart:      oldestMissing | repairable,
 	sealedSegment: recordsMissing | extraBytes | knownDamage,
-	scanStart:     noSegment | segmentsLater | gapBeforeFirst | recordsBelow | noPosition | pointAtStart | recordsMissing,
+	scanStart: noSegment | segmentsLater | gapBeforeFirst | recordsBelow | noPosition | pointAtStart |
+		recordsMissing,
 	pointSegment:  misplaced | headersDamaged | repairable,
 	batch:         intact | continues | wrongEpoch | synced | repairable,
 	interruption:  fileEnds | recordsFollow | nextContinues | synced | repairable,
