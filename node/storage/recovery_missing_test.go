@@ -422,3 +422,34 @@ func TestAnUnreadableListOfDamagedRangesIsIgnored(t *testing.T) {
 		t.Fatalf("%+v", report)
 	}
 }
+
+// A damaged recovery-point file may have only an older point, in a segment that the cleaner has since joined with the
+// one before.
+func TestAnOlderPointInsideAJoinedSegmentLosesNoRecords(t *testing.T) {
+	p := newLogWithEmptyLastSegment(t)
+	files := p.segmentFiles()
+	before, joined := files[len(files)-2], files[len(files)-1]
+	content := func(name string) []byte {
+		data, _ := p.disk.Cached(dir + "/" + name)
+		return bytes.Clone(data)
+	}
+	oldPoint := content("recovery-point")
+	_, err := p.openOnce()
+	must(t, err)
+	p.appendThree(t, "v")
+	end := p.log.End()
+	must(t, p.run(p.log.Close, nil))
+	p.runUntilIdle()
+	p.powerCut()
+
+	p.overwrite(t, before, append(content(before), content(joined)...))
+	p.remove(t, joined)
+	empty := dir + "/" + segment.FileName(end, segment.LogSuffix)
+	must(t, p.run(func(task *env.Task) error { return diskio.ReplaceFile(task, empty, nil) }, nil))
+	p.overwrite(t, "recovery-point", oldPoint)
+	report, err := p.openOnce()
+	must(t, err)
+	if report.HasLoss() || p.log.End() != end {
+		t.Errorf("the log ends at %d of %d, report %+v", p.log.End(), end, report)
+	}
+}

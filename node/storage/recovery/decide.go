@@ -200,6 +200,7 @@ var table = [...][]row{
 		{segmentsLater, scanFromFirst, loss.None},
 		{noPosition | pointAtStart, scanFromSegment, loss.None},
 		{noPosition | recordsMissing, scanBelowPoint, loss.None},
+		{noPosition | nextContinues, scanBelowPoint, loss.None},
 		{noPosition, scanFromNext, loss.None},
 		{otherwise, scanFromPoint, loss.None},
 	},

@@ -17,7 +17,7 @@ var surveyed = [len(table)]evidence{
 	logStart:      oldestMissing | repairable,
 	sealedSegment: recordsMissing | extraBytes | knownDamage,
 	scanStart: noSegment | segmentsLater | gapBeforeFirst | recordsBelow | noPosition | pointAtStart |
-		recordsMissing,
+		recordsMissing | nextContinues,
 	pointSegment:  misplaced | headersDamaged | repairable,
 	batch:         intact | continues | wrongEpoch | synced | repairable,
 	interruption:  fileEnds | recordsFollow | nextContinues | synced | repairable,

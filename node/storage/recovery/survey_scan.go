@@ -28,6 +28,14 @@ func (s *survey) scanStart() ([]finding, error) {
 	if !f.evidence.has(noPosition) || f.evidence.has(pointAtStart) {
 		return []finding{f}, nil
 	}
+	// If the point is an older one, the cleaner may have joined its segment with the one before.
+	if next := s.Segments.Next(f.segment); next != nil {
+		_, end, err := s.lastBatchEnd(f.segment, next.Base)
+		if err != nil || end == next.Base {
+			f.evidence |= nextContinues
+			return []finding{f}, err
+		}
+	}
 	// The segment that began at the point is missing. It was empty, but records before it may be missing with it.
 	_, end, err := s.lastBatchEnd(f.segment, p.Offset)
 	f.evidence |= when(f.segment.AfterDamage(end) < p.Offset, recordsMissing)
