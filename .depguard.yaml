@@ -30,6 +30,10 @@ a node does not depend on what runs or checks it:
   deny: {odradek/sim, odradek/checker, odradek/models, odradek/faults, odradek/kafkatest, odradek/interop,
          odradek/maelstrom, odradek/streams, odradek/bench, odradek/conformance}
 
+a node reads records with a budget (record.Read):
+  files: ["**/node/**", "!$test"]
+  deny: {odradek/internal/wholebatch}
+
 the interfaces to clock, network and disk depend on nothing:
   files: ["**/node/env/**", "!$test"]
   deny: {odradek/}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -157,7 +158,7 @@ func (s *server) checkStored(partition string, want []uint64) error {
 			if err != nil || record.Check(batch) != nil {
 				break // the rest is missing, or is being written
 			}
-			for r, err := range record.Records(batch, nil, 0) {
+			for r, err := range wholebatch.Records(batch, nil, 0) {
 				if err != nil {
 					return fmt.Errorf("%s: %w", file, err)
 				}

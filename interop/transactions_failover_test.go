@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -110,7 +111,7 @@ func appendTransactions(t *testing.T, segment []byte, each int16) []byte {
 	var last record.Batch
 	for b, err := range record.Batches(segment) {
 		must(t, err)
-		for r, err := range record.Records(b, nil, 0) {
+		for r, err := range wholebatch.Records(b, nil, 0) {
 			must(t, err)
 			ids, last = append(ids, r), b
 		}

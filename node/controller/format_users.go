@@ -39,7 +39,7 @@ func LoadBootstrapFile(settings *config.Broker, file []byte) error {
 		if err != nil {
 			return err
 		}
-		for r, err := range record.Records(b, nil, len(file)) {
+		for r, err := range record.ReadOwn(b, nil) {
 			if err != nil {
 				return err
 			}

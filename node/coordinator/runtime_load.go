@@ -113,7 +113,7 @@ func (r *replayer) replayBatch(b record.Batch) error {
 	if b.IsTransactional() {
 		producer = &Producer{b.ProducerID(), b.ProducerEpoch()}
 	}
-	for x, err := range record.Records(b, r.log.Rules().Compressor, 0) {
+	for x, err := range record.ReadOwn(b, r.log.Rules().Compressor) {
 		switch {
 		case err != nil:
 		case b.IsControl():

@@ -209,10 +209,11 @@ func (l *leader) findOriginals(t *env.Task, b *share.Batch, rejected []share.Rej
 	if b.Data == nil {
 		return originals, nil
 	}
-	return originals, l.eachRecord(t, b, func(r record.Record) {
+	return originals, l.eachRecord(t, b, record.MaxDecompressed, func(r *record.Reader) (err error) {
 		if i, found := searchRejected(rejected, r.Offset); found {
-			originals[i] = r
+			originals[i], err = r.Record()
 		}
+		return err
 	})
 }
 

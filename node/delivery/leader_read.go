@@ -93,7 +93,11 @@ func (l *leader) readKeys(t *env.Task, c *chunk) error {
 		}
 		b.To = min(b.To, b.From+left)
 		b.Keys = make([]share.Key, b.To-b.From)
-		err := l.eachRecord(t, b, func(r record.Record) { b.Keys[r.Offset-b.From] = share.KeyOf(r.Key) })
+		err := l.eachRecord(t, b, 0, func(r *record.Reader) error {
+			key, err := r.KeyID()
+			b.Keys[r.Offset-b.From] = share.KeyOf(key)
+			return err
+		})
 		if err != nil {
 			return err
 		}
@@ -107,21 +111,16 @@ func (l *leader) readKeys(t *env.Task, c *chunk) error {
 	return nil
 }
 
-// recordWork is the cost of decoding a record, in the units of record.Compressor.Meter.
-const recordWork = 32
-
-// eachRecord calls visit for the records in the range of a batch. It may begin again with the first.
-func (l *leader) eachRecord(t *env.Task, b *share.Batch, visit func(record.Record)) error {
+// eachRecord calls visit for the records in the range of a batch. The fields that it loads may take memory bytes
+// together. It may begin again with the first.
+func (l *leader) eachRecord(t *env.Task, b *share.Batch, memory int, visit func(*record.Reader) error) error {
 	return l.runPaced(t, len(b.Data), func(c *record.Compressor) error {
-		for r, err := range record.Records(b.Data, c, 0) {
-			if err == nil && b.Data.Codec() != record.None {
-				err = c.Meter(recordWork)
+		for r, err := range record.Read(b.Data, record.Budget{Compressor: c, Memory: memory}) {
+			if err == nil && r.Offset >= b.From && r.Offset < b.To {
+				err = visit(r)
 			}
-			if err != nil || r.Offset >= b.To {
+			if err != nil || r.Offset >= b.To-1 {
 				return err
-			}
-			if r.Offset >= b.From {
-				visit(r)
 			}
 		}
 		return nil

@@ -57,7 +57,7 @@ func leaderChangeBatch(at position, timestamp int64, leader Voter, voters []Vote
 
 // recordValues returns the values of the records of a data batch.
 func recordValues(b record.Batch) (all [][]byte, err error) {
-	for r, err := range record.Records(b, nil, maxBatchBytes) {
+	for r, err := range record.ReadOwn(b, nil) {
 		if err != nil {
 			return nil, err
 		}
@@ -71,7 +71,7 @@ func votersIn(b record.Batch) (voters []Voter, err error) {
 	if !b.IsControl() {
 		return nil, nil
 	}
-	for r, err := range record.Records(b, nil, maxBatchBytes) {
+	for r, err := range record.ReadOwn(b, nil) {
 		if err != nil {
 			return nil, err
 		}

@@ -123,7 +123,7 @@ func (c *checkpoint) completeHistory() {
 // parseControlBatch reads the control records of a batch and reports whether the footer was among
 // them.
 func (c *checkpoint) parseControlBatch(b record.Batch) (ended bool, err error) {
-	for r, err := range record.Records(b, nil, maxBatchBytes) {
+	for r, err := range record.ReadOwn(b, nil) {
 		if err != nil {
 			return false, err
 		}
@@ -151,7 +151,7 @@ func (c *checkpoint) records() iter.Seq[[]byte] {
 			if b.IsControl() {
 				continue
 			}
-			for r := range record.Records(b, nil, maxBatchBytes) {
+			for r := range record.ReadOwn(b, nil) {
 				if !yield(r.Value) {
 					return
 				}

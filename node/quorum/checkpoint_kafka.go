@@ -10,7 +10,7 @@ func KafkaVoters(file []byte) (voters []Voter, ok bool) {
 		if err != nil || record.Check(b) != nil {
 			return nil, false
 		}
-		for r := range record.Records(b, nil, maxBatchBytes) {
+		for r := range record.ReadOwn(b, nil) {
 			if kind, err := record.ParseControl(r.Key); err == nil && b.IsControl() {
 				values[kind] = r.Value
 			}

@@ -9,6 +9,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/env"
 	"odradek/node/record"
 )
@@ -55,7 +56,7 @@ func TestACheckpointIsHeaderVotersRecordsAndFooter(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for r := range record.Records(b, nil, 0) {
+		for r := range wholebatch.Records(b, nil, 0) {
 			kind, _ := record.ParseControl(r.Key)
 			if !b.IsControl() {
 				kind = -1

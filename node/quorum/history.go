@@ -58,7 +58,7 @@ func beginsWithControl(b record.Batch, want record.ControlType) bool {
 	if !b.IsControl() {
 		return false
 	}
-	for r, err := range record.Records(b, nil, maxBatchBytes) {
+	for r, err := range record.ReadOwn(b, nil) {
 		if err != nil {
 			return false
 		}

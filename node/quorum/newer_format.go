@@ -67,7 +67,7 @@ func (check RecordCheck) batches(all []byte) error {
 		if err != nil || record.Check(b) != nil {
 			return nil
 		}
-		for r, err := range record.Records(b, nil, maxBatchBytes) {
+		for r, err := range record.ReadOwn(b, nil) {
 			if err == nil && !b.IsControl() {
 				if err := check(r.Value); err != nil {
 					return err

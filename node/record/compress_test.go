@@ -7,6 +7,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -25,8 +26,8 @@ func TestABombIsRefusedByEveryCodec(t *testing.T) {
 		if _, err = record.Validate(bomb, r); !errors.Is(err, record.ErrTooLarge) {
 			t.Errorf("%v: Validate says %v", codec, err)
 		}
-		for _, err := range record.Records(bomb, c, 1<<20) {
-			if !errors.Is(err, record.ErrTooLarge) {
+		for _, err := range wholebatch.Records(bomb, c, 1<<20) {
+			if !errors.Is(err, record.ErrOverBudget) {
 				t.Errorf("%v: Records says %v", codec, err)
 			}
 		}
@@ -55,7 +56,7 @@ func TestEveryLevelReadsBack(t *testing.T) {
 			if err != nil || !bytes.Equal(batch, again) {
 				t.Fatalf("%v %+v: not the same bytes twice (%v)", codec, l, err)
 			}
-			for r, err := range record.Records(batch, c, 1<<20) {
+			for r, err := range wholebatch.Records(batch, c, 1<<20) {
 				if err != nil || !bytes.Equal(r.Value, data) {
 					t.Fatal(codec, l, err)
 				}
@@ -80,7 +81,7 @@ func TestSnappyWithoutXerialFramingIsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := 0
-	for _, err := range record.Records(b, nil, 0) {
+	for _, err := range wholebatch.Records(b, nil, 0) {
 		n++
 		if err != nil {
 			t.Fatal(err)

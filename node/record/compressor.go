@@ -29,8 +29,8 @@ type Compressor struct {
 	ZstdWindow uint64
 	// ChunkBytes replaces chunkSize unless it is 0. Set it before the first use.
 	ChunkBytes int
-	// Meter, unless nil, is called regularly during the work on a compressed batch. One unit of work is one
-	// decompressed byte. It may suspend the caller; its error ends the work, and is returned, perhaps wrapped.
+	// Meter, unless nil, is called regularly during the work on a compressed batch, and by Read. One unit of work
+	// is one decompressed byte. It may suspend the caller; its error ends the work, and is returned, perhaps wrapped.
 	Meter func(work int) error
 
 	src    meteredSource

@@ -147,3 +147,16 @@ func (c *Compressor) zstdWriter(level int, out io.Writer) (io.WriteCloser, error
 	c.zstdW.Reset(out)
 	return c.zstdW, nil
 }
+
+// meteredWriter is the writer of a codec, which reports its work.
+type meteredWriter struct {
+	c     *Compressor
+	codec io.Writer
+}
+
+func (w meteredWriter) Write(piece []byte) (int, error) {
+	if err := w.c.meter(compressWork * len(piece)); err != nil {
+		return 0, err
+	}
+	return w.codec.Write(piece)
+}

@@ -58,8 +58,9 @@ func ReadMarkerBatch(b Batch) (t ControlType, coordinatorEpoch int32, ok bool) {
 	if !b.IsControl() || !b.IsTransactional() || b.Codec() != None || b.Count() == 0 || len(b) <= HeaderSize {
 		return 0, 0, false
 	}
-	cur := cursor{buf: b[HeaderSize:]}
-	r, err := cur.record(b)
+	reader := Reader{batch: b, cur: cursor{buf: b[HeaderSize:]}}
+	reader.next()
+	r, err := reader.keyAndValue()
 	if err == nil {
 		t, err = ParseControl(r.Key)
 	}

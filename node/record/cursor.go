@@ -11,14 +11,13 @@ import (
 //	stream   |----- consumed -----|======= buf =======|--- reader ---|
 //	                                   ^ pos
 type cursor struct {
-	buf         []byte
-	pos         int
-	consumed    int64        // bytes of the stream before buf
-	limit       int64        // largest length of the stream; 0: no limit
-	isValidated bool         // the headers of records are skipped without a check
-	maxRecord   int          // largest length of a record; 0: no limit
-	reader      *plainReader // nil: buf is the whole stream
-	err         error        // the reader's error, returned after buf
+	buf       []byte
+	pos       int
+	consumed  int64        // bytes of the stream before buf
+	limit     int64        // largest length of the stream; 0: no limit
+	maxRecord int          // largest length of a record; 0: no limit
+	reader    *plainReader // nil: buf is the whole stream
+	err       error        // the reader's error, returned after buf
 }
 
 // offset returns how many bytes of the stream have been read.

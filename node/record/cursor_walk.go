@@ -5,8 +5,6 @@ type recordLayout struct {
 	timeDelta   int64
 	offsetDelta int32
 	keyLength   int32 // negative: null
-	valueLength int32 // negative: null
-	keyEnd      int   // position after the key, if the cursor has the whole stream
 }
 
 // walkRecord skips one record and checks its structure, without copying it.
@@ -17,8 +15,7 @@ func (c *cursor) walkRecord() (s recordLayout, err error) {
 	timeDelta, at := shortVarint(buf, begin+1) // after the attributes
 	offsetDelta, at := shortVarint(buf, at)
 	keyLength, at := shortVarint(buf, at)
-	keyEnd := at + max(keyLength, 0)
-	valueLength, at := shortVarint(buf, keyEnd)
+	valueLength, at := shortVarint(buf, at+max(keyLength, 0))
 	at += max(valueLength, 0)
 	if at >= len(buf) || c.exceedsMaxRecord(length) {
 		return c.walkAnyRecord()
@@ -29,7 +26,7 @@ func (c *cursor) walkRecord() (s recordLayout, err error) {
 		c.pos = at
 		err = c.skipHeaders(c.consumed + int64(begin+length))
 	}
-	return recordLayout{int64(timeDelta), int32(offsetDelta), int32(keyLength), int32(valueLength), keyEnd}, err
+	return recordLayout{int64(timeDelta), int32(offsetDelta), int32(keyLength)}, err
 }
 
 // exceedsMaxRecord reports whether a record that declares this length is too large.
@@ -77,9 +74,7 @@ func (c *cursor) walkAnyRecord() (s recordLayout, err error) {
 	if err != nil {
 		return s, err
 	}
-	s.keyEnd = c.pos
-	s.valueLength, err = c.skipField()
-	if err != nil {
+	if _, err = c.skipField(); err != nil {
 		return s, err
 	}
 	return s, c.skipHeaders(end)
@@ -102,9 +97,6 @@ func (c *cursor) skipHeaders(end int64) error {
 	}
 	if n < 0 || int64(n) > end-c.offset() {
 		return errHeaders
-	}
-	if c.isValidated {
-		return c.skip(end - c.offset())
 	}
 	for n = c.skipShortHeaders(n); n > 0; n = c.skipShortHeaders(n - 1) {
 		key, err := c.skipField()

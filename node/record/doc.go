@@ -3,10 +3,13 @@
 //
 //	produced bytes --Validate(Rules)--> Validated --Assign(offset, epoch)--> Batch, ready for the log
 //	                       '--> ProduceError, for the response
-//	bytes from a log or a peer --Batches, Check--> Batch --Records--> Record
+//	bytes from a log or a peer --Batches, Check--> Batch --Read(Budget)--> Reader, at one record after the other
 //	Record ... --Builder--> Batch
 //
-// Start reading with Batch (batch.go) and Validate (validate.go). All integers are big-endian:
+// Read is the only way to decode stored records, and Filter and the lookups by time use it, too. It streams, and its
+// Budget limits work and memory. internal/house checks that no other package of a node decodes records.
+//
+// Start reading with Batch (batch.go), Validate (validate.go) and Read (reader.go). All integers are big-endian:
 //
 //	offset  size  field
 //	     0     8  base offset            \ stamped by the leader,

@@ -1,123 +1,150 @@
 package record
 
 import (
+	"bufio"
+	"bytes"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"math"
-	"slices"
 )
 
-// Filter removes records from batches, for compaction. It reuses its buffers: what a method returns
-// is valid until the next call of Select.
+// Filter removes records from batches. It reads a batch twice, to select and to build, so that it holds one bit for
+// each record and the result, but never the decompressed records. It reuses its buffers: what a method returns is
+// valid until the next call of Select.
 type Filter struct {
 	Compressor *Compressor
 	Levels     Levels
 
 	source       Batch
-	plain        []byte // decompressed records of source
-	kept         []byte // the selected ones
-	count        int32  // of kept
-	maxTimestamp int64  // of kept, in ms
-	rebased, out []byte
+	isKept       []uint64 // one bit for each record of source
+	count        int32    // of the kept records
+	maxTimestamp int64    // of the kept records, in ms
+	pending      *bufio.Writer
+	out          bytes.Buffer
 }
 
 // Keyed is what compaction needs of a record.
 type Keyed struct {
 	Offset      int64
-	Key         []byte // nil: null
+	Key         []byte // as Reader.KeyID returns it; nil: null
 	IsTombstone bool   // the value is null
 }
 
 // Select calls keep for each record of a batch that passed Check. It returns how many were kept.
 func (f *Filter) Select(b Batch, keep func(Keyed) bool) (count int32, err error) {
-	f.source, f.kept, f.count, f.maxTimestamp = b, f.kept[:0], 0, NoTimestamp
-	cur := cursor{buf: b[HeaderSize:], isValidated: true}
-	isCompressed := b.Codec() != None && len(cur.buf) > 0
-	if isCompressed {
-		f.plain, err = f.Compressor.decompressTo(f.plain[:0], b, 0)
+	f.source, f.isKept, f.count, f.maxTimestamp = b, f.isKept[:0], 0, NoTimestamp
+	previous, last, i := b.BaseOffset()-1, b.LastOffset(), 0
+	for r, err := range Read(b, Budget{Compressor: f.Compressor}) {
+		var keyed Keyed
+		if err == nil {
+			keyed, err = r.keyed()
+		}
 		if err != nil {
 			return 0, err
 		}
-		cur.buf = f.plain
-	}
-	f.kept = slices.Grow(f.kept, len(cur.buf))
-	previous, last := b.BaseOffset()-1, b.LastOffset()
-	for range b.Count() {
-		begin := cur.pos
-		layout, err := cur.walkRecord()
-		if err != nil {
-			return 0, err
-		}
-		if isCompressed {
-			if err := f.Compressor.meter(cur.pos - begin); err != nil {
-				return 0, err
-			}
-		}
-		r := layout.keyed(b, cur.buf)
 		if r.Offset <= previous || r.Offset > last {
 			return 0, errDelta
 		}
 		previous = r.Offset
-		if keep(r) {
-			f.kept, f.count = append(f.kept, cur.buf[begin:cur.pos]...), f.count+1
-			f.maxTimestamp = max(f.maxTimestamp, b.BaseTimestamp()+layout.timeDelta)
+		if i%64 == 0 {
+			f.isKept = append(f.isKept, 0)
 		}
+		if keep(keyed) {
+			f.isKept[i/64] |= 1 << (i % 64)
+			f.count, f.maxTimestamp = f.count+1, max(f.maxTimestamp, r.Timestamp)
+		}
+		i++
 	}
-	return f.count, cur.end()
+	return f.count, nil
 }
 
-// keyed returns the record with this layout. plain are all records of its batch.
-func (s *recordLayout) keyed(b Batch, plain []byte) Keyed {
-	r := Keyed{Offset: b.BaseOffset() + int64(s.offsetDelta), IsTombstone: s.valueLength < 0}
-	if s.keyLength >= 0 {
-		r.Key = plain[s.keyEnd-int(s.keyLength) : s.keyEnd]
+// keyed reads the key and the length of the value.
+func (r *Reader) keyed() (Keyed, error) {
+	key, err := r.KeyID()
+	if err != nil {
+		return Keyed{}, err
 	}
-	return r
+	length, err := r.ValueLength()
+	return Keyed{Offset: r.Offset, Key: key, IsTombstone: length < 0}, err
 }
 
 // Build returns the batch with the selected records. Offsets, producer and codec stay the same. It
 // gets a new delete horizon (KIP-534, in ms) unless that is NoTimestamp.
-func (f *Filter) Build(horizon int64) (b Batch, err error) {
-	b, records := append(f.out[:0], f.source[:HeaderSize]...), f.kept
+func (f *Filter) Build(horizon int64) (Batch, error) {
+	codec, shift := f.source.Codec(), int64(0)
 	if horizon != NoTimestamp {
-		records, err = f.rebase(b.BaseTimestamp() - horizon)
-		if err != nil {
-			return nil, err
-		}
+		shift = f.source.BaseTimestamp() - horizon
+	}
+	f.out.Reset()
+	f.out.Grow(len(f.source))
+	f.out.Write(f.source[:HeaderSize])
+	var err error
+	if codec == None {
+		err = f.writeKept(&f.out, shift)
+	} else {
+		err = f.compressKept(shift)
+	}
+	if err != nil {
+		return nil, err
+	}
+	b := Batch(f.out.Bytes())
+	if len(b) > math.MaxInt32 {
+		return nil, fmt.Errorf("%d bytes: %w", len(b), ErrSize)
+	}
+	if horizon != NoTimestamp {
 		b.setDeleteHorizon(horizon)
 	}
 	if b.TimestampType() == CreateTime {
 		be.PutUint64(b[atMaxTime:], uint64(f.maxTimestamp))
 	}
 	be.PutUint32(b[atCount:], uint32(f.count))
-	f.out, err = f.Compressor.Compress(b, records, b.Codec(), f.Levels)
-	if err != nil {
-		return nil, err
-	}
-	if len(f.out) > math.MaxInt32 {
-		return nil, fmt.Errorf("%d bytes: %w", len(f.out), ErrSize)
-	}
-	return sealBatch(f.out, b.Codec()), nil
+	return sealBatch(b, codec), nil
 }
 
-// rebase returns the selected records with shift ms added to their timestamp deltas.
-func (f *Filter) rebase(shift int64) ([]byte, error) {
-	f.rebased = slices.Grow(f.rebased[:0], len(f.kept))
-	var buffer [1 + binary.MaxVarintLen64]byte
-	for cur := (cursor{buf: f.kept}); cur.pos < len(cur.buf); { // Select has checked the structure
-		length, _ := cur.varint()
-		end := cur.pos + int(length)
-		buffer[0], _ = cur.byte()
-		delta, _ := cur.varlong()
-		head := binary.AppendVarint(buffer[:1], delta+shift)
-		f.rebased = binary.AppendVarint(f.rebased, int64(len(head)+end-cur.pos))
-		f.rebased = append(append(f.rebased, head...), cur.buf[cur.pos:end]...)
-		cur.pos = end
-		if f.source.Codec() != None {
-			if err := f.Compressor.meter(int(length)); err != nil {
-				return nil, err
-			}
-		}
+// compressKept is writeKept through the codec of the source.
+func (f *Filter) compressKept(shift int64) error {
+	w, err := f.Compressor.writer(f.source.Codec(), f.Levels, &f.out)
+	if err != nil {
+		return err
 	}
-	return f.rebased, nil
+	if f.pending == nil {
+		f.pending = bufio.NewWriterSize(nil, chunkSize)
+	}
+	f.pending.Reset(meteredWriter{f.Compressor, w})
+	if err := f.writeKept(f.pending, shift); err != nil {
+		return err
+	}
+	if err := f.pending.Flush(); err != nil {
+		return err
+	}
+	return w.Close()
+}
+
+// writeKept writes the selected records, with shift ms added to their timestamp deltas.
+func (f *Filter) writeKept(w io.Writer, shift int64) error {
+	write := func(piece []byte) error {
+		_, err := w.Write(piece)
+		return err
+	}
+	var numbers, head []byte
+	i, left := -1, f.count
+	for r, err := range Read(f.source, Budget{Compressor: f.Compressor}) {
+		if err != nil || left == 0 {
+			return err
+		}
+		i++
+		if f.isKept[i/64]&(1<<(i%64)) == 0 {
+			continue
+		}
+		left--
+		numbers = binary.AppendVarint(append(numbers[:0], 0), r.timeDelta+shift) // no attributes
+		numbers = binary.AppendVarint(numbers, r.Offset-f.source.BaseOffset())
+		head = append(binary.AppendVarint(head[:0], int64(len(numbers)+r.Remaining())), numbers...)
+		if err := write(head); err != nil {
+			return err
+		}
+		r.stream(r.Remaining(), write) // the next iteration has its error
+	}
+	return nil
 }

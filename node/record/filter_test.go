@@ -4,12 +4,13 @@ import (
 	"reflect"
 	"testing"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
 // evenRecords returns the records of a batch that have even offsets.
 func evenRecords(t *testing.T, b record.Batch, c *record.Compressor) (all []record.Record) {
-	for r, err := range record.Records(b, c, 0) {
+	for r, err := range wholebatch.Records(b, c, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -28,8 +29,10 @@ func FuzzFilter(f *testing.F) {
 		if record.Check(b) != nil {
 			return
 		}
-		if _, err := c.Decompress(b, fuzzLimit); err != nil {
-			return
+		for _, err := range wholebatch.Records(b, c, fuzzLimit) {
+			if err != nil {
+				return
+			}
 		}
 		count, err := filter.Select(b, func(r record.Keyed) bool { return r.Offset%2 == 0 })
 		if err != nil || count == 0 {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"testing"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -55,7 +56,7 @@ func checkAccepted(t *testing.T, v record.Validated, c *record.Compressor) {
 		t.Fatal(err)
 	}
 	next := int64(10)
-	for rec, err := range record.Records(v.Batch, c, fuzzLimit) {
+	for rec, err := range wholebatch.Records(v.Batch, c, fuzzLimit) {
 		if err != nil || rec.Offset != next {
 			t.Fatal(rec.Offset, next, err)
 		}
@@ -75,7 +76,7 @@ func FuzzRecords(f *testing.F) {
 				return
 			}
 			total := 0
-			for rec, err := range record.Records(batch, c, fuzzLimit) {
+			for rec, err := range wholebatch.Records(batch, c, fuzzLimit) {
 				if err == nil {
 					total += len(rec.Key) + len(rec.Value)
 				}

@@ -47,7 +47,11 @@ func usesOf(b record.Batch, c *record.Compressor) map[string]func() error {
 		},
 		"lookup": func() error { return c.EachTimestamp(b, func(record.TimestampOffset) bool { return true }) },
 		"compaction": func() error {
-			_, err := (&record.Filter{Compressor: c}).Select(b, func(record.Keyed) bool { return true })
+			f := record.Filter{Compressor: c}
+			_, err := f.Select(b, func(record.Keyed) bool { return true })
+			if err == nil {
+				_, err = f.Build(now)
+			}
 			return err
 		},
 	}
@@ -72,9 +76,9 @@ func TestTheMeterEndsAllWorkOnACompressedBatch(t *testing.T) {
 	}
 }
 
-func TestValidationAndLookupsDoNotHoldTheDecompressedBatch(t *testing.T) {
+func TestNoUseHoldsTheDecompressedBatch(t *testing.T) {
 	uses := usesOf(batchOfHeaders(t, record.LZ4), record.NewCompressor())
-	for _, name := range []string{"validation", "lookup"} {
+	for _, name := range []string{"validation", "lookup", "compaction"} {
 		var before, after runtime.MemStats
 		warmUp := uses[name]()
 		runtime.ReadMemStats(&before)

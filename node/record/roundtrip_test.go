@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	_ "odradek/internal/fixedseed"
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -77,7 +78,7 @@ func checkRecords(t *rapid.T, b record.Batch, c *record.Compressor, want []recor
 		t.Fatal(err)
 	}
 	var got []record.Record
-	for r, err := range record.Records(b, c, 0) {
+	for r, err := range wholebatch.Records(b, c, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}

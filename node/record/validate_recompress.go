@@ -2,8 +2,6 @@ package record
 
 import (
 	"errors"
-	"fmt"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 )
@@ -44,36 +42,4 @@ func sealBatch(b Batch, codec Codec) Batch {
 	be.PutUint16(b[atAttributes:], uint16(b.Attributes()&^codecMask|int16(codec)))
 	b.setCRC()
 	return b
-}
-
-// Decompress returns the records of a checked batch as bytes: a view if they are not compressed,
-// otherwise new memory, at most limit bytes (0: no limit). Its errors wrap ErrTooLarge,
-// ErrCompression or ErrCodec.
-func (c *Compressor) Decompress(b Batch, limit int) ([]byte, error) {
-	if b.Codec() == None {
-		return b[HeaderSize:], nil
-	}
-	return c.decompressTo(make([]byte, 0, 2*len(b)), b, limit)
-}
-
-// decompressTo decompresses the records of a compressed batch into an empty buffer.
-func (c *Compressor) decompressTo(out []byte, b Batch, limit int) ([]byte, error) {
-	defer c.release()
-	rd, err := c.reader(b.Codec(), b[HeaderSize:])
-	if err != nil {
-		return nil, err
-	}
-	for {
-		if len(out) == cap(out) {
-			out = slices.Grow(out, max(len(out), 512))
-		}
-		n, err := rd.Read(out[len(out):cap(out)])
-		out = out[:len(out)+n]
-		if limit > 0 && len(out) > limit {
-			return nil, fmt.Errorf("more than %d bytes: %w", limit, ErrTooLarge)
-		}
-		if err != nil {
-			return atEOF(out, err)
-		}
-	}
 }

@@ -2,6 +2,9 @@ package record
 
 import "math"
 
+// MaxDecompressed is how many bytes a produced batch may decompress to.
+const MaxDecompressed = 128 << 20
+
 // Rules are the requirements of a topic and a request for produced records.
 type Rules struct {
 	MaxMessageBytes int             // max.message.bytes; 0: no limit
@@ -26,7 +29,7 @@ func DefaultRules(now int64) Rules {
 		Now:             now,
 		BeforeMaxMs:     math.MaxInt64,
 		AfterMaxMs:      3600000,
-		MaxDecompressed: 128 << 20,
+		MaxDecompressed: MaxDecompressed,
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -214,7 +215,7 @@ func TestATopicWithAppendTimeOverridesTheRecords(t *testing.T) {
 		t.Fatal(err)
 	}
 	v.Assign(0, 0)
-	for rec, err := range record.Records(v.Batch, nil, 0) {
+	for rec, err := range wholebatch.Records(v.Batch, nil, 0) {
 		if err != nil || rec.Timestamp != r.Now {
 			t.Fatal(rec, err)
 		}

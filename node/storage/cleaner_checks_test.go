@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage/producers"
@@ -31,7 +32,7 @@ func (m *cleanerModel) check() {
 func (m *cleanerModel) records(all []fetched) (records []record.Record) {
 	for _, f := range all {
 		for _, b := range f.batches {
-			for r := range record.Records(b, sharedCompressor, 0) {
+			for r := range wholebatch.Records(b, sharedCompressor, 0) {
 				records = append(records, r)
 			}
 		}

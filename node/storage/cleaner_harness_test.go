@@ -3,6 +3,7 @@ package storage_test
 import (
 	"errors"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage"
@@ -188,7 +189,7 @@ func (c *compactedLog) expect(want string) {
 	got := ""
 	for _, f := range c.fetchAll(c.log.End()) {
 		for _, b := range f.batches {
-			for r := range record.Records(b, sharedCompressor, 0) {
+			for r := range wholebatch.Records(b, sharedCompressor, 0) {
 				got += string(r.Key) + "=" + string(r.Value) + " "
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage/epochs"
@@ -69,7 +70,7 @@ func TestATruncatedSuffixStaysRemovedAfterAPowerCut(t *testing.T) {
 		}
 		all, err := d.readAllBatches()
 		must(t, err)
-		for r, err := range record.Records(all[len(all)-1], nil, 0) {
+		for r, err := range wholebatch.Records(all[len(all)-1], nil, 0) {
 			must(t, err)
 			if string(r.Value) != "new" {
 				t.Fatalf("seed %d: %q is back at %d", seed, r.Value, r.Offset)

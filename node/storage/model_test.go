@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/producers"
@@ -172,7 +173,7 @@ func (m *model) maxTimestampRecord(limit int64) timedRecord {
 func (m *model) records(limit int64) func(func(timedRecord) bool) {
 	return func(yield func(timedRecord) bool) {
 		for _, b := range m.batches {
-			for r, err := range record.Records(b, nil, 0) {
+			for r, err := range wholebatch.Records(b, nil, 0) {
 				if err != nil {
 					panic(err)
 				}

@@ -40,7 +40,7 @@ type offsetLimits struct {
 // observe notes the commits and tombstones of a batch.
 func (o *offsetLimits) observe(b record.Batch) error {
 	const lastOffsetKeyVersion = 1 // higher ones are other types of records
-	for r, err := range record.Records(b, nil, 0) {
+	for r, err := range record.ReadOwn(b, nil) {
 		if err != nil {
 			return err
 		}

@@ -16,7 +16,7 @@ type shareLimits struct {
 }
 
 func (s shareLimits) observe(b record.Batch) error {
-	for r, err := range record.Records(b, nil, 0) {
+	for r, err := range record.ReadOwn(b, nil) {
 		if err == nil {
 			err = s.states.Replay(coordinator.Record{Key: r.Key, Value: r.Value}, coordinator.Origin{})
 		}

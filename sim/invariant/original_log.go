@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -42,7 +43,7 @@ func (o *OriginalLog) Add(b record.Batch) {
 	}
 	id := b.ProducerID()
 	o.checksums[b.BaseOffset()] = b.CRC()
-	for r := range record.Records(slices.Clone(b), o.compressor, 0) {
+	for r := range wholebatch.Records(slices.Clone(b), o.compressor, 0) {
 		o.Records = append(o.Records,
 			OriginalRecord{Record: r, LeaderEpoch: b.PartitionLeaderEpoch(), ProducerID: id, IsMarker: b.IsControl()})
 		switch kind, _, isMarker := record.ReadMarkerBatch(b); {
@@ -130,7 +131,7 @@ func (c *CompactedCopy) Check(b record.Batch) error {
 
 // compareRecords returns the offsets of a batch's records, or an error if one is not the original.
 func (c *CompactedCopy) compareRecords(b record.Batch) (offsets []int64, err error) {
-	for r, err := range record.Records(b, c.original.compressor, 0) {
+	for r, err := range wholebatch.Records(b, c.original.compressor, 0) {
 		if err != nil {
 			return nil, err
 		}

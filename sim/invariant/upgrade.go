@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/record"
@@ -71,7 +72,7 @@ func newerRecord(file []byte) string {
 		if err != nil || record.Check(b) != nil {
 			return ""
 		}
-		for r, err := range record.Records(b, nil, len(file)) {
+		for r, err := range wholebatch.Records(b, nil, len(file)) {
 			if err != nil || b.IsControl() {
 				break
 			}

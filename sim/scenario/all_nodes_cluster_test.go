@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/record"
@@ -161,7 +162,7 @@ func (c *accidentCluster) valuesOnDisks() (values []string) {
 }
 
 func valuesOf(b record.Batch) (values []string) {
-	for r := range record.Records(b, record.NewCompressor(), 0) {
+	for r := range wholebatch.Records(b, record.NewCompressor(), 0) {
 		values = append(values, string(r.Value))
 	}
 	return values

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/config"
 	"odradek/node/metrics"
 	"odradek/node/record"
@@ -66,7 +67,7 @@ func (c *rackCluster) expectOnDisk(node int, want ...string) {
 			return
 		}
 		for b := range record.Batches(data) {
-			for r := range record.Records(b, nil, 0) {
+			for r := range wholebatch.Records(b, nil, 0) {
 				got = append(got, string(r.Value))
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/config"
 	"odradek/node/metrics"
 	"odradek/node/record"
@@ -218,7 +219,7 @@ func (q *workQueue) deadLetters() (all string) {
 	req.Topics[0].Topic = "dlq.q"
 	resp := q.request(int(q.w.NewestImage().Topic("dlq.q").Partition(0).Leader)-1, req).(*kmsg.FetchResponse)
 	for b := range record.Batches(resp.Topics[0].Partitions[0].RecordBatches) {
-		for r := range record.Records(b, nil, 0) {
+		for r := range wholebatch.Records(b, nil, 0) {
 			all += fmt.Sprintf("%s %.10s %s\n", r.Key, r.Value, r.Headers)
 		}
 	}

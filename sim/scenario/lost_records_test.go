@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/faults"
+	"odradek/internal/wholebatch"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/record"
@@ -238,7 +239,7 @@ func (c *rackCluster) readValues() (values []string) {
 			if err != nil {
 				c.t.Fatal(err)
 			}
-			for r, err := range record.Records(b, record.NewCompressor(), 0) {
+			for r, err := range wholebatch.Records(b, record.NewCompressor(), 0) {
 				if err != nil {
 					c.t.Fatal(err)
 				}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/faults"
+	"odradek/internal/wholebatch"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/replicas"
@@ -177,7 +178,7 @@ func (r *recorder) traces() (map[int64]*trace, error) {
 
 // readStates returns the states in a batch of the coordinator's log.
 func readStates(b record.Batch) (all []kmsg.TxnMetadataValue, err error) {
-	for x, err := range record.Records(b, record.NewCompressor(), 0) {
+	for x, err := range wholebatch.Records(b, record.NewCompressor(), 0) {
 		if err == nil && x.Value != nil {
 			all = append(all, kmsg.NewTxnMetadataValue())
 			err = all[len(all)-1].ReadFrom(x.Value)

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/wire"
@@ -210,7 +211,7 @@ func (k *modelBroker) byTime(timestampOrSpec int64) (offset, timestamp int64) {
 	offset, timestamp = -1, -1
 	codecs := record.NewCompressor()
 	for b := range record.Batches(k.visible()) {
-		for r := range record.Records(b, codecs, 0) {
+		for r := range wholebatch.Records(b, codecs, 0) {
 			switch {
 			case timestampOrSpec >= 0 && r.Timestamp >= timestampOrSpec:
 				return r.Offset, r.Timestamp

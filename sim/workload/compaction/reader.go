@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -90,7 +91,7 @@ func (c *keyReader) apply(x *kmsg.FetchResponseTopicPartition) {
 
 // decode returns the records of an intact batch.
 func (c *keyReader) decode(b record.Batch) (all []record.Record) {
-	for r, err := range record.Records(b, c.table.compressor, 0) {
+	for r, err := range wholebatch.Records(b, c.table.compressor, 0) {
 		if err != nil {
 			c.ReportError("%s cannot decode the batch at offset %d: %v", c.client.Name, b.BaseOffset(), err)
 			break

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/sim/workload/kafka"
 )
@@ -89,7 +90,7 @@ func (c *fencingClient) readBatches(
 		if aborted.Removes(b) || b.IsControl() || !b.IsTransactional() {
 			continue
 		}
-		for r := range record.Records(b, c.compressor, 0) {
+		for r := range wholebatch.Records(b, c.compressor, 0) {
 			isVisible[fencingRecord{t, r.Offset, string(r.Value)}] = true
 			if o := c.bySentData[string(r.Value)]; o == nil || !o.mayBeCommitted {
 				c.fail("%q at offset %d of %v is visible, but was not committed", r.Value, r.Offset, t.ForChecker())

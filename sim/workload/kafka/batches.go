@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -104,7 +105,7 @@ func (l *CommittedLog) Add(p *kmsg.FetchResponseTopicPartition) {
 			delete(isAborting, b.ProducerID())
 		}
 		isVisible := !b.IsControl() && (!b.IsTransactional() || !isAborting[b.ProducerID()])
-		for r, err := range record.Records(b, l.Codecs, 0) {
+		for r, err := range wholebatch.Records(b, l.Codecs, 0) {
 			if err == nil && isVisible && r.Offset >= l.End {
 				l.Records = append(l.Records, r)
 			}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
@@ -143,7 +144,7 @@ func (c *Consumer) ReadRecords(p *Cursor, x *kmsg.FetchResponseTopicPartition) {
 			next = b.NextOffset()
 			continue
 		}
-		for r, err := range record.Records(b, c.compressor, 0) {
+		for r, err := range wholebatch.Records(b, c.compressor, 0) {
 			if err != nil {
 				c.History.Corrupt(p.FetchID, c.Now(), err.Error())
 				return

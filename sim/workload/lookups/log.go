@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/sim/workload/kafka"
 )
@@ -32,7 +33,7 @@ func (x *lookups) noteBatch(reader string, at kafka.Partition, b record.Batch, c
 		return
 	}
 	known := knownBatch{Batch: slices.Clone(b)}
-	for r := range record.Records(b, compressor, 0) {
+	for r := range wholebatch.Records(b, compressor, 0) {
 		known.timestamps = append(known.timestamps, r.Timestamp)
 	}
 	x.knownLogs[at] = slices.Insert(l, i, known)

@@ -12,6 +12,7 @@ import (
 
 	"odradek/checker"
 	"odradek/checker/shareclient"
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/node/wire"
 	"odradek/sim/workload"
@@ -247,7 +248,7 @@ func (l *shareLeader) Decode(x *shareclient.Result) (map[int64]checker.ShareReco
 		for _, r := range x.AcquiredRecords {
 			missing -= max(min(r.LastOffset, b.LastOffset())-max(r.FirstOffset, b.BaseOffset())+1, 0)
 		}
-		for r, err := range record.Records(b, l.codecs, 0) {
+		for r, err := range wholebatch.Records(b, l.codecs, 0) {
 			if err == nil && !b.IsControl() {
 				all[r.Offset] = shareRecord(r)
 			}

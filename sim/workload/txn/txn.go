@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"odradek/checker"
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
@@ -128,7 +129,7 @@ func (c *txnLogChecker) addBatch(at kafka.Partition, b record.Batch, compressor 
 		delete(c.open, key)
 		return
 	}
-	for r, err := range record.Records(b, compressor, 0) {
+	for r, err := range wholebatch.Records(b, compressor, 0) {
 		if err != nil {
 			return
 		}

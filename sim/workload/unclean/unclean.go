@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/health"
@@ -247,7 +248,7 @@ func (x *uncleanElection) read(node int, p int32, next, end int64) (keys []strin
 			if err != nil {
 				break
 			}
-			for r, err := range record.Records(b, record.NewCompressor(), 0) {
+			for r, err := range wholebatch.Records(b, record.NewCompressor(), 0) {
 				if err == nil && r.Offset >= next {
 					keys = append(keys, string(r.Key))
 				}

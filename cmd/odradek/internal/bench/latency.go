@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -92,7 +93,7 @@ func (w *tailConsumer) responseHandler(m *meter) func(time.Time, int, int, []rec
 		now := time.Now()
 		m.countUntimed(now, 0, bytes)
 		for _, b := range all {
-			for r, err := range record.Records(b, codec, 0) {
+			for r, err := range wholebatch.Records(b, codec, 0) {
 				if err == nil {
 					value(r.Value, now)
 				}

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/cmd/odradek/internal/cluster"
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/node/wire"
 )
@@ -39,7 +40,7 @@ func TestAValueBearsItsTime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for r, err := range record.Records(b, nil, 0) {
+	for r, err := range wholebatch.Records(b, nil, 0) {
 		if got := int64(binary.BigEndian.Uint64(r.Value)); err != nil || got != due.UnixNano() {
 			t.Errorf("%d, %v", got, err)
 		}

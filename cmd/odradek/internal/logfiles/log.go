@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 )
@@ -87,7 +88,7 @@ func (l *Log) Records() iter.Seq2[*kgo.Record, error] {
 			if first := open.firstOffset(b); b.IsControl() || (first >= 0 && !l.committed[first]) {
 				continue
 			}
-			for r, err := range record.Records(b, codecs, 0) {
+			for r, err := range wholebatch.Records(b, codecs, 0) {
 				if err != nil {
 					yield(nil, fmt.Errorf("batch at offset %d: %w", b.BaseOffset(), err))
 					return

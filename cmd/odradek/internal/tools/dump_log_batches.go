@@ -10,6 +10,7 @@ import (
 
 	"odradek/cmd/odradek/internal/logfiles"
 	"odradek/cmd/odradek/internal/schema"
+	"odradek/internal/wholebatch"
 	"odradek/node/record"
 )
 
@@ -67,7 +68,7 @@ func (d *batchDump) printBatch(b record.Batch, position int64) error {
 
 func (d *batchDump) printRecords(b record.Batch) error {
 	const maxDecompressed = 1 << 30
-	for r, err := range record.Records(b, d.compressor, maxDecompressed) {
+	for r, err := range wholebatch.Records(b, d.compressor, maxDecompressed) {
 		if err == nil {
 			err = d.printRecord(b, r)
 		}
