@@ -153,12 +153,15 @@ interop:
 	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./interop/browser ./cmd/odradek
 
 # Attacks clusters with generated requests for ATTACK: simulated ones, then real processes, of which it
-# prints the most expensive requests. ARGS: more flags, such as "-seed 100 -role tenant".
+# prints the most expensive requests. Then the same for the second act: a tenant that stores its worst
+# data and leaves. ACTS=2 runs only that. ARGS: more flags, such as "-seed 100 -role tenant".
 ATTACK ?= 1m
 .PHONY: attack
 attack: build
-	$(GO) run ./interop/attack -simulated -for $(ATTACK) $(ARGS)
-	$(GO) run ./interop/attack -for $(ATTACK) $(ARGS)
+	@set -e; for act in $(or $(ACTS),1 2); do \
+		(set -x; $(GO) run ./interop/attack -act $$act -simulated -for $(ATTACK) $(ARGS)); \
+		(set -x; $(GO) run ./interop/attack -act $$act -for $(ATTACK) $(ARGS)); \
+	done
 
 # Tests the files in deploy, which is a module of its own: its tests have large dependencies.
 # Tests that lack root or a program are skipped, or fail if DEPLOY_REQUIRED=1. One package runs at

@@ -25,7 +25,8 @@
 //	steps.go           longest step of a node for each type of request
 //	restart.go         time from a start to the first acknowledgement
 //	growth.go          cost per record in large logs
-//	separate.go        runs the measurements that need brokers of their own: the next four
+//	separate.go        runs the measurements that need brokers of their own: the next five
+//	tenant.go          latency and memory beside the worst tenant that the hostile client has found
 //	queue.go           share groups on one partition, with and without key order
 //	tiered.go          uploads to an object store, and reads from it; tiered_store.go: the store
 //	segments.go        restart, memory and lookups with many segments

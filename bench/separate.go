@@ -44,6 +44,12 @@ func (o *options) measureSeparately(ctx context.Context, dir string, r *report) 
 			}
 		}
 	}
+	if o.address == "" && o.selects(worstTenantName) {
+		r.Brokers = append([]string{"odradek"}, o.peers()...)
+		if err := o.measureWorstTenant(dir, r.figureAdder(worstTenantName, 0)); err != nil {
+			return err
+		}
+	}
 	if o.address != "" || o.tieredMB == 0 || !o.selects(tieredName) {
 		return nil
 	}

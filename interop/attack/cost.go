@@ -2,18 +2,12 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
-	"net/http"
-	"os"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	"odradek/interop/local"
 	"odradek/node/wire"
 	"odradek/sim/hostile"
 )
@@ -30,51 +24,21 @@ type cost struct {
 	allocated int64 // bytes
 }
 
+// meter measures the cost of requests.
+type meter struct {
+	cluster hostile.MeteredCluster
+	last    hostile.Work // after the last request
+}
+
 // measure returns the cost of all nodes since the previous request has ended, until f has returned.
-func (p *processes) measure(f func()) cost {
-	if p.last == (cost{}) {
-		p.last = p.totalCost()
+func (m *meter) measure(f func()) cost {
+	if m.last == (hostile.Work{}) {
+		m.last = m.cluster.Work()
 	}
 	f()
-	before := p.last
-	p.last = p.totalCost()
-	return cost{p.last.cpu - before.cpu, p.last.allocated - before.allocated}
-}
-
-// totalCost returns the cost of all nodes since their start. A node that has ended counts as 0, and is
-// reported by Err.
-func (p *processes) totalCost() (sum cost) {
-	for _, n := range p.Cluster.Nodes {
-		sum.cpu += cpuTime(n.Pid())
-		sum.allocated += allocatedBytes(n)
-	}
-	return sum
-}
-
-// cpuTime returns the user and system time of a process on Linux, or 0.
-func cpuTime(pid int) (sum time.Duration) {
-	const userField, tick = 11, 10 * time.Millisecond // after the name of the command; see proc(5)
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	_, rest, isKnown := strings.Cut(string(stat), ") ")
-	if !isKnown {
-		return 0
-	}
-	for _, field := range strings.Fields(rest)[userField:][:2] {
-		ticks, _ := strconv.Atoi(field)
-		sum += time.Duration(ticks) * tick
-	}
-	return sum
-}
-
-func allocatedBytes(n *local.Node) int64 {
-	resp, err := http.Get("http://" + n.Debug + "/debug/cost")
-	if err != nil {
-		return 0
-	}
-	defer resp.Body.Close()
-	var metrics map[string]int64
-	_ = json.NewDecoder(resp.Body).Decode(&metrics) // see totalCost
-	return metrics["allocated_bytes"]
+	before := m.last
+	m.last = m.cluster.Work()
+	return cost{m.last.CPU - before.CPU, m.last.Allocated - before.Allocated}
 }
 
 // costs are the most expensive requests of all seeds.

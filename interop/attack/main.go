@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/interop/attack/processes"
 	"odradek/sim/hostile"
 	"odradek/sim/hostile/simulated"
 )
@@ -22,37 +23,58 @@ var sizes = []int{16 << 10, 1 << 20, 128 << 10, 16 << 10, 128 << 10, 8 << 20, 16
 
 var (
 	binary      = flag.String("binary", "bin/odradek", "the broker")
+	act         = flag.Int("act", 1, "1: extreme and malformed requests; 2: a tenant that stores its worst data")
 	isSimulated = flag.Bool("simulated", false, "attack simulated nodes: a seed then always has the same result")
 	duration    = flag.Duration("for", time.Minute, "begin new seeds for this long; 0: run one seed")
 	firstSeed   = flag.Uint64("seed", 0, "the first seed")
 	role        = flag.String("role", "",
-		fmt.Sprintf("permissions of the client, one of %v; default: each in turn", hostile.Roles))
-	episodes  = flag.Int("episodes", 40, "episodes of each seed, of about 25 requests each")
-	maxBytes  = flag.Int("max-bytes", 0, "about the size of the largest request; default: it depends on the seed")
-	isVerbose = flag.Bool("v", false, "print each request, and the logs of simulated nodes")
+		fmt.Sprintf("act 1: permissions of the client, one of %v; default: each in turn", hostile.Roles))
+	episodes = flag.Int("episodes", 40, "act 1: episodes of each seed, of about 25 requests each")
+	maxBytes = flag.Int("max-bytes", 0,
+		"about the size of the largest request, by default depending on the seed; act 2: of a decompressed batch")
+	isVerbose = flag.Bool("v", false, "print each request or scene, and the logs of simulated nodes")
 )
+
+var start = time.Now()
 
 func main() {
 	flag.Parse()
 	if *role != "" && !slices.Contains(hostile.Roles, hostile.Role(*role)) {
-		fmt.Fprintf(os.Stderr, "-role %s: the roles are %v\n", *role, hostile.Roles)
-		os.Exit(2)
+		exitWithUsage("-role %s: the roles are %v", *role, hostile.Roles)
 	}
 	var costs costs
-	start, seeds, failures := time.Now(), 0, 0
-	for ; seeds == 0 || time.Since(start) < *duration; seeds++ {
-		o := optionsFor(*firstSeed + uint64(seeds))
-		if err := run(o, &costs); err != nil {
+	play := runSecondAct
+	if *act == 1 {
+		play = func(seed uint64) (string, error) {
+			o := optionsFor(seed)
+			err := run(o, &costs)
+			return fmt.Sprintf("%s, %d requests so far", o.Role, costs.requests), err
+		}
+	} else if *act != 2 {
+		exitWithUsage("-act %d: there are the acts 1 and 2", *act)
+	}
+	failures := 0
+	for seed := *firstSeed; seed == *firstSeed || time.Since(start) < *duration; seed++ {
+		summary, err := play(seed)
+		if err != nil {
 			failures++
 			fmt.Printf("FAIL %v\n", err)
 		}
-		fmt.Printf("%v: seed %d (%s) done, %d requests and %d failed seeds so far\n",
-			time.Since(start).Round(time.Second), o.Seed, o.Role, costs.requests, failures)
+		printProgress("seed %d done (%s), %d failed seeds so far", seed, summary, failures)
 	}
 	costs.print(os.Stdout)
 	if failures > 0 {
 		os.Exit(1)
 	}
+}
+
+func printProgress(format string, args ...any) {
+	fmt.Printf("%v: %s\n", time.Since(start).Round(time.Second), fmt.Sprintf(format, args...))
+}
+
+func exitWithUsage(format string, args ...any) {
+	fmt.Fprintf(os.Stderr, format+"\n", args...)
+	os.Exit(2)
 }
 
 // optionsFor returns the options for a seed.
@@ -74,18 +96,19 @@ func run(o hostile.Options, all *costs) error {
 	if *isSimulated {
 		return runSimulated(o, all)
 	}
-	cluster, err := startProcesses(*binary)
+	cluster, err := processes.Start(*binary, nodes)
 	if err != nil {
 		return err
 	}
 	var excess error
+	m := meter{cluster: cluster}
 	o.Around = func(r *hostile.Request, send func() kmsg.Response) {
 		printRequest(r)
-		c := cluster.measure(func() { send() })
+		c := m.measure(func() { send() })
 		excess = errors.Join(excess, all.add(o, r, c))
 	}
-	err = errors.Join(hostile.Run(cluster, o), excess, cluster.checkLogs())
-	return errors.Join(err, cluster.close(err != nil))
+	err = errors.Join(hostile.Run(cluster, o), excess, cluster.CheckLogs())
+	return errors.Join(err, cluster.Close(err != nil))
 }
 
 func runSimulated(o hostile.Options, all *costs) error {

@@ -88,6 +88,11 @@ func (g *Generator) damageBatch(batch []byte) ([]byte, string) {
 		putNumber(batch[field[0]:][:field[1]], n)
 		text = fmt.Sprintf("%d at byte %d of the header", n, field[0])
 	}
+	return sealed(batch), text
+}
+
+// sealed sets the CRC of a batch, and returns the batch.
+func sealed(batch []byte) []byte {
 	binary.BigEndian.PutUint32(batch[crcAt:], crc32.Checksum(batch[attributesAt:], crc32.MakeTable(crc32.Castagnoli)))
-	return batch, text
+	return batch
 }

@@ -15,6 +15,7 @@ import (
 const (
 	Admin    = "admin"   // a super user, who creates and checks the victim's data
 	Attacker = "mallory" // has the permissions of a Role
+	Neighbor = "alice"   // the well-behaved tenant of the second act
 )
 
 // Cluster is a new cluster with the Settings, whose nodes are all brokers and controllers.
@@ -43,7 +44,8 @@ type Endpoint struct {
 type Conn interface {
 	// Send sends a frame with its size prefix. If that fails, so does the next Receive.
 	Send(frame []byte)
-	// Receive returns the next frame without its size prefix, or ErrClosed, or ErrTimeout.
+	// Receive returns the next frame without its size prefix, or ErrClosed, or ErrTimeout. With a timeout
+	// of 0 it returns only a frame that has arrived.
 	Receive(timeout time.Duration) ([]byte, error)
 	Close()
 }

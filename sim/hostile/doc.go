@@ -15,5 +15,12 @@
 //	create the victim's data -> episodes, with a probe after each -> no election? data unchanged?
 //	  -> restart all nodes -> every coordinator loads? data unchanged?
 //
-// Start reading with Run (run.go) and Generator (generator.go).
+// In the second act, RunTenant, all requests are valid. A tenant with small quotas plays several scenes at once,
+// and leaves. A scene is the script of one client, and an actor is the coroutine that runs a script.
+//
+//	tenant:  | scenes: store records or state, set configs, use them | leaves
+//	others:  | the administrator and a well-behaved tenant are served all the time
+//	nodes:   normal work and memory | peak of memory | normal again? | restart
+//
+// Start reading with Run (run.go) and Generator (generator.go), or with RunTenant (tenant.go).
 package hostile

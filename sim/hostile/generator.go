@@ -209,8 +209,10 @@ func (g *Generator) Observe(resp kmsg.Response) {
 	}
 }
 
-func routeOf(r *Request) route {
-	api := wire.APIForKey(r.Body.Key())
+func routeOf(r *Request) route { return routeOfKey(r.Body.Key()) }
+
+func routeOfKey(key int16) route {
+	api := wire.APIForKey(key)
 	return route{api.Destination, api.KeyType}
 }
 

@@ -14,8 +14,8 @@ import (
 )
 
 // session has the values that make a request valid. A key is the name of a field in kmsg, or "API.Field" for
-// one API only. A value is an int64, a string, []byte, [16]byte, or a shape. A field without a key keeps its
-// default.
+// one API only. A value is an int64, a string, []byte, [16]byte, true, or a shape. A field without a key keeps
+// its default.
 type session map[string]any
 
 // shape is the value of a list or of an optional field.
@@ -147,7 +147,7 @@ func (f filler) fillPresent(v reflect.Value, name string) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		f.fillPresent(v.Index(0), name)
 	case v.Kind() == reflect.Bool:
-		v.SetBool(f.rng != nil && f.rng.IntN(4) == 0)
+		v.SetBool((f.rng != nil && f.rng.IntN(4) == 0) || f.lookup(f.api, name) == true)
 	default:
 		assign(v, f.lookup(f.api, name))
 	}

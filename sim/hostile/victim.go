@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -24,22 +23,11 @@ type victimData struct {
 	session session
 }
 
-// victimRequest is a request of the victim, and the values in which it differs from the session.
-type victimRequest struct {
-	key     kmsg.Key
-	version int16
-	values  session
-}
-
 // victimSetup creates a topic with a committed record, a member of a group with an offset, and an open
 // transaction.
-var victimSetup = []victimRequest{
+var victimSetup = []step{
 	{kmsg.CreateTopics, 7, session{"CreateTopics.Configs": present, "Name": "retention.ms", "Value": "-1"}},
-	{kmsg.FindCoordinator, 3, nil},
-	{kmsg.FindCoordinator, 3, session{"CoordinatorType": int64(1)}},
-	{kmsg.FindCoordinator, 6, session{
-		"CoordinatorType": int64(wire.ShareKey), "CoordinatorKeys": wire.ShareStateKey(victim, [16]byte{1}, 0),
-	}},
+	findCoordinators[0], findCoordinators[1], findCoordinators[2],
 	{kmsg.Produce, 9, session{"TransactionalID": absent}},
 	{kmsg.JoinGroup, 3, session{"SessionTimeoutMillis": int64(1_800_000), "RebalanceTimeoutMillis": int64(60_000)}},
 	{kmsg.SyncGroup, 3, session{"MemberAssignment": []byte(secret)}},
@@ -52,13 +40,13 @@ var victimSetup = []victimRequest{
 }
 
 // victimProbe shows that the victim is served, and that its group has not rebalanced.
-var victimProbe = []victimRequest{
+var victimProbe = []step{
 	{kmsg.OffsetCommit, 8, nil},
 	{kmsg.Produce, 9, session{"TransactionalID": absent, "Partition": int64(1), "ProducerID": int64(-1)}},
 }
 
 // protectedState are the requests whose responses the hostile client must not be able to change.
-var protectedState = []victimRequest{
+var protectedState = []step{
 	{kmsg.Fetch, 10, session{"SessionEpoch": int64(-1)}}, // only the leader serves this version
 	{kmsg.OffsetFetch, 7, session{"Topics": absent}},
 	{kmsg.DescribeGroups, 5, nil},
@@ -90,17 +78,14 @@ func newVictim(c *client) (*victimData, error) {
 }
 
 // send sends a request to some nodes in turn, until one succeeds.
-func (v *victimData) send(r victimRequest, nodes ...int) (kmsg.Response, error) {
+func (v *victimData) send(r step, nodes ...int) (kmsg.Response, error) {
 	s := v.session.with(r.values)
 	s["Records"] = batchOf(s.newBuilder(nil), validRecord(secret), 1)
-	req := wire.NewRequest(int16(r.key))
-	filler{session: s, api: wire.KeyName(req.Key())}.fillPresent(reflect.ValueOf(req).Elem(), "")
-	req.SetVersion(r.version)
-	return v.client.call(req, nodes...)
+	return v.client.call(s.request(r), nodes...)
 }
 
 // sendAll sends requests, and returns their responses as text.
-func (v *victimData) sendAll(requests []victimRequest) (responses []string, err error) {
+func (v *victimData) sendAll(requests []step) (responses []string, err error) {
 	for _, r := range requests {
 		resp, err := v.send(r, v.client.allNodes()...)
 		if err != nil {
@@ -117,7 +102,7 @@ func (v *victimData) sendAll(requests []victimRequest) (responses []string, err 
 
 // metadata returns all topics.
 func (v *victimData) metadata() ([]kmsg.MetadataResponseTopic, error) {
-	resp, err := v.send(victimRequest{kmsg.Metadata, 12, session{"Topics": absent}}, 0)
+	resp, err := v.send(step{kmsg.Metadata, 12, session{"Topics": absent}}, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +111,7 @@ func (v *victimData) metadata() ([]kmsg.MetadataResponseTopic, error) {
 
 // leaders returns the epochs of the leaders of the quorum, and of the partitions that the victim needs.
 func (v *victimData) leaders() ([]string, error) {
-	resp, err := v.send(victimRequest{kmsg.DescribeQuorum, 2, session{"Topic": "__cluster_metadata"}}, 0)
+	resp, err := v.send(step{kmsg.DescribeQuorum, 2, session{"Topic": "__cluster_metadata"}}, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -137,6 +137,21 @@ func (d *Disk) Cached(path string) ([]byte, bool) {
 	return slices.Clone(n.cached), true
 }
 
+// MemoryBytes returns about how much memory of the simulator the contents of the files take.
+func (d *Disk) MemoryBytes() (sum int64) {
+	for _, path := range d.Paths() {
+		n := d.tree.find(path, false)
+		if n == nil {
+			continue
+		}
+		sum += int64(cap(n.cached))
+		if len(n.durable) > 0 && (len(n.cached) == 0 || &n.durable[0] != &n.cached[0]) {
+			sum += int64(cap(n.durable))
+		}
+	}
+	return sum
+}
+
 // Paths returns the paths of all files and directories as processes see them, sorted. A
 // directory precedes its content.
 func (d *Disk) Paths() []string {

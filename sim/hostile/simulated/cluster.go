@@ -22,17 +22,25 @@ const (
 	maxEvents    = 20_000_000  // in one wait
 )
 
-// Cluster is a hostile.Cluster in the simulator, without faults.
+// Cluster is a hostile.MeteredCluster in the simulator, without faults.
 type Cluster struct {
 	world   *world.World
 	stopped error
+	heap    heapMeter
 }
 
 // New starts a cluster of one to three nodes. The caller must call Close.
-func New(seed uint64, nodes int) *Cluster {
+func New(seed uint64, nodes int) *Cluster { return start(seed, nodes, hostile.Settings(nodes)) }
+
+// NewForTenant is New for hostile.RunTenant.
+func NewForTenant(seed uint64, nodes int) *Cluster {
+	return start(seed, nodes, hostile.TenantSettings(nodes, "s3://simulated"))
+}
+
+func start(seed uint64, nodes int, properties map[string]string) *Cluster {
 	c := &Cluster{world: world.NewWorld(seed)}
 	params := cluster.Params{Brokers: nodes, Shards: []int{2, 1, 3}}
-	settings := config.SettingsFrom(hostile.Settings(nodes))
+	settings := config.SettingsFrom(properties)
 	boot := func(b world.Boot) []env.Machine { return production.With(params.IdentitySettings(b.Node), settings, b) }
 	for i := range nodes {
 		n := c.world.AddNode(boot, world.DataDir)
@@ -54,7 +62,7 @@ func (c *Cluster) Nodes() int { return len(c.world.Nodes()) }
 func (c *Cluster) Err() error { return errors.Join(c.world.Crash(), c.stopped) }
 
 // Pause implements hostile.Cluster.
-func (c *Cluster) Pause() { c.await(100*time.Millisecond, func() bool { return false }) }
+func (c *Cluster) Pause() { c.Sleep(100 * time.Millisecond) }
 
 // await runs the world until a condition holds, and reports whether it does.
 func (c *Cluster) await(timeout time.Duration, condition func() bool) bool {
@@ -113,7 +121,9 @@ type clientConn struct {
 
 // Receive implements hostile.Conn.
 func (c *clientConn) Receive(timeout time.Duration) ([]byte, error) {
-	c.cluster.await(timeout, func() bool { return len(c.frames) > 0 || c.isClosed })
+	if timeout > 0 {
+		c.cluster.await(timeout, func() bool { return len(c.frames) > 0 || c.isClosed })
+	}
 	switch {
 	case len(c.frames) > 0:
 		frame := c.frames[0]

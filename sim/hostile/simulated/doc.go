@@ -1,4 +1,4 @@
-// Package simulated is the cluster for hostile.Run in the simulator:
+// Package simulated is the cluster for hostile.Run and hostile.RunTenant in the simulator:
 //
 //	hostile.Run --Send, Receive, Pause--> Cluster --runs until the response--> world.World with production nodes
 //

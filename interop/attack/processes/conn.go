@@ -1,10 +1,11 @@
-package main
+package processes
 
 import (
 	"errors"
 	"fmt"
 	"net"
 	"os"
+	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -58,20 +59,39 @@ func (c *conn) Send(frame []byte) {
 
 // Receive implements hostile.Conn.
 func (c *conn) Receive(timeout time.Duration) ([]byte, error) {
-	err := c.socket.SetReadDeadline(time.Now().Add(timeout))
+	read, deadline := c.socket.Read, time.Now().Add(timeout)
+	if timeout == 0 {
+		read, deadline = c.readArrived, time.Time{}
+	}
+	err := c.socket.SetReadDeadline(deadline)
 	for err == nil {
 		frame, isComplete, frameErr := c.splitter.Frame()
 		if isComplete || frameErr != nil {
 			return frame, frameErr
 		}
 		var n int
-		n, err = c.socket.Read(c.splitter.Buffer())
+		n, err = read(c.splitter.Buffer())
 		c.splitter.Advance(n)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return nil, hostile.ErrTimeout
 	}
 	return nil, hostile.ErrClosed
+}
+
+// readArrived reads without waiting. A read with a deadline that has passed would not read at all.
+func (c *conn) readArrived(buffer []byte) (n int, err error) {
+	raw, rawErr := c.socket.(*net.TCPConn).SyscallConn()
+	if rawErr == nil {
+		rawErr = raw.Control(func(fd uintptr) { n, err = syscall.Read(int(fd), buffer) })
+	}
+	switch {
+	case errors.Is(err, syscall.EAGAIN) || errors.Is(err, syscall.EINTR):
+		return 0, os.ErrDeadlineExceeded
+	case rawErr != nil || n <= 0:
+		return 0, net.ErrClosed
+	}
+	return n, nil
 }
 
 // Close implements hostile.Conn.

@@ -1,0 +1,81 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"odradek/interop/attack/processes"
+	"odradek/sim/hostile"
+	"odradek/sim/hostile/simulated"
+)
+
+// Flags of the second act.
+var (
+	scenes    = flag.String("scenes", "0,1,2,3,4,5,6,7,8", "act 2: the scenes of each seed that are played")
+	stay      = flag.Duration("stay", 45*time.Second, "act 2: how long the tenant stays at most")
+	timeout   = flag.Duration("timeout", 20*time.Second, "act 2: how long other users wait for a request")
+	maxMemory = flag.Int64("max-memory", 512, "act 2: additional memory of a node in MiB; a quarter may remain")
+)
+
+// runSecondAct plays one seed, and returns a summary. Even seeds have one node, and odd ones three.
+func runSecondAct(seed uint64) (summary string, err error) {
+	o := hostile.TenantOptions{
+		Seed: seed, MaxBytes: *maxBytes, MaxMemory: *maxMemory << 20, Stay: *stay, Timeout: *timeout,
+		OnPhase: func(p hostile.Phase) { printProgress("seed %d: %s", seed, p) },
+	}
+	if o.MaxBytes == 0 {
+		o.MaxBytes = hostile.MaxTenantBytes
+	}
+	for text := range strings.SplitSeq(*scenes, ",") {
+		n, err := strconv.Atoi(text)
+		if err != nil || n < 0 {
+			exitWithUsage("-scenes %s: give numbers, separated by commas", *scenes)
+		}
+		o.Scenes = append(o.Scenes, n)
+	}
+	play, size := playWithProcesses, 1+2*int(seed%2)
+	if *isSimulated {
+		play = playSimulated
+	}
+	report, err := play(size, o)
+	if *isVerbose && err == nil {
+		fmt.Println(strings.Join(report.Scenes, "\n"))
+	}
+	return report.String(), err
+}
+
+func playSimulated(size int, o hostile.TenantOptions) (hostile.TenantReport, error) {
+	cluster := simulated.NewForTenant(o.Seed, size)
+	defer cluster.Close()
+	if *isVerbose {
+		cluster.LogTo(os.Stdout)
+	}
+	o.MaxMemory /= 2 // it counts no garbage
+	return hostile.RunTenant(cluster, o)
+}
+
+func playWithProcesses(size int, o hostile.TenantOptions) (hostile.TenantReport, error) {
+	cluster, err := processes.StartForTenant(*binary, "", size)
+	if err != nil {
+		return hostile.TenantReport{}, err
+	}
+	var profileErr error
+	onPhase, hasProfiles := o.OnPhase, false
+	o.OnPhase = func(p hostile.Phase) {
+		onPhase(p)
+		if p == hostile.Restarted {
+			profileErr, hasProfiles = cluster.SaveProfiles(), true
+		}
+	}
+	report, err := hostile.RunTenant(cluster, o)
+	if !hasProfiles {
+		profileErr = cluster.SaveProfiles()
+	}
+	err = errors.Join(err, profileErr, cluster.CheckLogs())
+	return report, errors.Join(err, cluster.Close(err != nil))
+}
