@@ -59,6 +59,9 @@ func (g *consumerGroup) validateJoin(
 		return subscription, errorf(kerr.InconsistentGroupProtocol, "the member's protocols are not supported")
 	}
 	subscription, bad := g.c.allowedSubscription(req.Protocols)
+	if bad == errSubscriptionTooLarge { // like any other record that fits into no batch
+		return subscription, errorf(kerr.UnknownServerError, "%v", bad)
+	}
 	if bad != nil {
 		return subscription, errorf(kerr.InconsistentGroupProtocol, "%v", bad)
 	}

@@ -140,6 +140,17 @@ func TestMemberExpiresAlthoughTheDowngradeFitsIntoNoBatch(t *testing.T) {
 	}
 }
 
+// Found by seed 59045950. INCONSISTENT_GROUP_PROTOCOL would tell the user to change the assignor.
+func TestClassicMemberWithATooLargeSubscriptionGetsTheErrorOfATooLargeRecord(t *testing.T) {
+	h := newHarness(t)
+	h.send(consumerJoinOf(testGroup, "a"))
+	req := staticJoinOf("b")
+	req.Protocols[0].Metadata = append(req.Protocols[0].Metadata, make([]byte, h.c.config.MaxBatchBytes)...)
+	if code := h.joinAndWait(req).ErrorCode; code != kerr.UnknownServerError.Code {
+		t.Errorf("the error is %v, want UNKNOWN_SERVER_ERROR", kerr.ErrorForCode(code))
+	}
+}
+
 func TestTooLargeTombstoneDoesNotStopTheExpiry(t *testing.T) {
 	h := newHarness(t)
 	h.createTopic("t", 1)

@@ -30,12 +30,14 @@ func (c *Config) migrationPolicyIs(policy string) bool {
 	return strings.EqualFold(c.MigrationPolicy, policy)
 }
 
+var errSubscriptionTooLarge = errors.New("the consumer subscription is too large to be stored")
+
 // parseSubscription parses what a consumer of the classic protocol sends as its protocol's
 // metadata. Unknown later versions begin with the known fields. Metadata that no record can hold is
 // not parsed: its values would take many times its size.
 func (c *Coordinator) parseSubscription(metadata []byte) (v kmsg.ConsumerMemberMetadata, err error) {
 	if len(metadata) > c.config.MaxBatchBytes {
-		return v, errors.New("the consumer subscription is too large to be stored")
+		return v, errSubscriptionTooLarge
 	}
 	if len(metadata) < 2 {
 		return v, errors.New("the consumer subscription is too short for a version")
