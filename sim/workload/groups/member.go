@@ -3,6 +3,7 @@ package groups
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -136,7 +137,11 @@ func (m *member) processPartition() {
 		m.script.SleepBetween(5*time.Millisecond, m.group.params.SessionTimeout/4)
 		return
 	}
-	m.nextOwned++
+	// At the end a transactional member finishes one partition after another. A round over all of them may take
+	// so long that its transactional id expires before each commit.
+	if m.producer == nil || !m.Stopped || m.hasFinished(m.owned[m.nextOwned%len(m.owned)]) {
+		m.nextOwned++
+	}
 	x := m.owned[m.nextOwned%len(m.owned)]
 	at, known := m.committedOffsets[x.Partition]
 	switch {
@@ -203,17 +208,17 @@ func (m *member) fetch(x *logs.Cursor) {
 	m.script.SleepFor(pause)
 }
 
-// isComplete reports whether the member has read and committed its partitions up to the largest
-// end that any client knows. A new leader may not know that end yet.
+// isComplete reports whether the member has finished all its partitions.
 func (m *member) isComplete() bool {
-	for _, x := range m.owned {
-		committed, known := m.committedOffsets[x.Partition]
-		if !known || (x.Position > 0 && committed < x.Position) ||
-			m.endReachedAt[x.Partition] <= m.group.idleSince || x.Position < m.KnownEnds[x.Partition] {
-			return false
-		}
-	}
-	return m.joined
+	return m.joined && !slices.ContainsFunc(m.owned, func(x *logs.Cursor) bool { return !m.hasFinished(x) })
+}
+
+// hasFinished reports whether the member has read and committed a partition up to the largest
+// end that any client knows. A new leader may not know that end yet.
+func (m *member) hasFinished(x *logs.Cursor) bool {
+	committed, known := m.committedOffsets[x.Partition]
+	return known && (x.Position == 0 || committed >= x.Position) &&
+		m.endReachedAt[x.Partition] > m.group.idleSince && x.Position >= m.KnownEnds[x.Partition]
 }
 
 // sendHeartbeat sends a heartbeat of either protocol, and returns the error code of the response.
