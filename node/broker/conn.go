@@ -13,6 +13,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
+	"odradek/node/replicas"
 	"odradek/node/wire"
 )
 
@@ -155,6 +156,11 @@ func (cs *connections) sent(ev env.Sent) {
 
 // disconnected removes a connection and cancels its calls.
 func (cs *connections) disconnected(ev env.ConnClosed) {
+	if ev.Unreadable != 0 {
+		for shard := range cs.node.shards {
+			cs.machine.SendMessage(shard+1, replicas.VerifyFile{File: ev.Unreadable})
+		}
+	}
 	if c := cs.byID[ev.Conn]; c != nil {
 		c.closed = true
 		cs.unread -= c.unread

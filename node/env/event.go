@@ -43,7 +43,10 @@ type (
 
 	// ConnClosed is the last event of a connection, whichever side has closed it. It is the only
 	// event of a dialed connection that failed.
-	ConnClosed struct{ Conn ConnID }
+	ConnClosed struct {
+		Conn       ConnID
+		Unreadable FileID // the file of a reply whose range could not be read, if that closed it; otherwise 0
+	}
 
 	// Wake reports that the time of the last WakeAt has come. It may be early or outdated, so the
 	// machine checks its timers.

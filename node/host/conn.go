@@ -69,6 +69,7 @@ type conn struct {
 	deadlineSet  time.Time   // when the write deadline was set last
 	lastSent     env.Event   // used again while responses have the same size, which saves an allocation
 	corked       bool        // see cork
+	unreadable   env.FileID  // see env.ConnClosed
 }
 
 // errNoHalfClose means that a Network has connections without CloseWrite.
@@ -159,7 +160,7 @@ func (c *conn) closeHalf() {
 	c.releaseMemory()
 	c.host.conns.remove(c)
 	if !c.isUnreported {
-		c.mailbox.put(env.ConnClosed{Conn: c.id})
+		c.mailbox.put(env.ConnClosed{Conn: c.id, Unreadable: c.unreadable})
 	}
 }
 

@@ -94,7 +94,7 @@ func (c *conn) sendParts(o *queuedReply) error {
 		pins = pins[1:]
 		if p.Len <= maxCopiedRange {
 			if err := c.copyRangeToBuffer(f, p); err != nil {
-				return err
+				return c.rangeFailed(p, err)
 			}
 			continue
 		}
@@ -103,10 +103,18 @@ func (c *conn) sendParts(o *queuedReply) error {
 			return err
 		}
 		if err := c.sendRange(f, p); err != nil {
-			return err
+			return c.rangeFailed(p, err)
 		}
 	}
 	return nil
+}
+
+// rangeFailed returns the error of sending a range, and notes the file if it is the cause.
+func (c *conn) rangeFailed(p env.Part, err error) error {
+	if errors.Is(err, errFileTooShort) {
+		c.unreadable = p.File
+	}
+	return err
 }
 
 // flush sends the gathered buffers.

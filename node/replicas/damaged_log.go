@@ -65,13 +65,17 @@ func (r *Replica) recoverLog(reason error) {
 		}
 		s.Out.Logf(env.Error, "%s: files are missing or damaged: %v. %s", r.Path(), reason, next)
 		isMissing := errors.Is(reason, env.ErrNotExist)
-		if r.log == nil && !isMissing && len(r.partition.State().Replicas) > 1 { // opening it again would fail again
+		switch hasPeers := len(r.partition.State().Replicas) > 1; {
+		case hasPeers && r.log == nil && !isMissing: // opening it again would fail again
 			r.partition.Loss().Declare(loss.CannotOpen)
-			r.reportLoss()
-			r.setAsideOnceRedundant()
+		case hasPeers && r.recoveries == maxRecoveries-1: // it can be opened, but fails each time afterwards
+			r.partition.Loss().Declare(loss.RepeatedFailures)
+		default:
+			s.replaceReplica(r, isMissing || !r.isRedundant())
 			return
 		}
-		s.replaceReplica(r, isMissing || !r.isRedundant())
+		r.reportLoss()
+		r.setAsideOnceRedundant()
 	})
 }
 

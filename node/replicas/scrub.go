@@ -87,6 +87,18 @@ func (c *scrubber) read(t *env.Task, left int64) error {
 	return nil
 }
 
+// VerifyFile tells a shard that a file was shorter than the range of a response. It may be a file of another shard.
+type VerifyFile struct{ File env.FileID }
+
+// Receive checks the end of the segment with that file. Otherwise consumers would send the same fetch for ever.
+func (m VerifyFile) Receive(s *Set, _ int) {
+	for r := range s.replicas.openLogs() {
+		if last, found := r.log.Scrubber().LastOffsetIn(m.File); found {
+			r.Verify(last)
+		}
+	}
+}
+
 // Verify checks the records at an offset, because a reader could not use or find them.
 func (r *Replica) Verify(offset int64) {
 	if r.jobs.has(jobVerify) || r.log == nil {

@@ -140,7 +140,8 @@ func (sc *Scrubber) recordDamage(t *env.Task, cursor *scrubCursor, limit int64) 
 	if err != nil || sc.isOutdated(&c) {
 		return nil, err
 	}
-	if p := sc.segments.RecentAt(s, c.offset); p != nil {
+	isRestDamaged := !found && s.End <= limit // as in a file that was cut short
+	if p := sc.segments.RecentAt(s, c.offset); p != nil && !isRestDamaged {
 		next, base, found = p.Position+p.Size, p.Last+1, true
 	}
 	cursor.position, cursor.offset = s.Size, limit
@@ -176,6 +177,16 @@ func (sc *Scrubber) ScrubAt(t *env.Task, offset int64) (found []record.Range, er
 		return nil, err
 	}
 	return sc.scrubUpTo(t, s, offset)
+}
+
+// LastOffsetIn returns the last durable offset of the segment that has a file open, if the log has that segment.
+func (sc *Scrubber) LastOffsetIn(file env.FileID) (offset int64, found bool) {
+	for s := range sc.segments.All() {
+		if s.File == file {
+			return min(s.End, sc.offsets.durable) - 1, true
+		}
+	}
+	return 0, false
 }
 
 // scrubUpTo records the first damage of a segment that is not recorded yet, if it begins at or before an offset.

@@ -9,8 +9,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/faults"
 	"odradek/node/config"
 	"odradek/node/record"
+	"odradek/node/wire"
 	"odradek/sim/world"
 )
 
@@ -130,6 +132,51 @@ func removeOpenSegments(t *testing.T) (wrong string) {
 		return fmt.Sprintf("these records are left: %q", got)
 	}
 	return ""
+}
+
+// A fetch from before the cut loses its connection. Nothing else reads the end of the file.
+func TestAFetchThatReachesTheEndOfACutSegmentStartsItsRepair(t *testing.T) {
+	c := newRackCluster(t, config.Setting{Key: "log.scrub.bytes.per.second", Value: "0"})
+	c.create([]int32{1, 2, 3})
+	want := []string{"a", "b", "c", "d"}
+	for _, value := range want {
+		c.produce(value)
+	}
+	c.runFor(5 * time.Second)
+	c.w.Nodes()[0].Disk().Edit(firstSegment, func(data []byte) []byte { return data[:len(data)/2] })
+	req := wire.AppendRequest(nil, 1, "test", c.fetchRequest(0, 13, 0, -1, time.Second))
+	if frame, _, _ := c.conns[0].RoundTrip(req[4:], true); frame != nil {
+		t.Fatal("the fetch has got a response")
+	}
+	c.restart()
+	c.expectValues(want)
+}
+
+// Found by seed 59046407. A start does not read the records before the recovery point, but the truncation does. The
+// replica is in the ELR, so it kept its files each time.
+func TestAReplicaThatFailsAfterEachRecoveryCopiesTheLog(t *testing.T) {
+	c := newRackCluster(t, config.Setting{Key: "log.scrub.bytes.per.second", Value: "0"},
+		config.Setting{Key: "min.insync.replicas", Value: "3"})
+	c.create([]int32{1, 2, 3})
+	c.produce("a")
+	c.produce("b")
+	plan, err := faults.Parse("from 0s to 100s link 0>1 block; from 0s to 100s link 0>2 block")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.w.ScheduleFaults(c.w.FromNow(plan))
+	for range 4 {
+		c.tryProduce(strings.Repeat("only on the leader", 300))
+	}
+	c.stop(c.w.Nodes()[0])
+	c.runFor(100*time.Second - c.w.Now())
+	c.w.Nodes()[0].Disk().Edit(firstSegment, func(data []byte) []byte {
+		clear(data[:record.HeaderSize])
+		return data
+	})
+	c.restart(c.w.Nodes()[0])
+	c.waitForISR(3)
+	c.expectValues([]string{"a", "b"})
 }
 
 // The copy is longer than the log, but its last records were truncated after it was made.

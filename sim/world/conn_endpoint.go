@@ -27,6 +27,8 @@ type endpoint struct {
 	closing   bool
 	closed    bool // the machine knows that the connection has ended
 
+	unreadable env.FileID // see env.ConnClosed
+
 	lastKey         int16            // API key of the last request
 	watched         []watchedRequest // that have no response yet
 	isAcknowledging bool             // a fault is being injected because of what was just sent
@@ -130,7 +132,7 @@ func (e *endpoint) disconnected() {
 	}
 	e.closed = true
 	delete(e.process.conns, e.id)
-	e.mailbox.post(env.ConnClosed{Conn: e.id})
+	e.mailbox.post(env.ConnClosed{Conn: e.id, Unreadable: e.unreadable})
 }
 
 // reset breaks the connection. Data in flight is lost, and both ends are notified.

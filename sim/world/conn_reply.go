@@ -104,7 +104,8 @@ func (e *endpoint) sendPiece() {
 	o := e.replies[0]
 	piece, whole := o.next(e.process.node.w)
 	if piece == nil {
-		e.reset() // the file is shorter than the reply says
+		e.unreadable = o.parts[o.part].File // it is shorter than the reply says
+		e.reset()
 		return
 	}
 	e.out.sendLate(piece, e.lag())

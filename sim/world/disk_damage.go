@@ -236,6 +236,15 @@ func (d *Disk) WriteFile(path string, content []byte) {
 	d.syncTree()
 }
 
+// Edit changes the content of an existing file in place, so that a process that has it open sees the change.
+func (d *Disk) Edit(path string, edit func(content []byte) []byte) {
+	n := d.tree.find(path, false)
+	content := edit(slices.Clone(n.cached))
+	n.truncate(0)
+	n.write(0, content)
+	n.sync()
+}
+
 // RemoveAll deletes a file or directory, as an operator does. The change is durable at once.
 func (d *Disk) RemoveAll(path string) {
 	d.tree.remove(path)
