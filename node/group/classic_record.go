@@ -116,9 +116,6 @@ func (g *classicGroup) cancelTimers() {
 	g.c.timers.Cancel(syncTimer{g.id})
 }
 
-// onTopicsChanged does nothing: the members notice changes of topics themselves.
-func (g *classicGroup) onTopicsChanged() {}
-
 // describe returns the group's row of DescribeGroups. Protocol and subscriptions are shown
 // only for a stable group, as in Kafka.
 func (g *classicGroup) describe() kmsg.DescribeGroupsResponseGroup {

@@ -47,8 +47,8 @@ type consumerGroup struct {
 	hasPartitionMetadataRecord bool            // the log has a record of Kafka before 4.1, to be deleted
 
 	// These fields exist in memory only.
-	hasLoadedTarget  bool // the target is from the log, where compaction hides which members were removed since
-	topicsChanged    bool // the hash of the topics has to be computed again
+	hasLoadedTarget  bool          // the target is from the log, where compaction hides which members were removed
+	checkedTopics    topicsVersion // those of the hash
 	lookup           regexLookup
 	waitsForTarget   bool            // the group is in Coordinator.targetQueue
 	isTargetTooLarge bool            // the target fits into no batch: heartbeats get the error
@@ -74,8 +74,7 @@ func newConsumerGroup(c *Coordinator, id string) *consumerGroup {
 		owners:             map[topicIDPartition]string{},
 		subscriptions:      newSubscriptions(&c.topics),
 		removedSinceTarget: map[string]bool{},
-		topicsChanged:      true,
-		lookup:             regexLookup{isOutdated: true, matchers: map[string]*topicMatcher{}},
+		lookup:             regexLookup{matchers: map[string]*topicMatcher{}},
 		rejoinRequested:    map[string]bool{},
 	}
 }
@@ -177,8 +176,8 @@ func (g *consumerGroup) validateDelete() *kerr.Error {
 
 func (g *consumerGroup) isAutoDeletable() bool { return len(g.members) == 0 }
 
-// onTopicsChanged lets the next heartbeat check whether a new assignment is needed.
-func (g *consumerGroup) onTopicsChanged() { g.topicsChanged, g.lookup.isOutdated = true, true }
+// topicsChanged reports whether the next heartbeat has to check if a new assignment is needed.
+func (g *consumerGroup) topicsChanged() bool { return g.checkedTopics != g.c.topics.current() }
 
 // onLoaded starts the session of each member, and the timeout of those that have to revoke
 // partitions.

@@ -83,10 +83,10 @@ func (g *consumerGroup) heartbeat(from requester, req *kmsg.HeartbeatRequest) {
 // members do not check this: if only classic members are left and the policy forbids a
 // downgrade, the target is never updated.)
 func (g *consumerGroup) needsNewTarget() bool {
-	if g.topicsChanged && g.subscriptions.topicsHash() == g.metadata.topicsHash {
-		g.topicsChanged = false
+	if g.topicsChanged() && g.subscriptions.topicsHash() == g.metadata.topicsHash {
+		g.checkedTopics = g.c.topics.current()
 	}
-	return (g.topicsChanged || g.metadata.epoch > g.target.epoch) && g.assignmentIntervalPassed()
+	return (g.topicsChanged() || g.metadata.epoch > g.target.epoch) && g.assignmentIntervalPassed()
 }
 
 // awaitsRelease reports whether another member still owns a partition of the member's

@@ -94,7 +94,7 @@ func (g *consumerGroup) finishRegexLookup() bool {
 	if err := g.resolveRegexes(); err != nil && g.c.mayFitLater() {
 		return false
 	}
-	g.lookup.isPending, g.lookup.isOutdated = false, false
+	g.lookup.isPending, g.lookup.checkedTopics = false, g.c.topics.current()
 	return true
 }
 
@@ -116,7 +116,7 @@ func (g *consumerGroup) resolveRegexes() *responseError {
 	}
 	epochChanges = epochChanges || (len(after) > len(before) && g.hasUnsubscribedTarget())
 	hash := g.metadata.topicsHash
-	if epochChanges || g.topicsChanged {
+	if epochChanges || g.topicsChanged() {
 		hash = g.subscriptions.topicsHashWith(after)
 	}
 	if epochChanges || hash != g.metadata.topicsHash {

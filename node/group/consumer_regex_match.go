@@ -21,11 +21,11 @@ const minRegexLookupInterval = 10 * time.Second
 
 // regexLookup finds the topics that the regular expressions of one group match. It exists in memory only.
 type regexLookup struct {
-	isOutdated bool                     // new topics may match the regular expressions
-	isPending  bool                     // the group is in Coordinator.regexLookups
-	seesTopic  func(name string) bool   // SeesTopic of the request that started the lookup
-	lastAt     int64                    // time of the last lookup in ms; 0: none
-	matchers   map[string]*topicMatcher // by regular expression
+	checkedTopics topicsVersion            // with which the regular expressions were last matched
+	isPending     bool                     // the group is in Coordinator.regexLookups
+	seesTopic     func(name string) bool   // SeesTopic of the request that started the lookup
+	lastAt        int64                    // time of the last lookup in ms; 0: none
+	matchers      map[string]*topicMatcher // by regular expression
 }
 
 // isDue reports whether a lookup should start at a time in ms: if an expression is new, if topics were created, or if
@@ -35,7 +35,7 @@ func (l *regexLookup) isDue(s *subscriptions, config *Config, now int64) bool {
 	if inUse == 0 || l.isPending {
 		return false
 	}
-	hasChanged := inUse != len(s.resolved) || l.isOutdated
+	hasChanged := inUse != len(s.resolved) || l.checkedTopics != s.catalog.current()
 	if l.lastAt == 0 {
 		return hasChanged
 	}

@@ -19,7 +19,7 @@ func (g *consumerGroup) sortedMembers() (all []*consumerMember) {
 // topicsHashAfter returns the hash during subscriptions.preview. If the subscribed topics have
 // not changed, it is the known one.
 func (g *consumerGroup) topicsHashAfter(changed bool) int64 {
-	if !changed && !g.topicsChanged {
+	if !changed && !g.topicsChanged() {
 		return g.metadata.topicsHash
 	}
 	return g.subscriptions.topicsHash()

@@ -168,7 +168,7 @@ func (u *memberUpdate) updateSubscription() (changed bool, epoch int32, err *res
 	}
 	if !reflect.DeepEqual(u.before.metadata, u.after.metadata) {
 		u.records = append(u.records, u.after.metadata.record(u.g.id, u.after.id))
-	} else if !u.g.topicsChanged {
+	} else if !u.g.topicsChanged() {
 		return false, u.g.metadata.epoch, nil
 	}
 	assignor := u.g.assignorName()
@@ -181,7 +181,7 @@ func (u *memberUpdate) updateSubscription() (changed bool, epoch int32, err *res
 // updateGroupEpoch returns the group epoch. It increases if force is true, or if the hash of the
 // subscribed topics has changed. topicsDiffer reports whether the update changes them.
 func (u *memberUpdate) updateGroupEpoch(force, topicsDiffer bool) int32 {
-	if !force && !u.g.topicsChanged {
+	if !force && !u.g.topicsChanged() {
 		return u.g.metadata.epoch
 	}
 	u.topicsChecked = true
@@ -238,7 +238,7 @@ func (u *memberUpdate) write() *responseError {
 		}
 	}
 	if u.topicsChecked {
-		g.topicsChanged = false
+		g.checkedTopics = g.c.topics.current()
 	}
 	if u.after.metadata.regex != "" || len(g.subscriptions.resolved) > 0 {
 		g.scheduleRegexLookup()

@@ -52,7 +52,7 @@ func New(config *Config, topics Topics, random *rand.Rand) *Coordinator {
 		groups:  map[string]group{},
 		offsets: newOffsetStore(),
 	}
-	c.shares.c = c
+	c.shares = shareGroups{c: c, byTopic: map[env.UUID]map[string]*shareGroup{}}
 	return c
 }
 
@@ -134,9 +134,7 @@ func (c *Coordinator) TopicsChanged(now env.Time, outcome *Outcome) {
 	c.beginStep(now, outcome)
 	c.timers.Set(deletedTopicTimer{}, now.Mono)
 	c.topics.changed()
-	for _, id := range c.groupIDs() {
-		c.groups[id].onTopicsChanged()
-	}
+	c.shares.dropDeletedTopics()
 }
 
 // Next returns the time at which Fire is to be called; ok is false if no timer is set.

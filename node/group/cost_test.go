@@ -41,6 +41,22 @@ func TestALongGroupIDIsNotCopiedForEachItem(t *testing.T) {
 		Members: make([]kmsg.LeaveGroupRequestMember, items)})
 }
 
+func TestANewTopicCostsNothingForEachGroup(t *testing.T) {
+	const groups = 300
+	h := newShareHarness(t)
+	h.createTopic("t", 1)
+	for i := range groups {
+		h.send(&kmsg.ShareGroupHeartbeatRequest{
+			Version: 1, GroupID: fmt.Sprint(i), MemberID: "a", SubscribedTopicNames: []string{"t"},
+		})
+		h.advance(0)
+		h.deliverAll()
+	}
+	if n := testing.AllocsPerRun(3, h.notifyTopicsChanged); n > groups/4 {
+		t.Errorf("%v allocations for a change of topics that concerns none of %d groups", n, groups)
+	}
+}
+
 func TestMembersLeaveInTheOrderOfTheirLeadership(t *testing.T) {
 	h := newHarness(t)
 	leave := &kmsg.LeaveGroupRequest{Version: 4, Group: testGroup}

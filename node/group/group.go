@@ -54,8 +54,6 @@ type group interface {
 	onLoaded()
 	// cancelTimers is called when the group is deleted or replaced.
 	cancelTimers()
-	// onTopicsChanged is called when topics were created, deleted or changed.
-	onTopicsChanged()
 }
 
 // requester is the client whose request is processed: the token of its response, and its

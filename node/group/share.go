@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/env"
 	"odradek/node/group/assign"
 )
 
@@ -30,7 +31,7 @@ type shareGroup struct {
 	topics            stateTopics
 
 	// These fields exist in memory only.
-	topicsChanged  bool            // or their state: the next heartbeat checks the group epoch and the state
+	checkedTopics  topicsVersion   // by the last heartbeat; none after a change of their state
 	operation      *stateOperation // nil: none is running
 	needsCheck     bool            // see startCheck
 	lastStateEpoch int32           // no operation had a higher one
@@ -46,7 +47,6 @@ func newShareGroup(c *Coordinator, id string) *shareGroup {
 		members:           map[string]*consumerMember{},
 		subscriptions:     newSubscriptions(&c.topics),
 		topics:            stateTopics{},
-		topicsChanged:     true,
 	}
 }
 
@@ -54,6 +54,8 @@ func newShareGroup(c *Coordinator, id string) *shareGroup {
 type shareGroups struct {
 	c            *Coordinator
 	deletedEpoch int32 // the highest of a deleted group, as far as the log still shows it
+
+	byTopic map[env.UUID]map[string]*shareGroup // the groups that have state for a topic, by id
 }
 
 // find returns a share group. With creates it returns a new one if no group has the id. That is not in the
@@ -129,10 +131,8 @@ func (g *shareGroup) onLoaded() {
 	g.continueStateAfter(0)
 }
 
-func (g *shareGroup) onTopicsChanged() {
-	g.topicsChanged = true
-	g.continueStateAfter(0)
-}
+// topicsChanged reports whether the next heartbeat has to check the group epoch and the state.
+func (g *shareGroup) topicsChanged() bool { return g.checkedTopics != g.c.topics.current() }
 
 // cancelTimers is called when the group is deleted. It has no sessions then.
 func (g *shareGroup) cancelTimers() { g.c.timers.Cancel(shareStateTimer{g}) }

@@ -125,7 +125,7 @@ func (g *shareGroup) updateMember(client Caller, req *kmsg.ShareGroupHeartbeatRe
 	var records []Record
 	if !reflect.DeepEqual(before.metadata, after.metadata) {
 		records = append(records, after.metadata.shareRecord(g.id, after.id))
-	} else if !g.topicsChanged {
+	} else if !g.topicsChanged() {
 		return nil
 	}
 	_, undo := g.subscriptions.preview([]*consumerMember{&after}, []*consumerMember{before})
@@ -142,7 +142,7 @@ func (g *shareGroup) updateMember(client Caller, req *kmsg.ShareGroupHeartbeatRe
 	if err := g.write(records...); err != nil {
 		return err
 	}
-	g.topicsChanged = false
+	g.checkedTopics = g.c.topics.current()
 	if reason.text != "" {
 		g.c.out.logNewEpoch(g.id, g.metadata.epoch, len(g.members), reason)
 	}

@@ -51,7 +51,7 @@ func parseShareValue(kind int16, member string, value []byte) (set func(g *share
 		return func(g *shareGroup) { g.ensureMember(member).current = v }, err
 	}
 	v, err := parseStateTopics(value)
-	return func(g *shareGroup) { g.topics = v }, err
+	return func(g *shareGroup) { g.setTopics(v) }, err
 }
 
 // ensureMember returns a member, which it adds if it is unknown.
@@ -67,6 +67,7 @@ func (g *shareGroup) replayTombstone(kind int16, member string) {
 	switch m := g.members[member]; {
 	case kind == keyShareMetadata:
 		g.cancelTimers()
+		g.setTopics(stateTopics{})
 		g.c.shares.deletedEpoch = max(g.c.shares.deletedEpoch, g.metadata.epoch)
 		delete(g.c.groups, g.id)
 	case kind == keyShareTargetMetadata:
@@ -74,7 +75,7 @@ func (g *shareGroup) replayTombstone(kind int16, member string) {
 	case kind == keyShareTargetAssignment:
 		delete(g.targetAssignments, member)
 	case kind == keyShareStatePartitions:
-		g.topics = stateTopics{}
+		g.setTopics(stateTopics{})
 	case kind == keyShareCurrentAssignment && m != nil:
 		m.current = currentAssignment{}
 	case kind == keyShareMemberMetadata && m != nil:

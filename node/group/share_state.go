@@ -1,6 +1,7 @@
 package group
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 	"time"
@@ -72,6 +73,40 @@ func (g *shareGroup) withSubscribedPartitions() (next stateTopics, hasChanged bo
 		}
 	}
 	return next, hasChanged
+}
+
+// setTopics replaces the topics for which the group has state.
+func (g *shareGroup) setTopics(topics stateTopics) {
+	byTopic := g.c.shares.byTopic
+	for _, id := range sortedTopicIDs(g.topics) {
+		delete(byTopic[id], g.id)
+		if len(byTopic[id]) == 0 {
+			delete(byTopic, id)
+		}
+	}
+	g.topics = topics
+	for _, id := range sortedTopicIDs(topics) {
+		if byTopic[id] == nil {
+			byTopic[id] = map[string]*shareGroup{}
+		}
+		byTopic[id][g.id] = g
+	}
+}
+
+func sortedTopicIDs[V any](m map[env.UUID]V) []env.UUID {
+	return slices.SortedFunc(maps.Keys(m), func(a, b env.UUID) int { return bytes.Compare(a[:], b[:]) })
+}
+
+// dropDeletedTopics lets those groups continue that have state for a deleted topic.
+func (s *shareGroups) dropDeletedTopics() {
+	for _, topic := range sortedTopicIDs(s.byTopic) {
+		if s.c.topics.Partitions(topic) > 0 {
+			continue
+		}
+		for _, id := range slices.Sorted(maps.Keys(s.byTopic[topic])) {
+			s.byTopic[topic][id].continueStateAfter(0)
+		}
+	}
 }
 
 // shareStateTimer continues the operation of a group, or starts the one that its topics require.

@@ -176,7 +176,7 @@ func (o *stateOperation) complete() {
 }
 
 func (o *stateOperation) end(err *kerr.Error) {
-	o.g.operation, o.g.topicsChanged = nil, true
+	o.g.operation, o.g.checkedTopics = nil, 0
 	o.reply(err)
 }
 

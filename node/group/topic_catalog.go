@@ -26,6 +26,12 @@ func (c *topicCatalog) changed() {
 	c.version++
 }
 
+// topicsVersion is a state of the topics that a group has processed. The zero value is none. Groups compare it with
+// the current one, so that the cost of a new topic does not depend on their number.
+type topicsVersion uint64
+
+func (c *topicCatalog) current() topicsVersion { return topicsVersion(c.version + 1) }
+
 // sortedNames returns the names of all topics.
 func (c *topicCatalog) sortedNames() []string {
 	if c.names == nil {
