@@ -106,7 +106,6 @@ func (q *Quorum) continueCandidate(now env.Time, voters []Voter, out *env.Outbox
 	c.index, c.history.Identity = uint64(c.offset), Adopted
 	c.history.Origin = env.UUID(sum[:len(c.history.Origin)])
 	install := func(t *env.Task) error {
-		c.file = nil // a full disk repeats the task
 		if err := c.build(now.Wall, slices.Values(records)); err != nil {
 			return err
 		}

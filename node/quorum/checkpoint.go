@@ -58,9 +58,10 @@ func (c *checkpoint) build(timestamp int64, records iter.Seq[[]byte]) error {
 // of Kafka.
 func (c *checkpoint) buildWithHeader(header []byte, timestamp int64, records iter.Seq[[]byte]) error {
 	at := position{0, c.epoch}
+	var batches [][]byte // a file that grows would be copied many times
 	add := func(control bool, records ...record.Record) error {
 		b, err := newBatch(at, control, records)
-		c.file, at.offset = append(c.file, b...), at.offset+int64(len(records))
+		batches, at.offset = append(batches, b), at.offset+int64(len(records))
 		return err
 	}
 	first := []record.Record{controlRecord(snapshotHeader, timestamp, header)}
@@ -83,6 +84,7 @@ func (c *checkpoint) buildWithHeader(header []byte, timestamp int64, records ite
 		err = errors.Join(err, add(false, some...))
 	}
 	err = errors.Join(err, add(true, controlRecord(snapshotFooter, timestamp, []byte{0, 0, 0})))
+	c.file = slices.Concat(batches...)
 	if err == nil && len(c.file) > MaxFrame-maxBatchBytes {
 		err = fmt.Errorf("%w: a snapshot of %d bytes", ErrTooLarge, len(c.file))
 	}

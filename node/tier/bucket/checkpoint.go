@@ -14,21 +14,38 @@ import (
 // checkpointsDir has the checkpoints. Each is a sequence of metadata records, with an int32 size before each.
 const checkpointsDir = "metadata/"
 
-// recordsPerStep is how many records are encoded before other events get their turn.
-const recordsPerStep = 2000
+// stepBytes is how much is encoded before other events get their turn.
+const stepBytes = 256 << 10
 
-func encodeCheckpoint(t *env.Task, records []meta.Record) (data []byte, err error) {
+// encodeCheckpoint encodes the records twice: the first pass finds the size, so that the result is allocated once.
+func encodeCheckpoint(t *env.Task, records []meta.Record) ([]byte, error) {
+	const sizeBytes = 4
+	size := 0
+	if err := eachEncoded(t, records, func(value []byte) { size += sizeBytes + len(value) }); err != nil {
+		return nil, err
+	}
+	data := make([]byte, 0, size)
+	err := eachEncoded(t, records, func(value []byte) { data = kbin.AppendBytes(data, value) })
+	return data, err
+}
+
+// eachEncoded calls visit with the value of each record, which is valid during the call.
+func eachEncoded(t *env.Task, records []meta.Record, visit func(value []byte)) error {
 	var value []byte
-	for i, r := range records {
+	bytes := 0
+	for _, r := range records {
 		value = meta.Encode(value[:0], r)
-		data = kbin.AppendBytes(data, value)
-		if i%recordsPerStep == recordsPerStep-1 {
-			if err := t.Yield(); err != nil {
-				return nil, err
-			}
+		visit(value)
+		bytes += len(value)
+		if bytes < stepBytes {
+			continue
+		}
+		bytes = 0
+		if err := t.Yield(); err != nil {
+			return err
 		}
 	}
-	return data, nil
+	return nil
 }
 
 // ReadCheckpoint returns the metadata that the head names.
