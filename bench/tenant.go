@@ -29,7 +29,7 @@ var worstTenant = hostile.TenantOptions{
 func (o *options) measureWorstTenant(dir string, add addFigure) error {
 	for range o.rounds {
 		o.logProgress("%s: odradek", worstTenantName)
-		cluster, err := processes.StartForTenant(o.odradek, dir, 1)
+		cluster, err := processes.StartForTenant(o.odradek, dir, 1, o.properties)
 		if err != nil {
 			return err
 		}

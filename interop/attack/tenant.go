@@ -16,11 +16,19 @@ import (
 
 // Flags of the second act.
 var (
-	scenes    = flag.String("scenes", "0,1,2,3,4,5,6,7,8", "act 2: the scenes of each seed that are played")
-	stay      = flag.Duration("stay", 45*time.Second, "act 2: how long the tenant stays at most")
-	timeout   = flag.Duration("timeout", 20*time.Second, "act 2: how long other users wait for a request")
-	maxMemory = flag.Int64("max-memory", 512, "act 2: additional memory of a node in MiB; a quarter may remain")
+	scenes      = flag.String("scenes", "0,1,2,3,4,5,6,7,8", "act 2: the scenes of each seed that are played")
+	stay        = flag.Duration("stay", 45*time.Second, "act 2: how long the tenant stays at most")
+	timeout     = flag.Duration("timeout", 20*time.Second, "act 2: how long other users wait for a request")
+	maxMemory   = flag.Int64("max-memory", 512, "act 2: additional memory of a node in MiB; a quarter may remain")
+	hasDefaults = flag.Bool("defaults", false, "act 2: the nodes have the default limits and upload intervals")
 )
+
+func moreSettings() map[string]string {
+	if *hasDefaults {
+		return nil
+	}
+	return hostile.ShortRunSettings()
+}
 
 // runSecondAct plays one seed, and returns a summary. Even seeds have one node, and odd ones three.
 func runSecondAct(seed uint64) (summary string, err error) {
@@ -50,7 +58,7 @@ func runSecondAct(seed uint64) (summary string, err error) {
 }
 
 func playSimulated(size int, o hostile.TenantOptions) (hostile.TenantReport, error) {
-	cluster := simulated.NewForTenant(o.Seed, size)
+	cluster := simulated.NewForTenant(o.Seed, size, moreSettings())
 	defer cluster.Close()
 	if *isVerbose {
 		cluster.LogTo(os.Stdout)
@@ -60,7 +68,7 @@ func playSimulated(size int, o hostile.TenantOptions) (hostile.TenantReport, err
 }
 
 func playWithProcesses(size int, o hostile.TenantOptions) (hostile.TenantReport, error) {
-	cluster, err := processes.StartForTenant(*binary, "", size)
+	cluster, err := processes.StartForTenant(*binary, "", size, moreSettings())
 	if err != nil {
 		return hostile.TenantReport{}, err
 	}

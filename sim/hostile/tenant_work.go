@@ -3,7 +3,11 @@ package hostile
 import (
 	"fmt"
 	"maps"
+	"strconv"
+	"strings"
 	"time"
+
+	"odradek/node/config"
 )
 
 // MeteredCluster is a Cluster that has a clock, and measures its nodes.
@@ -26,17 +30,32 @@ type Work struct {
 	Allocated int64 // bytes, including garbage
 }
 
-// TenantSettings returns the Settings for the second act, which let the tenant use every feature, and soon.
+// TenantSettings returns the Settings for the second act, which let the tenant use every feature.
 func TenantSettings(nodes int, storeURL string) map[string]string {
 	all := Settings(nodes)
+	delete(all, "offsets.retention.check.interval.ms") // each check visits all groups
 	maps.Copy(all, map[string]string{
 		"share.coordinator.state.topic.replication.factor": fmt.Sprint(nodes),
 		"share.coordinator.state.topic.min.isr":            "1",
 		"errors.deadletterqueue.topic.name.prefix":         OwnPrefix,
 		"odradek.remote.url":                               storeURL,
-		"odradek.remote.upload.interval.ms":                "10000",
-		"remote.log.manager.task.interval.ms":              "1000",
 	})
+	return all
+}
+
+// ShortRunSettings returns further settings, with which a tenant reaches uploads and shared limits within its stay.
+// Each limit has an eighth of its default.
+func ShortRunSettings() map[string]string {
+	all := map[string]string{
+		"odradek.remote.upload.interval.ms":   "10000",
+		"remote.log.manager.task.interval.ms": "5000",
+	}
+	for _, k := range config.BrokerKeys() {
+		if strings.HasPrefix(k.Name, "odradek.limit.") && strings.HasSuffix(k.Name, ".bytes") && k.Default != nil {
+			bytes, _ := strconv.ParseInt(*k.Default, 10, 64)
+			all[k.Name] = fmt.Sprint(bytes / 8)
+		}
+	}
 	return all
 }
 

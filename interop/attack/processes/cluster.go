@@ -37,10 +37,13 @@ func Start(binary string, nodes int) (*Cluster, error) {
 	return start(binary, "", nodes, func(string) map[string]string { return hostile.Settings(nodes) })
 }
 
-// StartForTenant is Start for hostile.RunTenant. Its directory is in parent, unless that is "".
-func StartForTenant(binary, parent string, nodes int) (*Cluster, error) {
+// StartForTenant is Start for hostile.RunTenant, with some more settings. Its directory is in parent, unless that
+// is "".
+func StartForTenant(binary, parent string, nodes int, more map[string]string) (*Cluster, error) {
 	return start(binary, parent, nodes, func(dir string) map[string]string {
-		return hostile.TenantSettings(nodes, "file://"+filepath.Join(dir, storeDir))
+		settings := hostile.TenantSettings(nodes, "file://"+filepath.Join(dir, storeDir))
+		maps.Copy(settings, more)
+		return settings
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -32,9 +33,11 @@ type Cluster struct {
 // New starts a cluster of one to three nodes. The caller must call Close.
 func New(seed uint64, nodes int) *Cluster { return start(seed, nodes, hostile.Settings(nodes)) }
 
-// NewForTenant is New for hostile.RunTenant.
-func NewForTenant(seed uint64, nodes int) *Cluster {
-	return start(seed, nodes, hostile.TenantSettings(nodes, "s3://simulated"))
+// NewForTenant is New for hostile.RunTenant, with some more settings.
+func NewForTenant(seed uint64, nodes int, more map[string]string) *Cluster {
+	properties := hostile.TenantSettings(nodes, "s3://simulated")
+	maps.Copy(properties, more)
+	return start(seed, nodes, properties)
 }
 
 func start(seed uint64, nodes int, properties map[string]string) *Cluster {

@@ -18,7 +18,7 @@ func tenantOptions(seed uint64, scenes ...int) hostile.TenantOptions {
 }
 
 func newTenantCluster(t *testing.T, seed uint64) *Cluster {
-	c := NewForTenant(seed, 1)
+	c := NewForTenant(seed, 1, hostile.ShortRunSettings())
 	t.Cleanup(c.Close)
 	return c
 }
