@@ -52,15 +52,17 @@ func (c *topCmd) Run() error {
 			return err
 		}
 		results, failures := make([]trafficByKey, len(ids)), make([]error, len(ids))
+		limits := make([][]limitRow, len(ids))
 		var brokers sync.WaitGroup
 		for i, id := range ids {
-			brokers.Go(func() { results[i], failures[i] = c.measure(cl, id) })
+			brokers.Go(func() { results[i], limits[i], failures[i] = c.measure(cl, id) })
 		}
 		brokers.Wait()
 		if !slices.Contains(failures, nil) {
 			return cmp.Or(failures...)
 		}
-		return errors.Join(append(failures, c.print(os.Stdout, results))...)
+		failures = append(failures, c.print(os.Stdout, results))
+		return errors.Join(append(failures, c.printLimits(os.Stdout, slices.Concat(limits...)))...)
 	})
 }
 
@@ -81,15 +83,15 @@ func (c *topCmd) brokerIDs(ctx context.Context, cl *kgo.Client) ([]int32, error)
 	return slices.DeleteFunc(ids, func(id int32) bool { return c.Broker != nil && !slices.Contains(c.Broker, id) }), nil
 }
 
-// measure returns the traffic of a broker within the interval.
-func (c *topCmd) measure(cl *kgo.Client, id int32) (trafficByKey, error) {
-	before, err := c.readCounters(cl, id)
+// measure returns the traffic of a broker within the interval, and the usage of its limits at the end.
+func (c *topCmd) measure(cl *kgo.Client, id int32) (trafficByKey, []limitRow, error) {
+	before, _, err := readCounters(c.Flags, cl, id)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	time.Sleep(c.Interval)
-	after, err := c.readCounters(cl, id)
-	return subtractTraffic(after, before), err
+	after, limits, err := readCounters(c.Flags, cl, id)
+	return subtractTraffic(after, before), limits, err
 }
 
 // subtractTraffic returns what was counted between two readings. A counter that has gone back began again at 0.
@@ -106,7 +108,8 @@ func subtractTraffic(after, before trafficByKey) trafficByKey {
 	return after
 }
 
-func (c *topCmd) readCounters(cl *kgo.Client, id int32) (trafficByKey, error) {
+// readCounters returns the counters of a broker, and the usage of its limits.
+func readCounters(c cluster.Flags, cl *kgo.Client, id int32) (trafficByKey, []limitRow, error) {
 	ctx, cancel := c.RequestContext()
 	defer cancel()
 	resp, err := wire.NewTrafficRequest().RequestWith(ctx, cl.Broker(int(id)))
@@ -114,17 +117,21 @@ func (c *topCmd) readCounters(cl *kgo.Client, id int32) (trafficByKey, error) {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
 	if errors.Is(err, kerr.ClusterAuthorizationFailed) {
-		return nil, fmt.Errorf("%w\nThis grants the permission: kafka-acls.sh --bootstrap-server HOST:PORT --add "+
+		return nil, nil, fmt.Errorf("%w\nThis grants the permission: kafka-acls.sh --bootstrap-server HOST:PORT --add "+
 			"--allow-principal User:NAME --cluster --operation Describe", err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("broker %d is not measured: %w", id, err)
+		return nil, nil, fmt.Errorf("broker %d is not measured: %w", id, err)
 	}
 	counters, ok := wire.TrafficOf(resp)
 	if !ok {
-		return nil, fmt.Errorf("broker %d is not measured: it is not Odradek, or needs an upgrade", id)
+		return nil, nil, fmt.Errorf("broker %d is not measured: it is not Odradek, or needs an upgrade", id)
 	}
-	return counters, nil
+	var limits []limitRow
+	for _, u := range wire.LimitUsageOf(resp) {
+		limits = append(limits, limitRow{u, id})
+	}
+	return counters, limits, nil
 }
 
 // topTables has the kinds of the rows of each table, first those with names.

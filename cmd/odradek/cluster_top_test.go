@@ -37,3 +37,18 @@ func TestTopAddsTheBrokersAndSortsTheRows(t *testing.T) {
 		}
 	}
 }
+
+func TestTopShowsEachOwnerWhereItsPartIsFullest(t *testing.T) {
+	row := func(owner string, broker int32, used int64) limitRow {
+		return limitRow{wire.LimitUsage{Limit: "x", Owner: owner, Used: used, Allowed: 200}, broker}
+	}
+	var out strings.Builder
+	rows := []limitRow{row("", 1, 20), row("User:a", 1, 100), row("User:a", 2, 200), row("User:b", 1, 1)}
+	if err := (&topCmd{Limit: 2}).printLimits(&out, rows); err != nil {
+		t.Fatal(err)
+	}
+	want := `OWNER LIMIT BROKER USED ALLOWED FULL "User:a" x 2 200 200 100 % (none) x 1 20 200 10 %`
+	if diff := cmp.Diff(strings.Fields(want), strings.Fields(out.String())); diff != "" {
+		t.Error(diff)
+	}
+}

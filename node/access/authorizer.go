@@ -3,6 +3,7 @@ package access
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/config"
 	"odradek/node/machine"
 	"odradek/node/wire"
@@ -63,6 +64,20 @@ func (a *Authorizer) Permissions(from wire.Sender, key int16) wire.Permissions {
 func (a *Authorizer) IsNode(from wire.Sender) bool {
 	return a == nil || a.ReportOnly ||
 		a.Decide(a.metadata.ACLs(), &from, wire.ClusterAction(kmsg.ACLOperationClusterAction)).Allowed
+}
+
+// Client returns a sender as the shared limits see it. Every principal is a tenant, unless it may change ACLs or
+// quotas, or act as a node. The authorizer may be nil: then every principal is one, except the anonymous user.
+func (a *Authorizer) Client(from wire.Sender) limit.Client {
+	if a == nil {
+		return limit.Client{Principal: from.Principal, IsTenant: from.Principal != Anonymous && from.Principal != ""}
+	}
+	may := func(op kmsg.ACLOperation) bool {
+		return a.Decide(a.metadata.ACLs(), &from, wire.ClusterAction(op)).Allowed
+	}
+	isPrivileged := may(kmsg.ACLOperationAlter) || may(kmsg.ACLOperationAlterConfigs) ||
+		may(kmsg.ACLOperationClusterAction)
+	return limit.Client{Principal: from.Principal, IsTenant: !isPrivileged}
 }
 
 // SeesNone reports whether every list of a type of resource is empty for a sender. The authorizer may be nil.

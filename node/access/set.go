@@ -5,6 +5,8 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"odradek/node/env"
 	"odradek/node/wire"
 )
@@ -87,4 +89,23 @@ func (s *Set) All() (all []*Entry) {
 		all = append(all, s.byACL[a])
 	}
 	return all
+}
+
+// OnlyWriter returns the principal that the ACLs allow to write a topic, or "" if there are none or several. Only the
+// narrowest pattern that allows a principal counts, because wide ones are for tools such as a replicator.
+func (s *Set) OnlyWriter(topic string) (principal string) {
+	s.trees[kmsg.ACLResourceTypeTopic].visit(topic, true, func(entries *patternEntries) {
+		only := ""
+		for _, e := range entries.all {
+			switch {
+			case e.Permission != allow || !e.covers(kmsg.ACLOperationWrite):
+			case e.Principal == wildcardPrincipal || (only != "" && only != e.Principal):
+				principal = ""
+				return
+			default:
+				only, principal = e.Principal, e.Principal
+			}
+		}
+	})
+	return principal
 }

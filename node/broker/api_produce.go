@@ -182,6 +182,7 @@ func (p *produceCall) sendAppends(r *router) {
 func (p *produceCall) appendRequest(some []*producePart) replicas.AppendRequest {
 	q := replicas.AppendRequest{
 		Acks: p.acks, TimeoutMs: p.timeout, NoZstd: p.req.Version < 7, Transaction: p.transaction,
+		Client: p.client(),
 	}
 	if len(p.validParts) == 1 {
 		q.Parts = p.single.appends[:0]

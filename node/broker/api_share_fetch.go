@@ -80,7 +80,7 @@ func (s *shard) sendToShareSession(k *call, group, member *string, q delivery.Re
 		return
 	}
 	q.Member, q.Conn, q.From = delivery.Member{Group: *group, ID: *member}, k.conn.id, k.checkedSender()
-	k.conn.shareSessions = s.shareSessions
+	q.Client, k.conn.shareSessions = k.client(), s.shareSessions
 	machine.SendRequest(&s.Machine, q.Member.Shard(s.node.shards), s.image.Version(), q, func(a delivery.Response) {
 		if a.Code != 0 {
 			refuse(a.Code)

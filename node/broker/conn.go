@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
+	"odradek/node/access/limit"
 	"odradek/node/delivery"
 	"odradek/node/env"
 	"odradek/node/machine"
@@ -37,6 +38,7 @@ type connections struct {
 	image      *meta.Image
 	authorizer *access.Authorizer // nil: every client may do everything
 	quotas     *quotas
+	limits     *limit.Ledger
 	dispatch   func(*call) // handles a request that has started
 
 	parser       *wire.Parser
@@ -79,6 +81,10 @@ type conn struct {
 	principal string     // for instance "User:alice"
 	cause     *env.Cause // of the last request
 	budget    env.Budget
+
+	client        limit.Client // as of clientVersion; see connections.client
+	clientVersion int64        // of the metadata
+	owner         *string      // to which the connection is charged; nil: it is not counted
 
 	waiting       queue[[]byte]
 	saslResponses queue[[]byte]        // one for each nil in waiting
@@ -130,6 +136,7 @@ func (cs *connections) opened(ev env.ConnOpened) {
 		id: ev.Conn, listener: ev.Listener, peer: ev.Peer, host: wire.HostOf(ev.Peer),
 		principal: cmp.Or(ev.Principal, access.Anonymous), needsLogin: ev.NeedsLogin,
 	}
+	cs.charge(cs.byID[ev.Conn])
 }
 
 // received takes a request from a connection.
@@ -166,6 +173,7 @@ func (cs *connections) disconnected(ev env.ConnClosed) {
 		cs.unread -= c.unread
 		c.waiting = queue[[]byte]{}
 		delete(cs.byID, ev.Conn)
+		cs.release(c)
 		c.dropThrottle()
 		if c.shareSessions != nil {
 			c.shareSessions.ConnClosed(c.id)

@@ -10,6 +10,7 @@ func (cs *connections) saslStep(ev env.SASLStep) {
 	}
 	if ev.Principal != "" {
 		c.principal, c.needsLogin = ev.Principal, false
+		cs.charge(c)
 	}
 	c.saslResponses.push(ev.Response)
 	c.waiting.push(nil)

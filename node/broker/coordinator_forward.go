@@ -44,7 +44,7 @@ func (cs *coordinators) send(k *call, topic, key string, req kmsg.Request, done 
 		return
 	}
 	id, to := cs.nextRequestID(), cs.router.shardOf(p)
-	q := coordinatorRequest{Key: p, ID: id, Caller: k.caller(), From: k.checkedSender(), Req: req}
+	q := coordinatorRequest{Key: p, ID: id, Caller: k.caller(), Client: k.client(), From: k.checkedSender(), Req: req}
 	k.onDisconnect = append(k.onDisconnect, func() { cs.machine.SendMessage(to, cancelCoordinatorRequest{p, id}) })
 	machine.SendPeerRequest(cs, to, cs.image.Version(), q, done)
 }

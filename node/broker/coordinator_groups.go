@@ -80,6 +80,10 @@ func (m *groupMachine) ReplayMarker(marker coordinator.Marker) error {
 	return nil
 }
 
+func (m *groupMachine) Growth(req kmsg.Request) coordinator.Growth { return m.groups.Growth(req) }
+
+func (m *groupMachine) TakeResized(visit func(string, int64)) { m.groups.TakeResized(visit) }
+
 func (m *groupMachine) NextTimer() (at time.Duration, any bool) { return m.groups.Next() }
 
 func (m *groupMachine) Loaded(now env.Time, out *coordinator.Outcome) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/config"
 	"odradek/node/coordinator"
 	"odradek/node/env"
@@ -21,6 +22,7 @@ type coordinatorKind struct {
 	keyType      wire.KeyType // of the requests that go to it
 	topic        string       // has its logs; meta.HasCoordinators must know it
 	takesMarkers bool         // transactions write to its logs, so their markers go to its state machines
+	limit        limit.Kind   // of its state, if that is coordinator.Limited
 	service      coordinatorService
 
 	logSettings coordinator.Settings // from service.configure
@@ -32,10 +34,10 @@ func newCoordinatorKinds(
 	lags *lagLookups,
 ) []*coordinatorKind {
 	return []*coordinatorKind{{
-		keyType: wire.GroupKey, topic: meta.OffsetsTopic, takesMarkers: true,
+		keyType: wire.GroupKey, topic: meta.OffsetsTopic, takesMarkers: true, limit: limit.Groups,
 		service: &groupService{machine: m, image: image, rand: rng, lags: lags, topics: topics},
 	}, {
-		keyType: wire.TransactionKey, topic: meta.TransactionsTopic,
+		keyType: wire.TransactionKey, topic: meta.TransactionsTopic, limit: limit.TransactionalIDs,
 		service: &transactionService{machine: m, image: image, topics: topics, producerIDs: ids},
 	}, {
 		keyType: wire.ShareKey, topic: meta.ShareStateTopic, service: &shareStateService{image: image},

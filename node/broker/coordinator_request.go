@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/coordinator"
 	"odradek/node/group"
 	"odradek/node/meta"
@@ -17,6 +18,7 @@ type coordinatorRequest struct {
 	Key    meta.PartitionKey
 	ID     uint64 // number given by the sender, for cancelCoordinatorRequest
 	Caller coordinator.Caller
+	Client limit.Client
 	From   *wire.Sender // nil: no ACLs apply
 	Req    kmsg.Request
 }
@@ -69,7 +71,7 @@ func (q coordinatorRequest) handle(c *partitionCoordinator, from int, reply func
 		return
 	}
 	req := coordinator.Request{
-		Caller: q.Caller, SeesTopic: topicFilter(c.all.authorizer, q.From),
+		Caller: q.Caller, Client: q.Client, SeesTopic: topicFilter(c.all.authorizer, q.From),
 		Body: q.Req, Access: c.kind.service.accessOf(q.Req),
 	}
 	c.Handle(coordinator.RequestID{Machine: from, Number: q.ID}, req, func(resp kmsg.Response, reason *kerr.Error) {

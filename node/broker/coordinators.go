@@ -116,6 +116,9 @@ func (cs *coordinators) start(kind *coordinatorKind, r *replicas.Replica) {
 	kind.service.prepare()
 	c.state = c.NewState()
 	c.Runtime = coordinator.New(cs.machine, c.state, coordinatorLog{r}, c)
+	if state, isLimited := c.state.(coordinator.Limited); isLimited {
+		c.Owners = coordinator.NewOwners(state, cs.replicas.Limits, kind.limit, func() int { return maxBatchBytes(r) })
+	}
 	cs.running[r.Key()] = c
 	c.Load()
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -20,6 +21,7 @@ import (
 // number of shards names the shard.
 type sessions struct {
 	machine *machine.Machine
+	limits  *limit.Ledger
 	shards  int
 	rand    *rand.Rand
 	slots   int // maximum number of sessions
@@ -40,8 +42,10 @@ type session struct {
 	useEntry    *list.Element               // in sessions.byLastUse
 	isNode      bool                        // it belongs to a follower
 	client      *fetchClient                // its owner; nil: no ACLs apply
-	aclChanges  uint64                      // fetches.aclChanges when all partitions were last authorized
-	idle        idleTracker                 // partitions that need not be read
+	owner       string                      // to which its slots are charged
+	slots       int64
+	aclChanges  uint64      // fetches.aclChanges when all partitions were last authorized
+	idle        idleTracker // partitions that need not be read
 }
 
 // sessionKey identifies a partition by the name or the id of its topic.
@@ -79,9 +83,9 @@ type sessionPart struct {
 }
 
 // newSessions returns the empty sessions of a shard, which gets an equal part of the slots of the node.
-func newSessions(m *machine.Machine, shards, slots int, rng *rand.Rand) sessions {
+func newSessions(m *machine.Machine, limits *limit.Ledger, shards, slots int, rng *rand.Rand) sessions {
 	return sessions{
-		machine: m, shards: shards, rand: rng, slots: max(slots/shards, 1),
+		machine: m, limits: limits, shards: shards, rand: rng, slots: max(slots/shards, 1),
 		byID: map[int32]*session{}, byLastUse: list.New(),
 	}
 }
@@ -100,6 +104,7 @@ type fetchContext struct {
 	sessions    *sessions
 	session     *session     // nil: none, or not yet
 	client      *fetchClient // nil: no ACLs apply
+	payer       limit.Client // is charged for the session
 	create      bool         // the response begins a new session
 	isNode      bool         // the client is a follower, and has the permission for that
 	mayWait     bool         // see limitRefused
@@ -167,6 +172,7 @@ func (ss *sessions) end(ses *session) {
 		}
 		ses.activateAll()
 		ses.idle.ended = true
+		ss.charge(ses, 0)
 		delete(ss.byID, ses.id)
 		ss.byLastUse.Remove(ses.useEntry)
 	}
@@ -276,13 +282,14 @@ func (ses *session) remove(p *sessionPart) {
 // add creates the session for a full fetch, and returns its id. It returns NoFetchSession if there
 // is no room.
 func (ss *sessions) add(fc *fetchContext) int32 {
-	if !ss.makeRoom(fc.isNode) {
+	if !ss.makeRoom(fc.isNode) || !ss.makeRoomInPart(fc) {
 		return wire.NoFetchSession
 	}
 	ses := &session{
 		id:          ss.newID(),
 		epoch:       1,
 		client:      fc.client,
+		owner:       fc.payer.Owner(),
 		byID:        fc.byID,
 		brokerEpoch: fc.brokerEpoch,
 		index:       map[sessionKey]*sessionPart{},
@@ -292,6 +299,7 @@ func (ss *sessions) add(fc *fetchContext) int32 {
 	}
 	ses.isNode, ses.useEntry = fc.isNode, ss.byLastUse.PushBack(ses)
 	ss.byID[ses.id] = ses
+	ss.charge(ses, fc.slotsFor(len(ses.parts)))
 	ss.touch(ses)
 	return ses.id
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/access/limit"
 )
 
 // minSessionAge is how long a session is kept after its last use before any other one may replace it.
@@ -37,6 +39,51 @@ func (ss *sessions) makeRoom(forNode bool) bool {
 		}
 	}
 	return false
+}
+
+// makeRoomInPart reports whether the client of a fetch may have another session. It ends sessions that are older than
+// minSessionAge until that is so. Followers have no part.
+func (ss *sessions) makeRoomInPart(fc *fetchContext) bool {
+	minAge, slots := cmp.Or(ss.machine.Out.Knobs.SessionAge, minSessionAge), fc.slotsFor(len(fc.parts))
+	for !fc.isNode && !ss.limits.HasRoom(limit.FetchSessions, fc.payer, slots) {
+		oldest := ss.byLastUse.Front()
+		if oldest == nil || ss.machine.Now.Mono-oldest.Value.(*session).used < minAge {
+			return ss.limits.Check(limit.FetchSessions, fc.payer, "A fetch session", slots, 0) == nil
+		}
+		ss.end(oldest.Value.(*session))
+	}
+	return true
+}
+
+// slotsFor returns the slots that a session of the client takes. That of a follower takes one, whatever its size.
+func (fc *fetchContext) slotsFor(partitions int) int64 {
+	if fc.isNode {
+		return 1
+	}
+	return limit.SessionSlots(partitions)
+}
+
+// charge sets the slots of a session.
+func (ss *sessions) charge(ses *session, slots int64) {
+	ss.limits.Add(limit.FetchSessions, ses.owner, slots-ses.slots)
+	ses.slots = slots
+}
+
+// limitGrowth charges for the partitions that a request has added to its session, or ends the session. It returns the
+// error for the response, or nil.
+func (fc *fetchContext) limitGrowth() *kerr.Error {
+	ss, ses := fc.sessions, fc.session
+	if ses == nil || ses.idle.ended || ses.slots == fc.slotsFor(len(ses.parts)) {
+		return nil
+	}
+	slots := fc.slotsFor(len(ses.parts))
+	err := ss.limits.Check(limit.FetchSessions, fc.payer, "A fetch session", slots-ses.slots, 0)
+	if err != nil {
+		ss.end(ses)
+		return kerr.FetchSessionIDNotFound
+	}
+	ss.charge(ses, slots)
+	return nil
 }
 
 // refusedBytes returns the memory of the partitions that are unknown or denied.

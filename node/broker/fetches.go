@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
+	"odradek/node/access/limit"
 	"odradek/node/config"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -38,7 +40,7 @@ type fetches struct {
 func newFetches(m *machine.Machine, c *config.Broker, r *router, a *access.Authorizer, rng *rand.Rand) *fetches {
 	return &fetches{
 		machine: m, router: r, image: r.image, replicas: r.replicas, authorizer: a, maxBytes: c.FetchMaxBytes,
-		sessions: newSessions(m, r.shards, c.FetchSessionSlots, rng),
+		sessions: newSessions(m, r.replicas.Limits, r.shards, c.FetchSessionSlots, rng),
 		byID:     map[uint64]*fetch{},
 		byRemote: map[remoteFetch]*fetch{},
 	}
@@ -66,6 +68,7 @@ type fetchRequest struct {
 	Req      *kmsg.FetchRequest
 	Listener string
 	From     *wire.Sender // nil: no ACLs apply
+	Payer    limit.Client // is charged for the session
 
 	IsThrottled bool // the client is above its quota: respond at once, without records
 }
@@ -139,12 +142,12 @@ func (q fetchRequest) Serve(fs *fetches, from int, reply func(fetchResponse)) {
 			p.resolveError = fs.resolve(p, q.Req.Version >= 13)
 		}
 	}
-	fc.client = client
+	fc.client, fc.payer = client, q.Payer
 	if client != nil {
 		fs.authorize(fc)
 	}
 	fc.isNode = isRegistered(fs.image, q.Req.ReplicaState) && (client == nil || fs.authorizer.IsNode(client.from))
-	if code := fc.limitRefused(); code != nil {
+	if code := cmp.Or(fc.limitRefused(), fc.limitGrowth()); code != nil {
 		reply(fetchError(q.Req, code))
 		return
 	}

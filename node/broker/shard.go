@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/access"
+	"odradek/node/access/limit"
 	"odradek/node/config"
 	"odradek/node/delivery"
 	"odradek/node/env"
@@ -36,6 +37,7 @@ type shard struct {
 	router        *router
 	conns         *connections
 	quotas        *quotas
+	limits        *limit.Ledger
 	fetches       *fetches
 	lags          *lagLookups
 	coordinators  *coordinators
@@ -58,10 +60,13 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	m.Index, m.MetadataVersion = index, image.Version
 	m.LogLevels, _ = n.config.LogLevels()
 	s.authorizer = access.NewAuthorizer(n.config, image, m)
+	s.limits = limit.NewLedger(m, n.shards)
 	s.replicas = replicas.New(m, n.config, s, image, record.NewCompressor(), rng)
+	s.replicas.Limits = s.limits
 	s.router = &router{shards: n.shards, image: image, replicas: s.replicas}
 	s.quotas = newQuotas(m, n, image)
 	s.conns = newConnections(m, n, image, s.authorizer, s.quotas, s.dispatch)
+	s.conns.limits = s.limits
 	s.fetches = newFetches(m, n.config, s.router, s.authorizer, rng)
 	s.producerIDs = &producerIDs{machine: m, image: image, sendToController: s.replicas.SendToController}
 
@@ -79,7 +84,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	machine.AddReceiver[message.Shard](m, s)
 	machine.AddReceiver(m, s)
 
-	forDelivery := &delivery.Shard{Machine: m, Shards: n.shards, Image: image, Config: n.config}
+	forDelivery := &delivery.Shard{Machine: m, Shards: n.shards, Image: image, Config: n.config, Limits: s.limits}
 	s.shareSessions = delivery.NewSessions(forDelivery, s.authorizer)
 	s.sharePartitions = delivery.NewPartitions(forDelivery, s.replicas, deliveryCluster{s.coordinators})
 	return s
@@ -104,6 +109,7 @@ func (s *shard) VerifyTransaction(
 // ConfigChanged takes the node's configuration with the dynamic configs of brokers.
 func (s *shard) ConfigChanged(c *config.Broker) {
 	s.config, s.sharePartitions.Config = c, c
+	s.limits.Configure(c)
 	s.coordinators.configure(c)
 	s.quotas.limitConnections(c)
 }
@@ -160,6 +166,7 @@ func (s *shard) addMetrics(out *machine.Scrape) {
 	s.conns.errors.addMetrics(out)
 	out.Add(metrics.Denials, s.authorizer.Denials())
 	s.quotas.addMetrics(out)
+	s.limits.AddMetrics(out, s.image.Usage())
 	s.replicas.AddMetrics(out)
 	s.coordinators.addMetrics(out)
 	s.shareSessions.AddMetrics(out)

@@ -45,6 +45,14 @@ type clientKey struct {
 	budget          env.Budget // the fetches of a follower never wait, and would starve the other requests of its node
 }
 
+// clientKey returns the client of a connection. A principal that has logged in has one share for all its hosts.
+func (c *conn) clientKey() clientKey {
+	if c.principal != wire.Anonymous && c.budget == env.ClientBudget {
+		return clientKey{principal: c.principal}
+	}
+	return clientKey{c.principal, c.host, c.budget}
+}
+
 // share is the part of one client.
 type share struct {
 	key     clientKey
@@ -87,7 +95,7 @@ func (cs *connections) memoryFor(key int16) *shares {
 // claimShares counts a call that starts.
 func (cs *connections) claimShares(k *call) {
 	c := k.conn
-	key := clientKey{c.principal, c.host, c.budget}
+	key := c.clientKey()
 	k.memory = cs.memoryFor(k.req.Key).claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
 	if k.memory.share != nil && waitsForMembers(k.req.Key) {
 		cs.memory.release(&k.memory)
@@ -174,9 +182,9 @@ func (cs *connections) waitUnlessRoom(c *conn, all *shares) {
 	if all.total <= all.limit/2 && all.blocked.len() == 0 {
 		return
 	}
-	key := clientKey{c.principal, c.host, c.budget}
+	key := c.clientKey()
 	if c.budget == env.ClientBudget && cs.isOtherBroker(c, cs.parser.ClientID(c.nextFrame())) {
-		key.budget = env.ForwardingBudget
+		key.host, key.budget = c.host, env.ForwardingBudget
 	}
 	own := all.byClient[key]
 	if own == nil || (own.waiting.len() == 0 && all.hasRoom(own)) {

@@ -71,8 +71,11 @@ func (x *trafficTable) appendTo(dst []byte, kind, others wire.TrafficKind) []byt
 // trafficRequest requests the encoded rows of a shard.
 type trafficRequest struct{}
 
+// trafficRows are the rows of wire.AppendTraffic and wire.AppendLimitUsage.
+type trafficRows struct{ Traffic, Limits []byte }
+
 // Serve replies with the counters, and lets the shard go on counting.
-func (trafficRequest) Serve(s *shard, _ int, reply func([]byte)) {
+func (trafficRequest) Serve(s *shard, _ int, reply func(trafficRows)) {
 	t := &s.conns.traffic
 	if s.Now.Mono >= t.until { // no measurement is in progress
 		t.clients.byName, t.users.byName = map[string]*wire.Traffic{}, map[string]*wire.Traffic{}
@@ -80,19 +83,21 @@ func (trafficRequest) Serve(s *shard, _ int, reply func([]byte)) {
 	t.until = s.Now.Mono + trafficRetention
 	rows := t.clients.appendTo(nil, wire.ClientTraffic, wire.OtherClientsTraffic)
 	rows = t.users.appendTo(rows, wire.UserTraffic, wire.OtherUsersTraffic)
-	reply(s.replicas.AppendTraffic(rows))
+	reply(trafficRows{s.replicas.AppendTraffic(rows), s.limits.AppendRows(nil, s.image.Usage())})
 }
 
 // describeTraffic responds with the counters of all shards.
 func (s *shard) describeTraffic(k *call) {
-	var all []byte
+	var all trafficRows
 	left := s.node.shards
 	for i := range s.node.shards {
-		machine.SendPeerRequest(s, i+1, machine.NoVersion, trafficRequest{}, func(rows []byte) {
-			all = append(all, rows...)
+		machine.SendPeerRequest(s, i+1, machine.NoVersion, trafficRequest{}, func(rows trafficRows) {
+			all = trafficRows{append(all.Traffic, rows.Traffic...), append(all.Limits, rows.Limits...)}
 			left--
 			if left == 0 {
-				k.reply(wire.NewTrafficResponse(all))
+				resp := wire.NewTrafficResponse(all.Traffic)
+				wire.SetLimitUsage(resp, all.Limits)
+				k.reply(resp)
 			}
 		})
 	}

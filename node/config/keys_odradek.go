@@ -32,6 +32,26 @@ var odradekKeys = []Key{
 		"Largest size of the journal that each shard keeps in each log directory, with which one sync makes " +
 			"small appends to all partitions durable; less than 4096 is none, and each file is synced by itself.",
 	},
+	{
+		"odradek.limit.groups.bytes", long, new("268435456"), between(1, 1<<50), Supported | ClusterWide,
+		"Memory for the groups that a broker coordinates, with their members and offsets.",
+	},
+	{
+		"odradek.limit.metadata.bytes", long, new("67108864"), between(1<<16, 64<<20), Supported | ClusterWide,
+		"Size of the metadata up to which clients may add to it.",
+	},
+	{
+		"odradek.limit.principal.percent", integer, new("75"), between(1, 100), Supported | ClusterWide,
+		"How much one principal may use of what the others leave of a shared limit.",
+	},
+	{
+		"odradek.limit.producers.bytes", long, new("268435456"), between(1, 1<<50), Supported | ClusterWide,
+		"Memory for the idempotent producers of the partitions that a broker leads.",
+	},
+	{
+		"odradek.limit.transactional.ids.bytes", long, new("134217728"), between(1, 1<<50), Supported | ClusterWide,
+		"Memory for the transactional ids that a broker coordinates.",
+	},
 	{"odradek.log.format", text, new("text"), oneOf("text", "json"), Supported, "Format of the node's log."},
 	{"odradek.log.level", text, new("INFO"), oneOfFold(env.LevelNames...), Supported,
 		"Level of the root logger at the start."},

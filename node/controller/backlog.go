@@ -14,18 +14,27 @@ const maxBacklog = 128 << 20
 // disconnects, and no client waits for the creation of a topic that its Metadata request has caused.
 type backlog struct {
 	total    int
-	byClient map[wire.Sender]int // without client ids, which clients choose
+	byClient map[wire.Sender]int // see clientOf
+}
+
+// clientOf returns a sender without its client id, which it chooses. A principal that has logged in is one client on
+// all its hosts.
+func clientOf(from wire.Sender) wire.Sender {
+	if from.Principal != wire.Anonymous {
+		from.Host = ""
+	}
+	return wire.Sender{Principal: from.Principal, Host: from.Host}
 }
 
 // hasRoom reports whether a request may be added. A client gets as much as is left for all others.
 func (b *backlog) hasRoom(from wire.Sender, size int) bool {
-	from.ClientID = ""
+	from = clientOf(from)
 	return b.byClient[from]+size <= maxBacklog-b.total
 }
 
 // add counts a request, or removes it if the size is negative.
 func (b *backlog) add(from wire.Sender, size int) {
-	from.ClientID = ""
+	from = clientOf(from)
 	b.total += size
 	b.byClient[from] += size
 	if b.byClient[from] == 0 {

@@ -58,7 +58,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 	c.log = metalog.New(node, c.dirs.Set, c)
 	c.decisions = meta.NewController(node.Image, settings, rng)
 	c.decisions.SupportedLevels = c.log.Versions.SupportedLevels
-	c.active = active.New(node, c.log, c.decisions, c.shards.afterReplay, c.access.authorizer != nil)
+	c.active = active.New(node, c.log, c.decisions, c.shards.afterReplay, c.access.authorizer)
 	c.store = bucket.NewKeeper(node, c.log.History(), c.active.Scope)
 	c.decisions.SetStoreObstacle(c.store.Obstacle)
 

@@ -19,6 +19,8 @@
 // the Runtime is paused: it refuses writes, and answers reads from the committed state
 // (runtime_pause.go).
 //
+// What clients add to the state is charged to their principals, and refused beyond their limits (owners.go).
+//
 // The package depends neither on the broker nor on a particular state machine. Log and Host are its
 // interfaces to the node. LeaderClient sends requests to the leaders of partitions.
 //

@@ -17,6 +17,9 @@ import (
 // Invariant: responses and messages are sent in the order of their steps, each after the batches of
 // its step and of all earlier steps are committed.
 type Runtime struct {
+	// Owners must be set before Load if the StateMachine is Limited, and is nil otherwise.
+	Owners *Owners
+
 	m          *machine.Machine // the machine that the Runtime belongs to
 	state      StateMachine
 	log        Log
@@ -82,6 +85,9 @@ func (r *Runtime) End(reason *kerr.Error) {
 	}
 	r.queue = nil
 	r.dropCommittedState()
+	if r.Owners != nil {
+		r.Owners.release()
+	}
 	for _, token := range slices.Sorted(maps.Keys(r.requests)) {
 		r.respond(token, nil, reason)
 	}

@@ -36,6 +36,7 @@ func (d loadWaiter) Done(err error) {
 		r.fail(err)
 	default:
 		p := r.newReplayer(r.state)
+		p.owners = r.Owners
 		replayAll := func(t *env.Task) error { return p.replayTo(t, r.loadedEnd) }
 		r.scope.Start(replayAll, func(err error) { r.loaded(p.next, err) })
 	}
@@ -49,7 +50,12 @@ func (r *Runtime) loaded(offset int64, err error) {
 		return
 	}
 	r.active = true
-	r.Step(r.state.Loaded)
+	r.Step(func(now env.Time, out *Outcome) {
+		if r.Owners != nil {
+			r.Owners.removeUnused(out)
+		}
+		r.state.Loaded(now, out)
+	})
 	if !r.scope.HasEnded() {
 		r.log.AwaitCommitted(r.lastOffset, &step{r: r}) // the Runtime has to end if the end of the log is lost
 		r.LogChanged()
@@ -58,14 +64,15 @@ func (r *Runtime) loaded(offset int64, err error) {
 
 // replayer applies the records of the log to a StateMachine.
 type replayer struct {
-	log   Log
-	host  Host
-	state StateMachine
-	next  int64 // offset
+	log    Log
+	host   Host
+	state  StateMachine
+	next   int64   // offset
+	owners *Owners // nil: the state is not charged
 }
 
 func (r *Runtime) newReplayer(state StateMachine) replayer {
-	return replayer{r.log, r.host, state, r.log.Start()}
+	return replayer{log: r.log, host: r.host, state: state, next: r.log.Start()}
 }
 
 // replayTo replays the records before an offset.
@@ -83,8 +90,26 @@ func (r *replayer) replayTo(t *env.Task, end int64) error {
 			return fmt.Errorf("no batch at offset %d, the log ends at %d", r.next, end)
 		}
 		r.next = next
+		r.countReplayed()
 	}
 	return nil
+}
+
+// countReplayed charges what was replayed.
+func (r *replayer) countReplayed() {
+	if r.owners != nil {
+		r.owners.countReplayed()
+	} else if state, isLimited := r.state.(Limited); isLimited {
+		state.TakeResized(func(string, int64) {})
+	}
+}
+
+// replayOwner replays an owner record.
+func (r *replayer) replayOwner(x Record) error {
+	if r.owners == nil {
+		return nil
+	}
+	return r.owners.replay(x)
 }
 
 // replayChunk replays the complete batches of a chunk, and returns the offset after them.
@@ -118,6 +143,8 @@ func (r *replayer) replayBatch(b record.Batch) error {
 		case err != nil:
 		case b.IsControl():
 			err = r.replayControl(x, producer)
+		case isOwnerRecord(x.Key):
+			err = r.replayOwner(Record{Key: x.Key, Value: x.Value})
 		default:
 			err = r.state.Replay(Record{Key: x.Key, Value: x.Value}, Origin{x.Timestamp, producer, b.BaseOffset()})
 		}

@@ -7,6 +7,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/record"
+	"odradek/node/wire"
 )
 
 // Handle passes a request to the StateMachine. The Runtime must be active.
@@ -26,9 +27,23 @@ func (r *Runtime) Handle(from RequestID, req Request, done Done) {
 	}
 }
 
-// handle passes a registered request to the StateMachine.
+// handle passes a registered request to the StateMachine, unless it would exceed a limit.
 func (r *Runtime) handle(req *Request) {
-	r.Step(func(now env.Time, out *Outcome) { r.state.Handle(now, req, out) })
+	var growth Growth
+	var err error
+	if r.Owners != nil {
+		growth, err = r.Owners.admit(req)
+	}
+	if err != nil {
+		r.respond(req.Token, wire.ErrorResponseWithMessage(req.Body, kerr.PolicyViolation.Code, err.Error()), nil)
+		return
+	}
+	r.Step(func(now env.Time, out *Outcome) {
+		r.state.Handle(now, req, out)
+		if growth.Bytes > 0 {
+			r.Owners.claim(growth.ID, req.Client, out)
+		}
+	})
 }
 
 // DropRequest ends a request whose client has disconnected, with an error. Without one the sender would keep the
@@ -46,6 +61,9 @@ func (r *Runtime) Fired() { r.Step(r.state.HandleTimer) }
 func (r *Runtime) Step(do func(now env.Time, out *Outcome)) {
 	s := r.newStep()
 	do(r.stateTime(), &s.out)
+	if r.Owners != nil {
+		r.Owners.countStep(&s.out)
+	}
 	r.setTimer()
 	r.hasMore = r.hasMore || s.out.HasMore
 	if s.isEmpty() {

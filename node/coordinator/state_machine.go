@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/env"
 	"odradek/node/record"
 )
@@ -38,6 +39,7 @@ type StateMachine interface {
 type Request struct {
 	Token     Token
 	Caller    Caller
+	Client    limit.Client           // is charged for what the request adds
 	SeesTopic func(name string) bool // reports whether the client may describe a topic; nil: all topics
 	Body      kmsg.Request
 	Access    Access

@@ -129,6 +129,7 @@ func (c *call) startFetch(added []meta.PartitionKey) {
 	if c.refused > maxRefusedParts {
 		c.all.close(s)
 	}
+	c.all.chargePartitions(s)
 	if len(c.watched) > 0 {
 		c.toVisit = slices.Clone(c.watched)
 		c.deadline += s.limitWait(c.all.Now.Mono, c.request.Wait)

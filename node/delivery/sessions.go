@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/access"
+	"odradek/node/access/limit"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -40,6 +41,7 @@ type Request struct {
 	Epoch     int32
 	Conn      env.ConnID
 	From      *wire.Sender // nil: no ACLs apply
+	Client    limit.Client // is charged for the session
 	Parts     []Part
 	IsRenewal bool
 
@@ -88,7 +90,6 @@ type Sessions struct {
 	byMember map[Member]*session
 	byConn   map[connKey][]*session
 	calls    map[connKey]*call // a connection has one request at a time
-	onNode   int               // number of sessions in all shards, as far as they have reported them
 	lastID   uint64            // of a holder or a call
 	parts    int               // in all sessions
 	bytes    int               // of the batches of all calls
@@ -112,6 +113,8 @@ type session struct {
 	calls    []*call
 	settings groupSettings
 	isClosed bool
+	client   limit.Client // is charged for its slots
+	slots    int64
 
 	unacknowledged int64         // records that were delivered and not acknowledged, even if their locks have ended
 	deliveredAt    time.Duration // of the last of them
@@ -192,7 +195,7 @@ func (ss *Sessions) find(q *Request, conn connKey) (*session, *kerr.Error) {
 	case q.Epoch == firstEpoch && slices.ContainsFunc(q.Parts, Part.hasAcknowledgements):
 		return nil, kerr.InvalidRequest
 	case q.Epoch == firstEpoch:
-		return ss.open(q.Member, conn)
+		return ss.open(q.Member, q.Client, conn)
 	case s == nil:
 		return nil, kerr.ShareSessionNotFound
 	case q.Epoch != finalEpoch && q.Epoch != s.epoch:
@@ -203,18 +206,18 @@ func (ss *Sessions) find(q *Request, conn connKey) (*session, *kerr.Error) {
 }
 
 // open returns a session without partitions. As in Kafka, a member that opens its session again keeps its records.
-func (ss *Sessions) open(m Member, conn connKey) (*session, *kerr.Error) {
+func (ss *Sessions) open(m Member, client limit.Client, conn connKey) (*session, *kerr.Error) {
 	s := ss.byMember[m]
 	isConnFull := len(ss.byConn[conn]) >= maxSessionsOfConn && (s == nil || s.conn != conn)
 	switch {
-	case isConnFull, s == nil && ss.onNode >= ss.maxSessions():
+	case isConnFull, s == nil && !ss.mayTake(client, 1):
 		return nil, kerr.ShareSessionLimitReached
 	case s == nil:
 		ss.lastID++
 		holder := share.Holder(ss.lastID*uint64(ss.Shards) + uint64(ss.Index))
-		s = &session{member: m, holder: holder, used: map[meta.PartitionKey]bool{}}
+		s = &session{member: m, client: client, holder: holder, used: map[meta.PartitionKey]bool{}}
 		ss.byMember[m] = s
-		ss.count(1)
+		ss.charge(s, 1)
 	default:
 		ss.reset(s)
 	}
@@ -268,7 +271,7 @@ func (ss *Sessions) close(s *session) {
 	if !s.isClosed {
 		s.isClosed = true
 		delete(ss.byMember, s.member)
-		ss.count(-1)
+		ss.charge(s, 0)
 		ss.reset(s)
 	}
 	if len(s.calls) > 0 {
@@ -279,16 +282,25 @@ func (ss *Sessions) close(s *session) {
 	}
 }
 
-// sessionCount is the change of the number of another shard's sessions.
-type sessionCount int
+// mayTake reports whether a client may have more slots of group.share.max.share.sessions.
+func (ss *Sessions) mayTake(client limit.Client, slots int64) bool {
+	return ss.Limits.Check(limit.ShareSessions, client, "A share session", slots, 0) == nil
+}
 
-// Receive adds the change.
-func (n sessionCount) Receive(ss *Sessions, _ int) { ss.onNode += int(n) }
+// charge sets the slots of a session.
+func (ss *Sessions) charge(s *session, slots int64) {
+	ss.Limits.Add(limit.ShareSessions, s.client.Owner(), slots-s.slots)
+	s.slots = slots
+}
 
-// count changes the number of sessions in all shards.
-func (ss *Sessions) count(change int) {
-	for to := 1; to <= ss.Shards; to++ {
-		ss.SendMessage(to, sessionCount(change))
+// chargePartitions charges for the partitions that a session has used, or closes the session.
+func (ss *Sessions) chargePartitions(s *session) {
+	switch slots := limit.SessionSlots(len(s.used)); {
+	case s.isClosed || slots == s.slots:
+	case ss.mayTake(s.client, slots-s.slots):
+		ss.charge(s, slots)
+	default:
+		ss.close(s)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"odradek/node/access/limit"
 	"odradek/node/config"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -17,9 +18,8 @@ type Shard struct {
 	Shards int // of the node
 	Image  *meta.Image
 	Config *config.Broker // the owner replaces it when dynamic configs change
+	Limits *limit.Ledger
 }
-
-func (s *Shard) maxSessions() int { return int(s.Config.Int(config.GroupShareMaxShareSessions)) }
 
 // sliceParts is the number of partitions in one message to Partitions, and so in one step.
 const sliceParts = 500

@@ -59,6 +59,7 @@ type classicGroup struct {
 	remainingDelay time.Duration // by which the initial rebalance delay may still be extended
 	newMemberAdded bool          // since the initial rebalance delay was started or extended
 
+	memberBytes int64 // the size of members and pendingJoinMembers
 }
 
 // classicState is the state of a classic group.
@@ -120,7 +121,7 @@ func (g *classicGroup) addMember(m *classicMember) {
 	m.element = g.joinOrder.PushBack(m)
 	g.members[m.id] = m
 	g.countProtocols(m, 1)
-	delete(g.pendingJoinMembers, m.id)
+	g.setPending(m.id, false)
 }
 
 // removeMember removes a member, or an id that was given out and has not joined yet. If it
@@ -128,7 +129,7 @@ func (g *classicGroup) addMember(m *classicMember) {
 // pending requests before.
 func (g *classicGroup) removeMember(id string) {
 	g.c.timers.Cancel(classicSessionTimer{g.id, id})
-	delete(g.pendingJoinMembers, id)
+	g.setPending(id, false)
 	delete(g.pendingSyncMembers, id)
 	m := g.members[id]
 	if m == nil {
@@ -148,8 +149,9 @@ func (g *classicGroup) removeMember(id string) {
 	}
 }
 
-// countProtocols adds delta to the number of supporters of each protocol of the member.
+// countProtocols adds delta to the number of supporters of each protocol of the member, and counts its size.
 func (g *classicGroup) countProtocols(m *classicMember, delta int) {
+	g.countMember(m, delta)
 	for _, p := range m.protocols {
 		addCount(g.protocolSupport, p.Name, delta)
 	}

@@ -139,7 +139,7 @@ func (g *classicGroup) newMemberID(from requester, req *kmsg.JoinGroupRequest) s
 // would leave a member behind that the rebalance waits for.
 func (g *classicGroup) requireMemberID(from requester, req *kmsg.JoinGroupRequest) {
 	id := g.newMemberID(from, req)
-	g.pendingJoinMembers[id] = true
+	g.setPending(id, true)
 	g.startSession(id, millis(req.SessionTimeoutMillis))
 	g.c.replyJoinError(from, req, id, kerr.MemberIDRequired)
 }

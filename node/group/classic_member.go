@@ -20,6 +20,7 @@ type classicMember struct {
 	sessionTimeoutMs   int32
 	protocols          []kmsg.JoinGroupRequestProtocol // by preference
 	assignment         []byte                          // from the leader
+	size               int64                           // as classicGroup.memberBytes has it
 
 	pendingJoin *pendingRequest // JoinGroup without a response yet
 	pendingSync *pendingRequest // SyncGroup without a response yet

@@ -55,7 +55,7 @@ func (s *memberCounts) add(m *memberMetadata, n int) (changed bool) {
 }
 
 // addCount adds n to a count, and reports whether it was 0 or is 0 now.
-func addCount[K comparable](counts map[K]int, key K, n int) (changed bool) {
+func addCount[K comparable, N int | int64](counts map[K]N, key K, n N) (changed bool) {
 	before := counts[key]
 	if before+n == 0 {
 		delete(counts, key)

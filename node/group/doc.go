@@ -33,6 +33,7 @@
 //   - offset_store.go, offset_commit.go, offset_fetch.go, offset_expiry.go: committed offsets
 //   - offset_txn.go, offset_pending.go: offsets in transactions
 //   - migrate.go: how a group changes its type while it works
+//   - size.go: the memory of groups, which is charged to principals
 //   - record_keys.go: the records in the log
 //
 // The behaviour is that of Kafka's GroupMetadataManager and OffsetMetadataManager (module

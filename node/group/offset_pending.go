@@ -49,6 +49,7 @@ func (o *offsetStore) putPending(producer int64, at groupPartition, to committed
 		o.pending.producers[at.group] = map[topicPartition][]int64{}
 	}
 	o.pending.offsets[producer][at] = to
+	o.sizes.add(at.group, to.size(at.group, at.topic))
 	o.pending.producers[at.group][at.topicPartition] = append(o.pending.producers[at.group][at.topicPartition],
 		producer)
 	o.countByTopic[topicKey{at.topic, to.topicID}]++
@@ -61,6 +62,7 @@ func (o *offsetStore) removePendingOf(producer int64, at groupPartition) {
 		return
 	}
 	addCount(o.countByTopic, topicKey{at.topic, old.topicID}, -1)
+	o.sizes.add(at.group, -old.size(at.group, at.topic))
 	delete(o.pending.offsets[producer], at)
 	if len(o.pending.offsets[producer]) == 0 {
 		delete(o.pending.offsets, producer)

@@ -31,6 +31,7 @@ type offsetStore struct {
 	pending      pendingOffsets   // of open transactions
 	countByTopic map[topicKey]int // number of offsets, with pending ones
 	lastPosition int
+	sizes        *sizes // also of the other records
 }
 
 // topicKey is the name and id of a topic. The id is zero in offsets that Kafka wrote before
@@ -51,6 +52,7 @@ func newOffsetStore() offsetStore {
 		byGroup:      map[string]map[string]map[int32]committedOffset{},
 		pending:      newPendingOffsets(),
 		countByTopic: map[topicKey]int{},
+		sizes:        &sizes{byGroup: map[string]int64{}, byKey: map[string]int64{}},
 	}
 }
 
@@ -70,6 +72,7 @@ func (o *offsetStore) put(group string, p topicPartition, to committedOffset) {
 		o.byGroup[group][p.topic] = map[int32]committedOffset{}
 	}
 	o.byGroup[group][p.topic][p.partition] = to
+	o.sizes.add(group, to.size(group, p.topic))
 	o.countByTopic[topicKey{p.topic, to.topicID}]++
 }
 
@@ -80,6 +83,7 @@ func (o *offsetStore) remove(group string, p topicPartition) {
 		return
 	}
 	addCount(o.countByTopic, topicKey{p.topic, old.topicID}, -1)
+	o.sizes.add(group, -old.size(group, p.topic))
 	delete(o.byGroup[group][p.topic], p.partition)
 	if len(o.byGroup[group][p.topic]) == 0 {
 		delete(o.byGroup[group], p.topic)

@@ -24,9 +24,14 @@ func (c *Coordinator) Replay(r Record, from Origin) error {
 	case keyShareMemberMetadata, keyShareMetadata, keyShareTargetMetadata, keyShareTargetAssignment,
 		keyShareCurrentAssignment, keyShareStatePartitions:
 		err = c.shares.replay(kind, r)
+	default:
+		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("record type %d: %w", kind, err)
+	}
+	if kind > keyOffset {
+		c.countRecord(kind, r)
 	}
 	return nil
 }

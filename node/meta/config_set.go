@@ -92,9 +92,11 @@ func (im *Image) ConfiguredNames(resourceType int8) (names []string) {
 
 // configuredResources returns all resources that have dynamic configs, sorted.
 func (im *Image) configuredResources() []resource {
-	return slices.SortedFunc(maps.Keys(im.configs), func(a, b resource) int {
-		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.name, b.name))
-	})
+	return slices.SortedFunc(maps.Keys(im.configs), resource.compare)
+}
+
+func (a resource) compare(b resource) int {
+	return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.name, b.name))
 }
 
 // Resource names the owner of the config, for a log line.

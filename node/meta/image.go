@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"odradek/node/access"
+	"odradek/node/access/limit"
 	"odradek/node/access/quota"
 	"odradek/node/env"
 )
@@ -35,7 +36,8 @@ type Image struct {
 	nextProducerID int64
 	acls           *access.Set
 
-	size int // estimate of a snapshot, in bytes; see growth
+	owners map[resource]string // of the topics and groups that have one
+	usage  limit.Usage         // estimate of a snapshot, in bytes; see growth
 }
 
 // Topic is a topic and its partitions, by ascending index (0, 1, 2, ...).
@@ -106,6 +108,7 @@ func NewImage() *Image {
 		credentials:    map[string][]env.Credential{},
 		brokers:        map[int32]*Broker{},
 		configs:        map[resource]ConfigSet{},
+		owners:         map[resource]string{},
 		features:       map[string]int16{},
 	}
 }

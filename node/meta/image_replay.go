@@ -20,12 +20,12 @@ func (im *Image) Replay(offset int64, r Record) error {
 	if offset <= im.version {
 		return fmt.Errorf("%w: offset %d after %d", ErrReplay, offset, im.version)
 	}
-	growth := im.growth(r)
+	res, growth := im.resourceOf(r), im.growth(r)
 	if err := im.apply(r); err != nil {
 		return fmt.Errorf("offset %d: %T: %w", offset, r, err)
 	}
 	im.version = offset
-	im.size += growth
+	im.charge(res, growth)
 	return nil
 }
 
@@ -62,6 +62,8 @@ func (im *Image) apply(r Record) error {
 		return im.unregister(r)
 	case *ConfigRecord:
 		im.setConfig(r)
+	case *OwnerRecord:
+		im.setOwner(r)
 	case *AccessControlEntryRecord:
 		return im.addACL(r)
 	case *RemoveAccessControlEntryRecord:

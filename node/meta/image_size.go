@@ -1,16 +1,13 @@
 package meta
 
 import (
-	"fmt"
-
 	"odradek/node/access"
 	"odradek/node/access/quota"
 	"odradek/node/env"
 )
 
-// MaxImageBytes is the size of the metadata up to which clients may add to it. A snapshot has to fit in one message
-// of the quorum (68 MiB). Otherwise the log could not be shortened, and no node could join.
-const MaxImageBytes = 64 << 20
+// The size of the metadata is limited (odradek.limit.metadata.bytes, at most 64 MiB), because a snapshot has to fit in
+// one message of the quorum (68 MiB). Otherwise the log could not be shortened, and no node could join.
 
 // Estimates for a snapshot, in bytes. They are above the usual sizes.
 const (
@@ -18,19 +15,6 @@ const (
 	partitionBytes = 64 // a partition without its replicas
 	replicaBytes   = 32 // its directory, and its id in up to four lists
 )
-
-// CheckGrowth returns an error if records would enlarge the metadata beyond MaxImageBytes.
-func (im *Image) CheckGrowth(records []Record) error {
-	growth := 0
-	for _, r := range records {
-		growth += im.growth(r)
-	}
-	if growth > 0 && im.size+growth > MaxImageBytes {
-		return fmt.Errorf("the metadata would exceed %d MiB: delete topics, configs, ACLs, quotas or users",
-			MaxImageBytes>>20)
-	}
-	return nil
-}
 
 // growth returns by how many bytes a record changes the size of a snapshot. Only what clients can add counts.
 func (im *Image) growth(r Record) int {
@@ -74,8 +58,13 @@ func (im *Image) topicSize(t *Topic) int {
 	for i := range t.Partitions {
 		size += partitionSize(t.Partitions[i].Replicas)
 	}
-	for _, c := range im.Configs(ResourceTopic, t.Name) {
-		size += configSize(t.Name, c.Name, c.Value)
+	return size + im.configsSize(resource{ResourceTopic, t.Name})
+}
+
+// configsSize returns the size of the configs of a resource.
+func (im *Image) configsSize(res resource) (size int) {
+	for _, c := range im.configs[res] {
+		size += configSize(res.name, c.Name, c.Value)
 	}
 	return size
 }

@@ -26,7 +26,7 @@ func (im *Image) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		_ = im.featureRecords(yield) && im.brokerRecords(yield) && im.topicRecords(yield) &&
 			im.configRecords(yield) && im.quotaRecords(yield) && im.producerRecords(yield) &&
-			im.credentialRecords(yield) && im.aclRecords(yield)
+			im.credentialRecords(yield) && im.aclRecords(yield) && im.ownerRecords(yield)
 	}
 }
 

@@ -59,6 +59,8 @@ func newRecord(key int16) Record {
 		return &ClearELRRecord{}
 	case remoteLogType:
 		return &RemoteLogRecord{}
+	case ownerType:
+		return &OwnerRecord{}
 	case testRecordType:
 		return &testRecord{}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/access/limit"
 	"odradek/node/env"
 )
 
@@ -146,7 +147,7 @@ const OnlyStart = -1
 // AlterRemoteLog decides on a leader's proposal. Its Version is that of the RemoteLog which it replaces. So an object
 // that one version of the list lacks is in no later one, unless its writer knew that version.
 //
-// Errors: those of ReplicaLost, FENCED_LEADER_EPOCH, INVALID_REQUEST, POLICY_VIOLATION (see MaxImageBytes), and
+// Errors: those of ReplicaLost, FENCED_LEADER_EPOCH, INVALID_REQUEST, POLICY_VIOLATION (see Charge), and
 // INVALID_UPDATE_VERSION, also for a repetition.
 func (c *Controller) AlterRemoteLog(
 	broker int32, epoch int64, leaderEpoch int32, proposal *RemoteLogRecord,
@@ -172,8 +173,9 @@ func (c *Controller) AlterRemoteLog(
 	if old.Kind == Tiered && next.Kind == Tiered {
 		next.Start = max(next.Start, old.Start)
 	}
-	records := []Record{&RemoteLogRecord{t.ID, p.Index, next}}
-	if c.image.CheckGrowth(records) != nil {
+	owner := limit.Tenant(c.image.Owner(ResourceTopic, t.Name))
+	records, refusal := c.Charge(owner, []Record{&RemoteLogRecord{t.ID, p.Index, next}})
+	if refusal != nil {
 		return nil, kerr.PolicyViolation
 	}
 	return records, nil

@@ -52,6 +52,12 @@ var (
 		"Time that a request waits for disks, replicas or records, in ms.", "request", "quantile")
 	Throttles = define(Counter, "odradek_quota_throttles_total",
 		"Times that a client was found above its quota.", "quota")
+	LimitSize = define(Gauge, "odradek_limit_size",
+		"Size of a limit that all clients share.", "limit")
+	LimitUsed = define(Gauge, "odradek_limit_used",
+		"What all clients together use of a shared limit.", "limit")
+	LimitRefusals = define(Counter, "odradek_limit_refusals_total",
+		"Requests that were refused at a shared limit, or at a limit of a topic prefix.", "limit")
 	Denials = define(Counter, "odradek_authorizer_denials_total",
 		"Actions that ACLs deny, or would deny if they were enforced.")
 )

@@ -1,12 +1,14 @@
 package replicas
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"odradek/node/access/limit"
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/meta"
@@ -25,6 +27,7 @@ type AppendRequest struct {
 	TimeoutMs int32
 	NoZstd    bool // zstd is refused: the client's version of Produce does not allow it
 	Parts     []AppendPart
+	Client    limit.Client // is charged for a new producer
 
 	Transaction *Transaction // that transactional batches belong to; nil: there are none
 }
@@ -70,6 +73,10 @@ func (r *AppendResult) SetError(err error) {
 	var transaction *TransactionError
 	if errors.As(err, &transaction) {
 		r.Message = transaction.Message
+	}
+	var atLimit *limit.Refusal
+	if errors.As(err, &atLimit) {
+		r.Message = atLimit.Message
 	}
 	if !errors.As(err, &refusal) {
 		return
@@ -205,7 +212,7 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 	}
 	if err == nil {
 		w.batch.SetNow(j.s.Now.Wall)
-		a, err = r.append(&w.batch, j.request.Acks)
+		a, err = j.appendWithinLimits(r, &w.batch)
 		w.batch = record.Validated{}
 	}
 	res := &j.results[i]
@@ -213,6 +220,23 @@ func (j *AppendJob) tryAppend(i int, r *Replica) (a partition.AppendInfo, err er
 	if err == nil {
 		res.BaseOffset, res.AppendTime = a.BaseOffset, a.AppendTime
 		j.s.refused.remove(r.key, b)
+	}
+	return a, err
+}
+
+// appendWithinLimits appends a batch, unless that would exceed a limit. Errors of the partition come first.
+func (j *AppendJob) appendWithinLimits(r *Replica, v *record.Validated) (partition.AppendInfo, error) {
+	client, acks := j.request.Client, j.request.Acks
+	if r.log == nil || !r.partition.Leads() {
+		return r.append(v, acks)
+	}
+	if err := j.s.checkNewProducer(r, v.Batch, client); err != nil {
+		return partition.AppendInfo{}, cmp.Or(r.partition.CheckAppend(acks), err)
+	}
+	known := r.log.Producers().Len()
+	a, err := r.append(v, acks)
+	if err == nil {
+		j.s.chargeAppend(r, client, known)
 	}
 	return a, err
 }

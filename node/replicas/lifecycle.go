@@ -86,6 +86,9 @@ func (r *Replica) transition(e lifecycleEvent) {
 		assert.Failf("%s is %s in state %d", r.files.name, e, r.state)
 	}
 	r.state = next
+	if !next.isInService() {
+		r.producers.shrink(r.s.Limits, 0)
+	}
 	r.s.replicas.changes.add(r)
 }
 

@@ -48,6 +48,7 @@ func (s *Set) tickPartitions() {
 		s.diskStall = max(s.diskStall, r.stall.measure(r.log))
 	}
 	for _, r := range s.active.all() {
+		s.countProducers(r)
 		if r.hasLogBounds() {
 			r.s.replicas.changes.add(r)
 			r.partition.Leader().Tick(s.Now)
@@ -122,6 +123,9 @@ func (s *Set) expireProducers() {
 	s.refused.removeObsolete(s.Now.Mono, &s.replicas)
 	for r := range s.replicas.openLogs() {
 		r.log.ExpireProducers(s.Now.Earliest(), s.shard.config.ProducerExpirationMs)
+	}
+	for _, r := range s.All() {
+		s.countProducers(r)
 	}
 }
 

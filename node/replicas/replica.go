@@ -59,6 +59,7 @@ type Replica struct {
 	tiering        *tieringStatus // nil: it has never led with a remote log
 	stall          diskStall
 	transactionAge transactionAge
+	producers      producerCharges
 	unsaved        int64 // bytes past the recovery point, as the checkpointer has last counted them
 }
 
@@ -147,6 +148,7 @@ func (r *Replica) setActive() {
 // notifyOwner calls Owner.ReplicaChanged.
 func (r *Replica) notifyOwner() {
 	r.s.replicas.changes.add(r)
+	r.s.countProducers(r)
 	r.s.owner.ReplicaChanged(r)
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/logdir"
@@ -23,6 +24,8 @@ import (
 // them, and starts the periodic work of its parts. It runs within the steps of the shard's machine.
 type Set struct {
 	*machine.Machine
+	Limits *limit.Ledger // of the shard; the owner replaces it before Open
+
 	shard      *shard
 	owner      Owner
 	compressor *record.Compressor // of coordinators
@@ -88,6 +91,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	sh := &shard{Machine: m, staticConfig: node, image: image, rand: rng}
 	s := &Set{
 		Machine: m, shard: sh, owner: owner, compressor: codecs, pacer: decompress.NewPacer(),
+		Limits:         new(limit.Ledger),
 		topics:         map[env.UUID]*topic{},
 		replicas:       replicaTable{byKey: map[meta.PartitionKey]*Replica{}},
 		deleting:       map[meta.PartitionKey]bool{},

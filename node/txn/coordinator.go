@@ -45,6 +45,7 @@ type Coordinator struct {
 	transactions map[string]*transaction // by transactional id
 	byUpdate     list.List               // the same, least recently updated first
 	unfinished   map[string]*transaction // those that are ongoing, or whose markers are being written
+	resized      []string                // ids, since the last TakeResized
 
 	now     env.Time             // of the current step
 	out     *coordinator.Outcome // of the current step

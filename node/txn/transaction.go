@@ -110,7 +110,7 @@ func (c *Coordinator) index(t *transaction) {
 	} else {
 		c.byUpdate.MoveToBack(t.element)
 	}
-	c.transactions[t.id] = t
+	c.transactions[t.id], c.resized = t, append(c.resized, t.id)
 	if t.isEnding() || t.state == stateOngoing {
 		c.unfinished[t.id] = t
 	} else {
@@ -121,6 +121,7 @@ func (c *Coordinator) index(t *transaction) {
 // forget removes a transactional id.
 func (c *Coordinator) forget(t *transaction) {
 	c.byUpdate.Remove(t.element)
+	c.resized = append(c.resized, t.id)
 	delete(c.transactions, t.id)
 	delete(c.unfinished, t.id)
 }

@@ -48,7 +48,7 @@ func TestEachMetricIsChangedByItsAction(t *testing.T) {
 	test := metricTest{t, map[*metrics.Family]bool{}}
 	for _, actions := range []func(metricTest){
 		topicActions, trafficActions, replicationActions, electionActions, groupActions, transactionActions,
-		shareGroupActions,
+		shareGroupActions, limitActions,
 		cleanerActions, deliveryActions, diskActions, accessActions,
 		clockActions, shareStateActions,
 		versionActions, conflictActions, tieredActions, reassignmentActions,
@@ -310,6 +310,12 @@ func accessActions(t metricTest) {
 	t.expect(c.w, func() {
 		c.expect(bob, 0, &wire.ConsumerLagRequest{}, kerr.ClusterAuthorizationFailed)
 	}, readings{metrics.Denials: 1})
+}
+
+func limitActions(t metricTest) {
+	c := newTenantCluster(t.T)
+	t.expect(c.w, func() { c.fill(alice, newGroupCommit) }, readings{metrics.LimitUsed: up, metrics.LimitRefusals: 1})
+	t.expect(c.w, c.nodes[0].Kill, readings{metrics.LimitSize: down})
 }
 
 func clockActions(t metricTest) {

@@ -10,7 +10,7 @@ import (
 
 // decideACLs decides CreateACLs and DeleteACLs.
 func (c *Controller) decideACLs(from *wire.Sender, req kmsg.Request) (records []meta.Record, resp kmsg.Response) {
-	if !c.hasAuthorizer || !wire.ValidACLs(req) {
+	if c.authorizer == nil || !wire.ValidACLs(req) {
 		return nil, wire.NoAuthorizerResponse(req)
 	}
 	switch req := req.(type) {

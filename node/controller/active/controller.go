@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"odradek/node/access"
+	"odradek/node/access/limit"
 	"odradek/node/assert"
 	"odradek/node/config"
 	"odradek/node/controller/metalog"
@@ -16,15 +18,16 @@ import (
 
 // Controller is the active controller of a node. It exists on every node, and works between Activate and Resign.
 type Controller struct {
-	node          *local.Node
-	log           *metalog.Log
-	decisions     *meta.Controller
-	afterReplay   func(done func())
-	hasAuthorizer bool
-	voters        voterChanges
+	node        *local.Node
+	log         *metalog.Log
+	decisions   *meta.Controller
+	afterReplay func(done func())
+	authorizer  *access.Authorizer // nil: every client may do everything
+	voters      voterChanges
 
 	queue      *queue        // of the current epoch; nil: this node is not active
 	commitTime metrics.Meter // in ns
+	refusals   limit.Refusals
 }
 
 // Intervals and timeouts of the active controller.
@@ -46,10 +49,11 @@ const (
 // New returns a controller that is not active. afterReplay calls done when the shards have replayed the current
 // metadata. Without an authorizer, changes of ACLs are refused.
 func New(
-	node *local.Node, log *metalog.Log, decisions *meta.Controller, afterReplay func(done func()), hasAuthorizer bool,
+	node *local.Node, log *metalog.Log, decisions *meta.Controller, afterReplay func(done func()),
+	authorizer *access.Authorizer,
 ) *Controller {
 	return &Controller{
-		node: node, log: log, decisions: decisions, afterReplay: afterReplay, hasAuthorizer: hasAuthorizer,
+		node: node, log: log, decisions: decisions, afterReplay: afterReplay, authorizer: authorizer,
 		voters: voterChanges{node, log.Replica, log.Observers, log.Addresses},
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/access/quota"
 	"odradek/node/env"
 	"odradek/node/meta"
@@ -28,10 +29,10 @@ func (c *Controller) Handle(from *wire.Sender, req kmsg.Request, done func(kmsg.
 	}
 	propose := func() {
 		decide := func() ([]meta.Record, kmsg.Response) { return c.decideFor(from, req) }
-		if from == nil || wire.IsOnlyForNodes(req.Key()) {
+		if (from == nil && wire.TopicOwnerIn(req) == "") || wire.IsOnlyForNodes(req.Key()) {
 			q.propose(&proposal{decide: decide, done: done, reason: cause})
 		} else {
-			decide = c.withinImageLimit(req, decide)
+			decide = c.withinImageLimit(from, req, decide)
 			q.proposeForClient(&proposal{decide: decide, done: done, reason: cause, key: req.Key()})
 		}
 	}
@@ -52,16 +53,27 @@ func (c *Controller) Handle(from *wire.Sender, req kmsg.Request, done func(kmsg.
 	}
 }
 
-// withinImageLimit returns a decider that refuses a client's request if the metadata would become too large.
-func (c *Controller) withinImageLimit(req kmsg.Request, decide decider) decider {
+// withinImageLimit returns a decider that charges a request to its client, or refuses it if the client's part of the
+// metadata is used up.
+func (c *Controller) withinImageLimit(from *wire.Sender, req kmsg.Request, decide decider) decider {
 	return func() ([]meta.Record, kmsg.Response) {
 		records, resp := decide()
-		if err := c.node.Image.CheckGrowth(records); err != nil {
-			c.node.Out.Logf(env.Warn, "%s is refused: %v", wire.KeyName(req.Key()), err)
-			return nil, wire.ErrorResponse(req, kerr.PolicyViolation.Code)
+		client := c.clientOf(from, req)
+		records, refusal := c.decisions.Charge(client, records)
+		if refusal != nil {
+			c.refusals.Add(c.node.Machine, client, wire.KeyName(req.Key()), refusal)
+			return nil, wire.ErrorResponseWithMessage(req, kerr.PolicyViolation.Code, refusal.Message)
 		}
 		return records, resp
 	}
+}
+
+// clientOf returns the client to which a request is charged: its sender, or the tenant for which a node sends it.
+func (c *Controller) clientOf(from *wire.Sender, req kmsg.Request) limit.Client {
+	if owner := wire.TopicOwnerIn(req); owner != "" && (from == nil || c.authorizer.IsNode(*from)) {
+		return limit.Tenant(owner)
+	}
+	return c.authorizer.Client(*from)
 }
 
 // decideFor is decide with what depends on the sender: the audit log of ACLs, and controller_mutation_rate.

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access/limit"
 	"odradek/node/meta"
 	"odradek/node/wire"
 )
@@ -17,7 +18,7 @@ func TestClientsCannotMakeTheMetadataTooLargeForASnapshot(t *testing.T) {
 	image := c.node.Image
 	const key = "consumer.session.timeout.ms"
 	long, value := strings.Repeat("x", 32_000), "50000"
-	for i := range meta.MaxImageBytes / len(long) {
+	for i := range (64 << 20) / len(long) {
 		image.MustReplay(image.Version()+1,
 			&meta.ConfigRecord{ResourceType: meta.ResourceGroup, ResourceName: fmt.Sprint(i), Name: "a", Value: &long})
 	}
@@ -34,7 +35,7 @@ func TestClientsCannotMakeTheMetadataTooLargeForASnapshot(t *testing.T) {
 		t.Error(kerr.ErrorForCode(code))
 	}
 	removal := &meta.ConfigRecord{ResourceType: meta.ResourceGroup, ResourceName: "0", Name: "a"}
-	if err := image.CheckGrowth([]meta.Record{removal}); err != nil {
+	if _, err := c.decisions.Charge(limit.Client{}, []meta.Record{removal}); err != nil {
 		t.Error(err)
 	}
 }

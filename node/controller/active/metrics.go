@@ -12,6 +12,7 @@ import (
 func (c *Controller) AddMetrics(out *machine.Scrape) {
 	out.AddFloat(metrics.QuorumCommitLatency, c.commitTime.Mean(c.node.Now.Mono)/float64(time.Millisecond))
 	out.Add(metrics.ActiveControllers, metrics.One(c.IsActive()))
+	c.refusals.AddMetrics(out)
 	cluster := c.node.Image
 	if !c.IsActive() {
 		cluster = meta.NewImage()
