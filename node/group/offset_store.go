@@ -31,7 +31,7 @@ type offsetStore struct {
 	pending      pendingOffsets   // of open transactions
 	countByTopic map[topicKey]int // number of offsets, with pending ones
 	lastPosition int
-	sizes        *sizes // also of the other records
+	sizes        sizes // also of the other records
 }
 
 // topicKey is the name and id of a topic. The id is zero in offsets that Kafka wrote before
@@ -52,7 +52,7 @@ func newOffsetStore() offsetStore {
 		byGroup:      map[string]map[string]map[int32]committedOffset{},
 		pending:      newPendingOffsets(),
 		countByTopic: map[topicKey]int{},
-		sizes:        &sizes{byGroup: map[string]int64{}, byKey: map[string]int64{}},
+		sizes:        sizes{byGroup: map[string]int64{}, byKey: map[string]int64{}},
 	}
 }
 

@@ -47,7 +47,7 @@ func (s *sizes) touch(id string) {
 
 // TakeResized implements coordinator.Limited.
 func (c *Coordinator) TakeResized(visit func(id string, size int64)) {
-	s := c.offsets.sizes
+	s := &c.offsets.sizes
 	for _, id := range s.resized {
 		visit(id, c.sizeOf(id))
 	}
@@ -75,7 +75,7 @@ func (o committedOffset) size(group, topic string) int64 {
 func (c *Coordinator) countRecord(kind int16, r Record) {
 	key := newDecoder(r.Key)
 	key.Int16()
-	id, s := key.String(), c.offsets.sizes
+	id, s := key.String(), &c.offsets.sizes
 	fixed := recordBytes + len(r.Key)
 	size := int64(fixed + len(r.Value))
 	switch kind {
