@@ -50,6 +50,7 @@ func (g *classicGroup) storedMembers() (all []classicMember) {
 		if m.rebalanceTimeoutMs == -1 {
 			m.rebalanceTimeoutMs = m.sessionTimeoutMs
 		}
+		m.size = 0
 		all = append(all, m)
 	}
 	return all
