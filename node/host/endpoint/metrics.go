@@ -3,7 +3,6 @@ package endpoint
 import (
 	"context"
 	"net/http"
-	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -11,10 +10,6 @@ import (
 
 	"odradek/node/metrics"
 )
-
-// maxScrapes is the number of requests for metrics in progress above which more are refused. Each has all series in
-// memory until its client has read them.
-const maxScrapes = 4
 
 // metricsHandler returns the handler for the metrics of a node, of its process and of Go's runtime.
 func metricsHandler(node Node) http.Handler {
@@ -25,14 +20,13 @@ func metricsHandler(node Node) http.Handler {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(c, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{MaxRequestsInFlight: maxScrapes})
+	return newScrapes(promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 }
 
-// collector implements prometheus.Collector.
+// collector implements prometheus.Collector. The node serves one scrape at a time; scrapes ensures that.
 type collector struct {
 	node  Node
 	descs map[*metrics.Family]*prometheus.Desc
-	mu    sync.Mutex // the node serves one scrape at a time
 }
 
 func (c *collector) Describe(out chan<- *prometheus.Desc) {
@@ -42,8 +36,6 @@ func (c *collector) Describe(out chan<- *prometheus.Desc) {
 }
 
 func (c *collector) Collect(out chan<- prometheus.Metric) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), nodeTimeout)
 	defer cancel()
 	samples, err := c.node.Metrics(ctx)

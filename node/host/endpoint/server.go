@@ -55,7 +55,7 @@ func ServeHandler(ln net.Listener, handler http.Handler) (stop func() error) {
 }
 
 // withoutBody refuses requests that have a body. The server would wait for it while the handler writes its response,
-// and so let an idle client use up one of maxScrapes.
+// and so let an idle client use up one of maxUnread.
 func withoutBody(next http.Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
 		if req.ContentLength != 0 {
