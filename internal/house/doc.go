@@ -8,6 +8,7 @@
 //	determinism_calls.go        code that runs in the simulator calls no function whose result varies,
 //	determinism_map_order.go    does not depend on the order of a map,
 //	determinism_goroutines.go   and lets no library start goroutines
+//	record_reading.go           a node decodes the records of clients only with a budget
 //	package_docs.go             every package has a comment, in doc.go
 //	terms.go                    names and comments use standard terms
 //	terms_storage_mark.go       "mark" has one meaning in node and sim

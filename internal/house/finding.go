@@ -33,6 +33,7 @@ var rules = []rule{
 	{"determinism", callsNothingNondeterministic},
 	{"determinism", withoutMapOrder},
 	{"determinism", startsNoGoroutines},
+	{"records", readsRecordsWithBudget},
 	{"package doc", hasPackageDoc},
 	{"term", usesStandardTerms},
 	{"term", reservesMark},

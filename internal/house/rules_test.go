@@ -38,7 +38,7 @@ func TestEveryRuleIsBrokenSomewhere(t *testing.T) {
 	}
 	for _, rule := range []string{
 		"package", "determinism", "package doc", "seed", "term", "doc comment", "file name", "link",
-		"line", "condition",
+		"line", "condition", "records",
 	} {
 		if broken[rule] == 0 {
 			t.Errorf("nothing breaks rule %q", rule)
