@@ -2,6 +2,7 @@ package broker
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -30,6 +31,7 @@ type call struct {
 	endWait      func()       // ends a long wait because another request is behind this one; nil: there is no such wait
 
 	memory, description claim // see shares
+	describedBytes      int   // estimated size of a description; 0: not known
 	heldBytes           int   // its part of conn.runningBytes
 
 	received, started time.Duration // see requestMetrics
@@ -69,6 +71,7 @@ func (cs *connections) startCall(c *conn, frame []byte, received time.Duration) 
 // causeOf returns the cause for a request. Consecutive requests mostly have the same, which saves an allocation.
 func (c *conn) causeOf(h *wire.Header) *env.Cause {
 	cause := env.Cause{Key: h.Key, Principal: c.principal, ClientID: h.ClientID}
+	cause.IsBroker = c.throttle != nil && c.throttle.isBroker
 	if c.cause == nil || *c.cause != cause {
 		c.cause = new(cause)
 	}
@@ -105,7 +108,8 @@ func (k *call) encodeReply(resp kmsg.Response) {
 		t.report(resp)
 	}
 	k.singleReply = k.newSingleReply()
-	k.singleReply.part[0].Bytes = wire.AppendResponse(k.singleReply.buffer[:0], k.req.CorrelationID, resp)
+	buffer := slices.Grow(k.singleReply.buffer[:0], k.describedBytes+k.describedBytes/16)
+	k.singleReply.part[0].Bytes = wire.AppendResponse(buffer, k.req.CorrelationID, resp)
 	k.singleReply.Parts = k.singleReply.part[:]
 	k.finish()
 }

@@ -55,21 +55,37 @@ func (cs *coordinators) sendOwn(p meta.PartitionKey, req kmsg.Request, done func
 	machine.SendPeerRequest(cs, cs.router.shardOf(p), cs.image.Version(), q, done)
 }
 
-// sendToEach sends a part of the request to the coordinator of each key, and calls done with the merged response.
+// maxDescriptionBytes is the size of a response for several keys at which it gets no further description. Otherwise a
+// small request could have a response with all the state of the node, which takes seconds to encode.
+const maxDescriptionBytes = 8 << 20
+
+// sendToEach sends a part of the request to the coordinator of each key, and calls done with the merged response. Keys
+// beyond maxDescriptionBytes get COORDINATOR_LOAD_IN_PROGRESS, so that the client asks for them again.
 func (cs *coordinators) sendToEach(k *call, topic string, split *wire.CoordinatorSplit, done func(kmsg.Response)) {
 	req, size := k.req.Body, slicePartsOf(cs.machine)
-	responses := []kmsg.Response{}
-	inSlices(k.conns.quotas, k.req.Key, split.Parts(req), size, func(slice []wire.CoordinatorPart, next func()) {
+	parts, responses := split.Parts(req), []kmsg.Response{}
+	hasLimit := len(parts) > 1 && isDescription(k.req.Key)
+	inSlices(k.conns.quotas, k.req.Key, parts, size, func(slice []wire.CoordinatorPart, next func()) {
 		first, left := len(responses), len(slice)
 		responses = append(responses, make([]kmsg.Response, left)...)
 		for i, part := range slice {
-			cs.send(k, topic, part.Key, part.Req, func(resp kmsg.Response) {
+			add := func(resp kmsg.Response) {
+				if k.describedBytes >= maxDescriptionBytes {
+					resp = wire.ErrorResponse(part.Req, kerr.CoordinatorLoadInProgress.Code)
+				} else if hasLimit {
+					k.describedBytes += wire.EstimateSize(resp)
+				}
 				responses[first+i] = resp
 				left--
 				if left == 0 {
 					next()
 				}
-			})
+			}
+			if k.describedBytes >= maxDescriptionBytes {
+				add(nil)
+			} else {
+				cs.send(k, topic, part.Key, part.Req, add)
+			}
 		}
 	}, func() { done(split.Merge(req, responses)) })
 }

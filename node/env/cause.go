@@ -3,11 +3,13 @@ package env
 import "fmt"
 
 // Cause is the request of a client that a machine works for. It is immutable. It follows the work into later steps
-// and to other machines, so that a panic can name it, and so that the messages that clients cause can be limited.
+// and to other machines, so that a panic can name it, and so that the work and the messages that clients cause can be
+// limited.
 type Cause struct {
 	Key       int16 // of the API
 	Principal string
 	ClientID  string
+	IsBroker  bool // no quotas apply; false if the cluster has none
 }
 
 // Client names the sender of the request for a log line. c may be nil.
