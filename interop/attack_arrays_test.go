@@ -30,15 +30,17 @@ func (a *attacker) sendArrays() {
 			}
 			frame := encodeRequest(req)
 			start := time.Now()
+			a.victim.takeSlowest()
 			c := a.dial()
 			for range 3 {
 				if !exchange(c, frame) {
 					c = a.dial()
 				}
 			}
-			if d := time.Since(start); d > time.Second {
-				a.t.Logf("%s with arrays of %v: %v for three requests of %d bytes",
-					kmsg.NameForKey(k.ApiKey), lengths, d.Round(time.Millisecond), len(frame))
+			if d, slowest := time.Since(start), a.victim.takeSlowest(); d > time.Second || slowest > maxLatency {
+				a.t.Logf("%s with arrays of %v: %v for three requests of %d bytes; others waited for %v",
+					kmsg.NameForKey(k.ApiKey), lengths, d.Round(time.Millisecond), len(frame),
+					slowest.Round(time.Millisecond))
 			}
 		}
 	}

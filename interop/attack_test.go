@@ -52,7 +52,7 @@ func TestClientsDoNotDelayOthers(t *testing.T) {
 		{"unread responses", (*attacker).readNothing},
 		{"arrays", (*attacker).sendArrays},
 	} {
-		x := &attacker{t: t, s: s}
+		x := &attacker{t: t, s: s, victim: attacked}
 		attacked.take()
 		undisturbed.take()
 		start := time.Now()
@@ -114,6 +114,7 @@ type normalClient struct {
 	t         *testing.T
 	mu        sync.Mutex
 	latencies []time.Duration
+	slowest   time.Duration // without the wait for earlier records
 }
 
 // Number of normal clients, time between two records of each, and the p99 latency that they may
@@ -147,6 +148,7 @@ func startNormalClient(t *testing.T, s *server) *normalClient {
 func (v *normalClient) run(ctx context.Context, r *rawClient, partition int32) {
 	for due := time.Now(); ctx.Err() == nil; due = due.Add(normalInterval) {
 		time.Sleep(time.Until(due))
+		began := time.Now()
 		offset, err := r.produce(ctx, partition, -1, 1)
 		if err == nil {
 			_, err = r.fetch(ctx, partition, offset)
@@ -157,6 +159,7 @@ func (v *normalClient) run(ctx context.Context, r *rawClient, partition int32) {
 		}
 		v.mu.Lock()
 		v.latencies = append(v.latencies, time.Since(due))
+		v.slowest = max(v.slowest, time.Since(began))
 		v.mu.Unlock()
 	}
 }
@@ -170,6 +173,15 @@ func (v *normalClient) take() []time.Duration {
 	return all
 }
 
+// takeSlowest returns the longest time that one record has taken since the last call.
+func (v *normalClient) takeSlowest() time.Duration {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	slowest := v.slowest
+	v.slowest = 0
+	return slowest
+}
+
 // p99 returns the 99th percentile; an hour if there was no response.
 func p99(latencies []time.Duration) time.Duration {
 	if len(latencies) == 0 {
@@ -181,9 +193,10 @@ func p99(latencies []time.Duration) time.Duration {
 
 // attacker sends requests over many connections.
 type attacker struct {
-	t     *testing.T
-	s     *server
-	conns []net.Conn
+	t      *testing.T
+	s      *server
+	conns  []net.Conn
+	victim *normalClient // may be nil
 }
 
 func (a *attacker) close() {

@@ -32,10 +32,11 @@ type quotas struct {
 	image   *meta.Image
 	shards  int
 
-	usage     quota.Usage
-	unshared  quota.Charges            // not yet sent to the other shards
-	throttles [quota.Request + 1]int64 // times that a client was above a quota of each kind
-	nextLogAt time.Duration
+	usage         quota.Usage
+	unshared      quota.Charges            // not yet sent to the other shards
+	unsharedDebts quota.Charges            // the same for Charge
+	throttles     [quota.Request + 1]int64 // times that a client was above a quota of each kind
+	nextLogAt     time.Duration
 
 	stepStart time.Duration // of the step in which the shard worked for the connections in served
 	served    []*throttle
@@ -57,22 +58,28 @@ func (qs *quotas) charge(q quota.Quota, amount float64) time.Duration {
 	if qs.shards > 1 && qs.unshared.Add(q, amount) {
 		qs.machine.After(usageShareDelay, qs.shareUsage)
 	}
+	wait := qs.usage.Add(qs.machine.Now.Mono, q, amount)
+	qs.reportThrottle(q, wait)
+	return wait
+}
+
+// reportThrottle counts and logs that a client is above a quota, unless its throttle time is 0.
+func (qs *quotas) reportThrottle(q quota.Quota, wait time.Duration) {
 	now := qs.machine.Now.Mono
-	wait := qs.usage.Add(now, q, amount)
 	qs.throttles[q.Kind] += metrics.One(wait > 0)
 	if wait > 0 && now >= qs.nextLogAt {
 		qs.nextLogAt = now + throttleLogInterval
 		qs.machine.Out.Logf(env.Info, "%v is above its quota %v=%.12g: throttled for %v",
 			q.Entity, q.Kind, q.Rate, wait)
 	}
-	return wait
 }
 
 // sharedUsage is what clients have used in the sending shard since its last such message.
 type sharedUsage struct{ Charges []quota.Charge }
 
-func (qs *quotas) shareUsage() {
-	m := sharedUsage{qs.unshared.Take()}
+func (qs *quotas) shareUsage() { qs.sendToOtherShards(sharedUsage{qs.unshared.Take()}) }
+
+func (qs *quotas) sendToOtherShards(m any) {
 	for to := 1; to <= qs.shards; to++ {
 		if to != qs.machine.Index {
 			qs.machine.Out.Send(to, m)

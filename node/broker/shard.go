@@ -65,6 +65,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 	s.replicas.Limits = s.limits
 	s.router = &router{shards: n.shards, image: image, replicas: s.replicas}
 	s.quotas = newQuotas(m, n, image)
+	m.Quotas = s.quotas
 	s.conns = newConnections(m, n, image, s.authorizer, s.quotas, s.dispatch)
 	s.conns.limits = s.limits
 	s.fetches = newFetches(m, n.config, s.router, s.authorizer, rng)

@@ -87,6 +87,7 @@ func (l *leader) refreshSettings() {
 // addHolder notes that a session uses the partition. The group may have been empty before a new one, and its offsets
 // altered.
 func (l *leader) addHolder(h share.Holder) {
+	l.scope.AdoptCause()
 	if !l.holders[h] && l.state != nil {
 		l.state.Confirm()
 		l.Changed()

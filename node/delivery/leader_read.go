@@ -129,5 +129,5 @@ func (l *leader) eachRecord(t *env.Task, b *share.Batch, memory int, visit func(
 
 // runPaced works on a batch of a size in short steps.
 func (l *leader) runPaced(t *env.Task, size int, work func(*record.Compressor) error) error {
-	return l.all.replicas.Pacer().Run(t, size, l.scope.HasEnded, work)
+	return l.all.replicas.Pacer().RunWithinQuota(t, size, l.scope.HasEnded, work)
 }

@@ -30,6 +30,7 @@ type Knobs struct {
 	CleanerHashedKeys  int           `json:",omitzero" small:"1..4"`
 	CleanerPageBits    int           `json:",omitzero" small:"1..5"`
 	CleanerSyncBytes   int           `json:",omitzero" small:"1..2000"`
+	CleanerTurn        time.Duration `json:",omitzero" small:"5ms..500ms"`
 	DrainWork          int           `json:",omitzero" small:"1000..100000"`
 	QuickWork          int           `json:",omitzero" small:"100..20000"`
 	SliceWork          int           `json:",omitzero" small:"1000..20000"`

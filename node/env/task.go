@@ -193,6 +193,9 @@ func (t *Task) Await(condition func() bool) error {
 	return nil
 }
 
+// SetCause sets for whom the task works from now on. Only its function may call it.
+func (t *Task) SetCause(c *Cause) { t.cause, t.out.Cause = c, c }
+
 // Now returns the time of the current step.
 func (t *Task) Now() Time { return t.now }
 

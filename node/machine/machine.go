@@ -18,6 +18,7 @@ type Machine struct {
 	Timers env.Timers[Timer]
 
 	LogLevels env.LogLevels // of the node
+	Quotas    Quotas        // nil: the machine has none
 
 	// MetadataVersion returns the version that the owner has replayed. Requests that are based on a
 	// newer one wait for DeliverPostponed. nil: no request waits.

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -16,6 +17,7 @@ import (
 type Scope struct {
 	m        *Machine
 	tasks    []*env.Task // that are running
+	cause    *env.Cause  // of its tasks; nil: that of the step
 	hasEnded bool
 }
 
@@ -27,6 +29,9 @@ func (m *Machine) NewScope() *Scope { return &Scope{m: m} }
 
 // HasEnded reports whether End was called. A nil scope has ended.
 func (s *Scope) HasEnded() bool { return s == nil || s.hasEnded }
+
+// AdoptCause lets the client of the current work pay for the later tasks of the scope.
+func (s *Scope) AdoptCause() { s.cause = cmp.Or(s.m.Cause(), s.cause) }
 
 // End cancels the tasks of the scope, and drops its timers.
 func (s *Scope) End() {
@@ -44,6 +49,7 @@ func (s *Scope) Start(run func(*env.Task) error, done func(error)) {
 	}
 	s.m.Start(func(t *env.Task) error {
 		s.tasks = append(s.tasks, t)
+		t.SetCause(cmp.Or(s.cause, t.Out().Cause))
 		err := run(t)
 		s.tasks = slices.DeleteFunc(s.tasks, func(other *env.Task) bool { return other == t })
 		return err

@@ -106,6 +106,7 @@ type AppendJob struct {
 	waits   []appendWait // one for each part
 	left    int          // parts without a result
 	caller  appendCaller
+	cause   *env.Cause
 	timeout env.TimerHandle[machine.Timer]
 	single  struct {
 		results [1]AppendResult
@@ -135,6 +136,7 @@ func (w *appendWait) Done(err error) {
 // Start appends the records of a request. caller gets the results, perhaps before Start returns.
 func (j *AppendJob) Start(s *Set, q AppendRequest, from appendCaller) {
 	j.s, j.request, j.left, j.caller = s, q, len(q.Parts), from
+	j.cause = s.Cause()
 	j.allocateResults(len(q.Parts))
 	for i := range q.Parts {
 		j.waits[i], j.results[i] = appendWait{j: j, i: i}, NothingAppended

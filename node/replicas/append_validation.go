@@ -3,6 +3,7 @@ package replicas
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -14,6 +15,10 @@ import (
 
 // Most produced batches are validated at once. If that would make the step long (see decompress.Pacer), a task
 // validates the batch. Later batches of the partition wait behind it, so that their order stays the same.
+
+// maxValidationDebt is the debt (see machine.Quotas) above which a task validates no batch of a client. The batch does
+// not wait for the quota, because those of other clients would wait behind it.
+const maxValidationDebt = 30 * time.Second
 
 // validationQueue holds the parts for one replica that wait for their validation, in their order.
 //
@@ -35,7 +40,8 @@ func (j *AppendJob) validatePart(i int, r *Replica, err error) {
 	}
 	w.invalid = decompress.ErrPostponed
 	if len(r.validations.waiting) == 0 {
-		w.invalid = w.validate(r, j.s.pacer.Quick(len(w.records()), &j.s.Out.Knobs))
+		c := j.s.pacer.Quick(len(w.records()), &j.s.Out.Knobs)
+		j.s.Out.For(j.cause, func() { w.invalid = w.validate(r, c) })
 	}
 	isLong := errors.Is(w.invalid, decompress.ErrLongWork)
 	if !isLong && !errors.Is(w.invalid, decompress.ErrPostponed) {
@@ -80,7 +86,13 @@ func (w *appendWait) isAborted() bool {
 func (q *validationQueue) validateAll(t *env.Task, pacer *decompress.Pacer) error {
 	for len(q.waiting) > 0 {
 		w := q.waiting[0].w
-		work := func(c *record.Compressor) error { return w.validate(w.r, c) }
+		t.SetCause(w.j.cause)
+		work := func(c *record.Compressor) error {
+			if debt, _ := w.j.s.Debt(); debt > maxValidationDebt {
+				return kerr.RequestTimedOut
+			}
+			return w.validate(w.r, c)
+		}
 		if q.waiting[0].isLong {
 			w.invalid = pacer.RunLong(t, w.isAborted, work)
 		} else {

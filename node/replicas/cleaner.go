@@ -24,26 +24,32 @@ const (
 //	all logs that are due, dirtiest first -> open if idle -> Log.Clean -> next log
 //	  ^-- at once if one was compacted, else after log.cleaner.backoff.ms --'
 //
-// Each log has one turn in a round, so that one that is always dirty does not starve the others. The
-// shards of a node have equal shares of the memory and of the rate limit.
+// Each log has one turn in a round, so that one that is always dirty does not starve the others. A topic that has used
+// cleanerTurn is skipped for the rest of the round. A cleaning that takes longer continues beside the rounds; only one
+// does so at a time. The shards of a node have equal shares of the memory and of the rate limit.
 type cleaner struct {
 	shard        *shard
 	replicas     *replicaTable
 	loader       *loader
-	queue        []*Replica    // left in this round
-	current      *Replica      // nil: none is being compacted
-	progressed   bool          // a log was compacted in this round
-	started      bool          // the shard has had a compacted topic
-	enabled      bool          // log.cleaner.enable, and log.cleaner.threads is not 0
-	backoff      time.Duration // log.cleaner.backoff.ms
-	nanosPerByte float64       // of the rate limit
-	busyUntil    time.Duration // when the rate limit allows the bytes so far
+	queue        []*Replica               // left in this round
+	roundTimes   map[*topic]time.Duration // used in this round
+	current      *turn                    // of this round; nil: none
+	long         *turn                    // beside the rounds; nil: none
+	progressed   bool                     // a log was compacted in this round
+	started      bool                     // the shard has had a compacted topic
+	enabled      bool                     // log.cleaner.enable, and log.cleaner.threads is not 0
+	backoff      time.Duration            // log.cleaner.backoff.ms
+	nanosPerByte float64                  // of the rate limit
+	busyUntil    time.Duration            // when the rate limit allows the bytes so far
+	restUntil    time.Duration            // when the share of time allows the work so far
 	metrics      cleanerMetrics
 }
 
 // cleanerStatus is what the cleaner knows about a replica.
 type cleanerStatus struct {
 	failures  int           // in a row; more than 0: the partition is uncleanable
+	skips     int           // rounds in which it was due, but had no turn
+	isLong    bool          // its last cleaning took more than a turn
 	retryAt   time.Duration // no cleaning before this time
 	rollAt    time.Duration // no roll before this time: records may be overdue when they arrive
 	keepUntil time.Duration // no tombstone or marker is removed before this time
@@ -82,6 +88,11 @@ func (c *cleaner) Fired() {
 	}
 	if len(c.queue) == 0 {
 		c.queue, c.progressed = c.dueReplicas(), false
+		clear(c.roundTimes)
+	}
+	for len(c.queue) > 0 && c.mustSkip(c.queue[0]) {
+		c.queue[0].cleaning.skips++
+		c.queue = c.queue[1:]
 	}
 	if len(c.queue) == 0 {
 		c.scheduleNext()
@@ -100,6 +111,11 @@ func (c *cleaner) Fired() {
 	default:
 		c.scheduleNext()
 	}
+}
+
+// mustSkip reports whether a log gets no turn in this round.
+func (c *cleaner) mustSkip(r *Replica) bool {
+	return c.roundTimes[r.topic] >= c.turnLength() || (r.cleaning.isLong && c.long != nil)
 }
 
 // opened gives the next turn to a log that was idle.
@@ -122,7 +138,8 @@ func (c *cleaner) scheduleNext() {
 	}
 }
 
-// dueReplicas returns the replicas that may have something to compact, the dirtiest first.
+// dueReplicas returns the replicas that may have something to compact, the dirtiest first. But those that
+// were skipped come before them, and topics whose long cleanings had their turn come last.
 func (c *cleaner) dueReplicas() (due []*Replica) {
 	if !c.enabled {
 		return nil
@@ -141,15 +158,20 @@ func (c *cleaner) dueReplicas() (due []*Replica) {
 			r.cleaning.failures = 0
 		}
 	}
-	slices.SortStableFunc(due, func(a, b *Replica) int { return cmp.Compare(ratios[b], ratios[a]) })
+	slices.SortStableFunc(due, func(a, b *Replica) int {
+		return cmp.Or(cmp.Compare(a.topic.longCleaningAt, b.topic.longCleaningAt),
+			cmp.Compare(b.cleaning.skips, a.cleaning.skips), cmp.Compare(ratios[b], ratios[a]))
+	})
 	return due
 }
 
 // clean compacts an open log.
 func (c *cleaner) clean(r *Replica) {
 	var stats compact.Stats
-	options := c.options(r)
-	c.current = r
+	x := &turn{c: c, r: r, began: c.shard.Now.Mono, countedAt: c.shard.Now.Mono}
+	options := c.options(x)
+	c.current, r.cleaning.skips = x, 0
+	c.shard.SetTimer(x, c.turnLength())
 	if options.MayRoll {
 		r.cleaning.rollAt = c.shard.Now.Mono + c.backoff
 	}
@@ -167,20 +189,32 @@ func (c *cleaner) clean(r *Replica) {
 		case err != nil && !errors.Is(err, storage.ErrBusy):
 			c.setAside(r, err)
 		}
-		c.current = nil
-		c.scheduleNext()
+		c.endTurn(x)
 	})
 }
 
+// endTurn counts the time of a cleaning that has ended, and schedules the next.
+func (c *cleaner) endTurn(x *turn) {
+	now, r := c.shard.Now.Mono, x.r
+	c.shard.Timers.Cancel(x)
+	if c.long == x {
+		c.long, r.topic.longCleaningAt, c.progressed = nil, now, true
+	} else {
+		c.current, r.cleaning.isLong = nil, x.isPreempted
+		c.roundTimes[r.topic] += now - x.began
+	}
+	c.scheduleNext()
+}
+
 // options returns the resources for the cleaning of a replica.
-func (c *cleaner) options(r *Replica) compact.Options {
-	settings := c.shard.config
+func (c *cleaner) options(x *turn) compact.Options {
+	r, settings := x.r, c.shard.config
 	mapBytes := settings.Int(config.LogCleanerDedupeBufferSize)
 	bufferBytes := settings.Int(config.LogCleanerIOBufferSize)
 	return compact.Options{
 		MapBytes:    mapBytes / int64(settings.NumShards),
 		LoadFactor:  settings.Float(config.LogCleanerIOBufferLoadFactor),
-		BufferBytes: int(bufferBytes) / settings.NumShards, Levels: r.topic.config.Levels, Owner: c,
+		BufferBytes: int(bufferBytes) / settings.NumShards, Levels: r.topic.config.Levels, Owner: x,
 		Compressor: record.NewCompressor(),
 		MayRoll:    c.shard.Now.Mono >= r.cleaning.rollAt,
 	}
@@ -197,28 +231,6 @@ func (c *cleaner) setAside(r *Replica, err error) {
 	if errors.As(err, &damage) {
 		r.Verify(damage.Offset)
 	}
-}
-
-// Throttle applies log.cleaner.io.max.bytes.per.second. cleaner implements compact.Owner.
-func (c *cleaner) Throttle(bytes int) bool {
-	now := c.shard.Now.Mono
-	if bytes == 0 {
-		return now < c.busyUntil
-	}
-	c.busyUntil = max(c.busyUntil, now-minCleanerPause) + time.Duration(float64(bytes)*c.nanosPerByte)
-	if c.busyUntil < now+minCleanerPause {
-		return false
-	}
-	c.shard.After(c.busyUntil-now, func() {}) // the machine takes a step then
-	return true
-}
-
-// MayPurge reports whether the current log may lose expired tombstones and markers.
-func (c *cleaner) MayPurge() bool { return c.current.cleaning.mayPurge(c.shard.Now.Mono) }
-
-// IsCancelled reports whether the current cleaning has to end.
-func (c *cleaner) IsCancelled() bool {
-	return !c.enabled || c.shard.stopping || !c.current.state.isInService() || c.current.moving.isRunning
 }
 
 // KeepTombstones keeps expired tombstones and markers for replica.lag.time.max.ms. A reader that must

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -52,6 +53,17 @@ func (p *OffsetsPart) isBoundary(*Replica) bool {
 
 // Serve looks up the offsets.
 func (q OffsetsRequest) Serve(s *Set, _ int, reply func([]OffsetsResult)) {
+	needsSearch := func(p OffsetsPart) bool { return !p.isBoundary(nil) }
+	if _, hasQuota := s.Debt(); hasQuota && slices.ContainsFunc(q.Parts, needsSearch) {
+		s.timeSearches.add(s, q, reply)
+		return
+	}
+	q.lookUp(s, reply)
+}
+
+// lookUp looks up the offsets of all parts at the same time.
+func (q OffsetsRequest) lookUp(s *Set, reply func([]OffsetsResult)) {
+	cause := s.Cause() // a log may have to be opened first
 	forEach(s, q.Parts, (*OffsetsPart).PartitionKey, (*OffsetsPart).isBoundary, reply,
 		func(p *OffsetsPart, r *Replica, err error, res *OffsetsResult, finish func()) {
 			res.Offset, res.Timestamp, res.Epoch = -1, -1, -1
@@ -78,7 +90,7 @@ func (q OffsetsRequest) Serve(s *Set, _ int, reply func([]OffsetsResult)) {
 				finish()
 				return
 			}
-			s.searchTime(p, r, res, finish)
+			s.Out.For(cause, func() { s.searchTime(p, r, res, finish) })
 		})
 }
 

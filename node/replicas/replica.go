@@ -23,6 +23,8 @@ type topic struct {
 
 	traffic       traffic
 	remoteTraffic tier.Traffic
+
+	longCleaningAt time.Duration // when the last cleaning ended that ran beside the rounds of the cleaner
 }
 
 // Replica is the replica of a partition on this shard, from its assignment to its deletion. It joins a log and its

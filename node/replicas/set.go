@@ -44,6 +44,7 @@ type Set struct {
 	writeGroup     writeGroup
 	refused        refusedBatches
 	watches        map[watchKey]*watch
+	timeSearches   timeSearches
 	leaderThrottle throttle // for records sent to followers
 	traffic        traffic  // of all topics, including deleted ones
 
@@ -99,11 +100,13 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 		writeGroup:     writeGroup{machine: m},
 		refused:        refusedBatches{first: map[refusalKey]refusal{}},
 		watches:        map[watchKey]*watch{},
+		timeSearches:   timeSearches{},
 		leaderThrottle: throttle{shard: sh, key: config.LeaderReplicationThrottledRate},
 		dirs:           logDirs{shard: sh, offline: map[string]bool{}, space: map[string]logdir.Space{}},
 		isrChanges:     isrChanges{shard: sh},
 		idleLogs:       idleLogs{shard: sh, closeAfter: node.Duration(config.LogMaxIdleMs)},
 	}
+	s.pacer.Machine = m
 	s.dirAssignments = dirAssignments{shard: sh, dirs: &s.dirs}
 	s.journals = journals{shard: sh, dirs: &s.dirs}
 	s.loader = loader{shard: sh, replicas: &s.replicas, journals: &s.journals}
@@ -115,7 +118,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.sizeChecker = sizeChecker{shard: sh}
 	s.scrubber = scrubber{shard: sh, replicas: &s.replicas, loader: &s.loader}
 	s.repairer = repairer{shard: sh, active: &s.active, links: map[int32]*machine.Link{}}
-	s.cleaner = cleaner{shard: sh, replicas: &s.replicas, loader: &s.loader}
+	s.cleaner = cleaner{shard: sh, replicas: &s.replicas, loader: &s.loader, roundTimes: map[*topic]time.Duration{}}
 	s.tiering = newTiering(sh, &s.loader)
 	machine.AddReceiver(m, s)
 	machine.AddReceiver[message.Replicas](m, s)

@@ -1,6 +1,10 @@
 package replicas
 
 import (
+	"cmp"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"odradek/node/config"
 	"odradek/node/meta"
 	"odradek/node/partition"
@@ -57,8 +61,36 @@ type MarkerPart struct {
 // PartitionKey returns the key of the partition.
 func (p *MarkerPart) PartitionKey() meta.PartitionKey { return p.Key }
 
-// Serve appends the markers.
+// sliceMarkers is how many markers are appended in one step.
+const sliceMarkers = 100
+
+// Serve appends the markers. Many are appended in several turns, which do not wait for commits: one partition without
+// enough replicas must not keep the transactions of the others open.
 func (q MarkerRequest) Serve(s *Set, _ int, reply func([]int16)) {
+	size := min(cmp.Or(s.Out.Knobs.SliceParts, sliceMarkers), sliceMarkers)
+	if len(q.Parts) <= size {
+		q.appendAll(s, reply)
+		return
+	}
+	codes, left := make([]int16, len(q.Parts)), len(q.Parts)
+	var appendFrom func(first int)
+	appendFrom = func(first int) {
+		end := min(first+size, len(q.Parts))
+		MarkerRequest{q.Parts[first:end]}.appendAll(s, func(some []int16) {
+			left -= copy(codes[first:], some)
+			if left == 0 {
+				reply(codes)
+			}
+		})
+		if end < len(q.Parts) {
+			s.TakeTurn(int16(kmsg.WriteTxnMarkers), func() { appendFrom(end) })
+		}
+	}
+	appendFrom(0)
+}
+
+// appendAll appends the markers in this step, as far as their logs are open.
+func (q MarkerRequest) appendAll(s *Set, reply func([]int16)) {
 	forEach(s, q.Parts, (*MarkerPart).PartitionKey, func(*MarkerPart, *Replica) bool { return false }, reply,
 		func(p *MarkerPart, r *Replica, err error, code *int16, finish func()) {
 			w := &markerWait{code, finish}

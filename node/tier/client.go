@@ -19,6 +19,9 @@ const (
 	itemOverhead = 256
 	// failurePause is for how long readers get the error of a load, before it is repeated.
 	failurePause = 500 * time.Millisecond
+	// A load is charged to the request time of the client that causes it: so much, and so much for each byte.
+	loadTime        = time.Millisecond
+	loadTimePerByte = 2 * time.Nanosecond
 )
 
 // ErrPending means that a Log without a task needs data that is being loaded.
@@ -82,6 +85,7 @@ func (c *Client) add(x *item) {
 	c.queue = append(c.queue, x)
 	x.isUnused = true
 	c.unusedBytes += x.bytes
+	c.Machine.Charge(loadTime + time.Duration(x.bytes)*loadTimePerByte)
 	c.startLoads()
 }
 
@@ -93,13 +97,14 @@ func (c *Client) setUsed(x *item) {
 	}
 }
 
-// mayReadAhead reports whether a further load delays no reader, and leaves room for what readers need.
+// mayReadAhead reports whether a further load delays no reader, leaves room for what readers need, and is within the
+// quota of the current one.
 func (c *Client) mayReadAhead() bool {
-	return c.loads < parallelLoads && c.unusedBytes < c.CacheBytes/2
+	return c.loads < parallelLoads && c.unusedBytes < c.CacheBytes/2 && !c.Machine.IsInDebt()
 }
 
-// isOverloaded reports whether so many loads wait that a fetch should come again later.
-func (c *Client) isOverloaded() bool { return len(c.queue) >= 8*parallelLoads }
+// isOverloaded reports whether a fetch should come again later, because many loads wait or its client is in debt.
+func (c *Client) isOverloaded() bool { return len(c.queue) >= 8*parallelLoads || c.Machine.IsInDebt() }
 
 func (c *Client) startLoads() {
 	for len(c.queue) > 0 && c.loads < cmp.Or(c.Machine.Out.Knobs.StoreLoads, parallelLoads) {

@@ -36,18 +36,30 @@ func (b *bucket) usedAt(now time.Duration) float64 {
 
 // Add counts an amount and returns the throttle time: 0 if the account is within its quota.
 func (u *Usage) Add(now time.Duration, q Quota, amount float64) time.Duration {
+	// As in Kafka, these amounts cause a wait of one window at most. Otherwise a pause of the process, which counts as
+	// processing time, would stop a client for minutes.
+	return u.add(now, q, amount, q.Kind == Request || q.Kind == Connection)
+}
+
+// AddDebt is Add for an amount that counts in full, whatever its kind. A change of the quota forgives it.
+func (u *Usage) AddDebt(now time.Duration, q Quota, amount float64) time.Duration {
+	return u.add(now, q, amount, false)
+}
+
+func (u *Usage) add(now time.Duration, q Quota, amount float64, isCapped bool) time.Duration {
 	if q.Rate == 0 || math.IsInf(q.Rate, 1) {
 		return 0
 	}
 	b := u.bucket(now, q.Account)
-	*b = bucket{b.usedAt(now) + amount, now, q.Rate}
-	if q.Kind != Request && q.Kind != Connection {
-		return seconds(b.used/q.Rate - u.Burst.Seconds())
+	used, most := b.usedAt(now), q.Rate*(u.Burst+u.Window).Seconds()
+	if b.rate != q.Rate && (q.Kind == Request || q.Kind == Connection) {
+		used = min(used, most)
 	}
-	// As in Kafka, these wait for one window at most. Otherwise a pause of the process, which counts as
-	// processing time, would stop a client for minutes.
-	b.used = min(b.used, q.Rate*(u.Burst+u.Window).Seconds())
-	return min(seconds(b.used/q.Rate-u.Burst.Seconds()), u.Window)
+	*b = bucket{used + amount, now, q.Rate}
+	if isCapped {
+		b.used = min(b.used, max(used, most))
+	}
+	return seconds(b.used/q.Rate - u.Burst.Seconds())
 }
 
 // Throttle returns the time until an account is within its quota again.

@@ -3,8 +3,10 @@ package decompress
 import (
 	"cmp"
 	"errors"
+	"time"
 
 	"odradek/node/env"
+	"odradek/node/machine"
 	"odradek/node/record"
 	"odradek/node/storage/diskio"
 )
@@ -17,8 +19,10 @@ import (
 //	                     '--ErrLongWork--> from the beginning in a task, one batch at a time, in slices (RunLong)
 //
 // So a shard holds the state of at most two decompressions, and usual batches do not wait for long ones. Work is
-// in the units of record.Compressor.Meter.
+// in the units of record.Compressor.Meter. It is charged to the quota of the client that causes it.
 type Pacer struct {
+	Machine *machine.Machine // of the shard; at first one without quotas
+
 	quick, long *record.Compressor
 	spent       int  // work of quick since Drained
 	left        int  // work that the current use of quick may do
@@ -33,6 +37,9 @@ const (
 	sliceWork        = 1 << 20  // between two pauses of a task
 )
 
+// workTime is the processing time that is charged for one unit of work.
+const workTime = 2 * time.Nanosecond
+
 // Errors of the Compressor that Quick returns.
 var (
 	ErrPostponed = errors.New("enough was decompressed for this batch of events")
@@ -41,7 +48,7 @@ var (
 
 // NewPacer returns a Pacer for one shard.
 func NewPacer() *Pacer {
-	p := &Pacer{quick: record.NewCompressor(), long: record.NewCompressor()}
+	p := &Pacer{Machine: &machine.Machine{}, quick: record.NewCompressor(), long: record.NewCompressor()}
 	p.quick.Meter = p.meterQuick
 	return p
 }
@@ -65,6 +72,7 @@ func (p *Pacer) meterQuick(work int) error {
 		return ErrPostponed
 	}
 	p.spent += work
+	p.charge(min(work, p.left))
 	if work >= p.left {
 		return ErrLongWork
 	}
@@ -72,36 +80,86 @@ func (p *Pacer) meterQuick(work int) error {
 	return nil
 }
 
+func (p *Pacer) charge(work int) { p.Machine.Charge(time.Duration(work) * workTime) }
+
 // Work is work on one batch. It may be started several times, and returns the errors of the Compressor.
 type Work func(*record.Compressor) error
 
-// Run does the work on a batch of this size, in bytes. Long work ends with ErrBusy when isAborted reports true.
+// Run does the work on a batch of this size, in bytes. Long work ends with ErrBusy when isAborted reports true. It does
+// not wait for the quota, so the caller has to limit how much work it begins.
 func (p *Pacer) Run(t *env.Task, size int, isAborted func() bool, work Work) error {
+	return p.run(job{t, isAborted, work, false}, size)
+}
+
+// RunWithinQuota is Run, but the work begins only while the cause of the task is not in debt. That may take minutes, in
+// which the work of others goes on.
+func (p *Pacer) RunWithinQuota(t *env.Task, size int, isAborted func() bool, work Work) error {
+	return p.run(job{t, isAborted, work, true}, size)
+}
+
+// RunLong is Run for work that has ended with ErrLongWork.
+func (p *Pacer) RunLong(t *env.Task, isAborted func() bool, work Work) error {
+	return p.runLong(job{t, isAborted, work, false})
+}
+
+// job is the work of a task.
+type job struct {
+	t             *env.Task
+	isAborted     func() bool
+	work          Work
+	waitsForQuota bool
+}
+
+func (p *Pacer) run(j job, size int) error {
 	for {
-		err := work(p.Quick(size, &t.Out().Knobs))
+		if err := p.awaitQuota(j); err != nil {
+			return err
+		}
+		err := j.work(p.Quick(size, &j.t.Out().Knobs))
 		if errors.Is(err, ErrLongWork) {
-			return p.RunLong(t, isAborted, work)
+			return p.runLong(j)
 		}
 		if !errors.Is(err, ErrPostponed) {
 			return err
 		}
-		if err := t.Yield(); err != nil {
+		if err := j.t.Yield(); err != nil {
 			return err
 		}
 	}
 }
 
-// RunLong is Run for work that has ended with ErrLongWork.
-func (p *Pacer) RunLong(t *env.Task, isAborted func() bool, work Work) error {
-	if err := t.Await(func() bool { return !p.isLongBusy }); err != nil {
-		return err
+func (p *Pacer) runLong(j job) error {
+	for p.isLongBusy || (j.waitsForQuota && p.Machine.IsInDebt()) {
+		if err := p.awaitQuota(j); err != nil {
+			return err
+		}
+		if err := j.t.Await(func() bool { return !p.isLongBusy }); err != nil {
+			return err
+		}
 	}
-	p.isLongBusy, p.long.Meter = true, SliceMeter(t, isAborted)
-	err := t.Yield() // otherwise all tasks that wait might do their first slice in one step
+	pause := SliceMeter(j.t, j.isAborted)
+	p.isLongBusy = true
+	p.long.Meter = func(work int) error {
+		p.charge(work)
+		return pause(work)
+	}
+	err := j.t.Yield() // otherwise all tasks that wait might do their first slice in one step
 	if err == nil {
-		err = work(p.long)
+		err = j.work(p.long)
 	}
 	p.isLongBusy, p.long.Meter = false, nil
+	return err
+}
+
+// awaitQuota returns when a job may begin, or with ErrBusy if it is aborted before.
+func (p *Pacer) awaitQuota(j job) error {
+	if !j.waitsForQuota {
+		return nil
+	}
+	err := p.Machine.AwaitQuota(j.t, j.isAborted)
+	if err == nil && p.Machine.IsInDebt() {
+		return diskio.ErrBusy
+	}
 	return err
 }
 

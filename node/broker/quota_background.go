@@ -1,0 +1,54 @@
+package broker
+
+// The methods of this file are machine.Quotas. They count work whose time no step of a connection measures: the
+// reading of records, and loads from the object store. That time is estimated, so that a pause of the process cannot
+// inflate it. Therefore, unlike measured time, none of it is forgiven.
+
+import (
+	"slices"
+	"time"
+
+	"odradek/node/access/quota"
+	"odradek/node/env"
+)
+
+// requestQuota returns the request_percentage of a cause.
+func (qs *quotas) requestQuota(c *env.Cause) quota.Quota {
+	if c.IsBroker {
+		return quota.Quota{}
+	}
+	return qs.image.Quotas().Find(quota.Request, quota.Client{Principal: c.Principal, ID: c.ClientID})
+}
+
+// Charge counts processing time, unless the duration of the current step is counted for the same account.
+func (qs *quotas) Charge(c *env.Cause, d time.Duration) {
+	q := qs.requestQuota(c)
+	isMeasured := func(t *throttle) bool { return t.quotas[quota.Request] == q }
+	if q.Rate == 0 || slices.ContainsFunc(qs.served, isMeasured) {
+		return
+	}
+	amount := 100 * d.Seconds()
+	if qs.shards > 1 && qs.unsharedDebts.Add(q, amount) {
+		qs.machine.After(usageShareDelay, qs.shareDebts)
+	}
+	qs.reportThrottle(q, qs.usage.AddDebt(qs.machine.Now.Mono, q, amount))
+}
+
+// Debt returns the throttle time beyond one window. Requests alone never cause that much, so they do not starve the
+// client's other work.
+func (qs *quotas) Debt(c *env.Cause) (debt time.Duration, hasQuota bool) {
+	q := qs.requestQuota(c)
+	return max(0, qs.usage.Throttle(qs.machine.Now.Mono, q)-qs.usage.Window), q.Rate != 0
+}
+
+// sharedDebts is sharedUsage for Charge.
+type sharedDebts struct{ Charges []quota.Charge }
+
+func (qs *quotas) shareDebts() { qs.sendToOtherShards(sharedDebts{qs.unsharedDebts.Take()}) }
+
+// Receive counts the debts.
+func (m sharedDebts) Receive(qs *quotas, _ int) {
+	for _, c := range m.Charges {
+		qs.usage.AddDebt(qs.machine.Now.Mono, c.Quota, c.Amount)
+	}
+}

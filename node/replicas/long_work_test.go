@@ -1,0 +1,62 @@
+package replicas
+
+import (
+	"testing"
+	"time"
+
+	"odradek/node/env"
+	"odradek/node/machine"
+)
+
+func TestManyMarkersAreAppendedInTurns(t *testing.T) {
+	s := newAppendOrder(1)
+	var codes []int16
+	MarkerRequest{make([]MarkerPart, 10_000)}.Serve(s.Set, 0, func(all []int16) { codes = all })
+	turns := 0
+	for ; codes == nil; turns++ {
+		machine.NextTurn{}.Receive(s.Machine, 0)
+	}
+	if turns < 20 || len(codes) != 10_000 || codes[0] == 0 || codes[9999] != codes[0] {
+		t.Errorf("%d results after %d turns; the first is %d", len(codes), turns, codes[0])
+	}
+}
+
+func TestABusyCleanerRestsForHalfOfTheTime(t *testing.T) {
+	s := newAppendOrder(0)
+	x, worked := &turn{c: &s.cleaner}, time.Duration(0)
+	for isPaused := false; s.Now.Mono < 10*time.Minute; {
+		s.Now.Mono += 100 * time.Millisecond
+		if isPaused {
+			isPaused = x.Throttle(0)
+			continue
+		}
+		worked += 100 * time.Millisecond
+		isPaused = x.Throttle(1)
+	}
+	if worked < 5*time.Minute || worked > 5*time.Minute+cleanerTurn {
+		t.Errorf("it has worked for %v of 10 minutes", worked)
+	}
+}
+
+// debtor is a machine.Quotas with one client that is deep in debt.
+type debtor string
+
+func (debtor) Charge(*env.Cause, time.Duration) {}
+
+func (d debtor) Debt(c *env.Cause) (time.Duration, bool) {
+	if c.Principal == string(d) {
+		return time.Hour, true
+	}
+	return 0, true
+}
+
+func TestLongBatchesOfAClientInDebtDoNotDelayThoseOfOthers(t *testing.T) {
+	s, b := newAppendOrder(1), batchOfZeros(t, 16<<20)
+	s.Quotas = debtor("a")
+	for _, principal := range []string{"a", "a", "a", "b"} {
+		s.Out.For(&env.Cause{Principal: principal}, func() { s.produce(principal, 0, b) })
+	}
+	if drains := s.run(); drains < 16 || drains > 32 || len(s.finished) != 4 {
+		t.Errorf("%d responses after %d drains; one batch takes 16", len(s.finished), drains)
+	}
+}
