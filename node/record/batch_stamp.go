@@ -18,6 +18,13 @@ func (b Batch) SetProducer(id int64, epoch int16, sequence int32) {
 	b.setCRC()
 }
 
+// SetCreateTime changes the timestamp of a batch in which all records have the same, and recomputes the CRC.
+func (b Batch) SetCreateTime(ms int64) {
+	be.PutUint64(b[atBaseTime:], uint64(ms))
+	be.PutUint64(b[atMaxTime:], uint64(ms))
+	b.setCRC()
+}
+
 // SetMaxTimestampAppendTime makes ms the timestamp of every record (LogAppendTime), and recomputes
 // the CRC.
 func (b Batch) SetMaxTimestampAppendTime(ms int64) { b.setMaxTimestamp(LogAppendTime, ms) }

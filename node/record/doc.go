@@ -6,8 +6,8 @@
 //	bytes from a log or a peer --Batches, Check--> Batch --Read(Budget)--> Reader, at one record after the other
 //	Record ... --Builder--> Batch
 //
-// Read is the only way to decode stored records, and Filter and the lookups by time use it, too. It streams, and its
-// Budget limits work and memory. internal/house checks that no other package of a node decodes records.
+// Read is the only way to decode stored records, and Filter, Index and the lookups by time use it, too. It streams,
+// and its Budget limits work and memory. internal/house checks that no other package of a node decodes records.
 //
 // Start reading with Batch (batch.go), Validate (validate.go) and Read (reader.go). All integers are big-endian:
 //

@@ -127,7 +127,7 @@ func (f *Filter) writeKept(w io.Writer, shift int64) error {
 		_, err := w.Write(piece)
 		return err
 	}
-	var numbers, head []byte
+	var head []byte
 	i, left := -1, f.count
 	for r, err := range Read(f.source, Budget{Compressor: f.Compressor}) {
 		if err != nil || left == 0 {
@@ -138,13 +138,20 @@ func (f *Filter) writeKept(w io.Writer, shift int64) error {
 			continue
 		}
 		left--
-		numbers = binary.AppendVarint(append(numbers[:0], 0), r.timeDelta+shift) // no attributes
-		numbers = binary.AppendVarint(numbers, r.Offset-f.source.BaseOffset())
-		head = append(binary.AppendVarint(head[:0], int64(len(numbers)+r.Remaining())), numbers...)
+		head = r.appendHead(head[:0], shift)
 		if err := write(head); err != nil {
 			return err
 		}
 		r.stream(r.Remaining(), write) // the next iteration has its error
 	}
 	return nil
+}
+
+// appendHead appends the encoding of the record up to its key, with shift ms added to its timestamp delta. No field may
+// have been read.
+func (r *Reader) appendHead(dst []byte, shift int64) []byte {
+	var buffer [1 + 2*binary.MaxVarintLen64]byte
+	numbers := binary.AppendVarint(buffer[:1], r.timeDelta+shift) // no attributes
+	numbers = binary.AppendVarint(numbers, r.Offset-r.batch.BaseOffset())
+	return append(binary.AppendVarint(dst, int64(len(numbers)+r.Remaining())), numbers...)
 }
