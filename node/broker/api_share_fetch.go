@@ -2,8 +2,8 @@ package broker
 
 // ShareFetch, key 78, versions 1 and 2 (KIP-932). Version 2 adds the acquire mode (KIP-1206) and renewals (KIP-1222).
 //
-// The response is sent when the acknowledgements in the request are durable. It has whole batches, and the ranges of
-// offsets in them that the member has acquired. Package delivery carries the request out.
+// The response is sent when the acknowledgements in the request are durable. It has batches or excerpts of them, and
+// the ranges of offsets in them that the member has acquired. Package delivery carries the request out.
 
 import (
 	"slices"
@@ -23,6 +23,10 @@ const (
 	recordLimitMode    = 1       // ShareAcquireMode; 0 is batch_optimized
 	maxShareFetchBytes = 8 << 20 // unlike those of Fetch, the records of a response are in memory
 	maxShareMemberID   = 36      // characters, as in Kafka
+
+	// usualMaxRecords is the default of clients. A consumer that requests fewer may have slow jobs, and librdkafka
+	// cannot choose record_limit. So it gets a whole batch only if that is at most twice as many.
+	usualMaxRecords = 500
 )
 
 func init() { addHandler((*shard).shareFetch) }
@@ -54,6 +58,9 @@ func newShareFetch(req *kmsg.ShareFetchRequest) delivery.Request {
 			Records: int(req.MaxRecords), Bytes: int(req.MaxBytes), RangeSize: int(req.BatchSize),
 			IsExact: req.ShareAcquireMode == recordLimitMode,
 		},
+	}
+	if req.MaxRecords < usualMaxRecords {
+		q.Budget.MaxExtra = q.Budget.Records
 	}
 	for _, t := range req.Topics {
 		for _, p := range t.Partitions {

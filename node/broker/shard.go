@@ -87,7 +87,7 @@ func newShard(n *node, index int, rng *rand.Rand) *shard {
 
 	forDelivery := &delivery.Shard{Machine: m, Shards: n.shards, Image: image, Config: n.config, Limits: s.limits}
 	s.shareSessions = delivery.NewSessions(forDelivery, s.authorizer)
-	s.sharePartitions = delivery.NewPartitions(forDelivery, s.replicas, deliveryCluster{s.coordinators})
+	s.sharePartitions = delivery.NewPartitions(forDelivery, s.replicas, deliveryCluster{s.coordinators}, s.authorizer)
 	return s
 }
 

@@ -20,7 +20,8 @@ var groupKeys = sortedKeys([]Key{
 		"With key, a share group gets the records of a key one at a time, in the order of the log.",
 	},
 	{
-		"odradek.share.partition.max.waiting.records", integer, new("10000"), between(1, 10000), Supported | Unlisted,
+		"odradek.share.partition.max.waiting.records", integer, new("100000"), between(1, 100000),
+		Supported | Unlisted,
 		"Records of a partition that may wait for their key or backoff while later ones are delivered.",
 	},
 	{

@@ -20,6 +20,7 @@ const (
 // chunk is the result of one read. Its batches follow one another without gaps.
 type chunk struct {
 	batches []share.Batch
+	indexes map[int64]*record.Index // of some batches, by base offset; nil: it cannot have one
 	bytes   int
 }
 
@@ -60,10 +61,57 @@ type cacheMemory struct {
 func (c *cache) batchAt(offset int64) *share.Batch {
 	for _, x := range slices.Backward(c.chunks) {
 		if x.batches[0].From <= offset && offset < x.end() {
-			return &x.batches[sort.Search(len(x.batches), func(i int) bool { return offset < x.batches[i].To })]
+			return &x.batches[x.search(offset)]
 		}
 	}
 	return nil
+}
+
+// search returns the position of the first batch that ends after an offset.
+func (c *chunk) search(offset int64) int {
+	return sort.Search(len(c.batches), func(i int) bool { return offset < c.batches[i].To })
+}
+
+// chunkOf returns the chunk that has these very bytes, or nil. A later read may find the batch compacted.
+func (c *cache) chunkOf(b record.Batch) *chunk {
+	for i := range c.chunks {
+		x := &c.chunks[i]
+		if at := x.search(b.BaseOffset()); at < len(x.batches) && x.batches[at].Data != nil &&
+			&x.batches[at].Data[0] == &b[0] {
+			return x
+		}
+	}
+	return nil
+}
+
+// index returns what addIndex has added for a batch.
+func (c *cache) index(b record.Batch) (index *record.Index, isKnown bool) {
+	if x := c.chunkOf(b); x != nil {
+		index, isKnown = x.indexes[b.BaseOffset()]
+	}
+	return index, isKnown
+}
+
+// addIndex keeps the index of a batch for as long as the batch, and empties caches while the memory exceeds a limit.
+func (c *cache) addIndex(m *cacheMemory, b record.Batch, index *record.Index, limit int) {
+	x := c.chunkOf(b)
+	if _, isKnown := c.index(b); isKnown || x == nil {
+		return
+	}
+	if x.indexes == nil {
+		x.indexes = map[int64]*record.Index{}
+	}
+	x.indexes[b.BaseOffset()] = index
+	if index == nil {
+		return
+	}
+	bytes := index.Bytes() + 2*batchBytes
+	x.bytes += bytes
+	m.bytes += bytes
+	m.caches.MoveToBack(c.place)
+	for m.bytes > limit {
+		m.caches.Front().Value.(*cache).clear(m)
+	}
 }
 
 // add adds a chunk, and first empties other caches while the memory would exceed a limit.

@@ -40,6 +40,8 @@ type call struct {
 	deadline time.Duration
 	bytes    int // of all acquired batches
 	refused  int // partitions that cannot be fetched from
+
+	hasExcerpts bool // a result is trimmed
 }
 
 func (c *call) start() {
@@ -170,7 +172,7 @@ func (c *call) proceed() {
 // isSatisfied reports whether the call waits no longer.
 func (c *call) isSatisfied() bool {
 	hasEnough := c.bytes > 0 && (c.bytes >= c.request.MinBytes || c.all.bytes > c.all.maxBatchBytes())
-	return c.refused > 0 || hasEnough || c.all.Now.Mono >= c.deadline
+	return c.refused > 0 || c.hasExcerpts || hasEnough || c.all.Now.Mono >= c.deadline
 }
 
 // Fired is called at the deadline.
@@ -187,7 +189,8 @@ func (c *call) visit() {
 	to, keys, rest := c.all.nextSlice(c.toVisit)
 	c.toVisit = rest
 	c.inFlight++
-	q := acquireRequest{c.id, c.session.member.Group, c.session.holder, keys, c.request.Budget}
+	s := c.session
+	q := acquireRequest{c.id, s.member.Group, s.holder, s.client.Owner(), keys, c.request.Budget}
 	machine.SendRequest(c.all.Machine, to, c.all.Image.Version(), q, func(a acquireResponse) {
 		c.inFlight--
 		if !c.request.Budget.IsSpent() { // it was not cancelled meanwhile
@@ -199,6 +202,9 @@ func (c *call) visit() {
 			c.refuse(x.Key, x.FetchCode)
 			if r := c.result(x.Key); r.FetchCode == 0 {
 				r.Delivery = r.Merge(x.Delivery)
+			}
+			if x.isTrimmed {
+				c.toVisit, c.hasExcerpts = without(c.toVisit, x.Key), true
 			}
 		}
 		if c.bytes > 0 { // the locks are running while it waits for MinBytes

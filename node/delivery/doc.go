@@ -11,6 +11,8 @@
 // the partitions of its session one after the other, so that they share its limits. If it finds nothing, it waits in
 // the queue of each of them. A partition that has records wakes one call at a time.
 //
+// A visit (visit.go) replaces a batch by an excerpt if it has acquired only a small part of it (trim.go).
+//
 // A leader (leader.go) runs the state machine of package share for one group, one partition and one leader epoch. It
 // exists while sessions use it, or it has something to write.
 package delivery

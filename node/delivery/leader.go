@@ -8,6 +8,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/meta"
 	"odradek/node/replicas"
 	"odradek/node/share"
 )
@@ -26,6 +27,7 @@ type leader struct {
 	replica  *replicas.Replica
 	epoch    int32
 	settings groupSettings
+	owner    string // of the last session, and of the memory that the leader keeps beyond it
 
 	state      *share.Partition // nil: it is being loaded
 	stateEpoch int32
@@ -80,7 +82,7 @@ func (l *leader) refreshSettings() {
 		l.end(0)
 	default:
 		l.state.Settings = s.Settings
-		l.state.Settings.MaxUnfinished = l.all.maxUnfinished()
+		l.state.Settings.MaxUnfinished, l.state.Settings.MaxRanges = l.all.maxUnfinished(), l.maxRanges()
 	}
 }
 
@@ -202,9 +204,13 @@ func (l *leader) warnIfFull() {
 				"odradek.share.partition.max.waiting.records, or add brokers", l, l.state.Settings.MaxUnfinished)
 			return
 		}
-		l.all.Out.LogLimited(env.Info, "%v: %d records wait for their key, backoff or dead letter, which reaches "+
-			"odradek.share.partition.max.waiting.records. Later records are delivered when some of these are "+
-			"finished. The oldest unfinished offset is %d", l, l.state.Waiting(), l.state.Start())
+		limit := "odradek.share.partition.max.waiting.records"
+		if l.state.IsStateFull() {
+			limit = "the size of its stored state (max.message.bytes of " + meta.ShareStateTopic + ")"
+		}
+		l.all.Out.LogLimited(env.Info, "%v: %d records wait for their key, backoff or dead letter, which reaches %s. "+
+			"Later records are delivered when some of these are finished. The oldest unfinished offset is %d",
+			l, l.state.Waiting(), limit, l.state.Start())
 	}
 }
 
@@ -214,6 +220,8 @@ func (l *leader) end(code int16) {
 	ps := l.all
 	l.scope.End()
 	l.abandonRead()
+	l.keepBackoffs()
+	l.dropLetters()
 	delete(ps.leaders[l.key.Partition], l.key.Group)
 	if len(ps.leaders[l.key.Partition]) == 0 {
 		delete(ps.leaders, l.key.Partition)

@@ -93,7 +93,7 @@ func (l *leader) readKeys(t *env.Task, c *chunk) error {
 		}
 		b.To = min(b.To, b.From+left)
 		b.Keys = make([]share.Key, b.To-b.From)
-		err := l.eachRecord(t, b, 0, func(r *record.Reader) error {
+		err := l.eachRecord(t, b, func(r *record.Reader) error {
 			key, err := r.KeyID()
 			b.Keys[r.Offset-b.From] = share.KeyOf(key)
 			return err
@@ -111,11 +111,10 @@ func (l *leader) readKeys(t *env.Task, c *chunk) error {
 	return nil
 }
 
-// eachRecord calls visit for the records in the range of a batch. The fields that it loads may take memory bytes
-// together. It may begin again with the first.
-func (l *leader) eachRecord(t *env.Task, b *share.Batch, memory int, visit func(*record.Reader) error) error {
+// eachRecord calls visit for the records in the range of a batch. It may begin again with the first.
+func (l *leader) eachRecord(t *env.Task, b *share.Batch, visit func(*record.Reader) error) error {
 	return l.runPaced(t, len(b.Data), func(c *record.Compressor) error {
-		for r, err := range record.Read(b.Data, record.Budget{Compressor: c, Memory: memory}) {
+		for r, err := range record.Read(b.Data, record.Budget{Compressor: c}) {
 			if err == nil && r.Offset >= b.From && r.Offset < b.To {
 				err = visit(r)
 			}

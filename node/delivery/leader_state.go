@@ -121,6 +121,7 @@ func (l *leader) activate(stored *kmsg.ReadShareGroupStateResponseTopicPartition
 		}
 	}
 	l.state, l.stateEpoch = share.NewPartition(l.all.Now.Mono, l.settings.Settings, start, ranges), stored.StateEpoch
+	l.resumeBackoffs()
 	if stored.StartOffset < 0 {
 		l.state.Confirm() // otherwise the next leader could choose a later one
 	}

@@ -2,14 +2,21 @@ package delivery
 
 // Clients choose the number of groups and sessions, so the limits of each do not bound the memory of a shard.
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+
+	"odradek/node/config"
+	"odradek/node/meta"
+)
 
 const (
 	shardRecords  = 1 << 20 // unfinished records of a shard, from which on each share partition gets an equal part
 	minUnfinished = 16      // least such part
 )
 
-// maxBatchBytes returns the limit for the batches of the caches, that of the visits, and that of the waiting calls.
+// maxBatchBytes returns the limit for the batches of the caches. Those of the visits, the waiting calls and the dead
+// letters have the same one each.
 func (s *Shard) maxBatchBytes() int { return cmp.Or(s.Out.Knobs.ShareCacheBytes, cacheBytes) }
 
 func (s *Shard) maxRecords() int { return cmp.Or(s.Out.Knobs.ShareRecords, shardRecords) }
@@ -42,5 +49,55 @@ func (v *visit) countBytes(n int) {
 	v.all.visitBytes += n
 	if v.Budget.HasRecords && v.all.visitBytes > v.all.maxBatchBytes() {
 		v.Budget.Records = 0
+	}
+}
+
+// stateLimit is the largest batch that __share_group_state takes. The state of a share partition has to fit into one.
+type stateLimit struct {
+	bytes   int
+	broker  *config.Broker // from which it was computed
+	configs meta.ConfigSet
+}
+
+// maxRanges returns the current share.Settings.MaxRanges.
+func (l *leader) maxRanges() int {
+	const (
+		rangeBytes = 20   // in Kafka's format
+		fixedBytes = 256  // of the batch and its record, without the group
+		unjoined   = 2000 // adjacent finished ranges that the share coordinator may keep apart
+	)
+	ps, s := l.all, &l.all.stateLimit
+	if set := ps.Image.Configs(meta.ResourceTopic, meta.ShareStateTopic); s.broker != ps.Config ||
+		!slices.Equal(s.configs, set) {
+		c := ps.Config.Topic(set.Map())
+		*s = stateLimit{int(min(int64(c.MaxMessageBytes), c.SegmentBytes, maxPeerBytes)), ps.Config, set}
+	}
+	ranges := (s.bytes - fixedBytes - len(l.key.Group)) / rangeBytes
+	return cmp.Or(ps.Out.Knobs.ShareRanges, max(ranges-unjoined, ranges/2, minUnfinished))
+}
+
+// maxPeerBytes is the size of the records or states that fit into a request to another node.
+const maxPeerBytes = 8<<20 - 64<<10
+
+// ownedMemory is memory that principals share. Each may use as much as is left for all others.
+type ownedMemory struct {
+	total   int
+	byOwner map[string]int
+}
+
+// hasRoom reports whether an owner may take more of a limit. Others cannot keep it from taking any.
+func (m *ownedMemory) hasRoom(owner string, limit int) bool {
+	return m.byOwner[owner] <= max(0, limit-m.total)
+}
+
+// add adds bytes, or removes them if they are negative.
+func (m *ownedMemory) add(owner string, bytes int) {
+	if m.byOwner == nil {
+		m.byOwner = map[string]int{}
+	}
+	m.total += bytes
+	m.byOwner[owner] += bytes
+	if m.byOwner[owner] == 0 {
+		delete(m.byOwner, owner)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/access"
 	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/record"
@@ -28,12 +29,18 @@ type Cluster interface {
 // Invariant: leaders has those that have not ended. Each is of the current leader epoch of its replica.
 type Partitions struct {
 	*Shard
-	replicas *replicas.Set
-	cluster  Cluster
+	replicas   *replicas.Set
+	cluster    Cluster
+	authorizer *access.Authorizer
 
 	leaders map[meta.PartitionKey]map[string]*leader // by group
 	memory  cacheMemory
 	stats   stats
+
+	backoffs      map[meta.PartitionKey]map[string]*keptBackoffs // by group
+	backoffMemory ownedMemory
+	letterMemory  ownedMemory
+	stateLimit    stateLimit
 
 	leaderCount int
 	records     int // sum of leader.records
@@ -46,9 +53,12 @@ type leaderKey struct {
 	Partition meta.PartitionKey
 }
 
-// NewPartitions returns the share partitions of a shard.
-func NewPartitions(s *Shard, set *replicas.Set, c Cluster) *Partitions {
-	ps := &Partitions{Shard: s, replicas: set, cluster: c, leaders: map[meta.PartitionKey]map[string]*leader{}}
+// NewPartitions returns the share partitions of a shard. The authorizer may be nil.
+func NewPartitions(s *Shard, set *replicas.Set, c Cluster, a *access.Authorizer) *Partitions {
+	ps := &Partitions{
+		Shard: s, replicas: set, cluster: c, authorizer: a, leaders: map[meta.PartitionKey]map[string]*leader{},
+		backoffs: map[meta.PartitionKey]map[string]*keptBackoffs{},
+	}
 	machine.AddReceiver(s.Machine, ps)
 	return ps
 }
@@ -76,6 +86,9 @@ func (ps *Partitions) leadersOf(key meta.PartitionKey) (all []*leader) {
 
 // ReplicaChanged ends the share partitions of a replica that does not lead in their epoch.
 func (ps *Partitions) ReplicaChanged(r *replicas.Replica) {
+	if ps.backoffs[r.Key()] != nil && !r.Leads() {
+		ps.removeBackoffs(r.Key())
+	}
 	if ps.leaders[r.Key()] == nil {
 		return
 	}

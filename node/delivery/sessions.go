@@ -78,6 +78,7 @@ type Result struct {
 	Key                        meta.PartitionKey
 	FetchCode, AcknowledgeCode int16
 	AcknowledgeMessage         *string
+	isTrimmed                  bool // some of the batches may be excerpts, so no later delivery is merged into it
 }
 
 // Sessions are the share sessions of a shard, and their running requests.

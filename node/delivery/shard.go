@@ -10,6 +10,7 @@ import (
 	"odradek/node/machine"
 	"odradek/node/meta"
 	"odradek/node/share"
+	"odradek/node/wire"
 )
 
 // Shard is what Sessions and Partitions know of their shard.
@@ -63,6 +64,7 @@ type groupSettings struct {
 	offsetReset     string
 	deadLetterTopic string
 	copiesRecord    bool
+	letterWriter    *wire.Sender // has named deadLetterTopic; nil: no ACLs applied
 
 	broker  *config.Broker // from which they were computed
 	configs meta.ConfigSet
@@ -90,6 +92,7 @@ func (g *groupSettings) refresh(s *Shard, group string) {
 		offsetReset:     c.GroupText(config.ShareAutoOffsetReset, set),
 		deadLetterTopic: c.GroupText(config.DeadLetterTopicName, set),
 		copiesRecord:    c.GroupBool(config.DeadLetterCopyRecordEnable, set),
+		letterWriter:    configs.DeadLetterWriter(),
 		broker:          c,
 		configs:         slices.Clone(configs),
 	}

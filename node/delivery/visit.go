@@ -14,6 +14,7 @@ type acquireRequest struct {
 	Call   callID
 	Group  string
 	Holder share.Holder
+	Owner  string // of the session; see limit.Client
 	Keys   []meta.PartitionKey
 	Budget share.Budget
 }
@@ -36,7 +37,8 @@ type visit struct {
 	results []Result
 	current Result // of Keys[0]
 	reads   int    // in Keys[0]
-	bytes   int    // of the acquired batches
+	bytes   int    // of the acquired batches, as they are stored
+	indexed int    // bytes of the indexes that it has built
 }
 
 // Serve acquires the records. It waits for the disk, but neither for coordinators nor for the object store.
@@ -45,9 +47,9 @@ func (q acquireRequest) Serve(ps *Partitions, _ int, reply func(acquireResponse)
 	v.proceed()
 }
 
-// proceed goes on until it has to wait for a read.
+// proceed goes on until it has to wait for a read, or for excerpts.
 func (v *visit) proceed() {
-	for ; len(v.Keys) > 0 && !v.Budget.IsSpent(); v.Keys = v.Keys[1:] {
+	for len(v.Keys) > 0 && !v.Budget.IsSpent() {
 		r := &v.current
 		r.Key = v.Keys[0]
 		if r.FetchCode == 0 {
@@ -56,14 +58,23 @@ func (v *visit) proceed() {
 		if r.FetchCode == 0 && !v.acquire() {
 			return
 		}
-		if r.FetchCode != 0 || len(r.Ranges) > 0 {
-			v.results = append(v.results, *r)
-			v.all.countRead(r)
+		if r.FetchCode == 0 && slices.ContainsFunc(r.Batches, v.mayTrim) {
+			v.trim(v.all.leaders[r.Key][v.Group])
+			return
 		}
-		v.current, v.reads = Result{}, 0
+		v.endPartition()
 	}
 	v.all.visitBytes -= v.bytes
 	v.reply(acquireResponse{v.results, v.Budget})
+}
+
+// endPartition adds the current result to the response, unless it is empty.
+func (v *visit) endPartition() {
+	if r := &v.current; r.FetchCode != 0 || len(r.Ranges) > 0 {
+		v.results = append(v.results, *r)
+		v.all.countRead(r)
+	}
+	v.current, v.reads, v.Keys = Result{}, 0, v.Keys[1:]
 }
 
 // acquire takes records from the current partition. It reports false if a read calls proceed later.
@@ -73,6 +84,7 @@ func (v *visit) acquire() bool {
 	if l == nil {
 		l = v.all.startLeader(key)
 	}
+	l.owner = v.Owner
 	l.addHolder(v.Holder)
 	if l.canAcquire() {
 		bytesLeft := v.Budget.Bytes

@@ -126,4 +126,6 @@ type Knobs struct {
 	ShareReadBytes  int `json:",omitzero" small:"1..2000"`
 	ShareRecords    int `json:",omitzero" small:"1..200"`
 	ShareCacheBytes int `json:",omitzero" small:"1..10000"`
+	ShareRanges     int `json:",omitzero" small:"30..200"`
+	ShareTrimBytes  int `json:",omitzero" small:"1..100"`
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/wire"
 )
 
 // IncrementalAlterConfigs decides on changes of single configs (API key 44, v0 and v1;
@@ -80,6 +82,7 @@ type configOp = kmsg.IncrementalAlterConfigsRequestResourceConfig
 type configChanger struct {
 	image    *Image
 	settings *nodeSettings
+	client   *wire.Sender // see Controller.SetConfigClient
 
 	storeObstacle func() string // see Controller.SetStoreObstacle; may be nil
 }
@@ -142,6 +145,7 @@ func (c *configChanger) alterResource(a *configAlteration) ([]Record, *responseE
 	if len(next) > maxConfigs {
 		return nil, errorf(kerr.InvalidRequest, "a resource may have %d configs", maxConfigs)
 	}
+	records = append(records, c.writerRecords(a, next)...)
 	if err := c.checkConfigRecords(records); err != nil {
 		return nil, err
 	}
@@ -155,7 +159,7 @@ func (c *configChanger) alterResource(a *configAlteration) ([]Record, *responseE
 // change. For brokers, unchanged configs are written, too: the broker then reloads files
 // that they name (KAFKA-14136).
 func (c *configChanger) applyOps(a *configAlteration) (next ConfigSet, records []Record, err *responseError) {
-	current := c.image.Configs(a.resource.kind, a.resource.name)
+	current := c.visibleConfigs(a.resource)
 	changed := current.Map()
 	for _, o := range a.ops {
 		value, err := c.applyOp(o, a.resource.kind, current)

@@ -23,5 +23,5 @@ var (
 	ShareWaiting = define(Gauge, "odradek_share_waiting_records",
 		"Records that wait for their key, backoff, next consumer or dead letter.", "group", "topic", "partition")
 	ShareFullPartitions = define(Gauge, "odradek_share_full_partitions",
-		"Share partitions at odradek.share.partition.max.waiting.records, or at their part of the memory.")
+		"Share partitions that take no further records from the log, because too many are unfinished.")
 )

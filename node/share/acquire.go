@@ -18,6 +18,7 @@ type Budget struct {
 	Bytes      int
 	RangeSize  int  // BatchSize of the request: an acquired range ends with the batch that reaches it
 	IsExact    bool // record_limit (KIP-1206): Records is not rounded up to whole batches
+	MaxExtra   int  // it is rounded up only if that adds at most so many records; 0: always
 	HasRecords bool // the fetch has a batch. The first one may exceed Bytes
 }
 
@@ -72,7 +73,7 @@ func (p *Partition) Acquire(now time.Duration, h Holder, b *Budget, log Log) (d 
 	if !p.CanAcquire(log.To) {
 		return Delivery{}, -1
 	}
-	a := acquisition{p: p, holder: h, lockEnd: now + p.Settings.LockDuration, budget: b, log: log, missing: -1}
+	a := acquisition{p: p, holder: h, now: now, budget: b, log: log, missing: -1}
 	if a.takeReady() {
 		a.takeNew()
 	}
@@ -92,11 +93,11 @@ func (p *Partition) Acquire(now time.Duration, h Holder, b *Budget, log Log) (d 
 // acquisition is one call of Acquire.
 type acquisition struct {
 	Delivery
-	p       *Partition
-	holder  Holder
-	lockEnd time.Duration
-	budget  *Budget
-	log     Log
+	p      *Partition
+	holder Holder
+	now    time.Duration
+	budget *Budget
+	log    Log
 
 	batch   *Batch // of the current offset
 	sentEnd int64  // offset after the last of Batches
@@ -126,7 +127,7 @@ func (a *acquisition) takeNew() {
 			a.skipNew()
 			continue
 		}
-		e := p.add(max(key, NoKey))
+		e := p.add(a.now, max(key, NoKey))
 		if key == NoRecord && e.phase == delayed { // it cannot block its key, so it must not stay
 			p.setPhase(e, ready)
 		}
@@ -159,7 +160,10 @@ func (p *Partition) skip(r Range) {
 }
 
 // isRoundedUp reports whether an offset may exceed the limits, because its batch is sent anyway.
-func (a *acquisition) isRoundedUp(offset int64) bool { return !a.budget.IsExact && offset < a.sentEnd }
+func (a *acquisition) isRoundedUp(offset int64) bool {
+	b, rest := a.budget, a.sentEnd-offset
+	return !b.IsExact && rest > 0 && (b.MaxExtra == 0 || rest <= int64(b.Records+b.MaxExtra))
+}
 
 func (a *acquisition) lockLimit(offset int64) int {
 	if a.isRoundedUp(offset) {
@@ -205,7 +209,7 @@ func (a *acquisition) take(e *entry) bool {
 	e.holder = a.holder
 	e.deliveries++
 	p.setPhase(e, acquired)
-	p.setDeadline(e, a.lockEnd)
+	p.setDeadline(e, a.now+p.Settings.LockDuration)
 	a.addToRanges(e, beginsBatch)
 	a.budget.Records--
 	a.count++

@@ -21,6 +21,7 @@ type Settings struct {
 	MaxWaiting int // records that are neither locked nor finished
 
 	MaxUnfinished int // records for which the broker has memory; 0: no limit
+	MaxRanges     int // that the stored state may have; 0: no limit
 }
 
 // hasWindow reports whether MaxLocks limits the offsets after the start offset, as in Kafka, and not the locks.
@@ -74,7 +75,7 @@ const never = time.Duration(math.MaxInt64)
 //
 // Invariants:
 //   - entries ascend, are below next, and include each unfinished offset below next. The first one is not finished.
-//   - counts has the number of entries in each phase.
+//   - counts has the number of entries in each phase, and blockedStored that of the blocked ones with deliveries.
 //   - Of the unfinished entries of a key, all but the first are blocked. lastOfKey has the offset of the last.
 //   - ahead ascends, and begins at or after next.
 type Partition struct {
@@ -86,14 +87,18 @@ type Partition struct {
 	next      int64         // first offset that was not taken from the log
 	knownEnd  int64         // offset after the last batch that was used or stored
 	ahead     []Range       // what earlier leaders have stored
-	loadedAt  time.Duration // when the backoff of these records began
+	backoffs  Backoffs      // of these records
 	deadline  time.Duration // no entry has an earlier one
 	writes    writes
+
+	blockedStored int
 }
 
 // NewPartition returns a partition with a stored state. The ranges must ascend and not overlap. It keeps the slice.
 func NewPartition(now time.Duration, s Settings, start int64, stored []Range) *Partition {
-	p := &Partition{Settings: s, lastOfKey: map[Key]int64{}, ahead: stored, loadedAt: now, deadline: never}
+	p := &Partition{
+		Settings: s, lastOfKey: map[Key]int64{}, ahead: stored, backoffs: Backoffs{since: now}, deadline: never,
+	}
 	if len(stored) > 0 {
 		p.knownEnd = stored[len(stored)-1].Last + 1
 	}
@@ -143,7 +148,15 @@ func (p *Partition) Shrink() {
 
 // IsFull reports whether so many records wait that no further ones are taken from the log.
 func (p *Partition) IsFull() bool {
-	return p.IsOutOfMemory() || (!p.Settings.hasWindow() && p.Waiting() >= p.Settings.MaxWaiting)
+	return p.IsOutOfMemory() || p.IsStateFull() || (!p.Settings.hasWindow() && p.Waiting() >= p.Settings.MaxWaiting)
+}
+
+// IsStateFull reports whether the stored state can reach MaxRanges, whatever the consumers do with the unfinished
+// records. Each of them can be followed by a finished range. It can have a range of its own unless it is blocked, and
+// a blocked record is unblocked only when another one is finished. So the sum grows only with records from the log.
+func (p *Partition) IsStateFull() bool {
+	ranges := 2*p.Unfinished() - p.counts[blocked] + p.blockedStored + len(p.ahead)
+	return p.Settings.MaxRanges > 0 && ranges >= p.Settings.MaxRanges && p.Unfinished() > 0
 }
 
 // search returns the index of the first entry at or after an offset.
@@ -184,12 +197,15 @@ func (p *Partition) advance(to int64) {
 }
 
 // add appends the entry for the next offset, with the state that an earlier leader has stored for it.
-func (p *Partition) add(key Key) *entry {
+func (p *Partition) add(now time.Duration, key Key) *entry {
 	p.entries = append(p.entries, entry{offset: p.next, key: key, phase: blocked})
 	p.counts[blocked]++
 	e := &p.entries[len(p.entries)-1]
 	if len(p.ahead) > 0 && p.ahead[0].First == e.offset {
-		p.restore(e, p.ahead[0])
+		p.restore(now, e, p.ahead[0])
+	}
+	if e.deliveries > 0 {
+		p.blockedStored++
 	}
 	p.advance(e.offset + 1)
 	if key != NoKey {
@@ -205,20 +221,25 @@ func (p *Partition) add(key Key) *entry {
 }
 
 // restore sets the stored state of a new entry.
-func (p *Partition) restore(e *entry, stored Range) {
+func (p *Partition) restore(now time.Duration, e *entry, stored Range) {
 	e.deliveries = stored.Deliveries
 	e.rangeSize = uint16(min(stored.Last-stored.First, maxLocks) + 1)
 	switch {
 	case stored.State == Archiving:
 		e.deadline, e.isExhausted = never, e.deliveries >= p.Settings.DeliveryLimit
 	case e.deliveries > 0 && p.Settings.Backoff > 0:
-		e.deadline = p.loadedAt + p.Settings.backoffAfter(e.deliveries)
+		if end := p.backoffs.endOf(e.offset, p.Settings.backoffAfter(e.deliveries)); end > now {
+			e.deadline = end
+		}
 	}
 }
 
 // unblock is called for an entry that is the first of its key and not locked. Its deadline says when it may be
 // delivered: 0 for at once.
 func (p *Partition) unblock(e *entry) {
+	if e.phase == blocked && e.deliveries > 0 {
+		p.blockedStored--
+	}
 	switch e.deadline {
 	case 0:
 		p.setPhase(e, ready)

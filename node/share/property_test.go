@@ -78,7 +78,7 @@ func (m *queueModel) Remove(t *rapid.T) {
 func (m *queueModel) Acquire(t *rapid.T) {
 	m.acquire(t, Holder(rapid.IntRange(1, 2).Draw(t, "holder")), Budget{
 		Records: rapid.IntRange(1, 8).Draw(t, "records"), Bytes: rapid.IntRange(0, 300).Draw(t, "bytes"),
-		IsExact: rapid.Bool().Draw(t, "exact"),
+		IsExact: rapid.Bool().Draw(t, "exact"), MaxExtra: rapid.IntRange(0, 2).Draw(t, "extra"),
 	})
 }
 
@@ -89,7 +89,7 @@ func (m *queueModel) acquire(t *rapid.T, h Holder, b Budget) {
 	if could != (next != m.p.next || counts != m.p.counts) {
 		t.Fatalf("CanAcquire was %t", could)
 	}
-	if b.IsExact && b.Records < 0 {
+	if (b.IsExact && b.Records < 0) || (b.MaxExtra > 0 && b.Records < -b.MaxExtra) {
 		t.Fatalf("%d records too many", -b.Records)
 	}
 	for _, x := range d.Ranges {
@@ -218,22 +218,54 @@ func (m *queueModel) ChangeLeader(t *rapid.T) {
 	if m.inFlight != nil && rapid.Bool().Draw(t, "stored") {
 		m.apply(t)
 	}
-	var stored []Range
 	for i := range m.records {
 		r := &m.records[i]
 		if r.deliveries != r.count {
 			r.notBefore = 0
 		}
 		r.holder, r.deliveries, r.isRemoved = 0, r.count, false
+	}
+	m.p, m.inFlight, m.logStart = NewPartition(m.now, m.p.Settings, m.start, m.storedRanges()), nil, 0
+	clear(m.promised)
+}
+
+// LeaveAll continues with a new Partition on the same leader, as after the last consumer has left.
+func (m *queueModel) LeaveAll(t *rapid.T) {
+	if m.p.IsWriting() || m.p.Locked() > 0 {
+		return
+	}
+	backoffs, _ := m.p.Backoffs(m.now)
+	m.p = NewPartition(m.now, m.p.Settings, m.start, m.storedRanges())
+	m.p.Resume(m.now, backoffs)
+	clear(m.promised)
+}
+
+func (m *queueModel) storedRanges() (stored []Range) {
+	for i, r := range m.records {
 		if r.count > 0 || r.stored != Available {
 			stored = appendRange(stored, Range{int64(i), int64(i), r.stored, r.count})
 		}
 	}
-	m.p, m.inFlight, m.logStart = NewPartition(m.now, m.p.Settings, m.start, stored), nil, 0
-	clear(m.promised)
+	return stored
+}
+
+// checkStoredSize counts the ranges as the share coordinator has them at most: adjacent finished ones are joined.
+func (m *queueModel) checkStoredSize(t *rapid.T) {
+	ranges := 0
+	for i := m.start; i < int64(len(m.records)); i++ {
+		isJoined := i > m.start && m.isFinished(i) && m.isFinished(i-1)
+		if r := m.records[i]; (r.count > 0 || r.stored != Available) && !isJoined {
+			ranges++
+		}
+	}
+	const lastRecord = 2 // it is taken just below the limit
+	if limit := m.p.Settings.MaxRanges; limit > 0 && ranges > limit+lastRecord {
+		t.Fatalf("%d ranges are stored", ranges)
+	}
 }
 
 func (m *queueModel) Check(t *rapid.T) {
+	m.checkStoredSize(t)
 	for i, r := range m.records {
 		if m.isFinished(int64(i)) && !r.mayFinish {
 			t.Fatalf("offset %d is lost: %+v", i, r)
@@ -267,7 +299,7 @@ func (m *queueModel) drain(t *rapid.T) {
 		m.Tick(t)
 	}
 	m.Check(t)
-	if len(m.p.entries)+len(m.p.lastOfKey) > 0 {
+	if len(m.p.entries)+len(m.p.lastOfKey) > 0 || m.p.blockedStored != 0 {
 		t.Fatalf("state is left: %+v", m.p)
 	}
 }
@@ -279,6 +311,7 @@ func TestAPartitionKeepsItsGuaranteesAndFinishesEveryRecord(t *testing.T) {
 			DeliveryLimit:  rapid.Int16Range(2, 5).Draw(t, "limit"),
 			MaxLocks:       rapid.IntRange(1, 10).Draw(t, "locks"),
 			MaxWaiting:     rapid.IntRange(1, 10).Draw(t, "waiting"),
+			MaxRanges:      rapid.IntRange(0, 8).Draw(t, "ranges"),
 			Backoff:        time.Duration(rapid.IntRange(0, 1).Draw(t, "backoff")) * time.Second,
 			IsOrdered:      rapid.Bool().Draw(t, "ordered"),
 			HasDeadLetters: rapid.Bool().Draw(t, "letters"),

@@ -31,6 +31,7 @@ type ShareParams struct {
 	Removes    bool // records are removed as in other topics of the run: by retention, DeleteRecords and compaction
 
 	CopiesRecords bool // into their dead letters
+	LargeJobs     bool // some are too large for a letter, and worth leaving out of an excerpt
 	LateTopic     bool // the dead-letter topic is created after the faults, or with AutoCreates by the brokers
 	AutoCreates   bool
 	Administers   bool // see shareAdmin
@@ -48,6 +49,7 @@ func (ShareParams) define() definition {
 			return []func(*Params){
 				func(k *Params) { k.ShareGroups.Administers = false },
 				func(k *Params) { k.ShareGroups.Removes = false },
+				func(k *Params) { k.ShareGroups.LargeJobs = false },
 				func(k *Params) { k.ShareGroups.LeaveEvery = 0 },
 				func(k *Params) { k.ShareGroups.Partitions = 1 },
 				func(k *Params) { k.ShareGroups.Members = k.ShareGroups.Members[:1] },
@@ -95,6 +97,7 @@ func drawShareGroup(k *Params, seed uint64, c Conditions, always bool) {
 	for range 2 + rng.IntN(2) {
 		k.ShareGroups.Members = append(k.ShareGroups.Members, drawShareMember(rng))
 	}
+	k.ShareGroups.LargeJobs = half()
 }
 
 func drawShareMember(rng *rand.Rand) shareclient.Behavior {

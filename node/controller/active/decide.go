@@ -76,11 +76,17 @@ func (c *Controller) clientOf(from *wire.Sender, req kmsg.Request) limit.Client 
 	return c.authorizer.Client(*from)
 }
 
-// decideFor is decide with what depends on the sender: the audit log of ACLs, and controller_mutation_rate.
+// decideFor is decide with what depends on the sender: the audit log of ACLs, the writer of dead letters, and
+// controller_mutation_rate.
 func (c *Controller) decideFor(from *wire.Sender, req kmsg.Request) ([]meta.Record, kmsg.Response) {
 	switch req.(type) {
 	case *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
 		return c.decideACLs(from, req)
+	case *kmsg.AlterConfigsRequest, *kmsg.IncrementalAlterConfigsRequest:
+		if c.authorizer != nil {
+			c.decisions.SetConfigClient(from)
+			defer c.decisions.SetConfigClient(nil)
+		}
 	}
 	since := wire.APIForKey(req.Key()).MutationQuotaSince
 	if from == nil || since == 0 {

@@ -213,7 +213,7 @@ func (a *shareAdmin) alterRequest(start int64) kmsg.Request {
 	partitions := []kmsg.AlterShareGroupOffsetsRequestTopicPartition{{Partition: a.partition.Index, StartOffset: start}}
 	return &kmsg.AlterShareGroupOffsetsRequest{
 		GroupID: a.group,
-		Topics:  []kmsg.AlterShareGroupOffsetsRequestTopic{{Topic: workload.QueueTopic, Partitions: partitions}},
+		Topics:  []kmsg.AlterShareGroupOffsetsRequestTopic{{Topic: a.partition.Topic, Partitions: partitions}},
 	}
 }
 

@@ -89,6 +89,7 @@ func (x *shareWorkload) check() error {
 	isRead := x.play("final-queue", func(c *shareClient) {
 		for _, t := range x.Queue {
 			kept := c.keptRecords(t)
+			c.compareDeliveries(t, kept)
 			c.addSummary(checker.DeadLettersOp, t, c.readDeadLetters(t, kept))
 			c.addSummary(checker.DrainedOp, t, kafka.MapEach(kept, shareRecord))
 		}
@@ -96,7 +97,7 @@ func (x *shareWorkload) check() error {
 	if !isRead {
 		return errors.New("the queue or its dead letters could not be read")
 	}
-	return x.checkAdministration()
+	return errors.Join(x.checkAdministration(), x.checkHeldKey())
 }
 
 func (c *shareClient) addSummary(kind checker.Kind, t kafka.Partition, records []checker.ShareRecord) {
@@ -170,7 +171,7 @@ func (c *shareClient) readDeadLetters(t kafka.Partition, kept []record.Record) (
 		}
 		all = append(all, checker.ShareRecord{Offset: offset})
 		if i := slices.IndexFunc(kept, func(r record.Record) bool { return r.Offset == offset }); i >= 0 {
-			c.compareDeadLetter(own, kept[i])
+			c.compareDeadLetter(own, added["omitted"], kept[i])
 		}
 	}
 	return all
@@ -189,12 +190,17 @@ func splitDeadLetter(letter record.Record) (own record.Record, added map[string]
 	return own, added
 }
 
-func (c *shareClient) compareDeadLetter(letter, original record.Record) {
+// compareDeadLetter checks that a letter has all that it should copy. Only a large value may be omitted.
+func (c *shareClient) compareDeadLetter(letter record.Record, omitted string, original record.Record) {
 	want := record.Record{Headers: original.Headers}
 	if c.CopiesRecords {
 		want.Key, want.Value = original.Key, original.Value
 	}
-	if !kafka.IsSameRecord(letter, want) {
-		c.ReportError("dead-letter: that of offset %d has %+v instead of %+v", original.Offset, letter, want)
+	if omitted == "value" && len(want.Value) >= largeValueBytes {
+		want.Value, omitted = nil, ""
+	}
+	if omitted != "" || !kafka.IsSameRecord(letter, want) {
+		c.ReportError("dead-letter: that of offset %d has %+v and omits %q, instead of %+v",
+			original.Offset, letter, omitted, want)
 	}
 }

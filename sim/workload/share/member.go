@@ -205,7 +205,7 @@ func (l *shareLeader) checkRecordLimit(req *kmsg.ShareFetchRequest, resp *kmsg.S
 		}
 	}
 	isExact := (req.Version >= 2 && req.ShareAcquireMode == 1) || req.MaxRecords == 0
-	if isExact && count > int64(req.MaxRecords) {
+	if (isExact && count > int64(req.MaxRecords)) || (req.MaxRecords < 500 && count > 2*int64(req.MaxRecords)) {
 		l.ReportError("share-fetch: %s got %d records for a limit of %d", *req.MemberID, count, req.MaxRecords)
 	}
 }
@@ -245,14 +245,14 @@ func (l *shareLeader) Decode(x *shareclient.Result) (map[int64]checker.ShareReco
 		if err != nil || record.Check(b) != nil {
 			break
 		}
-		for _, r := range x.AcquiredRecords {
-			missing -= max(min(r.LastOffset, b.LastOffset())-max(r.FirstOffset, b.BaseOffset())+1, 0)
-		}
+		missing -= acquiredIn(x, b.BaseOffset(), b.LastOffset())
+		var records []record.Record
 		for r, err := range wholebatch.Records(b, l.codecs, 0) {
 			if err == nil && !b.IsControl() {
-				all[r.Offset] = shareRecord(r)
+				all[r.Offset], records = shareRecord(r), append(records, r)
 			}
 		}
+		l.checkBatch(x, b, records)
 	}
 	if missing > 0 {
 		l.ReportError("share-fetch: the intact batches of %s-%d lack %d of the acquired offsets %s",

@@ -16,6 +16,13 @@ import (
 	"odradek/sim/workload/kafka"
 )
 
+// With ShareParams.LargeJobs, the dead-letter topic takes the letter of any job without its value, but not with a large
+// one.
+const (
+	smallLetterBytes = 600
+	largeValueBytes  = 400
+)
+
 // shareWorkload is the state that these clients have in common.
 type shareWorkload struct {
 	*client.Env
@@ -25,10 +32,11 @@ type shareWorkload struct {
 	running []*client.Script
 	members []*shareMember
 
-	deletedBelow map[int32]int64       // by partition: the largest offset in a DeleteRecords
-	drainedAt    map[int32]int64       // by partition: the last start offset of the group
-	epochs       map[leaderProbe]int64 // the largest leader epoch that a node has confirmed
-	isDraining   bool                  // the members accept all records, although the workload is stopped
+	delivered    map[position]deliveredRecord // the first delivery of each
+	deletedBelow map[int32]int64              // by partition: the largest offset in a DeleteRecords
+	drainedAt    map[int32]int64              // by partition: the last start offset of the group
+	epochs       map[leaderProbe]int64        // the largest leader epoch that a node has confirmed
+	isDraining   bool                         // the members accept all records, although the workload is stopped
 }
 
 // Phases returns what the clients do in a run.
@@ -36,6 +44,7 @@ func Phases(e *client.Env) client.Phases {
 	x := &shareWorkload{
 		Env: e, ShareParams: e.Params.ShareGroups, codecs: record.NewCompressor(),
 		deletedBelow: map[int32]int64{}, drainedAt: map[int32]int64{}, epochs: map[leaderProbe]int64{},
+		delivered: map[position]deliveredRecord{},
 	}
 	return client.Phases{
 		Setup: x.setup, Start: x.start, Resume: x.start, IsIdle: x.isIdle, Finish: x.drain, Check: x.check,
@@ -71,6 +80,9 @@ func (x *shareWorkload) createDeadLetterTopic() bool {
 	}
 	configs := x.Params.ConfigsWithoutRetention(x.Conditions.Cluster)
 	configs = append(configs, "errors.deadletterqueue.group.enable", "true")
+	if x.LargeJobs {
+		configs = append(configs, "max.message.bytes", fmt.Sprint(smallLetterBytes))
+	}
 	x.OwnTopics = append(x.OwnTopics, workload.DeadLetterTopic)
 	return x.RunScript(client.SetupTimeout, func(s *client.Script) {
 		x.CreateTopicWith(s, workload.DeadLetterTopic, min(x.Partitions, 2), configs)

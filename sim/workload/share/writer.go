@@ -126,6 +126,11 @@ func (p *queueWriter) newRecords() []record.Record {
 		if len(r.Value) == 0 {
 			r.Value = append([]byte{}, r.Key...) // it may have the number; a tombstone could be removed
 		}
+		if p.LargeJobs && len(r.Value) >= 8 && p.OneIn(2*len(all)) {
+			for range largeValueBytes {
+				r.Value = append(r.Value, byte(p.World.Rand.Uint32()))
+			}
+		}
 		switch {
 		case p.OneIn(10) && !p.Params.CompactsQueue():
 			r.Key = nil
