@@ -130,7 +130,7 @@ const defaultPorts = `case " $* " in
 " dev "* | " chaos "*) set -- "$@" --port %[1]d ;;
 " serve "*) set -- "$@" --override listeners=PLAINTEXT://127.0.0.1:%[1]d,CONTROLLER://127.0.0.1:%[2]d \
 	--override controller.quorum.voters=1@127.0.0.1:%[2]d ;;
-" topic "* | " produce "* | " consume "* | " group "* | " cluster "* | " transaction "* | " acl "*)
+" topic "* | " produce "* | " consume "* | " group "* | " cluster "* | " transaction "* | " acl "* | " dead-letters "*)
 	set -- "$@" -b 127.0.0.1:%[1]d ;;
 esac`
 

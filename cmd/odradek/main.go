@@ -2,7 +2,7 @@
 //
 //	serve, format, adopt, dev, container          run a node or a local cluster
 //	cluster, topic, group, transaction            client commands, like Kafka's own tools
-//	produce, consume, acl, streams
+//	produce, consume, dead-letters, acl, streams
 //	tools                                         Kafka's tools; also run through links with their names
 //	chaos                                         faults and checks for applications, with dev --faults
 //	bench                                         performance of any Kafka-compatible broker
@@ -44,6 +44,8 @@ type commands struct {
 	Topic   topicCmd   `cmd:"" group:"records" help:"Create, list, describe, alter and delete topics."`
 	Produce produceCmd `cmd:"" group:"records" help:"Produce the lines of standard input as records."`
 	Consume consumeCmd `cmd:"" group:"records" help:"Consume and print records."`
+
+	DeadLetters deadLettersCmd `cmd:"" group:"records" help:"List the dead letters of share groups, and publish them again."`
 
 	Cluster     clusterCmd     `cmd:"" group:"operate" help:"Show cluster health; balance, drain and remove brokers; manage voters."`
 	Group       groupCmd       `cmd:"" group:"operate" help:"List and describe groups, reset their offsets, delete them."`

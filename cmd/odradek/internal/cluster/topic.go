@@ -16,6 +16,8 @@ type Topic struct {
 	Name    string
 	ID      [16]byte
 	Leaders []string // host:port, by partition
+
+	LeaderIDs []int32
 }
 
 // createTimeout bounds the wait for a topic to appear. A broker that will not create it returns
@@ -77,12 +79,13 @@ func topicFromMetadata(name string, resp *kmsg.MetadataResponse) (*Topic, error)
 		return nil, fmt.Errorf("topic %s: %w", name, err)
 	}
 	t := &Topic{Name: name, ID: got.TopicID, Leaders: make([]string, len(got.Partitions))}
+	t.LeaderIDs = make([]int32, len(got.Partitions))
 	for _, p := range got.Partitions {
 		addr, ok := brokers[p.Leader]
 		if !ok || p.Partition < 0 || int(p.Partition) >= len(t.Leaders) {
 			return nil, fmt.Errorf("topic %s: partition %d: %w", name, p.Partition, kerr.LeaderNotAvailable)
 		}
-		t.Leaders[p.Partition] = addr
+		t.Leaders[p.Partition], t.LeaderIDs[p.Partition] = addr, p.Leader
 	}
 	return t, nil
 }
