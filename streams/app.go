@@ -47,6 +47,18 @@ func (a *App) DeadLetters(topic string) {
 	a.topology().DeadLetters = a.newSink(a.newOperator("DeadLetters"), topic, Murmur2)
 }
 
+// UpgradeError is the reason why a new version did not start: it would give wrong results with the state of
+// earlier ones. Its message has the names for AcceptChange.
+type UpgradeError = core.UpgradeError
+
+// AcceptChange lets this version start although stores, repartitionings or topics with these names have
+// changed in a way that affects results. A new store then starts empty, and any other keeps its contents.
+// Remove the call when all tasks have run and filled their tables, because it would also accept the next
+// change.
+func (a *App) AcceptChange(names ...string) {
+	a.topology().Accepted = append(a.topology().Accepted, names...)
+}
+
 func (a *App) topology() *core.Topology { return core.TopologyOf(a) }
 
 func (a *App) newOperator(name string) *core.Operator {

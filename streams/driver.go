@@ -41,6 +41,7 @@ type Driver struct {
 	t         TB
 	instances *testInstances
 	schemas   map[string]core.Schema
+	versions  core.Versions
 	read      map[string]int // by topic: the records that Read has returned
 	unsent    []core.Output  // see Backlog
 	inBacklog bool
@@ -145,12 +146,14 @@ func (d *Driver) Restart() {
 	d.Upgrade(d.App)
 }
 
-// Upgrade is Restart with a new version of the application. It fails if that is incompatible.
+// Upgrade is Restart with a new version of the application. It fails if that is incompatible, as
+// Run does.
 func (d *Driver) Upgrade(app *App) {
 	d.t.Helper()
 	d.current.detach()
 	if app.topology().Name != d.topology().Name {
 		clear(d.instances.cluster.Commits)
+		d.versions = nil
 	}
 	d.App = app
 	d.check(d.start())
@@ -194,10 +197,16 @@ func (d *Driver) start() error {
 	if err == nil {
 		err = plan.CheckSchemas(d.schemas)
 	}
+	if err == nil {
+		plan.Earlier = d.versions
+		_, err = plan.CheckUpgrade(d.instances.cluster.Commits)
+	}
 	if err != nil {
 		return err
 	}
 	maps.Copy(d.schemas, plan.Schemas())
+	d.versions = d.versions.With(plan.Version)
+	plan.Earlier = d.versions
 	disk := memory.Disk{}
 	if !d.current.attach(disk) {
 		return errRunning

@@ -130,7 +130,7 @@ func TestAnUpgradeKeepsCompatibleStateAndRefusesOtherState(t *testing.T) {
 	d.Send(in, "k", "2", at(0))
 	d.Send(in, "k", "4", at(60_000))
 	failsWith(t, d.Try(func() { d.Upgrade(windowed(streams.Tumbling(5*time.Minute), same)) }),
-		"store `stock` was a 1 min window and is now a 5 min window: rename it or reset the application")
+		"store `stock` was a 1 min window and is now a 5 min window: either reprocess .*, or rename it")
 
 	d.Upgrade(windowed(minute.Grace(time.Hour), stream.DropDeletions))
 	d.Send(in, "k", "6", at(1)) // the longer grace period does not open its window again

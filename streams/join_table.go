@@ -80,7 +80,7 @@ func asOfLookup[K, V, G, R any](
 	out *node[K, V], stream placement[K], table Table[G, R], grace []Grace,
 ) func(*core.Task, G, int64) optional[R] {
 	topology := out.app.topology()
-	out.op.Parents = append(out.op.Parents, table.node.op)
+	out.op.Parents, out.op.Table = append(out.op.Parents, table.node.op), table.node.op
 	out.gracePeriod(grace...)
 	topology.PreferTable(table.node.sources, stream.sources)
 	topology.Finishers = append(topology.Finishers, func() {

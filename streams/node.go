@@ -39,8 +39,10 @@ func (n *node[K, V]) subscribe(op *core.Operator, take func(*core.Task, event[K,
 func (n *node[K, V]) send(t *core.Task, e event[K, V]) {
 	sender := t.Operator
 	for _, s := range n.subscribers {
-		t.Operator = s.op
-		s.take(t, e)
+		if !t.Skips(s.op) {
+			t.Operator = s.op
+			s.take(t, e)
+		}
 	}
 	t.Operator = sender
 }

@@ -33,6 +33,9 @@ func movedStream[K, V any](in *node[K, V], name string) *node[K, V] {
 
 func movedTable[K, V any](tb Table[K, V]) Table[K, V] {
 	name := tb.node.app.unusedName(tb.name + "-copy")
+	if tb.input != nil { // this copy can be filled like the original
+		return Stream[K, V]{tb.input}.Codec(Codec[K]{}, tb.values).Repartition(name).ToTable(NewStore[K, V](name))
+	}
 	return tb.Changes().Repartition(name).ToTable(NewStore[K, V](name))
 }
 

@@ -9,7 +9,8 @@ import (
 )
 
 var (
-	// ErrRestoring means that the task of a key is being assigned or restored. Try again later.
+	// ErrRestoring means that the task of a key is being assigned or restored, or fills a new table.
+	// Try again later.
 	ErrRestoring = errors.New("the state is being moved or restored")
 	// ErrNotRunning means that Run has not begun, or has returned.
 	ErrNotRunning = errors.New("the application is not running")
@@ -131,7 +132,8 @@ func (v *instanceView) read(store *core.StoreSpec, partition int32, do func(core
 	return v.whileRunning(func(status *core.Status) error {
 		task := status.Plan.StageOf(store.Source).FirstTask + core.TaskID(partition)
 		phase := status.Tasks[task].Phase
-		if phase == Running {
+		isFilling := status.Tasks[task].Unfilled > 0 && store.Operators[0].Name == "ToTable"
+		if phase == Running && !isFilling {
 			return do(v.disk.Store(core.Partition{Topic: store.Changelog, Index: partition}))
 		}
 		if owner, ok := status.Owners[task]; ok && !phase.IsActive() {

@@ -50,10 +50,16 @@ func (a *App) Run(ctx context.Context, o Options) error {
 var errRunning = errors.New("this App is running already: build one for each instance")
 
 // Main is a main function. It parses the flags of Options.AddFlags, and runs the application until
-// SIGINT or SIGTERM. With -mermaid it prints the topology instead. On an error it exits with 1.
+// SIGINT or SIGTERM. With -mermaid it prints the topology instead, and -accept-change calls AcceptChange.
+// On an error it exits with 1.
 func (a *App) Main(o Options) {
 	o.AddFlags(flag.CommandLine)
 	mermaid := flag.Bool("mermaid", false, "print the topology as a Mermaid diagram")
+	flag.Func("accept-change", "comma-separated `names` of stores that may start empty or have changed",
+		func(names string) error {
+			a.AcceptChange(strings.Split(names, ",")...)
+			return nil
+		})
 	flag.Parse()
 	if *mermaid {
 		fmt.Print(a.Mermaid())

@@ -10,8 +10,8 @@ import (
 
 type (
 	// TaskStatus describes a task: partition i of the topics that are processed together. It has
-	// the fields Topic, Partition, Phase, Restored and Remaining (changelog offsets), Lag (input
-	// offsets), Watermark, Buffered (bytes), and Counts.
+	// the fields Topic, Partition, Phase, Restored and Remaining (changelog offsets), Lag and
+	// Unfilled (input offsets), Watermark, Buffered (bytes), and Counts.
 	TaskStatus = core.TaskStatus
 	// Counts has the numbers of Processed, Late, Null and Bad records, of Outliers, and of joins with
 	// NewerRows.

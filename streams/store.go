@@ -89,7 +89,8 @@ func (b *binding[K, V]) parseRow(data []byte) (r row[V], err error) {
 
 func storedError(store *core.StoreSpec, err error) error {
 	return fmt.Errorf(
-		"an entry of %s cannot be decoded: %w; if its type has changed, rename the store or reset the application",
+		"an entry of %s cannot be decoded: %w; if its type has changed, reprocess the input, "+
+			"or rename the store and accept that it starts empty",
 		store.Schema.Name, err)
 }
 

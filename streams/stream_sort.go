@@ -16,6 +16,7 @@ func (s Stream[K, V]) Sort(name string, grace time.Duration) Stream[K, V] {
 	in := separate(s.node, name)
 	out := withSameKeys[V](in, "Sort")
 	b := bind(NewStore[K, V](name).Codec(in.keys, in.values), out, "a sort buffer")
+	b.spec.NeedsNoPast = true
 	buffer := &sortBuffer[K, V]{b.spec, b.keys, b.values, in.lag, out.gracePeriod(Grace(grace))}
 	out.lag = in.lag.plus(buffer.grace)
 	in.subscribe(out.op, func(t *core.Task, e event[K, V]) {

@@ -14,6 +14,7 @@ type Table[K, V any] struct {
 	lookup      func(t *core.Task, key K, asOf int64) row[V]
 	requireOld  func()                // makes the changes include old values, which costs time
 	keepHistory func(retention int64) // lets lookups go back this many milliseconds
+	input       *node[K, V]           // of ToTable; nil for other tables
 }
 
 // change is an update of a table.
@@ -33,7 +34,7 @@ func newStoredTable[K, V, In any](in *node[K, In], name string, store Store[K, V
 }
 
 func (s *storedTable[K, V]) table() Table[K, V] {
-	return Table[K, V]{s.out, s.values, s.name, s.lookupAt, func() { s.sendsOld = true }, s.keepHistory}
+	return Table[K, V]{s.out, s.values, s.name, s.lookupAt, func() { s.sendsOld = true }, s.keepHistory, nil}
 }
 
 // update replaces the row of a key by the result of next, and sends the change.
@@ -61,6 +62,10 @@ func (s *storedTable[K, V]) update(t *core.Task, key K, input attributes, next f
 }
 
 // ToTable returns the last value of each key, in the order of offsets. A deletion removes its key.
+//
+// If a new version of an application adds the table, it is filled from the start of its topic, provided that
+// only Map, FlatMap, Filter, Branch, DropDeletions, Codec and Repartition precede it. These records have no
+// other results, not even in Changes.
 func (s Stream[K, V]) ToTable(store Store[K, V]) Table[K, V] {
 	s.node = separate(s.node, store.name)
 	store.values = store.values.or(s.node.values)
@@ -72,7 +77,9 @@ func (s Stream[K, V]) ToTable(store Store[K, V]) Table[K, V] {
 			})
 		}
 	})
-	return stored.table()
+	table := stored.table()
+	table.input = s.node
+	return table
 }
 
 // Fold aggregates the values of each key, starting with the zero value of A. An aggregate has the

@@ -16,7 +16,7 @@ func (s *storedTable[K, V]) keepHistory(retention int64) {
 	if s.history == nil {
 		name := s.out.app.unusedName(s.name + "-history")
 		b := bind(NewStore[K, V](name).Codec(s.keys, s.values), s.out, historyKind)
-		b.spec.UsesTime = true
+		b.spec.UsesTime, b.spec.NeedsNoPast = true, true
 		s.history = &tableHistory{newJoinBuffer(b.spec, 0, 0, 0)}
 	}
 	buffer := &s.history.replaced
@@ -30,8 +30,10 @@ func (s *storedTable[K, V]) lookupAt(t *core.Task, key K, time int64) (r row[V])
 	if encoded == nil {
 		return r
 	}
-	if now := t.Watermark(); s.history != nil && time < now {
-		later := s.history.replaced.find(t, nil, encoded, time+1, now+1, now)
+	if s.history != nil && time != present {
+		// After an upgrade the table may be ahead of the watermark.
+		now, replaced := t.Watermark(), &s.history.replaced
+		later := replaced.find(t, nil, encoded, time+1, now+replaced.retention, now)
 		if len(later) > 0 && len(later[0].data) == 0 {
 			return r
 		} else if len(later) > 0 {

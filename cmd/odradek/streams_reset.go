@@ -16,7 +16,8 @@ import (
 )
 
 // streamsResetCmd deletes the group and the internal topics of an application. The keys of the topic
-// APP-topology name these topics. A prefix would also match those of APP-v2.
+// APP-topology name these topics, and the versions of the application. A prefix would also match the topics
+// of APP-v2.
 type streamsResetCmd struct {
 	cluster.Flags
 	App    string `arg:"" help:"Name of the application."`
@@ -98,7 +99,7 @@ func (c *streamsResetCmd) delete(name string, do func() error) error {
 	return nil
 }
 
-// internalTopics returns the keys of the manifest in order.
+// internalTopics returns the topics that the manifest lists, in order.
 func (c *streamsResetCmd) internalTopics(
 	ctx context.Context, adm *kadm.Client, manifest string,
 ) (topics []string, err error) {
@@ -114,10 +115,14 @@ func (c *streamsResetCmd) internalTopics(
 	for next := int64(0); next < ends[manifest][0].Offset && err == nil; {
 		fetches := reader.PollFetches(ctx)
 		for r := range fetches.RecordsAll() {
+			next = r.Offset + 1
+			if strings.HasPrefix(string(r.Key), "version ") {
+				continue
+			}
 			if !isInternalTopic(c.App, string(r.Key)) {
 				return nil, fmt.Errorf("key %q is not an internal topic of %s, so nothing was deleted", r.Key, c.App)
 			}
-			topics, next = append(topics, string(r.Key)), r.Offset+1
+			topics = append(topics, string(r.Key))
 		}
 		err = fetches.Err()
 	}

@@ -17,6 +17,7 @@ func TestAResetDeletesOnlyTheTopicsOfAStoppedApplication(t *testing.T) {
 	member := broker.Client(kgo.ConsumerGroup("shop"), kgo.ConsumeTopics("shop-topology"))
 	key := []byte("shop-stock-changelog")
 	err := member.ProduceSync(t.Context(), &kgo.Record{Topic: "shop-topology", Key: key},
+		&kgo.Record{Topic: "shop-topology", Key: []byte("version 0123456789ab")},
 		&kgo.Record{Topic: "net-topology", Key: key}).FirstErr()
 	if err != nil {
 		t.Fatal(err)

@@ -134,16 +134,17 @@ func joinRows(left, right []row, before, after int64) (rows []row) {
 	return rows
 }
 
+func describeRows(rows []row) results {
+	r := results{}
+	for _, row := range rows {
+		r.add([]byte(row.key), row.time, " ", row.value)
+	}
+	return r.sorted()
+}
+
 // check compares the output with the function of the input.
 func (g *generator) check(l logs) error {
-	describe := func(rows []row) results {
-		r := results{}
-		for _, row := range rows {
-			r.add([]byte(row.key), row.time, " ", row.value)
-		}
-		return r.sorted()
-	}
-	if err := compare("pairs", describe(l.rows("pairs")), describe(g.output.model(l))); err != nil {
+	if err := compare("pairs", describeRows(l.rows("pairs")), describeRows(g.output.model(l))); err != nil {
 		return fmt.Errorf("%v: %w", g, err)
 	}
 	return nil

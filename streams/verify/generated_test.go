@@ -82,7 +82,7 @@ func simulateGenerated(seed uint64, seen map[string]int) (hash uint64, err error
 			p.writeRecords(skewed(random, records), 30, 400*time.Millisecond)
 		}
 		p.writeRecords(closing, len(closing), 0)
-		p.awaitOutput(g)
+		p.awaitOutput(g.check)
 	})
 }
 
@@ -141,7 +141,7 @@ func (c *simClient) writeTransaction(records []core.Output, commit bool, pause t
 }
 
 // awaitOutput finishes the simulation when the output is right, and nothing was written for a while.
-func (p *process) awaitOutput(g *generator) {
+func (p *process) awaitOutput(check func(logs) error) {
 	var all []core.Partition
 	for _, topic := range slices.Sorted(maps.Keys(p.plan.Partitions)) {
 		all = append(all, partitionsOf(topic)[:p.plan.Partitions[topic]]...)
@@ -160,11 +160,11 @@ func (p *process) awaitOutput(g *generator) {
 			return errors.New("the application writes")
 		}
 		l := newLogs()
-		for _, partition := range partitionsOf("left", "right", "lines", "pairs") {
+		for _, partition := range partitionsOf(p.plan.ExternalTopics()...) {
 			if err := c.readAll(partition, l); err != nil {
 				return err
 			}
 		}
-		return p.finishIfDecided(g.check(l))
+		return p.finishIfDecided(check(l))
 	})
 }

@@ -31,6 +31,7 @@ type generator struct {
 	disorder int64 // of the streams, in milliseconds
 	table    streams.Table[string, string]
 	global   *streams.GlobalTable[string, string]
+	prefix   string // of all names; if it is set, each join has a table of its own
 	steps    []string
 	output   generated
 }
@@ -39,15 +40,19 @@ func generate(seed uint64, disorder int64) *generator {
 	g := &generator{app: streams.New("app"), random: rand.New(rand.NewPCG(seed, 1)), disorder: disorder}
 	s, right := g.input("left"), g.input("right")
 	g.table = g.app.Table(textTopic("lines"), streams.NewStore[string, string]("table"))
-	for range 1 + g.random.IntN(3) {
+	g.output = g.addOperators(s, right, 1+g.random.IntN(3))
+	g.output.stream.To(textTopic("pairs"))
+	return g
+}
+
+func (g *generator) addOperators(s, right generated, n int) generated {
+	for range n {
 		for range g.random.IntN(3) {
 			s = g.keyBy(s)
 		}
 		s = g.addOperator(s, right)
 	}
-	s.stream.To(textTopic("pairs"))
-	g.output = s
-	return g
+	return s
 }
 
 func (g *generator) String() string {
@@ -57,7 +62,7 @@ func (g *generator) String() string {
 // name records a step, and returns a name for its store or topic.
 func (g *generator) name(step string) string {
 	g.steps = append(g.steps, step)
-	return fmt.Sprint(step, len(g.steps))
+	return fmt.Sprint(g.prefix, step, len(g.steps))
 }
 
 func (g *generator) input(topic string) generated {
@@ -170,7 +175,10 @@ func (g *generator) sessions(s generated) generated {
 }
 
 func (g *generator) joinTable(s generated) generated {
-	g.name("table")
+	name := g.name("table")
+	if g.prefix != "" {
+		g.table = g.app.Table(textTopic("lines"), streams.NewStore[string, string](name))
+	}
 	model := func(l logs) []row { return lookupRows(s.model(l), l, func(key, _ string) string { return key }) }
 	return generated{
 		s.stream.LeftJoin(g.table, combineOptional, streams.Grace(ms(g.disorder))), model, s.isSorted, s.hasOrder,
@@ -178,8 +186,10 @@ func (g *generator) joinTable(s generated) generated {
 }
 
 func (g *generator) joinGlobal(s generated) generated {
-	g.name("global")
-	if g.global == nil {
+	name := g.name("global")
+	if g.prefix != "" {
+		g.global = new(g.app.GlobalTable(textTopic("lines"), streams.NewStore[string, string](name)))
+	} else if g.global == nil {
 		g.global = new(g.app.GlobalTable(textTopic("lines"), streams.NewStore[string, string]("global")))
 	}
 	key := func(key, value string) string { return keyOf(key, value) }

@@ -63,8 +63,8 @@ func TestTheCommandsOfTheGuideHaveTheOutputShown(t *testing.T) {
 	link(t, brokerBinary, dir+"/bin/odradek")
 	link(t, "..", dir+"/streams")
 	script, want := transcript(t, "../../docs/streams.md", "# ", "## Verification")
-	script = regexp.MustCompile(`bin/odradek [^|\n]*`).ReplaceAllString(script, "$0 -b "+addr+" ")
-	script = strings.ReplaceAll(script, "bin/wordcount &", "bin/wordcount -brokers "+addr+" &")
+	script = regexp.MustCompile(`bin/odradek [^|>\n]*`).ReplaceAllString(script, "$0 -b "+addr+" ")
+	script = regexp.MustCompile(`bin/(wordcount|shop) `).ReplaceAllString(script, "$0 -brokers "+addr+" ")
 	equal(t, runScript(t, dir, script), want)
 }
 

@@ -30,6 +30,8 @@ type simClient struct {
 	sequences  map[core.Partition]int32 // of the open transaction
 	ends       core.Offsets
 	mustJoin   bool
+
+	recordVersion func() error // is called at the first assignment; may be nil
 }
 
 func (p *process) newClient(name string) (*simClient, error) {

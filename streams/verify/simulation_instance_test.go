@@ -24,6 +24,7 @@ type simInstance struct {
 	*process
 	name         string
 	disk, synced memory.Disk
+	deployment   // in a rollout
 }
 
 func (i *simInstance) run() {
@@ -32,6 +33,9 @@ func (i *simInstance) run() {
 		case errors.Is(err, errCrashed):
 			i.damageDisk()
 			i.sleep(i.upTo(3 * time.Second))
+		case errors.Is(err, errReplaced):
+		case errors.As(err, new(*core.UpgradeError)): // of a task: the instance was suspended while another version ran
+			i.giveUpVersion()
 		case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.ProducerFenced),
 			errors.Is(err, kerr.InvalidProducerEpoch):
 			i.seen["fenced zombie"]++
@@ -74,8 +78,15 @@ func (i *simInstance) session() error {
 	if err != nil {
 		return err
 	}
+	plan := i.plan
+	if i.rollout != nil {
+		plan, err = i.prepareVersion(c)
+		if err != nil {
+			return err
+		}
+	}
 	w, err := core.NewWorker(core.Config{
-		Plan:           i.plan,
+		Plan:           plan,
 		Client:         c,
 		Disk:           i.disk,
 		Host:           memory.Host(func() time.Time { return time.UnixMilli(i.world.WallClock()) }),
@@ -89,11 +100,14 @@ func (i *simInstance) session() error {
 	if err != nil {
 		return err
 	}
-	balancer := &kafka.Balancer{Plan: i.plan, Standbys: i.standbys, Status: w.Status}
+	balancer := &kafka.Balancer{Plan: plan, Standbys: i.standbys, Status: w.Status}
 	for err == nil {
 		err = c.takePartInGroup(balancer, w)
 		for until := i.world.Now() + 200*time.Millisecond; err == nil && !i.ended && i.world.Now() < until; {
 			err = w.Step()
+			if err == nil && i.rollout != nil {
+				err = i.interrupt(c, w)
+			}
 		}
 		if i.world.Rand.IntN(10) == 0 {
 			i.synced = i.disk.Clone()
@@ -178,5 +192,11 @@ func (c *simClient) sync(b *kafka.Balancer, w *core.Worker, members []kmsg.JoinG
 	c.mustJoin = slices.ContainsFunc(before, func(task core.TaskID) bool {
 		return !slices.Contains(b.Latest.Active, task)
 	})
+	if record := c.recordVersion; record != nil {
+		c.recordVersion = nil
+		if err := record(); err != nil {
+			return err
+		}
+	}
 	return w.Assign(b.Latest)
 }

@@ -51,7 +51,7 @@ func simulateSeeds(t *testing.T, run func(uint64, map[string]int) (uint64, error
 }
 
 func TestASeedAlwaysHasTheSameTrace(t *testing.T) {
-	for _, run := range []func(uint64, map[string]int) (uint64, error){simulate, simulateGenerated} {
+	for _, run := range []func(uint64, map[string]int) (uint64, error){simulate, simulateGenerated, simulateUpgrades} {
 		first, err := run(1, map[string]int{})
 		must(t, err)
 		second, _ := run(1, map[string]int{})
@@ -64,6 +64,7 @@ type simulation struct {
 	world                *world.World
 	broker               *world.Node
 	plan                 *core.Plan
+	rollout              *rollout      // nil if all instances run the plan
 	faultPeriod          time.Duration // of virtual time
 	faultRarity          int           // one in this many requests of a commit has a fault; 0 for none
 	standbys             int
@@ -128,7 +129,10 @@ func (s *simulation) upTo(d time.Duration) time.Duration {
 
 func (p *process) startInstances() {
 	for n := range 2 + p.world.Rand.IntN(3) {
-		p.spawn(func(p *process) { (&simInstance{p, fmt.Sprint("instance-", n), memory.Disk{}, memory.Disk{}}).run() })
+		p.spawn(func(p *process) {
+			i := &simInstance{process: p, name: fmt.Sprint("instance-", n), disk: memory.Disk{}, synced: memory.Disk{}}
+			i.run()
+		})
 	}
 	if p.faultRarity > 0 {
 		p.spawn((*process).crashBroker)

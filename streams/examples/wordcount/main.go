@@ -4,7 +4,6 @@
 package main
 
 import (
-	"os"
 	"strings"
 
 	"odradek/streams"
@@ -15,16 +14,15 @@ var (
 	totals = streams.NewStore[string, int]("totals")
 )
 
-// newApp returns the application. Each version has its own state and its own output.
-func newApp(version string) *streams.App {
-	app := streams.New("wordcount" + version)
+func newApp() *streams.App {
+	app := streams.New("wordcount")
 	app.Stream(lines).
 		FlatMap(strings.Fields).
 		KeyBy("words", strings.ToLower).
 		Fold(totals, streams.Count).
 		Changes().
-		To(streams.NewTopic[string, int]("counts" + version).JSON())
+		To(streams.NewTopic[string, int]("counts").JSON())
 	return app
 }
 
-func main() { newApp(os.Getenv("SUFFIX")).Main(streams.Options{ExactlyOnce: true}) }
+func main() { newApp().Main(streams.Options{ExactlyOnce: true}) }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestCountsContinueAfterARestart(t *testing.T) {
-	app := streams.Test(t, newApp(""))
+	app := streams.Test(t, newApp())
 	app.Send(lines, "", "Tea for two", time.Unix(1, 0))
 	app.Restart()
 	app.Send(lines, "", "more tea", time.Unix(2, 0))

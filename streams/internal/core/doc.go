@@ -16,6 +16,8 @@
 //	worker   the tasks of one instance, which share one transaction
 //	position the place of a record or timer in an order that depends only on the input topics
 //	lane     the records of an input that come from one sender: an input partition, or an upstream task
+//	version  the description of a topology, without its functions; each committed offset names one
+//	fill     the repeated reading of an input partition, for a table that an earlier version did not have
 //
 // A task always takes the record or timer with the lowest position. If that is the lower bound of an
 // empty lane, it waits. With each commit it sends its own position to all partitions of its
@@ -26,6 +28,8 @@
 //	input_*.go           where positions come from, and how they survive a restart
 //	worker_idle.go       idle partitions
 //	task_alignment.go    bounded memory, and why there is no deadlock
+//	version_changes.go   the changes of a topology that stop the start
+//	input_fill.go        new tables
 //
 // The changelog is the truth. The disk holds a prefix of its committed records, and the length of
 // that prefix. So there is one way to handle any failure: discard the Worker and create a new one.

@@ -34,6 +34,7 @@ type input struct {
 	unconfirmed []timedRecord // a record whose time jumps ahead, and those after it
 	isReported  bool          // the log says that the first of them waits
 	lastBatch   time.Time
+	fill        *fill // may be nil; while it lasts, committed is its progress
 
 	// Of repartition topics: the lowest bound of the lanes after each batch that is not used up.
 	batchBounds []Position
@@ -41,7 +42,8 @@ type input struct {
 
 // lane is the records of an input that come from one sender, in the order of their positions.
 //
-// Invariant: no record that will be added is before bound, unless its partition was idle.
+// Invariant: no record that will be added is before bound, unless its partition was idle, or its
+// sender has started a fill.
 type lane struct {
 	input  *input
 	queue  []queued

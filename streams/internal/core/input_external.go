@@ -78,6 +78,9 @@ func (in *input) add(r *Record, advancesTime bool) {
 		in.newest = max(in.newest, r.Time)
 	}
 	at := Position{in.newest, in.rank, in.partition.Index, r.Offset}
+	if in.unfilled(r.Offset) > 0 && in.fill.goesFirst {
+		at.Time = 0
+	}
 	in.lanes[0].add(r, at)
 	at.Offset++
 	in.lanes[0].bound.advance(at)

@@ -91,9 +91,15 @@ func (t *Task) enqueueRepartitioned(in *input, records []Record) {
 		r := &records[i]
 		isWatermark := r.IsWatermark()
 		n, at := r.cutPosition()
-		if l := in.lane(n); isWatermark {
-			l.bound.advance(at)
-		} else if r.Offset >= l.next {
+		if !t.spec.Stage.IsOrdered { // an earlier version may have used several lanes
+			at = Position{Offset: r.Offset}
+		}
+		l := in.lane(n)
+		switch {
+		case r.Offset < l.next:
+		case isWatermark:
+			l.setWatermark(at)
+		default:
 			l.add(r, at)
 		}
 	}
@@ -107,6 +113,14 @@ func (t *Task) enqueueRepartitioned(in *input, records []Record) {
 		in.batchBounds = append(in.batchBounds, lowest)
 		in.lastBatch = t.Host().Now()
 	}
+}
+
+// setWatermark sets the bound of a lane. It goes back if the sender does, after an upgrade.
+func (l *lane) setWatermark(at Position) {
+	if at.isBefore(l.bound) {
+		l.input.batchBounds = nil
+	}
+	l.bound = at
 }
 
 // lane returns a lane by its number. Those of the senders of an earlier version do not block.

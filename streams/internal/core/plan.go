@@ -16,6 +16,9 @@ type Plan struct {
 	TopicIDs   map[string][16]byte  // filled by the code that creates the internal topics
 	Limits     map[string]Limits    // of the topics that are written; filled by the same code
 	Senders    map[*Source][]TaskID // the tasks whose watermarks the readers of a repartition topic wait for
+	Version    *Version
+	Earlier    Versions // must be complete when the first tasks are assigned
+	graph      *graph
 }
 
 // Stage is a set of sources that are processed together, with their stores.
@@ -93,6 +96,8 @@ func NewPlan(t *Topology, partitions func(topic string) int32) (*Plan, error) {
 	p.sizeInternalTopics()
 	p.numberTasks()
 	p.planOrder()
+	p.graph = newGraph(t)
+	p.Version = p.describe()
 	return p, nil
 }
 
@@ -171,10 +176,10 @@ func (s *Stage) topics() (topics []string) {
 	return topics
 }
 
-// Layout describes the tasks. Instances can work together only if their layouts are equal.
+// Layout describes the tasks and the version. Instances can work together only if their layouts are equal.
 func (p *Plan) Layout() (layout string) {
 	for _, stage := range p.Stages {
 		layout += fmt.Sprintln(stage.topics(), stage.Partitions)
 	}
-	return layout
+	return layout + p.Version.ID
 }

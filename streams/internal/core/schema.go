@@ -46,7 +46,7 @@ func (t *Topology) CheckSchemas(earlier map[string]Schema) error {
 
 // Incompatible returns an error for a problem with an internal topic, and names the remedies.
 func (t *Topology) Incompatible(problem string) error {
-	return fmt.Errorf("%s: rename it or reset the application (odradek streams reset %s)", problem, t.Name)
+	return fmt.Errorf("%s: either %s, or rename it and accept that it starts empty", problem, reprocessAdvice(t.Name))
 }
 
 func (s Schema) difference(now Schema) string {

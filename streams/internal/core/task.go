@@ -34,6 +34,7 @@ type Task struct {
 	now       Position // all before it is processed; it never goes back
 	hasWorked bool     // since the last commit
 	alignment alignment
+	filling   *fill // nil unless the present record belongs to one
 
 	progress, published progress // while it runs here
 	fetchedProgress     progress

@@ -46,7 +46,7 @@ func (t *Task) Reject(err error) {
 	if isLogged(t.Counts.Bad) {
 		t.worker.Log.Warn("bad record skipped", "error", t.recordError(err), "count", t.Counts.Bad)
 	}
-	if plan.DeadLetters != nil {
+	if plan.DeadLetters != nil && t.filling == nil {
 		t.send(plan.DeadLetters, t.deadLetter(t.recordError(err)))
 	}
 }

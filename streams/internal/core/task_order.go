@@ -116,10 +116,16 @@ func (t *Task) run(s step) {
 	}
 	t.Origin = Origin{Topic: s.lane.input.partition.Topic, Record: s.lane.take(), At: t.now}
 	t.Counts.Processed++
-	for _, reader := range s.lane.input.source.Readers {
-		t.Operator = reader.Operator
-		reader.Read(t, t.Origin.Record)
+	if in := s.lane.input; in.unfilled(t.Origin.Record.Offset) > 0 {
+		t.filling = in.fill
 	}
+	for _, reader := range s.lane.input.source.Readers {
+		if !t.Skips(reader.Operator) {
+			t.Operator = reader.Operator
+			reader.Read(t, t.Origin.Record)
+		}
+	}
+	t.filling = nil
 }
 
 func (t *Task) fire(timer *Timer, due int64, at Position) {

@@ -52,10 +52,17 @@ func (t *Task) startRestoring() error {
 	} else if err != nil {
 		return err
 	}
-	t.now, t.progress, t.published = Position{}, progress{}, progress{}
+	if _, err := w.Plan.CheckUpgrade(committed); err != nil {
+		return err // another version has committed since the check at the start
+	}
+	t.now, t.progress, t.published = Position{Time: Never}, progress{}, progress{}
 	t.alignment = alignment{peers: t.alignment.peers}
 	for _, in := range t.inputs {
-		t.resume(in, committed[in.partition])
+		// The positions differ if an earlier version had the inputs in several tasks. None may become late.
+		at := t.takeOver(in, committed[in.partition])
+		if at.isBefore(t.now) {
+			t.now = at
+		}
 	}
 	return t.consumeChangelogs(Restoring)
 }
@@ -149,12 +156,9 @@ func (t *Task) startRunning() error {
 	t.setPhase(Running)
 	t.inspectStates()
 	for _, in := range t.inputs {
-		if start := starts[in.partition]; in.committed < start || in.committed > ends[in.partition] {
-			if in.committed > 0 {
-				w.Log.Warn("the committed offset is not in the log: continuing at its start", "partition", in.partition,
-					"offset", in.committed, "start", start)
-			}
-			t.resume(in, Commit{Offset: start})
+		t.moveIntoLog(in, starts[in.partition], ends[in.partition])
+		if in.fill != nil {
+			t.announceFill(in)
 		}
 		in.fetched, in.end, in.lastBatch = in.committed, ends[in.partition], w.Host.Now()
 		w.consume(in.partition, in.committed, t, func(b Batch) { t.enqueue(in, b) })
@@ -164,9 +168,25 @@ func (t *Task) startRunning() error {
 	return t.err
 }
 
+// moveIntoLog continues at the start of a log that does not have the next offset of an input.
+func (t *Task) moveIntoLog(in *input, start, end int64) {
+	f, committed := in.fill, in.committed+in.unfilled(in.committed)
+	isLost := committed < start || committed > end
+	if isLost && committed > 0 {
+		t.worker.Log.Warn("the committed offset is not in the log: continuing at its start", "partition", in.partition,
+			"offset", committed, "start", start)
+	}
+	if isLost || in.committed < start {
+		t.resume(in, Commit{Offset: start})
+	}
+	if !isLost {
+		in.fill = f
+	}
+}
+
 // inspectStates notes which stores are empty, and warns of state without offsets.
 func (t *Task) inspectStates() {
-	hasOffsets := slices.ContainsFunc(t.inputs, func(in *input) bool { return in.committed > 0 })
+	hasOffsets := slices.ContainsFunc(t.inputs, func(in *input) bool { return in.committed > 0 || in.fill != nil })
 	for _, s := range t.states {
 		s.complete = true
 		s.check(s.disk.Scan(nil, nil, func(_, _ []byte) bool {

@@ -14,6 +14,8 @@ type Topology struct {
 	Mistakes  []error  // found while the topology was built
 	Finishers []func() // complete the topology when all operators are known
 
+	Accepted []string // names whose changes do not stop the start; see Plan.CheckUpgrade
+
 	SkipsBadRecords bool
 	DeadLetters     *Sink // gets the records that are skipped; may be nil
 
@@ -40,6 +42,7 @@ type Operator struct {
 	Name    string // of the method that added it
 	Site    string // file:line of that call
 	Parents []*Operator
+	Table   *Operator // the parent in which it looks up rows; may be nil
 }
 
 func (o *Operator) String() string { return o.Name + " at " + o.Site }
@@ -85,6 +88,8 @@ type StoreSpec struct {
 	Operators []*Operator
 	UsesTime  bool // its operator reads the watermark
 	IsGlobal  bool // all of its partitions have the same rows
+	// NeedsNoPast is set if it only keeps recent records, and may start empty at any time.
+	NeedsNoPast bool
 }
 
 // Link states that an operator needs the same partition of several sources in one task.

@@ -120,7 +120,8 @@ func (c *commit) applyChanges() error {
 	return c.inParallel(c.changed, func(t *Task) {
 		t.hasWorked = false
 		for _, in := range t.inputs {
-			in.committed = c.offsets[in.partition].Offset
+			in.committed = in.offset()
+			t.finishFill(in)
 		}
 		for _, s := range t.states {
 			if len(s.changes) > 0 {

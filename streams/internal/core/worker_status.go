@@ -10,6 +10,7 @@ type TaskStatus struct {
 	Restored  int64     // changelog offsets that the local state contains
 	Remaining int64     // changelog offsets that it lacks
 	Lag       int64     // input offsets that are known and not committed, while it is running
+	Unfilled  int64     // those of them that are read again, to fill new tables
 	Watermark time.Time // the event time that all its inputs have reached; zero if it is unknown
 	Buffered  int       // bytes of records that are fetched and not processed
 	Counts              // since the instance last joined the group as a new member
@@ -45,6 +46,7 @@ func (t *Task) status() TaskStatus {
 	}
 	for _, in := range t.inputs {
 		s.Lag += max(in.end, in.fetched) - in.committed
+		s.Unfilled += in.unfilled(in.committed)
 		s.Buffered += in.bytes
 	}
 	if ms := t.now.watermark(); ms > 0 {

@@ -1,6 +1,6 @@
 // Package kafka implements core.Client with franz-go, and creates the internal topics.
 //
-//	Connect --> Prepare: check and create topics --> Join --> ... --> Close
+//	Connect --> Prepare: check the version, create topics --> Join --> record the version --> ... --> Close
 //
 //	group client    only joins and sends heartbeats; its balancer calls core.Assign
 //	data client     reads the partitions that the worker names, produces, commits

@@ -90,6 +90,11 @@ func (c *Client) ApplyAssignment(apply func(core.Assignment) error) error {
 		if c.memberID != "" && c.memberID != id {
 			return c.failure("join the group", kerr.UnknownMemberID)
 		}
+		if c.memberID == "" {
+			if err := c.recordVersion(); err != nil {
+				return err
+			}
+		}
 		c.memberID = id
 		if err := apply(a); err != nil {
 			return err
@@ -118,7 +123,7 @@ type groupHook struct{ client *Client }
 
 func (h groupHook) OnGroupManageError(err error) {
 	if errors.Is(err, kerr.InconsistentGroupProtocol) {
-		err = errors.New("its members have other inputs or stores; this instance can start when they have stopped")
+		err = errors.New("its members have another topology; this instance can start when they have stopped")
 	} else if errors.Is(err, kerr.InvalidSessionTimeout) {
 		err = fmt.Errorf("change Options.Timeout: %w", err)
 	}

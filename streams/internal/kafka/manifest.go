@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -13,14 +14,19 @@ import (
 )
 
 // manifest is the topic APP-topology. It has a record for each internal topic of the application,
-// with that topic's name as the key. `odradek streams reset` reads it, too.
+// with that topic's name as the key, and one for each version that has run. `odradek streams reset`
+// reads it, too.
 type manifest struct {
 	owner     *Client
 	client    *kgo.Client
 	partition core.Partition
 	position  int64
 	entries   map[string]manifestEntry
+	versions  core.Versions
 }
+
+// versionPrefix begins the key of a core.Version. No topic has such a name.
+const versionPrefix = "version "
 
 type manifestEntry struct {
 	core.Schema
@@ -61,15 +67,29 @@ func (m *manifest) read() error {
 	defer cancel()
 	fetches := m.client.PollFetches(ctx)
 	for r := range fetches.RecordsAll() {
-		var e manifestEntry
-		if err := json.Unmarshal(r.Value, &e); err != nil || e.TopicID == "" {
+		isValid := m.take(string(r.Key), r.Value)
+		if !isValid {
 			return fmt.Errorf(
 				"offset %d of topic %s was not written by this library: give the application another name",
 				r.Offset, r.Topic)
 		}
-		m.entries[string(r.Key)], m.position = e, r.Offset+1
+		m.position = r.Offset + 1
 	}
 	return m.owner.failure("read "+m.partition.Topic, fetches.Err())
+}
+
+// take applies a record, and reports whether it is valid.
+func (m *manifest) take(key string, value []byte) bool {
+	if id, isVersion := strings.CutPrefix(key, versionPrefix); isVersion {
+		v := &core.Version{}
+		err := json.Unmarshal(value, v)
+		m.versions = m.versions.With(v)
+		return err == nil && v.ID == id
+	}
+	var e manifestEntry
+	err := json.Unmarshal(value, &e)
+	m.entries[key] = e
+	return err == nil && e.TopicID != ""
 }
 
 // register ensures that the manifest lists a topic, and that it was not replaced since then.
@@ -104,6 +124,10 @@ func (m *manifest) add(topic string, e manifestEntry) error {
 			"topic %s has records of another application, or %s was deleted: rename %s, or delete the topic",
 			topic, m.partition.Topic, e.Name)
 	}
-	record := &kgo.Record{Topic: m.partition.Topic, Key: []byte(topic), Value: toJSON(e)}
-	return c.failure("write "+record.Topic, m.client.ProduceSync(c.ctx, record).FirstErr())
+	return m.write(topic, e)
+}
+
+func (m *manifest) write(key string, value any) error {
+	record := &kgo.Record{Topic: m.partition.Topic, Key: []byte(key), Value: toJSON(value)}
+	return m.owner.failure("write "+record.Topic, m.client.ProduceSync(m.owner.ctx, record).FirstErr())
 }

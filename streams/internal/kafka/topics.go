@@ -105,7 +105,7 @@ func (c *Client) prepareInternalTopics() error {
 		return err
 	}
 	defer m.client.Close()
-	if err := m.refresh(); err != nil {
+	if _, err := c.checkUpgrade(m); err != nil {
 		return err
 	}
 	schemas := c.Topology.Schemas()
