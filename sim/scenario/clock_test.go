@@ -179,3 +179,26 @@ func TestTwoWrongClocksOfFiveDoNotExpireANewOffset(t *testing.T) {
 		t.Errorf("the committed offset is %d", got)
 	}
 }
+
+// The only voter has the same wrong time as the broker, and the other brokers respond late.
+func TestABrokerThatStartsWaitsForTheClocksOfOtherBrokers(t *testing.T) {
+	const controller = 4
+	g := newGroupClusterWith(t, 4, 1, config.Setting{Key: "offsets.topic.replication.factor", Value: "1"},
+		config.Setting{Key: "offsets.retention.check.interval.ms", Value: "200"})
+	coordinator := g.coordinator("g")
+	g.w.Nodes()[coordinator].Kill()
+	g.shiftClock(controller, -eightDays)
+	g.shiftClock(coordinator, -eightDays)
+	g.runFor(3 * time.Second)
+	for node := range controller {
+		from, until := g.w.Now(), g.w.Now()+6*time.Second
+		g.w.ScheduleFaults(faults.Plan{{Kind: faults.Block, On: node, To: coordinator, At: from, Until: until}})
+	}
+	g.w.Nodes()[coordinator].Start()
+	delete(g.conns, coordinator)
+	g.commit("g", 1, "")
+	g.runFor(10 * time.Second)
+	if got := g.committed("g"); got != 1 {
+		t.Errorf("the committed offset is %d", got)
+	}
+}

@@ -25,13 +25,18 @@ type groupCluster struct {
 }
 
 func newGroupCluster(t *testing.T, nodes int, settings ...config.Setting) *groupCluster {
+	return newGroupClusterWith(t, nodes, 0, settings...)
+}
+
+// newGroupClusterWith returns a cluster whose controllers are nodes of their own, unless there are 0.
+func newGroupClusterWith(t *testing.T, nodes, controllers int, settings ...config.Setting) *groupCluster {
 	g := &groupCluster{t: t, w: world.NewWorld(5), conns: map[int]conformance.Conn{}}
 	k := cluster.Params{
-		Brokers: nodes, Shards: []int{2, 1, 3, 1, 1}, Replicas: int16(nodes), MinISR: 1,
+		Brokers: nodes, Controllers: controllers, Shards: []int{2, 1, 3, 1, 1}, Replicas: int16(nodes), MinISR: 1,
 		SessionTimeout: 2 * time.Second, MaxReplicaLag: 30 * time.Second,
 		MaxFetchWait: 50 * time.Millisecond, FetchBackoff: 50 * time.Millisecond,
 	}
-	for range nodes {
+	for range k.Nodes() {
 		g.w.AddNode(func(b world.Boot) []env.Machine {
 			given := append(k.Settings(b.Node), config.Setting{Key: "group.initial.rebalance.delay.ms", Value: "0"},
 				config.Setting{Key: "offsets.topic.num.partitions", Value: "5"})

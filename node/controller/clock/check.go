@@ -23,7 +23,7 @@ type Check struct {
 
 	peers   []peer
 	version int64 // of the metadata from which peers were taken
-	rounds  int   // that have ended
+	rounds  int   // that have read another clock; a broker that reaches no node cannot register anyway
 
 	wasCompared bool          // onCompared was called
 	own         int64         // offset of the system clock at the last tick
@@ -35,8 +35,9 @@ type Check struct {
 
 // peer is another node, and the machine of this one that can connect to it.
 type peer struct {
-	address string
-	via     int
+	address  string
+	via      int
+	isFenced bool
 }
 
 const (
@@ -100,7 +101,7 @@ func (k *Check) findPeers() []peer {
 	for _, v := range k.voters() {
 		if !slices.Contains(known, v.ID) {
 			known = append(known, v.ID)
-			peers = append(peers, peer{v.Address(), machine.ControllerIndex})
+			peers = append(peers, peer{v.Address(), machine.ControllerIndex, false})
 		}
 	}
 	for b := range k.node.Image.Brokers() {
@@ -108,7 +109,7 @@ func (k *Check) findPeers() []peer {
 		if !ok || k.node.Shards == 0 || slices.Contains(known, b.ID) {
 			continue
 		}
-		p := peer{config.Listener{Host: e.Host, Port: int(e.Port)}.Address(), machine.ControllerIndex + 1}
+		p := peer{config.Listener{Host: e.Host, Port: int(e.Port)}.Address(), machine.ControllerIndex + 1, b.Fenced}
 		if b.Fenced {
 			fenced = append(fenced, p)
 		} else {
@@ -137,8 +138,8 @@ func (k *Check) beginRound() {
 		k.count(true)
 	}
 	for _, p := range k.peers {
-		if p.via == machine.ControllerIndex {
-			current.silentVoters++
+		if !p.isFenced {
+			current.silent++
 		}
 	}
 	for _, p := range k.peers {
@@ -150,8 +151,8 @@ func (k *Check) beginRound() {
 			if r.HasClock {
 				current.others = append(current.others, r.Offset)
 			}
-			if r.HasClock && p.via == machine.ControllerIndex {
-				current.silentVoters--
+			if r.HasClock && !p.isFenced {
+				current.silent--
 			}
 			left--
 			k.count(left == 0)
@@ -169,7 +170,9 @@ func (k *Check) count(isComplete bool) {
 		return
 	}
 	k.round = nil
-	k.rounds++
+	if len(r.others) > 0 {
+		k.rounds++
+	}
 	k.publish()
 	k.report(r)
 	if k.vote.isConfirmed() {

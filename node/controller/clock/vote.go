@@ -22,18 +22,18 @@ type vote struct {
 
 // round is the result of reading the clocks of all nodes once. Offsets are explained in package machine.
 type round struct {
-	nodes        int     // that were asked, and this one
-	own          int64   // offset of this node
-	others       []int64 // offsets of the nodes that have responded
-	silentVoters int     // that were asked, and have not responded
-	uptime       time.Duration
-	hasJumped    bool // the clock of this node has jumped within jumpDelay
+	nodes     int     // that were asked, and this one
+	own       int64   // offset of this node
+	others    []int64 // offsets of the nodes that have responded
+	silent    int     // voters and unfenced brokers that were asked, and have not responded
+	uptime    time.Duration
+	hasJumped bool // the clock of this node has jumped within jumpDelay
 }
 
 // mayStoreTimes reports whether more clocks were read than can be wrong, so that the latest one is not behind. Brokers
-// show their clocks only when they are registered. So the voters are enough, or no broker could be the first.
+// show their clocks only after their start. So the nodes in service are enough, or no broker could be the first.
 func (r *round) mayStoreTimes() bool {
-	return len(r.others) >= max((r.nodes-1)/2, 1) || r.silentVoters == 0
+	return len(r.others) >= max((r.nodes-1)/2, 1) || r.silent == 0
 }
 
 const (
@@ -82,6 +82,8 @@ func (v *vote) count(r *round, isComplete bool) (agree bool) {
 	case !isComplete:
 	case v.agreedBy >= needed && isPossible:
 		v.set(v.agreed, v.agreed)
+	case !hasEnough && v.time.IsSet: // the only right clock may be one of an earlier round
+		v.set(earliest, max(latest, v.time.Latest))
 	default:
 		v.set(earliest, latest)
 	}

@@ -28,6 +28,9 @@ func TestTheTimeAfterRoundsOfClocks(t *testing.T) {
 		"the same after agreement":  {[]round{agreed, {nodes: 3, own: -day, others: []int64{0}}}, 0, 0},
 		"cut off after agreement":   {[]round{agreed, {nodes: 3, own: day, uptime: time.Hour}}, 0, 0},
 		"cut off from the start":    {[]round{{nodes: 3, own: day, uptime: time.Hour}}, unknown, day},
+		"cut off after one reading": {
+			[]round{{nodes: 3, own: -day, others: []int64{0}}, {nodes: 3, own: -day}}, unknown, 0,
+		},
 		"all clocks are set":        {[]round{agreed, {nodes: 3, own: day, others: []int64{day}}}, day, day},
 		"two of five, at the start": {[]round{{nodes: 5, others: []int64{0}}}, unknown, 0},
 		"two of five, later":        {[]round{{nodes: 5, others: []int64{0}, uptime: majorityWait}}, 0, 0},
