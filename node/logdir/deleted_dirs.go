@@ -177,56 +177,88 @@ func (d *DeletedDirs) isReplica(p *meta.Partition) bool {
 	return p != nil && slices.Contains(p.Replicas, d.node.ID())
 }
 
+// A start repeats a rename that fails. A disk that fails during all attempts is offline by then, and the next start
+// tries again. There are only a few, because the shards wait for them.
+const (
+	renameRetries    = 2
+	renameRetryDelay = time.Second
+)
+
 // renameMissed renames the directories of replicas whose deletion the previous process has not seen, or not finished,
 // and then calls then. It needs the record of that change: a directory that the metadata merely do not name may be
 // the last copy.
 func (d *DeletedDirs) renameMissed(startup *Startup, then func()) {
 	d.node.Start(func(t *env.Task) error {
-		for len(d.missed) > 0 { // more records may be replayed meanwhile
-			missed := d.missed
-			d.missed = map[string][]missedRemoval{}
-			for _, name := range slices.Sorted(maps.Keys(missed)) {
-				d.renameIfRemoved(t, startup, name, missed[name])
+		for i := 0; i < renameRetries && !d.renameAll(t, startup, false); i++ {
+			if err := d.node.Sleep(t, renameRetryDelay); err != nil {
+				return err
 			}
 		}
+		d.renameAll(t, startup, true)
 		return nil
 	}, func(error) { then() })
 }
 
-// renameIfRemoved renames a directory if one of the removals concerns its topic. If a replica of a new topic has the
-// name, its shard renames the directory to -stray.
-func (d *DeletedDirs) renameIfRemoved(t *env.Task, startup *Startup, name string, removals []missedRemoval) {
-	dir := startup.PartitionDirs[name]
-	if dir == nil || d.mark.isOutdated(dir) { // the metadata may be older than its files
-		return
-	}
-	topic, isListed := startup.ManifestTopics[name]
-	if !isListed { // a log leaves the manifest before it is renamed
-		topic = recovery.ReadTopic(t, path.Join(dir.Path, name))
-	}
-	if _, current := partitionIn(d.node.Image, name); d.isReplica(current) {
-		return
-	}
-	for _, x := range slices.Backward(removals) {
-		if x.key.Topic == topic && (x.isDeleted || d.node.Image.Partition(x.key) != nil) {
-			d.rename(t, startup, name, x.delay)
-			return
+// renameAll makes an attempt for each missed removal, and reports whether all have succeeded. It keeps the others for
+// the next attempt, unless this is the last.
+func (d *DeletedDirs) renameAll(t *env.Task, startup *Startup, isLast bool) bool {
+	failed := map[string][]missedRemoval{}
+	for len(d.missed) > 0 { // more records may be replayed meanwhile
+		missed := d.missed
+		d.missed = map[string][]missedRemoval{}
+		for _, name := range slices.Sorted(maps.Keys(missed)) {
+			switch err := d.renameIfRemoved(t, startup, name, missed[name]); {
+			case err == nil || errors.Is(err, env.ErrCancelled):
+			case isLast:
+				t.Out().Logf(env.Warn, "partition %s was deleted or moved while this broker was down: %v. "+
+					"Delete its directory by hand", name, err)
+			default:
+				failed[name] = append(failed[name], missed[name]...)
+			}
 		}
 	}
+	d.missed = failed
+	return len(failed) == 0
 }
 
-// rename completes a directory with the records in old journals, and renames it. After an error it stays, unused.
-func (d *DeletedDirs) rename(t *env.Task, startup *Startup, name string, delay int64) {
+// renameIfRemoved renames a directory if one of the removals concerns its topic. If a replica of a new topic has the
+// name, its shard renames the directory to -stray.
+//
+// The metadata may be older than a log directory that lacks the storage mark. A replica that they have moved away may
+// have come back since, but a deleted topic cannot.
+func (d *DeletedDirs) renameIfRemoved(t *env.Task, startup *Startup, name string, removals []missedRemoval) error {
+	dir := startup.PartitionDirs[name]
+	if dir == nil || d.set.IsOffline(dir.Path) {
+		return nil
+	}
+	var err error
+	topic, isListed := startup.ManifestTopics[name]
+	if !isListed { // a log leaves the manifest before it is renamed
+		topic, err = recovery.ReadTopic(t, path.Join(dir.Path, name))
+	}
+	if _, current := partitionIn(d.node.Image, name); d.isReplica(current) {
+		return nil
+	}
+	for _, x := range slices.Backward(removals) {
+		isMoved := d.node.Image.Partition(x.key) != nil && !d.mark.isOutdated(dir)
+		if x.key.Topic == topic && (x.isDeleted || isMoved) {
+			return d.rename(t, startup, name, x.delay)
+		}
+	}
+	return err
+}
+
+// rename completes a directory with the records in old journals, and renames it. If only the sync of the new name
+// fails, a power cut may undo the rename, and the next start repeats it.
+func (d *DeletedDirs) rename(t *env.Task, startup *Startup, name string, delay int64) error {
 	logDir := startup.PartitionDirs[name].Path
-	if d.journals.replayNow(t, logDir, name) != nil {
-		return
+	if err := d.journals.replayNow(t, logDir, name); err != nil {
+		return err
 	}
 	until := RemovalTime(t.Now(), delay)
 	kept, err := storage.RenameToDeleted(t, path.Join(logDir, name), env.NewUUID(d.node.Rand), until)
-	if err != nil {
-		t.Out().Logf(env.Warn, "partition %s was deleted or moved while this broker was down: %v. "+
-			"Delete its directory by hand", name, err)
-		return
+	if errors.Is(err, storage.ErrNotRenamed) || errors.Is(err, env.ErrCancelled) {
+		return err
 	}
 	t.Out().Logf(env.Info,
 		"partition %s was deleted or moved while this broker was down. Its files stay in %s for %d ms",
@@ -235,4 +267,5 @@ func (d *DeletedDirs) rename(t *env.Task, startup *Startup, name string, delay i
 	delete(startup.ManifestTopics, name)
 	d.manifests.Add(logDir, manifest.DeletedEntry(name))
 	d.Keep(DeletedDir{LogDir: logDir, Path: kept, Until: until})
+	return nil
 }

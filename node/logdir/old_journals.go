@@ -173,15 +173,16 @@ func (j *OldJournals) startReplay(q *replayQueue, l *journalLog) {
 	})
 }
 
-// replayNow replays the log with a directory name, if the journals have it. It is for the time before StartReplays.
-// After an error the replay is repeated with the others, and the error handled then.
+// replayNow replays the log of a deleted replica, if the journals have it. It is for the time before StartReplays.
+// A full disk keeps no deleted records, so it ends the replay without an error.
+// After another error the replay is repeated with the others, and the error handled then.
 func (j *OldJournals) replayNow(t *env.Task, dir, name string) error {
 	q := j.in(dir)
 	if q == nil || q.byName[name] == nil || q.byName[name].isDone {
 		return nil
 	}
 	l := q.byName[name]
-	if err := j.replay(t, q.dir, l); err != nil {
+	if err := j.replay(t, q.dir, l); err != nil && !errors.Is(err, env.ErrNoSpace) {
 		return err
 	}
 	l.isStarted, l.isDone = true, true

@@ -83,6 +83,41 @@ func TestAStartFinishesAnInterruptedDeletion(t *testing.T) {
 	c.checkKept(true, true, true)
 }
 
+func TestAStartFinishesADeletionDespiteAFault(t *testing.T) {
+	for name, inject := range map[string]func(*rackCluster){
+		"the rename fails": func(c *rackCluster) { c.failOnce(2, "rename:t") },
+		"the storage mark is lost": func(c *rackCluster) {
+			c.w.Nodes()[2].Disk().Do(&env.Disk{Kind: env.Remove, Path: "/data/odradek-manifest"})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClusterWithRecord(t)
+			c.failOnce(2, "rename:t")
+			c.deleteTopic()
+			c.runFor(900 * time.Millisecond)
+			c.w.Nodes()[2].Kill()
+			inject(c)
+			c.w.Nodes()[2].Start()
+			c.runFor(10 * time.Second)
+			c.checkKept(true, true, true)
+		})
+	}
+}
+
+// The journal has a record that does not fit into its segment any more.
+func TestAStartOnAFullDiskFinishesAMissedDeletion(t *testing.T) {
+	c := newClusterWithRecord(t)
+	c.w.Nodes()[2].PowerCut()
+	c.runFor(15 * time.Second)
+	c.deleteTopic()
+	full := faults.Fault{Kind: faults.DiskFull, On: 2, Trigger: "write:log", Until: 5 * time.Second}
+	c.w.ScheduleFaults(c.w.FromNow(faults.Plan{full}))
+	c.runFor(time.Millisecond)
+	c.w.Nodes()[2].Start()
+	c.runFor(30 * time.Second)
+	c.checkKept(false, false, false)
+}
+
 func TestAMissedDeletionIsFinishedIfOtherBrokersHaveANewTopicWithTheName(t *testing.T) {
 	c := newClusterWithRecord(t)
 	c.w.Nodes()[2].Kill()

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -24,9 +25,12 @@ func EncodeMetadata(topic env.UUID) []byte {
 }
 
 // ReadTopic returns the id in the MetadataFile of a directory, or zero if it cannot be read.
-func ReadTopic(t *env.Task, dir string) env.UUID {
-	content, _ := diskio.ReadFile(t, path.Join(dir, MetadataFile))
-	return parseMetadata(content, env.UUID{})
+func ReadTopic(t *env.Task, dir string) (env.UUID, error) {
+	content, err := diskio.ReadFile(t, path.Join(dir, MetadataFile))
+	if errors.Is(err, env.ErrNotExist) {
+		return env.UUID{}, nil
+	}
+	return parseMetadata(content, env.UUID{}), err
 }
 
 // parseMetadata returns the id in a MetadataFile. It returns zero if there is no valid one, or if it is a
