@@ -19,10 +19,13 @@ import (
 //	while it runs    recordCheck sees each metadata record before it is stored
 //	                 stopForLevelOf sees the level that other nodes report
 
-// tooOld returns the error with which this node stops. reason says what is newer.
+// tooOld returns the error with which this node stops. reason says what is newer. Builds before the first
+// release have used higher levels for other formats, so their files look newer, too.
 func tooOld(b *config.Broker, reason error) error {
 	return fmt.Errorf("this version of Odradek is too old, it supports %s up to level %d: %w. "+
-		"The files are intact. Use a newer version", meta.LevelFeature, meta.SupportedLevel(b), reason)
+		"The files are intact. Use a newer version. If they are from a build before the first release, "+
+		"no later version can read them: use that build, or start with empty directories",
+		meta.LevelFeature, meta.SupportedLevel(b), reason)
 }
 
 // recordCheck returns a function that fails if the value of a metadata record needs a newer binary.
